@@ -48,6 +48,8 @@ func project(name string) Service {
 		return Service{Workload: builtin.Echo().Workload, Flags: service.Fixed(exitingNode(mistake))}
 	case "flags":
 		return flagForms[mistake].service()
+	case "names":
+		return serviceWithFlags(strings.Fields(mistake))
 	case "habit":
 		return Service{Workload: builtin.Broadcast().Workload, Flags: service.Fixed(habitualNode(mistake))}
 	case "builtin-habit":

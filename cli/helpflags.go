@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/nodeflags"
 	"eddy/cli/workers"
 	"eddy/internal/text/textfile"
 	"eddy/testbench"
@@ -61,8 +62,13 @@ func serveGroups(flags *pflag.FlagSet) []flagGroup {
 	cluster, node := cmdline.NewFlagSet(""), cmdline.NewFlagSet("")
 	workers.DeclareCluster(cluster)
 	cmdline.DeclareNode(node)
-	overNATS := cmdline.FlagNames(cluster)
-	strategy := cmdline.Without(flags, slices.Concat(overNATS, cmdline.FlagNames(node), []string{"help", helpAll, "metrics"}))
+
+	own := nodeflags.OfEddy(flags)
+	isOfService := func(name string) bool { return own.Lookup(name) == nil }
+	overNATS := slices.DeleteFunc(cmdline.FlagNames(cluster), isOfService)
+	ofOutput := slices.DeleteFunc(append(cmdline.FlagNames(node), "metrics"), isOfService)
+
+	strategy := cmdline.Without(flags, slices.Concat(overNATS, ofOutput, []string{"help", helpAll}))
 	return []flagGroup{{"Strategy", cmdline.FlagNames(strategy)}, {"Cluster over NATS (docs/many-machines.md)", overNATS}}
 }
 

@@ -229,7 +229,7 @@ func (c *simCommand) check(flags *pflag.FlagSet) error {
 
 // unused returns a warning for each flag that was set but has no effect on the run.
 func (c *simCommand) unused(flags *pflag.FlagSet) []string {
-	all := slices.Concat(cmdline.Unused(c.program.Workloads, flags, &c.options), command.Unused(flags, &c.options, nil, command.Simulator))
+	all := slices.Concat(cmdline.Unused(c.program.Workloads, flags, &c.options), command.Unused(flags, &c.options, command.Simulator))
 	for _, flag := range c.trace.Arguments(flags) {
 		if c.to.NoStore && c.options.Bin == "" { // In a program, a trace moves the pauses.
 			all = append(all, flag+" has no effect with --no-store: a trace needs files.")

@@ -15,6 +15,7 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/flagargs"
 	"eddy/cli/internal/liveactors"
 	"eddy/cli/internal/runsize"
 	"eddy/cli/program"
@@ -84,7 +85,8 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	meta.Warnings = append(meta.Warnings, cmdline.Unused(c.program.Workloads, flags, o)...)
-	meta.Warnings = append(meta.Warnings, command.Unused(flags, o, nodeArgs, chosen.Name)...)
+	meta.Warnings = append(meta.Warnings, command.Unused(flags, o, chosen.Name)...)
+	meta.Warnings = append(meta.Warnings, c.task.UnusedDiskLatency(o, nodeArgs)...)
 	if err := c.instruments.settle(flags, c.engine, c.to.NoStore, o); err != nil {
 		return err
 	}
@@ -170,30 +172,49 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 
 // place determines which program runs the nodes. For Eddy's own nodes, it also returns their parsed flags.
 func (c *testCommand) place(flags *pflag.FlagSet, nodeArgs []string) (nodes cmdline.Nodes, err error) {
-	o, bin := &c.options, c.options.Bin
+	o := &c.options
+	bin := o.Bin
 	if bin == "" {
 		// Only Eddy's own nodes are traced for the diagram. For other programs, it is drawn from the network's journal.
 		if err := c.to.TraceForPicture(flags); err != nil {
 			return nodes, err
 		}
-		nodeArgs = append(slices.Clone(nodeArgs), c.trace.Arguments(flags)...)
+	}
+	nodeArgs, err = c.passTrace(flags, nodeArgs)
+	if err != nil {
+		return nodes, err
+	}
+
+	switch {
+	case bin == "":
 		nodes, err = c.program.ServeItself(o, nodeArgs)
-	} else {
-		if len(c.trace.Arguments(flags)) > 0 { // Nodes built on actor/node read the variable; others ignore it.
-			asked, err := c.trace.Options()
-			if err != nil {
-				return nodes, err
-			}
-			o.Env = append(o.Env, asked.Variable())
-		}
-		if o.Args = nodeArgs; programs.IsWASM(bin) {
-			o.Bin, o.Args, err = program.WASICommand(bin, nodeArgs)
-		}
+	case programs.IsWASM(bin):
+		o.Bin, o.Args, err = program.WASICommand(bin, nodeArgs)
+	default:
+		o.Args = nodeArgs
 	}
 	if err == nil && c.engine == workers.EngineNATS {
 		err = c.remote.Settle(bin, nodeArgs, o)
 	}
 	return nodes, err
+}
+
+// passTrace passes the command's trace flags on to the nodes, and returns their arguments. If the nodes may have their
+// own flags of these names, it uses the environment instead, which only nodes that are built on actor/node read.
+func (c *testCommand) passTrace(flags *pflag.FlagSet, nodeArgs []string) ([]string, error) {
+	given := c.trace.Arguments(flags)
+	if len(given) == 0 {
+		return nodeArgs, nil
+	}
+
+	isTaken := func(f flagargs.Flag) bool { return !c.task.IsEddysFlag(f.Name) }
+	if c.options.Bin == "" && !slices.ContainsFunc(flagargs.Split(given), isTaken) {
+		return slices.Concat(nodeArgs, given), nil
+	}
+
+	asked, err := c.trace.Options()
+	c.options.Env = append(c.options.Env, asked.Variable())
+	return nodeArgs, err
 }
 
 // repeated calls run up to the given number of times, and stops at the first failure.

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/actor/node"
+	"eddy/cli/internal/nodeflags"
 	"eddy/cli/service"
 	"eddy/internal/setting"
 )
@@ -41,6 +42,7 @@ func configFlags(flags *pflag.FlagSet, c configuration) (check func() error) {
 	all := c.Settings()
 	for _, s := range all {
 		service.DeclareFlag(flags, all.Annotated(s))
+		nodeflags.Mark(flags.Lookup(s.Name))
 	}
 	flags.VisitAll(func(f *pflag.Flag) { f.Hidden = f.Hidden || strings.HasPrefix(f.Usage, noEffect) })
 	flags.SetNormalizeFunc(currentName)

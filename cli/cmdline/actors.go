@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"eddy/cli/internal/nodeflags"
 	"eddy/internal/actorkit/overrides"
 )
 
@@ -18,16 +19,13 @@ type actorFlags struct {
 // declareActorFlags declares --actor, --mailbox and --overflow, skipping any that the service has already declared.
 func declareActorFlags(flags *pflag.FlagSet) *actorFlags {
 	f := &actorFlags{}
-	if flags.Lookup("actor") == nil {
-		flags.Var(actorOverrides(&f.given), "actor",
+	nodeflags.Add(flags, func(added *pflag.FlagSet) {
+		added.Var(actorOverrides(&f.given), "actor",
 			"override the options of actors whose paths match a pattern, such as 'gossip/link/*:mailbox=16'; repeatable (docs/benchmarks.md)")
-	}
-	if flags.Lookup("mailbox") == nil {
-		flags.IntVar(&f.mailbox, "mailbox", 0, "capacity of every actor's mailbox, in messages (default: each actor's own)")
-	}
-	if flags.Lookup("overflow") == nil {
-		flags.StringVar(&f.overflow, "overflow", "", "overflow policy of every mailbox: grow, reject, drop-newest or drop-oldest (default: each actor's own)")
-	}
+		added.IntVar(&f.mailbox, "mailbox", 0, "capacity of every actor's mailbox, in messages (default: each actor's own)")
+		added.StringVar(&f.overflow, "overflow", "",
+			"overflow policy of every mailbox: grow, reject, drop-newest or drop-oldest (default: each actor's own)")
+	})
 	return f
 }
 

@@ -71,7 +71,7 @@ func AxisFlags(a sweep.Axis) []string {
 	}
 	flag := "--vary"
 	switch {
-	case a.Flag == "bin":
+	case a.OfTest && a.Flag == "bin":
 		return []string{"--bin", strings.Join(a.Values, ",")}
 	case a.OfTest && !isOfActors(a.Flag):
 		flag = "--vary-test"
@@ -120,7 +120,8 @@ func AxisArguments(a sweep.Axis, value string) []string {
 var notVaried = []string{"actor", "bin", "seed", "log-stderr", "log-net-send", "log-net-recv"}
 
 // PlaceAxes decides for each axis whether it varies a strategy flag or a test flag. If both have a flag of that name,
-// such as topology, --vary refers to the strategy flag and --vary-test to the test flag.
+// such as topology, --vary refers to the strategy flag and --vary-test to the test flag. With --bin, the strategy flags
+// are unknown, so both refer to the test flag.
 func PlaceAxes(services Services, workloads workload.Workloads, of *testbench.Options, all []sweep.Axis) ([]sweep.Axis, error) {
 	strategy := Strategy{Set: NewFlagSet("program")} // The flags of a program given with --bin are unknown.
 	if of.Bin == "" {
@@ -145,7 +146,10 @@ func PlaceAxes(services Services, workloads workload.Workloads, of *testbench.Op
 				hint = "; did you mean " + near + "?"
 			}
 			return nil, fmt.Errorf("--vary-test %s: not a test flag that can be varied%s", a.Flag, hint)
-		case of.Bin != "" && !slices.Contains(notVaried, a.Flag): // Assume that it is one of the program's flags.
+		case of.Bin != "" && slices.Contains(notVaried, a.Flag):
+			return nil, fmt.Errorf("--vary %s: the test's flag of this name cannot be varied. To set the flag --%[1]s of %s, use --config '--%[1]s %[3]s'",
+				a.Flag, of.Bin, a.Values[0])
+		case of.Bin != "": // Assume that it is one of the program's flags.
 			if near := suggest.Misspelt(a.Flag, FlagNames(Without(test, notVaried))); near != "" {
 				return nil, fmt.Errorf("--vary %s: did you mean the test flag %s? To set the strategy flag --%s of %s, use --config '--%s %s'", a.Flag, near, a.Flag, of.Bin, a.Flag, a.Values[0])
 			}

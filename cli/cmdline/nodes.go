@@ -13,6 +13,7 @@ import (
 
 	"eddy/actor/node"
 	"eddy/cli/internal/flagstate"
+	"eddy/cli/internal/nodeflags"
 	"eddy/cli/service"
 	"eddy/internal/actorkit/nodestate"
 	"eddy/testbench"
@@ -103,16 +104,23 @@ func declareStrategy(flags *pflag.FlagSet, name string, declare flagstate.Flags)
 		}
 	})
 	f.level, f.lineMax, f.trace = DeclareNode(flags)
-	f.own = append(f.own, flags.Lookup("log-level"))
+	if level := nodeflags.OfEddy(flags).Lookup("log-level"); level != nil {
+		f.own = append(f.own, level)
+	}
 	f.actors = declareActorFlags(flags)
 	return f
 }
 
-// DeclareNode declares the flags that every service has.
+// DeclareNode declares the flags that every service has. If the set already has a flag of the same name, it keeps that
+// flag, and the corresponding result keeps its default.
 func DeclareNode(flags *pflag.FlagSet) (level *string, lineMax *int, trace *Trace) {
-	return flags.String("log-level", "warn", "lowest level to log: debug, info, warn or error; if it is not given, --trace full adds the program's info lines"),
-		flags.Int("line-max", node.LineMaxDefault, "maximum length of an input line, in `bytes`"),
-		DeclareTrace(flags)
+	nodeflags.Add(flags, func(added *pflag.FlagSet) {
+		level = added.String("log-level", "warn",
+			"lowest level to log: debug, info, warn or error; if it is not given, --trace full adds the program's info lines")
+		lineMax = added.Int("line-max", node.LineMaxDefault, "maximum length of an input line, in `bytes`")
+		trace = DeclareTrace(added)
+	})
+	return level, lineMax, trace
 }
 
 // Parse parses the flags and builds the service.
@@ -152,16 +160,18 @@ func (f Strategy) Build() (n Nodes, err error) {
 	if n.LogLevel, err = zapcore.ParseLevel(*f.level); err != nil {
 		return n, fmt.Errorf("--log-level %s: unknown level; choose one of debug, info, warn, error", *f.level)
 	}
-	if n.LineMax = *f.lineMax; n.LineMax < 1 {
+	n.LineMax = *f.lineMax
+	if n.LineMax < 1 {
 		return n, fmt.Errorf("--line-max %d: must be at least 1", n.LineMax)
 	}
+
 	if data := f.Set.Lookup("data"); data != nil {
 		n.Data = data.Value.String()
 	}
 	if topology := f.Set.Lookup("topology"); topology != nil {
 		n.Topology = new(topology.Value.String())
 	}
-	n.Members, _ = f.Set.GetStringSlice("members") // Not every service has this flag.
+	n.Members, _ = nodeflags.OfEddy(f.Set).GetStringSlice("members") // Not every service has this flag.
 	return n, nil
 }
 
@@ -179,7 +189,7 @@ func (f Strategy) named(s node.Service) node.Service {
 			settings[flag.Name] = json.RawMessage(text)
 		}
 	}
-	hasLevel := f.Set.Changed("log-level")
+	hasLevel := nodeflags.OfEddy(f.Set).Changed("log-level")
 	return func(n *node.Node) error {
 		state := nodestate.Of(n)
 		if state.LogInfo != nil && !hasLevel {

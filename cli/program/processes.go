@@ -14,20 +14,17 @@ import (
 // ServeItself configures o so that every node runs this program. It validates the node flags first, so that a mistake
 // produces a single error rather than one per node.
 func (p *Program) ServeItself(o *testbench.Options, flags []string) (nodes cmdline.Nodes, err error) {
-	if nodes, err = p.Services.Nodes(o, flags); err != nil {
+	nodes, err = p.Services.Nodes(o, flags)
+	if err != nil {
 		return nodes, err
 	}
 	self, err := os.Executable()
 	if err != nil {
 		return nodes, fmt.Errorf("cannot find the node program: %w", err)
 	}
-	o.Bin, o.Args = self, append([]string{"serve", o.Workload}, flags...)
-	if nodes.Data != "" { // Maelstrom runs nodes in another directory
-		if nodes.Data, err = filepath.Abs(nodes.Data); err != nil {
-			return nodes, err
-		}
-		o.Args = append(o.Args, "--data", nodes.Data)
-	}
+
+	o.Bin = self
+	o.Args = append([]string{"serve", o.Workload}, flags...)
 	return nodes, CheckUnused(nodes.Data)
 }
 

@@ -32,9 +32,10 @@ type Service struct {
 	// arguments.
 	//
 	// Nor can it reset a flag that stores its value out of sight, as flag.Func does, unless the value belongs to one
-	// call of Flags. A run that omits such a flag fails with an error if the process has parsed it for another run.
-	// Runs that give it different values get a warning. Its function gets the arguments again before each turn, so it
-	// must replace the previous value rather than append to it.
+	// call of Flags. Eddy warns if runs give such a flag different values, or if only some of them set it. Its function
+	// gets the arguments again before each turn, so it must replace the previous value rather than append to it.
+	//
+	// A flag may have any name. It replaces a flag of that name which Eddy would add, such as --log-level.
 	Flags func(*pflag.FlagSet) Build
 	// Best maps the number of a challenge to the best flags for it, where they differ from the defaults.
 	Best map[string]Strategy

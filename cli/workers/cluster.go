@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/actor/node"
-	"eddy/cli/cmdline"
+	"eddy/cli/internal/nodeflags"
 	"eddy/cli/service"
 	"eddy/internal/actorkit/nodestate"
 	"eddy/remote"
@@ -29,26 +29,33 @@ type Cluster struct {
 	names []string // the names of all these flags
 }
 
-// DeclareCluster declares the flags of a [Cluster].
+// DeclareCluster declares the flags of a [Cluster], except for those whose names the set already has.
 func DeclareCluster(flags *pflag.FlagSet) *Cluster {
 	c := &Cluster{}
-	own := cmdline.NewFlagSet("cluster")
-	own.StringVar(&c.name, "cluster", "", "join this cluster over NATS, instead of using stdin and stdout")
-	own.StringVar(&c.id, "id", "", "with --cluster: this node's ID")
-	own.StringSliceVar(&c.nodes, "nodes", nil, "with --cluster: the IDs of all nodes, in the same order on every node")
-	c.nats.Declare(own, "nats-data")
-	own.VisitAll(func(f *pflag.Flag) { c.names = append(c.names, f.Name) })
-	flags.AddFlagSet(own)
+	nodeflags.Add(flags, func(added *pflag.FlagSet) {
+		added.StringVar(&c.name, "cluster", "", "join this cluster over NATS, instead of using stdin and stdout")
+		added.StringVar(&c.id, "id", "", "with --cluster: this node's ID")
+		added.StringSliceVar(&c.nodes, "nodes", nil, "with --cluster: the IDs of all nodes, in the same order on every node")
+		c.nats.Declare(added, "nats-data")
+		added.VisitAll(func(f *pflag.Flag) { c.names = append(c.names, f.Name) })
+	})
 	return c
 }
 
 // Given reports whether any of the cluster flags was set.
 func (c *Cluster) Given(flags *pflag.FlagSet) bool {
-	return slices.ContainsFunc(c.names, flags.Changed)
+	return slices.ContainsFunc(c.names, nodeflags.OfEddy(flags).Changed)
 }
 
 // Serve runs a node of the cluster until ctx is done, and then stops it in an orderly way.
 func (c *Cluster) Serve(ctx context.Context, flags *pflag.FlagSet, s service.Service, built node.Service, options node.Options) error {
+	own := nodeflags.OfEddy(flags)
+	for _, name := range []string{"cluster", "id", "nodes"} {
+		if flags.Lookup(name) != own.Lookup(name) {
+			return fmt.Errorf("a node needs Eddy's flag --%s to join a cluster over NATS, but the service %s has its own "+
+				"flag of that name: rename the service's flag", name, s.Workload.Name)
+		}
+	}
 	if c.name == "" {
 		return errors.New("--cluster is required to run a node over NATS, as in --cluster demo --id n1 --nodes n1,n2,n3")
 	}
@@ -76,7 +83,7 @@ func (c *Cluster) Serve(ctx context.Context, flags *pflag.FlagSet, s service.Ser
 	if n.Setup, err = SetupOf(s.Workload, c.id, c.nodes); err != nil {
 		return err
 	}
-	conn, end, err := c.nats.Connect(flags, fmt.Sprintf("eddy node %s of %s", c.id, c.name), "Other nodes join with --nats")
+	conn, end, err := c.nats.Connect(own, fmt.Sprintf("eddy node %s of %s", c.id, c.name), "Other nodes join with --nats")
 	if err != nil {
 		return err
 	}

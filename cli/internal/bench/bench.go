@@ -43,7 +43,8 @@ type Command struct {
 	task        command.Task
 	quiet       bool
 	vary        []sweep.Axis
-	recommended bool // vary holds the service's recommended configurations
+	ambiguous   []sweep.Axis // the axes of --vary that went to the test, although a program of --bin may have such flags
+	recommended bool         // vary holds the service's recommended configurations
 	seeds       int
 	json        string
 	csv         string
@@ -418,11 +419,21 @@ func (c *Command) place(flags *pflag.FlagSet, given []string) error {
 	if err != nil {
 		return err
 	}
-	command.Warn(slices.Concat(configurations.DropOverridden(placed), configurations.Repeated(placed)))
-	for a := range c.vary { // The stored command must show which axes are conditions of the test.
-		c.vary[a].OfTest = placed[a].OfTest
+	if c.capacity != nil && slices.ContainsFunc(placed, isRateAxis) {
+		return errRateOfCapacity
 	}
-	c.trial.Axes, c.all.Axes, c.all.Options = placed, placed, c.options
+	command.Warn(slices.Concat(configurations.DropOverridden(placed), configurations.Repeated(placed)))
+
+	for i, a := range placed {
+		if c.options.Bin != "" && a.OfTest && !c.vary[i].OfTest {
+			c.ambiguous = append(c.ambiguous, a)
+		}
+		c.vary[i].OfTest = a.OfTest // The stored command must show which axes are conditions of the test.
+	}
+
+	c.trial.Axes = placed
+	c.all.Axes = placed
+	c.all.Options = c.options
 	return c.checkSize()
 }
 
@@ -474,6 +485,9 @@ func (c *Command) grid() (err error) {
 					wrong = strings.TrimPrefix(wrong, "--actor "+text+": ")
 					wrong = strings.TrimPrefix(wrong, text[strings.LastIndexByte(text, ':')+1:]+": ")
 				}
+				if c.isAmbiguous(axis) {
+					return fmt.Errorf("--vary %s=%s: %s\n%s", axis.Flag, value, wrong, ownerNote([]sweep.Axis{axis}))
+				}
 				return errors.New(given + wrong)
 			}
 		}
@@ -498,6 +512,9 @@ func (c *Command) make() (ended string, err error) {
 	defer release()
 	c.trial.Run = runs.Make
 	fmt.Fprint(c.reports, c.programsNote(), c.strategyNote())
+	if len(c.ambiguous) > 0 {
+		fmt.Fprintln(c.reports, ownerNote(c.ambiguous))
+	}
 	if c.goal == "" {
 		fmt.Fprintf(c.reports, "%s\n\n", c.announcement())
 		c.trial.SeedsMax = seedsOfBudget
@@ -533,7 +550,7 @@ func (c *Command) arguments(args, settings []string, axes []sweep.Axis, nodeArgs
 	}
 	all := slices.Concat(args, []string{fmt.Sprintf("--seed=%d", c.options.Seed), fmt.Sprintf("--seeds=%d", seeds)}, settings)
 	for _, a := range axes {
-		if a.Flag != "bin" {
+		if !isBinAxis(a) {
 			all = append(all, cmdline.AxisFlags(a)...)
 		}
 	}
@@ -541,22 +558,6 @@ func (c *Command) arguments(args, settings []string, axes []sweep.Axis, nodeArgs
 		all = append(append(all, "--"), nodeArgs...)
 	}
 	return all
-}
-
-// withBin returns the arguments that repeat the sweep with the package in dir as its --bin.
-func (c *Command) withBin(flags *pflag.FlagSet, args, settings []string, dir string) []string {
-	var axes []sweep.Axis
-	for _, a := range c.vary {
-		a = redactedAxis(a)
-		if !a.OfTest && a.Flag != sweep.Configurations && flags.Lookup(a.Flag) != nil { // With --bin, --vary would mean the test flag.
-			for i, value := range a.Values {
-				a.Values[i] = "--" + a.Flag + "=" + value
-			}
-			a.Flag = sweep.Configurations
-		}
-		axes = append(axes, a)
-	}
-	return vet.WithBin(append([]string{"bench"}, c.arguments(args, settings, axes, nil)...), dir, c.options.Workload, c.commonNodeArgs())
 }
 
 // tell prints the sweep and writes its output files, which record args as their command line. The --csv file also

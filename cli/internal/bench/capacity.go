@@ -3,7 +3,6 @@ package bench
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -35,8 +34,8 @@ func (c *Command) settleCapacity(flags *pflag.FlagSet) (err error) {
 		return errors.New("--goal throughput needs --engine builtin or sim: Maelstrom cannot generate an open-loop load")
 	case c.remote.Enabled():
 		return errors.New("--goal throughput cannot be used with --on: workers do not search for a capacity")
-	case flags.Changed("rate") || slices.ContainsFunc(c.vary, func(a sweep.Axis) bool { return a.Flag == "rate" }):
-		return errors.New("--goal throughput chooses the rate itself: remove --rate")
+	case flags.Changed("rate"):
+		return errRateOfCapacity
 	case c.task.Challenge != "":
 		return errors.New("--goal throughput cannot be used with --challenge, which fixes the rate: specify a workload instead")
 	}
@@ -68,3 +67,7 @@ func (c *Command) explainPattern(err error) error {
 	}
 	return fmt.Errorf("%w. The goal throughput uses one node by default, which has no links to other nodes; to run more, add --node-count 3", err)
 }
+
+var errRateOfCapacity = errors.New("--goal throughput chooses the rate itself: remove --rate")
+
+func isRateAxis(a sweep.Axis) bool { return a.OfTest && a.Flag == "rate" }

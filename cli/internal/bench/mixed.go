@@ -19,10 +19,12 @@ func ranMixed(s sweep.Sweep) bool {
 	if dash := slices.Index(own, "--"); dash >= 0 {
 		own = own[:dash]
 	}
-	return slices.ContainsFunc(own, several) && !slices.ContainsFunc(s.Axes, isBinAxis)
+	hasColumn := slices.ContainsFunc(s.Axes, func(a sweep.Axis) bool { return a.Flag == "bin" })
+	return slices.ContainsFunc(own, several) && !hasColumn
 }
 
-func isBinAxis(a sweep.Axis) bool { return a.Flag == "bin" }
+// isBinAxis reports whether the values of an axis are the programs of --bin. A service may have its own flag --bin.
+func isBinAxis(a sweep.Axis) bool { return a.OfTest && a.Flag == "bin" }
 
 // programsNote returns a line that says how the programs of --bin are used, if there are several.
 func (c *Command) programsNote() string {

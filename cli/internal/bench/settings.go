@@ -29,7 +29,11 @@ func (c *Command) warnOfUnused(flags *pflag.FlagSet) {
 			continue
 		}
 		p := c.all.At(r.Values)
-		ofTest = append(command.UnusedInBench(flags, &p.Options, p.NodeArgs, c.engine), c.task.UnusedTopology(flags, &p.Options, topologies, p.NodeArgs)...)
+		ofTest = slices.Concat(
+			command.UnusedInBench(flags, &p.Options, c.engine),
+			c.task.UnusedDiskLatency(&p.Options, p.NodeArgs),
+			c.task.UnusedTopology(flags, &p.Options, topologies, p.NodeArgs),
+		)
 		for _, text := range ofTest {
 			unusedIn[text]++
 		}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/flagargs"
 	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/cli/progress"
@@ -61,7 +62,11 @@ func ExplainTest(out *testbench.Outcome, traced bool) {
 		return
 	}
 	commands := followCommands(out, explain.Of(out.Meta.Dir, out))
-	foreign := slices.ContainsFunc(out.Meta.Flags, func(flag string) bool { return strings.HasPrefix(flag, "--bin") })
+	ofCommand := out.Meta.Flags
+	if dash := slices.Index(ofCommand, "--"); dash >= 0 {
+		ofCommand = ofCommand[:dash]
+	}
+	foreign := flagargs.Has(ofCommand, "bin")
 	if len(out.Meta.Flags) > 0 && (out.Options.Seed != 0 || !traced && !foreign) {
 		repeat := WithSeed(out.Meta.Flags, out.Options.Seed)
 		if !traced && !foreign {

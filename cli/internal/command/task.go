@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/flagargs"
+	"eddy/cli/internal/nodeflags"
 	"eddy/cli/program"
 	"eddy/internal/text/suggest"
 	"eddy/testbench"
@@ -114,10 +116,25 @@ func (t *Task) WithStrategyName(nodeArgs []string) []string {
 	return nodeArgs
 }
 
+// IsEddysFlag reports whether the service of the workload has a flag of this name, and Eddy has declared it.
+func (t *Task) IsEddysFlag(name string) bool {
+	strategy, err := t.Program.Services.Strategy(t.workload)
+	return err == nil && nodeflags.OfEddy(strategy.Set).Lookup(name) != nil
+}
+
+// UnusedDiskLatency returns a warning if real processes get the flag that delays a simulated disk.
+func (t *Task) UnusedDiskLatency(o *testbench.Options, nodeArgs []string) []string {
+	const name = "disk-latency"
+	if !t.Processes || o.Bin != "" || !flagargs.Has(nodeArgs, name) || !t.IsEddysFlag(name) {
+		return nil
+	}
+	return []string{"--" + name + " has no effect on real processes; it works only in eddy sim."}
+}
+
 // UnusedTopology returns a warning if --topology has the given value, but the nodes choose their own topology and
 // ignore the one that the test sends.
 func (t *Task) UnusedTopology(flags *pflag.FlagSet, o *testbench.Options, value string, nodeArgs []string) []string {
-	if o.Bin != "" || !flags.Changed("topology") {
+	if o.Bin != "" || !flags.Changed("topology") || !t.IsEddysFlag("topology") {
 		return nil
 	}
 	nodes, err := t.Program.Services.Parse(t.workload, nodeArgs)

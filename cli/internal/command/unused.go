@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
-	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -24,16 +23,16 @@ var OnlySimulated = []string{"actions", "apart", "branch", "crash-model", "kill-
 
 // Unused returns a warning for each flag that was set, but has no effect with this kind of node, on the named engine,
 // or without another flag. [cmdline.Unused] covers the flags of workloads and of single faults.
-func Unused(flags *pflag.FlagSet, o *testbench.Options, nodeArgs []string, on string) []string {
-	return unusedFlags(flags, o, nodeArgs, on, false)
+func Unused(flags *pflag.FlagSet, o *testbench.Options, on string) []string {
+	return unusedFlags(flags, o, on, false)
 }
 
 // UnusedInBench is like [Unused] for a run of eddy bench, which is neither printed nor stored.
-func UnusedInBench(flags *pflag.FlagSet, o *testbench.Options, nodeArgs []string, on string) []string {
-	return unusedFlags(flags, o, nodeArgs, on, true)
+func UnusedInBench(flags *pflag.FlagSet, o *testbench.Options, on string) []string {
+	return unusedFlags(flags, o, on, true)
 }
 
-func unusedFlags(flags *pflag.FlagSet, o *testbench.Options, nodeArgs []string, on string, isBench bool) (warnings []string) {
+func unusedFlags(flags *pflag.FlagSet, o *testbench.Options, on string, isBench bool) (warnings []string) {
 	value := func(name string) string {
 		if f := flags.Lookup(name); f != nil {
 			return f.Value.String()
@@ -79,8 +78,5 @@ func unusedFlags(flags *pflag.FlagSet, o *testbench.Options, nodeArgs []string, 
 	warn(len(o.Nemesis) == 0, "without --nemesis", "nemesis-interval")
 	warn(o.LatencyMs == 0, "with --latency 0", "latency-dist")
 	warn(value("trace") == "off" && value("html") == "", "without --trace", "trace-body", "trace-sample")
-	if !simulated && o.Bin == "" && slices.ContainsFunc(nodeArgs, func(arg string) bool { return strings.HasPrefix(arg, "--disk-latency") }) {
-		warnings = append(warnings, "--disk-latency has no effect on real processes; it works only in eddy sim.")
-	}
 	return warnings
 }

@@ -47,7 +47,8 @@ func parsed(t *testing.T, p *program.Program, engine, line string) (o testbench.
 	if err != nil {
 		t.Fatal(err)
 	}
-	return o, nodeArgs, slices.Concat(meta.Warnings, cmdline.Unused(p.Workloads, cmd.Flags(), &o), Unused(cmd.Flags(), &o, nodeArgs, engine))
+	return o, nodeArgs, slices.Concat(meta.Warnings, cmdline.Unused(p.Workloads, cmd.Flags(), &o),
+		Unused(cmd.Flags(), &o, engine), task.UnusedDiskLatency(&o, nodeArgs))
 }
 
 func TestFlagsWithoutEffectAreWarnedOf(t *testing.T) {

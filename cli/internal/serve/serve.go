@@ -18,6 +18,7 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/nodeflags"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/cli/service"
@@ -74,18 +75,21 @@ func Node(services cmdline.Services, args []string) error {
 	} else if err := cmd.ValidateArgs(cmd.Flags().Args()); err != nil {
 		return err
 	}
-	return cmd.RunE(cmd, nil)
+	return cmd.RunE(cmd, args[2:])
 }
 
 func serveOne(s service.Service) *cobra.Command {
 	cmd := &cobra.Command{Use: s.Workload.Name, Short: s.Short, Long: s.Long, Args: cobra.NoArgs}
-	strategy := cmdline.DeclareStrategy(cmd.Flags(), s)
-	cluster := workers.DeclareCluster(cmd.Flags())
+	flags := cmd.Flags()
+	strategy := cmdline.DeclareStrategy(flags, s)
+	cluster := workers.DeclareCluster(flags)
 	var metrics time.Duration
-	if cmd.Flags().Lookup("metrics") == nil { // a service may have its own flag of this name
-		DeclareMetrics(cmd.Flags(), &metrics, 0)
-	}
-	record := declareRecord(cmd.Flags())
+	var record func() (node.RecordOptions, error)
+	nodeflags.Add(flags, func(added *pflag.FlagSet) {
+		DeclareMetrics(added, &metrics, 0)
+		record = declareRecord(added)
+	})
+
 	cmd.RunE = func(*cobra.Command, []string) error {
 		made, err := strategy.Build()
 		if err == nil {
@@ -107,15 +111,15 @@ func serveOne(s service.Service) *cobra.Command {
 			log.Warn(text)
 		}
 		made.Trace.To = records
-		if !cmd.Flags().Changed("trace") {
+		if !nodeflags.OfEddy(flags).Changed("trace") {
 			made.Trace.Mode = "" // The node then obeys node.TraceVariable.
 		}
 		options := node.Options{LineMax: made.LineMax, Log: log, Trace: made.Trace, Metrics: metrics, Record: recorded, Actors: made.Overrides}
 		defer runtime.KeepAlive(newBallast())
-		if !Simulated && cluster.Given(cmd.Flags()) {
+		if !Simulated && cluster.Given(flags) {
 			ctx, release := progress.UntilInterrupt()
 			defer release()
-			return cluster.Serve(ctx, cmd.Flags(), s, made.Service, options)
+			return cluster.Serve(ctx, flags, s, made.Service, options)
 		}
 		if isatty.IsTerminal(os.Stdin.Fd()) {
 			fmt.Fprintf(os.Stderr, "This node reads messages from stdin, one JSON object per line, starting with init. To run a cluster, use %s test %s.\n", program.Command(nil), s.Workload.Name)
@@ -128,7 +132,34 @@ func serveOne(s service.Service) *cobra.Command {
 		}
 		return nil
 	}
+	yieldHelp(cmd)
 	return cmd
+}
+
+// yieldHelp keeps cobra from claiming --help or -h if the service has declared them.
+func yieldHelp(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	if flags.Lookup("help") == nil {
+		if flags.ShorthandLookup("h") != nil {
+			flags.Bool("help", false, "help for "+cmd.Name())
+		}
+		return
+	}
+
+	// Cobra interprets --help whenever it parses the flags, so the command parses them itself.
+	run := cmd.RunE
+	cmd.ResetFlags()
+	cmd.DisableFlagParsing = true
+	cmd.Args = cobra.ArbitraryArgs
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := flags.Parse(args); err != nil {
+			return cmdline.ExplainUnknown(err, flags)
+		}
+		if err := cobra.NoArgs(cmd, flags.Args()); err != nil {
+			return err
+		}
+		return run(cmd, nil)
+	}
 }
 
 // repeatedSignal is the time in which a second SIGTERM is a duplicate of the first. timeout(1) sends its signal first to
@@ -159,14 +190,13 @@ func newBallast() []byte {
 	return make([]byte, ballastBytes)
 }
 
-// declareRecord declares --record and --record-max, unless the service has its own flags of these names. It returns a
-// function that checks their values.
+// declareRecord declares --record and --record-max. It returns a function that checks their values.
 func declareRecord(flags *pflag.FlagSet) func() (node.RecordOptions, error) {
-	dir, mebibytes := "", int64(256)
-	if flags.Lookup("record") == nil && flags.Lookup("record-max") == nil {
-		flags.StringVar(&dir, "record", "", "record this node for eddy replay, in a new file in this `directory`")
-		flags.Int64Var(&mebibytes, "record-max", mebibytes, "size limit of the recording in `MiB`; the node keeps running when it is reached")
-	}
+	var dir string
+	var mebibytes int64
+	flags.StringVar(&dir, "record", "", "record this node for eddy replay, in a new file in this `directory`")
+	flags.Int64Var(&mebibytes, "record-max", 256, "size limit of the recording in `MiB`; the node keeps running when it is reached")
+
 	return func() (node.RecordOptions, error) {
 		if mebibytes < 1 || mebibytes > 4096 {
 			return node.RecordOptions{}, fmt.Errorf("--record-max %d: expected a size from 1 to 4096 MiB", mebibytes)

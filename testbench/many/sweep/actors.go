@@ -39,7 +39,10 @@ func (a Axis) ofActors() bool {
 	return isActorKey(a.key()) && a.Flag != keyShards || a.key() == "actor" // A service may have its own flag --shards.
 }
 
-func (a Axis) ofServiceTime() bool { return a.key() == "service-time" }
+// ofServiceTime reports whether the axis varies a simulated service time. A service may have its own flag of that name.
+func (a Axis) ofServiceTime() bool {
+	return a.key() == "service-time" && (a.OfTest || a.key() != a.Flag)
+}
 
 // isCondition reports whether the axis describes the test rather than the nodes, as the rate of requests does.
 func (a Axis) isCondition() bool {

@@ -54,6 +54,9 @@ var runColumns = []string{"runs", "invalid", "note"}
 
 const figuresBeforeRuns = 3
 
+// textColumns names the columns that are neither numbers nor varied flags.
+var textColumns = []string{"note", hottestColumn, boundsColumn, goalColumn, modelColumn}
+
 // header returns the names of the columns.
 func (s Sweep) header() (names []string) {
 	for _, axis := range s.Axes {
@@ -135,10 +138,10 @@ func (s Sweep) WriteJSON(w io.Writer) error {
 		for n, text := range s.record(&s.Rows[i]) {
 			name := names[n]
 			if slices.Contains(names[:n], name) {
-				name += "_2" // The test and the strategy both have a flag of this name.
+				name += "_2" // A varied flag has the name of another flag, or of a column.
 			}
 			value, _ := json.Marshal(text) // Marshalling a string cannot fail.
-			if n >= len(s.Axes) && !slices.Contains([]string{"note", hottestColumn, boundsColumn, goalColumn, modelColumn}, name) {
+			if n >= len(s.Axes) && !slices.Contains(textColumns, names[n]) {
 				value = []byte(cmp.Or(text, "null"))
 			}
 			fields = append(fields, fmt.Sprintf("%q:%s", name, value))

@@ -1,0 +1,67 @@
+package bench
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"eddy/cli/cmdline"
+	"eddy/cli/internal/vet"
+	"eddy/testbench/many/sweep"
+)
+
+// Bench cannot see the flags of a program that --bin names, so --vary means the test's flag whenever the test has one
+// of that name. Only --config reaches the program's flag.
+
+func (c *Command) isAmbiguous(a sweep.Axis) bool {
+	return a.OfTest && slices.ContainsFunc(c.ambiguous, func(b sweep.Axis) bool { return b.Flag == a.Flag })
+}
+
+// ownerNote says that the axes vary the test's flags, and how to vary a program's flags of the same names.
+func ownerNote(axes []sweep.Axis) string {
+	var names []string
+	for _, a := range axes {
+		names = append(names, "--"+a.Flag)
+	}
+
+	example := cmdline.Shell([]string{"--config", "--" + axes[0].Flag + " " + axes[0].Values[0]})
+	return fmt.Sprintf("Varying the test's %s. If the program has such a flag too, vary it with %s, and so on.",
+		strings.Join(names, " and "), example)
+}
+
+// withBin returns the arguments that repeat the sweep with the package in dir as its --bin. The service's flags that
+// --vary would then give to the test become one axis of configurations.
+func (c *Command) withBin(flags *pflag.FlagSet, args, settings []string, dir string) []string {
+	var axes []sweep.Axis
+	merged := -1 // the index of the configurations in axes
+	for _, a := range c.vary {
+		a = redactedAxis(a)
+		needsConfig := a.Flag == sweep.Configurations || flags.Lookup(a.Flag) != nil
+		if a.OfTest || !needsConfig {
+			axes = append(axes, a)
+			continue
+		}
+
+		if merged < 0 {
+			merged = len(axes)
+			axes = append(axes, sweep.Axis{Flag: sweep.Configurations, Values: []string{""}})
+		}
+		axes[merged].Values = combined(axes[merged].Values, a)
+	}
+
+	repeated := append([]string{"bench"}, c.arguments(args, settings, axes, nil)...)
+	return vet.WithBin(repeated, dir, c.options.Workload, c.commonNodeArgs())
+}
+
+// combined returns every combination of one of the configurations with a value of the axis.
+func combined(configurations []string, a sweep.Axis) (all []string) {
+	for _, configuration := range configurations {
+		for _, value := range a.Values {
+			words := append(strings.Fields(configuration), cmdline.AxisArguments(a, value)...)
+			all = append(all, strings.Join(words, " "))
+		}
+	}
+	return all
+}
