@@ -615,7 +615,13 @@ func (c *Command) tellFirstRow() {
 		return
 	}
 	p := c.all.At(best)
-	args := cmdline.Repeat(p.Options, redact.Args(cmdline.LastOfEach(p.NodeArgs)))
+	nodeArgs := p.NodeArgs
+	of, _ := c.program.Services.Named(p.Options.Workload)
+	if p.Options.Bin == "" && of.Builtin { // Another program's flag may collect all its values.
+		nodeArgs = cmdline.LastOfEach(nodeArgs)
+	}
+
+	args := cmdline.Repeat(p.Options, redact.Args(nodeArgs))
 	if c.engine == engine.NameMaelstrom { // It has no seeds.
 		args = slices.DeleteFunc(slices.Delete(args, 2, 4), func(arg string) bool { return arg == "--same-world" })
 	}
