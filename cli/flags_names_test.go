@@ -168,6 +168,14 @@ func TestEveryFlagNameOfEddyIsTheProgramsInVary(t *testing.T) {
 	}
 }
 
+func TestCommandWithBinKeepsTheProgramsFlagsAwayFromTheTest(t *testing.T) {
+	t.Parallel()
+	line := "bench" + briefEcho + "--seeds 1 --vary trace=6,7 --vary latency=6,7 --"
+	got, _ := namedFlags{"trace", "latency"}.run(t, t.TempDir(), line)
+	eddytest.ExpectMatches(t, got, `--config '--trace=6 --latency=6' --config '--trace=6 --latency=7' `+
+		`--config '--trace=7 --latency=6' --config '--trace=7 --latency=7' --bin `)
+}
+
 func TestClusterNeedsEddysFlagForTheID(t *testing.T) {
 	t.Parallel()
 	got, status := namedFlags{"id"}.run(t, t.TempDir(), "serve echo --cluster demo --nodes n1")
@@ -185,14 +193,14 @@ func TestVaryWithBinSaysThatItVariesTheTestsFlag(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	const note = `Varying the test's --topology\. If the program has such a flag too, vary it with --config '--topology `
+	const note = `Varying the test's --topology\. If the program has such a flag too, give each of its values as in --config --topology=`
 	bench := func(axis string) string {
 		line := "bench --engine builtin --seeds 1" + briefEcho + axis + " --bin " + self + " -- serve echo"
 		got, _ := namedFlags{"topology"}.run(t, t.TempDir(), line)
 		return got
 	}
-	eddytest.ExpectMatches(t, bench("--vary topology=line,total"), note+`line'`, `rank`)
-	eddytest.ExpectMatches(t, bench("--vary topology=line,star"), `--vary topology=star: `, note+`star'`)
+	eddytest.ExpectMatches(t, bench("--vary topology=line,total"), note+`line`, `rank`)
+	eddytest.ExpectMatches(t, bench("--vary topology=line,star"), `--vary topology=star: `, note+`star`)
 	eddytest.ExpectNone(t, bench("--vary-test topology=line,total"), `Varying`)
-	eddytest.ExpectMatches(t, bench("--vary seed=1,2"), `use --config '--seed 1'`)
+	eddytest.ExpectMatches(t, bench("--vary seed=1,2"), `use --config '--seed=1'`)
 }

@@ -55,6 +55,7 @@ func TestAsWebAssembly(t *testing.T) {
 		{"pauses and actors", TestPausesAreNotTheTimeOfActors, true},
 		{"states", TestStatesOfAProgramCanBeInspected, true},
 		{"report", TestReportSaysWhatTheActorsOfAProgramDid, false},
+		{"endless service", TestServiceOfAProgramThatNeverReturnsIsNamed, true},
 		{"shards", TestShardsRankAlikeBuiltInAndAsAProgram, false},
 		{"identical runs", TestTracedRunsOfAProgramAreIdentical, false},
 		{"settings", TestActorSettingsOfAProgramAreChecked, false},
@@ -323,6 +324,13 @@ func TestReportSaysWhatTheActorsOfAProgramDid(t *testing.T) {
 	eddytest.ExpectMatches(t, eddy(0, run+"--seeds 2 -- panicking"), `panicked, restarted or rejected messages in 2 of 2 seeds`)
 	eddytest.ExpectMatches(t, eddy(0, "sim g-set --bin BIN --node-count 1 --time-limit 1 --recovery 1s --rate 500 --concurrency 16 --seed 1 --quiet "+
 		"--actor set:service-time=5ms,mailbox=1,overflow=reject -- set"), `What the actors did Full mailboxes rejected or dropped [\d,]+ messages: \d+ in set/`)
+}
+
+func TestServiceOfAProgramThatNeverReturnsIsNamed(t *testing.T) {
+	t.Parallel()
+	text := ownShell(t)(2, "sim echo --bin BIN --node-count 1 --time-limit 1 --seed 1 --quiet -- endless")
+	eddytest.ExpectMatches(t, text, `the service has not returned \(error: select \(no cases\) at \S*services.go:\d+`)
+	eddytest.ExpectNone(t, text, `/proc/`)
 }
 
 func TestPrintedCommandsOfAProgramKeepTheTrace(t *testing.T) {

@@ -31,7 +31,7 @@ func (in *ingress) watchService() (returned func()) {
 	}
 
 	isReplay := in.instruments == nil
-	if isReplay || hosted.Active { // The simulator reads the stacks of a hosted program itself.
+	if isReplay {
 		return func() {}
 	}
 
@@ -43,14 +43,17 @@ func (in *ingress) watchService() (returned func()) {
 
 // logSlowService logs the position of the service that the goroutine with the given number is running.
 func logSlowService(log *zap.Logger, number uint64) {
+	if !hosted.Active && goroutine.Debugged() { // In the simulator, a debugger also stops the clock.
+		return
+	}
+
 	all := goroutine.All()
 	i := slices.IndexFunc(all, func(s goroutine.Stack) bool { return s.Number == number })
-	if i < 0 || goroutine.Debugged() {
+	if i < 0 {
 		return
 	}
 
 	position := goroutine.At(goroutine.Origin(all[i].Frames()))
-	err := fmt.Errorf("it has run for %v (%s%s), and the node handles no message until it returns",
-		serviceTimeout, all[i].State, position)
+	err := fmt.Errorf("%s%s after %v; for a loop, use actor.SpawnTicker or task.Spawn", all[i].State, position, serviceTimeout)
 	log.Error("the service has not returned", nodelog.Error(err))
 }

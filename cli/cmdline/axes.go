@@ -147,11 +147,11 @@ func PlaceAxes(services Services, workloads workload.Workloads, of *testbench.Op
 			}
 			return nil, fmt.Errorf("--vary-test %s: not a test flag that can be varied%s", a.Flag, hint)
 		case of.Bin != "" && slices.Contains(notVaried, a.Flag):
-			return nil, fmt.Errorf("--vary %s: the test's flag of this name cannot be varied. To set the flag --%[1]s of %s, use --config '--%[1]s %[3]s'",
+			return nil, fmt.Errorf("--vary %s: the test's flag of this name cannot be varied. To set the flag --%[1]s of %s, use --config '--%[1]s=%[3]s'",
 				a.Flag, of.Bin, a.Values[0])
 		case of.Bin != "": // Assume that it is one of the program's flags.
 			if near := suggest.Misspelt(a.Flag, FlagNames(Without(test, notVaried))); near != "" {
-				return nil, fmt.Errorf("--vary %s: did you mean the test flag %s? To set the strategy flag --%s of %s, use --config '--%s %s'", a.Flag, near, a.Flag, of.Bin, a.Flag, a.Values[0])
+				return nil, fmt.Errorf("--vary %s: did you mean the test flag %s? To set the strategy flag --%s of %s, use --config '--%s=%s'", a.Flag, near, a.Flag, of.Bin, a.Flag, a.Values[0])
 			}
 		default:
 			return nil, fmt.Errorf("--vary %s: neither a strategy flag of %s nor a test flag that can be varied; the strategy flags are %s",

@@ -1,10 +1,12 @@
 package sim
 
 import (
+	"strings"
 	"time"
 
 	"eddy/actor/internal/kernel"
 	"eddy/internal/actorkit/goroutine"
+	"eddy/internal/actorkit/modpath"
 )
 
 // Guard calls run in another goroutine. It returns nil when run has returned, or describes a handler that does not.
@@ -81,6 +83,7 @@ func describeBlocked(s kernel.StepInProgress, stack goroutine.Stack) *kernel.Blo
 	e := kernel.BlockedIn(s.Describe(), stack)
 	if s.Parcel.Signal == serviceSignal {
 		e.Path = ""
+		e.Stack, _, _ = strings.Cut(e.Stack, "\n"+modpath.Node+".(*ingress).") // The node's own frames follow the service.
 	}
 	if !stack.Computing() && s.Parcel.Message != nil { // A running handler could be modifying the message.
 		e.Contents = s.Parcel.Brief()

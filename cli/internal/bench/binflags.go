@@ -9,6 +9,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/vet"
+	"eddy/internal/text/suggest"
 	"eddy/testbench/many/sweep"
 )
 
@@ -26,19 +27,20 @@ func ownerNote(axes []sweep.Axis) string {
 		names = append(names, "--"+a.Flag)
 	}
 
-	example := cmdline.Shell([]string{"--config", "--" + axes[0].Flag + " " + axes[0].Values[0]})
-	return fmt.Sprintf("Varying the test's %s. If the program has such a flag too, vary it with %s, and so on.",
+	example := cmdline.Shell([]string{"--config", "--" + axes[0].Flag + "=" + axes[0].Values[0]})
+	return fmt.Sprintf("Varying the test's %s. If the program has such a flag too, give each of its values as in %s.",
 		strings.Join(names, " and "), example)
 }
 
 // withBin returns the arguments that repeat the sweep with the package in dir as its --bin. The service's flags that
-// --vary would then give to the test become one axis of configurations.
+// --vary would then give to the test, or reject as misspelt, become one axis of configurations.
 func (c *Command) withBin(flags *pflag.FlagSet, args, settings []string, dir string) []string {
 	var axes []sweep.Axis
 	merged := -1 // the index of the configurations in axes
 	for _, a := range c.vary {
 		a = redactedAxis(a)
-		needsConfig := a.Flag == sweep.Configurations || flags.Lookup(a.Flag) != nil
+		resemblesTestFlag := flags.Lookup(a.Flag) != nil || suggest.Misspelt(a.Flag, cmdline.FlagNames(flags)) != ""
+		needsConfig := a.Flag == sweep.Configurations || resemblesTestFlag
 		if a.OfTest || !needsConfig {
 			axes = append(axes, a)
 			continue

@@ -4,10 +4,8 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"eddy/actor"
@@ -18,6 +16,7 @@ import (
 	"eddy/testbench/engine/internal/limit"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/goroutines"
+	"eddy/testbench/internal/withheld"
 	"eddy/workload/report"
 )
 
@@ -470,8 +469,7 @@ func (c *Cluster) findings(run *testbench.Run) {
 	run.Warnings = append(run.Warnings, c.clockWarnings(run.Problems)...)
 	run.Warnings = append(run.Warnings, c.missedPauses()...)
 	if len(c.withheld) > 0 {
-		text := fmt.Sprintf("The program reads %s, but the simulator withholds your environment variables, so that runs "+
-			"are reproducible. Pass such a setting as a flag, after --.", "$"+strings.Join(c.withheld, ", $"))
+		text := withheld.Warning(c.withheld)
 		run.Ineffective = append(run.Ineffective, text)
 		run.Warnings = append(run.Warnings, text)
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"eddy/testbench"
+	"eddy/testbench/internal/withheld"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -25,6 +26,18 @@ func TestEveryRowShowsTheWarningsOfItsRun(t *testing.T) {
 		if !strings.Contains(row.Line, warning) || !slices.Contains(row.Warnings, warning) {
 			t.Errorf("%+v: the row is %+v", c, row)
 		}
+	}
+}
+
+func TestFailedRowShowsAWithheldVariableButNoUntestedFault(t *testing.T) {
+	untested := []string{"No partition happened.", withheld.Warning([]string{"INTERVAL"})}
+	out := testbench.Outcome{
+		Results: checker.Results{Valid: checker.Invalid}, Meta: report.Meta{Warnings: untested}, Untested: untested,
+	}
+
+	row := Of(workload.Challenge{Number: "1"}, "echo", &out)
+	if strings.Count(row.Line, "$INTERVAL") != 1 || strings.Contains(row.Line, "partition") {
+		t.Errorf("the row is\n%s", row.Line)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"eddy/internal/setting"
 	"eddy/testbench"
 	"eddy/testbench/internal/margin"
+	"eddy/testbench/internal/withheld"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -155,8 +156,10 @@ func (r *Row) details(findings []string, evidence string) (notes []note) {
 	}
 	add("replies", r.Errors...)
 	add("warning", slices.DeleteFunc(slices.Clone(r.Warnings), func(text string) bool { return slices.Contains(r.Untested, text) })...)
-	if r.Status == 0 { // What a run has not tested does not explain its failure.
-		add("warning", r.Untested...)
+	for _, text := range r.Untested {
+		if r.Status == 0 || withheld.IsWarning(text) { // An untested fault does not explain a failure, but a variable may.
+			add("warning", text)
+		}
 	}
 	if len(notes)+len(findings) == 0 && r.Status == 0 {
 		return nil

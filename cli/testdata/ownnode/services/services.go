@@ -24,6 +24,7 @@ var Named = map[string]node.Service{
 	"fixed":    echo(func(int) {}, actor.Fixed(actor.Shards(2), "its data is stored by shard")),
 	"limited":  echo(func(int) { debug.SetMemoryLimit(1) }),
 	"sleeping": echo(func(int) { time.Sleep(5 * time.Millisecond) }),
+	"endless":  func(*node.Node) error { select {} },
 	"polling": echo(func(handled int) {
 		for start := time.Now(); handled == 1 && time.Since(start) < 10*time.Microsecond; {
 			log.Print("still waiting")
