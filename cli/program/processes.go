@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/nodeflags"
 	"eddy/internal/disk"
 	"eddy/testbench"
 	"eddy/testbench/engine/wasi"
@@ -25,7 +26,20 @@ func (p *Program) ServeItself(o *testbench.Options, flags []string) (nodes cmdli
 
 	o.Bin = self
 	o.Args = append([]string{"serve", o.Workload}, flags...)
+	if nodes.Data != "" && p.declaresData(o.Workload) { // On Windows, Maelstrom runs the nodes in another directory.
+		nodes.Data, err = filepath.Abs(nodes.Data)
+		if err != nil {
+			return nodes, err
+		}
+		o.Args = append(o.Args, "--data", nodes.Data)
+	}
 	return nodes, CheckUnused(nodes.Data)
+}
+
+// declaresData reports whether the flag --data of a service is Eddy's own. Another flag of that name may not be a path.
+func (p *Program) declaresData(workload string) bool {
+	strategy, err := p.Services.Strategy(workload)
+	return err == nil && nodeflags.OfEddy(strategy.Set).Lookup("data") != nil
 }
 
 // CheckUnused returns an error if the data directory already contains journals, because the checker would report the

@@ -122,17 +122,39 @@ func TestDeclareUndoesADefaultThatBuildHasDerived(t *testing.T) {
 func TestServicesThatShareFlagsDoNotGetEachOthersValues(t *testing.T) {
 	set := pflag.NewFlagSet("", pflag.ContinueOnError)
 	size := set.Int("size", 1, "")
-	set.Func("hidden", "", func(string) error { return nil })
+	set.Var(listValue(new([]string)), "list", "")
 	declare := func(f *pflag.FlagSet) { f.AddFlagSet(set) }
 	first, second := serviceOf(declare, nil), serviceOf(declare, nil)
 
-	mustLoad(t, first, "--size 2 --hidden x")
+	mustLoad(t, first, "--size 2 --list x")
 	err := errorOf(mustLoad(t, second, ""))
 	if *size != 1 {
 		t.Errorf("the second service has --size %d, want 1", *size)
 	}
-	if err == nil || !strings.HasPrefix(err.Error(), "--hidden ") {
-		t.Errorf("the second service gets %v, want an error that names --hidden", err)
+	if err == nil || !strings.HasPrefix(err.Error(), "--list ") {
+		t.Errorf("the second service gets %v, want an error that names --list", err)
+	}
+}
+
+// closures is a flag value whose variable only its functions can reach.
+type closures struct {
+	set  func(string)
+	show func() string
+}
+
+func (c closures) String() string { return c.show() }
+func (c closures) Type() string   { return "list" }
+
+func (c closures) Set(text string) error {
+	c.set(text)
+	return nil
+}
+
+// listValue returns a flag value that appends to a list, and so cannot return to its default.
+func listValue(list *[]string) pflag.Value {
+	return &closures{
+		set:  func(text string) { *list = append(*list, text) },
+		show: func() string { return strings.Join(*list, ",") },
 	}
 }
 
