@@ -120,6 +120,7 @@ func expectResultsOfLocalVariables(t *testing.T, commands []flagCommand) {
 
 func TestFlagThatHidesItsValueGetsAWarningIfRunsDiffer(t *testing.T) {
 	t.Parallel()
+	testscale.CheckOnly(t) // It takes seconds.
 	const (
 		bench   = "bench" + smallCluster + "--seeds 2 "
 		warning = `(?m)^warning: Eddy cannot reset --interval between runs.*or run the nodes with --bin\.\n`
@@ -311,6 +312,7 @@ func TestWorkGivesEachRunItsSeedsTogether(t *testing.T) {
 
 // Each change of the flags waits for all runs in flight, so the number of builds measures how much parallelism is lost.
 func TestBenchmarkRunsTheSeedsOfARowTogether(t *testing.T) {
+	testscale.CheckOnly(t) // It takes seconds.
 	// The test is not parallel, because any other command in this process would make it build its service again.
 	builds := 0
 	s := flagForm{declare: func(f *pflag.FlagSet) (func(), func() time.Duration) {

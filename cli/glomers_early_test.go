@@ -34,6 +34,7 @@ func stuckKafka(t *testing.T, offset func() int64) *program.Program {
 
 func TestGlomersStopsAnInvalidRunEarlyAndItsCommandGivesTheSameCause(t *testing.T) {
 	t.Parallel()
+	testscale.CheckOnly(t) // It takes seconds.
 	p := stuckKafka(t, func() int64 { return 0 })
 	for _, challenge := range []string{"5a", "5b"} {
 		c := glomersCommand{program: p, engine: "sim", seed: glomersSeed, only: []string{challenge}}

@@ -15,6 +15,7 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/service"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 )
 
@@ -81,6 +82,7 @@ var shortBroadcast = []string{"node-count=3", "time-limit=2", "rate=20", "recove
 
 func TestGlomersFindsATimeoutThatIsTooTight(t *testing.T) {
 	t.Parallel()
+	testscale.CheckOnly(t) // It takes seconds.
 	for call, isTight := range map[node.Call]bool{
 		{Within: 220 * time.Millisecond}: true,
 		{Within: time.Second}:            false,
@@ -167,6 +169,7 @@ func TestGlomersReportsValuesThatASlowerNetworkLosesForGood(t *testing.T) {
 
 func TestChallengesWithEqualFlagsShareTheirRuns(t *testing.T) {
 	t.Parallel()
+	testscale.CheckOnly(t) // It takes seconds.
 	started := func(only ...string) int64 {
 		var count atomic.Int64
 		counted := func(n *node.Node) error {

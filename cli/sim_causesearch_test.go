@@ -34,6 +34,7 @@ func wrongKafka(t *testing.T, length time.Duration) sim.Simulation {
 
 func TestLargeRunIsTracedOnlyAsFarAsItsCause(t *testing.T) {
 	t.Parallel()
+	testscale.CheckOnly(t) // It takes seconds.
 	s := wrongKafka(t, 6*time.Second)
 	out := s.Record(t.TempDir(), nil)
 	whole, messages := out, filepath.Join(out.Meta.Dir, stored.MessagesFile)

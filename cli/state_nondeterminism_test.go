@@ -85,6 +85,7 @@ func TestNondeterministicFailureIsExplained(t *testing.T) {
 
 func TestNondeterministicStateGetsAWarning(t *testing.T) {
 	t.Parallel()
+	testscale.CheckOnly(t) // It takes seconds.
 	for _, c := range []struct{ habit, simulated, recorded string }{
 		{"none", "", ""},
 		{"id", "differs in keeper.kept", "differs in keeper.kept"},

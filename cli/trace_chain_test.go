@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"eddy/internal/test/eddytest"
+	"eddy/internal/test/testscale"
 	"eddy/testbench/stored"
 )
 
@@ -25,6 +26,7 @@ func chainRun(t *testing.T, mistake, flags string) string {
 
 func TestFollowingALostValueShowsTheFaultyActorWithTheDecisiveMessage(t *testing.T) {
 	t.Parallel()
+	testscale.CheckOnly(t) // It takes seconds.
 	for mistake, want := range map[string]string{
 		"ack-clears":  `ends at n\d peer-n\d\. .* "offer":\[[\d,]*VALUE\b.* peer-n\d \S+ answer \S+"acked":\[\d`,
 		"gives-up":    `ends at n\d peer-n\d\. .* peer-n\d \S+ answer \S+"failed":\[[\d,]*VALUE\b`,

@@ -27,6 +27,7 @@ const faultless = " --node-count 3 --latency 20 --rate 60 --time-limit 1 --recov
 
 func TestConclusionsAboutEddysServicesAreTrue(t *testing.T) {
 	t.Parallel()
+	testscale.CheckOnly(t) // It takes seconds.
 	for _, flags := range testscale.Cases([]string{
 		"broadcast --trace off", "broadcast --trace full", "kafka --trace off", "kafka --trace full", "g-counter --trace full",
 	}, 2) {

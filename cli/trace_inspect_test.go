@@ -21,6 +21,7 @@ import (
 	"eddy/cli/internal/slowest"
 	"eddy/cli/internal/top"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/test/testscale"
 	"eddy/testbench/explain/overview"
 	"eddy/trace"
 )
@@ -233,6 +234,7 @@ func TestToolsReadTheZapLogOfAProgramWithoutANode(t *testing.T) {
 }
 
 func TestProcessesLogMetricsAndProfilesAndLiveRunsAreCompared(t *testing.T) {
+	testscale.CheckOnly(t) // It takes seconds.
 	// Not parallel, because its nodes run in real time.
 	run := eddytest.Shell(t)
 	const test = "./my*/eddy test echo --engine builtin --node-count 1 --time-limit 3 --recovery 0s --rate 50 --quiet --trace full --profile --store "

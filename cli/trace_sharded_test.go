@@ -29,6 +29,7 @@ func shardedRun(t *testing.T, workload, mistake, flags string) (dir, report stri
 
 func TestReportAndItsCommandShowTheDecisiveMessages(t *testing.T) {
 	t.Parallel()
+	testscale.CheckOnly(t) // It takes seconds.
 	const (
 		load   = "--node-count 2 --concurrency 3n --rate 200 --time-limit 2 --recovery 1s --seed 1 --stalls off "
 		slow   = "--service-time 1ms"

@@ -39,6 +39,7 @@ func queried[Row any](t *testing.T, dir, query string) []Row {
 
 func TestPlausibleQueriesAreRightOrGetANote(t *testing.T) {
 	t.Parallel()
+	testscale.CheckOnly(t) // It takes seconds.
 	needSQLite(t)
 	const actions = "1s cut n1 n0,n2; 2s heal; 3s kill n2; 3.5s restart n2; 4s pause n0,n1; 5.5s resume n0,n1"
 	runs := make(map[string]string)
@@ -90,6 +91,7 @@ func TestPlausibleQueriesAreRightOrGetANote(t *testing.T) {
 
 func TestDatabaseHasEveryColumnAndAgreesWithQueries(t *testing.T) {
 	t.Parallel()
+	testscale.CheckOnly(t) // It takes seconds.
 	needSQLite(t)
 	_, dir := scriptedRun(t, "kafka --trace full", "1s cut n1 n0,n2; 2s heal")
 	file := filepath.Join(t.TempDir(), "-run.db")

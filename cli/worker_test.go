@@ -155,6 +155,7 @@ func TestWorkerFetchesProgramsByTheirHash(t *testing.T) {
 
 func TestWrongFlagsOfRemoteSweepsAreExplained(t *testing.T) {
 	t.Parallel()
+	testscale.CheckOnly(t) // It takes seconds.
 	for line, want := range map[string]string{
 		"sim broadcast --on nats://127.0.0.1:1 --seed 1":                            "--on requires --seeds",
 		"sim broadcast --seeds 2 --nats-token x":                                    "needs --on",

@@ -161,6 +161,7 @@ func (l *loopback) Write(p []byte) (int, error) {
 }
 
 func TestLiveRunsReplayIdentically(t *testing.T) {
+	testscale.CheckOnly(t) // It takes seconds.
 	const requests = 20
 	service := serving(func(t *task.Task, sum actor.Ref[add], n int) (int, error) {
 		sum.Send(add{n: t.Rand().IntN(100)})

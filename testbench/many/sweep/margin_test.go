@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"eddy/internal/test/testscale"
 )
 
 // challenged returns a simulated sweep of a challenge that allows 30 messages and a maximum latency of 600 ms.
@@ -68,6 +70,7 @@ func TestProcessesMissedTargetsAndMessagesAreNeverNarrow(t *testing.T) {
 }
 
 func TestASearchKeepsTheBestRowWithAMargin(t *testing.T) {
+	testscale.CheckOnly(t) // It takes seconds.
 	for first := uint64(1); first < 1000; first += 100 {
 		for _, goal := range []string{"median < 300ms", "median < 270ms", "median < 500ms", "max < 900ms"} {
 			s := simulated(t, first, "messages-per-op, "+goal, 5000)
