@@ -3,35 +3,20 @@
 package durability
 
 import (
-	"slices"
 	"testing"
 	"time"
-
-	"eddy/actor/node"
-	"eddy/cli/builtin"
 )
-
-// leaderlessKafka returns the row of that strategy with a disk, and its service.
-func leaderlessKafka(t *testing.T) (row, node.Service) {
-	t.Helper()
-	line := table[slices.IndexFunc(table, func(r row) bool {
-		return r.service == "kafka" && row{flags: r.flags}.name() == "leaderless"
-	})]
-	variants := line.variants()
-	r := variants[len(variants)-1]
-	return r, r.build(t, builtin.Kafka())
-}
 
 // This seed once had a node reject its own journal; see the next test.
 func TestKafkaAcceptsItsOwnJournalWithSmallLimits(t *testing.T) {
-	r, built := leaderlessKafka(t)
+	r, built := kafkaRow(t, "leaderless", disk)
 	trySmallLimits(t, r, built, 8470002)
 }
 
 // A client's write can become durable before the record that names its incarnation. The successor must count that write
 // when it seals the incarnation, or a later start takes the journal for one with writes that were rolled back.
 func TestKafkaAcceptsAJournalWhoseWriteOvertookItsHistory(t *testing.T) {
-	r, built := leaderlessKafka(t)
+	r, built := kafkaRow(t, "leaderless", disk)
 	c := newCluster(t, 1, r, built)
 	b := &burst{cluster: c, load: loads[r.service]}
 	c.Run(time.Second)

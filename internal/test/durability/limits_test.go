@@ -47,6 +47,30 @@ func eachSeed(t *testing.T, sample uint64, test func(t *testing.T, r row, built 
 // stalled, full or failing. Afterwards every acknowledged write must exist, and no write that got a definite error.
 func TestSmallLimits(t *testing.T) { eachSeed(t, testscale.Size(1, 1, 4, 12), trySmallLimits) }
 
+// With these seeds, the queue of a link is smaller than a transfer's usual backlog. The transfer must not overflow it
+// again and again.
+func TestKafkaTransferFitsIntoASmallQueue(t *testing.T) {
+	t.Run("entries", func(t *testing.T) {
+		r, built := kafkaRow(t, "owner", memory)
+		trySmallLimits(t, r, built, 9320108)
+	})
+	t.Run("commits", func(t *testing.T) {
+		r, built := kafkaRow(t, "leaderless,acks,all", disk)
+		trySmallLimits(t, r, built, 9320201)
+	})
+}
+
+// kafkaRow returns the named line of the table with the given storage, which is memory or disk, and its service.
+func kafkaRow(t *testing.T, name string, storage trait) (row, node.Service) {
+	t.Helper()
+	rows := rowsOf("kafka")
+	r := rows[slices.IndexFunc(rows, func(r row) bool {
+		flags := strings.TrimSuffix(r.flags, " --data simulated")
+		return r.has(storage) && row{flags: flags}.name() == name
+	})]
+	return r, r.build(t, builtin.Kafka())
+}
+
 func trySmallLimits(t *testing.T, r row, built node.Service, seed uint64) {
 	t.Log(limits.Shrink(t, seed))
 	random := rand.New(rand.NewPCG(seed, 2))

@@ -6,7 +6,6 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
-	"eddy/internal/limits"
 	cluster "eddy/internal/peer/peers"
 	"eddy/kafka/internal/exchange"
 	"eddy/kafka/internal/mailbox"
@@ -139,8 +138,7 @@ func (r *Strategy) transfer(c *mailbox.Context, peer int) {
 	}
 
 	l := r.replica.logs.getOrCreate(next.key)
-	limit := msglog.Budget{Count: math.MaxInt, Bytes: limits.KafkaPartBytes.Get()}
-	r.replica.read(c, l, next.from, math.MaxInt64, limit, func(entries []msglog.Entry, err error) {
+	r.replica.read(c, l, next.from, math.MaxInt64, next.budget(), func(entries []msglog.Entry, err error) {
 		if err != nil {
 			r.node.Log().Warn("cannot read entries for a peer; retrying", zap.String("key", next.key), zap.Error(err))
 			next.abandon()

@@ -245,8 +245,7 @@ func (r *replication) nextPart(peer int) (next transferPart, ok bool) {
 	}
 
 	for len(t.keys) > 0 || len(t.commits) > 0 {
-		items, bytes := r.links.Backlog(peer)
-		if items > limits.KafkaBacklogItems.Get() || bytes > limits.KafkaBacklogBytes.Get() {
+		if pausesTransfer(r.links.Backlog(peer)) {
 			return transferPart{}, false
 		}
 		if len(t.keys) > 0 {
@@ -259,6 +258,22 @@ func (r *replication) nextPart(peer int) (next transferPart, ok bool) {
 
 	r.endTransfer(p)
 	return r.nextPart(peer) // A hand-over may have waited for this transfer.
+}
+
+// pausesTransfer reports whether a link has too many unacknowledged items for the next part of a transfer. The backlog
+// and that part must fit into the link's queue, because an overflow starts the same transfer again.
+func pausesTransfer(items, bytes int) bool {
+	itemsMax := min(limits.KafkaBacklogItems.Get(), limits.KafkaQueueItems.Get()/4)
+	bytesMax := min(limits.KafkaBacklogBytes.Get(), limits.KafkaQueueBytes.Get()/2)
+	return items > itemsMax || bytes > bytesMax
+}
+
+// budget returns the limit for reading a part. The key counts too, because every item repeats it.
+func (p transferPart) budget() msglog.Budget {
+	const syntaxBytes = len(`{"t":"e","o":,"k":"","v":}`)
+	bytesMax := limits.KafkaQueueBytes.Get() / 4
+	count := min(limits.KafkaQueueItems.Get()/4, bytesMax/(len(p.key)+syntaxBytes))
+	return msglog.Budget{Count: max(count, 1), Bytes: min(limits.KafkaPartBytes.Get(), bytesMax)}
 }
 
 // endTransfer sends the items that follow the entries and commits of a transfer, and starts another one if the peer
