@@ -51,7 +51,7 @@ var edits = []edit{
 	{"syscall/zsyscall_linux_GOARCH.go", "func read(fd int, p []byte) (n int, err error) {\n", "func read(fd int, p []byte) (n int, err error) {\n\thostAwait(fd, pollIn)\n"},
 	{"syscall/syscall_linux.go", "func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n", "func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n\tif done, r, err := hostFileCall(trap, a1, a2, a3, 0, 0, 0); done {\n\t\treturn r, 0, err\n\t}\n"},
 	{"syscall/syscall_linux.go", "func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n", "func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n\tif done, r, err := hostFileCall(trap, a1, a2, a3, a4, a5, a6); done {\n\t\treturn r, 0, err\n\t}\n"},
-	// The simulator warns of a variable that the program misses, if the user has set it.
+	// The program reports each read of a missing environment variable. The simulator warns if the user has set it.
 	{"syscall/env_unix.go", "\tif !ok {\n\t\treturn \"\", false\n", "\tif !ok {\n\t\thostReports(\"variable\", key)\n\t\treturn \"\", false\n"},
 	// A process has the same ID in every run.
 	{"syscall/zsyscall_linux_GOARCH.go", "func Getpid() (pid int) {\n", "func Getpid() (pid int) {\n\treturn hostPid()\n}\n\nfunc kernelPid() (pid int) {\n"},

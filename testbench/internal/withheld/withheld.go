@@ -1,4 +1,4 @@
-// Package withheld words the warning about environment variables that a simulated program reads, but does not get.
+// Package withheld formats the warning about environment variables that a simulated program reads, but does not get.
 package withheld
 
 import "strings"
