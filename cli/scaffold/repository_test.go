@@ -89,7 +89,7 @@ func TestProjectOfARepositoryBuildsOnAnotherMachine(t *testing.T) {
 	r, parent := reader{path: os.Getenv("PATH")}, t.TempDir()
 	checkout := publish(t, r)
 	// The other modules come from this machine's cache, as far as it has them.
-	settings := strings.Fields(r.run(t, parent, "go env GOMODCACHE GOPROXY"))
+	settings := strings.Split(r.run(t, parent, "go env GOMODCACHE GOPROXY"), "\n")
 	t.Setenv("GOPROXY", "file://"+settings[0]+"/cache/download,"+settings[1])
 	t.Setenv("GOSUMDB", "off")
 	t.Setenv("GOFLAGS", "-modcacherw -trimpath -buildvcs=false")
@@ -134,7 +134,7 @@ func TestProjectOfARepositoryBuildsOnAnotherMachine(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, commands, _ := strings.Cut(string(help), "To change a project")
-	local, fill := filepath.Join(parent, "local"), strings.NewReplacer("REPO", testRepository, "COMMIT", "HEAD", "DIR", `"$CHECKOUT"`)
+	local, fill := filepath.Join(parent, "local"), strings.NewReplacer("REPO", testRepository, "COMMIT", "HEAD", "DIR", "$CHECKOUT")
 	for line := range strings.Lines(strings.ReplaceAll(commands, "\\\n", "")) {
 		if strings.HasPrefix(line, "  go work init") {
 			r.run(t, local, "cmp go.sum ../pinned/go.sum")

@@ -49,7 +49,7 @@ type Project struct {
 type Source struct {
 	Module   string // the path of Eddy's module
 	Version  string // the release version, or empty
-	Checkout string // the module's directory if there is no release; empty if it is unknown
+	Checkout string // the module's directory, or empty if it is unknown; a project uses it if there is no release
 	Command  string // the shell command that runs eddy
 	Setup    string // a shell command that must run before Command works; may be empty
 
@@ -152,7 +152,8 @@ func Write(p Project) (Writing, error) {
 	}
 	if page.Repository != "" {
 		if _, err := p.Eddy.repository.runGo(p.Dir, "mod", "tidy"); err != nil {
-			return Writing{}, fmt.Errorf("%w\nThe project has been written, except for go.sum: fix this, and run go mod tidy in %s", err, p.Dir)
+			return Writing{}, fmt.Errorf("%w\nThe project has been written, except for go.sum: fix this, and run %s",
+				err, cmdline.Shell([]string{"go", "-C", p.Dir, "mod", "tidy"}))
 		}
 		done.Files = append(done.Files, "go.sum")
 	}
@@ -257,20 +258,20 @@ func newPage(p Project) (*page, error) {
 const goOfReleases = "1.26.0"
 
 // requireEddy sets up the node's dependency on Eddy. With a checkout, the node builds in a workspace and so uses the
-// checkout's requirements and checksums. With a release or a repository, go mod tidy adds them.
+// checkout's requirements and checksums. With a release or a repository, go mod tidy adds them. Eddyvet is a module of
+// its own, which a download of Eddy does not contain, so go.mod then names it as a tool.
 func (s *page) requireEddy() error {
 	if s.repository != nil || s.Version != "" {
 		s.Files = slices.DeleteFunc(s.Files, func(f File) bool { return f.To == "go.work" })
+		s.BuildVet = "go build -o eddyvet " + s.Source.Module + "/cmd/eddyvet"
 	}
 	if r := s.repository; r != nil {
 		mod, commit, err := r.fetch(s.Source.Module)
 		s.Repository, s.Commit, s.GoVersion = r.Path, commit, cmp.Or(directive(mod, "go"), goOfReleases)
-		s.BuildVet = "go build -o eddyvet " + s.Source.Module + "/cmd/eddyvet"
 		return err
 	}
 	if s.Version != "" {
 		s.GoVersion = goOfReleases
-		s.BuildVet = `GOBIN="$PWD" go install ` + s.Source.Module + "/cmd/eddyvet@" + s.Version
 		return nil
 	}
 	if s.Checkout == "" {
@@ -285,7 +286,7 @@ func (s *page) requireEddy() error {
 		return fmt.Errorf("%s: the go directive is missing", filepath.Join(s.Checkout, "go.mod"))
 	}
 	s.BuildVet = "go build -C " + cmdline.Shell([]string{filepath.Join(s.Checkout, "cmd", "eddyvet")}) + ` -o "$PWD/eddyvet" .`
-	if strings.ContainsAny(s.Checkout, " \t'`,()[]{}") || strings.Contains(s.Checkout, "//") {
+	if strings.ContainsAny(s.Checkout, " \t\"'`,()[]{}") || strings.Contains(s.Checkout, "//") {
 		s.Checkout = strconv.Quote(s.Checkout) // go.mod requires such paths to be quoted.
 	}
 	return nil

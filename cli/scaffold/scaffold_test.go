@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/actorkit/modpath"
 	"eddy/workload/builtin"
 )
 
@@ -22,7 +23,7 @@ func everyProject(f func(lang, workload string)) {
 }
 
 // here describes where these tests find Eddy.
-var here = Source{Module: "eddy", Checkout: "../..", Command: "eddy"}
+var here = Source{Module: modpath.Module, Checkout: "../..", Command: "eddy"}
 
 func TestREADMENamesGlomersIfTheWorkloadHasAChallenge(t *testing.T) {
 	all := builtin.Workloads()
@@ -153,7 +154,7 @@ func TestLibraryIsTheOneOfEddy(t *testing.T) {
 	}
 }
 
-// For a release, go.mod requires that release, and go mod tidy adds the other requirements.
+// For a release, go.mod requires that release of Eddy and of eddyvet, and go mod tidy adds the other requirements.
 func TestNodeOfAReleaseNamesIt(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "node")
 	released := Source{Module: "example.org/eddy", Version: "v1.2.3", Command: "eddy"}
@@ -162,9 +163,9 @@ func TestNodeOfAReleaseNamesIt(t *testing.T) {
 		t.Fatal(written.Files, err)
 	}
 	for name, wants := range map[string][]string{
-		"go.mod":    {"require example.org/eddy v1.2.3"},
+		"go.mod":    {"example.org/eddy v1.2.3", "example.org/eddy/cmd/eddyvet v1.2.3", "tool example.org/eddy/cmd/eddyvet"},
 		"main.go":   {`"example.org/eddy/cli"`},
-		"README.md": {"go mod tidy\ngo build -o node ."},
+		"README.md": {"go mod tidy\ngo build -o node .", "go build -o eddyvet example.org/eddy/cmd/eddyvet"},
 	} {
 		text, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil {

@@ -5,41 +5,51 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"reflect"
 	"runtime"
 	"runtime/debug"
 	"strings"
 
 	"eddy/cli/cmdline"
+	"eddy/internal/actorkit/modpath"
 )
 
 // FindSource determines where a new node finds Eddy. In order of preference, it uses the given checkout or address of a
 // repository, the release that this program was built from, the checkout that it was built from, or the source in the
 // release archive. An address may end with @REVISION.
 func FindSource(given string) (s Source, err error) {
-	s.Module = strings.TrimSuffix(reflect.TypeFor[Source]().PkgPath(), "/cli/scaffold")
+	s.Module = modpath.Module
 	if _, err := os.Stat(given); err != nil {
 		if s.repository, err = parseRepository(given); err != nil {
 			return s, err
 		}
 	}
-	switch _, file, _, ok := runtime.Caller(0); {
+
+	switch {
 	case s.repository != nil:
 	case given != "":
 		if s.Checkout, err = checkout(given, s.Module); err != nil {
 			return s, err
 		}
-	case released(s.Module) != "":
-		s.Version = released(s.Module)
-	case ok:
-		for _, dir := range []string{filepath.Dir(filepath.Dir(filepath.Dir(file))), archived()} {
-			if s.Checkout == "" && holdsModule(dir, s.Module) {
-				s.Checkout = dir
-			}
-		}
+	default:
+		info, _ := debug.ReadBuildInfo()
+		s.Version = released(info, s.Module)
+		s.Checkout = ownDirectory(s.Module)
 	}
+
 	s.Command, s.Setup = callsEddy(s)
 	return s, nil
+}
+
+// ownDirectory returns the directory with the source of this program, or "" if there is none. For a downloaded version,
+// it is in the module cache.
+func ownDirectory(module string) string {
+	_, file, _, _ := runtime.Caller(0)
+	for _, dir := range []string{filepath.Dir(filepath.Dir(filepath.Dir(file))), archived()} {
+		if holdsModule(dir, module) {
+			return dir
+		}
+	}
+	return ""
 }
 
 // checkout returns the absolute path of a directory, which must hold the module.
@@ -72,15 +82,23 @@ func archived() string {
 	return filepath.Join(filepath.Dir(self), "source")
 }
 
-// released returns the release version of Eddy's module that this program was built from, or "" for a build from a
-// checkout. A module whose path does not begin with a domain has no releases.
-func released(module string) string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok || !strings.Contains(strings.Split(module, "/")[0], ".") {
+// released returns the published version of Eddy's module that a program was built from, or "" if there is none. A
+// module whose path does not begin with a domain has no published versions. The build information may be nil.
+func released(info *debug.BuildInfo, module string) string {
+	host, _, _ := strings.Cut(module, "/")
+	if info == nil || !strings.Contains(host, ".") {
 		return ""
 	}
+
 	for _, m := range append(info.Deps, &info.Main) {
-		if m.Path == module && m.Replace == nil && strings.HasPrefix(m.Version, "v") && !strings.ContainsAny(m.Version, "-+") {
+		if m.Path != module || m.Replace != nil {
+			continue
+		}
+
+		// A build in a checkout has a version too, but only the commit of a release is sure to be published.
+		isDownloaded := m.Sum != ""
+		isRelease := strings.HasPrefix(m.Version, "v") && !strings.ContainsAny(m.Version, "-+")
+		if isDownloaded || isRelease {
 			return m.Version
 		}
 	}
@@ -117,10 +135,10 @@ func callsEddy(s Source) (command, setup string) {
 		return name, ""
 	}
 	switch {
-	case s.Checkout != "" && s.Checkout != archived():
-		return "./eddy", "go build -C " + cmdline.Shell([]string{s.Checkout}) + ` -o "$PWD/eddy" ./cmd/eddy`
 	case s.Version != "":
 		return "./eddy", `GOBIN="$PWD" go install ` + s.Module + "/cmd/eddy@" + s.Version
+	case s.Checkout != "" && s.Checkout != archived():
+		return "./eddy", "go build -C " + cmdline.Shell([]string{s.Checkout}) + ` -o "$PWD/eddy" ./cmd/eddy`
 	}
 	return cmdline.Shell([]string{self}), ""
 }

@@ -2,7 +2,9 @@ package scaffold
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"testing"
 )
@@ -34,6 +36,50 @@ func TestCheckoutIsRecognisedInEveryFormOfGoMod(t *testing.T) {
 		}
 		if mod, err := os.ReadFile(filepath.Join(dir, "go.mod")); !strings.Contains(string(mod), "\ngo 1.26.1\n") {
 			t.Errorf("%q: the project's go.mod is %q, %v", text, mod, err)
+		}
+	}
+}
+
+// The module cache cannot serve as a checkout, because its copy of Eddy has no eddyvet.
+func TestEveryDownloadedVersionIsPublished(t *testing.T) {
+	const module, untagged = "example.org/eddy", "v0.1.1-0.20270104100000-0123456789ab"
+	for _, c := range []struct{ version, sum, want string }{
+		{"v0.1.0", "h1:x", "v0.1.0"},
+		{"v0.1.0-rc.1", "h1:x", "v0.1.0-rc.1"},
+		{untagged, "h1:x", untagged},
+		{"v0.1.0", "", "v0.1.0"},
+		{"v0.1.0+dirty", "", ""},
+		{untagged, "", ""},
+		{"(devel)", "", ""},
+	} {
+		info := &debug.BuildInfo{Main: debug.Module{Path: module, Version: c.version, Sum: c.sum}}
+		if got := released(info, module); got != c.want {
+			t.Errorf("version %s with the checksum %q: got %q, want %q", c.version, c.sum, got, c.want)
+		}
+	}
+}
+
+func TestProjectFindsACheckoutWithAnyName(t *testing.T) {
+	for _, name := range []string{"my course [2027]", `"eddy"`, "it's (new)"} {
+		parent := filepath.Join(t.TempDir(), name)
+		source := here
+		source.Checkout = filepath.Join(parent, "eddy")
+		if err := os.MkdirAll(source.Checkout, 0o755); err != nil {
+			t.Fatal(err)
+		}
+		mod := "module " + source.Module + "\ngo 1.26.0\n"
+		if err := os.WriteFile(filepath.Join(source.Checkout, "go.mod"), []byte(mod), 0o644); err != nil {
+			t.Fatal(err)
+		}
+
+		dir := filepath.Join(parent, "node")
+		if _, err := Write(Project{Dir: dir, Lang: "go", Workload: "echo", Eddy: source}); err != nil {
+			t.Fatal(err)
+		}
+
+		out, err := exec.Command("go", "-C", dir, "list", "-m", "-f", "{{.Dir}}", source.Module).CombinedOutput()
+		if got := strings.TrimSpace(string(out)); got != source.Checkout {
+			t.Errorf("the project finds Eddy in %q with the error %v, want %q", got, err, source.Checkout)
 		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 
 	"eddy/internal/actorkit/modpath"
 	"eddy/internal/gobuild"
+	"eddy/internal/text/shell"
 )
 
 // BuildTool returns the path of eddyvet. It prefers the version that belongs to the program's copy of Eddy: the one in
@@ -70,7 +71,8 @@ func (src *Source) buildToolIn(dir string) (string, error) {
 		Env: []string{"GOWORK=off", "GOFLAGS=-buildvcs=false", "GOOS=" + runtime.GOOS, "GOARCH=" + runtime.GOARCH},
 	}
 	if _, err := tool.download("list", "-deps", "."); err != nil {
-		return "", fmt.Errorf("the modules of eddyvet could not be downloaded; run go mod download in %s", dir)
+		remedy := shell.Join([]string{"go", "-C", dir, "mod", "download"})
+		return "", fmt.Errorf("the modules of eddyvet could not be downloaded; run %s", remedy)
 	}
 	target := gobuild.Target{Name: "for this machine", Go: tool.command, Env: tool.offline().Env, Cache: cacheDir("eddyvet"), Paths: true, Quiet: true}
 	path, err := target.Build(dir)
