@@ -5,8 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/cli/cmdline"
 	"eddy/cli/program"
 	"eddy/cli/scaffold"
+	"eddy/internal/actorkit/modpath"
 )
 
 func TestNewSaysWhatIsWrong(t *testing.T) {
@@ -17,7 +19,7 @@ func TestNewSaysWhatIsWrong(t *testing.T) {
 		{"x", "python", "kafak", "", "--workload kafak: no template for this workload; did you mean kafka? The choices are " + strings.Join(scaffold.Workloads(), ", ")},
 		{"x", "python", "lock", "", "--workload lock: no template for this workload"},
 		{"x", "go", "echo", "/no/such", "--eddy: stat /no/such: no such file or directory"},
-		{"x", "go", "echo", "scaffold", "--eddy scaffold: its go.mod does not declare the module eddy"},
+		{"x", "go", "echo", "scaffold", "--eddy scaffold: its go.mod does not declare the module " + modpath.Module},
 	} {
 		if _, err := newProject(c.dir, c.lang, c.workload, c.checkout); err == nil || !strings.HasPrefix(err.Error(), c.want) {
 			t.Errorf("%+v:\n%v", c, err)
@@ -47,10 +49,11 @@ func TestNewFindsEddysSource(t *testing.T) {
 	}
 	for _, given := range []string{"", ".."} {
 		s, err := scaffold.FindSource(given)
-		if err != nil || s.Module != "eddy" || s.Version != "" || s.Checkout != root {
+		if err != nil || s.Module != modpath.Module || s.Version != "" || s.Checkout != root {
 			t.Errorf("--eddy %q: %+v, %v", given, s, err)
 		}
-		if want := "go build -C " + root + ` -o "$PWD/eddy" ./cmd/eddy`; s.Command != "./eddy" || s.Setup != want {
+		want := "go build -C " + cmdline.Shell([]string{root}) + ` -o "$PWD/eddy" ./cmd/eddy`
+		if s.Command != "./eddy" || s.Setup != want {
 			t.Errorf("a program that is not on the PATH is called by %q after %q", s.Command, s.Setup)
 		}
 	}

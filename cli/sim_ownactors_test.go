@@ -19,6 +19,7 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/service"
 	"eddy/cli/testdata/ownnode/services"
+	"eddy/internal/actorkit/modpath"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/trace"
@@ -399,7 +400,8 @@ func TestProgramWithoutActorsSaysSoOnlyIfAsked(t *testing.T) {
 	// An older release has package node, but does not report to the simulator.
 	older := t.TempDir()
 	const program = "package main\n\nimport _ \"eddy/actor/node\"\n\nfunc main() {}\n"
-	for name, text := range map[string]string{"go.mod": "module eddy\n\ngo 1.25\n", "actor/node/node.go": "package node\n", "main.go": program} {
+	mod := "module " + modpath.Module + "\n\ngo 1.25\n"
+	for name, text := range map[string]string{"go.mod": mod, "actor/node/node.go": "package node\n", "main.go": program} {
 		if err := os.MkdirAll(filepath.Dir(filepath.Join(older, name)), 0o755); err != nil {
 			t.Fatal(err)
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/actorkit/modpath"
 	"eddy/internal/test/testscale"
 )
 
@@ -27,13 +28,13 @@ func TestImportersCompileNoMailboxOfAService(t *testing.T) {
 	testscale.CheckOnly(t) // The go command first builds the tool nm.
 	count := func(pkg string) (functions, ofMailboxes int) {
 		symbols := goOutput(t, "tool", "nm", goOutput(t, "list", "-export", "-f", "{{.Export}}", pkg))
-		return strings.Count(symbols, " T "), strings.Count(symbols, " T eddy/actor/internal/kernel.(*Cell[")
+		return strings.Count(symbols, " T "), strings.Count(symbols, " T "+modpath.Kernel+".(*Cell[")
 	}
-	if _, ofMailboxes := count("eddy/gossip"); ofMailboxes == 0 {
+	if _, ofMailboxes := count("../../gossip"); ofMailboxes == 0 {
 		t.Fatal("gossip seems to have no mailbox: this test searches for the wrong name")
 	}
 	const functionsMax = 600 // The mailboxes of gossip and kafka would add more than 1,500.
-	for _, pkg := range []string{"./testdata/importer", "eddy/cli/builtin"} {
+	for _, pkg := range []string{"./testdata/importer", "."} {
 		functions, ofMailboxes := count(pkg)
 		t.Logf("%s has %d functions", pkg, functions)
 		if ofMailboxes > 0 || functions > functionsMax {

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"eddy/internal/actorkit/modpath"
 )
 
 // goNames indexes the names in the project's Go files. Packages and types are known by their last name only, because
@@ -155,7 +157,9 @@ var (
 	mixedCaps = regexp.MustCompile(`^[A-Z]+[a-z]|^[a-z][a-z0-9]*[A-Z]`)
 	fileName  = regexp.MustCompile(`\.(go|mod|sum|work|md|txt|log|json|jsonl|edn|csv|html|svg|png|js|py|rs|wasm|db|journal|lock|original)$`)
 	// packagePath matches the argument of go doc, an import path, or the path of an internal package.
-	packagePath = regexp.MustCompile(`^go doc (?:\./|eddy/)([\w/-]+)|^eddy/([\w/-]+)$|^((?:[\w-]+/)*internal/[\w/-]+)$`)
+	packagePath = regexp.MustCompile(strings.ReplaceAll(
+		`^go doc (?:\./|MODULE/)([\w/-]+)|^MODULE/([\w/-]+)$|^((?:[\w-]+/)*internal/[\w/-]+)$`,
+		"MODULE", regexp.QuoteMeta(modpath.Module)))
 )
 
 // missing returns the Go names and packages that a page mentions and that do not exist, and the number that it checked.

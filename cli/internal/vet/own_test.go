@@ -16,7 +16,7 @@ import (
 func habits(t *testing.T, tags string) string {
 	testscale.CheckOnly(t) // It builds a program and eddyvet.
 	files := map[string]string{
-		"go.mod": "module example.org/node\ngo 1.26.0\nrequire eddy v0.0.0\nreplace eddy => EDDY\n", "go.work": "go 1.26.0\nuse (\n.\nEDDY\n)\n",
+		"go.mod": replacingModule, "go.work": "go 1.26.0\nuse (\n.\nEDDY\n)\n",
 	}
 	for _, name := range []string{"main.go", "main_test.go", "harmless.go", "misleading.go"} {
 		text, err := os.ReadFile(filepath.Join("testdata", "habits", name))

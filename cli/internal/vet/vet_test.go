@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/actorkit/modpath"
 	"eddy/internal/test/testscale"
 	"eddy/internal/vet"
 	"eddy/testbench"
@@ -33,6 +34,10 @@ func (Sleeper) Receive(_ *actor.Context[int], _ int) { time.Sleep(time.Second) }
 `
 )
 
+// replacingModule is the go.mod of a [project] that gets Eddy from this clone.
+var replacingModule = "module example.org/node\ngo 1.26.0\n" +
+	"require " + modpath.Module + " v0.0.0\nreplace " + modpath.Module + " => EDDY\n"
+
 // project writes a module with the given files, in which EDDY stands for the directory of this clone.
 func project(t *testing.T, files map[string]string) string {
 	root, err := filepath.Abs("../../..")
@@ -58,11 +63,10 @@ func strictly(bin string) sim.Simulation {
 
 func TestMistakesInAllPackagesOfAProgramAreFound(t *testing.T) {
 	testscale.CheckOnly(t) // It builds eddyvet.
-	const module = "module example.org/node\ngo 1.26.0\nrequire eddy v0.0.0\nreplace eddy => EDDY\n"
 	workspace := project(t, map[string]string{
-		"go.mod": module, "go.work": "go 1.26.0\nuse (\n.\nEDDY\n)\n", "cmd/node/main.go": mainFile, "internal/handlers/handlers.go": handlersFile,
+		"go.mod": replacingModule, "go.work": "go 1.26.0\nuse (\n.\nEDDY\n)\n", "cmd/node/main.go": mainFile, "internal/handlers/handlers.go": handlersFile,
 	})
-	replaced := project(t, map[string]string{"go.mod": module, "main.go": mainFile, "internal/handlers/handlers.go": handlersFile})
+	replaced := project(t, map[string]string{"go.mod": replacingModule, "main.go": mainFile, "internal/handlers/handlers.go": handlersFile})
 	if _, err := (&vet.Source{Dir: replaced}).Go("mod", "tidy"); err != nil {
 		t.Fatal(err)
 	}

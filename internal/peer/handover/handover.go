@@ -15,7 +15,8 @@
 // promptly, with its current state. Further requests must not cause retransmissions, which keep their own timeouts.
 package handover
 
-// Type is the type of the request with which a stopping node polls its service.
+// Type is the type of the request with which a stopping node polls its service. It is not an import path, and
+// stays the same if the module is renamed.
 const Type = "eddy/hand_over"
 
 // Status is a service's reply to a request of the type [Type].

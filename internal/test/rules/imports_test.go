@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/actorkit/modpath"
 	"eddy/internal/test/inputs"
 )
 
@@ -62,7 +63,7 @@ func TestPackagesImportOnlyLowerLayers(t *testing.T) {
 		if strings.Contains(name, "/nats-io/") && !strings.HasPrefix(path, "remote/") && !strings.HasPrefix(path, "examples/nats/") { // a module of its own
 			t.Errorf("%s imports %s, which only remote may", path, name)
 		}
-		imported, own := strings.CutPrefix(name, "eddy/")
+		imported, own := strings.CutPrefix(name, modpath.Module+"/")
 		if !own || from < 0 || pathpkg.Base(path) == "deprecated.go" { // Deprecated names may forward upward.
 			return
 		}
@@ -79,7 +80,7 @@ func TestPackagesImportOnlyLowerLayers(t *testing.T) {
 func TestFeaturesOfTheRuntimeImportOnlyTheKernel(t *testing.T) {
 	features := []string{"actor/internal/sim", "actor/internal/replay", "actor/internal/monitor"}
 	eachImport(t, func(path, name string) {
-		if slices.Contains(features, strings.TrimPrefix(name, "eddy/")) && pathpkg.Dir(path) != "actor" {
+		if slices.Contains(features, strings.TrimPrefix(name, modpath.Module+"/")) && pathpkg.Dir(path) != "actor" {
 			t.Errorf("%s imports %s, which only package actor may", path, name)
 		}
 	})
@@ -99,7 +100,7 @@ func TestOnlyTheCommandAndSimtestCheckTheSource(t *testing.T) {
 func TestTopLevelInternalIsShared(t *testing.T) {
 	users := make(map[string]map[string]bool) // by package, the top-level directories that import it
 	eachImportWithTests(t, func(path, name string) {
-		imported, _ := strings.CutPrefix(name, "eddy/")
+		imported, _ := strings.CutPrefix(name, modpath.Module+"/")
 		if !strings.HasPrefix(name, "eddy/internal/") || pathpkg.Dir(path) == imported {
 			return
 		}
@@ -128,8 +129,8 @@ func TestTopLevelInternalImportsNothingAboveNode(t *testing.T) {
 		inProduct[name] = inProduct[name] || !strings.HasPrefix(path, "internal/test/")
 	})
 	eachImport(t, func(path, name string) {
-		imported, own := strings.CutPrefix(name, "eddy/")
-		if own && strings.HasPrefix(path, "internal/") && layer(pathpkg.Dir(path)) < 0 && inProduct["eddy/"+pathpkg.Dir(path)] && layer(imported) > layer("actor/node") {
+		imported, own := strings.CutPrefix(name, modpath.Module+"/")
+		if own && strings.HasPrefix(path, "internal/") && layer(pathpkg.Dir(path)) < 0 && inProduct[modpath.Module+"/"+pathpkg.Dir(path)] && layer(imported) > layer("actor/node") {
 			t.Errorf("%s imports %s, which is above actor/node", path, name)
 		}
 	})

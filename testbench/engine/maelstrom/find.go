@@ -11,6 +11,7 @@ import (
 	"runtime"
 	"strings"
 
+	"eddy/internal/actorkit/modpath"
 	"eddy/internal/lazy"
 	"eddy/internal/prerequisites"
 	"eddy/internal/text/textfile"
@@ -101,7 +102,13 @@ func onPath() string {
 // add a second to the first build of eddy.
 func isEddy(program string) bool {
 	text, err := textfile.ReadBinary(program, textfile.ProgramBytesMax)
-	return err == nil && (bytes.Contains(text, []byte("\nmod\teddy\t")) || bytes.Contains(text, []byte("\ndep\teddy\t")))
+	if err != nil {
+		return false
+	}
+
+	isMain := bytes.Contains(text, []byte("\nmod\t"+modpath.Module+"\t"))
+	isDependency := bytes.Contains(text, []byte("\ndep\t"+modpath.Module+"\t"))
+	return isMain || isDependency
 }
 
 // find returns the executable that $MAELSTROM or the PATH leads to, or "" if there is none.
