@@ -12,7 +12,6 @@ import (
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"
-	"eddy/workload/report"
 )
 
 // New returns the kafka workload. Clients send messages to logs and poll them; sometimes a client is assigned other
@@ -31,13 +30,7 @@ func New() workload.Workload {
 			Check:   check,
 			Empty:   func() checker.WorkloadResults { return &Results{} },
 		},
-		// These challenges are lenient, because a solution may let the last commit win, so that a committed offset
-		// moves backwards.
-		Challenges: []workload.Challenge{
-			{Number: "5a", Flags: []string{"node-count=1", "concurrency=2n", "time-limit=20", "rate=1000", "official-clients=true"}, Lenient: true, Targets: []report.Target{added(report.NotOK(500))}},
-			{Number: "5b", Flags: []string{"node-count=2", "concurrency=2n", "time-limit=20", "rate=1000", "official-clients=true"}, Lenient: true, Targets: []report.Target{added(report.NotOK(500))}},
-			{Number: "5c", Flags: []string{"node-count=2", "concurrency=2n", "time-limit=20", "rate=1000", "official-clients=true"}, Lenient: true, Targets: []report.Target{added(report.NotOK(500)), added(report.ServerMessagesPerOp(0.1))}},
-		},
+		Challenges:   challenges(),
 		Final:        finalPolls,
 		FinalLimit:   10 * time.Second,
 		Uses:         []string{"key-count", "max-writes-per-key", "official-clients"},
@@ -247,10 +240,4 @@ func isOffset(value []byte) bool {
 func isOffsets(value []byte) bool {
 	good := true
 	return jsontext.EachField(value, func(_ string, offset []byte) { good = good && isOffset(offset) }) && good
-}
-
-// added marks a target as Eddy's addition to one of Fly.io's challenges, which set no numbers for kafka.
-func added(t report.Target) report.Target {
-	t.SetBy, t.AddedTo = "Eddy", "Fly.io's challenge"
-	return t
 }

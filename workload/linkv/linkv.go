@@ -16,6 +16,10 @@ import (
 	"eddy/workload/report"
 )
 
+// messagesAllowed is the allowance of the challenge's target. A leader and four followers that exchange a batch every
+// 10 ms send up to 16,000 messages in the challenge's 20 s, even if a slow machine starts far fewer operations.
+const messagesAllowed = 20_000
+
 // New returns the lin-kv workload. Like Jepsen's linearizable-register test, it divides the workers into groups with
 // two workers per node. Each group works on one key, and half of its workers only read. A group moves on to a new key
 // once a certain number of processes have used the current one, because more would make the history hard to check. An
@@ -23,6 +27,8 @@ import (
 func New() workload.Workload {
 	messages := report.ServerMessagesPerOp(4)
 	messages.SetBy = "Eddy"
+	messages.Allowance = messagesAllowed
+
 	return workload.Workload{
 		Name: "lin-kv",
 		Checker: checker.Checker{

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"math"
 	"strings"
 	"time"
 
@@ -88,12 +89,23 @@ type Target struct {
 	// SetBy names who has set the target, if it is not an official one. AddedTo names the official challenge, such as
 	// "Fly.io's challenge", if there is one that can be solved without meeting the target.
 	SetBy, AddedTo string
+	// Allowance is the number of messages or failed operations that a run may have in total, however few operations it
+	// has. A slow machine starts fewer operations, which raises a ratio whose numerator depends on time, such as the
+	// messages that are sent on a timer. It applies only to the targets of [ServerMessagesPerOp] and [NotOK].
+	Allowance int
+
+	total func(checker.Results) int // returns the numerator of the metric; nil if Allowance does not apply
 }
 
-// Met reports whether the metric was measured and is below the bound.
+// Met reports whether the metric was measured, and is below the bound or within the allowance.
 func (t Target) Met(r checker.Results) bool {
 	figure, measured := t.Measure(r)
-	return measured && figure < t.Below
+	if !measured {
+		return false
+	}
+
+	hasAllowance := t.Allowance > 0 && t.total != nil
+	return figure < t.Below || hasAllowance && t.total(r) <= t.Allowance
 }
 
 // IsLatency reports whether the target bounds a time, which pauses, stalls and a busy machine can increase. A workload
@@ -102,12 +114,21 @@ func (t Target) IsLatency() bool { return t.Unit == "ms" }
 
 // ServerMessagesPerOp returns a target for the number of messages between nodes per operation.
 func ServerMessagesPerOp(below float64) Target {
-	return Target{Name: "server messages per op", Below: below, Measure: func(r checker.Results) (float64, bool) {
-		if r.Net == nil || r.Net.Servers.MsgsPerOp == nil {
-			return 0, false
-		}
-		return float64(*r.Net.Servers.MsgsPerOp), true
-	}}
+	return Target{Name: "server messages per op", Below: below, Measure: serverMessagesPerOp, total: serverMessages}
+}
+
+func serverMessagesPerOp(r checker.Results) (float64, bool) {
+	if r.Net == nil || r.Net.Servers.MsgsPerOp == nil {
+		return 0, false
+	}
+	return float64(*r.Net.Servers.MsgsPerOp), true
+}
+
+func serverMessages(r checker.Results) int {
+	if r.Net == nil {
+		return 0
+	}
+	return r.Net.Servers.MsgCount
 }
 
 // MedianStableLatency returns a target for the median stable latency of broadcast and g-set.
@@ -141,16 +162,35 @@ func stableLatencies(r checker.Results) *checker.Quantiles {
 // NotOK returns a target for the fraction of operations that did not succeed, in parts per million. It ignores
 // operations that are allowed to fail, such as the client crashes in the kafka workload.
 func NotOK(belowPPM float64) Target {
-	return Target{Name: "share not ok", Below: belowPPM, Unit: "ppm", Measure: func(r checker.Results) (float64, bool) {
-		promised, unpromised := r.Stats.Counts, 0
-		for _, f := range r.MayFail {
-			unpromised += r.Stats.ByF[f].Count
-			promised.OKCount -= r.Stats.ByF[f].OKCount
-		}
-		invoked := r.Stats.Count + openOperations(r) - unpromised
-		if unpromised == 0 || invoked <= 0 {
-			return 1e6 * (1 - float64(r.Availability.OKFraction)), true
-		}
-		return 1e6 * float64(invoked-promised.OKCount) / float64(invoked), true
-	}}
+	return Target{Name: "share not ok", Below: belowPPM, Unit: "ppm", Measure: notOKShare, total: notOKCount}
+}
+
+func notOKShare(r checker.Results) (ppm float64, measured bool) {
+	invoked, ok := promisedOperations(r)
+	allPromised := invoked == r.Stats.Count+openOperations(r)
+	if allPromised || invoked <= 0 {
+		return 1e6 * (1 - float64(r.Availability.OKFraction)), true
+	}
+	return 1e6 * float64(invoked-ok) / float64(invoked), true
+}
+
+// notOKCount returns the number of operations that should have succeeded and did not. If none succeeded, the number of
+// open operations is not known, so it returns a number that exceeds every allowance.
+func notOKCount(r checker.Results) int {
+	invoked, ok := promisedOperations(r)
+	if ok == 0 {
+		return math.MaxInt
+	}
+	return invoked - ok
+}
+
+// promisedOperations counts the operations that are not allowed to fail, and those among them that succeeded.
+func promisedOperations(r checker.Results) (invoked, ok int) {
+	invoked = r.Stats.Count + openOperations(r)
+	ok = r.Stats.OKCount
+	for _, f := range r.MayFail {
+		invoked -= r.Stats.ByF[f].Count
+		ok -= r.Stats.ByF[f].OKCount
+	}
+	return invoked, ok
 }

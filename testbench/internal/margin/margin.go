@@ -3,6 +3,7 @@ package margin
 
 import (
 	"fmt"
+	"strings"
 
 	"eddy/internal/narrow"
 	"eddy/workload/checker"
@@ -13,19 +14,32 @@ import (
 // laptop.
 const fewerShareMax = 0.18
 
-// Warning returns a warning if the number of messages per operation meets its target in this run but might miss it
-// under Maelstrom.
+// Warning returns a warning about the targets that a run meets only by their allowance, or that it might miss under
+// Maelstrom. It returns "" if there are none.
 func Warning(results checker.Results, targets []report.Target) string {
+	var sentences []string
 	for _, t := range targets {
-		if t.Name != report.ServerMessagesPerOp(0).Name {
+		if !t.Met(results) {
 			continue
 		}
-		if figure, measured := t.Measure(results); measured && figure < t.Below && figure >= t.Below*(1-fewerShareMax) {
-			return fmt.Sprintf("The %s are close to the target. Maelstrom may start up to %.0f %% fewer operations. If the nodes send on a timer, they may miss the target there.",
-				t.Name, 100*fewerShareMax)
+
+		figure, _ := t.Measure(results)
+		isMessages := t.Name == report.ServerMessagesPerOp(0).Name
+		stricter := t
+		stricter.Below *= 1 - fewerShareMax
+		switch {
+		case figure >= t.Below:
+			sentences = append(sentences, fmt.Sprintf(
+				"The target for the %s is met only by its allowance: a run with few operations may have %s in total.",
+				t.Name, report.Grouped(t.Allowance)))
+		case isMessages && !stricter.Met(results):
+			sentences = append(sentences, fmt.Sprintf(
+				"The %s are close to the target. Maelstrom may start up to %.0f %% fewer operations. "+
+					"If the nodes send on a timer, they may miss the target there.",
+				t.Name, 100*fewerShareMax))
 		}
 	}
-	return ""
+	return strings.Join(sentences, " ")
 }
 
 // Narrow returns the latencies that are narrow, if the run was simulated and is valid.

@@ -1,6 +1,7 @@
 package margin
 
 import (
+	"strings"
 	"testing"
 
 	"eddy/internal/text/enginename"
@@ -28,6 +29,29 @@ func TestOnlyAMetLatencyOfAValidSimulationIsNarrow(t *testing.T) {
 		got := Narrow(checker.Results{Valid: c.verdict}, report.Meta{Engine: c.engine}, targets)
 		if (got != nil) != c.want {
 			t.Errorf("%s: got %v, want narrow: %t", c.name, got, c.want)
+		}
+	}
+}
+
+func TestWarningExplainsAnAllowanceAndPredictsNoMissWithinIt(t *testing.T) {
+	for _, c := range []struct {
+		messages, operations int
+		want                 string // the start of the warning
+	}{
+		{410, 20_000, ""},
+		{410, 4500, ""},
+		{410, 2000, "The target for the server messages per op is met only by its allowance"},
+		{1900, 20_000, "The server messages per op are close to the target"},
+		{1900, 2000, ""},
+	} {
+		perOp := float32(c.messages) / float32(c.operations)
+		r := checker.Results{Net: &checker.Net{Servers: checker.NetFigures{MsgCount: c.messages, MsgsPerOp: &perOp}}}
+		target := report.ServerMessagesPerOp(0.1)
+		target.Allowance = 1000
+
+		got := Warning(r, []report.Target{target})
+		if start := got[:strings.IndexAny(got+".", ".:")]; start != c.want {
+			t.Errorf("%+v: got %q", c, got)
 		}
 	}
 }
