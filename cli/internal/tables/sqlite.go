@@ -2,6 +2,7 @@ package tables
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -139,8 +140,10 @@ func (d *Database) Query(to io.Writer, query string, asJSON bool, limit int) err
 	if call := accessesFiles().FindStringSubmatch(query); d.unsafe && call != nil {
 		return fmt.Errorf("--sql: cannot use the function %s, because a query must not access files", call[1])
 	}
+
 	// The space keeps sqlite3 from taking the query for an option, or for one of its dot commands.
-	cmd, stderr := d.command("-safe", "-readonly", "-json", fileName, " "+query)
+	args := slices.Concat([]string{"-safe", "-readonly"}, dumpFormat, []string{fileName, " " + query})
+	cmd, stderr := d.command(args...)
 	stdout, err := cmd.StdoutPipe()
 	if err == nil {
 		err = cmd.Start()
@@ -148,19 +151,25 @@ func (d *Database) Query(to io.Writer, query string, asJSON bool, limit int) err
 	if err != nil {
 		return err
 	}
+
 	out := &output{to: to, asJSON: asJSON, limit: limit}
-	if err := out.read(stdout); err != nil {
+	if err := readDump(stdout, out); err != nil {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
 		return err
 	}
 	if err := cmd.Wait(); err != nil {
-		message := strings.NewReplacer("Error: ", "", "in prepare, ", "", "stepping, ", "", "line 0: ", "").Replace(stderr.String())
-		if message = strings.TrimSpace(message); message == "" {
-			message = err.Error()
-		}
-		return fmt.Errorf("--sql: %s\nThe tables are requests, messages, records, logs and faults, and the views handled and facts; "+
-			"the help topic sql lists their columns", message)
+		return queryError(err, stderr.String())
 	}
-	return out.flush()
+	return out.end()
+}
+
+// errorPrefix matches the words before the message of an error, which differ among the versions of sqlite3.
+var errorPrefix = lazy.Regexp(`^(\w+ e|E)rror( in \w+ command line argument)?: (in prepare, |stepping, )?|line 0: `)
+
+// queryError returns the error of a query for which sqlite3 has failed.
+func queryError(exit error, stderr string) error {
+	message := strings.TrimSpace(errorPrefix().ReplaceAllString(stderr, ""))
+	return fmt.Errorf("--sql: %s\nThe tables are requests, messages, records, logs and faults, and the views handled and "+
+		"facts; the help topic sql lists their columns", cmp.Or(message, exit.Error()))
 }
