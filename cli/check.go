@@ -19,8 +19,10 @@ import (
 	"eddy/cli/internal/command"
 	"eddy/cli/program"
 	"eddy/cli/progress"
+	"eddy/internal/glob"
 	"eddy/internal/setting"
 	"eddy/internal/storedrun"
+	"eddy/internal/text/shell"
 	"eddy/testbench"
 	"eddy/testbench/stored"
 	"eddy/workload/report"
@@ -164,12 +166,12 @@ func (c *checkCommand) toCheck(args []string) (*storedrun.Run, error) {
 
 // requireOneRun returns an error unless the directory at path is a single run of a known workload.
 func (c *checkCommand) requireOneRun(path string, run *storedrun.Run) error {
-	if links, _ := filepath.Glob(filepath.Join(run.Dir, "latest")); len(links) > 0 {
-		return fmt.Errorf("this is a store of runs: specify one of them, such as %s", filepath.Join(path, "latest"))
+	if _, err := os.Lstat(filepath.Join(run.Dir, "latest")); err == nil {
+		return fmt.Errorf("this is a store of runs: specify one of them, such as %s", shell.Quote(filepath.Join(path, "latest")))
 	}
-	if histories, _ := filepath.Glob(filepath.Join(run.Dir, "*", "history.*")); len(histories) > 0 {
+	if histories := glob.In(run.Dir, "*/history.*"); len(histories) > 0 {
 		last := filepath.Base(filepath.Dir(histories[len(histories)-1]))
-		return fmt.Errorf("this is a directory of runs: specify one of them, such as %s", filepath.Join(path, last))
+		return fmt.Errorf("this is a directory of runs: specify one of them, such as %s", shell.Quote(filepath.Join(path, last)))
 	}
 	if name := run.Options.Workload; !slices.Contains(c.program.Workloads.Names(), name) {
 		return fmt.Errorf("its parent directory %q is not the name of a workload: specify the workload first", name)

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -47,15 +48,16 @@ func orNewest(path string) string {
 
 // openStored opens the run in a directory, or the run of a history file.
 func openStored(p *program.Program, path string) (*storedrun.Run, error) {
-	return storedrun.Open(path, p.Workloads, func(flags []string) (options testbench.Options, known bool) {
+	return storedrun.Open(path, p.Workloads, func(flags []string) (testbench.Options, error) {
 		if len(flags) == 0 || flags[0] != "test" {
-			return options, false
+			return testbench.Options{}, errors.New("the command is not test")
 		}
+
 		t, err := cmdline.ParseMaelstromTest(p.Workloads, flags[1:])
-		if err != nil || t.Help {
-			return options, false
+		if err == nil && t.Help {
+			err = errors.New("the command has --help")
 		}
-		return t.Options, true
+		return t.Options, err
 	})
 }
 

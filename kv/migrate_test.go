@@ -227,7 +227,10 @@ func TestNodeThatWouldBeginWithoutDataItCannotReadRefuses(t *testing.T) {
 		"a node beside it": {"n1.db", linKV, "", ""},
 		"an empty file":    {"n0.db", nil, "", ""},
 	} {
-		dir := t.TempDir()
+		dir := filepath.Join(t.TempDir(), "data [2027]")
+		if err := os.Mkdir(dir, 0o755); err != nil {
+			t.Fatal(err)
+		}
 		put(t, dir, c.file, c.data)
 		w := actor.NewSimulator(1)
 		n := node.Simulate(w, "n0", Service(Config{Data: dir, Owner: c.owner}), func(node.Line) {}, node.Options{})

@@ -10,6 +10,7 @@ import (
 
 	"eddy/internal/gobuild"
 	"eddy/internal/setting"
+	"eddy/internal/text/shell"
 )
 
 const serverName = "eddy-nats"
@@ -34,7 +35,7 @@ func serverProgram() (string, error) {
 	source := sourceDir(filepath.Dir(self))
 	if source == "" {
 		return "", setting.Errorf("the NATS server is a separate program, %s, which must be next to %s: build it in Eddy's source with go build -o %s ./remote/%s, or specify a running server with {nats}",
-			name, self, filepath.Dir(self), serverName)
+			name, self, shell.Quote(filepath.Dir(self)), serverName)
 	}
 	return builtServer(source, name)
 }

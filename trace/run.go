@@ -18,6 +18,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/carriers"
+	"eddy/internal/glob"
 	"eddy/internal/text/jepsenlog"
 	"eddy/internal/text/textfile"
 	"eddy/workload/history"
@@ -156,12 +157,10 @@ func isGzip(file io.ReaderAt) bool {
 }
 
 // logsIn returns the node logs of the run in dir. A gzipped log counts unless the plain one exists too.
-func logsIn(dir string) ([]string, error) {
-	logs, err := filepath.Glob(filepath.Join(dir, LogDir, "*.log"))
-	zipped, _ := filepath.Glob(filepath.Join(dir, LogDir, "*.log.gz")) // It can fail only as the first pattern does.
-	return append(logs, slices.DeleteFunc(zipped, func(path string) bool {
-		return slices.Contains(logs, strings.TrimSuffix(path, ".gz"))
-	})...), err
+func logsIn(dir string) []string {
+	logs := glob.In(dir, LogDir+"/*.log")
+	hasPlainLog := func(zipped string) bool { return slices.Contains(logs, strings.TrimSuffix(zipped, ".gz")) }
+	return append(logs, slices.DeleteFunc(glob.In(dir, LogDir+"/*.log.gz"), hasPlainLog)...)
 }
 
 // find looks for the files of a run in its directory, or in that of its logs.
@@ -173,11 +172,7 @@ func (r *Run) find(dir string) error {
 	if resolved, err := filepath.EvalSymlinks(dir); err == nil {
 		r.Dir = resolved
 	}
-	logs, err := logsIn(r.Dir)
-	if err != nil {
-		return err
-	}
-	r.Logs = logs
+	r.Logs = logsIn(r.Dir)
 	for name, place := range map[string]*string{MessagesFile: &r.Messages, HistoryFile: &r.History} {
 		path := filepath.Join(r.Dir, name)
 		if _, err := os.Stat(path); err == nil {

@@ -150,7 +150,7 @@ func (w *Watcher) poll(skipsPlain bool, each func(*logReader, lineKind)) error {
 	}
 	paths := w.paths
 	if w.dir != "" {
-		paths, _ = logsIn(w.dir)
+		paths = logsIn(w.dir)
 		slices.SortFunc(paths, CompareNames)
 	}
 

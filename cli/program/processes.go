@@ -8,6 +8,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/nodeflags"
 	"eddy/internal/disk"
+	"eddy/internal/glob"
 	"eddy/testbench"
 	"eddy/testbench/engine/wasi"
 )
@@ -45,12 +46,8 @@ func (p *Program) declaresData(workload string) bool {
 // CheckUnused returns an error if the data directory already contains journals, because the checker would report the
 // data of an earlier run as errors.
 func CheckUnused(data string) error {
-	if data == "" {
+	if data == "" || len(glob.In(data, "*"+disk.Suffix)) == 0 {
 		return nil
-	}
-	found, err := filepath.Glob(filepath.Join(data, "*"+disk.Suffix))
-	if err != nil || len(found) == 0 {
-		return err
 	}
 	return fmt.Errorf("--data %s contains journals from an earlier run, but a test must start without data. Use a new directory", data)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/internal/text/overload"
+	"eddy/internal/text/shell"
 	"eddy/internal/text/textfile"
 	"eddy/remote"
 	"eddy/testbench"
@@ -81,7 +82,7 @@ func (r *Nodes) Settle(bin string, args []string, o *testbench.Options) error {
 	case programs.IsWASM(bin):
 		r.node, r.program = nodeWork{Bin: filepath.Base(bin), Args: args}, bin
 	case bin != filepath.Base(bin):
-		return fmt.Errorf("--bin %s: workers run programs from their own --allow-bin directory: specify the file name in that directory, such as --bin %s", bin, filepath.Base(bin))
+		return fmt.Errorf("--bin %s: workers run programs from their own --allow-bin directory: specify the file name in that directory, such as --bin %s", bin, shell.Quote(filepath.Base(bin)))
 	default:
 		r.node = nodeWork{Bin: bin, Args: args, Env: append(timeout, o.Env...)}
 	}

@@ -16,6 +16,9 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"eddy/internal/glob"
+	"eddy/internal/text/shell"
 )
 
 // Target is what a package is built for.
@@ -202,7 +205,7 @@ func (t Target) run(dir, verb string, args []string) ([]byte, error) {
 // find returns the directory of the package main that dir means: dir itself, or the only one below it.
 func (t Target) find(dir string) (string, error) {
 	var name []byte
-	if goFiles, _ := filepath.Glob(filepath.Join(dir, "*.go")); len(goFiles) > 0 {
+	if len(glob.In(dir, "*.go")) > 0 {
 		var err error
 		if name, err = t.run(dir, "list", append(slices.Clone(t.Flags), "-e", "-f", "{{.Name}}", ".")); err != nil {
 			return "", t.Failure(dir, err)
@@ -216,7 +219,11 @@ func (t Target) find(dir string) (string, error) {
 	case len(mains) == 1:
 		return mains[0], nil
 	case len(mains) > 1:
-		return "", fmt.Errorf("%s: this directory has several programs: specify the directory of one of them, such as %s", dir, strings.Join(mains[:min(len(mains), namedMax)], ", "))
+		var examples []string
+		for _, main := range mains[:min(len(mains), namedMax)] {
+			examples = append(examples, shell.Quote(main))
+		}
+		return "", fmt.Errorf("%s: this directory has several programs: specify the directory of one of them, such as %s", dir, strings.Join(examples, ", "))
 	case name != nil:
 		return "", fmt.Errorf("%s: this is the Go package %s, a library: expected the directory of a main package", dir, bytes.TrimSpace(name))
 	}

@@ -1,6 +1,7 @@
 package storedrun
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -48,8 +49,8 @@ type Run struct {
 	conversion conversion
 }
 
-// ParseFlags returns the options that a command line of Maelstrom gives a test, and whether it is valid.
-type ParseFlags func(flags []string) (options testbench.Options, known bool)
+// ParseFlags returns the options that the arguments of Maelstrom give a test.
+type ParseFlags func(flags []string) (testbench.Options, error)
 
 // Open opens the run in a directory, or the run to which a history file belongs. It reads only the options. If they do
 // not name the workload, it is the name of the run's parent directory, as in a store.
@@ -102,7 +103,8 @@ func (r *Run) takeManifest(made *stored.Manifest) {
 // takeLog takes the options of a run without a manifest from Maelstrom's log, if there is one.
 func (r *Run) takeLog(parse ParseFlags) {
 	r.Meta.Flags = stored.LoggedFlags(r.Dir)
-	options, known := parse(r.Meta.Flags)
+	options, err := parse(r.Meta.Flags)
+	known := err == nil
 	if known {
 		r.Options = options
 		r.Meta.NodeOf = options.NodeOf()
@@ -115,6 +117,13 @@ func (r *Run) takeLog(parse ParseFlags) {
 	if known || firstIn(r.Dir, stored.LogDir) != "" { // Jepsen itself has the same files, but no node-logs.
 		r.Meta.Engine = Engine
 		r.Meta.Dir = r.Dir
+	}
+
+	hasUnreadOptions := !known && len(r.Meta.Flags) > 0
+	if hasUnreadOptions && r.Meta.Engine == Engine {
+		const warning = "The options in %s cannot be read (%s), so the verdict may differ from Maelstrom's. " +
+			"If the test had --consistency-models or --availability, pass them to eddy check."
+		r.Meta.Warnings = append(r.Meta.Warnings, fmt.Sprintf(warning, jepsenlog.File, report.OneLine(err.Error())))
 	}
 }
 

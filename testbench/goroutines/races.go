@@ -5,10 +5,10 @@ import (
 	"io"
 	"os"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
+	"eddy/internal/glob"
 	"eddy/testbench/stored"
 	"eddy/workload/checker"
 )
@@ -30,8 +30,7 @@ func Races(log []byte) (races []string) {
 
 // RacesIn returns the races in the logs of a run's nodes.
 func RacesIn(dir string) (races []string) {
-	files, _ := filepath.Glob(filepath.Join(dir, stored.LogDir, "*.log"))
-	for _, path := range files {
+	for _, path := range glob.In(dir, stored.LogDir+"/*.log") {
 		file, err := os.Open(path)
 		if err != nil {
 			continue

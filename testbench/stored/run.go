@@ -13,6 +13,7 @@ import (
 
 	"eddy/internal/faults"
 	"eddy/internal/storedrun/jepsenstore"
+	"eddy/internal/text/jepsenlog"
 	"eddy/internal/text/textfile"
 	"eddy/testbench/internal/mishap"
 	"eddy/trace"
@@ -228,14 +229,4 @@ func end(path string, bytesMax int64) []byte {
 }
 
 // LoggedFlags returns the command line that Jepsen logs at the start of a test.
-func LoggedFlags(dir string) []string {
-	file, err := os.Open(filepath.Join(dir, jepsenLog))
-	if err != nil {
-		return nil
-	}
-	defer file.Close()
-	head, _ := io.ReadAll(io.LimitReader(file, 64<<10))
-	_, after, _ := strings.Cut(string(head), "Command line:\n")
-	line, _, _ := strings.Cut(after, "\n")
-	return strings.Fields(strings.TrimPrefix(strings.TrimSpace(line), "lein run "))
-}
+func LoggedFlags(dir string) []string { return jepsenlog.Arguments(dir) }

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/glob"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 )
@@ -86,18 +87,19 @@ func Recordings(t *testing.T) []Recording {
 // RecordingsOf is like [Recordings], but returns only the runs of one workload.
 func RecordingsOf(t *testing.T, workload string) []Recording {
 	t.Helper()
-	dirs, err := filepath.Glob("../workloadtest/testdata/recordings/" + workload + "/*")
-	if err != nil || len(dirs) == 0 {
-		t.Fatalf("no recordings: %v", err)
+	dirs := glob.In("../workloadtest/testdata/recordings", workload+"/*")
+	if len(dirs) == 0 {
+		t.Fatalf("no recordings of %s", workload)
 	}
 	var all []Recording
 	for _, dir := range dirs {
 		workload := filepath.Base(filepath.Dir(dir))
 		r := Recording{Name: workload + "/" + filepath.Base(dir), Workload: workload}
-		paths, err := filepath.Glob(filepath.Join(dir, "history.edn*"))
-		if err != nil || len(paths) != 1 {
-			t.Fatalf("%s: histories %v, %v", dir, paths, err)
+		paths := glob.In(dir, "history.edn*")
+		if len(paths) != 1 {
+			t.Fatalf("%s: histories %v", dir, paths)
 		}
+		var err error
 		if r.History, err = history.ReadFile(paths[0]); err != nil {
 			t.Fatal(err)
 		}

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"eddy/cli/program"
+	"eddy/internal/glob"
 	"eddy/testbench"
 	"eddy/testbench/stored"
 )
@@ -20,8 +21,7 @@ const (
 func largeStoreWarning(store, except string) string {
 	var bytes, files int64
 	// The pattern matches only runs, because the store's directory may also hold other files.
-	runs, _ := filepath.Glob(filepath.Join(store, "*", "[0-9]*T*"))
-	for _, run := range runs {
+	for _, run := range glob.In(store, "*/[0-9]*T*") {
 		if link := filepath.Base(filepath.Dir(run)); run == filepath.Clean(except) || link == "latest" || link == "current" {
 			continue
 		}

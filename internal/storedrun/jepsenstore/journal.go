@@ -2,11 +2,11 @@ package jepsenstore
 
 import (
 	"math"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"eddy/internal/faults"
+	"eddy/internal/glob"
 	"eddy/testbench/cluster/network"
 	"eddy/trace"
 	"eddy/workload/checker"
@@ -51,7 +51,7 @@ type Event struct {
 // at which Maelstrom has announced the start of the history.
 func (t *Test) ReadJournal(h history.History, latency time.Duration, announced time.Time) *Journal {
 	j := &Journal{Started: announced, faults: h.Faults(), latency: max(latency, time.Millisecond)}
-	j.paths, j.Err = filepath.Glob(filepath.Join(t.Dir, "net-journal", "*.fressian"))
+	j.paths = glob.In(t.Dir, "net-journal/*.fressian")
 	if !j.Exists() {
 		return j
 	}

@@ -16,6 +16,7 @@ import (
 	"eddy/cli/builtin"
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
+	"eddy/internal/glob"
 	"eddy/internal/lazy"
 	"eddy/internal/test/strategies"
 	"eddy/internal/test/testruns"
@@ -77,9 +78,9 @@ func Files(t *testing.T, s sim.Simulation) map[string][]byte {
 		t.Fatal(out.Err)
 	}
 	found := map[string][]byte{"trace": trace.Bytes()}
-	logs, err := filepath.Glob(filepath.Join(out.Meta.Dir, stored.LogDir, "*.log"))
-	if err != nil || len(logs) != len(s.Options.Nodes()) {
-		t.Fatalf("%d logs of %d nodes, %v", len(logs), len(s.Options.Nodes()), err)
+	logs := glob.In(out.Meta.Dir, stored.LogDir+"/*.log")
+	if len(logs) != len(s.Options.Nodes()) {
+		t.Fatalf("%d logs of %d nodes", len(logs), len(s.Options.Nodes()))
 	}
 	for _, path := range append(logs, filepath.Join(out.Meta.Dir, stored.HistoryFile),
 		filepath.Join(out.Meta.Dir, stored.MessagesFile), filepath.Join(out.Meta.Dir, stored.ResultsFile),

@@ -17,6 +17,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"eddy/internal/glob"
 )
 
 var update = flag.Bool("update", false, "write the observed effects into the transcripts")
@@ -31,9 +33,9 @@ type Input struct {
 // Check plays each file that matches a pattern, and compares the effects with those in the file. For each file, start
 // creates the machine and returns the function that handles an input.
 func Check(t *testing.T, pattern string, start func(*testing.T, *Script) func(Input)) {
-	files, err := filepath.Glob(pattern)
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no transcripts match %s: %v", pattern, err)
+	files := glob.In(".", pattern)
+	if len(files) == 0 {
+		t.Fatalf("no transcripts match %s", pattern)
 	}
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {

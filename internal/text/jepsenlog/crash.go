@@ -23,16 +23,17 @@ func Crash(dir string) (exception string, afterRun bool) {
 	var complete, crashed bool
 	_ = scan(dir, func(line []byte, _ time.Time) bool { // A log that cannot be read names no crash.
 		line = bytes.TrimRight(line, "\r\n")
+		entry := ParseEntry(line)
 		switch {
 		case crashed:
 			text.Write(line[:min(len(line), exceptionBytesMax)])
 			text.WriteByte('\n')
-		case bytes.Contains(line, []byte(shutdownThread)): // Ctrl-C also terminates the nodes.
+		case entry.isShutdown(): // Ctrl-C also terminates the nodes.
 			return false
-		case bytes.HasSuffix(line, []byte("Test crashed!")):
-			crashed = bytes.Contains(line, []byte("jepsen.core"))
-		case !complete:
-			complete = bytes.Contains(line, []byte("jepsen.core: Run complete"))
+		case entry.matches("jepsen.core", "Test crashed!"):
+			crashed = true
+		case entry.matches("jepsen.core", "Run complete"):
+			complete = true
 		}
 		return text.Len() < crashBytesMax
 	})

@@ -1,5 +1,6 @@
-// Package jepsenlog reads jepsen.log, which Maelstrom writes while a run is in progress: the times of the run, its
-// operations, the output of nodes that Maelstrom has rejected, and the crash that has aborted it.
+// Package jepsenlog reads jepsen.log, which Maelstrom writes while a run is in progress: the arguments and the times of
+// the run, its operations, the output of nodes that Maelstrom has rejected, and the crash that has aborted it.
+// Maelstrom prints the same entries to its standard output, and [ParseEntry] reads those too.
 package jepsenlog
 
 import (
@@ -28,7 +29,7 @@ func Exists(dir string) bool {
 // announced that yet. The result is truncated to milliseconds.
 func Start(dir string) (start time.Time) {
 	_ = eachLine(dir, func(line []byte, at time.Time) bool { // A log that cannot be read announces nothing.
-		if bytes.HasSuffix(bytes.TrimSpace(line), []byte("Relative time begins now")) {
+		if string(ParseEntry(line).Message) == "Relative time begins now" {
 			start = at
 		}
 		return start.IsZero()
@@ -51,11 +52,13 @@ func Span(dir string) (first, last time.Time) {
 // operations after an interruption say nothing about the nodes, which are being stopped.
 func Operations(dir string) (entries []byte, first time.Time, err error) {
 	err = eachLine(dir, func(line []byte, at time.Time) bool {
-		if first.IsZero() && bytes.Contains(line, []byte("jepsen.util: ")) && bytes.Contains(line, []byte("\t:")) {
-			first = at
-		}
-		if bytes.Contains(line, []byte(shutdownThread)) {
+		entry := ParseEntry(line)
+		if entry.isShutdown() {
 			return false
+		}
+
+		if typ, _ := entry.Operation(); typ != "" && first.IsZero() {
+			first = at
 		}
 		if !first.IsZero() {
 			entries = append(entries, line...)
@@ -65,9 +68,10 @@ func Operations(dir string) (entries []byte, first time.Time, err error) {
 	return entries, first, err
 }
 
+// An entry of the file begins with a timestamp in stampLayout, and then zoneLabel.
 const (
-	stampLayout    = "2006-01-02 15:04:05,000"
-	shutdownThread = "[Jepsen shutdown hook]"
+	stampLayout = "2006-01-02 15:04:05,000"
+	zoneLabel   = "{GMT}\t"
 )
 
 // eachLine calls each for every complete line that begins with a timestamp, until each returns false.

@@ -28,7 +28,6 @@ type Rejection struct {
 const exceptionBytesMax = 64 << 10
 
 var (
-	outputError    = lazy.Regexp(`^\S+ \S+\tWARN\t\[(\S+) stdout\] maelstrom\.process: `)
 	notJSON        = lazy.Regexp(`^.* which was not well-formed JSON:\r?\n([^\r\n]*)`)
 	malformed      = lazy.Regexp(`(?s)^[^\n]* via STDOUT:(.*?)(?:\nThis is malformed because|$)`)
 	missingField   = lazy.Regexp(`(?s)\nThis is malformed because:.*?:(src|dest) missing-required-key`)
@@ -45,20 +44,25 @@ func Rejections(dir string) (all []Rejection) {
 	inException, beforeInvocation := false, 0
 	_ = scan(dir, func(line []byte, at time.Time) bool { // A log that cannot be read has no entries.
 		// A quoted line of a node may begin with a timestamp too.
-		if at.IsZero() || inException && !bytes.HasPrefix(line[len(stampLayout):], []byte("{GMT}\t")) {
+		if at.IsZero() || inException && !bytes.HasPrefix(line[len(stampLayout):], []byte(zoneLabel)) {
 			if inException = inException && !bytes.HasPrefix(line, []byte("\tat ")); inException {
 				text := &exceptions[len(all)-1]
 				*text = append(*text, line[:min(len(line), exceptionBytesMax-len(*text))]...)
 			}
 			return true
 		}
-		found := outputError().FindSubmatch(line)
-		if inException = found != nil; inException {
-			all, exceptions = append(all, Rejection{Node: string(found[1]), At: at}), append(exceptions, nil)
-		} else if bytes.Contains(line, []byte("\t:invoke\t")) {
+
+		entry := ParseEntry(line)
+		node, readsOutput := bytes.CutSuffix(entry.Thread, []byte(" stdout"))
+		inException = readsOutput && entry.Level == "WARN" && entry.isFrom("maelstrom.process")
+		if inException {
+			all = append(all, Rejection{Node: string(node), At: at})
+			exceptions = append(exceptions, nil)
+		}
+		if typ, _ := entry.Operation(); typ == "invoke" {
 			beforeInvocation = len(all)
 		}
-		return !bytes.Contains(line, []byte("] maelstrom.db: Tearing down ")) && !bytes.Contains(line, []byte(shutdownThread))
+		return !entry.matches("maelstrom.db", "Tearing down ") && !entry.isShutdown()
 	})
 	for i := range all {
 		all[i].AfterInvocations = i >= beforeInvocation

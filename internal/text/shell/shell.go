@@ -12,12 +12,13 @@ import (
 func Join(args []string) string {
 	words := make([]string, len(args))
 	for i, arg := range args {
-		words[i] = quote(arg)
+		words[i] = Quote(arg)
 	}
 	return strings.Join(words, " ")
 }
 
-func quote(arg string) string {
+// Quote returns arg as one word of a command, in quotes if it needs them.
+func Quote(arg string) string {
 	if strings.ContainsFunc(arg, unprintable) {
 		return escaped(arg)
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"eddy/actor/node"
+	"eddy/internal/glob"
 	"eddy/kv/internal/kvstore"
 )
 
@@ -79,11 +80,7 @@ func kindOf(log Log) (isOfTransactions, known bool) {
 // continues with the journal and logs a warning. A node without a journal may have been renamed, so it refuses to start
 // if the directory has the database of a node that is not in the cluster.
 func checkDatabases(dir string, n *node.Node, hasJournal bool) error {
-	databases, err := filepath.Glob(filepath.Join(dir, "*"+DatabaseSuffix))
-	if err != nil {
-		return err
-	}
-	for _, path := range databases {
+	for _, path := range glob.In(dir, "*"+DatabaseSuffix) {
 		of := strings.TrimSuffix(filepath.Base(path), DatabaseSuffix)
 		if hasJournal != (of == n.ID()) || !hasJournal && slices.Contains(n.IDs(), of) {
 			continue

@@ -52,8 +52,9 @@ const crashingMaelstrom = `#!/bin/sh
 mkdir -p store/echo/1/node-logs && ln -s echo/1 store/current && cd store/current || exit 1
 [ -z "$HISTORY" ] || echo "$HISTORY" >history.edn
 printf 'panic: full\n\ngoroutine 1 [running]:\nmain.add()\n\t/src/store.go:44 +0x2\n' >node-logs/n1.log
-printf '%s\n' 'WARN jepsen.core Test crashed!' 'ExceptionInfo: Node n1 crashed with exit status 2. Before crashing:' \
-    'And to STDERR:' '' 'Full STDERR logs are available in /elsewhere/n1.log' >jepsen.log
+printf 'WARN\t[jepsen test runner] jepsen.core: Test crashed!\n' >jepsen.log
+printf '%s\n' 'ExceptionInfo: Node n1 crashed with exit status 2. Before crashing:' \
+    'And to STDERR:' '' 'Full STDERR logs are available in /elsewhere/n1.log' >>jepsen.log
 exit 255
 `
 

@@ -5,10 +5,9 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
-	"eddy/internal/lazy"
+	"eddy/internal/text/jepsenlog"
 	"eddy/testbench"
 	"eddy/workload/report"
 )
@@ -44,19 +43,10 @@ func (p *progress) Write(text []byte) (int, error) {
 		if !whole {
 			return len(text), nil
 		}
-		p.read(string(line))
+		p.read(line)
 		p.partial = rest
 	}
 }
-
-// These patterns match entries in Jepsen's log, such as "INFO [jepsen worker 0] jepsen.util: 0 :invoke :read nil",
-// in which the fields of the operation are separated by tabs.
-var (
-	operation = lazy.Regexp(`jepsen\.util:? +-?\d+\t:(invoke|ok|fail|info)\t`)
-	entry     = lazy.Regexp(`^(?:[-0-9]+ [0-9:,]+\{GMT\}\t)?(INFO|WARN|ERROR)\b`)
-	crashed   = lazy.Regexp(` Process \d+ crashed$`) // An operation that throws an exception has no other completion.
-	asked     = lazy.Regexp(` stderr\W.*maelstrom\.process|maelstrom\.net:? :(send|recv)\b`)
-)
 
 const (
 	phaseStarting = "starting Maelstrom"
@@ -66,47 +56,62 @@ const (
 // afterInvoke maps a phase to the phase that begins when the next operation is invoked.
 var afterInvoke = map[string]string{phaseStarting: "running", phaseRecovery: "final operations"}
 
-func (p *progress) read(line string) {
-	line = strings.TrimSuffix(line, "\r")
-	phase := p.status.Phase
-	if op := operation().FindStringSubmatch(line); op != nil {
-		switch op[1] {
-		case "invoke":
-			phase = cmp.Or(afterInvoke[phase], phase)
-			p.status.Invoked++
-		case "ok":
-			p.status.OK++
-		case "fail":
-			p.status.Failed++
-		case "info":
-			p.status.Unknown++
-		}
-	}
-	level := entry().FindStringSubmatch(line)
+// read handles one line of Maelstrom's output.
+func (p *progress) read(line []byte) {
+	entry := jepsenlog.ParseEntry(line)
+	isWarning := entry.Level != "" && entry.Level != "INFO"
 	switch {
-	case level == nil:
-	case asked().MatchString(line):
-		p.print(line)
-	case level[1] != "INFO":
-		if crashed().MatchString(line) {
-			p.status.Unknown++
-		}
-		if !p.warned {
-			p.warned = true
-			p.print("Maelstrom's own warnings are in " + OutputFile + ", in the run's directory.")
-		}
-	}
-	switch {
-	case level == nil: // Skip other lines: Jepsen also prints the test's generator, which contains the strings below.
-	case strings.HasSuffix(line, " Waiting for recovery..."):
-		phase = phaseRecovery
-	case strings.HasSuffix(line, " Analyzing..."):
-		phase = "checking"
-	}
-	if phase != p.status.Phase {
-		p.status.Phase, p.shown = phase, time.Time{}
+	case entry.IsOptional():
+		p.print(string(bytes.TrimSuffix(line, []byte("\r"))))
+	case isWarning:
+		p.noteWarning(entry)
+	case entry.BeginsRecovery():
+		p.enter(phaseRecovery)
+	case entry.BeginsAnalysis():
+		p.enter("checking")
+	default:
+		p.countOperation(entry)
 	}
 	p.refresh()
+}
+
+// noteWarning handles an entry with a level above INFO.
+func (p *progress) noteWarning(entry jepsenlog.Entry) {
+	if entry.IsCrashedOperation() {
+		p.status.Unknown++
+	}
+	if !p.warned {
+		p.warned = true
+		p.print("Maelstrom's own warnings are in " + OutputFile + ", in the run's directory.")
+	}
+}
+
+// countOperation counts the entry if it is a client's operation.
+func (p *progress) countOperation(entry jepsenlog.Entry) {
+	typ, ofClient := entry.Operation()
+	if !ofClient {
+		return
+	}
+
+	switch typ {
+	case "invoke":
+		p.enter(cmp.Or(afterInvoke[p.status.Phase], p.status.Phase))
+		p.status.Invoked++
+	case "ok":
+		p.status.OK++
+	case "fail":
+		p.status.Failed++
+	case "info":
+		p.status.Unknown++
+	}
+}
+
+// enter sets the phase. A new phase makes an update of the status line due.
+func (p *progress) enter(phase string) {
+	if phase != p.status.Phase {
+		p.status.Phase = phase
+		p.shown = time.Time{}
+	}
 }
 
 // refresh updates the status line if an update is due.

@@ -13,7 +13,7 @@ func TestProgressCountsOperationsAndLeavesExceptionsInTheLog(t *testing.T) {
 	p := Progress(&shown, false)
 	for i := range 500 {
 		fmt.Fprintf(p, "INFO\t[jepsen worker %d] jepsen.util: %d\t:invoke\t:read\tnil\n", i%5, i)
-		fmt.Fprintf(p, "INFO\t[jepsen worker %d] jepsen.util: %d\t:ok\t:read\t[1 2]\n", i%5, i)
+		fmt.Fprintf(p, "INFO\t[jepsen worker %d] jepsen.print: %d\t:ok\t:read\t[1 2]\n", i%5, i)
 	}
 	fmt.Fprint(p, "WARN\t[n1 stdout] maelstrom.process: Error!\nclojure.lang.ExceptionInfo: Node n1 printed a line\n\tat clojure.core$ex_info\nINFO\t[n1 stderr] maelstrom.process: a line of n1\n")
 	fmt.Fprint(p, "WARN\t[jepsen worker 0] jepsen.generator.interpreter: Process 0 crashed\n")

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 
 	"eddy/internal/crashmodel"
+	"eddy/internal/glob"
 	"eddy/testbench/engine/guest"
 	"eddy/testbench/engine/internal/drive"
 )
@@ -89,8 +90,8 @@ const racesSuffix = "-races"
 
 // Races implements [guest.Home].
 func (h *home) Races() (log []byte) {
-	files, _ := filepath.Glob(h.dir + racesSuffix + ".*")
-	for _, file := range files {
+	prefix := filepath.Base(h.dir) + racesSuffix
+	for _, file := range glob.In(filepath.Dir(h.dir), prefix+".*") {
 		text, _ := os.ReadFile(file)
 		log = append(log, text...)
 		_ = os.Remove(file)

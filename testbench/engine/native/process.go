@@ -97,7 +97,7 @@ func (p *process) spawn() error {
 		env = append(env, p.node.Env()...)
 	}
 	if p.home.program.race {
-		env = append(env, "GORACE=exitcode=0 log_path="+p.home.dir+racesSuffix)
+		env = append(env, `GORACE=exitcode=0 log_path="`+p.home.dir+racesSuffix+`"`) // The path may have spaces.
 	}
 	// Ensure that the program's descriptors have the same numbers in every run, whatever eddy itself has inherited.
 	_ = unix.CloseRange(3, math.MaxInt32, unix.CLOSE_RANGE_CLOEXEC)

@@ -11,9 +11,11 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/glob"
 	"eddy/internal/gobuild"
 	"eddy/internal/prerequisites"
 	"eddy/internal/setting"
+	"eddy/internal/text/shell"
 )
 
 // Process is a program running on this or another machine, together with the test bench's ends of its pipes. It is
@@ -101,7 +103,7 @@ func FindProgram(bin string) (string, error) {
 		if interpreter := interpreters[filepath.Ext(bin)]; interpreter != "" {
 			return "", setting.Errorf("{bin} %s: the file is not executable: run it with {bin} %s -- %s", bin, interpreter, bin)
 		}
-		return "", setting.Errorf("{bin} %s: the file is not executable: run chmod +x %s", bin, bin)
+		return "", setting.Errorf("{bin} %s: the file is not executable: run chmod +x %s", bin, shell.Quote(bin))
 	}
 	return filepath.Abs(bin)
 }
@@ -111,7 +113,7 @@ var interpreters = map[string]string{".py": "python3", ".js": "node", ".mjs": "n
 
 // build builds the Go package in dir and returns the path of the executable.
 func build(dir string) (string, error) {
-	sources, _ := filepath.Glob(filepath.Join(dir, "*.go"))
+	sources := glob.In(dir, "*.go")
 	if _, err := exec.LookPath("go"); err != nil || len(sources) == 0 {
 		return "", setting.Errorf("{bin} %s: this is a directory: expected a program that runs a node, or a Go package (which requires the Go toolchain)", dir)
 	}

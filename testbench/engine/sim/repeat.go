@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/glob"
 	"eddy/testbench"
 	"eddy/testbench/cluster/network"
 )
@@ -66,10 +67,7 @@ func compare(dir, commandAndPrograms string, sent hash.Hash64, whole bool) (warn
 // before finds the most recent complete run with the same command and programs. It returns that run's directory if
 // its messages differed from r's, and "" otherwise.
 func (r repeatedRun) before(workload string) (dir string) {
-	others, err := filepath.Glob(filepath.Join(workload, "*", RepeatFile))
-	if err != nil {
-		return ""
-	}
+	others := glob.In(workload, "*/"+RepeatFile)
 	slices.Sort(others)
 	for _, path := range slices.Backward(others[max(0, len(others)-repeatsMax):]) {
 		var then repeatedRun

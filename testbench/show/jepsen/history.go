@@ -3,9 +3,9 @@ package jepsen
 import (
 	"io"
 	"strconv"
-	"strings"
 	"time"
 
+	"eddy/internal/text/jepsenlog"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/redact"
 	"eddy/testbench"
@@ -178,7 +178,7 @@ func writeFailedLog(w io.Writer, out *testbench.Outcome, failure string) error {
 // logRun logs the command line and the operations, and returns the time of the last one.
 func logRun(w io.Writer, out *testbench.Outcome) (*log, time.Duration) {
 	l := &log{to: w, started: out.Run.Started}
-	l.say(0, "Command line:\nlein run "+strings.Join(redact.Args(out.Meta.Flags), " "))
+	l.say(0, jepsenlog.CommandMessage(redact.Args(out.Meta.Flags)))
 	workers, last := out.Options.Workers(), time.Duration(0)
 	for i := range out.History {
 		op := &out.History[i]

@@ -11,6 +11,7 @@ import (
 
 	"eddy/actor/node/journal"
 	"eddy/internal/disk"
+	"eddy/internal/glob"
 	"eddy/internal/text/textfile"
 	"eddy/workload/report"
 )
@@ -27,10 +28,7 @@ func Files(args []string) (files []string, err error) {
 			files = append(files, arg)
 			continue
 		}
-		found, err := filepath.Glob(filepath.Join(arg, "*"+disk.Suffix))
-		if err != nil {
-			return nil, err
-		}
+		found := glob.In(arg, "*"+disk.Suffix)
 		if len(found) == 0 {
 			return nil, fmt.Errorf("%s has no *%s file. Specify a --data directory", arg, disk.Suffix)
 		}
