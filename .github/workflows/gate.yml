@@ -34,6 +34,12 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: "1.26"
+      - name: Download the early releases of Go, whose tests are skipped without them
+        if: ${{ matrix.name == 'tests' }}
+        run: |
+          for version in $(grep '^var earlyToolchains' testbench/engine/native/toolchain_test.go | grep -o 'go1[0-9.]*'); do
+            GOTOOLCHAIN=$version go version
+          done
       - name: Run the steps
         run: .ci/run modules ${{ matrix.steps }}
         env:

@@ -80,9 +80,9 @@
 // A Go version that is not in supportedVersions (toolchain.go) is never patched, because edits that still apply do not
 // prove that the new runtime is deterministic. Programs are built with a supported toolchain instead. To add a version:
 //
-//  1. Add it to supportedVersions, and its first release to TestOverlayAppliesToEverySupportedGo. That test names each
-//     edit whose text no longer occurs. Adapt the edit; changedLibrary has placeholders for names that differ between
-//     versions.
+//  1. Add it to supportedVersions, and its first release to earlyToolchains (toolchain_test.go). Download that release;
+//     TestOverlayAppliesToEverySupportedGo then names each edit whose text no longer occurs. Adapt the edit;
+//     changedLibrary has placeholders for names that differ between versions.
 //  2. Compare runtime/rand.go, proc.go, time.go, lock_spinbit.go and netpoll*.go with the previous version. Look for
 //     new sources of randomness, background threads and reads of the real clock. Compare each file that the overlay
 //     replaces, too: a new declaration there must be added to ours.

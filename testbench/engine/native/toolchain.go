@@ -17,7 +17,7 @@ import (
 var supportedVersions = []string{"go1.25", "go1.26", "go1.27"}
 
 // fallbackToolchains are tried in order if the user's Go is not supported.
-var fallbackToolchains = []string{"go1.27.5", "go1.26.8"}
+var fallbackToolchains = []string{"go1.27.3", "go1.26.8"}
 
 // toolchain is a Go installation, with its patched standard library.
 type toolchain struct {

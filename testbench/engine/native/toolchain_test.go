@@ -16,24 +16,42 @@ import (
 	"eddy/workload/checker"
 )
 
-func TestOverlayAppliesToEverySupportedGo(t *testing.T) {
-	testscale.CheckOnly(t) // This test downloads toolchains.
-	untested := slices.Clone(supportedVersions)
-	for _, name := range append([]string{"go1.25.0", "go1.25.5", "go1.26.0", "go1.27.0"}, fallbackToolchains...) {
-		if _, err := fallback(t.TempDir(), name, nil); err != nil {
-			t.Errorf("%s: %v", name, err)
-		}
-		untested = slices.DeleteFunc(untested, func(v string) bool { return v == version.Lang(name) })
+// earlyToolchains lists the first release of each supported version, and one that has changed the runtime since.
+var earlyToolchains = []string{"go1.25.0", "go1.25.5", "go1.26.0", "go1.27.0"}
+
+// needEarlyToolchain skips a test unless the go command already has the named toolchain. Not every machine may
+// download it. The workflow gate.yml does, before it runs the tests.
+func needEarlyToolchain(t *testing.T, name string) {
+	t.Helper()
+	if _, err := goEnv(t.TempDir(), []string{"GOTOOLCHAIN=" + name, "GOPROXY=off"}); err != nil {
+		t.Skipf("%s is not installed; to download it, run GOTOOLCHAIN=%[1]s go version", name)
 	}
-	if len(untested) > 0 {
-		t.Errorf("no release of %v is tested", untested)
+}
+
+func TestOverlayAppliesToEverySupportedGo(t *testing.T) {
+	testscale.CheckOnly(t) // This test downloads the fallback toolchains.
+	unlisted := slices.Clone(supportedVersions)
+	for _, name := range slices.Concat(earlyToolchains, fallbackToolchains) {
+		t.Run(name, func(t *testing.T) {
+			if !slices.Contains(fallbackToolchains, name) {
+				needEarlyToolchain(t, name)
+			}
+			if _, err := fallback(t.TempDir(), name, nil); err != nil {
+				t.Error(err)
+			}
+		})
+		unlisted = slices.DeleteFunc(unlisted, func(v string) bool { return v == version.Lang(name) })
+	}
+	if len(unlisted) > 0 {
+		t.Errorf("no release of %v is listed", unlisted)
 	}
 }
 
 // Eddy's own module needs a newer Go, so the gate cannot run this package's tests with the oldest supported version.
 func TestOldestSupportedGoRunsANode(t *testing.T) {
 	testscale.CheckOnly(t)
-	t.Setenv("GOTOOLCHAIN", "go1.25.0")
+	needEarlyToolchain(t, earlyToolchains[0])
+	t.Setenv("GOTOOLCHAIN", earlyToolchains[0])
 	p := loadText(t, keeper)
 	if out := run(options("broadcast"), p, "sync"); out.Err != nil || out.Results.Valid != checker.Valid ||
 		p.ToolchainNote() != "" {
