@@ -21,7 +21,7 @@ func TestFailuresAreReportedWithoutAnObserver(t *testing.T) {
 	bad.Send(1)
 	bad.Send(2)
 	simulator.Run(time.Second)
-	got := regexp.MustCompile(`at \S+record_test\.go:\d+`).ReplaceAllString(stderr(), "at LINE")
+	got := regexp.MustCompile(`at .+record_test\.go:\d+`).ReplaceAllString(stderr(), "at LINE")
 	want := []string{
 		"actor shop/orders panicked at LINE: no stock",
 		"actor shop/orders restarts (1 of 1 within 1m0s)",

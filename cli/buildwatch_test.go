@@ -53,7 +53,7 @@ func TestBuildFunctionThatDoesNotReturnIsNamed(t *testing.T) {
 			first, _ := bufio.NewReader(stderr).ReadString('\n')
 			kill()
 			command.Wait()
-			eddytest.ExpectMatches(t, first, `builds the service echo has not returned after 5s \(sleep at \S*buildwatch_test.go:\d+\)`)
+			eddytest.ExpectMatches(t, first, `builds the service echo has not returned after 5s \(sleep at [^\n]*buildwatch_test.go:\d+\)`)
 		})
 	}
 }

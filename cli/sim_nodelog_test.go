@@ -64,7 +64,7 @@ func TestErrorBeforeAnExitIsShown(t *testing.T) {
 				t.Errorf("%s: exit status %d", args, status)
 			}
 			eddytest.ExpectMatches(t, stderr, `node-logs.*sim --log-stderr`,
-				`cannot open the table" at \S*sim_nodelog_test.go:\d+`)
+				`cannot open the table" at [^\n]*sim_nodelog_test.go:\d+`)
 		}
 	}
 }

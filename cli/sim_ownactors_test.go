@@ -330,7 +330,7 @@ func TestReportSaysWhatTheActorsOfAProgramDid(t *testing.T) {
 func TestServiceOfAProgramThatNeverReturnsIsNamed(t *testing.T) {
 	t.Parallel()
 	text := ownShell(t)(2, "sim echo --bin BIN --node-count 1 --time-limit 1 --seed 1 --quiet -- endless")
-	eddytest.ExpectMatches(t, text, `the service has not returned \(error: select \(no cases\) at \S*services.go:\d+`)
+	eddytest.ExpectMatches(t, text, `the service has not returned \(error: select \(no cases\) at [^\n]*services.go:\d+`)
 	eddytest.ExpectNone(t, text, `/proc/`)
 }
 
@@ -417,11 +417,11 @@ func TestProgramWithoutActorsSaysSoOnlyIfAsked(t *testing.T) {
 		eddytest.ExpectNone(t, eddy(c.status, run+" --html run.html"), `--trace|`+c.why)
 		text := eddy(c.status, run+" --trace full")
 		eddytest.ExpectNone(t, text, `(?s)--trace records.*--trace records`)
-		eddytest.ExpectMatches(t, text, `warning: --trace records only the network's messages for \S+: it [^.]*`+c.why)
+		eddytest.ExpectMatches(t, text, `warning: --trace records only the network's messages for .+: it [^.]*`+c.why)
 		if c.status == 0 {
-			eddytest.ExpectMatches(t, eddy(2, "trace --state n0"), `--state cannot inspect \S+: it [^.]*`+c.why)
+			eddytest.ExpectMatches(t, eddy(2, "trace --state n0"), `--state cannot inspect .+: it [^.]*`+c.why)
 		}
-		eddytest.ExpectMatches(t, eddy(2, run+" --actor a:mailbox=1"), `--actor cannot be used with --bin \S+: it [^.]*`+c.why)
+		eddytest.ExpectMatches(t, eddy(2, run+" --actor a:mailbox=1"), `--actor cannot be used with --bin .+: it [^.]*`+c.why)
 	}
 }
 

@@ -80,7 +80,7 @@ func TestServiceThatNeverReturnsIsReportedWithItsLine(t *testing.T) {
 	}
 
 	out := Simulation{Actors: Actors{Service: service}}.With(o).Run()
-	want := regexp.MustCompile(`(?s)the service of n\d has not returned \(select .* at \S*blame_test.go:\d+\).*task.Spawn`)
+	want := regexp.MustCompile(`(?s)the service of n\d has not returned \(select .* at [^\n]*blame_test.go:\d+\).*task.Spawn`)
 	if out.Err == nil || !want.MatchString(out.Err.Error()) {
 		t.Errorf("the error is %v, want a match of %s", out.Err, want)
 	}

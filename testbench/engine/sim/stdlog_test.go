@@ -113,7 +113,7 @@ func TestLogFatalTerminatesOnlyItsNode(t *testing.T) {
 				} else {
 					_ = report.Terminal(&text, out.Results, out.Meta)
 				}
-				want := regexp.MustCompile(`n1 .*log.Fatal at \S*stdlog_test.go:\d+: gave up.*the run was not stored`)
+				want := regexp.MustCompile(`n1 .*log.Fatal at [^\n]*stdlog_test.go:\d+: gave up.*the run was not stored`)
 				if !want.MatchString(strings.Join(strings.Fields(text.String()), " ")) {
 					t.Errorf("the report is:\n%s", &text)
 				}
