@@ -334,6 +334,15 @@ func TestServiceOfAProgramThatNeverReturnsIsNamed(t *testing.T) {
 	eddytest.ExpectNone(t, text, `/proc/`)
 }
 
+func TestWatchdogOfAProgramCanBeSwitchedOff(t *testing.T) {
+	// Not parallel, because it sets an environment variable.
+	eddy := ownShell(t)
+	t.Setenv("EDDY_WATCHDOG", "off")
+	text := eddy(2, "sim echo --bin BIN --node-count 1 --time-limit 1 --seed 1 --quiet -- endless")
+	eddytest.ExpectMatches(t, text, `init`)
+	eddytest.ExpectNone(t, text, `the service has not returned`)
+}
+
 func TestPrintedCommandsOfAProgramKeepTheTrace(t *testing.T) {
 	t.Parallel()
 	bin, run := ownNode(t), eddytest.Shell(t)

@@ -4,6 +4,7 @@ package released
 
 import (
 	"cmp"
+	"debug/buildinfo"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 	"testing"
 
 	"eddy/cli/scaffold"
+	"eddy/internal/actorkit/modpath"
 	"eddy/internal/test/testscale"
 	"eddy/testbench/cluster/nemesis"
 )
@@ -243,7 +245,15 @@ func TestRebuiltActorProgramsGetTheSameResults(t *testing.T) {
 	before, after := filepath.Join(dir, "before", "node"), filepath.Join(dir, "after", "node")
 	run(t, dir, older, "new", before)
 	run(t, dir, newer, "new", after)
-	run(t, after, "sh", "-c", `rm ./*.go && cp "$0"/*.go .`, before)
+
+	// The older version may be from before tools/rename.
+	built, err := buildinfo.ReadFile(older)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const copyRenamed = `rm ./*.go && for file in "$0"/*.go; do sed "s#\"$1/#\"$2/#" "$file" >"${file##*/}"; done`
+	run(t, after, "sh", "-c", copyRenamed, before, built.Main.Path, modpath.Module)
+
 	for i, fault := range simulatedFaults() {
 		r := trial{native, "starter-go", "broadcast", fault, ""}
 		if i%2 == 0 {
