@@ -13,8 +13,8 @@
 //   - Scheduling. The program has one P and one thread, and is never preempted by the wall clock. When no
 //     goroutine can run, the scheduler waits for the simulator (runtime/host.go).
 //   - Time. The clock is the virtual one. Running code consumes it only in pauses, in file syncs, and in long
-//     computations, for which package guest has the rule. The clock starts at 2025-01-01, but certificates issued after
-//     that date are accepted.
+//     computations, for which package guest has the rule. Its readings increase strictly (runtime/clock.go). The clock
+//     starts at 2025-01-01, but certificates issued after that date are accepted.
 //   - Randomness. All generators, including those behind map iteration and select, are seeded by the simulator
 //     (runtime/random.go).
 //   - Pauses. Channel operations, locks and map writes may pause a goroutine, to explore other interleavings

@@ -61,6 +61,10 @@ var edits = []edit{
 	// Reading the clock advances time, and the number of CPUs is the same on every machine.
 	{"runtime/time.go", "func time_runtimeNano() int64 {\n", "func time_runtimeNano() int64 {\n\thostLook()\n"},
 	{"runtime/debug.go", "func NumCPU() int {\n", "func NumCPU() int {\n\treturn hostProcessors\n}\n\nfunc machineCPU() int {\n"},
+	// Readings of the clock increase strictly; see overlay/runtime/clock.go.
+	{"time/time.go", "subMono(runtimeNano()-startNano, t.ext)", "subMono(hostReadMonotonic()-startNano, t.ext)"},
+	{"time/time.go", "subMono(t.ext, runtimeNano()-startNano)", "subMono(t.ext, runtimeNano()+hostMonotonicLead()-startNano)"},
+	{"time/time.go", "func runtimeNano() int64\n", "func runtimeNano() int64\n\n//go:linkname hostReadMonotonic\nfunc hostReadMonotonic() int64\n\n//go:linkname hostMonotonicLead\nfunc hostMonotonicLead() int64\n"},
 	// A ticker that no goroutine waits for takes no steps, even if go.mod names a version before Go 1.23. The runtime
 	// still gives its channel the semantics of that version.
 	{"time/tick.go", "sendTime, c, syncTimer(c))", "sendTime, c, *(*unsafe.Pointer)(unsafe.Pointer(&c)))"},

@@ -46,8 +46,15 @@ func (p *Program) pauses(node *guest.Guest) []byte {
 		}
 	}
 	slices.SortFunc(all, func(a, b planned) int { return cmp.Or(cmp.Compare(a.place, b.place), cmp.Compare(a.visit, b.visit)) })
+
+	var actors uint32
+	if p.NoActors() == "" {
+		actors = 1
+	}
+
 	var b []byte
-	for _, n := range []uint32{own.Gap, own.Low, uint32(own.Short), uint32(own.Long), uint32(look), uint32(len(all))} {
+	settings := []uint32{own.Gap, own.Low, uint32(own.Short), uint32(own.Long), uint32(look), actors, uint32(len(all))}
+	for _, n := range settings {
 		b = binary.LittleEndian.AppendUint32(b, n)
 	}
 	for _, each := range all {

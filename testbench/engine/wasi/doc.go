@@ -6,10 +6,10 @@
 // when it has input or a timer is due, and it yields when it waits in poll_oneoff or for input. Only one guest runs at
 // a time.
 //
-// The simulator provides everything that a guest can use: both clocks return virtual time, random_get draws from the
-// run's seed, the file system is in memory and starts empty, and the environment has only Eddy's own variables. A guest
-// cannot reach the host's files, sockets, environment variables or clocks. Runs are therefore deterministic: the same
-// seed and the same program give the same run, byte for byte.
+// The simulator provides everything that a guest can use: both clocks return virtual time (clock.go), random_get draws
+// from the run's seed, the file system is in memory and starts empty, and the environment has only Eddy's own
+// variables. A guest cannot reach the host's files, sockets, environment variables or clocks. Runs are therefore
+// deterministic: the same seed and the same program give the same run, byte for byte.
 //
 // A Go package is built with Go's unchanged runtime, but with pause points in its own source (build.go). Through further
 // host functions, its goroutines pause (pauses.go), and a program that is built on Eddy reports on its actors

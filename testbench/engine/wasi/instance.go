@@ -34,6 +34,7 @@ type instance struct {
 	failure  error // why the module exited or crashed
 	noMemory bool  // the program has logged that an allocation failed
 
+	clock     clock
 	pauses    pauses
 	inspector inspector
 	query     string           // see [instance.Query]
@@ -59,8 +60,10 @@ func (h *home) Start(node *guest.Guest, seed [32]byte) guest.Program {
 	h.Seed(seed)
 	node.Sockets.Take() // Discard the pending socket events, because WASI programs open no sockets.
 	g := &instance{node: node, args: append([]string{h.program.name}, h.args...), program: h.program, random: rand.NewChaCha8(seed),
-		files: newFileTable(h.disk, h.program.nonblock), pauses: newPauses(node, h.program, seed)}
+		files: newFileTable(h.disk, h.program.isGo), pauses: newPauses(node, h.program, seed)}
+	g.clock.isGo = h.program.isGo
 	if h.program.NoActors() == "" {
+		g.clock.hasActors = true
 		g.env = append([]string{overload.Variable(node.ClientTimeout())}, node.Env()...)
 	}
 	g.next, g.stop = iter.Pull(func(yield func(guest.Wait) bool) {
@@ -160,7 +163,7 @@ func (g *instance) complain(text []byte) {
 	}
 	g.noMemory = g.noMemory || bytes.HasPrefix(text, []byte("runtime: out of memory")) || bytes.HasPrefix(text, []byte("memory allocation of "))
 	if g.inspector.file != nil {
-		g.node.Report(hosted.ClockReport(hosted.ClockOrigin + g.pauses.clock))
+		g.node.Report(hosted.ClockReport(hosted.ClockOrigin + g.clock.spent))
 	}
 	g.node.Complain(bytes.Clone(text)) // The receiver of the log may keep it.
 }

@@ -12,21 +12,25 @@ import (
 	"eddy/testbench/engine/sim"
 )
 
+// These functions encode the parts of a handwritten module.
+func wasmVector(parts ...string) string {
+	return string(uleb(uint64(len(parts)))) + strings.Join(parts, "")
+}
+func wasmText(s string) string                   { return string(uleb(uint64(len(s)))) + s }
+func wasmSection(id byte, content string) string { return string([]byte{id}) + wasmText(content) }
+
 // module returns a handwritten module that exports an empty function under the name export. If from is not empty,
 // the module also imports the function name from it.
 func module(export, from, name string) string {
-	vector := func(parts ...string) string { return string(uleb(uint64(len(parts)))) + strings.Join(parts, "") }
-	text := func(s string) string { return string(uleb(uint64(len(s)))) + s }
-	section := func(id byte, content string) string { return string([]byte{id}) + text(content) }
-	code := "\x00asm\x01\x00\x00\x00" + section(1, vector("\x60\x00\x00"))
+	code := "\x00asm\x01\x00\x00\x00" + wasmSection(1, wasmVector("\x60\x00\x00"))
 	function := "\x00"
 	if from != "" {
-		code += section(sectionImport, vector(text(from)+text(name)+"\x00\x00"))
+		code += wasmSection(sectionImport, wasmVector(wasmText(from)+wasmText(name)+"\x00\x00"))
 		function = "\x01"
 	}
-	return code + section(3, vector("\x00")) + section(5, vector("\x00\x01")) +
-		section(sectionExport, vector(text(export)+"\x00"+function, text("memory")+"\x02\x00")) +
-		section(sectionCode, vector(text("\x00\x0b")))
+	return code + wasmSection(3, wasmVector("\x00")) + wasmSection(5, wasmVector("\x00\x01")) +
+		wasmSection(sectionExport, wasmVector(wasmText(export)+"\x00"+function, wasmText("memory")+"\x02\x00")) +
+		wasmSection(sectionCode, wasmVector(wasmText("\x00\x0b")))
 }
 
 func TestInvalidModulesAreRefusedWithARemedy(t *testing.T) {

@@ -67,9 +67,6 @@ type pauses struct {
 
 	heldUntil time.Duration // when the last paused or spinning goroutine continues
 	periods   []period      // the disjoint periods in which a goroutine was paused, oldest first
-
-	clock   time.Duration // the guest's time after it last read the time of day
-	reading bool          // the guest has read the wall clock, and reads the monotonic one next
 }
 
 type period struct {
@@ -181,18 +178,4 @@ func (p *pauses) before(t time.Duration) time.Duration {
 
 func (c call) pausedBefore() {
 	c.put64(c.arg(1), uint64(c.instance.pauses.before(time.Duration(c.args[0])-hosted.ClockOrigin)))
-}
-
-// look is called after the guest has read a clock. With pauses, time.Now takes time, as it does in a real process. It
-// reads the wall clock and then the monotonic one, whereas Go's scheduler reads only the latter.
-func (c call) look(id uint32) {
-	p := &c.instance.pauses
-	if p.reading {
-		p.clock = c.time() + points.LookTime
-	}
-	p.reading = p.enabled && id == clockRealtime
-	if p.clock > c.now()+aheadMax {
-		p.heldUntil = max(p.heldUntil, p.clock)
-		c.sleepUntil(p.clock)
-	}
 }

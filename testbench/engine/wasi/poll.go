@@ -112,10 +112,13 @@ func (c call) subscribe(s *subscription, b []byte) {
 		}
 		return
 	}
-	now, timeout := c.clock(binary.LittleEndian.Uint32(b[16:])), binary.LittleEndian.Uint64(b[24:])
+	now, timeout := c.clockValue(binary.LittleEndian.Uint32(b[16:])), binary.LittleEndian.Uint64(b[24:])
 	const absolute = 1
 	if binary.LittleEndian.Uint16(b[40:])&absolute != 0 {
 		timeout -= min(timeout, now)
 	}
 	s.due = c.time() + time.Duration(min(timeout, math.MaxInt64/2))
+	if timeout > 0 {
+		s.due += c.instance.clock.leadOf(clockMonotonic) // See clock.go.
+	}
 }

@@ -1,10 +1,66 @@
 //go:build faketime
 
-// This file makes system calls use the virtual clock, for programs that bypass package time.
+// This file gives a program its readings of the virtual clock, through package time and through system calls.
+//
+// Readings increase strictly, although running code takes no virtual time: they lead the virtual clock by a nanosecond
+// for each reading that would have equalled the previous one. The lead never shrinks, so a measured period is never
+// shorter than the virtual one, not even between two ticks. Timers ignore the lead, and keep their exact times.
+//
+// The monotonic clock of a program with actors has no lead. Such a program reads it more often if it is traced, and
+// computes its timers from the readings, so a trace would change the run.
+//
+// The file clock.go in package wasi has the rules for WebAssembly.
 
 package runtime
 
 import "unsafe"
+
+var (
+	hostLead   int64 // nanoseconds by which readings lead the virtual clock
+	hostReadAt int64 // value of faketime at the last reading
+)
+
+// hostCountReading makes the reading that follows later than the previous one.
+func hostCountReading() {
+	if getg().hostQuiet {
+		return
+	}
+	if faketime == hostReadAt {
+		hostLead++
+	}
+	hostReadAt = faketime
+}
+
+func hostWallTime() int64 { return faketime + hostAhead + hostLead }
+
+//go:linkname hostMonotonicLead time.hostMonotonicLead
+func hostMonotonicLead() int64 {
+	if hostPauses.actors != 0 {
+		return 0
+	}
+	return hostLead
+}
+
+//go:linkname time_now time.now
+func time_now() (sec int64, nsec int32, mono int64) {
+	hostLook()
+	hostCountReading()
+
+	now := hostWallTime()
+	return now / 1e9, int32(now % 1e9), faketime + hostMonotonicLead()
+}
+
+// time_hostReadMonotonic returns the reading for time.Since. That of time.Until does not count as a new reading, so
+// that a timer for a deadline of now + d still runs for exactly d.
+//
+//go:linkname time_hostReadMonotonic time.hostReadMonotonic
+func time_hostReadMonotonic() int64 {
+	hostLook()
+	if hostPauses.actors == 0 {
+		hostCountReading()
+	}
+	return faketime + hostMonotonicLead()
+}
 
 // These are the clock IDs of clock_gettime(2).
 const (
@@ -33,14 +89,15 @@ func hostDuration(at uintptr, unit int64) int64 {
 func hostReadClock(clock uintptr) int64 {
 	switch clock {
 	case hostClockRealtime, hostClockRealtimeCoarse, hostClockTAI:
-		return max(0, faketime+hostAhead)
+		return max(0, hostWallTime())
 	case hostClockMonotonic, hostClockMonotonicRaw, hostClockMonotonicCoarse, hostClockBoot:
-		return faketime
+		return faketime + hostMonotonicLead()
 	}
 	return int64(hostUnsupported("a CPU-time or alarm clock", hostEINVAL))
 }
 
 func hostGetTime(clock, at uintptr, unit int64) int {
+	hostCountReading()
 	now := hostReadClock(clock)
 	if now < 0 {
 		return int(now)

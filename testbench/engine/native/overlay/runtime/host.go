@@ -67,13 +67,6 @@ var hostInput struct {
 //go:nosplit
 func nanotime() int64 { return faketime }
 
-//go:linkname time_now time.now
-func time_now() (sec int64, nsec int32, mono int64) {
-	hostLook()
-	now := faketime + hostAhead
-	return now / 1e9, int32(now % 1e9), faketime
-}
-
 // write is the function that the runtime itself uses to print panics, fatal errors and println output. It flushes
 // immediately, because the process may exit right afterwards. The final dump of all stacks is flushed only at its end,
 // since it consists of dozens of writes for each goroutine.

@@ -23,6 +23,7 @@ var hostPauses struct {
 	short  uint32 // maximum nanoseconds for half of the pauses; doubled for a quarter of them, and so on
 	long   uint32 // maximum nanoseconds for any pause
 	clock  uint32 // nanoseconds that reading the clock takes
+	actors uint32 // 1 if the program is built on Eddy; see clock.go
 	listed uint32
 }
 

@@ -34,7 +34,7 @@ func misbehave(do string) {
 				fmt.Fprintln(os.Stderr, "overflow")
 			}
 		}
-	case "spin": // on a clock that does not move while a step lasts
+	case "spin": // on a clock that moves only a nanosecond for each reading
 		for began := time.Now(); time.Since(began) < time.Second; {
 		}
 	case "memory":
