@@ -21,10 +21,14 @@ import (
 // 3.50 and 3.51.
 var dumpFormat = []string{"-cmd", ".mode insert t", "-cmd", ".headers on", "-cmd", ".stats vmstep"}
 
-// These texts begin the lines that [dumpFormat] produces.
+// doubleQuotes lets a query put a text into double quotes, which only some builds of sqlite3 allow by default.
+var doubleQuotes = []string{"-cmd", ".dbconfig dqs_dml on"}
+
+// These texts begin the lines that [dumpFormat] and [doubleQuotes] produce.
 const (
-	rowPrefix = "INSERT INTO t"
-	endPrefix = "VM-steps: "
+	settingPrefix = "dqs_dml "
+	rowPrefix     = "INSERT INTO t"
+	endPrefix     = "VM-steps: "
 )
 
 // A cell is the value of one column in a row.
@@ -50,6 +54,7 @@ func readDump(from io.Reader, out *output) error {
 			err = readRow(line, in, out)
 		case strings.HasPrefix(line, endPrefix):
 			err = out.endStatement()
+		case strings.HasPrefix(strings.TrimLeft(line, " "), settingPrefix):
 		default:
 			err = out.addPlain(line)
 		}

@@ -91,6 +91,12 @@ func TestEachStatementHasItsOwnTable(t *testing.T) {
 	}
 }
 
+func TestTextMayBeInDoubleQuotes(t *testing.T) {
+	if got, err := query(t, `select "read" type`, false); err != nil || got != "type\nread\n" {
+		t.Errorf("got %q, error %v", got, err)
+	}
+}
+
 func TestErrorBeginsWithItsCause(t *testing.T) {
 	for text, want := range map[string]string{
 		"select * from nope":               "--sql: no such table: nope",

@@ -142,7 +142,7 @@ func (d *Database) Query(to io.Writer, query string, asJSON bool, limit int) err
 	}
 
 	// The space keeps sqlite3 from taking the query for an option, or for one of its dot commands.
-	args := slices.Concat([]string{"-safe", "-readonly"}, dumpFormat, []string{fileName, " " + query})
+	args := slices.Concat([]string{"-safe", "-readonly"}, dumpFormat, doubleQuotes, []string{fileName, " " + query})
 	cmd, stderr := d.command(args...)
 	stdout, err := cmd.StdoutPipe()
 	if err == nil {
