@@ -13,7 +13,9 @@ func TestAllowanceBoundsTheTotalOfMessages(t *testing.T) {
 	}{
 		{412, 4001, 0, false},
 		{412, 4001, 1000, true},
-		{1000, 10, 1000, true},
+		{1000, 1001, 1000, true},
+		{1000, 1000, 1000, false},
+		{10, 10, 1000, false},
 		{1001, 1001, 1000, false},
 		{1999, 20_000, 1000, true},
 		{2001, 20_000, 1000, false},
@@ -34,9 +36,10 @@ func TestAllowanceBoundsTheTotalOfFailures(t *testing.T) {
 		ok, failed, open int
 		want             bool
 	}{
-		{ok: 100, failed: 8, want: true},
-		{ok: 100, failed: 9},
-		{ok: 100, failed: 8, open: 1},
+		{ok: 2000, failed: 8, want: true},
+		{ok: 2000, failed: 9},
+		{ok: 2000, failed: 8, open: 1},
+		{ok: 100, failed: 8},
 		{failed: 4},
 	} {
 		r := checker.Results{MayFail: []string{"crash"}}

@@ -91,11 +91,16 @@ type Target struct {
 	SetBy, AddedTo string
 	// Allowance is the number of messages or failed operations that a run may have in total, however few operations it
 	// has. A slow machine starts fewer operations, which raises a ratio whose numerator depends on time, such as the
-	// messages that are sent on a timer. It applies only to the targets of [ServerMessagesPerOp] and [NotOK].
+	// messages that are sent on a timer. It applies only to the targets of [ServerMessagesPerOp] and [NotOK], and only
+	// while the metric is less than ten times its bound.
 	Allowance int
 
 	total func(checker.Results) int // returns the numerator of the metric; nil if Allowance does not apply
 }
+
+// allowedFactorMax is the factor by which an allowance may raise a bound. Without it, any node would meet a target in a
+// run that is small enough.
+const allowedFactorMax = 10
 
 // Met reports whether the metric was measured, and is below the bound or within the allowance.
 func (t Target) Met(r checker.Results) bool {
@@ -104,7 +109,7 @@ func (t Target) Met(r checker.Results) bool {
 		return false
 	}
 
-	hasAllowance := t.Allowance > 0 && t.total != nil
+	hasAllowance := t.Allowance > 0 && t.total != nil && figure < allowedFactorMax*t.Below
 	return figure < t.Below || hasAllowance && t.total(r) <= t.Allowance
 }
 

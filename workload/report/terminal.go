@@ -346,6 +346,9 @@ func (p *Page) targets(r checker.Results, meta Meta) {
 		if t.Met(r) {
 			answer = p.good("met")
 		}
+		if t.Met(r) && measured >= t.Below {
+			answer += " by its allowance"
+		}
 		if !known {
 			answer, figures = p.doubt("not measured"), "-"
 		}

@@ -41,7 +41,8 @@ func TestOnlyUnbatchedNodesMissEddysTargetsAtLowRates(t *testing.T) {
 	}{
 		{"5c", "", 200, nil},
 		{"5c", "", 50, nil},
-		{"5c", "", 5, nil},
+		{"5c", "", 20, nil},
+		{"5c", "--window 1us", 5, messages},
 		{"5c", "--window 1us", 200, messages},
 		{"5c", "--window 1us", 50, messages},
 		{"5c", "--strategy owner", 200, messages},
