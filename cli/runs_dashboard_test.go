@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -43,6 +44,11 @@ func browse(t *testing.T, store string) func(path string, headers ...string) (st
 		text, err := io.ReadAll(w.Result().Body)
 		if err != nil {
 			t.Fatal(err)
+		}
+
+		// East of Greenwich, the name of a run has a plus sign, which a page escapes.
+		if strings.HasPrefix(w.Header().Get("Content-Type"), "text/html") {
+			return w.Code, strings.ReplaceAll(string(text), "&#43;", "+")
 		}
 		return w.Code, string(text)
 	}
@@ -112,12 +118,12 @@ func TestThePagesLeadFromTheListToAllOfARun(t *testing.T) {
 	if results, err := fs.ReadFile(archive, names[2]+"/results.json"); err != nil || !strings.Contains(string(results), "valid?") {
 		t.Errorf("results.json in the archive: %s, %v", results, err)
 	}
-	status, text = fetch("/compare?run=" + names[2] + "&run=" + names[0])
+	status, text = fetch("/compare?" + url.Values{"run": {names[2], names[0]}}.Encode())
 	want(t, "the comparison", status, text, "server messages per op")
 	if strings.Index(text, names[0]) > strings.Index(text, names[2]) {
 		t.Error("a comparison begins with the later run")
 	}
-	if status, text := fetch("/compare?run=" + names[2]); status != http.StatusBadRequest || !strings.Contains(text, "needs two runs, but 1 is selected") {
+	if status, text := fetch("/compare?run=" + url.QueryEscape(names[2])); status != http.StatusBadRequest || !strings.Contains(text, "needs two runs, but 1 is selected") {
 		t.Errorf("a comparison of one run: %d, %s", status, text)
 	}
 }

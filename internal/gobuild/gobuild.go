@@ -133,7 +133,7 @@ func (t Target) originalError(dir string) error {
 
 // SourceFile returns the error for a Go source file that was named instead of a program or a package.
 func SourceFile(path string) error {
-	return fmt.Errorf("%s: this is a source file: specify its directory, %s (which must contain only one program)", path, filepath.Dir(path))
+	return fmt.Errorf("%s: this is a source file: specify its directory, %s (which must contain only one program)", path, shell.Quote(filepath.Dir(path)))
 }
 
 // userFlags returns the flags that the user has set for all builds: GOFLAGS, in the environment or by go env -w. Its

@@ -101,7 +101,7 @@ func FindProgram(bin string) (string, error) {
 		return "", setting.Errorf("{bin} %w", gobuild.SourceFile(bin))
 	case runtime.GOOS != "windows" && info.Mode()&0o111 == 0:
 		if interpreter := interpreters[filepath.Ext(bin)]; interpreter != "" {
-			return "", setting.Errorf("{bin} %s: the file is not executable: run it with {bin} %s -- %s", bin, interpreter, bin)
+			return "", setting.Errorf("{bin} %s: the file is not executable: run it with {bin} %s -- %s", bin, interpreter, shell.Quote(bin))
 		}
 		return "", setting.Errorf("{bin} %s: the file is not executable: run chmod +x %s", bin, shell.Quote(bin))
 	}
