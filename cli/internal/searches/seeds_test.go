@@ -21,3 +21,19 @@ func TestSweepSaysWhetherTheOfficialChallengeIsSolved(t *testing.T) {
 		t.Errorf("with changed flags: %s", text.String())
 	}
 }
+
+func TestSweepCallsNoLatencyNarrowIfASeedHasMissedAnotherTarget(t *testing.T) {
+	meta := report.Meta{Targets: []report.Target{{Name: "latency", Below: 600}, {Name: "messages", Below: 30}}}
+	r := &many.Result{All: []many.Verdict{{Narrow: map[string]float64{"latency": 590}}}}
+	var text strings.Builder
+	if tellNarrow(&text, meta, r); !strings.Contains(text.String(), "narrow") {
+		t.Errorf("without a miss: %q", &text)
+	}
+
+	text.Reset()
+	r.Missed = []many.Verdict{{Missed: []string{"messages < 30"}}}
+	r.All = append(r.All, r.Missed...)
+	if tellNarrow(&text, meta, r); text.Len() > 0 {
+		t.Errorf("with a miss: %s", &text)
+	}
+}

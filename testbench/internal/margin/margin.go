@@ -1,8 +1,10 @@
-// Package margin warns of a target that a run has only just met.
+// Package margin warns of a target that a run has only just met. It gives no such advice while another target is
+// missed, because more margin for one usually costs the other.
 package margin
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"eddy/internal/narrow"
@@ -32,7 +34,7 @@ func Warning(results checker.Results, targets []report.Target) string {
 			sentences = append(sentences, fmt.Sprintf(
 				"The target for the %s is met only by its allowance: a run with few operations may have %s in total.",
 				t.Name, report.Grouped(t.Allowance)))
-		case isMessages && !stricter.Met(results):
+		case isMessages && !stricter.Met(results) && meetsAll(results, targets):
 			sentences = append(sentences, fmt.Sprintf(
 				"The %s are close to the target. Maelstrom may start up to %.0f %% fewer operations. "+
 					"If the nodes send on a timer, they may miss the target there.",
@@ -42,13 +44,17 @@ func Warning(results checker.Results, targets []report.Target) string {
 	return strings.Join(sentences, " ")
 }
 
-// Narrow returns the latencies that are narrow, if the run was simulated and is valid.
+// Narrow returns the latencies that are narrow, if the run was simulated, is valid and has met all targets.
 func Narrow(results checker.Results, meta report.Meta, targets []report.Target) (all []narrow.Latency) {
 	if meta.Engine != "simulator" || meta.Interrupted || results.Valid != checker.Valid {
 		return nil
 	}
+	if !meetsAll(results, targets) {
+		return nil
+	}
+
 	for _, t := range targets {
-		if !t.IsLatency() || !t.Met(results) {
+		if !t.IsLatency() {
 			continue
 		}
 		value, _ := t.Measure(results)
@@ -57,4 +63,8 @@ func Narrow(results checker.Results, meta report.Meta, targets []report.Target) 
 		}
 	}
 	return all
+}
+
+func meetsAll(results checker.Results, targets []report.Target) bool {
+	return !slices.ContainsFunc(targets, func(t report.Target) bool { return !t.Met(results) })
 }

@@ -55,3 +55,22 @@ func TestWarningExplainsAnAllowanceAndPredictsNoMissWithinIt(t *testing.T) {
 		}
 	}
 }
+
+func TestMissedTargetSilencesTheAdviceAboutOthers(t *testing.T) {
+	fixed := func(name, unit string, value, below float64) report.Target {
+		measure := func(checker.Results) (float64, bool) { return value, true }
+		return report.Target{Name: name, Unit: unit, Below: below, Measure: measure}
+	}
+	results := checker.Results{Valid: checker.Valid}
+	tight := []report.Target{fixed(report.ServerMessagesPerOp(0).Name, "", 29, 30), fixed("max", "ms", 590, 600)}
+
+	for median, wantsAdvice := range map[float64]bool{100: true, 400: false} {
+		targets := append([]report.Target{fixed("median", "ms", median, 400)}, tight...)
+		if got := Narrow(results, report.Meta{Engine: "simulator"}, targets); (got != nil) != wantsAdvice {
+			t.Errorf("with a median of %v ms, the narrow latencies are %v", median, got)
+		}
+		if got := Warning(results, targets); (got != "") != wantsAdvice {
+			t.Errorf("with a median of %v ms, the warning is %q", median, got)
+		}
+	}
+}

@@ -150,6 +150,23 @@ b  broadcast  bytes < 500           1000      valid, but missed
 	}
 }
 
+func TestReferenceStandsForAllWarningsOfTheEarlierRow(t *testing.T) {
+	var table Table
+	for _, c := range []struct{ number, warnings, want string }{
+		{"a", "narrow twice", "narrow,twice"},
+		{"b", "twice", "twice"},
+		{"c", "twice slow", "as in b,slow"},
+		{"d", "narrow twice", "as in a"},
+	} {
+		out := testbench.Outcome{Results: checker.Results{Valid: checker.Valid}}
+		out.Meta.Warnings = strings.Fields(c.warnings)
+		text := table.Format(new(Of(workload.Challenge{Number: c.number}, "echo", &out)))
+		if got := strings.Join(strings.Split(text, "\n  warning: ")[1:], ","); got != c.want {
+			t.Errorf("the warnings of row %s are %q, want %q", c.number, got, c.want)
+		}
+	}
+}
+
 func TestOnlyMessagesAreCalledCloseToTheirTarget(t *testing.T) {
 	out := testbench.Outcome{Results: checker.Results{Valid: checker.Valid}}
 	if row := Of(workload.Challenge{Targets: []report.Target{fixed("elections", 19, 20)}}, "lin-kv", &out); len(row.Warnings) > 0 {

@@ -25,7 +25,13 @@ func (n note) isVerbatim() bool { return n.label == "reproduce" || n.label == "f
 // Table formats rows one at a time, as their runs finish. Call [Table.Fit] for all challenges first.
 type Table struct {
 	widths  [len(heading) - 1]int // the last column needs no padding
-	printed map[note]string       // the challenge under which each note has first appeared
+	earlier []shownRow
+}
+
+// shownRow holds the notes of a row that the table has formatted.
+type shownRow struct {
+	challenge string
+	notes     []note
 }
 
 // Fit widens the columns for challenge c of the named workload.
@@ -55,34 +61,57 @@ func (t *Table) line(of cells) (text string) {
 	return strings.TrimRight(report.OneLine(text+of[len(t.widths)]), " ")
 }
 
-// Format returns the lines of a row. A cause, finding or warning that an earlier row has shown becomes a reference to
-// that row.
+// Format returns the lines of a row. If the row has all findings, or all warnings, of an earlier row, a reference to
+// that row replaces them. The same applies to its cause and its replies.
 func (t *Table) Format(r *Row) string {
-	if t.printed == nil {
-		t.printed = make(map[note]string)
-	}
 	var lines []string
 	for _, line := range r.cells {
 		lines = append(lines, t.line(line))
 	}
-	for _, n := range r.notes() {
-		first, isRepeated := t.printed[n]
-		switch {
-		case isRepeated && (n.isVerbatim() || first == r.Challenge):
-		case isRepeated:
-			if reference := "  " + n.label + ": as in " + first; !slices.Contains(lines, reference) {
-				lines = append(lines, reference)
-			}
-		case n.isVerbatim():
-			lines = append(lines, "  "+n.label+": "+report.OneLine(n.text))
-		default:
-			lines = append(lines, wrap.Paragraph(n.label+": ", report.Printable(n.text), "  ")...)
+
+	notes := r.notes()
+	isAfterText := false // whether the last note that is not verbatim was written in full
+	for i, n := range notes {
+		if slices.Contains(notes[:i], n) {
+			continue
 		}
-		if !isRepeated {
-			t.printed[n] = r.Challenge
+
+		if n.isVerbatim() {
+			if isAfterText || !t.hasShown(n) {
+				lines = append(lines, "  "+n.label+": "+report.OneLine(n.text))
+			}
+			continue
+		}
+
+		challenge, isShared := t.rowToReferTo(n, notes)
+		reference := "  " + n.label + ": as in " + challenge
+		isAfterText = !isShared
+		if !isShared {
+			lines = append(lines, wrap.Paragraph(n.label+": ", report.Printable(n.text), "  ")...)
+		} else if !slices.Contains(lines, reference) {
+			lines = append(lines, reference)
 		}
 	}
+
+	t.earlier = append(t.earlier, shownRow{r.Challenge, notes})
 	return strings.Join(lines, "\n")
+}
+
+// hasShown reports whether an earlier row has the note.
+func (t *Table) hasShown(n note) bool {
+	return slices.ContainsFunc(t.earlier, func(row shownRow) bool { return slices.Contains(row.notes, n) })
+}
+
+// rowToReferTo returns the first earlier row that has the note n, and whose other notes with that label are all among
+// the given ones.
+func (t *Table) rowToReferTo(n note, notes []note) (challenge string, found bool) {
+	isOnlyInEarlierRow := func(other note) bool { return other.label == n.label && !slices.Contains(notes, other) }
+	for _, row := range t.earlier {
+		if slices.Contains(row.notes, n) && !slices.ContainsFunc(row.notes, isOnlyInEarlierRow) {
+			return row.challenge, true
+		}
+	}
+	return "", false
 }
 
 // metricName returns the name of a target's metric, without the words that all targets share.
