@@ -1,12 +1,16 @@
 package cli
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"eddy/actor/node"
+	"eddy/cli/internal/command"
 	"eddy/cli/internal/searches"
 	"eddy/cli/workers"
 	"eddy/internal/test/eddytest"
@@ -54,6 +58,38 @@ func TestSummaryOfASweepStatesFirstHowItEnded(t *testing.T) {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
 	}
+}
+
+func TestSweepPrintsAnErrorThatItsRerunDoesNotHave(t *testing.T) {
+	t.Parallel()
+	o := testbench.Defaults(eddy.Workloads)
+	o.Workload = "echo"
+	o.Seed = 1
+	o.TimeLimit = time.Second
+	s := eddytest.Simulation(t, o, "")
+	serve := s.Actors.Service
+	var hasFailed atomic.Bool
+	s.Actors.Service = func(n *node.Node) error {
+		if !hasFailed.Swap(true) {
+			return errors.New("the table is not loaded yet")
+		}
+		return serve(n)
+	}
+
+	reports, err := os.Create(filepath.Join(t.TempDir(), "report"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer reports.Close()
+	own := searches.Search{Seeds: 1, Strategy: search.Random, Remote: &workers.Sweep{}}
+	own.To = command.Outputs{Reports: reports, Quiet: true, NoStore: true}
+	if err := own.RunSeeds(s); err == nil {
+		t.Error("the sweep has succeeded")
+	}
+
+	text := eddytest.FileText(t, reports.Name())
+	eddytest.ExpectMatches(t, text, `seed 1: could not run error .*the table is not loaded yet`, `A second run .* replay `)
+	eddytest.ExpectNone(t, text, `VALID|[Ss]hrink`)
 }
 
 func TestASweepThatCannotPrintWritesItsFile(t *testing.T) {

@@ -9,6 +9,12 @@ import (
 	"eddy/internal/actorkit/modpath"
 )
 
+// These are the real times for which a handler may be blocked, and may run at all.
+const (
+	blockedMax   = 3 * time.Second
+	computingMax = 10 * time.Second
+)
+
 // Guard calls run in another goroutine. It returns nil when run has returned, or describes a handler that does not.
 func (sim *Simulator) Guard(run func()) *kernel.Blocked {
 	if sim.guard != nil {
@@ -26,13 +32,18 @@ func (sim *Simulator) Guard(run func()) *kernel.Blocked {
 		if s.Actor.IsWorker() { // Work started by Do is allowed to block, even though it stalls the simulation.
 			return false
 		}
+		if s.Parcel.Signal == serviceSignal {
+			// A service may wait while another goroutine computes, for example in a sync.Once that all runs share.
+			return stall.Elapsed >= computingMax
+		}
+
 		beginsToSleep := stall.Elapsed == 0 && stall.Stack.State == "sleep"
-		if beginsToSleep && rules != nil && s.Parcel.Signal != serviceSignal {
+		if beginsToSleep && rules != nil {
 			position := goroutine.Origin(stall.Stack.Frames())
 			const remedy = "Use Context.After, which sends a message later, or Task.Sleep"
 			rules.report(blockingCall(s.Actor, "time.Sleep", position, remedy))
 		}
-		return stall.Blocked >= 3*time.Second || stall.Elapsed >= 10*time.Second
+		return stall.Blocked >= blockedMax || stall.Elapsed >= computingMax
 	})
 
 	if gaveUp {

@@ -110,20 +110,22 @@ func tellMissed(to io.Writer, r *many.Result) {
 	}
 }
 
-// tellNarrow prints a warning with the highest narrow latency for each target that no seed has missed.
+// tellNarrow prints a warning with the highest narrow latency for each target, unless a seed has missed any target.
 func tellNarrow(to io.Writer, meta report.Meta, r *many.Result) {
+	if len(r.Missed) > 0 {
+		return
+	}
+
 	var all []narrow.Latency
 	for _, t := range meta.Targets {
 		highest := narrow.Latency{Name: t.Name, Target: t.Below}
-		isMissed := false
 		for _, v := range r.All {
-			isMissed = isMissed || slices.ContainsFunc(v.Missed, func(text string) bool { return describes(text, t) })
 			if v.Narrow[t.Name] > highest.Value {
 				highest.Value = v.Narrow[t.Name]
 				highest.Where = fmt.Sprint(" in seed ", v.Seed)
 			}
 		}
-		if highest.Value > 0 && !isMissed {
+		if highest.Value > 0 {
 			all = append(all, highest)
 		}
 	}
@@ -333,11 +335,16 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 			continue
 		}
 		outcome := c.runForFiles(s)
-		if c.Remote.Enabled() && f.Trouble != "" && outcome.Err == nil {
-			fmt.Fprintf(c.To.Out(), "  On a worker: %s\n", report.OneLine(f.Trouble))
-			fmt.Fprintln(c.To.Out(), "  The seed can run on this machine, so a restart of the workers may help.")
+		isInReport := i == 0 && f.Trouble == many.Judge(f.Seed, &outcome).Trouble
+		if f.Trouble != "" && !isInReport {
+			fmt.Fprintf(c.To.Out(), "  error   %s\n", report.OneLine(f.Trouble))
+		}
+		if f.Trouble != "" && outcome.Err == nil {
+			why[f.Seed] = many.Reason(f.Trouble)
+			c.tellRerunHadNoError(s)
 			continue
 		}
+
 		if sim.Differs(f.Digest, &outcome) {
 			text := sim.Nondeterminism(s.Options, func() sim.Config { return s.Config(nil) })
 			failures[i].Nondeterminism, why[f.Seed] = text, checker.NotDeterministic
@@ -374,6 +381,16 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 	}
 	tellSolved(c.To.Out(), b.Base.Meta, r)
 	return why, c.tellSummary(b, r)
+}
+
+// tellRerunHadNoError reports that a seed could not run in the sweep, although it can run on its own.
+func (c *Search) tellRerunHadNoError(s sim.Simulation) {
+	if c.Remote.Enabled() {
+		fmt.Fprintln(c.To.Out(), "  That was on a worker. The seed can run on this machine, so a restart of the workers may help.")
+		return
+	}
+	fmt.Fprintln(c.To.Out(), "  A second run of the seed did not have this error, so it may depend on concurrent runs or on the machine.")
+	fmt.Fprintf(c.To.Out(), "  replay  %s\n", s.Command())
 }
 
 // tellSummary prints the verdict of a sweep.

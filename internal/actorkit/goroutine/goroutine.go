@@ -167,11 +167,12 @@ func isLibrary(function string) bool {
 // WatchdogVariable is the environment variable that switches off the search for blocked handlers, with the value "off".
 const WatchdogVariable = "EDDY_WATCHDOG"
 
+// IsWatchdogOff reports whether [WatchdogVariable] has switched off the watchdogs.
+func IsWatchdogOff() bool { return os.Getenv(WatchdogVariable) == "off" }
+
 // Debugged reports whether a handler may stand still for a good reason: because a debugger is attached to the process,
 // which is detected on Linux only, or because [WatchdogVariable] says so.
-func Debugged() bool {
-	return os.Getenv(WatchdogVariable) == "off" || Traced()
-}
+func Debugged() bool { return IsWatchdogOff() || Traced() }
 
 // Traced reports whether a debugger is attached to the process. It is always false on systems other than Linux.
 func Traced() bool {

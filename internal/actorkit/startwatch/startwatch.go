@@ -16,7 +16,7 @@ const Timeout = 5 * time.Second
 
 // Watch watches the calling goroutine until stop is called. After the timeout, it calls report once, in another
 // goroutine, with the state and position of the watched one, such as "sleep at main.go:30". It reports nothing under a
-// debugger.
+// debugger, or if the watchdogs are switched off.
 //
 // The function stop must be called exactly once. It waits for a report in progress, and returns whether there was one.
 func Watch(timeout time.Duration, report func(where string)) (stop func() (reported bool)) {
@@ -40,7 +40,8 @@ func Watch(timeout time.Duration, report func(where string)) (stop func() (repor
 
 // locate describes the goroutine with the given number. It returns false if there is nothing to report.
 func locate(number uint64) (where string, ok bool) {
-	if !hosted.Active && goroutine.Debugged() { // In the simulator, a debugger also stops the clock.
+	isDelayedByDebugger := !hosted.Active && goroutine.Traced() // In the simulator, a debugger also stops the clock.
+	if isDelayedByDebugger || goroutine.IsWatchdogOff() {
 		return "", false
 	}
 

@@ -7,14 +7,18 @@ import (
 	"slices"
 
 	"eddy/actor"
+	"eddy/internal/actorkit/goroutine"
 	"eddy/internal/actorkit/hosted"
 )
 
 // Env returns the environment variables for a program that is built on Eddy; see [Config.Env].
 func (g *Guest) Env() []string {
-	env := g.cluster.config.Env
+	env := slices.Clone(g.cluster.config.Env)
 	if len(env) > 0 && g.incarnation > 1 {
-		return append(slices.Clone(env), fmt.Sprint(hosted.IncarnationVariable, "=", g.incarnation-1))
+		env = append(env, fmt.Sprint(hosted.IncarnationVariable, "=", g.incarnation-1))
+	}
+	if goroutine.IsWatchdogOff() {
+		env = append(env, goroutine.WatchdogVariable+"=off")
 	}
 	return env
 }

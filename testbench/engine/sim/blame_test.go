@@ -86,9 +86,26 @@ func TestServiceThatNeverReturnsIsReportedWithItsLine(t *testing.T) {
 	}
 }
 
+func TestServiceMayWaitForLongerThanAHandler(t *testing.T) {
+	t.Parallel()
+	o := testbench.Defaults(builtin.Workloads())
+	o.Workload = "echo"
+	o.NodeCount = 1
+	errLoaded := errors.New("the table is loaded")
+	service := func(*node.Node) error {
+		<-time.After(4 * time.Second)
+		return errLoaded
+	}
+
+	out := Simulation{Actors: Actors{Service: service}}.With(o).Run()
+	if out.Err == nil || !strings.Contains(out.Err.Error(), errLoaded.Error()) {
+		t.Errorf("the error is %v, want that of the service", out.Err)
+	}
+}
+
 func TestAbandonedHandlerIsReportedWithTheLimitThatItReached(t *testing.T) {
 	for state, limit := range map[string]string{"running": "limit of 10 s", "chan receive": "limit of 3 s"} {
-		handler := &actor.BlockedError{State: state}
+		handler := &actor.BlockedError{Step: actor.Step{Path: "set"}, State: state}
 		if err := abandoned(handler); !errors.Is(err, handler) || !strings.Contains(err.Error(), limit) {
 			t.Errorf("%s: %v", state, err)
 		}

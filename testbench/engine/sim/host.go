@@ -31,6 +31,7 @@ type host struct {
 
 	disturbed bool   // the node has been killed or paused
 	written   uint64 // checksum of the node's output, excluding a current process that computes its own
+	logBytes  int64  // the size of the logs of all its processes
 }
 
 var (
@@ -262,9 +263,6 @@ func (n *host) Computed(place string, statements int) {
 	n.run.attendDue = true
 	n.run.conductor.Computed(n.id, place, statements)
 }
-
-// Logged accounts for bytes that the node wrote to its standard error.
-func (n *host) Logged(bytes int) { n.run.conductor.Logged(bytes) }
 
 // Logs notes that a program is about to write to its log. It has printed messages that have not been sent yet, and its
 // clock may be ahead of the simulator's.

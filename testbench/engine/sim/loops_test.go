@@ -82,14 +82,15 @@ func TestTimerLoopIsNotDescribedAsAnEcho(t *testing.T) {
 // verbose is a node that reports a long log line for every message that it receives.
 type verbose struct {
 	*scripted
-	bench Bench
+	bench     Bench
+	lineBytes int
 }
 
 func (n *verbose) Close()         {}
 func (n *verbose) Attach(b Bench) { n.bench = b }
 
 func (n *verbose) Feed(line []byte) {
-	n.bench.(interface{ Logged(int) }).Logged(32 << 10)
+	n.bench.(interface{ Logged(int) }).Logged(n.lineBytes)
 	n.scripted.Feed(line)
 }
 
@@ -98,7 +99,7 @@ func TestVerboseRunIsStoppedOnlyIfItRepeatsItself(t *testing.T) {
 		o := testbench.Defaults(builtin.Workloads())
 		o.Workload, o.NodeCount, o.TimeLimit, o.Rate, o.Seed = "echo", 1, 5*time.Second, 1000, 1
 		return Run(o, Config{Start: func(w *actor.Simulator, id string, out func([]byte)) Process {
-			return &verbose{scripted: &scripted{simulator: w, id: id, out: out, handle: retrying(retries)}}
+			return &verbose{scripted: &scripted{simulator: w, id: id, out: out, handle: retrying(retries)}, lineBytes: 32 << 10}
 		}})
 	}
 	if out := run(0); out.Results.Valid != checker.Valid {
@@ -106,6 +107,34 @@ func TestVerboseRunIsStoppedOnlyIfItRepeatsItself(t *testing.T) {
 	}
 	out := run(1 << 30)
 	expectStopped(t, &out, checker.Unknown, `at least 4,\d\d\d times .* The nodes logged at least 128 MiB`)
+}
+
+func TestRunStopsAtTheLimitOfItsLogs(t *testing.T) {
+	run := func(lineBytes, maxWork int) testbench.Outcome {
+		o := testbench.Defaults(builtin.Workloads())
+		o.Workload = "echo"
+		o.NodeCount = 2
+		o.TimeLimit = 10 * time.Second
+		o.Rate = 1000
+		o.Seed = 1
+		o.MaxWork = maxWork
+		return Run(o, Config{Start: func(w *actor.Simulator, id string, out func([]byte)) Process {
+			node := &verbose{scripted: &scripted{simulator: w, id: id, out: out, handle: retrying(0)}}
+			if id == "n1" {
+				node.lineBytes = lineBytes
+			}
+			return node
+		}})
+	}
+
+	out := run(1<<20, 1)
+	expectStopped(t, &out, checker.Unknown, `limit of log output; the nodes had logged 2\d\d MiB, of which n1 had written the most`)
+	if out := run(1<<20, 10); out.Results.Valid != checker.Valid {
+		t.Errorf("with a higher limit: %s", out.Run.Storm.Text)
+	}
+	if out := run(2*logBytesPerOperation, 1); out.Results.Valid != checker.Valid {
+		t.Errorf("within the allowance of the operations: %s", out.Run.Storm.Text)
+	}
 }
 
 func TestUnansweredRequestIsNamedByItsType(t *testing.T) {

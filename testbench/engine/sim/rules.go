@@ -124,19 +124,20 @@ func (s *Session) stepGuarded() error {
 // abandoned describes a handler or a service for which the simulator has stopped waiting. It may still be using the
 // session, so the run cannot be checked.
 func abandoned(blocked *actor.BlockedError) error {
-	kind := "handler"
-	if isService(blocked) {
-		kind = "service"
-	}
-
-	limit := "3 s of real time for a " + kind + " that waits"
 	computing := goroutine.Stack{State: blocked.State}.Computing()
-	if computing {
-		limit = "10 s of real time for a " + kind + " that computes"
+	kind := "handler"
+	limit := "3 s of real time for a handler that waits"
+	switch {
+	case isService(blocked):
+		kind = "service"
+		limit = "10 s of real time for the start of a service"
+	case computing:
+		limit = "10 s of real time for a handler that computes"
 	}
 
+	// A sweep keeps only the first line, so that has the limit too.
 	stack := strings.ReplaceAll(blocked.Stack, "\n", "\n  ")
-	return fmt.Errorf("at %.3f s, %w.\nThe result is unknown, because the run reached the simulator's limit of %s; "+
+	return fmt.Errorf("at %.3f s, %w. The result is unknown, because the run reached the simulator's limit of %s; "+
 		"EDDY_WATCHDOG=off removes that limit.\n%s. The %s is in:\n  %s",
 		blocked.At.Seconds(), blocked, limit, adviceFor(blocked, computing), kind, stack)
 }

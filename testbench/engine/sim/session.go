@@ -40,6 +40,8 @@ type Session struct {
 	logSink stdlog.Sink // nil unless the nodes share this process
 	logged  bool        // a node has written a line with package log
 
+	logBudget logBudget
+
 	control     schedule.Control
 	staller     *stalls.Staller    // nil unless the run has stalls or bursts and is not ordered
 	ordersSteps bool               // the run is ordered, and its choices include the steps of actors

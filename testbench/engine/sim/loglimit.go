@@ -1,0 +1,50 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
+// Together, the programs of a run may log logReserve bytes, and logBytesPerOperation more for each operation that the
+// clients have started. [testbench.Options.MaxWork] multiplies both. A node that logs every message needs about a
+// kilobyte for each of them.
+const (
+	logReserve           = 256 << 20
+	logBytesPerOperation = 64 << 10
+)
+
+// logBudget counts the bytes that the programs of a run have logged.
+type logBudget struct {
+	used    int64
+	allowed int64 // the limit when it was last computed; it only grows
+}
+
+// Logged accounts for bytes that the node wrote to its standard error. It stops the run if its logs exceed their limit.
+func (n *host) Logged(bytes int) {
+	n.run.conductor.Logged(bytes)
+	n.logBytes += int64(bytes)
+
+	budget := &n.run.logBudget
+	budget.used += int64(bytes)
+	if budget.used <= budget.allowed {
+		return
+	}
+
+	operations := int64(n.run.conductor.Status().Invoked)
+	budget.allowed = int64(n.run.maxWork) * (logReserve + operations*logBytesPerOperation)
+	if budget.used > budget.allowed {
+		n.stopForLogs()
+	}
+}
+
+// stopForLogs stops the run because the node's last log line has exceeded the limit.
+func (n *host) stopForLogs() {
+	most := slices.MaxFunc(n.run.nodes, func(a, b *host) int { return cmp.Compare(a.logBytes, b.logBytes) })
+	detail := fmt.Sprintf("; the nodes had logged %d MiB, of which %s had written the most, %d MiB",
+		n.run.logBudget.used>>20, most.id, most.logBytes>>20)
+	advice := fmt.Sprintf("The logs may have %d MiB, and %d KiB more for each operation. Check whether the nodes keep "+
+		"passing on the same values, or log their whole state. If these logs are intended, add --max-work %d.",
+		n.run.maxWork*(logReserve>>20), n.run.maxWork*(logBytesPerOperation>>10), 10*n.run.maxWork)
+	n.Limited("log output", detail, advice)
+}
