@@ -229,17 +229,17 @@ func checkCells(t *testing.T, values map[[2]string][]float64, isCounter bool) {
 	for _, row := range rows {
 		for heading, cell := range row {
 			column := columnOfHeading[heading]
-			all, what := values[[2]string{row["rate"], column}], fmt.Sprintf("rate %s: %s", row["rate"], heading)
+			all, what := values[[2]string{row["rate (test)"], column}], fmt.Sprintf("rate %s: %s", row["rate (test)"], heading)
 			fields := strings.Fields(strings.NewReplacer("(", "", "–", " ", ")", "", "≥", "").Replace(cell))
 			switch {
 			case heading == "ratio" && cell != "baseline" && cell != "same" && row["msgs/op"] != "":
 				expectRounded(t, what, fields[0], mean("40", "messages_per_op")/mean("20", "messages_per_op"))
-			case heading == "rank" || heading == "rate" || heading == "ratio" || cell == "-" && all == nil:
+			case heading == "rank" || heading == "rate (test)" || heading == "ratio" || cell == "-" && all == nil:
 			case column == "":
 				t.Errorf("the test does not know the column %q", heading)
 			default:
 				checked++
-				expectRounded(t, what, fields[0], mean(row["rate"], column))
+				expectRounded(t, what, fields[0], mean(row["rate (test)"], column))
 				if len(fields) == 3 {
 					expectRounded(t, what, fields[1], slices.Min(all))
 					expectRounded(t, what, fields[2], slices.Max(all))
@@ -248,7 +248,7 @@ func checkCells(t *testing.T, values map[[2]string][]float64, isCounter bool) {
 				}
 				// A row is marked if half of its runs fell short, so one of them may have come close to the rate.
 				atLoad := strings.HasSuffix(heading, "request ms") || strings.HasSuffix(heading, "latency ms")
-				fellShort := atLoad && slices.Min(values[[2]string{row["rate"], "rate_reached"}]) < parsedNumber(t, row["rate"])/1.05
+				fellShort := atLoad && slices.Min(values[[2]string{row["rate (test)"], "rate_reached"}]) < parsedNumber(t, row["rate (test)"])/1.05
 				if marked := strings.HasPrefix(cell, "≥"); marked != (isCounter && strings.Contains(heading, "stale")) && !(marked && fellShort) {
 					t.Errorf("%s is %s, but only a counter's staleness and the latency below the rate are lower bounds", what, cell)
 				}

@@ -291,7 +291,7 @@ func TestBenchNamesItsStrategyAndACommandThatRepeatsARow(t *testing.T) {
 	run := eddytest.Shell(t)
 	text, status := run("'my tools/eddy' bench --challenge 3c --time-limit 3 --vary interval=100ms,482ms --seeds 1 --seed 2 --quiet --json a.json")
 	row := regexp.MustCompile(`(?m)^1\S* +\d+ms +([\d.]+) `).FindStringSubmatch(text)
-	if status != 0 || row == nil || !strings.Contains(text, "the nodes run with --strategy paced.\n") {
+	if status != 0 || row == nil || !strings.Contains(text, "In all rows, the nodes have strategy=paced ") {
 		t.Fatalf("exit status %d\n%s", status, text)
 	}
 	command := commandIn(t, text, "sim")

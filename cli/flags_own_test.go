@@ -123,8 +123,9 @@ func TestFlagThatHidesItsValueGetsAWarningIfRunsDiffer(t *testing.T) {
 	testscale.CheckOnly(t) // It takes seconds.
 	const (
 		bench   = "bench" + smallCluster + "--seeds 2 "
-		warning = `(?m)^warning: Eddy cannot reset --interval between runs.*or run the nodes with --bin\.\n`
+		warning = `Caution: Eddy cannot reset --interval between runs.*?or run the nodes with --bin\. `
 	)
+	oneLine := func(text string) string { return strings.Join(strings.Fields(text), " ") }
 	for _, form := range []string{"Func", "Func of package flag", "Func in a local set"} {
 		t.Run(form, func(t *testing.T) {
 			t.Parallel()
@@ -137,6 +138,8 @@ func TestFlagThatHidesItsValueGetsAWarningIfRunsDiffer(t *testing.T) {
 			} {
 				want, _ := runForm(t, "local", dir, line)
 				got, _ := runForm(t, form, dir, line)
+				want = oneLine(want)
+				got = oneLine(got)
 				if n := len(regexp.MustCompile(warning).FindAllString(got, -1)); n != warnings {
 					t.Errorf("%s has %d warnings, want %d:\n%s", line, n, warnings, got)
 				}
@@ -151,7 +154,7 @@ func TestFlagThatHidesItsValueGetsAWarningIfRunsDiffer(t *testing.T) {
 				"glomers --only 3b,3c --seeds 0 --quiet",
 			} {
 				got, status := runForm(t, form, dir, line)
-				eddytest.ExpectMatches(t, got, `warning: Eddy cannot reset --interval`, `rank|3c`)
+				eddytest.ExpectMatches(t, got, `(Caution|warning): Eddy cannot reset --interval`, `rank|3c`)
 				if status == 2 {
 					t.Errorf("%s could not run:\n%s", line, got)
 				}
@@ -183,7 +186,8 @@ func TestBenchmarkWarnsIfRowsWithDifferentFlagsHaveEqualRuns(t *testing.T) {
 	} {
 		got, _ := runForm(t, c.form, t.TempDir(), c.line)
 		eddytest.ExpectMatches(t, got, `rank`)
-		const warning = "warning: the nodes sent exactly the same messages with no flags as with --interval=2s."
+		got = strings.Join(strings.Fields(got), " ")
+		const warning = "Caution: the nodes sent exactly the same messages with no flags as with --interval=2s."
 		if strings.Contains(got, "exactly the same") != c.warns || strings.Contains(got, warning) != c.warns {
 			t.Errorf("%s, %s: want a warning: %v; got\n%s", c.form, c.line, c.warns, got)
 		}

@@ -124,6 +124,7 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 	if err := c.traceActors(flags, &made); err != nil {
 		return err
 	}
+	made.Meta.Warnings = append(made.Meta.Warnings, command.ShortRecovery(c.program, o, nodeArgs)...)
 	if !c.many.Remote.Enabled() {
 		var warnings []string
 		made.Violations, warnings = vet.Check(made)

@@ -124,6 +124,9 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 		return fmt.Errorf("--store %s: %w; choose another --store, or --no-store", c.to.Store, err)
 	}
 	meta.Warnings = append(meta.Warnings, nodes.Warnings...)
+	unplaced := *o
+	unplaced.Bin = bin
+	meta.Warnings = append(meta.Warnings, command.ShortRecovery(c.program, &unplaced, nodeArgs)...)
 	command.Warn(meta.Warnings)
 	fmt.Fprintln(c.to.Out(), chosen.Says)
 	if o.Strict && chosen.Name == engine.NameMaelstrom {

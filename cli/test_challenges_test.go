@@ -150,9 +150,9 @@ func TestARowsStrategyOrTimingReplacesTheTimingOfAChallenge(t *testing.T) {
 			t.Errorf("%s: want a command that ends with %q:\n%s", row, want, output)
 		}
 
-		isNoted := strings.Contains(output, "omits --interval 150ms")
-		if wantsNote := !strings.Contains(want, "--interval"); isNoted != wantsNote {
-			t.Errorf("%s: the omitted interval is noted: %v, want %v:\n%s", row, isNoted, wantsNote, output)
+		isShown := strings.Contains(output, "interval=150ms")
+		if applies := strings.Contains(want, "--interval 150ms"); isShown != applies {
+			t.Errorf("%s: the challenge's interval is shown: %v, want %v:\n%s", row, isShown, applies, output)
 		}
 	}
 }

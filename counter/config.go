@@ -80,8 +80,11 @@ const hub = 0 // index of the hub of a star
 
 // Settings describes the fields of c. Each setting is listed after the settings that its default depends on.
 func (c *Config) Settings() setting.List {
+	strategy := strategyTable.Setting(&c.Strategy, CRDT)
+	strategy.Resolve = func(int) { *c, _ = c.withDefaults() }
+
 	return append(setting.List{
-		strategyTable.Setting(&c.Strategy, CRDT),
+		strategy,
 		{Name: "topology", Field: &c.Topology, Default: Star, Choices: []string{Star, Mesh},
 			Help: "which nodes gossip with each other"},
 		{Name: "write", Field: &c.Write, Default: Through, Choices: setting.Names(Through, Behind),
@@ -90,13 +93,15 @@ func (c *Config) Settings() setting.List {
 			Choices: setting.Names(FromStore, FromOwners),
 			Help:    "where reads get the other nodes' shards"},
 		{Name: "interval", Field: &c.Interval,
-			Help: "interval between messages to a neighbour, or between writes with {write} behind",
+			Help:    "interval between messages to a neighbour, or between writes with {write} behind",
+			Applies: func() bool { return c.Strategy != Store || c.Write == Behind },
 			Default: setting.Rule(strategyTable.Describe(func(r row) any { return r.interval }),
 				func() time.Duration { return c.row().interval })},
 		{Name: "max-age", Field: &c.MaxAge,
 			Help: "how long reads may use cached shards; by default 0, or {interval} with {write} behind"},
 		{Name: "patience", Field: &c.Patience, Default: time.Second,
-			Help: "how long a read waits for unresponsive nodes before it uses the stored or last known shards"},
+			Applies: func() bool { return c.Strategy != Store || c.Read == FromOwners },
+			Help:    "how long a read waits for unresponsive nodes before it uses the stored or last known shards"},
 		{Name: "retry", Field: &c.Retry, Default: 500 * time.Millisecond, Common: true,
 			Help: "timeout before a request is retried"},
 		{Name: "waiting-max", Field: &c.WaitingMax, Default: 4096, Common: true,

@@ -17,7 +17,7 @@ func Broadcast() service.Service {
 	return service.Service{
 		Workload: broadcast.New(), Short: "Delivers every value to every node",
 		Long: helpWithStrategies("broadcast", new(gossip.Config)), Flags: gossipFlags(gossip.Broadcast, gossip.Config.Check),
-		Bugs: gossipBugs, Hunt: gossipHunt, Search: gossipSearch,
+		Bugs: gossipBugs, Hunt: gossipHunt, Search: gossipSearch, Resolve: resolveGossip,
 		Best: map[string]service.Strategy{
 			"3c": {Flags: []string{"--strategy", "paced"}, Default: true},
 			"3d": pacedEvery("150ms"),
@@ -40,11 +40,13 @@ func GSet() service.Service {
 	return service.Service{
 		Workload: gset.New(), Short: "An eventually consistent grow-only set",
 		Long: helpWithStrategies("broadcast", new(gossip.Config)), Flags: gossipFlags(gossip.GSet, gossip.CheckGSet),
-		Bugs: gossipBugs, Hunt: gossipHunt, Search: gossipSearch,
+		Bugs: gossipBugs, Hunt: gossipHunt, Search: gossipSearch, Resolve: resolveGossip,
 	}
 }
 
 var gossipSearch = []string{"strategy=flood,origin,batch,paced", "topology=line,grid,tree:4,star", "interval=50ms..1s"}
+
+var resolveGossip = resolver(func() configuration { return new(gossip.Config) }, gossipConvergence)
 
 func gossipFlags(build func(gossip.Config) node.Service, check func(gossip.Config) error) func(*pflag.FlagSet) service.Build {
 	return func(flags *pflag.FlagSet) service.Build {

@@ -11,13 +11,23 @@ import (
 
 // GCounter returns the g-counter service, a grow-only counter.
 func GCounter() service.Service {
-	return service.Service{Workload: workload.G(), Short: "A counter that only grows", Long: counterHelp(), Flags: counterFlags(counter.GCounter), Bugs: counterBugs, Hunt: counterHunt, Search: counterSearch}
+	return service.Service{
+		Workload: workload.G(), Short: "A counter that only grows", Long: counterHelp(),
+		Flags: counterFlags(counter.GCounter), Resolve: resolveCounter,
+		Bugs: counterBugs, Hunt: counterHunt, Search: counterSearch,
+	}
 }
 
 // PNCounter returns the pn-counter service, a counter that can be incremented and decremented.
 func PNCounter() service.Service {
-	return service.Service{Workload: workload.PN(), Short: "A counter that can increase and decrease", Long: counterHelp(), Flags: counterFlags(counter.PNCounter), Bugs: counterBugs, Hunt: counterHunt, Search: counterSearch}
+	return service.Service{
+		Workload: workload.PN(), Short: "A counter that can increase and decrease", Long: counterHelp(),
+		Flags: counterFlags(counter.PNCounter), Resolve: resolveCounter,
+		Bugs: counterBugs, Hunt: counterHunt, Search: counterSearch,
+	}
 }
+
+var resolveCounter = resolver(func() configuration { return new(counter.Config) }, counterConvergence)
 
 func counterHelp() string { return helpWithStrategies("counter", new(counter.Config)) }
 
@@ -29,8 +39,15 @@ func counterFlags(build func(counter.Config) node.Service) func(*pflag.FlagSet) 
 		check := configFlags(flags, &c)
 		bugFlag(flags, counterBugs, (*string)(&c.Bug), (*string)(&c.Journal.Bug))
 		return func() (node.Service, error) {
-			c.AgeGiven = flags.Changed("max-age")
+			noteGivenAge(flags, &c)
 			return build(c), check()
 		}
+	}
+}
+
+// noteGivenAge sets [counter.Config.AgeGiven], which has no flag, if the configuration is a counter's.
+func noteGivenAge(flags *pflag.FlagSet, config configuration) {
+	if c, isCounter := config.(*counter.Config); isCounter {
+		c.AgeGiven = flags.Changed("max-age")
 	}
 }

@@ -20,7 +20,8 @@ func Kafka() service.Service {
 	return service.Service{
 		Workload: workload.New(), Short: "Replicated logs with offsets", Long: helpWithStrategies("kafka", new(kafka.Config)), Flags: kafkaFlags, Record: kv.Describe,
 		Bugs: kafkaBugs, Hunt: kafkaHunt, Search: []string{"strategy=leaderless,owner,cas,fallback", "window=5ms..500ms"},
-		Best: map[string]service.Strategy{"5a": {Flags: []string{"--strategy", "local"}}},
+		Best:    map[string]service.Strategy{"5a": {Flags: []string{"--strategy", "local"}}},
+		Resolve: resolver(func() configuration { return new(kafkaConfig) }, nil),
 	}
 }
 
@@ -43,9 +44,21 @@ func (c *kafkaConfig) Settings() setting.List {
 	all := c.base.Settings()
 	for _, s := range without(c.raft.Settings(), all) {
 		s.Help = cmp.Or(s.Help, "how polls and lists avoid stale results") + " (raft only)"
+		s.Applies = func() bool { return c.base.Strategy == kafka.Raft }
 		all = append(all, s)
 	}
+	all[0].Resolve = func(int) { c.fill() }
 	return all
+}
+
+// fill sets the fields that are zero to the defaults of the selected strategy's package.
+func (c *kafkaConfig) fill() {
+	if c.base.Strategy == kafka.Raft {
+		c.raft = c.raftConfig()
+		c.raft.Settings().Fill()
+		c.base.Refresh = c.raft.Refresh
+	}
+	c.base.Settings().Fill()
 }
 
 func (c *kafkaConfig) Check() error {

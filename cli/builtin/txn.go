@@ -13,6 +13,7 @@ func TxnRWRegister() service.Service {
 	return service.Service{
 		Workload: rwregister.New(), Short: "Transactions on registers, available during partitions",
 		Long: help("txn-rw-register"), Flags: txnFlags, Bugs: txnBugs, Hunt: txnHunt, Search: []string{"strategy=transactions,writes", "interval=10ms..1s"},
+		Resolve: resolver(func() configuration { return new(txn.Config) }, txnConvergence),
 	}
 }
 
@@ -23,6 +24,7 @@ func TxnListAppend() service.Service {
 	return service.Service{
 		Workload: listappend.New(), Short: "Strictly serializable transactions on lists",
 		Long: help("txn-list-append"), Flags: listAppendFlags, Bugs: listAppendBugs, Hunt: listAppendHunt, Search: append([]string{"strategy=raft,chunks"}, raftSearch...),
+		Resolve: resolver(func() configuration { return new(serial.Config) }, nil),
 	}
 }
 

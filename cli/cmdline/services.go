@@ -9,6 +9,7 @@ import (
 	"eddy/cli/internal/invocation"
 	"eddy/cli/internal/runsize"
 	"eddy/cli/service"
+	"eddy/internal/actorkit/overrides"
 	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
@@ -84,13 +85,16 @@ func (all Services) Parse(workload string, args []string) (Nodes, error) {
 	return nodes, err
 }
 
-// Nodes is like [Services.Parse], but also checks the initial members against the nodes of the run.
+// Nodes is like [Services.Parse], but also checks the initial members and the actor settings against the run.
 func (all Services) Nodes(o *testbench.Options, args []string) (Nodes, error) {
 	nodes, err := all.Parse(o.Workload, args)
 	if err != nil {
 		return nodes, err
 	}
-	return nodes, nodes.checkMembers(o)
+	if served, _ := all.Named(o.Workload); served.Builtin {
+		err = overrides.RejectShards(slices.Concat(nodes.Overrides, o.Overrides))
+	}
+	return nodes, cmp.Or(err, nodes.checkMembers(o))
 }
 
 // Simulation validates the options and node arguments, and returns the simulation of a service that they describe.

@@ -37,12 +37,14 @@ func With(args []string, flags ...string) []string {
 	return slices.Concat(args[:dash], flags, args[dash:])
 }
 
-// LastOfEach returns args without the flags that are overridden by a later flag of the same name.
+// LastOfEach returns args without the flags that are overridden by a later flag of the same name. It keeps those
+// of Eddy's flags whose values accumulate.
 func LastOfEach(args []string) (kept []string) {
 	flags := flagargs.Split(args)
 	for i, f := range flags {
 		overrides := func(later flagargs.Flag) bool { return later.Name != "" && later.Name == f.Name }
-		if !slices.ContainsFunc(flags[i+1:], overrides) {
+		accumulates := f.Name == "actor" || f.Name == "members"
+		if accumulates || !slices.ContainsFunc(flags[i+1:], overrides) {
 			kept = append(kept, f.Args...)
 		}
 	}

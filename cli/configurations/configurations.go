@@ -65,14 +65,15 @@ type Set struct {
 	vetted map[string][]checker.Problem // what eddyvet has found, by the value of --bin
 	warned []string                     // the values of --bin whose warnings have been printed
 
-	defaults *string // the result of flagDefaults; nil before its first call
+	declared *pflag.FlagSet // the result of serviceFlags; nil before its first call
 }
 
-// Configuration is one combination of axis values.
+// Configuration is one combination of axis values, resolved once from the challenge, the common flags and its own.
 type Configuration struct {
 	Options  testbench.Options
 	NodeArgs []string
-	Wrong    string // why the configuration cannot run; empty if it can
+	Setup    setting.Setup // describes Options and NodeArgs, for the report and the files
+	Wrong    string        // why the configuration cannot run; empty if it can
 	Run      func(seed uint64, interrupts <-chan os.Signal) testbench.Outcome
 
 	search    *capacitySearch // nil unless [Set.Capacity] is set
@@ -94,6 +95,8 @@ func (s *Set) At(values []string) Configuration {
 	}
 	if err != nil {
 		c.Wrong = strings.ReplaceAll(setting.Flags(err).Error(), "\n", "; ")
+	} else {
+		c.Setup = s.setupOf(&c)
 	}
 	s.known[key] = c
 	return c
@@ -102,20 +105,11 @@ func (s *Set) At(values []string) Configuration {
 // flagDefaults returns the defaults of the service's own flags --mailbox and --overflow, if the sweep varies them. Each
 // has the form of an actor setting, and follows a separator.
 func (s *Set) flagDefaults() (settings string) {
-	if s.defaults != nil { // Declaring the flags again would wait for the runs that are in flight.
-		return *s.defaults
-	}
-
-	s.defaults = &settings
 	for _, a := range s.Axes {
-		if a.Flag != "mailbox" && a.Flag != "overflow" || s.Options.Bin != "" {
+		if a.Flag != "mailbox" && a.Flag != "overflow" {
 			continue
 		}
-		flags := cmdline.NewFlagSet("service")
-		if of, err := s.Program.Services.Named(s.Options.Workload); err == nil && of.Flags != nil {
-			flagstate.Declare(of, flags)
-		}
-		if f := flags.Lookup(a.Flag); f != nil {
+		if f := s.serviceFlags().Lookup(a.Flag); f != nil {
 			value := f.DefValue
 			if _, stated, found := strings.Cut(f.Usage, "(default "); found { // The service replaces the zero value.
 				value = strings.Trim(stated, `")`)
@@ -124,6 +118,20 @@ func (s *Set) flagDefaults() (settings string) {
 		}
 	}
 	return settings
+}
+
+// serviceFlags returns the service's own flags, with their defaults. The set is empty for a program of --bin.
+func (s *Set) serviceFlags() *pflag.FlagSet {
+	if s.declared != nil { // Declaring the flags again would wait for the runs that are in flight.
+		return s.declared
+	}
+
+	s.declared = cmdline.NewFlagSet("service")
+	of, err := s.Program.Services.Named(s.Options.Workload)
+	if err == nil && s.Options.Bin == "" {
+		flagstate.Declare(of, s.declared)
+	}
+	return s.declared
 }
 
 func (s *Set) settled(values []string) (c Configuration, err error) {

@@ -2,7 +2,6 @@ package configurations
 
 import (
 	"fmt"
-	"os"
 	"slices"
 
 	"eddy/cli/cmdline"
@@ -10,11 +9,11 @@ import (
 	"eddy/internal/text/redact"
 )
 
-// warnOfEqualRuns warns once if rows with different flags for a user's service have sent the same messages with every
+// noteEqualRuns records a doubt if rows with different flags for a user's service have sent the same messages with every
 // seed. That is the symptom of a value that has leaked from one row to another, through a variable that package
 // flagstate cannot see. digests has the digests of each configuration's runs, with 0 for a run that did not finish.
-func (r *Runs) warnOfEqualRuns(all []Configuration, digests [][]uint64) {
-	if r.equalRuns || !r.Of.takesTurns() {
+func (r *Runs) noteEqualRuns(all []Configuration, digests [][]uint64) {
+	if r.doubts.equalRuns != "" || !r.Of.takesTurns() {
 		return
 	}
 
@@ -33,16 +32,15 @@ func (r *Runs) warnOfEqualRuns(all []Configuration, digests [][]uint64) {
 		}
 
 		if !slices.Equal(flags, earlier) {
-			r.equalRuns = true
-			fmt.Fprintf(os.Stderr, equalRunsWarning, describeFlags(earlier), describeFlags(flags))
+			r.doubts.equalRuns = fmt.Sprintf(equalRunsDoubt, describeFlags(earlier), describeFlags(flags))
 			return
 		}
 	}
 }
 
-const equalRunsWarning = "warning: the nodes sent exactly the same messages with %s as with %s. " +
+const equalRunsDoubt = "the nodes sent exactly the same messages with %s as with %s. " +
 	"If the flags should matter here, a package-level variable may carry a value from one row to another. " +
-	"Assign it in every call of Flags, make it local, or use --bin.\n"
+	"Assign it in every call of Flags, make it local, or use --bin"
 
 func describeFlags(flags []string) string {
 	if len(flags) == 0 {

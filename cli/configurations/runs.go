@@ -5,16 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/flagstate"
 	"eddy/cli/internal/vet"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
 	"eddy/internal/actorkit/overrides"
-	"eddy/internal/text/overload"
 	"eddy/internal/text/redact"
 	"eddy/testbench/many"
 	"eddy/testbench/many/sweep"
@@ -40,11 +39,9 @@ type Runs struct {
 	finished int           // number of finished runs with real processes
 	patterns *patternChecks
 	warned   bool // a warning about an unmatched pattern has been printed
-	failures bool // a warning about panics and restarts has been printed
 	untested bool // a warning about a fault that did not act has been printed
 	resolved bool // the goal has been resolved against the metrics that the runs measure
-
-	equalRuns bool // a warning about rows with equal runs has been printed
+	doubts   doubts
 }
 
 // Interrupted is the value of [Runs.Ended] after Ctrl-C.
@@ -78,6 +75,11 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		c := r.Of.At(r.For.Rows[i].Values)
 		all, work.Runs = append(all, c), append(work.Runs, cmdline.Arguments(c.Options, c.NodeArgs))
 	}
+	stopCollecting := flagstate.CollectDoubts()
+	defer func() {
+		r.doubts.flags = append(r.doubts.flags, stopCollecting()...)
+		r.For.Doubt = r.doubts.String()
+	}()
 	r.checkFlags(all)
 	makes := vet.InTurns(many.Cores(0))
 	switch {
@@ -114,7 +116,8 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		}
 		digests[row][work.Seed(job)-work.First] = v.Digest
 		r.checkPatterns(&all[row], &v)
-		r.warnOfFailures(rows[row], &v)
+		r.noteFailures(rows[row], &v)
+		r.noteShortRecovery(&all[row], &v)
 		r.warnOfUntested(rows[row], &v)
 		r.take(rows[row], v, &searches[job], late[job])
 		if done++; !r.Of.Processes {
@@ -123,23 +126,9 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		return !r.stopped()
 	})
 	r.Shown.Clear()
-	r.warnOfEqualRuns(all, digests)
+	r.noteEqualRuns(all, digests)
 	r.Err = cmp.Or(r.Err, failed)
 	return !r.stopped()
-}
-
-// warnOfFailures prints the panics and restarts of the first run that has any. The table shows only rejected messages.
-func (r *Runs) warnOfFailures(row int, v *many.Verdict) {
-	lines := slices.DeleteFunc(slices.Clone(v.Actors), func(line string) bool {
-		return strings.HasPrefix(line, "Full mailboxes") || strings.HasPrefix(line, "The runtime warned") || overload.IsWait(line)
-	})
-	if r.failures || len(lines) == 0 {
-		return
-	}
-	r.failures = true
-	r.Shown.Clear()
-	warning := fmt.Errorf("actors failed in the run with seed %d, which can distort its results. %s", v.Seed, strings.Join(lines, " "))
-	fmt.Fprintf(os.Stderr, "warning: %v\n", r.inConfiguration(row, warning))
 }
 
 // warnOfUntested prints the notes of the first run that did not test a requested fault or operation.
@@ -158,6 +147,11 @@ func (r *Runs) inConfiguration(row int, err error) error {
 	if len(r.For.Rows) < 2 {
 		return err
 	}
+	return fmt.Errorf("%w\nThe configuration of this run: %s", err, r.nameOf(row))
+}
+
+// nameOf returns the values of a row, without credentials.
+func (r *Runs) nameOf(row int) string {
 	var values []string
 	for i, a := range r.Of.Axes {
 		if value := r.For.Rows[row].Values[i]; value != sweep.NotApplicable {
@@ -165,7 +159,7 @@ func (r *Runs) inConfiguration(row int, err error) error {
 			values = append(values, strings.Replace(text, "--"+a.Flag+"=", a.Flag+"=", 1))
 		}
 	}
-	return fmt.Errorf("%w\nThe configuration of this run: %s", err, strings.Join(values, " "))
+	return strings.Join(values, " ")
 }
 
 // Failure returns the error that stopped the runs, if any. Otherwise it returns an error if a pattern matched no actor

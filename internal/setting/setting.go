@@ -32,6 +32,11 @@ type Setting struct {
 	Common bool
 	// Strategies describes the choices of the setting that [Table.Setting] returns.
 	Strategies []Strategy
+	// Applies reports whether the setting has an effect, if that depends on more than a [Table]. It may be nil.
+	Applies func() bool
+	// Resolve fills in the whole configuration for a cluster of the given size. The first setting of a [List] has it if
+	// [List.Fill] is not enough.
+	Resolve func(nodes int)
 }
 
 // Words describes a default that the program sets instead of [List.Fill].

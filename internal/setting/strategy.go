@@ -157,20 +157,30 @@ func (all List) Unused() (unused []error) {
 	return unused
 }
 
-// InEffect returns the values that are not zero and apply to the selected strategy, by name. A duration has the form of
-// its flag, such as "1.5s".
+// applies reports whether a setting has an effect in a configuration whose defaults have been filled in.
+func (all List) applies(s Setting) bool {
+	names := all.restriction(s)
+	if names != nil && !slices.Contains(names, all.selected().Name) {
+		return false
+	}
+	return s.Applies == nil || s.Applies()
+}
+
+// value returns the value of the field. A duration has the form of its flag, such as "1.5s".
+func (s Setting) value() any {
+	field := reflect.ValueOf(s.Field).Elem()
+	if _, isStringer := s.Field.(fmt.Stringer); isStringer || field.Kind() == reflect.String {
+		return fmt.Sprint(field)
+	}
+	return field.Interface()
+}
+
+// InEffect returns the values that are not zero and have an effect, by name. A duration has the form of its flag.
 func (all List) InEffect() map[string]any {
 	values := make(map[string]any)
 	for _, s := range all {
-		strategy, _ := values["strategy"].(string)
-		if names := all.restriction(s); s.IsZero() || names != nil && !slices.Contains(names, strategy) {
-			continue
-		}
-		field := reflect.ValueOf(s.Field).Elem()
-		if _, isStringer := s.Field.(fmt.Stringer); isStringer || field.Kind() == reflect.String {
-			values[s.Name] = fmt.Sprint(field)
-		} else {
-			values[s.Name] = field.Interface()
+		if !s.IsZero() && all.applies(s) {
+			values[s.Name] = s.value()
 		}
 	}
 	return values

@@ -43,7 +43,11 @@ type Config struct {
 // other settings is listed after them.
 func (c *Config) Settings() setting.List {
 	all := setting.List{{Name: "strategy", Field: &c.Strategy, Default: Raft, Choices: setting.Names(Raft, Chunks)}}
-	return append(append(all, c.Raft.Settings().WithDefault("client-timeout", 5*time.Second)...), c.chunkSettings()...)
+	all = slices.Concat(all, c.Raft.Settings().WithDefault("client-timeout", 5*time.Second), c.chunkSettings())
+	for i, s := range all {
+		all[i].Applies = func() bool { return c.applies(s.Name) }
+	}
+	return all
 }
 
 // chunkSettings describes the fields that only the Chunks strategy uses.
@@ -94,11 +98,6 @@ func (c Config) Unused() error {
 func (c Config) applies(name string) bool {
 	ofChunks := slices.ContainsFunc(c.chunkSettings(), func(s setting.Setting) bool { return s.Name == name })
 	return name == "strategy" || name == "latency" || name == "client-timeout" || ofChunks == (c.Strategy == Chunks)
-}
-
-// applicable returns the settings that have an effect.
-func (c Config) applicable() setting.List {
-	return slices.DeleteFunc(c.Settings(), func(s setting.Setting) bool { return !c.applies(s.Name) })
 }
 
 const (

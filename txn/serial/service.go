@@ -24,7 +24,7 @@ func Service(config Config) node.Service {
 		config.Raft.Owner = "txn-list-append"
 	}
 	return func(n *node.Node) error {
-		nodestate.Announce(n, "txn-list-append", config.applicable)
+		nodestate.Announce(n, "txn-list-append", config.Settings)
 		if config.Strategy == Raft {
 			return kv.Transactions(config.Raft, stateMachine{config.Bug})(n)
 		}

@@ -43,7 +43,7 @@ type Command struct {
 	task        command.Task
 	quiet       bool
 	vary        []sweep.Axis
-	ambiguous   []sweep.Axis // the axes of --vary that went to the test, although a program of --bin may have such flags
+	ambiguous   []sweep.Axis // the axes of --vary whose names may belong to both the nodes and the test
 	recommended bool         // vary holds the service's recommended configurations
 	seeds       int
 	json        string
@@ -163,6 +163,9 @@ func (c *Command) showFiles(flags *pflag.FlagSet, args []string) error {
 	case against == "":
 		_, err = fmt.Fprint(os.Stdout, later.Table())
 	default:
+		if later.Doubt != "" { // There is no headline to say so.
+			fmt.Printf("Caution about %s: %s.\n", args[1], report.OneLine(later.Doubt))
+		}
 		_, err = fmt.Fprint(os.Stdout, later.Against(all[0]))
 	}
 	return err
@@ -425,7 +428,7 @@ func (c *Command) place(flags *pflag.FlagSet, given []string) error {
 	command.Warn(slices.Concat(configurations.DropOverridden(placed), configurations.Repeated(placed)))
 
 	for i, a := range placed {
-		if c.options.Bin != "" && a.OfTest && !c.vary[i].OfTest {
+		if !c.recommended && !c.vary[i].OfTest && c.hasNamesake(a, placed) {
 			c.ambiguous = append(c.ambiguous, a)
 		}
 		c.vary[i].OfTest = a.OfTest // The stored command must show which axes are conditions of the test.
@@ -486,7 +489,10 @@ func (c *Command) grid() (err error) {
 					wrong = strings.TrimPrefix(wrong, text[strings.LastIndexByte(text, ':')+1:]+": ")
 				}
 				if c.isAmbiguous(axis) {
-					return fmt.Errorf("--vary %s=%s: %s\n%s", axis.Flag, value, wrong, ownerNote([]sweep.Axis{axis}))
+					return fmt.Errorf("--vary %s=%s: %s\n%s", axis.Flag, value, wrong, ownerNote(axis))
+				}
+				if axis.OfTest && c.nodesHave(axis.Flag) {
+					wrong += "\nVarying the test's --" + axis.Flag + ". To vary the nodes', use --vary."
 				}
 				return errors.New(given + wrong)
 			}
@@ -511,9 +517,9 @@ func (c *Command) make() (ended string, err error) {
 	runs.Interrupts, release = realtime.Interrupts()
 	defer release()
 	c.trial.Run = runs.Make
-	fmt.Fprint(c.reports, c.programsNote(), c.strategyNote())
-	if len(c.ambiguous) > 0 {
-		fmt.Fprintln(c.reports, ownerNote(c.ambiguous))
+	fmt.Fprint(c.reports, c.programsNote())
+	for _, a := range c.ambiguous {
+		fmt.Fprintln(c.reports, ownerNote(a))
 	}
 	if c.goal == "" {
 		fmt.Fprintf(c.reports, "%s\n\n", c.announcement())
@@ -560,11 +566,25 @@ func (c *Command) arguments(args, settings []string, axes []sweep.Axis, nodeArgs
 	return all
 }
 
+// described returns a sweep of the trial as it is printed and stored: each row has its setup, the doubt about the source
+// precedes those of the runs, and there are no credentials.
+func (c *Command) described(s sweep.Sweep, args []string, doubt string) sweep.Sweep {
+	for i, r := range s.Rows {
+		s.Rows[i].Setup = c.all.At(r.Values).Setup
+	}
+
+	if doubt != "" && s.Doubt != "" {
+		doubt += ". Also, "
+	}
+	s.Doubt = doubt + s.Doubt
+	return redactedSweep(s, args)
+}
+
 // tell prints the sweep and writes its output files, which record args as their command line. The --csv file also
 // includes the rows that a search abandoned.
 func (c *Command) tell(earlier sweep.Sweep, args []string, doubt string) (status int, err error) {
-	made, all := redactedSweep(c.trial.Result(), args), redactedSweep(c.trial.All(), args)
-	made.Doubt = doubt
+	made := c.described(c.trial.Result(), args, doubt)
+	all := c.described(c.trial.All(), args, doubt)
 	targets := sweep.TargetsOf(c.meta.Targets)
 	_, err = fmt.Fprint(c.reports, made.Table())
 	if c.against != "" {
@@ -614,19 +634,5 @@ func (c *Command) tellFirstRow() {
 	if best == nil {
 		return
 	}
-	p := c.all.At(best)
-	nodeArgs := p.NodeArgs
-	of, _ := c.program.Services.Named(p.Options.Workload)
-	if p.Options.Bin == "" && of.Builtin { // Another program's flag may collect all its values.
-		nodeArgs = cmdline.LastOfEach(nodeArgs)
-	}
-
-	args := cmdline.Repeat(p.Options, redact.Args(nodeArgs))
-	if c.engine == engine.NameMaelstrom { // It has no seeds.
-		args = slices.DeleteFunc(slices.Delete(args, 2, 4), func(arg string) bool { return arg == "--same-world" })
-	}
-	if c.onProcesses() {
-		args = slices.Concat([]string{"test", p.Options.Workload, "--engine", c.engine}, args[2:])
-	}
-	fmt.Fprintf(c.reports, "\nTo run the configuration in the first row:\n  %s\n", program.Command(args))
+	fmt.Fprintf(c.reports, "\nTo run the configuration in the first row:\n  %s\n", c.all.At(best).Setup.Command)
 }

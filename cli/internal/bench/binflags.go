@@ -1,8 +1,6 @@
 package bench
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -12,25 +10,6 @@ import (
 	"eddy/internal/text/suggest"
 	"eddy/testbench/many/sweep"
 )
-
-// Bench cannot see the flags of a program that --bin names, so --vary means the test's flag whenever the test has one
-// of that name. Only --config reaches the program's flag.
-
-func (c *Command) isAmbiguous(a sweep.Axis) bool {
-	return a.OfTest && slices.ContainsFunc(c.ambiguous, func(b sweep.Axis) bool { return b.Flag == a.Flag })
-}
-
-// ownerNote says that the axes vary the test's flags, and how to vary a program's flags of the same names.
-func ownerNote(axes []sweep.Axis) string {
-	var names []string
-	for _, a := range axes {
-		names = append(names, "--"+a.Flag)
-	}
-
-	example := cmdline.Shell([]string{"--config", "--" + axes[0].Flag + "=" + axes[0].Values[0]})
-	return fmt.Sprintf("Varying the test's %s. If the program has such a flag too, give each of its values as in %s.",
-		strings.Join(names, " and "), example)
-}
 
 // withBin returns the arguments that repeat the sweep with the package in dir as its --bin. The service's flags that
 // --vary would then give to the test, or reject as misspelt, become one axis of configurations.

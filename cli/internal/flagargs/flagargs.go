@@ -7,6 +7,8 @@ package flagargs
 import (
 	"slices"
 	"strings"
+
+	"eddy/internal/setting"
 )
 
 // A Flag is one use of a flag, or an argument that is not a flag.
@@ -35,6 +37,26 @@ func Split(args []string) []Flag {
 		args = args[len(flag.Args):]
 	}
 	return flags
+}
+
+// Values returns the last value that args give to each flag. A flag without a value is true.
+func Values(args []string) (values []setting.Value) {
+	for _, f := range Split(args) {
+		if f.Name == "" {
+			continue
+		}
+
+		_, text, hasValue := strings.Cut(f.Args[0], "=")
+		if len(f.Args) > 1 {
+			text = f.Args[1]
+		} else if !hasValue {
+			text = "true"
+		}
+
+		values = slices.DeleteFunc(values, func(earlier setting.Value) bool { return earlier.Name == f.Name })
+		values = append(values, setting.Value{Name: f.Name, Text: text})
+	}
+	return values
 }
 
 // Has reports whether args contain a flag with one of the names.

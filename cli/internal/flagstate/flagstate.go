@@ -28,10 +28,11 @@ type state struct {
 	loaded  key
 	changed []*variable // the flags that the last load has changed
 	lasting lastingFlags
+	doubt   func(name string) // receives the flags that may leak; see [CollectDoubts]
 }
 
 // current holds the state while no goroutine uses it.
-var current = owned(&state{lasting: make(lastingFlags)})
+var current = owned(&state{lasting: make(lastingFlags), doubt: warn})
 
 // Declare calls the Flags function of a service for a caller that only needs the flags' names, defaults and help.
 func Declare(s service.Service, flags *pflag.FlagSet) (build service.Build) {
@@ -83,7 +84,7 @@ func Load[T any](s service.Service, args []string, load func(declare Flags) (T, 
 		if err != nil {
 			return leave, fmt.Errorf("the service rejects flags that it has accepted before: %w", err)
 		}
-		return leave, st.lasting.check(own)
+		return leave, st.lasting.check(own, st.doubt)
 	}, nil
 }
 
@@ -97,6 +98,23 @@ func BeginCommand() {
 		st.undo()
 		clear(st.lasting)
 	})
+}
+
+// CollectDoubts suspends the warnings about flags that cannot be reset, for a command that reports them with its results.
+// The returned function resumes them, and returns a clause for each such flag.
+func CollectDoubts() (stop func() []string) {
+	var clauses []string
+	st := <-current
+	st.doubt = func(name string) { clauses = append(clauses, doubtOf(name)) }
+	current <- st
+
+	return func() []string {
+		st := <-current
+		defer func() { current <- st }()
+
+		st.doubt = warn
+		return clauses
+	}
 }
 
 // alone calls use while no nodes execute.

@@ -49,10 +49,17 @@ func (all lastingFlags) reset(d declared) {
 
 const lastingRemedy = "declare the flag and its variable inside the service's function Flags, or run the nodes with --bin"
 
+func doubtOf(name string) string {
+	return fmt.Sprintf("Eddy cannot reset --%s between runs. If the flag stores its value in a package-level variable, "+
+		"a run may get the value of another run. In that case, %s", name, lastingRemedy)
+}
+
+func warn(name string) { fmt.Fprintf(os.Stderr, "warning: %s.\n", doubtOf(name)) }
+
 // check returns an error if a run with the given flags would certainly get the value of another run, because the flag
-// shows that value. It only warns if the flag hides its value, because its function may store nothing. It also warns if
-// the run sets the flag too: the result is then right unless Set adds to the earlier values, and nothing reveals that.
-func (all lastingFlags) check(flags []declared) error {
+// shows that value. It only calls doubt if the flag hides its value, because its function may store nothing. It also
+// does so if the run sets the flag: the result is then right unless Set adds to the earlier values, which is unknown.
+func (all lastingFlags) check(flags []declared, doubt func(name string)) error {
 	for _, d := range flags {
 		f := all[d.id]
 		if f == nil {
@@ -67,8 +74,7 @@ func (all lastingFlags) check(flags []declared) error {
 
 		if (isOmitted || f.isMixed) && !f.hasWarned {
 			f.hasWarned = true
-			fmt.Fprintf(os.Stderr, "warning: Eddy cannot reset --%s between runs. If the flag stores its value in a "+
-				"package-level variable, a run may get the value of another run. In that case, %s.\n", d.id.name, lastingRemedy)
+			doubt(d.id.name)
 		}
 	}
 	return nil

@@ -168,6 +168,18 @@ func CheckLive(texts []string) error {
 	return err
 }
 
+// RejectShards returns an error if an override sets a number of shards, because Eddy's own services have no groups.
+func RejectShards(texts []string) error {
+	all, _ := ParseAll(texts) // Errors are reported where the overrides are applied.
+	for _, o := range all {
+		if slices.Contains(o.Keys, "shards") {
+			return fmt.Errorf("--actor %s: Eddy's own services have no group of shards. "+
+				"In Eddy's repository, task bench-shards compares the shards of the node in examples/shards", o.Text)
+		}
+	}
+	return nil
+}
+
 // Seen holds the reports of a run's nodes about their actors.
 type Seen struct {
 	Paths    []string // the paths of all actors that were spawned, with duplicates

@@ -141,7 +141,7 @@ func TestTheTableShowsWhatDiffersAndExplainsItsMarks(t *testing.T) {
 		s            Sweep
 		has, missing []string
 	}{
-		{actors, []string{"rejected", "369", "\nThe differences in median latency, maximum latency, p99 request latency and CPU\ntime are small or may be noise.\n"}, []string{"msgs/op", "ratio", "*:", " met"}},
+		{actors, []string{"rejected", "369", "\nThe differences in median latency, maximum latency and CPU time are small or may\nbe noise.\n"}, []string{"msgs/op", "ratio", "*:", " met"}},
 		{bounded, []string{" met", " missed", "\nratio: "}, []string{"*", "max"}},
 		{worlds(random(), 1, 0.01, 1, 1.1), []string{"\na range of ranks: "}, []string{" met"}},
 		{worlds(random(), 5, 0.01, 1, 2), []string{"1*", "\n*: "}, []string{"maybe", "noise"}},
@@ -198,7 +198,10 @@ func TestAWinnerThatMayMissABoundComesWithTheRunsThatMissedIt(t *testing.T) {
 	}}
 	s.Goal, _ = ParseGoal("messages-per-op, median < 200ms")
 	expectText(t, s.Headline(), "Use interval=400ms.", "This is not certain: more seeds (--budget) could settle the median latency.")
-	expectText(t, s.Table(), "195 met", "interval=400ms: 1 of 3 runs missed median < 200ms", "interval=390ms: 1 of 3 runs missed")
+	expectText(t, s.Table(), "195 met", "With interval=400ms, 1 of 3 runs missed median < 200ms", "interval=390ms: 1 of 3 runs missed")
+	if text := s.Table(); strings.Contains(text, "interval=400ms: ") {
+		t.Errorf("a note repeats the headline:\n%s", text)
+	}
 }
 
 func TestATargetOnTheObjectiveIsShownToo(t *testing.T) {

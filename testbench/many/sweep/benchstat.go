@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"eddy/workload/report"
 )
 
 // benchUnits gives each metric's unit in Go's benchmark format, and the factor that converts the metric to that unit.
@@ -30,6 +32,12 @@ var benchUnits = [figures]struct {
 // the mailbox axis.
 func (s Sweep) WriteBenchstat(w io.Writer, workload string) error {
 	var text bytes.Buffer
+	if s.Doubt != "" { // benchstat prints such a configuration line above its tables.
+		fmt.Fprintln(&text, "doubt:", report.OneLine(s.Doubt))
+	}
+	for _, line := range s.descriptions() {
+		fmt.Fprintln(&text, "#", line)
+	}
 	for _, f := range distinct(append([]Figure{PerSecond}, s.measured()...)) {
 		if about[f].rises {
 			fmt.Fprintln(&text, "Unit", benchUnits[f].unit, "better=higher")

@@ -30,8 +30,12 @@ func (r *Row) limiting() *Run {
 }
 
 // unranked returns the sentence that replaces the ranking if the load generator was the bottleneck in at least half
-// of the searches of any configuration. Otherwise it returns "".
+// of the searches of any configuration, or if a short recovery may have made runs fail. Otherwise it returns "".
 func (s Sweep) unranked() string {
+	if made := s.made(); len(made) > 1 && slices.ContainsFunc(made, s.isInconclusive) {
+		return "The rows are not ranked, because their failures may be due to the short recovery."
+	}
+
 	var limited []string
 	names := s.namesIn(s.made())
 	for _, i := range s.made() {

@@ -43,7 +43,8 @@ var styleSheet string
 // The image is self-contained, uses no scripts, and supports light and dark mode.
 func (s Sweep) SVG(w io.Writer, title string, targets Targets) error {
 	d := s.drawing(targets)
-	panels, legend := d.panels(), d.legend()
+	panels := d.panels()
+	legend := slices.Concat(legendLines(s.caution()), d.legend(), legendLines(s.descriptions()...))
 	top := panelHeight * math.Ceil(float64(len(panels))/2)
 	var page chart.Page
 	page.Open(2*panelWidth, top+lineHeight*float64(len(legend)+2), "Metrics of each configuration", chart.Style(styleSheet))
@@ -61,6 +62,18 @@ func (s Sweep) SVG(w io.Writer, title string, targets Targets) error {
 	}
 	_, err := page.WriteTo(w)
 	return err
+}
+
+// legendLines wraps sentences to the width of the image.
+func legendLines(sentences ...string) (entries []legendEntry) {
+	for _, text := range sentences {
+		for _, line := range foldedAt(strings.TrimSpace(text), lineRunes, false) {
+			if line != "" {
+				entries = append(entries, legendEntry{-1, line})
+			}
+		}
+	}
+	return entries
 }
 
 func abbreviated(text string) string {

@@ -135,6 +135,11 @@ func (s Sweep) changesSince(earlier Sweep, width int) (c changes) {
 		c.notes = appendList(c.notes, "Not measured in the earlier benchmark", unmeasured)
 	}
 
+	if earlier.Doubt != "" {
+		caution := "Caution about the earlier benchmark: " + report.OneLine(earlier.Doubt) + "."
+		c.summary = slices.Insert(c.summary, 0, caution)
+	}
+
 	const warning = "Warning: the flags differ, and only the %s benchmark had"
 	c.summary = appendList(c.summary, fmt.Sprintf(warning, "earlier"), earlier.flagsBeyond(s))
 	c.summary = appendList(c.summary, fmt.Sprintf(warning, "later"), s.flagsBeyond(earlier))

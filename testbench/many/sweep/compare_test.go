@@ -116,7 +116,7 @@ func TestComparisonDoesNotBlameTheNodeForAnotherModel(t *testing.T) {
 		before.Command, after.Command = strings.Fields(c.stored), strings.Fields(c.now)
 		expectText(t, after.Against(reread(t, before)), "Got worse")
 
-		released, err := Read(strings.NewReader(strings.Replace(fileOf(t, before), ","+modelColumn+"\n", "\n", 1)))
+		released, err := Read(strings.NewReader(strings.Replace(fileOf(t, before), ","+modelColumn+",", ",unknown,", 1)))
 		if err != nil || strings.Join(released.Command, " ") != c.upgraded {
 			t.Fatalf("%s was read as %q: %v", c.stored, released.Command, err)
 		}

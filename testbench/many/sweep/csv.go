@@ -31,7 +31,8 @@ import (
 // version of the file format. New columns are added at the end, because programs may read the existing ones by
 // position. The column "lower_bounds" names the columns whose true values may be higher, and "goal" holds the goal that
 // ranked the rows. Files without these two columns are from earlier releases; see [Row.possible]. The column "model"
-// holds the version of the model of timing and clients; see [Sweep.model].
+// holds the version of the model of timing and clients; see [Sweep.model]. The last columns hold what the row ran with,
+// and any doubt about the results; see [setupColumns].
 
 const commandPrefix = "# eddy bench "
 
@@ -55,7 +56,7 @@ var runColumns = []string{"runs", "invalid", "note"}
 const figuresBeforeRuns = 3
 
 // textColumns names the columns that are neither numbers nor varied flags.
-var textColumns = []string{"note", hottestColumn, boundsColumn, goalColumn, modelColumn}
+var textColumns = append([]string{"note", hottestColumn, boundsColumn, goalColumn, modelColumn}, setupColumns...)
 
 // header returns the names of the columns.
 func (s Sweep) header() (names []string) {
@@ -73,7 +74,7 @@ func (s Sweep) header() (names []string) {
 		}
 		names = append(names, about[f].column, about[f].column+intervalSuffix)
 	}
-	return append(names, modelColumn)
+	return slices.Concat(names, []string{modelColumn}, setupColumns)
 }
 
 // record returns the cells of a row.
@@ -92,7 +93,7 @@ func (s Sweep) record(r *Row) []string {
 		e := r.estimate(f)
 		cells = append(cells, cell(r.mean(f), e.N, 1), cell(e.Half, e.N, 2))
 	}
-	return append(cells, s.model())
+	return slices.Concat(cells, []string{s.model()}, s.setupCells(r))
 }
 
 // columnsOf returns the column names of the metrics, separated by spaces.
@@ -174,7 +175,7 @@ const (
 
 // WriteSeeds writes a CSV file with a row for each run. The row holds the flags, the seed, the metrics and, for an
 // invalid run, the reason. Columns for lower bounds, findings, [Run.Defaults] and the busiest actor follow if any run
-// needs them, and then the metrics that are newer than those columns.
+// needs them, then the metrics that are newer than those columns, and then any [Sweep.Doubt].
 func (s Sweep) WriteSeeds(w io.Writer) error {
 	out := csv.NewWriter(w)
 	header := append(s.header()[:len(s.Axes)], seedColumn)
@@ -202,6 +203,9 @@ func (s Sweep) WriteSeeds(w io.Writer) error {
 	for _, a := range about[rateReached:] {
 		header = append(header, a.column)
 	}
+	if s.Doubt != "" {
+		header = append(header, doubtColumn)
+	}
 	invalidAt := len(s.Axes) + 1 + int(indexed)                    // Released columns keep their positions.
 	_ = out.Write(slices.Insert(header, invalidAt, invalidColumn)) // out.Error reports any error below.
 	for _, r := range s.Rows {
@@ -224,6 +228,9 @@ func (s Sweep) WriteSeeds(w io.Writer) error {
 			}
 			for f := rateReached; f < figures; f++ {
 				record = append(record, cell(run.value(f), 1, 1))
+			}
+			if s.Doubt != "" {
+				record = append(record, s.Doubt)
 			}
 			_ = out.Write(asText(slices.Insert(record, invalidAt, run.Failure)))
 		}
@@ -275,6 +282,7 @@ func (s *Sweep) addSeeds(r io.Reader) error {
 		if of := runs[strings.Join(r.Values, "\x00")]; r.summarises(of) {
 			s.Rows[i] = Collect(r.Values, of)
 			s.Rows[i].lowerBounds, s.Rows[i].earlier = r.lowerBounds, r.earlier
+			s.Rows[i].Setup = r.Setup
 		}
 	}
 	s.estimateServed()
@@ -420,6 +428,7 @@ func Read(r io.Reader) (Sweep, error) {
 		}
 		s.Rows = append(s.Rows, row)
 		s.storedModel = cells[modelColumn]
+		s.Doubt = cells[doubtColumn]
 	}
 	if s.storedModel == "" {
 		s.upgrade()
@@ -442,6 +451,7 @@ func namesKafka(arg string) bool {
 func parseRow(values []string, cells map[string]string) (row Row, err error) {
 	bounds, marked := cells[boundsColumn]
 	row = Row{Values: values, Failure: cells["note"], lowerBounds: figuresIn(bounds), earlier: !marked}
+	row.Setup = parseSetup(cells)
 	for i, to := range []*int{&row.Runs, &row.Failed} {
 		column := runColumns[i]
 		if *to, err = strconv.Atoi(cells[column]); err != nil {

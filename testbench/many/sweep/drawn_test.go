@@ -186,6 +186,7 @@ func falseClaim(s Sweep, seen map[string]int) string {
 	if strings.Count(headline, "\n") >= lines {
 		return "the headline is too long"
 	}
+	text = strings.ReplaceAll(text, "less than 15 % below", "below") // This defines "narrow", and is no result.
 	for _, number := range anyNumber.FindAllString(rowCount.ReplaceAllString(text, ""), -1) {
 		if !slices.Contains(anyNumber.FindAllString(table, -1), strings.TrimSuffix(number, ",")) {
 			return number + " is not in the table"

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"eddy/internal/setting"
 )
 
 // Axis is a flag that a sweep varies, together with its values.
@@ -98,7 +100,8 @@ type Row struct {
 	Found   []uint64 // seeds of valid runs with a finding that Maelstrom does not check
 	Finding string   // the finding of the first such run
 	Figures [indexed]Estimate
-	Seeds   []Run // all runs, if they are known
+	Seeds   []Run         // all runs, if they are known
+	Setup   setting.Setup // what the row ran with, if that is known
 
 	extra       [figures - indexed]Estimate // continues Figures
 	lowerBounds []Figure                    // the metrics whose true values may be higher
@@ -272,7 +275,8 @@ type Sweep struct {
 	HeavierCommand string
 	NeverFills     bool
 
-	// Doubt is a clause that says why the results may be wrong. If it is set, the headline begins with it.
+	// Doubt is a clause that says why the results may be wrong. If it is set, the headline begins with it, and every
+	// file has it.
 	Doubt string
 
 	LoadBounds LoadPoint // the latency bounds of a capacity search; 0 means no bound

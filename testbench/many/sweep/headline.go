@@ -23,7 +23,7 @@ func (s Sweep) caution() string {
 	if s.Doubt == "" {
 		return ""
 	}
-	return "Caution: " + s.Doubt + ". "
+	return "Caution: " + report.OneLine(s.Doubt) + ". "
 }
 
 // These constants limit a headline. Only a verdict with its reason and reservations may need more lines. A row with a
@@ -35,11 +35,11 @@ const (
 
 func fits(headline string) bool { return strings.Count(wrapped(headline, ""), "\n") <= headlineLines }
 
-// summary returns the headline without the command that may follow it, and the metrics that it quotes. If there are
-// several groups, the headline has a line for each.
-func (r *ranking) summary() (text string, quoted []Figure) {
+// summary returns the headline without the command that may follow it, and what it has said. If there are several
+// groups, the headline has a line for each.
+func (r *ranking) summary() (text string, all said) {
 	if text := r.unranked(); text != "" || len(r.order) < 2 {
-		return text, nil
+		return text, all
 	}
 	var lines []string
 	for _, order := range r.groups {
@@ -62,19 +62,28 @@ func (r *ranking) summary() (text string, quoted []Figure) {
 			line = joined(line, w.margin())
 		}
 		lines = append(lines, line)
-		quoted = append(quoted, w.quoted...)
+		all.quoted = distinct(append(all.quoted, w.quoted...))
+		all.misses = append(all.misses, w.misses...)
+		all.narrow = append(all.narrow, w.narrow...)
 	}
-	return strings.Join(lines, "\n"), distinct(quoted)
+	return strings.Join(lines, "\n"), all
 }
 
-// writer composes the headline of a group, and records the metrics that it quotes, so that the table can show them.
+// said records the content of a headline, so that the table can show its metrics, and the notes do not repeat it.
+type said struct {
+	quoted []Figure
+	misses []int // the rows whose runs that missed a bound it has counted
+	narrow []int // the rows whose narrow latencies it has listed
+}
+
+// writer composes the headline of a group.
 type writer struct {
 	*ranking
-	rows   []int // best first
-	first  int
-	names  rowNames
-	brief  bool // only the first sentence is shown, on one line
-	quoted []Figure
+	rows  []int // best first
+	first int
+	names rowNames
+	brief bool // only the first sentence is shown, on one line
+	said
 }
 
 // sentences returns the verdict, which is always shown, followed by remarks, the most important one first.
@@ -151,13 +160,18 @@ func (w *writer) others(rows []int) string {
 	return fmt.Sprint(len(rows), " other rows")
 }
 
-// choice returns the name of the first row with its actor pattern, and says whether it is the default.
+// choice returns the name of the first row with its owner and its implied settings, and says whether it is the default.
 func (w *writer) choice() string {
 	name := w.name(w.first)
 	if full := report.OneLine(w.names.full(w.first)); !w.brief && full != "" && len(full) <= headlineName {
 		name = full
 	}
-	if w.isDefault(w.first) && name != "the default" && !w.brief {
+	major, _ := w.implied()
+	implied := w.unstated(&w.Rows[w.first], major)
+	if implied != "" && len(implied) <= tableWidth && !w.brief {
+		name += " (" + report.OneLine(implied) + ")"
+	}
+	if w.isDefault(w.first) && !strings.HasPrefix(name, "the default") && !w.brief {
 		name += ", which is the default"
 	}
 	return name
@@ -249,6 +263,7 @@ func (w *writer) against(rival int) string {
 	case reason.figure == byRuns && w.Goal.misses(r) == nil: // The sweep was read without its single runs.
 		return w.missed(rival)
 	case reason.figure == byRuns:
+		w.misses = append(w.misses, rival)
 		return fmt.Sprintf("It meets the targets in every run%s, compared with %s, where %s.", w.cost(rival), name, listed(w.Goal.misses(r), "and"))
 	case reason.figure == byBounds:
 		name += ", which misses " + w.Goal.missed(r).String()
@@ -294,6 +309,7 @@ func (w *writer) missedRuns(best []int) string {
 	if len(rows) == 0 {
 		return ""
 	}
+	w.misses = append(w.misses, rows[0])
 	text := fmt.Sprintf("With %s, %s.", w.name(rows[0]), listed(w.Goal.misses(&w.Rows[rows[0]]), "and"))
 	if len(rows) > 1 {
 		text += " Runs of " + w.others(rows[1:]) + " also missed a bound."

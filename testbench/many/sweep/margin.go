@@ -63,12 +63,13 @@ func (w *writer) margin() string {
 	if w.brief { // The notes have the latencies.
 		return "The margin is narrow; " + advice + "."
 	}
+	w.narrow = append(w.narrow, w.first)
 	return fmt.Sprintf("With %s, the %s; %s.", w.name(w.first), narrow.Clause(latencies), advice)
 }
 
 const adviceIfNarrow = "try sending sooner, or confirm the result with --engine builtin"
 
-// narrowLegend explains the notes on narrow rows.
+// narrowLegend explains the notes on narrow rows, unless the headline has done so.
 func narrowLegend() string {
 	return fmt.Sprintf("narrow: a simulated latency is less than %d %% below its target; %s",
 		narrow.Percent, adviceIfNarrow)

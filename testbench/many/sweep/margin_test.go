@@ -35,8 +35,8 @@ func TestANarrowWinnerIsFollowedByTheBestRowWithAMargin(t *testing.T) {
 			"With interval=a, the margin is narrow: the simulated maximum latency (589 of 600 ms) is less than 15 % "+
 				"below its target; try interval=b, the best row that is not narrow.",
 			"interval=narrow-once: narrow maximum latency (520 of 600 ms in one run)")
-		if n := strings.Count(oneLine(text), ": narrow maximum"); n != 2 {
-			t.Errorf("%d rows are narrow, want 2:\n%s", n, text)
+		if n := strings.Count(oneLine(text), ": narrow maximum"); n != 1 { // The headline has the winner's.
+			t.Errorf("%d notes on narrow rows, want 1:\n%s", n, text)
 		}
 	}
 }

@@ -50,8 +50,11 @@ func (m *markdown) results(s Sweep) {
 	}
 
 	t := r.table(math.MaxInt, false)
+	if shared := s.shared(); shared != "" {
+		m.paragraphs(shared)
+	}
 	m.table(t.columns)
-	m.list(slices.Concat(t.legend, s.notes(t.order, math.MaxInt), s.skipped()))
+	m.list(slices.Concat(t.legend, r.notes(math.MaxInt), s.skipped()))
 }
 
 func (m *markdown) paragraphs(texts ...string) {

@@ -56,15 +56,24 @@ func (n rowNames) keyed(row int) string {
 	var differing Sweep
 	var r Row
 	for _, a := range n.differ {
-		differing.Axes = append(differing.Axes, Axis{Flag: strings.TrimPrefix(n.axes[a].Flag, n.pattern+":")})
-		r.Values = append(r.Values, n.rows[row].Values[a])
+		axis := n.axes[a]
+		name := strings.TrimPrefix(axis.Flag, n.pattern+":")
+		isNamesake := func(other Axis) bool { return other.Flag == axis.Flag && !other.OfTest }
+		if axis.OfTest && slices.ContainsFunc(n.axes, isNamesake) {
+			name = "test's " + name
+		}
+		differing.Axes = append(differing.Axes, Axis{Flag: name})
+		r.Values = append(r.Values, n.rows[row].value(a, axis))
 	}
 	return strings.Replace(differing.label(&r), defaultName, "the default", 1)
 }
 
-// full returns a name such as "mailbox=16 for gossip/link/*".
+// full returns a name such as "mailbox=16 for gossip/link/*". It also names the owner of a single flag that could be the
+// nodes' or the test's.
 func (n rowNames) full(row int) string {
 	switch name := n.keyed(row); {
+	case name != "" && len(n.differ) == 1 && n.rows[row].hasNamesake(n.axes[n.differ[0]]):
+		return name + " for the " + owners[n.axes[n.differ[0]].OfTest]
 	case n.pattern == "" || name == "":
 		return name
 	case n.pattern == overrides.Everything:

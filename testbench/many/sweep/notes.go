@@ -18,6 +18,8 @@ type note struct {
 	text string
 	// whole is set for a failure or a finding, which a terminal shows completely even if it needs several lines.
 	whole bool
+	// These fields mark the kinds of note that a headline may include.
+	ofMisses, ofMargin bool
 }
 
 // mistakes returns notes about a row's invalid runs and about its runs with findings.
@@ -46,11 +48,11 @@ func (s Sweep) notesOn(r *Row) []note {
 	}
 	for _, b := range s.Goal.allBounds() {
 		if n := b.missedBy(r); n > 0 && b.beyond(r) == 0 {
-			notes = append(notes, note{whole: true, text: fmt.Sprintf("%d of %d runs missed %s", n, len(r.measured(b.Figure)), b)})
+			notes = append(notes, note{whole: true, ofMisses: true, text: fmt.Sprintf("%d of %d runs missed %s", n, len(r.measured(b.Figure)), b)})
 		}
 	}
-	if latencies := s.narrowLatencies(r); latencies != nil {
-		notes = append(notes, note{text: "narrow " + narrow.List(latencies), whole: true})
+	if latencies := s.narrowLatencies(r); latencies != nil && s.Goal.beyond(r) == 0 {
+		notes = append(notes, note{text: "narrow " + narrow.List(latencies), whole: true, ofMargin: true})
 	}
 	if text := r.imbalance(); text != "" {
 		notes = append(notes, note{text: text, whole: true})
@@ -118,17 +120,38 @@ func (s Sweep) queueLegend(order []int) string {
 // nameWidthMax is the maximum length of a row name that still leaves space for a note on the same line.
 const nameWidthMax = 28
 
-// notes returns the lines that appear below a table whose rows are in the given order. The lines are shortened to fit
-// width.
-func (s Sweep) notes(order []int, width int) (lines []string) {
-	names := s.namesIn(order)
-	for n, i := range order {
-		name := cmp.Or(names.keyed(i), s.label(&s.Rows[i]))
+// newNotes returns the notes about a row, except for those that the headline includes.
+func (s Sweep) newNotes(row int, headline said) []note {
+	return slices.DeleteFunc(s.notesOn(&s.Rows[row]), func(n note) bool {
+		return n.ofMisses && slices.Contains(headline.misses, row) || n.ofMargin && slices.Contains(headline.narrow, row)
+	})
+}
+
+// notes returns the lines that appear below the table, shortened to fit width. A note that all rows have appears once.
+func (r *ranking) notes(width int) (lines []string) {
+	_, headline := r.summary()
+	const allRows = "each row"
+	rowsWith := make(map[string]int)
+	for _, i := range r.order {
+		for _, note := range r.newNotes(i, headline) {
+			rowsWith[note.line(allRows, width)]++
+		}
+	}
+
+	names := r.namesIn(r.order)
+	for n, i := range r.order {
+		name := cmp.Or(names.keyed(i), r.label(&r.Rows[i]))
 		if width <= tableWidth && utf8.RuneCountInString(name) > nameWidthMax {
 			name = fmt.Sprint("row ", n+1)
 		}
-		for _, note := range s.notesOn(&s.Rows[i]) {
-			lines = append(lines, note.line(name, width))
+		for _, note := range r.newNotes(i, headline) {
+			common := note.line(allRows, width)
+			isShared := len(r.order) > 1 && rowsWith[common] == len(r.order)
+			if !isShared {
+				lines = append(lines, note.line(name, width))
+			} else if n == 0 {
+				lines = append(lines, common)
+			}
 		}
 	}
 	return lines

@@ -36,12 +36,12 @@ func (s Sweep) HTML(w io.Writer, title string, targets Targets) error {
 		legend.WriteString(chart.Escaped(entry.text) + "</li>")
 	}
 	t, all := d.table(math.MaxInt, false), d.table(math.MaxInt, true)
-	notes := strings.Join(slices.Concat(t.legend, s.notes(t.order, math.MaxInt), s.skipped()), "\n")
+	notes := strings.Join(slices.Concat(t.legend, d.notes(math.MaxInt), s.skipped()), "\n")
 	_, err := strings.NewReplacer(
 		"{title}", chart.Escaped(title), "{headline}", chart.Escaped(d.opening()),
 		"{command}", commandHTML(title), "{heavier}", commandHTML(s.HeavierCommand), "{charts}", charts.String(), "{legend}", legend.String(),
 		"{table}", t.html(), "{all}", all.html(), "{all-legend}", chart.Escaped(strings.Join(all.legend, "\n")),
-		"{notes}", chart.Escaped(strings.TrimSpace(notes)),
+		"{shared}", chart.Escaped(s.shared()), "{notes}", chart.Escaped(strings.TrimSpace(notes)),
 	).WriteString(w, htmlPage)
 	return err
 }

@@ -23,7 +23,8 @@ func (r *ranking) required() []Figure {
 	}
 	needed := map[Figure]bool{goodput: r.has(goodput), served: r.has(served) && !r.redundant(rateReached), unserved: r.loses(unserved)}
 	load := slices.DeleteFunc([]Figure{goodput, served, unserved}, func(f Figure) bool { return !needed[f] })
-	_, quoted := r.summary()
+	_, headline := r.summary()
+	quoted := headline.quoted
 	deciding = slices.DeleteFunc(r.metrics(), func(f Figure) bool { return !slices.Contains(deciding, f) })
 	if r.differs(stalenessMaxMs) {
 		quoted = append(quoted, stalenessMaxMs)

@@ -129,7 +129,7 @@ func TestNewerFileIsRefusedAndAnOlderOneIsRead(t *testing.T) {
 	if err := s.WriteCSV(&text); err != nil {
 		t.Fatal(err)
 	}
-	const afterFormat = ",,,,,,,,,,,,,,,,messages-per-op,,,,,,," + modelCurrent + "\n"
+	const afterFormat = ",,,,,,,,,,,,,,,,messages-per-op,,,,,,," + modelCurrent + ",,,,,,\n"
 	newer := strings.ReplaceAll(text.String(), ",1"+afterFormat, ",2"+afterFormat)
 	if _, err := Read(strings.NewReader(newer)); err == nil || !strings.Contains(err.Error(), `format "2"`) {
 		t.Errorf("a newer file: %v", err)
@@ -137,7 +137,8 @@ func TestNewerFileIsRefusedAndAnOlderOneIsRead(t *testing.T) {
 	older := strings.ReplaceAll(strings.ReplaceAll(text.String(), ",format,busiest_actor,busy_share,bytes_per_op,bytes_per_op_ci95,failed_percent,failed_percent_ci95"+
 		",overload_rejections,overload_rejections_ci95,goodput_at_2x,goodput_at_2x_ci95"+
 		",staleness_median_ms,staleness_median_ms_ci95,staleness_max_ms,staleness_max_ms_ci95"+
-		",lower_bounds,goal,unserved_percent,unserved_percent_ci95,rate_reached,rate_reached_ci95,served_percent,served_percent_ci95,model\n", "\n"), ",1"+afterFormat, "\n")
+		",lower_bounds,goal,unserved_percent,unserved_percent_ci95,rate_reached,rate_reached_ci95,served_percent,served_percent_ci95,model"+
+		",node_settings,node_defaults,test_settings,recovery_needed,run_command,doubt\n", "\n"), ",1"+afterFormat, "\n")
 	s.upgrade()
 	if again, err := Read(strings.NewReader(older)); err != nil || fileOf(t, again) != fileOf(t, s) {
 		t.Errorf("a file without a format: %v\n%s", err, again.Table())

@@ -10,8 +10,8 @@ import (
 	"eddy/workload/report"
 )
 
-// Table formats the sweep for a terminal. The text consists of the headline, a row for each configuration with the best
-// first, the legend, and notes on individual rows.
+// Table formats the sweep for a terminal. The text consists of the headline, the settings that all rows share, a row
+// for each configuration with the best first, the legend, and notes on individual rows.
 func (s Sweep) Table() string {
 	r := s.rank()
 	var text strings.Builder
@@ -27,9 +27,15 @@ func (s Sweep) Table() string {
 		text.WriteString("  " + s.HeavierCommand + "\n")
 	}
 	t := r.table(tableWidth, false)
+	if shared := s.shared(); shared != "" {
+		text.WriteString("\n" + wrapped(shared, ""))
+	}
 	text.WriteString("\n" + aligned(t.columns))
-	for _, line := range slices.Concat(t.legend, s.notes(t.order, tableWidth)) {
+	for _, line := range slices.Concat(t.legend, r.notes(tableWidth)) {
 		text.WriteString(wrapped(line, ""))
+	}
+	if t.settings != nil {
+		text.WriteString("\n" + aligned(t.settings))
 	}
 	for _, line := range s.skipped() {
 		text.WriteString("\n" + wrapped(line, "  "))
@@ -54,6 +60,8 @@ type table struct {
 	order   []int // row indices, best first
 	columns []column
 	legend  []string // a line for each mark that appears
+
+	settings []column // a second table with the implied settings, if they do not fit into the first
 }
 
 // add appends a column with a cell for each row.
@@ -68,6 +76,9 @@ func (t *table) add(c column, cell func(row int) string) {
 // added.
 const axesWidth = 26
 
+// metricsMin is the number of metrics that take precedence over the columns of implied settings.
+const metricsMin = 3
+
 // These are the marks that can appear in a table.
 const (
 	markStar    = "*"
@@ -79,8 +90,8 @@ const (
 	markAtLeast = "≥"
 )
 
-// table returns a table with the ranks, the flags, the [ranking.required] metrics, and as many others as fit in width.
-// If all is set, the table also has the less important metrics that differ only by noise.
+// table returns a table with the ranks, the settings, the [ranking.required] metrics, and as many others as fit in
+// width. If all is set, the table also has the minor settings, and the less important metrics that differ only by noise.
 func (r *ranking) table(width int, all bool) table {
 	t := table{order: r.order}
 	ranked, hasGoal := len(t.order) > 1 && r.unranked() == "", slices.ContainsFunc(r.groups, r.hasGoal)
@@ -93,12 +104,8 @@ func (r *ranking) table(width int, all bool) table {
 			return r.standings[i].text(starred)
 		})
 	}
-	for a, axis := range r.Axes {
-		heading := axis.Flag
-		if colon := strings.LastIndexByte(heading, ':'); colon > 0 {
-			heading = heading[:colon] + "\n" + heading[colon+1:]
-		}
-		t.add(column{heading: heading, left: true, wraps: true}, func(i int) string { return r.Rows[i].Values[a] })
+	for a := range r.Axes {
+		r.addAxis(&t, a)
 	}
 	busiest := r.busiest(t.order, all)
 	if busiest.cells != nil {
@@ -107,6 +114,13 @@ func (r *ranking) table(width int, all bool) table {
 	shown, required := r.shown(all), r.required()
 	var fitting []Figure
 	var omitted, noisy []string
+	implied, minor := r.implied()
+	if all {
+		implied = append(implied, minor...)
+	}
+	r.addImplied(&t, implied, distinct(slices.Concat(required, shown[:min(len(shown), metricsMin)])), width)
+
+	_, headline := r.summary()
 	trial := table{order: t.order, columns: slices.Clone(t.columns)}
 	for n, f := range shown {
 		wider := trial
@@ -129,12 +143,16 @@ func (r *ranking) table(width int, all bool) table {
 		} else if f != shown[0] {
 			continue
 		}
-		if len(t.order) > 1 && len(r.groups) == 1 && !r.uniform(f) && !r.differs(f) {
+		isNoisy := len(t.order) > 1 && len(r.groups) == 1 && !r.uniform(f) && !r.differs(f)
+		if isNoisy && !slices.Contains(headline.quoted, f) {
 			noisy = append(noisy, f.noun())
 		}
 	}
 	if busiest.cells != nil {
 		t.columns = append(t.columns, busiest)
+	}
+	if minor != nil && !all {
+		omitted = append(omitted, describeMinor(minor))
 	}
 	r.explain(&t, ranked, append(shown[:1:1], fitting...), noisy, omitted)
 	return t
@@ -251,6 +269,14 @@ func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted 
 			partial = append(partial, f.noun())
 		}
 	}
+	text, headline := r.summary()
+	openRanks := "a range of ranks: more seeds could order these rows"
+	if !strings.Contains(text, "--budget") {
+		openRanks += "; --budget adds them"
+	}
+	hasNarrowNote := slices.ContainsFunc(t.order, func(i int) bool {
+		return slices.ContainsFunc(r.newNotes(i, headline), func(n note) bool { return n.ofMargin })
+	})
 	hasRatio := slices.ContainsFunc(t.columns, func(c column) bool { return c.heading == "ratio" && !c.left })
 	for _, entry := range []struct {
 		appears bool
@@ -261,7 +287,7 @@ func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted 
 		{strings.Contains(figures, markRange), "in brackets: the lowest and the highest result of a run"},
 		{strings.Contains(figures, markAtLeast), markAtLeast + ": a lower bound; the true value may be higher"},
 		{ranked && len(r.groups) > 1, "rank: among the rows with the same conditions"},
-		{strings.Contains(ranks, markRange), "a range of ranks: more seeds could order these rows; --budget adds them"},
+		{strings.Contains(ranks, markRange), openRanks},
 		{strings.Contains(ranks, markStar), markStar + ": one of the best trade-offs between messages and delays"},
 		{hasRatio, ratio},
 		{strings.Contains(headings, "excess"), "excess: stable latency beyond the delay that partitions made unavoidable"},
@@ -272,7 +298,7 @@ func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted 
 		{strings.Contains(headings, "failed"), "failed: got any error, such as a missing key; request latencies leave these out"},
 		{strings.Contains(headings, goodput.heading()), "2× load: requests served in time while twice the capacity was offered"},
 		{strings.Contains(figures, markUnsure), "maybe: a lower bound cannot confirm the bound in the heading"},
-		{slices.ContainsFunc(t.order, r.isNarrow), narrowLegend()},
+		{hasNarrowNote && headline.narrow == nil, narrowLegend()},
 		{len(noisy) > 0, "The differences in " + listed(noisy, "and") + " are small or may be noise."},
 		{len(omitted) > 0 && len(t.order) > 1, "Also in --csv and --html: " + strings.Join(omitted, ", ")},
 	} {

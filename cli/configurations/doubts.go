@@ -1,0 +1,72 @@
+package configurations
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/cli/internal/command"
+	"eddy/internal/text/overload"
+	"eddy/testbench"
+	"eddy/testbench/many"
+	"eddy/workload/report"
+)
+
+// doubts holds the reasons that the runs have given to distrust the result of a benchmark. Each is a clause for
+// [sweep.Sweep.Doubt], and describes the first case of its kind.
+type doubts struct {
+	flags     []string // the flags that may carry a value from one run to another
+	equalRuns string
+	failures  string
+
+	recovery       string
+	recoveryNeeded time.Duration // the longest that any failed row needs; the clause is about that row
+}
+
+// String joins the clauses. Equal runs are only a symptom of a flag that cannot be reset, so such a flag replaces them.
+func (d doubts) String() string {
+	all := []string{cmp.Or(strings.Join(d.flags, ". "), d.equalRuns), d.recovery, d.failures}
+	return strings.Join(slices.DeleteFunc(all, func(clause string) bool { return clause == "" }), ". Also, ")
+}
+
+// noteFailures records a doubt if actors have panicked or restarted in a run. The table shows only rejected messages.
+func (r *Runs) noteFailures(row int, v *many.Verdict) {
+	lines := slices.DeleteFunc(slices.Clone(v.Actors), func(line string) bool {
+		isAboutLoad := strings.HasPrefix(line, "Full mailboxes") || overload.IsWait(line)
+		return isAboutLoad || strings.HasPrefix(line, "The runtime warned")
+	})
+	if r.doubts.failures != "" || len(lines) == 0 {
+		return
+	}
+
+	run := fmt.Sprint("seed ", v.Seed)
+	if len(r.For.Rows) > 1 {
+		run += " and " + r.nameOf(row)
+	}
+	details := strings.TrimSuffix(report.OneLine(strings.Join(lines, " ")), ".")
+	r.doubts.failures = fmt.Sprintf("actors failed in the run with %s, which can distort its results. %s", run, details)
+}
+
+// noteShortRecovery explains a run that may have failed only because its final reads came too soon. If the command
+// has shortened the recovery of all rows, that puts the benchmark in doubt. Otherwise the row is at fault.
+func (r *Runs) noteShortRecovery(c *Configuration, v *many.Verdict) {
+	needed := c.Setup.RecoveryNeeded
+	if needed == 0 || v.Trouble != "" || v.Failure+v.Finding == "" {
+		return
+	}
+
+	clause := command.RecoveryClause(c.Options.Recovery, needed)
+	switch {
+	case r.Of.Options.Recovery < testbench.Defaults(r.Of.Program.Workloads).Recovery:
+		if needed > r.doubts.recoveryNeeded {
+			r.doubts.recoveryNeeded = needed
+			r.doubts.recovery = clause
+		}
+	case v.Failure != "":
+		v.Failure += "; " + clause
+	default:
+		v.Finding += "; " + clause
+	}
+}

@@ -1,0 +1,248 @@
+package sweep
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"eddy/internal/setting"
+	"eddy/workload/report"
+)
+
+// This file describes rows by their [Row.Setup]. A setting is shared if all rows have the same value. It is implied if
+// the rows differ in it, but their names do not say how. Rows from files of earlier releases have no setup.
+
+// value returns the value with which a row ran on an axis. That is the given one, unless another flag has overridden it
+// or the strategy has its own.
+func (r *Row) value(a int, axis Axis) string {
+	v, isKnown := r.Setup.Lookup(axis.Flag, axis.OfTest)
+	if !isKnown || axis.OfTest || canonical(v.Text) == canonical(r.Values[a]) {
+		return r.Values[a]
+	}
+	return v.Text
+}
+
+// states reports whether the name of a row includes a setting of the nodes.
+func (s Sweep) states(r *Row, name string) bool {
+	for a, axis := range s.Axes {
+		isFlag := func(word string) bool { return word == "--"+name || strings.HasPrefix(word, "--"+name+"=") }
+		inConfiguration := axis.Flag == Configurations && slices.ContainsFunc(strings.Fields(r.Values[a]), isFlag)
+		if inConfiguration || axis.Flag == name && !axis.OfTest {
+			return true
+		}
+	}
+	return false
+}
+
+// isShared reports whether all rows ran with a value.
+func (s Sweep) isShared(v setting.Value) bool {
+	return !slices.ContainsFunc(s.made(), func(i int) bool {
+		other, has := s.Rows[i].Setup.Lookup(v.Name, v.OfTest)
+		return !has || canonical(other.Text) != canonical(v.Text)
+	})
+}
+
+// implied returns the names of the implied settings. A setting is minor if it is so in every row.
+func (s Sweep) implied() (major, minor []string) {
+	var names []string
+	isMajor := make(map[string]bool)
+	isChecked := make(map[string]bool)
+	for _, i := range s.made() {
+		for _, v := range s.Rows[i].Setup.Values {
+			if v.OfTest {
+				continue
+			}
+
+			isMajor[v.Name] = isMajor[v.Name] || !v.Minor
+			if isChecked[v.Name] || s.states(&s.Rows[i], v.Name) {
+				continue
+			}
+
+			isChecked[v.Name] = true
+			if !s.isShared(v) {
+				names = append(names, v.Name)
+			}
+		}
+	}
+
+	for _, name := range names {
+		if isMajor[name] {
+			major = append(major, name)
+		} else {
+			minor = append(minor, name)
+		}
+	}
+	return major, minor
+}
+
+// unstated returns a row's values of the named settings of the nodes, except for those that its name includes.
+func (s Sweep) unstated(r *Row, names []string) string {
+	var values []setting.Value
+	for _, name := range names {
+		if v, has := r.Setup.Lookup(name, false); has && !s.states(r, name) {
+			values = append(values, v)
+		}
+	}
+	return setting.FormatValues(values)
+}
+
+// shared returns a sentence with the settings that all rows share, except for minor ones, or "" if there are none.
+func (s Sweep) shared() string {
+	made := s.made()
+	if len(made) == 0 {
+		return ""
+	}
+
+	var ofNodes, ofTest []setting.Value
+	for _, v := range s.Rows[made[0]].Setup.Values {
+		hasColumn := slices.ContainsFunc(s.Axes, func(a Axis) bool { return a.Flag == v.Name && a.OfTest == v.OfTest })
+		switch {
+		case v.Minor || hasColumn || !s.isShared(v):
+		case v.OfTest:
+			ofTest = append(ofTest, v)
+		default:
+			ofNodes = append(ofNodes, v)
+		}
+	}
+
+	var clauses []string
+	if ofNodes != nil {
+		clauses = append(clauses, "the nodes have "+setting.FormatValues(ofNodes))
+	}
+	if ofTest != nil {
+		clauses = append(clauses, "the test has "+setting.FormatValues(ofTest))
+	}
+
+	text := report.OneLine(strings.Join(clauses, ", and "))
+	switch {
+	case text == "":
+		return ""
+	case len(made) == 1:
+		return capitalized(text) + "."
+	}
+	return "In all rows, " + text + "."
+}
+
+// owners names the owner of a setting, by [Axis.OfTest].
+var owners = map[bool]string{false: "nodes", true: "test"}
+
+// hasNamesake reports whether the row has a setting with the name of the axis, but with the other owner.
+func (r *Row) hasNamesake(axis Axis) bool {
+	_, has := r.Setup.Lookup(axis.Flag, !axis.OfTest)
+	return has
+}
+
+// addAxis appends the column for an axis. Its heading says whose setting it is: an actor's, the nodes' or the test's.
+func (s Sweep) addAxis(t *table, a int) {
+	axis := s.Axes[a]
+	heading := axis.Flag
+	colon := strings.LastIndexByte(heading, ':')
+	isOwnerKnown := s.Rows[t.order[0]].Setup.Values != nil
+	isProgram := axis.OfTest && axis.Flag == "bin"
+	switch {
+	case colon > 0:
+		heading = heading[:colon] + "\n" + heading[colon+1:]
+	case isOwnerKnown && !isProgram:
+		heading += "\n(" + owners[axis.OfTest] + ")"
+	}
+	t.add(column{heading: heading, left: true, wraps: true}, func(i int) string { return s.Rows[i].value(a, axis) })
+}
+
+// addSettings appends a column for each of the named settings of the nodes.
+func (s Sweep) addSettings(t *table, names []string) {
+	for _, name := range names {
+		t.add(column{heading: report.OneLine(name) + "\n(nodes)", left: true}, func(i int) string {
+			v, _ := s.Rows[i].Setup.Lookup(name, false)
+			return report.OneLine(cmp.Or(v.Text, NotApplicable))
+		})
+	}
+}
+
+// addImplied adds the named settings to a table that has its axes. They become columns if that leaves space for the
+// given metrics, and otherwise a second table.
+func (s Sweep) addImplied(t *table, names []string, metrics []Figure, width int) {
+	if len(names) == 0 {
+		return
+	}
+
+	trial := table{order: t.order, columns: slices.Clone(t.columns)}
+	s.addSettings(&trial, names)
+	for _, f := range metrics {
+		s.addFigure(&trial, f)
+	}
+	if least(trial.columns) <= width {
+		s.addSettings(t, names)
+		return
+	}
+
+	t.settings = s.settingsTable(t.order, names)
+}
+
+// settingsTable returns a table with the named settings of the rows. Rows that differ only in the test share a line,
+// unless that difference changes these settings, as the number of nodes can.
+func (s Sweep) settingsTable(order []int, names []string) []column {
+	var distinct []int
+	wordsOf := make(map[string]string) // keyed by the values of the nodes' axes
+	dependsOnTest := false
+	for _, i := range order {
+		var key string
+		for a, axis := range s.Axes {
+			if !axis.OfTest {
+				key += s.Rows[i].Values[a] + "\x00"
+			}
+		}
+
+		words := s.unstated(&s.Rows[i], names)
+		earlier, isKnown := wordsOf[key]
+		if !isKnown {
+			wordsOf[key] = words
+			distinct = append(distinct, i)
+		} else if words != earlier {
+			dependsOnTest = true
+		}
+	}
+
+	t := table{order: distinct}
+	if dependsOnTest {
+		t.order = order
+	}
+	for a, axis := range s.Axes {
+		if dependsOnTest || !axis.OfTest {
+			s.addAxis(&t, a)
+		}
+	}
+	t.add(column{heading: "other settings\n(nodes)", left: true, wraps: true}, func(i int) string {
+		return report.OneLine(cmp.Or(s.unstated(&s.Rows[i], names), NotApplicable))
+	})
+	return t.columns
+}
+
+// minorNamesMax is the number of minor settings that the legend lists by name.
+const minorNamesMax = 4
+
+// describeMinor returns a phrase for the minor settings in which the rows differ.
+func describeMinor(names []string) string {
+	if len(names) > minorNamesMax {
+		return fmt.Sprint(len(names), " minor settings of the nodes")
+	}
+	return "the nodes' " + listed(names, "and")
+}
+
+// descriptions returns the shared settings and the implied settings of each row, for a file that has no table.
+func (s Sweep) descriptions() []string {
+	lines := []string{s.shared()}
+	major, _ := s.implied()
+	for _, i := range s.made() {
+		if words := s.unstated(&s.Rows[i], major); words != "" {
+			lines = append(lines, report.OneLine("With "+s.label(&s.Rows[i])+", the nodes have "+words+"."))
+		}
+	}
+	return slices.DeleteFunc(lines, func(line string) bool { return line == "" })
+}
+
+// isInconclusive reports whether a row may have failed only because of the doubt about a short recovery.
+func (s Sweep) isInconclusive(row int) bool {
+	r := &s.Rows[row]
+	return r.Setup.RecoveryNeeded > 0 && r.flaws() > 0 && strings.Contains(s.Doubt, "--recovery")
+}
