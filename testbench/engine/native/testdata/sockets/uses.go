@@ -68,7 +68,7 @@ var all = map[string]use{
 	"no answer": {func() any {
 		began := time.Now()
 		err := failure(net.Dial("tcp", "n1:80"))
-		return fmt.Sprint(err, time.Since(began))
+		return fmt.Sprint(err, time.Since(began).Round(time.Microsecond))
 	}, serve(echo)},
 	"reset": {func() any { return said(dial()) }, serve(func(c *net.TCPConn) {
 		c.SetLinger(0)
