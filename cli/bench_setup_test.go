@@ -33,7 +33,8 @@ func TestTheCommandOfEachRowGivesItsMetrics(t *testing.T) {
 		"vary-test": {small + "--vary-test latency=0,80 --vary-test topology=line,total -- --topology given", 4},
 		"config": {small + "--config '--strategy flood' --config '--actor gossip/ticker:mailbox=9' " +
 			"-- --actor gossip:service-time=30ms", 2},
-		"bin": {small + "--bin " + cmdline.Shell([]string{node}) + " --vary topology=line,total --vary-test latency=0,80", 4},
+		"bin": {small + "--vary topology=line,total --vary-test latency=0,80 " +
+			cmdline.Shell([]string{"--bin", node}), 4},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -120,8 +121,8 @@ func TestBenchShowsTheIntervalThatARowRanWith(t *testing.T) {
 	t.Parallel()
 	run := eddytest.Shell(t)
 	const bench = "'my tools/eddy' bench "
-	report, _ := run(bench + "--challenge 3d --node-count 5 --time-limit 4 --seeds 2 --quiet --vary strategy=paced,batch" +
-		benchFiles)
+	report, _ := run(bench + "--challenge 3d --node-count 5 --time-limit 4 --seeds 2 --quiet" + benchFiles +
+		"--vary strategy=paced,batch")
 	stored, _ := run(bench + "b.csv")
 
 	for _, text := range []string{report, stored} {
@@ -227,8 +228,8 @@ func TestTheRecommendedRecoveryIsEnough(t *testing.T) {
 		{"txn-rw-register --consistency-models read-committed", "--interval 3s"},
 	} {
 		sim := func(recovery string) (report string, status int) {
-			line := fmt.Sprintf("sim %s --node-count 9 --latency 20 --rate 40 --time-limit 4 --seed 1 --seeds 3 --strict "+
-				"--stalls off --no-store --recovery %s -- %s", c.workload, recovery, c.nodeArgs)
+			line := fmt.Sprintf("sim %s --node-count 9 --latency 20 --rate 40 --time-limit 4 --seed 1 --seeds 3 "+
+				"--strict --stalls off --no-store --recovery %s -- %s", c.workload, recovery, c.nodeArgs)
 			stdout, stderr, status := eddytest.Run(t, strings.Fields(line)...)
 			return stdout + stderr, status
 		}

@@ -9,8 +9,8 @@ import (
 	"eddy/internal/text/redact"
 )
 
-// noteEqualRuns records a doubt if rows with different flags for a user's service have sent the same messages with every
-// seed. That is the symptom of a value that has leaked from one row to another, through a variable that package
+// noteEqualRuns records a doubt if rows with different flags for a user's service have sent the same messages with
+// every seed. That is the symptom of a value that has leaked from one row to another, through a variable that package
 // flagstate cannot see. digests has the digests of each configuration's runs, with 0 for a run that did not finish.
 func (r *Runs) noteEqualRuns(all []Configuration, digests [][]uint64) {
 	if r.doubts.equalRuns != "" || !r.Of.takesTurns() {

@@ -52,8 +52,8 @@ type Service struct {
 	// Builtin marks a service in the list of Eddy's own. Those have their own sweeps, so eddy glomers gives them no
 	// further runs, and their runs take no turns. Clear it if you replace Flags.
 	Builtin bool
-	// Resolve returns the settings with which valid arguments make the nodes run in a test. Only Eddy's own services have
-	// it, and it is ignored unless Builtin is set.
+	// Resolve returns the settings with which valid arguments make the nodes run in a test. Only Eddy's own services
+	// have it, and it is ignored unless Builtin is set.
 	Resolve func(args []string, in setting.Cluster) setting.Setup
 }
 

@@ -566,8 +566,8 @@ func (c *Command) arguments(args, settings []string, axes []sweep.Axis, nodeArgs
 	return all
 }
 
-// described returns a sweep of the trial as it is printed and stored: each row has its setup, the doubt about the source
-// precedes those of the runs, and there are no credentials.
+// described returns a sweep of the trial as it is printed and stored: each row has its setup, the doubt about the
+// source precedes those of the runs, and there are no credentials.
 func (c *Command) described(s sweep.Sweep, args []string, doubt string) sweep.Sweep {
 	for i, r := range s.Rows {
 		s.Rows[i].Setup = c.all.At(r.Values).Setup

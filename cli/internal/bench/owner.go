@@ -8,9 +8,9 @@ import (
 	"eddy/testbench/many/sweep"
 )
 
-// The nodes and the test can have flags of the same name, such as --latency and --topology. --vary then means the nodes'
-// flag. But bench cannot see the flags of a program that --bin names, so there it means the test's flag, and only
-// --config reaches the program's.
+// The nodes and the test can have flags of the same name, such as --latency and --topology. --vary then means the
+// nodes' flag. But bench cannot see the flags of a program that --bin names, so there it means the test's flag, and
+// only --config reaches the program's.
 
 // hasNamesake reports whether the name of an axis of --vary may also be a flag of the other owner, which none of the
 // placed axes varies.

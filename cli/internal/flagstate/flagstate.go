@@ -100,8 +100,8 @@ func BeginCommand() {
 	})
 }
 
-// CollectDoubts suspends the warnings about flags that cannot be reset, for a command that reports them with its results.
-// The returned function resumes them, and returns a clause for each such flag.
+// CollectDoubts suspends the warnings about flags that cannot be reset, for a command that reports them with its
+// results. The returned function resumes them, and returns a clause for each such flag.
 func CollectDoubts() (stop func() []string) {
 	var clauses []string
 	st := <-current

@@ -20,6 +20,12 @@
 // the machine with the nodes. If it is the bottleneck, the throughput is marked as a lower bound, and the rows may get
 // no ranks.
 //
+// # Settings
+//
+// The caller resolves what each row runs with, and stores it in [Row.Setup]. The table, the headline and the files take
+// a row's settings from there: those that all rows share are stated once, and the others get a column even if no axis
+// varies them. A row without a setup, as in a file of an earlier release, is described only by its axes.
+//
 // # Values
 //
 // A row is represented by the arithmetic mean of its valid runs: in cells, ratios, charts, files and the bounds of a

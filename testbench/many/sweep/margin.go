@@ -14,8 +14,13 @@ import (
 func (b Bound) limitsLatency() bool { return about[b.Figure].unit == "ms" && !b.Above }
 
 // narrowLatencies returns the latencies of a row that meet their bounds, but are narrow on average or in any run. A
-// challenge is a single run, so a good mean is not enough.
+// challenge is a single run, so a good mean is not enough. A row that misses another bound has none, because advice
+// about its margin would not help.
 func (s Sweep) narrowLatencies(r *Row) (all []narrow.Latency) {
+	if slices.ContainsFunc(s.Goal.allBounds(), func(b Bound) bool { return b.mark(r) == markMissed }) {
+		return nil
+	}
+
 	for _, b := range s.Goal.allBounds() {
 		if !b.limitsLatency() || r.Failed > 0 || b.mark(r) != markMet {
 			continue
@@ -50,9 +55,8 @@ func (s Sweep) hasMargin(row int) bool {
 // margin returns the last sentence of a headline whose first row meets the bounds, but is narrow. Otherwise it
 // returns "".
 func (w *writer) margin() string {
-	first := &w.Rows[w.first]
-	latencies := w.narrowLatencies(first)
-	if latencies == nil || w.Goal.beyond(first) > 0 {
+	latencies := w.narrowLatencies(&w.Rows[w.first])
+	if latencies == nil {
 		return ""
 	}
 

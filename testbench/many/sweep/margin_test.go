@@ -41,6 +41,13 @@ func TestANarrowWinnerIsFollowedByTheBestRowWithAMargin(t *testing.T) {
 	}
 }
 
+func TestARowWithTooManyMessagesIsNotToldToSendSooner(t *testing.T) {
+	s := challenged(withMaxima("a", 40, 589, 589, 589, 589), withMaxima("b", 80, 589, 589, 589, 589))
+	if text := s.Table(); strings.Contains(text, "narrow") || strings.Contains(text, "sooner") {
+		t.Errorf("rows that miss a target get advice about their margin:\n%s", text)
+	}
+}
+
 func TestARowThatMissesATargetIsNoAlternativeToANarrowWinner(t *testing.T) {
 	s := challenged(
 		withMaxima("a", 1, 589, 589, 589, 589),

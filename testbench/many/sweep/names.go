@@ -68,8 +68,8 @@ func (n rowNames) keyed(row int) string {
 	return strings.Replace(differing.label(&r), defaultName, "the default", 1)
 }
 
-// full returns a name such as "mailbox=16 for gossip/link/*". It also names the owner of a single flag that could be the
-// nodes' or the test's.
+// full returns a name such as "mailbox=16 for gossip/link/*". It also names the owner of a single flag that could be
+// the nodes' or the test's.
 func (n rowNames) full(row int) string {
 	switch name := n.keyed(row); {
 	case name != "" && len(n.differ) == 1 && n.rows[row].hasNamesake(n.axes[n.differ[0]]):

@@ -48,10 +48,11 @@ func (s Sweep) notesOn(r *Row) []note {
 	}
 	for _, b := range s.Goal.allBounds() {
 		if n := b.missedBy(r); n > 0 && b.beyond(r) == 0 {
-			notes = append(notes, note{whole: true, ofMisses: true, text: fmt.Sprintf("%d of %d runs missed %s", n, len(r.measured(b.Figure)), b)})
+			text := fmt.Sprintf("%d of %d runs missed %s", n, len(r.measured(b.Figure)), b)
+			notes = append(notes, note{text: text, whole: true, ofMisses: true})
 		}
 	}
-	if latencies := s.narrowLatencies(r); latencies != nil && s.Goal.beyond(r) == 0 {
+	if latencies := s.narrowLatencies(r); latencies != nil {
 		notes = append(notes, note{text: "narrow " + narrow.List(latencies), whole: true, ofMargin: true})
 	}
 	if text := r.imbalance(); text != "" {

@@ -179,43 +179,55 @@ func (s Sweep) addImplied(t *table, names []string, metrics []Figure, width int)
 	t.settings = s.settingsTable(t.order, names)
 }
 
-// settingsTable returns a table with the named settings of the rows. Rows that differ only in the test share a line,
-// unless that difference changes these settings, as the number of nodes can.
+// settingsTable returns a table with the named settings of the rows. It has only the axes on which these settings
+// depend, so several rows may share a line.
 func (s Sweep) settingsTable(order []int, names []string) []column {
-	var distinct []int
-	wordsOf := make(map[string]string) // keyed by the values of the nodes' axes
-	dependsOnTest := false
+	wordsOf := make(map[int]string)
 	for _, i := range order {
-		var key string
-		for a, axis := range s.Axes {
-			if !axis.OfTest {
-				key += s.Rows[i].Values[a] + "\x00"
-			}
-		}
+		wordsOf[i] = report.OneLine(cmp.Or(s.unstated(&s.Rows[i], names), NotApplicable))
+	}
 
-		words := s.unstated(&s.Rows[i], names)
-		earlier, isKnown := wordsOf[key]
-		if !isKnown {
-			wordsOf[key] = words
-			distinct = append(distinct, i)
-		} else if words != earlier {
-			dependsOnTest = true
+	t := table{order: order}
+	isOmitted := make([]bool, len(s.Axes))
+	for a := range slices.Backward(s.Axes) {
+		isOmitted[a] = true
+		if lines, agree := s.merged(t.order, isOmitted, wordsOf); agree {
+			t.order = lines
+		} else {
+			isOmitted[a] = false
 		}
 	}
 
-	t := table{order: distinct}
-	if dependsOnTest {
-		t.order = order
-	}
-	for a, axis := range s.Axes {
-		if dependsOnTest || !axis.OfTest {
+	for a := range s.Axes {
+		if !isOmitted[a] {
 			s.addAxis(&t, a)
 		}
 	}
-	t.add(column{heading: "other settings\n(nodes)", left: true, wraps: true}, func(i int) string {
-		return report.OneLine(cmp.Or(s.unstated(&s.Rows[i], names), NotApplicable))
-	})
+	t.add(column{heading: "other settings\n(nodes)", left: true, wraps: true}, func(i int) string { return wordsOf[i] })
 	return t.columns
+}
+
+// merged returns the first of each group of rows that differ only in the omitted axes. agree is false if the rows of a
+// group have different texts.
+func (s Sweep) merged(rows []int, isOmitted []bool, textOf map[int]string) (firsts []int, agree bool) {
+	texts := make(map[string]string) // keyed by the values of the remaining axes
+	for _, i := range rows {
+		var key string
+		for a, value := range s.Rows[i].Values {
+			if !isOmitted[a] {
+				key += value + "\x00"
+			}
+		}
+
+		text, isKnown := texts[key]
+		if !isKnown {
+			texts[key] = textOf[i]
+			firsts = append(firsts, i)
+		} else if text != textOf[i] {
+			return nil, false
+		}
+	}
+	return firsts, true
 }
 
 // minorNamesMax is the number of minor settings that the legend lists by name.

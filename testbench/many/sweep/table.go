@@ -91,7 +91,8 @@ const (
 )
 
 // table returns a table with the ranks, the settings, the [ranking.required] metrics, and as many others as fit in
-// width. If all is set, the table also has the minor settings, and the less important metrics that differ only by noise.
+// width. If all is set, the table also has the minor settings, and the less important metrics that differ only by
+// noise.
 func (r *ranking) table(width int, all bool) table {
 	t := table{order: r.order}
 	ranked, hasGoal := len(t.order) > 1 && r.unranked() == "", slices.ContainsFunc(r.groups, r.hasGoal)
