@@ -1,15 +1,13 @@
 package trace
 
 import (
-	"encoding/json"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"time"
 
+	"eddy/internal/runfiles"
 	"eddy/internal/text/crash"
 	"eddy/internal/text/logline"
-	"eddy/internal/text/textfile"
 	"eddy/workload/checker"
 )
 
@@ -17,17 +15,7 @@ import (
 // does not record when the node exited. It returns nil if the run has no results. If the results have only the earliest
 // possible time, as under Maelstrom, Crashes uses the time of the node's last activity.
 func (r *Run) Crashes() (all []Failure) {
-	if r.Dir == "" {
-		return nil
-	}
-	var results struct {
-		Problems []checker.Problem `json:"problems"`
-		Later    []checker.Problem `json:"later-problems"`
-	}
-	text, err := textfile.ReadFile(filepath.Join(r.Dir, ResultsFile), textfile.ReportBytesMax)
-	if err != nil || json.Unmarshal(text, &results) != nil {
-		return nil
-	}
+	results := runfiles.ReadResults(r.Dir)
 	for _, p := range append(results.Problems, results.Later...) {
 		if p.Kind == checker.Exit {
 			if p.AfterFirst {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -19,6 +18,7 @@ import (
 	"eddy/actor"
 	"eddy/internal/carriers"
 	"eddy/internal/glob"
+	"eddy/internal/runfiles"
 	"eddy/internal/text/jepsenlog"
 	"eddy/internal/text/textfile"
 	"eddy/workload/history"
@@ -66,8 +66,8 @@ const (
 	LogDir       = "node-logs"
 	MessagesFile = "messages.jsonl"
 	HistoryFile  = "history.jsonl"
-	RunFile      = "run.json"
-	ResultsFile  = "results.json"
+	RunFile      = runfiles.ManifestFile
+	ResultsFile  = runfiles.ResultsFile
 )
 
 // Open opens a run directory, or a list of log files. It reads just enough to determine when the run began.
@@ -181,31 +181,31 @@ func (r *Run) find(dir string) error {
 			return fmt.Errorf("open a trace: %w", err)
 		}
 	}
-	made, err := textfile.ReadFile(filepath.Join(r.Dir, RunFile), textfile.ReportBytesMax)
-	if errors.Is(err, fs.ErrNotExist) {
+	return r.readManifest()
+}
+
+// readManifest takes what the run needs from run.json, or else from Maelstrom's log.
+func (r *Run) readManifest() error {
+	var says struct {
+		Values  []string  `json:"values"`
+		Started time.Time `json:"started"`
+		Flags   []string  `json:"flags"`
+		Engine  string    `json:"engine"`
+	}
+	found, err := runfiles.DecodeManifest(r.Dir, &says)
+	if err != nil {
+		return fmt.Errorf("open a trace: read %s: %w", RunFile, err)
+	}
+	if !found {
 		if start := jepsenlog.Start(r.Dir); !start.IsZero() {
 			r.started = start.UnixNano()
 		}
 		r.maelstrom = jepsenlog.Exists(r.Dir)
 		return nil
 	}
-	var says struct {
-		Version int       `json:"version"`
-		Values  []string  `json:"values"`
-		Started time.Time `json:"started"`
-		Flags   []string  `json:"flags"`
-		Engine  string    `json:"engine"`
-	}
-	if err == nil {
-		err = json.Unmarshal(made, &says)
-	}
-	if err != nil {
-		return fmt.Errorf("open a trace: read %s: %w", RunFile, err)
-	}
-	if says.Version > FormatVersion {
-		return fmt.Errorf("open a trace: %s has format version %d, but this program reads only up to %d: use a newer eddy", RunFile, says.Version, FormatVersion)
-	}
-	r.Values, r.maelstrom = says.Values, says.Engine == maelstrom
+
+	r.Values = says.Values
+	r.maelstrom = says.Engine == maelstrom
 	r.traceFlag = slices.ContainsFunc(says.Flags, func(flag string) bool { return strings.HasPrefix(flag, "--trace") })
 	if info, err := os.Stat(filepath.Join(r.Dir, RunFile)); err == nil && says.Engine == simulator {
 		r.simulated = info.ModTime().UnixNano()

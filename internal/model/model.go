@@ -50,13 +50,11 @@
 package model
 
 import (
-	"encoding/json"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"eddy/internal/faults"
-	"eddy/internal/text/textfile"
+	"eddy/internal/runfiles"
 	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/checker"
@@ -79,7 +77,7 @@ type Run struct {
 	history    *history.History
 	damage     error
 	operations []Operation
-	results    *results
+	results    *runfiles.Results
 	journal    *journal
 	facts      *facts
 	values     *Items
@@ -126,20 +124,9 @@ func (m *Run) End() time.Duration {
 // Damage returns the error that has kept a part of the history from being read, or nil if there has been none so far.
 func (m *Run) Damage() error { return m.damage }
 
-// results holds the parts of a run's results that the model uses.
-type results struct {
-	Problems []checker.Problem
-	Later    []checker.Problem `json:"later-problems"`
-	Net      *checker.Net
-}
-
-func (m *Run) readResults() *results {
+func (m *Run) readResults() *runfiles.Results {
 	if m.results == nil {
-		m.results = new(results)
-		if m.Files.Dir != "" {
-			text, _ := textfile.ReadFile(filepath.Join(m.Files.Dir, trace.ResultsFile), textfile.ReportBytesMax)
-			_ = json.Unmarshal(text, m.results) // A run that has not finished has no results either.
-		}
+		m.results = new(runfiles.ReadResults(m.Files.Dir))
 	}
 	return m.results
 }

@@ -4,12 +4,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"time"
 
-	"eddy/internal/text/textfile"
+	"eddy/internal/runfiles"
 	"eddy/testbench/cluster"
 	"eddy/trace"
 )
@@ -70,15 +69,9 @@ func (m *Manifest) Write(dir string) error {
 
 // ReadManifest reads the manifest from the directory of a run. ok is false if there is none.
 func ReadManifest(dir string) (made Manifest, ok bool, err error) {
-	text, err := textfile.ReadFile(filepath.Join(dir, RunFile), textfile.ReportBytesMax)
-	if errors.Is(err, fs.ErrNotExist) {
+	found, err := runfiles.DecodeManifest(dir, &made)
+	if err == nil && !found {
 		return made, false, nil
-	}
-	if err == nil {
-		err = json.Unmarshal(text, &made)
-	}
-	if err == nil && made.Version > trace.FormatVersion {
-		err = fmt.Errorf("the file has format version %d, but this program reads only up to %d: use a newer eddy", made.Version, trace.FormatVersion)
 	}
 	if err == nil && (made.Nodes < 0 || made.Nodes > cluster.NodesMax) {
 		err = fmt.Errorf("invalid node count %d", made.Nodes)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"eddy/internal/faults"
+	"eddy/internal/runfiles"
 	"eddy/internal/storedrun/jepsenstore"
 	"eddy/internal/text/jepsenlog"
 	"eddy/internal/text/textfile"
@@ -126,7 +127,7 @@ func (s *Store) read(dir string) (run Entry, results checker.Results, err error)
 	} else {
 		run.Flags = LoggedFlags(dir)
 	}
-	text, err := textfile.ReadFile(filepath.Join(dir, ResultsFile), textfile.ReportBytesMax)
+	text, err := runfiles.ResultsText(dir)
 	if errors.Is(err, os.ErrNotExist) {
 		text, err = history.ReadResultsFile(filepath.Join(dir, jepsenResults))
 		run.Foreign = err == nil

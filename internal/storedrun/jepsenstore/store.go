@@ -5,15 +5,13 @@ package jepsenstore
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"os"
 	"path/filepath"
 	"slices"
 
+	"eddy/internal/runfiles"
 	"eddy/internal/text/jepsenlog"
-	"eddy/internal/text/textfile"
-	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 )
@@ -88,12 +86,7 @@ func (t *Test) readCrash() *loggedCrash {
 }
 
 // InnerProblems returns the problems that the program in Maelstrom's place has stored, if that is `eddy maelstrom`.
-func (t *Test) InnerProblems() []checker.Problem {
-	var results struct{ Problems []checker.Problem }
-	text, _ := textfile.ReadFile(filepath.Join(t.Dir, trace.ResultsFile), textfile.ReportBytesMax)
-	_ = json.Unmarshal(text, &results) // The real Maelstrom writes no such file.
-	return results.Problems
-}
+func (t *Test) InnerProblems() []checker.Problem { return runfiles.ReadResults(t.Dir).Problems }
 
 // LoggedHistory reconstructs the history from the log, for a test that has none.
 func (t *Test) LoggedHistory() (history.History, error) {
