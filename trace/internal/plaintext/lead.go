@@ -3,6 +3,7 @@ package plaintext
 import (
 	"bytes"
 	"unicode"
+	"unicode/utf8"
 
 	"eddy/internal/text/logline"
 )
@@ -24,9 +25,14 @@ func leadOf(text []byte) (l lead, found bool) {
 	text = bytes.TrimRight(text, " ")
 	for _, verb := range verbs {
 		prefix, found := bytes.CutSuffix(text, []byte(verb.word))
-		if found && !hasProse(prefix) {
+		if !found {
+			continue
+		}
+
+		hasOwnWord, isSentence := wordsIn(prefix)
+		if !isSentence {
 			level, _ := LevelOf(text)
-			return lead{direction: verb.direction, adds: level >= logline.Warn || hasOwnWord(prefix)}, true
+			return lead{direction: verb.direction, adds: level >= logline.Warn || hasOwnWord}, true
 		}
 	}
 	return l, false
@@ -67,25 +73,20 @@ func equalApartFromDigits(a, b []byte) bool {
 	return true
 }
 
-// hasOwnWord reports whether text has a word that is neither a level nor a part of a [header].
-func hasOwnWord(text []byte) bool {
+// wordsIn examines the words of text that are not part of a [header], as the name of a logger is. hasOwnWord reports
+// whether one of them is not a level, and isSentence whether one is in lower case.
+func wordsIn(text []byte) (hasOwnWord, isSentence bool) {
 	text, _ = cutLogPrefix(withoutColours(text))
 	h := header{rest: text}
 	for h.skipPunctuation() {
+		first, _ := utf8.DecodeRune(h.rest)
 		word, _ := cutLevelWord(h.rest)
-		if h.skipPart() == wordPart && logline.ParseLevel(string(word)) == logline.NoLevel {
-			return true
+		if h.skipPart() != wordPart {
+			continue
 		}
-	}
-	return false
-}
 
-// hasProse reports whether text has a word in lower case, as opposed to a time, a level, a file name or a label.
-func hasProse(text []byte) bool {
-	for word := range bytes.FieldsSeq(text) {
-		if unicode.IsLower(rune(word[0])) && len(bytes.TrimFunc(bytes.TrimRight(word, ",.;!"), unicode.IsLower)) == 0 {
-			return true
-		}
+		hasOwnWord = hasOwnWord || logline.ParseLevel(string(word)) == logline.NoLevel
+		isSentence = isSentence || unicode.IsLower(first)
 	}
-	return false
+	return hasOwnWord, isSentence
 }

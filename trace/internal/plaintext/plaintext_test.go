@@ -97,6 +97,30 @@ func TestALineThatAddsToAMessageIsListed(t *testing.T) {
 - I0103 08:56:28.211541   17528 node.go:92] Received {c1 n0 {"type":"read"}}`)
 }
 
+func TestHeaderThatMayPrecedeALevelMayPrecedeARepeatedMessage(t *testing.T) {
+	for _, header := range []string{
+		"2027-01-04 05:45:17,590 - root - %s - ",
+		"2027-01-04 05:45:17,590 | kafka | %s | ",
+		"2027-01-04T05:45:17.590Z\t%s\tkafka\t",
+		"node n1: 2027/01/04 05:45:17 %s ",
+		"node n1: %s ",
+		"05:45:17.590 [main] %s node - ",
+	} {
+		if level, _ := LevelOf(fmt.Appendf(nil, header+"no key", "ERROR")); level != logline.Error {
+			t.Errorf("%q: the level is %v", header, level)
+		}
+
+		const message = `Received {c1 n0 {"type":"read"}}`
+		lines, repeats := classify(fmt.Sprintf(header+message, "INFO"))
+		if len(repeats) != 1 || lines[0].IsListed() {
+			t.Errorf("%q: %d messages are repeated, and the line is listed: %t", header, len(repeats), lines[0].IsListed())
+		}
+		if _, repeats := classify(fmt.Sprintf(header+"never "+message, "INFO")); repeats != nil {
+			t.Errorf("%q: a sentence repeats a message", header)
+		}
+	}
+}
+
 func TestOnlyTheFieldsOfALoggerAddNothingToAMessage(t *testing.T) {
 	const received, sent = `Received {c1 n0 {"type":"read"}}`, `Sent {"dest":"c1","body":{"type":"read_ok"}}`
 	for name, format := range map[string]struct{ line, logger, own string }{
