@@ -19,6 +19,8 @@ import (
 const LineMaxDefault = 64 << 20
 
 // Options configure a node. The zero value is valid.
+//
+// Log must not have an open [zap.Namespace], because that would hide the node's own fields from Eddy's tools.
 type Options struct {
 	LineMax  int           // maximum length of an input line, in bytes; default LineMaxDefault
 	DrainFor time.Duration // timeout for each phase of the shutdown (hand-over, drain, stop, flush); default 5 s
