@@ -1,8 +1,10 @@
 package replicated
 
 import (
+	"strings"
 	"testing"
 
+	"eddy/internal/limits"
 	"eddy/kafka/internal/msglog"
 )
 
@@ -22,6 +24,18 @@ func TestTransferRewindsToMissedEntry(t *testing.T) {
 	}
 	if s.advance(nil); s.from != 1 || len(s.keys) != 1 || s.keys[0] != "b" {
 		t.Errorf("after the end of a log: from = %d, keys = %q", s.from, s.keys)
+	}
+}
+
+// Every item repeats its key, so a part with a long key could overflow the queue and restart its transfer for ever.
+func TestPartWithALongKeyFitsIntoTheQueue(t *testing.T) {
+	for _, keyBytes := range []int{1, 1000, 100_000} {
+		budget := transferPart{key: strings.Repeat("k", keyBytes)}.budget()
+		partBytes := budget.Count*keyBytes + budget.Bytes
+		if free := limits.KafkaQueueBytes.Get() / 2; budget.Count < 1 || partBytes > free {
+			t.Errorf("with a key of %d bytes, a part has %d items and %d bytes, but %d bytes are free",
+				keyBytes, budget.Count, partBytes, free)
+		}
 	}
 }
 

@@ -94,6 +94,24 @@ func TestCommonLinesAreCountedAndHideNoRareOne(t *testing.T) {
 	}
 }
 
+func TestFoldedKindKeepsTheNodesOfItsLines(t *testing.T) {
+	var g Groups
+	add(&g, OnNode("n1"), "no key first")
+	add(&g, OnNode("n2"), "no key second")
+	for i := range 2 * kindsMax {
+		add(&g, OnNode("n0"), "no key "+letters(i))
+	}
+
+	kinds := g.Kinds()
+	if len(kinds) != 1 {
+		t.Fatalf("got %d kinds, want 1", len(kinds))
+	}
+	want := []nodeCount{{"n0", 2 * kindsMax}, {"n1", 1}, {"n2", 1}}
+	if got := kinds[0].nodes; !slices.Equal(got, want) {
+		t.Errorf("the lines by node are %v, want %v", got, want)
+	}
+}
+
 func TestDifferentMessagesAreNotFolded(t *testing.T) {
 	var g Groups
 	for i := range 40 {

@@ -54,6 +54,26 @@ func (f *fixture) serve(now time.Duration) (decisions []string) {
 	}
 }
 
+func TestLateRouteDoesNotHoldUpAnotherLateRoute(t *testing.T) {
+	f := &fixture{Edge: New(fakeNode{
+		"full": {Actor: "full", Length: 2, Capacity: 1, Full: true},
+		"idle": {Actor: "idle", Capacity: 1},
+	})}
+	f.Start(5*time.Second, 4900*time.Millisecond, true)
+	blocked := f.AddRoute("write", "full")
+	free := f.AddRoute("read", "idle")
+
+	f.work = blocked
+	if got := f.offer(wire.Message{Src: "c1", Type: "write", HasMsgID: true}); got != nil {
+		t.Fatalf("the decisions for a full mailbox are %q, want none", got)
+	}
+	f.work = free
+	got := f.offer(wire.Message{Src: "c2", Type: "read", HasMsgID: true})
+	if want := []string{"admit read"}; !slices.Equal(got, want) {
+		t.Errorf("the decisions for an idle mailbox are %q, want %q", got, want)
+	}
+}
+
 // outputNode has an idle actor, and an output whose length the test sets.
 type outputNode struct {
 	fakeNode
