@@ -149,7 +149,7 @@ func TestCheckReadsWhatIsLeftOfARunOfMaelstrom(t *testing.T) {
 		}, 1, "n1 exit: exited during the run with exit status 2 (panic: no slot"},
 		"second exit": {func(t *testing.T, dir string) {
 			rewrite(t, dir, "jepsen.log", strings.NewReplacer("Node n1 crashed", "Node n0 crashed").Replace)
-		}, 1, `n1 stopped replying, and may have exited too. The log of n1 ends with "panic: no slot`},
+		}, 1, "n1 exit: may have exited too: it showed no sign of life after"},
 		"exit in the setup": {func(t *testing.T, dir string) { removeFiles(t, dir, "history.edn", "net-journal") }, 2,
 			"COULD NOT RUN: node n1 exited with exit status 2 before replying to init; last lines on stderr:"},
 		"interrupted": {func(t *testing.T, dir string) {
@@ -173,6 +173,17 @@ func TestCheckReadsWhatIsLeftOfARunOfMaelstrom(t *testing.T) {
 			expectOutput(t, []string{"check", dir}, c.status, c.want)
 		})
 	}
+}
+
+func TestReportAndSummaryListTheSameExits(t *testing.T) {
+	t.Parallel()
+	_, dir := crashedStore(t)
+	rewrite(t, dir, "jepsen.log", strings.NewReplacer("Node n1 crashed", "Node n0 crashed").Replace)
+
+	expectOutput(t, []string{"check", dir}, 1, "1 node exited, and 1 more may have", `its log ends with "panic: no slot`,
+		"What went wrong first n1 may have panicked some time after")
+	expectOutput(t, []string{"trace", dir}, 0, "What stands out n1 some time after", "may have exited; panic: no slot",
+		"n0 some time after")
 }
 
 func TestFlagsOfCheckApplyToARunOfMaelstrom(t *testing.T) {

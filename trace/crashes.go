@@ -5,59 +5,68 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/exits"
 	"eddy/internal/runfiles"
 	"eddy/internal/text/crash"
 	"eddy/internal/text/logline"
-	"eddy/workload/checker"
 )
 
-// Crashes returns the time and cause of each node crash. It reads them from the run's results, because a node's log
-// does not record when the node exited. It returns nil if the run has no results. If the results have only the earliest
-// possible time, as under Maelstrom, Crashes uses the time of the node's last activity.
+// Crashes returns the time and cause of each node crash, starting with the earliest. It reads them from the run's
+// results, because a node's log does not record when the node exited. It returns nil if the run has no results. Under
+// Maelstrom, the time is that of the node's last activity, and all crashes but one are [Failure.Suspected].
 func (r *Run) Crashes() (all []Failure) {
-	results := runfiles.ReadResults(r.Dir)
-	for _, p := range append(results.Problems, results.Later...) {
-		if p.Kind == checker.Exit {
-			if p.AfterFirst {
-				p.First = max(p.First, r.LastActive(p.Node))
-			}
-			all = append(all, Failure{At: p.First, Node: p.Node, Text: exitText(p.Stderr), earliest: p.AfterFirst})
-			for i, at := range p.OthersFirst[:min(len(p.OthersFirst), len(p.Others))] {
-				all = append(all, Failure{At: at, Node: p.Others[i], Text: exitText(p.Stderr)})
-			}
-		}
+	for _, exit := range r.listExits() {
+		all = append(all, Failure{
+			At: exit.At, Node: exit.Node, Text: exitText(&exit), Suspected: exit.Suspected, earliest: exit.Vague,
+		})
 	}
-	slices.SortStableFunc(all, func(a, b Failure) int { return int(a.At - b.At) })
 	return all
+}
+
+func (r *Run) listExits() []exits.Exit {
+	results := runfiles.ReadResults(r.Dir)
+	return exits.List(slices.Concat(results.Problems, results.Later), r.LastActive)
+}
+
+// activity holds the times that [Run.LastActive] has read.
+type activity struct {
+	end        time.Duration            // the time of the last line of the journal
+	lastSent   map[string]time.Duration // by sender
+	lastActive map[string]time.Duration // by node, for those whose logs have been read
 }
 
 // LastActive returns the time of the last message that a node has sent, or of the last line in its log that can be
 // placed, whichever is later. It returns 0 if there is neither. It is intended for Eddy's own analyses. The first call
-// for a node reads its log and the network's journal, and is not safe for concurrent use.
+// reads the network's journal, and the first for each node reads its log. It is not safe for concurrent use.
 func (r *Run) LastActive(node string) time.Duration {
-	if last, known := r.lastActive[node]; known {
+	if r.activity == nil {
+		r.activity = r.readActivity()
+	}
+	if last, known := r.activity.lastActive[node]; known {
 		return last
 	}
 
-	var last, end time.Duration
-	_ = r.EachMessage(func(m *Message) error { // A damaged file gives an earlier time, which is still a lower bound.
-		end = max(end, m.At)
-		if m.Kind == MessageSent && m.Src == node {
-			last = max(last, m.At)
+	last := r.activity.lastSent[node]
+	for _, path := range r.Logs {
+		if nodeOfLog(path) == node {
+			last = max(last, r.lastLine(path, r.activity.end))
+		}
+	}
+	r.activity.lastActive[node] = last
+	return last
+}
+
+// readActivity reads the network's journal. A damaged file gives earlier times, which are still lower bounds.
+func (r *Run) readActivity() *activity {
+	a := &activity{lastSent: make(map[string]time.Duration), lastActive: make(map[string]time.Duration)}
+	_ = r.EachMessage(func(m *Message) error {
+		a.end = max(a.end, m.At)
+		if m.Kind == MessageSent {
+			a.lastSent[m.Src] = max(a.lastSent[m.Src], m.At)
 		}
 		return nil
 	})
-	for _, path := range r.Logs {
-		if nodeOfLog(path) == node {
-			last = max(last, r.lastLine(path, end))
-		}
-	}
-
-	if r.lastActive == nil {
-		r.lastActive = make(map[string]time.Duration)
-	}
-	r.lastActive[node] = last
-	return last
+	return a
 }
 
 // lastLine returns the latest time of a line in a log. It ignores times after end, which may be from a wrong clock.
@@ -79,12 +88,19 @@ func (r *Run) lastLine(path string, end time.Duration) (last time.Duration) {
 }
 
 // exitText returns the error with which a node exited. It does not present an ordinary log line as that error.
-func exitText(stderr []string) string {
-	if reason := crash.Error(stderr); reason != "" {
+func exitText(exit *exits.Exit) string {
+	verb := "exited"
+	if exit.Suspected {
+		verb = "may have exited"
+	} else if reason := crash.Error(exit.Stderr); reason != "" {
 		return reason
 	}
-	if len(stderr) == 0 {
-		return "exited"
+
+	if reason := crash.Report(exit.Stderr); reason != "" {
+		return verb + "; " + reason
 	}
-	return fmt.Sprintf("exited; the last line of its log was %q", crash.Reason(stderr))
+	if len(exit.Stderr) == 0 {
+		return verb
+	}
+	return fmt.Sprintf("%s; the last line of its log was %q", verb, crash.Reason(exit.Stderr))
 }

@@ -9,14 +9,16 @@ import (
 	"eddy/actor"
 	"eddy/actor/node/wire"
 	"eddy/internal/carriers"
+	"eddy/internal/exits"
 	"eddy/internal/text/jsontext"
 )
 
 // If the nodes did not record their input, records are made from the network's journal: a message that enters or leaves
 // a node is a record of its stdin or stdout. The cause of a message is the request that it replies to; without one, it
 // is the last message that the node received, unless that is longer ago than causeWithin: then a timer sent it. A node
-// learns a value when it first receives a message that carries it, by the rule of package carriers. The network
-// also delivers messages to a node that has exited, but that node learns nothing until it gets another init.
+// learns a value when it first receives a message that carries it, by the rule of package carriers. A message
+// to a node that has exited has no record there. The exception is a client's request, which has no other record and
+// may have caused an exit whose time is vague. The node learns nothing from it.
 
 // causeWithin is how long after a message a node may send others because of it.
 const causeWithin = 5 * time.Millisecond
@@ -41,8 +43,7 @@ type journalRecords struct {
 	carriers  *carriers.Rule
 	learned   map[string][]bool // by node, and by the number of a value
 	searched  int64             // bytes of bodies
-	exits     []Failure         // the exits that are still to come, in order
-	exited    map[string]bool   // by node
+	exits     *exits.Tracker
 }
 
 type sentMessage struct {
@@ -78,7 +79,7 @@ func (r *Run) recordsOfJournal(message func(m *Message) error, each func(e *Reco
 	j := &journalRecords{
 		run: r, types: newParser(), sent: make(map[int64]*sentMessage), clocks: make(map[string]uint64), received: make(map[string]receivedMessage),
 		requests: make(map[requestKey]string), carriers: rule, learned: make(map[string][]bool),
-		exits: r.Crashes(), exited: make(map[string]bool),
+		exits: exits.NewTracker(r.listExits()),
 	}
 	j.each = func(e *Record) error {
 		t.Records++
@@ -169,24 +170,25 @@ func (j *journalRecords) addReceived(m *Message) error {
 	if sent == nil || !wire.IsNode(m.Dest) {
 		return nil
 	}
+	isReceived := j.exits.Deliver(m.Dest, m.At, sent.typ == "init")
+	if !isReceived && !wire.IsClient(m.Src) {
+		delete(j.sent, m.ID)
+		return nil
+	}
+
 	j.clocks[m.Dest] = max(j.clocks[m.Dest], sent.clock) + 1
 	j.received[m.Dest] = receivedMessage{sent.name, m.At}
 	if sent.id != "" {
 		j.requests[newRequestKey(m.Src, m.Dest, sent.id)] = sent.name
 	}
-	for len(j.exits) > 0 && j.exits[0].At < m.At {
-		j.exited[j.exits[0].Node] = true
-		j.exits = j.exits[1:]
-	}
 	if sent.typ == "init" {
 		delete(j.learned, m.Dest)
-		delete(j.exited, m.Dest)
 	}
 	j.record = Record{
 		At: m.At, Kind: Receive, Node: m.Dest, Actor: Stdin, Type: sent.typ, Src: m.Src, ID: []byte(sent.name), Body: sent.body, Clock: j.clocks[m.Dest],
 	}
 	err := j.each(&j.record)
-	if err == nil && !j.exited[m.Dest] {
+	if err == nil && isReceived {
 		err = j.addLearned(m, sent)
 	}
 	if j.delivered = append(j.delivered, m.ID); len(j.delivered) > deliveredMax {

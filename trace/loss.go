@@ -1,5 +1,7 @@
 package trace
 
+import "eddy/internal/exits"
+
 // Reasons for the loss of a message, as recorded in the network's journal.
 const (
 	LostInPartition = "partition" // the link was cut
@@ -17,6 +19,8 @@ func LossWords(why string) string {
 		return "dropped by the network"
 	case LostWithNode:
 		return "lost because the receiver was down"
+	case exits.Loss:
+		return "delivered after the receiver's last sign of life"
 	case "":
 		return "lost"
 	}

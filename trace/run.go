@@ -48,7 +48,7 @@ type Run struct {
 	carriers   *carriers.Rule    // nil until it is needed
 	incomplete map[string]bool   // the logs that are missing records; nil until [Run.Visit] has read all logs
 
-	lastActive map[string]time.Duration // the results of [Run.LastActive], by node
+	activity *activity // nil until [Run.LastActive] is called
 }
 
 // FormatVersion is the format version of a run's files, which is stored in run.json. A run has version 1 if run.json

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/exits"
 	"eddy/internal/text/jsontext"
 	"eddy/trace"
 )
@@ -51,6 +52,7 @@ type journal struct {
 	fates   map[int64]*[pageSize]fate // by the network's number divided by pageSize
 	reasons []string                  // the reasons for losses
 	harm    harm
+	exits   *exits.Tracker
 	clients clients
 	nodes   map[string]bool
 	starts  map[string][]time.Duration // by node, the times at which it received init
@@ -75,6 +77,7 @@ func (m *Run) readJournal() *journal {
 		m.journal = &journal{
 			fates: make(map[int64]*[pageSize]fate), harm: newHarm(m.Faults), clients: newClients(m.Files.Values),
 			nodes: make(map[string]bool), starts: make(map[string][]time.Duration),
+			exits: exits.NewTracker(m.Exits()),
 		}
 		m.journal.err = m.Files.EachMessage(func(line *trace.Message) error {
 			m.journal.add(line)
@@ -104,7 +107,12 @@ func (j *journal) add(line *trace.Message) {
 			j.harm.repeated(line)
 			return
 		}
-		f.delivered, f.ended = true, line.At
+		f.ended = line.At
+		f.delivered = j.exits.Deliver(line.Dest, line.At, f.isInit)
+		if !f.delivered {
+			f.fault = 0
+			f.reason = j.numberOf(exits.Loss)
+		}
 		if f.isInit {
 			j.starts[line.Dest] = append(j.starts[line.Dest], line.At)
 		}
@@ -124,7 +132,7 @@ func (j *journal) slot(number int64) *fate {
 	return &page[uint64(number)%pageSize]
 }
 
-// numberOf returns the number of a reason. Eddy has four; a foreign journal with hundreds shares the last number.
+// numberOf returns the number of a reason. Eddy has five; a foreign journal with hundreds shares the last number.
 func (j *journal) numberOf(reason string) uint8 {
 	if reason == "" {
 		reason = "lost"

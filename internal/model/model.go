@@ -19,7 +19,8 @@
 //   - A [Request] is one message from a client, other than init and topology. Its outcome is what the client saw. A
 //     reply that came after the client had given up is late, and does not change the outcome.
 //   - The last request of an [Operation] has the outcome that the history records. Its earlier ones have succeeded.
-//   - A [Message] is lost only if no copy of it arrived.
+//   - A [Message] is lost only if no copy of it arrived. None arrives at a node between its exit and its restart,
+//     although the network's journal has such deliveries. [Run.Exits] lists the exits.
 //   - A node gets a value when it records that it has learned it or, without such records, when a message carries it
 //     there. Package carriers has the rule for messages. Whether a node has a value in the end is decided by its final
 //     read, which is also what the checker sees. Only a node without a final read is judged by what it got.
@@ -53,6 +54,7 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/exits"
 	"eddy/internal/faults"
 	"eddy/internal/runfiles"
 	"eddy/testbench/stored"
@@ -132,16 +134,13 @@ func (m *Run) readResults() *runfiles.Results {
 }
 
 // Problems returns the violations of the protocol that the run's results list, including the exits of nodes, whether
-// or not they have decided the verdict. An exit has the same time as in [trace.Run.Crashes].
+// or not they have decided the verdict.
 func (m *Run) Problems() []checker.Problem {
-	all := slices.Concat(m.readResults().Problems, m.readResults().Later)
-	for i, p := range all {
-		if p.Kind == checker.Exit && p.AfterFirst {
-			all[i].First = max(p.First, m.Files.LastActive(p.Node))
-		}
-	}
-	return all
+	return slices.Concat(m.readResults().Problems, m.readResults().Later)
 }
+
+// Exits returns the certain and the suspected exits of nodes, starting with the earliest.
+func (m *Run) Exits() []exits.Exit { return exits.List(m.Problems(), m.Files.LastActive) }
 
 // AfterTest reports whether the message with a number in the network was sent after the last operation, while the test
 // bench checked that the nodes make progress again. The history and the report leave such messages out.
@@ -160,7 +159,7 @@ func (m *Run) Stops() map[string][]time.Duration {
 			}
 		}
 	}
-	for _, exit := range m.Files.Crashes() {
+	for _, exit := range m.Exits() {
 		stops[exit.Node] = append(stops[exit.Node], exit.At)
 	}
 	return stops

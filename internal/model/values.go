@@ -182,8 +182,8 @@ func (m *Run) nodes() []string {
 	return slices.SortedFunc(maps.Keys(all), trace.CompareNames)
 }
 
-// exitSlack is how long after its exit a node may still have handled a message, as far as the times can tell.
-const exitSlack = 10 * time.Millisecond
+// stopSlack is how long after a kill a node may still have handled a message, as far as the times can tell.
+const stopSlack = 10 * time.Millisecond
 
 // newValues turns arrivals into items, whose missing nodes have not been found yet.
 func (m *Run) newValues(found *arrivals) *Items {
@@ -209,9 +209,9 @@ func (m *Run) newValues(found *arrivals) *Items {
 				arrivals[k].From = indices[arrivals[k].From]
 			}
 		}
-		// The network also delivers messages to a node that has exited, or that stays paused.
+		// The network also delivers messages to a node that is being killed, or that stays paused.
 		s.All[i].Arrivals = slices.DeleteFunc(arrivals, func(a Arrival) bool {
-			isDown := func(o Outage) bool { return o.Down+exitSlack < a.At && a.At < o.Up }
+			isDown := func(o Outage) bool { return o.Down+stopSlack < a.At && a.At < o.Up }
 			isPaused := func(f faults.Fault) bool { return f.From < a.At && f.Touches(s.Nodes[a.Node]) }
 			return !s.forgets[a.Node] && (slices.ContainsFunc(s.Outages[a.Node], isDown) || slices.ContainsFunc(neverResumed, isPaused))
 		})

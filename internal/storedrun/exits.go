@@ -2,33 +2,51 @@ package storedrun
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"eddy/internal/model"
 	"eddy/internal/text/crash"
 	"eddy/internal/text/jepsenlog"
-	"eddy/testbench"
+	"eddy/testbench/cluster"
+	"eddy/trace"
+	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
-// exitTime returns the last time at which a node under Maelstrom is known to have been running.
-func (r *Run) exitTime(node string) time.Duration {
-	var last time.Duration
+// stderrLinesMax is the number of lines of a node's log that are stored with a suspected exit.
+const stderrLinesMax = 10
+
+// signsOfLife holds the evidence about when the nodes of a test under Maelstrom were running.
+type signsOfLife struct {
+	dir     string
+	history history.History          // empty if the options are unknown
+	nodeOf  func(process int) string // nil if the options are unknown
+	files   *trace.Run               // nil if the journal cannot be used
+}
+
+func (r *Run) readSignsOfLife() *signsOfLife {
+	s := &signsOfLife{dir: r.Dir, nodeOf: r.Meta.NodeOf}
 	if r.hasOptions() {
-		last = lastServed(r.readHistory().ops, node, r.Meta.NodeOf)
+		s.history = r.readHistory().ops
 	}
 	if !r.HasJournal() {
-		return last
+		return s
 	}
 
-	files, err := r.openFiles()
-	if err != nil { // The caller of Convert reports this.
-		return last
+	if files, err := r.openFiles(); err == nil { // The caller of Convert reports an error.
+		s.files = files
 	}
-	return max(last, files.LastActive(node))
+	return s
+}
+
+// last returns the last time at which a node is known to have been running.
+func (s *signsOfLife) last(node string) time.Duration {
+	last := lastServed(s.history, node, s.nodeOf)
+	if s.files != nil {
+		last = max(last, s.files.LastActive(node))
+	}
+	return last
 }
 
 // lastServed returns when the last successful operation at a node was invoked, or 0 if there is none. The node was
@@ -45,30 +63,53 @@ func lastServed(h history.History, node string, nodeOf func(process int) string)
 	return last
 }
 
-// otherExits returns a warning about the nodes that may have exited like the one that Maelstrom has named, because
-// their last operations timed out. It returns nil if there are none.
-func otherExits(o *testbench.Options, store string, h history.History, named string) []string {
-	const quotedMax = 4
+// suspectedExits returns a problem for each node that may have exited like the one that Maelstrom has named. The last
+// operation of such a node has timed out. In addition, the node has shown no sign of life since that operation began,
+// or a runtime has reported an uncaught error in its log. A node that only waits for a dead peer usually shows one.
+func (s *signsOfLife) suspectedExits(nodes []*cluster.Node) (all []checker.Problem) {
+	timeouts := s.finalTimeouts()
+	for _, n := range nodes {
+		invoked, timedOut := timeouts[n.ID]
+		if !timedOut || n.Mute() { // Another problem explains the silence of a mute node.
+			continue
+		}
 
-	nodeOf := o.NodeOf()
-	timedOut := make(map[string]bool)
-	for i := range h {
-		if op := &h[i]; op.Type != history.Invoke && op.Process != history.Nemesis {
-			timedOut[nodeOf(op.Process)] = model.ErrorName(op.Error) == model.Timeout
+		stderr, _ := jepsenlog.LastStderr(s.dir, n.ID) // A missing log has no lines.
+		stderr = crash.Condense(stderr)
+		last := s.last(n.ID)
+		if last <= invoked || crash.Report(stderr) != "" {
+			all = append(all, suspectedExit(n.ID, last, stderr))
 		}
 	}
-	silent := slices.DeleteFunc(o.Nodes(), func(node string) bool { return node == named || !timedOut[node] })
-	if len(silent) == 0 {
-		return nil
-	}
+	return all
+}
 
-	text := fmt.Sprintf("Maelstrom names only one node that has exited. %s stopped replying, and may have exited too.",
-		report.Clip(strings.Join(silent, ", ")))
-	for _, node := range silent[:min(len(silent), quotedMax)] {
-		stderr, _ := jepsenlog.LastStderr(store, node) // A missing log has no lines.
-		if reason := crash.Reason(crash.Condense(stderr)); reason != "" {
-			text += fmt.Sprintf(" The log of %s ends with %q.", node, report.Clip(reason))
+// finalTimeouts returns, for each node whose last operation has timed out, when that operation was invoked.
+func (s *signsOfLife) finalTimeouts() map[string]time.Duration {
+	invoked := make(map[int]time.Duration) // by process
+	timeouts := make(map[string]time.Duration)
+	for i := range s.history {
+		op := &s.history[i]
+		switch {
+		case op.Process == history.Nemesis:
+		case op.Type == history.Invoke:
+			invoked[op.Process] = op.Time
+		case model.ErrorName(op.Error) == model.Timeout:
+			timeouts[s.nodeOf(op.Process)] = invoked[op.Process]
+		default:
+			delete(timeouts, s.nodeOf(op.Process))
 		}
 	}
-	return []string{text}
+	return timeouts
+}
+
+func suspectedExit(node string, last time.Duration, stderr []string) checker.Problem {
+	text := "may have exited too: it showed no sign of life after " + report.Seconds(last)
+	if reason := crash.Reason(stderr); reason != "" {
+		text += fmt.Sprintf(", and its log ends with %q", reason)
+	}
+	return checker.Problem{
+		Node: node, Kind: checker.Exit, Text: text + ".", Stderr: crash.Excerpt(stderr, stderrLinesMax),
+		First: last, AfterFirst: true, Suspected: true,
+	}
 }

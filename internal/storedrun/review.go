@@ -49,14 +49,17 @@ func (r *Run) addMistakes(run *testbench.Run) *checker.Net {
 	}
 
 	c := v.Cluster
+	var signs *signsOfLife
+	var suspected []checker.Problem
 	if exit != nil {
-		v.Advance(r.exitTime(exit.Node))
+		signs = r.readSignsOfLife()
+		v.Advance(signs.last(exit.Node))
 		v.Exited(exit.Node, exit.Status, exit.Stderr)
 	}
 	switch {
 	case run.Interrupted || !isComparable:
 	case exit != nil: // Maelstrom names only one node that has exited, so others would seem silent.
-		run.Warnings = append(run.Warnings, otherExits(&r.Options, r.Dir, run.History, exit.Node)...)
+		suspected = signs.suspectedExits(c.Nodes)
 	case err != nil:
 		run.Warnings = append(run.Warnings, "The replies could not be checked: "+err.Error()+".")
 	default:
@@ -67,7 +70,7 @@ func (r *Run) addMistakes(run *testbench.Run) *checker.Net {
 		run.Hang.First = c.Unanswered.FirstTimeout()
 	}
 
-	run.Problems = c.Findings.Problems(false)
+	run.Problems = append(c.Findings.Problems(false), suspected...)
 	run.Tolerated = c.Findings.Problems(true)
 	run.Warnings = append(run.Warnings, c.Findings.Warnings()...)
 	run.Errors = c.Inspector.Errors.Rows()

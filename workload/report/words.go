@@ -13,6 +13,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"eddy/internal/exits"
 	"eddy/internal/lazy"
 	"eddy/internal/text/crash"
 	"eddy/internal/text/logline"
@@ -55,18 +56,12 @@ func Reasons(r checker.Results) string {
 	if r.Availability.Valid == checker.Invalid {
 		add(fmt.Sprintf("only %s of the operations succeeded, below the required availability", Percent(r.Availability.OKFraction)))
 	}
-	exited := make(map[string]bool)
-	for _, p := range failures {
-		if p.Kind == checker.NoProgress {
-			add("requests kept failing although no fault was active")
-			continue
-		}
-		for _, node := range append([]string{p.Node}, p.Others...) {
-			exited[node] = true
-		}
+	if slices.ContainsFunc(failures, func(p checker.Problem) bool { return p.Kind == checker.NoProgress }) {
+		add("requests kept failing although no fault was active")
 	}
+	exited := exits.List(failures, nil)
 	if len(exited) > 0 {
-		add(Plural(len(exited), "node", "nodes") + " exited")
+		add(countExits(exited))
 	}
 	if n := len(rules); n > 0 {
 		add(Plural(n, "violation", "violations") + " of the rules for actors")
@@ -87,6 +82,25 @@ func Reasons(r checker.Results) string {
 		return strings.Join(all, "; ") + "; the operations that succeeded show no anomaly"
 	}
 	return strings.Join(all, "; ")
+}
+
+// countExits returns a phrase with the number of nodes that exited, and the number that are suspected of it.
+func countExits(all []exits.Exit) string {
+	certain := make(map[string]bool)
+	suspected := 0
+	for _, exit := range all {
+		if exit.Suspected {
+			suspected++
+		} else {
+			certain[exit.Node] = true
+		}
+	}
+
+	text := Plural(len(certain), "node", "nodes") + " exited"
+	if suspected > 0 {
+		text += fmt.Sprintf(", and %d more may have", suspected)
+	}
+	return text
 }
 
 // onlyStatistics reports whether the only problem is that no operation of some kind succeeded.

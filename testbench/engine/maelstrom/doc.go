@@ -18,6 +18,6 @@
 //
 // Maelstrom's verdict leaves out most mistakes of nodes. A cluster.Review finds them afterwards: exits and rejected
 // lines in Maelstrom's log, and requests without a reply in its journal. It accepts a late reply that follows the last
-// operation. Maelstrom names only one node that has exited, so a warning lists the others whose last operations timed
-// out.
+// operation. Maelstrom names only one node that has exited, so the others that have fallen silent are listed as
+// suspected exits.
 package maelstrom

@@ -70,7 +70,7 @@ func (s *Timeline) addDelay(v *ValueTrace) error {
 	part := func(from, until time.Duration) time.Duration { return spread.Part(from, until, first.At, total) }
 	var holds []Hold
 	var unexplained []string
-	var flight, inNodes time.Duration
+	var inPipes, flight, inNodes time.Duration
 	var inFlight faults.List
 	s.onPath = map[string]bool{first.Node: true}
 	s.pathLinks = make(map[linkEnds]time.Duration)
@@ -90,8 +90,13 @@ func (s *Timeline) addDelay(v *ValueTrace) error {
 		}
 		t = v.firstOnLink(t, since)
 		sent := min(max(t.Sent, from.At), to.At) // The clocks of the journal and of a node can differ slightly.
-		holds = append(holds, Hold{Node: t.Src, Actor: s.holder(v, t, from.At), To: t.Dest, From: from.At, Until: sent, shown: part(from.At, sent),
-			copies: v.lostCopies(t, from.At), faults: new(spread.Faults(m, t.Src, t.Dest, from.At, sent, total))})
+		written := min(max(t.Written, from.At), sent)
+		holds = append(holds, Hold{
+			Node: t.Src, Actor: s.holder(v, t, from.At), To: t.Dest, From: from.At, Until: written,
+			shown: part(from.At, written), copies: v.lostCopies(t, from.At),
+			faults: new(spread.Faults(m, t.Src, t.Dest, from.At, written, total)),
+		})
+		inPipes += part(written, sent)
 		received := to.At
 		// A wait or a pause in the receiver must not look like the network's latency.
 		if t.Delivered && (s.hasPauses() || to.At-t.Received >= holdMin) {
@@ -128,6 +133,9 @@ func (s *Timeline) addDelay(v *ValueTrace) error {
 	if held > 0 { // The parts must add up, however small they are.
 		s.conclude("  %s passed in shorter waits before it was sent", Short(held))
 	}
+	if inPipes > 0 {
+		s.conclude("  %s passed in the pipe from a node to the network", Short(inPipes))
+	}
 	during := meanwhile(inFlight)
 	if flight > 0 {
 		s.conclude("  %s passed in flight, over %s%s", Short(flight), report.Plural(hops, "hop", "hops"), during)
@@ -157,23 +165,11 @@ func (s *Timeline) holder(v *ValueTrace, t *Transfer, since time.Duration) strin
 		if s.reachedBefore(t.Src, actor, since+holdMin) {
 			return actor
 		}
-		if s.reachedBefore(t.Src, actor, s.written(t, since)-holdMin) {
+		if s.reachedBefore(t.Src, actor, t.Written-holdMin) {
 			break
 		}
 	}
 	return ""
-}
-
-// written returns when the sender wrote the message of a transfer, which Maelstrom may read several milliseconds later.
-// If that delay is most of the hold, no actor is to blame for it, and the result is the time of the transfer.
-func (s *Timeline) written(t *Transfer, since time.Duration) time.Duration {
-	for _, step := range s.Steps {
-		isSend := step.Node == t.Src && step.Actor == trace.Stdout && step.Peer == t.Dest && step.Cause == t.cause
-		if isSend && step.At-since > t.Sent-step.At {
-			return min(step.At, t.Sent)
-		}
-	}
-	return t.Sent
 }
 
 // paceType is the type of a ticker's messages. A request may start a ticker, but never gives it the value.
@@ -191,7 +187,7 @@ func (s *Timeline) reachedBefore(node, actor string, limit time.Duration) bool {
 // lostCopies counts the messages with the value that were lost on the link of t, from the given time until t was sent.
 func (v *ValueTrace) lostCopies(t *Transfer, since time.Duration) (count int) {
 	for _, other := range v.Transfers {
-		if other.Src == t.Src && other.Dest == t.Dest && other.Lost != "" && since <= other.LostAt && other.LostAt <= t.Sent {
+		if other.Src == t.Src && other.Dest == t.Dest && other.Lost != "" && since <= other.LostAt && other.LostAt <= t.Written {
 			count++
 		}
 	}

@@ -3,6 +3,7 @@ package timeline_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"eddy/testbench/explain/timeline"
 	"eddy/trace/tracetest"
@@ -46,5 +47,33 @@ func TestHolderIsFoundAlongTheCausesOfTheMessageThatEndedTheHold(t *testing.T) {
 				t.Errorf("%s, written at %s: want %q:\n%s", c.name, written, c.want, text)
 			}
 		}
+	}
+}
+
+func TestHoldEndsWhenTheNodeWritesTheMessage(t *testing.T) {
+	const journal = `{"time":0,"type":"send","id":1,"src":"c1","dest":"n1","body":{"type":"broadcast","msg_id":5,"message":7}}
+{"time":0,"type":"recv","id":1,"src":"c1","dest":"n1"}
+{"time":520000000,"type":"send","id":2,"src":"n1","dest":"n2","body":{"type":"gossip","values":[7],"eddy":"n1/3@3"}}
+{"time":521000000,"type":"recv","id":2,"src":"n1","dest":"n2"}
+`
+	records := map[string]string{
+		"n1": `"time":1000,"event":"receive","actor":"stdin","type":"broadcast","id":"c1/5","src":"c1"
+"time":1000,"event":"receive","actor":"link","type":"broadcast","id":"c1/5"
+"time":20001000,"event":"send","actor":"stdout","type":"gossip","id":"n1/3","cause":"c1/5","from":"link","dest":"n2"`,
+		"n2": `"time":521001000,"event":"receive","actor":"stdin","type":"gossip","id":"n1/3","src":"n1"`,
+	}
+	s, err := timeline.Follow(tracetest.Told(t, records, journal), "7")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	const want = `  n1 link held it for 20 ms before sending it to n2 at 0.020 s
+  500 ms passed in the pipe from a node to the network
+  1 ms passed in flight, over 1 hop`
+	if got := strings.Join(s.Conclusion[1:], "\n"); got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+	if len(s.Held) != 1 || s.Held[0].Until != 20*time.Millisecond {
+		t.Errorf("the holds are %+v, want one until 20ms", s.Held)
 	}
 }

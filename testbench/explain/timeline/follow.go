@@ -257,11 +257,6 @@ func (d *ValueTrace) summarise(s *Timeline) (err error) {
 		return err
 	}
 	recording, without := claim.Open(d.model), d.Without()
-	for _, node := range d.Nodes {
-		if d.exitBeforeArrival(recording, node) != nil && !slices.Contains(without, node) {
-			without = append(without, node)
-		}
-	}
 	s.Nodes, s.Has = len(d.Nodes), max(0, len(d.Nodes)-len(without))
 	for _, node := range without[:min(len(without), missingShown)] {
 		c, err := d.explain(recording, node)
@@ -391,21 +386,11 @@ func (s *Timeline) addUnrecorded(d *ValueTrace) {
 	}
 	for i := range d.Transfers {
 		t := &d.Transfers[i]
-		add(Step{At: t.Sent, Node: t.Src, Actor: trace.Stdout, Event: trace.Send, ID: t.Name, Peer: t.Dest}, t)
+		add(Step{At: t.Written, Node: t.Src, Actor: trace.Stdout, Event: trace.Send, ID: t.Name, Peer: t.Dest}, t)
 		if t.Delivered {
 			add(Step{At: t.Received, Node: t.Dest, Actor: trace.Stdin, Event: trace.Receive, ID: t.Name, Peer: t.Src}, t)
 		}
 	}
-}
-
-// exitBeforeArrival returns the exit of a node if the value reached it only afterwards, and the node never restarted.
-// Otherwise it returns nil.
-func (d *ValueTrace) exitBeforeArrival(r *claim.Recording, node string) *claim.Stop {
-	arrival, arrived := d.LearnedBy(node)
-	if !arrived || len(r.Kills(node, arrival.At, claim.Forever)) > 0 {
-		return nil
-	}
-	return r.ExitBefore(node, arrival.At)
 }
 
 // missingShown is the maximum number of nodes for which a missing value is

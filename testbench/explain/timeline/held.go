@@ -53,7 +53,7 @@ func (v *ValueTrace) holds() ([]Hold, error) {
 		has, known := v.LearnedBy(first.Src)
 		sent := v.firstOnLink(first, has.At)
 		if arrived, learned := v.LearnedBy(node); known && learned && arrived.At >= first.Received {
-			all = append(all, Hold{Node: first.Src, Actor: sent.actor, To: node, From: has.At, Until: sent.Sent})
+			all = append(all, Hold{Node: first.Src, Actor: sent.actor, To: node, From: has.At, Until: sent.Written})
 		}
 	}
 	all = longest(all)

@@ -132,11 +132,14 @@ func (l *link) describeFailures() string {
 func (l *link) claims() []claim.Claim {
 	had, _ := l.LearnedBy(l.src)
 	var all []claim.Claim
+	exit, hasExited := l.exitClaim(l.checker.Recording, l.dest)
 	switch delivered := slices.IndexFunc(l.transfers, func(t Transfer) bool { return t.Delivered }); {
 	case delivered >= 0:
 		all = []claim.Claim{l.ignored(&l.transfers[delivered])}
 	case l.tooLate(had) && l.src != l.origin:
 		return []claim.Claim{l.late(l.src)}
+	case hasExited:
+		all = []claim.Claim{exit}
 	case len(l.transfers) == 0:
 		all = l.neverSent(had)
 	case l.transfers[len(l.transfers)-1].Lost == "":
@@ -176,9 +179,9 @@ func (l *link) muted() *claim.Stop {
 func (l *link) inFlight(had Arrival) claim.Claim {
 	t := l.firstOnLink(&l.transfers[len(l.transfers)-1], had.At)
 	text := l.delayText(had, t) + ". The message was still in flight when the run ended"
-	if len(l.reads) > 0 && t.Sent >= l.readBegan {
+	if len(l.reads) > 0 && t.Written >= l.readBegan {
 		text = fmt.Sprintf("%s, and the last read of %s began at %s", l.delayText(had, t), l.node,
-			report.Seconds(l.readBegan, t.Sent))
+			report.Seconds(l.readBegan, t.Written))
 	}
 	return claim.Claim{
 		Mechanism: claim.Late, Detail: string(InFlight), Text: text,
@@ -291,15 +294,15 @@ func (l *link) lost() []claim.Claim {
 	first, last := l.transfers[0], l.transfers[len(l.transfers)-1]
 	loss := claim.Event{Kind: claim.Lost, At: last.LostAt, Src: l.src, Dest: l.dest}
 	sent := claim.Event{Kind: claim.Sent, At: first.Sent, Src: l.src, Dest: l.dest, Name: first.Name}
-	text := fmt.Sprintf("%s sent it to %s at %s%s, but the message was %s", l.src, l.dest, report.Seconds(first.Sent),
+	text := fmt.Sprintf("%s sent it to %s at %s%s, but the message was %s", l.src, l.dest, report.Seconds(first.Written),
 		first.label(), trace.LossWords(first.Lost))
 	switch retries := len(l.transfers) - 1; {
-	case retries > 0 && last.Sent-first.Sent < time.Millisecond: // The sender did not wait for anything between the copies.
+	case retries > 0 && last.Written-first.Written < time.Millisecond: // The sender did not wait for anything between the copies.
 		text += fmt.Sprintf(". So was every copy that it sent at that time (%d in all)", len(l.transfers))
 	case retries == 1:
-		text += fmt.Sprintf(". Its retransmission at %s was lost too", report.Seconds(last.Sent))
+		text += fmt.Sprintf(". Its retransmission at %s was lost too", report.Seconds(last.Written))
 	case retries > 1:
-		text += fmt.Sprintf(". Its %d retransmissions up to %s were lost too", retries, report.Seconds(last.Sent))
+		text += fmt.Sprintf(". Its %d retransmissions up to %s were lost too", retries, report.Seconds(last.Written))
 	}
 	retransmit := &claim.Action{Node: l.src, Peer: l.dest, Origin: l.origin, Retransmit: true, From: last.Sent,
 		Until: claim.Forever}

@@ -69,6 +69,11 @@ func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
 	k.Reads = func(node string) []claim.Read { return r.SetReads(node, v.Value) }
 	if len(v.Learned)+len(v.Requests) == 0 && len(v.unreceived) > 0 {
 		a := v.unreceived[0]
+		if exit, hasExited := v.exitClaim(r, a.Node); hasExited {
+			text := fmt.Sprintf("a client sent it to %s at %s (message %s), but %s", a.Node, report.Seconds(a.At),
+				a.Cause, exit.Text)
+			return Cause{Value: v.Value, Node: node, Kind: LostInCrash, At: exit.Began(), Text: text, message: a.Cause}, nil
+		}
 		return Cause{Value: v.Value, Node: node, Kind: NeverLearned, At: a.At, message: a.Cause,
 			Text: fmt.Sprintf("a client sent it to %s at %s (message %s), but %[1]s never received that request", a.Node, report.Seconds(a.At), a.Cause)}, nil
 	}
@@ -81,13 +86,6 @@ func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
 		return Cause{Value: v.Value, Node: node, Kind: NeverLearned, At: a.At,
 			Text: fmt.Sprintf("%s received it at %s, but never recorded that it had learned it", a.Node,
 				report.Seconds(a.At))}, nil
-	}
-	if exit := v.exitBeforeArrival(r, node); exit != nil {
-		text := exit.Text + ", before the value arrived"
-		if exit.Vague {
-			text = exit.Text + ", and showed no sign of life after the value arrived"
-		}
-		return Cause{Value: v.Value, Node: node, Kind: LostInCrash, At: exit.At, Text: text}, nil
 	}
 	for c, err := range v.Claims(&k, node) {
 		if err != nil {
@@ -129,6 +127,9 @@ func (v *ValueTrace) Claims(k *claim.Checker, node string) iter.Seq2[claim.Claim
 			propose(m.afterArrival(arrival))
 			return
 		}
+		if exit, hasExited := v.exitClaim(k.Recording, node); hasExited && !yield(exit, nil) {
+			return
+		}
 		for _, ends := range m.brokenLinks() {
 			l, err := readLink(k.Run, &m, ends.src, ends.dest)
 			if err != nil {
@@ -141,6 +142,35 @@ func (v *ValueTrace) Claims(k *claim.Checker, node string) iter.Seq2[claim.Claim
 		}
 		propose(m.reach())
 	}
+}
+
+// exitClaim proposes that a node had exited before the value was delivered to it, or before any node had the value. It
+// reports false if that is not so, or if the node was restarted afterwards.
+func (v *ValueTrace) exitClaim(r *claim.Recording, node string) (claim.Claim, bool) {
+	var at time.Duration
+	var event string
+	switch i := slices.IndexFunc(v.afterExit, func(a Arrival) bool { return a.Node == node }); {
+	case i >= 0:
+		at = v.afterExit[i].At
+		event = "the value arrived"
+	case len(v.Learned) > 0:
+		at = v.Learned[0].At
+		event = "the value was added"
+	default:
+		return claim.Claim{}, false
+	}
+
+	exit := r.ExitBefore(node, at)
+	if exit == nil || len(r.Kills(node, at, claim.Forever)) > 0 {
+		return claim.Claim{}, false
+	}
+
+	text := exit.Text + ", before " + event
+	if exit.Vague {
+		text = exit.Text + ", and showed no sign of life after " + event
+	}
+	events := []claim.Event{exit.Event()}
+	return claim.Claim{Mechanism: claim.NodeStopped, Detail: string(LostInCrash), Text: text, Events: events}, true
 }
 
 // absence holds the state for explaining why a value is missing on one node.
@@ -253,15 +283,15 @@ func (m *absence) delayText(had Arrival, t *Transfer) string {
 		}
 	}
 	switch {
-	case t.Delivered && t.Received-t.Sent > t.Sent-had.At:
+	case t.Delivered && t.Received-t.Written > t.Written-had.At:
 		return fmt.Sprintf("%s sent it to %s at %s, but the message was in flight for %s",
-			t.Src, t.Dest, report.Seconds(t.Sent), Short(t.Received-t.Sent))
+			t.Src, t.Dest, report.Seconds(t.Written), Short(t.Received-t.Written))
 	case lost > 0:
 		return fmt.Sprintf("%s retransmitted it to %s at %s, after the loss of %s",
-			t.Src, t.Dest, report.Seconds(t.Sent), report.Plural(lost, "message", "messages"))
+			t.Src, t.Dest, report.Seconds(t.Written), report.Plural(lost, "message", "messages"))
 	}
-	return fmt.Sprintf("%s held it for %s before sending it to %s at %s", t.Src, Short(t.Sent-had.At), t.Dest,
-		report.Seconds(t.Sent))
+	return fmt.Sprintf("%s held it for %s before sending it to %s at %s", t.Src, Short(t.Written-had.At), t.Dest,
+		report.Seconds(t.Written))
 }
 
 // linkEnds is a link from a node that had the value to one that never did.

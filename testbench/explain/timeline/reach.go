@@ -63,7 +63,7 @@ func (m *absence) reach() []claim.Claim {
 	} else {
 		t := lost[0]
 		text += fmt.Sprintf(". %s sent it to %s at %s, but the message was %s. In total, it was sent to other nodes in %s, and never arrived",
-			t.Src, t.Dest, report.Seconds(t.Sent), trace.LossWords(t.Lost), report.Plural(len(lost), "message", "messages"))
+			t.Src, t.Dest, report.Seconds(t.Written), trace.LossWords(t.Lost), report.Plural(len(lost), "message", "messages"))
 	}
 	return []claim.Claim{{Mechanism: claim.NotSent, Detail: string(NotSent), Text: text,
 		Events: []claim.Event{m.eventOf(m.Learned[0])}, Omission: &claim.Action{Until: claim.Forever}}}

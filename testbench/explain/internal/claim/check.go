@@ -133,8 +133,12 @@ func (k *Checker) checkPrevented(c *Claim, usual *traffic) error {
 		return errors.New("the node had stopped before it was killed")
 	}
 	due := usual.due(a)
-	if end.Kind == Stopped && !a.Retransmit {
+	switch {
+	case end.Kind != Stopped:
+	case !a.Retransmit:
 		due = min(due, a.From+heldMax)
+	case due < a.From: // No node has retransmitted anything, but they may all have stopped before their timeouts.
+		due = a.From + heldMax
 	}
 	if end.At > due {
 		return errors.New("the node had had enough time to send the value")

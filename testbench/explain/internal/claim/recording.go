@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/exits"
 	"eddy/internal/model"
 	"eddy/internal/text/crash"
 	"eddy/testbench/explain/internal/payload"
@@ -31,7 +32,7 @@ type Recording struct {
 
 // Open returns the recording of a stored run.
 func Open(m *model.Run) *Recording {
-	return &Recording{Run: m.Files, History: m.History(), NodeOf: m.NodeOf, Stops: Stops(m.Problems())}
+	return &Recording{Run: m.Files, History: m.History(), NodeOf: m.NodeOf, Stops: stops(m.Problems(), m.Exits())}
 }
 
 // errEnough ends a pass over the messages.
@@ -62,12 +63,13 @@ func (r *Recording) Covers(until time.Duration) bool {
 // recording, either because the node exited or because the test bench ignores
 // its output after a protocol violation. It lasts until the node restarts.
 type Stop struct {
-	Node   string
-	At     time.Duration
-	Exited bool
-	Vague  bool   // At is only the earliest possible time
-	Logged string // the line of the node's own log that gives the reason for an exit, or else its last line
-	Text   string // a description, as a sentence without the final full stop
+	Node      string
+	At        time.Duration
+	Exited    bool
+	Vague     bool   // At is only the earliest possible time
+	Suspected bool   // the exit is only inferred from the node's silence
+	Logged    string // the line of the node's own log that gives the reason for an exit, or else its last line
+	Text      string // a description, as a sentence without the final full stop
 }
 
 // Mutes reports whether the test bench ignores the output of a node after the given problem.
@@ -76,16 +78,22 @@ func Mutes(p checker.Problem) bool { return slices.Contains(muting, p.Kind) }
 var muting = []string{"malformed line", "unknown address", "closed stdout", "second reply"}
 
 // Stops returns the stops among the problems of a run, in chronological order.
-func Stops(problems []checker.Problem) (all []Stop) {
+func Stops(problems []checker.Problem) []Stop { return stops(problems, exits.List(problems, nil)) }
+
+func stops(problems []checker.Problem, exited []exits.Exit) (all []Stop) {
 	for _, p := range problems {
-		if p.Kind != checker.Exit && !Mutes(p) {
+		if !Mutes(p) {
 			continue
 		}
-		all = append(all, stopOf(&p, p.Node, p.First))
+		all = append(all, violationStop(p.Kind, p.Node, p.First))
 		for i, at := range p.OthersFirst { // OthersFirst is empty in runs stored by earlier releases.
-			all = append(all, stopOf(&p, p.Others[i], at))
+			all = append(all, violationStop(p.Kind, p.Others[i], at))
 		}
 	}
+	for _, exit := range exited {
+		all = append(all, exitStop(&exit))
+	}
+
 	slices.SortStableFunc(all, func(a, b Stop) int { return cmp.Compare(a.At, b.At) })
 	return all
 }
@@ -98,27 +106,36 @@ func quote(line string) string {
 	return fmt.Sprintf("%q", line)
 }
 
-func stopOf(p *checker.Problem, node string, at time.Duration) Stop {
-	s, when := Stop{Node: node, At: at, Exited: p.Kind == checker.Exit, Vague: p.AfterFirst}, "at "+report.Seconds(at)
-	if p.AfterFirst {
-		when = "some time after " + report.Seconds(at)
+func violationStop(kind, node string, at time.Duration) Stop {
+	const text = "%s violated the protocol at %s (%s), and its output was ignored from then on"
+	return Stop{Node: node, At: at, Text: fmt.Sprintf(text, node, report.Seconds(at), kind)}
+}
+
+func exitStop(exit *exits.Exit) Stop {
+	s := Stop{Node: exit.Node, At: exit.At, Exited: true, Vague: exit.Vague, Suspected: exit.Suspected}
+	s.Logged = crash.Reason(exit.Stderr)
+
+	subject := exit.Node
+	if exit.Suspected {
+		subject += " may have"
 	}
-	s.Logged = crash.Reason(p.Stderr)
-	reason := crash.Report(p.Stderr)
+	when := "at " + report.Seconds(exit.At)
+	if exit.Vague {
+		when = "some time after " + report.Seconds(exit.At)
+	}
+
+	reason := crash.Report(exit.Stderr)
 	switch text, panicked := strings.CutPrefix(reason, "panic: "); {
-	case !s.Exited:
-		s.Text = fmt.Sprintf("%s violated the protocol %s (%s), and its output was ignored from then on",
-			node, when, p.Kind)
 	case panicked:
-		s.Text = fmt.Sprintf("%s panicked %s (%s)", node, when, text)
+		s.Text = fmt.Sprintf("%s panicked %s (%s)", subject, when, text)
 	case reason != "":
-		s.Text = fmt.Sprintf("%s crashed %s (%s)", node, when, strings.TrimSuffix(reason, "."))
-	case len(p.Stderr) > 0 && s.Logged != strings.TrimSpace(p.Stderr[len(p.Stderr)-1]):
-		s.Text = fmt.Sprintf("%s exited %s (the second to last line of its log was %s)", node, when, quote(s.Logged))
-	case len(p.Stderr) > 0: // The line may have nothing to do with the exit.
-		s.Text = fmt.Sprintf("%s exited %s (the last line of its log was %s)", node, when, quote(s.Logged))
-	default:
-		s.Text = fmt.Sprintf("%s exited %s", node, when)
+		s.Text = fmt.Sprintf("%s crashed %s (%s)", subject, when, strings.TrimSuffix(reason, "."))
+	case len(exit.Stderr) == 0:
+		s.Text = fmt.Sprintf("%s exited %s", subject, when)
+	case s.Logged != strings.TrimSpace(exit.Stderr[len(exit.Stderr)-1]):
+		s.Text = fmt.Sprintf("%s exited %s (the second to last line of its log was %s)", subject, when, quote(s.Logged))
+	default: // The line may have nothing to do with the exit.
+		s.Text = fmt.Sprintf("%s exited %s (the last line of its log was %s)", subject, when, quote(s.Logged))
 	}
 	return s
 }

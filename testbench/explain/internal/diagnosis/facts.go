@@ -54,8 +54,7 @@ func shownAt(w *checker.Witness) time.Duration {
 // describeProblem returns a sentence about a protocol violation.
 func describeProblem(p *checker.Problem) string {
 	if p.Kind == checker.Exit {
-		return claim.Stops([]checker.Problem{{Node: p.Node, Kind: p.Kind, First: p.First, AfterFirst: p.AfterFirst,
-			Text: p.Text, Stderr: p.Stderr}})[0].Text + "."
+		return claim.Stops([]checker.Problem{*p})[0].Text + "."
 	}
 	text := strings.TrimSpace(p.Node + " " + p.Text)
 	switch {

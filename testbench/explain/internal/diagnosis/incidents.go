@@ -146,8 +146,12 @@ func (e *Explanation) incidents() (all []Incident) {
 	if i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited }); i >= 0 {
 		s := &d.Stops[i]
 		text := s.Text + "."
-		if others := d.stoppedBesides(s, explanation); len(others) > 0 {
+		if others := d.stoppedBesides(&claim.Stop{Node: s.Node, Exited: true}, explanation); len(others) > 0 {
 			text += " " + listed(others) + " exited too."
+		}
+		suspects := d.stoppedBesides(&claim.Stop{Node: s.Node, Exited: true, Suspected: true}, explanation)
+		if len(suspects) > 0 {
+			text += " " + listed(suspects) + " may have exited too."
 		}
 		all = append(all, Incident{Kind: checker.Exit, Node: s.Node, At: s.At, text: text, core: s.Text, stop: "the exit of " + s.Node, always: true})
 	}
@@ -257,7 +261,8 @@ func (d *diagnosis) restarts(node string) string {
 // those whose stop an explanation already describes.
 func (d *diagnosis) stoppedBesides(first *claim.Stop, explanation string) (others []string) {
 	for _, s := range d.Stops {
-		if s.Exited == first.Exited && s.Node != first.Node && s.At <= d.Symptom.At && !slices.Contains(others, s.Node) &&
+		isAlike := s.Exited == first.Exited && s.Suspected == first.Suspected
+		if isAlike && s.Node != first.Node && s.At <= d.Symptom.At && !slices.Contains(others, s.Node) &&
 			!strings.Contains(explanation, s.Text) {
 			others = append(others, s.Node)
 		}

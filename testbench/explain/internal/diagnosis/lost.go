@@ -105,7 +105,9 @@ func (d *diagnosis) lostValue() (all []claim.Claim) {
 	_, received := v.LearnedBy(node)
 	for _, c := range d.claimsOf(v, d.Checker, node) {
 		outcome := "never reached " + node
-		if stop := d.StopOf(node, d.Symptom.At, claim.Forever); c.Mechanism == claim.Late && stop != nil && !d.readFinally(node) {
+		stop := d.StopOf(node, d.Symptom.At, claim.Forever)
+		cameTooLate := stop != nil && (c.Mechanism == claim.Late || slices.Equal(c.Events, []claim.Event{stop.Event()}))
+		if cameTooLate && !d.readFinally(node) {
 			// The delay shows as a loss only because the node answered no later read.
 			c.Mechanism, c.Events = claim.NodeStopped, nil
 			c.Text = fmt.Sprintf("%s, and answered no final read. So the checker went by its earlier reads, and found: %s", stop.Text, d.failure)

@@ -1,0 +1,84 @@
+// Package exits holds the list of the nodes that exited during a run. The report, the summary, the timelines and the
+// diagnosis all take their exits from [List], and use a [Tracker] to leave out the messages that came afterwards.
+//
+// The list is stored in the run's results, as the problems of kind [checker.Exit]. Eddy's own engines see each exit
+// happen. Maelstrom names one node and no time, so package storedrun adds the nodes that it suspects, and gives each
+// exit the time of the node's last sign of life.
+package exits
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"eddy/workload/checker"
+)
+
+// Loss is the reason for the loss of a message that the network delivered after the exit of its receiver.
+const Loss = "exited"
+
+// Exit describes a node that has exited on its own.
+type Exit struct {
+	Node      string
+	At        time.Duration
+	Vague     bool     // the time is unknown, and At is the earliest that is possible
+	Suspected bool     // no engine has seen the exit; it is inferred from the node's silence
+	Stderr    []string // the last lines of the node's log
+}
+
+// List returns the exits among the problems of a run, starting with the earliest. lastActive returns the time of a
+// node's last sign of life, which improves a vague time. It may be nil.
+func List(problems []checker.Problem, lastActive func(node string) time.Duration) []Exit {
+	var all []Exit
+	for _, p := range problems {
+		if p.Kind != checker.Exit {
+			continue
+		}
+		first := Exit{Node: p.Node, At: p.First, Vague: p.AfterFirst, Suspected: p.Suspected, Stderr: p.Stderr}
+		all = append(all, first)
+
+		for i, node := range p.Others {
+			other := first
+			other.Node = node
+			if i < len(p.OthersFirst) {
+				other.At = p.OthersFirst[i]
+			} else { // Early releases stored only the time of the first exit.
+				other.Vague = true
+			}
+			all = append(all, other)
+		}
+	}
+
+	for i, exit := range all {
+		if exit.Vague && lastActive != nil {
+			all[i].At = max(exit.At, lastActive(exit.Node))
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Exit) int { return cmp.Compare(a.At, b.At) })
+	return all
+}
+
+// Tracker follows the deliveries of a run in order of time. The network also delivers messages to a node that has
+// exited, but that node receives none until it is restarted.
+type Tracker struct {
+	pending []Exit          // the exits that are still to come
+	down    map[string]bool // by node
+}
+
+// NewTracker returns a tracker for the result of [List].
+func NewTracker(all []Exit) *Tracker {
+	return &Tracker{pending: all, down: make(map[string]bool)}
+}
+
+// Deliver records the next delivery, and reports whether the node has received it. An init message shows a restart.
+func (t *Tracker) Deliver(node string, at time.Duration, isInit bool) bool {
+	for len(t.pending) > 0 && t.pending[0].At < at {
+		t.down[t.pending[0].Node] = true
+		t.pending = t.pending[1:]
+	}
+
+	if isInit {
+		delete(t.down, node)
+	}
+	return !t.down[node]
+}
