@@ -90,6 +90,10 @@ func TestLargeDropOldestMailboxKeepsTheNewest(t *testing.T) {
 		ref := actor.Spawn(sys, "a", newStepper, actor.Capacity(3000), actor.WhenFull(actor.DropOldest))
 		do(t, ref, func(*actor.Context[step]) {
 			for i := range 10_000 {
+				if i == 3500 {
+					// A live mailbox takes one more message until the goroutine with its spillway's marker has run.
+					on.work(time.Millisecond)
+				}
 				ref.Send(func(*actor.Context[step]) {
 					if i != next {
 						t.Errorf("got message %d instead of %d", i, next)
