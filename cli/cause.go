@@ -12,11 +12,12 @@ import (
 	"eddy/cli/internal/command"
 	"eddy/cli/program"
 	"eddy/cli/progress"
+	"eddy/internal/storedrun"
+	"eddy/internal/storedrun/ending"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain"
 	"eddy/testbench/stored"
-	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/report"
 )
@@ -50,6 +51,10 @@ func (c *causeCommand) cobra() *cobra.Command {
 }
 
 func (c *causeCommand) run(dir string) error {
+	if err := requireFinished(dir); err != nil {
+		return err
+	}
+
 	s, err := c.program.StoredSimulationOf(dir, c.bin)
 	if err != nil {
 		return err
@@ -106,27 +111,37 @@ func (c *causeCommand) run(dir string) error {
 	return errors.Join(cmdline.WriteJSONFile(filepath.Join(dir, explain.ExaminationFile), cause), cmdline.WriteJSONFile(c.to.JSON, cause))
 }
 
+// requireFinished returns an error if the run in dir has no verdict because of how it has ended.
+func requireFinished(dir string) error {
+	end := ending.Of(dir)
+	if end.IsUnfinished() || end.Kind == ending.CouldNotStart {
+		check := program.Command([]string{"check", dir})
+		return fmt.Errorf("%s %s: specify a run that has finished and failed; for this one, run: %s", dir, end.Clause(), check)
+	}
+	return nil
+}
+
 // fromFiles explains a run that cannot be reproduced, using only its stored history and messages.
 func (c *causeCommand) fromFiles(dir string, o testbench.Options, why error) error {
-	files, err := trace.Open(dir)
+	run, err := openStored(c.program, dir)
 	if err != nil {
 		return err
 	}
-	out := testbench.Outcome{Options: o, Meta: report.Meta{Dir: dir, Workload: o.Workload, NodeOf: o.NodeOf()}}
-	if out.History, err = files.OpsSharing(); err != nil {
-		return err
-	}
-	check := checker.Options{NodeOf: o.NodeOf(), ConsistencyModels: o.ConsistencyModels, Strict: o.Strict}
-	if o.KillsForget {
-		check.KillsForget = check.NodeOf
-	}
-	if out.Results, err = c.program.Workloads.Check(o.Workload, out.History, check); err != nil {
-		return err
+	defer run.Close()
+
+	run.Options = o
+	out := run.Judge(storedrun.EddysVerdict)
+	if out.Err != nil {
+		return out.Err
 	}
 	if out.Results.Valid == checker.Valid {
 		return fmt.Errorf("%s is valid: specify a failed run", dir)
 	}
-	explain.Of(dir, &out)
+
+	if out.Meta.Cause == "" {
+		explain.Of(dir, &out)
+	}
+	command.Warn(out.Meta.Warnings)
 	fmt.Fprintf(c.to.Out(), "%s: %s\nThis analysis uses only the run's stored files, which do not show when the failure became inevitable: %v\n\nWhat went wrong first: %s\n",
 		o.Workload, report.OneLine(sim.Failure(&out)), why, report.OneLine(out.Meta.Cause))
 	return nil

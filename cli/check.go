@@ -179,10 +179,10 @@ func (c *checkCommand) requireOneRun(path string, run *storedrun.Run) error {
 	return nil
 }
 
-// requireHistory returns an error if a directory has no history, unless Maelstrom's log can say why.
+// requireHistory returns an error if a directory has no history, unless its error or Maelstrom's log can say why.
 func requireHistory(run *storedrun.Run) error {
 	hasLogs := run.IsIncomplete() && exists(filepath.Join(run.Dir, stored.LogDir)) // Jepsen itself has no node-logs.
-	if run.HistoryFile != "" || hasLogs {
+	if run.HistoryFile != "" || hasLogs || run.Ending().Error != "" {
 		return nil
 	}
 
@@ -191,6 +191,9 @@ func requireHistory(run *storedrun.Run) error {
 			return fmt.Errorf("the directory has only %s, Jepsen's binary format, which eddy cannot read: "+
 				"expected history.edn or history.txt, which Jepsen writes at the end of a run", binary)
 		}
+	}
+	if end := run.Ending(); end.IsUnfinished() && run.Meta.Engine != "" {
+		return fmt.Errorf("the run %s, and has no operations to check", end.Clause())
 	}
 	return errors.New("no history in this directory: expected history.jsonl, history.edn or history.txt")
 }

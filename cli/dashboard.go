@@ -12,7 +12,6 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
-	"eddy/internal/storedrun"
 	"eddy/testbench"
 	"eddy/testbench/show/dashboard"
 	"eddy/testbench/show/drawing"
@@ -87,10 +86,14 @@ func (c *runsServer) play(dir string) (dashboard.Player, error) {
 // "" if the conversion fails or would hide Maelstrom's verdict.
 func (c *runsServer) imported(entry stored.Entry) (dir string) {
 	run, err := openStored(c.program, entry.Dir)
-	if err != nil || !storedrun.IsForeign(entry.Dir) {
+	if err != nil {
 		return ""
 	}
-	run.Target = filepath.Join(c.scratch, filepath.FromSlash(entry.Name))
+	parent, err := os.MkdirTemp(c.scratch, "") // A run may be imported more than once.
+	if err != nil {
+		return ""
+	}
+	run.Target = filepath.Join(parent, filepath.FromSlash(entry.Name))
 
 	out, err := convertRun(run, true)
 	if err != nil {

@@ -21,6 +21,7 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/scaffold"
 	"eddy/internal/actorkit/inspect"
+	"eddy/internal/storedrun/ending"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/sim"
@@ -186,7 +187,7 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (opened, erro
 		return opened{}, err
 	}
 	c.remove = remove
-	if files != dir && command.StoredError(files) != "" {
+	if files != dir && ending.Of(files).Kind == ending.CouldNotStart {
 		return opened{}, fmt.Errorf("%s has no results to show; for the reason, run: %s", dir,
 			program.Command([]string{"check", dir}))
 	}

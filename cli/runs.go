@@ -16,9 +16,10 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/cli/program"
+	"eddy/internal/storedrun"
+	"eddy/internal/storedrun/ending"
 	"eddy/internal/text/suggest"
 	"eddy/testbench/stored"
-	"eddy/trace"
 	"eddy/workload/history"
 	"eddy/workload/report"
 )
@@ -138,7 +139,7 @@ func (c *runsCommand) compare() *cobra.Command {
 					return err
 				}
 			}
-			return compareRuns(os.Stdout, &runs[0], &runs[1])
+			return c.compareRuns(os.Stdout, &runs[0], &runs[1])
 		},
 	})
 }
@@ -147,20 +148,45 @@ func (c *runsCommand) named(name string) (stored.Entry, error) {
 	for _, dir := range []string{name, filepath.Join(c.store, name)} {
 		real, err := filepath.EvalSymlinks(dir)
 		if err == nil && stored.IsRun(real) {
-			return stored.New(c.store, c.program.Workloads).At(real), nil
+			return c.entryOf(real), nil
 		}
 	}
 	return stored.Entry{}, fmt.Errorf("%s: no such directory, and no such run in the store %s; eddy runs lists the stored runs", name, c.store)
 }
 
-func compareRuns(to io.Writer, a, b *stored.Entry) error {
+// entryOf returns the entry of the run in dir. Like the pages, it checks a run of Maelstrom that has ended without
+// a verdict.
+func (c *runsCommand) entryOf(dir string) stored.Entry {
+	store := stored.New(c.store, c.program.Workloads)
+	entry := store.At(dir)
+	needsChecker := entry.Verdict == stored.NotJudged || ending.Of(dir).Kind == ending.CheckerThrew
+	if !needsChecker || !storedrun.IsForeign(dir) {
+		return entry
+	}
+
+	files, remove, err := withEddyFiles(c.program, dir, false)
+	if err != nil {
+		command.Warn([]string{report.OneLine(err.Error()) + "."})
+		return entry
+	}
+	defer remove()
+
+	checked := store.At(files)
+	checked.Dir = dir
+	return checked
+}
+
+func (c *runsCommand) compareRuns(to io.Writer, a, b *stored.Entry) error {
 	table := [][]string{{"", a.Name, b.Name, "change"}, {"verdict", verdictOf(a), verdictOf(b), ""}}
 	for _, f := range stored.Compare(a, b) {
 		table = append(table, []string{f.Name, f.Before, f.After, f.Percent})
 	}
 	flags := []string{"flags of " + a.Name + ": " + cmdline.Shell(a.Flags), "flags of " + b.Name + ": " + cmdline.Shell(b.Flags), ""}
 	lines := append(flags, report.Aligned(table)...)
-	if difference := faultsDiffer(a.Dir, b.Dir); difference != "" {
+	for _, warning := range slices.Concat(storedrun.EndingWarnings(a.Dir), storedrun.EndingWarnings(b.Dir)) {
+		lines = append(lines, "", "warning: "+warning)
+	}
+	if difference := c.faultsDiffer(a.Dir, b.Dir); difference != "" {
 		lines = append(lines, "", "warning: The runs had different faults, which may explain the changes: "+difference+".",
 			"To give two configurations the same faults, run eddy sim --same-world with the same seed.")
 	}
@@ -191,11 +217,11 @@ const faultTimeSlack = 100 * time.Millisecond
 
 // faultsDiffer describes the first difference between the faults of two runs. It returns "" if there is none, or if a
 // history cannot be read.
-func faultsDiffer(dirA, dirB string) string {
+func (c *runsCommand) faultsDiffer(dirA, dirB string) string {
 	var faults [2]history.History
 	for i, dir := range []string{dirA, dirB} {
-		run, err := trace.Open(dir)
-		if err != nil || run.History == "" {
+		run, err := openStored(c.program, dir)
+		if err != nil {
 			return ""
 		}
 		if faults[i], err = run.Faults(); err != nil {

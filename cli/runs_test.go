@@ -53,7 +53,7 @@ func TestRunsAreListedComparedAndPruned(t *testing.T) {
 		t.Errorf("latest is %s, %v", latest.Name, err)
 	}
 	text.Reset()
-	if err := compareRuns(&text, &all[0], &latest); err != nil || !strings.Contains(text.String(), "server messages per op") || !strings.Contains(text.String(), " %\n") {
+	if err := c.compareRuns(&text, &all[0], &latest); err != nil || !strings.Contains(text.String(), "server messages per op") || !strings.Contains(text.String(), " %\n") {
 		t.Errorf("%v, the comparison:\n%s", err, text.String())
 	}
 	if _, err := c.named("broadcast/never"); err == nil || !strings.Contains(err.Error(), "no such run") {

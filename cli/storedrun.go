@@ -12,8 +12,7 @@ import (
 	"eddy/cli/program"
 	"eddy/internal/model"
 	"eddy/internal/storedrun"
-	"eddy/internal/text/crash"
-	"eddy/internal/text/jepsenlog"
+	"eddy/internal/storedrun/ending"
 	"eddy/testbench"
 	"eddy/testbench/explain"
 	"eddy/testbench/explain/again"
@@ -81,7 +80,7 @@ func addCause(run *storedrun.Run, out *testbench.Outcome) (follow string) {
 // convertRun writes Eddy's files for a run in Maelstrom's store, with Maelstrom's verdict. They are in the outcome's
 // directory, unless the error says why there are none. Finding the cause takes time, and only the pages show it.
 func convertRun(run *storedrun.Run, withCause bool) (testbench.Outcome, error) {
-	out := run.Judge(storedrun.MaelstromsVerdict)
+	out := run.Judge(storedrun.ListedVerdict)
 	if withCause {
 		addCause(run, &out)
 	}
@@ -111,14 +110,7 @@ func withEddyFiles(p *program.Program, dir string, withCause bool) (files string
 		return "", nil, err
 	}
 	if out.Err != nil {
-		lines := strings.SplitN(out.Err.Error(), "\n", 3) // The rest may be a node's stack trace.
-		reason := lines[0]
-		if exit := jepsenlog.LoggedExit(dir); exit != nil && len(lines) > 1 {
-			reason += " " + crash.Reason(crash.Condense(exit.Stderr))
-		} else if len(lines) > 1 && strings.HasSuffix(reason, ":") {
-			reason += " " + strings.TrimSpace(lines[1])
-		}
-		reason = strings.TrimSuffix(report.OneLine(reason), ".")
+		reason := strings.TrimSuffix(report.OneLine(ending.Brief(out.Err.Error())), ".")
 		command.Warn([]string{fmt.Sprintf("%s has no verdict: %s.", dir, reason)})
 	}
 	return out.Meta.Dir, run.Close, nil
@@ -129,6 +121,7 @@ func withEddyFiles(p *program.Program, dir string, withCause bool) (files string
 func openRun(p *program.Program, withCause bool, paths ...string) (run *trace.Run, release func(), err error) {
 	release = func() {}
 	if len(paths) == 1 {
+		command.Warn(storedrun.EndingWarnings(paths[0]))
 		if files, remove, err := withEddyFiles(p, paths[0], withCause); err != nil {
 			fmt.Fprintf(os.Stderr, "warning: Only the node logs are shown. %s.\n", report.OneLine(err.Error()))
 		} else {

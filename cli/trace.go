@@ -23,6 +23,7 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/internal/storedrun"
+	"eddy/internal/storedrun/ending"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
 	"eddy/internal/text/redact"
@@ -251,7 +252,7 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	if warn(); err != nil {
 		return err
 	}
-	s.Error = command.StoredError(run.Dir)
+	s.Error = ending.Brief(ending.Of(run.Dir).Error)
 	return c.print(to, namedSummary{nameRun(args, run), s})
 }
 

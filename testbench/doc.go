@@ -40,7 +40,7 @@
 // import packages workload and trace, which do not depend on the test bench.
 //
 //   - cluster: the nodes, the clients and the findings about them; the network, services and faults are subpackages
-//   - stored: runs on disk; the only package that defines their file names and format version
+//   - stored: runs on disk, and the list of a store
 //   - chart: SVG charts, including the chart of a single run
 //   - goroutines: pauses and data races in Go programs
 //   - delays: the test bench's own scheduling delays

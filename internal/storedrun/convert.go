@@ -16,11 +16,10 @@ import (
 	"eddy/workload/history"
 )
 
-// These are the paths of Maelstrom's links to its tests, in the directory of a run of Eddy. Maelstrom sets the first
-// when a test starts, and the second when the test has results.
+// These are the paths of Maelstrom's links to its tests, in the directory of a run of Eddy.
 var (
-	CurrentLink = filepath.Join("store", "current")
-	LatestLink  = filepath.Join("store", "latest")
+	CurrentLink = jepsenstore.CurrentLink
+	LatestLink  = jepsenstore.LatestLink
 )
 
 // conversion is the state of the copy of a test in Eddy's format.

@@ -1,5 +1,5 @@
 // Package storedrun turns the files of a run into one value, a [Run], and checks it with one function, [Run.Judge]. The
-// commands and package maelstrom only select from these and print, so they all say the same about a run.
+// commands and package maelstrom only select from these and print.
 //
 // A Run has one of three sources:
 //
@@ -22,12 +22,18 @@
 // The callers differ only in their [Rule]. They add the cause of a failure themselves, because package explain is above
 // the engines, which use this package.
 //
+// # Endings
+//
+// A run has one ending, which package ending decides: it is still running, could not start, was interrupted, finished,
+// or finished with a checker that threw. A report takes it from [Run.Judge], and other views from [EndingWarnings].
+//
 // A list of runs cannot afford a history or a journal for each row. It uses [stored.Store], which takes the ending and
-// the results of a test from package jepsenstore, as this package does. So it has the verdict of [MaelstromsVerdict]
-// whenever that needs no checker.
+// Maelstrom's results from the same packages. So it has the verdict of [ListedVerdict] whenever that needs no checker.
 //
 // # Exits
 //
 // Maelstrom does not record when a node exited. The time of such an exit is the node's last sign of life: its last
-// successful operation, message or log line. It is marked as only the earliest that is possible.
+// successful operation, message or log line. It is marked as only the earliest that is possible. Maelstrom also names
+// only one node, so the others that have fallen silent are added to the problems as suspected. Views read all of them
+// through package exits.
 package storedrun

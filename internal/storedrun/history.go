@@ -4,8 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"eddy/internal/storedrun/jepsenstore"
+	"eddy/trace"
 	"eddy/workload/history"
 )
 
@@ -26,6 +28,17 @@ func (r *Run) UseHistory(h history.History) {
 	}
 }
 
+// Faults returns the operations of the nemesis.
+func (r *Run) Faults() (history.History, error) {
+	if filepath.Base(r.HistoryFile) == trace.HistoryFile { // This is much faster than decoding the whole history.
+		return (&trace.Run{History: r.HistoryFile}).Faults()
+	}
+
+	h := r.readHistory()
+	isClients := func(op history.Op) bool { return op.Process != history.Nemesis }
+	return slices.DeleteFunc(slices.Clone(h.ops), isClients), h.err
+}
+
 // readHistory returns the history of the run.
 func (r *Run) readHistory() *loadedHistory {
 	if r.history != nil {
@@ -34,12 +47,15 @@ func (r *Run) readHistory() *loadedHistory {
 
 	h := new(loadedHistory)
 	switch {
-	case r.HistoryFile == "" && r.test != nil && r.test.Ending() != jepsenstore.Checked:
+	case r.HistoryFile == "" && r.test != nil && r.test.Stage() != jepsenstore.Checked:
 		h.ops, h.err = r.test.LoggedHistory()
 		h.isCut = true
-		h.warnings = []string{"Maelstrom did not finish, so the operations are from its log, with times in whole " +
-			"milliseconds, and the messages are missing. Some operations were still pending, " +
-			"so values may appear to be lost."}
+		state := "Maelstrom did not finish"
+		if r.isRunning() {
+			state = "Maelstrom is still running"
+		}
+		h.warnings = []string{state + ", so the operations are from its log, with times in whole milliseconds, " +
+			"and the messages are missing. Some operations were still pending, so values may appear to be lost."}
 	case r.HistoryFile == "":
 		h.err = fmt.Errorf("%s has no history: expected history.jsonl, history.edn or history.txt", r.Dir)
 	case r.wholeLists:

@@ -9,11 +9,30 @@ import (
 	"strings"
 
 	"eddy/internal/model"
+	"eddy/internal/storedrun/ending"
+	"eddy/internal/storedrun/jepsenstore"
 	"eddy/internal/text/loggap"
 	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/report"
 )
+
+// EndingWarnings returns a warning if the run in dir has not finished, or has no verdict from Maelstrom. It is for the
+// views that print no report. They show the error of a run that could not start themselves.
+func EndingWarnings(dir string) []string {
+	end := ending.Of(dir)
+	subject := dir + " " + end.Clause()
+
+	switch {
+	case end.Kind == ending.CheckerThrew:
+		return []string{subject + ". eddy check gives the reason, and the verdict of Eddy's checker."}
+	case !end.IsUnfinished() || model.IsPrefix(dir): // A prefix has a warning of its own.
+		return nil
+	case end.Test != nil && end.Test.Stage() == jepsenstore.Unfinished:
+		return []string{subject + ", so it has no verdict, and no messages: Maelstrom stores them only at the end."}
+	}
+	return []string{subject + ", so its files are incomplete."}
+}
 
 // MissingFromTrace returns a warning for each kind of evidence that the files of a run lack.
 func MissingFromTrace(run *trace.Run) (warnings []string) {

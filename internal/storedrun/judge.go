@@ -1,12 +1,13 @@
 package storedrun
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
 
 	"eddy/internal/model"
-	"eddy/internal/storedrun/jepsenstore"
+	"eddy/internal/storedrun/ending"
 	"eddy/internal/text/jepsenlog"
 	"eddy/testbench"
 	"eddy/trace"
@@ -21,9 +22,17 @@ func (r *Run) Judge(rule Rule) testbench.Outcome {
 	h := r.readHistory()
 	out.History = h.ops
 
-	// Eddy's checker can decide alone about any history that Maelstrom has written.
-	isIncomplete := r.IsIncomplete() && (rule != EddysVerdict || r.HistoryFile == "")
-	if isIncomplete && !r.Interrupted && r.test.Ending() == jepsenstore.Aborted {
+	end := r.Ending()
+	if end.Error != "" {
+		out.Err = errors.New(end.Error)
+		out.Meta.Warnings = r.storedWarnings()
+		return out
+	}
+
+	// Eddy's checker can decide alone about any history that Maelstrom has written. Only a check does so after an abort.
+	hasFailed := end.Kind == ending.CouldNotStart && rule != EddysVerdict
+	isIncomplete := r.IsIncomplete() && (r.HistoryFile == "" || hasFailed)
+	if isIncomplete && !r.Interrupted && end.Kind == ending.CouldNotStart {
 		out.Err = r.abortError(&out)
 		return out
 	}
@@ -36,7 +45,7 @@ func (r *Run) Judge(rule Rule) testbench.Outcome {
 	run.LostInPartition = model.LostInPartition(r.openModel)
 	run.Stored = &testbench.Stored{NodeOf: r.Meta.NodeOf, SearchBytes: r.SearchBytes, SearchTime: r.SearchTime}
 	theirs := r.readMaelstromsResults()
-	run.Warnings = r.warnings(&run, theirs)
+	run.Warnings = r.warnings(&run, theirs, rule)
 
 	var earlier earlierCheck
 	var counts *checker.Net
@@ -48,11 +57,12 @@ func (r *Run) Judge(rule Rule) testbench.Outcome {
 	}
 
 	out = testbench.Judge(r.Options, run, out.Meta)
+	out.Meta.Running = out.Interrupted && r.isRunning()
 	out.Results.Net = counts
 	if r.test == nil && out.Err == nil {
 		earlier.addTo(&out)
 	}
-	rule.apply(&out, theirs)
+	rule.apply(&out, theirs, r.hasOptions())
 
 	if out.Err == nil {
 		r.warnOfLateness(&out)
@@ -63,6 +73,12 @@ func (r *Run) Judge(rule Rule) testbench.Outcome {
 	}
 	out.Meta.Warnings = withoutRepeats(out.Meta.Warnings)
 	return out
+}
+
+// isRunning reports whether the run has not ended. A caller that has interrupted a test knows better than its files.
+func (r *Run) isRunning() bool {
+	wasStopped := r.Interrupted && r.manifest == nil
+	return r.Ending().Kind == ending.Running && !wasStopped
 }
 
 func isExit(p checker.Problem) bool { return p.Kind == checker.Exit }

@@ -8,10 +8,13 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/glob"
+	"eddy/internal/storedrun/ending"
 	"eddy/internal/storedrun/jepsenstore"
 	"eddy/internal/text/jepsenlog"
 	"eddy/testbench"
 	"eddy/testbench/stored"
+	"eddy/trace"
 	"eddy/workload"
 	"eddy/workload/report"
 )
@@ -44,6 +47,7 @@ type Run struct {
 	wholeLists bool              // the history must not use [history.Op.List]
 
 	// The other fields are set on first use.
+	ending     *ending.Ending
 	history    *loadedHistory
 	journal    *jepsenstore.Journal
 	conversion conversion
@@ -72,6 +76,7 @@ func Open(path string, workloads workload.Workloads, parse ParseFlags) (*Run, er
 	}
 	if known {
 		r.takeManifest(&made)
+		r.takeInnerTest()
 	} else {
 		r.takeLog(parse)
 	}
@@ -100,6 +105,20 @@ func (r *Run) takeManifest(made *stored.Manifest) {
 	o.LatencyMs = made.LatencyMs
 }
 
+// takeInnerTest makes a run that Eddy has started under Maelstrom read Maelstrom's files, if it has no history yet.
+func (r *Run) takeInnerTest() {
+	if r.HistoryFile != "" {
+		return
+	}
+
+	end := r.Ending()
+	if end.IsUnfinished() && end.Test != nil {
+		r.test = end.Test
+		r.Dir = end.Test.Dir
+		r.HistoryFile = firstIn(r.Dir, historyFiles...)
+	}
+}
+
 // takeLog takes the options of a run without a manifest from Maelstrom's log, if there is one.
 func (r *Run) takeLog(parse ParseFlags) {
 	r.Meta.Flags = stored.LoggedFlags(r.Dir)
@@ -119,12 +138,29 @@ func (r *Run) takeLog(parse ParseFlags) {
 		r.Meta.Dir = r.Dir
 	}
 
-	hasUnreadOptions := !known && len(r.Meta.Flags) > 0
-	if hasUnreadOptions && r.Meta.Engine == Engine {
-		const warning = "The options in %s cannot be read (%s), so the verdict may differ from Maelstrom's. " +
-			"If the test had --consistency-models or --availability, pass them to eddy check."
-		r.Meta.Warnings = append(r.Meta.Warnings, fmt.Sprintf(warning, jepsenlog.File, report.OneLine(err.Error())))
+	if !known && r.Meta.Engine == Engine {
+		r.doWithoutOptions(err)
 	}
+}
+
+// doWithoutOptions names the nodes of a test after their logs, and warns that its other options are unknown. err is the
+// reason why the logged command line cannot be parsed.
+func (r *Run) doWithoutOptions(err error) {
+	for _, log := range glob.In(r.Dir, stored.LogDir+"/*.log*") {
+		node, _, _ := strings.Cut(filepath.Base(log), ".log")
+		r.Options.NodeNames = append(r.Options.NodeNames, node)
+	}
+	slices.SortFunc(r.Options.NodeNames, trace.CompareNames)
+	r.Options.NodeNames = slices.Compact(r.Options.NodeNames)
+
+	reason := fmt.Sprintf("The options in %s cannot be read (%s)", jepsenlog.File, report.OneLine(err.Error()))
+	if !jepsenlog.Exists(r.Dir) {
+		reason = "The options are unknown, because " + jepsenlog.File + " is missing"
+	} else if len(r.Meta.Flags) == 0 {
+		reason = "The options are unknown, because " + jepsenlog.File + " has no command line"
+	}
+	r.Meta.Warnings = append(r.Meta.Warnings, reason+", so the verdict may differ from Maelstrom's. "+
+		"The check uses the defaults; if the test had --consistency-models or --availability, pass them to eddy check.")
 }
 
 // OfTest returns the run in dir, which is a test in Maelstrom's store that has the given options.
@@ -151,22 +187,33 @@ func Within(dir, link string, options testbench.Options, meta report.Meta) *Run 
 }
 
 // IsForeign reports whether dir is a test in Maelstrom's store, and so has none of Eddy's files.
-func IsForeign(dir string) bool {
-	if firstIn(dir, stored.RunFile) != "" {
-		return false
+func IsForeign(dir string) bool { return jepsenstore.IsTest(dir) }
+
+// MarkRunning makes the run in dir count as running until release is called or the process exits.
+func MarkRunning(dir string) (release func()) { return ending.MarkRunning(dir) }
+
+// Ending returns how the run has ended. A history on its own counts as finished.
+func (r *Run) Ending() ending.Ending {
+	switch {
+	case r.ending != nil:
+	case r.isSeparate:
+		r.ending = new(ending.Ending)
+	case r.test != nil:
+		r.ending = new(ending.OfTest(r.test))
+	default:
+		r.ending = new(ending.Of(r.Dir))
 	}
-	onlyJepsensResults := firstIn(dir, stored.ResultsFile) == "" && firstIn(dir, jepsenstore.ResultsFile) != ""
-	return jepsenlog.Exists(dir) || onlyJepsensResults
+	return *r.ending
 }
 
-// IsIncomplete reports whether the run is a test of Maelstrom that was aborted or interrupted, or is still running.
-// A crash after the last operation leaves a test complete.
+// IsIncomplete reports whether the run is a test that Maelstrom has left without a conclusion: it has no results, and
+// neither has a node or Maelstrom itself crashed after the operations.
 func (r *Run) IsIncomplete() bool {
 	if r.test == nil {
 		return false
 	}
-	ending := r.test.Ending()
-	return ending == jepsenstore.Aborted || ending == jepsenstore.Unchecked || ending == jepsenstore.Unfinished
+	stage := r.test.Stage()
+	return stage == jepsenstore.Aborted || stage == jepsenstore.Unchecked || stage == jepsenstore.Unfinished
 }
 
 // HasJournal reports whether the run is a test of Maelstrom whose journal can be related to its history. Maelstrom

@@ -2,14 +2,14 @@ package storedrun
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
-	"path/filepath"
+	"io/fs"
 	"strings"
 
 	"eddy/internal/storedrun/jepsenstore"
 	"eddy/testbench"
 	"eddy/workload/checker"
-	"eddy/workload/history"
 )
 
 // Rule says whose verdict counts for a run that both Maelstrom and Eddy have checked.
@@ -22,41 +22,37 @@ const (
 	EddysVerdict
 	// MaelstromsVerdict is for showing a run of Maelstrom, whose options may be unknown.
 	MaelstromsVerdict
+	// ListedVerdict is like MaelstromsVerdict, for the pages of a run that a list also shows. If Maelstrom's checker for
+	// the workload threw an exception, Eddy's checker can make the run invalid, but not valid.
+	ListedVerdict
 )
 
 // maelstromsResults is what Maelstrom's own checkers have found.
 type maelstromsResults struct {
-	results checker.Results // its Workload is nil if the workload's checker has no result
-	thrown  []jepsenstore.Thrown
-	err     error // the reason why the file cannot be read
+	jepsenstore.Results
+	err error // the reason why the file cannot be read
 }
 
 // readMaelstromsResults returns nil if Maelstrom has not checked the run.
 func (r *Run) readMaelstromsResults() *maelstromsResults {
-	dir := r.Dir
-	if r.test == nil {
-		dir = filepath.Join(r.Dir, LatestLink)
-	}
-	path := firstIn(dir, jepsenstore.ResultsFile)
+	test := r.Ending().Test
 	w, err := r.Options.Workloads.Named(r.Options.Workload)
-	ranUnderMaelstrom := r.test != nil || r.Meta.Engine == Engine
-	if path == "" || err != nil || r.Interrupted || !ranUnderMaelstrom {
+	if test == nil || err != nil || r.Interrupted {
 		return nil
 	}
 
-	theirs := new(maelstromsResults)
-	text, err := history.ReadResultsFile(path)
-	if err == nil {
-		theirs.results, theirs.thrown, err = jepsenstore.DecodeResults(w, text)
+	results, err := test.Results(w.Decode)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil
+	case err != nil: // Maelstrom prints the field names of a reply as keywords, even if that is not valid EDN.
+		results = jepsenstore.Results{Checked: checker.Results{Valid: checker.Valid}}
 	}
-	if err != nil { // Maelstrom prints the field names of a reply as keywords, even if that is not valid EDN.
-		return &maelstromsResults{results: checker.Results{Valid: checker.Valid}, err: err}
-	}
-	return theirs
+	return &maelstromsResults{results, err}
 }
 
 // apply combines the outcome of Eddy's checker with Maelstrom's results, which may be nil. It warns if they differ.
-func (rule Rule) apply(out *testbench.Outcome, maelstroms *maelstromsResults) {
+func (rule Rule) apply(out *testbench.Outcome, maelstroms *maelstromsResults, hasOptions bool) {
 	staysWithoutVerdict := rule == EddysVerdict && (out.Err != nil || out.Interrupted)
 	if maelstroms == nil || staysWithoutVerdict {
 		return
@@ -66,18 +62,25 @@ func (rule Rule) apply(out *testbench.Outcome, maelstroms *maelstromsResults) {
 	}
 
 	ours := out.Results
-	theirs := maelstroms.results
+	theirs := maelstroms.Checked
 	checked := theirs.Workload != nil
+	if rule == ListedVerdict && ours.Valid == checker.Valid {
+		theirs = maelstroms.Shown()
+	}
 	differs := checked && theirs.Valid != ours.Valid
 	if !checked {
 		theirs.Workload = ours.Workload
 	}
 
+	differences := " docs/verdicts.md lists the differences between the checkers."
+	if !hasOptions { // Another warning says that the options may be the reason.
+		differences = ""
+	}
+
 	switch {
 	case rule == EddysVerdict:
 		if differs {
-			warn(ownVerdict+", with the options of the run, is %v. "+
-				"docs/verdicts.md lists the differences between the checkers.", theirs.Valid)
+			warn(ownVerdict+", with the options of the run, is %v.%s", theirs.Valid, differences)
 		}
 	case out.Err != nil && (!checked || out.Options.Strict):
 		return
@@ -85,7 +88,7 @@ func (rule Rule) apply(out *testbench.Outcome, maelstroms *maelstromsResults) {
 		warn(whoseVerdict+"only Maelstrom's. According to Eddy's checker, %v.", out.Err)
 		theirs.Latencies = checker.LatenciesOf(out.History)
 		replaceResults(out, theirs)
-	case theirs.Valid > ours.Valid, differs && rule == MaelstromsVerdict:
+	case theirs.Valid > ours.Valid, differs && rule != WorseVerdict:
 		warn(whoseVerdict+"Maelstrom's. That of Eddy's checker is %v; docs/verdicts.md lists the differences.",
 			ours.Valid)
 		theirs.Latencies = ours.Latencies
@@ -112,9 +115,11 @@ func replaceResults(out *testbench.Outcome, theirs checker.Results) {
 const (
 	whoseVerdict = "The verdict is "
 	ownVerdict   = "Maelstrom's own verdict"
+	noVerdict    = "Maelstrom's " + jepsenstore.WorkloadChecker + " checker failed"
 )
 
 // dependsOnRule reports whether a warning holds only under the [Rule] with which it was made.
 func dependsOnRule(warning string) bool {
-	return strings.HasPrefix(warning, whoseVerdict) || strings.HasPrefix(warning, ownVerdict)
+	begins := func(prefix string) bool { return strings.HasPrefix(warning, prefix) }
+	return begins(whoseVerdict) || begins(ownVerdict) || begins(noVerdict)
 }

@@ -2,7 +2,9 @@ package storedrun
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
+	"maps"
 	"math"
 	"path/filepath"
 	"slices"
@@ -27,13 +29,13 @@ import (
 
 // warnings returns what the reader of a report must know about the run and its files. The review of the nodes' mistakes
 // and the checker add their own warnings, and [Run.warnOfLateness] the one that depends on the results.
-func (r *Run) warnings(run *testbench.Run, theirs *maelstromsResults) []string {
+func (r *Run) warnings(run *testbench.Run, theirs *maelstromsResults, rule Rule) []string {
 	return slices.Concat(
 		r.readHistory().warnings,
 		r.missingOperations(),
 		r.storedWarnings(),
 		r.uncheckedWarning(run),
-		theirs.warnings(),
+		theirs.warnings(rule, run.History),
 		r.rateWarning(run),
 		r.endedTraces(),
 	)
@@ -67,17 +69,21 @@ func (r *Run) uncheckedWarning(run *testbench.Run) []string {
 		return nil
 	}
 
-	switch r.test.Ending() {
+	switch r.test.Stage() {
 	case jepsenstore.NodeExited:
 		return []string{"Maelstrom checks nothing after a node has exited" + consequence}
 	case jepsenstore.CrashedLate:
 		return []string{"Maelstrom itself crashed after the last operation (its log has the exception)" + consequence}
+	case jepsenstore.Unchecked:
+		if r.Meta.Engine == Engine {
+			return []string{"Maelstrom has not finished its analysis" + consequence}
+		}
 	}
 	return nil
 }
 
 // warnings returns a warning for each of Maelstrom's checkers that has no result. m may be nil.
-func (m *maelstromsResults) warnings() (all []string) {
+func (m *maelstromsResults) warnings(rule Rule, h history.History) (all []string) {
 	if m == nil {
 		return nil
 	}
@@ -85,11 +91,17 @@ func (m *maelstromsResults) warnings() (all []string) {
 		return []string{fmt.Sprintf(whoseVerdict+"only Eddy's, because Maelstrom's cannot be read: %v.", m.err)}
 	}
 
-	for _, t := range m.thrown {
+	for _, t := range m.Thrown {
 		effect := "The verdict does not depend on it."
 		remedy := prerequisites.Remedy(t.Result)
 		switch t.Checker {
-		case "workload", "stats", "availability":
+		case jepsenstore.WorkloadChecker:
+			effect = "Eddy's checker has taken its place."
+			if rule == ListedVerdict {
+				effect = "Eddy's checker can only show that the run is invalid."
+			}
+			remedy = strings.TrimSpace(cmp.Or(remedy, emptyPollRemedy(t, h)) + " The verdict of Maelstrom's checker is unknown.")
+		case "stats", "availability":
 			effect = "Eddy's checker has taken its place."
 		case "perf":
 			effect = "It only draws plots, so the verdict does not depend on it."
@@ -99,6 +111,39 @@ func (m *maelstromsResults) warnings() (all []string) {
 		all = append(all, strings.TrimSpace(text))
 	}
 	return all
+}
+
+// emptyPollRemedy explains the exception of Maelstrom's checker for kafka if all polls of a key have no messages. It
+// returns "" for any other exception.
+func emptyPollRemedy(t jepsenstore.Thrown, h history.History) string {
+	if !strings.Contains(t.Message, "IndexOutOfBoundsException") {
+		return ""
+	}
+
+	polled := make(map[string]int) // the number of messages, by key
+	for i := range h {
+		if h[i].F != "poll" || h[i].Type != history.OK {
+			continue
+		}
+
+		var steps [][2]json.RawMessage
+		var messages map[string][]json.RawMessage
+		if json.Unmarshal(h[i].Value, &steps) != nil || len(steps) == 0 || json.Unmarshal(steps[0][1], &messages) != nil {
+			continue
+		}
+		for key, list := range messages {
+			polled[key] += len(list)
+		}
+	}
+
+	for _, key := range slices.Sorted(maps.Keys(polled)) {
+		if polled[key] == 0 {
+			const remedy = "The exception occurs because all polls of key %s returned null or []: " +
+				"omit a key without messages from the reply."
+			return fmt.Sprintf(remedy, report.Clip(key))
+		}
+	}
+	return ""
 }
 
 // These limits keep rateWarning silent about ordinary runs. Maelstrom falls up to a fifth short of the rate on an idle
@@ -111,7 +156,7 @@ const (
 // rateWarning returns a warning if Maelstrom has started far fewer operations than the options ask for, although the
 // test ran to its end and no node exited.
 func (r *Run) rateWarning(run *testbench.Run) []string {
-	if r.test == nil || !r.hasOptions() || run.Interrupted || r.test.Ending() == jepsenstore.NodeExited {
+	if r.test == nil || !r.hasOptions() || run.Interrupted || r.test.Stage() == jepsenstore.NodeExited {
 		return nil
 	}
 

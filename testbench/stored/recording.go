@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/storedrun/ending"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/network"
 	"eddy/trace"
@@ -24,7 +25,7 @@ const (
 	MessagesFile = trace.MessagesFile
 	ResultsFile  = trace.ResultsFile
 	PlotFile     = "latency.svg"
-	ErrorFile    = "error.txt" // the reason why the run has no results
+	ErrorFile    = ending.ErrorFile // the reason why the run has no results
 	LogDir       = trace.LogDir
 )
 

@@ -8,19 +8,17 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"eddy/internal/faults"
 	"eddy/internal/runfiles"
+	"eddy/internal/storedrun/ending"
 	"eddy/internal/storedrun/jepsenstore"
 	"eddy/internal/text/jepsenlog"
-	"eddy/internal/text/textfile"
 	"eddy/testbench/internal/mishap"
 	"eddy/trace"
 	"eddy/workload"
 	"eddy/workload/checker"
-	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -36,7 +34,7 @@ type Entry struct {
 
 	Judged  bool   // the run has results, or a node has exited under Maelstrom
 	Verdict string // valid, invalid, unknown, interrupted, running, or why there are no results
-	Reason  string // explains the verdict in a few words, or why Maelstrom aborted a run that has none
+	Reason  string // explains the verdict in a few words, or how a run without one has ended
 	Cause   string // a sentence that describes what went wrong first, or why the run could not run; empty if unknown
 	Figures map[string]float64
 
@@ -50,10 +48,6 @@ const (
 	NotJudged = "not judged"
 )
 
-// runningWithin is how recently a run without results must have written to a file to count as still running. A test
-// writes once a second, except while idle nodes are recovering from the last fault.
-const runningWithin = 30 * time.Second
-
 // At reads the run in dir, which need not belong to this store.
 func (s *Store) At(dir string) Entry {
 	run, results, err := s.read(dir)
@@ -61,52 +55,42 @@ func (s *Store) At(dir string) Entry {
 	case err == nil:
 		run.judged(results)
 	case errors.Is(err, os.ErrNotExist):
-		s.describeEnding(&run)
+		run.describeEnding(ending.Of(dir))
 	default:
 		run.Verdict = err.Error()
 	}
 	return run
 }
 
-// causeRunesMax limits the length of the error of a run in [Entry.Cause].
-const causeRunesMax = 400
-
 // describeEnding completes the entry of a run that has no results.
-func (s *Store) describeEnding(run *Entry) {
-	run.Verdict = NotJudged
-	run.Cause = errorInBrief(storedError(run.Dir))
+func (r *Entry) describeEnding(end ending.Ending) {
+	r.Verdict = NotJudged
+	r.Cause = ending.Brief(end.Error)
 
-	test := jepsenstore.Test{Dir: run.Dir}
-	switch {
-	case test.Exit() != nil:
-		run.Reason = report.Clip(report.Printable(test.Exit().Node)) + " crashed"
-	case test.Exception() != "":
-		run.Reason = "aborted by Maelstrom"
-	case run.Cause == "" && s.goesOn(run.Dir):
-		run.Verdict = Running
-		run.Reached = reached(run.Dir)
+	switch end.Kind {
+	case ending.Running:
+		r.Verdict = Running
+		r.Reached = reached(r.Dir)
+	case ending.Interrupted:
+		r.Reason = "interrupted"
+	case ending.CouldNotStart:
+		r.Reason = end.Clause()
+		if end.Error == "" {
+			r.Reason = "aborted by Maelstrom"
+		}
 	}
+
+	if end.Test == nil || end.Test.Exit() == nil {
+		return
+	}
+	r.Reason = report.Clip(report.Printable(end.Test.Exit().Node)) + " crashed"
 
 	// An exit makes a run invalid whatever its history says, so that need not be read.
-	if run.Engine == "" && test.Ending() == jepsenstore.NodeExited {
-		run.Judged = true
-		run.Foreign = true
-		run.Verdict = checker.Invalid.String()
+	if end.Kind == ending.Finished && r.Engine == "" {
+		r.Judged = true
+		r.Foreign = true
+		r.Verdict = checker.Invalid.String()
 	}
-}
-
-// errorInBrief returns the first line of an error, together with the later lines if it introduces them.
-func errorInBrief(text string) string {
-	if first, _, _ := strings.Cut(text, "\n"); !strings.HasSuffix(first, ":") {
-		text = first
-	}
-	return report.ClipRunes(strings.Join(strings.Fields(text), " "), causeRunesMax)
-}
-
-// storedError returns the content of the run's [ErrorFile], or "" if it has none.
-func storedError(dir string) string {
-	text, _ := textfile.ReadFile(filepath.Join(dir, ErrorFile), textfile.ReportBytesMax)
-	return report.Printable(strings.TrimSpace(string(text)))
 }
 
 // Results reads the results of the run in dir, which may belong to any store.
@@ -127,30 +111,28 @@ func (s *Store) read(dir string) (run Entry, results checker.Results, err error)
 	} else {
 		run.Flags = LoggedFlags(dir)
 	}
+
+	decode := func(text json.RawMessage) (checker.Results, error) {
+		return new(checker.Checker).Decode(run.Workload, text)
+	}
+	if w, err := s.workloads.Named(run.Workload); err == nil {
+		decode = w.Decode
+	}
+
 	text, err := runfiles.ResultsText(dir)
-	if errors.Is(err, os.ErrNotExist) {
-		text, err = history.ReadResultsFile(filepath.Join(dir, jepsenResults))
+	switch {
+	case errors.Is(err, os.ErrNotExist):
+		test := jepsenstore.Test{Dir: dir}
+		theirs, err := test.Results(decode)
 		run.Foreign = err == nil
-	}
-	if err != nil {
+		return run, theirs.Shown(), err
+	case err != nil:
 		return run, results, err
-	}
-	if len(bytes.TrimSpace(text)) == 0 {
+	case len(bytes.TrimSpace(text)) == 0:
 		return run, results, errors.New(ResultsFile + " is empty: run eddy check to check the history again")
 	}
 
-	w, err := s.workloads.Named(run.Workload)
-	if err != nil {
-		results, err = (&checker.Checker{}).Decode(run.Workload, text)
-		return run, results, err
-	}
-	results, err = w.Decode(text)
-	if run.Foreign && results.Valid == checker.Unknown { // A checker that only draws plots may have failed.
-		others, _, err := jepsenstore.DecodeResults(w, text)
-		if err == nil && others.Workload != nil {
-			return run, others, nil
-		}
-	}
+	results, err = decode(text)
 	return run, results, err
 }
 
@@ -168,7 +150,7 @@ func Mishaps(dir string) []string { return mishap.InRun(dir) }
 // Report writes the report of a run, in the form in which it was printed when the run finished.
 func (s *Store) Report(to io.Writer, dir string) error {
 	run, results, err := s.read(dir)
-	reason := storedError(dir)
+	reason := ending.Of(dir).Error
 	if err != nil && reason == "" {
 		return err
 	}
@@ -190,23 +172,9 @@ func (s *Store) Report(to io.Writer, dir string) error {
 	return report.Terminal(to, results, meta)
 }
 
-// goesOn reports whether the run in dir, which has no results, is still being written. A run's manifest marks it as
-// interrupted until it finishes.
-func (s *Store) goesOn(dir string) bool {
-	if made, known, err := ReadManifest(dir); err != nil || known && !made.Interrupted {
-		return false
-	}
-	for _, name := range []string{HistoryFile, MessagesFile, jepsenLog, "."} {
-		if info, err := os.Stat(filepath.Join(dir, name)); err == nil && time.Since(info.ModTime()) < runningWithin {
-			return true
-		}
-	}
-	return false
-}
-
 // reached returns the time of the last complete line in the run's history, or 0 if it is unknown.
 func reached(dir string) time.Duration {
-	lines := bytes.Split(end(filepath.Join(dir, HistoryFile), 64<<10), []byte("\n"))
+	lines := bytes.Split(tail(filepath.Join(dir, HistoryFile), 64<<10), []byte("\n"))
 	var last struct {
 		Time time.Duration `json:"time"`
 	}
@@ -216,7 +184,7 @@ func reached(dir string) time.Duration {
 	return last.Time
 }
 
-func end(path string, bytesMax int64) []byte {
+func tail(path string, bytesMax int64) []byte {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil

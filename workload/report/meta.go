@@ -34,6 +34,9 @@ type Meta struct {
 	// waited for them, and about the runtime's other warnings.
 	Actors []string
 
+	// Running is set together with Interrupted if the run has not ended yet.
+	Running bool
+
 	// Strict is set if the run was checked strictly, so that it may be invalid although Maelstrom accepts it.
 	Strict bool
 

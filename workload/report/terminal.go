@@ -182,7 +182,9 @@ func padded(text string, width int) string {
 }
 
 func (p *Page) headline(r checker.Results, meta Meta) {
-	if meta.Interrupted {
+	if meta.Running {
+		p.Line(p.doubt("RUNNING") + ": no verdict, because the test has not finished yet")
+	} else if meta.Interrupted {
 		p.Line(p.doubt("INTERRUPTED") + ": no verdict, because the test did not finish")
 	} else {
 		p.Line(p.verdict(r.Valid, strings.ToUpper(r.Valid.String())) + ": " + Reasons(r) + beyond(r) + p.reservation(r))
@@ -437,6 +439,9 @@ func (p *Page) problems(heading string, problems []checker.Problem) {
 		for _, line := range problem.Stack {
 			p.Line("      " + ClipRunes(OneLine(line), 2*stderrRunesMax)) // A line about a lock names two positions.
 		}
+		if problem.Suspected { // Its text quotes the log. There may be one such problem for each node.
+			continue
+		}
 		for i, line := range problem.Stderr {
 			if i == 0 {
 				p.Line("      last lines on stderr:")
@@ -466,6 +471,10 @@ func (p *Page) files(meta Meta) {
 // lastLine writes the last line of the report, which repeats the verdict.
 func (p *Page) lastLine(r checker.Results, meta Meta) {
 	p.section()
+	if meta.Running {
+		p.Line(subject(meta) + ": " + p.doubt("running") + ", no verdict")
+		return
+	}
 	if meta.Interrupted {
 		p.Line(subject(meta) + ": " + p.Bad("interrupted") + ", no verdict")
 		return

@@ -16,7 +16,6 @@ import (
 	"eddy/cli/workers"
 	"eddy/internal/actorkit/stdlog"
 	"eddy/internal/setting"
-	"eddy/internal/text/textfile"
 	"eddy/testbench"
 	"eddy/testbench/engine"
 	"eddy/testbench/explain/again"
@@ -175,17 +174,4 @@ func StoreError(out *testbench.Outcome) {
 
 	text := report.Printable(setting.Flags(out.Err).Error()) + "\n"
 	_ = os.WriteFile(filepath.Join(out.Meta.Dir, stored.ErrorFile), []byte(text), 0o644) // The report has it too.
-}
-
-// StoredError returns the first line of the [stored.ErrorFile] in the directory of a run, or "" if there is none.
-func StoredError(dir string) string {
-	if dir == "" {
-		return ""
-	}
-	text, err := textfile.ReadFile(filepath.Join(dir, stored.ErrorFile), textfile.ReportBytesMax)
-	if err != nil {
-		return ""
-	}
-	first, _, _ := strings.Cut(string(text), "\n")
-	return report.Printable(first)
 }

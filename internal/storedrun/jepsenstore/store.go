@@ -1,4 +1,4 @@
-// Package jepsenstore decodes the files that Maelstrom leaves for one test: how the test ended, its results, and the
+// Package jepsenstore decodes the files that Maelstrom leaves for one test: how far it got, its results, and the
 // journal of its messages. It runs no checker and needs none of the test's options, so a list of runs can afford it.
 // Package storedrun builds on it.
 package jepsenstore
@@ -22,24 +22,43 @@ const (
 	HistoryFile = "history.edn"
 )
 
-// Ending says how far Maelstrom got with a test.
-type Ending int
+// These are the paths of Maelstrom's links to its tests, relative to the directory in which it runs. Maelstrom sets the
+// first when a test starts, and the second when the test has results.
+var (
+	CurrentLink = filepath.Join("store", "current")
+	LatestLink  = filepath.Join("store", "latest")
+)
 
-// These are the endings of a test.
+// Stage says how far Maelstrom got with a test. Package ending derives the ending of the run from it.
+type Stage int
+
+// These are the stages of a test.
 const (
-	Checked     Ending = iota // it has results
-	NodeExited                // it has a history, which Maelstrom has not checked because a node exited
-	CrashedLate               // it has a history, but Maelstrom itself crashed after the last operation
-	Aborted                   // an exception ended it before its operations were complete
-	Unchecked                 // it has a history, and Maelstrom was interrupted or is still checking it
-	Unfinished                // it has no history, because Maelstrom was interrupted or is still running
+	Checked     Stage = iota // it has results
+	NodeExited               // it has a history, which Maelstrom has not checked because a node exited
+	CrashedLate              // it has a history, but Maelstrom itself crashed after the last operation
+	Aborted                  // an exception ended it before its operations were complete
+	Unchecked                // it has a history, and Maelstrom was interrupted or is still checking it
+	Unfinished               // it has no history, because Maelstrom was interrupted or is still running
 )
 
 // Test is the directory of one test in Maelstrom's store. It is not safe for concurrent use.
 type Test struct {
 	Dir string
 
-	crash *loggedCrash // nil until it is needed
+	// These are nil until they are needed.
+	crash   *loggedCrash
+	results *resultsFile
+}
+
+// IsTest reports whether dir is a test in Maelstrom's store, and so has none of Eddy's files.
+func IsTest(dir string) bool {
+	t := Test{Dir: dir}
+	if t.has(runfiles.ManifestFile) {
+		return false
+	}
+	onlyJepsensResults := !t.has(runfiles.ResultsFile) && t.has(ResultsFile)
+	return onlyJepsensResults || jepsenlog.Exists(dir)
 }
 
 // loggedCrash is what the log of a test says about an exception that has ended it.
@@ -49,8 +68,8 @@ type loggedCrash struct {
 	exit      *jepsenlog.Exit
 }
 
-// Ending returns how the test ended. It reads the log only if the test has no results.
-func (t *Test) Ending() Ending {
+// Stage returns how far the test got. It reads the log only if the test has no results.
+func (t *Test) Stage() Stage {
 	if t.has(ResultsFile) {
 		return Checked
 	}

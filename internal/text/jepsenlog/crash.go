@@ -40,6 +40,16 @@ func Crash(dir string) (exception string, afterRun bool) {
 	return text.String(), crashed && complete
 }
 
+// WasShutDown reports whether the log in dir says that a signal has stopped Maelstrom.
+func WasShutDown(dir string) (found bool) {
+	_ = scan(dir, func(line []byte, _ time.Time) bool { // A log that cannot be read does not say so.
+		entry := ParseEntry(bytes.TrimRight(line, "\r\n"))
+		found = entry.isShutdown()
+		return !found
+	})
+	return found
+}
+
 // An Exit describes a node that has exited on its own. Maelstrom names only one such node for each test.
 type Exit struct {
 	Node   string

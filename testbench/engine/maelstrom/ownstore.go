@@ -10,7 +10,7 @@ import (
 
 // Import converts a run in Maelstrom's own store into the files that Eddy's commands read, and writes them to a new
 // directory. It does not modify the original. The options should match the run's, as far as they are known. A run
-// that has no results, because it was interrupted or is still in progress, is imported as an interrupted run. If
+// that has no history, because it was interrupted or is still in progress, is imported as an interrupted run. If
 // Maelstrom aborted the run before it had a history, the outcome's Err field holds the reason.
 func Import(from, to string, options testbench.Options, meta report.Meta) testbench.Outcome {
 	test := storedrun.OfTest(from, options, meta)

@@ -63,6 +63,8 @@ func run(out *testbench.Outcome, config Config) error {
 	if err != nil {
 		return err
 	}
+	defer storedrun.MarkRunning(out.Meta.Dir)()
+
 	launcher, err := writeLauncher(out.Meta.Dir, bin)
 	if err != nil {
 		return fmt.Errorf("write the script that starts the nodes: %w", err)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"eddy/internal/setting"
+	"eddy/internal/storedrun/ending"
 	"eddy/internal/text/enginename"
 	"eddy/internal/text/logtimes"
 	"eddy/testbench"
@@ -82,6 +83,8 @@ func run(options testbench.Options, config Config, meta report.Meta) (testbench.
 		return out, err
 	}
 	out.Meta = meta
+	defer ending.MarkRunning(meta.Dir)()
+
 	loop := newLoop()
 	if err := errors.Join(testbench.BeginAt(options, meta, loop.start), stored.PointLatest(config.Store, meta.Dir)); err != nil {
 		return out, err

@@ -19,6 +19,7 @@ import (
 	"eddy/internal/actorkit/imbalance"
 	"eddy/internal/faults"
 	"eddy/internal/model"
+	"eddy/internal/storedrun/ending"
 	"eddy/internal/text/logline"
 	"eddy/internal/text/overload"
 	"eddy/testbench/cluster/sockets"
@@ -66,6 +67,8 @@ type Summary struct {
 	Panics   []trace.Failure `json:"panics,omitempty"`
 	Crashes  []trace.Failure `json:"crashes,omitempty"` // crashes of whole nodes, from the run's results
 	Error    string          `json:"error,omitempty"`   // why the test could not run, if the caller has set it
+
+	isUnfinished bool // the run was interrupted, or is still running
 
 	// Handlers breaks down handler time by actor and message type, with the most
 	// time under load first. BusiestType is the message type on which Busiest spent the
@@ -277,6 +280,7 @@ func Summarise(r *trace.Run) (*Summary, error) {
 
 // countOperations counts the operations by their outcome. Without a history, the requests in the records count.
 func (s *Summary) countOperations(m *model.Run, recorded int64) {
+	s.isUnfinished = ending.Of(m.Files.Dir).IsUnfinished()
 	if s.Ops = int64(len(m.Operations())); m.Files.History == "" {
 		s.Ops = recorded
 	}
@@ -460,7 +464,12 @@ func (c *counting) readJournal(m *model.Run, s *Summary) error {
 }
 
 func (c *counting) conclude(s *Summary) {
-	perOp := func(n int64) float64 { return float64(n) / float64(max(s.Ops, 1)) }
+	perOp := func(n int64) float64 {
+		if s.Ops == 0 {
+			return 0
+		}
+		return float64(n) / float64(s.Ops)
+	}
 	for _, name := range slices.SortedFunc(maps.Keys(c.nodes), trace.CompareNames) {
 		s.Nodes = append(s.Nodes, *c.nodes[name])
 	}

@@ -56,6 +56,10 @@ func (s *Summary) withoutRecords(p *timeline.Printer) {
 		p.Line("The test could not run: %s", s.Error)
 		return
 	}
+	if s.isUnfinished {
+		p.Line("The test has not finished, so its messages are not stored. %s.", s.howToTrace)
+		return
+	}
 	if s.Foreign > 0 {
 		p.Line("A record is a JSON object on one line. If these logs are compressed other than by gzip, or were")
 		p.Line("reformatted, restore them. %s.", s.howToTrace)
@@ -138,7 +142,11 @@ const nodesShown = 30
 
 func (s *Summary) trafficTables(p *timeline.Printer) {
 	p.Line("")
-	p.Line("Messages between nodes: %s, %.2f an op of %s%s", grouped(s.Messages), float64(s.Messages)/float64(max(s.Ops, 1)), grouped(s.Ops), s.lossWords())
+	rate := "and no operations"
+	if s.Ops > 0 {
+		rate = fmt.Sprintf("%.2f an op of %s", float64(s.Messages)/float64(s.Ops), grouped(s.Ops))
+	}
+	p.Line("Messages between nodes: %s, %s%s", grouped(s.Messages), rate, s.lossWords())
 	if s.Packets > 0 {
 		p.Line("Packets on the nodes' own connections: %s", grouped(s.Packets))
 	}
@@ -150,12 +158,12 @@ func (s *Summary) trafficTables(p *timeline.Printer) {
 	}
 	rows := [][]string{{"type", "messages", "an op"}}
 	for _, t := range s.Types[:min(len(s.Types), 2*standOut)] {
-		rows = append(rows, []string{t.Type, grouped(t.Messages), fmt.Sprintf("%.2f", t.PerOp)})
+		rows = append(rows, []string{t.Type, grouped(t.Messages), s.perOpCell(t.PerOp)})
 	}
 	p.Table(rows)
 	rows = [][]string{{"link", "messages", "an op", "lost", "retries"}}
 	for _, l := range s.Links[:min(len(s.Links), standOut)] {
-		rows = append(rows, []string{l.Src + " -> " + l.Dest, grouped(l.Messages), fmt.Sprintf("%.2f", l.PerOp), count(l.Lost), count(l.Retries)})
+		rows = append(rows, []string{l.Src + " -> " + l.Dest, grouped(l.Messages), s.perOpCell(l.PerOp), count(l.Lost), count(l.Retries)})
 	}
 	p.Table(rows)
 	if len(s.Slowest) > 0 && s.Slowest[0].Took > 0 && s.Slowest[0].delayedBy() == nil {
@@ -165,6 +173,14 @@ func (s *Summary) trafficTables(p *timeline.Printer) {
 	if s.withoutArrival > 0 {
 		p.Line("No record or message shows when %s of %s reached all nodes.", report.Grouped(s.withoutArrival), report.Plural(s.Values, "value", "values"))
 	}
+}
+
+// perOpCell formats a number of messages per operation, or returns "-" for a run without operations.
+func (s *Summary) perOpCell(perOp float64) string {
+	if s.Ops == 0 {
+		return "-"
+	}
+	return fmt.Sprintf("%.2f", perOp)
 }
 
 func (s *Summary) lossWords() string {

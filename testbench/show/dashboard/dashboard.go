@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/storedrun"
 	"eddy/internal/text/elide"
 	"eddy/internal/text/enginename"
 	"eddy/testbench/stored"
@@ -44,8 +45,8 @@ type dashboard struct {
 	Options
 	store    chan *stored.Store
 	dir      string                       // the store's directory
-	imported chan map[string]string       // directories of imported runs, keyed by run name
-	opened   chan map[string]stored.Entry // what their files say, keyed by run name
+	imported chan map[string]string       // directories of imported runs, keyed by [importKey]
+	opened   chan map[string]stored.Entry // what their files say, keyed by [importKey]
 	plays    chan []*openPlay             // least recently used first
 	pages    *template.Template
 }
@@ -164,19 +165,21 @@ func (d *dashboard) ofRun(answer func(http.ResponseWriter, *http.Request, stored
 	}
 }
 
+// importKey identifies a run together with its verdict, so that a run is imported again if it gets results later.
+func importKey(run stored.Entry) string { return run.Name + " " + run.Verdict }
+
 // withFiles returns the run in the form that Eddy's commands can read. A
-// Maelstrom run is imported on first use.
+// Maelstrom run that has ended is imported on first use.
 func (d *dashboard) withFiles(run stored.Entry) stored.Entry {
-	aborted := run.Engine == "" && !run.Judged && run.Reason != ""
-	if !run.Foreign && !aborted {
+	if run.Verdict == stored.Running || !storedrun.IsForeign(run.Dir) {
 		return run
 	}
 	imported := <-d.imported
 	defer func() { d.imported <- imported }()
-	dir, known := imported[run.Name]
+	dir, known := imported[importKey(run)]
 	if !known {
 		dir = d.Import(run)
-		imported[run.Name] = dir
+		imported[importKey(run)] = dir
 	}
 	if dir == "" {
 		return run // The import failed, so only Maelstrom's own files are available.
@@ -186,7 +189,7 @@ func (d *dashboard) withFiles(run stored.Entry) stored.Entry {
 	d.store <- store
 
 	opened := <-d.opened
-	opened[run.Name] = converted
+	opened[importKey(run)] = converted
 	d.opened <- opened
 	return converted
 }
@@ -198,7 +201,7 @@ func (d *dashboard) completeOpened(rows []stored.Entry) {
 	defer func() { d.opened <- opened }()
 
 	for i, row := range rows {
-		if converted, known := opened[row.Name]; known {
+		if converted, known := opened[importKey(row)]; known {
 			rows[i] = converted
 			rows[i].Dir = row.Dir
 		}

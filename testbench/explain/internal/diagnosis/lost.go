@@ -29,7 +29,12 @@ func (d *diagnosis) isolation() []claim.Claim {
 		kind == checker.Duplicated || d.onlyNode() != "" || d.needsOneNode() {
 		return nil
 	}
-	text := fmt.Sprintf("%s The %d nodes never sent each other a message, and used no store.", d.failure, len(nodes)) + d.separateDisks()
+
+	subject := "The nodes"
+	if d.out.Meta.NodeOf != nil { // Otherwise, the options of the run are unknown.
+		subject = fmt.Sprintf("The %d nodes", len(nodes))
+	}
+	text := d.failure + " " + subject + " never sent each other a message, and used no store." + d.separateDisks()
 	return []claim.Claim{{Mechanism: claim.Isolation, Omission: &claim.Action{Until: claim.Forever}, Text: text}}
 }
 
