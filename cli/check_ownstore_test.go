@@ -180,7 +180,7 @@ func TestReportAndSummaryListTheSameExits(t *testing.T) {
 	_, dir := crashedStore(t)
 	rewrite(t, dir, "jepsen.log", strings.NewReplacer("Node n1 crashed", "Node n0 crashed").Replace)
 
-	expectOutput(t, []string{"check", dir}, 1, "1 node exited, and 1 more may have", `its log ends with "panic: no slot`,
+	expectOutput(t, []string{"check", dir}, 1, "1 node exited, and 1 more may have", "its log ends with `panic: no slot",
 		"What went wrong first n1 may have panicked some time after")
 	expectOutput(t, []string{"trace", dir}, 0, "What stands out n1 some time after", "may have exited; panic: no slot",
 		"n0 some time after")

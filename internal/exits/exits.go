@@ -58,27 +58,33 @@ func List(problems []checker.Problem, lastActive func(node string) time.Duration
 	return all
 }
 
+// skewMax is how far the times in a node's log may be behind those of the network. A vague time may come from the log,
+// and must not drop a message that the node has logged.
+const skewMax = 10 * time.Millisecond
+
 // Tracker follows the deliveries of a run in order of time. The network also delivers messages to a node that has
 // exited, but that node receives none until it is restarted.
 type Tracker struct {
-	pending []Exit          // the exits that are still to come
-	down    map[string]bool // by node
+	pending map[string][]time.Duration // by node, the times of its exits since its last start
 }
 
 // NewTracker returns a tracker for the result of [List].
 func NewTracker(all []Exit) *Tracker {
-	return &Tracker{pending: all, down: make(map[string]bool)}
+	t := &Tracker{pending: make(map[string][]time.Duration)}
+	for _, exit := range all {
+		if exit.Vague {
+			exit.At += skewMax
+		}
+		t.pending[exit.Node] = append(t.pending[exit.Node], exit.At)
+	}
+	return t
 }
 
 // Deliver records the next delivery, and reports whether the node has received it. An init message shows a restart.
 func (t *Tracker) Deliver(node string, at time.Duration, isInit bool) bool {
-	for len(t.pending) > 0 && t.pending[0].At < at {
-		t.down[t.pending[0].Node] = true
-		t.pending = t.pending[1:]
-	}
-
+	hasPassed := func(exit time.Duration) bool { return exit < at }
 	if isInit {
-		delete(t.down, node)
+		t.pending[node] = slices.DeleteFunc(t.pending[node], hasPassed)
 	}
-	return !t.down[node]
+	return !slices.ContainsFunc(t.pending[node], hasPassed)
 }

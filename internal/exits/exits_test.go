@@ -29,7 +29,7 @@ func TestListHasEachNodeWithItsBestTimeAndStartsWithTheEarliest(t *testing.T) {
 }
 
 func TestNodeReceivesNothingBetweenItsExitAndItsRestart(t *testing.T) {
-	tracker := NewTracker([]Exit{{Node: "n1", At: 10}})
+	tracker := NewTracker([]Exit{{Node: "n1", At: 10}, {Node: "n2", At: 20, Vague: true}})
 	for _, c := range []struct {
 		node         string
 		at           time.Duration
@@ -40,6 +40,8 @@ func TestNodeReceivesNothingBetweenItsExitAndItsRestart(t *testing.T) {
 		{"n0", 12, false, true},
 		{"n1", 13, true, true},
 		{"n1", 14, false, true},
+		{"n2", 20 + skewMax, false, true},
+		{"n2", 21 + skewMax, false, false},
 	} {
 		if got := tracker.Deliver(c.node, c.at, c.isInit); got != c.want {
 			t.Errorf("to %s at %d: received is %v, want %v", c.node, c.at, got, c.want)

@@ -106,7 +106,7 @@ func (s *signsOfLife) finalTimeouts() map[string]time.Duration {
 func suspectedExit(node string, last time.Duration, stderr []string) checker.Problem {
 	text := "may have exited too: it showed no sign of life after " + report.Seconds(last)
 	if reason := crash.Reason(stderr); reason != "" {
-		text += fmt.Sprintf(", and its log ends with %q", reason)
+		text += fmt.Sprintf(", and its log ends with %#q", reason)
 	}
 	return checker.Problem{
 		Node: node, Kind: checker.Exit, Text: text + ".", Stderr: crash.Excerpt(stderr, stderrLinesMax),
