@@ -3,8 +3,8 @@
 // This file gives a program its readings of the virtual clock, through package time and through system calls.
 //
 // Readings increase strictly, although running code takes no virtual time: they lead the virtual clock by a nanosecond
-// for each reading that would have equalled the previous one. The lead never shrinks, so a measured period is never
-// shorter than the virtual one, not even between two ticks. Timers ignore the lead, and keep their exact times.
+// for each reading so far. So a measured period is always longer than the virtual one, even between two ticks, and a
+// deadline has passed when its timer fires. Timers ignore the lead, and keep their exact times.
 //
 // The monotonic clock of a program with actors has no lead. Such a program reads it more often if it is traced, and
 // computes its timers from the readings, so a trace would change the run.
@@ -15,20 +15,14 @@ package runtime
 
 import "unsafe"
 
-var (
-	hostLead   int64 // nanoseconds by which readings lead the virtual clock
-	hostReadAt int64 // value of faketime at the last reading
-)
+// hostLead is the number of nanoseconds by which readings lead the virtual clock.
+var hostLead int64
 
 // hostCountReading makes the reading that follows later than the previous one.
 func hostCountReading() {
-	if getg().hostQuiet {
-		return
-	}
-	if faketime == hostReadAt {
+	if !getg().hostQuiet {
 		hostLead++
 	}
-	hostReadAt = faketime
 }
 
 func hostWallTime() int64 { return faketime + hostAhead + hostLead }
