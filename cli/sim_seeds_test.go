@@ -15,6 +15,7 @@ import (
 	"eddy/cli/workers"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
+	"eddy/testbench/engine/sim"
 	"eddy/testbench/many"
 	"eddy/testbench/many/search"
 	"eddy/testbench/many/sweep"
@@ -23,10 +24,17 @@ import (
 func TestRunsThatCouldNotBeMadeAreNotCalledInvalid(t *testing.T) {
 	t.Parallel()
 	couldNot, invalid := many.Verdict{Status: testbench.ExitCouldNot}, many.Verdict{Status: 1}
+	stopped := many.Verdict{Status: 1, Failure: sim.TooMuchWork}
 	for _, c := range []struct {
 		failures []many.Verdict
 		want     string
-	}{{[]many.Verdict{couldNot}, "could not run"}, {[]many.Verdict{couldNot, invalid}, "invalid"}, {[]many.Verdict{invalid}, "invalid"}} {
+	}{
+		{[]many.Verdict{couldNot}, "could not run"},
+		{[]many.Verdict{couldNot, invalid}, "invalid"},
+		{[]many.Verdict{invalid}, "invalid"},
+		{[]many.Verdict{couldNot, stopped}, "unknown"},
+		{[]many.Verdict{stopped, invalid}, "invalid"},
+	} {
 		r := many.Result{Failures: c.failures}
 		if got := searches.Outcome(&r); got != c.want {
 			t.Errorf("%v: %s, want %s", c.failures, got, c.want)

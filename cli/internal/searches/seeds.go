@@ -47,11 +47,15 @@ type Search struct {
 	To        command.Outputs
 }
 
-// Outcome summarises the failures of a sweep. It returns "could not run" if none of the failed runs could run, and
-// "invalid" otherwise.
+// Outcome summarises the failures of a sweep. It returns "could not run" if none of the failed runs could run,
+// "unknown" if the others were only stopped for their work, and "invalid" otherwise.
 func Outcome(r *many.Result) string {
-	if slices.ContainsFunc(r.Failures, couldRun) {
+	isInvalid := func(v many.Verdict) bool { return couldRun(v) && v.Failure != sim.TooMuchWork }
+	switch {
+	case slices.ContainsFunc(r.Failures, isInvalid):
 		return "invalid"
+	case slices.ContainsFunc(r.Failures, couldRun):
+		return "unknown"
 	}
 	return "could not run"
 }

@@ -38,7 +38,8 @@ func (n *host) Logged(bytes int) {
 	}
 }
 
-// stopForLogs stops the run because the node's last log line has exceeded the limit.
+// stopForLogs stops the run in the name of the node that has logged the most. A node that is down cannot stop a run, so
+// the one that has written the last line then does.
 func (n *host) stopForLogs() {
 	most := slices.MaxFunc(n.run.nodes, func(a, b *host) int { return cmp.Compare(a.logBytes, b.logBytes) })
 	detail := fmt.Sprintf("; the nodes had logged %d MiB, of which %s had written the most, %d MiB",
@@ -46,5 +47,7 @@ func (n *host) stopForLogs() {
 	advice := fmt.Sprintf("The logs may have %d MiB, and %d KiB more for each operation. Check whether the nodes keep "+
 		"passing on the same values, or log their whole state. If these logs are intended, add --max-work %d.",
 		n.run.maxWork*(logReserve>>20), n.run.maxWork*(logBytesPerOperation>>10), 10*n.run.maxWork)
+
+	most.Limited("log output", detail, advice)
 	n.Limited("log output", detail, advice)
 }

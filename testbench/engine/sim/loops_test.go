@@ -128,7 +128,7 @@ func TestRunStopsAtTheLimitOfItsLogs(t *testing.T) {
 	}
 
 	out := run(1<<20, 1)
-	expectStopped(t, &out, checker.Unknown, `limit of log output; the nodes had logged 2\d\d MiB, of which n1 had written the most`)
+	expectStopped(t, &out, checker.Unknown, `n1 reached the simulator's limit of log output; the nodes had logged 2\d\d MiB, of which n1 had written the most`)
 	if out := run(1<<20, 10); out.Results.Valid != checker.Valid {
 		t.Errorf("with a higher limit: %s", out.Run.Storm.Text)
 	}
