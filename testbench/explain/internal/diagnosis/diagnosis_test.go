@@ -154,6 +154,7 @@ func TestTheRequestOfAnOperationIsNotTheNextOneOfItsClient(t *testing.T) {
 
 func TestNodesThatNeverWriteToEachOtherAreToldSo(t *testing.T) {
 	out := &testbench.Outcome{Options: testbench.Options{NodeCount: 2}}
+	out.Meta.NodeOf = func(int) string { return "n0" } // It shows that the options are known.
 	out.Results.Net, out.Results.Workload = &checker.Net{}, &checker.Unparsed{Valid: checker.Invalid}
 	out.Results.Witnesses = []checker.Witness{{Kind: checker.Lost, Value: json.RawMessage("1"), Known: &checker.Event{}}}
 	explained(t, out).claims("isolation", claim.Isolation).states("1", "0.000 s", "2 nodes")
