@@ -36,7 +36,7 @@ var layers = []string{
 	services,
 	"workload/checker workload/history workload/reach workload/report",
 	"workload",
-	"trace",
+	"trace internal/exits internal/runfiles",
 	"testbench actor/node/nodetest internal/model internal/partitions internal/storedrun",
 	"remote simtest",
 	"cli",
