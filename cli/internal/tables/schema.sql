@@ -19,7 +19,7 @@ create table requests (
 create table messages (
   id text,
   t real, received real,  -- received is null if no copy arrived
-  lost text,      -- partition, loss, killed or exited; null unless it was lost
+  lost text,      -- partition, loss, killed or exited; null if not lost
   fault int,      -- the id of the fault that lost it
   late int,       -- 1 for a reply that its client no longer waited for
   src text, dest text,
