@@ -115,8 +115,8 @@ func (c *causeCommand) run(dir string) error {
 func requireFinished(dir string) error {
 	end := ending.Of(dir)
 	if end.IsUnfinished() || end.Kind == ending.CouldNotStart {
-		check := program.Command([]string{"check", dir})
-		return fmt.Errorf("%s %s: specify a run that has finished and failed; for this one, run: %s", dir, end.Clause(), check)
+		const remedy = "specify a run that has finished and failed; for this one, run: "
+		return errors.New(dir + " " + end.Clause() + ": " + remedy + program.Command([]string{"check", dir}))
 	}
 	return nil
 }

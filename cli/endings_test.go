@@ -12,6 +12,7 @@ import (
 
 	"eddy/internal/storedrun"
 	"eddy/internal/test/eddytest"
+	"eddy/testbench/engine/maelstrom"
 	"eddy/testbench/stored"
 )
 
@@ -110,8 +111,9 @@ func TestEveryCommandSaysTheSameAboutEachEnding(t *testing.T) {
 		later := time.Now().Add(time.Hour)
 		must(t, os.Chtimes(filepath.Join(dir, "jepsen.log"), later, later))
 	}
+	const manifest = `{"workload":"echo","engine":"Maelstrom","nodes":1,"concurrency":"1n","interrupted":true}`
 	startedByEddy := runOfFiles(map[string]string{
-		stored.RunFile:                   `{"workload":"echo","engine":"Maelstrom","nodes":1,"concurrency":"1n","interrupted":true}`,
+		stored.RunFile:                   manifest,
 		"node-logs/n0.log":               "started\n",
 		"store/current/jepsen.log":       loggedOperations,
 		"store/current/node-logs/n0.log": "started\n",
@@ -199,6 +201,39 @@ func TestEveryCommandSaysTheSameAboutEachEnding(t *testing.T) {
 	}
 }
 
+func TestEngineHoldsTheLockOnlyWhileItRuns(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("Windows has no flock")
+	}
+
+	// The script stands in for a node and for Maelstrom. Its output becomes part of the error.
+	store := t.TempDir()
+	script := filepath.Join(t.TempDir(), "list-files")
+	must(t, os.WriteFile(script, []byte("#!/bin/sh\nls '"+store+"/latest/' >&2\nexit 1\n"), 0o755))
+	t.Setenv(maelstrom.Variable, script)
+
+	for _, engine := range []string{"builtin", "maelstrom"} {
+		args := []string{"test", "echo", "--engine", engine, "--bin", script, "--node-count", "1", "--store", store}
+		expectOutput(t, args, 2, "running.lock")
+		if exists(filepath.Join(store, "latest", "running.lock")) {
+			t.Errorf("%s has left its lock", engine)
+		}
+	}
+}
+
+func TestSummaryOfARunWithoutOperationsHasNoRate(t *testing.T) {
+	t.Parallel()
+	const read = `{"src":"n0","dest":"seq-kv","body":{"type":"read","key":1,"msg_id":1}}`
+	if runtime.GOOS == "windows" {
+		t.Skip("the node is a shell script")
+	}
+
+	script := filepath.Join(t.TempDir(), "node")
+	must(t, os.WriteFile(script, []byte("#!/bin/sh\nread init\necho '"+read+"'\nread reply\nexit 1\n"), 0o755))
+	dir := builtinRun("--bin", script)(t)
+	expectOutput(t, []string{"trace", dir}, 0, "Messages between nodes: 2, and no operations")
+}
+
 func TestTraceQuotesTheLastLinesOfANodeThatCouldNotStart(t *testing.T) {
 	t.Parallel()
 	dir := runOfFiles(map[string]string{
@@ -247,7 +282,7 @@ func TestComparisonSeesTheFaultsOfMaelstrom(t *testing.T) {
 func TestCauseOfARunThatDoesNotReproduceHasTheVerdictOfCheck(t *testing.T) {
 	t.Parallel()
 	store := t.TempDir()
-	args := strings.Fields("sim broadcast --seed 1 --time-limit 10 --rate 30 --node-count 3 --availability total --quiet")
+	args := strings.Fields("sim broadcast --seed 1 --time-limit 10 --rate 30 --node-count 3 --availability total")
 	expectOutput(t, append(args, "--actions", "1s pause n0; 8s resume n0", "--store", store), 1)
 
 	dir := filepath.Join(store, "latest")

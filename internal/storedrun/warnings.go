@@ -100,7 +100,8 @@ func (m *maelstromsResults) warnings(rule Rule, h history.History) (all []string
 			if rule == ListedVerdict {
 				effect = "Eddy's checker can only show that the run is invalid."
 			}
-			remedy = strings.TrimSpace(cmp.Or(remedy, emptyPollRemedy(t, h)) + " The verdict of Maelstrom's checker is unknown.")
+			remedy = cmp.Or(remedy, emptyPollRemedy(t, h))
+			remedy = strings.TrimSpace(remedy + " The verdict of Maelstrom's checker is unknown.")
 		case "stats", "availability":
 			effect = "Eddy's checker has taken its place."
 		case "perf":
@@ -127,10 +128,12 @@ func emptyPollRemedy(t jepsenstore.Thrown, h history.History) string {
 		}
 
 		var steps [][2]json.RawMessage
-		var messages map[string][]json.RawMessage
-		if json.Unmarshal(h[i].Value, &steps) != nil || len(steps) == 0 || json.Unmarshal(steps[0][1], &messages) != nil {
+		if json.Unmarshal(h[i].Value, &steps) != nil || len(steps) == 0 {
 			continue
 		}
+
+		var messages map[string][]json.RawMessage
+		_ = json.Unmarshal(steps[0][1], &messages) // A malformed poll names no key.
 		for key, list := range messages {
 			polled[key] += len(list)
 		}

@@ -163,7 +163,8 @@ func (s *Summary) trafficTables(p *timeline.Printer) {
 	p.Table(rows)
 	rows = [][]string{{"link", "messages", "an op", "lost", "retries"}}
 	for _, l := range s.Links[:min(len(s.Links), standOut)] {
-		rows = append(rows, []string{l.Src + " -> " + l.Dest, grouped(l.Messages), s.perOpCell(l.PerOp), count(l.Lost), count(l.Retries)})
+		rows = append(rows, []string{l.Src + " -> " + l.Dest, grouped(l.Messages), s.perOpCell(l.PerOp),
+			count(l.Lost), count(l.Retries)})
 	}
 	p.Table(rows)
 	if len(s.Slowest) > 0 && s.Slowest[0].Took > 0 && s.Slowest[0].delayedBy() == nil {
