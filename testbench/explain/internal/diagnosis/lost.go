@@ -31,7 +31,8 @@ func (d *diagnosis) isolation() []claim.Claim {
 	}
 
 	subject := "The nodes"
-	if d.out.Meta.NodeOf != nil { // Otherwise, the options of the run are unknown.
+	isCountKnown := d.out.Meta.NodeOf != nil || d.out.Options.NodeCount > 0 // A stored run may have no options.
+	if isCountKnown {
 		subject = fmt.Sprintf("The %d nodes", len(nodes))
 	}
 	text := d.failure + " " + subject + " never sent each other a message, and used no store." + d.separateDisks()
