@@ -48,6 +48,8 @@ func TestTheCommandOfEachRowGivesItsMetrics(t *testing.T) {
 				t.Fatalf("the exit status is %d:\n%s", status, report)
 			}
 
+			eddytest.ExpectNone(t, report, `jitter=|pauses=|same-world=|stalls=`) // These have their usual values.
+
 			var file struct{ Rows []benchRow }
 			decodeOutput(t, run, "cat rows.json", &file)
 			if len(file.Rows) != c.rows {
@@ -156,15 +158,63 @@ func TestBenchSaysWhoseFlagItVaries(t *testing.T) {
 	eddytest.ExpectMatches(t, eddytest.Output(t, bench+"--vary topology=star,mesh"),
 		note, `Use topology=star for the nodes\.`, `rank topology .* \(nodes\) `)
 	eddytest.ExpectMatches(t, eddytest.Output(t, bench+"--vary-test topology=line,total -- --topology given"),
-		`topology=line for the test\.`, `the nodes have [^,]*topology=given`, `rank topology .* \(test\) `)
+		`best with the test's topology=line\.`, `the nodes have [^,]*topology=given`, `rank topology .* \(test\) `)
 
 	for args, want := range map[string]string{
+		"g-set --vary-test interval=1s,2s":    `this flag is the nodes', not the test's; use --vary interval=1s,2s`,
 		"lin-kv --vary latency=5,50":          `Varying the nodes' --latency\. To vary the test's, use --vary-test\.`,
 		"broadcast --vary-test topology=star": `Varying the test's --topology\. To vary the nodes', use --vary\.`,
 	} {
 		_, failure, _ := eddytest.Run(t, strings.Fields("bench "+args)...)
 		eddytest.ExpectMatches(t, failure, want)
 	}
+}
+
+const shortBench = "bench broadcast --seeds 2 --quiet --time-limit 3 "
+
+func TestTheSettingsOfARowIncludeOverridesAndTestFlags(t *testing.T) {
+	t.Parallel()
+	report := eddytest.Output(t, shortBench+"--actor **:mailbox=2 --latency 5 --latency-dist exponential "+
+		"--vary interval=1s,2s -- --mailbox 100")
+	eddytest.ExpectMatches(t, report, `topology=star \*\*:mailbox=2, and the test has .* latency=5 latency-dist=exponential\.`)
+	eddytest.ExpectNone(t, report, `mailbox=100`)
+
+	file := eddytest.Output(t, shortBench+"--vary gossip/link/*:mailbox=1,64 --p-loss 0.01 --csv - -- --strategy flood")
+	eddytest.ExpectMatches(t, file, `grid gossip/link/\*:mailbox=1,`, `grid gossip/link/\*:mailbox=64,`, `p-loss=0\.01,`)
+	eddytest.ExpectNone(t, file, `mailbox=256`)
+}
+
+func TestAHeadlineBeginsWithAMissedTarget(t *testing.T) {
+	t.Parallel()
+	testscale.CheckOnly(t) // It takes seconds.
+	bench := func(args ...string) string {
+		report, _, _ := eddytest.Run(t, append(strings.Fields("bench --challenge 3d --seeds 2 --quiet"), args...)...)
+		return report
+	}
+
+	report := bench("--config", "--strategy flood", "--config", "--strategy flood --topology mesh")
+	eddytest.ExpectMatches(t, report, `No configuration meets all targets\. With .* mesh, the cluster misses messages-per-op < 30`)
+	eddytest.ExpectNone(t, report, `Use `)
+
+	eddytest.ExpectMatches(t, bench("--config", "--strategy flood", "--config", "--strategy batch --interval 2s"),
+		`With --strategy flood, the cluster misses median .* and messages-per-op < 30 with`)
+}
+
+func TestARowIsNotNamedAfterAnOverriddenFlag(t *testing.T) {
+	t.Parallel()
+	report := eddytest.Output(t, shortBench+"--rate 100 --config --interval=1s --config --interval=2s "+
+		"--vary interval=100ms,200ms")
+	eddytest.ExpectMatches(t, report, `\(default\) 100ms `, `\(default\) 200ms `, `interval=100ms`)
+	eddytest.ExpectNone(t, report, `interval=[12]s`)
+}
+
+func TestAHeadlineSaysWhichSettingsAreTheTests(t *testing.T) {
+	t.Parallel()
+	const bench = "bench broadcast --seeds 4 --quiet --time-limit 3 --rate 100 "
+	eddytest.ExpectMatches(t, eddytest.Output(t, bench+"--vary-test latency=50,100 --vary interval=100ms,480ms"),
+		`interval=480ms under the test's latency=\d+`)
+	eddytest.ExpectMatches(t, eddytest.Output(t, bench+"--vary topology=grid,line --vary-test topology=tree4,total"),
+		`topology=line under the test's topology=total`)
 }
 
 func TestBenchPutsADoubtInTheHeadlineAndInEveryFile(t *testing.T) {
@@ -203,9 +253,18 @@ func TestAShortRecoveryIsNamedAndRanksNoRow(t *testing.T) {
 	eddytest.ExpectMatches(t, report, `Caution: `+hint+`\. The rows are not ranked`)
 	eddytest.ExpectNone(t, report, `Use interval|rank `)
 
-	report = output("bench" + counter + "--seeds 2 --quiet --vary-test recovery=1s,4s")
-	eddytest.ExpectMatches(t, report, `recovery=1s: 2 of 2 invalid: wrong sums; `+hint)
-	eddytest.ExpectNone(t, report, `Caution|recovery=4s: `)
+	for _, args := range []string{"--vary-test recovery=1s,4s", "--vary-test recovery=1s,1100ms", "--vary interval=1s,20s"} {
+		report = output("bench" + counter + "--seeds 2 --quiet " + args)
+		eddytest.ExpectMatches(t, report, `Caution: --recovery \w+ is too short: .* The rows are not ranked`)
+		eddytest.ExpectNone(t, report, `(?s)converge.*converge|Use interval|best with`)
+	}
+	eddytest.ExpectMatches(t, output("bench"+counter+"--seeds 2 --quiet --vary interval=1s,20s --json -"),
+		`"doubt": ?"--recovery 10s is too short`)
+
+	// A challenge fixes the recovery, so a row that needs more has failed.
+	report = output("bench --challenge 4 --seeds 2 --quiet --vary interval=1s,60s -- --strategy crdt")
+	eddytest.ExpectMatches(t, report, `Use interval=1s`, `but the challenge waits only 10s`)
+	eddytest.ExpectNone(t, report, `Caution|Use --recovery`)
 
 	eddytest.ExpectMatches(t, output("sim"+counter+"--no-store --recovery 1s"), `INVALID.* warning: `+hint)
 }

@@ -140,6 +140,9 @@ func PlaceAxes(services Services, workloads workload.Workloads, of *testbench.Op
 		case !a.OfTest && strategy.Set.Lookup(a.Flag) != nil:
 		case ofTest:
 			a.OfTest = true
+		case a.OfTest && strategy.Set.Lookup(a.Flag) != nil:
+			return nil, fmt.Errorf("--vary-test %s: this flag is the nodes', not the test's; use --vary %[1]s=%s",
+				a.Flag, strings.Join(a.Values, ","))
 		case a.OfTest:
 			hint := ""
 			if near := suggest.Nearest(a.Flag, FlagNames(Without(test, notVaried))); near != "" {

@@ -57,6 +57,8 @@ type Set struct {
 	Axes      []sweep.Axis
 	Capacity  *Capacity // if it is not nil, each run is a search for the highest rate
 
+	IsChallenge bool // the test is a challenge, which fixes the recovery
+
 	// Combine returns the node flags of a configuration, given those that its axes set. If it is nil, the axes' flags
 	// are appended to NodeArgs.
 	Combine func(ofAxes []string) []string

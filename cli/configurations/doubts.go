@@ -49,24 +49,24 @@ func (r *Runs) noteFailures(row int, v *many.Verdict) {
 	r.doubts.failures = fmt.Sprintf("actors failed in the run with %s, which can distort its results. %s", run, details)
 }
 
-// noteShortRecovery explains a run that may have failed only because its final reads came too soon. If the command
-// has shortened the recovery of all rows, that puts the benchmark in doubt. Otherwise the row is at fault.
+// noteShortRecovery explains a run that may have failed only because its final reads came too soon. That puts the
+// benchmark in doubt, unless the recovery is a challenge's: a row that needs more has failed the challenge.
 func (r *Runs) noteShortRecovery(c *Configuration, v *many.Verdict) {
 	needed := c.Setup.RecoveryNeeded
 	if needed == 0 || v.Trouble != "" || v.Failure+v.Finding == "" {
 		return
 	}
 
-	clause := command.RecoveryClause(c.Options.Recovery, needed)
+	recovery := c.Options.Recovery
+	isFixed := r.Of.IsChallenge && recovery == testbench.Defaults(r.Of.Program.Workloads).Recovery
+	cause := fmt.Sprintf("; the nodes can take %v to converge, but the challenge waits only %v", needed, recovery)
 	switch {
-	case r.Of.Options.Recovery < testbench.Defaults(r.Of.Program.Workloads).Recovery:
-		if needed > r.doubts.recoveryNeeded {
-			r.doubts.recoveryNeeded = needed
-			r.doubts.recovery = clause
-		}
-	case v.Failure != "":
-		v.Failure += "; " + clause
-	default:
-		v.Finding += "; " + clause
+	case isFixed && v.Failure != "":
+		v.Failure += cause
+	case isFixed:
+		v.Finding += cause
+	case needed > r.doubts.recoveryNeeded:
+		r.doubts.recoveryNeeded = needed
+		r.doubts.recovery = command.RecoveryClause(recovery, needed)
 	}
 }

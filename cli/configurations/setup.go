@@ -1,17 +1,26 @@
 package configurations
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
+	"strings"
+
+	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/flagargs"
 	"eddy/cli/program"
+	"eddy/internal/actorkit/overrides"
+	"eddy/internal/actorkit/stalls"
+	"eddy/internal/machine"
 	"eddy/internal/setting"
 	"eddy/internal/text/redact"
 	"eddy/testbench"
 	"eddy/testbench/engine"
+	"eddy/testbench/goroutines"
+	"eddy/testbench/many/sweep"
 )
 
 // This file derives the description of a configuration from the options and arguments with which it runs.
@@ -23,6 +32,7 @@ func (s *Set) setupOf(c *Configuration) setting.Setup {
 		setup.Values = flagargs.Values(c.NodeArgs)
 	}
 
+	setup.Values = withOverrides(setup.Values, c)
 	setup.Values = slices.DeleteFunc(append(setup.Values, s.valuesOfTest(c.Options)...), isCredential)
 	if s.Capacity == nil { // A search has no single run.
 		setup.Command = s.commandOf(c, isOwn)
@@ -35,7 +45,64 @@ func isCredential(v setting.Value) bool {
 	return redact.Args([]string{arg})[0] != arg
 }
 
-// valuesOfTest returns the main conditions of the test, and the test's flags that have the name of an axis.
+// withOverrides adds a setting such as gossip/link/*:mailbox for each option of --actor, in the order in which they
+// apply. It removes the settings that an option replaces, and the defaults that no longer hold for all actors.
+func withOverrides(values []setting.Value, c *Configuration) []setting.Value {
+	var texts []string
+	for _, f := range flagargs.Split(c.NodeArgs) {
+		if f.Name == "actor" {
+			texts = append(texts, strings.Split(flagargs.Values(f.Args)[0].Text, overrides.Separator)...)
+		}
+	}
+
+	all, err := overrides.ParseAll(append(texts, c.Options.Overrides...))
+	if err != nil { // A user's program may have an --actor with another syntax.
+		all, _ = overrides.ParseAll(c.Options.Overrides)
+	} else {
+		values = slices.DeleteFunc(values, func(v setting.Value) bool { return v.Name == "actor" })
+	}
+
+	for _, o := range all {
+		options := strings.Split(o.Text[strings.LastIndexByte(o.Text, ':')+1:], ",")
+		for i, key := range o.Keys {
+			name := o.Pattern + ":" + key
+			values = slices.DeleteFunc(values, func(v setting.Value) bool {
+				isOfAllActors := v.Name == key && (key == "mailbox" || key == "overflow")
+				isReplaced := isOfAllActors && (v.Minor || o.Pattern == overrides.Everything)
+				return isReplaced || v.Name == name || covers(name, v.Name)
+			})
+
+			_, text, _ := strings.Cut(strings.TrimSpace(options[i]), "=")
+			values = append(values, setting.Value{Name: name, Text: cmp.Or(text, "true")})
+		}
+	}
+	return values
+}
+
+// notConditions lists the test's flags that only select what is checked or logged, or that are reported elsewhere.
+var notConditions = []string{
+	"actor", "bin", "seed", "strict", "strict-actors", "no-actor-checks", "store-max",
+	"log-stderr", "log-net-send", "log-net-recv",
+}
+
+// isUsual reports whether a flag of the test has the value that a benchmark gives it by default.
+func (s *Set) isUsual(f *pflag.Flag) bool {
+	text := f.Value.String()
+	switch {
+	case f.Name == "same-world":
+		return text == "true"
+	case f.Name == "jitter" && !s.Processes && s.Capacity == nil:
+		return text == machine.Format(machine.Jitter)
+	case f.Name == "stalls":
+		return text == "" || text == stalls.Off
+	case f.Name == "pauses":
+		return text == "" || text == goroutines.PausesNever
+	}
+	return text == f.DefValue
+}
+
+// valuesOfTest returns the main conditions of the test, those that have the name of an axis, and those that do not have
+// their usual values.
 func (s *Set) valuesOfTest(o testbench.Options) (values []setting.Value) {
 	declared := testbench.Defaults(s.Program.Workloads)
 	flags := cmdline.NewFlagSet("test")
@@ -43,11 +110,13 @@ func (s *Set) valuesOfTest(o testbench.Options) (values []setting.Value) {
 	declared = o // The flags point into declared, so they take on the values of o.
 
 	names := []string{"node-count", "rate", "time-limit", "latency", "nemesis"}
-	for _, a := range s.Axes {
-		if !slices.Contains(names, a.Flag) && a.Flag != "bin" && flags.Lookup(a.Flag) != nil {
-			names = append(names, a.Flag)
+	flags.VisitAll(func(f *pflag.Flag) {
+		isVaried := slices.ContainsFunc(s.Axes, func(a sweep.Axis) bool { return a.Flag == f.Name })
+		isUnusual := !s.isUsual(f) && !slices.Contains(notConditions, f.Name)
+		if (isUnusual || isVaried && f.Name != "bin" && f.Name != "actor") && !slices.Contains(names, f.Name) {
+			names = append(names, f.Name)
 		}
-	}
+	})
 
 	unused := o.Ineffective()
 	if s.Capacity != nil {

@@ -375,6 +375,7 @@ func (c *Command) settle(flags *pflag.FlagSet, args, given []string) (err error)
 	}
 	c.all = configurations.Set{Program: c.program, NodeArgs: nodeArgs, Processes: c.task.Processes, Capacity: c.capacity}
 	c.all.Combine = c.combineWithChallenge(given)
+	c.all.IsChallenge = c.task.Challenge != ""
 	c.all.Maelstrom = c.engine == engine.NameMaelstrom
 	if c.capacity != nil {
 		c.trial.Goal = sweep.Goal{Objective: sweep.PerSecond, Chosen: true}

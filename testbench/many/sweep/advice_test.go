@@ -127,8 +127,8 @@ func underConditions() Sweep {
 }
 
 func TestEachConditionGetsItsOwnRecommendation(t *testing.T) {
-	if text := underConditions().Headline(); !strings.HasPrefix(text, "rate=10: No difference that matters between mailbox=1 and mailbox=16 (") ||
-		!strings.HasSuffix(text, "); use either.\nrate=900: Use mailbox=16 (rejected messages: 0 against 9).") {
+	if text := underConditions().Headline(); !strings.HasPrefix(text, "The test's rate=10: No difference that matters between mailbox=1 and mailbox=16 (") ||
+		!strings.HasSuffix(text, "); use either.\nThe test's rate=900: Use mailbox=16 (rejected messages: 0 against 9).") {
 		t.Error(text)
 	}
 }

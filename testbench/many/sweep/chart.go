@@ -98,6 +98,11 @@ type drawing struct {
 }
 
 func (s Sweep) drawing(targets Targets) *drawing {
+	s.Rows = slices.Clone(s.Rows)
+	for i := range s.Rows {
+		s.Rows[i].Values = s.effective(&s.Rows[i]).Values
+	}
+
 	d := &drawing{ranking: s.rank(), targets: targets, position: make(map[int]struct{ x, series int }), winner: -1}
 	axis, curves := d.chooseAxis(), s.hasCurves()
 	for _, i := range s.made() {

@@ -181,7 +181,19 @@ func TestEveryKindOfRecommendationNamesTheRunsThatMissedATarget(t *testing.T) {
 	s = underConditions()
 	s.Goal.Shown = []Bound{{Figure: MedianMs, Limit: 1}, {Figure: MaxMs, Limit: 1}}
 	for line := range strings.Lines(s.Headline()) {
-		expectText(t, line, "runs missed median < 1ms and ", "runs missed max < 1ms.")
+		expectText(t, line, ": No configuration meets all targets. ", "misses median < 1ms with ", "and max < 1ms with ")
+	}
+}
+
+func TestAMissedTargetPrecedesTheRecommendationOfALooserGoal(t *testing.T) {
+	s := Sweep{Axes: []Axis{{Flag: "interval"}}, Rows: []Row{
+		withMaxima("1s", 2, 300, 301, 299), withMaxima("2s", 1, 900, 901, 899),
+	}}
+	s.Goal = Goal{Chosen: true, Shown: []Bound{{Figure: MaxMs, Limit: 600}}}
+
+	const want = "With interval=2s, the cluster misses max < 600ms with 900 ms. Use interval=2s. "
+	if got := s.Headline(); !strings.HasPrefix(got, want) {
+		t.Errorf(" got %s\nwant %s…", got, want)
 	}
 }
 

@@ -285,7 +285,7 @@ func (s Sweep) revisionTables(both [][2]*Row, metrics []revision) (tables [][]co
 	for a, axis := range s.Axes {
 		c := column{heading: axis.Flag, left: true, wraps: true}
 		for _, rows := range both {
-			c.cells = append(c.cells, rows[1].Values[a])
+			c.cells = append(c.cells, s.effective(rows[1]).Values[a])
 		}
 		columns = append(columns, c)
 	}

@@ -35,7 +35,7 @@
 //
 // Bench, eddy top and the summary of a trace name a shard that is much busier than the others. They compare handler
 // time, or the number of messages if handlers are quick. Bench and the summary add up a shard's load over the whole
-// run, so they miss a busy key that moves between shards.
+// run, so they miss a busy key that moves between shards. Bench names the shard only for the best row that has one.
 //
 // # Ranks
 //

@@ -286,6 +286,19 @@ func (g Goal) missed(r *Row) Bound {
 	return slices.MaxFunc(g.Bounds, func(a, b Bound) int { return cmp.Compare(a.beyond(r), b.beyond(r)) })
 }
 
+// missedOnAverage returns the bounds that the means of a row miss, including those that are only shown.
+func (g Goal) missedOnAverage(r *Row) []Bound {
+	return slices.DeleteFunc(g.allBounds(), func(b Bound) bool {
+		isUnknown := r.estimate(b.Figure).N == 0 && !slices.Contains(g.Bounds, b)
+		return isUnknown || b.beyond(r) == 0
+	})
+}
+
+// isMetBy reports whether the means of a row meet the bounds of a chosen goal, or else all targets of the challenge.
+func (g Goal) isMetBy(r *Row) bool {
+	return g.beyond(r) == 0 && (g.Chosen || len(g.missedOnAverage(r)) == 0)
+}
+
 // surely returns 1 if the row's mean meets the bound with confidence, -1 if it misses the bound with
 // confidence, and 0 if the result is not significant.
 func (b Bound) surely(r *Row) int {

@@ -46,11 +46,12 @@ func (r *ranking) summary() (text string, all said) {
 		if len(order) < 2 {
 			continue
 		}
-		w := writer{ranking: r, rows: order, first: order[0], names: r.namesIn(order), brief: len(r.groups) > 1}
+		names := r.namesIn(order)
+		w := writer{ranking: r, rows: names.withoutRepeats(order), first: order[0], names: names, brief: len(r.groups) > 1}
 		sentences := slices.DeleteFunc(w.sentences(), func(text string) bool { return text == "" })
 		line := sentences[0]
 		if w.brief {
-			line = r.conditions(w.first) + ": " + line
+			line = w.groupName() + ": " + line
 			sentences = sentences[:1]
 		}
 		for _, next := range sentences[1:] { // The table and its notes have whatever does not fit.
@@ -86,6 +87,17 @@ type writer struct {
 	said
 }
 
+// groupName returns the conditions that the rows of the group share.
+func (w *writer) groupName() string {
+	names := rowNames{of: w.Sweep}
+	for a, axis := range w.Axes {
+		if axis.isCondition() {
+			names.differ = append(names.differ, a)
+		}
+	}
+	return asSubject(names.owned(w.first))
+}
+
 // sentences returns the verdict, which is always shown, followed by remarks, the most important one first.
 func (w *writer) sentences() []string {
 	isSetting := func(a int) bool { return !w.Axes[a].ofServiceTime() }
@@ -100,12 +112,30 @@ func (w *writer) sentences() []string {
 	case !w.Goal.Chosen && len(w.names.differ) > 0 && !slices.ContainsFunc(w.names.differ, isSetting):
 		return []string{"There is no setting to recommend: service-time only sets how slow the simulated actors are.",
 			fmt.Sprintf("To find a mailbox size for each time, add --vary '%s:mailbox=1,256'.", cmp.Or(w.names.pattern, "**"))}
-	case !slices.ContainsFunc(w.rows, func(i int) bool { return w.ties(i, w.first) && w.Goal.beyond(&w.Rows[i]) == 0 }):
-		_, bounds, _ := strings.Cut(w.Goal.String(), ", ")
-		if w.Rows[w.rows[len(w.rows)-1]].flaws() > 0 {
-			return []string{"No correct configuration meets " + bounds + ".", w.missed(w.first)}
-		}
-		return []string{"No configuration meets " + bounds + ".", w.missed(w.first)}
+	case !slices.ContainsFunc(w.rows, func(i int) bool { return w.ties(i, w.first) && w.Goal.isMetBy(&w.Rows[i]) }):
+		return []string{joined(w.noneMeets(), w.missed(w.first))}
+	}
+
+	all := w.recommendation(tied, behind)
+	all[0] = joined(w.missed(w.first), all[0]) // A goal may have replaced a target with a looser bound.
+	return all
+}
+
+// noneMeets returns the verdict if no correct row meets the goal.
+func (w *writer) noneMeets() string {
+	_, bounds, _ := strings.Cut(w.Goal.String(), ", ")
+	if !w.Goal.Chosen && len(w.Goal.Shown) > 0 {
+		bounds = "all targets"
+	}
+	if w.Rows[w.rows[len(w.rows)-1]].flaws() > 0 {
+		return "No correct configuration meets " + bounds + "."
+	}
+	return "No configuration meets " + bounds + "."
+}
+
+// recommendation is like sentences if one of the best rows meets the goal.
+func (w *writer) recommendation(tied, behind []int) []string {
+	switch {
 	case w.idle[w.first] && len(behind) == 0 && !w.brief:
 		all := w.noEffect()
 		all[0] = joined(w.missedRuns(tied), all[0]) // The verdict comes last, because it may introduce a command.
@@ -142,7 +172,7 @@ func (w *writer) rivalName(row int) string {
 }
 
 func (w *writer) nameBy(names rowNames, row int) string {
-	if name := report.OneLine(names.keyed(row)); name != "" && len(name) <= headlineName {
+	if name := report.OneLine(names.owned(row)); name != "" && len(name) <= headlineName {
 		return name
 	}
 	return fmt.Sprint("row ", slices.Index(w.order, row)+1)
@@ -188,16 +218,20 @@ func (w *writer) tie(tied, behind []int) []string {
 	if behind = slices.DeleteFunc(behind, isOpen); len(behind) > 0 && !w.brief {
 		verdict = joined(w.beats(behind), w.against(behind[0]), verdict)
 	}
-	return []string{verdict, w.missed(w.first), w.shortfall(), remedy, w.losses(), w.hint()}
+	return []string{verdict, w.shortfall(), remedy, w.losses(), w.hint()}
 }
 
 // beats says that the first row is ahead of some others.
 func (w *writer) beats(behind []int) string {
-	text := w.name(w.first) + " beats " + w.others(behind) + "."
-	if strings.HasPrefix(text, "the default ") || strings.HasPrefix(text, "row ") {
-		text = capitalized(text)
+	return asSubject(w.name(w.first)) + " beats " + w.others(behind) + "."
+}
+
+// asSubject capitalizes the name of a row, unless it begins with a flag.
+func asSubject(name string) string {
+	if strings.HasPrefix(name, "the ") || strings.HasPrefix(name, "row ") {
+		return capitalized(name)
 	}
-	return text
+	return name
 }
 
 // noDifference returns the verdict on the rows that tie for the first place.
@@ -292,10 +326,8 @@ func (w *writer) fact(c comparison) string {
 // missed returns a sentence about the bounds that a row misses, or "" if there are none.
 func (w *writer) missed(row int) string {
 	var all []string
-	for _, b := range w.Goal.Bounds {
-		if b.beyond(&w.Rows[row]) > 0 {
-			all = append(all, fmt.Sprintf("%s with %s", b, w.quote(row, b.Figure)))
-		}
+	for _, b := range w.Goal.missedOnAverage(&w.Rows[row]) {
+		all = append(all, fmt.Sprintf("%s with %s", b, w.quote(row, b.Figure)))
 	}
 	if all == nil {
 		return ""
@@ -305,7 +337,10 @@ func (w *writer) missed(row int) string {
 
 // missedRuns returns a reservation if any run of the best rows missed a bound. It counts the runs of the first such row.
 func (w *writer) missedRuns(best []int) string {
-	rows := slices.DeleteFunc(slices.Clone(best), func(i int) bool { return w.Goal.misses(&w.Rows[i]) == nil })
+	rows := slices.DeleteFunc(slices.Clone(best), func(i int) bool {
+		isSaid := i == w.first && len(w.Goal.missedOnAverage(&w.Rows[i])) > 0
+		return isSaid || w.Goal.misses(&w.Rows[i]) == nil
+	})
 	if len(rows) == 0 {
 		return ""
 	}

@@ -30,17 +30,17 @@ const defaultName = "(default)"
 
 // rowNames names rows by the flags in which they differ, so that a sentence need not repeat what they have in common.
 type rowNames struct {
-	rows    []Row
-	axes    []Axis
+	of      Sweep
 	differ  []int  // indices of the axes whose values differ
 	pattern string // the actor pattern that these axes share, if any
 }
 
 func (s Sweep) namesIn(rows []int) rowNames {
-	n := rowNames{rows: s.Rows, axes: s.Axes}
+	n := rowNames{of: s}
 	var patterns []string
 	for a, axis := range s.Axes {
-		if slices.ContainsFunc(rows, func(i int) bool { return s.Rows[i].Values[a] != s.Rows[rows[0]].Values[a] }) {
+		differs := func(i int) bool { return s.value(&s.Rows[i], a) != s.value(&s.Rows[rows[0]], a) }
+		if slices.ContainsFunc(rows, differs) {
 			n.differ = append(n.differ, a)
 			patterns = append(patterns, axis.Flag[:max(0, strings.LastIndexByte(axis.Flag, ':'))])
 		}
@@ -51,29 +51,68 @@ func (s Sweep) namesIn(rows []int) rowNames {
 	return n
 }
 
-// keyed returns a name such as "mailbox=16".
+// keyed returns a name such as "mailbox=16", for a note below the table, whose headings name the owners. Only if the
+// nodes and the test have axes of the same name, it is like [rowNames.owned].
 func (n rowNames) keyed(row int) string {
+	for _, a := range n.differ {
+		axis := n.of.Axes[a]
+		if axis.OfTest && slices.ContainsFunc(n.of.Axes, func(b Axis) bool { return b.Flag == axis.Flag && !b.OfTest }) {
+			return n.owned(row)
+		}
+	}
+	return n.flags(row, func(Axis) bool { return true })
+}
+
+// owned returns a name such as "interval=1s under the test's latency=50", for a headline.
+func (n rowNames) owned(row int) string {
+	ofNodes := n.flags(row, func(a Axis) bool { return !a.belongsToTest() })
+	ofTest := n.flags(row, Axis.belongsToTest)
+	switch {
+	case ofTest == "":
+		return ofNodes
+	case ofNodes == "":
+		return "the test's " + ofTest
+	}
+	return ofNodes + " under the test's " + ofTest
+}
+
+// flags returns a row's values on the axes that differ and for which keep returns true.
+func (n rowNames) flags(row int, keep func(Axis) bool) string {
 	var differing Sweep
 	var r Row
 	for _, a := range n.differ {
-		axis := n.axes[a]
-		name := strings.TrimPrefix(axis.Flag, n.pattern+":")
-		isNamesake := func(other Axis) bool { return other.Flag == axis.Flag && !other.OfTest }
-		if axis.OfTest && slices.ContainsFunc(n.axes, isNamesake) {
-			name = "test's " + name
+		if axis := n.of.Axes[a]; keep(axis) {
+			differing.Axes = append(differing.Axes, Axis{Flag: strings.TrimPrefix(axis.Flag, n.pattern+":")})
+			r.Values = append(r.Values, n.of.value(&n.of.Rows[row], a))
 		}
-		differing.Axes = append(differing.Axes, Axis{Flag: name})
-		r.Values = append(r.Values, n.rows[row].value(a, axis))
 	}
 	return strings.Replace(differing.label(&r), defaultName, "the default", 1)
 }
 
-// full returns a name such as "mailbox=16 for gossip/link/*". It also names the owner of a single flag that could be
-// the nodes' or the test's.
+// withoutRepeats omits the rows that have the name of an earlier one, because the flags in which they differ were
+// overridden. If that leaves nothing to compare, it returns all rows.
+func (n rowNames) withoutRepeats(rows []int) (kept []int) {
+	isTaken := make(map[string]bool)
+	for _, i := range rows {
+		name := n.owned(i)
+		if !isTaken[name] {
+			kept = append(kept, i)
+		}
+		isTaken[name] = true
+	}
+
+	if len(kept) < 2 {
+		return rows
+	}
+	return kept
+}
+
+// full is like owned, but returns a name such as "mailbox=16 for gossip/link/*". It also says that a single flag is the
+// nodes', if it could be the test's.
 func (n rowNames) full(row int) string {
-	switch name := n.keyed(row); {
-	case name != "" && len(n.differ) == 1 && n.rows[row].hasNamesake(n.axes[n.differ[0]]):
-		return name + " for the " + owners[n.axes[n.differ[0]].OfTest]
+	switch name := n.owned(row); {
+	case name != "" && len(n.differ) == 1 && n.of.Rows[row].hasNamesake(n.of.Axes[n.differ[0]]):
+		return name + " for the nodes"
 	case n.pattern == "" || name == "":
 		return name
 	case n.pattern == overrides.Everything:

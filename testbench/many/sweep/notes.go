@@ -20,6 +20,7 @@ type note struct {
 	whole bool
 	// These fields mark the kinds of note that a headline may include.
 	ofMisses, ofMargin bool
+	ofShards           bool // only the best row that has such a note shows it
 }
 
 // mistakes returns notes about a row's invalid runs and about its runs with findings.
@@ -56,7 +57,7 @@ func (s Sweep) notesOn(r *Row) []note {
 		notes = append(notes, note{text: "narrow " + narrow.List(latencies), whole: true, ofMargin: true})
 	}
 	if text := r.imbalance(); text != "" {
-		notes = append(notes, note{text: text, whole: true})
+		notes = append(notes, note{text: text, whole: true, ofShards: true})
 	}
 	if run := r.limiting(); run != nil {
 		notes = append(notes, note{text: "limited by " + run.Limit})
@@ -140,12 +141,17 @@ func (r *ranking) notes(width int) (lines []string) {
 	}
 
 	names := r.namesIn(r.order)
+	firstUneven := slices.IndexFunc(r.order, func(i int) bool { return r.Rows[i].imbalance() != "" })
 	for n, i := range r.order {
 		name := cmp.Or(names.keyed(i), r.label(&r.Rows[i]))
 		if width <= tableWidth && utf8.RuneCountInString(name) > nameWidthMax {
 			name = fmt.Sprint("row ", n+1)
 		}
 		for _, note := range r.newNotes(i, headline) {
+			if note.ofShards && n != firstUneven {
+				continue
+			}
+
 			common := note.line(allRows, width)
 			isShared := len(r.order) > 1 && rowsWith[common] == len(r.order)
 			if !isShared {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/actorkit/overrides"
 	"eddy/internal/setting"
 	"eddy/workload/report"
 )
@@ -15,25 +16,64 @@ import (
 
 // value returns the value with which a row ran on an axis. That is the given one, unless another flag has overridden it
 // or the strategy has its own.
-func (r *Row) value(a int, axis Axis) string {
-	v, isKnown := r.Setup.Lookup(axis.Flag, axis.OfTest)
+func (s Sweep) value(r *Row, a int) string {
+	axis := s.Axes[a]
+	v, isKnown := r.Setup.Lookup(axis.Flag, false)
+	if !isKnown && (axis.Flag == keyMailbox || axis.Flag == keyOverflow) {
+		v, isKnown = r.Setup.Lookup(overrides.Everything+":"+axis.Flag, false)
+	}
+
 	if !isKnown || axis.OfTest || canonical(v.Text) == canonical(r.Values[a]) {
-		return r.Values[a]
+		return s.effective(r).Values[a]
 	}
 	return v.Text
 }
 
+// effective returns a row whose configuration omits the flags that a later axis overrides. It has only values.
+func (s Sweep) effective(r *Row) *Row {
+	values := slices.Clone(r.Values)
+	at := slices.IndexFunc(s.Axes, func(a Axis) bool { return a.Flag == Configurations })
+	if at < 0 {
+		return &Row{Values: values}
+	}
+
+	flags := strings.Split(" "+values[at], " --") // The first element precedes the first flag.
+	for a := at + 1; a < len(s.Axes); a++ {
+		if s.Axes[a].OfTest || values[a] == NotApplicable || s.Axes[a].Flag == "actor" { // --actor accumulates.
+			continue
+		}
+		flags = slices.DeleteFunc(flags, func(flag string) bool {
+			return flag[:strings.IndexAny(flag+" ", "= ")] == s.Axes[a].Flag
+		})
+	}
+	values[at] = cmp.Or(strings.TrimSpace(strings.Join(flags, " --")), defaultName)
+	return &Row{Values: values}
+}
+
 // states reports whether the name of a row includes a setting of the nodes.
 func (s Sweep) states(r *Row, name string) bool {
+	colon := strings.LastIndexByte(name, ':')
+	setsIt := func(word string) bool {
+		options, isOverride := strings.CutPrefix(strings.TrimPrefix(word, "--actor="), name[:colon+1])
+		if colon > 0 {
+			return isOverride && strings.Contains(options, name[colon+1:])
+		}
+		return word == "--"+name || strings.HasPrefix(word, "--"+name+"=")
+	}
+
 	for a, axis := range s.Axes {
-		isFlag := func(word string) bool { return word == "--"+name || strings.HasPrefix(word, "--"+name+"=") }
-		inConfiguration := axis.Flag == Configurations && slices.ContainsFunc(strings.Fields(r.Values[a]), isFlag)
-		if inConfiguration || axis.Flag == name && !axis.OfTest {
+		hasFlags := axis.Flag == Configurations || axis.Flag == "actor"
+		inFlags := hasFlags && slices.ContainsFunc(strings.Fields(r.Values[a]), setsIt)
+		if inFlags || axis.Flag == name && !axis.belongsToTest() {
 			return true
 		}
 	}
 	return false
 }
+
+// belongsToTest reports whether the axis is a setting of the test. The programs and the options of their actors are the
+// nodes', although flags of the test select them.
+func (a Axis) belongsToTest() bool { return a.OfTest && a.Flag != "bin" && a.key() == a.Flag }
 
 // isShared reports whether all rows ran with a value.
 func (s Sweep) isShared(v setting.Value) bool {
@@ -96,7 +136,8 @@ func (s Sweep) shared() string {
 
 	var ofNodes, ofTest []setting.Value
 	for _, v := range s.Rows[made[0]].Setup.Values {
-		hasColumn := slices.ContainsFunc(s.Axes, func(a Axis) bool { return a.Flag == v.Name && a.OfTest == v.OfTest })
+		isColumn := func(a Axis) bool { return a.Flag == v.Name && a.belongsToTest() == v.OfTest }
+		hasColumn := slices.ContainsFunc(s.Axes, isColumn)
 		switch {
 		case v.Minor || hasColumn || !s.isShared(v):
 		case v.OfTest:
@@ -127,10 +168,10 @@ func (s Sweep) shared() string {
 // owners names the owner of a setting, by [Axis.OfTest].
 var owners = map[bool]string{false: "nodes", true: "test"}
 
-// hasNamesake reports whether the row has a setting with the name of the axis, but with the other owner.
+// hasNamesake reports whether the axis is a setting of the nodes, and the row's test has one of the same name.
 func (r *Row) hasNamesake(axis Axis) bool {
-	_, has := r.Setup.Lookup(axis.Flag, !axis.OfTest)
-	return has
+	_, has := r.Setup.Lookup(axis.Flag, true)
+	return has && !axis.OfTest
 }
 
 // addAxis appends the column for an axis. Its heading says whose setting it is: an actor's, the nodes' or the test's.
@@ -146,7 +187,7 @@ func (s Sweep) addAxis(t *table, a int) {
 	case isOwnerKnown && !isProgram:
 		heading += "\n(" + owners[axis.OfTest] + ")"
 	}
-	t.add(column{heading: heading, left: true, wraps: true}, func(i int) string { return s.Rows[i].value(a, axis) })
+	t.add(column{heading: heading, left: true, wraps: true}, func(i int) string { return s.value(&s.Rows[i], a) })
 }
 
 // addSettings appends a column for each of the named settings of the nodes.
@@ -247,7 +288,8 @@ func (s Sweep) descriptions() []string {
 	major, _ := s.implied()
 	for _, i := range s.made() {
 		if words := s.unstated(&s.Rows[i], major); words != "" {
-			lines = append(lines, report.OneLine("With "+s.label(&s.Rows[i])+", the nodes have "+words+"."))
+			name := s.label(s.effective(&s.Rows[i]))
+			lines = append(lines, report.OneLine("With "+name+", the nodes have "+words+"."))
 		}
 	}
 	return slices.DeleteFunc(lines, func(line string) bool { return line == "" })
