@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/checkcmd"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
 	"eddy/testbench/stored"
@@ -22,7 +23,7 @@ func TestCheckFindsTheHistoryAndTheWorkloadOfADirectory(t *testing.T) {
 	if err := os.MkdirAll(run, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := (&checkCommand{program: eddy}).toCheck([]string{run}); err == nil || !strings.Contains(err.Error(), "no history in this directory: expected history.jsonl, history.edn or history.txt") {
+	if _, err := checkcmd.Open(eddy, []string{run}); err == nil || !strings.Contains(err.Error(), "no history in this directory: expected history.jsonl, history.edn or history.txt") {
 		t.Errorf("an empty directory: %v", err)
 	}
 	file := filepath.Join(run, "history.edn")
@@ -48,7 +49,7 @@ func TestCheckFindsTheHistoryAndTheWorkloadOfADirectory(t *testing.T) {
 		{[]string{t.TempDir()}, "", "", "is not the name of a workload"},
 		{[]string{"nowhere"}, "", "", "there is no run or history nowhere"},
 	} {
-		opened, err := (&checkCommand{program: eddy}).toCheck(c.args)
+		opened, err := checkcmd.Open(eddy, c.args)
 		if c.no != "" {
 			if err == nil || !strings.Contains(err.Error(), c.no) {
 				t.Errorf("check %q: %v; want %s", c.args, err, c.no)
@@ -70,12 +71,12 @@ func TestCheckFindsTheHistoryAndTheWorkloadOfADirectory(t *testing.T) {
 // checked returns the outcome of eddy check with the given arguments.
 func checked(t *testing.T, args ...string) testbench.Outcome {
 	t.Helper()
-	run, err := (&checkCommand{program: eddy}).toCheck(args)
+	run, err := checkcmd.Open(eddy, args)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer run.Close()
-	return checkStored(run)
+	return checkcmd.Judge(run)
 }
 
 func TestWhatIsTakenForGrantedIsSaid(t *testing.T) {
@@ -95,7 +96,7 @@ var workloadOfFile = map[string]string{"maelstrom.edn": "broadcast", "no-times.e
 func TestBinaryHistoriesAreRefusedWithTheRemedy(t *testing.T) {
 	t.Parallel()
 	dir := "../docs/examples/histories/echo/20261130T100000.000Z"
-	if _, err := (&checkCommand{program: eddy}).toCheck([]string{dir}); err == nil || !strings.Contains(err.Error(), "Jepsen's binary format, which eddy cannot read: expected history.edn or history.txt") {
+	if _, err := checkcmd.Open(eddy, []string{dir}); err == nil || !strings.Contains(err.Error(), "Jepsen's binary format, which eddy cannot read: expected history.edn or history.txt") {
 		t.Errorf("the directory: %v", err)
 	}
 	if err := checked(t, "echo", dir+"/test.jepsen").Err; err == nil || !strings.Contains(err.Error(), "Jepsen's binary format") {
@@ -156,7 +157,7 @@ func TestRunIsJudgedAgainAsItWas(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(other, stored.RunFile), []byte(wrong), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := (&checkCommand{program: eddy}).toCheck([]string{other}); err == nil || !strings.Contains(err.Error(), "read ") {
+		if _, err := checkcmd.Open(eddy, []string{other}); err == nil || !strings.Contains(err.Error(), "read ") {
 			t.Errorf("%s: %v", wrong, err)
 		}
 	}

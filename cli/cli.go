@@ -1,9 +1,9 @@
 // Package cli provides the eddy command as a library. Call [Main] with one or more [Service] values to build a program
 // that offers eddy's subcommands for those services. [Run] does the same without exiting.
 //
-// The package contains the subcommands, their flags and their help texts; bench, serve and the searches over seeds have
-// packages of their own in internal. It connects the services, whose protocols are implemented in their own packages, to
-// the test bench.
+// The package only dispatches. It has the table of the subcommands, and their help pages in the directory help. The
+// subcommands themselves are in the packages below internal. They connect the services, whose protocols are implemented
+// in their own packages, to the test bench.
 package cli
 
 import (
@@ -12,7 +12,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -21,10 +20,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
-	"eddy/cli/internal/bench"
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/flagstate"
-	"eddy/cli/internal/searches"
+	"eddy/cli/internal/maelstromcmd"
+	"eddy/cli/internal/reproduce"
 	"eddy/cli/internal/serve"
 	"eddy/cli/internal/stdin"
 	"eddy/cli/program"
@@ -41,7 +40,9 @@ type Service = service.Service
 
 // Main runs the command line of a program that offers the given services, and exits with the status that [Run] returns.
 // Eddy's own services are in package [eddy/cli/builtin].
-func Main(services ...Service) { os.Exit(Run(calledAs(os.Args[0], os.Args[1:]), services...)) }
+func Main(services ...Service) {
+	os.Exit(Run(maelstromcmd.CalledAs(os.Args[0], os.Args[1:]), services...))
+}
 
 // Run executes one command line and returns the exit status: 0 for success or a valid run, 1 for an invalid run, and 2
 // if the command could not run. A program with one service, no arguments and messages on stdin serves them.
@@ -53,11 +54,11 @@ func Run(args []string, services ...Service) int {
 	if p != nil {
 		defer p.Loader.Close()
 	}
-	if err == nil && (len(args) == 0 || args[0] != maelstromName) {
+	if err == nil && (len(args) == 0 || args[0] != maelstromcmd.Name) {
 		err = cmdline.CheckDashes(args)
 	}
 	if err == nil {
-		err = suggestBin(commandLine{p, args}.execute(), args)
+		err = reproduce.SuggestBin(commandLine{p, args}.execute(), args)
 	}
 	return exitStatus(err)
 }
@@ -128,7 +129,7 @@ func unknownCommand(root *cobra.Command, args []string) error {
 			names = append(names, c.Name())
 		}
 	}
-	return fmt.Errorf("unknown command %q%s", name, adviceFor(root, name, names))
+	return fmt.Errorf("unknown command %q%s", name, pages.AdviceFor(root, name, names))
 }
 
 // unknownFlag improves the error for an unknown flag. The flag may be misspelled, or belong to the simulator, or it
@@ -151,7 +152,7 @@ func (l commandLine) unknownFlag(cmd *cobra.Command, err error) error {
 		return fmt.Errorf("--%s is a flag of the nodes, not of %s: put it after --, as in %s %s -- --%[1]s", name, cmd.Name(), cmd.CommandPath(), workload)
 	}
 	for _, other := range l.subcommands() {
-		if cmd.Name() == "test" && other.name == "sim" && other.cobra().Flags().Lookup(name) != nil {
+		if cmd.Name() == "test" && other.name == "sim" && other.cobra(l.program).Flags().Lookup(name) != nil {
 			return fmt.Errorf("%w; it is a flag of %s sim", err, cmd.Root().Name())
 		}
 	}
@@ -177,67 +178,19 @@ func (l *commandLine) serveByDefault() (input io.Reader, err error) {
 	return input, nil
 }
 
-// subcommand describes one of eddy's subcommands. The help lists it under the heading group; a subcommand with an empty
-// group is not listed under any of these headings.
-type subcommand struct {
-	group, name string
-	cobra       func() *cobra.Command // builds the command and declares its flags
-}
-
-// The headings under which the help lists the subcommands.
-const (
-	groupRun        = "Run a cluster:"
-	groupInspect    = "Inspect its actors:"
-	groupBench      = "Benchmark configurations:"
-	groupWrite      = "Write a node:"
-	groupOthers     = "Other commands:"
-	groupDevelopers = "Tools for Eddy's own developers:"
-)
-
-func (l commandLine) subcommands() []subcommand {
-	p := l.program
-	all := []subcommand{
-		{groupRun, "test", (&testCommand{program: p}).cobra},
-		{groupRun, "sim", (&simCommand{program: p}).cobra},
-		{groupRun, "glomers", (&glomersCommand{program: p}).cobra},
-		{groupInspect, "trace", (&traceCommand{program: p}).cobra},
-		{groupInspect, "top", (&topCommand{}).cobra},
-		{groupInspect, "replay", (&replayCommand{}).cobra},
-		{groupBench, "bench", func() *cobra.Command { return described("bench", bench.New(p).Cobra()) }},
-		{groupWrite, "new", (&newCommand{}).cobra},
-		{groupWrite, "serve", func() *cobra.Command { return described("serve", serve.Command(p, servedBy(l.args))) }},
-		{groupOthers, "play", (&playCommand{program: p}).cobra},
-		{groupOthers, maelstromName, (&maelstromCommand{program: p}).cobra},
-		{groupOthers, "cause", (&causeCommand{program: p}).cobra},
-		{groupOthers, "runs", (&runsCommand{program: p}).cobra},
-		{groupOthers, "check", (&checkCommand{program: p}).cobra},
-		{groupOthers, "journal", (&journalCommand{program: p}).cobra},
-		{groupOthers, "call", callCommand},
-		{groupOthers, "worker", (&workerCommand{program: p}).cobra},
-		{groupDevelopers, "hunt", func() *cobra.Command { return described("hunt", searches.HuntCommand(p)) }},
-		{groupDevelopers, "mutate", func() *cobra.Command { return described("mutate", searches.MutateCommand(p)) }},
-		{"", "version", versionCommand},
-		{"", program.RunWASIName, runWASICommand},
-	}
-	return slices.DeleteFunc(all, func(c subcommand) bool {
-		// A node must start quickly, so serve does not call offersNew, which reads the templates.
-		return c.name == "new" && servedBy(l.args) == "" && !offersNew(p)
-	})
-}
-
 // rootCommand builds the root command. If the arguments begin with the name of a subcommand, only that subcommand is
 // added; otherwise all of them are.
 func (l commandLine) rootCommand() *cobra.Command {
-	root := described("eddy", &cobra.Command{Version: cmdline.Version(), SilenceUsage: true, SilenceErrors: true})
+	root := pages.Describe("eddy", &cobra.Command{Version: cmdline.Version(), SilenceUsage: true, SilenceErrors: true})
 	root.Use = filepath.Base(program.Name())
 	root.SetFlagErrorFunc(l.unknownFlag)
 	all := l.subcommands()
-	help := &helper{program: l.program, commands: all}
+	printer := helpPrinter(l.program, all)
 	for _, c := range all {
 		if len(l.args) > 0 && c.name == l.args[0] {
-			root.AddCommand(c.cobra())
+			root.AddCommand(c.cobra(l.program))
 			root.CompletionOptions.DisableDefaultCmd = true
-			help.install(root)
+			printer.Install(root)
 			return root
 		}
 	}
@@ -245,21 +198,10 @@ func (l commandLine) rootCommand() *cobra.Command {
 		if c.group != "" && !root.ContainsGroup(c.group) {
 			root.AddGroup(&cobra.Group{ID: c.group, Title: c.group})
 		}
-		cmd := c.cobra()
+		cmd := c.cobra(l.program)
 		cmd.GroupID = c.group
 		root.AddCommand(cmd)
 	}
-	help.install(root)
+	printer.Install(root)
 	return root
-}
-
-func versionCommand() *cobra.Command {
-	return &cobra.Command{
-		Use:   "version",
-		Short: "Print the version of eddy and of Go",
-		Args:  cobra.NoArgs,
-		Run: func(*cobra.Command, []string) {
-			fmt.Printf("%s %s, %s\n", filepath.Base(program.Name()), cmdline.Version(), runtime.Version())
-		},
-	}
 }

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"io"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -87,7 +86,7 @@ func TestRunsAreRepeatedUpToTheFirstThatFails(t *testing.T) {
 	t.Parallel()
 	for failing, want := range map[int]int{9: 3, 1: 2, 0: 1} {
 		made := 0
-		err := repeated(io.Discard, 3, func(i int) error {
+		err := command.Repeated(io.Discard, 3, func(i int) error {
 			made++
 			if i == failing {
 				return command.ExitStatus(1)
@@ -192,27 +191,6 @@ func TestSpacesInAListOfNamesChangeNothing(t *testing.T) {
 		if got := strings.Join(o.Nemesis, "|"); err != nil || got != want {
 			t.Errorf("--nemesis %q is %q, %v", given, got, err)
 		}
-	}
-}
-
-func TestAFlagOfAFaultThatARunLacksIsAWarningOfItsReport(t *testing.T) {
-	t.Parallel()
-	own := simCommand{program: eddy}
-	cmd := own.cobra()
-	if err := cmd.ParseFlags([]string{"--loss-rate", "0.1", "--trace", "full", "--no-store"}); err != nil {
-		t.Fatal(err)
-	}
-	own.options.Workload = "broadcast"
-	unused := own.unused(cmd.Flags())
-	if len(unused) != 2 || !strings.Contains(unused[0], "--nemesis loss") || !strings.Contains(unused[1], "--no-store") {
-		t.Errorf("%q", unused)
-	}
-	s, err := eddy.NewSimulation(own.options, nil, report.Meta{Warnings: unused})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if out := s.Run(); !slices.Equal(out.Meta.Warnings[:len(unused)], unused) {
-		t.Errorf("the report warns of %q", out.Meta.Warnings)
 	}
 }
 

@@ -55,44 +55,6 @@ func TestVerdictOutlivesAnOutputThatCannotBeWritten(t *testing.T) {
 	}
 }
 
-func TestGlomersTakesAProgramForEachWorkload(t *testing.T) {
-	t.Parallel()
-	own := glomersCommand{program: eddy, bins: []string{"broadcast=./b", "kafka=python3 'my k.py' -x"}}
-	if err := own.placeBins(); err != nil {
-		t.Fatal(err)
-	}
-	chosen, err := own.chosen()
-	if err != nil || len(chosen) != 8 || strings.Join(own.programOf(chosen[7]), "|") != "python3|my k.py|-x" {
-		t.Errorf("%d challenges, %q, %v", len(chosen), own.programs, err)
-	}
-	path := filepath.Join(t.TempDir(), "it's my node")
-	if err := os.Mkdir(path, 0o700); err != nil {
-		t.Fatal(err)
-	}
-	own = glomersCommand{program: eddy, bins: []string{"./all", "broadcast=./b", "3b=" + path}}
-	if err := own.placeBins(); err != nil {
-		t.Fatal(err)
-	}
-	for i, want := range []string{"./all", "./all", "./b", path, "./b"} {
-		if got := own.programOf(eddy.Challenges[i]); len(got) != 1 || got[0] != want {
-			t.Errorf("challenge %s runs %q, want %s", eddy.Challenges[i].Number, got, want)
-		}
-	}
-	for _, c := range []struct{ bin, want string }{
-		{"kafak=./k", `there is no workload "kafak"; did you mean kafka?`},
-		{"3f=./k", `there is no challenge "3f"; choose one of 1, 2, 3a,`},
-		{"kafka=", "expected the path of a program"},
-		{"kafka='x", "--bin kafka='x: "},
-	} {
-		if err := (&glomersCommand{program: eddy, bins: []string{c.bin}}).placeBins(); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("--bin %s: %v", c.bin, err)
-		}
-	}
-	if err := (&glomersCommand{program: eddy, bins: []string{"kafka=./k"}, args: []string{"-v"}}).placeBins(); err == nil || !strings.Contains(err.Error(), "put a single workload's arguments into --bin") {
-		t.Errorf("error %v", err)
-	}
-}
-
 func TestARunWithoutAStoreLeavesNoFiles(t *testing.T) {
 	// Not parallel, because its nodes run in real time.
 	dir := t.TempDir()

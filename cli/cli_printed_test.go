@@ -87,3 +87,14 @@ func TestASweepOfProgramsThatNeverAnswerInitShrinksNothing(t *testing.T) {
 		t.Errorf("exit status %d:\n%s", status, report)
 	}
 }
+
+func TestCommandOfAFailedRowOfProcessesRunsAsPrinted(t *testing.T) {
+	t.Parallel()
+	run := eddytest.Shell(t)
+	table, status := run(`'my tools/eddy' glomers --engine builtin --quiet --bin "1=sh -c 'echo no luck >&2; exit 3'"`)
+	eddytest.ExpectMatches(t, table, `could not run cause: node n0 exited with exit status 3 before replying to init.* no luck.* files: store/echo/`)
+	report, again := run(commandIn(t, table, "test echo"))
+	if status != 2 || again != 2 || !strings.Contains(report, "COULD NOT RUN: node n0 exited with exit status 3") {
+		t.Errorf("status %d, then %d:\n%s", status, again, report)
+	}
+}

@@ -14,6 +14,7 @@ import (
 	"eddy/cli/builtin"
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/help"
 	"eddy/cli/service"
 	"eddy/testbench"
 	"eddy/workload"
@@ -144,7 +145,7 @@ func TestNodesGetTheWholePathOfTheirData(t *testing.T) {
 func TestExamplesInTheHelpNameTheProgram(t *testing.T) {
 	t.Parallel()
 	for _, c := range (commandLine{program: eddy}).rootCommand().Commands() {
-		for line := range strings.Lines(suited(eddy, c.Long, "node")) {
+		for line := range strings.Lines(help.Suited(eddy, c.Long, "node")) {
 			if strings.HasPrefix(line, "  eddy ") || strings.Contains(line, " ./eddy ") {
 				t.Errorf("%s: %s", c.Name(), line)
 			}

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/cli/internal/rundir"
 	"eddy/internal/storedrun"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench/engine/maelstrom"
@@ -215,7 +216,7 @@ func TestEngineHoldsTheLockOnlyWhileItRuns(t *testing.T) {
 	for _, engine := range []string{"builtin", "maelstrom"} {
 		args := []string{"test", "echo", "--engine", engine, "--bin", script, "--node-count", "1", "--store", store}
 		expectOutput(t, args, 2, "running.lock")
-		if exists(filepath.Join(store, "latest", "running.lock")) {
+		if rundir.Exists(filepath.Join(store, "latest", "running.lock")) {
 			t.Errorf("%s has left its lock", engine)
 		}
 	}

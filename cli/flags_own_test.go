@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/playcmd"
 	"eddy/cli/program"
 	"eddy/cli/workers"
 	"eddy/internal/test/eddytest"
@@ -267,10 +268,10 @@ func lookAt(at time.Duration, nodeArgs ...string) play.Request {
 
 // The test is not parallel, because another command in this process would clear the record of the flag.
 func TestPausedRunOfThePageReportsAFlagThatCannotBeReset(t *testing.T) {
-	b := (&playCommand{program: programWithFlag(t, declareGrowing)}).bench(opened{})
+	b := playcmd.Bench(programWithFlag(t, declareGrowing), playcmd.Opened{})
 	defer b.Close()
-	asking[play.NodeView](t, b, lookAt(time.Second))
-	asking[play.NodeView](t, b, lookAt(time.Second, "--interval=2s"))
+	eddytest.Ask[play.NodeView](t, b, lookAt(time.Second))
+	eddytest.Ask[play.NodeView](t, b, lookAt(time.Second, "--interval=2s"))
 
 	request, _ := json.Marshal(lookAt(2 * time.Second))
 	eddytest.ExpectMatches(t, string(b.Answer(request)), `^{"error":"--interval keeps its value`)
@@ -279,11 +280,11 @@ func TestPausedRunOfThePageReportsAFlagThatCannotBeReset(t *testing.T) {
 func TestPausedRunOfThePageKeepsItsFlagsDuringOtherRuns(t *testing.T) {
 	t.Parallel()
 	answers := func(p *program.Program) (all []string) {
-		b := (&playCommand{program: p}).bench(opened{})
+		b := playcmd.Bench(p, playcmd.Opened{})
 		defer b.Close()
 		for _, at := range []time.Duration{time.Second, 3 * time.Second} {
 			for _, args := range [][]string{{"--interval=100ms"}, nil} {
-				all = append(all, fmt.Sprint(asking[play.NodeView](t, b, lookAt(at, args...)).Actors))
+				all = append(all, fmt.Sprint(eddytest.Ask[play.NodeView](t, b, lookAt(at, args...)).Actors))
 			}
 		}
 		return all

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"eddy/cli/builtin"
+	"eddy/cli/internal/maelstromcmd"
 	"eddy/cli/program"
 	"eddy/cli/service"
 	"eddy/cli/testdata/ownnode/services"
@@ -29,7 +30,7 @@ func TestMain(m *testing.M) {
 	switch name := filepath.Base(os.Args[0]); {
 	case os.Getenv(projectVariable) != "":
 		Main(project(os.Getenv(projectVariable)))
-	case eddytest.IsCommand(), name == maelstromName:
+	case eddytest.IsCommand(), name == maelstromcmd.Name:
 		Main(builtin.Services()...)
 	case name == "echo-only":
 		Main(builtin.Echo())
@@ -76,4 +77,9 @@ func runProject(t *testing.T, name string, args ...string) (stdout string, statu
 	command.Env = append(os.Environ(), projectVariable+"="+name)
 	stdout, _, status = eddytest.Finish(t, command)
 	return stdout, status
+}
+
+func decoded[T any](t *testing.T, text string) T {
+	t.Helper()
+	return eddytest.Decoded[T](t, text)
 }

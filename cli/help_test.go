@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/builtin"
+	"eddy/cli/internal/help"
 	"eddy/cli/program"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
@@ -48,7 +49,7 @@ func TestHelpFitsATerminalOf80Columns(t *testing.T) {
 		}
 	}
 	look("", commandLine{program: eddy}.rootCommand())
-	for _, topic := range helpTopics {
+	for _, topic := range help.Topics {
 		check("help " + topic)
 	}
 	if lines < 500 {
@@ -58,7 +59,7 @@ func TestHelpFitsATerminalOf80Columns(t *testing.T) {
 
 func TestOverviewDescribesGlomersAmongTheMainCommands(t *testing.T) {
 	t.Parallel()
-	main, _, _ := strings.Cut(printedBy(t, eddy, "--help"), groupOthers)
+	main, _, _ := strings.Cut(printedBy(t, eddy, "--help"), help.GroupOthers)
 	eddytest.ExpectMatches(t, main, `glomers Test a solution of Gossip Glomers`)
 }
 
@@ -82,22 +83,13 @@ func TestHelpOfATestListsTheWorkloads(t *testing.T) {
 	}
 }
 
-func TestReflowLeavesExamplesAlone(t *testing.T) {
-	t.Parallel()
-	word := strings.Repeat("x", 40)
-	got := reflowed(word + "\n" + word + " y\n\n  " + word + " " + word + "\nz")
-	if want := word + "\n" + word + " y\n\n  " + word + " " + word + "\nz"; got != want {
-		t.Errorf("%q", got)
-	}
-}
-
 func TestHelpOfAServiceBeginsWithItsStrategy(t *testing.T) {
 	t.Parallel()
 	cmd, _, err := commandLine{program: eddy}.rootCommand().Find([]string{"serve", "unique-ids"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	help := flagHelp(cmd.LocalFlags())
+	help := pages.FlagHelp(cmd.LocalFlags())
 	at := func(text string) int { return strings.Index(help, text) }
 	if order := []int{at("Strategy:"), at("--strategy"), at("Cluster over NATS"), at("--id"), at("--log-level")}; order[0] < 0 || !slices.IsSorted(order) {
 		t.Errorf("%v in %s", order, help)
@@ -129,7 +121,7 @@ func TestFirstLevelOfHelpFitsIn60Lines(t *testing.T) {
 		if help != printedBy(t, eddy, name+" -h") || help != printedBy(t, eddy, "help "+name) {
 			t.Errorf("%s: -h, --help and the help command differ", name)
 		}
-		for _, flag := range readHelpPage(name).flags {
+		for _, flag := range pages.Read(name).Flags {
 			if !strings.Contains(help, "      --"+flag+" ") {
 				t.Errorf("%s: the page names --%s, which the help does not list", name, flag)
 			}
@@ -201,10 +193,10 @@ func TestOverviewHasExamplesThatSuitTheProgram(t *testing.T) {
 
 func TestTopicsListTheirFlags(t *testing.T) {
 	t.Parallel()
-	for _, name := range helpTopics {
-		help := printedBy(t, eddy, "help "+name)
-		for _, flag := range withFaultFlags(readTopic(name).flags) {
-			if !strings.Contains(help, "      --"+flag+" ") {
+	for _, name := range help.Topics {
+		text := printedBy(t, eddy, "help "+name)
+		for _, flag := range help.WithFaultFlags(pages.Topic(name).Flags) {
+			if !strings.Contains(text, "      --"+flag+" ") {
 				t.Errorf("%s: --%s is missing", name, flag)
 			}
 		}
@@ -214,7 +206,7 @@ func TestTopicsListTheirFlags(t *testing.T) {
 	}
 	options := testbench.Defaults(nil)
 	for _, f := range options.Faults.All() {
-		if !strings.Contains(readTopic("faults").text, "\n  "+f.Name+" ") {
+		if !strings.Contains(pages.Topic("faults").Text, "\n  "+f.Name+" ") {
 			t.Errorf("the topic faults does not describe %s", f.Name)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/maelstromcmd"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench/engine/sim"
@@ -25,7 +26,7 @@ import (
 func maelstromProgram(t *testing.T, workload string) (program, node string) {
 	t.Helper()
 	eddy := eddytest.Executable(t)
-	program, node = filepath.Join(filepath.Dir(eddy), maelstromName), filepath.Join(filepath.Dir(eddy), "node")
+	program, node = filepath.Join(filepath.Dir(eddy), maelstromcmd.Name), filepath.Join(filepath.Dir(eddy), "node")
 	script := "#!/bin/sh\nexec '" + eddy + "' serve " + workload + "\n"
 	if err := errors.Join(os.Symlink(eddy, program), os.WriteFile(node, []byte(script), 0o755)); err != nil {
 		t.Fatal(err)

@@ -5,60 +5,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"eddy/internal/test/eddytest"
-	"eddy/internal/test/testscale"
 )
-
-// liveRuns cover every service, with faults, with and without journals, and with mailboxes that overflow.
-var liveRuns = []string{
-	"broadcast --nemesis partition,kill,pause --rate 100 -- --strategy paced --data data",
-	"kafka --nemesis partition,kill --rate 200 --concurrency 4n --trace full -- --mailbox 1 --overflow drop-oldest --data data",
-	"lin-kv --nemesis partition,kill,pause --concurrency 2n -- --data data",
-	"broadcast --nemesis pause --rate 500 --concurrency 4n -- --strategy flood --mailbox 1",
-	"g-counter --nemesis partition -- --strategy seq-kv",
-	"pn-counter --nemesis partition,kill -- --data data",
-	"txn-rw-register --nemesis partition,kill",
-	"txn-list-append --nemesis pause",
-	"lock --nemesis kill --concurrency 2n -- --data data",
-	"unique-ids --nemesis kill",
-	"g-set --nemesis partition",
-	"echo --nemesis pause",
-}
-
-func TestLiveRunsReplayIdentically(t *testing.T) {
-	// Not parallel, because its nodes run in real time.
-	for _, flags := range testscale.Cases(liveRuns, 1) {
-		t.Run(flags, func(t *testing.T) {
-			t.Parallel()
-			run := eddytest.Shell(t)
-			workload, rest, _ := strings.Cut(flags, " ")
-			// The verdict does not matter: a run that fails must replay too.
-			ran, _ := run(fmt.Sprintf("'my tools/eddy' test %s --engine builtin --node-count 3 --rate 50 --time-limit 2 --recovery 500ms "+
-				"--nemesis-interval 0.5 --latency 5 --quiet %s", workload, rest))
-			text, status := run("'my tools/eddy' replay --json")
-			if status != 0 {
-				t.Fatalf("status %d:\n%s\n%s", status, text, ran)
-			}
-			lines := 0
-			for _, r := range decoded[[]nodeReplay](t, text) {
-				if lines += r.Lines; !r.Identical || r.Ended != "" {
-					t.Errorf("%+v", r)
-				}
-			}
-			if states, _ := run("'my tools/eddy' trace --state n0,n1,n2"); strings.Contains(states, "other values") {
-				t.Errorf("two replays gave different states:\n%s", states)
-			}
-			if lines == 0 {
-				t.Errorf("no output was compared:\n%s", text)
-			}
-		})
-	}
-}
 
 func TestAServedNodeObeysTheTraceVariableUnlessItHasTheFlag(t *testing.T) {
 	t.Parallel()
@@ -110,30 +62,6 @@ END`, 0, "broadcast_ok")
 		t.Fatal(err)
 	}
 	expect("replay DIR", 2, "the recording is damaged: the block at byte")
-}
-
-func TestStatesOfASimulatedRun(t *testing.T) {
-	t.Parallel()
-	dir := eddytest.TracedRun(t, "broadcast", "--strategy batch")
-	early := decoded[nodeStates](t, eddytest.Output(t, "trace --json --state n0 --at 0.5s", dir))
-	late := decoded[nodeStates](t, eddytest.Output(t, "trace --json --state n0 --actor gossip", dir))
-	if len(early.Actors) < 3 || len(late.Actors) != 1 || early.Actors[0].Handled >= late.Actors[0].Handled {
-		t.Errorf("at 0.5 s: %+v\nat the end: %+v", early, late)
-	}
-	// The first message of n1 to another node is handled by the hub, n0.
-	var id string
-	if err := eachLineOf(filepath.Join(dir, "node-logs", "n1.log"), func(line []byte) {
-		if r := decoded[map[string]any](t, string(line)); id == "" && r["event"] == "send" && r["dest"] == "n0" && r["first"] != nil {
-			id = r["id"].(string)
-		}
-	}); err != nil {
-		t.Fatal(err)
-	}
-	around := decoded[nodeStates](t, eddytest.Output(t, "trace --json --state n1 --at "+id, dir))
-	if around.Node != "n0" || around.Handler != "gossip" || len(around.Before) != 1 || around.Actors[0].Handled != around.Before[0].Handled+1 ||
-		slices.Equal(around.Actors[0].Fields, around.Before[0].Fields) {
-		t.Errorf("%s: %+v", id, around)
-	}
 }
 
 func TestTheTraceOfAReplayKeepsTheLimitOfTheRun(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/cli/internal/rundir"
 	"eddy/internal/actorkit/recording"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench/stored"
@@ -89,7 +90,7 @@ func TestReplayRunsNoProgramThatCouldHaveComeWithTheRun(t *testing.T) {
 			}
 		}
 	}
-	if exists(filepath.Join(elsewhere, "ran")) {
+	if rundir.Exists(filepath.Join(elsewhere, "ran")) {
 		t.Error("the script was executed")
 	}
 	name(filepath.Join(latest, "eddy"))

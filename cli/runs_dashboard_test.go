@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/cli/internal/runscmd"
+	"eddy/internal/test/eddytest"
 	"eddy/testbench/show/local"
 	"eddy/testbench/stored"
 )
@@ -26,8 +28,8 @@ func browse(t *testing.T, store string) func(path string, headers ...string) (st
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { l.Close() })
-	c := runsServer{program: eddy, store: store, first: "eddy test echo", scratch: t.TempDir()}
-	s := local.New(l, "", c.pages())
+	c := runscmd.Server{Program: eddy, Store: store, First: "eddy test echo", Scratch: t.TempDir()}
+	s := local.New(l, "", c.Pages())
 	return func(path string, headers ...string) (int, string) {
 		method, body := http.MethodGet, ""
 		if path, body, _ = strings.Cut(path, " "); body != "" {
@@ -83,7 +85,7 @@ func writeRun(t *testing.T, store, run string, files map[string]string) {
 
 func TestThePagesLeadFromTheListToAllOfARun(t *testing.T) {
 	t.Parallel()
-	store := storeOf(t, "broadcast", "echo", "broadcast")
+	store := eddytest.StoreOf(t, "broadcast", "echo", "broadcast")
 	names, err := stored.New(store, eddy.Workloads).Names()
 	if err != nil {
 		t.Fatal(err)
@@ -156,7 +158,7 @@ func TestRunsOfMaelstromAreShownWithTheirCause(t *testing.T) {
 
 func TestRunsWithoutResultsAreShownWithWhatIsKnown(t *testing.T) {
 	t.Parallel()
-	store := storeOf(t, "echo")
+	store := eddytest.StoreOf(t, "echo")
 	writeRun(t, store, "echo/20260101T000000.000Z", map[string]string{"history.jsonl": "{\"index\":0,\"time\":1500000000}\n{\"ind"})
 	writeRun(t, store, "echo/20260102T000000.000Z", map[string]string{stored.RunFile: `{"concurrency":"1n"}`, "node-logs/n1.log": ""})
 	writeRun(t, store, "echo/20260103T000000.000Z", map[string]string{stored.ResultsFile: `{"valid?": tr`})
@@ -193,7 +195,7 @@ func TestAnEmptyStoreSaysHowToFillIt(t *testing.T) {
 
 func TestThePagesOfRunsShowNothingElseAndNobodyElse(t *testing.T) {
 	t.Parallel()
-	store := storeOf(t, "echo")
+	store := eddytest.StoreOf(t, "echo")
 	outside := filepath.Join(t.TempDir(), "secret")
 	writeRun(t, filepath.Dir(outside), "", map[string]string{"secret": "secret"})
 	if err := os.Symlink(outside, filepath.Join(store, "echo", "out.txt")); err != nil {

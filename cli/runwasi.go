@@ -10,7 +10,7 @@ import (
 	"eddy/testbench/engine/guest"
 )
 
-func runWASICommand() *cobra.Command {
+func runWASICommand(*program.Program) *cobra.Command {
 	return &cobra.Command{
 		Use: program.RunWASIName + " <file> [arguments]", Short: "Run a program built for WASI on stdin and stdout", Hidden: true, DisableFlagParsing: true,
 		RunE: func(_ *cobra.Command, args []string) error {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/cli/internal/help"
 	"eddy/internal/test/eddytest"
 )
 
@@ -21,7 +22,7 @@ func TestNodeWithoutArgumentsSaysWhatToAdd(t *testing.T) {
 func TestProgramWithOneServiceServesMessagesWithoutArguments(t *testing.T) {
 	t.Parallel()
 	const init = `{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}` + "\n"
-	for input, want := range map[string]string{init: `"init_ok"`, "\r\n " + init: `"init_ok"`, "\n": groupRun, "": groupRun, "hello\n": groupRun} {
+	for input, want := range map[string]string{init: `"init_ok"`, "\r\n " + init: `"init_ok"`, "\n": help.GroupRun, "": help.GroupRun, "hello\n": help.GroupRun} {
 		node := exec.Command(eddytest.Executable(t))
 		node.Args[0], node.Stdin = "echo-only", strings.NewReader(input)
 		if out, err := node.CombinedOutput(); err != nil || !strings.Contains(string(out), want) {

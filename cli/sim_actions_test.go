@@ -15,24 +15,12 @@ import (
 	"eddy/workload/history"
 )
 
-// byHand returns a short simulation of five nodes with the given scripted actions.
-func byHand(t *testing.T, workload, strategy, actions string) sim.Simulation {
-	t.Helper()
-	o := testbench.Defaults(eddy.Workloads)
-	o.Workload, o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit, o.LatencyMs, o.Seed = workload, 5, "2n", 20, 10*time.Second, 50, 1
-	var err error
-	if o.Actions, err = action.Parse(actions); err != nil {
-		t.Fatal(err)
-	}
-	return eddytest.Simulation(t, o, strategy)
-}
-
 const everyAction = `1s drop 60; 1.1s delay 80 300ms; 2s cut n0,n1 n2,n3,n4; 3s heal n0 n2; 4s heal; 4.5s kill n2,n3; 5s restart n2,n3; 6s pause n1; 7s resume n1; ` +
 	`7s skew n4 -2s; 8s rate 50; 8.5s latency 10; 9.5s end`
 
 func TestActionsMakeTheSameRunAgain(t *testing.T) {
 	t.Parallel()
-	s := byHand(t, "broadcast", "", everyAction+"; 3s ask n4 broadcast 7777")
+	s := eddytest.ByHand(t, "broadcast", "", everyAction+"; 3s ask n4 broadcast 7777")
 	first, second := eddytest.Files(t, s), eddytest.Files(t, s)
 	for name, text := range first {
 		if !bytes.Equal(text, second[name]) {
@@ -50,7 +38,7 @@ func TestWhatActionsBreakIsMendedBeforeTheRunIsJudged(t *testing.T) {
 		{"broadcast", everyAction}, {"broadcast", "2s kill n0; 2s restart n0; 2s kill n0"}, {"broadcast", "2s cut n0 n1,n2,n3,n4; 3s pause n4; 3s skew n1 1h"}, {"kafka", "2s cut n0,n1 n2,n3,n4; 3s pause n2"},
 		{"g-set", "2s cut n0 n1,n2,n3,n4; 5s end"}, {"lin-kv", "5s cut n0,n1 n2,n3,n4; 6s kill n3; 7s pause n4"},
 	} {
-		s := byHand(t, c.workload, "", c.actions)
+		s := eddytest.ByHand(t, c.workload, "", c.actions)
 		s.Options.KillsForget = true
 		if out := s.Run(); out.Err != nil || out.Results.Valid != checker.Valid {
 			t.Errorf("%s with %s: %v, %v %v", c.workload, c.actions, out.Results.Valid, out.Err, out.Results.Problems)
@@ -65,7 +53,7 @@ func TestTheExampleOfEachOperationCanBeAsked(t *testing.T) {
 			if c.Example == "" {
 				continue
 			}
-			s := byHand(t, w.Name, "", "1s ask n0 "+c.F+" "+c.Example+"; 2s end")
+			s := eddytest.ByHand(t, w.Name, "", "1s ask n0 "+c.F+" "+c.Example+"; 2s end")
 			s.Options.NodeCount, s.Options.Recovery = 3, time.Second
 			out := s.Run()
 			if asked := slices.ContainsFunc(out.History, func(op history.Op) bool { return op.F == c.F && string(op.Value) == c.Example }); !asked || out.Err != nil {
@@ -78,10 +66,10 @@ func TestTheExampleOfEachOperationCanBeAsked(t *testing.T) {
 func TestACutLosesWhatIsNotSentAgain(t *testing.T) {
 	t.Parallel()
 	const unacknowledged = "--strategy flood --ack none"
-	if out := byHand(t, "broadcast", unacknowledged, "").Run(); out.Err != nil || out.Results.Valid != checker.Valid {
+	if out := eddytest.ByHand(t, "broadcast", unacknowledged, "").Run(); out.Err != nil || out.Results.Valid != checker.Valid {
 		t.Fatalf("without an action: %v %v", out.Results.Valid, out.Err)
 	}
-	out := byHand(t, "broadcast", unacknowledged, "2s cut n0 n1,n2,n3,n4; 4s heal").Run()
+	out := eddytest.ByHand(t, "broadcast", unacknowledged, "2s cut n0 n1,n2,n3,n4; 4s heal").Run()
 	if sim.Failure(&out) != "values lost" {
 		t.Errorf("it fails as %q", sim.Failure(&out))
 	}
@@ -89,7 +77,7 @@ func TestACutLosesWhatIsNotSentAgain(t *testing.T) {
 
 func TestAActionThatDoesNothingIsTold(t *testing.T) {
 	t.Parallel()
-	out := byHand(t, "broadcast", "", "2s restart n0; 3s resume n1; 4s drop 999999; 5s pause n0; 5s pause n0; 15s kill n0").Run()
+	out := eddytest.ByHand(t, "broadcast", "", "2s restart n0; 3s resume n1; 4s drop 999999; 5s pause n0; 5s pause n0; 15s kill n0").Run()
 	for _, want := range []string{
 		`"15s kill n0" had no effect: the workload had already finished`, `"2s restart n0" had no effect: none of its nodes was down`, `"3s resume n1" had no effect: none of its nodes was paused`,
 		`"4s drop 999999" had no effect: the message was not in flight`, `"5s pause n0" had no effect: none of its nodes was running`,
@@ -109,7 +97,7 @@ func TestAActionThatDoesNothingIsTold(t *testing.T) {
 // neighbours assume that it still has the state of its earlier incarnation.
 func TestAHubThatNoClientComesToGreetsItsNeighbours(t *testing.T) {
 	t.Parallel()
-	s := byHand(t, "g-counter", "--data simulated", "0s kill n0; 0s restart n0; 900ms kill n1; 900ms restart n1; 1.1s kill n0; 1.1s restart n0")
+	s := eddytest.ByHand(t, "g-counter", "--data simulated", "0s kill n0; 0s restart n0; 900ms kill n1; 900ms restart n1; 1.1s kill n0; 1.1s restart n0")
 	o := &s.Options
 	o.Seed, o.IndependentStreams, o.NodeCount, o.Rate, o.TimeLimit, o.LatencyMs, o.LatencyDist = 1000001, true, 4, 10, 1100*time.Millisecond, 10, "exponential"
 	if out := s.Run(); out.Err != nil || out.Results.Valid != checker.Valid {
@@ -119,7 +107,7 @@ func TestAHubThatNoClientComesToGreetsItsNeighbours(t *testing.T) {
 
 func TestAActionAfterTheRunIsWarnedOf(t *testing.T) {
 	t.Parallel()
-	out := byHand(t, "broadcast", "", "9h kill n0").Run()
+	out := eddytest.ByHand(t, "broadcast", "", "9h kill n0").Run()
 	if out.Err != nil || len(out.Run.Ineffective) != 1 || !strings.Contains(out.Run.Ineffective[0], `"9h0m0s kill n0" had no effect: the run had already ended`) {
 		t.Errorf("%v, %q", out.Err, out.Run.Ineffective)
 	}
@@ -129,7 +117,7 @@ func TestActionOnAMessageThatIsNeverSentIsReported(t *testing.T) {
 	t.Parallel()
 	// The hub n0 exchanges messages with every leaf, but the leaves exchange none.
 	const idle = "1s lose n2 n3; 1s late n3 n4 1s; 1s twice n4 n2 30ms; 1s lose n0 n1 100000"
-	out := byHand(t, "broadcast", "", idle+"; 1s lose n0 n1; 1s late n0 n2 1s; 1s twice n3 n0 30ms").Run()
+	out := eddytest.ByHand(t, "broadcast", "", idle+"; 1s lose n0 n1; 1s late n0 n2 1s; 1s twice n3 n0 30ms").Run()
 	if out.Err != nil || len(out.Untested) != 4 {
 		t.Fatalf("%v, %q", out.Err, out.Untested)
 	}
@@ -146,5 +134,26 @@ func TestANodeIsNotCutFromItself(t *testing.T) {
 	o.Workload, o.NodeCount, o.Actions = "broadcast", 3, []action.Action{{Do: action.DoCut, Nodes: []string{"n0", "n1"}, Others: []string{"n1", "n2"}}}
 	if err := o.Validate(); err == nil || !strings.Contains(err.Error(), "n1 is on both sides") {
 		t.Error(err)
+	}
+}
+
+func TestASessionThatStopsOftenMakesTheRunOfOneThatDoesNot(t *testing.T) {
+	t.Parallel()
+	s := eddytest.ByHand(t, "broadcast", "", everyAction)
+	want := s.Run()
+	session, err := sim.Begin(s.Options, s.Config(nil))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer session.Close()
+	for at := time.Duration(0); session.To(at); at += 777 * time.Microsecond {
+		session.Stats(0)
+	}
+	run, err := session.Run()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(run.History) != len(want.History) || run.Net != want.Run.Net || run.Elapsed != want.Run.Elapsed {
+		t.Errorf("%d entries, %+v, in %v, where the whole run has %d, %+v, in %v", len(run.History), run.Net, run.Elapsed, len(want.History), want.Run.Net, want.Run.Elapsed)
 	}
 }

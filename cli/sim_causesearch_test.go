@@ -12,6 +12,7 @@ import (
 
 	"eddy/actor/node"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/rundir"
 	"eddy/internal/model"
 	"eddy/internal/storedrun"
 	"eddy/internal/test/eddytest"
@@ -70,8 +71,8 @@ func TestViewsOfALargeRunKnowOfItsTracedPrefix(t *testing.T) {
 	if err := os.Rename(filepath.Join(run, again.PrefixDir), renamed); err != nil {
 		t.Fatal(err)
 	}
-	prefix := modelOf(renamed)
-	if partial, _ := prefix.Partial(); partial == "" || !prefix.EndsEarly() || modelOf(run).EndsEarly() {
+	prefix := rundir.Model(renamed)
+	if partial, _ := prefix.Partial(); partial == "" || !prefix.EndsEarly() || rundir.Model(run).EndsEarly() {
 		t.Error("the prefix, and only the prefix, should be partial")
 	}
 	eddytest.ExpectMatches(t, strings.Join(storedrun.MissingFromTrace(prefix.Files), " "), "only the start of its run")

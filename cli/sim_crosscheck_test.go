@@ -4,9 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/cli/program"
 	"eddy/internal/test/eddytest"
-	"eddy/workload"
 )
 
 func TestEveryInvalidVerdictOfOwnNodesOffersBinOnce(t *testing.T) {
@@ -51,12 +49,4 @@ func TestBinIsNotOfferedForAValidVerdictOrEddysOwnServices(t *testing.T) {
 	invalid, _, _ := eddytest.Run(t, strings.Fields(forgets)...)
 	eddytest.ExpectMatches(t, invalid, "INVALID")
 	eddytest.ExpectNone(t, invalid, "To run each")
-}
-
-func TestTheCommandOfGlomersWithBinHasNoCredentials(t *testing.T) {
-	of := program.Challenge{Challenge: workload.Challenge{Number: "3d"}, Workload: "broadcast"}
-	args := withBins([]attempt{{Challenge: of, nodeArgs: []string{"--token", "hunter2"}}}, "my node")
-	if got, want := args[len(args)-1], "3d='my node' serve broadcast --token REDACTED"; got != want {
-		t.Errorf("got %s, want %s", got, want)
-	}
 }

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"eddy/cli/internal/command"
 	"eddy/cli/internal/searches"
 	"eddy/cli/progress"
 	"eddy/internal/test/eddytest"
@@ -81,50 +80,10 @@ func TestProgramThatIsNoneIsRefusedWithTheFlag(t *testing.T) {
 	}
 }
 
-func TestChallengesRunWithAProgram(t *testing.T) {
-	t.Parallel()
-	testscale.CheckOnly(t) // It builds a program for the simulator.
-	own := glomersCommand{program: eddy, engine: "sim", bins: []string{"echo=../testbench/engine/wasi/testdata/echo"}, seed: 1, to: command.Outputs{Quiet: true}, only: []string{"1"}}
-	if err := own.placeBins(); err != nil {
-		t.Fatal(err)
-	}
-	if err := own.run(); err != nil {
-		t.Error(err)
-	}
-}
-
-// writeNode writes a Go program that replies to init and echo. If the program is given an argument, its replies include
-// the real time at which its working directory was created.
-func writeNode(t *testing.T) (dir string) {
-	t.Helper()
-	dir = t.TempDir()
-	for name, text := range map[string]string{"go.mod": "module node\n\ngo 1.25\n", "main.go": `package main
-
-import ("bufio"; "encoding/json"; "os")
-
-func main() {
-	for in := bufio.NewScanner(os.Stdin); in.Scan(); {
-		var m struct { Src, Dest string; Body map[string]any }
-		if json.Unmarshal(in.Bytes(), &m) != nil { return }
-		m.Body["type"], m.Body["in_reply_to"] = m.Body["type"].(string)+"_ok", m.Body["msg_id"]
-		directory, _ := os.Stat(".")
-		m.Body["msg_id"] = 1 + (len(os.Args)-1)*int(directory.ModTime().UnixMicro())
-		line, _ := json.Marshal(map[string]any{"src": m.Dest, "dest": m.Src, "body": m.Body})
-		os.Stdout.Write(append(line, '\n'))
-	}
-}
-`} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	return dir
-}
-
 func TestARunThatDiffersFromItsFirstTimeIsNamed(t *testing.T) {
 	t.Parallel()
 	testscale.CheckOnly(t) // It builds a program for the simulator.
-	bin := writeNode(t)
+	bin := eddytest.WriteNode(t)
 	for argument, differs := range map[string]bool{"": false, "clock": true} {
 		o := guestOptions()
 		o.Workload, o.Loss, o.Bin = "echo", 0, bin
@@ -147,7 +106,7 @@ func TestCompileErrorNamesTheUsersFileAndColumn(t *testing.T) {
 	t.Parallel()
 	testscale.CheckOnly(t) // It builds a program for the simulator.
 	o := guestOptions()
-	o.Bin = writeNode(t)
+	o.Bin = eddytest.WriteNode(t)
 	source := "package main\n\nfunc main() {\n\tprintln(missing)\n}\n"
 	if err := os.WriteFile(filepath.Join(o.Bin, "main.go"), []byte(source), 0o600); err != nil {
 		t.Fatal(err)
@@ -162,7 +121,7 @@ func TestCompileErrorNamesTheUsersFileAndColumn(t *testing.T) {
 func TestSingleSeedUsesTheDefaultPauses(t *testing.T) {
 	t.Parallel()
 	testscale.CheckOnly(t) // It builds a program for the simulator.
-	bin := writeNode(t)
+	bin := eddytest.WriteNode(t)
 	main := filepath.Join(bin, "main.go")
 	source, err := os.ReadFile(main)
 	if err != nil {

@@ -254,23 +254,6 @@ func TestTraceCountsAndFollowsStoreRequests(t *testing.T) {
 	}
 }
 
-func TestStateOfAnotherVersionNamesTheRemedy(t *testing.T) {
-	t.Parallel()
-	dir := eddytest.Simulation(t, eddytest.ShortOptions("echo", 1), "").Record(t.TempDir(), nil).Meta.Dir
-	o := eddytest.ShortOptions("echo", 1)
-	o.Seed++
-	other, err := os.ReadFile(filepath.Join(eddytest.Simulation(t, o, "").Record(t.TempDir(), nil).Meta.Dir, stored.HistoryFile))
-	if err != nil || os.WriteFile(filepath.Join(dir, stored.HistoryFile), other, 0o644) != nil {
-		t.Fatal("the history cannot be replaced:", err)
-	}
-	for _, bin := range []string{"", "./eddy-old"} {
-		err := (&traceCommand{program: eddy, state: "n0", bin: bin}).runState(&bytes.Buffer{}, dir)
-		if err == nil || !strings.Contains(err.Error(), useItsVersion) || strings.Contains(err.Error(), "simulated with --bin") {
-			t.Errorf("--bin %q: %v", bin, err)
-		}
-	}
-}
-
 func TestSearchForHeavierLoadStopsAtAnInterrupt(t *testing.T) {
 	t.Parallel()
 	axis := sweep.Axis{Flag: "gossip/link/*:mailbox", Values: []string{"2"}, OfTest: true}

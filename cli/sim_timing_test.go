@@ -7,12 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"eddy/actor/node"
-	"eddy/actor/node/task"
-	"eddy/cli/builtin"
 	"eddy/cli/internal/command"
 	"eddy/cli/program"
-	"eddy/cli/service"
 	"eddy/internal/machine"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/inputs"
@@ -126,48 +122,10 @@ func TestJitterKeepsTheFaultsOfASeed(t *testing.T) {
 	}
 }
 
-// racyCounter returns a program whose counter reads a sum from lin-kv, and then overwrites it. The nodes either share
-// one sum, or each has its own, which is safe as long as it has only one client.
-func racyCounter(t *testing.T, shared bool) *program.Program {
-	t.Helper()
-	type change struct {
-		Delta int `json:"delta"`
-	}
-	s := builtin.GCounter()
-	s.Bugs, s.Hunt, s.Search = nil, nil, nil
-	s.Flags = service.Fixed(func(n *node.Node) error {
-		store, key := n.LinKV(), n.ID()
-		if shared {
-			key = n.IDs()[0]
-		}
-		task.Handle(n, "add", func(t *task.Task, c change) (node.None, error) {
-			sum, err := task.ReadOr(t, store, key, 0)
-			if err != nil {
-				return node.None{}, err
-			}
-			return node.None{}, task.Write(t, store, key, sum+c.Delta)
-		})
-		task.Handle(n, "read", func(t *task.Task, _ node.None) (map[string]int, error) {
-			sums, err := task.Each(t, n.IDs(), func(key string) (int, error) { return task.ReadOr(t, store, key, 0) })
-			reply := map[string]int{"value": 0}
-			for _, sum := range sums {
-				reply["value"] += sum
-			}
-			return reply, err
-		})
-		return nil
-	})
-	p, err := newProgram([]Service{s}, "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return p
-}
-
 func TestRequestsOfAChallengeOverlapSoThatARacyNodeFails(t *testing.T) {
 	t.Parallel()
 	for flags, want := range map[string]checker.Verdict{"": checker.Invalid, "--jitter 0": checker.Valid} {
-		s := settled(t, racyCounter(t, true), command.Task{Purpose: command.Predict}, "--challenge 4 --rate 1000 --time-limit 2 "+flags)
+		s := settled(t, eddytest.RacyCounter(t, true), command.Task{Purpose: command.Predict}, "--challenge 4 --rate 1000 --time-limit 2 "+flags)
 		for seed := range testscale.Seeds(1, 1, 5) {
 			if out := s.Seeded(seed + 1).Run(); out.Results.Valid != want {
 				t.Errorf("%s: %v, want %v", s.Seeded(seed+1).Command(), out.Results.Valid, want)
@@ -185,7 +143,7 @@ func TestShrinkingKeepsTheJitterOnlyIfTheFailureNeedsIt(t *testing.T) {
 		flags string
 		needs bool
 	}{
-		{racyCounter(t, true), "--challenge 4 --rate 1000 --time-limit 1 --seed 1", true},
+		{eddytest.RacyCounter(t, true), "--challenge 4 --rate 1000 --time-limit 1 --seed 1", true},
 		{eddy, "--challenge 3c --apart --seed 8" + flood, false},
 		{eddy, "--challenge 3b --p-loss 0.003 --latency 20 --seed 13" + flood, false}, // It takes another seed.
 	} {
@@ -194,35 +152,6 @@ func TestShrinkingKeepsTheJitterOnlyIfTheFailureNeedsIt(t *testing.T) {
 		small, _ := many.Shrink(t.Context(), s, failure, func(int, *testbench.Options) {})
 		if failure == "" || sim.Failure(new(small.Run())) != failure || (small.Options.Jitter == machine.Jitter) != each.needs {
 			t.Errorf("%s (%s) was shrunk to %s; want jitter: %v", each.flags, failure, small.Command(), each.needs)
-		}
-	}
-}
-
-func TestAProjectGetsFurtherSeedsButEddysServicesDoNot(t *testing.T) {
-	t.Parallel()
-	_, table := glomersRows(t, glomersCommand{program: racyCounter(t, false), engine: "sim", seed: glomersSeed, seeds: furtherSeeds})
-	eddytest.ExpectMatches(t, table, ` met finding: A short run with another seed and \d+ clients per node fails .* --strict-actors --seed \d+`)
-	for _, s := range builtin.Services() {
-		if s.Flags != nil && !s.Builtin {
-			t.Errorf("%s is not recognised as Eddy's own service", s.Workload.Name)
-		}
-	}
-}
-
-func TestGlomersPassesWASMAndJitterToItsSimulations(t *testing.T) {
-	t.Parallel()
-	c := &glomersCommand{program: eddy, programs: map[string][]string{"": {"./node"}}}
-	flags := c.cobra().Flags()
-	if err := flags.Parse(strings.Fields("--bin ./node --wasm --jitter 0")); err != nil {
-		t.Fatal(err)
-	}
-	if err := c.passFlags(flags); err != nil {
-		t.Fatal(err)
-	}
-	for _, purpose := range []command.Purpose{command.Predict, command.Provoke} {
-		a, err := c.attemptWith(eddy.Challenges[0], purpose, nil)
-		if err != nil || !a.options.WASM || a.options.Jitter != 0 || !slices.Contains(a.meta.Flags, "--wasm") {
-			t.Errorf("the run is %q: %v", a.meta.Flags, err)
 		}
 	}
 }

@@ -2,26 +2,14 @@ package cli
 
 import (
 	"bytes"
-	"compress/gzip"
-	"encoding/base64"
-	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
-	"time"
 
-	"eddy/cli/internal/command"
 	"eddy/cli/internal/searches"
-	"eddy/internal/test/eddytest"
-	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
-	"eddy/testbench/explain/again"
 	"eddy/testbench/many"
-	"eddy/testbench/show/drawing"
-	"eddy/testbench/show/picture"
-	"eddy/testbench/stored"
 )
 
 func TestFailuresOfOneReasonAreOneGroup(t *testing.T) {
@@ -81,74 +69,5 @@ func TestMutateTellsWhichFaultsNotice(t *testing.T) {
 	}
 	if wrong.Failed[many.NoFault] != 0 || wrong.Failed[nemesis.FaultPause] != 0 || wrong.Failed[nemesis.FaultKill] == 0 {
 		t.Errorf("ids that begin again after a kill: %+v", wrong)
-	}
-}
-
-func TestTheMomentOfNoReturnOfALostValueIsWhenItsLastCopyIsLost(t *testing.T) {
-	t.Parallel()
-	o := testbench.Defaults(eddy.Workloads)
-	o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.LatencyMs, o.Seed = "broadcast", 3, 2, 3*time.Second, 50, 1
-	o.Nemesis, o.NemesisInterval = []string{nemesis.FaultLoss}, time.Second
-	o.Faults.Loss.Rate = 0.5
-	store := t.TempDir()
-	made := eddytest.Simulation(t, o, "--strategy flood --ack none --topology line").Record(store, nil)
-	if !again.Failed(&made) {
-		t.Fatalf("the run is %v", made.Results.Valid)
-	}
-	again, err := eddy.StoredSimulation(made.Meta.Dir)
-	if err != nil || again.Command() != eddytest.Simulation(t, o, "--strategy flood --ack none --topology line").Command() {
-		t.Fatalf("%v, %s", err, again.Command())
-	}
-	file := filepath.Join(store, "cause.json")
-	if err := (&causeCommand{program: eddy, to: command.Outputs{JSON: file, Quiet: true}}).run(made.Meta.Dir); err != nil {
-		t.Fatal(err)
-	}
-	text, err := os.ReadFile(file)
-	if err != nil || !strings.Contains(string(text), "dropped by the network") {
-		t.Errorf("%v\n%s", err, text)
-	}
-	var page picture.Page
-	page.Event(picture.Event{At: 10 * time.Second, Lane: picture.Lane{Node: "n0"}, Kind: "state"})
-	var written bytes.Buffer
-	if err := drawing.MarkFutures(&page, made.Meta.Dir, drawing.Span{}); err != nil || page.Write(&written) != nil {
-		t.Fatal(err)
-	}
-	if shown := shownBy(t, written.String()); !strings.Contains(shown, "of 8 futures fail") || !strings.Contains(shown, "inevitable from ") {
-		t.Errorf("the picture shows %s", shown)
-	}
-}
-
-// shownBy returns the contents of a page with its compressed data unpacked.
-func shownBy(t *testing.T, page string) string {
-	t.Helper()
-	for _, packed := range regexp.MustCompile(`H4sI[A-Za-z0-9+/=]+`).FindAllString(page, -1) {
-		data, err := base64.StdEncoding.DecodeString(packed)
-		if err != nil {
-			continue
-		}
-		zip, err := gzip.NewReader(bytes.NewReader(data))
-		if err != nil {
-			continue
-		}
-		text, err := io.ReadAll(zip)
-		if err == nil {
-			return string(text)
-		}
-	}
-	t.Fatal("the page has no packed data")
-	return ""
-}
-
-func TestOnlyASimulatedRunHasOtherFutures(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	if err := (&causeCommand{program: eddy, to: command.Outputs{Quiet: true}}).run(dir); err == nil || !strings.Contains(err.Error(), "is not a run") {
-		t.Errorf("%v", err)
-	}
-	if err := os.WriteFile(filepath.Join(dir, stored.RunFile), []byte(`{"workload":"echo","engine":"built-in bench","nodes":1,"concurrency":"1n"}`), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := (&causeCommand{program: eddy, to: command.Outputs{Quiet: true}}).run(dir); err == nil || !strings.Contains(err.Error(), "ran on built-in engine") {
-		t.Errorf("%v", err)
 	}
 }

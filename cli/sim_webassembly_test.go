@@ -15,7 +15,7 @@ import (
 func TestWebAssemblyNamesTheChecksThatItCannotMake(t *testing.T) {
 	testscale.CheckOnly(t) // It builds programs for the simulator.
 	t.Parallel()
-	bin, run := writeNode(t), eddytest.Shell(t)
+	bin, run := eddytest.WriteNode(t), eddytest.Shell(t)
 	module := filepath.Join(t.TempDir(), "node.wasm")
 	build := exec.Command("go", "build", "-trimpath", "-o", module, ".")
 	build.Dir, build.Env = bin, append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm")

@@ -145,7 +145,7 @@ func TestStatesOfBuiltinServicesAreComputedOnce(t *testing.T) {
 func TestStatesOfBuiltinServicesAreDeterministic(t *testing.T) {
 	testscale.CheckOnly(t)
 	t.Parallel()
-	for _, flags := range liveRuns {
+	for _, flags := range eddytest.LiveRuns {
 		workload, rest, _ := strings.Cut(flags, " ")
 		store := t.TempDir()
 		args := []string{"sim", workload, "--node-count", "3", "--time-limit", "2", "--seed", "1", "--store", store}

@@ -7,7 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/cli/internal/command"
+	"eddy/cli/internal/glomers"
+	"eddy/cli/internal/testcmd"
 	"eddy/cli/program"
 	"eddy/cli/service"
 	"eddy/internal/setting"
@@ -44,14 +45,16 @@ func TestAChallengeUnderMaelstromTakesItsStrategy(t *testing.T) {
 		"3e": "serve broadcast --strategy paced --interval 1s",
 	} {
 		store := standIn(t)
-		cmd := (&testCommand{program: eddy}).cobra()
+		cmd := testcmd.Command(eddy)
 		cmd.SetArgs([]string{"--challenge", number, "--store", store, "--quiet"})
 		_ = cmd.Execute() // The recorded run need not meet the targets.
 		if line := calledWith(t, store); !strings.HasSuffix(line, strategy) {
 			t.Errorf("eddy test --challenge %s called Maelstrom so: %s, want it to end in %s", number, line, strategy)
 		}
 		store = standIn(t)
-		_ = (&glomersCommand{program: eddy, engine: "maelstrom", only: []string{number}, to: command.Outputs{Store: store, Quiet: true}}).run()
+		cmd = glomers.Command(eddy)
+		cmd.SetArgs([]string{"--engine", "maelstrom", "--only", number, "--store", store, "--quiet"})
+		_ = cmd.Execute()
 		if line := calledWith(t, store); !strings.HasSuffix(line, strategy) {
 			t.Errorf("eddy glomers --only %s called Maelstrom so: %s, want it to end in %s", number, line, strategy)
 		}
@@ -65,7 +68,7 @@ func TestAFlagThatDoesNotFitTheStrategyOfAChallengeNamesTheChallenge(t *testing.
 			"Challenge 3d sets the strategy: override it with --strategy",
 		"--ack non": "--ack non: unknown value; did you mean none? The choices are none, each, cumulative",
 	} {
-		cmd := (&testCommand{program: eddy}).cobra()
+		cmd := testcmd.Command(eddy)
 		cmd.SetArgs(append([]string{"--challenge", "3d", "--store", t.TempDir(), "--quiet", "--"}, strings.Fields(given)...))
 		if err := cmd.Execute(); err == nil || setting.Flags(err).Error() != want {
 			t.Errorf("%s: %v, want %s", given, err, want)
@@ -83,7 +86,7 @@ func TestGivenFlagsOverrideThoseOfAChallengeAndAGivenStrategyReplacesThem(t *tes
 		"--interval=300ms":                "--strategy paced --interval=300ms",
 	} {
 		store := standIn(t)
-		cmd := (&testCommand{program: eddy}).cobra()
+		cmd := testcmd.Command(eddy)
 		cmd.SetArgs(append([]string{"--challenge", "3d", "--store", store, "--quiet", "--"}, strings.Fields(given)...))
 		_ = cmd.Execute()
 		if line := calledWith(t, store); !strings.HasSuffix(line, "serve broadcast "+want) {

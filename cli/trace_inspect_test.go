@@ -1,9 +1,7 @@
 package cli
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -25,14 +23,6 @@ import (
 	"eddy/testbench/explain/overview"
 	"eddy/trace"
 )
-
-func decoded[T any](t *testing.T, text string) (result T) {
-	t.Helper()
-	if err := json.Unmarshal([]byte(text), &result); err != nil {
-		t.Fatalf("%v in %s", err, text)
-	}
-	return result
-}
 
 func TestSlowestRequestsAreExplainedByTheRightParts(t *testing.T) {
 	t.Parallel()
@@ -274,18 +264,6 @@ func TestComparingRunsWarnsAboutDifferentFaults(t *testing.T) {
 		if text := eddytest.Output(t, "runs compare", first, other); strings.Contains(text, "different faults") != warns {
 			t.Errorf("want a warning: %v, got\n%s", warns, text)
 		}
-	}
-}
-
-func TestTopWithoutMetricsSaysHowToGetThem(t *testing.T) {
-	t.Parallel()
-	history, err := top.Open(eddytest.TracedRun(t, "echo --trace off", ""))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := (&topCommand{}).print(context.Background(), new(bytes.Buffer), history); err == nil ||
-		!strings.Contains(err.Error(), "--trace full") {
-		t.Errorf("error %v", err)
 	}
 }
 

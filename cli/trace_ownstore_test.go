@@ -8,8 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/spf13/pflag"
-
+	"eddy/cli/internal/playcmd"
 	"eddy/cli/internal/slowest"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench/stored"
@@ -60,11 +59,10 @@ func TestCommandsReadTheNewestRunOfMaelstromsOwnStore(t *testing.T) {
 	if report := decoded[slowest.Report](t, eddytest.Output(t, "trace --slowest 2 --json --store", store)); len(report.Requests) != 2 {
 		t.Errorf("--slowest found %d requests in Maelstrom's journal", len(report.Requests))
 	}
-	player := playCommand{program: eddy}
-	if open, err := player.openStored(pflag.NewFlagSet("play", pflag.ContinueOnError), old); err != nil || open.stored == nil {
+	if open, remove, err := playcmd.OpenStored(eddy, old); err != nil || playcmd.Bench(eddy, open).Stored == nil {
 		t.Errorf("play: %v", err)
 	} else {
-		player.remove()
+		remove()
 	}
 	if got := eddytest.Output(t, "trace --tail --store", store); !strings.Contains(got, "2.500 s") {
 		t.Errorf("--tail does not count from the start of the history:\n%s", got)

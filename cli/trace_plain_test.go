@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"go.uber.org/zap"
 
@@ -16,29 +15,9 @@ import (
 	tasks "eddy/actor/node/task"
 	"eddy/cli/testdata/ownnode/services"
 	"eddy/internal/test/eddytest"
-	"eddy/internal/text/loggap"
-	"eddy/internal/text/logline"
-	"eddy/internal/text/logtimes"
 	"eddy/trace"
 	"eddy/trace/tracetest"
 )
-
-// runWithLines returns the directory of an untraced run in which n0 has written a line every millisecond.
-func runWithLines(t *testing.T, lines ...string) string {
-	t.Helper()
-	dir := runOfHandler(t, node.TraceOff, func(*tasks.Task) {})
-	if err := os.WriteFile(filepath.Join(dir, trace.LogDir, "n0.log"), []byte(strings.Join(lines, "\n")+"\n"), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	var now time.Duration
-	times := logtimes.NewWriter(dir, "n0", func() time.Duration { return now })
-	for range lines {
-		now += time.Millisecond
-		_, _ = times.Write([]byte("\n"))
-	}
-	times.Flush()
-	return dir
-}
 
 func expectOmitted(t *testing.T, text, dir string, commands ...string) {
 	t.Helper()
@@ -57,7 +36,7 @@ func firstEcho(t *testing.T, dir string) string {
 
 func TestPlainLinesAreListedAsTheyWereWritten(t *testing.T) {
 	t.Parallel()
-	dir := runWithLines(t, `mine: "a\b" 5%d`, `Received {c1 n0 {"type":"echo"}}`, "\x1b[31mred\x1b[2J\x00\xff", `{"mine":1}`, strings.Repeat("x", 1<<20))
+	dir := eddytest.RunWithLines(t, `mine: "a\b" 5%d`, `Received {c1 n0 {"type":"echo"}}`, "\x1b[31mred\x1b[2J\x00\xff", `{"mine":1}`, strings.Repeat("x", 1<<20))
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --node n0", dir),
 		`init from .* 0.001 s n0 mine: "a\\b" 5%d .* echo from`, `0.003 s n0 red\\x1b\[2J\\x00\x{FFFD} `, `n0 {"mine":1}`, `x\.\.\. \(1048576 bytes\)`)
 	expectOmitted(t, "Received", dir, "trace --node n0", "trace")
@@ -70,7 +49,7 @@ func TestPlainLinesAreListedAsTheyWereWritten(t *testing.T) {
 
 func TestLinesWithoutTimesAreListedNodeByNode(t *testing.T) {
 	t.Parallel()
-	dir := runWithLines(t, "first", "WARNING:root:second")
+	dir := eddytest.RunWithLines(t, "first", "WARNING:root:second")
 	if err := os.RemoveAll(filepath.Join(dir, "log-times")); err != nil {
 		t.Fatal(err)
 	}
@@ -106,7 +85,7 @@ func TestSummaryCountsTheCommonestKindsOfLine(t *testing.T) {
 	for i := range 1200 {
 		lines = append(lines, fmt.Sprintf("n%d has lost %v", i, make([]int, i%3)))
 	}
-	dir := runWithLines(t, lines...)
+	dir := eddytest.RunWithLines(t, lines...)
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace", dir),
 		`1,200 times on n0: n0 has lost \[\] 3 times on n0: early 1 (2 times|twice) on n0: info: own n=1 --event log`)
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --event log --between 12.205s..", dir), `^12.205 s n0 n1199 has lost`)
@@ -114,7 +93,7 @@ func TestSummaryCountsTheCommonestKindsOfLine(t *testing.T) {
 
 func TestPlainLinesWithCausesAreFollowedButAreNotRecords(t *testing.T) {
 	t.Parallel()
-	dir := runOfHandler(t, node.TraceFull, func(t *tasks.Task) {
+	dir := eddytest.RunOfHandler(t, node.TraceFull, func(t *tasks.Task) {
 		log.Print(`mine: "a"`)
 		t.Log().Warn("second")
 	})
@@ -153,13 +132,13 @@ func TestTraceWithoutAFlagIsFoundAfterManyLogLines(t *testing.T) {
 
 func TestEventSelectsAPlainLineByItsText(t *testing.T) {
 	t.Parallel()
-	dir := runWithLines(t, "gave up, sorry", "other")
+	dir := eddytest.RunWithLines(t, "gave up, sorry", "other")
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --event", "gave up, sorry", dir), `^0.001 s n0 gave up, sorry\s*$`)
 }
 
 func TestSkippedPlainLinesAreReportedOnlyIfTheyCouldMatch(t *testing.T) {
 	t.Parallel()
-	dir := runWithLines(t, "mine")
+	dir := eddytest.RunWithLines(t, "mine")
 	for flag, want := range map[string]bool{"--node=n0": true, "--type=echo": false, "--actor=stdin": false} {
 		if text := eddytest.Stderr(t, "trace", "--json", flag, dir); strings.Contains(text, "Skipped") != want {
 			t.Errorf("%s prints %q", flag, text)
@@ -169,7 +148,7 @@ func TestSkippedPlainLinesAreReportedOnlyIfTheyCouldMatch(t *testing.T) {
 
 func TestGrepAndLevelSelectLines(t *testing.T) {
 	t.Parallel()
-	dir := runWithLines(t,
+	dir := eddytest.RunWithLines(t,
 		"2025/01/02 10:20:30 INFO table opened",
 		"2025/01/02 10:20:30 WARN table is large",
 		"an error in the table",
@@ -222,7 +201,7 @@ func TestGrepFindsLostMessagesAndOnlyMatchingFaults(t *testing.T) {
 
 func TestBadSearchesAreRejected(t *testing.T) {
 	t.Parallel()
-	dir := runWithLines(t, "mine")
+	dir := eddytest.RunWithLines(t, "mine")
 	for flags, want := range map[string]string{
 		"--grep (":                 `--grep: missing closing \).*expected a regular expression`,
 		"--level loud":             `--level "loud": unknown level; expected debug, info, warn`,
@@ -254,7 +233,7 @@ func TestSummaryShowsErrorsOfAnyLoggerBeforeCommonerLines(t *testing.T) {
 			lines = append(lines, fmt.Sprintf("2025/01/02 10:20:30 WARN slow %c", 'a'+i), "main.main()", "\t/src/main.go:9 +0x1d")
 		}
 	}
-	dir := runWithLines(t, append(lines, "progress")...)
+	dir := eddytest.RunWithLines(t, append(lines, "progress")...)
 
 	summary := eddytest.Output(t, "trace", dir)
 	eddytest.ExpectMatches(t, summary, `24 warnings and 1 error: error: the table is full \(once on n0, from 0.001 s\) `+
@@ -284,45 +263,12 @@ func TestLoggerNamedLogKeepsItsLevelsAndFields(t *testing.T) {
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace", dir), `warn: offset reused`)
 }
 
-func TestReplayKeepsTheTimesOfPlainLines(t *testing.T) {
-	t.Parallel()
-	const record = `{"time":1735689600000000000,"event":"spawn","node":"n0","actor":"set"}`
-	dir := runWithLines(t, record, "second", record, record, "fifth")
-	part := filepath.Join(t.TempDir(), "trace")
-	if err := os.WriteFile(part, []byte(record+"\n"), 0o644); err != nil {
-		t.Fatal(err)
-	}
-
-	for range 2 {
-		if err := storeTrace(dir, "n0", []string{part}, &loggap.Limit{}); err != nil {
-			t.Fatal(err)
-		}
-		eddytest.ExpectMatches(t, eddytest.Output(t, "trace --event log", dir), `^0.002 s n0 second 0.005 s n0 fifth\s*$`)
-	}
-}
-
-func TestReplayKeepsOnlyTheCausesThatItDoesNotRenumber(t *testing.T) {
-	t.Parallel()
-	for cause, kept := range map[string]bool{"c1/2": true, "lin-kv/n0-4": true, "n1.bwma/7": false, "n0.bwma:2.9": false} {
-		for _, text := range []string{"plain", `{"n":1}`} {
-			stamp := logline.Stamp{Time: 1, Node: "n0", Actor: "set", Cause: cause}
-			line := logline.AppendStamped(nil, stamp, text)
-			if !kept {
-				stamp.Cause = ""
-			}
-			if got, want := withoutOldCause(line), logline.AppendStamped(nil, stamp, text); string(got) != string(want) {
-				t.Errorf("got %s, want %s", got, want)
-			}
-		}
-	}
-}
-
 func TestSummaryGroupsSimilarErrorsAndKeepsTheCommonestWarning(t *testing.T) {
 	t.Parallel()
 	lines := []string{"WARNING:root:retry 1", "WARNING:root:retry 2"}
 	for i := range 6 {
 		lines = append(lines, fmt.Sprintf(`{"level":"error","time":5,"msg":"stored %d"}`, i), fmt.Sprintf("ERROR:root:kind %c", 'a'+i))
 	}
-	eddytest.ExpectMatches(t, eddytest.Output(t, "trace", runWithLines(t, lines...)),
+	eddytest.ExpectMatches(t, eddytest.Output(t, "trace", eddytest.RunWithLines(t, lines...)),
 		`2 warnings and 12 errors: error: stored 0 \(6 times.* warn: retry 1 \((2 times|twice).* and 2 other messages`)
 }

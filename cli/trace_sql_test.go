@@ -44,7 +44,7 @@ func TestPlausibleQueriesAreRightOrGetANote(t *testing.T) {
 	const actions = "1s cut n1 n0,n2; 2s heal; 3s kill n2; 3.5s restart n2; 4s pause n0,n1; 5.5s resume n0,n1"
 	runs := make(map[string]string)
 	for _, workload := range []string{"broadcast", "g-counter", "kafka", "lin-kv"} {
-		_, runs[workload] = scriptedRun(t, workload+" --rate 60 --trace full --trace-body 64", actions)
+		_, runs[workload] = eddytest.ScriptedRun(t, workload+" --rate 60 --trace full --trace-body 64", actions)
 	}
 	for _, c := range testscale.Cases([]struct{ workload, holds, note string }{
 		{"lin-kv", "(select count(*) = 1 and ended = 3.5 and ready >= ended from faults where kind = 'kill' and nodes = 'n2')", ""},
@@ -93,7 +93,7 @@ func TestDatabaseHasEveryColumnAndAgreesWithQueries(t *testing.T) {
 	t.Parallel()
 	testscale.CheckOnly(t) // It takes seconds.
 	needSQLite(t)
-	_, dir := scriptedRun(t, "kafka --trace full", "1s cut n1 n0,n2; 2s heal")
+	_, dir := eddytest.ScriptedRun(t, "kafka --trace full", "1s cut n1 n0,n2; 2s heal")
 	file := filepath.Join(t.TempDir(), "-run.db")
 	for range 2 { // The second call replaces the file.
 		eddytest.ExpectMatches(t, eddytest.Output(t, "trace --db", file, dir), "requests, messages, records, logs and faults in")
@@ -153,7 +153,7 @@ func TestTextOfLogsStaysText(t *testing.T) {
 func TestQueryChangesNothingAndAWrongOneNamesTheTables(t *testing.T) {
 	t.Parallel()
 	needSQLite(t)
-	_, dir := scriptedRun(t, "echo", "1s end")
+	_, dir := eddytest.ScriptedRun(t, "echo", "1s end")
 	history := filepath.Join(dir, "history.jsonl")
 	before, _ := os.ReadFile(history)
 	made := filepath.Join(dir, "made")
@@ -195,7 +195,7 @@ func TestQueryChangesNothingAndAWrongOneNamesTheTables(t *testing.T) {
 
 func TestMissingSQLiteSaysHowToInstallIt(t *testing.T) {
 	// Not parallel, because it sets an environment variable.
-	_, dir := scriptedRun(t, "echo", "1s end")
+	_, dir := eddytest.ScriptedRun(t, "echo", "1s end")
 	t.Setenv("PATH", t.TempDir())
 	if _, message, status := eddytest.Run(t, "trace", "--sql", "select 1", dir); status != 2 || !strings.Contains(message, "apt install sqlite3") {
 		t.Errorf("status %d, %s", status, message)
@@ -223,7 +223,7 @@ func TestRunsOfEarlierReleasesHaveTables(t *testing.T) {
 func TestDatabaseReplacesOnlyAnUnchangedOneOfItsOwn(t *testing.T) {
 	t.Parallel()
 	needSQLite(t)
-	_, dir := scriptedRun(t, "echo", "1s end")
+	_, dir := eddytest.ScriptedRun(t, "echo", "1s end")
 	own, other := filepath.Join(t.TempDir(), "run.db"), filepath.Join(t.TempDir(), "mine.db")
 	for range 2 {
 		eddytest.Output(t, "trace --db", own, dir)
@@ -278,7 +278,7 @@ func TestQueryAccessesNoFileEvenIfSafeModeAllowsIt(t *testing.T) {
 	// Not parallel, because it sets an environment variable.
 	t.Setenv("PATH", withSQLite(t, `[ "$1" = -version ] && exec echo 3.38.0
 for arg; do shift; [ "$arg" = -safe ] || set -- "$@" "$arg"; done; exec "$real" "$@"`))
-	_, dir := scriptedRun(t, "echo", "1s end")
+	_, dir := eddytest.ScriptedRun(t, "echo", "1s end")
 	made := filepath.Join(dir, "made")
 	for _, name := range []string{"writefile", `"WriteFile" `, "[writefile]/**/", "`writefile`--\n"} {
 		_, message, status := eddytest.Run(t, "trace", "--sql", "select "+name+"('"+made+"', 'x')", dir)

@@ -16,7 +16,7 @@ import (
 
 func TestStoppedQueryLeavesNoProcessAndNoDatabase(t *testing.T) {
 	t.Parallel()
-	_, dir := scriptedRun(t, "echo", "1s end")
+	_, dir := eddytest.ScriptedRun(t, "echo", "1s end")
 	const endless = "with recursive c(x) as (select 1 union all select x + 1 from c) select x from c"
 	for _, signal := range []syscall.Signal{syscall.SIGTERM, syscall.SIGPIPE} {
 		temporary, pidFile := t.TempDir(), filepath.Join(t.TempDir(), "pid")

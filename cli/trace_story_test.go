@@ -26,7 +26,7 @@ const storyFaults = "3s kill n0; 9s restart n0"
 // storyRun simulates three nodes with faults, and returns the directory of the run.
 func storyRun(t *testing.T, workload, flags, actions string, o node.TraceOptions, level zapcore.Level) string {
 	t.Helper()
-	options := byHand(t, workload, flags, actions).Options
+	options := eddytest.ByHand(t, workload, flags, actions).Options
 	options.NodeCount, options.Rate, options.LatencyMs = 3, 10, 20
 	s := eddytest.Simulation(t, options, flags)
 	s.Actors.Trace, s.Actors.LogLevel = o, level

@@ -14,14 +14,6 @@ import (
 	"eddy/testbench/stored"
 )
 
-// scriptedRun simulates three nodes with actions, and returns the report and the directory of the run.
-func scriptedRun(t *testing.T, flags, actions string) (report, dir string) {
-	t.Helper()
-	store := t.TempDir()
-	report = eddytest.Output(t, "sim --node-count 3 --rate 20 --time-limit 6 --latency 20 --seed 1 --stalls off --store "+store+" "+flags, "--actions", actions)
-	return report, filepath.Join(store, "latest")
-}
-
 // expectOneScreen checks that a text is neither too long nor too wide.
 func expectOneScreen(t *testing.T, text string) {
 	t.Helper()
@@ -55,7 +47,7 @@ func firstID(t *testing.T, listing, dir string) string {
 func TestEveryOutputShowsTheFaults(t *testing.T) {
 	t.Parallel()
 	for _, traced := range []string{"", "--trace full"} {
-		report, dir := scriptedRun(t, "broadcast "+traced, "2.345s cut n0 n1,n2; 4.567s heal")
+		report, dir := eddytest.ScriptedRun(t, "broadcast "+traced, "2.345s cut n0 n1,n2; 4.567s heal")
 		const whole = `2\.345 s partition: n0 cut off from n1, n2; 4\.567 s healed`
 		eddytest.ExpectMatches(t, report, "faults "+whole)
 		eddytest.ExpectMatches(t, eddytest.Output(t, "check", dir), "faults "+whole)
@@ -89,7 +81,7 @@ func TestEveryOutputShowsTheFaults(t *testing.T) {
 
 func TestActionsThatEndOnlyAPartOfAFaultHaveTheirOwnTimes(t *testing.T) {
 	t.Parallel()
-	_, dir := scriptedRun(t, "broadcast", "0.5s lose n0 n1; 1s cut n0 n1,n2; 1.5s heal n0 n1; 2s heal; 2.5s pause n1,n2; 2.6s resume n1; 2.7s resume n2; "+
+	_, dir := eddytest.ScriptedRun(t, "broadcast", "0.5s lose n0 n1; 1s cut n0 n1,n2; 1.5s heal n0 n1; 2s heal; 2.5s pause n1,n2; 2.6s resume n1; 2.7s resume n2; "+
 		"3s kill n1,n2; 4s restart n2; 5s restart n1; 5.5s latency 5")
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --type fault", dir), `lose: n0 sends a message to n1 that is lost`,
 		`1\.500 s ---- fault healed in part.* 1\.500 s ---- fault partition: n0 cut off from n2 2\.000 s ---- fault healed`,
@@ -99,7 +91,7 @@ func TestActionsThatEndOnlyAPartOfAFaultHaveTheirOwnTimes(t *testing.T) {
 
 func TestManyFaultsAreFoldedUnlessTheyAreSelected(t *testing.T) {
 	t.Parallel()
-	report, dir := scriptedRun(t, "broadcast --nemesis partition,pause --nemesis-interval 0.1", "6s end")
+	report, dir := eddytest.ScriptedRun(t, "broadcast --nemesis partition,pause --nemesis-interval 0.1", "6s end")
 	eddytest.ExpectMatches(t, report, `and \d+ more \(partition \d+, pause \d+\)`, "partition: cuts no link")
 	expectOneScreen(t, eddytest.Output(t, "trace --type init", dir))
 	expectOneScreen(t, eddytest.Output(t, "trace --follow 3", dir))
@@ -127,7 +119,7 @@ func TestPartsOfADelayAddUpAndNameTheFault(t *testing.T) {
 		{"--trace full", "2s pause n1; 5s resume n1", "n1 paused"},
 		{"--trace full --node-count 25 --latency-dist exponential", "1s cut n7 n0,n1,n2,n3,n4,n5,n6,n8,n9,n10,n11,n12,n13,n14,n15,n16,n17,n18,n19,n20,n21,n22,n23,n24; 5s heal", "partition"},
 	}, 2) {
-		_, dir := scriptedRun(t, "broadcast "+c.flags, c.actions)
+		_, dir := eddytest.ScriptedRun(t, "broadcast "+c.flags, c.actions)
 		slow := regexp.MustCompile(`value (\d+) took .*`).FindAllStringSubmatch(eddytest.Output(t, "trace", dir), -1)
 		if len(slow) == 0 {
 			t.Fatalf("%v: no slow values", c)
@@ -153,13 +145,13 @@ func TestPartsOfADelayAddUpAndNameTheFault(t *testing.T) {
 
 func TestSampledTraceShowsNoRestartAndNoMissingValues(t *testing.T) {
 	t.Parallel()
-	_, dir := scriptedRun(t, "broadcast --time-limit 8 --trace full --trace-sample 5", "2s cut n0 n1,n2; 5s heal")
+	_, dir := eddytest.ScriptedRun(t, "broadcast --time-limit 8 --trace full --trace-sample 5", "2s cut n0 n1,n2; 5s heal")
 	for _, value := range []string{"23", "24", "25", "26"} {
 		out := eddytest.Output(t, "trace --follow "+value, dir)
 		eddytest.ExpectMatches(t, out, `the last node, at 5\.\d+ s`)
 		eddytest.ExpectNone(t, out, "restart")
 	}
-	_, whole := scriptedRun(t, "broadcast --time-limit 8 --trace full", "2s cut n0 n1,n2; 5s heal")
+	_, whole := eddytest.ScriptedRun(t, "broadcast --time-limit 8 --trace full", "2s cut n0 n1,n2; 5s heal")
 	if got, want := eddytest.Output(t, "trace --type fault", dir), eddytest.Output(t, "trace --type fault", whole); got != want || !strings.Contains(got, "s later") {
 		t.Errorf("the sampled trace has\n%s\nand the whole one\n%s", got, want)
 	}
@@ -167,7 +159,7 @@ func TestSampledTraceShowsNoRestartAndNoMissingValues(t *testing.T) {
 
 func TestValueThatIsLearnedAgainWasNotDelayed(t *testing.T) {
 	t.Parallel()
-	_, dir := scriptedRun(t, "broadcast --rate 0 --latency 0 --trace full", "1s ask n0 broadcast 7; 2s kill n1; 3s ask n0 broadcast 8; 3.5s ask n1 read; 4s restart n1")
+	_, dir := eddytest.ScriptedRun(t, "broadcast --rate 0 --latency 0 --trace full", "1s ask n0 broadcast 7; 2s kill n1; 3s ask n0 broadcast 8; 3.5s ask n1 read; 4s restart n1")
 	out := eddytest.Output(t, "trace --follow 7", dir)
 	eddytest.ExpectMatches(t, out, `n1 had it at 1\.\d+ s, and got it again from n\d at [4-9]\.\d+ s, after a restart \(2\.000 s n1 killed`)
 	eddytest.ExpectNone(t, out, `(took|held it for) [\d.]+ s|took 0 | 0 passed`)
@@ -200,26 +192,26 @@ func TestCatchingUpIsClaimedOnlyIfTheNodesDid(t *testing.T) {
 
 func TestValueCountsForAFaultOnlyIfANodeHadItByTheEnd(t *testing.T) {
 	t.Parallel()
-	_, dir := scriptedRun(t, "broadcast --rate 0 --trace full", "0.5s pause n2; 1s cut n0 n1; 1.5s ask n2 broadcast 7; 2s heal; 4s resume n2")
+	_, dir := eddytest.ScriptedRun(t, "broadcast --rate 0 --trace full", "0.5s pause n2; 1s cut n0 n1; 1.5s ask n2 broadcast 7; 2s heal; 4s resume n2")
 	eddytest.ExpectNone(t, eddytest.Output(t, "trace --type partition", dir), "before its end")
 }
 
 func TestSlowRestartHasABeginningAndAnEnd(t *testing.T) {
 	t.Parallel()
-	report, dir := scriptedRun(t, "kafka --node-count 2 --trace full", "1s kill n0; 1.5s pause n1; 2s restart n0; 3s resume n1")
+	report, dir := eddytest.ScriptedRun(t, "kafka --node-count 2 --trace full", "1s kill n0; 1.5s pause n1; 2s restart n0; 3s resume n1")
 	eddytest.ExpectMatches(t, report, `1\.000 s n0 killed; 2\.000 s restarted; [3-9]\.\d+ s ready`)
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --node n0 --type init", dir), `2\.000 s ---- fault n0 restarted 2\.000 s n0 stdin .* ---- fault n0 ready`)
 }
 
 func TestFollowNamesTheFaultsOfARequestsNodeFirst(t *testing.T) {
 	t.Parallel()
-	_, dir := scriptedRun(t, "broadcast --rate 0", "1s pause n0; 1.1s pause n1; 1.2s kill n2; 2s ask n2 read; 3s resume n0,n1; 3s restart n2")
+	_, dir := eddytest.ScriptedRun(t, "broadcast --rate 0", "1s pause n0; 1.1s pause n1; 1.2s kill n2; 2s ask n2 read; 3s resume n0,n1; 3s restart n2")
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --follow "+firstID(t, "--type kill", dir), dir), `during 1\.200 s n2 killed`)
 }
 
 func TestFollowGivesTheErrorOfARequestAndWhatPrecededIt(t *testing.T) {
 	t.Parallel()
-	_, dir := scriptedRun(t, "lin-kv --trace full", "2s cut n0 n1,n2")
+	_, dir := eddytest.ScriptedRun(t, "lin-kv --trace full", "2s cut n0 n1,n2")
 	out := eddytest.Output(t, "trace --follow "+firstID(t, "--node n0 --type error --between 3.5s..", dir), dir)
 	eddytest.ExpectMatches(t, out, `^c\d+/\d+ \w+, sent to n0 at [^{]* with error 11 \(temporarily-unavailable\): no leader`,
 		`during 2\.000 s partition: n0 cut off`, `decisions of n0: .*leader: n\d -> none`, `from c\d+ \{"type":"\w+","key":`, `"code":11`)
@@ -230,7 +222,7 @@ func TestFollowGivesTheErrorOfARequestAndWhatPrecededIt(t *testing.T) {
 func TestFollowTakesAKafkaSendToTheFirstPoll(t *testing.T) {
 	t.Parallel()
 	for _, traced := range []string{"", "--trace full"} {
-		_, dir := scriptedRun(t, "kafka --node-count 2 "+traced, "1s cut n0 n1; 3s heal")
+		_, dir := eddytest.ScriptedRun(t, "kafka --node-count 2 "+traced, "1s cut n0 n1; 3s heal")
 		out := eddytest.Output(t, "trace --follow "+firstID(t, "--node n0 --actor stdin --type send --between 1.5s..", dir), dir)
 		expectOneScreen(t, out)
 		eddytest.ExpectMatches(t, out, `to reach n1, the last node, at [34]\.`, `the partition from 1\.000 s to 3\.000 s cut that link`,
@@ -240,14 +232,14 @@ func TestFollowTakesAKafkaSendToTheFirstPoll(t *testing.T) {
 
 func TestFollowOfAKeyOmitsEqualNumbers(t *testing.T) {
 	t.Parallel()
-	_, dir := scriptedRun(t, "lin-kv --rate 0", `1s ask n0 write [1,2]; 2s ask n1 write [2,1]; 3s ask n2 cas [1,[2,3]]; 4s ask n0 read [2,null]; 5s ask n0 read [1,null]`)
+	_, dir := eddytest.ScriptedRun(t, "lin-kv --rate 0", `1s ask n0 write [1,2]; 2s ask n1 write [2,1]; 3s ask n2 cas [1,[2,3]]; 4s ask n0 read [2,null]; 5s ask n0 read [1,null]`)
 	out := eddytest.Output(t, "trace --follow 1", dir)
 	if eddytest.ExpectMatches(t, out, `^key 1 had 3 requests`, `"key":1[^>]*-> \{"type":"read_ok","value":3\}`); strings.Contains(out, `"key":2`) {
 		t.Errorf("another key is mixed in:\n%s", out)
 	}
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --follow value=1", dir), `^These steps have a number equal to 1`)
 
-	_, dir = scriptedRun(t, "kafka --rate 200 --trace full", "1s cut n0 n1; 3s heal")
+	_, dir = eddytest.ScriptedRun(t, "kafka --rate 200 --trace full", "1s cut n0 n1; 3s heal")
 	out = eddytest.Output(t, "trace --follow 9", dir)
 	expectOneScreen(t, out)
 	if keyed := eddytest.Output(t, "trace --follow key=9", dir); keyed != out || rows(out) > 50 {
@@ -268,7 +260,7 @@ func TestFollowOfAKeyOmitsEqualNumbers(t *testing.T) {
 
 func TestEmptyListingOfDecisionsOrFaultsSaysSo(t *testing.T) {
 	t.Parallel()
-	_, dir := scriptedRun(t, "echo --trace full", "1s end")
+	_, dir := eddytest.ScriptedRun(t, "echo --trace full", "1s end")
 	for filter, want := range map[string]string{
 		"--type decision": "No actor logged a decision in this run.\n",
 		"--type hub":      "No actor logged a decision about hub in this run.\n",
@@ -279,19 +271,6 @@ func TestEmptyListingOfDecisionsOrFaultsSaysSo(t *testing.T) {
 		}
 	}
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --type decison", dir), "no message type decison")
-}
-
-func TestCounterRunNamesItsStalestReadAndTheStatesOfSeveralNodes(t *testing.T) {
-	t.Parallel()
-	report, dir := scriptedRun(t, "g-counter --rate 0 --time-limit 12 --trace full",
-		"0.1s ask n2 add 1; 5s cut n2 n0,n1; 6s ask n0 add 10; 7s ask n1 add 100; 9s ask n2 read; 10s heal")
-	eddytest.ExpectMatches(t, report, `stalest read process \d+ on n2 at 9\.000 s read 1, but 111 had been acknowledged`,
-		`it may miss the adds since 5\.000 s: 100 on n1, 10 on n0 during 5\.000 s partition: n2 cut off`)
-	eddytest.ExpectMatches(t, eddytest.Output(t, "check", dir), `10 on n0 during 5\.000 s partition`)
-	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --state n0,n2 --at 9.5s", dir), `^n0 at 9\.500 s .* n2 at 9\.500 s during 5\.000 s partition.* sum 1 `)
-	if all := decoded[[]nodeStates](t, eddytest.Output(t, "trace --json --state n0,n1,n2", dir)); len(all) != 3 || all[2].Node != "n2" {
-		t.Errorf("expected three nodes: %+v", all)
-	}
 }
 
 func TestStalestReadNamesOnlyAPartitionThatLostMessagesOfItsNode(t *testing.T) {
@@ -309,10 +288,10 @@ func TestStalestReadNamesOnlyAPartitionThatLostMessagesOfItsNode(t *testing.T) {
 
 func TestLeaderThatStepsDownEndsItsSuspicions(t *testing.T) {
 	t.Parallel()
-	_, dir := scriptedRun(t, "lin-kv --rate 50 --latency 10 --trace full", "2s end")
+	_, dir := eddytest.ScriptedRun(t, "lin-kv --rate 50 --latency 10 --trace full", "2s end")
 	leader := regexp.MustCompile(`-> (n\d)`).FindStringSubmatch(eddytest.Output(t, "trace --type leader", dir))[1]
 	others := strings.Trim(strings.Replace(",n0,n1,n2,", ","+leader, "", 1), ",")
-	_, dir = scriptedRun(t, "lin-kv --rate 50 --latency 10 --trace full", "2s cut "+leader+" "+others+"; 4s heal")
+	_, dir = eddytest.ScriptedRun(t, "lin-kv --rate 50 --latency 10 --trace full", "2s cut "+leader+" "+others+"; 4s heal")
 	out := eddytest.Output(t, "trace --type suspected,back --node "+leader, dir)
 	if begun := strings.Count(out, "-> silent"); begun == 0 || begun != strings.Count(out, "silent ->") {
 		t.Errorf("not every suspicion of %s ends:\n%s", leader, out)
@@ -321,7 +300,7 @@ func TestLeaderThatStepsDownEndsItsSuspicions(t *testing.T) {
 
 func TestJSONOfAKeyAlsoHasTheFieldsAboutAValue(t *testing.T) {
 	t.Parallel()
-	_, dir := scriptedRun(t, "kafka --trace full", "6s end")
+	_, dir := eddytest.ScriptedRun(t, "kafka --trace full", "6s end")
 	for _, of := range []string{"9", "value=9"} {
 		eddytest.ExpectMatches(t, eddytest.Output(t, "trace --json --follow "+of, dir), `"given": \d+, "has": \d, "nodes": 3, .*"held": \[.*"conclusion"`)
 		eddytest.ExpectNone(t, eddytest.Output(t, "trace --follow "+of, dir), "is on . of")

@@ -1,0 +1,73 @@
+package help
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/spf13/pflag"
+
+	"eddy/cli/program"
+)
+
+// Suited adapts a help text to the program. It fills in the program's workloads, and rewrites the examples to use the
+// program's name and one of its services.
+func Suited(p *program.Program, text, program string) string {
+	text = strings.ReplaceAll(text, "{workloads}", strings.Join(p.Workloads.Names(), ", "))
+	names := p.Workloads.Names()
+	hasBroadcast := slices.Contains(names, "broadcast")
+	if program != "eddy" || !hasBroadcast {
+		// Another program has its own actors, so only the pattern for all actors is sure to match.
+		text = strings.NewReplacer("  eddy ", "  "+program+" ", " ./eddy ", " ./"+program+" ", "gossip/link/*", "**").Replace(text)
+	}
+	if !hasBroadcast {
+		ofChallenge := regexp.MustCompile(`(?m)^(  #.*\n)?  .* --(challenge|only) .*\n`)
+		text = strings.ReplaceAll(ofChallenge.ReplaceAllString(text, ""), " broadcast", " "+names[0])
+	}
+	return Reflowed(text)
+}
+
+// suitFlags makes the descriptions of flags use the program's name.
+func suitFlags(flags *pflag.FlagSet, program string) {
+	named := strings.NewReplacer(" eddy ", " "+program+" ", " eddy's ", " "+program+"'s ")
+	flags.VisitAll(func(f *pflag.Flag) { f.Usage = named.Replace(f.Usage) })
+}
+
+// Reflowed wraps the paragraphs of a help text. Indented lines stay as they are.
+func Reflowed(text string) string { return wrapped(text, helpWidth) }
+
+// wrapped is like [Reflowed] for lines of the given width.
+func wrapped(text string, width int) string {
+	var lines []string
+	open := false // more words may be appended to the last line
+	for _, line := range strings.Split(text, "\n") {
+		if line == "" || line[0] == ' ' {
+			lines, open = append(lines, line), false
+			continue
+		}
+		for _, word := range strings.Fields(line) {
+			last := len(lines) - 1
+			if open && utf8.RuneCountInString(lines[last])+1+utf8.RuneCountInString(word) <= width {
+				lines[last] += " " + word
+				continue
+			}
+			lines, open = append(lines, word), true
+		}
+	}
+	return strings.Join(lines, "\n")
+}
+
+// columns returns an indented line for each command and its description, with the descriptions lined up.
+func columns(rows [][2]string) string {
+	width := 0
+	for _, row := range rows {
+		width = max(width, utf8.RuneCountInString(row[0]))
+	}
+	var b strings.Builder
+	for _, row := range rows {
+		fmt.Fprintf(&b, "  %-*s   %s\n", width, row[0], row[1])
+	}
+	return b.String()
+}

@@ -1,0 +1,64 @@
+// Package journalcmd implements eddy journal, which prints and verifies the journals of nodes.
+package journalcmd
+
+import (
+	"bufio"
+	"errors"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"eddy/cli/internal/command"
+	"eddy/cli/program"
+	"eddy/testbench/show/journals"
+)
+
+type journalCommand struct {
+	program *program.Program
+	quiet   bool
+}
+
+// Command returns the command eddy journal.
+func Command(p *program.Program) *cobra.Command {
+	c := &journalCommand{program: p}
+	cmd := &cobra.Command{
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return errors.New("specify a journal or a --data directory, as in: eddy journal data")
+			}
+			return nil
+		},
+	}
+	cmd.Flags().BoolVar(&c.quiet, "quiet", false, "print one line for each journal, without its records")
+	cmd.RunE = func(_ *cobra.Command, args []string) error {
+		files, err := journals.Files(args)
+		if err != nil {
+			return err
+		}
+		out := bufio.NewWriter(os.Stdout)
+		damaged := false
+		for _, file := range files {
+			sound, err := journals.Print(out, file, c.quiet, c.records)
+			if err != nil {
+				return err
+			}
+			damaged = damaged || !sound
+		}
+		if err := out.Flush(); err != nil {
+			return err
+		}
+		if damaged {
+			return command.ExitStatus(1)
+		}
+		return nil
+	}
+	return cmd
+}
+
+// records returns the function that formats a service's journal records, or nil if the service has none.
+func (c *journalCommand) records(service string) func([]byte) string {
+	if s, err := c.program.Services.Named(service); err == nil {
+		return s.Record
+	}
+	return nil
+}

@@ -1,0 +1,151 @@
+package reproduce
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
+	"eddy/cli/internal/rundir"
+	"eddy/cli/program"
+	"eddy/cli/progress"
+	"eddy/internal/storedrun"
+	"eddy/internal/storedrun/ending"
+	"eddy/testbench"
+	"eddy/testbench/engine/sim"
+	"eddy/testbench/explain"
+	"eddy/testbench/stored"
+	"eddy/workload/checker"
+	"eddy/workload/report"
+)
+
+type causeCommand struct {
+	program *program.Program
+	to      command.Outputs
+	bin     string
+}
+
+// CauseCommand returns the command eddy cause.
+func CauseCommand(p *program.Program) *cobra.Command {
+	c := &causeCommand{program: p}
+	cmd := &cobra.Command{
+		Args: cobra.MaximumNArgs(1),
+	}
+	cmd.Flags().StringVar(&c.to.Store, "store", stored.DefaultStore, "`directory` in which runs are stored")
+	cmd.Flags().StringVar(&c.to.JSON, "json", "", "also write the result to this `file`; use - for standard output")
+	cmd.Flags().BoolVar(&c.to.Quiet, "quiet", false, "do not show progress")
+	cmd.Flags().StringVar(&c.bin, "bin", "", "simulate this `program` instead of the one that the run used")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		dir := filepath.Join(c.to.Store, "latest")
+		if len(args) == 1 {
+			dir = args[0]
+		}
+		var err error
+		if c.to.Reports, err = cmdline.PrepareOutputs(cmd.Flags(), "json"); err != nil {
+			return err
+		}
+		return c.run(rundir.OrNewest(dir))
+	}
+	return cmd
+}
+
+func (c *causeCommand) run(dir string) error {
+	if err := requireFinished(dir); err != nil {
+		return err
+	}
+
+	s, err := c.program.StoredSimulationOf(dir, c.bin)
+	if err != nil {
+		return err
+	}
+	sim.CollectLess(&s.Options)
+	var d explain.Decisions
+	config := s.Config(nil)
+	config.Recorder = &d
+	repeated := progress.New(c.to.Quiet)
+	config.Attend = func(run *testbench.Conductor) {
+		if repeated.Due() {
+			repeated.Show("reproducing the run: " + run.Status().String())
+		}
+	}
+	out := sim.Run(s.Options, config)
+	repeated.Clear()
+	failure := sim.Failure(&out)
+	if out.Err != nil {
+		return out.Err
+	}
+	if rerunDiffers(s, &out.Run) {
+		return c.fromFiles(dir, s.Options, withRemedy(s, errNotDeterministic))
+	}
+	if err := program.CheckSame(dir, out.History); errors.Is(err, program.ErrOtherRun) {
+		return c.fromFiles(dir, s.Options, withRemedy(s, err))
+	} else if err != nil {
+		return err
+	}
+	switch {
+	case failure == "":
+		return fmt.Errorf("%s is valid: specify a failed run", dir)
+	case sim.Vacuous(&out):
+		return fmt.Errorf("%s is vacuous (%s): specify a failed run", dir, failure)
+	}
+	futures, said := sim.FuturesOf(&out, func() sim.Config { return s.Config(nil) })
+	fmt.Fprintf(c.to.Out(), "%s: %s\n", s.Options.Workload, report.OneLine(said))
+	shown, release := progress.Watched(c.to.Quiet)
+	defer release()
+	found := explain.FindInevitable(sim.LastMoment(out.History), false, func(at time.Duration, n int, tell func(bool) bool) {
+		shown.Show(fmt.Sprintf("simulating %d futures from %.3f s", n, at.Seconds()))
+		if !shown.Interrupted() {
+			futures.From(at, n, func(fails bool) bool { return tell(fails) && !shown.Interrupted() })
+		}
+	})
+	shown.Clear()
+	if shown.Interrupted() {
+		return errors.New("interrupted before finding when the failure became inevitable")
+	}
+	cause := explain.Examination{Failure: said, Inevitable: found, Decisions: d.Last(found.From.At)}
+	cause.Tell(c.to.Out())
+	if r, err := stored.Results(dir, c.program.Workloads); err == nil && r.Cause != "" {
+		fmt.Fprintf(c.to.Out(), "\nWhat went wrong first: %s\n", report.OneLine(r.Cause))
+	}
+	return errors.Join(cmdline.WriteJSONFile(filepath.Join(dir, explain.ExaminationFile), cause), cmdline.WriteJSONFile(c.to.JSON, cause))
+}
+
+// requireFinished returns an error if the run in dir has no verdict because of how it has ended.
+func requireFinished(dir string) error {
+	end := ending.Of(dir)
+	if end.IsUnfinished() || end.Kind == ending.CouldNotStart {
+		const remedy = "specify a run that has finished and failed; for this one, run: "
+		return errors.New(dir + " " + end.Clause() + ": " + remedy + program.Command([]string{"check", dir}))
+	}
+	return nil
+}
+
+// fromFiles explains a run that cannot be reproduced, using only its stored history and messages.
+func (c *causeCommand) fromFiles(dir string, o testbench.Options, why error) error {
+	run, err := rundir.Open(c.program, dir)
+	if err != nil {
+		return err
+	}
+	defer run.Close()
+
+	run.Options = o
+	out := run.Judge(storedrun.EddysVerdict)
+	if out.Err != nil {
+		return out.Err
+	}
+	if out.Results.Valid == checker.Valid {
+		return fmt.Errorf("%s is valid: specify a failed run", dir)
+	}
+
+	if out.Meta.Cause == "" {
+		explain.Of(dir, &out)
+	}
+	command.Warn(out.Meta.Warnings)
+	fmt.Fprintf(c.to.Out(), "%s: %s\nThis analysis uses only the run's stored files, which do not show when the failure became inevitable: %v\n\nWhat went wrong first: %s\n",
+		o.Workload, report.OneLine(sim.Failure(&out)), why, report.OneLine(out.Meta.Cause))
+	return nil
+}

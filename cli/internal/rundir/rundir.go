@@ -1,0 +1,152 @@
+// Package rundir finds and opens the stored runs that a command line names. It resolves the link to the latest run, and
+// converts a run in Maelstrom's own store to Eddy's files, so that all commands read such a run in the same way.
+package rundir
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
+	"eddy/cli/program"
+	"eddy/internal/model"
+	"eddy/internal/storedrun"
+	"eddy/internal/storedrun/ending"
+	"eddy/testbench"
+	"eddy/testbench/explain"
+	"eddy/testbench/explain/again"
+	"eddy/testbench/stored"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+// Chosen returns the paths that a command should read: its arguments, or else the newest run of the store. It warns
+// if an argument is a link named latest although a newer run has begun.
+func Chosen(store string, args []string) []string {
+	if len(args) == 0 {
+		return []string{stored.Newest(store)}
+	}
+	for i := range args {
+		args[i] = OrNewest(args[i])
+		path := filepath.Clean(args[i])
+		if newest := stored.Newest(filepath.Dir(path)); filepath.Base(path) == "latest" && newest != path {
+			command.Warn([]string{fmt.Sprintf("%s is not the newest run: Maelstrom has since started %s.", path, newest)})
+		}
+	}
+	return args
+}
+
+// OrNewest returns path, unless that names the link latest of a store that has none. Then it returns the newest run.
+func OrNewest(path string) string {
+	if _, err := os.Stat(path); err != nil && filepath.Base(path) == "latest" {
+		return stored.Newest(filepath.Dir(filepath.Clean(path)))
+	}
+	return path
+}
+
+// Open opens the run in a directory, or the run of a history file.
+func Open(p *program.Program, path string) (*storedrun.Run, error) {
+	return storedrun.Open(path, p.Workloads, func(flags []string) (testbench.Options, error) {
+		if len(flags) == 0 || flags[0] != "test" {
+			return testbench.Options{}, errors.New("the command is not test")
+		}
+
+		t, err := cmdline.ParseMaelstromTest(p.Workloads, flags[1:])
+		if err == nil && t.Help {
+			err = errors.New("the command has --help")
+		}
+		return t.Options, err
+	})
+}
+
+// AddCause adds what went wrong first to the outcome of a failed run in Maelstrom's store. Eddy's own runs have it in
+// their results. It returns an argument for eddy trace --follow, or "".
+func AddCause(run *storedrun.Run, out *testbench.Outcome) (follow string) {
+	if !run.HasJournal() || !again.NeedsCause(out) {
+		return ""
+	}
+	if err := run.Convert(out); err != nil {
+		out.Meta.Warnings = append(out.Meta.Warnings,
+			"The cause is unknown, because the run cannot be converted: "+report.OneLine(err.Error())+".")
+		return ""
+	}
+
+	follow = explain.Of(run.Target, out)
+	out.Results.Cause = out.Meta.Cause
+	return follow
+}
+
+// Convert writes Eddy's files for a run in Maelstrom's store, with Maelstrom's verdict. They are in the outcome's
+// directory, unless the error says why there are none. Finding the cause takes time, and only the pages show it.
+func Convert(run *storedrun.Run, withCause bool) (testbench.Outcome, error) {
+	out := run.Judge(storedrun.ListedVerdict)
+	if withCause {
+		AddCause(run, &out)
+	}
+	run.Keep(&out)
+
+	if out.Err != nil && !Exists(filepath.Join(run.Target, stored.RunFile)) {
+		return out, fmt.Errorf("%s is a run of Maelstrom that Eddy cannot read: %w", run.Dir, out.Err)
+	}
+	command.StoreError(&out)
+	return out, nil
+}
+
+// WithEddyFiles returns a directory that holds Eddy's files for the run in dir. This is usually dir itself. A run that
+// was started directly with Maelstrom is converted into a temporary directory, which remove deletes.
+func WithEddyFiles(p *program.Program, dir string, withCause bool) (files string, remove func(), err error) {
+	if !storedrun.IsForeign(dir) {
+		return dir, func() {}, nil
+	}
+	run, err := Open(p, dir)
+	if err != nil {
+		return "", nil, err
+	}
+
+	out, err := Convert(run, withCause)
+	if err != nil {
+		run.Close()
+		return "", nil, err
+	}
+	if out.Err != nil {
+		reason := strings.TrimSuffix(report.OneLine(ending.Brief(out.Err.Error())), ".")
+		command.Warn([]string{fmt.Sprintf("%s has no verdict: %s.", dir, reason)})
+	}
+	return out.Meta.Dir, run.Close, nil
+}
+
+// OpenTrace is like [trace.Open], but also reads the history and the messages of a run in Maelstrom's own store. The
+// caller must call release when it has finished reading.
+func OpenTrace(p *program.Program, withCause bool, paths ...string) (run *trace.Run, release func(), err error) {
+	release = func() {}
+	if len(paths) == 1 {
+		command.Warn(storedrun.EndingWarnings(paths[0]))
+		if files, remove, err := WithEddyFiles(p, paths[0], withCause); err != nil {
+			fmt.Fprintf(os.Stderr, "warning: Only the node logs are shown. %s.\n", report.OneLine(err.Error()))
+		} else {
+			paths, release = []string{files}, remove
+		}
+	}
+	if run, err = trace.Open(paths...); err != nil {
+		release()
+	}
+	return run, release, err
+}
+
+// Model returns the model of the run in dir. It is empty if the run cannot be opened.
+func Model(dir string) *model.Run {
+	run, err := trace.Open(dir)
+	if err != nil {
+		run = new(trace.Run)
+	}
+	return model.Open(run)
+}
+
+// Exists reports whether there is a file or a directory at path.
+func Exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}

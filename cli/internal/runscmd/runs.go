@@ -1,0 +1,277 @@
+// Package runscmd implements eddy runs, which lists, compares and prunes the runs in a store, and the [Server] that
+// shows them in a browser.
+package runscmd
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
+	"eddy/cli/internal/help"
+	"eddy/cli/internal/rundir"
+	"eddy/cli/program"
+	"eddy/internal/storedrun"
+	"eddy/internal/storedrun/ending"
+	"eddy/internal/text/suggest"
+	"eddy/testbench/stored"
+	"eddy/workload/history"
+	"eddy/workload/report"
+)
+
+type runsCommand struct {
+	program *program.Program
+	store   string
+	json    string
+	web     bool
+	server  Server
+}
+
+// Command returns the command eddy runs. Its subcommands get their help from pages.
+func Command(p *program.Program, pages help.Pages) *cobra.Command {
+	c := &runsCommand{program: p}
+	cmd := &cobra.Command{
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return nil
+			}
+			return fmt.Errorf("runs %s: unknown command%s, or omit the command to list all runs", args[0], suggest.Among(args[0], []string{"compare", "prune"}))
+		},
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := cmdline.TryOutputs(cmd.Flags(), "json"); err != nil {
+				return err
+			}
+			if given := cmd.Flags(); !c.web && (given.Changed("port") || given.Changed("host")) {
+				return errors.New("--port and --host require --web")
+			}
+			if c.web {
+				c.server.Program, c.server.Store, c.server.First = c.program, c.store, program.Command(nil)+" test "+c.program.Workloads.Names()[0]
+				return c.server.Run()
+			}
+			all, err := c.stored()
+			if err != nil {
+				return err
+			}
+			if c.json != "" {
+				return cmdline.WriteJSONFile(c.json, rowsOf(all))
+			}
+			return listRuns(os.Stdout, c.store, all)
+		},
+	}
+	cmd.PersistentFlags().StringVar(&c.store, "store", stored.DefaultStore, "`directory` in which runs are stored")
+	cmd.Flags().StringVar(&c.json, "json", "", "write the list to this `file`; use - for standard output")
+	cmd.Flags().BoolVar(&c.web, "web", false, "show the runs in the browser")
+	c.server.Declare(cmd.Flags())
+	cmd.AddCommand(pages.Describe("runs-compare", c.compare()), pages.Describe("runs-prune", c.prune()))
+	return cmd
+}
+
+// stored returns the runs in the store, oldest first.
+func (c *runsCommand) stored() ([]stored.Entry, error) {
+	store := stored.New(c.store, c.program.Workloads)
+	names, err := store.Names()
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("there is no store %s: use --store to specify the directory of stored runs", c.store)
+	}
+	if err != nil {
+		return nil, err
+	}
+	all := make([]stored.Entry, len(names))
+	for i, name := range names {
+		all[i] = store.Run(name)
+	}
+	return all, nil
+}
+
+func rowsOf(all []stored.Entry) []map[string]any {
+	rows := []map[string]any{}
+	for _, r := range all {
+		if r.Figures == nil {
+			r.Figures = map[string]float64{}
+		}
+		rows = append(rows, map[string]any{
+			"run": r.Name, "directory": r.Dir, "workload": r.Workload, "verdict": r.Verdict, "reason": r.Reason,
+			"figures": r.Figures, "flags": r.Flags,
+		})
+	}
+	return rows
+}
+
+func listRuns(to io.Writer, store string, all []stored.Entry) error {
+	table := [][]string{{"run", "verdict", "operations", "messages per op", "stable ms: median", "max", "request ms: median", "p99", "flags"}}
+	for i := range all {
+		r, flags := &all[i], cmdline.Shell(all[i].Flags)
+		if flags == "" && r.Engine == "" && !r.Foreign {
+			flags = stored.RunFile + " is missing: the flags are unknown"
+		}
+		table = append(table, []string{
+			r.Name, verdictOf(r), r.Figure(stored.Operations), r.Figure(stored.MessagesPerOp),
+			r.Figure(stored.StableMedianMs), r.Figure(stored.StableMaxMs),
+			r.Figure(stored.RequestMedianMs), r.Figure(stored.RequestP99Ms), flags,
+		})
+	}
+	for _, line := range report.Aligned(table) {
+		fmt.Fprintln(to, line)
+	}
+	_, err := fmt.Fprintf(to, "\n%s in %s\n", report.Plural(len(all), "run", "runs"), store)
+	return err
+}
+
+// verdictOf returns the verdict of a run for a table. If the run has no metrics, it adds the reason.
+func verdictOf(r *stored.Entry) string {
+	if r.Figures == nil && r.Reason != "" {
+		return r.Verdict + ": " + r.Reason
+	}
+	return r.Verdict
+}
+
+func (c *runsCommand) compare() *cobra.Command {
+	return &cobra.Command{
+		Args: command.Exactly(2, "two runs", "eddy runs lists them"),
+		RunE: func(_ *cobra.Command, args []string) error {
+			var runs [2]stored.Entry
+			for i, name := range args {
+				var err error
+				if runs[i], err = c.named(name); err != nil {
+					return err
+				}
+			}
+			return c.compareRuns(os.Stdout, &runs[0], &runs[1])
+		},
+	}
+}
+
+func (c *runsCommand) named(name string) (stored.Entry, error) {
+	for _, dir := range []string{name, filepath.Join(c.store, name)} {
+		real, err := filepath.EvalSymlinks(dir)
+		if err == nil && stored.IsRun(real) {
+			return c.entryOf(real), nil
+		}
+	}
+	return stored.Entry{}, fmt.Errorf("%s: no such directory, and no such run in the store %s; eddy runs lists the stored runs", name, c.store)
+}
+
+// entryOf returns the entry of the run in dir. Like the pages, it checks a run of Maelstrom that has ended without
+// a verdict.
+func (c *runsCommand) entryOf(dir string) stored.Entry {
+	store := stored.New(c.store, c.program.Workloads)
+	entry := store.At(dir)
+	needsChecker := entry.Verdict == stored.NotJudged || ending.Of(dir).Kind == ending.CheckerThrew
+	if !needsChecker || !storedrun.IsForeign(dir) {
+		return entry
+	}
+
+	files, remove, err := rundir.WithEddyFiles(c.program, dir, false)
+	if err != nil {
+		command.Warn([]string{report.OneLine(err.Error()) + "."})
+		return entry
+	}
+	defer remove()
+
+	checked := store.At(files)
+	checked.Dir = dir
+	return checked
+}
+
+func (c *runsCommand) compareRuns(to io.Writer, a, b *stored.Entry) error {
+	table := [][]string{{"", a.Name, b.Name, "change"}, {"verdict", verdictOf(a), verdictOf(b), ""}}
+	for _, f := range stored.Compare(a, b) {
+		table = append(table, []string{f.Name, f.Before, f.After, f.Percent})
+	}
+	flags := []string{"flags of " + a.Name + ": " + cmdline.Shell(a.Flags), "flags of " + b.Name + ": " + cmdline.Shell(b.Flags), ""}
+	lines := append(flags, report.Aligned(table)...)
+	for _, warning := range slices.Concat(storedrun.EndingWarnings(a.Dir), storedrun.EndingWarnings(b.Dir)) {
+		lines = append(lines, "", "warning: "+warning)
+	}
+	if difference := c.faultsDiffer(a.Dir, b.Dir); difference != "" {
+		lines = append(lines, "", "warning: The runs had different faults, which may explain the changes: "+difference+".",
+			"To give two configurations the same faults, run eddy sim --same-world with the same seed.")
+	}
+	if clientsDiffer(a.Dir, b.Dir) {
+		lines = append(lines, "", "warning: The clients sent different requests, which may explain the changes: only one run had",
+			"--official-clients. Kafka's challenges set that flag, but did not in earlier releases.")
+	}
+	for _, line := range lines {
+		if _, err := fmt.Fprintln(to, line); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// clientsDiffer reports whether exactly one of two simulations had --official-clients. Other runs do not store the flags
+// that a challenge has set.
+func clientsDiffer(dirA, dirB string) bool {
+	const flag = "--official-clients"
+	a, _, _ := stored.ReadManifest(dirA)
+	b, _, _ := stored.ReadManifest(dirB)
+	return len(a.Again) > 0 && len(b.Again) > 0 && slices.Contains(a.Again, flag) != slices.Contains(b.Again, flag)
+}
+
+// faultTimeSlack is the largest time difference at which two faults still count as the same. Real-time runs never have
+// exactly equal times.
+const faultTimeSlack = 100 * time.Millisecond
+
+// faultsDiffer describes the first difference between the faults of two runs. It returns "" if there is none, or if a
+// history cannot be read.
+func (c *runsCommand) faultsDiffer(dirA, dirB string) string {
+	var faults [2]history.History
+	for i, dir := range []string{dirA, dirB} {
+		run, err := rundir.Open(c.program, dir)
+		if err != nil {
+			return ""
+		}
+		if faults[i], err = run.Faults(); err != nil {
+			return ""
+		}
+	}
+	a, b, i := faults[0], faults[1], 0
+	for i < min(len(a), len(b)) && a[i].F == b[i].F && bytes.Equal(a[i].Value, b[i].Value) && (a[i].Time-b[i].Time).
+		Abs() <= faultTimeSlack {
+		i++
+	}
+	describe := func(h history.History) string {
+		if i == len(h) {
+			return "no further fault"
+		}
+		return fmt.Sprintf("%s %s at %s", report.Clip(h[i].F), report.ClipRunes(string(h[i].Value), 50),
+			report.Seconds(h[i].Time))
+	}
+	if i == len(a) && i == len(b) {
+		return ""
+	}
+	return "the first has " + describe(a) + ", but the second has " + describe(b)
+}
+
+func (c *runsCommand) prune() *cobra.Command {
+	var keep int
+	var dry bool
+	cmd := &cobra.Command{
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if !cmd.Flags().Changed("keep") {
+				return errors.New("--keep is missing: specify how many recent runs to keep, such as --keep 20")
+			}
+			if keep < 0 {
+				return fmt.Errorf("--keep %d: expected 0 or more", keep)
+			}
+			all, err := c.stored()
+			if err != nil {
+				return err
+			}
+			return stored.Prune(os.Stdout, c.store, all, keep, dry)
+		},
+	}
+	cmd.Flags().IntVar(&keep, "keep", 0, "`number` of runs to keep")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "only list what would be deleted")
+	return cmd
+}

@@ -1,0 +1,134 @@
+// Package topcmd implements eddy top. It checks the flags and opens the run; package top computes and draws the table.
+package topcmd
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
+	"eddy/cli/internal/rundir"
+	"eddy/cli/internal/terminal"
+	"eddy/cli/internal/top"
+	"eddy/cli/program"
+	"eddy/cli/progress"
+	"eddy/internal/model"
+	"eddy/internal/text/jsontext"
+	"eddy/internal/text/suggest"
+	"eddy/testbench/stored"
+)
+
+type topCommand struct {
+	view  top.View
+	at    time.Duration
+	store string
+	json  bool
+	once  bool
+	list  int
+}
+
+// Command returns the command eddy top.
+func Command(*program.Program) *cobra.Command {
+	c := new(topCommand)
+	cmd := &cobra.Command{Args: cobra.ArbitraryArgs, RunE: c.run}
+	flags := cmd.Flags()
+	flags.StringVar(&c.view.Sort, "sort", top.Sorts[0],
+		"`column` to sort by: busy, rate, depth, wait, rejected, restarts or name")
+	flags.StringVar(&c.view.Fold, "fold", top.Folds[0],
+		"`rows` to merge: links (such as gossip/link/*), nodes (all nodes, too) or none")
+	flags.StringVar(&c.view.Filter, "actor", "",
+		"show only actors whose `path` contains this text, or matches this pattern with *")
+	flags.StringVar(&c.view.Nodes, "node", "", "show only these `nodes`, such as n1,n2")
+	flags.Var(cmdline.Seconds(&c.at), "at", "show the second that ends at this `time` of the run, such as 12s")
+	flags.BoolVar(&c.once, "once", false, "print one table and exit")
+	flags.BoolVar(&c.json, "json", false, "print each table as one line of JSON")
+	flags.IntVar(&c.list, "list", 30, "maximum number of `rows` in a printed table; 0 means no limit")
+	flags.StringVar(&c.store, "store", stored.DefaultStore, "`directory` in which runs are stored")
+	return cmd
+}
+
+func (c *topCommand) run(cmd *cobra.Command, paths []string) error {
+	switch {
+	case !slices.Contains(top.Sorts, c.view.Sort):
+		return fmt.Errorf("--sort %s: there is no such column%s", c.view.Sort, suggest.Among(c.view.Sort, top.Sorts))
+	case !slices.Contains(top.Folds, c.view.Fold):
+		return fmt.Errorf("--fold %s: unknown value%s", c.view.Fold, suggest.Among(c.view.Fold, top.Folds))
+	case c.list < 0:
+		return fmt.Errorf("--list %d: expected 0 or more", c.list)
+	}
+	paths = rundir.Chosen(c.store, paths)
+	history, err := top.Open(paths...)
+	if err != nil {
+		return err
+	}
+	if err := history.Settle(); err != nil {
+		return err
+	}
+	if history.End() == 0 { // Metrics of the whole run would be more useful than its traced prefix.
+		if dir := model.TracedPrefix(rundir.Model(paths[0]).Files); dir != "" {
+			return c.run(cmd, []string{dir})
+		}
+	}
+	if model.IsPrefix(paths[0]) {
+		command.Warn([]string{"The table comes from " + paths[0] + ". " + model.PrefixWarning})
+	}
+	if c.view.At = top.Now; cmd.Flags().Changed("at") {
+		if end := history.End(); c.at <= 0 || end > 0 && c.at > end+time.Second {
+			return fmt.Errorf("--at %v: expected a time after 0s and up to %v", c.at, end.Round(time.Second))
+		}
+		c.view.At = c.at
+	}
+	ctx, release := progress.UntilInterrupt()
+	defer release()
+	if !c.json && !c.once && os.Getenv("TERM") != "dumb" {
+		if screen, err := terminal.Open(os.Stdin, os.Stdout); err == nil {
+			defer screen.Close()
+			return top.Interact(ctx, screen, history, c.view, paths)
+		}
+	}
+	return c.print(ctx, os.Stdout, history)
+}
+
+// print prints one table for a finished run, and one per second for a running cluster.
+func (c *topCommand) print(ctx context.Context, to io.Writer, history *top.History) error {
+	for printed := time.Duration(0); ; {
+		running := history.Running()
+		switch end := history.End(); {
+		case end == 0 && !running:
+			return errors.New(strings.Join(history.WhyEmpty(), "\n"))
+		case end > printed || !running:
+			if printed > 0 && !c.json {
+				fmt.Fprintln(to)
+			}
+			if err := c.printTable(to, history.Table(c.view)); err != nil || !running || c.once ||
+				c.view.At != top.Now {
+				return err
+			}
+			printed = end
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(time.Second):
+		}
+		if err := history.Update(); err != nil {
+			return err
+		}
+	}
+}
+
+func (c *topCommand) printTable(to io.Writer, table *top.Table) error {
+	if c.json {
+		return json.NewEncoder(jsontext.Visible(to)).Encode(table)
+	}
+	return table.WriteText(to, c.list)
+}

@@ -1,0 +1,23 @@
+package topcmd
+
+import (
+	"bytes"
+	"context"
+	"strings"
+	"testing"
+
+	"eddy/cli/internal/top"
+	"eddy/internal/test/eddytest"
+)
+
+func TestTopWithoutMetricsSaysHowToGetThem(t *testing.T) {
+	t.Parallel()
+	history, err := top.Open(eddytest.TracedRun(t, "echo --trace off", ""))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := (&topCommand{}).print(context.Background(), new(bytes.Buffer), history); err == nil ||
+		!strings.Contains(err.Error(), "--trace full") {
+		t.Errorf("error %v", err)
+	}
+}

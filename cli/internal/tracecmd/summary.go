@@ -1,0 +1,80 @@
+package tracecmd
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"eddy/cli/cmdline"
+	"eddy/internal/text/redact"
+	"eddy/testbench/explain/overview"
+	"eddy/testbench/stored"
+	"eddy/trace"
+)
+
+// runName identifies the run that eddy trace has read, which may be older than the last one that the user has seen.
+type runName struct {
+	Paths     []string `json:"paths"`               // the run's directory, or the log files
+	Arguments []string `json:"arguments,omitempty"` // the arguments that made the run, if known
+}
+
+// nameRun returns the name of a run that was opened from the given paths. The directory of run itself may be a
+// temporary copy.
+func nameRun(paths []string, run *trace.Run) runName {
+	name := runName{Paths: paths}
+	if run.Dir == "" {
+		return name
+	}
+	link, err := os.Lstat(filepath.Clean(paths[0]))
+	if err == nil && link.Mode()&fs.ModeSymlink != 0 { // The next run changes the target of store/latest.
+		if dir, err := filepath.EvalSymlinks(paths[0]); err == nil {
+			name.Paths = []string{dir}
+		}
+	}
+
+	made, _, _ := stored.ReadManifest(run.Dir) // Logs without a readable manifest still have a summary.
+	switch {
+	case len(made.Flags) > 0:
+		name.Arguments = redact.Args(made.Flags)
+	case len(made.Again) > 0: // The run is one seed of a sweep.
+		name.Arguments = append([]string{"sim"}, made.Again...)
+	}
+	return name
+}
+
+// pathsNamed is the number of log files that the heading of a summary lists.
+const pathsNamed = 3
+
+// namedSummary is a summary that begins with the name of its run.
+type namedSummary struct {
+	Run runName `json:"run"`
+	*overview.Summary
+}
+
+func (s namedSummary) WriteText(w io.Writer) error {
+	paths := s.Run.Paths
+	heading := "Run: " + cmdline.Shell(paths[:min(len(paths), pathsNamed)])
+	if len(paths) > pathsNamed {
+		heading += fmt.Sprintf(" and %d more", len(paths)-pathsNamed)
+	}
+	if len(s.Run.Arguments) > 0 {
+		heading += "\nMade by: " + cmdline.Shell(s.Run.Arguments)
+	}
+
+	if _, err := fmt.Fprintln(w, heading); err != nil {
+		return err
+	}
+	return s.Summary.WriteText(w)
+}
+
+// explainMissingLatest adds a remedy to the error from opening a run, if the store has no latest run.
+func explainMissingLatest(err error, paths []string) error {
+	_, missing := os.Stat(paths[0])
+	if filepath.Base(paths[0]) != "latest" || !errors.Is(missing, fs.ErrNotExist) {
+		return err
+	}
+	return fmt.Errorf("%w. After a simulation by glomers, first run the command that reproduces its row", err)
+}
