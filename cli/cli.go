@@ -25,6 +25,7 @@ import (
 	"eddy/cli/internal/maelstromcmd"
 	"eddy/cli/internal/reproduce"
 	"eddy/cli/internal/serve"
+	"eddy/cli/internal/simcmd"
 	"eddy/cli/internal/stdin"
 	"eddy/cli/program"
 	"eddy/cli/service"
@@ -50,11 +51,14 @@ func Run(args []string, services ...Service) int {
 	if serve.Simulated {
 		return exitStatus(serve.Node(services, args))
 	}
+
 	p, err := newProgram(services, servedBy(args))
 	if p != nil {
 		defer p.Loader.Close()
 	}
-	if err == nil && (len(args) == 0 || args[0] != maelstromcmd.Name) {
+
+	isMaelstrom := len(args) > 0 && args[0] == maelstromcmd.Name
+	if err == nil && !isMaelstrom {
 		err = cmdline.CheckDashes(args)
 	}
 	if err == nil {
@@ -72,6 +76,7 @@ func exitStatus(err error) int {
 	case errors.As(err, &status):
 		return int(status)
 	}
+
 	fmt.Fprintf(os.Stderr, "%s: %s\n", filepath.Base(program.Name()), report.Printable(setting.Flags(err).Error()))
 	return testbench.ExitCouldNot
 }
@@ -89,11 +94,13 @@ func servedBy(args []string) string {
 	return ""
 }
 
+// commandLine is one invocation of a program.
 type commandLine struct {
 	program *program.Program
 	args    []string
 }
 
+// execute runs the subcommand that the arguments name.
 func (l commandLine) execute() error {
 	input, err := l.serveByDefault()
 	if err != nil {
@@ -102,15 +109,19 @@ func (l commandLine) execute() error {
 	if os.Getenv(replay.Variable) != "" && servedBy(l.args) == "" { // The arguments come from a file.
 		return errors.New("the recording was not made by the serve command, so it cannot be replayed")
 	}
+
 	if slices.Equal(l.args, []string{"--version"}) || slices.Equal(l.args, []string{"-v"}) {
 		fmt.Printf("%s %s\n", filepath.Base(program.Name()), cmdline.Version())
 		return nil
 	}
+
 	root := l.rootCommand()
 	root.SetArgs(l.args)
 	root.SetIn(input)
+
 	err = root.Execute()
-	if unknown := unknownCommand(root, l.args); err != nil && unknown != nil {
+	unknown := unknownCommand(root, l.args)
+	if err != nil && unknown != nil {
 		return unknown
 	}
 	return err
@@ -122,13 +133,16 @@ func unknownCommand(root *cobra.Command, args []string) error {
 	if err == nil {
 		return nil
 	}
-	name := rest[slices.IndexFunc(rest, func(arg string) bool { return !strings.HasPrefix(arg, "-") })]
+
+	isWord := func(arg string) bool { return !strings.HasPrefix(arg, "-") }
+	name := rest[slices.IndexFunc(rest, isWord)]
 	var names []string
 	for _, c := range root.Commands() {
 		if c.IsAvailableCommand() {
 			names = append(names, c.Name())
 		}
 	}
+
 	return fmt.Errorf("unknown command %q%s", name, pages.AdviceFor(root, name, names))
 }
 
@@ -139,8 +153,10 @@ func (l commandLine) unknownFlag(cmd *cobra.Command, err error) error {
 	if !errors.As(err, &missing) || missing.GetSpecifiedShortnames() != "" {
 		return cmdline.ExplainUnknown(err, cmd.Flags())
 	}
+
 	name := missing.GetSpecifiedName()
-	nodeFlags, workload := cmdline.NewFlagSet("nodes"), "..."
+	nodeFlags := cmdline.NewFlagSet("nodes")
+	workload := "..."
 	if s, err := l.program.Services.Named(cmd.Flags().Arg(0)); err == nil {
 		flagstate.Declare(s, nodeFlags)
 		workload = s.Workload.Name
@@ -148,13 +164,14 @@ func (l commandLine) unknownFlag(cmd *cobra.Command, err error) error {
 	if slices.Contains([]string{"sim", "test", "bench"}, cmd.Name()) {
 		cmdline.DeclareNode(nodeFlags)
 	}
+
 	if nodeFlags.Lookup(name) != nil {
-		return fmt.Errorf("--%s is a flag of the nodes, not of %s: put it after --, as in %s %s -- --%[1]s", name, cmd.Name(), cmd.CommandPath(), workload)
+		return fmt.Errorf("--%s is a flag of the nodes, not of %s: put it after --, as in %s %s -- --%[1]s",
+			name, cmd.Name(), cmd.CommandPath(), workload)
 	}
-	for _, other := range l.subcommands() {
-		if cmd.Name() == "test" && other.name == "sim" && other.cobra(l.program).Flags().Lookup(name) != nil {
-			return fmt.Errorf("%w; it is a flag of %s sim", err, cmd.Root().Name())
-		}
+
+	if cmd.Name() == "test" && simcmd.Command(l.program).Flags().Lookup(name) != nil {
+		return fmt.Errorf("%w; it is a flag of %s sim", err, cmd.Root().Name())
 	}
 	return cmdline.ExplainUnknown(err, cmd.Flags())
 }
@@ -166,14 +183,17 @@ func (l *commandLine) serveByDefault() (input io.Reader, err error) {
 	if len(l.args) > 0 {
 		return nil, nil
 	}
+
 	services := l.program.Services.Names()
 	if len(services) == 1 {
 		const initTimeout = 10 * time.Second // On a busy machine, Maelstrom may take that long to send init.
-		if input = stdin.Messages(initTimeout); input != nil || os.Getenv(replay.Variable) != "" {
+		input = stdin.Messages(initTimeout)
+		if input != nil || os.Getenv(replay.Variable) != "" {
 			l.args = []string{"serve", services[0]}
 		}
 	} else if cmdline.MessagesOnStdin() {
-		return nil, fmt.Errorf("no arguments: to run a node, add -- serve SERVICE after --bin and the other flags, with one of %s", strings.Join(services, ", "))
+		return nil, fmt.Errorf("no arguments: to run a node, add -- serve SERVICE after --bin and the other flags, "+
+			"with one of %s", strings.Join(services, ", "))
 	}
 	return input, nil
 }
@@ -184,6 +204,7 @@ func (l commandLine) rootCommand() *cobra.Command {
 	root := pages.Describe("eddy", &cobra.Command{Version: cmdline.Version(), SilenceUsage: true, SilenceErrors: true})
 	root.Use = filepath.Base(program.Name())
 	root.SetFlagErrorFunc(l.unknownFlag)
+
 	all := l.subcommands()
 	printer := helpPrinter(l.program, all)
 	for _, c := range all {
@@ -194,6 +215,7 @@ func (l commandLine) rootCommand() *cobra.Command {
 			return root
 		}
 	}
+
 	for _, c := range all {
 		if c.group != "" && !root.ContainsGroup(c.group) {
 			root.AddGroup(&cobra.Group{ID: c.group, Title: c.group})

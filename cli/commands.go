@@ -68,6 +68,7 @@ func (l commandLine) subcommands() []subcommand {
 		{"", "version", versionCommand},
 		{"", program.RunWASIName, runWASICommand},
 	}
+
 	return slices.DeleteFunc(all, func(c subcommand) bool {
 		// A node must start quickly, so serve does not call Offered, which reads the templates.
 		return c.name == "new" && servedBy(l.args) == "" && !newcmd.Offered(l.program)

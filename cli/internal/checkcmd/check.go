@@ -34,6 +34,7 @@ import (
 // searchMiBMax is the largest allowed value of --search-memory, 1 TiB.
 const searchMiBMax = 1 << 20
 
+// checkCommand holds the flags of eddy check.
 type checkCommand struct {
 	program      *program.Program
 	availability string
@@ -51,22 +52,28 @@ func Command(p *program.Program) *cobra.Command {
 		ValidArgsFunction: c.program.CompleteWorkload,
 		RunE:              func(cmd *cobra.Command, args []string) error { return c.run(cmd.Flags(), args) },
 	}
+
 	flags := cmd.Flags()
-	flags.StringVar(&c.availability, "availability", "", "`fraction` of operations that must succeed, such as 0.99, or total")
+	flags.StringVar(&c.availability, "availability", "",
+		"`fraction` of operations that must succeed, such as 0.99, or total")
 	flags.StringSliceVar(&c.models, "consistency-models", nil, "transactions: `models` to check, comma-separated")
-	flags.BoolVar(&c.strict, "strict", false, "also fail for violations that Maelstrom's checkers ignore (docs/verdicts.md)")
-	flags.IntVar(&c.searchMiB, "search-memory", 1024, "lin-kv: memory limit in `MiB` for checking one key; beyond it, the verdict is unknown")
+	flags.BoolVar(&c.strict, "strict", false,
+		"also fail for violations that Maelstrom's checkers ignore (docs/verdicts.md)")
+	flags.IntVar(&c.searchMiB, "search-memory", 1024,
+		"lin-kv: memory limit in `MiB` for checking one key; beyond it, the verdict is unknown")
 	flags.DurationVar(&c.searchTime, "search-time", 0, "lin-kv: `time` limit for checking one key; 0 means no limit")
 	flags.StringVar(&c.json, "json", "", "also write the results to this `file`; use - for standard output")
 	return cmd
 }
 
+// run checks the run or the history that args name, and prints its report.
 func (c *checkCommand) run(flags *pflag.FlagSet, args []string) error {
 	run, err := Open(c.program, args)
 	if err != nil {
 		return err
 	}
 	defer run.Close()
+
 	reports, err := cmdline.PrepareOutputs(flags, "json")
 	if err != nil {
 		return err
@@ -84,6 +91,7 @@ func (c *checkCommand) run(flags *pflag.FlagSet, args []string) error {
 		_ = report.CouldNotRun(reports, setting.Flags(out.Err), out.Meta)
 		return command.ExitStatus(testbench.ExitCouldNot)
 	}
+
 	if err := report.Terminal(reports, out.Results, out.Meta); err != nil {
 		return err
 	}
@@ -101,6 +109,7 @@ func (c *checkCommand) override(flags *pflag.FlagSet, run *storedrun.Run) {
 	if flags.Changed("strict") {
 		run.Options.Strict = c.strict
 	}
+
 	run.SearchBytes = c.searchMiB << 20
 	run.SearchTime = c.searchTime
 }
@@ -110,7 +119,8 @@ func Judge(run *storedrun.Run) testbench.Outcome {
 	shown := progress.New(false)
 	defer shown.Clear()
 	shown.Show("checking " + cmp.Or(run.HistoryFile, run.Dir))
-	defer limitMemory(run.HistoryFile)()
+	lift := limitMemory(run.HistoryFile)
+	defer lift()
 
 	out := run.Judge(storedrun.EddysVerdict)
 	follow := rundir.AddCause(run, &out)
@@ -172,21 +182,27 @@ func Open(p *program.Program, args []string) (*storedrun.Run, error) {
 // requireOneRun returns an error unless the directory at path is a single run of a known workload.
 func requireOneRun(p *program.Program, path string, run *storedrun.Run) error {
 	if _, err := os.Lstat(filepath.Join(run.Dir, "latest")); err == nil {
-		return fmt.Errorf("this is a store of runs: specify one of them, such as %s", shell.Quote(filepath.Join(path, "latest")))
+		latest := shell.Quote(filepath.Join(path, "latest"))
+		return fmt.Errorf("this is a store of runs: specify one of them, such as %s", latest)
 	}
+
 	if histories := glob.In(run.Dir, "*/history.*"); len(histories) > 0 {
 		last := filepath.Base(filepath.Dir(histories[len(histories)-1]))
-		return fmt.Errorf("this is a directory of runs: specify one of them, such as %s", shell.Quote(filepath.Join(path, last)))
+		return fmt.Errorf("this is a directory of runs: specify one of them, such as %s",
+			shell.Quote(filepath.Join(path, last)))
 	}
+
 	if name := run.Options.Workload; !slices.Contains(p.Workloads.Names(), name) {
 		return fmt.Errorf("its parent directory %q is not the name of a workload: specify the workload first", name)
 	}
 	return nil
 }
 
-// requireHistory returns an error if a directory has no history, unless its error or Maelstrom's log can say why.
+// requireHistory returns an error if a directory has no history, unless the run's stored error or Maelstrom's log may
+// explain why.
 func requireHistory(run *storedrun.Run) error {
-	hasLogs := run.IsIncomplete() && rundir.Exists(filepath.Join(run.Dir, stored.LogDir)) // Jepsen itself has no node-logs.
+	// Jepsen itself has no node-logs.
+	hasLogs := run.IsIncomplete() && rundir.Exists(filepath.Join(run.Dir, stored.LogDir))
 	if run.HistoryFile != "" || hasLogs || run.Ending().Error != "" {
 		return nil
 	}
@@ -197,6 +213,7 @@ func requireHistory(run *storedrun.Run) error {
 				"expected history.edn or history.txt, which Jepsen writes at the end of a run", binary)
 		}
 	}
+
 	if end := run.Ending(); end.IsUnfinished() && run.Meta.Engine != "" {
 		return fmt.Errorf("the run %s, and has no operations to check", end.Clause())
 	}
@@ -208,12 +225,14 @@ func requireHistory(run *storedrun.Run) error {
 const memoryMin = 960 << 20
 
 // limitMemory sets a soft memory limit in proportion to the size of the history file, to keep the check's peak memory
-// low. It does nothing if GOMEMLIMIT has already set a limit. The limit applies to the whole process until lift is called.
+// low. It does nothing if GOMEMLIMIT has already set a limit. The limit applies to the whole process until lift is
+// called.
 func limitMemory(path string) (lift func()) {
 	info, err := os.Stat(path)
 	if err != nil || debug.SetMemoryLimit(-1) != math.MaxInt64 {
 		return func() {}
 	}
+
 	debug.SetMemoryLimit(max(memoryMin, 3*info.Size()-memoryMin/2))
 	return func() { debug.SetMemoryLimit(math.MaxInt64) }
 }
@@ -229,6 +248,7 @@ func fromWorkingDir(path string) string {
 	if err != nil {
 		return resolved
 	}
+
 	if relative, err := filepath.Rel(working, resolved); err == nil && filepath.IsLocal(relative) {
 		return relative
 	}

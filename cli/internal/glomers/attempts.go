@@ -45,6 +45,7 @@ func (a attempt) row(outcome *testbench.Outcome) challenges.Row {
 	if outcome.Run.Storm.Early {
 		repeat = cmdline.With(repeat, "--stop-early")
 	}
+
 	outcome.Meta.Next = []report.Step{
 		{Purpose: "reproduce", Command: program.Command(repeat)},
 		{Purpose: "evidence", Command: program.Command(cmdline.With(repeat, "--strict"))},
@@ -63,6 +64,7 @@ func (c *glomersCommand) attempts() (all []attempt, err error) {
 			return nil, fmt.Errorf("--topology: %w", err)
 		}
 	}
+
 	for _, of := range chosen {
 		a, err := c.attemptAt(of)
 		if err != nil {
@@ -85,19 +87,25 @@ func (c *glomersCommand) attemptAt(of program.Challenge, flags ...string) (attem
 }
 
 // attemptWith returns a run of a challenge with additional flags.
-func (c *glomersCommand) attemptWith(of program.Challenge, purpose command.Purpose, flags []string) (a attempt, err error) {
+func (c *glomersCommand) attemptWith(
+	of program.Challenge, purpose command.Purpose, flags []string,
+) (a attempt, err error) {
 	selection, nodeArgs := c.selection(of)
-	task, cmd := command.Task{Processes: !c.simulated(), Purpose: purpose}, &cobra.Command{}
+	task := command.Task{Processes: !c.simulated(), Purpose: purpose}
+	cmd := &cobra.Command{}
 	task.Declare(c.program, cmd, &a.options)
 	if err := cmd.ParseFlags(slices.Concat(selection, flags)); err != nil {
 		return a, err
 	}
-	if a.nodeArgs, err = task.Settle(cmd.Flags(), nil, nodeArgs, &a.options, &a.meta); err != nil {
+	a.nodeArgs, err = task.Settle(cmd.Flags(), nil, nodeArgs, &a.options, &a.meta)
+	if err != nil {
 		return a, err
 	}
+
 	a.Challenge = of
 	if c.simulated() {
-		a.meta.Flags = slices.Concat([]string{"sim", of.Workload}, selection, task.TimingFlags(cmd.Flags(), a.options, a.meta), flags)
+		timing := task.TimingFlags(cmd.Flags(), a.options, a.meta)
+		a.meta.Flags = slices.Concat([]string{"sim", of.Workload}, selection, timing, flags)
 	} else {
 		a.meta.Flags = slices.Concat([]string{"test", of.Workload, "--engine", c.engine}, selection, flags)
 	}
@@ -114,7 +122,8 @@ func (c *glomersCommand) selection(of program.Challenge) (flags, nodeArgs []stri
 		flags = append(flags, "--topology", c.topology)
 	}
 	if words := c.programOf(of); words != nil {
-		flags, nodeArgs = append(flags, "--bin", words[0]), words[1:]
+		flags = append(flags, "--bin", words[0])
+		nodeArgs = words[1:]
 	}
 	return append(flags, c.passed...), nodeArgs
 }
@@ -126,6 +135,7 @@ func (c *glomersCommand) warnOfTopology(attempts []attempt) {
 		return slices.Contains(a.meta.Flags, "--topology") && !slices.ContainsFunc(a.meta.Warnings, ignored)
 	}
 	if c.topology != "" && !slices.ContainsFunc(attempts, uses) {
-		command.Warn([]string{"--topology " + c.topology + " has no effect: these nodes get no topology, or choose their own neighbours."})
+		command.Warn([]string{"--topology " + c.topology +
+			" has no effect: these nodes get no topology, or choose their own neighbours."})
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/rundir"
 	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/internal/setting"
@@ -27,31 +28,14 @@ import (
 // placeBins parses the values of --bin and assigns each program to its challenge or workload.
 func (c *glomersCommand) placeBins() error {
 	c.programs = make(map[string][]string)
-	workloads, numbers := c.program.Workloads.Names(), c.program.ChallengeNumbers()
-	known := slices.Concat(workloads, numbers)
 	for _, given := range c.bins {
-		name, line, named := strings.Cut(given, "=")
-		if !named || !slices.Contains(known, name) && strings.ContainsAny(name, "/. ") {
-			name, line = "", given
-		}
-		words, err := shellwords.Parse(line)
-		if _, missing := os.Stat(expandHome(line)); missing == nil { // A path needs no quotes, whatever it contains.
-			words, err = []string{line}, nil
-		}
-		for i, word := range words {
-			words[i] = expandHome(word)
-		}
+		name, words, err := c.parseBin(given)
 		switch {
 		case err != nil:
-			return fmt.Errorf("--bin %s: not a valid shell command: %w", given, err)
-		case len(words) == 0:
-			return fmt.Errorf("--bin %q: expected the path of a program that runs a node", given)
-		case name != "" && !slices.Contains(known, name) && unicode.IsDigit(rune(name[0])):
-			return fmt.Errorf("--bin %s: there is no challenge %q; choose one of %s, or name a workload", given, name, strings.Join(numbers, ", "))
-		case name != "" && !slices.Contains(known, name):
-			return fmt.Errorf("--bin %s: there is no workload %q%s", given, name, suggest.Among(name, workloads))
+			return err
 		case c.programs[name] != nil && name == "":
-			return fmt.Errorf("--bin %s: there already is a program for all challenges; name this one's challenge or workload, as in --bin 3d=./efficient", given)
+			return fmt.Errorf("--bin %s: there already is a program for all challenges; "+
+				"name this one's challenge or workload, as in --bin 3d=./efficient", given)
 		case c.programs[name] != nil:
 			return fmt.Errorf("--bin %s: %s already has a program", given, name)
 		case name == "":
@@ -59,10 +43,53 @@ func (c *glomersCommand) placeBins() error {
 		}
 		c.programs[name] = words
 	}
+
 	if len(c.args) > 0 && c.programs[""] == nil {
-		return errors.New("arguments after -- apply only to a program that serves all workloads: put a single workload's arguments into --bin, as in --bin kafka='python3 k.py'")
+		return errors.New("arguments after -- apply only to a program that serves all workloads: " +
+			"put a single workload's arguments into --bin, as in --bin kafka='python3 k.py'")
 	}
 	return nil
+}
+
+// parseBin splits a value of --bin into the name of a challenge or workload and a command line. The name is empty if
+// the program serves all of them.
+func (c *glomersCommand) parseBin(given string) (name string, words []string, err error) {
+	workloads := c.program.Workloads.Names()
+	numbers := c.program.ChallengeNumbers()
+	name, line, hasName := strings.Cut(given, "=")
+	isKnown := slices.Contains(workloads, name) || slices.Contains(numbers, name)
+	isPartOfCommand := !isKnown && strings.ContainsAny(name, "/. ")
+	if !hasName || isPartOfCommand {
+		name = ""
+		line = given
+	}
+
+	words, err = splitCommand(line)
+	switch {
+	case err != nil:
+		return "", nil, fmt.Errorf("--bin %s: not a valid shell command: %w", given, err)
+	case len(words) == 0:
+		return "", nil, fmt.Errorf("--bin %q: expected the path of a program that runs a node", given)
+	case name == "" || isKnown:
+		return name, words, nil
+	case unicode.IsDigit(rune(name[0])):
+		return "", nil, fmt.Errorf("--bin %s: there is no challenge %q; choose one of %s, or name a workload",
+			given, name, strings.Join(numbers, ", "))
+	}
+	return "", nil, fmt.Errorf("--bin %s: there is no workload %q%s", given, name, suggest.Among(name, workloads))
+}
+
+// splitCommand splits a command line into words, as a shell does.
+func splitCommand(line string) ([]string, error) {
+	if path := expandHome(line); rundir.Exists(path) { // A path needs no quotes, whatever it contains.
+		return []string{path}, nil
+	}
+
+	words, err := shellwords.Parse(line)
+	for i, word := range words {
+		words[i] = expandHome(word)
+	}
+	return words, err
 }
 
 // expandHome replaces a leading ~/ with the home directory. A shell does not do that in a word such as 3d=~/node.
@@ -89,11 +116,12 @@ func (c *glomersCommand) sharesProcess(a attempt) bool {
 	return c.simulated() && vet.SharesProcess(c.program, &a.options)
 }
 
-// failsInProcess reports whether such nodes were invalid in a challenge, or with a further seed.
+// failsInProcess reports whether a user's nodes in this process were invalid in a challenge, or with a further seed.
 func (c *glomersCommand) failsInProcess(attempts []attempt, rows []challenges.Row) bool {
 	for i, row := range rows {
 		isInvalid := row.Valid == checker.Invalid && row.Status != testbench.ExitCouldNot
-		if c.sharesProcess(attempts[i]) && (isInvalid || row.FindingCommand != "") {
+		hasFailed := isInvalid || row.FindingCommand != ""
+		if c.sharesProcess(attempts[i]) && hasFailed {
 			return true
 		}
 	}
@@ -108,6 +136,7 @@ func withBins(attempts []attempt, dir string) []string {
 		if len(a.nodeArgs) > 0 {
 			name = a.Number
 		}
+
 		bin := name + "=" + cmdline.Shell(append([]string{dir}, vet.ServeArgs(a.Workload, a.nodeArgs)...))
 		if !slices.Contains(args, bin) {
 			args = append(args, "--bin", bin)
@@ -120,25 +149,31 @@ func withBins(attempts []attempt, dir string) []string {
 func (c *glomersCommand) chosen() (chosen []program.Challenge, err error) {
 	numbers := c.program.ChallengeNumbers()
 	if len(numbers) == 0 {
-		return nil, fmt.Errorf("no challenges: none of the workloads %s defines any; see Challenges in go doc eddy/workload.Workload", strings.Join(c.program.Workloads.Names(), ", "))
+		return nil, fmt.Errorf("no challenges: none of the workloads %s defines any; "+
+			"see Challenges in go doc eddy/workload.Workload", strings.Join(c.program.Workloads.Names(), ", "))
 	}
 	for i, number := range c.only {
-		if c.only[i] = strings.TrimSpace(number); !slices.Contains(numbers, c.only[i]) {
+		c.only[i] = strings.TrimSpace(number)
+		if !slices.Contains(numbers, c.only[i]) {
 			return nil, fmt.Errorf("--only %s: no such challenge; choose from %s", number, strings.Join(numbers, ", "))
 		}
 	}
+
 	var skipped []string
 	for _, of := range c.program.Challenges {
-		wanted, runs := len(c.only) == 0 || slices.Contains(c.only, of.Number), len(c.programs) == 0 || c.programOf(of) != nil
+		wanted := len(c.only) == 0 || slices.Contains(c.only, of.Number)
+		runs := len(c.programs) == 0 || c.programOf(of) != nil
 		if wanted && runs {
 			chosen = append(chosen, of)
 		} else if wanted && len(c.only) > 0 {
 			skipped = append(skipped, of.Number)
 		}
 	}
+
 	switch {
 	case len(chosen) > 0 && len(skipped) > 0:
-		command.Warn([]string{"--only names " + strings.Join(skipped, ", ") + ", which will not run: --bin specifies no program for that."})
+		command.Warn([]string{"--only names " + strings.Join(skipped, ", ") +
+			", which will not run: --bin specifies no program for that."})
 		return chosen, nil
 	case len(chosen) > 0:
 		return chosen, nil
@@ -155,10 +190,12 @@ func (c *glomersCommand) checkProgram(bin string) error {
 	if c.simulated() {
 		paths = programs.Paths(bin)
 	}
+
 	for _, path := range paths {
 		if canSimulate(path) {
 			continue
 		}
+
 		_, err := realtime.FindProgram(path)
 		switch {
 		case !c.simulated() && err != nil:
@@ -179,7 +216,8 @@ func (c *glomersCommand) checkProgram(bin string) error {
 // canSimulate reports whether path is a WASI module or the directory of a Go package.
 func canSimulate(path string) bool {
 	entries, _ := os.ReadDir(path)
-	return programs.IsWASM(path) || slices.ContainsFunc(entries, func(e os.DirEntry) bool { return filepath.Ext(e.Name()) == ".go" })
+	isGoFile := func(e os.DirEntry) bool { return filepath.Ext(e.Name()) == ".go" }
+	return programs.IsWASM(path) || slices.ContainsFunc(entries, isGoFile)
 }
 
 // build builds each of the user's programs once, so that the notes of a build do not interrupt the table.
@@ -187,16 +225,19 @@ func (c *glomersCommand) build(attempts []attempt) {
 	errs := map[string]error{"": nil}
 	for i, a := range attempts {
 		bin := a.options.Bin
-		switch _, isBuilt := errs[bin]; {
+		_, isBuilt := errs[bin]
+		switch {
 		case isBuilt:
 		case c.simulated():
 			_, errs[bin] = c.program.NewSimulation(a.options, a.nodeArgs, a.meta)
 		case !programs.IsWASM(bin):
 			_, errs[bin] = realtime.FindProgram(bin)
 		}
+
 		attempts[i].buildErr = errs[bin]
-		if _, err := os.Stat(os.TempDir()); err != nil && errs[bin] != nil { // Go's own message does not name the variable.
-			attempts[i].buildErr = fmt.Errorf("%w\nA build needs a temporary directory, so set TMPDIR to one that exists", errs[bin])
+		if errs[bin] != nil && !rundir.Exists(os.TempDir()) { // Go's own message does not name the variable.
+			attempts[i].buildErr = fmt.Errorf("%w\nA build needs a temporary directory, "+
+				"so set TMPDIR to one that exists", errs[bin])
 		}
 	}
 }

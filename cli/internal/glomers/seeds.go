@@ -21,8 +21,8 @@ import (
 const (
 	furtherSeeds = 10 // the default of --seeds
 	furtherNodes = 5  // the largest cluster of a further run
-	// furtherMessages bounds the work: the further runs of a challenge may send this many messages per seed, on average.
-	// Unlike a bound on time, this gives the same findings on every machine.
+	// furtherMessages bounds the work: the further runs of a challenge may send this many messages per seed, on
+	// average. Unlike a bound on time, this gives the same findings on every machine.
 	furtherMessages = 20_000
 )
 
@@ -41,15 +41,21 @@ func harderFlags(a attempt) []string {
 // getsFurtherSeeds reports whether an attempt simulates a user's node. Eddy's own services have their own sweeps.
 func (c *glomersCommand) getsFurtherSeeds(a attempt) bool {
 	served, _ := c.program.Services.Named(a.Workload) // The challenge comes from this service.
-	return c.simulated() && (a.options.Bin != "" || !served.Builtin)
+	isUsersNode := a.options.Bin != "" || !served.Builtin
+	return c.simulated() && isUsersNode
 }
 
 // tryFurtherSeeds simulates further seeds of a solved challenge, up to the first failure, and adds its results to run.
-func (c *glomersCommand) tryFurtherSeeds(solved attempt, run *sharedRun, interrupts <-chan os.Signal) (isInterrupted bool) {
-	flags, attend, messages := harderFlags(solved), command.Interruptible(interrupts), int64(0)
+func (c *glomersCommand) tryFurtherSeeds(
+	solved attempt, run *sharedRun, interrupts <-chan os.Signal,
+) (isInterrupted bool) {
+	flags := harderFlags(solved)
 	if solved.options.Bin == "" {
 		flags = append(flags, "--strict-actors")
 	}
+
+	attend := command.Interruptible(interrupts)
+	var messages int64
 	for i := 0; i < c.seeds && messages/furtherMessages < int64(c.seeds); i++ {
 		a, err := c.attemptWith(solved.Challenge, command.Provoke, command.WithSeed(flags, c.seed+1+uint64(i)))
 		var s sim.Simulation
@@ -60,6 +66,7 @@ func (c *glomersCommand) tryFurtherSeeds(solved attempt, run *sharedRun, interru
 			run.warnings = append(run.warnings, "no further seeds were run: "+err.Error())
 			return false
 		}
+
 		s.Actors.Suspects = c.to.Source.Suspects
 		outcome := s.Show(attend)
 		if outcome.Interrupted {
@@ -70,10 +77,16 @@ func (c *glomersCommand) tryFurtherSeeds(solved attempt, run *sharedRun, interru
 			run.failedSeed = explainSeed(solved, a, s, &outcome)
 			return false
 		}
+
 		// Determinism is one of the rules for actors. Breaking it is often harmless, so the search continues.
 		isChecked := i == 0 && a.options.StrictActors && !a.options.NoActorChecks
-		if isChecked && outcome.ExitStatus() == 0 && !again.Recheck(s, &outcome, attend) {
-			text := "The node is not deterministic, so a seed may not reproduce a failure: " + outcome.Run.Nondeterminism
+		if !isChecked || outcome.ExitStatus() != 0 {
+			continue
+		}
+		isDeterministic := again.Recheck(s, &outcome, attend)
+		if !isDeterministic {
+			text := "The node is not deterministic, so a seed may not reproduce a failure: " +
+				outcome.Run.Nondeterminism
 			found := challenges.Finding{Kind: checker.NotDeterministic, Text: text, Command: a.row(&outcome).Command}
 			run.findings = append(run.findings, found)
 		}
@@ -83,10 +96,13 @@ func (c *glomersCommand) tryFurtherSeeds(solved attempt, run *sharedRun, interru
 
 // explainSeed describes the failed run of a further seed.
 func explainSeed(solved, further attempt, s sim.Simulation, outcome *testbench.Outcome) *challenges.Finding {
-	failure, problems := sim.Failure(outcome), outcome.Results.Problems // The search for the cause may add a problem.
+	failure := sim.Failure(outcome)
+	problems := outcome.Results.Problems // The search for the cause may add a problem.
 	command.ExplainRun(s, outcome)
+
 	row := further.row(outcome)
-	text := fmt.Sprintf("A short run with %s fails (%s). %s", differences(&solved.options, &further.options), failure, row.Cause)
+	conditions := differences(&solved.options, &further.options)
+	text := fmt.Sprintf("A short run with %s fails (%s). %s", conditions, failure, row.Cause)
 	if outcome.Meta.Cause == "" && len(problems) > 0 { // The row's cause only counts the problems.
 		text += " " + row.Findings[0]
 	}
@@ -105,26 +121,34 @@ func differences(official, further *testbench.Options) string {
 	return text
 }
 
-// adviceToLookFurther returns a sentence and a command that tests the user's programs harder than a run of processes has.
-// It is empty if they were simulated, or have solved no challenge.
+// adviceToLookFurther returns a sentence and a command that tests the user's programs more thoroughly than their run as
+// processes did. It returns "" if they were simulated, or have solved no challenge.
 func (c *glomersCommand) adviceToLookFurther(attempts []attempt, rows []challenges.Row) string {
 	var hardest *attempt // the last solved challenge with faults, or else the last solved one
 	for i, row := range rows {
-		if a := &attempts[i]; row.Solved && (hardest == nil || len(a.options.Nemesis) >= len(hardest.options.Nemesis)) {
+		if !row.Solved {
+			continue
+		}
+		if a := &attempts[i]; hardest == nil || len(a.options.Nemesis) >= len(hardest.options.Nemesis) {
 			hardest = a
 		}
 	}
+
 	if c.simulated() || len(c.bins) == 0 || c.seeds == 0 || hardest == nil {
 		return ""
 	}
+
 	selection, nodeArgs := c.selection(hardest.Challenge)
 	if len(nodeArgs) > 0 {
 		nodeArgs = append([]string{"--"}, nodeArgs...)
 	}
+	flags := slices.Concat(selection, harderFlags(*hardest), nodeArgs)
+
 	if canSimulate(hardest.options.Bin) {
-		args := slices.Concat([]string{"sim", hardest.Workload, "--seeds", "100"}, selection, harderFlags(*hardest), nodeArgs)
+		args := slices.Concat([]string{"sim", hardest.Workload, "--seeds", "100"}, flags)
 		return "To look for races and rare failures, simulate more seeds:\n  " + program.Command(args)
 	}
-	args := slices.Concat([]string{"test", hardest.Workload, "--engine", c.engine}, selection, harderFlags(*hardest), nodeArgs)
-	return "To look for races and rare failures, simulate the directory of a Go package, or repeat this run:\n  " + program.Command(args)
+	args := slices.Concat([]string{"test", hardest.Workload, "--engine", c.engine}, flags)
+	return "To look for races and rare failures, simulate the directory of a Go package, or repeat this run:\n  " +
+		program.Command(args)
 }

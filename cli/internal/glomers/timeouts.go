@@ -21,14 +21,16 @@ import (
 	"eddy/workload/report"
 )
 
-// A node whose timeout is barely above the round trip meets its challenge in the simulator. On a real machine, the first
-// late reply starts retries, whose load delays further replies. This file finds such a node by slowing the network.
+// A node whose timeout is barely above the round trip meets its challenge in the simulator. On a real machine, the
+// first late reply starts retries, whose load delays further replies. This file finds such a node by slowing the
+// network.
 
 const (
 	// slowerLatency is the factor by which the second run raises the challenge's latency.
 	slowerLatency = 1.5
-	// messageGrowthMax is the largest growth of the messages per operation that is no finding. Retransmitting until an
-	// acknowledgement arrives adds about as much as the latency, and a few attempts multiply the messages by their number.
+	// messageGrowthMax is the largest growth of the messages per operation that is not reported. Retransmitting until
+	// an acknowledgement arrives adds about as much as the latency, and a few attempts multiply the messages by their
+	// number.
 	messageGrowthMax = 5
 )
 
@@ -58,9 +60,12 @@ type trafficSample struct {
 // shortRecovery saves most of the work of a sample, but may be too short for a correct node.
 var shortRecovery = []string{"--recovery", "3s"}
 
-// sampleTraffic makes a short run. Without flags for its recovery, it has the official one.
-func (c *glomersCommand) sampleTraffic(of program.Challenge, nodes int, latencyMs int64, recovery []string, attend func(*testbench.Conductor)) (sample trafficSample, err error) {
-	flags := slices.Concat([]string{"--node-count", strconv.Itoa(nodes), "--time-limit", "2"}, recovery, []string{"--latency", strconv.FormatInt(latencyMs, 10)})
+// sampleTraffic makes a short run of a challenge. If recovery is nil, the run has the official recovery time.
+func (c *glomersCommand) sampleTraffic(
+	of program.Challenge, nodes int, latencyMs int64, recovery []string, attend func(*testbench.Conductor),
+) (sample trafficSample, err error) {
+	size := []string{"--node-count", strconv.Itoa(nodes), "--time-limit", "2"}
+	flags := slices.Concat(size, recovery, []string{"--latency", strconv.FormatInt(latencyMs, 10)})
 	sample.attempt, err = c.attemptAt(of, flags...)
 	if err != nil {
 		return sample, err
@@ -69,36 +74,52 @@ func (c *glomersCommand) sampleTraffic(of program.Challenge, nodes int, latencyM
 	if err != nil {
 		return sample, err
 	}
+
 	sample.requests = make(map[string]int)
 	config := s.Config(nil)
-	config.Attend, config.Recorder = attend, requestCounts{byType: sample.requests}
+	config.Attend = attend
+	config.Recorder = requestCounts{byType: sample.requests}
 	sample.outcome = sim.Run(s.Options, config)
 	sample.perOp, _ = report.ServerMessagesPerOp(0).Measure(sample.outcome.Results)
 	return sample, nil
 }
 
 // trySlowerNetwork compares a solved challenge at its own latency and at a higher one, and adds its results to run.
-func (c *glomersCommand) trySlowerNetwork(solved attempt, run *sharedRun, interrupts <-chan os.Signal) (isInterrupted bool) {
-	official, attend := solved.options, command.Interruptible(interrupts)
+func (c *glomersCommand) trySlowerNetwork(
+	solved attempt, run *sharedRun, interrupts <-chan os.Signal,
+) (isInterrupted bool) {
+	official := solved.options
 	if official.LatencyMs == 0 {
 		return false
 	}
-	usual, err := c.sampleTraffic(solved.Challenge, min(official.NodeCount, furtherNodes), official.LatencyMs, shortRecovery, attend)
-	if err == nil && usual.outcome.ExitStatus() != 0 && official.NodeCount > furtherNodes { // The node may rely on their number.
-		usual, err = c.sampleTraffic(solved.Challenge, official.NodeCount, official.LatencyMs, shortRecovery, attend)
+
+	attend := command.Interruptible(interrupts)
+	sample := func(nodes int, latencyMs int64, recovery []string) (trafficSample, error) {
+		return c.sampleTraffic(solved.Challenge, nodes, latencyMs, recovery, attend)
+	}
+
+	usual, err := sample(min(official.NodeCount, furtherNodes), official.LatencyMs, shortRecovery)
+	if err == nil && usual.outcome.ExitStatus() != 0 && official.NodeCount > furtherNodes {
+		// The node may rely on the official number of nodes.
+		usual, err = sample(official.NodeCount, official.LatencyMs, shortRecovery)
 	}
 	var slower trafficSample
 	if err == nil {
-		slower, err = c.sampleTraffic(solved.Challenge, usual.options.NodeCount, int64(slowerLatency*float64(official.LatencyMs)), shortRecovery, attend)
+		slower, err = sample(usual.options.NodeCount, int64(slowerLatency*float64(official.LatencyMs)), shortRecovery)
 	}
+
 	found := compareSamples(&usual, &slower)
 	if err == nil && found == nil && usual.outcome.ExitStatus() == 0 && slower.isInvalid() {
-		slower, err = c.sampleTraffic(solved.Challenge, slower.options.NodeCount, slower.options.LatencyMs, nil, attend)
+		// The short recovery may have caused the failure, so it must recur with the official one.
+		slower, err = sample(slower.options.NodeCount, slower.options.LatencyMs, nil)
 		if err == nil && slower.isInvalid() {
-			found = slowerFailure(&usual, &slower, fmt.Sprintf("it is invalid: %s. Check for a timeout that is barely above the round trip of %d ms.",
-				report.Reasons(slower.outcome.Results), 2*official.LatencyMs))
+			failure := fmt.Sprintf("it is invalid: %s. "+
+				"Check for a timeout that is barely above the round trip of %d ms.",
+				report.Reasons(slower.outcome.Results), 2*official.LatencyMs)
+			found = slowerFailure(&usual, &slower, failure)
 		}
 	}
+
 	switch {
 	case err != nil:
 		run.warnings = append(run.warnings, "no slower network was tried: "+err.Error())
@@ -132,8 +153,10 @@ func compareSamples(usual, slower *trafficSample) *challenges.Finding {
 	return nil
 }
 
+// slowerFailure returns the finding that a run fails only on the slower network.
 func slowerFailure(usual, slower *trafficSample, failure string) *challenges.Finding {
-	text := fmt.Sprintf("A short run passes at a latency of %d ms, but at %d ms %s", usual.options.LatencyMs, slower.options.LatencyMs, failure)
+	text := fmt.Sprintf("A short run passes at a latency of %d ms, but at %d ms %s",
+		usual.options.LatencyMs, slower.options.LatencyMs, failure)
 	return &challenges.Finding{
 		Kind:    "a run on a slower network fails",
 		Text:    text,
@@ -141,34 +164,44 @@ func slowerFailure(usual, slower *trafficSample, failure string) *challenges.Fin
 	}
 }
 
+// describeGrowth describes how the messages have multiplied on the slower network, and the likely reason.
 func describeGrowth(usual, slower *trafficSample) string {
-	text := fmt.Sprintf("A slower network multiplies the messages: a short run of %d nodes sends %s per op at a latency of %d ms, but %s at %d ms.",
-		usual.options.NodeCount, report.Figure(usual.perOp), usual.options.LatencyMs, report.Figure(slower.perOp), slower.options.LatencyMs)
+	text := fmt.Sprintf("A slower network multiplies the messages: "+
+		"a short run of %d nodes sends %s per op at a latency of %d ms, but %s at %d ms.",
+		usual.options.NodeCount, report.Figure(usual.perOp), usual.options.LatencyMs,
+		report.Figure(slower.perOp), slower.options.LatencyMs)
+
 	if types := slices.Sorted(maps.Keys(slower.requests)); len(types) > 0 {
 		growth := func(name string) int { return slower.requests[name] - usual.requests[name] }
 		most := slices.MaxFunc(types, func(a, b string) int { return growth(a) - growth(b) })
-		text += fmt.Sprintf(" Those of type %q go from %s to %s.", elide.Name(most), report.Grouped(usual.requests[most]), report.Grouped(slower.requests[most]))
+		text += fmt.Sprintf(" Those of type %q go from %s to %s.",
+			elide.Name(most), report.Grouped(usual.requests[most]), report.Grouped(slower.requests[most]))
 	}
-	return text + fmt.Sprintf(" Probably a timeout is barely above the round trip of %d ms, so retries can overload a real machine. "+
-		"Wait for several round trips, back off, or accept late replies. After the command below, eddy trace counts the messages by type.", 2*usual.options.LatencyMs)
+
+	return text + fmt.Sprintf(" Probably a timeout is barely above the round trip of %d ms, "+
+		"so retries can overload a real machine. Wait for several round trips, back off, or accept late replies. "+
+		"After the command below, eddy trace counts the messages by type.", 2*usual.options.LatencyMs)
 }
 
-// SuggestSlowerNetwork adds a glomers command to the report of processes that ran on a busy machine, if glomers can tell
-// whether their own retries made it busy. challenge, bin and nodeArgs are as the user gave them.
+// SuggestSlowerNetwork adds a glomers command to the report of processes that ran on a busy machine, if that command
+// can show whether their own retries made the machine busy. challenge, bin and nodeArgs are as the user gave them.
 func SuggestSlowerNetwork(p *program.Program, out *testbench.Outcome, challenge, bin string, nodeArgs []string) {
 	var numbers []string
 	for _, c := range p.Challenges {
-		if c.Workload == out.Options.Workload && (challenge == "" || challenge == c.Number) && setsFlag(c, "latency") {
+		isSelected := challenge == "" || challenge == c.Number
+		if c.Workload == out.Options.Workload && isSelected && setsFlag(c, "latency") {
 			numbers = append(numbers, c.Number)
 		}
 	}
 	if out.Meta.Busy == "" || out.Options.LatencyMs == 0 || len(numbers) == 0 {
 		return
 	}
+
 	args := []string{"glomers", "--only", strings.Join(numbers, ",")}
 	if out.Options.Topology != testbench.Defaults(p.Workloads).Topology {
 		args = append(args, "--topology", out.Options.Topology)
 	}
+
 	served, _ := p.Services.Named(out.Options.Workload) // The challenge comes from this service.
 	switch {
 	case bin != "" && canSimulate(bin):
@@ -179,6 +212,7 @@ func SuggestSlowerNetwork(p *program.Program, out *testbench.Outcome, challenge,
 	if len(nodeArgs) > 0 {
 		args = slices.Concat(args, []string{"--"}, nodeArgs)
 	}
+
 	out.Meta.Busy += ` The nodes' own retries can cause this; see "check timeouts" below.`
 	out.Meta.Next = append(out.Meta.Next, report.Step{Purpose: "check timeouts", Command: program.Command(args)})
 }

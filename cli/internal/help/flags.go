@@ -35,6 +35,7 @@ func WithFaultFlags(names []string) []string {
 	if i < 0 {
 		return names
 	}
+
 	var faults []string
 	options := testbench.Defaults(nil)
 	for _, f := range options.Faults.All() {
@@ -59,8 +60,9 @@ func selected(flags *pflag.FlagSet, names []string) *pflag.FlagSet {
 
 // serveGroups returns the flag groups of the serve command.
 func serveGroups(flags *pflag.FlagSet) []flagGroup {
-	cluster, node := cmdline.NewFlagSet(""), cmdline.NewFlagSet("")
+	cluster := cmdline.NewFlagSet("")
 	workers.DeclareCluster(cluster)
+	node := cmdline.NewFlagSet("")
 	cmdline.DeclareNode(node)
 
 	own := nodeflags.OfEddy(flags)
@@ -69,7 +71,10 @@ func serveGroups(flags *pflag.FlagSet) []flagGroup {
 	ofOutput := slices.DeleteFunc(append(cmdline.FlagNames(node), "metrics"), isOfService)
 
 	strategy := cmdline.Without(flags, slices.Concat(overNATS, ofOutput, []string{"help", helpAll}))
-	return []flagGroup{{"Strategy", cmdline.FlagNames(strategy)}, {"Cluster over NATS (docs/many-machines.md)", overNATS}}
+	return []flagGroup{
+		{"Strategy", cmdline.FlagNames(strategy)},
+		{"Cluster over NATS (docs/many-machines.md)", overNATS},
+	}
 }
 
 // groupedFlags is the minimum number of flags for which the help groups them by topic.
@@ -79,6 +84,7 @@ const groupedFlags = 30
 func (pages Pages) FlagHelp(flags *pflag.FlagSet) string {
 	rest := cmdline.NewFlagSet("")
 	rest.AddFlagSet(flags)
+
 	var groups []flagGroup
 	switch {
 	case flags.Lookup("cluster") != nil:
@@ -88,6 +94,7 @@ func (pages Pages) FlagHelp(flags *pflag.FlagSet) string {
 	default:
 		groups = pages.flagGroups()
 	}
+
 	var b strings.Builder
 	for _, group := range groups {
 		b.WriteString(flagSection(group.title, selected(flags, group.flags)))
@@ -97,20 +104,24 @@ func (pages Pages) FlagHelp(flags *pflag.FlagSet) string {
 	return b.String()
 }
 
+// flagSection returns a section of the help that lists flags under a title, or "" if all of them are hidden.
 func flagSection(title string, flags *pflag.FlagSet) string {
 	if !flags.HasAvailableFlags() {
 		return ""
 	}
+
 	shown := cmdline.NewFlagSet("")
 	shown.SortFlags = flags.SortFlags
 	flags.VisitAll(func(f *pflag.Flag) {
 		if f.DefValue == "[]" { // Do not print an empty list as a default.
 			copied := *f
 			copied.Value = struct{ pflag.Value }{f.Value} // For its own list types, pflag would print "(default )".
-			copied.DefValue, f = "", &copied
+			copied.DefValue = ""
+			f = &copied
 		}
 		shown.AddFlag(f)
 	})
+
 	return fmt.Sprintf("\n\n%s:\n%s", title, strings.TrimRight(shown.FlagUsagesWrapped(helpWidth), "\n"))
 }
 

@@ -1,6 +1,6 @@
-// Package help prints the help of eddy's commands and topics. It owns the format of a help page ([Page]), the two levels
-// of the help, the grouping of flags, and the adaptation of the texts to a user's program. The pages themselves are in
-// cli/help.
+// Package help prints the help of eddy's commands and topics. It owns the format of a help page ([Page]), the two
+// levels of the help, the grouping of flags, and the adaptation of the texts to a user's program. The pages themselves
+// are in cli/help.
 package help
 
 import (
@@ -18,7 +18,18 @@ import (
 	"eddy/internal/text/textfile"
 )
 
+// helpWidth is the number of columns at which the help is wrapped.
 const helpWidth = 79
+
+// The headings under which the help lists the subcommands.
+const (
+	GroupRun        = "Run a cluster:"
+	GroupInspect    = "Inspect its actors:"
+	GroupBench      = "Benchmark configurations:"
+	GroupWrite      = "Write a node:"
+	GroupOthers     = "Other commands:"
+	GroupDevelopers = "Tools for Eddy's own developers:"
+)
 
 // Pages holds the help texts, which are the files in the directory help of Files.
 type Pages struct {
@@ -38,13 +49,13 @@ type Page struct {
 }
 
 // Read returns the page with the given name.
-func (pages Pages) Read(name string) (p Page) {
-	p.use, p.Text, _ = strings.Cut(strings.TrimSpace(textfile.Embedded(pages.Files, "help/"+name+".txt")), "\n")
-	p.summary, p.Text, _ = strings.Cut(p.Text, "\n\n")
-	p.Text, p.details, _ = strings.Cut(p.Text, "\n\n--- ")
-	flags, details, _ := strings.Cut(p.details, "\n\n")
-	p.Flags, p.details = strings.Fields(flags), details
-	return p
+func (pages Pages) Read(name string) Page {
+	file := strings.TrimSpace(textfile.Embedded(pages.Files, "help/"+name+".txt"))
+	use, rest, _ := strings.Cut(file, "\n")
+	summary, rest, _ := strings.Cut(rest, "\n\n")
+	text, rest, _ := strings.Cut(rest, "\n\n--- ")
+	flags, details, _ := strings.Cut(rest, "\n\n")
+	return Page{use: use, summary: summary, Text: text, Flags: strings.Fields(flags), details: details}
 }
 
 // pageAnnotation is the key under which a command's annotations hold the name of its help page.
@@ -53,7 +64,9 @@ const pageAnnotation = "page"
 // Describe fills in the help texts of cmd from a page in the help directory.
 func (pages Pages) Describe(name string, cmd *cobra.Command) *cobra.Command {
 	page := pages.Read(name)
-	cmd.Use, cmd.Short, cmd.Long = page.use, page.summary, strings.TrimSpace(page.Text+"\n\n"+page.details)
+	cmd.Use = page.use
+	cmd.Short = page.summary
+	cmd.Long = strings.TrimSpace(page.Text + "\n\n" + page.details)
 	cmd.Annotations = map[string]string{pageAnnotation: name}
 	return cmd
 }
@@ -72,34 +85,42 @@ type Printer struct {
 // Install sets up the help of root and its subcommands, which must already have been added.
 func (h *Printer) Install(root *cobra.Command) {
 	usage := root.UsageFunc()
-	root.SetUsageFunc(func(cmd *cobra.Command) error {
-		out := cmd.OutOrStderr()
-		var text strings.Builder
-		cmd.SetOut(&text)
-		defer cmd.SetOut(out)
-		if err := usage(cmd); err != nil {
-			return err
-		}
-		flags := cmd.LocalFlags()
-		listed := "\n\nFlags:\n" + strings.TrimRightFunc(flags.FlagUsages(), unicode.IsSpace)
-		_, err := io.WriteString(out, strings.Replace(text.String(), listed, h.Pages.FlagHelp(flags), 1))
-		return err
-	})
+	root.SetUsageFunc(func(cmd *cobra.Command) error { return h.printUsage(cmd, usage) })
+
 	full := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
 		suitFlags(cmd.Flags(), root.Name())
-		if text := h.firstLevel(cmd, slices.Contains(args, "-h")); text != "" && !h.all {
+		text := h.firstLevel(cmd, slices.Contains(args, "-h"))
+		if text != "" && !h.all {
 			_, _ = io.WriteString(cmd.OutOrStdout(), text)
 			return
 		}
+
 		cmd.Long = Suited(h.Program, h.Pages.withTopics(cmd.Long), root.Name())
 		full(cmd, args)
 		if cmd == root {
 			_, _ = io.WriteString(cmd.OutOrStdout(), h.Pages.topicList(root.Name()))
 		}
 	})
+
 	root.SetHelpCommand(h.helpCommand())
 	h.declareHelpAll(root)
+}
+
+// printUsage prints the output of cobra's usage function, with its list of flags replaced by [Pages.FlagHelp].
+func (h *Printer) printUsage(cmd *cobra.Command, usage func(*cobra.Command) error) error {
+	out := cmd.OutOrStderr()
+	var text strings.Builder
+	cmd.SetOut(&text)
+	defer cmd.SetOut(out)
+	if err := usage(cmd); err != nil {
+		return err
+	}
+
+	flags := cmd.LocalFlags()
+	listed := "\n\nFlags:\n" + strings.TrimRightFunc(flags.FlagUsages(), unicode.IsSpace)
+	_, err := io.WriteString(out, strings.Replace(text.String(), listed, h.Pages.FlagHelp(flags), 1))
+	return err
 }
 
 const helpAll = "help-all"
@@ -107,13 +128,15 @@ const helpAll = "help-all"
 // declareHelpAll adds --help-all to cmd and its subcommands. The flag also sets --help, so that cobra prints the help
 // instead of running the command.
 func (h *Printer) declareHelpAll(cmd *cobra.Command) {
-	if flags := cmd.Flags(); !cmd.DisableFlagParsing && flags.Lookup(helpAll) == nil { // A service may have its own flag.
+	flags := cmd.Flags()
+	if !cmd.DisableFlagParsing && flags.Lookup(helpAll) == nil { // A service may have its own flag.
 		flags.BoolFunc(helpAll, "print the complete help", func(string) error {
 			h.all = true
 			return flags.Set("help", "true")
 		})
 		flags.Lookup(helpAll).Hidden = cmd.HasParent() && len(cmdline.FlagNames(flags)) < groupedFlags
 	}
+
 	for _, sub := range cmd.Commands() {
 		h.declareHelpAll(sub)
 	}
@@ -129,6 +152,7 @@ func (h *Printer) firstLevel(cmd *cobra.Command, dashH bool) string {
 	case dashH && len(cmdline.FlagNames(cmd.LocalFlags())) >= groupedFlags:
 		page = servicePage(cmd.Long)
 	}
+
 	program := cmd.Root().Name()
 	text := Suited(h.Program, page.Text, program)
 	switch {
@@ -137,18 +161,22 @@ func (h *Printer) firstLevel(cmd *cobra.Command, dashH bool) string {
 	case len(page.Flags) == 0:
 		return ""
 	}
-	return fmt.Sprintf("%s\n\nUsage:\n  %s%s\n\nMore help:\n%s", text, cmd.UseLine(), flagSection("Common flags", selected(cmd.LocalFlags(), page.Flags)),
-		columns([][2]string{
-			{cmd.CommandPath() + " --" + helpAll, "all flags and details"},
-			{program + " help TOPIC", strings.Join(Topics, ", ")},
-		}))
+
+	common := flagSection("Common flags", selected(cmd.LocalFlags(), page.Flags))
+	more := columns([][2]string{
+		{cmd.CommandPath() + " --" + helpAll, "all flags and details"},
+		{program + " help TOPIC", strings.Join(Topics, ", ")},
+	})
+	return fmt.Sprintf("%s\n\nUsage:\n  %s%s\n\nMore help:\n%s", text, cmd.UseLine(), common, more)
 }
 
 // servicePage returns the first level for the description of a service: its first paragraph and its first examples.
 func servicePage(description string) Page {
 	paragraphs := strings.Split(strings.TrimSpace(description), "\n\n")
 	page := Page{Text: paragraphs[0], Flags: []string{"strategy", "data", "cluster", "trace"}}
-	if i := slices.IndexFunc(paragraphs, func(p string) bool { return strings.HasPrefix(p, "  ") }); i > 0 {
+
+	isExample := func(paragraph string) bool { return strings.HasPrefix(paragraph, "  ") }
+	if i := slices.IndexFunc(paragraphs, isExample); i > 0 {
 		page.Text += "\n\n" + paragraphs[i]
 	}
 	return page
@@ -158,25 +186,30 @@ func servicePage(description string) Page {
 func (h *Printer) overview(root *cobra.Command) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "\n\nUsage:\n  %s COMMAND [flags]\n", root.Name())
+
 	summaries := map[string]string{}
 	var others []string
 	for _, c := range root.Commands() {
 		summaries[c.Name()] = c.Short
-		if !c.Hidden && (c.GroupID == "" || c.GroupID == GroupOthers) {
+		isOther := c.GroupID == "" || c.GroupID == GroupOthers
+		if isOther && !c.Hidden {
 			others = append(others, c.Name())
 		}
 	}
+
 	for _, group := range []string{GroupRun, GroupInspect, GroupBench, GroupWrite} {
 		fmt.Fprintf(&b, "\n%s\n", group)
 		for _, name := range h.Members[group] {
 			fmt.Fprintf(&b, "  %-8s %s\n", name, summaries[name])
 		}
 	}
+
 	fmt.Fprintf(&b, "\n%s\n", GroupOthers)
 	for line := range strings.Lines(wrapped(strings.Join(others, ", "), helpWidth-2)) {
 		b.WriteString("  " + line)
 	}
 	fmt.Fprintf(&b, "\n  For Eddy's own developers: %s\n", strings.Join(h.Members[GroupDevelopers], ", "))
+
 	b.WriteString("\nMore help:\n" + columns([][2]string{
 		{root.Name() + " COMMAND --help", "a command's examples and flags"},
 		{root.Name() + " help TOPIC", strings.Join(Topics, ", ")},
@@ -184,13 +217,3 @@ func (h *Printer) overview(root *cobra.Command) string {
 	}))
 	return b.String()
 }
-
-// The headings under which the help lists the subcommands.
-const (
-	GroupRun        = "Run a cluster:"
-	GroupInspect    = "Inspect its actors:"
-	GroupBench      = "Benchmark configurations:"
-	GroupWrite      = "Write a node:"
-	GroupOthers     = "Other commands:"
-	GroupDevelopers = "Tools for Eddy's own developers:"
-)

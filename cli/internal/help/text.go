@@ -15,16 +15,23 @@ import (
 // Suited adapts a help text to the program. It fills in the program's workloads, and rewrites the examples to use the
 // program's name and one of its services.
 func Suited(p *program.Program, text, program string) string {
-	text = strings.ReplaceAll(text, "{workloads}", strings.Join(p.Workloads.Names(), ", "))
 	names := p.Workloads.Names()
+	text = strings.ReplaceAll(text, "{workloads}", strings.Join(names, ", "))
+
 	hasBroadcast := slices.Contains(names, "broadcast")
 	if program != "eddy" || !hasBroadcast {
 		// Another program has its own actors, so only the pattern for all actors is sure to match.
-		text = strings.NewReplacer("  eddy ", "  "+program+" ", " ./eddy ", " ./"+program+" ", "gossip/link/*", "**").Replace(text)
+		renamer := strings.NewReplacer(
+			"  eddy ", "  "+program+" ",
+			" ./eddy ", " ./"+program+" ",
+			"gossip/link/*", "**",
+		)
+		text = renamer.Replace(text)
 	}
 	if !hasBroadcast {
-		ofChallenge := regexp.MustCompile(`(?m)^(  #.*\n)?  .* --(challenge|only) .*\n`)
-		text = strings.ReplaceAll(ofChallenge.ReplaceAllString(text, ""), " broadcast", " "+names[0])
+		challengeExample := regexp.MustCompile(`(?m)^(  #.*\n)?  .* --(challenge|only) .*\n`)
+		text = challengeExample.ReplaceAllString(text, "")
+		text = strings.ReplaceAll(text, " broadcast", " "+names[0])
 	}
 	return Reflowed(text)
 }
@@ -44,16 +51,19 @@ func wrapped(text string, width int) string {
 	open := false // more words may be appended to the last line
 	for _, line := range strings.Split(text, "\n") {
 		if line == "" || line[0] == ' ' {
-			lines, open = append(lines, line), false
+			lines = append(lines, line)
+			open = false
 			continue
 		}
+
 		for _, word := range strings.Fields(line) {
 			last := len(lines) - 1
 			if open && utf8.RuneCountInString(lines[last])+1+utf8.RuneCountInString(word) <= width {
 				lines[last] += " " + word
 				continue
 			}
-			lines, open = append(lines, word), true
+			lines = append(lines, word)
+			open = true
 		}
 	}
 	return strings.Join(lines, "\n")
@@ -65,6 +75,7 @@ func columns(rows [][2]string) string {
 	for _, row := range rows {
 		width = max(width, utf8.RuneCountInString(row[0]))
 	}
+
 	var b strings.Builder
 	for _, row := range rows {
 		fmt.Fprintf(&b, "  %-*s   %s\n", width, row[0], row[1])

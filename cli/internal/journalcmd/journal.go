@@ -13,6 +13,7 @@ import (
 	"eddy/testbench/show/journals"
 )
 
+// journalCommand holds the flags of eddy journal.
 type journalCommand struct {
 	program *program.Program
 	quiet   bool
@@ -28,31 +29,37 @@ func Command(p *program.Program) *cobra.Command {
 			}
 			return nil
 		},
+		RunE: c.run,
 	}
+
 	cmd.Flags().BoolVar(&c.quiet, "quiet", false, "print one line for each journal, without its records")
-	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		files, err := journals.Files(args)
+	return cmd
+}
+
+// run prints the journals that args name. The exit status is 1 if one of them is damaged.
+func (c *journalCommand) run(_ *cobra.Command, args []string) error {
+	files, err := journals.Files(args)
+	if err != nil {
+		return err
+	}
+
+	out := bufio.NewWriter(os.Stdout)
+	damaged := false
+	for _, file := range files {
+		sound, err := journals.Print(out, file, c.quiet, c.records)
 		if err != nil {
 			return err
 		}
-		out := bufio.NewWriter(os.Stdout)
-		damaged := false
-		for _, file := range files {
-			sound, err := journals.Print(out, file, c.quiet, c.records)
-			if err != nil {
-				return err
-			}
-			damaged = damaged || !sound
-		}
-		if err := out.Flush(); err != nil {
-			return err
-		}
-		if damaged {
-			return command.ExitStatus(1)
-		}
-		return nil
+		damaged = damaged || !sound
 	}
-	return cmd
+
+	if err := out.Flush(); err != nil {
+		return err
+	}
+	if damaged {
+		return command.ExitStatus(1)
+	}
+	return nil
 }
 
 // records returns the function that formats a service's journal records, or nil if the service has none.

@@ -35,6 +35,7 @@ import (
 // the same effect as the subcommand.
 const Name = "maelstrom"
 
+// maelstromCommands lists the commands of Maelstrom itself.
 var maelstromCommands = []string{"analyze", "demo", "doc", "serve", "test"}
 
 // CalledAs returns the effective arguments of a program that was started under the given name. If the name is
@@ -76,15 +77,17 @@ func Command(p *program.Program, pages help.Pages, eddy Dispatcher) *cobra.Comma
 	c := &maelstromCommand{program: p, pages: pages, eddy: eddy}
 	return &cobra.Command{
 		DisableFlagParsing: true, // Errors in Maelstrom's flags must produce Jepsen's exit statuses.
-		RunE:               func(cmd *cobra.Command, args []string) error { return c.run(cmd, args) },
+		RunE:               c.run,
 	}
 }
 
+// run runs the command of Maelstrom or of eddy that args begin with.
 func (c *maelstromCommand) run(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		fmt.Println(help.Reflowed(cmd.Long))
 		return command.ExitStatus(jepsenBadArguments)
 	}
+
 	switch name := args[0]; {
 	case name == "help" || name == "--help" || name == "-h":
 		fmt.Println(help.Reflowed(cmd.Long))
@@ -98,11 +101,15 @@ func (c *maelstromCommand) run(cmd *cobra.Command, args []string) error {
 	case name == "analyze":
 		return c.analyze(args[1:])
 	case name == "doc":
-		return failMaelstrom(jepsenBadArguments, errors.New("doc is not supported: read Maelstrom's workload documentation at https://github.com/jepsen-io/maelstrom/tree/main/doc"))
+		return failMaelstrom(jepsenBadArguments, errors.New("doc is not supported: "+
+			"read Maelstrom's workload documentation at https://github.com/jepsen-io/maelstrom/tree/main/doc"))
 	case name == "demo":
-		return failMaelstrom(jepsenBadArguments, errors.New("demo is not supported, because it runs Maelstrom's example programs: use eddy glomers to run Eddy's services"))
+		return failMaelstrom(jepsenBadArguments, errors.New("demo is not supported, "+
+			"because it runs Maelstrom's example programs: use eddy glomers to run Eddy's services"))
 	}
-	return failMaelstrom(jepsenBadArguments, fmt.Errorf("unknown command %q%s", args[0], suggest.Among(args[0], maelstromCommands)))
+
+	err := fmt.Errorf("unknown command %q%s", args[0], suggest.Among(args[0], maelstromCommands))
+	return failMaelstrom(jepsenBadArguments, err)
 }
 
 // isEddys reports whether the arguments begin with a command that eddy has but Maelstrom does not. Such commands must
@@ -118,27 +125,33 @@ func (c *maelstromCommand) isEddys(args []string) bool {
 // analyze implements `maelstrom analyze`. Like eddy check, it checks a stored run again.
 func (c *maelstromCommand) analyze(args []string) error {
 	flags := cmdline.NewFlagSet("analyze")
-	run := flags.StringP("test", "t", "-1", "`run` to check again: its directory, or its index in the store (0 is the first, -1 the latest)")
+	run := flags.StringP("test", "t", "-1",
+		"`run` to check again: its directory, or its index in the store (0 is the first, -1 the latest)")
 	wantsHelp := flags.BoolP("help", "h", false, "print this help")
+
 	err := flags.Parse(args)
 	if *wantsHelp {
-		fmt.Println("Usage: " + Name + " analyze [flags]\n\nChecks a stored run again, with the options of the run. The exit status is that of eddy check." + c.pages.FlagHelp(flags))
+		fmt.Println("Usage: " + Name + " analyze [flags]\n\nChecks a stored run again, with the options of the run. " +
+			"The exit status is that of eddy check." + c.pages.FlagHelp(flags))
 		return nil
 	}
 	if err != nil {
 		return failMaelstrom(jepsenBadArguments, cmdline.ExplainUnknown(err, flags))
 	}
+
 	dir := *run
 	if index, err := strconv.Atoi(*run); err == nil {
 		names, err := stored.New(stored.DefaultStore, c.program.Workloads).Names()
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
+
 		if index < 0 {
 			index += len(names)
 		}
 		if index < 0 || index >= len(names) {
-			return failMaelstrom(jepsenError, fmt.Errorf("-t %s: the store has %s", *run, report.Plural(len(names), "run", "runs")))
+			size := report.Plural(len(names), "run", "runs")
+			return failMaelstrom(jepsenError, fmt.Errorf("-t %s: the store has %s", *run, size))
 		}
 		dir = filepath.Join(stored.DefaultStore, names[index])
 	}
@@ -154,6 +167,7 @@ func failMaelstrom(status command.ExitStatus, err error) error {
 	return status
 }
 
+// test implements `maelstrom test` with the built-in engine.
 func (c *maelstromCommand) test(args []string) error {
 	t, err := cmdline.ParseMaelstromTest(c.program.Workloads, args)
 	if err != nil {
@@ -163,6 +177,7 @@ func (c *maelstromCommand) test(args []string) error {
 		fmt.Println(c.usageOfTest(t))
 		return nil
 	}
+
 	if _, err := realtime.FindProgram(t.Options.Bin); err != nil {
 		return failMaelstrom(jepsenError, err)
 	}
@@ -171,10 +186,12 @@ func (c *maelstromCommand) test(args []string) error {
 		return failMaelstrom(jepsenBadArguments, err)
 	}
 	t.Warnings = append(t.Warnings, large...)
+
 	if err := jepsen.Current(stored.DefaultStore); err != nil {
 		t.Warnings = append(t.Warnings, "The link store/current could not be updated: "+err.Error()+".")
 	}
 	command.Warn(t.Warnings)
+
 	t.Options.NoProgressCheck = true
 	meta := report.Meta{Flags: os.Args[1:], Warnings: t.Warnings, NodeOf: t.Options.NodeOf()}
 	return command.Repeated(os.Stdout, t.Count, func(int) error {
@@ -196,29 +213,37 @@ func reportAsJepsen(outcome *testbench.Outcome) error {
 		}
 		return command.ExitStatus(jepsenError)
 	}
+
 	command.ExplainTest(outcome, false)
-	if said := crashed(outcome.Results.Problems); said != "" && !outcome.Interrupted {
-		if err := jepsen.SaveHistory(outcome, said); err != nil {
-			outcome.Meta.Warnings = append(outcome.Meta.Warnings, "Some Jepsen files could not be written: "+err.Error()+".")
-		}
+	if crash := crashed(outcome.Results.Problems); crash != "" && !outcome.Interrupted {
+		err := jepsen.SaveHistory(outcome, crash)
+		noteUnsaved(outcome, err)
 		if err := report.Terminal(os.Stderr, outcome.Results, outcome.Meta); err != nil {
 			return err
 		}
-		return failMaelstrom(jepsenError, errors.New(said))
+		return failMaelstrom(jepsenError, errors.New(crash))
 	}
+
 	results, err := jepsen.Save(outcome)
-	if err != nil {
-		outcome.Meta.Warnings = append(outcome.Meta.Warnings, "Some Jepsen files could not be written: "+err.Error()+".")
-	}
+	noteUnsaved(outcome, err)
 	fmt.Printf("%s\n\n", results)
 	if err := report.Terminal(os.Stderr, outcome.Results, outcome.Meta); err != nil {
 		return err
 	}
+
 	if outcome.Interrupted {
 		return command.ExitStatus(jepsenInterrupted)
 	}
 	fmt.Printf("\n%s\n", jepsen.LastLine(outcome.Results.Valid))
 	return command.StatusError(jepsenStatus(outcome.Results.Valid))
+}
+
+// noteUnsaved adds the error from writing Jepsen's files, if there is one, to the warnings of an outcome.
+func noteUnsaved(outcome *testbench.Outcome, err error) {
+	if err != nil {
+		warning := "Some Jepsen files could not be written: " + err.Error() + "."
+		outcome.Meta.Warnings = append(outcome.Meta.Warnings, warning)
+	}
 }
 
 // crashed returns Maelstrom's message for the first node that exited during the run, or "" if none did. Maelstrom
@@ -233,6 +258,7 @@ func crashed(problems []checker.Problem) string {
 	return ""
 }
 
+// jepsenStatus returns Jepsen's exit status for a verdict.
 func jepsenStatus(v checker.Verdict) int {
 	switch v {
 	case checker.Valid:
@@ -243,10 +269,12 @@ func jepsenStatus(v checker.Verdict) int {
 	return jepsenUnknown
 }
 
+// usageOfTest returns the help of `maelstrom test`.
 func (c *maelstromCommand) usageOfTest(t *cmdline.MaelstromTest) string {
 	t.HideJVM()
 	help.Hide(t.Flags, command.OnlySimulated...)
 	t.Flags.Lookup("bin").Usage = "`program` that runs a node"
+
 	return fmt.Sprintf(`Usage: %s test --bin PROGRAM [flags] [program arguments]
 
 Exit status: %d valid, %d invalid, %d unknown, %d wrong arguments, %d the test could not run.`,
@@ -260,12 +288,15 @@ func serveRuns(p *program.Program, args []string) error {
 	c.Declare(flags)
 	flags.StringVar(&c.Store, "store", stored.DefaultStore, "`directory` in which runs are stored")
 	wantsHelp := flags.BoolP("help", "h", false, "print this help")
+
 	if err := flags.Parse(args); err != nil {
 		return failMaelstrom(jepsenBadArguments, cmdline.ExplainUnknown(err, flags))
 	}
 	if flags.NArg() > 0 {
-		return failMaelstrom(jepsenBadArguments, fmt.Errorf("unexpected argument %s: serve takes no arguments", flags.Arg(0)))
+		err := fmt.Errorf("unexpected argument %s: serve takes no arguments", flags.Arg(0))
+		return failMaelstrom(jepsenBadArguments, err)
 	}
+
 	if *wantsHelp {
 		fmt.Println("Serve shows the stored runs in the browser.\n\n" + flags.FlagUsages())
 		return nil

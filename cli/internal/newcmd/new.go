@@ -22,6 +22,7 @@ func Offered(p *program.Program) bool {
 	return !slices.ContainsFunc(scaffold.Workloads(), func(w string) bool { return !slices.Contains(known, w) })
 }
 
+// newCommand holds the flags of eddy new.
 type newCommand struct {
 	lang, workload, checkout string
 	server                   bool
@@ -31,69 +32,86 @@ type newCommand struct {
 func Command(*program.Program) *cobra.Command { return new(newCommand).cobra() }
 
 func (c *newCommand) cobra() *cobra.Command {
-	cmd := &cobra.Command{
-		Args: func(_ *cobra.Command, args []string) error {
-			switch {
-			case len(args) == 0 || args[0] == "":
-				return errors.New("missing directory: specify the directory to create, as in eddy new mynode")
-			case len(args) > 1:
-				return fmt.Errorf("expected one directory, not %s", strings.Join(args, " and "))
-			}
-			return nil
-		},
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if c.server {
-				if err := c.serverOnly(cmd.Flags().Changed); err != nil {
-					return err
-				}
-			}
-			project, err := newProject(args[0], c.lang, c.workload, c.checkout)
-			if err != nil {
-				return err
-			}
-			written, err := scaffold.Write(project)
-			if err != nil {
-				return err
-			}
-			fmt.Printf("%s: a node for %s in %s\n", args[0], c.workload, strings.TrimSuffix(c.lang, "-server"))
-			for _, f := range written.Files {
-				fmt.Printf("  %s\n", f)
-			}
-			fmt.Printf("\nNext:\n  %s\n", cmdline.Shell([]string{"cd", args[0]}))
-			for _, line := range written.Next {
-				fmt.Printf("  %s\n", line)
-			}
-			return nil
-		},
-	}
-	cmd.Flags().StringVar(&c.lang, "lang", "go", "language: "+strings.Join(scaffold.Languages(), ", "))
-	cmd.Flags().StringVarP(&c.workload, "workload", "w", "broadcast", "workload: "+strings.Join(scaffold.Workloads(), ", "))
-	cmd.Flags().StringVar(&c.checkout, "eddy", "", "with --lang go: Eddy's `source`, a directory or a repository's address (default: the directory that this program was built from)")
-	cmd.Flags().BoolVar(&c.server, "server", false, "generate a lin-kv server in Go that uses its own sockets (docs/server.md)")
+	cmd := &cobra.Command{Args: requireDirectory, RunE: c.run}
+
+	flags := cmd.Flags()
+	flags.StringVar(&c.lang, "lang", "go", "language: "+strings.Join(scaffold.Languages(), ", "))
+	flags.StringVarP(&c.workload, "workload", "w", "broadcast", "workload: "+strings.Join(scaffold.Workloads(), ", "))
+	flags.StringVar(&c.checkout, "eddy", "", "with --lang go: Eddy's `source`, a directory or a repository's address "+
+		"(default: the directory that this program was built from)")
+	flags.BoolVar(&c.server, "server", false,
+		"generate a lin-kv server in Go that uses its own sockets (docs/server.md)")
+
 	for name, known := range map[string][]string{"lang": scaffold.Languages(), "workload": scaffold.Workloads()} {
-		_ = cmd.RegisterFlagCompletionFunc(name, func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-			return known, cobra.ShellCompDirectiveNoFileComp
-		})
+		_ = cmd.RegisterFlagCompletionFunc(name, cobra.FixedCompletions(known, cobra.ShellCompDirectiveNoFileComp))
 	}
 	return cmd
 }
 
-// serverOnly sets the language and the workload that --server requires, and rejects any other values.
-func (c *newCommand) serverOnly(given func(flag string) bool) error {
-	if given("lang") && c.lang != "go" || given("workload") && c.workload != "lin-kv" {
-		return errors.New("--server supports only --lang go and --workload lin-kv: remove the other values")
+// requireDirectory returns an error unless the arguments are exactly one directory.
+func requireDirectory(_ *cobra.Command, args []string) error {
+	switch {
+	case len(args) == 0 || args[0] == "":
+		return errors.New("missing directory: specify the directory to create, as in eddy new mynode")
+	case len(args) > 1:
+		return fmt.Errorf("expected one directory, not %s", strings.Join(args, " and "))
 	}
-	c.lang, c.workload = scaffold.Server, "lin-kv"
 	return nil
 }
 
+// run writes the project, and prints its files and the next steps.
+func (c *newCommand) run(cmd *cobra.Command, args []string) error {
+	if c.server {
+		if err := c.serverOnly(cmd.Flags().Changed); err != nil {
+			return err
+		}
+	}
+
+	dir := args[0]
+	project, err := newProject(dir, c.lang, c.workload, c.checkout)
+	if err != nil {
+		return err
+	}
+	written, err := scaffold.Write(project)
+	if err != nil {
+		return err
+	}
+
+	fmt.Printf("%s: a node for %s in %s\n", dir, c.workload, strings.TrimSuffix(c.lang, "-server"))
+	for _, f := range written.Files {
+		fmt.Printf("  %s\n", f)
+	}
+	fmt.Printf("\nNext:\n  %s\n", cmdline.Shell([]string{"cd", dir}))
+	for _, line := range written.Next {
+		fmt.Printf("  %s\n", line)
+	}
+	return nil
+}
+
+// serverOnly sets the language and the workload that --server requires, and rejects any other values.
+func (c *newCommand) serverOnly(given func(flag string) bool) error {
+	hasOtherLang := given("lang") && c.lang != "go"
+	hasOtherWorkload := given("workload") && c.workload != "lin-kv"
+	if hasOtherLang || hasOtherWorkload {
+		return errors.New("--server supports only --lang go and --workload lin-kv: remove the other values")
+	}
+
+	c.lang = scaffold.Server
+	c.workload = "lin-kv"
+	return nil
+}
+
+// newProject checks the values of the flags, and returns the project that they describe.
 func newProject(dir, lang, workload, checkout string) (scaffold.Project, error) {
 	if known := scaffold.Languages(); lang != scaffold.Server && !slices.Contains(known, lang) {
-		return scaffold.Project{}, fmt.Errorf("--lang %s: no template for this language%s", lang, suggest.Among(lang, known))
+		return scaffold.Project{}, fmt.Errorf("--lang %s: no template for this language%s",
+			lang, suggest.Among(lang, known))
 	}
 	if known := scaffold.Workloads(); !slices.Contains(known, workload) {
-		return scaffold.Project{}, fmt.Errorf("--workload %s: no template for this workload%s", workload, suggest.Among(workload, known))
+		return scaffold.Project{}, fmt.Errorf("--workload %s: no template for this workload%s",
+			workload, suggest.Among(workload, known))
 	}
+
 	source, err := scaffold.FindSource(checkout)
 	if err != nil {
 		return scaffold.Project{}, err

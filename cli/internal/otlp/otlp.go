@@ -43,10 +43,14 @@ func Send(address string, r *trace.Run, f trace.Filter) (spans int, err error) {
 	if strings.Trim(to.Path, "/") == "" {
 		to.Path = "/v1/traces"
 	}
-	c := &collector{address: to.String(), client: &http.Client{Timeout: collectorTimeout, CheckRedirect: keepsSpans}}
-	if c.header, err = otlpHeaders(); err != nil {
+
+	header, err := otlpHeaders()
+	if err != nil {
 		return 0, err
 	}
+	client := &http.Client{Timeout: collectorTimeout, CheckRedirect: keepsSpans}
+	c := &collector{address: to.String(), client: client, header: header}
+
 	spans, err = trace.WriteOTLPOfMany(c, r, f)
 	switch {
 	case err != nil:
@@ -55,6 +59,7 @@ func Send(address string, r *trace.Run, f trace.Filter) (spans int, err error) {
 		return spans, fmt.Errorf("sent %d spans to %s, but %s: %s", spans, shown,
 			report.Plural(int(c.rejected), "span was rejected", "spans were rejected"), strings.Join(c.messages, "; "))
 	}
+
 	for _, text := range c.messages {
 		command.Warn([]string{"The collector replied: " + text})
 	}
@@ -68,16 +73,21 @@ func otlpHeaders() (http.Header, error) {
 	if os.Getenv(variable) == "" {
 		variable = "OTEL_EXPORTER_OTLP_HEADERS"
 	}
+
 	header := make(http.Header)
 	for i, pair := range strings.Split(os.Getenv(variable), ",") {
 		if strings.TrimSpace(pair) == "" {
 			continue
 		}
+
 		key, encoded, found := strings.Cut(pair, "=")
+		key = strings.TrimSpace(key)
 		value, err := url.PathUnescape(strings.TrimSpace(encoded))
-		if key = strings.TrimSpace(key); !found || err != nil || key == "" || strings.ContainsFunc(key+value, unicode.IsControl) || strings.ContainsAny(key, " :") {
+		isName := key != "" && !strings.ContainsAny(key, " :")
+		if !found || err != nil || !isName || strings.ContainsFunc(key+value, unicode.IsControl) {
 			// The entry is not quoted, because it may be a credential.
-			return nil, fmt.Errorf("%s: entry %d is malformed: expected key=value, with a percent-encoded value", variable, i+1)
+			return nil, fmt.Errorf("%s: entry %d is malformed: expected key=value, with a percent-encoded value",
+				variable, i+1)
 		}
 		header.Add(key, value)
 	}
@@ -97,8 +107,12 @@ const (
 
 // retryable lists the HTTP status codes after which OTLP/HTTP requires a client to retry. The specification forbids
 // retrying after any other status.
-var retryable = []int{http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable,
-	http.StatusGatewayTimeout}
+var retryable = []int{
+	http.StatusTooManyRequests,
+	http.StatusBadGateway,
+	http.StatusServiceUnavailable,
+	http.StatusGatewayTimeout,
+}
 
 // keepsSpans is a redirect policy that follows only 307 and 308 redirects, which resend the POST with its body. After
 // any other redirect the client would send a GET without the spans, so a successful reply would be meaningless. The
@@ -124,13 +138,15 @@ type collector struct {
 	messages []string // the first few distinct messages from the server's partial-success replies
 }
 
+// Write posts a line, and retries as OTLP/HTTP requires.
 func (c *collector) Write(line []byte) (int, error) {
 	var waited time.Duration
 	for attempt := 1; ; attempt++ {
 		reply, body, err := c.post(line)
 		retryAfter := ""
+		isFirstDisconnect := attempt == 1 && isDisconnect(err)
 		switch {
-		case err != nil && !c.replied && (attempt > 1 || !isDisconnect(err)): // The address is probably wrong.
+		case err != nil && !c.replied && !isFirstDisconnect: // The address is probably wrong.
 			if !errors.Is(err, syscall.ECONNREFUSED) {
 				err = fmt.Errorf("%w (expected OTLP over HTTP, usually on port 4318; 4317 is for gRPC)", err)
 			}
@@ -139,16 +155,20 @@ func (c *collector) Write(line []byte) (int, error) {
 		case reply.StatusCode/100 == 2:
 			return len(line), c.accepted(reply, body)
 		case reply.StatusCode/100 == 3:
-			return 0, fmt.Errorf("%s: the server redirects to %q, which would not receive the spans: use the collector's own address",
+			return 0, fmt.Errorf("%s: the server redirects to %q, which would not receive the spans: "+
+				"use the collector's own address",
 				reply.Status, reply.Header.Get("Location"))
 		default:
-			err, retryAfter = fmt.Errorf("%s: %s", reply.Status, strings.TrimSpace(string(body))), reply.Header.Get("Retry-After")
+			err = fmt.Errorf("%s: %s", reply.Status, strings.TrimSpace(string(body)))
+			retryAfter = reply.Header.Get("Retry-After")
 			if !slices.Contains(retryable, reply.StatusCode) {
 				return 0, err
 			}
 		}
+
 		wait := retryDelay(retryAfter, attempt)
-		if waited += wait; attempt == attemptsMax || waited > retriesWaitMax {
+		waited += wait
+		if attempt == attemptsMax || waited > retriesWaitMax {
 			return 0, fmt.Errorf("gave up after attempt %d: %w", attempt, err)
 		}
 		time.Sleep(wait)
@@ -164,6 +184,7 @@ func retryDelay(header string, attempt int) time.Duration {
 	if at, err := http.ParseTime(header); err == nil {
 		return min(max(time.Until(at), 0), 2*retriesWaitMax)
 	}
+
 	backoff := retryFirst << (attempt - 1)
 	return backoff/2 + rand.N(backoff/2)
 }
@@ -172,17 +193,22 @@ func isDisconnect(err error) bool {
 	return errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET)
 }
 
+// post makes one request, and returns the reply with the beginning of its body.
 func (c *collector) post(line []byte) (reply *http.Response, body []byte, err error) {
 	request, err := http.NewRequest(http.MethodPost, c.address, bytes.NewReader(line))
 	if err != nil {
 		return nil, nil, err
 	}
+
 	maps.Copy(request.Header, c.header)
 	request.Header.Set("Content-Type", "application/json")
-	if reply, err = c.client.Do(request); err != nil {
+
+	reply, err = c.client.Do(request)
+	if err != nil {
 		return nil, nil, cmp.Or(errors.Unwrap(err), err) // Omit the URL, whose user name may be a token.
 	}
 	defer reply.Body.Close()
+
 	c.replied = true
 	body, _ = io.ReadAll(io.LimitReader(reply.Body, collectorReplyMax))
 	return reply, body, nil
@@ -200,14 +226,18 @@ func (c *collector) accepted(reply *http.Response, body []byte) error {
 			Why      string      `json:"errorMessage"`
 		} `json:"partialSuccess"`
 	}
+
 	kind := reply.Header.Get("Content-Type")
 	// Some collectors reply with an empty body, or in Protocol Buffers.
 	if json.Unmarshal(body, &result) != nil && len(bytes.TrimSpace(body)) > 0 && !strings.Contains(kind, "protobuf") {
-		return fmt.Errorf("expected an OTLP response, but got %q: use the collector's own address", report.Clip(string(body)))
+		return fmt.Errorf("expected an OTLP response, but got %q: use the collector's own address",
+			report.Clip(string(body)))
 	}
+
 	rejected, _ := result.Partial.Rejected.Int64() // The field is usually absent.
 	c.rejected += max(rejected, 0)
-	if why := report.ClipRunes(result.Partial.Why, 200); why != "" && len(c.messages) < messagesMax && !slices.Contains(c.messages, why) {
+	why := report.ClipRunes(result.Partial.Why, 200)
+	if why != "" && len(c.messages) < messagesMax && !slices.Contains(c.messages, why) {
 		c.messages = append(c.messages, why)
 	}
 	return nil

@@ -36,6 +36,7 @@ import (
 	"eddy/workload/report"
 )
 
+// playCommand holds the flags of eddy play.
 type playCommand struct {
 	program *program.Program
 	options testbench.Options
@@ -52,17 +53,21 @@ func Command(p *program.Program) *cobra.Command {
 		ValidArgsFunction: c.program.CompleteWorkload,
 		RunE:              c.run,
 	}
+
 	flags := cmd.Flags()
 	c.task.Declare(c.program, cmd, &c.options)
 	flags.Lookup("seed").Usage = "seed for all random choices (default 1)"
 	flags.Lookup("bin").Usage = command.SimulatedBin
 	flags.Lookup("rate").DefValue = "10"
 	flags.Lookup("time-limit").DefValue = "20"
+
 	flags.IntVar(&c.port, "port", 0, "port to serve the page on (default: any free port)")
-	flags.StringVar(&c.export, "export", "", "write a static site to this `directory` instead of serving the page; needs Go and Eddy's source")
+	flags.StringVar(&c.export, "export", "",
+		"write a static site to this `directory` instead of serving the page; needs Go and Eddy's source")
 	return cmd
 }
 
+// run serves or exports the page.
 func (c *playCommand) run(cmd *cobra.Command, args []string) error {
 	args, nodeArgs := command.SplitAtDash(cmd, args)
 	open, err := c.open(cmd.Flags(), args, nodeArgs)
@@ -72,14 +77,17 @@ func (c *playCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	bench := Bench(c.program, open)
 	if c.export != "" {
 		if err := c.exportPage(open); err != nil {
 			return err
 		}
-		fmt.Fprintf(os.Stdout, "%s contains the page. Any file server can serve it, such as: python3 -m http.server --bind 127.0.0.1 -d %s\n", c.export, cmdline.Shell([]string{c.export}))
+		fmt.Fprintf(os.Stdout, "%s contains the page. Any file server can serve it, such as: "+
+			"python3 -m http.server --bind 127.0.0.1 -d %s\n", c.export, cmdline.Shell([]string{c.export}))
 		return nil
 	}
+
 	listener, err := local.Listen(c.port)
 	if err != nil {
 		return err
@@ -92,8 +100,12 @@ func (c *playCommand) run(cmd *cobra.Command, args []string) error {
 // Bench returns the back end of the page. It can run the program's services and the program given with --bin.
 func Bench(p *program.Program, open Opened) *play.Bench {
 	return &play.Bench{
-		Workloads: cmdline.PlayWorkloads(p.Services), Start: open.start, Stored: open.stored, Local: true, Lessons: lessons.For(p.Services.Names()),
-		Make: func(arguments []string) (sim.Simulation, error) { return played(p, arguments, open.bin) },
+		Workloads: cmdline.PlayWorkloads(p.Services),
+		Start:     open.start,
+		Stored:    open.stored,
+		Local:     true,
+		Lessons:   lessons.For(p.Services.Names()),
+		Make:      func(arguments []string) (sim.Simulation, error) { return played(p, arguments, open.bin) },
 	}
 }
 
@@ -105,7 +117,8 @@ func played(p *program.Program, arguments []string, bin string) (sim.Simulation,
 		return sim.Simulation{}, err
 	}
 	if o.Bin != "" && o.Bin != bin {
-		return sim.Simulation{}, fmt.Errorf("--bin %s is not the program that eddy play was started with: restart eddy play with this program", o.Bin)
+		return sim.Simulation{}, fmt.Errorf("--bin %s is not the program that eddy play was started with: "+
+			"restart eddy play with this program", o.Bin)
 	}
 	return p.NewSimulation(o, nodeArgs, report.Meta{})
 }
@@ -117,28 +130,39 @@ type Opened struct {
 	stored *play.Stored // set if the run cannot be reproduced and is shown from its files
 }
 
+// open returns the run that the command line specifies: a stored run, or a simulation of a workload or a challenge.
 func (c *playCommand) open(flags *pflag.FlagSet, args, nodeArgs []string) (Opened, error) {
-	p, o := c.program, &c.options
-	if len(args) == 1 && !slices.Contains(p.Workloads.Names(), args[0]) {
-		if _, err := os.Stat(args[0]); err == nil {
+	workloads := c.program.Workloads.Names()
+	if len(args) == 1 && !slices.Contains(workloads, args[0]) {
+		if rundir.Exists(args[0]) {
 			return c.openStored(flags, rundir.Chosen("", args)[0])
 		}
 		if strings.ContainsRune(args[0], filepath.Separator) {
 			return Opened{}, fmt.Errorf("there is no run %s: eddy runs lists the stored runs", args[0])
 		}
 	}
+
 	if len(args) == 0 && c.task.Challenge == "" {
-		args = p.Workloads.Names()[:1]
-		if slices.Contains(p.Workloads.Names(), "broadcast") {
+		args = workloads[:1]
+		if slices.Contains(workloads, "broadcast") {
 			args = []string{"broadcast"}
 		}
 	}
+	return c.openSimulation(flags, args, nodeArgs)
+}
+
+// openSimulation returns a new simulation of the workload or the challenge that the command line specifies.
+func (c *playCommand) openSimulation(flags *pflag.FlagSet, args, nodeArgs []string) (Opened, error) {
+	p := c.program
+	o := &c.options
+
 	var meta report.Meta
 	c.task.Purpose = command.Watch
 	nodeArgs, err := c.task.Settle(flags, args, nodeArgs, o, &meta)
 	if err != nil {
 		return Opened{}, err
 	}
+
 	meta.Warnings = append(meta.Warnings, cmdline.Unused(p.Workloads, flags, o)...)
 	if c.task.Challenge == "" {
 		if err := c.watchable(flags); err != nil {
@@ -148,6 +172,7 @@ func (c *playCommand) open(flags *pflag.FlagSet, args, nodeArgs []string) (Opene
 	if !flags.Changed("seed") {
 		o.Seed = 1
 	}
+
 	s, err := p.NewSimulation(*o, nodeArgs, meta)
 	if err != nil {
 		return Opened{}, err
@@ -155,6 +180,7 @@ func (c *playCommand) open(flags *pflag.FlagSet, args, nodeArgs []string) (Opene
 	if err := play.CheckSize(&s.Options); err != nil {
 		return Opened{}, err
 	}
+
 	command.Warn(s.Meta.Warnings)
 	return Opened{start: start(s), bin: o.Bin}, nil
 }
@@ -165,10 +191,11 @@ func (c *playCommand) watchable(flags *pflag.FlagSet) error {
 	if err != nil {
 		return err
 	}
+
 	values := cmdline.WatchedFlags(*w)
 	for _, name := range slices.Sorted(maps.Keys(values)) {
-		named := name == "node-count" && flags.Changed("nodes")
-		if flags.Changed(name) || named {
+		isSetByNames := name == "node-count" && flags.Changed("nodes")
+		if flags.Changed(name) || isSetByNames {
 			continue
 		}
 		if err := flags.Set(name, values[name]); err != nil {
@@ -197,6 +224,7 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (Opened, erro
 	if given != "" {
 		return Opened{}, fmt.Errorf("--%s cannot be used with %s: a stored run keeps its own flags", given, dir)
 	}
+
 	files, remove, err := rundir.WithEddyFiles(c.program, dir, true)
 	if err != nil {
 		return Opened{}, err
@@ -206,48 +234,71 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (Opened, erro
 		return Opened{}, fmt.Errorf("%s has no results to show; for the reason, run: %s", dir,
 			program.Command([]string{"check", dir}))
 	}
+
 	made, ok, err := stored.ReadManifest(files)
 	switch {
 	case err != nil:
 		return Opened{}, err
 	case !ok:
-		return Opened{}, fmt.Errorf("%s is not a run directory, or was written by an older version: specify a workload or a run directory", dir)
+		return Opened{}, fmt.Errorf("%s is not a run directory, or was written by an older version: "+
+			"specify a workload or a run directory", dir)
 	case len(made.Again) > 0:
-		s, err := c.program.StoredSimulationOf(dir, c.options.Bin)
-		if rejected := (*trust.Error)(nil); errors.As(err, &rejected) {
-			command.Warn([]string{"The page shows only the stored files, because " + reproduce.SuggestBin(err, []string{"play", dir}).Error()})
-			break
+		open, isReproduced, err := c.simulateAgain(dir)
+		if err != nil || isReproduced {
+			return open, err
 		}
-		if err != nil {
-			return Opened{}, err
-		}
-		out := s.Run()
-		if out.Err != nil {
-			return Opened{}, out.Err
-		}
-		err = program.CheckSame(dir, out.History)
-		if err == nil {
-			return Opened{start: start(s), bin: s.Options.Bin}, nil
-		}
-		if !errors.Is(err, program.ErrOtherRun) {
-			return Opened{}, err
-		}
-		command.Warn([]string{dir + " cannot be reproduced, so the page shows its stored files: " + err.Error() + "."})
 	}
+	return c.openFiles(dir, files, made)
+}
+
+// simulateAgain opens a stored run of eddy sim as a simulation. If its program is not trusted or gives a different run,
+// simulateAgain prints a warning, and reports that the run is not reproduced.
+func (c *playCommand) simulateAgain(dir string) (open Opened, isReproduced bool, err error) {
+	s, err := c.program.StoredSimulationOf(dir, c.options.Bin)
+	var rejected *trust.Error
+	if errors.As(err, &rejected) {
+		reason := reproduce.SuggestBin(err, []string{"play", dir})
+		command.Warn([]string{"The page shows only the stored files, because " + reason.Error()})
+		return Opened{}, false, nil
+	}
+	if err != nil {
+		return Opened{}, false, err
+	}
+
+	out := s.Run()
+	if out.Err != nil {
+		return Opened{}, false, out.Err
+	}
+
+	err = program.CheckSame(dir, out.History)
+	if errors.Is(err, program.ErrOtherRun) {
+		command.Warn([]string{dir + " cannot be reproduced, so the page shows its stored files: " + err.Error() + "."})
+		return Opened{}, false, nil
+	}
+	if err != nil {
+		return Opened{}, false, err
+	}
+	return Opened{start: start(s), bin: s.Options.Bin}, true, nil
+}
+
+// openFiles opens the run in dir from Eddy's files for it, which are in the directory files.
+func (c *playCommand) openFiles(dir, files string, made stored.Manifest) (Opened, error) {
 	results, err := stored.Results(files, c.program.Workloads)
 	if err != nil {
 		return Opened{}, fmt.Errorf("%s has no results: %w", dir, err)
 	}
+
 	o := testbench.Options{NodeCount: made.Nodes, NodeNames: made.NodeNames, Concurrency: made.Concurrency}
 	o.Workload = made.Workload
-	stored, err := play.OpenStored(dir, files, o, results)
+	run, err := play.OpenStored(dir, files, o, results)
 	if err != nil {
 		return Opened{}, err
 	}
+
 	if reproduce.HasRecordings(dir) {
-		stored.Recordings = recordingsIn{dir, c.options.Bin}
+		run.Recordings = recordingsIn{dir, c.options.Bin}
 	}
-	return Opened{start: stored.Start(), stored: stored}, nil
+	return Opened{start: run.Start(), stored: run}, nil
 }
 
 // recordingsIn gives access to the recordings of a live run.
@@ -266,33 +317,38 @@ func (r recordingsIn) Actors(node string, at time.Duration) (views []play.ActorV
 				a.View += strings.TrimPrefix(row.Parent+"."+row.Name, ".") + " " + row.Value + "\n"
 			}
 		}
-		views = append(views, play.ActorView{Name: a.Path, Mailbox: a.Queued, Handled: a.Handled, View: strings.TrimSpace(a.View)})
+		view := play.ActorView{Name: a.Path, Mailbox: a.Queued, Handled: a.Handled, View: strings.TrimSpace(a.View)}
+		views = append(views, view)
 	}
 	return views, reproduce.SuggestBin(err, []string{"play", r.dir})
 }
 
+// start returns the scene, the seed and the actions with which the page reproduces s.
 func start(s sim.Simulation) play.Start {
 	o := s.Options
 	return play.Start{Scene: cmdline.Scene(o, s.NodeArgs), Seed: o.Seed, Actions: action.Format(o.Actions)}
 }
 
+// exportPage writes the page as a static site, which simulates in the browser.
 func (c *playCommand) exportPage(open Opened) error {
 	if !newcmd.Offered(c.program) {
 		return errors.New("--export supports only eddy's own services: run it with eddy itself")
 	}
 	if open.stored != nil {
-		return errors.New("--export: a run of real processes cannot be reproduced in the browser; specify a run of eddy sim")
+		return errors.New("--export: a run of real processes cannot be reproduced in the browser; " +
+			"specify a run of eddy sim")
 	}
-	start := open.start
 	if open.bin != "" {
 		return errors.New("--export cannot be used with --bin: an exported page cannot run programs")
 	}
+
 	source, err := scaffold.FindSource("")
 	if err != nil {
 		return err
 	}
 	if source.Checkout == "" {
-		return errors.New("--export needs Eddy's source, which is no longer where this program was built: clone it, and run go run ./cmd/eddy play --export there")
+		return errors.New("--export needs Eddy's source, which is no longer where this program was built: " +
+			"clone it, and run go run ./cmd/eddy play --export there")
 	}
-	return local.Export(c.export, source.Checkout, start)
+	return local.Export(c.export, source.Checkout, open.start)
 }

@@ -23,6 +23,7 @@ import (
 	"eddy/workload/report"
 )
 
+// causeCommand holds the flags of eddy cause.
 type causeCommand struct {
 	program *program.Program
 	to      command.Outputs
@@ -32,27 +33,31 @@ type causeCommand struct {
 // CauseCommand returns the command eddy cause.
 func CauseCommand(p *program.Program) *cobra.Command {
 	c := &causeCommand{program: p}
-	cmd := &cobra.Command{
-		Args: cobra.MaximumNArgs(1),
-	}
-	cmd.Flags().StringVar(&c.to.Store, "store", stored.DefaultStore, "`directory` in which runs are stored")
-	cmd.Flags().StringVar(&c.to.JSON, "json", "", "also write the result to this `file`; use - for standard output")
-	cmd.Flags().BoolVar(&c.to.Quiet, "quiet", false, "do not show progress")
-	cmd.Flags().StringVar(&c.bin, "bin", "", "simulate this `program` instead of the one that the run used")
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		dir := filepath.Join(c.to.Store, "latest")
-		if len(args) == 1 {
-			dir = args[0]
-		}
-		var err error
-		if c.to.Reports, err = cmdline.PrepareOutputs(cmd.Flags(), "json"); err != nil {
-			return err
-		}
-		return c.run(rundir.OrNewest(dir))
-	}
+	cmd := &cobra.Command{Args: cobra.MaximumNArgs(1), RunE: c.runArgs}
+
+	flags := cmd.Flags()
+	flags.StringVar(&c.to.Store, "store", stored.DefaultStore, "`directory` in which runs are stored")
+	flags.StringVar(&c.to.JSON, "json", "", "also write the result to this `file`; use - for standard output")
+	flags.BoolVar(&c.to.Quiet, "quiet", false, "do not show progress")
+	flags.StringVar(&c.bin, "bin", "", "simulate this `program` instead of the one that the run used")
 	return cmd
 }
 
+// runArgs examines the run that args name, or else the latest one.
+func (c *causeCommand) runArgs(cmd *cobra.Command, args []string) (err error) {
+	dir := filepath.Join(c.to.Store, "latest")
+	if len(args) == 1 {
+		dir = args[0]
+	}
+
+	c.to.Reports, err = cmdline.PrepareOutputs(cmd.Flags(), "json")
+	if err != nil {
+		return err
+	}
+	return c.run(rundir.OrNewest(dir))
+}
+
+// run reproduces the failed run in dir, and reports when its failure became inevitable.
 func (c *causeCommand) run(dir string) error {
 	if err := requireFinished(dir); err != nil {
 		return err
@@ -63,55 +68,79 @@ func (c *causeCommand) run(dir string) error {
 		return err
 	}
 	sim.CollectLess(&s.Options)
-	var d explain.Decisions
-	config := s.Config(nil)
-	config.Recorder = &d
-	repeated := progress.New(c.to.Quiet)
-	config.Attend = func(run *testbench.Conductor) {
-		if repeated.Due() {
-			repeated.Show("reproducing the run: " + run.Status().String())
-		}
-	}
-	out := sim.Run(s.Options, config)
-	repeated.Clear()
+
+	var decisions explain.Decisions
+	out := c.simulate(s, &decisions)
 	failure := sim.Failure(&out)
 	if out.Err != nil {
 		return out.Err
 	}
+
 	if rerunDiffers(s, &out.Run) {
 		return c.fromFiles(dir, s.Options, withRemedy(s, errNotDeterministic))
 	}
-	if err := program.CheckSame(dir, out.History); errors.Is(err, program.ErrOtherRun) {
+	err = program.CheckSame(dir, out.History)
+	if errors.Is(err, program.ErrOtherRun) {
 		return c.fromFiles(dir, s.Options, withRemedy(s, err))
-	} else if err != nil {
+	}
+	if err != nil {
 		return err
 	}
+
 	switch {
 	case failure == "":
 		return fmt.Errorf("%s is valid: specify a failed run", dir)
 	case sim.Vacuous(&out):
 		return fmt.Errorf("%s is vacuous (%s): specify a failed run", dir, failure)
 	}
-	futures, said := sim.FuturesOf(&out, func() sim.Config { return s.Config(nil) })
-	fmt.Fprintf(c.to.Out(), "%s: %s\n", s.Options.Workload, report.OneLine(said))
+	return c.examine(dir, s, &out, &decisions)
+}
+
+// simulate runs s, shows its progress, and collects its decisions.
+func (c *causeCommand) simulate(s sim.Simulation, decisions *explain.Decisions) testbench.Outcome {
+	config := s.Config(nil)
+	config.Recorder = decisions
+	shown := progress.New(c.to.Quiet)
+	config.Attend = func(run *testbench.Conductor) {
+		if shown.Due() {
+			shown.Show("reproducing the run: " + run.Status().String())
+		}
+	}
+
+	out := sim.Run(s.Options, config)
+	shown.Clear()
+	return out
+}
+
+// examine searches for the moment at which the failure of a reproduced run became inevitable. It prints the result, and
+// stores it with the run in dir.
+func (c *causeCommand) examine(dir string, s sim.Simulation, out *testbench.Outcome, d *explain.Decisions) error {
+	futures, failure := sim.FuturesOf(out, func() sim.Config { return s.Config(nil) })
+	fmt.Fprintf(c.to.Out(), "%s: %s\n", s.Options.Workload, report.OneLine(failure))
+
 	shown, release := progress.Watched(c.to.Quiet)
 	defer release()
-	found := explain.FindInevitable(sim.LastMoment(out.History), false, func(at time.Duration, n int, tell func(bool) bool) {
+	tryFutures := func(at time.Duration, n int, tell func(bool) bool) {
 		shown.Show(fmt.Sprintf("simulating %d futures from %.3f s", n, at.Seconds()))
 		if !shown.Interrupted() {
 			futures.From(at, n, func(fails bool) bool { return tell(fails) && !shown.Interrupted() })
 		}
-	})
+	}
+	found := explain.FindInevitable(sim.LastMoment(out.History), false, tryFutures)
 	shown.Clear()
 	if shown.Interrupted() {
 		return errors.New("interrupted before finding when the failure became inevitable")
 	}
-	cause := explain.Examination{Failure: said, Inevitable: found, Decisions: d.Last(found.From.At)}
+
+	cause := explain.Examination{Failure: failure, Inevitable: found, Decisions: d.Last(found.From.At)}
 	cause.Tell(c.to.Out())
 	if r, err := stored.Results(dir, c.program.Workloads); err == nil && r.Cause != "" {
 		fmt.Fprintf(c.to.Out(), "\nWhat went wrong first: %s\n", report.OneLine(r.Cause))
 	}
-	return errors.Join(cmdline.WriteJSONFile(filepath.Join(dir, explain.ExaminationFile), cause), cmdline.WriteJSONFile(c.to.JSON, cause))
+	return errors.Join(
+		cmdline.WriteJSONFile(filepath.Join(dir, explain.ExaminationFile), cause),
+		cmdline.WriteJSONFile(c.to.JSON, cause),
+	)
 }
 
 // requireFinished returns an error if the run in dir has no verdict because of how it has ended.
@@ -145,7 +174,8 @@ func (c *causeCommand) fromFiles(dir string, o testbench.Options, why error) err
 		explain.Of(dir, &out)
 	}
 	command.Warn(out.Meta.Warnings)
-	fmt.Fprintf(c.to.Out(), "%s: %s\nThis analysis uses only the run's stored files, which do not show when the failure became inevitable: %v\n\nWhat went wrong first: %s\n",
+	fmt.Fprintf(c.to.Out(), "%s: %s\nThis analysis uses only the run's stored files, "+
+		"which do not show when the failure became inevitable: %v\n\nWhat went wrong first: %s\n",
 		o.Workload, report.OneLine(sim.Failure(&out)), why, report.OneLine(out.Meta.Cause))
 	return nil
 }

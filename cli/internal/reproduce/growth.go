@@ -34,6 +34,7 @@ type stateGrowth struct {
 	Actors []actorGrowth   `json:"actors"` // sorted by growth, largest first
 }
 
+// actorGrowth is the size of one actor's state over a run.
 type actorGrowth struct {
 	Path  string `json:"actor"`
 	Sizes []int  `json:"values"`          // one size for each sample time; 0 if the actor did not exist
@@ -50,7 +51,13 @@ func (c *Query) runGrowth(to io.Writer, dir string, simulated bool) error {
 	if err != nil {
 		return err
 	}
-	result := stateGrowth{Node: c.Nodes, At: times, Actors: []actorGrowth{}}
+
+	result := stateGrowth{Node: c.Nodes, At: times, Actors: c.growthOf(states, len(times))}
+	return command.Print(to, c.JSON, &result)
+}
+
+// growthOf measures the selected actors in the given number of samples, and sorts them by their growth, largest first.
+func (c *Query) growthOf(states [][]actor.State, samples int) []actorGrowth {
 	fieldsOf := make(map[string][][]byte) // each actor's fields at each sample time
 	for i, actors := range states {
 		for _, a := range actors {
@@ -58,11 +65,13 @@ func (c *Query) runGrowth(to io.Writer, dir string, simulated bool) error {
 				continue
 			}
 			if fieldsOf[a.Path] == nil {
-				fieldsOf[a.Path] = make([][]byte, len(times))
+				fieldsOf[a.Path] = make([][]byte, samples)
 			}
 			fieldsOf[a.Path][i] = a.Fields
 		}
 	}
+
+	rows := []actorGrowth{} // JSON needs a list, even if it is empty.
 	for path, fields := range fieldsOf {
 		row := actorGrowth{Path: path}
 		for _, each := range fields {
@@ -71,25 +80,33 @@ func (c *Query) runGrowth(to io.Writer, dir string, simulated bool) error {
 		if first := slices.IndexFunc(fields, func(f []byte) bool { return f != nil }); first >= 0 {
 			row.Field = inspect.Growing(fields[first], fields[len(fields)-1])
 		}
-		result.Actors = append(result.Actors, row)
+		rows = append(rows, row)
 	}
-	slices.SortFunc(result.Actors, func(a, b actorGrowth) int {
-		last := len(times) - 1
-		return cmp.Or(cmp.Compare(b.Sizes[last]-b.Sizes[0], a.Sizes[last]-a.Sizes[0]), cmp.Compare(a.Path, b.Path))
+
+	growth := func(a actorGrowth) int { return a.Sizes[samples-1] - a.Sizes[0] }
+	slices.SortFunc(rows, func(a, b actorGrowth) int {
+		return cmp.Or(cmp.Compare(growth(b), growth(a)), cmp.Compare(a.Path, b.Path))
 	})
-	return command.Print(to, c.JSON, &result)
+	return rows
 }
 
 // sampleTimes returns evenly spaced times within a period of the run in dir. It omits the start of the period, when a
 // node has no actors yet. If the run ends with a recovery phase, in which little changes, only the last sample is taken
 // after the client load has stopped.
 func sampleTimes(dir string, from, to time.Duration) (times []time.Duration) {
-	until, parts := to, time.Duration(growthSamples)
+	until := to
+	parts := time.Duration(growthSamples)
+
 	// The error is ignored because a directory that holds only recordings has no history.
 	h, _, _ := history.ReadFileSharing(filepath.Join(dir, stored.HistoryFile))
-	if final := slices.IndexFunc(h, func(op history.Op) bool { return op.Final }); final > 0 && from < h[final-1].Time && h[final-1].Time < to {
-		until, parts = h[final-1].Time, parts-1
+	if final := slices.IndexFunc(h, func(op history.Op) bool { return op.Final }); final > 0 {
+		loadEnd := h[final-1].Time
+		if from < loadEnd && loadEnd < to {
+			until = loadEnd
+			parts--
+		}
 	}
+
 	for i := range time.Duration(growthSamples - 1) {
 		times = append(times, from+(until-from)*(i+1)/parts)
 	}
@@ -110,17 +127,22 @@ func (c *Query) replayedSamples(dir string) (times []time.Duration, states [][]a
 	if err != nil {
 		return nil, nil, err
 	}
+
 	whole, err := replayer.Replay(rec, replay.Request{})
 	if err != nil {
 		return nil, nil, err
-	} else if whole.Difference != "" {
-		return nil, nil, fmt.Errorf("the replay of %s differs from its recording, so its states are unknown: %s. %s", c.Nodes, whole.Difference, run.advice())
 	}
+	if whole.Difference != "" {
+		return nil, nil, fmt.Errorf("the replay of %s differs from its recording, so its states are unknown: %s. %s",
+			c.Nodes, whole.Difference, run.advice())
+	}
+
 	var request replay.Request
 	times = sampleTimes(dir, whole.Began.Sub(run.started), whole.Reached.Sub(run.started))
 	for _, at := range times {
 		request.StatesAt = append(request.StatesAt, run.started.Add(at))
 	}
+
 	sampled, err := replayer.Replay(rec, request)
 	if err == nil && len(sampled.States) != len(times) {
 		err = errors.New("the replay did not return the states")
@@ -139,6 +161,7 @@ func (c *Query) simulatedSamples(dir string) (times []time.Duration, states [][]
 	if err != nil {
 		return nil, nil, err
 	}
+
 	times = sampleTimes(dir, 0, end[0].At)
 	if s.Programs != nil {
 		for _, at := range times {
@@ -150,11 +173,13 @@ func (c *Query) simulatedSamples(dir string) (times []time.Duration, states [][]
 		}
 		return times, states, nil
 	}
+
 	session, err := sim.Begin(s.Options, s.Config(nil))
 	if err != nil {
 		return nil, nil, err
 	}
 	defer session.Close()
+
 	for _, at := range times {
 		session.To(at)
 		states = append(states, session.States(slices.Index(s.Options.Nodes(), c.Nodes)))
@@ -169,6 +194,7 @@ func (g *stateGrowth) WriteText(to io.Writer) error {
 		table[0] = append(table[0], report.Seconds(at))
 	}
 	table[0] = append(table[0], "fastest-growing field")
+
 	for _, a := range g.Actors {
 		row := []string{report.OneLine(a.Path)}
 		for _, size := range a.Sizes {
@@ -176,6 +202,7 @@ func (g *stateGrowth) WriteText(to io.Writer) error {
 		}
 		table = append(table, append(row, cmp.Or(report.OneLine(a.Field), "-")))
 	}
+
 	text := "Number of values in each actor's state on " + report.OneLine(g.Node) + "\n\n"
 	for _, line := range report.Aligned(table) {
 		text += "  " + line + "\n"

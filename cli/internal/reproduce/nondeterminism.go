@@ -60,6 +60,7 @@ func (r *recordedRun) workload() string {
 	if len(args) > 1 && args[0] == "serve" && !strings.HasPrefix(args[1], "-") {
 		return args[1]
 	}
+
 	made, _, _ := stored.ReadManifest(r.path) // A directory of recordings has no manifest.
 	return made.Workload
 }
@@ -72,7 +73,8 @@ func isBuiltin(p *program.Program, workload string) bool {
 
 // packageDir returns the directory of a program's main package, or a placeholder if that is unknown.
 func packageDir(p recording.Program) string {
-	for path, more := p.Package, p.Source != ""; more; {
+	path := p.Package
+	for more := p.Source != ""; more; {
 		_, path, more = strings.Cut(path, "/") // The module's path has an unknown number of elements.
 		dir := filepath.Join(p.Source, path)
 		if info, err := os.Stat(dir); err == nil && info.IsDir() {
@@ -92,6 +94,7 @@ func checkReproduced(s sim.Simulation, dir string, run *testbench.Run) error {
 	return err
 }
 
+// rerunDiffers simulates s again, and reports whether the result differs from run.
 func rerunDiffers(s sim.Simulation, run *testbench.Run) bool {
 	again := sim.Run(s.Options, s.Config(nil))
 	return sim.Differs(run.Digest, &again)
@@ -115,16 +118,20 @@ func confirmedStates(compute func() (clusterStates, error)) (clusterStates, erro
 	if err != nil {
 		return nil, err
 	}
+
 	if all.containTimeSince(began) { // A value in whole seconds differs only in the next second.
 		time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(time.Second)))
 	}
+
 	again, err := compute()
-	const warning = "The program is not deterministic, so the run may have had other values: a second attempt to reproduce it "
+	const warning = "The program is not deterministic, so the run may have had other values: " +
+		"a second attempt to reproduce it "
 	for i := range all {
 		s := &all[i]
 		if err != nil {
 			reason, _, _ := strings.Cut(err.Error(), ". ") // The rest is advice.
-			s.Warning = "The run may have had other values, because a second attempt to reproduce it failed: " + reason + "."
+			s.Warning = "The run may have had other values, because a second attempt to reproduce it failed: " +
+				reason + "."
 		} else if fields := s.differences(&again[i]); len(fields) > 0 {
 			s.Warning = warning + "differs in " + report.Clip(strings.Join(fields, ", ")) + "."
 		} else if s.digest != again[i].digest {
@@ -140,6 +147,7 @@ func (all clusterStates) containTimeSince(began time.Time) bool {
 	for t := began.Truncate(time.Second); !t.After(time.Now()); t = t.Add(time.Second) {
 		seconds = append(seconds, strconv.FormatInt(t.Unix(), 10), t.Format(":04:05"), t.UTC().Format(":04:05"))
 	}
+
 	for _, s := range all {
 		for _, a := range slices.Concat(s.Before, s.Actors) {
 			text := a.View + string(a.Fields)
@@ -151,7 +159,7 @@ func (all clusterStates) containTimeSince(began time.Time) bool {
 	return false
 }
 
-// differences returns the sorted names of the fields that have other values in other, each after its actor's path.
+// differences returns the sorted names of the fields whose values differ in other. Each begins with its actor's path.
 func (s *nodeStates) differences(other *nodeStates) (names []string) {
 	rows := func(states []actor.State) (all []inspect.Row) {
 		for _, a := range states {
@@ -162,10 +170,13 @@ func (s *nodeStates) differences(other *nodeStates) (names []string) {
 		}
 		return all
 	}
-	before, after := inspect.Changes(rows(s.Before), rows(other.Before)), inspect.Changes(rows(s.Actors), rows(other.Actors))
+
+	before := inspect.Changes(rows(s.Before), rows(other.Before))
+	after := inspect.Changes(rows(s.Actors), rows(other.Actors))
 	for _, row := range slices.Concat(before, after) {
 		names = append(names, row.Parent+"."+row.Name)
 	}
+
 	slices.Sort(names)
 	return slices.Compact(names)
 }

@@ -29,36 +29,43 @@ func programStates(s sim.Simulation, dir string, q stateQuestion, nodes []string
 			return nil, fmt.Errorf("--state cannot inspect %s: %s", paths[i], why)
 		}
 	}
+
 	if q.message != "" && s.Options.Trace.Mode != node.TraceFull {
-		return nil, fmt.Errorf("--at %s: only a traced program gives its messages IDs: specify a time, or simulate it with --trace full", q.message)
+		return nil, fmt.Errorf("--at %s: only a traced program gives its messages IDs: "+
+			"specify a time, or simulate it with --trace full", q.message)
 	}
 	if q.message != "" {
 		step, err := inspectStep(s, dir, q)
 		return clusterStates{step}, err
 	}
+
 	if err := checkProgram(s, dir); err != nil {
 		return nil, err
 	}
 	return inspectPrograms(s, q.at, nodes)
 }
 
-// inspectPrograms returns the states of nodes at a time. That terminates them, so each call needs a run of its own.
+// inspectPrograms returns the states of nodes at a time. Inspecting a program terminates it, so each call needs a run
+// of its own.
 func inspectPrograms(s sim.Simulation, at time.Duration, nodes []string) (all clusterStates, err error) {
-	config, guests := s.Config(nil), make(map[string]*guest.Guest)
+	config := s.Config(nil)
+	guests := make(map[string]*guest.Guest)
 	onStart(&config, func(id string, g *guest.Guest) { guests[id] = g })
 	session, err := sim.Begin(s.Options, config)
 	if err != nil {
 		return nil, err
 	}
 	defer session.Close()
-	states := nodeStates{At: at}
-	if !session.To(at) {
-		states.At, states.Note = session.Now(), "the run ends here"
-	}
+
+	var states nodeStates
+	states.advance(session, at)
 	for _, id := range nodes {
-		states.Node, states.Actors = id, nil
-		if !guests[id].Inspect("", func(reported []actor.State) { states.Actors = reported }) {
-			return nil, fmt.Errorf("%s could not report its states at %.3f s, perhaps because it was paused while it wrote a map: choose another time", id, states.At.Seconds())
+		states.Node = id
+		states.Actors = nil
+		hasReported := guests[id].Inspect("", func(reported []actor.State) { states.Actors = reported })
+		if !hasReported {
+			return nil, fmt.Errorf("%s could not report its states at %.3f s, "+
+				"perhaps because it was paused while it wrote a map: choose another time", id, states.At.Seconds())
 		}
 		all = append(all, states)
 	}
@@ -71,6 +78,7 @@ func checkProgram(s sim.Simulation, dir string) error {
 	if out.Err != nil {
 		return out.Err
 	}
+
 	if err := program.CheckSame(dir, out.History); !errors.Is(err, program.ErrOtherRun) {
 		return err
 	}
@@ -78,37 +86,49 @@ func checkProgram(s sim.Simulation, dir string) error {
 }
 
 func errChanged(s sim.Simulation, dir string) error {
-	return fmt.Errorf("%s no longer gives the run in %s, because the program or Eddy has changed: simulate it again", s.Options.Bin, dir)
+	return fmt.Errorf("%s no longer gives the run in %s, because the program or Eddy has changed: simulate it again",
+		s.Options.Bin, dir)
 }
 
 // inspectStep repeats a run up to a message, and returns the states around its handler. Reporting them changes the
 // program's heap, and with it the rest of the run, so only the history before the message is compared.
 func inspectStep(s sim.Simulation, dir string, q stateQuestion) (step nodeStates, err error) {
 	step = nodeStates{Node: q.node, Message: q.message}
-	var reports [][]actor.State
-	config := s.Config(sim.LogsTo(func(id string, lines []byte) {
+	var reports [][]actor.State // the states before and after the handler
+	findHandler := func(id string, lines []byte) {
 		if id == q.node && len(reports) > 0 && step.Handler == "" {
 			step.Handler, step.Type, _ = replay.Handler(lines, q.message)
 		}
-	}, zapcore.FatalLevel))
+	}
+
+	config := s.Config(sim.LogsTo(findHandler, zapcore.FatalLevel))
 	comparer := &historyComparer{rest: rundir.Model(dir).History()}
 	config.Recorder = comparer
 	onStart(&config, func(id string, g *guest.Guest) {
-		if id == q.node {
-			g.Inspect(q.message, func(states []actor.State) {
-				if comparer.rest, reports = nil, append(reports, states); len(reports) == 2 {
-					step.At, step.Before, step.Actors = g.Simulator.Elapsed(), reports[0], reports[1]
-				}
-			})
+		if id != q.node {
+			return
 		}
+		g.Inspect(q.message, func(states []actor.State) {
+			comparer.rest = nil
+			reports = append(reports, states)
+			if len(reports) == 2 {
+				step.At = g.Simulator.Elapsed()
+				step.Before = reports[0]
+				step.Actors = reports[1]
+			}
+		})
 	})
+
 	session, err := sim.Begin(s.Options, config)
 	if err != nil {
 		return step, err
 	}
 	defer session.Close()
-	for !comparer.differs && (step.Handler == "" || len(reports) < 2) && session.Step() {
+
+	isComplete := func() bool { return step.Handler != "" && len(reports) >= 2 }
+	for !comparer.differs && !isComplete() && session.Step() {
 	}
+
 	switch {
 	case comparer.differs:
 		err = errChanged(s, dir)
@@ -125,11 +145,17 @@ type historyComparer struct {
 	differs bool
 }
 
+// Op compares the next entry of the history.
 func (c *historyComparer) Op(op history.Op) {
-	if len(c.rest) > 0 {
-		stored := c.rest[0]
-		c.differs = c.differs || op.Time != stored.Time || op.Type != stored.Type || op.Process != stored.Process || op.F != stored.F
-		c.rest = c.rest[1:]
+	if len(c.rest) == 0 {
+		return
+	}
+
+	stored := c.rest[0]
+	c.rest = c.rest[1:]
+	isSame := op.Time == stored.Time && op.Type == stored.Type && op.Process == stored.Process && op.F == stored.F
+	if !isSame {
+		c.differs = true
 	}
 }
 

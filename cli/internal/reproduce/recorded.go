@@ -33,42 +33,67 @@ type recordedRun struct {
 func openRecorded(path string) (*recordedRun, error) {
 	all, err := runner.Find(path)
 	if err != nil {
-		if elsewhere := inNodeDir(path); elsewhere != path {
-			if found, _ := runner.Find(elsewhere); len(found) > 0 {
-				return nil, fmt.Errorf("there is no run %s, but there are recordings in the temporary directory, where Maelstrom starts its nodes. To replay them, run: %s",
-					path, program.Command([]string{"replay", elsewhere}))
-			}
-		}
-		return nil, err
+		return nil, explainNotFound(err, path)
 	}
+
 	made, known, _ := stored.ReadManifest(path) // A directory of recordings has no manifest.
 	r := &recordedRun{path: path, recordings: all, started: made.Started, whole: known}
+	isForeign := storedrun.IsForeign(path)
+	if isForeign {
+		r.started = jepsenlog.Start(path)
+		r.whole = true
+	}
+
 	switch {
-	case storedrun.IsForeign(path):
-		r.started, r.whole = jepsenlog.Start(path), true
-		if len(all) == 0 {
-			if r.recordings, err = recordingsOfMaelstrom(path); err != nil {
-				return nil, err
-			}
-		}
-	case len(all) == 0 && jepsenlog.Exists(path): // eddy maelstrom has no flag that records the nodes either.
-		if r.recordings, err = recordingsOfMaelstrom(path); err != nil {
+	case len(all) > 0:
+	case isForeign || jepsenlog.Exists(path): // eddy maelstrom has no flag that records the nodes either.
+		r.recordings, err = recordingsOfMaelstrom(path)
+		if err != nil {
 			return nil, err
 		}
-	case len(all) == 0 && len(made.Again) > 0:
-		return nil, fmt.Errorf("%s was simulated, so it needs no recording; its seed reproduces it: %s", path, program.Command(append([]string{"sim"}, made.Again...)))
-	case len(all) == 0:
-		return nil, fmt.Errorf("%s has no recordings. Nodes that are built on Eddy are recorded in local runs of eddy test, "+
-			"unless --no-record is given, and by eddy serve --record DIR. Nodes that keep maelstrom.Node cannot be recorded", path)
+	case len(made.Again) > 0:
+		return nil, fmt.Errorf("%s was simulated, so it needs no recording; its seed reproduces it: %s",
+			path, program.Command(append([]string{"sim"}, made.Again...)))
+	default:
+		return nil, fmt.Errorf("%s has no recordings. Nodes that are built on Eddy are recorded in local runs of "+
+			"eddy test, unless --no-record is given, and by eddy serve --record DIR. "+
+			"Nodes that keep maelstrom.Node cannot be recorded", path)
 	}
+
 	if r.started.IsZero() {
-		for _, rec := range r.recordings {
-			if rec.Err == nil && (r.started.IsZero() || rec.Header.Began.Before(r.started)) {
-				r.started = rec.Header.Began
-			}
-		}
+		r.started = earliestStart(r.recordings)
 	}
 	return r, nil
+}
+
+// explainNotFound returns the error from opening path, or a better one if the recordings are at the same path in the
+// directory of Maelstrom's nodes.
+func explainNotFound(err error, path string) error {
+	elsewhere := inNodeDir(path)
+	if elsewhere == path {
+		return err
+	}
+
+	found, _ := runner.Find(elsewhere)
+	if len(found) == 0 {
+		return err
+	}
+	return fmt.Errorf("there is no run %s, but there are recordings in the temporary directory, "+
+		"where Maelstrom starts its nodes. To replay them, run: %s",
+		path, program.Command([]string{"replay", elsewhere}))
+}
+
+// earliestStart returns the time at which the first of the readable recordings began.
+func earliestStart(recordings []runner.Recording) (earliest time.Time) {
+	for _, rec := range recordings {
+		if rec.Err != nil {
+			continue
+		}
+		if earliest.IsZero() || rec.Header.Began.Before(earliest) {
+			earliest = rec.Header.Began
+		}
+	}
+	return earliest
 }
 
 // HasRecordings reports whether the run in dir has recordings that can be opened.
@@ -88,7 +113,8 @@ func inNodeDir(path string) string {
 // recordingsOfMaelstrom returns the recordings of a run that was started directly with Maelstrom. They are in the
 // directory given by the nodes' --record flag, which may also hold recordings from other runs.
 func recordingsOfMaelstrom(run string) ([]runner.Recording, error) {
-	dir, flags := "", stored.LoggedFlags(run)
+	dir := ""
+	flags := stored.LoggedFlags(run)
 	for i, flag := range flags {
 		if value, found := strings.CutPrefix(flag, "--record="); found {
 			dir = value
@@ -102,10 +128,12 @@ func recordingsOfMaelstrom(run string) ([]runner.Recording, error) {
 			`maelstrom test … -- serve broadcast --record "$PWD/recordings". `+
 			"Other nodes that call node.Run are recorded by eddy test", run)
 	}
+
 	first, last := jepsenlog.Span(run)
 	all, _ := runner.FindBetween(inNodeDir(dir), first, last) // A missing directory has no recordings.
 	if len(all) == 0 {
-		return nil, fmt.Errorf("the nodes of %s recorded to %q, which has no recordings from the time of that run", run, inNodeDir(dir))
+		return nil, fmt.Errorf("the nodes of %s recorded to %q, which has no recordings from the time of that run",
+			run, inNodeDir(dir))
 	}
 	return all, nil
 }
@@ -114,12 +142,15 @@ func recordingsOfMaelstrom(run string) ([]runner.Recording, error) {
 func (r *recordedRun) of(node string) (own []runner.Recording, err error) {
 	var names []string
 	for _, rec := range r.recordings {
-		if names = append(names, rec.Node); rec.Node == node {
+		names = append(names, rec.Node)
+		if rec.Node == node {
 			own = append(own, rec)
 		}
 	}
+
 	if len(own) == 0 {
-		return nil, fmt.Errorf("%s has no recording of node %q%s", r.path, node, suggest.Among(node, slices.Compact(names)))
+		return nil, fmt.Errorf("%s has no recording of node %q%s",
+			r.path, node, suggest.Among(node, slices.Compact(names)))
 	}
 	return own, nil
 }
@@ -139,7 +170,8 @@ func (r *recordedRun) at(node string, at time.Duration) (found runner.Recording,
 // runner returns a runner for the recordings. bin may be empty.
 func (r *recordedRun) runner(bin string, otherBuild bool) (_ *runner.Runner, err error) {
 	if bin != "" {
-		if bin, err = realtime.FindProgram(bin); err != nil {
+		bin, err = realtime.FindProgram(bin)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -148,7 +180,8 @@ func (r *recordedRun) runner(bin string, otherBuild bool) (_ *runner.Runner, err
 
 // firstReadable returns the first recording whose header can be read, or else the first recording.
 func (r *recordedRun) firstReadable() runner.Recording {
-	return r.recordings[max(0, slices.IndexFunc(r.recordings, func(rec runner.Recording) bool { return rec.Err == nil }))]
+	i := slices.IndexFunc(r.recordings, func(rec runner.Recording) bool { return rec.Err == nil })
+	return r.recordings[max(0, i)]
 }
 
 // unrecorded returns the nodes of the run that have no recording.
@@ -157,6 +190,7 @@ func (r *recordedRun) unrecorded() []string {
 	if !known {
 		return nil
 	}
+
 	return slices.DeleteFunc(slices.Clone(made.Layout().Nodes()), func(node string) bool {
 		return slices.ContainsFunc(r.recordings, func(rec runner.Recording) bool { return rec.Node == node })
 	})
@@ -172,11 +206,13 @@ func (r *recordedRun) sendTimes() map[string][]time.Duration {
 	if err != nil {
 		return nil
 	}
+
 	// later holds the recordings of each node's current incarnation and of all later ones.
 	later := make(map[string][]runner.Recording)
 	for _, rec := range r.recordings {
 		later[rec.Node] = append(later[rec.Node], rec)
 	}
+
 	sent := make(map[string][]time.Duration)
 	// The error is ignored because a damaged journal merely provides less evidence.
 	_ = files.EachMessage(func(m *trace.Message) error {
@@ -184,10 +220,12 @@ func (r *recordedRun) sendTimes() map[string][]time.Duration {
 		if m.Kind != trace.MessageSent || len(own) == 0 {
 			return nil
 		}
+
 		for len(own) > 1 && own[1].Header.Began.Sub(r.started) <= m.At {
 			own = own[1:]
 		}
-		later[m.Src], sent[own[0].File] = own, append(sent[own[0].File], m.At)
+		later[m.Src] = own
+		sent[own[0].File] = append(sent[own[0].File], m.At)
 		return nil
 	})
 	return sent
@@ -202,9 +240,12 @@ const unflushedMax = 250 * time.Millisecond
 // nodes, so within a run an unclosed recording does not count as evidence.
 func (r *recordedRun) cut(rec runner.Recording, lines int, sent []time.Duration) string {
 	if last := len(sent) - 1; lines < last && sent[last]-sent[lines] > unflushedMax {
-		return fmt.Sprintf("it contains only %s of the %s lines that the node had written by %s", report.Grouped(lines), report.Grouped(len(sent)), report.Seconds(sent[last]))
+		return fmt.Sprintf("it contains only %s of the %s lines that the node had written by %s",
+			report.Grouped(lines), report.Grouped(len(sent)), report.Seconds(sent[last]))
 	}
-	switch closed, truncated, err := rec.Ending(); {
+
+	closed, truncated, err := rec.Ending()
+	switch {
 	case err != nil || closed:
 	case truncated:
 		return "the file is truncated"
@@ -221,6 +262,7 @@ func SuggestBin(err error, args []string) error {
 	if !errors.As(err, &rejected) {
 		return err
 	}
+
 	return fmt.Errorf("%w\nIf you trust that program, or have your own build of it, specify it with --bin: %s", err,
 		program.Command(append(slices.Clone(args), "--bin", rejected.Program)))
 }

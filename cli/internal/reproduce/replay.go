@@ -36,6 +36,7 @@ import (
 	"eddy/workload/report"
 )
 
+// replayCommand holds the flags of eddy replay.
 type replayCommand struct {
 	store      string
 	nodes      []string
@@ -50,25 +51,36 @@ type replayCommand struct {
 
 // ReplayCommand returns the command eddy replay.
 func ReplayCommand(*program.Program) *cobra.Command {
-	c := new(replayCommand)
-	cmd := &cobra.Command{Args: cobra.MaximumNArgs(1)}
-	flags := cmd.Flags()
-	c.options = testbench.Defaults()
+	c := &replayCommand{options: testbench.Defaults()}
+	cmd := &cobra.Command{
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			return c.run(os.Stdout, rundir.Chosen(c.store, args)[0])
+		},
+	}
+	c.declare(cmd.Flags())
+	return cmd
+}
+
+func (c *replayCommand) declare(flags *pflag.FlagSet) {
 	flags.StringSliceVar(&c.nodes, "node", nil, "replay only these `nodes`, such as n1,n2")
-	flags.BoolVar(&c.otherBuild, "other-build", false, "accept a program whose sources have changed since the recording")
-	flags.StringVar(&c.bin, "bin", "", "the nodes' `program`, or its Go package (default: this program, or the recorded one)")
-	flags.StringVar(&c.debug, "debug", "", "pause a `node` for a debugger at a given time, such as n3@4.2s (docs/debug.md)")
+	flags.BoolVar(&c.otherBuild, "other-build", false,
+		"accept a program whose sources have changed since the recording")
+	flags.StringVar(&c.bin, "bin", "",
+		"the nodes' `program`, or its Go package (default: this program, or the recorded one)")
+	flags.StringVar(&c.debug, "debug", "",
+		"pause a `node` for a debugger at a given time, such as n3@4.2s (docs/debug.md)")
 	flags.StringVar(&c.trace, "trace", "", "with `full`: write the full trace of the replay to the run's node logs")
-	ofTests := pflag.NewFlagSet("test", pflag.ContinueOnError)
-	cmdline.Declare(ofTests, &c.options)
-	c.storeMax = flags.VarPF(ofTests.Lookup("store-max").Value, "store-max", "", "with --trace: size limit of each log; 0 means no limit (default: the run's limit)")
+
+	// --store-max has the syntax and the default of the flag of eddy test.
+	testFlags := pflag.NewFlagSet("test", pflag.ContinueOnError)
+	cmdline.Declare(testFlags, &c.options)
+	c.storeMax = flags.VarPF(testFlags.Lookup("store-max").Value, "store-max", "",
+		"with --trace: size limit of each log; 0 means no limit (default: the run's limit)")
 	c.storeMax.DefValue = "0" // The help omits it.
+
 	flags.BoolVar(&c.json, "json", false, "print JSON")
 	flags.StringVar(&c.store, "store", stored.DefaultStore, "`directory` in which runs are stored")
-	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		return c.run(os.Stdout, rundir.Chosen(c.store, args)[0])
-	}
-	return cmd
 }
 
 // nodeReplay is the result for one recording, as --json prints it.
@@ -92,6 +104,7 @@ func (n nodeReplay) name() string {
 	return report.OneLine(n.Node)
 }
 
+// run replays the selected recordings at path, and prints how they compare with the original run.
 func (c *replayCommand) run(to io.Writer, path string) error {
 	run, err := openRecorded(path)
 	if err != nil {
@@ -105,43 +118,22 @@ func (c *replayCommand) run(to io.Writer, path string) error {
 	if err != nil {
 		return err
 	}
+
 	traces := ""
 	if c.trace != "" {
-		if traces, err = os.MkdirTemp(path, ".replay-"); err != nil {
+		traces, err = os.MkdirTemp(path, ".replay-")
+		if err != nil {
 			return fmt.Errorf("--trace full needs a writable run directory: %w", err)
 		}
 		defer os.RemoveAll(traces)
 	}
-	results, sent := make([]nodeReplay, len(chosen)), run.sendTimes()
-	pool.Do(len(chosen), runtime.GOMAXPROCS(0), func(i int) nodeReplay {
-		rec, request := chosen[i], request
-		if traces != "" {
-			request.Trace, _ = filepath.Abs(filepath.Join(traces, filepath.Base(rec.File)))
-		}
-		r, err := replayer.Replay(rec, request)
-		if err != nil {
-			return nodeReplay{Node: rec.Node, Incarnation: rec.Incarnation, Error: err.Error()}
-		}
-		result := nodeReplay{
-			Node: rec.Node, Incarnation: rec.Incarnation, Identical: r.Difference == "", Steps: r.Steps, Lines: r.Outputs,
-			Reached: r.Reached.Sub(run.started), Difference: r.Difference, Ended: r.Ended,
-		}
-		if r.Finished && r.Ended == "" {
-			result.Cut = run.cut(rec, r.Outputs, sent[rec.File])
-		}
-		return result
-	}, func(i int, r nodeReplay) bool {
-		results[i] = r
-		return true
-	})
-	if !slices.ContainsFunc(results, func(r nodeReplay) bool { return r.Steps > 0 || !r.Identical }) {
-		for i := range results {
-			results[i].Identical, results[i].Error = false, chosen[i].File+" ends before its first step, so there is nothing to compare"
-		}
-	}
-	if missing := run.unrecorded(); len(missing) > 0 && len(c.nodes) == 0 && c.debug == "" {
+
+	results := run.replayAll(replayer, chosen, request, traces)
+	isWholeRun := len(c.nodes) == 0 && c.debug == ""
+	if missing := run.unrecorded(); len(missing) > 0 && isWholeRun {
 		command.Warn([]string{"The run has no recording of " + report.Clip(strings.Join(missing, ", ")) + "."})
 	}
+
 	status := replayStatus(results)
 	if c.json {
 		err = cmdline.WriteJSON(to, results)
@@ -149,39 +141,100 @@ func (c *replayCommand) run(to io.Writer, path string) error {
 		c.writeReplays(to, run, results)
 	}
 	if traces != "" && status == 0 && err == nil {
-		if err = storeTraces(path, traces, chosen, c.logBytesMax(path)); err == nil && !c.json {
-			fmt.Fprintf(to, "The node logs now have a full trace: %s\n", program.Command([]string{"trace", path}))
-		}
-		if originals := filepath.Join(path, stored.LogDir, filepath.Base(chosen[0].Node)+".log.original"); rundir.Exists(originals) {
-			command.Warn([]string{"This trace replaces the one that the nodes wrote. In it, handlers take no time, and messages between " +
-				"nodes have different IDs from those in the run's report. The original logs are kept; for example, see " + report.OneLine(originals) + "."})
-		}
+		err = c.keepTraces(to, path, traces, chosen)
 	}
 	return command.KeepVerdict(command.StatusError(status), err)
 }
 
+// replayAll replays recordings concurrently, and returns their results in the same order. Unless traces is empty, each
+// replay writes its trace to a file in that directory.
+func (r *recordedRun) replayAll(
+	replayer *runner.Runner, chosen []runner.Recording, request replay.Request, traces string,
+) []nodeReplay {
+	sent := r.sendTimes()
+	replayOne := func(i int) nodeReplay {
+		rec := chosen[i]
+		request := request
+		if traces != "" {
+			request.Trace, _ = filepath.Abs(filepath.Join(traces, filepath.Base(rec.File)))
+		}
+		return r.replay(replayer, rec, request, sent[rec.File])
+	}
+
+	results := make([]nodeReplay, len(chosen))
+	pool.Do(len(chosen), runtime.GOMAXPROCS(0), replayOne, func(i int, result nodeReplay) bool {
+		results[i] = result
+		return true
+	})
+
+	hasEvidence := func(result nodeReplay) bool { return result.Steps > 0 || !result.Identical }
+	if !slices.ContainsFunc(results, hasEvidence) {
+		for i := range results {
+			results[i].Identical = false
+			results[i].Error = chosen[i].File + " ends before its first step, so there is nothing to compare"
+		}
+	}
+	return results
+}
+
+// replay replays one recording. sent holds its entry of [recordedRun.sendTimes].
+func (r *recordedRun) replay(
+	replayer *runner.Runner, rec runner.Recording, request replay.Request, sent []time.Duration,
+) nodeReplay {
+	replayed, err := replayer.Replay(rec, request)
+	if err != nil {
+		return nodeReplay{Node: rec.Node, Incarnation: rec.Incarnation, Error: err.Error()}
+	}
+
+	result := nodeReplay{
+		Node:        rec.Node,
+		Incarnation: rec.Incarnation,
+		Identical:   replayed.Difference == "",
+		Steps:       replayed.Steps,
+		Lines:       replayed.Outputs,
+		Reached:     replayed.Reached.Sub(r.started),
+		Difference:  replayed.Difference,
+		Ended:       replayed.Ended,
+	}
+	if replayed.Finished && replayed.Ended == "" {
+		result.Cut = r.cut(rec, replayed.Outputs, sent)
+	}
+	return result
+}
+
+// keepTraces moves the traces of a replay into the logs of the run at path, and tells the user about them.
+func (c *replayCommand) keepTraces(to io.Writer, path, traces string, chosen []runner.Recording) error {
+	err := storeTraces(path, traces, chosen, c.logBytesMax(path))
+	if err == nil && !c.json {
+		fmt.Fprintf(to, "The node logs now have a full trace: %s\n", program.Command([]string{"trace", path}))
+	}
+
+	original := filepath.Join(path, stored.LogDir, filepath.Base(chosen[0].Node)+".log.original")
+	if rundir.Exists(original) {
+		command.Warn([]string{"This trace replaces the one that the nodes wrote. In it, handlers take no time, " +
+			"and messages between nodes have different IDs from those in the run's report. " +
+			"The original logs are kept; for example, see " + report.OneLine(original) + "."})
+	}
+	return err
+}
+
 // choose returns the recordings that the flags select, and the request for each.
 func (c *replayCommand) choose(run *recordedRun) (chosen []runner.Recording, request replay.Request, err error) {
+	isPartialOrChanged := len(c.nodes) > 0 || c.debug != "" || c.otherBuild
 	switch {
 	case c.trace != "" && c.trace != "full":
 		return nil, request, fmt.Errorf("--trace %s: expected full", c.trace)
-	case c.trace != "" && (len(c.nodes) > 0 || c.debug != "" || c.otherBuild):
-		return nil, request, errors.New("--trace full traces the whole original run, so it cannot be used with --node, --debug or --other-build")
+	case c.trace != "" && isPartialOrChanged:
+		return nil, request, errors.New("--trace full traces the whole original run, " +
+			"so it cannot be used with --node, --debug or --other-build")
 	case c.debug != "":
-		node, text, _ := strings.Cut(c.debug, "@")
-		at, err := time.ParseDuration(text)
-		if err != nil {
-			return nil, request, fmt.Errorf("--debug %s: expected a node and a time with its unit, such as %s@4.2s", c.debug, run.recordings[0].Node)
-		}
-		if runtime.GOOS != "linux" {
-			return nil, request, errors.New("--debug needs Linux, because other systems do not report when a debugger has attached")
-		}
-		rec, err := run.at(node, at)
-		return []runner.Recording{rec}, replay.Request{Hold: run.started.Add(at)}, err
+		return c.chooseToDebug(run)
 	case len(c.nodes) == 0:
 		return run.recordings, request, nil
 	}
-	for _, node := range slices.Compact(slices.SortedFunc(slices.Values(c.nodes), trace.CompareNames)) {
+
+	nodes := slices.SortedFunc(slices.Values(c.nodes), trace.CompareNames)
+	for _, node := range slices.Compact(nodes) {
 		own, err := run.of(node)
 		if err != nil {
 			return nil, request, err
@@ -191,11 +244,30 @@ func (c *replayCommand) choose(run *recordedRun) (chosen []runner.Recording, req
 	return chosen, request, nil
 }
 
+// chooseToDebug returns the recording that --debug selects, and the request that pauses its replay.
+func (c *replayCommand) chooseToDebug(run *recordedRun) ([]runner.Recording, replay.Request, error) {
+	node, text, _ := strings.Cut(c.debug, "@")
+	at, err := time.ParseDuration(text)
+	if err != nil {
+		return nil, replay.Request{}, fmt.Errorf("--debug %s: expected a node and a time with its unit, "+
+			"such as %s@4.2s", c.debug, run.recordings[0].Node)
+	}
+	if runtime.GOOS != "linux" {
+		return nil, replay.Request{}, errors.New("--debug needs Linux, " +
+			"because other systems do not report when a debugger has attached")
+	}
+
+	rec, err := run.at(node, at)
+	return []runner.Recording{rec}, replay.Request{Hold: run.started.Add(at)}, err
+}
+
+// replayStatus returns the exit status of eddy replay.
 func replayStatus(results []nodeReplay) (status int) {
 	for _, r := range results {
 		if r.Error != "" {
 			return testbench.ExitCouldNot
-		} else if !r.Identical {
+		}
+		if !r.Identical {
 			status = 1
 		}
 	}
@@ -206,20 +278,23 @@ func replayStatus(results []nodeReplay) (status int) {
 // early.
 const replaysShown = 3
 
+// writeReplays prints the replays that failed, differed or ended early, and then the verdict.
 func (c *replayCommand) writeReplays(to io.Writer, run *recordedRun, results []nodeReplay) {
 	var differ, failed, short []string
-	steps, lines, nodes := 0, 0, map[string]bool{}
-	for _, r := range slices.SortedStableFunc(slices.Values(results), func(a, b nodeReplay) int { return cmp.Compare(a.Reached, b.Reached) }) {
-		steps, lines, nodes[r.Node] = steps+r.Steps, lines+r.Lines, true
+	byTime := func(a, b nodeReplay) int { return cmp.Compare(a.Reached, b.Reached) }
+	for _, r := range slices.SortedStableFunc(slices.Values(results), byTime) {
+		seconds := r.Reached.Seconds()
 		switch {
 		case r.Error != "":
 			failed = append(failed, r.Error+".")
 		case !r.Identical:
-			differ = append(differ, fmt.Sprintf("%s differs at %.3f s: %s.", r.name(), r.Reached.Seconds(), r.Difference))
+			differ = append(differ, fmt.Sprintf("%s differs at %.3f s: %s.", r.name(), seconds, r.Difference))
 		case r.Ended != "" || r.Cut != "":
-			short = append(short, fmt.Sprintf("The recording of %s ends early, at %.3f s: %s.", r.name(), r.Reached.Seconds(), cmp.Or(r.Ended, r.Cut)))
+			short = append(short, fmt.Sprintf("The recording of %s ends early, at %.3f s: %s.",
+				r.name(), seconds, cmp.Or(r.Ended, r.Cut)))
 		}
 	}
+
 	for _, sentences := range [][]string{failed, differ, short} {
 		for _, text := range sentences[:min(len(sentences), replaysShown)] {
 			fmt.Fprintln(to, report.OneLine(text))
@@ -231,6 +306,7 @@ func (c *replayCommand) writeReplays(to io.Writer, run *recordedRun, results []n
 	if len(differ) > 0 && !c.otherBuild { // A changed program is expected to differ.
 		fmt.Fprintln(to, "A replay differs if the program is not deterministic. "+run.advice())
 	}
+
 	all := report.Plural(len(results), "recording", "recordings")
 	switch {
 	case len(failed) > 0:
@@ -238,12 +314,24 @@ func (c *replayCommand) writeReplays(to io.Writer, run *recordedRun, results []n
 	case len(differ) > 0:
 		fmt.Fprintf(to, "DIFFERENT: %d of %s\n", len(differ), all)
 	default:
-		fmt.Fprintf(to, "IDENTICAL: %s of %s, with %s steps and %s lines of output\n", all, report.Plural(len(nodes), "node", "nodes"),
-			report.Grouped(steps), report.Grouped(lines))
+		steps, lines, nodes := totals(results)
+		fmt.Fprintf(to, "IDENTICAL: %s of %s, with %s steps and %s lines of output\n",
+			all, report.Plural(nodes, "node", "nodes"), report.Grouped(steps), report.Grouped(lines))
 	}
 }
 
-// logBytesMax returns the size limit of a node's log: that of --store-max, or else that with which the run was made.
+// totals returns the numbers of steps, output lines and distinct nodes in the results.
+func totals(results []nodeReplay) (steps, lines, nodes int) {
+	seen := map[string]bool{}
+	for _, r := range results {
+		steps += r.Steps
+		lines += r.Lines
+		seen[r.Node] = true
+	}
+	return steps, lines, len(seen)
+}
+
+// logBytesMax returns the size limit of a node's log: the value of --store-max, or else the limit of the original run.
 func (c *replayCommand) logBytesMax(run string) int64 {
 	made, _, _ := stored.ReadManifest(run) // Without a manifest, the default applies.
 	for i, arg := range made.Flags {
@@ -266,12 +354,14 @@ func storeTraces(dir, traces string, recordings []runner.Recording, bytesMax int
 		if rec.Incarnation > 1 {
 			continue
 		}
+
 		parts := []string{filepath.Join(traces, filepath.Base(rec.File))}
 		for _, later := range recordings[i+1:] {
 			if later.Node == rec.Node {
 				parts = append(parts, filepath.Join(traces, filepath.Base(later.File)))
 			}
 		}
+
 		limit := loggap.Limit{BytesMax: bytesMax, Traced: true}
 		if err := storeTrace(dir, filepath.Base(rec.Node), parts, &limit); err != nil {
 			return fmt.Errorf("the trace of %s cannot be stored: %w", rec.Node, err)
@@ -311,6 +401,7 @@ func storeTrace(dir, node string, parts []string, limit *loggap.Limit) error {
 			times.Add(line, write(withoutOldCause(line)))
 		}
 	})
+
 	for _, path := range parts {
 		err = errors.Join(err, eachLineOf(path, func(line []byte) {
 			if _, isGap := describesTrace(line); !isGap {
@@ -318,7 +409,8 @@ func storeTrace(dir, node string, parts []string, limit *loggap.Limit) error {
 			}
 		}))
 	}
-	if err = errors.Join(err, out.Flush(), file.Close()); err != nil {
+	err = errors.Join(err, out.Flush(), file.Close())
+	if err != nil {
 		return err
 	}
 
@@ -332,8 +424,8 @@ func storeTrace(dir, node string, parts []string, limit *loggap.Limit) error {
 	})
 }
 
-// withoutOldCause removes the cause from a log line, unless it is a message of a client or a service. A replay numbers all
-// other messages anew, so their old IDs would name nothing, or another message.
+// withoutOldCause removes the cause from a log line, unless it is a message of a client or a service. A replay gives
+// all other messages new IDs, so their old IDs would name no message, or the wrong one.
 func withoutOldCause(line []byte) []byte {
 	object := bytes.TrimSpace(line)
 	if _, stamp := logline.CutStamp(nil, object); stamp != nil {
@@ -357,6 +449,7 @@ func describesTrace(line []byte) (isRecord, isGap bool) {
 	if json.Unmarshal(line, &fields) != nil {
 		return false, false
 	}
+
 	isRecord = jsontext.Field(line, "level") == nil && slices.Contains(trace.Kinds(), fields.Event)
 	return isRecord, fields.Event == loggap.Event && logline.FromRuntime(line)
 }
@@ -366,18 +459,22 @@ func eachLineOf(path string, f func(line []byte)) error {
 	file, err := os.Open(path)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil
-	} else if err != nil {
+	}
+	if err != nil {
 		return err
 	}
 	defer file.Close()
-	for in := bufio.NewReader(file); ; {
+
+	in := bufio.NewReader(file)
+	for {
 		line, err := in.ReadBytes('\n')
 		if len(line) > 0 {
 			f(line)
 		}
 		if errors.Is(err, io.EOF) {
 			return nil
-		} else if err != nil {
+		}
+		if err != nil {
 			return err
 		}
 	}

@@ -50,7 +50,8 @@ type stateQuestion struct {
 }
 
 // useItsVersion is the remedy for a simulated run that this program cannot reproduce.
-const useItsVersion = "To reproduce the run, use the version of the program that made it, with the same command and without --bin"
+const useItsVersion = "To reproduce the run, use the version of the program that made it, " +
+	"with the same command and without --bin"
 
 // endOfRun is a time that is later than any step of a run.
 const endOfRun = 1_000_000 * time.Hour
@@ -66,7 +67,7 @@ type nodeStates struct {
 	Before  []actor.State `json:"before,omitempty"` // the states before the message, if the query names one
 	Actors  []actor.State `json:"actors"`
 	Faults  faults.List   `json:"faults,omitempty"`  // the faults that affect the node at that time
-	Warning string        `json:"warning,omitempty"` // why the run may have had other states
+	Warning string        `json:"warning,omitempty"` // why the states may differ from those of the run
 
 	digest    uint64   // identifies the simulated run that gave the states; 0 for a replay
 	caveats   []string // warnings about the choice of the recording
@@ -77,45 +78,70 @@ type nodeStates struct {
 
 // Print prints the states that the query selects from the run in dir.
 func (c *Query) Print(to io.Writer, dir string) error {
-	q := stateQuestion{node: c.Nodes, at: endOfRun}
-	if strings.ContainsAny(c.At, "/:") {
-		q.message, q.node = c.At, receiverOf(dir, c.Nodes, c.At)
-	} else if c.At != "" {
-		var err error
-		if q.at, err = command.ParseRunTime(c.At); err != nil {
-			return fmt.Errorf("--at %s: expected a time, such as 4.2s, or a message ID, such as n4/17", c.At)
-		}
+	q, err := c.question(dir)
+	if err != nil {
+		return err
 	}
-	var all clusterStates
 	made, _, err := stored.ReadManifest(dir)
+	if err != nil {
+		return err
+	}
 	o, _, _ := cmdline.Parse(c.Program.Workloads, made.Again) // A real run has no such arguments.
+	simulated := len(made.Again) > 0
+
+	var all clusterStates
 	switch {
-	case err != nil:
-	case len(made.Again) > 0 && o.Bin == "" && c.Bin != "":
-		return fmt.Errorf("--bin selects the program that replays a recording, but %s is a simulated run. %s", dir, useItsVersion)
+	case simulated && o.Bin == "" && c.Bin != "":
+		return fmt.Errorf("--bin selects the program that replays a recording, but %s is a simulated run. %s",
+			dir, useItsVersion)
 	case c.Growth:
-		return c.runGrowth(to, dir, len(made.Again) > 0)
-	case c.isDeterministic(dir, &o, len(made.Again) > 0):
-		all, err = c.selectedStates(dir, q, len(made.Again) > 0)
+		return c.runGrowth(to, dir, simulated)
+	case c.isDeterministic(dir, &o, simulated):
+		all, err = c.selectedStates(dir, q, simulated)
 	default:
-		all, err = confirmedStates(func() (clusterStates, error) { return c.selectedStates(dir, q, len(made.Again) > 0) })
+		all, err = confirmedStates(func() (clusterStates, error) { return c.selectedStates(dir, q, simulated) })
 	}
 	if err != nil {
 		return err
 	}
+	return c.printStates(to, dir, all)
+}
+
+// question parses the value of --at.
+func (c *Query) question(dir string) (stateQuestion, error) {
+	q := stateQuestion{node: c.Nodes, at: endOfRun}
+	switch {
+	case strings.ContainsAny(c.At, "/:"):
+		q.message = c.At
+		q.node = receiverOf(dir, c.Nodes, c.At)
+	case c.At != "":
+		at, err := command.ParseRunTime(c.At)
+		if err != nil {
+			return q, fmt.Errorf("--at %s: expected a time, such as 4.2s, or a message ID, such as n4/17", c.At)
+		}
+		q.at = at
+	}
+	return q, nil
+}
+
+// printStates prints states with the faults that affect their nodes, and with any warnings.
+func (c *Query) printStates(to io.Writer, dir string, all clusterStates) error {
 	// The states do not depend on the history, so they are shown even if it is missing.
 	run := rundir.Model(dir)
 	for i := range all {
 		states := &all[i]
 		command.Warn(states.caveats)
-		states.allFields, states.last = c.Actor != "", i == len(all)-1
+		states.allFields = c.Actor != ""
+		states.last = i == len(all)-1
 		states.Faults = run.Affecting(states.Node, states.At, states.At)
 	}
+
+	var result command.Result = all
 	if len(all) == 1 {
-		err = command.Print(to, c.JSON, &all[0])
-	} else {
-		err = command.Print(to, c.JSON, all)
+		result = &all[0]
 	}
+	err := command.Print(to, c.JSON, result)
+
 	if i := slices.IndexFunc(all, func(s nodeStates) bool { return s.Warning != "" }); i >= 0 {
 		command.Warn([]string{"These states may differ from those of the run. " + all[i].advice})
 	}
@@ -143,6 +169,7 @@ func (c *Query) selectedStates(dir string, q stateQuestion, simulated bool) (all
 			all[i], err = replayedStates(dir, c.Bin, q)
 		}
 	}
+
 	for i := 0; i < len(all) && err == nil; i++ {
 		err = all[i].keep(c.Actor)
 	}
@@ -152,21 +179,29 @@ func (c *Query) selectedStates(dir string, q stateQuestion, simulated bool) (all
 // clusterStates holds the states of several nodes at one time.
 type clusterStates []nodeStates
 
-func (all clusterStates) WriteText(to io.Writer) (err error) {
-	for i := 0; i < len(all) && err == nil; i++ {
-		err = all[i].WriteText(to)
+// WriteText prints the states of each node.
+func (all clusterStates) WriteText(to io.Writer) error {
+	for i := range all {
+		if err := all[i].WriteText(to); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 // receiverOf looks up a message in the sender's log and returns its destination. If the log does not show that sender
 // sent the message, receiverOf returns sender.
 func receiverOf(dir, sender, id string) (receiver string) {
 	receiver = sender
-	_ = eachLineOf(filepath.Join(dir, stored.LogDir, filepath.Base(sender)+".log"), func(line []byte) {
+	log := filepath.Join(dir, stored.LogDir, filepath.Base(sender)+".log")
+	_ = eachLineOf(log, func(line []byte) {
 		var record struct{ Level, Event, ID, Dest string }
-		if bytes.Contains(line, []byte(id)) && json.Unmarshal(line, &record) == nil && record.ID == id &&
-			record.Level == "" && record.Event == string(actor.RecordSend) {
+		if !bytes.Contains(line, []byte(id)) || json.Unmarshal(line, &record) != nil {
+			return
+		}
+
+		isSend := record.Level == "" && record.Event == string(actor.RecordSend)
+		if isSend && record.ID == id {
 			receiver = record.Dest
 		}
 	})
@@ -174,7 +209,8 @@ func receiverOf(dir, sender, id string) (receiver string) {
 }
 
 func errNotHandled(q stateQuestion) error {
-	return fmt.Errorf("--at %s: no actor of %s has handled a message with this ID; eddy trace --node %[2]s lists the records of a traced run", q.message, q.node)
+	return fmt.Errorf("--at %s: no actor of %s has handled a message with this ID; "+
+		"eddy trace --node %[2]s lists the records of a traced run", q.message, q.node)
 }
 
 // ReplayedActors replays a node of the recorded run in dir, and returns the states of its actors at the given time.
@@ -184,6 +220,7 @@ func ReplayedActors(dir, bin, node string, at time.Duration) ([]actor.State, err
 	return states.Actors, err
 }
 
+// replayedStates replays the recordings of one node, and returns the states that q selects.
 func replayedStates(dir, bin string, q stateQuestion) (states nodeStates, err error) {
 	run, err := openRecorded(dir)
 	if err != nil {
@@ -193,16 +230,21 @@ func replayedStates(dir, bin string, q stateQuestion) (states nodeStates, err er
 	if err != nil {
 		return states, err
 	}
+
 	request := replay.Request{Message: q.message}
 	if q.message == "" {
 		rec, _ := run.at(q.node, q.at)
 		if !run.whole && len(candidates) > 1 {
-			states.caveats = []string{fmt.Sprintf("%s has %d recordings of %s, which may come from different runs. Times count from the "+
-				"first recording in the directory, and this state is from %s. To choose another recording, specify its file or its run.",
-				dir, len(candidates), report.OneLine(q.node), report.OneLine(filepath.Base(rec.File)))}
+			caveat := fmt.Sprintf("%s has %d recordings of %s, which may come from different runs. "+
+				"Times count from the first recording in the directory, and this state is from %s. "+
+				"To choose another recording, specify its file or its run.",
+				dir, len(candidates), report.OneLine(q.node), report.OneLine(filepath.Base(rec.File)))
+			states.caveats = []string{caveat}
 		}
-		candidates, request.StatesAt = append(candidates[:0], rec), []time.Time{run.started.Add(q.at)}
+		candidates = append(candidates[:0], rec)
+		request.StatesAt = []time.Time{run.started.Add(q.at)}
 	}
+
 	replayer, err := run.runner(bin, false)
 	if err != nil {
 		return states, err
@@ -216,13 +258,27 @@ func replayedStates(dir, bin string, q stateQuestion) (states nodeStates, err er
 		case err != nil:
 			return states, err
 		case r.Difference != "":
-			return states, fmt.Errorf("the replay of %s differs from its recording at %.3f s, so later states are unknown: %s. %s", q.node, reached.Seconds(), r.Difference, run.advice())
+			return states, fmt.Errorf("the replay of %s differs from its recording at %.3f s, "+
+				"so later states are unknown: %s. %s", q.node, reached.Seconds(), r.Difference, run.advice())
 		case r.Step != nil:
-			return nodeStates{Node: q.node, At: reached, Message: q.message, Type: r.Step.Message, Handler: r.Step.Path, Before: r.States[0], Actors: r.States[1], advice: run.advice()}, nil
+			return nodeStates{
+				Node:    q.node,
+				At:      reached,
+				Message: q.message,
+				Type:    r.Step.Message,
+				Handler: r.Step.Path,
+				Before:  r.States[0],
+				Actors:  r.States[1],
+				advice:  run.advice(),
+			}, nil
 		case q.message == "":
-			states.Node, states.At, states.Actors, states.advice = q.node, q.at, r.States[0], run.advice()
+			states.Node = q.node
+			states.At = q.at
+			states.Actors = r.States[0]
+			states.advice = run.advice()
 			if r.Finished {
-				states.At, states.Note = reached, "its recording ends here"
+				states.At = reached
+				states.Note = "its recording ends here"
 			}
 			if r.Ended != "" {
 				states.Note += ", because " + r.Ended
@@ -233,10 +289,12 @@ func replayedStates(dir, bin string, q stateQuestion) (states nodeStates, err er
 	return states, errNotHandled(q)
 }
 
-func simulatedStates(p *program.Program, dir, bin string, q stateQuestion, nodes []string) (all clusterStates, err error) {
+// simulatedStates simulates the run in dir again, and returns the states of nodes that q selects.
+func simulatedStates(p *program.Program, dir, bin string, q stateQuestion, nodes []string) (clusterStates, error) {
 	if q.at < 0 {
 		return nil, fmt.Errorf("--at %v: a simulated run begins at 0s", q.at)
 	}
+
 	s, err := p.StoredSimulationOf(dir, bin)
 	if err != nil {
 		return nil, err
@@ -246,24 +304,34 @@ func simulatedStates(p *program.Program, dir, bin string, q stateQuestion, nodes
 			return nil, fmt.Errorf("%s has no node %q%s", dir, node, suggest.Among(node, s.Options.Nodes()))
 		}
 	}
+
 	if s.Programs != nil {
 		return programStates(s, dir, q, nodes)
 	}
+	return actorStates(s, dir, q, nodes)
+}
+
+// actorStates is like [simulatedStates] for nodes whose actors are simulated in this process.
+func actorStates(s sim.Simulation, dir string, q stateQuestion, nodes []string) (all clusterStates, err error) {
 	states := nodeStates{Node: q.node, Message: q.message, advice: determinismAdvice(s.Options.Workload, "")}
 	steps := 0
 	if q.message != "" {
-		if steps, err = stepsToMessage(s, &states); err != nil {
+		steps, err = stepsToMessage(s, &states)
+		if err != nil {
 			return nil, err
-		} else if states.Handler == "" {
+		}
+		if states.Handler == "" {
 			out := s.Run() // The stored run may have had the message, if it differs from this one.
 			return nil, cmp.Or(out.Err, withRemedy(s, checkReproduced(s, dir, &out.Run)), errNotHandled(q))
 		}
 	}
+
 	session, err := sim.Begin(s.Options, s.Config(nil))
 	if err != nil {
 		return nil, err
 	}
 	defer session.Close()
+
 	if q.message != "" {
 		for range steps - 1 {
 			session.Step()
@@ -271,13 +339,15 @@ func simulatedStates(p *program.Program, dir, bin string, q stateQuestion, nodes
 		states.Before = session.States(slices.Index(s.Options.Nodes(), q.node))
 		session.Step()
 		states.At = session.Now()
-	} else if states.At = q.at; !session.To(q.at) {
-		states.At, states.Note = session.Now(), "the run ends here"
+	} else {
+		states.advance(session, q.at)
 	}
 	for _, node := range nodes {
-		states.Node, states.Actors = node, session.States(slices.Index(s.Options.Nodes(), node))
+		states.Node = node
+		states.Actors = session.States(slices.Index(s.Options.Nodes(), node))
 		all = append(all, states)
 	}
+
 	// The states belong to the stored run only if the seed still reproduces that run.
 	for session.Step() {
 	}
@@ -285,26 +355,39 @@ func simulatedStates(p *program.Program, dir, bin string, q stateQuestion, nodes
 	if err != nil {
 		return nil, err
 	}
+
 	for i := range all {
 		all[i].digest = run.Digest
 	}
 	return all, withRemedy(s, checkReproduced(s, dir, &run))
 }
 
+// advance runs a session up to the given time, or to its end if that is earlier, and notes the time that it reached.
+func (s *nodeStates) advance(session *sim.Session, at time.Duration) {
+	s.At = at
+	if !session.To(at) {
+		s.At = session.Now()
+		s.Note = "the run ends here"
+	}
+}
+
 // stepsToMessage returns the number of steps up to and including the one that handles states.Message. It also sets
 // states.Handler and states.Type.
 func stepsToMessage(s sim.Simulation, states *nodeStates) (steps int, err error) {
 	found := false
-	s.Actors.Trace = node.TraceOptions{Mode: node.TraceFull, BodyMax: 1}
-	session, err := sim.Begin(s.Options, s.Config(sim.LogsTo(func(id string, lines []byte) {
+	findHandler := func(id string, lines []byte) {
 		if id == states.Node && !found {
 			states.Handler, states.Type, found = replay.Handler(lines, states.Message)
 		}
-	}, zapcore.FatalLevel)))
+	}
+
+	s.Actors.Trace = node.TraceOptions{Mode: node.TraceFull, BodyMax: 1}
+	session, err := sim.Begin(s.Options, s.Config(sim.LogsTo(findHandler, zapcore.FatalLevel)))
 	if err != nil {
 		return 0, err
 	}
 	defer session.Close()
+
 	for !found && session.Step() {
 		steps++
 	}
@@ -318,15 +401,19 @@ func (s *nodeStates) keep(pattern string) error {
 	for _, a := range s.Actors {
 		paths = append(paths, a.Path)
 	}
-	other := func(a actor.State) bool {
+
+	isOther := func(a actor.State) bool {
 		if pattern == "" {
 			return s.Handler != "" && a.Path != s.Handler
 		}
 		return !trace.MatchesActor(pattern, a.Path)
 	}
-	s.Before, s.Actors = slices.DeleteFunc(s.Before, other), append([]actor.State{}, slices.DeleteFunc(s.Actors, other)...)
+	s.Before = slices.DeleteFunc(s.Before, isOther)
+	s.Actors = append([]actor.State{}, slices.DeleteFunc(s.Actors, isOther)...) // JSON needs a list, even if empty.
+
 	if pattern != "" && len(paths) > 0 && len(s.Actors) == 0 {
-		return fmt.Errorf("--actor %s matches none of the actors of %s at that moment: %s", pattern, s.Node, strings.Join(paths, ", "))
+		return fmt.Errorf("--actor %s matches none of the actors of %s at that moment: %s",
+			pattern, s.Node, strings.Join(paths, ", "))
 	}
 	return nil
 }
@@ -338,6 +425,24 @@ func (s *nodeStates) WriteText(to io.Writer) error {
 	line := func(format string, args ...any) {
 		text.WriteString(report.OneLine(fmt.Sprintf(format, args...)) + "\n")
 	}
+
+	s.writeHeading(line)
+	for _, a := range s.writeViews(line) {
+		s.writeFields(line, a)
+	}
+	if !s.last {
+		line("")
+	}
+
+	_, err := io.WriteString(to, text.String())
+	return err
+}
+
+// linePrinter prints one formatted line.
+type linePrinter func(format string, args ...any)
+
+// writeHeading prints the node and the time, followed by the faults and warnings that apply.
+func (s *nodeStates) writeHeading(line linePrinter) {
 	switch {
 	case s.Message != "":
 		line("%s at %.3f s: %s handles %s %s", s.Node, s.At.Seconds(), s.Handler, s.Type, s.Message)
@@ -346,6 +451,7 @@ func (s *nodeStates) WriteText(to io.Writer) error {
 	default:
 		line("%s at %.3f s", s.Node, s.At.Seconds())
 	}
+
 	if len(s.Faults) > 0 {
 		line("during %s", s.Faults.Brief())
 	}
@@ -355,48 +461,56 @@ func (s *nodeStates) WriteText(to io.Writer) error {
 	if len(s.Actors) == 0 {
 		line("It has no actors at that moment.")
 	}
-	var others []actor.State
+}
+
+// writeViews prints the actors that are shown by their views, and returns the others.
+func (s *nodeStates) writeViews(line linePrinter) (others []actor.State) {
 	for _, a := range s.Actors {
 		if a.View == "" || s.allFields || s.Message != "" {
 			others = append(others, a)
 			continue
 		}
+
 		path := a.Path
 		for text := range strings.SplitSeq(strings.TrimSpace(a.View), "\n") {
 			line("%-18s %s", path, text)
 			path = ""
 		}
 	}
+
 	if len(others) < len(s.Actors) && s.last {
 		line("These are the actors' views. --actor PATTERN adds their fields.")
 	}
-	for _, a := range others {
-		line("")
-		line("%s", a.Path)
-		after := stateRows(a)
-		if s.Message == "" {
-			writeRows(line, after)
-			continue
-		}
-		var before []inspect.Row
-		if i := slices.IndexFunc(s.Before, func(b actor.State) bool { return b.Path == a.Path }); i >= 0 {
-			before = stateRows(s.Before[i])
-		}
-		changes := inspect.Changes(before, after)
-		if writeRows(line, changes); len(changes) == 0 {
-			line("  no visible field has changed")
-		}
-	}
-	if !s.last {
-		line("")
-	}
-	_, err := io.WriteString(to, text.String())
-	return err
+	return others
 }
 
+// writeFields prints the fields of an actor. If the query names a message, it prints only those that have changed.
+func (s *nodeStates) writeFields(line linePrinter, a actor.State) {
+	line("")
+	line("%s", a.Path)
+	after := stateRows(a)
+	if s.Message == "" {
+		writeRows(line, after)
+		return
+	}
+
+	var before []inspect.Row
+	if i := slices.IndexFunc(s.Before, func(b actor.State) bool { return b.Path == a.Path }); i >= 0 {
+		before = stateRows(s.Before[i])
+	}
+
+	changes := inspect.Changes(before, after)
+	writeRows(line, changes)
+	if len(changes) == 0 {
+		line("  no visible field has changed")
+	}
+}
+
+// stateRows returns a row for an actor's view, if it has one, and for each of its fields.
 func stateRows(a actor.State) (rows []inspect.Row) {
 	if a.View != "" {
-		rows = append(rows, inspect.Row{Name: "(view)", Value: strings.ReplaceAll(strings.TrimSpace(a.View), "\n", "; ")})
+		view := strings.ReplaceAll(strings.TrimSpace(a.View), "\n", "; ")
+		rows = append(rows, inspect.Row{Name: "(view)", Value: view})
 	}
 	return append(rows, inspect.Rows(a.Fields)...)
 }
@@ -405,11 +519,13 @@ func stateRows(a actor.State) (rows []inspect.Row) {
 const nameWidthMax = 24
 
 // writeRows prints fields. Consecutive fields of a nested struct are indented below its path.
-func writeRows(line func(string, ...any), rows []inspect.Row) {
-	width, group := 0, ""
+func writeRows(line linePrinter, rows []inspect.Row) {
+	width := 0
 	for _, r := range rows {
 		width = min(max(width, len(r.Name)), nameWidthMax)
 	}
+
+	group := ""
 	for _, r := range rows {
 		if r.Parent == "" {
 			line("  %-*s  %s", width+2, r.Name, r.Value)

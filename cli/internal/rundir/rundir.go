@@ -29,17 +29,20 @@ func Chosen(store string, args []string) []string {
 	if len(args) == 0 {
 		return []string{stored.Newest(store)}
 	}
+
 	for i := range args {
 		args[i] = OrNewest(args[i])
 		path := filepath.Clean(args[i])
-		if newest := stored.Newest(filepath.Dir(path)); filepath.Base(path) == "latest" && newest != path {
-			command.Warn([]string{fmt.Sprintf("%s is not the newest run: Maelstrom has since started %s.", path, newest)})
+		newest := stored.Newest(filepath.Dir(path))
+		if filepath.Base(path) == "latest" && newest != path {
+			warning := fmt.Sprintf("%s is not the newest run: Maelstrom has since started %s.", path, newest)
+			command.Warn([]string{warning})
 		}
 	}
 	return args
 }
 
-// OrNewest returns path, unless that names the link latest of a store that has none. Then it returns the newest run.
+// OrNewest returns path, unless it names a link "latest" that does not exist. Then it returns the store's newest run.
 func OrNewest(path string) string {
 	if _, err := os.Stat(path); err != nil && filepath.Base(path) == "latest" {
 		return stored.Newest(filepath.Dir(filepath.Clean(path)))
@@ -101,6 +104,7 @@ func WithEddyFiles(p *program.Program, dir string, withCause bool) (files string
 	if !storedrun.IsForeign(dir) {
 		return dir, func() {}, nil
 	}
+
 	run, err := Open(p, dir)
 	if err != nil {
 		return "", nil, err
@@ -124,13 +128,17 @@ func OpenTrace(p *program.Program, withCause bool, paths ...string) (run *trace.
 	release = func() {}
 	if len(paths) == 1 {
 		command.Warn(storedrun.EndingWarnings(paths[0]))
-		if files, remove, err := WithEddyFiles(p, paths[0], withCause); err != nil {
+		files, remove, err := WithEddyFiles(p, paths[0], withCause)
+		if err != nil {
 			fmt.Fprintf(os.Stderr, "warning: Only the node logs are shown. %s.\n", report.OneLine(err.Error()))
 		} else {
-			paths, release = []string{files}, remove
+			paths = []string{files}
+			release = remove
 		}
 	}
-	if run, err = trace.Open(paths...); err != nil {
+
+	run, err = trace.Open(paths...)
+	if err != nil {
 		release()
 	}
 	return run, release, err

@@ -25,28 +25,35 @@ import (
 type Server struct {
 	Program *program.Program
 	Store   string
-	port    int
-	host    string
 	First   string // the command that the page suggests if the store is empty
 	Scratch string // temporary directory for Maelstrom runs that are converted to Eddy's format; Run creates it
+
+	port int
+	host string
 }
 
 // Declare declares the flags that set the address of the server.
 func (c *Server) Declare(flags *pflag.FlagSet) {
 	flags.IntVarP(&c.port, "port", "p", 8080, "`port` to serve the page on; 0 picks a free port")
-	flags.StringVarP(&c.host, "host", "b", "127.0.0.1", "`address` to listen on; only local browsers can open the page, regardless of the address")
+	flags.StringVarP(&c.host, "host", "b", "127.0.0.1",
+		"`address` to listen on; only local browsers can open the page, regardless of the address")
 }
 
 // Run serves the pages until the process is interrupted.
 func (c *Server) Run() error {
-	if ip := net.ParseIP(c.host); c.host != "localhost" && (ip == nil || !ip.IsLoopback()) {
-		fmt.Fprintf(os.Stderr, "warning: --host %s: eddy serves this page to browsers on this machine only. From another machine, open a tunnel: ssh -L %d:127.0.0.1:%d THIS_MACHINE\n", c.host, c.port, c.port)
+	isLocal := c.host == "localhost" || net.ParseIP(c.host).IsLoopback()
+	if !isLocal {
+		fmt.Fprintf(os.Stderr, "warning: --host %s: eddy serves this page to browsers on this machine only. "+
+			"From another machine, open a tunnel: ssh -L %d:127.0.0.1:%d THIS_MACHINE\n", c.host, c.port, c.port)
 	}
+
 	var err error
-	if c.Scratch, err = os.MkdirTemp("", "eddy-runs-"); err != nil {
+	c.Scratch, err = os.MkdirTemp("", "eddy-runs-")
+	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(c.Scratch)
+
 	listener, err := local.Listen(c.port)
 	if err != nil {
 		return err
@@ -59,7 +66,12 @@ func (c *Server) Run() error {
 // Pages returns the handler of all pages.
 func (c *Server) Pages() http.Handler {
 	return dashboard.New(dashboard.Options{
-		Store: stored.New(c.Store, c.Program.Workloads), First: c.First, Quote: cmdline.Shell, Draw: c.draw, Play: c.play, Import: c.imported,
+		Store:  stored.New(c.Store, c.Program.Workloads),
+		First:  c.First,
+		Quote:  cmdline.Shell,
+		Draw:   c.draw,
+		Play:   c.play,
+		Import: c.imported,
 	})
 }
 

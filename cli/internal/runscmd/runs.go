@@ -28,6 +28,7 @@ import (
 	"eddy/workload/report"
 )
 
+// runsCommand holds the flags of eddy runs and its subcommands.
 type runsCommand struct {
 	program *program.Program
 	store   string
@@ -39,40 +40,52 @@ type runsCommand struct {
 // Command returns the command eddy runs. Its subcommands get their help from pages.
 func Command(p *program.Program, pages help.Pages) *cobra.Command {
 	c := &runsCommand{program: p}
-	cmd := &cobra.Command{
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return nil
-			}
-			return fmt.Errorf("runs %s: unknown command%s, or omit the command to list all runs", args[0], suggest.Among(args[0], []string{"compare", "prune"}))
-		},
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := cmdline.TryOutputs(cmd.Flags(), "json"); err != nil {
-				return err
-			}
-			if given := cmd.Flags(); !c.web && (given.Changed("port") || given.Changed("host")) {
-				return errors.New("--port and --host require --web")
-			}
-			if c.web {
-				c.server.Program, c.server.Store, c.server.First = c.program, c.store, program.Command(nil)+" test "+c.program.Workloads.Names()[0]
-				return c.server.Run()
-			}
-			all, err := c.stored()
-			if err != nil {
-				return err
-			}
-			if c.json != "" {
-				return cmdline.WriteJSONFile(c.json, rowsOf(all))
-			}
-			return listRuns(os.Stdout, c.store, all)
-		},
-	}
+	cmd := &cobra.Command{Args: rejectUnknown, RunE: c.run}
+
 	cmd.PersistentFlags().StringVar(&c.store, "store", stored.DefaultStore, "`directory` in which runs are stored")
 	cmd.Flags().StringVar(&c.json, "json", "", "write the list to this `file`; use - for standard output")
 	cmd.Flags().BoolVar(&c.web, "web", false, "show the runs in the browser")
 	c.server.Declare(cmd.Flags())
+
 	cmd.AddCommand(pages.Describe("runs-compare", c.compare()), pages.Describe("runs-prune", c.prune()))
 	return cmd
+}
+
+// rejectUnknown rejects any argument of eddy runs, because it does not name a subcommand.
+func rejectUnknown(_ *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	return fmt.Errorf("runs %s: unknown command%s, or omit the command to list all runs",
+		args[0], suggest.Among(args[0], []string{"compare", "prune"}))
+}
+
+// run lists the runs, or serves their pages.
+func (c *runsCommand) run(cmd *cobra.Command, _ []string) error {
+	flags := cmd.Flags()
+	if err := cmdline.TryOutputs(flags, "json"); err != nil {
+		return err
+	}
+	hasAddress := flags.Changed("port") || flags.Changed("host")
+	if hasAddress && !c.web {
+		return errors.New("--port and --host require --web")
+	}
+
+	if c.web {
+		c.server.Program = c.program
+		c.server.Store = c.store
+		c.server.First = program.Command(nil) + " test " + c.program.Workloads.Names()[0]
+		return c.server.Run()
+	}
+
+	all, err := c.stored()
+	if err != nil {
+		return err
+	}
+	if c.json != "" {
+		return cmdline.WriteJSONFile(c.json, rowsOf(all))
+	}
+	return listRuns(os.Stdout, c.store, all)
 }
 
 // stored returns the runs in the store, oldest first.
@@ -85,6 +98,7 @@ func (c *runsCommand) stored() ([]stored.Entry, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	all := make([]stored.Entry, len(names))
 	for i, name := range names {
 		all[i] = store.Run(name)
@@ -92,6 +106,7 @@ func (c *runsCommand) stored() ([]stored.Entry, error) {
 	return all, nil
 }
 
+// rowsOf returns the list of runs in the form that --json writes.
 func rowsOf(all []stored.Entry) []map[string]any {
 	rows := []map[string]any{}
 	for _, r := range all {
@@ -99,17 +114,28 @@ func rowsOf(all []stored.Entry) []map[string]any {
 			r.Figures = map[string]float64{}
 		}
 		rows = append(rows, map[string]any{
-			"run": r.Name, "directory": r.Dir, "workload": r.Workload, "verdict": r.Verdict, "reason": r.Reason,
-			"figures": r.Figures, "flags": r.Flags,
+			"run":       r.Name,
+			"directory": r.Dir,
+			"workload":  r.Workload,
+			"verdict":   r.Verdict,
+			"reason":    r.Reason,
+			"figures":   r.Figures,
+			"flags":     r.Flags,
 		})
 	}
 	return rows
 }
 
+// listRuns prints a table of runs.
 func listRuns(to io.Writer, store string, all []stored.Entry) error {
-	table := [][]string{{"run", "verdict", "operations", "messages per op", "stable ms: median", "max", "request ms: median", "p99", "flags"}}
+	table := [][]string{{
+		"run", "verdict", "operations", "messages per op",
+		"stable ms: median", "max",
+		"request ms: median", "p99", "flags",
+	}}
 	for i := range all {
-		r, flags := &all[i], cmdline.Shell(all[i].Flags)
+		r := &all[i]
+		flags := cmdline.Shell(r.Flags)
 		if flags == "" && r.Engine == "" && !r.Foreign {
 			flags = stored.RunFile + " is missing: the flags are unknown"
 		}
@@ -119,9 +145,11 @@ func listRuns(to io.Writer, store string, all []stored.Entry) error {
 			r.Figure(stored.RequestMedianMs), r.Figure(stored.RequestP99Ms), flags,
 		})
 	}
+
 	for _, line := range report.Aligned(table) {
 		fmt.Fprintln(to, line)
 	}
+
 	_, err := fmt.Fprintf(to, "\n%s in %s\n", report.Plural(len(all), "run", "runs"), store)
 	return err
 }
@@ -134,22 +162,25 @@ func verdictOf(r *stored.Entry) string {
 	return r.Verdict
 }
 
+// compare returns the command eddy runs compare.
 func (c *runsCommand) compare() *cobra.Command {
 	return &cobra.Command{
 		Args: command.Exactly(2, "two runs", "eddy runs lists them"),
 		RunE: func(_ *cobra.Command, args []string) error {
 			var runs [2]stored.Entry
 			for i, name := range args {
-				var err error
-				if runs[i], err = c.named(name); err != nil {
+				run, err := c.named(name)
+				if err != nil {
 					return err
 				}
+				runs[i] = run
 			}
 			return c.compareRuns(os.Stdout, &runs[0], &runs[1])
 		},
 	}
 }
 
+// named returns the run with the given directory, or with the given name in the store.
 func (c *runsCommand) named(name string) (stored.Entry, error) {
 	for _, dir := range []string{name, filepath.Join(c.store, name)} {
 		real, err := filepath.EvalSymlinks(dir)
@@ -157,7 +188,8 @@ func (c *runsCommand) named(name string) (stored.Entry, error) {
 			return c.entryOf(real), nil
 		}
 	}
-	return stored.Entry{}, fmt.Errorf("%s: no such directory, and no such run in the store %s; eddy runs lists the stored runs", name, c.store)
+	return stored.Entry{}, fmt.Errorf("%s: no such directory, and no such run in the store %s; "+
+		"eddy runs lists the stored runs", name, c.store)
 }
 
 // entryOf returns the entry of the run in dir. Like the pages, it checks a run of Maelstrom that has ended without
@@ -182,24 +214,34 @@ func (c *runsCommand) entryOf(dir string) stored.Entry {
 	return checked
 }
 
+// compareRuns prints the metrics of two runs, and warns of differences in their conditions.
 func (c *runsCommand) compareRuns(to io.Writer, a, b *stored.Entry) error {
 	table := [][]string{{"", a.Name, b.Name, "change"}, {"verdict", verdictOf(a), verdictOf(b), ""}}
 	for _, f := range stored.Compare(a, b) {
 		table = append(table, []string{f.Name, f.Before, f.After, f.Percent})
 	}
-	flags := []string{"flags of " + a.Name + ": " + cmdline.Shell(a.Flags), "flags of " + b.Name + ": " + cmdline.Shell(b.Flags), ""}
-	lines := append(flags, report.Aligned(table)...)
+
+	lines := []string{
+		"flags of " + a.Name + ": " + cmdline.Shell(a.Flags),
+		"flags of " + b.Name + ": " + cmdline.Shell(b.Flags),
+		"",
+	}
+	lines = append(lines, report.Aligned(table)...)
 	for _, warning := range slices.Concat(storedrun.EndingWarnings(a.Dir), storedrun.EndingWarnings(b.Dir)) {
 		lines = append(lines, "", "warning: "+warning)
 	}
+
 	if difference := c.faultsDiffer(a.Dir, b.Dir); difference != "" {
-		lines = append(lines, "", "warning: The runs had different faults, which may explain the changes: "+difference+".",
+		lines = append(lines, "",
+			"warning: The runs had different faults, which may explain the changes: "+difference+".",
 			"To give two configurations the same faults, run eddy sim --same-world with the same seed.")
 	}
 	if clientsDiffer(a.Dir, b.Dir) {
-		lines = append(lines, "", "warning: The clients sent different requests, which may explain the changes: only one run had",
+		lines = append(lines, "",
+			"warning: The clients sent different requests, which may explain the changes: only one run had",
 			"--official-clients. Kafka's challenges set that flag, but did not in earlier releases.")
 	}
+
 	for _, line := range lines {
 		if _, err := fmt.Fprintln(to, line); err != nil {
 			return err
@@ -208,8 +250,8 @@ func (c *runsCommand) compareRuns(to io.Writer, a, b *stored.Entry) error {
 	return nil
 }
 
-// clientsDiffer reports whether exactly one of two simulations had --official-clients. Other runs do not store the flags
-// that a challenge has set.
+// clientsDiffer reports whether exactly one of two simulations had --official-clients. Other runs do not store the
+// flags that a challenge has set.
 func clientsDiffer(dirA, dirB string) bool {
 	const flag = "--official-clients"
 	a, _, _ := stored.ReadManifest(dirA)
@@ -230,28 +272,39 @@ func (c *runsCommand) faultsDiffer(dirA, dirB string) string {
 		if err != nil {
 			return ""
 		}
-		if faults[i], err = run.Faults(); err != nil {
+		faults[i], err = run.Faults()
+		if err != nil {
 			return ""
 		}
 	}
-	a, b, i := faults[0], faults[1], 0
-	for i < min(len(a), len(b)) && a[i].F == b[i].F && bytes.Equal(a[i].Value, b[i].Value) && (a[i].Time-b[i].Time).
-		Abs() <= faultTimeSlack {
+
+	a, b := faults[0], faults[1]
+	i := 0
+	for i < min(len(a), len(b)) && isSameFault(a[i], b[i]) {
 		i++
 	}
-	describe := func(h history.History) string {
-		if i == len(h) {
-			return "no further fault"
-		}
-		return fmt.Sprintf("%s %s at %s", report.Clip(h[i].F), report.ClipRunes(string(h[i].Value), 50),
-			report.Seconds(h[i].Time))
-	}
+
 	if i == len(a) && i == len(b) {
 		return ""
 	}
-	return "the first has " + describe(a) + ", but the second has " + describe(b)
+	return "the first has " + describeFirst(a[i:]) + ", but the second has " + describeFirst(b[i:])
 }
 
+// isSameFault reports whether two entries are the same fault, at about the same time.
+func isSameFault(a, b history.Op) bool {
+	return a.F == b.F && bytes.Equal(a.Value, b.Value) && (a.Time-b.Time).Abs() <= faultTimeSlack
+}
+
+// describeFirst describes the first of the remaining faults of a run.
+func describeFirst(faults history.History) string {
+	if len(faults) == 0 {
+		return "no further fault"
+	}
+	f := faults[0]
+	return fmt.Sprintf("%s %s at %s", report.Clip(f.F), report.ClipRunes(string(f.Value), 50), report.Seconds(f.Time))
+}
+
+// prune returns the command eddy runs prune.
 func (c *runsCommand) prune() *cobra.Command {
 	var keep int
 	var dry bool
@@ -264,6 +317,7 @@ func (c *runsCommand) prune() *cobra.Command {
 			if keep < 0 {
 				return fmt.Errorf("--keep %d: expected 0 or more", keep)
 			}
+
 			all, err := c.stored()
 			if err != nil {
 				return err
@@ -271,6 +325,7 @@ func (c *runsCommand) prune() *cobra.Command {
 			return stored.Prune(os.Stdout, c.store, all, keep, dry)
 		},
 	}
+
 	cmd.Flags().IntVar(&keep, "keep", 0, "`number` of runs to keep")
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "only list what would be deleted")
 	return cmd

@@ -33,6 +33,7 @@ import (
 	"eddy/workload/report"
 )
 
+// simCommand holds the flags of eddy sim.
 type simCommand struct {
 	program *program.Program
 	options testbench.Options
@@ -52,6 +53,7 @@ func (c *simCommand) cobra() *cobra.Command {
 		ValidArgsFunction: c.program.CompleteWorkload,
 		RunE:              c.run,
 	}
+
 	flags := cmd.Flags()
 	c.task.Declare(c.program, cmd, &c.options)
 	c.to.Declare(flags)
@@ -62,102 +64,153 @@ func (c *simCommand) cobra() *cobra.Command {
 }
 
 func (c *simCommand) declare(flags *pflag.FlagSet) {
-	flags.IntVar(&c.many.Seeds, "seeds", 0, "run `n` consecutive seeds, starting at --seed; only failed runs are stored")
-	flags.StringVar(&c.many.Strategy, "search", search.Random, "`strategy` that chooses the runs: "+strings.Join(search.Names(), ", ")+" or exhaustive (docs/sim.md)")
-	flags.IntVar(&c.many.FaultsMax, "max-faults", searches.ScopeFaults, "with --search exhaustive: maximum number of faults per run, of the kinds in --nemesis")
+	flags.IntVar(&c.many.Seeds, "seeds", 0,
+		"run `n` consecutive seeds, starting at --seed; only failed runs are stored")
+	flags.StringVar(&c.many.Strategy, "search", search.Random,
+		"`strategy` that chooses the runs: "+strings.Join(search.Names(), ", ")+" or exhaustive (docs/sim.md)")
+	flags.IntVar(&c.many.FaultsMax, "max-faults", searches.ScopeFaults,
+		"with --search exhaustive: maximum number of faults per run, of the kinds in --nemesis")
 	flags.BoolVar(&c.many.KeepGoing, "keep-going", false, "continue after a failed run, and group the failures")
-	flags.StringVar(&c.many.Against, "against", "", "with --keep-going: compare the failures with the earlier sweep in this `file`, written by --json")
+	flags.StringVar(&c.many.Against, "against", "",
+		"with --keep-going: compare the failures with the earlier sweep in this `file`, written by --json")
 	flags.BoolVar(&c.many.NoShrink, "no-shrink", false, "do not shrink a failed run")
-	flags.StringVar(&c.debug, "debug", "", "pause a `node` for a debugger at a given time, such as n1@0.9s (docs/debug.md)")
+
+	flags.StringVar(&c.debug, "debug", "",
+		"pause a `node` for a debugger at a given time, such as n1@0.9s (docs/debug.md)")
 	c.trace = cmdline.DeclareTrace(flags)
 	flags.Lookup("bin").Usage = command.SimulatedBin
 }
 
+// isExhaustive reports whether the command makes an exhaustive search.
+func (c *simCommand) isExhaustive() bool { return c.many.Strategy == search.AllOrders }
+
+// isSweep reports whether the command makes many runs.
+func (c *simCommand) isSweep() bool { return c.many.Seeds > 0 || c.isExhaustive() }
+
+// run makes the single run or the sweep that the command line specifies.
 func (c *simCommand) run(cmd *cobra.Command, args []string) error {
-	flags, o := cmd.Flags(), &c.options
+	o := &c.options
 	meta := report.Meta{Flags: os.Args[1:]}
-	if !flags.Changed("strict-actors") {
-		o.StrictActors = o.Strict && o.Bin == "" // This must happen before a challenge sets --strict.
-	}
-	args, nodeArgs := command.SplitAtDash(cmd, args)
-	if c.many.Strategy == search.AllOrders {
-		c.task.Purpose = command.Enumerate
-	}
-	nodeArgs, err := c.task.Settle(flags, args, nodeArgs, o, &meta)
+	nodeArgs, err := c.settle(cmd, args, &meta)
 	if err != nil {
 		return err
 	}
-	if err := c.repeat(flags); err != nil {
-		return err
-	}
-	if err := c.check(flags); err != nil {
-		return err
-	}
-	if c.many.Strategy == search.AllOrders {
-		if err := c.many.SetScope(flags, o, c.to); err != nil {
-			return err
-		}
-	}
-	if o.Bin == "" { // For programs, see traceActors.
-		if err := c.to.TraceForPicture(flags); err != nil {
-			return err
-		}
-	}
-	if c.to.Reports, err = cmdline.PrepareOutputs(flags, "json", "html"); err != nil {
-		return err
-	}
-	if !flags.Changed("seed") {
-		o.Seed = engine.DrawSeed()
-	}
-	meta.Warnings = append(meta.Warnings, c.unused(flags)...)
-	c.many.Remote.BuildWASM(o)
-	held, err := cmdline.ParseHold(c.debug, o)
+	made, err := c.simulation(cmd.Flags(), nodeArgs, meta)
 	if err != nil {
 		return err
 	}
-	made, err := c.program.SimulationWith(*o, nodeArgs, meta, func(bin string, how programs.Build) (programs.Programs, error) {
-		how.Debug = c.debug != ""
-		return c.program.Loader.Load(bin, how)
-	})
-	if err != nil {
-		return err
-	}
-	if err := c.traceActors(flags, &made); err != nil {
-		return err
-	}
-	made.Meta.Warnings = append(made.Meta.Warnings, command.ShortRecovery(c.program, o, nodeArgs)...)
-	if !c.many.Remote.Enabled() {
-		var warnings []string
-		made.Violations, warnings = vet.Check(made)
-		made.Meta.Warnings = append(made.Meta.Warnings, warnings...)
-	}
-	if loaded, _ := made.Programs.(programs.Programs); c.debug != "" && loaded.HaveWASM() {
-		return fmt.Errorf("--debug %s: a debugger cannot attach to WebAssembly, so this needs a Go package on Linux. To see what the node did "+
-			"until then, run without --debug, and then use %s", c.debug, program.Command([]string{"trace", "--node", held.Node, "--between", "0s.." + held.At.String()}))
-	} else if c.debug != "" {
-		made.Programs = programs.Held{Programs: loaded, Hold: held}
-	}
+
 	command.Warn(made.Meta.Warnings)
-	isSweep := c.many.Seeds > 0 || c.many.Strategy == search.AllOrders
-	if isSweep || !o.LogStderr { // Only a single run prints its logs.
+	if c.isSweep() || !o.LogStderr { // Only a single run prints its logs.
 		command.AnnounceLog(c.to.Quiet)
 	}
 	sim.CollectLess(o)
-	defer exitSoonAfterInterrupt()()
+	release := exitSoonAfterInterrupt()
+	defer release()
+
 	if vet.SharesProcess(c.program, o) {
 		c.to.Source = vet.StartOwn(o, c.to.Quiet, func(dir string) []string {
 			return vet.WithBin(redact.Args(command.WithSeed(meta.Flags, o.Seed)), dir, o.Workload, nodeArgs)
 		})
 	}
 	made.Actors.Suspects = c.to.Source.Suspects
-	c.many.Challenge, c.many.To = c.task.Challenge, c.to
-	if c.many.Strategy == search.AllOrders {
+	c.many.Challenge = c.task.Challenge
+	c.many.To = c.to
+
+	switch {
+	case c.isExhaustive():
 		return c.many.Exhaust(made)
-	}
-	if c.many.Seeds > 0 {
+	case c.many.Seeds > 0:
 		return c.many.RunSeeds(made)
 	}
 	return c.runOnce(made)
+}
+
+// settle checks the command line, completes the options and meta, and returns the arguments of the nodes.
+func (c *simCommand) settle(cmd *cobra.Command, args []string, meta *report.Meta) ([]string, error) {
+	flags := cmd.Flags()
+	o := &c.options
+	if !flags.Changed("strict-actors") {
+		o.StrictActors = o.Strict && o.Bin == "" // This must happen before a challenge sets --strict.
+	}
+	if c.isExhaustive() {
+		c.task.Purpose = command.Enumerate
+	}
+
+	args, nodeArgs := command.SplitAtDash(cmd, args)
+	nodeArgs, err := c.task.Settle(flags, args, nodeArgs, o, meta)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.repeat(flags); err != nil {
+		return nil, err
+	}
+	if err := c.check(flags); err != nil {
+		return nil, err
+	}
+	if c.isExhaustive() {
+		if err := c.many.SetScope(flags, o, c.to); err != nil {
+			return nil, err
+		}
+	}
+
+	if o.Bin == "" { // For programs, see traceActors.
+		if err := c.to.TraceForPicture(flags); err != nil {
+			return nil, err
+		}
+	}
+	c.to.Reports, err = cmdline.PrepareOutputs(flags, "json", "html")
+	if err != nil {
+		return nil, err
+	}
+
+	if !flags.Changed("seed") {
+		o.Seed = engine.DrawSeed()
+	}
+	meta.Warnings = append(meta.Warnings, c.unused(flags)...)
+	c.many.Remote.BuildWASM(o)
+	return nodeArgs, nil
+}
+
+// simulation builds the nodes' programs, if there are any, and returns the simulation with its warnings.
+func (c *simCommand) simulation(flags *pflag.FlagSet, nodeArgs []string, meta report.Meta) (sim.Simulation, error) {
+	o := &c.options
+	hold, err := cmdline.ParseHold(c.debug, o)
+	if err != nil {
+		return sim.Simulation{}, err
+	}
+
+	load := func(bin string, how programs.Build) (programs.Programs, error) {
+		how.Debug = c.debug != ""
+		return c.program.Loader.Load(bin, how)
+	}
+	made, err := c.program.SimulationWith(*o, nodeArgs, meta, load)
+	if err != nil {
+		return made, err
+	}
+	if err := c.traceActors(flags, &made); err != nil {
+		return made, err
+	}
+
+	made.Meta.Warnings = append(made.Meta.Warnings, command.ShortRecovery(c.program, o, nodeArgs)...)
+	if !c.many.Remote.Enabled() {
+		var warnings []string
+		made.Violations, warnings = vet.Check(made)
+		made.Meta.Warnings = append(made.Meta.Warnings, warnings...)
+	}
+	if c.debug == "" {
+		return made, nil
+	}
+
+	loaded, _ := made.Programs.(programs.Programs)
+	if loaded.HaveWASM() {
+		instead := program.Command([]string{"trace", "--node", hold.Node, "--between", "0s.." + hold.At.String()})
+		return made, fmt.Errorf("--debug %s: a debugger cannot attach to WebAssembly, "+
+			"so this needs a Go package on Linux. "+
+			"To see what the node did until then, run without --debug, and then use %s", c.debug, instead)
+	}
+	made.Programs = programs.Held{Programs: loaded, Hold: hold}
+	return made, nil
 }
 
 // traceActors applies the trace flags to a simulation. It warns of each program that cannot be traced.
@@ -170,7 +223,9 @@ func (c *simCommand) traceActors(flags *pflag.FlagSet, s *sim.Simulation) error 
 		}
 		return err
 	}
-	traceable, warnings := 0, []string(nil)
+
+	traceable := 0
+	var warnings []string
 	for i, path := range programs.Paths(s.Options.Bin) {
 		why := loaded.NoActors(i)
 		warning := fmt.Sprintf("--trace records only the network's messages for %s: %s.", path, why)
@@ -181,8 +236,11 @@ func (c *simCommand) traceActors(flags *pflag.FlagSet, s *sim.Simulation) error 
 		}
 	}
 	command.Warn(warnings)
+
 	// A diagram must show the run that the seed gives without it.
-	if c.to.HTML != "" && !flags.Changed("trace") && traceable == len(loaded) && s.Options.Pauses == goroutines.PausesNever {
+	needsTrace := c.to.HTML != "" && !flags.Changed("trace")
+	keepsRun := traceable == len(loaded) && s.Options.Pauses == goroutines.PausesNever
+	if needsTrace && keepsRun {
 		asked.Mode = node.TraceFull
 	}
 	if asked.On() && traceable > 0 {
@@ -197,41 +255,58 @@ func (c *simCommand) repeat(flags *pflag.FlagSet) error {
 		return nil
 	}
 	if flags.Changed("seeds") || c.many.KeepGoing {
-		return fmt.Errorf("--test-count %d cannot be used with --seeds or --keep-going: --test-count is Maelstrom's name for --seeds %d; use one of them", c.times, c.times)
+		return fmt.Errorf("--test-count %d cannot be used with --seeds or --keep-going: "+
+			"--test-count is Maelstrom's name for --seeds %d; use one of them", c.times, c.times)
 	}
+
 	c.many.Seeds = c.times
 	return nil
 }
 
+// check rejects invalid values and combinations of the flags for sweeps.
 func (c *simCommand) check(flags *pflag.FlagSet) error {
+	many := &c.many
+	isSingle := many.Seeds == 0 && !c.isExhaustive()
+	hasNoSingleStore := many.Seeds > 0 || c.to.NoStore
+	hasSweepFlag := many.KeepGoing || many.NoShrink || many.Remote.Enabled()
+
 	switch {
-	case flags.Changed("seeds") && c.many.Seeds < 1:
-		return fmt.Errorf("--seeds %d: expected at least 1", c.many.Seeds)
-	case c.to.HTML != "" && (c.many.Seeds > 0 || c.to.NoStore):
-		return errors.New("--html cannot be used with --seeds or --no-store: a diagram needs the files of one run; rerun one seed with --seed and --html")
-	case c.many.Strategy != search.AllOrders && !slices.Contains(search.Names(), c.many.Strategy):
-		return fmt.Errorf("--search %s: expected one of %s, %s", c.many.Strategy, strings.Join(search.Names(), ", "), search.AllOrders)
-	case c.debug != "" && (c.many.Seeds > 0 || c.many.Strategy == search.AllOrders):
+	case flags.Changed("seeds") && many.Seeds < 1:
+		return fmt.Errorf("--seeds %d: expected at least 1", many.Seeds)
+	case c.to.HTML != "" && hasNoSingleStore:
+		return errors.New("--html cannot be used with --seeds or --no-store: " +
+			"a diagram needs the files of one run; rerun one seed with --seed and --html")
+	case !c.isExhaustive() && !slices.Contains(search.Names(), many.Strategy):
+		return fmt.Errorf("--search %s: expected one of %s, %s",
+			many.Strategy, strings.Join(search.Names(), ", "), search.AllOrders)
+	case c.debug != "" && c.isSweep():
 		return fmt.Errorf("--debug %s needs a single run: select it with --seed", c.debug)
-	case c.many.Seeds == 0 && flags.Changed("search") && c.many.Strategy != search.AllOrders:
-		return fmt.Errorf("--search %s requires --seeds: a search needs many runs; add --seeds 100", c.many.Strategy)
-	case c.many.Remote.Enabled() && c.many.Strategy == search.Coverage:
-		return fmt.Errorf("--search %s cannot be used with --on: it learns from messages, which workers do not send back; use another strategy", c.many.Strategy)
-	case flags.Changed("max-faults") && c.many.Strategy != search.AllOrders:
-		return fmt.Errorf("--max-faults %d requires --search exhaustive: in other runs, --nemesis-interval controls the number of faults", c.many.FaultsMax)
-	case c.many.FaultsMax < 0:
-		return fmt.Errorf("--max-faults %d: expected 0 or more", c.many.FaultsMax)
-	case c.many.Against != "" && !c.many.KeepGoing:
-		return fmt.Errorf("--against %s requires --keep-going: a sweep that stops at its first failure cannot tell which failures are gone", c.many.Against)
-	case c.many.Seeds == 0 && c.many.Strategy != search.AllOrders && (c.many.KeepGoing || c.many.NoShrink || c.many.Remote.Enabled()):
-		return fmt.Errorf("%s requires --seeds: it applies only to a sweep of many runs; add --seeds 100", c.ofSweeps(flags))
+	case isSingle && flags.Changed("search"):
+		return fmt.Errorf("--search %s requires --seeds: a search needs many runs; add --seeds 100", many.Strategy)
+	case many.Remote.Enabled() && many.Strategy == search.Coverage:
+		return fmt.Errorf("--search %s cannot be used with --on: "+
+			"it learns from messages, which workers do not send back; use another strategy", many.Strategy)
+	case flags.Changed("max-faults") && !c.isExhaustive():
+		return fmt.Errorf("--max-faults %d requires --search exhaustive: "+
+			"in other runs, --nemesis-interval controls the number of faults", many.FaultsMax)
+	case many.FaultsMax < 0:
+		return fmt.Errorf("--max-faults %d: expected 0 or more", many.FaultsMax)
+	case many.Against != "" && !many.KeepGoing:
+		return fmt.Errorf("--against %s requires --keep-going: "+
+			"a sweep that stops at its first failure cannot tell which failures are gone", many.Against)
+	case isSingle && hasSweepFlag:
+		return fmt.Errorf("%s requires --seeds: it applies only to a sweep of many runs; add --seeds 100",
+			firstSweepFlag(flags))
 	}
-	return c.many.Remote.Check(flags)
+	return many.Remote.Check(flags)
 }
 
 // unused returns a warning for each flag that was set but has no effect on the run.
 func (c *simCommand) unused(flags *pflag.FlagSet) []string {
-	all := slices.Concat(cmdline.Unused(c.program.Workloads, flags, &c.options), command.Unused(flags, &c.options, command.Simulator))
+	all := slices.Concat(
+		cmdline.Unused(c.program.Workloads, flags, &c.options),
+		command.Unused(flags, &c.options, command.Simulator),
+	)
 	for _, flag := range c.trace.Arguments(flags) {
 		if c.to.NoStore && c.options.Bin == "" { // In a program, a trace moves the pauses.
 			all = append(all, flag+" has no effect with --no-store: a trace needs files.")
@@ -240,10 +315,10 @@ func (c *simCommand) unused(flags *pflag.FlagSet) []string {
 	return all
 }
 
-// ofSweeps returns the first flag that was set although it applies only to sweeps.
-func (c *simCommand) ofSweeps(flags *pflag.FlagSet) string {
-	given := slices.DeleteFunc([]string{"keep-going", "no-shrink", "on"}, func(name string) bool { return !flags.Changed(name) })
-	return "--" + given[0]
+// firstSweepFlag returns the first of the flags for sweeps that was set. At least one must have been.
+func firstSweepFlag(flags *pflag.FlagSet) string {
+	names := []string{"keep-going", "no-shrink", "on"}
+	return "--" + names[slices.IndexFunc(names, flags.Changed)]
 }
 
 // interruptGrace is how long eddy sim may take to write its report after an interrupt.
@@ -255,17 +330,24 @@ const interruptGrace = 1500 * time.Millisecond
 func exitSoonAfterInterrupt() (release func()) {
 	interrupted, stop := progress.UntilInterrupt()
 	finished := make(chan struct{})
+
 	context.AfterFunc(interrupted, func() {
 		select {
 		case <-finished:
 		case <-time.After(interruptGrace):
-			fmt.Fprintln(os.Stderr, "\nInterrupted. The run did not stop in time for a report, so its files may be incomplete.")
+			fmt.Fprintln(os.Stderr,
+				"\nInterrupted. The run did not stop in time for a report, so its files may be incomplete.")
 			os.Exit(testbench.ExitCouldNot)
 		}
 	})
-	return func() { close(finished); stop() }
+
+	return func() {
+		close(finished)
+		stop()
+	}
 }
 
+// runOnce makes a single run, and reports it.
 func (c *simCommand) runOnce(s sim.Simulation) error {
 	fmt.Fprintf(c.to.Out(), "Running in the simulator from seed %d.\n", s.Options.Seed)
 	interrupts, release := realtime.Interrupts()
@@ -273,6 +355,7 @@ func (c *simCommand) runOnce(s sim.Simulation) error {
 	shown := progress.New(c.to.Quiet)
 	ctx, stop := progress.UntilInterrupt()
 	defer stop()
+
 	end := command.Interruptible(interrupts)
 	attend := func(c *testbench.Conductor) {
 		if shown.Due() {
@@ -283,21 +366,26 @@ func (c *simCommand) runOnce(s sim.Simulation) error {
 	if c.debug == "" {
 		attend = new(command.Pace).Watch(c.to, &s.Options, program.Name()+" test", attend)
 	}
+
 	var outcome testbench.Outcome
 	if c.to.NoStore {
 		outcome = s.Show(attend)
 	} else {
 		outcome = s.Record(c.to.Store, attend)
 	}
+
 	if c.trace.On() && s.Options.Trace.On() && command.HadNoActors(&outcome) {
-		outcome.Meta.Warnings = append(outcome.Meta.Warnings, "--trace found no actors: a program must call node.Run, or give its actor system the option node.Instrument().")
+		outcome.Meta.Warnings = append(outcome.Meta.Warnings, "--trace found no actors: "+
+			"a program must call node.Run, or give its actor system the option node.Instrument().")
 	}
+
 	if held, ok := s.Programs.(programs.Held); ok {
 		s.Programs = held.Programs // The explanation reruns the simulation, and must not pause for the debugger.
 	}
 	command.Conclude(ctx, s, &outcome, c.to, end)
 	command.SuggestStrictActors(s, &outcome)
 	command.SuggestJitter(&outcome)
+
 	shown.Clear()
 	return c.to.Draw(c.program.Workloads, outcome.Meta.Dir, c.to.Finish(&outcome))
 }

@@ -1,9 +1,7 @@
 package testcmd
 
 import (
-	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"eddy/cli/cmdline"
@@ -20,6 +18,7 @@ func nextSteps(out *testbench.Outcome, store string, traced, ownNodes bool) []re
 	if out.Meta.Dir == "" || out.Err != nil {
 		return nil
 	}
+
 	latest := rundir.OrNewest(filepath.Join(store, "latest"))
 	command := func(name string, flags ...string) string {
 		args := []string{name}
@@ -28,10 +27,13 @@ func nextSteps(out *testbench.Outcome, store string, traced, ownNodes bool) []re
 		}
 		return program.Command(append(args, flags...))
 	}
+	node := out.Options.Nodes()[0]
+
 	var replayed []report.Step
-	if _, err := os.Stat(filepath.Join(out.Meta.Dir, stored.RecordingDir)); err == nil {
-		replayed = []report.Step{{Purpose: "actor states", Command: command("trace", "--state", out.Options.Nodes()[0], "--at", "1s")}}
+	if rundir.Exists(filepath.Join(out.Meta.Dir, stored.RecordingDir)) {
+		replayed = []report.Step{{Purpose: "actor states", Command: command("trace", "--state", node, "--at", "1s")}}
 	}
+
 	if !traced {
 		steps := append([]report.Step{{Purpose: "messages", Command: command("trace")}}, replayed...)
 		hinted := len(out.Meta.Commands) > 0 && strings.Contains(out.Meta.Commands[0], "--trace")
@@ -41,14 +43,17 @@ func nextSteps(out *testbench.Outcome, store string, traced, ownNodes bool) []re
 		}
 		return steps
 	}
-	log := filepath.Join(latest, stored.LogDir, out.Options.Nodes()[0]+".log")
-	var slow []report.Step
+
+	steps := append([]report.Step{{Purpose: "actors", Command: command("trace")}}, replayed...)
 	// Maelstrom does not leave a messages file if it is interrupted.
-	if _, err := os.Stat(filepath.Join(out.Meta.Dir, stored.MessagesFile)); err == nil {
-		slow = []report.Step{{Purpose: "slow requests", Command: command("trace", "--slowest", "5")}}
+	if rundir.Exists(filepath.Join(out.Meta.Dir, stored.MessagesFile)) {
+		steps = append(steps, report.Step{Purpose: "slow requests", Command: command("trace", "--slowest", "5")})
 	}
-	return slices.Concat([]report.Step{{Purpose: "actors", Command: command("trace")}}, replayed, slow, []report.Step{
-		{Purpose: "load over time", Command: command("top")},
-		{Purpose: "raw records", Command: "jq -Rr 'fromjson? | .actor // empty' " + cmdline.Shell([]string{log}) + " | sort | uniq -c"},
-	})
+
+	log := filepath.Join(latest, stored.LogDir, node+".log")
+	countRecords := "jq -Rr 'fromjson? | .actor // empty' " + cmdline.Shell([]string{log}) + " | sort | uniq -c"
+	return append(steps,
+		report.Step{Purpose: "load over time", Command: command("top")},
+		report.Step{Purpose: "raw records", Command: countRecords},
+	)
 }

@@ -27,6 +27,7 @@ import (
 	"eddy/testbench/stored"
 )
 
+// topCommand holds the flags of eddy top.
 type topCommand struct {
 	view  top.View
 	at    time.Duration
@@ -40,6 +41,7 @@ type topCommand struct {
 func Command(*program.Program) *cobra.Command {
 	c := new(topCommand)
 	cmd := &cobra.Command{Args: cobra.ArbitraryArgs, RunE: c.run}
+
 	flags := cmd.Flags()
 	flags.StringVar(&c.view.Sort, "sort", top.Sorts[0],
 		"`column` to sort by: busy, rate, depth, wait, rejected, restarts or name")
@@ -56,6 +58,7 @@ func Command(*program.Program) *cobra.Command {
 	return cmd
 }
 
+// run shows the table of the run in paths: interactively on a terminal, and otherwise as text or JSON.
 func (c *topCommand) run(cmd *cobra.Command, paths []string) error {
 	switch {
 	case !slices.Contains(top.Sorts, c.view.Sort):
@@ -65,6 +68,7 @@ func (c *topCommand) run(cmd *cobra.Command, paths []string) error {
 	case c.list < 0:
 		return fmt.Errorf("--list %d: expected 0 or more", c.list)
 	}
+
 	paths = rundir.Chosen(c.store, paths)
 	history, err := top.Open(paths...)
 	if err != nil {
@@ -73,6 +77,7 @@ func (c *topCommand) run(cmd *cobra.Command, paths []string) error {
 	if err := history.Settle(); err != nil {
 		return err
 	}
+
 	if history.End() == 0 { // Metrics of the whole run would be more useful than its traced prefix.
 		if dir := model.TracedPrefix(rundir.Model(paths[0]).Files); dir != "" {
 			return c.run(cmd, []string{dir})
@@ -81,16 +86,22 @@ func (c *topCommand) run(cmd *cobra.Command, paths []string) error {
 	if model.IsPrefix(paths[0]) {
 		command.Warn([]string{"The table comes from " + paths[0] + ". " + model.PrefixWarning})
 	}
-	if c.view.At = top.Now; cmd.Flags().Changed("at") {
-		if end := history.End(); c.at <= 0 || end > 0 && c.at > end+time.Second {
+
+	c.view.At = top.Now
+	if cmd.Flags().Changed("at") {
+		end := history.End()
+		isAfterEnd := end > 0 && c.at > end+time.Second
+		if c.at <= 0 || isAfterEnd {
 			return fmt.Errorf("--at %v: expected a time after 0s and up to %v", c.at, end.Round(time.Second))
 		}
 		c.view.At = c.at
 	}
+
 	ctx, release := progress.UntilInterrupt()
 	defer release()
 	if !c.json && !c.once && os.Getenv("TERM") != "dumb" {
-		if screen, err := terminal.Open(os.Stdin, os.Stdout); err == nil {
+		screen, err := terminal.Open(os.Stdin, os.Stdout)
+		if err == nil {
 			defer screen.Close()
 			return top.Interact(ctx, screen, history, c.view, paths)
 		}
@@ -100,21 +111,25 @@ func (c *topCommand) run(cmd *cobra.Command, paths []string) error {
 
 // print prints one table for a finished run, and one per second for a running cluster.
 func (c *topCommand) print(ctx context.Context, to io.Writer, history *top.History) error {
-	for printed := time.Duration(0); ; {
+	isSingle := c.once || c.view.At != top.Now
+	var printed time.Duration // the end of the history at the last table
+	for {
 		running := history.Running()
-		switch end := history.End(); {
+		end := history.End()
+		switch {
 		case end == 0 && !running:
 			return errors.New(strings.Join(history.WhyEmpty(), "\n"))
 		case end > printed || !running:
 			if printed > 0 && !c.json {
 				fmt.Fprintln(to)
 			}
-			if err := c.printTable(to, history.Table(c.view)); err != nil || !running || c.once ||
-				c.view.At != top.Now {
+			err := c.printTable(to, history.Table(c.view))
+			if err != nil || !running || isSingle {
 				return err
 			}
 			printed = end
 		}
+
 		select {
 		case <-ctx.Done():
 			return nil

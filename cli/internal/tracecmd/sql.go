@@ -32,6 +32,7 @@ func (c *traceCommand) checkSQL(flags *pflag.FlagSet) error {
 	case c.sql+c.db == "":
 		return nil
 	}
+
 	for _, other := range []string{"slowest", "tail", "perfetto", "follow", "diff", "otlp", "html", "state"} {
 		if flags.Changed(other) {
 			return fmt.Errorf("--%s cannot be combined with --sql or --db: run the command once for each", other)
@@ -51,9 +52,11 @@ func (c *traceCommand) runSQL(to io.Writer, run *trace.Run) error {
 	ctx, restore := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer restore()
 	context.AfterFunc(ctx, restore) // A second signal does not wait.
+
 	pipes := make(chan os.Signal, 1)
 	signal.Notify(pipes, syscall.SIGPIPE) // A write then returns an error.
 	defer signal.Stop(pipes)
+
 	err := c.useTables(ctx, to, run)
 	if ctx.Err() != nil || errors.Is(err, syscall.EPIPE) {
 		return command.ExitStatus(testbench.ExitCouldNot)
@@ -61,8 +64,10 @@ func (c *traceCommand) runSQL(to io.Writer, run *trace.Run) error {
 	return err
 }
 
+// useTables loads the tables of a run, answers the query of --sql, and writes the file of --db.
 func (c *traceCommand) useTables(ctx context.Context, to io.Writer, run *trace.Run) error {
-	m, needed := model.Open(run), c.sql
+	m := model.Open(run)
+	needed := c.sql
 	if c.db != "" {
 		needed = "" // The file gets all tables.
 	}
@@ -71,6 +76,7 @@ func (c *traceCommand) useTables(ctx context.Context, to io.Writer, run *trace.R
 		return err
 	}
 	defer db.Close()
+
 	if c.sql != "" {
 		if err := db.Query(to, c.sql, c.json, c.list); err != nil {
 			return err
@@ -79,14 +85,10 @@ func (c *traceCommand) useTables(ctx context.Context, to io.Writer, run *trace.R
 			fmt.Fprintln(os.Stderr, "note:", note)
 		}
 	}
+
 	command.Warn(missingFromTables(m))
-	// This reads the logs again, which takes long if they hold a trace.
-	if query := strings.ToLower(c.sql); strings.Contains(query, "records") && (run.Untraced() || strings.Contains(query, "level")) {
-		command.Warn(skippedPlainLines(run, trace.Filter{}))
-	}
-	if strings.Contains(strings.ToLower(c.sql), "facts") && run.Untraced() {
-		command.Warn(unseenArrivals(m))
-	}
+	warnOfQuery(strings.ToLower(c.sql), run, m)
+
 	if err := cmdline.WriteOutput(c.db, db.Copy); err != nil || c.sql != "" {
 		return err
 	}
@@ -94,31 +96,53 @@ func (c *traceCommand) useTables(ctx context.Context, to io.Writer, run *trace.R
 	return err
 }
 
+// warnOfQuery warns of rows that are missing from the tables that a query in lower case uses.
+func warnOfQuery(query string, run *trace.Run, m *model.Run) {
+	// This reads the logs again, which takes long if they hold a trace.
+	if strings.Contains(query, "records") {
+		if run.Untraced() || strings.Contains(query, "level") {
+			command.Warn(skippedPlainLines(run, trace.Filter{}))
+		}
+	}
+
+	if strings.Contains(query, "facts") && run.Untraced() {
+		command.Warn(unseenArrivals(m))
+	}
+}
+
 // unseenArrivals returns a warning if nodes have values for which no fact could be inferred.
 func unseenArrivals(m *model.Run) []string {
 	values, err := m.Values()
-	if err != nil || !slices.ContainsFunc(values.All, func(item model.Item) bool { return values.Unseen(&item) != nil }) {
+	isUnseen := func(item model.Item) bool { return values.Unseen(&item) != nil }
+	if err != nil || !slices.ContainsFunc(values.All, isUnseen) {
 		return nil
 	}
-	return []string{"Some values reached nodes in a form that Eddy does not recognise, so the view facts is missing these arrivals."}
+	return []string{"Some values reached nodes in a form that Eddy does not recognise, " +
+		"so the view facts is missing these arrivals."}
 }
 
 // missingFromTables returns a warning for each reason why a table has fewer rows than the run had events.
 func missingFromTables(m *model.Run) (warnings []string) {
 	if m.Files.Messages == "" {
-		warnings = append(warnings, "There is no "+trace.MessagesFile+", so the table messages is empty, and requests has only what a history records.")
+		warnings = append(warnings, "There is no "+trace.MessagesFile+
+			", so the table messages is empty, and requests has only what a history records.")
 	}
 	if m.Files.History == "" {
-		warnings = append(warnings, "There is no "+trace.HistoryFile+", so the table faults is empty, and outcomes follow from the messages alone.")
+		warnings = append(warnings, "There is no "+trace.HistoryFile+
+			", so the table faults is empty, and outcomes follow from the messages alone.")
 	}
+
 	if m.Files.Sampled > 0 {
-		warnings = append(warnings, "From "+report.Seconds(m.Files.Sampled)+" on, the table messages has only a sample, and requests has no IDs or bodies.")
+		warnings = append(warnings, "From "+report.Seconds(m.Files.Sampled)+
+			" on, the table messages has only a sample, and requests has no IDs or bodies.")
 	}
 	if m.SaysSampled() {
 		warnings = append(warnings, "The trace is sampled, so the table records has only some of the messages.")
 	}
+
 	if err := m.Damage(); err != nil {
-		warnings = append(warnings, "The outcomes of requests may be wrong, because the history cannot be read: "+err.Error()+".")
+		warnings = append(warnings,
+			"The outcomes of requests may be wrong, because the history cannot be read: "+err.Error()+".")
 	}
 	return warnings
 }

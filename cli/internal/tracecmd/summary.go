@@ -28,6 +28,7 @@ func nameRun(paths []string, run *trace.Run) runName {
 	if run.Dir == "" {
 		return name
 	}
+
 	link, err := os.Lstat(filepath.Clean(paths[0]))
 	if err == nil && link.Mode()&fs.ModeSymlink != 0 { // The next run changes the target of store/latest.
 		if dir, err := filepath.EvalSymlinks(paths[0]); err == nil {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/rundir"
 	"eddy/cli/progress"
 	"eddy/internal/model"
 	"eddy/internal/storedrun"
@@ -23,11 +24,13 @@ import (
 // abandonedAfter is how long all files of a run must stay unchanged before --tail assumes that its command was killed.
 const abandonedAfter = 5 * time.Minute
 
+// runTail implements --tail.
 func (c *traceCommand) runTail(to io.Writer, paths []string) error {
 	logs, err := trace.Watch(paths...)
 	if err != nil {
 		return err
 	}
+
 	interrupt, release := progress.UntilInterrupt()
 	defer release()
 	ctx, cancel := context.WithCancelCause(interrupt)
@@ -36,10 +39,12 @@ func (c *traceCommand) runTail(to io.Writer, paths []string) error {
 		paths = []string{dir} // A link may point to another run by the end.
 		go func() { cancel(awaitFailure(ctx, dir)) }()
 	}
+
 	lines, err := timeline.Tail(ctx, to, logs, c.filter, c.json)
 	if err != nil || interrupt.Err() != nil {
 		return err
 	}
+
 	if run, err := trace.Open(paths...); err == nil { // Only now are all its log messages known.
 		command.Warn(storedrun.PrefixWarnings(run))
 		if c.json {
@@ -51,6 +56,7 @@ func (c *traceCommand) runTail(to io.Writer, paths []string) error {
 			}
 		}
 	}
+
 	switch {
 	case logs.Finished() && lines == 0:
 		advice := model.HowToTrace(&trace.Run{Dir: logs.Dir()})
@@ -65,14 +71,8 @@ func (c *traceCommand) runTail(to io.Writer, paths []string) error {
 
 // awaitFailure waits until the run in dir has stopped without results, or ctx is cancelled, and returns the reason.
 func awaitFailure(ctx context.Context, dir string) (reason error) {
-	for path := filepath.Join(dir, stored.ErrorFile); reason == nil; {
-		if _, err := os.Stat(path); err == nil {
-			reason = fmt.Errorf("it could not run; see %s", path)
-		} else if exit := jepsenlog.LoggedExit(dir); exit != nil {
-			reason = fmt.Errorf("%s crashed with %s; eddy check gives the reason", report.OneLine(exit.Node), exit.Status)
-		} else if !changedSince(dir, time.Now().Add(-abandonedAfter)) {
-			reason = fmt.Errorf("it seems to have stopped, because none of its files has changed for %.0f minutes", abandonedAfter.Minutes())
-		}
+	for reason == nil {
+		reason = failureOf(dir)
 		select { // After a failure, this leaves time to print the last lines.
 		case <-ctx.Done():
 			return ctx.Err()
@@ -80,6 +80,21 @@ func awaitFailure(ctx context.Context, dir string) (reason error) {
 		}
 	}
 	return reason
+}
+
+// failureOf returns the reason why the run in dir has stopped without results, or nil if it may still be running.
+func failureOf(dir string) error {
+	if path := filepath.Join(dir, stored.ErrorFile); rundir.Exists(path) {
+		return fmt.Errorf("it could not run; see %s", path)
+	}
+	if exit := jepsenlog.LoggedExit(dir); exit != nil {
+		return fmt.Errorf("%s crashed with %s; eddy check gives the reason", report.OneLine(exit.Node), exit.Status)
+	}
+	if !changedSince(dir, time.Now().Add(-abandonedAfter)) {
+		return fmt.Errorf("it seems to have stopped, because none of its files has changed for %.0f minutes",
+			abandonedAfter.Minutes())
+	}
+	return nil
 }
 
 // changedSince reports whether any file under dir has been modified after the given time.

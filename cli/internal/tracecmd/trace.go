@@ -41,6 +41,7 @@ import (
 	"eddy/workload/report"
 )
 
+// traceCommand holds the flags of eddy trace.
 type traceCommand struct {
 	program   *program.Program
 	filter    trace.Filter
@@ -67,35 +68,45 @@ type traceCommand struct {
 // Command returns the command eddy trace.
 func Command(p *program.Program) *cobra.Command {
 	c := &traceCommand{program: p}
-	cmd := &cobra.Command{
-		Args: cobra.ArbitraryArgs,
-	}
+	cmd := &cobra.Command{Args: cobra.ArbitraryArgs, RunE: c.runArgs}
 	c.declare(cmd.Flags())
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if cmd.Flags().Changed("follow") && c.follow == "" {
-			return errors.New("--follow \"\": expected a value, such as 412, a message ID, such as n4/17, or a key")
-		}
-		c.listGiven = cmd.Flags().Changed("list")
-		if c.list < 0 {
-			return fmt.Errorf("--list %d: expected 0 or more", c.list)
-		}
-		if cmd.Flags().Changed("slowest") && (c.slowest < 1 || c.slowest > slowest.Max) {
-			return fmt.Errorf("--slowest %d: expected a number of requests from 1 to %d", c.slowest, slowest.Max)
-		}
-		if err := cmp.Or(c.parseSearch(cmd.Flags()), c.checkSQL(cmd.Flags()), checkTraceModes(cmd.Flags())); err != nil {
-			return err
-		}
-		files := []string{"html", "perfetto", "db"}
-		if !otlp.IsCollector(c.otlp) {
-			files = append(files, "otlp")
-		}
-		reports, err := cmdline.PrepareOutputs(cmd.Flags(), files...)
-		if err != nil {
-			return err
-		}
-		return c.run(reports, args)
-	}
 	return cmd
+}
+
+// runArgs checks the flags, prepares the output files, and runs the command.
+func (c *traceCommand) runArgs(cmd *cobra.Command, args []string) error {
+	flags := cmd.Flags()
+	c.listGiven = flags.Changed("list")
+	if err := c.checkValues(flags); err != nil {
+		return err
+	}
+	if err := cmp.Or(c.parseSearch(flags), c.checkSQL(flags), checkTraceModes(flags)); err != nil {
+		return err
+	}
+
+	files := []string{"html", "perfetto", "db"}
+	if !otlp.IsCollector(c.otlp) {
+		files = append(files, "otlp")
+	}
+	reports, err := cmdline.PrepareOutputs(flags, files...)
+	if err != nil {
+		return err
+	}
+	return c.run(reports, args)
+}
+
+// checkValues rejects invalid values of --follow, --list and --slowest.
+func (c *traceCommand) checkValues(flags *pflag.FlagSet) error {
+	isSlowestInRange := 1 <= c.slowest && c.slowest <= slowest.Max
+	switch {
+	case flags.Changed("follow") && c.follow == "":
+		return errors.New("--follow \"\": expected a value, such as 412, a message ID, such as n4/17, or a key")
+	case c.list < 0:
+		return fmt.Errorf("--list %d: expected 0 or more", c.list)
+	case flags.Changed("slowest") && !isSlowestInRange:
+		return fmt.Errorf("--slowest %d: expected a number of requests from 1 to %d", c.slowest, slowest.Max)
+	}
+	return nil
 }
 
 // parseSearch checks --grep and --level, and completes the filter.
@@ -103,7 +114,8 @@ func (c *traceCommand) parseSearch(flags *pflag.FlagSet) error {
 	for _, search := range []string{"grep", "level"} {
 		for _, mode := range []string{"slowest", "perfetto", "diff", "otlp", "html", "state", "sql", "db"} {
 			if flags.Changed(search) && flags.Changed(mode) {
-				return fmt.Errorf("--%s and --%s cannot be combined: --%[1]s selects only the lines of a listing, of --follow or of --tail", search, mode)
+				return fmt.Errorf("--%s and --%s cannot be combined: "+
+					"--%[1]s selects only the lines of a listing, of --follow or of --tail", search, mode)
 			}
 		}
 	}
@@ -116,9 +128,11 @@ func (c *traceCommand) parseSearch(flags *pflag.FlagSet) error {
 	}
 
 	var err error
-	if c.filter.Pattern, err = regexp.Compile(c.grep); err != nil {
+	c.filter.Pattern, err = regexp.Compile(c.grep)
+	if err != nil {
 		reason := strings.TrimPrefix(err.Error(), "error parsing regexp: ")
-		return fmt.Errorf(`--grep: %s: expected a regular expression in Go's syntax; to find a character such as ( or [, put \ before it`, reason)
+		return fmt.Errorf(`--grep: %s: expected a regular expression in Go's syntax; `+
+			`to find a character such as ( or [, put \ before it`, reason)
 	}
 	return nil
 }
@@ -132,56 +146,87 @@ func checkTraceModes(flags *pflag.FlagSet) error {
 			}
 		}
 	}
-	if flags.Changed("at") && !flags.Changed("state") {
-		return errors.New("--at needs --state with a node, as in --state n0 --at 4.2s")
+
+	if err := checkStateFlags(flags); err != nil {
+		return err
 	}
-	if flags.Changed("growth") && (!flags.Changed("state") || flags.Changed("at")) {
-		return errors.New("--growth needs --state and cannot be used with --at, because it covers the whole run; for example, use --state n1 --growth")
-	}
-	if nodes, at := flags.Lookup("state").Value.String(), flags.Lookup("at").Value.String(); strings.Contains(nodes, ",") &&
-		(flags.Changed("growth") || strings.ContainsAny(at, "/:")) {
-		return fmt.Errorf("--state %s: expected one node with --growth, or with a message ID in --at", nodes)
-	}
-	if flags.Changed("bin") && !flags.Changed("state") {
-		return errors.New("--bin needs --state: only --state runs the nodes' program")
-	}
-	if flags.Changed("state") && slices.ContainsFunc([]string{"node", "event", "type", "between"}, flags.Changed) {
-		return errors.New("--state already specifies the node, and accepts only the filters --at and --actor")
-	}
-	if flags.Changed("slowest") && (flags.Changed("actor") || flags.Changed("event")) {
+	filtersRecords := flags.Changed("actor") || flags.Changed("event")
+	if flags.Changed("slowest") && filtersRecords {
 		return errors.New("--slowest selects requests by --node, --type and --between, not by --actor or --event")
 	}
 	return nil
 }
 
+// checkStateFlags rejects the flags that need --state if it is missing, and those that it would ignore.
+func checkStateFlags(flags *pflag.FlagSet) error {
+	hasState := flags.Changed("state")
+	coversWholeRun := hasState && !flags.Changed("at")
+	nodes := flags.Lookup("state").Value.String()
+	isAtMessage := strings.ContainsAny(flags.Lookup("at").Value.String(), "/:")
+	needsOneNode := flags.Changed("growth") || isAtMessage
+
+	switch {
+	case flags.Changed("at") && !hasState:
+		return errors.New("--at needs --state with a node, as in --state n0 --at 4.2s")
+	case flags.Changed("growth") && !coversWholeRun:
+		return errors.New("--growth needs --state and cannot be used with --at, because it covers the whole run; " +
+			"for example, use --state n1 --growth")
+	case needsOneNode && strings.Contains(nodes, ","):
+		return fmt.Errorf("--state %s: expected one node with --growth, or with a message ID in --at", nodes)
+	case flags.Changed("bin") && !hasState:
+		return errors.New("--bin needs --state: only --state runs the nodes' program")
+	case hasState && slices.ContainsFunc([]string{"node", "event", "type", "between"}, flags.Changed):
+		return errors.New("--state already specifies the node, and accepts only the filters --at and --actor")
+	}
+	return nil
+}
+
 func (c *traceCommand) declare(flags *pflag.FlagSet) {
-	flags.StringVar(&c.filter.Actor, "actor", "", "show only actors whose path matches this pattern, such as gossip/link/*")
+	flags.StringVar(&c.filter.Actor, "actor", "",
+		"show only actors whose path matches this pattern, such as gossip/link/*")
 	flags.StringVar(&c.filter.Node, "node", "", "show only these nodes, such as n1,n2")
-	flags.StringVar(&c.filter.Event, "event", "", "show only these events or log messages, such as retry,drop; log selects all log lines")
-	flags.StringVar(&c.filter.Type, "type", "", "show only these types of message or state change, such as gossip,read, decision or fault")
-	flags.StringVar(&c.grep, "grep", "", "show only the messages and log lines that match this `regexp`; begin it with (?i) to ignore case")
-	flags.StringVar(&c.filter.Level, "level", "", "show only the log lines of this `level` and above: "+logline.LevelNames)
+	flags.StringVar(&c.filter.Event, "event", "",
+		"show only these events or log messages, such as retry,drop; log selects all log lines")
+	flags.StringVar(&c.filter.Type, "type", "",
+		"show only these types of message or state change, such as gossip,read, decision or fault")
+	flags.StringVar(&c.grep, "grep", "",
+		"show only the messages and log lines that match this `regexp`; begin it with (?i) to ignore case")
+	flags.StringVar(&c.filter.Level, "level", "",
+		"show only the log lines of this `level` and above: "+logline.LevelNames)
 	flags.StringVar(&c.between, "between", "", "show only this part of the run, such as 3.2s..4s")
+
 	flags.StringVar(&c.follow, "follow", "", "follow a value, a message ID or a key through the run")
-	flags.StringVar(&c.sql, "sql", "", "answer this `query` about the tables requests, messages, records, logs and faults")
+	flags.StringVar(&c.sql, "sql", "",
+		"answer this `query` about the tables requests, messages, records, logs and faults")
 	flags.StringVar(&c.db, "db", "", "write the tables of --sql to an SQLite database in this `file`")
 	flags.IntVar(&c.slowest, "slowest", 0, "break down the latency of the `n` slowest client requests")
-	flags.StringVar(&c.state, "state", "", "print the states of the actors of these `nodes`, such as n0,n1, by replaying or simulating the run")
-	flags.StringVar(&c.at, "at", "", "with --state: a time, such as 4.2s, or a message ID, to see what that message changed (default: the end of the run)")
-	flags.BoolVar(&c.growth, "growth", false, "with --state: show the size of each actor's state over the run, and the field that grows")
-	flags.StringVar(&c.bin, "bin", "", "with --state: replay with this `program`, or Go package, instead of the recorded one")
+
+	flags.StringVar(&c.state, "state", "",
+		"print the states of the actors of these `nodes`, such as n0,n1, by replaying or simulating the run")
+	flags.StringVar(&c.at, "at", "", "with --state: a time, such as 4.2s, or a message ID, "+
+		"to see what that message changed (default: the end of the run)")
+	flags.BoolVar(&c.growth, "growth", false,
+		"with --state: show the size of each actor's state over the run, and the field that grows")
+	flags.StringVar(&c.bin, "bin", "",
+		"with --state: replay with this `program`, or Go package, instead of the recorded one")
+
 	flags.BoolVar(&c.tail, "tail", false, "print records and log lines as the nodes write them, until the run ends")
 	flags.StringVar(&c.perfetto, "perfetto", "", "write a timeline of all actors to this `file`, for ui.perfetto.dev")
 	flags.BoolVar(&c.diff, "diff", false, "show how two runs differ")
 	flags.BoolVar(&c.json, "json", false, "print JSON")
-	flags.StringVar(&c.otlp, "otlp", "", "write OpenTelemetry spans to this file, or send them to a collector: http://localhost:4318")
-	flags.StringVar(&c.html, "html", "", "write charts of state and a space-time diagram to this HTML file; --between limits it to part of the run")
+	flags.StringVar(&c.otlp, "otlp", "",
+		"write OpenTelemetry spans to this file, or send them to a collector: http://localhost:4318")
+	flags.StringVar(&c.html, "html", "",
+		"write charts of state and a space-time diagram to this HTML file; --between limits it to part of the run")
 	flags.StringVar(&c.store, "store", stored.DefaultStore, "directory in which runs are stored")
-	flags.IntVar(&c.list, "list", linesShown, "the maximum number of lines to show, or 0 for no limit; unless it is given, --follow shows only 24")
+	flags.IntVar(&c.list, "list", linesShown,
+		"the maximum number of lines to show, or 0 for no limit; unless it is given, --follow shows only 24")
 }
 
+// linesShown is the default of --list.
 const linesShown = 200
 
+// run prints the output that the flags select for the runs or logs in args.
 func (c *traceCommand) run(to io.Writer, args []string) error {
 	if c.json && c.html == "" && c.otlp == "" && c.perfetto == "" {
 		to = jsontext.Visible(to)
@@ -189,6 +234,7 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	if err := c.parseBetween(); err != nil {
 		return err
 	}
+
 	shown := progress.New(false)
 	defer shown.Clear()
 	to = shown.Above(to)
@@ -196,25 +242,15 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		shown.Show("comparing " + strings.Join(args, " and "))
 		return c.runDiff(to, args)
 	}
+
 	args = rundir.Chosen(c.store, args)
 	if c.tail {
 		return c.runTail(to, args)
 	}
 	if c.state != "" {
-		if len(args) > 1 {
-			return errors.New("--state takes the directory of one run")
-		}
-		query := reproduce.Query{
-			Program: c.program,
-			Nodes:   c.state,
-			At:      c.at,
-			Actor:   c.filter.Actor,
-			Bin:     c.bin,
-			Growth:  c.growth,
-			JSON:    c.json,
-		}
-		return query.Print(to, args[0])
+		return c.runState(to, args)
 	}
+
 	shown.Show("reading " + strings.Join(args, ", "))
 	run, release, err := rundir.OpenTrace(c.program, c.html != "", args...)
 	if err != nil {
@@ -224,16 +260,43 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	if err := c.checkEvents(run); err != nil {
 		return err
 	}
+	return c.showRun(to, shown, run, args)
+}
+
+// runState implements --state.
+func (c *traceCommand) runState(to io.Writer, args []string) error {
+	if len(args) > 1 {
+		return errors.New("--state takes the directory of one run")
+	}
+
+	query := reproduce.Query{
+		Program: c.program,
+		Nodes:   c.state,
+		At:      c.at,
+		Actor:   c.filter.Actor,
+		Bin:     c.bin,
+		Growth:  c.growth,
+		JSON:    c.json,
+	}
+	return query.Print(to, args[0])
+}
+
+// showRun prints or writes the selected view of a run that was opened from args. The default is its summary.
+func (c *traceCommand) showRun(to io.Writer, shown *progress.Line, run *trace.Run, args []string) error {
 	warn := func() {
 		if warnings := storedrun.MissingFromTrace(run); len(warnings) > 0 {
 			shown.Clear()
 			command.Warn(warnings)
 		}
 	}
+
 	// The summary and --follow find the gaps in the logs while they read them, so they warn afterwards.
-	if c.sql+c.db+c.otlp+c.html+c.perfetto != "" || c.slowest > 0 || c.follow == "" && !c.filter.Any() {
+	isExport := c.sql+c.db+c.otlp+c.html+c.perfetto != ""
+	isListing := c.follow == "" && !c.filter.Any()
+	if isExport || c.slowest > 0 || isListing {
 		warn()
 	}
+
 	switch {
 	case c.sql != "" || c.db != "":
 		shown.Clear()
@@ -264,8 +327,10 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		}
 		return err
 	}
+
 	s, err := overview.Summarise(run)
-	if warn(); err != nil {
+	warn()
+	if err != nil {
 		return err
 	}
 	s.Error = ending.Brief(ending.Of(run.Dir).Error)
@@ -275,10 +340,13 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 // checkEvents rejects values of --event that are neither a kind of record nor the message of a log line in the run.
 func (c *traceCommand) checkEvents(run *trace.Run) error {
 	known := append(trace.Kinds(), "fault", timeline.Logged)
-	unknown := slices.DeleteFunc(strings.Split(c.filter.Event, ","), func(name string) bool { return slices.Contains(known, name) })
+	unknown := slices.DeleteFunc(strings.Split(c.filter.Event, ","), func(name string) bool {
+		return slices.Contains(known, name)
+	})
 	if c.filter.Event == "" || len(unknown) == 0 {
 		return nil
 	}
+
 	filter := trace.Filter{Event: c.filter.Event}
 	check := func(e *trace.Record) error {
 		if e.Level == "" {
@@ -288,12 +356,14 @@ func (c *traceCommand) checkEvents(run *trace.Run) error {
 			parts := strings.Split(e.Kind+","+jsontext.Unescape([]byte(e.Kind)), ",")
 			unknown = slices.DeleteFunc(unknown, func(name string) bool { return slices.Contains(parts, name) })
 		}
+
 		isName := len(e.Kind) <= suggestionBytesMax && e.Log.Kind != logline.Plain
 		if isName && len(known) < eventsSuggested && !slices.Contains(known, report.OneLine(e.Kind)) {
 			known = append(known, report.OneLine(e.Kind))
 		}
 		return nil
 	}
+
 	err := run.EachLogLine(check)
 	if err == nil && len(unknown) > 0 {
 		err = run.MergedWithAllLines(check) // This is slower, but includes the plain lines.
@@ -301,7 +371,8 @@ func (c *traceCommand) checkEvents(run *trace.Run) error {
 	if err != nil || len(unknown) == 0 {
 		return err
 	}
-	return fmt.Errorf("--event %s: unknown event, and no log line of the run has this message (levels below warn need -- --log-level)%s",
+	return fmt.Errorf("--event %s: unknown event, and no log line of the run has this message "+
+		"(levels below warn need -- --log-level)%s",
 		unknown[0], suggest.Among(unknown[0], known))
 }
 
@@ -316,30 +387,31 @@ func (c *traceCommand) parseBetween() error {
 	if c.between == "" {
 		return nil
 	}
+
 	from, until, found := strings.Cut(c.between, "..")
-	wrong := fmt.Errorf("--between %s: expected a start and an end time, such as 3.2s..4s", c.between)
-	if !found {
-		return wrong
+	c.filter.Between = true
+	var fromErr, untilErr error
+	c.filter.From, fromErr = parseTimeOr(from, 0)
+	c.filter.To, untilErr = parseTimeOr(until, 1<<63-1)
+	if !found || fromErr != nil || untilErr != nil {
+		return fmt.Errorf("--between %s: expected a start and an end time, such as 3.2s..4s", c.between)
 	}
-	c.filter.Between, c.filter.From, c.filter.To = true, 0, 1<<63-1
-	for _, end := range []struct {
-		text string
-		to   *time.Duration
-	}{{from, &c.filter.From}, {until, &c.filter.To}} {
-		if end.text == "" {
-			continue
-		}
-		var err error
-		if *end.to, err = command.ParseRunTime(end.text); err != nil {
-			return wrong
-		}
-	}
+
 	if c.filter.From > c.filter.To {
 		return fmt.Errorf("--between %s: the start is after the end", c.between)
 	}
 	return nil
 }
 
+// parseTimeOr parses a time of a run, or returns fallback if text is empty.
+func parseTimeOr(text string, fallback time.Duration) (time.Duration, error) {
+	if text == "" {
+		return fallback, nil
+	}
+	return command.ParseRunTime(text)
+}
+
+// runFilter lists the records and log lines that match the filter.
 func (c *traceCommand) runFilter(to io.Writer, run *trace.Run) error {
 	limit := c.list
 	if c.json {
@@ -348,7 +420,7 @@ func (c *traceCommand) runFilter(to io.Writer, run *trace.Run) error {
 	return timeline.List(to, run, c.filter, limit, c.json)
 }
 
-// skippedPlainLines returns a warning if plain lines may match a filter, for an output that has none.
+// skippedPlainLines returns a warning if lines of plain text match a filter. It is for outputs that omit such lines.
 func skippedPlainLines(run *trace.Run, f trace.Filter) []string {
 	if f.Type != "" || f.Actor != "" { // Most such lines have no type and no actor.
 		return nil
@@ -356,38 +428,52 @@ func skippedPlainLines(run *trace.Run, f trace.Filter) []string {
 
 	f.Between = false // It would leave out the lines without a time.
 	count := 0
-	_, _ = run.Visit(trace.Visitor{PlaceFrom: logline.Fatal, Line: func(e *trace.Record) error { // The listing reports a log that cannot be read.
-		if e.Log.Kind == logline.Plain && e.Log.IsListed() && f.Lets(e) && (f.Pattern == nil || f.Pattern.Match(e.Log.Text)) {
+	countPlain := func(e *trace.Record) error {
+		if e.Log.Kind != logline.Plain || !e.Log.IsListed() || !f.Lets(e) {
+			return nil
+		}
+		if f.Pattern == nil || f.Pattern.Match(e.Log.Text) {
 			count++
 		}
 		return nil
-	}})
+	}
+
+	// The error is ignored because the listing reports a log that cannot be read.
+	_, _ = run.Visit(trace.Visitor{PlaceFrom: logline.Fatal, Line: countPlain})
 	if count == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("Skipped %s of plain text. Use --event log without --json, or query the table logs with --sql.",
+	return []string{fmt.Sprintf("Skipped %s of plain text. "+
+		"Use --event log without --json, or query the table logs with --sql.",
 		report.Plural(count, "line", "lines"))}
 }
 
+// runFollow implements --follow. It calls warn when it has read the logs. The exit status is 1 if it finds nothing.
 func (c *traceCommand) runFollow(to io.Writer, run *trace.Run, warn func()) error {
 	story, err := timeline.Follow(run, c.follow)
-	if warn(); err != nil {
+	warn()
+	if err != nil {
 		return err
 	}
+
 	if !c.listGiven {
 		c.list = -1
 	}
 	story.Select(c.filter, c.list)
-	if err = command.Print(to, c.json, story); err == nil && story.Empty() {
+
+	err = command.Print(to, c.json, story)
+	if err == nil && story.Empty() {
 		return command.ExitStatus(1)
 	}
 	return err
 }
 
+// runDiff implements --diff. The exit status is 1 if the runs differ.
 func (c *traceCommand) runDiff(to io.Writer, args []string) error {
 	if len(args) != 2 {
 		return fmt.Errorf("--diff: expected the directories of two runs, found %d", len(args))
 	}
+
 	var runs [2]*trace.Run
 	for i, path := range args {
 		run, release, err := rundir.OpenTrace(c.program, false, path)
@@ -398,19 +484,25 @@ func (c *traceCommand) runDiff(to io.Writer, args []string) error {
 		command.Warn(storedrun.PrefixWarnings(run))
 		runs[i] = run
 	}
+
 	parting, err := timeline.Diff(runs[0], runs[1])
 	if err != nil {
 		return err
 	}
-	same, result := parting.Same, command.Result(parting)
-	if !same && !(runs[0].Virtual() && runs[1].Virtual()) {
+	same := parting.Same
+	var result command.Result = parting
+	bothSimulated := runs[0].Virtual() && runs[1].Virtual()
+	if !same && !bothSimulated {
 		comparison, err := overview.Compare(runs[0], runs[1])
 		if err != nil {
 			return err
 		}
-		same, result = comparison.Same, liveDifference{parting, comparison, comparison.Same}
+		same = comparison.Same
+		result = liveDifference{parting, comparison, comparison.Same}
 	}
-	if err = command.Print(to, c.json, result); err == nil && !same {
+
+	err = command.Print(to, c.json, result)
+	if err == nil && !same {
 		return command.ExitStatus(1)
 	}
 	return err
@@ -426,6 +518,7 @@ type liveDifference struct {
 
 func (d liveDifference) WriteText(w io.Writer) error { return d.Comparison.WriteText(w) }
 
+// writePerfetto writes a timeline of the run to the file of --perfetto.
 func (c *traceCommand) writePerfetto(to io.Writer, run *trace.Run) error {
 	count := 0
 	err := cmdline.WriteOutput(c.perfetto, func(w io.Writer) (err error) {
@@ -438,6 +531,7 @@ func (c *traceCommand) writePerfetto(to io.Writer, run *trace.Run) error {
 	return err
 }
 
+// writeOTLP sends the spans of the run to the collector that --otlp names, or writes them to its file.
 func (c *traceCommand) writeOTLP(to io.Writer, run *trace.Run) error {
 	if otlp.IsCollector(c.otlp) {
 		spans, err := otlp.Send(c.otlp, run, c.filter)
@@ -446,6 +540,7 @@ func (c *traceCommand) writeOTLP(to io.Writer, run *trace.Run) error {
 		}
 		return err
 	}
+
 	spans := 0
 	err := cmdline.WriteOutput(c.otlp, func(w io.Writer) (err error) {
 		buffered := bufio.NewWriter(w)
@@ -467,6 +562,7 @@ func (c *traceCommand) writeHTML(to io.Writer, run *trace.Run) error {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(pictureGCPercent)
 	}
+
 	var part drawing.Span
 	if c.filter.Between {
 		part = drawing.Span{From: c.filter.From, To: c.filter.To}

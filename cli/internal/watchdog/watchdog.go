@@ -38,46 +38,71 @@ func NoteBlocked(out *testbench.Outcome) (blocked bool) {
 	if out.Err != nil || out.Meta.Dir == "" {
 		return false
 	}
-	var problems []checker.Problem
-	var findings []string
-	for _, node := range out.Options.Nodes() {
-		stuck, recovered := readWatchdog(filepath.Join(out.Meta.Dir, stored.LogDir, node+".log"))
-		for _, line := range stuck {
-			where := line.State
-			if line.At != "" {
-				where += " at " + line.At
-			}
-			text := fmt.Sprintf("actor %s has not returned from its handler (%s).", line.Actor, where)
-			if line.State == "syscall" {
-				findings = append(findings, checker.BlockedHandler+" on "+node+": "+strings.TrimSuffix(text, "."))
-				continue
-			}
-			problems = append(problems, checker.Problem{Node: node, Kind: checker.BlockedHandler, Text: text, Stack: strings.Split(line.Stack, "\n")})
-		}
-		for _, line := range recovered {
-			if line.Event == actor.RecordBlocked {
-				line.Error = fmt.Sprintf("actor %s did not respond for several seconds (%s at %s)", line.Actor, line.State, cmp.Or(line.At, "an unknown line"))
-			}
-			if text := "blocking call: " + line.Error; !slices.Contains(findings, text) {
-				findings = append(findings, text)
-			}
-		}
-	}
+
+	problems, findings := collect(out.Meta.Dir, out.Options.Nodes())
 	if len(problems)+len(findings) == 0 {
 		return false
 	}
+
 	r := &out.Results
 	r.StrictFindings = append(r.StrictFindings, findings[:min(len(findings), blockedShownMax)]...)
 	if len(problems) > 0 {
-		r.Problems, r.Valid = append(problems[:min(len(problems), blockedShownMax)], r.Problems...), checker.Invalid
+		r.Problems = append(problems[:min(len(problems), blockedShownMax)], r.Problems...)
+		r.Valid = checker.Invalid
 	}
+
 	if err := report.WriteJSON(filepath.Join(out.Meta.Dir, stored.ResultsFile), *r); err != nil {
 		out.Meta.Warnings = append(out.Meta.Warnings, "The results could not be updated: "+err.Error()+".")
 	}
 	return len(problems) > 0
 }
 
+// blockedShownMax limits both the problems and the findings that are added to the results.
 const blockedShownMax = 5
+
+// collect reads the logs of the run in dir. It returns a problem for each handler that makes the run invalid, and a
+// finding for each other report.
+func collect(dir string, nodes []string) (problems []checker.Problem, findings []string) {
+	for _, node := range nodes {
+		stuck, recovered := readWatchdog(filepath.Join(dir, stored.LogDir, node+".log"))
+		for _, line := range stuck {
+			text := line.describeStuck()
+			if line.State == "syscall" {
+				findings = append(findings, checker.BlockedHandler+" on "+node+": "+strings.TrimSuffix(text, "."))
+				continue
+			}
+
+			stack := strings.Split(line.Stack, "\n")
+			problem := checker.Problem{Node: node, Kind: checker.BlockedHandler, Text: text, Stack: stack}
+			problems = append(problems, problem)
+		}
+
+		for _, line := range recovered {
+			if text := "blocking call: " + line.describeRecovered(); !slices.Contains(findings, text) {
+				findings = append(findings, text)
+			}
+		}
+	}
+	return problems, findings
+}
+
+// describeStuck describes a handler that has never returned.
+func (l watchdogLine) describeStuck() string {
+	where := l.State
+	if l.At != "" {
+		where += " at " + l.At
+	}
+	return fmt.Sprintf("actor %s has not returned from its handler (%s).", l.Actor, where)
+}
+
+// describeRecovered describes a handler that has blocked, but then returned.
+func (l watchdogLine) describeRecovered() string {
+	if l.Event != actor.RecordBlocked {
+		return l.Error
+	}
+	return fmt.Sprintf("actor %s did not respond for several seconds (%s at %s)",
+		l.Actor, l.State, cmp.Or(l.At, "an unknown line"))
+}
 
 // readWatchdog returns the actors that were still blocked at the end of a node's log, and the watchdog's other reports.
 func readWatchdog(path string) (stuck, recovered []watchdogLine) {
@@ -86,26 +111,43 @@ func readWatchdog(path string) (stuck, recovered []watchdogLine) {
 		return nil, nil
 	}
 	defer file.Close()
-	open := make(map[string]watchdogLine)
-	for lines := bufio.NewReaderSize(file, 1<<16); err == nil || err == bufio.ErrBufferFull; {
+
+	open := make(map[string]watchdogLine) // the actors that are blocked, by path
+	lines := bufio.NewReaderSize(file, 1<<16)
+	for err == nil || err == bufio.ErrBufferFull {
 		var text []byte
-		var line watchdogLine
-		if text, err = lines.ReadSlice('\n'); !bytes.HasPrefix(text, []byte(`{"level"`)) || !bytes.Contains(text, []byte("block")) ||
-			!logline.FromRuntime(text) || json.Unmarshal(text, &line) != nil {
+		text, err = lines.ReadSlice('\n')
+		line, ok := parseLine(text)
+		if !ok {
 			continue
 		}
-		switch before, was := open[line.Actor]; {
+
+		before, wasBlocked := open[line.Actor]
+		switch {
 		case line.Event == actor.RecordBlocked && line.State != "":
 			open[line.Actor] = line
-		case line.Event == actor.RecordUnblocked && was:
+		case line.Event == actor.RecordUnblocked && wasBlocked:
 			delete(open, line.Actor)
 			recovered = append(recovered, before)
 		case line.Event == actor.RecordBlockingCall:
 			recovered = append(recovered, line)
 		}
 	}
+
 	for _, path := range slices.Sorted(maps.Keys(open)) {
 		stuck = append(stuck, open[path])
 	}
 	return stuck, recovered
+}
+
+// parseLine decodes a line of a log, unless it cannot be a report of the watchdog.
+func parseLine(text []byte) (watchdogLine, bool) {
+	mayBeReport := bytes.HasPrefix(text, []byte(`{"level"`)) && bytes.Contains(text, []byte("block"))
+	if !mayBeReport || !logline.FromRuntime(text) {
+		return watchdogLine{}, false
+	}
+
+	var line watchdogLine
+	err := json.Unmarshal(text, &line)
+	return line, err == nil
 }
