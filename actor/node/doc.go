@@ -45,6 +45,19 @@
 // [Request.Deadline]; see also [Node.MayWait]. Otherwise it slows down its input. docs/decisions/admission.md has the
 // rules and their limits.
 //
+// # Lines of packages log and slog
+//
+// On every engine, a traced node stamps the lines of packages log and log/slog: each becomes a JSON line with its time
+// and node, and in a full trace with its actor and cause. A line that is a JSON object keeps its fields. The node writes
+// the line before the call returns, so an exit or a kill loses none. These lines stay as they are:
+//
+//   - those of an untraced process, and those before [Run];
+//   - those of a logger, an output or a slog handler that the program creates;
+//   - all lines of a process that runs several nodes, or whose node uses neither stdin nor stdout.
+//
+// If nodes share the simulator's process, the command says on stderr where their lines go as soon as a node logs one.
+// With --quiet, it does so only at the first error.
+//
 // # Exit
 //
 // When the input ends, the node handles and replies to everything that it has read before it exits. After

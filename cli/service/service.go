@@ -31,9 +31,15 @@ type Service struct {
 	// builds the service. It cannot restore any other variable, so a function that assigns one must do so for all
 	// arguments.
 	//
-	// Nor can it reset a flag that stores its value out of sight, as flag.Func does, unless the value belongs to one
-	// call of Flags. Eddy warns if runs give such a flag different values, or if only some of them set it. Its function
-	// gets the arguments again before each turn, so it must replace the previous value rather than append to it.
+	// Nor can it reset a flag.Func that assigns a package-level variable, so a run that omits such a flag gets the value
+	// of another run. The function gets the arguments again before each turn, so it must replace the previous value
+	// rather than append to it. For a list, use StringSlice or a flag.Value.
+	//
+	// Eddy cannot see what a flag.Func assigns. It suspects one that is declared only once, or that captures no local
+	// variable, and warns if runs differ in such a flag. If a flag.Value shows the value of another run and cannot be
+	// reset, the run fails with an error that names the flag. A value that leaks despite these checks makes the rows of a
+	// benchmark equal. Its headline therefore begins with "Caution" after that warning, and if rows with different flags
+	// send exactly the same messages with every seed. None of these limits applies to a program of --bin.
 	//
 	// A flag may have any name. It replaces a flag of that name which Eddy would add, such as --log-level.
 	Flags func(*pflag.FlagSet) Build
