@@ -45,13 +45,16 @@ const (
 
 // forge returns the extra votes that VoteTwice counts in addition to the vote m.
 func (b Bug) forge(m *pb.Message, voters []uint64) []*pb.Message {
-	if b != VoteTwice || len(voters) == 0 || m.GetReject() || m.GetType() != pb.MsgVoteResp && m.GetType() != pb.MsgPreVoteResp {
+	isVote := m.GetType() == pb.MsgVoteResp || m.GetType() == pb.MsgPreVoteResp
+	if b != VoteTwice || len(voters) == 0 || !isVote || m.GetReject() {
 		return nil
 	}
+
 	next := slices.Index(voters, m.GetFrom()) + 1
 	if voters[next%len(voters)] == m.GetTo() {
 		next++
 	}
+
 	forged := proto.CloneOf(m)
 	forged.From = proto.Uint64(voters[next%len(voters)])
 	return []*pb.Message{forged}
@@ -97,6 +100,7 @@ func (r *replica) commitByCounting() {
 	if r.config.Bug != OlderTermByCounting || r.leader == nil {
 		return
 	}
+
 	var matches []uint64
 	r.raft.WithProgress(func(_ uint64, _ raft.ProgressType, p tracker.Progress) { matches = append(matches, p.Match) })
 	slices.Sort(matches)
@@ -105,6 +109,7 @@ func (r *replica) commitByCounting() {
 	if err != nil || min(held, last) <= r.state.applied {
 		return
 	}
+
 	entries, err := r.storage.Log.Entries(r.state.applied+1, min(held, last)+1, ^uint64(0))
 	for i := 0; err == nil && i < len(entries) && entries[i].GetTerm() < r.term; i++ {
 		r.apply(entries[i])

@@ -36,7 +36,11 @@ const (
 )
 
 // restart records a snapshot of the given size that covers all applied entries.
-func (s *compaction) restart(index uint64, bytes int) { s.at, s.bytes, s.since = index, bytes, 0 }
+func (s *compaction) restart(index uint64, bytes int) {
+	s.at = index
+	s.bytes = bytes
+	s.since = 0
+}
 
 func (s *compaction) isDue(applied uint64) bool {
 	entries := applied - s.at
@@ -50,7 +54,8 @@ func (s *compaction) isDue(applied uint64) bool {
 	case s.config.SnapshotEvery > 0:
 		return entries >= uint64(s.config.SnapshotEvery)
 	case s.config.statefulMachine() != nil:
-		return (entries >= uint64(limits.RaftSnapshotEntries.Get()) || s.since > limits.RaftLargeBytes.Get()) && s.since >= s.bytes/blocksFraction
+		isLong := entries >= uint64(limits.RaftSnapshotEntries.Get()) || s.since > limits.RaftLargeBytes.Get()
+		return isLong && s.since >= s.bytes/blocksFraction
 	}
 	return entries >= uint64(limits.RaftSnapshotEntries.Get()) && s.since >= s.bytes
 }
@@ -65,11 +70,13 @@ func (s *state) compact(log raftlog.Log) {
 	if !s.compaction.isDue(s.applied) || s.compaction.isLarge() {
 		return
 	}
+
 	s.compaction.due = false
 	if m := s.config.statefulMachine(); m != nil {
 		s.compactBlocks(m, log)
 		return
 	}
+
 	data := s.store.Snapshot()
 	switch s.config.Bug {
 	case SnapshotWithoutLast:
@@ -84,17 +91,22 @@ func (s *state) compact(log raftlog.Log) {
 // the size of the entries that this snapshot covers and the previous one did not.
 func (s *state) replaceLog(log raftlog.Log, index uint64, conf *pb.ConfState, data []byte, bytes int) {
 	must("make a snapshot", log.CreateSnapshot(index, conf, data))
-	s.compaction.at, s.compaction.bytes = index, len(data)
+	s.compaction.at = index
+	s.compaction.bytes = len(data)
 	s.compaction.since -= bytes
 	s.discardLog(log, index)
 }
 
 // discardLog discards the entries up to index, except for the last Config.SnapshotBehind of them.
 func (s *state) discardLog(log raftlog.Log, index uint64) {
-	if behind := uint64(s.config.SnapshotBehind); index > behind {
-		if err := log.Compact(index - behind); !errors.Is(err, raft.ErrCompacted) {
-			must("compact the log", err)
-		}
+	behind := uint64(s.config.SnapshotBehind)
+	if index <= behind {
+		return
+	}
+
+	err := log.Compact(index - behind)
+	if !errors.Is(err, raft.ErrCompacted) {
+		must("compact the log", err)
 	}
 }
 
@@ -119,6 +131,7 @@ func (s snapshotter) snapshot(last []byte, entries []*pb.Entry) []byte {
 	if s.config.stateMachine == nil {
 		return kvstore.MergeSnapshot(last, kvstore.CommandsOf(entries), kvstore.Bug(s.config.Bug))
 	}
+
 	store, err := kvstore.Restore(last)
 	must("restore the last snapshot", err)
 	store.StateMachine = s.config.stateMachine
@@ -147,13 +160,17 @@ func (r *replica) compactBeside(c *actor.Context[message]) {
 	if !s.compaction.isDue(s.applied) || !s.compaction.isLarge() {
 		return
 	}
+
 	if !r.hasSnapshotter {
 		r.hasSnapshotter = true
 		r.snapshotter = actor.Spawn(c, "snapshotter", func(*actor.Context[snapshotOrder]) actor.Actor[snapshotOrder] {
 			return snapshotter{r.config}
 		}, actor.Restarts(0, 0))
 	}
-	s.compaction.due, s.compaction.underWay = false, true
+
+	s.compaction.due = false
+	s.compaction.underWay = true
+
 	last, err := r.storage.Log.Snapshot()
 	must("read the in-memory log", err)
 	entries := raftlog.EntriesBetween(r.storage.Log, s.compaction.at, s.applied)
@@ -178,10 +195,12 @@ func (m snapshotMade) handle(r *replica, _ *actor.Context[message]) {
 // compactBlocks takes a snapshot of m. The entries since the previous snapshot stay in the log, so that a follower has
 // to download the whole state only if it has missed a fixed fraction of it.
 func (s *state) compactBlocks(m stateful.Machine, log raftlog.Log) {
-	blocks, previous := m.Snapshot(), s.compaction.at
+	blocks := m.Snapshot()
+	previous := s.compaction.at
 	head := s.store.AppendProposers(varint.Append([]byte{stateful.Mark}, uint64(len(blocks))))
 	must("make a snapshot", log.CreateSnapshot(s.applied, s.members.Conf, head))
 	log.Blocks().Current = blocks
+
 	s.compaction.restart(s.applied, len(head)+sizeOf(blocks))
 	s.discardLog(log, previous)
 }

@@ -64,22 +64,72 @@ type Config struct {
 // Settings describes the fields of c as settings, from which flags are derived. A setting whose default depends on
 // other settings is listed after them.
 func (c *Config) Settings() setting.List {
-	return append(setting.List{
+	defaultSilence := func() int { return max(c.Election*3/2, c.Heartbeat) }
+
+	list := setting.List{
 		{Name: "read", Field: &c.Read, Default: ReadIndex, Choices: setting.Names(ReadIndex, ReadLease, ReadLog)},
 		{Name: "latency", Field: &c.Latency, Default: 10 * time.Millisecond, Help: "typical latency between nodes"},
-		{Name: "heartbeat", Field: &c.Heartbeat, Default: 5, Help: "interval between the leader's heartbeats, as a multiple of {latency}"},
-		{Name: "election", Field: &c.Election, Default: 20, Max: electionMax, Help: "election timeout of the first node, as a multiple of {latency}; the last node waits twice as long"},
-		{Name: "silence", Field: &c.Silence, Max: electionMax, Help: "maximum interval between heartbeats in an idle cluster, as a multiple of {latency}", Default: setting.Rule("1.5 times {election}", func() int {
-			return max(c.Election*3/2, c.Heartbeat)
-		})},
-		{Name: "batch", Field: &c.Batch, Default: 10 * time.Millisecond, Help: "minimum time between messages to the same node"},
+		{
+			Name:    "heartbeat",
+			Field:   &c.Heartbeat,
+			Default: 5,
+			Help:    "interval between the leader's heartbeats, as a multiple of {latency}",
+		},
+		{
+			Name:    "election",
+			Field:   &c.Election,
+			Default: 20,
+			Max:     electionMax,
+			Help: "election timeout of the first node, as a multiple of {latency}; " +
+				"the last node waits twice as long",
+		},
+		{
+			Name:    "silence",
+			Field:   &c.Silence,
+			Default: setting.Rule("1.5 times {election}", defaultSilence),
+			Max:     electionMax,
+			Help:    "maximum interval between heartbeats in an idle cluster, as a multiple of {latency}",
+		},
+		{
+			Name:    "batch",
+			Field:   &c.Batch,
+			Default: 10 * time.Millisecond,
+			Help:    "minimum time between messages to the same node",
+		},
 		{Name: "batch-bytes", Field: &c.BatchBytes, Default: 1 << 20, Help: "maximum size of a message between nodes"},
-		{Name: "client-timeout", Field: &c.ClientTimeout, Default: time.Second, Min: deadline.MinMargin + time.Millisecond, Help: "how long clients wait for a reply"},
-		{Name: "snapshot-every", Field: &c.SnapshotEvery, Default: setting.Words("when the log is as large as the last snapshot"), Help: "number of applied entries between snapshots"},
-		{Name: "snapshot-behind", Field: &c.SnapshotBehind, Default: 100, Help: "number of entries to keep from before a snapshot, for slow followers"},
-		{Name: "members", Field: &c.Members, Default: setting.Words("all"), Help: "comma-separated `nodes` that are the cluster's initial members"},
-		{Name: "recover", Field: &c.Recover, Help: "wait for all members, then continue with the most recent log, even if a majority has lost data"},
-	}, journal.Settings(&c.Data, &c.DiskLatency, "the log and snapshots")...)
+		{
+			Name:    "client-timeout",
+			Field:   &c.ClientTimeout,
+			Default: time.Second,
+			Min:     deadline.MinMargin + time.Millisecond,
+			Help:    "how long clients wait for a reply",
+		},
+		{
+			Name:    "snapshot-every",
+			Field:   &c.SnapshotEvery,
+			Default: setting.Words("when the log is as large as the last snapshot"),
+			Help:    "number of applied entries between snapshots",
+		},
+		{
+			Name:    "snapshot-behind",
+			Field:   &c.SnapshotBehind,
+			Default: 100,
+			Help:    "number of entries to keep from before a snapshot, for slow followers",
+		},
+		{
+			Name:    "members",
+			Field:   &c.Members,
+			Default: setting.Words("all"),
+			Help:    "comma-separated `nodes` that are the cluster's initial members",
+		},
+		{
+			Name:  "recover",
+			Field: &c.Recover,
+			Help:  "wait for all members, then continue with the most recent log, even if a majority has lost data",
+		},
+	}
+
+	return append(list, journal.Settings(&c.Data, &c.DiskLatency, "the log and snapshots")...)
 }
 
 func (c Config) filled() Config {
@@ -93,6 +143,7 @@ func (c Config) Check() error {
 	wrong := c.Settings().Check()
 	electionGiven := c.Election != 0
 	c = c.filled()
+
 	switch {
 	case wrong != nil:
 		return wrong

@@ -19,7 +19,8 @@ const initDelayMax = 3 * time.Second
 
 // limitInitDelay must be called when the replica starts.
 func (r *replica) limitInitDelay(c *actor.Context[message]) {
-	reply, timer := r.replyToInit, c.After(initDelayMax, message(timerInit{}))
+	reply := r.replyToInit
+	timer := c.After(initDelayMax, message(timerInit{}))
 	r.replyToInit = func() {
 		timer.Cancel()
 		reply()

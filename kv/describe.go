@@ -30,7 +30,8 @@ func (m snapshotMade) Describe(d *describe.Description) {
 }
 
 func (r *chunkRange) Describe(d *describe.Description) {
-	d.Add("requests a [chunk] of the snapshot at index {index}, from byte {byte} of block {block}", r.Index, r.Byte, r.Block)
+	d.Add("requests a [chunk] of the snapshot at index {index}, from byte {byte} of block {block}",
+		r.Index, r.Byte, r.Block)
 }
 
 func (c *chunk) Describe(d *describe.Description) {
@@ -64,19 +65,23 @@ func (r *replica) logDecisions() {
 	for _, id := range r.members.Conf.GetVoters() {
 		voters = append(voters, raftid.Place(id))
 	}
-	if slices.Sort(voters); len(voters) > 0 {
+	slices.Sort(voters)
+	if len(voters) > 0 {
 		d.Track("voters", "", "none", raftid.Names(d.Nodes, voters...))
 	}
+
+	isLearner := r.members.IsMember(r.id) && !r.members.IsVoter(r.id)
 	switch {
 	case r.members.Excluded || r.joiner.hasWithdrawn():
 		d.Abandon("")
-	case r.download != nil || r.members.IsMember(r.id) && !r.members.IsVoter(r.id):
+	case r.download != nil || isLearner:
 		d.CatchUp("", "receiving")
 	case !r.joiner.isSettled() || !r.members.IsVoter(r.id):
 		d.CatchUp("", "joining")
 	default:
 		d.CatchUp("", describe.Idle)
 	}
+
 	r.logFollowers()
 }
 
@@ -91,19 +96,24 @@ func (r *replica) logFollowers() {
 			}
 		})
 	}
+
 	for place, peer := range d.Nodes {
 		if phases[place] == "" {
 			d.Abandon(peer)
 			d.Unwatch(peer)
 			continue
 		}
+
 		d.CatchUp(peer, phases[place])
-		if f := &r.leader.followers[place]; f.owesReply && r.ticks-f.owedSince >= r.config.Election {
+		f := &r.leader.followers[place]
+		if f.owesReply && r.ticks-f.owedSince >= r.config.Election {
 			d.Suspect(peer, true)
 		}
 	}
 }
 
 var progressPhases = map[tracker.StateType]string{
-	tracker.StateProbe: "comparing", tracker.StateReplicate: describe.Idle, tracker.StateSnapshot: "sending",
+	tracker.StateProbe:     "comparing",
+	tracker.StateReplicate: describe.Idle,
+	tracker.StateSnapshot:  "sending",
 }

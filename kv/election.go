@@ -48,6 +48,7 @@ func (r *replica) noteLateVote(m *pb.Message, status raft.BasicStatus) {
 	if status.Lead != raft.None {
 		late.campaigns = 0
 	}
+
 	if m.GetType() != pb.MsgVoteResp || m.GetTerm() <= late.term || m.GetTerm() > status.GetTerm() {
 		return
 	}
@@ -55,12 +56,14 @@ func (r *replica) noteLateVote(m *pb.Message, status raft.BasicStatus) {
 	if status.RaftState != raft.StatePreCandidate && !inLaterTerm {
 		return
 	}
+
 	late.term = m.GetTerm()
 	late.campaigns++
 	if late.campaigns == lateCampaignsMax && !late.warned {
 		late.warned = true
-		nodestate.Of(r.node).Log.Warn(fmt.Sprintf("elections keep failing because the votes arrive too late: raise the node's own "+
-			"--latency from %v to the network's latency; in a test, that flag follows --", r.config.Latency))
+		nodestate.Of(r.node).Log.Warn(fmt.Sprintf("elections keep failing because the votes arrive too late: "+
+			"raise the node's own --latency from %v to the network's latency; in a test, that flag follows --",
+			r.config.Latency))
 	}
 }
 
@@ -68,7 +71,9 @@ func (r *replica) noteLateVote(m *pb.Message, status raft.BasicStatus) {
 // and when a term starts. The timeout begins only after the idle period that the leader announced, which is silence
 // ticks long.
 func (e *election) reset(silence int) {
-	e.silence, e.elapsed, e.attempts = silence, 0, 0
+	e.silence = silence
+	e.elapsed = 0
+	e.attempts = 0
 	e.campaignAt = silence + e.timeout + e.rng.IntN(e.timeout)
 }
 
@@ -91,12 +96,16 @@ func (e *election) tick() (campaign bool) {
 	if e.elapsed < e.campaignAt {
 		return false
 	}
+
 	attempts := e.attempts + 1
 	e.reset(0)
-	if e.attempts = attempts; attempts > 2 {
+	e.attempts = attempts
+	if attempts > 2 {
 		e.campaignAt *= 2
 	}
-	e.yields, e.invited = false, false
+
+	e.yields = false
+	e.invited = false
 	return true
 }
 
@@ -117,6 +126,7 @@ func (r *replica) drawTerm(random *rand.Rand) {
 	if status.RaftState != raft.StateCandidate || status.GetTerm() == r.election.drawnTerm {
 		return
 	}
+
 	r.election.drawnTerm = status.GetTerm() + 2 + random.Uint64N(termsDrawn)
 	r.raiseTerm(r.election.drawnTerm - 1)
 	_ = r.raft.Step(&pb.Message{Type: pb.MsgTimeoutNow.Enum()}) // campaigns in the next term, without another pre-vote
@@ -129,6 +139,7 @@ func (r *replica) raiseTerm(term uint64) {
 	if term <= status.GetTerm() {
 		return
 	}
+
 	if r.config.Read == ReadLease && status.Lead != raft.None {
 		r.election.noVotes = r.config.Election // the library forgets the leader, which may still hold a lease
 	}

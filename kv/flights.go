@@ -7,8 +7,8 @@ import (
 	"eddy/internal/limits"
 )
 
-// flights lists a replica's proposals to the current leader since the last one that was applied, oldest first. A proposal
-// stays in the list after its requests have expired, because it still occupies the links and the leader.
+// flights lists a replica's proposals to the current leader since the last one that was applied, oldest first. A
+// proposal stays in the list after its requests have expired, because it still occupies the links and the leader.
 type flights []flight
 
 type flight struct {
@@ -26,7 +26,8 @@ func (f *flights) add(serial uint64, now time.Duration) {
 
 // applied removes the first proposal that ends with the given request, and the proposals that it has overtaken.
 func (f *flights) applied(serial uint64) {
-	*f = (*f)[1+slices.IndexFunc(*f, func(p flight) bool { return p.serial == serial }):]
+	i := slices.IndexFunc(*f, func(p flight) bool { return p.serial == serial })
+	*f = (*f)[i+1:] // removes nothing if there is no such proposal
 }
 
 // lag returns how long the oldest proposal has been in flight.

@@ -40,25 +40,39 @@ type departure struct {
 func (m handOver) handle(r *replica, c *actor.Context[message]) {
 	if r.departure == nil {
 		r.departure = &departure{since: r.ticks, willing: map[uint64]bool{}}
-		r.departure.copies = copies{call: r.newRollCall(c.Rand()), last: raftlog.LastPosition(r.storage.Log).Index, shown: map[uint64]uint64{}}
+		r.departure.copies = copies{
+			call:  r.newRollCall(c.Rand()),
+			last:  raftlog.LastPosition(r.storage.Log).Index,
+			shown: map[uint64]uint64{},
+		}
 	}
-	status := handover.Status{
-		Busy: len(r.requests.bySerial)+len(r.additions) > 0 || r.reads.isWaiting() || r.lingers() || r.isPassingOn(),
-	}
+
+	hasRequests := len(r.requests.bySerial)+len(r.additions) > 0 || r.reads.isWaiting()
+	status := handover.Status{Busy: hasRequests || r.lingers() || r.isPassingOn()}
 	if r.storage.HasDisk() {
 		r.storage.SaveCommit(c)
 	}
 	r.callRoll(r.departure.copies.call)
+
+	status.Remains, status.Futile = r.uncopiedData()
+	m.Reply(status)
+}
+
+// uncopiedData describes the data of this stopping replica that no peer is known to have, or returns "" if there is
+// none. It also reports whether waiting for a peer to confirm a copy is futile.
+func (r *replica) uncopiedData() (remains string, futile bool) {
+	d := r.departure
 	switch {
 	case r.joiner.hasOtherHistory(r):
-		status.Remains, status.Futile = "the log entries of another history", true
+		return "the log entries of another history", true
 	case r.state.store.IsEmpty() && !raftlog.HasCommands(r.storage.Log):
+		// There is nothing to copy.
 	case r.members.IsVoter(r.id) && len(r.members.Peers(r.id)) == 0:
-		status.Remains, status.Futile = "the whole store", true
-	case !r.departure.copies.isCopied(r.storage.Log, r.raft.BasicStatus().GetCommit()):
-		status.Remains, status.Futile = "the latest log entries", !r.departure.expectsCopy(r.ticks, r.config.Election, r.lead != raft.None)
+		return "the whole store", true
+	case !d.copies.isCopied(r.storage.Log, r.raft.BasicStatus().GetCommit()):
+		return "the latest log entries", !d.expectsCopy(r.ticks, r.config.Election, r.lead != raft.None)
 	}
-	m.Reply(status)
+	return "", false
 }
 
 // lingerHeartbeats is the number of heartbeat intervals for which a stopping member keeps taking part in the cluster.
@@ -79,18 +93,24 @@ func (r *replica) isPassingOn() bool {
 	if d.hopeless {
 		return false
 	}
+
 	for _, id := range r.members.Conf.GetVoters() {
-		if willing, replied := d.willing[id]; id != r.id && (willing || !replied) {
+		willing, replied := d.willing[id]
+		maySucceed := willing || !replied
+		if id != r.id && maySucceed {
 			return true
 		}
 	}
+
 	// All members are stopping, but their last requests still need a leader.
-	return r.storage.IsBusy() || r.state.applied < raftlog.LastPosition(r.storage.Log).Index || r.readIndex.waits(r.term)
+	hasUnapplied := r.storage.IsBusy() || r.state.applied < raftlog.LastPosition(r.storage.Log).Index
+	return hasUnapplied || r.readIndex.waits(r.term)
 }
 
 // noteReply records a follower's reply. It does nothing if d is nil.
 func (d *departure) noteReply(m *pb.Message, in exchange.Body) {
-	if d != nil && (m.GetType() == pb.MsgHeartbeatResp || m.GetType() == pb.MsgAppResp) {
+	isReply := m.GetType() == pb.MsgHeartbeatResp || m.GetType() == pb.MsgAppResp
+	if d != nil && isReply {
 		d.willing[m.GetFrom()] = !in.Stopping
 	}
 }
@@ -98,20 +118,26 @@ func (d *departure) noteReply(m *pb.Message, in exchange.Body) {
 // passOnLeadership advances the transfer of the leadership, if this replica is a stopping leader.
 func (r *replica) passOnLeadership() {
 	d := r.departure
-	if d == nil || r.leader == nil || r.raft.BasicStatus().RaftState != raft.StateLeader {
+	if d == nil || r.leader == nil || !r.raftLeads() {
 		return
 	}
-	if r.ticks >= d.until || d.successor != raft.None && !d.willing[d.successor] {
+
+	successorStops := d.successor != raft.None && !d.willing[d.successor]
+	if r.ticks >= d.until || successorStops {
 		r.startAttempt()
 	}
 	if d.successor != raft.None {
 		return
 	}
+
 	for _, id := range r.members.Conf.GetVoters() {
 		p := r.progressOf(id)
 		yields := id == d.failed && r.ticks < d.until-r.config.Election/2
-		if d.willing[id] && !yields && p.State == tracker.StateReplicate && p.Match >= d.commit {
-			d.successor, d.until, d.hopeless = id, r.ticks+r.config.Election, false
+		upToDate := p.State == tracker.StateReplicate && p.Match >= d.commit
+		if d.willing[id] && !yields && upToDate {
+			d.successor = id
+			d.until = r.ticks + r.config.Election
+			d.hopeless = false
 			r.leader.lease.resign() // the successor's voters will not wait for it to expire
 			r.raft.TransferLeader(id)
 			return
@@ -126,9 +152,13 @@ func (r *replica) startAttempt() {
 	for _, id := range r.members.Conf.GetVoters() {
 		d.hopeless = d.hopeless && !d.willing[id]
 	}
-	d.until, d.commit = r.ticks+r.config.Election, r.raft.BasicStatus().GetCommit()
-	d.failed, d.successor = d.successor, raft.None
+
+	d.until = r.ticks + r.config.Election
+	d.commit = r.raft.BasicStatus().GetCommit()
+	d.failed = d.successor
+	d.successor = raft.None
 	clear(d.willing)
+
 	r.raft.TransferLeader(r.id)
 	r.requestReadIndex(r.reads.nextContext())
 }
@@ -182,12 +212,18 @@ func (k *copies) isCopied(log raftlog.Log, commit uint64) bool {
 	last := raftlog.LastPosition(log).Index
 	needed := max(commit, min(k.last, last))
 	return slices.ContainsFunc(k.call.reports, func(p *exchange.Report) bool {
-		if p == nil || p.Transient || !p.Legacy && len(p.MembersAt(raftid.Place(p.ID))) == 0 {
+		if p == nil || p.Transient {
 			return false
 		}
+		isMember := p.Legacy || len(p.MembersAt(raftid.Place(p.ID))) > 0
+		if !isMember {
+			return false
+		}
+
 		// Two logs that have entries of the same term are equal up to the earlier of those entries.
 		shared := raftlog.PositionAt(log, min(p.Last.Index, last))
-		return max(p.Commit.Index, k.shown[p.ID]) >= needed || shared.Term == p.Last.Term && shared.Index >= needed
+		logsMatch := shared.Term == p.Last.Term && shared.Index >= needed
+		return max(p.Commit.Index, k.shown[p.ID]) >= needed || logsMatch
 	})
 }
 
@@ -202,6 +238,7 @@ func (d *departure) expectsCopy(tick, election int, hasLeader bool) bool {
 	if transient == len(d.copies.call.reports)-1 {
 		return false
 	}
+
 	since := d.since
 	if hasLeader {
 		since = max(since, d.copies.call.heardAt)

@@ -61,10 +61,17 @@ func (m bootstrapRequest) handle(r *replica, _ *actor.Context[message]) {
 
 func (r *replica) facts() recovery.Facts {
 	return recovery.Facts{
-		Ticks: r.ticks, ID: r.id, Term: r.term, Lead: r.lead, Leads: r.leader != nil,
+		Ticks:       r.ticks,
+		ID:          r.id,
+		Term:        r.term,
+		Lead:        r.lead,
+		Leads:       r.leader != nil,
 		Unavailable: r.departure != nil || r.storage.IsRefused(),
-		Log:         r.storage.Log, History: r.storage.History, Applied: r.state.applied, Members: r.members,
-		Unchecked: r.config.Bug == NoTruncation,
+		Log:         r.storage.Log,
+		History:     r.storage.History,
+		Applied:     r.state.applied,
+		Members:     r.members,
+		Unchecked:   r.config.Bug == NoTruncation,
 	}
 }
 
@@ -102,6 +109,7 @@ func (j *memoryJoiner) start(r *replica, _ *actor.Context[message], incarnation 
 func (j *memoryJoiner) tick(r *replica, _ *actor.Context[message]) {
 	j.machine.Tick(r.ticks, r.config.Election, r.config.Heartbeat, r.members.IsVoter(r.id))
 	j.flush(r)
+
 	if j.begun || j.trouble != "" || r.ticks%(bootstrapElections*r.config.Election) != 0 {
 		return
 	}
@@ -123,14 +131,20 @@ func (j *memoryJoiner) flush(r *replica) {
 		r.node.Send(r.node.IDs()[m.To], bootstrap.Type, m.Body)
 	}
 	j.machine.Out = nil
+
 	members := j.machine.Decided
 	if members == nil || j.begun {
 		return
 	}
-	j.begun, j.trouble = true, ""
-	if !slices.Contains(members, r.id) && len(raftid.At(members, raftid.Place(r.id))) > 0 {
-		r.node.Log().Warn(fmt.Sprintf("%s was killed and has no disk, so its votes, its log and its store are gone. It will rejoin the cluster as a learner and become a voter once it has caught up", r.node.ID()))
+
+	j.begun = true
+	j.trouble = ""
+	wasReplaced := !slices.Contains(members, r.id) && len(raftid.At(members, raftid.Place(r.id))) > 0
+	if wasReplaced {
+		r.node.Log().Warn(fmt.Sprintf("%s was killed and has no disk, so its votes, its log and its store are gone. "+
+			"It will rejoin the cluster as a learner and become a voter once it has caught up", r.node.ID()))
 	}
+
 	r.replyToInit()
 	must("initialize the log", r.begin(members))
 	must("start Raft", r.startRaft())
@@ -138,13 +152,20 @@ func (j *memoryJoiner) flush(r *replica) {
 }
 
 func (j *memoryJoiner) screen(r *replica, _ *actor.Context[message], place int, m exchange.Body) bool {
-	if !j.begun && j.trouble == "" && m.Report != nil && m.Report.Starts > 0 { // only a journal counts starts
-		j.trouble = fmt.Sprintf("%s runs without --data, so it cannot join through %s, which has a journal: restart %[1]s with --data", r.node.ID(), r.node.IDs()[place])
+	peerHasJournal := m.Report != nil && m.Report.Starts > 0 // only a journal counts starts
+	if !j.begun && j.trouble == "" && peerHasJournal {
+		j.trouble = fmt.Sprintf("%s runs without --data, so it cannot join through %s, which has a journal: "+
+			"restart %[1]s with --data", r.node.ID(), r.node.IDs()[place])
 		r.node.Log().Error(j.trouble)
 	}
-	if !j.begun || m.Report != nil && r.notePresence(place, m.Report) {
+
+	if !j.begun {
 		return false
 	}
+	if m.Report != nil && r.notePresence(place, m.Report) {
+		return false
+	}
+
 	if m.Query != nil {
 		p := r.facts().Report(m.Query)
 		p.Transient = r.departure != nil
@@ -196,11 +217,13 @@ func (j *diskJoiner) advance(r *replica, c *actor.Context[message]) {
 	if r.storage.IsBusy() { // the RawNode must not be replaced while it waits for the disk
 		return
 	}
+
 	j.perform(r, c, j.machine.ConcludeSurvey(r.facts()))
 	if !j.machine.IsSurveying() && !r.storage.IsBusy() {
 		r.replyToInit()
 	}
 	j.perform(r, c, j.machine.AdvanceJoining(r.facts()))
+
 	for place := range j.config.Nodes {
 		if m := j.machine.Release(place); m != nil {
 			r.receive(c, place, *m)
@@ -219,7 +242,9 @@ func (j *diskJoiner) screen(r *replica, c *actor.Context[message], place int, m 
 	return proceed
 }
 
-func (j *diskJoiner) verify(r *replica, c *actor.Context[message], m *pb.Message, in exchange.Body, status raft.BasicStatus) bool {
+func (j *diskJoiner) verify(
+	r *replica, c *actor.Context[message], m *pb.Message, in exchange.Body, status raft.BasicStatus,
+) bool {
 	valid, actions := j.machine.Verify(r.facts(), m, in, status)
 	j.perform(r, c, actions)
 	return valid
@@ -242,6 +267,7 @@ func (j *diskJoiner) hasWithdrawn() bool              { return j.machine.HasWith
 func (j *diskJoiner) hasOtherHistory(r *replica) bool { return j.machine.HasOtherHistory(r.facts()) }
 func (j *diskJoiner) status(r *replica) string        { return j.machine.Status(r.facts()) }
 
+// perform carries out the recovery's actions in order.
 func (j *diskJoiner) perform(r *replica, c *actor.Context[message], actions []recovery.Action) {
 	for _, a := range actions {
 		switch a := a.(type) {
@@ -258,10 +284,7 @@ func (j *diskJoiner) perform(r *replica, c *actor.Context[message], actions []re
 			must("initialize the log", r.begin(a.Members))
 			must("start Raft", r.startRaft())
 		case recovery.Assume:
-			r.id, r.storage.ID = a.ID, a.ID
-			r.role, r.lead, r.leader = raft.StateFollower, raft.None, nil
-			r.outbox.clear()
-			must("restart Raft", r.newRawNode())
+			r.assume(a.ID)
 		case recovery.RaiseTerm:
 			r.raiseTerm(a.Term)
 		case recovery.SetExcluded:
@@ -277,13 +300,31 @@ func (j *diskJoiner) perform(r *replica, c *actor.Context[message], actions []re
 		case recovery.SaveCommit:
 			r.storage.SaveCommit(c)
 		case recovery.SaveStarts:
-			r.storage.Writer.Background(c, raftlog.Record{Starts: a.Counts}.Encode(), func(_ journal.Position, err error) {
-				if err == nil {
-					j.perform(r, c, j.machine.StartsSaved(r.facts(), a.Counts))
-				}
-			})
+			j.saveStarts(r, c, a)
 		default:
 			panic(fmt.Sprintf("kv: unknown action %T", a))
 		}
 	}
+}
+
+// saveStarts writes the start counts to the journal, and notifies the recovery when they are durable.
+func (j *diskJoiner) saveStarts(r *replica, c *actor.Context[message], a recovery.SaveStarts) {
+	record := raftlog.Record{Starts: a.Counts}.Encode()
+	r.storage.Writer.Background(c, record, func(_ journal.Position, err error) {
+		if err == nil {
+			j.perform(r, c, j.machine.StartsSaved(r.facts(), a.Counts))
+		}
+	})
+}
+
+// assume restarts the Raft library as a follower with the given raft ID.
+func (r *replica) assume(id uint64) {
+	r.id = id
+	r.storage.ID = id
+
+	r.role = raft.StateFollower
+	r.lead = raft.None
+	r.leader = nil
+	r.outbox.clear()
+	must("restart Raft", r.newRawNode())
 }

@@ -26,21 +26,27 @@ type memberChange struct {
 func (r *replica) changeMembers(c *actor.Context[message], m node.Request[memberBody, node.None], add bool) {
 	place, known := r.node.Place(m.Body.Node)
 	if !known {
-		m.Fail(node.Errorf(maelstrom.MalformedRequest, "node %q is unknown: expected one of the %d nodes listed in init", m.Body.Node, len(r.node.IDs())))
+		m.Fail(node.Errorf(maelstrom.MalformedRequest,
+			"node %q is unknown: expected one of the %d nodes listed in init", m.Body.Node, len(r.node.IDs())))
 		return
 	}
-	if _, heard := r.members.Latest[place]; add && !r.storage.HasDisk() && !heard {
-		m.Fail(node.Errorf(maelstrom.TemporarilyUnavailable, "this node has received no message from %s since it started", m.Body.Node))
+	_, heard := r.members.Latest[place]
+	if add && !r.storage.HasDisk() && !heard {
+		m.Fail(node.Errorf(maelstrom.TemporarilyUnavailable,
+			"this node has received no message from %s since it started", m.Body.Node))
 		return
 	}
+
 	answer := r.explain(replyTo(m, noFields))
 	change := &memberChange{place: place, add: add}
 	if add {
-		a := addition{place, answer, min(m.Deadline(), c.Elapsed()+promotionElections*r.config.electionTimeout())}
+		waitUntil := min(m.Deadline(), c.Elapsed()+promotionElections*r.config.electionTimeout())
+		a := addition{place, answer, waitUntil}
 		answer = func(res kvstore.Result) { r.additions.applied(a, res) }
 	} else {
 		change.call = r.newRollCall(c.Rand())
 	}
+
 	r.expireAt(c, m.Deadline())
 	r.requests.add(&request{change: change, answer: answer, deadline: m.Deadline()})
 }
@@ -108,12 +114,15 @@ func (r *replica) absentees(change *memberChange) (absent []int) {
 	if change.add || len(removed) == 0 {
 		return nil
 	}
+
 	for _, id := range voters {
-		available := id == r.id && !r.facts().Unavailable || change.call.isAvailable(id)
+		selfAvailable := id == r.id && !r.facts().Unavailable
+		available := selfAvailable || change.call.isAvailable(id)
 		if !available && raftid.Place(id) != change.place {
 			absent = append(absent, raftid.Place(id))
 		}
 	}
+
 	if 2*len(absent) < len(voters)-len(removed) {
 		return nil
 	}
@@ -124,7 +133,8 @@ func (r *replica) absentees(change *memberChange) (absent []int) {
 // postponeRemoval makes a dequeued request wait for its roll call.
 func (r *replica) postponeRemoval(q *request) {
 	q.queued = true // this keeps a timeout from requeuing it
-	r.removals = append(r.removals, removal{q, min(q.deadline, r.requests.now+removalElections*r.config.electionTimeout())})
+	rejectAt := min(q.deadline, r.requests.now+removalElections*r.config.electionTimeout())
+	r.removals = append(r.removals, removal{q, rejectAt})
 	r.callRoll(q.change.call)
 }
 
@@ -146,13 +156,16 @@ func (r *replica) advanceRemovals(now time.Duration) {
 	})
 }
 
+// rejectRemoval fails a removal that would leave no majority, given the node indexes of the unavailable voters.
 func (r *replica) rejectRemoval(q *request, absent []int) {
-	res := kvstore.Failure(maelstrom.TemporarilyUnavailable, fmt.Sprintf(
-		"removing %s would stop the cluster, because the remaining members have no majority without those that are unavailable (%s): "+
-			"start those and let them catch up, or remove them first", r.node.IDs()[q.change.place], raftid.Names(r.node.IDs(), absent...)))
+	reason := fmt.Sprintf("removing %s would stop the cluster, because the remaining members have no majority "+
+		"without those that are unavailable (%s): start those and let them catch up, or remove them first",
+		r.node.IDs()[q.change.place], raftid.Names(r.node.IDs(), absent...))
+	res := kvstore.Failure(maelstrom.TemporarilyUnavailable, reason)
 	if q.proposed { // another change has overtaken it
 		res = kvstore.Failure(maelstrom.Timeout, because("proposed, but not known to be committed", res.Text))
 	}
+
 	r.requests.remove(q)
 	q.finish(res)
 }

@@ -40,24 +40,26 @@ type (
 )
 
 func (m readRequest) handle(r *replica, c *actor.Context[message]) {
-	r.submit(c, kvstore.Command{Op: kvstore.OpRead, Key: string(m.Body.Key)}, m.Deadline(),
-		replyTo(m.Request, func(value wire.Raw) valueBody { return valueBody{value} }))
+	cmd := kvstore.Command{Op: kvstore.OpRead, Key: string(m.Body.Key)}
+	answer := replyTo(m.Request, func(value wire.Raw) valueBody { return valueBody{value} })
+	r.submit(c, cmd, m.Deadline(), answer)
 }
 
 func (m writeRequest) handle(r *replica, c *actor.Context[message]) {
-	r.submit(c, from(m.Request, m.Body.ID, kvstore.Command{Op: kvstore.OpWrite, Key: string(m.Body.Key), To: m.Body.Value}), m.Deadline(),
-		replyTo(m.Request, noFields))
+	cmd := kvstore.Command{Op: kvstore.OpWrite, Key: string(m.Body.Key), To: m.Body.Value}
+	r.submit(c, from(m.Request, m.Body.ID, cmd), m.Deadline(), replyTo(m.Request, noFields))
 }
 
 func (m casRequest) handle(r *replica, c *actor.Context[message]) {
 	b := m.Body
-	r.submit(c, from(m.Request, b.ID, kvstore.Command{Op: kvstore.OpCAS, Key: string(b.Key), From: b.From, To: b.To, Create: b.Create}), m.Deadline(),
-		replyTo(m.Request, noFields))
+	cmd := kvstore.Command{Op: kvstore.OpCAS, Key: string(b.Key), From: b.From, To: b.To, Create: b.Create}
+	r.submit(c, from(m.Request, b.ID, cmd), m.Deadline(), replyTo(m.Request, noFields))
 }
 
 func (m txnRequest) handle(r *replica, c *actor.Context[message]) {
-	r.submit(c, from(m.Request, m.Body.ID, kvstore.Command{Op: kvstore.OpTxn, To: m.Body.Txn}), m.Deadline(),
-		replyTo(m.Request, func(txn wire.Raw) txnReply { return txnReply{txn} }))
+	cmd := kvstore.Command{Op: kvstore.OpTxn, To: m.Body.Txn}
+	answer := replyTo(m.Request, func(txn wire.Raw) txnReply { return txnReply{txn} })
+	r.submit(c, from(m.Request, m.Body.ID, cmd), m.Deadline(), answer)
 }
 
 func (m addMember) handle(r *replica, c *actor.Context[message]) { r.changeMembers(c, m.Request, true) }
@@ -103,7 +105,8 @@ type memberBody struct {
 // from tags a command with the identity of the client's request, if the client expects a reply.
 func from[Q, A any](m node.Request[Q, A], id int64, cmd kvstore.Command) kvstore.Command {
 	if m.WantsReply() {
-		cmd.Client, cmd.ID = m.From, id
+		cmd.Client = m.From
+		cmd.ID = id
 	}
 	return cmd
 }

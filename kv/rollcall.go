@@ -12,14 +12,19 @@ import (
 // because their sender may have stopped or lost its disk since. A roll call uses the survey's queries and reports, with
 // a nonce of its own, and also works without a disk.
 type rollCall struct {
-	nonce   uint64             // has the form of a raft ID, for peers of earlier releases
-	askAt   int                // earliest tick of the next queries
-	heardAt int                // tick of the last report that was not transient
-	reports []*exchange.Report // the latest report of each peer, by node index; nil if there is none, or if it has another history
+	nonce   uint64 // has the form of a raft ID, for peers of earlier releases
+	askAt   int    // earliest tick of the next queries
+	heardAt int    // tick of the last report that was not transient
+	// reports holds the latest report of each peer, by node index. An element is nil if the peer has not replied, or if
+	// it has another history.
+	reports []*exchange.Report
 }
 
 func (r *replica) newRollCall(random *rand.Rand) *rollCall {
-	return &rollCall{nonce: raftid.Random(raftid.Place(r.id), random.Uint64()), reports: make([]*exchange.Report, len(r.node.IDs()))}
+	return &rollCall{
+		nonce:   raftid.Random(raftid.Place(r.id), random.Uint64()),
+		reports: make([]*exchange.Report, len(r.node.IDs())),
+	}
 }
 
 // callRoll sends a query to every peer, at most once per heartbeat interval. The query announces no raft ID and no
@@ -28,6 +33,7 @@ func (r *replica) callRoll(call *rollCall) {
 	if r.ticks < call.askAt {
 		return
 	}
+
 	call.askAt = r.ticks + r.config.Heartbeat
 	for place := range call.reports {
 		if place != raftid.Place(r.id) {
@@ -56,6 +62,7 @@ func (r *replica) notePresence(place int, p *exchange.Report) bool {
 	if call == nil {
 		return false
 	}
+
 	p.Outline.Add(p.Commit) // earlier releases report only this position
 	call.reports[place] = nil
 	if p.Term > 0 && !r.facts().IsForeign(p.Outline, p.Sample) { // a replica that has withdrawn reports no term

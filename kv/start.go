@@ -52,17 +52,26 @@ func (l appliedLog) InitialState() (*pb.HardState, *pb.ConfState, error) {
 
 // newRawNode starts the Raft library after the last applied entry.
 func (r *replica) newRawNode() (err error) {
+	log := appliedLog{r.storage.Log, pb.EnsureConfState(proto.CloneOf(r.members.Conf))}
 	r.raft, err = raft.NewRawNode(&raft.Config{
-		ID: r.id, Storage: appliedLog{r.storage.Log, pb.EnsureConfState(proto.CloneOf(r.members.Conf))}, Applied: r.state.applied,
-		ElectionTick: r.config.quorumCheck(), HeartbeatTick: r.config.Heartbeat,
-		PreVote: true, CheckQuorum: true, StepDownOnRemoval: true,
-		MaxSizePerMsg: uint64(r.config.BatchBytes), MaxInflightMsgs: limits.RaftInflightMessages.Get(), MaxUncommittedEntriesSize: uncommittedBytesMax,
-		MaxInflightBytes: uint64(max(inflightBytesMax, r.config.BatchBytes)),
-		Logger:           newLogger(r.node.Log()),
+		ID:                        r.id,
+		Storage:                   log,
+		Applied:                   r.state.applied,
+		ElectionTick:              r.config.quorumCheck(),
+		HeartbeatTick:             r.config.Heartbeat,
+		PreVote:                   true,
+		CheckQuorum:               true,
+		StepDownOnRemoval:         true,
+		MaxSizePerMsg:             uint64(r.config.BatchBytes),
+		MaxInflightMsgs:           limits.RaftInflightMessages.Get(),
+		MaxUncommittedEntriesSize: uncommittedBytesMax,
+		MaxInflightBytes:          uint64(max(inflightBytesMax, r.config.BatchBytes)),
+		Logger:                    newLogger(r.node.Log()),
 	})
 	if err != nil {
 		return fmt.Errorf("start Raft: %w", err)
 	}
+
 	r.term = r.raft.BasicStatus().GetTerm()
 	return nil
 }
@@ -78,6 +87,7 @@ func (r *replica) start(c *actor.Context[message]) {
 	incarnation := c.Rand().Uint64()
 	r.election.rng = c.Rand()
 	r.election.reset(0)
+
 	r.limitInitDelay(c)
 	r.joiner.start(r, c, incarnation)
 	r.requests = newRequests(r.id, incarnation, r.config.Bug)

@@ -36,9 +36,11 @@ func (s *state) restore(snapshot *pb.Snapshot, blocks stateful.Blocks) (err erro
 	if err != nil {
 		return err
 	}
+
 	store.StateMachine = s.config.stateMachine
 	meta := snapshot.GetMetadata()
-	s.store, s.applied = store, meta.GetIndex()
+	s.store = store
+	s.applied = meta.GetIndex()
 	s.compaction.restart(s.applied, len(snapshot.GetData())+sizeOf(blocks))
 	s.members.Set(meta.GetConfState())
 	s.members.RestoredAt = s.applied
@@ -47,13 +49,16 @@ func (s *state) restore(snapshot *pb.Snapshot, blocks stateful.Blocks) (err erro
 
 // apply applies a committed entry and returns its commands and their results. It calls reconfigure to make a
 // configuration change take effect.
-func (s *state) apply(e *pb.Entry, reconfigure func(pb.ConfChangeI) *pb.ConfState) ([]kvstore.Command, []kvstore.Result) {
+func (s *state) apply(
+	e *pb.Entry, reconfigure func(pb.ConfChangeI) *pb.ConfState,
+) ([]kvstore.Command, []kvstore.Result) {
 	if e.GetIndex() <= s.applied {
 		return nil, nil
 	}
 	if s.config.Bug == SnapshotWithoutLast {
 		s.previous = s.store.Snapshot()
 	}
+
 	s.applied = e.GetIndex()
 	s.compaction.since += len(e.GetData())
 	if e.GetType() != pb.EntryNormal {
@@ -62,12 +67,18 @@ func (s *state) apply(e *pb.Entry, reconfigure func(pb.ConfChangeI) *pb.ConfStat
 	return s.store.ApplyEntry(e, kvstore.Bug(s.config.Bug))
 }
 
-func (s *state) applyConfChange(e *pb.Entry, reconfigure func(pb.ConfChangeI) *pb.ConfState) ([]kvstore.Command, []kvstore.Result) {
+// applyConfChange is like apply, for an entry that contains a configuration change.
+func (s *state) applyConfChange(
+	e *pb.Entry, reconfigure func(pb.ConfChangeI) *pb.ConfState,
+) ([]kvstore.Command, []kvstore.Result) {
 	change := &pb.ConfChangeV2{}
-	must(fmt.Sprintf("apply the configuration change in entry %d", e.GetIndex()), proto.Unmarshal(e.GetData(), change))
+	err := proto.Unmarshal(e.GetData(), change)
+	must(fmt.Sprintf("apply the configuration change in entry %d", e.GetIndex()), err)
+
 	for _, c := range change.GetChanges() {
 		s.members.ChangedAt[raftid.Place(c.GetNodeId())] = e.GetIndex()
 	}
+
 	var res kvstore.Result
 	if s.members.Allows(change) {
 		s.members.Set(reconfigure(change))
@@ -75,6 +86,7 @@ func (s *state) applyConfChange(e *pb.Entry, reconfigure func(pb.ConfChangeI) *p
 	} else {
 		res = kvstore.Failure(maelstrom.PreconditionFailed, "the last member cannot be removed")
 	}
+
 	var cmd kvstore.Command
 	if json.Unmarshal(change.GetContext(), &cmd) != nil {
 		return nil, nil // the change did not come from a client

@@ -80,7 +80,8 @@ type Transaction struct {
 // error, the transaction was not executed and never will be. After any other error, including [actor.ErrTimeout], it
 // may have been executed.
 func Execute[M any](c *actor.Context[M], l Log, t Transaction, within time.Duration, then func(wire.Raw, error) M) {
-	l.replica.execute(t, l.deadline, within, actor.ToMessage(c, func(a actor.Answer[wire.Raw]) M { return then(a.Value, a.Err) }))
+	asker := actor.ToMessage(c, func(a actor.Answer[wire.Raw]) M { return then(a.Value, a.Err) })
+	l.replica.execute(t, l.deadline, within, asker)
 }
 
 // execution is a transaction submitted by another actor on this node.
@@ -94,9 +95,11 @@ func (e execution) handle(r *replica, c *actor.Context[message]) {
 	arrived := c.Elapsed()
 	cmd := kvstore.Command{Client: e.Client, ID: e.ID, Op: kvstore.OpTxn, To: e.Body}
 	local := r.isFreshFor(&cmd, arrived)
-	if timeout := r.config.ClientTimeout; e.deadline == 0 {
+	if e.deadline == 0 {
+		timeout := r.config.ClientTimeout
 		e.deadline = arrived + timeout - deadline.Margin(timeout, r.config.Latency)
 	}
+
 	r.submit(c, cmd, e.deadline, func(res kvstore.Result) {
 		if !res.Failed && !local {
 			r.currentAt = max(r.currentAt, arrived)

@@ -140,7 +140,9 @@ func (b *Machine) retry() {
 		b.retries++
 		return
 	}
-	b.retries, b.retriesMax = 0, min(2*b.retriesMax, helloRetriesMax)
+
+	b.retries = 0
+	b.retriesMax = min(2*b.retriesMax, helloRetriesMax)
 	for place := range b.nodes {
 		b.send(place, Body{Kind: KindHello})
 	}
@@ -153,9 +155,13 @@ func (b *Machine) send(place int, body Body) {
 	}
 }
 
+// prepare begins a ballot with the given round.
 func (b *Machine) prepare(round uint64) {
 	b.ballot = ballot{round, b.Self}
-	b.promises, b.acceptors, b.proposed = map[int]promise{}, map[int]bool{}, nil
+	b.promises = map[int]promise{}
+	b.acceptors = map[int]bool{}
+	b.proposed = nil
+
 	b.request()
 	b.advance()
 }
@@ -179,27 +185,34 @@ func (b *Machine) advance() {
 		b.choose()
 		b.request()
 	}
-	if b.proposed == nil || b.Decided != nil {
+	if b.proposed == nil || b.Decided != nil || !b.isAccepted() {
 		return
 	}
-	accepted, alive := len(b.acceptors), 0
-	for _, p := range b.promises {
-		if slices.Contains(b.proposed, p.id) {
-			alive++
-		}
-	}
-	if slices.Contains(b.proposed, b.Self) {
-		accepted, alive = accepted+1, alive+1
-	}
-	if accepted < min(alive, len(b.proposed)/2+1) {
-		return // the quorum shrinks if most of the proposed incarnations have been killed
-	}
+
 	b.Decided = b.proposed
 	for _, place := range b.members {
 		if p, promised := b.promises[place]; promised {
 			b.send(place, Body{Kind: kindDecided, To: p.id, Members: b.Decided})
 		}
 	}
+}
+
+// isAccepted reports whether a quorum has accepted the proposal. The quorum is a majority, but it shrinks if most of
+// the proposed incarnations have been killed.
+func (b *Machine) isAccepted() bool {
+	accepted := len(b.acceptors)
+	alive := 0
+	for _, p := range b.promises {
+		if slices.Contains(b.proposed, p.id) {
+			alive++
+		}
+	}
+	if slices.Contains(b.proposed, b.Self) {
+		accepted++
+		alive++
+	}
+
+	return accepted >= min(alive, len(b.proposed)/2+1)
 }
 
 // choose picks the proposal once every member has promised.
@@ -211,12 +224,15 @@ func (b *Machine) choose() {
 			last = a
 		}
 	}
+
 	if b.earlier == nil {
 		b.earlier = last.Members
 	}
-	if b.proposed = b.earlier; b.proposed != nil {
+	b.proposed = b.earlier
+	if b.proposed != nil {
 		return
 	}
+
 	b.proposed = []uint64{b.Self}
 	for _, place := range b.members[1:] {
 		b.proposed = append(b.proposed, b.promises[place].id)
@@ -229,6 +245,7 @@ func (b *Machine) Step(place int, m Body) {
 	if m.To != 0 && m.To != b.Self {
 		return // the message is addressed to an earlier incarnation
 	}
+
 	reply := func(body Body) {
 		body.To = m.ID
 		b.send(place, body)
@@ -240,10 +257,13 @@ func (b *Machine) Step(place int, m Body) {
 		}
 		return
 	}
+
 	switch m.Kind {
 	case kindDecided:
 		if len(m.Members) > 0 {
-			b.Decided, b.retriesMax, b.retries = m.Members, helloRetries, helloRetries
+			b.Decided = m.Members
+			b.retriesMax = helloRetries
+			b.retries = helloRetries
 		}
 	case kindPrepare:
 		if m.Ballot.compare(b.promised) < 0 {
@@ -257,7 +277,8 @@ func (b *Machine) Step(place int, m Body) {
 			reply(Body{Kind: kindRejected, Ballot: b.promised})
 			return
 		}
-		b.promised, b.accepted = m.Ballot, proposal{m.Ballot, m.Members}
+		b.promised = m.Ballot
+		b.accepted = proposal{m.Ballot, m.Members}
 		reply(Body{Kind: kindAccepted, Ballot: m.Ballot})
 	case kindPromise:
 		if m.Ballot == b.ballot && b.proposed == nil && slices.Contains(b.members, place) {

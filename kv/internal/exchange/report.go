@@ -59,9 +59,10 @@ func (p *Report) MembersAt(place int) []uint64 {
 // Marks are deliberately not saved. If they were, a cluster could not be restored from backups that were taken at
 // different times, because the latest backup would disqualify the others.
 type Mark struct {
-	ID    uint64           `json:"id,omitzero"`
-	Term  uint64           `json:"term,omitzero"`
-	Entry raftlog.Position `json:"entry,omitzero"` // an entry that the replica had in Term; the entry's own term may be unknown
+	ID   uint64 `json:"id,omitzero"`
+	Term uint64 `json:"term,omitzero"`
+	// Entry is an entry that the replica had in Term. The entry's own term may be unknown.
+	Entry raftlog.Position `json:"entry,omitzero"`
 }
 
 // IsAheadOf reports whether log is missing part of the state that the mark records.
@@ -69,6 +70,8 @@ func (k Mark) IsAheadOf(log raftlog.Log) bool {
 	if term := raftlog.SavedTerm(log); k.Term != term {
 		return k.Term > term // the leader of a later term may have replaced the entry
 	}
+
 	own := raftlog.PositionAt(log, k.Entry.Index)
-	return raftlog.LastPosition(log).Index < k.Entry.Index || own.Term != 0 && k.Entry.Term != 0 && own != k.Entry
+	hasOtherEntry := own.Term != 0 && k.Entry.Term != 0 && own != k.Entry
+	return raftlog.LastPosition(log).Index < k.Entry.Index || hasOtherEntry
 }

@@ -35,6 +35,7 @@ func (b Batch) Encode() []byte {
 	for i := range b.Commands {
 		size += binary.MaxVarintLen64 + len(b.Commands[i].To)
 	}
+
 	data := append(make([]byte, 0, size), batchMark)
 	data = varint.Append(data, b.Commands[0].Origin, b.Commands[0].Incarnation, b.Floor)
 	for i := range b.Commands {
@@ -47,13 +48,16 @@ func (b Batch) Encode() []byte {
 // decodeBatch decodes a batch. Its transactions alias data.
 func decodeBatch(data []byte) (Batch, error) {
 	in := varint.Reader{Rest: data[1:]}
-	origin, incarnation := in.Number(), in.Number()
+	origin := in.Number()
+	incarnation := in.Number()
 	b := Batch{Floor: in.Number()}
+
 	count := 0
 	for ahead := in; len(ahead.Rest) > 0; count++ {
 		ahead.Number()
 		ahead.Bytes()
 	}
+
 	b.Commands = make([]Command, 0, count)
 	for len(b.Commands) == 0 || len(in.Rest) > 0 {
 		c := Command{Op: OpTxn, Origin: origin, Incarnation: incarnation, Serial: in.Number(), To: in.Bytes()}
@@ -71,6 +75,7 @@ func DescribeEntry(data []byte) string {
 	if err != nil {
 		return err.Error()
 	}
+
 	var parts []string
 	for _, c := range b.Commands {
 		parts = append(parts, fmt.Sprintf("%s (request %d of node %d)", c.To, c.Serial, raftid.Place(c.Origin)+1))
@@ -92,7 +97,9 @@ type executed struct {
 }
 
 func (p *proposer) find(serial uint64) (index int, found bool) {
-	return slices.BinarySearchFunc(p.results, serial, func(e executed, s uint64) int { return cmp.Compare(e.serial, s) })
+	return slices.BinarySearchFunc(p.results, serial, func(e executed, s uint64) int {
+		return cmp.Compare(e.serial, s)
+	})
 }
 
 // proposerOf returns the proposer of a command, and adds it if necessary.
@@ -109,25 +116,26 @@ func (s *Store) proposerOf(c *Command) *proposer {
 
 // applyBatch executes the transactions that have not been executed before, and returns the results of all.
 func (s *Store) applyBatch(b Batch, bug Bug) []Result {
-	by := s.proposerOf(&b.Commands[0])
-	by.floor = max(by.floor, b.Floor)
-	obsolete, _ := by.find(by.floor)
-	by.results = by.results[obsolete:]
+	p := s.proposerOf(&b.Commands[0])
+	p.floor = max(p.floor, b.Floor)
+	obsolete, _ := p.find(p.floor)
+	p.results = p.results[obsolete:]
+
 	results := make([]Result, len(b.Commands))
 	for i := range b.Commands {
 		c := &b.Commands[i]
-		at, duplicate := by.find(c.Serial)
+		at, duplicate := p.find(c.Serial)
 		reads, _ := s.StateMachine.Check(c.To)
 		switch {
 		case reads || bug == casTwice:
 			results[i] = s.Perform(c)
 		case duplicate:
-			results[i].Value = by.results[at].value
-		case c.Serial < by.floor:
+			results[i].Value = p.results[at].value
+		case c.Serial < p.floor:
 			results[i] = Failure(maelstrom.Timeout, "the request has expired")
 		default:
 			results[i] = s.Perform(c)
-			by.results = slices.Insert(by.results, at, executed{c.Serial, results[i].Value})
+			p.results = slices.Insert(p.results, at, executed{c.Serial, results[i].Value})
 		}
 	}
 	return results

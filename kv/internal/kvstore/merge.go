@@ -19,6 +19,7 @@ func MergeSnapshot(last []byte, commands []Command, bug Bug) []byte {
 	for i := range commands {
 		named[commands[i].Key] = true
 	}
+
 	s := New()
 	others := make([][]byte, 0, len(commands)) // the pairs of all other keys
 	for part := jsontext.In(last); part.Next(); {
@@ -35,9 +36,11 @@ func MergeSnapshot(last []byte, commands []Command, bug Bug) []byte {
 			must("restore the last snapshot", s.restoreSessions(part.Value))
 		}
 	}
+
 	for i := range commands {
 		s.Apply(&commands[i], bug)
 	}
+
 	data := append(make([]byte, 0, len(last)+len(last)/4), snapshotStart...)
 	for _, key := range slices.Sorted(maps.Keys(s.Values)) {
 		for ; len(others) > 0 && string(keyOfPair(others[0])) < key; others = others[1:] {

@@ -39,32 +39,48 @@ func (s *Store) Apply(c *Command, bug Bug) Result {
 	if c.Op == OpRead || c.Client == "" {
 		return s.Perform(c)
 	}
-	of := s.sessions[c.Client]
-	if of == nil {
-		of = &session{floor: -1}
-		s.sessions[c.Client] = of
-	}
-	s.uses++
-	of.usedAt = s.uses
+
+	client := s.useSession(c.Client)
 	if bug != casTwice {
-		i := slices.IndexFunc(of.last, func(done completed) bool { return done.ID == c.ID })
-		if i >= 0 && !of.last[i].discarded() {
-			return of.last[i].Result
+		i := slices.IndexFunc(client.last, func(done completed) bool { return done.ID == c.ID })
+		if i >= 0 && !client.last[i].discarded() {
+			return client.last[i].Result
 		}
-		if i >= 0 || c.ID <= of.floor {
-			return Failure(maelstrom.Crash, fmt.Sprintf("request %d of %s is too old to determine whether it took effect", c.ID, c.Client))
+		if i >= 0 || c.ID <= client.floor {
+			text := fmt.Sprintf("request %d of %s is too old to determine whether it took effect", c.ID, c.Client)
+			return Failure(maelstrom.Crash, text)
 		}
 	}
+
 	r := s.Perform(c)
-	of.last = append(of.last, completed{c.ID, r})
-	s.resultBytes += r.size()
-	if len(of.last) > SessionMax {
-		of.floor = max(of.floor, of.last[0].ID)
-		s.resultBytes -= of.last[0].Result.size()
-		of.last = slices.Delete(of.last, 0, 1)
-	}
-	s.discardResults(of)
+	s.remember(client, completed{c.ID, r})
 	return r
+}
+
+// useSession returns the session of a client, which it creates if necessary, and marks it as the most recently used.
+func (s *Store) useSession(name string) *session {
+	client := s.sessions[name]
+	if client == nil {
+		client = &session{floor: -1}
+		s.sessions[name] = client
+	}
+
+	s.uses++
+	client.usedAt = s.uses
+	return client
+}
+
+// remember adds a completed request to a session, and evicts the oldest one if the session is full.
+func (s *Store) remember(client *session, done completed) {
+	client.last = append(client.last, done)
+	s.resultBytes += done.Result.size()
+
+	if len(client.last) > SessionMax {
+		client.floor = max(client.floor, client.last[0].ID)
+		s.resultBytes -= client.last[0].Result.size()
+		client.last = slices.Delete(client.last, 0, 1)
+	}
+	s.discardResults(client)
 }
 
 func (c *completed) discarded() bool { return c.Result.Failed && c.Result.size() == 0 }
@@ -72,13 +88,15 @@ func (c *completed) discarded() bool { return c.Result.Failed && c.Result.size()
 // discardResults keeps the results of all sessions except current within their limit. It begins with the session that
 // has been idle longest, and frees half of the limit, so that it rarely has to sort them.
 func (s *Store) discardResults(current *session) {
-	limit, own := limits.RaftResultBytes.Get(), 0
+	limit := limits.RaftResultBytes.Get()
+	own := 0
 	for i := range current.last {
 		own += current.last[i].Result.size()
 	}
 	if s.resultBytes-own <= limit {
 		return
 	}
+
 	for _, client := range s.clientsByUse() {
 		if s.resultBytes-own <= limit/2 {
 			return

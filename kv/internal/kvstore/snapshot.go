@@ -35,7 +35,7 @@ func (s *Store) Snapshot() []byte {
 	return s.finishSnapshot(data)
 }
 
-// appendSeparator appends what precedes the next pair of a snapshot.
+// appendSeparator appends the byte that precedes the next pair of a snapshot.
 func appendSeparator(data []byte) []byte {
 	if len(data) == len(snapshotStart) {
 		return append(data, '[')
@@ -44,27 +44,35 @@ func appendSeparator(data []byte) []byte {
 }
 
 func (s *Store) appendPair(data []byte, key string) []byte {
-	data = append(append(appendSeparator(data), `{"key":`...), key...)
-	return append(append(append(data, `,"value":`...), s.Values[key]...), '}')
+	data = appendSeparator(data)
+	data = append(data, `{"key":`...)
+	data = append(data, key...)
+	data = append(data, `,"value":`...)
+	data = append(data, s.Values[key]...)
+	return append(data, '}')
 }
 
-// finishSnapshot appends what follows the last pair of a snapshot.
+// finishSnapshot closes the list of pairs in a snapshot, and appends the sessions.
 func (s *Store) finishSnapshot(data []byte) []byte {
 	if len(data) == len(snapshotStart) {
 		data = append(data, "null"...)
 	} else {
 		data = append(data, ']')
 	}
+
 	var sessions []imageSession
-	for _, client := range s.clientsByUse() {
-		of := s.sessions[client]
-		kept := imageSession{Client: client, Floor: of.floor}
-		for _, done := range of.last {
+	for _, name := range s.clientsByUse() {
+		client := s.sessions[name]
+		kept := imageSession{Client: name, Floor: client.floor}
+		for _, done := range client.last {
 			kept.Last = append(kept.Last, imageCompleted{done, done.Result.Failed})
 		}
 		sessions = append(sessions, kept)
 	}
-	return append(append(append(data, `,"sessions":`...), Encode(sessions)...), '}')
+
+	data = append(data, `,"sessions":`...)
+	data = append(data, Encode(sessions)...)
+	return append(data, '}')
 }
 
 // Restore is the inverse of [Store.Snapshot].
@@ -76,6 +84,7 @@ func Restore(data []byte) (*Store, error) {
 	if !wire.Valid(data) {
 		return nil, fmt.Errorf("a snapshot of %d bytes is not valid JSON", len(data))
 	}
+
 	data = bytes.Clone(data) // the store's values will alias this buffer
 	for part := jsontext.In(data); part.Next(); {
 		switch string(part.Name) {
@@ -119,11 +128,11 @@ func (s *Store) restoreSessions(list []byte) error {
 
 func (s *Store) restoreSession(kept imageSession) {
 	s.uses++
-	of := &session{floor: kept.Floor, usedAt: s.uses}
+	client := &session{floor: kept.Floor, usedAt: s.uses}
 	for _, done := range kept.Last {
 		done.Result.Failed = done.Failed
-		of.last = append(of.last, done.completed)
+		client.last = append(client.last, done.completed)
 		s.resultBytes += done.Result.size()
 	}
-	s.sessions[kept.Client] = of
+	s.sessions[kept.Client] = client
 }

@@ -94,6 +94,7 @@ func (s *Store) ApplyEntry(e *pb.Entry, bug Bug) ([]Command, []Result) {
 		must("apply a batch", err)
 		return b.Commands, s.applyBatch(b, bug)
 	}
+
 	commands, err := DecodeCommands(e.GetData())
 	must(fmt.Sprintf("apply entry %d", e.GetIndex()), err)
 	results := make([]Result, len(commands))
@@ -109,6 +110,7 @@ func (s *Store) Perform(c *Command) Result {
 	missing := func() Result {
 		return Failure(maelstrom.KeyDoesNotExist, fmt.Sprintf("key %s does not exist", c.Key))
 	}
+
 	switch c.Op {
 	case OpRead:
 		if !exists {
@@ -122,9 +124,11 @@ func (s *Store) Perform(c *Command) Result {
 		case !exists && !c.Create:
 			return missing()
 		case exists && !equal(held, c.From):
-			return Failure(maelstrom.PreconditionFailed, fmt.Sprintf("key %s holds %s, expected %s", c.Key, held, c.From))
+			text := fmt.Sprintf("key %s holds %s, expected %s", c.Key, held, c.From)
+			return Failure(maelstrom.PreconditionFailed, text)
 		}
 	}
+
 	s.Values[c.Key] = c.To
 	return Result{}
 }
@@ -172,8 +176,8 @@ func Refused(err error) Result {
 // HoldsTransactions infers from the results in the sessions, where only transactions have a value, whether the store
 // belongs to a transaction service. It returns known = false if no request has succeeded.
 func (s *Store) HoldsTransactions() (holds, known bool) {
-	for _, of := range s.sessions {
-		for _, done := range of.last {
+	for _, client := range s.sessions {
+		for _, done := range client.last {
 			if !done.Result.Failed {
 				return done.Result.Value != nil, true
 			}

@@ -32,8 +32,13 @@ type State struct {
 // New returns a state without members.
 func New(nodes int) *State {
 	return &State{
-		nodes: nodes, Conf: &pb.ConfState{}, Latest: map[int]uint64{}, Joining: map[int]uint64{},
-		Running: map[int]uint64{}, ChangedAt: map[int]uint64{}, notified: map[int]int{},
+		nodes:     nodes,
+		Conf:      &pb.ConfState{},
+		Latest:    map[int]uint64{},
+		Joining:   map[int]uint64{},
+		Running:   map[int]uint64{},
+		ChangedAt: map[int]uint64{},
+		notified:  map[int]int{},
 	}
 }
 
@@ -101,11 +106,13 @@ func (m *State) Quorum(peers []int) int {
 // MustNotify reports whether to tell a node that it is not a member. It returns true at most once per interval, which
 // is given in ticks.
 func (m *State) MustNotify(place, tick, interval int) bool {
-	last, before := m.notified[place]
+	last, notified := m.notified[place]
+	notifiedRecently := notified && tick-last < interval
 	ids := slices.Concat(m.Conf.GetVoters(), m.Conf.GetVotersOutgoing(), m.Conf.GetLearners())
-	if len(raftid.At(ids, place)) > 0 || before && tick-last < interval {
+	if len(raftid.At(ids, place)) > 0 || notifiedRecently {
 		return false
 	}
+
 	m.notified[place] = tick
 	return true
 }
@@ -117,6 +124,7 @@ func (m *State) Change(place int, add bool) *pb.ConfChangeV2 {
 	if len(ids) == 0 {
 		ids = []uint64{cmp.Or(m.Running[place], m.Latest[place], raftid.New(place, 0))}
 	}
+
 	switch {
 	case add && m.IsVoter(ids[0]):
 		return ConfChange(pb.ConfChangeAddNode, ids[0], nil) // this changes nothing
@@ -141,9 +149,13 @@ func (m *State) IsOutdated(proposal *pb.Message) bool {
 	if !ProposesChange(proposal) || proposal.GetIndex() == 0 {
 		return false
 	}
+
 	change := &pb.ConfChangeV2{}
-	err := proto.Unmarshal(proposal.GetEntries()[0].GetData(), change)
-	return err != nil || slices.ContainsFunc(change.GetChanges(), func(c *pb.ConfChangeSingle) bool {
+	if err := proto.Unmarshal(proposal.GetEntries()[0].GetData(), change); err != nil {
+		return true
+	}
+
+	return slices.ContainsFunc(change.GetChanges(), func(c *pb.ConfChangeSingle) bool {
 		for _, index := range m.ChangedAt {
 			if c.GetType() == pb.ConfChangeRemoveNode && proposal.GetIndex() < index {
 				return true
@@ -180,19 +192,24 @@ func (m *State) Admission(caughtUp func(id uint64) bool) *pb.ConfChangeV2 {
 	if m.IsJoint() {
 		return nil // only one configuration change may be in progress
 	}
+
 	for place := range m.nodes {
-		voters, learners := raftid.At(m.Conf.GetVoters(), place), raftid.At(m.Conf.GetLearners(), place)
+		voters := raftid.At(m.Conf.GetVoters(), place)
+		learners := raftid.At(m.Conf.GetLearners(), place)
 		for _, id := range learners {
 			if caughtUp(id) {
-				earlier := slices.DeleteFunc(append(voters, learners...), func(other uint64) bool { return other == id })
+				all := append(voters, learners...)
+				earlier := slices.DeleteFunc(all, func(other uint64) bool { return other == id })
 				return ConfChange(pb.ConfChangeAddNode, id, earlier)
 			}
 		}
 		if len(learners) > 0 && slices.Contains(voters, m.Running[place]) {
 			return ConfChange(pb.ConfChangeRemoveNode, learners[0], nil) // the voter is back, so the learner is gone
 		}
+
 		id, asks := m.Joining[place]
-		if asks && len(voters)+len(learners) > 0 && !slices.Contains(voters, id) && !slices.Contains(learners, id) {
+		isNew := !slices.Contains(voters, id) && !slices.Contains(learners, id)
+		if asks && isNew && len(voters)+len(learners) > 0 {
 			return ConfChange(pb.ConfChangeAddLearnerNode, id, learners)
 		}
 	}
@@ -203,7 +220,8 @@ func (m *State) Admission(caughtUp func(id uint64) bool) *pb.ConfChangeV2 {
 func ConfChange(kind pb.ConfChangeType, id uint64, removed []uint64) *pb.ConfChangeV2 {
 	change := &pb.ConfChangeV2{Changes: []*pb.ConfChangeSingle{{Type: kind.Enum(), NodeId: proto.Uint64(id)}}}
 	for _, other := range removed {
-		change.Changes = append(change.Changes, &pb.ConfChangeSingle{Type: pb.ConfChangeRemoveNode.Enum(), NodeId: proto.Uint64(other)})
+		removal := &pb.ConfChangeSingle{Type: pb.ConfChangeRemoveNode.Enum(), NodeId: proto.Uint64(other)}
+		change.Changes = append(change.Changes, removal)
 	}
 	return change
 }

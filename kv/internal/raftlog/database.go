@@ -22,13 +22,16 @@ func ReadDatabase(path string) (records [][]byte, err error) {
 	if info, err := os.Stat(path); err == nil && info.Size() == 0 {
 		return nil, nil // the node was killed during its first start
 	}
+
 	// bbolt trusts the pages that it maps into memory, so corruption can make it panic or read outside the file.
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
 		if value := recover(); value != nil {
-			records, err = nil, fmt.Errorf("it is damaged: %v", value)
+			records = nil
+			err = fmt.Errorf("it is damaged: %v", value)
 		}
 	}()
+
 	if err := checkMetas(path); err != nil {
 		return nil, err
 	}
@@ -39,6 +42,7 @@ func ReadDatabase(path string) (records [][]byte, err error) {
 	case err != nil:
 		return nil, fmt.Errorf("it is damaged, or is not a bbolt database: %w", err)
 	}
+
 	err = db.View(func(tx *bbolt.Tx) error {
 		bucket := tx.Bucket([]byte("records"))
 		if bucket == nil {
@@ -49,7 +53,7 @@ func ReadDatabase(path string) (records [][]byte, err error) {
 			switch {
 			case len(number) != 8 || binary.BigEndian.Uint64(number) != want:
 				return fmt.Errorf("it is damaged: record %d is missing", want)
-			case len(sealed) < 4 || crc32.Checksum(sealed[4:], crc32.MakeTable(crc32.Castagnoli)) != binary.BigEndian.Uint32(sealed):
+			case !hasValidChecksum(sealed):
 				return fmt.Errorf("it is damaged: the checksum of record %d is wrong", want)
 			}
 			records = append(records, slices.Clone(sealed[4:]))
@@ -57,6 +61,14 @@ func ReadDatabase(path string) (records [][]byte, err error) {
 		})
 	})
 	return records, errors.Join(err, db.Close())
+}
+
+// hasValidChecksum reports whether a stored record begins with the four-byte checksum of the rest.
+func hasValidChecksum(sealed []byte) bool {
+	if len(sealed) < 4 {
+		return false
+	}
+	return crc32.Checksum(sealed[4:], crc32.MakeTable(crc32.Castagnoli)) == binary.BigEndian.Uint32(sealed)
 }
 
 // checkMetas verifies the database's two meta pages. If one is corrupt, bbolt silently uses the other, which may be
@@ -68,17 +80,20 @@ func checkMetas(path string) error {
 		return err
 	}
 	defer file.Close()
-	meta, page := make([]byte, size), int64(0)
+
+	meta := make([]byte, size)
+	pageSize := int64(0) // the first meta contains the size of a page
 	for i := range 2 {
-		if _, err := file.ReadAt(meta, int64(i)*page+head); err != nil {
+		if _, err := file.ReadAt(meta, int64(i)*pageSize+head); err != nil {
 			return errors.New("it is damaged: the file is truncated before the start of its data")
 		}
+
 		hash := fnv.New64a()
 		_, _ = hash.Write(meta[:sum])
 		if hash.Sum64() != binary.LittleEndian.Uint64(meta[sum:]) {
 			return fmt.Errorf("it is damaged: the checksum of page %d is wrong", i)
 		}
-		page = int64(binary.LittleEndian.Uint32(meta[8:]))
+		pageSize = int64(binary.LittleEndian.Uint32(meta[8:]))
 	}
 	return nil
 }

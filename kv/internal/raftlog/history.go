@@ -89,12 +89,15 @@ func (h History) Excludes(positions ...Position) bool {
 
 // Outline returns a short copy of h that conflicts with other if h does.
 func (h History) Outline(other History) History {
-	short := slices.Concat(h[:min(oldestPositions, len(h))], h[max(len(h)+oldestPositions-outlinePositions, 0):])
+	oldest := h[:min(oldestPositions, len(h))]
+	newest := h[max(len(h)+oldestPositions-outlinePositions, 0):]
+	short := slices.Concat(oldest, newest)
 	for _, p := range other {
 		if h.Excludes(p) {
 			short = append(short, h.around(p.Index)...)
 		}
 	}
+
 	slices.SortFunc(short, func(a, b Position) int { return cmp.Compare(a.Index, b.Index) })
 	return slices.Compact(short)
 }

@@ -63,7 +63,9 @@ func HasCommands(log Log) bool {
 	first, _ := log.FirstIndex()
 	last, err := log.LastIndex()
 	must("read the in-memory log", err)
-	return slices.ContainsFunc(EntriesBetween(log, first-1, last), func(e *pb.Entry) bool { return e.GetType() == pb.EntryNormal && len(e.GetData()) > 0 })
+
+	isCommand := func(e *pb.Entry) bool { return e.GetType() == pb.EntryNormal && len(e.GetData()) > 0 }
+	return slices.ContainsFunc(EntriesBetween(log, first-1, last), isCommand)
 }
 
 // EntriesBetween returns the entries with indexes in the range (after, last].

@@ -30,22 +30,31 @@ func migrate(path string, owner string, transactions bool) ([][]byte, error) {
 	if len(records) == 0 || err != nil {
 		return nil, err
 	}
+
 	imported := Storage[struct{}]{Log: New()}
 	for i, data := range records {
 		if err := imported.load(data); err != nil {
 			return nil, fmt.Errorf("record %d: %w", i+1, err)
 		}
 	}
+
 	isOfTransactions, known := kindOf(imported.Log)
 	switch {
 	case owner != ownerDefault && owner != ownerOfTransactions:
-		err = fmt.Errorf("it contains the data of %s or %s, but this is %s: use another directory", ownerDefault, ownerOfTransactions, owner)
+		err = fmt.Errorf("it contains the data of %s or %s, but this is %s: use another directory",
+			ownerDefault, ownerOfTransactions, owner)
 	case known && isOfTransactions && !transactions:
-		err = fmt.Errorf("it contains the data of %s, but this is %s: start the service that wrote it, or use another directory", ownerOfTransactions, owner)
+		err = wrongOwner(ownerOfTransactions, owner)
 	case known && !isOfTransactions && transactions:
-		err = fmt.Errorf("it contains the data of %s, but this is %s: start the service that wrote it, or use another directory", ownerDefault, owner)
+		err = wrongOwner(ownerDefault, owner)
 	}
 	return append(records, migratedRecord), err
+}
+
+// wrongOwner returns the error for a database that the service writer has written, and the service owner has opened.
+func wrongOwner(writer, owner string) error {
+	return fmt.Errorf("it contains the data of %s, but this is %s: "+
+		"start the service that wrote it, or use another directory", writer, owner)
 }
 
 // These are the two services that stored their data in bbolt databases.
@@ -64,6 +73,7 @@ func kindOf(log Log) (isOfTransactions, known bool) {
 	if holds, known := store.HoldsTransactions(); known {
 		return holds, true
 	}
+
 	last, err := log.LastIndex()
 	must("read the in-memory log", err)
 	for _, e := range EntriesBetween(log, snapshot.GetMetadata().GetIndex(), last) {
@@ -77,21 +87,27 @@ func kindOf(log Log) (isOfTransactions, known bool) {
 // checkDatabases inspects the databases in the directory of a node whose journal contains no migrated records.
 //
 // The journal may have been started without them, because release 291bd56 ignored databases. In that case the node
-// continues with the journal and logs a warning. A node without a journal may have been renamed, so it refuses to start
+// continues with the journal and logs a warning. A node without a journal may have been renamed, so it does not start
 // if the directory has the database of a node that is not in the cluster.
 func checkDatabases(dir string, n *node.Node, hasJournal bool) error {
 	for _, path := range glob.In(dir, "*"+DatabaseSuffix) {
-		of := strings.TrimSuffix(filepath.Base(path), DatabaseSuffix)
-		if hasJournal != (of == n.ID()) || !hasJournal && slices.Contains(n.IDs(), of) {
+		name := strings.TrimSuffix(filepath.Base(path), DatabaseSuffix)
+		notImported := hasJournal && name == n.ID()
+		mayBeRenamed := !hasJournal && name != n.ID() && !slices.Contains(n.IDs(), name)
+		if !notImported && !mayBeRenamed {
 			continue
 		}
+
 		records, err := ReadDatabase(path)
 		switch {
 		case err != nil || len(records) == 0:
 		case hasJournal:
-			n.Log().Warn(fmt.Sprintf("%s contains data from an earlier version of eddy that was never imported into the journal of %s. To return to that data, stop all nodes, move their journals to another directory, and start again", path, of))
+			n.Log().Warn(fmt.Sprintf("%s contains data from an earlier version of eddy that was never imported into "+
+				"the journal of %s. To return to that data, stop all nodes, move their journals to another directory, "+
+				"and start again", path, name))
 		default:
-			return fmt.Errorf("%s contains the data of node %s, which is not in this cluster, and no data for %s: rename this node to %s, or use another directory", path, of, n.ID(), of)
+			return fmt.Errorf("%s contains the data of node %s, which is not in this cluster, and no data for %s: "+
+				"rename this node to %s, or use another directory", path, name, n.ID(), name)
 		}
 	}
 	return nil

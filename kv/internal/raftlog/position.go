@@ -10,7 +10,10 @@ type Position struct {
 
 // Before reports whether a log that ends at p is less up to date than one that ends at o (Raft paper, section 5.4.1).
 func (p Position) Before(o Position) bool {
-	return p.Term < o.Term || p.Term == o.Term && p.Index < o.Index
+	if p.Term != o.Term {
+		return p.Term < o.Term
+	}
+	return p.Index < o.Index
 }
 
 // PositionAt returns the position of the entry with the given index. Its term is 0 if the log does not have the entry.
@@ -28,7 +31,9 @@ func LastPosition(log Log) Position {
 
 // excludes reports whether one log cannot contain both p and o, given that terms never decrease along a log.
 func (p Position) excludes(o Position) bool {
-	return p.Index <= o.Index && p.Term > o.Term || p.Index >= o.Index && p.Term < o.Term
+	termFallsAfterP := p.Index <= o.Index && p.Term > o.Term
+	termFallsAfterO := p.Index >= o.Index && p.Term < o.Term
+	return termFallsAfterP || termFallsAfterO
 }
 
 // PositionOf returns the position of an entry.

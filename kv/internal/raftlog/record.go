@@ -41,7 +41,8 @@ func RecordOf(rd *raft.Ready) Record {
 // Load applies the record to the in-memory log. It returns an error if the record contradicts earlier ones.
 func (r Record) Load(log Log) error {
 	if r.snapshot != nil {
-		if err := log.ApplySnapshot(r.snapshot); err != nil && !errors.Is(err, raft.ErrSnapOutOfDate) {
+		err := log.ApplySnapshot(r.snapshot)
+		if err != nil && !errors.Is(err, raft.ErrSnapOutOfDate) {
 			return fmt.Errorf("apply snapshot: %w", err)
 		}
 	}
@@ -53,6 +54,7 @@ func (r Record) Load(log Log) error {
 	if len(r.Entries) == 0 {
 		return nil
 	}
+
 	last, err := log.LastIndex()
 	if err == nil && r.Entries[0].GetIndex() > last+1 {
 		err = fmt.Errorf("entries are missing between %d and %d", last, r.Entries[0].GetIndex())
@@ -84,6 +86,7 @@ func (r Record) Encode() []byte {
 		data = binary.AppendUvarint(append(data, kind), uint64(len(encoded)))
 		data = append(data, encoded...)
 	}
+
 	if r.id != 0 {
 		data = binary.BigEndian.AppendUint64(append(data, partID, 8), r.id)
 	}
@@ -93,6 +96,7 @@ func (r Record) Encode() []byte {
 	if len(r.Starts) > 0 {
 		add(partStarts, varint.Append(nil, r.Starts...))
 	}
+
 	if r.snapshot != nil {
 		add(partSnapshot, Marshal(r.snapshot))
 	}
@@ -113,48 +117,60 @@ func decodeRecord(data []byte) (Record, error) {
 		if n <= 0 || size > uint64(len(data)-1-n) {
 			return r, errors.New("part of the record has an invalid length")
 		}
+
 		part := data[1+n : 1+n+int(size)]
 		data = data[1+n+int(size):]
-		var m proto.Message
-		switch kind {
-		case partID:
-			if len(part) != 8 {
-				return r, fmt.Errorf("a raft ID has %d bytes: expected 8", len(part))
-			}
-			r.id = binary.BigEndian.Uint64(part)
-			continue
-		case partHistory:
-			var err error
-			if r.history, err = decodeHistory(part); err != nil {
-				return r, fmt.Errorf("cannot read the history of a snapshot: %w", err)
-			}
-			continue
-		case partStarts:
-			in := varint.Reader{Rest: part}
-			for len(in.Rest) > 0 {
-				r.Starts = append(r.Starts, in.Number())
-			}
-			if in.Err != nil {
-				return r, fmt.Errorf("cannot read the start counts: %w", in.Err)
-			}
-			continue
-		case partSnapshot:
-			r.snapshot = &pb.Snapshot{}
-			m = r.snapshot
-		case partHard:
-			r.Hard = &pb.HardState{}
-			m = r.Hard
-		case partEntry:
-			e := &pb.Entry{}
-			r.Entries, m = append(r.Entries, e), e
-		default:
-			return r, fmt.Errorf("unknown record part kind %q: expected i, t, c, s, h or e", kind)
-		}
-		if err := proto.Unmarshal(part, m); err != nil {
-			return r, fmt.Errorf("cannot read a record part of kind %q: %w", kind, err)
+		if err := r.decodePart(kind, part); err != nil {
+			return r, err
 		}
 	}
 	return r, nil
+}
+
+// decodePart decodes one part of a record into r.
+func (r *Record) decodePart(kind byte, part []byte) error {
+	var m proto.Message
+	switch kind {
+	case partID:
+		if len(part) != 8 {
+			return fmt.Errorf("a raft ID has %d bytes: expected 8", len(part))
+		}
+		r.id = binary.BigEndian.Uint64(part)
+		return nil
+	case partHistory:
+		var err error
+		r.history, err = decodeHistory(part)
+		if err != nil {
+			return fmt.Errorf("cannot read the history of a snapshot: %w", err)
+		}
+		return nil
+	case partStarts:
+		in := varint.Reader{Rest: part}
+		for len(in.Rest) > 0 {
+			r.Starts = append(r.Starts, in.Number())
+		}
+		if in.Err != nil {
+			return fmt.Errorf("cannot read the start counts: %w", in.Err)
+		}
+		return nil
+	case partSnapshot:
+		r.snapshot = &pb.Snapshot{}
+		m = r.snapshot
+	case partHard:
+		r.Hard = &pb.HardState{}
+		m = r.Hard
+	case partEntry:
+		e := &pb.Entry{}
+		r.Entries = append(r.Entries, e)
+		m = e
+	default:
+		return fmt.Errorf("unknown record part kind %q: expected i, t, c, s, h or e", kind)
+	}
+
+	if err := proto.Unmarshal(part, m); err != nil {
+		return fmt.Errorf("cannot read a record part of kind %q: %w", kind, err)
+	}
+	return nil
 }
 
 // Describe returns a readable description of a journal record.
@@ -162,17 +178,20 @@ func Describe(data []byte) string {
 	if IsBlock(data) {
 		return "snapshot block: " + strings.ReplaceAll(string(data[1:]), "\n", " ")
 	}
+
 	r, err := decodeRecord(data)
 	if err != nil {
 		return err.Error()
 	}
+
 	var parts []string
 	if r.id != 0 {
 		parts = append(parts, fmt.Sprintf("raft ID %x", r.id))
 	}
 	if r.snapshot != nil {
 		meta := r.snapshot.GetMetadata()
-		parts = append(parts, fmt.Sprintf("snapshot of %d bytes up to entry %d of term %d", len(r.snapshot.GetData()), meta.GetIndex(), meta.GetTerm()))
+		parts = append(parts, fmt.Sprintf("snapshot of %d bytes up to entry %d of term %d",
+			len(r.snapshot.GetData()), meta.GetIndex(), meta.GetTerm()))
 	}
 	if len(r.history) > 0 {
 		parts = append(parts, fmt.Sprintf("history since entry %d of term %d", r.history[0].Index, r.history[0].Term))
@@ -181,12 +200,9 @@ func Describe(data []byte) string {
 		parts = append(parts, fmt.Sprintf("starts of each node: %v", r.Starts))
 	}
 	if r.Hard != nil {
-		vote := "no vote"
-		if r.Hard.GetVote() != raft.None {
-			vote = fmt.Sprintf("vote for node %d", raftid.Place(r.Hard.GetVote())+1)
-		}
-		parts = append(parts, fmt.Sprintf("term %d, %s, committed up to %d", r.Hard.GetTerm(), vote, r.Hard.GetCommit()))
+		parts = append(parts, describeHardState(r.Hard))
 	}
+
 	for _, e := range r.Entries {
 		what := "configuration change"
 		if e.GetType() == pb.EntryNormal {
@@ -195,6 +211,15 @@ func Describe(data []byte) string {
 		parts = append(parts, fmt.Sprintf("entry %d of term %d: %s", e.GetIndex(), e.GetTerm(), what))
 	}
 	return strings.Join(parts, "; ")
+}
+
+// describeHardState returns a readable description of the term, the vote and the commit index.
+func describeHardState(hard *pb.HardState) string {
+	vote := "no vote"
+	if hard.GetVote() != raft.None {
+		vote = fmt.Sprintf("vote for node %d", raftid.Place(hard.GetVote())+1)
+	}
+	return fmt.Sprintf("term %d, %s, committed up to %d", hard.GetTerm(), vote, hard.GetCommit())
 }
 
 // Marshal encodes a value of the Raft library deterministically.

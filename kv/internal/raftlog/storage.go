@@ -46,10 +46,12 @@ func NewStorage[M any](log Log, id uint64) Storage[M] {
 // retry, it must call the writer's Retry method.
 func (s *Storage[M]) Open(n *node.Node, options journal.Options, transactions bool, retry M) (found bool, err error) {
 	s.Starts = make([]uint64, len(n.IDs()))
-	options.Format, options.OldestFormat = 3, 1
+	options.Format = 3
+	options.OldestFormat = 1
 	options.Earlier = &journal.Earlier{Suffix: DatabaseSuffix, Read: func(path string) ([][]byte, error) {
 		return migrate(path, options.Holds, transactions)
 	}}
+
 	s.Journal, err = journal.Load[M](n, options, func(_ journal.Position, data []byte) error {
 		s.Migrated = s.Migrated || isMigrated(data)
 		return s.load(data)
@@ -57,19 +59,26 @@ func (s *Storage[M]) Open(n *node.Node, options journal.Options, transactions bo
 	if err != nil {
 		return false, err
 	}
-	s.ID, s.Writer = s.savedID, durable.NewWriter(s.Journal, retry)
+
+	s.ID = s.savedID
+	s.Writer = durable.NewWriter(s.Journal, retry)
 	hard, _, _ := s.Log.InitialState()
-	found, s.savedCommit = hard.GetTerm() > 0, hard.GetCommit()
+	found = hard.GetTerm() > 0
+	s.savedCommit = hard.GetCommit()
 	s.History.addLog(s.Log, min(hard.GetCommit(), LastPosition(s.Log).Index))
 	s.Log.Blocks().Staged = nil // a download does not continue after a restart
+
 	s.Journal.SnapshotBy(func() [][]byte {
 		if s.Migrated {
 			return [][]byte{s.everything(), migratedRecord}
 		}
 		return s.Log.Blocks().around([][]byte{s.everything()})
 	})
+
 	if n.Disk() == nil && !s.Migrated {
-		_, err = actor.External(n, func() (struct{}, error) { return struct{}{}, checkDatabases(options.Dir, n, found) })
+		_, err = actor.External(n, func() (struct{}, error) {
+			return struct{}{}, checkDatabases(options.Dir, n, found)
+		})
 	}
 	return found, err
 }
@@ -81,7 +90,10 @@ const FirstTerm = 1
 // caller must not have saved anything before.
 func (s *Storage[M]) Found(conf *pb.ConfState) error {
 	first := &pb.SnapshotMetadata{Index: proto.Uint64(1), Term: proto.Uint64(FirstTerm), ConfState: conf}
-	r := Record{snapshot: &pb.Snapshot{Metadata: first}, Hard: &pb.HardState{Term: proto.Uint64(FirstTerm), Commit: proto.Uint64(1)}}
+	r := Record{
+		snapshot: &pb.Snapshot{Metadata: first},
+		Hard:     &pb.HardState{Term: proto.Uint64(FirstTerm), Commit: proto.Uint64(1)},
+	}
 	if s.Journal != nil {
 		s.first = [][]byte{r.Encode()}
 	}
@@ -92,7 +104,10 @@ func (s *Storage[M]) Found(conf *pb.ConfState) error {
 func (s *Storage[M]) HasDisk() bool { return s.Journal != nil }
 
 // MarkMigrated records with the next write that the log continues one that was imported from a database.
-func (s *Storage[M]) MarkMigrated() { s.Migrated, s.first = true, append(s.first, migratedRecord) }
+func (s *Storage[M]) MarkMigrated() {
+	s.Migrated = true
+	s.first = append(s.first, migratedRecord)
+}
 
 // IsBusy reports whether a record is being written, in which case Raft must wait.
 func (s *Storage[M]) IsBusy() bool { return s.saving }
@@ -148,6 +163,7 @@ func (s *Storage[M]) Save(c *actor.Context[M], r Record, then func()) {
 		s.Writer.Background(c, first, nil)
 	}
 	s.first = nil
+
 	if r.Hard == nil {
 		// The Raft paper does not require the commit index to be saved, but the library makes a configuration change
 		// take effect when it is applied, not when it is appended. Suppose that a replica restarts with a change in its
@@ -163,9 +179,11 @@ func (s *Storage[M]) Save(c *actor.Context[M], r Record, then func()) {
 		r.history = s.offered.UpTo(EndOf(r.snapshot))
 	}
 	s.savedCommit = r.Hard.GetCommit()
+
 	s.Writer.Background(c, r.Encode(), func(_ journal.Position, err error) {
 		if err == nil {
-			s.saving, s.savedID = false, cmp.Or(r.id, s.savedID)
+			s.saving = false
+			s.savedID = cmp.Or(r.id, s.savedID)
 			s.History.Add(r.history...)
 			then()
 		}
@@ -178,6 +196,7 @@ func (s *Storage[M]) load(data []byte) error {
 		s.Log.Blocks().Staged = append(s.Log.Blocks().Staged, slices.Clone(data))
 		return nil
 	}
+
 	r, err := decodeRecord(data)
 	if err != nil {
 		return err
@@ -190,18 +209,20 @@ func (s *Storage[M]) load(data []byte) error {
 
 // everything encodes the whole log as one record, which becomes the start of a compacted journal.
 func (s *Storage[M]) everything() []byte {
-	r, log := Record{id: s.savedID, Starts: s.Starts}, s.Log
-	snapshot, err := log.Snapshot()
+	r := Record{id: s.savedID, Starts: s.Starts}
+	snapshot, err := s.Log.Snapshot()
 	if err == nil {
-		r.Hard, _, err = log.InitialState()
+		r.Hard, _, err = s.Log.InitialState()
 	}
 	must("read the in-memory log", err)
 	if !raft.IsEmptySnap(snapshot) {
-		r.snapshot, r.history = snapshot, s.History.UpTo(EndOf(snapshot))
+		r.snapshot = snapshot
+		r.history = s.History.UpTo(EndOf(snapshot))
 	}
-	last, err := log.LastIndex()
+
+	last, err := s.Log.LastIndex()
 	must("read the in-memory log", err)
-	r.Entries = EntriesBetween(log, snapshot.GetMetadata().GetIndex(), last)
+	r.Entries = EntriesBetween(s.Log, snapshot.GetMetadata().GetIndex(), last)
 	return r.Encode()
 }
 

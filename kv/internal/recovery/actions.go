@@ -72,7 +72,8 @@ func (v *Machine) logf(level zapcore.Level, format string, args ...any) {
 }
 
 // take returns the actions of the current call.
-func (v *Machine) take() (actions []Action) {
-	actions, v.actions = v.actions, nil
+func (v *Machine) take() []Action {
+	actions := v.actions
+	v.actions = nil
 	return actions
 }

@@ -23,7 +23,8 @@ type startCounts struct {
 // note records the count that a peer has announced.
 func (s *startCounts) note(place int, count uint64) {
 	if count > s.counts[place] {
-		s.counts[place], s.unsaved = count, true
+		s.counts[place] = count
+		s.unsaved = true
 	}
 }
 
@@ -36,37 +37,50 @@ func (v *Machine) isRestored() bool {
 // needsRestored reports whether this replica is restored, or whether peers are and the other voters that have reported
 // are no majority. In the second case, the next peer to start may show that this replica is restored too.
 func (v *Machine) needsRestored() bool {
-	s, voters := &v.survey, v.latestVoters()
+	s := &v.survey
+	voters := v.latestVoters()
 	restored := 0
 	for _, id := range voters {
 		if p := s.reportOf(id); p != nil && p.Starts < v.starts.counts[raftid.Place(id)] {
 			restored++
 		}
 	}
-	return v.isRestored() || restored > 0 && s.present(voters)-restored <= len(voters)/2
+
+	majorityNeedsRestored := restored > 0 && s.present(voters)-restored <= len(voters)/2
+	return v.isRestored() || majorityNeedsRestored
 }
 
 // saveStarts counts the start of a settled replica, and saves the counts if they have changed.
 func (v *Machine) saveStarts() {
-	s, self := &v.starts, v.survey.self
+	s := &v.starts
 	rises := !s.counted || v.isRestored()
-	if v.phase != settled || s.saving || !rises && !s.unsaved {
+	changed := rises || s.unsaved
+	if v.phase != settled || s.saving || !changed {
 		return
 	}
+
 	counts := slices.Clone(s.counts)
 	if rises {
+		self := v.survey.self
 		counts[self] = max(counts[self], s.seen) + 1
 	}
-	s.counted, s.unsaved, s.saving = true, false, true
+
+	s.counted = true
+	s.unsaved = false
+	s.saving = true
 	v.do(SaveStarts{counts})
 }
 
 // StartsSaved is called when the counts of a [SaveStarts] are durable. It announces a rise of this node's count.
 func (v *Machine) StartsSaved(f Facts, counts []uint64) []Action {
 	v.replica = f
-	s, self := &v.starts, v.survey.self
+	s := &v.starts
+	self := v.survey.self
+
 	rises := counts[self] > s.counts[self]
-	if s.counts[self], s.saving = counts[self], false; rises {
+	s.counts[self] = counts[self]
+	s.saving = false
+	if rises {
 		v.askAll()
 	}
 	return v.take()

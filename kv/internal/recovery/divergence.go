@@ -29,13 +29,17 @@ import (
 func (v *Machine) markForeign(place int, p *exchange.Report) {
 	s := &v.survey
 	known := s.foreign[place] != nil
-	s.reports[place], s.foreign[place], v.peers[place].held = nil, p, nil
+	s.reports[place] = nil
+	s.foreign[place] = p
+	v.peers[place].held = nil
 	v.do(Forget{place})
+
 	leader := slices.IndexFunc(s.foreign, func(p *exchange.Report) bool { return p != nil && p.Leads })
 	if v.isOutnumbered() && leader >= 0 {
 		v.withdraw(leader)
 		return
 	}
+
 	if v.isOutnumbered() && v.phase == settled {
 		v.phase = surveying
 	}
@@ -65,10 +69,7 @@ func (v *Machine) isDisputed() bool {
 	margin := 1
 	for _, place := range v.replica.Members.Peers(v.replica.ID) {
 		p := s.reports[place]
-		opposes := func(other *exchange.Report) bool {
-			return other != nil && (other.Outline.Excludes(p.Last) || v.replica.History.UpTo(p.Commit).Excludes(other.Outline...) ||
-				other.Sample.DiffersFrom(v.replica.Log, min(p.Commit.Index, v.replica.Applied)))
-		}
+		opposes := func(other *exchange.Report) bool { return other != nil && v.conflicts(p, other) }
 		switch {
 		case s.foreign[place] != nil:
 			margin--
@@ -79,6 +80,14 @@ func (v *Machine) isDisputed() bool {
 	return margin <= 0 || v.isOutnumbered()
 }
 
+// conflicts reports whether the log of a peer that shares this replica's history, as shown by its report p, extends
+// beyond the point at which the history in the foreign report parts from it.
+func (v *Machine) conflicts(p, foreign *exchange.Report) bool {
+	return foreign.Outline.Excludes(p.Last) ||
+		v.replica.History.UpTo(p.Commit).Excludes(foreign.Outline...) ||
+		foreign.Sample.DiffersFrom(v.replica.Log, min(p.Commit.Index, v.replica.Applied))
+}
+
 // dispute returns the cause and the remedy if any peer is foreign. Otherwise it returns "".
 func (v *Machine) dispute() string {
 	foreigners := v.survey.foreigners()
@@ -86,17 +95,21 @@ func (v *Machine) dispute() string {
 		return ""
 	}
 	return fmt.Sprintf("%s has another history than %s, so they do not replicate to each other: %s. "+
-		"Restart the nodes whose history you do not want with an empty data directory, and with --recover if they are a majority",
+		"Restart the nodes whose history you do not want with an empty data directory, "+
+		"and with --recover if they are a majority",
 		v.name(), v.namesOf(foreigners), divergenceCauses)
 }
 
-const divergenceCauses = "a data directory comes from another cluster or from before a rollback, or a majority has lost data and continued"
+const divergenceCauses = "a data directory comes from another cluster or from before a rollback, " +
+	"or a majority has lost data and continued"
 
 // Verify checks a Raft message against this replica's log, and reports whether the Raft library may process it.
 // It removes the commit index from a heartbeat that must not commit anything. The argument status is the library's.
 func (v *Machine) Verify(f Facts, m *pb.Message, in exchange.Body, status raft.BasicStatus) (bool, []Action) {
 	v.replica = f
-	v.marks.observe(m, f.Log, status.RaftState == raft.StateLeader && m.GetTerm() == status.GetTerm())
+	leads := status.RaftState == raft.StateLeader && m.GetTerm() == status.GetTerm()
+	v.marks.observe(m, f.Log, leads)
+
 	valid := v.isValid(m, in, status.GetTerm())
 	return valid, v.take()
 }
@@ -138,6 +151,7 @@ func (v *Machine) withdraw(leader int) {
 
 // DivergenceRemedy returns the advice for an operator whose node has committed entries that the cluster has lost.
 func DivergenceRemedy(name string) string {
-	return fmt.Sprintf("To keep the cluster's data, restart %s with an empty data directory. To keep the data of %[1]s instead, "+
+	return fmt.Sprintf("To keep the cluster's data, restart %s with an empty data directory. "+
+		"To keep the data of %[1]s instead, "+
 		"stop all nodes, empty the directories of the others, and start all nodes with --recover", name)
 }

@@ -31,22 +31,37 @@ type Facts struct {
 // Query returns the message that carries q to the node of the given raft ID. Only a peer that needs the legacyQuery
 // must have that ID.
 func (f Facts) Query(q exchange.Query, to uint64) exchange.Body {
-	q.Outline, q.Sample = f.History.Outline(nil), raftlog.SampleOf(f.Log, f.History.Last().Index)
+	q.Outline = f.History.Outline(nil)
+	q.Sample = raftlog.SampleOf(f.Log, f.History.Last().Index)
 	return exchange.Body{Query: &q, Messages: [][]byte{legacyQuery(q.Nonce, to)}}
 }
 
 // Report returns the reply to a query, without the fields that need a disk.
 func (f Facts) Report(q *exchange.Query) *exchange.Report {
-	p := &exchange.Report{Nonce: q.Nonce, ID: f.ID, History: true}
-	p.Term, p.Leads, p.Unavailable = f.Term, f.Leads, f.Unavailable
-	p.Last, p.Commit = raftlog.LastPosition(f.Log), raftlog.PositionAt(f.Log, f.Applied)
-	p.Outline = f.History.Outline(q.Outline)
+	p := &exchange.Report{
+		Nonce:       q.Nonce,
+		ID:          f.ID,
+		Term:        f.Term,
+		Leads:       f.Leads,
+		History:     true,
+		Last:        raftlog.LastPosition(f.Log),
+		Commit:      raftlog.PositionAt(f.Log, f.Applied),
+		Outline:     f.History.Outline(q.Outline),
+		Voters:      f.Members.Conf.GetVoters(),
+		Learners:    f.Members.Conf.GetLearners(),
+		Unavailable: f.Unavailable,
+	}
+
 	p.Sample = raftlog.SampleOf(f.Log, min(q.Outline.Last().Index, p.Outline.Last().Index))
-	p.Voters, p.Learners = f.Members.Conf.GetVoters(), f.Members.Conf.GetLearners()
-	p.Changing = f.Members.IsJoint() || slices.ContainsFunc(raftlog.EntriesBetween(f.Log, f.Applied, p.Last.Index), func(e *pb.Entry) bool {
-		return e.GetType() != pb.EntryNormal
-	})
+	p.Changing = f.Members.IsJoint() || f.hasUnappliedChange(p.Last.Index)
 	return p
+}
+
+// hasUnappliedChange reports whether the log, which ends at the index last, has a configuration change that has not
+// been applied.
+func (f Facts) hasUnappliedChange(last uint64) bool {
+	unapplied := raftlog.EntriesBetween(f.Log, f.Applied, last)
+	return slices.ContainsFunc(unapplied, func(e *pb.Entry) bool { return e.GetType() != pb.EntryNormal })
 }
 
 // IsForeign reports whether a peer's log conflicts with the replica's committed entries.

@@ -67,9 +67,14 @@ type Config struct {
 // machine updates in place.
 func New(config Config, starts []uint64, random *rand.Rand) *Machine {
 	v := &Machine{
-		config: config, random: random, starts: startCounts{counts: starts}, blank: config.Blank,
-		survey: newSurvey(config), marks: marks{}, peers: make([]contact, len(config.Nodes)),
-		nonce: raftid.Random(config.Self, random.Uint64()),
+		config: config,
+		random: random,
+		starts: startCounts{counts: starts},
+		survey: newSurvey(config),
+		marks:  marks{},
+		nonce:  raftid.Random(config.Self, random.Uint64()),
+		peers:  make([]contact, len(config.Nodes)),
+		blank:  config.Blank,
 	}
 	for _, place := range config.Initial {
 		v.initial = append(v.initial, raftid.New(place, 0))
@@ -89,17 +94,24 @@ func (v *Machine) HasWithdrawn() bool { return v.phase == diverged }
 // HasOtherHistory reports whether the replica stays out of the cluster because of its history.
 func (v *Machine) HasOtherHistory(f Facts) bool {
 	v.replica = f
-	return v.phase == diverged || v.phase == surveying && v.isDisputed()
+	if v.phase == surveying {
+		return v.isDisputed()
+	}
+	return v.phase == diverged
 }
 
 // MayCampaign reports whether an election could not contradict a promise that the replica has forgotten.
 func (v *Machine) MayCampaign(f Facts) bool {
-	return v.phase == joining || v.phase == settled && v.survey.supports(v.survey.self, raftlog.LastPosition(f.Log), f.History, f.Ticks)
+	if v.phase == settled {
+		return v.survey.supports(v.survey.self, raftlog.LastPosition(f.Log), f.History, f.Ticks)
+	}
+	return v.phase == joining
 }
 
 // accepts reports whether Raft messages from the given peer may reach the Raft library.
 func (v *Machine) accepts(place int) bool {
-	return (v.phase == joining || v.phase == settled) && v.survey.reports[place] != nil
+	takesPart := v.phase == joining || v.phase == settled
+	return takesPart && v.survey.reports[place] != nil
 }
 
 // lose records evidence that the replica has lost data, and withdraws its raft ID from the cluster.
@@ -119,14 +131,17 @@ func (v *Machine) IsOutside(f Facts) bool {
 	return v.phase == settled && v.replica.Applied > 0 && !v.replica.Members.IsMember(v.replica.ID)
 }
 
-// Tick retransmits queries, and saves what no request waits for.
+// Tick retransmits queries, and saves the state whose write no request waits for.
 func (v *Machine) Tick(f Facts) []Action {
 	v.replica = f
-	v.awake = v.awake || v.replica.Ticks >= v.config.Election // Maelstrom fails a node that sends to one that has not started
+
+	// Maelstrom fails a node that sends to one that has not started.
+	v.awake = v.awake || v.replica.Ticks >= v.config.Election
 	if v.awake && v.phase == surveying {
 		v.ask(v.survey.missing()...)
 	}
 	v.saveStarts()
+
 	if v.replica.Ticks%v.config.Election == 0 {
 		v.do(SaveCommit{})
 		v.reviewReports()
@@ -140,8 +155,6 @@ func (v *Machine) Tick(f Facts) []Action {
 // ConcludeSurvey ends the survey if its conditions are met. The disk must be idle.
 func (v *Machine) ConcludeSurvey(f Facts) []Action {
 	v.replica = f
-	s := &v.survey
-	founder := raftid.New(s.self, 0)
 	if v.phase != surveying || v.isDisputed() {
 		return nil
 	}
@@ -149,9 +162,13 @@ func (v *Machine) ConcludeSurvey(f Facts) []Action {
 		v.rejoin()
 		return v.take()
 	}
+
+	s := &v.survey
 	if v.hasEnoughReports() {
 		s.startTimeout(v.replica.Ticks)
 	}
+
+	founder := raftid.New(s.self, 0)
 	switch {
 	case !s.isOver(v.replica.Ticks) || v.awaitsVoters():
 	case !v.blank:
@@ -173,8 +190,10 @@ func (v *Machine) ConcludeSurvey(f Facts) []Action {
 func (v *Machine) hasEnoughReports() bool {
 	s := &v.survey
 	if !v.blank {
-		return s.newest() != nil || len(v.replica.Members.Peers(v.replica.ID)) == 0 || s.present(v.replica.Members.Conf.GetVoters()) > 1
+		isAlone := len(v.replica.Members.Peers(v.replica.ID)) == 0
+		return s.newest() != nil || isAlone || s.present(v.replica.Members.Conf.GetVoters()) > 1
 	}
+
 	// A new cluster may start with a majority. If an absent member has data after all, it withdraws when it returns.
 	return s.present(v.initial) > len(v.initial)/2
 }
@@ -199,18 +218,24 @@ func (v *Machine) missingVoters() []int {
 // awaitsVoters reports whether a missing voter may have a later backup, with which the cluster should continue. That is
 // no longer possible once the cluster has a leader.
 func (v *Machine) awaitsVoters() bool {
-	return (v.config.Recover || v.phase == surveying && v.needsRestored()) && v.replica.Ticks >= v.ledUntil && len(v.missingVoters()) > 0
+	mayBeRestored := v.config.Recover
+	if !mayBeRestored && v.phase == surveying {
+		mayBeRestored = v.needsRestored()
+	}
+	return mayBeRestored && v.replica.Ticks >= v.ledUntil && len(v.missingVoters()) > 0
 }
 
 // rejoin gives up the replica's raft ID. The replica keeps its log, so that it needs only the entries that it is
 // missing.
 func (v *Machine) rejoin() {
-	v.phase, v.admitted = joining, false
+	v.phase = joining
+	v.admitted = false
 	if v.blank {
 		v.assume(v.replica.ID) // it drew this ID at its start
 	} else {
 		v.assume(raftid.Random(v.survey.self, v.random.Uint64()))
 	}
+
 	if p := v.survey.newest(); p == nil || len(p.MembersAt(v.survey.self)) > 0 {
 		v.logf(zap.WarnLevel, "%s must catch up before it votes or serves clients: %s", v.name(), v.loss)
 	}
@@ -221,21 +246,25 @@ func (v *Machine) AdvanceJoining(f Facts) []Action {
 	if v.phase != joining {
 		return nil
 	}
+
 	v.replica = f
 	if v.replica.Members.IsVoter(v.replica.ID) && !v.replica.Members.IsJoint() {
-		v.phase, v.loss, v.blank = settled, "", false
+		v.markSettled()
 		return nil
 	}
+
 	v.admitted = v.admitted || v.replica.Lead != raft.None
 	p := v.survey.newest()
 	if v.admitted || p == nil {
 		return nil
 	}
+
 	excluded := f.Members.Excluded
 	if !p.Legacy {
 		excluded = len(p.MembersAt(v.survey.self)) == 0
 		v.do(SetExcluded{excluded})
 	}
+
 	switch id := v.survey.vacancy(v.config.Recover); {
 	case id != raft.None && id != v.replica.ID:
 		v.logf(zap.WarnLevel, "%s continues as a voter, and accepts the most recent log of the members", v.name())
@@ -255,15 +284,23 @@ const termsSkipped = 1 << 16
 // If skipTerms is true, the replica may have taken part in terms that it does not know of, or a leader may count on
 // entries that it has lost. It then moves to a much later term, which deposes any leader.
 func (v *Machine) settle(skipTerms bool) {
-	v.phase, v.loss, v.blank = settled, "", false
+	v.markSettled()
 	if missing := v.survey.missing(); len(missing) > 0 {
 		v.logf(zap.InfoLevel, "%s continues without having checked its data against %s", v.name(), v.namesOf(missing))
 	}
+
 	if skipTerms {
 		v.survey.term = skippedTerm(v.survey.term, v.replica.Term, v.random)
 	}
 	v.survey.protectLast(v.replica.Ticks)
 	v.do(RaiseTerm{v.survey.term})
+}
+
+// markSettled enters the phase settled, and forgets the reasons for the recovery.
+func (v *Machine) markSettled() {
+	v.phase = settled
+	v.loss = ""
+	v.blank = false
 }
 
 // skippedTerm returns a random term that is far beyond the peers' and this replica's own.
@@ -274,7 +311,13 @@ func skippedTerm(peers, own uint64, random *rand.Rand) uint64 {
 // assume continues under the given raft ID, and announces it to the peers.
 func (v *Machine) assume(id uint64) {
 	v.do(Assume{id})
-	f := &v.replica // the rest of this call must see the effects of the action
-	f.ID, f.Term, f.Lead, f.Leads = id, raftlog.SavedTerm(f.Log), raft.None, false
+
+	// The rest of this call must see the effects of the action.
+	f := &v.replica
+	f.ID = id
+	f.Term = raftlog.SavedTerm(f.Log)
+	f.Lead = raft.None
+	f.Leads = false
+
 	v.askAll()
 }

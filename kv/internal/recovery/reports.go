@@ -28,6 +28,7 @@ func (v *Machine) ask(places ...int) {
 		if place == v.survey.self || v.phase == diverged || v.replica.Ticks < v.peers[place].askAt {
 			continue
 		}
+
 		v.peers[place].askAt = v.replica.Ticks + v.config.Heartbeat
 		q := exchange.Query{Nonce: v.nonce, ID: v.announcedID(), Starts: v.starts.counts[v.survey.self]}
 		v.do(Send{place, v.replica.Query(q, raftid.New(place, 0))})
@@ -58,13 +59,17 @@ func (v *Machine) reportFor(place int, q *exchange.Query) *exchange.Report {
 	if v.phase == diverged {
 		return &exchange.Report{Nonce: q.Nonce, ID: v.announcedID(), History: true}
 	}
+
 	p := v.replica.Report(q)
 	p.ID = v.announcedID()
 	p.Mark = v.marks[q.ID]
-	p.Starts, p.SeenStarts = v.starts.counts[v.survey.self], v.starts.counts[place]
+	p.Starts = v.starts.counts[v.survey.self]
+	p.SeenStarts = v.starts.counts[place]
+
 	// The log of a new cluster ends at index 1. A replica without a log gets a term above 1 only from such a cluster.
 	_, seen := v.marks[raftid.New(place, 0)]
-	p.History = seen || v.loss != "" || p.Last.Index > 1 || p.Last.Index == 0 && p.Term > 1
+	hasTermWithoutLog := p.Last.Index == 0 && p.Term > 1
+	p.History = seen || v.loss != "" || p.Last.Index > 1 || hasTermWithoutLog
 	return p
 }
 
@@ -72,30 +77,40 @@ func (v *Machine) reportFor(place int, q *exchange.Query) *exchange.Report {
 func (v *Machine) Screen(f Facts, place int, m exchange.Body) (bool, []Action) {
 	v.replica = f
 	v.awake = true
+
 	switch {
 	case m.Query != nil:
-		v.do(Announce{place, m.Query.ID})
-		foreign := v.replica.IsForeign(m.Query.Outline, m.Query.Sample)
-		if !foreign {
-			v.starts.note(place, m.Query.Starts)
-		}
-		if v.survey.reports[place] == nil || foreign {
-			v.ask(place) // ask first, so that the peer has reported by the time that it replies to init
-		}
-		v.do(Send{place, exchange.Body{Report: v.reportFor(place, m.Query)}})
+		v.receiveQuery(place, m.Query)
 	case m.Report != nil:
 		v.receiveReport(place, m.Report)
 	case m.Diverged:
-		v.logf(zap.ErrorLevel, "%s has committed entries that this cluster has lost: see its log", v.config.Nodes[place])
-	case m.NotAMember && v.survey.foreign[place] == nil || v.accepts(place):
+		v.logf(zap.ErrorLevel, "%s has committed entries that this cluster has lost: see its log",
+			v.config.Nodes[place])
+	case m.NotAMember && v.survey.foreign[place] == nil, v.accepts(place):
 		return true, nil
 	default:
 		v.postpone(place, m)
 	}
-	if v.survey.reports[place] == nil && (m.Report == nil || v.survey.foreign[place] == nil) {
+
+	reportedAsForeign := m.Report != nil && v.survey.foreign[place] != nil
+	if v.survey.reports[place] == nil && !reportedAsForeign {
 		v.ask(place)
 	}
 	return false, v.take()
+}
+
+// receiveQuery records what a query shows about its sender, and replies with a report.
+func (v *Machine) receiveQuery(place int, q *exchange.Query) {
+	v.do(Announce{place, q.ID})
+	foreign := v.replica.IsForeign(q.Outline, q.Sample)
+	if !foreign {
+		v.starts.note(place, q.Starts)
+	}
+
+	if v.survey.reports[place] == nil || foreign {
+		v.ask(place) // ask first, so that the peer has reported by the time that it replies to init
+	}
+	v.do(Send{place, exchange.Body{Report: v.reportFor(place, q)}})
 }
 
 // postpone keeps a message that the replica cannot accept yet, so that it need not wait for a retransmission.
@@ -118,7 +133,8 @@ func (v *Machine) postpone(place int, m exchange.Body) {
 // Release returns a peer's postponed message once the replica can accept it, and otherwise nil.
 func (v *Machine) Release(place int) (m *exchange.Body) {
 	if v.accepts(place) {
-		m, v.peers[place].held = v.peers[place].held, nil
+		m = v.peers[place].held
+		v.peers[place].held = nil
 	}
 	return m
 }
@@ -145,28 +161,44 @@ func disowns(p *exchange.Report, encoded []byte) bool {
 	if p.Legacy || proto.Unmarshal(encoded, m) != nil {
 		return false
 	}
-	return exchange.IsFromLeader(m) && !p.Leads || m.GetType() != pb.MsgPreVote && m.GetTerm() > p.Term
+
+	leadsWrongly := exchange.IsFromLeader(m) && !p.Leads
+	hasLaterTerm := m.GetType() != pb.MsgPreVote && m.GetTerm() > p.Term
+	return leadsWrongly || hasLaterTerm
 }
 
+// receiveReport records a peer's reply to one of this start's queries, and acts on it.
 func (v *Machine) receiveReport(place int, p *exchange.Report) {
-	peer := v.config.Nodes[place]
 	if p.Nonce != v.nonce || v.phase == diverged {
 		return
 	}
+
 	p.Outline.Add(p.Commit) // earlier releases report only this position
 	if v.replica.IsForeign(p.Outline, p.Sample) {
 		v.markForeign(place, p)
 		return
 	}
+
 	v.do(Announce{place, p.ID})
 	v.starts.note(place, p.Starts)
 	v.starts.seen = max(v.starts.seen, p.SeenStarts)
 	v.survey.add(place, p, v.replica.Ticks)
-	if m := v.peers[place].held; m != nil && slices.ContainsFunc(m.Messages, func(encoded []byte) bool { return disowns(p, encoded) }) {
+
+	isDisowned := func(encoded []byte) bool { return disowns(p, encoded) }
+	if held := v.peers[place].held; held != nil && slices.ContainsFunc(held.Messages, isDisowned) {
 		v.peers[place].held = nil
 	}
+	v.compareWith(place, p)
+}
+
+// compareWith compares this replica's state with a peer's report of the same history, to detect a loss of data. A
+// joining replica asks the leader to admit it instead.
+func (v *Machine) compareWith(place int, p *exchange.Report) {
+	peer := v.config.Nodes[place]
 	own := p.MembersAt(v.survey.self)
-	isReplaced := p.Leads && p.Commit.Index >= v.replica.Applied && len(own) > 0 && !slices.Contains(own, v.replica.ID)
+	isCurrentLeader := p.Leads && p.Commit.Index >= v.replica.Applied
+	isReplaced := isCurrentLeader && len(own) > 0 && !slices.Contains(own, v.replica.ID)
+
 	switch {
 	case v.phase == joining:
 		if isReplaced && v.survey.vacancy(v.config.Recover) == raft.None {
@@ -189,6 +221,10 @@ func (v *Machine) receiveReport(place int, p *exchange.Report) {
 // that needs no leader.
 func (v *Machine) mustTakeVacancy() bool {
 	s := &v.survey
+	if s.vacancy(v.config.Recover) == raft.None {
+		return false
+	}
+
 	p := s.newest()
-	return s.vacancy(v.config.Recover) != raft.None && p.Commit.Index > v.replica.Applied && !slices.Contains(p.MembersAt(s.self), v.replica.ID)
+	return p.Commit.Index > v.replica.Applied && !slices.Contains(p.MembersAt(s.self), v.replica.ID)
 }

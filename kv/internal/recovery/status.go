@@ -17,10 +17,13 @@ func (v *Machine) Warn(f Facts) []Action {
 	if v.replica.Ticks%v.survey.timeout != 0 {
 		return nil
 	}
+
 	trouble := v.lostMajority()
-	if v.phase == surveying && (v.blank && v.survey.deadline == 0 || v.awaitsVoters()) {
+	awaitsMajority := v.blank && v.survey.deadline == 0
+	if v.phase == surveying && (awaitsMajority || v.awaitsVoters()) {
 		trouble = v.Status(f)
 	}
+
 	if trouble != "" && !v.warned {
 		v.do(Log{zap.WarnLevel, trouble})
 	}
@@ -37,12 +40,15 @@ func (v *Machine) Status(f Facts) string {
 	case v.dispute() != "":
 		return v.dispute()
 	case v.phase != settled && v.awaitsVoters():
-		return fmt.Sprintf("%s is waiting for %s, which may have a more recent log, because a member was restored or --recover is set. "+
-			"Start all members; if the files of one are lost, start it empty and with --recover", v.name(), v.namesOf(v.missingVoters()))
+		return fmt.Sprintf("%s is waiting for %s, which may have a more recent log, "+
+			"because a member was restored or --recover is set. "+
+			"Start all members; if the files of one are lost, start it empty and with --recover",
+			v.name(), v.namesOf(v.missingVoters()))
 	case v.lostMajority() != "":
 		return v.lostMajority()
 	case v.loss != "":
-		return fmt.Sprintf("%s must catch up, because %s. This needs a majority of the members, not counting %[1]s", v.name(), v.loss)
+		return fmt.Sprintf("%s must catch up, because %s. This needs a majority of the members, not counting %[1]s",
+			v.name(), v.loss)
 	case v.phase == surveying && v.blank:
 		return fmt.Sprintf("%s has an empty data directory, and is waiting for %s, which may have the cluster's data. "+
 			"A new cluster needs a majority of its members", v.name(), v.namesOf(v.survey.missing()))
@@ -58,17 +64,24 @@ func (v *Machine) lostMajority() string {
 	voters := v.latestVoters()
 	var lost []int
 	for _, id := range voters {
-		running, known := v.replica.Members.Running[raftid.Place(id)]
-		if known && running != id || raftid.Place(id) == v.survey.self && v.replica.ID != id {
-			lost = append(lost, raftid.Place(id))
+		place := raftid.Place(id)
+		running, known := v.replica.Members.Running[place]
+		peerHasNewID := known && running != id
+		selfHasNewID := place == v.survey.self && v.replica.ID != id
+		if peerHasNewID || selfHasNewID {
+			lost = append(lost, place)
 		}
 	}
-	if v.replica.Lead != raft.None || len(lost) == 0 || len(voters)-len(lost) > len(voters)/2 || v.announcedID() == raft.None {
+
+	majorityRemains := len(voters)-len(lost) > len(voters)/2
+	if v.replica.Lead != raft.None || len(lost) == 0 || majorityRemains || v.announcedID() == raft.None {
 		return ""
 	}
+
 	slices.Sort(lost)
-	return fmt.Sprintf("too many members have lost their data (%s), so acknowledged writes may be gone. Put their current files back, "+
-		"or restart them with --recover while all members are running, to continue with the most recent log that is left", v.namesOf(lost))
+	return fmt.Sprintf("too many members have lost their data (%s), so acknowledged writes may be gone. "+
+		"Put their current files back, or restart them with --recover while all members are running, "+
+		"to continue with the most recent log that is left", v.namesOf(lost))
 }
 
 func (v *Machine) name() string { return v.config.Nodes[v.config.Self] }

@@ -51,17 +51,23 @@ const surveyElections = 5
 func newSurvey(config Config) survey {
 	nodes := len(config.Nodes)
 	return survey{
-		self: config.Self, timeout: surveyElections * config.Election,
-		reports: make([]*exchange.Report, nodes), foreign: make([]*exchange.Report, nodes), first: make([]*exchange.Report, nodes),
+		self:    config.Self,
+		timeout: surveyElections * config.Election,
+		reports: make([]*exchange.Report, nodes),
+		foreign: make([]*exchange.Report, nodes),
+		first:   make([]*exchange.Report, nodes),
 	}
 }
 
 func (s *survey) add(place int, p *exchange.Report, tick int) {
-	s.reports[place], s.foreign[place] = p, nil
+	s.reports[place] = p
+	s.foreign[place] = nil
 	if s.first[place] != nil {
 		return
 	}
-	s.first[place], s.term = p, max(s.term, p.Term)
+
+	s.first[place] = p
+	s.term = max(s.term, p.Term)
 	if s.last.Before(p.Last) {
 		s.last = p.Last
 		s.protectLast(tick)
@@ -116,13 +122,17 @@ func (s *survey) reportOf(id uint64) *exchange.Report {
 func (s *survey) startTimeout(tick int) { s.deadline = cmp.Or(s.deadline, tick+s.timeout) }
 
 func (s *survey) isOver(tick int) bool {
-	return len(s.missing()) == 0 || s.deadline > 0 && tick >= s.deadline
+	timedOut := s.deadline > 0 && tick >= s.deadline
+	return len(s.missing()) == 0 || timedOut
 }
 
 // newest returns the report with the most recent cluster configuration, or nil if no report has one.
 func (s *survey) newest() (newest *exchange.Report) {
 	for _, p := range s.reports {
-		if p != nil && len(p.Voters) > 0 && (newest == nil || newest.Commit.Before(p.Commit)) {
+		if p == nil || len(p.Voters) == 0 {
+			continue
+		}
+		if newest == nil || newest.Commit.Before(p.Commit) {
 			newest = p
 		}
 	}
@@ -132,10 +142,17 @@ func (s *survey) newest() (newest *exchange.Report) {
 // supports reports whether this replica, whose history is own, may help to elect the node with the given index, whose
 // log ends at last. Reports of another history than the replica's or the candidate's restrict nothing.
 func (s *survey) supports(candidate int, last raftlog.Position, own raftlog.History, tick int) bool {
+	candidateReport := s.reports[candidate]
 	for _, p := range s.first {
-		switch of := s.reports[candidate]; {
-		case p == nil || own.Excludes(p.Outline...) || of != nil && of.Outline.Excludes(p.Outline...):
-		case last.Before(p.Commit), tick < s.lastUntil && last.Before(p.Last) && !own.Excludes(p.Last):
+		if p == nil || own.Excludes(p.Outline...) {
+			continue
+		}
+		if candidateReport != nil && candidateReport.Outline.Excludes(p.Outline...) {
+			continue
+		}
+
+		behindProtectedEnd := tick < s.lastUntil && last.Before(p.Last) && !own.Excludes(p.Last)
+		if last.Before(p.Commit) || behindProtectedEnd {
 			return false
 		}
 	}
@@ -144,13 +161,19 @@ func (s *survey) supports(candidate int, last raftlog.Position, own raftlog.Hist
 
 // ignores reports whether m requests a vote that could contradict a promise from before this start.
 func (s *survey) ignores(m *pb.Message, own raftlog.History, tick int) bool {
-	k := m.GetType()
-	if k == pb.MsgVote && m.GetTerm() <= s.term {
+	isVote := m.GetType() == pb.MsgVote
+	if isVote && m.GetTerm() <= s.term {
 		return true
 	}
+
 	// A pre-vote for an old term goes to the library, whose rejection tells the candidate the current term.
-	return (k == pb.MsgVote || k == pb.MsgPreVote && m.GetTerm() >= s.term) &&
-		!s.supports(raftid.Place(m.GetFrom()), raftlog.Position{Term: m.GetLogTerm(), Index: m.GetIndex()}, own, tick)
+	isCurrentPreVote := m.GetType() == pb.MsgPreVote && m.GetTerm() >= s.term
+	if !isVote && !isCurrentPreVote {
+		return false
+	}
+
+	last := raftlog.Position{Term: m.GetLogTerm(), Index: m.GetIndex()}
+	return !s.supports(raftid.Place(m.GetFrom()), last, own, tick)
 }
 
 // vacancy returns the raft ID of this node's voter if a replica that has lost data may continue as that voter, and
@@ -164,9 +187,11 @@ func (s *survey) vacancy(force bool) uint64 {
 	if p == nil || s.present(p.Voters) < len(p.Voters) {
 		return raft.None
 	}
+
 	own := raftid.At(p.Voters, s.self)
 	isPair := len(p.Voters) == 2 && slices.Contains(p.Voters, p.ID) && !p.Changing
-	if len(own) == 0 || !isPair && !force {
+	mayContinue := isPair || force
+	if len(own) == 0 || !mayContinue {
 		return raft.None
 	}
 	return own[0]
@@ -190,7 +215,10 @@ func (all marks) observe(m *pb.Message, log raftlog.Log, leads bool) {
 	default:
 		return // other messages, such as pre-votes, may carry a term that the sender has not saved
 	}
-	if old := all[next.ID]; old.Term < next.Term || old.Term == next.Term && old.Entry.Index < next.Entry.Index {
+
+	old := all[next.ID]
+	advancedInTerm := old.Term == next.Term && old.Entry.Index < next.Entry.Index
+	if old.Term < next.Term || advancedInTerm {
 		all[next.ID] = next
 	}
 }
