@@ -54,17 +54,20 @@ const (
 // handle processes a frame from a peer.
 func (r replicate) handle(s *store, c *actor.Context[message]) {
 	s.greet(c)
-	at := slices.IndexFunc(s.peers, func(p *peer) bool { return p.id == r.From })
-	if at < 0 {
+	i := slices.IndexFunc(s.peers, func(p *peer) bool { return p.id == r.From })
+	if i < 0 {
 		return
 	}
-	p, frame := s.peers[at], (*link.Frame)(&r.Body)
+
+	p := s.peers[i]
+	frame := (*link.Frame)(&r.Body)
 	h := p.link.ReceiveTraced(c.Elapsed(), frame, peerTracer{c, p.id})
 	if h.Present {
 		p.legacy = frame.Note >= 0
 		s.resynchronize(p, frame, h.Lost)
 	}
-	if s.config.Strategy == Writes { // Individual writes are applied as they arrive, even out of order.
+
+	if s.config.Strategy == Writes { // individual writes are applied as they arrive, even out of order
 		for _, item := range s.decode(p, frame.Items) {
 			if item.Kind == itemWrites && !p.legacy {
 				s.absorb(c, item.Groups, nil)
@@ -78,6 +81,7 @@ func (r replicate) handle(s *store, c *actor.Context[message]) {
 			s.receive(c, p, item)
 		}
 	}
+
 	stopping := frame.Every == stoppingEvery
 	if stopping {
 		s.requestOutOfTurn(p)
@@ -106,25 +110,38 @@ func (s *store) decode(p *peer, items []wire.Raw) (all []recordBody) {
 // this node's link has discarded items.
 func (s *store) resynchronize(p *peer, frame *link.Frame, lost bool) {
 	if p.incarnation == 0 && s.relay.confirmed {
-		s.offer(p, s.have) // The origins may have delivered their writes only to an earlier incarnation of the peer.
+		// The origins may have delivered their writes only to an earlier incarnation of the peer.
+		s.offer(p, s.have)
 	}
+
 	s.departure.ledger.Observe(p.id, frame.From)
 	if frame.Every == stoppingEvery {
 		s.departure.ledger.MarkStopping(p.id)
 	}
-	if frame.From != p.incarnation || frame.Epoch > p.epoch { // The rest of the peer's transfer will not arrive.
-		p.incarnation, p.epoch, p.awaiting, p.staged = frame.From, frame.Epoch, false, nil
+
+	if frame.From != p.incarnation || frame.Epoch > p.epoch {
+		p.incarnation = frame.From
+		p.epoch = frame.Epoch
+		p.stopAwaiting() // the rest of the peer's transfer will not arrive
 	}
+
 	if lost {
-		p.held, p.transfer = true, nil
+		p.held = true
+		p.transfer = nil
 		s.offer(p, nil)
 	}
-	if lost && p.awaiting { // The request may have been discarded.
+	if lost && p.awaiting { // the request may have been discarded
 		s.request(p)
 	}
 	if p.held && frame.Note == legacyWithoutDisk {
 		s.beginTransfer(p, nil)
 	}
+}
+
+// stopAwaiting records that no transfer from the peer is in progress, and releases the parts that have arrived.
+func (p *peer) stopAwaiting() {
+	p.awaiting = false
+	p.staged = nil
 }
 
 // list encodes as much of a vector as fits into half a message.
@@ -137,8 +154,10 @@ func (s *store) offer(p *peer, v versions) {
 	}
 }
 
+// request requests a transfer from the peer, by sending it this node's version vector.
 func (s *store) request(p *peer) {
-	p.awaiting, p.offered = true, false
+	p.awaiting = true
+	p.offered = false
 	p.link.Push(record{kind: itemHas, have: s.list(s.have)}.encode(), 0)
 }
 
@@ -179,13 +198,15 @@ func (s *store) consider(c *actor.Context[message], p *peer, offer recordBody) {
 
 // beginTransfer begins to send the peer all registers that has does not cover. It replaces any transfer in progress.
 func (s *store) beginTransfer(p *peer, has versions) {
-	p.held, p.transfer = false, &transfer{s.registers.groups(has), s.list(s.have)}
+	p.held = false
+	p.transfer = &transfer{groups: s.registers.groups(has), have: s.list(s.have)}
 	p.handedOver = s.departure.ledger.Begun()
-	s.pushPart(p) // The first part must precede the next transaction, however full the queue is.
+	s.pushPart(p) // the first part must precede the next transaction, however full the queue is
 }
 
+// continueTransfer queues further parts of the peer's transfer while its link has capacity for them.
 func (s *store) continueTransfer(p *peer) {
-	window := limits.TxnQueueBytes.Get() / 4 // A transfer that overflowed the queue would start again for ever.
+	window := limits.TxnQueueBytes.Get() / 4 // a transfer that overflowed the queue would restart forever
 	for p.transfer != nil && p.link.QueuedBytes() < window && p.link.Queued() <= s.config.QueueMax/2 {
 		s.pushPart(p)
 	}
@@ -193,14 +214,21 @@ func (s *store) continueTransfer(p *peer) {
 
 // pushPart queues the next part of the peer's transfer.
 func (s *store) pushPart(p *peer) {
-	t, space := p.transfer, peers.PayloadMax(s.node)
-	if !p.legacy { // Such a peer applies each part on arrival, so it gets as few as possible.
+	t := p.transfer
+	space := peers.PayloadMax(s.node)
+	if !p.legacy { // a legacy peer applies each part on arrival, so it gets as few parts as possible
 		space = min(space, limits.TxnPartBytes.Get())
 	}
-	r, mark := record{kind: itemPart}, int64(0)
+
+	r := record{kind: itemPart}
 	r.groups, space = t.take(space)
-	if len(t.groups) == 0 && (len(r.groups) == 0 || space >= len(t.have)/2*versionBytes) {
-		r.kind, r.have, mark = itemState, t.have, s.have[s.incarnation]
+
+	mark := int64(0)
+	vectorFits := len(r.groups) == 0 || space >= len(t.have)/2*versionBytes
+	if len(t.groups) == 0 && vectorFits {
+		r.kind = itemState
+		r.have = t.have
+		mark = s.have[s.incarnation]
 		p.transfer = nil
 	}
 	p.push(r.encode(), mark)
@@ -220,12 +248,19 @@ func (p *peer) push(item []byte, mark int64) {
 // take removes and returns the writes that fit into the given number of bytes, but at least one, and the space left.
 func (t *transfer) take(space int) (part []group, left int) {
 	for len(t.groups) > 0 {
-		g, n := &t.groups[0], 0
+		g := &t.groups[0]
 		space -= groupBytes
-		for n < len(g.writes) && (g.writes[n].size() <= space || n == 0 && len(part) == 0) {
+
+		n := 0
+		for n < len(g.writes) {
+			isFirst := n == 0 && len(part) == 0
+			if g.writes[n].size() > space && !isFirst {
+				break
+			}
 			space -= g.writes[n].size()
 			n++
 		}
+
 		if n > 0 {
 			part = append(part, group{g.stamp, g.writes[:n]})
 		}
@@ -240,15 +275,20 @@ func (t *transfer) take(space int) (part []group, left int) {
 
 // completeTransfer applies the items of a transfer. The other peers may be missing the same writes.
 func (s *store) completeTransfer(c *actor.Context[message], p *peer, items []recordBody) {
-	p.awaiting, p.staged = false, nil
+	p.stopAwaiting()
+
 	var groups []groupBody
 	var have []int64
 	for _, r := range items {
-		groups, have = append(groups, r.Groups...), append(have, r.completes()...)
+		groups = append(groups, r.Groups...)
+		have = append(have, r.completes()...)
 	}
-	if news := s.absorb(c, groups, have); len(news) > 0 {
+
+	news := s.absorb(c, groups, have)
+	if len(news) > 0 {
 		s.awaitConfirmation(c, have)
 	}
+
 	if p.offered {
 		s.request(p)
 	}

@@ -41,8 +41,15 @@ type Config struct {
 }
 
 func (c Config) link() link.Config {
-	l := link.Config{Retry: c.Retry, RetryMax: c.Retry, AckDelay: c.AckDelay, Bytes: c.BatchBytes, Bug: link.Bug(c.Bug)}
-	l.QueueMax, l.QueueBytes = min(c.QueueMax, math.MaxInt-controlItems)+controlItems, limits.TxnQueueBytes.Get()
+	l := link.Config{
+		Retry:      c.Retry,
+		RetryMax:   c.Retry,
+		AckDelay:   c.AckDelay,
+		Bytes:      c.BatchBytes,
+		QueueMax:   min(c.QueueMax, math.MaxInt-controlItems) + controlItems,
+		QueueBytes: limits.TxnQueueBytes.Get(),
+		Bug:        link.Bug(c.Bug),
+	}
 	if c.Strategy == Writes {
 		l.Bytes = 1 // send each write in its own message
 	}
@@ -60,20 +67,53 @@ var strategyTable = setting.Table[setting.Strategy]{
 // Settings describes the fields of c as settings, from which flags are derived. A setting whose default depends on
 // other settings is listed after them.
 func (c *Config) Settings() setting.List {
-	return append(setting.List{
+	list := setting.List{
 		strategyTable.Setting(&c.Strategy, Transactions),
 		{Name: "interval", Field: &c.Interval, Default: defaultInterval, Help: "interval between messages to a node"},
-		{Name: "ack-delay", Field: &c.AckDelay, Help: "how long an acknowledgement waits to be piggybacked on another message", Default: setting.Rule("4 intervals", func() time.Duration {
-			return 4 * c.Interval
-		})},
-		{Name: "retry", Field: &c.Retry, Help: "timeout before unacknowledged writes are retransmitted", Default: setting.Rule("1s plus {ack-delay}", func() time.Duration {
-			return time.Second + c.AckDelay
-		})},
-		{Name: "batch-bytes", Field: &c.BatchBytes, Default: 64 << 10, Common: true, Help: "maximum bytes of writes per message"},
-		{Name: "queue-max", Field: &c.QueueMax, Default: 1 << 16, Common: true, Help: "number of transactions to queue for an unresponsive node; beyond that or 8 MiB, it is later sent the registers that it is missing"},
-		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Max: overrides.MailboxMax, Help: "capacity of each actor's mailbox, in messages"},
-		{Name: "overflow", Field: &c.Overflow, Default: node.Reject, Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest, node.Grow), Help: "overflow policy of a full mailbox"},
-	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "the registers")...)
+		{
+			Name:    "ack-delay",
+			Field:   &c.AckDelay,
+			Default: setting.Rule("4 intervals", func() time.Duration { return 4 * c.Interval }),
+			Help:    "how long an acknowledgement waits to be piggybacked on another message",
+		},
+		{
+			Name:    "retry",
+			Field:   &c.Retry,
+			Default: setting.Rule("1s plus {ack-delay}", func() time.Duration { return time.Second + c.AckDelay }),
+			Help:    "timeout before unacknowledged writes are retransmitted",
+		},
+		{
+			Name:    "batch-bytes",
+			Field:   &c.BatchBytes,
+			Default: 64 << 10,
+			Common:  true,
+			Help:    "maximum bytes of writes per message",
+		},
+		{
+			Name:    "queue-max",
+			Field:   &c.QueueMax,
+			Default: 1 << 16,
+			Common:  true,
+			Help: "number of transactions to queue for an unresponsive node; " +
+				"beyond that or 8 MiB, it is later sent the registers that it is missing",
+		},
+		{
+			Name:    "mailbox",
+			Field:   &c.Mailbox,
+			Default: 256,
+			Max:     overrides.MailboxMax,
+			Help:    "capacity of each actor's mailbox, in messages",
+		},
+		{
+			Name:    "overflow",
+			Field:   &c.Overflow,
+			Default: node.Reject,
+			Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest, node.Grow),
+			Help:    "overflow policy of a full mailbox",
+		},
+	}
+
+	return append(list, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "the registers")...)
 }
 
 // filled returns c with its defaults filled in, and an error if it is invalid.
@@ -82,7 +122,8 @@ func (c Config) filled() (Config, error) {
 	err := c.Settings().Complete(func() error {
 		for _, s := range c.Settings()[1:4] { // interval, ack-delay and retry
 			if c.Strategy == Local && !s.IsZero() {
-				return setting.Errorf("{"+s.Name+"} %v cannot be used with {strategy} local, which sends no messages", *s.Field.(*time.Duration))
+				return setting.Errorf("{"+s.Name+"} %v cannot be used with {strategy} local, which sends no messages",
+					*s.Field.(*time.Duration))
 			}
 		}
 		return nil

@@ -46,6 +46,7 @@ func describeItem(d *describe.Description, text wire.Raw) {
 		d.Add("unknown item {item}", text)
 		return
 	}
+
 	d.Add(itemTexts[r.Kind])
 	var writes []wire.Raw // keys and values in turn
 	for _, g := range r.Groups {
@@ -74,7 +75,8 @@ func (s *store) logDecisions() {
 // transaction of this node, first is 0.
 func traceTxns(c *actor.Context[message], incarnation, first, last int64) {
 	if c.Traced() {
-		c.Trace(actor.RecordState, actor.Fact{About: "+txn", First: first, Last: last, Value: strconv.FormatInt(incarnation, 10)})
+		fact := actor.Fact{About: "+txn", First: first, Last: last, Value: strconv.FormatInt(incarnation, 10)}
+		c.Trace(actor.RecordState, fact)
 	}
 }
 

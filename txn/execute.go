@@ -28,6 +28,7 @@ func (r *registers) execute(txn []wire.Raw) (execution, error) {
 		if err != nil {
 			return x, err
 		}
+
 		value := m.Value
 		last, wrote := own[m.Name]
 		switch {
@@ -42,11 +43,13 @@ func (r *registers) execute(txn []wire.Raw) (execution, error) {
 		default:
 			value = r.read(m.Name)
 		}
+
 		if i > 0 {
 			x.answer = append(x.answer, ',')
 		}
 		x.answer = m.AppendResult(x.answer, value)
 	}
+
 	x.answer = append(x.answer, ']')
 	return x, nil
 }

@@ -32,21 +32,27 @@ func (m handOver) handle(s *store, c *actor.Context[message]) {
 		m.Reply(handover.Status{Busy: writing})
 		return
 	}
-	ledger, now, version := s.departure.ledger, c.Elapsed(), 1+s.have[s.incarnation]
+
+	ledger := s.departure.ledger
+	now := c.Elapsed()
+	version := 1 + s.have[s.incarnation]
 	if !ledger.Begun() {
 		s.greet(c)
 		for _, p := range s.peers {
 			s.offer(p, nil)
 		}
 	}
+
 	ledger.Require(version, now)
 	for _, p := range s.peers {
 		queuedAll := p.handedOver && !p.held && p.transfer == nil && !writing
-		if queuedAll && !p.legacy && p.link.Queued() <= s.config.QueueMax/2 && ledger.Request(p.id, now) {
+		mayRequest := queuedAll && !p.legacy && p.link.Queued() <= s.config.QueueMax/2
+		if mayRequest && ledger.Request(p.id, now) {
 			p.push(record{kind: itemSync, serial: version}.encode(), 0)
 		}
 		s.flush(c, p, now)
 	}
+
 	status := ledger.Status("its registers", now)
 	status.Busy = status.Busy || writing
 	m.Reply(status)
@@ -57,6 +63,7 @@ func (s *store) confirmHandOver(c *actor.Context[message], p *peer, version int6
 	if s.saver.queued != nil { // Some writes have not been passed to the journal.
 		return
 	}
+
 	reply := record{kind: itemSaved, serial: version}
 	if s.journal == nil && s.departure.polled {
 		reply.kind = itemTransient

@@ -29,13 +29,18 @@ func ParseMop(mop wire.Raw, change string) (Mop, error) {
 		return m, malformed(`%.80s is not an operation: expected "r" or %q at its start`, mop, change)
 	}
 	if m.F != "r" && m.F != change {
-		return m, node.Errorf(maelstrom.NotSupported, "txn: %q is not an operation of this service: expected r or %s", m.F, change)
+		return m, node.Errorf(maelstrom.NotSupported,
+			"txn: %q is not an operation of this service: expected r or %s", m.F, change)
 	}
+
 	name, err := wire.Canonical(parts[1])
 	if err != nil {
 		return m, malformed("the key %.80s: %v", parts[1], err)
 	}
-	m.Key, m.Name, m.Value = parts[1], string(name), parts[2]
+
+	m.Key = parts[1]
+	m.Name = string(name)
+	m.Value = parts[2]
 	return m, nil
 }
 
@@ -48,6 +53,11 @@ func (m *Mop) Reads() bool { return m.F == "r" }
 
 // AppendResult appends the completed operation to dst as JSON, with the value that it read or wrote.
 func (m *Mop) AppendResult(dst, value []byte) []byte {
-	dst = append(append(append(dst, `["`...), m.F...), `",`...)
-	return append(append(append(append(dst, m.Key...), ','), value...), ']')
+	dst = append(dst, `["`...)
+	dst = append(dst, m.F...)
+	dst = append(dst, `",`...)
+	dst = append(dst, m.Key...)
+	dst = append(dst, ',')
+	dst = append(dst, value...)
+	return append(dst, ']')
 }

@@ -18,7 +18,12 @@ type stamp struct {
 }
 
 func (s stamp) compare(t stamp) int {
-	return cmp.Or(cmp.Compare(s.time, t.time), cmp.Compare(s.node, t.node), cmp.Compare(s.incarnation, t.incarnation), cmp.Compare(s.index, t.index))
+	return cmp.Or(
+		cmp.Compare(s.time, t.time),
+		cmp.Compare(s.node, t.node),
+		cmp.Compare(s.incarnation, t.incarnation),
+		cmp.Compare(s.index, t.index),
+	)
 }
 
 // registers is the state of a node. For each key, it holds the value with the latest stamp.
@@ -52,7 +57,8 @@ func (r *registers) write(name string, w write, at stamp) bool {
 	case r.bug == TiesStay && reg.stamp.time == at.time:
 		return false
 	case reg.stamp.compare(at) < 0, r.bug == LastComeStays && reg.stamp != at:
-		reg.value, reg.stamp = w.value, at
+		reg.value = w.value
+		reg.stamp = at
 	default:
 		return false
 	}
@@ -94,6 +100,7 @@ func (r *registers) groups(except versions) []group {
 	slices.SortFunc(all, func(a, b *register) int {
 		return cmp.Or(a.stamp.compare(b.stamp), slices.Compare(a.key, b.key))
 	})
+
 	var groups []group
 	for _, reg := range all {
 		if n := len(groups); n == 0 || groups[n-1].stamp != reg.stamp {
@@ -113,12 +120,15 @@ func (g *group) appendJSON(dst []byte) []byte {
 	}
 	dst = strconv.AppendInt(append(dst, `,"n":`...), int64(g.stamp.node), 10)
 	dst = strconv.AppendInt(append(dst, `,"l":`...), g.stamp.incarnation, 10)
+
 	dst = append(dst, `,"w":[`...)
 	for i, w := range g.writes {
 		if i > 0 {
 			dst = append(dst, ',')
 		}
-		dst = append(append(append(dst, w.key...), ','), w.value...)
+		dst = append(dst, w.key...)
+		dst = append(dst, ',')
+		dst = append(dst, w.value...)
 	}
 	return append(dst, `]}`...)
 }

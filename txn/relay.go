@@ -39,6 +39,7 @@ func (s *store) confirm(c *actor.Context[message], frame *link.Frame) {
 			s.relay.confirmed = true
 		}
 	}
+
 	delivered := s.have[s.incarnation]
 	for _, p := range s.peers {
 		delivered = min(delivered, p.link.Reached())
@@ -74,6 +75,7 @@ func (s *store) awaitConfirmation(c *actor.Context[message], have []int64) {
 	if len(s.peers) == 1 {
 		return
 	}
+
 	s.relay.recent.merge(have...)
 	if s.relay.overdue == nil {
 		s.setRelayTimer(c)
@@ -81,7 +83,8 @@ func (s *store) awaitConfirmation(c *actor.Context[message], have []int64) {
 }
 
 func (s *store) setRelayTimer(c *actor.Context[message]) {
-	s.relay.overdue, s.relay.recent = s.relay.recent, versions{}
+	s.relay.overdue = s.relay.recent
+	s.relay.recent = versions{}
 	c.After(2*confirmDelay+s.config.Retry, timerRelay{})
 }
 
@@ -92,6 +95,7 @@ func (timerRelay) handle(s *store, c *actor.Context[message]) {
 		}
 		s.flushSoon(c)
 	}
+
 	s.relay.overdue = nil
 	if len(s.relay.recent) > 0 {
 		s.setRelayTimer(c)

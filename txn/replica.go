@@ -29,6 +29,7 @@ func (s *replica) replay(text []byte) error {
 	if err := shapeOfRecord.Unmarshal(text, &r); err != nil {
 		return err
 	}
+
 	s.apply(r.Groups)
 	switch {
 	case r.Serial == 0: // The record holds a transaction of this node, or is from an earlier release.
@@ -62,6 +63,7 @@ func (s *replica) apply(groups []groupBody) (news []group) {
 		if s.registers.bug != ClockStays {
 			s.clock = max(s.clock, g.Time)
 		}
+
 		for j := 0; j+1 < len(g.Writes) && (j == 0 || s.registers.bug != ForgetsTheRest); j += 2 {
 			name, err := wire.Canonical(g.Writes[j])
 			if err != nil {
@@ -72,6 +74,7 @@ func (s *replica) apply(groups []groupBody) (news []group) {
 				applied.writes = append(applied.writes, w)
 			}
 		}
+
 		if len(applied.writes) > 0 {
 			news = append(news, applied)
 		}

@@ -38,6 +38,7 @@ func (s *store) saveOwn(c *actor.Context[message], groups []group, done func(err
 		done(nil)
 		return
 	}
+
 	s.saver.open++
 	s.saver.writer.Append(c, record{groups: groups}.encode(), func(_ journal.Position, err error) {
 		s.saver.open--
@@ -50,6 +51,7 @@ func (s *store) saveCopies(c *actor.Context[message], r record) {
 	if s.journal == nil || s.saver.queued != nil || len(r.groups)+len(r.have) == 0 {
 		return
 	}
+
 	s.serial++
 	r.serial = s.serial
 	s.saver.writer.Background(c, r.encode(), func(_ journal.Position, err error) {

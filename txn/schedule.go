@@ -29,13 +29,18 @@ func (s *store) watchLinks(c *actor.Context[message]) {
 	if s.schedule.ticker.Pending() {
 		return
 	}
+
 	now := c.Elapsed()
-	first, found := now, false
+	first := now
+	found := false
 	for _, p := range s.peers {
-		if at, wanted := p.link.Next(now); wanted && (!found || at < first) {
-			first, found = at, true
+		at, wanted := p.link.Next(now)
+		if wanted && (!found || at < first) {
+			first = at
+			found = true
 		}
 	}
+
 	if found {
 		s.schedule.linkTimer = c.After(first-now, timerLinks{})
 	}
@@ -60,8 +65,10 @@ func (s *store) flush(c *actor.Context[message], p *peer, now time.Duration) (se
 	if s.departure.ledger.Begun() && p.link.Queued() > 0 {
 		p.link.Greet() // The peer acknowledges a hello immediately.
 	}
+
 	p.link.FlushTraced(now, peerTracer{c, p.id}, func(o link.Outgoing) {
-		o.Note, p.confirmed = s.relay.note(), s.relay.delivered
+		o.Note = s.relay.note()
+		p.confirmed = s.relay.delivered
 		if s.departure.ledger.Begun() {
 			o.Every = stoppingEvery
 		}

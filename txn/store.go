@@ -60,35 +60,49 @@ type store struct {
 	decisions *describe.Decisions `eddy:"-"`
 }
 
-func newStore(c *actor.Context[message], n *node.Node, config Config, j *journal.Journal[message], r *replica) actor.Actor[message] {
+func newStore(
+	c *actor.Context[message], n *node.Node, config Config, j *journal.Journal[message], r *replica,
+) actor.Actor[message] {
 	s := &store{replica: *r, config: config, node: n, incarnation: 1 + c.Rand().Int64N(link.IncarnationMax), journal: j}
 	s.saver.writer = durable.NewWriter[message](j, timerRetrySave{})
 	s.schedule.ticker = ticks.New[message](c, "ticker", timerWindow{})
 	s.decisions = nodestate.Decisions(n)
 	s.relay.recent = versions{}
+
 	// The node may have lost writes that its peers still have, and cannot wait for them. Its new writes must win over
 	// those. A Lamport clock advances less than once per microsecond, so the wall clock is ahead of all earlier stamps.
 	s.clock = max(s.clock, c.Now().UnixMicro())
-	var ids []string
-	for _, id := range n.IDs() {
-		if id == n.ID() || config.Strategy == Local {
-			continue
-		}
-		p := &peer{id: id, link: link.New(s.incarnation, config.link()), held: len(s.registers.byKey) > 0}
-		if p.held {
-			s.offer(p, nil)
-		}
-		s.peers, ids = append(s.peers, p), append(ids, id)
-	}
-	s.departure.ledger = handover.NewLedger(n.ID(), ids)
+
+	s.addPeers()
 	if len(s.peers) > 0 {
 		c.After(aloneFor, timerAlone{})
 	}
+
 	j.SnapshotBy(s.snapshot)
 	if c.Traced() {
 		traceArrivals(c, nil, s.have.list(len(s.have)))
 	}
 	return s
+}
+
+// addPeers creates the links to the other nodes, and the ledger of their orderly stops. A store that starts with data
+// offers each peer a catch-up.
+func (s *store) addPeers() {
+	var ids []string
+	for _, id := range s.node.IDs() {
+		if id == s.node.ID() || s.config.Strategy == Local {
+			continue
+		}
+
+		p := &peer{id: id, link: link.New(s.incarnation, s.config.link()), held: len(s.registers.byKey) > 0}
+		if p.held {
+			s.offer(p, nil)
+		}
+		s.peers = append(s.peers, p)
+		ids = append(ids, id)
+	}
+
+	s.departure.ledger = handover.NewLedger(s.node.ID(), ids)
 }
 
 // Receive implements [actor.Actor].
@@ -109,6 +123,7 @@ func (s *store) greet(c *actor.Context[message]) {
 	if s.greeted {
 		return
 	}
+
 	s.greeted = true
 	for _, p := range s.peers {
 		p.link.Greet()
@@ -118,6 +133,7 @@ func (s *store) greet(c *actor.Context[message]) {
 
 func (r txn) handle(s *store, c *actor.Context[message]) {
 	s.greet(c)
+
 	x, err := s.registers.execute(r.Body.Txn)
 	if err != nil {
 		r.Fail(err)
@@ -127,6 +143,7 @@ func (r txn) handle(s *store, c *actor.Context[message]) {
 		r.ReplyWith(x.answer)
 		return
 	}
+
 	s.clock++
 	at := stamp{time: s.clock, node: s.place, incarnation: s.incarnation}
 	groups := s.groupsOf(x.writes, at)
@@ -136,11 +153,13 @@ func (r txn) handle(s *store, c *actor.Context[message]) {
 			return
 		}
 	}
+
 	s.saveOwn(c, groups, func(err error) {
 		if err != nil {
 			r.Fail(err)
 			return
 		}
+
 		for i, w := range x.writes {
 			if w.last {
 				s.registers.write(w.name, w.write, s.stampOf(at, i))
@@ -184,6 +203,7 @@ func (s *store) publish(c *actor.Context[message], groups []group) {
 		if item.more == 0 {
 			s.have[s.incarnation] = g.stamp.time
 		}
+
 		data := item.encode()
 		for _, p := range s.peers {
 			if !p.held {
@@ -202,6 +222,7 @@ func (s *store) View() string {
 	for _, p := range s.peers {
 		lines = append(lines, p.id+" "+p.link.Describe(0))
 	}
+
 	for i, name := range slices.Sorted(maps.Keys(s.registers.byKey)) {
 		if i == shownRegisters {
 			return strings.Join(append(lines, "…"), "\n")

@@ -33,7 +33,8 @@ func (s *store) requestInTurn(c *actor.Context[message], p *peer) {
 		t.source = p
 		s.request(p)
 	default:
-		if t.waiting = append(t.waiting, p); len(t.waiting) == 1 {
+		t.waiting = append(t.waiting, p)
+		if len(t.waiting) == 1 {
 			s.watchSource(c)
 		}
 	}
@@ -42,22 +43,29 @@ func (s *store) requestInTurn(c *actor.Context[message], p *peer) {
 // requestOutOfTurn requests a transfer from p now, if its offer is waiting.
 func (s *store) requestOutOfTurn(p *peer) {
 	t := &s.turns
-	if i := slices.Index(t.waiting, p); i >= 0 {
-		if t.waiting = slices.Delete(t.waiting, i, i+1); len(t.waiting) == 0 {
-			t.timer.Cancel()
-		}
-		s.request(p)
+	i := slices.Index(t.waiting, p)
+	if i < 0 {
+		return
 	}
+
+	t.waiting = slices.Delete(t.waiting, i, i+1)
+	if len(t.waiting) == 0 {
+		t.timer.Cancel()
+	}
+	s.request(p)
 }
 
+// watchSource sets the timer that checks whether the current transfer makes progress.
 func (s *store) watchSource(c *actor.Context[message]) {
-	s.turns.progressed, s.turns.timer = false, c.After(sourcePatience, timerSource{})
+	s.turns.progressed = false
+	s.turns.timer = c.After(sourcePatience, timerSource{})
 }
 
 func (timerSource) handle(s *store, c *actor.Context[message]) {
 	t := &s.turns
 	if len(t.waiting) > 0 && !t.progressed {
-		t.source, t.waiting = t.waiting[0], t.waiting[1:]
+		t.source = t.waiting[0]
+		t.waiting = t.waiting[1:]
 		s.request(t.source)
 		s.flushSoon(c)
 	}

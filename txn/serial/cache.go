@@ -51,11 +51,13 @@ func (c *cache) evict() {
 	if len(c.chunks) <= c.max {
 		return
 	}
+
 	var ages []uint64
 	for _, held := range c.chunks {
 		ages = append(ages, c.clock-held.used)
 	}
 	slices.Sort(ages)
+
 	limit := ages[c.max*3/4]
 	for id, held := range c.chunks {
 		if c.clock-held.used > limit {

@@ -39,6 +39,8 @@ type nodeBody struct {
 func newChunk(tree ref, commits map[string]string) (*chunk, wire.Raw) {
 	c := &chunk{commits: commits}
 	body := chunkBody{Commits: commits}
+
+	// add adds a node after its unsaved descendants, and returns its index in the chunk.
 	var add func(n *treeNode) int
 	add = func(n *treeNode) int {
 		var b nodeBody
@@ -55,10 +57,12 @@ func newChunk(tree ref, commits map[string]string) (*chunk, wire.Raw) {
 			}
 			b.Children = append(b.Children, encode(to))
 		}
+
 		c.nodes = append(c.nodes, n)
 		body.Nodes = append(body.Nodes, b)
 		return len(c.nodes) - 1
 	}
+
 	add(tree.unsaved)
 	return c, encode(body)
 }
@@ -92,6 +96,7 @@ func parseChunk(id string, text wire.Raw) (*chunk, error) {
 	if len(body.Nodes) == 0 {
 		return nil, fmt.Errorf("chunk %s contains no tree nodes", id)
 	}
+
 	c := &chunk{commits: body.Commits}
 	for i, b := range body.Nodes {
 		n, err := b.parse(id, i)
@@ -116,6 +121,7 @@ func (b *nodeBody) parse(id string, index int) (*treeNode, error) {
 		}
 		return n, nil
 	}
+
 	if len(b.Children) != fanOut {
 		return nil, fmt.Errorf("%d children, expected %d", len(b.Children), fanOut)
 	}
@@ -133,6 +139,7 @@ func parseChild(id string, parent int, child wire.Raw) (ref, error) {
 	if string(child) == "null" {
 		return ref{}, nil
 	}
+
 	index := 0
 	if child[0] != '[' {
 		if err := json.Unmarshal(child, &index); err != nil || index < 0 || index >= parent {
@@ -140,6 +147,7 @@ func parseChild(id string, parent int, child wire.Raw) (ref, error) {
 		}
 		return ref{chunk: id, index: index}, nil
 	}
+
 	var other string
 	to := []any{&other, &index}
 	if err := json.Unmarshal(child, &to); err != nil || len(to) != 2 || other == "" || index < 0 {

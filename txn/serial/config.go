@@ -43,7 +43,8 @@ type Config struct {
 // other settings is listed after them.
 func (c *Config) Settings() setting.List {
 	all := setting.List{{Name: "strategy", Field: &c.Strategy, Default: Raft, Choices: setting.Names(Raft, Chunks)}}
-	all = slices.Concat(all, c.Raft.Settings().WithDefault("client-timeout", 5*time.Second), c.chunkSettings())
+	raftSettings := c.Raft.Settings().WithDefault("client-timeout", 5*time.Second)
+	all = slices.Concat(all, raftSettings, c.chunkSettings())
 	for i, s := range all {
 		all[i].Applies = func() bool { return c.applies(s.Name) }
 	}
@@ -52,18 +53,39 @@ func (c *Config) Settings() setting.List {
 
 // chunkSettings describes the fields that only the Chunks strategy uses.
 func (c *Config) chunkSettings() setting.List {
+	// The timeout is a round trip to a store, with a margin for variation.
+	defaultRetry := func() time.Duration { return 10 * c.Raft.Latency }
+	// The pause is long enough for a node that had a conflict to commit first. That node must read the root and a
+	// chunk, write a chunk, and move the root.
+	defaultPause := func() time.Duration { return 8 * c.Raft.Latency }
+
 	return setting.List{
-		{Name: "retry", Field: &c.Retry, Help: "chunks: timeout before a request is retried", Default: setting.Rule("10 latencies", func() time.Duration {
-			return 10 * c.Raft.Latency // a round trip to a store, with a margin for variation
-		})},
-		{Name: "pause", Field: &c.Pause, Help: "chunks: pause between commits, multiplied by the number of other nodes that have committed in the meantime", Default: setting.Rule("8 latencies", func() time.Duration {
-			// The pause is long enough for a node that had a conflict to commit first. That node must read the root and
-			// a chunk, write a chunk, and move the root.
-			return 8 * c.Raft.Latency
-		})},
-		{Name: "chunk-bytes", Field: &c.ChunkBytes, Default: 4096, Help: "chunks: size at which a leaf of the tree is split"},
-		// A cache below the minimum would thrash.
-		{Name: "cache-chunks", Field: &c.CacheChunks, Default: 4096, Min: 16, Help: "chunks: number of chunks to cache per node"},
+		{
+			Name:    "retry",
+			Field:   &c.Retry,
+			Default: setting.Rule("10 latencies", defaultRetry),
+			Help:    "chunks: timeout before a request is retried",
+		},
+		{
+			Name:    "pause",
+			Field:   &c.Pause,
+			Default: setting.Rule("8 latencies", defaultPause),
+			Help: "chunks: pause between commits, " +
+				"multiplied by the number of other nodes that have committed in the meantime",
+		},
+		{
+			Name:    "chunk-bytes",
+			Field:   &c.ChunkBytes,
+			Default: 4096,
+			Help:    "chunks: size at which a leaf of the tree is split",
+		},
+		{
+			Name:    "cache-chunks",
+			Field:   &c.CacheChunks,
+			Default: 4096,
+			Min:     16, // a smaller cache would thrash
+			Help:    "chunks: number of chunks to cache per node",
+		},
 	}
 }
 
@@ -85,10 +107,12 @@ func (c Config) Unused() error {
 	if c.Strategy == Chunks {
 		owner = Raft
 	}
+
 	var unused []error
 	for _, s := range c.Settings() {
 		if !c.applies(s.Name) && !s.IsZero() {
-			unused = append(unused, setting.Errorf("{"+s.Name+"} has no effect: it applies only to {strategy} %s", owner))
+			err := setting.Errorf("{"+s.Name+"} has no effect: it applies only to {strategy} %s", owner)
+			unused = append(unused, err)
 		}
 	}
 	return errors.Join(unused...)
@@ -96,8 +120,9 @@ func (c Config) Unused() error {
 
 // applies reports whether a setting has an effect under the selected strategy.
 func (c Config) applies(name string) bool {
-	ofChunks := slices.ContainsFunc(c.chunkSettings(), func(s setting.Setting) bool { return s.Name == name })
-	return name == "strategy" || name == "latency" || name == "client-timeout" || ofChunks == (c.Strategy == Chunks)
+	isShared := name == "strategy" || name == "latency" || name == "client-timeout"
+	isForChunks := slices.ContainsFunc(c.chunkSettings(), func(s setting.Setting) bool { return s.Name == name })
+	return isShared || isForChunks == (c.Strategy == Chunks)
 }
 
 const (

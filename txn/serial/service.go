@@ -16,6 +16,7 @@ func Service(config Config) node.Service {
 	if err := config.Check(); err != nil {
 		return func(*node.Node) error { return err }
 	}
+
 	config = config.filled()
 	if config.Strategy == Raft {
 		if config.Bug == StaleRead {
@@ -23,21 +24,28 @@ func Service(config Config) node.Service {
 		}
 		config.Raft.Owner = "txn-list-append"
 	}
+
 	return func(n *node.Node) error {
 		nodestate.Announce(n, "txn-list-append", config.Settings)
 		if config.Strategy == Raft {
 			return kv.Transactions(config.Raft, stateMachine{config.Bug})(n)
 		}
-		n.AnswerWithin(config.Raft.ClientTimeout)
-		deadline.AllowFor(n, config.Raft.Latency)
-		peers.Declare(n, peers.Terms{Strategy: "txn-list-append --strategy chunks"})
-		to := actor.Spawn(n, "transactor", func(c *actor.Context[message]) actor.Actor[message] {
-			return newTransactor(c, n, config)
-		}, actor.Capacity(mailboxCapacity))
-		node.Route[txnRequest](n, "txn", to)
-		node.Route[handOver](n, handover.Type, to)
+		serveChunks(n, config)
 		return nil
 	}
+}
+
+// serveChunks starts the transactor of the Chunks strategy, and routes messages to it.
+func serveChunks(n *node.Node, config Config) {
+	n.AnswerWithin(config.Raft.ClientTimeout)
+	deadline.AllowFor(n, config.Raft.Latency)
+	peers.Declare(n, peers.Terms{Strategy: "txn-list-append --strategy chunks"})
+
+	to := actor.Spawn(n, "transactor", func(c *actor.Context[message]) actor.Actor[message] {
+		return newTransactor(c, n, config)
+	}, actor.Capacity(mailboxCapacity))
+	node.Route[txnRequest](n, "txn", to)
+	node.Route[handOver](n, handover.Type, to)
 }
 
 // mailboxCapacity is large enough for a burst of requests from every client.

@@ -16,7 +16,8 @@ type handOver struct {
 }
 
 func (m handOver) handle(t *transactor, _ *actor.Context[message]) {
-	m.Reply(handover.Status{Busy: len(t.waiting) > 0 || t.commit != nil && len(t.commit.requests.open()) > 0})
+	isCommitting := t.commit != nil && len(t.commit.requests.open()) > 0
+	m.Reply(handover.Status{Busy: len(t.waiting) > 0 || isCommitting})
 }
 
 // timedOut wraps the result of a request to a store that got no reply.
@@ -40,6 +41,7 @@ func (m timedOut) handle(t *transactor, c *actor.Context[message]) {
 		m.result.handle(t, c)
 		return
 	}
+
 	t.expire(math.MaxInt64)
-	t.commit, t.step = nil, idle
+	t.abandonRound()
 }

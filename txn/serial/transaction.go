@@ -20,6 +20,7 @@ func parse(text wire.Raw) (transaction, error) {
 	if err := wire.Unmarshal(text, &all); err != nil {
 		return nil, node.Errorf(maelstrom.MalformedRequest, "txn: %.80s is not a list of operations", text)
 	}
+
 	t := make(transaction, len(all))
 	for i, one := range all {
 		var err error
@@ -65,11 +66,15 @@ func (t transaction) execute(on lists) wire.Raw {
 		if i > 0 {
 			answer = append(answer, ',')
 		}
+
 		value := m.Value
-		if !m.Reads() {
+		if m.Reads() {
+			value = on.get(m.Name)
+			if value == nil {
+				value = wire.Raw("null")
+			}
+		} else {
 			on.put(m.Name, extended(on.get(m.Name), value))
-		} else if value = on.get(m.Name); value == nil {
-			value = wire.Raw("null")
 		}
 		answer = m.AppendResult(answer, value)
 	}

@@ -95,7 +95,9 @@ type commit struct {
 
 func newTransactor(c *actor.Context[message], n *node.Node, config Config) actor.Actor[message] {
 	return &transactor{
-		config: config, node: n, cache: newCache(config.CacheChunks),
+		config:      config,
+		node:        n,
+		cache:       newCache(config.CacheChunks),
 		incarnation: strconv.FormatUint(c.Rand().Uint64()>>incarnationShift, 36),
 	}
 }
@@ -120,7 +122,9 @@ func (t *transactor) Receive(c *actor.Context[message], m message) {
 func (timerBackoff) handle(t *transactor, _ *actor.Context[message]) { t.backoffTimer = false }
 
 func (timerDeadline) handle(t *transactor, c *actor.Context[message]) {
-	deadline.Set[message](c, &t.alarm, t.expire(t.alarm.Rang(c.Elapsed())), timerDeadline{})
+	due := t.alarm.Rang(c.Elapsed())
+	next := t.expire(due)
+	deadline.Set[message](c, &t.alarm, next, timerDeadline{})
 }
 
 func (m txnRequest) handle(t *transactor, c *actor.Context[message]) {
@@ -133,11 +137,13 @@ func (m txnRequest) handle(t *transactor, c *actor.Context[message]) {
 		m.Fail(actor.ErrFull)
 		return
 	}
+
 	r := &request{transaction: parsed, client: m}
 	if t.config.Bug == StaleRead && parsed.reads() && t.root != "" && t.isCached(r) {
 		r.answer(parsed.execute(t.draft()))
 		return
 	}
+
 	t.waiting = append(t.waiting, r)
 	deadline.Set[message](c, &t.alarm, m.Deadline(), timerDeadline{})
 }
@@ -148,26 +154,33 @@ func (t *transactor) begin(c *actor.Context[message]) {
 	switch backoff := t.backoffUntil - c.Elapsed(); {
 	case len(t.waiting) == 0 && t.commit == nil:
 	case backoff <= 0 || t.commit != nil || slices.ContainsFunc(t.waiting, reads):
-		t.step, t.loaded = readingRoot, 0
-		t.cache.evict()
-		for _, r := range t.waiting {
-			r.fresh = true
-		}
-		now := c.Elapsed()
-		node.Read(c, t.node.LinKV(), rootKey, t.retries(), func(a actor.Answer[string]) message {
-			return resultOf(rootRead{a.Value, a.Err}, a.Err, now)
-		})
+		t.readRoot(c)
 	case !t.backoffTimer:
 		t.backoffTimer = true
 		c.After(backoff, timerBackoff{})
 	}
 }
 
+// readRoot begins a round by reading the root from lin-kv.
+func (t *transactor) readRoot(c *actor.Context[message]) {
+	t.step = readingRoot
+	t.loaded = 0
+	t.cache.evict()
+	for _, r := range t.waiting {
+		r.fresh = true
+	}
+
+	now := c.Elapsed()
+	node.Read(c, t.node.LinKV(), rootKey, t.retries(), func(a actor.Answer[string]) message {
+		return resultOf(rootRead{a.Value, a.Err}, a.Err, now)
+	})
+}
+
 // expire fails the requests whose deadline has passed, and returns the earliest deadline of the others.
 func (t *transactor) expire(now time.Duration) (next time.Duration) {
 	next = deadline.Never
-	expire := func(of requests, committing bool) {
-		for _, r := range of {
+	expire := func(list requests, committing bool) {
+		for _, r := range list {
 			if r.client.Deadline() <= now {
 				r.expire(committing)
 			} else if !r.done {
@@ -175,6 +188,7 @@ func (t *transactor) expire(now time.Duration) (next time.Duration) {
 			}
 		}
 	}
+
 	expire(t.waiting, false)
 	for i, r := range t.waiting {
 		if r.done && i < t.loaded {
@@ -182,6 +196,7 @@ func (t *transactor) expire(now time.Duration) (next time.Duration) {
 		}
 	}
 	t.waiting = t.waiting.open()
+
 	if t.commit != nil {
 		expire(t.commit.requests, true)
 	}
@@ -191,7 +206,10 @@ func (t *transactor) expire(now time.Duration) (next time.Duration) {
 // retries returns the retry policy for requests to the stores. Retries are safe because writing a chunk and moving the
 // root are both idempotent.
 func (t *transactor) retries() node.KVOptions {
-	return node.KVOptions{Within: max(patience, 2*t.config.Retry), Retry: node.Retry{First: t.config.Retry, Factor: 2, Jitter: 0.2}}
+	return node.KVOptions{
+		Within: max(patience, 2*t.config.Retry),
+		Retry:  node.Retry{First: t.config.Retry, Factor: 2, Jitter: 0.2},
+	}
 }
 
 func (m rootRead) handle(t *transactor, c *actor.Context[message]) {
@@ -207,7 +225,9 @@ func (m rootRead) handle(t *transactor, c *actor.Context[message]) {
 		}
 		return
 	}
-	t.step, t.reads = readingChunks, 0
+
+	t.step = readingChunks
+	t.reads = 0
 	t.load(c)
 }
 
@@ -221,6 +241,7 @@ func (t *transactor) load(c *actor.Context[message]) {
 	if t.commit != nil && !t.resolve(c) {
 		return
 	}
+
 	if t.loaded == 0 {
 		t.loaded = min(len(t.waiting), batchMax)
 	}
@@ -234,6 +255,7 @@ func (t *transactor) load(c *actor.Context[message]) {
 			}
 		}
 	}
+
 	if len(asked) == 0 {
 		t.execute(c)
 	}
@@ -270,6 +292,7 @@ func (m chunkRead) handle(t *transactor, c *actor.Context[message]) {
 		}
 		t.cache.put(m.id, read)
 	}
+
 	switch {
 	case t.reads > 0:
 	case m.err != nil:
@@ -284,6 +307,7 @@ func (t *transactor) isCached(r *request) bool {
 	if t.root != "" && t.cache.get(t.root) == nil {
 		return false
 	}
+
 	root := t.tree()
 	for _, m := range r.transaction {
 		if _, missing := root.find(m.Name, t.cache.node); missing != "" {
@@ -310,23 +334,44 @@ func (t *transactor) execute(c *actor.Context[message]) {
 			rest = append(rest, r)
 		}
 	}
+
 	if !writes || c.Elapsed() < t.backoffUntil {
-		t.waiting, t.step = t.waiting.open(), idle
+		t.waiting = t.waiting.open()
+		t.step = idle
 		return
 	}
-	t.waiting, t.loaded = rest, 0
+
+	t.waiting = rest
+	t.loaded = 0
+	t.beginCommit(c, state, batch)
+}
+
+// beginCommit starts the commit of a batch. While its chunk is too large for any node to read it back, the second half
+// of the batch returns to the queue. A single transaction whose chunk is too large fails.
+func (t *transactor) beginCommit(c *actor.Context[message], state overlay, batch requests) {
 	t.commit = t.newCommit(state, batch)
-	for limit := peers.PayloadMax(t.node); len(t.commit.text) > limit; { // No node could read this chunk back.
+
+	limit := peers.PayloadMax(t.node)
+	for len(t.commit.text) > limit {
 		if len(batch) == 1 {
 			batch[0].client.Fail(peers.TooLong(len(t.commit.text), limit))
-			t.commit, t.step = nil, idle
+			t.abandonRound()
 			return
 		}
+
 		half := len(batch) / 2
-		batch, t.waiting = batch[:half], slices.Concat(batch[half:], t.waiting)
+		t.waiting = slices.Concat(batch[half:], t.waiting)
+		batch = batch[:half]
 		t.commit = t.newCommit(t.draft(), batch)
 	}
+
 	t.writeChunk(c)
+}
+
+// abandonRound stops the current round, and discards its commit.
+func (t *transactor) abandonRound() {
+	t.commit = nil
+	t.step = idle
 }
 
 // newCommit executes transactions sequentially and builds a chunk from their changes.
@@ -337,12 +382,15 @@ func (t *transactor) newCommit(state overlay, batch requests) *commit {
 	for _, r := range batch {
 		attempt.answers = append(attempt.answers, r.execute(state))
 	}
+
 	commits := map[string]string{}
 	if t.root != "" {
 		maps.Copy(commits, t.cache.get(t.root).commits)
 	}
 	commits[t.node.ID()] = id
-	attempt.chunk, attempt.text = newChunk(t.tree().with(state.changed, 0, t.config.ChunkBytes, t.cache.node), commits)
+
+	tree := t.tree().with(state.changed, 0, t.config.ChunkBytes, t.cache.node)
+	attempt.chunk, attempt.text = newChunk(tree, commits)
 	return attempt
 }
 
@@ -359,7 +407,7 @@ func (m chunkWritten) handle(t *transactor, c *actor.Context[message]) {
 	case m.err == nil:
 		t.moveRoot(c)
 	case len(t.commit.requests.open()) == 0:
-		t.commit, t.step = nil, idle
+		t.abandonRound()
 	default:
 		t.writeChunk(c)
 	}
@@ -412,7 +460,9 @@ func (t *transactor) resolve(c *actor.Context[message]) bool {
 // committed replies to the transactions of a successful commit.
 func (t *transactor) committed(c *actor.Context[message]) {
 	done := t.commit
-	t.commit, t.latest = nil, done.chunk.commits
+	t.commit = nil
+	t.latest = done.chunk.commits
+
 	done.chunk.saved(done.id)
 	if c.Traced() {
 		c.Trace(actor.RecordState, actor.Fact{About: "commit", Value: done.id})
@@ -421,6 +471,7 @@ func (t *transactor) committed(c *actor.Context[message]) {
 	if t.config.Bug == StaleRead {
 		t.root = done.id
 	}
+
 	for i, r := range done.requests {
 		r.answer(done.answers[i])
 	}
@@ -430,13 +481,16 @@ func (t *transactor) committed(c *actor.Context[message]) {
 // Transactions that have no time left for another commit fail now, while it is certain that they did not take effect.
 func (t *transactor) conflict(c *actor.Context[message]) {
 	lost := t.commit
-	t.commit, t.loaded = nil, 0
+	t.commit = nil
+	t.loaded = 0
 	if c.Traced() {
 		c.Trace(actor.RecordRetry, actor.Fact{About: "conflict", Value: lost.id + " with " + t.root})
 	}
+
 	again := lost.requests.open()
 	for _, r := range again {
-		r.fresh, r.conflicted = true, true // they arrived before the root was read
+		r.fresh = true // the request arrived before the root was read
+		r.conflicted = true
 		if r.client.Deadline()-c.Elapsed() < commitLatencies*t.config.Raft.Latency {
 			r.expire(false)
 		}
@@ -454,6 +508,7 @@ func (t *transactor) backOff(c *actor.Context[message]) {
 			others++
 		}
 	}
+
 	t.previous = t.latest
 	if len(t.node.IDs()) > 1 {
 		t.backoffUntil = c.Elapsed() + t.config.Pause*time.Duration(max(others, 1))

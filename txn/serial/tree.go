@@ -69,6 +69,7 @@ func (r ref) with(changed map[string]wire.Raw, level, bytesMax int, node func(re
 	if len(changed) == 0 {
 		return r
 	}
+
 	n := &treeNode{}
 	if !r.empty() {
 		n = node(r)
@@ -76,11 +77,13 @@ func (r ref) with(changed map[string]wire.Raw, level, bytesMax int, node func(re
 	if n.children != nil {
 		return ref{unsaved: &treeNode{children: replaceIn(n.children, changed, level, bytesMax, node)}}
 	}
+
 	lists := maps.Clone(n.lists)
 	if lists == nil {
 		lists = map[string]wire.Raw{}
 	}
 	maps.Copy(lists, changed)
+
 	if size(lists) > bytesMax && len(lists) >= leafKeyMin && level < levelsMax {
 		return ref{unsaved: &treeNode{children: replaceIn(make([]ref, fanOut), lists, level, bytesMax, node)}}
 	}
@@ -97,6 +100,7 @@ func replaceIn(children []ref, changed map[string]wire.Raw, level, bytesMax int,
 		}
 		parts[i][key] = list
 	}
+
 	children = slices.Clone(children)
 	for i, part := range parts {
 		children[i] = children[i].with(part, level+1, bytesMax, node)
