@@ -126,6 +126,7 @@ func Service(config Config) node.Service {
 		if err != nil {
 			return err
 		}
+
 		to := actor.Spawn(n, "locks", func(*actor.Context[message]) actor.Actor[message] {
 			return &locks{log: log, config: config, held: map[string]sighting{}}
 		})
@@ -157,7 +158,9 @@ func (m acquireRequest) handle(l *locks, c *actor.Context[message]) {
 		m.Fail(node.Errorf(maelstrom.MalformedRequest, "ttl_ms is %d: expected 1 to %d", ttl, ttlMsMax))
 		return
 	}
-	l.execute(c, m, transactionOf(m.Request, m.Body.ID), command{Op: acquire, Lock: m.Body.Lock, TTLMs: m.Body.TTLMs, Expired: l.expired(c, m.Body.Lock)})
+
+	cmd := command{Op: acquire, Lock: m.Body.Lock, TTLMs: m.Body.TTLMs, Expired: l.expired(c, m.Body.Lock)}
+	l.execute(c, m, transactionOf(m.Request, m.Body.ID), cmd)
 }
 
 func (m acquireRequest) answer(o outcome) error {
@@ -181,7 +184,8 @@ func (l *locks) executeToken(c *actor.Context[message], m tokenRequest, op opera
 
 func (m tokenRequest) answer(o outcome) error {
 	if !o.Done {
-		return node.Errorf(maelstrom.PreconditionFailed, "token %d does not hold lock %q: %s", m.Body.Token, m.Body.Lock, o.Held)
+		return node.Errorf(maelstrom.PreconditionFailed,
+			"token %d does not hold lock %q: %s", m.Body.Token, m.Body.Lock, o.Held)
 	}
 	m.Reply(node.None{})
 	return nil
@@ -190,7 +194,8 @@ func (m tokenRequest) answer(o outcome) error {
 // transactionOf returns a transaction that identifies the client's request, if the client expects a reply.
 func transactionOf[Q, A any](r node.Request[Q, A], id int64) (t kv.Transaction) {
 	if r.WantsReply() {
-		t.Client, t.ID = r.From, id
+		t.Client = r.From
+		t.ID = id
 	}
 	return t
 }
@@ -232,6 +237,7 @@ func (l *locks) expired(c *actor.Context[message], lock string) *lease {
 	if l.config.Bug == ImpatientLease {
 		ttl /= 2
 	}
+
 	if !known || c.Elapsed()-s.since < ttl+ttl/driftShare {
 		return nil
 	}

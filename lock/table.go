@@ -54,43 +54,63 @@ func (table) Check(wire.Raw) (reads bool, err error) { return false, nil }
 func (t table) Execute(values map[string]wire.Raw, text wire.Raw) wire.Raw {
 	var c command
 	decode(text, &c)
+
 	key := strconv.Quote(c.Lock)
 	var held *lease
-	if text, some := values[key]; some {
+	if text, found := values[key]; found {
 		held = &lease{}
 		decode(text, held)
 	}
 	return encode(t.execute(values, key, held, &c))
 }
 
+// execute executes a command on the lock with the given key. The argument held is its lease, or nil if it is free.
 func (t table) execute(values map[string]wire.Raw, key string, held *lease, c *command) outcome {
 	holds := held != nil && held.Token == c.Token
+	acceptsAnyToken := held != nil && t.bug == AnyToken
+
 	switch {
-	case c.Op == acquire && (held == nil || c.Expired != nil && (*held == *c.Expired || t.bug == StaleSighting)):
-		var last int64
-		if text, some := values[tokenKey]; some {
-			decode(text, &last)
-		}
-		if t.bug != TokensRepeat || last == 0 {
-			last++
-		}
-		values[tokenKey] = encode(last)
-		values[key] = encode(lease{Token: last, TTLMs: c.TTLMs})
-		return outcome{Done: true, Token: last}
+	case c.Op == acquire && t.mayAcquire(held, c.Expired):
+		token := t.nextToken(values)
+		values[key] = encode(lease{Token: token, TTLMs: c.TTLMs})
+		return outcome{Done: true, Token: token}
 	case c.Op == renew && holds:
 		held.Renewals++
 		values[key] = encode(held)
 		return outcome{Done: true, Token: held.Token}
-	case c.Op == release && (holds || held != nil && t.bug == AnyToken):
+	case c.Op == release && (holds || acceptsAnyToken):
 		delete(values, key)
 		return outcome{Done: true}
 	}
 	return outcome{Held: held}
 }
 
+// mayAcquire reports whether a lock is free, or is still held under the lease that the proposing node saw expire.
+func (t table) mayAcquire(held, expired *lease) bool {
+	if held == nil {
+		return true
+	}
+	return expired != nil && (*held == *expired || t.bug == StaleSighting)
+}
+
+// nextToken returns the token for a new holder, and stores it as the last one.
+func (t table) nextToken(values map[string]wire.Raw) int64 {
+	var last int64
+	if text, found := values[tokenKey]; found {
+		decode(text, &last)
+	}
+
+	if t.bug != TokensRepeat || last == 0 {
+		last++
+	}
+	values[tokenKey] = encode(last)
+	return last
+}
+
 func decode(text wire.Raw, into any) {
 	if err := json.Unmarshal(text, into); err != nil {
-		panic(fmt.Sprintf("lock: invalid JSON in the log: %.200s: %v", text, err)) // cannot happen: the service encoded it
+		// This cannot happen, because the service encoded the text.
+		panic(fmt.Sprintf("lock: invalid JSON in the log: %.200s: %v", text, err))
 	}
 }
 
