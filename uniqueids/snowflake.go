@@ -32,16 +32,22 @@ type snowflake struct {
 	count              int64
 }
 
+// next returns the next ID, given the current time in milliseconds since the epoch.
 func (g *snowflake) next(now int64) int64 {
 	switch {
 	case now > g.millis:
-		g.millis, g.count = now, 0
+		g.millis = now
+		g.count = 0
 	case g.count+1 < countMax:
 		g.count++
 	default:
-		g.millis, g.count = g.millis+1, 0
+		g.millis++
+		g.count = 0
 	}
-	return ((g.millis<<placeBits|g.place)<<incarnationBits|g.incarnation)<<countBits | g.count
+
+	id := g.millis<<placeBits | g.place
+	id = id<<incarnationBits | g.incarnation
+	return id<<countBits | g.count
 }
 
 const (
@@ -86,18 +92,37 @@ type pending struct {
 	id, millis int64
 }
 
+// serveSnowflakes starts the generator, and routes messages to it.
 func serveSnowflakes(n *node.Node, config Config) error {
 	place := slices.Index(n.IDs(), n.ID())
 	if place >= nodesMax {
-		return setting.Errorf("{strategy} snowflake: %s is node %d, but an ID supports only %d nodes", n.ID(), place+1, nodesMax)
+		return setting.Errorf("{strategy} snowflake: %s is node %d, but an ID supports only %d nodes",
+			n.ID(), place+1, nodesMax)
 	}
 	if config.Bug == NoPlace {
 		place = 0
 	}
-	o := config.Journal
-	o.Holds, o.Format = "unique-ids --strategy snowflake", 1
-	until := int64(0)
-	j, err := journal.Load[message](n, o, func(_ journal.Position, text []byte) error {
+
+	j, until, err := loadReservation(n, config.Journal)
+	if err != nil {
+		return err
+	}
+
+	to := actor.Spawn(n, "ids", func(c *actor.Context[message]) actor.Actor[message] {
+		return newGenerator(c, place, j, until)
+	}, actor.Capacity(mailbox), j.Restarts())
+	node.Route[request](n, "generate", to)
+	node.Route[handOver](n, handover.Type, to)
+	return nil
+}
+
+// loadReservation opens the node's journal, and returns it with the latest reservation that it contains. The journal
+// is nil if the node has no disk.
+func loadReservation(n *node.Node, options journal.Options) (j *journal.Journal[message], until int64, err error) {
+	options.Holds = "unique-ids --strategy snowflake"
+	options.Format = 1
+
+	j, err = journal.Load[message](n, options, func(_ journal.Position, text []byte) error {
 		var r reservation
 		if err := json.Unmarshal(text, &r); err != nil || r.Until <= 0 {
 			return fmt.Errorf("%.80s is not a valid time reservation", text)
@@ -105,25 +130,26 @@ func serveSnowflakes(n *node.Node, config Config) error {
 		until = max(until, r.Until)
 		return nil
 	})
-	if err != nil {
-		return err
+	return j, until, err
+}
+
+// newGenerator returns a generator for the node with the given index, which continues after the reservation until.
+func newGenerator(c *actor.Context[message], place int, j *journal.Journal[message], until int64) *generator {
+	// The previous incarnation may have used the current millisecond.
+	first := max(until, c.Now().UnixMilli()-epoch+1)
+	g := &generator{
+		snowflake: snowflake{place: int64(place), incarnation: c.Rand().Int64N(1 << incarnationBits), millis: first},
+		journal:   j,
+		writer:    durable.NewWriter(j, nil),
+		until:     until,
+		reserved:  until,
 	}
-	to := actor.Spawn(n, "ids", func(c *actor.Context[message]) actor.Actor[message] {
-		// The previous incarnation may have used the current millisecond.
-		first := max(until, c.Now().UnixMilli()-epoch+1)
-		g := &generator{
-			snowflake: snowflake{place: int64(place), incarnation: c.Rand().Int64N(1 << incarnationBits), millis: first},
-			journal:   j, writer: durable.NewWriter(j, nil), until: until, reserved: until,
-		}
-		if j == nil {
-			g.until = math.MaxInt64
-		}
-		j.SnapshotBy(func() [][]byte { return [][]byte{reservation{g.until}.record()} })
-		return g
-	}, actor.Capacity(mailbox), j.Restarts())
-	node.Route[request](n, "generate", to)
-	node.Route[handOver](n, handover.Type, to)
-	return nil
+
+	if j == nil {
+		g.until = math.MaxInt64
+	}
+	j.SnapshotBy(func() [][]byte { return [][]byte{reservation{g.until}.record()} })
+	return g
 }
 
 func (g *generator) Receive(c *actor.Context[message], m message) { m.handle(g, c) }
@@ -150,6 +176,7 @@ func (g *generator) serve(c *actor.Context[message]) {
 	if g.sleeping {
 		return
 	}
+
 	for len(g.waiting) > 0 {
 		lead := time.UnixMilli(epoch + g.waiting[0].millis).Sub(c.Now())
 		if lead > 0 && lead <= leadMax*time.Millisecond {
@@ -157,15 +184,24 @@ func (g *generator) serve(c *actor.Context[message]) {
 			c.After(lead, timerClock{})
 			return
 		}
+
 		if g.waiting[0].millis >= g.until {
 			break
 		}
 		g.waiting[0].Reply(reply{g.waiting[0].id})
 		g.waiting = g.waiting[1:]
 	}
+
+	g.renewReservation(c)
+}
+
+// renewReservation saves the next reservation once half of the current one is used, unless one is being saved. If the
+// write fails, so do all waiting requests.
+func (g *generator) renewReservation(c *actor.Context[message]) {
 	if g.journal == nil || g.reserved > g.until || g.millis+reserve/2 < g.until {
 		return
 	}
+
 	g.reserved = g.millis + reserve
 	g.writer.Append(c, reservation{g.reserved}.record(), func(_ journal.Position, err error) {
 		if err == nil {
@@ -173,6 +209,7 @@ func (g *generator) serve(c *actor.Context[message]) {
 			g.serve(c)
 			return
 		}
+
 		g.reserved = g.until
 		waiting := g.waiting
 		g.waiting = nil

@@ -91,15 +91,19 @@ const (
 
 // Settings describes the fields of c as settings, from which flags are derived.
 func (c *Config) Settings() setting.List {
-	return append(setting.List{{Name: "strategy", Field: &c.Strategy, Default: Counter, Choices: setting.Names(Counter, Snowflake)}},
-		journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "the time up to which snowflakes are reserved")...)
+	list := setting.List{
+		{Name: "strategy", Field: &c.Strategy, Default: Counter, Choices: setting.Names(Counter, Snowflake)},
+	}
+	disk := journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "the time up to which snowflakes are reserved")
+	return append(list, disk...)
 }
 
 // Check returns an error if the configuration is invalid.
 func (c Config) Check() error {
 	return c.Settings().Complete(func() error {
 		if c.Strategy == Counter && c.Journal.Dir != "" {
-			return setting.Errorf("{data} %s cannot be used with {strategy} counter: it picks a new random number at each start, so it has nothing to persist", c.Journal.Dir)
+			return setting.Errorf("{data} %s cannot be used with {strategy} counter: "+
+				"it picks a new random number at each start, so it has nothing to persist", c.Journal.Dir)
 		}
 		return nil
 	})
@@ -113,6 +117,7 @@ func (c Config) serve(n *node.Node) error {
 	if err := c.Check(); err != nil {
 		return err
 	}
+
 	nodestate.Announce(n, "unique-ids", func() setting.List {
 		filled := c
 		filled.Settings().Fill()
@@ -121,6 +126,7 @@ func (c Config) serve(n *node.Node) error {
 	if c.Strategy == Snowflake {
 		return serveSnowflakes(n, c)
 	}
+
 	to := actor.Spawn(n, "ids", func(ctx *actor.Context[counterMessage]) actor.Actor[counterMessage] {
 		start := ctx.Rand().Uint64()
 		if c.Bug == ForgetsStarts {
