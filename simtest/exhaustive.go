@@ -31,10 +31,13 @@ const (
 // default is 100,000. A run has at most one of the Faults, which may be loss, duplicate, kill and latency.
 func Exhaustive(t testing.TB, c Cluster) {
 	t.Helper()
-	c.Nodes, c.TimeLimit = cmp.Or(c.Nodes, exhaustiveNodes), cmp.Or(c.TimeLimit, exhaustiveTime)
+	c.Nodes = cmp.Or(c.Nodes, exhaustiveNodes)
+	c.TimeLimit = cmp.Or(c.TimeLimit, exhaustiveTime)
+
 	adjust := c.Options
 	c.Options = func(o *testbench.Options) {
-		o.OperationCount, o.Stalls = exhaustiveOperations, stalls.ForEveryOrder(c.Stalls)
+		o.OperationCount = exhaustiveOperations
+		o.Stalls = stalls.ForEveryOrder(c.Stalls)
 		if adjust != nil {
 			adjust(o)
 		}
@@ -42,30 +45,41 @@ func Exhaustive(t testing.TB, c Cluster) {
 	if err := c.check(); err != nil {
 		t.Fatal(err)
 	}
+
 	o := c.options(cmp.Or(*seedFlag, firstSeed))
 	if *smallerFlag != "" {
 		c.replay(t, o, *smallerFlag)
 		return
 	}
-	orders := many.Orders{Base: sim.Simulation{Options: o}, FaultsMax: min(len(o.Nemesis), 1), RunsMax: cmp.Or(c.Seeds, exhaustiveRuns)}
+
+	orders := many.Orders{
+		Base:      sim.Simulation{Options: o},
+		FaultsMax: min(len(o.Nemesis), 1),
+		RunsMax:   cmp.Or(c.Seeds, exhaustiveRuns),
+	}
 	orders.Run = func(e *search.Exhaustive) many.Verdict {
 		config, _ := c.config(o, nil)
-		config.Choose, config.Steps = e.Choose, e.Steps()
+		config.Choose = e.Choose
+		config.Steps = e.Steps()
 		out := sim.Run(o, config)
 		return many.Verdict{Failure: c.outcome(&out), Vacuous: sim.Vacuous(&out), Interrupted: out.Interrupted}
 	}
-	switch tried := orders.Make(context.Background(), func(*many.Tried) {}); {
+
+	tried := orders.Make(context.Background(), func(*many.Tried) {})
+	switch {
 	case tried.Failure != "":
 		c.checkSource(t)
 		c.reportOrder(t, o, tried)
 	case tried.Diverged:
 		c.checkSource(t)
-		t.Error("simtest: the nodes are not deterministic: the same choices gave two different runs. Run with StrictActors finds the first step that differs")
+		t.Error("simtest: the nodes are not deterministic: the same choices gave two different runs. " +
+			"Run with StrictActors finds the first step that differs")
 	case !tried.Whole:
-		t.Errorf("simtest: no failure in %d runs, but the bounds allow more than Seeds (%d). Reduce TimeLimit, OperationCount or Nodes",
-			many.Probes+tried.Runs, orders.RunsMax)
+		t.Errorf("simtest: no failure in %d runs, but the bounds allow more than Seeds (%d). "+
+			"Reduce TimeLimit, OperationCount or Nodes", many.Probes+tried.Runs, orders.RunsMax)
 	default:
-		t.Logf("nothing fails within the bounds: %d orders that differ, in %d runs\nnot tested: %s", tried.Differ, tried.Runs, orders.NotVaried(c.again))
+		t.Logf("nothing fails within the bounds: %d orders that differ, in %d runs\nnot tested: %s",
+			tried.Differ, tried.Runs, orders.NotVaried(c.again))
 	}
 }
 
@@ -78,6 +92,7 @@ func (c *Cluster) reportOrder(t testing.TB, o testbench.Options, tried many.Trie
 		out, _ := c.run(o, "")
 		return c.outcome(&out) == tried.Failure
 	})
+
 	out, _ := c.run(smaller, "")
 	steps := "It fails in the usual order."
 	if unusual := sim.UnusualSteps(smaller, c.configs(smaller)()); len(unusual) > 0 {

@@ -26,7 +26,9 @@ import (
 // the command that reproduces it.
 func (c *Cluster) reportFailure(t testing.TB, r result) {
 	t.Helper()
-	o, began := c.options(r.seed), time.Now()
+	o := c.options(r.seed)
+	began := time.Now()
+
 	if r.digest == 0 { // The run did not finish, and the failure explains why.
 		t.Errorf("seed %d: %s\n%s", r.seed, r.failure, replayCommand(t, o, o))
 		return
@@ -39,12 +41,15 @@ func (c *Cluster) reportFailure(t testing.TB, r result) {
 		t.Errorf("seed %d: %s\n%s", r.seed, r.failure, c.nondeterministicReport(t, o, r.outcome, text))
 		return
 	}
-	same := explain.SameCause(o, c.again)
+
+	sameCause := explain.SameCause(o, c.again)
+	sameFailure := func(out *testbench.Outcome) bool { return c.outcome(out) == r.failure }
 	fails := func(o testbench.Options) bool {
-		return time.Since(began) <= shrinkTimeMax && same(o, func(out *testbench.Outcome) bool { return c.outcome(out) == r.failure })
+		return time.Since(began) <= shrinkTimeMax && sameCause(o, sameFailure)
 	}
 	smaller, _ := sim.Shrink(o, shrinkTriesMax, fails)
 	smaller = sim.ShrinkStalls(smaller, c.configs(smaller), stallTriesMax, fails)
+
 	out, _ := c.run(smaller, "")
 	text := c.recordedReport(t, smaller, &out)
 	if plan, _ := stalls.Parse(smaller.Stalls, smaller.Seed); len(plan.Listed) > 0 {
@@ -55,10 +60,13 @@ func (c *Cluster) reportFailure(t testing.TB, r result) {
 	t.Errorf("seed %d: %s\n%s\n%s", r.seed, r.failure, text, replayCommand(t, o, smaller))
 }
 
-// reportVacuous fails a test whose runs are all vacuous. It shows the error of one run, and the command that repeats it.
+// reportVacuous fails a test whose runs are all vacuous. It shows the error of one run, and the command that
+// reproduces that run.
 func (c *Cluster) reportVacuous(t testing.TB, results []result) {
 	t.Helper()
-	r := results[max(0, slices.IndexFunc(results, func(r result) bool { return r.common.Persistent }))]
+	persistent := slices.IndexFunc(results, func(r result) bool { return r.common.Persistent })
+	r := results[max(0, persistent)]
+
 	text := fmt.Sprintf("simtest: all %d runs are vacuous, because too few requests succeeded", len(results))
 	if !r.common.Persistent {
 		text += ". Try a longer TimeLimit or FaultInterval, or a higher Rate"
@@ -66,11 +74,12 @@ func (c *Cluster) reportVacuous(t testing.TB, results []result) {
 	if r.common.Text != "" {
 		text += fmt.Sprintf("\nseed %d: %s", r.seed, r.common.Text)
 	}
+
 	o := c.options(r.seed)
 	t.Errorf("%s\n%s", text, replayCommand(t, o, o))
 }
 
-// again is an [explain.Again].
+// again repeats a run and passes its events to the recorder. It is an [explain.Again].
 func (c *Cluster) again(o testbench.Options, to testbench.Recorder) testbench.Outcome {
 	out, _ := c.recorded(o, "", to)
 	return out
@@ -78,7 +87,9 @@ func (c *Cluster) again(o testbench.Options, to testbench.Recorder) testbench.Ou
 
 // nondeterministicReport returns the report for a run that its seed does not reproduce; difference describes that. The
 // run has no files, so it looks for another one with the same result, and explains that from its own files.
-func (c *Cluster) nondeterministicReport(t testing.TB, o testbench.Options, first *testbench.Outcome, difference string) string {
+func (c *Cluster) nondeterministicReport(
+	t testing.TB, o testbench.Options, first *testbench.Outcome, difference string,
+) string {
 	text := checker.NotDeterministic + ": " + difference + "\nEddy does not shrink a run that it cannot reproduce. "
 
 	var out testbench.Outcome
@@ -98,10 +109,12 @@ func (c *Cluster) nondeterministicReport(t testing.TB, o testbench.Options, firs
 
 // storedRun performs a run, whose files replace those of the test's last run with that seed.
 func (c *Cluster) storedRun(t testing.TB, o testbench.Options) testbench.Outcome {
-	dir := filepath.Join(os.TempDir(), "eddy-"+unsafeInPath().ReplaceAllString(t.Name(), "-")+"-"+strconv.FormatUint(o.Seed, 10))
+	name := unsafeInPath().ReplaceAllString(t.Name(), "-")
+	dir := filepath.Join(os.TempDir(), "eddy-"+name+"-"+strconv.FormatUint(o.Seed, 10))
 	if err := os.RemoveAll(dir); err != nil {
 		return testbench.Outcome{Options: o, Err: err}
 	}
+
 	out, _ := c.run(o, dir)
 	return out
 }
@@ -112,9 +125,11 @@ func (c *Cluster) recordedReport(t testing.TB, o testbench.Options, first *testb
 	if out.Err != nil {
 		return out.Err.Error()
 	}
+
 	if sim.Differs(first.Run.Digest, &out) {
 		return c.nondeterministicReport(t, o, first, sim.Nondeterminism(o, c.configs(o)))
 	}
+
 	if out.Results.Valid == checker.Invalid && !sim.ExplainInvariant(&out, c.configs(o)) {
 		explain.OfSimulated(func() (*trace.Run, error) { return trace.Open(out.Meta.Dir) }, c.again, &out)
 	}
@@ -139,6 +154,7 @@ func (c *Cluster) replay(t testing.TB, o testbench.Options, smaller string) {
 	if err := makeSmaller(&o, smaller); err != nil {
 		t.Fatalf("-eddy.smaller: %v", err)
 	}
+
 	out, _ := c.run(o, "")
 	if failed := c.outcome(&out); failed != "" {
 		c.checkSource(t)
@@ -156,6 +172,7 @@ func replayCommand(t testing.TB, o, smaller testbench.Options) string {
 		parts[i] = "^" + regexp.QuoteMeta(part) + "$"
 	}
 	command := fmt.Sprintf("go test -run '%s' -eddy.seed=%d", strings.Join(parts, "/"), o.Seed)
+
 	var changed []string
 	note := func(differs bool, name, value string) {
 		if differs {
@@ -171,6 +188,7 @@ func replayCommand(t testing.TB, o, smaller testbench.Options) string {
 	note(o.OperationCount != smaller.OperationCount, "operations", strconv.Itoa(smaller.OperationCount))
 	note(len(smaller.Order) > 0 && !slices.Equal(o.Order, smaller.Order), "order", smaller.Order.String())
 	note(o.Stalls != smaller.Stalls, "stalls", smaller.Stalls) // It comes last, because it may contain commas.
+
 	if text := strings.Join(changed, ","); strings.ContainsAny(text, " '\"$&;|<>()*?[]{}`\\!") {
 		command += " -eddy.smaller='" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 	} else if text != "" {
@@ -184,10 +202,12 @@ func makeSmaller(o *testbench.Options, text string) error {
 	if text == "" {
 		return nil
 	}
+
 	text, list, hasStalls := strings.Cut(text, "stalls=")
 	if hasStalls {
 		o.Stalls = list
 	}
+
 	for _, pair := range strings.FieldsFunc(text, func(r rune) bool { return r == ',' }) {
 		name, value, _ := strings.Cut(pair, "=")
 		var err error
@@ -207,11 +227,13 @@ func makeSmaller(o *testbench.Options, text string) error {
 		case "order":
 			o.Order, err = testbench.ParseOrder(value)
 		case "faults":
-			if o.Nemesis = nil; value != "" {
+			o.Nemesis = nil
+			if value != "" {
 				o.Nemesis = strings.Split(value, "+")
 			}
 		default:
-			return fmt.Errorf("unknown option %q: expected nodes, time-limit, rate, loss, faults, apart, operations, order or stalls", name)
+			return fmt.Errorf("unknown option %q: "+
+				"expected nodes, time-limit, rate, loss, faults, apart, operations, order or stalls", name)
 		}
 		if err != nil {
 			return fmt.Errorf("%s=%s: %w", name, value, err)

@@ -18,18 +18,21 @@ func Fuzz(f *testing.F, c Cluster) {
 	if err := c.check(); err != nil {
 		f.Fatal(err)
 	}
+
 	f.Add(uint64(firstSeed), []byte(nil))
 	f.Fuzz(func(t *testing.T, seed uint64, shape []byte) {
 		o := c.shaped(seed, shape)
 		if err := o.Validate(); err != nil {
 			t.Skip(err) // for example, three groups of workers for two nodes
 		}
+
 		out, _ := c.run(o, "")
 		if failed := c.outcome(&out); failed != "" && (out.Err != nil || !sim.Vacuous(&out)) {
 			if !isFuzzWorker() {
 				c.checkSource(t)
 			}
-			t.Errorf("seed %d: %s\n%s\n%s", seed, failed, c.recordedReport(t, o, &out), replayCommand(t, c.options(seed), o))
+			t.Errorf("seed %d: %s\n%s\n%s",
+				seed, failed, c.recordedReport(t, o, &out), replayCommand(t, c.options(seed), o))
 		}
 	})
 }
@@ -50,6 +53,7 @@ func (c *Cluster) shaped(seed uint64, shape []byte) testbench.Options {
 		}
 		return 0, false
 	}
+
 	if b, some := at(0); some {
 		var faults []string
 		for i, fault := range o.Nemesis {
@@ -59,6 +63,7 @@ func (c *Cluster) shaped(seed uint64, shape []byte) testbench.Options {
 		}
 		o.Nemesis = faults
 	}
+
 	if b, some := at(1); some && c.Workload.GroupsOf == nil {
 		o.NodeCount = 1 + int(b)%(2*o.NodeCount)
 	}

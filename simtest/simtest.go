@@ -73,7 +73,8 @@ import (
 var (
 	seedFlag    = flag.Uint64("eddy.seed", 0, "run only this seed, and keep its files")
 	seedsFlag   = flag.Int("eddy.seeds", 0, "number of seeds to run; overrides Cluster.Seeds")
-	smallerFlag = flag.String("eddy.smaller", "", "with -eddy.seed: options of the shrunk run, as printed after a failure")
+	smallerFlag = flag.String("eddy.smaller", "",
+		"with -eddy.seed: options of the shrunk run, as printed after a failure")
 )
 
 // Cluster describes the simulated runs of a test. Fields with a zero value take their documented default.
@@ -193,18 +194,24 @@ func (c *Cluster) options(seed uint64) testbench.Options {
 	o := testbench.Defaults(workload.Workloads{c.Workload})
 	o.Seed = seed
 	o.NodeCount = cmp.Or(c.Nodes, defaultNodes)
-	o.Strict, o.StrictActors = true, c.StrictActors
+	o.Strict = true
+	o.StrictActors = c.StrictActors
 	o.Rate = cmp.Or(c.Rate, defaultRate)
 	o.TimeLimit = cmp.Or(c.TimeLimit, defaultTimeLimit)
-	o.LatencyMs, o.LatencyDist = cmp.Or(c.LatencyMs, defaultLatencyMs), "exponential"
-	o.Nemesis, o.NemesisInterval = c.Faults, cmp.Or(c.FaultInterval, defaultInterval)
+	o.LatencyMs = cmp.Or(c.LatencyMs, defaultLatencyMs)
+	o.LatencyDist = "exponential"
+	o.Nemesis = c.Faults
+	o.NemesisInterval = cmp.Or(c.FaultInterval, defaultInterval)
 	if c.Workload.GroupsOf != nil {
 		o.Concurrency = fmt.Sprint(c.Workload.GroupsOf(o.NodeCount))
 	}
+
 	if c.Options != nil {
 		c.Options(&o)
 	}
-	if o.Stalls = cmp.Or(o.Stalls, c.Stalls); o.Stalls == "" && c.Also == nil && c.Program == "" {
+
+	o.Stalls = cmp.Or(o.Stalls, c.Stalls)
+	if o.Stalls == "" && c.Also == nil && c.Program == "" {
 		o.Stalls = o.DefaultStalls()
 	}
 	return o
@@ -218,16 +225,19 @@ func (c *Cluster) check() error {
 			nodes++
 		}
 	}
+
 	switch {
 	case nodes != 1:
 		return fmt.Errorf("simtest: the Cluster must set exactly one of Service, Start and Program, but sets %d", nodes)
 	case c.Stalls != "" && c.Stalls != StallsOn && c.Stalls != StallsOff:
 		return fmt.Errorf("simtest: Stalls is %q: expected simtest.StallsOn or simtest.StallsOff", c.Stalls)
 	case c.Stalls == StallsOn && c.Program != "":
-		return errors.New("simtest: Stalls cannot be used with Program, whose actors the simulator cannot reach: its goroutines pause instead")
+		return errors.New("simtest: Stalls cannot be used with Program, whose actors the simulator cannot reach: " +
+			"its goroutines pause instead")
 	case c.Seeds < 0:
 		return fmt.Errorf("simtest: Seeds is %d: expected at least 1", c.Seeds)
 	}
+
 	if err := c.Workload.Validate(); err != nil {
 		return fmt.Errorf("simtest: %w", err)
 	}
@@ -235,19 +245,28 @@ func (c *Cluster) check() error {
 	if err := o.Validate(); err != nil {
 		return fmt.Errorf("simtest: %w", err)
 	}
+
 	sim.CollectLess(&o)
 	if c.Program == "" {
 		// The log of a test would be lost if a node called os.Exit.
 		stdlog.Announce(stdlog.Announcement{To: os.Stderr, Advice: logAdvice})
 		return nil
 	}
+	return c.loadProgram(&o)
+}
+
+// loadProgram builds the cluster's Program for runs with the given options.
+func (c *Cluster) loadProgram(o *testbench.Options) error {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		cache = os.TempDir()
 	}
 	loader := programs.NewLoader(filepath.Join(cache, "eddy"), func(text string) { fmt.Fprintln(os.Stderr, text) })
 	defer loader.Close()
-	if c.programs, err = loader.Load(c.Program, programs.Build{Build: native.Build{PauseModules: strings.Join(o.PauseModules, ",")}}); err != nil {
+
+	build := programs.Build{Build: native.Build{PauseModules: strings.Join(o.PauseModules, ",")}}
+	c.programs, err = loader.Load(c.Program, build)
+	if err != nil {
 		return fmt.Errorf("simtest: Program: %w", err)
 	}
 	return nil
@@ -268,9 +287,11 @@ func (c *Cluster) recorded(o testbench.Options, dir string, to testbench.Recorde
 		config.Recorder = to
 		return sim.Run(o, config), k
 	}
+
 	logDir := filepath.Join(dir, stored.LogDir)
 	logs := sim.LogsIn(logDir, false, zapcore.InfoLevel)
 	defer logs.Close()
+
 	config, k := c.config(o, logs)
 	if err := os.MkdirAll(logDir, 0o755); err != nil {
 		return testbench.Outcome{Options: o, Err: err}, k
@@ -293,10 +314,12 @@ func (c *Cluster) config(o testbench.Options, logs *sim.Logs) (sim.Config, *Chec
 	if logs != nil {
 		nodes.Trace = node.TraceOptions{Mode: node.TraceFull}
 	}
+
 	s := sim.Simulation{Options: o, Meta: report.Meta{NodeOf: o.NodeOf()}, Actors: nodes, NodeArgs: c.Args}
 	if c.programs != nil {
 		s.Programs = c.programs
 	}
+
 	config := s.Config(logs)
 	if len(k.always)+len(k.sometimes) > 0 {
 		config.Always = k.step
@@ -340,6 +363,7 @@ func Run(t testing.TB, c Cluster) {
 		c.replay(t, c.options(*seedFlag), *smallerFlag)
 		return
 	}
+
 	results := c.sweep(c.seeds())
 	failed := slices.IndexFunc(results, func(r result) bool { return r.failure != "" && !r.vacuous })
 	if failed >= 0 {
@@ -347,8 +371,11 @@ func Run(t testing.TB, c Cluster) {
 		c.reportFailure(t, results[failed])
 		return
 	}
+
 	c.reportFindings(t, results)
-	vacuous, reached := 0, map[string]bool{}
+
+	vacuous := 0
+	reached := map[string]bool{}
 	for _, r := range results {
 		if r.vacuous {
 			vacuous++
@@ -357,6 +384,7 @@ func Run(t testing.TB, c Cluster) {
 			reached[s.name] = reached[s.name] || r.checks.reached[i]
 		}
 	}
+
 	if vacuous == len(results) {
 		c.checkSource(t)
 		c.reportVacuous(t, results)
@@ -366,11 +394,13 @@ func Run(t testing.TB, c Cluster) {
 			t.Errorf("simtest: none of %[2]d seeds reached %[1]q. Try more seeds or other faults", s.name, len(results))
 		}
 	}
+
 	if c.Program == "" && !slices.ContainsFunc(results, func(r result) bool { return r.waited }) {
 		t.Log("not tested: no request ever waited in a mailbox; see Cluster.Stalls")
 	}
 	if i := slices.IndexFunc(results, func(r result) bool { return r.logged }); i >= 0 {
-		t.Logf("the runs were not stored, so the nodes' log lines were discarded; -eddy.seed=%d keeps those of one run", results[i].seed)
+		t.Logf("the runs were not stored, so the nodes' log lines were discarded; "+
+			"-eddy.seed=%d keeps those of one run", results[i].seed)
 	}
 	t.Logf("%d seeds: %d valid, %d vacuous", len(results), len(results)-vacuous, vacuous)
 }
@@ -380,14 +410,17 @@ func Run(t testing.TB, c Cluster) {
 func (c *Cluster) reportFindings(t testing.TB, results []result) {
 	t.Helper()
 	if o := c.options(results[0].seed); !o.NoActorChecks {
-		switch text := sim.Recheck(results[0].digest, o, c.configs(o)); {
+		text := sim.Recheck(results[0].digest, o, c.configs(o))
+		switch {
 		case text != "" && o.StrictActors:
 			c.checkSource(t)
-			t.Errorf("%s: %s", checker.NotDeterministic, sim.Nondeterminism(o, c.configs(o))) // It can now name the lines.
+			// Now that the source has been checked, the description can name the suspicious lines.
+			t.Errorf("%s: %s", checker.NotDeterministic, sim.Nondeterminism(o, c.configs(o)))
 		case text != "":
 			t.Logf("finding: %s: %s", checker.NotDeterministic, text)
 		}
 	}
+
 	if i := slices.IndexFunc(results, func(r result) bool { return len(r.findings) > 0 }); i >= 0 {
 		for _, finding := range results[i].findings {
 			t.Logf("finding in seed %d: %s. Set StrictActors to fail the test for this.", results[i].seed, finding)
@@ -402,9 +435,11 @@ func Finds(t testing.TB, c Cluster, failure string) {
 	if err := c.check(); err != nil {
 		t.Fatal(err)
 	}
+
 	if failure == "a node broke the protocol: exit" { // Earlier releases spelled it this way.
 		failure = "a node exited"
 	}
+
 	others := map[string]int{}
 	for i := range uint64(cmp.Or(c.Seeds, defaultSeeds)) {
 		seed := firstSeed + c.SeedOffset + i
@@ -417,6 +452,7 @@ func Finds(t testing.TB, c Cluster, failure string) {
 			others[failed]++
 		}
 	}
+
 	instead := "all were valid"
 	if len(others) > 0 {
 		instead = fmt.Sprintf("failures of other kinds: %v", others)
@@ -429,9 +465,11 @@ func Finds(t testing.TB, c Cluster, failure string) {
 func (c *Cluster) failureLike(wanted string, o testbench.Options) string {
 	out, _ := c.run(o, "")
 	failed := c.outcome(&out)
-	if failed == wanted || out.Run.Broken == nil && out.Meta.Stalls == "" {
+	mayBeHidden := out.Run.Broken != nil || out.Meta.Stalls != ""
+	if failed == wanted || !mayBeHidden {
 		return failed
 	}
+
 	if c.Stalls == "" && out.Run.Broken == nil {
 		o.Stalls = StallsOff
 	}
@@ -459,12 +497,23 @@ func (c *Cluster) sweep(seeds int) []result {
 	var all []result
 	work := func(i int) result {
 		out, k := c.run(c.options(firstSeed+c.SeedOffset+uint64(i)), "")
-		r := result{out.Options.Seed, c.outcome(&out), sim.Vacuous(&out), k, out.Run.Digest, out.Results.StrictFindings, nil, out.Run.CommonError, out.Run.Actors.Waited, out.Meta.Logged}
+		r := result{
+			seed:     out.Options.Seed,
+			failure:  c.outcome(&out),
+			vacuous:  sim.Vacuous(&out),
+			checks:   k,
+			digest:   out.Run.Digest,
+			findings: out.Results.StrictFindings,
+			common:   out.Run.CommonError,
+			waited:   out.Run.Actors.Waited,
+			logged:   out.Meta.Logged,
+		}
 		if r.failure != "" && !r.vacuous {
 			r.outcome = &out
 		}
 		return r
 	}
+
 	pool.Do(seeds, runtime.GOMAXPROCS(0), work, func(_ int, r result) bool {
 		all = append(all, r)
 		return r.failure == "" || r.vacuous

@@ -14,10 +14,12 @@ func (c *Cluster) checkSource(t testing.TB) {
 	if c.Program != "" || c.options(firstSeed).NoActorChecks {
 		return
 	}
+
 	vet.Start(context.Background())
 	result := vet.Wait()
 	text := result.Text()
 	c.doubt = result.Doubt()
+
 	switch {
 	case c.doubt != "":
 		text += "To run each node on its own, set Cluster.Program instead of Service."
