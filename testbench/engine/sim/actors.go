@@ -36,17 +36,29 @@ type Actors struct {
 // Config returns the configuration for one run. Each run needs its own.
 func (a Actors) Config(meta report.Meta) Config {
 	reader := &node.Reader{}
-	disks, clientTimeout := make(map[string]*actorDisk), new(time.Duration)
+	disks := make(map[string]*actorDisk)
+	clientTimeout := new(time.Duration)
+
 	start := func(w *actor.Simulator, id string, out func([]byte)) Process {
 		if disks[id] == nil {
 			disks[id] = &actorDisk{files: disk.Simulated{Node: id}, rng: w.Rand()}
 		}
-		options := node.Options{Disk: disks[id].files.Open(), LineMax: a.LineMax, Reader: reader, Actors: a.Overrides, ClientTimeout: *clientTimeout}
+
+		options := node.Options{
+			Disk:          disks[id].files.Open(),
+			LineMax:       a.LineMax,
+			Reader:        reader,
+			Actors:        a.Overrides,
+			ClientTimeout: *clientTimeout,
+		}
 		if a.Logs != nil {
-			options.Log, options.Trace = a.Logs.logger(id, schedule.Of(w)), a.Trace
+			options.Log = a.Logs.logger(id, schedule.Of(w))
+			options.Trace = a.Trace
 			options.Trace.To = a.Logs.Records(id)
 		}
-		return node.Simulate(w, id, a.Service, func(l node.Line) { out(bytes.TrimSuffix(l.Data, []byte("\n"))) }, options)
+
+		printLine := func(l node.Line) { out(bytes.TrimSuffix(l.Data, []byte("\n"))) }
+		return node.Simulate(w, id, a.Service, printLine, options)
 	}
 	diskOf := func(id string) Disk {
 		if disks[id] == nil {
@@ -54,10 +66,18 @@ func (a Actors) Config(meta report.Meta) Config {
 		}
 		return disks[id]
 	}
+
 	return Config{
-		Meta: meta, Actors: true, Start: start, Disk: diskOf,
-		inProcess: true, overrides: a.Overrides, clientTimeout: clientTimeout, logs: a.Logs,
-		suspects: a.Suspects, hold: a.Hold,
+		Meta:          meta,
+		Actors:        true,
+		Start:         start,
+		Disk:          diskOf,
+		inProcess:     true,
+		overrides:     a.Overrides,
+		clientTimeout: clientTimeout,
+		logs:          a.Logs,
+		suspects:      a.Suspects,
+		hold:          a.Hold,
 	}
 }
 
@@ -77,10 +97,12 @@ func (d *actorDisk) BreakDisk(harm string, slowdown int) bool {
 	if !d.files.Used() {
 		return false
 	}
+
 	f := &d.files.Faults
 	switch harm {
 	case nemesis.DiskFull:
-		f.Full, f.Late = true, d.rng.IntN(2) == 0
+		f.Full = true
+		f.Late = d.rng.IntN(2) == 0
 	case nemesis.DiskSlow:
 		f.Slow = slowdown
 	case nemesis.DiskSync:

@@ -34,7 +34,7 @@ func Converging(w *workload.Workload, nodes int) *Convergence {
 		return nil
 	}
 	if w.Checker.Empty != nil {
-		if _, told := w.Checker.Empty().(checker.StableLatencies); told {
+		if _, reportsLatencies := w.Checker.Empty().(checker.StableLatencies); reportsLatencies {
 			return nil
 		}
 	}
@@ -50,6 +50,7 @@ func (c *Convergence) Received(at time.Duration, m *network.Message) {
 	if json.Unmarshal(m.Body, &body) != nil {
 		return
 	}
+
 	for _, field := range c.fields {
 		var values []json.RawMessage
 		if json.Unmarshal(body[field], &values) != nil {
@@ -70,8 +71,10 @@ func (c *Convergence) add(at time.Duration, node, value string) {
 		s = &spread{first: at, nodes: make(map[string]bool)}
 		c.spread[value] = s
 	}
+
 	if !s.nodes[node] {
-		s.nodes[node], s.last = true, at
+		s.nodes[node] = true
+		s.last = at
 	}
 }
 

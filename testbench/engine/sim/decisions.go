@@ -24,52 +24,69 @@ const independentTriesMax = 40
 //
 // Decide calls fails at most triesMax times. It calls config before each run that it executes itself, so that runs
 // do not share disks.
-func Decide(o testbench.Options, config func() Config, triesMax int, fails func(testbench.Options) bool) (decided testbench.Options, found bool) {
+func Decide(
+	o testbench.Options, config func() Config, triesMax int, fails func(testbench.Options) bool,
+) (decided testbench.Options, found bool) {
 	tries := 0
-	asked := limited(triesMax, &tries, fails)
+	try := limited(triesMax, &tries, fails)
 	if !o.Independent() {
-		if o, found = independent(o, config(), asked); !found {
+		o, found = independent(o, config(), try)
+		if !found {
 			return o, false
 		}
 	}
+
 	var t testbench.Transcript
 	c := config()
 	c.OnFate = t.OnFate
 	out := Run(o, c)
 	bare, groups, err := t.Written(o, out.History)
-	if err != nil || !asked(bare.WithActions(groups)) {
+	if err != nil || !try(bare.WithActions(groups)) {
 		return o, false
 	}
-	groups = shrinkDecisions(bare, groups, asked)
+
+	groups = shrinkDecisions(bare, groups, try)
 	if len(groups) > decisionsMax {
 		return o, false
 	}
+
 	decided, _ = Shrink(bare.WithActions(groups), triesMax-tries, fails)
-	ended := decided
-	ended.Actions = slices.DeleteFunc(slices.Clone(decided.Actions), func(d action.Action) bool { return d.At > decided.TimeLimit })
-	if len(ended.Actions) < len(decided.Actions) && fails(ended) {
-		decided = ended // The end of the run repairs these faults anyway.
+	afterEnd := func(a action.Action) bool { return a.At > decided.TimeLimit }
+	trimmed := decided
+	trimmed.Actions = slices.DeleteFunc(slices.Clone(decided.Actions), afterEnd)
+	if len(trimmed.Actions) < len(decided.Actions) && fails(trimmed) {
+		decided = trimmed // The end of the run repairs these faults anyway.
 	}
 	return decided, true
 }
 
 // independent searches for a failing run that has independent random streams and the same node and link faults as o.
-func independent(o testbench.Options, config Config, fails func(testbench.Options) bool) (apart testbench.Options, found bool) {
+func independent(
+	o testbench.Options, config Config, fails func(testbench.Options) bool,
+) (apart testbench.Options, found bool) {
 	out := Run(o, config)
 	var faults testbench.Transcript
 	bare, groups, err := faults.Written(o, out.History)
 	if err != nil {
 		return o, false
 	}
+
 	apart = bare.WithActions(groups)
-	apart.Nemesis, apart.NemesisInterval, apart.Faults = testbench.FaultsOfMessages(o.Nemesis), o.NemesisInterval, o.Faults
-	apart.Loss, apart.Preempt, apart.IndependentStreams = o.Loss, o.Preempt, true
+	apart.Nemesis = testbench.FaultsOfMessages(o.Nemesis)
+	apart.NemesisInterval = o.NemesisInterval
+	apart.Faults = o.Faults
+	apart.Loss = o.Loss
+	apart.Preempt = o.Preempt
+	apart.IndependentStreams = true
+
 	// This seed has no stalls, or its streams would already be independent. Other seeds must not add any.
 	if o.Stalls == stalls.On {
 		apart.Stalls = stalls.Off
 	}
+
 	for i := range uint64(independentTriesMax) {
-		if apart.Seed = o.Seed + i; fails(apart) {
+		apart.Seed = o.Seed + i
+		if fails(apart) {
 			return apart, true
 		}
 	}
@@ -79,30 +96,39 @@ func independent(o testbench.Options, config Config, fails func(testbench.Option
 // shrinkDecisions searches for fewer and smaller decisions with which a run still fails. It first applies delta
 // debugging (Zeller, Hildebrandt: Simplifying and isolating failure-inducing input, 2002), and then tries fewer
 // nodes and links in each fault, shorter faults, and rounder times.
-func shrinkDecisions(bare testbench.Options, groups [][]action.Action, fails func(testbench.Options) bool) [][]action.Action {
-	ask := func(some [][]action.Action) bool { return fails(bare.WithActions(some)) }
-	groups = minimal(fewerKinds(groups, ask), ask)
+func shrinkDecisions(
+	bare testbench.Options, groups [][]action.Action, fails func(testbench.Options) bool,
+) [][]action.Action {
+	failsWith := func(some [][]action.Action) bool { return fails(bare.WithActions(some)) }
+	groups = minimal(fewerKinds(groups, failsWith), failsWith)
+
 	for _, smaller := range []func([]action.Action) [][]action.Action{fewerTargets, sooner, rounder} {
 		for i := range groups {
 			for shrunk := true; shrunk; {
 				shrunk = false
 				for _, g := range smaller(groups[i]) {
 					next := slices.Clone(groups)
-					if next[i] = g; ask(next) {
-						groups, shrunk = next, true
+					next[i] = g
+					if failsWith(next) {
+						groups = next
+						shrunk = true
 						break
 					}
 				}
 			}
 		}
 	}
-	return minimal(groups, ask)
+	return minimal(groups, failsWith)
 }
 
 // fewerKinds tries removing all decisions of each kind together, and keeps each removal after which the run still
 // fails.
 func fewerKinds(groups [][]action.Action, fails func([][]action.Action) bool) [][]action.Action {
-	for _, kind := range []string{action.DoLate, action.DoTwice, action.DoLose, action.DoSkew, action.DoPause, action.DoDeafen, action.DoCut, action.DoDisk, action.DoKill} {
+	kinds := []string{
+		action.DoLate, action.DoTwice, action.DoLose, action.DoSkew, action.DoPause,
+		action.DoDeafen, action.DoCut, action.DoDisk, action.DoKill,
+	}
+	for _, kind := range kinds {
 		rest := slices.DeleteFunc(slices.Clone(groups), func(g []action.Action) bool { return g[0].Do == kind })
 		if len(rest) < len(groups) && fails(rest) {
 			groups = rest
@@ -116,17 +142,20 @@ func minimal[T any](all []T, fails func([]T) bool) []T {
 	if len(all) > 0 && fails(nil) {
 		return nil
 	}
+
 	for parts := 2; len(all) >= 2; { // Try removing halves, then quarters, and so on.
 		size := (len(all) + parts - 1) / parts
 		smaller := false
 		for begin := 0; begin < len(all); begin += size {
 			end := min(begin+size, len(all))
 			if rest := slices.Concat(all[:begin], all[end:]); fails(rest) {
-				all, smaller = rest, true
+				all = rest
+				smaller = true
 				parts = max(parts-1, 2)
 				break
 			}
 		}
+
 		switch {
 		case smaller:
 		case parts >= len(all):
@@ -144,7 +173,8 @@ func fewerTargets(g []action.Action) (all [][]action.Action) {
 	change := func(nodes, others []string) {
 		next := slices.Clone(g)
 		for i := range next {
-			next[i].Nodes, next[i].Others = nodes, others
+			next[i].Nodes = nodes
+			next[i].Others = others
 		}
 		all = append(all, next)
 	}
@@ -156,15 +186,19 @@ func fewerTargets(g []action.Action) (all [][]action.Action) {
 			change(slices.Delete(slices.Clone(of), i, i+1))
 		}
 	}
+
 	without(first.Nodes, func(nodes []string) { change(nodes, first.Others) })
 	without(first.Others, func(others []string) { change(first.Nodes, others) })
+
 	if first.Do == action.DoCut && len(g) <= 2 {
 		next := slices.Clone(g)
 		next[0].Do = action.DoDeafen
 		all = append(all, next)
+
 		next = slices.Clone(next)
 		for i := range next {
-			next[i].Nodes, next[i].Others = first.Others, first.Nodes
+			next[i].Nodes = first.Others
+			next[i].Others = first.Nodes
 		}
 		all = append(all, next)
 	}
@@ -183,6 +217,7 @@ func sooner(g []action.Action) (all [][]action.Action) {
 	if len(g) < 2 {
 		return nil
 	}
+
 	for _, share := range []time.Duration{4, 2} {
 		next := slices.Clone(g)
 		next[1].At = (g[0].At + (g[1].At-g[0].At)/share).Truncate(time.Millisecond)

@@ -31,11 +31,13 @@ func Differs(digest uint64, again *testbench.Outcome) bool {
 func Nondeterminism(o testbench.Options, config func() Config) string {
 	text := fmt.Sprintf("seed %d gave two different runs.", o.Seed)
 	if !config().Actors {
-		return text + " A program depends on something that the simulator does not control, such as its process ID, a file " +
-			"outside of its directory, or the result of a system call."
+		return text + " A program depends on something that the simulator does not control, such as its process ID, " +
+			"a file outside of its directory, or the result of a system call."
 	}
+
 	if step, found := firstDifference(o, config); found {
-		text += fmt.Sprintf(" They first differ at %.3f s, where actor %s of %s handles %s.", step.At.Seconds(), step.Path, step.System, step.Message)
+		text += fmt.Sprintf(" They first differ at %.3f s, where actor %s of %s handles %s.",
+			step.At.Seconds(), step.Path, step.System, step.Message)
 	}
 	if suspects := config().suspects; suspects != nil && suspects() != "" {
 		return text + " The source breaks the rules for actors at " + suspects() + "."
@@ -49,23 +51,28 @@ const (
 	stepsToLocate   = 4_000_000
 )
 
+// firstDifference repeats a run a few times, and returns the first step in which a repetition differs from the first.
 func firstDifference(o testbench.Options, config func() Config) (first actor.Step, found bool) {
 	seed := maphash.MakeSeed()
 	var hashes []uint64
 	for repeat := 0; repeat <= repeatsToLocate && !found; repeat++ {
-		c, steps := config(), 0
+		c := config()
+		steps := 0
 		c.Simulator = func(w *actor.Simulator) {
 			w.OnStep(func(step actor.Step) {
-				switch hash := maphash.Comparable(seed, step); {
+				hash := maphash.Comparable(seed, step)
+				switch {
 				case found || steps >= stepsToLocate:
 				case repeat == 0:
 					hashes = append(hashes, hash)
 				case steps >= len(hashes) || hash != hashes[steps]:
-					first, found = step, true
+					first = step
+					found = true
 				}
 				steps++
 			})
 		}
+
 		attend := c.Attend
 		c.Attend = func(run *testbench.Conductor) {
 			if found || steps >= stepsToLocate {
@@ -74,7 +81,10 @@ func firstDifference(o testbench.Options, config func() Config) (first actor.Ste
 				attend(run)
 			}
 		}
-		if out := Run(o, c); out.Err != nil || out.Interrupted && !found && steps < stepsToLocate {
+
+		out := Run(o, c)
+		interruptedByCaller := out.Interrupted && !found && steps < stepsToLocate
+		if out.Err != nil || interruptedByCaller {
 			return actor.Step{}, false
 		}
 	}

@@ -36,10 +36,17 @@ func (n *host) Syncs() bool { return n.files() != nil && n.files().Syncs() }
 // DuringSync calls do exactly once: in the middle of a sync, after letting skip syncs pass, or when the timeout
 // expires if that is sooner.
 func (n *host) DuringSync(skip int, timeout time.Duration, do func()) {
-	files, simulator, waiting := n.files(), n.run.simulator, true
-	stop := func() { waiting, files.OnSync = false, nil }
+	files := n.files()
+	simulator := n.run.simulator
+	waiting := true
+	stop := func() {
+		waiting = false
+		files.OnSync = nil
+	}
+
 	files.OnSync = func(takes time.Duration) {
-		if skip--; skip < 0 {
+		skip--
+		if skip < 0 {
 			stop()
 			simulator.At(simulator.Elapsed()+min(takes/2, timeout), do)
 		}
@@ -62,7 +69,8 @@ var errForeignDisk = errors.New("the simulator cannot copy or replace a custom D
 
 // BackUp implements [nemesis.Restorable].
 func (n *host) BackUp() error {
-	n.backups = slices.Insert(n.backups[:min(len(n.backups), nemesis.BackupsMax-1)], 0, crashmodel.New())
+	kept := n.backups[:min(len(n.backups), nemesis.BackupsMax-1)]
+	n.backups = slices.Insert(kept, 0, crashmodel.New())
 	return n.withDisk(func(d replaceable) { n.backups[0].CopyFrom(d.Files()) })
 }
 
@@ -97,9 +105,13 @@ func (n *host) withDisk(do func(replaceable)) error {
 // notePowerCut records what the node's files lost in the power cut that has just occurred.
 func (n *host) notePowerCut() {
 	files := n.files()
-	if files == nil || len(files.Lost) == 0 && !files.Used() {
+	if files == nil {
 		return
 	}
+	if len(files.Lost) == 0 && !files.Used() {
+		return
+	}
+
 	cut := testbench.PowerCut{Node: n.id, At: n.run.simulator.Elapsed()}
 	for _, loss := range files.Lost {
 		cut.Lost = append(cut.Lost, loss.String())
@@ -119,11 +131,14 @@ func keepDisks(out *testbench.Outcome, config *Config) {
 	if out.ExitStatus() == 0 || out.Interrupted {
 		return
 	}
+
 	warn := func(err error) {
 		if err != nil {
-			out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf("Some of the nodes' files were not stored: %v.", err))
+			warning := fmt.Sprintf("Some of the nodes' files were not stored: %v.", err)
+			out.Meta.Warnings = append(out.Meta.Warnings, warning)
 		}
 	}
+
 	var lines strings.Builder
 	for _, cut := range out.Run.PowerCuts {
 		for _, loss := range cut.Lost {
@@ -133,12 +148,14 @@ func keepDisks(out *testbench.Outcome, config *Config) {
 	if lines.Len() > 0 {
 		warn(os.WriteFile(filepath.Join(out.Meta.Dir, powerCutsFile), []byte(lines.String()), 0o644))
 	}
+
 	var bytes int64
 	for _, node := range out.Options.Nodes() {
 		files := config.filesOf(node)
 		if files == nil || !files.Used() {
 			continue
 		}
+
 		for _, f := range files.All() {
 			bytes += f.Allocated()
 		}
@@ -146,6 +163,7 @@ func keepDisks(out *testbench.Outcome, config *Config) {
 			warn(fmt.Errorf("the files of %s would exceed --store-max", node))
 			return
 		}
+
 		warn(files.Save(filepath.Join(out.Meta.Dir, disksDir, node)))
 		out.Meta.Disks = filepath.Join(out.Meta.Dir, disksDir)
 	}

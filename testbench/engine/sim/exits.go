@@ -30,10 +30,12 @@ func (n *host) checkErr() {
 	if err == nil {
 		return
 	}
+
 	if _, ofActors := n.process.(*node.Simulated); !ofActors {
 		n.Exited("error: "+err.Error(), nil)
 		return
 	}
+
 	place := ""
 	if panicked, ok := errors.AsType[*actor.PanicError](err); ok {
 		place = panicked.Place
@@ -64,7 +66,8 @@ const (
 // others have handled all their messages when the run ends.
 func (s *Session) planOvertime(r *actor.Record) {
 	slow := s.staller != nil || s.control.TakesTime()
-	if r.Kind == actor.RecordEscalate || r.Kind == actor.RecordPanic && slow {
+	slowPanic := r.Kind == actor.RecordPanic && slow
+	if r.Kind == actor.RecordEscalate || slowPanic {
 		s.overtime.due = true
 	}
 }
@@ -72,7 +75,10 @@ func (s *Session) planOvertime(r *actor.Record) {
 // GoroutinePaused notes that the simulator has paused one of the node's goroutines for the given time.
 func (n *host) GoroutinePaused(span time.Duration) {
 	n.run.conductor.Delayed(n.id, span, false)
-	if o, now := &n.run.overtime, n.run.Now(); o.before == nil || now <= o.before.Elapsed+laterPausesMax {
+
+	o := &n.run.overtime
+	now := n.run.Now()
+	if o.before == nil || now <= o.before.Elapsed+laterPausesMax {
 		o.pausedUntil = max(o.pausedUntil, now+span)
 	}
 }
@@ -82,15 +88,19 @@ func (s *Session) stepOvertime() bool {
 	o := &s.overtime
 	at, _ := s.simulator.Next()
 	paused := o.pausedUntil > 0 && at <= o.pausedUntil
-	if !o.due && !paused || o.steps == overtimeStepsMax || s.broken != nil {
+	mayExit := o.due || paused
+	if !mayExit || o.steps == overtimeStepsMax || s.broken != nil {
 		return false
 	}
+
 	s.pollExits()
 	// A failed run needs no overtime, and open operations must not complete in it.
 	if now := s.conductor.Status(); now.Problems > 0 || now.Invoked > now.OK+now.Failed+now.Unknown {
 		return false
 	}
-	if o.steps++; o.before == nil {
+
+	o.steps++
+	if o.before == nil {
 		o.before = new(s.conductor.Run())
 	}
 	completed := !o.before.Interrupted && o.before.Err == nil && o.before.Storm.Text == ""

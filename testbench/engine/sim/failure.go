@@ -27,6 +27,7 @@ const TooMuchWork = "the nodes did too much work"
 // description fail in the same way.
 func Failure(o *testbench.Outcome) string {
 	r := o.Results
+
 	switch {
 	case o.Err != nil:
 		return CouldNotRun
@@ -62,19 +63,24 @@ func Origin(o *testbench.Outcome) string {
 	for _, p := range o.Results.Problems {
 		if p.Kind == checker.Exit {
 			what, where, _ := strings.Cut(crash.Reason(p.Stderr), ", at ")
-			origin = strings.Map(func(r rune) rune {
-				if r >= '0' && r <= '9' {
-					return -1 // Drop digits, because the values in the message vary between runs.
-				}
-				return r
-			}, what) + where
+			origin = strings.Map(dropDigit, what) + where // The values in the message vary between runs.
 			break
 		}
 	}
-	if w := o.Results.Witnesses; len(w) > 0 && w[0].Kind == checker.WrongSum && strings.Contains(w[0].Note, " more than ") {
+
+	w := o.Results.Witnesses
+	if len(w) > 0 && w[0].Kind == checker.WrongSum && strings.Contains(w[0].Note, " more than ") {
 		origin += " too high"
 	}
 	return origin
+}
+
+// dropDigit is a mapping for [strings.Map] that removes digits.
+func dropDigit(r rune) rune {
+	if r >= '0' && r <= '9' {
+		return -1
+	}
+	return r
 }
 
 // Vacuous reports whether a run proved nothing: no check failed, but some kind of operation never succeeded, or too
@@ -82,10 +88,19 @@ func Origin(o *testbench.Outcome) string {
 // time, and in runs that have few operations, such as ordered runs.
 func Vacuous(o *testbench.Outcome) bool {
 	r := o.Results
-	return o.Err == nil && !o.Interrupted && !r.Stopped && r.Valid != checker.Valid &&
-		(len(o.Options.Nemesis) > 0 || o.Options.Loss > 0 || len(o.Options.Actions) > 0 || o.Options.Ordered() || o.Run.Stalls.Count > 0 && !o.Run.CommonError.Persistent || tooFew(&r)) &&
-		(r.Workload == nil || r.Workload.Verdict() != checker.Invalid) &&
-		r.Availability.Valid != checker.Invalid && len(r.Problems) == 0
+	if o.Err != nil || o.Interrupted || r.Stopped || r.Valid == checker.Valid {
+		return false
+	}
+
+	faulty := len(o.Options.Nemesis) > 0 || o.Options.Loss > 0 || len(o.Options.Actions) > 0
+	stalled := o.Run.Stalls.Count > 0 && !o.Run.CommonError.Persistent
+	excused := faulty || o.Options.Ordered() || stalled || tooFew(&r)
+	if !excused {
+		return false
+	}
+
+	wrong := r.Workload != nil && r.Workload.Verdict() == checker.Invalid
+	return !wrong && r.Availability.Valid != checker.Invalid && len(r.Problems) == 0
 }
 
 // fewMax is the largest number of operations of one kind that is still considered too few for a verdict. In lin-kv,
@@ -95,10 +110,11 @@ const fewMax = 50
 // tooFew reports whether a small number of operations is the only reason why the run has no verdict or why some
 // kind of operation never succeeded.
 func tooFew(r *checker.Results) bool {
-	w, knows := r.Workload.(interface{ TooFew() bool })
-	if !knows || !w.TooFew() || r.Unjudged != "" {
+	w, ok := r.Workload.(interface{ TooFew() bool })
+	if !ok || !w.TooFew() || r.Unjudged != "" {
 		return false
 	}
+
 	for _, counts := range r.Stats.ByF {
 		if counts.Count > fewMax && (counts.OKCount == 0 || r.Workload.Verdict() == checker.Unknown) {
 			return false
@@ -107,6 +123,7 @@ func tooFew(r *checker.Results) bool {
 	return true
 }
 
+// stuck returns the [Failure] of a run in which some kind of operation never succeeded.
 func stuck(r *checker.Results) string {
 	for _, f := range slices.Sorted(maps.Keys(r.Stats.ByF)) {
 		if r.Stats.ByF[f].Valid == checker.Invalid && !slices.Contains(r.MayFail, f) {
@@ -134,6 +151,7 @@ func finalReads(h history.History) int {
 	if first := slices.IndexFunc(h, func(op history.Op) bool { return op.Final }); first >= 0 {
 		return first
 	}
+
 	end := len(h)
 	for end > 0 && h[end-1].F == h[len(h)-1].F {
 		end--
@@ -144,11 +162,12 @@ func finalReads(h history.History) int {
 // misses reports whether value is missing from the last read of any client. The checker's verdict is not sufficient
 // for this, because it may depend on which node is read last.
 func misses(h history.History, value json.RawMessage) bool {
+	isValue := func(v json.RawMessage) bool { return bytes.Equal(v, value) }
 	missing := make(map[int]bool)
 	for _, op := range h[finalReads(h):] {
 		var shown []json.RawMessage
 		if op.Type == history.OK && json.Unmarshal(op.Whole(), &shown) == nil {
-			missing[op.Process] = !slices.ContainsFunc(shown, func(v json.RawMessage) bool { return bytes.Equal(v, value) })
+			missing[op.Process] = !slices.ContainsFunc(shown, isValue)
 		}
 	}
 	return slices.Contains(slices.Collect(maps.Values(missing)), true)
@@ -163,5 +182,7 @@ func SameFailure(first *testbench.Outcome) (same func(*testbench.Outcome) bool, 
 	if w == nil || !misses(first.History, w.Value) {
 		return func(out *testbench.Outcome) bool { return Failure(out) == failure }, failure
 	}
-	return func(out *testbench.Outcome) bool { return out.Err == nil && misses(out.History, w.Value) }, fmt.Sprintf("value %s is missing at the end", w.Value)
+
+	same = func(out *testbench.Outcome) bool { return out.Err == nil && misses(out.History, w.Value) }
+	return same, fmt.Sprintf("value %s is missing at the end", w.Value)
 }

@@ -39,10 +39,15 @@ type future struct {
 func FuturesOf(first *testbench.Outcome, config func() Config) (f *Futures, said string) {
 	f = &Futures{options: first.Options, config: config, known: make(map[future]bool)}
 	f.same, said = SameFailure(first)
+
 	w, err := f.options.Workloads.Named(f.options.Workload)
-	if err != nil || !w.Checker.Lasting || first.Results.Workload == nil || Failure(first) != first.Results.Workload.FailureKind() {
+	if err != nil || !w.Checker.Lasting {
 		return f, said
 	}
+	if first.Results.Workload == nil || Failure(first) != first.Results.Workload.FailureKind() {
+		return f, said
+	}
+
 	f.lasting = w
 	n := sort.Search(len(first.History)+1, func(n int) bool { return f.failed(first.History[:n]) })
 	if n > len(first.History) {
@@ -60,11 +65,13 @@ func (f *Futures) CertainFrom() time.Duration { return f.provenAt }
 // future fails in the same way as the original run. It stops early if tell returns false.
 func (f *Futures) From(at time.Duration, n int, tell func(fails bool) (goOn bool)) {
 	at = f.nextEvent(at)
+
 	var open []int
 	for nth := range n {
 		fails, known := f.known[future{at, nth}]
 		if !known && f.lasting != nil && at > f.provenAt {
-			fails, known = true, true
+			fails = true
+			known = true
 		}
 		if !known {
 			open = append(open, nth)
@@ -72,7 +79,9 @@ func (f *Futures) From(at time.Duration, n int, tell func(fails bool) (goOn bool
 			return
 		}
 	}
-	pool.Do(len(open), runtime.GOMAXPROCS(0), func(i int) bool { return f.fails(at, open[i]) }, func(i int, fails bool) bool {
+
+	run := func(i int) bool { return f.fails(at, open[i]) }
+	pool.Do(len(open), runtime.GOMAXPROCS(0), run, func(i int, fails bool) bool {
 		f.known[future{at, open[i]}] = fails
 		return tell(fails)
 	})
@@ -84,6 +93,7 @@ func (f *Futures) nextEvent(at time.Duration) time.Duration {
 	if f.options.Jitter > 0 || !planOf(&f.options).IsZero() || f.options.Ordered() {
 		return at
 	}
+
 	if f.events == nil {
 		f.events = []time.Duration{0}
 		if s, err := Begin(f.options, f.config()); err == nil {
@@ -95,6 +105,7 @@ func (f *Futures) nextEvent(at time.Duration) time.Duration {
 			s.Close()
 		}
 	}
+
 	if next, _ := slices.BinarySearch(f.events, at); next < len(f.events) {
 		return f.events[next]
 	}
@@ -104,24 +115,31 @@ func (f *Futures) nextEvent(at time.Duration) time.Duration {
 // futureSeed is the seed of the first future.
 const futureSeed = 1
 
+// fails runs the nth future that branches off at the given time, and reports whether it fails like the original run.
 func (f *Futures) fails(at time.Duration, nth int) bool {
-	o, c := f.options, f.config()
-	o.Branches = append(slices.DeleteFunc(slices.Clone(o.Branches), func(b testbench.Branch) bool { return b.At >= at }),
-		testbench.Branch{At: at, Seed: futureSeed + uint64(nth)})
+	o := f.options
+	c := f.config()
+	earlier := slices.DeleteFunc(slices.Clone(o.Branches), func(b testbench.Branch) bool { return b.At >= at })
+	o.Branches = append(earlier, testbench.Branch{At: at, Seed: futureSeed + uint64(nth)})
 	if f.lasting == nil {
 		out := Run(o, c)
 		return f.same(&out)
 	}
+
 	w := &watch{futures: f, from: at}
-	c.Recorder, c.Always = w, w.end
+	c.Recorder = w
+	c.Always = w.end
 	out := Run(o, c)
 	return w.failed || f.same(&out)
 }
 
 // failed reports whether h is invalid regardless of how it continues.
 func (f *Futures) failed(h history.History) bool {
-	nodeOf := f.options.NodeOf()
-	r, err := f.lasting.Check(h, checker.Options{NodeOf: nodeOf, ConsistencyModels: f.options.ConsistencyModels, Strict: f.options.Strict})
+	r, err := f.lasting.Check(h, checker.Options{
+		NodeOf:            f.options.NodeOf(),
+		ConsistencyModels: f.options.ConsistencyModels,
+		Strict:            f.options.Strict,
+	})
 	return err == nil && r.Workload.Verdict() == checker.Invalid
 }
 
@@ -136,9 +154,11 @@ type watch struct {
 }
 
 func (w *watch) Op(op history.Op) {
-	if w.history = append(w.history, op); op.Time < w.from || len(w.history) < w.due || op.Type == history.Invoke {
+	w.history = append(w.history, op)
+	if op.Time < w.from || len(w.history) < w.due || op.Type == history.Invoke {
 		return
 	}
+
 	w.failed = w.futures.failed(w.history)
 	w.due = len(w.history) + max(4, len(w.history)/8) // This keeps the total cost to a few times the last check's.
 }

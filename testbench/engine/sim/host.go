@@ -42,9 +42,12 @@ var (
 	_ testbench.DiskFaulty    = (*host)(nil)
 )
 
+// begin starts a new process of the node, and connects it to the run.
 func (n *host) begin() {
 	n.noteActors()
-	n.ended, n.written = false, n.digest()
+	n.ended = false
+	n.written = n.digest()
+
 	n.process = n.run.config.Start(n.run.simulator, n.id, func(line []byte) {
 		n.run.printed += int64(len(line))
 		if !n.run.config.Actors {
@@ -60,6 +63,7 @@ func (n *host) begin() {
 			n.run.conductor.FromNodeSharing(n.id, bytes.TrimSuffix(l.Data, []byte("\n")), l.List)
 		})
 	}
+
 	if p, ok := n.process.(*node.Simulated); ok {
 		observers := nodestate.ObserversOf(p)
 		observers.Event = func(r *actor.Record) {
@@ -69,6 +73,7 @@ func (n *host) begin() {
 		observers.Logged = func() { n.run.logged = true }
 		observers.Fatal = func(line string) { n.Exited("exit status 1", []string{line}) }
 	}
+
 	if attached, ok := n.process.(Attached); ok {
 		n.reports = newReports(n.run.config.overrides)
 		attached.Attach(n)
@@ -85,7 +90,8 @@ func (n *host) noteActors() {
 		paths, rejected := p.Overridden()
 		n.run.seen.AddDefaults(p.Defaults())
 		n.run.seen.Groups = append(n.run.seen.Groups, nodestate.ObserversOf(p).Effects.Groups()...)
-		n.run.seen.Paths, n.run.seen.Rejected = append(n.run.seen.Paths, paths...), append(n.run.seen.Rejected, rejected...)
+		n.run.seen.Paths = append(n.run.seen.Paths, paths...)
+		n.run.seen.Rejected = append(n.run.seen.Rejected, rejected...)
 	}
 }
 
@@ -122,6 +128,7 @@ func (n *host) feed(m *network.Message) {
 	if n.ended {
 		return
 	}
+
 	if p, ok := n.process.(parsing); ok {
 		p.FeedMessage(parsed{*m})
 		return
@@ -133,7 +140,10 @@ func (n *host) feed(m *network.Message) {
 type parsed struct{ network.Message }
 
 func (p parsed) Parts() (src, dest string, body []byte) { return p.Src, p.Dest, p.Body }
-func (p parsed) Line() []byte                           { return bytes.TrimSuffix(network.Line(&p.Message), []byte("\n")) }
+
+func (p parsed) Line() []byte {
+	return bytes.TrimSuffix(network.Line(&p.Message), []byte("\n"))
+}
 
 // LastStderr returns the last lines of a program's standard error, or those that a node in this process has logged.
 func (n *host) LastStderr() []string {
@@ -155,9 +165,10 @@ func (n *host) disk() Disk {
 func (n *host) Kill() {
 	n.disturbed = true
 	disk := n.disk()
-	if d, knows := disk.(interface{ Unsynced() bool }); knows && n.run.config.Unsynced != nil && d.Unsynced() {
+	if d, ok := disk.(interface{ Unsynced() bool }); ok && n.run.config.Unsynced != nil && d.Unsynced() {
 		n.run.config.Unsynced(n.run.simulator.Elapsed(), n.id)
 	}
+
 	n.process.Kill()
 	if disk != nil {
 		disk.Killed(n.run.simulator.Rand())
@@ -168,7 +179,7 @@ func (n *host) Kill() {
 // KillProcess terminates only the process. Its disk keeps everything that was written.
 func (n *host) KillProcess() {
 	n.disturbed = true
-	if process, knows := n.process.(interface{ KillProcess() }); knows {
+	if process, ok := n.process.(interface{ KillProcess() }); ok {
 		process.KillProcess()
 	} else {
 		n.process.Kill()
@@ -205,8 +216,8 @@ func (n *host) SetClock(ahead time.Duration) {
 
 // BreakDisk injects a disk fault if the node has a disk that supports it, and reports whether it did so.
 func (n *host) BreakDisk(harm string, slowdown int) bool {
-	d, can := n.disk().(testbench.DiskFaulty)
-	return can && d.BreakDisk(harm, slowdown)
+	d, ok := n.disk().(testbench.DiskFaulty)
+	return ok && d.BreakDisk(harm, slowdown)
 }
 
 // RepairDisk ends the disk fault. It must be called only after [host.BreakDisk] has returned true.
@@ -228,7 +239,8 @@ func (n *host) Exited(status string, lastStderr []string) {
 func (n *host) Warn(kind, what, expected string) { n.run.conductor.Warn(n.id, kind, what, expected) }
 
 func (n *host) LineTooLong(start []byte, limit int) {
-	n.Limited(fmt.Sprintf("%d MiB for a line of output", limit>>20), fmt.Sprintf("; the line begins with %.100s", start),
+	n.Limited(fmt.Sprintf("%d MiB for a line of output", limit>>20),
+		fmt.Sprintf("; the line begins with %.100s", start),
 		"Check that each message ends with a newline.")
 }
 

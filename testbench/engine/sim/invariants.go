@@ -15,7 +15,12 @@ func (s *Session) checkInvariants() {
 		s.simulator.CheckInvariants(nil)
 		return
 	}
-	s.simulator.CheckInvariants(func(e *actor.InvariantError) { s.invariant, s.broken, s.ofActors = e.Name, e.Err, e })
+
+	s.simulator.CheckInvariants(func(e *actor.InvariantError) {
+		s.invariant = e.Name
+		s.broken = e.Err
+		s.ofActors = e
+	})
 }
 
 // ExplainInvariant reports whether the run violated an [actor.Invariant] and, if so, sets out.Meta.Cause. It
@@ -25,6 +30,7 @@ func ExplainInvariant(out *testbench.Outcome, config func() Config) bool {
 	if e == nil {
 		return false
 	}
+
 	c := config()
 	c.Simulator = func(w *actor.Simulator) { schedule.Of(w).Inspect(e.At, e.System, e.Path) }
 	again := Run(out.Options, c).Run.Broken
@@ -32,10 +38,13 @@ func ExplainInvariant(out *testbench.Outcome, config func() Config) bool {
 	if same {
 		e = again
 	}
-	out.Meta.Cause = fmt.Sprintf("The invariant was violated at %.3f s, when %s of %s handled %s.", e.At.Seconds(), e.Path, e.System, strings.TrimSpace(e.Message+" "+e.Contents))
+
+	out.Meta.Cause = fmt.Sprintf("The invariant was violated at %.3f s, when %s of %s handled %s.",
+		e.At.Seconds(), e.Path, e.System, strings.TrimSpace(e.Message+" "+e.Contents))
 	switch {
 	case !same:
-		out.Meta.Cause += " A second run with the same seed did not violate it at that step, so the nodes are not deterministic."
+		out.Meta.Cause += " A second run with the same seed did not violate it at that step, " +
+			"so the nodes are not deterministic."
 	case len(again.Changes) == 0:
 		out.Meta.Cause += " That step changed no visible field of the actor."
 	default:

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"math"
-	"slices"
 	"time"
 
 	"eddy/internal/actorkit/imbalance"
@@ -23,7 +22,8 @@ const never = time.Duration(math.MaxInt64)
 
 // onOpenLoop follows the main phase of an open-loop run, which begins only when the cluster serves.
 func (s *Session) onOpenLoop(begins bool) {
-	if s.load.due = never; !begins {
+	s.load.due = never
+	if !begins {
 		s.measureLoad()
 	}
 }
@@ -31,14 +31,24 @@ func (s *Session) onOpenLoop(begins bool) {
 func (s *Session) measureLoad() {
 	var loads []imbalance.Load
 	for _, n := range s.nodes {
-		loads = append(loads, slices.Concat(s.control.Loads(n.id), s.control.Loads(n.id+"/output"), n.reports.loads(n.id))...)
+		loads = append(loads, s.control.Loads(n.id)...)
+		loads = append(loads, s.control.Loads(n.id+"/output")...)
+		loads = append(loads, n.reports.loads(n.id)...)
 	}
+
 	var most imbalance.Load
 	for _, l := range loads {
 		if l.Busy > most.Busy {
 			most = l
 		}
 	}
+
 	share := min(float64(most.Busy)/float64(max(s.load.span, 1)), 1)
-	s.load = actorLoad{due: never, span: s.load.span, hottest: most.Path, busyShare: share, imbalance: imbalance.Describe(loads)}
+	s.load = actorLoad{
+		due:       never,
+		span:      s.load.span,
+		hottest:   most.Path,
+		busyShare: share,
+		imbalance: imbalance.Describe(loads),
+	}
 }

@@ -44,8 +44,9 @@ func (n *host) stopForLogs() {
 	most := slices.MaxFunc(n.run.nodes, func(a, b *host) int { return cmp.Compare(a.logBytes, b.logBytes) })
 	detail := fmt.Sprintf("; the nodes had logged %d MiB, of which %s had written the most, %d MiB",
 		n.run.logBudget.used>>20, most.id, most.logBytes>>20)
-	advice := fmt.Sprintf("The logs may have %d MiB, and %d KiB more for each operation. Check whether the nodes keep "+
-		"passing on the same values, or log their whole state. If these logs are intended, add --max-work %d.",
+	advice := fmt.Sprintf("The logs may have %d MiB, and %d KiB more for each operation. "+
+		"Check whether the nodes keep passing on the same values, or log their whole state. "+
+		"If these logs are intended, add --max-work %d.",
 		n.run.maxWork*(logReserve>>20), n.run.maxWork*(logBytesPerOperation>>10), 10*n.run.maxWork)
 
 	most.Limited("log output", detail, advice)

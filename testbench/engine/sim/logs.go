@@ -46,7 +46,13 @@ type Logs struct {
 // LogsIn returns Logs that record entries at or above the given level. They are written to files in the existing
 // directory dir, unless dir is empty, and to standard error if stderr is true.
 func LogsIn(dir string, stderr bool, level zapcore.Level) *Logs {
-	return &Logs{dir: dir, stderr: stderr, level: level, byID: make(map[string]*nodeLog), messages: make(map[string]int)}
+	return &Logs{
+		dir:      dir,
+		stderr:   stderr,
+		level:    level,
+		byID:     make(map[string]*nodeLog),
+		messages: make(map[string]int),
+	}
 }
 
 // LogsTo returns Logs that pass complete lines to the given function.
@@ -57,19 +63,22 @@ func LogsTo(to func(id string, lines []byte), level zapcore.Level) *Logs {
 // of returns a node's log, which all its incarnations share.
 func (l *Logs) of(id string) *nodeLog {
 	log := l.byID[id]
-	if log == nil {
-		log = &nodeLog{logs: l, id: id, limit: l.limit}
-		if l.dir != "" {
-			log.path = filepath.Join(l.dir, id+".log")
-			_ = os.WriteFile(log.path, nil, 0o644) // An error here must not stop the run.
-		}
-		if l.now != nil && filepath.Base(l.dir) == stored.LogDir {
-			_ = os.Remove(logtimes.Path(filepath.Dir(l.dir), id)) // It would describe an earlier log.
-			log.times = logtimes.NewWriter(filepath.Dir(l.dir), id, nil)
-		}
-		l.byID[id] = log
-		l.all = append(l.all, log)
+	if log != nil {
+		return log
 	}
+
+	log = &nodeLog{logs: l, id: id, limit: l.limit}
+	if l.dir != "" {
+		log.path = filepath.Join(l.dir, id+".log")
+		_ = os.WriteFile(log.path, nil, 0o644) // An error here must not stop the run.
+	}
+	if l.now != nil && filepath.Base(l.dir) == stored.LogDir {
+		_ = os.Remove(logtimes.Path(filepath.Dir(l.dir), id)) // It would describe an earlier log.
+		log.times = logtimes.NewWriter(filepath.Dir(l.dir), id, nil)
+	}
+
+	l.byID[id] = log
+	l.all = append(l.all, log)
 	return log
 }
 
@@ -139,8 +148,11 @@ func (l *Logs) logger(id string, control schedule.Control) *zap.Logger {
 	if l.dir == "" && !l.stderr && l.to == nil {
 		level = max(level, zapcore.WarnLevel) // Only the report reads these lines.
 	}
+
 	config := zap.NewProductionEncoderConfig()
-	config.TimeKey, config.EncodeTime, config.MessageKey = "time", zapcore.EpochNanosTimeEncoder, "event"
+	config.TimeKey = "time"
+	config.EncodeTime = zapcore.EpochNanosTimeEncoder
+	config.MessageKey = "event"
 	return zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(config), confinedLog{l.of(id), control}, level))
 }
 
@@ -159,7 +171,7 @@ func (l confinedLog) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// note looks at a line of a node's log for the report.
+// note collects the warnings and the waits in a line of a node's log, for the report.
 func (l *Logs) note(id string, line []byte) {
 	if bytes.Contains(line, []byte(overload.Event)) {
 		l.waits.Add(id, line)
@@ -182,9 +194,13 @@ func (l *Logs) Close() {
 			log.show(string(log.begun))
 			log.begun = nil
 		}
+
 		_ = log.flush()
-		log.limit.Traced, log.buffer = false, log.limit.Rest()
-		if _ = log.flush(); log.times != nil {
+		log.limit.Traced = false
+		log.buffer = log.limit.Rest()
+		_ = log.flush()
+
+		if log.times != nil {
 			log.times.Flush()
 		}
 	}
@@ -227,6 +243,7 @@ func (l *nodeLog) records(lines []byte) {
 	if l.logs.to != nil {
 		l.logs.to(l.id, lines)
 	}
+
 	if l.path == "" {
 		return
 	}
@@ -255,11 +272,13 @@ func (l *nodeLog) flush() error {
 	if len(l.buffer) == 0 {
 		return nil
 	}
+
 	file, err := os.OpenFile(l.path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
+
 	err = l.limit.Append(file, l.limit.Filter(l.buffer))
 	l.buffer = l.buffer[:0]
 	return err

@@ -15,6 +15,7 @@ func orderOf(o *testbench.Options) func([]testbench.Choice) int {
 	if len(o.Order) == 0 {
 		return drawnOrder(o.Seed)
 	}
+
 	order := o.Order
 	return func(choices []testbench.Choice) int {
 		if len(order) == 0 || len(choices) == 1 {
@@ -34,7 +35,11 @@ const orderStream = 0x07de7
 // Burckhardt, Kothari, Musuvathi, Nagarakatte: A randomized scheduler with probabilistic guarantees, 2010).
 func drawnOrder(seed uint64) func([]testbench.Choice) int {
 	rng := rand.New(rand.NewPCG(seed, orderStream))
-	d := drawn{rng: rng, faults: 1 / float64(int(4)<<rng.IntN(5)), begins: 1 / float64(int(2)<<rng.IntN(4))}
+	d := drawn{
+		rng:    rng,
+		faults: 1 / float64(int(4)<<rng.IntN(5)),
+		begins: 1 / float64(int(2)<<rng.IntN(4)),
+	}
 	if rng.IntN(3) > 0 {
 		d.redraws = 1 / float64(int(8)<<rng.IntN(4))
 		d.cuts = rng.IntN(2) == 0
@@ -54,7 +59,8 @@ type drawn struct {
 
 func (d *drawn) choose(choices []testbench.Choice) int {
 	var faults, deliveries []int
-	begin, rest := -1, -1
+	begin := -1
+	rest := -1
 	for i := range choices {
 		switch c := &choices[i]; {
 		case c.Fault():
@@ -67,6 +73,7 @@ func (d *drawn) choose(choices []testbench.Choice) int {
 			deliveries = append(deliveries, i)
 		}
 	}
+
 	switch {
 	case len(faults) > 0 && d.rng.Float64() < d.faults:
 		return d.fault(choices, faults)
@@ -88,7 +95,10 @@ func (d *drawn) first(choices []testbench.Choice) int {
 	if d.rng.Float64() < d.redraws {
 		d.epoch = d.rng.Uint64()
 	}
-	first, highest, wait := 0, -1.0, -1
+
+	first := 0
+	highest := -1.0
+	wait := -1
 	for i := range choices {
 		if choices[i].Step == testbench.StepWait {
 			wait = i
@@ -100,9 +110,11 @@ func (d *drawn) first(choices []testbench.Choice) int {
 			continue
 		}
 		if p := d.priority(&choices[i]); p > highest {
-			first, highest = i, p
+			first = i
+			highest = p
 		}
 	}
+
 	if highest < starved && wait >= 0 {
 		return wait
 	}
@@ -117,6 +129,7 @@ func (d *drawn) fault(choices []testbench.Choice, faults []int) int {
 			kinds = append(kinds, step)
 		}
 	}
+
 	kind := kinds[d.rng.IntN(len(kinds))]
 	faults = slices.DeleteFunc(faults, func(i int) bool { return choices[i].Step != kind })
 	return faults[d.rng.IntN(len(faults))]
@@ -129,6 +142,7 @@ func (d *drawn) priority(c *testbench.Choice) float64 {
 	if c.Step == testbench.StepBegin {
 		link = ""
 	}
+
 	h := fnv.New64a()
 	fmt.Fprint(h, d.epoch, link)
 	return rand.New(rand.NewPCG(h.Sum64(), 0)).Float64()
@@ -151,6 +165,7 @@ func UnusualSteps(o testbench.Options, config Config) []string {
 
 func stepsOf(o testbench.Options, config Config) (order testbench.Order, unusual []string) {
 	choose := orderOf(&o)
+
 	config.Choose = func(choices []testbench.Choice) int {
 		i := choose(choices)
 		if len(choices) > 1 {
@@ -170,23 +185,28 @@ func stepsOf(o testbench.Options, config Config) (order testbench.Order, unusual
 
 // ShrinkOrder looks for a failing order with fewer steps that differ from the default choice, and then for fewer
 // operations. It calls fails at most triesMax times.
-func ShrinkOrder(o testbench.Options, config Config, triesMax int, fails func(testbench.Options) bool) testbench.Options {
+func ShrinkOrder(
+	o testbench.Options, config Config, triesMax int, fails func(testbench.Options) bool,
+) testbench.Options {
 	tries := 0
-	asked := limited(triesMax, &tries, fails)
+	try := limited(triesMax, &tries, fails)
 	with := func(o testbench.Options, kept []int) testbench.Options {
 		order := make(testbench.Order, len(o.Order))
 		for _, i := range kept {
 			order[i] = o.Order[i]
 		}
-		if o.Order = order.Trimmed(); len(o.Order) == 0 {
+		o.Order = order.Trimmed()
+		if len(o.Order) == 0 {
 			o.Order = testbench.Order{0}
 		}
 		return o
 	}
+
 	written := Ordered(o, config)
-	if !asked(written) {
+	if !try(written) {
 		return o
 	}
+
 	for smaller := true; smaller; {
 		var unusual []int
 		for i, index := range written.Order {
@@ -194,15 +214,20 @@ func ShrinkOrder(o testbench.Options, config Config, triesMax int, fails func(te
 				unusual = append(unusual, i)
 			}
 		}
-		kept := minimal(unusual, func(some []int) bool { return asked(with(written, some)) })
+		kept := minimal(unusual, func(some []int) bool { return try(with(written, some)) })
 		written = with(written, kept)
+
 		smaller = false
 		for _, n := range []int{written.OperationCount / 2, written.OperationCount - 1} {
-			if next := written; n > 0 && n < written.OperationCount {
-				if next.OperationCount = n; asked(next) {
-					written, smaller = next, true
-					break
-				}
+			if n <= 0 || n >= written.OperationCount {
+				continue
+			}
+			next := written
+			next.OperationCount = n
+			if try(next) {
+				written = next
+				smaller = true
+				break
 			}
 		}
 	}

@@ -24,31 +24,36 @@ func WithoutPauses(o testbench.Options, fails func(testbench.Options) bool) test
 
 // ShrinkPauses searches for the smallest set of goroutine pauses with which a run of external programs still fails.
 // It calls config for each run that it executes itself.
-func ShrinkPauses(o testbench.Options, config func() Config, triesMax int, fails func(testbench.Options) bool) testbench.Options {
+func ShrinkPauses(
+	o testbench.Options, config func() Config, triesMax int, fails func(testbench.Options) bool,
+) testbench.Options {
 	if o.Pauses == "" || o.Pauses == goroutines.PausesNever {
 		return o
 	}
+
 	tries := 0
-	asked := limited(triesMax, &tries, fails)
+	try := limited(triesMax, &tries, fails)
 	with := func(list []goroutines.Pause) testbench.Options {
 		next := o
 		next.Pauses = goroutines.ListPauses(list)
 		return next
 	}
+
 	out := Run(o, config())
-	if all := out.Run.Pauses; len(all) == 0 || !asked(with(all)) {
+	if all := out.Run.Pauses; len(all) == 0 || !try(with(all)) {
 		return o
 	}
-	kept := minimal(out.Run.Pauses, func(some []goroutines.Pause) bool { return len(some) > 0 && asked(with(some)) })
+	kept := minimal(out.Run.Pauses, func(some []goroutines.Pause) bool { return len(some) > 0 && try(with(some)) })
 	if len(kept) > pausesMax {
 		return o
 	}
+
 	for _, to := range []time.Duration{time.Millisecond, 100 * time.Microsecond} {
 		round := slices.Clone(kept)
 		for i := range round {
 			round[i].For = (round[i].For + to - 1).Truncate(to)
 		}
-		if asked(with(round)) {
+		if try(with(round)) {
 			return with(round)
 		}
 	}

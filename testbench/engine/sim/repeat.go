@@ -51,12 +51,16 @@ func compare(dir, commandAndPrograms string, sent hash.Hash64, whole bool) (warn
 	same := fnv.New64a()
 	fmt.Fprint(same, commandAndPrograms)
 	now := repeatedRun{Run: fmt.Sprintf("%x", same.Sum64())}
+
 	if whole {
 		now.Messages = fmt.Sprintf("%x", sent.Sum64())
 		if before := now.before(filepath.Dir(dir)); before != "" {
-			warning = fmt.Sprintf("This run differs from %s, which has the same seed and programs: a program depends on something that the simulator does not control, such as its process ID, a file outside of its directory, or the result of a system call.", before)
+			warning = fmt.Sprintf("This run differs from %s, which has the same seed and programs: "+
+				"a program depends on something that the simulator does not control, such as its process ID, "+
+				"a file outside of its directory, or the result of a system call.", before)
 		}
 	}
+
 	if text, err := json.Marshal(now); err == nil {
 		// A write error is ignored, because it only suppresses this warning in a later run.
 		_ = os.WriteFile(filepath.Join(dir, RepeatFile), append(text, '\n'), 0o644)
@@ -69,6 +73,7 @@ func compare(dir, commandAndPrograms string, sent hash.Hash64, whole bool) (warn
 func (r repeatedRun) before(workload string) (dir string) {
 	others := glob.In(workload, "*/"+RepeatFile)
 	slices.Sort(others)
+
 	for _, path := range slices.Backward(others[max(0, len(others)-repeatsMax):]) {
 		var then repeatedRun
 		text, err := os.ReadFile(path)

@@ -40,8 +40,11 @@ func (n *host) Reported(kind hosted.Kind, content []byte) {
 }
 
 func (n *host) reportedEvent(e *hosted.Event) {
-	r, record := &n.reports, actor.Record{Kind: actor.RecordKind(e.Kind), Path: e.Path, Count: e.Count}
-	switch seen := &n.run.seen; record.Kind {
+	r := &n.reports
+	seen := &n.run.seen
+	record := actor.Record{Kind: actor.RecordKind(e.Kind), Path: e.Path, Count: e.Count}
+
+	switch record.Kind {
 	case actor.RecordSpawn:
 		if e.Path != "" && len(r.effects) > 0 {
 			r.spawned[e.Path] = true
@@ -68,14 +71,20 @@ func (r *reports) addTo(seen *overrides.Seen) {
 }
 
 func (r *reports) sorted() []hosted.Counters {
-	return slices.SortedFunc(maps.Values(r.running), func(a, b hosted.Counters) int { return strings.Compare(a.Path, b.Path) })
+	byPath := func(a, b hosted.Counters) int { return strings.Compare(a.Path, b.Path) }
+	return slices.SortedFunc(maps.Values(r.running), byPath)
 }
 
 // stats returns the counters of the service's actors. As for other nodes, that excludes the writer of the output.
 func (r *reports) stats() (all []actor.Stats) {
 	for _, c := range r.sorted() {
 		if c.Path != "stdout" {
-			all = append(all, actor.Stats{Path: c.Path, Received: uint64(c.Handled), Rejected: int(c.Rejected), Deepest: int(c.Deepest)})
+			all = append(all, actor.Stats{
+				Path:     c.Path,
+				Received: uint64(c.Handled),
+				Rejected: int(c.Rejected),
+				Deepest:  int(c.Deepest),
+			})
 		}
 	}
 	return all

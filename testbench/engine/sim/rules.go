@@ -21,15 +21,18 @@ func (s *Session) violations(run *testbench.Run) (all []checker.Problem) {
 	for _, v := range s.simulator.Violations() {
 		all = append(all, checker.Problem{Node: v.System, Kind: v.Rule, Text: v.Text})
 	}
+
 	first, count := s.openRequests()
 	switch {
 	case count == 0 || run.Interrupted || run.Storm.Text != "":
 	case run.Unanswered != "":
 		run.Unanswered += fmt.Sprintf("; actor %s of %s received %s and never replied", first.Actor, first.node, first)
 	default:
-		all = append(all, checker.Problem{Node: first.node, Kind: checker.UnansweredRequest, Text: fmt.Sprintf(
-			"actor %s received %s at %.3f s and never replied, although its node was neither killed nor paused and the faults have ended%s. "+
-				"Reply to every request, even if only with Fail.", first.Actor, first, first.Arrived.Seconds(), others(count-1))})
+		text := fmt.Sprintf("actor %s received %s at %.3f s and never replied, "+
+			"although its node was neither killed nor paused and the faults have ended%s. "+
+			"Reply to every request, even if only with Fail.",
+			first.Actor, first, first.Arrived.Seconds(), others(count-1))
+		all = append(all, checker.Problem{Node: first.node, Kind: checker.UnansweredRequest, Text: text})
 	}
 	return all
 }
@@ -52,6 +55,7 @@ func (s *Session) openRequests() (first openRequest, count int) {
 	if !s.config.Actors || s.unchecked {
 		return first, 0
 	}
+
 	for _, n := range s.nodes {
 		process, ok := n.process.(*node.Simulated)
 		if !ok || n.disturbed || n.ended || process.Err() != nil {
@@ -61,7 +65,8 @@ func (s *Session) openRequests() (first openRequest, count int) {
 			if !s.conductor.Overdue(r.Arrived) {
 				break
 			}
-			if count++; count == 1 || r.Arrived < first.Arrived {
+			count++
+			if count == 1 || r.Arrived < first.Arrived {
 				first = openRequest{r, n.id}
 			}
 		}
@@ -75,6 +80,7 @@ func (s *Session) stepAll() error {
 	if !s.config.Actors && !s.config.inProcess {
 		return s.stepGuarded()
 	}
+
 	result := make(chan func() error)
 	go func() { // Goexit must not end the caller's goroutine, because nothing would then finish the run.
 		var err error
@@ -85,8 +91,9 @@ func (s *Session) stepAll() error {
 				return
 			}
 			if !returned {
-				err = fmt.Errorf("at %.3f s, a handler called runtime.Goexit, as t.Fatal does, and the simulator cannot continue "+
-					"after that. To make an actor fail, panic instead", s.Now().Seconds())
+				err = fmt.Errorf("at %.3f s, a handler called runtime.Goexit, as t.Fatal does, "+
+					"and the simulator cannot continue after that. To make an actor fail, panic instead",
+					s.Now().Seconds())
 			}
 			result <- func() error { return err }
 		}()
@@ -100,6 +107,7 @@ func (s *Session) stepGuarded() error {
 	steps := func() {
 		outer := stdlog.Swap(s.logSink)
 		defer func() { stdlog.Swap(outer) }()
+
 		var sends <-chan func()
 		if s.config.inProcess {
 			sends = s.control.Confine()
@@ -110,10 +118,12 @@ func (s *Session) stepGuarded() error {
 			}
 		}
 	}
+
 	if !s.config.Actors {
 		steps()
 		return nil
 	}
+
 	var blocked *actor.BlockedError
 	if !errors.As(s.simulator.Guard(steps), &blocked) {
 		return nil
@@ -149,14 +159,14 @@ func adviceFor(blocked *actor.BlockedError, computing bool) string {
 	inTask := strings.Contains(blocked.Stack, "\n"+modpath.Task+".")
 	switch {
 	case isService(blocked):
-		return "A service only spawns actors and declares handlers, and the node keeps running after it has returned. " +
-			"For a loop, use actor.SpawnTicker or task.Spawn"
+		return "A service only spawns actors and declares handlers, " +
+			"and the node keeps running after it has returned. For a loop, use actor.SpawnTicker or task.Spawn"
 	case inTask && computing:
-		return "A loop in a task must wait, as in Task.Sleep. If the work is intended, use task.Call to pass it to an " +
-			"actor that calls actor.Do"
+		return "A loop in a task must wait, as in Task.Sleep. " +
+			"If the work is intended, use task.Call to pass it to an actor that calls actor.Do"
 	case inTask:
-		return "A task waits only in package task, as in Task.Sleep and task.Call. A lock, a sync.Once, a channel or I/O " +
-			"stops all tasks, so leave shared state and I/O to an actor"
+		return "A task waits only in package task, as in Task.Sleep and task.Call. " +
+			"A lock, a sync.Once, a channel or I/O stops all tasks, so leave shared state and I/O to an actor"
 	case computing:
 		return "If the work is intended, move it into actor.Do"
 	}

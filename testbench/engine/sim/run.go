@@ -136,7 +136,9 @@ type Config struct {
 
 // Run executes a run and checks it. If the run could not be executed, the outcome's Err field holds the reason.
 func Run(options testbench.Options, config Config) testbench.Outcome {
-	config.Meta.Workload, config.Meta.Engine = options.Workload, "simulator"
+	config.Meta.Workload = options.Workload
+	config.Meta.Engine = "simulator"
+
 	run, err := conduct(options, &config)
 	if err != nil {
 		return testbench.Outcome{Options: options, Meta: config.Meta, Err: err}
@@ -160,11 +162,13 @@ func conduct(options testbench.Options, config *Config) (testbench.Run, error) {
 		return testbench.Run{}, err
 	}
 	defer s.Close()
+
 	if err := s.stepAll(); err != nil {
 		return testbench.Run{}, err
 	}
 	run, err := s.Run()
-	config.Meta.Actors, config.Meta.Logged = s.mishaps.Lines(), s.logged
+	config.Meta.Actors = s.mishaps.Lines()
+	config.Meta.Logged = s.logged
 	return run, err
 }
 
@@ -196,16 +200,20 @@ func CollectLess(o *testbench.Options) {
 //
 // The files contain no real timestamps. Each file is written by one goroutine from one channel, so its contents do
 // not depend on goroutine scheduling.
-func Record(dir string, options testbench.Options, config Config, wrap func(testbench.Recorder) testbench.Recorder) testbench.Outcome {
+func Record(
+	dir string, options testbench.Options, config Config, wrap func(testbench.Recorder) testbench.Recorder,
+) testbench.Outcome {
 	config.Meta.Dir = dir
 	recording, err := stored.NewRecording(dir, options.StoreBytesMax)
 	if err != nil {
 		return testbench.Outcome{Options: options, Meta: config.Meta, Err: err}
 	}
+
 	config.Recorder = recording
 	if wrap != nil {
 		config.Recorder = wrap(recording)
 	}
+
 	out := Run(options, config)
 	keepDisks(&out, &config)
 	out.Keep(recording)

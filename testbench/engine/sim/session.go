@@ -85,7 +85,13 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 	if config.clientTimeout != nil {
 		*config.clientTimeout = options.RequestTimeout()
 	}
-	s := &Session{config: config, simulator: actor.NewSimulator(options.Seed), seed: options.Seed, turns: make(map[string]uint64)}
+
+	s := &Session{
+		config:    config,
+		simulator: actor.NewSimulator(options.Seed),
+		seed:      options.Seed,
+		turns:     make(map[string]uint64),
+	}
 	defer s.hold()()
 	if s.holdErr != nil {
 		return nil, s.holdErr
@@ -100,56 +106,77 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 		s.roundTrip = roundTripJitters * options.Jitter
 	}
 	s.simulator.Busy(options.ServiceTime)
-	if s.unchecked = options.NoActorChecks; config.Actors && !s.unchecked {
+	s.unchecked = options.NoActorChecks
+	if config.Actors && !s.unchecked {
 		s.simulator.CheckRules()
 	}
-	s.control, s.load = schedule.Of(s.simulator), actorLoad{span: options.TimeLimit, due: setupTime(&options) + options.TimeLimit}
+
+	s.control = schedule.Of(s.simulator)
+	s.load = actorLoad{span: options.TimeLimit, due: setupTime(&options) + options.TimeLimit}
 	if config.inProcess {
 		s.logSink = s.control.CaptureLog()
 	}
+
 	plan := planOf(&options)
-	if s.ordersSteps = options.Ordered() && plan.Random; s.ordersSteps {
+	s.ordersSteps = options.Ordered() && plan.Random
+	if s.ordersSteps {
 		s.control.Order(config.Steps)
 	} else {
 		config.Steps = nil
 	}
+
 	s.checkInvariants()
 	if config.Simulator != nil {
 		config.Simulator(s.simulator)
 	}
+
 	var ports []testbench.Node
 	for _, id := range options.Nodes() {
 		n := &host{run: s, id: id}
-		s.nodes, ports = append(s.nodes, n), append(ports, n)
+		s.nodes = append(s.nodes, n)
+		ports = append(ports, n)
 	}
 	speed := 1.0
 	if config.Actors || config.inProcess {
 		speed = actorSpeed
 	}
+
 	var err error
 	s.conductor, err = testbench.New(options, testbench.Environment{
-		Clock: clock{s.simulator}, Rand: s.simulator.Rand(), Nodes: ports, Recorder: config.Recorder,
-		Ended: func() { s.over = true }, OnFate: config.OnFate, ProgressLimit: progressLimit, Speed: speed, Steps: config.Steps,
-		OnLoad: s.onOpenLoop,
+		Clock:         clock{s.simulator},
+		Rand:          s.simulator.Rand(),
+		Nodes:         ports,
+		Recorder:      config.Recorder,
+		Ended:         func() { s.over = true },
+		OnFate:        config.OnFate,
+		ProgressLimit: progressLimit,
+		Speed:         speed,
+		Steps:         config.Steps,
+		OnLoad:        s.onOpenLoop,
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	if !plan.IsZero() && !options.Ordered() {
 		s.stall(plan)
 	}
 	s.startNodes(&options)
 	for _, b := range options.Branches {
-		s.simulator.At(b.At, func() {
-			s.simulator.Reseed(b.Seed)
-			if s.conductor.Reseed(b.Seed); s.staller != nil {
-				s.seed = b.Seed
-				s.staller.Reseed(b.Seed)
-			}
-		})
+		s.simulator.At(b.At, func() { s.branch(b.Seed) })
 	}
 	s.conductor.Start()
 	return s, nil
+}
+
+// branch makes the rest of the run draw its random numbers from another seed.
+func (s *Session) branch(seed uint64) {
+	s.simulator.Reseed(seed)
+	s.conductor.Reseed(seed)
+	if s.staller != nil {
+		s.seed = seed
+		s.staller.Reseed(seed)
+	}
 }
 
 // hold calls [Actors.Hold] for a method that executes the nodes' code. A session holds nothing between such methods, so
@@ -188,6 +215,7 @@ func (s *Session) step() bool {
 	if s.simulator.Elapsed() >= s.load.due {
 		s.measureLoad()
 	}
+
 	if s.ordersSteps {
 		return s.stepAmongActors()
 	}
@@ -207,27 +235,36 @@ func (s *Session) step() bool {
 func (s *Session) stepAmongActors() bool {
 	s.actorSteps = s.actorSteps[:0]
 	for _, step := range s.control.Steps() {
-		s.actorSteps = append(s.actorSteps, testbench.Choice{Step: testbench.StepActor, Src: step.Path, Dest: step.System, Number: int(step.ID), What: step.What})
+		s.actorSteps = append(s.actorSteps, testbench.Choice{
+			Step:   testbench.StepActor,
+			Src:    step.Path,
+			Dest:   step.System,
+			Number: int(step.ID),
+			What:   step.What,
+		})
 	}
 	if s.over || s.broken != nil {
 		return false
 	}
+
 	choices, open := s.conductor.ChoicesWith(s.actorSteps)
 	chosen := open && len(choices) > 0
 	if !chosen && !s.unchosen {
 		s.config.Steps.Barrier()
 	}
-	if s.unchosen = !chosen; len(choices) > 0 {
+	s.unchosen = !chosen
+	if len(choices) > 0 {
 		return s.choose(choices, open)
 	}
+
 	s.simulator.Reseed(s.seed ^ uint64(s.simulator.Elapsed()))
 	return s.control.PassTime()
 }
 
 // quiet reports whether the simulator has no more events at the current instant.
 func (s *Session) quiet() bool {
-	at, any := s.simulator.Next()
-	return !any || at > s.simulator.Elapsed()
+	at, more := s.simulator.Next()
+	return !more || at > s.simulator.Elapsed()
 }
 
 // choose selects and performs one of the possible next steps of an ordered run.
@@ -240,12 +277,14 @@ func (s *Session) choose(choices []testbench.Choice, open bool) bool {
 		s.conductor.Interrupt()
 		return false
 	}
+
 	d := choices[i]
 	if d.Step == testbench.StepActor {
 		s.conductor.Choose(d)
 		s.control.Take(i)
 		return !s.over
 	}
+
 	// The random numbers of a step must not depend on earlier steps of other nodes.
 	s.turns[d.Dest]++
 	h := fnv.New64a()
@@ -257,7 +296,8 @@ func (s *Session) choose(choices []testbench.Choice, open bool) bool {
 
 // continues reports whether the run should take another step. It is called before each step.
 func (s *Session) continues() bool {
-	if s.steps++; s.steps%attendEvery == 0 {
+	s.steps++
+	if s.steps%attendEvery == 0 {
 		s.conductor.Stepped(attendEvery)
 		s.attendDue = true
 	}
@@ -265,6 +305,7 @@ func (s *Session) continues() bool {
 		s.attendDue = false
 		s.config.Attend(s.conductor)
 	}
+
 	if most := s.config.PrintedMax; most > 0 && s.printed > most && !s.over {
 		s.conductor.Interrupt()
 	}
@@ -347,7 +388,8 @@ func (s *Session) Run() (testbench.Run, error) {
 		run := s.result()
 		text := fmt.Sprintf("at %.3f s: %v", s.simulator.Elapsed().Seconds(), s.broken)
 		run.Broken = s.ofActors
-		run.Problems = append([]checker.Problem{{Kind: checker.InvariantPrefix + s.invariant, Text: text}}, run.Problems...)
+		problem := checker.Problem{Kind: checker.InvariantPrefix + s.invariant, Text: text}
+		run.Problems = append([]checker.Problem{problem}, run.Problems...)
 		return run, nil
 	case s.over:
 		return s.result(), nil
@@ -360,9 +402,11 @@ func (s *Session) result() testbench.Run {
 	run.Started = s.simulator.Now().Add(-s.simulator.Elapsed())
 	run.PowerCuts = s.powerCuts
 	s.noteStalls(&run)
+
 	if s.config.Nodes != nil {
 		s.config.Nodes(&run)
 	}
+
 	for i, n := range s.nodes {
 		all, _ := s.Stats(i)
 		for _, a := range append(all, n.reports.stats()...) {
@@ -370,13 +414,19 @@ func (s *Session) result() testbench.Run {
 			s.mishaps.AddStats(n.id, a)
 		}
 	}
-	run.Actors.Hottest, run.Actors.BusyShare, run.Actors.Imbalance = s.load.hottest, s.load.busyShare, s.load.imbalance
-	if len(s.config.overrides) > 0 && run.Err == nil && s.broken == nil && !run.Interrupted && run.Storm.Text == "" {
+	run.Actors.Hottest = s.load.hottest
+	run.Actors.BusyShare = s.load.busyShare
+	run.Actors.Imbalance = s.load.imbalance
+
+	completed := run.Err == nil && s.broken == nil && !run.Interrupted && run.Storm.Text == ""
+	if len(s.config.overrides) > 0 && completed {
 		for _, n := range s.nodes {
 			n.noteActors()
 		}
-		run.Err, run.Actors.Defaults = s.seen.Check(s.config.overrides), s.seen.Defaults()
+		run.Err = s.seen.Check(s.config.overrides)
+		run.Actors.Defaults = s.seen.Defaults()
 	}
+
 	run.Violations = s.violations(&run)
 	if !run.Interrupted {
 		run.Digest = s.digest(&run)

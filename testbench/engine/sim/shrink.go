@@ -14,14 +14,17 @@ import (
 // cheaper.
 //
 // fails must run the options and report whether they fail in the same way.
-func Shrink(o testbench.Options, triesMax int, fails func(testbench.Options) bool) (smallest testbench.Options, tries int) {
-	asked := limited(triesMax, &tries, fails)
+func Shrink(
+	o testbench.Options, triesMax int, fails func(testbench.Options) bool,
+) (smallest testbench.Options, tries int) {
+	try := limited(triesMax, &tries, fails)
 	for shrunk := true; shrunk; {
 		shrunk = false
 		for _, reduce := range reductions {
 			smaller := reduce(o)
-			for i := slices.IndexFunc(smaller, asked); i >= 0; i = slices.IndexFunc(smaller, asked) {
-				o, shrunk = smaller[i], true
+			for i := slices.IndexFunc(smaller, try); i >= 0; i = slices.IndexFunc(smaller, try) {
+				o = smaller[i]
+				shrunk = true
 				smaller = reduce(o)
 			}
 		}
@@ -42,7 +45,9 @@ func limited(triesMax int, tries *int, fails func(testbench.Options) bool) func(
 }
 
 // reductions lists the functions that return smaller variants of a run, with the most aggressive variant first.
-var reductions = []func(testbench.Options) []testbench.Options{shorter, exactTiming, fewerStalls, fewerFaults, fewerNodes, slower}
+var reductions = []func(testbench.Options) []testbench.Options{
+	shorter, exactTiming, fewerStalls, fewerFaults, fewerNodes, slower,
+}
 
 // timeLimitMin is the shortest time limit that shrinking tries. All limits are multiples of it, so that the
 // resulting commands stay readable.
@@ -65,6 +70,7 @@ func exactTiming(o testbench.Options) []testbench.Options {
 	if o.Jitter == 0 {
 		return nil
 	}
+
 	sooner := setupTime(&o)
 	o.Jitter = 0
 	o.Actions = slices.Clone(o.Actions)
@@ -81,6 +87,7 @@ func fewerFaults(o testbench.Options) []testbench.Options {
 		smaller.Nemesis = slices.Delete(slices.Clone(o.Nemesis), i, i+1)
 		all = append(all, smaller)
 	}
+
 	if o.Loss > 0 {
 		smaller := o
 		smaller.Loss = 0

@@ -62,9 +62,11 @@ func (s Simulation) Command(more ...string) string {
 // Config returns the configuration for one run. The nodes log to logs; if it is nil, their logs are discarded.
 func (s Simulation) Config(logs *Logs) Config {
 	if s.Programs == nil {
-		s.Actors.Logs, s.Actors.Overrides = logs, slices.Concat(s.Actors.Overrides, s.Options.Overrides)
+		s.Actors.Logs = logs
+		s.Actors.Overrides = slices.Concat(s.Actors.Overrides, s.Options.Overrides)
 		return s.Actors.Config(s.Meta)
 	}
+
 	var log func(id string, text []byte)
 	if logs != nil {
 		log = logs.addOutput
@@ -86,6 +88,7 @@ func (s Simulation) Run() testbench.Outcome {
 	if err != nil {
 		return testbench.Outcome{Options: s.Options, Err: err}
 	}
+
 	values := Converging(w, s.Options.NodeCount)
 	if values == nil {
 		return Run(s.Options, c)
@@ -112,6 +115,7 @@ func (s Simulation) Record(store string, attend func(*testbench.Conductor)) (out
 	if err != nil {
 		return testbench.Outcome{Options: s.Options, Meta: s.Meta, Err: err}
 	}
+
 	arguments, command := s.Written(s.Options, s.NodeArgs, nil)
 	s.Meta.Replay = arguments[1:]
 	c, logs := s.Watched(attend, filepath.Join(dir, stored.LogDir))
@@ -120,12 +124,16 @@ func (s Simulation) Record(store string, attend func(*testbench.Conductor)) (out
 		out.Meta.Warnings = append(out.Meta.Warnings, logs.warnings()...)
 		out.Meta.Actors = logs.around(out.Meta.Actors)
 	}()
+
 	if s.Programs == nil || s.Programs.Identity() == "" {
 		return Record(dir, s.Options, c, s.netLog)
 	}
+
 	sent := fnv.New64a()
 	out = Record(dir, s.Options, c, func(to testbench.Recorder) testbench.Recorder { return s.netLog(sums{to, sent}) })
-	if command += s.Programs.Identity(); out.History.HasLists() {
+
+	command += s.Programs.Identity()
+	if out.History.HasLists() {
 		command += " lists" // Do not compare with stored runs that hashed their lists in full.
 	}
 	if warning := compare(dir, command, sent, out.Err == nil && !out.Interrupted); warning != "" {

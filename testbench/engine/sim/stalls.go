@@ -35,10 +35,13 @@ func (s *Session) noteStalls(run *testbench.Run) {
 	if s.staller == nil {
 		return
 	}
+
 	run.Stalls = testbench.Stalls{Made: s.staller.Made, Count: s.staller.Count, Longest: s.staller.Longest}
 	for _, unused := range s.staller.Unused() {
 		if !run.Interrupted && s.broken == nil {
-			run.Warnings = append(run.Warnings, fmt.Sprintf("The stall of %s on %s had no effect: no matching actor ran enough steps after %v.", unused.Path, unused.Node, unused.From))
+			warning := fmt.Sprintf("The stall of %s on %s had no effect: no matching actor ran enough steps after %v.",
+				unused.Path, unused.Node, unused.From)
+			run.Warnings = append(run.Warnings, warning)
 		}
 	}
 }
@@ -51,7 +54,8 @@ func planOf(o *testbench.Options) stalls.Plan {
 
 // withPlan returns o with a different plan of stalls and bursts. The operations and faults keep their random numbers.
 func withPlan(o testbench.Options, plan stalls.Plan) testbench.Options {
-	o.Stalls, o.IndependentStreams = plan.String(), o.IndependentStreams || plan.IsZero()
+	o.Stalls = plan.String()
+	o.IndependentStreams = o.IndependentStreams || plan.IsZero()
 	return o
 }
 
@@ -61,14 +65,18 @@ func fewerStalls(o testbench.Options) (all []testbench.Options) {
 	if plan.IsZero() {
 		return nil
 	}
+
 	plain := o
 	plain.Stalls = stalls.Off
 	all = append(all, plain, withPlan(o, stalls.Plan{}))
 	if plan.Burst > 0 && (plan.Random || len(plan.Listed) > 0) {
-		all = append(all, withPlan(o, stalls.Plan{Burst: plan.Burst}), withPlan(o, stalls.Plan{Random: plan.Random, Listed: plan.Listed}))
+		onlyBursts := stalls.Plan{Burst: plan.Burst}
+		onlyStalls := stalls.Plan{Random: plan.Random, Listed: plan.Listed}
+		all = append(all, withPlan(o, onlyBursts), withPlan(o, onlyStalls))
 	}
 	if plan.Burst > 2 {
-		all = append(all, withPlan(o, stalls.Plan{Random: plan.Random, Listed: plan.Listed, Burst: max(2, plan.Burst/2)}))
+		smallerBursts := stalls.Plan{Random: plan.Random, Listed: plan.Listed, Burst: max(2, plan.Burst/2)}
+		all = append(all, withPlan(o, smallerBursts))
 	}
 	return all
 }
@@ -78,22 +86,28 @@ const stallsMax = 12
 
 // ShrinkStalls searches for the smallest set of actor stalls with which a run still fails, and lists them in the
 // returned options. It calls fails at most triesMax times, and calls config for each run that it executes itself.
-func ShrinkStalls(o testbench.Options, config func() Config, triesMax int, fails func(testbench.Options) bool) testbench.Options {
+func ShrinkStalls(
+	o testbench.Options, config func() Config, triesMax int, fails func(testbench.Options) bool,
+) testbench.Options {
 	plan := planOf(&o)
-	if !plan.Random && len(plan.Listed) == 0 || o.Ordered() {
+	hasStalls := plan.Random || len(plan.Listed) > 0
+	if !hasStalls || o.Ordered() {
 		return o
 	}
+
 	tries := 0
-	asked := limited(triesMax, &tries, fails)
+	try := limited(triesMax, &tries, fails)
 	with := func(list []stalls.Stall) testbench.Options {
 		return withPlan(o, stalls.Plan{Burst: plan.Burst, Listed: list})
 	}
-	ask := func(list []stalls.Stall) bool { return asked(with(list)) }
+	failsWith := func(list []stalls.Stall) bool { return try(with(list)) }
+
 	kept := Run(o, config()).Run.Stalls.Made
-	if len(kept) == 0 || !ask(kept) {
+	if len(kept) == 0 || !failsWith(kept) {
 		return o
 	}
-	kept = minimal(kept, ask)
+	kept = minimal(kept, failsWith)
+
 	// A stall may matter only because it delays the later ones.
 	for i := 0; i < len(kept) && len(kept) <= 2*stallsMax; i++ {
 		rest := slices.Delete(slices.Clone(kept), i, i+1)
@@ -102,20 +116,23 @@ func ShrinkStalls(o testbench.Options, config func() Config, triesMax int, fails
 				rest[j].From = max(kept[i].From, rest[j].From-kept[i].For)
 			}
 		}
-		if len(rest) > 0 && ask(rest) {
-			kept, i = rest, i-1
+		if len(rest) > 0 && failsWith(rest) {
+			kept = rest
+			i--
 		}
 	}
 	if len(kept) > stallsMax {
 		return o
 	}
+
 	for i := range kept {
 		for _, simplify := range []func(*stalls.Stall){
 			func(s *stalls.Stall) { s.For = min(s.For, time.Millisecond) },
 			func(s *stalls.Stall) { s.From = s.From.Truncate(time.Millisecond) },
 		} {
 			next := slices.Clone(kept)
-			if simplify(&next[i]); next[i] != kept[i] && ask(next) {
+			simplify(&next[i])
+			if next[i] != kept[i] && failsWith(next) {
 				kept = next
 			}
 		}

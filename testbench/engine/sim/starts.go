@@ -20,6 +20,7 @@ func startsOf(o *testbench.Options) []machine.Start {
 	if o.Jitter == 0 || o.Ordered() {
 		return nil
 	}
+
 	starts := machine.Starts(o.Seed, len(o.Nodes()))
 	if w, err := o.Workloads.Named(o.Workload); err == nil && !w.Topology {
 		for i := range starts {
@@ -51,6 +52,7 @@ func (s *Session) startNodes(o *testbench.Options) {
 	if starts != nil {
 		s.setupLag = setupTime(o) + lagMargin
 	}
+
 	for i, n := range s.nodes {
 		begin := func() {
 			n.begin()
