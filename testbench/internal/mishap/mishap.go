@@ -59,12 +59,14 @@ func (l *Log) tally(k key) *tally {
 	if t != nil {
 		return t
 	}
+
 	if l.index == nil {
 		l.index = make(map[key]*tally)
 	}
 	t = &tally{key: k}
 	if len(l.tallies) < talliesMax {
-		l.index[k], l.tallies = t, append(l.tallies, t)
+		l.index[k] = t
+		l.tallies = append(l.tallies, t)
 	}
 	return t
 }
@@ -72,7 +74,8 @@ func (l *Log) tally(k key) *tally {
 func (l *Log) tallyAt(k key, at time.Duration) *tally {
 	t := l.tally(k)
 	if !t.timed {
-		t.first, t.timed = at, true
+		t.first = at
+		t.timed = true
 	}
 	return t
 }
@@ -97,7 +100,8 @@ func (l *Log) Add(node string, at time.Duration, r *actor.Record) {
 			t.mailbox = 0 // The actor has been spawned again.
 		}
 		t.count += max(0, r.Count-t.mailbox)
-		t.mailbox, t.inexact = max(t.mailbox, r.Count), true
+		t.mailbox = max(t.mailbox, r.Count)
+		t.inexact = true
 	}
 }
 
@@ -106,9 +110,12 @@ func (l *Log) AddStats(node string, s actor.Stats) {
 	if s.Rejected == 0 {
 		return
 	}
+
 	t := l.tally(key{kind: actor.RecordRejected, node: node, path: s.Path})
 	earlier := t.count - t.mailbox // rejected by the mailboxes of actors that have terminated
-	t.count, t.mailbox, t.inexact = earlier+s.Rejected, s.Rejected, earlier > 0
+	t.count = earlier + s.Rejected
+	t.mailbox = s.Rejected
+	t.inexact = earlier > 0
 }
 
 // addTotal adds a count from the metrics. It is a lower bound, because the nodes are killed within their last interval.
@@ -116,8 +123,11 @@ func (l *Log) addTotal(k key, total int64) {
 	if total == 0 {
 		return
 	}
-	if t := l.tally(k); int(total) > t.count {
-		t.count, t.inexact = int(total), true
+
+	t := l.tally(k)
+	if int(total) > t.count {
+		t.count = int(total)
+		t.inexact = true
 	}
 }
 
@@ -128,6 +138,7 @@ func InRun(dir string) []string {
 	if err != nil {
 		return nil
 	}
+
 	var l Log
 	var waits Waits
 	var warnings Warnings
@@ -136,6 +147,7 @@ func InRun(dir string) []string {
 		if e.Kind == overload.Event {
 			waits.Add(e.Node, e.Raw)
 		}
+
 		r := actor.Record{Kind: actor.RecordKind(e.Kind), Path: e.Actor, Count: e.Count}
 		if value, ok := strings.CutPrefix(e.Words(), "actor "+e.Actor+" panicked: "); ok {
 			r.Err = &actor.PanicError{Value: value, Place: panicsite.InLogLine(e.Raw)}
@@ -145,6 +157,7 @@ func InRun(dir string) []string {
 		}
 		return nil
 	})
+
 	metrics, _ := run.Metrics(0, 0)
 	for _, m := range metrics {
 		l.addTotal(key{kind: actor.RecordRejected, node: m.Node, path: m.Path}, m.Rejected)
@@ -156,32 +169,41 @@ func InRun(dir string) []string {
 // Lines returns a sentence for each place at which actors panicked, one for the restarts, and one for the rejected
 // messages. It returns nil if none of these happened.
 func (l *Log) Lines() (lines []string) {
-	of := func(kind actor.RecordKind, place string) []*tally {
-		return slices.DeleteFunc(slices.Clone(l.tallies), func(t *tally) bool { return t.kind != kind || t.place != place })
+	talliesOf := func(kind actor.RecordKind, place string) []*tally {
+		isOther := func(t *tally) bool { return t.kind != kind || t.place != place }
+		return slices.DeleteFunc(slices.Clone(l.tallies), isOther)
 	}
+
 	var places []string
 	for _, t := range l.tallies {
 		if t.kind != actor.RecordPanic || slices.Contains(places, t.place) {
 			continue
 		}
-		if places = append(places, t.place); len(places) > placesShown {
+		places = append(places, t.place)
+		if len(places) > placesShown {
 			lines = append(lines, "Actors also panicked at other places; see the nodes' logs.")
 			break
 		}
+
 		where := ""
 		if t.place != "" {
 			where = " at " + t.place
 		}
-		all := of(t.kind, t.place)
-		lines = append(lines, fmt.Sprintf("%s%s (%s): %s.", total(all, "panic", "panics"), where, report.ClipRunes(t.text, textRunesMax), byActor(all)))
+		all := talliesOf(t.kind, t.place)
+		lines = append(lines, fmt.Sprintf("%s%s (%s): %s.",
+			total(all, "panic", "panics"), where, report.ClipRunes(t.text, textRunesMax), byActor(all)))
 	}
-	if all := of(actor.RecordRestart, ""); len(all) > 0 {
-		lines = append(lines, fmt.Sprintf("%s, in which an actor loses its state: %s.", total(all, "restart", "restarts"), byActor(all)))
+
+	if all := talliesOf(actor.RecordRestart, ""); len(all) > 0 {
+		lines = append(lines, fmt.Sprintf("%s, in which an actor loses its state: %s.",
+			total(all, "restart", "restarts"), byActor(all)))
 	}
-	if all := of(actor.RecordRejected, ""); len(all) > 0 {
+	if all := talliesOf(actor.RecordRejected, ""); len(all) > 0 {
 		slices.SortStableFunc(all, func(a, b *tally) int { return cmp.Compare(b.count, a.count) })
-		lines = append(lines, fmt.Sprintf("Full mailboxes rejected or dropped %s: %s.", total(all, "message", "messages"), byActor(all)))
+		lines = append(lines, fmt.Sprintf("Full mailboxes rejected or dropped %s: %s.",
+			total(all, "message", "messages"), byActor(all)))
 	}
+
 	for i, line := range lines {
 		lines[i] = report.OneLine(line)
 	}
@@ -190,9 +212,11 @@ func (l *Log) Lines() (lines []string) {
 
 // total returns the sum of the counts, with a noun.
 func total(all []*tally, one, many string) string {
-	sum, prefix := 0, ""
+	sum := 0
+	prefix := ""
 	for _, t := range all {
-		if sum += t.count; t.inexact {
+		sum += t.count
+		if t.inexact {
 			prefix = "at least "
 		}
 	}
@@ -209,9 +233,11 @@ func byActor(all []*tally) string {
 		if seen[kind] {
 			others = append(others, t)
 		} else {
-			seen[kind], firsts = true, append(firsts, t)
+			seen[kind] = true
+			firsts = append(firsts, t)
 		}
 	}
+
 	var parts []string
 	for _, t := range slices.Concat(firsts, others)[:min(len(all), actorsShown)] {
 		part := fmt.Sprintf("%s in %s on %s", report.Grouped(t.count), elide.Name(t.path), t.node)
@@ -223,6 +249,7 @@ func byActor(all []*tally) string {
 		}
 		parts = append(parts, part)
 	}
+
 	if len(all) > actorsShown {
 		parts = append(parts, "and the rest in "+report.Plural(len(all)-actorsShown, "other actor", "other actors"))
 	}

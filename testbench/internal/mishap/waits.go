@@ -37,12 +37,18 @@ func (w *Waits) Add(node string, line []byte) {
 	if !ok || warning.Waited <= 0 {
 		return
 	}
+
 	if w.nodes == nil {
 		w.nodes = make(map[string]bool)
 	}
+	w.nodes[node] = true
+
 	// Ties do not depend on the order of the lines, so that a stored run has the same report as its simulation.
-	if w.nodes[node] = true; cmp.Or(cmp.Compare(warning.Waited, w.longest), trace.CompareNames(w.node, node)) > 0 {
-		w.longest, w.node, w.cause = warning.Waited, node, cause
+	isLongest := cmp.Or(cmp.Compare(warning.Waited, w.longest), trace.CompareNames(w.node, node)) > 0
+	if isLongest {
+		w.longest = warning.Waited
+		w.node = node
+		w.cause = cause
 	}
 }
 
@@ -51,8 +57,12 @@ func (w *Waits) Lines() []string {
 	if len(w.nodes) == 0 {
 		return nil
 	}
-	text := fmt.Sprintf("%sfor at least %v on %s: %s.", overload.WaitPrefix, report.Brief(w.longest), w.node, report.ClipRunes(w.cause.String(), textRunesMax))
-	others := slices.DeleteFunc(slices.SortedFunc(maps.Keys(w.nodes), trace.CompareNames), func(node string) bool { return node == w.node })
+
+	text := fmt.Sprintf("%sfor at least %v on %s: %s.",
+		overload.WaitPrefix, report.Brief(w.longest), w.node, report.ClipRunes(w.cause.String(), textRunesMax))
+
+	others := slices.SortedFunc(maps.Keys(w.nodes), trace.CompareNames)
+	others = slices.DeleteFunc(others, func(node string) bool { return node == w.node })
 	if len(others) > actorsShown {
 		others = []string{report.Plural(len(others), "other node", "other nodes")}
 	}

@@ -42,6 +42,7 @@ func (c *Counter) Futile() (first time.Duration, text string) {
 	if found == nil {
 		return 0, ""
 	}
+
 	text = c.tally.describe(found)
 	if found.mixed {
 		text += fmt.Sprintf(", and at least %s in a row were rejected", report.Grouped(found.failing))

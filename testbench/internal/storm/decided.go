@@ -56,6 +56,7 @@ func (d *Detector) notWorthFinishing() *Storm {
 	if d.config.Invalid == nil {
 		return nil
 	}
+
 	early := d.earlyCheckIsDue()
 	switch {
 	case early:
@@ -74,11 +75,12 @@ func (d *Detector) notWorthFinishing() *Storm {
 		text := fmt.Sprintf("the history was already invalid after %s operations", operations)
 		return &Storm{Decided: true, Early: true, Text: text}
 	}
+
 	all := d.run
 	all.add(d.clients)
-	return &Storm{Decided: true, Text: fmt.Sprintf(
-		"the history was already invalid, and the clients, nodes and services had sent each other %s for %s operations",
-		all, operations)}
+	text := fmt.Sprintf("the history was already invalid, "+
+		"and the clients, nodes and services had sent each other %s for %s operations", all, operations)
+	return &Storm{Decided: true, Text: text}
 }
 
 // earlyCheckIsDue depends only on the operations, so that a rerun with more logs stops at the same message.

@@ -17,13 +17,17 @@ func (s span) String() string {
 	if s.first == s.last {
 		return "while virtual time stood still at " + report.Seconds(s.first)
 	}
-	from, to := s.first.Truncate(time.Millisecond), (s.last + time.Millisecond - 1).Truncate(time.Millisecond)
+
+	from := s.first.Truncate(time.Millisecond)
+	to := (s.last + time.Millisecond - 1).Truncate(time.Millisecond)
 	return fmt.Sprintf("between %s and %s", report.Seconds(from), report.Seconds(to))
 }
 
 // String returns a phrase about the number of messages. It mentions bytes only if they add much to the cost.
 func (s size) String() string {
-	text, least := "at least "+report.Plural(s.messages, "message", "messages"), max(1<<20, s.messages*plainBytes)
+	text := "at least " + report.Plural(s.messages, "message", "messages")
+	least := max(1<<20, s.messages*plainBytes)
+
 	var parts []string
 	if s.bytes > least {
 		parts = append(parts, fmt.Sprintf("%d MiB of bodies", s.bytes>>20))
@@ -31,6 +35,7 @@ func (s size) String() string {
 	if s.logged > least {
 		parts = append(parts, fmt.Sprintf("%d MiB of logs", s.logged>>20))
 	}
+
 	if len(parts) == 0 {
 		return text
 	}
@@ -45,18 +50,23 @@ func (t *tally) repetition(noLatency bool) *Storm {
 	if top == nil {
 		return t.volume()
 	}
+
 	c := t.driver(top)
 	returned, during := t.returned(c)
-	if c.count < copiesMin || c.count <= t.operations+openMax && returned < copiesMin {
+	mayServeOperations := c.count <= t.operations+openMax && returned < copiesMin
+	if c.count < copiesMin || mayServeOperations {
 		return cmp.Or(t.retryLoops(), t.volume())
 	}
+
 	rejected := t.mostRejected(top.src, top.count)
 	if first := t.earlierLoop(c); first != nil {
-		c, rejected = first, t.mostRejected(first.src, first.count)
+		c = first
+		rejected = t.mostRejected(first.src, first.count)
 		if rejected != nil && rejected.keys[c.storeKey] == nil {
 			rejected = nil
 		}
 	}
+
 	s := t.repeated(c)
 	switch {
 	case noLatency && !s.Instant && wire.IsNode(c.dest) && c.span.last > c.span.first:
@@ -64,8 +74,10 @@ func (t *tally) repetition(noLatency bool) *Storm {
 		rate := float64(c.count-1) / (c.span.last - c.span.first).Seconds()
 		s.Text += fmt.Sprintf(". That is about %s copies per second", report.Grouped(int(math.Round(rate))))
 	case returned >= copiesMin:
-		s.Text += fmt.Sprintf(". Other nodes sent that same message to %s at least %s times %s", c.src, report.Grouped(returned), during)
+		s.Text += fmt.Sprintf(". Other nodes sent that same message to %s at least %s times %s",
+			c.src, report.Grouped(returned), during)
 	}
+
 	switch {
 	case rejected == nil:
 		s.Text += t.stored(c)
@@ -84,6 +96,7 @@ func (t *tally) repetition(noLatency bool) *Storm {
 	default:
 		s.Text += ". " + rejected.describe("")
 	}
+
 	if c != top {
 		s.Text += ". " + t.describe(top)
 		if c.storeKey != "" { // Otherwise top is only a side effect of c.
@@ -98,8 +111,13 @@ func (t *tally) repetition(noLatency bool) *Storm {
 
 // repeated returns a storm that consists of the copies of c.
 func (t *tally) repeated(c *content) *Storm {
-	return &Storm{Text: t.describe(c), Node: c.node(), Example: c.quote(), Instant: t.isInstant(c),
-		Summary: fmt.Sprintf("%s kept sending the same %s to %s", c.src, c.name(), c.dest)}
+	return &Storm{
+		Text:    t.describe(c),
+		Node:    c.node(),
+		Example: c.quote(),
+		Instant: t.isInstant(c),
+		Summary: fmt.Sprintf("%s kept sending the same %s to %s", c.src, c.name(), c.dest),
+	}
 }
 
 // name returns the type of a message, with its key if it is a request to a store.
@@ -121,7 +139,8 @@ func (c *content) quote() string {
 
 // describe returns a clause about the copies of a message and their replies.
 func (t *tally) describe(c *content) string {
-	text := fmt.Sprintf("%s sent the same %s to %s at least %s times %s", c.src, c.name(), c.dest, report.Grouped(c.count), c.span)
+	text := fmt.Sprintf("%s sent the same %s to %s at least %s times %s",
+		c.src, c.name(), c.dest, report.Grouped(c.count), c.span)
 	switch {
 	case c.replies == 0 && c.asks && 2*c.timed > c.count:
 		text += t.missingReplies(c)
@@ -145,7 +164,8 @@ func (t *tally) unlinkedReplies(c *content) string {
 	if acks == nil || 2*acks.count < c.count {
 		return ""
 	}
-	return fmt.Sprintf(", and %s sent back at least %s of type %s %s", c.dest, report.Plural(acks.count, "message", "messages"), acks.typ, acks.span)
+	return fmt.Sprintf(", and %s sent back at least %s of type %s %s",
+		c.dest, report.Plural(acks.count, "message", "messages"), acks.typ, acks.span)
 }
 
 // missingReplies returns a clause about a request that is repeated at regular intervals, if its receiver hardly ever
@@ -161,6 +181,7 @@ func (t *tally) missingReplies(c *content) string {
 	if f == nil || 10*replies > f.count {
 		return ""
 	}
+
 	few := "no reply"
 	if replies > 0 {
 		few = "only " + report.Plural(replies, "reply", "replies")
@@ -176,7 +197,8 @@ func (t *tally) stored(c *content) (text string) {
 		return ""
 	}
 	if r := c.longest; r.count >= copiesMin {
-		text = fmt.Sprintf(". At least %s successive replies to it, %s, had the value %s", report.Grouped(r.count), r.span, r.value)
+		text = fmt.Sprintf(". At least %s successive replies to it, %s, had the value %s",
+			report.Grouped(r.count), r.span, r.value)
 	}
 	if 2*c.rejected < c.count && text == "" {
 		return ""
@@ -202,7 +224,8 @@ func keyName(key string) string {
 
 // describe returns a clause about the number of messages in the flow.
 func (f *flow) describe() string {
-	return fmt.Sprintf("%s sent at least %s of type %s to %s %s", f.src, report.Plural(f.count, "message", "messages"), f.typ, f.dest, f.span)
+	return fmt.Sprintf("%s sent at least %s of type %s to %s %s",
+		f.src, report.Plural(f.count, "message", "messages"), f.typ, f.dest, f.span)
 }
 
 // summary is like describe, but has no counts or times.
@@ -213,11 +236,15 @@ func (f *flow) summary() string {
 // volume describes a storm in which no single message stands out.
 func (t *tally) volume() *Storm {
 	top := t.busiest(false)
-	s := &Storm{Node: top.node(), Summary: top.summary(), PerOperation: true, Text: fmt.Sprintf(
-		"the nodes and services sent each other at least %s messages %s, while the clients began about %s. %s",
-		report.Grouped(t.sent), span{t.since, t.now}, report.Plural(t.operations, "operation", "operations"), top.describe())}
+	operations := report.Plural(t.operations, "operation", "operations")
+	text := fmt.Sprintf("the nodes and services sent each other at least %s messages %s, "+
+		"while the clients began about %s. %s",
+		report.Grouped(t.sent), span{t.since, t.now}, operations, top.describe())
+
+	s := &Storm{Node: top.node(), Summary: top.summary(), PerOperation: true, Text: text}
 	if r := t.mostRejected(top.src, top.count); r != nil {
-		s.Text, s.PerOperation = s.Text+t.rejectionsBeside(top, r), false
+		s.Text += t.rejectionsBeside(top, r)
+		s.PerOperation = false
 	}
 	return s
 }
@@ -227,7 +254,8 @@ func (t *tally) rejectionsBeside(f *flow, r *rejections) string {
 	if r.flow != f {
 		return ". " + r.describe("")
 	}
-	return fmt.Sprintf(". %s rejected at least %s of those with %s%s", r.dest, report.Grouped(r.total), r.err, r.details(""))
+	return fmt.Sprintf(". %s rejected at least %s of those with %s%s",
+		r.dest, report.Grouped(r.total), r.err, r.details(""))
 }
 
 // updatesBeside returns a sentence, preceded by a full stop, if f consists of reads of a store that has acknowledged at
@@ -236,9 +264,11 @@ func (t *tally) updatesBeside(f *flow) string {
 	if f.typ != "read" || !wire.IsService(f.dest) {
 		return ""
 	}
+
 	for _, typ := range []string{"cas", "write"} {
 		if acks := t.flows[flowKey{f.dest, f.src, typ + "_ok"}]; acks != nil && 2*acks.count >= f.count {
-			return fmt.Sprintf(". It also sent %s at least %s %s requests that succeeded, while the clients began about %s",
+			return fmt.Sprintf(". It also sent %s at least %s %s requests that succeeded, "+
+				"while the clients began about %s",
 				f.dest, report.Grouped(acks.count), typ, report.Plural(t.operations, "operation", "operations"))
 		}
 	}

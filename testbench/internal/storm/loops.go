@@ -15,7 +15,8 @@ func (t *tally) mostFrequent(accept func(c *content) bool) (top *content, copies
 		if !accept(c) {
 			continue
 		}
-		if copies += c.count; top == nil || cmp.Or(c.count-top.count, top.order-c.order) > 0 {
+		copies += c.count
+		if top == nil || cmp.Or(c.count-top.count, top.order-c.order) > 0 {
 			top = c
 		}
 	}
@@ -39,6 +40,7 @@ func (t *tally) driver(top *content) *content {
 	if !wire.IsService(top.dest) {
 		return top
 	}
+
 	cause, received := t.mostFrequent(func(c *content) bool {
 		return c.dest == top.src && wire.IsNode(c.src) && c.count >= copiesMin && !c.isReply
 	})
@@ -69,16 +71,23 @@ func (t *tally) earlierLoop(top *content) (first *content) {
 	if top.storeKey == "" {
 		return nil
 	}
+
 	for _, c := range t.contents {
-		repeats := c.count >= copiesMin && c.count > t.operations+openMax && 2*c.span.last >= top.span.first+top.span.last
-		if c.storeKey == "" || !repeats || 10*c.count < top.count && 2*c.rejected < c.count {
+		repeats := c.count >= copiesMin && c.count > t.operations+openMax
+		lasts := 2*c.span.last >= top.span.first+top.span.last
+		harmless := 10*c.count < top.count && 2*c.rejected < c.count
+		if c.storeKey == "" || !repeats || !lasts || harmless {
 			continue
 		}
 		if first == nil || c.began < first.began {
 			first = c
 		}
 	}
-	if first == nil || first.began >= top.began || first.dest == top.dest && first.storeKey == top.storeKey {
+
+	if first == nil || first.began >= top.began {
+		return nil
+	}
+	if first.dest == top.dest && first.storeKey == top.storeKey {
 		return nil
 	}
 	return first
@@ -97,11 +106,12 @@ func (t *tally) busiest(byBytes bool) (top *flow) {
 		switch {
 		case byBytes:
 			return f.bytes
-		case wire.IsService(f.src), f.isReply && !t.repliesDrive(): // The requests are more informative than their replies.
-			return 0
+		case wire.IsService(f.src), f.isReply && !t.repliesDrive():
+			return 0 // The requests are more informative than their replies.
 		}
 		return f.count
 	}
+
 	for _, f := range t.flows {
 		if top == nil || cmp.Or(size(f)-size(top), top.order-f.order) > 0 {
 			top = f

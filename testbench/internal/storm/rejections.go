@@ -54,6 +54,7 @@ func (t *tally) addRejection(c *content, err string, text []byte) {
 		t.rejected[kind] = r
 	}
 	r.total++
+
 	k := r.keys[c.storeKey]
 	if k == nil {
 		if c.storeKey == "" || len(r.keys) == keysMax {
@@ -63,11 +64,14 @@ func (t *tally) addRejection(c *content, err string, text []byte) {
 		r.keys[k.name] = k
 	}
 	k.count++
+
 	held, from := compared(text)
 	if !bytes.Equal(held, k.held) {
-		k.held, k.unchanged = append(k.held[:0], held...), 0
+		k.held = append(k.held[:0], held...)
+		k.unchanged = 0
 	}
-	k.from, k.unchanged = append(k.from[:0], from...), k.unchanged+1
+	k.from = append(k.from[:0], from...)
+	k.unchanged++
 	if held != nil {
 		t.stuck = max(t.stuck, k.unchanged)
 	}
@@ -95,6 +99,7 @@ func (t *tally) mostRejected(node string, messages int) (top *rejections) {
 		}
 		return 1
 	}
+
 	for _, r := range t.rejected {
 		if r.src != node || r.total < copiesMin || 4*r.total < messages {
 			continue
@@ -108,8 +113,8 @@ func (t *tally) mostRejected(node string, messages int) (top *rejections) {
 
 // describe returns sentences about the rejections, without the final full stop. key is passed to details.
 func (r *rejections) describe(key string) string {
-	return fmt.Sprintf("%s sent at least %s %s requests to %s %s, and at least %s of them were rejected with %s%s", r.src,
-		report.Grouped(r.count), r.typ, r.dest, r.span, report.Grouped(r.total), r.err, r.details(key))
+	return fmt.Sprintf("%s sent at least %s %s requests to %s %s, and at least %s of them were rejected with %s%s",
+		r.src, report.Grouped(r.count), r.typ, r.dest, r.span, report.Grouped(r.total), r.err, r.details(key))
 }
 
 // details returns sentences about the keys and the values of the rejected requests, each preceded by a full stop. If
@@ -122,17 +127,21 @@ func (r *rejections) details(key string) string {
 	if len(keys) == 0 {
 		return ""
 	}
+
 	if k := keys[0]; len(k.held) > 0 {
 		held, from := nearDifference(jsontext.Unescape(k.held), jsontext.Unescape(k.from))
-		text := fmt.Sprintf(`. In %s's last rejected cas of key %s, "from" was %s, but the store had %s`, r.src, keyName(k.name), from, held)
+		text := fmt.Sprintf(`. In %s's last rejected cas of key %s, "from" was %s, but the store had %s`,
+			r.src, keyName(k.name), from, held)
 		if k.unchanged >= copiesMin {
-			text += fmt.Sprintf(". It had that same value in at least the last %s of %s's rejections for that key", report.Grouped(k.unchanged), r.src)
+			text += fmt.Sprintf(". It had that same value in at least the last %s of %s's rejections for that key",
+				report.Grouped(k.unchanged), r.src)
 		}
 		return text
 	}
 	if key != "" {
 		return ""
 	}
+
 	var names []string
 	for _, k := range keys[:min(len(keys), keysShown)] {
 		names = append(names, keyName(k.name))
@@ -147,12 +156,15 @@ func nearDifference(a, b string) (string, string) {
 	for same < min(len(a), len(b)) && a[same] == b[same] {
 		same++
 	}
+
 	start := 0
 	if max(len(a), len(b)) > length {
 		start = max(0, same-before)
 	}
+
 	clip := func(value string) string {
-		if value = value[start:]; len(value) > length {
+		value = value[start:]
+		if len(value) > length {
 			value = value[:length] + "…"
 		}
 		if start > 0 {

@@ -18,6 +18,7 @@ func (t *tally) addRetry(c *content, body []byte) {
 	if f == nil || !onlyRejected || polls {
 		return
 	}
+
 	f.futile++
 	t.futile++
 	c.futile = true
@@ -34,7 +35,8 @@ func (t *tally) addSuccess(c *content) {
 		t.excused = min(t.excused, t.futile)
 		f.futile = 0
 	}
-	c.failing, c.futile = 0, false
+	c.failing = 0
+	c.futile = false
 }
 
 // retriesInVain reports whether futile retries are a large part of the traffic. A quarter suffices, because a loop may
@@ -52,6 +54,7 @@ func (t *tally) retryLoops() *Storm {
 	if c == nil || !t.retriesInVain() {
 		return nil
 	}
+
 	s := t.repeated(c)
 	if r := t.mostRejected(c.src, c.count); r != nil {
 		s.Text += ". In all, " + r.describe("")

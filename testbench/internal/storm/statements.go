@@ -39,18 +39,23 @@ func (p *profile) growing(allowed float64) bool {
 
 func (p *profile) add(now time.Duration, node, place string, n int, allowed float64) {
 	if p.byNode == nil {
-		p.byNode, p.byPlace = map[string]int{}, map[string]int{}
+		p.byNode = map[string]int{}
+		p.byPlace = map[string]int{}
 	}
 	p.byNode[node] += n
 	p.byPlace[place] += n
+
 	if second := now.Truncate(time.Second); second != p.second {
-		if p.overspent++; second > p.second+time.Second || p.current <= allowed {
+		p.overspent++
+		if second > p.second+time.Second || p.current <= allowed {
 			p.overspent = 0
 		}
 		if p.rising(allowed) {
 			p.rises++
 		}
-		p.second, p.peak, p.current = second, max(p.peak, p.current), 0
+		p.second = second
+		p.peak = max(p.peak, p.current)
+		p.current = 0
 	}
 	p.current += float64(n)
 }
@@ -59,11 +64,14 @@ func (p *profile) add(now time.Duration, node, place string, n int, allowed floa
 // it is unknown. Computed returns nil if the run may continue.
 func (d *Detector) Computed(now time.Duration, node, place string, n int) *Storm {
 	d.advance(now)
+
 	// This bypasses spend, because statements are no reason to examine the messages.
 	d.used[statements] += float64(n)
 	d.excess[statements] += float64(n)
-	p, allowed := &d.profile, d.config.Factor*statementsPerSecond
+	p := &d.profile
+	allowed := d.config.Factor * statementsPerSecond
 	p.add(now, node, place, n, allowed)
+
 	expected := d.excess[statements]
 	growing := p.growing(allowed) && d.used[statements] >= usedMin*d.reserve[statements]
 	if growing {
@@ -74,9 +82,11 @@ func (d *Detector) Computed(now time.Duration, node, place string, n int) *Storm
 	}
 
 	s := &Storm{Node: largest(p.byNode), Computes: true, Summary: "the nodes kept computing"}
-	s.Text = fmt.Sprintf("the nodes executed about %s million statements %s", millions(d.used[statements]), span{d.began, now})
+	s.Text = fmt.Sprintf("the nodes executed about %s million statements %s",
+		millions(d.used[statements]), span{d.began, now})
 	if growing {
-		s.Text += fmt.Sprintf(". The rate had kept rising, to %s million since %s", millions(p.current), report.Seconds(p.second))
+		s.Text += fmt.Sprintf(". The rate had kept rising, to %s million since %s",
+			millions(p.current), report.Seconds(p.second))
 	}
 	if hot := largest(p.byPlace); hot != "" {
 		s.Text += fmt.Sprintf(". The busiest line was %s, with %.0f %% of the sampled statements", hot,

@@ -151,7 +151,8 @@ type Detector struct {
 
 // New returns a detector for a run that is in its first phase.
 func New(c Config) *Detector {
-	n, scale := float64(c.Nodes), c.Factor*max(1, c.Speed)
+	n := float64(c.Nodes)
+	scale := c.Factor * max(1, c.Speed)
 	greetings := 4 * n * n // At the start, or after a fault, every node may contact every other node.
 	return &Detector{config: c, reserve: work{
 		messages:   scale * (reserveMessages + greetings),
@@ -165,7 +166,17 @@ func New(c Config) *Detector {
 // NextPhase starts a phase, which has a reserve of its own.
 func (d *Detector) NextPhase(now time.Duration) {
 	d.advance(now)
-	d.began, d.used, d.excess, d.phase, d.profile, d.growth = now, work{}, work{}, size{}, profile{}, growth{}
+	d.beginPhase(now)
+}
+
+// beginPhase forgets the work of the current phase.
+func (d *Detector) beginPhase(now time.Duration) {
+	d.began = now
+	d.used = work{}
+	d.excess = work{}
+	d.phase = size{}
+	d.profile = profile{}
+	d.growth = growth{}
 }
 
 // Operation grants the allowance of an operation: enough to pass it over every link twice, with replies.
@@ -190,18 +201,23 @@ func (d *Detector) messagesPerSecond() float64 {
 	return 200*n*n + 2000*n
 }
 
+// advance grants the allowance for the virtual time that has passed.
 func (d *Detector) advance(now time.Duration) {
 	if now <= d.now {
 		return
 	}
-	seconds, messages := (now - d.now).Seconds(), d.messagesPerSecond()
+
+	seconds := (now - d.now).Seconds()
+	messages := d.messagesPerSecond()
 	d.now = now
-	if d.config.Speed == 0 {
-		d.began, d.used, d.excess, d.recent, d.tally = now, work{}, work{}, work{}, nil
-		d.phase, d.run, d.clients = size{}, size{}, size{}
+
+	if d.config.Speed == 0 { // Only the work within one instant counts.
+		d.beginPhase(now)
+		d.recent = work{}
+		d.tally = nil
+		d.run = size{}
+		d.clients = size{}
 		d.checked.cost = 0
-		d.profile = profile{}
-		d.growth = growth{}
 		return
 	}
 	d.grant(seconds*messages, seconds*messages/10, seconds*spinsPerSecond, seconds*statementsPerSecond)
@@ -211,11 +227,13 @@ func (d *Detector) advance(now time.Duration) {
 // statements.
 func (d *Detector) grant(plain, states, loops, executed float64) {
 	plain *= max(1, d.config.Speed)
-	allowed := work{plain, states * (plainBytes + stateBytesPerOp*d.operations), plain * stepsPerMessage, loops, executed}
+	stateBytes := states * (plainBytes + stateBytesPerOp*d.operations)
+	allowed := work{plain, stateBytes, plain * stepsPerMessage, loops, executed}
 	for i, amount := range allowed {
 		d.excess[i] -= d.config.Factor * amount
 		d.recent[i] = max(0, d.recent[i]-d.config.Factor*amount)
 	}
+
 	if d.recent == (work{}) && d.growth.since == 0 {
 		d.tally = nil
 	}
@@ -238,21 +256,24 @@ func (d *Detector) Sent(now time.Duration, m *network.Message) *Storm {
 	d.advance(now)
 	d.writes.sent(now, m)
 	d.count(size{messages: 1, bytes: len(m.Body)})
-	tooMany, tooLarge := d.spend(messages, 1), d.spend(extraBytes, float64(max(0, len(m.Body)-plainBytes)))
+
+	tooMany := d.spend(messages, 1)
+	tooLarge := d.spend(extraBytes, float64(max(0, len(m.Body)-plainBytes)))
 	if s := d.notWorthFinishing(); s != nil {
 		return s
 	}
+
 	outgrows := d.outgrows()
 	if d.tally == nil {
 		return nil
 	}
 	d.tally.add(now, m)
-	if d.config.Calm != nil && !d.config.Calm(now) {
+	if !d.isCalm(now) {
 		d.tally.excused = d.tally.futile // During a fault, a correct node may be rejected for a while.
 	}
+
 	switch {
-	case d.repeats() && (tooMany || !d.tally.servesOperations() && d.willExhaust()),
-		d.tally.keepsRetrying(d.config.Factor) && d.willExhaust():
+	case d.isLooping(tooMany), d.tally.keepsRetrying(d.config.Factor) && d.willExhaust():
 		return d.tally.repetition(d.config.NoLatency)
 	case tooLarge:
 		return d.exhausted("the nodes and services sent each other "+d.phase.String(), extraBytes)
@@ -263,6 +284,23 @@ func (d *Detector) Sent(now time.Duration, m *network.Message) *Storm {
 		return d.outgrown()
 	}
 	return nil
+}
+
+// isLooping reports whether the run must stop because its traffic is mere repetition. tooMany is set if the reserve of
+// messages is already used up.
+func (d *Detector) isLooping(tooMany bool) bool {
+	if !d.repeats() {
+		return false
+	}
+	if tooMany {
+		return true
+	}
+	return !d.tally.servesOperations() && d.willExhaust()
+}
+
+// isCalm reports whether no fault has been active since the given time.
+func (d *Detector) isCalm(since time.Duration) bool {
+	return d.config.Calm == nil || d.config.Calm(since)
 }
 
 func (d *Detector) count(more size) {
@@ -298,16 +336,20 @@ func (d *Detector) Spun(now time.Duration, node string) *Storm {
 	if !exhausted && (d.used[spins] < d.config.Factor*spinsAfterExit || d.config.Exited == nil || !d.config.Exited()) {
 		return nil
 	}
-	return &Storm{Node: node, Spins: true, Summary: "a goroutine of " + node + " kept running without waiting", Text: fmt.Sprintf(
-		"a goroutine of %s kept running without waiting. The simulator interrupted such loops of the nodes at least %s times %s",
-		node, report.Grouped(int(d.used[spins])), span{d.began, now})}
+
+	text := fmt.Sprintf("a goroutine of %s kept running without waiting. "+
+		"The simulator interrupted such loops of the nodes at least %s times %s",
+		node, report.Grouped(int(d.used[spins])), span{d.began, now})
+	summary := "a goroutine of " + node + " kept running without waiting"
+	return &Storm{Node: node, Spins: true, Summary: summary, Text: text}
 }
 
-// repeats reports whether the traffic is mere repetition. Verbose logs let it decide sooner, except during a fault, when
-// a correct node may retry for a while.
+// repeats reports whether the traffic is mere repetition. Verbose logs let it decide sooner, except during a fault,
+// when a correct node may retry for a while.
 func (d *Detector) repeats() bool {
-	t, factor := d.tally, d.config.Factor
-	soon := t.isVerbose(factor) && (d.config.Calm == nil || d.config.Calm(t.since))
+	t := d.tally
+	factor := d.config.Factor
+	soon := t.isVerbose(factor) && d.isCalm(t.since)
 	return (soon || float64(t.repeats) >= factor*repeatsMin) && 4*t.repeats >= 3*t.compared
 }
 
@@ -318,27 +360,37 @@ func (d *Detector) willExhaust() bool {
 	if seconds == 0 {
 		return true
 	}
+
 	allowed := d.config.Factor * max(1, d.config.Speed) * d.messagesPerSecond()
-	return d.excess[messages]+(float64(d.tally.sent)/seconds-allowed)*d.config.Remaining().Seconds() > d.reserve[messages]
+	excessRate := float64(d.tally.sent)/seconds - allowed
+	return d.excess[messages]+excessRate*d.config.Remaining().Seconds() > d.reserve[messages]
 }
 
 // exhausted describes a phase that has used up its reserve of a measure. what is a clause about that work.
 func (d *Detector) exhausted(what string, measure int) *Storm {
 	s := &Storm{Text: fmt.Sprintf("%s %s", what, span{d.began, d.now})}
-	if top := d.tally.busiest(measure == extraBytes); top != nil {
-		s.Node, s.Summary = top.node(), top.summary()
-		s.Text += ". " + top.describe()
-		if measure == extraBytes {
-			s.Text += fmt.Sprintf(", one of them with a body of %s bytes", report.Grouped(top.largest))
-		}
-		if r := d.tally.mostRejected(top.node(), top.count); r != nil {
-			s.Text += d.tally.rejectionsBeside(top, r)
-			if loops := d.tally.retryLoops(); loops != nil {
-				s.Example, s.Instant = loops.Example, loops.Instant
-			}
-		} else {
-			s.Text += d.tally.updatesBeside(top)
-		}
+	top := d.tally.busiest(measure == extraBytes)
+	if top == nil {
+		return s
+	}
+
+	s.Node = top.node()
+	s.Summary = top.summary()
+	s.Text += ". " + top.describe()
+	if measure == extraBytes {
+		s.Text += fmt.Sprintf(", one of them with a body of %s bytes", report.Grouped(top.largest))
+	}
+
+	rejected := d.tally.mostRejected(top.node(), top.count)
+	if rejected == nil {
+		s.Text += d.tally.updatesBeside(top)
+		return s
+	}
+
+	s.Text += d.tally.rejectionsBeside(top, rejected)
+	if loops := d.tally.retryLoops(); loops != nil {
+		s.Example = loops.Example
+		s.Instant = loops.Instant
 	}
 	return s
 }

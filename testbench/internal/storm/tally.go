@@ -22,9 +22,9 @@ const (
 	copiesMin  = 50
 )
 
-// If the nodes have logged verboseBytes, which takes up to ten seconds of CPU time, verboseRepeatsMin copies suffice. One
-// message must then have more copies than there were operations, and the logs must average verboseBytesPerMessage, which
-// is more than a library writes that merely logs each message.
+// If the nodes have logged verboseBytes, which takes up to ten seconds of CPU time, verboseRepeatsMin copies suffice.
+// One message must then have more copies than there were operations, and the logs must average verboseBytesPerMessage,
+// which is more than a library writes that merely logs each message.
 const (
 	verboseBytes           = 128 << 20
 	verboseBytesPerMessage = 1024
@@ -139,13 +139,22 @@ type streak struct {
 }
 
 func newTally(now time.Duration, w *writes) *tally {
-	return &tally{since: now, writes: w, seed: maphash.MakeSeed(), flows: make(map[flowKey]*flow),
-		contents: make(map[uint64]*content), awaited: make(map[requestKey][]*content),
-		rejected: make(map[rejectionKind]*rejections)}
+	return &tally{
+		since:    now,
+		writes:   w,
+		seed:     maphash.MakeSeed(),
+		flows:    make(map[flowKey]*flow),
+		contents: make(map[uint64]*content),
+		awaited:  make(map[requestKey][]*content),
+		rejected: make(map[rejectionKind]*rejections),
+	}
 }
 
+// add counts a message in its flow, and either as a reply to an awaited request or as a copy of its content.
 func (t *tally) add(now time.Duration, m *network.Message) {
-	t.now, t.sent = now, t.sent+1
+	t.now = now
+	t.sent++
+
 	var h maphash.Hash
 	h.SetSeed(t.seed)
 	var typ, msgID, inReplyTo, storeKey []byte
@@ -164,28 +173,35 @@ func (t *tally) add(now time.Duration, m *network.Message) {
 		h.Write(field.Name)
 		h.Write(field.Value)
 	}
+
 	name, _ := jsontext.Text(typ)
 	key := flowKey{m.Src, m.Dest, cmp.Or(jsontext.Abbreviate([]byte(name), nameBytesMax), "message")}
 	// Some libraries put an in_reply_to of 0 or null into every message.
-	isReply := strings.HasSuffix(name, "_ok") || name == "error" ||
-		msgID == nil && inReplyTo != nil && string(inReplyTo) != "0" && string(inReplyTo) != "null"
+	onlyRefers := msgID == nil && inReplyTo != nil && string(inReplyTo) != "0" && string(inReplyTo) != "null"
+	isReply := strings.HasSuffix(name, "_ok") || name == "error" || onlyRefers
 	t.addToFlow(key, len(m.Body), isReply)
 	if m.Packet { // The body of a packet does not show the data that it carries.
 		return
 	}
+
 	if c := t.answered(requestKey{m.Dest, m.Src, string(inReplyTo)}); c != nil {
 		t.addReply(c, key.typ, m.Body)
 		return
 	}
+
 	body := h.Sum64()
 	h.WriteString(m.Src + " " + m.Dest)
 	c := t.addContent(h.Sum64(), key, m.Body)
-	c.body, c.isReply, c.asks = body, isReply, msgID != nil
+	c.body = body
+	c.isReply = isReply
+	c.asks = msgID != nil
 	if c.asks {
 		if id, err := strconv.ParseInt(string(msgID), 10, 64); err == nil && id > c.highestID {
-			c.highestID, c.renumbered = id, c.renumbered+1
+			c.highestID = id
+			c.renumbered++
 		}
 	}
+
 	if !isReply {
 		t.requests++
 		t.copies += min(1, c.count-1)
@@ -194,14 +210,21 @@ func (t *tally) add(now time.Duration, m *network.Message) {
 	if c.count == 1 && wire.IsService(m.Dest) && storeKey != nil {
 		c.storeKey = history.Canonical(storeKey)
 	}
+
 	if msgID != nil {
-		if t.open == entriesMax {
-			clear(t.awaited)
-			t.open, t.forgotten = 0, true
-		}
-		request := requestKey{m.Src, m.Dest, string(msgID)}
-		t.awaited[request], t.open = append(t.awaited[request], c), t.open+1
+		t.await(requestKey{m.Src, m.Dest, string(msgID)}, c)
 	}
+}
+
+// await notes a request that has no reply yet. If there are too many of those, it forgets the earlier ones.
+func (t *tally) await(request requestKey, c *content) {
+	if t.open == entriesMax {
+		clear(t.awaited)
+		t.open = 0
+		t.forgotten = true
+	}
+	t.awaited[request] = append(t.awaited[request], c)
+	t.open++
 }
 
 // answered removes the oldest awaited request with a key and returns its content, or nil if there is none.
@@ -210,7 +233,10 @@ func (t *tally) answered(request requestKey) *content {
 	if len(queue) == 0 {
 		return nil
 	}
-	if t.awaited[request], t.open = queue[1:], t.open-1; len(queue) == 1 {
+
+	t.awaited[request] = queue[1:]
+	t.open--
+	if len(queue) == 1 {
 		delete(t.awaited, request)
 	}
 	return queue[0]
@@ -225,11 +251,14 @@ func (t *tally) addToFlow(key flowKey, bytes int, isReply bool) {
 		f = &flow{flowKey: key, order: len(t.flows), isReply: isReply, span: span{first: t.now}}
 		t.flows[key] = f
 	}
+
 	if f.count > 0 && f.span.last == t.now {
 		f.instant++
 	}
 	f.span.last = t.now
-	f.count, f.bytes, f.largest = f.count+1, f.bytes+bytes, max(f.largest, bytes)
+	f.count++
+	f.bytes += bytes
+	f.largest = max(f.largest, bytes)
 }
 
 func (t *tally) addContent(hash uint64, key flowKey, body []byte) *content {
@@ -241,18 +270,24 @@ func (t *tally) addContent(hash uint64, key flowKey, body []byte) *content {
 		c = &content{flowKey: key, order: t.compared, span: span{first: t.now}}
 		t.contents[hash] = c
 	}
+
 	t.compared++
 	interval := t.now - c.span.last
 	if interval > 0 && (interval-c.interval).Abs() <= interval/timerTolerance {
-		c.timed, t.timed = c.timed+1, t.timed+1
+		c.timed++
+		t.timed++
 	}
-	c.span.last, c.count, c.interval = t.now, c.count+1, interval
+	c.span.last = t.now
+	c.count++
+	c.interval = interval
 	t.most = max(t.most, c.count)
+
 	before := t.repeats
 	switch {
 	case c.count == copiesMin:
 		t.repeats += copiesMin
-		c.example, c.began = jsontext.Abbreviate(body, exampleBytesMax), t.compared
+		c.example = jsontext.Abbreviate(body, exampleBytesMax)
+		c.began = t.compared
 	case c.count > copiesMin:
 		t.repeats++
 	}
@@ -274,24 +309,35 @@ func (t *tally) addReply(c *content, typ string, body []byte) {
 	if typ == "error" {
 		e := workload.ParseError(workload.ParseReply(body))
 		text := e.Text
-		e.Code, e.Text = e.Code[:min(len(e.Code), nameBytesMax)], nil
+		e.Code = e.Code[:min(len(e.Code), nameBytesMax)]
+		e.Text = nil
 		err := e.Error()
-		reply, c.rejected, c.failing = "rejected with "+err, c.rejected+1, c.failing+1
+
+		reply = "rejected with " + err
+		c.rejected++
+		c.failing++
 		t.addRejection(c, err, text)
 	} else {
 		t.addSuccess(c)
 	}
-	c.mixed = c.mixed || c.replies > 0 && reply != c.reply
-	c.replies, c.reply = c.replies+1, reply
+
+	if c.replies > 0 && reply != c.reply {
+		c.mixed = true
+	}
+	c.replies++
+	c.reply = reply
+
 	if c.storeKey == "" || typ != "read_ok" {
 		c.current = streak{}
 		return
 	}
+
 	value := jsontext.Field(body, "value")
 	if hash := maphash.Bytes(t.seed, value); c.current.count == 0 || hash != c.current.hash {
 		c.current = streak{hash: hash, span: span{first: t.now}}
 	}
-	c.current.count, c.current.span.last = c.current.count+1, t.now
+	c.current.count++
+	c.current.span.last = t.now
 	if c.current.count == copiesMin {
 		c.current.value = bothEnds(value)
 	}

@@ -12,8 +12,8 @@ import (
 	"eddy/workload/report"
 )
 
-// writes records the last acknowledged write of each key of the stores. Unlike a tally, it covers the whole run, because
-// the write that a loop waits to see undone precedes the loop. It keeps one entry for each key.
+// writes records the last acknowledged write of each key of the stores. Unlike a tally, it covers the whole run,
+// because the write that a loop waits to see undone precedes the loop. It keeps one entry for each key.
 type writes struct {
 	request []byte // body of the request that a service is handling
 	last    map[storeKey]write
@@ -32,20 +32,28 @@ func (w *writes) received(m *network.Message) {
 	}
 }
 
-// sent records a write if m acknowledges one. The services put the type first in their replies.
+// sent records a write if m acknowledges one.
 func (w *writes) sent(now time.Duration, m *network.Message) {
 	if w.request == nil {
 		return
 	}
+
 	request := w.request
 	w.request = nil
-	if !wire.IsService(m.Src) || !bytes.HasPrefix(m.Body, []byte(`{"type":"write_ok"`)) && !bytes.HasPrefix(m.Body, []byte(`{"type":"cas_ok"`)) {
+	if !wire.IsService(m.Src) || !acknowledgesWrite(m.Body) {
 		return
 	}
+
 	if w.last == nil {
 		w.last = make(map[storeKey]write)
 	}
-	w.last[storeKey{m.Src, history.Canonical(jsontext.Field(request, "key"))}] = write{m.Dest, now}
+	key := history.Canonical(jsontext.Field(request, "key"))
+	w.last[storeKey{m.Src, key}] = write{m.Dest, now}
+}
+
+// acknowledgesWrite reports whether a service's reply is a write_ok or a cas_ok. The services put the type first.
+func acknowledgesWrite(body []byte) bool {
+	return bytes.HasPrefix(body, []byte(`{"type":"write_ok"`)) || bytes.HasPrefix(body, []byte(`{"type":"cas_ok"`))
 }
 
 // describe returns a sentence about the last write of a key, without the final full stop.
@@ -54,5 +62,6 @@ func (w *writes) describe(store, key string) string {
 	if !found {
 		return fmt.Sprintf("%s acknowledged no write or cas of key %s in this run", store, keyName(key))
 	}
-	return fmt.Sprintf("When the run was stopped, key %s had last been written by %s, at %s", keyName(key), last.node, report.Seconds(last.at))
+	return fmt.Sprintf("When the run was stopped, key %s had last been written by %s, at %s",
+		keyName(key), last.node, report.Seconds(last.at))
 }
