@@ -57,14 +57,19 @@ func due(place uint32, weight int64) bool {
 	if quiet {
 		return false
 	}
+
 	p := &places[place]
-	if p.visits++; p.visits <= newVisits {
+	p.visits++
+	if p.visits <= newVisits {
 		weight *= newWeight
 	}
+
 	polls = 0
-	if state.passed += weight; state.passed < state.next && p.visits <= p.unlisted {
+	state.passed += weight
+	if state.passed < state.next && p.visits <= p.unlisted {
 		return false
 	}
+
 	ask(place, p.visits, unsafe.Pointer(&state))
 	p.unlisted = state.unlisted
 	return state.pause > 0
@@ -96,7 +101,8 @@ var polls int
 
 //go:linkname poll eddypoints.poll
 func poll() {
-	if polls++; polls > pollsMax {
+	polls++
+	if polls > pollsMax {
 		polls = 0
 		time.Sleep(pollTime)
 	}

@@ -55,8 +55,11 @@ type hostCall struct {
 //go:nosplit
 func syscall_hostCall(op, trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2, errno uintptr) {
 	var c hostCall
-	c.op, c.trap, c.stack = op, trap, getg().stack
+	c.op = op
+	c.trap = trap
+	c.stack = getg().stack
 	c.a[0], c.a[1], c.a[2], c.a[3], c.a[4], c.a[5] = a1, a2, a3, a4, a5, a6
+
 	c.run()
 	if c.result < 0 {
 		return ^uintptr(0), 0, uintptr(-c.result)
@@ -69,6 +72,7 @@ func (c *hostCall) run() {
 	if c.op == hostCallClock || c.op == hostCallTimeOfDay {
 		hostLook()
 	}
+
 	for {
 		systemstack(func() {
 			c.followStack()
@@ -80,8 +84,10 @@ func (c *hostCall) run() {
 			break
 		}
 		c.waiter.park()
-		c.waiter, c.retried = nil, true
+		c.waiter = nil
+		c.retried = true
 	}
+
 	// Received data is allocated on the system stack, where a garbage collection cannot start, so start one here if
 	// it is due.
 	if t := (gcTrigger{kind: gcTriggerHeap}); t.test() {
@@ -92,7 +98,8 @@ func (c *hostCall) run() {
 // followStack adjusts the arguments that point into the caller's stack if that stack has moved. The runtime does
 // not adjust them, because they are integers. No size or flag is large enough to be mistaken for a stack address.
 func (c *hostCall) followStack() {
-	old, now := c.stack, getg().m.curg.stack
+	old := c.stack
+	now := getg().m.curg.stack
 	for i, a := range c.a {
 		if old.lo <= a && a < old.hi {
 			c.a[i] = a - old.hi + now.hi
@@ -101,6 +108,7 @@ func (c *hostCall) followStack() {
 	c.stack = now
 }
 
+// attempt makes one attempt at the call, and returns its result or a negated error number.
 func (c *hostCall) attempt() int {
 	a := &c.a
 	switch c.op {
@@ -144,6 +152,7 @@ func (c *hostCall) attempt() int {
 	case hostCallRing:
 		return hostUnsupported("io_uring", hostENOSYS)
 	}
+
 	if !c.retried {
 		c.socket = hostSocketOf(a[0])
 	}
@@ -211,6 +220,7 @@ func (w *hostWaiter) park() {
 		w.timer.init(hostWaiterExpired, w)
 		w.timer.reset(w.until, 0)
 	}
+
 	netpollAdjustWaiters(1) // This keeps the runtime from mistaking the wait for a deadlock.
 	gopark(hostWaiterCommit, unsafe.Pointer(w), waitReasonIOWait, traceBlockNet, 1)
 	netpollAdjustWaiters(-1)

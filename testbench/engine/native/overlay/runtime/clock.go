@@ -105,10 +105,12 @@ func hostGetTime(clock, at uintptr, unit int64) int {
 // sleep implements clock_nanosleep(2).
 func (c *hostCall) sleep(clock, flags, at uintptr) int {
 	const absolute = 1
-	now, duration := hostReadClock(clock), hostDuration(at, 1)
+	now := hostReadClock(clock)
+	duration := hostDuration(at, 1)
 	if now < 0 || duration < 0 {
 		return -hostEINVAL
 	}
+
 	if flags&absolute != 0 {
 		duration = max(0, duration-now)
 	}

@@ -25,7 +25,7 @@ const (
 	hostRecordWarn   = 4 // something that the simulator does not support or control
 
 	hostRecordSpun     = 11 // the place of a goroutine that has been found spinning (four bytes)
-	hostRecordComputed = 12 // the place of a sampled statement, and the number of statements that it stands for (four bytes each)
+	hostRecordComputed = 12 // the place of a sampled statement, and how many statements it stands for (four bytes each)
 )
 
 const hostRecordHead = 5
@@ -76,7 +76,9 @@ func write(fd uintptr, p unsafe.Pointer, n int32) int32 {
 	if fd != 1 && fd != 2 {
 		return write1(fd, p, n)
 	}
-	if hostSend(byte(fd), p, n); hostGrant.now >= 0 {
+
+	hostSend(byte(fd), p, n)
+	if hostGrant.now >= 0 {
 		hostFlush()
 	}
 	return n
@@ -94,11 +96,13 @@ func hostSend(kind byte, p unsafe.Pointer, n int32) {
 	if b.size+hostRecordHead+int(n) > len(b.bytes) {
 		hostFlush()
 	}
+
 	b.bytes[b.size] = kind
 	for i := range 4 {
 		b.bytes[b.size+1+i] = byte(n >> (8 * i))
 	}
 	b.size += hostRecordHead
+
 	if b.size+int(n) > len(b.bytes) {
 		hostFlush()
 		hostWrite(p, int(n))
@@ -131,7 +135,8 @@ func hostWrite(p unsafe.Pointer, n int) {
 		if k <= 0 {
 			exit(0) // The simulator has exited.
 		}
-		p, n = add(p, uintptr(k)), n-int(k)
+		p = add(p, uintptr(k))
+		n -= int(k)
 	}
 }
 
@@ -153,11 +158,15 @@ func hostReceive(p unsafe.Pointer, n uintptr) {
 			if k <= 0 {
 				exit(0)
 			}
-			b.start, b.end = 0, uintptr(k)
+			b.start = 0
+			b.end = uintptr(k)
 		}
+
 		k := min(n, b.end-b.start)
 		memmove(p, unsafe.Pointer(&b.bytes[b.start]), k)
-		p, n, b.start = add(p, k), n-k, b.start+k
+		p = add(p, k)
+		n -= k
+		b.start += k
 	}
 }
 
@@ -188,7 +197,9 @@ func hostResume() {
 		hostFlush()
 		exit(0)
 	}
-	faketime, hostAhead = max(faketime, grant.now), grant.ahead
+
+	faketime = max(faketime, grant.now)
+	hostAhead = grant.ahead
 	if size := uintptr(grant.size); size > 0 {
 		hostMakeRoom(size)
 		hostReceive(unsafe.Pointer(hostInput.at+hostInput.end), size)
@@ -203,6 +214,7 @@ func hostMakeRoom(size uintptr) {
 	in := &hostInput
 	rest := in.end - in.start
 	from := in.at
+
 	if rest+size > in.size {
 		old := in.size
 		in.size = max(2*old, rest+size, 1<<16)
@@ -220,7 +232,9 @@ func hostMakeRoom(size uintptr) {
 	} else {
 		return
 	}
-	in.start, in.end = 0, rest
+
+	in.start = 0
+	in.end = rest
 }
 
 // hostIdle is called by the scheduler when no goroutine is runnable. next is the time of the next timer, or 0 if
@@ -228,7 +242,8 @@ func hostMakeRoom(size uintptr) {
 // again.
 func hostIdle(next int64) (*g, bool) {
 	in := &hostInput
-	if next == 0 && in.reader == 0 && !netpollAnyWaiters() && mcount()-sched.nmidle-sched.nmidlelocked-sched.nmsys == 1 {
+	if next == 0 && in.reader == 0 && !netpollAnyWaiters() &&
+		mcount()-sched.nmidle-sched.nmidlelocked-sched.nmsys == 1 {
 		return nil, false // This is a deadlock, which the runtime reports.
 	}
 	if inspector := hostWakeInspector(); inspector != nil {
@@ -249,6 +264,7 @@ func hostWaits(next int64, how byte) (*g, bool) {
 	for i := range 8 {
 		hostWait[i] = byte(next >> (8 * i))
 	}
+
 	if in.reader != 0 {
 		how |= hostWaitReads
 	}
@@ -258,14 +274,18 @@ func hostWaits(next int64, how byte) (*g, bool) {
 	if how&hostWaitSpins != 0 {
 		hostSend(hostRecordSpun, unsafe.Pointer(&hostSpinner), int32(unsafe.Sizeof(hostSpinner)))
 	}
-	hostLoops, hostLooks = false, 0
+	hostLoops = false
+	hostLooks = 0
+
 	hostWait[8] = how
 	hostSend(hostRecordIdle, unsafe.Pointer(&hostWait), int32(len(hostWait)))
 	hostFlush()
 	hostResume()
+
 	if hostIsAsked() {
 		return hostWakeInspector(), false
 	}
+
 	hostRested()
 	hostTakeEvents()
 	if reader := in.reader.ptr(); reader != nil && in.start < in.end {
@@ -284,6 +304,7 @@ func syscall_hostRead(p []byte) int {
 		in.reader.set(getg())
 		gopark(nil, nil, waitReasonIOWait, traceBlockNet, 1)
 	}
+
 	n := min(uintptr(len(p)), in.end-in.start)
 	if n > 0 {
 		memmove(unsafe.Pointer(&p[0]), unsafe.Pointer(in.at+in.start), n)
@@ -300,9 +321,11 @@ func syscall_hostSend(kind byte, p unsafe.Pointer, n int) {
 		hostAllocated = 0
 		hostMeets(hostLockWeight)
 	}
+
 	for n > 1<<30 {
 		hostSend(kind, p, 1<<30)
-		p, n = add(p, 1<<30), n-1<<30
+		p = add(p, 1<<30)
+		n -= 1 << 30
 	}
 	hostSend(kind, p, int32(n))
 }
@@ -326,12 +349,16 @@ const hostSignalsMax = 10
 //go:nosplit
 //go:nowritebarrierrec
 func hostPreempts(gp *g) bool {
-	if hostSignals++; hostPassed != hostSeen {
-		hostSeen, hostSignals = hostPassed, 0
+	hostSignals++
+	if hostPassed != hostSeen {
+		hostSeen = hostPassed
+		hostSignals = 0
 	}
+
 	if gp != nil && gp == gp.m.curg && hostSignals >= hostSignalsMax {
 		hostSignals = 0
-		hostSpins, hostSpinner = true, gp.hostPlace
+		hostSpins = true
+		hostSpinner = gp.hostPlace
 		gp.preempt = true
 		gp.stackguard0 = stackPreempt
 	}
@@ -347,12 +374,15 @@ func hostSpun() {
 	if !hostSpins {
 		return
 	}
+
 	hostSpins = false
 	hostWarn("preempted")
+
 	pp := getg().m.p.ptr()
 	if !runqempty(pp) || sched.runq.size > 1 {
 		return
 	}
+
 	next := faketime + hostSpinTime
 	if when := pp.timers.wakeTime(); when != 0 {
 		next = min(next, when)

@@ -60,13 +60,16 @@ func (s *hostSocket) bindIP(n hostAddress) int {
 	case !n.isAny() && !n.isLocal():
 		return -hostEADDRNOTAVAIL
 	case n.port == 0:
-		if n.port = s.choosePort(); n.port == 0 {
+		n.port = s.choosePort()
+		if n.port == 0 {
 			return -hostEADDRNOTAVAIL
 		}
 	case s.inUse(&n):
 		return -hostEADDRINUSE
 	}
-	s.local, s.bound = n, true
+
+	s.local = n
+	s.bound = true
 	if s.kind == hostDatagram {
 		s.submit(hostNetBind, s.local.encode([]byte{byte(bool2int(s.dualStack()))}))
 	}
@@ -79,9 +82,11 @@ func (s *hostSocket) choosePort() uint16 {
 	if hostPort == 0 {
 		hostPort = hostFirstPort + uint16(cheaprandn(ports))
 	}
+
 search:
 	for range ports {
-		if hostPort++; hostPort > hostLastPort {
+		hostPort++
+		if hostPort > hostLastPort {
 			hostPort = hostFirstPort
 		}
 		for _, o := range hostSockets {
@@ -102,7 +107,7 @@ func (s *hostSocket) dualStack() bool {
 // hostOverlap reports whether two local addresses can receive the same packets.
 func hostOverlap(a *hostAddress, aDualStack bool, b *hostAddress, bDualStack bool) bool {
 	covers := func(n *hostAddress, dualStack bool, other *hostAddress) bool {
-		return n.isAny() && (n.is4() == other.is4() || dualStack && !n.is4())
+		return n.isAny() && (n.is4() == other.is4() || (dualStack && !n.is4()))
 	}
 	return a.ip == b.ip || covers(a, aDualStack, b) || covers(b, bDualStack, a)
 }
@@ -113,16 +118,18 @@ func hostOverlap(a *hostAddress, aDualStack bool, b *hostAddress, bDualStack boo
 func (s *hostSocket) inUse(n *hostAddress) bool {
 	reuseAddress := s.option(hostLevelSocket, hostReuseAddress) != 0
 	reusePort := s.option(hostLevelSocket, hostReusePort) != 0
+
 	for _, o := range hostSockets {
-		if o == nil || !o.bound || o.kind != s.kind || o.local.port != n.port || o.isTCP() && o.implicit {
+		if o == nil || !o.bound || o.kind != s.kind || o.local.port != n.port || (o.isTCP() && o.implicit) {
 			continue
 		}
-		shared := reusePort && o.option(hostLevelSocket, hostReusePort) != 0 ||
-			reuseAddress && o.option(hostLevelSocket, hostReuseAddress) != 0 && !o.listens
+		shared := (reusePort && o.option(hostLevelSocket, hostReusePort) != 0) ||
+			(reuseAddress && o.option(hostLevelSocket, hostReuseAddress) != 0 && !o.listens)
 		if !shared && hostOverlap(n, s.dualStack(), &o.local, o.dualStack()) {
 			return true
 		}
 	}
+
 	old := &hostTimeWaits[n.port]
 	return s.isTCP() && faketime < old.until && !(old.reusable && (reuseAddress || reusePort)) &&
 		hostOverlap(n, s.dualStack(), &hostAddress{ip: old.ip}, false)
@@ -130,9 +137,11 @@ func (s *hostSocket) inUse(n *hostAddress) bool {
 
 // route reads the destination of a connection or a datagram, and returns it with the source address of its packets.
 func (s *hostSocket) route(at, size uintptr) (from, to hostAddress, failed int) {
-	if failed = to.load(s.family, at, size); failed != 0 {
+	failed = to.load(s.family, at, size)
+	if failed != 0 {
 		return from, to, failed
 	}
+
 	switch {
 	case to.isGroup():
 		return from, to, hostUnsupported("multicast or broadcast", hostENETUNREACH)
@@ -141,7 +150,9 @@ func (s *hostSocket) route(at, size uintptr) (from, to hostAddress, failed int) 
 	case to.isAny():
 		to.ip = hostLoopback6
 	}
-	switch from = s.local; {
+
+	from = s.local
+	switch {
 	case !from.isAny():
 	case to.isLoopback():
 		from.ip = to.ip
@@ -168,11 +179,13 @@ func (s *hostSocket) listenIP(backlog int) int {
 
 func (s *hostSocket) connectIP(c *hostCall) int {
 	const unspecified = 0
-	at, size := c.a[1], c.a[2]
+	at := c.a[1]
+	size := c.a[2]
 	switch {
 	case s.kind == hostDatagram && at != 0 && size >= 2 && *(*uint16)(unsafe.Pointer(at)) == unspecified:
 		if s.connected {
-			s.connected, s.remote = false, hostAddress{}
+			s.connected = false
+			s.remote = hostAddress{}
 			s.submit(hostNetConnect, s.remote.encode(s.local.encode(nil)))
 		}
 		return 0
@@ -188,6 +201,7 @@ func (s *hostSocket) connectIP(c *hostCall) int {
 	case s.failure != 0:
 		return s.takeFailure()
 	}
+
 	from, to, failed := s.route(at, size)
 	if failed != 0 {
 		return failed
@@ -199,6 +213,7 @@ func (s *hostSocket) connectIP(c *hostCall) int {
 	} else {
 		s.implicit = true
 	}
+
 	s.remote = to
 	s.submit(hostNetConnect, to.encode(s.local.encode(nil)))
 	if s.kind == hostDatagram {
@@ -213,7 +228,8 @@ func (s *hostSocket) shutdownIP(read, write bool) int {
 	switch {
 	case s.listens:
 		if read { // Shutting down reads stops the socket from listening.
-			s.listens, s.pending = false, nil
+			s.listens = false
+			s.pending = nil
 			s.submit(hostNetClose, []byte{0})
 		}
 	case !s.connected, s.aborted:
@@ -222,7 +238,8 @@ func (s *hostSocket) shutdownIP(read, write bool) int {
 		if write && !s.shutWrite && s.kind == hostStream {
 			s.submit(hostNetShut, nil)
 		}
-		s.shutRead, s.shutWrite = s.shutRead || read, s.shutWrite || write
+		s.shutRead = s.shutRead || read
+		s.shutWrite = s.shutWrite || write
 	}
 	s.notify(hostPollIn | hostPollOut)
 	return 0
@@ -232,9 +249,11 @@ func (s *hostSocket) closeIP() {
 	reset := s.resetsOnClose()
 	if s.isTCP() && s.connected && !s.implicit && !s.closedSecond && !s.aborted && !reset && s.unread == 0 {
 		t := &hostTimeWaits[s.local.port]
-		t.until, t.ip = faketime+hostTimeWait, s.local.ip
+		t.until = faketime + hostTimeWait
+		t.ip = s.local.ip
 		t.reusable = s.option(hostLevelSocket, hostReuseAddress)|s.option(hostLevelSocket, hostReusePort) != 0
 	}
+
 	s.submit(hostNetClose, []byte{byte(bool2int(reset))})
 	hostSockets[s.id] = nil
 	hostFreeID = min(hostFreeID, s.id)
@@ -256,6 +275,7 @@ func (s *hostSocket) sendTCP(t *hostTransfer) int {
 		s.awaitRoom()
 		return -_EAGAIN
 	}
+
 	size := min(t.size, s.sendBuffer-s.queued)
 	s.queued += size
 	s.submitData(hostNetSend, nil, &t.hostBuffers, size)
@@ -281,12 +301,16 @@ func (s *hostSocket) sendUDP(t *hostTransfer) int {
 	case t.size > hostDatagramMax:
 		return -hostEMSGSIZE
 	}
+
 	if !s.bound {
 		if failed := s.bindIP(s.local); failed != 0 {
 			return failed
 		}
 	}
-	from, to, failed := s.local, s.remote, 0
+
+	from := s.local
+	to := s.remote
+	failed := 0
 	if t.name != 0 {
 		from, to, failed = s.route(t.name, t.nameSize)
 	}
@@ -296,6 +320,7 @@ func (s *hostSocket) sendUDP(t *hostTransfer) int {
 	if failed != 0 {
 		return failed
 	}
+
 	var b [36]byte
 	size := t.size
 	s.submitData(hostNetSendTo, to.encode(from.encode(b[:0])), &t.hostBuffers, size)
@@ -323,6 +348,7 @@ func (t *hostTransfer) applyIPControl(from *hostAddress) int {
 		default:
 			return m.unsupported()
 		}
+
 		if source.isLocal() {
 			from.ip = source.ip
 		} else if !source.isAny() {
@@ -339,6 +365,7 @@ func (s *hostSocket) addIPControl(t *hostTransfer, p *hostPacket) {
 			t.addControl(level, kind, data)
 		}
 	}
+
 	device := byte(2 - bool2int(p.to.isLoopback())) // the index of eth0 or lo
 	info6 := [20]byte{16: device}
 	copy(info6[:], p.to.ip[:])
@@ -348,6 +375,7 @@ func (s *hostSocket) addIPControl(t *hostTransfer, p *hostPacket) {
 		add(hostLevelIPv6, hostIPv6ReceiveClass, hostIPv6Class, []byte{0, 0, 0, 0})
 		return
 	}
+
 	info := [12]byte{0: device}
 	copy(info[4:], p.to.ip[12:])
 	copy(info[8:], p.to.ip[12:])

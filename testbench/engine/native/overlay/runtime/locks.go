@@ -18,8 +18,8 @@ type hostLockWait struct {
 	reads          uint64 // 1 if the holder took a read lock
 }
 
-// hostLock describes a mutex that is locked, or the read locks of one goroutine on a [sync.RWMutex]. Such a mutex has the
-// same address as the plain mutex inside it, which its writers take first.
+// hostLock describes a mutex that is locked, or the read locks of one goroutine on a [sync.RWMutex]. Such a mutex has
+// the same address as the plain mutex inside it, which its writers take first.
 type hostLock struct {
 	mutex  uintptr // 0 if the entry is free
 	holder guintptr
@@ -49,7 +49,7 @@ func sync_hostLocking(mutex uintptr) { getg().hostMutex = mutex }
 func sync_hostLocked(mutex uintptr) {
 	gp := getg()
 	gp.hostMutex = 0
-	if entry := hostLockEntry(mutex); entry.mutex == 0 || entry.mutex == mutex && entry.reads == 0 {
+	if entry := hostLockEntry(mutex); entry.mutex == 0 || (entry.mutex == mutex && entry.reads == 0) {
 		*entry = hostLock{mutex: mutex, goid: gp.goid, since: faketime, place: gp.hostPlace}
 		entry.holder.set(gp)
 	}
@@ -88,11 +88,13 @@ func sync_hostReadLocked(mutex uintptr) {
 func sync_hostReadUnlocking(mutex uintptr) {
 	gp := getg()
 	if entry := hostReaderEntry(mutex, gp); entry.mutex == mutex && entry.goid == gp.goid && entry.reads > 0 {
-		if entry.reads--; entry.reads == 0 {
+		entry.reads--
+		if entry.reads == 0 {
 			entry.mutex = 0
 		}
 		return
 	}
+
 	for i := range hostLocks { // The goroutine may be releasing the lock of any other reader.
 		if entry := &hostLocks[i]; entry.mutex == mutex && entry.reads > 0 {
 			entry.mutex = 0
@@ -110,6 +112,7 @@ func hostBlocker(mutex uintptr) *hostLock {
 	if holder := entry.holder.ptr(); holder.goid != entry.goid || holder.hostMutex != mutex+hostAwaitsReaders {
 		return entry
 	}
+
 	var first *hostLock
 	for i := range hostLocks {
 		if e := &hostLocks[i]; e.mutex == mutex && e.reads > 0 && (first == nil || e.since < first.since) {
@@ -129,8 +132,14 @@ func hostReportLocks() {
 		if entry == nil {
 			return
 		}
-		wait := hostLockWait{waiter: gp.goid, mutex: uint64(entry.mutex), since: entry.since, place: uint64(entry.place),
-			reads: uint64(min(entry.reads, 1))}
+
+		wait := hostLockWait{
+			waiter: gp.goid,
+			mutex:  uint64(entry.mutex),
+			since:  entry.since,
+			place:  uint64(entry.place),
+			reads:  uint64(min(entry.reads, 1)),
+		}
 		if holder := entry.holder.ptr(); holder.goid == entry.goid && readgstatus(holder) != _Gdead {
 			wait.holder = entry.goid
 		}

@@ -69,8 +69,10 @@ func hostReceiveNet(size uintptr) {
 			memmove(p, unsafe.Pointer(b.at), b.end)
 			munmap(unsafe.Pointer(b.at), b.size)
 		}
-		b.at, b.size = uintptr(p), capacity
+		b.at = uintptr(p)
+		b.size = capacity
 	}
+
 	hostReceive(unsafe.Pointer(b.at+b.end), size)
 	b.end += size
 }
@@ -93,16 +95,21 @@ func hostTakeEach() {
 	b := &hostBatch
 	all := unsafe.Slice((*byte)(unsafe.Pointer(b.at)), b.end)
 	b.end = 0
+
 	for len(all) > 0 {
-		id, event, size := hostUint32(all), all[4], hostUint32(all[5:])
+		id := hostUint32(all)
+		event := all[4]
+		size := hostUint32(all[5:])
 		if content := all[9:][:size]; event == hostEventHost {
-			hostIP4, hostIP6 = [16]byte(content), [16]byte(content[16:])
+			hostIP4 = [16]byte(content)
+			hostIP6 = [16]byte(content[16:])
 			hostHosts = append([]byte(nil), content[32:]...)
 		} else {
 			hostSockets[id].handle(event, content)
 		}
 		all = all[9+size:]
 	}
+
 	if hostSignalQueued() {
 		hostSignalWaiter.wake()
 	}
@@ -124,20 +131,27 @@ func (s *hostSocket) handle(event byte, b []byte) {
 		c.ticket = hostUint32(b)
 		c.local.decode(c.remote.decode(b[4:]))
 	case hostEventConnected:
-		s.connecting, s.connected = false, true
+		s.connecting = false
+		s.connected = true
 		changed = hostPollOut
 	case hostEventEnd:
-		s.shutRead, s.ended, s.closedSecond = true, true, !s.shutWrite
+		s.shutRead = true
+		s.ended = true
+		s.closedSecond = !s.shutWrite
 	case hostEventFailed:
-		s.connecting, s.failure = false, int(b[0])
+		s.connecting = false
+		s.failure = int(b[0])
 		if s.kind == hostStream && s.connected {
-			s.shutRead, s.shutWrite, s.aborted = true, true, true
+			s.shutRead = true
+			s.shutWrite = true
+			s.aborted = true
 		}
 	case hostEventRoom:
 		s.queued -= int(hostUint32(b))
 		s.awaitRoom()
 		changed = hostPollOut
 	}
+
 	s.notify(changed)
 }
 

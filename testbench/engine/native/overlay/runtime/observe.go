@@ -43,9 +43,14 @@ func HostReport(report []byte) {
 
 func HostUnobserved(f func()) {
 	gp := getg()
-	quiet, generator, cheap := gp.hostQuiet, gp.m.chacha8, gp.m.cheaprand
+	quiet := gp.hostQuiet
+	generator := gp.m.chacha8
+	cheap := gp.m.cheaprand
+
 	defer func() {
-		gp.hostQuiet, gp.m.chacha8, gp.m.cheaprand = quiet, generator, cheap
+		gp.hostQuiet = quiet
+		gp.m.chacha8 = generator
+		gp.m.cheaprand = cheap
 
 		// A traced program reads the clock more often, which must not make its time pass sooner. A log line causes no
 		// such reads, and a loop that logs while it waits for the clock must still see time pass.
@@ -54,6 +59,7 @@ func HostUnobserved(f func()) {
 		}
 		hostStamping = false
 	}()
+
 	gp.hostQuiet = true
 	f()
 }
@@ -89,14 +95,19 @@ func hostNotePause(time int64) {
 		last.until = max(last.until, faketime+time)
 		return
 	}
-	before, next := last.before+last.until-last.from, &p.ring[p.count%len(p.ring)]
-	next.from, next.until, next.before = faketime, faketime+time, before
+
+	before := last.before + last.until - last.from
+	next := &p.ring[p.count%len(p.ring)]
+	next.from = faketime
+	next.until = faketime + time
+	next.before = before
 	p.count++
 }
 
 func HostPausedBefore(time int64) int64 {
 	p := &hostPeriods
-	low, high := max(p.count-len(p.ring), 0), p.count
+	low := max(p.count-len(p.ring), 0)
+	high := p.count
 	for high-low > 1 { // Find the last period that begins before the time, or else the oldest one.
 		if middle := (low + high) / 2; p.ring[middle%len(p.ring)].from < time {
 			low = middle
@@ -104,6 +115,7 @@ func HostPausedBefore(time int64) int64 {
 			high = middle
 		}
 	}
+
 	period := &p.ring[low%len(p.ring)]
 	return period.before + max(min(period.until, time)-period.from, 0)
 }
@@ -132,7 +144,9 @@ func HostInspectWith(inspect func()) {
 	if hostObserved {
 		return
 	}
-	hostObserved, hostReseeds = true, rand()
+
+	hostObserved = true
+	hostReseeds = rand()
 	setGCPercent(200) // The inspector collects after half as much, which is Go's default.
 	go hostInspects(inspect)
 }
@@ -161,6 +175,7 @@ func hostWakeInspector() *g {
 	if gp == nil {
 		return nil
 	}
+
 	// A memory limit can keep the trigger below the live heap, which must not make the inspector collect without end.
 	trigger, _ := gcController.trigger()
 	marked := gcController.heapMarked

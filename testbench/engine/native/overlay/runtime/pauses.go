@@ -78,6 +78,7 @@ func hostReceivePauses(seed *[32]byte) {
 		hostListed = uintptr(p)
 		hostReceive(p, size)
 	}
+
 	for i := range 8 {
 		hostRandom = hostRandom<<8 | uint64(seed[i])
 	}
@@ -110,8 +111,11 @@ func hostPlanPause() {
 
 // hostRested is called at the start of each step. All goroutines were blocked, so it resets the detection of spinning.
 func hostRested() {
-	hostSpinAt, hostAllocated = hostPassed+hostSpinWeight, 0
-	hostPolls, hostYields = 0, 0
+	hostSpinAt = hostPassed + hostSpinWeight
+	hostAllocated = 0
+	hostPolls = 0
+	hostYields = 0
+
 	if hostStreak > 0 && faketime > hostUntil+2*hostAheadMax {
 		hostStreak = 0
 		hostPlanPause()
@@ -121,7 +125,11 @@ func hostRested() {
 
 // hostBorn initialises a new goroutine's place to where it was created, and chooses its priority.
 func hostBorn(parent, gp *g) {
-	gp.hostPlace, gp.hostLow, gp.hostBusy, gp.hostQuiet = parent.hostPlace, false, 0, false
+	gp.hostPlace = parent.hostPlace
+	gp.hostLow = false
+	gp.hostBusy = 0
+	gp.hostQuiet = false
+
 	if low := hostPauses.low; low > 0 && mainStarted && !isSystemGoroutine(gp, false) {
 		gp.hostLow = hostDraw(low) == 1
 	}
@@ -135,9 +143,11 @@ func HostPoint(place uint32, weight int64) {
 	if gp.hostQuiet {
 		return
 	}
+
 	gp.hostPlace = place
 	hostComputes(1)
-	if hostStatements++; hostStatements%hostAllocEvery == 0 {
+	hostStatements++
+	if hostStatements%hostAllocEvery == 0 {
 		hostCountAllocations()
 	}
 	hostPass(gp, weight)
@@ -167,7 +177,8 @@ func hostCountAllocations() {
 	hostAllocTotal = total
 	if hostAllocated >= hostSpinBytes {
 		hostAllocated = hostSpinBytes - hostSpinBytes/64 // Detect any other spinning goroutines sooner.
-		hostSpinAt, hostNext = hostPassed, hostPassed
+		hostSpinAt = hostPassed
+		hostNext = hostPassed
 	}
 }
 
@@ -179,7 +190,8 @@ var hostUnsampled = hostSampleEvery // number of statements until the next sampl
 
 // hostComputes counts statements, and attributes them to the program's current statement.
 func hostComputes(statements int) {
-	if hostUnsampled -= statements; hostUnsampled <= 0 {
+	hostUnsampled -= statements
+	if hostUnsampled <= 0 {
 		hostSample()
 	}
 }
@@ -196,9 +208,11 @@ func hostSample() {
 
 func hostPass(gp *g, weight int64) {
 	visits := &hostVisits[gp.hostPlace%(2*hostPlaces)]
-	if *visits++; *visits <= hostNewVisits {
+	*visits++
+	if *visits <= hostNewVisits {
 		weight *= hostNewWeight // Code that runs only once, such as initialisation, has few chances to pause.
 	}
+
 	hostPassed += weight
 	if hostPassed >= hostNext || gp.hostLow {
 		hostConsider(gp)
@@ -245,14 +259,18 @@ func hostConsider(gp *g) {
 		}
 		return
 	}
-	h, place := &hostPauses, gp.hostPlace
+
+	h := &hostPauses
+	place := gp.hostPlace
 	if hostPassed >= hostSpinAt {
 		hostSpinAt = hostPassed + hostSpinWeight/64 // Detect any other spinning goroutines sooner.
 		hostNext = min(hostPlan, hostSpinAt)
-		hostLoops, hostSpinner = true, place
+		hostLoops = true
+		hostSpinner = place
 		hostHold(hostSpinTime)
 		return
 	}
+
 	pause := hostPause{place: place, visit: hostVisits[place%(2*hostPlaces)]}
 	switch {
 	case h.listed > 0:
@@ -269,6 +287,7 @@ func hostConsider(gp *g) {
 	if pause.time == 0 {
 		return
 	}
+
 	hostSend(hostRecordPaused, unsafe.Pointer(&pause), int32(unsafe.Sizeof(pause)))
 	hostNotePause(pause.time)
 	hostHold(pause.time)
@@ -282,6 +301,7 @@ func hostDrawPause(place uint32) int64 {
 		return 0
 	}
 	*earlier = min(*earlier, 1<<15) + 1
+
 	most := hostPauses.short
 	if hostVisits[place%(2*hostPlaces)] == 1 {
 		most *= 8 // The code may never run again, so the pause should last until the next message arrives.
@@ -294,14 +314,15 @@ func hostDrawPause(place uint32) int64 {
 
 // hostFind returns the duration of a listed pause, or 0 if p is not in the list.
 func hostFind(p hostPause) int64 {
-	low, high := uint32(0), hostPauses.listed
+	low := uint32(0)
+	high := hostPauses.listed
 	for low < high {
 		middle := (low + high) / 2
 		at := (*hostPause)(unsafe.Pointer(hostListed + uintptr(middle)*unsafe.Sizeof(p)))
 		switch {
 		case at.place == p.place && at.visit == p.visit:
 			return at.time
-		case at.place < p.place || at.place == p.place && at.visit < p.visit:
+		case at.place < p.place || (at.place == p.place && at.visit < p.visit):
 			low = middle + 1
 		default:
 			high = middle
@@ -324,6 +345,7 @@ func hostLook() {
 	if getg().hostQuiet {
 		return
 	}
+
 	hostLooks++
 	took := int64(hostPauses.clock)
 	if hostLooks > hostLooksMax {
@@ -332,6 +354,7 @@ func hostLook() {
 	if took == 0 {
 		return
 	}
+
 	faketime += took
 	if gp := getg(); faketime > hostGrant.now+hostAheadMax && hostMayWait(gp) {
 		hostHold(1)

@@ -32,17 +32,18 @@ func (s *hostSocket) readiness() (events int16) {
 	if s.listens || s.connecting {
 		return events
 	}
+
 	if s.shutRead {
 		events |= hostPollReadable | hostPollPeerClosed
 	}
-	if s.shutRead && s.shutWrite || s.kind != hostDatagram && !s.connected {
+	if (s.shutRead && s.shutWrite) || (s.kind != hostDatagram && !s.connected) {
 		events |= hostPollHangUp
 	}
 	if s.failure != 0 {
 		events |= hostPollError
 	}
-	if s.family == hostAFUnix && s.queued <= s.sendBuffer/4 ||
-		s.family != hostAFUnix && (s.queued < s.sendBuffer || s.shutWrite) {
+	if (s.family == hostAFUnix && s.queued <= s.sendBuffer/4) ||
+		(s.family != hostAFUnix && (s.queued < s.sendBuffer || s.shutWrite)) {
 		events |= hostPollWritable
 	}
 	return events
@@ -55,6 +56,7 @@ func (s *hostSocket) notify(events int16) {
 		w.wake()
 	}
 	s.waiters = nil
+
 	ready := s.readiness() & (events | hostPollAlways)
 	for _, fd := range s.fds {
 		if pd := hostFDs[fd].poll; pd != nil {
@@ -170,12 +172,15 @@ func (c *hostCall) poll() (ready int) {
 	} else if c.op == hostCallPpoll && !c.setTimeoutAt(c.a[2], 1) {
 		return -hostEINVAL
 	}
+
 	fds := unsafe.Slice((*hostPollFD)(unsafe.Pointer(c.a[0])), c.a[1])
 	for i := range fds {
-		if fds[i].check(); fds[i].revents != 0 {
+		fds[i].check()
+		if fds[i].revents != 0 {
 			ready++
 		}
 	}
+
 	if ready == 0 && c.block() {
 		for _, p := range fds {
 			c.watch(p)
@@ -195,7 +200,9 @@ func (c *hostCall) selected(fd int32) (p hostPollFD, inSet [3]bool) {
 	p.fd = -1
 	for i, events := range hostSelectEvents {
 		if set := (*hostFDSet)(unsafe.Pointer(c.a[1+i])); set != nil && set[fd/64]>>(fd%64)&1 != 0 {
-			p.fd, p.events, inSet[i] = fd, p.events|events, true
+			p.fd = fd
+			p.events |= events
+			inSet[i] = true
 		}
 	}
 	return p, inSet
@@ -203,16 +210,19 @@ func (c *hostCall) selected(fd int32) (p hostPollFD, inSet [3]bool) {
 
 func (c *hostCall) selectReady() (ready int) {
 	var found [3]hostFDSet
-	count, unit := min(int32(c.a[0]), int32(64*len(found[0]))), int64(1)
+	count := min(int32(c.a[0]), int32(64*len(found[0])))
+	unit := int64(1)
 	if c.op == hostCallSelect {
 		unit = 1e3
 	}
 	if count < 0 || !c.setTimeoutAt(c.a[4], unit) {
 		return -hostEINVAL
 	}
+
 	for fd := range count {
 		p, inSet := c.selected(fd)
-		if p.check(); p.revents&hostPollInvalid != 0 {
+		p.check()
+		if p.revents&hostPollInvalid != 0 {
 			return -hostEBADF
 		}
 		for i, events := range hostSelectEvents {
@@ -222,6 +232,7 @@ func (c *hostCall) selectReady() (ready int) {
 			}
 		}
 	}
+
 	if ready == 0 && c.block() {
 		for fd := range count {
 			p, _ := c.selected(fd)
@@ -229,6 +240,7 @@ func (c *hostCall) selectReady() (ready int) {
 		}
 		return 0
 	}
+
 	for i := range found {
 		if set := (*hostFDSet)(unsafe.Pointer(c.a[1+i])); set != nil {
 			copy(set[:(count+63)/64], found[i][:])

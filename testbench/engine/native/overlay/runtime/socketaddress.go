@@ -24,7 +24,7 @@ func (n *hostAddress) is4() bool { return [12]byte(n.ip[:12]) == [12]byte(hostAn
 
 func (n *hostAddress) isAny() bool { return n.ip == [16]byte{} || n.ip == hostAny4 }
 
-func (n *hostAddress) isLoopback() bool { return n.is4() && n.ip[12] == 127 || n.ip == hostLoopback6 }
+func (n *hostAddress) isLoopback() bool { return (n.is4() && n.ip[12] == 127) || n.ip == hostLoopback6 }
 
 func (n *hostAddress) isLocal() bool { return n.isLoopback() || n.ip == hostIP4 || n.ip == hostIP6 }
 
@@ -46,6 +46,7 @@ func (n *hostAddress) load(family, at, size uintptr) int {
 	if at == 0 || size < 2 {
 		return -hostEINVAL
 	}
+
 	b := unsafe.Slice((*byte)(unsafe.Pointer(at)), size)
 	switch given := uintptr(*(*uint16)(unsafe.Pointer(at))); {
 	case given == hostAFInet && size >= 16 && family != hostAFUnix:
@@ -66,6 +67,7 @@ func (n *hostAddress) load(family, at, size uintptr) int {
 	default:
 		return -hostEAFNOSUPPORT
 	}
+
 	n.port = uint16(b[2])<<8 | uint16(b[3])
 	return 0
 }
@@ -75,6 +77,7 @@ func (n *hostAddress) store(family, at, sizeAt uintptr) {
 	if at == 0 || sizeAt == 0 {
 		return
 	}
+
 	b := [112]byte{0: byte(family), 2: byte(n.port >> 8), 3: byte(n.port)}
 	size := 2
 	switch family {
@@ -87,6 +90,7 @@ func (n *hostAddress) store(family, at, sizeAt uintptr) {
 	default:
 		size += copy(b[2:], n.path) + bool2int(n.isFile()) // A path is terminated by a zero byte.
 	}
+
 	hostStore(at, sizeAt, b[:size])
 	*(*uint32)(unsafe.Pointer(sizeAt)) = uint32(size)
 }
@@ -100,7 +104,8 @@ func hostStore(at, sizeAt uintptr, value []byte) {
 
 // decode reads an IP address and a port from an event, and returns the remaining bytes.
 func (n *hostAddress) decode(b []byte) []byte {
-	n.ip, n.port = [16]byte(b), uint16(b[16])|uint16(b[17])<<8
+	n.ip = [16]byte(b)
+	n.port = uint16(b[16]) | uint16(b[17])<<8
 	return b[18:]
 }
 

@@ -172,6 +172,7 @@ func (s *hostSocket) open(flags uintptr) int {
 	if fd < 0 {
 		return fd
 	}
+
 	s.nonblocking = flags&hostNonblock != 0
 	s.attach(uintptr(fd))
 	if s.family != hostAFUnix {
@@ -203,14 +204,19 @@ func (s *hostSocket) listen(backlog int) int {
 	case s.family != hostAFUnix:
 		return s.listenIP(backlog)
 	}
-	s.listens, s.backlog = true, backlog
+
+	s.listens = true
+	s.backlog = backlog
 	return 0
 }
 
 // incoming adds a connection to the listener's accept queue. The connection inherits the listener's options.
 func (s *hostSocket) incoming() *hostSocket {
 	c := hostNewSocket(s.family, s.kind)
-	c.local, c.bound, c.connected, c.sendBuffer = s.local, true, true, s.sendBuffer
+	c.local = s.local
+	c.bound = true
+	c.connected = true
+	c.sendBuffer = s.sendBuffer
 	c.options = append(c.options, s.options...)
 	s.pending = append(s.pending, c)
 	return c
@@ -223,11 +229,13 @@ func (s *hostSocket) accept(c *hostCall, flags uintptr) int {
 	if len(s.pending) == 0 {
 		return s.wouldBlock(c, s, hostReceiveTimeout, _EAGAIN)
 	}
+
 	accepted := s.pending[0]
 	fd := accepted.open(flags)
 	if fd < 0 {
 		return fd
 	}
+
 	s.pending[0] = nil
 	s.pending = s.pending[1:]
 	accepted.remote.store(s.family, c.a[1], c.a[2])
@@ -255,11 +263,13 @@ func hostDetach(fd uintptr) {
 	if s == nil {
 		return
 	}
+
 	hostFDs[fd] = hostFD{}
 	s.fds = hostWithout(s.fds, fd)
 	if len(s.fds) > 0 {
 		return
 	}
+
 	if s.family == hostAFUnix {
 		s.closeUnix()
 	} else {
@@ -292,6 +302,7 @@ func hostDuplicate(trap, fd, a2, a3 uintptr) int {
 	if duplicate < 0 || uintptr(duplicate) == fd {
 		return duplicate
 	}
+
 	hostDetach(uintptr(duplicate))
 	if s := hostSocketOf(fd); s != nil {
 		s.attach(uintptr(duplicate))
@@ -311,7 +322,9 @@ func (s *hostSocket) fcntl(fd, command, argument uintptr) int {
 
 func (s *hostSocket) ioctl(c *hostCall) int {
 	const unsent, unread, setNonblocking, socketRequests = 0x5411, 0x541b, 0x5421, 0x89
-	request, value := c.a[1], (*int32)(unsafe.Pointer(c.a[2]))
+	request := c.a[1]
+	value := (*int32)(unsafe.Pointer(c.a[2]))
+
 	switch {
 	case request == unsent, request>>8 == socketRequests:
 		return hostUnsupported("ioctl request "+hostDecimal(request)+" on a socket", hostENOTTY)

@@ -76,7 +76,9 @@ func (b *hostBuffers) next(limit int) []byte {
 		b.part = *(*hostPart)(unsafe.Pointer(b.more))
 		b.more += unsafe.Sizeof(b.part)
 	}
-	at, size := b.part.at, min(b.part.size, uintptr(limit))
+
+	at := b.part.at
+	size := min(b.part.size, uintptr(limit))
 	b.part = hostPart{at + size, b.part.size - size}
 	b.size -= int(size)
 	return unsafe.Slice((*byte)(unsafe.Pointer(at)), size)
@@ -138,12 +140,17 @@ func (s *hostSocket) transferCall(c *hostCall) int {
 	var t hostTransfer
 	switch c.op {
 	case hostCallRead, hostCallWrite:
-		t.hostBuffers, t.sends = hostOneBuffer(a[1], a[2]), c.op == hostCallWrite
+		t.hostBuffers = hostOneBuffer(a[1], a[2])
+		t.sends = c.op == hostCallWrite
 	case hostCallReadv, hostCallWritev:
-		t.hostBuffers, t.sends = hostManyBuffers(a[1], a[2]), c.op == hostCallWritev
+		t.hostBuffers = hostManyBuffers(a[1], a[2])
+		t.sends = c.op == hostCallWritev
 	case hostCallRecvFrom, hostCallSendTo:
-		t.hostBuffers, t.sends = hostOneBuffer(a[1], a[2]), c.op == hostCallSendTo
-		t.flags, t.name, t.nameSize = a[3], a[4], a[5]
+		t.hostBuffers = hostOneBuffer(a[1], a[2])
+		t.sends = c.op == hostCallSendTo
+		t.flags = a[3]
+		t.name = a[4]
+		t.nameSize = a[5]
 	case hostCallRecvMsg, hostCallSendMsg:
 		return s.transferMessage(c, (*hostMessage)(unsafe.Pointer(a[1])), c.op == hostCallSendMsg, a[2])
 	default:
@@ -161,18 +168,21 @@ func (s *hostSocket) transferMessage(c *hostCall, m *hostMessage, sends bool, fl
 		t.nameSize = uintptr(m.nameSize)
 		return s.transfer(c, &t)
 	}
+
 	t.nameSize = uintptr(unsafe.Pointer(&m.nameSize))
 	capacity := len(t.control)
 	n := s.transfer(c, &t)
 	if n >= 0 && c.waiter == nil {
-		m.controlSize, m.flags = uintptr(capacity-len(t.control)), t.resultFlags
+		m.controlSize = uintptr(capacity - len(t.control))
+		m.flags = t.resultFlags
 	}
 	return n
 }
 
 // transferBatch implements recvmmsg and sendmmsg. Only the first message may block.
 func (s *hostSocket) transferBatch(c *hostCall) int {
-	messages, flags := unsafe.Slice((*hostBatchedMessage)(unsafe.Pointer(c.a[1])), c.a[2]), c.a[3]
+	messages := unsafe.Slice((*hostBatchedMessage)(unsafe.Pointer(c.a[1])), c.a[2])
+	flags := c.a[3]
 	for i := range messages {
 		if i > 0 && s.failure != 0 { // The next call reports the error.
 			return i
@@ -184,7 +194,10 @@ func (s *hostSocket) transferBatch(c *hostCall) int {
 		if n < 0 || c.waiter != nil {
 			return n
 		}
-		messages[i].size, c.done, flags = uint32(n), 0, flags|hostDontWait
+
+		messages[i].size = uint32(n)
+		c.done = 0
+		flags |= hostDontWait
 	}
 	return len(messages)
 }
@@ -192,9 +205,10 @@ func (s *hostSocket) transferBatch(c *hostCall) int {
 // transfer sends or receives data. On a blocking stream socket, a send, or a receive with MSG_WAITALL, continues
 // until all buffers have been transferred, over several attempts if necessary.
 func (s *hostSocket) transfer(c *hostCall, t *hostTransfer) int {
-	if t.flags&(hostOutOfBand|hostErrorQueue|hostFastOpen) != 0 || s.isTCP() && t.flags&hostTruncated != 0 {
+	if t.flags&(hostOutOfBand|hostErrorQueue|hostFastOpen) != 0 || (s.isTCP() && t.flags&hostTruncated != 0) {
 		return hostUnsupported("MSG_OOB, MSG_ERRQUEUE, MSG_FASTOPEN, or MSG_TRUNC on TCP", hostENOTSUP)
 	}
+
 	blocks := !s.nonblocking && t.flags&hostDontWait == 0
 	whole := blocks && s.kind == hostStream && (t.sends || t.flags&(hostWaitAll|hostPeek) == hostWaitAll)
 	t.skip(c.done)
@@ -209,6 +223,7 @@ func (s *hostSocket) transfer(c *hostCall, t *hostTransfer) int {
 		if n < 0 && c.done == 0 {
 			return n
 		}
+
 		c.done += max(n, 0)
 		if n <= 0 || !whole || t.size == 0 {
 			break
@@ -247,6 +262,7 @@ func (s *hostSocket) receiveStream(t *hostTransfer) (n int) {
 	default:
 		return -_EAGAIN
 	}
+
 	t.setSource(s.family, nil)
 	if t.flags&hostPeek != 0 {
 		for i := 0; i < len(s.in) && t.size > 0; i++ {
@@ -254,10 +270,14 @@ func (s *hostSocket) receiveStream(t *hostTransfer) (n int) {
 		}
 		return n
 	}
+
 	for last := false; len(s.in) > 0 && t.size > 0 && !last; {
 		p := &s.in[0]
 		k := t.fill(p.data)
-		n, s.unread, p.data, last = n+k, s.unread-k, p.data[k:], p.endsRead
+		n += k
+		s.unread -= k
+		p.data = p.data[k:]
+		last = p.endsRead
 		t.deliverRights(p)
 		if len(p.data) == 0 {
 			s.dequeue()
@@ -281,8 +301,10 @@ func (s *hostSocket) receiveDatagram(t *hostTransfer) int {
 	default:
 		return -_EAGAIN
 	}
+
 	p := &s.in[0]
-	n, size := t.fill(p.data), len(p.data)
+	n := t.fill(p.data)
+	size := len(p.data)
 	if n < size {
 		t.resultFlags |= hostTruncated
 	}
@@ -290,6 +312,7 @@ func (s *hostSocket) receiveDatagram(t *hostTransfer) int {
 	if s.family != hostAFUnix && len(t.control) > 0 {
 		s.addIPControl(t, p)
 	}
+
 	if t.flags&hostPeek == 0 {
 		t.deliverRights(p)
 		s.dequeue()
@@ -307,7 +330,7 @@ func (s *hostSocket) receiveDatagram(t *hostTransfer) int {
 func (t *hostTransfer) setSource(family uintptr, from *hostAddress) {
 	switch {
 	case t.name == 0 || t.nameSize == 0:
-	case from == nil || family == hostAFUnix && from.path == "":
+	case from == nil || (family == hostAFUnix && from.path == ""):
 		*(*uint32)(unsafe.Pointer(t.nameSize)) = 0
 	default:
 		from.store(family, t.name, t.nameSize)

@@ -136,11 +136,13 @@ func (s *hostSocket) optionRule(level, name uintptr) (rule hostOptionRule, faile
 	case level == hostLevelTCP && !s.isTCP(), level == hostLevelIPv6 && s.family != hostAFInet6:
 		return rule, -hostENOPROTOOPT
 	}
+
 	for _, rule := range &hostOptionRules {
 		if rule.level == level && rule.name == name {
 			return rule, 0
 		}
 	}
+
 	feature := "socket option " + hostDecimal(name) + " of level " + hostDecimal(level)
 	switch {
 	case level == hostLevelIP && name >= 32 && name <= 49, level == hostLevelIPv6 && name >= 17 && name <= 21:
@@ -156,13 +158,15 @@ func (s *hostSocket) setOption(level, name uintptr, value []byte) int {
 	if level == hostLevelSocket && (name == forceSendBuffer || name == forceReceiveBuffer) {
 		return -hostEPERM // Linux returns this to any process without CAP_NET_ADMIN.
 	}
+
 	rule, failed := s.optionRule(level, name)
 	if failed != 0 {
 		return failed
 	}
-	if len(value) == 0 || level == hostLevelSocket && len(value) < rule.size {
+	if len(value) == 0 || (level == hostLevelSocket && len(value) < rule.size) {
 		return -hostEINVAL
 	}
+
 	o := s.findOption(level, name)
 	if o == nil {
 		s.options = append(s.options, hostOption{level: level, name: name})
@@ -170,6 +174,7 @@ func (s *hostSocket) setOption(level, name uintptr, value []byte) int {
 	}
 	o.value = [4]int32{}
 	copy(hostBytesOf(&o.value)[:rule.size], value)
+
 	// Linux doubles the size of a buffer, to allow for its bookkeeping.
 	switch doubled := 2 * int32(min(uint32(o.value[0]), hostBufferMax)); {
 	case level == hostLevelSocket && name == hostSendBuffer:
@@ -179,6 +184,7 @@ func (s *hostSocket) setOption(level, name uintptr, value []byte) int {
 	case level == hostLevelSocket && name == hostReceiveBuffer:
 		o.value[0] = max(doubled, hostReceiveBufferMin)
 	}
+
 	if s.family != hostAFUnix {
 		s.submit(hostNetOption, hostAppendUint32([]byte{byte(level), byte(name)}, uint32(o.value[0])))
 	}
@@ -194,7 +200,9 @@ func (s *hostSocket) getOption(level, name, at, sizeAt uintptr) int {
 		if failed != 0 {
 			return failed
 		}
-		value[0], size = rule.initial, rule.size
+
+		value[0] = rule.initial
+		size = rule.size
 		switch o := s.findOption(level, name); {
 		case o != nil:
 			value = o.value
@@ -204,6 +212,7 @@ func (s *hostSocket) getOption(level, name, at, sizeAt uintptr) int {
 			value[0] = hostTCPReceiveBuffer
 		}
 	}
+
 	hostStore(at, sizeAt, hostBytesOf(&value)[:size])
 	return 0
 }
@@ -217,6 +226,7 @@ func (s *hostSocket) status(level, name uintptr) (value [4]int32, size int) {
 	case level != hostLevelSocket:
 		return value, 0
 	}
+
 	switch name {
 	case kind:
 		value[0] = int32(s.kind)
@@ -236,7 +246,8 @@ func (s *hostSocket) status(level, name uintptr) (value [4]int32, size int) {
 		if s.peer == nil {
 			return [4]int32{0, -1, -1}, 12
 		}
-		uid, gid := hostKernel(hostSysGetuid, 0, 0, 0, 0), hostKernel(hostSysGetgid, 0, 0, 0, 0)
+		uid := hostKernel(hostSysGetuid, 0, 0, 0, 0)
+		gid := hostKernel(hostSysGetgid, 0, 0, 0, 0)
 		return [4]int32{int32(hostPid), int32(uid), int32(gid)}, 12
 	default:
 		return value, 0

@@ -87,6 +87,7 @@ func hostFindUnix(n *hostAddress) (found *hostSocket, failed int) {
 			return nil, failed
 		}
 	}
+
 	for _, s := range hostNamedSockets {
 		if s.file == file && (n.isFile() || s.local.path == n.path) {
 			return s, 0
@@ -109,7 +110,9 @@ func (s *hostSocket) bindUnix(c *hostCall, n hostAddress) int {
 	} else if other, _ := hostFindUnix(&n); other != nil {
 		return -hostEADDRINUSE
 	}
-	s.local, s.bound = n, true
+
+	s.local = n
+	s.bound = true
 	hostNamedSockets = append(hostNamedSockets, s)
 	return 0
 }
@@ -117,10 +120,13 @@ func (s *hostSocket) bindUnix(c *hostCall, n hostAddress) int {
 // destination returns the socket whose address the program passes to connect or sendto.
 func (s *hostSocket) destination(at, size uintptr) (to *hostSocket, failed int) {
 	var n hostAddress
-	if failed = n.load(hostAFUnix, at, size); failed != 0 {
+	failed = n.load(hostAFUnix, at, size)
+	if failed != 0 {
 		return nil, failed
 	}
-	if to, failed = hostFindUnix(&n); failed == 0 && to.kind != s.kind {
+
+	to, failed = hostFindUnix(&n)
+	if failed == 0 && to.kind != s.kind {
 		return nil, -hostEPROTOTYPE
 	}
 	return to, failed
@@ -129,13 +135,16 @@ func (s *hostSocket) destination(at, size uintptr) (to *hostSocket, failed int) 
 // Connections.
 
 func (s *hostSocket) setPeer(peer *hostSocket) {
-	s.peer, s.remote, s.connected = peer, peer.local, true
+	s.peer = peer
+	s.remote = peer.local
+	s.connected = true
 }
 
 func hostMakeSocketPair(family, kindAndFlags uintptr, fds *[2]int32) int {
 	if family != hostAFUnix {
 		return -hostENOTSUP
 	}
+
 	first := hostMakeSocket(family, kindAndFlags, 0)
 	if first < 0 {
 		return first
@@ -145,7 +154,9 @@ func hostMakeSocketPair(family, kindAndFlags uintptr, fds *[2]int32) int {
 		hostClose(uintptr(first))
 		return second
 	}
-	a, b := hostFDs[first].socket, hostFDs[second].socket
+
+	a := hostFDs[first].socket
+	b := hostFDs[second].socket
 	a.setPeer(b)
 	b.setPeer(a)
 	*fds = [2]int32{int32(first), int32(second)}
@@ -169,6 +180,7 @@ func (s *hostSocket) connectUnix(c *hostCall) int {
 	case len(to.pending) > to.backlog:
 		return s.wouldBlock(c, to, hostSendTimeout, _EAGAIN)
 	}
+
 	accepted := to.incoming()
 	accepted.setPeer(s)
 	s.setPeer(accepted)
@@ -177,10 +189,13 @@ func (s *hostSocket) connectUnix(c *hostCall) int {
 }
 
 func (s *hostSocket) shutdownUnix(read, write bool) {
-	s.shutRead, s.shutWrite = s.shutRead || read, s.shutWrite || write
+	s.shutRead = s.shutRead || read
+	s.shutWrite = s.shutWrite || write
 	s.notify(hostPollIn | hostPollOut)
+
 	if p := s.peer; p != nil && s.kind != hostDatagram {
-		p.shutRead, p.shutWrite = p.shutRead || write, p.shutWrite || read
+		p.shutRead = p.shutRead || write
+		p.shutWrite = p.shutWrite || read
 		p.notifyLater(hostPollIn | hostPollOut)
 	}
 }
@@ -194,6 +209,7 @@ func (s *hostSocket) closeUnix() {
 	if s.peer != nil && s.kind != hostDatagram && len(s.in) > 0 {
 		s.peer.failure = hostECONNRESET
 	}
+
 	for len(s.in) > 0 {
 		s.dequeue()
 	}
@@ -207,7 +223,8 @@ func (s *hostSocket) closeUnix() {
 // Data.
 
 func (s *hostSocket) sendUnix(t *hostTransfer) int {
-	to, failed := s.peer, 0
+	to := s.peer
+	failed := 0
 	if s.kind == hostDatagram && t.name != 0 {
 		to, failed = s.destination(t.name, t.nameSize)
 	}
@@ -217,7 +234,8 @@ func (s *hostSocket) sendUnix(t *hostTransfer) int {
 	case to == nil:
 		return -hostENOTCONN
 	case s.kind == hostDatagram && to.closed:
-		s.peer, s.connected = nil, false
+		s.peer = nil
+		s.connected = false
 		return -hostECONNREFUSED
 	case s.shutWrite, to.shutRead:
 		return -hostEPIPE
@@ -230,10 +248,12 @@ func (s *hostSocket) sendUnix(t *hostTransfer) int {
 	case s.queued >= s.sendBuffer:
 		return -_EAGAIN
 	}
+
 	rights, failed := t.takeRights()
 	if failed != 0 {
 		return failed
 	}
+
 	sent := 0
 	for {
 		size := t.size
@@ -242,10 +262,12 @@ func (s *hostSocket) sendUnix(t *hostTransfer) int {
 		}
 		p := hostPacket{data: t.read(size), from: s.local, sender: s, charge: size + hostUnixOverhead, rights: rights}
 		// A reader that runs concurrently on Linux may see only the first packets of a write.
-		p.endsRead = len(rights) > 0 || t.size > 0 && cheaprandn(2) == 0
+		p.endsRead = len(rights) > 0 || (t.size > 0 && cheaprandn(2) == 0)
 		to.enqueue(p)
 		s.queued += p.charge
-		sent, rights = sent+size, nil
+
+		sent += size
+		rights = nil
 		if t.size == 0 || s.queued >= s.sendBuffer {
 			to.notifyLater(hostPollIn)
 			return sent
@@ -280,6 +302,7 @@ func (t *hostTransfer) takeRights() (rights []uintptr, failed int) {
 			}
 		}
 	}
+
 	if failed != 0 {
 		hostCloseAll(rights)
 		return nil, failed
@@ -294,12 +317,14 @@ func (t *hostTransfer) deliverRights(p *hostPacket) {
 	for _, fd := range p.rights[:fit] {
 		data = hostAppendUint32(data, uint32(fd))
 	}
+
 	if fit > 0 {
 		t.addControl(hostLevelSocket, hostRights, data)
 	}
 	if fit < len(p.rights) {
 		t.resultFlags |= hostControlTruncated
 	}
+
 	excess := p.rights[fit:]
 	p.rights = nil
 	hostCloseAll(excess)

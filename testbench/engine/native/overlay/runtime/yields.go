@@ -35,6 +35,7 @@ func hostYielding(caller uintptr) bool {
 	if !hostCountYield(gp) || !hostMayWait(gp) || funcpkgpath(findfunc(caller)) == "runtime" {
 		return false
 	}
+
 	gp.hostBusy++
 	if gp.hostBusy == hostBusyMax {
 		hostWarn("polled")
@@ -50,16 +51,19 @@ func hostCountYield(gp *g) bool {
 		hostPolls++
 		return hostPolls > hostPollsMax
 	}
-	hostPolls, hostYieldedAt = 0, hostStatements
+
+	hostPolls = 0
+	hostYieldedAt = hostStatements
 	hostYields++
-	return hostYields > hostYieldsMax || gp.hostBusy >= hostBusyMax && hostYields > hostPollsMax
+	return hostYields > hostYieldsMax || (gp.hostBusy >= hostBusyMax && hostYields > hostPollsMax)
 }
 
 // hostParks is called when a goroutine blocks. Waiting for a mutex or for the garbage collector does not show that a
 // polling loop has ended.
 func hostParks(reason waitReason) {
 	switch reason {
-	case waitReasonChanReceive, waitReasonChanSend, waitReasonSelect, waitReasonSleep, waitReasonIOWait, waitReasonSyncCondWait:
+	case waitReasonChanReceive, waitReasonChanSend, waitReasonSelect, waitReasonSleep, waitReasonIOWait,
+		waitReasonSyncCondWait:
 		getg().hostBusy = 0
 	}
 }
@@ -67,7 +71,10 @@ func hostParks(reason waitReason) {
 // hostHold suspends a goroutine that has not asked to wait.
 func hostHold(time int64) {
 	gp := getg()
-	busy, slept := gp.hostBusy, gp.hostSlept
+	busy := gp.hostBusy
+	slept := gp.hostSlept
+
 	timeSleep(time)
-	gp.hostBusy, gp.hostSlept = busy, slept
+	gp.hostBusy = busy
+	gp.hostSlept = slept
 }

@@ -155,6 +155,7 @@ func hostFileCall(trap, a1, a2, a3, a4, a5, a6 uintptr) (done bool, r uintptr, e
 	default:
 		return false, 0, 0
 	}
+
 	if err != 0 {
 		r = ^uintptr(0)
 	}
@@ -181,6 +182,7 @@ func hostWriteCall(trap, fd uintptr, p unsafe.Pointer, n, at, flags uintptr) (r 
 		r, _, err = RawSyscall6(trap, fd, uintptr(p), n, at, 0, flags)
 		return r, err
 	}
+
 	var data []byte
 	if trap == SYS_WRITE || trap == SYS_PWRITE64 {
 		data = unsafe.Slice((*byte)(p), n)
@@ -190,6 +192,7 @@ func hostWriteCall(trap, fd uintptr, p unsafe.Pointer, n, at, flags uintptr) (r 
 		}
 		hostFstat(fd, &s) // Other goroutines may have run during the allocation.
 	}
+
 	if trap == SYS_WRITE || trap == SYS_WRITEV {
 		at = hostOwnOffset
 	} else if trap != hostPwritev2 && int(at) < 0 {
@@ -210,6 +213,7 @@ func hostWriteFile(fd uintptr, s *Stat_t, data []byte, at, flags uintptr) (n uin
 	} else if at == hostOwnOffset {
 		offset, _, _ = RawSyscall(SYS_LSEEK, fd, 0, 1)
 	}
+
 	if hostDiskFull() && len(data) > 0 { // This must match crashmodel.Accepted.
 		end := (offset + uintptr(len(data)) - 1) &^ (hostSector - 1)
 		if end <= offset {
@@ -217,10 +221,13 @@ func hostWriteFile(fd uintptr, s *Stat_t, data []byte, at, flags uintptr) (n uin
 		}
 		data = data[:end-offset]
 	}
+
 	v := Iovec{Base: unsafe.SliceData(data), Len: uint64(len(data))}
-	if n, _, err = RawSyscall6(hostPwritev2, fd, uintptr(unsafe.Pointer(&v)), 1, at, 0, flags&^hostSyncFlags); err != 0 {
+	n, _, err = RawSyscall6(hostPwritev2, fd, uintptr(unsafe.Pointer(&v)), 1, at, 0, flags&^hostSyncFlags)
+	if err != 0 {
 		return 0, err
 	}
+
 	c := hostChange{kind: hostWrote, file: hostID(s), at: uint64(offset), size: uint64(n)}
 	c.send(data[:n])
 	if mode&O_DSYNC != 0 || flags&hostSyncFlags != 0 {
@@ -240,9 +247,11 @@ func hostReportSize(kind uint64, fd uintptr) {
 // hostResize calls ftruncate or fallocate.
 func hostResize(trap, fd, a2, a3, a4 uintptr) (r uintptr, err Errno) {
 	const keepSize = 1 // Other modes of fallocate change the contents.
-	if r, _, err = RawSyscall6(trap, fd, a2, a3, a4, 0, 0); err != 0 {
+	r, _, err = RawSyscall6(trap, fd, a2, a3, a4, 0, 0)
+	if err != 0 {
 		return r, err
 	}
+
 	if trap == SYS_FALLOCATE && a2&^keepSize != 0 {
 		hostReportSize(hostAltered, fd)
 	} else {
@@ -253,19 +262,24 @@ func hostResize(trap, fd, a2, a3, a4 uintptr) (r uintptr, err Errno) {
 
 func hostTruncate(path unsafe.Pointer, size uintptr) (r uintptr, err Errno) {
 	var s Stat_t
-	if r, _, err = RawSyscall(SYS_TRUNCATE, uintptr(path), size, 0); err == 0 && hostStat(hostHere, path, &s, 0) {
+	r, _, err = RawSyscall(SYS_TRUNCATE, uintptr(path), size, 0)
+	if err == 0 && hostStat(hostHere, path, &s, 0) {
 		(&hostChange{kind: hostResized, file: hostID(&s), size: uint64(size)}).send(nil)
 	}
 	return r, err
 }
 
 // hostCopy calls copy_file_range or splice.
-func hostCopy(trap, from uintptr, fromAt unsafe.Pointer, to uintptr, toAt unsafe.Pointer, n, flags uintptr) (r uintptr, err Errno) {
+func hostCopy(
+	trap, from uintptr, fromAt unsafe.Pointer, to uintptr, toAt unsafe.Pointer, n, flags uintptr,
+) (r uintptr, err Errno) {
 	var s Stat_t
 	if hostDiskFull() && hostFstat(to, &s) == S_IFREG {
 		return 0, ENOSPC
 	}
-	if r, _, err = RawSyscall6(trap, from, uintptr(fromAt), to, uintptr(toAt), n, flags); err == 0 && r > 0 {
+
+	r, _, err = RawSyscall6(trap, from, uintptr(fromAt), to, uintptr(toAt), n, flags)
+	if err == 0 && r > 0 {
 		err = hostCopied(to)
 	}
 	return r, err
@@ -276,7 +290,9 @@ func hostSendfile(to, from uintptr, fromAt unsafe.Pointer, n uintptr) (r uintptr
 	if hostDiskFull() && hostFstat(to, &s) == S_IFREG {
 		return 0, ENOSPC
 	}
-	if r, _, err = RawSyscall6(SYS_SENDFILE, to, from, uintptr(fromAt), n, 0, 0); err == 0 && r > 0 {
+
+	r, _, err = RawSyscall6(SYS_SENDFILE, to, from, uintptr(fromAt), n, 0, 0)
+	if err == 0 && r > 0 {
 		err = hostCopied(to)
 	}
 	return r, err
@@ -294,7 +310,9 @@ func hostCopied(fd uintptr) (err Errno) {
 // hostSyncCall simulates sync, fsync and the related system calls.
 func hostSyncCall(trap, a1, a2, a3 uintptr) (r uintptr, err Errno) {
 	var s Stat_t
-	c, canFail := hostChange{size: hostWholeFile}, trap != SYS_SYNC
+	c := hostChange{size: hostWholeFile}
+	canFail := trap != SYS_SYNC
+
 	switch trap {
 	case SYS_FSYNC, SYS_FDATASYNC:
 		kind := hostFstat(a1, &s)
@@ -302,12 +320,15 @@ func hostSyncCall(trap, a1, a2, a3 uintptr) (r uintptr, err Errno) {
 			r, _, err = RawSyscall(trap, a1, 0, 0)
 			return r, err
 		}
-		c.file, canFail = hostID(&s), kind == S_IFREG
+		c.file = hostID(&s)
+		canFail = kind == S_IFREG
 	case SYS_MSYNC: // Without MS_SYNC, the call only checks its arguments.
-		if r, _, err = RawSyscall(trap, a1, a2, a3&^MS_SYNC); err != 0 || a3&MS_SYNC == 0 || a2 == 0 {
+		r, _, err = RawSyscall(trap, a1, a2, a3&^MS_SYNC)
+		if err != 0 || a3&MS_SYNC == 0 || a2 == 0 {
 			return r, err
 		}
-		c.address, c.size = uint64(a1), uint64(a2)
+		c.address = uint64(a1)
+		c.size = uint64(a2)
 	case hostSyncfs:
 		if hostFstat(a1, &s) == 0 {
 			return 0, EBADF
@@ -318,9 +339,12 @@ func hostSyncCall(trap, a1, a2, a3 uintptr) (r uintptr, err Errno) {
 
 // hostSync blocks for the duration of a sync. The sync takes effect at the end of that time.
 func hostSync(c *hostChange, canFail bool) (err Errno) {
-	if c.mode = 0; hostBeginSync() && canFail {
-		c.mode, err = 1, EIO
+	c.mode = 0
+	if hostBeginSync() && canFail {
+		c.mode = 1
+		err = EIO
 	}
+
 	c.kind = hostSyncBegan
 	c.send(nil)
 	hostAwaitSync()
@@ -332,13 +356,16 @@ func hostSync(c *hostChange, canFail bool) (err Errno) {
 // hostMap calls mmap or mremap.
 func hostMap(trap, a1, a2, a3, a4, a5, a6 uintptr) (address uintptr, err Errno) {
 	var s Stat_t
-	switch address, _, err = RawSyscall6(trap, a1, a2, a3, a4, a5, a6); {
+	address, _, err = RawSyscall6(trap, a1, a2, a3, a4, a5, a6)
+	switch {
 	case err != 0:
 	case trap == SYS_MREMAP:
 		(&hostChange{kind: hostRemapped, address: uint64(address), size: uint64(a3), at: uint64(a1)}).send(nil)
 	case a4&MAP_SHARED != 0 && a4&MAP_ANON == 0 && hostFstat(a5, &s) == S_IFREG:
 		c := hostChange{kind: hostMapped, file: hostID(&s), mode: uint64(a3)}
-		c.address, c.size, c.at = uint64(address), uint64(a2), uint64(a6)
+		c.address = uint64(address)
+		c.size = uint64(a2)
+		c.at = uint64(a6)
 		c.send(nil)
 	}
 	return address, err
@@ -362,6 +389,7 @@ func hostSplit(dir uintptr, path unsafe.Pointer, names []byte) (hostFileID, []by
 	if path == nil {
 		return hostFileID{}, append(names, 0)
 	}
+
 	text := hostText(path)
 	end := min(len(text)-1, hostPathMax-2)
 	for end > 1 && text[end-1] == '/' {
@@ -371,6 +399,7 @@ func hostSplit(dir uintptr, path unsafe.Pointer, names []byte) (hostFileID, []by
 	for begin > 0 && text[begin-1] != '/' {
 		begin--
 	}
+
 	var parent [hostPathMax]byte
 	parent[copy(parent[:], text[:begin])] = '.'
 	var s Stat_t
@@ -394,7 +423,8 @@ func hostReportName(kind uint64, dir uintptr, path unsafe.Pointer, extra []byte)
 func hostOpenat(dir uintptr, path unsafe.Pointer, flags, mode uintptr) (fd uintptr, err Errno) {
 	var s Stat_t
 	creates := flags&O_CREAT != 0 && !hostStat(dir, path, &s, hostNoFollow)
-	switch fd, _, err = RawSyscall6(SYS_OPENAT, dir, uintptr(path), flags, mode, 0, 0); {
+	fd, _, err = RawSyscall6(SYS_OPENAT, dir, uintptr(path), flags, mode, 0, 0)
+	switch {
 	case err != 0:
 	case creates:
 		hostReportName(hostCreated, dir, path, nil)
@@ -415,6 +445,7 @@ func hostNameCall(trap, dir uintptr, path unsafe.Pointer, arg uintptr) Errno {
 		hostReportName(hostCreated, dir, path, nil)
 		return 0
 	}
+
 	var buffer [hostNamesBytes]byte
 	parent, names := hostSplit(dir, path, buffer[:0])
 	(&hostChange{kind: hostRemoved, dir: parent}).send(names)
@@ -432,12 +463,15 @@ func hostSymlink(target unsafe.Pointer, dir uintptr, path unsafe.Pointer) Errno 
 // hostTwoNames calls linkat, renameat or renameat2.
 func hostTwoNames(trap, dir uintptr, path unsafe.Pointer, toDir uintptr, toPath unsafe.Pointer, flags uintptr) Errno {
 	var buffer [hostNamesBytes]byte
-	c, names := hostChange{kind: hostRenamed}, buffer[:0]
+	c := hostChange{kind: hostRenamed}
+	names := buffer[:0]
 	c.dir, names = hostSplit(dir, path, names) // Resolve the paths first, because a rename may change their targets.
 	c.toDir, names = hostSplit(toDir, toPath, names)
+
 	if _, _, err := RawSyscall6(trap, dir, uintptr(path), toDir, uintptr(toPath), flags, 0); err != 0 {
 		return err
 	}
+
 	if trap == SYS_LINKAT {
 		hostReportName(hostLinked, toDir, toPath, nil)
 		return 0

@@ -30,7 +30,8 @@ const hostParent = 1 << 22
 //go:nosplit
 func hostKnown(trap, pid uintptr) uintptr {
 	const pidfdOpen = 434
-	if pid == uintptr(hostPid()) && (trap == SYS_KILL || trap == SYS_TGKILL || trap == SYS_GETPGID || trap == pidfdOpen) {
+	if pid == uintptr(hostPid()) &&
+		(trap == SYS_KILL || trap == SYS_TGKILL || trap == SYS_GETPGID || trap == pidfdOpen) {
 		pid, _ = rawSyscallNoError(SYS_GETPID, 0, 0, 0)
 	}
 	return pid
@@ -61,7 +62,8 @@ func hostReports(what, name string) bool {
 }
 
 // hostOpened reports a warning if the program has tried to open a file for writing outside its directory, because other
-// nodes and runs can see such a file. It also reports the files through which the kernel shows the state of the machine.
+// nodes and runs can see such a file. It also reports the files through which the kernel shows the state of the
+// machine.
 func hostOpened(path string, mode int, err error) {
 	home, _ := Getenv("HOME")
 	begins := func(with string) bool { return len(path) >= len(with) && path[:len(with)] == with }
@@ -87,6 +89,7 @@ func hostWrite(fd int, p []byte, do func() (int, error)) (n int, err error) {
 	if hostIsSocket(uintptr(fd)) || Fstat(fd, &s) != nil {
 		return do()
 	}
+
 	switch s.Mode & S_IFMT {
 	case S_IFREG:
 		return do()
@@ -133,7 +136,8 @@ func hostAwait(fd int, events int16) {
 			events, revents int16
 		}{int32(fd), events, 0}
 		var look Timespec // a zero timeout, so that ppoll does not block
-		ready, _, err := RawSyscall6(SYS_PPOLL, uintptr(unsafe.Pointer(&wanted)), 1, uintptr(unsafe.Pointer(&look)), 0, 0, 0)
+		ready, _, err := RawSyscall6(SYS_PPOLL,
+			uintptr(unsafe.Pointer(&wanted)), 1, uintptr(unsafe.Pointer(&look)), 0, 0, 0)
 		if err != 0 || ready != 0 {
 			return
 		}
@@ -169,8 +173,10 @@ func hostOpenPipe(path string, mode int, do func(mode int) (int, error)) (fd int
 	if mode&O_NONBLOCK != 0 || Stat(path, &s) != nil || s.Mode&S_IFMT != S_IFIFO || hostStream(&s) != 0 {
 		return do(mode)
 	}
+
 	for {
-		if fd, err = do(mode | O_NONBLOCK); err != ENXIO {
+		fd, err = do(mode | O_NONBLOCK)
+		if err != ENXIO {
 			break
 		}
 		hostPause(hostRetry)

@@ -22,6 +22,7 @@ func hostName() string {
 		line = append(line, '.')
 	}
 	line[len(line)-1] = ' '
+
 	begin := string(line)
 	at := bytealg.IndexString(string(text), begin)
 	if at < 0 {
@@ -73,24 +74,33 @@ func hostRoutes(proto int) []byte {
 		b := append([]byte{byte(4 + len(value)), 0, kind, 0}, value...)
 		return append(b, make([]byte, -len(b)&3)...)
 	}
+
 	switch proto {
 	case RTM_GETLINK:
 		link := func(index byte, kind uint16, flags uint32, name string, mtu uint32, hardware []byte) {
-			head := [SizeofIfInfomsg]byte{2: byte(kind), 3: byte(kind >> 8), 4: index, 8: byte(flags), 9: byte(flags >> 8), 10: byte(flags >> 16)}
+			head := [SizeofIfInfomsg]byte{
+				2: byte(kind), 3: byte(kind >> 8),
+				4: index,
+				8: byte(flags), 9: byte(flags >> 8), 10: byte(flags >> 16),
+			}
 			add(RTM_NEWLINK, head[:], append(append(attribute(IFLA_IFNAME, append([]byte(name), 0)...),
-				attribute(IFLA_MTU, byte(mtu), byte(mtu>>8), byte(mtu>>16), 0)...), attribute(IFLA_ADDRESS, hardware...)...))
+				attribute(IFLA_MTU, byte(mtu), byte(mtu>>8), byte(mtu>>16), 0)...),
+				attribute(IFLA_ADDRESS, hardware...)...))
 		}
 		link(1, ARPHRD_LOOPBACK, IFF_UP|IFF_LOOPBACK|IFF_RUNNING, "lo", 65536, make([]byte, 6))
-		link(2, ARPHRD_ETHER, IFF_UP|IFF_BROADCAST|IFF_RUNNING|IFF_MULTICAST, "eth0", 1500, append([]byte{2, 0}, ip4[12:]...))
+		link(2, ARPHRD_ETHER, IFF_UP|IFF_BROADCAST|IFF_RUNNING|IFF_MULTICAST, "eth0", 1500,
+			append([]byte{2, 0}, ip4[12:]...))
 	case RTM_GETADDR:
 		address := func(index, family, prefix byte, ip ...byte) {
-			add(RTM_NEWADDR, []byte{family, prefix, 0, 0, index, 0, 0, 0}, append(attribute(IFA_ADDRESS, ip...), attribute(IFA_LOCAL, ip...)...))
+			add(RTM_NEWADDR, []byte{family, prefix, 0, 0, index, 0, 0, 0},
+				append(attribute(IFA_ADDRESS, ip...), attribute(IFA_LOCAL, ip...)...))
 		}
 		address(1, AF_INET, 8, 127, 0, 0, 1)
 		address(2, AF_INET, 8, ip4[12:]...)
 		address(1, AF_INET6, 128, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1)
 		address(2, AF_INET6, 64, ip6[:]...)
 	}
+
 	add(NLMSG_DONE, []byte{0, 0, 0, 0}, nil)
 	return all
 }
