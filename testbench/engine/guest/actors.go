@@ -26,7 +26,10 @@ func (g *Guest) Env() []string {
 // Report handles a report of a program about its actors. The lines of a trace go to the node's log, but unlike its
 // standard error, they neither count as work nor appear in the report of a crash.
 func (g *Guest) Report(report []byte) {
-	switch kind, content := hosted.Kind(report[0]), report[1:]; kind {
+	kind := hosted.Kind(report[0])
+	content := report[1:]
+
+	switch kind {
 	case hosted.KindTrace:
 		if log := g.cluster.config.Log; log != nil {
 			log(g.id, content)
@@ -41,7 +44,7 @@ func (g *Guest) Report(report []byte) {
 			g.inspect(states)
 		}
 	default:
-		if bench, can := g.bench.(interface{ Reported(hosted.Kind, []byte) }); can {
+		if bench, ok := g.bench.(interface{ Reported(hosted.Kind, []byte) }); ok {
 			bench.Reported(kind, content)
 		}
 	}
@@ -52,7 +55,10 @@ func (g *Guest) Report(report []byte) {
 // handles the message with that ID. A program that is not running, or has no actors, reports nothing. The result is
 // false if the program has crashed instead of reporting.
 func (g *Guest) Inspect(message string, report func([]actor.State)) (ok bool) {
-	p, can := g.program.(interface{ Query(string) bool })
+	p, ok := g.program.(interface{ Query(string) bool })
 	g.inspect = report
-	return !can || g.killed || g.ended || p.Query(cmp.Or(message, hosted.QueryNow))
+	if !ok || g.killed || g.ended {
+		return true
+	}
+	return p.Query(cmp.Or(message, hosted.QueryNow))
 }

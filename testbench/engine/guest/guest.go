@@ -22,11 +22,13 @@ import (
 
 // Config holds the settings that all nodes of a run share.
 type Config struct {
-	Args          []string      // passed to every program
-	ServiceTime   time.Duration // virtual time that a step takes
-	Pauses        string        // see testbench.Options.Pauses
-	ClientTimeout time.Duration // see testbench.Options.RequestTimeout; native programs and those built on Eddy find it in their environment
-	Env           []string      // further environment variables for programs that are built on Eddy
+	Args        []string      // passed to every program
+	ServiceTime time.Duration // virtual time that a step takes
+	Pauses      string        // see testbench.Options.Pauses
+	// ClientTimeout is the value of testbench.Options.RequestTimeout. Native programs and those built on Eddy find it
+	// in their environment.
+	ClientTimeout time.Duration
+	Env           []string // further environment variables for programs that are built on Eddy
 	// Hold suspends the run at a given time, so that a debugger can attach to one node's program; see [Holds].
 	Hold Hold
 	// Log receives what a node writes to its standard error. It may be nil.
@@ -100,7 +102,7 @@ type Guest struct {
 	refusals []refusal
 	inspect  func([]actor.State) // see Inspect
 
-	stampBytes int           // bytes of the next output on standard error that belong to the trace; see hosted.ReportStamp
+	stampBytes int           // bytes of the next standard error output that belong to the trace; see hosted.ReportStamp
 	clock      time.Duration // the program's time at that output; see hosted.ClockReport
 }
 
@@ -126,6 +128,7 @@ func (g *Guest) Feed(line []byte) {
 	if g.killed || g.ended {
 		return
 	}
+
 	g.retries.received(line)
 	g.Input.add(line)
 	if g.began && g.waiting.Input {
@@ -187,20 +190,29 @@ func (g *Guest) Pauses() (how string, listed []goroutines.Pause) {
 	if err != nil {
 		panic("guest: " + err.Error()) // The options have already been validated.
 	}
-	return g.cluster.config.Pauses, slices.DeleteFunc(all, func(p goroutines.Pause) bool { return p.Node != g.id || p.Incarnation != g.incarnation })
+
+	isOther := func(p goroutines.Pause) bool { return p.Node != g.id || p.Incarnation != g.incarnation }
+	return g.cluster.config.Pauses, slices.DeleteFunc(all, isOther)
 }
 
 // Paused records the start of a goroutine pause.
 func (g *Guest) Paused(place string, visit int, span time.Duration) {
-	g.cluster.pauses = append(g.cluster.pauses, goroutines.Pause{Node: g.id, Incarnation: g.incarnation, Place: place, Visit: visit, For: span, At: g.Simulator.Elapsed()})
-	if bench, can := g.bench.(interface{ GoroutinePaused(time.Duration) }); can {
+	g.cluster.pauses = append(g.cluster.pauses, goroutines.Pause{
+		Node:        g.id,
+		Incarnation: g.incarnation,
+		Place:       place,
+		Visit:       visit,
+		For:         span,
+		At:          g.Simulator.Elapsed(),
+	})
+	if bench, ok := g.bench.(interface{ GoroutinePaused(time.Duration) }); ok {
 		bench.GoroutinePaused(span)
 	}
 }
 
 // Spun counts a loop that had to be interrupted towards the bound on the run's work.
 func (g *Guest) Spun() {
-	if bench, can := g.bench.(interface{ Spun() }); can {
+	if bench, ok := g.bench.(interface{ Spun() }); ok {
 		bench.Spun()
 	}
 }
@@ -208,7 +220,7 @@ func (g *Guest) Spun() {
 // Computed counts statements that the program has executed towards the bound on the run's work. place is the position
 // of one of them.
 func (g *Guest) Computed(place string, statements int) {
-	if bench, can := g.bench.(interface{ Computed(string, int) }); can {
+	if bench, ok := g.bench.(interface{ Computed(string, int) }); ok {
 		bench.Computed(place, statements)
 	}
 }
@@ -218,9 +230,11 @@ func (g *Guest) Computed(place string, statements int) {
 //
 // Deprecated: The limit on a loop does not depend on other nodes.
 func (g *Guest) Spinning(steps int) (total int) {
-	if g.spinning = steps; steps == 0 {
+	g.spinning = steps
+	if steps == 0 {
 		return 0
 	}
+
 	for _, other := range g.cluster.guests {
 		if !other.killed && !other.ended {
 			total += other.spinning
@@ -231,7 +245,7 @@ func (g *Guest) Spinning(steps int) (total int) {
 
 // MaxWork returns the factor by which the limits on a program's work are multiplied. It is at least 1.
 func (g *Guest) MaxWork() int {
-	if bench, can := g.bench.(interface{ MaxWork() int }); can {
+	if bench, ok := g.bench.(interface{ MaxWork() int }); ok {
 		return bench.MaxWork()
 	}
 	return 1
@@ -257,6 +271,7 @@ func (g *Guest) arm() {
 	if g.killed || g.ended || g.paused {
 		return
 	}
+
 	now := g.Simulator.Elapsed()
 	at := max(now, g.busy)
 	if g.began && !g.ready(at) {
@@ -265,6 +280,7 @@ func (g *Guest) arm() {
 		}
 		at = max(at, g.waiting.Due)
 	}
+
 	g.armed++
 	armed := g.armed
 	g.Simulator.At(at, func() {
@@ -274,8 +290,15 @@ func (g *Guest) arm() {
 	})
 }
 
+// ready reports whether the program has something to do at the given time.
 func (g *Guest) ready(at time.Duration) bool {
-	return g.Sockets.Any() || g.waiting.Input && g.Input.any() || g.waiting.Timed && g.waiting.Due <= at
+	if g.Sockets.Any() {
+		return true
+	}
+
+	hasInput := g.waiting.Input && g.Input.any()
+	timerIsDue := g.waiting.Timed && g.waiting.Due <= at
+	return hasInput || timerIsDue
 }
 
 // step runs the program until it blocks, and then sends the lines that it printed.
@@ -286,6 +309,7 @@ func (g *Guest) step() {
 	g.Input.admit(service > 0)
 	waiting, alive := g.program.Continue()
 	g.waiting = waiting
+
 	lines := g.printed
 	g.printed = nil
 	if service > 0 && !first {
@@ -295,6 +319,7 @@ func (g *Guest) step() {
 		g.busy = g.retries.nextStep(g.Simulator.Elapsed(), lines)
 		g.pass(lines)
 	}
+
 	if !alive {
 		g.end()
 		return
@@ -324,6 +349,7 @@ func (g *Guest) end() {
 	if g.bench == nil || g.killed {
 		return
 	}
+
 	failure := g.program.Failure()
 	refused, reason := g.fatalRefusal()
 	bench, stops := g.bench.(stopper)
@@ -334,7 +360,8 @@ func (g *Guest) end() {
 	case stops && errors.Is(failure, limit.ErrNoStart):
 		bench.Lost(failure)
 	case stops && refused != "":
-		bench.Limited("supported system calls", "; it needs "+refused+" ("+reason+")", "To run it as a real process, use eddy test.")
+		bench.Limited("supported system calls", "; it needs "+refused+" ("+reason+")",
+			"To run it as a real process, use eddy test.")
 	default:
 		g.bench.Exited(failure.Error(), g.LastStderr())
 	}
@@ -345,13 +372,16 @@ func (g *Guest) Print(text []byte) {
 	if g.overlong {
 		return
 	}
+
 	lines, tooLong := g.output.Split(text)
 	g.printed = append(g.printed, lines...)
 	if !tooLong {
 		return
 	}
+
 	begin := bytes.Clone(g.output.Rest[:300])
-	g.overlong, g.output.Rest = true, nil
+	g.overlong = true
+	g.output.Rest = nil
 	g.Simulator.At(g.Simulator.Elapsed(), func() {
 		if g.bench != nil && !g.killed {
 			g.bench.LineTooLong(begin, LineBytesMax)
@@ -365,10 +395,10 @@ func (g *Guest) Complain(text []byte) {
 
 	stamped := min(g.stampBytes, len(text))
 	g.stampBytes -= stamped
-	if bench, can := g.bench.(interface{ Logged(bytes int) }); can {
+	if bench, ok := g.bench.(interface{ Logged(bytes int) }); ok {
 		bench.Logged(len(text) - stamped)
 	}
-	if bench, can := g.bench.(interface{ Logs(int, time.Duration) }); can {
+	if bench, ok := g.bench.(interface{ Logs(int, time.Duration) }); ok {
 		bench.Logs(len(g.printed), max(g.clock-g.Simulator.Elapsed(), 0))
 	}
 	if g.cluster.config.Log != nil {
@@ -417,7 +447,16 @@ type Cluster struct {
 // NewCluster returns a cluster of nodes with the given IDs. The first node runs the first executable, and so on. If
 // there are more nodes than executables, the executables are assigned round-robin.
 func NewCluster(ids []string, executables []Executable, config Config) *Cluster {
-	c := &Cluster{config: config, ids: ids, executables: make(map[string]Executable), homes: make(map[string]Home), warned: make(map[string]bool), starts: make(map[string]int), offsets: make(map[string]time.Duration), guests: make(map[string]*Guest)}
+	c := &Cluster{
+		config:      config,
+		ids:         ids,
+		executables: make(map[string]Executable),
+		homes:       make(map[string]Home),
+		warned:      make(map[string]bool),
+		starts:      make(map[string]int),
+		offsets:     make(map[string]time.Duration),
+		guests:      make(map[string]*Guest),
+	}
 	for i, id := range ids {
 		c.executables[id] = executables[i%len(executables)]
 	}
@@ -426,7 +465,12 @@ func NewCluster(ids []string, executables []Executable, config Config) *Cluster 
 
 // Config returns the configuration of a simulator that runs these nodes.
 func (c *Cluster) Config() sim.Config {
-	return sim.Config{Start: c.Start, Disk: func(id string) sim.Disk { return c.homes[id] }, Nodes: c.findings, Simulator: c.hold}
+	return sim.Config{
+		Start:     c.Start,
+		Disk:      func(id string) sim.Disk { return c.homes[id] },
+		Nodes:     c.findings,
+		Simulator: c.hold,
+	}
 }
 
 // offsetMax is the largest difference between the nodes' clocks in the absence of a fault. The clocks differ
@@ -438,15 +482,27 @@ func (c *Cluster) Start(w *actor.Simulator, id string, out func(line []byte)) si
 	if c.homes[id] == nil {
 		c.homes[id] = c.executables[id].Home(c.config.Args)
 	}
+
 	var seed [32]byte
 	for i := range 4 {
 		binary.LittleEndian.PutUint64(seed[8*i:], w.Rand().Uint64())
 	}
+
 	c.starts[id]++
 	if c.starts[id] == 1 {
 		c.offsets[id] = time.Duration(binary.LittleEndian.Uint64(seed[:]) % uint64(offsetMax))
 	}
-	g := &Guest{Simulator: w, id: id, incarnation: c.starts[id], offset: c.offsets[id], cluster: c, home: c.homes[id], out: out, output: network.Output{LineMax: LineBytesMax}}
+
+	g := &Guest{
+		Simulator:   w,
+		id:          id,
+		incarnation: c.starts[id],
+		offset:      c.offsets[id],
+		cluster:     c,
+		home:        c.homes[id],
+		out:         out,
+		output:      network.Output{LineMax: LineBytesMax},
+	}
 	if c.network == nil {
 		c.network = sockets.New(c.ids, w)
 	}
@@ -454,6 +510,7 @@ func (c *Cluster) Start(w *actor.Simulator, id string, out func(line []byte)) si
 	g.Sockets.Seed(binary.LittleEndian.Uint64(seed[8:]))
 	g.Sockets.Begin(g.arm)
 	c.guests[id] = g
+
 	g.program = g.home.Start(g, seed)
 	if c.holdsAtStart && id == c.config.Hold.Node {
 		c.hold(w)
@@ -484,6 +541,7 @@ func (c *Cluster) findings(run *testbench.Run) {
 	run.Storm.Stack = c.waiting(run.Storm.Nodes)
 	run.Hang.Stack = c.waiting(run.Hang.Nodes)
 	run.Unready.Stack = c.waiting(run.Unready.Nodes)
+
 	for _, id := range c.ids {
 		if home := c.homes[id]; home != nil {
 			for _, race := range goroutines.Races(home.Races()) {
@@ -499,9 +557,13 @@ func (c *Cluster) findings(run *testbench.Run) {
 func (c *Cluster) missedPauses() []string {
 	listed, _ := goroutines.ParsePauses(c.config.Pauses) // The options have already been validated.
 	for _, want := range listed {
-		if !slices.ContainsFunc(c.pauses, func(p goroutines.Pause) bool { p.At = 0; return p == want }) {
-			return []string{"The pause " + want.String() + " did not occur. If you have edited the program, its lines may have moved: " +
-				"search again with --pauses often and --seeds."}
+		isWanted := func(p goroutines.Pause) bool {
+			p.At = 0
+			return p == want
+		}
+		if !slices.ContainsFunc(c.pauses, isWanted) {
+			return []string{"The pause " + want.String() + " did not occur. If you have edited the program, " +
+				"its lines may have moved: search again with --pauses often and --seeds."}
 		}
 	}
 	return nil
@@ -513,10 +575,12 @@ const waitingNodesMax = 3
 // waiting describes where the given nodes' goroutines are blocked at the end of a run, if their programs support that.
 func (c *Cluster) waiting(ids []string) (lines []string) {
 	for _, id := range ids[:min(len(ids), waitingNodesMax)] {
-		if c.guests[id] == nil { // The ID may name a service, because a node can use one as a message's src.
+		g := c.guests[id]
+		if g == nil { // The ID may name a service, because a node can use one as a message's src.
 			continue
 		}
-		if p, can := c.guests[id].program.(interface{ Waiting() []string }); can && !c.guests[id].killed && c.waits[id] == nil {
+
+		if p, ok := g.program.(interface{ Waiting() []string }); ok && !g.killed && c.waits[id] == nil {
 			c.waits[id] = p.Waiting()
 		}
 		for _, line := range c.waits[id] {
@@ -532,13 +596,14 @@ func (c *Cluster) hold(w *actor.Simulator) {
 	if hold.Node == "" {
 		return
 	}
+
 	w.At(hold.At, func() {
 		g := c.guests[hold.Node]
 		c.holdsAtStart = g == nil
 		if g == nil || g.killed || g.ended {
 			return
 		}
-		if p, can := g.program.(Holds); can {
+		if p, ok := g.program.(Holds); ok {
 			p.Hold(hold.Say)
 		}
 	})

@@ -54,8 +54,8 @@ type retries struct {
 	since    time.Duration // when the current series of steps began
 	next     time.Duration // when the next step of that series is due
 	survives time.Duration // until then, the series continues after a wait, because it has been delayed recently
-	// progress is when the node last replied to a client in a long series or, while a client was waiting, sent a message
-	// for the first time since such a reply.
+	// progress is when the node last replied to a client in a long series or, while a client was waiting, sent a
+	// message for the first time since such a reply.
 	progress time.Duration
 	replies  int            // number of steps with such replies
 	steps    int            // number of steps in the series
@@ -81,11 +81,13 @@ func (r *retries) nextStep(now time.Duration, lines [][]byte) time.Duration {
 	if r.bench != nil {
 		roundTrip = r.bench.RoundTrip()
 	}
+
 	switch {
 	case now <= r.next+roundTrip:
 		r.next = max(r.next, now)
 	case now < r.survives:
-		r.next, r.extra = now, extraLines
+		r.next = now
+		r.extra = extraLines
 	default:
 		*r = retries{bench: r.bench, since: now, next: now}
 	}
@@ -93,15 +95,18 @@ func (r *retries) nextStep(now time.Duration, lines [][]byte) time.Duration {
 	if r.steps <= freeSteps {
 		return now
 	}
+
 	long := now-r.since >= longSeries
 	if long && slices.ContainsFunc(lines, isToClient) {
-		r.progress, r.extra = now, extraLines
+		r.progress = now
+		r.extra = extraLines
 		r.replies++
 	}
 	if r.extra > 0 {
 		r.extra -= len(lines)
 		return now
 	}
+
 	repeated, fresh := r.compare(lines)
 	awaited := r.bench != nil && r.bench.ClientWaits()
 	if fresh && awaited {
@@ -110,9 +115,14 @@ func (r *retries) nextStep(now time.Duration, lines [][]byte) time.Duration {
 	if awaited && roundTrip > 0 {
 		return now
 	}
-	if !repeated || long && r.steps <= r.rejected && r.bench != nil && r.bench.TimedOut() {
+	if !repeated {
 		return now
 	}
+	keepsBeingRejected := long && r.steps <= r.rejected
+	if keepsBeingRejected && r.bench != nil && r.bench.TimedOut() {
+		return now
+	}
+
 	delay := retryTime
 	if long {
 		delay = min(max(delay, (now-r.progress)/4), retryTimeMax)
@@ -120,10 +130,12 @@ func (r *retries) nextStep(now time.Duration, lines [][]byte) time.Duration {
 	if awaited {
 		delay = min(delay, time.Duration(len(lines))*retryTime)
 	}
+
 	if r.bench != nil {
 		r.bench.Polled(delay)
 	}
-	r.next, r.survives = now+delay, now+longSeries
+	r.next = now + delay
+	r.survives = now + longSeries
 	return r.next
 }
 
@@ -133,16 +145,20 @@ func (r *retries) compare(lines [][]byte) (repeated, fresh bool) {
 	if len(lines) == 0 || r.distinct == distinctStepsMax {
 		return len(lines) > 0, false
 	}
+
 	if r.sent == nil || len(r.sent) >= rememberedMax {
 		r.sent = make(map[uint64]int)
 	}
 	for _, line := range lines {
 		hash := hashWithoutID(line)
 		replies, known := r.sent[hash]
-		repeated, fresh = repeated || known, fresh || !known || replies < r.replies
+		repeated = repeated || known
+		fresh = fresh || !known || replies < r.replies
 		r.sent[hash] = r.replies
 	}
-	if r.distinct++; repeated {
+
+	r.distinct++
+	if repeated {
 		r.distinct = 0
 	}
 	return repeated, fresh

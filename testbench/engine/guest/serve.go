@@ -21,15 +21,19 @@ func Serve(program Executable, config Config, in io.Reader, out, errs io.Writer)
 	config.Log = func(_ string, text []byte) { _, _ = errs.Write(text) }
 	s := actor.NewSimulator(rand.Uint64())
 	printed := bufio.NewWriter(out)
-	node := NewCluster([]string{id}, []Executable{program}, config).Start(s, id, func(line []byte) { _, _ = printed.Write(append(line, '\n')) })
+
+	printLine := func(line []byte) { _, _ = printed.Write(append(line, '\n')) }
+	node := NewCluster([]string{id}, []Executable{program}, config).Start(s, id, printLine)
 	watcher := &watcher{errs: errs}
 	if attached, ok := node.(sim.Attached); ok {
 		attached.Attach(watcher)
 		defer attached.Close()
 	}
 	node.SetClock(time.Since(s.Now()))
+
 	lines, failed := readLines(in)
-	start, timer := time.Now(), time.NewTimer(0)
+	start := time.Now()
+	timer := time.NewTimer(0)
 	advance := func() { s.Run(max(0, time.Since(start)-s.Elapsed())) }
 	for !watcher.ended {
 		select {
@@ -41,6 +45,7 @@ func Serve(program Executable, config Config, in io.Reader, out, errs io.Writer)
 			node.Feed(line)
 		case <-timer.C:
 		}
+
 		advance()
 		if err := printed.Flush(); err != nil {
 			return err
@@ -54,7 +59,9 @@ func Serve(program Executable, config Config, in io.Reader, out, errs io.Writer)
 
 // readLines reads lines on a goroutine until the input ends.
 func readLines(in io.Reader) (lines <-chan []byte, failed <-chan error) {
-	to, end := make(chan []byte, 64), make(chan error, 1)
+	to := make(chan []byte, 64)
+	end := make(chan error, 1)
+
 	go func() {
 		from := bufio.NewReader(in)
 		for {
@@ -90,5 +97,6 @@ func (w *watcher) Exited(status string, _ []string) {
 func (w *watcher) Warn(_, what, _ string) { fmt.Fprintf(w.errs, "The program %s.\n", what) }
 
 func (w *watcher) LineTooLong(_ []byte, limit int) {
-	w.ended, w.failure = true, fmt.Errorf("the program printed a line of more than %d MiB", limit>>20)
+	w.ended = true
+	w.failure = fmt.Errorf("the program printed a line of more than %d MiB", limit>>20)
 }

@@ -34,7 +34,10 @@ func (in *Input) Size() int {
 }
 
 // There reports whether input is available to the program in this step.
-func (in *Input) There() bool { return len(in.open) > 0 || in.admitted > 0 && len(in.lines) > 0 }
+func (in *Input) There() bool {
+	hasAdmittedLine := in.admitted > 0 && len(in.lines) > 0
+	return len(in.open) > 0 || hasAdmittedLine
+}
 
 // Read copies the available input into the buffer and returns the number of bytes copied.
 func (in *Input) Read(to []byte) int {
@@ -43,10 +46,13 @@ func (in *Input) Read(to []byte) int {
 		if len(in.open) == 0 {
 			in.last = in.lines[0]
 			in.open = append(append(in.open[:0], in.last...), '\n')
-			in.lines, in.admitted = in.lines[1:], in.admitted-1
+			in.lines = in.lines[1:]
+			in.admitted--
 		}
-		m := copy(to[n:], in.open)
-		n, in.open = n+m, in.open[m:]
+
+		copied := copy(to[n:], in.open)
+		n += copied
+		in.open = in.open[copied:]
 	}
 	return n
 }
@@ -56,6 +62,7 @@ func (in *Input) Handling() string {
 	if in.last == nil {
 		return "; it had read no message yet"
 	}
+
 	const shownBytes = 300
 	line := in.last
 	if len(line) > shownBytes {

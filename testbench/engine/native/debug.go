@@ -13,12 +13,14 @@ import (
 // attached to the program and then either resumed it or detached.
 func (p *process) Hold(say func(command string)) {
 	say(fmt.Sprintf("dlv attach %d", p.pid))
+
 	const every = 20 * time.Millisecond
 	wait := func(until func(traced, stopped bool) bool) {
 		for until(tracing(p.pid)) {
 			time.Sleep(every)
 		}
 	}
+
 	wait(func(traced, _ bool) bool { return !traced && p.pid != 0 && processorTime(p.pid) > 0 })
 	wait(func(traced, stopped bool) bool { return traced && stopped })
 }
@@ -27,5 +29,6 @@ func (p *process) Hold(say func(command string)) {
 func tracing(pid int) (traced, stopped bool) {
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	traced = err == nil && !bytes.Contains(status, []byte("TracerPid:\t0\n"))
-	return traced, bytes.Contains(status, []byte("\nState:\tt")) || bytes.Contains(status, []byte("\nState:\tT"))
+	stopped = bytes.Contains(status, []byte("\nState:\tt")) || bytes.Contains(status, []byte("\nState:\tT"))
+	return traced, stopped
 }

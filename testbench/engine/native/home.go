@@ -29,7 +29,8 @@ type home struct {
 // Home implements [guest.Executable].
 func (p *Program) Home(args []string) guest.Home {
 	h := &home{Drive: drive.New(), program: p, args: args}
-	if h.dir, h.failure = p.homes.add(); h.failure == nil {
+	h.dir, h.failure = p.homes.add()
+	if h.failure == nil {
 		h.failure = os.Mkdir(filepath.Join(h.dir, "tmp"), 0o700)
 	}
 	h.mirror = newMirror(h.Drive, h.dir)
@@ -47,15 +48,19 @@ func (h *home) begin(seed [32]byte) {
 
 // appendDiskState appends the sync and full fields of the runtime's hostGrant to b.
 func (h *home) appendDiskState(b []byte) []byte {
-	takes, full := h.SyncTime(), uint32(0)
+	takes := h.SyncTime()
 	// A failed sync discards data, so it must not overlap with a successful sync that is still writing that data.
 	if h.mirror.syncing == 0 && h.SyncFails() {
 		takes = -takes
 	}
+
+	full := uint32(0)
 	if h.Full() {
 		full = 1
 	}
-	return binary.LittleEndian.AppendUint32(binary.LittleEndian.AppendUint64(b, uint64(takes)), full)
+
+	b = binary.LittleEndian.AppendUint64(b, uint64(takes))
+	return binary.LittleEndian.AppendUint32(b, full)
 }
 
 // Killed simulates a power cut on the disk. The process must have exited.
@@ -66,10 +71,12 @@ func (h *home) Replace(with *crashmodel.Disk) {
 	if h.failure != nil {
 		return
 	}
+
 	m := h.mirror
 	m.endProcess()
 	m.fail(os.RemoveAll(h.dir))
 	m.fail(os.Mkdir(h.dir, 0o700))
+
 	h.Files().CopyFrom(with)
 	m.restoreNames(nil)
 	m.fail(os.MkdirAll(filepath.Join(h.dir, "tmp"), 0o700))

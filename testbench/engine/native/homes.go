@@ -25,17 +25,21 @@ type homes struct {
 const janitor = `read x; rm -rf "$0" || { sleep 1; rm -rf "$0"; }`
 
 func newHomes() (h homes, err error) {
-	if h.dir, err = makeUnique(os.TempDir(), "eddy-nodes-"); err != nil {
+	h.dir, err = makeUnique(os.TempDir(), "eddy-nodes-")
+	if err != nil {
 		return h, fmt.Errorf("create a directory for the nodes: %w", err)
 	}
+
 	in, out, err := os.Pipe()
 	if err != nil {
 		return h, fmt.Errorf("create a directory for the nodes: %w", err)
 	}
 	defer in.Close()
 	h.open = out
+
 	clean := exec.Command("sh", "-c", janitor, h.dir)
-	clean.Stdin, clean.Dir = in, "/"
+	clean.Stdin = in
+	clean.Dir = "/"
 	// A separate session keeps signals from the terminal from reaching the janitor.
 	clean.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	_ = clean.Start() // If there is no shell, a killed process leaves its files behind.
@@ -45,10 +49,12 @@ func newHomes() (h homes, err error) {
 // add creates a new home directory.
 func (h homes) add() (dir string, err error) {
 	for range 100 { // Retry, because another run removes the parent directory along with its last home.
-		if err = os.MkdirAll(h.dir, 0o700); err != nil {
+		err = os.MkdirAll(h.dir, 0o700)
+		if err != nil {
 			return "", err
 		}
-		if dir, err = makeUnique(h.dir, "node-"); !errors.Is(err, fs.ErrNotExist) {
+		dir, err = makeUnique(h.dir, "node-")
+		if !errors.Is(err, fs.ErrNotExist) {
 			return dir, err
 		}
 	}
@@ -61,7 +67,8 @@ func (h homes) add() (dir string, err error) {
 func makeUnique(parent, prefix string) (dir string, err error) {
 	for range 100 {
 		dir = filepath.Join(parent, fmt.Sprintf("%s%010d", prefix, rand.Uint32()))
-		if err = os.Mkdir(dir, 0o700); !errors.Is(err, fs.ErrExist) {
+		err = os.Mkdir(dir, 0o700)
+		if !errors.Is(err, fs.ErrExist) {
 			return dir, err
 		}
 	}

@@ -30,10 +30,16 @@ type heldLocks map[uint64]*heldLock
 // add adds the content of a recordLock; see overlay/runtime/locks.go.
 func (all heldLocks) add(content []byte, program *Program) {
 	field := func(i int) uint64 { return binary.LittleEndian.Uint64(content[8*i:]) }
-	waiter, mutex := field(0), field(2)
+	waiter := field(0)
+	mutex := field(2)
+
 	if all[mutex] == nil {
-		all[mutex] = &heldLock{holder: field(1), since: time.Duration(field(3)) - hosted.ClockOrigin, place: program.place(uint32(field(4))),
-			reads: field(5) != 0}
+		all[mutex] = &heldLock{
+			holder: field(1),
+			since:  time.Duration(field(3)) - hosted.ClockOrigin,
+			place:  program.place(uint32(field(4))),
+			reads:  field(5) != 0,
+		}
 	}
 	all[mutex].waiters = append(all[mutex].waiters, waiter)
 }
@@ -56,13 +62,15 @@ func (all heldLocks) describe(now time.Duration, stacks []goroutine.Stack, modul
 	slices.SortFunc(locks, func(a, b *heldLock) int {
 		return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.waiters[0], b.waiters[0]))
 	})
+
 	for _, l := range locks[:min(len(locks), locksShown)] {
 		taken := "taken"
 		if l.reads {
 			taken = "taken for reading"
 		}
+		subject := report.Plural(len(l.waiters), "goroutine waits", "goroutines wait")
 		lines = append(lines, fmt.Sprintf("%s for a lock that has been held since %s, when it was %s at %s%s",
-			report.Plural(len(l.waiters), "goroutine waits", "goroutines wait"), report.Seconds(l.since), taken, l.place, l.byWhom(stacks, module)))
+			subject, report.Seconds(l.since), taken, l.place, l.byWhom(stacks, module)))
 	}
 	return lines
 }
@@ -76,7 +84,9 @@ func (l *heldLock) byWhom(stacks []goroutine.Stack, module string) string {
 	if i < 0 {
 		return ""
 	}
-	switch place, found := points.PlaceOf(stacks[i], module); {
+
+	place, found := points.PlaceOf(stacks[i], module)
+	switch {
 	case !found:
 		return ""
 	case slices.Contains(l.waiters, l.holder):

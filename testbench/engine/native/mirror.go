@@ -65,8 +65,14 @@ const (
 func parseChange(b []byte) change {
 	word := func(i int) uint64 { return binary.LittleEndian.Uint64(b[8*i:]) }
 	return change{
-		kind: word(0), mode: word(1), at: int64(word(2)), size: int64(word(3)), address: int64(word(4)),
-		file: fileID{word(5), word(6)}, dir: fileID{word(7), word(8)}, toDir: fileID{word(9), word(10)},
+		kind:    word(0),
+		mode:    word(1),
+		at:      int64(word(2)),
+		size:    int64(word(3)),
+		address: int64(word(4)),
+		file:    fileID{word(5), word(6)},
+		dir:     fileID{word(7), word(8)},
+		toDir:   fileID{word(9), word(10)},
 	}
 }
 
@@ -90,7 +96,9 @@ func newMirror(d *drive.Drive, dir string) *mirror {
 
 // apply replays the change m.next with the given data.
 func (m *mirror) apply(data []byte) {
-	c, f := m.next, m.files[m.next.file]
+	c := m.next
+	f := m.files[c.file]
+
 	switch c.kind {
 	case fileCreated, fileLinked, fileRemoved, fileRenamed:
 		name, rest, _ := strings.Cut(string(data), "\x00")
@@ -100,7 +108,8 @@ func (m *mirror) apply(data []byte) {
 	case fileRemapped:
 		if i := slices.IndexFunc(m.mappings, func(old mapping) bool { return old.address == c.at }); i >= 0 {
 			moved := m.mappings[i]
-			moved.address, moved.size = c.address, c.size
+			moved.address = c.address
+			moved.size = c.size
 			m.addMapping(moved)
 		}
 	case syncBegan:
@@ -108,6 +117,7 @@ func (m *mirror) apply(data []byte) {
 	case syncEnded:
 		m.endSync(c)
 	}
+
 	if f == nil {
 		return
 	}
@@ -123,7 +133,9 @@ func (m *mirror) apply(data []byte) {
 
 // changeName replays a change to a directory. other is the new name in a rename, or the target of a symbolic link.
 func (m *mirror) changeName(c change, name, other string) {
-	dir, toDir := m.directory(c.dir), m.directory(c.toDir)
+	dir := m.directory(c.dir)
+	toDir := m.directory(c.toDir)
+
 	if c.kind == fileCreated {
 		delete(m.files, c.file) // The kernel reuses the inodes of removed files.
 		if dir != nil || c.dir == (fileID{}) {
@@ -135,6 +147,7 @@ func (m *mirror) changeName(c change, name, other string) {
 			m.files[c.file] = f
 		}
 	}
+
 	switch {
 	case c.kind == fileRenamed && (dir == nil || dir.Lookup(name) == nil):
 		if toDir != nil && toDir.Lookup(other) != nil { // An ignored file has replaced a known one.
@@ -197,7 +210,9 @@ func (m *mirror) synced(c change) (all []fileRange) {
 	case c.address != 0:
 		end := (c.address + c.size + pageBytes - 1) &^ (pageBytes - 1)
 		for _, each := range m.mappings {
-			if from, to := max(c.address, each.address), min(end, each.address+each.size); from < to {
+			from := max(c.address, each.address)
+			to := min(end, each.address+each.size)
+			if from < to {
 				shift := each.at - each.address
 				all = append(all, fileRange{each.file, crashmodel.Span{From: from + shift, To: to + shift}})
 			}
@@ -221,6 +236,7 @@ func (m *mirror) beginSync(c change) {
 			m.markStale(each.file)
 		}
 	}
+
 	if c.mode != 0 {
 		m.failing = append(m.failing, ranges...)
 	} else {
@@ -249,7 +265,9 @@ func (m *mirror) endStep() {
 			m.write(r.file, lost)
 		}
 	}
-	m.stale, m.failing = nil, nil
+
+	m.stale = nil
+	m.failing = nil
 }
 
 // endProcess brings the in-memory disk up to date after the process has exited.
@@ -260,9 +278,13 @@ func (m *mirror) endProcess() {
 		}
 	}
 	if m.incomplete {
-		m.stale, m.failing = nil, nil
+		m.stale = nil
+		m.failing = nil
 		m.load()
 	}
+
 	m.endStep()
-	m.mappings, m.syncing, m.incomplete = nil, 0, false
+	m.mappings = nil
+	m.syncing = 0
+	m.incomplete = false
 }

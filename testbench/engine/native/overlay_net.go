@@ -3,25 +3,47 @@ package native
 // netEdits gives the simulator control of a program's sockets, and of the system calls that read the clock, wait or
 // send a signal. The functions that the edits call are in the files listed in netFiles.
 var netEdits = []edit{
-	{"syscall/syscall_linux.go", "func RawSyscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n", "func RawSyscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n\tif op := hostIntercept(trap, a1, a2, a3); op != 0 {\n\t\treturn hostCall(op, trap, a1, a2, a3, a4, a5, a6)\n\t}\n"},
-	{"syscall/syscall_linux.go", "func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n", "func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n\tif op := hostIntercept(trap, a1, a2, a3); op != 0 {\n\t\treturn hostCall(op, trap, a1, a2, a3, 0, 0, 0)\n\t}\n"},
-	{"syscall/syscall_linux.go", "func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n", "func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n\tif op := hostIntercept(trap, a1, a2, a3); op != 0 {\n\t\treturn hostCall(op, trap, a1, a2, a3, a4, a5, a6)\n\t}\n"},
-	{"syscall/zsyscall_linux_GOARCH.go", "func Uname(buf *Utsname) (err error) {\n", "func Uname(buf *Utsname) (err error) {\n\tdefer func() {\n\t\tbuf.Nodename = [65]int8{}\n\t\tfor i, b := range []byte(hostName()) {\n\t\t\tbuf.Nodename[i] = int8(b)\n\t\t}\n\t}()\n"},
-	{"syscall/netlink_linux.go", "func NetlinkRIB(proto, family int) ([]byte, error) {\n", "func NetlinkRIB(proto, family int) ([]byte, error) {\n\tif true {\n\t\treturn hostRoutes(proto), nil\n\t}\n"},
-	{"runtime/netpoll_epoll.go", "func netpollopen(fd uintptr, pd *pollDesc) uintptr {\n", "func netpollopen(fd uintptr, pd *pollDesc) uintptr {\n\tif hostPollOpen(fd, pd) {\n\t\treturn 0\n\t}\n"},
-	{"runtime/netpoll_epoll.go", "func netpollclose(fd uintptr) uintptr {\n", "func netpollclose(fd uintptr) uintptr {\n\tif hostPollClose(fd) {\n\t\treturn 0\n\t}\n"},
-	{"runtime/netpoll_epoll.go", "func netpoll(delay int64) (gList, int32) {\n\tif epfd == -1 {\n", "func netpoll(delay int64) (gList, int32) {\n\tif epfd == -1 || hostRealPolls == 0 {\n"},
-	{"syscall/syscall_linux.go", "func Open(path string, mode int, perm uint32) (fd int, err error) {\n", "func Open(path string, mode int, perm uint32) (fd int, err error) {\n\tif text, ok := hostFile(path); ok {\n\t\treturn hostOpenText(text)\n\t}\n"},
+	prefix("syscall/syscall_linux.go",
+		"func RawSyscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n",
+		"if op := hostIntercept(trap, a1, a2, a3); op != 0 {\n"+
+			"\t\treturn hostCall(op, trap, a1, a2, a3, a4, a5, a6)\n\t}"),
+	prefix("syscall/syscall_linux.go", "func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n",
+		"if op := hostIntercept(trap, a1, a2, a3); op != 0 {\n"+
+			"\t\treturn hostCall(op, trap, a1, a2, a3, 0, 0, 0)\n\t}"),
+	prefix("syscall/syscall_linux.go",
+		"func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n",
+		"if op := hostIntercept(trap, a1, a2, a3); op != 0 {\n"+
+			"\t\treturn hostCall(op, trap, a1, a2, a3, a4, a5, a6)\n\t}"),
+	prefix("syscall/zsyscall_linux_GOARCH.go", "func Uname(buf *Utsname) (err error) {\n",
+		"defer func() {\n\t\tbuf.Nodename = [65]int8{}\n"+
+			"\t\tfor i, b := range []byte(hostName()) {\n\t\t\tbuf.Nodename[i] = int8(b)\n\t\t}\n\t}()"),
+	prefix("syscall/netlink_linux.go", "func NetlinkRIB(proto, family int) ([]byte, error) {\n",
+		"if true {\n\t\treturn hostRoutes(proto), nil\n\t}"),
+	prefix("runtime/netpoll_epoll.go", "func netpollopen(fd uintptr, pd *pollDesc) uintptr {\n",
+		"if hostPollOpen(fd, pd) {\n\t\treturn 0\n\t}"),
+	prefix("runtime/netpoll_epoll.go", "func netpollclose(fd uintptr) uintptr {\n",
+		"if hostPollClose(fd) {\n\t\treturn 0\n\t}"),
+	{"runtime/netpoll_epoll.go", "func netpoll(delay int64) (gList, int32) {\n\tif epfd == -1 {\n",
+		"func netpoll(delay int64) (gList, int32) {\n\tif epfd == -1 || hostRealPolls == 0 {\n"},
+	prefix("syscall/syscall_linux.go", "func Open(path string, mode int, perm uint32) (fd int, err error) {\n",
+		"if text, ok := hostFile(path); ok {\n\t\treturn hostOpenText(text)\n\t}"),
+
 	// Package net duplicates descriptors with the runtime's fcntl, which would bypass the interception.
 	{"internal/syscall/unix/fcntl_unix.go", "\tval, errno := fcntl(int32(fd), int32(cmd), int32(arg))\n",
-		"\tr, _, errno := syscall.RawSyscall(syscall.SYS_FCNTL, uintptr(fd), uintptr(cmd), uintptr(arg))\n\tval := int32(r)\n"},
+		"\tr, _, errno := syscall.RawSyscall(syscall.SYS_FCNTL, uintptr(fd), uintptr(cmd), uintptr(arg))\n" +
+			"\tval := int32(r)\n"},
+
 	// io.Copy to or from a socket falls back to reads and writes.
-	prefix("internal/poll/sendfile_unix.go", "func SendFile(dstFD *FD, src uintptr, size int64) (n int64, err error, handled bool) {\n",
+	prefix("internal/poll/sendfile_unix.go",
+		"func SendFile(dstFD *FD, src uintptr, size int64) (n int64, err error, handled bool) {\n",
 		"return 0, nil, false"),
-	prefix("internal/poll/splice_linux.go", "func Splice(dst, src *FD, remain int64) (written int64, handled bool, err error) {\n",
+	prefix("internal/poll/splice_linux.go",
+		"func Splice(dst, src *FD, remain int64) (written int64, handled bool, err error) {\n",
 		"return 0, false, nil"),
 	{"syscall/asm_linux_amd64.s", "TEXT ·gettimeofday(SB),NOSPLIT,$0-16\n",
-		"TEXT ·gettimeofday(SB),NOSPLIT,$0-16\n\tJMP ·hostGettimeofday(SB)\n\nTEXT ·kernelGettimeofday(SB),NOSPLIT,$0-16\n"},
+		"TEXT ·gettimeofday(SB),NOSPLIT,$0-16\n\tJMP ·hostGettimeofday(SB)\n\n" +
+			"TEXT ·kernelGettimeofday(SB),NOSPLIT,$0-16\n"},
+
 	// Make a process signal itself with kill, and make the goroutine in package os/signal wait without holding a
 	// thread.
 	prefix("os/pidfd_linux.go", "func pidfdWorks() bool {\n", "return false"),

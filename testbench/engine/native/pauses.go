@@ -31,6 +31,7 @@ func (p *Program) pauses(node *guest.Guest) []byte {
 	if how == "" || how == goroutines.PausesNever {
 		look = 0
 	}
+
 	type planned struct {
 		place, visit int
 		span         time.Duration
@@ -45,7 +46,9 @@ func (p *Program) pauses(node *guest.Guest) []byte {
 			all = append(all, planned{place, pause.Visit, pause.For})
 		}
 	}
-	slices.SortFunc(all, func(a, b planned) int { return cmp.Or(cmp.Compare(a.place, b.place), cmp.Compare(a.visit, b.visit)) })
+	slices.SortFunc(all, func(a, b planned) int {
+		return cmp.Or(cmp.Compare(a.place, b.place), cmp.Compare(a.visit, b.visit))
+	})
 
 	var actors uint32
 	if p.NoActors() == "" {

@@ -67,13 +67,23 @@ type process struct {
 // a mutex can visit all other waiters, so shrinking would take quadratic time when a storm piles up handlers.
 func environment(dir string) []string {
 	const debug = "GODEBUG=asyncpreemptoff=1,netdns=go,memprofilerate=0,adaptivestackstart=0,gcshrinkstackoff=1"
-	return []string{"GOMAXPROCS=1", debug, "HOME=" + dir, "TMPDIR=" + dir + "/tmp", "PATH=/usr/local/bin:/usr/bin:/bin", "TZ=UTC"}
+	return []string{
+		"GOMAXPROCS=1", debug, "HOME=" + dir, "TMPDIR=" + dir + "/tmp", "PATH=/usr/local/bin:/usr/bin:/bin", "TZ=UTC",
+	}
 }
 
 // Start implements [guest.Home]. The new process blocks until the first step sends it its seed.
 func (h *home) Start(node *guest.Guest, seed [32]byte) guest.Program {
 	h.begin(seed)
-	p := &process{node: node, home: h, begin: append(seed[:], h.program.pauses(node)...), in: -1, out: -1, failure: h.failure}
+	p := &process{
+		node:    node,
+		home:    h,
+		begin:   append(seed[:], h.program.pauses(node)...),
+		in:      -1,
+		out:     -1,
+		failure: h.failure,
+	}
+
 	if p.failure == nil {
 		p.failure = p.spawn()
 	}
@@ -91,7 +101,9 @@ func (p *process) spawn() error {
 			return fmt.Errorf("create pipe: %w", err)
 		}
 	}
-	p.in, p.out = toProgram[1], fromProgram[0]
+	p.in = toProgram[1]
+	p.out = fromProgram[0]
+
 	env := append(environment(p.home.dir), overload.Variable(p.node.ClientTimeout()))
 	if p.home.program.NoActors() == "" {
 		env = append(env, p.node.Env()...)
@@ -99,14 +111,20 @@ func (p *process) spawn() error {
 	if p.home.program.race {
 		env = append(env, `GORACE=exitcode=0 log_path="`+p.home.dir+racesSuffix+`"`) // The path may have spaces.
 	}
+
 	// Ensure that the program's descriptors have the same numbers in every run, whatever eddy itself has inherited.
 	_ = unix.CloseRange(3, math.MaxInt32, unix.CLOSE_RANGE_CLOEXEC)
-	pid, err := syscall.ForkExec(p.home.program.file, append([]string{p.home.program.name}, p.home.args...), &syscall.ProcAttr{
-		Dir: p.home.dir, Env: env,
+	args := append([]string{p.home.program.name}, p.home.args...)
+	pid, err := syscall.ForkExec(p.home.program.file, args, &syscall.ProcAttr{
+		Dir: p.home.dir,
+		Env: env,
 		// Setpgid keeps Ctrl-C from reaching the node. Eddy handles the signal and stops its nodes itself.
-		Sys:   &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true},
-		Files: []uintptr{uintptr(unused[0]), uintptr(unused[1]), uintptr(stderr[1]), uintptr(toProgram[0]), uintptr(fromProgram[1])},
+		Sys: &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true},
+		Files: []uintptr{
+			uintptr(unused[0]), uintptr(unused[1]), uintptr(stderr[1]), uintptr(toProgram[0]), uintptr(fromProgram[1]),
+		},
 	})
+
 	for _, fd := range []int{toProgram[0], fromProgram[1], unused[0], unused[1], stderr[0], stderr[1]} {
 		_ = syscall.Close(fd)
 	}
@@ -148,10 +166,13 @@ func (p *process) Continue() (waits guest.Wait, alive bool) {
 	if p.failure != nil {
 		return guest.Wait{}, false
 	}
+
 	if err := p.resumeAt(hosted.ClockOrigin + p.node.Simulator.Elapsed()); err != nil {
 		return guest.Wait{}, p.ended()
 	}
-	for p.writes = 0; ; {
+
+	p.writes = 0
+	for {
 		waits, idle := p.take()
 		if most := stepWritesMax * p.node.MaxWork(); p.writes > most {
 			p.stop(fmt.Sprintf("%d writes to stdout and stderr without waiting", most), limit.WorkAdvice)
@@ -161,6 +182,7 @@ func (p *process) Continue() (waits guest.Wait, alive bool) {
 			p.stop(fmt.Sprintf("%d time slices for a loop that does not wait%s", most, p.spinsAt), limit.WorkAdvice)
 			return guest.Wait{}, false
 		}
+
 		if idle {
 			p.home.mirror.endStep()
 			return waits, true
@@ -174,9 +196,11 @@ func (p *process) Continue() (waits guest.Wait, alive bool) {
 // Query passes the program a query for the states of its actors; see package hosted. It returns false if the
 // program has crashed.
 func (p *process) Query(text string) bool {
-	if p.query = text[:min(len(text), hosted.QueryBytesMax)]; text != hosted.QueryNow || p.begin != nil {
+	p.query = text[:min(len(text), hosted.QueryBytesMax)]
+	if text != hosted.QueryNow || p.begin != nil {
 		return true
 	}
+
 	_, alive := p.Continue()
 	return !alive && p.failure.Error() == "exit status 0"
 }
@@ -188,12 +212,15 @@ func (p *process) stop(reached, advice string) {
 	p.Close()
 }
 
+// resumeAt grants the program a step at the given time. It sends the state of the disk, the input, the network events
+// and any query.
 func (p *process) resumeAt(now time.Duration) error {
 	b := append(p.grant[:0], p.begin...)
 	p.begin = nil
 	b = binary.LittleEndian.AppendUint64(b, uint64(now))
 	b = binary.LittleEndian.AppendUint64(b, uint64(p.node.Now().UnixNano()-int64(now)))
 	b = p.home.appendDiskState(b)
+
 	head := len(b)
 	b = append(b, make([]byte, 12)...)
 	for p.node.Input.There() {
@@ -202,11 +229,15 @@ func (p *process) resumeAt(now time.Duration) error {
 		p.node.Input.Read(b[len(b)-size:])
 	}
 	binary.LittleEndian.PutUint32(b[head:], uint32(len(b)-head-12))
+
 	events := p.node.Sockets.Take()
 	binary.LittleEndian.PutUint32(b[head+4:], uint32(len(events)))
 	binary.LittleEndian.PutUint32(b[head+8:], uint32(len(p.query)))
-	b = append(append(b, events...), p.query...)
-	p.grant, p.query = b, ""
+	b = append(b, events...)
+	b = append(b, p.query...)
+	p.grant = b
+	p.query = ""
+
 	for len(b) > 0 {
 		n, err := syscall.Write(p.in, b)
 		if err != nil && !errors.Is(err, syscall.EINTR) {
@@ -246,7 +277,8 @@ const (
 func (p *process) countSpins(spun bool) {
 	now := p.node.Simulator.Elapsed()
 	if spun {
-		p.spins, p.heldUntil = p.spins+1, max(p.heldUntil, now+spinTime)
+		p.spins++
+		p.heldUntil = max(p.heldUntil, now+spinTime)
 		p.node.Spun()
 	} else if now >= p.heldUntil+clockAheadMax {
 		p.spins = 0
@@ -273,9 +305,11 @@ func (p *process) receive() bool {
 			}
 			continue
 		}
+
 		if cap(p.buffer)-len(p.buffer) < 64<<10 {
 			p.buffer = append(make([]byte, 0, 2*cap(p.buffer)+128<<10), p.buffer...)
 		}
+
 		n, err := syscall.Read(p.out, p.buffer[len(p.buffer):cap(p.buffer)])
 		switch {
 		case errors.Is(err, syscall.EINTR):
@@ -300,24 +334,34 @@ type longStep struct {
 // look checks on a long step. It preempts a goroutine that is starving the others, and stops the program at the
 // limits of a step.
 func (p *process) look(l *longStep) {
-	used, now := processorTime(p.pid), time.Now()
+	used := processorTime(p.pid)
+	now := time.Now()
 	if traced, _ := tracing(p.pid); traced { // The process is being debugged.
 		*l = longStep{}
 		return
 	}
+
 	if !l.began {
-		l.began, l.first, l.last, l.moved = true, used, used, now
+		l.began = true
+		l.first = used
+		l.last = used
+		l.moved = now
 	}
 	if used > l.last {
-		l.last, l.moved = used, now
+		l.last = used
+		l.moved = now
 	}
+
 	factor := time.Duration(p.node.MaxWork())
-	switch took := used - l.first; {
+	took := used - l.first
+	preemptsAgain := p.preempted && took > preemptAgainAfter
+	preempts := took/factor > preemptAfter || preemptsAgain
+	switch {
 	case took/factor > stepMax:
 		p.stop(fmt.Sprintf("%v of CPU time without waiting", factor*stepMax), limit.WorkAdvice)
 	case now.Sub(l.moved) > blockedMax:
 		p.stop(fmt.Sprintf("%v of real time in one system call", blockedMax), "")
-	case (took/factor > preemptAfter || p.preempted && took > preemptAgainAfter) && used-l.signalled >= signalEvery:
+	case preempts && used-l.signalled >= signalEvery:
 		l.signalled = used
 		_ = syscall.Kill(p.pid, syscall.SIGURG)
 	}
@@ -347,12 +391,14 @@ func (p *process) ended() bool {
 func (p *process) take() (waits guest.Wait, idle bool) {
 	b := p.buffer
 	for len(b) >= recordHeadBytes && !idle {
-		kind, size := b[0], int(binary.LittleEndian.Uint32(b[1:]))
+		kind := b[0]
+		size := int(binary.LittleEndian.Uint32(b[1:]))
 		if len(b) < recordHeadBytes+size {
 			break
 		}
 		content := b[recordHeadBytes:][:size]
 		b = b[recordHeadBytes+size:]
+
 		switch kind {
 		case recordStdout:
 			p.writes++
@@ -371,29 +417,34 @@ func (p *process) take() (waits guest.Wait, idle bool) {
 		case recordFileData:
 			p.home.mirror.apply(content)
 		case recordPaused:
-			place, visit := binary.LittleEndian.Uint32(content), binary.LittleEndian.Uint32(content[4:])
+			place := binary.LittleEndian.Uint32(content)
+			visit := binary.LittleEndian.Uint32(content[4:])
 			pause := time.Duration(binary.LittleEndian.Uint64(content[8:]))
 			p.node.Paused(p.home.program.place(place), int(visit), pause)
 			p.heldUntil = max(p.heldUntil, p.node.Simulator.Elapsed()+pause)
 		case recordSpun:
-			if p.spins == 0 { // Otherwise the loop is the same, even if this step interrupted a goroutine without a place.
+			// After earlier spins, the loop is the same, even if this step interrupted a goroutine without a place.
+			if p.spins == 0 {
 				p.spinsAt = ""
 			}
 			if place := p.home.program.place(binary.LittleEndian.Uint32(content)); place != "" {
 				p.spinsAt = ", at " + place
 			}
 		case recordComputed:
-			place, statements := binary.LittleEndian.Uint32(content), binary.LittleEndian.Uint32(content[4:])
+			place := binary.LittleEndian.Uint32(content)
+			statements := binary.LittleEndian.Uint32(content[4:])
 			p.node.Computed(p.home.program.place(place), int(statements))
 		case recordIdle:
 			idle = true
 			waits.Input = content[8]&waitReads != 0
 			p.countSpins(content[8]&waitSpins != 0)
 			if next := binary.LittleEndian.Uint64(content); next != 0 {
-				waits.Timed, waits.Due = true, time.Duration(next)-hosted.ClockOrigin
+				waits.Timed = true
+				waits.Due = time.Duration(next) - hosted.ClockOrigin
 			}
 		}
 	}
+
 	p.buffer = p.buffer[:copy(p.buffer, b)]
 	return waits, idle
 }

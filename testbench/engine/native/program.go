@@ -63,6 +63,7 @@ func (b Build) Load(dir, cache string) (*Program, error) {
 	if _, err := exec.LookPath("go"); err != nil {
 		return nil, gobuild.NoGo(dir)
 	}
+
 	chosen, err := chooseToolchain(dir)
 	if err != nil {
 		return nil, err
@@ -75,21 +76,38 @@ func (b Build) Load(dir, cache string) (*Program, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	p := &Program{name: filepath.Base(full), race: b.Race, note: chosen.note}
 	target := gobuild.Target{
-		Name: "for the simulator", Go: filepath.Join(changed.root, "bin", "go"), Tags: []string{"faketime", hosted.BuildTag}, Cache: filepath.Join(cache, "native"), Paths: b.Debug,
-		Env:   []string{"CGO_ENABLED=0", "GOTOOLCHAIN=local", "GOROOT=" + changed.root, "GOOS=" + runtime.GOOS, "GOARCH=" + runtime.GOARCH},
+		Name:  "for the simulator",
+		Go:    filepath.Join(changed.root, "bin", "go"),
+		Tags:  []string{"faketime", hosted.BuildTag},
+		Cache: filepath.Join(cache, "native"),
+		Paths: b.Debug,
+		Env: []string{
+			"CGO_ENABLED=0",
+			"GOTOOLCHAIN=local",
+			"GOROOT=" + changed.root,
+			"GOOS=" + runtime.GOOS,
+			"GOARCH=" + runtime.GOARCH,
+		},
 		Strip: !b.Debug,
 		Hints: []gobuild.Hint{
 			{Complaint: `C compiler .* not found`, Remedy: "the race detector needs a C compiler: install gcc"},
-			{Complaint: `build constraints exclude all Go files|undefined: C\.`, Remedy: "the simulator runs programs without cgo: build it with CGO_ENABLED=0, or use --race, which allows cgo"},
+			{
+				Complaint: `build constraints exclude all Go files|undefined: C\.`,
+				Remedy: "the simulator runs programs without cgo: " +
+					"build it with CGO_ENABLED=0, or use --race, which allows cgo",
+			},
 		},
 		Change: func(packages []byte) ([]string, error) {
-			source, files, err := points.Insert(packages, points.Options{Modules: b.PauseModules, Links: filepath.Join(changed.dir, "modules")})
+			options := points.Options{Modules: b.PauseModules, Links: filepath.Join(changed.dir, "modules")}
+			source, files, err := points.Insert(packages, options)
 			if err != nil {
 				return nil, err
 			}
 			p.source = source
+
 			list, err := gobuild.Overlay(filepath.Join(changed.dir, "programs"), changed.replace, files)
 			flags := []string{"-overlay", list}
 			if b.Debug && source.Module != "" {
@@ -102,7 +120,9 @@ func (b Build) Load(dir, cache string) (*Program, error) {
 		target.Env[0] = "CGO_ENABLED=1"
 		target.Flags = append(target.Flags, "-race")
 	}
-	if p.file, err = target.Build(dir); err == nil {
+
+	p.file, err = target.Build(dir)
+	if err == nil {
 		p.homes, err = newHomes()
 	}
 	return p, err
@@ -122,10 +142,12 @@ func (t toolchain) changes(cache string) (changes, error) {
 	if err := gobuild.Use(c.dir); err != nil {
 		return c, fmt.Errorf("cache the patched standard library: %w", err)
 	}
+
 	c.root = filepath.Join(c.dir, "root")
 	if err := os.Symlink(t.root, c.root); err != nil && !errors.Is(err, fs.ErrExist) {
 		return c, fmt.Errorf("cache the patched standard library: %w", err)
 	}
+
 	var err error
 	c.replace, err = t.library.write(c.dir, c.root)
 	return c, err

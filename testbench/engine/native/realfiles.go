@@ -29,6 +29,7 @@ func (m *mirror) load() {
 	for _, name := range disk.Root().Names() {
 		disk.Root().Remove(name)
 	}
+
 	m.files = make(map[fileID]*crashmodel.File)
 	m.loadDirectory(disk.Root(), m.dir)
 	disk.Sync()
@@ -46,7 +47,9 @@ func (m *mirror) loadDirectory(dir *crashmodel.File, path string) {
 			dir.Link(entry.Name(), linked)
 			continue
 		}
-		f, at := m.drive.Files().NewFile(info.Mode()), filepath.Join(path, entry.Name())
+
+		f := m.drive.Files().NewFile(info.Mode())
+		at := filepath.Join(path, entry.Name())
 		dir.Link(entry.Name(), f)
 		m.files[idOf(info)] = f
 		if target, err := os.Readlink(at); err == nil {
@@ -84,11 +87,13 @@ func (m *mirror) open(f *crashmodel.File) *os.File {
 	if !named {
 		return nil
 	}
+
 	path = filepath.Join(m.dir, path)
 	info, err := os.Lstat(path)
 	if err != nil || !info.Mode().IsRegular() { // The program changed the name without reporting it.
 		return nil
 	}
+
 	if mode := info.Mode(); mode&0o600 != 0o600 && os.Chmod(path, mode|0o600) == nil {
 		defer func() { m.fail(os.Chmod(path, mode)) }()
 	}
@@ -107,15 +112,19 @@ func (m *mirror) read(f *crashmodel.File) {
 		return
 	}
 	defer file.Close()
+
 	size, err := file.Seek(0, io.SeekEnd)
 	if err != nil {
 		m.fail(err)
 		return
 	}
 	f.Truncate(size)
+
 	spans := slices.Concat(f.Written(), dataSpans(file, size))
 	slices.SortFunc(spans, func(a, b crashmodel.Span) int { return cmp.Compare(a.From, b.From) })
-	buffer, at := make([]byte, min(size, readBytes)), int64(0)
+
+	buffer := make([]byte, min(size, readBytes))
+	at := int64(0)
 	for _, s := range spans {
 		for at = max(at, s.From&^(crashmodel.SectorBytes-1)); at < s.To; at += readBytes {
 			n, err := file.ReadAt(buffer, at)
@@ -134,11 +143,14 @@ func dataSpans(file *os.File, size int64) (all []crashmodel.Span) {
 		if errors.Is(err, syscall.ENXIO) {
 			break
 		}
+
 		to, holeErr := file.Seek(from, unix.SEEK_HOLE)
 		if err != nil || holeErr != nil { // The file system does not report holes.
-			from, to = at, size
+			from = at
+			to = size
 		}
-		all, at = append(all, crashmodel.Span{From: from, To: to}), to
+		all = append(all, crashmodel.Span{From: from, To: to})
+		at = to
 	}
 	return all
 }
@@ -156,6 +168,7 @@ func (m *mirror) powerCut(rng *rand.Rand) {
 	disk := m.drive.Files()
 	before := maps.Collect(disk.All())
 	disk.PowerCut(rng)
+
 	if slices.ContainsFunc(disk.Lost, func(l crashmodel.Loss) bool { return l.Undone != "" }) {
 		m.restoreNames(before)
 	}
@@ -176,17 +189,20 @@ func (m *mirror) restoreNames(before map[string]*crashmodel.File) {
 			before[path].Mode = info.Mode() // Changes of permissions are not reported.
 		}
 	}
+
 	intact := make(map[string]bool)               // paths that already lead to the right file
 	existing := make(map[*crashmodel.File]string) // a real path for each file that has one
 	for _, path := range paths {
 		switch parent := filepath.Dir(path); {
 		case parent != "." && !intact[parent]: // The file was removed along with its directory.
 		case after[path] == before[path]:
-			intact[path], existing[after[path]] = true, filepath.Join(m.dir, path)
+			intact[path] = true
+			existing[after[path]] = filepath.Join(m.dir, path)
 		default:
 			m.fail(os.RemoveAll(filepath.Join(m.dir, path)))
 		}
 	}
+
 	for path, f := range m.drive.Files().All() {
 		if intact[path] {
 			continue

@@ -22,8 +22,11 @@ func (p *process) Waiting() []string {
 		return nil
 	}
 	p.node.Complain([]byte("\n" + logline.StacksHeading + "\n" + dump))
-	stacks, module := goroutine.Parse(dump), p.home.program.source.Module
-	return append(locks.describe(p.node.Simulator.Elapsed(), stacks, module), points.Waiting(stacks, module)...)
+
+	stacks := goroutine.Parse(dump)
+	module := p.home.program.source.Module
+	lines := locks.describe(p.node.Simulator.Elapsed(), stacks, module)
+	return append(lines, points.Waiting(stacks, module)...)
 }
 
 // dumpStacks returns the stacks of all goroutines, and the locks that they wait for. It sends the program a negative
@@ -34,6 +37,7 @@ func (p *process) dumpStacks() (string, heldLocks) {
 	}
 	for p.receive() {
 	}
+
 	var dump strings.Builder
 	locks := make(heldLocks)
 	for b := p.buffer; len(b) >= recordHeadBytes; {

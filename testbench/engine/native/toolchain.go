@@ -37,13 +37,16 @@ func chooseToolchain(dir string) (toolchain, error) {
 	if reason == nil {
 		return t, nil
 	}
+
 	var env []string
 	if own.GOTOOLCHAIN == "local" || strings.HasSuffix(own.GOTOOLCHAIN, "path") {
 		env = append(env, "GOPROXY=off") // The user does not allow the go command to download toolchains.
 	}
+
 	var failure error
 	for _, name := range fallbackToolchains {
-		if t, err = fallback(dir, name, env); err == nil {
+		t, err = fallback(dir, name, env)
+		if err == nil {
 			t.note = fmt.Sprintf("%v, so the program is built with %s (GOTOOLCHAIN=%s).", reason, name, name)
 			return t, nil
 		}
@@ -61,6 +64,7 @@ func fallback(dir, name string, env []string) (toolchain, error) {
 	if err != nil {
 		return toolchain{}, err
 	}
+
 	// Leave other errors in the module to the build, which explains them.
 	if _, err := goOutput(dir, env, "list", "-m"); err != nil && strings.Contains(err.Error(), "requires go") {
 		return toolchain{}, err
@@ -75,6 +79,7 @@ func patched(root, goVersion string) (toolchain, error) {
 		return toolchain{}, fmt.Errorf("the simulator supports %s to %s, not %s",
 			supportedVersions[0], supportedVersions[len(supportedVersions)-1], goVersion)
 	}
+
 	changed, err := changedLibrary(root, runtime.GOARCH)
 	if err != nil {
 		return toolchain{}, fmt.Errorf("the simulator cannot patch %s: %w", goVersion, err)
@@ -95,7 +100,9 @@ func goEnv(dir string, env []string) (settings struct{ GOROOT, GOVERSION, GOTOOL
 // command's standard error.
 func goOutput(dir string, env []string, args ...string) ([]byte, error) {
 	command := exec.Command("go", args...)
-	command.Dir, command.Env = dir, append(os.Environ(), env...)
+	command.Dir = dir
+	command.Env = append(os.Environ(), env...)
+
 	out, err := command.Output()
 	if exit := new(exec.ExitError); errors.As(err, &exit) && len(exit.Stderr) > 0 {
 		text := bytes.TrimSpace(exit.Stderr)

@@ -29,10 +29,12 @@ func (b builder) serveModules() {
 	var host *wasi.Host
 	load := func(r moduleRequest) (_ guest.Executable, err error) {
 		if host == nil {
-			if host, err = wasi.NewHost(b.cache); err != nil {
+			host, err = wasi.NewHost(b.cache)
+			if err != nil {
 				return nil, err
 			}
 		}
+
 		code, err := host.CodeWith(r.path, r.how.PauseModules)
 		if err == nil && r.check != nil {
 			err = r.check(code)
@@ -42,6 +44,7 @@ func (b builder) serveModules() {
 		}
 		return host.Compile(r.path, code)
 	}
+
 	for {
 		select {
 		case r := <-b.modules:
@@ -70,11 +73,12 @@ func (b builder) wasm(path string, how Build, check func(code []byte) error) (gu
 func (b builder) wasmInstead(path string, how Build, reason error) (guest.Executable, error) {
 	program, err := b.wasm(path, how, func(code []byte) error {
 		if listens(code) {
-			return errors.New(path + " listens on sockets, which the simulator has only for native programs on Linux; " +
-				"use eddy test, or add --wasm if the nodes do not need their sockets")
+			return errors.New(path + " listens on sockets, which the simulator has only for native programs " +
+				"on Linux; use eddy test, or add --wasm if the nodes do not need their sockets")
 		}
 		return nil
 	})
+
 	if runtime.GOOS != "linux" { // WebAssembly is the only engine here, so the reason is no news.
 		return program, err
 	}
@@ -90,5 +94,6 @@ func (b builder) wasmInstead(path string, how Build, reason error) (guest.Execut
 // are reachable. A program that calls cli.Main of an older release contains Eddy's own web server, so the test does
 // not apply to it.
 func listens(code []byte) bool {
-	return bytes.Contains(code, []byte("net.(*sysListener).listen")) && !bytes.Contains(code, []byte(modpath.Module+"/testbench/show/local.Listen"))
+	return bytes.Contains(code, []byte("net.(*sysListener).listen")) &&
+		!bytes.Contains(code, []byte(modpath.Module+"/testbench/show/local.Listen"))
 }

@@ -19,12 +19,27 @@ import (
 // target returns the build target for compiling Go packages to WASI.
 func target(cache string) gobuild.Target {
 	return gobuild.Target{
-		Name: "with GOOS=wasip1 GOARCH=wasm", Env: []string{"GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0"}, Cache: cache,
-		Tags: []string{hosted.WASIBuildTag},
+		Name:  "with GOOS=wasip1 GOARCH=wasm",
+		Env:   []string{"GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0"},
+		Cache: cache,
+		Tags:  []string{hosted.WASIBuildTag},
 		Hints: []gobuild.Hint{
-			{Complaint: `sirupsen/logrus\S*/terminal_`, Remedy: "logrus older than 1.9.4 does not build for WASI: run go get github.com/sirupsen/logrus@v1.9.4 in the module, and go mod vendor if it has that directory"},
-			{Complaint: `unsupported GOOS/GOARCH pair`, Remedy: "building for WASI requires Go 1.21 or later: install a newer version"},
-			{Complaint: `undefined: (syscall|unix)\.|undefined: os\.|build constraints exclude all Go files|golang.org/x/sys`, Remedy: "WASI has no signals, processes or sockets: move the code that needs them to files that are not built for wasip1 (//go:build !wasip1)"},
+			{
+				Complaint: `sirupsen/logrus\S*/terminal_`,
+				Remedy: "logrus older than 1.9.4 does not build for WASI: " +
+					"run go get github.com/sirupsen/logrus@v1.9.4 in the module, " +
+					"and go mod vendor if it has that directory",
+			},
+			{
+				Complaint: `unsupported GOOS/GOARCH pair`,
+				Remedy:    "building for WASI requires Go 1.21 or later: install a newer version",
+			},
+			{
+				Complaint: `undefined: (syscall|unix)\.|undefined: os\.|` +
+					`build constraints exclude all Go files|golang.org/x/sys`,
+				Remedy: "WASI has no signals, processes or sockets: " +
+					"move the code that needs them to files that are not built for wasip1 (//go:build !wasip1)",
+			},
 		},
 	}
 }
@@ -37,10 +52,12 @@ func (h *Host) CodeWith(path, pauseModules string) ([]byte, error) {
 	info, err := os.Stat(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return nil, fmt.Errorf("%s: there is no such file: expected a program built for WASI, or the directory of a Go package", path)
+		return nil, fmt.Errorf("%s: there is no such file: "+
+			"expected a program built for WASI, or the directory of a Go package", path)
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
+
 	if info.IsDir() {
 		return h.build(path, pauseModules)
 	}
@@ -66,26 +83,31 @@ const (
 
 // build builds a Go package, and returns its module.
 func (h *Host) build(dir, pauseModules string) ([]byte, error) {
-	plain, source := target(filepath.Join(h.cache, "wasi")), points.Program{}
+	var source points.Program
+	plain := target(filepath.Join(h.cache, "wasi"))
 	t := plain
 	t.Change = func(packages []byte) (_ []string, err error) {
 		var files map[string][]byte
-		source, files, err = points.Insert(packages, points.Options{WASM: true, Modules: pauseModules, Links: filepath.Join(h.cache, "wasi-modules")})
+		options := points.Options{WASM: true, Modules: pauseModules, Links: filepath.Join(h.cache, "wasi-modules")}
+		source, files, err = points.Insert(packages, options)
 		if err != nil {
 			return nil, err
 		}
 		list, err := gobuild.Overlay(filepath.Join(h.cache, "wasi-sources"), nil, files)
 		return []string{"-overlay", list}, err
 	}
+
 	code, err := buildModule(t, dir)
 	if err != nil {
 		return nil, err
 	}
+
 	description, _ := json.Marshal(source) // It has only strings and booleans.
 	code = appendSection(code, sourceSection, description)
 	if source.NoActors == "" || source.NeedsSupport {
 		return code, nil
 	}
+
 	unchanged, err := buildModule(plain, dir)
 	return appendSection(code, plainSection, unchanged), err
 }
@@ -106,7 +128,8 @@ func appendSection(code []byte, name string, content []byte) []byte {
 // sourceOf describes a module, which must be well formed. It has no places unless [Host.build] has built it.
 func sourceOf(code []byte) (source points.Program) {
 	if text, found := customSection(code, sourceSection); !found || json.Unmarshal(text, &source) != nil {
-		return points.Program{NoActors: "it is a prebuilt WebAssembly module, which hides its actors; for Go, specify the directory of the package"}
+		return points.Program{NoActors: "it is a prebuilt WebAssembly module, which hides its actors; " +
+			"for Go, specify the directory of the package"}
 	}
 	return source
 }
@@ -120,8 +143,10 @@ func isGo(code []byte) bool {
 
 // customSection returns the content of the module's custom section with the given name.
 func customSection(code []byte, name string) (content []byte, found bool) {
+	head := append(uleb(uint64(len(name))), name...)
 	for _, s := range readSections(code) {
-		if content, found = bytes.CutPrefix(s.data, append(uleb(uint64(len(name))), name...)); found && s.id == sectionCustom {
+		content, found = bytes.CutPrefix(s.data, head)
+		if found && s.id == sectionCustom {
 			return content, true
 		}
 	}

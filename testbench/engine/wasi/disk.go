@@ -33,7 +33,10 @@ func newDisk() *disk {
 
 // isBelow reports whether the directory dir is the same as other or is a descendant of it.
 func isBelow(dir, other *file) bool {
-	return dir == other || dir != dir.Parent() && isBelow(dir.Parent(), other)
+	if dir == other {
+		return true
+	}
+	return dir != dir.Parent() && isBelow(dir.Parent(), other)
 }
 
 // create creates a file or directory at the given location, which must not already exist.
@@ -41,9 +44,11 @@ func (d *disk) create(at place, mode fs.FileMode, now time.Duration) *file {
 	if at.in.Len() >= diskNamesMax {
 		panic(errDiskNames)
 	}
+
 	f := d.Files().NewFile(mode)
 	at.in.Link(at.name, f)
-	f.Modified, at.in.Modified = now, now
+	f.Modified = now
+	at.in.Modified = now
 	return f
 }
 
@@ -53,6 +58,7 @@ func (d *disk) write(f *file, at int64, data []byte, now time.Duration) int {
 	if at < 0 || at > diskBytesMax {
 		panic(errDiskBytes)
 	}
+
 	if d.Full() {
 		data = data[:crashmodel.Accepted(at, len(data))]
 	}
@@ -114,14 +120,17 @@ func (d *disk) find(dir *file, path string) place {
 	if len(parts) == 0 {
 		return place{at, at, "."}
 	}
+
 	last := len(parts) - 1
 	if at == d.root && last > 0 && parts[0] == "tmp" && at.Lookup("tmp") == nil {
 		// Programs expect /tmp to exist. It appears at its first use, because the root is also their working directory.
 		d.create(place{in: at, name: "tmp"}, fs.ModeDir|0o700, at.Modified)
 		at.Sync()
 	}
+
 	for _, part := range parts[:last] {
-		if at = lookup(at, part); at == nil {
+		at = lookup(at, part)
+		if at == nil {
 			panic(errNoEntry)
 		}
 	}
@@ -154,5 +163,6 @@ func (d *disk) rename(from, to place, now time.Duration) {
 		d.bytes -= to.file.Size()
 	}
 	from.in.Rename(from.name, to.in, to.name)
-	from.in.Modified, to.in.Modified = now, now
+	from.in.Modified = now
+	to.in.Modified = now
 }

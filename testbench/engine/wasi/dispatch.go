@@ -41,26 +41,31 @@ const (
 func (d *dispatch) direct(r reader, op byte, open []bool) (label uint64, forward bool) {
 	was := d.state
 	d.state = min(was, inside)
+
 	switch {
 	case op == opLoop && r.byte() == blockEmpty:
 		*d = dispatch{state: afterLoop, loop: len(open)}
 	case was == afterLoop && op == opBlock && r.byte() == blockEmpty:
 		d.blocks++
 	case was == afterLoop && op == opLocalGet:
-		d.state, d.next = afterGet, r.uleb()
+		d.state = afterGet
+		d.next = r.uleb()
 	case was == afterGet && op == opBranchTable:
-		d.state, d.intact = inside, len(open)
+		d.state = inside
+		d.intact = len(open)
 		for range min(r.uleb(), uint64(len(r.data))) + 1 {
 			d.table = append(d.table, r.uleb())
 		}
 	case was < inside:
 		d.state = outside
 	case op == opEnd:
-		if d.intact = min(d.intact, len(open)-1); d.intact <= d.loop {
+		d.intact = min(d.intact, len(open)-1)
+		if d.intact <= d.loop {
 			d.state = outside
 		}
 	case op == opI32Const:
-		d.state, d.target = afterConst, r.sleb()
+		d.state = afterConst
+		d.target = r.sleb()
 	case was == afterConst && op == opLocalSet && r.uleb() == d.next:
 		d.state = afterSet
 	case was == afterSet && op == opBranch && r.uleb() == uint64(len(open)-1-d.loop):

@@ -11,8 +11,8 @@
 // variables. A guest cannot reach the host's files, sockets, environment variables or clocks. Runs are therefore
 // deterministic: the same seed and the same program give the same run, byte for byte.
 //
-// A Go package is built with Go's unchanged runtime, but with pause points in its own source (build.go). Through further
-// host functions, its goroutines pause (pauses.go), and a program that is built on Eddy reports on its actors
+// A Go package is built with Go's unchanged runtime, but with pause points in its own source (build.go). Through
+// further host functions, its goroutines pause (pauses.go), and a program that is built on Eddy reports on its actors
 // (observe.go). A prebuilt module has neither.
 //
 // Memory, line length and the work done in one step are limited. A guest that exceeds a limit is treated as crashed,

@@ -24,9 +24,11 @@ func (c call) fdSync() {
 
 // sync blocks the guest for the duration of a sync, and then makes a range of a file durable.
 func (c call) sync(f *file, s crashmodel.Span) {
-	disk, takes := c.files.disk, c.files.disk.SyncTime()
+	disk := c.files.disk
+	takes := disk.SyncTime()
 	disk.Files().BeginSync(takes)
 	c.sleepUntil(c.now() + takes)
+
 	if !f.IsDir() && disk.SyncFails() {
 		disk.FailSync(f, s)
 		panic(errIO)
@@ -90,6 +92,7 @@ func (c call) fdRead() {
 	case f.file.IsDir():
 		panic(errIsDir)
 	}
+
 	n := c.readAt(f.file, f.at)
 	f.at += int64(n)
 	c.put32(c.arg(3), n)
@@ -107,6 +110,7 @@ func (c call) readStandard(f *openFile) {
 		}
 		c.instance.await(guest.Wait{Input: true})
 	}
+
 	n := 0
 	for _, b := range c.buffers() {
 		n += c.instance.node.Input.Read(b)
@@ -120,8 +124,9 @@ func (c call) readAt(f *file, at int64) uint32 {
 		if at < 0 || at >= f.Size() {
 			break
 		}
-		m, _ := f.ReadAt(b, at) // The only possible error is EOF.
-		n, at = n+m, at+int64(m)
+		read, _ := f.ReadAt(b, at) // The only possible error is EOF.
+		n += read
+		at += int64(read)
 	}
 	return uint32(n)
 }
@@ -141,6 +146,7 @@ func (c call) fdWrite() {
 	case f.flags&flagAppend != 0:
 		f.at = f.file.Size()
 	}
+
 	n := c.writeAt(f, f.at)
 	f.at += int64(n)
 	c.put32(c.arg(3), n)
@@ -154,6 +160,7 @@ func (c call) writeStandard() {
 	case stderr:
 		write = c.instance.complain
 	}
+
 	n := 0
 	for _, b := range c.buffers() {
 		write(b)
@@ -165,7 +172,8 @@ func (c call) writeStandard() {
 func (c call) writeAt(f *openFile, at int64) (n uint32) {
 	for _, b := range c.buffers() {
 		written := c.files.disk.write(f.file, at+int64(n), b, c.now())
-		if n += uint32(written); written == len(b) {
+		n += uint32(written)
+		if written == len(b) {
 			continue
 		}
 		if n == 0 {
@@ -173,6 +181,7 @@ func (c call) writeAt(f *openFile, at int64) (n uint32) {
 		}
 		break
 	}
+
 	if f.flags&(flagSync|flagDataSync) != 0 {
 		c.sync(f.file, crashmodel.Span{From: at, To: at + int64(n)})
 	}
@@ -189,7 +198,8 @@ const (
 )
 
 func (c call) fdSeek() {
-	f, at := c.files.data(c.arg(0)), int64(c.args[1])
+	f := c.files.data(c.arg(0))
+	at := int64(c.args[1])
 	switch c.arg(2) {
 	case fromStart:
 	case fromCurrent:
@@ -199,6 +209,7 @@ func (c call) fdSeek() {
 	default:
 		panic(errInvalid)
 	}
+
 	if at < 0 || at > diskBytesMax {
 		panic(errInvalid)
 	}
@@ -216,6 +227,7 @@ func (c call) fdReadDir() {
 	if cookie == 0 {
 		f.listed = append([]string{".", ".."}, f.file.Names()...)
 	}
+
 	var out []byte
 	for i := cookie; i < uint64(len(f.listed)) && uint64(len(out)) < uint64(c.arg(2)); i++ {
 		name := f.listed[i]
@@ -225,17 +237,21 @@ func (c call) fdReadDir() {
 		case "..":
 			entry = f.file.Parent()
 		default:
-			if entry = f.file.Lookup(name); entry == nil {
+			entry = f.file.Lookup(name)
+			if entry == nil {
 				continue // The entry was removed after the listing began.
 			}
 		}
+
 		var head [24]byte
 		binary.LittleEndian.PutUint64(head[:], i+1)
 		binary.LittleEndian.PutUint64(head[8:], entry.ID())
 		binary.LittleEndian.PutUint32(head[16:], uint32(len(name)))
 		head[20] = (&openFile{file: entry}).kind()
-		out = append(append(out, head[:]...), name...)
+		out = append(out, head[:]...)
+		out = append(out, name...)
 	}
+
 	out = out[:min(uint64(len(out)), uint64(c.arg(2)))]
 	c.put(c.arg(1), out)
 	c.put32(c.arg(4), uint32(len(out)))
@@ -291,7 +307,8 @@ const (
 
 func (c call) pathOpen() {
 	p := c.place(0, 2)
-	switch how := c.arg(4); {
+	how := c.arg(4)
+	switch {
 	case p.file == nil && how&openCreate == 0:
 		panic(errNoEntry)
 	case p.file == nil:
@@ -322,7 +339,8 @@ func (c call) pathUnlink() { c.remove(false) }
 
 // remove removes an empty directory or a file.
 func (c call) remove(directory bool) {
-	switch p := c.existing(0, 1); {
+	p := c.existing(0, 1)
+	switch {
 	case p.file == c.files.disk.root || p.name == ".." || p.name == ".":
 		panic(errNotPermit)
 	case directory && !p.file.IsDir():
@@ -337,20 +355,23 @@ func (c call) remove(directory bool) {
 }
 
 func (c call) pathRename() {
-	from, to := c.place(0, 1), c.place(3, 4)
-	moved, was := from.file, to.file
+	from := c.place(0, 1)
+	to := c.place(3, 4)
+	moved := from.file
+	replaced := to.file
+
 	switch {
 	case moved == nil:
 		panic(errNoEntry)
 	case moved == c.files.disk.root || from.name == ".." || from.name == "." || to.name == ".." || to.name == ".":
 		panic(errNotPermit)
-	case was == moved:
+	case replaced == moved:
 		return
-	case was != nil && was.IsDir() && !moved.IsDir():
+	case replaced != nil && replaced.IsDir() && !moved.IsDir():
 		panic(errIsDir)
-	case was != nil && !was.IsDir() && moved.IsDir():
+	case replaced != nil && !replaced.IsDir() && moved.IsDir():
 		panic(errNotDir)
-	case was != nil && was.IsDir() && was.Len() > 0:
+	case replaced != nil && replaced.IsDir() && replaced.Len() > 0:
 		panic(errNotEmpty)
 	case moved.IsDir() && isBelow(to.in, moved):
 		panic(errInvalid)

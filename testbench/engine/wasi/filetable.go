@@ -108,7 +108,8 @@ func (t *fileTable) add(f *openFile) (fd uint32) {
 		if len(t.open) == filesOpenMax {
 			panic(errOpenFiles)
 		}
-		at, t.open = len(t.open), append(t.open, nil)
+		at = len(t.open)
+		t.open = append(t.open, nil)
 	}
 	t.open[at] = f
 	return uint32(at)

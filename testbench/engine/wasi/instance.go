@@ -59,13 +59,21 @@ func (p *Program) Home(args []string) guest.Home { return &home{p, args, newDisk
 func (h *home) Start(node *guest.Guest, seed [32]byte) guest.Program {
 	h.Seed(seed)
 	node.Sockets.Take() // Discard the pending socket events, because WASI programs open no sockets.
-	g := &instance{node: node, args: append([]string{h.program.name}, h.args...), program: h.program, random: rand.NewChaCha8(seed),
-		files: newFileTable(h.disk, h.program.isGo), pauses: newPauses(node, h.program, seed)}
+
+	g := &instance{
+		node:    node,
+		args:    append([]string{h.program.name}, h.args...),
+		program: h.program,
+		random:  rand.NewChaCha8(seed),
+		files:   newFileTable(h.disk, h.program.isGo),
+		pauses:  newPauses(node, h.program, seed),
+	}
 	g.clock.isGo = h.program.isGo
 	if h.program.NoActors() == "" {
 		g.clock.hasActors = true
 		g.env = append([]string{overload.Variable(node.ClientTimeout())}, node.Env()...)
 	}
+
 	g.next, g.stop = iter.Pull(func(yield func(guest.Wait) bool) {
 		g.yield = yield
 		g.failure = g.run()
@@ -93,9 +101,12 @@ func (g *instance) Close() { g.stop() }
 func (g *instance) run() error {
 	ctx, release := withMemory(context.WithValue(context.Background(), guestKey{}, g))
 	defer func() {
-		g.pauses.memory, g.fuel = nil, nil // These are the only references to the module that outlive this call.
+		// These are the only references to the module that outlive this call.
+		g.pauses.memory = nil
+		g.fuel = nil
 		release()
 	}()
+
 	variant := g.program.plain
 	if g.pauses.enabled {
 		variant = g.program.module
@@ -104,7 +115,9 @@ func (g *instance) run() error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", limit.ErrNoStart, err)
 	}
-	module, err := g.program.host.runtime.InstantiateModule(ctx, code, wazero.NewModuleConfig().WithName("").WithStartFunctions())
+
+	config := wazero.NewModuleConfig().WithName("").WithStartFunctions()
+	module, err := g.program.host.runtime.InstantiateModule(ctx, code, config)
 	if err != nil {
 		return fmt.Errorf("no start: %s", firstLine(err.Error()))
 	}
@@ -113,6 +126,7 @@ func (g *instance) run() error {
 		g.fuel = fuel
 		fuel.Set(g.loopsMax())
 	}
+
 	_, err = module.ExportedFunction("_start").Call(ctx)
 	var exit *sys.ExitError
 	var reached *limit.Error
@@ -161,7 +175,12 @@ func (g *instance) complain(text []byte) {
 		g.dump.Write(text)
 		return
 	}
-	g.noMemory = g.noMemory || bytes.HasPrefix(text, []byte("runtime: out of memory")) || bytes.HasPrefix(text, []byte("memory allocation of "))
+
+	if bytes.HasPrefix(text, []byte("runtime: out of memory")) ||
+		bytes.HasPrefix(text, []byte("memory allocation of ")) {
+		g.noMemory = true
+	}
+
 	if g.inspector.file != nil {
 		g.node.Report(hosted.ClockReport(hosted.ClockOrigin + g.clock.spent))
 	}

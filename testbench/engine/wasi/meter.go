@@ -52,22 +52,26 @@ func meterBodies(r reader, fuel uint64) []byte {
 	get := append([]byte{opGlobalGet}, uleb(fuel)...)
 	check := join(get, []byte{opI64Eqz, opIf, blockEmpty, opUnreachable, opEnd},
 		get, []byte{opI64Const, 1, opI64Sub, opGlobalSet}, uleb(fuel))
+
 	bodies := r.uleb()
 	out := append(make([]byte, 0, len(r.data)*5/4), uleb(bodies)...)
 	var body []byte
 	for range bodies {
 		body = meterBody(body[:0], r.bytes(), check)
-		out = append(append(out, uleb(uint64(len(body)))...), body...)
+		out = append(out, uleb(uint64(len(body)))...)
+		out = append(out, body...)
 	}
 	return out
 }
 
+// meterBody appends the body of one function to out, with the given check before each backward branch.
 func meterBody(out, body, check []byte) []byte {
 	r := reader{data: body}
 	for range r.uleb() { // Skip the declarations of locals.
 		r.uleb()
 		r.uleb()
 	}
+
 	copied := 0
 	var open []bool // for each open block, whether it is a loop
 	loops := 0      // number of open loops
@@ -76,11 +80,14 @@ func meterBody(out, body, check []byte) []byte {
 		begins := r.at
 		op := r.byte()
 		if label, forward := jumps.direct(r, op, open); forward {
-			out = append(append(append(out, body[copied:begins]...), opBranch), uleb(label)...)
+			out = append(out, body[copied:begins]...)
+			out = append(out, opBranch)
+			out = append(out, uleb(label)...)
 			r.immediates(op)
 			copied = r.at
 			continue
 		}
+
 		switch op {
 		case opBlock, opIf, opLoop:
 			open = append(open, op == opLoop)
@@ -96,7 +103,8 @@ func meterBody(out, body, check []byte) []byte {
 			}
 		case opBranch, opBranchIf, opBranchTable:
 			if loops > 0 && r.leadsBack(op, open) {
-				out = append(append(out, body[copied:begins]...), check...)
+				out = append(out, body[copied:begins]...)
+				out = append(out, check...)
 				copied = begins
 			}
 			r.at = begins + 1
@@ -130,6 +138,7 @@ func (s *sections) joinData() {
 	if pieces == 0 || s.find(sectionCount) != nil {
 		return
 	}
+
 	first := r
 	each := func(do func(at uint64, data []byte)) bool {
 		r = first
@@ -145,14 +154,22 @@ func (s *sections) joinData() {
 		}
 		return true
 	}
-	low, high := uint64(math.MaxUint64), uint64(0)
-	if !each(func(at uint64, data []byte) { low, high = min(low, at), max(high, at+uint64(len(data))) }) {
+
+	low := uint64(math.MaxUint64)
+	high := uint64(0)
+	joinable := each(func(at uint64, data []byte) {
+		low = min(low, at)
+		high = max(high, at+uint64(len(data)))
+	})
+	if !joinable {
 		return
 	}
 	if size := uint64(len(r.data)); high-low > 2*size || high > math.MaxInt32 {
 		return
 	}
+
 	image := make([]byte, high-low)
 	each(func(at uint64, data []byte) { copy(image[at-low:], data) })
-	s.set(sectionData, join(uleb(1), []byte{0, opI32Const}, leb(int64(low)), []byte{opEnd}, uleb(uint64(len(image))), image))
+	offset := join([]byte{0, opI32Const}, leb(int64(low)), []byte{opEnd})
+	s.set(sectionData, join(uleb(1), offset, uleb(uint64(len(image))), image))
 }

@@ -75,11 +75,13 @@ func (r *reader) leb() {
 
 // sleb reads a signed 32-bit LEB128 integer.
 func (r *reader) sleb() int32 {
-	value, shift := uint64(0), 0
+	value := uint64(0)
+	shift := 0
 	for {
 		b := r.byte()
 		value |= uint64(b&0x7f) << shift
-		if shift += 7; b < 0x80 || shift > 35 {
+		shift += 7
+		if b < 0x80 || shift > 35 {
 			if b&0x40 != 0 {
 				value |= ^uint64(0) << shift
 			}
@@ -214,7 +216,9 @@ func (s *sections) set(id byte, data []byte) {
 func (s sections) bytes() []byte {
 	out := join(wasmMagic, moduleVersion)
 	for _, section := range s {
-		out = append(append(append(out, section.id), uleb(uint64(len(section.data)))...), section.data...)
+		out = append(out, section.id)
+		out = append(out, uleb(uint64(len(section.data)))...)
+		out = append(out, section.data...)
 	}
 	return out
 }

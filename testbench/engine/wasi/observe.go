@@ -1,7 +1,7 @@
 package wasi
 
-// This file lets the simulator observe a Go program that it has built: the actors of a program that is built on Eddy (see
-// package hosted), and the goroutines of any program at the end of a run.
+// This file lets the simulator observe a Go program that it has built: the actors of a program that is built on Eddy
+// (see package hosted), and the goroutines of any program at the end of a run.
 
 import (
 	"bytes"
@@ -39,10 +39,14 @@ func (c call) readInspector() {
 // wakeInspector is called when the guest is about to block. It reports whether the inspector runs instead.
 func (g *instance) wakeInspector() bool {
 	i := &g.inspector
-	if i.steps++; i.file == nil || i.ready || i.steps < inspectEvery && g.query != hosted.QueryNow {
+	i.steps++
+	isDue := i.steps >= inspectEvery || g.query == hosted.QueryNow
+	if i.file == nil || i.ready || !isDue {
 		return false
 	}
-	i.steps, i.ready = 0, true
+
+	i.steps = 0
+	i.ready = true
 	return true
 }
 
@@ -57,9 +61,11 @@ func (c call) query() {
 // Query passes the program a query for the states of its actors; see package hosted. It returns false if the program
 // has crashed.
 func (g *instance) Query(text string) bool {
-	if g.query = text[:min(len(text), hosted.QueryBytesMax)]; text != hosted.QueryNow || g.inspector.file == nil {
+	g.query = text[:min(len(text), hosted.QueryBytesMax)]
+	if text != hosted.QueryNow || g.inspector.file == nil {
 		return true
 	}
+
 	_, alive := g.Continue()
 	return !alive && g.failure.Error() == "exit status 0"
 }
@@ -70,12 +76,14 @@ func (g *instance) Waiting() []string {
 	if g.failure != nil || !g.polling || !g.program.CanPause() {
 		return nil
 	}
+
 	g.dump = new(strings.Builder)
 	g.Continue()
 	_, dump, found := strings.Cut(g.dump.String(), "\ngoroutine ")
 	if !found {
 		return nil
 	}
+
 	dump = "goroutine " + dump
 	g.node.Complain([]byte("\n" + logline.StacksHeading + "\n" + dump))
 	return points.Waiting(goroutine.Parse(dump), g.program.source.Module)

@@ -29,7 +29,8 @@ import (
 )
 
 const (
-	// After usualPauses at one place, further pauses there become ever less likely. A loop would otherwise get thousands.
+	// After usualPauses at one place, further pauses there become ever less likely. A loop would otherwise get
+	// thousands.
 	usualPauses = 32
 	streakMax   = 20
 
@@ -78,8 +79,13 @@ func newPauses(node *guest.Guest, program *Program, seed [32]byte) pauses {
 	how, listed := node.Pauses()
 	slices.Reverse(seed[:]) // The program's own random numbers come from the original seed.
 	return pauses{
-		enabled: program.CanPause() && how != "" && how != goroutines.PausesNever, frequency: points.Frequencies[how], listed: listed,
-		random: rand.New(rand.NewChaCha8(seed)), counts: make(map[uint32]int), spinAt: spinWeight, heldUntil: -time.Hour,
+		enabled:   program.CanPause() && how != "" && how != goroutines.PausesNever,
+		frequency: points.Frequencies[how],
+		listed:    listed,
+		random:    rand.New(rand.NewChaCha8(seed)),
+		counts:    make(map[uint32]int),
+		spinAt:    spinWeight,
+		heldUntil: -time.Hour,
 	}
 }
 
@@ -89,7 +95,8 @@ func (p *pauses) beginStep(now time.Duration) (idle bool) {
 	idle = now > p.heldUntil+2*aheadMax
 	if p.enabled && p.memory != nil {
 		passed, _ := p.memory.ReadUint64Le(p.state + statePassed) // The address was valid in call.point.
-		if p.spinAt = passed + spinWeight; idle && p.streak > 0 {
+		p.spinAt = passed + spinWeight
+		if idle && p.streak > 0 {
 			p.streak = 0
 			p.planAfter(passed)
 		}
@@ -98,8 +105,10 @@ func (p *pauses) beginStep(now time.Duration) (idle bool) {
 	return idle
 }
 
+// planAfter draws the weight at which the next pause is due.
 func (p *pauses) planAfter(passed uint64) {
-	if p.plan = math.MaxInt64; p.frequency.Gap > 0 {
+	p.plan = math.MaxInt64
+	if p.frequency.Gap > 0 {
 		p.plan = passed + (1+p.random.Uint64N(2*uint64(p.frequency.Gap)))<<max(p.streak-1, 0)
 	}
 }
@@ -107,14 +116,22 @@ func (p *pauses) planAfter(passed uint64) {
 // point tells the program for how long the calling goroutine pauses, and when to ask again. Its arguments are the
 // place, the number of the visit, and the address of the variable state.
 func (c call) point() {
-	p, places, place, visit := &c.instance.pauses, c.instance.program.source.Places, c.arg(0), int(c.arg(1))
+	p := &c.instance.pauses
+	places := c.instance.program.source.Places
+	place := c.arg(0)
+	visit := int(c.arg(1))
 	passed, valid := c.memory.ReadUint64Le(c.arg(2) + statePassed)
-	pause, unlisted, next := time.Duration(0), uint32(math.MaxUint32), uint64(math.MaxInt64)
+
+	pause := time.Duration(0)
+	unlisted := uint32(math.MaxUint32)
+	next := uint64(math.MaxInt64)
 	if p.enabled && valid && int(place) < len(places) {
 		if p.memory == nil {
-			p.memory, p.state = c.memory, c.arg(2)
+			p.memory = c.memory
+			p.state = c.arg(2)
 			p.planAfter(0)
 		}
+
 		for _, each := range p.listed {
 			if each.Place == places[place] && each.Visit == visit {
 				pause = each.For
@@ -123,19 +140,25 @@ func (c call) point() {
 			}
 		}
 		if passed >= p.plan {
-			pause, p.streak = p.draw(place, visit), min(p.streak+1, streakMax)
+			pause = p.draw(place, visit)
+			p.streak = min(p.streak+1, streakMax)
 			p.planAfter(passed)
 		}
+
 		if pause > 0 {
 			c.instance.node.Paused(places[place], visit, pause)
 			p.note(c.time(), pause)
 		} else if passed >= p.spinAt {
-			pause, p.spinAt = spinTime, passed+spinWeight
+			pause = spinTime
+			p.spinAt = passed + spinWeight
 		}
-		if next = min(p.plan, p.spinAt); pause > 0 {
+
+		next = min(p.plan, p.spinAt)
+		if pause > 0 {
 			p.heldUntil = max(p.heldUntil, c.time()+pause)
 		}
 	}
+
 	c.put64(c.arg(2)+stateNext, next)
 	c.put64(c.arg(2)+statePause, uint64(pause))
 	c.put32(c.arg(2)+stateUnlisted, unlisted)
@@ -147,6 +170,7 @@ func (p *pauses) draw(place uint32, visit int) time.Duration {
 		return 0
 	}
 	p.counts[place]++
+
 	most := p.frequency.Short
 	if visit == 1 {
 		most *= 8 // The code may never run again, so the pause should last until the next message arrives.

@@ -51,6 +51,7 @@ func (c call) poll() {
 	if count == 0 || count > subscriptionsMax {
 		panic(errInvalid)
 	}
+
 	in := c.read(c.arg(0), count*subscriptionBytes)
 	subscriptions := make([]subscription, count)
 	var w guest.Wait
@@ -59,22 +60,30 @@ func (c call) poll() {
 		s.failed = c.result(func(c call) { c.subscribe(s, in[i*subscriptionBytes:]) })
 		switch {
 		case s.kind == waitClock && s.failed == 0 && (!w.Timed || s.due < w.Due):
-			w.Timed, w.Due = true, s.due
+			w.Timed = true
+			w.Due = s.due
 		case s.kind == waitRead && s.fd == stdin:
 			w.Input = true
 		}
 	}
-	isReady := func(s subscription) bool { ready, _ := c.ready(&s); return ready }
-	for !slices.ContainsFunc(subscriptions, isReady) && c.instance.dump == nil { // Go sleeps before it prints the stacks.
+
+	isReady := func(s subscription) bool {
+		ready, _ := c.ready(&s)
+		return ready
+	}
+	// Go sleeps before it prints the stacks, so nothing blocks once they have been requested.
+	for !slices.ContainsFunc(subscriptions, isReady) && c.instance.dump == nil {
 		if c.instance.wakeInspector() {
 			continue
 		}
 		c.instance.polling = true
 		c.instance.await(w)
-		if c.instance.polling = false; c.instance.dump != nil {
+		c.instance.polling = false
+		if c.instance.dump != nil {
 			panic(errIO)
 		}
 	}
+
 	// The guest's memory may have moved during the wait, so the input slice is no longer valid.
 	out := c.read(c.arg(1), count*eventBytes)
 	events := uint32(0)
@@ -84,6 +93,7 @@ func (c call) poll() {
 		if !ready {
 			continue
 		}
+
 		event := out[events*eventBytes:][:eventBytes]
 		clear(event)
 		binary.LittleEndian.PutUint64(event, s.userdata)
@@ -104,19 +114,24 @@ func (c call) sleepUntil(due time.Duration) {
 
 // subscribe decodes the subscription in b into s.
 func (c call) subscribe(s *subscription, b []byte) {
-	s.userdata, s.kind = binary.LittleEndian.Uint64(b), b[8]
+	s.userdata = binary.LittleEndian.Uint64(b)
+	s.kind = b[8]
 	if s.kind != waitClock {
 		s.fd = binary.LittleEndian.Uint32(b[16:])
-		if c.files.get(s.fd); s.kind > waitWrite {
+		c.files.get(s.fd) // This panics if the descriptor is not open.
+		if s.kind > waitWrite {
 			panic(errInvalid)
 		}
 		return
 	}
-	now, timeout := c.clockValue(binary.LittleEndian.Uint32(b[16:])), binary.LittleEndian.Uint64(b[24:])
+
+	now := c.clockValue(binary.LittleEndian.Uint32(b[16:]))
+	timeout := binary.LittleEndian.Uint64(b[24:])
 	const absolute = 1
 	if binary.LittleEndian.Uint16(b[40:])&absolute != 0 {
 		timeout -= min(timeout, now)
 	}
+
 	s.due = c.time() + time.Duration(min(timeout, math.MaxInt64/2))
 	if timeout > 0 {
 		s.due += c.instance.clock.leadOf(clockMonotonic) // See clock.go.

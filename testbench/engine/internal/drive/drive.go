@@ -78,6 +78,9 @@ func (d *Drive) BreakDisk(harm string, slowdown int) bool {
 // RepairDisk implements [nemesis.DiskFaulty].
 func (d *Drive) RepairDisk() (restart bool) {
 	restart = d.failing
-	d.full, d.slowdown, d.failing, d.failed = false, 0, false, false
+	d.full = false
+	d.slowdown = 0
+	d.failing = false
+	d.failed = false
 	return restart
 }

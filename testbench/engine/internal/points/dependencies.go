@@ -21,7 +21,10 @@ type module struct {
 }
 
 // isLocal reports whether the module's source is in one of the user's directories, as opposed to being downloaded.
-func (m *module) isLocal() bool { return m.Main || m.Replace != nil && m.Replace.Version == "" }
+func (m *module) isLocal() bool {
+	replacedByDirectory := m.Replace != nil && m.Replace.Version == ""
+	return m.Main || replacedByDirectory
+}
 
 // maelstromLibrary is Maelstrom's Go library. Nearly every node uses it, so it is not suggested for --pause-modules.
 const maelstromLibrary = "github.com/jepsen-io/maelstrom/demo/go"
@@ -76,6 +79,7 @@ func (d *dependencies) redirect(main *module, changed map[string][]byte) error {
 		if m.Dir == "" {
 			continue
 		}
+
 		link := d.link(m)
 		err := os.MkdirAll(d.links, 0o755)
 		if target, _ := os.Readlink(link); err == nil && target != m.Dir {
@@ -85,8 +89,10 @@ func (d *dependencies) redirect(main *module, changed map[string][]byte) error {
 		if err != nil && !errors.Is(err, fs.ErrExist) {
 			return fmt.Errorf("link to the module %s: %w", path, err)
 		}
+
 		// Old modules have no go.mod in their directory, but the go command has generated one.
-		if changed[filepath.Join(link, "go.mod")], err = os.ReadFile(m.GoMod); err != nil {
+		changed[filepath.Join(link, "go.mod")], err = os.ReadFile(m.GoMod)
+		if err != nil {
 			return fmt.Errorf("read the module %s: %w", path, err)
 		}
 		directives = fmt.Appendf(directives, "\nreplace %s %s => %q\n", m.Path, m.Version, link)
@@ -94,6 +100,7 @@ func (d *dependencies) redirect(main *module, changed map[string][]byte) error {
 	if len(directives) == 0 {
 		return nil
 	}
+
 	text, err := os.ReadFile(main.GoMod)
 	if err != nil {
 		return fmt.Errorf("read the program: %w", err)

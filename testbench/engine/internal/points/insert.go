@@ -12,8 +12,8 @@ import (
 	"strings"
 )
 
-// These are the weights of the points at which a goroutine may pause. callWeight applies to a statement that calls
-// a function or uses a channel, and plainWeight to all other statements. writeWeight applies to the point within a write.
+// These are the weights of the points at which a goroutine may pause. callWeight applies to a statement that calls a
+// function or uses a channel, and plainWeight to all other statements. writeWeight applies to the point within a write.
 const (
 	callWeight  = 16
 	writeWeight = 4
@@ -47,12 +47,14 @@ func (p *inserter) insert(name string, text []byte) []byte {
 	if err != nil || ast.IsGenerated(file) || len(p.places)+bytes.Count(text, []byte("\n")) > PlacesMax {
 		return nil
 	}
+
 	var all []insertion
 	numbers := make(map[int]int) // place numbers, by line
 	offset := func(at token.Pos) int { return files.PositionFor(at, false).Offset }
 	lineOf := func(at token.Pos) int { return files.PositionFor(at, false).Line }
 	source := func(e ast.Expr) string { return string(text[offset(e.Pos()):offset(e.End())]) }
 	add := func(at token.Pos, text string) { all = append(all, insertion{at: offset(at), text: text}) }
+
 	place := func(at token.Pos) int {
 		line := lineOf(at)
 		if numbers[line] == 0 {
@@ -64,26 +66,32 @@ func (p *inserter) insert(name string, text []byte) []byte {
 	point := func(at token.Pos, weight int) {
 		add(at, fmt.Sprintf("eddyruntime.HostPoint(%d, %d); ", place(at), weight))
 	}
+
 	polls := make(map[ast.Stmt]bool) // statements that get no pause point, because they only poll
 	statements := func(list []ast.Stmt) {
 		for _, s := range list {
 			if _, empty := s.(*ast.EmptyStmt); !empty && !polls[s] {
 				point(s.Pos(), weightOf(s))
 			}
-			if target, hold := writtenBy(s, source); p.support != "" && isRepeatable(target) && lineOf(target.Pos()) == lineOf(target.End()) {
-				add(s.End(), fmt.Sprintf("; if eddyruntime.HostDue(%d, %d) { "+hold+" }", place(s.Pos()), writeWeight, source(target)))
+
+			target, hold := writtenBy(s, source)
+			if p.support != "" && isRepeatable(target) && lineOf(target.Pos()) == lineOf(target.End()) {
+				format := "; if eddyruntime.HostDue(%d, %d) { " + hold + " }"
+				add(s.End(), fmt.Sprintf(format, place(s.Pos()), writeWeight, source(target)))
 			}
 		}
 	}
+
 	ast.Inspect(file, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.ImportSpec:
 			if n.Path.Value == `"os/signal"` && p.support != "" {
-				all = append(all, insertion{offset(n.Path.Pos()), strconv.Quote(p.support + "/signal"), len(n.Path.Value)})
+				path := strconv.Quote(p.support + "/signal")
+				all = append(all, insertion{offset(n.Path.Pos()), path, len(n.Path.Value)})
 				p.needsSupport = true
 			}
 		case *ast.FuncDecl:
-			return n.Doc == nil || !slices.ContainsFunc(n.Doc.List, func(c *ast.Comment) bool { return strings.HasPrefix(c.Text, "//go:nosplit") })
+			return !isNosplit(n)
 		case *ast.BlockStmt:
 			if len(n.List) == 0 || !isClause(n.List[0]) {
 				statements(n.List)
@@ -97,6 +105,7 @@ func (p *inserter) insert(name string, text []byte) []byte {
 			for _, s := range repeated {
 				polls[s] = true
 			}
+
 			if repeated != nil && p.support != "" {
 				add(n.Body.Lbrace+1, " eddyruntime.HostPolls(); ")
 				p.needsSupport = true
@@ -104,6 +113,7 @@ func (p *inserter) insert(name string, text []byte) []byte {
 			for _, clause := range emptyCases(repeated) { // A channel that is always ready makes the loop spin.
 				point(clause.Colon+1, callWeight)
 			}
+
 			if idle != nil { // Polling with Gosched lets virtual time pass at little cost.
 				add(idle.Colon+1, " eddyruntime.Gosched(); ")
 			} else if onlyWaits(n) { // With a higher weight, the simulator interrupts it sooner.
@@ -117,10 +127,17 @@ func (p *inserter) insert(name string, text []byte) []byte {
 	if len(all) == 0 {
 		return nil
 	}
+
 	if p.support == "" {
 		add(file.Name.End(), `; import eddyruntime "runtime"`)
 	}
+	return applyInsertions(text, all)
+}
+
+// applyInsertions returns a copy of text with the insertions. Those at the same offset keep their order.
+func applyInsertions(text []byte, all []insertion) []byte {
 	slices.SortStableFunc(all, func(a, b insertion) int { return cmp.Compare(a.at, b.at) })
+
 	var out bytes.Buffer
 	done := 0
 	for _, i := range all {
@@ -132,6 +149,12 @@ func (p *inserter) insert(name string, text []byte) []byte {
 	return out.Bytes()
 }
 
+// isNosplit reports whether a function has the directive go:nosplit, so that further calls might overflow its stack.
+func isNosplit(f *ast.FuncDecl) bool {
+	isDirective := func(c *ast.Comment) bool { return strings.HasPrefix(c.Text, "//go:nosplit") }
+	return f.Doc != nil && slices.ContainsFunc(f.Doc.List, isDirective)
+}
+
 func isClause(s ast.Stmt) bool {
 	switch s.(type) {
 	case *ast.CaseClause, *ast.CommClause:
@@ -141,7 +164,10 @@ func isClause(s ast.Stmt) bool {
 }
 
 // builtins lists the built-in functions and conversions, which neither take a lock nor use a channel.
-var builtins = []string{"append", "cap", "clear", "copy", "delete", "len", "make", "max", "min", "new", "string", "int", "int64", "float64", "byte"}
+var builtins = []string{
+	"append", "cap", "clear", "copy", "delete", "len", "make", "max", "min", "new",
+	"string", "int", "int64", "float64", "byte",
+}
 
 // weightOf returns the weight of a statement. It ignores nested blocks, which have their own pause points.
 func weightOf(s ast.Stmt) int {

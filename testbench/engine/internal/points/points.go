@@ -1,6 +1,6 @@
 // Package points inserts pause points into the source of a Go program, for both of the simulator's engines. At a pause
-// point, the simulator may suspend a goroutine, so that others run in between. The changed files reach the build through
-// go build -overlay, so none of the user's files change.
+// point, the simulator may suspend a goroutine, so that others run in between. The changed files reach the build
+// through go build -overlay, so none of the user's files change.
 //
 // The native engine implements the inserted calls in its patches of Go's runtime, which also pause goroutines at locks,
 // channels and map writes. WebAssembly runs Go's own runtime, so there the calls go to a package that is added to the
@@ -23,8 +23,8 @@ import (
 
 // Program describes a program that has pause points.
 type Program struct {
-	// Places holds positions such as "main.go:31", indexed by the number that is passed to HostPoint. Place 0 stands for
-	// code that runs before main.
+	// Places holds positions such as "main.go:31", indexed by the number that is passed to HostPoint. Place 0 stands
+	// for code that runs before main.
 	Places       []string
 	Module       string   // path of the module that contains package main
 	Dependencies []string // the modules that the user's code imports, and that have no pause points
@@ -59,22 +59,36 @@ func Insert(list []byte, o Options) (p Program, changed map[string][]byte, err e
 	if err != nil {
 		return p, nil, err
 	}
-	p, changed = Program{Places: []string{""}, NoActors: noActors(all, o.WASM)}, make(map[string][]byte)
+
+	p = Program{Places: []string{""}, NoActors: noActors(all, o.WASM)}
+	changed = make(map[string][]byte)
 	if len(all) == 0 || all[len(all)-1].Module == nil {
 		return p, changed, nil
 	}
-	main, in := all[len(all)-1], inserter{places: p.Places}
+
+	main := all[len(all)-1]
+	in := inserter{places: p.Places}
 	if o.WASM {
 		in.support = main.ImportPath + "/" + supportName
 	}
+
+	isSeparator := func(r rune) bool { return r == ',' || r == ' ' }
 	deps := dependencies{links: o.Links, linked: make(map[string]*module)}
-	deps.selected = slices.Compact(slices.Sorted(strings.FieldsFuncSeq(o.Modules, func(r rune) bool { return r == ',' || r == ' ' })))
+	deps.selected = slices.Compact(slices.Sorted(strings.FieldsFuncSeq(o.Modules, isSeparator)))
+
 	imported := importsOfUser(all)
 	for _, pkg := range all {
 		m := pkg.Module
-		if pkg.Standard || m == nil || o.WASM && isFramework(pkg) || !m.isLocal() && !deps.use(m, imported[pkg.ImportPath]) {
+		if pkg.Standard || m == nil {
 			continue
 		}
+		if o.WASM && isFramework(pkg) {
+			continue
+		}
+		if !m.isLocal() && !deps.use(m, imported[pkg.ImportPath]) {
+			continue
+		}
+
 		dir := pkg.Dir
 		if !m.isLocal() {
 			dir = deps.pathOf(m, dir)
@@ -85,6 +99,7 @@ func Insert(list []byte, o Options) (p Program, changed map[string][]byte, err e
 			if err != nil || !m.Main {
 				shown = filepath.Join(pkg.ImportPath, name)
 			}
+
 			text, err := os.ReadFile(path)
 			if err != nil {
 				return p, nil, fmt.Errorf("read the program: %w", err)
@@ -97,7 +112,10 @@ func Insert(list []byte, o Options) (p Program, changed map[string][]byte, err e
 			addCalls(changed, dir, pkg.Name)
 		}
 	}
-	p.Places, p.Module, p.Dependencies = in.places, main.Module.Path, slices.Sorted(slices.Values(deps.others))
+
+	p.Places = in.places
+	p.Module = main.Module.Path
+	p.Dependencies = slices.Sorted(slices.Values(deps.others))
 	if o.WASM {
 		addSupport(changed, main, len(p.Places))
 		p.NeedsSupport = in.needsSupport
@@ -136,6 +154,7 @@ func noActors(all []goPackage, wasm bool) string {
 	reports := func(pkg goPackage) bool {
 		return pkg.ImportPath == modpath.Hosted && (!wasm || slices.Contains(pkg.GoFiles, "wasi.go"))
 	}
+
 	switch {
 	case !slices.ContainsFunc(all, func(pkg goPackage) bool { return pkg.ImportPath == modpath.Node }):
 		return "it is not built on Eddy's package actor/node"

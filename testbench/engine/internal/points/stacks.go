@@ -47,7 +47,8 @@ func Waiting(stacks []goroutine.Stack, module string) (lines []string) {
 	var places []WaitingPlace
 	for _, stack := range stacks {
 		if place, found := PlaceOf(stack, module); found {
-			if counts[place]++; counts[place] == 1 {
+			counts[place]++
+			if counts[place] == 1 {
 				places = append(places, place)
 			}
 		}
@@ -55,11 +56,14 @@ func Waiting(stacks []goroutine.Stack, module string) (lines []string) {
 	slices.SortStableFunc(places, func(a, b WaitingPlace) int {
 		return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(counts[b], counts[a]))
 	})
+
 	for _, place := range places[:min(len(places), waitingPlacesMax)] {
-		lines = append(lines, fmt.Sprintf("%s at %s", report.Plural(counts[place], "goroutine waits", "goroutines wait"), place))
+		subject := report.Plural(counts[place], "goroutine waits", "goroutines wait")
+		lines = append(lines, fmt.Sprintf("%s at %s", subject, place))
 	}
 	if more := len(places) - waitingPlacesMax; more > 0 {
-		lines = append(lines, "goroutines wait at "+report.Plural(more, "other place", "other places")+"; the node's log has all stacks")
+		others := report.Plural(more, "other place", "other places")
+		lines = append(lines, "goroutines wait at "+others+"; the node's log has all stacks")
 	}
 	return lines
 }
@@ -69,13 +73,16 @@ func Waiting(stacks []goroutine.Stack, module string) (lines []string) {
 func PlaceOf(stack goroutine.Stack, module string) (place WaitingPlace, found bool) {
 	frames := stack.Frames()
 	i := slices.IndexFunc(frames, func(f goroutine.Frame) bool { return strings.HasPrefix(f.Position, module+"/") })
-	if place.own = i >= 0; !place.own {
+	place.own = i >= 0
+	if !place.own {
 		i = slices.IndexFunc(frames, func(f goroutine.Frame) bool { return strings.Contains(f.Position, "@v") })
 	}
 	if i < 0 || stack.State == "IO wait" {
 		return place, false
 	}
-	place.Position, place.state = strings.TrimPrefix(frames[i].Position, module+"/"), stack.State
+
+	place.Position = strings.TrimPrefix(frames[i].Position, module+"/")
+	place.state = stack.State
 	if slices.ContainsFunc(frames[:i], isPoint) {
 		place.state = "paused by the simulator"
 	} else if i > 0 && !strings.HasPrefix(stack.State, "sync.") { // A sync state already names the call.
@@ -87,6 +94,6 @@ func PlaceOf(stack goroutine.Stack, module string) (place WaitingPlace, found bo
 // isPoint reports whether a frame is a call that the simulator has added to the program in order to pause it. A
 // goroutine that keeps reading the clock is paused there.
 func isPoint(f goroutine.Frame) bool {
-	return f.Function == "runtime.HostPoint" || f.Function == "time.now" || strings.HasSuffix(f.Function, ".hostMeets") ||
-		strings.HasPrefix(f.Position, "/"+supportName+"/")
+	return f.Function == "runtime.HostPoint" || f.Function == "time.now" ||
+		strings.HasSuffix(f.Function, ".hostMeets") || strings.HasPrefix(f.Position, "/"+supportName+"/")
 }

@@ -11,8 +11,8 @@ import (
 	"eddy/internal/actorkit/modpath"
 )
 
-// supportName is the name of the package that implements pause points in WebAssembly. It is added below the directory of
-// package main, because go.mod may not change.
+// supportName is the name of the package that implements pause points in WebAssembly. It is added below the directory
+// of package main, because go.mod may not change.
 const supportName = "eddypoints"
 
 //go:embed eddypoints
@@ -20,14 +20,19 @@ var support embed.FS
 
 // addSupport adds the support package for a program with the given number of places, and makes package main import it.
 func addSupport(files map[string][]byte, main goPackage, places int) {
-	_ = fs.WalkDir(support, supportName, func(path string, entry fs.DirEntry, _ error) error { // Embedded files are readable.
+	// Embedded files are always readable, so there are no errors.
+	_ = fs.WalkDir(support, supportName, func(path string, entry fs.DirEntry, _ error) error {
 		if !entry.IsDir() {
 			files[filepath.Join(main.Dir, path)], _ = support.ReadFile(path)
 		}
 		return nil
 	})
-	files[filepath.Join(main.Dir, supportName, "size.go")] = fmt.Appendf(nil, "package %s\n\nconst placeCount = %d\n", supportName, places)
-	files[filepath.Join(main.Dir, supportName+"_import.go")] = fmt.Appendf(nil, "package main\n\nimport _ %q\n", main.ImportPath+"/"+supportName)
+
+	sizeFile := filepath.Join(main.Dir, supportName, "size.go")
+	files[sizeFile] = fmt.Appendf(nil, "package %s\n\nconst placeCount = %d\n", supportName, places)
+
+	importFile := filepath.Join(main.Dir, supportName+"_import.go")
+	files[importFile] = fmt.Appendf(nil, "package main\n\nimport _ %q\n", main.ImportPath+"/"+supportName)
 }
 
 // calls declares the inserted calls for one package. It reaches the support package through the linker, because an

@@ -16,9 +16,13 @@ func onlyWaits(loop *ast.ForStmt) bool { return loop.Post == nil && doesNothing(
 // polling returns the statements that a loop repeats while it has no work, if it then merely yields or takes the empty
 // default case of a select. needsYield is that case if it does not yield by itself.
 func polling(loop *ast.ForStmt) (repeated []ast.Stmt, needsYield *ast.CommClause) {
-	if loop.Post != nil || loop.Cond != nil && !onlyTests(loop.Cond) {
+	if loop.Post != nil {
 		return nil, nil
 	}
+	if loop.Cond != nil && !onlyTests(loop.Cond) {
+		return nil, nil
+	}
+
 	body := loop.Body.List
 	switch idle := defaultCase(body); {
 	case onlyYields(body):
@@ -46,7 +50,8 @@ func selectCases(list []ast.Stmt) (cases []*ast.CommClause) {
 
 // emptyCases is like selectCases, but returns only the cases that have a channel and no statements.
 func emptyCases(list []ast.Stmt) []*ast.CommClause {
-	return slices.DeleteFunc(selectCases(list), func(c *ast.CommClause) bool { return c.Comm == nil || len(c.Body) > 0 })
+	isOther := func(c *ast.CommClause) bool { return c.Comm == nil || len(c.Body) > 0 }
+	return slices.DeleteFunc(selectCases(list), isOther)
 }
 
 // defaultCase returns the default case of a select that is the only statement in list, or nil.
@@ -63,7 +68,9 @@ func defaultCase(list []ast.Stmt) *ast.CommClause {
 func onlyTests(condition ast.Expr) bool {
 	for n := range ast.Preorder(condition) {
 		name, isCall := calledName(n)
-		if isCall && name != "len" && name != "TryLock" && !strings.HasPrefix(name, "Load") && !strings.HasPrefix(name, "CompareAndSwap") {
+		reads := name == "len" || strings.HasPrefix(name, "Load")
+		triesLock := name == "TryLock" || strings.HasPrefix(name, "CompareAndSwap")
+		if isCall && !reads && !triesLock {
 			return false
 		}
 	}
@@ -75,6 +82,7 @@ func onlyYields(list []ast.Stmt) bool {
 	if len(list) == 0 {
 		return false
 	}
+
 	first, isExpression := list[0].(*ast.ExprStmt)
 	if !isExpression {
 		return false
@@ -98,6 +106,7 @@ func calledName(n ast.Node) (name string, isCall bool) {
 	if !isCall {
 		return "", false
 	}
+
 	switch called := call.Fun.(type) {
 	case *ast.Ident:
 		return called.Name, true

@@ -11,30 +11,36 @@ import (
 
 // These are the formats of the statements that pause within a write. The third argument is the written expression.
 const (
-	// holdElement marks a map as being written during the pause. It treats a slice or an array like any other statement.
+	// holdElement marks a map as being written during the pause. It treats a slice or an array like any other
+	// statement.
 	holdElement = "eddyruntime.HostHold(%[3]s)"
 	// holdUpdate stores the result of an update again after the pause, which loses any update in between.
 	holdUpdate = "eddyUpdated := %[3]s; eddyruntime.HostHold(nil); %[3]s = eddyUpdated"
 )
 
-// writtenBy returns the map or slice whose element a statement writes, or else the variable that it updates from its own
-// value, together with the format that pauses there. The target is nil for any other statement.
+// writtenBy returns the map or slice whose element a statement writes, or else the variable that it updates from its
+// own value, together with the format that pauses there. The target is nil for any other statement.
 func writtenBy(s ast.Stmt, source func(ast.Expr) string) (target ast.Expr, hold string) {
 	updates := false
 	switch s := s.(type) {
 	case *ast.IncDecStmt:
-		target, updates = s.X, true
+		target = s.X
+		updates = true
 	case *ast.AssignStmt:
 		if len(s.Lhs) == 1 && s.Tok != token.DEFINE {
+			target = s.Lhs[0]
 			appended := firstArgument(s.Rhs[0], "append")
-			target, updates = s.Lhs[0], s.Tok != token.ASSIGN || appended != nil && source(appended) == source(s.Lhs[0])
+			appendsToItself := appended != nil && source(appended) == source(target)
+			updates = s.Tok != token.ASSIGN || appendsToItself
 		}
 	case *ast.ExprStmt:
 		return firstArgument(s.X, "delete"), holdElement
 	}
+
 	if element, ok := target.(*ast.IndexExpr); ok {
 		return element.X, holdElement
-	} else if updates {
+	}
+	if updates {
 		return target, holdUpdate
 	}
 	return nil, ""
