@@ -55,7 +55,13 @@ func Builtin(host realtime.Host) Engine {
 			job.Options.Seed = DrawSeed()
 		}
 		return realtime.Run(job.Options, realtime.Config{
-			Meta: job.Meta, Store: job.Store, Interrupts: job.Interrupts, Progress: job.Progress, Terminal: job.Terminal, Quiet: job.Quiet, Host: host,
+			Meta:       job.Meta,
+			Store:      job.Store,
+			Interrupts: job.Interrupts,
+			Progress:   job.Progress,
+			Terminal:   job.Terminal,
+			Quiet:      job.Quiet,
+			Host:       host,
 		})
 	}}
 }
@@ -72,6 +78,7 @@ func Maelstrom(log bool) Engine {
 	for _, warning := range warnings {
 		says += "\nwarning: " + warning
 	}
+
 	return Engine{Name: NameMaelstrom, Says: says, Missing: err, Run: func(job Job) testbench.Outcome {
 		config := maelstrom.Config{Program: program, Meta: job.Meta, Store: job.Store, Interrupts: job.Interrupts}
 		switch {
@@ -93,8 +100,10 @@ func Pick(name string, all ...Engine) (Engine, error) {
 		}
 		names = append(names, e.Name)
 	}
+
 	last := len(names) - 1
-	return Engine{}, fmt.Errorf("--engine %s: no such engine; choose %s or %s", name, strings.Join(names[:last], ", "), names[last])
+	return Engine{}, fmt.Errorf("--engine %s: no such engine; choose %s or %s",
+		name, strings.Join(names[:last], ", "), names[last])
 }
 
 // ForWorkload is like [Pick], but selects an engine for workload w. If name is empty, it chooses Maelstrom if that
@@ -102,12 +111,14 @@ func Pick(name string, all ...Engine) (Engine, error) {
 func ForWorkload(w *workload.Workload, name string, all ...Engine) (Engine, error) {
 	switch {
 	case w.EddyOnly && name == NameMaelstrom:
-		return Engine{}, fmt.Errorf("--engine maelstrom: Maelstrom has no workload %s; remove --engine to use the built-in engine", w.Name)
+		return Engine{}, fmt.Errorf("--engine maelstrom: Maelstrom has no workload %s; "+
+			"remove --engine to use the built-in engine", w.Name)
 	case w.EddyOnly && name == "":
 		return Pick(NameBuiltin, all...)
 	case name != "":
 		return Pick(name, all...)
 	}
+
 	chosen, err := Pick(NameMaelstrom, all...)
 	if missing := err; errors.Is(missing, maelstrom.ErrNotFound) {
 		chosen, err = Pick(NameBuiltin, all...)

@@ -49,15 +49,20 @@ func (s Starter) Start(command *exec.Cmd) (*Process, error) {
 
 // StartPiped starts a command with pipes as its standard streams.
 func (s Starter) StartPiped(command *exec.Cmd) (*Process, error) {
-	in, stdin, err := os.Pipe()
-	stdout, out, failed := os.Pipe()
-	stderr, complaints, last := os.Pipe()
-	command.Stdin, command.Stdout, command.Stderr = in, out, complaints
-	if err = errors.Join(err, failed, last); err == nil {
+	childIn, stdin, inErr := os.Pipe()
+	stdout, childOut, outErr := os.Pipe()
+	stderr, childErr, errErr := os.Pipe()
+	command.Stdin = childIn
+	command.Stdout = childOut
+	command.Stderr = childErr
+
+	err := errors.Join(inErr, outErr, errErr)
+	if err == nil {
 		_, err = s.Start(command)
 	}
+
 	p := &Process{command, stdin, stdout, stderr}
-	closeAll(in, out, complaints) // The child has inherited these ends of the pipes.
+	closeAll(childIn, childOut, childErr) // The child has inherited these ends of the pipes.
 	if err != nil {
 		p.Release()
 	}
@@ -111,9 +116,11 @@ func (p *Process) PeakBytes() int64 {
 	if err != nil {
 		return 0
 	}
+
 	for line := range strings.Lines(string(text)) {
 		if rest, found := strings.CutPrefix(line, "VmHWM:"); found {
-			kib, err := strconv.ParseInt(strings.TrimSpace(strings.TrimSuffix(strings.TrimSpace(rest), "kB")), 10, 64)
+			number := strings.TrimSuffix(strings.TrimSpace(rest), "kB")
+			kib, err := strconv.ParseInt(strings.TrimSpace(number), 10, 64)
 			if err == nil {
 				return kib << 10
 			}

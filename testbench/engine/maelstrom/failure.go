@@ -23,6 +23,7 @@ func noResults(out *testbench.Outcome, test *storedrun.Run, e ending) error {
 	if err != nil {
 		return err
 	}
+
 	summary := fmt.Sprintf("maelstrom exited with %s and left no results (its log is %s)", e.status, path)
 	return failure(summary, cmp.Or(cause, e.lastLines))
 }

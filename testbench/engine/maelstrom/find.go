@@ -46,6 +46,7 @@ func resolveLauncher(program string) string {
 		_, err := os.Stat(filepath.Join(filepath.Dir(script), "lib", "maelstrom.jar"))
 		return err == nil
 	}
+
 	target, err := filepath.EvalSymlinks(program)
 	if err != nil || filepath.Base(target) != "maelstrom" || !hasJar(target) || hasJar(program) {
 		return program
@@ -61,11 +62,13 @@ func notFound() error {
 	if home, err := os.UserHomeDir(); err == nil {
 		places = append(places, filepath.Join(home, places[0]))
 	}
+
 	remedy := "docs/install.md explains how to install it"
 	for _, place := range places {
 		path, _ := filepath.Abs(place) // If this fails, so does Stat.
 		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && !isEddy(path) {
-			remedy = fmt.Sprintf("to use the unpacked release, run: export %s=%s", Variable, shellWord(filepath.Dir(path)))
+			dir := shellWord(filepath.Dir(path))
+			remedy = fmt.Sprintf("to use the unpacked release, run: export %s=%s", Variable, dir)
 			break
 		}
 	}
@@ -117,18 +120,30 @@ func find() (string, error) {
 	if named == "" {
 		return onPath(), nil
 	}
+
 	info, err := os.Stat(named)
 	if err == nil && info.IsDir() {
 		named = filepath.Join(named, "maelstrom")
 		info, err = os.Stat(named)
 	}
+
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return "", fmt.Errorf("$%s is %q: there is no %s: expected the maelstrom executable or the directory that contains it", Variable, os.Getenv(Variable), named)
+		return "", fmt.Errorf("$%s is %q: there is no %s: "+
+			"expected the maelstrom executable or the directory that contains it", Variable, os.Getenv(Variable), named)
 	case err != nil:
 		return "", fmt.Errorf("$%s is %q: %w", Variable, os.Getenv(Variable), err)
-	case info.IsDir() || runtime.GOOS != "windows" && info.Mode()&0o111 == 0:
-		return "", fmt.Errorf("$%s is %q: %s cannot be executed: expected the maelstrom executable or the directory that contains it", Variable, os.Getenv(Variable), named)
+	case !isExecutable(info):
+		return "", fmt.Errorf("$%s is %q: %s cannot be executed: "+
+			"expected the maelstrom executable or the directory that contains it", Variable, os.Getenv(Variable), named)
 	}
 	return filepath.Abs(named)
+}
+
+// isExecutable reports whether a file may be a program. Windows has no permission bits that would show that.
+func isExecutable(info fs.FileInfo) bool {
+	if info.IsDir() {
+		return false
+	}
+	return runtime.GOOS == "windows" || info.Mode()&0o111 != 0
 }

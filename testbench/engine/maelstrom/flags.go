@@ -24,6 +24,7 @@ func arguments(o testbench.Options, bin string) ([]string, error) {
 	if err := CheckOptions(o); err != nil {
 		return nil, err
 	}
+
 	d := testbench.Defaults(o.Workloads)
 	args := []string{"test", "-w", o.Workload, "--bin", bin}
 	add := func(wanted bool, flag string, value ...string) {
@@ -31,6 +32,7 @@ func arguments(o testbench.Options, bin string) ([]string, error) {
 			args = append(append(args, flag), value...)
 		}
 	}
+
 	add(o.NodeCount > 0, "--node-count", strconv.Itoa(o.NodeCount))
 	add(o.NodeCount == 0 && len(o.NodeNames) > 0, "--nodes", strings.Join(o.NodeNames, ","))
 	add(o.Concurrency != d.Concurrency, "--concurrency", o.Concurrency)
@@ -45,8 +47,10 @@ func arguments(o testbench.Options, bin string) ([]string, error) {
 	// Maelstrom splits this list only at commas that are surrounded by spaces.
 	add(len(o.ConsistencyModels) > 0, "--consistency-models", strings.Join(o.ConsistencyModels, " , "))
 	add(o.Operations.KeyCount != d.Operations.KeyCount, "--key-count", strconv.Itoa(o.Operations.KeyCount))
-	add(o.Operations.MaxTxnLength != d.Operations.MaxTxnLength, "--max-txn-length", strconv.Itoa(o.Operations.MaxTxnLength))
-	add(o.Operations.MaxWritesPerKey != d.Operations.MaxWritesPerKey, "--max-writes-per-key", strconv.Itoa(o.Operations.MaxWritesPerKey))
+	add(o.Operations.MaxTxnLength != d.Operations.MaxTxnLength,
+		"--max-txn-length", strconv.Itoa(o.Operations.MaxTxnLength))
+	add(o.Operations.MaxWritesPerKey != d.Operations.MaxWritesPerKey,
+		"--max-writes-per-key", strconv.Itoa(o.Operations.MaxWritesPerKey))
 	add(o.LogStderr, "--log-stderr")
 	add(o.LogNetSend, "--log-net-send")
 	add(o.LogNetRecv, "--log-net-recv")
@@ -64,25 +68,41 @@ func CheckOptions(o testbench.Options) error {
 			unsupported = append(unsupported, setting.Errorf(format, args...))
 		}
 	}
+
 	check(o.TimeLimit%time.Second == 0, "{time-limit} %v: Maelstrom accepts only whole seconds", o.TimeLimit)
 	check(o.Recovery == d.Recovery, "{recovery} %v: Maelstrom always waits %v", o.Recovery, d.Recovery)
-	check(o.Operations.MinTxnLength == d.Operations.MinTxnLength, "{min-txn-length} %d: Maelstrom's transactions have at least 1 operation", o.Operations.MinTxnLength)
-	check(o.ClientTimeout == d.ClientTimeout, "{client-timeout} %v: Maelstrom's clients always wait %v", o.ClientTimeout, d.ClientTimeout)
-	check(len(o.SkipOperations) == 0, "{skip-operations} %s: Maelstrom cannot skip operations", strings.Join(o.SkipOperations, ","))
+	check(o.Operations.MinTxnLength == d.Operations.MinTxnLength,
+		"{min-txn-length} %d: Maelstrom's transactions have at least 1 operation", o.Operations.MinTxnLength)
+	check(o.ClientTimeout == d.ClientTimeout,
+		"{client-timeout} %v: Maelstrom's clients always wait %v", o.ClientTimeout, d.ClientTimeout)
+	check(len(o.SkipOperations) == 0,
+		"{skip-operations} %s: Maelstrom cannot skip operations", strings.Join(o.SkipOperations, ","))
 	check(!o.IdealDelivery, "{ideal-delivery} true: Maelstrom delivers each node's messages one at a time")
 	check(o.Jitter == 0, "{jitter} %v: Maelstrom runs processes, which have their own jitter", o.Jitter)
 	check(o.Bandwidth == 0, "{bandwidth} %d: Maelstrom's links have no limit", o.Bandwidth)
 	check(o.Loss == 0, "{p-loss} %v: Maelstrom loses messages only in partitions", o.Loss)
-	check(len(o.Faults.Kill.Targets)+len(o.Faults.Pause.Targets) == 0, "{kill-targets} and {pause-targets} %v: Maelstrom chooses its own targets", slices.Concat(o.Faults.Kill.Targets, o.Faults.Pause.Targets))
-	check(o.Faults.Kill.Duration+o.Faults.Pause.Duration == 0, "{kill-duration} and {pause-duration} %v: {nemesis-interval} sets how long Maelstrom's faults last", max(o.Faults.Kill.Duration, o.Faults.Pause.Duration))
-	check(len(o.Faults.Partition.Shapes) == 0, "{partition-shapes} %s: Maelstrom chooses its own shapes", strings.Join(o.Faults.Partition.Shapes, ","))
-	check(o.Faults.Partition.Duration == 0, "{partition-duration} %v: {nemesis-interval} sets how long Maelstrom's partitions last", o.Faults.Partition.Duration)
-	check(o.LatencyMs != 0 || o.LatencyDist == d.LatencyDist, "{latency-dist} %s: Maelstrom cannot use it with {latency} 0", o.LatencyDist)
+
+	kill := o.Faults.Kill
+	pause := o.Faults.Pause
+	partition := o.Faults.Partition
+	check(len(kill.Targets)+len(pause.Targets) == 0,
+		"{kill-targets} and {pause-targets} %v: Maelstrom chooses its own targets",
+		slices.Concat(kill.Targets, pause.Targets))
+	check(kill.Duration+pause.Duration == 0,
+		"{kill-duration} and {pause-duration} %v: {nemesis-interval} sets how long Maelstrom's faults last",
+		max(kill.Duration, pause.Duration))
+	check(len(partition.Shapes) == 0,
+		"{partition-shapes} %s: Maelstrom chooses its own shapes", strings.Join(partition.Shapes, ","))
+	check(partition.Duration == 0,
+		"{partition-duration} %v: {nemesis-interval} sets how long Maelstrom's partitions last", partition.Duration)
+	check(o.LatencyMs != 0 || o.LatencyDist == d.LatencyDist,
+		"{latency-dist} %s: Maelstrom cannot use it with {latency} 0", o.LatencyDist)
+
 	if len(unsupported) == 0 {
 		return nil
 	}
-	return fmt.Errorf("the Maelstrom engine does not support these options: %w", errors.Join(append(unsupported,
-		setting.Errorf("Remove them, or use {engine} builtin or eddy sim."))...))
+	unsupported = append(unsupported, setting.Errorf("Remove them, or use {engine} builtin or eddy sim."))
+	return fmt.Errorf("the Maelstrom engine does not support these options: %w", errors.Join(unsupported...))
 }
 
 // clojureNumber formats a number so that Clojure can parse it; Clojure rejects .99, for example. Text that is not a
@@ -116,14 +136,18 @@ func checkFaults(program string, o testbench.Options) error {
 	if !slices.ContainsFunc(o.Nemesis, beyond) {
 		return nil
 	}
+
 	for _, fault := range o.Nemesis {
 		if slices.Contains(nemesis.Maintenance(), fault) {
-			return setting.Errorf("the Maelstrom engine does not support {nemesis} %s: only the simulator injects this fault; use eddy sim", fault)
+			return setting.Errorf("the Maelstrom engine does not support {nemesis} %s: "+
+				"only the simulator injects this fault; use eddy sim", fault)
 		}
 		if beyond(fault) && !slices.Contains(later, fault) {
-			return setting.Errorf("the Maelstrom engine does not support {nemesis} %s: no version of Maelstrom injects this fault; use {engine} builtin or eddy sim", fault)
+			return setting.Errorf("the Maelstrom engine does not support {nemesis} %s: "+
+				"no version of Maelstrom injects this fault; use {engine} builtin or eddy sim", fault)
 		}
 	}
+
 	ctx, cancel := context.WithTimeout(context.Background(), helpTimeout)
 	defer cancel()
 	text, err := exec.CommandContext(ctx, program, "test", "--help").CombinedOutput()
@@ -131,10 +155,13 @@ func checkFaults(program string, o testbench.Options) error {
 		return failure(fmt.Sprintf("maelstrom test --help, which lists the supported faults, failed with %v", err),
 			strings.Join(report.LastLines(text, outputLines), "\n"))
 	}
+
 	found := nemesisHelp().FindSubmatch(text)
 	for _, fault := range o.Nemesis {
 		if beyond(fault) && (found == nil || !strings.Contains(string(found[1]), fault)) {
-			return setting.Errorf("the Maelstrom engine does not support {nemesis} %s: this version of Maelstrom does not inject this fault; use a version from July 2026 or later, {engine} builtin or eddy sim", fault)
+			return setting.Errorf("the Maelstrom engine does not support {nemesis} %s: "+
+				"this version of Maelstrom does not inject this fault; "+
+				"use a version from July 2026 or later, {engine} builtin or eddy sim", fault)
 		}
 	}
 	return nil

@@ -28,7 +28,12 @@ type progress struct {
 
 // Progress returns a writer for [Config.Output] that prints the progress of a run.
 func Progress(to io.Writer, terminal bool) io.Writer {
-	p := &progress{to: to, line: report.StatusLine{To: to, Terminal: terminal}, interval: 5 * time.Second, began: time.Now()}
+	p := &progress{
+		to:       to,
+		line:     report.StatusLine{To: to, Terminal: terminal},
+		interval: 5 * time.Second,
+		began:    time.Now(),
+	}
 	if terminal {
 		p.interval = time.Second / 4
 	}
@@ -117,7 +122,8 @@ func (p *progress) enter(phase string) {
 // refresh updates the status line if an update is due.
 func (p *progress) refresh() {
 	if now := time.Now(); now.Sub(p.shown) >= p.interval {
-		p.status.Elapsed, p.shown = now.Sub(p.began), now
+		p.status.Elapsed = now.Sub(p.began)
+		p.shown = now
 		p.line.Show(p.status.String())
 	}
 }
@@ -130,7 +136,9 @@ func animate(out io.Writer) (_ io.Writer, stop func()) {
 	if !ok {
 		return out, func() {}
 	}
-	output, stopped := make(chunks), make(chan struct{})
+
+	output := make(chunks)
+	stopped := make(chan struct{})
 	go func() {
 		defer close(stopped)
 		defer p.line.Clear()
@@ -146,7 +154,11 @@ func animate(out io.Writer) (_ io.Writer, stop func()) {
 			}
 		}
 	}()
-	return output, func() { close(output); <-stopped }
+
+	return output, func() {
+		close(output)
+		<-stopped
+	}
 }
 
 // chunks is a writer that sends a copy of each write to a goroutine.

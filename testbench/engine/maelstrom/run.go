@@ -49,6 +49,7 @@ func run(out *testbench.Outcome, config Config) error {
 	if err := CheckOptions(out.Options); err != nil { // Check before FindProgram, which may have to build the program.
 		return err
 	}
+
 	bin, err := realtime.FindProgram(out.Options.Bin)
 	if err != nil {
 		return err
@@ -56,6 +57,7 @@ func run(out *testbench.Outcome, config Config) error {
 	if err := checkFaults(config.Program, out.Options); err != nil {
 		return err
 	}
+
 	if config.Store == "" {
 		config.Store = stored.DefaultStore
 	}
@@ -73,6 +75,7 @@ func run(out *testbench.Outcome, config Config) error {
 	if err != nil {
 		return err
 	}
+
 	// Jepsen points store/current at the running test. Link to it, so that the logs can be followed during the run
 	// and read after a crash.
 	err = errors.Join(
@@ -84,9 +87,11 @@ func run(out *testbench.Outcome, config Config) error {
 	if err := stored.PointLatest(config.Store, out.Meta.Dir); err != nil {
 		return err
 	}
+
 	var stopAnimation func()
 	config.Output, stopAnimation = animate(config.Output)
 	defer stopAnimation()
+
 	stopPublishing := publishStart(out.Options, out.Meta)
 	env := append(out.Options.NodeEnv(out.Meta.Dir), fmt.Sprint(loggap.LimitVariable, "=", out.Options.StoreBytesMax))
 	ended, err := execute(args, env, out.Meta.Dir, config)
@@ -125,6 +130,7 @@ func readTest(out *testbench.Outcome, bin string, ended ending) error {
 func tryStart(bin string, args []string) error {
 	starter := child.NewStarter()
 	defer starter.End()
+
 	p, err := starter.StartPiped(exec.Command(bin, args...))
 	if err != nil {
 		return prerequisites.StartError(bin, err)
@@ -146,10 +152,12 @@ func writeLauncher(dir, bin string) (string, error) {
 	if runtime.GOOS == "windows" {
 		return bin, nil
 	}
+
 	current, err := os.Getwd()
 	if err != nil {
 		return "", err
 	}
+
 	script := fmt.Sprintf("#!/bin/sh\ncd %s && exec %s \"$@\"\n", shellWord(current), shellWord(bin))
 	path := filepath.Join(dir, launcherFile)
 	if err := os.WriteFile(path, []byte(script), 0o755); err != nil {
@@ -174,32 +182,39 @@ func execute(args, env []string, dir string, config Config) (ending, error) {
 		return ending{}, err
 	}
 	defer log.Close()
+
 	last := &report.Tail{}
 	command := exec.Command(config.Program, args...)
 	command.Dir = dir
 	if len(env) > 0 {
 		command.Env = append(os.Environ(), env...)
 	}
+
 	writers := []io.Writer{log, last}
 	if config.Output != nil {
 		writers = append(writers, config.Output)
 	}
 	output := io.MultiWriter(writers...)
-	command.Stdout, command.Stderr = output, output
+	command.Stdout = output
+	command.Stderr = output
 	command.WaitDelay = time.Second // Maelstrom's nodes may keep the output pipe open.
+
 	starter := child.NewStarter()
 	defer starter.End()
 	process, err := starter.Start(command)
 	if err != nil {
 		return ending{}, fmt.Errorf("cannot start maelstrom: %w", err)
 	}
+
 	var e ending
 	e.interrupted, err = await(command, process, config.Interrupts)
 	process.Kill() // Kill any nodes that Maelstrom left running.
 	if command.ProcessState == nil {
 		return e, fmt.Errorf("wait for maelstrom: %w", err)
 	}
-	e.status, e.lastLines = command.ProcessState.String(), strings.Join(last.Lines(outputLines), "\n")
+
+	e.status = command.ProcessState.String()
+	e.lastLines = strings.Join(last.Lines(outputLines), "\n")
 	return e, nil
 }
 
@@ -207,6 +222,7 @@ func execute(args, env []string, dir string, config Config) (ending, error) {
 func await(command *exec.Cmd, process *child.Process, interrupts <-chan os.Signal) (interrupted bool, err error) {
 	done := make(chan error, 1)
 	go func() { done <- command.Wait() }()
+
 	for {
 		select {
 		case err := <-done:

@@ -14,12 +14,14 @@ const startPollInterval = 100 * time.Millisecond
 // publishStart writes the history's start time to run.json as soon as Maelstrom announces it, so that commands that
 // watch the run show the same times as commands that read it later. It runs in the background until stop is called.
 func publishStart(options testbench.Options, meta report.Meta) (stop func()) {
-	stopping, stopped := make(chan struct{}), make(chan struct{})
+	stopping := make(chan struct{})
+	stopped := make(chan struct{})
 	go func() {
 		defer close(stopped)
 		for {
 			if start := storedrun.AnnouncedStart(currentDir(meta.Dir)); !start.IsZero() {
-				_ = testbench.BeginAt(options, meta, start) // The file is written again at the end, where errors are reported.
+				// The file is written again at the end, where errors are reported.
+				_ = testbench.BeginAt(options, meta, start)
 				return
 			}
 			select {
@@ -29,5 +31,9 @@ func publishStart(options testbench.Options, meta report.Meta) (stop func()) {
 			}
 		}
 	}()
-	return func() { close(stopping); <-stopped }
+
+	return func() {
+		close(stopping)
+		<-stopped
+	}
 }

@@ -33,10 +33,17 @@ const consoleLinesMax = 4096
 // newConsole starts a console. If the writer is nil, the console prints nothing.
 func newConsole(to io.Writer, terminal bool) *console {
 	if to == nil {
-		to, terminal = io.Discard, false
+		to = io.Discard
+		terminal = false
 	}
-	c := &console{terminal: terminal, lines: make(chan string, consoleLinesMax), status: make(chan string, 1),
-		quit: make(chan struct{}), closed: make(chan struct{})}
+
+	c := &console{
+		terminal: terminal,
+		lines:    make(chan string, consoleLinesMax),
+		status:   make(chan string, 1),
+		quit:     make(chan struct{}),
+		closed:   make(chan struct{}),
+	}
 	go c.show(to)
 	return c
 }
@@ -81,7 +88,9 @@ func (c *console) close() {
 
 func (c *console) show(to io.Writer) {
 	defer close(c.closed)
-	status, shown := "", report.StatusLine{To: to, Terminal: c.terminal}
+
+	status := ""
+	shown := report.StatusLine{To: to, Terminal: c.terminal}
 	for {
 		select {
 		case text := <-c.lines:

@@ -47,10 +47,12 @@ type Host interface {
 // Meta.Warnings lists less serious problems. All nodes have exited by the time Run returns.
 func Run(options testbench.Options, config Config) testbench.Outcome {
 	meta := config.Meta
-	meta.Workload, meta.Engine = options.Workload, enginename.Builtin
+	meta.Workload = options.Workload
+	meta.Engine = enginename.Builtin
 	if config.Host != nil {
 		meta.Engine = config.Host.String()
 	}
+
 	out, err := run(options, config, meta)
 	if err != nil {
 		return testbench.Outcome{Options: options, Meta: out.Meta, Err: err}
@@ -67,13 +69,16 @@ func run(options testbench.Options, config Config, meta report.Meta) (testbench.
 	if err := checkFaults(options, config.Host != nil); err != nil {
 		return out, err
 	}
+
 	bin := options.Bin
 	if config.Host == nil {
 		var err error
-		if bin, err = FindProgram(bin); err != nil {
+		bin, err = FindProgram(bin)
+		if err != nil {
 			return out, err
 		}
 	}
+
 	if config.Store == "" {
 		config.Store = stored.DefaultStore
 	}
@@ -86,15 +91,23 @@ func run(options testbench.Options, config Config, meta report.Meta) (testbench.
 	defer ending.MarkRunning(meta.Dir)()
 
 	loop := newLoop()
-	if err := errors.Join(testbench.BeginAt(options, meta, loop.start), stored.PointLatest(config.Store, meta.Dir)); err != nil {
+	err = errors.Join(testbench.BeginAt(options, meta, loop.start), stored.PointLatest(config.Store, meta.Dir))
+	if err != nil {
 		return out, err
 	}
 	recording, err := stored.NewRecording(meta.Dir, options.StoreBytesMax)
 	if err != nil {
 		return out, err
 	}
-	e := &engine{options: options, config: config, dir: meta.Dir, loop: loop, recording: recording,
-		console: newConsole(config.Progress, config.Terminal)}
+
+	e := &engine{
+		options:   options,
+		config:    config,
+		dir:       meta.Dir,
+		loop:      loop,
+		recording: recording,
+		console:   newConsole(config.Progress, config.Terminal),
+	}
 	measured, err := e.run(bin)
 	if e.watch != nil {
 		defer e.watch.end() // Keep watching, so that a second interrupt can also abort a slow checker.
@@ -103,6 +116,7 @@ func run(options testbench.Options, config Config, meta report.Meta) (testbench.
 	if err != nil {
 		return out, errors.Join(err, recording.Close())
 	}
+
 	out = testbench.Judge(options, measured, meta)
 	out.Keep(recording)
 	return out, nil
@@ -112,9 +126,11 @@ func run(options testbench.Options, config Config, meta report.Meta) (testbench.
 func checkFaults(options testbench.Options, remote bool) error {
 	switch {
 	case slices.Contains(options.Nemesis, nemesis.FaultSkew):
-		return setting.Errorf("{nemesis} %s: the nodes of the built-in engine are processes, which share this machine's clock; use eddy sim, which gives each node its own clock", nemesis.FaultSkew)
+		return setting.Errorf("{nemesis} %s: the nodes of the built-in engine are processes, which share this "+
+			"machine's clock; use eddy sim, which gives each node its own clock", nemesis.FaultSkew)
 	case slices.Contains(options.Nemesis, nemesis.FaultDisk):
-		return setting.Errorf("{nemesis} %s: the nodes of the built-in engine use this machine's real disks; use eddy sim, which gives each node a simulated disk", nemesis.FaultDisk)
+		return setting.Errorf("{nemesis} %s: the nodes of the built-in engine use this machine's real disks; "+
+			"use eddy sim, which gives each node a simulated disk", nemesis.FaultDisk)
 	case slices.Contains(options.Nemesis, nemesis.FaultPause) && !child.CanPause && !remote:
 		return setting.Errorf("{nemesis} %s: processes cannot be paused on this operating system", nemesis.FaultPause)
 	}
@@ -149,6 +165,7 @@ func (e *engine) run(bin string) (testbench.Run, error) {
 		e.stop()
 		return testbench.Run{}, err
 	}
+
 	e.watch = watchInterrupts(e.config, e.processes, func() { e.loop.events <- e.conductor.Interrupt })
 	e.conductor.Start()
 	if !e.config.Quiet {
@@ -156,16 +173,19 @@ func (e *engine) run(bin string) (testbench.Run, error) {
 	}
 	e.repeat(time.Second, e.recording.Flush)
 	e.loop.run()
+
 	e.monitorLoad(false) // if the run was stopped before its first operation
 	measured := e.linger()
 	measured.Started = e.loop.start
 	for _, p := range e.processes {
 		measured.Usage.PeakBytes = max(measured.Usage.PeakBytes, p.peakBytes())
 	}
+
 	late := e.stop()
 	for _, p := range e.processes {
 		measured.Usage.CPU += p.program.CPU()
 	}
+
 	measured.Delivery = late.Figures()
 	if replies := e.repliesLate.Figures(); replies.P99 > measured.Delivery.P99 {
 		measured.Delivery = replies
@@ -188,7 +208,10 @@ func (e *engine) linger() (measured testbench.Run) {
 	if e.options.OpenLoop { // The nodes' backlog would be added to their CPU time.
 		return e.conductor.Run()
 	}
-	for end, deadline := e.loop.Now(), time.After(lingerTime); ; {
+
+	end := e.loop.Now()
+	deadline := time.After(lingerTime)
+	for {
 		select {
 		case event := <-e.loop.events:
 			e.loop.call(event, end)
@@ -207,17 +230,21 @@ func (e *engine) prepare(bin string) error {
 	for _, id := range e.options.Nodes() {
 		n := &node{engine: e, id: id, bin: bin, logPath: filepath.Join(e.dir, stored.LogDir, id+".log")}
 		var err error
-		if n.process, err = n.start(); err != nil {
+		n.process, err = n.start()
+		if err != nil {
 			return err
 		}
-		e.processes, nodes = append(e.processes, n.process), append(nodes, n)
+		e.processes = append(e.processes, n.process)
+		nodes = append(nodes, n)
 	}
+
 	options := e.options
 	options.IndependentStreams = true // This keeps process timing from affecting a seed's operations and faults.
 	recorder := testbench.Recorder(e.recording)
 	if options.OpenLoop { // Writing the files would take about as long as generating the load.
 		recorder = testbench.Discard{}
 	}
+
 	var err error
 	e.conductor, err = testbench.New(options, testbench.Environment{
 		Clock:    e.loop,
@@ -235,12 +262,14 @@ func (e *engine) prepare(bin string) error {
 	return err
 }
 
-// backlogMax is how long the loop may keep replies waiting before it stops starting the operations of an open-loop load.
+// backlogMax is how long the loop may keep replies waiting before it stops starting the operations of an open-loop
+// load.
 const backlogMax = 10 * time.Millisecond
 
 // behind reports whether replies wait too long for the loop, or the current callback has already taken that long.
 func (e *engine) behind() bool {
-	return e.replyDelay > backlogMax && len(e.loop.events) > 0 || e.loop.elapsed()-e.loop.Now() > backlogMax
+	repliesWait := e.replyDelay > backlogMax && len(e.loop.events) > 0
+	return repliesWait || e.loop.elapsed()-e.loop.Now() > backlogMax
 }
 
 // initTimeout is longer than the default, because starting many interpreters on a busy machine takes a while.
@@ -259,13 +288,16 @@ func (e *engine) connect(p *process) {
 		if p.paused {
 			return
 		}
-		e.conductor.Warn(p.id, "stalled stdin", fmt.Sprintf("has read nothing from stdin for %v, with %d lines waiting", since.Round(10*time.Millisecond), waiting),
-			"a node that keeps reading stdin while it handles requests")
+		what := fmt.Sprintf("has read nothing from stdin for %v, with %d lines waiting",
+			since.Round(10*time.Millisecond), waiting)
+		e.conductor.Warn(p.id, "stalled stdin", what, "a node that keeps reading stdin while it handles requests")
 	}
 	p.input.dropped = func() {
-		e.conductor.Warn(p.id, "stalled stdin", fmt.Sprintf("is not reading stdin: messages to it are dropped, because more than %d MiB are already waiting", waitingBytesMax>>20),
-			"a node that keeps reading stdin while it handles requests")
+		what := fmt.Sprintf("is not reading stdin: messages to it are dropped, "+
+			"because more than %d MiB are already waiting", waitingBytesMax>>20)
+		e.conductor.Warn(p.id, "stalled stdin", what, "a node that keeps reading stdin while it handles requests")
 	}
+
 	copied := make(chan struct{}, 2) // receives one value each for stdout and stderr
 	go func() {
 		e.readOutput(p)
@@ -276,6 +308,7 @@ func (e *engine) connect(p *process) {
 		}
 		copied <- struct{}{}
 	}()
+
 	go func() {
 		var show func(line string)
 		if e.options.LogStderr {
@@ -302,12 +335,14 @@ const exitGrace = 2 * time.Second
 func (e *engine) await(p *process, copied <-chan struct{}) {
 	status, lost := p.program.Wait()
 	close(p.exited)
+
 	grace := time.AfterFunc(exitGrace, p.program.Release)
 	<-copied
 	<-copied
 	grace.Stop()
 	p.program.Release() // Otherwise a run with many kills would run out of file descriptors.
 	close(p.ended)
+
 	lastLines := p.log.last.Lines(math.MaxInt)
 	e.post(p, func() {
 		if lost != nil {
@@ -337,10 +372,12 @@ func (e *engine) stop() delays.Collection {
 	for e.starting > 0 { // Wait for pending restarts: a process that started after the kills would outlive the run.
 		(<-e.loop.events)()
 	}
+
 	for _, p := range e.processes {
 		p.kill()
 		p.input.end()
 	}
+
 	deadline := time.After(stopTimeout)
 	for _, p := range e.processes {
 		e.join(p, deadline)
@@ -352,7 +389,8 @@ func (e *engine) stop() delays.Collection {
 
 // join waits for a process and its goroutines to exit. It discards any events that they send, because the run is over.
 func (e *engine) join(p *process, deadline <-chan time.Time) {
-	ended, written := p.ended, p.input.done
+	ended := p.ended
+	written := p.input.done
 	for ended != nil || written != nil {
 		select {
 		case <-e.loop.events:
@@ -371,10 +409,13 @@ func (e *engine) join(p *process, deadline <-chan time.Time) {
 func (e *engine) warnings(delivery delays.Figures) []string {
 	var warnings []string
 	if delivery.Excessive() {
-		warnings = append(warnings, fmt.Sprintf("The test bench delivered messages late (%v): the machine is too slow or too busy for this cluster, and measured latencies may be too high by the same amount.", delivery))
+		warnings = append(warnings, fmt.Sprintf("The test bench delivered messages late (%v): "+
+			"the machine is too slow or too busy for this cluster, "+
+			"and measured latencies may be too high by the same amount.", delivery))
 	}
 	if e.console.dropped > 0 {
-		warnings = append(warnings, fmt.Sprintf("%d lines of --log-net-send and --log-net-recv are not shown, because the output was too slow. All messages are in %s.", e.console.dropped, stored.MessagesFile))
+		warnings = append(warnings, fmt.Sprintf("%d lines of --log-net-send and --log-net-recv are not shown, "+
+			"because the output was too slow. All messages are in %s.", e.console.dropped, stored.MessagesFile))
 	}
 	return warnings
 }

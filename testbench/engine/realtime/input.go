@@ -47,8 +47,8 @@ const (
 	// A node is stalled if it has read nothing for stallAfter while more than stallLines lines are queued.
 	stallAfter = time.Second
 	stallLines = 1024
-	// writeTimeMax is the longest that a write takes when the pipe is not full. A longer write is assumed to have blocked
-	// on the node.
+	// writeTimeMax is the longest that a write takes when the pipe is not full. A longer write is assumed to have
+	// blocked on the node.
 	writeTimeMax = 2 * time.Millisecond
 )
 
@@ -67,11 +67,15 @@ func (in *input) put(line []byte, planned time.Duration) {
 		in.dropped()
 		return
 	}
+
 	b := in.lastBatch()
-	b.text, b.planned = append(b.text, line...), append(b.planned, planned)
+	b.text = append(b.text, line...)
+	b.planned = append(b.planned, planned)
 	in.waitingLines++
 	in.waitingBytes += len(line)
-	switch since := in.loop.Now() - in.since; {
+
+	since := in.loop.Now() - in.since
+	switch {
 	case in.writing:
 		if since > stallAfter && in.waitingLines > stallLines && !in.reported {
 			in.reported = true
@@ -93,8 +97,10 @@ func (in *input) lastBatch() *batch {
 	if n := len(in.waiting); n > 0 && len(in.waiting[n-1].planned) < batchLinesMax {
 		return in.waiting[n-1]
 	}
+
 	b := in.spare
-	if in.spare = nil; b == nil {
+	in.spare = nil
+	if b == nil {
 		b = new(batch)
 	}
 	in.waiting = append(in.waiting, b)
@@ -105,25 +111,32 @@ func (in *input) lastBatch() *batch {
 func (in *input) flush() {
 	for len(in.waiting) > 0 && !in.writing && !in.ended {
 		b := in.waiting[0]
-		in.waiting[0], in.waiting = nil, in.waiting[1:]
+		in.waiting[0] = nil
+		in.waiting = in.waiting[1:]
 		in.waitingLines -= len(b.planned)
 		in.waitingBytes -= len(b.text)
+
 		in.since = in.loop.elapsed()
 		for _, planned := range b.planned {
 			in.late.Add(in.since - max(planned, in.open))
 		}
-		if n := in.tryWrite(b.text); n < len(b.text) {
+
+		n := in.tryWrite(b.text)
+		if n < len(b.text) {
 			in.writing = true
 			in.rest <- b.text[n:]
 		} else {
-			b.text, b.planned, in.spare = b.text[:0], b.planned[:0], b
+			b.text = b.text[:0]
+			b.planned = b.planned[:0]
+			in.spare = b
 		}
 	}
 }
 
 // written continues after the goroutine has finished a write at the given time.
 func (in *input) written(at time.Duration) {
-	if in.writing = false; at-in.since > writeTimeMax {
+	in.writing = false
+	if at-in.since > writeTimeMax {
 		in.open = at
 	}
 	in.flush()

@@ -24,8 +24,10 @@ func openLog(path string, o *testbench.Options) (*nodeLog, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	before, err := file.Seek(0, io.SeekEnd)
-	return &nodeLog{file: file, limit: loggap.Limit{BytesMax: o.StoreBytesMax, Bytes: before, Traced: isTraced(o)}}, err
+	limit := loggap.Limit{BytesMax: o.StoreBytesMax, Bytes: before, Traced: isTraced(o)}
+	return &nodeLog{file: file, limit: limit}, err
 }
 
 func isTraced(o *testbench.Options) bool {
@@ -44,10 +46,12 @@ func (l *nodeLog) Write(text []byte) (int, error) {
 func (l *nodeLog) copy(from io.Reader, show func(line string)) {
 	defer l.file.Close()
 	defer func() { _ = l.limit.Append(l.file, l.limit.Rest()) }()
+
 	if show == nil {
 		_, _ = io.Copy(l, from)
 		return
 	}
+
 	source := bufio.NewReaderSize(from, 64<<10)
 	for {
 		part, err := source.ReadSlice('\n')
@@ -69,7 +73,8 @@ func (e *engine) cutLogs() (warnings []string) {
 			select {
 			case <-p.ended:
 				if p.id == id {
-					all.Cut, all.TraceEnded = all.Cut+p.log.limit.Cut, all.TraceEnded || p.log.limit.TraceEnded
+					all.Cut += p.log.limit.Cut
+					all.TraceEnded = all.TraceEnded || p.log.limit.TraceEnded
 				}
 			default: // The process did not exit in time.
 			}

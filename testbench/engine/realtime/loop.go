@@ -64,8 +64,10 @@ func (l *loop) At(t time.Duration, f func()) {
 		eventqueue.Push(&l.due, e)
 		return
 	}
+
 	if l.first > len(l.soon)/2 {
-		l.soon, l.first = slices.Delete(l.soon, 0, l.first), 0
+		l.soon = slices.Delete(l.soon, 0, l.first)
+		l.first = 0
 	}
 	l.soon = append(l.soon, e)
 }
@@ -75,12 +77,15 @@ func (l *loop) next(now time.Duration) func() {
 	if len(l.urgent) > 0 {
 		return <-l.urgent
 	}
+
 	if l.first < len(l.soon) {
-		if e := l.soon[l.first]; len(l.due) == 0 || cmp.Or(cmp.Compare(e.At, l.due[0].At), cmp.Compare(e.Order, l.due[0].Order)) < 0 {
+		e := &l.soon[l.first]
+		if len(l.due) == 0 || cmp.Or(cmp.Compare(e.At, l.due[0].At), cmp.Compare(e.Order, l.due[0].Order)) < 0 {
 			l.first++
 			return e.Value
 		}
 	}
+
 	if len(l.due) > 0 && l.due[0].At <= now {
 		return eventqueue.Pop(&l.due).Value
 	}
@@ -93,16 +98,19 @@ func (l *loop) stop() { l.stopped = true }
 func (l *loop) run() {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
+
 	for !l.stopped {
 		l.runDue()
 		l.takeEvents()
 		if l.stopped {
 			return
 		}
+
 		wait := l.untilNext()
 		if wait == 0 {
 			continue
 		}
+
 		timer.Reset(wait)
 		since := l.elapsed()
 		var event func()
@@ -111,8 +119,10 @@ func (l *loop) run() {
 		case event = <-l.urgent:
 		case <-timer.C:
 		}
+
 		now := l.elapsed()
-		if l.idle += now - since; event != nil {
+		l.idle += now - since
+		if event != nil {
 			l.call(event, now)
 		}
 	}

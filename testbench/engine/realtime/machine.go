@@ -33,30 +33,42 @@ const gcPercentUnderLoad = 400
 
 // monitorLoad is called when the load of an open-loop run begins, and when it is over. Further calls do nothing.
 func (e *engine) monitorLoad(begins bool) {
-	switch m := &e.load; {
+	m := &e.load
+	switch {
 	case begins:
-		if m.gcPercent = debug.SetGCPercent(gcPercentUnderLoad); m.gcPercent < 0 || m.gcPercent > gcPercentUnderLoad {
+		m.gcPercent = debug.SetGCPercent(gcPercentUnderLoad)
+		if m.gcPercent < 0 || m.gcPercent > gcPercentUnderLoad {
 			debug.SetGCPercent(m.gcPercent)
 		}
 		runtime.GC()
-		m.running, m.first = true, e.usage()
+		m.running = true
+		m.first = e.usage()
 	case m.running:
-		m.running, m.last = false, e.usage()
+		m.running = false
+		m.last = e.usage()
 		debug.SetGCPercent(m.gcPercent)
 	}
 }
 
 // report adds the utilisation of the load generator and of the machine to l.
 func (m *loadMonitor) report(l *testbench.Load) {
-	a, b := m.first, m.last
-	l.GeneratorBusy = 1 - float64(b.loopIdle-a.loopIdle)/float64(max(1, b.elapsed-a.elapsed))
-	all, bench, nodes := b.all-a.all, b.bench-a.bench, max(0, b.nodes-a.nodes)
+	first, last := m.first, m.last
+	l.GeneratorBusy = 1 - float64(last.loopIdle-first.loopIdle)/float64(max(1, last.elapsed-first.elapsed))
+
+	all := last.all - first.all
+	idle := last.idle - first.idle
+	bench := last.bench - first.bench
+	nodes := max(0, last.nodes-first.nodes)
+
 	share := func(ticks int64) float64 { return float64(max(0, ticks)) / float64(max(1, all)) }
-	l.GeneratorCPU, l.NodesCPU, l.OtherCPU = share(bench), share(nodes), share(all-(b.idle-a.idle)-bench-nodes)
+	l.GeneratorCPU = share(bench)
+	l.NodesCPU = share(nodes)
+	l.OtherCPU = share(all - idle - bench - nodes)
 }
 
 func (e *engine) usage() usage {
 	s := usage{elapsed: e.loop.elapsed(), loopIdle: e.loop.idle, bench: ticksOf("self")}
+
 	text, _ := os.ReadFile("/proc/stat")
 	line, _, _ := strings.Cut(string(text), "\n")
 	for i, field := range strings.Fields(line) {
@@ -68,6 +80,7 @@ func (e *engine) usage() usage {
 			s.idle += ticks
 		}
 	}
+
 	for _, p := range e.processes {
 		if local, ok := p.program.(interface{ PID() int }); ok {
 			s.nodes += ticksOf(strconv.Itoa(local.PID()))
@@ -79,10 +92,12 @@ func (e *engine) usage() usage {
 // ticksOf returns the user and system CPU time of a process, in clock ticks.
 func ticksOf(pid string) int64 {
 	text, _ := os.ReadFile("/proc/" + pid + "/stat")
-	fields := strings.Fields(string(text[strings.LastIndexByte(string(text), ')')+1:]))
+	afterName := strings.LastIndexByte(string(text), ')') + 1
+	fields := strings.Fields(string(text[afterName:]))
 	if len(fields) < 13 {
 		return 0
 	}
+
 	user, _ := strconv.ParseInt(fields[11], 10, 64)
 	system, _ := strconv.ParseInt(fields[12], 10, 64)
 	return user + system

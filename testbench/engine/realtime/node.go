@@ -54,11 +54,13 @@ func (n *node) Start(started func(error)) {
 	e := n.engine
 	e.starting++
 	killed := n.process
+
 	go func() {
 		select {
 		case <-killed.exited:
 		case <-time.After(stopTimeout):
 		}
+
 		p, err := n.start()
 		e.loop.events <- func() {
 			e.starting--
@@ -79,9 +81,11 @@ func (n *node) start() (*process, error) {
 	e := n.engine
 	p := &process{id: n.id, exited: make(chan struct{}), ended: make(chan struct{})}
 	var err error
-	if p.log, err = openLog(n.logPath, &e.options); err != nil {
+	p.log, err = openLog(n.logPath, &e.options)
+	if err != nil {
 		return nil, err
 	}
+
 	if e.config.Host == nil {
 		p.program, err = e.startLocal(n.bin)
 	} else {
@@ -91,6 +95,7 @@ func (n *node) start() (*process, error) {
 		_ = p.log.file.Close()
 		return nil, fmt.Errorf("node %s cannot be started: %w", n.id, err)
 	}
+
 	e.connect(p)
 	return p, nil
 }

@@ -36,14 +36,19 @@ type output struct {
 // print hundreds of megabytes per second, of which little is kept.
 func (e *engine) readOutput(p *process) {
 	out := &output{engine: e, id: p.id, printed: network.Output{LineMax: LineBytesMax}}
-	from, spare, buffer := p.program.Stdout(), make(chan []byte, spareBuffers), make([]byte, outputBufferBytes)
+	from := p.program.Stdout()
+	spare := make(chan []byte, spareBuffers)
+	buffer := make([]byte, outputBufferBytes)
 	if e.options.OpenLoop && len(e.options.Nodes()) <= largePipesMax {
 		resizePipe(from, largePipeBytes)
 	}
+
 	for {
 		n, err := from.Read(buffer)
 		read := e.loop.elapsed()
-		text, lent := buffer[:n], n > outputBufferBytes/16
+
+		text := buffer[:n]
+		lent := n > outputBufferBytes/16
 		if !lent { // Many short texts may wait for the loop, and should not occupy a buffer each.
 			text = bytes.Clone(text)
 		} else if len(spare) > 0 {
@@ -51,12 +56,14 @@ func (e *engine) readOutput(p *process) {
 		} else {
 			buffer = make([]byte, outputBufferBytes)
 		}
+
 		e.post(p, func() {
 			if e.options.OpenLoop { // Replies that wait for the loop time out although the node has sent them.
 				e.replyDelay = e.loop.Now() - read
 				e.repliesLate.Add(e.replyDelay)
 			}
-			if out.take(text, err != nil); lent && len(spare) < spareBuffers {
+			out.take(text, err != nil)
+			if lent && len(spare) < spareBuffers {
 				spare <- text[:outputBufferBytes]
 			}
 		})
@@ -72,15 +79,21 @@ func (o *output) take(text []byte, last bool) {
 	if o.tooLong {
 		return
 	}
-	c, before, lines := o.engine.conductor, len(o.printed.Rest), 0
+
+	c := o.engine.conductor
+	before := len(o.printed.Rest)
+	lines := 0
 	o.tooLong = o.printed.Each(text, func(line []byte) {
 		c.FromNodeBorrowed(o.id, line)
-		// The next requests go out while later replies are still being read. Otherwise all requests would travel as one
-		// batch, and the node and the test bench would take turns instead of working concurrently.
-		if lines++; lines%batchLinesMax == 0 {
+
+		// The next requests go out while later replies are still being read. Otherwise all requests would travel as
+		// one batch, and the node and the test bench would take turns instead of working concurrently.
+		lines++
+		if lines%batchLinesMax == 0 {
 			o.engine.loop.yield()
 		}
 	})
+
 	switch rest := o.printed.Rest; {
 	case o.tooLong:
 		c.LineTooLong(o.id, bytes.Clone(rest[:tooLongShown]), LineBytesMax)

@@ -17,6 +17,7 @@ func nonblockingWriter(to io.Writer) func(text []byte) (written int) {
 	if err != nil || file.SetWriteDeadline(time.Time{}) != nil {
 		return func([]byte) int { return 0 }
 	}
+
 	return func(text []byte) (written int) {
 		_ = raw.Write(func(fd uintptr) (done bool) { // After an error, the caller falls back to a blocking write.
 			written, _ = unix.Write(int(fd), text)

@@ -83,6 +83,7 @@ func FindProgram(bin string) (string, error) {
 	if bin == "" {
 		return "", setting.Errorf("{bin}: expected the path of a program that runs a node")
 	}
+
 	info, err := os.Stat(bin)
 	if errors.Is(err, fs.ErrNotExist) && !strings.ContainsRune(bin, filepath.Separator) {
 		if found, lookErr := exec.LookPath(bin); lookErr == nil {
@@ -90,9 +91,11 @@ func FindProgram(bin string) (string, error) {
 		}
 		return "", setting.Errorf("{bin} %s: no such file in the current directory or on the PATH", bin)
 	}
+
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return "", setting.Errorf("{bin} %s: there is no such file: expected the path of a program that runs a node", bin)
+		return "", setting.Errorf("{bin} %s: there is no such file: "+
+			"expected the path of a program that runs a node", bin)
 	case err != nil:
 		return "", setting.Errorf("{bin} %s: %w", bin, err)
 	case info.IsDir():
@@ -101,7 +104,8 @@ func FindProgram(bin string) (string, error) {
 		return "", setting.Errorf("{bin} %w", gobuild.SourceFile(bin))
 	case runtime.GOOS != "windows" && info.Mode()&0o111 == 0:
 		if interpreter := interpreters[filepath.Ext(bin)]; interpreter != "" {
-			return "", setting.Errorf("{bin} %s: the file is not executable: run it with {bin} %s -- %s", bin, interpreter, shell.Quote(bin))
+			return "", setting.Errorf("{bin} %s: the file is not executable: run it with {bin} %s -- %s",
+				bin, interpreter, shell.Quote(bin))
 		}
 		return "", setting.Errorf("{bin} %s: the file is not executable: run chmod +x %s", bin, shell.Quote(bin))
 	}
@@ -115,13 +119,17 @@ var interpreters = map[string]string{".py": "python3", ".js": "node", ".mjs": "n
 func build(dir string) (string, error) {
 	sources := glob.In(dir, "*.go")
 	if _, err := exec.LookPath("go"); err != nil || len(sources) == 0 {
-		return "", setting.Errorf("{bin} %s: this is a directory: expected a program that runs a node, or a Go package (which requires the Go toolchain)", dir)
+		return "", setting.Errorf("{bin} %s: this is a directory: "+
+			"expected a program that runs a node, or a Go package (which requires the Go toolchain)", dir)
 	}
+
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		cache = os.TempDir()
 	}
-	program, err := gobuild.Target{Name: "for this machine", Paths: true, Cache: filepath.Join(cache, "eddy", "programs")}.Build(dir)
+
+	target := gobuild.Target{Name: "for this machine", Paths: true, Cache: filepath.Join(cache, "eddy", "programs")}
+	program, err := target.Build(dir)
 	if err != nil {
 		return "", setting.Errorf("{bin} %w", err)
 	}

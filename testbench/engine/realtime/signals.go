@@ -16,17 +16,24 @@ import (
 // ignored. A run receives from the channel between steps, so if the first signal is still pending when the second
 // arrives, a step is stuck. In that case Interrupts terminates the program.
 func Interrupts() (signals <-chan os.Signal, release func()) {
-	raw, c, over := make(chan os.Signal, 2), make(chan os.Signal, 1), make(chan struct{})
+	raw := make(chan os.Signal, 2)
 	signal.Notify(raw, os.Interrupt, syscall.SIGTERM)
 	if !signal.Ignored(syscall.SIGHUP) {
 		signal.Notify(raw, syscall.SIGHUP)
 	}
-	go forward(raw, c, over, sameSignal, func() {
+
+	forwarded := make(chan os.Signal, 1)
+	over := make(chan struct{})
+	go forward(raw, forwarded, over, sameSignal, func() {
 		fmt.Fprintln(os.Stderr, "\nInterrupted while a generator, a handler or a checker was stuck. "+
 			"To see where, send SIGQUIT (Ctrl-\\) instead of the second Ctrl-C.")
 		os.Exit(testbench.ExitCouldNot)
 	})
-	return c, func() { signal.Stop(raw); close(over) }
+
+	return forwarded, func() {
+		signal.Stop(raw)
+		close(over)
+	}
 }
 
 // sameSignal is the interval within which a repeated signal is treated as a duplicate. timeout(1) sends its signal
@@ -48,12 +55,15 @@ func forward(from <-chan os.Signal, to chan<- os.Signal, over <-chan struct{}, s
 			if s == last && now.Sub(at) < same {
 				continue
 			}
-			last, at = s, now
+			last = s
+			at = now
+
 			select {
 			case to <- s:
 				continue
 			default:
 			}
+
 			select {
 			case to <- s:
 			case <-over:
@@ -87,11 +97,13 @@ func (w *watch) add(p *process) {
 func watchInterrupts(config Config, processes []*process, first func()) *watch {
 	w := &watch{quit: make(chan struct{}), started: make(chan *process, 1024)}
 	processes = slices.Clone(processes)
+
 	go func() {
 		for interrupts := 0; interrupts < 2; {
 			select {
 			case <-config.Interrupts:
-				if interrupts++; interrupts == 1 {
+				interrupts++
+				if interrupts == 1 {
 					first()
 				}
 			case p := <-w.started:
@@ -100,6 +112,7 @@ func watchInterrupts(config Config, processes []*process, first func()) *watch {
 				return
 			}
 		}
+
 		for _, p := range processes {
 			p.kill()
 		}
