@@ -43,6 +43,7 @@ func (c *Conn) RunNode(ctx context.Context, n Node) (NodeStats, error) {
 	if err := n.Validate(); err != nil {
 		return NodeStats{}, err
 	}
+
 	roundTrip, err := ping(c.nc)
 	if err != nil {
 		roundTrip = 0 // the server is away, and the gate measures it later
@@ -51,17 +52,18 @@ func (c *Conn) RunNode(ctx context.Context, n Node) (NodeStats, error) {
 	if err != nil || ctx.Err() != nil {
 		return NodeStats{}, err
 	}
+
 	incarnation := rand.Text()[:incarnationLength]
 	g := newGate(c, n, incarnation, running, roundTrip)
 	if err := g.subscribe(); err != nil {
 		return NodeStats{}, c.explain(err)
 	}
-	b := &bridge{conn: c, Node: n, gate: g, payloadMax: int(c.nc.MaxPayload()), input: make(chan []byte, inputMax), printed: make(chan [][]byte),
-		requests: make(chan wire.Message, requestsMax), ended: make(chan error, 1), inputDone: make(chan struct{}),
-		logged: map[string]bool{}, partial: map[string]*partial{}, clients: clients{incarnation: incarnation}}
+
+	b := newBridge(c, n, g, incarnation)
 	passing, stopGate := context.WithCancel(context.Background())
 	defer stopGate()
 	go g.run(passing.Done())
+
 	err = b.run(ctx)
 	b.leave(stopGate)
 	if isClosed(c.closed) {
@@ -100,9 +102,31 @@ type bridge struct {
 	stats    NodeStats
 }
 
+func newBridge(c *Conn, n Node, g *gate, incarnation string) *bridge {
+	return &bridge{
+		conn:       c,
+		Node:       n,
+		gate:       g,
+		input:      make(chan []byte, inputMax),
+		printed:    make(chan [][]byte),
+		requests:   make(chan wire.Message, requestsMax),
+		inputDone:  make(chan struct{}),
+		ended:      make(chan error, 1),
+		payloadMax: int(c.nc.MaxPayload()),
+		clients:    clients{incarnation: incarnation},
+		partial:    map[string]*partial{},
+		logged:     map[string]bool{},
+	}
+}
+
+// run starts the node, and relays its messages until it has exited.
 func (b *bridge) run(ctx context.Context) error {
 	nodeInput, in := io.Pipe()
-	go func() { b.ended <- b.Run(nodeInput, lineWriter{b}); _ = nodeInput.Close() }()
+	go func() {
+		b.ended <- b.Run(nodeInput, lineWriter{b})
+		_ = nodeInput.Close()
+	}()
+
 	open, closeInput := b.conn.whileOpen(context.WithoutCancel(ctx))
 	defer closeInput()
 	b.stop = open.Done()
@@ -111,24 +135,15 @@ func (b *bridge) run(ctx context.Context) error {
 	if len(b.Setup) > 0 {
 		b.deliver(b.clients.setup(), b.Setup[0])
 	}
+
 	second := time.NewTicker(time.Second)
 	defer second.Stop()
-	done, replaced := ctx.Done(), b.gate.replaced
+	done := ctx.Done()
+	replaced := b.gate.replaced
 	for {
-		received, input, next := b.gate.in, chan<- []byte(nil), []byte(nil)
-		if len(b.waiting) > 0 {
-			received, input, next = nil, b.input, b.waiting[0]
-		}
-		if open.Err() != nil {
-			received, input = nil, nil
-		}
-		printed, out, batch := b.printed, b.gate.out, b.outgoing[:min(len(b.outgoing), gateBatch)]
-		if len(batch) == 0 {
-			out = nil
-		}
-		if b.outgoingBytes >= outgoingBytesMax && !b.isStalled() {
-			printed = nil
-		}
+		received, input, next := b.inboundCases(open)
+		printed, out, batch := b.outboundCases()
+
 		select {
 		case messages := <-received:
 			for _, m := range messages {
@@ -150,13 +165,11 @@ func (b *bridge) run(ctx context.Context) error {
 		case now := <-second.C:
 			b.clients.expire(now)
 		case <-replaced:
-			replaced, b.err = nil, fmt.Errorf("another node %s of the cluster %s started at the same time, or has replaced this one while it was unreachable. "+
-				"Acknowledged data may remain only on this node: keep its disk if you need that data, but do not start it under this ID again", b.ID, b.Cluster)
+			replaced = nil
+			b.err = b.replacedError()
 		case <-done:
-			done, b.stopping = nil, true
-			if b.StopsItself {
-				b.Log(fmt.Sprintf("Node %s is stopping. Until it has stopped, acknowledged data may be only on this node.", b.ID))
-			}
+			done = nil
+			b.beginStop()
 		case err := <-b.ended:
 			if ctx.Err() == nil && open.Err() == nil {
 				err = errors.Join(err, fmt.Errorf("node %s has exited", b.ID))
@@ -165,10 +178,53 @@ func (b *bridge) run(ctx context.Context) error {
 			<-b.inputDone
 			return errors.Join(b.err, err)
 		}
-		if b.err != nil || b.stopping && !b.StopsItself {
+
+		stopsByClosing := b.stopping && !b.StopsItself
+		if b.err != nil || stopsByClosing {
 			closeInput()
 		}
 	}
+}
+
+// inboundCases returns the channels on which run may receive messages from the gate and pass the line next to the node.
+// A channel is nil while its case is disabled. Both are nil once open is done.
+func (b *bridge) inboundCases(open context.Context) (received <-chan []*nats.Msg, input chan<- []byte, next []byte) {
+	switch {
+	case open.Err() != nil:
+		return nil, nil, nil
+	case len(b.waiting) > 0:
+		return nil, b.input, b.waiting[0]
+	}
+	return b.gate.in, nil, nil
+}
+
+// outboundCases returns the channels on which run may receive the node's output and pass batch to the gate. A channel
+// is nil while its case is disabled.
+func (b *bridge) outboundCases() (printed <-chan [][]byte, out chan<- []*nats.Msg, batch []*nats.Msg) {
+	batch = b.outgoing[:min(len(b.outgoing), gateBatch)]
+	if len(batch) > 0 {
+		out = b.gate.out
+	}
+	if b.outgoingBytes < outgoingBytesMax || b.isStalled() {
+		printed = b.printed
+	}
+	return printed, out, batch
+}
+
+// beginStop makes the bridge reject further client requests.
+func (b *bridge) beginStop() {
+	b.stopping = true
+	if b.StopsItself {
+		b.Log(fmt.Sprintf("Node %s is stopping. Until it has stopped, acknowledged data may be only on this node.",
+			b.ID))
+	}
+}
+
+// replacedError returns the error for a process that has lost its node's ID to another.
+func (b *bridge) replacedError() error {
+	return fmt.Errorf("another node %s of the cluster %s started at the same time, "+
+		"or has replaced this one while it was unreachable. Acknowledged data may remain only on this node: "+
+		"keep its disk if you need that data, but do not start it under this ID again", b.ID, b.Cluster)
 }
 
 // leave sends the last messages after the node has exited. It replies to every request that has reached this process,
@@ -184,6 +240,7 @@ func (b *bridge) leave(stopGate func()) {
 		b.stats.Lost += len(b.outgoing)
 		return
 	}
+
 	b.stopping = true
 	for range len(g.received) {
 		g.inbound = append(g.inbound, <-g.received)
@@ -193,11 +250,16 @@ func (b *bridge) leave(stopGate func()) {
 			b.receive(m)
 		}
 	}
+
 	for _, c := range b.clients.all {
-		b.replyError(c.inbox, c.theirMsgID, maelstrom.Crash, "the node exited before it replied: the request may have taken effect")
+		b.replyError(c.inbox, c.theirMsgID, maelstrom.Crash,
+			"the node exited before it replied: the request may have taken effect")
 	}
+
 	g.outbound = slices.Concat(g.outbound, b.outgoing)
-	if unsent := len(g.outbound); !finishes(func() { g.flush() }) || len(g.outbound) > 0 {
+	unsent := len(g.outbound)
+	flushed := finishes(func() { g.flush() })
+	if !flushed || len(g.outbound) > 0 {
 		b.stats.Lost += unsent
 	}
 }
@@ -223,6 +285,7 @@ func (b *bridge) feed(in *io.PipeWriter) {
 		case <-b.stop:
 			return
 		}
+
 		for more := true; more && len(batch) < inputBatch; {
 			select {
 			case line := <-b.input:
@@ -231,6 +294,7 @@ func (b *bridge) feed(in *io.PipeWriter) {
 				more = false
 			}
 		}
+
 		if _, err := in.Write(batch); err != nil {
 			return // the node has exited
 		}
@@ -254,6 +318,7 @@ func (b *bridge) receive(m *nats.Msg) {
 		b.receivePart(m, sender)
 		return
 	}
+
 	body, header, err := parseBody(m.Data)
 	switch {
 	case err != nil:
@@ -287,18 +352,22 @@ func (b *bridge) receivePart(m *nats.Msg, sender string) {
 // receiveRequest delivers a client's request under the ID of a free client slot.
 func (b *bridge) receiveRequest(m *nats.Msg, body []byte, header bodyHeader) {
 	if !isInbox(m.Reply) {
-		b.refuse(&nats.Msg{Subject: m.Subject}, 0, fmt.Sprintf("its reply subject is %q: expected a subject below %s or _INBOX", m.Reply, inboxPrefix))
+		why := fmt.Sprintf("its reply subject is %q: expected a subject below %s or _INBOX", m.Reply, inboxPrefix)
+		b.refuse(&nats.Msg{Subject: m.Subject}, 0, why)
 		return
 	}
 	if b.stopping {
 		b.replyError(m.Reply, header.MsgID, maelstrom.TemporarilyUnavailable, handover.Rejection)
 		return
 	}
+
 	c := b.clients.open(m.Reply, header.MsgID)
 	if c == nil {
-		b.replyError(m.Reply, header.MsgID, maelstrom.TemporarilyUnavailable, fmt.Sprintf("the node has %d open requests", clientsMax))
+		text := fmt.Sprintf("the node has %d open requests", clientsMax)
+		b.replyError(m.Reply, header.MsgID, maelstrom.TemporarilyUnavailable, text)
 		return
 	}
+
 	b.stats.Received++
 	b.deliver(c.id, withField(body, "msg_id", fmt.Appendf(nil, "%d", c.msgID)))
 }
@@ -306,13 +375,15 @@ func (b *bridge) receiveRequest(m *nats.Msg, body []byte, header bodyHeader) {
 // isInbox reports whether a subject is a NATS client's inbox. A node must not be tricked into publishing to any other
 // subject.
 func isInbox(subject string) bool {
-	return (strings.HasPrefix(subject, inboxPrefix+".") || strings.HasPrefix(subject, nats.InboxPrefix)) && !strings.ContainsAny(subject, "*> ")
+	hasPrefix := strings.HasPrefix(subject, inboxPrefix+".") || strings.HasPrefix(subject, nats.InboxPrefix)
+	return hasPrefix && !strings.ContainsAny(subject, "*> ")
 }
 
 // refuse counts an invalid message and replies with an error.
 func (b *bridge) refuse(m *nats.Msg, code int, why string) {
 	b.stats.Refused++
-	b.logOnce("refused", fmt.Sprintf("Rejected a message to %s: %s. Further ones are counted but not logged.", m.Subject, why))
+	text := fmt.Sprintf("Rejected a message to %s: %s. Further ones are counted but not logged.", m.Subject, why)
+	b.logOnce("refused", text)
 	b.replyError(m.Reply, nil, code, why)
 }
 
@@ -346,12 +417,15 @@ func (b *bridge) send(line []byte) {
 
 func (b *bridge) sendToNode(m wire.Message) {
 	if len(m.Body) > messageMax {
-		b.lose("long", fmt.Sprintf("Dropped a message of %d bytes to %s: nodes accept at most %d.", len(m.Body), m.Dest, messageMax))
+		b.lose("long", fmt.Sprintf("Dropped a message of %d bytes to %s: nodes accept at most %d.",
+			len(m.Body), m.Dest, messageMax))
 		return
 	}
+
 	b.stats.Sent++
 	b.number++
-	b.enqueue(split(nodeSubject(b.Cluster, m.Dest)+"."+b.ID, m.Body, b.payloadMax, b.number)...)
+	subject := nodeSubject(b.Cluster, m.Dest) + "." + b.ID
+	b.enqueue(split(subject, m.Body, b.payloadMax, b.number)...)
 }
 
 func (b *bridge) publish(subject string, body []byte) {
@@ -367,6 +441,7 @@ func (b *bridge) enqueue(parts ...*nats.Msg) {
 		b.lose("away", fmt.Sprintf("Messages are dropped while %s is unreachable or too slow.", b.conn.url))
 		return
 	}
+
 	for _, m := range parts {
 		b.outgoingBytes += len(m.Subject) + len(m.Data)
 	}
@@ -378,7 +453,10 @@ func (b *bridge) dequeue(count int) {
 	for _, m := range b.outgoing[:count] {
 		b.outgoingBytes -= len(m.Subject) + len(m.Data)
 	}
-	if b.outgoing, b.movedAt = b.outgoing[count:], time.Now(); len(b.outgoing) == 0 {
+
+	b.outgoing = b.outgoing[count:]
+	b.movedAt = time.Now()
+	if len(b.outgoing) == 0 {
 		b.outgoing = nil // release their memory
 	}
 }
@@ -397,7 +475,8 @@ func (b *bridge) requestService(m wire.Message) {
 	select {
 	case b.requests <- m:
 	default:
-		if line := errorLine(m, maelstrom.TemporarilyUnavailable, "too many requests are waiting for the services"); line != nil {
+		line := errorLine(m, maelstrom.TemporarilyUnavailable, "too many requests are waiting for the services")
+		if line != nil {
 			b.waiting = append(b.waiting, line)
 		}
 	}
@@ -409,7 +488,9 @@ func (b *bridge) continueSetup(m wire.Message) {
 		b.Log(fmt.Sprintf("Node %s replied to setup request %d with %s.", b.ID, b.setup+1, m.Body))
 		return
 	}
-	if b.setup++; b.setup < len(b.Setup) {
+
+	b.setup++
+	if b.setup < len(b.Setup) {
 		b.deliver(b.clients.setup(), b.Setup[b.setup])
 		return
 	}
@@ -423,21 +504,30 @@ func (b *bridge) sendReply(m wire.Message) {
 		return
 	}
 	defer func() { c.inbox = "" }()
+
 	body := withField(m.Body, "in_reply_to", c.theirMsgID)
 	if len(body) > b.payloadMax {
-		text := fmt.Sprintf("the reply has %d bytes, but the NATS server accepts %d (its max_payload): raise that limit", len(body), b.payloadMax)
-		b.lose("reply", "Sent an error to a client: "+text+".")
-		failure := struct {
-			Code int `json:"code"`
-		}{maelstrom.Crash}
-		if m.Type == "error" { // It keeps its code, which tells the client whether the request took effect.
-			_ = wire.Unmarshal(m.Body, &failure)
-		}
-		b.replyError(c.inbox, c.theirMsgID, failure.Code, text)
+		b.replaceLongReply(c, m, len(body))
 		return
 	}
+
 	b.stats.Sent++
 	b.publish(c.inbox, body)
+}
+
+// replaceLongReply sends a client an error in place of the reply m, whose size exceeds the server's payload limit.
+func (b *bridge) replaceLongReply(c *clientSlot, m wire.Message, size int) {
+	text := fmt.Sprintf("the reply has %d bytes, but the NATS server accepts %d (its max_payload): raise that limit",
+		size, b.payloadMax)
+	b.lose("reply", "Sent an error to a client: "+text+".")
+
+	failure := struct {
+		Code int `json:"code"`
+	}{maelstrom.Crash}
+	if m.Type == "error" { // an error keeps its code, which shows the client whether the request took effect
+		_ = wire.Unmarshal(m.Body, &failure)
+	}
+	b.replyError(c.inbox, c.theirMsgID, failure.Code, text)
 }
 
 func (b *bridge) replyError(inbox string, msgID wire.Raw, code int, text string) {
@@ -473,8 +563,11 @@ func withField(body []byte, field string, value []byte) []byte {
 		if len(to) > 1 {
 			to = append(to, ',')
 		}
-		to = append(append(jsontext.AppendString(to, name), ':'), value...)
+		to = jsontext.AppendString(to, name)
+		to = append(to, ':')
+		to = append(to, value...)
 	}
+
 	jsontext.EachField(body, func(name string, value []byte) {
 		if name != field {
 			add(name, value)

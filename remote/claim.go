@@ -13,8 +13,8 @@ import (
 
 const (
 	claimInterval = 250 * time.Millisecond
-	// claimTimeout is how long a rival may take to object to a claim. It is also how long a process must be silent before
-	// checkPeers lets another one start under its ID.
+	// claimTimeout is how long a rival may take to object to a claim. It is also how long a process must be silent
+	// before checkPeers lets another one start under its ID.
 	claimTimeout    = time.Second
 	sightingTimeout = 10 * time.Second // how long a witness remembers a claim
 	witnessesMax    = 4
@@ -69,7 +69,8 @@ type witnesses struct {
 // witnessesOf returns the nodes that follow n in the list.
 func witnessesOf(n *Node) []string {
 	i := slices.Index(n.Nodes, n.ID)
-	return slices.Concat(n.Nodes[i+1:], n.Nodes[:i])[:min(len(n.Nodes)-1, witnessesMax)]
+	others := slices.Concat(n.Nodes[i+1:], n.Nodes[:i])
+	return others[:min(len(others), witnessesMax)]
 }
 
 // sighting is a witness's record of the claims to one ID.
@@ -85,16 +86,24 @@ func (g *gate) tick() {
 	if isClosed(g.replaced) || !g.nc.IsConnected() {
 		return
 	}
+
 	go func() { // Waiting here would make a distant server look silent.
 		if roundTrip, err := ping(g.nc); err == nil {
 			offer(g.pongs, roundTrip)
 		}
 	}()
 	offer(g.payloads, int(g.nc.MaxPayload()))
-	if w := &g.witnesses; open && !w.reachedAt.IsZero() && w.repliedAt.Sub(w.reachedAt) >= claimTimeout+witnessTrips*g.roundTrip() {
+
+	if open && g.hasOutlastedRivals() {
 		g.claim.established = true
 	}
 	g.publishClaim("")
+}
+
+// hasOutlastedRivals reports whether the witnesses have been replying for long enough that a rival would have objected.
+func (g *gate) hasOutlastedRivals() bool {
+	w := &g.witnesses
+	return !w.reachedAt.IsZero() && w.repliedAt.Sub(w.reachedAt) >= claimTimeout+witnessTrips*g.roundTrip()
 }
 
 // noteRoundTrip records a reply from the server. After a silence, only isOpen may do that.
@@ -110,6 +119,7 @@ func (g *gate) publishClaim(beats string) {
 	n := &g.node
 	text := n.hello(hello{Rank: g.claim.rank(), Beats: beats})
 	_ = g.nc.Publish(n.helloSubject(n.ID), text)
+
 	g.witnesses.absent = 0
 	for _, id := range g.witnesses.ids {
 		_ = g.nc.PublishRequest(n.helloSubject(id), g.witnesses.inbox, text)
@@ -122,15 +132,17 @@ func (g *gate) awaitObjection(hold time.Duration, why string) {
 	g.closeFor(hold, why)
 }
 
-// seekWitness checks whether the routes to other servers are back, which a client is not told. While they are not, its
-// own server replies immediately.
+// seekWitness checks whether the routes to other servers are back, because NATS does not notify a client of that. While
+// they are not, the client's own server replies immediately.
 func (g *gate) seekWitness() {
 	for _, id := range g.witnesses.ids {
-		m, err := g.nc.Request(g.node.helloSubject(id), g.node.hello(hello{Rank: g.claim.rank()}), claimTimeout+2*g.roundTrip())
+		text := g.node.hello(hello{Rank: g.claim.rank()})
+		m, err := g.nc.Request(g.node.helloSubject(id), text, claimTimeout+2*g.roundTrip())
 		if errors.Is(err, nats.ErrNoResponders) {
 			g.noteRoundTrip()
 			continue
 		}
+
 		if err == nil {
 			g.handleWitness(m)
 		} else {
@@ -143,17 +155,23 @@ func (g *gate) seekWitness() {
 
 // handleWitness handles the reply to a claim.
 func (g *gate) handleWitness(m *nats.Msg) {
-	w, now := &g.witnesses, time.Now()
+	w := &g.witnesses
+	now := time.Now()
+
 	var reply hello
 	if json.Unmarshal(m.Data, &reply) != nil { // the server's report has no data
 		w.absent++
 		w.cutOff = w.cutOff || w.absent == len(w.ids)
 		return
 	}
+
 	if reply.Contested && (w.cutOff || g.isSilence(w.repliedAt)) {
 		g.awaitObjection(g.hold, reply.ID+" has seen another process with its ID")
 	}
-	w.reachedAt, w.repliedAt, w.cutOff = cmp.Or(w.reachedAt, now), now, false
+
+	w.reachedAt = cmp.Or(w.reachedAt, now)
+	w.repliedAt = now
+	w.cutOff = false
 }
 
 // handleHello replies to a peer's hello, or resolves a competing claim to this node's ID.
@@ -173,15 +191,20 @@ func (g *gate) handleHello(m *nats.Msg) {
 		g.publishClaim(peer.Rank)
 	case !peer.Relayed || g.claim.owns(peer.Beats):
 		close(g.replaced)
-	default: // A slow witness may relay the claim of a process that has exited since.
+	default:
+		// The claim has a winning rank, but it came through a witness and does not object to this process. A slow
+		// witness may have relayed it after its sender exited, so this process waits for an objection instead of
+		// giving up the ID.
 		g.closeFor(g.hold, "a peer has seen another process with its ID")
 	}
 }
 
 // replyToHello introduces this node, and acts as the sender's witness.
 func (g *gate) replyToHello(inbox string, peer hello) {
-	n, seen := &g.node, g.sightings[peer.ID]
+	n := &g.node
+	seen := g.sightings[peer.ID]
 	reply := func(contested bool) { _ = g.nc.Publish(inbox, n.hello(hello{Contested: contested})) }
+
 	switch {
 	case peer.Starting && time.Since(seen.at) < sightingTimeout:
 		timeout := claimTimeout*3/4 + 2*g.roundTrip()
@@ -194,8 +217,10 @@ func (g *gate) replyToHello(inbox string, peer hello) {
 			seen.otherAt = seen.at
 		}
 		g.sightings[peer.ID] = sighting{rank: peer.Rank, at: time.Now(), otherAt: seen.otherAt}
+
 		contested := time.Since(seen.otherAt) < sightingTimeout
-		if reply(contested); contested {
+		reply(contested)
+		if contested {
 			peer.Relayed = true
 			_ = g.nc.Publish(n.helloSubject(peer.ID), peer.encode())
 		}

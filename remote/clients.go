@@ -35,15 +35,19 @@ type clientSlot struct {
 func (c *clients) open(inbox string, msgID wire.Raw) *clientSlot {
 	i := slices.IndexFunc(c.all, func(cl *clientSlot) bool { return cl.inbox == "" })
 	if i < 0 {
-		if i = len(c.all); i == clientsMax {
+		i = len(c.all)
+		if i == clientsMax {
 			return nil
 		}
 		c.all = append(c.all, &clientSlot{id: c.id(i + 1)})
 	}
-	got := c.all[i]
-	got.msgID++
-	got.inbox, got.theirMsgID, got.expires = inbox, slices.Clone(msgID), time.Now().Add(clientTimeout)
-	return got
+
+	slot := c.all[i]
+	slot.msgID++
+	slot.inbox = inbox
+	slot.theirMsgID = slices.Clone(msgID)
+	slot.expires = time.Now().Add(clientTimeout)
+	return slot
 }
 
 // expire closes requests that the node did not reply to in time.
@@ -59,7 +63,8 @@ func (c *clients) expire(now time.Time) {
 func (c *clients) find(id string) *clientSlot {
 	text, own := strings.CutPrefix(id, c.prefix())
 	number, err := strconv.Atoi(text)
-	if !own || err != nil || number < 1 || number > len(c.all) || c.all[number-1].inbox == "" {
+	exists := own && err == nil && number >= 1 && number <= len(c.all)
+	if !exists || c.all[number-1].inbox == "" {
 		return nil
 	}
 	return c.all[number-1]

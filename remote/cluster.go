@@ -29,7 +29,7 @@ type Node struct {
 	Setup [][]byte
 	// Run runs the node, and returns when its input is closed.
 	Run func(in io.Reader, out io.Writer) error
-	// StopsItself says that Run also returns by itself, in a bounded time after the context of [Conn.RunNode] is done.
+	// StopsItself is set if Run also returns by itself, in a bounded time after the context of [Conn.RunNode] is done.
 	// The node's input then stays open for its peers and the key-value services, so that it can hand over its data.
 	StopsItself bool
 	// Log receives messages for the user. It is called on the goroutine of [Conn.RunNode].
@@ -63,7 +63,8 @@ func checkCluster(name string) error {
 	case !nameForm().MatchString(name):
 		return fmt.Errorf("%q is not a valid cluster name: expected up to 64 letters, digits, - and _", name)
 	case slices.Contains(reservedNames, name):
-		return fmt.Errorf("%q is not a valid cluster name, because Eddy uses it for its own subjects: choose another", name)
+		return fmt.Errorf("%q is not a valid cluster name, because Eddy uses it for its own subjects: choose another",
+			name)
 	}
 	return nil
 }
@@ -73,6 +74,7 @@ func (n *Node) Validate() error {
 	if err := checkCluster(n.Cluster); err != nil {
 		return err
 	}
+
 	for i, id := range n.Nodes {
 		switch {
 		case !nameForm().MatchString(id):
@@ -85,11 +87,14 @@ func (n *Node) Validate() error {
 			return fmt.Errorf("the nodes %s contain %s twice", strings.Join(n.Nodes, ","), id)
 		}
 	}
+
 	if len(n.Nodes) == 0 {
-		return fmt.Errorf("the list of nodes is missing: list all of them, including this one, in the same order on every node")
+		return fmt.Errorf("the list of nodes is missing: " +
+			"list all of them, including this one, in the same order on every node")
 	}
 	if !slices.Contains(n.Nodes, n.ID) {
-		return fmt.Errorf("node %q is not one of the nodes %s: list all of them, including this one, in the same order on every node", n.ID, strings.Join(n.Nodes, ","))
+		return fmt.Errorf("node %q is not one of the nodes %s: "+
+			"list all of them, including this one, in the same order on every node", n.ID, strings.Join(n.Nodes, ","))
 	}
 	return nil
 }
@@ -106,14 +111,16 @@ type hello struct {
 	Beats     string `json:"beats,omitempty"`     // the rank to which the claim objects
 	Relayed   bool   `json:"relayed,omitempty"`   // the claim comes through a witness
 	Starting  bool   `json:"starting,omitempty"`  // the sender asks whether its ID is free
-	Contested bool   `json:"contested,omitempty"` // in a reply: another process has the requester's ID, or had it recently
+	Contested bool   `json:"contested,omitempty"` // in a reply: another process has or recently had the requester's ID
 }
 
 func (n *Node) helloSubject(id string) string { return nodeSubject(n.Cluster, id) + "." + helloSender }
 
 // hello adds the node's description to h, and encodes it.
 func (n *Node) hello(h hello) []byte {
-	h.ID, h.Service, h.Nodes = n.ID, n.Service, n.Nodes
+	h.ID = n.ID
+	h.Service = n.Service
+	h.Nodes = n.Nodes
 	return h.encode()
 }
 
@@ -128,15 +135,19 @@ func (c *Conn) checkPeers(ctx context.Context, n *Node, roundTrip time.Duration)
 		attempt, cancel := context.WithTimeout(ctx, c.waits.hello+witnessTrips*roundTrip)
 		m, err := c.nc.RequestWithContext(attempt, n.helloSubject(id), n.hello(hello{Starting: true}))
 		cancel()
+
 		var peer hello
 		switch {
 		case err != nil || json.Unmarshal(m.Data, &peer) != nil: // it is not running
 		case id == n.ID || peer.Contested:
-			return 0, fmt.Errorf("node %s of the cluster %s is already running: choose another ID, or stop that node", n.ID, n.Cluster)
+			return 0, fmt.Errorf("node %s of the cluster %s is already running: choose another ID, or stop that node",
+				n.ID, n.Cluster)
 		case peer.Service != n.Service:
-			return 0, setting.Errorf("node %s of the cluster %s serves %s, but this node serves %s: choose another {cluster}", id, n.Cluster, peer.Service, n.Service)
+			return 0, setting.Errorf("node %s of the cluster %s serves %s, but this node serves %s: "+
+				"choose another {cluster}", id, n.Cluster, peer.Service, n.Service)
 		case !slices.Equal(peer.Nodes, n.Nodes):
-			return 0, setting.Errorf("node %s of the cluster %s lists the nodes %s, but this node lists %s: use the same {nodes} on every node",
+			return 0, setting.Errorf("node %s of the cluster %s lists the nodes %s, but this node lists %s: "+
+				"use the same {nodes} on every node",
 				id, n.Cluster, strings.Join(peer.Nodes, ","), strings.Join(n.Nodes, ","))
 		default:
 			running++

@@ -50,8 +50,11 @@ type waits struct {
 }
 
 var defaultWaits = waits{
-	firstWorker: 3 * time.Second, otherWorkers: 500 * time.Millisecond, silence: 10 * time.Second,
-	hello: claimTimeout, objection: claimTimeout,
+	firstWorker:  3 * time.Second,
+	otherWorkers: 500 * time.Millisecond,
+	silence:      10 * time.Second,
+	hello:        claimTimeout,
+	objection:    claimTimeout,
 }
 
 const (
@@ -76,42 +79,69 @@ func connectWith(a Access, w waits) (*Conn, error) {
 	if err := checkURL(a.URL); err != nil {
 		return nil, err
 	}
+
 	c := &Conn{url: WithoutSecrets(a.URL), events: make(chan string, 16), closed: make(chan struct{}), waits: w}
-	options := []nats.Option{
-		nats.Name(a.Name), nats.Timeout(connectTimeout), nats.CustomInboxPrefix(inboxPrefix), nats.MaxReconnects(-1),
-		nats.CustomReconnectDelay(reconnectDelay), nats.IgnoreAuthErrorAbort(),
-		// A lost machine does not close its connections, and by default the client needs minutes to notice that. Writes
-		// need their own timeout, because a blocked write also blocks the pings.
-		nats.PingInterval(w.silence / (pingsMax + 1)), nats.MaxPingsOutstanding(pingsMax),
-		nats.FlusherTimeout(w.silence), nats.ReconnectOnFlusherError(),
-		nats.DisconnectErrHandler(func(_ *nats.Conn, err error) {
-			if err != nil { // nil if Close was called
-				c.report(fmt.Sprintf("Lost the connection to %s (%v); reconnecting.", c.url, err))
-			}
-		}),
-		nats.ClosedHandler(func(*nats.Conn) { close(c.closed) }),
-		nats.ReconnectHandler(func(nc *nats.Conn) { c.report("Reconnected to " + WithoutSecrets(nc.ConnectedUrl()) + ".") }),
-		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) {
-			switch {
-			case errors.Is(err, nats.ErrPermissionViolation):
-				c.report(fmt.Sprintf("%s forbids a subject that Eddy needs (%v): allow this user eddy.>, $JS.>, $KV.eddy_sweeps.>, $KV.eddy_nodes.> and $O.eddy_programs.>.", c.url, err))
-			case errors.Is(err, nats.ErrSlowConsumer):
-				c.report("Messages are being dropped, because they arrive faster than they are processed.")
-			}
-		}),
-	}
-	secret, err := a.credentials()
+	credentials, err := a.credentials()
 	if err != nil {
 		return nil, err
 	}
-	if c.nc, err = nats.Connect(a.URL, append(options, secret...)...); err != nil {
+
+	c.nc, err = nats.Connect(a.URL, append(c.options(a.Name), credentials...)...)
+	if err != nil {
 		return nil, c.explain(err)
 	}
-	if c.js, err = jetstream.New(c.nc, jetstream.WithDefaultTimeout(requestTimeout)); err != nil {
+
+	c.js, err = jetstream.New(c.nc, jetstream.WithDefaultTimeout(requestTimeout))
+	if err != nil {
 		c.nc.Close()
 		return nil, err
 	}
 	return c, nil
+}
+
+// options returns the options for a connection with the given name, apart from the credentials.
+func (c *Conn) options(name string) []nats.Option {
+	return []nats.Option{
+		nats.Name(name),
+		nats.Timeout(connectTimeout),
+		nats.CustomInboxPrefix(inboxPrefix),
+		nats.MaxReconnects(-1),
+		nats.CustomReconnectDelay(reconnectDelay),
+		nats.IgnoreAuthErrorAbort(),
+
+		// A lost machine does not close its connections, and by default the client needs minutes to notice that. Writes
+		// need their own timeout, because a blocked write also blocks the pings.
+		nats.PingInterval(c.waits.silence / (pingsMax + 1)),
+		nats.MaxPingsOutstanding(pingsMax),
+		nats.FlusherTimeout(c.waits.silence),
+		nats.ReconnectOnFlusherError(),
+
+		nats.DisconnectErrHandler(c.reportDisconnect),
+		nats.ClosedHandler(func(*nats.Conn) { close(c.closed) }),
+		nats.ReconnectHandler(c.reportReconnect),
+		nats.ErrorHandler(c.reportError),
+	}
+}
+
+func (c *Conn) reportDisconnect(_ *nats.Conn, err error) {
+	if err != nil { // nil if Close was called
+		c.report(fmt.Sprintf("Lost the connection to %s (%v); reconnecting.", c.url, err))
+	}
+}
+
+func (c *Conn) reportReconnect(nc *nats.Conn) {
+	c.report("Reconnected to " + WithoutSecrets(nc.ConnectedUrl()) + ".")
+}
+
+// reportError reports the asynchronous errors that the user can remedy.
+func (c *Conn) reportError(_ *nats.Conn, _ *nats.Subscription, err error) {
+	switch {
+	case errors.Is(err, nats.ErrPermissionViolation):
+		c.report(fmt.Sprintf("%s forbids a subject that Eddy needs (%v): "+
+			"allow this user eddy.>, $JS.>, $KV.eddy_sweeps.>, $KV.eddy_nodes.> and $O.eddy_programs.>.", c.url, err))
+	case errors.Is(err, nats.ErrSlowConsumer):
+		c.report("Messages are being dropped, because they arrive faster than they are processed.")
+	}
 }
 
 // checkURL returns an error if any of the comma-separated URLs has a scheme that NATS does not use.
@@ -119,7 +149,8 @@ func checkURL(urls string) error {
 	for _, text := range strings.Split(WithoutSecrets(urls), ",") {
 		scheme, _, found := strings.Cut(strings.TrimSpace(text), "://")
 		if found && !slices.Contains([]string{"nats", "tls", "ws", "wss"}, scheme) {
-			return fmt.Errorf("%s is not the URL of a NATS server: use one such as nats://127.0.0.1:4222, or tls:// for TLS", text)
+			return fmt.Errorf("%s is not the URL of a NATS server: "+
+				"use one such as nats://127.0.0.1:4222, or tls:// for TLS", text)
 		}
 	}
 	return nil
@@ -142,7 +173,11 @@ const closeTimeout = 1500 * time.Millisecond
 // mutex while it dials, so any of its methods can take connectTimeout for each silent server.
 func finishes(f func()) bool {
 	done := make(chan struct{})
-	go func() { f(); close(done) }()
+	go func() {
+		f()
+		close(done)
+	}()
+
 	select {
 	case <-done:
 		return true
@@ -202,13 +237,15 @@ func (a Access) credentials() ([]nats.Option, error) {
 	switch {
 	case a.Creds != "":
 		if _, err := os.Stat(a.Creds); err != nil {
-			return nil, fmt.Errorf("the credentials file cannot be read: %w; create it with nsc, or get it from the administrator of the server", err)
+			return nil, fmt.Errorf("the credentials file cannot be read: %w; "+
+				"create it with nsc, or get it from the administrator of the server", err)
 		}
 		options = append(options, nats.UserCredentials(a.Creds))
 	case a.NKey != "":
 		option, err := nats.NkeyOptionFromSeed(a.NKey)
 		if err != nil {
-			return nil, fmt.Errorf("the nkey file %s cannot be used: %w; expected the seed of a user, as written by nk -gen user", a.NKey, err)
+			return nil, fmt.Errorf("the nkey file %s cannot be used: %w; "+
+				"expected the seed of a user, as written by nk -gen user", a.NKey, err)
 		}
 		options = append(options, option)
 	case a.Token != "":
@@ -216,6 +253,7 @@ func (a Access) credentials() ([]nats.Option, error) {
 	case a.User != "":
 		options = append(options, nats.UserInfo(a.User, a.Password))
 	}
+
 	if a.CA != "" {
 		options = append(options, nats.RootCAs(a.CA))
 	}
@@ -227,34 +265,58 @@ func (a Access) credentials() ([]nats.Option, error) {
 
 // explain adds a suggested remedy to an error from the NATS client.
 func (c *Conn) explain(err error) error {
+	if explained := c.explainTLS(err); explained != nil {
+		return explained
+	}
+
+	text := err.Error()
+	switch {
+	case errors.Is(err, nats.ErrAuthorization), errors.Is(err, nats.ErrAuthExpired),
+		strings.Contains(strings.ToLower(text), "authorization violation"):
+		return setting.Errorf("%s rejects these credentials: check the password, token or file "+
+			"({nats-user} and {nats-password}, {nats-token}, {nats-creds}, or EDDY_NATS_PASSWORD and EDDY_NATS_TOKEN)",
+			c.url)
+	case errors.Is(err, nats.ErrNoServers), errors.Is(err, nats.ErrTimeout), os.IsTimeout(err),
+		strings.Contains(text, "connection refused"), strings.Contains(text, "no such host"):
+		return fmt.Errorf("cannot reach a NATS server at %s (%w): start one with nats-server -js or eddy worker",
+			c.url, err)
+	case errors.Is(err, jetstream.ErrJetStreamNotEnabled), errors.Is(err, jetstream.ErrJetStreamNotEnabledForAccount),
+		errors.Is(err, nats.ErrNoResponders):
+		return fmt.Errorf("the NATS server at %s has JetStream disabled: "+
+			"start it with nats-server -js, or enable JetStream for this account", c.url)
+	}
+	return fmt.Errorf("NATS at %s: %w", c.url, err)
+}
+
+// explainTLS is like explain, but returns nil unless the error concerns TLS or certificates.
+func (c *Conn) explainTLS(err error) error {
 	var unknown x509.UnknownAuthorityError
 	var host x509.HostnameError
 	text := err.Error()
+
 	switch {
 	case strings.Contains(text, "rootCA file"), strings.Contains(text, "root certificate"):
-		return fmt.Errorf("the CA certificate cannot be read: %w; expected the PEM certificate of the authority that signed the server's certificate", err)
+		return fmt.Errorf("the CA certificate cannot be read: %w; "+
+			"expected the PEM certificate of the authority that signed the server's certificate", err)
 	case strings.Contains(text, "loading client certificate"):
 		return fmt.Errorf("the certificate cannot be used: %w; both the certificate and its key must be PEM files", err)
 	case errors.As(err, &unknown), strings.Contains(text, "certificate signed by unknown authority"):
-		return setting.Errorf("the certificate of %s was signed by an unknown authority: specify the CA certificate with {nats-ca}", c.url)
+		return setting.Errorf("the certificate of %s was signed by an unknown authority: "+
+			"specify the CA certificate with {nats-ca}", c.url)
 	case errors.As(err, &host):
 		return fmt.Errorf("the certificate of %s is for another host: %w; use that host's name in the URL", c.url, err)
 	case errors.Is(err, nats.ErrSecureConnRequired):
-		return setting.Errorf("%s requires TLS: use tls:// instead of nats://, and {nats-ca} if you run your own authority", c.url)
+		return setting.Errorf("%s requires TLS: "+
+			"use tls:// instead of nats://, and {nats-ca} if you run your own authority", c.url)
 	case strings.Contains(text, "certificate required"), strings.Contains(text, "bad certificate"),
 		strings.Contains(text, "closed by remote after TLS handshake"): // the rejection arrived after the first write
-		return setting.Errorf("%s requires a client certificate (%w): specify one with {nats-cert} and {nats-key}", c.url, err)
+		return setting.Errorf("%s requires a client certificate (%w): specify one with {nats-cert} and {nats-key}",
+			c.url, err)
 	case errors.Is(err, nats.ErrSecureConnWanted):
-		return setting.Errorf("%s does not support TLS: remove {nats-ca}, {nats-cert} and tls://, or give the server a certificate", c.url)
-	case errors.Is(err, nats.ErrAuthorization), errors.Is(err, nats.ErrAuthExpired), strings.Contains(strings.ToLower(text), "authorization violation"):
-		return setting.Errorf("%s rejects these credentials: check the password, token or file ({nats-user} and {nats-password}, {nats-token}, {nats-creds}, or EDDY_NATS_PASSWORD and EDDY_NATS_TOKEN)", c.url)
-	case errors.Is(err, nats.ErrNoServers), errors.Is(err, nats.ErrTimeout), os.IsTimeout(err),
-		strings.Contains(text, "connection refused"), strings.Contains(text, "no such host"):
-		return fmt.Errorf("cannot reach a NATS server at %s (%w): start one with nats-server -js or eddy worker", c.url, err)
-	case errors.Is(err, jetstream.ErrJetStreamNotEnabled), errors.Is(err, jetstream.ErrJetStreamNotEnabledForAccount), errors.Is(err, nats.ErrNoResponders):
-		return fmt.Errorf("the NATS server at %s has JetStream disabled: start it with nats-server -js, or enable JetStream for this account", c.url)
+		return setting.Errorf("%s does not support TLS: "+
+			"remove {nats-ca}, {nats-cert} and tls://, or give the server a certificate", c.url)
 	}
-	return fmt.Errorf("NATS at %s: %w", c.url, err)
+	return nil
 }
 
 // WithoutSecrets removes users and passwords from a URL, or from several separated by commas.

@@ -48,10 +48,19 @@ const (
 // RunSweep runs the jobs of a sweep on the workers. If resume is the ID of an earlier sweep, which must otherwise be
 // identical to s, it continues where that sweep stopped.
 func (c *Conn) RunSweep(s Sweep, resume string, h SweepHandler) error {
-	r := &coordinator{conn: c, SweepHandler: h, id: resume, taken: map[int]int{}, ranges: newRanges(s), workers: map[string]*seenWorker{}, logged: map[string]bool{}}
+	r := &coordinator{
+		conn:         c,
+		SweepHandler: h,
+		ranges:       newRanges(s),
+		id:           resume,
+		taken:        map[int]int{},
+		workers:      map[string]*seenWorker{},
+		logged:       map[string]bool{},
+	}
 	if err := r.open(); err != nil {
 		return err
 	}
+
 	err := r.run()
 	r.close(err == nil)
 	return err
@@ -83,6 +92,7 @@ type seenWorker struct {
 func (r *coordinator) open() (err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), openTimeout)
 	defer cancel()
+
 	resumes := r.id != ""
 	switch {
 	case !resumes:
@@ -90,13 +100,16 @@ func (r *coordinator) open() (err error) {
 	case !idForm().MatchString(r.id):
 		return setting.Errorf("{resume} %s: this is not a sweep ID; an interrupted sweep prints its ID", r.id)
 	}
-	if r.store, err = r.conn.openSweepStore(ctx, r.id); err != nil {
+
+	r.store, err = r.conn.openSweepStore(ctx, r.id)
+	if err != nil {
 		return err
 	}
 	r.status.Jobs = r.ranges.sweep.Jobs
 	if resumes {
 		return r.load(ctx)
 	}
+
 	err = r.store.create(ctx, r.ranges.sweep)
 	switch {
 	case errors.Is(err, nats.ErrMaxPayload):
@@ -116,17 +129,22 @@ func (r *coordinator) load(ctx context.Context) error {
 	stored, err := r.store.read(ctx)
 	switch {
 	case errors.Is(err, jetstream.ErrKeyNotFound):
-		return setting.Errorf("{resume} %s: %s has no such sweep: it has finished, or is older than %d days", r.id, r.conn.url, int(retention.Hours()/24))
+		return setting.Errorf("{resume} %s: %s has no such sweep: it has finished, or is older than %d days",
+			r.id, r.conn.url, int(retention.Hours()/24))
 	case err != nil:
 		return setting.Errorf("{resume} %s: the sweep cannot be read: %w", r.id, err)
 	case stored.Build != sweep.Build:
-		return setting.Errorf("{resume} %s: it was started by a different build of Eddy (%s, this is %s), whose runs may differ: resume it with that build, or start again",
+		return setting.Errorf("{resume} %s: it was started by a different build of Eddy (%s, this is %s), "+
+			"whose runs may differ: resume it with that build, or start again",
 			r.id, stored.Build, sweep.Build)
 	case stored.Jobs != sweep.Jobs || string(stored.Work) != string(sweep.Work):
-		return setting.Errorf("{resume} %s: it was started with different flags: use the same ones, including {seed} and {seeds}: %s", r.id, stored.Work)
+		return setting.Errorf("{resume} %s: it was started with different flags: "+
+			"use the same ones, including {seed} and {seeds}: %s", r.id, stored.Work)
 	}
+
 	r.ranges = newRanges(stored)
-	if err := r.store.results(ctx, func(n int, results []json.RawMessage) { r.take("the server", n, results) }); err != nil {
+	err = r.store.results(ctx, func(n int, results []json.RawMessage) { r.take("the server", n, results) })
+	if err != nil {
 		return r.conn.explain(err)
 	}
 	return nil
@@ -135,7 +153,8 @@ func (r *coordinator) load(ctx context.Context) error {
 // run hands out ranges and collects their results until the sweep is complete.
 func (r *coordinator) run() error {
 	r.inbox = r.conn.nc.NewInbox()
-	presences, turns := make(chan *nats.Msg, 256), make(chan *nats.Msg, turnsMax)
+	presences := make(chan *nats.Msg, 256)
+	turns := make(chan *nats.Msg, turnsMax)
 	for subject, to := range map[string]chan *nats.Msg{r.inbox: presences, turnSubject(r.id): turns} {
 		subscription, err := r.conn.nc.ChanSubscribe(subject, to)
 		if err != nil {
@@ -143,11 +162,15 @@ func (r *coordinator) run() error {
 		}
 		defer func() { _ = subscription.Unsubscribe() }()
 	}
+
 	r.Started(r.id)
 	r.notify()
-	progress, notice := time.NewTicker(progressEvery), time.NewTicker(r.conn.waits.silence/signsPerSilence)
+
+	progress := time.NewTicker(progressEvery)
 	defer progress.Stop()
+	notice := time.NewTicker(r.conn.waits.silence / signsPerSilence)
 	defer notice.Stop()
+
 	r.lastWorker = time.Now()
 	for !r.ranges.complete() {
 		select {
@@ -168,6 +191,7 @@ func (r *coordinator) run() error {
 			}
 		}
 	}
+
 	if !r.Progress(r.status) { // Result may have noticed the interrupt first
 		return ErrStopped
 	}
@@ -186,22 +210,27 @@ func (r *coordinator) serve(m *nats.Msg) {
 		}
 		reply = r.handle(t)
 	}
+
 	text, _ := json.Marshal(reply) // cannot fail
 	_ = m.Respond(text)            // on failure, the core retries
 }
 
+// handle accepts the results in a core's turn, and returns its next task.
 func (r *coordinator) handle(t turn) task {
 	if r.workers[t.Worker] == nil {
 		r.workers[t.Worker] = &seenWorker{}
 	}
 	r.workers[t.Worker].at = time.Now()
-	if t.Range >= 0 && !r.ranges.done[t.Range] && r.take("worker "+t.Worker, t.Range, t.Results) {
+
+	isPending := t.Range >= 0 && !r.ranges.done[t.Range]
+	if isPending && r.take("worker "+t.Worker, t.Range, t.Results) {
 		r.store.put(t.Range, t.Results)
 	}
+
 	from := core{t.Worker, t.Core}
 	r.ranges.free(from) // a core that asks again did not get the last reply
 	if !t.Leaves {
-		if n, any := r.ranges.give(from); any {
+		if n, ok := r.ranges.give(from); ok {
 			return task{Range: n, Deaths: r.ranges.deaths[n]}
 		}
 	}
@@ -215,19 +244,24 @@ func (r *coordinator) take(from string, n int, results []json.RawMessage) (valid
 	if len(results) != end-first {
 		err = fmt.Errorf("got %d results for %d jobs", len(results), end-first)
 	}
+
 	for i := r.taken[n]; err == nil && i < len(results); i++ {
 		var more bool
-		if more, err = r.Result(first+i, results[i]); err != nil {
+		more, err = r.Result(first+i, results[i])
+		if err != nil {
 			r.taken[n] = i
 		} else if !more {
 			r.ranges.bound = min(r.ranges.bound, first+i)
 		}
 	}
+
 	if err != nil {
 		r.status.Refused++
-		r.Log(fmt.Sprintf("The result of jobs %d to %d from %s is invalid (%v): they will run again.", first, end-1, from, err))
+		r.Log(fmt.Sprintf("The result of jobs %d to %d from %s is invalid (%v): they will run again.",
+			first, end-1, from, err))
 		return false
 	}
+
 	r.ranges.add(n)
 	r.status.Done = r.ranges.jobsDone
 	return true
@@ -235,8 +269,10 @@ func (r *coordinator) take(from string, n int, results []json.RawMessage) (valid
 
 // notify announces the sweep and the last job that is needed. Workers reply with their presence.
 func (r *coordinator) notify() {
-	text, _ := json.Marshal(notice{Build: r.ranges.sweep.Build, Programs: r.ranges.sweep.Programs, Bound: r.ranges.bound}) // cannot fail
-	// sent periodically, so a failure is harmless
+	n := notice{Build: r.ranges.sweep.Build, Programs: r.ranges.sweep.Programs, Bound: r.ranges.bound}
+	text, _ := json.Marshal(n) // cannot fail
+
+	// The notice is sent periodically, so a failure is harmless.
 	_ = r.conn.nc.PublishRequest(noticeSubject(r.id), r.inbox, text)
 }
 
@@ -247,6 +283,7 @@ func (r *coordinator) meet(text []byte) {
 		r.status.Refused++
 		return
 	}
+
 	if p.Refusal == "" {
 		r.workers[p.ID] = &seenWorker{p.Cores, time.Now()}
 		return
@@ -260,7 +297,8 @@ func (r *coordinator) meet(text []byte) {
 // checkWorkers counts the workers, and reclaims the ranges of any that have gone silent.
 func (r *coordinator) checkWorkers() {
 	now := time.Now()
-	r.status.Workers, r.status.Cores = 0, 0
+	r.status.Workers = 0
+	r.status.Cores = 0
 	for id, w := range r.workers {
 		if !r.conn.nc.IsConnected() {
 			w.at = now // while disconnected, silence is not the worker's fault
@@ -270,10 +308,12 @@ func (r *coordinator) checkWorkers() {
 			delete(r.workers, id)
 			continue
 		}
+
 		r.status.Workers++
 		r.status.Cores += w.cores
 		r.lastWorker = now
 	}
+
 	if now.Sub(r.lastWorker) > noWorkerAfter && !r.logged[""] && r.conn.nc.IsConnected() {
 		r.logged[""] = true
 		r.Log(fmt.Sprintf("No worker with this build has replied: start one with eddy worker --nats %s.", r.conn.url))
@@ -285,9 +325,11 @@ func (r *coordinator) checkWorkers() {
 func (r *coordinator) close(complete bool) {
 	r.ranges.bound = -1
 	r.notify()
+
 	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	if err := r.store.close(ctx, complete); err != nil {
-		r.Log(fmt.Sprintf("%s could not be cleaned up (%v): it will delete the remains of %s after %d days.", r.conn.url, err, r.id, int(retention.Hours()/24)))
+		r.Log(fmt.Sprintf("%s could not be cleaned up (%v): it will delete the remains of %s after %d days.",
+			r.conn.url, err, r.id, int(retention.Hours()/24)))
 	}
 }

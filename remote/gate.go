@@ -56,35 +56,64 @@ type gate struct {
 
 // newGate returns the gate of a process that has just started, and has found the given number of running peers.
 func newGate(c *Conn, n Node, incarnation string, running int, roundTrip time.Duration) *gate {
-	nc, now, alone := c.nc, time.Now(), running == 0 && len(n.Nodes) > 1
-	w := witnesses{ids: witnessesOf(&n), inbox: nc.NewInbox(), cutOff: alone}
+	now := time.Now()
+	alone := running == 0 && len(n.Nodes) > 1
+	w := witnesses{ids: witnessesOf(&n), inbox: c.nc.NewInbox(), cutOff: alone}
 	if !alone {
 		w.repliedAt = now
 	}
+
 	return &gate{
-		nc: nc, node: n, hold: c.waits.objection, reconnects: nc.Stats().Reconnects, heardAt: now,
-		report: c.report, roundTrips: []time.Duration{roundTrip}, reconnected: nc.StatusChanged(nats.CONNECTED),
-		claim: claim{incarnation: incarnation, started: now, established: !alone}, witnesses: w, sightings: map[string]sighting{},
-		received: make(chan *nats.Msg, receivedMax), hellos: make(chan *nats.Msg, hellosMax), pongs: make(chan time.Duration, pingsKept),
-		in: make(chan []*nats.Msg), out: make(chan []*nats.Msg), queries: make(chan chan bool),
-		payloads: make(chan int, 1), failures: make(chan error, gateBatch),
-		replaced: make(chan struct{}), done: make(chan struct{}),
+		nc:     c.nc,
+		node:   n,
+		hold:   c.waits.objection,
+		report: c.report,
+
+		reconnects: c.nc.Stats().Reconnects,
+		heardAt:    now,
+		roundTrips: []time.Duration{roundTrip},
+
+		received:    make(chan *nats.Msg, receivedMax),
+		hellos:      make(chan *nats.Msg, hellosMax),
+		pongs:       make(chan time.Duration, pingsKept),
+		reconnected: c.nc.StatusChanged(nats.CONNECTED),
+
+		in:       make(chan []*nats.Msg),
+		out:      make(chan []*nats.Msg),
+		queries:  make(chan chan bool),
+		payloads: make(chan int, 1),
+		failures: make(chan error, gateBatch),
+		replaced: make(chan struct{}),
+		done:     make(chan struct{}),
+
+		claim:     claim{incarnation: incarnation, started: now, established: !alone},
+		witnesses: w,
+		sightings: map[string]sighting{},
 	}
 }
 
+// subscribe subscribes to the node's subjects, and publishes its first claim.
 func (g *gate) subscribe() error {
 	own := nodeSubject(g.node.Cluster, g.node.ID)
-	for _, each := range []struct {
+	routes := []struct {
 		subject string
 		to      chan *nats.Msg
-	}{{g.node.helloSubject(g.node.ID), g.hellos}, {g.witnesses.inbox, g.hellos}, {own, g.received}, {own + ".*", g.received}} {
-		subscription, err := g.nc.ChanSubscribe(each.subject, each.to)
+	}{
+		{g.node.helloSubject(g.node.ID), g.hellos},
+		{g.witnesses.inbox, g.hellos},
+		{own, g.received},
+		{own + ".*", g.received},
+	}
+
+	for _, route := range routes {
+		subscription, err := g.nc.ChanSubscribe(route.subject, route.to)
 		if err != nil {
 			g.unsubscribe()
 			return err
 		}
 		g.subscriptions = append(g.subscriptions, subscription)
 	}
+
 	g.publishClaim("")
 	_ = g.nc.FlushTimeout(requestTimeout) // clients may call as soon as the node is ready; fails if the server is gone
 	return nil
@@ -93,34 +122,43 @@ func (g *gate) subscribe() error {
 func (g *gate) unsubscribe() {
 	g.nc.RemoveStatusListener(g.reconnected)
 	for _, s := range g.subscriptions {
-		_ = s.Drain() // Unlike Unsubscribe, this delivers the messages that are in flight. It fails if the server is gone.
+		// Unlike Unsubscribe, Drain delivers the messages that are in flight. It fails if the server is gone.
+		_ = s.Drain()
 	}
 	if g.nc.IsConnected() {
 		_ = g.nc.FlushTimeout(time.Second)
 	}
 }
 
-// run passes messages until stop is closed or the process is replaced, and then ends the subscriptions.
+// run passes messages until stop is closed or the process is replaced, and then cancels the subscriptions.
 func (g *gate) run(stop <-chan struct{}) {
 	defer close(g.done)
 	defer g.unsubscribe()
 	ticker := time.NewTicker(claimInterval)
 	defer ticker.Stop()
+
 	for {
 		open := len(g.inbound)+len(g.outbound) == 0 || g.flush()
-		received, in, out := g.received, g.in, g.out
+
+		// A nil channel disables its case.
+		received := g.received
+		in := g.in
+		out := g.out
 		if len(g.inbound) > 0 {
 			received = nil
 		} else {
 			in = nil
 		}
+
 		var opens <-chan time.Time
 		if !open {
-			in, out = nil, nil
+			in = nil
+			out = nil
 			if wait := time.Until(g.opensAt); wait > 0 {
 				opens = time.After(wait)
 			}
 		}
+
 		select {
 		case m := <-received:
 			g.inbound = []*nats.Msg{m}
@@ -135,7 +173,8 @@ func (g *gate) run(stop <-chan struct{}) {
 		case m := <-g.hellos:
 			g.handleHello(m)
 		case roundTrip := <-g.pongs:
-			g.roundTrips = append(g.roundTrips[max(len(g.roundTrips)+1-pingsKept, 0):], roundTrip)
+			kept := g.roundTrips[max(len(g.roundTrips)+1-pingsKept, 0):]
+			g.roundTrips = append(kept, roundTrip)
 			g.noteRoundTrip()
 		case <-g.reconnected:
 			g.isOpen() // starts the wait for an objection
@@ -160,6 +199,7 @@ func (g *gate) flush() bool {
 			offer(g.failures, err)
 		}
 	}
+
 	g.outbound = nil
 	return true
 }
@@ -169,6 +209,7 @@ func (g *gate) isOpen() bool {
 	if isClosed(g.replaced) || !g.nc.IsConnected() {
 		return false
 	}
+
 	if g.isSilence(g.heardAt) {
 		why := fmt.Sprintf("it has not heard from its server for %v", time.Since(g.heardAt).Round(claimTimeout/10))
 		g.explain(why)
@@ -178,10 +219,13 @@ func (g *gate) isOpen() bool {
 		g.heardAt = time.Now()
 		g.awaitObjection(g.hold, why)
 	}
+
 	if count := g.nc.Stats().Reconnects; count != g.reconnects {
-		g.reconnects, g.witnesses.repliedAt = count, time.Time{} // A witness that has seen a rival extends the wait.
+		g.reconnects = count
+		g.witnesses.repliedAt = time.Time{} // a witness that has seen a rival then extends the wait
 		g.awaitObjection(g.hold/briefDivisor, "it has reconnected")
 	}
+
 	now := time.Now()
 	for range len(g.hellos) {
 		g.handleHello(<-g.hellos)
@@ -189,6 +233,7 @@ func (g *gate) isOpen() bool {
 	if g.witnesses.cutOff && g.nc.ConnectedClusterName() != "" { // A single server has no routes.
 		g.seekWitness()
 	}
+
 	open := !now.Before(g.opensAt) && !isClosed(g.replaced)
 	if open && g.holding {
 		g.holding = false
@@ -209,7 +254,8 @@ func (g *gate) closeFor(hold time.Duration, why string) {
 func (g *gate) explain(why string) {
 	if !g.holding {
 		g.holding = true
-		g.report(fmt.Sprintf("Node %s holds back its messages in case it has been replaced, because %s.", g.node.ID, why))
+		g.report(fmt.Sprintf("Node %s holds back its messages in case it has been replaced, because %s.",
+			g.node.ID, why))
 	}
 }
 
@@ -222,10 +268,12 @@ func (g *gate) isSilence(since time.Time) bool {
 	return time.Since(since) >= claimTimeout+g.roundTrip()
 }
 
-// admits is isOpen for other goroutines. While the server is connected, it waits up to requestTimeout for the gate to open.
+// admits is isOpen for other goroutines. While the server is connected, it waits up to requestTimeout for the gate to
+// open.
 func (g *gate) admits() bool {
 	reply := make(chan bool, 1)
-	for start := time.Now(); g.nc.IsConnected() && time.Since(start) < requestTimeout; time.Sleep(claimInterval / 10) {
+	start := time.Now()
+	for g.nc.IsConnected() && time.Since(start) < requestTimeout {
 		select {
 		case g.queries <- reply:
 			if <-reply {
@@ -234,6 +282,7 @@ func (g *gate) admits() bool {
 		case <-g.done:
 			return false
 		}
+		time.Sleep(claimInterval / 10)
 	}
 	return false
 }

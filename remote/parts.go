@@ -20,11 +20,15 @@ func split(subject string, body []byte, payloadMax, number int) []*nats.Msg {
 	if len(body) <= payloadMax {
 		return []*nats.Msg{{Subject: subject, Data: body}}
 	}
+
 	size := max(1, payloadMax-partHeaderMax)
 	parts := make([]*nats.Msg, (len(body)+size-1)/size)
 	for i := range parts {
-		parts[i] = &nats.Msg{Subject: subject, Data: body[i*size : min(len(body), (i+1)*size)],
-			Header: nats.Header{partHeader: {fmt.Sprint(number, i, len(parts))}}}
+		parts[i] = &nats.Msg{
+			Subject: subject,
+			Data:    body[i*size : min(len(body), (i+1)*size)],
+			Header:  nats.Header{partHeader: {fmt.Sprint(number, i, len(parts))}},
+		}
 	}
 	return parts
 }
@@ -41,6 +45,7 @@ func (p *partial) add(m *nats.Msg) (body []byte, err error) {
 	if _, err := fmt.Sscan(m.Header.Get(partHeader), &number, &i, &count); err != nil {
 		return nil, fmt.Errorf("its header %s is invalid: %w", partHeader, err)
 	}
+
 	if i == 0 {
 		*p = partial{number: number}
 	}
@@ -48,11 +53,13 @@ func (p *partial) add(m *nats.Msg) (body []byte, err error) {
 		*p = partial{next: -1}
 		return nil, fmt.Errorf("NATS lost part of it, or it is larger than %d MiB", messageMax>>20)
 	}
+
 	p.next++
 	p.body = append(p.body, m.Data...)
 	if p.next < count {
 		return nil, nil
 	}
+
 	body = p.body
 	*p = partial{next: -1}
 	return body, nil

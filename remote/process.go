@@ -31,10 +31,20 @@ type Process struct {
 
 // newProcess subscribes to the subjects on which the process will send. The caller must start run.
 func (c *Conn) newProcess(worker string) (*Process, error) {
-	p := &Process{nc: c.nc, token: rand.Text(), worker: worker, in: make(chan []byte), signs: make(chan int64, 1), ends: make(chan processState, 2),
-		released: make(chan struct{}, 1), peaks: make(chan int64), done: make(chan struct{})}
+	p := &Process{
+		nc:       c.nc,
+		token:    rand.Text(),
+		worker:   worker,
+		in:       make(chan []byte),
+		signs:    make(chan int64, 1),
+		ends:     make(chan processState, 2),
+		released: make(chan struct{}, 1),
+		peaks:    make(chan int64),
+		done:     make(chan struct{}),
+	}
 	p.stdout, p.out = io.Pipe()
 	p.stderr, p.err = io.Pipe()
+
 	if err := p.subscribe(); err != nil {
 		return nil, c.explain(err)
 	}
@@ -45,35 +55,14 @@ func (p *Process) subject(what string) string { return benchRun + p.token + "." 
 
 // subscribe uses two subscriptions, so that heartbeats are not queued behind output.
 func (p *Process) subscribe() error {
-	out, err := chunkReader{to: p.out}, chunkReader{to: p.err}
-	for subject, handler := range map[string]nats.MsgHandler{
-		p.subject("from.*"): func(m *nats.Msg) {
-			ok := true
-			switch m.Subject[strings.LastIndexByte(m.Subject, '.')+1:] {
-			case "out":
-				ok = out.take(m.Data)
-			case "err":
-				ok = err.take(m.Data)
-			case "end":
-				var end processState
-				if json.Unmarshal(m.Data, &end) == nil {
-					p.finish(end)
-				}
-			}
-			if !ok {
-				p.finish(processState{Lost: "NATS lost part of its output"})
-			}
-		},
-		p.subject("up"): func(m *nats.Msg) {
-			var s processState
-			if json.Unmarshal(m.Data, &s) == nil {
-				select {
-				case p.signs <- s.Peak:
-				default:
-				}
-			}
-		},
-	} {
+	stdout := chunkReader{to: p.out}
+	stderr := chunkReader{to: p.err}
+	handlers := map[string]nats.MsgHandler{
+		p.subject("from.*"): func(m *nats.Msg) { p.receiveOutput(m, &stdout, &stderr) },
+		p.subject("up"):     p.receiveHeartbeat,
+	}
+
+	for subject, handler := range handlers {
 		s, err := p.nc.Subscribe(subject, handler)
 		if err != nil {
 			return err
@@ -84,50 +73,83 @@ func (p *Process) subscribe() error {
 	return nil
 }
 
-// finish reports that the process has exited. Only the first report has an effect.
-func (p *Process) finish(end processState) {
-	select {
-	case p.ends <- end:
-	default:
+// receiveOutput handles a chunk of the process's output, or the report of its exit.
+func (p *Process) receiveOutput(m *nats.Msg, stdout, stderr *chunkReader) {
+	ok := true
+	switch m.Subject[strings.LastIndexByte(m.Subject, '.')+1:] {
+	case "out":
+		ok = stdout.take(m.Data)
+	case "err":
+		ok = stderr.take(m.Data)
+	case "end":
+		var end processState
+		if json.Unmarshal(m.Data, &end) == nil {
+			p.finish(end)
+		}
+	}
+
+	if !ok {
+		p.finish(processState{Lost: "NATS lost part of its output"})
 	}
 }
+
+// receiveHeartbeat passes a heartbeat to run, unless the previous one is still queued.
+func (p *Process) receiveHeartbeat(m *nats.Msg) {
+	var s processState
+	if json.Unmarshal(m.Data, &s) == nil {
+		offer(p.signs, s.Peak)
+	}
+}
+
+// finish reports that the process has exited. Only the first report has an effect.
+func (p *Process) finish(end processState) { offer(p.ends, end) }
 
 // run forwards input to the process and sends keepalives to the worker, until the process exits.
 func (p *Process) run(silence time.Duration) {
 	in := chunkWriter{nc: p.nc, subject: p.subject("in")}
-	sign, timeout := time.NewTicker(silence/signsPerSilence), time.NewTimer(silence)
-	defer sign.Stop()
+	keepalive := time.NewTicker(silence / signsPerSilence)
+	defer keepalive.Stop()
+	timeout := time.NewTimer(silence)
 	defer timeout.Stop()
-	for peak := int64(0); ; {
+
+	peak := int64(0)
+	for {
 		select {
 		case peak = <-p.signs:
 			timeout.Reset(silence)
-			continue
 		case p.peaks <- peak:
-			continue
 		case chunk := <-p.in:
 			in.send(chunk)
-			continue
-		case <-sign.C:
+		case <-keepalive.C:
 			p.command("stay")
 			in.send(nil)
-			continue
-		case p.end = <-p.ends:
+		case end := <-p.ends:
+			p.close(end, peak)
+			return
 		case <-timeout.C:
-			p.end = processState{Lost: fmt.Sprintf("worker %s has been silent for %v", p.worker, silence)}
 			p.command("kill")
+			p.close(processState{Lost: fmt.Sprintf("worker %s has been silent for %v", p.worker, silence)}, peak)
+			return
 		case <-p.released:
-			p.end = processState{Status: "released"}
 			p.command("kill")
+			p.close(processState{Status: "released"}, peak)
+			return
 		}
-		p.end.Peak = max(p.end.Peak, peak)
-		for _, s := range p.subscriptions {
-			_ = s.Unsubscribe()
-		}
-		_, _ = p.out.Close(), p.err.Close()
-		close(p.done)
-		return
 	}
+}
+
+// close records how the process has exited, and releases its subscriptions and pipes. The argument peak is the peak
+// memory in the last heartbeat.
+func (p *Process) close(end processState, peak int64) {
+	p.end = end
+	p.end.Peak = max(end.Peak, peak)
+
+	for _, s := range p.subscriptions {
+		_ = s.Unsubscribe()
+	}
+	_ = p.out.Close()
+	_ = p.err.Close()
+	close(p.done)
 }
 
 func (p *Process) command(word string) { _ = p.nc.Publish(p.subject("do"), []byte(word)) }
@@ -194,9 +216,7 @@ func (p *Process) PeakBytes() int64 {
 
 // Release kills the process if it is still running, and closes its output streams.
 func (p *Process) Release() {
-	select {
-	case p.released <- struct{}{}:
-	default:
-	}
-	_, _ = p.stdout.Close(), p.stderr.Close()
+	offer(p.released, struct{}{})
+	_ = p.stdout.Close()
+	_ = p.stderr.Close()
 }

@@ -28,8 +28,10 @@ func (c *Conn) programs(ctx context.Context) (jetstream.ObjectStore, error) {
 	if !errors.Is(err, jetstream.ErrBucketNotFound) {
 		return store, err
 	}
+
 	config := jetstream.ObjectStoreConfig{Bucket: programBucket, TTL: retention, Replicas: 3}
-	if store, err = c.js.CreateObjectStore(ctx, config); hasCode(err, notClustered) {
+	store, err = c.js.CreateObjectStore(ctx, config)
+	if hasCode(err, notClustered) {
 		config.Replicas = 1
 		store, err = c.js.CreateObjectStore(ctx, config)
 	}
@@ -41,14 +43,17 @@ func (c *Conn) PutProgram(ctx context.Context, program []byte) (hash string, err
 	if len(program) > ProgramBytesMax {
 		return "", fmt.Errorf("the program has %d MiB; workers accept up to %d", len(program)>>20, ProgramBytesMax>>20)
 	}
+
 	sum := sha256.Sum256(program)
 	hash = hex.EncodeToString(sum[:])
+
 	ctx, cancel := context.WithTimeout(ctx, openTimeout)
 	defer cancel()
 	store, err := c.programs(ctx)
 	if err != nil {
 		return "", c.explain(err)
 	}
+
 	if _, err := c.Program(ctx, hash); err == nil {
 		return hash, nil
 	}
@@ -63,12 +68,14 @@ func (c *Conn) Program(ctx context.Context, hash string) ([]byte, error) {
 	if !hashForm().MatchString(hash) {
 		return nil, fmt.Errorf("%.80q is not a SHA-256 hash", hash)
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, openTimeout)
 	defer cancel()
 	store, err := c.programs(ctx)
 	if err != nil {
 		return nil, c.explain(err)
 	}
+
 	info, err := store.GetInfo(ctx, hash)
 	switch {
 	case errors.Is(err, jetstream.ErrObjectNotFound):
@@ -76,8 +83,10 @@ func (c *Conn) Program(ctx context.Context, hash string) ([]byte, error) {
 	case err != nil:
 		return nil, c.explain(err)
 	case info.Size > ProgramBytesMax:
-		return nil, fmt.Errorf("the program %.12s has %d MiB; this worker accepts up to %d", hash, info.Size>>20, ProgramBytesMax>>20)
+		return nil, fmt.Errorf("the program %.12s has %d MiB; this worker accepts up to %d",
+			hash, info.Size>>20, ProgramBytesMax>>20)
 	}
+
 	program, err := store.GetBytes(ctx, hash)
 	if err != nil {
 		return nil, c.explain(err)

@@ -21,24 +21,35 @@ type core struct {
 }
 
 func newRanges(s Sweep) *ranges {
-	return &ranges{sweep: s, done: make([]bool, s.ranges()), bound: s.Jobs - 1, with: map[core]int{}, deaths: map[int]int{}}
+	return &ranges{
+		sweep:  s,
+		done:   make([]bool, s.ranges()),
+		bound:  s.Jobs - 1,
+		with:   map[core]int{},
+		deaths: map[int]int{},
+	}
 }
 
 // give assigns to a core the next range that is still needed and that no other core holds.
-func (r *ranges) give(to core) (n int, any bool) {
-	for !any {
+func (r *ranges) give(to core) (n int, ok bool) {
+	for {
 		switch {
 		case len(r.returned) > 0:
-			n, r.returned = r.returned[0], r.returned[1:]
+			n = r.returned[0]
+			r.returned = r.returned[1:]
 		case r.next < len(r.done):
-			n, r.next = r.next, r.next+1
+			n = r.next
+			r.next++
 		default:
 			return 0, false
 		}
-		any = !r.done[n] && n*r.sweep.Batch <= r.bound
+
+		isNeeded := !r.done[n] && n*r.sweep.Batch <= r.bound
+		if isNeeded {
+			r.with[to] = n
+			return n, true
+		}
 	}
-	r.with[to] = n
-	return n, true
 }
 
 // free reclaims a core's range, if it holds one. Unless the range is done, it will be given to another core.

@@ -43,7 +43,16 @@ func (c *Conn) RunProcesses(ctx context.Context, config Runner) (RunnerStats, er
 		return RunnerStats{}, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	r := &runner{conn: c, Runner: config, dir: dir, id: rand.Text(), requests: make(chan *nats.Msg, 1024), ended: make(chan struct{}), logged: map[string]bool{}}
+
+	r := &runner{
+		conn:     c,
+		Runner:   config,
+		dir:      dir,
+		id:       rand.Text(),
+		requests: make(chan *nats.Msg, 1024),
+		ended:    make(chan struct{}),
+		logged:   map[string]bool{},
+	}
 	for _, subject := range []string{benchWho, benchAt + r.id, benchOver + "*"} {
 		s, err := c.nc.ChanSubscribe(subject, r.requests)
 		if err != nil {
@@ -51,6 +60,7 @@ func (c *Conn) RunProcesses(ctx context.Context, config Runner) (RunnerStats, er
 		}
 		defer func() { _ = s.Unsubscribe() }()
 	}
+
 	ctx, cancel := c.whileOpen(ctx)
 	defer cancel()
 	r.run(ctx)
@@ -110,8 +120,11 @@ func (r *runner) reply(m *nats.Msg, refusal string) {
 	if !isInbox(m.Reply) {
 		return
 	}
-	text, _ := json.Marshal(presence{ID: r.id, Name: r.Name, Build: r.Build, Cores: r.Cores, Refusal: refusal}) // cannot fail
-	// on failure, the bench times out
+
+	p := presence{ID: r.id, Name: r.Name, Build: r.Build, Cores: r.Cores, Refusal: refusal}
+	text, _ := json.Marshal(p) // cannot fail
+
+	// If the reply cannot be sent, the bench times out.
 	_ = r.conn.nc.Publish(m.Reply, text)
 }
 
@@ -122,12 +135,14 @@ func (r *runner) place(ctx context.Context, m *nats.Msg) (refusal string) {
 	case err != nil:
 		return fmt.Sprintf("the placement is not JSON: %v", err)
 	case p.Build != r.Build:
-		return fmt.Sprintf("this worker runs a different build of Eddy (%s, the test bench is %.16s): use the same binary on all machines", r.Build, p.Build)
+		return fmt.Sprintf("this worker runs a different build of Eddy (%s, the test bench is %.16s): "+
+			"use the same binary on all machines", r.Build, p.Build)
 	case !tokenForm().MatchString(p.Token) || !tokenForm().MatchString(p.Run) || !nameForm().MatchString(p.Node):
 		return "the placement request has an invalid run, node or token"
 	case r.running == processesMax:
 		return fmt.Sprintf("%d processes are already running here", processesMax)
 	}
+
 	command, err := r.Command(p.Work, r.dir)
 	if err != nil {
 		return err.Error()
@@ -136,11 +151,19 @@ func (r *runner) place(ctx context.Context, m *nats.Msg) (refusal string) {
 	if err := os.MkdirAll(command.Dir, 0o700); err != nil {
 		return err.Error()
 	}
-	local := &localProcess{conn: r.conn, runner: r, token: p.Token, starter: child.NewStarter(), commands: make(chan string, 64)}
+
+	local := &localProcess{
+		conn:     r.conn,
+		runner:   r,
+		token:    p.Token,
+		starter:  child.NewStarter(),
+		commands: make(chan string, 64),
+	}
 	if err := local.start(command); err != nil {
 		local.close()
 		return fmt.Sprintf("it cannot be started: %v", err)
 	}
+
 	r.running++
 	r.stats.Processes++
 	go local.run(ctx)
@@ -162,18 +185,22 @@ func (p *localProcess) subject(what string) string { return benchRun + p.token +
 
 // start starts the process and subscribes to its input. The bench writes as soon as it has the reply.
 func (p *localProcess) start(command *exec.Cmd) (err error) {
-	if p.process, err = p.starter.StartPiped(command); err != nil {
+	p.process, err = p.starter.StartPiped(command)
+	if err != nil {
 		return err
 	}
+
 	input := chunkReader{to: p.process.Stdin()}
-	for subject, handler := range map[string]nats.MsgHandler{
+	handlers := map[string]nats.MsgHandler{
 		p.subject("in"): func(m *nats.Msg) {
 			if !input.take(m.Data) {
 				p.enqueue("lost")
 			}
 		},
 		p.subject("do"): func(m *nats.Msg) { p.enqueue(string(m.Data)) },
-	} {
+	}
+
+	for subject, handler := range handlers {
 		s, err := p.conn.nc.Subscribe(subject, handler)
 		if err != nil {
 			return err
@@ -181,6 +208,7 @@ func (p *localProcess) start(command *exec.Cmd) (err error) {
 		_ = s.SetPendingLimits(-1, inputBytesMax)
 		p.subscriptions = append(p.subscriptions, s)
 	}
+
 	return p.conn.nc.Flush()
 }
 
@@ -189,44 +217,57 @@ func (p *localProcess) start(command *exec.Cmd) (err error) {
 const inputBytesMax = 256 << 20
 
 // enqueue passes a command to the process's owner. It drops the command if many are already queued.
-func (p *localProcess) enqueue(command string) {
-	select {
-	case p.commands <- command:
-	default:
-	}
-}
+func (p *localProcess) enqueue(command string) { offer(p.commands, command) }
 
 // run owns the process until it has exited.
 func (p *localProcess) run(ctx context.Context) {
-	exited, printed := make(chan struct{}), make(chan struct{}, 2)
+	exited := make(chan struct{})
 	var status string
-	go func() { status, _ = p.process.Wait(); close(exited) }()
-	forward := func(stream io.Reader, what string) {
-		from := stream.(*os.File)
-		to, buffer, open := chunkWriter{nc: p.conn.nc, subject: p.subject(what)}, make([]byte, 64<<10), true
-		for open {
-			_ = from.SetReadDeadline(time.Now().Add(p.conn.waits.silence / signsPerSilence))
-			n, err := from.Read(buffer)
-			open = err == nil || errors.Is(err, os.ErrDeadlineExceeded)
-			to.send(buffer[:n])
-		}
-		printed <- struct{}{}
-	}
-	go forward(p.process.Stdout(), "from.out")
-	go forward(p.process.Stderr(), "from.err")
+	go func() {
+		status, _ = p.process.Wait()
+		close(exited)
+	}()
+
+	printed := make(chan struct{}, 2)
+	go p.forward(p.process.Stdout(), "from.out", printed)
+	go p.forward(p.process.Stderr(), "from.err", printed)
+
 	end := p.supervise(ctx, exited)
-	for open, timeout := 2, time.After(outputTimeout); open > 0; {
-		select {
-		case <-printed:
-			open--
-		case <-timeout:
-			open = 0
-		}
-	}
+	awaitOutput(printed)
 	p.close()
-	end.CPU, end.Status = p.process.CPU(), status
+
+	end.CPU = p.process.CPU()
+	end.Status = status
 	p.send("from.end", end)
 	p.runner.ended <- struct{}{}
+}
+
+// forward sends an output stream of the process to the bench, on the subject with the given suffix. It sends an empty
+// chunk whenever the stream is idle, and a value on printed when the stream is closed.
+func (p *localProcess) forward(stream io.Reader, suffix string, printed chan<- struct{}) {
+	from := stream.(*os.File)
+	to := chunkWriter{nc: p.conn.nc, subject: p.subject(suffix)}
+	buffer := make([]byte, 64<<10)
+
+	for open := true; open; {
+		_ = from.SetReadDeadline(time.Now().Add(p.conn.waits.silence / signsPerSilence))
+		n, err := from.Read(buffer)
+		open = err == nil || errors.Is(err, os.ErrDeadlineExceeded)
+		to.send(buffer[:n])
+	}
+	printed <- struct{}{}
+}
+
+// awaitOutput waits until both output streams of a process have been forwarded, for at most outputTimeout.
+func awaitOutput(printed <-chan struct{}) {
+	timeout := time.After(outputTimeout)
+	for range 2 {
+		select {
+		case <-printed:
+		case <-timeout:
+			return
+		}
+	}
 }
 
 // outputTimeout limits how long a process's output may stay open after it has exited, because a child may have
@@ -235,9 +276,11 @@ const outputTimeout = 2 * time.Second
 
 // supervise executes the bench's commands until the process has exited. It kills the process if the bench goes silent.
 func (p *localProcess) supervise(ctx context.Context, exited <-chan struct{}) (end processState) {
-	sign, timeout := time.NewTicker(p.conn.waits.silence/signsPerSilence), time.NewTimer(p.conn.waits.silence)
-	defer sign.Stop()
+	heartbeat := time.NewTicker(p.conn.waits.silence / signsPerSilence)
+	defer heartbeat.Stop()
+	timeout := time.NewTimer(p.conn.waits.silence)
 	defer timeout.Stop()
+
 	done := ctx.Done()
 	for {
 		select {
@@ -254,13 +297,14 @@ func (p *localProcess) supervise(ctx context.Context, exited <-chan struct{}) (e
 				end.Lost = "NATS lost part of its input"
 				p.process.Kill()
 			}
-		case <-sign.C:
+		case <-heartbeat.C:
 			end.Peak = max(end.Peak, p.process.PeakBytes())
 			p.send("up", end)
 		case <-timeout.C:
 			p.process.Kill()
 		case <-done:
-			done, end.Lost = nil, "worker "+p.runner.Name+" was stopped"
+			done = nil
+			end.Lost = "worker " + p.runner.Name + " was stopped"
 			p.process.Kill()
 		case <-exited:
 			return end

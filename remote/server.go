@@ -48,38 +48,62 @@ func StartServer(o ServerOptions) (*Server, error) {
 		return nil, setting.Errorf("{listen} %s: expected an address and a port, such as %s", o.Listen, ListenDefault)
 	}
 	if !loopback(host) && o.Token == "" && o.User == "" {
-		return nil, setting.Errorf("{listen} %s: other machines could use the server without credentials: add {nats-token}, or {nats-user} and {nats-password}, or listen on 127.0.0.1", o.Listen)
+		return nil, setting.Errorf("{listen} %s: other machines could use the server without credentials: "+
+			"add {nats-token}, or {nats-user} and {nats-password}, or listen on 127.0.0.1", o.Listen)
 	}
 	if port == 0 {
 		port = -1
 	}
+
 	program, err := serverProgram()
 	if err != nil {
 		return nil, err
 	}
+
 	s := &Server{scheme: "nats"}
 	if o.Cert != "" || o.Key != "" {
 		s.scheme = "tls"
 	}
 	if o.Data == "" {
-		if s.temporary, err = os.MkdirTemp("", "eddy-nats-"); err != nil {
+		s.temporary, err = os.MkdirTemp("", "eddy-nats-")
+		if err != nil {
 			return nil, err
 		}
 		o.Data = s.temporary
 	}
-	if err := s.start(exec.Command(program), config.Server{
-		Host: host, Port: port, PayloadMax: payloadMax, Data: o.Data, Token: o.Token, User: o.User, Password: o.Password, Cert: o.Cert, Key: o.Key, CA: o.CA,
-		// The user may use only the subjects of Eddy and of JetStream.
-		Publish:   []string{"eddy.>", "$JS.API.>", "$JS.ACK.>", "$JS.FC.>", "$KV.eddy_sweeps.>", storePrefix + ">", "$O." + programBucket + ".>"},
-		Subscribe: []string{"eddy.>", "$KV.eddy_sweeps.>"},
-	}); err != nil {
+
+	if err := s.start(exec.Command(program), o.serverConfig(host, port)); err != nil {
 		s.clean()
 		if reason, taken := strings.CutPrefix(err.Error(), config.CannotListen); taken {
-			return nil, setting.Errorf("{listen} %s: %s; if a NATS server runs there, connect to it with {nats} nats://%s, or listen on another port", o.Listen, reason, o.Listen)
+			return nil, setting.Errorf("{listen} %s: %s; if a NATS server runs there, "+
+				"connect to it with {nats} nats://%s, or listen on another port", o.Listen, reason, o.Listen)
 		}
 		return nil, fmt.Errorf("the NATS server cannot start: %w", err)
 	}
 	return s, nil
+}
+
+// serverConfig returns the configuration for a server program that listens on the given host and port.
+func (o ServerOptions) serverConfig(host string, port int) config.Server {
+	return config.Server{
+		Host:       host,
+		Port:       port,
+		PayloadMax: payloadMax,
+		Data:       o.Data,
+		Token:      o.Token,
+		User:       o.User,
+		Password:   o.Password,
+		Cert:       o.Cert,
+		Key:        o.Key,
+		CA:         o.CA,
+
+		// The user may use only the subjects of Eddy and of JetStream.
+		Publish: []string{
+			"eddy.>", "$JS.API.>", "$JS.ACK.>", "$JS.FC.>",
+			"$KV.eddy_sweeps.>", storePrefix + ">", "$O." + programBucket + ".>",
+		},
+		Subscribe: []string{"eddy.>", "$KV.eddy_sweeps.>"},
+	}
 }
 
 // start starts the server program, which runs until its input is closed, and waits for it to print its address.
@@ -93,6 +117,7 @@ func (s *Server) start(program *exec.Cmd, c config.Server) error {
 	if err != nil {
 		return err
 	}
+
 	if err := program.Start(); err != nil {
 		return err
 	}
@@ -100,19 +125,21 @@ func (s *Server) start(program *exec.Cmd, c config.Server) error {
 		_ = input.Close()
 		_ = program.Wait()
 	}
-	failed := json.NewEncoder(input).Encode(c)
-	said, err := bufio.NewReader(output).ReadString('\n')
-	address, ready := strings.CutPrefix(strings.TrimSpace(said), "at ")
+
+	writeErr := json.NewEncoder(input).Encode(c)
+	line, err := bufio.NewReader(output).ReadString('\n')
+	address, ready := strings.CutPrefix(strings.TrimSpace(line), "at ")
 	if ready {
 		s.address = address
 		return nil
 	}
+
 	rest, _ := io.ReadAll(output)
 	s.stop()
-	if said == "" {
-		return fmt.Errorf("%s printed no output: %w", program.Path, errors.Join(failed, err))
+	if line == "" {
+		return fmt.Errorf("%s printed no output: %w", program.Path, errors.Join(writeErr, err))
 	}
-	return errors.New(strings.TrimSpace(said + string(rest)))
+	return errors.New(strings.TrimSpace(line + string(rest)))
 }
 
 // URL returns the address of the server.
@@ -137,6 +164,9 @@ func (s *Server) clean() {
 }
 
 func loopback(host string) bool {
+	if host == "localhost" {
+		return true
+	}
 	ip := net.ParseIP(host)
-	return host == "localhost" || ip != nil && ip.IsLoopback()
+	return ip != nil && ip.IsLoopback()
 }

@@ -22,6 +22,7 @@ func serverProgram() (string, error) {
 	if runtime.GOOS == "windows" {
 		name += ".exe"
 	}
+
 	self, err := os.Executable()
 	if err == nil {
 		self, err = filepath.EvalSymlinks(self)
@@ -29,22 +30,27 @@ func serverProgram() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if beside := filepath.Join(filepath.Dir(self), name); isFile(beside) {
-		return beside, nil
+
+	if adjacent := filepath.Join(filepath.Dir(self), name); isFile(adjacent) {
+		return adjacent, nil
 	}
+
 	source := sourceDir(filepath.Dir(self))
 	if source == "" {
-		return "", setting.Errorf("the NATS server is a separate program, %s, which must be next to %s: build it in Eddy's source with go build -o %s ./remote/%s, or specify a running server with {nats}",
+		return "", setting.Errorf("the NATS server is a separate program, %s, which must be next to %s: "+
+			"build it in Eddy's source with go build -o %s ./remote/%s, or specify a running server with {nats}",
 			name, self, shell.Quote(filepath.Dir(self)), serverName)
 	}
 	return builtServer(source, name)
 }
 
+// builtServer returns the path of the server program in the cache, and builds it from source if it is not there.
 func builtServer(source, name string) (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		cache = os.TempDir()
 	}
+
 	version := sha256.New()
 	for _, file := range []string{"go.mod", "remote/eddy-nats/main.go", "remote/eddy-nats/config/config.go"} {
 		text, err := os.ReadFile(filepath.Join(source, file))
@@ -53,6 +59,7 @@ func builtServer(source, name string) (string, error) {
 		}
 		version.Write(text)
 	}
+
 	dir := filepath.Join(cache, "eddy", "nats", fmt.Sprintf("%x", version.Sum(nil)[:8]))
 	if err := gobuild.Use(dir); err != nil {
 		return "", err
@@ -61,12 +68,14 @@ func builtServer(source, name string) (string, error) {
 	if isFile(path) {
 		return path, nil
 	}
+
 	fmt.Fprintln(os.Stderr, "building the NATS server for the first time; this can take half a minute")
 	fresh := fmt.Sprintf("%s.%d", path, os.Getpid())
 	build := exec.Command("go", "build", "-o", fresh, "./remote/"+serverName)
 	build.Dir = source
-	if said, err := build.CombinedOutput(); err != nil {
-		return "", setting.Errorf("the NATS server cannot be built in %s: %w; specify a running server with {nats}\n%s", source, err, said)
+	if output, err := build.CombinedOutput(); err != nil {
+		return "", setting.Errorf("the NATS server cannot be built in %s: %w; specify a running server with {nats}\n%s",
+			source, err, output)
 	}
 	return path, os.Rename(fresh, path)
 }
@@ -86,6 +95,7 @@ func sourceDir(program string) string {
 			candidates = append(candidates, dir)
 		}
 	}
+
 	for _, dir := range candidates {
 		if isFile(filepath.Join(dir, "remote", serverName, "main.go")) {
 			return dir

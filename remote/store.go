@@ -63,23 +63,28 @@ func (b *bridge) serveStore(ctx context.Context) {
 		case <-b.stop:
 			return
 		}
+
 		if opened == nil && b.gate.admits() {
 			var err error
-			if opened, err = b.conn.openStore(ctx, b.Cluster); err != nil {
+			opened, err = b.conn.openStore(ctx, b.Cluster)
+			if err != nil {
 				b.conn.report(err.Error())
 				b.reply(errorLine(m, maelstrom.TemporarilyUnavailable, err.Error()))
 				continue
 			}
 			if !opened.awaitReplica(ctx) && ctx.Err() == nil {
-				b.conn.report("The NATS server of this node has no current copy of the key-value services: do not stop another server until it has.")
+				b.conn.report("The NATS server of this node has no current copy of the key-value services: " +
+					"do not stop another server until it has.")
 			}
 		}
+
 		slots <- struct{}{}
 		if opened == nil || !b.gate.admits() {
 			<-slots
 			b.reply(errorLine(m, maelstrom.TemporarilyUnavailable, b.conn.url+" is unreachable"))
 			continue
 		}
+
 		go func() {
 			defer func() { <-slots }()
 			attempt, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
@@ -105,10 +110,18 @@ func (b *bridge) reply(line []byte) {
 func (c *Conn) openStore(ctx context.Context, cluster string) (*store, error) {
 	attempt, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
+
 	config := jetstream.StreamConfig{
-		Name: storeStream, Subjects: []string{storePrefix + ">"}, MaxMsgsPerSubject: 1, Discard: jetstream.DiscardNew,
-		AllowRollup: true, DenyDelete: true, Replicas: 3, Metadata: map[string]string{formatKey: fmt.Sprint(format)},
+		Name:              storeStream,
+		Subjects:          []string{storePrefix + ">"},
+		MaxMsgsPerSubject: 1,
+		Discard:           jetstream.DiscardNew,
+		AllowRollup:       true,
+		DenyDelete:        true,
+		Replicas:          3,
+		Metadata:          map[string]string{formatKey: fmt.Sprint(format)},
 	}
+
 	stream, err := c.stream(attempt, config)
 	if hasCode(err, notClustered) {
 		config.Replicas = 1
@@ -131,25 +144,40 @@ const (
 func (k *store) awaitReplica(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, replicaTimeout)
 	defer cancel()
-	// A request is lost if the leader changes, so the first timeout is short. It grows for a distant leader.
-	for previous, timeout := uint64(0), time.Second; k.replicas > 1; time.Sleep(replicaInterval) {
+
+	previous := uint64(0)  // the message that the previous attempt wrote
+	timeout := time.Second // short because a change of the leader loses the request; grows for a distant leader
+	for k.replicas > 1 {
 		if ctx.Err() != nil {
 			return false
 		}
-		attempt, cancel := context.WithTimeout(ctx, timeout)
-		written, err := k.timestamp(attempt) // Until the next write, the leader reports the progress of the server's predecessor.
-		var info *jetstream.StreamInfo
-		if err == nil {
-			info, err = k.stream.Info(attempt)
-		}
-		if cancel(); err == nil && hasReplica(info, k.js.Conn().ConnectedServerName(), cmp.Or(previous, written)) {
+
+		written, info, err := k.probe(ctx, timeout)
+		if err == nil && hasReplica(info, k.js.Conn().ConnectedServerName(), cmp.Or(previous, written)) {
 			break
 		}
-		if previous = written; errors.Is(err, context.DeadlineExceeded) {
+
+		previous = written
+		if errors.Is(err, context.DeadlineExceeded) {
 			timeout = min(2*timeout, requestTimeout)
 		}
+		time.Sleep(replicaInterval)
 	}
 	return true
+}
+
+// probe writes a message, and returns its sequence number and the state of the stream afterwards. The write is needed
+// because, until the next one, the leader reports the progress of the server's predecessor.
+func (k *store) probe(ctx context.Context, timeout time.Duration) (uint64, *jetstream.StreamInfo, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+
+	written, err := k.timestamp(ctx)
+	if err != nil {
+		return written, nil, err
+	}
+	info, err := k.stream.Info(ctx)
+	return written, info, err
 }
 
 // hasReplica reports whether a server has the bucket up to the given recent message, or is not meant to have a copy.
@@ -163,7 +191,8 @@ func hasReplica(info *jetstream.StreamInfo, server string, message uint64) bool 
 		return false
 	}
 	return !slices.ContainsFunc(info.Cluster.Replicas, func(p *jetstream.PeerInfo) bool {
-		return p.Name == server && !p.Current && (p.Lag == 0 || message+p.Lag > info.State.LastSeq)
+		isBehind := p.Lag == 0 || message+p.Lag > info.State.LastSeq
+		return p.Name == server && !p.Current && isBehind
 	})
 }
 
@@ -180,8 +209,10 @@ func (c *Conn) stream(ctx context.Context, config jetstream.StreamConfig) (jetst
 	if err != nil {
 		return nil, err
 	}
+
 	if found := s.CachedInfo().Config.Metadata[formatKey]; found != config.Metadata[formatKey] {
-		return nil, fmt.Errorf("its stream %s belongs to another version of Eddy (format %q, this one has %q): use the same version everywhere, or, if nothing runs there, remove it with nats stream rm %s",
+		return nil, fmt.Errorf("its stream %s belongs to another version of Eddy (format %q, this one has %q): "+
+			"use the same version everywhere, or, if nothing runs there, remove it with nats stream rm %s",
 			config.Name, found, config.Metadata[formatKey], config.Name)
 	}
 	return s, nil
@@ -196,6 +227,7 @@ func (k *store) serve(ctx context.Context, m wire.Message) []byte {
 	if err != nil {
 		return errorLine(m, maelstrom.NotSupported, fmt.Sprintf("%s does not support this request: %v", m.Dest, err))
 	}
+
 	var reply []byte
 	if r.Kind == "ts" {
 		var number uint64
@@ -204,6 +236,7 @@ func (k *store) serve(ctx context.Context, m wire.Message) []byte {
 	} else {
 		reply, err = k.perform(ctx, k.key(m.Dest, r.Key), &r, m.Dest != "lww-kv")
 	}
+
 	switch {
 	case err == nil:
 		return serviceLine(m, reply)
@@ -218,9 +251,12 @@ var errUnchanged = errors.New("nothing was written")
 
 // definite reports whether an error means that nothing was written or will be.
 func definite(err error) bool {
-	if errors.Is(err, errUnchanged) || errors.Is(err, nats.ErrMaxPayload) || errors.Is(err, nats.ErrNoResponders) || errors.Is(err, jetstream.ErrNoStreamResponse) {
+	rejected := errors.Is(err, errUnchanged) || errors.Is(err, nats.ErrMaxPayload)
+	undelivered := errors.Is(err, nats.ErrNoResponders) || errors.Is(err, jetstream.ErrNoStreamResponse)
+	if rejected || undelivered {
 		return true
 	}
+
 	api := apiError(err)
 	return api != nil && api.Code < 500
 }
@@ -233,19 +269,23 @@ func (k *store) perform(ctx context.Context, key storeKey, r *service.Request, c
 		_, err := k.put(ctx, key, out.Value.Text, nil)
 		return out.Reply, err
 	}
+
 	for range casTriesMax {
 		value, revision, err := k.get(ctx, key)
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", errUnchanged, err)
 		}
+
 		out := r.CarryOut(service.ValueOf(value), value != nil, current)
 		if out.Write {
 			_, err = k.put(ctx, key, out.Value.Text, &revision)
 		} else if current {
-			if err = k.checkCurrent(ctx, key, value, revision); err != nil && !changed(err) {
+			err = k.checkCurrent(ctx, key, value, revision)
+			if err != nil && !changed(err) {
 				err = fmt.Errorf("%w: %w", errUnchanged, err)
 			}
 		}
+
 		if !changed(err) {
 			return out.Reply, err
 		}
@@ -273,19 +313,22 @@ func (k *store) key(service, canonical string) storeKey {
 	if len(subject) <= subjectMax {
 		return storeKey{subject: subject}
 	}
+
 	hash := sha256.Sum256([]byte(canonical))
-	return storeKey{subject: k.subject(service, "="+base64.RawURLEncoding.EncodeToString(hash[:])), long: subject, text: canonical}
+	hashed := k.subject(service, "="+base64.RawURLEncoding.EncodeToString(hash[:]))
+	return storeKey{subject: hashed, long: subject, text: canonical}
 }
 
 // get returns the value and the revision of a key. The value is nil if the key does not exist, and the revision is 0 if
 // it never existed.
 func (k *store) get(ctx context.Context, key storeKey) (value []byte, revision uint64, err error) {
 	m, err := k.stream.GetLastMsgForSubject(ctx, key.subject)
-	// an earlier version may have stored it unhashed, on a server with a higher limit
 	if errors.Is(err, jetstream.ErrMsgNotFound) && key.long != "" {
+		// An earlier version may have stored the key unhashed, on a server with a higher limit.
 		value, _, err = k.get(ctx, storeKey{subject: key.long})
 		return value, 0, err
 	}
+
 	switch {
 	case errors.Is(err, jetstream.ErrMsgNotFound):
 		return nil, 0, nil
@@ -309,13 +352,16 @@ func (k *store) put(ctx context.Context, key storeKey, value []byte, revision *u
 	if value == nil {
 		m.Header.Set(operation, "DEL")
 	}
+
 	var options []jetstream.PublishOpt
 	if revision != nil {
 		options = append(options, jetstream.WithExpectLastSequencePerSubject(*revision))
 	}
+
 	ack, err := k.js.PublishMsg(ctx, m, options...)
 	if errors.Is(err, nats.ErrMaxPayload) {
-		err = fmt.Errorf("a value of %d bytes is too long: the server accepts %d (its max_payload): %w", len(value), k.js.Conn().MaxPayload(), err)
+		err = fmt.Errorf("a value of %d bytes is too long: the server accepts %d (its max_payload): %w",
+			len(value), k.js.Conn().MaxPayload(), err)
 	}
 	if err != nil {
 		return 0, err

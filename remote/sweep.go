@@ -45,7 +45,8 @@ func NewSweep(build string, jobs int, work json.RawMessage) Sweep {
 func (s *Sweep) validate() error {
 	switch {
 	case s.Format != format:
-		return fmt.Errorf("it has format %d, but this Eddy reads format %d: use the same version of Eddy on all machines", s.Format, format)
+		return fmt.Errorf("it has format %d, but this Eddy reads format %d: "+
+			"use the same version of Eddy on all machines", s.Format, format)
 	case !buildForm().MatchString(s.Build):
 		return fmt.Errorf("invalid build fingerprint %q", s.Build)
 	case s.Jobs < 1 || s.Jobs > JobsMax || s.Batch < 1 || s.ranges() > rangesMax:
@@ -78,6 +79,7 @@ func Build() (string, error) {
 		return "", fmt.Errorf("compute the executable's fingerprint: %w", err)
 	}
 	defer file.Close()
+
 	sum := sha256.New()
 	if _, err := io.Copy(sum, file); err != nil {
 		return "", fmt.Errorf("compute the executable's fingerprint: %w", err)
@@ -97,6 +99,11 @@ type notice struct {
 	Build    string `json:"build"`
 	Programs bool   `json:"programs,omitempty"`
 	Bound    int    `json:"bound"` // the last job that is needed; -1 when the sweep is over
+}
+
+// isValid reports whether the fields of a notice that has arrived are within their limits.
+func (n *notice) isValid() bool {
+	return buildForm().MatchString(n.Build) && n.Bound >= -1 && n.Bound < JobsMax
 }
 
 // presence describes a worker.

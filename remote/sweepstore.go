@@ -47,6 +47,7 @@ func (c *Conn) openSweepStore(ctx context.Context, id string) (*sweepStore, erro
 			bucket, err = c.js.CreateKeyValue(attempt, config)
 		}
 		cancel()
+
 		switch {
 		case err == nil:
 			return &sweepStore{c.js, bucket, id}, nil
@@ -65,12 +66,18 @@ func (s *sweepStore) create(ctx context.Context, sweep Sweep) error {
 	if err != nil {
 		return err
 	}
-	return retry(ctx, func(ctx context.Context) error { _, err := s.bucket.Put(ctx, s.id, text); return err })
+	return retry(ctx, func(ctx context.Context) error {
+		_, err := s.bucket.Put(ctx, s.id, text)
+		return err
+	})
 }
 
 func (s *sweepStore) read(ctx context.Context) (sweep Sweep, err error) {
 	var stored jetstream.KeyValueEntry
-	err = retry(ctx, func(ctx context.Context) error { stored, err = s.bucket.Get(ctx, s.id); return err })
+	err = retry(ctx, func(ctx context.Context) error {
+		stored, err = s.bucket.Get(ctx, s.id)
+		return err
+	})
 	if err == nil {
 		err = json.Unmarshal(stored.Value(), &sweep)
 	}
@@ -96,6 +103,7 @@ func (s *sweepStore) results(ctx context.Context, take func(n int, results []jso
 		return err
 	}
 	defer func() { _ = stored.Stop() }()
+
 	for {
 		select {
 		case entry := <-stored.Updates():
@@ -123,6 +131,7 @@ func (s *sweepStore) close(ctx context.Context, complete bool) error {
 	if !complete {
 		return nil
 	}
+
 	stream, err := s.js.Stream(ctx, "KV_"+sweepBucket)
 	if err == nil {
 		err = stream.Purge(ctx, jetstream.WithPurgeSubject(fmt.Sprintf("$KV.%s.%s.*", sweepBucket, s.id)))
@@ -140,6 +149,7 @@ func retry(ctx context.Context, request func(context.Context) error) error {
 		if err == nil || permanent(err) {
 			return err
 		}
+
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -150,9 +160,13 @@ func retry(ctx context.Context, request func(context.Context) error) error {
 
 // permanent reports whether another attempt would fail, too.
 func permanent(err error) bool {
-	if errors.Is(err, nats.ErrMaxPayload) || errors.Is(err, nats.ErrConnectionClosed) || errors.Is(err, jetstream.ErrKeyNotFound) {
+	if errors.Is(err, nats.ErrMaxPayload) || errors.Is(err, nats.ErrConnectionClosed) {
 		return true
 	}
+	if errors.Is(err, jetstream.ErrKeyNotFound) {
+		return true
+	}
+
 	api := apiError(err)
 	return api != nil && api.Code < 500
 }

@@ -79,6 +79,7 @@ func (c *Conn) OpenBench(ctx context.Context, build string, log func(string)) (*
 	if len(b.workers) == 0 {
 		return nil, fmt.Errorf("no worker with this build has replied: start one with eddy worker --nats %s", c.url)
 	}
+
 	go func() {
 		for {
 			select {
@@ -89,6 +90,7 @@ func (c *Conn) OpenBench(ctx context.Context, build string, log func(string)) (*
 			}
 		}
 	}()
+
 	slices.SortFunc(b.workers, func(p, q presence) int { return strings.Compare(p.Name+p.ID, q.Name+q.ID) })
 	return b, nil
 }
@@ -96,15 +98,19 @@ func (c *Conn) OpenBench(ctx context.Context, build string, log func(string)) (*
 // findWorkers collects replies until no further worker replies for a while.
 func (b *Bench) findWorkers(ctx context.Context, log func(string)) error {
 	c := b.conn
-	replies, inbox := make(chan *nats.Msg, 256), c.nc.NewInbox()
+	replies := make(chan *nats.Msg, 256)
+	inbox := c.nc.NewInbox()
 	subscription, err := c.nc.ChanSubscribe(inbox, replies)
 	if err != nil {
 		return c.explain(err)
 	}
 	defer func() { _ = subscription.Unsubscribe() }()
-	ask, timeout := time.NewTicker(askEvery), time.NewTimer(c.waits.firstWorker)
+
+	ask := time.NewTicker(askEvery)
 	defer ask.Stop()
+	timeout := time.NewTimer(c.waits.firstWorker)
 	defer timeout.Stop()
+
 	seen := map[string]bool{}
 	for {
 		select {
@@ -114,8 +120,10 @@ func (b *Bench) findWorkers(ctx context.Context, log func(string)) error {
 				continue
 			}
 			seen[p.ID] = true
+
 			if p.Build != b.build {
-				log(fmt.Sprintf("Worker %s is excluded: it runs a different build of Eddy (%s, this is %s): use the same binary on all machines.", p.Name, p.Build, b.build))
+				log(fmt.Sprintf("Worker %s is excluded: it runs a different build of Eddy (%s, this is %s): "+
+					"use the same binary on all machines.", p.Name, p.Build, b.build))
 				continue
 			}
 			b.workers = append(b.workers, p)
@@ -157,8 +165,10 @@ func (b *Bench) Start(number int, node string, work json.RawMessage) (*Process, 
 	if err != nil {
 		return nil, err
 	}
+
 	m, err := p.nc.Request(benchAt+w.ID, text, placeTimeout)
 	go p.run(b.conn.waits.silence)
+
 	var reply presence
 	switch {
 	case errors.Is(err, nats.ErrNoResponders):

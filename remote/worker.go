@@ -48,17 +48,28 @@ const (
 
 // Work runs ranges of sweeps until the context is done or the server closes the connection.
 func (c *Conn) Work(ctx context.Context, config Worker) (WorkerStats, error) {
-	w := &worker{conn: c, Worker: config, id: rand.Text(), notices: make(chan *nats.Msg, 256), idle: make(chan struct{}, config.Cores),
-		finished: make(chan int), left: make(chan struct{}), prepared: make(chan preparation),
-		sweeps: map[string]*knownSweep{}}
+	w := &worker{
+		conn:     c,
+		Worker:   config,
+		id:       rand.Text(),
+		notices:  make(chan *nats.Msg, 256),
+		idle:     make(chan struct{}, config.Cores),
+		finished: make(chan int),
+		left:     make(chan struct{}),
+		prepared: make(chan preparation),
+		sweeps:   map[string]*knownSweep{},
+	}
+
 	subscription, err := c.nc.ChanSubscribe(noticeSubjects, w.notices)
 	if err != nil {
 		return WorkerStats{}, c.explain(err)
 	}
 	defer func() { _ = subscription.Unsubscribe() }()
+
 	for range config.Cores {
 		w.idle <- struct{}{}
 	}
+
 	ctx, cancel := c.whileOpen(ctx)
 	defer cancel()
 	w.run(ctx)
@@ -99,9 +110,11 @@ type preparation struct {
 	err          error
 }
 
+// run handles the worker's events until the context is done and all of its goroutines have exited.
 func (w *worker) run(ctx context.Context) {
 	check := time.NewTicker(w.conn.waits.silence / signsPerSilence)
 	defer check.Stop()
+
 	for done := ctx.Done(); done != nil || w.takers > 0 || w.preparing != ""; {
 		select {
 		case m := <-w.notices:
@@ -118,16 +131,21 @@ func (w *worker) run(ctx context.Context) {
 		case text := <-w.conn.events:
 			w.Log(text)
 		case now := <-check.C:
-			for id, k := range w.sweeps {
-				if !w.conn.nc.IsConnected() {
-					k.heard = now // while disconnected, silence is not the coordinator's fault
-				}
-				if now.Sub(k.heard) > w.conn.waits.silence {
-					w.forget(id)
-				}
-			}
+			w.forgetSilent(now)
 		case <-done:
 			done = nil
+		}
+	}
+}
+
+// forgetSilent stops work on the sweeps whose coordinators have been silent for too long.
+func (w *worker) forgetSilent(now time.Time) {
+	for id, k := range w.sweeps {
+		if !w.conn.nc.IsConnected() {
+			k.heard = now // while disconnected, silence is not the coordinator's fault
+		}
+		if now.Sub(k.heard) > w.conn.waits.silence {
+			w.forget(id)
 		}
 	}
 }
@@ -136,7 +154,7 @@ func (w *worker) run(ctx context.Context) {
 func (w *worker) notice(ctx context.Context, m *nats.Msg) {
 	id := m.Subject[len(noticeSubjects)-1:]
 	var got notice
-	if json.Unmarshal(m.Data, &got) != nil || !idForm().MatchString(id) || !buildForm().MatchString(got.Build) || got.Bound < -1 || got.Bound >= JobsMax {
+	if json.Unmarshal(m.Data, &got) != nil || !idForm().MatchString(id) || !got.isValid() {
 		w.stats.Refused++
 		return
 	}
@@ -144,6 +162,7 @@ func (w *worker) notice(ctx context.Context, m *nats.Msg) {
 		w.forget(id)
 		return
 	}
+
 	if w.sweeps[id] == nil {
 		w.join(id, got, m)
 	}
@@ -244,7 +263,9 @@ func (w *worker) forget(id string) {
 // takeRanges acts as one core. It runs one range of a sweep at a time, until the sweep is over or the worker stops.
 func (w *worker) takeRanges(ctx context.Context, id string, s *Sweep, jobs Jobs, number int, over <-chan struct{}) {
 	defer func() { w.left <- struct{}{} }()
-	for t := (turn{Worker: w.id, Core: number, Range: -1}); !t.Leaves; {
+
+	t := turn{Worker: w.id, Core: number, Range: -1}
+	for !t.Leaves {
 		next, replied := w.request(ctx, id, t, over)
 		if !replied {
 			return
@@ -252,7 +273,9 @@ func (w *worker) takeRanges(ctx context.Context, id string, s *Sweep, jobs Jobs,
 		if len(t.Results) > 0 {
 			w.finished <- len(t.Results)
 		}
-		t.Range, t.Results = -1, nil
+		t.Range = -1
+		t.Results = nil
+
 		if next.Range < 0 {
 			select {
 			case <-time.After(idlePause):
@@ -263,6 +286,7 @@ func (w *worker) takeRanges(ctx context.Context, id string, s *Sweep, jobs Jobs,
 			}
 			continue
 		}
+
 		<-w.idle
 		t.Results = w.do(ctx, s, jobs, next, over)
 		w.idle <- struct{}{}
@@ -282,9 +306,11 @@ func (w *worker) request(ctx context.Context, id string, t turn, over <-chan str
 			return next, true
 		}
 		if errors.Is(err, nats.ErrMaxPayload) {
-			w.conn.report(fmt.Sprintf("The results of a range have %d bytes, but %s accepts %d: raise its max_payload.", len(text), w.conn.url, w.conn.nc.MaxPayload()))
+			w.conn.report(fmt.Sprintf("The results of a range have %d bytes, but %s accepts %d: raise its max_payload.",
+				len(text), w.conn.url, w.conn.nc.MaxPayload()))
 			return task{Range: -1}, true
 		}
+
 		select {
 		case <-time.After(reconnectFirst):
 		case <-over:
@@ -296,7 +322,8 @@ func (w *worker) request(ctx context.Context, id string, t turn, over <-chan str
 }
 
 // do runs the jobs of a range. It returns nil if the sweep is over or the worker stops.
-func (w *worker) do(ctx context.Context, s *Sweep, jobs Jobs, t task, over <-chan struct{}) (results []json.RawMessage) {
+func (w *worker) do(ctx context.Context, s *Sweep, jobs Jobs, t task, over <-chan struct{}) []json.RawMessage {
+	var results []json.RawMessage
 	first, end := s.jobsOf(t.Range)
 	for job := first; job < end; job++ {
 		select {
@@ -306,6 +333,7 @@ func (w *worker) do(ctx context.Context, s *Sweep, jobs Jobs, t task, over <-cha
 			return nil
 		default:
 		}
+
 		if t.Deaths >= deathsMax {
 			results = append(results, jobs.GiveUp(job, t.Deaths))
 		} else {

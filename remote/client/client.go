@@ -48,29 +48,38 @@ func (c Cluster) Call(ctx context.Context, node string, body, reply any) error {
 	if err != nil {
 		return fmt.Errorf("encode the request: %w", err)
 	}
+
 	m, err := c.conn.RequestWithContext(ctx, "eddy."+c.name+"."+node, text)
 	switch {
 	case errors.Is(err, nats.ErrNoResponders):
 		return fmt.Errorf("node %s of the cluster %s: %w", node, c.name, ErrNoNode)
 	case errors.Is(err, nats.ErrMaxPayload):
-		return fmt.Errorf("the request has %d bytes, but the NATS server accepts %d: raise its max_payload (%w)", len(text), c.conn.MaxPayload(), err)
+		return fmt.Errorf("the request has %d bytes, but the NATS server accepts %d: raise its max_payload (%w)",
+			len(text), c.conn.MaxPayload(), err)
 	case err != nil:
 		return fmt.Errorf("node %s of the cluster %s: %w", node, c.name, err)
 	}
+	return decodeReply(node, m.Data, reply)
+}
+
+// decodeReply decodes the body of a node's reply into reply, unless reply is nil. If the body is an error, it returns
+// that as an [*Error].
+func decodeReply(node string, body []byte, reply any) error {
 	var kind struct {
 		Type string
 		Error
 	}
-	if err := json.Unmarshal(m.Data, &kind); err != nil {
+	if err := json.Unmarshal(body, &kind); err != nil {
 		return fmt.Errorf("the reply from %s is not JSON: %w", node, err)
 	}
 	if kind.Type == "error" {
 		return &kind.Error
 	}
+
 	if reply == nil {
 		return nil
 	}
-	if err := json.Unmarshal(m.Data, reply); err != nil {
+	if err := json.Unmarshal(body, reply); err != nil {
 		return fmt.Errorf("cannot decode the reply from %s: %w", node, err)
 	}
 	return nil
