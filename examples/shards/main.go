@@ -94,6 +94,7 @@ func serve(n *node.Node) error {
 	shards := actor.SpawnShards(n, "log", newShard, actor.Shards(4))
 	node.HandleByKey(n, "send", shards, func(r record) string { return r.Key },
 		func(r node.Request[record, map[string]int]) message { return send{r} })
+
 	task.Handle(n, "poll", func(t *task.Task, from offsets) (map[string]any, error) {
 		logs, err := gather(t, shards, slices.Sorted(maps.Keys(from.Offsets)), nil)
 		msgs := make(map[string][][2]int64)
@@ -104,10 +105,12 @@ func serve(n *node.Node) error {
 		}
 		return map[string]any{"msgs": msgs}, err
 	})
+
 	task.Handle(n, "commit_offsets", func(t *task.Task, to offsets) (node.None, error) {
 		_, err := gather(t, shards, slices.Sorted(maps.Keys(to.Offsets)), to.Offsets)
 		return node.None{}, err
 	})
+
 	task.Handle(n, "list_committed_offsets", func(t *task.Task, of keys) (offsets, error) {
 		logs, err := gather(t, shards, of.Keys, nil)
 		committed := offsets{make(map[string]int)}
