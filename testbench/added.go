@@ -40,9 +40,12 @@ type delayedPeriod struct {
 func (c *Conductor) Delayed(node string, d time.Duration, polling bool) {
 	i := slices.IndexFunc(c.added, func(n *nodeDelays) bool { return n.node == node && n.polling == polling })
 	if i < 0 {
-		i, c.added = len(c.added), append(c.added, &nodeDelays{node: node, polling: polling})
+		i = len(c.added)
+		c.added = append(c.added, &nodeDelays{node: node, polling: polling})
 	}
-	n, now := c.added[i], c.clock.Now()
+
+	n := c.added[i]
+	now := c.clock.Now()
 	if last := len(n.periods) - 1; last >= 0 && n.periods[last].until >= now {
 		n.periods[last].until = max(n.periods[last].until, now+d)
 		return
@@ -55,7 +58,9 @@ func (c *Conductor) ClientWaits() bool { return c.threads.busy > 0 }
 
 // upTo returns for how long the node was delayed before the time t.
 func (n *nodeDelays) upTo(t time.Duration) time.Duration {
-	i, _ := slices.BinarySearchFunc(n.periods, t, func(p delayedPeriod, t time.Duration) int { return cmp.Compare(p.from, t) })
+	i, _ := slices.BinarySearchFunc(n.periods, t, func(p delayedPeriod, t time.Duration) int {
+		return cmp.Compare(p.from, t)
+	})
 	if i == 0 {
 		return 0
 	}
@@ -63,22 +68,26 @@ func (n *nodeDelays) upTo(t time.Duration) time.Duration {
 	return p.before + min(p.until, t) - p.from
 }
 
-// describe returns a sentence for each kind of delay that took more than least in a period, which the phrase when
-// names. It considers all nodes, because a request may depend on any of them.
+// describe returns a sentence for each kind of delay that took more than least between from and until. The phrase when
+// names that period. It considers all nodes, because a request may depend on any of them.
 func (all addedDelays) describe(from, until, least time.Duration, when string) string {
 	var sentences []string
 	for _, polling := range []bool{true, false} {
-		node, longest := "", time.Duration(0)
+		var node string
+		var longest time.Duration
 		for _, n := range all {
 			if d := n.upTo(until) - n.upTo(from); n.polling == polling && d > longest {
-				node, longest = n.node, d
+				node = n.node
+				longest = d
 			}
 		}
+
 		switch {
 		case longest <= least:
 		case polling:
 			sentences = append(sentences, fmt.Sprintf("The simulator delayed %s by %v %s, because it kept "+
-				"repeating messages, as a loop that polls does; eddy test adds no such delay.", node, report.Brief(longest), when))
+				"repeating messages, as a loop that polls does; eddy test adds no such delay.",
+				node, report.Brief(longest), when))
 		default:
 			sentences = append(sentences, fmt.Sprintf("The simulator paused goroutines of %s for %v %s; to run "+
 				"without pauses, add --pauses never.", node, report.Brief(longest), when))
@@ -100,11 +109,14 @@ func (r *Run) timeoutWarning(o *Options, verdict checker.Verdict) string {
 	if len(r.added) == 0 {
 		return ""
 	}
+
 	injected := r.History.Faults().Where(func(f *faults.Fault) bool { return !f.Idle })
 	polling := slices.DeleteFunc(slices.Clone(r.added), func(n *nodeDelays) bool { return !n.polling })
 	timeout := o.RequestTimeout()
 	// Pauses are short, so they explain a late reply, but not one that never comes.
-	hangs := len(r.Hang.Nodes) > 0 && r.Hang.First+timeout/2 < r.Elapsed && !slices.ContainsFunc(r.Problems, isLateReply)
+	hangs := len(r.Hang.Nodes) > 0 && r.Hang.First+timeout/2 < r.Elapsed &&
+		!slices.ContainsFunc(r.Problems, isLateReply)
+
 	began := make(map[int]time.Duration)
 	for i := range r.History {
 		op := &r.History[i]
@@ -112,23 +124,33 @@ func (r *Run) timeoutWarning(o *Options, verdict checker.Verdict) string {
 			began[op.Process] = op.Time
 			continue
 		}
+
 		from := began[op.Process]
 		took := op.Time - from
-		if op.Process == history.Nemesis || op.Type == history.OK || took < timeoutMin || !saysTimeout().Match(op.Error) {
+		failedSlowly := op.Process != history.Nemesis && op.Type != history.OK && took >= timeoutMin
+		if !failedSlowly || !saysTimeout().Match(op.Error) {
 			continue
 		}
-		suspects, least := r.added, took/2 // A node may only pass a timeout on, so it takes more to suspect the delays.
+
+		// A node may only be forwarding a timeout, so the delays must be longer to be suspected of an early failure.
+		least := took / 2
 		if took >= timeout {
 			least = took / addedShare
 		}
-		if faulty := o.Loss > 0 || len(injected.During(from, op.Time)) > 0; faulty && verdict == checker.Valid {
+
+		faulty := o.Loss > 0 || len(injected.During(from, op.Time)) > 0
+		if faulty && verdict == checker.Valid {
 			continue
-		} else if faulty || hangs {
+		}
+		suspects := r.added
+		if faulty || hangs {
 			suspects = polling
 		}
+
 		if text := suspects.describe(from, op.Time, least, "in that time"); text != "" {
-			return fmt.Sprintf("A timeout may be due to the simulator rather than the program. The %s that began on %s at %s "+
-				"ended without success after %v. %s", op.F, o.NodeOf()(op.Process), report.Seconds(from), report.Brief(took), text)
+			return fmt.Sprintf("A timeout may be due to the simulator rather than the program. "+
+				"The %s that began on %s at %s ended without success after %v. %s",
+				op.F, o.NodeOf()(op.Process), report.Seconds(from), report.Brief(took), text)
 		}
 	}
 	return ""

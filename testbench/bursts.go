@@ -18,10 +18,13 @@ import (
 // set it. The value is "off" if the options measure or check timing, script the run, or run an external program,
 // and "on" otherwise. Any jitter counts as a measurement, so call it before applying a default jitter.
 func (o *Options) DefaultStalls() string {
-	d := Defaults(o.Workloads)
-	timed := o.Availability != "" || o.Jitter > 0 || o.Bandwidth > 0 || o.ServiceTime > 0 || o.ClientTimeout != d.ClientTimeout || o.Recovery < d.Recovery ||
-		o.OpenLoop || o.SameWorld || overrides.HaveServiceTime(o.Overrides)
-	if timed || len(o.Actions) > 0 || o.Ordered() || o.Bin != "" {
+	defaults := Defaults(o.Workloads)
+	checksTiming := o.Availability != "" || o.ClientTimeout != defaults.ClientTimeout || o.Recovery < defaults.Recovery
+	modelsTiming := o.Jitter > 0 || o.Bandwidth > 0 || o.ServiceTime > 0 || overrides.HaveServiceTime(o.Overrides)
+	measures := o.OpenLoop || o.SameWorld
+	scripted := len(o.Actions) > 0 || o.Ordered()
+
+	if checksTiming || modelsTiming || measures || scripted || o.Bin != "" {
 		return stalls.Off
 	}
 	return stalls.On
@@ -40,7 +43,8 @@ func (o *Options) checkStalls() error {
 	case err != nil:
 		return setting.Refuse("stalls", o.Stalls, "%v", err)
 	case o.Bin != "" && o.Stalls != "" && o.Stalls != stalls.Off:
-		return setting.Errorf("{stalls} cannot be used with {bin}: the simulator cannot control the actors inside an external program. Use {pauses}, or that program's own sim command")
+		return setting.Errorf("{stalls} cannot be used with {bin}: the simulator cannot control the actors inside " +
+			"an external program. Use {pauses}, or that program's own sim command")
 	case o.Ordered() && len(plan.Listed) > 0:
 		return setting.Refuse("stalls", o.Stalls, "no stalls at given times in an ordered run")
 	}
@@ -83,13 +87,18 @@ func (b *burster) next(rng *rand.Rand) (intervals time.Duration, sameNode bool) 
 	if b.largest == 0 {
 		return 1, false
 	}
+
 	if b.left == 0 {
-		if b.size = 1; rng.IntN(3) == 0 {
-			b.size, b.spreads = 2+rng.IntN(b.largest-1), rng.IntN(3) == 0
+		b.size = 1
+		if rng.IntN(3) == 0 {
+			b.size = 2 + rng.IntN(b.largest-1)
+			b.spreads = rng.IntN(3) == 0
 		}
 		b.left = b.size
 	}
-	if b.left--; b.left > 0 {
+
+	b.left--
+	if b.left > 0 {
 		return 0, !b.spreads
 	}
 	return time.Duration(b.size), false

@@ -22,6 +22,7 @@ func (c *Conductor) commonError() CommonError {
 		}
 		return CommonError{}
 	}
+
 	switch name {
 	case "temporarily-unavailable", "timeout": // These errors are legitimate during a fault.
 		return CommonError{Text: row}

@@ -121,18 +121,28 @@ func New(options Options, env Environment) (*Conductor, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if env.Recorder == nil {
 		env.Recorder = Discard{}
 	}
 	options.Actions = action.Expand(options.Actions)
+
 	c := &Conductor{
-		clock: env.Clock, options: options, workload: w,
-		random: newRandomSources(&options, env.Rand), ended: env.Ended, loadMeter: loadMeter{notify: env.OnLoad, behind: env.Behind},
-		threads: newThreads(options.Workers(), &options), rate: rateMeter{jepsen: env.JepsenPace}, bursts: newBurster(&options),
+		clock:     env.Clock,
+		options:   options,
+		workload:  w,
+		random:    newRandomSources(&options, env.Rand),
+		ended:     env.Ended,
+		loadMeter: loadMeter{notify: env.OnLoad, behind: env.Behind},
+		threads:   newThreads(options.Workers(), &options),
+		rate:      rateMeter{jepsen: env.JepsenPace},
+		bursts:    newBurster(&options),
 	}
+
 	_, discards := env.Recorder.(Discard)
+	latency := network.Latency{MeanMs: options.LatencyMs, Distribution: options.LatencyDist, Jitter: options.Jitter}
 	c.network = network.New(network.Config{
-		Latency:       network.Latency{MeanMs: options.LatencyMs, Distribution: options.LatencyDist, Jitter: options.Jitter},
+		Latency:       latency,
 		Loss:          options.Loss,
 		Bandwidth:     options.Bandwidth,
 		IdealDelivery: options.IdealDelivery,
@@ -143,6 +153,7 @@ func New(options Options, env Environment) (*Conductor, error) {
 	}, env.Clock, env.Rand, counted{env.Recorder, &c.traffic, &c.work})
 	c.connectParts(env)
 	c.random.reseed(options.Seed, c.network)
+
 	names := options.Nodes()
 	if len(env.Nodes) != len(names) {
 		return nil, fmt.Errorf("the engine has %d nodes, but the options specify %d", len(env.Nodes), len(names))
@@ -150,42 +161,89 @@ func New(options Options, env Environment) (*Conductor, error) {
 	for i, name := range names {
 		c.cluster.Add(name, env.Nodes[i])
 	}
+
 	c.cluster.Inspector.AddServices(c.random.services)
 	for i := range c.threads.workers {
 		c.workers.all = append(c.workers.all, worker{thread: i, process: i, node: names[i%len(names)]})
 	}
+
 	c.nemesis = nemesis.New(options.NemesisInterval, c.random.faults)
 	return c, c.addFaults()
 }
 
 // connectParts creates the components of the run and wires them together.
 func (c *Conductor) connectParts(env Environment) {
-	clock, options := c.clock, &c.options
+	clock := c.clock
+	options := &c.options
 	c.cluster = cluster.New(cluster.Config{
-		Clock: clock, Network: c.network, Names: options.Nodes(), Topology: options.Topology, Timeout: options.clientTimeout(c.workload),
-		SetupTimeout: options.ClientTimeout, InitTimeout: cmp.Or(env.InitTimeout, initTimeout), Lossy: options.Loss > 0, LateReplies: options.delaysReplies(), KillProcess: options.KillProcess,
-		End: func() { clock.At(clock.Now(), c.end) },
+		Clock:        clock,
+		Network:      c.network,
+		Names:        options.Nodes(),
+		Topology:     options.Topology,
+		Timeout:      options.clientTimeout(c.workload),
+		SetupTimeout: options.ClientTimeout,
+		InitTimeout:  cmp.Or(env.InitTimeout, initTimeout),
+		Lossy:        options.Loss > 0,
+		LateReplies:  options.delaysReplies(),
+		KillProcess:  options.KillProcess,
+		End:          func() { clock.At(clock.Now(), c.end) },
 	})
+
 	c.work = newWorkBound(c, env.Speed)
-	c.entries = entries{clock: clock, silence: &c.cluster.Silence, traffic: &c.traffic, work: &c.work, recorder: env.Recorder, history: make(history.History, 0, expectedEntries(options))}
-	c.progress = progress{clock: clock, cluster: c.cluster, streams: make(map[streamKey]*requestStream), served: make(map[string]time.Duration)}
-	if env.ProgressLimit > 0 && !options.NoProgressCheck && !options.OpenLoop && !options.Ordered() && options.Loss == 0 {
+	c.entries = entries{
+		clock:    clock,
+		silence:  &c.cluster.Silence,
+		traffic:  &c.traffic,
+		work:     &c.work,
+		recorder: env.Recorder,
+		history:  make(history.History, 0, expectedEntries(options)),
+	}
+
+	c.progress = progress{
+		clock:   clock,
+		cluster: c.cluster,
+		streams: make(map[streamKey]*requestStream),
+		served:  make(map[string]time.Duration),
+	}
+	skipsProgress := options.NoProgressCheck || options.OpenLoop || options.Ordered()
+	if env.ProgressLimit > 0 && !skipsProgress && options.Loss == 0 {
 		c.progress.limit = max(env.ProgressLimit, options.Recovery)
 	}
+
 	c.workers = workers{
-		clock: clock, options: options, workload: c.workload, cluster: c.cluster, threads: c.threads, entries: &c.entries,
-		random: c.random.operations, ended: c.operationEnded, silent: c.endSilent, progress: &c.progress,
+		clock:    clock,
+		options:  options,
+		workload: c.workload,
+		cluster:  c.cluster,
+		threads:  c.threads,
+		entries:  &c.entries,
+		random:   c.random.operations,
+		ended:    c.operationEnded,
+		silent:   c.endSilent,
+		progress: &c.progress,
 	}
-	if _, knows := env.Recorder.(listRecorder); knows && options.ShareLists > 0 && c.workload.Checker.Lists && c.workload.NewClient == nil {
+	_, recordsLists := env.Recorder.(listRecorder)
+	readsLists := c.workload.Checker.Lists && c.workload.NewClient == nil
+	if recordsLists && readsLists && options.ShareLists > 0 {
 		c.workers.lists = &history.Lists{BytesMin: options.ShareLists}
 		c.cluster.Inspector.Lists = c.workers.lists
 	}
+
 	c.hands = action.Hands{Cluster: c.cluster, Record: c.entries.recordNemesis}
 	if options.Ordered() {
 		kind := func(body []byte) string { return cmp.Or(workload.ParseReply(body).Type, "a message") }
 		c.ordered = ordered{
-			clock: clock, options: options, hold: c.network.Hold(kind), known: make(map[string]int), cluster: c.cluster, workers: &c.workers,
-			entries: &c.entries, hands: &c.hands, burst: c.bursts.largest, search: env.Steps, depths: []int{0},
+			clock:   clock,
+			options: options,
+			hold:    c.network.Hold(kind),
+			known:   make(map[string]int),
+			cluster: c.cluster,
+			workers: &c.workers,
+			entries: &c.entries,
+			hands:   &c.hands,
+			burst:   c.bursts.largest,
+			search:  env.Steps,
+			depths:  []int{0},
 		}
 	}
 }
@@ -225,7 +283,9 @@ func (c *Conductor) end() {
 	if c.phase == phaseMain {
 		c.stopMeters(c.clock.Now())
 	}
-	c.phase, c.cluster.Ending.Over = phaseOver, true
+
+	c.phase = phaseOver
+	c.cluster.Ending.Over = true
 	c.ended()
 }
 
@@ -242,7 +302,8 @@ func (c *Conductor) reporting(id string) *cluster.Node {
 
 // lingering returns the node with the given ID if the run has been completed and the node was running then, or nil.
 func (c *Conductor) lingering(id string) *cluster.Node {
-	if n := c.cluster.ByID[id]; n != nil && n.Ready && c.cluster.Ending.Over && !c.interrupted && c.cluster.Ending.Err() == nil {
+	completed := c.cluster.Ending.Over && !c.interrupted && c.cluster.Ending.Err() == nil
+	if n := c.cluster.ByID[id]; completed && n != nil && n.Ready {
 		return n
 	}
 	return nil
@@ -362,15 +423,21 @@ type Status struct {
 // Status returns the progress of the run.
 func (c *Conductor) Status() Status {
 	s := Status{
-		Phase: c.phase.String(), Elapsed: c.clock.Now(),
-		Invoked: c.entries.counts.invoked, OK: c.entries.counts.ok, Failed: c.entries.counts.failed, Unknown: c.entries.counts.unknown,
-		Cuts: c.network.Cuts(),
+		Phase:   c.phase.String(),
+		Elapsed: c.clock.Now(),
+		Invoked: c.entries.counts.invoked,
+		OK:      c.entries.counts.ok,
+		Failed:  c.entries.counts.failed,
+		Unknown: c.entries.counts.unknown,
+		Cuts:    c.network.Cuts(),
 	}
+
 	for _, f := range c.cluster.Findings.List {
 		if !f.Warning {
 			s.Problems++
 		}
 	}
+
 	for _, n := range c.cluster.Nodes {
 		if n.State != cluster.NodeUp {
 			s.Down++
@@ -389,6 +456,7 @@ func (s Status) String() string {
 	if open := s.Invoked - s.OK - s.Failed - s.Unknown; open > 0 {
 		text += fmt.Sprintf(", %d open", open)
 	}
+
 	if s.Cuts > 0 {
 		text += fmt.Sprintf("  partitioned (%d links cut)", s.Cuts)
 	}

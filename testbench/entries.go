@@ -20,8 +20,10 @@ type entries struct {
 
 // record stamps op with its index and the current time, and appends it to the history.
 func (e *entries) record(op history.Op) {
-	op.Index, op.Time = len(e.history), e.clock.Now()
+	op.Index = len(e.history)
+	op.Time = e.clock.Now()
 	e.history = append(e.history, op)
+
 	e.counts.add(op)
 	if op.Type == history.Invoke {
 		e.traffic.at(op.Time).operations++

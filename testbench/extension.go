@@ -37,16 +37,19 @@ func (c *Conductor) extending() string {
 // decides the verdict.
 const extensionDelay = time.Second
 
-// extend notes that the extension begins. Unless the nodes have already failed, it may have caused all problems from now
-// on.
+// extend notes that the extension begins. Unless the nodes have already failed, it may have caused all problems from
+// now on.
 func (c *Conductor) extend() {
 	if c.phase == phaseOver {
 		return
 	}
+
 	c.cluster.PollExits()
 	if !c.extended && !c.nodesFailed() {
 		c.extended = true
-		c.suspects = slices.DeleteFunc(slices.Clone(c.cluster.Nodes), func(n *cluster.Node) bool { return !c.cluster.Silence.Suspects(n) })
+		c.suspects = slices.DeleteFunc(slices.Clone(c.cluster.Nodes), func(n *cluster.Node) bool {
+			return !c.cluster.Silence.Suspects(n)
+		})
 	}
 }
 
@@ -58,7 +61,10 @@ func (c *Conductor) onlyConfirms(silent map[*cluster.Node]bool) bool {
 
 // nodesFailed reports whether a node has made the run invalid.
 func (c *Conductor) nodesFailed() bool {
-	silent := func(n *cluster.Node) bool { _, found := c.cluster.Silence.Finding(n, false); return found }
+	silent := func(n *cluster.Node) bool {
+		_, found := c.cluster.Silence.Finding(n, false)
+		return found
+	}
 	return len(c.cluster.Findings.Problems(false)) > 0 || c.cluster.Any(silent)
 }
 
@@ -67,6 +73,7 @@ func (r *Run) problems(strict bool) (deciding []checker.Problem, findings []stri
 	if strict || !r.extended {
 		return r.Problems, nil
 	}
+
 	for _, p := range r.Problems {
 		subject := p.Node
 		if subject == "" {

@@ -26,6 +26,7 @@ func (c *Conductor) addFaults() error {
 	if c.options.Ordered() {
 		return nil // In an ordered run, faults are chosen as steps.
 	}
+
 	for _, f := range c.options.Faults.All() {
 		if !c.options.hasFault(f.Name) {
 			continue
@@ -59,6 +60,7 @@ func (c *Conductor) applyFault(op nemesis.Op) {
 			if c.phase == phaseOver {
 				return
 			}
+
 			c.entries.recordNemesis(op.F, value)
 			c.threads.release(c.threads.nemesis())
 			c.step()
@@ -124,6 +126,7 @@ func (t faultTarget) Request(node, request, about string, done func(reply string
 	body := func(msgID int64) []byte {
 		return fmt.Appendf(nil, `{"type":%q,"node":%q,"msg_id":%d}`, request, about, msgID)
 	}
+
 	cl.Request(node, body, membershipTimeout, func(r workload.Reply, answered bool) {
 		if answered {
 			cl.Close() // After a timeout the client stays open, because a late reply would otherwise be a violation.

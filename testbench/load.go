@@ -60,6 +60,7 @@ func (m *loadMeter) ended(worker int, done workload.Completion, now, timeout tim
 	if worker >= len(m.due) || m.due[worker] < 0 {
 		return
 	}
+
 	due := m.due[worker]
 	m.due[worker] = -1
 	switch op := (history.Op{Type: done.Type, Error: done.Error}); {
@@ -82,17 +83,21 @@ const reservedOpsMax = 1 << 20
 func (c *Conductor) prepareLoad() {
 	expected := 2.1 * c.options.Rate * c.options.TimeLimit.Seconds() // An operation has two entries.
 	h := slices.Grow(c.entries.history, int(min(expected, reservedOpsMax)))
-	for i, free := 0, h[len(h):cap(h)]; i < len(free); i++ {
+	free := h[len(h):cap(h)]
+	for i := range free {
 		free[i].Index = 0
 	}
-	if c.entries.history = h; c.loadMeter.notify != nil {
+	c.entries.history = h
+
+	if c.loadMeter.notify != nil {
 		c.loadMeter.notify(true)
 	}
 }
 
 // stopMeters ends the measurements of the main phase.
 func (c *Conductor) stopMeters(now time.Duration) {
-	if c.rate.stop(now); c.options.OpenLoop && c.loadMeter.notify != nil {
+	c.rate.stop(now)
+	if c.options.OpenLoop && c.loadMeter.notify != nil {
 		c.loadMeter.notify(false)
 	}
 }
@@ -112,7 +117,10 @@ func (c *Conductor) load() *Load {
 	if !c.options.OpenLoop || c.rate.stopped <= c.rate.started {
 		return nil
 	}
-	served, failed := m.latencies.Count-m.unserved+m.early, m.unserved
+
+	served := m.latencies.Count - m.unserved + m.early
+	failed := m.unserved
+
 	// Operations that were due before the cutoff but never started have waited at least until the cutoff.
 	if behind := c.main.cutoff - c.main.next; behind > 0 && c.main.next >= 0 {
 		const parts = 16
@@ -122,8 +130,14 @@ func (c *Conductor) load() *Load {
 		}
 		m.unserved += int64(each * parts)
 	}
+
 	return &Load{
-		PerSecond: float64(served) / (c.rate.stopped - c.rate.started).Seconds(), Unserved: m.unserved, NotStarted: m.unserved - failed,
-		Median: m.latencies.Quantile(0.5), P99: m.latencies.Quantile(0.99), Max: m.latencies.Max, Start: c.rate.started,
+		PerSecond:  float64(served) / (c.rate.stopped - c.rate.started).Seconds(),
+		Unserved:   m.unserved,
+		NotStarted: m.unserved - failed,
+		Median:     m.latencies.Quantile(0.5),
+		P99:        m.latencies.Quantile(0.99),
+		Max:        m.latencies.Max,
+		Start:      c.rate.started,
 	}
 }

@@ -46,23 +46,29 @@ func (c *Conductor) addMaintenance() error {
 	if _, supported := c.cluster.Nodes[0].Port.(nemesis.Restorable); !supported && len(faults) > 0 {
 		return setting.Errorf("{nemesis} %s: this engine does not support this fault; use eddy sim", faults[0])
 	}
+
 	c.maintenance = maintenance{
-		repeated: without(faults, []string{nemesis.FaultRetire}), retires: c.options.hasFault(nemesis.FaultRetire),
-		hands:   action.Hands{Cluster: c.cluster, Record: c.entries.recordNemesis, Cause: maintenanceCause},
-		backups: map[string]int{},
+		repeated: without(faults, []string{nemesis.FaultRetire}),
+		retires:  c.options.hasFault(nemesis.FaultRetire),
+		hands:    action.Hands{Cluster: c.cluster, Record: c.entries.recordNemesis, Cause: maintenanceCause},
+		backups:  map[string]int{},
 	}
 	return nil
 }
 
 // planMaintenance chooses the time and the work of the next window. Even a short run has a first one.
 func (c *Conductor) planMaintenance(first bool) {
-	m, rng, now := &c.maintenance, c.random.faults, c.clock.Now()
+	m := &c.maintenance
+	rng := c.random.faults
+	now := c.clock.Now()
+
 	// A service may need all nodes for its writes, so a node is retired only after the last operation. Without final
 	// reads, though, only further operations can show what has survived.
 	last := c.main.cutoff
 	if m.retires && c.workload.Final == nil {
 		last -= c.options.TimeLimit / 4
 	}
+
 	m.due = last
 	if len(m.repeated) > 0 {
 		interval := c.options.NemesisInterval
@@ -71,19 +77,24 @@ func (c *Conductor) planMaintenance(first bool) {
 		}
 		m.due = min(last, now+1+workload.Stagger(rng, interval))
 	}
+
 	switch {
 	case m.due < last:
 		c.planWindow(m.repeated[rng.IntN(len(m.repeated))])
 	case m.retires:
-		m.retires, m.repeated = false, nil
+		m.retires = false
+		m.repeated = nil
 		c.planWindow(nemesis.FaultRetire)
 	}
 }
 
 // planWindow lists the steps of a window for the given fault.
 func (c *Conductor) planWindow(fault string) {
-	m, rng, nodes := &c.maintenance, c.random.faults, slices.Clone(c.options.Nodes())
+	m := &c.maintenance
+	rng := c.random.faults
+	nodes := slices.Clone(c.options.Nodes())
 	rng.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+
 	work := []action.Action{{Do: fault}}
 	switch fault {
 	case nemesis.FaultRoll:
@@ -94,14 +105,20 @@ func (c *Conductor) planWindow(fault string) {
 	if fault != nemesis.FaultRoll {
 		nodes = nodes[:1]
 	}
-	if (fault == nemesis.FaultReplace || fault == nemesis.FaultRestore) && rng.IntN(2) == 0 { // The machine has failed.
+	replacesDisk := fault == nemesis.FaultReplace || fault == nemesis.FaultRestore
+	if replacesDisk && rng.IntN(2) == 0 { // The machine has failed.
 		work = []action.Action{{Do: action.DoKill}, work[0], {Do: action.DoRestart}}
 	}
+
 	for _, op := range c.nemesis.Final() {
 		m.steps = append(m.steps, func() { c.injectFault(op) })
 	}
+
+	settle := func() {
+		m.waiting = c.clock.Now() + c.options.Recovery
+		c.traffic.suspended = true
+	}
 	for _, node := range nodes {
-		settle := func() { m.waiting, c.traffic.suspended = c.clock.Now()+c.options.Recovery, true }
 		m.steps = append(m.steps, settle, func() {
 			m.done = append(m.done, fault)
 			for _, a := range work {
@@ -110,17 +127,20 @@ func (c *Conductor) planWindow(fault string) {
 			}
 		})
 	}
+
 	m.steps = append(m.steps, func() { c.closeWindow(fault) })
 	c.clock.At(m.due, c.step)
 }
 
-// planBackup draws the backup from which a node is restored in the next window, where 1 is the last. In half of the
-// cases it schedules a new one. Any other may be of a disk that has been replaced or restored since.
+// planBackup draws the backup from which a node is restored in the next window, where 1 is the latest. In half of the
+// cases it schedules a new backup. An older one may be a copy of a disk that has been replaced or restored since.
 func (c *Conductor) planBackup(node string) (which int) {
-	m, rng := &c.maintenance, c.random.faults
+	m := &c.maintenance
+	rng := c.random.faults
 	if m.backups[node] > 0 && rng.IntN(2) == 0 {
 		return 1 + rng.IntN(m.backups[node])
 	}
+
 	m.backups[node] = min(m.backups[node]+1, nemesis.BackupsMax)
 	c.clock.At(c.clock.Now()+workload.Stagger(rng, (m.due-c.clock.Now())/2), func() {
 		if err := c.cluster.ByID[node].Port.(nemesis.Restorable).BackUp(); err != nil {
@@ -155,7 +175,9 @@ func (c *Conductor) closeWindow(fault string) {
 	c.workers.cutoff += took
 	c.rate.suspended += took
 	c.nemesis.Postpone(took)
-	c.main.next, c.traffic.suspended = -1, false
+
+	c.main.next = -1
+	c.traffic.suspended = false
 	if fault == nemesis.FaultRetire {
 		c.main.faults = c.main.cutoff // The cluster may have no redundancy left.
 	}

@@ -23,7 +23,9 @@ func (c *Conductor) runAction(a action.Action) {
 	case a.Do == action.DoRate:
 		c.options.Rate = a.Number
 	case a.Do == action.DoEnd:
-		c.main.cutoff, c.maintenance.steps, c.traffic.suspended = c.clock.Now(), nil, false
+		c.main.cutoff = c.clock.Now()
+		c.maintenance.steps = nil
+		c.traffic.suspended = false
 		c.step()
 	case a.Do == action.DoIdle:
 		c.main.next = max(c.main.next, c.clock.Now()+a.For)
@@ -40,6 +42,7 @@ func (c *Conductor) perform(hands *action.Hands, a action.Action) {
 	if a.Do != action.DoRetire {
 		return
 	}
+
 	for _, w := range c.workers.all {
 		if c.cluster.ByID[w.node].Retired {
 			c.threads.retire(w.thread)
@@ -68,6 +71,7 @@ func (c *Conductor) requestOperation(a action.Action) {
 		c.hands.Refuse(a, "the node's clients were all busy until the workload finished")
 		return
 	}
+
 	for thread := range c.workers.all {
 		if c.workers.all[thread].node == a.Nodes[0] && c.threads.isFree(thread) {
 			c.workers.invokeUnchecked(thread, workload.Invocation{F: a.F, Value: a.Value})
@@ -85,6 +89,7 @@ func (c *Conductor) endManualFaults() {
 		if c.options.hasFault(f.Name) && !c.options.Ordered() {
 			continue // The nemesis already ends all faults of this kind.
 		}
+
 		injector, err := f.New(faultTarget{c})
 		if err != nil {
 			c.cluster.Ending.Fail(err)
@@ -93,5 +98,7 @@ func (c *Conductor) endManualFaults() {
 		c.nemesis.Add(injector, *f.Duration)
 		last = append(last, injector.Final()...)
 	}
-	c.hands.Open, c.main.healing = nil, append(last, c.main.healing...)
+
+	c.hands.Open = nil
+	c.main.healing = append(last, c.main.healing...)
 }

@@ -153,64 +153,334 @@ func Defaults(workloads ...workload.Workloads) Options {
 // Settings describes the options that are flags, including the options of the faults. [Options.Validate] also checks
 // the other options.
 func (o *Options) Settings() setting.List {
-	ops, usual := &o.Operations, workload.DefaultOptions()
-	all := setting.List{
-		{Name: "node-count", Field: &o.NodeCount, Max: NodesMax, Help: "number of nodes (default 5: n1 to n5)", Refusal: fmt.Sprintf("expected an integer from 1 to %d", NodesMax)},
-		{Name: "nodes", Field: &o.NodeNames, Help: "`names` of the nodes, comma-separated, instead of {node-count}"},
-		{Name: "concurrency", Field: &o.Concurrency, Default: "1n", Help: "`number` of clients; 2n is two per node"},
-		{Name: "rate", Field: &o.Rate, Default: 5.0, Min: 0, Max: 1e6, Help: "average number of operations per second", Refusal: "expected a number of operations per second from 0 to 1000000"},
-		{Name: "time-limit", Field: &o.TimeLimit, Default: 60 * time.Second, Help: "how long clients keep starting new operations", Refusal: "expected a positive duration, such as 20"},
-		{Name: "latency", Field: &o.LatencyMs, Max: cluster.LatencyMsMax, Help: "mean latency between nodes", Refusal: fmt.Sprintf("expected a whole number of milliseconds from 0 to %d", cluster.LatencyMsMax)},
-		{Name: "latency-dist", Field: &o.LatencyDist, Default: network.Constant, Choices: setting.Names(network.Distributions()...), Help: "distribution of latencies", Refusal: oneOf(setting.Names(network.Distributions()...))},
-		{Name: "nemesis", Field: &o.Nemesis, Help: "`faults` to inject, comma-separated: " + strings.Join(faultNames(), ", ")},
-		{Name: "nemesis-interval", Field: &o.NemesisInterval, Default: 10 * time.Second, Help: "mean time between faults", Refusal: "expected a positive duration, such as 10"},
-		{Name: "topology", Field: &o.Topology, Default: "grid", Choices: workload.Topologies(), Help: "network topology to suggest to broadcast nodes", Refusal: oneOf(workload.Topologies())},
-		{Name: "availability", Field: &o.Availability, Help: "`fraction` of operations that must succeed, such as 0.99, or total"},
-		{Name: "consistency-models", Field: &o.ConsistencyModels, Help: "transactions: `models` to check, comma-separated"},
-		{Name: "key-count", Field: &ops.KeyCount, Max: workload.KeyCountMax, Help: "transactions, kafka and lock: number of keys in use at a time (default depends on the workload)", Refusal: fmt.Sprintf("expected an integer from 1 to %d", workload.KeyCountMax)},
-		{Name: "min-txn-length", Field: &ops.MinTxnLength, Default: usual.MinTxnLength, Max: max(1, ops.MaxTxnLength), Help: "transactions: minimum number of operations per transaction", Refusal: "expected an integer from 1 to {max-txn-length}"},
-		{Name: "max-txn-length", Field: &ops.MaxTxnLength, Default: usual.MaxTxnLength, Max: workload.TxnLengthMax, Help: "transactions: maximum number of operations per transaction", Refusal: fmt.Sprintf("expected an integer from 1 to %d", workload.TxnLengthMax)},
-		{Name: "max-writes-per-key", Field: &ops.MaxWritesPerKey, Default: usual.MaxWritesPerKey, Help: "transactions and kafka: number of writes to a key before a new key replaces it", Refusal: "expected a positive integer"},
-		{Name: "official-clients", Field: &ops.OfficialClients, Help: "kafka: send the requests of Maelstrom 0.2.3, as the challenges do (docs/verdicts.md)"},
-		{Name: "skip-operations", Field: &o.SkipOperations, Help: "`operations` that the nodes do not support, such as cas, comma-separated"},
-		{Name: "bin", Field: &o.Bin, Help: "`program` that runs a node (default: eddy serve <workload>)"},
-		{Name: "log-stderr", Field: &o.LogStderr, Help: "print what nodes write to stderr"},
-		{Name: "log-net-send", Field: &o.LogNetSend, Help: "print each message when it is sent"},
-		{Name: "log-net-recv", Field: &o.LogNetRecv, Help: "print each message when it is received"},
-		{Name: "seed", Field: &o.Seed, Help: "seed for all random choices (default: random)"},
-		{Name: "recovery", Field: &o.Recovery, Default: 10 * time.Second, Min: 0, Help: "time between the last fault and the final reads", Refusal: "expected a non-negative duration, such as 10s"},
-		{Name: "ideal-delivery", Field: &o.IdealDelivery, Help: "deliver each message when it is due, even if an earlier message to the same node is still in flight"},
-		{Name: "jitter", Field: &o.Jitter, Max: jitterMax, Help: "median `time` that processes add to a message between nodes; simulated nodes then also start at different times; 0 is exact timing (default: " + machine.Format(machine.Jitter) + " in simulated challenges and benchmarks; docs/sim.md)", Refusal: fmt.Sprintf("expected a duration from 0 to %v, such as 1ms", jitterMax)},
-		{Name: "bandwidth", Field: &o.Bandwidth, Help: "bytes per second of the messages on each link between nodes, such as 500kB or 4MB (default: unlimited)", Refusal: "expected a non-negative number of bytes per second; 0 means no limit"},
-		{Name: "p-loss", Field: &o.Loss, Max: 1, Help: "`probability` that a message between nodes is lost; applies to the whole run", Refusal: "expected a probability from 0 to 1"},
-		{Name: "strict", Field: &o.Strict, Help: "also fail a run for violations that Maelstrom's checkers ignore (docs/verdicts.md); a challenge enables it only without {bin}, and never for kafka"},
-		{Name: "actor", Field: &o.Overrides, Help: "override the options of actors whose paths match a pattern, such as 'gossip/link/*:mailbox=16'; the keys are mailbox, overflow, on-demand, shards and service-time; repeatable (docs/benchmarks.md)"},
-		{Name: "strict-actors", Field: &o.StrictActors, Help: "simulator: fail a run in which actors break their rules (docs/actors.md); with {bin}, eddyvet checks the source, and otherwise an explicit {strict} implies it"},
-		{Name: "no-actor-checks", Field: &o.NoActorChecks, Help: "simulator: do not check the rules for actors or their invariants, which saves some CPU time"},
-		{Name: "stalls", Field: &o.Stalls, Help: "simulator: `whether` to stall actors and send requests in bursts, for half of the seeds: on, off, or a list printed by shrinking (default: on, unless the run measures timing; docs/sim.md)"},
-		{Name: "kills-forget", Field: &o.KillsForget, Help: "accept the loss of values that only killed nodes held: report them as forgotten, not lost"},
-		{Name: "kill-process", Field: &o.KillProcess, Help: "kill only the process, as kill -9 does: unsynced writes survive, and peers see a connection reset (default: a power cut)"},
-		o.crashModelSetting(),
-		{Name: "max-work", Field: &o.MaxWork, Help: "`factor` by which to raise the limit on messages and steps in a simulated run (docs/sim.md)", Refusal: "expected a positive integer, such as 10"},
-		{Name: "stop-early", Field: &o.StopEarly, Help: "simulator, kafka and transactions: stop a run that is already invalid, as eddy glomers does (docs/sim.md)"},
-		{Name: "store-max", Field: &o.StoreBytesMax, Default: storeBytesMaxDefault, Min: 0, Help: "size limit for the recorded history and messages together, and for each node's recording and stderr (under Maelstrom, only the trace records in stderr); 0 means no limit", Refusal: "expected a non-negative size; 0 means no limit"},
-		{Name: "service-time", Field: &o.ServiceTime, Help: "virtual time that an actor, or a program of --bin, takes to handle a message", Refusal: "expected a non-negative duration, such as 1ms"},
-		{Name: "wasm", Field: &o.WASM, Help: "with {bin}: build Go packages as WebAssembly instead of native code (docs/sim.md)"},
-		{Name: "pauses", Field: &o.Pauses, Help: "with {bin}: `how` goroutines pause: often, rarely, priorities, never, or a list printed by shrinking (default: often, but never in eddy bench or if the run measures actors; docs/sim.md)"},
-		{Name: "pause-modules", Field: &o.PauseModules, Help: "with {bin}: Go `modules` in which goroutines pause at every statement, comma-separated; other dependencies pause only at locks and channels, and not at all in WebAssembly"},
-		{Name: "race", Field: &o.Race, Help: "with {bin}: build Go packages with the race detector, and report data races; not for WebAssembly"},
-		{Name: "actions", Field: &o.Actions, Help: "faults and requests at given times, such as '1.5s cut n1 n2; 4s heal' (see eddy help actions)"},
-		{Name: "apart", Field: &o.IndependentStreams, Help: "use a separate random stream for each message, operation and fault, so that removing one does not affect the others"},
-		{Name: "same-world", Field: &o.SameWorld, Help: "give every configuration the same operations, faults and latencies for a given seed, as eddy bench does"},
-		{Name: "preempt", Field: &o.Preempt, Max: preemptionsMax, Help: "`number` of times to stall a node's messages", Refusal: fmt.Sprintf("expected an integer from 0 to %d", preemptionsMax)},
-		{Name: "branch", Field: &o.Branches, Help: "reseed all random choices at a given time, such as 1.5s=7; repeatable"},
-		{Name: "operations", Field: &o.OperationCount, Help: "do an ordered run of `n` operations, in which the order of events is chosen explicitly instead of by timing (see eddy help seeds)", Refusal: "expected a positive integer"},
-		{Name: "order", Field: &o.Order, Help: "with {operations}: the sequence of choices to follow, as printed by a search"},
-	}
+	all := slices.Concat(o.clusterSettings(), o.workloadSettings(), o.processSettings(), o.runSettings(),
+		o.simulatorSettings(), o.scheduleSettings())
 	for _, f := range o.Faults.All() {
 		all = append(all, f.Settings...)
 	}
 	return all
+}
+
+// clusterSettings describes Maelstrom's flags for the nodes, the clients and the network.
+func (o *Options) clusterSettings() setting.List {
+	return setting.List{
+		{
+			Name:    "node-count",
+			Field:   &o.NodeCount,
+			Max:     NodesMax,
+			Help:    "number of nodes (default 5: n1 to n5)",
+			Refusal: fmt.Sprintf("expected an integer from 1 to %d", NodesMax),
+		},
+		{Name: "nodes", Field: &o.NodeNames, Help: "`names` of the nodes, comma-separated, instead of {node-count}"},
+		{Name: "concurrency", Field: &o.Concurrency, Default: "1n", Help: "`number` of clients; 2n is two per node"},
+		{
+			Name:    "rate",
+			Field:   &o.Rate,
+			Default: 5.0,
+			Min:     0,
+			Max:     1e6,
+			Help:    "average number of operations per second",
+			Refusal: "expected a number of operations per second from 0 to 1000000",
+		},
+		{
+			Name:    "time-limit",
+			Field:   &o.TimeLimit,
+			Default: 60 * time.Second,
+			Help:    "how long clients keep starting new operations",
+			Refusal: "expected a positive duration, such as 20",
+		},
+		{
+			Name:    "latency",
+			Field:   &o.LatencyMs,
+			Max:     cluster.LatencyMsMax,
+			Help:    "mean latency between nodes",
+			Refusal: fmt.Sprintf("expected a whole number of milliseconds from 0 to %d", cluster.LatencyMsMax),
+		},
+		{
+			Name:    "latency-dist",
+			Field:   &o.LatencyDist,
+			Default: network.Constant,
+			Choices: setting.Names(network.Distributions()...),
+			Help:    "distribution of latencies",
+			Refusal: oneOf(setting.Names(network.Distributions()...)),
+		},
+		{
+			Name:  "nemesis",
+			Field: &o.Nemesis,
+			Help:  "`faults` to inject, comma-separated: " + strings.Join(faultNames(), ", "),
+		},
+		{
+			Name:    "nemesis-interval",
+			Field:   &o.NemesisInterval,
+			Default: 10 * time.Second,
+			Help:    "mean time between faults",
+			Refusal: "expected a positive duration, such as 10",
+		},
+		{
+			Name:    "topology",
+			Field:   &o.Topology,
+			Default: "grid",
+			Choices: workload.Topologies(),
+			Help:    "network topology to suggest to broadcast nodes",
+			Refusal: oneOf(workload.Topologies()),
+		},
+	}
+}
+
+// workloadSettings describes the flags for the operations and their checker.
+func (o *Options) workloadSettings() setting.List {
+	ops := &o.Operations
+	defaults := workload.DefaultOptions()
+
+	return setting.List{
+		{
+			Name:  "availability",
+			Field: &o.Availability,
+			Help:  "`fraction` of operations that must succeed, such as 0.99, or total",
+		},
+		{
+			Name:  "consistency-models",
+			Field: &o.ConsistencyModels,
+			Help:  "transactions: `models` to check, comma-separated",
+		},
+		{
+			Name:    "key-count",
+			Field:   &ops.KeyCount,
+			Max:     workload.KeyCountMax,
+			Help:    "transactions, kafka and lock: number of keys in use at a time (default depends on the workload)",
+			Refusal: fmt.Sprintf("expected an integer from 1 to %d", workload.KeyCountMax),
+		},
+		{
+			Name:    "min-txn-length",
+			Field:   &ops.MinTxnLength,
+			Default: defaults.MinTxnLength,
+			Max:     max(1, ops.MaxTxnLength),
+			Help:    "transactions: minimum number of operations per transaction",
+			Refusal: "expected an integer from 1 to {max-txn-length}",
+		},
+		{
+			Name:    "max-txn-length",
+			Field:   &ops.MaxTxnLength,
+			Default: defaults.MaxTxnLength,
+			Max:     workload.TxnLengthMax,
+			Help:    "transactions: maximum number of operations per transaction",
+			Refusal: fmt.Sprintf("expected an integer from 1 to %d", workload.TxnLengthMax),
+		},
+		{
+			Name:    "max-writes-per-key",
+			Field:   &ops.MaxWritesPerKey,
+			Default: defaults.MaxWritesPerKey,
+			Help:    "transactions and kafka: number of writes to a key before a new key replaces it",
+			Refusal: "expected a positive integer",
+		},
+		{
+			Name:  "official-clients",
+			Field: &ops.OfficialClients,
+			Help:  "kafka: send the requests of Maelstrom 0.2.3, as the challenges do (docs/verdicts.md)",
+		},
+		{
+			Name:  "skip-operations",
+			Field: &o.SkipOperations,
+			Help:  "`operations` that the nodes do not support, such as cas, comma-separated",
+		},
+	}
+}
+
+// processSettings describes the flags that select the nodes' program and what is printed about it.
+func (o *Options) processSettings() setting.List {
+	return setting.List{
+		{Name: "bin", Field: &o.Bin, Help: "`program` that runs a node (default: eddy serve <workload>)"},
+		{Name: "log-stderr", Field: &o.LogStderr, Help: "print what nodes write to stderr"},
+		{Name: "log-net-send", Field: &o.LogNetSend, Help: "print each message when it is sent"},
+		{Name: "log-net-recv", Field: &o.LogNetRecv, Help: "print each message when it is received"},
+	}
+}
+
+// runSettings describes Eddy's own flags for the network, the actors, the kills and the verdict.
+func (o *Options) runSettings() setting.List {
+	return setting.List{
+		{Name: "seed", Field: &o.Seed, Help: "seed for all random choices (default: random)"},
+		{
+			Name:    "recovery",
+			Field:   &o.Recovery,
+			Default: 10 * time.Second,
+			Min:     0,
+			Help:    "time between the last fault and the final reads",
+			Refusal: "expected a non-negative duration, such as 10s",
+		},
+		{
+			Name:  "ideal-delivery",
+			Field: &o.IdealDelivery,
+			Help: "deliver each message when it is due, " +
+				"even if an earlier message to the same node is still in flight",
+		},
+		{
+			Name:  "jitter",
+			Field: &o.Jitter,
+			Max:   jitterMax,
+			Help: "median `time` that processes add to a message between nodes; simulated nodes then also start at " +
+				"different times; 0 is exact timing (default: " + machine.Format(machine.Jitter) +
+				" in simulated challenges and benchmarks; docs/sim.md)",
+			Refusal: fmt.Sprintf("expected a duration from 0 to %v, such as 1ms", jitterMax),
+		},
+		{
+			Name:  "bandwidth",
+			Field: &o.Bandwidth,
+			Help: "bytes per second of the messages on each link between nodes, such as 500kB or 4MB " +
+				"(default: unlimited)",
+			Refusal: "expected a non-negative number of bytes per second; 0 means no limit",
+		},
+		{
+			Name:    "p-loss",
+			Field:   &o.Loss,
+			Max:     1,
+			Help:    "`probability` that a message between nodes is lost; applies to the whole run",
+			Refusal: "expected a probability from 0 to 1",
+		},
+		{
+			Name:  "strict",
+			Field: &o.Strict,
+			Help: "also fail a run for violations that Maelstrom's checkers ignore (docs/verdicts.md); " +
+				"a challenge enables it only without {bin}, and never for kafka",
+		},
+		{
+			Name:  "actor",
+			Field: &o.Overrides,
+			Help: "override the options of actors whose paths match a pattern, such as 'gossip/link/*:mailbox=16'; " +
+				"the keys are mailbox, overflow, on-demand, shards and service-time; repeatable (docs/benchmarks.md)",
+		},
+		{
+			Name:  "strict-actors",
+			Field: &o.StrictActors,
+			Help: "simulator: fail a run in which actors break their rules (docs/actors.md); " +
+				"with {bin}, eddyvet checks the source, and otherwise an explicit {strict} implies it",
+		},
+		{
+			Name:  "no-actor-checks",
+			Field: &o.NoActorChecks,
+			Help:  "simulator: do not check the rules for actors or their invariants, which saves some CPU time",
+		},
+		{
+			Name:  "stalls",
+			Field: &o.Stalls,
+			Help: "simulator: `whether` to stall actors and send requests in bursts, for half of the seeds: on, off, " +
+				"or a list printed by shrinking (default: on, unless the run measures timing; docs/sim.md)",
+		},
+		{
+			Name:  "kills-forget",
+			Field: &o.KillsForget,
+			Help:  "accept the loss of values that only killed nodes held: report them as forgotten, not lost",
+		},
+		{
+			Name:  "kill-process",
+			Field: &o.KillProcess,
+			Help: "kill only the process, as kill -9 does: unsynced writes survive, and peers see a connection reset " +
+				"(default: a power cut)",
+		},
+		o.crashModelSetting(),
+	}
+}
+
+// simulatorSettings describes the flags for the limits of a run, and for how programs are simulated.
+func (o *Options) simulatorSettings() setting.List {
+	return setting.List{
+		{
+			Name:    "max-work",
+			Field:   &o.MaxWork,
+			Help:    "`factor` by which to raise the limit on messages and steps in a simulated run (docs/sim.md)",
+			Refusal: "expected a positive integer, such as 10",
+		},
+		{
+			Name:  "stop-early",
+			Field: &o.StopEarly,
+			Help: "simulator, kafka and transactions: stop a run that is already invalid, as eddy glomers does " +
+				"(docs/sim.md)",
+		},
+		{
+			Name:    "store-max",
+			Field:   &o.StoreBytesMax,
+			Default: storeBytesMaxDefault,
+			Min:     0,
+			Help: "size limit for the recorded history and messages together, and for each node's recording and " +
+				"stderr (under Maelstrom, only the trace records in stderr); 0 means no limit",
+			Refusal: "expected a non-negative size; 0 means no limit",
+		},
+		{
+			Name:    "service-time",
+			Field:   &o.ServiceTime,
+			Help:    "virtual time that an actor, or a program of --bin, takes to handle a message",
+			Refusal: "expected a non-negative duration, such as 1ms",
+		},
+		{
+			Name:  "wasm",
+			Field: &o.WASM,
+			Help:  "with {bin}: build Go packages as WebAssembly instead of native code (docs/sim.md)",
+		},
+		{
+			Name:  "pauses",
+			Field: &o.Pauses,
+			Help: "with {bin}: `how` goroutines pause: often, rarely, priorities, never, or a list printed by " +
+				"shrinking (default: often, but never in eddy bench or if the run measures actors; docs/sim.md)",
+		},
+		{
+			Name:  "pause-modules",
+			Field: &o.PauseModules,
+			Help: "with {bin}: Go `modules` in which goroutines pause at every statement, comma-separated; " +
+				"other dependencies pause only at locks and channels, and not at all in WebAssembly",
+		},
+		{
+			Name:  "race",
+			Field: &o.Race,
+			Help:  "with {bin}: build Go packages with the race detector, and report data races; not for WebAssembly",
+		},
+	}
+}
+
+// scheduleSettings describes the flags that script a run or control its random choices.
+func (o *Options) scheduleSettings() setting.List {
+	return setting.List{
+		{
+			Name:  "actions",
+			Field: &o.Actions,
+			Help:  "faults and requests at given times, such as '1.5s cut n1 n2; 4s heal' (see eddy help actions)",
+		},
+		{
+			Name:  "apart",
+			Field: &o.IndependentStreams,
+			Help: "use a separate random stream for each message, operation and fault, " +
+				"so that removing one does not affect the others",
+		},
+		{
+			Name:  "same-world",
+			Field: &o.SameWorld,
+			Help: "give every configuration the same operations, faults and latencies for a given seed, " +
+				"as eddy bench does",
+		},
+		{
+			Name:    "preempt",
+			Field:   &o.Preempt,
+			Max:     preemptionsMax,
+			Help:    "`number` of times to stall a node's messages",
+			Refusal: fmt.Sprintf("expected an integer from 0 to %d", preemptionsMax),
+		},
+		{
+			Name:  "branch",
+			Field: &o.Branches,
+			Help:  "reseed all random choices at a given time, such as 1.5s=7; repeatable",
+		},
+		{
+			Name:  "operations",
+			Field: &o.OperationCount,
+			Help: "do an ordered run of `n` operations, in which the order of events is chosen explicitly " +
+				"instead of by timing (see eddy help seeds)",
+			Refusal: "expected a positive integer",
+		},
+		{
+			Name:  "order",
+			Field: &o.Order,
+			Help:  "with {operations}: the sequence of choices to follow, as printed by a search",
+		},
+	}
 }
 
 // faultNames returns the names that [Options.Nemesis] may contain.
@@ -257,6 +527,7 @@ func (o *Options) Validate() error {
 			faults = append(faults, setting.Refuse(name, value, allowed, args...))
 		}
 	}
+
 	w, err := o.Workloads.Named(o.Workload)
 	check(err == nil, "workload", o.Workload, "one of "+strings.Join(o.Workloads.Names(), ", "))
 	for _, s := range o.Settings() {
@@ -265,28 +536,36 @@ func (o *Options) Validate() error {
 		}
 	}
 	check(o.knowsCrashModel(), "crash-model", o.CrashModel, "strict or ext4")
+
 	err = checkNodeNames(o.NodeNames)
 	check(err == nil, "nodes", strings.Join(o.NodeNames, ","), "comma-separated names, such as n1,n2,n3: %w", err)
-	if o.NodeCount >= 0 && o.NodeCount <= NodesMax {
+	validCount := o.NodeCount >= 0 && o.NodeCount <= NodesMax
+	if validCount {
 		if workers, err := o.layout().Workers(); err != nil {
 			faults = append(faults, err)
 		} else if w != nil && w.GroupsOf != nil {
 			group := w.GroupsOf(len(o.Nodes()))
-			check(workers%group == 0, "concurrency", o.Concurrency, "a multiple of %d clients, such as 4n, because clients of %s work in groups of two per node", group, o.Workload)
+			check(workers%group == 0, "concurrency", o.Concurrency,
+				"a multiple of %d clients, such as 4n, because clients of %s work in groups of two per node",
+				group, o.Workload)
 		}
 	}
+
 	unknown := without(o.Nemesis, faultNames())
-	check(len(unknown) == 0, "nemesis", strings.Join(unknown, ","), "one of "+strings.Join(faultNames(), ", ")+", or '' for no faults")
-	if names := o.maintenanceFaults(); len(names) > 0 && o.NodeCount >= 0 && o.NodeCount <= NodesMax {
+	check(len(unknown) == 0, "nemesis", strings.Join(unknown, ","),
+		"one of "+strings.Join(faultNames(), ", ")+", or '' for no faults")
+	if names := o.maintenanceFaults(); len(names) > 0 && validCount {
 		check(len(o.Nodes()) >= maintenanceNodesMin, "node-count", len(o.Nodes()),
 			"at least %d nodes, so that a majority survives {nemesis} "+names[0], maintenanceNodesMin)
 	}
+
 	if len(o.ConsistencyModels) > 0 {
 		models := o.Workloads.Models()
-		known := func(model string) bool { return slices.Contains(models, strings.TrimSpace(model)) }
-		check(!slices.ContainsFunc(o.ConsistencyModels, func(model string) bool { return !known(model) }), "consistency-models",
+		isUnknown := func(model string) bool { return !slices.Contains(models, strings.TrimSpace(model)) }
+		check(!slices.ContainsFunc(o.ConsistencyModels, isUnknown), "consistency-models",
 			strings.Join(o.ConsistencyModels, ","), "a comma-separated list of "+strings.Join(models, ", "))
 	}
+
 	if _, err := overrides.ParseAll(o.Overrides); err != nil {
 		faults = append(faults, err)
 	}
@@ -296,20 +575,28 @@ func (o *Options) Validate() error {
 	if err := o.checkStalls(); err != nil {
 		faults = append(faults, err)
 	}
+
 	_, err = checker.ParseAvailability(o.Availability)
 	check(err == nil, "availability", o.Availability, "total or a number from 0 to 1")
 	check(o.ClientTimeout > 0, "client-timeout", o.ClientTimeout, "a positive duration, such as 5s")
-	check(slices.IsSortedFunc(o.Branches, func(a, b Branch) int { return cmp.Compare(a.At, b.At) }), "branch", o.Branches, "branches ordered by time")
+	byTime := func(a, b Branch) int { return cmp.Compare(a.At, b.At) }
+	check(slices.IsSortedFunc(o.Branches, byTime), "branch", o.Branches, "branches ordered by time")
 	o.checkOrdered(check)
+
 	for _, f := range o.Faults.All() {
-		check(o.LatencyMs > 0 || o.Ordered() || !f.NeedsLatency || !o.hasFault(f.Name), "latency", o.LatencyMs,
+		multipliesLatency := !o.Ordered() && f.NeedsLatency && o.hasFault(f.Name)
+		check(o.LatencyMs > 0 || !multipliesLatency, "latency", o.LatencyMs,
 			"a latency above 0, because {nemesis} "+f.Name+" multiplies it")
 	}
+
 	if skipped := strings.Join(o.SkipOperations, ","); w != nil && skipped != "" {
-		check(len(without(o.SkipOperations, w.Checker.Fs)) == 0 && len(without(w.Checker.Fs, o.SkipOperations)) > 0, "skip-operations", skipped,
+		allKnown := len(without(o.SkipOperations, w.Checker.Fs)) == 0
+		someLeft := len(without(w.Checker.Fs, o.SkipOperations)) > 0
+		check(allKnown && someLeft, "skip-operations", skipped,
 			"some but not all of the operations of %s: %s", o.Workload, strings.Join(w.Checker.Fs, ", "))
 		check(!o.Ordered(), "skip-operations", skipped, "no skipped operations in an ordered run")
 	}
+
 	if w != nil && len(faults) == 0 {
 		faults = append(faults, action.Check(o.Actions, o.Nodes(), w.Checker.Fs))
 	}
@@ -325,6 +612,7 @@ func checkNodeNames(names []string) error {
 	if len(names) == 1 && onlyDigits().MatchString(names[0]) {
 		return setting.Errorf("to set the number of nodes, use {node-count} %s", names[0])
 	}
+
 	seen := map[string]bool{}
 	for _, name := range names {
 		switch {
@@ -339,6 +627,7 @@ func checkNodeNames(names []string) error {
 		}
 		seen[name] = true
 	}
+
 	if len(names) > NodesMax {
 		return fmt.Errorf("too many nodes: the limit is %d", NodesMax)
 	}

@@ -77,7 +77,7 @@ type Choice struct {
 	Step   Step
 	Src    string // sender of the message, or the path of the actor
 	Dest   string // receiver of the message, or the node of an operation, a kill or an actor
-	Number int    // 1-based sequence number of the message on its link, the number of the operation, or an ID of the actor
+	Number int    // 1-based number of the message on its link, the number of the operation, or an ID of the actor
 	Copy   int    // which duplicate of the message this is; 0 for the original
 	What   string // message type, or a description of the operation
 
@@ -121,7 +121,14 @@ func (c *Choice) Fault() bool {
 
 // Compare compares c and d for sorting. The result does not depend on the step at which they are offered.
 func (c *Choice) Compare(d *Choice) int {
-	for _, different := range []int{int(c.Step) - int(d.Step), strings.Compare(c.Dest, d.Dest), strings.Compare(c.Src, d.Src), c.Number - d.Number, c.Copy - d.Copy} {
+	differences := []int{
+		int(c.Step) - int(d.Step),
+		strings.Compare(c.Dest, d.Dest),
+		strings.Compare(c.Src, d.Src),
+		c.Number - d.Number,
+		c.Copy - d.Copy,
+	}
+	for _, different := range differences {
 		if different != 0 {
 			return different
 		}
@@ -182,7 +189,8 @@ func OrderedFaults() []string {
 
 // stepOrdered is the equivalent of [Conductor.stepMain] for an ordered run.
 func (c *Conductor) stepOrdered() (more bool) {
-	now, s := c.clock.Now(), &c.ordered
+	now := c.clock.Now()
+	s := &c.ordered
 	switch {
 	case s.begun == 0 && s.offer():
 		s.beginOffered()
@@ -211,9 +219,11 @@ func (c *Conductor) ChoicesWith(actors []Choice) (all []Choice, open bool) {
 	if len(s.entries.history) > s.length {
 		s.search.TouchMask(touchesHistory)
 	}
+
 	s.resting = s.resting && len(actors) == 0
 	all, open = c.Choices()
 	s.length = len(s.entries.history)
+
 	if len(actors) > 0 {
 		all = slices.DeleteFunc(all, func(d Choice) bool { return d.Step == StepRest || d.Step == StepWait })
 	}
@@ -232,11 +242,13 @@ func (s *ordered) offer() bool {
 	if s.begun > s.options.OperationCount || s.workers.threads.idle == 0 {
 		return false
 	}
+
 	thread, inv, err := s.workers.next()
 	if err != nil {
 		s.cluster.Ending.Fail(err)
 		return false
 	}
+
 	s.workers.threads.keepNode(thread, s.burst > 0 && s.begun%s.burst != 0)
 	s.offered = &offer{thread: thread, invocation: inv, since: s.steps}
 	return true
@@ -258,19 +270,20 @@ func (s *ordered) choices(ended bool) (all []Choice, open bool) {
 		}
 		return all, false
 	}
-	if s.resting = s.resting && s.clock.Now() < s.restEnds && len(held) == s.heldBefore && len(s.entries.history) == s.historyBefore; s.resting {
+
+	s.resting = s.resting && s.restContinues(len(held))
+	if s.resting {
 		return nil, true
 	}
+
 	all = make([]Choice, 0, 3*len(held)+2+len(s.cluster.Nodes)) // includes capacity for losses, duplicates and kills
 	for i := range held {
 		all = append(all, s.delivery(&held[i]))
 	}
 	if s.offer() {
-		node := s.workers.all[s.offered.thread].node
-		inv := s.offered.invocation
-		all = append(all, Choice{Step: StepBegin, Dest: node, Number: s.begun, Since: s.offered.since, Touches: s.bit(node) | touchesHistory,
-			What: strings.TrimSpace(inv.F + " " + jsontext.Abbreviate(inv.Value, 60))})
+		all = append(all, s.beginning())
 	}
+
 	switch {
 	case len(all) == 0:
 		return nil, true
@@ -279,18 +292,52 @@ func (s *ordered) choices(ended bool) (all []Choice, open bool) {
 	case s.options.hasFault(nemesis.FaultLatency):
 		all = append(all, Choice{Step: StepWait, Touches: touchesAll})
 	}
+
+	all = s.appendFaults(all, held)
+	for i := range all {
+		all[i].At = s.steps
+	}
+	return all, true
+}
+
+// restContinues reports whether the current rest has time left and nothing has happened during it, given the number of
+// held messages.
+func (s *ordered) restContinues(held int) bool {
+	return s.clock.Now() < s.restEnds && held == s.heldBefore && len(s.entries.history) == s.historyBefore
+}
+
+// beginning returns the choice that starts the offered operation.
+func (s *ordered) beginning() Choice {
+	node := s.workers.all[s.offered.thread].node
+	inv := s.offered.invocation
+	return Choice{
+		Step:    StepBegin,
+		Dest:    node,
+		Number:  s.begun,
+		Since:   s.offered.since,
+		Touches: s.bit(node) | touchesHistory,
+		What:    strings.TrimSpace(inv.F + " " + jsontext.Abbreviate(inv.Value, 60)),
+	}
+}
+
+// appendFaults appends the possible losses, duplications and kills to all, which must begin with the deliveries of the
+// held messages.
+func (s *ordered) appendFaults(all []Choice, held []network.Held) []Choice {
 	for _, d := range all[:len(held)] { // The appends below do not affect the deliveries being iterated over.
 		if s.options.hasFault(nemesis.FaultLoss) {
 			lost := d
-			lost.Step, lost.Touches = StepLose, 0
+			lost.Step = StepLose
+			lost.Touches = 0
 			all = append(all, lost)
 		}
 		if s.options.hasFault(nemesis.FaultDuplicate) && d.Copy == 0 && !copied(held, &d) {
 			twice := d
-			twice.Step, twice.Touches = StepCopy, 0
+			twice.Step = StepCopy
+			twice.Touches = 0
 			all = append(all, twice)
 		}
 	}
+
 	if s.options.hasFault(nemesis.FaultKill) {
 		for _, n := range s.cluster.Nodes {
 			if n.State == cluster.NodeUp {
@@ -298,18 +345,18 @@ func (s *ordered) choices(ended bool) (all []Choice, open bool) {
 			}
 		}
 	}
-	for i := range all {
-		all[i].At = s.steps
-	}
-	return all, true
+
+	return all
 }
 
 func (s *ordered) choose(d Choice) {
 	s.steps++
-	if s.hold.Step = s.steps; s.search != nil {
+	s.hold.Step = s.steps
+	if s.search != nil {
 		s.depths = append(s.depths, s.search.Depth())
 		s.search.After(s.depths[d.Since])
 	}
+
 	switch d.Step {
 	case StepDeliver:
 		s.hold.Deliver(d.message)
@@ -320,7 +367,9 @@ func (s *ordered) choose(d Choice) {
 	case StepBegin:
 		s.beginOffered()
 	case StepRest, StepWait:
-		s.resting, s.heldBefore, s.historyBefore = true, len(s.hold.Messages()), len(s.entries.history)
+		s.resting = true
+		s.heldBefore = len(s.hold.Messages())
+		s.historyBefore = len(s.entries.history)
 		s.restEnds = s.clock.Now() + restMax
 		s.clock.At(s.restEnds, func() {}) // The clock only advances to scheduled events, so schedule one.
 	case StepKill:
@@ -333,7 +382,18 @@ func (s *ordered) choose(d Choice) {
 // delivery returns the choice that delivers the held message m. If a client is waiting for the destination node,
 // the delivery may complete an operation, so it also touches the history.
 func (s *ordered) delivery(m *network.Held) Choice {
-	d := Choice{Step: StepDeliver, Src: m.Src, Dest: m.Dest, Number: m.Number, Copy: m.Copy, What: m.What, Touches: s.bit(m.Dest), Since: m.Since, message: m.ID}
+	d := Choice{
+		Step:    StepDeliver,
+		Src:     m.Src,
+		Dest:    m.Dest,
+		Number:  m.Number,
+		Copy:    m.Copy,
+		What:    m.What,
+		Touches: s.bit(m.Dest),
+		Since:   m.Since,
+		message: m.ID,
+	}
+
 	for i := range s.workers.all {
 		if s.workers.all[i].node == m.Dest && !s.workers.threads.isFree(i) {
 			d.Touches |= touchesHistory
@@ -360,14 +420,18 @@ func copied(held []network.Held, of *Choice) bool {
 
 // checkOrdered validates the options of an ordered run, using the check function supplied by [Options.Validate].
 func (o *Options) checkOrdered(check func(ok bool, name string, value any, allowed string, args ...any)) {
-	check(o.Ordered() || len(o.Order) == 0, "order", o.Order, "{operations} to be set too, because an order applies only to an ordered run")
+	check(o.Ordered() || len(o.Order) == 0, "order", o.Order,
+		"{operations} to be set too, because an order applies only to an ordered run")
 	if !o.Ordered() {
 		return
 	}
+
 	if len(without(o.Nemesis, faultNames())) == 0 {
 		timed := without(o.Nemesis, OrderedFaults())
-		check(len(timed) == 0, "nemesis", strings.Join(timed, ","), "one or more of "+strings.Join(OrderedFaults(), ", ")+" in an ordered run")
+		check(len(timed) == 0, "nemesis", strings.Join(timed, ","),
+			"one or more of "+strings.Join(OrderedFaults(), ", ")+" in an ordered run")
 	}
+
 	const nodesMax = endpointsMax - 8 // The remaining endpoints are reserved for services.
 	check(len(o.Nodes()) <= nodesMax, "node-count", len(o.Nodes()), "at most %d nodes in an ordered run", nodesMax)
 }

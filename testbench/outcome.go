@@ -53,9 +53,11 @@ func (o *Outcome) ExitStatus() int {
 func (o *Outcome) Note(p checker.Problem) {
 	r := &o.Results
 	if o.Options.StrictActors {
-		r.Problems, r.Valid = append(r.Problems, p), checker.Invalid
+		r.Problems = append(r.Problems, p)
+		r.Valid = checker.Invalid
 		return
 	}
+
 	if p.Node != "" {
 		p.Kind += " on " + p.Node
 	}
@@ -68,37 +70,30 @@ const ExitCouldNot = 2
 // Judge runs the workload's checker on a run. It adds the workload and the run's warnings to meta.
 func Judge(options Options, run Run, meta report.Meta) Outcome {
 	run.diagnoseUnready()
-	meta.Workload, meta.Strict = options.Workload, options.Strict
+	meta.Workload = options.Workload
+	meta.Strict = options.Strict
 	meta.Warnings = slices.Concat(meta.Warnings, run.Warnings)
 	stormAt := len(meta.Warnings)
 	notTested := untested(&options, &run)
 	meta.Warnings = append(meta.Warnings, notTested...)
-	meta.MessageFaults = messageFaults(run.Net.Harm)
-	injected := run.History.Faults()
-	meta.Faults = injected.Lines(faults.LinesInReport)
-	isPartition := func(f *faults.Fault) bool { return f.Kind == faults.Partition }
-	if n := len(injected.Where(isPartition)); n > 0 && run.Net.All.Sends > 0 && run.Net.Harm.LostInPartition == 0 {
-		text := "no message lost in " + report.Plural(n, "partition", "partitions")
-		if untestedPartitions(&options, &run) == partitions.Idle {
-			text += ", so the run does not test partitions"
-			meta.Warnings = without(meta.Warnings, []string{partitions.Idle}) // Once is enough.
-		}
-		meta.MessageFaults = append(meta.MessageFaults, text)
-	}
-	if n := killsOf(run.History); n > 0 && len(run.PowerCuts) == 0 && (run.Net.Packets > 0 || options.KillProcess) {
-		meta.MessageFaults = append(meta.MessageFaults, killed(n, options.KillProcess))
-	}
-	meta.Stalls = describeStalls(&options, run.Stalls)
+	describeFaults(&meta, &options, &run)
 	meta.Errors = run.Errors
 	meta.Interrupted = run.Interrupted
+
 	out := Outcome{
-		Options: options, History: run.History, Interrupted: run.Interrupted, Run: run, Meta: meta, Err: run.Err,
-		Untested: slices.Concat(notTested, run.Ineffective),
+		Options:     options,
+		History:     run.History,
+		Interrupted: run.Interrupted,
+		Run:         run,
+		Meta:        meta,
+		Err:         run.Err,
+		Untested:    slices.Concat(notTested, run.Ineffective),
 	}
 	var unmatched *overrides.UnmatchedError
 	if errors.As(out.Err, &unmatched) {
 		out.Err = nil // The run is complete, so it can be checked.
 	}
+
 	if out.Err != nil {
 		return out
 	}
@@ -107,73 +102,29 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		out.Err = err
 		return out
 	}
+
 	problems, later := run.problems(options.Strict)
-	checks := checker.Options{
-		Availability:      goal,
-		ConsistencyModels: options.ConsistencyModels,
-		Net:               netStats(run.Net),
-		Problems:          problems,
-		NodeOf:            run.nodeOf(&options),
-		LostInPartition:   run.LostInPartition,
-		Strict:            options.Strict,
-		Latency:           time.Duration(options.LatencyMs) * time.Millisecond,
-		Interrupted:       run.Interrupted,
-		MayOverload:       options.OpenLoop,
-	}
-	checks.Stopped, checks.Unfinished = run.stopped(options.Strict)
-	if options.Strict {
-		checks.Problems = slices.Concat(checks.Problems, run.beyond())
-	}
-	if options.KillsForget {
-		checks.KillsForget = checks.NodeOf
-	}
-	if run.Stored != nil {
-		checks.SearchBytes = run.Stored.SearchBytes
-		checks.SearchTime = run.Stored.SearchTime
-	}
+	checks := run.checkerOptions(&options, goal, problems)
 	out.Results, err = options.Workloads.Check(options.Workload, run.History, checks)
 	if err != nil {
 		out.Err = fmt.Errorf("the run cannot be checked: %w", err)
 	} else {
 		out.Results.Untested = out.Untested
 	}
+
 	if run.Storm.Text != "" {
 		hasSymptoms := out.Results.Unjudged != run.Storm.Text
 		out.Meta.Warnings = slices.Insert(out.Meta.Warnings, stormAt, run.stormWarning(&options, hasSymptoms))
 	}
 	// The problem already explains why the run ended. In the results, Stopped means that there was too much work.
 	if run.Broken != nil && out.Results.Stopped {
-		out.Results.Stopped, out.Results.Unjudged = false, ""
+		out.Results.Stopped = false
+		out.Results.Unjudged = ""
 	}
+
 	if out.Err == nil {
-		for _, p := range run.beyond() {
-			if options.Strict {
-				continue
-			}
-			text := strings.TrimSuffix(p.Text, ".")
-			if p.Kind == goroutines.DataRace {
-				text = p.Kind + ": " + text
-			}
-			if p.Kind == goroutines.DataRace && out.Results.Valid == checker.Invalid {
-				text += ". This race may have caused the failure"
-			}
-			out.Results.StrictFindings = append(out.Results.StrictFindings, text)
-		}
-		if out.Results.StrictFindings = append(out.Results.StrictFindings, later...); later != nil {
-			out.Results.LaterProblems = run.Problems
-		}
-		for _, p := range run.Violations {
-			out.Note(p)
-		}
-		for _, warning := range []string{
-			run.busy(out.Results, meta), margin.Warning(out.Results, meta.Targets), pausesCost(&options, &run, out.Results, meta), unluckyCas(&run, out.Results),
-			run.timeoutWarning(&options, out.Results.Valid),
-			narrow.Warning(margin.Narrow(out.Results, meta, meta.Targets)),
-		} {
-			if warning != "" {
-				out.Meta.Warnings = append(out.Meta.Warnings, warning)
-			}
-		}
+		out.addFindings(later)
+		out.addTimingWarnings(meta)
 	}
 	if !options.OpenLoop { // An open loop is meant to saturate the machine.
 		out.NoteLateness(run.Late)
@@ -182,10 +133,107 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	if silent := silentFinally(run.History, checks.NodeOf); silent != "" {
 		out.Meta.Warnings = append(out.Meta.Warnings, silent)
 	}
+
 	if unmatched != nil && out.Err == nil {
 		out.NoteOverrides(unmatched)
 	}
 	return out
+}
+
+// describeFaults adds the descriptions of the run's faults and stalls to meta.
+func describeFaults(meta *report.Meta, options *Options, run *Run) {
+	meta.MessageFaults = messageFaults(run.Net.Harm)
+	injected := run.History.Faults()
+	meta.Faults = injected.Lines(faults.LinesInReport)
+
+	cuts := len(injected.Where(func(f *faults.Fault) bool { return f.Kind == faults.Partition }))
+	if cuts > 0 && run.Net.All.Sends > 0 && run.Net.Harm.LostInPartition == 0 {
+		text := "no message lost in " + report.Plural(cuts, "partition", "partitions")
+		if untestedPartitions(options, run) == partitions.Idle {
+			text += ", so the run does not test partitions"
+			meta.Warnings = without(meta.Warnings, []string{partitions.Idle}) // The warning would repeat the text.
+		}
+		meta.MessageFaults = append(meta.MessageFaults, text)
+	}
+
+	kills := killsOf(run.History)
+	if kills > 0 && len(run.PowerCuts) == 0 && (run.Net.Packets > 0 || options.KillProcess) {
+		meta.MessageFaults = append(meta.MessageFaults, killed(kills, options.KillProcess))
+	}
+	meta.Stalls = describeStalls(options, run.Stalls)
+}
+
+// checkerOptions returns the options with which the run's history is checked.
+func (r *Run) checkerOptions(o *Options, goal checker.AvailabilityGoal, problems []checker.Problem) checker.Options {
+	checks := checker.Options{
+		Availability:      goal,
+		ConsistencyModels: o.ConsistencyModels,
+		Net:               netStats(r.Net),
+		Problems:          problems,
+		NodeOf:            r.nodeOf(o),
+		LostInPartition:   r.LostInPartition,
+		Strict:            o.Strict,
+		Latency:           time.Duration(o.LatencyMs) * time.Millisecond,
+		Interrupted:       r.Interrupted,
+		MayOverload:       o.OpenLoop,
+	}
+	checks.Stopped, checks.Unfinished = r.stopped(o.Strict)
+
+	if o.Strict {
+		checks.Problems = slices.Concat(checks.Problems, r.beyond())
+	}
+	if o.KillsForget {
+		checks.KillsForget = checks.NodeOf
+	}
+	if r.Stored != nil {
+		checks.SearchBytes = r.Stored.SearchBytes
+		checks.SearchTime = r.Stored.SearchTime
+	}
+	return checks
+}
+
+// addFindings adds to the results what Maelstrom does not check. later describes the problems that arose after the
+// history was complete.
+func (o *Outcome) addFindings(later []string) {
+	if !o.Options.Strict { // Otherwise the checker has already received these problems.
+		for _, p := range o.Run.beyond() {
+			text := strings.TrimSuffix(p.Text, ".")
+			if p.Kind == goroutines.DataRace {
+				text = p.Kind + ": " + text
+			}
+			if p.Kind == goroutines.DataRace && o.Results.Valid == checker.Invalid {
+				text += ". This race may have caused the failure"
+			}
+			o.Results.StrictFindings = append(o.Results.StrictFindings, text)
+		}
+	}
+
+	o.Results.StrictFindings = append(o.Results.StrictFindings, later...)
+	if later != nil {
+		o.Results.LaterProblems = o.Run.Problems
+	}
+
+	for _, p := range o.Run.Violations {
+		o.Note(p)
+	}
+}
+
+// addTimingWarnings adds the warnings about results that may be due to timing or chance rather than to the nodes.
+func (o *Outcome) addTimingWarnings(meta report.Meta) {
+	warnings := []string{
+		o.Run.busy(o.Results, meta),
+		margin.Warning(o.Results, meta.Targets),
+		pausesCost(&o.Options, &o.Run, o.Results, meta),
+		unluckyCas(&o.Run, o.Results),
+		o.Run.timeoutWarning(&o.Options, o.Results.Valid),
+		narrow.Warning(margin.Narrow(o.Results, meta, meta.Targets)),
+	}
+
+	for _, warning := range warnings {
+		if warning != "" {
+			o.Meta.Warnings = append(o.Meta.Warnings, warning)
+		}
+	}
 }
 
 // NoteOverrides sets o.Err to err, an error about the --actor values, which may be nil. If the run has failed, a
@@ -209,6 +257,7 @@ func describeStalls(o *Options, made Stalls) string {
 	if burst := newBurster(o).largest; burst > 0 {
 		parts = append(parts, fmt.Sprintf("bursts of up to %d requests from %d clients", burst, o.Workers()))
 	}
+
 	if len(parts) == 0 || o.Ordered() {
 		return ""
 	}
@@ -225,36 +274,42 @@ func silentFinally(h history.History, nodeOf func(process int) string) string {
 	}
 
 	type reads struct{ asked, answered int }
-	all, of := reads{}, map[string]*reads{}
+	var all reads
+	byNode := map[string]*reads{}
 	for _, op := range h {
-		if !op.Final || op.Process == history.Nemesis || op.F != "read" && op.F != "poll" {
+		isRead := op.F == "read" || op.F == "poll"
+		if !op.Final || op.Process == history.Nemesis || !isRead {
 			continue
 		}
+
 		node := nodeOf(op.Process)
-		if of[node] == nil {
-			of[node] = &reads{}
+		if byNode[node] == nil {
+			byNode[node] = &reads{}
 		}
 		switch op.Type {
 		case history.Invoke:
 			all.asked++
-			of[node].asked++
+			byNode[node].asked++
 		case history.OK:
 			all.answered++
-			of[node].answered++
+			byNode[node].answered++
 		}
 	}
+
 	if all.answered == 0 || all.answered == all.asked {
 		return ""
 	}
+
 	var none, part []string
-	for _, node := range slices.Sorted(maps.Keys(of)) {
-		switch r := of[node]; {
+	for _, node := range slices.Sorted(maps.Keys(byNode)) {
+		switch r := byNode[node]; {
 		case r.answered == 0:
 			none = append(none, node)
 		case r.answered < r.asked:
 			part = append(part, fmt.Sprintf("%d of %d by %s", r.answered, r.asked, node))
 		}
 	}
+
 	text := fmt.Sprintf("%d of %d final reads succeeded", all.answered, all.asked)
 	if len(none) > 0 {
 		text += ", none by " + firstFew(none)
@@ -297,8 +352,12 @@ func messageFaults(h network.Harm) []string {
 		count int64
 		what  string
 	}{
-		{h.LostInPartition, "lost in partitions"}, {h.LostOnTheWay, trace.LossWords(trace.LostOnTheWay)}, {h.LostWithNode, "lost at killed nodes"},
-		{h.Duplicated, "duplicated"}, {h.HeldBack, "reordered"}, {h.Slowed, "slowed"},
+		{h.LostInPartition, "lost in partitions"},
+		{h.LostOnTheWay, trace.LossWords(trace.LostOnTheWay)},
+		{h.LostWithNode, "lost at killed nodes"},
+		{h.Duplicated, "duplicated"},
+		{h.HeldBack, "reordered"},
+		{h.Slowed, "slowed"},
 	} {
 		if part.count > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", part.count, part.what))
@@ -312,7 +371,10 @@ func netStats(s network.Stats) *checker.NetStats {
 		return checker.NetCounts{Sends: int(c.Sends), Receives: int(c.Receives), Messages: int(c.Messages)}
 	}
 	return &checker.NetStats{
-		All: counts(s.All), Clients: counts(s.Clients), Servers: counts(s.Servers),
-		Packets: int(s.Packets), ServerBytes: s.ServerBytes,
+		All:         counts(s.All),
+		Clients:     counts(s.Clients),
+		Servers:     counts(s.Servers),
+		Packets:     int(s.Packets),
+		ServerBytes: s.ServerBytes,
 	}
 }

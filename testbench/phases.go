@@ -52,13 +52,15 @@ func (c *Conductor) startMain() {
 	if c.phase == phaseOver {
 		return
 	}
+
 	switch err := c.workers.begin(); {
 	case err != nil:
 		c.cluster.Ending.Fail(err)
 	case !c.options.OpenLoop:
 		c.startOperations()
 	case c.options.LoadTest:
-		c.phase, c.startup.deadline = phaseStartup, c.clock.Now()+startupMax
+		c.phase = phaseStartup
+		c.startup.deadline = c.clock.Now() + startupMax
 		c.stepStartup()
 	default:
 		c.startLoad()
@@ -76,6 +78,7 @@ func (c *Conductor) startOperations() {
 	if c.phase == phaseOver {
 		return
 	}
+
 	c.phase = phaseMain
 	now := c.clock.Now()
 	c.main = mainPhase{next: -1, cutoff: now + c.options.TimeLimit, wake: -1}
@@ -83,9 +86,11 @@ func (c *Conductor) startOperations() {
 	if c.options.Independent() {
 		c.main.faults = now + 1 // The first operation must not depend on the faults.
 	}
+
 	c.main.healing = c.nemesis.Final()
 	c.rate.start(now)
 	c.planMaintenance(true)
+
 	for _, a := range c.asked {
 		c.runAction(a)
 	}
@@ -118,10 +123,12 @@ func (c *Conductor) stepMain() (more bool) {
 	if c.options.Ordered() {
 		return c.stepOrdered()
 	}
+
 	now := c.clock.Now()
 	if len(c.maintenance.steps) > 0 && now >= c.maintenance.due {
 		return c.stepMaintenance(now)
 	}
+
 	at, next := c.soonest(now)
 	switch {
 	case next == startNothing && c.options.Rate > 0 && !c.threads.allFree():
@@ -156,13 +163,19 @@ const (
 // considered only if a worker is free. As in Jepsen's generators, ties are broken at random.
 func (c *Conductor) soonest(now time.Duration) (at time.Duration, next start) {
 	if c.threads.idle > 0 && c.options.Rate > 0 {
-		at, next = max(now, c.main.next), startOperation
+		at = max(now, c.main.next)
+		next = startOperation
 	}
-	if c.threads.isFree(c.threads.nemesis()) {
-		due, any := c.nemesis.Due(max(now, c.main.faults))
-		if any && (next == startNothing || due < at || due == at && c.random.coin()) {
-			at, next = due, startFault
-		}
+	if !c.threads.isFree(c.threads.nemesis()) {
+		return at, next
+	}
+
+	due, scheduled := c.nemesis.Due(max(now, c.main.faults))
+	switch {
+	case !scheduled:
+		return at, next
+	case next == startNothing, due < at, due == at && c.random.coin():
+		return due, startFault
 	}
 	return at, next
 }
@@ -175,8 +188,10 @@ func (c *Conductor) startOperation(now time.Duration) {
 	if c.options.OpenLoop && due >= 0 {
 		from = due
 	}
+
 	intervals, sameNode := c.bursts.next(c.random.operations)
 	c.main.next = from + intervals*workload.Stagger(c.random.operations, mean)
+
 	thread, inv, err := c.workers.next()
 	if err != nil {
 		c.cluster.Ending.Fail(err)
@@ -186,6 +201,7 @@ func (c *Conductor) startOperation(now time.Duration) {
 	if c.workers.skips(inv) {
 		return
 	}
+
 	if c.options.OpenLoop {
 		c.loadMeter.begun(thread, from, c.options.TimeLimit)
 	}
@@ -197,6 +213,7 @@ func (c *Conductor) operationEnded(w *worker, done workload.Completion) {
 	now := c.clock.Now()
 	c.rate.freed(now, c.threads.idle)
 	c.loadMeter.ended(w.thread, done, now, c.cluster.Silence.Timeout)
+
 	var source any = c.workers.generator
 	if c.phase == phaseFinal {
 		source = c.final.scripts[w.thread]
@@ -204,6 +221,7 @@ func (c *Conductor) operationEnded(w *worker, done workload.Completion) {
 	if o, observes := source.(workload.Observer); observes {
 		o.Ended(w.invocation, done)
 	}
+
 	switch c.phase {
 	case phaseStartup:
 		c.continueStartup(done)
@@ -226,8 +244,12 @@ func (c *Conductor) endSilent() (over bool) {
 
 // endIfMute ends the run during the main phase if no node is able to reply and no fault will restart one.
 func (c *Conductor) endIfMute(last *cluster.Node) {
+	if !last.Mute() || len(c.options.Actions) > 0 {
+		return
+	}
+
 	restarts := func(fault string) bool { return fault == nemesis.FaultKill || fault == nemesis.FaultDisk }
-	if last.Mute() && len(c.options.Actions) == 0 && !slices.ContainsFunc(c.options.Nemesis, restarts) && c.cluster.Silence.AllMute(c.cluster.Nodes) {
+	if !slices.ContainsFunc(c.options.Nemesis, restarts) && c.cluster.Silence.AllMute(c.cluster.Nodes) {
 		c.endSilent()
 	}
 }
@@ -262,12 +284,14 @@ func (c *Conductor) leaveMain(now time.Duration) (more bool) {
 		c.wakeAt(now + requestRetry)
 		return false
 	}
+
 	c.stopMeters(now)
 	if c.workload.Final == nil {
 		c.traffic.noRecovery = true
 		c.finish()
 		return false
 	}
+
 	if c.workload.Checker.OwnFinals {
 		c.clock.At(now+extensionDelay, c.extend)
 	}
@@ -301,11 +325,14 @@ func (c *Conductor) startFinal() {
 	if c.phase != phaseRecovery {
 		return
 	}
-	if c.phase = phaseFinal; c.workload.Checker.OwnFinals {
+
+	c.phase = phaseFinal
+	if c.workload.Checker.OwnFinals {
 		c.extend()
 	}
 	c.traffic.quietTo = c.clock.Now()
 	c.cluster.Clients.StartFinal()
+
 	c.final = finalPhase{open: c.finalWorkers()}
 	if c.workload.FinalLimit > 0 {
 		c.final.cutoff = c.clock.Now() + c.workload.FinalLimit
@@ -313,6 +340,7 @@ func (c *Conductor) startFinal() {
 	for range c.finalWorkers() {
 		c.final.scripts = append(c.final.scripts, c.workload.Final(c.workers.generator))
 	}
+
 	for _, thread := range c.random.operations.Perm(c.finalWorkers()) {
 		c.nextFinal(thread)
 	}
@@ -324,8 +352,10 @@ func (c *Conductor) nextFinal(thread int) {
 	now := c.clock.Now()
 	inv, due, more := c.final.scripts[thread].Next(now, c.random.operations)
 	due = max(now, due)
+	tooLate := c.final.cutoff > 0 && due >= c.final.cutoff
+
 	switch {
-	case !more || c.threads.retired[thread] || c.final.cutoff > 0 && due >= c.final.cutoff:
+	case !more || c.threads.retired[thread] || tooLate:
 		c.final.open--
 	case due == now:
 		c.workers.invoke(thread, inv)

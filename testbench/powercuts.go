@@ -33,12 +33,14 @@ func describePowerCuts(cuts []PowerCut, model string, failed bool) []string {
 	if len(cuts) == 0 {
 		return nil
 	}
+
 	harmful := slices.DeleteFunc(slices.Clone(cuts), func(c PowerCut) bool { return len(c.Lost) == 0 })
 	lines := []string{fmt.Sprintf("%d, of which %d lost unsynced changes (--crash-model %s)",
 		len(cuts), len(harmful), cmp.Or(model, string(crashmodel.Strict)))}
 	if !failed {
 		return lines
 	}
+
 	undone := slices.ContainsFunc(harmful, func(c PowerCut) bool { return c.NamesUndone })
 	if earlier := len(harmful) - cutsShown; earlier > 0 {
 		lines[0] += fmt.Sprintf("; the last %d:", cutsShown)
@@ -51,6 +53,7 @@ func describePowerCuts(cuts []PowerCut, model string, failed bool) []string {
 		}
 		lines = append(lines, fmt.Sprintf("%.3f s %s %s", c.At.Seconds(), c.Node, text))
 	}
+
 	if undone {
 		lines = append(lines, namesRemedy(crashmodel.Model(model)))
 	}
@@ -63,14 +66,15 @@ func namesRemedy(model crashmodel.Model) string {
 	if model == crashmodel.Ext4 {
 		return remedy
 	}
-	return remedy + " fsync(2) requires this, but on ext4, syncing a file also persists its name. --crash-model ext4 shows " +
-		"whether the program fails there too."
+	return remedy + " fsync(2) requires this, but on ext4, syncing a file also persists its name. " +
+		"--crash-model ext4 shows whether the program fails there too."
 }
 
 func (o *Options) crashModelSetting() setting.Setting {
 	return setting.Setting{
-		Name: "crash-model", Field: &o.CrashModel,
-		Help: "`model` of what survives a power cut: strict (default), or the more lenient ext4 (docs/sim.md)",
+		Name:  "crash-model",
+		Field: &o.CrashModel,
+		Help:  "`model` of what survives a power cut: strict (default), or the more lenient ext4 (docs/sim.md)",
 	}
 }
 

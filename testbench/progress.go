@@ -57,22 +57,30 @@ var (
 )
 
 // observe records the result of a request that was sent at the given time.
-func (p *progress) observe(node, f string, request func(int64) []byte, sent time.Duration, r workload.Reply, answered bool) {
+func (p *progress) observe(
+	node, f string, request func(int64) []byte, sent time.Duration, r workload.Reply, answered bool,
+) {
 	if p.limit == 0 {
 		return
 	}
+
 	s := p.streams[streamKey{node, f}]
 	if s == nil {
 		s = &requestStream{streamKey: streamKey{node, f}}
-		p.streams[s.streamKey], p.order = s, append(p.order, s)
+		p.streams[s.streamKey] = s
+		p.order = append(p.order, s)
 	}
+
 	now := max(p.clock.Now(), 1)
 	failure, served := failureOf(r, answered)
 	switch {
 	case served:
-		*s, p.served[node] = requestStream{streamKey: s.streamKey, served: now}, now
+		*s = requestStream{streamKey: s.streamKey, served: now}
+		p.served[node] = now
 	case !slices.Contains(ignoredErrors, failure.Name()):
-		s.failed, s.request, s.failure = now, request, failure
+		s.failed = now
+		s.request = request
+		s.failure = failure
 		if p.cluster.Silence.Calm(sent) {
 			s.calmFailures++
 		}
@@ -95,11 +103,13 @@ func (p *progress) begin() bool {
 	for _, s := range p.order {
 		everServed[s.f] = everServed[s.f] || s.served > 0
 	}
+
 	for _, s := range p.order {
 		if p.cluster.ByID[s.node].Retired {
 			continue
 		}
-		if s.request != nil && everServed[s.f] && (p.served[s.node] < s.failed || s.calmFailures >= calmFailuresMin) {
+		keepsFailing := p.served[s.node] < s.failed || s.calmFailures >= calmFailuresMin
+		if s.request != nil && everServed[s.f] && keepsFailing {
 			p.stalled = append(p.stalled, s)
 		}
 	}
@@ -129,18 +139,23 @@ func (p *progress) probe(done func()) {
 			p.clock.At(next, func() { round(min(2*gap, probeGapMax)) })
 		}
 	}
+
 	round(probeGapMin)
 	p.clock.At(p.since+p.limit, done)
 }
 
 // send sends one probe. Its client stays open, so that a late reply is not a protocol violation.
 func (p *progress) send(s *requestStream, done func()) {
-	p.cluster.Clients.Add().Request(s.node, s.request, p.cluster.Silence.Timeout, func(r workload.Reply, answered bool) {
+	client := p.cluster.Clients.Add()
+	client.Request(s.node, s.request, p.cluster.Silence.Timeout, func(r workload.Reply, answered bool) {
 		failure, served := failureOf(r, answered)
-		if s.failure = failure; !served || p.cluster.Ending.Over {
+		s.failure = failure
+		if !served || p.cluster.Ending.Over {
 			return
 		}
-		if p.stalled = slices.DeleteFunc(p.stalled, func(other *requestStream) bool { return other == s }); len(p.stalled) == 0 {
+
+		p.stalled = slices.DeleteFunc(p.stalled, func(other *requestStream) bool { return other == s })
+		if len(p.stalled) == 0 {
 			done()
 		}
 	})
@@ -163,6 +178,7 @@ func (p *progress) stall() (stall Stall) {
 	if len(stalled) == 0 || p.since == 0 || p.clock.Now() < p.since+p.limit {
 		return stall
 	}
+
 	var nodes []string
 	for _, s := range stalled {
 		if !slices.Contains(nodes, s.node) {
@@ -172,22 +188,32 @@ func (p *progress) stall() (stall Stall) {
 			stall.Silent = append(stall.Silent, s.node)
 		}
 	}
+
 	first := slices.MinFunc(stalled, func(a, b *requestStream) int { return cmp.Compare(a.served, b.served) })
-	what, last := jsontext.Abbreviate([]byte(first.f), 40)+" request", first.served
-	if !slices.ContainsFunc(p.order, func(s *requestStream) bool { return s.node == first.node && !slices.Contains(stalled, s) }) {
-		what, last = "request", p.served[first.node]
+	what := jsontext.Abbreviate([]byte(first.f), 40) + " request"
+	last := first.served
+	servesOtherKinds := slices.ContainsFunc(p.order, func(s *requestStream) bool {
+		return s.node == first.node && !slices.Contains(stalled, s)
+	})
+	if !servesOtherKinds {
+		what = "request"
+		last = p.served[first.node]
 	}
 	stall.Text = fmt.Sprintf("no %s succeeded on %s", what, first.node)
 	if last > 0 {
 		stall.Text += fmt.Sprintf(" after %.3f s", last.Seconds())
 	}
+
 	result := "no reply"
 	if first.failure.Code != nil {
 		result = first.failure.Error()
 	}
-	stall.Text += fmt.Sprintf(". Starting at %.3f s, with no fault active, a client retried the last failed %s for %v, and finally got %s",
+	stall.Text += fmt.Sprintf(". Starting at %.3f s, with no fault active, "+
+		"a client retried the last failed %s for %v, and finally got %s",
 		p.since.Seconds(), jsontext.Abbreviate([]byte(first.f), 40), report.Brief(p.limit), result)
-	if others := slices.DeleteFunc(nodes, func(node string) bool { return node == first.node }); len(others) > 0 {
+
+	others := slices.DeleteFunc(nodes, func(node string) bool { return node == first.node })
+	if len(others) > 0 {
 		slices.Sort(others)
 		stall.Text += ". Requests also kept failing on " + firstFew(others)
 	}
@@ -201,11 +227,15 @@ func (c *Conductor) finish() {
 		c.end()
 		return
 	}
+
 	measured := c.measure()
-	c.measured, c.phase = &measured, phaseProbe
+	c.measured = &measured
+	c.phase = phaseProbe
 	c.cluster.Inspector.AllowLateReplies()
+
 	c.clock.At(c.clock.Now()+extensionDelay, func() {
-		if c.extend(); c.phase == phaseOver || c.nodesFailed() {
+		c.extend()
+		if c.phase == phaseOver || c.nodesFailed() {
 			c.end()
 			return
 		}

@@ -35,6 +35,7 @@ func newRandomSources(o *Options, engine *rand.Rand) randomSources {
 	if !o.Independent() && !o.Ordered() {
 		return randomSources{operations: engine, faults: engine, services: engine}
 	}
+
 	var r randomSources
 	for i, to := range []**rand.Rand{&r.operations, &r.faults, &r.services} {
 		source := rand.NewPCG(o.Seed, streamOperations+uint64(i))
@@ -101,17 +102,21 @@ func (o *Options) preemptions() []network.Preemption {
 	for range o.Preempt {
 		p := network.Preemption{From: time.Duration(rng.Float64() * float64(o.TimeLimit)).Truncate(time.Millisecond)}
 		whole := rng.IntN(3) == 0 // whether to stall all links from a node, or all links to it
-		a, b := nodes[rng.IntN(len(nodes))], nodes[rng.IntN(len(nodes))]
+		a := nodes[rng.IntN(len(nodes))]
+		b := nodes[rng.IntN(len(nodes))]
 		switch {
 		case !whole && a != b:
-			p.Src, p.Dest = a, b
+			p.Src = a
+			p.Dest = b
 		case rng.IntN(2) == 0:
 			p.Src = a
 		default:
 			p.Dest = a
 		}
+
 		lasts := preemptionMin << rng.IntN(preemptionDoublings)
-		p.Until = p.From + min(lasts+time.Duration(rng.Int64N(int64(lasts))).Truncate(time.Millisecond), o.TimeLimit/2)
+		extra := time.Duration(rng.Int64N(int64(lasts))).Truncate(time.Millisecond)
+		p.Until = p.From + min(lasts+extra, o.TimeLimit/2)
 		all = append(all, p)
 	}
 	return all

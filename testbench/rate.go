@@ -33,8 +33,12 @@ func jepsenLate(mean time.Duration) time.Duration {
 // timerLateMax is how late Go's timers can fire on an idle machine. The JVM's timers are more precise.
 const timerLateMax = time.Millisecond
 
-func (m *rateMeter) start(now time.Duration) { m.started, m.freeSince = now, now }
-func (m *rateMeter) stop(now time.Duration)  { m.stopped = now }
+func (m *rateMeter) start(now time.Duration) {
+	m.started = now
+	m.freeSince = now
+}
+
+func (m *rateMeter) stop(now time.Duration) { m.stopped = now }
 
 // freed records that a worker has become free. idle is the number of free workers, including that one.
 func (m *rateMeter) freed(now time.Duration, idle int) {
@@ -58,6 +62,7 @@ func (m *rateMeter) begun(now, due, mean time.Duration) time.Duration {
 		m.held.Add(now - due)
 		return now
 	}
+
 	m.late.Add(now - due)
 	if m.jepsen {
 		return max(due+jepsenLate(mean), now-timerLateMax)
@@ -69,7 +74,8 @@ func (m *rateMeter) perSecond() float64 {
 	if m.stopped <= m.started+m.suspended {
 		return 0
 	}
-	return float64(m.late.Figures().Count+m.held.Figures().Count+int64(m.unscheduled)) / (m.stopped - m.started - m.suspended).Seconds()
+	operations := m.late.Figures().Count + m.held.Figures().Count + int64(m.unscheduled)
+	return float64(operations) / (m.stopped - m.started - m.suspended).Seconds()
 }
 
 // heldShareMax is the fraction of the run that operations may spend waiting for a free worker before a warning is
@@ -81,21 +87,26 @@ const heldShareMax = 0.05
 func (m *rateMeter) warnings(o *Options, hung bool, added addedDelays) []string {
 	var warnings []string
 	if late := m.late.Figures(); late.Excessive() {
-		warnings = append(warnings, fmt.Sprintf("The test bench started operations late (%v): the machine is too slow or too busy for --rate %v with this cluster, and measured latencies may be too high by the same amount.",
+		warnings = append(warnings, fmt.Sprintf("The test bench started operations late (%v): the machine is too slow "+
+			"or too busy for --rate %v with this cluster, and measured latencies may be too high by the same amount.",
 			late, o.Rate))
 	}
+
 	run := m.stopped - m.started
-	fellShort := math.Round(10*m.perSecond())/10 < o.Rate // Operations are due at random, so waiting need not lower the rate.
-	if run > 0 && fellShort && m.held.Figures().Sum > time.Duration(heldShareMax*float64(run)) {
+	held := m.held.Figures().Sum
+	// Operations are due at random times, so waiting need not lower the rate.
+	fellShort := math.Round(10*m.perSecond())/10 < o.Rate
+	if run > 0 && fellShort && held > time.Duration(heldShareMax*float64(run)) {
 		advice := " Increase --concurrency to sustain the rate."
 		if hung {
 			advice = ""
 		}
-		if text := added.describe(m.started, m.stopped, m.held.Figures().Sum/addedShare, "during the operations"); text != "" && !hung {
+		if text := added.describe(m.started, m.stopped, held/addedShare, "during the operations"); text != "" && !hung {
 			advice = " " + text + advice
 		}
-		warnings = append(warnings, fmt.Sprintf("The run reached %.1f operations per second instead of --rate %v: for %v of %v every client was waiting for a reply.%s",
-			m.perSecond(), o.Rate, report.Brief(m.held.Figures().Sum), report.Brief(run), advice))
+		warnings = append(warnings, fmt.Sprintf("The run reached %.1f operations per second instead of --rate %v: "+
+			"for %v of %v every client was waiting for a reply.%s",
+			m.perSecond(), o.Rate, report.Brief(held), report.Brief(run), advice))
 	}
 	return warnings
 }
@@ -106,11 +117,15 @@ func (r *Run) busy(results checker.Results, meta report.Meta) string {
 	if r.Late.Excessive() || r.Delivery.Excessive() || report.MissedTargets(results, meta) == 0 {
 		return ""
 	}
+
 	late := max(r.Late.Max, r.Delivery.Max)
 	for _, t := range meta.Targets {
 		latency, measured := t.Measure(results)
-		if over := latency - t.Below; measured && t.IsLatency() && over >= 0 && over < float64(late.Milliseconds()) {
-			return fmt.Sprintf("The %s is %.0f ms above its target, and the test bench was up to %v late: the machine was too busy to measure this reliably. Run the test again when it is idle.",
+		over := latency - t.Below
+		withinDelay := over >= 0 && over < float64(late.Milliseconds())
+		if measured && t.IsLatency() && withinDelay {
+			return fmt.Sprintf("The %s is %.0f ms above its target, and the test bench was up to %v late: "+
+				"the machine was too busy to measure this reliably. Run the test again when it is idle.",
 				t.Name, over, report.Brief(late))
 		}
 	}
@@ -127,9 +142,12 @@ const (
 // NoteLateness sets o.Meta.Busy if the given delays of the test bench were so long that the results say little about
 // the nodes. It does not change the verdict.
 func (o *Outcome) NoteLateness(late delays.Figures) {
-	const text = "the test ran up to %v behind its schedule, so %s may be due to the machine. Run it again on an idle machine, or use the simulator."
+	const text = "the test ran up to %v behind its schedule, so %s may be due to the machine. " +
+		"Run it again on an idle machine, or use the simulator."
+	exceededTimeout := late.Excessive() && late.Max > o.Options.RequestTimeout()
+
 	switch {
-	case late.P99 > lateForVerdict || late.Excessive() && late.Max > o.Options.RequestTimeout():
+	case late.P99 > lateForVerdict || exceededTimeout:
 		o.Meta.Busy = fmt.Sprintf(text, report.Brief(late.Max), "its latencies, timeouts and verdict")
 	case late.P99 > lateForTargets && report.MissedTargets(o.Results, o.Meta) > 0:
 		o.Meta.Busy = fmt.Sprintf(text, report.Brief(late.Max), "a missed target")

@@ -16,10 +16,12 @@ func (o *Options) NodeEnv(dir string) []string {
 	if len(o.Overrides) > 0 {
 		env = append(env, node.ActorsVariable+"="+strings.Join(o.Overrides, overrides.Separator))
 	}
+
 	dir, err := filepath.Abs(dir) // Maelstrom runs nodes in another directory.
 	if !o.Record || err != nil {
 		return env
 	}
+
 	record := node.RecordOptions{Dir: filepath.Join(dir, stored.RecordingDir), BytesMax: o.StoreBytesMax}
 	if record.BytesMax == 0 {
 		record.BytesMax = recordingBytesMax

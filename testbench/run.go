@@ -31,13 +31,15 @@ type Run struct {
 	Interrupted bool              // the run was stopped early
 	Started     time.Time         // start time, on the clock that the nodes' logs use; zero if unknown
 	Elapsed     time.Duration
-	Late        delays.Figures   // how late operations started when a worker was free (scheduling delay)
-	Held        delays.Figures   // how long operations waited for a free worker (queueing delay)
-	Delivery    delays.Figures   // how late messages reached nodes or, if worse under an open-loop load, clients; real-time runs only
-	PerSecond   float64          // operations per second in the main phase
-	Usage       Usage            // resources that the node processes used
-	Types       map[string]int64 // counts by type for a sample of the messages between nodes
-	Actors      Actors           // statistics of the nodes' actors
+	Late        delays.Figures // how late operations started when a worker was free (scheduling delay)
+	Held        delays.Figures // how long operations waited for a free worker (queueing delay)
+	// Delivery is how late messages reached the nodes or, if that is worse under an open-loop load, the clients. It is
+	// measured only in real-time runs.
+	Delivery  delays.Figures
+	PerSecond float64          // operations per second in the main phase
+	Usage     Usage            // resources that the node processes used
+	Types     map[string]int64 // counts by type for a sample of the messages between nodes
+	Actors    Actors           // statistics of the nodes' actors
 	// Convergence measures how long values took to spread from the first node to the last. It is nil if the
 	// workload's checker already reports this metric.
 	Convergence *checker.Quantiles
@@ -96,7 +98,7 @@ type Run struct {
 // Stored holds the options of the checker that [Judge] cannot derive for a run that has been read from its files. The
 // fields have the same meaning as in [checker.Options].
 type Stored struct {
-	NodeOf      func(process int) string // nil if the run does not say
+	NodeOf      func(process int) string // nil if the run's files do not record it
 	Stopped     string
 	Unfinished  bool
 	SearchBytes int
@@ -120,8 +122,9 @@ func (r *Run) stopped(strict bool) (reason string, unfinished bool) {
 	case r.Broken != nil && r.extended && !strict:
 		return "", !r.probed
 	case r.Broken != nil:
-		return fmt.Sprintf("the run was stopped at %.3f s, when the invariant %q broke", r.Broken.At.Seconds(), r.Broken.Name), true
-	case r.Storm.inExtension && (!strict || r.Storm.warning == ""): // See beyond.
+		const format = "the run was stopped at %.3f s, when the invariant %q broke"
+		return fmt.Sprintf(format, r.Broken.At.Seconds(), r.Broken.Name), true
+	case r.Storm.inExtension && (!strict || r.Storm.warning == ""): // See [Run.beyond].
 		return "", r.Storm.unfinished
 	}
 	return r.Storm.Text, r.Storm.unfinished
@@ -139,21 +142,24 @@ func (r *Run) beyond() (all []checker.Problem) {
 	if r.Stall.Text != "" {
 		all = append(all, checker.Problem{Kind: checker.NoProgress, Text: r.Stall.Text + ".", Stack: r.Stall.Stack})
 	}
-	if r.Storm.inExtension && r.Storm.warning == "" { // A limit of the simulator is no mistake of the nodes.
+	if r.Storm.inExtension && r.Storm.warning == "" { // The nodes are not to blame for a limit of the simulator.
 		all = append(all, checker.Problem{Kind: checker.NoProgress, Text: r.Storm.Text + "."})
 	}
 	return all
 }
 
-// diagnoseUnready adds to the complaints about the nodes in r.Unready where their goroutines wait, if that is known.
+// diagnoseUnready adds the stacks of the nodes in r.Unready, if they are known, to the error and the problems that
+// concern these nodes.
 func (r *Run) diagnoseUnready() {
 	stack := r.Unready.Stack
 	if len(stack) == 0 {
 		return
 	}
+
 	if r.bareErr != nil {
 		r.Err = fmt.Errorf("%w\n%s", r.bareErr, strings.Join(stack, "\n"))
 	}
+
 	unready := func(id string) bool { return slices.Contains(r.Unready.Nodes, id) }
 	for i, p := range r.Problems {
 		if p.Kind == cluster.KindNoInit && (unready(p.Node) || slices.ContainsFunc(p.Others, unready)) {
@@ -236,14 +242,18 @@ func (a *Actors) watches(path string) bool {
 // Add adds one actor's statistics.
 func (a *Actors) Add(node string, s actor.Stats) {
 	a.Handled += s.Received
-	if a.Refused += s.Rejected; s.Rejected > a.rejected {
-		a.Rejecting, a.rejected = s.Path, s.Rejected
+	a.Refused += s.Rejected
+	if s.Rejected > a.rejected {
+		a.Rejecting = s.Path
+		a.rejected = s.Rejected
 	}
+
 	if s.Deepest > a.DeepestWatched && a.watches(s.Path) {
 		a.DeepestWatched = s.Deepest
 	}
 	if s.Deepest > a.Deepest {
-		a.Deepest, a.Busiest = s.Deepest, node+" "+s.Path
+		a.Deepest = s.Deepest
+		a.Busiest = node + " " + s.Path
 	}
 }
 
@@ -256,6 +266,7 @@ func (c *Conductor) measure() Run {
 	if c.measured != nil {
 		return *c.measured
 	}
+
 	var actors Actors
 	actors.Watch(c.options.Overrides)
 	return Run{
@@ -281,61 +292,92 @@ func (c *Conductor) measure() Run {
 
 // Run returns the result of a run that has ended.
 func (c *Conductor) Run() Run {
-	silent, storm := make(map[*cluster.Node]bool), c.work.found
+	storm := c.work.found
 	for _, n := range c.cluster.Nodes {
 		c.cluster.Inspector.Unfinished(n)
 	}
+	silent := make(map[*cluster.Node]bool)
 	if !storm.unfinished {
 		silent = c.cluster.AddSilences(c.silent)
 	}
+
 	run := c.measure()
-	run.History, run.Interrupted, run.Elapsed = c.entries.history, c.interrupted, c.clock.Now()
-	run.Problems, run.Tolerated = c.cluster.Findings.Problems(false), c.cluster.Findings.Problems(true)
-	run.extended, run.probed = c.extended && !c.onlyConfirms(silent), c.Probing()
+	run.History = c.entries.history
+	run.Interrupted = c.interrupted
+	run.Elapsed = c.clock.Now()
+	run.Problems = c.cluster.Findings.Problems(false)
+	run.Tolerated = c.cluster.Findings.Problems(true)
+	run.extended = c.extended && !c.onlyConfirms(silent)
+	run.probed = c.Probing()
 	run.Unready.Nodes = c.cluster.Setup.Silent()
 	run.Err, run.bareErr = c.cluster.Setup.Err()
+
 	for i, p := range run.Problems {
 		if p.Kind == cluster.KindSilence {
 			run.Problems[i].Text = strings.TrimSpace(p.Text + " " + c.cluster.UnansweredBetweenNodes(silent))
 		}
 	}
-	if run.Storm = storm; storm.unfinished {
+
+	run.Storm = storm
+	if storm.unfinished {
 		run.Runaway = "" // The storm describes the same traffic.
 	} else if !c.interrupted {
-		run.Unanswered, run.Stall = c.cluster.Unanswered.Finding(silent), c.progress.stall()
-		run.Hang.Nodes, run.Hang.First = c.cluster.Unanswered.Nodes(), c.cluster.Unanswered.FirstTimeout()
+		run.Unanswered = c.cluster.Unanswered.Finding(silent)
+		run.Stall = c.progress.stall()
+		run.Hang.Nodes = c.cluster.Unanswered.Nodes()
+		run.Hang.First = c.cluster.Unanswered.FirstTimeout()
 		if !c.Probing() { // Otherwise the check for progress has decided.
 			run.Warnings = append(run.Warnings, c.cluster.Undecided(silent)...)
 		}
 	}
+
+	c.addWarnings(&run, silent)
+	return run
+}
+
+// addWarnings adds the warnings about how the run ended, its actions, its rate and its clients. silent holds the nodes
+// that have stopped replying.
+func (c *Conductor) addWarnings(run *Run, silent map[*cluster.Node]bool) {
+	warn := func(texts ...string) { run.Warnings = append(run.Warnings, texts...) }
+
 	if c.interrupted {
-		run.Warnings = append(run.Warnings, fmt.Sprintf("The run was interrupted after %v with operations still pending, so some values may appear to be lost.", report.Brief(run.Elapsed)))
+		warn(fmt.Sprintf("The run was interrupted after %v with operations still pending, "+
+			"so some values may appear to be lost.", report.Brief(run.Elapsed)))
 	}
 	if c.silent {
-		run.Warnings = append(run.Warnings, c.cluster.Silence.Warning(c.options.TimeLimit))
+		warn(c.cluster.Silence.Warning(c.options.TimeLimit))
 	}
+
 	run.Ineffective = slices.Clone(c.hands.Ineffective)
-	for _, d := range c.options.Actions {
-		if d.At > run.Elapsed {
-			run.Ineffective = append(run.Ineffective, fmt.Sprintf("The action %q had no effect: the run had already ended.", d))
+	for _, a := range c.options.Actions {
+		if a.At > run.Elapsed {
+			text := fmt.Sprintf("The action %q had no effect: the run had already ended.", a)
+			run.Ineffective = append(run.Ineffective, text)
 		}
 	}
-	run.Warnings = append(run.Warnings, run.Ineffective...)
-	if !c.silent && !storm.unfinished {
-		rejected := func(op history.Op) bool { _, found := overload.FindRejection(op.Error); return found }
+	warn(run.Ineffective...)
+
+	if !c.silent && !run.Storm.unfinished {
+		rejected := func(op history.Op) bool {
+			_, found := overload.FindRejection(op.Error)
+			return found
+		}
 		hung := len(silent)+len(run.Hang.Nodes) > 0 || slices.ContainsFunc(run.History, rejected)
-		run.Warnings = append(run.Warnings, c.rate.warnings(&c.options, hung, c.added)...)
+		warn(c.rate.warnings(&c.options, hung, c.added)...)
 	}
-	if workers := c.threads.workers; workers < len(c.cluster.Nodes) {
-		run.Warnings = append(run.Warnings, fmt.Sprintf("%d clients for %d nodes: %s and later nodes have no client. Use --concurrency 1n for one client per node.",
-			workers, len(c.cluster.Nodes), c.cluster.Nodes[workers].ID))
+
+	nodes := c.cluster.Nodes
+	if workers := c.threads.workers; workers < len(nodes) {
+		warn(fmt.Sprintf("%d clients for %d nodes: %s and later nodes have no client. "+
+			"Use --concurrency 1n for one client per node.", workers, len(nodes), nodes[workers].ID))
 	}
-	if w := c.workload; w.GroupsOf != nil && w.GroupsOf(len(c.cluster.Nodes)) == 2 {
-		run.Warnings = append(run.Warnings, "With one node, each key has one client that reads and one that writes, as in Maelstrom. Writes to a key are therefore never concurrent.")
+	if w := c.workload; w.GroupsOf != nil && w.GroupsOf(len(nodes)) == 2 {
+		warn("With one node, each key has one client that reads and one that writes, as in Maelstrom. " +
+			"Writes to a key are therefore never concurrent.")
 	}
+
 	if ignored := c.cluster.IgnoredText(); ignored != "" {
-		run.Warnings = append(run.Warnings, ignored)
+		warn(ignored)
 	}
-	run.Warnings = append(run.Warnings, c.cluster.Findings.Warnings()...)
-	return run
+	warn(c.cluster.Findings.Warnings()...)
 }

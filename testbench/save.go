@@ -29,25 +29,39 @@ func BeginAt(options Options, meta report.Meta, started time.Time) error {
 
 func (o *Outcome) saveManifest(sizes map[string]int64) error {
 	m := stored.Manifest{
-		Workload: o.Options.Workload, Engine: o.Meta.Engine, Seed: o.Options.Seed,
-		Flags: redact.Args(o.Meta.Flags), Again: redact.Args(o.Meta.Replay),
-		Nodes: o.Options.NodeCount, NodeNames: o.Options.NodeNames, Concurrency: o.Options.Concurrency,
-		Availability: o.Options.Availability, ConsistencyModels: o.Options.ConsistencyModels, Strict: o.Options.Strict, KillsForget: o.Options.KillsForget,
-		LatencyMs:   o.Options.LatencyMs,
-		Interrupted: o.Interrupted, Started: o.Run.Started, Sizes: sizes,
+		Workload:          o.Options.Workload,
+		Engine:            o.Meta.Engine,
+		Seed:              o.Options.Seed,
+		Flags:             redact.Args(o.Meta.Flags),
+		Again:             redact.Args(o.Meta.Replay),
+		Nodes:             o.Options.NodeCount,
+		NodeNames:         o.Options.NodeNames,
+		Concurrency:       o.Options.Concurrency,
+		Availability:      o.Options.Availability,
+		ConsistencyModels: o.Options.ConsistencyModels,
+		Strict:            o.Options.Strict,
+		KillsForget:       o.Options.KillsForget,
+		LatencyMs:         o.Options.LatencyMs,
+		Interrupted:       o.Interrupted,
+		Started:           o.Run.Started,
+		Sizes:             sizes,
 	}
 	m.Stopped, m.Unfinished = o.Run.stopped(o.Options.Strict)
+
 	if o.Meta.Busy != "" {
 		m.Warnings = append(m.Warnings, "The machine was too busy: "+o.Meta.Busy)
 	}
 	m.Warnings = append(m.Warnings, o.Meta.Warnings...)
-	if all := (report.Meta{Targets: o.Meta.Targets}); sizes != nil && report.MissedTargets(o.Results, all) > 0 { // There are no results when a run begins.
+	all := report.Meta{Targets: o.Meta.Targets}
+	hasResults := sizes != nil // There are none when a run begins.
+	if hasResults && report.MissedTargets(o.Results, all) > 0 {
 		heading := "Missed targets: "
 		if len(o.Meta.ChangedFlags) > 0 {
 			heading = "Missed targets, with flags that are not official: "
 		}
 		m.Warnings = append(m.Warnings, heading+strings.Join(report.Missed(o.Results, all), "; ")+".")
 	}
+
 	if o.History.HasLists() {
 		m.Version = history.FormatVersion
 	}
@@ -64,7 +78,8 @@ func (o *Outcome) Keep(recording *stored.Recording) {
 		o.Meta.Warnings = append(o.Meta.Warnings, warning)
 	}
 	if err := errors.Join(recording.Close(), o.Save()); err != nil {
-		o.Meta.Warnings = append(o.Meta.Warnings, "Some of the run's files could not be written: "+strings.ReplaceAll(err.Error(), "\n", "; ")+".")
+		reasons := strings.ReplaceAll(err.Error(), "\n", "; ")
+		o.Meta.Warnings = append(o.Meta.Warnings, "Some of the run's files could not be written: "+reasons+".")
 	}
 }
 
@@ -74,15 +89,18 @@ func (o *Outcome) Save() error {
 	if o.Err != nil {
 		return nil
 	}
+
 	sizes := make(map[string]int64)
 	for _, name := range []string{stored.HistoryFile, stored.MessagesFile} {
 		if info, err := os.Stat(filepath.Join(o.Meta.Dir, name)); err == nil {
 			sizes[name] = info.Size()
 		}
 	}
-	if err := errors.Join(o.saveManifest(sizes), report.WriteJSON(filepath.Join(o.Meta.Dir, stored.ResultsFile), o.Results)); err != nil {
+	resultsPath := filepath.Join(o.Meta.Dir, stored.ResultsFile)
+	if err := errors.Join(o.saveManifest(sizes), report.WriteJSON(resultsPath, o.Results)); err != nil {
 		return err
 	}
+
 	plot, err := os.Create(filepath.Join(o.Meta.Dir, stored.PlotFile))
 	if err != nil {
 		return fmt.Errorf("draw latencies: %w", err)
@@ -104,6 +122,7 @@ func (o *Outcome) savePictures() error {
 	if !has {
 		return nil
 	}
+
 	var failed []error
 	for _, picture := range results.Pictures() {
 		file, err := os.Create(filepath.Join(o.Meta.Dir, picture.Name))

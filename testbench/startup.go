@@ -33,6 +33,7 @@ func (c *Conductor) stepStartup() {
 		c.startLoad()
 		return
 	}
+
 	switch thread, inv, err := c.workers.next(); {
 	case err != nil:
 		c.cluster.Ending.Fail(err)

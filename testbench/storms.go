@@ -30,7 +30,7 @@ type Storm struct {
 	warning    string // set if a node reached a limit of its engine
 	example    string // the message that was sent repeatedly, if any
 	instant    bool   // many messages like the example were sent without virtual time passing between them
-	tooLong    bool   // the work was spread over the operations and took a while to build up, so a shorter run may finish
+	tooLong    bool   // the work was spread over the operations and built up slowly, so a shorter run may finish
 	spins      bool   // the work consisted of loops that did not wait
 	computes   bool   // the work consisted of the programs' own statements
 	decided    bool   // the work was within the bound, but the history was already invalid
@@ -51,8 +51,14 @@ type workBound struct {
 
 func newWorkBound(c *Conductor, speed float64) workBound {
 	return workBound{conductor: c, detector: storm.New(storm.Config{
-		Nodes: len(c.options.Nodes()), Speed: speed, Factor: float64(max(1, c.options.MaxWork)), Remaining: c.remaining,
-		Loading: c.loading, Recovery: c.recovery(), Invalid: c.alreadyInvalid, NoLatency: c.options.LatencyMs == 0,
+		Nodes:     len(c.options.Nodes()),
+		Speed:     speed,
+		Factor:    float64(max(1, c.options.MaxWork)),
+		Remaining: c.remaining,
+		Loading:   c.loading,
+		Recovery:  c.recovery(),
+		Invalid:   c.alreadyInvalid,
+		NoLatency: c.options.LatencyMs == 0,
 		StopEarly: c.options.StopEarly,
 		Exited:    func() bool { return slices.ContainsFunc(c.cluster.Nodes, (*cluster.Node).Mute) },
 		Calm:      func(since time.Duration) bool { return c.cluster.Silence.Calm(since) },
@@ -65,11 +71,18 @@ func (c *Conductor) alreadyInvalid() bool {
 	if c.phase < phaseMain || c.phase == phaseOver || c.Probing() || !c.workload.Checker.ChecksUnfinished {
 		return false
 	}
+
 	o := &c.options
-	checks := checker.Options{ConsistencyModels: o.ConsistencyModels, NodeOf: o.NodeOf(), Stopped: "unfinished", Unfinished: true}
+	checks := checker.Options{
+		ConsistencyModels: o.ConsistencyModels,
+		NodeOf:            o.NodeOf(),
+		Stopped:           "unfinished",
+		Unfinished:        true,
+	}
 	if o.KillsForget {
 		checks.KillsForget = o.NodeOf()
 	}
+
 	r, err := o.Workloads.Check(o.Workload, c.entries.history, checks)
 	return err == nil && r.Valid == checker.Invalid
 }
@@ -93,6 +106,7 @@ func (c *Conductor) remaining() time.Duration {
 	case c.phase == phaseMain:
 		left += c.loading()
 	}
+
 	switch {
 	case c.phase == phaseRecovery:
 		left += c.traffic.quietFrom + c.options.Recovery - c.clock.Now()
@@ -153,11 +167,14 @@ func (b *workBound) checkRecovery(n int) {
 	if c.phase != phaseRecovery || settled <= 0 {
 		return
 	}
+
 	b.recoverySteps += n
 	needed := float64(b.recoverySteps) / settled.Seconds() * c.options.Recovery.Seconds()
-	if limit := recoveryStepsMax * float64(max(1, c.options.MaxWork)); b.recoverySteps >= recoveryStepsSample && needed > limit {
-		c.cluster.Ending.Fail(setting.Flags(setting.Errorf("{recovery} %v is too long: the nodes' timers would take about %.2g "+
-			"steps, but the limit is %.2g. Choose a shorter recovery, or raise {max-work}", c.options.Recovery, needed, limit)))
+	limit := recoveryStepsMax * float64(max(1, c.options.MaxWork))
+	if b.recoverySteps >= recoveryStepsSample && needed > limit {
+		err := setting.Errorf("{recovery} %v is too long: the nodes' timers would take about %.2g steps, "+
+			"but the limit is %.2g. Choose a shorter recovery, or raise {max-work}", c.options.Recovery, needed, limit)
+		c.cluster.Ending.Fail(setting.Flags(err))
 	}
 }
 
@@ -184,9 +201,11 @@ func (c *Conductor) Limited(node, limit, detail, advice string) {
 	if c.reporting(node) == nil {
 		return
 	}
+
 	summary := node + " reached the simulator's limit of " + limit
 	c.work.stop(&storm.Storm{Node: node, Summary: summary, Text: summary + report.Printable(detail)})
-	c.work.found.warning = strings.TrimSpace("The simulator could not finish the run, which does not show that " + node + " is wrong. " + advice)
+	c.work.found.warning = strings.TrimSpace(
+		"The simulator could not finish the run, which does not show that " + node + " is wrong. " + advice)
 }
 
 // stop records the storm s and ends the run. It does nothing if s is nil.
@@ -195,18 +214,30 @@ func (b *workBound) stop(s *storm.Storm) {
 	if s == nil || c.phase == phaseOver {
 		return
 	}
+
 	// The periods in the description are rounded up too.
 	when := report.Seconds((c.clock.Now() + time.Millisecond - 1).Truncate(time.Millisecond))
 	extension := c.extending()
 	if extension != "" {
 		when += ", " + extension
 	}
+
 	failures := mostlyFailing(c.entries.history, c.workload.Checker.MayFail)
+	computesInMain := s.Computes && c.phase == phaseMain
+	growsWithLoad := (s.PerOperation || computesInMain) && failures == ""
 	b.found = Storm{
-		Text: fmt.Sprintf("the run was stopped at %s: %s%s", when, s.Text, failures), Summary: s.Summary, Nodes: []string{s.Node},
-		example: s.Example, instant: s.Instant, spins: s.Spins, computes: s.Computes,
-		decided: s.Decided, Early: s.Early, unfinished: !c.Probing(), inExtension: extension != "" && !s.Decided,
-		tooLong: (s.PerOperation || s.Computes && c.phase == phaseMain) && failures == "" && !c.Probing() && c.clock.Now() >= shortRun,
+		Text:        fmt.Sprintf("the run was stopped at %s: %s%s", when, s.Text, failures),
+		Summary:     s.Summary,
+		Nodes:       []string{s.Node},
+		example:     s.Example,
+		instant:     s.Instant,
+		spins:       s.Spins,
+		computes:    s.Computes,
+		decided:     s.Decided,
+		Early:       s.Early,
+		unfinished:  !c.Probing(),
+		inExtension: extension != "" && !s.Decided,
+		tooLong:     growsWithLoad && !c.Probing() && c.clock.Now() >= shortRun,
 	}
 	if s.Node == "" {
 		b.found.Nodes = c.options.Nodes()
@@ -222,21 +253,25 @@ const shortRun = 2 * time.Second
 // their polls do not advance. It ignores the types in mayFail, and cas, which mostly fails in a correct run too.
 func mostlyFailing(h history.History, mayFail []string) string {
 	const many = 100
-	ok, failed := make(map[string]int), make(map[string]int)
+	ok := make(map[string]int)
+	failed := make(map[string]int)
 	var firsts []*history.Op // the first failure of each type
 	for i := range h {
 		switch op := &h[i]; {
 		case op.Type == history.OK:
 			ok[op.F]++
 		case op.Type == history.Fail && op.F != "cas" && !slices.Contains(mayFail, op.F):
-			if failed[op.F]++; failed[op.F] == 1 {
+			failed[op.F]++
+			if failed[op.F] == 1 {
 				firsts = append(firsts, op)
 			}
 		}
 	}
+
 	for _, op := range firsts {
 		if n := failed[op.F]; n >= many && n > ok[op.F] {
-			return fmt.Sprintf(". %s operations of type %s had failed, and %s had succeeded. The first failed at %s with the error %s",
+			return fmt.Sprintf(". %s operations of type %s had failed, and %s had succeeded. "+
+				"The first failed at %s with the error %s",
 				report.Grouped(n), op.F, report.Grouped(ok[op.F]), report.Seconds(op.Time),
 				report.Printable(jsontext.Abbreviate(op.Error, 160)))
 		}
@@ -251,6 +286,7 @@ func (r *Run) stormWarning(o *Options, hasSymptoms bool) string {
 	if s.warning != "" {
 		return s.warning
 	}
+
 	raised := 10 * max(1, o.MaxWork)
 	const decided = "Eddy stopped the run early to save time, because no later operation could make it valid. "
 	if s.Early {
@@ -259,6 +295,7 @@ func (r *Run) stormWarning(o *Options, hasSymptoms bool) string {
 	if s.decided {
 		return fmt.Sprintf(decided+"To let it run for longer, add --max-work %d.", raised)
 	}
+
 	text := "The nodes did too much work for the simulator to finish the run."
 	if s.example != "" {
 		text += " The repeated message is " + s.example + "."
@@ -277,6 +314,7 @@ func (r *Run) stormWarning(o *Options, hasSymptoms bool) string {
 	if s.tooLong && !hasSymptoms {
 		text += " A shorter --time-limit may give a verdict."
 	}
+
 	text += fmt.Sprintf(" If this work is intended, raise the limit with --max-work %d.", raised)
 	if len(s.Stack) > 0 && !s.computes { // A goroutine that computes has usually finished by the time the run stops.
 		text += " When the run was stopped: " + strings.Join(s.Stack, "; ") + "."

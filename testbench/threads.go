@@ -23,13 +23,22 @@ type threads struct {
 }
 
 func newThreads(workers int, o *Options) *threads {
-	return &threads{skipNemesis: o.Independent(), sameWorld: o.SameWorld, free: bytes.Repeat([]byte{1}, workers+1), workers: workers, idle: workers,
-		nodes: len(o.Nodes()), node: -1, retired: make([]bool, workers+1)}
+	return &threads{
+		skipNemesis: o.Independent(),
+		sameWorld:   o.SameWorld,
+		free:        bytes.Repeat([]byte{1}, workers+1),
+		workers:     workers,
+		idle:        workers,
+		nodes:       len(o.Nodes()),
+		node:        -1,
+		retired:     make([]bool, workers+1),
+	}
 }
 
 // keepNode sets whether the next operation prefers a worker on the same node as the given worker.
 func (t *threads) keepNode(worker int, keep bool) {
-	if t.node = -1; keep {
+	t.node = -1
+	if keep {
 		t.node = worker % t.nodes
 	}
 }

@@ -110,31 +110,37 @@ func (t *traffic) finding(nodes int, started, stopped time.Duration) string {
 	if operations == 0 || t.sent <= runawayPerOp*operations {
 		return ""
 	}
+
 	if text := t.withoutEnd(nodes); text != "" {
 		return text
 	}
 	if text := t.growing(nodes, started, stopped); text != "" || !t.noRecovery {
 		return text
 	}
+
 	rate := t.sent / int64(t.length())
 	if rate <= int64(nodes)*runawayPerSecond/2 {
 		return ""
 	}
 	// Without a recovery the clients are never idle, so the run does not show whether the nodes would stop.
-	return fmt.Sprintf("nodes send very many messages: %d per second, and %d per operation, mostly of type %s", rate, t.sent/operations, kind)
+	return fmt.Sprintf("nodes send very many messages: %d per second, and %d per operation, mostly of type %s",
+		rate, t.sent/operations, kind)
 }
 
 // withoutEnd returns a description of the traffic if the nodes keep sending in the absence of client requests.
 func (t *traffic) withoutEnd(nodes int) string {
-	from, to := int((t.quietFrom+runawayQuiet)/time.Second)+1, int(t.quietTo/time.Second)
+	from := int((t.quietFrom+runawayQuiet)/time.Second) + 1
+	to := int(t.quietTo / time.Second)
 	if t.quietFrom == 0 || from >= to || to > t.length() {
 		return ""
 	}
+
 	sum, _, kind := total(t.between(from, to))
 	rate := sum / int64(to-from)
 	if rate <= int64(nodes)*runawayPerSecond {
 		return ""
 	}
+
 	began := to
 	for _, s := range slices.Backward(t.between(0, to)) {
 		if s.number != began-1 || s.messages < rate/2 {
@@ -142,17 +148,19 @@ func (t *traffic) withoutEnd(nodes int) string {
 		}
 		began--
 	}
-	return fmt.Sprintf("nodes never stop sending: %d messages per second without a client request for %v, mostly of type %s, and at least half that rate since second %d of the run",
-		rate, runawayQuiet, kind, began)
+	return fmt.Sprintf("nodes never stop sending: %d messages per second without a client request for %v, "+
+		"mostly of type %s, and at least half that rate since second %d of the run", rate, runawayQuiet, kind, began)
 }
 
 // growing returns a description of the traffic if the number of messages per operation grows over time.
 func (t *traffic) growing(nodes int, started, stopped time.Duration) string {
-	first, last := int(started/time.Second), int(stopped/time.Second)
+	first := int(started / time.Second)
+	last := int(stopped / time.Second)
 	quarter := (last - first) / 4
 	if quarter < 1 || last > t.length() {
 		return ""
 	}
+
 	perOp := func(seconds []second) (ratio float64, kind string) {
 		messages, operations, kind := total(seconds)
 		if operations < runawayOpsMin {
@@ -160,26 +168,31 @@ func (t *traffic) growing(nodes int, started, stopped time.Duration) string {
 		}
 		return float64(messages) / float64(operations), kind
 	}
+
 	before, _ := perOp(t.between(first, first+quarter))
 	after, kind := perOp(t.between(last-quarter, last))
 	if before == 0 || after < runawayGrowth*before || after < runawayPerOp || after < float64(10*nodes) {
 		return ""
 	}
-	return fmt.Sprintf("messages per operation grow over time: %.0f in the first quarter of the run, %.0f in the last, mostly of type %s",
-		before, after, kind)
+	return fmt.Sprintf("messages per operation grow over time: %.0f in the first quarter of the run, "+
+		"%.0f in the last, mostly of type %s", before, after, kind)
 }
 
 // total returns the numbers of messages and operations in the given seconds, and the most frequent message type.
 func total(seconds []second) (messages, operations int64, kind string) {
-	kinds, best := make(map[string]int64), ""
+	kinds := make(map[string]int64)
 	for _, s := range seconds {
-		messages, operations = messages+s.messages, operations+s.operations
+		messages += s.messages
+		operations += s.operations
 		for kind, n := range s.types {
 			kinds[kind] += n
 		}
 	}
+
+	var best string
 	for kind, n := range kinds {
-		if n > kinds[best] || n == kinds[best] && kind < best {
+		winsTie := n == kinds[best] && kind < best
+		if n > kinds[best] || winsTie {
 			best = kind
 		}
 	}
@@ -214,6 +227,7 @@ func (c counted) Lost(at time.Duration, m *network.Message, why string) {
 	if why != trace.LostInPartition {
 		return
 	}
+
 	if c.traffic.cutOff == nil {
 		c.traffic.cutOff = make(map[string][]time.Duration)
 	}

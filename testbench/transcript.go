@@ -26,8 +26,16 @@ type Transcript struct {
 // OnFate records the delivery outcome of a message; see [Environment].
 func (t *Transcript) OnFate(at time.Duration, m *network.Message, which int, f network.Fate) {
 	note := func(do string, d time.Duration) {
-		t.messages = append(t.messages, action.Action{At: at, Do: do, Nodes: []string{m.Src}, Others: []string{m.Dest}, Message: int64(which), For: d})
+		t.messages = append(t.messages, action.Action{
+			At:      at,
+			Do:      do,
+			Nodes:   []string{m.Src},
+			Others:  []string{m.Dest},
+			Message: int64(which),
+			For:     d,
+		})
 	}
+
 	switch {
 	case f.Lost:
 		note(action.DoLose, 0)
@@ -48,6 +56,7 @@ func (t *Transcript) Written(o Options, h history.History) (bare Options, groups
 	if err != nil {
 		return o, nil, err
 	}
+
 	for _, d := range o.Actions {
 		groups = append(groups, []action.Action{d})
 	}
@@ -57,7 +66,12 @@ func (t *Transcript) Written(o Options, h history.History) (bare Options, groups
 		groups = append(groups, []action.Action{d})
 	}
 	slices.SortStableFunc(groups, func(a, b []action.Action) int { return int(a[0].At - b[0].At) })
-	o.Nemesis, o.Loss, o.Preempt, o.Faults, o.NemesisInterval = nil, 0, 0, nemesis.Defaults(), Defaults(o.Workloads).NemesisInterval
+
+	o.Nemesis = nil
+	o.Loss = 0
+	o.Preempt = 0
+	o.Faults = nemesis.Defaults()
+	o.NemesisInterval = Defaults(o.Workloads).NemesisInterval
 	return o, groups, nil
 }
 
@@ -72,7 +86,9 @@ func (o Options) WithActions(groups [][]action.Action) Options {
 		}
 		return 1
 	}
-	slices.SortStableFunc(o.Actions, func(a, b action.Action) int { return cmp.Or(cmp.Compare(a.At, b.At), later(a)-later(b)) })
+	slices.SortStableFunc(o.Actions, func(a, b action.Action) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), later(a)-later(b))
+	})
 	return o
 }
 
@@ -94,6 +110,7 @@ func writtenFaults(o *Options, h history.History) (groups [][]action.Action, err
 		const reason = "because actions have no idle periods around it, without which even a correct service would fail"
 		return nil, setting.Errorf("{nemesis} %s cannot be converted to actions, %s", faults[0], reason)
 	}
+
 	open := make(map[string][]int) // for each fault, the indices of the groups that have no ending action yet
 	var asked *history.Op
 	for i := range h {
@@ -105,12 +122,14 @@ func writtenFaults(o *Options, h history.History) (groups [][]action.Action, err
 			asked = op
 			continue
 		}
+
 		at := asked.Time
 		byHand := strings.HasPrefix(string(asked.Value), `"by hand`)
 		asked = nil
 		if byHand {
 			continue
 		}
+
 		if fault, _, begins := nemesis.Begins(op.F); begins {
 			actions, err := begun(o, fault, at, op.Value)
 			if err != nil {
@@ -147,15 +166,20 @@ func begun(o *Options, fault string, at time.Duration, value json.RawMessage) (a
 	if fault == nemesis.FaultPartition {
 		return partitionActions(at, value)
 	}
-	var states map[string]json.RawMessage // state of each affected node
-	if len(FaultsOfMessages([]string{fault})) > 0 || json.Unmarshal(value, &states) == nil && len(states) == 0 {
+	if len(FaultsOfMessages([]string{fault})) > 0 {
 		return nil, nil
 	}
+	var states map[string]json.RawMessage // state of each affected node
+	if json.Unmarshal(value, &states) == nil && len(states) == 0 {
+		return nil, nil
+	}
+
 	for _, node := range o.Nodes() {
 		state := states[node]
 		if state == nil {
 			continue
 		}
+
 		d := action.Action{At: at, Do: fault, Nodes: []string{node}}
 		if d.Together() && len(actions) > 0 {
 			actions[0].Nodes = append(actions[0].Nodes, node)
@@ -173,9 +197,11 @@ func begun(o *Options, fault string, at time.Duration, value json.RawMessage) (a
 func partitionActions(at time.Duration, value json.RawMessage) (actions []action.Action, err error) {
 	var parts []json.RawMessage
 	deaf := make(map[string][]string) // for each node, the nodes from which it cannot receive messages
-	if json.Unmarshal(value, &parts) != nil || len(parts) != 2 || json.Unmarshal(parts[1], &deaf) != nil || deaf["apart"] != nil || deaf["ring"] != nil {
+	decoded := json.Unmarshal(value, &parts) == nil && len(parts) == 2 && json.Unmarshal(parts[1], &deaf) == nil
+	if !decoded || deaf["apart"] != nil || deaf["ring"] != nil {
 		return nil, fmt.Errorf("the partition %s cannot be converted to actions", jsontext.Abbreviate(value, 80))
 	}
+
 	nodes := slices.Sorted(maps.Keys(deaf))
 	done := make(map[string]bool)
 	for _, node := range nodes {
@@ -183,11 +209,17 @@ func partitionActions(at time.Duration, value json.RawMessage) (actions []action
 		if done[node] || len(from) == 0 {
 			continue
 		}
-		same := slices.DeleteFunc(slices.Clone(nodes), func(other string) bool { return !slices.Equal(deaf[other], from) })
+
+		same := slices.DeleteFunc(slices.Clone(nodes), func(other string) bool {
+			return !slices.Equal(deaf[other], from)
+		})
 		d := action.Action{At: at, Do: action.DoDeafen, Nodes: same, Others: from}
-		if !slices.ContainsFunc(from, func(other string) bool { return !slices.Equal(deaf[other], same) }) {
-			d.Do, same = action.DoCut, slices.Concat(same, from)
+		oneWay := slices.ContainsFunc(from, func(other string) bool { return !slices.Equal(deaf[other], same) })
+		if !oneWay {
+			d.Do = action.DoCut
+			same = slices.Concat(same, from)
 		}
+
 		for _, other := range same {
 			done[other] = true
 		}

@@ -17,9 +17,11 @@ import (
 // untested returns a sentence for each thing that the options ask for but that the run did not test. Without these
 // warnings, the nodes would seem to have passed such a test.
 func untested(o *Options, run *Run) []string {
-	all := append(idleFaults(o, run), idleLoss(o, run), membersKept(run.History), blockedByKills(o, run), unsupported(run.History))
+	all := append(idleFaults(o, run),
+		idleLoss(o, run), membersKept(run.History), blockedByKills(o, run), unsupported(run.History))
 	if len(o.SkipOperations) > 0 {
-		all = append(all, "The run does not test "+strings.Join(o.SkipOperations, " and ")+", because of --skip-operations.")
+		skipped := strings.Join(o.SkipOperations, " and ")
+		all = append(all, "The run does not test "+skipped+", because of --skip-operations.")
 	}
 	return slices.DeleteFunc(all, func(text string) bool { return text == "" })
 }
@@ -29,27 +31,36 @@ func idleFaults(o *Options, run *Run) (warnings []string) {
 	if len(o.Nemesis) == 0 || run.Err != nil || run.Interrupted {
 		return nil
 	}
-	harm, hit := run.Net.Harm, faultsThatHitNodes(run.History)
+
+	harm := run.Net.Harm
+	hit := faultsThatHitNodes(run.History)
 	messages := map[string]int64{
-		nemesis.FaultLoss: harm.LostOnTheWay, nemesis.FaultDuplicate: harm.Duplicated, nemesis.FaultReorder: harm.HeldBack,
-		nemesis.FaultLatency: harm.Slowed,
+		nemesis.FaultLoss:      harm.LostOnTheWay,
+		nemesis.FaultDuplicate: harm.Duplicated,
+		nemesis.FaultReorder:   harm.HeldBack,
+		nemesis.FaultLatency:   harm.Slowed,
 	}
+
 	for _, fault := range slices.Concat(nemesis.Known(), nemesis.Maintenance()) {
 		affected, ofMessages := messages[fault]
 		switch {
 		case !o.hasFault(fault), affected > 0, hit[fault], slices.Contains(run.maintained, fault):
-		case (ofMessages || fault == nemesis.FaultPartition) && run.Net.All.Sends == 0: // The engine does not count messages.
+		case (ofMessages || fault == nemesis.FaultPartition) && run.Net.All.Sends == 0:
+			// The engine does not count messages.
 		case fault == nemesis.FaultPartition:
 			warnings = append(warnings, untestedPartitions(o, run))
-		case fault == nemesis.FaultLatency && o.Ordered(): // There it only permits more orders.
+		case fault == nemesis.FaultLatency && o.Ordered():
+			// In an ordered run, this fault only permits more orders.
 		case ofMessages:
 			warnings = append(warnings, idleFault(fault, "message"))
 		case o.Ordered() || slices.Contains(nemesis.Maintenance(), fault):
 			warnings = append(warnings, idleFault(fault, "node"))
 		case fault == nemesis.FaultDisk:
-			warnings = append(warnings, idleFault(fault, "node")+" It needs nodes that have files; if they do, try --disk-targets one.")
+			advice := " It needs nodes that have files; if they do, try --disk-targets one."
+			warnings = append(warnings, idleFault(fault, "node")+advice)
 		default:
-			warnings = append(warnings, idleFault(fault, "node")+" A minority of a small cluster can be empty; try --"+fault+"-targets one.")
+			advice := " A minority of a small cluster can be empty; try --" + fault + "-targets one."
+			warnings = append(warnings, idleFault(fault, "node")+advice)
 		}
 	}
 	return warnings
@@ -57,7 +68,12 @@ func idleFaults(o *Options, run *Run) (warnings []string) {
 
 // untestedPartitions returns a warning if the partitions of a run have not tested its nodes.
 func untestedPartitions(o *Options, run *Run) string {
-	r := partitions.Run{History: run.History, NodeOf: o.NodeOf(), Talked: run.talked, Lost: run.Net.Harm.LostInPartition > 0}
+	r := partitions.Run{
+		History: run.History,
+		NodeOf:  o.NodeOf(),
+		Talked:  run.talked,
+		Lost:    run.Net.Harm.LostInPartition > 0,
+	}
 	if !o.Ordered() {
 		r.TimeLimit = o.TimeLimit
 	}
@@ -81,11 +97,16 @@ func idleLoss(o *Options, run *Run) string {
 func faultsThatHitNodes(h history.History) map[string]bool {
 	hit := make(map[string]bool)
 	for i := range h {
-		if h[i].Process != history.Nemesis || i > 0 && string(h[i-1].Value) == `"`+maintenanceCause+`"` {
+		if h[i].Process != history.Nemesis {
 			continue
 		}
+		if i > 0 && string(h[i-1].Value) == `"`+maintenanceCause+`"` {
+			continue
+		}
+
 		var states map[string]json.RawMessage
-		if fault, _, begins := nemesis.Begins(h[i].F); begins && json.Unmarshal(h[i].Value, &states) == nil && len(states) > 0 {
+		fault, _, begins := nemesis.Begins(h[i].F)
+		if begins && json.Unmarshal(h[i].Value, &states) == nil && len(states) > 0 {
 			hit[fault] = true
 		}
 	}
@@ -94,13 +115,16 @@ func faultsThatHitNodes(h history.History) map[string]bool {
 
 // membersKept returns a warning if the nemesis tried to remove nodes from the cluster but never succeeded.
 func membersKept(h history.History) string {
-	replies, tried := make(map[string]bool), 0
+	replies := make(map[string]bool)
+	tried := 0
 	for _, op := range h {
 		if op.Process != history.Nemesis {
 			continue
 		}
+
 		var states map[string]string // Only the completion contains the nodes' states.
-		if fault, _, begins := nemesis.Begins(op.F); !begins || fault != nemesis.FaultMembership || json.Unmarshal(op.Value, &states) != nil {
+		fault, _, begins := nemesis.Begins(op.F)
+		if !begins || fault != nemesis.FaultMembership || json.Unmarshal(op.Value, &states) != nil {
 			continue
 		}
 		for _, state := range states {
@@ -108,13 +132,16 @@ func membersKept(h history.History) string {
 			tried++
 		}
 	}
+
 	switch {
 	case tried == 0 || replies["removed"]:
 		return ""
 	case len(replies) == 1 && replies[nemesis.NotSupported]:
-		return "Nodes rejected every remove_member with error 10 (not-supported) and remained members, so the run does not test --nemesis membership."
+		return "Nodes rejected every remove_member with error 10 (not-supported) and remained members, " +
+			"so the run does not test --nemesis membership."
 	}
-	return fmt.Sprintf("No node confirmed a remove_member (0 of %d; replies: %s), so the run may not have tested --nemesis membership.",
+	return fmt.Sprintf("No node confirmed a remove_member (0 of %d; replies: %s), "+
+		"so the run may not have tested --nemesis membership.",
 		tried, strings.Join(slices.Sorted(maps.Keys(replies)), ", "))
 }
 
@@ -127,8 +154,9 @@ func blockedByKills(o *Options, run *Run) string {
 	if blocked.Seconds() <= blockedShareMax*o.TimeLimit.Seconds() {
 		return ""
 	}
-	return fmt.Sprintf("For %v of %v every client was waiting for a request to a killed node to time out, so no operation could start. "+
-		"Raise --concurrency, or use --kill-process in the simulator, which fails such requests immediately.", report.Brief(blocked), o.TimeLimit)
+	return fmt.Sprintf("For %v of %v every client was waiting for a request to a killed node to time out, "+
+		"so no operation could start. Raise --concurrency, or use --kill-process in the simulator, "+
+		"which fails such requests immediately.", report.Brief(blocked), o.TimeLimit)
 }
 
 // unsupported returns a warning that suggests --skip-operations if some operations always failed with error 10.
@@ -139,11 +167,13 @@ func unsupported(h history.History) string {
 			supported[op.F] = !strings.Contains(string(op.Error), nemesis.NotSupported)
 		}
 	}
+
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(supported)), func(f string) bool { return supported[f] })
 	if len(names) == 0 || len(names) == len(supported) {
 		return ""
 	}
-	return fmt.Sprintf("Nodes rejected every %s with error 10 (not-supported), which Maelstrom counts as a failure. To test the other operations, add --skip-operations %s.",
+	return fmt.Sprintf("Nodes rejected every %s with error 10 (not-supported), which Maelstrom counts as a failure. "+
+		"To test the other operations, add --skip-operations %s.",
 		strings.Join(names, " and "), strings.Join(names, ","))
 }
 
@@ -154,17 +184,24 @@ func unluckyCas(run *Run, results checker.Results) string {
 	if cas.OKCount > 0 || cas.Count > few || results.Workload == nil || results.Workload.Verdict() != checker.Valid {
 		return ""
 	}
+
 	mismatches := 0
 	for _, op := range run.History {
-		if op.F == "cas" && (strings.Contains(string(op.Error), "precondition-failed") || strings.Contains(string(op.Error), "key-does-not-exist")) {
+		if op.F != "cas" {
+			continue
+		}
+		text := string(op.Error)
+		if strings.Contains(text, "precondition-failed") || strings.Contains(text, "key-does-not-exist") {
 			mismatches++
 		}
 	}
 	if mismatches == 0 || mismatches < cas.Count {
 		return ""
 	}
+
 	return fmt.Sprintf("Maelstrom requires a successful cas, but the clients guess its old value, and had only %s. "+
-		"A correct node can fail such a short run: raise --time-limit or --rate.", report.Plural(cas.Count, "attempt", "attempts"))
+		"A correct node can fail such a short run: raise --time-limit or --rate.",
+		report.Plural(cas.Count, "attempt", "attempts"))
 }
 
 // pausesCost returns a warning if a run with goroutine pauses missed a latency target, because the pauses may be
@@ -177,6 +214,7 @@ func pausesCost(o *Options, run *Run, results checker.Results, meta report.Meta)
 	if len(run.Pauses) == 0 || !slices.ContainsFunc(meta.Targets, missed) {
 		return ""
 	}
-	return fmt.Sprintf("The latencies include %s of goroutines (--pauses %s). To measure the protocol alone, add --pauses never.",
+	return fmt.Sprintf("The latencies include %s of goroutines (--pauses %s). "+
+		"To measure the protocol alone, add --pauses never.",
 		report.Plural(len(run.Pauses), "pause", "pauses"), report.Clip(o.Pauses))
 }

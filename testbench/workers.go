@@ -63,10 +63,15 @@ func (ws *workers) Process(worker int) int                   { return ws.all[wor
 func (ws *workers) begin() (err error) {
 	defer ws.recoverGenerator(&err)
 	setting := workload.Setting{
-		Options: ws.options.Operations, Workers: ws.threads.workers, Nodes: len(ws.cluster.Nodes), Now: ws.clock.Now,
+		Options:  ws.options.Operations,
+		Workers:  ws.threads.workers,
+		Nodes:    len(ws.cluster.Nodes),
+		Now:      ws.clock.Now,
 		LoadTest: ws.options.LoadTest,
 	}
-	if ws.generator = ws.workload.NewGenerator(setting, ws.random); ws.generator == nil {
+
+	ws.generator = ws.workload.NewGenerator(setting, ws.random)
+	if ws.generator == nil {
 		return fmt.Errorf("NewGenerator of workload %s returned nil", ws.workload.Name)
 	}
 	return nil
@@ -86,7 +91,8 @@ func (ws *workers) skips(inv workload.Invocation) bool {
 func (ws *workers) next() (thread int, inv workload.Invocation, err error) {
 	defer ws.recoverGenerator(&err)
 	for range skipsMax {
-		if thread, inv, err = ws.draw(); err != nil || !ws.skips(inv) {
+		thread, inv, err = ws.draw()
+		if err != nil || !ws.skips(inv) {
 			break
 		}
 		if o, observes := ws.generator.(workload.Observer); observes {
@@ -101,6 +107,7 @@ func (ws *workers) draw() (thread int, inv workload.Invocation, err error) {
 		thread, inv = assigner.Assign(ws, ws.random)
 		return thread, inv, ws.workload.CheckInvocation(inv)
 	}
+
 	if ws.workload.AnyWorker {
 		thread = ws.threads.anyFree(ws.random)
 	} else {
@@ -123,7 +130,14 @@ func (ws *workers) invoke(thread int, inv workload.Invocation) {
 	w := &ws.all[thread]
 	ws.connect(w)
 	w.invocation = inv
-	ws.entries.record(history.Op{Type: history.Invoke, Process: w.process, F: inv.F, Value: inv.Value, Final: inv.Final})
+	ws.entries.record(history.Op{
+		Type:    history.Invoke,
+		Process: w.process,
+		F:       inv.F,
+		Value:   inv.Value,
+		Final:   inv.Final,
+	})
+
 	step := w.logic.Invoke(inv)
 	if step.Request != nil {
 		ws.follow(w, step)
@@ -141,7 +155,8 @@ func (ws *workers) invoke(thread int, inv workload.Invocation) {
 func (ws *workers) invokeUnchecked(thread int, inv workload.Invocation) {
 	defer func() {
 		if value := recover(); value != nil {
-			ws.cluster.Ending.Fail(fmt.Errorf("the client of workload %s cannot %s %s: %v%s", ws.workload.Name, inv.F, jsontext.Abbreviate(inv.Value, 80), value, panicsite.Here()))
+			ws.cluster.Ending.Fail(fmt.Errorf("the client of workload %s cannot %s %s: %v%s",
+				ws.workload.Name, inv.F, jsontext.Abbreviate(inv.Value, 80), value, panicsite.Here()))
 		}
 	}()
 	ws.invoke(thread, inv)
@@ -153,7 +168,9 @@ func (ws *workers) follow(w *worker, step workload.Step) {
 		ws.complete(w, step.Done)
 		return
 	}
-	w.request, w.sent = step.Request, ws.clock.Now()
+
+	w.request = step.Request
+	w.sent = ws.clock.Now()
 	ws.lastEvent = w.sent
 	if w.replied == nil {
 		w.replied = func(r workload.Reply, answered bool) { ws.replied(w, r, answered) }
@@ -165,6 +182,7 @@ func (ws *workers) follow(w *worker, step workload.Step) {
 func (ws *workers) replied(w *worker, r workload.Reply, answered bool) {
 	ws.progress.observe(w.node, w.invocation.F, w.request, w.sent, r, answered)
 	ws.measureBlocking(w.client)
+
 	switch {
 	case answered:
 		ws.follow(w, ws.answered(w, r))
@@ -173,6 +191,7 @@ func (ws *workers) replied(w *worker, r workload.Reply, answered bool) {
 		ws.follow(w, asReset(w.logic.TimedOut()))
 		return
 	}
+
 	ws.cluster.Unanswered.TimedOut(ws.cluster.ByID[w.node], w.client, w.requestType())
 	if !ws.cluster.Silence.TimedOut(ws.cluster.ByID[w.node]) || !ws.silent() {
 		ws.follow(w, w.logic.TimedOut())
@@ -201,7 +220,8 @@ func (ws *workers) measureBlocking(cl *cluster.Client) {
 // asReset rewrites the timeout error in step for an operation that actually ended with a connection reset.
 func asReset(step workload.Step) workload.Step {
 	step.Done.Error = bytes.Replace(step.Done.Error, []byte("net-timeout"), []byte("connection-reset"), 1)
-	step.Done.Error = bytes.Replace(step.Done.Error, []byte("no reply within the client's timeout"), []byte("connection reset"), 1)
+	step.Done.Error = bytes.Replace(step.Done.Error,
+		[]byte("no reply within the client's timeout"), []byte("connection reset"), 1)
 	return step
 }
 
@@ -212,14 +232,17 @@ func (ws *workers) answered(w *worker, r workload.Reply) workload.Step {
 	if ws.lists == nil {
 		return step
 	}
+
 	done := &step.Done
 	if r.Lacks.Bytes > 0 && !r.Lacks.Misses(done.Value) { // The shared list is not the value that was read.
 		r = r.Whole()
 		step = w.logic.Answered(r)
 	}
+
 	read := done.Type == history.OK && ws.workload.Call(w.invocation.F).Reply.Field != ""
 	if read && len(done.Value)+r.Lacks.Bytes >= ws.lists.BytesMin && done.Value[0] == '[' {
-		if done.List = ws.lists.Add(w.node, r.Lacks.First, done.Value); !done.List.IsZero() {
+		done.List = ws.lists.Add(w.node, r.Lacks.First, done.Value)
+		if !done.List.IsZero() {
 			done.Value = nil
 		}
 	}
@@ -253,7 +276,10 @@ func (ws *workers) connect(w *worker) {
 	if w.client != nil {
 		w.client.Close()
 	}
-	w.client, w.logic, w.clientProcess = ws.cluster.Clients.Add(), ws.workload.Client(), w.process
+
+	w.client = ws.cluster.Clients.Add()
+	w.logic = ws.workload.Client()
+	w.clientProcess = w.process
 	if client, ok := w.logic.(interface{ Configure(workload.Options) }); ok {
 		client.Configure(ws.options.Operations)
 	}
@@ -263,12 +289,19 @@ func (ws *workers) connect(w *worker) {
 // process, as in Jepsen, because the operation may still take effect.
 func (ws *workers) complete(w *worker, done workload.Completion) {
 	ws.entries.record(history.Op{
-		Type: done.Type, Process: w.process, F: w.invocation.F,
-		Value: done.Value, List: done.List, Final: w.invocation.Final, Error: done.Error, Extra: done.Extra,
+		Type:    done.Type,
+		Process: w.process,
+		F:       w.invocation.F,
+		Value:   done.Value,
+		List:    done.List,
+		Final:   w.invocation.Final,
+		Error:   done.Error,
+		Extra:   done.Extra,
 	})
 	if done.Remark != "" || done.Malformed != nil {
 		ws.cluster.Findings.AddReply(cmp.Or(w.client.Replier(), ws.cluster.ByID[w.node]), w.requestType(), done)
 	}
+
 	if done.Type == history.Info {
 		w.process += ws.threads.workers
 	}
