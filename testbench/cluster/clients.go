@@ -34,6 +34,7 @@ func (all *clients) killed(node string) {
 			waiting = append(waiting, cl)
 		}
 	}
+
 	slices.SortFunc(waiting, func(a, b *Client) int { return strings.Compare(a.id, b.id) })
 	for _, cl := range waiting {
 		cl.doom()
@@ -76,7 +77,7 @@ func (all *clients) waiting(node string, id int64, except *Client) *Client {
 	var found *Client
 	for _, cl := range all.open {
 		waits := cl != except && cl.waiting && cl.node == node && cl.lastID == id && slices.Contains(cl.open, id)
-		if waits && (found == nil || len(cl.id) < len(found.id) || len(cl.id) == len(found.id) && cl.id < found.id) {
+		if waits && (found == nil || cl.precedes(found)) {
 			found = cl
 		}
 	}
@@ -103,6 +104,14 @@ type Client struct {
 	doomed bool // whether the node was killed before it replied to the last request
 }
 
+// precedes reports whether cl has a lower number than other.
+func (cl *Client) precedes(other *Client) bool {
+	if len(cl.id) != len(other.id) {
+		return len(cl.id) < len(other.id)
+	}
+	return cl.id < other.id
+}
+
 // NodeWasKilled reports whether the last request went to a node that was down, or that was killed before it replied.
 func (cl *Client) NodeWasKilled() bool { return cl.doomed }
 
@@ -122,6 +131,7 @@ func (cl *Client) doom() {
 	}
 	cl.doomed = true
 	cl.of.doomed++
+
 	if id := cl.lastID; cl.of.resets {
 		cl.of.clock.At(cl.of.clock.Now(), func() {
 			if cl.waiting && cl.lastID == id {
@@ -141,22 +151,29 @@ func (cl *Client) Close() {
 
 // Request sends a request to a node. It calls done exactly once: with the
 // reply, or with answered set to false if the request times out.
-func (cl *Client) Request(node string, body func(msgID int64) []byte, timeout time.Duration, done func(r workload.Reply, answered bool)) {
+func (cl *Client) Request(
+	node string, body func(msgID int64) []byte, timeout time.Duration, done func(r workload.Reply, answered bool),
+) {
 	cl.lastID++
 	cl.of.sent++
 	cl.number = cl.of.sent
 	cl.open = append(cl.open, cl.lastID)
 	cl.node = node
-	cl.waiting, cl.done, cl.doomed = true, done, false
+
+	cl.waiting = true
+	cl.done = done
+	cl.doomed = false
 	if n := cl.of.nodes[node]; n != nil && n.State != NodeUp && cl.id != n.admitted {
 		cl.doom()
 	}
+
 	cl.deadline = cl.of.clock.Now() + timeout
 	cl.request = body(cl.lastID)
 	if err := cl.of.network.Send(cl.id, node, cl.request); err != nil {
 		panic("testbench: " + err.Error()) // nodes stay in the network for the whole run
 	}
 	cl.of.network.Listen(cl.id, true)
+
 	if !cl.timer {
 		cl.timer = true
 		cl.of.clock.At(cl.deadline, cl.expire)
@@ -169,6 +186,7 @@ func (cl *Client) receive(m *network.Message, _ time.Duration) {
 		parsed := workload.ParseReply(m.Body)
 		r = &parsed
 	}
+
 	if cl.waiting && r.Answers && r.InReplyTo == cl.lastID {
 		cl.replier = m.Src
 		cl.finish(*r, true)
@@ -199,6 +217,7 @@ func (cl *Client) finish(r workload.Reply, answered bool) {
 		cl.of.doomed--
 	}
 	cl.of.network.Listen(cl.id, false)
+
 	done := cl.done
 	cl.done = nil
 	done(r, answered)

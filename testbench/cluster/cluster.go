@@ -60,8 +60,22 @@ type Config struct {
 
 func New(o Config) *Cluster {
 	c := &Cluster{clock: o.Clock, Network: o.Network, killProcess: o.KillProcess, ByID: make(map[string]*Node)}
-	c.Clients = clients{network: o.Network, clock: o.Clock, silence: &c.Silence, open: make(map[string]*Client), nodes: c.ByID, resets: o.KillProcess}
-	c.Setup = setup{cluster: c, names: o.Names, topology: o.Topology, timeout: o.SetupTimeout, initTimeout: o.InitTimeout}
+	c.Clients = clients{
+		network: o.Network,
+		clock:   o.Clock,
+		silence: &c.Silence,
+		open:    make(map[string]*Client),
+		nodes:   c.ByID,
+		resets:  o.KillProcess,
+	}
+	c.Setup = setup{
+		cluster:     c,
+		names:       o.Names,
+		topology:    o.Topology,
+		timeout:     o.SetupTimeout,
+		initTimeout: o.InitTimeout,
+	}
+
 	c.Inspector = inspector{cluster: c, lateReplies: o.LateReplies}
 	c.Findings = findings{clock: o.Clock}
 	c.Silence = SilenceDetector{clock: o.Clock, Timeout: o.Timeout, lossy: o.Lossy}
@@ -174,13 +188,17 @@ func (c *Cluster) terminate(n *Node, onlyProcess bool) (state json.RawMessage) {
 	if n.stopping {
 		c.clock.At(c.clock.Now(), func() { c.finishStop(n) }) // The caller first records the exit.
 	}
-	n.State, n.Ready, n.Paused = NodeKilled, false, false
+
+	n.State = NodeKilled
+	n.Ready = false
+	n.Paused = false
 	n.kills++
 	c.Silence.starting(n, false)
 	n.awaited = nil
 	c.Clients.killed(n.ID)
 	c.Changes++
 	c.Network.Down(n.ID)
+
 	if process, simulated := n.Port.(nemesis.ProcessKillable); simulated && onlyProcess {
 		process.KillProcess()
 	} else {
@@ -196,6 +214,7 @@ func (c *Cluster) Retire(id string) (state json.RawMessage) {
 	if n.Retired || n.State != NodeKilled {
 		return nil
 	}
+
 	n.Retired = true
 	c.Silence.Disturbed(c.clock.Now())
 	c.Silence.allowRecovery(c.clock.Now())
@@ -205,15 +224,21 @@ func (c *Cluster) Retire(id string) (state json.RawMessage) {
 // restarted records that a killed node is running again. The given client sends it init. Peers and services can reach
 // the node as soon as it has received that and sent a message, and other clients when it has replied.
 func (c *Cluster) restarted(n *Node, client string) {
-	n.State, n.exited, n.output.ignoring, n.setupSilent = nodeStarting, false, false, false
+	n.State = nodeStarting
+	n.exited = false
+	n.output.ignoring = false
+	n.setupSilent = false
 	c.Changes++
-	n.admitted, n.output.usedIDs = client, usedIDs{}
+
+	n.admitted = client
+	n.output.usedIDs = usedIDs{}
 	c.Network.Admit(n.ID, client)
 }
 
 // joined records that a restarted node has replied to init, and lets all clients reach it.
 func (c *Cluster) joined(n *Node) {
-	n.State, n.Ready = NodeUp, true
+	n.State = NodeUp
+	n.Ready = true
 	c.Silence.joined(n)
 	c.Changes++
 	c.Network.Up(n.ID)
@@ -224,6 +249,7 @@ func (c *Cluster) Pause(id string) (state json.RawMessage) {
 	if n.State != NodeUp || n.Paused || n.exited || n.stopping {
 		return nil
 	}
+
 	n.Paused = true
 	c.Changes++
 	n.Port.(nemesis.Pausable).Pause()
@@ -235,6 +261,7 @@ func (c *Cluster) Resume(id string) (state json.RawMessage) {
 	if !n.Paused {
 		return nil
 	}
+
 	n.Paused = false
 	c.Changes++
 	n.Port.(nemesis.Pausable).Resume()
@@ -266,11 +293,12 @@ func (c *Cluster) BreakDisk(id, harm string, slowdown int) (state json.RawMessag
 // must restart before they can use their disks again, as well as those that
 // have exited.
 func (c *Cluster) RepairDisks(nodes []string) (states map[string]json.RawMessage, killed []string) {
-	return ChangeEach(nodes, func(id string) json.RawMessage {
+	states = ChangeEach(nodes, func(id string) json.RawMessage {
 		n := c.ByID[id]
 		if !n.Harmed {
 			return nil
 		}
+
 		n.pollExit() // An exit is acceptable only during the fault.
 		n.Harmed = false
 		if n.Port.(nemesis.DiskFaulty).RepairDisk() || n.exited {
@@ -278,7 +306,8 @@ func (c *Cluster) RepairDisks(nodes []string) (states map[string]json.RawMessage
 			killed = append(killed, id)
 		}
 		return stateMended
-	}), killed
+	})
+	return states, killed
 }
 
 // Any reports whether at least one node satisfies the predicate.
@@ -319,22 +348,30 @@ func (n *Node) Text() string {
 // IgnoredText returns a sentence that reports how many lines of output were
 // ignored, or "" if none were.
 func (c *Cluster) IgnoredText() string {
-	sum, nodes := 0, []string(nil)
+	var sum int
+	var nodes []string
 	for _, n := range c.Nodes {
-		if sum += n.output.ignored; n.output.ignored > 0 {
+		sum += n.output.ignored
+		if n.output.ignored > 0 {
 			nodes = append(nodes, n.ID)
 		}
 	}
 	if sum == 0 {
 		return ""
 	}
-	of := strings.Join(nodes, ", ")
+
+	senders := strings.Join(nodes, ", ")
 	if len(nodes) > nodesNamedMax {
-		of = fmt.Sprintf("%d nodes", len(nodes))
+		senders = fmt.Sprintf("%d nodes", len(nodes))
 	}
-	text := fmt.Sprintf("Ignored %s of output from %s after a protocol violation.", report.Plural(sum, "line", "lines"), of)
-	// A run that could not be completed has no list of violations, but this one may be why another node could not start.
-	if err, violation := c.Ending.Err(), c.Findings.last(nodes[0]); err != nil && !strings.Contains(err.Error(), violation) {
+	lines := report.Plural(sum, "line", "lines")
+	text := fmt.Sprintf("Ignored %s of output from %s after a protocol violation.", lines, senders)
+
+	// A run that could not be completed has no list of violations, but this one may be why another node could not
+	// start.
+	err := c.Ending.Err()
+	violation := c.Findings.last(nodes[0])
+	if err != nil && !strings.Contains(err.Error(), violation) {
 		text += " On " + nodes[0] + ": " + violation
 	}
 	return text

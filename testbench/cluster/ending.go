@@ -45,6 +45,7 @@ func (e *ending) Fail(err error) {
 func (e *ending) abort(n *Node, what string) {
 	n.blamed = true
 	e.add(n.ID, what)
+
 	port, ok := n.Port.(staggered)
 	if ok && port.SetupLag() > 0 && e.cluster.Any((*Node).inSetup) {
 		e.cluster.clock.At(e.cluster.Now()+port.SetupLag(), e.end)
@@ -64,6 +65,7 @@ func (e *ending) add(node, what string) {
 		e.failures = append(e.failures, failure{nodes: []string{node}, what: what})
 		return
 	}
+
 	f := &e.failures[i]
 	position, known := slices.BinarySearchFunc(f.nodes, node, func(a, b string) int {
 		return cmp.Or(len(a)-len(b), cmp.Compare(a, b))
@@ -71,6 +73,7 @@ func (e *ending) add(node, what string) {
 	if known {
 		return
 	}
+
 	f.nodes = slices.Insert(f.nodes, position, node)
 	if position == 0 {
 		f.what = what
@@ -85,7 +88,9 @@ func (f failure) matches(node, what string) bool {
 	if len(f.nodes) == 0 {
 		return false
 	}
-	known, lines := strings.Split(f.what, stderrIndent), strings.Split(what, stderrIndent)
+
+	known := strings.Split(f.what, stderrIndent)
+	lines := strings.Split(what, stderrIndent)
 	if known[0] != lines[0] && known[0] != strings.ReplaceAll(lines[0], node, f.nodes[0]) {
 		return false
 	}

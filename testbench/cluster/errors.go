@@ -36,16 +36,24 @@ func (all *errorCounts) count(n *Node, r workload.Reply, now time.Duration) {
 			known = each
 		}
 	}
+
 	if known == nil {
 		if len(*all) == errorCodesMax {
 			return
 		}
-		known = &errorCount{code: code, name: e.Name(), text: jsontext.Abbreviate(e.Text, 80),
-			byNode: make(map[string]int), firstAt: now}
+		known = &errorCount{
+			code:    code,
+			name:    e.Name(),
+			text:    jsontext.Abbreviate(e.Text, 80),
+			byNode:  make(map[string]int),
+			firstAt: now,
+		}
 		*all = append(*all, known)
 	}
+
 	known.count++
-	if known.byNode[n.ID]++; known.byNode[n.ID] == 1 {
+	known.byNode[n.ID]++
+	if known.byNode[n.ID] == 1 {
 		known.nodes = append(known.nodes, n.ID)
 	}
 }
@@ -55,42 +63,57 @@ func (all *errorCounts) count(n *Node, r workload.Reply, now time.Duration) {
 func (all errorCounts) Rows() []string {
 	var rows []string
 	for _, e := range all {
-		code := "an error without a code"
-		if e.code != "" {
-			code = fmt.Sprintf("error %s (%s)", e.code, e.name)
-		}
-		times := "once"
-		if e.count > 1 {
-			times = fmt.Sprintf("%d times", e.count)
-		}
-		from := fmt.Sprintf("%d nodes", len(e.nodes))
-		if len(e.nodes) <= 3 {
-			from = ""
-			for i, node := range e.nodes {
-				if i > 0 {
-					from += ", "
-				}
-				from += node
-				if len(e.nodes) > 1 {
-					from += " " + strconv.Itoa(e.byNode[node])
-				}
-			}
-		}
-		row := fmt.Sprintf("%s %s from %s, first at %.3f s", code, times, from, e.firstAt.Seconds())
-		if e.text != "" {
-			row += ": " + e.text
-		}
-		rows = append(rows, row)
+		rows = append(rows, e.row())
 	}
 	return rows
+}
+
+// row returns the error's line in [errorCounts.Rows].
+func (e *errorCount) row() string {
+	code := "an error without a code"
+	if e.code != "" {
+		code = fmt.Sprintf("error %s (%s)", e.code, e.name)
+	}
+	times := "once"
+	if e.count > 1 {
+		times = fmt.Sprintf("%d times", e.count)
+	}
+
+	row := fmt.Sprintf("%s %s from %s, first at %.3f s", code, times, e.senders(), e.firstAt.Seconds())
+	if e.text != "" {
+		row += ": " + e.text
+	}
+	return row
+}
+
+// senders lists the nodes that sent the error, with their counts if there are several. Of more than three nodes, it
+// gives only the number.
+func (e *errorCount) senders() string {
+	if len(e.nodes) > 3 {
+		return fmt.Sprintf("%d nodes", len(e.nodes))
+	}
+
+	text := ""
+	for i, node := range e.nodes {
+		if i > 0 {
+			text += ", "
+		}
+		text += node
+		if len(e.nodes) > 1 {
+			text += " " + strconv.Itoa(e.byNode[node])
+		}
+	}
+	return text
 }
 
 // Commonest returns the row of the most frequent error, the name of its code, and its count. The count is 0 if there
 // were no errors.
 func (all errorCounts) Commonest() (row, name string, count int) {
-	for i, e := range all {
+	for _, e := range all {
 		if e.count > count {
-			row, name, count = all[i : i+1].Rows()[0], e.name, e.count
+			row = e.row()
+			name = e.name
+			count = e.count
 		}
 	}
 	return row, name, count

@@ -30,7 +30,7 @@ const KindAlteredReply = checker.AlteredReply
 
 // These values of [Finding.About] identify the warnings that matter to the explanation of a failure.
 const (
-	AboutSharedLine   = "shared line"             // a second message stood on a line, and was lost
+	AboutSharedLine   = "shared line"             // a line contained a second message, which was lost
 	AboutForeignReply = "request of another node" // a node replied to a request that another node had received
 )
 
@@ -80,10 +80,13 @@ func (l *findings) Add(n *Node, f Finding) {
 		l.omitted++
 		return
 	}
+
 	if l.byKey == nil {
 		l.byKey = make(map[string]*Finding)
 	}
-	f.first, f.count, f.Line = l.clock.Now(), 1, bytes.Clone(f.Line) // The line may be borrowed.
+	f.first = l.clock.Now()
+	f.count = 1
+	f.Line = bytes.Clone(f.Line) // The line may be borrowed.
 	l.byKey[key] = &f
 	l.List = append(l.List, &f)
 }
@@ -93,7 +96,8 @@ func (l *findings) AddReply(n *Node, request string, done workload.Completion) {
 	if done.Remark != "" {
 		f := Finding{Kind: KindRemark, About: request, Warning: true, What: done.Remark + "; Maelstrom accepts this"}
 		if strings.Contains(done.Remark, "Maelstrom") {
-			f.About, f.What = request+" under Maelstrom", done.Remark
+			f.About = request + " under Maelstrom"
+			f.What = done.Remark
 		}
 		l.Add(n, f)
 	}
@@ -104,21 +108,37 @@ func (l *findings) AddReply(n *Node, request string, done workload.Completion) {
 
 // malformedReply returns a finding for a reply that is malformed or contains operations other than those requested.
 func malformedReply(request string, m *workload.MalformedError) Finding {
+	defects := strings.Join(m.Faults, "; ")
 	if m.Altered {
-		return Finding{Kind: KindAlteredReply, About: "altered", Line: m.Body, Expected: "a reply that repeats the requested operations, with the reads filled in",
-			What: fmt.Sprintf("replied to a %s with operations that differ from those requested, so the outcome is unknown: %s", request, strings.Join(m.Faults, "; "))}
+		return Finding{
+			Kind:     KindAlteredReply,
+			About:    "altered",
+			Line:     m.Body,
+			Expected: "a reply that repeats the requested operations, with the reads filled in",
+			What: fmt.Sprintf("replied to a %s with operations that differ from those requested, "+
+				"so the outcome is unknown: %s", request, defects),
+		}
 	}
+
 	// Replies with the same defects are grouped into one finding, regardless of the values they contain.
 	kind := request + " "
 	for _, fault := range m.Faults {
 		field, quoted, _ := strings.Cut(fault, " is ")
-		if kind += field; quoted == "missing" {
+		kind += field
+		if quoted == "missing" {
 			kind += " missing"
 		}
 		kind += ";"
 	}
-	return Finding{Kind: KindMalformedReply, About: kind, Line: m.Body, Warning: true, Expected: m.Want.String(),
-		What: fmt.Sprintf("sent a malformed reply to %s, so the outcome is unknown: %s", request, strings.Join(m.Faults, "; "))}
+
+	return Finding{
+		Kind:     KindMalformedReply,
+		About:    kind,
+		Line:     m.Body,
+		Warning:  true,
+		Expected: m.Want.String(),
+		What:     fmt.Sprintf("sent a malformed reply to %s, so the outcome is unknown: %s", request, defects),
+	}
 }
 
 func (f *Finding) began() time.Duration { return cmp.Or(f.Since, f.first) }
@@ -139,9 +159,11 @@ func (l *findings) merged() []*Finding {
 	first := make(map[string]*Finding)
 	for _, f := range l.List {
 		if same := first[f.key()]; same != nil && same.Warning == f.Warning {
-			same.others, same.othersFirst = append(same.others, f.node), append(same.othersFirst, f.began())
+			same.others = append(same.others, f.node)
+			same.othersFirst = append(same.othersFirst, f.began())
 			continue
 		}
+
 		each := *f
 		first[f.key()] = &each
 		all = append(all, &each)
@@ -158,6 +180,7 @@ func (f *Finding) text() string {
 	case f.afterFirst || f.Kind == KindSilence: // A silence is recorded at the end, and its text says when it began.
 		text = f.What
 	}
+
 	if len(f.others) > 0 {
 		text += "; " + nodeList(f.others) + " did the same"
 	}
@@ -183,8 +206,19 @@ func (l *findings) Problems(tolerated bool) []checker.Problem {
 		if f.Warning != tolerated {
 			continue
 		}
-		p := checker.Problem{Node: f.node, Kind: f.Kind, Line: f.shownLine(), Expected: f.Expected, Text: f.text(),
-			Others: f.others, Stderr: f.stderr, First: f.began(), OthersFirst: f.othersFirst, AfterFirst: f.afterFirst}
+
+		p := checker.Problem{
+			Node:        f.node,
+			Kind:        f.Kind,
+			Line:        f.shownLine(),
+			Expected:    f.Expected,
+			Text:        f.text(),
+			Others:      f.others,
+			Stderr:      f.stderr,
+			First:       f.began(),
+			OthersFirst: f.othersFirst,
+			AfterFirst:  f.afterFirst,
+		}
 		if tolerated {
 			p.About = f.About
 		}
@@ -199,7 +233,8 @@ func (l *findings) MalformedReplies() (first string, count int) {
 		if f.Kind != KindMalformedReply {
 			continue
 		}
-		if count += f.count; first == "" {
+		count += f.count
+		if first == "" {
 			first = f.node + " " + f.text()
 		}
 	}

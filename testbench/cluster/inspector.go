@@ -57,6 +57,7 @@ func (i *inspector) line(n *Node, line []byte, borrowed bool) {
 		n.output.ignored++
 		return
 	}
+
 	parsed, lacks, err := i.parse(n, line, borrowed)
 	if err != nil {
 		i.ignoreOutput(n, malformedLine(line, err.Error()))
@@ -67,28 +68,52 @@ func (i *inspector) line(n *Node, line []byte, borrowed bool) {
 		if parsed.Tolerated == network.SecondMessage {
 			about = AboutSharedLine
 		}
-		i.cluster.Findings.Add(n, Finding{Kind: kindMalformedLine, About: about, Line: line, Warning: true, Expected: network.LineForm,
-			What: "printed a line that is not JSON, but that Maelstrom accepts: " + parsed.Tolerated})
+		i.cluster.Findings.Add(n, Finding{
+			Kind:     kindMalformedLine,
+			About:    about,
+			Line:     line,
+			Warning:  true,
+			Expected: network.LineForm,
+			What:     "printed a line that is not JSON, but that Maelstrom accepts: " + parsed.Tolerated,
+		})
 	}
+
 	i.checkUp(n, parsed.Dest)
 	i.checkType(n, parsed.Dest, parsed.Body)
 	if parsed.Src != n.ID && i.cluster.ByID[parsed.Src] != nil {
-		i.cluster.Findings.Add(n, Finding{Kind: kindForeignSource, Line: line, Warning: true, Expected: sourceForm(n),
-			What: fmt.Sprintf("sent a message with %s as its src; it is delivered, as in Maelstrom", parsed.Src)})
+		what := fmt.Sprintf("sent a message with %s as its src; it is delivered, as in Maelstrom", parsed.Src)
+		i.cluster.Findings.Add(n, Finding{
+			Kind:     kindForeignSource,
+			Line:     line,
+			Warning:  true,
+			Expected: sourceForm(n),
+			What:     what,
+		})
 	}
+
 	var unknown *network.UnknownEndpointError
 	if err := i.pass(n, parsed, lacks, line); errors.As(err, &unknown) {
-		if why := i.mayBeLate(unknown.ID); unknown.Field == "dest" && why != "" {
-			i.cluster.Findings.Add(n, Finding{Kind: kindUnknownAddress, Line: line, Warning: true,
-				What: "replied after the client had timed out; the reply is ignored, because " + why})
-			return
-		}
-		if f, second := repeatedSetup(n, line, unknown.ID, parsed.Body); second && unknown.Field == "dest" {
-			i.ignoreOutput(n, f)
-			return
-		}
-		i.ignoreOutput(n, i.unknownAddress(n, line, unknown))
+		i.undeliverable(n, line, parsed.Body, unknown)
 	}
+}
+
+// undeliverable reports a message whose src or dest is not in the network.
+func (i *inspector) undeliverable(n *Node, line, body []byte, unknown *network.UnknownEndpointError) {
+	if why := i.mayBeLate(unknown.ID); unknown.Field == "dest" && why != "" {
+		i.cluster.Findings.Add(n, Finding{
+			Kind:    kindUnknownAddress,
+			Line:    line,
+			Warning: true,
+			What:    "replied after the client had timed out; the reply is ignored, because " + why,
+		})
+		return
+	}
+
+	if f, second := repeatedSetup(n, line, unknown.ID, body); second && unknown.Field == "dest" {
+		i.ignoreOutput(n, f)
+		return
+	}
+	i.ignoreOutput(n, i.unknownAddress(n, line, unknown))
 }
 
 // LineAfterEnd checks only that a line is a message, because the run is over and nothing is delivered.
@@ -99,8 +124,12 @@ func (i *inspector) LineAfterEnd(n *Node, line []byte) {
 }
 
 func malformedLine(line []byte, reason string) Finding {
-	return Finding{Kind: kindMalformedLine, Line: line, Expected: network.LineForm,
-		What: "printed a line to stdout that is not a message: " + reason}
+	return Finding{
+		Kind:     kindMalformedLine,
+		Line:     line,
+		Expected: network.LineForm,
+		What:     "printed a line to stdout that is not a message: " + reason,
+	}
 }
 
 // AllowLateReplies stops treating a reply after a client's timeout as a protocol violation.
@@ -125,12 +154,15 @@ func (i *inspector) mayBeLate(client string) string {
 // The results do not share memory with a borrowed line.
 func (i *inspector) parse(n *Node, line []byte, borrowed bool) (m network.Parsed, lacks history.Shortened, err error) {
 	if i.Lists != nil && len(line) >= i.Lists.BytesMin && n.Ready {
-		if lacks = i.Lists.Shorten(n.ID, line); lacks.Bytes > 0 {
-			if m, err = network.ParseLine(lacks.Text); err == nil && m.Tolerated == "" && i.cluster.Clients.open[m.Dest] != nil {
+		lacks = i.Lists.Shorten(n.ID, line)
+		if lacks.Bytes > 0 {
+			m, err = network.ParseLine(lacks.Text)
+			if err == nil && m.Tolerated == "" && i.cluster.Clients.open[m.Dest] != nil {
 				return m, lacks, nil
 			}
 		}
 	}
+
 	if borrowed {
 		line = bytes.Clone(line)
 	}
@@ -143,12 +175,16 @@ func (i *inspector) parse(n *Node, line []byte, borrowed bool) (m network.Parsed
 func (i *inspector) LineSharing(n *Node, line, elements []byte) {
 	lacks := i.Lists.Insert(n.ID, line, len(line)-len("]}}"), elements)
 	m, err := network.ParseLine(lacks.Text)
-	cl, r := i.cluster.Clients.open[m.Dest], workload.ParseReply(m.Body)
-	expected := err == nil && m.Src == n.ID && cl != nil && cl.node == n.ID && r.MsgID == nil && slices.Contains(cl.open, r.InReplyTo)
+	cl := i.cluster.Clients.open[m.Dest]
+	r := workload.ParseReply(m.Body)
+
+	toOwnClient := err == nil && m.Src == n.ID && cl != nil && cl.node == n.ID
+	expected := toOwnClient && r.MsgID == nil && slices.Contains(cl.open, r.InReplyTo)
 	if lacks.Bytes == 0 || !expected || !n.Ready || n.output.ignoring {
 		i.Line(n, lacks.Whole()) // A finding would have to quote the whole line.
 		return
 	}
+
 	n.output.printed = true
 	if err := i.pass(n, m, lacks, nil); err != nil {
 		panic("testbench: " + err.Error()) // Both endpoints are known to be in the network.
@@ -157,13 +193,15 @@ func (i *inspector) LineSharing(n *Node, line, elements []byte) {
 
 // pass checks a message's IDs and sends it over the network.
 func (i *inspector) pass(n *Node, m network.Parsed, lacks history.Shortened, line []byte) error {
-	toClient, starts := wire.IsClient(m.Dest), n.State == NodeUp && !n.Ready
+	toClient := wire.IsClient(m.Dest)
+	starts := n.State == NodeUp && !n.Ready
 	if !toClient && !starts { // Most messages take this path and need no further parsing.
 		msgID := jsontext.Field(m.Body, "msg_id")
 		i.checkID(n, line, m, msgID)
 		i.cluster.trackPeerRequest(n, m, msgID)
 		return i.cluster.Network.Send(m.Src, m.Dest, m.Body)
 	}
+
 	r := workload.ParseReply(m.Body)
 	r.Lacks = lacks
 	if toClient {
@@ -172,6 +210,7 @@ func (i *inspector) pass(n *Node, m network.Parsed, lacks history.Shortened, lin
 	} else {
 		i.checkID(n, line, m, r.MsgID)
 	}
+
 	if starts && r.Type == workload.InitReply.Type {
 		i.checkInitReply(n, m.Dest, &r)
 	}
@@ -183,16 +222,27 @@ func (i *inspector) pass(n *Node, m network.Parsed, lacks history.Shortened, lin
 // soon as it is running.
 const startSpread = 100 * time.Millisecond
 
-const expectedAfterStart = "messages to other nodes only after the first client request, or retries some time after init"
+const expectedAfterStart = "messages to other nodes only after the first client request, " +
+	"or retries some time after init"
 
 // checkUp warns if n sends a message to a node that Maelstrom might not have
 // started yet.
 func (i *inspector) checkUp(n *Node, dest string) {
-	if peer := i.cluster.ByID[dest]; peer != nil && peer != n && peer.State == NodeUp && !peer.Ready && i.cluster.clock.Now()-n.initAt < startSpread {
-		i.cluster.Findings.Add(n, Finding{Kind: kindEarly, About: "early", Warning: true,
-			What:     fmt.Sprintf("sent a message to %s before %s had replied to init; if Maelstrom has not started %s by then, it ignores all further output of %s", dest, dest, dest, n.ID),
-			Expected: expectedAfterStart})
+	peer := i.cluster.ByID[dest]
+	peerStarts := peer != nil && peer != n && peer.State == NodeUp && !peer.Ready
+	if !peerStarts || i.cluster.clock.Now()-n.initAt >= startSpread {
+		return
 	}
+
+	what := fmt.Sprintf("sent a message to %s before %s had replied to init; "+
+		"if Maelstrom has not started %s by then, it ignores all further output of %s", dest, dest, dest, n.ID)
+	i.cluster.Findings.Add(n, Finding{
+		Kind:     kindEarly,
+		About:    "early",
+		Warning:  true,
+		What:     what,
+		Expected: expectedAfterStart,
+	})
 }
 
 // checkType warns if n sends a node a message without a type. A reply needs none, because libraries dispatch it by its
@@ -207,15 +257,25 @@ func (i *inspector) checkType(n *Node, dest string, body []byte) {
 	if id := jsontext.NonNull(body, "in_reply_to"); id != nil && string(id) != "0" {
 		return
 	}
-	i.cluster.Findings.Add(n, Finding{Kind: KindUntyped, About: "untyped", Warning: true,
-		What:     fmt.Sprintf("sent %s a message without a type: %s", dest, jsontext.Abbreviate(body, findingLineBytesMax)),
-		Expected: `a "type" in the body, by which the receiver chooses a handler`})
+
+	shown := jsontext.Abbreviate(body, findingLineBytesMax)
+	i.cluster.Findings.Add(n, Finding{
+		Kind:     KindUntyped,
+		About:    "untyped",
+		Warning:  true,
+		What:     fmt.Sprintf("sent %s a message without a type: %s", dest, shown),
+		Expected: `a "type" in the body, by which the receiver chooses a handler`,
+	})
 }
 
 func (i *inspector) LineTooLong(n *Node, start []byte, limit int) {
 	if !n.output.ignoring {
-		i.ignoreOutput(n, Finding{Kind: kindMalformedLine, Line: start, Expected: network.LineForm,
-			What: fmt.Sprintf("printed a line of more than %d MiB to stdout", limit>>20)})
+		i.ignoreOutput(n, Finding{
+			Kind:     kindMalformedLine,
+			Line:     start,
+			Expected: network.LineForm,
+			What:     fmt.Sprintf("printed a line of more than %d MiB to stdout", limit>>20),
+		})
 	}
 }
 
@@ -225,6 +285,7 @@ func (i *inspector) ignoreOutput(n *Node, f Finding) {
 	n.output.ignoring = true
 	f.What += "; all its further output is ignored, as in Maelstrom"
 	i.cluster.Findings.Add(n, f)
+
 	if n.State == NodeUp && !n.Ready {
 		what := "sent no valid reply to init: "
 		if i.hasSentInitReply(n) {
@@ -249,13 +310,16 @@ func (i *inspector) unknownAddress(n *Node, line []byte, e *network.UnknownEndpo
 	case wire.IsClient(e.ID):
 		f.What = fmt.Sprintf("sent a message to client %q, which does not exist", e.ID)
 		if i.cluster.Clients.had(e.ID) {
-			f.What = fmt.Sprintf("replied to client %s, which had already closed (clients wait at most %v for a reply)", e.ID, i.cluster.Silence.Timeout)
+			f.What = fmt.Sprintf("replied to client %s, which had already closed (clients wait at most %v for a reply)",
+				e.ID, i.cluster.Silence.Timeout)
 		}
 		f.Expected = `one reply to each request, with the request's "src" as its "dest", before the client's timeout`
 	default:
 		f.What = fmt.Sprintf("sent a message to %q, which does not exist", e.ID)
-		f.Expected = fmt.Sprintf(`a "dest" that is one of the node_ids from init (%s to %s), a service (%s) or the "src" of a request`,
-			i.cluster.Nodes[0].ID, i.cluster.Nodes[len(i.cluster.Nodes)-1].ID, strings.Join(service.Names(), ", "))
+		const format = `a "dest" that is one of the node_ids from init (%s to %s), a service (%s) ` +
+			`or the "src" of a request`
+		nodes := i.cluster.Nodes
+		f.Expected = fmt.Sprintf(format, nodes[0].ID, nodes[len(nodes)-1].ID, strings.Join(service.Names(), ", "))
 	}
 	return f
 }
@@ -269,9 +333,14 @@ func (i *inspector) ClosedOutput(n *Node) {
 	if n.exited || n.output.ignoring {
 		return
 	}
+
 	n.output.ignoring = true
-	i.cluster.Findings.Add(n, Finding{Kind: kindClosedOutput, About: "closed", Expected: "a node that keeps stdout open for its messages",
-		What: "closed its stdout but keeps running, so it can no longer reply"})
+	i.cluster.Findings.Add(n, Finding{
+		Kind:     kindClosedOutput,
+		About:    "closed",
+		Expected: "a node that keeps stdout open for its messages",
+		What:     "closed its stdout but keeps running, so it can no longer reply",
+	})
 }
 
 // stderrLines is the number of lines of a node's stderr that a report shows.
@@ -286,6 +355,7 @@ func (i *inspector) Exited(n *Node, status string, lastStderr []string) {
 	}
 	n.exited = true
 	i.cluster.Changes++
+
 	what := fmt.Sprintf("exited during the run with %s", status)
 	switch {
 	case i.hasSentInitReply(n):
@@ -295,19 +365,26 @@ func (i *inspector) Exited(n *Node, status string, lastStderr []string) {
 	case n.asksTopology:
 		what = fmt.Sprintf("exited with %s before replying to topology", status)
 	}
+
 	silent := len(lastStderr) == 0
 	lastStderr = crash.Condense(lastStderr)
-	f := Finding{Kind: checker.Exit, What: what, stderr: crash.Excerpt(lastStderr, stderrLines),
-		Expected: "a node that keeps running until the end of the test, whatever requests it receives"}
+	f := Finding{
+		Kind:     checker.Exit,
+		What:     what,
+		stderr:   crash.Excerpt(lastStderr, stderrLines),
+		Expected: "a node that keeps running until the end of the test, whatever requests it receives",
+	}
 	if reason := crash.Reason(lastStderr); reason != "" {
 		f.What += " (" + reason + ")"
 	} else if silent {
 		f.What += "; it wrote nothing to stderr"
 	}
 	if n.Harmed { // Exiting is a correct response to a disk failure; see [Cluster.RepairDisks].
-		f.Warning, f.Expected = true, "a node that may exit during a disk fault, and restarts when the disk is repaired"
+		f.Warning = true
+		f.Expected = "a node that may exit during a disk fault, and restarts when the disk is repaired"
 	}
 	i.cluster.Findings.Add(n, f)
+
 	if n.State == NodeUp && (!n.Ready || n.asksTopology) {
 		if !n.output.printed && silent && status == "exit status 0" {
 			what += ", without any output. Check that main runs the loop that reads stdin, such as the library's Run"
@@ -323,13 +400,17 @@ func (i *inspector) Exited(n *Node, status string, lastStderr []string) {
 // number of bytes printed so far, and start is a prefix of them.
 func (i *inspector) LineBegun(n *Node, waiting int, start []byte) {
 	out := &n.output
-	out.unfinished, out.unfinishedStart, out.unfinishedAt = waiting, start, i.cluster.clock.Now()
+	out.unfinished = waiting
+	out.unfinishedStart = start
+	out.unfinishedAt = i.cluster.clock.Now()
 	if waiting == 0 || n.Ready {
 		return
 	}
+
 	at := out.unfinishedAt
 	i.cluster.clock.At(at+unfinishedPatience, func() {
-		if n.State == NodeUp && !n.Ready && out.unfinished == waiting && out.unfinishedAt == at && json.Valid(start) {
+		unchanged := out.unfinished == waiting && out.unfinishedAt == at
+		if n.State == NodeUp && !n.Ready && unchanged && json.Valid(start) {
 			i.cluster.Ending.abort(n, "did not reply to init: "+out.unfinishedText())
 		}
 	})
@@ -341,34 +422,52 @@ func (i *inspector) checkInitReply(n *Node, dest string, r *workload.Reply) {
 	const expected = `expected the request's src as "dest" and its msg_id, 1, as "in_reply_to"`
 	switch {
 	case dest != n.initClient:
-		i.cluster.Ending.abort(n, fmt.Sprintf("sent its reply to init to %q, which had not sent the request: %s", dest, expected))
+		what := fmt.Sprintf("sent its reply to init to %q, which had not sent the request: %s", dest, expected)
+		i.cluster.Ending.abort(n, what)
 	case !r.Answers || r.InReplyTo != 1:
-		i.cluster.Ending.abort(n, fmt.Sprintf("replied to init with %s, whose in_reply_to matches no request: %s", jsontext.Abbreviate(r.Body(), 200), expected))
+		body := jsontext.Abbreviate(r.Body(), 200)
+		what := fmt.Sprintf("replied to init with %s, whose in_reply_to matches no request: %s", body, expected)
+		i.cluster.Ending.abort(n, what)
 	}
 }
 
-// checkReply checks a message to a client, if that is open. Maelstrom ignores a message that
-// does not match a request, so the client keeps waiting.
+// checkReply checks a message to a client, if that client is open. Maelstrom ignores a message that does not match a
+// request, so the client keeps waiting.
 func (i *inspector) checkReply(n *Node, client string, line []byte, r *workload.Reply) {
 	cl := i.cluster.Clients.open[client]
 	if cl == nil {
 		return
 	}
-	f := Finding{Line: line, Warning: true, Ignored: true,
-		Expected: `"in_reply_to": the request's integer "msg_id", and one reply to each request`}
+
+	f := Finding{
+		Line:     line,
+		Warning:  true,
+		Ignored:  true,
+		Expected: `"in_reply_to": the request's integer "msg_id", and one reply to each request`,
+	}
 	switch {
 	case r.Answered == nil:
-		f.Kind, f.What = kindReplyID, fmt.Sprintf("sent messages without in_reply_to to clients, which ignore them; the first went to %s", cl.id)
+		f.Kind = kindReplyID
 		f.About = "no in_reply_to"
+		f.What = fmt.Sprintf("sent messages without in_reply_to to clients, which ignore them; the first went to %s",
+			cl.id)
 	case !r.Answers:
-		f.Kind, f.About = kindReplyID, "not an integer"
-		f.What = fmt.Sprintf("replied to %s with \"in_reply_to\": %s, which is not an integer and matches no request", cl.id, jsontext.Abbreviate(r.Answered, 40))
+		f.Kind = kindReplyID
+		f.About = "not an integer"
+		f.What = fmt.Sprintf("replied to %s with \"in_reply_to\": %s, which is not an integer and matches no request",
+			cl.id, jsontext.Abbreviate(r.Answered, 40))
 	case r.InReplyTo < 1 || r.InReplyTo > cl.lastID:
-		f.Kind, f.About = kindStrayReply, "no such request"
-		f.What = fmt.Sprintf("replied to %s with \"in_reply_to\": %d, but %s sent no such request (its last msg_id is %d)", cl.id, r.InReplyTo, cl.id, cl.lastID) + i.meantFor(n, cl, r.InReplyTo)
+		f.Kind = kindStrayReply
+		f.About = "no such request"
+		f.What = fmt.Sprintf("replied to %s with \"in_reply_to\": %d, but %s sent no such request "+
+			"(its last msg_id is %d)", cl.id, r.InReplyTo, cl.id, cl.lastID)
+		f.What += i.meantFor(n, cl, r.InReplyTo)
 	case !slices.Contains(cl.open, r.InReplyTo):
-		f.Kind, f.About = kindSecondReply, "second reply"
-		f.What = fmt.Sprintf("sent a duplicate reply to request %d from %s; the client used the first reply", r.InReplyTo, cl.id) + i.meantFor(n, cl, r.InReplyTo)
+		f.Kind = kindSecondReply
+		f.About = "second reply"
+		f.What = fmt.Sprintf("sent a duplicate reply to request %d from %s; the client used the first reply",
+			r.InReplyTo, cl.id)
+		f.What += i.meantFor(n, cl, r.InReplyTo)
 	default:
 		if r.Type == "error" {
 			i.Errors.count(n, *r, i.cluster.clock.Now())
@@ -376,9 +475,11 @@ func (i *inspector) checkReply(n *Node, client string, line []byte, r *workload.
 		if cl.node == n.ID {
 			return
 		}
-		f = Finding{Kind: kindStrayReply, About: AboutForeignReply, Line: line, Warning: true,
-			What: fmt.Sprintf("replied to a request that %s had sent to %s; clients accept such a reply, as in Maelstrom", cl.id, cl.node)}
+		what := fmt.Sprintf("replied to a request that %s had sent to %s; clients accept such a reply, as in Maelstrom",
+			cl.id, cl.node)
+		f = Finding{Kind: kindStrayReply, About: AboutForeignReply, Line: line, Warning: true, What: what}
 	}
+
 	i.cluster.Findings.Add(n, f)
 }
 
@@ -386,7 +487,8 @@ func (i *inspector) checkReply(n *Node, client string, line []byte, r *workload.
 // reply to a request with the same msg_id, or "" if there is no such client.
 func (i *inspector) meantFor(n *Node, got *Client, id int64) string {
 	if other := i.cluster.Clients.waiting(n.ID, id, got); other != nil {
-		return fmt.Sprintf("; %s is waiting for a reply to its own request %d, so this reply may have the wrong dest", other.id, id)
+		return fmt.Sprintf("; %s is waiting for a reply to its own request %d, so this reply may have the wrong dest",
+			other.id, id)
 	}
 	return ""
 }
@@ -396,9 +498,14 @@ func repeatedSetup(n *Node, line []byte, client string, body []byte) (Finding, b
 	if client != n.initClient || !n.Ready || jsontext.Field(body, "in_reply_to") == nil {
 		return Finding{}, false
 	}
-	f := Finding{Kind: kindSecondReply, Line: line,
-		What:     fmt.Sprintf("sent a duplicate reply to init after client %s had closed", client),
-		Expected: "one reply to each request; the official libraries reply to init themselves, after the node's own handler"}
+
+	f := Finding{
+		Kind: kindSecondReply,
+		Line: line,
+		What: fmt.Sprintf("sent a duplicate reply to init after client %s had closed", client),
+		Expected: "one reply to each request; the official libraries reply to init themselves, " +
+			"after the node's own handler",
+	}
 	if n.initReply != nil {
 		f.What += "; the first reply was " + jsontext.Abbreviate(n.initReply, 100)
 	}
@@ -414,15 +521,18 @@ const unfinishedPatience = 2 * time.Second
 const UnfinishedBytesMax = 4096
 
 func (o *output) unfinishedText() string {
-	return fmt.Sprintf("its last %d bytes of output do not end with a newline: %s: write a newline after each message, and flush stdout",
+	return fmt.Sprintf("its last %d bytes of output do not end with a newline: %s: "+
+		"write a newline after each message, and flush stdout",
 		o.unfinished, jsontext.Abbreviate(o.unfinishedStart, findingLineBytesMax))
 }
 
 // Unfinished adds a finding if a node's last line is still unterminated at the
 // end of the run.
 func (i *inspector) Unfinished(n *Node) {
-	if n.output.unfinished > 0 && n.Ready && n.State == NodeUp && i.cluster.clock.Now()-n.output.unfinishedAt > unfinishedPatience {
-		i.cluster.Findings.Add(n, Finding{Kind: kindMalformedLine, Warning: true, What: "printed an unterminated line: " + n.output.unfinishedText()})
+	unterminated := n.output.unfinished > 0 && n.Ready && n.State == NodeUp
+	if unterminated && i.cluster.clock.Now()-n.output.unfinishedAt > unfinishedPatience {
+		what := "printed an unterminated line: " + n.output.unfinishedText()
+		i.cluster.Findings.Add(n, Finding{Kind: kindMalformedLine, Warning: true, What: what})
 	}
 }
 
@@ -441,29 +551,46 @@ const usedIDsMax = 1024
 // several nodes. Replies do not count, because nothing replies to them, and neither do requests that the node forwards
 // in a client's name.
 func (i *inspector) checkID(n *Node, line []byte, m network.Parsed, raw []byte) {
-	ids, body := &n.output.usedIDs, m.Body
-	if ids.reported || raw == nil || wire.IsClient(m.Src) || string(raw) == "null" || jsontext.NonNull(body, "in_reply_to") != nil {
+	ids := &n.output.usedIDs
+	if ids.reported || raw == nil || string(raw) == "null" {
 		return
 	}
-	id, digest, table := string(raw), uint64(0), crc64.MakeTable(crc64.ECMA)
-	jsontext.EachField(body, func(name string, value []byte) {
-		if name != tracemark.Key && name != "cluster" { // Eddy's runtime adds these, and they may differ in a retransmission.
-			digest = crc64.Update(crc64.Update(digest, table, []byte(name)), table, value)
+	if wire.IsClient(m.Src) || jsontext.NonNull(m.Body, "in_reply_to") != nil {
+		return
+	}
+
+	id := string(raw)
+	var digest uint64
+	table := crc64.MakeTable(crc64.ECMA)
+	jsontext.EachField(m.Body, func(name string, value []byte) {
+		// Eddy's runtime adds these fields, and they may differ in a retransmission.
+		if name != tracemark.Key && name != "cluster" {
+			digest = crc64.Update(digest, table, []byte(name))
+			digest = crc64.Update(digest, table, value)
 		}
 	})
+
 	before, used := ids.used[id]
 	switch {
 	case used && before != digest:
 		ids.reported = true
-		i.cluster.Findings.Add(n, Finding{Kind: kindReusedID, About: "reused", Line: line, Warning: true,
-			What:     fmt.Sprintf("used msg_id %s for two different messages, so a reply to it is ambiguous; Maelstrom ignores this", jsontext.Abbreviate(raw, 40)),
-			Expected: "a unique msg_id in each message that expects a reply, and no msg_id in other messages"})
+		what := fmt.Sprintf("used msg_id %s for two different messages, so a reply to it is ambiguous; "+
+			"Maelstrom ignores this", jsontext.Abbreviate(raw, 40))
+		i.cluster.Findings.Add(n, Finding{
+			Kind:     kindReusedID,
+			About:    "reused",
+			Line:     line,
+			Warning:  true,
+			What:     what,
+			Expected: "a unique msg_id in each message that expects a reply, and no msg_id in other messages",
+		})
 	case !used:
 		if ids.used == nil {
 			ids.used = make(map[string]uint64)
 		}
 		ids.used[id] = digest
-		if ids.order = append(ids.order, id); len(ids.order) > usedIDsMax {
+		ids.order = append(ids.order, id)
+		if len(ids.order) > usedIDsMax {
 			delete(ids.used, ids.order[0])
 			ids.order = ids.order[1:]
 		}
@@ -489,6 +616,7 @@ func (i *inspector) serve(name string, s service.Service, m *network.Message, ra
 		i.unserved(m, err)
 		return
 	}
+
 	if wire.IsClient(m.Src) { // A node has forwarded the request in its client's name.
 		i.cluster.creditReply(nil, m.Src, new(workload.ParseReply(reply)))
 	}
@@ -499,7 +627,7 @@ func (i *inspector) serve(name string, s service.Service, m *network.Message, ra
 // unserved reports a request that a service has rejected with err.
 func (i *inspector) unserved(m *network.Message, err error) {
 	if n := i.cluster.ByID[m.Src]; n != nil {
-		i.cluster.Findings.Add(n, Finding{Kind: kindUnserved, Line: m.Body, Warning: true,
-			What: fmt.Sprintf("sent %s an unsupported request: %v", m.Dest, err)})
+		what := fmt.Sprintf("sent %s an unsupported request: %v", m.Dest, err)
+		i.cluster.Findings.Add(n, Finding{Kind: kindUnserved, Line: m.Body, Warning: true, What: what})
 	}
 }

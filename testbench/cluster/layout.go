@@ -27,13 +27,17 @@ type Layout struct {
 
 // Nodes returns the names of the nodes.
 func (l Layout) Nodes() []string {
-	count, first := l.Count, 0
-	if count == 0 && len(l.Names) > 0 {
+	if l.Count == 0 && len(l.Names) > 0 {
 		return slices.Clone(l.Names)
 	}
+
+	count := l.Count
+	first := 0
 	if count == 0 {
-		count, first = 5, 1
+		count = 5
+		first = 1
 	}
+
 	nodes := make([]string, count)
 	for i := range nodes {
 		nodes[i] = "n" + strconv.Itoa(first+i)
@@ -46,8 +50,10 @@ var concurrencyForm = lazy.Regexp(`^[0-9]+n?$`)
 // Workers returns the number of workers.
 func (l Layout) Workers() (int, error) {
 	if !concurrencyForm().MatchString(l.Concurrency) {
-		return 0, setting.Refuse("concurrency", l.Concurrency, "a positive integer such as 10, or a multiple of the node count such as 2n")
+		return 0, setting.Refuse("concurrency", l.Concurrency,
+			"a positive integer such as 10, or a multiple of the node count such as 2n")
 	}
+
 	digits, each := strings.CutSuffix(l.Concurrency, "n")
 	workers, err := strconv.Atoi(digits)
 	if each && err == nil && workers <= WorkersMax {

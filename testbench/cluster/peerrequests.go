@@ -27,13 +27,18 @@ const peerRequestsMax = 32
 // trackPeerRequest updates the requests between nodes for a message from n. msgID is nil if the message has none.
 func (c *Cluster) trackPeerRequest(n *Node, m network.Parsed, msgID []byte) {
 	peer := c.ByID[m.Dest]
-	if peer == nil || msgID == nil && len(peer.awaited) == 0 {
+	if peer == nil {
 		return
 	}
+	if msgID == nil && len(peer.awaited) == 0 {
+		return
+	}
+
 	if id, err := strconv.ParseInt(string(jsontext.Field(m.Body, "in_reply_to")), 10, 64); err == nil {
 		peer.awaited = slices.DeleteFunc(peer.awaited, func(r peerRequest) bool { return r.to == n && r.msgID == id })
 		return
 	}
+
 	id, err := strconv.ParseInt(string(msgID), 10, 64)
 	if err != nil {
 		return
@@ -45,6 +50,7 @@ func (c *Cluster) trackPeerRequest(n *Node, m network.Parsed, msgID []byte) {
 	} else {
 		r.kind = jsontext.Abbreviate(bytes.Clone(kind), 40)
 	}
+
 	if len(n.awaited) == peerRequestsMax {
 		n.awaited = slices.Delete(n.awaited, 0, 1)
 	}
@@ -70,10 +76,12 @@ func (c *Cluster) UnansweredBetweenNodes(nodes map[*Node]bool) string {
 	if len(oldest) == 0 {
 		return ""
 	}
+
 	slices.SortStableFunc(oldest, func(a, b peerRequest) int { return cmp.Compare(a.sent, b.sent) })
 	var parts []string
 	for _, r := range oldest[:min(len(oldest), nodesNamedMax)] {
-		parts = append(parts, fmt.Sprintf("%s from %s to %s (msg_id %d, at %.3f s)", cmp.Or(r.kind, "a message"), r.from.ID, r.to.ID, r.msgID, r.sent.Seconds()))
+		parts = append(parts, fmt.Sprintf("%s from %s to %s (msg_id %d, at %.3f s)",
+			cmp.Or(r.kind, "a message"), r.from.ID, r.to.ID, r.msgID, r.sent.Seconds()))
 	}
 	if more := len(oldest) - len(parts); more > 0 {
 		parts = append(parts, fmt.Sprintf("and at least %d more", more))

@@ -66,22 +66,28 @@ func (p reviewPort) LastStderr() []string {
 // not completed its setup.
 func NewReview(config Config, processes int) *Review {
 	r := &Review{waiting: make(map[requestID][]byte)}
-	config.Clock, config.End = &r.clock, func() {}
+	config.Clock = &r.clock
+	config.End = func() {}
 	r.Cluster = New(config)
 	r.Cluster.Clients.opened = 2*len(config.Names) + processes // Each node has two clients for its setup.
+
 	for _, id := range config.Names {
 		n := &Node{ID: id, Port: reviewPort{review: r, node: id}, Ready: processes > 0, output: output{printed: true}}
-		r.Cluster.Nodes, r.Cluster.ByID[id] = append(r.Cluster.Nodes, n), n
+		r.Cluster.Nodes = append(r.Cluster.Nodes, n)
+		r.Cluster.ByID[id] = n
 	}
 	return r
 }
 
 // Advance sets the time of the next event, and times out the requests that have waited too long by then.
 func (r *Review) Advance(to time.Duration) {
-	for c := r.Cluster; len(r.requests) > 0 && r.requests[0].deadline <= to; r.requests = r.requests[1:] {
+	c := r.Cluster
+	for ; len(r.requests) > 0 && r.requests[0].deadline <= to; r.requests = r.requests[1:] {
 		request := &r.requests[0]
-		n, id := c.ByID[request.client.node], requestID{request.client.id, request.client.lastID}
+		n := c.ByID[request.client.node]
+		id := requestID{request.client.id, request.client.lastID}
 		r.clock.now = request.deadline
+
 		switch {
 		case r.waiting[id] == nil:
 		case c.Silence.active[nemesis.FaultKill] || c.Silence.active[nemesis.FaultPause]: // The node may be down.
@@ -90,6 +96,7 @@ func (r *Review) Advance(to time.Duration) {
 			c.Unanswered.TimedOut(n, &request.client, request.typ)
 			c.Silence.TimedOut(n)
 		}
+
 		if cl := c.Clients.open[id.client]; cl.lastID == id.msgID {
 			cl.waiting = false
 		}
@@ -101,20 +108,25 @@ func (r *Review) Advance(to time.Duration) {
 // Sent records a message.
 func (r *Review) Sent(m *network.Message) {
 	c := r.Cluster
-	from, to := c.ByID[m.Src], c.ByID[m.Dest]
+	from := c.ByID[m.Src]
+	to := c.ByID[m.Dest]
 	if from != nil && to != nil && from.Ready {
 		c.Inspector.checkType(from, m.Dest, m.Body)
 		return
 	}
-	switch body, n := workload.ParseReply(m.Body), cmp.Or(from, to); { // A node may fail to swap src and dest.
+
+	body := workload.ParseReply(m.Body)
+	n := cmp.Or(from, to) // A node may fail to swap src and dest.
+	switch {
 	case n == nil && wire.IsClient(m.Dest): // A service replies to a forwarded request.
 		r.credit(nil, m.Dest, &body)
 	case n == nil:
-	case body.Type == workload.InitReply.Type && !n.Ready && n.initClient != "" && (m.Dest != n.initClient || body.InReplyTo != 1):
+	case isMisaddressedInitReply(n, m.Dest, &body):
 		c.Inspector.checkInitReply(n, m.Dest, &body)
 	case wire.IsClient(m.Dest):
 		r.replied(n, m, body)
-	case slices.Contains(service.Names(), m.Dest): // Whether a request is supported does not depend on the service's state.
+	case slices.Contains(service.Names(), m.Dest):
+		// Whether a request is supported does not depend on the service's state.
 		if _, err := service.New(m.Dest).Handle(m.Src, m.Body, rand.New(rand.NewPCG(0, 0))); err != nil {
 			c.Inspector.unserved(m, err)
 		}
@@ -122,7 +134,8 @@ func (r *Review) Sent(m *network.Message) {
 	case body.Type == "init":
 		n.initClient = m.Src
 	case body.Type == "topology":
-		n.topologyClient, n.asksTopology = m.Src, true
+		n.topologyClient = m.Src
+		n.asksTopology = true
 		r.requested(m, body)
 	case r.isForwarded(m, body):
 	default:
@@ -130,6 +143,12 @@ func (r *Review) Sent(m *network.Message) {
 		r.waiting[requestID{cl.id, cl.lastID}] = m.Body
 		r.requests = append(r.requests, reviewedRequest{*cl, body.Type, r.clock.now + c.Silence.Timeout})
 	}
+}
+
+// isMisaddressedInitReply reports whether body is n's reply to a pending init, but has the wrong dest or in_reply_to.
+func isMisaddressedInitReply(n *Node, dest string, body *workload.Reply) bool {
+	pending := !n.Ready && n.initClient != ""
+	return pending && body.Type == workload.InitReply.Type && (dest != n.initClient || body.InReplyTo != 1)
 }
 
 // isForwarded reports whether a node has sent a request in the name of a client. The client itself uses each msg_id
@@ -144,15 +163,21 @@ func (r *Review) isForwarded(m *network.Message, body workload.Reply) bool {
 func (r *Review) requested(m *network.Message, body workload.Reply) *Client {
 	cl := cmp.Or(r.Cluster.Clients.open[m.Src], &Client{id: m.Src})
 	r.Cluster.Clients.open[m.Src] = cl
+
 	cl.lastID, _ = strconv.ParseInt(string(body.MsgID), 10, 64) // Maelstrom's clients always send an integer.
 	cl.open = append(cl.open, cl.lastID)
-	cl.node, cl.request, cl.number, cl.waiting = m.Dest, m.Body, int(m.ID), true
+	cl.node = m.Dest
+	cl.request = m.Body
+	cl.number = int(m.ID)
+	cl.waiting = true
 	return cl
 }
 
 // replied checks a message from n to a client.
 func (r *Review) replied(n *Node, m *network.Message, body workload.Reply) {
-	c, id := r.Cluster, requestID{m.Dest, body.InReplyTo}
+	c := r.Cluster
+	id := requestID{m.Dest, body.InReplyTo}
+
 	var err error
 	switch {
 	case !n.Ready && id == requestID{n.initClient, 1}:
@@ -165,8 +190,10 @@ func (r *Review) replied(n *Node, m *network.Message, body workload.Reply) {
 	if err != nil {
 		c.Ending.abort(n, err.Error())
 	}
+
 	if r.Complete != nil {
-		c.Inspector.checkReply(n, m.Dest, fmt.Appendf(nil, `{"src":%q,"dest":%q,"body":%s}`, m.Src, m.Dest, m.Body), &body)
+		line := fmt.Appendf(nil, `{"src":%q,"dest":%q,"body":%s}`, m.Src, m.Dest, m.Body)
+		c.Inspector.checkReply(n, m.Dest, line, &body)
 		if request := r.waiting[id]; request != nil {
 			c.Findings.AddReply(n, workload.ParseReply(request).Type, r.Complete(request, body))
 		}
@@ -183,10 +210,13 @@ func (r *Review) credit(sender *Node, client string, body *workload.Reply) {
 // Rejected records a line after which Maelstrom ignored a node. If the operations are over, Maelstrom has closed all
 // clients, and a reply to one of them is no mistake.
 func (r *Review) Rejected(e jepsenlog.Rejection, over bool) {
-	c, n, line := r.Cluster, r.Cluster.ByID[e.Node], []byte(e.Line)
+	c := r.Cluster
+	n := c.ByID[e.Node]
 	if n == nil { // The options of an imported run may be unknown.
 		return
 	}
+
+	line := []byte(e.Line)
 	toClient := e.Field == "dest" && wire.IsClient(e.Address)
 	f, repeated := repeatedSetup(n, line, e.Address, jsontext.Field(line, "body"))
 	switch {
@@ -198,7 +228,8 @@ func (r *Review) Rejected(e jepsenlog.Rejection, over bool) {
 	case e.Field != "":
 		f = c.Inspector.unknownAddress(n, line, &network.UnknownEndpointError{Field: e.Field, ID: e.Address})
 		if e.Field == "dest" && (c.ByID[e.Address] != nil || slices.Contains(service.Names(), e.Address)) {
-			f.What, f.Expected = fmt.Sprintf("sent a message to %s before Maelstrom had started it", e.Address), expectedAfterStart
+			f.What = fmt.Sprintf("sent a message to %s before Maelstrom had started it", e.Address)
+			f.Expected = expectedAfterStart
 		}
 	default:
 		if _, err := network.ParseLine(line); err != nil && len(line) > 0 {
@@ -206,9 +237,12 @@ func (r *Review) Rejected(e jepsenlog.Rejection, over bool) {
 		}
 		f = malformedLine(line, jsontext.Abbreviate([]byte(e.Reason), findingLineBytesMax))
 	}
+
 	// A kill can cut a message short, or remove its destination.
-	byKill := c.Silence.active[nemesis.FaultKill] && (c.ByID[e.Address] != nil || e.Field == "" && strings.HasPrefix(e.Line, "{"))
-	f.Warning = byKill || toClient && c.Inspector.mayBeLate(e.Address) != ""
+	truncated := e.Field == "" && strings.HasPrefix(e.Line, "{")
+	byKill := c.Silence.active[nemesis.FaultKill] && (c.ByID[e.Address] != nil || truncated)
+	mayBeLate := toClient && c.Inspector.mayBeLate(e.Address) != ""
+	f.Warning = byKill || mayBeLate
 	c.Inspector.ignoreOutput(n, f)
 }
 
@@ -219,11 +253,14 @@ func (r *Review) SetupTimedOut() {
 		if n.blamed {
 			continue
 		}
+
 		var err error
 		if n.asksTopology && !n.exited {
-			err = c.Setup.checkSetup("topology", n, workload.Reply{}, false, workload.TopologyReply, c.Setup.timeout.String())
+			limit := c.Setup.timeout.String()
+			err = c.Setup.checkSetup("topology", n, workload.Reply{}, false, workload.TopologyReply, limit)
 		} else if n.initClient != "" && !n.Ready && !n.Mute() {
-			err = c.Setup.checkSetup("init", n, workload.Reply{}, false, workload.InitReply, c.Setup.initTimeout.String())
+			limit := c.Setup.initTimeout.String()
+			err = c.Setup.checkSetup("init", n, workload.Reply{}, false, workload.InitReply, limit)
 			if !n.runsOnEddy() {
 				err = fmt.Errorf("%w; if the node did print that, it must add a newline and flush stdout", err)
 			}

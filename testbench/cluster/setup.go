@@ -34,6 +34,7 @@ const setupBatch = 256
 func (s *setup) requestAll(request func(i int)) {
 	s.unready = len(s.cluster.Nodes)
 	next := 0
+
 	var batch func()
 	batch = func() {
 		for last := min(next+setupBatch, len(s.cluster.Nodes)); next < last; next++ {
@@ -50,8 +51,11 @@ func (s *setup) requestAll(request func(i int)) {
 func (s *setup) SendInit(next func()) {
 	request := workload.InitRequests(s.names)
 	s.requestAll(func(i int) {
-		n, cl := s.cluster.Nodes[i], s.cluster.Clients.Add()
-		n.initClient, n.initAt = cl.id, s.cluster.clock.Now()
+		n := s.cluster.Nodes[i]
+		cl := s.cluster.Clients.Add()
+		n.initClient = cl.id
+		n.initAt = s.cluster.clock.Now()
+
 		body := func(msgID int64) []byte { return request(n.ID, msgID) }
 		cl.Request(n.ID, body, s.initTimeout, func(r workload.Reply, answered bool) {
 			cl.Close()
@@ -59,7 +63,9 @@ func (s *setup) SendInit(next func()) {
 				s.abort(n, err)
 				return
 			}
-			n.Ready, n.initReply = true, r.Body()
+
+			n.Ready = true
+			n.initReply = r.Body()
 			s.nodeReady(next)
 		})
 	})
@@ -77,7 +83,8 @@ func (s *setup) abort(n *Node, err error) {
 // nodeReady records that a node has replied to a setup request, and calls next
 // once all nodes have.
 func (s *setup) nodeReady(next func()) {
-	if s.unready--; s.unready == 0 && len(s.cluster.Ending.failures) == 0 {
+	s.unready--
+	if s.unready == 0 && len(s.cluster.Ending.failures) == 0 {
 		next()
 	}
 }
@@ -94,11 +101,13 @@ func (s *setup) SendTopology(wanted bool, next func()) {
 		next()
 		return
 	}
+
 	topology, err := workload.Topology(s.topology, s.names)
 	if err != nil {
 		s.cluster.Ending.Fail(err)
 		return
 	}
+
 	var request []byte // shared by all nodes, because every client uses the same first msg_id
 	s.topologyBody = func(msgID int64) []byte {
 		if request == nil {
@@ -106,9 +115,13 @@ func (s *setup) SendTopology(wanted bool, next func()) {
 		}
 		return request
 	}
+
 	s.requestAll(func(i int) {
-		n, cl := s.cluster.Nodes[i], clients[i]
-		n.topologyClient, n.asksTopology = cl.id, true
+		n := s.cluster.Nodes[i]
+		cl := clients[i]
+		n.topologyClient = cl.id
+		n.asksTopology = true
+
 		cl.Request(n.ID, s.topologyBody, s.timeout, func(r workload.Reply, answered bool) {
 			n.asksTopology = false
 			if err := s.checkSetup("topology", n, r, answered, workload.TopologyReply, s.timeout.String()); err != nil {
@@ -136,12 +149,14 @@ func (s *setup) Silent() (ids []string) {
 	return ids
 }
 
-// Err returns the reason why the run could not be completed, with the requests that silent nodes are waiting for. bare is
-// the same without guesses at why they are silent, which would mislead if the engine knows where they wait.
+// Err returns the reason why the run could not be completed, with the requests that silent nodes are waiting for. bare
+// is the same error without guesses at why they are silent, which would mislead if the engine knows where they wait.
 func (s *setup) Err() (err, bare error) {
-	if err = s.cluster.Ending.Err(); err == nil {
+	err = s.cluster.Ending.Err()
+	if err == nil {
 		return nil, nil
 	}
+
 	silent := make(map[*Node]bool)
 	for _, n := range s.cluster.Nodes {
 		silent[n] = n.setupSilent
@@ -149,14 +164,19 @@ func (s *setup) Err() (err, bare error) {
 	if awaited := s.cluster.UnansweredBetweenNodes(silent); awaited != "" {
 		err = fmt.Errorf("%w\n%s", err, awaited)
 	}
-	return err, errors.New(strings.NewReplacer(adviceToFlush, "", adviceToAddress, "").Replace(err.Error()))
+
+	withoutAdvice := strings.NewReplacer(adviceToFlush, "", adviceToAddress, "")
+	return err, errors.New(withoutAdvice.Replace(err.Error()))
 }
 
 // checkSetup returns an error if a node's reply to a setup request is missing
 // or wrong. The error text is a clause whose subject is the node.
-func (s *setup) checkSetup(request string, n *Node, r workload.Reply, answered bool, want workload.Schema, limit string) error {
+func (s *setup) checkSetup(
+	request string, n *Node, r workload.Reply, answered bool, want workload.Schema, limit string,
+) error {
 	expected := fmt.Sprintf("expected %s", want)
 	n.setupSilent = !answered && !n.Mute() && n.output.unfinished == 0
+
 	switch {
 	case !answered && n.output.ignoring:
 		return fmt.Errorf("sent no valid reply to %s: %s", request, s.cluster.Findings.last(n.ID))
@@ -165,7 +185,8 @@ func (s *setup) checkSetup(request string, n *Node, r workload.Reply, answered b
 	case !answered && !n.output.printed && n.runsOnEddy():
 		return fmt.Errorf("did not reply to %s within %s and printed nothing to stdout", request, limit)
 	case !answered && !n.output.printed:
-		return fmt.Errorf("did not reply to %s within %s and printed nothing to stdout: %s%s", request, limit, expected, adviceToFlush)
+		return fmt.Errorf("did not reply to %s within %s and printed nothing to stdout: %s%s",
+			request, limit, expected, adviceToFlush)
 	case !answered && request == "init": // An init_ok with a wrong address would have ended the run.
 		return fmt.Errorf("did not reply to init within %s: %s", limit, expected)
 	case !answered:
@@ -176,9 +197,10 @@ func (s *setup) checkSetup(request string, n *Node, r workload.Reply, answered b
 		return fmt.Errorf("replied to %s with %w: %s", request, workload.ParseError(r), expected)
 	case request == "init" && r.Type != want.Type:
 		return fmt.Errorf("replied to init with %s: %s", jsontext.Abbreviate(r.Body(), 200), expected)
-	case request == "init": // Maelstrom checks only the type
+	case request == "init": // Maelstrom checks only the type.
 		return nil
 	}
+
 	if _, err := want.Take(r); err != nil {
 		return fmt.Errorf("replied to %s with a %w", request, err)
 	}
@@ -194,10 +216,12 @@ func (s *setup) RestartKilled(done func(map[string]json.RawMessage)) {
 	states := make(map[string]json.RawMessage)
 	open := 1
 	finish := func() {
-		if open--; open == 0 {
+		open--
+		if open == 0 {
 			done(states)
 		}
 	}
+
 	for _, n := range s.cluster.Nodes {
 		if n.State == NodeKilled && !n.Retired {
 			open++
@@ -223,6 +247,7 @@ func (s *setup) Restart(n *Node, done func(state json.RawMessage)) {
 			s.cluster.Ending.Fail(err)
 			return
 		}
+
 		cl := s.cluster.Clients.Add()
 		s.cluster.restarted(n, cl.id)
 		kills := n.kills
@@ -233,16 +258,22 @@ func (s *setup) Restart(n *Node, done func(state json.RawMessage)) {
 				done(stateKilled)
 				return
 			}
+
 			s.cluster.Silence.starting(n, false)
 			if err := s.checkSetup("init", n, r, answered, workload.InitReply, s.initTimeout.String()); err != nil {
 				n.State = NodeKilled
 				s.cluster.Network.Down(n.ID)
 				s.cluster.Changes++
-				s.cluster.Findings.Add(n, Finding{Kind: KindNoInit, Expected: "a reply to init after every restart",
-					What: fmt.Sprintf("was restarted after a kill and %v", err), stderr: n.stderrIfSilent()})
+				s.cluster.Findings.Add(n, Finding{
+					Kind:     KindNoInit,
+					Expected: "a reply to init after every restart",
+					What:     fmt.Sprintf("was restarted after a kill and %v", err),
+					stderr:   n.stderrIfSilent(),
+				})
 				done(stateMute)
 				return
 			}
+
 			s.cluster.joined(n)
 			if n.Maintained && s.topologyBody != nil {
 				s.resendTopology(n)
@@ -255,12 +286,20 @@ func (s *setup) Restart(n *Node, done func(state json.RawMessage)) {
 
 // resendTopology sends the topology to a restarted node. As in a real cluster, other messages may arrive before it.
 func (s *setup) resendTopology(n *Node) {
-	cl, changes := s.cluster.Clients.Add(), s.cluster.Changes
+	cl := s.cluster.Clients.Add()
+	changes := s.cluster.Changes
 	cl.Request(n.ID, s.topologyBody, s.timeout, func(r workload.Reply, answered bool) {
-		disturbed := n.stopping || !answered && (s.cluster.Changes > changes || s.cluster.Silence.lossy)
-		if err := s.checkSetup("topology", n, r, answered, workload.TopologyReply, s.timeout.String()); err != nil && !disturbed {
-			s.cluster.Findings.Add(n, Finding{Kind: KindNoInit, Expected: "a reply to topology after maintenance",
-				What: fmt.Sprintf("was restarted and %v", err), stderr: n.stderrIfSilent()})
+		mayBeLost := !answered && (s.cluster.Changes > changes || s.cluster.Silence.lossy)
+		disturbed := n.stopping || mayBeLost
+
+		err := s.checkSetup("topology", n, r, answered, workload.TopologyReply, s.timeout.String())
+		if err != nil && !disturbed {
+			s.cluster.Findings.Add(n, Finding{
+				Kind:     KindNoInit,
+				Expected: "a reply to topology after maintenance",
+				What:     fmt.Sprintf("was restarted and %v", err),
+				stderr:   n.stderrIfSilent(),
+			})
 		}
 	})
 }

@@ -124,8 +124,8 @@ func (s *SilenceDetector) Overdue(since time.Duration) bool {
 	return len(s.active) == 0 && s.clock.Now()-max(since, s.calmSince) >= s.Timeout
 }
 
-// creditReply records a message to a client. The first reply to a request counts for the node that received the request,
-// whoever sends it. Any other message shows only that its sender is not silent. sender is nil for a service.
+// creditReply records a message to a client. The first reply to a request counts for the node that received the
+// request, whoever sends it. Any other message shows only that its sender is not silent. sender is nil for a service.
 func (c *Cluster) creditReply(sender *Node, client string, r *workload.Reply) {
 	n := sender
 	if cl := c.Clients.open[client]; cl != nil && r.Answers && slices.Contains(cl.open, r.InReplyTo) {
@@ -203,7 +203,9 @@ func (n *Node) ignored(typ string, sent time.Duration) {
 	if sent < r.replied {
 		return
 	}
-	if r.ignored++; r.ignored == 1 {
+
+	r.ignored++
+	if r.ignored == 1 {
 		r.since = sent
 	}
 	n.setType(typ, r)
@@ -214,13 +216,16 @@ func (n *Node) ignored(typ string, sent time.Duration) {
 func (n *Node) ignoredTypes() (all typeRecord, only bool) {
 	for i, typ := range n.unanswered.types {
 		r := n.requestTypes[typ]
-		if r.ignored == 0 || r.answered && r.since >= n.unanswered.replied {
+		stoppedWithOthers := r.answered && r.since >= n.unanswered.replied
+		if r.ignored == 0 || stoppedWithOthers {
 			return typeRecord{}, false
 		}
+
 		if i == 0 || r.since < all.since {
 			all.since = r.since
 		}
-		all.answered, all.ignored = all.answered || r.answered, all.ignored+r.ignored
+		all.answered = all.answered || r.answered
+		all.ignored += r.ignored
 	}
 	return all, all.ignored > 0
 }
@@ -242,6 +247,7 @@ func (s *SilenceDetector) TimedOut(n *Node) (all bool) {
 	if n.State != NodeUp || n.Paused {
 		return false
 	}
+
 	if n.unanswered.requests == 0 {
 		n.unanswered.since = sent
 	}
@@ -249,13 +255,15 @@ func (s *SilenceDetector) TimedOut(n *Node) (all bool) {
 	n.unanswered.last = now
 	n.unanswered.calm = s.Calm(sent)
 	s.confirm(n)
+
 	return s.Calm(now-s.limit()) && now-s.lastReply >= s.limit()
 }
 
 // confirm is called when any request to n times out, even one that belongs to no operation. It confirms the node's
 // silence if operations have had no reply for two client timeouts, and the node has had time to recover.
 func (s *SilenceDetector) confirm(n *Node) {
-	u, now := &n.unanswered, s.clock.Now()
+	u := &n.unanswered
+	now := s.clock.Now()
 	if s.isLong(u) && now >= s.recovered && s.Calm(now-s.Timeout) {
 		u.confirmed = true
 	}
@@ -287,41 +295,56 @@ func (s *SilenceDetector) AllMute(nodes []*Node) bool {
 func (s *SilenceDetector) Finding(n *Node, allSilent bool) (f Finding, found bool) {
 	u := n.unanswered
 	since := max(u.since, u.replied) // The node may have replied to other requests while the first one was waiting.
-	long := allSilent && u.requests > 0 || u.confirmed
-	if !long || !u.calm || n.exited || n.output.ignoring || n.State != NodeUp {
+	endedRun := allSilent && u.requests > 0
+	long := endedRun || u.confirmed
+	if !long || !u.calm || n.Mute() || n.State != NodeUp {
 		return Finding{}, false
 	}
+
 	requests := report.Plural(u.requests, "request", "requests")
 	if u.firstType != "" {
 		requests += ", the first of type " + jsontext.Abbreviate([]byte(u.firstType), 40) + ","
 	}
-	what := fmt.Sprintf("stopped replying to clients at %.3f s: %s got no reply within %v, although no fault was active at the end",
-		since.Seconds(), requests, s.Timeout)
+	what := fmt.Sprintf("stopped replying to clients at %.3f s: %s got no reply within %v, "+
+		"although no fault was active at the end", since.Seconds(), requests, s.Timeout)
 	about := "silent"
+
 	if ignored, only := n.ignoredTypes(); only {
-		about, since = "never replied to a request of type ", ignored.since
+		since = ignored.since
+		about = "never replied to a request of type "
 		if ignored.answered {
 			about = "stopped replying to requests of type "
 		}
-		about += jsontext.Abbreviate([]byte(strings.Join(slices.Sorted(slices.Values(u.types)), " or ")), 120)
+		types := slices.Sorted(slices.Values(u.types))
+		about += jsontext.Abbreviate([]byte(strings.Join(types, " or ")), 120)
 		what = fmt.Sprintf("%s: from %.3f s on, %s got no reply within %v, although no fault was active at the end",
 			about, since.Seconds(), report.Plural(ignored.ignored, "such request", "such requests"), s.Timeout)
 	}
+
 	if out := &n.output; out.unfinished > 0 {
-		what += fmt.Sprintf("; its last %d bytes of output do not end with a newline: %s", out.unfinished, jsontext.Abbreviate(out.unfinishedStart, findingLineBytesMax))
+		what += fmt.Sprintf("; its last %d bytes of output do not end with a newline: %s",
+			out.unfinished, jsontext.Abbreviate(out.unfinishedStart, findingLineBytesMax))
 	}
-	return Finding{Kind: KindSilence, About: about, What: what, Since: since,
-		Expected: "a reply to each request, even if it is an error, while the node is running"}, true
+	return Finding{
+		Kind:     KindSilence,
+		About:    about,
+		What:     what,
+		Since:    since,
+		Expected: "a reply to each request, even if it is an error, while the node is running",
+	}, true
 }
 
 // AddSilences adds the [SilenceDetector.Finding] of each node that has one, and returns those nodes.
 func (c *Cluster) AddSilences(allSilent bool) map[*Node]bool {
-	silent, silences := make(map[*Node]bool), make(map[*Node]Finding)
+	silent := make(map[*Node]bool)
+	silences := make(map[*Node]Finding)
 	for _, n := range c.Nodes {
 		if f, found := c.Silence.Finding(n, allSilent); found {
-			silent[n], silences[n] = true, f
+			silent[n] = true
+			silences[n] = f
 		}
 	}
+
 	// The report describes only the first silent node in detail.
 	earlier := func(a, b *Node) int { return cmp.Compare(silences[a].Since, silences[b].Since) }
 	for _, n := range slices.SortedStableFunc(slices.Values(c.Nodes), earlier) {
@@ -332,11 +355,12 @@ func (c *Cluster) AddSilences(allSilent bool) map[*Node]bool {
 	return silent
 }
 
-// Undecided returns a warning about the nodes that have not replied to a type of request since a fault, if the run has ended before their
-// time to recover did. It leaves out the nodes that have a finding, such as the silent ones.
+// Undecided returns a warning about the nodes that have not replied to a type of request since a fault, if the run has
+// ended before their time to recover did. It leaves out the nodes that have a finding, such as the silent ones.
 func (c *Cluster) Undecided(silent map[*Node]bool) (warnings []string) {
 	var nodes []string
-	requests, first := 0, faults.Forever
+	requests := 0
+	first := faults.Forever
 	reported := c.Unanswered.Nodes()
 	for _, n := range c.Nodes {
 		if silent[n] || slices.Contains(reported, n.ID) || n.State != NodeUp || n.Mute() {
@@ -367,8 +391,10 @@ func (c *Cluster) Undecided(silent map[*Node]bool) (warnings []string) {
 
 func (s *SilenceDetector) Warning(limit time.Duration) string {
 	if s.mute {
-		return fmt.Sprintf("The run ended early, after %v of %v: no node was able to reply anymore. There were no final reads.", report.Brief(s.clock.Now()), limit)
+		return fmt.Sprintf("The run ended early, after %v of %v: no node was able to reply anymore. "+
+			"There were no final reads.", report.Brief(s.clock.Now()), limit)
 	}
-	return fmt.Sprintf("The run ended early, after %v of %v: no node had replied for %v, although no fault was active. There were no final reads.",
+	return fmt.Sprintf("The run ended early, after %v of %v: no node had replied for %v, "+
+		"although no fault was active. There were no final reads.",
 		report.Brief(s.clock.Now()), limit, report.Brief(s.clock.Now()-s.lastReply))
 }

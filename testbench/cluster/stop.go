@@ -18,10 +18,13 @@ func (c *Cluster) Stop(id string, down func(state json.RawMessage)) (running boo
 	if n.State == NodeKilled || n.stopping || c.Network.Spares() {
 		return false
 	}
+
 	n.pollExit()
 	c.Resume(id) // Service managers send SIGCONT together with SIGTERM.
-	n.stopping, n.Maintained = true, true
+	n.stopping = true
+	n.Maintained = true
 	c.Silence.starting(n, true)
+
 	kills := n.kills
 	exited := func() {
 		if n.kills == kills && !c.Ending.Over {
@@ -57,7 +60,8 @@ func (c *Cluster) Stopping() bool { return c.Any(func(n *Node) bool { return n.s
 // finishStop makes the calls that were waiting for n to exit.
 func (c *Cluster) finishStop(n *Node) {
 	waiting := c.deferred
-	n.stopping, c.deferred = false, nil
+	n.stopping = false
+	c.deferred = nil
 	for _, d := range waiting {
 		c.AfterStops(d.nodes, d.do)
 	}

@@ -98,22 +98,32 @@ func (u *unansweredRequests) FirstTimeout() (first time.Duration) {
 // Finding returns a clause that describes the unanswered requests. It leaves
 // out requests to the nodes in silent, which already have a finding.
 func (u *unansweredRequests) Finding(silent map[*Node]bool) string {
-	count, requests := 0, "request"
-	var id requestID
+	count := 0
+	noun := "request"
+	var firstID requestID
 	var first unansweredRequest
-	for i, r := range u.all {
+	for id, r := range u.all {
 		if silent[r.node] {
-			requests = "other request"
+			noun = "other request"
 			continue
 		}
-		before := cmp.Or(cmp.Compare(r.sent, first.sent), cmp.Compare(i.client, id.client), cmp.Compare(i.msgID, id.msgID)) < 0
-		if count++; count == 1 || before {
-			id, first = i, r
+
+		order := cmp.Or(
+			cmp.Compare(r.sent, first.sent),
+			cmp.Compare(id.client, firstID.client),
+			cmp.Compare(id.msgID, firstID.msgID),
+		)
+		count++
+		if count == 1 || order < 0 {
+			firstID = id
+			first = r
 		}
 	}
 	if count == 0 {
 		return ""
 	}
+
 	return fmt.Sprintf("%s never answered although no fault was active; the first was %s %s/%d to %s at %.3f s",
-		report.Plural(count, requests+" was", requests+"s were"), jsontext.Abbreviate([]byte(first.f), 40), id.client, id.msgID, first.node.ID, first.sent.Seconds())
+		report.Plural(count, noun+" was", noun+"s were"), jsontext.Abbreviate([]byte(first.f), 40),
+		firstID.client, firstID.msgID, first.node.ID, first.sent.Seconds())
 }

@@ -99,7 +99,8 @@ func Format(actions []Action) string {
 func Parse(text string) ([]Action, error) {
 	var actions []Action
 	for _, one := range splitActions(text) {
-		if one = strings.TrimSpace(one); one == "" {
+		one = strings.TrimSpace(one)
+		if one == "" {
 			continue
 		}
 		d, err := parseAction(one)
@@ -108,6 +109,7 @@ func Parse(text string) ([]Action, error) {
 		}
 		actions = append(actions, d)
 	}
+
 	slices.SortStableFunc(actions, func(a, b Action) int { return int(a.At - b.At) })
 	return actions, nil
 }
@@ -115,7 +117,8 @@ func Parse(text string) ([]Action, error) {
 // splitActions splits text at the semicolons that are outside JSON strings.
 func splitActions(text string) []string {
 	var all []string
-	begin, quoted := 0, false
+	begin := 0
+	quoted := false
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
 		case c == '\\' && quoted:
@@ -141,10 +144,12 @@ func parseAction(text string) (Action, error) {
 	if err != nil || at < 0 {
 		return Action{}, errForm
 	}
+
 	d := Action{At: at, Do: words[1]}
 	var names []string
 	for _, k := range actionKinds() {
-		if names = append(names, k.do); k.do != d.Do {
+		names = append(names, k.do)
+		if k.do != d.Do {
 			continue
 		}
 		_, rest, _ := strings.Cut(text, " "+k.do)
@@ -163,7 +168,8 @@ func (d Action) End(at time.Duration) Action {
 
 // EndedBy reports whether a later action ends this one.
 func (d Action) EndedBy(later Action) bool {
-	return later.Do == d.kind().endedBy && slices.Equal(later.Nodes, d.Nodes) && slices.Equal(later.Others, d.Others) && (d.Do != DoSkew || later.For == 0)
+	sameTargets := slices.Equal(later.Nodes, d.Nodes) && slices.Equal(later.Others, d.Others)
+	return later.Do == d.kind().endedBy && sameTargets && (d.Do != DoSkew || later.For == 0)
 }
 
 // ToCome reports whether the action affects future messages.
@@ -178,12 +184,14 @@ func Check(all []Action, nodes, operations []string) error {
 				return fmt.Errorf("action %q: unknown node %q%s", d, name, suggest.Among(name, nodes))
 			}
 		}
+
 		if i := slices.IndexFunc(d.Nodes, func(node string) bool { return slices.Contains(d.Others, node) }); i >= 0 {
 			return fmt.Errorf("action %q: %s is on both sides of the partition", d, d.Nodes[i])
 		}
 		if d.ToCome() && (len(d.Nodes) != 1 || len(d.Others) != 1) {
 			return fmt.Errorf("action %q: expected one sender and one receiver", d)
 		}
+
 		if d.Do != DoAsk {
 			continue
 		}

@@ -18,7 +18,8 @@ import (
 type Hands struct {
 	Cluster *cluster.Cluster
 	Record  func(f string, value json.RawMessage) // records a nemesis operation in the history
-	Cause   string                                // the value with which those operations are invoked; the default is "by hand"
+	// Cause is the value with which those operations are invoked. The default is "by hand".
+	Cause string
 
 	Open        []string // faults that must end before the recovery
 	Ineffective []string // one sentence for each action that had no effect
@@ -36,9 +37,11 @@ func (m *Hands) Refuse(a Action, reason string) {
 // setFate assigns a fate to the future message that an action selects. The action
 // counts as ineffective until that message is sent, and is then recorded with its effect.
 func (m *Hands) setFate(a Action, fate network.Fate, effect string) {
-	src, dest := a.Nodes[0], a.Others[0]
+	src := a.Nodes[0]
+	dest := a.Others[0]
 	m.Refuse(a, fmt.Sprintf("%s sent no such message to %s", src, dest))
 	sentence := m.Ineffective[len(m.Ineffective)-1]
+
 	m.Cluster.Network.SetFateFunc(src, dest, int(a.Message), fate, func() {
 		if i := slices.Index(m.Ineffective, sentence); i >= 0 {
 			m.Ineffective = slices.Delete(m.Ineffective, i, i+1)
@@ -60,12 +63,14 @@ func (m *Hands) recordAfter(took time.Duration, f string, value any) {
 	if err != nil {
 		panic("actions: " + err.Error()) // cannot happen: values are names and raw JSON
 	}
+
 	cause := cmp.Or(m.Cause, faults.ByHand)
 	if took >= faults.SlowRestart {
 		cause += faults.Took + took.String()
 	}
 	m.Record(f, fmt.Appendf(nil, "%q", cause))
 	m.Record(f, text)
+
 	fault, _, begins := nemesis.Begins(f)
 	if !begins {
 		fault, _ = nemesis.Ends(f)
@@ -78,7 +83,9 @@ func (m *Hands) recordAfter(took time.Duration, f string, value any) {
 
 // recordEnd records the operation f, which has ended a fault on some nodes. It marks the operation as partial if any
 // node is still affected.
-func (m *Hands) recordEnd(took time.Duration, f string, states map[string]json.RawMessage, affected func(*cluster.Node) bool) {
+func (m *Hands) recordEnd(
+	took time.Duration, f string, states map[string]json.RawMessage, affected func(*cluster.Node) bool,
+) {
 	if m.Cluster.Any(affected) {
 		f = faults.Partly + f
 	}
@@ -87,7 +94,9 @@ func (m *Hands) recordEnd(took time.Duration, f string, states map[string]json.R
 
 // skew sets the clock offset of the action's nodes.
 func (m *Hands) skew(a Action) (reason string) {
-	f, states := "stop-skew", cluster.ChangeEach(a.Nodes, func(node string) json.RawMessage { return m.Cluster.Skew(node, a.For) })
+	states := cluster.ChangeEach(a.Nodes, func(node string) json.RawMessage { return m.Cluster.Skew(node, a.For) })
+
+	f := "stop-skew"
 	if m.Cluster.Any(func(n *cluster.Node) bool { return n.Ahead != 0 }) {
 		f = "start-skew"
 	}
@@ -97,7 +106,9 @@ func (m *Hands) skew(a Action) (reason string) {
 
 // change injects a fault into nodes and records it as the nemesis operation f.
 // It returns noEffect if no node changed.
-func (m *Hands) change(f string, nodes []string, noEffect string, inject func(node string) json.RawMessage) (reason string) {
+func (m *Hands) change(
+	f string, nodes []string, noEffect string, inject func(node string) json.RawMessage,
+) (reason string) {
 	states := cluster.ChangeEach(nodes, inject)
 	if len(states) == 0 {
 		return noEffect
@@ -112,6 +123,7 @@ func (m *Hands) changeLinks(a Action) (reason string) {
 	if a.Do == DoHeal {
 		change = m.Cluster.Network.Mend
 	}
+
 	isolated := make(map[string][]string)
 	for _, dest := range a.Nodes {
 		for _, src := range a.Others {
@@ -126,10 +138,12 @@ func (m *Hands) changeLinks(a Action) (reason string) {
 			}
 		}
 	}
+
 	if a.Do != DoHeal {
 		m.record("start-partition", []any{"isolated", isolated})
 		return ""
 	}
+
 	if len(a.Nodes) == 0 {
 		m.Cluster.Network.Heal()
 	}

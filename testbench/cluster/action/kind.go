@@ -56,7 +56,7 @@ const (
 const noneRunning = "none of its nodes was running"
 
 var actionKinds = lazy.Of(func() []actionKind {
-	of := func(a Action) string {
+	message := func(a Action) string {
 		if a.Message > 1 {
 			return fmt.Sprintf("message %d from %s to %s", a.Message, a.Nodes[0], a.Others[0])
 		}
@@ -69,14 +69,22 @@ var actionKinds = lazy.Of(func() []actionKind {
 		words := func(a Action, began, _ string) string { return a.nodes() + " " + done + " at " + began }
 		return actionKind{do: do, args: append([]argument{nodesArg}, more...), inject: inject, words: words}
 	}
+
 	return []actionKind{
 		{
-			do: DoCut, args: []argument{nodesArg, othersArg}, endedBy: DoHeal, inject: (*Hands).changeLinks,
+			do:      DoCut,
+			args:    []argument{nodesArg, othersArg},
+			endedBy: DoHeal,
+			inject:  (*Hands).changeLinks,
 			words: func(a Action, _, span string) string {
 				return a.nodes() + " partitioned from " + a.others() + " " + span
 			},
-		}, {
-			do: DoDeafen, args: []argument{nodesArg, othersArg}, endedBy: DoHeal, inject: (*Hands).changeLinks,
+		},
+		{
+			do:      DoDeafen,
+			args:    []argument{nodesArg, othersArg},
+			endedBy: DoHeal,
+			inject:  (*Hands).changeLinks,
 			words: func(a Action, _, span string) string {
 				verb := "receives"
 				if len(a.Nodes) > 1 {
@@ -84,18 +92,34 @@ var actionKinds = lazy.Of(func() []actionKind {
 				}
 				return fmt.Sprintf("%s %s nothing from %s %s", a.nodes(), verb, a.others(), span)
 			},
-		}, ends(DoHeal, (*Hands).changeLinks, together(nodesArg), together(othersArg)), {
-			do: DoKill, args: []argument{nodesArg}, endedBy: DoRestart, together: true,
-			inject: func(m *Hands, a Action) string { return m.change("kill", a.Nodes, noneRunning, m.Cluster.Kill) },
-			words:  func(a Action, began, _ string) string { return a.nodes() + " killed at " + began },
-		}, ends(DoRestart, afterStops(func(m *Hands, a Action) string { return m.restart(a.Nodes) }), nodesArg), {
-			do: DoPause, args: []argument{nodesArg}, endedBy: DoResume, delaysReplies: true, together: true,
+		},
+		ends(DoHeal, (*Hands).changeLinks, together(nodesArg), together(othersArg)),
+		{
+			do:       DoKill,
+			args:     []argument{nodesArg},
+			endedBy:  DoRestart,
+			together: true,
+			inject:   func(m *Hands, a Action) string { return m.change("kill", a.Nodes, noneRunning, m.Cluster.Kill) },
+			words:    func(a Action, began, _ string) string { return a.nodes() + " killed at " + began },
+		},
+		ends(DoRestart, afterStops(func(m *Hands, a Action) string { return m.restart(a.Nodes) }), nodesArg),
+		{
+			do:            DoPause,
+			args:          []argument{nodesArg},
+			endedBy:       DoResume,
+			delaysReplies: true,
+			together:      true,
 			inject: func(m *Hands, a Action) string {
 				return m.change("pause", a.Nodes, noneRunning, m.Cluster.Pause)
 			},
 			words: func(a Action, _, span string) string { return a.nodes() + " paused " + span },
-		}, ends(DoResume, func(m *Hands, a Action) string { return m.resume(a.Nodes) }, nodesArg), {
-			do: DoSkew, args: []argument{nodesArg, timeArg(math.MinInt64)}, endedBy: DoSkew, inject: (*Hands).skew,
+		},
+		ends(DoResume, func(m *Hands, a Action) string { return m.resume(a.Nodes) }, nodesArg),
+		{
+			do:      DoSkew,
+			args:    []argument{nodesArg, timeArg(math.MinInt64)},
+			endedBy: DoSkew,
+			inject:  (*Hands).skew,
 			words: func(a Action, _, span string) string {
 				if a.For == 0 {
 					return ""
@@ -108,12 +132,17 @@ var actionKinds = lazy.Of(func() []actionKind {
 				a.For = time.Duration(math.Round(seconds*1000)) * time.Millisecond
 				return err
 			},
-		}, {
-			do: DoDisk, args: []argument{nodesArg, harmArg, slowdownArg}, endedBy: DoMend, delaysReplies: true,
+		},
+		{
+			do:            DoDisk,
+			args:          []argument{nodesArg, harmArg, slowdownArg},
+			endedBy:       DoMend,
+			delaysReplies: true,
 			inject: func(m *Hands, a Action) string {
-				return m.change("start-disk", a.Nodes, "none of its nodes has a disk", func(node string) json.RawMessage {
+				breakDisk := func(node string) json.RawMessage {
 					return m.Cluster.BreakDisk(node, a.Harm, cmp.Or(int(a.Number), slowdownDefault))
-				})
+				}
+				return m.change("start-disk", a.Nodes, "none of its nodes has a disk", breakDisk)
 			},
 			words: func(a Action, _, span string) string {
 				return fmt.Sprintf("disk fault (%s) on %s %s", a.Harm, a.nodes(), span)
@@ -125,32 +154,59 @@ var actionKinds = lazy.Of(func() []actionKind {
 				}
 				return err
 			},
-		}, ends(DoMend, func(m *Hands, a Action) string { return m.repairDisks(a.Nodes) }, nodesArg), {
-			do: DoLose, args: []argument{fromArg, toArg, whichArg}, toCome: true, weight: WeighsLoss, inject: fate(func(Action) network.Fate { return network.Fate{Lost: true} }),
-			words: func(a Action, began, _ string) string { return of(a) + " at " + began + " lost" },
-		}, {
-			do: DoLate, args: []argument{fromArg, toArg, timeArg(0), whichArg}, toCome: true, delaysReplies: true, weight: WeighsDelay,
-			inject: fate(func(a Action) network.Fate { return network.Fate{Late: a.For} }),
+		},
+		ends(DoMend, func(m *Hands, a Action) string { return m.repairDisks(a.Nodes) }, nodesArg),
+		{
+			do:     DoLose,
+			args:   []argument{fromArg, toArg, whichArg},
+			toCome: true,
+			weight: WeighsLoss,
+			inject: fate(func(Action) network.Fate { return network.Fate{Lost: true} }),
+			words:  func(a Action, began, _ string) string { return message(a) + " at " + began + " lost" },
+		},
+		{
+			do:            DoLate,
+			args:          []argument{fromArg, toArg, timeArg(0), whichArg},
+			toCome:        true,
+			delaysReplies: true,
+			weight:        WeighsDelay,
+			inject:        fate(func(a Action) network.Fate { return network.Fate{Late: a.For} }),
 			words: func(a Action, began, _ string) string {
-				return fmt.Sprintf("%s at %s delayed by %v", of(a), began, a.For)
+				return fmt.Sprintf("%s at %s delayed by %v", message(a), began, a.For)
 			},
-		}, {
-			do: DoTwice, args: []argument{fromArg, toArg, timeArg(0), whichArg}, toCome: true, delaysReplies: true, weight: WeighsDelay,
-			inject: fate(func(a Action) network.Fate { return network.Fate{Twice: true, Again: a.For} }),
-			words:  func(a Action, began, _ string) string { return of(a) + " at " + began + " duplicated" },
-		}, {
-			do: DoDrop, args: []argument{messageArg}, weight: WeighsLittle,
+		},
+		{
+			do:            DoTwice,
+			args:          []argument{fromArg, toArg, timeArg(0), whichArg},
+			toCome:        true,
+			delaysReplies: true,
+			weight:        WeighsDelay,
+			inject:        fate(func(a Action) network.Fate { return network.Fate{Twice: true, Again: a.For} }),
+			words: func(a Action, began, _ string) string {
+				return message(a) + " at " + began + " duplicated"
+			},
+		},
+		{
+			do:     DoDrop,
+			args:   []argument{messageArg},
+			weight: WeighsLittle,
 			inject: func(m *Hands, a Action) string { return m.inFlight(a, "lost", m.Cluster.Network.Drop(a.Message)) },
-		}, {
-			do: DoDelay, args: []argument{messageArg, timeArg(0)}, delaysReplies: true, weight: WeighsLittle,
+		},
+		{
+			do:            DoDelay,
+			args:          []argument{messageArg, timeArg(0)},
+			delaysReplies: true,
+			weight:        WeighsLittle,
 			inject: func(m *Hands, a Action) string {
 				return m.inFlight(a, "delayed by "+a.For.String(), m.Cluster.Network.Delay(a.Message, a.For))
 			},
 		},
 		{do: DoAsk, args: []argument{nodeArg, operationArg, valueArg}, weight: WeighsLittle},
-		{do: DoRate, args: []argument{numberArg("OPERATIONS-A-SECOND", func(x float64) bool { return x > 0 })}, weight: WeighsLittle},
+		{do: DoRate, args: []argument{numberArg("OPERATIONS-A-SECOND", isPositive)}, weight: WeighsLittle},
 		{
-			do: DoLatency, args: []argument{numberArg("MILLISECONDS", func(x float64) bool { return x >= 0 && x == float64(int64(x)) })}, weight: WeighsLittle,
+			do:     DoLatency,
+			args:   []argument{numberArg("MILLISECONDS", isWhole)},
+			weight: WeighsLittle,
 			inject: func(m *Hands, a Action) string {
 				l := m.Cluster.Network.Latency()
 				l.MeanMs = int64(a.Number)
@@ -172,6 +228,11 @@ var actionKinds = lazy.Of(func() []actionKind {
 		}),
 	}
 })
+
+func isPositive(x float64) bool { return x > 0 }
+
+// isWhole reports whether x is a non-negative integer.
+func isWhole(x float64) bool { return x >= 0 && x == float64(int64(x)) }
 
 func (d Action) kind() actionKind {
 	all := actionKinds()
@@ -221,10 +282,15 @@ func (d Action) Words(end time.Duration, more string) string {
 func (d Action) nodes() string  { return strings.Join(d.Nodes, " and ") }
 func (d Action) others() string { return strings.Join(d.Others, " and ") }
 
-func fate(of func(a Action) network.Fate) func(m *Hands, a Action) string {
+// fate returns the inject function of an action that assigns a fate to a future message.
+func fate(fateOf func(a Action) network.Fate) func(m *Hands, a Action) string {
 	return func(m *Hands, a Action) string {
-		effect := map[string]string{DoLose: "is lost", DoLate: "is delayed by " + a.For.String(), DoTwice: "arrives twice"}
-		m.setFate(a, of(a), effect[a.Do])
+		effects := map[string]string{
+			DoLose:  "is lost",
+			DoLate:  "is delayed by " + a.For.String(),
+			DoTwice: "arrives twice",
+		}
+		m.setFate(a, fateOf(a), effects[a.Do])
 		return ""
 	}
 }
@@ -263,17 +329,19 @@ func (k *actionKind) form() string {
 			words = append(words, arg.name)
 		}
 	}
-	if form := strings.Join(words, " "); len(k.args) == 0 || !k.args[0].together {
-		return form
-	} else {
+
+	form := strings.Join(words, " ")
+	if len(k.args) > 0 && k.args[0].together {
 		return "[" + form + "]"
 	}
+	return form
 }
 
 // parse parses words into the arguments of a. rest is the text that follows the
 // action's name.
 func (k *actionKind) parse(a *Action, words []string, rest string) error {
-	least, most := 0, len(k.args)
+	least := 0
+	most := len(k.args)
 	for _, arg := range k.args {
 		if !arg.optional {
 			least++
@@ -282,10 +350,12 @@ func (k *actionKind) parse(a *Action, words []string, rest string) error {
 			most = max(most, len(words))
 		}
 	}
+
 	none := len(words) == 0 && least > 0 && k.args[0].together
 	if !none && (len(words) < least || len(words) > most) {
 		return errors.New("wrong number of arguments")
 	}
+
 	for i, arg := range k.args[:min(len(words), len(k.args))] {
 		word := words[i]
 		if arg.rest {
@@ -299,11 +369,13 @@ func (k *actionKind) parse(a *Action, words []string, rest string) error {
 	return nil
 }
 
-func namesArg(name string, of func(a *Action) *[]string) argument {
+// namesArg returns an argument that is a comma-separated list of names. field selects the list in an action.
+func namesArg(name string, field func(a *Action) *[]string) argument {
 	return argument{
-		name: name, text: func(a *Action) string { return strings.Join(*of(a), ",") },
+		name: name,
+		text: func(a *Action) string { return strings.Join(*field(a), ",") },
 		parse: func(a *Action, word string) error {
-			*of(a) = strings.Split(word, ",")
+			*field(a) = strings.Split(word, ",")
 			return nil
 		},
 	}
@@ -317,14 +389,17 @@ var (
 
 	// toArg also sets the message index to 1, the default if WHICH is omitted.
 	toArg = argument{
-		name: "TO", text: othersArg.text,
+		name: "TO",
+		text: othersArg.text,
 		parse: func(a *Action, word string) error {
-			a.Others, a.Message = []string{word}, 1
+			a.Others = []string{word}
+			a.Message = 1
 			return nil
 		},
 	}
 	whichArg = argument{
-		name: "WHICH", optional: true,
+		name:     "WHICH",
+		optional: true,
 		text: func(a *Action) string {
 			if a.Message <= 1 {
 				return ""
@@ -332,32 +407,39 @@ var (
 			return strconv.FormatInt(a.Message, 10)
 		},
 		parse: func(a *Action, word string) (err error) {
-			if a.Message, err = strconv.ParseInt(word, 10, 64); err != nil || a.Message < 1 || a.Message > 1e6 {
-				return fmt.Errorf("invalid message index %q: expected 1 for the next message, 2 for the one after it, and so on", word)
+			a.Message, err = strconv.ParseInt(word, 10, 64)
+			if err != nil || a.Message < 1 || a.Message > 1e6 {
+				return fmt.Errorf("invalid message index %q: "+
+					"expected 1 for the next message, 2 for the one after it, and so on", word)
 			}
 			return nil
 		},
 	}
 	messageArg = argument{
-		name: "MESSAGE", text: func(a *Action) string { return strconv.FormatInt(a.Message, 10) },
+		name: "MESSAGE",
+		text: func(a *Action) string { return strconv.FormatInt(a.Message, 10) },
 		parse: func(a *Action, word string) (err error) {
-			if a.Message, err = strconv.ParseInt(word, 10, 64); err != nil || a.Message < 0 {
+			a.Message, err = strconv.ParseInt(word, 10, 64)
+			if err != nil || a.Message < 0 {
 				return fmt.Errorf("invalid message ID %q", word)
 			}
 			return nil
 		},
 	}
 	harmArg = argument{
-		name: "HARM", text: func(a *Action) string { return a.Harm },
+		name: "HARM",
+		text: func(a *Action) string { return a.Harm },
 		parse: func(a *Action, word string) error {
-			if a.Harm = word; !slices.Contains(nemesis.DiskHarms(), word) {
+			a.Harm = word
+			if !slices.Contains(nemesis.DiskHarms(), word) {
 				return fmt.Errorf("unknown disk fault %q: use one of %s", word, strings.Join(nemesis.DiskHarms(), ", "))
 			}
 			return nil
 		},
 	}
 	slowdownArg = argument{
-		name: "SLOWDOWN", optional: true,
+		name:     "SLOWDOWN",
+		optional: true,
 		text: func(a *Action) string {
 			if a.Number == 0 {
 				return ""
@@ -365,24 +447,31 @@ var (
 			return figure(a.Number)
 		},
 		parse: func(a *Action, word string) (err error) {
-			if a.Number, err = strconv.ParseFloat(word, 64); err != nil || !(a.Number >= 1 && a.Number <= 1e6) {
+			a.Number, err = strconv.ParseFloat(word, 64)
+			inRange := a.Number >= 1 && a.Number <= 1e6 // This is false for NaN.
+			if err != nil || !inRange {
 				return fmt.Errorf("invalid slowdown %q: expected a factor from 1 to 1000000", word)
 			}
 			return nil
 		},
 	}
 	backupArg = argument{
-		name: "WHICH", optional: true, text: slowdownArg.text,
+		name:     "WHICH",
+		optional: true,
+		text:     slowdownArg.text,
 		parse: func(a *Action, word string) error {
 			which, err := strconv.Atoi(word)
-			if a.Number = float64(which); err != nil || which < 1 || which > nemesis.BackupsMax {
-				return fmt.Errorf("invalid backup %q: use 1 for the last, 2 for the one before it, and so on up to %d", word, nemesis.BackupsMax)
+			a.Number = float64(which)
+			if err != nil || which < 1 || which > nemesis.BackupsMax {
+				return fmt.Errorf("invalid backup %q: use 1 for the last, 2 for the one before it, and so on up to %d",
+					word, nemesis.BackupsMax)
 			}
 			return nil
 		},
 	}
 	idleArg = argument{
-		name: "TIME", text: func(a *Action) string { return a.For.String() },
+		name: "TIME",
+		text: func(a *Action) string { return a.For.String() },
 		parse: func(a *Action, word string) (err error) {
 			a.For, err = time.ParseDuration(word)
 			if err != nil || a.For <= 0 || a.For > 24*time.Hour {
@@ -392,16 +481,21 @@ var (
 		},
 	}
 	operationArg = argument{
-		name: "OPERATION", text: func(a *Action) string { return a.F },
+		name: "OPERATION",
+		text: func(a *Action) string { return a.F },
 		parse: func(a *Action, word string) error {
 			a.F = word
 			return nil
 		},
 	}
 	valueArg = argument{
-		name: "VALUE", optional: true, rest: true, text: func(a *Action) string { return string(a.Value) },
+		name:     "VALUE",
+		optional: true,
+		rest:     true,
+		text:     func(a *Action) string { return string(a.Value) },
 		parse: func(a *Action, text string) error {
-			if a.Value = json.RawMessage(text); !json.Valid(a.Value) {
+			a.Value = json.RawMessage(text)
+			if !json.Valid(a.Value) {
 				return fmt.Errorf("the value %s is not JSON", jsontext.Abbreviate(a.Value, 40))
 			}
 			return nil
@@ -411,9 +505,11 @@ var (
 
 func timeArg(least time.Duration) argument {
 	return argument{
-		name: "TIME", text: func(a *Action) string { return a.For.String() },
+		name: "TIME",
+		text: func(a *Action) string { return a.For.String() },
 		parse: func(a *Action, word string) (err error) {
-			if a.For, err = time.ParseDuration(word); err != nil || a.For < least {
+			a.For, err = time.ParseDuration(word)
+			if err != nil || a.For < least {
 				return fmt.Errorf("invalid duration %q", word)
 			}
 			return nil
@@ -423,9 +519,12 @@ func timeArg(least time.Duration) argument {
 
 func numberArg(name string, allowed func(x float64) bool) argument {
 	return argument{
-		name: name, text: func(a *Action) string { return figure(a.Number) },
+		name: name,
+		text: func(a *Action) string { return figure(a.Number) },
 		parse: func(a *Action, word string) (err error) {
-			if a.Number, err = strconv.ParseFloat(word, 64); err != nil || !(a.Number <= cluster.LatencyMsMax) || !allowed(a.Number) {
+			a.Number, err = strconv.ParseFloat(word, 64)
+			inRange := a.Number <= cluster.LatencyMsMax // This is false for NaN.
+			if err != nil || !inRange || !allowed(a.Number) {
 				return fmt.Errorf("invalid number %q", word)
 			}
 			return nil

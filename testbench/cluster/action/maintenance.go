@@ -18,9 +18,11 @@ func Expand(actions []Action) (all []Action) {
 			all = append(all, a)
 			continue
 		}
+
 		all = append(all, Action{At: a.At, Do: DoIdle, For: time.Duration(len(a.Nodes)+1) * a.For})
 		for i, node := range a.Nodes {
-			at, nodes := a.At+time.Duration(i+1)*a.For, []string{node}
+			at := a.At + time.Duration(i+1)*a.For
+			nodes := []string{node}
 			all = append(all, Action{At: at, Do: DoStop, Nodes: nodes}, Action{At: at, Do: DoRestart, Nodes: nodes})
 		}
 	}
@@ -33,15 +35,18 @@ func checkBackups(all []Action) error {
 		if a.Do != DoRestore {
 			continue
 		}
+
 		for _, node := range a.Nodes {
 			backups := slices.DeleteFunc(slices.Clone(all), func(b Action) bool {
 				return b.Do != DoBackup || b.At >= a.At || !slices.Contains(b.Nodes, node)
 			})
 			switch {
 			case len(backups) > 0 && len(backups) < int(a.Number):
-				return fmt.Errorf("action %q: %s has no backup with that number; expected at most %d", a, node, len(backups))
+				return fmt.Errorf("action %q: %s has no backup with that number; expected at most %d",
+					a, node, len(backups))
 			case len(backups) == 0:
-				return fmt.Errorf("action %q: %s has no backup to restore; add an earlier action, such as \"%v backup %[2]s\"", a, node, a.At/2)
+				return fmt.Errorf("action %q: %s has no backup to restore; "+
+					"add an earlier action, such as \"%v backup %[2]s\"", a, node, a.At/2)
 			}
 		}
 	}
@@ -59,6 +64,7 @@ func (m *Hands) changeDisks(a Action, state string, change func(nemesis.Restorab
 		if !supported || n.Retired {
 			return nil
 		}
+
 		if err := change(port); err != nil {
 			m.Cluster.Ending.Fail(fmt.Errorf("%s %s: %w", a.Do, id, err))
 		}
@@ -86,7 +92,8 @@ func afterStops(inject func(*Hands, Action) string) func(*Hands, Action) string 
 func (m *Hands) stop(a Action) (reason string) {
 	reason = noneRunning
 	for _, id := range a.Nodes {
-		if m.Cluster.Stop(id, func(state json.RawMessage) { m.record("kill", map[string]json.RawMessage{id: state}) }) {
+		recordExit := func(state json.RawMessage) { m.record("kill", map[string]json.RawMessage{id: state}) }
+		if m.Cluster.Stop(id, recordExit) {
 			reason = ""
 		}
 	}
@@ -98,7 +105,8 @@ func (m *Hands) maintain(nodes []string) (running []string) {
 	for _, id := range nodes {
 		m.Cluster.ByID[id].Maintained = true
 	}
-	return slices.DeleteFunc(slices.Clone(nodes), func(id string) bool { return m.Cluster.ByID[id].State == cluster.NodeKilled })
+	isDown := func(id string) bool { return m.Cluster.ByID[id].State == cluster.NodeKilled }
+	return slices.DeleteFunc(slices.Clone(nodes), isDown)
 }
 
 // reboot kills and restarts those of the action's nodes that are running.
@@ -115,6 +123,7 @@ func (m *Hands) replace(a Action) (reason string) {
 	if m.Cluster.Network.Spares() { // A node that is spared the stop still uses its disk.
 		return noneRunning
 	}
+
 	running := m.maintain(a.Nodes)
 	m.stop(a)
 	return afterStops(func(m *Hands, a Action) string {

@@ -43,7 +43,10 @@ func aimAtSync(c Cluster, nodes []string, inject func()) {
 		inject()
 		return
 	}
-	one(c.Rand(), ports).DuringSync(c.Rand().IntN(aimSkipsMax+1), aimTimeout, inject)
+
+	port := one(c.Rand(), ports)
+	skip := c.Rand().IntN(aimSkipsMax + 1)
+	port.DuringSync(skip, aimTimeout, inject)
 }
 
 // Aim calls inject at the most harmful moment for an operation that
@@ -59,6 +62,7 @@ func (n *Nemesis) Aim(op Op, now func() time.Duration, inject func()) {
 		inject()
 		return
 	}
+
 	began := now()
 	n.faults[i].Injector.(*toggle).aim(op.Value, func() {
 		n.faults[i].next += now() - began

@@ -48,35 +48,47 @@ type DiskOptions struct {
 }
 
 func (o *DiskOptions) fault() Fault {
+	const harmsHelp = "kinds of fault for {nemesis} disk: any of full, slow, sync, flip (default full,slow,sync)"
+
 	return Fault{
-		Name: FaultDisk, Duration: &o.Duration,
-		Colours: [2]string{"#7a4a1d", "#c69764"},
+		Name:     FaultDisk,
+		Duration: &o.Duration,
+		Colours:  [2]string{"#7a4a1d", "#c69764"},
 		Settings: setting.List{
-			namesSetting("disk-harms", "kinds of fault for {nemesis} disk: any of full, slow, sync, flip (default full,slow,sync)", &o.Harms, DiskHarms()),
+			namesSetting("disk-harms", harmsHelp, &o.Harms, DiskHarms()),
 			{
-				Name: "disk-slowdown", Field: &o.Slowdown, Default: 100.0, Min: 1, Max: 1e6,
-				Help: "factor by which {nemesis} disk increases the sync latency of a slow disk", Refusal: "expected a number from 1 to 1000000",
+				Name:    "disk-slowdown",
+				Field:   &o.Slowdown,
+				Default: 100.0,
+				Min:     1,
+				Max:     1e6,
+				Help:    "factor by which {nemesis} disk increases the sync latency of a slow disk",
+				Refusal: "expected a number from 1 to 1000000",
 			},
 			targetsSetting(FaultDisk, &o.Targets),
 		},
 		DelaysReplies: true,
 		PerNode:       true,
 		Label:         func(json.RawMessage) string { return "bad disk" },
-		New: func(c Cluster) (Injector, error) {
-			harms := o.Harms
-			if len(harms) == 0 {
-				harms = diskHarmsUsual()
-			}
-			err := requirePorts[Killable](c, FaultDisk)
-			if err == nil {
-				err = requirePorts[DiskFaulty](c, FaultDisk)
-			}
-			harm := func(node string) json.RawMessage { return c.BreakDisk(node, one(c.Rand(), harms), int(o.Slowdown)) }
-			return newNodeFault(c, "start-disk", "stop-disk", o.Targets, harm, c.RepairDisks), err
-		},
+		New:           o.newInjector,
 		Vary: func(rng *rand.Rand) {
 			some(rng, &o.Targets, Targets())
 			some(rng, &o.Harms, diskHarmsUsual())
 		},
 	}
+}
+
+func (o *DiskOptions) newInjector(c Cluster) (Injector, error) {
+	harms := o.Harms
+	if len(harms) == 0 {
+		harms = diskHarmsUsual()
+	}
+
+	err := requirePorts[Killable](c, FaultDisk)
+	if err == nil {
+		err = requirePorts[DiskFaulty](c, FaultDisk)
+	}
+
+	harm := func(node string) json.RawMessage { return c.BreakDisk(node, one(c.Rand(), harms), int(o.Slowdown)) }
+	return newNodeFault(c, "start-disk", "stop-disk", o.Targets, harm, c.RepairDisks), err
 }

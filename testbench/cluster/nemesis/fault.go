@@ -120,6 +120,7 @@ func Label(fault string, value json.RawMessage) (label string, nodes []string) {
 	if i < 0 {
 		return fmt.Sprintf("%s %s", fault, value), nil
 	}
+
 	if all[i].PerNode {
 		var states map[string]string
 		if json.Unmarshal(value, &states) == nil {
@@ -129,6 +130,7 @@ func Label(fault string, value json.RawMessage) (label string, nodes []string) {
 			slices.Sort(nodes)
 		}
 	}
+
 	if all[i].Label == nil {
 		return fmt.Sprintf("%s %s", fault, value), nodes
 	}
@@ -156,22 +158,38 @@ func requirePorts[T any](c Cluster, fault string) error {
 
 func durationSetting(fault string, value *time.Duration) setting.Setting {
 	return setting.Setting{
-		Name: fault + "-duration", Field: value, Help: "duration of each " + fault + " fault (default: set by {nemesis-interval})",
+		Name:    fault + "-duration",
+		Field:   value,
+		Help:    "duration of each " + fault + " fault (default: set by {nemesis-interval})",
 		Refusal: "expected a duration, such as 3s, or 0 to use {nemesis-interval}",
 	}
 }
 
 func rateSetting(name, help string, value *float64) setting.Setting {
-	return setting.Setting{Name: name, Field: value, Default: 0.2, Max: 1, Help: help, Refusal: "expected a probability greater than 0 and at most 1"}
+	return setting.Setting{
+		Name:    name,
+		Field:   value,
+		Default: 0.2,
+		Max:     1,
+		Help:    help,
+		Refusal: "expected a probability greater than 0 and at most 1",
+	}
 }
 
 func namesSetting(name, help string, value *[]string, names []string) setting.Setting {
-	return setting.Setting{Name: name, Field: value, Choices: names, Help: help, Refusal: "expected one of " + strings.Join(names, ", ")}
+	return setting.Setting{
+		Name:    name,
+		Field:   value,
+		Choices: names,
+		Help:    help,
+		Refusal: "expected one of " + strings.Join(names, ", "),
+	}
 }
 
 func targetsSetting(fault string, value *[]string) setting.Setting {
-	return namesSetting(fault+"-targets",
-		"which nodes {nemesis} "+fault+" affects: any of "+strings.Join(Targets(), ", ")+" (default: all of these)", value, Targets())
+	help := "which nodes {nemesis} " + fault + " affects: any of " + strings.Join(Targets(), ", ") +
+		" (default: all of these)"
+	return namesSetting(fault+"-targets", help, value, Targets())
 }
 
 func one[T any](rng *rand.Rand, of []T) T { return of[rng.IntN(len(of))] }
@@ -183,6 +201,7 @@ func some(rng *rand.Rand, chosen *[]string, all []string) {
 	if len(*chosen) > 0 || rng.IntN(2) == 0 {
 		return
 	}
+
 	kept := slices.DeleteFunc(slices.Clone(all), func(string) bool { return rng.IntN(3) > 0 })
 	if len(kept) == 0 {
 		kept = []string{one(rng, all)}

@@ -26,12 +26,16 @@ const (
 func membershipTargets() []string { return []string{TargetOne, TargetMinorityThird, TargetMinority} }
 
 func membershipFault(o *NodeOptions) Fault {
+	const help = "which nodes {nemesis} membership removes: any of one, minority-third, minority " +
+		"(default: all of these)"
+
 	return Fault{
-		Name: FaultMembership, Begins: "remove-members", Ends: "add-members", Duration: &o.Duration,
-		Colours: [2]string{"#2d8a3e", "#56d364"},
-		Settings: setting.List{
-			namesSetting(FaultMembership+"-targets", "which nodes {nemesis} membership removes: any of one, minority-third, minority (default: all of these)", &o.Targets, membershipTargets()),
-		},
+		Name:     FaultMembership,
+		Begins:   "remove-members",
+		Ends:     "add-members",
+		Duration: &o.Duration,
+		Colours:  [2]string{"#2d8a3e", "#56d364"},
+		Settings: setting.List{namesSetting(FaultMembership+"-targets", help, &o.Targets, membershipTargets())},
 		New: func(c Cluster) (Injector, error) {
 			targets := o.Targets
 			if len(targets) == 0 {
@@ -88,15 +92,19 @@ func (m *membership) Final() []Op { return []Op{{F: "add-members", Value: quote(
 
 // Apply changes the membership node by node. The history shows the result for each node.
 func (m *membership) Apply(op Op, done func(json.RawMessage)) bool {
-	request, nodes := removeMember, []string(nil)
+	var request string
+	var nodes []string
 	switch op.F {
 	case "remove-members":
+		request = removeMember
 		nodes = pick(m.rng, m.nodes, unquote(op.Value))
 	case "add-members":
-		request, nodes = addMember, slices.Clone(m.removed)
+		request = addMember
+		nodes = slices.Clone(m.removed)
 	default:
 		return false
 	}
+
 	attempts := attemptsMax
 	final := op.F == "add-members" && op.Value != nil
 	if final {
@@ -107,6 +115,7 @@ func (m *membership) Apply(op Op, done func(json.RawMessage)) bool {
 			}
 		}
 	}
+
 	states := make(map[string]json.RawMessage)
 	var next func()
 	next = func() {
@@ -121,6 +130,7 @@ func (m *membership) Apply(op Op, done func(json.RawMessage)) bool {
 			next()
 		})
 	}
+
 	if w, ok := m.cluster.(waiter); ok && final && len(m.unsettled) > 0 {
 		w.AfterClientTimeout(next)
 	} else {
@@ -135,6 +145,7 @@ func (m *membership) change(request, node string, attempts int, done func(result
 	if request == removeMember && !slices.Contains(m.removed, node) {
 		m.removed = append(m.removed, node) // The request may take effect whatever the reply.
 	}
+
 	var members []string
 	for _, n := range m.nodes {
 		if !slices.Contains(m.removed, n) {
@@ -144,6 +155,7 @@ func (m *membership) change(request, node string, attempts int, done func(result
 	if len(members) == 0 {
 		members = m.nodes
 	}
+
 	first := members[m.rng.IntN(len(members))]
 	others := slices.DeleteFunc(slices.Clone(m.nodes), func(n string) bool { return n == first })
 	m.ask(append([]string{first}, others...), request, node, func(reply string) {
@@ -169,6 +181,7 @@ func (m *membership) ask(nodes []string, request, about string, done func(reply 
 		if request == removeMember && unknown && !slices.Contains(m.unsettled, about) {
 			m.unsettled = append(m.unsettled, about)
 		}
+
 		if len(nodes) == 1 || reply == request+"_ok" || reply == NotSupported || reply == NoReply {
 			done(reply)
 			return

@@ -44,7 +44,8 @@ type toggle struct {
 }
 
 func (t *toggle) Next() Op {
-	if t.active = !t.active; !t.active {
+	t.active = !t.active
+	if !t.active {
 		return t.ends
 	}
 	return Op{F: t.begins, Value: t.draw()}
@@ -93,7 +94,8 @@ func (n *Nemesis) Add(i Injector, duration time.Duration) {
 func (n *Nemesis) Due(now time.Duration) (at time.Duration, ok bool) {
 	for i := range n.faults {
 		if t := max(now, n.faults[i].next); !ok || t < at {
-			at, ok = t, true
+			at = t
+			ok = true
 		}
 	}
 	return at, ok
@@ -103,17 +105,21 @@ func (n *Nemesis) Due(now time.Duration) (at time.Duration, ok bool) {
 // schedules the next operation of the same fault. It must not be called before
 // the time that [Nemesis.Due] returns.
 func (n *Nemesis) Take(now time.Duration) Op {
-	first, ties := -1, 0
+	first := -1
+	ties := 0
 	for i := range n.faults {
 		switch t := max(now, n.faults[i].next); {
 		case first < 0 || t < max(now, n.faults[first].next):
-			first, ties = i, 1
+			first = i
+			ties = 1
 		case t == max(now, n.faults[first].next):
-			if ties++; n.rng.IntN(ties) == 0 {
+			ties++
+			if n.rng.IntN(ties) == 0 {
 				first = i
 			}
 		}
 	}
+
 	f := &n.faults[first]
 	f.next = now + workload.Stagger(n.rng, n.interval)
 	op := f.Next()

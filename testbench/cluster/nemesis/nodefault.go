@@ -38,14 +38,19 @@ type NodeOptions struct {
 // inject injects the fault into a node and returns the node's new state as
 // JSON, or nil if nothing changed. repair ends the fault on all nodes and calls
 // done, immediately or later, with their new states.
-func newNodeFault(c Cluster, begins, ends string, targets []string, inject func(string) json.RawMessage, repair func(func(map[string]json.RawMessage))) *toggle {
+func newNodeFault(
+	c Cluster, begins, ends string, targets []string,
+	inject func(string) json.RawMessage, repair func(func(map[string]json.RawMessage)),
+) *toggle {
 	if len(targets) == 0 {
 		targets = Targets()
 	}
+
 	var aimed []string // the nodes that aim has picked for the next injection, or nil
 	t := &toggle{
-		begins: begins, ends: Op{F: ends, Value: quote(TargetAll)},
-		draw: func() json.RawMessage { return quote(one(c.Rand(), targets)) },
+		begins: begins,
+		ends:   Op{F: ends, Value: quote(TargetAll)},
+		draw:   func() json.RawMessage { return quote(one(c.Rand(), targets)) },
 		begin: func(target json.RawMessage, done func(json.RawMessage)) {
 			states := make(map[string]json.RawMessage)
 			if aimed == nil {
@@ -61,6 +66,7 @@ func newNodeFault(c Cluster, begins, ends string, targets []string, inject func(
 			repair(func(states map[string]json.RawMessage) { done(stateObject(c.Nodes(), states)) })
 		},
 	}
+
 	if begins == FaultKill {
 		t.aim = func(target json.RawMessage, inject func()) {
 			if len(syncingPorts(c, c.Nodes())) > 0 {
@@ -86,6 +92,7 @@ func pick(rng *rand.Rand, cluster []string, target string) []string {
 	case TargetMajority:
 		order = order[:majority(n)]
 	}
+
 	slices.Sort(order)
 	var nodes []string
 	for _, i := range order {
@@ -105,7 +112,9 @@ func stateObject(cluster []string, states map[string]json.RawMessage) json.RawMe
 		if len(out) > 1 {
 			out = append(out, ',')
 		}
-		out = append(append(append(out, quote(node)...), ':'), states[node]...)
+		out = append(out, quote(node)...)
+		out = append(out, ':')
+		out = append(out, states[node]...)
 	}
 	return append(out, '}')
 }
@@ -135,11 +144,15 @@ type ProcessKillable interface {
 
 func killFault(o *NodeOptions) Fault {
 	return Fault{
-		Name: FaultKill, Begins: "kill", Ends: "start", Duration: &o.Duration,
+		Name:     FaultKill,
+		Begins:   "kill",
+		Ends:     "start",
+		Duration: &o.Duration,
 		Colours:  [2]string{"#cf222e", "#f85149"},
 		Settings: setting.List{targetsSetting(FaultKill, &o.Targets)},
 		New: func(c Cluster) (Injector, error) {
-			return newNodeFault(c, "kill", "start", o.Targets, c.Kill, c.Restart), requirePorts[Killable](c, FaultKill)
+			injector := newNodeFault(c, "kill", "start", o.Targets, c.Kill, c.Restart)
+			return injector, requirePorts[Killable](c, FaultKill)
 		},
 		Vary:    func(rng *rand.Rand) { some(rng, &o.Targets, Targets()) },
 		Ordered: []string{FaultKill},
@@ -160,12 +173,16 @@ type Pausable interface {
 
 func pauseFault(o *NodeOptions) Fault {
 	return Fault{
-		Name: FaultPause, Begins: "pause", Ends: "resume", Duration: &o.Duration,
+		Name:          FaultPause,
+		Begins:        "pause",
+		Ends:          "resume",
+		Duration:      &o.Duration,
 		Colours:       [2]string{"#6e7781", "#9ea7b3"},
 		DelaysReplies: true,
 		Settings:      setting.List{targetsSetting(FaultPause, &o.Targets)},
 		New: func(c Cluster) (Injector, error) {
-			return newNodeFault(c, "pause", "resume", o.Targets, c.Pause, c.Resume), requirePorts[Pausable](c, FaultPause)
+			injector := newNodeFault(c, "pause", "resume", o.Targets, c.Pause, c.Resume)
+			return injector, requirePorts[Pausable](c, FaultPause)
 		},
 		Vary:    func(rng *rand.Rand) { some(rng, &o.Targets, Targets()) },
 		Ordered: []string{FaultLatency},

@@ -26,12 +26,22 @@ type Options struct {
 // All returns the faults in the order in which a run sets them up, each bound to its options in o.
 func (o *Options) All() []Fault {
 	all := []Fault{
-		o.Partition.fault(), lossFault(&o.Loss), duplicateFault(&o.Duplicate), o.Reorder.fault(), o.Latency.fault(),
-		killFault(&o.Kill), pauseFault(&o.Pause), o.Skew.fault(), o.Disk.fault(), membershipFault(&o.Membership),
+		o.Partition.fault(),
+		lossFault(&o.Loss),
+		duplicateFault(&o.Duplicate),
+		o.Reorder.fault(),
+		o.Latency.fault(),
+		killFault(&o.Kill),
+		pauseFault(&o.Pause),
+		o.Skew.fault(),
+		o.Disk.fault(),
+		membershipFault(&o.Membership),
 	}
+
 	for i := range all {
 		f := &all[i]
-		f.Begins, f.Ends = cmp.Or(f.Begins, "start-"+f.Name), cmp.Or(f.Ends, "stop-"+f.Name)
+		f.Begins = cmp.Or(f.Begins, "start-"+f.Name)
+		f.Ends = cmp.Or(f.Ends, "stop-"+f.Name)
 		f.Settings = append(f.Settings, durationSetting(f.Name, f.Duration))
 	}
 	return all

@@ -51,12 +51,13 @@ type PartitionOptions struct {
 }
 
 func (o *PartitionOptions) fault() Fault {
+	help := "shapes for {nemesis} partition: any of " + strings.Join(AllShapes(), ", ") + " (default: all but one-way)"
+
 	return Fault{
-		Name: FaultPartition, Duration: &o.Duration,
-		Colours: [2]string{"#bf8700", "#e3b341"},
-		Settings: setting.List{
-			namesSetting("partition-shapes", "shapes for {nemesis} partition: any of "+strings.Join(AllShapes(), ", ")+" (default: all but one-way)", &o.Shapes, AllShapes()),
-		},
+		Name:     FaultPartition,
+		Duration: &o.Duration,
+		Colours:  [2]string{"#bf8700", "#e3b341"},
+		Settings: setting.List{namesSetting("partition-shapes", help, &o.Shapes, AllShapes())},
 		New: func(c Cluster) (Injector, error) {
 			return newPartition(c.Nodes(), c.Network(), c.Rand(), o.Shapes...), nil
 		},
@@ -90,10 +91,12 @@ func newPartition(nodes []string, links Links, rng *rand.Rand, shapes ...string)
 	if len(shapes) == 0 {
 		shapes = Shapes()
 	}
+
 	p := &partition{nodes: nodes, links: links, rng: rng}
 	return &toggle{
-		begins: "start-partition", ends: Op{F: "stop-partition"},
-		draw: func() json.RawMessage { return quote(one(rng, shapes)) },
+		begins: "start-partition",
+		ends:   Op{F: "stop-partition"},
+		draw:   func() json.RawMessage { return quote(one(rng, shapes)) },
 		begin: func(shape json.RawMessage, done func(json.RawMessage)) {
 			if len(nodes) > PairsNodesMax {
 				done(p.divide(unquote(shape)))
@@ -131,10 +134,13 @@ func (p *partition) cutPairs(shape string) json.RawMessage {
 				senders = append(senders, sender)
 			}
 		}
+
 		if dest > 0 {
 			out = append(out, ',')
 		}
-		out = append(append(append(out, quote(node)...), ':'), quoteList(senders)...)
+		out = append(out, quote(node)...)
+		out = append(out, ':')
+		out = append(out, quoteList(senders)...)
 	}
 	return append(out, "}]"...)
 }
@@ -153,6 +159,7 @@ func (p *partition) cuts(shape string) func(dest, src int) bool {
 		}
 		return func(dest, src int) bool { return !heard[dest][src] }
 	}
+
 	side := make([]bool, n)
 	for _, i := range order[:isolated(shape, n)] {
 		side[i] = true
@@ -167,19 +174,21 @@ func (p *partition) cuts(shape string) func(dest, src int) bool {
 func (p *partition) divide(shape string) json.RawMessage {
 	n := len(p.nodes)
 	order := p.rng.Perm(n)
-	place := make(map[string]int, n) // index in the random order; clients and services have no entry
+	position := make(map[string]int, n) // index in the random order; clients and services have no entry
 	names := make([]string, n)
 	for at, i := range order {
 		names[at] = p.nodes[i]
-		place[names[at]] = at
+		position[names[at]] = at
 	}
+
 	divide := func(cut func(dest, src int) bool, links int) {
 		p.links.Divide(func(dest, src string) bool {
-			d, isNode := place[dest]
-			s, both := place[src]
-			return isNode && both && cut(d, s)
+			d, destIsNode := position[dest]
+			s, srcIsNode := position[src]
+			return destIsNode && srcIsNode && cut(d, s)
 		}, links)
 	}
+
 	k := isolated(shape, n)
 	switch shape {
 	case MajoritiesRing:
@@ -199,7 +208,9 @@ func (p *partition) divide(shape string) json.RawMessage {
 
 func isolatedBy(rule string, names []string) json.RawMessage {
 	out := append([]byte(`["isolated",{`), quote(rule)...)
-	return append(append(append(out, ':'), quoteList(names)...), "}]"...)
+	out = append(out, ':')
+	out = append(out, quoteList(names)...)
+	return append(out, "}]"...)
 }
 
 func quoteList(names []string) json.RawMessage {
@@ -227,10 +238,12 @@ func partitionLabel(value json.RawMessage) string {
 	if json.Unmarshal(value, &parts) != nil || len(parts) != 2 || json.Unmarshal(parts[1], &cut) != nil {
 		return FaultPartition
 	}
+
 	most := 0
 	for _, senders := range cut {
 		most = max(most, len(senders))
 	}
+
 	var nodes []string
 	for _, node := range slices.Sorted(maps.Keys(cut)) {
 		if len(cut[node]) == most {
@@ -263,7 +276,8 @@ func majority(n int) int { return n/2 + 1 }
 // receives from the majority that is centred on it. Jepsen uses this method for
 // up to five nodes.
 func perfectRing(order []int) links {
-	n, m := len(order), majority(len(order))
+	n := len(order)
+	m := majority(n)
 	l := newLinks(n)
 	for start := range order {
 		middle := order[(start+m/2)%n]
@@ -284,13 +298,16 @@ func stochasticRing(n int, rng *rand.Rand) links {
 	for i := range degree {
 		degree[i] = 1
 	}
+
 	for {
 		a := leastConnected(degree, rng, func(int) bool { return true })
 		if degree[a] >= majority(n) {
 			return l
 		}
+
 		b := leastConnected(degree, rng, func(i int) bool { return !l[a][i] })
-		l[a][b], l[b][a] = true, true
+		l[a][b] = true
+		l[b][a] = true
 		degree[a]++
 		degree[b]++
 	}
@@ -299,14 +316,17 @@ func stochasticRing(n int, rng *rand.Rand) links {
 // leastConnected returns the eligible node with the smallest degree, breaking
 // ties at random.
 func leastConnected(degree []int, rng *rand.Rand, eligible func(int) bool) int {
-	best, ties := -1, 0
+	best := -1
+	ties := 0
 	for i, d := range degree {
 		switch {
 		case !eligible(i):
 		case best < 0 || d < degree[best]:
-			best, ties = i, 1
+			best = i
+			ties = 1
 		case d == degree[best]:
-			if ties++; rng.IntN(ties) == 0 {
+			ties++
+			if rng.IntN(ties) == 0 {
 				best = i
 			}
 		}

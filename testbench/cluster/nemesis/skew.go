@@ -27,22 +27,22 @@ type SkewOptions struct {
 
 func (o *SkewOptions) fault() Fault {
 	return Fault{
-		Name: FaultSkew, Duration: &o.Duration,
-		Colours: [2]string{"#bf3989", "#f778ba"},
+		Name:     FaultSkew,
+		Duration: &o.Duration,
+		Colours:  [2]string{"#bf3989", "#f778ba"},
 		Settings: setting.List{
 			{
-				Name: "skew-max", Field: &o.Max, Default: time.Minute, Min: time.Millisecond, Max: 365 * 24 * time.Hour,
-				Help: "maximum clock offset for {nemesis} skew, in either direction", Refusal: "expected a duration from 1ms to a year",
+				Name:    "skew-max",
+				Field:   &o.Max,
+				Default: time.Minute,
+				Min:     time.Millisecond,
+				Max:     365 * 24 * time.Hour,
+				Help:    "maximum clock offset for {nemesis} skew, in either direction",
+				Refusal: "expected a duration from 1ms to a year",
 			},
 			targetsSetting(FaultSkew, &o.Targets),
 		},
-		New: func(c Cluster) (Injector, error) {
-			most := o.Max.Milliseconds()
-			set := func(node string) json.RawMessage {
-				return c.Skew(node, time.Duration(c.Rand().Int64N(2*most+1)-most)*time.Millisecond)
-			}
-			return newNodeFault(c, "start-skew", "stop-skew", o.Targets, set, c.SetClocks), requirePorts[Skewable](c, FaultSkew)
-		},
+		New: o.newInjector,
 		Vary: func(rng *rand.Rand) {
 			some(rng, &o.Targets, Targets())
 			if o.Max == Defaults().Skew.Max {
@@ -50,4 +50,15 @@ func (o *SkewOptions) fault() Fault {
 			}
 		},
 	}
+}
+
+func (o *SkewOptions) newInjector(c Cluster) (Injector, error) {
+	most := o.Max.Milliseconds()
+	set := func(node string) json.RawMessage {
+		offset := c.Rand().Int64N(2*most+1) - most
+		return c.Skew(node, time.Duration(offset)*time.Millisecond)
+	}
+
+	injector := newNodeFault(c, "start-skew", "stop-skew", o.Targets, set, c.SetClocks)
+	return injector, requirePorts[Skewable](c, FaultSkew)
 }

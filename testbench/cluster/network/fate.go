@@ -18,7 +18,8 @@ func (f *Fate) add(by Fate) {
 	f.Lost = f.Lost || by.Lost
 	f.Late += by.Late
 	if by.Twice {
-		f.Twice, f.Again = true, by.Again
+		f.Twice = true
+		f.Again = by.Again
 	}
 }
 
@@ -83,6 +84,7 @@ func (e *endpoint) count(src string, now time.Duration) uint64 {
 	if e.used == nil {
 		e.used = make(map[string]moment)
 	}
+
 	m := e.used[src]
 	if m.at != now {
 		m = moment{at: now}
@@ -117,5 +119,6 @@ func spread(x uint64) uint64 {
 // deriving each from seed.
 func (n *Network) SetApart(seed uint64) {
 	source := rand.NewPCG(seed, seed)
-	n.apart, n.rng = &apart{source: source, seed: seed}, rand.New(source)
+	n.apart = &apart{source: source, seed: seed}
+	n.rng = rand.New(source)
 }

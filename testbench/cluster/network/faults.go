@@ -23,19 +23,22 @@ func (n *Network) SetFaults(f Faults) { n.faults = f }
 
 // travel draws the fate of a message between servers, and sets the time at which it is due.
 func (n *Network) travel(m *Message, to *endpoint) Fate {
-	now, which := n.clock.Now(), uint64(0)
+	now := n.clock.Now()
+	var which uint64
 	if n.apart != nil || n.config.OnFate != nil {
 		which = to.count(m.Src, now)
 	}
 	if n.apart != nil {
 		n.apart.begin(m, now, which)
 	}
+
 	usual := n.config.Latency.draw(n.rng)
 	m.jitter = n.config.Latency.drawJitter(n.rng) // It is drawn first, so that it does not depend on the faults.
 	f := n.drawFate(m, usual)
 	n.addOrdered(&f, m)
 	f.Lost = f.Lost && !n.Spares()
 	m.Due += usual + f.Late
+
 	if n.config.OnFate != nil && !f.None() {
 		n.config.OnFate(now, m, int(which), f)
 	}
@@ -48,16 +51,19 @@ func (n *Network) drawFate(m *Message, usual time.Duration) Fate {
 	if n.chance(n.config.Loss) || n.chance(n.faults.Loss) {
 		return Fate{Lost: true}
 	}
+
 	if f := n.faults.LatencyFactor; f != 0 && f != 1 {
 		n.stats.Harm.Slowed++
 	}
 	if n.chance(n.faults.Reorder) {
 		n.stats.Harm.HeldBack++
-		f.Late += time.Duration(n.rng.Int64N(int64(n.faults.ReorderDelay/time.Millisecond)+1)) * time.Millisecond
+		extraMs := n.rng.Int64N(int64(n.faults.ReorderDelay/time.Millisecond) + 1)
+		f.Late += time.Duration(extraMs) * time.Millisecond
 	}
 	if n.chance(n.faults.Duplicate) {
 		n.stats.Harm.Duplicated++
-		f.Twice, f.Again = true, n.slowed(n.config.Latency.draw(n.rng))
+		f.Twice = true
+		f.Again = n.slowed(n.config.Latency.draw(n.rng))
 	}
 	return f
 }
@@ -75,7 +81,10 @@ func (n *Network) heldUp(m *Message) (wait time.Duration) {
 	now := n.clock.Now()
 	for i := range n.config.Preemptions {
 		p := &n.config.Preemptions[i]
-		if now >= p.From && now < p.Until && (p.Src == "" || p.Src == m.Src) && (p.Dest == "" || p.Dest == m.Dest) {
+		if now < p.From || now >= p.Until {
+			continue
+		}
+		if (p.Src == "" || p.Src == m.Src) && (p.Dest == "" || p.Dest == m.Dest) {
 			wait = max(wait, p.Until-now)
 		}
 	}
@@ -116,6 +125,6 @@ func (n *Network) Admit(id, src string) {
 // Up lets messages reach a node again.
 func (n *Network) Up(id string) {
 	if e := n.endpoints[id]; e != nil {
-		e.down, e.admits, e.hasInit, e.hasSent = false, "", false, false
+		e.setDown(false)
 	}
 }

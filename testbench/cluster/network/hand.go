@@ -39,25 +39,27 @@ func (n *Network) Delay(id int64, by time.Duration) bool {
 // returns the receiver and the copies. The receiver is nil if there are none.
 // Its callback stays scheduled and will find either another message or an empty
 // queue.
-func (n *Network) takeOut(id int64) (of *endpoint, found []*Message) {
+func (n *Network) takeOut(id int64) (receiver *endpoint, found []*Message) {
 	for _, e := range n.endpoints {
 		if e.holding && e.held.ID == id {
 			e.holding = false
-			of, found = e, append(found, e.held)
+			receiver = e
+			found = append(found, e.held)
 		}
-		isIt := func(q eventqueue.Event[*Message]) bool { return q.Value.ID == id }
-		if !slices.ContainsFunc(e.queue, isIt) {
+
+		isCopy := func(q eventqueue.Event[*Message]) bool { return q.Value.ID == id }
+		if !slices.ContainsFunc(e.queue, isCopy) {
 			continue
 		}
-		of = e
+		receiver = e
 		eventqueue.DeleteFunc(&e.queue, func(q eventqueue.Event[*Message]) bool {
-			if isIt(q) {
+			if isCopy(q) {
 				found = append(found, q.Value)
 			}
-			return isIt(q)
+			return isCopy(q)
 		})
 	}
-	return of, found
+	return receiver, found
 }
 
 // Mend lets dest receive messages from src again.

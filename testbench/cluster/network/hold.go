@@ -65,8 +65,11 @@ func (h *Hold) Copy(id int64) {
 	if i < 0 {
 		return
 	}
+
 	m := h.messages[i]
-	m.ID, m.Copy, m.Since = h.network.newID(), m.Copy+1, h.Step
+	m.ID = h.network.newID()
+	m.Copy++
+	m.Since = h.Step
 	h.network.stats.Harm.Duplicated++
 	h.messages = append(h.messages, m)
 }

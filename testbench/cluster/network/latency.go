@@ -36,6 +36,7 @@ func (l Latency) draw(rng *rand.Rand) time.Duration {
 	if l.MeanMs <= 0 {
 		return 0
 	}
+
 	ms := l.MeanMs
 	switch l.Distribution {
 	case Uniform:

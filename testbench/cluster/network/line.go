@@ -29,8 +29,8 @@ type lineError struct {
 func (e *lineError) Error() string { return e.Reason }
 
 // LineForm describes the form that [ParseLine] expects, for the author of a node.
-const LineForm = `one JSON object a line, {"src": "n1", "dest": "n2", "body": {...}}, with an optional integer "id" and nothing else; ` +
-	`anything meant for people belongs on stderr`
+const LineForm = `one JSON object a line, {"src": "n1", "dest": "n2", "body": {...}}, ` +
+	`with an optional integer "id" and nothing else; anything meant for people belongs on stderr`
 
 // ParseLine parses one line of a node's stdout, without its line ending. Like
 // Maelstrom, it expects an object with the strings src and dest, the object
@@ -54,16 +54,18 @@ func parseUsual(line []byte) (p Parsed, ok bool) {
 	if !bytes.HasPrefix(rest, []byte(before+"{")) || !bytes.HasSuffix(rest, []byte("}}")) {
 		return p, false
 	}
+
 	body := rest[len(before) : len(rest)-1]
 	return Parsed{Src: string(src), Dest: string(dest), Body: body}, wire.Valid(body)
 }
 
-// cutPlain returns the characters after a prefix that a JSON string holds without escapes, and the text after them. Both
-// are nil if the prefix is missing.
+// cutPlain skips a prefix of text, and returns the following characters that a JSON string can hold without escapes,
+// and the text after them. Both results are nil if the prefix is missing.
 func cutPlain(text []byte, prefix string) (plain, rest []byte) {
 	if len(text) < len(prefix) || string(text[:len(prefix)]) != prefix {
 		return nil, nil
 	}
+
 	end := len(prefix)
 	for end < len(text) && text[end] >= ' ' && text[end] <= '~' && text[end] != '"' && text[end] != '\\' {
 		end++
@@ -75,12 +77,15 @@ func parseAny(line []byte) (Parsed, error) {
 	if len(bytes.TrimSpace(line)) == 0 {
 		return Parsed{}, &lineError{"the line is empty"}
 	}
+
 	var p Parsed
 	if !wire.Valid(line) && !json.Valid(line) { // wire.Valid is several times faster, but stricter.
-		if line, p.Tolerated = tolerate(line); p.Tolerated == "" {
+		line, p.Tolerated = tolerate(line)
+		if p.Tolerated == "" {
 			return Parsed{}, &lineError{"the line is not JSON: " + syntaxReason(line)}
 		}
 	}
+
 	var seen [4]bool
 	var bad error
 	ok := jsontext.EachField(line, func(name string, value []byte) {
@@ -91,6 +96,7 @@ func parseAny(line []byte) (Parsed, error) {
 	if !ok {
 		return Parsed{}, &lineError{"the line is JSON, but not an object"}
 	}
+
 	for i, name := range []string{"src", "dest", "body"} {
 		if bad == nil && !seen[i] {
 			bad = &lineError{fmt.Sprintf("%q is missing", name)}
@@ -109,13 +115,15 @@ func (p *Parsed) take(name string, value []byte, seen *[4]bool) error {
 		p.Dest, ok = jsontext.Text(value)
 		seen[1] = true
 	case "body":
-		p.Body, ok = value, value[0] == '{'
+		p.Body = value
+		ok = value[0] == '{'
 		seen[2] = true
 	case "id":
 		ok = jsontext.IsWhole(value)
 	default:
 		return &lineError{fmt.Sprintf("%q is not a valid message field", name)}
 	}
+
 	if !ok {
 		want := map[string]string{"src": "a string", "dest": "a string", "body": "an object", "id": "an integer"}[name]
 		return &lineError{fmt.Sprintf("%q is %s instead of %s", name, jsontext.Abbreviate(value, 40), want)}
@@ -165,8 +173,10 @@ const reusedBytesMax = 4 << 20
 func (o *Output) Each(text []byte, f func(line []byte)) (tooLong bool) {
 	for {
 		if o.afterReturn && len(text) > 0 {
-			text, o.afterReturn = bytes.TrimPrefix(text, []byte("\n")), false
+			text = bytes.TrimPrefix(text, []byte("\n"))
+			o.afterReturn = false
 		}
+
 		line, more, ended := o.cut(text)
 		tooLong = len(o.Rest)+len(line) > o.LineMax
 		if len(o.Rest) > 0 || tooLong || !ended {
@@ -176,8 +186,11 @@ func (o *Output) Each(text []byte, f func(line []byte)) (tooLong bool) {
 		if tooLong || !ended {
 			return tooLong
 		}
+
 		f(line)
-		if o.Rest, text = o.Rest[:0], more; cap(o.Rest) > reusedBytesMax {
+		text = more
+		o.Rest = o.Rest[:0]
+		if cap(o.Rest) > reusedBytesMax {
 			o.Rest = nil
 		}
 	}
@@ -193,7 +206,8 @@ func (o *Output) cut(text []byte) (line, more []byte, ended bool) {
 			part = part[:end]
 		}
 		if i := bytes.IndexByte(part, '\r'); i >= 0 {
-			end, o.afterReturn = i, true
+			end = i
+			o.afterReturn = true
 		}
 		if end >= 0 {
 			return text[:from+end], text[from+end+1:], true
@@ -212,6 +226,7 @@ func tolerate(line []byte) (value []byte, reason string) {
 	if first.Decode(&v) != nil {
 		return line, ""
 	}
+
 	rest := bytes.TrimSpace(escaped[first.InputOffset():])
 	switch {
 	case len(rest) > 0 && rest[0] == '{':

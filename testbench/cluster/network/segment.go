@@ -27,7 +27,10 @@ func (n *Network) Carry(src, dest string, shown []byte, after time.Duration, arr
 		n.stats.Packets++
 		n.journal.Sent(now, m)
 	}
-	m.Due = max(m.Due+m.jitter+time.Duration(n.rng.Int64N(int64(packetJitter))), after)
+
+	jitter := time.Duration(n.rng.Int64N(int64(packetJitter)))
+	m.Due = max(m.Due+m.jitter+jitter, after)
+
 	lose := func(why string) {
 		if shown != nil {
 			n.lose(m, why)
@@ -37,6 +40,7 @@ func (n *Network) Carry(src, dest string, shown []byte, after time.Duration, arr
 		lose(trace.LostOnTheWay)
 		return m.Due
 	}
+
 	deliver := func() {
 		if n.IsCut(dest, src) && !n.Spares() {
 			lose(trace.LostInPartition)
@@ -47,6 +51,7 @@ func (n *Network) Carry(src, dest string, shown []byte, after time.Duration, arr
 		}
 		arrive()
 	}
+
 	n.clock.At(m.Due, deliver)
 	if fate.Twice {
 		n.clock.At(m.Due+fate.Again, deliver)

@@ -28,10 +28,13 @@ func (s *eventual) Handle(_ string, body []byte, rng *rand.Rand) ([]byte, error)
 	if err != nil {
 		return nil, err
 	}
-	source, dest := rng.IntN(replicas), rng.IntN(replicas)
+
+	source := rng.IntN(replicas)
+	dest := rng.IntN(replicas)
 	if source != dest {
 		s.replicas[dest].merge(&s.replicas[source])
 	}
+
 	to := &s.replicas[rng.IntN(replicas)]
 	found, there := to.keys[r.Key]
 	out := r.CarryOut(found.value, there, false)
@@ -44,7 +47,8 @@ func (s *eventual) Handle(_ string, body []byte, rng *rand.Rand) ([]byte, error)
 
 func (p *replica) set(key string, v stamped) {
 	if p.keys == nil {
-		p.keys, p.changed = make(map[string]stamped), make(map[string]bool)
+		p.keys = make(map[string]stamped)
+		p.changed = make(map[string]bool)
 	}
 	p.keys[key] = v
 	p.changed[key] = true

@@ -24,14 +24,24 @@ func (r *Request) CarryOut(found Value, there, creates bool) Outcome {
 		return Outcome{Reply: r.Reply("write_ok", ""), Write: true, Value: r.value}
 	case r.Kind == "read" && there:
 		return Outcome{Reply: r.Reply("read_ok", `,"value":`+string(found.Text))}
-	case r.Kind == "cas" && (there && r.from.equals(found) || !there && creates && r.create):
+	case r.Kind == "cas" && r.casSucceeds(found, there, creates):
 		return Outcome{Reply: r.Reply("cas_ok", ""), Write: true, Value: r.to}
 	case !there:
 		return Outcome{Reply: r.Fail(maelstrom.KeyDoesNotExist, "key does not exist")}
 	}
+
 	// As in Maelstrom, the error text includes both values in full. Long values
 	// produce a line that some clients cannot read.
-	return Outcome{Reply: r.Fail(maelstrom.PreconditionFailed, fmt.Sprintf("current value %s is not %s", found.Text, r.from.Text))}
+	text := fmt.Sprintf("current value %s is not %s", found.Text, r.from.Text)
+	return Outcome{Reply: r.Fail(maelstrom.PreconditionFailed, text)}
+}
+
+// casSucceeds reports whether the compare-and-set r takes effect. The arguments are those of [Request.CarryOut].
+func (r *Request) casSucceeds(found Value, there, creates bool) bool {
+	if there {
+		return r.from.equals(found)
+	}
+	return creates && r.create
 }
 
 // ParseKV parses a request to a key-value store.
@@ -45,6 +55,7 @@ func (s *linearizable) Handle(_ string, body []byte, _ *rand.Rand) ([]byte, erro
 	if err != nil {
 		return nil, err
 	}
+
 	found, there := s.keys[r.Key]
 	out := r.CarryOut(found, there, true)
 	if out.Write {

@@ -32,15 +32,19 @@ func (s *sequential) Handle(src string, body []byte, rng *rand.Rand) ([]byte, er
 		return nil, err
 	}
 	if s.seen == nil {
-		s.seen, s.keys = make(map[string]int), make(map[string][]version)
+		s.seen = make(map[string]int)
+		s.keys = make(map[string][]version)
 	}
+
 	number := s.seen[src] + rng.IntN(s.latest-s.seen[src]+1)
 	found, there := s.at(r.Key, s.shown(number))
 	out := r.CarryOut(found, there, true)
-	if !out.Write || there && out.Value.equals(found) {
+	unchanged := !out.Write || (there && out.Value.equals(found))
+	if unchanged {
 		s.seen[src] = number
 		return out.Reply, nil
 	}
+
 	found, there = s.at(r.Key, s.latest)
 	out = r.CarryOut(found, there, true)
 	// Maelstrom creates a new state even if the request turns out to change

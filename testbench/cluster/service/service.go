@@ -81,6 +81,7 @@ type Request struct {
 func Parse(body []byte, known ...string) (Request, error) {
 	fields := make(map[string][]byte, 8)
 	jsontext.EachField(body, func(name string, value []byte) { fields[name] = value })
+
 	r := Request{id: fields["msg_id"]}
 	r.Kind, _ = jsontext.Text(fields["type"])
 	switch {
@@ -89,7 +90,8 @@ func Parse(body []byte, known ...string) (Request, error) {
 	case r.Kind == "write":
 		r.value = ValueOf(fields["value"])
 	case r.Kind == "cas":
-		r.from, r.to = ValueOf(fields["from"]), ValueOf(fields["to"])
+		r.from = ValueOf(fields["from"])
+		r.to = ValueOf(fields["to"])
 		r.create = truth(fields["create_if_not_exists"])
 	}
 	r.Key = history.Canonical(fields["key"])

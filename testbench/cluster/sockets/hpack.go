@@ -16,8 +16,14 @@ type field struct{ name, value string }
 
 // fixedFields is the start of HPACK's static table, whose indices run from 1 to
 // fixed. The remaining entries are omitted because [names] does not need them.
-var fixedFields = []field{{}, {":method", "GET"}, {":method", "POST"}, {":path", "/"}, {":path", "/index.html"}, {}, {},
-	{":status", "200"}, {":status", "204"}, {":status", "206"}, {":status", "304"}, {":status", "400"}, {":status", "404"}, {":status", "500"}}
+var fixedFields = []field{
+	{},
+	{":method", "GET"}, {":method", "POST"},
+	{":path", "/"}, {":path", "/index.html"},
+	{}, {},
+	{":status", "200"}, {":status", "204"}, {":status", "206"}, {":status", "304"},
+	{":status", "400"}, {":status", "404"}, {":status", "500"},
+}
 
 const (
 	fixed         = 61
@@ -82,12 +88,14 @@ func (r *reader) number(bits int) int {
 	if len(r.rest) == 0 {
 		return 0
 	}
+
 	most := 1<<bits - 1
 	n := int(r.rest[0]) & most
 	r.rest = r.rest[1:]
 	if n < most {
 		return n
 	}
+
 	for shift := 0; len(r.rest) > 0 && shift < 28; shift += 7 {
 		next := r.rest[0]
 		r.rest = r.rest[1:]
@@ -116,6 +124,7 @@ func (r *reader) text() string {
 		r.rest = nil
 		return ""
 	}
+
 	text := r.rest[:length]
 	r.rest = r.rest[length:]
 	if compressed {
@@ -138,19 +147,27 @@ const (
 // expand decodes Huffman-coded text. The bits after the last character are
 // padding and consist of ones.
 func (h *headers) expand(text []byte) (expanded []byte) {
-	code, first, length := 0, 0, 0 // first is the lowest code of this length
+	var code, length int
+	var first int // the lowest code of this length
 	for _, b := range text {
 		for bit := 7; bit >= 0; bit-- {
-			code, first, length = code<<1|int(b>>bit)&1, first<<1, length+1
+			code = code<<1 | int(b>>bit)&1
+			first <<= 1
+			length++
 			if length > huffmanMax {
 				return nil
 			}
-			if of := h.characters[length]; code-first < len(of) {
-				expanded = append(expanded, of[code-first])
-				code, first, length = 0, 0, 0
-			} else {
-				first += len(of)
+
+			characters := h.characters[length]
+			if code-first >= len(characters) {
+				first += len(characters)
+				continue
 			}
+
+			expanded = append(expanded, characters[code-first])
+			code = 0
+			first = 0
+			length = 0
 		}
 	}
 	return expanded

@@ -90,15 +90,20 @@ func (m *Machine) Seed(seed uint64) { m.source.Seed(seed, uint64(m.index)) }
 
 // Begin prepares the machine for a new program, which has no sockets yet. wake is called when there are events for it.
 func (m *Machine) Begin(wake func()) {
-	m.sockets, m.bound, m.wake = make(map[uint32]*socket), nil, wake
-	ip4, ip6 := IP(m.index).As16(), IP6(m.index).As16()
+	m.sockets = make(map[uint32]*socket)
+	m.bound = nil
+	m.wake = wake
 	m.events = nil
+
+	ip4 := IP(m.index).As16()
+	ip6 := IP6(m.index).As16()
 	m.post(0, eventHost, ip4[:], ip6[:], []byte(m.network.hosts()))
 }
 
 // End closes the sockets of a program that has exited, as the kernel does.
 func (m *Machine) End() {
-	m.events, m.wake = nil, func() {}
+	m.events = nil
+	m.wake = func() {}
 	for _, id := range slices.Sorted(maps.Keys(m.sockets)) {
 		m.close(m.sockets[id], false)
 	}
@@ -110,8 +115,10 @@ func (m *Machine) post(id uint32, event byte, parts ...[]byte) {
 	for _, p := range parts {
 		size += len(p)
 	}
+
 	m.events = binary.LittleEndian.AppendUint32(m.events, id)
-	m.events = binary.LittleEndian.AppendUint32(append(m.events, event), uint32(size))
+	m.events = append(m.events, event)
+	m.events = binary.LittleEndian.AppendUint32(m.events, uint32(size))
 	for _, p := range parts {
 		m.events = append(m.events, p...)
 	}
@@ -131,22 +138,28 @@ func (m *Machine) Take() []byte {
 
 // Do executes an operation of the program.
 func (m *Machine) Do(b []byte) {
-	op, id, b := b[0], binary.LittleEndian.Uint32(b[1:]), b[5:]
+	op := b[0]
+	id := binary.LittleEndian.Uint32(b[1:])
+	b = b[5:]
+
 	s := m.sockets[id]
 	if s == nil {
 		s = &socket{id: id, options: defaultOptions}
 		m.sockets[id] = s
 	}
+
 	switch op {
 	case opListen:
-		s.dualStack, s.backlog = b[0] != 0, int(binary.LittleEndian.Uint16(b[1:]))
+		s.dualStack = b[0] != 0
+		s.backlog = int(binary.LittleEndian.Uint16(b[1:]))
 		s.local, _ = parseAddress(b[3:])
 		if !s.listens {
 			s.listens = true
 			m.bound = append(m.bound, s)
 		}
 	case opBind:
-		s.datagram, s.dualStack = true, b[0] != 0
+		s.datagram = true
+		s.dualStack = b[0] != 0
 		s.local, _ = parseAddress(b[1:])
 		m.bound = append(m.bound, s)
 	case opConnect:
@@ -195,6 +208,7 @@ func (m *Machine) close(s *socket, reset bool) {
 	delete(m.sockets, s.id)
 	m.forget(s.id)
 	m.bound = slices.DeleteFunc(m.bound, func(o *socket) bool { return o == s })
+
 	if s.listens {
 		for _, ticket := range slices.Sorted(maps.Keys(m.unaccepted)) {
 			if c := m.unaccepted[ticket]; c.listener == s {
@@ -227,20 +241,25 @@ func (m *Machine) forget(id uint32) {
 // several sockets share the port, a hash of the sender's port selects one.
 func (m *Machine) receiver(to Address, listens bool, from Address) *socket {
 	var candidates [4]*socket
-	found, exact := candidates[:0], false
+	found := candidates[:0]
+	exact := false
 	for _, s := range m.bound {
-		if s.listens != listens || !s.local.matches(to, s.dualStack) || s.remote.IsValid() && s.remote != from {
+		connectedElsewhere := s.remote.IsValid() && s.remote != from
+		if s.listens != listens || !s.local.matches(to, s.dualStack) || connectedElsewhere {
 			continue
 		}
 		if s.remote.IsValid() {
 			return s
 		}
+
 		if specific := !s.local.Addr().IsUnspecified(); specific && !exact {
-			found, exact = append(found[:0], s), true
+			found = append(found[:0], s)
+			exact = true
 		} else if specific == exact {
 			found = append(found, s)
 		}
 	}
+
 	if len(found) == 0 {
 		return nil
 	}

@@ -89,7 +89,8 @@ func (n *Network) Machine(name string) *Machine {
 	i := slices.Index(n.names, name)
 	if n.machines[i] == nil {
 		m := &Machine{network: n, index: i, name: name}
-		m.connections, m.unaccepted = make(map[pair]*connection), make(map[uint32]*connection)
+		m.connections = make(map[pair]*connection)
+		m.unaccepted = make(map[uint32]*connection)
 		m.random = rand.New(&m.source)
 		n.machines[i] = m
 	}
@@ -125,6 +126,7 @@ func (m *Machine) send(to netip.Addr, shown func() []byte, after time.Duration, 
 		})
 		return at
 	}
+
 	if dest < 0 || n.Links == nil {
 		return after
 	}
@@ -132,7 +134,8 @@ func (m *Machine) send(to netip.Addr, shown func() []byte, after time.Duration, 
 	if shown != nil {
 		text = shown()
 	}
-	return n.Links.Carry(m.name, n.names[dest], text, max(n.clock.Elapsed()+loopbackLatency, after), func() {
+	earliest := max(n.clock.Elapsed()+loopbackLatency, after)
+	return n.Links.Carry(m.name, n.names[dest], text, earliest, func() {
 		if there := n.machines[dest]; there != nil && !m.off {
 			arrive(there)
 		}

@@ -16,16 +16,27 @@ type options struct {
 // defaultOptions are the Linux defaults. The send buffer size matches
 // hostTCPSendBuffer in the overlay of package native.
 var defaultOptions = options{
-	sendBuffer: 4 << 20, keepAliveIdle: 2 * time.Hour, keepAliveGap: 75 * time.Second, keepAliveProbes: 9,
+	sendBuffer:      4 << 20,
+	keepAliveIdle:   2 * time.Hour,
+	keepAliveGap:    75 * time.Second,
+	keepAliveProbes: 9,
 }
 
 // set applies an option of setsockopt(2), if it is one that affects packets.
 func (o *options) set(level, name byte, value int32) {
 	const (
-		socketLevel, tcpLevel                          = 1, 6
-		sendBuffer, receiveBuffer, keepAlive           = 7, 8, 9
-		keepIdle, keepInterval, keepCount, userTimeout = 4, 5, 6, 18
+		socketLevel   = 1
+		sendBuffer    = 7
+		receiveBuffer = 8
+		keepAlive     = 9
+
+		tcpLevel     = 6
+		keepIdle     = 4
+		keepInterval = 5
+		keepCount    = 6
+		userTimeout  = 18
 	)
+
 	seconds := time.Duration(max(value, 1)) * time.Second
 	switch {
 	case level == socketLevel && name == sendBuffer:
@@ -59,11 +70,15 @@ func (c *connection) scheduleKeepAlive(timer int) {
 	if c.probes > 0 {
 		wait = c.options.keepAliveGap
 	}
+
 	c.machine.network.clock.At(max(c.lastReceived, c.lastProbe)+wait, func() {
 		if timer != c.keepAliveTimer || c.state != open || c.machine.off {
 			return
 		}
-		switch now, limit := c.now(), c.options.userTimeout; {
+
+		now := c.now()
+		limit := c.options.userTimeout
+		switch {
 		case len(c.out) > 0: // The retransmission timer handles connections with unacknowledged data.
 			c.lastProbe = now
 		case now < max(c.lastReceived, c.lastProbe)+wait: // A packet has arrived in the meantime.
@@ -80,6 +95,7 @@ func (c *connection) scheduleKeepAlive(timer int) {
 
 // probe sends a packet that the peer must acknowledge.
 func (c *connection) probe() {
-	c.probes, c.lastProbe = c.probes+1, c.now()
+	c.probes++
+	c.lastProbe = c.now()
 	c.transmit(packet{probe: true})
 }

@@ -38,6 +38,7 @@ func (c *connection) advertise() uint64 {
 func (c *connection) read(n int) {
 	c.unread -= n
 	c.growth = min(c.growth+n, windowMax-initialWindow)
+
 	known := int(max(c.advertised, c.expected) - c.expected)
 	if c.state == open && !c.peerFinished && c.room() >= max(2*known, known+c.window()/4) {
 		c.transmit(packet{})
@@ -55,9 +56,11 @@ func (c *connection) receiveSegment(s segment) {
 		}
 		return
 	}
+
 	c.deliver(s)
 	for len(c.early) > 0 && c.early[0].at <= c.expected {
-		s, c.early = c.early[0], c.early[1:]
+		s = c.early[0]
+		c.early = c.early[1:]
 		c.deliver(s)
 	}
 }
@@ -68,6 +71,7 @@ func (c *connection) deliver(s segment) {
 	if s.at < c.expected {
 		return
 	}
+
 	c.expected = s.end()
 	switch {
 	case s.fin:

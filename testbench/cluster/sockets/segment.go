@@ -19,8 +19,11 @@ func describe(protocol string, port uint16, names []string, size int) []byte {
 	if len(names) > 0 {
 		kind += " " + strings.Join(names, "+")
 	}
+
 	b := jsontext.AppendString([]byte(`{"type":`), kind)
-	return append(strconv.AppendInt(append(b, `,"bytes":`...), int64(size), 10), '}')
+	b = append(b, `,"bytes":`...)
+	b = strconv.AppendInt(b, int64(size), 10)
+	return append(b, '}')
 }
 
 // IsPacket reports whether a message type in the records of a run denotes a packet, such as "tcp 2380".

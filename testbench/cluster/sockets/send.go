@@ -56,6 +56,7 @@ func (c *connection) write(b []byte) {
 	if c.state == closed {
 		return
 	}
+
 	for names := c.names.of(b); len(b) > 0; names = nil {
 		if n := len(c.out); n == 0 || len(c.out[n-1].data) >= c.out[n-1].capacity {
 			s := segment{at: c.next, capacity: c.boundaries.capacity()}
@@ -64,14 +65,18 @@ func (c *connection) write(b []byte) {
 			}
 			c.out = append(c.out, s)
 		}
+
 		s := &c.out[len(c.out)-1]
 		for _, name := range names {
 			if !slices.Contains(s.names, name) {
 				s.names = append(s.names, name)
 			}
 		}
+
 		n := min(len(b), s.capacity-len(s.data))
-		s.data, b, c.next = append(s.data, b[:n]...), b[n:], c.next+uint64(n)
+		s.data = append(s.data, b[:n]...)
+		b = b[n:]
+		c.next += uint64(n)
 	}
 	c.scheduleFlush()
 }
@@ -104,6 +109,7 @@ func (c *connection) flush() {
 	if c.state != open || c.machine.off {
 		return
 	}
+
 	idle := c.sent == 0
 	for ; c.sent < len(c.out) && c.fitWindow(c.sent); c.sent++ {
 		c.sendSegment(c.sent)
@@ -122,6 +128,7 @@ func (c *connection) fitWindow(i int) bool {
 	if s.at >= c.windowEnd {
 		return false
 	}
+
 	n := int(c.windowEnd - s.at)
 	rest := segment{at: c.windowEnd, data: s.data[n:], capacity: s.capacity - n}
 	s.data = s.data[:n:n]
@@ -131,7 +138,8 @@ func (c *connection) fitWindow(i int) bool {
 
 func (c *connection) sendSegment(i int) {
 	s := &c.out[i]
-	s.lastSent, s.capacity = c.now(), 0
+	s.lastSent = c.now()
+	s.capacity = 0
 	copied := *s
 	c.transmit(packet{segment: &copied})
 }
@@ -160,15 +168,20 @@ func (c *connection) retry() {
 	if len(c.out) == 0 {
 		return
 	}
-	windowOpen, unanswered := c.fitWindow(0), c.probes
+
+	windowOpen := c.fitWindow(0)
+	unanswered := c.probes
 	if windowOpen {
 		unanswered = c.retries
 	}
-	if c.userTimeoutExpired() || c.options.userTimeout == 0 && unanswered >= retriesMax {
+	outOfRetries := c.options.userTimeout == 0 && unanswered >= retriesMax
+	if c.userTimeoutExpired() || outOfRetries {
 		c.fail(errTimedOut)
 		return
 	}
-	if c.retries++; c.retries == 1 {
+
+	c.retries++
+	if c.retries == 1 {
 		c.stalledSince = c.now()
 	}
 	if windowOpen {
@@ -188,13 +201,17 @@ func (c *connection) receiveAck(p packet) {
 		c.freed += len(c.out[n].data)
 		c.roundTrip = c.now() - c.out[n].lastSent
 	}
+
 	widened := p.windowEnd > c.windowEnd
 	c.windowEnd = max(c.windowEnd, p.windowEnd)
+
 	switch {
 	case n > 0:
 		clear(c.out[:n])
-		c.out, c.sent = c.out[n:], max(0, c.sent-n)
-		c.retries, c.duplicates = 0, 0
+		c.out = c.out[n:]
+		c.sent = max(0, c.sent-n)
+		c.retries = 0
+		c.duplicates = 0
 		c.stopTimer()
 		if c.sent > 0 {
 			c.startRetryTimer()
@@ -203,10 +220,12 @@ func (c *connection) receiveAck(p packet) {
 	case c.sent == 0 && widened:
 		c.retries = 0
 	case c.sent > 0 && p.segment == nil && !widened:
-		if c.duplicates++; c.duplicates == duplicateAcks {
+		c.duplicates++
+		if c.duplicates == duplicateAcks {
 			c.sendSegment(0)
 		}
 	}
+
 	if c.sent < len(c.out) && !c.scheduled {
 		c.flush()
 	}
@@ -216,9 +235,12 @@ func (c *connection) receiveAck(p packet) {
 // Each event costs the program a step, so unless the program is blocked,
 // reportRoom waits until a quarter of the buffer has been freed.
 func (c *connection) reportRoom() {
-	if c.freed == 0 || c.socket == nil || !c.blocked && c.freed < c.options.sendBuffer/4 {
+	canWait := !c.blocked && c.freed < c.options.sendBuffer/4
+	if c.freed == 0 || c.socket == nil || canWait {
 		return
 	}
+
 	c.notify(eventRoom, uint32Bytes(uint32(c.freed)))
-	c.freed, c.blocked = 0, false
+	c.freed = 0
+	c.blocked = false
 }

@@ -90,14 +90,18 @@ func (c *connection) notify(event byte, content []byte) {
 
 // transmit sends a packet to the peer.
 func (c *connection) transmit(p packet) {
-	p.ack, p.windowEnd = c.expected, c.advertise()
+	p.ack = c.expected
+	p.windowEnd = c.advertise()
+
 	earliest := c.lastArrival
 	var shown func() []byte
 	if s := p.segment; s != nil && len(s.data) > 0 {
 		earliest += time.Duration(len(s.data)) * byteTime
 		shown = func() []byte { return describe("tcp", c.port, s.names, len(s.data)) }
 	}
-	there, port := pair{c.remote, c.local}, c.port
+
+	there := pair{c.remote, c.local}
+	port := c.port
 	c.lastArrival = c.machine.send(c.remote.Addr(), shown, earliest, func(m *Machine) {
 		switch peer := m.connections[there]; {
 		case peer != nil && (peer.state != synSent || p.syn || p.reset):
@@ -112,13 +116,17 @@ func (c *connection) transmit(p packet) {
 
 // receive handles a packet from the peer.
 func (c *connection) receive(p packet) {
-	c.lastReceived, c.probes = c.now(), 0
+	c.lastReceived = c.now()
+	c.probes = 0
+
 	switch {
 	case p.reset:
 		c.receiveReset()
 		return
 	case p.syn && c.state == synSent:
-		c.state, c.retries, c.windowEnd = open, 0, p.windowEnd
+		c.state = open
+		c.retries = 0
+		c.windowEnd = p.windowEnd
 		c.stopTimer()
 		c.notify(eventConnected, nil)
 		c.transmit(packet{})
@@ -128,10 +136,12 @@ func (c *connection) receive(p packet) {
 		c.transmit(packet{syn: c.state == synReceived})
 		return
 	case c.state == synReceived:
-		if c.establish(); c.state == closed {
+		c.establish()
+		if c.state == closed {
 			return
 		}
 	}
+
 	c.receiveAck(p)
 	if p.segment != nil {
 		c.receiveSegment(*p.segment)
@@ -146,7 +156,9 @@ func (c *connection) receive(p packet) {
 
 func (m *Machine) connect(s *socket, local, remote Address) {
 	c := m.newConnection(pair{local, remote}, remote.Port(), s.options)
-	c.socket, s.connection = s, c
+	c.socket = s
+	s.connection = c
+
 	ip := remote.Addr()
 	failAfter := func(d time.Duration, errno byte) { m.network.clock.At(c.now()+d, func() { c.fail(errno) }) }
 	switch {
@@ -159,6 +171,7 @@ func (m *Machine) connect(s *socket, local, remote Address) {
 	default:
 		failAfter(0, errNetwork)
 	}
+
 	m.connections[c.pair] = c
 	c.stalledSince = c.now()
 	c.sendSYN()
@@ -184,7 +197,9 @@ func (m *Machine) receiveSYN(p pair, port uint16, windowEnd uint64) {
 	case l.pending <= l.backlog:
 		l.pending++
 		c := m.newConnection(p, port, l.options)
-		c.state, c.listener, c.windowEnd = synReceived, l, windowEnd
+		c.state = synReceived
+		c.listener = l
+		c.windowEnd = windowEnd
 		m.connections[p] = c
 		c.transmit(packet{syn: true})
 		c.setTimer(finTimeout, c.drop)
@@ -207,9 +222,11 @@ func (c *connection) establish() {
 		c.reset()
 		return
 	}
+
 	c.state = open
 	c.stopTimer()
 	c.restartKeepAlive()
+
 	m.lastTicket++
 	m.unaccepted[m.lastTicket] = c
 	m.post(c.listener.id, eventIncoming, uint32Bytes(m.lastTicket), c.local.append(c.remote.append(nil)))
@@ -220,8 +237,13 @@ func (m *Machine) accept(s *socket, ticket uint32) {
 	c := m.unaccepted[ticket]
 	delete(m.unaccepted, ticket)
 	c.listener.pending--
-	c.socket, c.listener = s, nil
-	s.connection, s.local, s.options = c, c.local, c.options
+
+	c.socket = s
+	c.listener = nil
+	s.connection = c
+	s.local = c.local
+	s.options = c.options
+
 	for _, post := range c.held {
 		post()
 	}
@@ -232,7 +254,9 @@ func (m *Machine) accept(s *socket, ticket uint32) {
 
 // close handles the closing of the program's socket. As in Linux, unread data resets the connection.
 func (c *connection) close(reset bool) {
-	c.orphan, c.socket = true, nil
+	c.orphan = true
+	c.socket = nil
+
 	switch {
 	case c.state == closed:
 	case c.state == synSent:
@@ -262,7 +286,11 @@ func (c *connection) drop() {
 	if c.state == synReceived {
 		c.listener.pending--
 	}
-	c.state, c.out, c.sent, c.early = closed, nil, 0, nil
+
+	c.state = closed
+	c.out = nil
+	c.sent = 0
+	c.early = nil
 	if c.machine.connections[c.pair] == c {
 		delete(c.machine.connections, c.pair)
 	}

@@ -37,6 +37,7 @@ func (s *socket) receiveDatagram(m *Machine, from, to Address, data []byte) {
 	if s.charged > 0 && s.charged+charge > cmp.Or(s.options.receiveBuffer, defaultDatagramBuffer) {
 		return
 	}
+
 	s.charged += charge
 	m.post(s.id, eventDatagram, to.append(from.append(nil)), data)
 	m.wake()
