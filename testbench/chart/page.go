@@ -16,9 +16,12 @@ type Page struct{ out bytes.Buffer }
 
 // Open begins the image with its title for screen readers, its style sheet and the background.
 func (p *Page) Open(width, height float64, title, style string) {
-	w, h := Px(width), Px(height)
-	p.Printf("<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %s %s\" width=\"%s\" height=\"%s\" role=\"img\">\n", w, h, w, h)
-	p.Printf("<title>%s</title>\n<style>%s</style>\n<rect class=\"page\" width=\"%s\" height=\"%s\"/>\n", Escaped(title), style, w, h)
+	w := Px(width)
+	h := Px(height)
+	p.Printf("<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %s %s\" "+
+		"width=\"%s\" height=\"%s\" role=\"img\">\n", w, h, w, h)
+	p.Printf("<title>%s</title>\n<style>%s</style>\n<rect class=\"page\" width=\"%s\" height=\"%s\"/>\n",
+		Escaped(title), style, w, h)
 }
 
 // WriteTo ends the image and writes it.
@@ -45,7 +48,8 @@ func (p *Page) Line(class string, x1, y1, x2, y2 float64) {
 
 // Panel draws the background of a plot.
 func (p *Page) Panel(x, y, width, height float64) {
-	p.Printf("<rect class=\"panel\" x=\"%s\" y=\"%s\" width=\"%s\" height=\"%s\"/>\n", Px(x), Px(y), Px(width), Px(height))
+	p.Printf("<rect class=\"panel\" x=\"%s\" y=\"%s\" width=\"%s\" height=\"%s\"/>\n",
+		Px(x), Px(y), Px(width), Px(height))
 }
 
 // labelShift is the distance from the vertical centre of small text to its
@@ -74,7 +78,8 @@ func Px(v float64) string {
 // Escaped escapes text for use in SVG or HTML.
 func Escaped(text string) string {
 	return html.EscapeString(strings.Map(func(r rune) rune {
-		if r < ' ' && !strings.ContainsRune("\t\n\r", r) || r == 0xFFFE || r == 0xFFFF {
+		isControl := r < ' ' && !strings.ContainsRune("\t\n\r", r)
+		if isControl || r == 0xFFFE || r == 0xFFFF {
 			return unicode.ReplacementChar // XML does not allow these characters, even when escaped.
 		}
 		return r

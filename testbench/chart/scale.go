@@ -71,23 +71,29 @@ const targetReach = 1.6
 // span a wide range. It is extended to include target if that is close enough;
 // a target of 0 means none.
 func ScaleFor(values []float64, target, from, to float64) Scale {
-	low, high := slices.Min(values), slices.Max(values)
+	low := slices.Min(values)
+	high := slices.Max(values)
 	s := Scale{Log: low > 0 && high/low >= logSpan, From: from, To: to}
 	if target >= low && target > 0 && (s.Log || target <= targetReach*high) {
 		high = max(high, target)
 	}
+
 	if s.Log {
-		s.Low, s.High = low/1.15, high*1.2
+		s.Low = low / 1.15
+		s.High = high * 1.2
 		for tick := roundBelow(s.Low); tick <= s.High; tick = nextRound(tick) {
 			s.addTick(tick)
 		}
 		return s
 	}
+
 	margin := max((high-low)*0.12, high*0.05, 1e-3)
 	if high == 0 {
 		margin = 1
 	}
-	s.Low, s.High = max(0, low-margin), high+margin
+	s.Low = max(0, low-margin)
+	s.High = high + margin
+
 	step := Step(s.High-s.Low, 6)
 	for tick := math.Ceil(s.Low/step) * step; tick <= s.High; tick += step {
 		s.addTick(tick)

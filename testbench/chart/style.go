@@ -42,6 +42,7 @@ func Style(own string, classes ...Class) string {
 		modes[0].WriteString(light)
 		modes[1].WriteString(dark)
 	}
+
 	for mode, colours := range [][Colours]string{lightColours, darkColours} {
 		for _, c := range classes {
 			fmt.Fprintf(&modes[mode], ".%s{fill:%s}", c.Name, c.Colours[mode])
@@ -50,5 +51,6 @@ func Style(own string, classes ...Class) string {
 			modes[mode].WriteString(strings.NewReplacer("NUMBER", strconv.Itoa(i), "COLOUR", colour).Replace(each))
 		}
 	}
+
 	return "\n" + modes[0].String() + "@media (prefers-color-scheme:dark){\n" + modes[1].String() + "}\n"
 }

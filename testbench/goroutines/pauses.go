@@ -65,13 +65,15 @@ func ParsePauses(text string) (all []Pause, err error) {
 	case "", PausesNever, PausesRarely, PausesOften, PausesByPriority:
 		return nil, nil
 	}
+
 	for part := range strings.SplitSeq(text, ";") {
 		if strings.TrimSpace(part) == "" {
 			continue
 		}
 		p, ok := parsePause(strings.TrimSpace(part))
 		if !ok {
-			return nil, setting.Errorf("{pauses} %q: expected %s, %s, %s, %s, or pauses such as 'n0 main.go:31#4 1.2ms; n1 main.go:40#1 2ms'",
+			return nil, setting.Errorf("{pauses} %q: expected %s, %s, %s, %s, "+
+				"or pauses such as 'n0 main.go:31#4 1.2ms; n1 main.go:40#1 2ms'",
 				strings.TrimSpace(part), PausesOften, PausesRarely, PausesByPriority, PausesNever)
 		}
 		all = append(all, p)
@@ -86,6 +88,7 @@ func parsePause(text string) (p Pause, ok bool) {
 	if end < 0 || hash < 0 || hash > end {
 		return p, false
 	}
+
 	p = Pause{Node: node, Incarnation: 1, Place: strings.TrimSpace(rest[:hash])}
 	var wrong [3]error
 	if name, incarnation, restarted := strings.Cut(node, "/"); restarted {

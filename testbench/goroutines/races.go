@@ -37,6 +37,7 @@ func RacesIn(dir string) (races []string) {
 		}
 		text, _ := io.ReadAll(io.LimitReader(file, logBytesRead))
 		_ = file.Close()
+
 		for _, race := range Races(text) {
 			if !slices.Contains(races, race) {
 				races = append(races, race)
@@ -59,20 +60,25 @@ func race(text string) string {
 		if !strings.Contains(head, " at 0x") || len(places) == 2 {
 			continue
 		}
+
 		verb := "reads"
 		if strings.Contains(strings.ToLower(head), "write") {
 			verb = "writes"
 		}
-		places, verbs = append(places, ownFrame(strings.Split(frames, "\n"))), append(verbs, verb)
+		places = append(places, ownFrame(strings.Split(frames, "\n")))
+		verbs = append(verbs, verb)
 	}
 	if len(places) < 2 {
 		return "a data race, which is described in the log"
 	}
-	first, second := 0, 1 // Normalise the order, because the detector may report a pair either way round.
-	if verbs[1] > verbs[0] || verbs[1] == verbs[0] && places[1] < places[0] {
-		first, second = 1, 0
+
+	// Normalise the order, because the detector may report a pair either way round.
+	placesReversed := verbs[1] == verbs[0] && places[1] < places[0]
+	if verbs[1] > verbs[0] || placesReversed {
+		slices.Reverse(places)
+		slices.Reverse(verbs)
 	}
-	return fmt.Sprintf("%s %s what %s %s", places[first], verbs[first], places[second], verbs[second])
+	return fmt.Sprintf("%s %s what %s %s", places[0], verbs[0], places[1], verbs[1])
 }
 
 // shortName shortens a function's name from "main.(*server).learn()" to "server.learn".
@@ -85,13 +91,16 @@ func ownFrame(lines []string) string {
 		file, _, _ := strings.Cut(strings.TrimSpace(lines[i+1]), " ")
 		return fmt.Sprintf("%s (%s)", path.Base(file), shortName.Replace(strings.TrimSpace(lines[i])))
 	}
+
 	for i := 0; i+1 < len(lines); i += 2 {
 		function := strings.TrimSpace(lines[i])
 		first, _, _ := strings.Cut(function, "/")
-		if strings.HasPrefix(function, "main.") || strings.Contains(first, ".") && first != function {
+		inModule := strings.Contains(first, ".") && first != function
+		if strings.HasPrefix(function, "main.") || inModule {
 			return place(i)
 		}
 	}
+
 	if len(lines) > 1 {
 		return place(0)
 	}
@@ -110,6 +119,7 @@ func Problem(races []string) []checker.Problem {
 	if n == 0 {
 		return nil
 	}
+
 	text := strings.Join(races[:min(n, racesShown)], "; ")
 	if n > racesShown {
 		text += fmt.Sprintf("; and %d more", n-racesShown)

@@ -106,12 +106,15 @@ func (r *Reader) Next() (op Op, err error) {
 			return op, err
 		}
 		r.line++
-		if line = bytes.TrimSpace(line); len(line) == 0 && err == nil {
+		line = bytes.TrimSpace(line)
+		if len(line) == 0 && err == nil {
 			continue
 		}
-		any := true
+
 		if err == nil || err == io.EOF {
-			if op, any, err = r.lines.Decode(line); err == nil && !any {
+			var found bool
+			op, found, err = r.lines.Decode(line)
+			if err == nil && !found {
 				continue
 			}
 		}

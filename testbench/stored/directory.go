@@ -23,6 +23,7 @@ func NewRunDir(store, workload string, start time.Time) (string, error) {
 	if err := os.MkdirAll(parent, 0o755); err != nil {
 		return "", setting.Errorf("{store} %s: %w; choose another {store}, or {no-store}", store, err)
 	}
+
 	for attempt := 2; ; attempt++ {
 		dir := filepath.Join(parent, name)
 		err := os.Mkdir(dir, 0o755)
@@ -46,10 +47,13 @@ func PointLatest(store, dir string) error {
 	if err != nil {
 		return fmt.Errorf("update the link store/latest: %w", err)
 	}
+
 	link := filepath.Join(store, "latest")
 	if info, err := os.Lstat(link); err == nil && info.Mode()&fs.ModeSymlink == 0 {
-		return setting.Errorf("%s should be a link to the latest run, but is a file or directory, perhaps because the store was copied: rename it, or choose another {store}", link)
+		return setting.Errorf("%s should be a link to the latest run, but is a file or directory, "+
+			"perhaps because the store was copied: rename it, or choose another {store}", link)
 	}
+
 	if runtime.GOOS == "windows" { // A rename cannot replace a link to a directory there.
 		if err := os.Remove(link); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("update the link store/latest: %w", err)
@@ -57,6 +61,7 @@ func PointLatest(store, dir string) error {
 		_ = os.Symlink(target, link) // This requires developer mode.
 		return nil
 	}
+
 	fresh := fmt.Sprintf("%s.%d", link, os.Getpid())
 	if err := os.Remove(fresh); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("update the link store/latest: %w", err)
@@ -74,7 +79,9 @@ func PointLatest(store, dir string) error {
 // a test more recently. Maelstrom points store/current at a test when the test starts, and may not update store/latest
 // until it finishes. If the store has no links, as on Windows, Newest returns the directory of the newest run itself.
 func Newest(store string) string {
-	latest, current := filepath.Join(store, "latest"), filepath.Join(store, "current")
+	latest := filepath.Join(store, "latest")
+	current := filepath.Join(store, "current")
+
 	running, err := filepath.EvalSymlinks(current)
 	if err != nil {
 		if _, err := os.Stat(latest); errors.Is(err, fs.ErrNotExist) {
@@ -84,6 +91,7 @@ func Newest(store string) string {
 		}
 		return latest
 	}
+
 	finished, err := filepath.EvalSymlinks(latest)
 	if err != nil || startOf(filepath.Base(running)).After(startOf(filepath.Base(finished))) {
 		return current

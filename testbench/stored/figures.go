@@ -38,19 +38,29 @@ func figuresOf(r checker.Results) map[string]float64 {
 		Operations: float64(r.Stats.Count),
 		OKFraction: math.Round(float64(r.Availability.OKFraction)*10000) / 10000,
 	}
-	for name, t := range map[string]report.Target{MessagesPerOp: report.ServerMessagesPerOp(0), StableMedianMs: report.MedianStableLatency(0), StableMaxMs: report.MaxStableLatency(0)} {
+
+	targets := map[string]report.Target{
+		MessagesPerOp:  report.ServerMessagesPerOp(0),
+		StableMedianMs: report.MedianStableLatency(0),
+		StableMaxMs:    report.MaxStableLatency(0),
+	}
+	for name, t := range targets {
 		if value, known := t.Measure(r); known {
 			values[name] = value
 		}
 	}
+
 	if q := r.Staleness(); q != nil {
-		values[StalenessMedianMs], values[StalenessMaxMs] = float64(q.MedianMs), float64(q.MaxMs)
+		values[StalenessMedianMs] = float64(q.MedianMs)
+		values[StalenessMaxMs] = float64(q.MaxMs)
 		if r.StalenessIsLowerBound() {
 			values[stalenessIsLowerBound] = 1
 		}
 	}
+
 	if all, known := r.Latencies.Combined(); known {
-		values[RequestMedianMs], values[RequestP99Ms] = all.MedianMs, all.P99Ms
+		values[RequestMedianMs] = all.MedianMs
+		values[RequestP99Ms] = all.P99Ms
 		if all.PerSecond > 0 {
 			values[PerSecond] = all.PerSecond
 		}
@@ -64,6 +74,7 @@ func (r *Entry) Figure(name string) string {
 	if !known {
 		return "-"
 	}
+
 	prefix := ""
 	if (name == StalenessMedianMs || name == StalenessMaxMs) && r.Figures[stalenessIsLowerBound] != 0 {
 		prefix = "≥"
@@ -81,14 +92,15 @@ type Change struct{ Name, Before, After, Percent string }
 func Compare(a, b *Entry) []Change {
 	var all []Change
 	for _, name := range figureNames {
-		x, has := a.Figures[name]
-		y, also := b.Figures[name]
-		if !has && !also {
+		before, inA := a.Figures[name]
+		after, inB := b.Figures[name]
+		if !inA && !inB {
 			continue
 		}
+
 		change := Change{Name: name, Before: a.Figure(name), After: b.Figure(name)}
-		if has && also && x != 0 {
-			change.Percent = fmt.Sprintf("%+.1f %%", 100*(y-x)/x)
+		if inA && inB && before != 0 {
+			change.Percent = fmt.Sprintf("%+.1f %%", 100*(after-before)/before)
 		}
 		all = append(all, change)
 	}

@@ -41,10 +41,10 @@ type Manifest struct {
 	Values            []string  `json:"values,omitempty"` // see [workload.Workload]
 	// Prefix is set if the files come from a traced rerun that covers only the beginning of the run.
 	Prefix bool `json:"prefix,omitempty"`
-	// Warnings has the warnings of the run's report, and says if the machine was too busy or targets were missed.
+	// Warnings holds the warnings of the run's report, and notes about a busy machine and missed targets.
 	Warnings []string `json:"warnings,omitempty"`
-	// Sizes holds the sizes of the history and the messages at the end of the run, by file name. It shows whether a copy
-	// of the run is complete.
+	// Sizes holds the sizes of the history and the messages at the end of the run, by file name. It shows whether a
+	// copy of the run is complete.
 	Sizes map[string]int64 `json:"sizes,omitempty"`
 }
 
@@ -60,8 +60,10 @@ func (m *Manifest) Write(dir string) error {
 	if err != nil {
 		return err
 	}
+
 	path := filepath.Join(dir, RunFile)
-	if err = os.WriteFile(path+".new", append(text, '\n'), 0o644); err == nil {
+	err = os.WriteFile(path+".new", append(text, '\n'), 0o644)
+	if err == nil {
 		return os.Rename(path+".new", path)
 	}
 	return errors.Join(err, os.Remove(path+".new"))
@@ -73,6 +75,7 @@ func ReadManifest(dir string) (made Manifest, ok bool, err error) {
 	if err == nil && !found {
 		return made, false, nil
 	}
+
 	if err == nil && (made.Nodes < 0 || made.Nodes > cluster.NodesMax) {
 		err = fmt.Errorf("invalid node count %d", made.Nodes)
 	}

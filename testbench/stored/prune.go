@@ -24,10 +24,12 @@ func Prune(to io.Writer, store string, all []Entry, keep int, dry bool) error {
 			return fmt.Errorf("delete a run: %w", err)
 		}
 	}
+
 	latest := filepath.Join(store, "latest")
 	if _, err := os.Stat(latest); errors.Is(err, fs.ErrNotExist) {
 		_ = os.Remove(latest) // The link points to a run that was deleted.
 	}
+
 	done := "deleted"
 	if dry {
 		done = "would be deleted"

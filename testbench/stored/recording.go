@@ -70,7 +70,8 @@ const WholeBytesMax = 64 << 10
 // NewRecording creates a run's files in dir. Their total size is limited to about bytesMax bytes, but may be larger
 // because the history is always recorded in full. A bytesMax of 0 means no limit.
 func NewRecording(dir string, bytesMax int64) (*Recording, error) {
-	return NewRecordingTo(func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(dir, name)) }, bytesMax)
+	create := func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(dir, name)) }
+	return NewRecordingTo(create, bytesMax)
 }
 
 // NewRecordingTo is like [NewRecording], but calls create to create the files.
@@ -103,10 +104,12 @@ func (r *Recording) Sent(at time.Duration, m *network.Message) {
 		r.sample.omitted++
 		return
 	}
+
 	r.message(at, "send", m)
 	r.messages.buffer = append(r.messages.buffer, `,"body":`...)
 	if begin, again := r.recordedWhole(m); again {
-		r.messages.buffer = append(append(r.messages.buffer, begin...), `},"body_bytes":`...)
+		r.messages.buffer = append(r.messages.buffer, begin...)
+		r.messages.buffer = append(r.messages.buffer, `},"body_bytes":`...)
 		r.messages.buffer = strconv.AppendInt(r.messages.buffer, int64(len(m.Body)), 10)
 	} else {
 		r.messages.buffer = append(r.messages.buffer, m.Body...)
@@ -128,6 +131,7 @@ func (r *Recording) recordedWhole(m *network.Message) (begin string, again bool)
 	if !fields || !bytes.HasPrefix(typ, []byte(`{"type":"`)) {
 		return "", false
 	}
+
 	begin = string(typ)
 	if slices.Contains(r.whole, begin) {
 		return begin, true
@@ -150,18 +154,25 @@ func (r *Recording) Lost(at time.Duration, m *network.Message, why string) {
 	if !r.wanted(at, m) {
 		return
 	}
+
 	r.message(at, "lost", m)
-	r.messages.buffer = jsontext.AppendString(append(r.messages.buffer, `,"why":`...), why)
+	r.messages.buffer = append(r.messages.buffer, `,"why":`...)
+	r.messages.buffer = jsontext.AppendString(r.messages.buffer, why)
 	r.endMessage()
 }
 
 func (r *Recording) message(at time.Duration, kind string, m *network.Message) {
 	b := append(r.messages.buffer, `{"time":`...)
 	b = strconv.AppendInt(b, int64(at), 10)
-	b = append(append(append(b, `,"type":"`...), kind...), `","id":`...)
+	b = append(b, `,"type":"`...)
+	b = append(b, kind...)
+	b = append(b, `","id":`...)
 	b = strconv.AppendInt(b, m.ID, 10)
-	b = jsontext.AppendString(append(b, `,"src":`...), m.Src)
-	r.messages.buffer = jsontext.AppendString(append(b, `,"dest":`...), m.Dest)
+
+	b = append(b, `,"src":`...)
+	b = jsontext.AppendString(b, m.Src)
+	b = append(b, `,"dest":`...)
+	r.messages.buffer = jsontext.AppendString(b, m.Dest)
 }
 
 func (r *Recording) endMessage() {
@@ -180,17 +191,23 @@ func (r *Recording) wanted(at time.Duration, m *network.Message) bool {
 	if r.sample.bytesMax == 0 || r.bytes() < r.sample.bytesMax {
 		return true
 	}
+
 	if r.sample.from == 0 {
-		r.sample.from, r.sample.fromID = max(at, 1), r.sample.lastID
+		r.sample.from = max(at, 1)
+		r.sample.fromID = r.sample.lastID
+
 		b := append(r.messages.buffer, `{"time":`...)
 		b = strconv.AppendInt(b, int64(at), 10)
-		b = strconv.AppendInt(append(b, `,"type":"sampled","every":`...), sampledOneIn, 10)
-		r.messages.buffer = b
+		b = append(b, `,"type":"sampled","every":`...)
+		r.messages.buffer = strconv.AppendInt(b, sampledOneIn, 10)
 		r.endMessage()
 	}
+
 	// Messages that were already in flight are recorded until they are delivered or lost.
-	before := m.ID < r.sample.fromID
-	return before || m.ID%sampledOneIn == 0 && r.bytes() < r.sample.bytesMax+r.sample.bytesMax/4
+	if m.ID < r.sample.fromID {
+		return true
+	}
+	return m.ID%sampledOneIn == 0 && r.bytes() < r.sample.bytesMax+r.sample.bytesMax/4
 }
 
 // Warning returns a warning if some messages were not recorded, and "" otherwise.
@@ -198,7 +215,8 @@ func (r *Recording) Warning() string {
 	if r.sample.from == 0 {
 		return ""
 	}
-	return fmt.Sprintf("The recorded history and messages reached %d MiB at %.3f s. %s contains only a sample of the later messages and omits %d of them, so explanations of a failure may be wrong. --store-max sets the limit.",
+	return fmt.Sprintf("The recorded history and messages reached %d MiB at %.3f s. %s contains only a sample of the "+
+		"later messages and omits %d of them, so explanations of a failure may be wrong. --store-max sets the limit.",
 		r.sample.bytesMax>>20, r.sample.from.Seconds(), MessagesFile, r.sample.omitted)
 }
 
@@ -265,7 +283,8 @@ func (s *stream) line() {
 }
 
 func (s *stream) renew() {
-	s.buffer, s.ended = make([]byte, 0, streamChunkBytes+streamChunkBytes/4), 0
+	s.buffer = make([]byte, 0, streamChunkBytes+streamChunkBytes/4)
+	s.ended = 0
 }
 
 // flush queues the buffer, unless the queue is full.
@@ -286,6 +305,7 @@ func (s *stream) close(name string) error {
 		s.chunks <- s.buffer
 		s.buffer = nil
 	}
+
 	close(s.chunks)
 	if err := <-s.result; err != nil {
 		return fmt.Errorf("%s is incomplete: %w", name, err)

@@ -101,13 +101,21 @@ func Results(dir string, workloads workload.Workloads) (checker.Results, error) 
 
 // read reads the results of a run, and the options that were stored with it.
 func (s *Store) read(dir string) (run Entry, results checker.Results, err error) {
-	run = Entry{Name: nameOf(dir), Dir: dir, Workload: filepath.Base(filepath.Dir(dir)), Began: startOf(filepath.Base(dir))}
+	run = Entry{
+		Name:     nameOf(dir),
+		Dir:      dir,
+		Workload: filepath.Base(filepath.Dir(dir)),
+		Began:    startOf(filepath.Base(dir)),
+	}
+
 	made, known, err := ReadManifest(dir)
 	if err != nil {
 		return run, results, err
 	}
 	if known {
-		run.Workload, run.Engine, run.Flags = cmp.Or(made.Workload, run.Workload), made.Engine, made.Flags
+		run.Workload = cmp.Or(made.Workload, run.Workload)
+		run.Engine = made.Engine
+		run.Flags = made.Flags
 	} else {
 		run.Flags = LoggedFlags(dir)
 	}
@@ -137,7 +145,10 @@ func (s *Store) read(dir string) (run Entry, results checker.Results, err error)
 }
 
 func (r *Entry) judged(results checker.Results) {
-	r.Judged, r.Verdict, r.Reason, r.Cause = true, results.Valid.String(), report.Reasons(results), results.Cause
+	r.Judged = true
+	r.Verdict = results.Valid.String()
+	r.Reason = report.Reasons(results)
+	r.Cause = results.Cause
 	if results.Interrupted {
 		r.Verdict = "interrupted"
 	}
@@ -190,6 +201,7 @@ func tail(path string, bytesMax int64) []byte {
 		return nil
 	}
 	defer file.Close()
+
 	if info, err := file.Stat(); err == nil && info.Size() > bytesMax {
 		_, _ = file.Seek(-bytesMax, io.SeekEnd)
 	}

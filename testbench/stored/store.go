@@ -53,6 +53,7 @@ func (s *Store) Names() ([]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the store: %w", err)
 	}
+
 	type started struct {
 		name string
 		at   time.Time
@@ -66,6 +67,7 @@ func (s *Store) Names() ([]string, error) {
 		if err != nil {
 			return nil, fmt.Errorf("read the store: %w", err)
 		}
+
 		for _, r := range runs {
 			name := path.Join(w.Name(), r.Name())
 			_, known := s.runs[name]
@@ -78,8 +80,13 @@ func (s *Store) Names() ([]string, error) {
 			all = append(all, started{name, startOf(r.Name())})
 		}
 	}
+
 	slices.SortFunc(all, func(a, b started) int {
-		return cmp.Or(a.at.Compare(b.at), cmp.Compare(path.Base(a.name), path.Base(b.name)), cmp.Compare(a.name, b.name))
+		return cmp.Or(
+			a.at.Compare(b.at),
+			cmp.Compare(path.Base(a.name), path.Base(b.name)),
+			cmp.Compare(a.name, b.name),
+		)
 	})
 	names := make([]string, len(all))
 	for i, r := range all {
@@ -108,7 +115,8 @@ const (
 
 // IsRun reports whether dir contains any of the files of a run.
 func IsRun(dir string) bool {
-	return slices.ContainsFunc([]string{HistoryFile, LogDir, ResultsFile, jepsenHistory, jepsenLog, jepsenResults}, func(name string) bool {
+	files := []string{HistoryFile, LogDir, ResultsFile, jepsenHistory, jepsenLog, jepsenResults}
+	return slices.ContainsFunc(files, func(name string) bool {
 		_, err := os.Stat(filepath.Join(dir, name))
 		return err == nil
 	})
@@ -142,6 +150,7 @@ func (s *Store) Run(name string) Entry {
 	if known, ok := s.runs[name]; ok && known.files == files && known.run.Judged {
 		return known.run
 	}
+
 	run := s.At(dir)
 	run.Name = name
 	s.runs[name] = remembered{run, files}

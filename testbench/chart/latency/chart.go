@@ -18,6 +18,7 @@ func chartOf(h history.History, r checker.Results, check func(history.History) (
 	if own := source.Chart(); own != nil || check == nil {
 		return own
 	}
+
 	again, err := check(h)
 	if err != nil {
 		return nil
@@ -25,10 +26,23 @@ func chartOf(h history.History, r checker.Results, check func(history.History) (
 	return again.Workload.(report.ChartSource).Chart()
 }
 
+// chartMarks lists the CSS class and the shape of each kind of mark in a workload's chart, in drawing order.
+var chartMarks = []struct {
+	kind  report.MarkKind
+	name  string
+	shape history.Type
+}{
+	{report.Plain, "value", history.OK},
+	{report.Absent, "unread", history.Info},
+	{report.Bad, "lost", history.Fail},
+}
+
+// drawChart draws the workload's own chart in the third panel, if there is one.
 func (d *drawing) drawChart() {
 	if d.chart == nil {
 		return
 	}
+
 	const edgePx = 7
 	scale := d.axis(d.third, d.chart.HighMs, 4, d.chart.Title, latencyLabel)
 	var dots []dot
@@ -45,11 +59,8 @@ func (d *drawing) drawChart() {
 		dots = append(dots, each)
 	}
 	dots = thin(dots)
-	for _, class := range []struct {
-		kind  report.MarkKind
-		name  string
-		shape history.Type
-	}{{report.Plain, "value", history.OK}, {report.Absent, "unread", history.Info}, {report.Bad, "lost", history.Fail}} {
+
+	for _, class := range chartMarks {
 		if !slices.ContainsFunc(dots, func(each dot) bool { return each.group == int(class.kind) }) {
 			continue
 		}
@@ -61,6 +72,7 @@ func (d *drawing) drawChart() {
 		}
 		d.page.Print("</g>\n")
 	}
+
 	if d.chart.Rule != "" {
 		y := scale.At(d.chart.RuleMs)
 		d.page.Line("rule", leftPx, y, leftPx+plotPx, y)

@@ -44,7 +44,7 @@ func (i interval) label() string {
 	return i.what + ": " + i.how
 }
 
-// otherOps labels the row that shows the moments.
+// otherOps is the name of the chart's row for faults that have no duration; see [moment].
 const otherOps = "other"
 
 // linesOf returns the names of the chart's fault rows, one per kind of fault,
@@ -56,11 +56,13 @@ func linesOf(faulty []interval, moments []moment) []string {
 			lines = append(lines, name)
 		}
 	}
+
 	for _, f := range faulty {
 		if !slices.Contains(lines, f.what) {
 			lines = append(lines, f.what)
 		}
 	}
+
 	if len(moments) > 0 {
 		lines = append(lines, otherOps)
 	}
@@ -70,30 +72,52 @@ func linesOf(faulty []interval, moments []moment) []string {
 // faults shades the panels during each fault. It also draws a bar in the
 // fault's row above the panels, with a label if there is room.
 func (d *drawing) faults() {
-	bottom := d.lastPanel().bottom()
-	shade := 0.26 / float64(1+len(d.lines)) // Use fainter shades if more of them can overlap.
-	lineTop := func(what string) float64 {
-		return d.main.top - faultGapPx - faultLinePx*float64(len(d.lines)-slices.Index(d.lines, what))
-	}
 	for _, what := range d.lines {
-		d.page.Text("small end", leftPx-8, lineTop(what)+faultLinePx-labelShiftPx, clipTo(what, faultRunesMax))
+		d.page.Text("small end", leftPx-8, d.lineTop(what)+faultLinePx-labelShiftPx, clipTo(what, faultRunesMax))
 	}
 	for _, f := range d.faulty {
-		from, to := d.x(f.from), d.x(f.to)
-		class, top := faultClass(f.what), lineTop(f.what)
-		d.page.Printf("<g><title>%s, %s to %s</title>", chart.Escaped(f.label()), report.Seconds(f.from, f.to), report.Seconds(f.to, f.from))
-		d.page.Printf("<rect class=\"shade %s\" fill-opacity=\"%.2f\" x=\"%s\" y=\"%s\" width=\"%s\" height=\"%s\"/>", class, shade, chart.Px(from), chart.Px(d.main.top), chart.Px(max(to-from, 1)), chart.Px(bottom-d.main.top))
-		d.page.Printf("<rect class=\"bar %s\" x=\"%s\" y=\"%s\" width=\"%s\" height=\"%s\"/></g>\n", class, chart.Px(from), chart.Px(top), chart.Px(max(to-from, 1.5)), chart.Px(faultLinePx-2))
-		if f.how != "" && labelPx(f.how)+8 <= to-from {
-			d.page.Text("label", from+4, top+faultLinePx-labelShiftPx-1, f.how)
-		}
+		d.drawInterval(f)
 	}
+	d.drawMoments()
+}
+
+// lineTop returns the top edge of the row for a kind of fault.
+func (d *drawing) lineTop(what string) float64 {
+	return d.main.top - faultGapPx - faultLinePx*float64(len(d.lines)-slices.Index(d.lines, what))
+}
+
+// drawInterval draws the shade and the bar of a fault.
+func (d *drawing) drawInterval(f interval) {
+	from := d.x(f.from)
+	to := d.x(f.to)
+	top := d.lineTop(f.what)
+	bottom := d.lastPanel().bottom()
+	class := faultClass(f.what)
+	shade := 0.26 / float64(1+len(d.lines)) // Use fainter shades if more of them can overlap.
+
+	d.page.Printf("<g><title>%s, %s to %s</title>",
+		chart.Escaped(f.label()), report.Seconds(f.from, f.to), report.Seconds(f.to, f.from))
+	d.page.Printf("<rect class=\"shade %s\" fill-opacity=\"%.2f\" x=\"%s\" y=\"%s\" width=\"%s\" height=\"%s\"/>",
+		class, shade, chart.Px(from), chart.Px(d.main.top), chart.Px(max(to-from, 1)), chart.Px(bottom-d.main.top))
+	d.page.Printf("<rect class=\"bar %s\" x=\"%s\" y=\"%s\" width=\"%s\" height=\"%s\"/></g>\n",
+		class, chart.Px(from), chart.Px(top), chart.Px(max(to-from, 1.5)), chart.Px(faultLinePx-2))
+
+	if f.how != "" && labelPx(f.how)+8 <= to-from {
+		d.page.Text("label", from+4, top+faultLinePx-labelShiftPx-1, f.how)
+	}
+}
+
+// drawMoments draws a vertical line for each fault that has no duration, with a label if that fits.
+func (d *drawing) drawMoments() {
+	top := d.lineTop(otherOps)
+	bottom := d.lastPanel().bottom()
+
 	free := 0.0 // end of the last label
 	for _, m := range d.moments {
 		x := d.x(m.at)
-		d.page.Line("moment", x, lineTop(otherOps), x, bottom)
+		d.page.Line("moment", x, top, x, bottom)
 		if x+3 >= free && x+3+labelPx(m.what) <= leftPx+plotPx {
-			d.page.Text("label", x+3, lineTop(otherOps)+faultLinePx-labelShiftPx-1, m.what)
+			d.page.Text("label", x+3, top+faultLinePx-labelShiftPx-1, m.what)
 			free = x + 3 + labelPx(m.what) + 4
 		}
 	}

@@ -23,9 +23,11 @@ func pointsOf(h history.History, pairs history.Pairing, kinds []string, end time
 		if op.Type != history.Invoke || op.Process == history.Nemesis {
 			continue
 		}
+
 		p := point{at: op.Time, took: end - op.Time, kind: slices.Index(kinds, op.F), outcome: history.Info}
 		if completion, ok := pairs.Of(i); ok {
-			p.took, p.outcome = h[completion].Time-op.Time, h[completion].Type
+			p.took = h[completion].Time - op.Time
+			p.outcome = h[completion].Type
 		}
 		all = append(all, p)
 	}
@@ -118,14 +120,17 @@ func (d *drawing) operations() {
 	for _, p := range d.points {
 		dots = append(dots, dot{x: d.x(p.at), y: scale.place(p), group: p.kind*outcomes + int(p.outcome), weight: 1})
 	}
+
 	dots = thin(dots)
 	for i := range dots {
 		dots[i].layer = i % layers
 	}
 	slices.SortStableFunc(dots, func(a, b dot) int { return drawOrder(a) - drawOrder(b) })
+
 	for i := 0; i < len(dots); {
 		first := dots[i]
-		kind, outcome := first.group/outcomes, history.Type(first.group%outcomes)
+		kind := first.group / outcomes
+		outcome := history.Type(first.group % outcomes)
 		d.page.Printf("<g class=\"k%d %s\" opacity=\"%s\">", kind%chart.Colours, outcome, d.opacity(first.weight))
 		for ; i < len(dots) && drawOrder(dots[i]) == drawOrder(first); i++ {
 			d.mark(outcome, dots[i].x, dots[i].y)

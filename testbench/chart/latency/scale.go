@@ -31,8 +31,9 @@ const (
 )
 
 func (d *drawing) latencyScale() latencyScale {
-	low, high := math.Inf(1), 0.0
 	s := latencyScale{kinds: len(d.kinds), none: true}
+	low := math.Inf(1)
+	high := 0.0
 	below := false
 	for _, p := range d.points {
 		took := ms(p.took)
@@ -41,16 +42,21 @@ func (d *drawing) latencyScale() latencyScale {
 			s.none = s.none && took == 0
 			continue
 		}
-		low, high = min(low, took), max(high, took)
+		low = min(low, took)
+		high = max(high, took)
 	}
 	if high == 0 {
-		low, high = 1, 10
+		low = 1
+		high = 10
 	}
+
 	if below && d.allAtFoot() {
-		s.foot, s.alone = d.main, true
+		s.foot = d.main
+		s.alone = true
 		s.above = chart.LogScale(low, high, d.main.bottom(), d.main.top)
 		return s
 	}
+
 	above := d.main
 	if below {
 		s.foot.height = max(footMinPx, footLinePx*float64(s.kinds))
@@ -63,7 +69,8 @@ func (d *drawing) latencyScale() latencyScale {
 
 // allAtFoot reports whether all latencies are below the floor.
 func (d *drawing) allAtFoot() bool {
-	return len(d.points) > 0 && !slices.ContainsFunc(d.points, func(p point) bool { return ms(p.took) >= latencyFloorMs })
+	reachesFloor := func(p point) bool { return ms(p.took) >= latencyFloorMs }
+	return len(d.points) > 0 && !slices.ContainsFunc(d.points, reachesFloor)
 }
 
 func (s latencyScale) place(p point) float64 {

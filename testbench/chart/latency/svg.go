@@ -33,6 +33,7 @@ func SVG(w io.Writer, h history.History, r checker.Results, meta report.Meta) er
 	if err != nil {
 		return fmt.Errorf("draw latencies: %w", err)
 	}
+
 	d.open()
 	d.header(r, meta)
 	d.legend()
@@ -41,6 +42,7 @@ func SVG(w io.Writer, h history.History, r checker.Results, meta report.Meta) er
 	d.operations()
 	d.rates()
 	d.drawChart()
+
 	if _, err := d.page.WriteTo(w); err != nil {
 		return fmt.Errorf("draw latencies: %w", err)
 	}
@@ -90,6 +92,7 @@ func newDrawing(h history.History, r checker.Results, meta report.Meta) (*drawin
 	if err != nil {
 		return nil, err
 	}
+
 	d := &drawing{end: time.Millisecond}
 	if len(h) == 0 {
 		d.end = time.Second
@@ -102,22 +105,30 @@ func newDrawing(h history.History, r checker.Results, meta report.Meta) (*drawin
 	}
 	d.end += d.end / 60 // Leave a margin after the final reads.
 	slices.Sort(d.kinds)
+
 	d.points = pointsOf(h, pairs, d.kinds, d.end)
 	d.faulty, d.moments = faultsOf(h, d.end)
 	d.chart = chartOf(h, r, meta.Check)
+	d.placePanels()
+	return d, nil
+}
+
+// placePanels sets the fault rows, and the positions and heights of the panels.
+func (d *drawing) placePanels() {
 	d.main = panel{mainTopPx, mainPx}
 	if d.allAtFoot() {
 		d.main.height = max(2*footMinPx, 2*footLinePx*float64(len(d.kinds)))
 	}
+
 	d.lines = linesOf(d.faulty, d.moments)
 	if n := len(d.lines); n > 0 {
 		d.main.top += float64(n)*faultLinePx + faultGapPx
 	}
+
 	d.rate = panel{d.main.bottom() + gapPx, ratesPx}
 	if d.chart != nil {
 		d.third = panel{d.rate.bottom() + gapPx, stabilityPx}
 	}
-	return d, nil
 }
 
 func (d *drawing) panels() []panel {
@@ -146,6 +157,7 @@ func (d *drawing) header(r checker.Results, meta report.Meta) {
 	if meta.Engine != "" {
 		title += " on " + enginename.Display(meta.Engine)
 	}
+
 	d.page.Printf("<text class=\"title\" x=\"%s\" y=\"36\">%s: <tspan class=\"%s\">%s</tspan></text>\n",
 		chart.Px(leftPx), chart.Escaped(title), verdictClass(r.Valid), r.Valid)
 	d.page.Text("", leftPx, 60, clipTo(report.Reasons(r)+". "+keyFigures(r), headerRunesMax))
@@ -175,7 +187,8 @@ func verdictClass(v checker.Verdict) string {
 }
 
 func keyFigures(r checker.Results) string {
-	text := fmt.Sprintf("%s, %s ok", report.Plural(r.Stats.Count, "operation", "operations"), report.Percent(r.Availability.OKFraction))
+	operations := report.Plural(r.Stats.Count, "operation", "operations")
+	text := fmt.Sprintf("%s, %s ok", operations, report.Percent(r.Availability.OKFraction))
 	if r.Net != nil && r.Net.Servers.MsgsPerOp != nil {
 		text += fmt.Sprintf(", %s messages between nodes per op", report.Figure(float64(*r.Net.Servers.MsgsPerOp)))
 	}
@@ -188,23 +201,32 @@ func keyFigures(r checker.Results) string {
 }
 
 func (d *drawing) legend() {
-	x, y := leftPx, legendPx
+	x := leftPx
+	y := legendPx
 	for i, kind := range d.kinds {
-		d.page.Printf("<circle class=\"k%d dot\" cx=\"%s\" cy=\"%s\" r=\"5\"/>\n", i%chart.Colours, chart.Px(x+5), chart.Px(y-labelShiftPx))
+		d.page.Printf("<circle class=\"k%d dot\" cx=\"%s\" cy=\"%s\" r=\"5\"/>\n",
+			i%chart.Colours, chart.Px(x+5), chart.Px(y-labelShiftPx))
 		d.page.Text("", x+15, y, kind)
 		x += 15 + textPx(kind) + 22
 	}
+
 	x += 12
-	for _, each := range []struct {
+	shapes := []struct {
 		outcome history.Type
 		words   string
-	}{{history.OK, "ok"}, {history.Fail, "failed"}, {history.Info, "unknown, or no reply"}} {
+	}{
+		{history.OK, "ok"},
+		{history.Fail, "failed"},
+		{history.Info, "unknown, or no reply"},
+	}
+	for _, each := range shapes {
 		d.page.Print("<g class=\"plain\">")
 		d.mark(each.outcome, x+5, y-labelShiftPx)
 		d.page.Print("</g>\n")
 		d.page.Text("", x+15, y, each.words)
 		x += 15 + textPx(each.words) + 22
 	}
+
 	if len(d.points) > dotsMax {
 		d.page.Text("small end", leftPx+plotPx, y, "darker marks represent several operations")
 	}
@@ -243,6 +265,7 @@ func (d *drawing) frames() {
 	for _, p := range d.panels() {
 		d.page.Panel(leftPx, p.top, plotPx, p.height)
 	}
+
 	step := chart.Step(d.end.Seconds(), timeTicksMax)
 	for i := 0; float64(i)*step <= d.end.Seconds(); i++ {
 		at := float64(i) * step
@@ -288,17 +311,20 @@ func (d *drawing) rates() {
 	for kind := range counts {
 		counts[kind] = make([]int, bins)
 	}
+
 	most := 0
 	for _, p := range d.points {
 		bin := min(int(p.at.Seconds()/binSeconds), bins-1)
 		counts[p.kind][bin]++
 		most = max(most, counts[p.kind][bin])
 	}
+
 	scale := d.axis(d.rate, float64(most)/binSeconds, 3, "operations per second", report.Figure)
 	for kind := range counts {
 		d.page.Printf("<path class=\"k%d step\" d=\"M", kind%chart.Colours)
 		for bin, n := range counts[kind] {
-			from, to := float64(bin)*binSeconds, min(float64(bin+1)*binSeconds, d.end.Seconds())
+			from := float64(bin) * binSeconds
+			to := min(float64(bin+1)*binSeconds, d.end.Seconds())
 			if bin > 0 {
 				d.page.Print("L")
 			}
