@@ -25,7 +25,8 @@ type Row struct {
 	Measured  map[string]float64 `json:"measured"`
 	Failure   string             `json:"failure,omitempty"`
 	Warnings  []string           `json:"warnings,omitempty"` // the warnings of the full report
-	Errors    []string           `json:"errors,omitempty"`   // the error replies of a user's program or a failed run, by code
+	// Errors lists the error replies of a user's program or of a failed run, by code.
+	Errors []string `json:"errors,omitempty"`
 	// Solved is set if the run is valid, and meets all targets but those that were added to the official challenge.
 	Solved   bool     `json:"solved"`
 	Untested []string `json:"untested,omitempty"` // the faults and operations that the run did not exercise
@@ -58,8 +59,14 @@ type Row struct {
 // findings of a valid run.
 func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	row := Row{
-		Challenge: c.Number, Workload: name, Valid: o.Results.Valid, Met: o.Err == nil,
-		Targets: map[string]float64{}, Measured: map[string]float64{}, Failure: sim.Failure(o), Status: o.ExitStatus(),
+		Challenge:    c.Number,
+		Workload:     name,
+		Valid:        o.Results.Valid,
+		Met:          o.Err == nil,
+		Targets:      map[string]float64{},
+		Measured:     map[string]float64{},
+		Failure:      sim.Failure(o),
+		Status:       o.ExitStatus(),
 		ChangedFlags: o.Meta.ChangedFlags,
 	}
 	if o.Err != nil {
@@ -73,8 +80,10 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 			setFigure(row.Measured, figure, value)
 		}
 	}
+
 	official, solved := report.Official(o.Results, c.Targets)
-	row.Solved, row.Untested = solved && o.Err == nil, o.Untested
+	row.Solved = solved && o.Err == nil
+	row.Untested = o.Untested
 	for _, t := range c.Targets {
 		setFigure(row.Targets, t, t.Below)
 		switch {
@@ -94,10 +103,12 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	if !row.Met {
 		row.Status = max(row.Status, 1)
 	}
+
 	cause := elide.Paragraph(causeOf(c, o)) // what the cells do not show
 	if row.Status != 0 {
 		row.Cause = oneLine(missedTargets(c, o) + " " + cause)
 	}
+
 	row.Warnings = warningsOf(c, o)
 	if row.Status != 0 || o.Options.Bin != "" {
 		row.Errors = o.Meta.Errors
@@ -108,7 +119,9 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	for _, f := range findingsOf(o) {
 		row.add(f)
 	}
-	row.cause, row.dir = oneLine(cause), o.Meta.Dir
+
+	row.cause = oneLine(cause)
+	row.dir = o.Meta.Dir
 	row.Line = standard().Format(&row)
 	return row
 }
@@ -129,6 +142,7 @@ func cellsOf(c workload.Challenge, name, verdict string, o *testbench.Outcome) [
 			others = append(others, cells{2: bound(t), 3: measurement(t, value), 4: "met"})
 		}
 	}
+
 	lines := slices.Concat(missed, others)
 	if value, known := messages.Measure(o.Results); known && showsMessages(c) && !o.Results.Stopped {
 		lines = append(lines, cells{2: metricName(messages), 3: measurement(messages, value)})
@@ -145,8 +159,8 @@ func cellsOf(c workload.Challenge, name, verdict string, o *testbench.Outcome) [
 // messages measures the messages per operation. Its bound is not used.
 var messages = report.ServerMessagesPerOp(0)
 
-// showsMessages reports whether a row adds the messages per operation to its targets' metrics. It does so for a cluster,
-// because a later challenge may ask for fewer, as 5c does after 5b.
+// showsMessages reports whether a row adds the messages per operation to its targets' metrics. It does so for a
+// cluster, because a later challenge may ask for fewer, as 5c does after 5b.
 func showsMessages(c workload.Challenge) bool {
 	isBounded := slices.ContainsFunc(c.Targets, func(t report.Target) bool { return t.Name == messages.Name })
 	return len(c.Targets) > 0 && !isBounded && !slices.Contains(c.Flags, "node-count=1")
@@ -173,7 +187,10 @@ func (r *Row) words(official string, err error) string {
 // figuresShown are the metrics that --json reports for every run.
 var figuresShown = []report.Target{
 	report.ServerMessagesPerOp(0), report.MedianStableLatency(0), report.MaxStableLatency(0), report.NotOK(0),
-	{Name: "ok fraction", Measure: func(r checker.Results) (float64, bool) { return float64(r.Availability.OKFraction), true }},
+	{
+		Name:    "ok fraction",
+		Measure: func(r checker.Results) (float64, bool) { return float64(r.Availability.OKFraction), true },
+	},
 }
 
 // oldKeys maps JSON keys to the names that an earlier release used for them.

@@ -28,26 +28,35 @@ const (
 	findingsShownMax = 5
 )
 
-// causeOf returns a text that says what went wrong in a run, apart from the targets that it has missed. It may be empty.
-func causeOf(c workload.Challenge, o *testbench.Outcome) (text string) {
+// causeOf describes what went wrong in a run, apart from the targets that it has missed. The text may be empty.
+func causeOf(c workload.Challenge, o *testbench.Outcome) string {
+	missedNotOK := func(t report.Target) bool { return t.Name == report.NotOK(0).Name && !t.Met(o.Results) }
+
 	switch {
 	case o.Err != nil:
-		for line := range strings.Lines(setting.Flags(o.Err).Error()) {
-			if line = strings.TrimSpace(line); strings.HasPrefix(line, "# ") { // The compiler names the package.
-				continue
-			}
-			if line != "" && !strings.HasSuffix(line, ".") && !strings.HasSuffix(line, ":") {
-				line += "."
-			}
-			text += line + " "
-		}
-		return shortened(text)
+		return shortened(sentencesOf(o.Err))
 	case o.Results.Valid != checker.Valid:
 		return cmp.Or(o.Meta.Cause, report.Reasons(o.Results)+".")
-	case slices.ContainsFunc(c.Targets, func(t report.Target) bool { return t.Name == report.NotOK(0).Name && !t.Met(o.Results) }):
+	case slices.ContainsFunc(c.Targets, missedNotOK):
 		return unsuccessful(o) + o.Meta.Cause
 	}
 	return o.Meta.Cause
+}
+
+// sentencesOf joins the lines of an error message as sentences.
+func sentencesOf(err error) (text string) {
+	for line := range strings.Lines(setting.Flags(err).Error()) {
+		line = strings.TrimSpace(line)
+		if strings.HasPrefix(line, "# ") { // The compiler names the package on such a line.
+			continue
+		}
+
+		if line != "" && !strings.HasSuffix(line, ".") && !strings.HasSuffix(line, ":") {
+			line += "."
+		}
+		text += line + " "
+	}
+	return text
 }
 
 // requestsOf names the requests of kafka's operations, where a node knows them by other names.
@@ -57,7 +66,8 @@ var requestsOf = map[string]string{"assign": " (list_committed_offsets)", "poll"
 func unsuccessful(o *testbench.Outcome) (text string) {
 	for _, f := range slices.Sorted(maps.Keys(o.Results.Stats.ByF)) {
 		if n := o.Results.Stats.ByF[f]; n.OKCount < n.Count && !slices.Contains(o.Results.MayFail, f) {
-			text += fmt.Sprintf("%s of %s %s operations%s did not succeed. ", report.Grouped(n.Count-n.OKCount), report.Grouped(n.Count), f, requestsOf[f])
+			text += fmt.Sprintf("%s of %s %s operations%s did not succeed. ",
+				report.Grouped(n.Count-n.OKCount), report.Grouped(n.Count), f, requestsOf[f])
 		}
 	}
 	if len(o.Meta.Errors) > 0 {
@@ -71,6 +81,7 @@ func missedTargets(c workload.Challenge, o *testbench.Outcome) string {
 	if o.Err != nil || o.Results.Valid != checker.Valid {
 		return ""
 	}
+
 	var missed []string
 	for _, t := range c.Targets {
 		if value, known := t.Measure(o.Results); !known {
@@ -93,12 +104,14 @@ func warningsOf(c workload.Challenge, o *testbench.Outcome) []string {
 	if o.Meta.Busy != "" {
 		warnings = slices.Insert(warnings, 0, "The machine was too busy: "+o.Meta.Busy)
 	}
+
 	latencies := margin.Narrow(o.Results, o.Meta, c.Targets)
 	for _, text := range []string{margin.Warning(o.Results, c.Targets), narrow.Warning(latencies)} {
 		if text != "" && !slices.Contains(warnings, text) {
 			warnings = append(warnings, text)
 		}
 	}
+
 	if w, ok := o.Results.Workload.(report.Warner); ok {
 		warnings = slices.Concat(warnings, w.Warnings(report.Locator{NodeOf: o.Meta.NodeOf}))
 	}
@@ -127,7 +140,8 @@ func (r *Row) notes() []note {
 	var further []note
 	for _, f := range r.findings {
 		if f.Kind == ofOfficialRun {
-			official, evidence = append(official, f.Text), f.Command
+			official = append(official, f.Text)
+			evidence = f.Command
 		} else {
 			further = append(further, note{"finding", f.Text}, note{"reproduce", f.Command})
 		}
@@ -145,6 +159,7 @@ func (r *Row) details(findings []string, evidence string) (notes []note) {
 			}
 		}
 	}
+
 	if more := len(findings) - findingsShownMax; more > 0 {
 		findings = append(findings[:findingsShownMax], fmt.Sprintf("and %d more, which --json lists", more))
 	}
@@ -155,20 +170,24 @@ func (r *Row) details(findings []string, evidence string) (notes []note) {
 		add("finding", findings...)
 	}
 	add("replies", r.Errors...)
-	add("warning", slices.DeleteFunc(slices.Clone(r.Warnings), func(text string) bool { return slices.Contains(r.Untested, text) })...)
+
+	isUntested := func(text string) bool { return slices.Contains(r.Untested, text) }
+	add("warning", slices.DeleteFunc(slices.Clone(r.Warnings), isUntested)...)
 	for _, text := range r.Untested {
-		if r.Status == 0 || withheld.IsWarning(text) { // An untested fault does not explain a failure, but a variable may.
+		// An untested fault does not explain a failure, but a withheld environment variable may.
+		if r.Status == 0 || withheld.IsWarning(text) {
 			add("warning", text)
 		}
 	}
 	if len(notes)+len(findings) == 0 && r.Status == 0 {
 		return nil
 	}
+
 	add("files", r.dir)
 	if r.Status != 0 || evidence == "" {
 		add("reproduce", r.Command)
 	}
-	if evidence != "" { // The findings stand above their own command.
+	if evidence != "" { // The findings are printed above their own command.
 		add("finding", findings...)
 		add("reproduce", evidence)
 	}
@@ -185,6 +204,7 @@ func distinct(findings []string) (shown []string) {
 	for _, finding := range findings {
 		counts[kindOf(finding)]++
 	}
+
 	for _, finding := range findings {
 		switch kind := kindOf(finding); counts[kind] {
 		case 0: // An earlier finding stands for this one.

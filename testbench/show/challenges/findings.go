@@ -27,6 +27,7 @@ func findingsOf(o *testbench.Outcome) (all []Finding) {
 	if len(o.Meta.Next) > 1 && o.Results.Valid == checker.Valid {
 		command = o.Meta.Next[1].Command
 	}
+
 	for _, p := range o.Results.Problems {
 		all = append(all, Finding{ofOfficialRun, strings.TrimSpace(p.Node + " " + p.Text), command})
 	}
@@ -43,8 +44,8 @@ func (r *Row) Add(kind, text, command string) {
 	r.Line = standard().Format(r)
 }
 
-// AddFurther adds the result of the runs with further seeds: a finding and the command that reproduces it or, if command
-// is empty, a warning.
+// AddFurther adds the result of the runs with further seeds: a finding and the command that reproduces it or, if
+// command is empty, a warning.
 func (r *Row) AddFurther(text, command string) { r.addOrWarn(ofFurtherSeed, text, command) }
 
 func (r *Row) addOrWarn(kind, text, command string) {
@@ -65,6 +66,7 @@ func (r *Row) add(f Finding) {
 	}
 	r.findings = slices.Insert(r.findings, max(0, len(r.findings)-following), f)
 	r.Findings = slices.Insert(r.Findings, max(0, len(r.Findings)-following), f.Text)
+
 	if f.Kind == ofFurtherSeed {
 		r.FindingCommand = f.Command
 	} else if f.Command != "" && !slices.Contains(r.Evidence, f.Command) {

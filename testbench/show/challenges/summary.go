@@ -10,8 +10,10 @@ import (
 // the total number of challenges.
 func Summary(rows []Row, all int) string {
 	const failed = "failed"
-	remarks, listed := []string{failed}, make(map[string][]string) // the challenges for each remark
+	remarks := []string{failed}
+	listed := make(map[string][]string) // the challenges for each remark
 	verdict := "valid and within their targets"
+
 	for _, r := range rows {
 		if r.hasFailed() {
 			listed[failed] = append(listed[failed], r.Challenge)
@@ -25,10 +27,12 @@ func Summary(rows []Row, all int) string {
 			listed[remark] = append(listed[remark], r.Challenge)
 		}
 	}
+
 	solved := len(rows) - len(listed[failed])
 	text := fmt.Sprintf("glomers: %d of %d challenges %s", solved, len(rows), verdict)
 	if len(rows) < all {
-		text = fmt.Sprintf("glomers: interrupted after %d of %d challenges, %d of them %s", len(rows), all, solved, verdict)
+		text = fmt.Sprintf("glomers: interrupted after %d of %d challenges, %d of them %s",
+			len(rows), all, solved, verdict)
 	}
 	for _, remark := range remarks {
 		if numbers := slices.Compact(listed[remark]); len(numbers) > 0 {
@@ -50,6 +54,7 @@ func (r *Row) remarks() (all []string) {
 			all = append(all, f.Kind)
 		}
 	}
+
 	if r.FindingCommand != "" { // A row that was decoded from JSON has no list of findings.
 		all = append(all, ofFurtherSeed)
 	}

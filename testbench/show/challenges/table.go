@@ -44,6 +44,7 @@ func (t *Table) Fit(c workload.Challenge, name string) {
 	if showsMessages(c) {
 		lines = append(lines, cells{2: metricName(messages)})
 	}
+
 	for _, line := range lines {
 		for i := range t.widths {
 			t.widths[i] = max(t.widths[i], utf8.RuneCountInString(line[i]))

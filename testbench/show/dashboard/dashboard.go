@@ -46,7 +46,7 @@ type dashboard struct {
 	store    chan *stored.Store
 	dir      string                       // the store's directory
 	imported chan map[string]string       // directories of imported runs, keyed by [importKey]
-	opened   chan map[string]stored.Entry // what their files say, keyed by [importKey]
+	opened   chan map[string]stored.Entry // entries read from the imported files, keyed by [importKey]
 	plays    chan []*openPlay             // least recently used first
 	pages    *template.Template
 }
@@ -59,13 +59,20 @@ var pageFiles embed.FS
 
 // New returns the handler that serves the dashboard.
 func New(o Options) Player {
-	d := &dashboard{Options: o, store: make(chan *stored.Store, 1), dir: o.Store.Dir(), plays: make(chan []*openPlay, 1), imported: make(chan map[string]string, 1)}
+	d := &dashboard{
+		Options:  o,
+		store:    make(chan *stored.Store, 1),
+		dir:      o.Store.Dir(),
+		imported: make(chan map[string]string, 1),
+		opened:   make(chan map[string]stored.Entry, 1),
+		plays:    make(chan []*openPlay, 1),
+		pages:    parsePages(o.Quote),
+	}
 	d.store <- o.Store
 	d.plays <- nil
 	d.imported <- make(map[string]string)
-	d.opened = make(chan map[string]stored.Entry, 1)
 	d.opened <- make(map[string]stored.Entry)
-	d.pages = parsePages(o.Quote)
+
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{$}", d.list)
 	mux.HandleFunc("GET /compare", d.compare)
@@ -75,6 +82,7 @@ func New(o Options) Player {
 	mux.HandleFunc("GET /runs/{workload}/{time}/messages", d.ofRun(d.draw))
 	mux.HandleFunc("/runs/{workload}/{time}/play/{page...}", d.ofRun(d.play))
 	mux.HandleFunc("GET /files/{path...}", d.file)
+
 	for name, typ := range map[string]string{"page.js": "text/javascript", "page.css": "text/css"} {
 		mux.HandleFunc("GET /"+name, func(w http.ResponseWriter, _ *http.Request) {
 			text, _ := pageFiles.ReadFile(name)
@@ -174,6 +182,7 @@ func (d *dashboard) withFiles(run stored.Entry) stored.Entry {
 	if run.Verdict == stored.Running || !storedrun.IsForeign(run.Dir) {
 		return run
 	}
+
 	imported := <-d.imported
 	defer func() { d.imported <- imported }()
 	dir, known := imported[importKey(run)]
@@ -184,6 +193,7 @@ func (d *dashboard) withFiles(run stored.Entry) stored.Entry {
 	if dir == "" {
 		return run // The import failed, so only Maelstrom's own files are available.
 	}
+
 	store := <-d.store
 	converted := store.At(dir)
 	d.store <- store
@@ -210,14 +220,19 @@ func (d *dashboard) completeOpened(rows []stored.Entry) {
 
 // pagePolicy is the Content-Security-Policy for the dashboard's pages. It
 // restricts a page to its own origin and forbids embedding it in a frame.
-const pagePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
+const pagePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; " +
+	"img-src 'self' data:; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 
 // lineRunes is the length of an explanation in the list of runs.
 const lineRunes = 105
 
 func parsePages(quote func([]string) string) *template.Template {
 	return template.Must(template.New("").Funcs(template.FuncMap{
-		"quote": func(arg string) string { return quote([]string{arg}) }, "path": escaped, "size": size, "when": when, "kind": kind,
+		"quote":   func(arg string) string { return quote([]string{arg}) },
+		"path":    escaped,
+		"size":    size,
+		"when":    when,
+		"kind":    kind,
 		"engine":  enginename.Display,
 		"line":    func(text string) string { return report.ClipRunes(text, lineRunes) },
 		"elide":   elide.Paragraph,
@@ -232,6 +247,7 @@ func (d *dashboard) show(w http.ResponseWriter, status int, page string, data an
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.Header().Set("Content-Security-Policy", pagePolicy)
 	w.WriteHeader(status)
+
 	var html strings.Builder
 	_ = d.pages.ExecuteTemplate(&html, page, data)
 	_, _ = io.WriteString(w, report.Printable(html.String())) // HTML escaping leaves the characters that reverse text.

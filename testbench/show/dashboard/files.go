@@ -21,7 +21,8 @@ import (
 // sandbox is the Content-Security-Policy for files that are not dashboard
 // pages. Their scripts have no origin, so they can reach neither this server
 // nor any other.
-const sandbox = "sandbox allow-scripts; default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'"
+const sandbox = "sandbox allow-scripts; default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; " +
+	"img-src data:; frame-ancestors 'none'"
 
 type file struct {
 	Name  string // path relative to the run's directory
@@ -47,6 +48,7 @@ func filesOf(store, run string) ([]file, error) {
 		return nil, err
 	}
 	defer root.Close()
+
 	var all []file
 	for _, dir := range []string{".", stored.LogDir} {
 		entries, err := fs.ReadDir(root.FS(), path.Join(run, dir))
@@ -54,8 +56,11 @@ func filesOf(store, run string) ([]file, error) {
 			return nil, err
 		}
 		if dir == stored.LogDir { // Sort n2 before n10.
-			slices.SortStableFunc(entries, func(a, b fs.DirEntry) int { return cmp.Compare(len(a.Name()), len(b.Name())) })
+			slices.SortStableFunc(entries, func(a, b fs.DirEntry) int {
+				return cmp.Compare(len(a.Name()), len(b.Name()))
+			})
 		}
+
 		for _, e := range entries {
 			name := path.Join(dir, e.Name())
 			if info, err := fs.Stat(root.FS(), path.Join(run, name)); err == nil && info.Mode().IsRegular() {
@@ -105,6 +110,7 @@ func (d *dashboard) file(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer f.Close()
+
 	info, err := f.Stat()
 	if err == nil && info.IsDir() {
 		http.Redirect(w, r, directory(name), http.StatusFound)
@@ -114,6 +120,7 @@ func (d *dashboard) file(w http.ResponseWriter, r *http.Request) {
 		d.fail(w, http.StatusNotFound, fmt.Errorf("%s is not a regular file", name))
 		return
 	}
+
 	switch path.Ext(name) {
 	case ".edn", ".jsonl", ".log", ".txt", ".json":
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
@@ -128,8 +135,11 @@ func (d *dashboard) archive(w http.ResponseWriter, _ *http.Request, run stored.E
 		d.fail(w, http.StatusInternalServerError, err)
 		return
 	}
+
+	params := map[string]string{"filename": strings.ReplaceAll(run.Name, "/", "-") + ".zip"}
 	w.Header().Set("Content-Type", "application/zip")
-	w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": strings.ReplaceAll(run.Name, "/", "-") + ".zip"}))
+	w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", params))
+
 	out := zip.NewWriter(w)
 	for _, f := range files {
 		if err := d.pack(out, f); err != nil {
@@ -165,13 +175,20 @@ type logPage struct {
 
 func (d *dashboard) log(w http.ResponseWriter, r *http.Request, run stored.Entry) {
 	name := r.PathValue("log")
-	p := logPage{Run: run, Live: run.Verdict == stored.Running, Node: strings.TrimSuffix(name, ".log"), Path: path.Join(run.Name, stored.LogDir, name)}
+	p := logPage{
+		Run:  run,
+		Live: run.Verdict == stored.Running,
+		Node: strings.TrimSuffix(name, ".log"),
+		Path: path.Join(run.Name, stored.LogDir, name),
+	}
+
 	f, err := d.open(p.Path)
 	if err != nil {
 		d.fail(w, http.StatusNotFound, fmt.Errorf("the run %s has no log %s", run.Name, name))
 		return
 	}
 	defer f.Close()
+
 	if info, err := f.Stat(); err == nil && info.Size() > logBytesMax {
 		p.Cut = fmt.Sprintf("the last %s of %s", size(logBytesMax), size(info.Size()))
 		_, _ = f.Seek(-logBytesMax, io.SeekEnd)
@@ -184,6 +201,7 @@ func (d *dashboard) log(w http.ResponseWriter, r *http.Request, run stored.Entry
 	if _, whole, cut := bytes.Cut(text, []byte("\n")); p.Cut != "" && cut {
 		text = whole
 	}
+
 	p.Text = string(text)
 	d.show(w, http.StatusOK, "log", p)
 }

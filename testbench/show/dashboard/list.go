@@ -62,8 +62,11 @@ func (d *dashboard) list(w http.ResponseWriter, r *http.Request) {
 func (d *dashboard) listed(asked url.Values) (p listPage, err error) {
 	store := <-d.store
 	defer func() { d.store <- store }()
-	p.First, p.Columns = d.First, columns
+
+	p.First = d.First
+	p.Columns = columns
 	p.Store, _ = filepath.Abs(store.Dir())
+
 	names, err := store.Names()
 	if errors.Is(err, fs.ErrNotExist) {
 		p.Missing = true
@@ -76,33 +79,40 @@ func (d *dashboard) listed(asked url.Values) (p listPage, err error) {
 	return p, err
 }
 
+// listAddress returns the URL of the list of runs with the given filters.
+func listAddress(workload string, failed bool, before string) string {
+	q := url.Values{}
+	for name, value := range map[string]string{"workload": workload, "before": before} {
+		if value != "" {
+			q.Set(name, value)
+		}
+	}
+	if failed {
+		q.Set("failed", "yes")
+	}
+	return (&url.URL{Path: "/", RawQuery: q.Encode()}).String()
+}
+
 // choose selects the runs to show on the page. names lists all runs, latest
 // first.
 func (p *listPage) choose(store *stored.Store, names []string, asked url.Values) {
-	workload, failed := asked.Get("workload"), asked.Get("failed") != ""
-	address := func(workload string, failed bool, before string) string {
-		q := url.Values{}
-		for name, value := range map[string]string{"workload": workload, "before": before} {
-			if value != "" {
-				q.Set(name, value)
-			}
-		}
-		if failed {
-			q.Set("failed", "yes")
-		}
-		return (&url.URL{Path: "/", RawQuery: q.Encode()}).String()
-	}
+	workload := asked.Get("workload")
+	failed := asked.Get("failed") != ""
+
 	all := []string{""}
 	for _, name := range names {
 		all = append(all, path.Dir(name))
 	}
 	slices.Sort(all)
 	for _, name := range slices.Compact(all) {
-		p.Workloads = append(p.Workloads, filter{Name: name, Address: address(name, failed, ""), On: name == workload})
+		address := listAddress(name, failed, "")
+		p.Workloads = append(p.Workloads, filter{Name: name, Address: address, On: name == workload})
 	}
-	p.Failed = filter{Name: "failed only", Address: address(workload, !failed, ""), On: failed}
+	p.Failed = filter{Name: "failed only", Address: listAddress(workload, !failed, ""), On: failed}
+
 	if before := slices.Index(names, asked.Get("before")); before >= 0 {
-		p.Newer, names = address(workload, failed, ""), names[before+1:]
+		p.Newer = listAddress(workload, failed, "")
+		names = names[before+1:]
 	}
 	for _, name := range names {
 		if workload != "" && path.Dir(name) != workload {
@@ -113,7 +123,7 @@ func (p *listPage) choose(store *stored.Store, names []string, asked url.Values)
 			continue
 		}
 		if len(p.Runs) == rowsMax {
-			p.Older = address(workload, failed, p.Runs[rowsMax-1].Name)
+			p.Older = listAddress(workload, failed, p.Runs[rowsMax-1].Name)
 			break
 		}
 		p.Runs = append(p.Runs, run)
@@ -128,9 +138,12 @@ type comparePage struct {
 func (d *dashboard) compare(w http.ResponseWriter, r *http.Request) {
 	names := r.URL.Query()["run"]
 	if len(names) != 2 {
-		d.fail(w, http.StatusBadRequest, fmt.Errorf("a comparison needs two runs, but %s selected: go back and select two", report.Plural(len(names), "is", "are")))
+		err := fmt.Errorf("a comparison needs two runs, but %s selected: go back and select two",
+			report.Plural(len(names), "is", "are"))
+		d.fail(w, http.StatusBadRequest, err)
 		return
 	}
+
 	var p comparePage
 	for i, name := range names {
 		run, err := d.named(name)
@@ -140,6 +153,7 @@ func (d *dashboard) compare(w http.ResponseWriter, r *http.Request) {
 		}
 		p.Runs[i] = d.withFiles(run)
 	}
+
 	if p.Runs[1].Began.Before(p.Runs[0].Began) {
 		slices.Reverse(p.Runs[:])
 	}

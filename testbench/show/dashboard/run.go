@@ -23,6 +23,7 @@ type runPage struct {
 func (d *dashboard) run(w http.ResponseWriter, _ *http.Request, run stored.Entry) {
 	run = d.withFiles(run)
 	p := runPage{Run: run, Live: run.Verdict == stored.Running}
+
 	var text bytes.Buffer
 	store := <-d.store
 	if (run.Judged || run.Cause != "") && store.Report(&text, run.Dir) == nil {
@@ -35,12 +36,14 @@ func (d *dashboard) run(w http.ResponseWriter, _ *http.Request, run stored.Entry
 		d.fail(w, http.StatusInternalServerError, err)
 		return
 	}
+
 	for _, name := range slices.Backward(names[:max(0, slices.Index(names, run.Name))]) {
 		if path.Dir(name) == path.Dir(run.Name) {
 			p.Previous = name
 			break
 		}
 	}
+
 	for _, f := range files {
 		switch {
 		case path.Dir(f.Name) == stored.LogDir:
@@ -65,6 +68,7 @@ func (d *dashboard) draw(w http.ResponseWriter, _ *http.Request, run stored.Entr
 		d.fail(w, http.StatusInternalServerError, err)
 		return
 	}
+
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.Header().Set("Content-Security-Policy", sandbox)
 	_, _ = page.WriteTo(w)
@@ -112,6 +116,7 @@ func (d *dashboard) openPlay(name string) *openPlay {
 		all = append(slices.Delete(all, i, i+1), o)
 		return o
 	}
+
 	o := &openPlay{name, make(chan Player, 1)}
 	o.page <- nil
 	if len(all) >= playsMax {
@@ -131,7 +136,9 @@ func (d *dashboard) play(w http.ResponseWriter, r *http.Request, run stored.Entr
 		d.fail(w, http.StatusInternalServerError, err)
 		return
 	}
+
 	inner := r.Clone(r.Context())
-	inner.URL.Path, inner.URL.RawPath = "/"+r.PathValue("page"), ""
+	inner.URL.Path = "/" + r.PathValue("page")
+	inner.URL.RawPath = ""
 	page.ServeHTTP(w, inner)
 }

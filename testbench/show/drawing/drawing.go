@@ -28,12 +28,20 @@ func Draw(run *trace.Run, part Span) (*picture.Page, error) {
 
 // draw is like Draw, and also reports whether the page has nothing to show.
 func draw(run *trace.Run, part Span) (page *picture.Page, isEmpty bool, err error) {
-	d := &drawing{page: &picture.Page{}, part: part, journal: run.Messages != "", run: run, model: model.Open(run), left: make(map[string]picture.Hop)}
+	d := &drawing{
+		page:    &picture.Page{},
+		part:    part,
+		journal: run.Messages != "",
+		run:     run,
+		model:   model.Open(run),
+		left:    make(map[string]picture.Hop),
+	}
 	d.logs = newLogList(part)
 	d.page.Warn(d.model.Manifest.Warnings...)
 	if d.model.Manifest.Prefix {
 		d.page.Warn(model.PrefixWarning)
 	}
+
 	d.activity = series.NewActivity(part.From, cmp.Or(part.To, d.model.End()), d.model.Load())
 	if err := run.Together(d.message, d.record); err != nil {
 		return nil, false, err
@@ -79,23 +87,36 @@ func (d *drawing) message(line *trace.Message) error {
 	if line.Kind != trace.MessageSent || !d.part.holds(line.At) {
 		return nil
 	}
+
 	fate := d.model.FateOf(line.ID)
-	h := picture.Hop{Message: line.Name(), From: outer(line.Src, trace.Stdout), To: outer(line.Dest, trace.Stdin), Sent: line.At}
+	h := picture.Hop{
+		Message: line.Name(),
+		From:    outer(line.Src, trace.Stdout),
+		To:      outer(line.Dest, trace.Stdin),
+		Sent:    line.At,
+	}
 	switch {
 	case fate.Late:
-		h.Lost, h.Why = true, "too late: the client had timed out"
+		markLost(&h, "too late: the client had timed out")
 	case fate.Delivered:
 		h.Got = fate.Ended
 	case fate.Lost != "":
-		h.Lost, h.Why = true, trace.LossWords(fate.Lost)
+		markLost(&h, trace.LossWords(fate.Lost))
 	case d.model.Manifest.Prefix:
-		h.Lost, h.Why = true, "still in flight when the trace ended"
+		markLost(&h, "still in flight when the trace ended")
 	default:
-		h.Lost, h.Why = true, "still in flight when the run ended"
+		markLost(&h, "still in flight when the run ended")
 	}
+
 	d.page.Message(picture.Message{ID: h.Message, Body: body(line.Body, line.Dest)})
 	d.page.Hop(h)
 	return nil
+}
+
+// markLost marks the message of a hop as lost, for the given reason.
+func markLost(h *picture.Hop, why string) {
+	h.Lost = true
+	h.Why = why
 }
 
 // replyBytesMax is the length to which replies to clients are truncated,
@@ -139,6 +160,7 @@ func (d *drawing) record(e *trace.Record) error {
 	if !d.part.holds(e.At) {
 		return nil
 	}
+
 	here := picture.Lane{Node: e.Node, Actor: e.Actor}
 	switch {
 	case e.Actor == trace.Stdin && e.Kind == trace.Receive:
@@ -160,6 +182,7 @@ func (d *drawing) addReceived(e *trace.Record, here picture.Lane) {
 	if d.journal {
 		return
 	}
+
 	h, known := d.left[name]
 	if !known { // The message is from a client or a service, and those record nothing.
 		h = picture.Hop{Message: name, From: outer(e.Src, trace.Stdout), To: here, Sent: e.At}
@@ -174,11 +197,18 @@ func (d *drawing) addSent(e *trace.Record, here picture.Lane) {
 	name := e.Name()
 	d.page.Message(picture.Message{ID: name, Type: e.Type, Body: d.bodyOf(e), Cause: string(e.Cause)})
 	if e.From != "" {
-		d.hop(picture.Hop{Message: name, From: picture.Lane{Node: e.Node, Actor: e.From}, To: here, Sent: e.At - e.PausedWaiting - e.Waited, Got: e.At})
+		d.hop(picture.Hop{
+			Message: name,
+			From:    picture.Lane{Node: e.Node, Actor: e.From},
+			To:      here,
+			Sent:    e.At - e.PausedWaiting - e.Waited,
+			Got:     e.At,
+		})
 	}
 	if d.journal {
 		return
 	}
+
 	h := picture.Hop{Message: name, From: here, To: outer(e.Dest, trace.Stdin), Sent: e.At, Got: e.At}
 	if wire.IsClient(e.Dest) || service.Is(e.Dest) {
 		d.hop(h)
@@ -196,10 +226,20 @@ func (d *drawing) addHandled(e *trace.Record, here picture.Lane) {
 		m.Cause = string(e.Cause) // Ticks are excluded, because each is caused by the previous one in an endless chain.
 	}
 	d.page.Message(m)
-	d.page.Event(picture.Event{At: e.At, Took: e.Took, Lane: here, Kind: e.Kind, Message: id, Depth: e.Depth, Text: e.Words()})
+
+	d.page.Event(picture.Event{
+		At:      e.At,
+		Took:    e.Took,
+		Lane:    here,
+		Kind:    e.Kind,
+		Message: id,
+		Depth:   e.Depth,
+		Text:    e.Words(),
+	})
 	if e.Kind != trace.Receive {
 		return
 	}
+
 	from := picture.Lane{Node: e.Node, Actor: e.From}
 	if e.From == "" {
 		from.Actor = trace.Stdin
@@ -211,7 +251,7 @@ func (d *drawing) addHandled(e *trace.Record, here picture.Lane) {
 func (d *drawing) addUnread() {
 	for _, name := range d.departed {
 		if h, still := d.left[name]; still {
-			h.Lost, h.Why = true, "never read"
+			markLost(&h, "never read")
 			d.hop(h)
 		}
 	}

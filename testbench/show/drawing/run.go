@@ -29,7 +29,7 @@ func Of(run *trace.Run, part Span, workloads workload.Workloads) (*picture.Page,
 	}
 
 	page.Title, page.Verdict = VerdictOf(run, workloads)
-	couldNotRun := page.Verdict.Word == "" && page.Verdict.Cause != "" // The page then at least says why.
+	couldNotRun := page.Verdict.Word == "" && page.Verdict.Cause != "" // The page then at least shows the reason.
 	if isEmpty && !couldNotRun {
 		return nil, errors.New("there is nothing to draw. " + model.HowToTrace(run))
 	}
@@ -45,6 +45,7 @@ func VerdictOf(run *trace.Run, workloads workload.Workloads) (title string, v pi
 	if run.Dir == "" {
 		return strings.Join(run.Logs, " "), v
 	}
+
 	name := filepath.Base(filepath.Dir(run.Dir))
 	title = name + " " + filepath.Base(run.Dir)
 	r, err := stored.Results(run.Dir, workloads)
@@ -56,6 +57,7 @@ func VerdictOf(run *trace.Run, workloads workload.Workloads) (title string, v pi
 	if r.Valid != checker.Invalid {
 		return title, v
 	}
+
 	v.Heading, v.Total = r.Workload.WitnessTitle()
 	for _, value := range concerned(r) {
 		if len(v.Values) == concernedMax {
@@ -109,15 +111,19 @@ func MarkFutures(page *picture.Page, dir string, part Span) error {
 	if err != nil {
 		return fmt.Errorf("read the result of eddy cause: %w", err)
 	}
+
 	until := page.End
 	if part.To > 0 {
 		until = part.To
 	}
 	mark := func(from, to time.Duration, format string, args ...any) {
-		if from, to = max(from, part.From), min(to, until); from < to {
+		from = max(from, part.From)
+		to = min(to, until)
+		if from < to {
 			page.Shade(picture.Shade{Kind: futuresShade, From: from, To: to, Label: fmt.Sprintf(format, args...)})
 		}
 	}
+
 	for i, m := range c.Curve {
 		if m.At >= c.From.At {
 			break
@@ -128,6 +134,7 @@ func MarkFutures(page *picture.Page, dir string, part Span) error {
 		}
 		mark(m.At, to, "%d of %d futures fail", m.Failing, m.Futures)
 	}
+
 	if c.From.Futures > 1 {
 		mark(c.From.At, until, "inevitable from %.3f s on: all futures fail", c.From.At.Seconds())
 	}

@@ -13,35 +13,50 @@ import (
 	"eddy/trace"
 )
 
-// state shades the faults, adds the values, and returns the charts of state over time. All records must have been drawn.
+// state shades the faults, adds the values, and returns the charts of state over time. All records must have been
+// drawn.
 func (d *drawing) state() (charts []chart.Chart, err error) {
 	m := d.model
 	if d.part.To == 0 {
 		d.page.End = max(d.page.End, m.End())
 	}
 	d.page.End = cmp.Or(d.page.End, d.part.To)
-	run := series.Run{Operations: m.Operations(), Faults: slices.Clone(m.Faults), Stops: m.Stops(), From: d.part.From, To: d.page.End, IsPart: d.part != Span{}}
-	run.IsPrefix = m.Manifest.Prefix
+
+	run := series.Run{
+		Operations: m.Operations(),
+		Faults:     slices.Clone(m.Faults),
+		Stops:      m.Stops(),
+		From:       d.part.From,
+		To:         d.page.End,
+		IsPart:     d.part != Span{},
+		IsPrefix:   m.Manifest.Prefix,
+	}
 	for i := range run.Faults {
 		run.Faults[i].Idle = m.Harmless(i) // Nothing has to recover from it.
 	}
-	if run.Values, err = m.Values(); err != nil {
+
+	run.Values, err = m.Values()
+	if err != nil {
 		return nil, err
 	}
-	if run.Partial, err = d.readLogs(); err != nil {
+	run.Partial, err = d.readLogs()
+	if err != nil {
 		return nil, err
 	}
 	run.Activity = d.activity
 	if m.SaysSampled() {
 		d.activity.DrawOnlyMetrics()
 	}
+
 	var nodes []string
 	if m.NodeOf != nil {
 		nodes = m.Manifest.Layout().Nodes()
 	}
 	d.addFaults(m.Faults, nodes)
 	d.addValues(run.Values)
-	if charts = d.facts.Charts(run); len(charts) > 0 {
+
+	charts = d.facts.Charts(run)
+	if len(charts) > 0 {
 		d.page.End += (d.page.End - d.part.From) / 50 // The final reads would otherwise be hidden at the edge.
 	}
 	return charts, nil
@@ -73,9 +88,11 @@ func (d *drawing) addValues(values *model.Items) {
 		item := &values.All[i]
 		gaps = values.Gaps(gaps[:0], item)
 		unseen := slices.ContainsFunc(gaps, func(g model.Gap) bool { return g.Until == model.Unseen })
-		if item.Void || !d.part.holds(item.Born) || unseen && len(item.Missing) == 0 {
+		arrivedUnseen := unseen && len(item.Missing) == 0
+		if item.Void || !d.part.holds(item.Born) || arrivedUnseen {
 			continue
 		}
+
 		for k, gap := range gaps {
 			node := values.Nodes[gap.Node]
 			if k == 0 || gaps[k-1].Node == gap.Node { // The value is born, or the node has lost it.
@@ -100,8 +117,15 @@ func (d *drawing) addFaults(all faults.List, nodes []string) {
 		if f.Idle {
 			f.Kind = "no effect" // The page names it, but does not shade it like a partition.
 		}
+
 		if f.Until >= d.part.From && (d.part.To == 0 || f.From <= d.part.To) {
-			d.page.Shade(picture.Shade{Kind: f.Kind, From: f.From, To: max(f.From, min(f.Until, d.page.End)), Label: f.Text, Nodes: f.Nodes})
+			d.page.Shade(picture.Shade{
+				Kind:  f.Kind,
+				From:  f.From,
+				To:    max(f.From, min(f.Until, d.page.End)),
+				Label: f.Text,
+				Nodes: f.Nodes,
+			})
 		}
 	}
 }

@@ -48,7 +48,8 @@ func (c *canvas) rectangle(from, to point) {
 }
 
 func (c *canvas) dot(at point, radius float64) {
-	r, s := radius, radius*0.7
+	r := radius
+	s := radius * 0.7 // the offset of a diagonal corner of the octagon
 	c.shape(point{at.x + r, at.y}, point{at.x + s, at.y + s}, point{at.x, at.y + r}, point{at.x - s, at.y + s},
 		point{at.x - r, at.y}, point{at.x - s, at.y - s}, point{at.x, at.y - r}, point{at.x + s, at.y - s})
 }
@@ -58,8 +59,10 @@ func (c *canvas) line(points []point, width float64) {
 	for i, to := range points[1:] {
 		from := points[i]
 		length := max(math.Hypot(to.x-from.x, to.y-from.y), 1e-9)
-		x, y := (from.y-to.y)/length*width/2, (to.x-from.x)/length*width/2
-		c.shape(point{from.x - x, from.y - y}, point{to.x - x, to.y - y}, point{to.x + x, to.y + y}, point{from.x + x, from.y + y})
+		x := (from.y - to.y) / length * width / 2
+		y := (to.x - from.x) / length * width / 2
+		c.shape(point{from.x - x, from.y - y}, point{to.x - x, to.y - y},
+			point{to.x + x, to.y + y}, point{from.x + x, from.y + y})
 	}
 }
 
@@ -69,7 +72,12 @@ const glyphPx = 8
 // text draws text with its baseline starting at the given point, and returns
 // the x coordinate at which it ends.
 func (c *canvas) text(text string, at point, colour color.Color) (end float64) {
-	d := font.Drawer{Dst: c.picture, Src: image.NewUniform(colour), Face: inconsolata.Regular8x16, Dot: fixed.P(int(at.x), int(at.y))}
+	d := font.Drawer{
+		Dst:  c.picture,
+		Src:  image.NewUniform(colour),
+		Face: inconsolata.Regular8x16,
+		Dot:  fixed.P(int(at.x), int(at.y)),
+	}
 	d.DrawString(text)
 	return float64(d.Dot.X.Ceil())
 }

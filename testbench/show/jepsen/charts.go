@@ -66,7 +66,8 @@ type series struct {
 }
 
 func (s *series) add(seconds, value float64) {
-	s.seconds, s.values = append(s.seconds, seconds), append(s.values, value)
+	s.seconds = append(s.seconds, seconds)
+	s.values = append(s.values, value)
 }
 
 func plotsOf(h history.History) (*plots, error) {
@@ -74,6 +75,7 @@ func plotsOf(h history.History) (*plots, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	p := &plots{end: 1, faulty: shadedTimes(h.Faults())}
 	for i, op := range h {
 		p.end = max(p.end, op.Time.Seconds())
@@ -83,7 +85,10 @@ func plotsOf(h history.History) (*plots, error) {
 			l.ms = append(l.ms, float64(h[at].Time-op.Time)/float64(time.Millisecond))
 		}
 	}
-	slices.SortFunc(p.lines, func(a, b *line) int { return cmp.Or(cmp.Compare(a.outcome, b.outcome), strings.Compare(a.f, b.f)) })
+
+	slices.SortFunc(p.lines, func(a, b *line) int {
+		return cmp.Or(cmp.Compare(a.outcome, b.outcome), strings.Compare(a.f, b.f))
+	})
 	used := map[history.Type]int{}
 	for _, l := range p.lines {
 		all := colours[l.outcome]
@@ -96,7 +101,8 @@ func plotsOf(h history.History) (*plots, error) {
 func (p *plots) line(f string, outcome history.Type) *line {
 	i := slices.IndexFunc(p.lines, func(l *line) bool { return l.f == f && l.outcome == outcome })
 	if i < 0 {
-		i, p.lines = len(p.lines), append(p.lines, &line{f: f, outcome: outcome})
+		i = len(p.lines)
+		p.lines = append(p.lines, &line{f: f, outcome: outcome})
 	}
 	return p.lines[i]
 }
@@ -105,7 +111,8 @@ func (p *plots) line(f string, outcome history.Type) *line {
 // shaded interval, which lasts until all of them have ended.
 func shadedTimes(all faults.List) (times []float64) {
 	for _, p := range all.Periods() {
-		if times = append(times, p.From.Seconds()); p.Until != faults.Forever {
+		times = append(times, p.From.Seconds())
+		if p.Until != faults.Forever {
 			times = append(times, p.Until.Seconds())
 		}
 	}
@@ -120,8 +127,8 @@ func (p *plots) latencies(w io.Writer) error {
 		drawn := map[[2]int]bool{} // pixels that already have a dot
 		for i, ms := range l.ms {
 			y := scale.At(ms)
-			if place := [2]int{int(l.seconds[i] / p.end * widthPx), int(y * heightPx)}; !drawn[place] {
-				drawn[place] = true
+			if pixel := [2]int{int(l.seconds[i] / p.end * widthPx), int(y * heightPx)}; !drawn[pixel] {
+				drawn[pixel] = true
 				s.add(l.seconds[i], y)
 			}
 		}
@@ -145,12 +152,14 @@ func (p *plots) latencyQuantiles(w io.Writer) error {
 			at := p.window(l.seconds[i])
 			windows[at] = append(windows[at], ms)
 		}
+
 		for _, q := range quantiles {
 			s := series{colour: l.colour, width: q.width, dot: q.width}
 			for i, ms := range windows {
 				if len(ms) > 0 {
 					slices.Sort(ms)
-					s.add(p.middle(i), scale.At(ms[min(int(float64(len(ms))*q.share), len(ms)-1)]))
+					rank := min(int(float64(len(ms))*q.share), len(ms)-1)
+					s.add(p.middle(i), scale.At(ms[rank]))
 				}
 			}
 			all = append(all, s)
@@ -170,6 +179,7 @@ func (p *plots) rates(w io.Writer) error {
 			high = max(high, *rate)
 		}
 	}
+
 	scale := chart.LinearScale(high, 6, 0, 1)
 	var all []series
 	for i, l := range p.lines {
@@ -199,10 +209,12 @@ const latencyFloorMs = 0.01
 
 // latencyScale returns a scale that maps latencies to heights from 0 to 1.
 func (p *plots) latencyScale() chart.Scale {
-	low, high := math.Inf(1), latencyFloorMs
+	low := math.Inf(1)
+	high := latencyFloorMs
 	for _, l := range p.lines {
 		for _, ms := range l.ms {
-			low, high = min(low, max(ms, latencyFloorMs)), max(high, ms)
+			low = min(low, max(ms, latencyFloorMs))
+			high = max(high, ms)
 		}
 	}
 	return chart.LogScale(min(low, high), high, 0, 1)
@@ -211,10 +223,11 @@ func (p *plots) latencyScale() chart.Scale {
 // draw plots the series on the given scale and writes the chart as a PNG. The
 // legend shows the labels of lines, followed by note.
 func (p *plots) draw(w io.Writer, unit string, scale chart.Scale, all []series, lines []*line, note string) error {
-	c, grid := newCanvas(widthPx, heightPx), rgb("#dddddd")
+	c := newCanvas(widthPx, heightPx)
 	place := func(seconds, height float64) point {
 		return point{leftPx + seconds/p.end*(rightPx-leftPx), bottomPx - height*(bottomPx-topPx)}
 	}
+
 	for i := 0; i < len(p.faulty); i += 2 {
 		to := p.end
 		if i+1 < len(p.faulty) {
@@ -223,8 +236,10 @@ func (p *plots) draw(w io.Writer, unit string, scale chart.Scale, all []series, 
 		c.rectangle(place(p.faulty[i], 1), place(to, 0))
 	}
 	c.fill(rgb("#e8e8e8"))
+
 	for _, v := range scale.Ticks {
-		at, label := place(0, scale.At(v)), chart.Number(v)
+		at := place(0, scale.At(v))
+		label := chart.Number(v)
 		c.line([]point{at, place(p.end, scale.At(v))}, 1)
 		c.text(label, point{at.x - 6 - float64(glyphPx*len(label)), at.y + 5}, color.Black)
 	}
@@ -234,7 +249,8 @@ func (p *plots) draw(w io.Writer, unit string, scale chart.Scale, all []series, 
 			c.text(label, point{place(v, 0).x - float64(glyphPx*len(label))/2, bottomPx + 18}, color.Black)
 		}
 	}
-	c.fill(grid)
+	c.fill(rgb("#dddddd"))
+
 	for _, s := range all {
 		var points []point
 		for i, at := range s.seconds {
@@ -246,6 +262,7 @@ func (p *plots) draw(w io.Writer, unit string, scale chart.Scale, all []series, 
 		}
 		c.fill(s.colour)
 	}
+
 	if !slices.ContainsFunc(all, func(s series) bool { return len(s.seconds) > 0 }) {
 		note = "no operations"
 	}

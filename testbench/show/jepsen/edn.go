@@ -12,12 +12,15 @@ import (
 // These lists name the fields whose values have a different type in EDN than in
 // JSON.
 var (
-	keywordFields = []string{"type", "f", "process", "outcome", "valid?", "error", "anomaly-types", "error-types", "bad-error-types", "not", "also-not"}
-	setFields     = []string{"not", "also-not", offsetsField + "/errs/values"}
-	listFields    = []string{
-		"errors", "lost", "stale", "never-read", "worst-stale", "final-reads", "acceptable", "anomaly-types", "error-types", "bad-error-types",
-		"info-txn-causes", "steps", "errs", "does-not-contain", "internal", "incompatible-order", "G1a", "G1b",
-		offsetsField + "/errs",
+	keywordFields = []string{
+		"type", "f", "process", "outcome", "valid?", "error", "anomaly-types", "error-types", "bad-error-types",
+		"not", "also-not",
+	}
+	setFields  = []string{"not", "also-not", offsetsField + "/errs/values"}
+	listFields = []string{
+		"errors", "lost", "stale", "never-read", "worst-stale", "final-reads", "acceptable", "anomaly-types",
+		"error-types", "bad-error-types", "info-txn-causes", "steps", "errs", "does-not-contain", "internal",
+		"incompatible-order", "G1a", "G1b", offsetsField + "/errs",
 	}
 	floatFields   = []string{"ok-fraction", "msgs-per-op", "server-bytes-per-op", "lag"}
 	byValueFields = []string{"duplicated", "repeated", "results"} // maps whose keys are values from the run
@@ -46,6 +49,7 @@ func appendValue(dst, value []byte, field string) []byte {
 	if len(value) == 0 {
 		return append(dst, "nil"...)
 	}
+
 	switch value[0] {
 	case 'n':
 		return append(dst, "nil"...)
@@ -63,6 +67,7 @@ func appendValue(dst, value []byte, field string) []byte {
 	case '{':
 		return appendMap(dst, value, field)
 	}
+
 	dst = append(dst, value...)
 	if slices.Contains(floatFields, field) && jsontext.IsInteger(string(value)) {
 		dst = append(dst, ".0"...)
@@ -71,13 +76,17 @@ func appendValue(dst, value []byte, field string) []byte {
 }
 
 func appendList(dst, list []byte, field string) []byte {
-	open, end := "[", byte(']')
+	open := "["
+	end := byte(']')
 	switch {
 	case slices.Contains(setFields, field):
-		open, end = "#{", '}'
+		open = "#{"
+		end = '}'
 	case slices.Contains(listFields, field):
-		open, end = "(", ')'
+		open = "("
+		end = ')'
 	}
+
 	dst = append(dst, open...)
 	first := true
 	for parts := jsontext.In(list); parts.Next(); first = false {
@@ -113,7 +122,8 @@ func isMop(value []byte) bool {
 func appendMop(dst, mop []byte) []byte {
 	parts := jsontext.In(mop)
 	parts.Next()
-	dst = append(append(dst, "[:"...), jsontext.Unquote(parts.Value)...)
+	dst = append(dst, "[:"...)
+	dst = append(dst, jsontext.Unquote(parts.Value)...)
 	for parts.Next() {
 		dst = appendValue(append(dst, ' '), parts.Value, mopField)
 	}
@@ -128,6 +138,7 @@ func appendMap(dst, object []byte, field string) []byte {
 			dst = append(dst, ", "...)
 		}
 		first = false
+
 		name := jsontext.Unquote(quoted)
 		dst = append(appendKey(dst, name, field), ' ')
 		switch field {
@@ -159,7 +170,8 @@ func appendKey(dst []byte, name, field string) []byte {
 }
 
 func isKeyword(name string) bool {
-	return name != "" && strings.Trim(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_?!.*+'/") == ""
+	const allowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_?!.*+'/"
+	return name != "" && strings.Trim(name, allowed) == ""
 }
 
 // pretty formats single-line EDN as Jepsen does: a collection that does not fit
@@ -243,9 +255,11 @@ func (p *printer) print(f form, column int) {
 		p.out.WriteString(f.text)
 		return
 	}
+
 	p.out.WriteString(f.open)
 	column += len(f.open)
 	indent := "\n" + strings.Repeat(" ", column)
+
 	for i := 0; i < len(f.elements); i++ {
 		if i > 0 {
 			if f.isMap {

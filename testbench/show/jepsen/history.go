@@ -14,16 +14,25 @@ import (
 
 // appendOp appends an operation as a line of history.edn, without the line feed.
 func appendOp(dst []byte, op *history.Op) []byte {
-	dst = strconv.AppendInt(append(dst, "{:index "...), int64(op.Index), 10)
-	dst = strconv.AppendInt(append(dst, ", :time "...), int64(op.Time), 10)
-	dst = append(append(dst, ", :type :"...), op.Type.String()...)
-	dst = append(appendProcess(append(dst, ", :process "...), op.Process), ", :f :"...)
-	dst = appendOpValue(append(append(dst, op.F...), ", :value "...), op)
+	dst = append(dst, "{:index "...)
+	dst = strconv.AppendInt(dst, int64(op.Index), 10)
+	dst = append(dst, ", :time "...)
+	dst = strconv.AppendInt(dst, int64(op.Time), 10)
+	dst = append(dst, ", :type :"...)
+	dst = append(dst, op.Type.String()...)
+	dst = append(dst, ", :process "...)
+	dst = appendProcess(dst, op.Process)
+	dst = append(dst, ", :f :"...)
+	dst = append(dst, op.F...)
+	dst = append(dst, ", :value "...)
+	dst = appendOpValue(dst, op)
+
 	if op.Final {
 		dst = append(dst, ", :final? true"...)
 	}
 	if len(op.Error) > 0 {
-		dst = appendValue(append(dst, ", :error "...), op.Error, "error")
+		dst = append(dst, ", :error "...)
+		dst = appendValue(dst, op.Error, "error")
 	}
 	return append(dst, '}')
 }
@@ -37,14 +46,17 @@ func appendPrinted(dst []byte, op *history.Op) []byte {
 	if len(op.Error) == 0 {
 		return dst
 	}
+
 	dst = append(dst, '\t')
 	for rest := appendValue(nil, op.Error, "error"); len(rest) > 0; {
 		if rest[0] != '"' {
-			dst, rest = append(dst, rest[0]), rest[1:]
+			dst = append(dst, rest[0])
+			rest = rest[1:]
 			continue
 		}
 		end := stringEnd(rest, 0)
-		dst, rest = append(dst, jsontext.Unquote(rest[:end])...), rest[end:]
+		dst = append(dst, jsontext.Unquote(rest[:end])...)
+		rest = rest[end:]
 	}
 	return dst
 }
@@ -52,11 +64,17 @@ func appendPrinted(dst []byte, op *history.Op) []byte {
 // appendColumns appends an operation as tab-separated columns, as it appears in
 // jepsen.log.
 func appendColumns(dst []byte, op *history.Op) []byte {
-	dst = append(appendProcess(dst, op.Process), "\t:"...)
-	dst = append(append(dst, op.Type.String()...), "\t:"...)
-	dst = appendOpValue(append(append(dst, op.F...), '\t'), op)
+	dst = appendProcess(dst, op.Process)
+	dst = append(dst, "\t:"...)
+	dst = append(dst, op.Type.String()...)
+	dst = append(dst, "\t:"...)
+	dst = append(dst, op.F...)
+	dst = append(dst, '\t')
+	dst = appendOpValue(dst, op)
+
 	if len(op.Error) > 0 {
-		dst = appendValue(append(dst, '\t'), op.Error, "error")
+		dst = append(dst, '\t')
+		dst = appendValue(dst, op.Error, "error")
 	}
 	return dst
 }
@@ -82,6 +100,7 @@ func appendFault(dst, value []byte) []byte {
 	if len(value) == 0 {
 		return append(dst, "nil"...)
 	}
+
 	switch value[0] {
 	case '"':
 		return appendValue(dst, value, "type")
@@ -96,25 +115,34 @@ func appendFault(dst, value []byte) []byte {
 		}
 		return append(dst, ']')
 	case '{':
-		dst = append(dst, '{')
-		first := true
-		jsontext.Fields(value, func(node, state []byte) bool {
-			if !first {
-				dst = append(dst, ", "...)
-			}
-			first = false
-			dst = append(append(dst, node...), ' ')
-			if state[0] == '[' {
-				set := appendValue(nil, state, "")
-				dst = append(append(append(dst, "#{"...), set[1:len(set)-1]...), '}')
-			} else {
-				dst = appendValue(dst, state, "type")
-			}
-			return true
-		})
-		return append(dst, '}')
+		return appendNodeStates(dst, value)
 	}
 	return appendValue(dst, value, "")
+}
+
+// appendNodeStates appends an object that maps nodes to their states. A state that is a list becomes a set.
+func appendNodeStates(dst, object []byte) []byte {
+	dst = append(dst, '{')
+	first := true
+	jsontext.Fields(object, func(node, state []byte) bool {
+		if !first {
+			dst = append(dst, ", "...)
+		}
+		first = false
+		dst = append(dst, node...)
+		dst = append(dst, ' ')
+
+		if state[0] == '[' {
+			set := appendValue(nil, state, "")
+			dst = append(dst, "#{"...)
+			dst = append(dst, set[1:len(set)-1]...)
+			dst = append(dst, '}')
+		} else {
+			dst = appendValue(dst, state, "type")
+		}
+		return true
+	})
+	return append(dst, '}')
 }
 
 func writeLines(to io.Writer, h history.History, form func([]byte, *history.Op) []byte) error {
@@ -179,7 +207,9 @@ func writeFailedLog(w io.Writer, out *testbench.Outcome, failure string) error {
 func logRun(w io.Writer, out *testbench.Outcome) (*log, time.Duration) {
 	l := &log{to: w, started: out.Run.Started}
 	l.say(0, jepsenlog.CommandMessage(redact.Args(out.Meta.Flags)))
-	workers, last := out.Options.Workers(), time.Duration(0)
+
+	workers := out.Options.Workers()
+	var last time.Duration
 	for i := range out.History {
 		op := &out.History[i]
 		thread := "worker nemesis"

@@ -40,6 +40,10 @@ type arrow struct {
 
 var errEnough = errors.New("enough events")
 
+// arrowHead defines the marker at the end of each arrow.
+const arrowHead = `<defs><marker id="head" orient="auto" markerWidth="8" markerHeight="6" refX="8" refY="3">` +
+	`<path d="M0 0L8 3L0 6z" fill="context-stroke"/></marker></defs>`
+
 // writeMessages writes messages.svg, which has a column for each node and
 // arrows for the first messages of the run. Time runs from top to bottom.
 func writeMessages(w io.Writer, dir string) error {
@@ -47,8 +51,10 @@ func writeMessages(w io.Writer, dir string) error {
 	if err != nil {
 		return err
 	}
+
 	var arrows []*arrow
-	byID, rows := map[int64]*arrow{}, 0
+	byID := map[int64]*arrow{}
+	rows := 0
 	err = run.EachMessage(func(m *trace.Message) error {
 		if rows == eventsMax {
 			return errEnough
@@ -56,7 +62,8 @@ func writeMessages(w io.Writer, dir string) error {
 		switch m.Kind {
 		case trace.MessageSent:
 			a := &arrow{src: m.Src, dest: m.Dest, sent: rows, body: string(m.Body)}
-			arrows, byID[m.ID] = append(arrows, a), a
+			arrows = append(arrows, a)
+			byID[m.ID] = a
 		case trace.MessageReceived:
 			if byID[m.ID] != nil {
 				byID[m.ID].received = rows
@@ -68,20 +75,24 @@ func writeMessages(w io.Writer, dir string) error {
 	if err != nil && !errors.Is(err, errEnough) {
 		return err
 	}
+
 	var d diagram
 	for _, a := range arrows {
 		d.add(a.src)
 		d.add(a.dest)
 	}
 	slices.SortFunc(d.nodes, compareNodes)
-	d.page.Open(diagramPx, rowPx*float64(rows+topRows+2), "The first messages of a run, from top to bottom", chart.Style(messagesStyle))
-	d.page.Print(`<defs><marker id="head" orient="auto" markerWidth="8" markerHeight="6" refX="8" refY="3"><path d="M0 0L8 3L0 6z" fill="context-stroke"/></marker></defs>` + "\n")
+
+	height := rowPx * float64(rows+topRows+2)
+	d.page.Open(diagramPx, height, "The first messages of a run, from top to bottom", chart.Style(messagesStyle))
+	d.page.Print(arrowHead + "\n")
 	for _, node := range d.nodes {
 		d.page.Line("grid", d.x(node), d.y(0), d.x(node), d.y(rows))
 		for row := 0; row <= rows; row += namesRows {
 			d.page.Text("middle faint", d.x(node), d.y(row)-rowPx, node)
 		}
 	}
+
 	for _, a := range arrows {
 		d.draw(a)
 	}
@@ -135,17 +146,27 @@ func (d *diagram) draw(a *arrow) {
 	case wire.IsClient(a.src) || wire.IsClient(a.dest):
 		class = ofClients
 	}
-	x1, y1, x2, y2 := d.x(a.src), d.y(a.sent), d.x(a.dest), d.y(a.received)
+
+	x1 := d.x(a.src)
+	y1 := d.y(a.sent)
+	x2 := d.x(a.dest)
+	y2 := d.y(a.received)
 	if a.received == 0 { // The message was lost, or still in flight at the end.
-		class, x2, y2 = class+" lost", (x1+x2)/2, y1+rowPx/2
+		class += " lost"
+		x2 = (x1 + x2) / 2
+		y2 = y1 + rowPx/2
 	}
-	label := clipped(typ+" "+fieldsOf(a.body), max(len(typ), min(labelBytesMax, int(math.Hypot(x2-x1, y2-y1)/letterPx))))
+
+	fitting := int(math.Hypot(x2-x1, y2-y1) / letterPx)
+	label := clipped(typ+" "+fieldsOf(a.body), max(len(typ), min(labelBytesMax, fitting)))
 	angle := math.Atan2(y2-y1, x2-x1) * 180 / math.Pi
 	if angle > 90 {
 		angle -= 180 // Keep the text from being upside down.
 	}
-	d.page.Printf("<g class=\"%s\"><title>%s</title><path d=\"M%s %sL%s %s\" marker-end=\"url(#head)\"/>", strings.TrimSpace(class),
-		chart.Escaped(a.src+" → "+a.dest+" "+clipped(a.body, bubbleBytesMax)), chart.Px(x1), chart.Px(y1), chart.Px(x2), chart.Px(y2))
+
+	tooltip := a.src + " → " + a.dest + " " + clipped(a.body, bubbleBytesMax)
+	d.page.Printf("<g class=\"%s\"><title>%s</title><path d=\"M%s %sL%s %s\" marker-end=\"url(#head)\"/>",
+		strings.TrimSpace(class), chart.Escaped(tooltip), chart.Px(x1), chart.Px(y1), chart.Px(x2), chart.Px(y2))
 	d.page.Printf("<text class=\"label middle\" transform=\"translate(%s %s)rotate(%s)\" y=\"-4\">%s</text></g>\n",
 		chart.Px((x1+x2)/2), chart.Px((y1+y2)/2), chart.Px(angle), chart.Escaped(label))
 }
@@ -168,10 +189,12 @@ var numberedName = lazy.Regexp(`^(\D+)(\d+)$`)
 // compareNodes orders clients and nodes by number, and puts services after
 // them.
 func compareNodes(a, b string) int {
-	x, y := numberedName().FindStringSubmatch(a), numberedName().FindStringSubmatch(b)
+	x := numberedName().FindStringSubmatch(a)
+	y := numberedName().FindStringSubmatch(b)
 	if x == nil || y == nil {
 		return cmp.Or(len(y)-len(x), strings.Compare(a, b))
 	}
+
 	m, _ := strconv.Atoi(x[2])
 	n, _ := strconv.Atoi(y[2])
 	return cmp.Or(strings.Compare(x[1], y[1]), cmp.Compare(m, n))

@@ -35,6 +35,7 @@ func link(target, path string) error {
 			return err
 		}
 	}
+
 	err := os.Symlink(target, path)
 	if runtime.GOOS == "windows" {
 		return nil // Links require developer mode there, and a run is complete without them.
@@ -53,8 +54,13 @@ func Save(out *testbench.Outcome) (results []byte, err error) {
 	if err != nil {
 		return results, err
 	}
+
+	writeResults := func(w io.Writer) error {
+		_, err := fmt.Fprintf(w, "%s\n", results)
+		return err
+	}
 	return results, writeFiles(out.Meta.Dir, append(historyFiles(out),
-		file{"results.edn", func(w io.Writer) error { _, err := fmt.Fprintf(w, "%s\n", results); return err }},
+		file{"results.edn", writeResults},
 		file{"jepsen.log", func(w io.Writer) error { return writeLog(w, out, results) }},
 		file{"timeline.html", func(w io.Writer) error { return writeTimeline(w, out.Options.Workload, out.History) }},
 		file{"messages.svg", func(w io.Writer) error { return writeMessages(w, out.Meta.Dir) }},
@@ -117,7 +123,8 @@ func LastLine(v checker.Verdict) string {
 }
 
 // drawings holds the results of the Jepsen checkers that only produce plots or listings, and are always valid.
-const drawings = `"perf":{"latency-graph":{"valid?":true},"rate-graph":{"valid?":true},"valid?":true},"timeline":{"valid?":true},"exceptions":{"valid?":true}`
+const drawings = `"perf":{"latency-graph":{"valid?":true},"rate-graph":{"valid?":true},"valid?":true},` +
+	`"timeline":{"valid?":true},"exceptions":{"valid?":true}`
 
 // resultsOrder lists the result fields in Maelstrom's order. Eddy adds
 // "problems" and "cause", which explain why a run is invalid beyond what the
@@ -130,11 +137,13 @@ func Results(r checker.Results) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encode the results: %w", err)
 	}
+
 	fields := map[string][]byte{}
 	jsontext.Fields(text, func(name, value []byte) bool {
 		fields[jsontext.Unquote(name)] = value
 		return true
 	})
+
 	ordered := []byte("{" + drawings)
 	for _, name := range resultsOrder {
 		if value := fields[name]; value != nil {

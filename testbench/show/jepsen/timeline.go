@@ -24,6 +24,7 @@ func writeTimeline(w io.Writer, workload string, h history.History) error {
 	if err != nil {
 		return err
 	}
+
 	var processes []int
 	count := 0
 	for _, op := range h {
@@ -34,18 +35,22 @@ func writeTimeline(w io.Writer, workload string, h history.History) error {
 			processes = append(processes, op.Process)
 		}
 	}
+
 	slices.Sort(processes)
 	column := map[int]int{}
 	for i, process := range processes {
 		column[process] = i
 	}
+
 	cut := ""
 	if count > timelineMax {
 		cut = fmt.Sprintf(" These are the first %d of %d operations.", timelineMax, count)
 	}
-	if _, err := strings.NewReplacer("{workload}", html.EscapeString(workload), "{cut}", cut).WriteString(w, timelineHead); err != nil {
+	head := strings.NewReplacer("{workload}", html.EscapeString(workload), "{cut}", cut)
+	if _, err := head.WriteString(w, timelineHead); err != nil {
 		return err
 	}
+
 	shown := 0
 	for i := 0; i < len(h) && shown < timelineMax; i++ {
 		op := &h[i]
@@ -53,9 +58,12 @@ func writeTimeline(w io.Writer, workload string, h history.History) error {
 			continue
 		}
 		shown++
-		done, rows := op, 1
+
+		done := op
+		rows := 1
 		if at, ended := pairs.Of(i); ended {
-			done, rows = &h[at], at-i
+			done = &h[at]
+			rows = at - i
 		} else if op.Type == history.Invoke {
 			rows = len(h) - i
 		}
@@ -78,17 +86,24 @@ func writeBox(w io.Writer, column, row, rows int, op, done *history.Op) error {
 	if done.Type == history.Invoke {
 		outcome = history.Info.String()
 	}
-	asked, answered := string(appendOpValue(nil, op)), ""
+
+	request := string(appendOpValue(nil, op))
+	reply := ""
 	tooltip := fmt.Sprintf("%s\n%v", appendOp(nil, op), op.Time.Round(time.Microsecond))
 	if done != op {
-		if answered = string(appendOpValue(nil, done)); answered == asked || asked == "nil" {
-			asked = ""
+		reply = string(appendOpValue(nil, done))
+		if reply == request || request == "nil" {
+			request = ""
 		}
-		tooltip = fmt.Sprintf("%s\n%s\nafter %v", appendOp(nil, op), appendOp(nil, done), (done.Time - op.Time).Round(time.Microsecond))
+		took := (done.Time - op.Time).Round(time.Microsecond)
+		tooltip = fmt.Sprintf("%s\n%s\nafter %v", appendOp(nil, op), appendOp(nil, done), took)
 	}
-	text := fmt.Sprintf("%s %s %s %s", appendProcess(nil, op.Process), op.F, clipped(asked, boxBytesMax), clipped(answered, boxBytesMax))
-	_, err := fmt.Fprintf(w, "<a class=%s id=i%d href=#i%[2]d style=\"left:%.2frem;top:%dpx;height:%dpx\" title=\"%s\">%s</a>\n",
-		outcome, done.Index, 7.2*float64(column), 16*row, 16*rows, html.EscapeString(clipped(tooltip, tooltipBytesMax)), html.EscapeString(text))
+
+	text := fmt.Sprintf("%s %s %s %s",
+		appendProcess(nil, op.Process), op.F, clipped(request, boxBytesMax), clipped(reply, boxBytesMax))
+	const format = "<a class=%s id=i%d href=#i%[2]d style=\"left:%.2frem;top:%dpx;height:%dpx\" title=\"%s\">%s</a>\n"
+	_, err := fmt.Fprintf(w, format, outcome, done.Index, 7.2*float64(column), 16*row, 16*rows,
+		html.EscapeString(clipped(tooltip, tooltipBytesMax)), html.EscapeString(text))
 	return err
 }
 

@@ -28,6 +28,7 @@ func Files(args []string) (files []string, err error) {
 			files = append(files, arg)
 			continue
 		}
+
 		found := glob.In(arg, "*"+disk.Suffix)
 		if len(found) == 0 {
 			return nil, fmt.Errorf("%s has no *%s file. Specify a --data directory", arg, disk.Suffix)
@@ -40,7 +41,9 @@ func Files(args []string) (files []string, err error) {
 // Print prints a journal and its segments, if it has any. sound is false if the
 // node would reject the journal. If quiet is true, the records are omitted.
 // record returns the function that formats the records of a given service.
-func Print(out io.Writer, file string, quiet bool, record func(service string) func([]byte) string) (sound bool, err error) {
+func Print(
+	out io.Writer, file string, quiet bool, record func(service string) func([]byte) string,
+) (sound bool, err error) {
 	all, err := textfile.ReadBinary(file, textfile.JournalBytesMax)
 	if err != nil {
 		return false, err
@@ -49,15 +52,18 @@ func Print(out io.Writer, file string, quiet bool, record func(service string) f
 		fmt.Fprintf(out, "%s is empty: its node starts without data\n", file)
 		return true, nil
 	}
+
 	held, damage := journal.Parse(file, all)
 	records := 0
 	for _, b := range held.Batches {
 		records += len(b.Records)
 	}
 	if held.Header.Node != "" && held.Segments == nil {
-		fmt.Fprintf(out, "%s: %s, format %d, of node %s: %s in %s, %d bytes\n", file, held.Header.Holds, held.Header.Format, held.Header.Node,
+		fmt.Fprintf(out, "%s: %s, format %d, of node %s: %s in %s, %d bytes\n",
+			file, held.Header.Holds, held.Header.Format, held.Header.Node,
 			report.Plural(records, "record", "records"), report.Plural(len(held.Batches), "batch", "batches"), held.End)
 	}
+
 	if !quiet {
 		show := recordText(held.Header.Holds, record)
 		for _, b := range held.Batches {
@@ -66,17 +72,20 @@ func Print(out io.Writer, file string, quiet bool, record func(service string) f
 			}
 		}
 	}
+
 	switch {
 	case damage != nil:
 		fmt.Fprintln(out, report.Printable(damage.Error()))
 		return false, nil
 	case held.Torn > 0:
-		fmt.Fprintf(out, "%d bytes after the last batch belong to a torn write: they will be truncated when the node next starts\n", held.Torn)
+		fmt.Fprintf(out, "%d bytes after the last batch belong to a torn write: "+
+			"they will be truncated when the node next starts\n", held.Torn)
 	}
 	if owner, _, _ := strings.Cut(filepath.Base(file), disk.Suffix); owner != held.Header.Node {
 		fmt.Fprintf(out, "%s would reject this file, which holds the data of %s\n", owner, held.Header.Node)
 		return false, nil
 	}
+
 	sound = true
 	for _, number := range held.Segments {
 		segment := fmt.Sprintf("%s.%d", file, number)

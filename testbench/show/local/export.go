@@ -18,8 +18,10 @@ import (
 // checkout.
 func Export(dir, checkout string, start play.Start) error {
 	if _, err := exec.LookPath("go"); err != nil {
-		return setting.Errorf("{export} needs Go to compile the simulator, but go is not on the PATH: install Go 1.26 or later")
+		return setting.Errorf("{export} needs Go to compile the simulator, but go is not on the PATH: " +
+			"install Go 1.26 or later")
 	}
+
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return setting.Errorf("{export}: %w", err)
 	}
@@ -30,6 +32,7 @@ func Export(dir, checkout string, start play.Start) error {
 	if err := compilePlay(checkout, filepath.Join(dir, "eddy.wasm"), start); err != nil {
 		return err
 	}
+
 	root, err := exec.Command("go", "env", "GOROOT").Output()
 	if err != nil {
 		return setting.Errorf("{export}: go env GOROOT: %w", err)
@@ -38,6 +41,7 @@ func Export(dir, checkout string, start play.Start) error {
 	if err != nil {
 		return setting.Errorf("{export}: read Go's wasm_exec.js: %w", err)
 	}
+
 	files := play.Site()
 	files["wasm_exec.js"] = runtime
 	for name, text := range files {
@@ -53,12 +57,16 @@ func compilePlay(checkout, to string, start play.Start) error {
 	if err != nil {
 		return err
 	}
-	build := exec.Command("go", "build", "-C", checkout, "-trimpath", "-ldflags=-s -w -X main.start="+base64.StdEncoding.EncodeToString(text), "-o", to, "./cmd/eddyplay")
+
+	ldflags := "-ldflags=-s -w -X main.start=" + base64.StdEncoding.EncodeToString(text)
+	build := exec.Command("go", "build", "-C", checkout, "-trimpath", ldflags, "-o", to, "./cmd/eddyplay")
 	build.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm", "CGO_ENABLED=0")
-	var said bytes.Buffer
-	build.Stdout, build.Stderr = &said, &said
+	var output bytes.Buffer
+	build.Stdout = &output
+	build.Stderr = &output
+
 	if err := build.Run(); err != nil {
-		return setting.Errorf("{export}: cannot compile the simulator: %w\n%s", err, said.String())
+		return setting.Errorf("{export}: cannot compile the simulator: %w\n%s", err, output.String())
 	}
 	return nil
 }

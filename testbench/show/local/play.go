@@ -53,7 +53,8 @@ const askPatience = 10 * time.Minute
 
 // playPolicy is the page's Content-Security-Policy. It restricts the page to
 // its own origin and forbids embedding it in a frame.
-const playPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+const playPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; " +
+	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 // ServeHTTP implements [http.Handler].
 func (p *Page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -83,6 +84,7 @@ func (p *Page) answer(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "cannot read the request: "+err.Error(), http.StatusBadRequest)
 		return
 	}
+
 	select {
 	case bench := <-p.bench:
 		defer func() {

@@ -31,7 +31,8 @@ func Listen(port int) (net.Listener, error) {
 	l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
 	switch {
 	case errors.Is(err, syscall.EADDRINUSE):
-		return nil, fmt.Errorf("port %d is in use by another program: choose another --port, or 0 for any free port", port)
+		return nil, fmt.Errorf("port %d is in use by another program: choose another --port, or 0 for any free port",
+			port)
 	case err != nil:
 		return nil, fmt.Errorf("--port %d: %w; choose another, from 1024 to 65535, or 0 for any free port", port, err)
 	}
@@ -59,6 +60,7 @@ func (s *Server) Serve() error {
 	if pages, ok := s.pages.(interface{ Close() }); ok {
 		defer pages.Close()
 	}
+
 	failed := make(chan error, 1)
 	go func() {
 		server := &http.Server{Handler: s, ReadHeaderTimeout: 10 * time.Second}
@@ -81,10 +83,12 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Cross-Origin-Resource-Policy", "same-origin")
 	h.Set("Cross-Origin-Opener-Policy", "same-origin")
 	h.Set("Cache-Control", "no-store")
+
 	if why := s.refuses(r); why != "" {
 		http.Error(w, why, http.StatusForbidden)
 		return
 	}
+
 	if s.token == "" {
 		s.pages.ServeHTTP(w, r)
 		return
@@ -104,13 +108,17 @@ func (s *Server) refuses(r *http.Request) string {
 	token, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/")
 	origin := r.Header.Get("Origin")
 	site := r.Header.Get("Sec-Fetch-Site")
+	otherOrigin := origin != "" && origin != "http://"+r.Host
+	otherSite := site != "" && site != "same-origin" && site != "none"
+
 	switch {
 	case !slices.Contains(s.hosts, r.Host):
 		return "this page is served only to this machine: open the address that eddy printed"
-	case origin != "" && origin != "http://"+r.Host, site != "" && site != "same-origin" && site != "none":
+	case otherOrigin || otherSite:
 		return "cross-origin requests are not allowed: open the address that eddy printed"
 	case s.token != "" && subtle.ConstantTimeCompare([]byte(token), []byte(s.token)) != 1:
-		return "the token in the address is missing, or belongs to an eddy process that has exited: open the address that eddy printed"
+		return "the token in the address is missing, or belongs to an eddy process that has exited: " +
+			"open the address that eddy printed"
 	}
 	return ""
 }

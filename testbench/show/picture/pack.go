@@ -118,15 +118,25 @@ func (p *Page) packPart() {
 		early := <-p.parts[n]
 		p.parts[n] <- early
 	}
-	k := &packer{messages: p.messages, hops: p.hops, events: p.events, lanes: make([]int, 0, 2*len(p.hops)+len(p.events))}
+
+	k := &packer{
+		messages: p.messages,
+		hops:     p.hops,
+		events:   p.events,
+		lanes:    make([]int, 0, 2*len(p.hops)+len(p.events)),
+	}
 	for i := range k.hops {
 		k.lanes = append(k.lanes, p.lane(k.hops[i].From), p.lane(k.hops[i].To))
 	}
 	for i := range k.events {
 		k.lanes = append(k.lanes, p.lane(k.events[i].Lane))
 	}
+
 	p.packed += len(k.hops) + len(k.events)
-	p.messages, p.hops, p.events = make([]Message, 0, len(p.messages)), make([]Hop, 0, len(p.hops)), make([]Event, 0, len(p.events))
+	p.messages = make([]Message, 0, len(p.messages))
+	p.hops = make([]Hop, 0, len(p.hops))
+	p.events = make([]Event, 0, len(p.events))
+
 	done := make(chan part, 1)
 	p.parts = append(p.parts, done)
 	go func() { done <- k.pack() }()
@@ -188,19 +198,25 @@ type packer struct {
 }
 
 func (k *packer) pack() part {
-	k.strings, k.ids = make(map[string]int, len(k.hops)), make(map[string]int, len(k.hops))
+	k.strings = make(map[string]int, len(k.hops))
+	k.ids = make(map[string]int, len(k.hops))
 	k.packMessages()
+
 	p := part{partInfo: partInfo{From: math.MaxInt64, Events: len(k.hops) + len(k.events)}}
-	for _, i := range sorted(k.hops, func(a, b *Hop) int { return cmp.Or(cmp.Compare(a.Sent, b.Sent), a.step()-b.step()) }) {
+	bySending := func(a, b *Hop) int { return cmp.Or(cmp.Compare(a.Sent, b.Sent), a.step()-b.step()) }
+	for _, i := range sorted(k.hops, bySending) {
 		h := &k.hops[i]
 		k.packHop(h, k.lanes[2*i], k.lanes[2*i+1])
-		p.From, p.To = min(p.From, us(h.Sent)), max(p.To, us(h.Sent), us(h.Got))
+		p.From = min(p.From, us(h.Sent))
+		p.To = max(p.To, us(h.Sent), us(h.Got))
 	}
 	for _, i := range sorted(k.events, func(a, b *Event) int { return cmp.Compare(a.At, b.At) }) {
 		e := &k.events[i]
 		k.packEvent(e, k.lanes[2*len(k.hops)+i])
-		p.From, p.To = min(p.From, us(e.At)), max(p.To, us(e.At+e.Took))
+		p.From = min(p.From, us(e.At))
+		p.To = max(p.To, us(e.At+e.Took))
 	}
+
 	p.data, p.failed = compressed(&k.out)
 	return p
 }
@@ -243,6 +259,7 @@ func (k *packer) packMessages() {
 		if i < 0 {
 			continue // In an untraced run the message has no ID, so nothing can refer to it.
 		}
+
 		if into.Type[i] == unknown && m.Type != "" {
 			into.Type[i] = k.text(m.Type)
 		}
@@ -281,6 +298,7 @@ func (k *packer) packHop(h *Hop, from, to int) {
 	if h.Lost {
 		got = -1
 	}
+
 	into := &k.out.Hops
 	into.Message = append(into.Message, k.message(cmp.Or(h.Message, "?")))
 	into.From = append(into.From, from)
@@ -319,26 +337,35 @@ func isNode(name string) bool { return name != Clients && !slices.Contains(nodes
 // overview returns the data that the page shows initially.
 func (p *Page) overview(parts []part) overview {
 	out := overview{
-		Title: p.Title, Verdict: p.Verdict, Warnings: p.warnings, End: max(1, us(p.End)),
-		Lanes: make([]int, len(p.order)), Traffic: p.traffic.packed(), Charts: p.charts, Logs: p.logs,
+		Title:    p.Title,
+		Verdict:  p.Verdict,
+		Warnings: p.warnings,
+		End:      max(1, us(p.End)),
+		Lanes:    make([]int, len(p.order)),
+		Traffic:  p.traffic.packed(),
+		Charts:   p.charts,
+		Logs:     p.logs,
 	}
 	for _, each := range parts {
 		out.Parts = append(out.Parts, each.partInfo)
 	}
+
 	actors := make(map[string][]string)
 	for _, l := range p.order {
 		actors[l.Node] = append(actors[l.Node], l.Actor)
 	}
-	place, nodes := 0, make(map[string]int)
+	position := 0
+	nodes := make(map[string]int)
 	for _, name := range slices.SortedFunc(maps.Keys(actors), byName(nodesFirst, nodesLast)) {
 		nodes[name] = len(out.Nodes)
 		slices.SortFunc(actors[name], byName(actorsFirst, actorsLast))
 		out.Nodes = append(out.Nodes, packedNode{name, actors[name]})
 		for _, actor := range actors[name] {
-			out.Lanes[p.lanes[Lane{name, actor}]] = place
-			place++
+			out.Lanes[p.lanes[Lane{name, actor}]] = position
+			position++
 		}
 	}
+
 	for _, s := range p.shades {
 		shade := packedShade{Kind: s.Kind, From: us(s.From), To: us(s.To), Label: s.Label}
 		for _, name := range s.Nodes {
@@ -350,7 +377,13 @@ func (p *Page) overview(parts []part) overview {
 			out.Shades = append(out.Shades, shade)
 		}
 	}
-	all := len(slices.DeleteFunc(slices.Collect(maps.Keys(nodes)), func(name string) bool { return !isNode(name) }))
+
+	all := 0
+	for name := range nodes {
+		if isNode(name) {
+			all++
+		}
+	}
 	out.Values = p.values.packed(all, p.Verdict.Values)
 	return out
 }

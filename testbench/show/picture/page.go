@@ -96,7 +96,9 @@ type Shade struct {
 func (p *Page) Message(m Message) {
 	if last := len(p.messages) - 1; last >= 0 && p.messages[last].ID == m.ID {
 		known := &p.messages[last]
-		known.Type, known.Body, known.Cause = cmp.Or(known.Type, m.Type), cmp.Or(known.Body, m.Body), cmp.Or(known.Cause, m.Cause)
+		known.Type = cmp.Or(known.Type, m.Type)
+		known.Body = cmp.Or(known.Body, m.Body)
+		known.Cause = cmp.Or(known.Cause, m.Cause)
 		return
 	}
 	p.messages = append(p.messages, m)
@@ -152,6 +154,7 @@ func (p *Page) Charts(all []chart.Chart) {
 	if p.Events() > 0 {
 		return
 	}
+
 	for _, c := range all { // A shade is kept only if its nodes have lanes.
 		for _, r := range c.Rows {
 			if r.Node != "" {
@@ -187,19 +190,24 @@ func byName(first, last []string) func(a, b string) int {
 // natural compares two names, treating runs of digits as numbers.
 func natural(a, b string) int {
 	for a != "" && b != "" {
-		x, y := digits(a), digits(b)
-		if x > 0 && y > 0 {
-			m, n := strings.TrimLeft(a[:x], "0"), strings.TrimLeft(b[:y], "0")
-			if c := cmp.Or(cmp.Compare(len(m), len(n)), cmp.Compare(m, n)); c != 0 {
+		i := digits(a)
+		j := digits(b)
+		if i > 0 && j > 0 {
+			x := strings.TrimLeft(a[:i], "0")
+			y := strings.TrimLeft(b[:j], "0")
+			if c := cmp.Or(cmp.Compare(len(x), len(y)), cmp.Compare(x, y)); c != 0 {
 				return c
 			}
-			a, b = a[x:], b[y:]
+			a = a[i:]
+			b = b[j:]
 			continue
 		}
+
 		if a[0] != b[0] {
 			return cmp.Compare(a[0], b[0])
 		}
-		a, b = a[1:], b[1:]
+		a = a[1:]
+		b = b[1:]
 	}
 	return cmp.Compare(len(a), len(b))
 }

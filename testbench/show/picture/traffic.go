@@ -22,28 +22,39 @@ type packedTraffic struct {
 
 func (t *traffic) add(at time.Duration, sent, depth int) {
 	if t.every == 0 {
-		t.every, t.sent, t.depth = time.Millisecond, make([]int, spansMax), make([]int, spansMax)
+		t.every = time.Millisecond
+		t.sent = make([]int, spansMax)
+		t.depth = make([]int, spansMax)
 	}
+
 	at = max(0, at)
 	for at >= spansMax*t.every {
-		for i := range t.sent {
-			sent, depth := 0, 0
-			if j := 2 * i; j < spansMax {
-				sent, depth = t.sent[j]+t.sent[j+1], max(t.depth[j], t.depth[j+1])
-			}
-			t.sent[i], t.depth[i] = sent, depth
-		}
-		t.every *= 2
+		t.double()
 	}
+
 	t.sent[at/t.every] += sent
 	t.depth[at/t.every] = max(t.depth[at/t.every], depth)
+}
+
+// double doubles the length of the spans, by merging them in pairs.
+func (t *traffic) double() {
+	const half = spansMax / 2
+	for i := range half {
+		t.sent[i] = t.sent[2*i] + t.sent[2*i+1]
+		t.depth[i] = max(t.depth[2*i], t.depth[2*i+1])
+	}
+
+	clear(t.sent[half:])
+	clear(t.depth[half:])
+	t.every *= 2
 }
 
 func (t *traffic) packed() packedTraffic {
 	out := packedTraffic{Every: max(1, us(t.every))}
 	for i := range t.sent {
 		if t.sent[i]+t.depth[i] > 0 { // Omit the empty spans at the end.
-			out.Sent, out.Depth = t.sent[:i+1], t.depth[:i+1]
+			out.Sent = t.sent[:i+1]
+			out.Depth = t.depth[:i+1]
 		}
 	}
 	return out

@@ -73,15 +73,58 @@ func (v *values) add(value, node string, at time.Duration, has bool) {
 		v.cut = true
 		return
 	}
+
 	if !known {
 		if v.number == nil {
 			v.number = make(map[string]int)
 		}
 		i = len(v.names)
 		v.number[value] = i
-		v.names, v.learns = append(v.names, value), append(v.learns, nil)
+		v.names = append(v.names, value)
+		v.learns = append(v.learns, nil)
 	}
 	v.learns[i] = append(v.learns[i], learning{at, v.node(node), has})
+}
+
+// spread summarises how a value reached the nodes.
+type spread struct {
+	value       int  // the number of the value
+	named, lost bool // whether the verdict names the value, and whether a node is missing it at the end
+	first, took time.Duration
+}
+
+// rank is the primary key by which the values are sorted for display.
+func (s spread) rank() int {
+	switch {
+	case s.named:
+		return 0
+	case s.lost:
+		return 1
+	}
+	return 2
+}
+
+// spreads returns the spread of each value, in the order that [values.packed] describes.
+func (v *values) spreads(all int, named []string) []spread {
+	isNamed := make(map[string]bool)
+	for _, value := range named {
+		isNamed[value] = true
+	}
+
+	var spreads []spread
+	for i, learned := range v.learns {
+		steps := v.steps(learned)
+		w := spread{value: i, named: isNamed[v.names[i]], lost: steps[len(steps)-1].has < all, first: steps[0].at}
+		if i := slices.IndexFunc(steps, func(s step) bool { return s.has == all }); i >= 0 && !w.lost {
+			w.took = steps[i].at - w.first
+		}
+		spreads = append(spreads, w)
+	}
+
+	slices.SortStableFunc(spreads, func(a, b spread) int {
+		return cmp.Or(a.rank()-b.rank(), cmp.Compare(b.took, a.took), cmp.Compare(a.first, b.first))
+	})
+	return spreads
 }
 
 // packed returns the values in display order: first those that the verdict
@@ -89,48 +132,22 @@ func (v *values) add(value, node string, at time.Duration, has bool) {
 // slowest first. all is the number of nodes.
 func (v *values) packed(all int, named []string) packedValues {
 	out := packedValues{Total: len(v.names), Cut: v.cut, Times: map[string][2]int64{}}
-	type way struct {
-		value       int
-		named, lost bool
-		first, took time.Duration
-	}
-	rank := func(w way) int {
-		switch {
-		case w.named:
-			return 0
-		case w.lost:
-			return 1
-		}
-		return 2
-	}
-	isNamed := make(map[string]bool)
-	for _, value := range named {
-		isNamed[value] = true
-	}
-	var ways []way
-	for i, learned := range v.learns {
-		steps := v.steps(learned)
-		w := way{value: i, named: isNamed[v.names[i]], lost: steps[len(steps)-1].has < all, first: steps[0].at}
-		if i := slices.IndexFunc(steps, func(s step) bool { return s.has == all }); i >= 0 && !w.lost {
-			w.took = steps[i].at - w.first
-		}
-		ways = append(ways, w)
-	}
-	slices.SortStableFunc(ways, func(a, b way) int {
-		return cmp.Or(rank(a)-rank(b), cmp.Compare(b.took, a.took), cmp.Compare(a.first, b.first))
-	})
-	for _, w := range ways[:min(len(ways), valuesShown)] {
+	spreads := v.spreads(all, named)
+
+	for _, w := range spreads[:min(len(spreads), valuesShown)] {
 		row := packedValue{Value: v.names[w.value], Lost: w.lost}
 		steps := v.steps(v.learns[w.value])
 		every := 1 + (len(steps)-1)/stepsShown
 		for i, s := range steps {
 			if i%every == 0 || i == len(steps)-1 {
-				row.At, row.Has = append(row.At, us(s.at)), append(row.Has, s.has)
+				row.At = append(row.At, us(s.at))
+				row.Has = append(row.Has, s.has)
 			}
 		}
 		out.Rows = append(out.Rows, row)
 	}
-	for _, w := range ways[len(out.Rows):] {
+
+	for _, w := range spreads[len(out.Rows):] {
 		if !w.lost {
 			out.Times[v.names[w.value]] = [2]int64{us(w.first), us(w.first + w.took)}
 		}
@@ -157,6 +174,7 @@ func (v *values) steps(learned []learning) []step {
 		}
 	}
 	slices.SortStableFunc(changes, func(a, b learning) int { return cmp.Compare(a.at, b.at) })
+
 	has := make(map[int32]bool)
 	var steps []step
 	for _, c := range changes {

@@ -28,6 +28,7 @@ func (p *Page) Write(w io.Writer) error {
 		}
 		parts = append(parts, each)
 	}
+
 	data, err := compressed(p.overview(parts))
 	if err == nil {
 		err = template.Must(template.New("page").Parse(form)).Execute(w, struct {

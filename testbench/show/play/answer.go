@@ -67,23 +67,41 @@ func (b *Bench) answer(text []byte) (any, error) {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&r); err != nil {
-		return nil, fmt.Errorf("the request is not valid (%w): reload the page, which may come from a different version", err)
+		return nil, fmt.Errorf("the request is not valid (%w): "+
+			"reload the page, which may come from a different version", err)
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
 		return nil, errors.New("unexpected data after the request: send one JSON object")
 	}
+
 	if r.Do == DoHello {
-		return Hello{Version: Version, Workloads: b.Workloads, Start: b.Start, Lessons: b.lessonInfos(), Local: b.Local}, nil
+		return Hello{
+			Version:   Version,
+			Workloads: b.Workloads,
+			Start:     b.Start,
+			Lessons:   b.lessonInfos(),
+			Local:     b.Local,
+		}, nil
 	}
-	do, known := map[string]func(*Bench, *Request) (any, error){
-		DoFilm: (*Bench).film, DoVerdict: (*Bench).verdict, DoLook: (*Bench).look, DoMessage: (*Bench).message, DoSeek: (*Bench).seek, DoCause: (*Bench).cause,
-	}[r.Do]
+
+	handlers := map[string]func(*Bench, *Request) (any, error){
+		DoFilm:    (*Bench).film,
+		DoVerdict: (*Bench).verdict,
+		DoLook:    (*Bench).look,
+		DoMessage: (*Bench).message,
+		DoSeek:    (*Bench).seek,
+		DoCause:   (*Bench).cause,
+	}
+	do, known := handlers[r.Do]
 	if !known {
 		return nil, fmt.Errorf("unknown request %q: reload the page, which may come from a different version", r.Do)
 	}
 	if r.Scene.Version != Version {
-		return nil, fmt.Errorf("this address comes from version %s, but the page is version %s: choose the run again here, or open the address with the version of eddy that created it", quoted(r.Scene.Version), Version)
+		return nil, fmt.Errorf("this address comes from version %s, but the page is version %s: "+
+			"choose the run again here, or open the address with the version of eddy that created it",
+			quoted(r.Scene.Version), Version)
 	}
+
 	if r.Scene.Run != "" {
 		return b.stored(&r)
 	}
@@ -107,7 +125,8 @@ func (r *Request) arguments() []string {
 		args = append(args, "--actions="+r.Actions)
 	}
 	if len(r.Scene.Args) > 0 {
-		args = append(append(args, "--"), r.Scene.Args...)
+		args = append(args, "--")
+		args = append(args, r.Scene.Args...)
 	}
 	return args
 }
@@ -115,7 +134,8 @@ func (r *Request) arguments() []string {
 func (b *Bench) simulation(r *Request) (sim.Simulation, error) {
 	for _, name := range []string{"seed", "actions"} {
 		if _, given := r.Scene.Flags[name]; given {
-			return sim.Simulation{}, fmt.Errorf("--%s cannot be one of the scene's flags: the address has a separate field for it", name)
+			return sim.Simulation{}, fmt.Errorf("--%s cannot be one of the scene's flags: "+
+				"the address has a separate field for it", name)
 		}
 	}
 	return b.Make(r.arguments())

@@ -67,6 +67,7 @@ func (b *Bench) run(r *Request) (*recordedRun, error) {
 			return cached.run, nil
 		}
 	}
+
 	s, err := b.simulation(r)
 	if err != nil {
 		return nil, err
@@ -78,18 +79,22 @@ func (b *Bench) run(r *Request) (*recordedRun, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	b.runs = append([]cachedRun{{key, made}}, b.runs[:min(len(b.runs), runsCached-1)]...)
 	return made, nil
 }
 
 // CheckSize returns an error if a run is certain to be too large to play.
 func CheckSize(o *testbench.Options) error {
-	nodes, operations := len(o.Nodes()), o.Rate*o.TimeLimit.Seconds()
+	nodes := len(o.Nodes())
+	operations := o.Rate * o.TimeLimit.Seconds()
+
 	switch {
 	case nodes > nodesMax:
 		return setting.Errorf("%d nodes are too many to play: choose a {node-count} of at most %d", nodes, nodesMax)
 	case nodes > 1 && operations*float64(nodes) > runMessagesMax:
-		return setting.Errorf("%.0f operations among %d nodes produce more than %d messages, which are too many to play: choose a lower {rate}, {time-limit} or {node-count}",
+		return setting.Errorf("%.0f operations among %d nodes produce more than %d messages, "+
+			"which are too many to play: choose a lower {rate}, {time-limit} or {node-count}",
 			operations, nodes, runMessagesMax)
 	}
 	return nil
@@ -106,11 +111,12 @@ func (b *Bench) film(r *Request) (any, error) {
 func (made *recordedRun) part(r *Request) Film {
 	film := made.film
 	to := cmp.Or(r.To, film.End)
+
 	some := []MessageRow{}
 	for _, m := range film.Messages {
-		over := m[colArrives] >= 0 && m[colArrives] < r.From || m[colSent] > to
+		arrivedEarlier := m[colArrives] >= 0 && m[colArrives] < r.From
 		switch {
-		case over:
+		case arrivedEarlier || m[colSent] > to:
 		case len(some) < messagesMax:
 			some = append(some, m)
 		default:
@@ -126,18 +132,23 @@ func record(s sim.Simulation) (*recordedRun, error) {
 	recorder := newRecorder(made)
 	config := s.Config(nil)
 	config.Recorder = recorder
+
 	session, err := sim.Begin(s.Options, config)
 	if err != nil {
 		return nil, err
 	}
 	defer session.Close()
+
 	recorder.watch(session)
 	for session.Step() {
 		recorder.watch(session)
 		if len(made.film.Messages) > runMessagesMax {
-			return nil, setting.Errorf("the run has more than %d messages by %v: choose a lower {rate}, {node-count} or {time-limit}", runMessagesMax, session.Now().Truncate(time.Millisecond))
+			return nil, setting.Errorf("the run has more than %d messages by %v: "+
+				"choose a lower {rate}, {node-count} or {time-limit}",
+				runMessagesMax, session.Now().Truncate(time.Millisecond))
 		}
 	}
+
 	run, err := session.Run()
 	if err != nil {
 		return nil, err
@@ -146,6 +157,7 @@ func record(s sim.Simulation) (*recordedRun, error) {
 	if made.outcome.Err != nil {
 		return nil, made.outcome.Err
 	}
+
 	recorder.finish(run)
 	made.explain()
 	made.conclude()
@@ -163,10 +175,12 @@ func (made *recordedRun) conclude() {
 	if made.outcome.Results.Valid == checker.Invalid {
 		film.Opens = int64(wrongFrom(made.outcome.Results))
 	}
+
 	for _, lost := range []bool{true, false} {
 		nodes := int64(len(film.Nodes))
 		i := slices.IndexFunc(film.Messages, func(m MessageRow) bool {
-			return m[colSrc] < nodes && m[colDest] < nodes && m[colArrives] != m[colSent] && (m[colLost] >= 0 || !lost)
+			betweenNodes := m[colSrc] < nodes && m[colDest] < nodes
+			return betweenNodes && m[colArrives] != m[colSent] && (m[colLost] >= 0 || !lost)
 		})
 		if film.Opens == 0 && i >= 0 {
 			film.Opens = film.Messages[i][colSent]
@@ -194,10 +208,26 @@ type recorder struct {
 
 func newRecorder(made *recordedRun) *recorder {
 	c := &recorder{
-		run: made, film: &made.film, places: make(map[string]int64), types: make(map[string]int64), why: make(map[string]int64),
-		underWay: make(map[int64]int), changes: -1, cut: make(map[[2]int]bool),
+		run:      made,
+		film:     &made.film,
+		places:   make(map[string]int64),
+		types:    make(map[string]int64),
+		why:      make(map[string]int64),
+		underWay: make(map[int64]int),
+		changes:  -1,
+		cut:      make(map[[2]int]bool),
 	}
-	*c.film = Film{Nodes: made.simulation.Options.Nodes(), Ends: []string{}, Types: []string{}, Lost: []string{}, Cuts: [][4]int64{}, Messages: []MessageRow{}, States: []State{}, Ops: []Operation{}}
+	*c.film = Film{
+		Nodes:    made.simulation.Options.Nodes(),
+		Ends:     []string{},
+		Types:    []string{},
+		Lost:     []string{},
+		Cuts:     [][4]int64{},
+		Messages: []MessageRow{},
+		States:   []State{},
+		Ops:      []Operation{},
+	}
+
 	for i, id := range c.film.Nodes {
 		c.places[id] = int64(i)
 		c.states = append(c.states, cluster.NodeRunning)
@@ -208,11 +238,11 @@ func newRecorder(made *recordedRun) *recorder {
 
 // index returns the position of name in list, offset by before. It appends name
 // if it is new.
-func index(of map[string]int64, list *[]string, before int, name string) int64 {
-	i, known := of[name]
+func index(positions map[string]int64, list *[]string, before int, name string) int64 {
+	i, known := positions[name]
 	if !known {
 		i = int64(before + len(*list))
-		of[name] = i
+		positions[name] = i
 		*list = append(*list, name)
 	}
 	return i
@@ -225,8 +255,17 @@ func (c *recorder) place(id string) int64 {
 func (c *recorder) Sent(at time.Duration, m *network.Message) {
 	c.underWay[m.ID] = len(c.film.Messages)
 	c.run.bodies[m.ID] = m.Body
+
 	typ := workload.ParseReply(m.Body).Type
-	c.film.Messages = append(c.film.Messages, MessageRow{m.ID, c.place(m.Src), c.place(m.Dest), int64(at), -1, index(c.types, &c.film.Types, 0, typ), -1})
+	c.film.Messages = append(c.film.Messages, MessageRow{
+		colID:      m.ID,
+		colSrc:     c.place(m.Src),
+		colDest:    c.place(m.Dest),
+		colSent:    int64(at),
+		colArrives: -1,
+		colType:    index(c.types, &c.film.Types, 0, typ),
+		colLost:    -1,
+	})
 }
 
 func (c *recorder) Received(at time.Duration, m *network.Message) { c.arrived(at, m, -1) }
@@ -243,7 +282,9 @@ func (c *recorder) arrived(at time.Duration, m *network.Message, lost int64) {
 		row = len(c.film.Messages)
 		c.film.Messages = append(c.film.Messages, copied)
 	}
-	c.film.Messages[row][colArrives], c.film.Messages[row][colLost] = int64(at), lost
+
+	c.film.Messages[row][colArrives] = int64(at)
+	c.film.Messages[row][colLost] = lost
 }
 
 // watch records any changes that the last step made to nodes, clocks and links.
@@ -251,6 +292,7 @@ func (c *recorder) watch(s *sim.Session) {
 	if s.Changes() == c.changes {
 		return
 	}
+
 	c.changes = s.Changes()
 	at := int64(s.Now())
 	for i := range c.states {
@@ -263,9 +305,14 @@ func (c *recorder) watch(s *sim.Session) {
 			c.film.States = append(c.film.States, State{At: at, Node: i, State: "skewed", Extra: int64(ahead)})
 		}
 	}
-	if s.Conductor().Status().Cuts == 0 && len(c.cut) == 0 {
-		return
+
+	if s.Conductor().Status().Cuts != 0 || len(c.cut) > 0 {
+		c.watchLinks(s, at)
 	}
+}
+
+// watchLinks records the links that have been cut or healed since the last call.
+func (c *recorder) watchLinks(s *sim.Session, at int64) {
 	for from := range c.states {
 		for to := range c.states {
 			link := [2]int{from, to}
@@ -273,13 +320,15 @@ func (c *recorder) watch(s *sim.Session) {
 			if now == c.cut[link] || len(c.film.Cuts) >= cutsMax {
 				continue
 			}
-			is := int64(0)
+
+			var state int64 // 1 for cut, 0 for healed
 			if now {
-				is, c.cut[link] = 1, true
+				state = 1
+				c.cut[link] = true
 			} else {
 				delete(c.cut, link)
 			}
-			c.film.Cuts = append(c.film.Cuts, [4]int64{at, int64(from), int64(to), is})
+			c.film.Cuts = append(c.film.Cuts, [4]int64{at, int64(from), int64(to), state})
 		}
 	}
 }
@@ -288,20 +337,28 @@ func (c *recorder) watch(s *sim.Session) {
 func (c *recorder) finish(run testbench.Run) {
 	c.film.End = int64(run.Elapsed)
 	slices.SortStableFunc(c.film.Messages, func(a, b MessageRow) int { return cmp.Compare(a[colID], b[colID]) })
+
 	pairs, err := run.History.Pair()
 	nodeOf := c.run.simulation.Options.NodeOf()
 	for i, op := range run.History {
 		if op.Type != history.Invoke || op.Process == history.Nemesis {
 			continue
 		}
+
 		shown := Operation{
-			Process: op.Process, Node: int(c.places[nodeOf(op.Process)]), F: op.F, Value: jsontext.Abbreviate(op.Value, valueMax),
-			Invoked: int64(op.Time), Done: -1, End: history.Info.String(),
+			Process: op.Process,
+			Node:    int(c.places[nodeOf(op.Process)]),
+			F:       op.F,
+			Value:   jsontext.Abbreviate(op.Value, valueMax),
+			Invoked: int64(op.Time),
+			Done:    -1,
+			End:     history.Info.String(),
 		}
 		if err == nil {
 			if j, ended := pairs.Of(i); ended {
 				done := run.History[j]
-				shown.Done, shown.End = int64(done.Time), done.Type.String()
+				shown.Done = int64(done.Time)
+				shown.End = done.Type.String()
 				if value := done.Whole(); done.Type == history.OK && len(value) > 0 {
 					shown.Value = jsontext.Abbreviate(value, valueMax)
 				}

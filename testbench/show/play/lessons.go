@@ -53,6 +53,7 @@ func (p *Played) Ever(are func(views []string) bool) (bool, error) {
 		return false, err
 	}
 	defer session.Close()
+
 	views := make([]string, len(p.Film.Nodes))
 	for at := time.Duration(0); session.To(at); at += lookEvery {
 		for i := range views {
@@ -71,6 +72,7 @@ func viewsOf(s *sim.Session, node int) string {
 	if s.Conductor().NodeState(node) == cluster.NodeDown {
 		return ""
 	}
+
 	stats, _ := s.Stats(node)
 	var all []string
 	for _, a := range stats {
@@ -86,7 +88,13 @@ func (b *Bench) task(id string, made *recordedRun, v *Verdict) (*Task, error) {
 		if l.ID != id {
 			continue
 		}
-		done, missing := l.Met(&Played{Actions: made.simulation.Options.Actions, Film: &made.film, Verdict: v, simulation: made.simulation})
+
+		done, missing := l.Met(&Played{
+			Actions:    made.simulation.Options.Actions,
+			Film:       &made.film,
+			Verdict:    v,
+			simulation: made.simulation,
+		})
 		if done {
 			missing = ""
 		}

@@ -32,18 +32,28 @@ func (b *Bench) message(r *Request) (any, error) {
 }
 
 func (r *recordedRun) message(id int64) (any, error) {
-	i, found := slices.BinarySearchFunc(r.film.Messages, id, func(m MessageRow, id int64) int { return int(m[colID] - id) })
+	i, found := slices.BinarySearchFunc(r.film.Messages, id, func(m MessageRow, id int64) int {
+		return int(m[colID] - id)
+	})
 	if !found {
 		return nil, fmt.Errorf("this run has no message %d: choose one in the diagram", id)
 	}
+
 	m := r.film.Messages[i]
 	view := MessageView{
-		ID: m[colID], Src: r.film.name(m[colSrc]), Dest: r.film.name(m[colDest]), Body: r.bodies[m[colID]],
-		Sent: m[colSent], Arrives: m[colArrives], Causes: []int64{}, Effects: []int64{},
+		ID:      m[colID],
+		Src:     r.film.name(m[colSrc]),
+		Dest:    r.film.name(m[colDest]),
+		Body:    r.bodies[m[colID]],
+		Sent:    m[colSent],
+		Arrives: m[colArrives],
+		Causes:  []int64{},
+		Effects: []int64{},
 	}
 	if m[colLost] >= 0 {
 		view.Lost = r.film.Lost[m[colLost]]
 	}
+
 	if err := r.findCauses(); err != nil {
 		return nil, err
 	}
@@ -71,18 +81,22 @@ func (r *recordedRun) findCauses() error {
 	if err != nil || run == nil {
 		return err
 	}
-	r.cause, r.effects = make(map[int64]int64), make(map[int64][]int64)
+	r.cause = make(map[int64]int64)
+	r.effects = make(map[int64][]int64)
+
 	numbers := make(map[string]int64) // maps a message's name to its network ID
-	if err := run.EachMessage(func(m *trace.Message) error {
+	err = run.EachMessage(func(m *trace.Message) error {
 		if m.Kind == trace.MessageSent {
 			if name := m.Name(); name != "" {
 				numbers[name] = m.ID
 			}
 		}
 		return nil
-	}); err != nil {
+	})
+	if err != nil {
 		return err
 	}
+
 	because := make(map[string]string) // maps each message between actors to its cause
 	type sent struct {
 		id    int64
@@ -104,18 +118,20 @@ func (r *recordedRun) findCauses() error {
 	if err != nil {
 		return err
 	}
+
 	slices.SortFunc(all, func(a, b sent) int { return int(a.id - b.id) })
 	for _, m := range all {
 		name := m.cause
 		for range len(because) + 1 {
-			if id, is := numbers[name]; is {
+			if id, known := numbers[name]; known {
 				if id < m.id {
 					r.cause[m.id] = id
 					r.effects[id] = append(r.effects[id], m.id)
 				}
 				break
 			}
-			if name = because[name]; name == "" {
+			name = because[name]
+			if name == "" {
 				break
 			}
 		}

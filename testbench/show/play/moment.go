@@ -49,6 +49,7 @@ func (b *Bench) pausedAt(r *Request, at time.Duration) (*pausedRun, error) {
 		m.to(at)
 		return m, nil
 	}
+
 	s, err := b.simulation(r)
 	if err != nil {
 		return nil, err
@@ -57,6 +58,7 @@ func (b *Bench) pausedAt(r *Request, at time.Duration) (*pausedRun, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if len(b.paused) == pausedKept {
 		b.paused[pausedKept-1].session.Close()
 		b.paused = b.paused[:pausedKept-1]
@@ -92,6 +94,7 @@ func (m *pausedRun) log(id string, lines []byte) {
 			line.Level, _ = fields["level"].(string)
 			line.Text = logText(fields)
 		}
+
 		all := append(m.logs[id], line)
 		m.logs[id] = all[max(0, len(all)-logLinesShown):]
 	}
@@ -120,6 +123,7 @@ func (b *Bench) look(r *Request) (any, error) {
 	if r.At == nil || *r.At < 0 {
 		return nil, fmt.Errorf("the request needs a time: set the field at, in ns since the start of the run")
 	}
+
 	at := time.Duration(*r.At)
 	m, err := b.pausedAt(r, at)
 	if err != nil {
@@ -128,16 +132,25 @@ func (b *Bench) look(r *Request) (any, error) {
 	if err := m.session.Err(); err != nil {
 		return nil, err
 	}
+
 	nodes := m.session.Nodes()
 	i := slices.Index(nodes, r.Node)
 	if i < 0 {
 		return nil, fmt.Errorf("unknown node %q%s", r.Node, suggest.Among(r.Node, nodes))
 	}
-	shown := NodeView{At: *r.At, State: m.session.Conductor().NodeState(i), ClockAhead: int64(m.session.Ahead(i)), Actors: []ActorView{}, Log: append([]LogLine{}, m.logs[r.Node]...)}
-	stats, made := m.session.Stats(i)
-	shown.Program = !made
+
+	shown := NodeView{
+		At:         *r.At,
+		State:      m.session.Conductor().NodeState(i),
+		ClockAhead: int64(m.session.Ahead(i)),
+		Actors:     []ActorView{},
+		Log:        append([]LogLine{}, m.logs[r.Node]...),
+	}
+	stats, hasActors := m.session.Stats(i)
+	shown.Program = !hasActors
 	for _, a := range stats {
-		shown.Actors = append(shown.Actors, ActorView{Name: a.Path, Mailbox: a.Waiting, Handled: a.Received, View: a.View})
+		view := ActorView{Name: a.Path, Mailbox: a.Waiting, Handled: a.Received, View: a.View}
+		shown.Actors = append(shown.Actors, view)
 	}
 	return shown, nil
 }

@@ -29,20 +29,25 @@ func (b *Bench) seek(r *Request) (any, error) {
 	if r.Count < 1 {
 		return nil, errors.New("a search needs a number of seeds: specify a count of at least 1")
 	}
+
 	found := SeekResult{Reasons: []string{}}
-	for begun := time.Now(); found.Tried < r.Count && (found.Tried == 0 || time.Since(begun) < searchFor); found.Tried++ {
-		of := *r
-		of.Seed = r.Seed + uint64(found.Tried)
-		s, err := b.simulation(&of)
+	begun := time.Now()
+	for ; found.Tried < r.Count && (found.Tried == 0 || time.Since(begun) < searchFor); found.Tried++ {
+		attempt := *r
+		attempt.Seed = r.Seed + uint64(found.Tried)
+		s, err := b.simulation(&attempt)
 		if err != nil {
 			return nil, err
 		}
+
 		out := sim.Run(s.Options, s.Config(nil))
 		if out.Err != nil {
 			return nil, out.Err
 		}
 		if out.Results.Valid == checker.Invalid {
-			found.Seed, found.At, found.Reasons = &of.Seed, int64(wrongFrom(out.Results)), []string{report.Reasons(out.Results)}
+			found.Seed = &attempt.Seed
+			found.At = int64(wrongFrom(out.Results))
+			found.Reasons = []string{report.Reasons(out.Results)}
 			found.Tried++
 			break
 		}
@@ -95,21 +100,25 @@ func (b *Bench) cause(r *Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	switch {
 	case made.outcome.Results.Valid != checker.Invalid:
 		return nil, errors.New("this run does not fail, so there is nothing to explain: find a failing run first")
 	case sim.Vacuous(&made.outcome):
-		return nil, errors.New("this run is vacuous (it had nothing to check), and did not fail: find a failing run first")
+		return nil, errors.New("this run is vacuous (it had nothing to check), and did not fail: " +
+			"find a failing run first")
 	}
 	if made.failure.Text != "" {
 		return made.failure, nil
 	}
+
 	if b.search.run != made {
 		if b.search.run != nil {
 			b.search.stop()
 		}
 		b.search = made.searchCause()
 	}
+
 	for begun := time.Now(); ; {
 		c, more := b.search.next()
 		if more {
@@ -128,10 +137,11 @@ func (r *recordedRun) searchCause() causeSearch {
 	next, stop := iter.Pull(func(yield func(Cause) bool) {
 		known := Cause{At: int64(futures.CertainFrom())}
 		stopped := false
-		found := explain.FindInevitable(sim.LastMoment(r.outcome.History), true, func(at time.Duration, n int, tell func(bool) bool) {
+		tryFutures := func(at time.Duration, n int, tell func(bool) bool) {
 			if stopped {
 				return
 			}
+
 			all := true
 			futures.From(at, n, func(fails bool) bool {
 				known.Futures++
@@ -142,7 +152,9 @@ func (r *recordedRun) searchCause() causeSearch {
 			if all && (known.At == 0 || int64(at) < known.At) {
 				known.At = int64(at)
 			}
-		})
+		}
+
+		found := explain.FindInevitable(sim.LastMoment(r.outcome.History), true, tryFutures)
 		if !stopped {
 			yield(Cause{At: int64(found.From.At), Text: failure + ". " + found.String(), Futures: known.Futures})
 		}

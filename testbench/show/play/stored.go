@@ -46,13 +46,17 @@ func OpenStored(name, dir string, o testbench.Options, results checker.Results) 
 	if err != nil {
 		return nil, err
 	}
+
 	run := &recordedRun{simulation: sim.Simulation{Options: o}, bodies: make(map[int64][]byte), trace: files}
-	run.outcome.History, run.outcome.Results = h, results
+	run.outcome.History = h
+	run.outcome.Results = results
 	c := newRecorder(run)
 	run.film.Idle = []string{}
 	if files.Messages == "" {
-		run.film.Idle = append(run.film.Idle, "This run has no messages.jsonl: only its operations, faults and logs are shown.")
+		run.film.Idle = append(run.film.Idle,
+			"This run has no messages.jsonl: only its operations, faults and logs are shown.")
 	}
+
 	var end time.Duration
 	err = files.EachMessage(func(m *trace.Message) error {
 		end = m.At
@@ -74,6 +78,7 @@ func OpenStored(name, dir string, o testbench.Options, results checker.Results) 
 	if err != nil {
 		return nil, err
 	}
+
 	if len(h) > 0 {
 		end = max(end, h[len(h)-1].Time)
 	}
@@ -90,36 +95,52 @@ func (s *Stored) Start() Start {
 
 // addFaults records what the nemesis did to nodes and links.
 func (c *recorder) addFaults(h history.History) {
-	states := map[string]string{faults.Kill: cluster.NodeDown, faults.Retire: cluster.NodeDown, faults.Pause: cluster.NodePaused}
+	states := map[string]string{
+		faults.Kill:   cluster.NodeDown,
+		faults.Retire: cluster.NodeDown,
+		faults.Pause:  cluster.NodePaused,
+	}
 	cuts := make(map[[2]int]int) // for each link, the number of partitions that cut it
+
 	for _, e := range h.Faults().Events() {
-		state, change := states[e.Fault.Kind], 1
+		state := states[e.Fault.Kind]
+		change := 1
 		if e.Ends {
-			state, change = cluster.NodeRunning, -1
+			state = cluster.NodeRunning
+			change = -1
 		}
+
 		for from, node := range c.film.Nodes {
 			if states[e.Fault.Kind] != "" && e.Fault.Touches(node) {
 				c.film.States = append(c.film.States, State{At: int64(e.At), Node: from, State: state})
 			}
-			for to := 0; e.Fault.Kind == faults.Partition && to < len(c.film.Nodes); to++ {
+			if e.Fault.Kind != faults.Partition {
+				continue
+			}
+
+			for to, peer := range c.film.Nodes {
 				link := [2]int{from, to}
-				if !e.Fault.Cuts(node, c.film.Nodes[to]) || cuts[link] == 0 && (e.Ends || len(c.film.Cuts) >= cutsMax) {
+				omitted := cuts[link] == 0 && (e.Ends || len(c.film.Cuts) >= cutsMax)
+				if omitted || !e.Fault.Cuts(node, peer) {
 					continue
 				}
 				cuts[link] += change
-				c.film.Cuts = append(c.film.Cuts, [4]int64{int64(e.At), int64(from), int64(to), int64(min(cuts[link], 1))})
+				isCut := min(cuts[link], 1)
+				c.film.Cuts = append(c.film.Cuts, [4]int64{int64(e.At), int64(from), int64(to), int64(isCut)})
 			}
 		}
 	}
 }
 
-var errOnlyShown = errors.New("this run cannot be reproduced, changed or searched, because it used real processes or a different version of the simulator: create a run with eddy sim")
+var errOnlyShown = errors.New("this run cannot be reproduced, changed or searched, " +
+	"because it used real processes or a different version of the simulator: create a run with eddy sim")
 
 // stored handles a request about the stored run in b.Stored.
 func (b *Bench) stored(r *Request) (any, error) {
 	switch s := b.Stored; {
 	case s == nil || r.Scene.Run != s.name:
-		return nil, fmt.Errorf("the run %q is not the one that this eddy play shows: restart eddy play with that run", r.Scene.Run)
+		return nil, fmt.Errorf("the run %q is not the one that this eddy play shows: restart eddy play with that run",
+			r.Scene.Run)
 	case r.Actions != "":
 		return nil, errOnlyShown
 	case r.Do == DoFilm:
@@ -141,18 +162,21 @@ func (s *Stored) look(node string, at int64) (any, error) {
 	if i < 0 {
 		return nil, fmt.Errorf("unknown node %q%s", node, suggest.Among(node, s.run.film.Nodes))
 	}
+
 	view := NodeView{At: at, State: cluster.NodeRunning, Actors: []ActorView{}, Program: true}
 	for _, state := range s.run.film.States {
 		if state.Node == i && state.At <= at {
 			view.State = state.State
 		}
 	}
+
 	if s.Recordings != nil && view.State != cluster.NodeDown {
 		actors, err := s.Recordings.Actors(node, time.Duration(at))
 		if err != nil {
 			actors = []ActorView{{Name: "no states", View: err.Error()}}
 		}
-		view.Actors, view.Program = append(view.Actors, actors...), false
+		view.Actors = append(view.Actors, actors...)
+		view.Program = false
 	}
 
 	if s.log == nil || s.log.node != node {

@@ -24,6 +24,7 @@ func (r *recordedRun) traced() (*trace.Run, error) {
 	if r.trace != nil || len(r.film.Messages) > tracedMessagesMax {
 		return r.trace, nil
 	}
+
 	files := make(stored.Memory)
 	logs := sim.LogsTo(func(id string, lines []byte) {
 		files[path.Join(stored.LogDir, id+".log")].Write(lines)
@@ -35,6 +36,7 @@ func (r *recordedRun) traced() (*trace.Run, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	s := r.simulation
 	s.Actors.Trace = node.TraceOptions{Mode: node.TraceFull}
 	config := s.Config(logs)
@@ -47,6 +49,7 @@ func (r *recordedRun) traced() (*trace.Run, error) {
 	if out.Err != nil {
 		return nil, out.Err
 	}
+
 	w, err := s.Options.Workloads.Named(s.Options.Workload)
 	if err != nil {
 		return nil, err

@@ -20,11 +20,18 @@ func word(v checker.Verdict) string {
 
 func verdictOf(out *testbench.Outcome) Verdict {
 	r := out.Results
-	v := Verdict{Valid: word(r.Valid), Reasons: []string{report.Reasons(r)}, Lost: []string{}, First: r.Cause, Figures: make(Figures)}
+	v := Verdict{
+		Valid:   word(r.Valid),
+		Reasons: []string{report.Reasons(r)},
+		Lost:    []string{},
+		First:   r.Cause,
+		Figures: make(Figures),
+	}
 	if r.Doubt != "" {
 		v.Reasons[0] += "; " + r.Doubt
 	}
-	if named, names := r.Workload.(checker.FailedValuer); names {
+
+	if named, ok := r.Workload.(checker.FailedValuer); ok {
 		for i, value := range named.FailedValues() {
 			if i == concernedMax {
 				break
@@ -32,14 +39,15 @@ func verdictOf(out *testbench.Outcome) Verdict {
 			v.Lost = append(v.Lost, string(value))
 		}
 	}
+
 	if r.Net != nil && r.Net.Servers.MsgsPerOp != nil {
 		v.Figures["messages an operation"] = float64(*r.Net.Servers.MsgsPerOp)
 	}
 	for f, l := range r.Latencies {
 		v.Figures["median latency of "+f+", ms"] = l.MedianMs
 	}
-	if settles, measures := r.Workload.(checker.StableLatencies); measures {
-		if q := settles.StableLatency(); q != nil {
+	if latencies, ok := r.Workload.(checker.StableLatencies); ok {
+		if q := latencies.StableLatency(); q != nil {
 			v.Figures["median stable latency, ms"] = float64(q.MedianMs)
 		}
 	}
@@ -51,17 +59,21 @@ func verdictOf(out *testbench.Outcome) Verdict {
 func (b *Bench) verdict(r *Request) (any, error) {
 	if r.At != nil {
 		var err error
-		if r.Actions, err = endedAt(r.Actions, time.Duration(*r.At)); err != nil {
+		r.Actions, err = endedAt(r.Actions, time.Duration(*r.At))
+		if err != nil {
 			return nil, err
 		}
 	}
+
 	made, err := b.run(r)
 	if err != nil {
 		return nil, err
 	}
+
 	v := made.film.Verdict
 	if r.Lesson != "" {
-		if v.Task, err = b.task(r.Lesson, made, &v); err != nil {
+		v.Task, err = b.task(r.Lesson, made, &v)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -75,6 +87,7 @@ func endedAt(text string, at time.Duration) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	n := 0
 	for n < len(actions) && actions[n].At <= at {
 		n++

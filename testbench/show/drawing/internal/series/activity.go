@@ -27,7 +27,7 @@ type Activity struct {
 // work is what an actor did in some time. It has fractions, because a line of metrics is spread over several steps.
 type work struct{ handled, seconds float64 }
 
-// The drawn time has about stepsDrawn steps. In shorter ones than stepMin, the arrival of requests is mostly noise.
+// The drawn time has about stepsDrawn steps. In steps shorter than stepMin, the arrival of requests is mostly noise.
 const (
 	stepsDrawn = 100
 	stepMin    = 100 * time.Millisecond
@@ -37,11 +37,17 @@ const (
 func NewActivity(from, until time.Duration, load model.Period) *Activity {
 	step := time.Second
 	if until > from {
-		step = max(((until - from) / stepsDrawn).Round(stepMin), min(stepMin, (until-from)/10+time.Microsecond))
+		shortest := min(stepMin, (until-from)/10+time.Microsecond)
+		step = max(((until - from) / stepsDrawn).Round(stepMin), shortest)
 	}
+
 	return &Activity{
-		from: from, step: step, load: load, underLoad: model.NewWork(load),
-		recorded: make(map[holder]map[int]work), measured: make(map[holder]map[int]work),
+		from:      from,
+		step:      step,
+		load:      load,
+		underLoad: model.NewWork(load),
+		recorded:  make(map[holder]map[int]work),
+		measured:  make(map[holder]map[int]work),
 	}
 }
 
@@ -51,7 +57,8 @@ func (a *Activity) DrawOnlyMetrics() { clear(a.recorded) }
 // Add takes the next record. As in the summary, writing the output counts as the work of stdout if it takes time.
 func (a *Activity) Add(e *trace.Record) {
 	a.underLoad.Add(e)
-	if e.Handled() || e.Actor == trace.Stdout && e.Took > 0 {
+	wroteOutput := e.Actor == trace.Stdout && e.Took > 0
+	if e.Handled() || wroteOutput {
 		a.spread(a.recorded, holder{e.Node, e.Actor}, e.At, e.At+max(e.Took, 1), work{1, e.Took.Seconds()})
 	}
 }
@@ -60,7 +67,8 @@ func (a *Activity) Add(e *trace.Record) {
 func (a *Activity) AddMetrics(line *trace.MetricsLine) error {
 	a.underLoad.AddMetrics(line)
 	for _, m := range line.Actors {
-		a.spread(a.measured, holder{line.Node, m.Path}, line.At-line.Interval, line.At, work{float64(m.Handled), m.Busy.Seconds()})
+		done := work{float64(m.Handled), m.Busy.Seconds()}
+		a.spread(a.measured, holder{line.Node, m.Path}, line.At-line.Interval, line.At, done)
 	}
 	return nil
 }
@@ -72,21 +80,25 @@ func (a *Activity) spread(into map[holder]map[int]work, h holder, from, until ti
 		steps = make(map[int]work)
 		into[h] = steps
 	}
+
 	shareOf := func(p model.Period) float64 { return float64(p.Overlap(from, until)) / float64(until-from) }
 	first := max(0, int((from-a.from)/a.step))
 	for i := first; i < first+10*stepsDrawn && a.begin(i) < until; i++ {
-		share, sum := shareOf(model.Period{From: a.begin(i), Until: a.begin(i + 1)}), steps[i]
+		share := shareOf(model.Period{From: a.begin(i), Until: a.begin(i + 1)})
+		sum := steps[i]
 		steps[i] = work{sum.handled + share*w.handled, sum.seconds + share*w.seconds}
 	}
 }
 
 func (a *Activity) begin(step int) time.Duration { return a.from + time.Duration(step)*a.step }
 
-// chart shows the actors that were busiest under load, up to end in µs. If handlers take no time, it shows their messages.
+// chart shows the actors that were busiest under load, up to end in µs. If handlers take no time, it shows their
+// messages.
 func (a *Activity) chart(end int64) chart.Chart {
 	if a == nil || len(a.recorded)+len(a.measured) == 0 {
 		return chart.Chart{}
 	}
+
 	drawn := maps.Clone(a.measured)
 	maps.Copy(drawn, a.recorded)
 	var all []imbalance.Load
@@ -95,19 +107,30 @@ func (a *Activity) chart(end int64) chart.Chart {
 		all = append(all, imbalance.Load{Node: h.node, Path: h.actor, Handled: sum.Handled, Busy: sum.Busy})
 	}
 	slices.SortFunc(all, func(x, y imbalance.Load) int {
-		return cmp.Or(cmp.Compare(y.Busy, x.Busy), cmp.Compare(y.Handled, x.Handled), trace.CompareNames(x.Node, y.Node), strings.Compare(x.Path, y.Path))
+		return cmp.Or(
+			cmp.Compare(y.Busy, x.Busy),
+			cmp.Compare(y.Handled, x.Handled),
+			trace.CompareNames(x.Node, y.Node),
+			strings.Compare(x.Path, y.Path),
+		)
 	})
-	title, unit := "actors: % of the time in handlers", " %."
+
+	title := "actors: % of the time in handlers"
+	unit := " %."
 	amount := func(w work, within time.Duration) float64 { return min(100, 100*w.seconds/within.Seconds()) }
 	if all[0].Busy == 0 {
-		title, unit = "actors: messages per second", " per second. Handlers take no virtual time without a service time."
+		title = "actors: messages per second"
+		unit = " per second. Handlers take no virtual time without a service time."
 		amount = func(w work, within time.Duration) float64 { return w.handled / within.Seconds() }
 	}
+
 	c := chart.Chart{Kind: chart.Amounts, Title: title}
 	for _, one := range all {
-		if len(c.Rows) == rowsMax || one.Busy == 0 && all[0].Busy > 0 {
+		idle := one.Busy == 0 && all[0].Busy > 0
+		if len(c.Rows) == rowsMax || idle {
 			continue
 		}
+
 		r := chart.Row{Name: one.Node + " " + one.Path, Node: one.Node}
 		steps := drawn[holder{one.Node, one.Path}]
 		for _, step := range slices.Sorted(maps.Keys(steps)) {
@@ -116,6 +139,7 @@ func (a *Activity) chart(end int64) chart.Chart {
 		}
 		c.Rows = append(c.Rows, r)
 	}
+
 	if text := imbalance.Describe(all); text != "" {
 		c.Note = text + ". "
 	}

@@ -19,15 +19,21 @@ func (t *topic) isState() bool {
 	if t.name == "committed" || t.name == "commit" { // These name a position or a chunk, however few there are.
 		return false
 	}
+
 	values := make(map[string]bool)
-	tooMany := t.any(func(f fact) bool { values[f.value] = true; return len(values) > statesMax })
-	return !tooMany && !(len(values) == 1 && values[""])
+	tooMany := t.any(func(f fact) bool {
+		values[f.value] = true
+		return len(values) > statesMax
+	})
+	allEmpty := len(values) == 1 && values[""]
+	return !tooMany && !allEmpty
 }
 
 // namesNodes reports whether each node chooses a node, such as a leader.
 func (b *builder) namesNodes(t *topic) bool {
 	isNode := func(f fact) bool { return slices.Contains(b.nodes, f.value) }
-	return t.any(isNode) && !t.any(func(f fact) bool { return f.peer != "" || !isNode(f) && f.value != "none" })
+	isOther := func(f fact) bool { return !isNode(f) && f.value != "none" }
+	return t.any(isNode) && !t.any(func(f fact) bool { return f.peer != "" || isOther(f) })
 }
 
 // band shows the value of a decision, or of another state, for each holder.
@@ -41,15 +47,17 @@ func (b *builder) band(t *topic) chart.Chart {
 			c.Rows = append(c.Rows, chart.Row{Name: h.name(), Node: h.node, Spans: spans})
 		}
 	}
+
 	// A node that recorded no change still has its first choice, which is known only if nodes begin with none.
 	known := len(c.Rows) == len(b.nodes) || t.any(func(f fact) bool { return f.old == "none" })
+	lastsToEnd := func(r chart.Row) bool { return r.Spans[len(r.Spans)-1].To >= b.end }
 	switch {
 	case t.isShared(): // The actors may decide about different things, so they form no majority.
 	case known && b.namesNodes(t) && len(b.nodes) > 1:
 		b.addMajority(&c)
 	case !byPeer && len(c.Rows) < len(b.nodes):
 		c.Note = "The other nodes recorded no change."
-	case t.name == "suspected" && slices.ContainsFunc(c.Rows, func(r chart.Row) bool { return r.Spans[len(r.Spans)-1].To >= b.end }):
+	case t.name == "suspected" && slices.ContainsFunc(c.Rows, lastsToEnd):
 		c.Note = "A suspicion remains until the node hears from that peer, or stops watching it."
 	}
 	return c
@@ -58,7 +66,8 @@ func (b *builder) band(t *topic) chart.Chart {
 // withHubs returns the topic of routes with a break at each change of hub, which can change a route without a record.
 func (f *Facts) withHubs(routes *topic) *topic {
 	broken := &topic{routes.name, routes.shape, maps.Clone(routes.byNode)}
-	if i := slices.IndexFunc(f.topics, func(t *topic) bool { return t.name == "hub" && t.shape == shapeDecision }); i >= 0 {
+	isHub := func(t *topic) bool { return t.name == "hub" && t.shape == shapeDecision }
+	if i := slices.IndexFunc(f.topics, isHub); i >= 0 {
 		for node, changes := range f.topics[i].byNode {
 			for _, change := range changes {
 				broken.byNode[node] = append(broken.byNode[node], fact{at: change.at, life: started})
@@ -71,14 +80,18 @@ func (f *Facts) withHubs(routes *topic) *topic {
 // spans returns the band of one node. If the facts are about peers, it lists the peers that are not in the state in
 // which they began, so that a node needs only one band.
 func (b *builder) spans(facts []fact, byPeer bool) (spans []chart.Span) {
-	states, usual := make(map[string]string), make(map[string]string) // by peer
-	owners := make(map[string]string)                                 // by peer, or under "" if there are none, the actor that has the state
+	// These maps are keyed by peer, or by "" if the facts are not about peers.
+	states := make(map[string]string)
+	usual := make(map[string]string)  // the state in which the peer began
+	owners := make(map[string]string) // the actor that has the state
+
 	begin := func(at int64, text, class string) {
 		if n := len(spans); n > 0 && spans[n-1].To == never {
 			if spans[n-1].Text == text {
 				return
 			}
-			if spans[n-1].To = at; spans[n-1].From == at {
+			spans[n-1].To = at
+			if spans[n-1].From == at {
 				spans = spans[:n-1]
 			}
 		}
@@ -86,6 +99,7 @@ func (b *builder) spans(facts []fact, byPeer bool) (spans []chart.Span) {
 			spans = append(spans, chart.Span{From: at, To: never, Text: text, Class: class})
 		}
 	}
+
 	since := int64(0) // the time from which the next fact's old value has held; -1 if that is drawn or unknown
 	for _, f := range facts {
 		if f.life == running {
@@ -103,7 +117,8 @@ func (b *builder) spans(facts []fact, byPeer bool) (spans []chart.Span) {
 		case f.life != running:
 			begin(f.at, "", "")
 			clear(states)
-			if since = f.at; f.life == killed {
+			since = f.at
+			if f.life == killed {
 				since = -1
 			}
 		case !byPeer:
@@ -116,13 +131,15 @@ func (b *builder) spans(facts []fact, byPeer bool) (spans []chart.Span) {
 			if _, known := usual[f.peer]; !known {
 				usual[f.peer] = f.old
 			}
-			if states[f.peer] = f.value; f.value == usual[f.peer] || f.value == "abandoned" { // That ends a catch-up or a suspicion.
+			states[f.peer] = f.value
+			if f.value == usual[f.peer] || f.value == "abandoned" { // This ends a catch-up or a suspicion.
 				delete(states, f.peer)
 			}
 			text, class := describePeers(states)
 			begin(f.at, text, class)
 		}
 	}
+
 	if n := len(spans); n > 0 && spans[n-1].To == never {
 		spans[n-1].To = max(b.end, spans[n-1].From)
 	}
@@ -135,9 +152,11 @@ func describePeers(states map[string]string) (text, class string) {
 	for _, peer := range slices.SortedFunc(maps.Keys(states), trace.CompareNames) {
 		peers[states[peer]] = append(peers[states[peer]], peer)
 	}
+
 	var parts []string
 	for _, state := range slices.Sorted(maps.Keys(peers)) {
-		parts, class = append(parts, strings.TrimSpace(faults.Names(peers[state])+" "+state)), state
+		parts = append(parts, strings.TrimSpace(faults.Names(peers[state])+" "+state))
+		class = state
 	}
 	return strings.Join(parts, "; "), class
 }
@@ -162,39 +181,64 @@ func (b *builder) addMajority(c *chart.Chart) {
 		}
 		times = append(times, choices[i].At...)
 	}
+
 	var changes []fact
-	for _, at := range slices.Compact(slices.Sorted(slices.Values(times))) {
-		votes, winner := make([]int, len(b.nodes)), "none"
-		active := b.Faults.Where(func(f *faults.Fault) bool {
-			return (f.Kind == faults.Pause || f.Kind == faults.Partition) && f.From.Microseconds() <= at && at < f.Until.Microseconds()
-		})
-		for i, node := range b.nodes {
-			v := valueAt(&choices[i], at)
-			apart := func(f faults.Fault) bool { return f.Hinders(node, b.nodes[int(v)]) || f.Hinders(b.nodes[int(v)], node) }
-			if v.Known() && !slices.ContainsFunc(active, apart) {
-				if votes[int(v)]++; 2*votes[int(v)] > len(choices) && valueAt(&choices[int(v)], at) == v {
-					winner = b.nodes[int(v)]
-				}
-			}
-		}
+	slices.Sort(times)
+	for _, at := range slices.Compact(times) {
 		if at < b.end {
-			changes = append(changes, fact{at: at, value: winner})
+			changes = append(changes, fact{at: at, value: b.majorityAt(choices, at)})
 		}
 	}
 	majority := chart.Row{Name: "majority", Spans: b.spans(changes, false)}
+
 	var total int64
 	var longest chart.Span
 	for _, s := range majority.Spans {
-		if s.Text == "none" {
-			if total += s.To - s.From; s.To-s.From > longest.To-longest.From {
-				longest = s
-			}
+		if s.Text != "none" {
+			continue
+		}
+		total += s.To - s.From
+		if s.To-s.From > longest.To-longest.From {
+			longest = s
 		}
 	}
 	if total > 0 {
-		c.Note = fmt.Sprintf("No %s could reach a majority of the %d nodes for %s in all; the longest period was %s, from %s.",
+		c.Note = fmt.Sprintf("No %s could reach a majority of the %d nodes for %s in all; "+
+			"the longest period was %s, from %s.",
 			c.Title, len(b.nodes), seconds(total), seconds(longest.To-longest.From), seconds(longest.From))
 	}
+
 	c.Rows = slices.Insert(c.Rows, 0, majority)
 	b.markRecovery(c, "agreed", func(p period) int64 { return allEqual(choices, p) })
+}
+
+// majorityAt returns the node that a majority has chosen at the given time, or "none". choices holds a row for each
+// node, whose values are the indices of the nodes that it chose.
+func (b *builder) majorityAt(choices []chart.Row, at int64) string {
+	active := b.Faults.Where(func(f *faults.Fault) bool {
+		separates := f.Kind == faults.Pause || f.Kind == faults.Partition
+		return separates && f.From.Microseconds() <= at && at < f.Until.Microseconds()
+	})
+
+	votes := make([]int, len(b.nodes))
+	winner := "none"
+	for i, node := range b.nodes {
+		v := valueAt(&choices[i], at)
+		if !v.Known() {
+			continue
+		}
+		chosen := int(v)
+		apart := func(f faults.Fault) bool {
+			return f.Hinders(node, b.nodes[chosen]) || f.Hinders(b.nodes[chosen], node)
+		}
+		if slices.ContainsFunc(active, apart) {
+			continue
+		}
+
+		votes[chosen]++
+		if 2*votes[chosen] > len(choices) && valueAt(&choices[chosen], at) == v {
+			winner = b.nodes[chosen]
+		}
+	}
+	return winner
 }

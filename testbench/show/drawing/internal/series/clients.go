@@ -44,25 +44,37 @@ func (b *builder) sample(rows rowSet, op success, v chart.Value) {
 
 // latencies shows how long each successful request under load took.
 func (b *builder) latencies() chart.Chart {
-	rows, most := make(rowSet), int64(0)
+	rows := make(rowSet)
+	var most int64
 	b.eachSuccess(func(op success, began int64) {
-		if took := op.Time.Microseconds() - began; !op.final { // The final reads come in a burst, which would set the scale.
-			b.sample(rows, op, chart.Value(took)/1000)
-			most = max(most, took)
+		if op.final { // The final reads come in a burst, which would set the scale.
+			return
 		}
+		took := op.Time.Microseconds() - began
+		b.sample(rows, op, chart.Value(took)/1000)
+		most = max(most, took)
 	})
 	if most == 0 {
 		return chart.Chart{}
 	}
-	c := chart.Chart{Kind: chart.Amounts, Title: "latency: ms that each successful request took, at its reply", Note: "The final phase is left out.", Rows: rows.sorted()}
+
+	c := chart.Chart{
+		Kind:  chart.Amounts,
+		Title: "latency: ms that each successful request took, at its reply",
+		Note:  "The final phase is left out.",
+		Rows:  rows.sorted(),
+	}
 	abridge(&c)
 	return c
 }
 
 // acknowledgedSum returns the sum of the acknowledged adds. The row is empty unless the clients read a counter.
 func (b *builder) acknowledgedSum() chart.Row {
-	sum, total, isCounter := chart.Row{Name: "acknowledged"}, chart.Value(0), false
+	sum := chart.Row{Name: "acknowledged"}
 	set(&sum, 0, 0)
+
+	var total chart.Value
+	isCounter := false
 	b.eachSuccess(func(op success, _ int64) {
 		if n, isNumber := integer(op.Value); isNumber && op.F == "add" {
 			total += chart.Value(n)
@@ -71,6 +83,7 @@ func (b *builder) acknowledgedSum() chart.Row {
 			isCounter = true
 		}
 	})
+
 	if !isCounter {
 		return chart.Row{}
 	}
@@ -90,16 +103,21 @@ func (b *builder) reads(acknowledged chart.Row, withSums bool) []chart.Chart {
 	if len(acknowledged.At) == 0 {
 		return []chart.Chart{b.setReads(), b.polls()}
 	}
-	sums, behind := make(rowSet), make(rowSet)
+
+	sums := make(rowSet)
+	behind := make(rowSet)
 	b.eachSuccess(func(op success, began int64) {
 		if n, isNumber := integer(op.Value); isNumber && op.F == "read" {
 			b.sample(sums, op, chart.Value(n))
 			b.sample(behind, op, valueAt(&acknowledged, max(0, began-1))-chart.Value(n))
 		}
 	})
-	charts := []chart.Chart{b.amounts("reads: acknowledged adds minus the sum that each read returned", behind.sorted())}
+
+	const title = "reads: acknowledged adds minus the sum that each read returned"
+	charts := []chart.Chart{b.amounts(title, behind.sorted())}
 	if withSums {
-		charts = slices.Insert(charts, 0, b.sumLines("reads: the sum that each read returned", sums.sorted(), behind.sorted(), acknowledged))
+		lines := b.sumLines("reads: the sum that each read returned", sums.sorted(), behind.sorted(), acknowledged)
+		charts = slices.Insert(charts, 0, lines)
 	}
 	return charts
 }
@@ -112,38 +130,58 @@ type lastRead struct {
 	complete int    // the lowest number that is not in the list
 }
 
-// setReads shows how many acknowledged values each read of a set did not return.
-func (b *builder) setReads() chart.Chart {
-	numbers := make(map[string]int)
-	var acked []int64
+// isPrefixOf reports whether list begins with all elements of the read.
+func (r *lastRead) isPrefixOf(list []byte) bool {
+	n := len(r.text)
+	return len(list) > n && bytes.HasPrefix(list, r.text) && strings.IndexByte(",]", list[n]) >= 0
+}
+
+// acknowledgedValues numbers the values that were added to a set, in the order of their first acknowledgements. It
+// returns the numbers by the values' canonical text, and the times of the acknowledgements by number.
+func (b *builder) acknowledgedValues() (numbers map[string]int, acked []int64) {
+	numbers = make(map[string]int)
 	var canonical []byte
 	b.eachSuccess(func(op success, _ int64) {
 		if (op.F == "broadcast" || op.F == "add") && op.Value != nil {
 			canonical = jsontext.AppendCanonical(canonical[:0], op.Value)
 			if _, known := numbers[string(canonical)]; !known {
-				numbers[string(canonical)], acked = len(acked), append(acked, op.Time.Microseconds())
+				numbers[string(canonical)] = len(acked)
+				acked = append(acked, op.Time.Microseconds())
 			}
 		}
 	})
-	rows, oldest, latest := make(rowSet), make(rowSet), make(map[string]*lastRead)
-	var list []byte
+	return numbers, acked
+}
+
+// setReads shows how many acknowledged values each read of a set did not return.
+func (b *builder) setReads() chart.Chart {
+	numbers, acked := b.acknowledgedValues()
+
+	rows := make(rowSet)
+	oldest := make(rowSet)
+	latest := make(map[string]*lastRead)
+	var list, canonical []byte
 	b.eachSuccess(func(op success, began int64) {
 		if op.F != "read" || len(acked) == 0 {
 			return
 		}
-		if list = append(list[:0], op.Value...); !op.List.IsZero() {
+		list = append(list[:0], op.Value...)
+		if !op.List.IsZero() {
 			list = op.List.AppendJSON(list[:0])
 		}
 		if len(list) < 2 || list[0] != '[' {
 			return
 		}
-		r, from := latest[op.node], 0
-		if r != nil && len(list) > len(r.text) && bytes.HasPrefix(list, r.text) && strings.IndexByte(",]", list[len(r.text)]) >= 0 {
+
+		r := latest[op.node]
+		from := 0
+		if r != nil && r.isPrefixOf(list) {
 			from = len(r.text)
 		} else {
 			r = &lastRead{has: make([]bool, len(acked))}
 			latest[op.node] = r
 		}
+
 		r.text = append(r.text, list[from:len(list)-1]...)
 		if list[from] != ']' {
 			list[from] = '['
@@ -158,6 +196,7 @@ func (b *builder) setReads() chart.Chart {
 		for r.complete < len(r.has) && r.has[r.complete] {
 			r.complete++
 		}
+
 		due, _ := slices.BinarySearch(acked, began)
 		missing := 0
 		for _, has := range r.has[min(r.complete, due):due] {
@@ -165,6 +204,7 @@ func (b *builder) setReads() chart.Chart {
 				missing++
 			}
 		}
+
 		b.sample(rows, op, chart.Value(missing))
 		if r.complete < len(acked) {
 			b.sample(oldest, op, chart.Value(acked[r.complete]))
@@ -172,6 +212,7 @@ func (b *builder) setReads() chart.Chart {
 			b.sample(oldest, op, never)
 		}
 	})
+
 	c := b.amounts("reads: acknowledged values that each read did not return", rows.sorted())
 	// Reads show a recovery only when they happen, which may be much later. oldest has the time of each read's oldest
 	// missing value.
@@ -188,6 +229,7 @@ func (b *builder) polls() chart.Chart {
 	logs := make(map[string][]entry)       // by key, sorted by offset
 	next := make(map[int]map[string]int64) // by process and key, the next offset to poll
 	byOffset := func(e entry, offset int64) int { return cmp.Compare(e.offset, offset) }
+
 	rows := make(rowSet)
 	b.eachSuccess(func(op success, began int64) {
 		switch op.F {
@@ -212,6 +254,7 @@ func (b *builder) polls() chart.Chart {
 					return true
 				})
 			})
+
 			missing := 0
 			for key, offset := range positions {
 				i, _ := slices.BinarySearchFunc(logs[key], offset, byOffset)
@@ -232,7 +275,8 @@ func assigned(op success, before map[string]int64) map[string]int64 {
 	positions := make(map[string]int64)
 	history.EachElement(op.Value, func(name json.RawMessage) bool {
 		key, _ := jsontext.Text(name)
-		if positions[key] = before[key]; op.final {
+		positions[key] = before[key]
+		if op.final {
 			positions[key] = 0
 		}
 		return true
@@ -243,7 +287,8 @@ func assigned(op success, before map[string]int64) map[string]int64 {
 // element returns the element of a JSON list at an index, or nil if there is none.
 func element(list []byte, index int) (found []byte) {
 	history.EachElement(list, func(each json.RawMessage) bool {
-		if index--; index < 0 {
+		index--
+		if index < 0 {
 			found = each
 		}
 		return index >= 0

@@ -8,7 +8,7 @@ import (
 	"eddy/trace"
 )
 
-// holder is what a row of a chart stands for: a node, or one of its actors.
+// holder is the node, or the actor of a node, to which a row of a chart belongs.
 type holder struct{ node, actor string }
 
 func (h holder) name() string { return strings.TrimSpace(h.node + " " + h.actor) }
@@ -37,6 +37,7 @@ func (b *builder) holders(t *topic) (all []holder) {
 			all = append(all, holder{node: node})
 			continue
 		}
+
 		actors := make(map[string]bool)
 		for _, f := range t.byNode[node] {
 			if f.life == running {
@@ -52,5 +53,7 @@ func (b *builder) holders(t *topic) (all []holder) {
 
 // factsOf is like [builder.timeline], but leaves out the facts of the node's other actors.
 func (b *builder) factsOf(t *topic, h holder) []fact {
-	return slices.DeleteFunc(b.timeline(t, h.node), func(f fact) bool { return h.actor != "" && f.life == running && f.actor != h.actor })
+	return slices.DeleteFunc(b.timeline(t, h.node), func(f fact) bool {
+		return h.actor != "" && f.life == running && f.actor != h.actor
+	})
 }

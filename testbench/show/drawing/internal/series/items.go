@@ -18,18 +18,22 @@ type itemID struct {
 // itemsOf returns the items that the facts of a topic name, and whether any of them is on more than one node.
 func (b *builder) itemsOf(t *topic, durable bool) (items *model.Items, shared bool) {
 	var all []model.Item
-	numbers, lasts := make(map[itemID]int), make(map[string][]int64) // lasts is by value
+	numbers := make(map[itemID]int)
+	lasts := make(map[string][]int64) // by value
 	for _, node := range b.nodes {
 		for _, f := range t.byNode[node] {
-			if _, known := numbers[itemID{f.value, f.last}]; !known && f.first == 0 {
-				numbers[itemID{f.value, f.last}], all = len(all), append(all, model.Item{Value: f.value})
+			id := itemID{f.value, f.last}
+			if _, known := numbers[id]; !known && f.first == 0 {
+				numbers[id] = len(all)
+				all = append(all, model.Item{Value: f.value})
 				lasts[f.value] = append(lasts[f.value], f.last)
 			}
 		}
 	}
-	for _, of := range lasts {
-		slices.Sort(of)
+	for _, ofValue := range lasts {
+		slices.Sort(ofValue)
 	}
+
 	for i, node := range b.nodes {
 		covered := make(map[string]period) // by value, the node's last range
 		for _, f := range b.timeline(t, node) {
@@ -37,19 +41,26 @@ func (b *builder) itemsOf(t *topic, durable bool) (items *model.Items, shared bo
 				clear(covered)
 				continue
 			}
+
 			from := f.last
 			if f.first != 0 {
 				from = f.first
-				if done, known := covered[f.value]; known && done.from <= from { // Ranges such as 1..n would take quadratic time.
+				// Skip the part that is already covered, or ranges such as 1..n would take quadratic time.
+				if done, known := covered[f.value]; known && done.from <= from {
 					from = max(from, done.to+1)
 				}
-				covered[f.value], shared = period{f.first, f.last}, true
+				covered[f.value] = period{f.first, f.last}
+				shared = true
 			}
-			of := lasts[f.value]
-			for k, _ := slices.BinarySearch(of, from); k < len(of) && of[k] <= f.last; k++ {
-				item := &all[numbers[itemID{f.value, of[k]}]]
-				shared = shared || len(item.Arrivals) > 0 && item.Arrivals[0].Node != int32(i)
-				item.Arrivals = append(item.Arrivals, model.Arrival{At: time.Duration(f.at) * time.Microsecond, Node: int32(i), From: -1})
+
+			arrival := model.Arrival{At: time.Duration(f.at) * time.Microsecond, Node: int32(i), From: -1}
+			ofValue := lasts[f.value]
+			for k, _ := slices.BinarySearch(ofValue, from); k < len(ofValue) && ofValue[k] <= f.last; k++ {
+				item := &all[numbers[itemID{f.value, ofValue[k]}]]
+				if len(item.Arrivals) > 0 && item.Arrivals[0].Node != arrival.Node {
+					shared = true
+				}
+				item.Arrivals = append(item.Arrivals, arrival)
 			}
 		}
 	}
@@ -66,6 +77,7 @@ func (b *builder) items(t *topic, durable bool) chart.Chart {
 	if t.name == valueTopic && b.Values != nil { // They also take the reads into account.
 		items = b.Values
 	}
+
 	c := b.amounts("items that each node is missing: "+t.name, missingRows(items))
 	b.markRecovery(&c, "caught up", func(p period) int64 {
 		if at := items.CaughtUp(time.Duration(p.from) * time.Microsecond).At; at < model.Unseen {
@@ -82,6 +94,7 @@ func missingRows(items *model.Items) (rows []chart.Row) {
 		at            time.Duration
 		missing, down int32
 	}
+
 	changes := make([][]change, len(items.Nodes))
 	var gaps []model.Gap
 	for i := range items.All {
@@ -91,22 +104,27 @@ func missingRows(items *model.Items) (rows []chart.Row) {
 		gaps = items.Gaps(gaps[:0], &items.All[i])
 		for _, gap := range gaps {
 			if gap.From < gap.Until && gap.Until != model.Unseen {
-				changes[gap.Node] = append(changes[gap.Node], change{at: gap.From, missing: 1}, change{at: gap.Until, missing: -1})
+				changes[gap.Node] = append(changes[gap.Node],
+					change{at: gap.From, missing: 1}, change{at: gap.Until, missing: -1})
 			}
 		}
 	}
+
 	for i, node := range items.Nodes {
 		for _, o := range items.Outages[i] {
 			changes[i] = append(changes[i], change{at: o.Down, down: 1}, change{at: o.Up, down: -1})
 		}
 		slices.SortFunc(changes[i], func(x, y change) int { return cmp.Compare(x.at, y.at) })
-		row, now := chart.Row{Name: node, Node: node}, change{}
+
+		row := chart.Row{Name: node, Node: node}
+		var now change
 		set(&row, 0, 0)
 		for _, c := range changes[i] {
 			if c.at == model.Forever {
 				break
 			}
-			now.missing, now.down = now.missing+c.missing, now.down+c.down
+			now.missing += c.missing
+			now.down += c.down
 			if now.down > 0 {
 				set(&row, c.at.Microseconds(), chart.Unknown())
 			} else {

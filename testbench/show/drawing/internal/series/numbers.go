@@ -19,8 +19,12 @@ func (f fact) number() (v chart.Value, ok bool) {
 }
 
 func (t *topic) isNumeric() bool {
-	return t.any(func(f fact) bool { return f.value != "" || f.last != 0 }) &&
-		!t.any(func(f fact) bool { _, ok := f.number(); return !ok })
+	hasValue := func(f fact) bool { return f.value != "" || f.last != 0 }
+	isText := func(f fact) bool {
+		_, ok := f.number()
+		return !ok
+	}
+	return t.any(hasValue) && !t.any(isText)
 }
 
 // numberRows returns a row for each holder, or for each holder and peer.
@@ -35,6 +39,7 @@ func (b *builder) numberRows(t *topic) []chart.Row {
 				}
 				continue
 			}
+
 			v, _ := f.number()
 			peers[f.peer] = true
 			set(rows.of(h, f.peer), f.at, v)
@@ -96,18 +101,24 @@ func (b *builder) links(t *topic) chart.Chart {
 				}
 				clear(peers)
 				continue
-			case f.about == actor.FactSent: // A link never sends what has been acknowledged, unless it has started again.
+			case f.about == actor.FactSent:
+				// A link never sends what has been acknowledged, unless it has restarted.
 				p = progress{max(p.sent, f.last), min(p.acked, f.first-1)}
 			case f.about == actor.FactAcked:
 				p.acked = f.last
 			default:
 				p = progress{}
 			}
+
 			peers[f.peer] = p
 			set(rows.of(h, f.peer), f.at, chart.Value(max(0, p.sent-p.acked)))
 		}
 	}
-	busy := slices.DeleteFunc(rows.sorted(), func(r chart.Row) bool { most, _ := peak(&r); return most == 0 })
+
+	busy := slices.DeleteFunc(rows.sorted(), func(r chart.Row) bool {
+		most, _ := peak(&r)
+		return most == 0
+	})
 	c := b.amounts("links: sequence numbers sent, and not yet acknowledged", busy)
 	if !t.any(func(f fact) bool { return f.about == actor.FactSent && !f.retry }) {
 		c.Note += " These links record only their retransmissions."
@@ -121,12 +132,18 @@ func (b *builder) sums(title string, rows []chart.Row, acknowledged chart.Row) [
 	var behind []chart.Row
 	for i := range rows {
 		r := chart.Row{Name: rows[i].Name, Node: rows[i].Node}
-		for _, at := range slices.Sorted(slices.Values(slices.Concat(rows[i].At, acknowledged.At))) {
+		times := slices.Concat(rows[i].At, acknowledged.At)
+		slices.Sort(times)
+		for _, at := range times {
 			set(&r, at, valueAt(&acknowledged, at)-valueAt(&rows[i], at))
 		}
 		behind = append(behind, r)
 	}
-	return []chart.Chart{b.sumLines(title, rows, behind, acknowledged), b.amounts(title+": acknowledged adds minus each node's sum", behind)}
+
+	return []chart.Chart{
+		b.sumLines(title, rows, behind, acknowledged),
+		b.amounts(title+": acknowledged adds minus each node's sum", behind),
+	}
 }
 
 // sumLines returns a chart of each node's sum. It marks the first time after a fault at which a node's sum equals the
@@ -134,14 +151,21 @@ func (b *builder) sums(title string, rows []chart.Row, acknowledged chart.Row) [
 // ones. Adds in flight can also hide a loss for a moment, so the chart has marks only if the rows in behind, which
 // hold each node's difference from the acknowledged sum, end at 0.
 func (b *builder) sumLines(title string, rows, behind []chart.Row, acknowledged chart.Row) chart.Chart {
-	c := chart.Chart{Kind: chart.Lines, Title: title, Note: b.agreement(rows), Rows: append([]chart.Row{acknowledged}, rows...)}
+	c := chart.Chart{
+		Kind:  chart.Lines,
+		Title: title,
+		Note:  b.agreement(rows),
+		Rows:  append([]chart.Row{acknowledged}, rows...),
+	}
 	if last, _ := ending(behind); len(last) == 0 || slices.Min(last) != 0 || slices.Max(last) != 0 {
 		c.Note += " The sum of the acknowledged adds is " + words(valueAt(&acknowledged, never)) + "."
 		return c
 	}
+
 	b.markRecovery(&c, "each had matched the acknowledged sum", func(p period) int64 {
 		return allReach(behind, p, func(v chart.Value) bool { return v == 0 })
 	})
-	c.Marks = slices.DeleteFunc(c.Marks, func(m chart.Span) bool { return m.Class == "never" }) // Steady adds can prevent a match.
+	// Steady adds can prevent a match.
+	c.Marks = slices.DeleteFunc(c.Marks, func(m chart.Span) bool { return m.Class == "never" })
 	return c
 }

@@ -28,13 +28,15 @@ func calmPeriods(all faults.List) (calm []period) {
 	return calm
 }
 
-// markRecovery marks each calm period up to the time that recovered returns. The verb says what is true from then on.
+// markRecovery marks each calm period up to the time that recovered returns. verb describes the state from then on,
+// such as "caught up".
 func (b *builder) markRecovery(c *chart.Chart, verb string, recovered func(period) int64) {
 	for _, p := range b.calm {
 		if at := recovered(p); at < p.to {
 			c.Marks = append(c.Marks, chart.Span{From: p.from, To: at, Text: verb + " after " + seconds(at-p.from)})
 		} else if p.from < b.end && (p.to <= b.end || !b.IsPrefix) {
-			c.Marks = append(c.Marks, chart.Span{From: p.from, To: min(p.to, b.end), Text: "not " + verb, Class: "never"})
+			until := min(p.to, b.end)
+			c.Marks = append(c.Marks, chart.Span{From: p.from, To: until, Text: "not " + verb, Class: "never"})
 		}
 	}
 }
@@ -51,6 +53,7 @@ func allReach(rows []chart.Row, p period, reached func(chart.Value) bool) int64 
 		for k < len(r.At) && r.At[k] < p.to && !reached(r.Values[k]) {
 			k++
 		}
+
 		if k == len(r.At) {
 			return never
 		}
@@ -62,13 +65,15 @@ func allReach(rows []chart.Row, p period, reached func(chart.Value) bool) int64 
 // allEqual returns the first time in a period at which all rows have the same value.
 func allEqual(rows []chart.Row, p period) int64 {
 	for at := p.from; at < p.to; {
-		equal, next := true, int64(never)
+		equal := true
+		next := int64(never)
 		for i := range rows {
 			equal = equal && valueAt(&rows[i], at) == valueAt(&rows[0], at)
 			if k := after(&rows[i], at); k < len(rows[i].At) {
 				next = min(next, rows[i].At[k])
 			}
 		}
+
 		if equal {
 			return at
 		}
@@ -81,7 +86,8 @@ func allEqual(rows []chart.Row, p period) int64 {
 func ending(rows []chart.Row) (values []chart.Value, since int64) {
 	for _, r := range rows {
 		if n := len(r.At); n > 0 && r.Values[n-1].Known() {
-			values, since = append(values, r.Values[n-1]), max(since, r.At[n-1])
+			values = append(values, r.Values[n-1])
+			since = max(since, r.At[n-1])
 		}
 	}
 	return values, since
@@ -90,10 +96,13 @@ func ending(rows []chart.Row) (values []chart.Value, since int64) {
 // from describes the time from which something holds. It relates that to the last fault or the last update, whichever
 // is later.
 func (b *builder) from(at int64) string {
-	since, event := b.lastUpdate, "the last update"
+	since := b.lastUpdate
+	event := "the last update"
 	if n := len(b.calm); n > 0 && b.calm[n-1].from >= since && b.calm[n-1].from < at {
-		since, event = b.calm[n-1].from, "a fault ended"
+		since = b.calm[n-1].from
+		event = "a fault ended"
 	}
+
 	if since == 0 || since >= at {
 		return "from " + seconds(at) + " on"
 	}
@@ -106,14 +115,17 @@ func (b *builder) amounts(title string, rows []chart.Row) chart.Chart {
 	var most chart.Value
 	for i := range rows {
 		if v, at := peak(&rows[i]); size(v) > size(most) {
-			most, c.Note = v, fmt.Sprintf("Peak: %s, for %s at %s.", words(v), rows[i].Name, seconds(at))
+			most = v
+			c.Note = fmt.Sprintf("Peak: %s, for %s at %s.", words(v), rows[i].Name, seconds(at))
 		}
 	}
+
 	last, since := ending(rows)
-	switch left := len(slices.DeleteFunc(slices.Clone(last), func(v chart.Value) bool { return v == 0 })); {
+	nonZero := len(slices.DeleteFunc(slices.Clone(last), func(v chart.Value) bool { return v == 0 }))
+	switch {
 	case most == 0:
-	case left > 0:
-		c.Note += fmt.Sprintf(" In the end, %d of %d are not 0.", left, len(last))
+	case nonZero > 0:
+		c.Note += fmt.Sprintf(" In the end, %d of %d are not 0.", nonZero, len(last))
 	case !rows[0].Samples:
 		c.Note += " All are 0 " + b.from(since) + "."
 	}

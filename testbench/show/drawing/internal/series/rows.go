@@ -19,12 +19,21 @@ import (
 func set(r *chart.Row, at int64, v chart.Value) {
 	n := len(r.At)
 	if !r.Samples && n > 0 && r.At[n-1] >= at {
-		n, at = n-1, r.At[n-1]
-		r.At, r.Values = r.At[:n], r.Values[:n]
+		n--
+		at = r.At[n]
+		r.At = r.At[:n]
+		r.Values = r.Values[:n]
 	}
-	if r.Samples || n == 0 || r.Values[n-1] != v && (v.Known() || r.Values[n-1].Known()) {
-		r.At, r.Values = append(r.At, at), append(r.Values, v)
+
+	if r.Samples || n == 0 || differ(r.Values[n-1], v) {
+		r.At = append(r.At, at)
+		r.Values = append(r.Values, v)
 	}
+}
+
+// differ reports whether two values are different. Unknown values are equal to each other.
+func differ(a, b chart.Value) bool {
+	return a != b && (a.Known() || b.Known())
 }
 
 // after returns the index of a row's first point after a time.
@@ -44,7 +53,8 @@ func valueAt(r *chart.Row, at int64) chart.Value {
 func peak(r *chart.Row) (most chart.Value, at int64) {
 	for i, v := range r.Values {
 		if size(v) > size(most) {
-			most, at = v, r.At[i]
+			most = v
+			at = r.At[i]
 		}
 	}
 	return most, at
@@ -76,9 +86,10 @@ func (s rowSet) of(h holder, peer string) *chart.Row {
 }
 
 func (s rowSet) sorted() (rows []chart.Row) {
-	for _, key := range slices.SortedFunc(maps.Keys(s), func(a, b [2]string) int {
+	byName := func(a, b [2]string) int {
 		return cmp.Or(trace.CompareNames(a[0], b[0]), trace.CompareNames(a[1], b[1]))
-	}) {
+	}
+	for _, key := range slices.SortedFunc(maps.Keys(s), byName) {
 		rows = append(rows, *s[key])
 	}
 	return rows
@@ -107,24 +118,28 @@ func (b *builder) fit(c *chart.Chart) {
 	case b.IsPart:
 		c.Note = "In the whole run: " + c.Note
 	}
+
 	if len(c.Rows) > rowsMax {
 		largestFirst(c.Rows)
 		c.Note += fmt.Sprintf(" Only %d of %d rows are drawn.", rowsMax, len(c.Rows))
 		c.Rows = c.Rows[:rowsMax]
 	}
-	from, limit, thinned := b.From.Microseconds(), pointsMax/max(25, len(c.Rows)), false
+
+	from := b.From.Microseconds()
 	outside := func(s chart.Span) bool { return s.To < from || s.From > b.end }
 	c.Marks = slices.DeleteFunc(c.Marks, outside)
+
+	limit := pointsMax / max(25, len(c.Rows))
+	thinned := false
 	for i := range c.Rows {
 		r := &c.Rows[i]
 		r.Spans = slices.DeleteFunc(r.Spans, outside)
-		for _, f := range b.Faults {
-			if r.Peer != "" && (f.Cuts(r.Node, r.Peer) || len(f.Nodes) > 0 && f.Hinders(r.Node, r.Peer)) {
-				r.Hits = append(r.Hits, chart.Span{From: f.From.Microseconds(), To: min(f.Until.Microseconds(), b.end), Class: f.Kind})
-			}
-		}
-		first, end := max(0, after(r, from)-1), after(r, b.end)
-		r.At, r.Values = r.At[first:end], r.Values[first:end]
+		b.addHits(r)
+
+		first := max(0, after(r, from)-1)
+		end := after(r, b.end)
+		r.At = r.At[first:end]
+		r.Values = r.Values[first:end]
 		if len(r.At) > limit {
 			thin(r, limit)
 			thinned = true
@@ -135,28 +150,59 @@ func (b *builder) fit(c *chart.Chart) {
 	}
 }
 
+// addHits adds the faults that affected a link to its row. It does nothing for other rows.
+func (b *builder) addHits(r *chart.Row) {
+	if r.Peer == "" {
+		return
+	}
+
+	for _, f := range b.Faults {
+		hitsNode := len(f.Nodes) > 0 && f.Hinders(r.Node, r.Peer)
+		if f.Cuts(r.Node, r.Peer) || hitsNode {
+			until := min(f.Until.Microseconds(), b.end)
+			r.Hits = append(r.Hits, chart.Span{From: f.From.Microseconds(), To: until, Class: f.Kind})
+		}
+	}
+}
+
 // thin reduces a row to at most limit points. Of each group of successive points it keeps the lowest, the highest and
 // the last, and the one that lasts longest, so that peaks and plateaus remain exact.
 func thin(r *chart.Row, limit int) {
 	var at []int64
 	var values []chart.Value
-	lasts := func(i int) int64 { return r.At[min(i+1, len(r.At)-1)] - r.At[i] }
-	for group, from := 1+len(r.At)/(limit/5), 0; from < len(r.At); from += group {
-		low, high, long, last := from, from, from, min(from+group, len(r.At))-1
-		for i := from; i <= last; i++ {
-			if r.Values[i] < r.Values[low] || !r.Values[low].Known() {
-				low = i
-			}
-			if r.Values[i] > r.Values[high] || !r.Values[high].Known() {
-				high = i
-			}
-			if lasts(i) > lasts(long) {
-				long = i
-			}
-		}
-		for _, i := range slices.Compact(slices.Sorted(slices.Values([]int{low, high, long, min(long+1, last), last}))) {
-			at, values = append(at, r.At[i]), append(values, r.Values[i])
+	group := 1 + len(r.At)/(limit/5)
+	for from := 0; from < len(r.At); from += group {
+		last := min(from+group, len(r.At)) - 1
+		for _, i := range keptPoints(r, from, last) {
+			at = append(at, r.At[i])
+			values = append(values, r.Values[i])
 		}
 	}
-	r.At, r.Values = at, values
+
+	r.At = at
+	r.Values = values
+}
+
+// keptPoints returns the sorted indices of the points that [thin] keeps of those from first to last, inclusive.
+func keptPoints(r *chart.Row, first, last int) []int {
+	lasts := func(i int) int64 { return r.At[min(i+1, len(r.At)-1)] - r.At[i] }
+
+	low := first
+	high := first
+	long := first
+	for i := first; i <= last; i++ {
+		if r.Values[i] < r.Values[low] || !r.Values[low].Known() {
+			low = i
+		}
+		if r.Values[i] > r.Values[high] || !r.Values[high].Known() {
+			high = i
+		}
+		if lasts(i) > lasts(long) {
+			long = i
+		}
+	}
+
+	kept := []int{low, high, long, min(long+1, last), last}
+	slices.Sort(kept)
+	return slices.Compact(kept)
 }

@@ -68,10 +68,10 @@ type Facts struct {
 	durable bool                       // the nodes have journals
 	count   int
 	last    int64  // time of the latest fact
-	omitted string // says which limit was reached, if any
+	omitted string // describes the limit that was reached, if any
 }
 
-// shape is what can be said about a topic from one of its facts.
+// shape classifies a topic by the fields that its facts use. It selects the topic's chart.
 type shape int
 
 const (
@@ -122,6 +122,7 @@ func (f *Facts) Add(e *trace.Record) {
 		}
 		return
 	}
+
 	f.durable = f.durable || e.Actor == "journal"
 	if (e.Kind == trace.Restart || e.Kind == string(actor.RecordStop)) && f.count < factsMax {
 		if f.ends == nil {
@@ -129,25 +130,47 @@ func (f *Facts) Add(e *trace.Record) {
 		}
 		f.ends[e.Node] = append(f.ends[e.Node], fact{at: at, actor: e.Actor, life: actorEnded})
 	}
-	if e.About == "" || e.About == actor.FactHas || e.Level != "" && e.Type != describe.DecisionType {
+
+	isLogLine := e.Level != "" && e.Type != describe.DecisionType
+	if e.About == "" || e.About == actor.FactHas || isLogLine {
 		return
 	}
 	if f.count == factsMax {
-		f.omitted = fmt.Sprintf("Facts after %s are not drawn, because there are more than %s.", seconds(f.last), report.Grouped(factsMax))
+		f.omitted = fmt.Sprintf("Facts after %s are not drawn, because there are more than %s.",
+			seconds(f.last), report.Grouped(factsMax))
 		return
 	}
-	one := fact{at: at, actor: e.Actor, about: e.About, peer: e.Peer, first: e.First, last: e.Last, retry: e.Kind == trace.Retry, value: jsontext.Unescape(e.Value)}
+	f.addFact(e)
+}
+
+// addFact adds the fact in a record to its topic, unless that would exceed topicsMax.
+func (f *Facts) addFact(e *trace.Record) {
+	one := fact{
+		at:    e.At.Microseconds(),
+		actor: e.Actor,
+		about: e.About,
+		peer:  e.Peer,
+		first: e.First,
+		last:  e.Last,
+		retry: e.Kind == trace.Retry,
+		value: jsontext.Unescape(e.Value),
+	}
 	name, shape := classify(e, &one)
+
 	i := slices.IndexFunc(f.topics, func(t *topic) bool { return t.name == name && t.shape == shape })
 	if i < 0 {
-		if i = len(f.topics); i == topicsMax {
-			f.omitted = fmt.Sprintf("Only the first %d topics are drawn. Put variable text into a fact's Value, not into About.", topicsMax)
+		i = len(f.topics)
+		if i == topicsMax {
+			f.omitted = fmt.Sprintf("Only the first %d topics are drawn. "+
+				"Put variable text into a fact's Value, not into About.", topicsMax)
 			return
 		}
 		f.topics = append(f.topics, &topic{name, shape, make(map[string][]fact)})
 	}
+
 	f.topics[i].byNode[e.Node] = append(f.topics[i].byNode[e.Node], one)
-	f.count, f.last = f.count+1, at
+	f.count++
+	f.last = one.at
 }
 
 // Empty reports whether no fact has been added.
@@ -158,10 +181,14 @@ const valueTopic = "value"
 
 // classify returns the topic of a record. For a decision, it sets the old and the new value of one.
 func classify(e *trace.Record, one *fact) (name string, s shape) {
+	sendsRange := e.About == actor.FactSent && e.First > 0
+	aboutLink := sendsRange || e.About == actor.FactAcked || e.About == actor.FactForgot
+
 	switch {
 	case e.Type == describe.DecisionType:
 		var found bool
-		if one.old, one.value, found = strings.Cut(one.value, describe.Arrow); !found {
+		one.old, one.value, found = strings.Cut(one.value, describe.Arrow)
+		if !found {
 			one.old, _ = jsontext.Text(jsontext.Field(e.Raw, "old"))
 			one.value, _ = jsontext.Text(jsontext.Field(e.Raw, "new"))
 		}
@@ -169,7 +196,7 @@ func classify(e *trace.Record, one *fact) (name string, s shape) {
 			return "suspected", shapeDecision
 		}
 		return e.About, shapeDecision
-	case e.Peer != "" && (e.About == actor.FactSent && e.First > 0 || e.About == actor.FactAcked || e.About == actor.FactForgot):
+	case e.Peer != "" && aboutLink:
 		return "", shapeLink
 	case e.Kind != trace.State:
 		return e.Kind + ": " + e.About, shapeEvent
@@ -193,10 +220,10 @@ type Run struct {
 	Stops      map[string][]time.Duration // by node, the times at which it was killed or exited
 	Values     *model.Items               // nil if they are to be taken from the facts
 	Activity   *Activity                  // may be nil
-	// Partial says why the trace is missing facts, if it is. Items, links and events cannot be counted then.
+	// Partial is the reason why the trace is missing facts, if it is. Items, links and events cannot be counted then.
 	Partial  string
 	From, To time.Duration // the time to draw
-	IsPart   bool          // that is only a part of the run
+	IsPart   bool          // From and To cover only a part of the run
 	IsPrefix bool          // the files end before the run did
 }
 
@@ -213,10 +240,11 @@ type builder struct {
 	lastUpdate int64
 }
 
-// Charts returns the charts of a run, with those first that say most about its service.
+// Charts returns the charts of a run, beginning with those that are most informative about its service.
 func (f *Facts) Charts(run Run) []chart.Chart {
 	b := newBuilder(f, run)
 	acknowledged := b.acknowledgedSum()
+
 	var main, own, links, suspicions, rest []chart.Chart
 	hasSum := false
 	for _, t := range f.topics {
@@ -229,8 +257,9 @@ func (f *Facts) Charts(run Run) []chart.Chart {
 			rest = append(rest, b.band(f.withHubs(t)))
 		case t.shape == shapeDecision:
 			rest = append(rest, b.band(t))
-		case t.shape == shapeValue && t.name == "sum" && t.isNumeric() && !t.isShared() && len(acknowledged.At) > 0:
-			main, hasSum = slices.Insert(main, 0, b.sums("sum", b.numberRows(t), acknowledged)...), true
+		case t.isSum() && len(acknowledged.At) > 0:
+			main = slices.Insert(main, 0, b.sums("sum", b.numberRows(t), acknowledged)...)
+			hasSum = true
 		case t.shape == shapeValue && t.isNumeric():
 			own = append(own, b.number(t))
 		case t.shape == shapeValue && t.isState():
@@ -247,13 +276,19 @@ func (f *Facts) Charts(run Run) []chart.Chart {
 			rest = append(rest, b.count(t, t.name+": times recorded"))
 		}
 	}
+
 	reads := b.reads(acknowledged, !hasSum)
 	if len(main) == 0 || main[0].Kind == chart.Bands {
-		main, reads = append(reads, main...), nil
+		main = append(reads, main...)
+		reads = nil
 	}
+	failures := []chart.Chart{b.failures()}
+	load := []chart.Chart{b.Activity.chart(b.end), b.latencies()}
+
 	var all []chart.Chart
-	for _, c := range slices.Concat(main, []chart.Chart{b.failures()}, own, links, suspicions, []chart.Chart{b.Activity.chart(b.end), b.latencies()}, reads, rest) {
-		if b.fit(&c); len(c.Rows) > 0 {
+	for _, c := range slices.Concat(main, failures, own, links, suspicions, load, reads, rest) {
+		b.fit(&c)
+		if len(c.Rows) > 0 {
 			all = append(all, c)
 		}
 	}
@@ -263,8 +298,14 @@ func (f *Facts) Charts(run Run) []chart.Chart {
 	return all
 }
 
+// isSum reports whether the topic holds each node's value of a counter.
+func (t *topic) isSum() bool {
+	return t.shape == shapeValue && t.name == "sum" && t.isNumeric() && !t.isShared()
+}
+
 func newBuilder(f *Facts, run Run) *builder {
 	b := &builder{Run: run, ends: f.ends, end: run.To.Microseconds(), calm: calmPeriods(run.Faults)}
+
 	nodes := make(map[string]bool)
 	for node := range f.starts {
 		nodes[node] = true
@@ -274,18 +315,22 @@ func newBuilder(f *Facts, run Run) *builder {
 			nodes[node] = true
 		}
 	}
+
 	b.nodes = slices.SortedFunc(maps.Keys(nodes), trace.CompareNames)
 	for _, node := range b.nodes {
 		b.outages = append(b.outages, model.Outages(f.starts[node], run.Stops[node]))
 	}
+
 	for i := range run.Operations {
 		if op := &run.Operations[i]; op.Completion != nil {
 			b.completed = append(b.completed, op)
 		}
 	}
 	slices.SortFunc(b.completed, func(x, y *model.Operation) int { return x.Last - y.Last })
+
 	for _, op := range b.completed {
-		if op.Outcome == model.OK && !op.Final && !slices.Contains([]string{"read", "poll", "assign"}, op.Invocation.F) {
+		succeeded := op.Outcome == model.OK && !op.Final
+		if succeeded && !slices.Contains([]string{"read", "poll", "assign"}, op.Invocation.F) {
 			b.lastUpdate = op.Ended.Microseconds()
 		}
 	}
@@ -303,8 +348,11 @@ func (b *builder) timeline(t *topic, node string) []fact {
 			all = append(all, fact{at: o.Up.Microseconds(), life: started})
 		}
 	}
+
 	rank := [...]int{started: 0, running: 1, killed: 2}
-	slices.SortStableFunc(all, func(x, y fact) int { return cmp.Or(cmp.Compare(x.at, y.at), rank[x.life]-rank[y.life]) })
+	slices.SortStableFunc(all, func(x, y fact) int {
+		return cmp.Or(cmp.Compare(x.at, y.at), rank[x.life]-rank[y.life])
+	})
 	return all
 }
 
