@@ -17,13 +17,15 @@
 // Each sentence of an explanation either states what was observed or says that
 // it is inferred. Package internal/diagnosis has the rules.
 //
-// The subpackages read the records of a run, whatever its verdict, and depend on neither specific workloads nor the
-// test bench:
+// Three subpackages read the records of a run, whatever its verdict. They do not import package testbench, and cannot
+// start a run:
 //
 //   - stores: what nodes read from and wrote to Maelstrom's key-value stores
 //   - timeline: the history of a value or a message in chronological order, and why a node is missing a value
 //   - overview: the metrics of a run, and anything unusual about it
 //
-// Each subpackage imports only those listed above it. Package explain itself may import package testbench and the
-// layers below it, but neither many nor show.
+// Each of the three imports only those listed above it. A fourth subpackage, again, is a layer above package explain:
+// it imports the test bench and the simulator, repeats a failed run with a full trace, and explains it from that trace.
+//
+// Package explain itself may import package testbench and the layers below it, but neither many nor show.
 package explain
