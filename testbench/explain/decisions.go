@@ -30,6 +30,7 @@ func (d *Decisions) Received(at time.Duration, m *network.Message) {
 	d.add(at, action.WeighsLittle, "%s received %s", m.Dest, messageText(m))
 }
 
+// Lost records the loss of a message.
 func (d *Decisions) Lost(at time.Duration, m *network.Message, why string) {
 	d.add(at, action.WeighsLoss, "%s did not receive %s: %s", m.Dest, messageText(m), trace.LossWords(why))
 }
@@ -40,13 +41,16 @@ func (d *Decisions) Op(op history.Op) {
 	if op.Process != history.Nemesis {
 		return
 	}
-	if d.acts++; d.acts%2 == 1 {
+	d.acts++
+	if d.acts%2 == 1 {
 		return
 	}
+
 	if fault, _, begins := nemesis.Begins(op.F); begins {
 		label, nodes := nemesis.Label(fault, op.Value)
 		rank := action.WeighsFault
-		if len(op.Value) == 0 || op.Value[0] != '{' && op.Value[0] != '[' {
+		hasDetails := len(op.Value) > 0 && (op.Value[0] == '{' || op.Value[0] == '[')
+		if !hasDetails {
 			rank = action.WeighsDelay
 		}
 		d.add(op.Time, rank, "%s", strings.TrimSpace(strings.Join(nodes, ", ")+" "+label))
@@ -60,7 +64,8 @@ func (d *Decisions) add(at time.Duration, rank action.Weight, format string, arg
 }
 
 func messageText(m *network.Message) string {
-	return fmt.Sprintf("%s from %s (message %d, %d bytes)", cmp.Or(workload.ParseReply(m.Body).Type, "a message"), m.Src, m.ID, tracemark.Size(m.Body))
+	typ := cmp.Or(workload.ParseReply(m.Body).Type, "a message")
+	return fmt.Sprintf("%s from %s (message %d, %d bytes)", typ, m.Src, m.ID, tracemark.Size(m.Body))
 }
 
 const decisionsShown = 3
@@ -72,11 +77,12 @@ func (d *Decisions) Last(before time.Duration) []Decision {
 	if n < 0 {
 		n = len(d.all)
 	}
-	some := slices.Clone(d.all[max(0, n-lookedAt):n])
-	slices.SortStableFunc(some, func(a, b Decision) int {
+
+	recent := slices.Clone(d.all[max(0, n-lookedAt):n])
+	slices.SortStableFunc(recent, func(a, b Decision) int {
 		return cmp.Or(cmp.Compare(b.At, a.At), cmp.Compare(a.rank, b.rank))
 	})
-	return some[:min(decisionsShown, len(some))]
+	return recent[:min(decisionsShown, len(recent))]
 }
 
 // lookedAt is the number of recent decisions that [Decisions.Last] considers.
@@ -89,17 +95,21 @@ const lookedAt = 64
 // hit a node between an append and the following sync.
 func Decided(actions []action.Action, unsynced map[string]bool) (all []Decision) {
 	for i, a := range actions {
-		end, more := time.Duration(0), ""
+		var end time.Duration
 		if e := slices.IndexFunc(actions[i+1:], a.EndedBy); e >= 0 {
 			end = actions[i+1+e].At
 		}
+
+		more := ""
 		if a.Do == action.DoKill && unsynced[fmt.Sprint(a.Nodes[0], a.At)] {
 			more = " between its append and its sync"
 		}
+
 		if text := a.Words(end, more); text != "" && a.Weight() != action.WeighsNothing {
 			all = append(all, Decision{At: a.At, Text: text, rank: a.Weight()})
 		}
 	}
+
 	slices.SortStableFunc(all, func(a, b Decision) int { return cmp.Compare(a.rank, b.rank) })
 	return all
 }

@@ -14,6 +14,7 @@ import (
 // `eddy cause`. The diagram of the run reads it.
 const ExaminationFile = "cause.json"
 
+// Examination is the content of [ExaminationFile]: a failure, and the moment at which it became inevitable.
 type Examination struct {
 	Failure string `json:"failure"`
 	Inevitable
@@ -28,6 +29,7 @@ type Decision struct {
 	rank action.Weight // orders decisions at the same time by severity, most severe first
 }
 
+// Tell writes the examination in human-readable form.
 func (f *Examination) Tell(to io.Writer) {
 	fmt.Fprintln(to, f.Inevitable)
 	if f.From.At > 0 && len(f.Decisions) > 0 {
@@ -36,8 +38,10 @@ func (f *Examination) Tell(to io.Writer) {
 			fmt.Fprintf(to, "  %9.3f s  %s\n", d.At.Seconds(), report.OneLine(d.Text))
 		}
 	}
+
 	fmt.Fprintln(to, "\nFutures that fail, by the moment from which they differ:")
 	for _, m := range f.Curve {
-		fmt.Fprintf(to, "  %9.3f s  %-24s %d of %d\n", m.At.Seconds(), strings.Repeat("#", 24*m.Failing/max(m.Futures, 1)), m.Failing, m.Futures)
+		bar := strings.Repeat("#", 24*m.Failing/max(m.Futures, 1))
+		fmt.Fprintf(to, "  %9.3f s  %-24s %d of %d\n", m.At.Seconds(), bar, m.Failing, m.Futures)
 	}
 }

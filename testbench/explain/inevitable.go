@@ -42,69 +42,90 @@ const (
 // It may stop once tell returns false.
 type Futures func(at time.Duration, n int, tell func(fails bool) (goOn bool))
 
+// try runs up to n futures from the given time. It stops at the first future that does not fail, unless whole is true.
+func (futures Futures) try(at time.Duration, n int, whole bool) Moment {
+	m := Moment{At: at}
+	futures(at, n, func(fails bool) bool {
+		m.Futures++
+		if fails {
+			m.Failing++
+		}
+		return fails || whole
+	})
+	return m
+}
+
 // FindInevitable finds the time at which a run's failure became inevitable. end
 // is the time at which the run ends. The result is an estimate, because more
 // futures might include one that passes. A quick search runs about a quarter as
 // many futures, and its curve covers only the start and the end.
 func FindInevitable(end time.Duration, quick bool, futures Futures) Inevitable {
-	// try stops at the first future that does not fail, unless whole is true.
-	try := func(at time.Duration, n int, whole bool) Moment {
-		m := Moment{At: at}
-		futures(at, n, func(fails bool) bool {
-			m.Futures++
-			if fails {
-				m.Failing++
-			}
-			return fails || whole
-		})
-		return m
-	}
-	moments, futuresMost := gridMoments, futuresClose
+	moments := gridMoments
+	futuresMax := futuresClose
 	if quick {
-		moments, futuresMost = 1, futuresGrid
+		moments = 1
+		futuresMax = futuresGrid
 	}
+
 	var found Inevitable
 	for i := range moments + 1 {
 		at := (end * time.Duration(i) / time.Duration(moments)).Truncate(moment)
-		found.Curve = append(found.Curve, try(at, futuresGrid, !quick))
+		found.Curve = append(found.Curve, futures.try(at, futuresGrid, !quick))
 	}
+
 	first := len(found.Curve) // start of the curve's final stretch, in which all futures fail
 	for first > 0 && found.Curve[first-1].all() {
 		first--
 	}
+
 	switch first {
 	case 0:
-		found.From, found.Before = found.Curve[0], found.Curve[0]
+		found.From = found.Curve[0]
+		found.Before = found.Curve[0]
 		return found
 	case len(found.Curve): // Even at the end of the run, some future does not fail.
-		last := found.Curve[first-1]
-		found.Before, found.From = last, Moment{At: last.At + moment, Failing: 1, Futures: 1}
+		found.Before = found.Curve[first-1]
+		found.From = Moment{At: found.Before.At + moment, Failing: 1, Futures: 1}
 	default:
-		found.Before, found.From = found.Curve[first-1], found.Curve[first]
+		found.Before = found.Curve[first-1]
+		found.From = found.Curve[first]
 	}
-	counted := !quick
-	for found.From.At-found.Before.At > moment {
-		between := try((found.Before.At + (found.From.At-found.Before.At)/2).Truncate(moment), futuresMost, false)
+
+	found.bisect(futures, futuresMax, !quick)
+	return found
+}
+
+// bisect moves Before and From towards each other until they are adjacent, and runs up to n futures for each moment
+// that it tries. isCounted reports whether Before already counts all its futures, not only those up to the first that
+// passed.
+func (f *Inevitable) bisect(futures Futures, n int, isCounted bool) {
+	for f.From.At-f.Before.At > moment {
+		middle := f.Before.At + (f.From.At-f.Before.At)/2
+		between := futures.try(middle.Truncate(moment), n, false)
 		if between.all() {
-			found.From = between
+			f.From = between
 		} else {
-			found.Before, counted = between, false
+			f.Before = between
+			isCounted = false
 		}
 	}
-	if !counted {
-		found.Before = try(found.Before.At, futuresMost, true)
+
+	if !isCounted {
+		f.Before = futures.try(f.Before.At, n, true)
 	}
-	return found
 }
 
 // String describes the moment in a sentence or two.
 func (f Inevitable) String() string {
 	switch {
 	case f.From.At == 0:
-		return fmt.Sprintf("Inevitable from the start: all %d runs with other random choices fail in the same way.", f.From.Futures)
+		return fmt.Sprintf("Inevitable from the start: all %d runs with other random choices fail in the same way.",
+			f.From.Futures)
 	case f.From.Failing < f.From.Futures || f.From.Futures == 1:
-		return fmt.Sprintf("Not inevitable until the last moment: of the futures from %.3f s on, %d of %d do not fail.", f.Before.At.Seconds(), f.Before.Futures-f.Before.Failing, f.Before.Futures)
+		return fmt.Sprintf("Not inevitable until the last moment: of the futures from %.3f s on, %d of %d do not fail.",
+			f.Before.At.Seconds(), f.Before.Futures-f.Before.Failing, f.Before.Futures)
 	}
-	return fmt.Sprintf("Inevitable from %.3f s on: all %d futures from there fail in the same way. One millisecond earlier, %d of %d do.",
+	return fmt.Sprintf("Inevitable from %.3f s on: all %d futures from there fail in the same way."+
+		" One millisecond earlier, %d of %d do.",
 		f.From.At.Seconds(), f.From.Futures, f.Before.Failing, f.Before.Futures)
 }

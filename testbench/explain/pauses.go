@@ -37,7 +37,9 @@ func (e *Exchanges) Paused(all []goroutines.Pause) (texts []string) {
 		if p.Place != "" { // A pause in library code may have no source position.
 			at = " at " + p.Place
 		}
-		texts = append(texts, fmt.Sprintf("%s paused for %v%s%s", p.Node, p.For.Round(10*time.Microsecond), at, e.around(p)))
+
+		length := p.For.Round(10 * time.Microsecond)
+		texts = append(texts, fmt.Sprintf("%s paused for %v%s%s", p.Node, length, at, e.around(p)))
 	}
 	return texts
 }
@@ -46,6 +48,7 @@ func (e *Exchanges) add(node, other string, at time.Duration, m *network.Message
 	if e.of == nil {
 		e.of = make(map[string][]exchange)
 	}
+
 	r := workload.ParseReply(m.Body)
 	if !sent && r.Answers && r.Type == "error" { // Name an error reply after the node's last request to its sender.
 		for _, x := range slices.Backward(e.of[node]) {
@@ -55,6 +58,7 @@ func (e *Exchanges) add(node, other string, at time.Duration, m *network.Message
 			}
 		}
 	}
+
 	e.of[node] = append(e.of[node], exchange{at: at, sent: sent, other: other, typ: r.Type, isReply: r.Answers})
 }
 
@@ -76,15 +80,23 @@ func (e *Exchanges) around(p goroutines.Pause) (text string) {
 		if !after.sent || after.at < p.At+p.For {
 			continue
 		}
+
 		for _, x := range slices.Backward(all[:i]) {
-			if x.sent || after.isReply && x.other != after.other || !after.isReply && x.at > p.At {
+			// A reply follows a message from its destination. Any other message follows one from before the pause.
+			mayBeCause := x.at <= p.At
+			if after.isReply {
+				mayBeCause = x.other == after.other
+			}
+			if x.sent || !mayBeCause {
 				continue
 			}
+
 			if x.at <= p.At {
 				return ", between " + x.words() + " and " + after.words()
 			}
 			break
 		}
+
 		if text == "" {
 			text = ", before " + after.words()
 		}

@@ -16,12 +16,15 @@ import (
 // the first run is unknown, only [sim.Origin] is compared.
 func SameCause(first testbench.Options, run Again) func(o testbench.Options, fails func(*testbench.Outcome) bool) bool {
 	out, mechanismOf := recorded(first, run)
-	origin, mechanism := sim.Origin(&out), mechanismOf()
+	origin := sim.Origin(&out)
+	mechanism := mechanismOf()
+
 	return func(o testbench.Options, fails func(*testbench.Outcome) bool) bool {
 		if mechanism == "" {
 			out := run(o, testbench.Discard{})
 			return fails(&out) && sim.Origin(&out) == origin
 		}
+
 		out, mechanismOf := recorded(o, run)
 		return fails(&out) && sim.Origin(&out) == origin && mechanismOf() == mechanism
 	}
@@ -38,13 +41,17 @@ func recorded(o testbench.Options, run Again) (out testbench.Outcome, mechanism 
 	if err != nil {
 		return run(o, testbench.Discard{}), func() claim.Mechanism { return "" }
 	}
+
 	out = run(o, recording)
-	closed := recording.Close()
+	closeErr := recording.Close()
+
 	return out, func() claim.Mechanism {
 		w, err := o.Workloads.Named(o.Workload)
-		if closed != nil || err != nil || out.Err != nil || out.Interrupted || out.Run.Broken != nil {
+		isComplete := out.Err == nil && !out.Interrupted && out.Run.Broken == nil
+		if closeErr != nil || err != nil || !isComplete {
 			return ""
 		}
+
 		held, err := trace.Held(files.Texts(), w.Values)
 		if err != nil || held.Sampled > 0 {
 			return ""

@@ -45,17 +45,20 @@ func Run(s sim.Simulation, out *testbench.Outcome, follow Follow) {
 func RunContext(ctx context.Context, simulation sim.Simulation, out *testbench.Outcome, follow Follow) {
 	s := search{simulation, ctx}
 	if inLockstep(s, out) {
-		out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf("The nodes block each other only because all latencies are exactly equal, so their retries always collide. When the run is repeated with --jitter %v, as on a busy machine, they answer every request.", LockstepJitter))
+		out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf(lockstepWarning, LockstepJitter))
 	}
 	if !NeedsCause(out) || onlyBreaksRules(out) {
 		return
 	}
+
 	warnings := out.Meta.Warnings // An interrupt makes reads fail, and the search would warn of each.
 	findCause(s, out, follow)
 	if ctx.Err() != nil {
-		out.Meta.Cause, out.Meta.Commands = "", nil
+		out.Meta.Cause = ""
+		out.Meta.Commands = nil
 		out.Meta.Warnings = append(warnings, "The search for the cause was interrupted.")
 	}
+
 	Keep(out)
 }
 
@@ -70,7 +73,9 @@ func NeedsCause(out *testbench.Outcome) bool {
 	case r.Valid == checker.Valid:
 		return out.Run.Unanswered != ""
 	case r.Valid == checker.Unknown:
-		return !r.Stopped && (unsuccessful > r.Stats.OKCount || unsuccessful > 0 && r.Unjudged != "")
+		mostUnsuccessful := unsuccessful > r.Stats.OKCount
+		preventedCheck := unsuccessful > 0 && r.Unjudged != ""
+		return !r.Stopped && (mostUnsuccessful || preventedCheck)
 	}
 	return Failed(out)
 }
@@ -79,7 +84,8 @@ func NeedsCause(out *testbench.Outcome) bool {
 // for actors. Such problems already name their causes.
 func onlyBreaksRules(out *testbench.Outcome) bool {
 	r := &out.Results
-	return len(r.Problems) > 0 && r.Problems[0].BreaksActorRule() && (r.Workload == nil || r.Workload.Verdict() != checker.Invalid)
+	breaksRule := len(r.Problems) > 0 && r.Problems[0].BreaksActorRule()
+	return breaksRule && (r.Workload == nil || r.Workload.Verdict() != checker.Invalid)
 }
 
 // Recheck repeats a run and reports whether the rerun is identical. If it is
@@ -105,16 +111,27 @@ func noteNondeterminism(out *testbench.Outcome, text string) {
 // LockstepJitter is enough jitter to stop nodes from running in lockstep.
 const LockstepJitter = time.Millisecond
 
+const lockstepWarning = "The nodes block each other only because all latencies are exactly equal, so their retries" +
+	" always collide. When the run is repeated with --jitter %v, as on a busy machine, they answer every request."
+
 // inLockstep reports whether a run without faults has requests that never
 // complete, but that do complete once jitter is added.
 func inLockstep(s search, out *testbench.Outcome) bool {
 	o := s.Options
-	equal := o.Jitter == 0 && o.LatencyDist == network.Constant && o.LatencyMs > 0 && !o.Ordered()
-	faulty := len(o.Nemesis)+len(o.Actions)+o.Preempt > 0 || o.Loss > 0 || out.Meta.Stalls != ""
-	wrong := slices.ContainsFunc(out.Results.Problems, func(p checker.Problem) bool { return p.Kind != cluster.KindSilence })
-	if !equal || faulty || wrong || out.Err != nil || out.Interrupted || out.Results.Stopped || out.Results.Stats.InfoCount == 0 {
+	hasEqualLatencies := o.Jitter == 0 && o.LatencyDist == network.Constant && o.LatencyMs > 0 && !o.Ordered()
+	hasFaults := len(o.Nemesis)+len(o.Actions)+o.Preempt > 0 || o.Loss > 0 || out.Meta.Stalls != ""
+	if !hasEqualLatencies || hasFaults {
 		return false
 	}
+
+	isComplete := out.Err == nil && !out.Interrupted && !out.Results.Stopped
+	hasOtherProblem := slices.ContainsFunc(out.Results.Problems, func(p checker.Problem) bool {
+		return p.Kind != cluster.KindSilence
+	})
+	if !isComplete || hasOtherProblem || out.Results.Stats.InfoCount == 0 {
+		return false
+	}
+
 	o.Jitter = LockstepJitter
 	again := s.rerun(o, testbench.Discard{})
 	return !again.Interrupted && sim.Failure(&again) == "" && again.Results.Stats.InfoCount == 0
@@ -138,10 +155,12 @@ func storeResults(out *testbench.Outcome) {
 	}
 }
 
+// findCause explains a run from its own files if they suffice or a rerun would not help, and otherwise from a rerun.
 func findCause(s search, out *testbench.Outcome, follow Follow) {
 	if sim.ExplainInvariant(out, s.config) {
 		return
 	}
+
 	// A rerun of an expensive run would do all its work again, and a valid run has no failure to reproduce.
 	wasExpensive := out.Results.Stopped && !out.Run.Storm.Early
 	if wasExpensive || out.Results.Valid == checker.Valid {
@@ -150,13 +169,16 @@ func findCause(s search, out *testbench.Outcome, follow Follow) {
 		}
 		return
 	}
+
 	if out.Run.Nondeterminism != "" {
 		explainNondeterministic(s, out, follow)
 		return
 	}
+
 	// A trace could change the run of a program, so its explanation uses whatever was recorded.
-	traced := (s.Programs != nil || s.Actors.Trace.Mode == node.TraceFull && s.Actors.Trace.Sample <= 1) && out.Meta.Dir != ""
-	if traced {
+	isFullyTraced := s.Actors.Trace.Mode == node.TraceFull && s.Actors.Trace.Sample <= 1
+	filesSuffice := s.Programs != nil || isFullyTraced
+	if filesSuffice && out.Meta.Dir != "" {
 		if s.Programs != nil || s.reproduces(out) { // Explaining the failure may repeat the run.
 			out.Meta.Commands = follow(out, s.explain(out.Meta.Dir, s.rerun, out))
 		} else {
@@ -164,6 +186,7 @@ func findCause(s search, out *testbench.Outcome, follow Follow) {
 		}
 		return
 	}
+
 	if s.Programs == nil {
 		out.Meta.Commands = []string{s.Command("--trace", "full")}
 	} else {
@@ -172,6 +195,7 @@ func findCause(s search, out *testbench.Outcome, follow Follow) {
 	if net := out.Results.Net; net != nil && net.All.MsgCount > retracedMessagesMax {
 		return
 	}
+
 	if explainFromPrefix(s, out, follow) || s.ctx.Err() != nil {
 		return
 	}
@@ -190,27 +214,29 @@ func retraced(s search, out *testbench.Outcome, follow Follow) error {
 	if dir != "" {
 		defer os.RemoveAll(dir)
 	}
-	if err != nil || again.Interrupted { // The files of a part must not replace those of the whole run.
+	if err != nil || again.Interrupted { // The files of a partial rerun must not replace those of the whole run.
 		return err
 	}
 	if sim.Differs(out.Run.Digest, &again) {
 		reportDifference(s, out, follow)
 		return nil
 	}
+
 	commands := follow(out, s.explain(dir, s.rerun, out))
 	if out.Meta.Dir == "" {
 		out.Meta.Commands = append(out.Meta.Commands, commands...)
 		return nil
 	}
-	logs, messages := stored.LogDir, stored.MessagesFile
-	if err := os.RemoveAll(filepath.Join(out.Meta.Dir, logs)); err != nil {
+
+	if err := os.RemoveAll(filepath.Join(out.Meta.Dir, stored.LogDir)); err != nil {
 		return err
 	}
-	for _, name := range []string{logs, messages} {
+	for _, name := range []string{stored.LogDir, stored.MessagesFile} {
 		if err := os.Rename(filepath.Join(dir, name), filepath.Join(out.Meta.Dir, name)); err != nil {
 			return err
 		}
 	}
+
 	out.Meta.Commands = commands
 	return nil
 }
@@ -222,14 +248,20 @@ func Retrace(s sim.Simulation, below string) (string, error) {
 	return dir, err
 }
 
-func retrace(s sim.Simulation, below string, attend func(*testbench.Conductor)) (dir string, again testbench.Outcome, err error) {
-	if dir, err = os.MkdirTemp(below, "traced-"); err != nil {
+// retrace is like [Retrace], but also returns the outcome of the rerun. attend may be nil; see [sim.Config].
+func retrace(
+	s sim.Simulation, below string, attend func(*testbench.Conductor),
+) (dir string, again testbench.Outcome, err error) {
+	dir, err = os.MkdirTemp(below, "traced-")
+	if err != nil {
 		return "", again, err
 	}
+
 	logs := filepath.Join(dir, stored.LogDir)
 	if err := os.Mkdir(logs, 0o755); err != nil {
 		return dir, again, err
 	}
+
 	s.Actors.Trace = node.TraceOptions{Mode: node.TraceFull}
 	s.Options.LogStderr = false
 	config, written := s.Watched(attend, logs)

@@ -26,15 +26,18 @@ func Decisions(s sim.Simulation) string {
 	if o.Ordered() {
 		return orderText(sim.UnusualSteps(o, s.Config(nil)))
 	}
+
 	needs := necessity(s)
 	plan, _ := stalls.Parse(o.Stalls, o.Seed)
 	if plan.Random {
 		return ""
 	}
+
 	paused := append(pausesText(s, needs), stallsText(s, plan, needs)...)
 	if len(paused) > 0 && len(o.Actions) == 0 {
 		return causeText(paused)
 	}
+
 	if !o.Independent() || len(o.Nemesis) > 0 || o.Loss > 0 || o.Preempt > 0 {
 		return ""
 	}
@@ -44,14 +47,19 @@ func Decisions(s sim.Simulation) string {
 	if len(o.Actions) == 0 {
 		return " without any fault"
 	}
+
 	unsynced := make(map[string]bool) // kills that lost unsynced writes, keyed by node and time
 	c := s.Config(nil)
 	c.Unsynced = func(at time.Duration, node string) { unsynced[fmt.Sprint(node, at)] = true }
 	sim.Run(o, c)
-	told := explain.Decided(neededActions(o, needs), unsynced)
-	slices.SortStableFunc(told[:min(decisionsNamed, len(told))], func(a, b explain.Decision) int { return cmp.Compare(a.At, b.At) })
+
+	// The most severe decisions are the ones that the phrase names. They appear in chronological order.
+	decisions := explain.Decided(neededActions(o, needs), unsynced)
+	named := decisions[:min(decisionsNamed, len(decisions))]
+	slices.SortStableFunc(named, func(a, b explain.Decision) int { return cmp.Compare(a.At, b.At) })
+
 	var texts []string
-	for _, d := range told {
+	for _, d := range decisions {
 		texts = append(texts, d.Text)
 	}
 	return causeText(append(texts, paused...))
@@ -69,6 +77,7 @@ func causeText(decisions []string) string {
 	if len(decisions) == 0 {
 		return ""
 	}
+
 	more := ""
 	if n := len(decisions) - decisionsNamed; n > 0 {
 		more = fmt.Sprintf("; and %d more", n)
@@ -82,20 +91,23 @@ func causeText(decisions []string) string {
 func pausesText(s sim.Simulation, needs func(without testbench.Options) bool) []string {
 	listed, err := goroutines.ParsePauses(s.Options.Pauses)
 	none := s.Options
-	if none.Pauses = goroutines.ListPauses(nil); err != nil || len(listed) == 0 || !needs(none) {
+	none.Pauses = goroutines.ListPauses(nil)
+	if err != nil || len(listed) == 0 || !needs(none) {
 		return nil
 	}
+
 	var seen explain.Exchanges
 	c := s.Config(nil)
 	c.Recorder = &seen
-	return seen.Paused(slices.DeleteFunc(sim.Run(s.Options, c).Run.Pauses, func(p goroutines.Pause) bool {
+	made := sim.Run(s.Options, c).Run.Pauses
+
+	needed := slices.DeleteFunc(made, func(p goroutines.Pause) bool {
+		isSame := func(other goroutines.Pause) bool { return other.String() == p.String() }
 		without := s.Options
-		without.Pauses = goroutines.ListPauses(slices.DeleteFunc(slices.Clone(listed),
-			func(other goroutines.Pause) bool {
-				return other.String() == p.String()
-			}))
+		without.Pauses = goroutines.ListPauses(slices.DeleteFunc(slices.Clone(listed), isSame))
 		return !needs(without)
-	}))
+	})
+	return seen.Paused(needed)
 }
 
 // stallsText returns a clause for each actor stall that the run lists and that
@@ -105,10 +117,12 @@ func stallsText(s sim.Simulation, plan stalls.Plan, needs func(without testbench
 		return nil
 	}
 	made := sim.Run(s.Options, s.Config(nil)).Run.Stalls.Made
+
 	for i, stall := range made {
 		without := s.Options
 		without.Stalls = stalls.Plan{Burst: plan.Burst, Listed: slices.Delete(slices.Clone(made), i, i+1)}.String()
-		if without.IndependentStreams = true; needs(without) {
+		without.IndependentStreams = true
+		if needs(without) {
 			clauses = append(clauses, stall.Sentence())
 		}
 	}
@@ -128,17 +142,28 @@ func necessity(s sim.Simulation) func(without testbench.Options) bool {
 	isWrong := func(out *testbench.Outcome) bool {
 		return out.Results.Workload != nil && out.Results.Workload.Verdict() == checker.Invalid
 	}
-	failure, wrong, tests := "", false, 0
+
+	var (
+		failure  string // the failure of s, which the first call determines
+		wasWrong bool   // whether the results of s are wrong
+		tests    int
+	)
 	return func(without testbench.Options) bool {
-		if tests++; tests == 1 {
+		tests++
+		if tests == 1 {
 			out := sim.Run(s.Options, s.Config(nil))
-			failure, wrong = sim.Failure(&out), isWrong(&out)
+			failure = sim.Failure(&out)
+			wasWrong = isWrong(&out)
 		}
 		if tests > testsMax {
 			return false
 		}
+
 		out := sim.Run(without, s.With(without).Config(nil))
-		return out.Err == nil && sim.Failure(&out) != failure && !(wrong && isWrong(&out))
+		if out.Err != nil || sim.Failure(&out) == failure {
+			return false
+		}
+		return !wasWrong || !isWrong(&out)
 	}
 }
 
@@ -149,9 +174,12 @@ func neededActions(o testbench.Options, needs func(without testbench.Options) bo
 		if o.Actions[i].Weight() == action.WeighsNothing {
 			continue
 		}
+
 		without := o
-		if without.Actions = slices.Delete(slices.Clone(o.Actions), i, i+1); !needs(without) {
-			o, i = without, i-1
+		without.Actions = slices.Delete(slices.Clone(o.Actions), i, i+1)
+		if !needs(without) {
+			o = without
+			i--
 		}
 	}
 	return o.Actions

@@ -37,13 +37,15 @@ func explainNondeterministic(s search, out *testbench.Outcome, follow Follow) {
 	out.Meta.Cause = "This run was not stored. " + nondeterminism.FromAnotherRun + " " + cause
 }
 
-// causeOfAnotherRun runs the simulation again, and explains that run. It returns "" unless the run has the given failure.
+// causeOfAnotherRun runs the simulation again, and explains that run. It returns "" unless the run has the given
+// failure.
 func causeOfAnotherRun(s search, failure string) (string, error) {
 	dir, other, err := retrace(s.Simulation, "", s.attend)
 	defer os.RemoveAll(dir)
 	if err != nil {
 		return "", err
 	}
+
 	if NeedsCause(&other) && sim.Failure(&other) == failure {
 		s.explain(dir, nil, &other)
 	}

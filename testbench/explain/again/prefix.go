@@ -26,12 +26,13 @@ const (
 )
 
 // explainFromPrefix repeats only the beginning of a large run with a full trace, and reports whether that explains its
-// failure. If it does not, the rerun of the whole run finds the cause, or reports what prevents that.
+// failure. If it does not, the caller repeats the whole run, which finds the cause or reports why that is impossible.
 func explainFromPrefix(s search, out *testbench.Outcome, follow Follow) bool {
 	prefix, ok := diagnosis.PrefixOf(out)
 	if !ok || out.Run.Net.All.Sends < prefixMessagesMin || prefix.Until > s.Options.TimeLimit {
 		return false
 	}
+
 	dir, again, err := retrace(s.Simulation, out.Meta.Dir, func(run *testbench.Conductor) {
 		if run.Status().Elapsed > prefix.Until || s.ctx.Err() != nil {
 			run.Interrupt()
@@ -44,6 +45,7 @@ func explainFromPrefix(s search, out *testbench.Outcome, follow Follow) bool {
 	if err := markPrefix(dir, out); err != nil {
 		return false
 	}
+
 	run, err := trace.OpenContext(s.ctx, dir)
 	if err != nil {
 		return false
@@ -52,16 +54,21 @@ func explainFromPrefix(s search, out *testbench.Outcome, follow Follow) bool {
 	if e == nil {
 		return false
 	}
+
 	if s.Programs == nil && !s.reproduces(out) { // Equal histories do not imply equal messages between the nodes.
 		reportDifference(s, out, follow)
 		return true
 	}
+
 	out.Meta.Cause = elide.Paragraph(report.Printable(e.Text))
 	subject := e.Follow()
-	traced, kept := *out, filepath.Join(out.Meta.Dir, PrefixDir)
+
+	kept := filepath.Join(out.Meta.Dir, PrefixDir)
+	traced := *out
 	traced.Meta.Dir = ""
 	if out.Meta.Dir != "" && os.Rename(dir, kept) == nil {
-		traced.Meta.Dir, out.Meta.Commands = kept, nil // No command is needed to make the trace.
+		traced.Meta.Dir = kept
+		out.Meta.Commands = nil // No command is needed to make the trace.
 	}
 	out.Meta.Commands = append(out.Meta.Commands, follow(&traced, subject)...)
 	return true
@@ -74,14 +81,20 @@ func markPrefix(dir string, whole *testbench.Outcome) error {
 	if err != nil {
 		return err
 	}
-	made.Prefix, made.Again = true, redact.Args(whole.Meta.Replay)
+
+	made.Prefix = true
+	made.Again = redact.Args(whole.Meta.Replay)
 	return made.Write(dir)
 }
 
 // sameUntil reports whether a rerun has reproduced a history up to a time.
 func sameUntil(until time.Duration, first, second history.History) bool {
 	n := slices.IndexFunc(first, func(op history.Op) bool { return op.Time > until })
-	return n >= 0 && n <= len(second) && slices.EqualFunc(first[:n], second[:n], func(a, b history.Op) bool {
+	if n < 0 || n > len(second) {
+		return false
+	}
+
+	return slices.EqualFunc(first[:n], second[:n], func(a, b history.Op) bool {
 		return a.Time == b.Time && a.Process == b.Process && a.Type == b.Type && bytes.Equal(a.Whole(), b.Whole())
 	})
 }

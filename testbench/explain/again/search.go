@@ -32,8 +32,10 @@ func (s search) rerun(o testbench.Options, to testbench.Recorder) testbench.Outc
 	if s.ctx.Err() != nil {
 		return testbench.Outcome{Options: o, Interrupted: true}
 	}
+
 	c := s.With(o).Config(nil)
-	c.Attend, c.Recorder = s.attend, to
+	c.Attend = s.attend
+	c.Recorder = to
 	return sim.Run(o, c)
 }
 
