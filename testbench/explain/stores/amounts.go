@@ -32,7 +32,9 @@ type reading struct {
 
 // hasRead reports whether the node has read the given amount from the accessed key since a time.
 func (h *nodeHistory) hasRead(a *Access, amount *big.Int, since time.Duration) bool {
-	return slices.ContainsFunc(h.reads[key{a.Store, a.Key}], func(r *reading) bool { return r.at >= since && r.amount.Cmp(amount) == 0 })
+	return slices.ContainsFunc(h.reads[key{a.Store, a.Key}], func(r *reading) bool {
+		return r.at >= since && r.amount.Cmp(amount) == 0
+	})
 }
 
 // unusedRead returns the node's latest read of the given amount from the accessed key, or nil. It skips the reads to
@@ -79,9 +81,11 @@ func (h *histories) at(a *Access) *nodeHistory {
 		node := h.of(h.coming[0].node)
 		node.adds = appendRecent(node.adds, h.coming[0])
 	}
-	node, at := h.of(a.Node), key{a.Store, a.Key}
+
+	node := h.of(a.Node)
 	if a.Type == "read" {
 		if amount, ok := payload.Amount(a.Value); ok {
+			at := key{a.Store, a.Key}
 			node.reads[at] = appendRecent(node.reads[at], &reading{value: a.Value, amount: amount, at: a.At})
 		}
 	}

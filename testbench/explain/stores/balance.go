@@ -58,14 +58,15 @@ func (b *balance) record(at time.Duration, format string, args ...any) {
 	}
 }
 
-// Unbalanced proposes that the nodes changed a store by other totals than the adds that they acknowledged, and shows where
-// the totals of one node parted for good. It requires that all adds were acknowledged, and that keys are changed only by
-// cas, whose amount is certain. It is intended for package explain, which checks the claims.
+// Unbalanced proposes that the nodes changed a store by other totals than the adds that they acknowledged, and shows
+// where the totals of one node diverged permanently. It requires that all adds were acknowledged, and that keys are
+// changed only by cas, whose amount is certain. It is intended for package explain, which checks the claims.
 func Unbalanced(r *trace.Run) ([]claim.Claim, error) {
 	adds, err := addsOf(r, false)
 	if err != nil || r.Sampled > 0 || slices.ContainsFunc(adds, func(a *add) bool { return !a.answered }) {
 		return nil, err
 	}
+
 	var all []*balance
 	of := func(node string) *balance {
 		if i := slices.IndexFunc(all, func(b *balance) bool { return b.node == node }); i >= 0 {
@@ -81,15 +82,22 @@ func Unbalanced(r *trace.Run) ([]claim.Claim, error) {
 			}
 		}
 	}
-	swapped, overwritten := make(map[key]bool), make(map[key]bool)
+
+	swapped := make(map[key]bool)     // the keys that a cas has changed
+	overwritten := make(map[key]bool) // the keys that were changed in another way
 	err = Replay(r, func(a *Access) {
 		addUntil(a.At)
+
 		from, by, whole := a.change()
 		if a.Wrote && a.Held == nil && whole { // A cas that creates its key ignores the old value.
-			from, by = new(big.Int), by.Add(by, from)
+			by.Add(by, from)
+			from = new(big.Int)
 		}
-		switch b := of(a.Node); {
-		case !a.Wrote || whole && by.Sign() == 0:
+
+		b := of(a.Node)
+		isUnchanged := whole && by.Sign() == 0
+		switch {
+		case !a.Wrote || isUnchanged:
 		case a.Type != "cas" || !whole:
 			overwritten[key{a.Store, a.Key}] = true
 		default:
@@ -100,42 +108,53 @@ func Unbalanced(r *trace.Run) ([]claim.Claim, error) {
 		}
 	})
 	addUntil(claim.Forever)
+
 	for k := range overwritten {
 		if swapped[k] {
 			return nil, err
 		}
 	}
+
 	total := new(big.Int)
 	for _, b := range all {
 		total.Add(total, &b.changed).Sub(total, &b.added)
 	}
+
 	all = slices.DeleteFunc(all, func(b *balance) bool { return len(b.since) == 0 })
 	// If the differences have both signs, one node may have written the adds of another.
 	opposite := func(b *balance) bool { return b.changed.Cmp(&b.added) != total.Sign() }
 	if err != nil || len(all) == 0 || len(swapped) == 0 || slices.ContainsFunc(all, opposite) {
 		return nil, err
 	}
+
 	first := slices.MinFunc(all, func(a, b *balance) int { return cmp.Compare(a.since[0].at, b.since[0].at) })
-	return []claim.Claim{{Mechanism: claim.Miscounted, Effect: claim.OnSum(total), Text: first.describe() + describeTotals(all),
-		Events: []claim.Event{{Kind: claim.Sent, At: first.since[0].at, Dest: first.node}}}}, nil
+	return []claim.Claim{{
+		Mechanism: claim.Miscounted,
+		Effect:    claim.OnSum(total),
+		Text:      first.describe() + describeTotals(all),
+		Events:    []claim.Event{{Kind: claim.Sent, At: first.since[0].at, Dest: first.node}},
+	}}, nil
 }
 
-// describe returns a sentence, followed by a space, about the steps with which the totals parted.
+// describe returns a sentence, followed by a space, about the steps with which the totals diverged.
 func (b *balance) describe() string {
 	var times []time.Duration
 	for _, s := range b.since {
 		times = append(times, s.at)
 	}
+
 	var steps []string
 	for _, s := range b.since[1:] {
 		steps = append(steps, s.text+" at "+report.Seconds(s.at, slices.Clone(times)...))
 	}
+
 	next := ""
 	if len(steps) > 0 {
 		next = " Next, it " + strings.Join(steps, "; ") + "."
 	}
-	return fmt.Sprintf("the changes that %s made to the store did not match its adds from %s on, when it %s.%s ", b.node,
-		report.Seconds(b.since[0].at, times...), b.since[0].text, next)
+
+	return fmt.Sprintf("the changes that %s made to the store did not match its adds from %s on, when it %s.%s ",
+		b.node, report.Seconds(b.since[0].at, times...), b.since[0].text, next)
 }
 
 // describeTotals returns a sentence, without its full stop, about the totals of the nodes on which they differ.
@@ -143,8 +162,10 @@ func describeTotals(all []*balance) string {
 	const nodesShown = 5
 	var totals []string
 	for _, b := range all[:min(len(all), nodesShown)] {
-		totals = append(totals, fmt.Sprintf("%s acknowledged adds of %s and made changes of %s", b.node, &b.added, &b.changed))
+		totals = append(totals,
+			fmt.Sprintf("%s acknowledged adds of %s and made changes of %s", b.node, &b.added, &b.changed))
 	}
+
 	if more := len(all) - len(totals); more > 0 {
 		totals = append(totals, "the totals also differ on "+report.Plural(more, "other node", "other nodes"))
 	}

@@ -18,19 +18,24 @@ func Excess(r *trace.Run) (text string, err error) {
 	if err != nil || len(adds) == 0 {
 		return "", err
 	}
+
 	asked := new(big.Int)
 	err = Replay(r, func(a *Access) {
 		before, change, whole := a.change()
 		if text != "" || !a.Wrote || !whole {
 			return
 		}
+
 		for ; len(adds) > 0 && adds[0].at <= a.At; adds = adds[1:] {
 			if adds[0].delta.Sign() > 0 {
 				asked.Add(asked, adds[0].delta)
 			}
 		}
-		if change.Add(change, before).Cmp(asked) > 0 {
-			text = fmt.Sprintf("%s changed key %s of %s from %s to %s at %s, although clients had added only %s in total by then",
+
+		after := change.Add(change, before)
+		if after.Cmp(asked) > 0 {
+			text = fmt.Sprintf("%s changed key %s of %s from %s to %s at %s,"+
+				" although clients had added only %s in total by then",
 				a.Node, clip(a.Key), a.Store, before, a.Value, report.Seconds(a.At), asked)
 		}
 	})

@@ -26,21 +26,28 @@ func (p *pastStates) write(a *Access, versions []*Version) {
 	if a.Type == "cas" && a.From == a.Replaced() { // A cas that changes a value is compared with the latest state.
 		p.confirm(a)
 	}
+
 	if a.Type == "write" && a.Value == a.Replaced() {
 		if d := p.doubts[at]; d != nil && d.write != nil {
 			d.write.repeated = true
 		}
 		return
 	}
+
 	for i := len(versions) - 1; i > 0 && a.Type == "write"; i-- {
-		if next := versions[i]; versions[i-1].Value == a.Value && next.Since >= p.current[a.Node] && next.Node != a.Node {
+		// The node may still see the state before the next version, unless it has changed the store since.
+		next := versions[i]
+		mayBeVisible := next.Since >= p.current[a.Node] && next.Node != a.Node
+		if versions[i-1].Value == a.Value && mayBeVisible {
 			p.doubts[at] = &doubt{since: next.Since}
 			if !a.uncertain {
-				p.doubts[at].write, a.uncertain = a, true
+				p.doubts[at].write = a
+				a.uncertain = true
 			}
 			return
 		}
 	}
+
 	p.current[a.Node] = a.At
 	delete(p.doubts, at)
 }

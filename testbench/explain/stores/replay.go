@@ -52,12 +52,13 @@ type knowledge struct {
 	key
 }
 
-// request is an access that awaits its reply, and its key in replay.open.
+// request is an access that awaits its reply, together with its key in replay.open.
 type request struct {
 	id     string
 	access *Access
 }
 
+// replay holds the state of the stores, and the version of each key that each node has last seen.
 type replay struct {
 	held  map[key][]*Version // recent versions of each key, oldest first
 	knows map[knowledge]*Version
@@ -84,10 +85,15 @@ func Replay(r *trace.Run, each func(a *Access)) error {
 // including the given time.
 func ReplayUntil(r *trace.Run, until time.Duration, each func(a *Access)) error {
 	p := replay{
-		held: make(map[key][]*Version), knows: make(map[knowledge]*Version), open: make(map[string]*Access),
-		sent: make(map[int64]request), reads: make(map[int64]*knowledge), saw: make(map[int64]*Version),
-		past: pastStates{doubts: make(map[key]*doubt), current: make(map[string]time.Duration)},
+		held:  make(map[key][]*Version),
+		knows: make(map[knowledge]*Version),
+		open:  make(map[string]*Access),
+		sent:  make(map[int64]request),
+		reads: make(map[int64]*knowledge),
+		saw:   make(map[int64]*Version),
+		past:  pastStates{doubts: make(map[key]*doubt), current: make(map[string]time.Duration)},
 	}
+
 	journal := claim.Recording{Run: r}
 	for m := range journal.Messages(0, until) {
 		switch {
@@ -116,11 +122,13 @@ func ReplayUntil(r *trace.Run, until time.Duration, each func(a *Access)) error 
 
 func isStore(id string) bool { return wire.IsService(id) && strings.HasSuffix(id, "-kv") }
 
+// request records a request that a node has sent to a store.
 func (p *replay) request(m *trace.Message) {
 	a := &Access{Node: m.Src, Store: m.Dest, Key: canonical(m.Body, "key"), requested: m.At}
 	a.Type, _ = jsontext.Text(jsontext.Field(m.Body, "type"))
 	who := knowledge{m.Src, key{a.Store, a.Key}}
 	a.Knew = p.knows[who]
+
 	switch a.Type {
 	case "write":
 		a.Value = canonical(m.Body, "value")
@@ -128,10 +136,13 @@ func (p *replay) request(m *trace.Message) {
 		// write may follow immediately.
 		p.knows[who] = &Version{Value: a.Value, Node: a.Node, Since: m.At}
 	case "cas":
-		a.From, a.Value = canonical(m.Body, "from"), canonical(m.Body, "to")
+		a.From = canonical(m.Body, "from")
+		a.Value = canonical(m.Body, "to")
 	}
+
 	id := m.Src + "/" + string(jsontext.NonNull(m.Body, "msg_id"))
-	p.open[id], p.sent[m.ID] = a, request{id, a}
+	p.open[id] = a
+	p.sent[m.ID] = request{id, a}
 }
 
 // reply returns the access that a store's message replies to, or nil.
@@ -142,42 +153,60 @@ func (p *replay) reply(m *trace.Message) *Access {
 		return nil
 	}
 	delete(p.open, id)
+
 	at := key{a.Store, a.Key}
-	a.At, a.Reply = m.At, m.Name()
+	a.At = m.At
+	a.Reply = m.Name()
 	versions := p.held[at]
 	if len(versions) > 0 {
 		a.Held = versions[len(versions)-1]
 	}
+
 	typ, _ := jsontext.Text(jsontext.Field(m.Body, "type"))
 	a.uncertain = p.past.doubts[at] != nil || a.Store == "lww-kv"
-	switch a.Failed = typ == "error"; {
+	a.Failed = typ == "error"
+
+	switch {
 	case typ == "write_ok" || typ == "cas_ok":
 		// A cas from a value to the same value changes nothing unless it
 		// creates the key, because seq-kv may compare it with an old state.
 		a.Wrote = a.Type == "write" || a.From != a.Value || a.Held == nil
-		if a.Wrote && a.Store == "seq-kv" {
-			p.past.write(a, versions)
-		}
-		if a.Wrote && (a.Held == nil || a.Held.Value != a.Value) {
-			versions = append(versions, &Version{a.Value, a.Node, m.At})
-			p.held[at] = versions[max(0, len(versions)-versionsMax):]
-		}
-		if a.Wrote && a.Type == "cas" {
-			p.knows[knowledge{a.Node, at}] = versions[len(versions)-1]
+		if a.Wrote {
+			p.write(a, versions)
 		}
 	case a.Type == "read":
 		a.Value = canonical(m.Body, "value")
 		p.past.read(a)
-		saw := &Version{Value: a.Value}
-		for _, v := range slices.Backward(versions) {
-			if v.Value == a.Value {
-				saw = v
-				break
-			}
-		}
-		p.reads[m.ID], p.saw[m.ID] = &knowledge{a.Node, at}, saw
+		p.reads[m.ID] = &knowledge{a.Node, at}
+		p.saw[m.ID] = versionWith(versions, a.Value)
 	}
 	return a
+}
+
+// write applies a successful write or cas. versions holds the earlier values of its key.
+func (p *replay) write(a *Access, versions []*Version) {
+	if a.Store == "seq-kv" {
+		p.past.write(a, versions)
+	}
+
+	at := key{a.Store, a.Key}
+	if a.Held == nil || a.Held.Value != a.Value {
+		versions = append(versions, &Version{a.Value, a.Node, a.At})
+		p.held[at] = versions[max(0, len(versions)-versionsMax):]
+	}
+	if a.Type == "cas" {
+		p.knows[knowledge{a.Node, at}] = versions[len(versions)-1]
+	}
+}
+
+// versionWith returns the latest version that has the given value, or else a new version whose writer is unknown.
+func versionWith(versions []*Version, value string) *Version {
+	for _, v := range slices.Backward(versions) {
+		if v.Value == value {
+			return v
+		}
+	}
+	return &Version{Value: value}
 }
 
 func canonical(body []byte, field string) string {

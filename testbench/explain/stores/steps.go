@@ -25,14 +25,18 @@ func WrongSteps(r *trace.Run, reader string, sum *big.Int) ([]claim.Claim, error
 	if err != nil || len(adds) == 0 {
 		return nil, err
 	}
+
 	var keys []*steps
-	byKey, nodes := make(map[key]*steps), newHistories(adds)
+	byKey := make(map[key]*steps)
+	nodes := newHistories(adds)
 	err = Replay(r, func(a *Access) {
-		at, node := key{a.Store, a.Key}, nodes.at(a)
+		at := key{a.Store, a.Key}
+		node := nodes.at(a)
 		if byKey[at] == nil {
 			byKey[at] = new(steps)
 			keys = append(keys, byKey[at])
 		}
+
 		switch value, isAmount := payload.Amount(a.Value); {
 		case a.Type == "read" && a.Node == reader:
 			byKey[at].lastRead = value
@@ -40,20 +44,25 @@ func WrongSteps(r *trace.Run, reader string, sum *big.Int) ([]claim.Claim, error
 			byKey[at].add(a, value, node)
 		}
 	})
+
 	total := new(big.Int)
 	for _, s := range keys {
 		if s.lastRead != nil {
 			total.Add(total, s.lastRead)
 		}
 	}
+
 	var claims []claim.Claim
 	for _, s := range keys {
-		counted := s.lastRead != nil && (s.lastRead.Cmp(sum) == 0 || total.Cmp(sum) == 0)
-		if !counted || s.unprompted || s.unexplained < stepsMin || 2*s.unexplained <= s.compared {
+		isPartOfSum := s.lastRead != nil && (s.lastRead.Cmp(sum) == 0 || total.Cmp(sum) == 0)
+		isPattern := s.unexplained >= stepsMin && 2*s.unexplained > s.compared
+		if !isPartOfSum || s.unprompted || !isPattern {
 			continue
 		}
+
 		for _, c := range s.examples {
-			c.Text += fmt.Sprintf(". Of %s such writes to that key, %s changed it by a different amount than the add requested",
+			c.Text += fmt.Sprintf(". Of %s such writes to that key,"+
+				" %s changed it by a different amount than the add requested",
 				report.Grouped(s.compared), report.Grouped(s.different))
 			claims = append(claims, c)
 		}
@@ -71,34 +80,49 @@ type steps struct {
 	examples    []claim.Claim // the first write that is too low, and the first that is too high
 }
 
+// add compares a write of the given amount with the open adds of its node.
 func (s *steps) add(a *Access, value *big.Int, node *nodeHistory) {
 	before, isAmount := payload.Amount(a.Replaced())
 	if !isAmount || value.Cmp(before) == 0 {
 		return
 	}
+
 	open := slices.DeleteFunc(slices.Clone(node.adds), func(x *add) bool { return !x.open(a.At) })
-	if s.unprompted = s.unprompted || len(open) == 0; len(open) != 1 {
+	s.unprompted = s.unprompted || len(open) == 0
+	if len(open) != 1 {
 		return
 	}
+
 	s.compared++
 	base := new(big.Int).Sub(value, open[0].delta)
 	sign := base.Cmp(before)
 	if sign == 0 {
 		return
 	}
+
 	s.different++
 	if node.hasRead(a, base, open[0].at) {
 		return
 	}
+
 	s.unexplained++
-	if reads := node.reads[key{a.Store, a.Key}]; len(reads) > 0 && reads[len(reads)-1].at >= open[0].at && !node.hasRead(a, before, open[0].at) ||
-		a.uncertain || slices.ContainsFunc(s.examples, func(c claim.Claim) bool { return c.Effect.Sign == sign }) {
+	reads := node.reads[key{a.Store, a.Key}]
+	hasReadSinceAdd := len(reads) > 0 && reads[len(reads)-1].at >= open[0].at
+	if hasReadSinceAdd && !node.hasRead(a, before, open[0].at) {
 		return // A write that follows an outdated read would be a confusing example.
 	}
+	hasExample := slices.ContainsFunc(s.examples, func(c claim.Claim) bool { return c.Effect.Sign == sign })
+	if a.uncertain || hasExample {
+		return
+	}
+
 	s.examples = append(s.examples, claim.Claim{
-		Mechanism: claim.Miscounted, Events: []claim.Event{a.Event()}, Effect: claim.Effect{Sign: sign},
-		Text: fmt.Sprintf("%s was sent an add of %s at %s. While that was its only open add, it changed key %s of %s from %s to %s, at %s",
-			a.Node, open[0].delta, report.Seconds(open[0].at, a.At), clip(a.Key), a.Store, clip(a.Replaced()), clip(a.Value),
-			report.Seconds(a.At, open[0].at)),
+		Mechanism: claim.Miscounted,
+		Events:    []claim.Event{a.Event()},
+		Effect:    claim.Effect{Sign: sign},
+		Text: fmt.Sprintf("%s was sent an add of %s at %s."+
+			" While that was its only open add, it changed key %s of %s from %s to %s, at %s",
+			a.Node, open[0].delta, report.Seconds(open[0].at, a.At),
+			clip(a.Key), a.Store, clip(a.Replaced()), clip(a.Value), report.Seconds(a.At, open[0].at)),
 	})
 }

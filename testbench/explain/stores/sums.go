@@ -38,7 +38,15 @@ func totalOf(claims []claim.Claim) *big.Int {
 
 // Event returns the store's reply as an event. It is intended for package explain.
 func (a *Access) Event() claim.Event {
-	return claim.Event{Kind: claim.Sent, At: a.At, Src: a.Store, Dest: a.Node, Name: a.Reply, Key: a.Key, Value: a.Value}
+	return claim.Event{
+		Kind:  claim.Sent,
+		At:    a.At,
+		Src:   a.Store,
+		Dest:  a.Node,
+		Name:  a.Reply,
+		Key:   a.Key,
+		Value: a.Value,
+	}
 }
 
 // withTotal adds the number and the combined effect of all outdated writes to the claim about each of them.
@@ -47,8 +55,8 @@ func withTotal(claims []claim.Claim) []claim.Claim {
 	for i := range claims {
 		claims[i].Effect.Total = total
 		if len(claims) > 1 {
-			claims[i].Text += ". Eddy infers that at least " + report.Plural(len(claims)-1, "other write was", "other writes were") +
-				" also based on an outdated value"
+			others := report.Plural(len(claims)-1, "other write was", "other writes were")
+			claims[i].Text += ". Eddy infers that at least " + others + " also based on an outdated value"
 		}
 	}
 	return claims
@@ -91,37 +99,51 @@ func lostAdds(r *trace.Run) ([]claim.Claim, error) {
 	if err != nil || len(adds) == 0 {
 		return nil, err
 	}
+
 	growOnly := !slices.ContainsFunc(adds, func(a *add) bool { return a.delta.Sign() < 0 })
 	var keys []*lineage
-	byKey, nodes := make(map[key]*lineage), newHistories(adds)
+	byKey := make(map[key]*lineage)
+	nodes := newHistories(adds)
 	err = Replay(r, func(a *Access) {
-		at, node := key{a.Store, a.Key}, nodes.at(a)
+		at := key{a.Store, a.Key}
+		node := nodes.at(a)
 		if !a.Wrote {
 			return
 		}
+
 		if byKey[at] == nil {
 			byKey[at] = new(lineage)
 			keys = append(keys, byKey[at])
 		}
 		byKey[at].add(a, node, growOnly)
 	})
+
 	var claims, equal []claim.Claim // A write of the value that the key already has is a confusing example.
 	for _, l := range keys {
 		if !l.isSum {
 			continue
 		}
+
 		for w := l.writes[len(l.writes)-1]; w != nil && w.explained; w = w.base {
-			if change := new(big.Int).Sub(w.base.amount(), w.replaced); change.Sign() != 0 && w.evidence != "" && !w.doubtful() {
-				c := claim.Claim{Mechanism: claim.LostUpdate, Events: []claim.Event{w.Event()},
-					Effect: claim.OnSum(change), Text: w.over() + ". " + w.evidence}
-				if w.Value == w.Held.Value {
-					equal = append(equal, c)
-				} else {
-					claims = append(claims, c)
-				}
+			change := new(big.Int).Sub(w.base.amount(), w.replaced)
+			if change.Sign() == 0 || w.evidence == "" || w.doubtful() {
+				continue
+			}
+
+			c := claim.Claim{
+				Mechanism: claim.LostUpdate,
+				Events:    []claim.Event{w.Event()},
+				Effect:    claim.OnSum(change),
+				Text:      w.over() + ". " + w.evidence,
+			}
+			if w.Value == w.Held.Value {
+				equal = append(equal, c)
+			} else {
+				claims = append(claims, c)
 			}
 		}
 	}
+
 	slices.SortStableFunc(claims, func(a, b claim.Claim) int { return int(a.Began() - b.Began()) })
 	return withTotal(append(claims, equal...)), err
 }
@@ -133,53 +155,71 @@ func (l *lineage) add(a *Access, node *nodeHistory, growOnly bool) {
 		*l = lineage{}
 		return
 	}
+
 	// The candidates are the recent writes, latest first, and then the missing key.
 	recent := append([]*write{nil}, l.writes[max(0, len(l.writes)-versionsMax):]...)
 	slices.Reverse(recent)
 	w := &write{Access: a, value: value, replaced: recent[0].amount()}
 	l.writes = append(l.writes, w)
+
 	reads := node.reads[key{a.Store, a.Key}]
 	for i, base := range recent {
-		read, step := node.unusedRead(a, base.amount()), new(big.Int).Sub(value, base.amount())
-		var of *add
+		read := node.unusedRead(a, base.amount())
+		step := new(big.Int).Sub(value, base.amount())
+
+		var included *add // the add that accounts for the step from the base to the value
 		switch {
 		case a.Type == "cas":
 			// The store has compared the base with the current value. If that is not the value of the latest write,
 			// seq-kv has applied that write to a past state, and it has replaced nothing.
-			if from, ok := payload.Amount(a.From); ok && a.Store == "seq-kv" && a.Held != nil && from.Cmp(base.amount()) != 0 {
+			from, ok := payload.Amount(a.From)
+			expectsOtherBase := ok && from.Cmp(base.amount()) != 0
+			if expectsOtherBase && a.Store == "seq-kv" && a.Held != nil {
 				continue
 			}
-			of, w.replaced = node.unwritten(step, a.At, a.At), base.amount()
+			included = node.unwritten(step, a.At, a.At)
+			w.replaced = base.amount()
 		case read == nil:
 			continue
 		default:
-			if of = node.unwritten(step, read.at, a.At); of == nil && (step.Sign() != 0 || read != reads[len(reads)-1]) {
+			included = node.unwritten(step, read.at, a.At)
+			rewritesLastRead := step.Sign() == 0 && read == reads[len(reads)-1]
+			if included == nil && !rewritesLastRead {
 				continue
 			}
 			read.used = true
 		}
-		if w.explained, w.base = true, base; of != nil {
-			l.count(of)
+
+		w.explained = true
+		w.base = base
+		if included != nil {
+			l.count(included)
 		}
+
 		switch current := node.unusedRead(a, w.replaced); {
 		case i == 0 || a.Held == nil || a.Type == "cas":
 		case step.Sign() == 0 && a.Store == "seq-kv" && read.value != "":
 			w.base = recent[0] // seq-kv may apply a write that changes nothing to a past state.
 		case current == nil || current.at < a.Held.Since: // Otherwise the node may have used the current value.
-			w.evidence = w.afterRead(read, of)
+			w.evidence = w.afterRead(read, included)
 		}
 		return
 	}
+
+	// No read and add explain the value, but it may be a copy of a recent one.
 	copied := slices.IndexFunc(recent, func(e *write) bool { return e.amount().Cmp(value) == 0 })
-	if copied == 0 || growOnly && copied > 0 && value.Cmp(w.replaced) < 0 {
-		w.explained, w.base = true, recent[copied]
+	setsBack := growOnly && copied > 0 && value.Cmp(w.replaced) < 0
+	if copied == 0 || setsBack {
+		w.explained = true
+		w.base = recent[copied]
 		w.evidence = "That set the key back to an earlier value, although no add was negative"
 	}
 }
 
 // count records that the key was changed by an add.
 func (l *lineage) count(a *add) {
-	if a.written = true; a.delta.Sign() != 0 {
+	a.written = true
+	if a.delta.Sign() != 0 {
 		l.step = cmp.Or(l.step, a.delta)
 		l.isSum = l.isSum || l.step.Cmp(a.delta) != 0
 	}
@@ -188,10 +228,12 @@ func (l *lineage) count(a *add) {
 // afterRead returns a sentence about the outdated read that preceded a write, and about the add that the write
 // includes, if any.
 func (w *write) afterRead(read *reading, of *add) string {
-	text := fmt.Sprintf("%s had read %s from that key at %s", w.Node, clip(read.value), report.Seconds(read.at, w.Held.Since))
+	text := fmt.Sprintf("%s had read %s from that key at %s",
+		w.Node, clip(read.value), report.Seconds(read.at, w.Held.Since))
 	if of != nil {
 		text += fmt.Sprintf(", and had been sent an add of %s", of.delta)
 	}
+
 	return text + fmt.Sprintf("; the %s was written at %s. Unlike a cas, a write succeeds even if the key has changed",
 		clip(w.Held.Value), report.Seconds(w.Held.Since, read.at))
 }

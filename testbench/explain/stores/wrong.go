@@ -14,18 +14,22 @@ import (
 // returns `"sum" = 3` for a write, `"sum": 2 -> 3` for a cas, `"sum"` for a
 // read, and the value or error text for a reply.
 func Words(body []byte) string {
-	of, from, to := canonical(body, "key"), canonical(body, "from"), canonical(body, "to")
+	name := canonical(body, "key")
+	from := canonical(body, "from")
+	to := canonical(body, "to")
 	value := canonical(body, "value")
+
 	switch {
 	case to != "":
-		return clip(of) + ": " + clip(from) + " -> " + clip(to)
-	case of != "" && value != "":
-		return clip(of) + " = " + clip(value)
-	case of != "":
-		return clip(of)
+		return clip(name) + ": " + clip(from) + " -> " + clip(to)
+	case name != "" && value != "":
+		return clip(name) + " = " + clip(value)
+	case name != "":
+		return clip(name)
 	case value != "":
 		return clip(value)
 	}
+
 	text, _ := jsontext.Text(jsontext.Field(body, "text"))
 	return text
 }
@@ -42,17 +46,22 @@ func clip(value string) string {
 // Stale reports whether a read was answered from an old state, which seq-kv and
 // lww-kv are allowed to do.
 func (a *Access) Stale() bool {
-	return a.Type == "read" && a.Held != nil && a.Value != a.Held.Value && (!a.uncertain || a.Store == "lww-kv")
+	isOutdated := a.Type == "read" && a.Held != nil && a.Value != a.Held.Value
+	return isOutdated && (!a.uncertain || a.Store == "lww-kv")
 }
 
 // StaleText returns a clause that describes a stale read.
 func (a *Access) StaleText() string {
 	if a.uncertain {
-		return fmt.Sprintf("%s read %s from %s at %s, although %s had written %s to key %s at %s; %[3]s may return stale values",
-			a.Node, clip(a.Value), a.Store, report.Seconds(a.At), a.Held.Node, clip(a.Held.Value), clip(a.Key), report.Seconds(a.Held.Since))
+		return fmt.Sprintf("%s read %s from %s at %s, although %s had written %s to key %s at %s;"+
+			" %[3]s may return stale values",
+			a.Node, clip(a.Value), a.Store, report.Seconds(a.At),
+			a.Held.Node, clip(a.Held.Value), clip(a.Key), report.Seconds(a.Held.Since))
 	}
+
 	return fmt.Sprintf("%s read %s from %s at %s, although key %s had held %s since %s; %[3]s may return stale values",
-		a.Node, clip(a.Value), a.Store, report.Seconds(a.At), clip(a.Key), clip(a.Held.Value), report.Seconds(a.Held.Since))
+		a.Node, clip(a.Value), a.Store, report.Seconds(a.At),
+		clip(a.Key), clip(a.Held.Value), report.Seconds(a.Held.Since))
 }
 
 // StaleReplies returns the reads that were answered from an old state.
@@ -72,6 +81,7 @@ func (a *Access) LosesUpdate() bool {
 	if !a.Wrote || a.Type != "write" || a.Held == nil || a.Knew == nil {
 		return false
 	}
+
 	// After an add of 0, seq-kv may apply the write to an old state.
 	unchanged := a.Store == "seq-kv" && a.Value == a.Knew.Value
 	return !unchanged && a.Knew != a.Held && a.Knew.Value != a.Held.Value
@@ -85,13 +95,16 @@ func (a *Access) LostText() string {
 	return a.over() + ", after it had last seen " + clip(a.Knew.Value)
 }
 
+// over returns a clause that names a write and the value that it overwrote.
 func (a *Access) over() string {
 	whose := a.Held.Node + "'s"
 	if a.Held.Node == a.Node {
 		whose = "its own"
 	}
+
 	if a.repeated {
-		return fmt.Sprintf("%s wrote %s to key %s of %s at %s, and that write or a later one of the same value overwrote %s %s",
+		return fmt.Sprintf("%s wrote %s to key %s of %s at %s,"+
+			" and that write or a later one of the same value overwrote %s %s",
 			a.Node, clip(a.Value), clip(a.Key), a.Store, report.Seconds(a.At), whose, clip(a.Held.Value))
 	}
 	return fmt.Sprintf("%s overwrote %s %s with %s in key %s of %s at %s",
@@ -104,10 +117,12 @@ func (a *Access) DropsText() string {
 	if !a.Wrote || a.Type != "write" || a.Held == nil {
 		return ""
 	}
+
 	var kept []string
 	for part := jsontext.In([]byte(a.Value)); part.Next(); {
 		kept = append(kept, string(part.Value))
 	}
+
 	for part := jsontext.In([]byte(a.Held.Value)); part.Next() && len(kept) > 0; {
 		if !slices.Contains(kept, string(part.Value)) {
 			return a.over() + ", which dropped " + clip(string(part.Value))
