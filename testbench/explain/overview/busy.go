@@ -12,7 +12,7 @@ import (
 )
 
 // pausedIn returns the time under load in which a fault had paused the node within a handler. A short handler may
-// only seem to overlap a pause, because the history has its times a little late.
+// only seem to overlap a pause, because the times in the history are slightly late.
 func (c *counting) pausedIn(e *trace.Record) (sum time.Duration) {
 	for i := 0; i < len(c.pauses) && e.Took >= waitMin; i++ {
 		if f := &c.pauses[i]; f.Touches(e.Node) {
@@ -37,7 +37,8 @@ const (
 func isBottleneck(a *ActorSummary) bool { return isBusy(a) && !isWorkerWithoutQueue(a) }
 
 func isBusy(a *ActorSummary) bool {
-	return a.working >= bottleneckShare || a.BusyPeak >= bottleneckPeak && a.paused == 0
+	hasBusySecond := a.BusyPeak >= bottleneckPeak && a.paused == 0
+	return a.working >= bottleneckShare || hasBusySecond
 }
 
 // isWorkerWithoutQueue reports whether a is a worker of actor.Do whose jobs did not queue up. A busy worker delays no
@@ -61,19 +62,26 @@ func busier(a, b *ActorSummary) bool {
 func (s *Summary) bottleneck() string {
 	a := s.Busiest
 	if a == nil {
-		return "No actor is a bottleneck: handlers take no virtual time without a service time, such as --actor '**:service-time=1ms'."
+		return "No actor is a bottleneck: handlers take no virtual time without a service time," +
+			" such as --actor '**:service-time=1ms'."
 	}
-	busy := fmt.Sprintf("busy for %s of the time under load and %s of its busiest second", percent(a.Busy), percent(a.BusyPeak))
-	text := fmt.Sprintf("The bottleneck is %s %s: it was %s, and its messages waited %s at p99.", a.Node, elide.Name(a.Path), busy,
-		timeline.Short(a.WaitP99))
+
+	busy := fmt.Sprintf("busy for %s of the time under load and %s of its busiest second",
+		percent(a.Busy), percent(a.BusyPeak))
+	text := fmt.Sprintf("The bottleneck is %s %s: it was %s, and its messages waited %s at p99.",
+		a.Node, elide.Name(a.Path), busy, timeline.Short(a.WaitP99))
 	if !isBottleneck(a) {
 		text = fmt.Sprintf("No actor is a bottleneck: the busiest, %s %s, was %s.", a.Node, elide.Name(a.Path), busy)
 	}
+
+	t := s.BusiestType
+	hasPartialShare := t != nil && 0 < t.Share && t.Share < 1
 	if a.paused > 0 { // The pause distorts the shares of the types too.
 		text += fmt.Sprintf(" That includes %s in which a fault had paused %s.", timeline.Short(a.paused), a.Node)
-	} else if t := s.BusiestType; isBottleneck(a) && t != nil && 0 < t.Share && t.Share < 1 {
+	} else if isBottleneck(a) && hasPartialShare {
 		text += fmt.Sprintf(" Messages of type %s took %s of its handler time.", elide.Name(t.Type), percent(t.Share))
 	}
+
 	if isBusy(a) && isWorkerWithoutQueue(a) {
 		text += " It is a worker of actor.Do, and jobs rarely had to wait long for it."
 	}

@@ -64,18 +64,27 @@ type comparing struct {
 
 // Compare compares two runs. It uses 12 bytes of memory per message.
 func Compare(a, b *trace.Run) (*Comparison, error) {
-	c := &comparing{actors: make(map[actorKey]*[2]sequence), nodes: make(map[string]bool),
-		index: make(map[string]uint32)}
+	c := &comparing{
+		actors: make(map[actorKey]*[2]sequence),
+		nodes:  make(map[string]bool),
+		index:  make(map[string]uint32),
+	}
 	for side, r := range []*trace.Run{a, b} {
-		if _, err := r.Records(func(e *trace.Record) error { c.add(side, e); return nil }); err != nil {
+		_, err := r.Records(func(e *trace.Record) error {
+			c.add(side, e)
+			return nil
+		})
+		if err != nil {
 			return nil, err
 		}
 	}
+
 	groups := make(map[string][]actorKey)
 	for _, key := range slices.SortedFunc(maps.Keys(c.actors), compareKeys) {
 		path := patternOf(key.path, func(name, _ string) bool { return c.nodes[name] })
 		groups[path] = append(groups[path], key)
 	}
+
 	result := &Comparison{Types: []TypeComparison{}, Order: []OrderDifference{}}
 	for _, path := range slices.Sorted(maps.Keys(groups)) {
 		result.Types = append(result.Types, c.types(path, groups[path])...)
@@ -83,6 +92,7 @@ func Compare(a, b *trace.Run) (*Comparison, error) {
 			result.Order = append(result.Order, d)
 		}
 	}
+
 	difference := func(t TypeComparison) float64 { return math.Abs(float64(t.Count[1] - t.Count[0])) }
 	slices.SortStableFunc(result.Types, func(a, b TypeComparison) int {
 		return cmp.Compare(difference(b), difference(a))
@@ -92,27 +102,38 @@ func Compare(a, b *trace.Run) (*Comparison, error) {
 	return result, nil
 }
 
+// add appends a record to the sequence of its actor. side is 0 for the first run and 1 for the second.
 func (c *comparing) add(side int, e *trace.Record) {
 	c.nodes[e.Node] = true
+
 	typ := e.Type
 	switch {
-	case e.Handled() || e.Crossing() && e.Kind != trace.State:
+	case e.Handled():
+	case e.Crossing() && e.Kind != trace.State:
 	case e.Kind == trace.Drop || e.Kind == trace.Retry || e.Kind == trace.Restart:
 		typ = strings.TrimSpace("(" + e.Kind + ") " + typ)
 	default:
 		return
 	}
+
 	index, known := c.index[typ]
 	if !known {
-		index, c.index[typ], c.names = uint32(len(c.names)), uint32(len(c.names)), append(c.names, typ)
+		index = uint32(len(c.names))
+		c.index[typ] = index
+		c.names = append(c.names, typ)
 	}
+
 	key := actorKey{e.Node, e.Actor}
 	if c.actors[key] == nil {
-		c.actors[key] = &[2]sequence{{waits: make(map[uint32]*histogram.Histogram)},
-			{waits: make(map[uint32]*histogram.Histogram)}}
+		c.actors[key] = &[2]sequence{
+			{waits: make(map[uint32]*histogram.Histogram)},
+			{waits: make(map[uint32]*histogram.Histogram)},
+		}
 	}
+
 	s := &c.actors[key][side]
-	s.types, s.times = append(s.types, index), append(s.times, e.At)
+	s.types = append(s.types, index)
+	s.times = append(s.times, e.At)
 	if s.waits[index] == nil {
 		s.waits[index] = new(histogram.Histogram)
 	}
@@ -132,10 +153,13 @@ func (c *comparing) types(path string, group []actorKey) (all []TypeComparison) 
 			}
 		}
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(merged)) {
 		t := TypeComparison{Actor: path, Type: name}
 		for side, waits := range merged[name] {
-			t.Count[side], t.WaitP50[side], t.WaitP99[side] = waits.Count, waits.Quantile(0.5), waits.Quantile(0.99)
+			t.Count[side] = waits.Count
+			t.WaitP50[side] = waits.Quantile(0.5)
+			t.WaitP99[side] = waits.Quantile(0.99)
 		}
 		all = append(all, t)
 	}
@@ -147,21 +171,30 @@ func (c *comparing) types(path string, group []actorKey) (all []TypeComparison) 
 func (c *comparing) order(path string, group []actorKey) OrderDifference {
 	d := OrderDifference{Actor: path, Actors: len(group), at: math.MaxInt64}
 	for _, key := range group {
-		both, equal := c.actors[key], 0
+		both := c.actors[key]
+		equal := 0 // length of the common prefix
 		for equal < min(len(both[0].types), len(both[1].types)) && both[0].types[equal] == both[1].types[equal] {
 			equal++
 		}
-		at, next := time.Duration(math.MaxInt64), [2]string{}
+
+		var next [2]string
+		at := time.Duration(math.MaxInt64)
 		for side, s := range both {
 			if equal < len(s.types) {
-				at, next[side] = min(at, s.times[equal]), c.names[s.types[equal]]
+				at = min(at, s.times[equal])
+				next[side] = c.names[s.types[equal]]
 			}
 		}
+
 		if at < math.MaxInt64 {
 			d.Differing++
 		}
 		if at < d.at {
-			d.at, d.Node, d.Path, d.After, d.Types = at, key.node, key.path, equal, next
+			d.at = at
+			d.Node = key.node
+			d.Path = key.path
+			d.After = equal
+			d.Types = next
 		}
 	}
 	return d
@@ -173,33 +206,41 @@ const typesShown = 30
 // WriteText writes the comparison in human-readable form.
 func (c *Comparison) WriteText(w io.Writer) error {
 	p := timeline.NewPrinter(w)
-	p.Line("Runs in real time never have equal times, so this compares counts, waits and order: A is the first run, B the second.")
+	p.Line("Runs in real time never have equal times, so this compares counts, waits and order:" +
+		" A is the first run, B the second.")
 	p.Line("")
+
 	rows := [][]string{{"actor and message type", "A", "B", "change", "wait p50 A", "B", "wait p99 A", "B"}}
 	for _, t := range c.Types[:min(len(c.Types), typesShown)] {
 		change := "-"
 		if t.Count[0] != t.Count[1] {
 			change = fmt.Sprintf("%+d", t.Count[1]-t.Count[0])
 		}
-		rows = append(rows, []string{t.Actor + " " + report.Clip(t.Type), grouped(t.Count[0]), grouped(t.Count[1]),
-			change,
-			timeline.Short(t.WaitP50[0]), timeline.Short(t.WaitP50[1]), timeline.Short(t.WaitP99[0]), timeline.Short(t.WaitP99[1])})
+		rows = append(rows, []string{
+			t.Actor + " " + report.Clip(t.Type),
+			grouped(t.Count[0]), grouped(t.Count[1]), change,
+			timeline.Short(t.WaitP50[0]), timeline.Short(t.WaitP50[1]),
+			timeline.Short(t.WaitP99[0]), timeline.Short(t.WaitP99[1]),
+		})
 	}
 	p.Table(rows)
 	if more := len(c.Types) - typesShown; more > 0 {
 		p.Line("  and %d more rows: --json shows all", more)
 	}
+
 	p.Line("")
 	if c.Same {
 		p.Line("Every actor handled the same types of messages in the same order.")
 		return p.Err()
 	}
+
 	p.Line("Order")
 	for _, d := range c.Order[:min(len(c.Order), typesShown)] {
-		p.Line("  %s: %d of %d differ, first %s %s after %s: A has %s, B has %s", d.Actor, d.Differing, d.Actors,
-			d.Node, d.Path,
-			report.Plural(d.After, "message",
-				"messages"), report.Clip(cmp.Or(d.Types[0], "nothing")), report.Clip(cmp.Or(d.Types[1], "nothing")))
+		first := report.Clip(cmp.Or(d.Types[0], "nothing"))
+		second := report.Clip(cmp.Or(d.Types[1], "nothing"))
+		p.Line("  %s: %d of %d differ, first %s %s after %s: A has %s, B has %s",
+			d.Actor, d.Differing, d.Actors, d.Node, d.Path,
+			report.Plural(d.After, "message", "messages"), first, second)
 	}
 	return p.Err()
 }

@@ -39,13 +39,16 @@ type typeTimes struct {
 }
 
 func (t *typeTimes) add(e *trace.Record, load model.Period) {
-	if t.handled, t.took = t.handled+1, t.took+e.Took; load.Holds(e.At) {
+	t.handled++
+	t.took += e.Took
+	if load.Holds(e.At) {
 		t.underLoad.Add(e.Took)
 	}
 }
 
 func (t *typeTimes) merge(other *typeTimes) {
-	t.handled, t.took = t.handled+other.handled, t.took+other.took
+	t.handled += other.handled
+	t.took += other.took
 	t.underLoad.Merge(&other.underLoad)
 }
 
@@ -53,15 +56,18 @@ func (t *typeTimes) merge(other *typeTimes) {
 // and clients can choose arbitrary type names.
 const typesMax = 64
 
+// of returns the times for a type of message, and creates them if necessary.
 func (h *handlerTimes) of(messageType string) *typeTimes {
 	if (*h)[messageType] == nil && len(*h) >= typesMax {
 		messageType = "(other)"
 	}
+
 	times := (*h)[messageType]
 	if times == nil {
-		if times = new(typeTimes); *h == nil {
+		if *h == nil {
 			*h = make(handlerTimes)
 		}
+		times = new(typeTimes)
 		(*h)[messageType] = times
 	}
 	return times
@@ -74,22 +80,35 @@ func (h handlerTimes) summaries(path string) (all []HandlerSummary) {
 	for _, times := range h {
 		total += times.underLoad.Sum
 	}
+
 	for name, times := range h {
 		if load := &times.underLoad; times.took > 0 {
 			all = append(all, HandlerSummary{
-				Path: path, Type: name, Handled: times.handled, Took: times.took, Share: float64(load.Sum) / float64(max(total, 1)),
-				TookP50: load.Quantile(0.5), TookP99: load.Quantile(0.99), TookMax: load.Max,
-				handledUnderLoad: load.Count, tookUnderLoad: load.Sum,
+				Path:             path,
+				Type:             name,
+				Handled:          times.handled,
+				Took:             times.took,
+				Share:            float64(load.Sum) / float64(max(total, 1)),
+				TookP50:          load.Quantile(0.5),
+				TookP99:          load.Quantile(0.99),
+				TookMax:          load.Max,
+				handledUnderLoad: load.Count,
+				tookUnderLoad:    load.Sum,
 			})
 		}
 	}
+
 	slices.SortFunc(all, compareHandlers)
 	return all
 }
 
 // compareHandlers orders summaries by their time under load, longest first.
 func compareHandlers(a, b HandlerSummary) int {
-	return cmp.Or(cmp.Compare(b.tookUnderLoad, a.tookUnderLoad), strings.Compare(a.Path, b.Path), strings.Compare(a.Type, b.Type))
+	return cmp.Or(
+		cmp.Compare(b.tookUnderLoad, a.tookUnderLoad),
+		strings.Compare(a.Path, b.Path),
+		strings.Compare(a.Type, b.Type),
+	)
 }
 
 // handlerTable lists the types of messages that took the most time under load.
@@ -97,14 +116,18 @@ func (s *Summary) handlerTable(p *timeline.Printer) {
 	if len(s.Handlers) == 0 || s.Handlers[0].Share == 0 {
 		return
 	}
+
 	rows := [][]string{{"actor and message type", "under load", "time", "of actor", "took p50", "p99", "max"}}
 	for _, h := range s.Handlers[:min(len(s.Handlers), 2*standOut)] {
 		if h.Share == 0 {
 			break
 		}
-		rows = append(rows, []string{h.Path + " " + h.Type, grouped(h.handledUnderLoad), timeline.Short(h.tookUnderLoad), percent(h.Share),
-			timeline.Short(h.TookP50), timeline.Short(h.TookP99), timeline.Short(h.TookMax)})
+		rows = append(rows, []string{
+			h.Path + " " + h.Type, grouped(h.handledUnderLoad), timeline.Short(h.tookUnderLoad), percent(h.Share),
+			timeline.Short(h.TookP50), timeline.Short(h.TookP99), timeline.Short(h.TookMax),
+		})
 	}
+
 	p.Table(rows)
 	p.Line("")
 }

@@ -25,17 +25,23 @@ func (c *counting) addReply(node, dest string, body []byte) {
 	if !wire.IsClient(dest) || typeOf(body) != "error" {
 		return
 	}
-	r, request := &c.rejections, dest+"/"+string(jsontext.Field(body, "in_reply_to"))
+
+	r := &c.rejections
+	request := dest + "/" + string(jsontext.Field(body, "in_reply_to"))
 	cause, rejected := overload.FindRejection(body)
 	if !rejected || r.requests[request] {
 		return
 	}
+
 	if r.requests == nil {
-		r.requests, r.byCause = make(map[string]bool), make(map[overload.Cause]int)
+		r.requests = make(map[string]bool)
+		r.byCause = make(map[overload.Cause]int)
 	}
 	r.requests[request] = true
 	c.node(node).Rejected++
-	if r.byCause[cause]++; r.byCause[cause] > r.byCause[r.cause] {
+
+	r.byCause[cause]++
+	if r.byCause[cause] > r.byCause[r.cause] {
 		r.cause = cause
 	}
 }
@@ -50,6 +56,7 @@ func (s *Summary) overloadLine(p *timeline.Printer) {
 	if total == 0 {
 		return
 	}
+
 	most := slices.MaxFunc(s.Nodes, func(a, b NodeSummary) int { return cmp.Compare(a.Rejected, b.Rejected) })
 	p.Line("")
 	p.Line("Overloaded nodes rejected %s before any actor received them; %s rejected %s.",
@@ -59,8 +66,8 @@ func (s *Summary) overloadLine(p *timeline.Printer) {
 	}
 }
 
-// longestInputWait returns a clause about the node whose input waited longest, or "" if none waited long. Mailboxes stay
-// short while input waits, so their waits do not show this time.
+// longestInputWait returns a clause about the node whose input waited longest, or "" if none waited long. Mailboxes
+// stay short while input waits, so their waits do not show this time.
 func (s *Summary) longestInputWait() string {
 	n := slices.MaxFunc(s.Nodes, func(a, b NodeSummary) int { return cmp.Compare(a.InputWaitMax, b.InputWaitMax) })
 	if n.InputWaitMax < waitMin {

@@ -63,7 +63,11 @@ type reply struct {
 }
 
 func newRequestCounter() *requestCounter {
-	return &requestCounter{groups: make(map[[2]string]*requestGroup), pending: make(map[requestID]pendingRequest), timedOut: make(map[requestID]bool)}
+	return &requestCounter{
+		groups:   make(map[[2]string]*requestGroup),
+		pending:  make(map[requestID]pendingRequest),
+		timedOut: make(map[requestID]bool),
+	}
 }
 
 // addMessage adds a message between nodes from the network's journal, whose bodies are complete.
@@ -80,11 +84,13 @@ func (c *requestCounter) addRecord(e *trace.Record) {
 	if !e.Crossing() || wire.IsClient(e.Src) || wire.IsClient(e.Dest) {
 		return
 	}
+
 	body := e.BodyText()
 	msgID := string(jsontext.NonNull(body, "in_reply_to"))
 	if number, found := strings.CutPrefix(string(e.ID), e.Src+"/"+e.Node+"-"); found {
 		msgID = number // The body may be truncated.
 	}
+
 	if e.Kind == trace.Receive && msgID != "" {
 		c.addReply(reply{requestID{e.Node, e.Src, msgID}, errorCode(body)}, e.At)
 	} else if e.Kind == trace.Send && msgID == "" {
@@ -95,7 +101,8 @@ func (c *requestCounter) addRecord(e *trace.Record) {
 // addTimeout adds a call that has timed out. Its request is added earlier if that comes from the records,
 // and later if it comes from the journal.
 func (c *requestCounter) addTimeout(id requestID) {
-	if c.timedOut[id] = true; c.pending[id].group != nil {
+	c.timedOut[id] = true
+	if c.pending[id].group != nil {
 		c.pending[id].group.TimedOut++
 	}
 }
@@ -109,48 +116,64 @@ func errorCode(body []byte) string {
 	return cmp.Or(string(jsontext.NonNull(body, "code")), "unknown")
 }
 
+// addRequest counts a message as a request or a retransmission, unless it has no msg_id. It first forgets the requests
+// whose replies have arrived.
 func (c *requestCounter) addRequest(src, dest string, body []byte, at time.Duration) {
 	for ; len(c.answered) > 0 && c.pending[c.answered[0]].replied <= at; c.answered = c.answered[1:] {
 		if c.pending[c.answered[0]].replied != 0 {
 			delete(c.pending, c.answered[0])
 		}
 	}
+
 	msgID := jsontext.NonNull(body, "msg_id")
 	if msgID == nil {
 		return
 	}
+
 	key := [2]string{dest, typeOf(body)}
 	g := c.groups[key]
 	if g == nil {
 		g = &requestGroup{Requests: Requests{Dest: key[0], Type: key[1]}}
 		c.groups[key] = g
 	}
-	id, checksum := requestID{src, dest, string(msgID)}, crc32.ChecksumIEEE(body)
-	if earlier := c.pending[id]; earlier.group == g && earlier.body == checksum && (earlier.replied == 0 || at < earlier.replied) {
+
+	id := requestID{src, dest, string(msgID)}
+	checksum := crc32.ChecksumIEEE(body)
+	earlier := c.pending[id]
+	isSame := earlier.group == g && earlier.body == checksum
+	awaitsReply := earlier.replied == 0 || at < earlier.replied
+	if isSame && awaitsReply {
 		g.Retransmitted++
 		return
 	}
+
 	g.Sent++
-	if g.Unanswered++; c.timedOut[id] {
+	g.Unanswered++
+	if c.timedOut[id] {
 		g.TimedOut++
 	}
 	c.pending[id] = pendingRequest{group: g, sent: at, body: checksum}
 }
 
+// addReply counts the first reply to a pending request.
 func (c *requestCounter) addReply(r reply, at time.Duration) {
 	request, found := c.pending[r.to]
 	if !found || request.replied != 0 {
 		return
 	}
+
 	// The request stays, because it may be retransmitted while the reply is in flight.
 	request.replied = max(at, 1)
 	c.pending[r.to] = request
 	c.answered = append(c.answered, r.to)
+
 	g := request.group
-	if g.Unanswered--; c.timedOut[r.to] {
+	g.Unanswered--
+	if c.timedOut[r.to] {
 		g.Late++
 	}
 	g.latency.Add(at - request.sent)
+
 	if r.code == "" {
 		return
 	}
@@ -163,11 +186,19 @@ func (c *requestCounter) addReply(r reply, at time.Duration) {
 // summary returns the groups of requests. Those with errors or missing replies come first, and then the largest.
 func (c *requestCounter) summary() (all []Requests) {
 	for _, g := range c.groups {
-		g.P50, g.P99, g.Max = g.latency.Quantile(0.5), g.latency.Quantile(0.99), g.latency.Max
+		g.P50 = g.latency.Quantile(0.5)
+		g.P99 = g.latency.Quantile(0.99)
+		g.Max = g.latency.Max
 		all = append(all, g.Requests)
 	}
+
 	slices.SortFunc(all, func(a, b Requests) int {
-		return cmp.Or(cmp.Compare(b.failed(), a.failed()), cmp.Compare(b.Sent, a.Sent), trace.CompareNames(a.Dest, b.Dest), cmp.Compare(a.Type, b.Type))
+		return cmp.Or(
+			cmp.Compare(b.failed(), a.failed()),
+			cmp.Compare(b.Sent, a.Sent),
+			trace.CompareNames(a.Dest, b.Dest),
+			cmp.Compare(a.Type, b.Type),
+		)
 	})
 	return all
 }
@@ -184,6 +215,7 @@ func (s *Summary) requestTable(p *timeline.Printer) {
 	if len(s.Requests) == 0 {
 		return
 	}
+
 	p.Line("")
 	p.Line("Requests that the nodes sent")
 	rows := [][]string{{"to", "type", "sent", "latency p50", "p99", "max", "timed out", "no reply", "errors"}}
@@ -192,6 +224,7 @@ func (s *Summary) requestTable(p *timeline.Printer) {
 		for _, code := range slices.SortedFunc(maps.Keys(r.Errors), trace.CompareNames) {
 			codes = append(codes, fmt.Sprintf("%s with code %s", grouped(r.Errors[code]), report.Clip(code)))
 		}
+
 		latencies := []string{timeline.Short(r.P50), timeline.Short(r.P99), timeline.Short(r.Max)}
 		if r.Unanswered == r.Sent {
 			latencies = []string{"-", "-", "-"}
@@ -200,8 +233,11 @@ func (s *Summary) requestTable(p *timeline.Printer) {
 		if r.Retransmitted > 0 {
 			sent += " + " + grouped(r.Retransmitted) + " retransmitted"
 		}
-		rows = append(rows, slices.Concat([]string{r.Dest, r.Type, sent}, latencies, []string{count(r.TimedOut), count(r.Unanswered), cmp.Or(strings.Join(codes, ", "), "-")}))
+
+		outcomes := []string{count(r.TimedOut), count(r.Unanswered), cmp.Or(strings.Join(codes, ", "), "-")}
+		rows = append(rows, slices.Concat([]string{r.Dest, r.Type, sent}, latencies, outcomes))
 	}
+
 	p.Table(rows)
 	if more := len(s.Requests) - 2*standOut; more > 0 {
 		p.Line("  and %s; --json has all of them", report.Plural(more, "more row", "more rows"))
@@ -213,15 +249,18 @@ func (s *Summary) timeoutLine(p *timeline.Printer) {
 	var total, late int64
 	var most Requests
 	for _, r := range s.Requests {
-		if total, late = total+r.TimedOut, late+r.Late; r.TimedOut > most.TimedOut {
+		total += r.TimedOut
+		late += r.Late
+		if r.TimedOut > most.TimedOut {
 			most = r
 		}
 	}
 	if total == 0 {
 		return
 	}
-	p.Line("  %s timed out, including %s of the %s of type %s to %s", report.Plural(int(total), "call", "calls"), grouped(most.TimedOut),
-		grouped(most.Sent), most.Type, most.Dest)
+
+	p.Line("  %s timed out, including %s of the %s of type %s to %s",
+		report.Plural(int(total), "call", "calls"), grouped(most.TimedOut), grouped(most.Sent), most.Type, most.Dest)
 	if late > 0 {
 		p.Line("    %s of them got a late reply", grouped(late))
 	}
@@ -232,10 +271,12 @@ func (s *Summary) unansweredLine(p *timeline.Printer) {
 	var total int64
 	var most Requests
 	for _, r := range s.Requests {
-		if total += r.Unanswered; r.Unanswered > most.Unanswered {
+		total += r.Unanswered
+		if r.Unanswered > most.Unanswered {
 			most = r
 		}
 	}
+
 	if total > 0 {
 		p.Line("  no reply is recorded for %s of the nodes, including %s of type %s to %s",
 			report.Plural(int(total), "request", "requests"), grouped(most.Unanswered), most.Type, most.Dest)

@@ -42,9 +42,9 @@ type Summary struct {
 	Ops       int64            `json:"ops"`                  // number of operations that clients invoked
 	Failed    int64            `json:"failed,omitempty"`     // number of those that certainly had no effect
 	Unknown   int64            `json:"unknown,omitempty"`    // number of those that may have had one
-	Messages  int64            `json:"messages"`             // number of messages between nodes, and to and from services
+	Messages  int64            `json:"messages"`             // number of messages among nodes and services
 	Packets   int64            `json:"packets,omitempty"`    // number of packets on the nodes' own connections
-	AfterTest int64            `json:"after_test,omitempty"` // how many of the messages and packets the run's report leaves out
+	AfterTest int64            `json:"after_test,omitempty"` // number of messages and packets that the report omits
 	Lost      map[string]int64 `json:"lost"`
 	Types     []Traffic        `json:"types"` // messages between nodes by type, most frequent first
 	Links     []Traffic        `json:"links"` // messages by link, busiest first
@@ -106,8 +106,10 @@ type NodeSummary struct {
 	Deaths       int64  `json:"deaths"`
 	Incarnations int    `json:"incarnations"`
 
-	Rejected     int64         `json:"rejected,omitempty"` // clients' requests that the node rejected because it was overloaded
-	InputWaitMax time.Duration `json:"input_wait_max_ns"`  // longest time that a message waited for admission under load
+	// Rejected is the number of clients' requests that the node rejected because it was overloaded.
+	Rejected int64 `json:"rejected,omitempty"`
+	// InputWaitMax is the longest time that a message waited for admission under load.
+	InputWaitMax time.Duration `json:"input_wait_max_ns"`
 }
 
 // ActorSummary holds the metrics of one actor, or of a group of actors with the
@@ -215,44 +217,71 @@ type counting struct {
 	rejections  rejections
 }
 
+func newCounting(m *model.Run) *counting {
+	return &counting{
+		from:     model.Forever,
+		nodes:    make(map[string]*NodeSummary),
+		actors:   make(map[actorKey]*actorCount),
+		types:    make(map[string]int64),
+		links:    make(map[linkKey]*Traffic),
+		outgoing: newRequestCounter(),
+		load:     m.Load(),
+		work:     model.NewWork(m.Load()),
+		pauses:   m.Faults.Where(func(f *faults.Fault) bool { return f.Kind == faults.Pause }),
+		end:      m.End(),
+	}
+}
+
 // Summarise reads a run's logs, its network's journal and its history.
 func Summarise(r *trace.Run) (*Summary, error) {
 	m := model.Open(r)
-	c := &counting{
-		from: model.Forever, nodes: make(map[string]*NodeSummary), actors: make(map[actorKey]*actorCount),
-		types: make(map[string]int64), links: make(map[linkKey]*Traffic), outgoing: newRequestCounter(),
-		load: m.Load(), work: model.NewWork(m.Load()),
-		pauses: m.Faults.Where(func(f *faults.Fault) bool { return f.Kind == faults.Pause }), end: m.End(),
-	}
+	c := newCounting(m)
 	if r.Messages == "" { // Only the journal shows which requests belong to the check for progress.
 		c.end = model.Forever
 	}
-	s := &Summary{Untraced: r.Untraced(), Lost: make(map[string]int64), lostBetween: make(map[string]int64), Faults: m.Faults, Crashes: r.Crashes()}
-	s.whyUntraced = model.WhyUntraced(r)
-	s.howToTrace = model.HowToTrace(r)
+
+	s := &Summary{
+		Untraced:    r.Untraced(),
+		Lost:        make(map[string]int64),
+		lostBetween: make(map[string]int64),
+		Faults:      m.Faults,
+		Crashes:     r.Crashes(),
+		whyUntraced: model.WhyUntraced(r),
+		howToTrace:  model.HowToTrace(r),
+	}
+
 	if _, err := m.Requests(); err != nil { // This reads the journal, which shows whether it is sampled.
 		return nil, err
 	}
 	c.fromRecords = r.Messages == "" || r.Sampled > 0
+
 	logs := new(logLines)
-	var err error
-	if s.Tally, err = m.Visit(trace.Visitor{Line: logs.add, PlaceFrom: logline.Warn, Metrics: c.addMetrics, Record: func(e *trace.Record) error {
-		if c.add(e); r.Messages == "" {
+	addRecord := func(e *trace.Record) error {
+		c.add(e)
+		if r.Messages == "" {
 			c.outgoing.addRecord(e)
 		}
 		return nil
-	}}); err != nil {
+	}
+	visitor := trace.Visitor{Line: logs.add, PlaceFrom: logline.Warn, Metrics: c.addMetrics, Record: addRecord}
+	tally, err := m.Visit(visitor)
+	if err != nil {
 		return nil, err
 	}
+	s.Tally = tally
+
 	if err := c.addLastTimeouts(m); err != nil {
 		return nil, err
 	}
 	if err := c.readJournal(m, s); err != nil {
 		return nil, err
 	}
-	s.From, s.To = min(c.from, c.to), c.to
+
+	s.From = min(c.from, c.to)
+	s.To = c.to
 	s.countOperations(m, c.clientOps)
 	c.conclude(s)
+
 	values, err := m.Values()
 	if err != nil {
 		return nil, err
@@ -260,12 +289,15 @@ func Summarise(r *trace.Run) (*Summary, error) {
 	if err := s.addValues(m, values); err != nil {
 		return nil, err
 	}
-	if s.effects, err = effects.Of(m, true); err != nil {
+
+	s.effects, err = effects.Of(m, true)
+	if err != nil {
 		return nil, err
 	}
 	if err := s.addLogLines(r, logs); err != nil {
 		return nil, err
 	}
+
 	if len(s.Missing) == 0 || s.Bytes > explainBytesMax {
 		return s, nil
 	}
@@ -281,9 +313,11 @@ func Summarise(r *trace.Run) (*Summary, error) {
 // countOperations counts the operations by their outcome. Without a history, the requests in the records count.
 func (s *Summary) countOperations(m *model.Run, recorded int64) {
 	s.isUnfinished = ending.Of(m.Files.Dir).IsUnfinished()
-	if s.Ops = int64(len(m.Operations())); m.Files.History == "" {
+	s.Ops = int64(len(m.Operations()))
+	if m.Files.History == "" {
 		s.Ops = recorded
 	}
+
 	for i := range m.Operations() {
 		op := &m.Operations()[i]
 		switch op.Outcome {
@@ -304,7 +338,9 @@ func (s *Summary) addLogLines(r *trace.Run, logs *logLines) (err error) {
 	if logs.hasPanic {
 		s.Panics, err = r.Panics()
 	}
-	if err == nil && len(s.Panics) == 0 && slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.Deaths > 0 }) {
+
+	hasDeaths := slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.Deaths > 0 })
+	if err == nil && len(s.Panics) == 0 && hasDeaths {
 		s.Panics, err = r.RecordedPanics()
 	}
 	return err
@@ -333,7 +369,9 @@ func (c *counting) actor(e *trace.Record) *actorCount {
 		a = &actorCount{}
 		c.actors[key] = a
 	}
-	c.last, c.lastCount = key, a
+
+	c.last = key
+	c.lastCount = a
 	return a
 }
 
@@ -347,27 +385,34 @@ func (c *counting) link(src, dest string) *Traffic {
 	return l
 }
 
+// add counts a record for its node and its actor.
 func (c *counting) add(e *trace.Record) {
-	c.from, c.to = min(c.from, e.At), max(c.to, e.At+e.Took)
+	c.from = min(c.from, e.At)
+	c.to = max(c.to, e.At+e.Took)
 	c.work.Add(e)
+
 	n := c.node(e.Node)
 	n.Records++
 	if e.Actor == trace.Stdin && e.Kind == trace.Receive {
 		c.addReceived(e, n)
 		return
 	}
+
 	a := c.actor(e)
 	if e.Depth > a.deepest && !actorpath.IsWorker(e.Actor) {
-		if a.queued = a.queued || e.Depth > 1; c.load.Holds(e.At) {
+		a.queued = a.queued || e.Depth > 1
+		if c.load.Holds(e.At) {
 			a.deepest = e.Depth
 		}
 	}
+
 	if e.Handled() {
 		n.Handled++
 		a.addTimes(e, c.load)
 		a.byType.of(e.Type).add(e, c.load)
 		a.paused += c.pausedIn(e)
 	}
+
 	switch e.Kind {
 	case trace.Spawn:
 		a.isShard = string(e.Text) == actorpath.ShardText
@@ -412,7 +457,7 @@ func (c *counting) addReceived(e *trace.Record, n *NodeSummary) {
 		n.Incarnations++
 	case wire.IsClient(e.Src) && e.Type != "topology":
 		c.clientOps++
-	case wire.IsService(e.Src) && c.fromRecords: // A service has no records in which this message is sent.
+	case wire.IsService(e.Src) && c.fromRecords: // A service has no trace, so no other record counts this message.
 		c.addTraffic(e.Type, e.Src, e.Node)
 	}
 }
@@ -440,12 +485,14 @@ func (c *counting) readJournal(m *model.Run, s *Summary) error {
 		if wire.IsNode(message.Src) {
 			c.addReply(message.Src, message.Dest, message.Body)
 		}
+
 		if message.Lost != "" {
 			s.Lost[message.Lost]++
 		}
 		if !message.BetweenNodes() {
 			return nil
 		}
+
 		if message.Lost != "" {
 			c.link(message.Src, message.Dest).Lost++
 			s.lostBetween[message.Lost]++
@@ -463,6 +510,7 @@ func (c *counting) readJournal(m *model.Run, s *Summary) error {
 	})
 }
 
+// conclude copies the counts into the summary, and sorts its lists.
 func (c *counting) conclude(s *Summary) {
 	perOp := func(n int64) float64 {
 		if s.Ops == 0 {
@@ -470,6 +518,7 @@ func (c *counting) conclude(s *Summary) {
 		}
 		return float64(n) / float64(s.Ops)
 	}
+
 	for _, name := range slices.SortedFunc(maps.Keys(c.nodes), trace.CompareNames) {
 		s.Nodes = append(s.Nodes, *c.nodes[name])
 	}
@@ -481,6 +530,7 @@ func (c *counting) conclude(s *Summary) {
 			s.Messages += c.types[name]
 		}
 	}
+
 	keys := slices.SortedFunc(maps.Keys(c.links), func(a, b linkKey) int {
 		return cmp.Or(trace.CompareNames(a.src, b.src), trace.CompareNames(a.dest, b.dest))
 	})
@@ -492,6 +542,7 @@ func (c *counting) conclude(s *Summary) {
 			s.Retriers = append(s.Retriers, l)
 		}
 	}
+
 	most := func(key func(Traffic) int64) func(a, b Traffic) int {
 		return func(a, b Traffic) int { return cmp.Compare(key(b), key(a)) }
 	}
@@ -499,6 +550,7 @@ func (c *counting) conclude(s *Summary) {
 	slices.SortStableFunc(s.Links, most(func(t Traffic) int64 { return t.Messages }))
 	slices.SortStableFunc(s.Retriers, most(func(t Traffic) int64 { return t.Retries }))
 	s.Retriers = s.Retriers[:min(len(s.Retriers), standOut)]
+
 	s.Requests = c.outgoing.summary()
 	c.summariseActors(s)
 	s.overloadCause = c.rejections.cause
@@ -507,8 +559,10 @@ func (c *counting) conclude(s *Summary) {
 // summariseActors combines the actors with the same path across all nodes, and
 // picks out the individual actors that fell behind.
 func (c *counting) summariseActors(s *Summary) {
-	keys, span := slices.SortedFunc(maps.Keys(c.actors), compareKeys), c.work.Span()
+	keys := slices.SortedFunc(maps.Keys(c.actors), compareKeys)
+	span := c.work.Span()
 	patterns := c.patterns(keys)
+
 	groups := make(map[string]*actorCount)
 	members := make(map[string]int)
 	var loads []imbalance.Load
@@ -516,8 +570,14 @@ func (c *counting) summariseActors(s *Summary) {
 		a := c.actors[key]
 		a.work = c.work.Of(key.node, key.path)
 		if a.isShard {
-			loads = append(loads, imbalance.Load{Node: key.node, Path: key.path, Handled: a.work.Handled, Busy: a.work.Busy})
+			loads = append(loads, imbalance.Load{
+				Node:    key.node,
+				Path:    key.path,
+				Handled: a.work.Handled,
+				Busy:    a.work.Busy,
+			})
 		}
+
 		path := patterns[key]
 		g := groups[path]
 		if g == nil {
@@ -526,6 +586,7 @@ func (c *counting) summariseActors(s *Summary) {
 		}
 		members[path]++
 		g.merge(a)
+
 		one := a.summary(key.node, key.path, 1, span)
 		if a.queued {
 			s.Behind = append(s.Behind, one)
@@ -534,17 +595,20 @@ func (c *counting) summariseActors(s *Summary) {
 			s.Busiest = &one
 		}
 	}
+
 	s.imbalance = imbalance.Describe(loads)
 	if b := s.Busiest; b != nil {
 		if types := c.actors[actorKey{b.Node, b.Path}].byType.summaries(b.Path); len(types) > 0 {
 			s.BusiestType = &types[0]
 		}
 	}
+
 	for _, path := range slices.Sorted(maps.Keys(groups)) {
 		s.Actors = append(s.Actors, groups[path].summary("", path, members[path], span))
 		s.Handlers = append(s.Handlers, groups[path].byType.summaries(path)...)
 	}
 	slices.SortFunc(s.Handlers, compareHandlers)
+
 	slices.SortStableFunc(s.Behind, func(a, b ActorSummary) int {
 		return cmp.Or(cmp.Compare(b.WaitMax, a.WaitMax), cmp.Compare(b.Deepest, a.Deepest))
 	})
@@ -562,8 +626,11 @@ func (a *actorCount) merge(other *actorCount) {
 	for _, name := range slices.Sorted(maps.Keys(other.byType)) {
 		a.byType.of(name).merge(other.byType[name])
 	}
+
 	a.deepest = max(a.deepest, other.deepest)
-	a.work.Share, a.work.Peak = max(a.work.Share, other.work.Share), max(a.work.Peak, other.work.Peak)
+	a.work.Share = max(a.work.Share, other.work.Share)
+	a.work.Peak = max(a.work.Peak, other.work.Peak)
+
 	a.drops += other.drops
 	a.restarts += other.restarts
 	a.retries += other.retries
@@ -573,11 +640,29 @@ func (a *actorCount) merge(other *actorCount) {
 
 func (a *actorCount) summary(node, path string, actors int, span time.Duration) ActorSummary {
 	return ActorSummary{
-		Node: node, Path: path, Actors: actors, Handled: a.handled,
-		WaitP50: a.waited.Quantile(0.5), WaitP99: a.waited.Quantile(0.99), WaitMax: a.waited.Max,
-		TookP50: a.took.Quantile(0.5), TookP99: a.took.Quantile(0.99), TookMax: a.took.Max,
-		Busy: a.work.Share, BusyPeak: a.work.Peak,
-		Deepest: a.deepest, Drops: a.drops, Restarts: a.restarts, Retries: a.retries, Timeouts: a.timeouts,
-		unanswered: a.unanswered, paused: a.paused, working: float64(a.work.Busy-a.paused) / float64(max(span-a.paused, 1)),
+		Node:    node,
+		Path:    path,
+		Actors:  actors,
+		Handled: a.handled,
+
+		WaitP50: a.waited.Quantile(0.5),
+		WaitP99: a.waited.Quantile(0.99),
+		WaitMax: a.waited.Max,
+		TookP50: a.took.Quantile(0.5),
+		TookP99: a.took.Quantile(0.99),
+		TookMax: a.took.Max,
+
+		Busy:     a.work.Share,
+		BusyPeak: a.work.Peak,
+
+		Deepest:  a.deepest,
+		Drops:    a.drops,
+		Restarts: a.restarts,
+		Retries:  a.retries,
+		Timeouts: a.timeouts,
+
+		unanswered: a.unanswered,
+		paused:     a.paused,
+		working:    float64(a.work.Busy-a.paused) / float64(max(span-a.paused, 1)),
 	}
 }

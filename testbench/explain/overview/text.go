@@ -20,12 +20,14 @@ import (
 // WriteText writes the summary in human-readable form.
 func (s *Summary) WriteText(w io.Writer) error {
 	p := timeline.NewPrinter(w)
-	p.Line("%s records of %s, %s to %s%s", grouped(s.Records), report.Plural(len(s.Nodes), "node", "nodes"), report.Seconds(s.From), report.Seconds(s.To), s.notes())
+	p.Line("%s records of %s, %s to %s%s", grouped(s.Records), report.Plural(len(s.Nodes), "node", "nodes"),
+		report.Seconds(s.From), report.Seconds(s.To), s.notes())
 	if len(s.Nodes) == 0 {
 		s.withoutRecords(p)
 		s.commonestLines(p)
 		return p.Err()
 	}
+
 	if s.Untraced {
 		p.Line("%s, so this summary is based on the network's messages.", cmp.Or(s.whyUntraced, "There is no trace"))
 	}
@@ -34,12 +36,14 @@ func (s *Summary) WriteText(w io.Writer) error {
 		s.faultLines(p)
 		s.standsOut(p)
 	}
+
 	s.actorTable(p)
 	// A program that does not run as a node has no network traffic.
 	if slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.In+n.Out > 0 }) {
 		s.trafficTables(p)
 		s.requestTable(p)
 	}
+
 	if len(s.Faults) == 0 {
 		s.standsOut(p)
 	}
@@ -52,7 +56,9 @@ func (s *Summary) withoutRecords(p *timeline.Printer) {
 	for _, f := range s.Panics[:min(len(s.Panics), standOut)] {
 		p.Line("%s", f.String())
 	}
-	if s.loggedLines(p); s.Error != "" {
+	s.loggedLines(p)
+
+	if s.Error != "" {
 		p.Line("The test could not run: %s", s.Error)
 		return
 	}
@@ -78,12 +84,14 @@ func (s *Summary) notes() string {
 			parts = append(parts, grouped(n)+" "+what)
 		}
 	}
+
 	add(s.LogLines, "lines of the log")
 	add(s.Foreign, "lines that are not records")
 	add(int64(s.Cut), "truncated")
 	if len(s.Silent) > 0 {
 		parts = append(parts, "nothing from "+strings.Join(s.Silent[:min(len(s.Silent), 8)], ", "))
 	}
+
 	if len(parts) == 0 {
 		return ""
 	}
@@ -94,9 +102,13 @@ func (s *Summary) notes() string {
 func (s *Summary) faultLines(p *timeline.Printer) {
 	p.Line("")
 	p.Line("Faults")
+
 	lines := s.Faults.Lines(faults.LinesInReport)
 	for i, line := range lines {
-		if p.Line("  %s", line); i >= len(s.effects) || i == len(lines)-1 && len(lines) < len(s.Faults) {
+		p.Line("  %s", line)
+
+		countsOmitted := i == len(lines)-1 && len(lines) < len(s.Faults) // The last line stands for the other faults.
+		if i >= len(s.effects) || countsOmitted {
 			continue
 		}
 		for _, effect := range s.effects[i] {
@@ -110,25 +122,35 @@ func (s *Summary) actorTable(p *timeline.Printer) {
 	if !s.Untraced { // The journal has no information about actors.
 		s.actorRows(p)
 	}
+
 	if len(s.Nodes) <= nodesShown {
 		rows := [][]string{{"node", "records", "handled", "in", "out", "drops", "retries", "starts"}}
 		for _, n := range s.Nodes {
-			rows = append(rows, []string{n.Node, grouped(n.Records), grouped(n.Handled), grouped(n.In), grouped(n.Out), count(n.Drops), count(n.Retries), count(int64(n.Incarnations))})
+			rows = append(rows, []string{
+				n.Node, grouped(n.Records), grouped(n.Handled), grouped(n.In), grouped(n.Out),
+				count(n.Drops), count(n.Retries), count(int64(n.Incarnations)),
+			})
 		}
 		p.Table(rows)
 	}
 }
 
 func (s *Summary) actorRows(p *timeline.Printer) {
-	rows := [][]string{{"actor", "of", "handled", "busy", "wait p50", "p99", "took p50", "p99", "deepest", "drops",
-		"restarts", "retries"}}
+	rows := [][]string{{
+		"actor", "of", "handled", "busy",
+		"wait p50", "p99", "took p50", "p99",
+		"deepest", "drops", "restarts", "retries",
+	}}
 	for _, a := range s.Actors {
-		rows = append(rows, []string{a.Path, fmt.Sprint(a.Actors), grouped(a.Handled), percent(a.Busy),
-			timeline.Short(a.WaitP50), timeline.Short(a.WaitP99),
-			timeline.Short(a.TookP50), timeline.Short(a.TookP99), count(int64(a.Deepest)), count(a.Drops), count(a.Restarts), count(a.Retries)})
+		rows = append(rows, []string{
+			a.Path, fmt.Sprint(a.Actors), grouped(a.Handled), percent(a.Busy),
+			timeline.Short(a.WaitP50), timeline.Short(a.WaitP99), timeline.Short(a.TookP50), timeline.Short(a.TookP99),
+			count(int64(a.Deepest)), count(a.Drops), count(a.Restarts), count(a.Retries),
+		})
 	}
 	p.Table(rows)
 	p.Line("")
+
 	if slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.Handled > 0 }) {
 		p.Line("%s", s.bottleneck())
 		p.Line("")
@@ -140,6 +162,8 @@ func (s *Summary) actorRows(p *timeline.Printer) {
 // printed.
 const nodesShown = 30
 
+// trafficTables writes the number of messages between nodes, the commonest types, the busiest links, and the slowest
+// value.
 func (s *Summary) trafficTables(p *timeline.Printer) {
 	p.Line("")
 	rate := "and no operations"
@@ -151,8 +175,10 @@ func (s *Summary) trafficTables(p *timeline.Printer) {
 		p.Line("Packets on the nodes' own connections: %s", grouped(s.Packets))
 	}
 	if s.AfterTest > 0 {
-		p.Line("The report leaves out %s of them, which came after the last operation, during the check for progress.", grouped(s.AfterTest))
+		p.Line("The report leaves out %s of them, which came after the last operation, during the check for progress.",
+			grouped(s.AfterTest))
 	}
+
 	if len(s.Types) == 0 {
 		return
 	}
@@ -161,18 +187,22 @@ func (s *Summary) trafficTables(p *timeline.Printer) {
 		rows = append(rows, []string{t.Type, grouped(t.Messages), s.perOpCell(t.PerOp)})
 	}
 	p.Table(rows)
+
 	rows = [][]string{{"link", "messages", "an op", "lost", "retries"}}
 	for _, l := range s.Links[:min(len(s.Links), standOut)] {
-		rows = append(rows, []string{l.Src + " -> " + l.Dest, grouped(l.Messages), s.perOpCell(l.PerOp),
-			count(l.Lost), count(l.Retries)})
+		rows = append(rows, []string{
+			l.Src + " -> " + l.Dest, grouped(l.Messages), s.perOpCell(l.PerOp), count(l.Lost), count(l.Retries),
+		})
 	}
 	p.Table(rows)
+
 	if len(s.Slowest) > 0 && s.Slowest[0].Took > 0 && s.Slowest[0].delayedBy() == nil {
 		p.Line("")
 		p.Line("The slowest of %s: %s", report.Plural(s.Values, "value", "values"), s.Slowest[0].words())
 	}
 	if s.withoutArrival > 0 {
-		p.Line("No record or message shows when %s of %s reached all nodes.", report.Grouped(s.withoutArrival), report.Plural(s.Values, "value", "values"))
+		p.Line("No record or message shows when %s of %s reached all nodes.",
+			report.Grouped(s.withoutArrival), report.Plural(s.Values, "value", "values"))
 	}
 }
 
@@ -198,11 +228,12 @@ func (s *Summary) lossWords() string {
 // waitMin is the shortest wait in a queue that stands out.
 const waitMin = 10 * time.Millisecond
 
-// standsOut writes what may need attention. Anything that every healthy run has belongs into the tables instead.
+// standsOut writes what may need attention. Anything that every healthy run has belongs in the tables instead.
 func (s *Summary) standsOut(p *timeline.Printer) {
 	p.Line("")
 	p.Line("What stands out")
 	before := p.Lines()
+
 	if s.Error != "" {
 		p.Line("  the test could not run: %s", s.Error)
 	}
@@ -212,28 +243,53 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 	for _, f := range s.Panics[:min(len(s.Panics), standOut)] {
 		p.Line("  %s", f.String())
 	}
+
+	s.actorProblemLines(p)
+	if s.imbalance != "" {
+		p.Line("  %s", s.imbalance)
+	}
+
+	s.loggedLines(p)
+	if s.unserved > 0 {
+		operations := report.Plural(int(s.Ops), "operation", "operations")
+		p.Line("  %s of %s got no result", report.Grouped(s.unserved), operations)
+	}
+	s.timeoutLine(p)
+	s.unansweredLine(p)
+
+	s.valueLines(p)
+	s.waitLines(p)
+
+	if s.Unseen > 0 {
+		p.Line("  %s more values were not followed: there are too many", report.Grouped(s.Unseen))
+	}
+	if p.Lines() == before {
+		p.Line("  nothing")
+	}
+}
+
+// actorProblemLines writes a line for each group of actors that dropped messages, had calls time out, or restarted.
+func (s *Summary) actorProblemLines(p *timeline.Printer) {
 	for _, a := range s.Actors {
 		if a.Drops > 0 {
 			p.Line("  %s dropped %s", elide.Name(a.Path), report.Plural(int(a.Drops), "message", "messages"))
 		}
 		if a.unanswered > 0 {
-			p.Line("  %s: %s to other actors timed out", elide.Name(a.Path), report.Plural(int(a.unanswered), "call", "calls"))
+			calls := report.Plural(int(a.unanswered), "call", "calls")
+			p.Line("  %s: %s to other actors timed out", elide.Name(a.Path), calls)
 		}
 		if a.Restarts > 0 {
 			p.Line("  %s restarted %s", elide.Name(a.Path), times(a.Restarts))
 		}
 	}
-	if s.imbalance != "" {
-		p.Line("  %s", s.imbalance)
-	}
-	if s.loggedLines(p); s.unserved > 0 {
-		p.Line("  %s of %s got no result", report.Grouped(s.unserved), report.Plural(int(s.Ops), "operation", "operations"))
-	}
-	s.timeoutLine(p)
-	s.unansweredLine(p)
+}
+
+// valueLines writes the values that are missing on some node, and those that a fault may have delayed.
+func (s *Summary) valueLines(p *timeline.Printer) {
 	if s.Cause != nil {
 		p.Line("  value %s is missing on %s: %s", report.Clip(s.Cause.Value), s.Cause.Node, s.Cause.Text)
 	}
+
 	for _, j := range s.Missing {
 		if s.Cause != nil && s.Cause.Value == j.Value && len(j.Without) == 1 {
 			continue // The cause above already covers this value.
@@ -243,33 +299,36 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 	if s.Missed > len(s.Missing) {
 		p.Line("  %s missing on some node", report.Plural(s.Missed-len(s.Missing), "more value is", "more values are"))
 	}
+
 	for _, j := range s.Slowest {
 		if during := j.delayedBy(); during != nil {
 			p.Line("  %s, during %s", j.words(), during.Brief())
 		}
 	}
+}
+
+// waitLines writes the long waits of messages, both for admission and in mailboxes.
+func (s *Summary) waitLines(p *timeline.Printer) {
 	if text := s.longestInputWait(); text != "" {
 		p.Line("  %s", text)
 	}
+
 	for _, a := range s.Behind {
 		if a.WaitMax < waitMin {
 			continue
 		}
+
+		wait := timeline.Short(a.WaitMax)
 		if actorpath.IsWorker(a.Path) {
-			p.Line("  %s %s: jobs waited up to %s for this worker", a.Node, elide.Name(a.Path), timeline.Short(a.WaitMax))
-		} else {
-			depth := ""
-			if a.Deepest > 0 {
-				depth = fmt.Sprintf(", %d deep", a.Deepest)
-			}
-			p.Line("  %s %s: messages waited up to %s%s", a.Node, elide.Name(a.Path), timeline.Short(a.WaitMax), depth)
+			p.Line("  %s %s: jobs waited up to %s for this worker", a.Node, elide.Name(a.Path), wait)
+			continue
 		}
-	}
-	if s.Unseen > 0 {
-		p.Line("  %s more values were not followed: there are too many", report.Grouped(s.Unseen))
-	}
-	if p.Lines() == before {
-		p.Line("  nothing")
+
+		depth := ""
+		if a.Deepest > 0 {
+			depth = fmt.Sprintf(", %d deep", a.Deepest)
+		}
+		p.Line("  %s %s: messages waited up to %s%s", a.Node, elide.Name(a.Path), wait, depth)
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 
 // timeout is a call that timed out after the last operation. It counts unless the check for progress has caused it.
 type timeout struct {
-	message string // its chain of causes begins here
+	message string // name of the message from which its chain of causes is followed back
 	count   func()
 }
 
@@ -24,6 +24,7 @@ func (c *counting) addTimeout(e *trace.Record, a *actorCount) {
 		request := requestID{e.Node, e.Peer, strconv.FormatInt(e.Last, 10)}
 		count = func() { c.outgoing.addTimeout(request) }
 	}
+
 	if e.At <= c.end {
 		count()
 	} else {
@@ -37,6 +38,7 @@ func (c *counting) addLastTimeouts(m *model.Run) error {
 	if err != nil {
 		return err
 	}
+
 	for _, t := range c.timeouts {
 		if q := m.RequestNamed(causes.Origin([]byte(t.message))); q == nil || !q.AfterTest {
 			t.count()
