@@ -30,14 +30,14 @@ type actorTrail struct {
 	*ValueTrace
 	missing  []Cause              // the causes for which an actor may be to blame
 	carriers map[string]bool      // the messages that brought the value to a node; true for the requests of clients
-	sends    map[string]*Transfer // by the ID of a message, a transfer that its handler began
+	sends    map[string]*Transfer // keyed by message ID: a transfer that the message's handler began
 	calls    map[string]bool      // the messages that made the actor rpc send the value
 	listed   map[string]bool      // the messages with which the value first reached an actor
 	visits   []*visit             // in the order in which the value reached the actors
 	byActor  map[[2]string]*visit // by node and path
 	passers  map[[2]string]bool   // the actors that have passed the value to another one, whose record may come first
 
-	lastRead map[string]time.Duration // by a node that has forgotten the value, the start of its last read with it
+	lastRead map[string]time.Duration // for each node that has forgotten the value, the start of its last read with it
 }
 
 // visit describes what one actor did with a value.
@@ -50,12 +50,12 @@ type visit struct {
 
 // later selects from the records that follow an actor's last message with a value.
 type later struct {
-	shown    []Step          // the selected records, and the answer to the actor's call
+	shown    []Step          // the selected records, and the reply to the actor's call
 	kinds    map[string]bool // the kinds of the selected records
 	inRound  int             // the number of selected records up to the next tick; they do not count towards nextShown
 	seen     int             // the number of all records
 	examined int             // the number of records since the last read with the value
-	tick     string          // the kind of the message that last made the actor send the value, until the next of that kind
+	tick     string          // the kind of message that last made the actor send the value, until the next such one
 }
 
 // These constants limit the actors in a conclusion, the later records shown for each, and those that are examined.
@@ -68,10 +68,16 @@ const (
 
 func newActorTrail(v *ValueTrace, missing []Cause) *actorTrail {
 	a := &actorTrail{
-		ValueTrace: v, carriers: make(map[string]bool), sends: make(map[string]*Transfer), calls: make(map[string]bool),
-		listed: make(map[string]bool), byActor: make(map[[2]string]*visit), passers: make(map[[2]string]bool),
-		lastRead: make(map[string]time.Duration),
+		ValueTrace: v,
+		carriers:   make(map[string]bool),
+		sends:      make(map[string]*Transfer),
+		calls:      make(map[string]bool),
+		listed:     make(map[string]bool),
+		byActor:    make(map[[2]string]*visit),
+		passers:    make(map[[2]string]bool),
+		lastRead:   make(map[string]time.Duration),
 	}
+
 	a.missing = slices.DeleteFunc(slices.Clone(missing), func(c Cause) bool {
 		return slices.Contains([]Kind{LostInKill, LostInCrash, InFlight, late, outputIgnored}, c.Kind)
 	})
@@ -85,16 +91,19 @@ func newActorTrail(v *ValueTrace, missing []Cause) *actorTrail {
 			}
 		}
 	}
+
 	for i := range v.Transfers {
 		t := &v.Transfers[i]
 		a.carriers[t.Name] = false
 		for id, actor := range v.causes.Chain(t.cause) {
-			if a.calls[id] = actor == model.RPC; !a.calls[id] {
+			a.calls[id] = actor == model.RPC
+			if !a.calls[id] {
 				a.sends[id] = t
 				break
 			}
 		}
 	}
+
 	for _, request := range v.Requests {
 		a.carriers[request.Cause] = true
 	}
@@ -102,19 +111,22 @@ func newActorTrail(v *ValueTrace, missing []Cause) *actorTrail {
 	return a
 }
 
-// add takes the next record, and reports whether the value first reaches an actor with it. isWanted says that the
-// record's message is known to have the value, and isLearned that the record is the fact about the value.
+// add takes the next record, and reports whether the value first reaches an actor with it. isWanted is true if the
+// record's message is known to have the value, and isLearned is true if the record is the fact about the value.
 func (a *actorTrail) add(e *trace.Record, isWanted, isLearned bool) (isFirst bool) {
 	if e.Crossing() || e.Actor == model.RPC {
 		return false
 	}
+
 	v := a.byActor[[2]string{e.Node, e.Actor}]
-	switch isAnswer := e.From == model.RPC && a.calls[string(e.Cause)]; {
+	isAnswer := e.From == model.RPC && a.calls[string(e.Cause)]
+	isDelivery := e.Handled() || e.Kind == trace.Drop
+	switch {
 	case v != nil && isLearned:
 		v.learned = true
 	case v != nil && isAnswer:
 		v.later.addAnswer(e)
-	case (e.Handled() || e.Kind == trace.Drop) && (isWanted || a.sends[string(e.ID)] != nil || a.brings(e)):
+	case isDelivery && (isWanted || a.sends[string(e.ID)] != nil || a.brings(e)):
 		isFirst = v == nil
 		if isFirst {
 			v = new(visit)
@@ -133,23 +145,31 @@ func (a *actorTrail) add(e *trace.Record, isWanted, isLearned bool) (isFirst boo
 		if e.From != e.Actor {
 			a.passers[[2]string{e.Node, e.From}] = true
 		}
-	case v != nil && len(a.missing) > 0 && e.Kind != trace.State && e.At >= v.last.At: // A handler is recorded when it returns.
+	case v != nil && len(a.missing) > 0 && e.Kind != trace.State && e.At >= v.last.At:
+		// A handler is recorded when it returns, so a later record may have an earlier time.
 		v.addLater(e, a.lastRead[e.Node])
 	}
 	return isFirst
 }
 
-// brings reports whether a message between actors has the value. Request handlers only get replies in that way.
+// brings reports whether a message between actors has the value. It ignores the messages to request handlers,
+// because other actors send them nothing but replies.
 func (a *actorTrail) brings(e *trace.Record) bool {
-	_, mayHaveIt := findAnywhere(e.Body, []byte(a.Value))
-	mayHaveIt = mayHaveIt || bytes.Contains(e.Body, []byte("…"))
-	if e.Actor == actorpath.Handlers || !mayHaveIt && !slices.ContainsFunc(a.Requests, func(r Arrival) bool { return r.Node == e.Node }) {
+	if e.Actor == actorpath.Handlers {
 		return false
 	}
+
+	_, mayHaveIt := findAnywhere(e.Body, []byte(a.Value))
+	mayHaveIt = mayHaveIt || bytes.Contains(e.Body, []byte("…"))
+	if !mayHaveIt && !slices.ContainsFunc(a.Requests, func(r Arrival) bool { return r.Node == e.Node }) {
+		return false
+	}
+
 	origin := a.causes.OriginOf(e)
 	if isRequest, isCarrier := a.carriers[origin]; isCarrier {
 		return isRequest || mayHaveIt
 	}
+
 	if origin != "" || a.rule == nil || a.byActor[[2]string{e.Node, e.From}] == nil {
 		return false
 	}
@@ -209,7 +229,7 @@ func generalKind(e *trace.Record) string {
 
 func (l *later) isFull() bool { return len(l.shown)-l.inRound >= nextShown }
 
-// addAnswer keeps the answer to a call that sent the value, if necessary in the place of the last record.
+// addAnswer keeps the reply to a call that sent the value. If the selection is full, it replaces the last record.
 func (l *later) addAnswer(e *trace.Record) {
 	l.seen++
 	if l.isFull() {
@@ -251,6 +271,7 @@ func (a *actorTrail) suspects(c *Cause) []*visit {
 			break
 		}
 	}
+
 	slices.SortStableFunc(all, func(v, w *visit) int { return a.rank(v, c) - a.rank(w, c) })
 	return slices.DeleteFunc(slices.Clone(all), func(v *visit) bool { return a.rank(v, c) > a.rank(all[0], c) })
 }
@@ -265,6 +286,7 @@ func (a *actorTrail) conclude(s *Timeline) {
 			}
 		}
 	}
+
 	for _, v := range shown {
 		a.concludeVisit(s, v)
 	}
@@ -284,7 +306,8 @@ func (a *actorTrail) concludeVisit(s *Timeline, v *visit) {
 	case v.later.inRound > 0:
 		next = "the first different ones"
 	}
-	s.conclude("Its trail ends at %s %s. This is that actor's last message with it, and then %s:", v.last.Node, v.last.Actor, next)
+	s.conclude("Its trail ends at %s %s. This is that actor's last message with it, and then %s:",
+		v.last.Node, v.last.Actor, next)
 
 	slices.SortStableFunc(v.later.shown, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
 	for _, step := range append([]Step{v.last}, v.later.shown...) {
@@ -292,8 +315,8 @@ func (a *actorTrail) concludeVisit(s *Timeline, v *visit) {
 	}
 
 	if v.later.seen > len(v.later.shown) {
-		filter := []string{"--node", v.last.Node, "--actor", v.last.Actor,
-			"--between", fmt.Sprintf("%.3fs..", v.last.At.Truncate(time.Millisecond).Seconds())}
+		since := fmt.Sprintf("%.3fs..", v.last.At.Truncate(time.Millisecond).Seconds())
+		filter := []string{"--node", v.last.Node, "--actor", v.last.Actor, "--between", since}
 		s.conclude("%s lists all of its later messages.", shell.Join(filter))
 	}
 }

@@ -42,14 +42,17 @@ func Diff(a, b *trace.Run) (*Divergence, error) {
 	if a.Untraced() && b.Untraced() {
 		return diffReadings(a.Merged, b.Merged)
 	}
+
+	logsA := logsByNode(a)
+	logsB := logsByNode(b)
 	first := &Divergence{Same: true}
 	var onlyA, onlyB []string
-	logsA, logsB := logsByNode(a), logsByNode(b)
 	for _, node := range slices.SortedFunc(maps.Keys(logsA), trace.CompareNames) {
 		if logsB[node] == "" {
 			onlyA = append(onlyA, node)
 			continue
 		}
+
 		d, err := diffReadings(
 			func(each func(e *trace.Record) error) error { return a.LogRecords(logsA[node], each) },
 			func(each func(e *trace.Record) error) error { return b.LogRecords(logsB[node], each) })
@@ -61,12 +64,15 @@ func Diff(a, b *trace.Run) (*Divergence, error) {
 			first.Node = node
 		}
 	}
+
 	for _, node := range slices.SortedFunc(maps.Keys(logsB), trace.CompareNames) {
 		if logsA[node] == "" {
 			onlyB = append(onlyB, node)
 		}
 	}
-	first.OnlyA, first.OnlyB = onlyA, onlyB
+
+	first.OnlyA = onlyA
+	first.OnlyB = onlyB
 	first.Same = first.Same && len(onlyA)+len(onlyB) == 0
 	return first, nil
 }
@@ -90,10 +96,12 @@ func pulled(read func(each func(e *trace.Record) error) error) (source, func()) 
 		step Step
 		text []byte
 	}
+
 	var failed error
 	next, stop := iter.Pull(func(yield func(kept) bool) {
 		err := read(func(e *trace.Record) error {
-			step, text := stepOf(e), e.Raw
+			step := stepOf(e)
+			text := e.Raw
 			if text == nil { // The record comes from the journal.
 				text = append([]byte(step.String()), e.Body...)
 			}
@@ -106,6 +114,7 @@ func pulled(read func(each func(e *trace.Record) error) error) (source, func()) 
 			failed = err
 		}
 	})
+
 	return func() (Step, []byte, bool, error) {
 		k, more := next()
 		return k.step, k.text, more, failed
@@ -136,18 +145,24 @@ func diverge(a, b source) (*Divergence, error) {
 			return &Divergence{Same: true, Records: d.Records}, nil
 		case moreA && moreB && bytes.Equal(textA, textB):
 			d.Records++
-			if d.Before = append(d.Before, stepA); len(d.Before) > stepsBefore {
+			d.Before = append(d.Before, stepA)
+			if len(d.Before) > stepsBefore {
 				d.Before = d.Before[1:]
 			}
 			continue
 		}
+
 		first := stepA
-		if !moreA || moreB && stepB.At < stepA.At {
+		isBEarlier := moreB && stepB.At < stepA.At
+		if !moreA || isBEarlier {
 			first = stepB
 		}
-		d.Node, d.At = first.Node, first.At
+		d.Node = first.Node
+		d.At = first.At
+
 		var err error
-		if d.A, err = a.some(stepA, moreA); err == nil {
+		d.A, err = a.some(stepA, moreA)
+		if err == nil {
 			d.B, err = b.some(stepB, moreB)
 		}
 		return d, err
@@ -166,14 +181,14 @@ func (s source) some(step Step, more bool) (steps []Step, err error) {
 // WriteText describes the difference in human-readable form.
 func (p *Divergence) WriteText(w io.Writer) error {
 	out := NewPrinter(w)
-	for _, only := range []struct {
-		name string
-		logs []string
-	}{{"first", p.OnlyA}, {"second", p.OnlyB}} {
-		if len(only.logs) > 0 {
-			out.Line("Only the %s run has logs of %s.", only.name, strings.Join(only.logs, ", "))
+	onlyIn := func(run string, logs []string) {
+		if len(logs) > 0 {
+			out.Line("Only the %s run has logs of %s.", run, strings.Join(logs, ", "))
 		}
 	}
+	onlyIn("first", p.OnlyA)
+	onlyIn("second", p.OnlyB)
+
 	switch {
 	case p.Same:
 		out.Line("The two runs are the same, record by record.")
@@ -181,8 +196,10 @@ func (p *Divergence) WriteText(w io.Writer) error {
 	case p.Node == "":
 		return out.Err()
 	}
+
 	out.Line("The runs diverge on %s at %s, after %s identical records of that node.", p.Node, report.Seconds(p.At),
 		report.Grouped(int(p.Records)))
+
 	show := func(title string, steps []Step) {
 		out.Line("")
 		out.Line("%s", title)
@@ -193,9 +210,11 @@ func (p *Divergence) WriteText(w io.Writer) error {
 			out.Line("%12s  nothing more", "")
 		}
 	}
+
 	show("both", p.Before)
 	show("the first then", p.A)
 	show("the second then", p.B)
+
 	if len(p.A) > 0 && len(p.B) > 0 && p.A[0].String() == p.B[0].String() {
 		out.Line("")
 		out.Line("The records differ in a field that is not shown, such as the body; see eddy trace --json --node %s.",

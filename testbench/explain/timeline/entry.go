@@ -24,23 +24,31 @@ const pollsShown = 5
 // followSends follows the kafka sends that have a value as their message, or else as their offset if orOffset is set.
 // Any other equal number is a key, a position or a count. It returns nil if the run has no sends.
 func followSends(m *model.Run, value string, orOffset bool) (*Timeline, error) {
-	hasSends, found := false, make(map[string][]Step)
 	isSend := func(q *model.Request, body []byte) bool {
-		return !q.AfterTest && q.Type == "send" && jsontext.Field(body, "msg") != nil && jsontext.Field(body, "key") != nil
+		if q.AfterTest || q.Type != "send" {
+			return false
+		}
+		return jsontext.Field(body, "msg") != nil && jsontext.Field(body, "key") != nil
 	}
+
+	hasSends := false
+	found := make(map[string][]Step) // keyed by the role that the value has in the send
 	err := m.Exchanges(isSend, func(x *model.Exchange) error {
-		if hasSends = true; keyName(jsontext.Field(x.Body, "msg")) == keyName([]byte(value)) {
+		hasSends = true
+		if keyName(jsontext.Field(x.Body, "msg")) == keyName([]byte(value)) {
 			found["message"] = append(found["message"], stepOfRequest(x, ""))
 		} else if orOffset && string(jsontext.Field(x.Reply, "offset")) == value {
 			found["offset"] = append(found["offset"], stepOfRequest(x, ""))
 		}
 		return nil
 	})
+
 	role := "message"
 	if found[role] == nil {
 		role = "offset"
 	}
 	sends := found[role]
+
 	switch {
 	case err != nil || !hasSends:
 		return nil, err
@@ -49,13 +57,17 @@ func followSends(m *model.Run, value string, orOffset bool) (*Timeline, error) {
 	case len(sends) == 1:
 		s, err := followMessage(m, sends[0].ID)
 		if s != nil {
-			s.Conclusion = slices.Insert(s.Conclusion, 0, fmt.Sprintf("%s is the %s of one send.", report.Clip(value), role))
+			line := fmt.Sprintf("%s is the %s of one send.", report.Clip(value), role)
+			s.Conclusion = slices.Insert(s.Conclusion, 0, line)
 		}
 		return s, err
 	}
+
 	s := &Timeline{Of: value, Steps: sends, ofKey: true}
-	if s.order(); sends != nil {
-		s.conclude("%s is the %s of %s sends. Follow the ID of one to see how its entry spread.", report.Clip(value), role, report.Grouped(len(sends)))
+	s.order()
+	if sends != nil {
+		s.conclude("%s is the %s of %s sends. Follow the ID of one to see how its entry spread.",
+			report.Clip(value), role, report.Grouped(len(sends)))
 	}
 	return s, nil
 }
@@ -64,35 +76,68 @@ func followSends(m *model.Run, value string, orOffset bool) (*Timeline, error) {
 // batch. It adds the messages that may carry the entry, the facts of the nodes that store it, and each node's first
 // poll that returns it.
 func (s *Timeline) followEntry(m *model.Run, send *model.Exchange) error {
-	key, msg := jsontext.Field(send.Body, "key"), jsontext.Field(send.Body, "msg")
+	key := jsontext.Field(send.Body, "key")
+	msg := jsontext.Field(send.Body, "msg")
 	if key == nil || msg == nil {
 		return nil
 	}
+
 	name := keyName(key)
-	polls, offset, elsewhere, err := firstPolls(m, send, name, msg)
+	polls, err := firstPolls(m, send, name, msg)
 	v, traceErr := traceWrite(m, string(key), string(msg))
 	if err := errors.Join(err, traceErr); err != nil {
 		return err
 	}
-	v.Requests, v.replies, v.Learned = []Arrival{{Node: send.Node, At: send.Sent}}, nil, nil
+
+	// The trace matches any equal key and message, so keep only what can belong to this send.
+	v.Requests = []Arrival{{Node: send.Node, At: send.Sent}}
+	v.replies = nil
+	v.Learned = nil
 	if i := slices.IndexFunc(s.Steps, func(step Step) bool { return step.ID == send.ID }); i >= 0 {
 		v.Requests[0].At = s.Steps[i].At // The request may have waited behind a peer's message.
 	}
 	v.Transfers = slices.DeleteFunc(v.Transfers, func(t Transfer) bool { return t.Sent < send.Sent })
+
+	if err := s.addEntryRecords(v, send, name+" "+polls.offset); err != nil {
+		return err
+	}
+	if err := s.addSpread(v, send, polls.offset); err != nil {
+		return err
+	}
+	if v.hasStates {
+		if err := s.addLostOnTheWay(m, v.Learned); err != nil {
+			return err
+		}
+	}
+
+	s.addPolls(v, send, name, polls)
+	s.order()
+	return nil
+}
+
+// addEntryRecords adds the records of the transfers in v, and the facts of the nodes that store the entry of a send. It
+// also adds those facts to v.Learned. fact is their value.
+func (s *Timeline) addEntryRecords(v *ValueTrace, send *model.Exchange, fact string) error {
 	transfers := make(map[string]*Transfer)
 	for i := range v.Transfers {
 		transfers[v.Transfers[i].Name] = &v.Transfers[i]
 	}
 	delete(transfers, "")
-	shown, began := make(map[Step]bool), send.Sent // The nodes' clock may be behind that of the network.
+
+	shown := make(map[Step]bool)
+	began := send.Sent
 	for _, step := range s.Steps {
-		shown[step.identity()], began = true, min(began, step.At)
+		shown[step.identity()] = true
+		began = min(began, step.At) // The nodes' clock may be behind the network's clock.
 	}
-	if err := m.Files.Merged(func(e *trace.Record) error {
-		stored := e.About == entryFact && jsontext.Unescape(e.Value) == name+" "+offset
+
+	return v.model.Files.Merged(func(e *trace.Record) error {
+		stored := e.About == entryFact && jsontext.Unescape(e.Value) == fact
 		if stored && e.At >= began { // An earlier record belongs to another send with the same offset.
-			v.Learned, v.hasStates = append(v.Learned, Arrival{e.Node, e.At, string(e.Cause), e.Clock}), true
+			v.Learned = append(v.Learned, Arrival{e.Node, e.At, string(e.Cause), e.Clock})
+			v.hasStates = true
 		}
+
 		if t := transfers[string(e.ID)]; stored || t != nil {
 			step := stepOf(e)
 			if t != nil {
@@ -103,49 +148,51 @@ func (s *Timeline) followEntry(m *model.Run, send *model.Exchange) error {
 			}
 		}
 		return nil
-	}); err != nil {
-		return err
-	}
-	if err := s.addSpread(v, send, offset); err != nil {
-		return err
-	}
-	if v.hasStates {
-		if err := s.addLostOnTheWay(m, v.Learned); err != nil {
-			return err
-		}
-	}
-	entry := "The entry of key " + report.Clip(name) + strings.TrimSuffix(" at offset "+report.Clip(offset), " at offset ")
-	if elsewhere != "" {
-		s.conclude("Its message was acknowledged at offset %s of key %s, but %s.", report.Clip(offset), report.Clip(name), elsewhere)
-	} else if len(polls) == 0 && !m.EndsEarly() {
+	})
+}
+
+// addPolls adds the first polls that returned the entry of a send to the steps and to the conclusion. It also names the
+// nodes on which no poll returned the entry.
+func (s *Timeline) addPolls(v *ValueTrace, send *model.Exchange, key string, polls entryPolls) {
+	atOffset := strings.TrimSuffix(" at offset "+report.Clip(polls.offset), " at offset ")
+	entry := "The entry of key " + report.Clip(key) + atOffset
+	if polls.elsewhere != "" {
+		s.conclude("Its message was acknowledged at offset %s of key %s, but %s.",
+			report.Clip(polls.offset), report.Clip(key), polls.elsewhere)
+	} else if len(polls.first) == 0 && !v.model.EndsEarly() {
 		s.conclude("%s was never returned by a poll.", entry)
 	}
+
 	var polled []string
-	for i, q := range polls {
+	for i, q := range polls.first {
 		polled = append(polled, q.Node)
 		if i == 0 {
 			s.conclude("%s was first returned by these polls:", entry)
 		}
-		if i < pollsShown {
-			s.conclude("  %s on %s at %s, %s after the send", q.ID, q.Node, report.Seconds(q.Replied), Short(q.Replied-send.Sent))
-			step := stepOfRequest(q, name)
-			step.At, step.Clock = q.Replied, ^uint64(0)
-			s.add(step)
+		if i >= pollsShown {
+			continue
 		}
+
+		s.conclude("  %s on %s at %s, %s after the send",
+			q.ID, q.Node, report.Seconds(q.Replied), Short(q.Replied-send.Sent))
+		step := stepOfRequest(q, key)
+		step.At = q.Replied
+		step.Clock = ^uint64(0)
+		s.add(step)
 	}
-	if others := slices.DeleteFunc(slices.Clone(v.Nodes), func(n string) bool { return slices.Contains(polled, n) }); len(polls) > 0 && len(others) > 0 && !m.EndsEarly() {
+
+	others := slices.DeleteFunc(slices.Clone(v.Nodes), func(n string) bool { return slices.Contains(polled, n) })
+	if len(polls.first) > 0 && len(others) > 0 && !v.model.EndsEarly() {
 		where := ""
-		if elsewhere != "" {
+		if polls.elsewhere != "" {
 			where = " at that offset"
 		}
 		s.conclude("  No poll on %s returned it%s.", faults.Names(others), where)
 	}
-	s.order()
-	return nil
 }
 
-// addSpread says how long the entry of a send took to reach the last node. That needs a message for each hop which
-// cannot have matched by coincidence. Without those, it states only the nodes' own facts.
+// addSpread adds to the conclusion how long the entry of a send took to reach the last node. That needs a message for
+// each hop which cannot have matched by coincidence. Without those, it states only the nodes' own facts.
 func (s *Timeline) addSpread(v *ValueTrace, send *model.Exchange, offset string) error {
 	v.Transfers = slices.DeleteFunc(v.Transfers, func(t Transfer) bool { return !v.carriesEntry(&t, send, offset) })
 	if !v.hasStates {
@@ -154,18 +201,23 @@ func (s *Timeline) addSpread(v *ValueTrace, send *model.Exchange, offset string)
 			return err
 		}
 	}
+
 	all, _ := v.arrivals()
 	if len(all) < 2 {
 		return nil
 	}
-	path := spread.Path(all)
-	first, last := all[0], all[path[len(path)-1]]
+
 	// Only the first hop of a path can be unknown.
+	path := spread.Path(all)
+	first := all[0]
 	if len(path) < 2 || all[path[1]].From == first.Node {
 		return s.addDelay(v)
 	}
+
 	if v.hasStates && !v.model.EndsEarly() {
-		s.conclude("%s was the first node to record it, at %s, and %s the last, at %s.", first.Node, report.Seconds(first.At), last.Node, report.Seconds(last.At))
+		last := all[path[len(path)-1]]
+		s.conclude("%s was the first node to record it, at %s, and %s the last, at %s.",
+			first.Node, report.Seconds(first.At), last.Node, report.Seconds(last.At))
 	}
 	return nil
 }
@@ -179,7 +231,9 @@ func (v *ValueTrace) mayHaveArrivedEarlier() (earlier bool, err error) {
 		if srcHasIt && destHasIt && m.Delivered && src.At <= m.At && m.Ended < dest.At {
 			_, hasKey := findAnywhere(m.Body, []byte(v.key))
 			_, hasValue := findAnywhere(m.Body, []byte(v.Value))
-			earlier = earlier || hasKey && hasValue
+			if hasKey && hasValue {
+				earlier = true
+			}
 		}
 		return nil
 	})
@@ -193,28 +247,38 @@ func (v *ValueTrace) carriesEntry(t *Transfer, send *model.Exchange, offset stri
 	if t.write == "" {
 		return false
 	}
+
 	for field := jsontext.In([]byte(t.write)); field.Next(); {
 		if strings.HasPrefix("offset", strings.ToLower(string(field.Name))) && string(field.Value) == offset {
 			return true
 		}
 	}
+
+	forwardsOpenSend := t.Src == send.Node && t.Sent < min(send.Replied, send.Ended)
 	isEffect := func(a Arrival) bool { return t.Name != "" && v.causes.Origin([]byte(a.Cause)) == t.Name }
-	return t.Src == send.Node && t.Sent < min(send.Replied, send.Ended) || slices.ContainsFunc(v.Learned, isEffect)
+	return forwardsOpenSend || slices.ContainsFunc(v.Learned, isEffect)
 }
 
-// firstPolls returns each node's first poll that gave a client the message of a send, and the offset of that entry. The
-// replies have only that entry. The offset is empty if neither the send nor a poll has returned it. elsewhere is a
-// clause about the first poll that returned the message at another offset than the send did, or empty.
-func firstPolls(m *model.Run, send *model.Exchange, key string, msg []byte) (polls []*model.Exchange, offset, elsewhere string, err error) {
-	offset = string(jsontext.Field(send.Reply, "offset"))
-	acknowledged := offset != ""
+// entryPolls describes the polls that gave a client the message of a send.
+type entryPolls struct {
+	first     []*model.Exchange // each node's first such poll; its reply is reduced to that entry
+	offset    string            // the entry's offset; empty if neither the send nor a poll has returned it
+	elsewhere string            // a clause about the first poll that returned another offset than the send, or empty
+}
+
+// firstPolls finds each node's first poll that gave a client the message of a send.
+func firstPolls(m *model.Run, send *model.Exchange, key string, msg []byte) (polls entryPolls, err error) {
+	polls.offset = string(jsontext.Field(send.Reply, "offset"))
+	acknowledged := polls.offset != ""
 	pollsKey := func(q *model.Request, body []byte) bool {
 		return q.Answered() && q.Replied >= send.Sent && jsontext.Field(jsontext.Field(body, "offsets"), key) != nil
 	}
+
 	err = m.Exchanges(pollsKey, func(x *model.Exchange) error {
-		if slices.ContainsFunc(polls, func(p *model.Exchange) bool { return p.Node == x.Node }) {
+		if slices.ContainsFunc(polls.first, func(p *model.Exchange) bool { return p.Node == x.Node }) {
 			return nil
 		}
+
 		for pairs := jsontext.In(jsontext.Field(jsontext.Field(x.Reply, "msgs"), key)); pairs.Next(); {
 			pair := jsontext.In(pairs.Value) // [offset, message]
 			if !pair.Next() {
@@ -224,18 +288,22 @@ func firstPolls(m *model.Run, send *model.Exchange, key string, msg []byte) (pol
 			if !pair.Next() || !bytes.Equal(pair.Value, msg) {
 				continue
 			}
-			if acknowledged && at != offset && elsewhere == "" {
-				elsewhere = fmt.Sprintf("the poll %s on %s returned it at offset %s", x.ID, x.Node, report.Clip(at))
+
+			if acknowledged && at != polls.offset && polls.elsewhere == "" {
+				polls.elsewhere = fmt.Sprintf("the poll %s on %s returned it at offset %s",
+					x.ID, x.Node, report.Clip(at))
 			}
-			if offset == "" || offset == at {
-				offset, polls = at, append(polls, x)
-				x.Reply = fmt.Appendf(nil, `{"type":"poll_ok","msgs":{%s:["…",%s,"…"]}}`, jsontext.AppendString(nil, key), pairs.Value)
+			if polls.offset == "" || polls.offset == at {
+				polls.offset = at
+				polls.first = append(polls.first, x)
+				quotedKey := jsontext.AppendString(nil, key)
+				x.Reply = fmt.Appendf(nil, `{"type":"poll_ok","msgs":{%s:["…",%s,"…"]}}`, quotedKey, pairs.Value)
 				break
 			}
 		}
 		return nil
 	})
-	return polls, offset, elsewhere, err
+	return polls, err
 }
 
 // identity returns the fields that distinguish the record of a step from all others.

@@ -63,13 +63,15 @@ func (l *faultLines) upTo(p *Printer, at time.Duration) {
 	for n < len(l.pending) && l.pending[n].At <= at {
 		n++
 	}
+
 	for i, e := range l.pending[:n] {
 		const edge = faultRunMax / 2
 		switch {
 		case !l.folds || n <= faultRunMax+1 || i < edge || i >= n-edge:
 			l.write(e)
 		case i == edge:
-			p.Line("%12s  %s more beginnings and ends of faults: --type fault lists them", "…", report.Grouped(n-faultRunMax))
+			p.Line("%12s  %s more beginnings and ends of faults: --type fault lists them",
+				"…", report.Grouped(n-faultRunMax))
 		}
 	}
 	l.pending = l.pending[n:]

@@ -19,10 +19,12 @@ func findAnywhere(body, value []byte) (index int, found bool) {
 	return findWithin(body, value, true)
 }
 
+// findWithin implements [findAnywhere]. top is true if text is a whole body, whose protocol fields are skipped.
 func findWithin(text, value []byte, top bool) (index int, found bool) {
 	if bytes.Equal(text, value) {
 		return 0, true
 	}
+
 	for part := jsontext.In(text); part.Next(); index++ {
 		switch isField := part.Name != nil; {
 		case !isField:
@@ -47,15 +49,18 @@ func hasWrite(text, key, value []byte) bool {
 	return namedWrite(text, key, value) != nil || hasPair(text, key, value)
 }
 
-// namedWrite returns the object, at any depth, in which the names of the fields say that key and value are a key and its
-// value. It returns nil if there is none.
+// namedWrite returns the object, at any depth, in which the names of the fields show that key and value are a key and
+// its value. It returns nil if there is none.
 func namedWrite(text, key, value []byte) []byte {
 	named := false // whether a field such as "key" holds the key
 	for part := jsontext.In(text); part.Next(); {
 		if _, is := equalOrListed(part.Value, value); is && named && namesValue(part.Name) {
 			return text
 		}
-		named = named || bytes.HasPrefix(part.Name, []byte("k")) && bytes.Equal(part.Value, key)
+		if bytes.HasPrefix(part.Name, []byte("k")) && bytes.Equal(part.Value, key) {
+			named = true
+		}
+
 		if isNumber(string(part.Name)) { // The field belongs to another key.
 			continue
 		}
@@ -66,7 +71,7 @@ func namedWrite(text, key, value []byte) []byte {
 	return nil
 }
 
-// hasPair reports whether value stands beside key at any depth. It may just as well be an offset or a count.
+// hasPair reports whether value is next to key at any depth. Such a number may also be an offset or a count.
 func hasPair(text, key, value []byte) bool {
 	var items [][]byte
 	for part := jsontext.In(text); part.Next(); {
@@ -80,6 +85,7 @@ func hasPair(text, key, value []byte) bool {
 			return true
 		}
 	}
+
 	for i := len(items) % 2; i < len(items); i += 2 {
 		if bytes.Equal(items[i], key) && bytes.Equal(items[i+1], value) {
 			return true
@@ -88,7 +94,7 @@ func hasPair(text, key, value []byte) bool {
 	return false
 }
 
-// namesValue reports whether a field beside a key is likely to hold its value, rather than a version or a time.
+// namesValue reports whether a field next to a key is likely to hold its value, rather than a version or a time.
 func namesValue(field []byte) bool {
 	name := strings.ToLower(string(field))
 	return name == "v" || name == "to" || strings.Contains(name, "val")
@@ -116,17 +122,25 @@ func mentions(text []byte, word string) bool {
 		if at < 0 {
 			return false
 		}
+
 		at += from
 		end := at + len(word)
-		if (at == 0 || !wordByte(text[at-1])) && (end == len(text) || !wordByte(text[end])) {
+		startsToken := at == 0 || !wordByte(text[at-1])
+		endsToken := end == len(text) || !wordByte(text[end])
+		if startsToken && endsToken {
 			return true
 		}
 		from = at + 1
 	}
 }
 
+// wordByte reports whether c can be part of a token.
 func wordByte(c byte) bool {
-	return c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c == '_' || c == '-' || c == '.' || c == '/' || c == ':'
+	switch {
+	case '0' <= c && c <= '9', 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z':
+		return true
+	}
+	return c == '_' || c == '-' || c == '.' || c == '/' || c == ':'
 }
 
 // isMessageID reports whether text is a message ID, such as n1/17 or n1:2.1.88,

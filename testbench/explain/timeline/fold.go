@@ -73,10 +73,15 @@ func (f *folder) add(e *trace.Record, step Step) {
 	next.Clock = f.order.clockOf(e)
 
 	if e.Level == "" {
-		if e.Kind == trace.State && e.Type != describe.DecisionType && e.Peer == "" && e.Last == 0 && len(e.Value) > 0 {
-			next.about, next.value = e.About, jsontext.Unescape(e.Value)
+		isDecision := e.Type == describe.DecisionType
+		isAboutLink := e.Peer != "" || e.Last != 0
+		if e.Kind == trace.State && !isDecision && !isAboutLink && len(e.Value) > 0 {
+			next.about = e.About
+			next.value = jsontext.Unescape(e.Value)
 		}
-		if topic := [4]string{e.Node, e.Actor, e.About, e.Peer}; e.Type == describe.DecisionType {
+
+		if isDecision {
+			topic := [4]string{e.Node, e.Actor, e.About, e.Peer}
 			if since, known := f.decided[topic]; known && e.At > since {
 				next.Text += " (after " + Short(e.At-since) + ")"
 			}
@@ -94,17 +99,28 @@ func (f *folder) add(e *trace.Record, step Step) {
 // flush emits the lines for the n earliest records.
 func (f *folder) flush(n int) {
 	slices.SortStableFunc(f.pending, func(a, b *entry) int { return compareSteps(&a.Step, &b.Step) })
+
 	var lines []*entry
 	recent := make(map[string][2]*entry) // by node, its last line and the one before
 	for _, e := range f.pending[:n] {
 		f.textBytes -= len(e.Text)
-		last, before := recent[e.Node][0], recent[e.Node][1]
-		// The records of a ticker alternate with those of its receiver.
-		if last != nil && last.absorb(e) || before != nil && before.Event == trace.Tick && last.From == before.Actor && before.absorb(e) {
+		pair := recent[e.Node]
+		last := pair[0]
+		if last != nil && last.absorb(e) {
 			continue
 		}
-		lines, recent[e.Node] = append(lines, e), [2]*entry{e, last}
+
+		// The records of a ticker alternate with those of its receiver.
+		before := pair[1]
+		followsTick := before != nil && before.Event == trace.Tick && last.From == before.Actor
+		if followsTick && before.absorb(e) {
+			continue
+		}
+
+		lines = append(lines, e)
+		recent[e.Node] = [2]*entry{e, last}
 	}
+
 	for _, line := range lines {
 		f.emit(line)
 	}
@@ -128,9 +144,13 @@ func (l *entry) absorb(e *entry) bool {
 	case strings.Contains(l.Body, "…"): // The omitted parts may differ.
 		return false
 	}
-	l.repeats, l.until = l.repeats+1, e.At
+
+	l.repeats++
+	l.until = e.At
 	l.Paused = max(l.Paused, e.Paused)
-	l.Waited, l.Took, l.Depth = max(l.Waited, e.Waited), max(l.Took, e.Took), max(l.Depth, e.Depth)
+	l.Waited = max(l.Waited, e.Waited)
+	l.Took = max(l.Took, e.Took)
+	l.Depth = max(l.Depth, e.Depth)
 	return true
 }
 

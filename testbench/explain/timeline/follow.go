@@ -57,14 +57,30 @@ type Step struct {
 
 func stepOf(e *trace.Record) Step {
 	s := Step{
-		At: e.At, Node: e.Node, Actor: e.Actor, Event: e.Kind, Type: e.Type, ID: string(e.ID), Cause: string(e.Cause), From: e.From,
-		Depth: e.Depth, Waited: e.Waited, Took: e.Took, Paused: e.PausedWaiting + e.Paused, Clock: e.Clock, Text: e.Words(), Peer: e.Src, fact: e.About,
+		At:     e.At,
+		Node:   e.Node,
+		Actor:  e.Actor,
+		Event:  e.Kind,
+		Type:   e.Type,
+		ID:     string(e.ID),
+		Cause:  string(e.Cause),
+		From:   e.From,
+		Peer:   e.Src,
+		Depth:  e.Depth,
+		Waited: e.Waited,
+		Took:   e.Took,
+		Paused: e.PausedWaiting + e.Paused,
+		Clock:  e.Clock,
+		Text:   e.Words(),
+		fact:   e.About,
 	}
+
 	if e.Crossing() || isInternal(e) {
 		s.Body = bodyOf(e)
 	}
 	if e.Actor == trace.Stdout {
-		s.Peer, s.name = e.Dest, e.Name()
+		s.Peer = e.Dest
+		s.name = e.Name()
 	}
 	if e.Crossing() && wire.IsService(s.Peer) && s.Text == "" {
 		s.Text = stores.Words(e.BodyText())
@@ -101,7 +117,7 @@ type Timeline struct {
 	Conclusion []string    `json:"conclusion,omitempty"`
 	Faults     faults.List `json:"faults,omitempty"`
 
-	onPath    map[string]bool            // the nodes through which a value reached the last one; nil if there is no such path
+	onPath    map[string]bool            // the nodes through which a value reached the last one, or nil
 	pathLinks map[linkEnds]time.Duration // the links between them, with the time of the value's arrival
 	lostTo    []string                   // the nodes that are missing the subject, and to which messages were lost
 	ambiguous bool                       // the fields about a value count equal numbers, so the text omits them
@@ -139,8 +155,10 @@ func Follow(r *trace.Run, of string) (*Timeline, error) {
 	if s == nil {
 		return nil, err
 	}
+
 	s.howToTrace = model.HowToTrace(r)
-	if s.inferred = r.Inferred(); len(s.Steps) > 0 {
+	s.inferred = r.Inferred()
+	if len(s.Steps) > 0 {
 		s.Faults = m.Faults.During(s.Steps[0].At, s.Steps[len(s.Steps)-1].At)
 	}
 	return s, errors.Join(err, s.addRepeat(r))
@@ -164,6 +182,7 @@ func follow(m *model.Run, of string) (*Timeline, error) {
 	if key, isKey := strings.CutPrefix(of, keyPrefix); isKey {
 		return followKey(m, keyName([]byte(key)))
 	}
+
 	of, onlyValue := strings.CutPrefix(of, valuePrefix)
 	if !onlyValue && isMessageID(of) {
 		// A key such as kafka/0/9 has the form of an ID, so an empty timeline decides nothing.
@@ -171,12 +190,14 @@ func follow(m *model.Run, of string) (*Timeline, error) {
 			return s, err
 		}
 	}
+
 	if isSet := len(m.Files.Values) > 0; !isSet { // The workloads with sets have neither keys nor sends.
 		s, err := followRequests(m, of, onlyValue)
 		if err != nil || s != nil {
 			return s, err
 		}
 	}
+
 	d, err := findValue(m, of)
 	if err != nil {
 		return nil, err
@@ -199,6 +220,7 @@ func followRequests(m *model.Run, of string, onlyValue bool) (s *Timeline, err e
 	if err != nil || s == nil || s.Empty() {
 		return s, err
 	}
+
 	// Scripts read the fields about a value from the JSON of every timeline that is not about a message.
 	s.ambiguous = true
 	d, err := findValue(m, of)
@@ -228,7 +250,8 @@ func (d *ValueTrace) timeline() (*Timeline, error) {
 	}
 	if d.isAmbiguous() {
 		s.ambiguous = true
-		s.conclude("These steps have a number equal to %s, which may mean different things. To see what became of a request, follow its ID.", report.Clip(d.Value))
+		s.conclude("These steps have a number equal to %s, which may mean different things."+
+			" To see what became of a request, follow its ID.", report.Clip(d.Value))
 		return s, d.addSteps(s, newActorTrail(d, nil))
 	}
 
@@ -241,8 +264,10 @@ func (d *ValueTrace) timeline() (*Timeline, error) {
 		return nil, err
 	}
 	actors.conclude(s)
+
 	// If messages are known to carry the value, the steps have those that were lost, and the causes name them.
-	unexplained := len(d.Transfers) == 0 || slices.ContainsFunc(s.Missing, func(c Cause) bool { return c.Kind == undetermined })
+	isUndetermined := func(c Cause) bool { return c.Kind == undetermined }
+	unexplained := len(d.Transfers) == 0 || slices.ContainsFunc(s.Missing, isUndetermined)
 	if !d.hasStates || d.unlearned || len(s.Missing) == 0 || !unexplained {
 		return s, nil
 	}
@@ -256,8 +281,12 @@ func (d *ValueTrace) summarise(s *Timeline) (err error) {
 	if err != nil || d.model.Manifest.Prefix { // A prefix does not show which nodes have the value in the end.
 		return err
 	}
-	recording, without := claim.Open(d.model), d.Without()
-	s.Nodes, s.Has = len(d.Nodes), max(0, len(d.Nodes)-len(without))
+
+	recording := claim.Open(d.model)
+	without := d.Without()
+	s.Nodes = len(d.Nodes)
+	s.Has = max(0, len(d.Nodes)-len(without))
+
 	for _, node := range without[:min(len(without), missingShown)] {
 		c, err := d.explain(recording, node)
 		if err != nil {
@@ -275,20 +304,31 @@ func (d *ValueTrace) messageIDs() map[string]*Transfer {
 	for i := range d.Transfers {
 		ids[d.Transfers[i].Name] = &d.Transfers[i]
 	}
+
 	for _, g := range d.Requests {
 		ids[g.Cause] = nil
 	}
-	isCarrier := func(id string) bool { _, known := ids[id]; return known && id != "" }
-	shown, replies := make(map[string]bool), make(map[string]bool)
+
+	isCarrier := func(id string) bool {
+		_, known := ids[id]
+		return known && id != ""
+	}
+	shown := make(map[string]bool) // the nodes that an earlier arrival shows to have the value
+	replies := make(map[string]bool)
 	for _, a := range d.replies {
 		replies[a.Cause] = true
 	}
+
 	for _, l := range d.Learned {
 		// A reply with the value matters only if nothing earlier shows that its node has it.
-		if _, known := ids[l.Cause]; !known && (!replies[l.Cause] || !shown[l.Node]) {
+		_, known := ids[l.Cause]
+		isRedundant := replies[l.Cause] && shown[l.Node]
+		if !known && !isRedundant {
 			ids[l.Cause] = nil
 		}
-		for id, actor := range d.causes.Chain(l.Cause) { // The messages between the input and the actor that learned it.
+
+		// Add the messages between the node's input and the actor that learned the value.
+		for id, actor := range d.causes.Chain(l.Cause) {
 			if actor == "" || !isCarrier(d.causes.Origin([]byte(id))) {
 				break
 			}
@@ -296,6 +336,7 @@ func (d *ValueTrace) messageIDs() map[string]*Transfer {
 		}
 		shown[l.Node] = true
 	}
+
 	delete(ids, "") // An untraced message has no ID, and neither have unrelated records such as spawns.
 	return ids
 }
@@ -316,6 +357,7 @@ func (d *ValueTrace) addSteps(s *Timeline, actors *actorTrail) error {
 			until = max(until, a.At)
 		}
 	}
+
 	inFamily := func(*trace.Record) bool { return false }
 	if d.unlearned { // What the node did instead of learning the value is the best clue.
 		family, err := familyOf(d.model, d.Learned[0].Cause)
@@ -324,10 +366,12 @@ func (d *ValueTrace) addSteps(s *Timeline, actors *actorTrail) error {
 		}
 		inFamily = family.includes
 	}
+
 	err := r.Merged(func(e *trace.Record) error {
 		if len(s.Missing) == 0 && !d.unlearned && e.At > until+trailMax {
 			return errEnough
 		}
+
 		transfer, wanted := ids[string(e.ID)]
 		learned, isLearned := e.Learned()
 		isLearned = isLearned && learned == d.Value
@@ -344,6 +388,7 @@ func (d *ValueTrace) addSteps(s *Timeline, actors *actorTrail) error {
 	if err != nil && !errors.Is(err, errEnough) {
 		return err
 	}
+
 	if !r.Inferred() {
 		s.addUnrecorded(d)
 	}
@@ -367,19 +412,25 @@ func (s *Timeline) addUnrecorded(d *ValueTrace) {
 	if s.More > 0 {
 		return
 	}
+
 	type edge struct{ id, actor string }
 	recorded := make(map[edge]bool)
 	for _, step := range s.Steps {
 		recorded[edge{step.ID, step.Actor}] = true
 	}
+
 	add := func(step Step, t *Transfer) {
-		if step.ID == "" || !recorded[edge{step.ID, step.Actor}] {
-			if step.Type = "(not traced)"; t != nil {
-				step.addFlight(t)
-			}
-			s.add(step)
+		if step.ID != "" && recorded[edge{step.ID, step.Actor}] {
+			return
 		}
+
+		step.Type = "(not traced)"
+		if t != nil {
+			step.addFlight(t)
+		}
+		s.add(step)
 	}
+
 	for _, a := range d.Requests {
 		client, _, _ := strings.Cut(a.Cause, "/")
 		add(Step{At: a.At, Node: a.Node, Actor: trace.Stdin, Event: trace.Receive, ID: a.Cause, Peer: client}, nil)
@@ -388,7 +439,15 @@ func (s *Timeline) addUnrecorded(d *ValueTrace) {
 		t := &d.Transfers[i]
 		add(Step{At: t.Written, Node: t.Src, Actor: trace.Stdout, Event: trace.Send, ID: t.Name, Peer: t.Dest}, t)
 		if t.Delivered {
-			add(Step{At: t.Received, Node: t.Dest, Actor: trace.Stdin, Event: trace.Receive, ID: t.Name, Peer: t.Src}, t)
+			arrival := Step{
+				At:    t.Received,
+				Node:  t.Dest,
+				Actor: trace.Stdin,
+				Event: trace.Receive,
+				ID:    t.Name,
+				Peer:  t.Src,
+			}
+			add(arrival, t)
 		}
 	}
 }
@@ -401,7 +460,7 @@ const missingShown = 8
 func (s *Step) addFlight(c *Transfer) {
 	switch {
 	case s.Actor == trace.Stdin && c.Delivered:
-		s.Flight = c.Received - c.Sent // Use one clock for both times; the node's clock may differ from the bench's.
+		s.Flight = c.Received - c.Sent // Both times come from the journal, because the node's clock may differ.
 	case s.Actor == trace.Stdout && c.Lost != "":
 		s.Fate = trace.LossWords(c.Lost)
 	case s.Actor == trace.Stdout && !c.Delivered:
@@ -431,16 +490,22 @@ func followWord(m *model.Run, of string) (*Timeline, error) {
 		if e.Kind == trace.State && strings.HasPrefix(e.About, "+") && jsontext.Unescape(e.Value) == of {
 			recorded = append(recorded, Arrival{Node: e.Node, At: e.At})
 		}
-		if (e.Crossing() || isInternal(e)) && mentions(e.Body, of) || mentions([]byte(e.Words()), of) {
+
+		isInBody := (e.Crossing() || isInternal(e)) && mentions(e.Body, of)
+		if isInBody || mentions([]byte(e.Words()), of) {
 			last = e.At
 			s.add(stepOf(e))
 		}
 		return nil
 	})
-	if s.order(); len(s.Steps) > 0 {
-		s.conclude("%s appears in %s, from %s to %s", report.Clip(of), report.Plural(len(s.Steps)+s.More, "record", "records"),
-			report.Seconds(s.Steps[0].At), report.Seconds(last))
+
+	s.order()
+	if len(s.Steps) > 0 {
+		records := report.Plural(len(s.Steps)+s.More, "record", "records")
+		s.conclude("%s appears in %s, from %s to %s",
+			report.Clip(of), records, report.Seconds(s.Steps[0].At), report.Seconds(last))
 	}
+
 	if err != nil || recorded == nil {
 		return s, err
 	}
@@ -455,12 +520,14 @@ func followMessage(m *model.Run, id string) (*Timeline, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	s := &Timeline{Of: id}
 	sent := make(map[string]time.Duration)
 	err = r.Merged(func(e *trace.Record) error {
 		if !family.includes(e) && !repliesTo(e, id) {
 			return nil
 		}
+
 		step := stepOf(e)
 		step.isWork = !isRuntime(e.Actor)
 		if e.Actor == trace.Stdout {
@@ -475,9 +542,19 @@ func followMessage(m *model.Run, id string) (*Timeline, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = errors.Join(s.addOpen(r, family), s.addLogged(r, func(cause string) bool { return family.has([]byte(cause)) }))
+
+	isInFamily := func(cause string) bool { return family.has([]byte(cause)) }
+	err = errors.Join(s.addOpen(r, family), s.addLogged(r, isInFamily))
 	s.order()
-	return s, errors.Join(err, s.addLosses(m), s.takePausesFromFlights(m), s.addStale(r), s.addInterleaving(m, family), s.concludeMessage(m))
+
+	return s, errors.Join(
+		err,
+		s.addLosses(m),
+		s.takePausesFromFlights(m),
+		s.addStale(r),
+		s.addInterleaving(m, family),
+		s.concludeMessage(m),
+	)
 }
 
 // repliesTo reports whether a record is a reply to the client's request with the given ID. If another node sends the
@@ -495,21 +572,26 @@ func (s *Timeline) hasPauses() bool {
 	return slices.ContainsFunc(s.Steps, func(step Step) bool { return step.Paused > 0 })
 }
 
-// takePausesFromFlights corrects times in flight that come from the records of two nodes. Those include the pauses after
-// the first record and before the second.
+// takePausesFromFlights corrects times in flight that come from the records of two nodes. Those include the pauses
+// after the first record and before the second.
 func (s *Timeline) takePausesFromFlights(m *model.Run) error {
 	if !s.hasPauses() {
 		return nil
 	}
+
 	arrivals := make(map[string]*Step)
 	for i := range s.Steps {
 		if step := &s.Steps[i]; step.Flight > 0 && arrivals[step.ID] == nil {
 			arrivals[step.ID] = step
 		}
 	}
+
 	return m.Messages(func(message *model.Message) error {
-		if step, flight := arrivals[message.Label()], message.Ended-message.At; step != nil && message.Delivered && flight < step.Flight {
-			step.Paused, step.Flight = step.Paused+step.Flight-flight, flight
+		step := arrivals[message.Label()]
+		flight := message.Ended - message.At
+		if step != nil && message.Delivered && flight < step.Flight {
+			step.Paused += step.Flight - flight
+			step.Flight = flight
 		}
 		return nil
 	})
@@ -523,11 +605,16 @@ func (s *Timeline) addOpen(r *trace.Run, family *family) error {
 	if !r.Inferred() || last < 0 || s.Steps[0].ID != s.Of {
 		return nil
 	}
-	request, reply := s.Steps[0], s.Steps[last]
+
+	request := s.Steps[0]
+	reply := s.Steps[last]
 	return r.Merged(func(e *trace.Record) error {
-		switch {
-		case e.Node != request.Node || !e.Crossing() || e.Clock < request.Clock || e.Clock > reply.Clock || e.At > reply.At:
-		case !family.includes(e) && (wire.IsService(e.Src) || wire.IsService(e.Dest)):
+		whileOpen := request.Clock <= e.Clock && e.Clock <= reply.Clock && e.At <= reply.At
+		if e.Node != request.Node || !e.Crossing() || !whileOpen {
+			return nil
+		}
+
+		if !family.includes(e) && (wire.IsService(e.Src) || wire.IsService(e.Dest)) {
 			s.add(stepOf(e))
 			s.unlinked = true
 		}
@@ -550,10 +637,12 @@ func familyOf(m *model.Run, id string) (*family, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	calls := make(map[uint64]bool)
 	for call := range causes.Calls() {
 		calls[f.hash([]byte(call))] = strings.Contains(id, "/")
 	}
+
 	all, err := m.Files.Relations(f.hash)
 	f.members = relatives(all, f.hash([]byte(id)), calls)
 	slices.SortFunc(all, func(a, b trace.Relation) int { return cmp.Compare(a.ID, b.ID) })
@@ -569,29 +658,47 @@ func (f *family) has(id []byte) bool    { return len(id) > 0 && f.members[f.hash
 
 // includes reports whether a record is about a member, or about an event that a member caused.
 func (f *family) includes(e *trace.Record) bool {
-	return f.has(e.ID) || len(e.ID) == 0 && f.has(e.Cause)
+	if len(e.ID) == 0 {
+		return f.has(e.Cause)
+	}
+	return f.has(e.ID)
+}
+
+// findRelation returns the index of a message in relations that are sorted by ID, and reports whether it is there.
+func findRelation(all []trace.Relation, id uint64) (int, bool) {
+	return slices.BinarySearchFunc(all, id, func(r trace.Relation, id uint64) int { return cmp.Compare(r.ID, id) })
 }
 
 // relatives returns the ID hashes of a message, its causes and its effects. If one of the calls has sent the message or
 // the request that it replies to, the effects of that call count too.
 func relatives(all []trace.Relation, of uint64, calls map[uint64]bool) map[uint64]bool {
+	family := map[uint64]bool{of: true}
+	queue := []uint64{of} // the members whose effects are still to be added
+
+	// Follow the causes backwards, as far as a tick.
 	slices.SortFunc(all, func(a, b trace.Relation) int { return cmp.Compare(a.ID, b.ID) })
-	family, queue := map[uint64]bool{of: true}, []uint64{of}
 	for at := of; ; {
-		i, found := slices.BinarySearchFunc(all, at, func(r trace.Relation, id uint64) int { return cmp.Compare(r.ID, id) })
+		i, found := findRelation(all, at)
 		if !found || all[i].Tick || family[all[i].Cause] {
 			break
 		}
+
 		at = all[i].Cause
-		if family[at] = true; calls[at] && len(family) <= 3 {
+		family[at] = true
+		if calls[at] && len(family) <= 3 {
 			queue = append(queue, at)
 		}
 	}
+
+	// Follow the effects forwards, breadth first.
 	slices.SortFunc(all, func(a, b trace.Relation) int { return cmp.Compare(a.Cause, b.Cause) })
 	for len(queue) > 0 && len(family) < stepsMax {
 		next := queue[0]
 		queue = queue[1:]
-		i, _ := slices.BinarySearchFunc(all, next, func(r trace.Relation, id uint64) int { return cmp.Compare(r.Cause, id) })
+
+		i, _ := slices.BinarySearchFunc(all, next, func(r trace.Relation, id uint64) int {
+			return cmp.Compare(r.Cause, id)
+		})
 		for ; i < len(all) && all[i].Cause == next; i++ {
 			if !all[i].Tick && !family[all[i].ID] {
 				family[all[i].ID] = true
@@ -643,6 +750,7 @@ func (s *Timeline) addStale(r *trace.Run) error {
 			replies[step.ID] = step
 		}
 	}
+
 	if len(replies) == 0 {
 		return nil
 	}

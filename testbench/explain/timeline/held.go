@@ -50,12 +50,14 @@ func (v *ValueTrace) holds() ([]Hold, error) {
 		if first == nil {
 			continue
 		}
+
 		has, known := v.LearnedBy(first.Src)
 		sent := v.firstOnLink(first, has.At)
 		if arrived, learned := v.LearnedBy(node); known && learned && arrived.At >= first.Received {
 			all = append(all, Hold{Node: first.Src, Actor: sent.actor, To: node, From: has.At, Until: sent.Written})
 		}
 	}
+
 	all = longest(all)
 	return all, describeHolds(v.model, all)
 }
@@ -65,23 +67,33 @@ func describeHolds(m *model.Run, all []Hold) error {
 	if len(all) == 0 {
 		return nil
 	}
+
 	for i := range all {
 		h := &all[i]
-		for _, f := range m.Hindering(h.Node, h.To, h.From+1, h.Until-1).Where(func(f *faults.Fault) bool { return f.Kind == faults.Partition }) {
-			if h.Partitions++; h.Partitions == 1 {
+		hindering := m.Hindering(h.Node, h.To, h.From+1, h.Until-1)
+		for _, f := range hindering.Where(func(f *faults.Fault) bool { return f.Kind == faults.Partition }) {
+			h.Partitions++
+			if h.Partitions == 1 {
 				h.CutFrom = f.From
 			}
 			h.CutUntil = min(f.Until, m.End())
 		}
 	}
+
 	if !m.HasLosses() {
 		return nil
 	}
 	return m.Messages(func(message *model.Message) error {
+		if message.Lost == "" {
+			return nil
+		}
+
 		for i := range all {
 			h := &all[i]
-			if message.Lost != "" && message.Src == h.Node && message.Dest == h.To && h.From <= message.Ended && message.Ended <= h.Until {
-				h.Lost, h.Why = h.Lost+1, cmp.Or(h.Why, message.Lost)
+			onLink := message.Src == h.Node && message.Dest == h.To
+			if onLink && h.From <= message.Ended && message.Ended <= h.Until {
+				h.Lost++
+				h.Why = cmp.Or(h.Why, message.Lost)
 			}
 		}
 		return nil
@@ -92,15 +104,20 @@ func describeHolds(m *model.Run, all []Hold) error {
 func (h *Hold) String() string {
 	text := fmt.Sprintf("%s held it for %s before sending it to %s at %s",
 		strings.TrimSpace(h.Node+" "+h.Actor), Short(cmp.Or(h.shown, h.Until-h.From)), h.To, report.Seconds(h.Until))
-	switch from, until := report.Seconds(h.CutFrom), report.Seconds(h.CutUntil); {
+
+	from := report.Seconds(h.CutFrom)
+	until := report.Seconds(h.CutUntil)
+	switch {
 	case h.Partitions == 1:
 		text += fmt.Sprintf(": the partition from %s to %s cut that link", from, until)
 	case h.Partitions > 1:
 		text += fmt.Sprintf(": %d partitions between %s and %s cut that link", h.Partitions, from, until)
 	}
+
 	if h.faults != nil {
 		text += meanwhile(h.faults.Where(func(f *faults.Fault) bool { return !f.Cuts(h.Node, h.To) }))
 	}
+
 	if h.Lost > 0 {
 		text += fmt.Sprintf("; meanwhile, %s %s", report.Plural(h.Lost, "message was", "messages were"),
 			trace.LossWords(h.Why))

@@ -30,7 +30,7 @@ type rival struct {
 	root     uint64
 	crosses  bool // at some resource, one of the two took a step between two steps of the other
 	likeness int  // see [likeness]
-	distance int  // the smallest number of steps between a step of it and the last one of the followed request
+	distance int  // the smallest number of steps between one of its steps and the followed request's last step
 }
 
 // addInterleaving finds the other requests that a timeline shows.
@@ -39,6 +39,7 @@ func (s *Timeline) addInterleaving(m *model.Run, f *family) error {
 	if err != nil || len(resources) == 0 {
 		return err
 	}
+
 	in := &interleaving{own: own, resources: resources, requests: make(map[uint64]*model.Exchange)}
 	roots := make(map[uint64]bool)
 	for _, r := range resources {
@@ -46,12 +47,14 @@ func (s *Timeline) addInterleaving(m *model.Run, f *family) error {
 			roots[t.root] = true
 		}
 	}
+
 	isRoot := func(q *model.Request, _ []byte) bool { return roots[f.hash([]byte(q.ID))] }
 	err = m.Exchanges(isRoot, func(x *model.Exchange) error {
 		x.Reply = bytes.Clone(x.Reply)
 		in.requests[f.hash([]byte(x.ID))] = x
 		return nil
 	})
+
 	if rivals := in.rivals(); len(rivals) > 0 {
 		in.choose(rivals)
 		s.interleaving = in
@@ -61,15 +64,22 @@ func (s *Timeline) addInterleaving(m *model.Run, f *family) error {
 
 // rivals returns all rivals, beginning with those that are most likely to use the same state as the followed request.
 func (in *interleaving) rivals() []*rival {
-	found, own := make(map[uint64]*rival), in.requests[in.own]
+	found := make(map[uint64]*rival)
+	own := in.requests[in.own]
 	for _, r := range in.resources {
 		positions := r.positions()
 		ours := positions[in.own]
 		for root, theirs := range positions {
-			crosses := theirs[0] < ours[len(ours)-1] && ours[0] < theirs[len(theirs)-1]
-			if root == in.own || !crosses && (own == nil || in.requests[root] == nil || !own.Overlaps(in.requests[root].Request)) {
+			if root == in.own {
 				continue
 			}
+
+			crosses := theirs[0] < ours[len(ours)-1] && ours[0] < theirs[len(theirs)-1]
+			overlaps := own != nil && in.requests[root] != nil && own.Overlaps(in.requests[root].Request)
+			if !crosses && !overlaps {
+				continue
+			}
+
 			distance := r.distance(r.nearest(theirs, 1)[0])
 			if found[root] == nil {
 				found[root] = &rival{root: root, likeness: likeness(own, in.requests[root]), distance: distance}
@@ -78,6 +88,7 @@ func (in *interleaving) rivals() []*rival {
 			found[root].distance = min(found[root].distance, distance)
 		}
 	}
+
 	var all []*rival // The roots are random hashes, so only the steps give a deterministic order.
 	for _, r := range in.resources {
 		for _, t := range r.turns {
@@ -87,6 +98,7 @@ func (in *interleaving) rivals() []*rival {
 			}
 		}
 	}
+
 	slices.SortStableFunc(all, func(a, b *rival) int {
 		return cmp.Or(b.likeness+count(b.crosses)-a.likeness-count(a.crosses), a.distance-b.distance)
 	})
@@ -99,6 +111,7 @@ func likeness(a, b *model.Exchange) int {
 	if a == nil || b == nil {
 		return 2
 	}
+
 	keys := keysOf(a.Body)
 	if len(keys) > 0 && !slices.ContainsFunc(keys, func(key string) bool { return usesKey(b.Body, key) }) {
 		return 0
@@ -119,8 +132,11 @@ func (in *interleaving) choose(rivals []*rival) {
 	for n > 1 && linesOf(in.with(rivals[:n])) > interleavedLines {
 		n--
 	}
-	in.resources, in.omitted = in.with(rivals[:n]), len(rivals)-n
-	for linesOf(in.resources) > interleavedLines { // A race needs several steps, so the shortest list says the least.
+	in.resources = in.with(rivals[:n])
+	in.omitted = len(rivals) - n
+
+	// A race needs several steps, so the shortest list is the least informative.
+	for linesOf(in.resources) > interleavedLines {
 		shortest := slices.MinFunc(in.resources, func(a, b *resource) int { return len(a.turns) - len(b.turns) })
 		in.resources = slices.DeleteFunc(in.resources, func(r *resource) bool { return r == shortest })
 	}
@@ -137,6 +153,7 @@ func (in *interleaving) with(rivals []*rival) (shared []*resource) {
 		if len(kept) == 0 {
 			continue
 		}
+
 		kept = append(kept, r.nearest(positions[in.own], turnsShown)...)
 		slices.Sort(kept)
 		excerpt := &resource{name: r.name}
@@ -175,6 +192,7 @@ func (in *interleaving) write(p *Printer) {
 			p.Line("%12s  %-4s %-*s  %s", report.Seconds(t.at), elide.Name(t.node), width, in.label(t), t.text)
 		}
 	}
+
 	if in.omitted > 0 {
 		p.Line("%12s  and the steps of %s", "…", report.Plural(in.omitted, "other", "others"))
 	}

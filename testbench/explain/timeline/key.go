@@ -36,7 +36,8 @@ func keysOf(body []byte) (keys []string) {
 			jsontext.EachField(field.Value, func(key string, _ []byte) { keys = append(keys, key) })
 		case "keys", "txn":
 			for list := jsontext.In(field.Value); list.Next(); {
-				if step := jsontext.In(list.Value); name == "txn" && step.Next() && step.Next() { // [function, key, value]
+				step := jsontext.In(list.Value) // [function, key, value]
+				if name == "txn" && step.Next() && step.Next() {
 					keys = append(keys, keyName(step.Value))
 				} else {
 					keys = append(keys, keyName(list.Value))
@@ -73,35 +74,53 @@ func stepOfRequest(x *model.Exchange, key string) Step {
 	shorten := func(body []byte) string {
 		return string(jsontext.AppendShortened(nil, project(body, key), loggedBytesMax/2))
 	}
-	s := Step{At: x.Sent, Node: x.Node, Actor: trace.Stdin, Event: trace.Receive, Type: x.Type, ID: x.ID, Peer: x.Client, Body: shorten(x.Body)}
+	s := Step{
+		At:    x.Sent,
+		Node:  x.Node,
+		Actor: trace.Stdin,
+		Event: trace.Receive,
+		Type:  x.Type,
+		ID:    x.ID,
+		Peer:  x.Client,
+		Body:  shorten(x.Body),
+	}
 	if x.Reply == nil {
 		s.Fate = "no reply"
 		return s
 	}
-	if s.Reply, s.Took = shorten(x.Reply), x.Replied-x.Sent; x.Late() {
+
+	s.Reply = shorten(x.Reply)
+	s.Took = x.Replied - x.Sent
+	if x.Late() {
 		s.Fate = tooLate
 	}
 	return s
+}
+
+// requestTally counts the requests of one type for a key.
+type requestTally struct {
+	count    int
+	failures map[string]int // by outcome and error
+	last     Step           // the last success
 }
 
 // followKey collects the clients' requests for a key, and the facts that kafka's nodes record about it. The timeline is
 // empty if no client used the key.
 func followKey(m *model.Run, key string) (*Timeline, error) {
 	s := &Timeline{Of: key}
-	type tally struct {
-		count    int
-		failures map[string]int // by outcome and error
-		last     Step           // the last success
-	}
-	kinds, nodes := make(map[string]*tally), make(map[string]bool)
+	kinds := make(map[string]*requestTally)
+	nodes := make(map[string]bool)
 	match := func(q *model.Request, body []byte) bool {
 		return !q.AfterTest && bytes.Contains(body, []byte(key)) && usesKey(body, key)
 	}
+
 	err := m.Exchanges(match, func(x *model.Exchange) error {
 		if kinds[x.Type] == nil {
-			kinds[x.Type] = &tally{failures: make(map[string]int)}
+			kinds[x.Type] = &requestTally{failures: make(map[string]int)}
 		}
-		t, step := kinds[x.Type], stepOfRequest(x, key)
+		t := kinds[x.Type]
+
+		step := stepOfRequest(x, key)
 		switch {
 		case x.Outcome == model.OK:
 			t.last = step
@@ -110,34 +129,49 @@ func followKey(m *model.Run, key string) (*Timeline, error) {
 		default:
 			t.failures[fmt.Sprintf("%s (%s)", x.Outcome, report.Clip(x.Error))]++
 		}
-		t.count, nodes[x.Node] = t.count+1, true
+
+		t.count++
+		nodes[x.Node] = true
 		s.Steps = append(s.Steps, step) // There is no limit, because the last steps matter as much as the first.
 		return nil
 	})
 	if err != nil || s.Empty() {
 		return s, err
 	}
+
 	s.order()
-	s.conclude("key %s had %s on %s, from %s to %s", report.Clip(key), report.Plural(len(s.Steps), "request", "requests"),
-		faults.Names(slices.SortedFunc(maps.Keys(nodes), trace.CompareNames)), report.Seconds(s.Steps[0].At), report.Seconds(s.Steps[len(s.Steps)-1].At))
+	names := faults.Names(slices.SortedFunc(maps.Keys(nodes), trace.CompareNames))
+	s.conclude("key %s had %s on %s, from %s to %s",
+		report.Clip(key), report.Plural(len(s.Steps), "request", "requests"), names,
+		report.Seconds(s.Steps[0].At), report.Seconds(s.Steps[len(s.Steps)-1].At))
 	for _, kind := range slices.Sorted(maps.Keys(kinds)) {
-		t := kinds[kind]
-		text := report.Grouped(t.count) + " " + report.Clip(kind)
-		for _, failure := range slices.Sorted(maps.Keys(t.failures)) {
-			text += fmt.Sprintf(", %s %s", report.Grouped(t.failures[failure]), failure)
-		}
-		if s.conclude("  %s", text); t.last.ID != "" {
-			s.conclude("      last success at %s on %s: %s", report.Seconds(t.last.At), t.last.Node,
-				report.ClipRunes(t.last.Body+" -> "+t.last.Reply, excerptRunesMax-45))
-		}
+		s.concludeTally(kind, kinds[kind])
 	}
+
 	_, err = m.Files.Records(func(e *trace.Record) error {
-		if offset, found := strings.CutPrefix(string(e.Value), key+" "); found && isNumber(offset) && (e.About == entryFact || e.About == "committed") {
+		offset, found := strings.CutPrefix(string(e.Value), key+" ")
+		isKafkaFact := e.About == entryFact || e.About == "committed"
+		if found && isNumber(offset) && isKafkaFact {
 			s.Steps = append(s.Steps, stepOf(e))
 		}
 		return nil
 	})
+
 	slices.SortStableFunc(s.Steps, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
 	s.ofKey = true
 	return s, err
+}
+
+// concludeTally adds the number and the outcomes of the requests of one type to the conclusion.
+func (s *Timeline) concludeTally(kind string, t *requestTally) {
+	text := report.Grouped(t.count) + " " + report.Clip(kind)
+	for _, failure := range slices.Sorted(maps.Keys(t.failures)) {
+		text += fmt.Sprintf(", %s %s", report.Grouped(t.failures[failure]), failure)
+	}
+	s.conclude("  %s", text)
+
+	if t.last.ID != "" {
+		s.conclude("      last success at %s on %s: %s", report.Seconds(t.last.At), t.last.Node,
+			report.ClipRunes(t.last.Body+" -> "+t.last.Reply, excerptRunesMax-45))
+	}
 }

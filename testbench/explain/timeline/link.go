@@ -35,6 +35,7 @@ type numbers struct {
 // linkRecordsMax limits the number of records that are kept for a link.
 const linkRecordsMax = 1 << 18
 
+// readLink collects the transfers of the value from src to dest, and what the two nodes recorded about their link.
 func readLink(r *trace.Run, v *absence, src, dest string) (*link, error) {
 	l := &link{absence: v, src: src, dest: dest}
 	for _, t := range v.Transfers {
@@ -42,6 +43,7 @@ func readLink(r *trace.Run, v *absence, src, dest string) (*link, error) {
 			l.transfers = append(l.transfers, t)
 		}
 	}
+
 	if r.Untraced() { // All records would be made from the journal, which has no states or failures.
 		return l, nil
 	}
@@ -57,6 +59,7 @@ func readLink(r *trace.Run, v *absence, src, dest string) (*link, error) {
 		}
 		return nil
 	})
+
 	if i := slices.IndexFunc(l.transfers, func(t Transfer) bool { return t.Sent >= l.reset }); i > 0 {
 		l.transfers = l.transfers[i:]
 	}
@@ -66,16 +69,24 @@ func readLink(r *trace.Run, v *absence, src, dest string) (*link, error) {
 // addState adds a record in which one of the two ends reports the state of the
 // link.
 func (l *link) addState(e *trace.Record) {
-	bySrc, byDest := e.Node == l.src && e.Peer == l.dest, e.Node == l.dest && e.Peer == l.src
-	if !bySrc && !byDest || len(l.retries)+len(l.acked)+len(l.received) > linkRecordsMax {
+	bySrc := e.Node == l.src && e.Peer == l.dest
+	byDest := e.Node == l.dest && e.Peer == l.src
+	if !bySrc && !byDest {
 		return
 	}
+	if len(l.retries)+len(l.acked)+len(l.received) > linkRecordsMax {
+		return
+	}
+
 	n := numbers{at: e.At, first: e.First, last: e.Last}
 	switch {
 	case e.About == actor.FactForgot && bySrc:
-		l.retries, l.acked, l.reset = nil, nil, e.At
+		l.retries = nil
+		l.acked = nil
+		l.reset = e.At
 	case e.About == actor.FactForgot:
-		l.received, l.reset = nil, e.At
+		l.received = nil
+		l.reset = e.At
 	case e.About == actor.FactSent && e.Kind == trace.Retry && bySrc:
 		l.retries = append(l.retries, n)
 	case e.About == actor.FactAcked && bySrc:
@@ -98,10 +109,12 @@ func (l *link) addFailure(e *trace.Record) {
 	if peer := linkPeer(e.Actor); peer != "" && peer != other {
 		return
 	}
+
 	what := fmt.Sprintf("%s %s: %s %s", e.Node, e.Actor, e.Kind, e.Words())
 	if e.Kind == trace.Drop {
 		what = fmt.Sprintf("%s %s dropped a message, because %s,", e.Node, e.Actor, e.Words())
 	}
+
 	if i := slices.IndexFunc(l.failures, func(f failure) bool { return f.what == what }); i >= 0 {
 		l.failures[i].count++
 	} else if len(l.failures) < failuresShown {
@@ -131,9 +144,11 @@ func (l *link) describeFailures() string {
 // claims proposes the reasons why the receiver does not have the value.
 func (l *link) claims() []claim.Claim {
 	had, _ := l.LearnedBy(l.src)
-	var all []claim.Claim
 	exit, hasExited := l.exitClaim(l.checker.Recording, l.dest)
-	switch delivered := slices.IndexFunc(l.transfers, func(t Transfer) bool { return t.Delivered }); {
+	delivered := slices.IndexFunc(l.transfers, func(t Transfer) bool { return t.Delivered })
+
+	var all []claim.Claim
+	switch {
 	case delivered >= 0:
 		all = []claim.Claim{l.ignored(&l.transfers[delivered])}
 	case l.tooLate(had) && l.src != l.origin:
@@ -147,24 +162,34 @@ func (l *link) claims() []claim.Claim {
 	default:
 		all = l.lost()
 	}
+
 	for i := range all {
-		c := &all[i]
-		c.Src, c.Dest, c.MayHaveArrived = l.src, l.dest, l.mentionReached(l.node)
-		if stop := l.muted(); stop != nil && c.Omission != nil && c.Omission.Node == l.src {
-			c.Text += fmt.Sprintf(", as far as can be seen: the output of %s was ignored from %s on", l.src, report.Seconds(stop.At))
-		}
-		if len(l.failures) > 0 && (c.Mechanism == claim.NotSent || c.Mechanism == claim.NotKept) {
-			c.Text += " (" + l.describeFailures() + ")"
-		}
-		if l.dest != l.node && c.Detail != string(NotKept) {
-			either := "it did not reach %s either. %s"
-			if l.mentionReached(l.dest) {
-				either = "it did not reach %s in the usual field. %s"
-			}
-			c.Text = fmt.Sprintf(either, l.dest, c.Text)
-		}
+		l.complete(&all[i])
 	}
 	return all
+}
+
+// complete adds the details that all claims about the link have in common.
+func (l *link) complete(c *claim.Claim) {
+	c.Src = l.src
+	c.Dest = l.dest
+	c.MayHaveArrived = l.mentionReached(l.node)
+
+	if stop := l.muted(); stop != nil && c.Omission != nil && c.Omission.Node == l.src {
+		c.Text += fmt.Sprintf(", as far as can be seen: the output of %s was ignored from %s on",
+			l.src, report.Seconds(stop.At))
+	}
+	if len(l.failures) > 0 && (c.Mechanism == claim.NotSent || c.Mechanism == claim.NotKept) {
+		c.Text += " (" + l.describeFailures() + ")"
+	}
+
+	if l.dest != l.node && c.Detail != string(NotKept) {
+		either := "it did not reach %s either. %s"
+		if l.mentionReached(l.dest) {
+			either = "it did not reach %s in the usual field. %s"
+		}
+		c.Text = fmt.Sprintf(either, l.dest, c.Text)
+	}
 }
 
 // muted returns the protocol error after which the sender's output was ignored, if that came before the last read.
@@ -176,6 +201,7 @@ func (l *link) muted() *claim.Stop {
 	return nil
 }
 
+// inFlight explains a link whose last message with the value was neither delivered nor lost.
 func (l *link) inFlight(had Arrival) claim.Claim {
 	t := l.firstOnLink(&l.transfers[len(l.transfers)-1], had.At)
 	text := l.delayText(had, t) + ". The message was still in flight when the run ended"
@@ -183,9 +209,12 @@ func (l *link) inFlight(had Arrival) claim.Claim {
 		text = fmt.Sprintf("%s, and the last read of %s began at %s", l.delayText(had, t), l.node,
 			report.Seconds(l.readBegan, t.Written))
 	}
+
 	return claim.Claim{
-		Mechanism: claim.Late, Detail: string(InFlight), Text: text,
-		Events: []claim.Event{l.eventOf(had), {Kind: claim.Sent, At: t.Sent, Src: l.src, Dest: l.dest}},
+		Mechanism: claim.Late,
+		Detail:    string(InFlight),
+		Text:      text,
+		Events:    []claim.Event{l.eventOf(had), {Kind: claim.Sent, At: t.Sent, Src: l.src, Dest: l.dest}},
 	}
 }
 
@@ -197,41 +226,55 @@ func (l *link) interruptions(a *claim.Action, before []claim.Event, text, action
 		c := claim.Claim{Mechanism: claim.NodeStopped, Detail: string(LostInCrash), Prevented: a}
 		c.Text = fmt.Sprintf("%s. %s, before it had %s", text, stop.Text, action)
 		if !stop.Exited {
-			c.Detail, c.Text = string(outputIgnored), text+". "+stop.Text
+			c.Detail = string(outputIgnored)
+			c.Text = text + ". " + stop.Text
 		}
+
 		c.Events = append(slices.Clone(before), stop.Event())
 		if stop.At < a.From {
-			c.Events, c.Text = []claim.Event{stop.Event()}, fmt.Sprintf("%s, and no message passed it on to %s", stop.Text, l.dest)
+			c.Events = []claim.Event{stop.Event()}
+			c.Text = fmt.Sprintf("%s, and no message passed it on to %s", stop.Text, l.dest)
 			c.Prevented = &claim.Action{Node: l.src, Peer: l.dest, Origin: l.origin, From: a.From}
 		}
 		all = append(all, c)
 	}
+
 	if kills := l.checker.Kills(l.src, a.From, l.readBegan); len(kills) > 0 {
 		all = append(all, claim.Claim{
-			Mechanism: claim.Kill, Detail: string(LostInKill), Prevented: a, Fault: &kills[0], Events: append(slices.Clone(before), kills[0]),
-			Text: fmt.Sprintf("%s. %s was killed at %s, before it had %s", text, l.src, report.Seconds(kills[0].At),
-				action),
+			Mechanism: claim.Kill,
+			Detail:    string(LostInKill),
+			Prevented: a,
+			Fault:     &kills[0],
+			Events:    append(slices.Clone(before), kills[0]),
+			Text: fmt.Sprintf("%s. %s was killed at %s, before it had %s",
+				text, l.src, report.Seconds(kills[0].At), action),
 		})
 	}
 	return all
 }
 
+// neverSent explains a link on which no message carried the value. had is the value's arrival at the sender.
 func (l *link) neverSent(had Arrival) []claim.Claim {
 	send := &claim.Action{Node: l.src, Peer: l.dest, Origin: l.origin, From: had.At, Until: claim.Forever}
-	events, received := []claim.Event{l.eventOf(had)}, fmt.Sprintf("%s received it at %s", l.src,
-		report.Seconds(had.At))
+	events := []claim.Event{l.eventOf(had)}
+	received := fmt.Sprintf("%s received it at %s", l.src, report.Seconds(had.At))
 	c := claim.Claim{Mechanism: claim.NotSent, Detail: string(NotSent), Events: events, Omission: send}
 	c.Text = fmt.Sprintf("%s, but never sent it to %s", received, l.dest)
+
 	mentions := l.mentionsAfter(had.At - 1)
 	mentioned := len(mentions) > 0
 	if mentioned {
 		c.Text += " in the usual field"
 	}
+
+	hasNoFact := !l.hasStates || l.unlearned
 	switch {
 	case l.src == l.origin && l.awaitsReply():
-		c.Detail, c.Text = string(unanswered), c.Text+", and never replied to the client"
-	case (!l.hasStates || l.unlearned) && !mentioned && l.neverShown(l.src) && l.readLater(had):
-		c.Mechanism, c.Detail = claim.NotKept, string(NotKept)
+		c.Detail = string(unanswered)
+		c.Text += ", and never replied to the client"
+	case hasNoFact && !mentioned && l.neverShown(l.src) && l.readLater(had):
+		c.Mechanism = claim.NotKept
+		c.Detail = string(NotKept)
 		c.Text = received + ", but did not include it in any later message or read"
 	// A message sent after the last read may be missing from the recording.
 	case len(l.reads) > 0 && l.readBegan > had.At && l.muted() == nil:
@@ -241,6 +284,7 @@ func (l *link) neverSent(had Arrival) []claim.Claim {
 			c.Text += fmt.Sprintf(" in the %s before the last read", Short(l.readBegan-had.At))
 		}
 	}
+
 	if mentioned {
 		c.Text += ". " + l.describeMentions(mentions)
 	}
@@ -249,26 +293,31 @@ func (l *link) neverSent(had Arrival) []claim.Claim {
 
 // mentionsAfter returns the later messages on the link that had a number that equals the value, in another field.
 func (l *link) mentionsAfter(at time.Duration) []Transfer {
-	return slices.DeleteFunc(slices.Clone(l.mentions), func(t Transfer) bool { return t.Src != l.src || t.Dest != l.dest || t.Sent <= at })
+	return slices.DeleteFunc(slices.Clone(l.mentions), func(t Transfer) bool {
+		return t.Src != l.src || t.Dest != l.dest || t.Sent <= at
+	})
 }
 
 // mentionReached reports whether a node received a list with an equal value, in another field. A single equal number is
 // usually a counter.
 func (l *link) mentionReached(node string) bool {
-	return slices.ContainsFunc(l.mentions, func(t Transfer) bool { return t.Dest == node && t.Delivered && t.field == carriers.Listed })
+	return slices.ContainsFunc(l.mentions, func(t Transfer) bool {
+		return t.Dest == node && t.Delivered && t.field == carriers.Listed
+	})
 }
 
 // readLater reports whether a node answered a read that began after it had received the value.
 func (l *link) readLater(had Arrival) bool {
-	return l.checker.Reads != nil &&
-		slices.ContainsFunc(l.checker.Reads(had.Node), func(r claim.Read) bool { return r.Began >= had.At+claim.Slack })
+	isLater := func(r claim.Read) bool { return r.Began >= had.At+claim.Slack }
+	return l.checker.Reads != nil && slices.ContainsFunc(l.checker.Reads(had.Node), isLater)
 }
 
 // ignored explains the case in which a transfer arrived but the receiver did
 // not learn the value.
 func (l *link) ignored(t *Transfer) claim.Claim {
-	c := claim.Claim{Mechanism: claim.NotKept,
-		Events: []claim.Event{{Kind: claim.Delivered, At: t.Received, Src: l.src, Dest: l.dest, Name: t.Name}}}
+	delivery := claim.Event{Kind: claim.Delivered, At: t.Received, Src: l.src, Dest: l.dest, Name: t.Name}
+	c := claim.Claim{Mechanism: claim.NotKept, Events: []claim.Event{delivery}}
+
 	arrived := fmt.Sprintf("%s received it from %s at %s%s", l.dest, l.src, report.Seconds(t.Received), t.label())
 	if t.As != "" {
 		c.Detail = string(Altered)
@@ -276,7 +325,9 @@ func (l *link) ignored(t *Transfer) claim.Claim {
 			arrived, t.As, report.TypeOf([]byte(t.As)), report.TypeOf([]byte(l.Value)))
 		return c
 	}
-	c.Detail, c.Text = string(Ignored), arrived+", but its log does not show that it learned it"
+
+	c.Detail = string(Ignored)
+	c.Text = arrived + ", but its log does not show that it learned it"
 	c.Omission = &claim.Action{Node: l.dest, From: t.Received, Until: t.Received + claim.Slack}
 	return c
 }
@@ -291,32 +342,48 @@ func (t *Transfer) label() string {
 
 // lost explains a link on which every message with the value was lost.
 func (l *link) lost() []claim.Claim {
-	first, last := l.transfers[0], l.transfers[len(l.transfers)-1]
-	loss := claim.Event{Kind: claim.Lost, At: last.LostAt, Src: l.src, Dest: l.dest}
-	sent := claim.Event{Kind: claim.Sent, At: first.Sent, Src: l.src, Dest: l.dest, Name: first.Name}
-	text := fmt.Sprintf("%s sent it to %s at %s%s, but the message was %s", l.src, l.dest, report.Seconds(first.Written),
-		first.label(), trace.LossWords(first.Lost))
+	first := l.transfers[0]
+	last := l.transfers[len(l.transfers)-1]
+	text := fmt.Sprintf("%s sent it to %s at %s%s, but the message was %s",
+		l.src, l.dest, report.Seconds(first.Written), first.label(), trace.LossWords(first.Lost))
+
 	switch retries := len(l.transfers) - 1; {
-	case retries > 0 && last.Written-first.Written < time.Millisecond: // The sender did not wait for anything between the copies.
+	case retries > 0 && last.Written-first.Written < time.Millisecond: // The sender did not wait between the copies.
 		text += fmt.Sprintf(". So was every copy that it sent at that time (%d in all)", len(l.transfers))
 	case retries == 1:
 		text += fmt.Sprintf(". Its retransmission at %s was lost too", report.Seconds(last.Written))
 	case retries > 1:
 		text += fmt.Sprintf(". Its %d retransmissions up to %s were lost too", retries, report.Seconds(last.Written))
 	}
-	retransmit := &claim.Action{Node: l.src, Peer: l.dest, Origin: l.origin, Retransmit: true, From: last.Sent,
-		Until: claim.Forever}
-	c := claim.Claim{Mechanism: claim.LostMessage, Events: []claim.Event{sent, loss}, Fault: &loss,
-		Omission: retransmit}
+
+	loss := claim.Event{Kind: claim.Lost, At: last.LostAt, Src: l.src, Dest: l.dest}
+	sent := claim.Event{Kind: claim.Sent, At: first.Sent, Src: l.src, Dest: l.dest, Name: first.Name}
+	retransmit := &claim.Action{
+		Node:       l.src,
+		Peer:       l.dest,
+		Origin:     l.origin,
+		Retransmit: true,
+		From:       last.Sent,
+		Until:      claim.Forever,
+	}
+	c := claim.Claim{
+		Mechanism: claim.LostMessage,
+		Events:    []claim.Event{sent, loss},
+		Fault:     &loss,
+		Omission:  retransmit,
+	}
 	if kills := l.checker.Kills(l.dest, 0, last.LostAt); last.Lost == trace.LostWithNode && len(kills) > 0 {
 		c.Fault = &kills[len(kills)-1]
 	}
+
 	kind, why := l.whyNotRetransmitted(first, last)
-	c.Detail, c.Text = string(kind), text+". "+why
+	c.Detail = string(kind)
+	c.Text = text + ". " + why
 	if kind != NotRepeated && kind != GaveUp { // The nodes' own records show the mistake.
 		c.Omission = nil
 		return []claim.Claim{c}
 	}
+
 	action := "retransmitted it to " + l.dest
 	if len(l.transfers) > 1 {
 		action += " again"
@@ -334,16 +401,19 @@ func (l *link) whyNotRetransmitted(first, last Transfer) (Kind, string) {
 	covers := func(n numbers) bool { return applies(n) && n.last >= first.Number && n.at >= first.Sent }
 	skips := func(n numbers) bool { return applies(n) && n.at > first.Sent && n.first > first.Number }
 	number := fmt.Sprintf("Its sequence number was %d, and", first.Number)
+
 	// Check the receiver first, because the sender relies on its
 	// acknowledgements.
 	if i := slices.IndexFunc(l.received, covers); i >= 0 {
 		n := l.received[i]
-		return WronglyAcked, fmt.Sprintf("%s %s acknowledged everything up to number %d at %s without having received it",
+		return WronglyAcked, fmt.Sprintf(
+			"%s %s acknowledged everything up to number %d at %s without having received it",
 			number, l.dest, n.last, report.Seconds(n.at))
 	}
 	if i := slices.IndexFunc(l.acked, covers); i >= 0 {
 		n := l.acked[i]
-		return AssumedAcked, fmt.Sprintf("%s %s treated everything up to number %d as acknowledged at %s, when %s had received %s",
+		return AssumedAcked, fmt.Sprintf(
+			"%s %s treated everything up to number %d as acknowledged at %s, when %s had received %s",
 			number, l.src, n.last, report.Seconds(n.at), l.dest, l.receivedBy(n.at))
 	}
 	if i := slices.IndexFunc(l.retries, skips); i >= 0 {
@@ -351,6 +421,7 @@ func (l *link) whyNotRetransmitted(first, last Transfer) (Kind, string) {
 		return SkippedByRetry, fmt.Sprintf("%s the retransmission at %s began at number %d", number,
 			report.Seconds(n.at), n.first)
 	}
+
 	notAgain := fmt.Sprintf("%s did not send it to %s again", l.src, l.dest)
 	if later := l.mentionsAfter(last.Sent); len(later) > 0 {
 		return NotRepeated, notAgain + " in the same field. " + l.describeMentions(later)
@@ -359,7 +430,8 @@ func (l *link) whyNotRetransmitted(first, last Transfer) (Kind, string) {
 		return GaveUp, notAgain
 	}
 	if retry := l.lastRetryBefore(last); retry != nil {
-		return GaveUp, fmt.Sprintf("%s; its last retransmission on this link was at %s", notAgain, report.Seconds(retry.at))
+		return GaveUp, fmt.Sprintf("%s; its last retransmission on this link was at %s",
+			notAgain, report.Seconds(retry.at))
 	}
 	return NotRepeated, fmt.Sprintf("%s never retransmitted it to %s", l.src, l.dest)
 }
@@ -382,6 +454,7 @@ func (l *link) lastRetryBefore(lost Transfer) *numbers {
 	if len(l.retries) == 0 {
 		return nil
 	}
+
 	last := &l.retries[len(l.retries)-1]
 	if last.at > lost.Sent || slices.ContainsFunc(l.acked, func(n numbers) bool { return n.last >= last.first }) {
 		return nil

@@ -77,7 +77,8 @@ type listing struct {
 
 // prepareFaults selects the faults to show, and reports whether they keep the listing from being empty.
 func (l *listing) prepareFaults() (found bool) {
-	f, m := l.filter, l.model
+	f := l.filter
+	m := l.model
 	selects := func(e faults.Event) bool { return selectsFault(f, e.Fault.Kind) }
 	pending := eventsFor(m.Faults, f)
 
@@ -225,7 +226,7 @@ func (l *listing) print(line *entry) {
 	l.p.Line("%s", line.String())
 }
 
-// writeNotes says what the listing has left out, and how far its times can be trusted.
+// writeNotes writes what the listing has left out, and how far its times can be trusted.
 func (l *listing) writeNotes() {
 	if l.more > 0 {
 		l.p.Line("and %s more: --list %d shows all, and --json prints the records", report.Grouped(l.more), l.shown)
@@ -258,8 +259,8 @@ func withSeconds(line []byte, at time.Duration) string {
 	return string(object) + `,"at_s":` + strconv.FormatFloat(float64(at)/1e9, 'f', -1, 64) + "}"
 }
 
-// omits reports whether a listing leaves out a log line. JSON has no plain lines, and text has no lines that only repeat
-// a message. If the trace also has a record of the event, only a filter by level needs the line.
+// omits reports whether a listing leaves out a log line. JSON has no plain lines, and text has no lines that only
+// repeat a message. If the trace also has a record of the event, only a filter by level needs the line.
 func omits(e *trace.Record, f trace.Filter, raw bool) bool {
 	switch {
 	case e.Log.Doubles && f.Level == "":
@@ -274,8 +275,15 @@ func omits(e *trace.Record, f trace.Filter, raw bool) bool {
 func listed(e *trace.Record) Step {
 	if e.Level != "" {
 		return Step{
-			At: e.At, Node: e.Node, Actor: e.Actor, Event: Logged, Cause: string(e.Cause), Text: e.LogText(),
-			isPlain: e.Log.Kind == logline.Plain, level: e.Log.Level, timing: e.Log.Timing,
+			At:      e.At,
+			Node:    e.Node,
+			Actor:   e.Actor,
+			Event:   Logged,
+			Cause:   string(e.Cause),
+			Text:    e.LogText(),
+			isPlain: e.Log.Kind == logline.Plain,
+			level:   e.Log.Level,
+			timing:  e.Log.Timing,
 		}
 	}
 
@@ -287,30 +295,46 @@ func listed(e *trace.Record) Step {
 // These are the names that --type knows even if a run has no record of them: the topics of decisions, and the kinds of
 // fault.
 var (
-	decisionTypes = []string{describe.DecisionType, "hub", "route", "leader", "term", "vote", "voters", "suspected", "back", "owner", "catch-up"}
-	faultTypes    = slices.Concat(nemesis.Known(), nemesis.Maintenance(), []string{faultEvent, faultEvent + "s", "nemesis"})
+	decisionTypes = []string{
+		describe.DecisionType,
+		"hub", "route", "leader", "term", "vote", "voters", "suspected", "back", "owner", "catch-up",
+	}
+	faultTypes = slices.Concat(
+		nemesis.Known(), nemesis.Maintenance(), []string{faultEvent, faultEvent + "s", "nemesis"},
+	)
 )
+
+// allIn reports whether all names in a comma-separated list are known.
+func allIn(list string, known []string) bool {
+	isUnknown := func(name string) bool { return !slices.Contains(known, name) }
+	return !slices.ContainsFunc(strings.Split(list, ","), isUnknown)
+}
 
 // noMatch explains why a listing is empty.
 func noMatch(f trace.Filter, r *trace.Run, injected faults.List) string {
-	allIn := func(list string, known []string) bool {
-		return !slices.ContainsFunc(strings.Split(list, ","), func(name string) bool { return !slices.Contains(known, name) })
-	}
 	extent := "run"
 	if model.IsPrefix(r.Dir) {
 		extent = "traced part of the run"
 	}
-	scope, others := "in this "+extent, trace.Filter{Node: f.Node, Actor: f.Actor}
-	if f.Node != "" || f.Between || f.Actor != "" || (f.Type != "" && f.Event != "") || (searches(f) && f.Type+f.Event != "") {
+
+	scope := "in this " + extent
+	selectsPart := f.Node != "" || f.Between || f.Actor != ""
+	hasTypeAndEvent := f.Type != "" && f.Event != ""
+	searchesSomeKinds := searches(f) && f.Type+f.Event != ""
+	if selectsPart || hasTypeAndEvent || searchesSomeKinds {
 		scope = "that matches the filter"
 	}
+
+	others := trace.Filter{Node: f.Node, Actor: f.Actor}
 	switch {
 	case f.Level != "":
-		return "No log line " + scope + " has the level " + logline.ParseLevel(f.Level).String() + " or above" + andPattern(f) +
+		level := logline.ParseLevel(f.Level).String()
+		return "No log line " + scope + " has the level " + level + " or above" + andPattern(f) +
 			". A line has a level only if its logger states one; --grep also finds the others." + unknown(f, r)
 	case f.Pattern != nil:
-		return "No line " + scope + " matches the pattern as it is listed. Stack traces and lines that only repeat a message are " +
-			"not listed; the table logs of --sql has every line as it was written." + unknown(f, r)
+		return "No line " + scope + " matches the pattern as it is listed." +
+			" Stack traces and lines that only repeat a message are not listed;" +
+			" the table logs of --sql has every line as it was written." + unknown(f, r)
 	case allIn(f.Type, decisionTypes):
 		about := strings.TrimSuffix(" about "+strings.ReplaceAll(f.Type, ",", " or "), " about "+describe.DecisionType)
 		if r.Untraced() {
@@ -327,9 +351,11 @@ func noMatch(f trace.Filter, r *trace.Run, injected faults.List) string {
 	default:
 		return "No fault matches: --type fault lists all." + unknown(others, r)
 	}
+
 	why := unknown(f, r)
 	if why == "" && r.Untraced() && f.Actor+f.Event != "" {
-		why = " " + model.WhyUntraced(r) + ", so there are only messages at stdin and stdout. " + model.HowToTrace(r) + "."
+		why = " " + model.WhyUntraced(r) + ", so there are only messages at stdin and stdout. " +
+			model.HowToTrace(r) + "."
 	}
 	return "No record matches." + why
 }
@@ -345,40 +371,52 @@ func andPattern(f trace.Filter) string {
 // the run does not have, and lists those that it does have. It returns "" if
 // all names are known.
 func unknown(f trace.Filter, r *trace.Run) string {
-	nodes, actors, types := make(map[string]bool), make(map[string]bool), make(map[string]bool)
-	if _, err := r.Records(func(e *trace.Record) error {
-		nodes[e.Node], actors[e.Actor], types[e.Type] = true, true, true
+	nodes := make(map[string]bool)
+	actors := make(map[string]bool)
+	types := make(map[string]bool)
+	_, err := r.Records(func(e *trace.Record) error {
+		nodes[e.Node] = true
+		actors[e.Actor] = true
+		types[e.Type] = true
 		if !r.Inferred() {
 			types[e.About] = true
 		}
 		return nil
-	}); err != nil {
+	})
+	if err != nil {
 		return ""
 	}
+
 	for _, path := range r.Logs { // A node may have exited before its first message.
 		if node, isLog := strings.CutSuffix(filepath.Base(path), ".log"); isLog && wire.IsNode(node) && r.Dir != "" {
 			nodes[node] = true
 		}
 	}
+
 	delete(types, "")
 	named := slices.DeleteFunc(strings.Split(f.Type, ","), func(name string) bool {
 		return slices.Contains(decisionTypes, name) || slices.Contains(faultTypes, name)
 	})
 	text := missing("node", f.Node, nodes) + missing("message type", strings.Join(named, ","), types)
 	if !r.Untraced() && !f.LetsAny(actors) {
-		patterns := make(map[string]bool) // with node names replaced by *, so that links share one entry
-		for path := range actors {
-			parts := strings.Split(path, "/")
-			for i, part := range parts {
-				if nodes[part] {
-					parts[i] = "*"
-				}
-			}
-			patterns[strings.Join(parts, "/")] = true
-		}
-		text += missing("actor", f.Actor, patterns)
+		text += missing("actor", f.Actor, actorPatterns(actors, nodes))
 	}
 	return text
+}
+
+// actorPatterns returns the paths of actors with the names of nodes replaced by *, so that links share one entry.
+func actorPatterns(actors, nodes map[string]bool) map[string]bool {
+	patterns := make(map[string]bool)
+	for path := range actors {
+		parts := strings.Split(path, "/")
+		for i, part := range parts {
+			if nodes[part] {
+				parts[i] = "*"
+			}
+		}
+		patterns[strings.Join(parts, "/")] = true
+	}
+	return patterns
 }
 
 // missing returns a sentence that reports the unknown names in a
@@ -391,6 +429,7 @@ func missing(what, list string, known map[string]bool) string {
 	if len(names) == 0 {
 		return ""
 	}
+
 	has := slices.SortedFunc(maps.Keys(known), trace.CompareNames)
 	for i, name := range has {
 		has[i] = elide.Name(name)

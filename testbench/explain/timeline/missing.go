@@ -64,40 +64,58 @@ func Explain(r *trace.Run, v *ValueTrace, node string) (Cause, error) {
 	return v.explain(claim.Open(m), node)
 }
 
+// explain implements [Explain].
 func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
-	k := claim.Checker{Recording: r, Symptom: claim.Symptom{At: claim.Forever}}
-	k.Reads = func(node string) []claim.Read { return r.SetReads(node, v.Value) }
 	if len(v.Learned)+len(v.Requests) == 0 && len(v.unreceived) > 0 {
-		a := v.unreceived[0]
-		if exit, hasExited := v.exitClaim(r, a.Node); hasExited {
-			text := fmt.Sprintf("a client sent it to %s at %s (message %s), but %s", a.Node, report.Seconds(a.At),
-				a.Cause, exit.Text)
-			return Cause{Value: v.Value, Node: node, Kind: LostInCrash, At: exit.Began(), Text: text, message: a.Cause}, nil
-		}
-		return Cause{Value: v.Value, Node: node, Kind: NeverLearned, At: a.At, message: a.Cause,
-			Text: fmt.Sprintf("a client sent it to %s at %s (message %s), but %[1]s never received that request", a.Node, report.Seconds(a.At), a.Cause)}, nil
+		return v.explainUnreceived(r, node), nil
 	}
 	if len(v.Learned) == 0 {
-		return Cause{Value: v.Value, Node: node, Kind: NeverLearned,
-			Text: "no node recorded that it had learned it"}, nil
+		const text = "no node recorded that it had learned it"
+		return Cause{Value: v.Value, Node: node, Kind: NeverLearned, Text: text}, nil
 	}
 	if v.unlearned {
 		a := v.Learned[0]
-		return Cause{Value: v.Value, Node: node, Kind: NeverLearned, At: a.At,
-			Text: fmt.Sprintf("%s received it at %s, but never recorded that it had learned it", a.Node,
-				report.Seconds(a.At))}, nil
+		text := fmt.Sprintf("%s received it at %s, but never recorded that it had learned it",
+			a.Node, report.Seconds(a.At))
+		return Cause{Value: v.Value, Node: node, Kind: NeverLearned, At: a.At, Text: text}, nil
 	}
+
+	k := claim.Checker{Recording: r, Symptom: claim.Symptom{At: claim.Forever}}
+	k.Reads = func(node string) []claim.Read { return r.SetReads(node, v.Value) }
 	for c, err := range v.Claims(&k, node) {
 		if err != nil {
 			return Cause{}, err
 		}
-		if k.Check(&c) == nil {
-			at := c.Events[len(c.Events)-1].At
-			return Cause{Value: v.Value, Node: node, Kind: Kind(c.Detail), Src: c.Src, Dest: c.Dest, At: at,
-				Text: c.Text, message: c.Message()}, nil
+		if k.Check(&c) != nil {
+			continue
 		}
+
+		return Cause{
+			Value:   v.Value,
+			Node:    node,
+			Kind:    Kind(c.Detail),
+			Src:     c.Src,
+			Dest:    c.Dest,
+			At:      c.Events[len(c.Events)-1].At,
+			Text:    c.Text,
+			message: c.Message(),
+		}, nil
 	}
 	return Cause{Value: v.Value, Node: node, Kind: undetermined, Text: "the recording does not show why"}, nil
+}
+
+// explainUnreceived explains why a node is missing a value whose request never arrived at any node.
+func (v *ValueTrace) explainUnreceived(r *claim.Recording, node string) Cause {
+	a := v.unreceived[0]
+	if exit, hasExited := v.exitClaim(r, a.Node); hasExited {
+		text := fmt.Sprintf("a client sent it to %s at %s (message %s), but %s",
+			a.Node, report.Seconds(a.At), a.Cause, exit.Text)
+		return Cause{Value: v.Value, Node: node, Kind: LostInCrash, At: exit.Began(), Text: text, message: a.Cause}
+	}
+
+	text := fmt.Sprintf("a client sent it to %s at %s (message %s), but %[1]s never received that request",
+		a.Node, report.Seconds(a.At), a.Cause)
+	return Cause{Value: v.Value, Node: node, Kind: NeverLearned, At: a.At, Text: text, message: a.Cause}
 }
 
 // Claims proposes the reasons why a node is missing the value, the most likely
@@ -108,6 +126,7 @@ func (v *ValueTrace) Claims(k *claim.Checker, node string) iter.Seq2[claim.Claim
 		if len(v.Learned) == 0 {
 			return
 		}
+
 		m := absence{ValueTrace: v, checker: k, node: node, origin: v.Learned[0].Node, readBegan: claim.Forever}
 		if k.Reads != nil {
 			m.reads = k.Reads(node)
@@ -115,14 +134,17 @@ func (v *ValueTrace) Claims(k *claim.Checker, node string) iter.Seq2[claim.Claim
 		if len(m.reads) > 0 {
 			m.readBegan = m.reads[len(m.reads)-1].Began
 		}
+
 		propose := func(claims []claim.Claim) bool {
 			for _, c := range claims {
-				if c.Holder = true; !yield(c, nil) {
+				c.Holder = true
+				if !yield(c, nil) {
 					return false
 				}
 			}
 			return true
 		}
+
 		if arrival, had := v.LearnedBy(node); had {
 			propose(m.afterArrival(arrival))
 			return
@@ -130,6 +152,7 @@ func (v *ValueTrace) Claims(k *claim.Checker, node string) iter.Seq2[claim.Claim
 		if exit, hasExited := v.exitClaim(k.Recording, node); hasExited && !yield(exit, nil) {
 			return
 		}
+
 		for _, ends := range m.brokenLinks() {
 			l, err := readLink(k.Run, &m, ends.src, ends.dest)
 			if err != nil {
@@ -192,26 +215,35 @@ func (m *absence) afterArrival(arrival Arrival) (all []claim.Claim) {
 	if m.tooLate(arrival) && m.node != m.origin {
 		return []claim.Claim{m.late(m.node)}
 	}
-	since, received := arrival.At, m.eventOf(arrival)
-	shown := -1 // the index of the last read that had the value
+
+	received := m.eventOf(arrival)
+	since := arrival.At // the last time at which the node is known to have had the value
+	shown := -1         // the index of the last read that had the value
 	for i, r := range m.reads {
 		if r.Has {
-			shown, since = i, max(since, r.Ended)
+			shown = i
+			since = max(since, r.Ended)
 		}
 	}
+
 	kills := m.checker.Kills(m.node, since, m.readBegan)
 	for _, kill := range kills[:min(len(kills), killsMax)] {
 		all = append(all, claim.Claim{
-			Mechanism: claim.Kill, Detail: string(LostInKill), Events: []claim.Event{received,
-				kill}, Fault: &kill, Forgot: m.node,
+			Mechanism: claim.Kill,
+			Detail:    string(LostInKill),
+			Events:    []claim.Event{received, kill},
+			Fault:     &kill,
+			Forgot:    m.node,
 			Text: fmt.Sprintf("%s received it at %s, but lost it when it was killed at %s",
 				m.node, report.Seconds(arrival.At, kill.At), report.Seconds(kill.At, arrival.At)),
 		})
 	}
+
 	next := slices.IndexFunc(m.reads[shown+1:], func(r claim.Read) bool { return r.Began >= since+claim.Slack })
 	if next < 0 {
 		return all
 	}
+
 	without := m.reads[shown+1+next]
 	text := fmt.Sprintf("%s received it at %s, but did not include it in any later read", m.node,
 		report.Seconds(arrival.At))
@@ -219,10 +251,13 @@ func (m *absence) afterArrival(arrival Arrival) (all []claim.Claim) {
 		text = fmt.Sprintf("%s returned it in a read at %s, but no longer at %s", m.node, report.Seconds(since),
 			report.Seconds(without.Ended))
 	}
+
 	return append(all, claim.Claim{
-		Mechanism: claim.NotKept, Detail: string(Ignored), Text: text,
-		Events:   []claim.Event{received, {Kind: claim.Operation, At: without.Ended, Src: m.node}},
-		Omission: &claim.Action{Node: m.node, From: since, Until: without.Ended},
+		Mechanism: claim.NotKept,
+		Detail:    string(Ignored),
+		Text:      text,
+		Events:    []claim.Event{received, {Kind: claim.Operation, At: without.Ended, Src: m.node}},
+		Omission:  &claim.Action{Node: m.node, From: since, Until: without.Ended},
 	})
 }
 
@@ -251,22 +286,30 @@ func (m *absence) eventOf(a Arrival) claim.Event {
 func (m *absence) late(node string) claim.Claim {
 	arrival, _ := m.LearnedBy(node)
 	c := claim.Claim{Mechanism: claim.Late, Detail: string(late)}
+
 	longest := time.Duration(-1)
-	for at, hops := node, 0; at != m.origin && hops < len(m.Nodes); hops++ {
+	at := node
+	for hops := 0; at != m.origin && hops < len(m.Nodes); hops++ {
 		t := m.firstDelivery(at)
 		if t == nil {
 			break
 		}
+
 		had, _ := m.LearnedBy(t.Src)
 		if delay := t.Received - had.At; delay > longest {
 			t = m.firstOnLink(t, had.At)
-			longest, c.Src, c.Dest, c.Text = delay, t.Src, t.Dest, m.delayText(had, t)
+			longest = delay
+			c.Src = t.Src
+			c.Dest = t.Dest
+			c.Text = m.delayText(had, t)
 			c.Events = []claim.Event{m.eventOf(had), {Kind: claim.Sent, At: t.Sent, Src: t.Src, Dest: t.Dest}}
 		}
 		at = t.Src
 	}
+
 	if longest < 0 { // No message shows how the value arrived.
-		c.Text, c.Events = "the recording does not show where it was delayed", []claim.Event{m.eventOf(arrival)}
+		c.Text = "the recording does not show where it was delayed"
+		c.Events = []claim.Event{m.eventOf(arrival)}
 	}
 	c.Text += fmt.Sprintf(". It reached %s at %s, and the last read of %s began at %s",
 		node, report.Seconds(arrival.At, m.readBegan), m.node, report.Seconds(m.readBegan, arrival.At))
@@ -282,6 +325,7 @@ func (m *absence) delayText(had Arrival, t *Transfer) string {
 			lost++
 		}
 	}
+
 	switch {
 	case t.Delivered && t.Received-t.Written > t.Written-had.At:
 		return fmt.Sprintf("%s sent it to %s at %s, but the message was in flight for %s",
@@ -305,29 +349,37 @@ const linksMax = 8
 // node that is missing the value, and then by how early the sender had the
 // value.
 func (m *absence) brokenLinks() (all []linkEnds) {
-	depth, tried := map[string]int{m.node: 0}, make(map[linkEnds]time.Duration)
+	tried := make(map[linkEnds]time.Duration) // the time of the first transfer on each link
 	for _, t := range slices.Backward(m.Transfers) {
 		tried[linkEnds{t.Src, t.Dest}] = t.Sent
 	}
+
 	had := make(map[string]time.Duration)
 	for _, a := range slices.Backward(m.Learned) {
 		had[a.Node] = a.At
 	}
+
+	// Search backwards from the node, through the nodes that never had the value.
+	depth := map[string]int{m.node: 0}
 	for queue := []string{m.node}; len(queue) > 0; queue = queue[1:] {
 		for _, src := range m.Nodes {
 			_, holds := had[src]
-			switch _, visited := depth[src]; {
+			_, visited := depth[src]
+			switch {
 			case !m.links[src][queue[0]]:
 			case holds:
 				all = append(all, linkEnds{src, queue[0]})
 			case !visited:
-				depth[src], queue = depth[queue[0]]+1, append(queue, src)
+				depth[src] = depth[queue[0]] + 1
+				queue = append(queue, src)
 			}
 		}
 	}
-	if direct := (linkEnds{m.origin, m.node}); len(m.links[m.origin]) == 0 && len(m.links) > 0 {
-		all = append(all, direct) // The origin stopped before it had sent anything.
+
+	if len(m.links[m.origin]) == 0 && len(m.links) > 0 { // The origin stopped before it had sent anything.
+		all = append(all, linkEnds{m.origin, m.node})
 	}
+
 	first := func(l linkEnds) (untried int, at time.Duration) {
 		if at, known := tried[l]; known {
 			return 0, at

@@ -42,7 +42,8 @@ func (o *ordering) observe(e *trace.Record) {
 
 	o.maxClock = max(o.maxClock, e.Clock)
 	o.current = e.Clock
-	if wire.IsClient(e.Dest) && !o.inferred { // In the logs of earlier releases, the clock of a reply follows only its request.
+	if wire.IsClient(e.Dest) && !o.inferred {
+		// In the logs of earlier releases, the clock of a reply follows only its request.
 		o.current = o.maxClock + 1
 	}
 

@@ -17,6 +17,7 @@ type Printer struct {
 	lines int
 }
 
+// NewPrinter returns a Printer that writes to the given writer.
 func NewPrinter(to io.Writer) *Printer { return &Printer{to: to} }
 
 // Err returns the first write error, if any.
@@ -25,6 +26,7 @@ func (p *Printer) Err() error { return p.err }
 // Lines returns the number of lines written so far.
 func (p *Printer) Lines() int { return p.lines }
 
+// Line writes one formatted line, unless an earlier write has failed.
 func (p *Printer) Line(format string, args ...any) {
 	p.lines++
 	if p.err == nil {
@@ -44,6 +46,7 @@ func (p *Printer) Table(rows [][]string) {
 			widths[i] = max(widths[i], len(elide.Name(cell)))
 		}
 	}
+
 	for _, row := range rows {
 		var b strings.Builder
 		fmt.Fprintf(&b, "  %-*s", widths[0], elide.Name(row[0]))

@@ -22,12 +22,14 @@ func (m *absence) reach() []claim.Claim {
 	if m.key != "" || len(m.links) == 0 || len(k.Kills("", 0, claim.Forever)) > 0 {
 		return nil
 	}
+
 	var holders []string
 	for _, a := range m.Learned {
 		if !slices.Contains(holders, a.Node) {
 			holders = append(holders, a.Node)
 		}
 	}
+
 	var lost []Transfer // on the way to other nodes
 	for _, t := range m.Transfers {
 		switch {
@@ -38,33 +40,48 @@ func (m *absence) reach() []claim.Claim {
 			lost = append(lost, t)
 		}
 	}
+
 	// Every message that left the holders with an equal number, in whatever field, must be one of the lost ones.
 	outgoing := 0
 	err := k.Run.EachMessage(func(msg *trace.Message) error {
-		if msg.Kind == trace.MessageSent && wire.IsNode(msg.Src) && !wire.IsClient(msg.Dest) && !slices.Contains(holders, msg.Dest) &&
-			slices.Contains(holders, msg.Src) {
-			if _, found := findAnywhere(msg.Body, []byte(m.Value)); found {
-				outgoing++
-			}
+		if msg.Kind != trace.MessageSent || !wire.IsNode(msg.Src) || wire.IsClient(msg.Dest) {
+			return nil
+		}
+		if slices.Contains(holders, msg.Dest) || !slices.Contains(holders, msg.Src) {
+			return nil
+		}
+
+		if _, found := findAnywhere(msg.Body, []byte(m.Value)); found {
+			outgoing++
 		}
 		return nil
 	})
 	if err != nil || outgoing != len(lost) {
 		return nil
 	}
+
 	text := fmt.Sprintf("it reached only %d nodes", len(holders))
 	if last := len(holders) - 1; last == 0 {
 		text = "it reached only " + holders[0]
 	} else if last < holdersNamed {
 		text = "it reached only " + strings.Join(holders[:last], ", ") + " and " + holders[last]
 	}
+
 	if len(lost) == 0 {
 		text += ", and was never sent to any other node"
 	} else {
 		t := lost[0]
-		text += fmt.Sprintf(". %s sent it to %s at %s, but the message was %s. In total, it was sent to other nodes in %s, and never arrived",
-			t.Src, t.Dest, report.Seconds(t.Written), trace.LossWords(t.Lost), report.Plural(len(lost), "message", "messages"))
+		text += fmt.Sprintf(". %s sent it to %s at %s, but the message was %s."+
+			" In total, it was sent to other nodes in %s, and never arrived",
+			t.Src, t.Dest, report.Seconds(t.Written), trace.LossWords(t.Lost),
+			report.Plural(len(lost), "message", "messages"))
 	}
-	return []claim.Claim{{Mechanism: claim.NotSent, Detail: string(NotSent), Text: text,
-		Events: []claim.Event{m.eventOf(m.Learned[0])}, Omission: &claim.Action{Until: claim.Forever}}}
+
+	return []claim.Claim{{
+		Mechanism: claim.NotSent,
+		Detail:    string(NotSent),
+		Text:      text,
+		Events:    []claim.Event{m.eventOf(m.Learned[0])},
+		Omission:  &claim.Action{Until: claim.Forever},
+	}}
 }

@@ -16,9 +16,11 @@ const betweenShown = 10
 func (s *Timeline) addRepeat(r *trace.Run) error {
 	recorded := make(map[[3]string]Step)
 	for _, step := range s.Steps {
-		if step.Event != trace.State || step.Actor == trace.Stdin || !strings.HasPrefix(step.Text, "+") || step.Text == step.fact {
+		addsItem := step.Event == trace.State && strings.HasPrefix(step.Text, "+") && step.Text != step.fact
+		if !addsItem || step.Actor == trace.Stdin {
 			continue
 		}
+
 		key := [3]string{step.Node, step.Actor, step.Text}
 		if first, known := recorded[key]; known {
 			return s.addBetween(r, first, step)
@@ -30,8 +32,12 @@ func (s *Timeline) addRepeat(r *trace.Run) error {
 
 // addBetween adds what an actor handled between two equal records, unless its node was restarted meanwhile.
 func (s *Timeline) addBetween(r *trace.Run, first, second Step) error {
-	var last []Step
-	records, handled, restarted := 0, 0, false
+	var (
+		last      []Step // the last messages between the two records
+		handled   int    // number of all messages between them
+		records   int    // number of the two records that have been read
+		restarted bool
+	)
 	_, err := r.Records(func(e *trace.Record) error {
 		switch {
 		case e.Node != first.Node || e.Actor != first.Actor || records > 1:
@@ -40,20 +46,24 @@ func (s *Timeline) addBetween(r *trace.Run, first, second Step) error {
 		case records == 1 && e.Kind == trace.Spawn:
 			restarted = true
 		case records == 1 && e.Handled():
-			last, handled = append(last[max(0, len(last)+1-betweenShown):], stepOf(e)), handled+1
-			last[len(last)-1].Body = bodyOf(e)
+			step := stepOf(e)
+			step.Body = bodyOf(e)
+			last = append(last[max(0, len(last)+1-betweenShown):], step)
+			handled++
 		}
 		return nil
 	})
 	if restarted || handled == 0 {
 		return err
 	}
+
 	which := "these messages"
 	if handled > len(last) {
 		which = fmt.Sprintf("these messages (the last %d of %s)", len(last), report.Grouped(handled))
 	}
 	s.conclude("%s %s recorded %s at %s and again at %s. In between, it handled %s:", first.Node, first.Actor,
 		report.Clip(first.Text), report.Seconds(first.At), report.Seconds(second.At), which)
+
 	for _, step := range last {
 		s.conclude("%s", entry{Step: step}.narrow(lineRunesMax))
 	}

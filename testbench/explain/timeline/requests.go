@@ -20,8 +20,10 @@ import (
 func (s *Timeline) concludeMessage(m *model.Run) error {
 	var request *model.Exchange
 	if wire.IsClient(s.Of) {
-		err := m.Exchanges(func(q *model.Request, _ []byte) bool { return q.ID == s.Of }, func(x *model.Exchange) error {
-			request, x.Reply = x, bytes.Clone(x.Reply)
+		isFollowed := func(q *model.Request, _ []byte) bool { return q.ID == s.Of }
+		err := m.Exchanges(isFollowed, func(x *model.Exchange) error {
+			x.Reply = bytes.Clone(x.Reply)
+			request = x
 			return nil
 		})
 		if err != nil {
@@ -31,16 +33,22 @@ func (s *Timeline) concludeMessage(m *model.Run) error {
 	if request != nil {
 		return s.concludeRequest(m, request)
 	}
+
 	own := slices.DeleteFunc(slices.Clone(s.Steps), func(step Step) bool { return step.ID != s.Of })
 	if len(own) == 0 {
 		return nil
 	}
-	first, last := own[0], own[len(own)-1]
-	switch name := strings.TrimSpace(s.Of + " " + report.Clip(first.Type)); {
+
+	first := own[0]
+	last := own[len(own)-1]
+	name := strings.TrimSpace(s.Of + " " + report.Clip(first.Type))
+	switch {
 	case first.Actor == trace.Stdout && last.Node != first.Node:
-		s.conclude("%s left %s at %s, and reached %s at %s.", name, first.Node, report.Seconds(first.At), last.Node, report.Seconds(last.At))
+		s.conclude("%s left %s at %s, and reached %s at %s.",
+			name, first.Node, report.Seconds(first.At), last.Node, report.Seconds(last.At))
 	case first.Actor == trace.Stdout:
-		s.conclude("%s left %s for %s at %s%s.", name, first.Node, first.Peer, report.Seconds(first.At), strings.TrimSuffix(": "+first.Fate, ": "))
+		fate := strings.TrimSuffix(": "+first.Fate, ": ")
+		s.conclude("%s left %s for %s at %s%s.", name, first.Node, first.Peer, report.Seconds(first.At), fate)
 	default:
 		s.conclude("%s reached %s %s at %s.", name, last.Node, last.Actor, report.Seconds(last.At))
 	}
@@ -49,15 +57,21 @@ func (s *Timeline) concludeMessage(m *model.Run) error {
 
 // concludeRequest states the outcome of a client's request, and the faults that affected its node meanwhile.
 func (s *Timeline) concludeRequest(m *model.Run, x *model.Exchange) error {
-	s.conclude("%s %s, sent to %s at %s, %s", x.ID, report.Clip(x.Type), x.Node, report.Seconds(x.Began), outcomeWords(m, x))
+	s.conclude("%s %s, sent to %s at %s, %s",
+		x.ID, report.Clip(x.Type), x.Node, report.Seconds(x.Began), outcomeWords(m, x))
 	if x.Late() {
-		s.conclude("  Its reply, %s, was sent at %s, too late for the client.", report.Clip(replyWords(x)), report.Seconds(x.Replied))
+		s.conclude("  Its reply, %s, was sent at %s, too late for the client.",
+			report.Clip(replyWords(x)), report.Seconds(x.Replied))
 	}
+
 	if during := m.Affecting(x.Node, x.Began, x.Ended); during != nil {
-		// A fault of the node itself says more than one that has only hit its messages.
-		slices.SortStableFunc(during, func(a, b faults.Fault) int { return remoteness(&a, x.Node) - remoteness(&b, x.Node) })
+		// A fault of the node itself is more relevant than one that has only hit its messages.
+		slices.SortStableFunc(during, func(a, b faults.Fault) int {
+			return remoteness(&a, x.Node) - remoteness(&b, x.Node)
+		})
 		s.conclude("  during %s", during.Brief())
 	}
+
 	if x.Outcome != model.OK {
 		if err := s.addDecisions(m.Files, x.Node, x.Ended); err != nil {
 			return err
@@ -69,6 +83,7 @@ func (s *Timeline) concludeRequest(m *model.Run, x *model.Exchange) error {
 			s.conclude("  before %s", kills[:1].Brief())
 		}
 	}
+
 	for _, field := range m.Files.Values {
 		if value := jsontext.Field(x.Body, field); value != nil {
 			s.conclude("  To see how its value spread, follow %s.", report.Clip(string(value)))
@@ -86,12 +101,15 @@ func outcomeWords(m *model.Run, x *model.Exchange) string {
 	if x.Ended == x.Began {
 		after = "immediately"
 	}
+
 	result := "its outcome is unknown"
 	if x.Outcome == model.Failed {
 		result = "it counts as failed" // Such a request has no effect even if it is executed.
 	}
+
 	text, _ := jsontext.Text(jsontext.Field(x.Reply, "text"))
 	text = strings.TrimSuffix(": "+report.ClipRunes(text, loggedBytesMax), ": ")
+
 	switch {
 	case x.Outcome == model.OK:
 		return "succeeded " + after + "."
@@ -119,6 +137,7 @@ func replyWords(x *model.Exchange) string {
 	if kind != "error" {
 		return kind
 	}
+
 	if x.Code == "" {
 		return "an error without a code"
 	}
@@ -144,10 +163,12 @@ func (s *Timeline) addDecisions(r *trace.Run, node string, until time.Duration) 
 	var decisions []string
 	_, err := r.Records(func(e *trace.Record) error {
 		if e.Type == describe.DecisionType && e.Node == node && e.At <= until {
-			decisions = append(decisions[max(0, len(decisions)+1-decisionsShown):], report.Seconds(e.At)+" "+report.Clip(e.Words()))
+			text := report.Seconds(e.At) + " " + report.Clip(e.Words())
+			decisions = append(decisions[max(0, len(decisions)+1-decisionsShown):], text)
 		}
 		return nil
 	})
+
 	if decisions != nil {
 		s.conclude("  after these decisions of %s: %s", node, strings.Join(decisions, "; "))
 	}

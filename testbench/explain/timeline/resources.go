@@ -35,7 +35,7 @@ type turn struct {
 const (
 	turnsExamined = 500             // before its first step at a resource, and after each one
 	turnsWithin   = 5 * time.Second // the timeout of a client
-	causesMax     = 256             // a longer chain is an endless exchange, and no request
+	causesMax     = 256             // a longer chain of causes is an endless exchange rather than a request
 	turnRunesMax  = 80
 )
 
@@ -52,7 +52,8 @@ func isRuntime(actor string) bool {
 func (r *resource) add(t *turn, isOwn bool, followed string) {
 	switch {
 	case isOwn && !r.pinned:
-		r.focus, r.pinned = len(r.turns), t.id == followed
+		r.focus = len(r.turns)
+		r.pinned = t.id == followed
 	case r.focus < 0 && len(r.turns) == 2*turnsExamined:
 		r.turns = slices.Delete(r.turns, 0, turnsExamined)
 	case r.focus >= 0 && len(r.turns) > r.focus+turnsExamined:
@@ -74,13 +75,16 @@ func (r *resource) distance(position int) int { return max(position-r.focus, r.f
 
 // nearest returns up to n of the positions, beginning with the closest to the focus.
 func (r *resource) nearest(positions []int, n int) []int {
-	sorted := slices.SortedStableFunc(slices.Values(positions), func(a, b int) int { return r.distance(a) - r.distance(b) })
+	sorted := slices.SortedStableFunc(slices.Values(positions), func(a, b int) int {
+		return r.distance(a) - r.distance(b)
+	})
 	return sorted[:min(n, len(sorted))]
 }
 
 // resourcesOf returns the resources at which the timeline has steps, and the root of the followed message.
 func (s *Timeline) resourcesOf(m *model.Run, f *family) (all []*resource, own uint64, err error) {
-	actors, usesStore := make(map[[2]string]*resource), false
+	actors := make(map[[2]string]*resource)
+	usesStore := false
 	for _, step := range s.Steps {
 		if key := [2]string{step.Node, step.Actor}; !isRuntime(step.Actor) && actors[key] == nil {
 			actors[key] = &resource{name: elide.Name(step.Node) + " " + elide.Name(step.Actor), focus: -1}
@@ -91,8 +95,10 @@ func (s *Timeline) resourcesOf(m *model.Run, f *family) (all []*resource, own ui
 	if all == nil && !usesStore {
 		return nil, 0, nil
 	}
+
 	around := model.Period{From: s.Steps[0].At - turnsWithin, Until: s.Steps[len(s.Steps)-1].At + turnsWithin}
-	requests, waits := make(map[uint64]bool), make(map[uint64]bool)
+	requests := make(map[uint64]bool)  // the hashes of the clients' requests
+	waits := make(map[uint64]bool)     // the hashes of the runtime's timers
 	results := make(map[string]string) // what an actor has replied to a request handler, by the ID of the call
 	_, err = m.Files.Records(func(e *trace.Record) error {
 		switch r := actors[[2]string{e.Node, e.Actor}]; {
@@ -108,28 +114,35 @@ func (s *Timeline) resourcesOf(m *model.Run, f *family) (all []*resource, own ui
 		}
 		return nil
 	})
+
 	if err == nil && usesStore {
 		keys := make(map[string]*resource)
 		err = stores.ReplayUntil(m.Files, around.Until, func(a *stores.Access) {
 			if !around.Holds(a.At) {
 				return
 			}
-			if keys[a.Store+a.Key] == nil {
-				keys[a.Store+a.Key] = &resource{name: "key " + report.Clip(a.Key) + " of " + a.Store, focus: -1}
-				all = append(all, keys[a.Store+a.Key])
+
+			name := a.Store + a.Key
+			if keys[name] == nil {
+				keys[name] = &resource{name: "key " + report.Clip(a.Key) + " of " + a.Store, focus: -1}
+				all = append(all, keys[name])
 			}
-			keys[a.Store+a.Key].add(turnOfAccess(a), f.has([]byte(a.Reply)), s.Of)
+			keys[name].add(turnOfAccess(a), f.has([]byte(a.Reply)), s.Of)
 		})
 	}
+
 	own = f.rootOf(s.Of, waits, requests)
 	all = slices.DeleteFunc(all, func(r *resource) bool { return r.focus < 0 })
+
 	for _, r := range all {
 		for i, t := range r.turns {
 			t.root = f.rootOf(t.id, waits, requests)
 			if f.has([]byte(t.id)) {
 				t.root = own
 			}
-			if t.root == own && wire.IsClient(s.Of) { // The family ends where a handler sleeps, but the request goes on.
+
+			// The family ends where a handler sleeps, but the request continues.
+			if t.root == own && wire.IsClient(s.Of) {
 				r.focus = i
 			}
 			if result := results[t.id]; result != "" && result != "{}" {
@@ -157,6 +170,7 @@ func turnOfAccess(a *stores.Access) *turn {
 	if a.Type == "cas" {
 		text = "cas " + shorten(a.From) + " -> " + shorten(a.Value)
 	}
+
 	switch {
 	case a.Stale():
 		text += ", stale"
@@ -178,15 +192,19 @@ func bothEnds(text string, limit int) string {
 // rootOf returns the hash of the client's request or the timer with which the causes of a message began, on any node.
 // waits are the timers of the runtime, as in a handler that sleeps. Such a timer continues a request, if there is one.
 func (f *family) rootOf(id string, waits, requests map[uint64]bool) uint64 {
-	at, latestWait := f.hash([]byte(id)), uint64(0)
+	at := f.hash([]byte(id))
+	var latestWait uint64
 	for range causesMax {
-		i, found := slices.BinarySearchFunc(f.relations, at, func(r trace.Relation, id uint64) int { return cmp.Compare(r.ID, id) })
 		if requests[at] {
 			return at
 		}
-		if !found || f.relations[i].Tick && !waits[at] {
+
+		i, found := findRelation(f.relations, at)
+		isProgramTimer := found && f.relations[i].Tick && !waits[at]
+		if !found || isProgramTimer {
 			break
 		}
+
 		if waits[at] {
 			latestWait = cmp.Or(latestWait, at)
 		}

@@ -28,9 +28,19 @@ const (
 // With 0 it writes all steps in full, and with a negative number as many as fit on a screen. The conclusion does not
 // change.
 func (s *Timeline) Select(f trace.Filter, lines int) {
-	s.filter, s.lines, s.unlimited = f, max(lines, 0), lines == 0
+	s.filter = f
+	s.lines = max(lines, 0)
+	s.unlimited = lines == 0
+
 	rejects := func(step Step) bool {
-		e := trace.Record{At: step.At, Node: step.Node, Actor: step.Actor, Kind: step.Event, Type: step.Type, About: step.fact}
+		e := trace.Record{
+			At:    step.At,
+			Node:  step.Node,
+			Actor: step.Actor,
+			Kind:  step.Event,
+			Type:  step.Type,
+			About: step.fact,
+		}
 		e.Log.Level = step.level
 		return !f.Lets(&e) || (f.Pattern != nil && !step.matches(f.Pattern))
 	}
@@ -71,9 +81,11 @@ func (s *Timeline) Shows(id string) bool {
 	if !slices.ContainsFunc(s.Steps, func(step Step) bool { return step.ID == id }) {
 		return false
 	}
+
 	lines, _ := s.condensed()
 	isListed := slices.ContainsFunc(lines, func(line *entry) bool { return line.ID == id })
-	return isListed || s.blames(id) || s.showsInterleaving() && s.interleaving.has(id)
+	isInterleaved := s.showsInterleaving() && s.interleaving.has(id)
+	return isListed || s.blames(id) || isInterleaved
 }
 
 // keeps reports whether a level of detail has a step.
@@ -97,40 +109,67 @@ func (s *Timeline) condensed() (lines []*entry, complete bool) {
 		limit = min(limit, sharedLinesMax-linesOf(s.interleaving.resources))
 	}
 	limit = cmp.Or(s.lines, limit)
+
 	steps := s.withPlainLines()
 	for level := allSteps; level <= withoutArrivals; level++ {
-		lines = nil
-		repeated := make(map[Step]*entry) // the first of the messages on one link that had the same fate
-		for i := range steps {
-			step := &steps[i]
-			link := Step{Node: step.Node, Actor: step.Actor, Peer: step.Peer, Type: step.Type, Fate: step.Fate}
-			if s.ofKey {
-				link.Peer = "" // Many clients send the same final requests.
-			}
-			switch first, last := repeated[link], len(lines)-1; {
-			case !s.keeps(level, step):
-			case first != nil && s.ofKey && (first.Body != step.Body || first.Reply != step.Reply):
-				repeated[link] = &entry{Step: *step}
-				lines = append(lines, repeated[link])
-			case first != nil && !s.isSubject(step) && (level >= essentialSteps || level == withoutRuntime && step.Fate != ""):
-				first.repeats, first.until = first.repeats+1, step.At
-			case level >= essentialSteps && step.fact != "" && !s.onPath[step.Node] && last >= 0 && lines[last].others != nil && lines[last].Text == step.Text:
-				lines[last].others, lines[last].until = append(lines[last].others, step.Node), step.At
-			default:
-				line := &entry{Step: *step}
-				lines = append(lines, line)
-				if isBetweenNodes(step) || s.ofKey && level >= essentialSteps {
-					repeated[link] = line
-				} else if step.fact != "" && !s.onPath[step.Node] {
-					line.others = []string{step.Node}
-				}
-			}
-		}
+		lines = s.linesAt(level, steps)
 		if s.unlimited || len(lines) <= limit {
 			return lines, level == allSteps
 		}
 	}
-	head, hidden := limit/2, len(lines)-limit+1
+	return s.withoutMiddle(lines, limit), false
+}
+
+// linesAt returns the lines for the steps that a level of detail keeps. The lower levels of detail merge the similar
+// messages on a link, and the equal facts of the nodes that are not on the value's path.
+func (s *Timeline) linesAt(level int, steps []Step) (lines []*entry) {
+	isBrief := level >= essentialSteps
+	repeated := make(map[Step]*entry) // the first of the messages on one link that had the same fate
+	for i := range steps {
+		step := &steps[i]
+		if !s.keeps(level, step) {
+			continue
+		}
+
+		link := Step{Node: step.Node, Actor: step.Actor, Peer: step.Peer, Type: step.Type, Fate: step.Fate}
+		if s.ofKey {
+			link.Peer = "" // Many clients send the same final requests.
+		}
+		first := repeated[link]
+		mergesMessage := isBrief || (level == withoutRuntime && step.Fate != "")
+
+		last := len(lines) - 1
+		isFactOffPath := step.fact != "" && !s.onPath[step.Node]
+		repeatsFact := isFactOffPath && last >= 0 && lines[last].others != nil && lines[last].Text == step.Text
+
+		switch {
+		case first != nil && s.ofKey && (first.Body != step.Body || first.Reply != step.Reply):
+			repeated[link] = &entry{Step: *step}
+			lines = append(lines, repeated[link])
+		case first != nil && mergesMessage && !s.isSubject(step):
+			first.repeats++
+			first.until = step.At
+		case isBrief && repeatsFact:
+			lines[last].others = append(lines[last].others, step.Node)
+			lines[last].until = step.At
+		default:
+			line := &entry{Step: *step}
+			lines = append(lines, line)
+			if isBetweenNodes(step) || (s.ofKey && isBrief) {
+				repeated[link] = line
+			} else if isFactOffPath {
+				line.others = []string{step.Node}
+			}
+		}
+	}
+	return lines
+}
+
+// withoutMiddle shortens lines to limit, by replacing those in the middle with a gap.
+func (s *Timeline) withoutMiddle(lines []*entry, limit int) []*entry {
+	head := limit / 2
+	hidden := len(lines) - limit + 1
+
 	// If the gap would hide the subject, it begins after that line, which then follows a gap of its own.
 	subject := slices.IndexFunc(lines, func(line *entry) bool { return s.isSubject(&line.Step) })
 	switch {
@@ -138,9 +177,9 @@ func (s *Timeline) condensed() (lines []*entry, complete bool) {
 	case subject == head+hidden-1:
 		head--
 	default:
-		return withGap(withGap(lines, subject+1, head+hidden), head-2, subject), false
+		return withGap(withGap(lines, subject+1, head+hidden), head-2, subject)
 	}
-	return withGap(lines, head, head+hidden), false
+	return withGap(lines, head, head+hidden)
 }
 
 // withGap replaces some lines with one that counts them.
@@ -159,45 +198,60 @@ func (s *Timeline) writeSteps(p *Printer) {
 			p.Line("fault: %s", line)
 		}
 	}
+
 	lines, complete := s.condensed()
 	for _, line := range lines {
 		between.upTo(p, line.At)
-		width := lineRunesMax
-		if !complete && !wire.IsClient(line.Peer) {
-			width = excerptRunesMax
-		}
-		switch text := line.String(); {
-		case line.omitted > 0:
-			p.Line("%12s  %s more lines until %s", "…", report.Grouped(line.omitted), report.Seconds(line.until))
-		case len(line.others) > 1:
-			slices.SortFunc(line.others, trace.CompareNames)
-			p.Line("%12s  %s: %s, until %s", report.Seconds(line.At), faults.Names(slices.Compact(line.others)), line.Text, report.Seconds(line.until))
-		case s.ofKey && !s.unlimited && line.Actor == trace.Stdin:
-			p.Line("%s", line.request())
-		case s.unlimited || complete && (s.onPath == nil || wire.IsClient(line.Peer)) || utf8.RuneCountInString(text) <= width:
-			p.Line("%s", text)
-		default:
-			p.Line("%s", line.narrow(width))
-		}
+		s.writeLine(p, line, complete)
 	}
 	between.upTo(p, faults.Forever)
+
 	switch {
 	case len(s.Steps)+len(s.plain) == 0 && !s.filter.Any():
 		p.Line("No record matches the filter.")
 		if searches(s.filter) {
-			p.Line("--follow has only the log lines whose cause a full trace has recorded. Without it, all lines are searched.")
+			p.Line("--follow has only the log lines whose cause a full trace has recorded." +
+				" Without it, all lines are searched.")
 		}
 	case !complete:
-		p.Line("This is an excerpt of %s: --list 0 shows all, and --node, --type and --between select some.", report.Plural(len(s.Steps)+len(s.plain), "record", "records"))
+		p.Line("This is an excerpt of %s: --list 0 shows all, and --node, --type and --between select some.",
+			report.Plural(len(s.Steps)+len(s.plain), "record", "records"))
 	}
+
 	if more := s.More + s.morePlain; more > 0 {
 		p.Line("%s later records were not collected.", report.Grouped(more))
 	}
 }
 
-// request formats a client's request with its reply. It omits what the bodies and the ID already say.
+// writeLine writes one line of the steps, and shortens it if it is too wide. complete is false in an excerpt.
+func (s *Timeline) writeLine(p *Printer, line *entry, complete bool) {
+	width := lineRunesMax
+	if !complete && !wire.IsClient(line.Peer) {
+		width = excerptRunesMax
+	}
+	keepsWidth := complete && (s.onPath == nil || wire.IsClient(line.Peer))
+
+	switch text := line.String(); {
+	case line.omitted > 0:
+		p.Line("%12s  %s more lines until %s", "…", report.Grouped(line.omitted), report.Seconds(line.until))
+	case len(line.others) > 1:
+		slices.SortFunc(line.others, trace.CompareNames)
+		nodes := faults.Names(slices.Compact(line.others))
+		p.Line("%12s  %s: %s, until %s", report.Seconds(line.At), nodes, line.Text, report.Seconds(line.until))
+	case s.ofKey && !s.unlimited && line.Actor == trace.Stdin:
+		p.Line("%s", line.request())
+	case s.unlimited || keepsWidth || utf8.RuneCountInString(text) <= width:
+		p.Line("%s", text)
+	default:
+		p.Line("%s", line.narrow(width))
+	}
+}
+
+// request formats a client's request with its reply. It omits the details that the bodies and the ID already contain.
 func (l *entry) request() string {
-	text := fmt.Sprintf("%12s  %-4s %-7s %s -> %s", report.Seconds(l.At), elide.Name(l.Node), l.ID, l.Body, cmp.Or(l.Reply, strings.ToUpper(l.Fate)))
+	reply := cmp.Or(l.Reply, strings.ToUpper(l.Fate))
+	text := fmt.Sprintf("%12s  %-4s %-7s %s -> %s", report.Seconds(l.At), elide.Name(l.Node), l.ID, l.Body, reply)
+
 	var suffix string
 	if l.repeats > 0 {
 		suffix = fmt.Sprintf("  (%d times until %s)", l.repeats+1, report.Seconds(l.until))
@@ -207,6 +261,7 @@ func (l *entry) request() string {
 	if l.Fate == tooLate {
 		suffix += "  " + strings.ToUpper(tooLate)
 	}
+
 	if room := excerptRunesMax - len(suffix); utf8.RuneCountInString(text) > room {
 		text = fmt.Sprintf("%.*s…", room-1, text)
 	}
@@ -216,7 +271,12 @@ func (l *entry) request() string {
 // narrow formats a line that is too wide. It leaves out the cause and the times in the node, and then shortens the
 // contents.
 func (l entry) narrow(width int) string {
-	l.Cause, l.Waited, l.Took, l.Paused, l.Depth = "", 0, 0, 0, 0
+	l.Cause = ""
+	l.Waited = 0
+	l.Took = 0
+	l.Paused = 0
+	l.Depth = 0
+
 	excess := utf8.RuneCountInString(l.String()) - width
 	contents := &l.Body
 	switch {
@@ -227,6 +287,7 @@ func (l entry) narrow(width int) string {
 	case len(l.Reply) > len(l.Body):
 		contents = &l.Reply
 	}
+
 	const runesMin = 24
 	if n := utf8.RuneCountInString(*contents); n > runesMin {
 		*contents = fmt.Sprintf("%.*s…", max(n-excess-1, runesMin), *contents)

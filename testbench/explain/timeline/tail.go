@@ -32,7 +32,8 @@ func Tail(ctx context.Context, w io.Writer, logs *trace.Watcher, f trace.Filter,
 			return compareSteps(&a.step, &b.step)
 		})
 	}
-	p, backlog := NewPrinter(w), true
+	p := NewPrinter(w)
+	backlog := true // whether the batch holds the lines that existed at the start
 	keepLatest := func() {
 		order()
 		batch = slices.Delete(batch, 0, max(len(batch)-tailBacklog, 0))
@@ -73,12 +74,16 @@ func Tail(ctx context.Context, w io.Writer, logs *trace.Watcher, f trace.Filter,
 		if err := logs.PollAllLines(add); err != nil {
 			return lines, err
 		}
+
 		order()
 		for _, l := range batch {
 			p.Line("%s", l.text)
 		}
-		lines, batch, backlog = lines+len(batch), batch[:0], false
-		if finished || p.Err() != nil || logs.Replaced() && !logs.Running() {
+		lines += len(batch)
+		batch = batch[:0]
+		backlog = false
+
+		if finished || p.Err() != nil || (logs.Replaced() && !logs.Running()) {
 			return lines, p.Err()
 		}
 		select {

@@ -27,9 +27,11 @@ func (s *Timeline) Empty() bool {
 func (s *Timeline) WriteText(w io.Writer) error {
 	p := NewPrinter(w)
 	if s.Empty() {
-		p.Line("There are no records of %s: expected a value, a message's id such as n1/17, or a key in some record.", s.Of)
+		p.Line("There are no records of %s: expected a value, a message's id such as n1/17, or a key in some record.",
+			s.Of)
 		return p.Err()
 	}
+
 	if !s.ambiguous {
 		s.writeHolders(p)
 	}
@@ -40,6 +42,7 @@ func (s *Timeline) WriteText(w io.Writer) error {
 		}
 		p.Line("%s", line)
 	}
+
 	if p.Lines() > 0 && len(s.Steps)+len(s.plain) > 0 {
 		p.Line("")
 	}
@@ -47,19 +50,28 @@ func (s *Timeline) WriteText(w io.Writer) error {
 	if s.showsInterleaving() {
 		s.interleaving.write(p)
 	}
-	if s.inferred && slices.ContainsFunc(s.Steps, func(step Step) bool { return step.Actor == trace.Stdout && step.Cause != "" }) {
-		p.Line(`The nodes did not trace their output. Except for a reply, "because of" is inferred: it names the last message received.`)
+	s.writeCaveats(p)
+	return p.Err()
+}
+
+// writeCaveats writes which parts of the timeline are inferred rather than recorded.
+func (s *Timeline) writeCaveats(p *Printer) {
+	isOutputWithCause := func(step Step) bool { return step.Actor == trace.Stdout && step.Cause != "" }
+	if s.inferred && slices.ContainsFunc(s.Steps, isOutputWithCause) {
+		p.Line(`The nodes did not trace their output.` +
+			` Except for a reply, "because of" is inferred: it names the last message received.`)
 		if s.showsInterleaving() {
 			p.Line("The request to which an interleaved step belongs is inferred in the same way.")
 		}
 	}
+
 	if s.inferred && len(s.Missing) > 0 && !s.ambiguous {
 		p.Line("%s to see which actor had a lost value last.", s.howToTrace)
 	}
 	if s.unlinked {
-		p.Line("All of the node's calls to services while the request was open are shown. Some may belong to other requests.")
+		p.Line("All of the node's calls to services while the request was open are shown." +
+			" Some may belong to other requests.")
 	}
-	return p.Err()
 }
 
 func (s *Timeline) showsInterleaving() bool { return s.interleaving != nil && s.filter.Any() }
@@ -73,13 +85,16 @@ func (s *Timeline) writeHolders(p *Printer) {
 		}
 		p.Line("value %s is on %d of %d nodes%s", report.Clip(s.Of), s.Has, s.Nodes, inTime)
 	}
+
 	for i := 0; i < len(s.Missing); {
-		nodes, text := []string{s.Missing[i].Node}, s.Missing[i].Text
+		nodes := []string{s.Missing[i].Node}
+		text := s.Missing[i].Text
 		for i++; i < len(s.Missing) && s.Missing[i].Text == text; i++ {
 			nodes = append(nodes, s.Missing[i].Node)
 		}
 		p.Line("  missing on %s: %s", strings.Join(nodes, ", "), text)
 	}
+
 	if more := s.Nodes - s.Has - len(s.Missing); more > 0 && s.Nodes > 0 {
 		p.Line("  also missing on %s", report.Plural(more, "other node", "other nodes"))
 	}
@@ -88,7 +103,8 @@ func (s *Timeline) writeHolders(p *Printer) {
 // loggedBytesMax is the length to which log lines are truncated.
 const loggedBytesMax = 300
 
-// pausedMin is the shortest pause that a line shows. Shorter ones are mostly the time that a program takes to read the clock.
+// pausedMin is the shortest pause that a line shows. Shorter ones are mostly the time that a program takes to read the
+// clock.
 const pausedMin = 100 * time.Microsecond
 
 // String formats the step as one line.
@@ -133,6 +149,7 @@ func (s *Step) message() string {
 	default:
 		fmt.Fprintf(&b, "%s", strings.TrimSpace(s.Event+" "+strings.TrimSpace(s.ID+" "+elide.Name(s.Type))))
 	}
+
 	if s.described() {
 		fmt.Fprintf(&b, ": %s", s.Text)
 	} else if s.Event != trace.State && s.Event != Logged && s.Text != "" {
@@ -141,19 +158,24 @@ func (s *Step) message() string {
 	if s.Cause != "" {
 		fmt.Fprintf(&b, "  because of %s", s.Cause)
 	}
-	for _, part := range []struct {
+
+	measures := []struct {
 		name  string
 		value string
 		given bool
 	}{
-		{"in flight", Short(s.Flight), s.Flight > 0}, {"waited", Short(s.Waited), s.Waited > 0},
-		{"took", Short(s.Took), s.Took > 0}, {"paused", Short(s.Paused), s.Paused >= pausedMin},
+		{"in flight", Short(s.Flight), s.Flight > 0},
+		{"waited", Short(s.Waited), s.Waited > 0},
+		{"took", Short(s.Took), s.Took > 0},
+		{"paused", Short(s.Paused), s.Paused >= pausedMin},
 		{"depth", fmt.Sprint(s.Depth), s.Depth > 1},
-	} {
+	}
+	for _, part := range measures {
 		if part.given {
 			fmt.Fprintf(&b, "  %s %s", part.name, part.value)
 		}
 	}
+
 	if s.Fate != "" {
 		fmt.Fprintf(&b, "  %s", strings.ToUpper(s.Fate))
 	}
@@ -181,14 +203,18 @@ func (s *Timeline) addLogged(r *trace.Run, wanted func(cause string) bool) error
 	for i := range s.Steps {
 		clocks[s.Steps[i].ID] = max(clocks[s.Steps[i].ID], s.Steps[i].Clock)
 	}
+
 	lines := 0
 	return r.EachLogLine(func(e *trace.Record) error {
 		if len(e.Cause) == 0 || !wanted(string(e.Cause)) {
 			return nil
 		}
+
 		lines++
 		step := listed(e)
-		step.Clock, step.logOrder = clocks[step.Cause], lines
+		step.Clock = clocks[step.Cause]
+		step.logOrder = lines
+
 		switch {
 		case !step.isPlain:
 			s.add(step)
