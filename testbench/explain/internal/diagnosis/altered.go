@@ -23,10 +23,12 @@ func (d *diagnosis) alteredReply() []claim.Claim {
 	if i < 0 || r.Workload == nil || r.Workload.Verdict() != checker.Valid {
 		return nil
 	}
+
 	p := &r.Problems[i]
 	c := claim.Claim{Mechanism: claim.WrongReply, Text: d.explainProblem(p)}
 	for _, op := range d.ops {
-		if op.outcome == history.Info && op.f == "txn" && op.node == p.Node && (op.end-p.First).Abs() <= replySlack {
+		isUnknownTxn := op.outcome == history.Info && op.f == "txn"
+		if isUnknownTxn && op.node == p.Node && (op.end-p.First).Abs() <= replySlack {
 			c.Request = d.requestName(op)
 			break
 		}

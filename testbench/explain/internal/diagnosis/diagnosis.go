@@ -36,21 +36,31 @@ type diagnosis struct {
 	counter     *storm.Counter // the result of repeats, once it has been called
 }
 
+// diagnose describes the symptom of a failed run, and prepares the search for its cause.
 func diagnose(run *trace.Run, again Again, out *testbench.Outcome) *diagnosis {
-	r := &claim.Recording{Run: cmp.Or(run, new(trace.Run)), History: out.History, NodeOf: out.Meta.NodeOf,
-		Stops: claim.Stops(out.Results.Problems)}
+	r := &claim.Recording{
+		Run:     cmp.Or(run, new(trace.Run)),
+		History: out.History,
+		NodeOf:  out.Meta.NodeOf,
+		Stops:   claim.Stops(out.Results.Problems),
+	}
 	if r.NodeOf == nil { // No message or fault matches these names, so no node is blamed by mistake.
 		r.NodeOf = func(process int) string { return fmt.Sprint("the node of process ", process) }
 	}
+
 	d := &diagnosis{Checker: &claim.Checker{Recording: r}, out: out, again: again, witness: firstWitness(out.Results)}
 	d.model = model.Of(r.Run, out.History, out.Meta.NodeOf, out.Meta.Engine)
-	d.ops, d.Symptom.At, d.circulation = operationsOf(d.model, r.NodeOf), shownAt(d.witness), findCirculation(r)
+	d.ops = operationsOf(d.model, r.NodeOf)
+	d.Symptom.At = shownAt(d.witness)
+	d.circulation = findCirculation(r)
+
 	if d.isLoss() {
 		d.failure = d.knownValue() + ", is missing" + d.onReader() + "."
 		d.Reads = func(node string) []claim.Read { return r.SetReads(node, string(d.witness.Value)) }
 	} else {
 		d.describe()
 	}
+
 	d.preferSilence()
 	d.Rerun = d.newRerun()
 	return d
@@ -69,13 +79,20 @@ func (d *diagnosis) preferSilence() {
 	if !d.isLoss() && (d.witness == nil || d.witness.Kind != analysis.Unseen) {
 		return
 	}
+
 	problems := d.out.Results.Problems
 	i := slices.IndexFunc(problems, func(p checker.Problem) bool { return p.Kind == cluster.KindSilence })
-	if i >= 0 && !d.readFinally("") {
-		d.failure = d.explainProblem(&problems[i]) + " No final read succeeded, so the checker went by earlier reads, and found: " + d.failure
-		d.witness, d.Reads, d.requests, d.Symptom.At = nil, nil, nil, claim.Forever
-		d.shownUntil = 0
+	if i < 0 || d.readFinally("") {
+		return
 	}
+
+	d.failure = d.explainProblem(&problems[i]) +
+		" No final read succeeded, so the checker went by earlier reads, and found: " + d.failure
+	d.witness = nil
+	d.Reads = nil
+	d.requests = nil
+	d.Symptom.At = claim.Forever
+	d.shownUntil = 0
 }
 
 // explainProblem describes a protocol violation, and what the messages show about it.
@@ -87,8 +104,10 @@ func (d *diagnosis) explainProblem(p *checker.Problem) string {
 func (d *diagnosis) describe() {
 	var ops []int
 	d.failure, ops = d.describeFailure()
-	if polls := d.out.Results.Stats.ByF["poll"]; polls.Valid == checker.Invalid && polls.InfoCount > 0 &&
-		d.witness != nil && d.witness.Kind == analysis.Unseen {
+
+	polls := d.out.Results.Stats.ByF["poll"]
+	noPollSucceeded := polls.Valid == checker.Invalid && polls.InfoCount > 0
+	if noPollSucceeded && d.witness != nil && d.witness.Kind == analysis.Unseen {
 		d.witness = nil // If no poll succeeded, a message that was never polled is not necessarily lost.
 		d.failure, ops = d.firstUnsuccessful()
 	}
@@ -106,6 +125,7 @@ func (d *diagnosis) lookUp(ops []int) {
 			shown[len(shown)-1].txn = d.nameOfTxn(index)
 		}
 	}
+
 	if d.witness != nil && d.witness.Kind == analysis.CommitWentBack && len(shown) == 2 {
 		shown = d.commitsBefore(shown[0], shown[1])
 	}
@@ -120,17 +140,22 @@ func (d *diagnosis) nameOfTxn(index int) string {
 	if d.witness == nil || len(d.witness.Because) == 0 {
 		return ""
 	}
-	return fmt.Sprint("T", 1+slices.IndexFunc(d.witness.Events, func(e checker.Event) bool { return e.Index == index }))
+
+	position := slices.IndexFunc(d.witness.Events, func(e checker.Event) bool { return e.Index == index })
+	return fmt.Sprint("T", 1+position)
 }
 
+// describeWitness adds the details of the witness to the symptom, so that claims can be checked against them.
 func (d *diagnosis) describeWitness() {
-	w, s := d.witness, &d.Symptom
+	w := d.witness
+	s := &d.Symptom
 	s.Elements = w.Elements
 	for _, e := range w.Events {
 		if op := d.operationAt(e.Index); op != nil && op.f != "read" && op.f != "poll" {
 			s.Writes = append(s.Writes, claim.Span{Node: op.node, From: op.began, Until: op.end})
 		}
 	}
+
 	if w.Kind == analysis.LostWrite || w.Kind == analysis.Unseen { // Only the last poll shows that a message is lost.
 		s.At = claim.Forever
 		d.shownUntil = claim.Forever
@@ -140,6 +165,7 @@ func (d *diagnosis) describeWitness() {
 	}
 }
 
+// wrongSum describes a read that returned got, together with the sums that it could have returned.
 func wrongSum(out *testbench.Outcome, got *big.Int) *claim.WrongSum {
 	s := &claim.WrongSum{Got: got, Acknowledged: new(big.Int)}
 	for _, op := range out.History {
@@ -150,6 +176,7 @@ func wrongSum(out *testbench.Outcome, got *big.Int) *claim.WrongSum {
 			}
 		}
 	}
+
 	s.Possible = func(sum *big.Int) bool {
 		sums, _ := out.Results.Workload.(summed)
 		if sums == nil {
@@ -164,7 +191,8 @@ func wrongSum(out *testbench.Outcome, got *big.Int) *claim.WrongSum {
 // warn reports an error from reading the files of the run, unless it is nil.
 func (d *diagnosis) warn(err error) {
 	if err != nil {
-		d.out.Meta.Warnings = append(d.out.Meta.Warnings, "Could not read the files of the run to explain it: "+err.Error()+".")
+		warning := "Could not read the files of the run to explain it: " + err.Error() + "."
+		d.out.Meta.Warnings = append(d.out.Meta.Warnings, warning)
 	}
 }
 
@@ -172,8 +200,10 @@ func (d *diagnosis) warn(err error) {
 // succeed needs none, and a rejection states its own.
 func (d *diagnosis) isUndetermined(cause *claim.Claim) bool {
 	rejected := len(d.requests) == 1 && d.requests[0].overloaded
-	return cause.Mechanism == "" && d.witness != nil && !rejected &&
-		(d.witness.Kind != checker.Unreadable || d.out.Results.Stats.Valid != checker.Invalid)
+	if cause.Mechanism != "" || d.witness == nil || rejected {
+		return false
+	}
+	return d.witness.Kind != checker.Unreadable || d.out.Results.Stats.Valid != checker.Invalid
 }
 
 // text describes the cause or, if there is none, the facts.
@@ -194,6 +224,7 @@ func (d *diagnosis) text(cause *claim.Claim) string {
 func (d *diagnosis) facts(remark string) string {
 	text := d.failure + remark
 	shared := len(d.out.Options.Nodes()) > 1 && d.witness != nil && d.witness.Kind == checker.NotLinearizable
+
 	for _, x := range d.requests {
 		x.alone = x.alone && shared // This matters only if a node cannot know the latest value on its own.
 		text += " " + x.String()

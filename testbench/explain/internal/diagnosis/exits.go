@@ -29,11 +29,13 @@ func (d *diagnosis) beforeExit() (text, name string) {
 	if i < 0 || d.again == nil || d.usesSockets() {
 		return "", ""
 	}
+
 	exit := &d.Stops[i]
 	// The log may already quote the message, and a data race is not due to a single one.
 	if strings.Contains(exit.Logged, `"body":`) || strings.Contains(exit.Logged, "concurrent map") {
 		return "", ""
 	}
+
 	type input struct{ body, name string }
 	inFlight := make(map[int64]input)
 	var last []string // the last message, and those that arrived together with it
@@ -48,12 +50,16 @@ func (d *diagnosis) beforeExit() (text, name string) {
 			if m.At > lastAt+togetherMax {
 				last = nil
 			}
-			last, lastAt = append(last, fmt.Sprintf("%s, from %s at %s", in.body, m.Src, report.Seconds(m.At))), m.At
+			last = append(last, fmt.Sprintf("%s, from %s at %s", in.body, m.Src, report.Seconds(m.At)))
+			lastAt = m.At
 			name = in.name
 		}
 	}
+
 	if !d.Covers(exit.At) || len(last) == 0 || len(last) > inputsShown {
 		return "", ""
 	}
-	return fmt.Sprintf(" The last input delivered to %s by %s was %s.", exit.Node, report.Seconds(exit.At), strings.Join(last, "; ")), name
+	text = fmt.Sprintf(" The last input delivered to %s by %s was %s.",
+		exit.Node, report.Seconds(exit.At), strings.Join(last, "; "))
+	return text, name
 }

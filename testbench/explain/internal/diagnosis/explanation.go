@@ -34,14 +34,17 @@ func Explain(run *trace.Run, again Again, out *testbench.Outcome) *Explanation {
 	return d.explain(d.cause())
 }
 
+// explain composes the explanation around a cause, which may be the zero claim.
 func (d *diagnosis) explain(cause claim.Claim) *Explanation {
 	e := &Explanation{Cause: cause, d: d}
 	e.Text = d.text(&e.Cause)
 	e.addUnreadWrite()
 	e.addIncidents()
+
 	var beforeExit string
 	beforeExit, e.lastInput = d.beforeExit()
 	e.Text = capitalized(e.Text) + beforeExit + d.loggedError()
+
 	e.addFaults()
 	d.warn(d.Err)
 	return e
@@ -53,11 +56,15 @@ func Mechanism(run *trace.Run, out *testbench.Outcome) claim.Mechanism {
 }
 
 // Follow returns the message name or value that shows the subject of the explanation when passed to
-// `eddy trace --follow`, or "" if there is none. If the cause rests on a message, the output must include it.
+// `eddy trace --follow`, or "" if there is none. If the cause depends on a message, the output must include it.
 func (e *Explanation) Follow() string {
-	d, request, decisive := e.d, e.Cause.Request, e.Cause.Message()
+	d := e.d
+	request := e.Cause.Request
+	decisive := e.Cause.Message()
+	blamesStopAlone := e.Cause.Mechanism == claim.NodeStopped && decisive == ""
+
 	switch {
-	case e.Cause.Mechanism == claim.NodeStopped && decisive == "" && e.lastInput != "" && d.shows(e.lastInput, ""):
+	case blamesStopAlone && e.lastInput != "" && d.shows(e.lastInput, ""):
 		return e.lastInput
 	case e.unread != nil:
 		request = d.requestName(e.unread)
@@ -68,11 +75,14 @@ func (e *Explanation) Follow() string {
 	case request == "" && len(d.requests) > 0:
 		request = d.requests[len(d.requests)-1].name
 	}
+
 	if request != "" && (decisive == "" || decisive == request || d.shows(request, decisive)) {
 		return request
 	}
+
 	w := firstWitness(d.out.Results)
-	if request == "" && w != nil && len(w.Value) > 0 && d.Symptom.Sum == nil && d.flood() == nil && d.shows(string(w.Value), decisive) {
+	isAboutValue := request == "" && w != nil && len(w.Value) > 0 && d.Symptom.Sum == nil
+	if isAboutValue && d.flood() == nil && d.shows(string(w.Value), decisive) {
 		return string(w.Value)
 	}
 	if decisive != "" && d.shows(decisive, decisive) {

@@ -19,7 +19,7 @@ import (
 
 // These constants limit the reruns that test whether a failure depends on a
 // kind of fault. Removing a fault changes all later random choices, so a single
-// run could pass by chance. The text in addFaults assumes the value of
+// run could pass by chance. The text in describeReruns assumes the value of
 // seedsWithoutFault.
 const (
 	seedsWithoutFault    = 3
@@ -32,17 +32,68 @@ const (
 // a rerun shows that kills are irrelevant. If the explanation found no cause, the
 // pauses of goroutines count as a kind of fault.
 func (e *Explanation) addFaults() {
-	d, cause := e.d, &e.Cause
-	o, budget := d.out.Options, 0
-	wasExpensive := d.out.Results.Stopped && !d.out.Run.Storm.Early
-	if d.out.Results.Net != nil && d.again != nil && !o.Ordered() && !wasExpensive {
-		budget = min(faultRunsMax, faultRunsMessagesMax/d.messagesOfRerun())
+	d := e.d
+	budget := d.faultBudget()
+
+	// A kill after the operations that show the symptom cannot explain them.
+	kills := d.Kills("", 0, min(d.shownBy(), cmp.Or(d.shownUntil, claim.Forever)))
+
+	blamed, suspected := d.relevantFaults(&e.Cause)
+	unnecessary, undecided := e.removeEach(suspected, &budget)
+	if slices.Contains(unnecessary, killFlag) {
+		kills = nil
 	}
-	kills := d.Kills("", 0, min(d.shownBy(), cmp.Or(d.shownUntil, claim.Forever))) // A later kill cannot explain those operations.
-	var unnecessary, undecided, remarks []string
-	blamed, suspected := d.relevantFaults(cause)
-	for _, flag := range suspected {
-		switch d.rerun(keepFaults(o, func(f string) bool { return f != flag }), seedsWithoutFault, &budget) {
+	killTested := slices.Contains(e.Needs, killFlag)
+
+	// If a run fails with one fault alone, the runs without the others have passed by chance.
+	if len(e.Needs) == 0 {
+		blamed = nil
+	}
+	var remarks []string
+	if flag := d.sufficientFault(slices.Concat(blamed, e.Needs, undecided), &budget); flag != "" {
+		e.Needs = slices.DeleteFunc(e.Needs, func(f string) bool { return f != flag })
+		undecided = nil
+		remarks = append(remarks, "a run fails in the same way with "+flag+" alone")
+	}
+
+	var needed, paused []string
+	for _, flag := range e.Needs {
+		needed = append(needed, "without "+flag)
+	}
+	if e.needsPauses(&budget) {
+		needed = append(needed, "with --pauses never, which hides most races between goroutines")
+		e.Needs = append(e.Needs, "--pauses")
+		paused = d.pausesDuringRequests()
+	}
+
+	remarks = append(remarks, describeReruns(needed, undecided, unnecessary)...)
+	if len(paused) > 0 {
+		remarks = append(remarks, "around those requests, the simulator paused "+listed(paused))
+	}
+	if len(kills) > 0 && !blames(&e.Cause, nemesis.FaultKill) {
+		remarks = append(remarks, describeLastKill(kills[len(kills)-1], killTested)...)
+	}
+
+	if len(remarks) > 0 {
+		e.Text += " Faults: " + strings.Join(remarks, "; ") + "."
+	}
+}
+
+// faultBudget returns the number of reruns that may be spent on testing faults.
+func (d *diagnosis) faultBudget() int {
+	wasExpensive := d.out.Results.Stopped && !d.out.Run.Storm.Early
+	if d.out.Results.Net == nil || d.again == nil || d.out.Options.Ordered() || wasExpensive {
+		return 0
+	}
+	return min(faultRunsMax, faultRunsMessagesMax/d.messagesOfRerun())
+}
+
+// removeEach repeats the run without each of the given kinds of fault in turn. It adds those without which the run
+// passes to e.Needs, and returns those without which it still fails, and those for which that is unknown.
+func (e *Explanation) removeEach(flags []string, budget *int) (unnecessary, undecided []string) {
+	for _, flag := range flags {
+		without := keepFaults(e.d.out.Options, func(f string) bool { return f != flag })
+		switch e.d.rerun(without, seedsWithoutFault, budget) {
 		case checker.Valid:
 			e.Needs = append(e.Needs, flag)
 		case checker.Unknown:
@@ -51,54 +102,52 @@ func (e *Explanation) addFaults() {
 			unnecessary = append(unnecessary, flag)
 		}
 	}
-	if slices.Contains(unnecessary, killFlag) {
-		kills = nil
+	return unnecessary, undecided
+}
+
+// needsPauses reports whether the run passes if goroutines never pause. It tests that only for a frequent failure that
+// has neither a cause nor a suspect.
+func (e *Explanation) needsPauses(budget *int) bool {
+	d := e.d
+	isUnexplained := d.isUndetermined(&e.Cause) && e.suspect() == ""
+	if !isUnexplained || len(d.out.Run.Pauses) == 0 || len(d.out.Results.Witnesses) < recurrencesMin {
+		return false
 	}
-	killTested := slices.Contains(e.Needs, killFlag)
-	// If a run fails with one fault alone, the runs without the others have passed by chance.
-	if len(e.Needs) == 0 {
-		blamed = nil
+
+	without := d.out.Options
+	without.Pauses = goroutines.PausesNever
+	return d.rerun(without, seedsWithoutFault, budget) == checker.Valid
+}
+
+// describeReruns returns clauses about the reruns without some faults, or nil if none of them passed. needed has a
+// phrase for each change with which the run passes. The other two lists hold flags.
+func describeReruns(needed, undecided, unnecessary []string) (remarks []string) {
+	if len(needed) == 0 {
+		return nil
 	}
-	if flag := d.sufficientFault(slices.Concat(blamed, e.Needs, undecided), &budget); flag != "" {
-		e.Needs, undecided = slices.DeleteFunc(e.Needs, func(f string) bool { return f != flag }), nil
-		remarks = append(remarks, "a run fails in the same way with "+flag+" alone")
-	}
-	var needed, paused []string
-	for _, flag := range e.Needs {
-		needed = append(needed, "without "+flag)
-	}
-	if without := o; d.isUndetermined(cause) && e.suspect() == "" && len(d.out.Run.Pauses) > 0 &&
-		len(d.out.Results.Witnesses) >= recurrencesMin {
-		if without.Pauses = goroutines.PausesNever; d.rerun(without, seedsWithoutFault, &budget) == checker.Valid {
-			needed = append(needed, "with --pauses never, which hides most races between goroutines")
-			e.Needs, paused = append(e.Needs, "--pauses"), d.pausesDuringRequests()
-		}
-	}
-	if len(needed) > 0 {
-		remarks = append(remarks, "this seed and the next two pass "+strings.Join(needed, ", and also "))
-	}
+
+	remarks = append(remarks, "this seed and the next two pass "+strings.Join(needed, ", and also "))
 	if len(needed) > 1 {
 		remarks = append(remarks, "a rare failure can also vanish by chance")
 	}
-	if len(needed) > 0 && len(undecided) > 0 {
+	if len(undecided) > 0 {
 		remarks = append(remarks, "Eddy could not test "+listed(undecided))
 	}
-	if len(needed) > 0 && len(unnecessary) > 0 {
+	if len(unnecessary) > 0 {
 		remarks = append(remarks, "the failure recurs without "+strings.Join(unnecessary, ", and also without "))
 	}
-	if len(paused) > 0 {
-		remarks = append(remarks, "around those requests, the simulator paused "+listed(paused))
+	return remarks
+}
+
+// describeLastKill returns clauses about the last kill before the failure became visible.
+func describeLastKill(kill claim.Event, tested bool) []string {
+	remarks := []string{
+		fmt.Sprintf("the last kill before the failure showed hit %s at %s", kill.Src, report.Seconds(kill.At)),
 	}
-	if len(kills) > 0 && !blames(cause, nemesis.FaultKill) {
-		last := kills[len(kills)-1]
-		remarks = append(remarks, fmt.Sprintf("the last kill before the failure showed hit %s at %s", last.Src, report.Seconds(last.At)))
-		if !killTested {
-			remarks = append(remarks, "Eddy did not test whether the failure needs a kill")
-		}
+	if !tested {
+		remarks = append(remarks, "Eddy did not test whether the failure needs a kill")
 	}
-	if len(remarks) > 0 {
-		e.Text += " Faults: " + strings.Join(remarks, "; ") + "."
-	}
+	return remarks
 }
 
 // A kind of fault is identified by its flag.
@@ -118,6 +167,7 @@ func (d *diagnosis) relevantFaults(cause *claim.Claim) (blamed, suspected []stri
 			suspected = append(suspected, flag)
 		}
 	}
+
 	for _, fault := range killFirst(d.out.Options.Nemesis) {
 		if d.injected(fault) && (fault != nemesis.FaultPartition || d.mayHaveLostMessage()) {
 			add(fault, nemesisFlag+fault)
@@ -126,6 +176,7 @@ func (d *diagnosis) relevantFaults(cause *claim.Claim) (blamed, suspected []stri
 	if d.out.Options.Loss > 0 && d.mayHaveLostMessage() {
 		add(nemesis.FaultLoss, lossFlag)
 	}
+
 	if r := &d.out.Results; len(suspected) > 1 && r.Stats.Valid == checker.Invalid && failedCheck(r) == statistics {
 		return nil, nil // Any outage can leave a kind of operation without a success, so reruns would only show chance.
 	}
@@ -141,8 +192,8 @@ func keepFaults(o testbench.Options, keep func(flag string) bool) testbench.Opti
 	return o
 }
 
-// recurrencesMin is how often a failure must show in a run before pauses are tested. A rarer one is too likely to vanish
-// by chance.
+// recurrencesMin is how often a failure must show in a run before pauses are tested. A rarer one is too likely to
+// vanish by chance.
 const recurrencesMin = 3
 
 // pausesShown is the number of pauses that an explanation lists.
@@ -157,6 +208,7 @@ func (d *diagnosis) pausesDuringRequests() (texts []string) {
 		})
 	})
 	slices.SortStableFunc(during, func(a, b goroutines.Pause) int { return cmp.Compare(b.For, a.For) })
+
 	for _, p := range during[:min(len(during), pausesShown)] {
 		texts = append(texts, fmt.Sprintf("a goroutine of %s at %s from %s to %s", p.Node, p.Place,
 			report.Seconds(p.At, p.At+p.For), report.Seconds(p.At+p.For, p.At)))
@@ -192,7 +244,9 @@ func (d *diagnosis) shownBy() time.Duration {
 // became visible.
 func (d *diagnosis) injected(fault string) bool {
 	until := d.shownBy()
-	return slices.ContainsFunc(d.model.Faults, func(f faults.Fault) bool { return f.Kind == fault && f.From <= until && !f.Idle })
+	return slices.ContainsFunc(d.model.Faults, func(f faults.Fault) bool {
+		return f.Kind == fault && f.From <= until && !f.Idle
+	})
 }
 
 // mayHaveLostMessage returns false if the recording proves that no message was
@@ -228,6 +282,7 @@ func (d *diagnosis) rerun(o testbench.Options, seeds int, budget *int) checker.V
 	if *budget < seeds {
 		return checker.Unknown
 	}
+
 	verdict := checker.Valid
 	for range seeds {
 		*budget--

@@ -39,40 +39,26 @@ func (d *diagnosis) ignoredRejection() (all []claim.Claim) {
 	if len(updates) == 0 {
 		return nil
 	}
-	waiting, open := updates, make(map[string][]*update)
-	unprompted := make(map[string]bool) // the nodes that changed a stored value while they had no open update
-	err := stores.Replay(d.Run, func(a *stores.Access) {
-		for ; len(waiting) > 0 && waiting[0].began <= a.At; waiting = waiting[1:] {
-			open[waiting[0].node] = append(open[waiting[0].node], waiting[0])
-		}
-		open[a.Node] = slices.DeleteFunc(open[a.Node], func(u *update) bool { return u.end < a.At })
-		if len(open[a.Node]) == 0 && a.Wrote && a.Held != nil && a.Held.Value != a.Value {
-			unprompted[a.Node] = true
-		}
-		writers := 0
-		for _, u := range open[a.Node] {
-			if u.writes {
-				writers++
-			}
-		}
-		for _, u := range open[a.Node] {
-			u.observe(a, len(open[a.Node]) == 1 || writers == 1 && a.Failed && u.isAddedBy(a))
-		}
-	})
+
+	unprompted, err := d.attributeAccesses(updates)
 	if err != nil {
 		d.warn(err)
 		return nil
 	}
+
 	updates = slices.DeleteFunc(updates, func(u *update) bool {
-		return u.outcome != history.OK || u.rejected == nil || !u.writes || unprompted[u.node] || !d.Covers(u.end)
+		wasAcknowledged := u.outcome == history.OK && u.writes
+		return !wasAcknowledged || u.rejected == nil || unprompted[u.node] || !d.Covers(u.end)
 	})
 	for _, u := range updates {
 		c := claim.Claim{Mechanism: claim.RejectedCAS, Events: []claim.Event{u.rejected.Event()}}
 		if delta, ok := integer(u.value); ok && d.Symptom.Sum != nil {
-			c.Effect = claim.Effect{Sign: -delta.Sign()} // A later write may have included the add, so the size is unknown.
+			// A later write may have included the add, so the size is unknown.
+			c.Effect = claim.Effect{Sign: -delta.Sign()}
 		} else if !d.involves(u) {
 			continue
 		}
+
 		c.Text = u.describe()
 		if len(updates) > 1 {
 			c.Text += ". At least " + report.Plural(len(updates)-1, "other request was", "other requests were") +
@@ -83,6 +69,37 @@ func (d *diagnosis) ignoredRejection() (all []claim.Claim) {
 	return d.leadingToSymptom(all...)
 }
 
+// attributeAccesses passes each access to a store to the updates that were open on its node at the time. It returns the
+// nodes that changed a stored value while they had no open update.
+func (d *diagnosis) attributeAccesses(waiting []*update) (unprompted map[string]bool, err error) {
+	unprompted = make(map[string]bool)
+	byNode := make(map[string][]*update) // the open updates
+	err = stores.Replay(d.Run, func(a *stores.Access) {
+		for ; len(waiting) > 0 && waiting[0].began <= a.At; waiting = waiting[1:] {
+			byNode[waiting[0].node] = append(byNode[waiting[0].node], waiting[0])
+		}
+		open := slices.DeleteFunc(byNode[a.Node], func(u *update) bool { return u.end < a.At })
+		byNode[a.Node] = open
+
+		changesValue := a.Wrote && a.Held != nil && a.Held.Value != a.Value
+		if changesValue && len(open) == 0 {
+			unprompted[a.Node] = true
+		}
+
+		writers := 0
+		for _, u := range open {
+			if u.writes {
+				writers++
+			}
+		}
+		for _, u := range open {
+			own := len(open) == 1 || (writers == 1 && a.Failed && u.isAddedBy(a))
+			u.observe(a, own)
+		}
+	})
+	return unprompted, err
+}
+
 // observe records an access of the update's node. own reports whether a cas can only belong to this update.
 func (u *update) observe(a *stores.Access, own bool) {
 	switch key := a.Store + " " + a.Key; {
@@ -91,7 +108,8 @@ func (u *update) observe(a *stores.Access, own bool) {
 		if u.written == nil {
 			u.written = make(map[string]bool)
 		}
-		u.rejected, u.written[key] = nil, true
+		u.written[key] = true
+		u.rejected = nil
 	case a.Type == "cas" && a.From != a.Value && own && !u.written[key]:
 		u.rejected = a
 	}
@@ -106,10 +124,13 @@ func (u *update) isAddedBy(a *stores.Access) bool {
 
 func (u *update) describe() string {
 	a := u.rejected
-	return fmt.Sprintf("%s was sent the %s %s at %s. While that was its only open update, %s rejected its cas of key %s from %s to %s, at %s."+
-		" %s still acknowledged the %s, and had made no successful write in its place when the client got that reply at %s",
-		u.node, u.f, report.Clip(string(u.value)), report.Seconds(u.began, a.At), a.Store, report.Clip(a.Key),
-		report.Clip(a.From), report.Clip(a.Value), report.Seconds(a.At, u.began, u.end), u.node, u.f, report.Seconds(u.end, a.At))
+	return fmt.Sprintf("%s was sent the %s %s at %s."+
+		" While that was its only open update, %s rejected its cas of key %s from %s to %s, at %s."+
+		" %s still acknowledged the %s, and had made no successful write in its place"+
+		" when the client got that reply at %s",
+		u.node, u.f, report.Clip(string(u.value)), report.Seconds(u.began, a.At),
+		a.Store, report.Clip(a.Key), report.Clip(a.From), report.Clip(a.Value), report.Seconds(a.At, u.began, u.end),
+		u.node, u.f, report.Seconds(u.end, a.At))
 }
 
 // involves reports whether an update is one of the operations that show the symptom, or wrote a value that the symptom
@@ -119,6 +140,7 @@ func (d *diagnosis) involves(u *update) bool {
 	if d.isLoss() {
 		return history.Canonical(u.value) == history.Canonical(w.Value)
 	}
+
 	shows := func(e checker.Event) bool { return e.Index == u.first || e.Index == u.last }
 	return slices.ContainsFunc(w.Events, shows) || slices.ContainsFunc(u.steps(u.value), func(s step) bool {
 		return s.isWrite() && s.key == keyOf(w) && slices.Contains(d.Symptom.Elements, string(s.value))
@@ -127,5 +149,6 @@ func (d *diagnosis) involves(u *update) bool {
 
 // changesState reports whether an operation asks for a change of state.
 func (w *operation) changesState() bool {
-	return slices.Contains([]string{"add", "broadcast", "write", "cas"}, w.f) || slices.ContainsFunc(w.steps(w.value), step.isWrite)
+	return slices.Contains([]string{"add", "broadcast", "write", "cas"}, w.f) ||
+		slices.ContainsFunc(w.steps(w.value), step.isWrite)
 }

@@ -28,7 +28,8 @@ func (d *diagnosis) impossibleRead() (text string, at time.Duration) {
 // impossibleSum describes the first read of a counter whose result lies outside the range of the sums of all subsets
 // of the adds that had been sent.
 func (d *diagnosis) impossibleSum() (text string, at time.Duration) {
-	least, most := new(big.Int), new(big.Int)
+	least := new(big.Int)
+	most := new(big.Int)
 	for i := range d.History {
 		op := &d.History[i]
 		value, ok := integer(op.Value)
@@ -39,8 +40,10 @@ func (d *diagnosis) impossibleSum() (text string, at time.Duration) {
 		case op.F == "add" && op.Type == history.Invoke:
 			most.Add(most, value)
 		case op.F == "read" && op.Type == history.OK && (value.Cmp(least) < 0 || value.Cmp(most) > 0):
-			return fmt.Sprintf("%s returned %s at %s, although any selection of the adds sent until then has a sum from %s to %s.",
-				d.NodeOf(op.Process), value, report.Seconds(op.Time), least, most), op.Time
+			text = fmt.Sprintf("%s returned %s at %s,"+
+				" although any selection of the adds sent until then has a sum from %s to %s.",
+				d.NodeOf(op.Process), value, report.Seconds(op.Time), least, most)
+			return text, op.Time
 		}
 	}
 	return "", 0
@@ -51,16 +54,19 @@ const searchedElements = 1_000_000
 
 // impossibleElement describes the first read of a set that returned an integer which no client had sent by then.
 func (d *diagnosis) impossibleElement() (text string, at time.Duration) {
-	sent, searched := make(map[string]bool), 0
+	sent := make(map[string]bool)
+	searched := 0
 	for i := 0; i < len(d.History) && text == "" && searched < searchedElements; i++ {
 		switch op := &d.History[i]; {
 		case op.F != "read" && op.Type == history.Invoke:
 			sent[string(op.Value)] = true
 		case op.F == "read" && op.Type == history.OK:
 			history.EachElement(op.Whole(), func(element json.RawMessage) bool {
-				if searched++; !sent[string(element)] && jsontext.IsWhole(element) {
-					text, at = fmt.Sprintf("%s returned the value %s at %s, although no client had sent it by then.",
-						d.NodeOf(op.Process), report.Clip(string(element)), report.Seconds(op.Time)), op.Time
+				searched++
+				if !sent[string(element)] && jsontext.IsWhole(element) {
+					text = fmt.Sprintf("%s returned the value %s at %s, although no client had sent it by then.",
+						d.NodeOf(op.Process), report.Clip(string(element)), report.Seconds(op.Time))
+					at = op.Time
 				}
 				return text == ""
 			})

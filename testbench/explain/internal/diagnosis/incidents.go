@@ -34,23 +34,31 @@ type Incident struct {
 }
 
 // addIncidents adds the incidents that an explanation does not already mention. They go before the explanation if they
-// happened before its cause or, if it has none, before the failure became visible. Each sentence gives its own times, so
-// the text claims no order and no connection between an incident and the failure.
+// happened before its cause or, if it has none, before the failure became visible. Each sentence gives its own times,
+// so the text claims no order and no connection between an incident and the failure.
 func (e *Explanation) addIncidents() {
-	d, text, began := e.d, e.Text, e.d.began(&e.Cause)
+	d := e.d
+	text := e.Text
+	began := d.began(&e.Cause)
+
 	var before, after []string
 	switch fact, at := d.impossibleRead(); {
 	case fact != "" && d.isLoss():
-		before, e.Incidents = []string{fact}, []Incident{{Kind: "impossible read", At: at, Before: true}}
+		before = []string{fact}
+		e.Incidents = []Incident{{Kind: "impossible read", At: at, Before: true}}
 	case fact != "" && e.Cause.Rule == "":
-		// A sum that no loss can explain precedes the incidents, so that none of them is taken for its cause. It follows
-		// the other facts, because they refer to the read in the failure as "that read".
+		// A sum that no loss can explain precedes the incidents, so that none of them is taken for its cause. It
+		// follows the other facts, because they refer to the read in the failure as "that read".
 		if at < d.Symptom.At {
 			fact = "Earlier, " + fact
 		}
-		text, began, e.Incidents = text+" "+fact, -1, []Incident{{Kind: "impossible read", At: at}}
+		text += " " + fact
+		began = -1
+		e.Incidents = []Incident{{Kind: "impossible read", At: at}}
 	}
-	for _, i := range slices.SortedStableFunc(slices.Values(e.incidents()), func(a, b Incident) int { return cmp.Compare(a.At, b.At) }) {
+
+	byTime := func(a, b Incident) int { return cmp.Compare(a.At, b.At) }
+	for _, i := range slices.SortedStableFunc(slices.Values(e.incidents()), byTime) {
 		switch {
 		case strings.Contains(text, i.core):
 			continue
@@ -61,10 +69,12 @@ func (e *Explanation) addIncidents() {
 		case i.At > began, i.At == claim.Forever:
 			after = append(after, i.text)
 		default:
-			before, i.Before = append(before, i.text), true
+			before = append(before, i.text)
+			i.Before = true
 		}
 		e.Incidents = append(e.Incidents, i)
 	}
+
 	switch {
 	case !d.isUndetermined(&e.Cause):
 	case e.suspect() != "":
@@ -72,21 +82,28 @@ func (e *Explanation) addIncidents() {
 	default:
 		text += " Eddy could not determine the cause."
 	}
+
 	if text != "" {
 		before = append(before, text)
 	}
-	all := strings.Join(append(before, after...), " In addition, ")
-	for _, node := range d.out.Run.Hang.Nodes { // Both a silence and an unanswered request may list these places.
-		if places := waitingPlaces(node, d.out.Run.Hang.Stack); places != "" && strings.Count(all, places) > 1 {
-			head, tail, _ := strings.Cut(all, places)
-			all = head + places + strings.ReplaceAll(tail, places, "")
-		}
-	}
+	e.Text = d.withoutRepeatedPlaces(strings.Join(append(before, after...), " In addition, "))
+
 	if text != "" && slices.ContainsFunc(d.out.Run.Tolerated, isForeignReply) {
-		all += " In this run, some requests were answered by another node than the one that received them, so an" +
+		e.Text += " In this run, some requests were answered by another node than the one that received them, so an" +
 			" operation may be listed under either node."
 	}
-	e.Text = all
+}
+
+// withoutRepeatedPlaces keeps only the first sentence about the source lines at which a node's goroutines wait. Both a
+// silence and an unanswered request may add that sentence to a text.
+func (d *diagnosis) withoutRepeatedPlaces(text string) string {
+	for _, node := range d.out.Run.Hang.Nodes {
+		if places := waitingPlaces(node, d.out.Run.Hang.Stack); places != "" && strings.Count(text, places) > 1 {
+			head, tail, _ := strings.Cut(text, places)
+			text = head + places + strings.ReplaceAll(tail, places, "")
+		}
+	}
+	return text
 }
 
 // suspect names the first incident that stopped a node before the failure, or returns "".
@@ -119,50 +136,13 @@ func isUntyped(p checker.Problem) bool { return p.Kind == cluster.KindUntyped }
 
 // incidents returns the first incident of each kind.
 func (e *Explanation) incidents() (all []Incident) {
-	d, explanation := e.d, e.Text
-	addFirst := func(problems []checker.Problem, is func(checker.Problem) bool) {
-		i := slices.IndexFunc(problems, is)
-		if i < 0 {
-			return
-		}
-		p := &problems[i]
-		found := Incident{Kind: p.Kind, Node: p.Node, At: p.First, text: d.explainProblem(p), core: p.Text}
-		for _, stop := range claim.Stops(problems[i : i+1]) {
-			found.brief, found.stop = stop.Text, "the protocol error of "+p.Node
-		}
-		if others := d.stoppedBesides(&claim.Stop{Node: p.Node}, explanation); found.stop != "" && len(others) > 0 {
-			found.text, found.stop = found.text+" The output of "+listed(others)+" was also ignored after such an error.", "the protocol errors"
-		}
-		all = append(all, found)
-	}
-	addFirst(d.out.Results.Problems, claim.Mutes)
-	addFirst(d.out.Results.Problems, isAlteredReply)
-	addFirst(d.out.Results.Problems, func(p checker.Problem) bool { return p.Kind == cluster.KindSilence })
-	addFirst(d.out.Run.Tolerated, func(p checker.Problem) bool { return p.About == cluster.AboutSharedLine })
-	if i := slices.IndexFunc(d.out.Run.Tolerated, isUntyped); i >= 0 && e.Cause.Mechanism == "" {
-		p := &d.out.Run.Tolerated[i] // Some protocols work without types, so this follows the reason for the verdict.
-		all = append(all, Incident{Kind: p.Kind, Node: p.Node, At: claim.Forever, always: true, text: d.explainProblem(p), core: p.Text})
-	}
+	d := e.d
+	all = e.problemIncidents()
 	if i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited }); i >= 0 {
-		s := &d.Stops[i]
-		text := s.Text + "."
-		if others := d.stoppedBesides(&claim.Stop{Node: s.Node, Exited: true}, explanation); len(others) > 0 {
-			text += " " + listed(others) + " exited too."
-		}
-		suspects := d.stoppedBesides(&claim.Stop{Node: s.Node, Exited: true, Suspected: true}, explanation)
-		if len(suspects) > 0 {
-			text += " " + listed(suspects) + " may have exited too."
-		}
-		all = append(all, Incident{Kind: checker.Exit, Node: s.Node, At: s.At, text: text, core: s.Text, stop: "the exit of " + s.Node, always: true})
+		all = append(all, e.exitIncident(&d.Stops[i]))
 	}
-	if c := d.circulation; c != nil {
-		all = append(all, Incident{Kind: "circulation", At: c.at, text: c.text, core: c.text, stop: "the copies of that value"})
-	} else if text := d.out.Run.Runaway; text != "" {
-		all = append(all, Incident{Kind: "runaway", At: claim.Forever, always: true, text: d.runaway(), core: text})
-	}
-	if at, text := d.repeats().Futile(); text != "" {
-		all = append(all, Incident{Kind: "futile retries", At: at, text: text, core: text})
-	}
+	all = append(all, d.repetitionIncidents()...)
+
 	// Requests that fail after one of the incidents above may fail because of it.
 	precedes := func(at time.Duration) bool {
 		return slices.ContainsFunc(all, func(i Incident) bool { return i.At <= at })
@@ -170,22 +150,119 @@ func (e *Explanation) incidents() (all []Incident) {
 	if failed, found := d.failedRequests(); found && !precedes(failed.At) {
 		all = append(all, failed)
 	}
-	if run := &d.out.Run; run.Unanswered != "" && len(run.Hang.Nodes) > 0 && !d.isHang(&e.Cause) && !precedes(run.Hang.First) {
-		own := d.about(run.Unanswered+".", d.firstUnanswered())
-		text := own.facts("")
-		if len(own.requests) == 0 { // The description of a request includes these places.
-			text += waitingPlaces(run.Hang.Nodes[0], run.Hang.Stack)
-		}
-		all = append(all, Incident{Kind: "unanswered", At: claim.Forever, always: true, text: text, core: run.Unanswered})
+
+	run := &d.out.Run
+	hasUnanswered := run.Unanswered != "" && len(run.Hang.Nodes) > 0
+	if hasUnanswered && !d.isHang(&e.Cause) && !precedes(run.Hang.First) {
+		all = append(all, d.unansweredIncident())
 	}
 	return append(all, d.panics(&e.Cause)...)
+}
+
+// problemIncidents returns the first violation of the protocol of each kind.
+func (e *Explanation) problemIncidents() (all []Incident) {
+	d := e.d
+	addFirst := func(problems []checker.Problem, is func(checker.Problem) bool) {
+		if i := slices.IndexFunc(problems, is); i >= 0 {
+			all = append(all, e.problemIncident(&problems[i]))
+		}
+	}
+	addFirst(d.out.Results.Problems, claim.Mutes)
+	addFirst(d.out.Results.Problems, isAlteredReply)
+	addFirst(d.out.Results.Problems, func(p checker.Problem) bool { return p.Kind == cluster.KindSilence })
+	addFirst(d.out.Run.Tolerated, func(p checker.Problem) bool { return p.About == cluster.AboutSharedLine })
+
+	if i := slices.IndexFunc(d.out.Run.Tolerated, isUntyped); i >= 0 && e.Cause.Mechanism == "" {
+		p := &d.out.Run.Tolerated[i]
+		all = append(all, Incident{
+			Kind:   p.Kind,
+			Node:   p.Node,
+			At:     claim.Forever, // Some protocols work without types, so this follows the reason for the verdict.
+			always: true,
+			text:   d.explainProblem(p),
+			core:   p.Text,
+		})
+	}
+	return all
+}
+
+// problemIncident describes a violation of the protocol. If the node's output was ignored afterwards, it also names the
+// other nodes to which that happened.
+func (e *Explanation) problemIncident(p *checker.Problem) Incident {
+	found := Incident{Kind: p.Kind, Node: p.Node, At: p.First, text: e.d.explainProblem(p), core: p.Text}
+	for _, stop := range claim.Stops([]checker.Problem{*p}) {
+		found.brief = stop.Text
+		found.stop = "the protocol error of " + p.Node
+	}
+
+	others := e.d.stoppedBesides(&claim.Stop{Node: p.Node}, e.Text)
+	if found.stop != "" && len(others) > 0 {
+		found.text += " The output of " + listed(others) + " was also ignored after such an error."
+		found.stop = "the protocol errors"
+	}
+	return found
+}
+
+// exitIncident describes the exit of a node, and names the other nodes that exited or may have exited.
+func (e *Explanation) exitIncident(s *claim.Stop) Incident {
+	text := s.Text + "."
+	others := e.d.stoppedBesides(&claim.Stop{Node: s.Node, Exited: true}, e.Text)
+	if len(others) > 0 {
+		text += " " + listed(others) + " exited too."
+	}
+	suspects := e.d.stoppedBesides(&claim.Stop{Node: s.Node, Exited: true, Suspected: true}, e.Text)
+	if len(suspects) > 0 {
+		text += " " + listed(suspects) + " may have exited too."
+	}
+
+	return Incident{
+		Kind:   checker.Exit,
+		Node:   s.Node,
+		At:     s.At,
+		text:   text,
+		core:   s.Text,
+		stop:   "the exit of " + s.Node,
+		always: true,
+	}
+}
+
+// repetitionIncidents describes a circulating value or nodes that never stop sending, and retries that cannot succeed.
+func (d *diagnosis) repetitionIncidents() (all []Incident) {
+	if c := d.circulation; c != nil {
+		all = append(all, Incident{
+			Kind: "circulation",
+			At:   c.at,
+			text: c.text,
+			core: c.text,
+			stop: "the copies of that value",
+		})
+	} else if text := d.out.Run.Runaway; text != "" {
+		all = append(all, Incident{Kind: "runaway", At: claim.Forever, always: true, text: d.runaway(), core: text})
+	}
+
+	if at, text := d.repeats().Futile(); text != "" {
+		all = append(all, Incident{Kind: "futile retries", At: at, text: text, core: text})
+	}
+	return all
+}
+
+// unansweredIncident describes the first request that got no reply although no fault was active.
+func (d *diagnosis) unansweredIncident() Incident {
+	run := &d.out.Run
+	own := d.about(run.Unanswered+".", d.firstUnanswered())
+	text := own.facts("")
+	if len(own.requests) == 0 { // The description of a request would already include these source lines.
+		text += waitingPlaces(run.Hang.Nodes[0], run.Hang.Stack)
+	}
+	return Incident{Kind: "unanswered", At: claim.Forever, always: true, text: text, core: run.Unanswered}
 }
 
 // isHang reports whether the explanation already shows an unanswered request, or where goroutines wait.
 func (d *diagnosis) isHang(cause *claim.Claim) bool {
 	problems := d.out.Results.Problems
-	return cause.Rule == "" && slices.ContainsFunc(d.requests, request.hangs) || cause.Detail == logs.FailedCommit ||
-		d.witness == nil && len(problems) > 0 && len(problems[0].Stack) > 0
+	showsRequest := cause.Rule == "" && slices.ContainsFunc(d.requests, request.hangs)
+	showsGoroutines := d.witness == nil && len(problems) > 0 && len(problems[0].Stack) > 0
+	return showsRequest || cause.Detail == logs.FailedCommit || showsGoroutines
 }
 
 // panickingNodesMax is the number of nodes whose panics an explanation describes.
@@ -198,6 +275,7 @@ func (d *diagnosis) panics(cause *claim.Claim) (all []Incident) {
 	if err != nil || len(panics) == 0 {
 		return nil
 	}
+
 	var nodes []string
 	if d.isLoss() {
 		nodes = append(nodes, d.NodeOf(d.witness.Known.Process), d.reader())
@@ -208,19 +286,28 @@ func (d *diagnosis) panics(cause *claim.Claim) (all []Incident) {
 	for _, e := range cause.Events {
 		nodes = append(nodes, e.Src, e.Dest)
 	}
+
 	var chosen []trace.Failure
 	for _, node := range nodes {
 		onNode := func(f trace.Failure) bool { return f.Node == node }
-		if i := slices.IndexFunc(panics, onNode); i >= 0 && panics[i].At <= d.Symptom.At && !slices.ContainsFunc(chosen, onNode) {
+		i := slices.IndexFunc(panics, onNode)
+		if i >= 0 && panics[i].At <= d.Symptom.At && !slices.ContainsFunc(chosen, onNode) {
 			chosen = append(chosen, panics[i])
 		}
 	}
 	if chosen == nil {
 		chosen = panics[:1]
 	}
+
 	for _, f := range chosen[:min(len(chosen), panickingNodesMax)] {
 		text := strings.TrimSuffix(f.String(), ".")
-		all = append(all, Incident{Kind: "panic", Node: f.Node, At: f.At, text: text + "." + d.restarts(f.Node), core: text})
+		all = append(all, Incident{
+			Kind: "panic",
+			Node: f.Node,
+			At:   f.At,
+			text: text + "." + d.restarts(f.Node),
+			core: text,
+		})
 	}
 	return all
 }
@@ -233,6 +320,7 @@ const restartsShown = 3
 func (d *diagnosis) restarts(node string) string {
 	var paths []string
 	times := make(map[string][]time.Duration)
+
 	_, err := d.Run.Records(func(e *trace.Record) error {
 		if e.Kind == trace.Restart && e.Node == node && e.At <= d.Symptom.At {
 			if times[e.Actor] == nil {
@@ -245,7 +333,11 @@ func (d *diagnosis) restarts(node string) string {
 	if err != nil || paths == nil {
 		return ""
 	}
-	slices.SortStableFunc(paths, func(a, b string) int { return cmp.Compare(strings.Count(a, "/"), strings.Count(b, "/")) })
+
+	slices.SortStableFunc(paths, func(a, b string) int {
+		return cmp.Compare(strings.Count(a, "/"), strings.Count(b, "/"))
+	})
+
 	var parts []string
 	for _, path := range paths[:min(len(paths), restartsShown)] {
 		part := fmt.Sprintf("%s at %s", path, report.Seconds(times[path][0]))
@@ -262,8 +354,10 @@ func (d *diagnosis) restarts(node string) string {
 func (d *diagnosis) stoppedBesides(first *claim.Stop, explanation string) (others []string) {
 	for _, s := range d.Stops {
 		isAlike := s.Exited == first.Exited && s.Suspected == first.Suspected
-		if isAlike && s.Node != first.Node && s.At <= d.Symptom.At && !slices.Contains(others, s.Node) &&
-			!strings.Contains(explanation, s.Text) {
+		if !isAlike || s.Node == first.Node || s.At > d.Symptom.At {
+			continue
+		}
+		if !slices.Contains(others, s.Node) && !strings.Contains(explanation, s.Text) {
 			others = append(others, s.Node)
 		}
 	}
@@ -279,13 +373,20 @@ func (d *diagnosis) failedRequests() (i Incident, found bool) {
 	if len(ops) == 0 {
 		return Incident{}, false
 	}
+
 	own := d.about(failure, ops)
 	return Incident{Kind: "failed requests", At: own.Symptom.At, text: own.text(new(own.cause())), core: failure}, true
 }
 
 // about returns the diagnosis of another failure in the same run. ops are the indices of the operations that show it.
 func (d *diagnosis) about(failure string, ops []int) *diagnosis {
-	own := &diagnosis{model: d.model, Checker: &claim.Checker{Recording: d.Recording}, out: d.out, ops: d.ops, failure: failure}
+	own := &diagnosis{
+		Checker: &claim.Checker{Recording: d.Recording},
+		model:   d.model,
+		out:     d.out,
+		ops:     d.ops,
+		failure: failure,
+	}
 	own.lookUp(ops)
 	return own
 }

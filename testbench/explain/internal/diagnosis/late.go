@@ -14,16 +14,19 @@ import (
 )
 
 // lateReply returns sentences about what happened while a request was open, if the problem is that its reply came after
-// the client had closed. If the request had been answered before, it says so instead. Otherwise it returns "".
+// the client had closed. If the request had been answered before, the sentences state that instead. Otherwise it
+// returns "".
 func (d *diagnosis) lateReply(p *checker.Problem) string {
 	if p.Kind != "unknown address" {
 		return ""
 	}
+
 	line := []byte(p.Line)
 	client, _ := jsontext.Text(jsontext.Field(line, "dest"))
 	if !wire.IsClient(client) || string(jsontext.Field(line, "src")) != strconv.Quote(p.Node) {
 		return ""
 	}
+
 	id := string(jsontext.Field(jsontext.Field(line, "body"), "in_reply_to"))
 	var text string
 	var sent time.Duration
@@ -31,11 +34,14 @@ func (d *diagnosis) lateReply(p *checker.Problem) string {
 		switch {
 		case m.Kind != trace.MessageSent:
 		case m.Src == client && string(jsontext.Field(m.Body, "msg_id")) == id:
-			text, sent = fmt.Sprintf(" That request, %s, was sent at %s.", quoted(m.Body), report.Seconds(m.At)), m.At
+			text = fmt.Sprintf(" That request, %s, was sent at %s.", quoted(m.Body), report.Seconds(m.At))
+			sent = m.At
 		case text != "" && m.Dest == client && m.At < p.First && string(jsontext.Field(m.Body, "in_reply_to")) == id:
-			return text + fmt.Sprintf(" %s had already answered it at %s, so this was a second reply.", m.Src, report.Seconds(m.At, sent))
+			return text + fmt.Sprintf(" %s had already answered it at %s, so this was a second reply.",
+				m.Src, report.Seconds(m.At, sent))
 		}
 	}
+
 	if text == "" {
 		return ""
 	}

@@ -18,10 +18,15 @@ func (d *diagnosis) commitsBefore(list, higher operation) []operation {
 	listed := offsetIn(d.History[list.last].Extra)
 	higher.byLast = true
 	all := []operation{list, higher}
+
 	commitsListed := func(q *model.Request, body []byte) bool {
-		return q.Type == "commit_offsets" && q.Op != nil && q.Op.Last > higher.first && q.Sent <= list.end &&
-			listed != "" && offsetIn(jsontext.Field(body, "offsets")) == listed
+		if q.Type != "commit_offsets" || q.Op == nil || listed == "" {
+			return false
+		}
+		isBetween := q.Op.Last > higher.first && q.Sent <= list.end
+		return isBetween && offsetIn(jsontext.Field(body, "offsets")) == listed
 	}
+
 	d.warn(d.model.Exchanges(commitsListed, func(x *model.Exchange) error {
 		lower := *d.operationAt(x.Op.First)
 		lower.byLast = true
@@ -37,15 +42,19 @@ func (d *diagnosis) wrongLogs() []claim.Claim {
 	if !hasSends(d.History) {
 		return nil
 	}
+
 	var anomalies []string
 	for _, w := range d.out.Results.Witnesses {
 		anomalies = append(anomalies, w.Kind)
 	}
 	claims := logs.Claims(d.Recording, anomalies)
-	// A poll may lag behind, so one that misses a message says less than the exit of the node that had the message.
-	if !slices.ContainsFunc(claims, func(c claim.Claim) bool { return c.Mechanism != "" }) && len(d.exitedNode()) > 0 {
+
+	// A poll may lag behind, so one that misses a message explains less than the exit of the node that had the message.
+	hasCause := slices.ContainsFunc(claims, func(c claim.Claim) bool { return c.Mechanism != "" })
+	if !hasCause && len(d.exitedNode()) > 0 {
 		return nil
 	}
+
 	if len(claims) > 0 { // The claim may concern a different reply than the first witness does.
 		d.Symptom.At = claims[0].Events[len(claims[0].Events)-1].At
 	}

@@ -18,15 +18,24 @@ import (
 // workloads whose nodes must share state, and only if no node exited before the
 // symptom, because that may be why it sent nothing.
 func (d *diagnosis) isolation() []claim.Claim {
-	r, nodes, kind := &d.out.Results, d.out.Options.Nodes(), d.witness.Kind
-	mayHaveInterfered := func(p checker.Problem) bool { return p.Kind != checker.Exit || p.First <= d.Symptom.At }
-	if slices.ContainsFunc(d.out.Run.Tolerated, isForeignReply) { // A forwarded request may count as its client's message.
+	r := &d.out.Results
+	nodes := d.out.Options.Nodes()
+	kind := d.witness.Kind
+
+	// A forwarded request may count as its client's message.
+	if slices.ContainsFunc(d.out.Run.Tolerated, isForeignReply) {
 		return nil
 	}
-	if len(nodes) < 2 || r.Net == nil || r.Net.Servers.MsgCount > 0 || r.Net.Packets > 0 ||
-		slices.ContainsFunc(r.Problems, mayHaveInterfered) ||
-		r.Workload == nil || r.Workload.Verdict() != checker.Invalid || kind == checker.WrongEcho ||
-		kind == checker.Duplicated || d.onlyNode() != "" || d.needsOneNode() {
+
+	neverCommunicated := r.Net != nil && r.Net.Servers.MsgCount <= 0 && r.Net.Packets <= 0
+	mayHaveInterfered := func(p checker.Problem) bool { return p.Kind != checker.Exit || p.First <= d.Symptom.At }
+	if len(nodes) < 2 || !neverCommunicated || slices.ContainsFunc(r.Problems, mayHaveInterfered) {
+		return nil
+	}
+
+	isWrong := r.Workload != nil && r.Workload.Verdict() == checker.Invalid
+	sharesState := kind != checker.WrongEcho && kind != checker.Duplicated
+	if !isWrong || !sharesState || d.onlyNode() != "" || d.needsOneNode() {
 		return nil
 	}
 
@@ -56,6 +65,7 @@ func (d *diagnosis) onlyNode() string {
 	if len(w.Because) == 0 || len(w.Events) < 2 {
 		return ""
 	}
+
 	node := d.NodeOf(w.Events[0].Process)
 	if slices.ContainsFunc(w.Events, func(e checker.Event) bool { return d.NodeOf(e.Process) != node }) {
 		return ""
@@ -84,7 +94,10 @@ func (d *diagnosis) overwrittenValue() []claim.Claim {
 	lost, _ := stores.LostUpdates(d.Run, d.Symptom.At)
 	value := history.Canonical(d.witness.Value)
 	for _, a := range slices.Backward(lost) {
-		if !a.Uncertain() && payload.Contains([]byte(a.Held.Value), value) && !payload.Contains([]byte(a.Value), value) {
+		if a.Uncertain() {
+			continue
+		}
+		if payload.Contains([]byte(a.Held.Value), value) && !payload.Contains([]byte(a.Value), value) {
 			text := fmt.Sprintf("%s. So %s, was lost.", a.LostText(), d.knownValue())
 			return []claim.Claim{{Mechanism: claim.LostUpdate, Text: text, Events: []claim.Event{a.Event()}}}
 		}
@@ -104,22 +117,28 @@ func (d *diagnosis) lostValue() (all []claim.Claim) {
 		d.warn(err)
 		return nil
 	}
+
 	node := d.reader()
 	if without := v.Without(); node == "" && len(without) > 0 {
 		node = without[0]
 	}
 	_, received := v.LearnedBy(node)
+
 	for _, c := range d.claimsOf(v, d.Checker, node) {
-		outcome := "never reached " + node
 		stop := d.StopOf(node, d.Symptom.At, claim.Forever)
-		cameTooLate := stop != nil && (c.Mechanism == claim.Late || slices.Equal(c.Events, []claim.Event{stop.Event()}))
+		cameTooLate := stop != nil &&
+			(c.Mechanism == claim.Late || slices.Equal(c.Events, []claim.Event{stop.Event()}))
 		if cameTooLate && !d.readFinally(node) {
 			// The delay shows as a loss only because the node answered no later read.
-			c.Mechanism, c.Events = claim.NodeStopped, nil
-			c.Text = fmt.Sprintf("%s, and answered no final read. So the checker went by its earlier reads, and found: %s", stop.Text, d.failure)
+			c.Mechanism = claim.NodeStopped
+			c.Events = nil
+			c.Text = fmt.Sprintf("%s, and answered no final read."+
+				" So the checker went by its earlier reads, and found: %s", stop.Text, d.failure)
 			all = append(all, c)
 			continue
 		}
+
+		outcome := "never reached " + node
 		if c.Mechanism == claim.Late {
 			outcome = "did not reach " + node + " in time"
 		} else if received || c.MayHaveArrived {

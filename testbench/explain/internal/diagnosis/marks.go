@@ -40,11 +40,13 @@ const (
 // markingOf returns the marking for a run. It returns false if the run has no
 // adds to mark or if their values are too large.
 func markingOf(d *diagnosis) (marking, bool) {
-	m, nth := marking{out: d.out, again: d.again}, 0
+	m := marking{out: d.out, again: d.again}
+	nth := 0
 	for _, op := range d.ops {
 		if op.f != "add" {
 			continue
 		}
+
 		delta, err := strconv.ParseInt(string(op.value), 10, sumBits)
 		if err != nil {
 			return m, false
@@ -70,6 +72,7 @@ func (m *marking) fit(until int) bool {
 			longest = max(longest, bits.Len64(uint64(max(sum, -sum))))
 		}
 	}
+
 	m.shift = sumBits - longest
 	return m.shift >= shiftMin
 }
@@ -83,14 +86,17 @@ func (m *marking) run(until int, marks map[int]int64, to testbench.Recorder) (ma
 	if !ok {
 		return nil, false
 	}
-	before, found := m.out.History, make(map[int]int64)
+
+	before := m.out.History
+	found := make(map[int]int64)
 	for i, op := range m.again(o, to).History {
-		if i == len(before) || op.Type != before[i].Type || op.F != before[i].F || op.Process != before[i].Process || op.Time != before[i].Time {
+		if i == len(before) || !isSameEvent(&op, &before[i]) {
 			return found, i > until
 		}
 		if op.F != "read" || op.Type != history.OK {
 			continue
 		}
+
 		sum, err := strconv.ParseInt(string(op.Value), 10, 64)
 		plainSum, errBefore := strconv.ParseInt(string(before[i].Value), 10, sumBits-m.shift+1)
 		if err != nil || errBefore != nil {
@@ -101,6 +107,11 @@ func (m *marking) run(until int, marks map[int]int64, to testbench.Recorder) (ma
 	return found, len(found) > 0
 }
 
+// isSameEvent reports whether two entries of histories are equal apart from their values.
+func isSameEvent(a, b *history.Op) bool {
+	return a.Type == b.Type && a.F == b.F && a.Process == b.Process && a.Time == b.Time
+}
+
 // options returns the run's options, modified to apply the given marks to adds.
 func (m *marking) options(marks map[int]int64) (testbench.Options, bool) {
 	o := m.out.Options
@@ -109,16 +120,19 @@ func (m *marking) options(marks map[int]int64) (testbench.Options, bool) {
 	if at < 0 {
 		return o, false
 	}
-	plain, nth := o.Workloads[at], 0
+
+	plain := o.Workloads[at]
+	nth := 0
+	marked := func(inv workload.Invocation) workload.Invocation {
+		if inv.F == "add" {
+			value, _ := strconv.ParseInt(string(inv.Value), 10, 64)
+			inv.Value = strconv.AppendInt(nil, value<<m.shift+marks[nth], 10)
+			nth++
+		}
+		return inv
+	}
 	o.Workloads[at].NewClient = func(*workload.Workload) workload.Client {
-		return markingClient{plain.Client(), func(inv workload.Invocation) workload.Invocation {
-			if inv.F == "add" {
-				value, _ := strconv.ParseInt(string(inv.Value), 10, 64)
-				inv.Value = strconv.AppendInt(nil, value<<m.shift+marks[nth], 10)
-				nth++
-			}
-			return inv
-		}}
+		return markingClient{plain.Client(), marked}
 	}
 	return o, true
 }
@@ -142,25 +156,36 @@ func (m *marking) search(read int, adds []add, tooMany bool) (add, bool) {
 	if len(adds) == 0 {
 		return add{}, false
 	}
+
 	for len(adds) > 1 {
 		width := bits.Len(uint(len(adds))) + 2 // bits per field, enough to count every add several times
 		parts := min(len(adds), max(2, (m.shift-1)/width))
 		width = (m.shift - 1) / parts
 		size := (len(adds) + parts - 1) / parts
+
 		marks := make(map[int]int64)
 		for i, a := range adds {
 			marks[a.nth] = 1 << (i / size * width)
 		}
+
 		counts, same := m.run(read, marks, testbench.Discard{})
 		if !same {
 			return add{}, false
 		}
-		rest, found := counts[read], false
+
+		rest := counts[read]
+		found := false
 		for part := range slices.Chunk(adds, size) {
 			count := rest & (1<<width - 1)
 			rest >>= width
-			if tooMany && count > int64(len(part)) || !tooMany && count < int64(len(part)) {
-				adds, found = part, true
+
+			if tooMany {
+				found = count > int64(len(part))
+			} else {
+				found = count < int64(len(part))
+			}
+			if found {
+				adds = part
 				break
 			}
 		}
@@ -186,10 +211,12 @@ func (m *marking) times(body []byte) (most int64) {
 		if from < 0 {
 			return most
 		}
+
 		end := from
 		for end < len(body) && body[end] >= '0' && body[end] <= '9' {
 			end++
 		}
+
 		if number, err := strconv.ParseInt(string(body[from:end]), 10, 64); err == nil {
 			low := number & (1<<m.shift - 1)
 			if low >= 1<<(m.shift-1) {

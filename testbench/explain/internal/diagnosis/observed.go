@@ -25,10 +25,14 @@ const (
 
 // lastCalls describes the calls during the last request that shows the symptom, if it got a reply.
 func (d *diagnosis) lastCalls() string {
-	if len(d.requests) == 0 || d.requests[len(d.requests)-1].reply == "" || d.requests[len(d.requests)-1].overloaded {
+	if len(d.requests) == 0 {
 		return ""
 	}
+
 	x := &d.requests[len(d.requests)-1]
+	if x.reply == "" || x.overloaded {
+		return ""
+	}
 	return d.calls(claim.Span{Node: x.replier(), From: x.sent, Until: x.replied})
 }
 
@@ -38,6 +42,7 @@ func (d *diagnosis) calls(open claim.Span) string {
 	if open.Node == "" {
 		return ""
 	}
+
 	requests := make(map[string]string) // keyed by receiver and msg_id
 	replies := make(map[int64]string)   // keyed by network ID
 	var all []string
@@ -55,21 +60,27 @@ func (d *diagnosis) calls(open claim.Span) string {
 			requests[m.Dest+"/"+string(jsontext.Field(m.Body, "msg_id"))] = quoted(m.Body)
 		}
 	}
+
 	if !d.Covers(open.Until) || len(all) == 0 {
 		return ""
 	}
+
 	if earlier := len(all) - callsShown; earlier > 0 {
 		all = append([]string{"completed " + report.Plural(earlier, "earlier call", "earlier calls")}, all[earlier:]...)
 	}
-	return fmt.Sprintf(" While the request that it answered at %s was open, %s %s.", report.Seconds(open.Until), open.Node,
-		strings.Join(all, "; "))
+	return fmt.Sprintf(" While the request that it answered at %s was open, %s %s.",
+		report.Seconds(open.Until), open.Node, strings.Join(all, "; "))
 }
 
 // totals summarises the adds that each node acknowledged, or the IDs that it returned.
 func (d *diagnosis) totals() string {
-	if d.witness == nil || d.Symptom.Sum == nil && !d.isDuplicate() {
+	if d.witness == nil {
 		return ""
 	}
+	if d.Symptom.Sum == nil && !d.isDuplicate() {
+		return ""
+	}
+
 	values := make(map[string][]string) // keyed by node
 	for _, op := range d.History {
 		if op.Type == history.OK && (op.F == "add" || op.F == "generate") {
@@ -77,6 +88,7 @@ func (d *diagnosis) totals() string {
 			values[node] = append(values[node], string(op.Value))
 		}
 	}
+
 	describe := describeAdds
 	if d.isDuplicate() {
 		describe = describeIDs
@@ -88,6 +100,7 @@ func (d *diagnosis) totals() string {
 	if len(parts) == 0 {
 		return ""
 	}
+
 	if more := len(parts) - nodesShown; more > 0 {
 		parts = append(parts[:nodesShown], report.Plural(more, "other node is", "other nodes are")+" not listed")
 	}
@@ -114,12 +127,16 @@ func (d *diagnosis) losses() string {
 	if d.Symptom.Sum == nil {
 		return ""
 	}
-	count, last := 0, trace.Message{}
+
+	var last trace.Message
+	count := 0
 	for m := range d.Messages(0, d.Symptom.At) {
 		if m.Kind == trace.MessageLost {
-			count, last = count+1, *m
+			count++
+			last = *m
 		}
 	}
+
 	if !d.Covers(d.Symptom.At) || count == 0 {
 		return ""
 	}

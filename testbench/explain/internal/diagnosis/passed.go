@@ -15,16 +15,23 @@ import (
 //
 // The error must have been sent while the request was open, and have the code of the reply to the client.
 func (d *diagnosis) passedOnError() []claim.Claim {
-	if len(d.requests) == 0 || d.requests[0].errorCode == "" || d.requests[0].overloaded || d.witness != nil && d.witness.Kind != checker.Unreadable {
+	hasWrongResult := d.witness != nil && d.witness.Kind != checker.Unreadable
+	if len(d.requests) == 0 || hasWrongResult {
 		return nil
 	}
 	x := &d.requests[0]
+	if x.errorCode == "" || x.overloaded {
+		return nil
+	}
+
 	same := make(map[string]bool) // names of the messages that delivered the same error to the node
 	for m := range d.Messages(x.sent, x.replied) {
-		if m.Kind == trace.MessageSent && (m.Dest == x.node || m.Dest == x.answeredBy) && errorCode(m.Body) == x.errorCode {
+		isToNode := m.Dest == x.node || m.Dest == x.answeredBy
+		if m.Kind == trace.MessageSent && isToNode && errorCode(m.Body) == x.errorCode {
 			same[m.Name()] = true
 		}
 	}
+
 	var rejected *stores.Access
 	written := make(map[string]bool)
 	err := stores.Replay(d.Run, func(a *stores.Access) {
@@ -37,11 +44,14 @@ func (d *diagnosis) passedOnError() []claim.Claim {
 	if rejected == nil {
 		return nil
 	}
+
 	text := fmt.Sprintf("%s While that request was open, %s rejected a %s of key %s by %s with the same error, at %s.",
-		d.facts(""), rejected.Store, rejected.Type, report.Clip(rejected.Key), rejected.Node, report.Seconds(rejected.At))
+		d.facts(""), rejected.Store, rejected.Type, report.Clip(rejected.Key), rejected.Node,
+		report.Seconds(rejected.At))
 	c := wrongReply(text)
 	if err == nil && !written[rejected.Store+rejected.Key] && d.Covers(claim.Forever) {
-		c.Detail, c.Text = "never written", text+" No node wrote that key in the whole run."
+		c.Detail = "never written"
+		c.Text += " No node wrote that key in the whole run."
 	}
 	return []claim.Claim{c}
 }

@@ -12,26 +12,30 @@ import (
 	"eddy/workload/kafka/analysis"
 )
 
-// Prefix is the beginning of a run that should contain all evidence for its cause. Only kafka's first wrong reply has
-// such a bound. Other rules may rest on what never happened, and need the whole run.
+// Prefix is the beginning of a run that should contain all evidence for its cause. Only kafka runs have one, because
+// the rule that finds their first wrong reply needs no later events. Other rules may depend on the absence of an event,
+// such as a message that was never retransmitted, so they need the whole run.
 type Prefix struct {
 	shown time.Duration // when the checker's earliest anomaly was visible
-	Until time.Duration // when the operations that were open then have ended, and their late effects have shown
+	Until time.Duration // when the operations that were open then have ended, and their late effects are visible
 }
 
 // PrefixOf returns the prefix of a failed run. ok is false if the explanation needs the whole run.
 func PrefixOf(out *testbench.Outcome) (p Prefix, ok bool) {
 	r := &out.Results
-	hasIncidents := len(r.Problems) > 0 || r.Stats.Valid == checker.Invalid || out.Run.Unanswered != "" || out.Run.Runaway != ""
+	hasIncidents := len(r.Problems) > 0 || r.Stats.Valid == checker.Invalid ||
+		out.Run.Unanswered != "" || out.Run.Runaway != ""
 	if hasIncidents || !hasSends(out.History) {
 		return p, false
 	}
+
 	p.shown = claim.Forever
 	for _, w := range r.Witnesses {
-		if w.Kind != analysis.Unseen { // Only the last poll shows that.
+		if w.Kind != analysis.Unseen { // Only the last poll of the run shows that a message was never seen.
 			p.shown = min(p.shown, shownAt(&w))
 		}
 	}
+
 	began := make(map[int]time.Duration) // by process
 	for _, op := range out.History {
 		if op.Type == history.Invoke {
@@ -50,6 +54,7 @@ func (p Prefix) Explain(run *trace.Run, again Again, out *testbench.Outcome) *Ex
 	if len(d.wrongLogs()) == 0 || d.Symptom.At > p.shown {
 		return nil
 	}
+
 	e := d.explain(d.cause())
 	if len(e.Incidents) > 0 { // Their descriptions count events throughout the run.
 		return nil

@@ -54,6 +54,13 @@ type copies struct {
 	example  string            // the body of a message between nodes
 }
 
+// newCopies starts counting at the first client request with a value.
+func newCopies(request *trace.Message) *copies {
+	c := &copies{first: *request, requests: 1, onLink: make(map[[2]string]int), mostTo: make(map[string]int)}
+	c.first.Body = slices.Clone(request.Body)
+	return c
+}
+
 // needed returns the number of copies on one link from which the value counts as circulating.
 func (c *copies) needed() int {
 	if c.lost {
@@ -64,16 +71,22 @@ func (c *copies) needed() int {
 
 // findCirculation returns the first value that circulates, or nil.
 func findCirculation(r *claim.Recording) *circulation {
-	values, inFlight := make(map[string]*copies), make(map[int64]*copies)
-	var found *copies
-	var link [2]string
-	var until time.Duration
-	var requests, events int
+	values := make(map[string]*copies)  // keyed by the result of valueIn
+	inFlight := make(map[int64]*copies) // keyed by network ID
+	var (
+		found    *copies
+		link     [2]string     // the link on which found first had enough copies
+		until    time.Duration // when the last copy arrived on that link
+		requests int           // the number of client requests with the value until then
+		events   int
+	)
+
 	for m := range r.Messages(0, claim.Forever) {
 		events++
 		if events > searchedEvents {
 			break
 		}
+
 		c := inFlight[m.ID]
 		delete(inFlight, m.ID)
 		switch {
@@ -84,36 +97,41 @@ func findCirculation(r *claim.Recording) *circulation {
 			c.onLink[on]++
 			c.mostTo[m.Dest] = max(c.mostTo[m.Dest], c.onLink[on])
 			if found == nil && min(c.onLink[on], c.mostTo[m.Src]) >= c.needed() {
-				found, link = c, on
+				found = c
+				link = on
 			}
 			if c == found && on == link {
-				until, requests = m.At, c.requests
+				until = m.At
+				requests = c.requests
 			}
 		case m.Kind == trace.MessageSent && wire.IsNode(m.Dest) && m.Src != m.Dest:
 			value := valueIn(m.Body)
 			switch c = values[value]; {
 			case value == "":
 			case wire.IsClient(m.Src) && c == nil:
-				values[value] = &copies{first: *m, requests: 1, onLink: make(map[[2]string]int), mostTo: make(map[string]int)}
-				values[value].first.Body = slices.Clone(m.Body)
+				values[value] = newCopies(m)
 			case wire.IsClient(m.Src):
 				c.requests++
 			case wire.IsNode(m.Src) && c != nil:
-				if inFlight[m.ID] = c; c.example == "" {
+				inFlight[m.ID] = c
+				if c.example == "" {
 					c.example = jsontext.Abbreviate(m.Body, bodyBytesMax)
 				}
 			}
 		}
 	}
+
 	if found == nil {
 		return nil
 	}
+
 	first := &found.first
-	return &circulation{at: first.At, request: first.Name(), text: fmt.Sprintf(
-		"%s was sent %s at %s, and the nodes kept passing that value on, in messages such as %s. By %s, %s had"+
-			" received it %s times from %s alone, although clients had sent it in only %s.", first.Dest,
-		jsontext.Abbreviate(first.Body, bodyBytesMax), report.Seconds(first.At), found.example, report.Seconds(until), link[1],
-		report.Grouped(found.onLink[link]), link[0], report.Plural(requests, "request", "requests"))}
+	text := fmt.Sprintf("%s was sent %s at %s, and the nodes kept passing that value on, in messages such as %s."+
+		" By %s, %s had received it %s times from %s alone, although clients had sent it in only %s.",
+		first.Dest, jsontext.Abbreviate(first.Body, bodyBytesMax), report.Seconds(first.At), found.example,
+		report.Seconds(until), link[1], report.Grouped(found.onLink[link]), link[0],
+		report.Plural(requests, "request", "requests"))
+	return &circulation{at: first.At, request: first.Name(), text: text}
 }
 
 // valueIn returns the name and the content of the value field of a message, or "" if it has none or is a reply.
@@ -134,9 +152,9 @@ func (d *diagnosis) flood() *claim.Claim {
 	case d.circulation != nil && net.Servers.MsgCount > circulationMessagesMax:
 		return &d.circulatingValue()[0]
 	case d.out.Run.Runaway != "" && net.Servers.MsgCount > runawayMessagesMax:
-		return &claim.Claim{Mechanism: claim.Miscounted, Events: []claim.Event{{Kind: claim.Sent}}, Text: fmt.Sprintf(
-			"the nodes and services sent each other %s messages, too many to search for other causes; %s The checker found: %s",
-			report.Grouped(net.Servers.MsgCount), d.runaway(), d.failure)}
+		text := fmt.Sprintf("the nodes and services sent each other %s messages, too many to search for other causes;"+
+			" %s The checker found: %s", report.Grouped(net.Servers.MsgCount), d.runaway(), d.failure)
+		return &claim.Claim{Mechanism: claim.Miscounted, Events: []claim.Event{{Kind: claim.Sent}}, Text: text}
 	}
 	return nil
 }
@@ -147,15 +165,17 @@ func (d *diagnosis) runaway() string {
 }
 
 // repeats counts the copies of the first messages of the run. It counts none if the run was stopped as a storm, whose
-// description already says what repeats, or if the journal does not show the contents of all messages.
+// description already names the repeated message, or if the journal does not show the contents of all messages.
 func (d *diagnosis) repeats() *storm.Counter {
 	if d.counter != nil {
 		return d.counter
 	}
+
 	d.counter = storm.NewCounter()
 	if d.out.Results.Stopped || d.usesSockets() {
 		return d.counter
 	}
+
 	events := 0
 	for m := range d.Messages(0, claim.Forever) {
 		events++
@@ -175,6 +195,12 @@ func (d *diagnosis) circulatingValue() []claim.Claim {
 	if c == nil {
 		return nil
 	}
-	return []claim.Claim{{Mechanism: claim.Miscounted, Request: c.request, Effect: claim.Effect{Sign: 1},
-		Events: []claim.Event{{Kind: claim.Sent, At: c.at}}, Text: c.text + " The checker found: " + d.failure}}
+
+	return []claim.Claim{{
+		Mechanism: claim.Miscounted,
+		Request:   c.request,
+		Effect:    claim.Effect{Sign: 1},
+		Events:    []claim.Event{{Kind: claim.Sent, At: c.at}},
+		Text:      c.text + " The checker found: " + d.failure,
+	}}
 }

@@ -50,20 +50,24 @@ const bodyBytesMax = 160
 // quoted returns a message body as an explanation quotes it.
 func quoted(body []byte) string { return jsontext.Abbreviate(trace.WithoutMark(body), bodyBytesMax) }
 
+// String describes the request and its outcome in complete sentences.
 func (x request) String() string {
 	text := fmt.Sprintf("%s was sent %s at %s", x.node, x.body, report.Seconds(x.sent, x.replied))
 	if x.txn != "" {
 		text = "For " + x.txn + ", " + text
 	}
+
 	if x.lost != "" {
 		return text + ", but the request was " + trace.LossWords(x.lost) + "."
 	}
 	if x.reply == "" && x.unlinked != "" {
-		return fmt.Sprintf("%s. The next message to that client, %s, has no in_reply_to, so it is not a reply.", text, x.unlinked)
+		return fmt.Sprintf("%s. The next message to that client, %s, has no in_reply_to, so it is not a reply.",
+			text, x.unlinked)
 	}
 	if x.reply == "" {
 		return text + ", and the client got no reply." // The node may have written one after its output was ignored.
 	}
+
 	who := " and"
 	if x.answeredBy != "" {
 		who = ", and " + x.answeredBy
@@ -72,6 +76,7 @@ func (x request) String() string {
 	if x.alone {
 		text += ", without contacting another node"
 	}
+
 	if x.id != "" {
 		return text + fmt.Sprintf(". The client ignored that reply, because in_reply_to is not the integer %s.", x.id)
 	}
@@ -87,17 +92,27 @@ type operation struct {
 	began, end    time.Duration
 	txn           string // see [request]
 	joined        *model.Operation
-	byLast        bool // its last request stands for it, and not its first
+	byLast        bool // whether its last request represents it, rather than its first
 }
 
 // operationsOf returns the operations of a run in the order in which they began.
 func operationsOf(m *model.Run, nodeOf func(process int) string) (all []*operation) {
 	for i := range m.Operations() {
 		op := &m.Operations()[i]
-		w := &operation{node: nodeOf(op.Invocation.Process), f: op.Invocation.F, value: op.Invocation.Value, outcome: history.Invoke,
-			first: op.First, last: op.Last, began: op.Began, end: min(op.Ended, m.End()), joined: op}
+		w := &operation{
+			node:    nodeOf(op.Invocation.Process),
+			f:       op.Invocation.F,
+			value:   op.Invocation.Value,
+			outcome: history.Invoke,
+			first:   op.First,
+			last:    op.Last,
+			began:   op.Began,
+			end:     min(op.Ended, m.End()),
+			joined:  op,
+		}
 		if op.Completion != nil {
-			w.result, w.outcome = op.Completion.Value, op.Completion.Type
+			w.result = op.Completion.Value
+			w.outcome = op.Completion.Type
 		}
 		all = append(all, w)
 	}
@@ -111,12 +126,31 @@ type candidate struct {
 	addressed     bool // whether any node has sent the client a message since the request
 }
 
+// newCandidate returns the candidate for the request q of an operation. m is the message of that request.
+func newCandidate(op *operation, q *model.Request, m *model.Message) *candidate {
+	return &candidate{
+		request: request{
+			name:  q.ID,
+			node:  q.Node,
+			body:  jsontext.Abbreviate(m.Body, bodyBytesMax),
+			sent:  m.At,
+			ended: op.end,
+			txn:   op.txn,
+			lost:  m.Lost,
+			alone: true,
+		},
+		client: m.Src,
+		msgID:  string(jsontext.NonNull(m.Body, "msg_id")),
+	}
+}
+
 // requestsOf returns one request for each of the given operations, in the same order. It finds none if the run has
 // no message journal. Unlike the model, it also accepts a reply that the client has ignored because of its form.
 func (d *diagnosis) requestsOf(all ...operation) (found []request) {
 	if len(all) == 0 {
 		return nil
 	}
+
 	candidates := make([]*candidate, len(all))
 	_, err := d.model.Requests()
 	err = cmp.Or(err, d.model.Messages(func(m *model.Message) error {
@@ -125,13 +159,10 @@ func (d *diagnosis) requestsOf(all ...operation) (found []request) {
 			if w.byLast {
 				q = w.joined.LastRequest
 			}
+
 			switch c := candidates[i]; {
 			case q != nil && q.ID != "" && q.Number == m.ID:
-				candidates[i] = &candidate{
-					request: request{name: q.ID, node: q.Node, body: jsontext.Abbreviate(m.Body, bodyBytesMax), sent: m.At, ended: w.end, txn: w.txn,
-						lost: m.Lost, alone: true},
-					client: m.Src, msgID: string(jsontext.NonNull(m.Body, "msg_id")),
-				}
+				candidates[i] = newCandidate(&all[i], q, m)
 			case c == nil:
 			case m.Src == c.node && !wire.IsClient(m.Dest):
 				c.alone = c.alone && c.reply != ""
@@ -145,6 +176,7 @@ func (d *diagnosis) requestsOf(all ...operation) (found []request) {
 		d.Err = err
 		return nil
 	}
+
 	for _, c := range candidates {
 		if c != nil {
 			found = append(found, c.request)
@@ -158,24 +190,29 @@ func (c *candidate) answer(m *trace.Message) {
 	if c.reply != "" || m.Dest != c.client {
 		return
 	}
+
 	if !c.addressed && jsontext.NonNull(m.Body, "in_reply_to") == nil {
 		c.unlinked = quoted(m.Body)
 		if m.Src != c.node {
 			c.unlinked += " from " + m.Src
 		}
 	}
-	if c.addressed = true; !answers(m.Body, c.msgID) {
+	c.addressed = true
+	if !answers(m.Body, c.msgID) {
 		return
 	}
+
 	if string(jsontext.NonNull(m.Body, "in_reply_to")) != c.msgID {
 		c.id = c.msgID
 	}
 	if m.Src != c.node {
-		c.answeredBy, c.alone = m.Src, false
+		c.answeredBy = m.Src
+		c.alone = false
 	}
 	c.errorCode = errorCode(m.Body)
 	_, c.overloaded = overload.FindRejection(m.Body)
-	c.reply, c.replied = quoted(m.Body), m.At
+	c.reply = quoted(m.Body)
+	c.replied = m.At
 }
 
 // answers reports whether body is a reply to the request with the given msg_id,
@@ -214,6 +251,7 @@ func decisiveEvents(w *checker.Witness) []checker.Event {
 	if len(w.Events) > 0 {
 		all = w.Events
 	}
+
 	if w.Note != "" && len(w.Keys) > 0 { // Kafka witnesses list the wrong operation before the evidence.
 		return all[:min(requestsMax, len(all))]
 	}

@@ -33,6 +33,7 @@ func (d *diagnosis) newRerun() *claim.Rerun {
 	if d.again == nil || d.witness == nil || budget < rerunsMin || d.out.Options.Ordered() {
 		return nil
 	}
+
 	return &claim.Rerun{Budget: &budget, Persists: func(from, until time.Duration) (persists, ok bool) {
 		second := d.again(spared(d.out.Options, from, until), testbench.Discard{})
 		if second.Err != nil || second.Interrupted {
@@ -66,11 +67,13 @@ func (d *diagnosis) showsIn(second *testbench.Outcome) (shows, ok bool) {
 	if d.isLoss() {
 		r := claim.Recording{History: second.History, NodeOf: d.NodeOf}
 		reads := r.SetReads(d.reader(), string(w.Value))
+
 		// Removing a fault that came before the add changes the operations, so
 		// the second run may never add the value.
 		added := wasAdded(second.History, string(w.Value))
 		return added && len(reads) > 0 && !reads[len(reads)-1].Has, len(reads) > 0
 	}
+
 	return slices.ContainsFunc(second.Results.Witnesses, func(other checker.Witness) bool {
 		switch {
 		case other.Kind != w.Kind:
@@ -80,9 +83,10 @@ func (d *diagnosis) showsIn(second *testbench.Outcome) (shows, ok bool) {
 		case w.Kind == checker.Duplicated || len(w.Events) == 0 || len(other.Events) == 0:
 			return bytes.Equal(other.Value, w.Value)
 		}
-		return bytes.Equal(other.Value, w.Value) &&
-			(w.Note != "" && other.Note == w.Note ||
-				other.Events[len(other.Events)-1].Time == w.Events[len(w.Events)-1].Time)
+
+		hasSameNote := w.Note != "" && other.Note == w.Note
+		endsAtSameTime := other.Events[len(other.Events)-1].Time == w.Events[len(w.Events)-1].Time
+		return bytes.Equal(other.Value, w.Value) && (hasSameNote || endsAtSameTime)
 	}), true
 }
 
@@ -96,6 +100,7 @@ func (d *diagnosis) neededKill() []claim.Claim {
 	if d.Rerun == nil || len(events) == 0 || d.Symptom.Sum != nil {
 		return nil
 	}
+
 	kills := d.Kills("", events[0].Time, d.Symptom.At)
 	first := sort.Search(len(kills), func(i int) bool {
 		persists, ok := d.Rerun.Without(kills[i].At+1, claim.Forever)
@@ -104,15 +109,22 @@ func (d *diagnosis) neededKill() []claim.Claim {
 	if first == len(kills) {
 		return nil
 	}
+
 	kill := kills[first]
 	var nodes []string
 	for _, together := range d.Kills("", kill.At, kill.At) {
 		nodes = append(nodes, together.Src)
 	}
-	remark := fmt.Sprintf(" The kill of %s at %s causes this: if the faults end just before that kill, the failure disappears.",
-		listed(nodes), report.Seconds(kill.At))
-	return []claim.Claim{{Mechanism: claim.Kill, Text: d.failure + remark, Events: []claim.Event{kill}, Fault: &kill,
-		Unproven: true}}
+	remark := fmt.Sprintf(" The kill of %s at %s causes this:"+
+		" if the faults end just before that kill, the failure disappears.", listed(nodes), report.Seconds(kill.At))
+
+	return []claim.Claim{{
+		Mechanism: claim.Kill,
+		Text:      d.failure + remark,
+		Events:    []claim.Event{kill},
+		Fault:     &kill,
+		Unproven:  true,
+	}}
 }
 
 func wasAdded(h history.History, value string) bool {

@@ -16,7 +16,8 @@ import (
 const roundedIDsMin = 16
 
 // roundedApartMax is the longest time between two equal IDs for which rounding is blamed. Rounding merges only
-// neighbouring numbers, which clocks and counters produce in quick succession. Random numbers are hardly ever that close.
+// neighbouring numbers, which clocks and counters produce in quick succession. Random numbers are hardly ever that
+// close.
 const roundedApartMax = time.Second
 
 // roundedIDs explains a duplicated ID above 2^53 as a rounding error, provided
@@ -27,6 +28,7 @@ func roundedIDs(h history.History, duplicate string, apart time.Duration) string
 	if !large || apart.Abs() > roundedApartMax {
 		return ""
 	}
+
 	ids := make(map[float64]bool)
 	for i := range h {
 		text := string(h[i].Value)
@@ -40,9 +42,12 @@ func roundedIDs(h history.History, duplicate string, apart time.Duration) string
 	if len(ids) < roundedIDsMin {
 		return ""
 	}
+
 	gap := math.Nextafter(math.Abs(id), math.Inf(1)) - math.Abs(id)
-	return fmt.Sprintf(" All %s different IDs above 2^53 have the digits of a float64, whose values are %.0f apart at this size."+
-		" Eddy infers that the IDs were rounded, as happens when a JSON number is decoded into a float64. A string keeps all digits.",
+	return fmt.Sprintf(" All %s different IDs above 2^53 have the digits of a float64,"+
+		" whose values are %.0f apart at this size."+
+		" Eddy infers that the IDs were rounded, as happens when a JSON number is decoded into a float64."+
+		" A string keeps all digits.",
 		report.Grouped(len(ids)), gap)
 }
 

@@ -65,6 +65,7 @@ func (d *diagnosis) cause() claim.Claim {
 		c.Rule = "flood"
 		return *c
 	}
+
 	symptom := d.symptomKind()
 	for _, r := range rules {
 		if r.explains&symptom == 0 {

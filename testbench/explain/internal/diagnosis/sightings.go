@@ -24,11 +24,13 @@ func (m *marking) follow(read int, a add) (*sightings, map[int]int64, bool) {
 	if err != nil {
 		return nil, nil, false
 	}
+
 	s := &sightings{Recorder: recording, marking: m, sent: make(map[int64]time.Duration)}
 	counts, same := m.run(read, map[int]int64{a.nth: m.mark()}, s)
 	if err := recording.Close(); err != nil || !same {
 		return nil, nil, false
 	}
+
 	s.run, err = trace.Held(files.Texts(), nil)
 	return s, counts, err == nil
 }
@@ -54,8 +56,17 @@ type delivery struct {
 }
 
 func (s *sightings) delivery(at time.Duration, m *network.Message) delivery {
-	return delivery{at, s.sent[m.ID], m.ID, m.Src, m.Dest, workload.ParseReply(m.Body).Type,
-		string(jsontext.NonNull(m.Body, "msg_id")), string(jsontext.NonNull(m.Body, "in_reply_to")), s.marking.times(m.Body)}
+	return delivery{
+		at:         at,
+		sent:       s.sent[m.ID],
+		id:         m.ID,
+		src:        m.Src,
+		dest:       m.Dest,
+		typ:        workload.ParseReply(m.Body).Type,
+		request:    string(jsontext.NonNull(m.Body, "msg_id")),
+		answeredTo: string(jsontext.NonNull(m.Body, "in_reply_to")),
+		times:      s.marking.times(m.Body),
+	}
 }
 
 // has is the value of a field that is added to each recorded message that
@@ -67,9 +78,11 @@ func (s *sightings) Sent(at time.Duration, m *network.Message) {
 	s.sent[m.ID] = at
 	if s.marking.times(m.Body) > 0 {
 		changed := *m
-		changed.Body, changed.Reply = append([]byte(`{"has":`+has+","), m.Body[1:]...), nil
+		changed.Body = append([]byte(`{"has":`+has+","), m.Body[1:]...)
+		changed.Reply = nil
 		m = &changed
 	}
+
 	s.usesStore = s.usesStore || wire.IsService(m.Dest)
 	s.Recorder.Sent(at, m)
 }
@@ -105,6 +118,7 @@ func (c *miscount) useStoredNames(transfers []timeline.Transfer) {
 			names[m.Src+":"+strconv.FormatInt(m.ID, 10)] = m.Name()
 		}
 	}
+
 	for i := range transfers {
 		transfers[i].Name = names[transfers[i].Name]
 	}

@@ -42,9 +42,11 @@ func (d *diagnosis) accountFor(reads []staleRead) (all []claim.Claim) {
 	for _, r := range reads {
 		if r.change.Sign() != 0 {
 			all = append(all, staleClaim([]*stores.Access{r.access}, claim.OnSum(r.change)))
-			accesses, total = append(accesses, r.access), total.Add(total, r.change)
+			accesses = append(accesses, r.access)
+			total.Add(total, r.change)
 		}
 	}
+
 	if len(accesses) > 1 {
 		all = append(all, staleClaim(accesses, claim.OnSum(total)))
 	}
@@ -54,10 +56,16 @@ func (d *diagnosis) accountFor(reads []staleRead) (all []claim.Claim) {
 // staleClaim describes stale reads that have the given effect together.
 func staleClaim(reads []*stores.Access, effect claim.Effect) claim.Claim {
 	const readsShown = 4
-	c := claim.Claim{Mechanism: claim.StaleRead, Text: reads[0].StaleText(), Events: []claim.Event{reads[0].Event()}, Effect: effect}
+	c := claim.Claim{
+		Mechanism: claim.StaleRead,
+		Text:      reads[0].StaleText(),
+		Events:    []claim.Event{reads[0].Event()},
+		Effect:    effect,
+	}
 	for _, a := range reads[1:] {
 		c.Events = append(c.Events, a.Event())
 	}
+
 	var others []string
 	for _, a := range reads[1:min(len(reads), readsShown)] {
 		others = append(others, fmt.Sprintf("%s instead of %s from key %s", report.Clip(cmp.Or(a.Value, "nothing")),
@@ -66,6 +74,7 @@ func staleClaim(reads []*stores.Access, effect claim.Effect) claim.Claim {
 	if more := len(reads) - readsShown; more > 0 {
 		others = append(others, report.Plural(more, "more stale value", "more stale values"))
 	}
+
 	if len(others) > 0 {
 		c.Text += fmt.Sprintf(". %s also read %s", reads[0].Node, listed(others))
 	}

@@ -33,7 +33,8 @@ type told struct {
 func (t *told) neverArrived() (count int, sum int64) {
 	for _, value := range t.undelivered {
 		if value != 0 {
-			count, sum = count+1, sum+value
+			count++
+			sum += value
 		}
 	}
 	return count, sum
@@ -50,76 +51,106 @@ type telling struct {
 // adds and were either lost or delivered twice. It returns nil unless those
 // messages exactly account for the errors in the final reads of all nodes.
 func (d *diagnosis) forwardedAdds() []claim.Claim {
-	reader, sum := d.NodeOf(d.witness.Known.Process), d.Symptom.Sum.Acknowledged.Int64()
+	reader := d.NodeOf(d.witness.Known.Process)
+	sum := d.Symptom.Sum.Acknowledged.Int64()
 	nodes := d.readTellings()
 	if nodes[reader] == nil || !d.Covers(claim.Forever) {
 		return nil
 	}
-	lost, undelivered, repeated := true, true, true // whether each kind of event explains all final reads
+
+	// Each of these stays true as long as its kind of event explains all final reads.
+	lost := true
+	undelivered := true
+	repeated := true
 	for _, op := range d.out.History {
-		if value, err := strconv.ParseInt(string(op.Value), 10, 64); op.Final && op.Type == history.OK && err == nil {
-			t := nodes[d.NodeOf(op.Process)]
-			if t == nil {
-				return nil // The run's options do not list this node.
-			}
-			lost = lost && sum-value == t.lostSum && int64(t.count) == t.adds // No message was retransmitted.
-			_, missing := t.neverArrived()
-			undelivered = undelivered && sum-value == missing
-			repeated = repeated && value-sum == t.repeatedSum
+		value, err := strconv.ParseInt(string(op.Value), 10, 64)
+		if !op.Final || op.Type != history.OK || err != nil {
+			continue
 		}
+		t := nodes[d.NodeOf(op.Process)]
+		if t == nil {
+			return nil // The run's options do not list this node.
+		}
+
+		_, missing := t.neverArrived()
+		sentOnce := int64(t.count) == t.adds // No message was retransmitted.
+		lost = lost && sum-value == t.lostSum && sentOnce
+		undelivered = undelivered && sum-value == missing
+		repeated = repeated && value-sum == t.repeatedSum
 	}
+
 	switch t := nodes[reader]; {
 	case (lost || undelivered) && len(t.lost) > 0:
-		text := fmt.Sprintf("a message to %s was lost and never retransmitted: %s", reader, t.lost[0])
-		if len(t.lost) > 1 {
-			text = fmt.Sprintf("%d messages to %s were lost and never retransmitted, not counting adds of 0. The first was %s", len(t.lost),
-				reader, t.lost[0])
-		}
-		count, missing := t.neverArrived()
-		detail := ""
-		if lost {
-			missing = t.lostSum
-		} else {
-			detail, text = "all copies lost", fmt.Sprintf("the network lost every copy of %s to %s, with adds of %d in total",
-				report.Plural(count, "message", "messages"), reader, missing)
-		}
-		// A run without the fault passes only if the messages to the other nodes arrive too.
-		fault := t.firstLoss
-		for _, node := range d.out.Options.Nodes() {
-			if other := nodes[node]; len(other.lost) > 0 && other.firstLoss.At < fault.At {
-				fault = other.firstLoss
-			}
-		}
-		return d.leadingToSymptom(claim.Claim{
-			Mechanism: claim.LostMessage, Detail: detail, Text: text, Events: []claim.Event{t.firstLoss}, Fault: &fault,
-			Effect: claim.OnSum(big.NewInt(-missing)),
-		})
+		return d.leadingToSymptom(d.lostForwards(nodes, reader, lost))
 	case repeated && len(t.repeated) > 0:
-		text := fmt.Sprintf("judging by its final sum, %s counted %s", reader, t.repeated[0])
-		if len(t.repeated) > 1 {
-			text += fmt.Sprintf(". In total, %s received %d retransmissions of adds after its reply had been lost", reader,
-				len(t.repeated))
-		}
-		return d.leadingToSymptom(claim.Claim{Mechanism: claim.Miscounted, Text: text, Effect: claim.OnSum(big.NewInt(t.repeatedSum))})
+		return d.leadingToSymptom(t.repeatedForwards(reader))
 	}
 	return nil
 }
 
-// readTellings returns what each node was told.
+// lostForwards claims that the reader is missing the adds whose messages to it were lost. sentOnce is true if no
+// message was retransmitted; otherwise the claim counts only the messages of which every copy was lost.
+func (d *diagnosis) lostForwards(nodes map[string]*told, reader string, sentOnce bool) claim.Claim {
+	t := nodes[reader]
+	count, missing := t.neverArrived()
+	if sentOnce {
+		missing = t.lostSum
+	}
+
+	var detail, text string
+	switch {
+	case !sentOnce:
+		detail = "all copies lost"
+		text = fmt.Sprintf("the network lost every copy of %s to %s, with adds of %d in total",
+			report.Plural(count, "message", "messages"), reader, missing)
+	case len(t.lost) > 1:
+		text = fmt.Sprintf("%d messages to %s were lost and never retransmitted, not counting adds of 0."+
+			" The first was %s", len(t.lost), reader, t.lost[0])
+	default:
+		text = fmt.Sprintf("a message to %s was lost and never retransmitted: %s", reader, t.lost[0])
+	}
+
+	// A run without the fault passes only if the messages to the other nodes arrive too.
+	fault := t.firstLoss
+	for _, node := range d.out.Options.Nodes() {
+		if other := nodes[node]; len(other.lost) > 0 && other.firstLoss.At < fault.At {
+			fault = other.firstLoss
+		}
+	}
+
+	return claim.Claim{
+		Mechanism: claim.LostMessage,
+		Detail:    detail,
+		Text:      text,
+		Events:    []claim.Event{t.firstLoss},
+		Fault:     &fault,
+		Effect:    claim.OnSum(big.NewInt(-missing)),
+	}
+}
+
+// repeatedForwards claims that the reader counted the adds twice whose messages were retransmitted to it.
+func (t *told) repeatedForwards(reader string) claim.Claim {
+	text := fmt.Sprintf("judging by its final sum, %s counted %s", reader, t.repeated[0])
+	if len(t.repeated) > 1 {
+		text += fmt.Sprintf(". In total, %s received %d retransmissions of adds after its reply had been lost",
+			reader, len(t.repeated))
+	}
+	return claim.Claim{Mechanism: claim.Miscounted, Text: text, Effect: claim.OnSum(big.NewInt(t.repeatedSum))}
+}
+
+// readTellings collects, for each node, the messages that informed it of other nodes' adds.
 func (d *diagnosis) readTellings() map[string]*told {
 	nodes := make(map[string]*told)
 	for _, node := range d.out.Options.Nodes() {
 		nodes[node] = &told{undelivered: make(map[string]int64)}
 	}
-	tellings := make(map[int64]telling)   // keyed by network ID
-	replies := make(map[int64]string)     // the request that each reply answers, keyed by network ID
-	arrived := make(map[string]telling)   // keyed by request
-	unanswered := make(map[string]string) // messages whose reply was lost, keyed by receiver and content
-	asked := make(map[string]*operation)  // the first add of each value, keyed by node and value
+
+	asked := make(map[string]*operation) // the first add of each value, keyed by node and value
 	for _, op := range slices.Backward(d.ops) {
 		if op.f != "add" {
 			continue
 		}
+
 		asked[op.node+" "+string(op.value)] = op
 		for node, t := range nodes {
 			if node != op.node && string(op.value) != "0" {
@@ -127,43 +158,65 @@ func (d *diagnosis) readTellings() map[string]*told {
 			}
 		}
 	}
+
+	tellings := make(map[int64]telling)   // keyed by network ID
+	replies := make(map[int64]string)     // the request that each reply answers, keyed by network ID
+	arrived := make(map[string]telling)   // keyed by request
+	unanswered := make(map[string]string) // messages whose reply was lost, keyed by receiver and content
 	for m := range d.Messages(0, claim.Forever) {
-		t, of := tellings[m.ID], nodes[m.Dest]
+		t := tellings[m.ID]
+		receiver := nodes[m.Dest]
 		switch {
-		case !wire.IsNode(m.Src) || of == nil || m.Src == m.Dest:
+		case !wire.IsNode(m.Src) || receiver == nil || m.Src == m.Dest:
 		case m.Kind == trace.MessageSent && len(jsontext.NonNull(m.Body, "in_reply_to")) > 0:
 			replies[m.ID] = m.Dest + " " + m.Src + string(jsontext.NonNull(m.Body, "in_reply_to"))
 		case m.Kind == trace.MessageSent:
-			if t = tellingOf(m, asked); t.value != 0 {
-				if _, known := of.undelivered[t.whole]; !known {
-					of.undelivered[t.whole] = t.value
-				}
-				of.count++
+			t = tellingOf(m, asked)
+			if t.value != 0 {
+				receiver.addSent(t)
 				tellings[m.ID] = t
 				arrived[m.Src+" "+m.Dest+string(jsontext.NonNull(m.Body, "msg_id"))] = t
 			}
 		case m.Kind == trace.MessageLost && t.value != 0:
-			if len(of.lost) == 0 {
-				of.firstLoss = claim.Event{Kind: claim.Lost, At: m.At, Src: m.Src, Dest: m.Dest, Name: t.name}
-			}
-			of.lostSum += t.value
-			of.lost = append(of.lost, fmt.Sprintf("%s, with an add of %d, at %s", t.name, t.value, report.Seconds(m.At)))
+			receiver.addLost(t, m)
 		case m.Kind == trace.MessageLost:
 			if request := arrived[replies[m.ID]]; request.value != 0 {
 				unanswered[m.Src+request.content] = request.name
 			}
 		case t.value != 0:
-			of.undelivered[t.whole] = 0
+			receiver.undelivered[t.whole] = 0
 			if first := unanswered[m.Dest+t.content]; first != "" {
-				of.repeatedSum += t.value
-				of.repeated = append(of.repeated,
-					fmt.Sprintf("an add of %d twice: its reply to %s was lost, and it was retransmitted in %s", t.value,
-						first, t.name))
+				receiver.addRepeated(t, first)
 				delete(unanswered, m.Dest+t.content)
 			}
 		}
 	}
 	return nodes
+}
+
+// addSent records that a message with an add was sent to the node.
+func (t *told) addSent(add telling) {
+	if _, known := t.undelivered[add.whole]; !known {
+		t.undelivered[add.whole] = add.value
+	}
+	t.count++
+}
+
+// addLost records that a message with an add was lost on its way to the node.
+func (t *told) addLost(add telling, loss *trace.Message) {
+	if len(t.lost) == 0 {
+		t.firstLoss = claim.Event{Kind: claim.Lost, At: loss.At, Src: loss.Src, Dest: loss.Dest, Name: add.name}
+	}
+	t.lostSum += add.value
+	t.lost = append(t.lost, fmt.Sprintf("%s, with an add of %d, at %s", add.name, add.value, report.Seconds(loss.At)))
+}
+
+// addRepeated records that the node received an add again, after its reply to the message named first was lost.
+func (t *told) addRepeated(add telling, first string) {
+	text := fmt.Sprintf("an add of %d twice: its reply to %s was lost, and it was retransmitted in %s",
+		add.value, first, add.name)
+	t.repeated = append(t.repeated, text)
+	t.repeatedSum += add.value
 }
 
 // tellingOf returns the telling for a node's message. Its value is 0 if the

@@ -19,9 +19,11 @@ func (e *Explanation) addUnreadWrite() {
 	if e.d.witness == nil || e.Cause.Holder {
 		return
 	}
+
 	for _, key := range keysOf(e.d.witness) {
 		if fact, write := e.d.unreadWrite(key); write != nil {
-			e.Text, e.unread = fact+" "+capitalized(e.Text), write
+			e.Text = fact + " " + capitalized(e.Text)
+			e.unread = write
 			return
 		}
 	}
@@ -62,9 +64,11 @@ func (d *diagnosis) unreadWrite(key string) (text string, txn *operation) {
 			}
 		}
 	}
+
 	for _, w := range writes {
-		later, shown := 0, false
-		var last *step
+		var last *step // the last read that began after the write
+		later := 0
+		shown := false
 		for i := 0; i < len(reads) && !shown; i++ {
 			if r := &reads[i]; r.txn.began > w.txn.end {
 				later++
@@ -72,13 +76,19 @@ func (d *diagnosis) unreadWrite(key string) (text string, txn *operation) {
 				shown = string(r.value) != "null" && (w.f != "append" || payload.Lists(r.value, w.value))
 			}
 		}
-		if later > 0 && !shown {
-			write := map[bool]string{true: "append", false: "write"}[w.f == "append"]
-			return fmt.Sprintf("the %s of %s to key %s, which %s acknowledged at %s, is in no later read of that key (%s),"+
-				" such as %s at %s.",
-				write, w.value, key, w.txn.node, report.Seconds(w.txn.end), report.Plural(later, "read", "reads"),
-				jsontext.Abbreviate(last.value, bodyBytesMax), report.Seconds(last.txn.end, w.txn.end)), w.txn
+		if later == 0 || shown {
+			continue
 		}
+
+		write := "write"
+		if w.f == "append" {
+			write = "append"
+		}
+		text = fmt.Sprintf("the %s of %s to key %s, which %s acknowledged at %s, is in no later read of that key (%s),"+
+			" such as %s at %s.",
+			write, w.value, key, w.txn.node, report.Seconds(w.txn.end), report.Plural(later, "read", "reads"),
+			jsontext.Abbreviate(last.value, bodyBytesMax), report.Seconds(last.txn.end, w.txn.end))
+		return text, w.txn
 	}
 	return "", nil
 }

@@ -43,9 +43,11 @@ func (d *diagnosis) unbalanced() []claim.Claim {
 	if len(d.Stops) > 0 || len(d.Kills("", 0, claim.Forever)) > 0 {
 		return nil
 	}
+
 	claims, err := stores.Unbalanced(d.Run)
 	d.warn(err)
-	return d.leadingToSymptom(slices.DeleteFunc(claims, func(c claim.Claim) bool { return d.Symptom.Sum.Fit(c.Effect) != claim.Exactly })...)
+	claims = slices.DeleteFunc(claims, func(c claim.Claim) bool { return d.Symptom.Sum.Fit(c.Effect) != claim.Exactly })
+	return d.leadingToSymptom(claims...)
 }
 
 // excessWrite proposes the first write that stored more than the clients had added, or less than before.
@@ -59,16 +61,23 @@ func (d *diagnosis) excessWrite() []claim.Claim {
 // that the writing node had not read. It applies to workloads with keys. Writes
 // that dropped a list element come first.
 func (d *diagnosis) lostUpdates() []claim.Claim {
-	w, key := d.witness, keyOf(d.witness)
+	w := d.witness
+	key := keyOf(w)
 	if w.Kind == checker.Unreadable {
 		return nil
 	}
+
 	var drops, others []claim.Claim
 	err := stores.Replay(d.Run, func(a *stores.Access) {
-		if a.At > d.Symptom.At || !a.Wrote || a.Type != "write" || a.Held == nil || a.Uncertain() ||
-			key != "" && hasDigit(a.Key) && !hasToken(a.Key, key) {
+		overwrites := a.Wrote && a.Type == "write" && a.Held != nil
+		if a.At > d.Symptom.At || !overwrites || a.Uncertain() {
 			return
 		}
+		isOtherKey := key != "" && hasDigit(a.Key) && !hasToken(a.Key, key)
+		if isOtherKey {
+			return
+		}
+
 		c := claim.Claim{Mechanism: claim.LostUpdate, Events: []claim.Event{a.Event()}}
 		if a.LosesUpdate() {
 			c.Text = a.LostText()
@@ -78,22 +87,26 @@ func (d *diagnosis) lostUpdates() []claim.Claim {
 		if c.Text == "" {
 			return
 		}
+
 		if dropped := droppedBy(a, key); len(dropped) > 0 && w.Kind != checker.NotLinearizable {
 			drop := c
 			drop.Effect.Dropped = dropped
 			drops = append(drops, drop)
 		}
+
 		if d.mayLoseUpdate(a) {
 			both := []claim.Event{{At: a.Held.Since, Dest: a.Held.Node}, a.Event()}
 			if w.Kind == checker.NotLinearizable { // The witness may show only one of the two.
 				c.Effect.During = both[:1]
-				others, both = append(others, c), both[1:]
+				others = append(others, c)
+				both = both[1:]
 			}
 			c.Effect.During = both
 			others = append(others, c)
 		}
 	})
 	d.warn(err)
+
 	slices.Reverse(others)
 	return d.leadingToSymptom(slices.Concat(drops, others)...)
 }
@@ -101,13 +114,16 @@ func (d *diagnosis) lostUpdates() []claim.Claim {
 // droppedBy returns the elements that a write removed from a list. If the value is an object with a field for the
 // workload's key, only that field counts.
 func droppedBy(a *stores.Access, key string) []string {
-	before, after := []byte(a.Held.Value), []byte(a.Value)
+	before := []byte(a.Held.Value)
+	after := []byte(a.Value)
 	if !payload.IsContainer(before) {
 		return nil
 	}
 	if before[0] == '{' && key != "" && !hasToken(a.Key, key) {
-		before, after = jsontext.Field(before, key), jsontext.Field(after, key)
+		before = jsontext.Field(before, key)
+		after = jsontext.Field(after, key)
 	}
+
 	kept := make(map[string]bool)
 	for _, element := range payload.Scalars(after) {
 		kept[element] = true
@@ -123,9 +139,11 @@ func (d *diagnosis) mayLoseUpdate(a *stores.Access) bool {
 	if w.Kind != checker.NotLinearizable {
 		return len(w.Because) == 0 || w.Kind == "lost-update" || len(droppedBy(a, keyOf(w))) > 0
 	}
+
 	swaps := false
 	for _, op := range d.ops {
-		if op.node != a.Node || op.began > a.At || op.end < a.At || !op.sets(string(w.Value), a.Value) {
+		isOpenOnNode := op.node == a.Node && op.began <= a.At && a.At <= op.end
+		if !isOpenOnNode || !op.sets(string(w.Value), a.Value) {
 			continue
 		}
 		if op.f != "cas" {

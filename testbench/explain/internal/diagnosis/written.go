@@ -22,11 +22,13 @@ func (d *diagnosis) oldWrite() (c claim.Claim) {
 	if w.Kind != checker.NotLinearizable || len(w.Events) == 0 {
 		return c
 	}
+
 	read := w.Events[len(w.Events)-1]
 	var since time.Duration // when the key last changed before the read
 	if len(w.Events) > 1 {
 		since = w.Events[len(w.Events)-2].Time
 	}
+
 	var old, failed *operation
 	for _, op := range d.ops {
 		switch {
@@ -39,13 +41,15 @@ func (d *diagnosis) oldWrite() (c claim.Claim) {
 			return c
 		}
 	}
+
 	switch {
 	case old != nil && failed != nil && len(d.out.Options.Nodes()) == 1: // The read may have returned either.
 	case old != nil:
-		c = wrongReply(fmt.Sprintf(" %s is an old value, which %s had written at %s.", w.Got, old.node, report.Seconds(old.end)))
+		c = wrongReply(fmt.Sprintf(" %s is an old value, which %s had written at %s.",
+			w.Got, old.node, report.Seconds(old.end)))
 	case failed != nil:
-		c = wrongReply(fmt.Sprintf(" %s is the value of a %s that %s had answered with an error at %s, but that took effect anyway.",
-			w.Got, failed.f, failed.node, report.Seconds(failed.end)))
+		c = wrongReply(fmt.Sprintf(" %s is the value of a %s that %s had answered with an error at %s,"+
+			" but that took effect anyway.", w.Got, failed.f, failed.node, report.Seconds(failed.end)))
 		c.Detail = "failed write"
 	}
 	return c
@@ -58,30 +62,33 @@ func (d *diagnosis) lateWrite() claim.Claim {
 	if w.Kind != checker.NotLinearizable || len(w.Events) < 2 {
 		return claim.Claim{}
 	}
-	write, read := w.Events[len(w.Events)-2], w.Events[len(w.Events)-1]
+
+	write := w.Events[len(w.Events)-2]
+	read := w.Events[len(w.Events)-1]
 	reader := d.NodeOf(read.Process)
 	v, err := timeline.TraceWrite(d.Run, string(w.Value), write.Then)
-	i := -1
-	if err == nil && read.F == "read" && write.F != "read" {
-		i = slices.IndexFunc(v.Transfers, func(t timeline.Transfer) bool {
-			return t.Dest == reader &&
-				t.Sent >= write.Time
-		})
+	if err != nil || read.F != "read" || write.F == "read" {
+		return claim.Claim{}
 	}
+
+	isAfterWrite := func(t timeline.Transfer) bool { return t.Dest == reader && t.Sent >= write.Time }
+	i := slices.IndexFunc(v.Transfers, isAfterWrite)
 	if i < 0 {
 		return claim.Claim{}
 	}
+
 	t := v.Transfers[i]
 	sent := claim.Event{Kind: claim.Sent, At: t.Sent, Src: t.Src, Dest: reader, Name: t.Name}
 	switch {
 	case t.Delivered && t.Received >= read.Time:
-		text := d.oldWrite().Text + fmt.Sprintf(" The %s reached %s only at %s.", write.Did, reader,
-			report.Seconds(t.Received, read.Time, read.Answered))
-		return claim.Claim{Mechanism: claim.Late, Text: text,
-			Events: []claim.Event{sent, {Kind: claim.Delivered, At: t.Received, Dest: reader}}}
+		text := d.oldWrite().Text + fmt.Sprintf(" The %s reached %s only at %s.",
+			write.Did, reader, report.Seconds(t.Received, read.Time, read.Answered))
+		delivery := claim.Event{Kind: claim.Delivered, At: t.Received, Dest: reader}
+		return claim.Claim{Mechanism: claim.Late, Text: text, Events: []claim.Event{sent, delivery}}
 	case !t.Delivered && t.Lost != "":
 		loss := claim.Event{Kind: claim.Lost, At: t.LostAt, Src: t.Src, Dest: reader}
-		text := d.oldWrite().Text + fmt.Sprintf(" The message with the %s to %s was %s.", write.Did, reader, trace.LossWords(t.Lost))
+		text := d.oldWrite().Text + fmt.Sprintf(" The message with the %s to %s was %s.",
+			write.Did, reader, trace.LossWords(t.Lost))
 		return claim.Claim{Mechanism: claim.LostMessage, Text: text, Events: []claim.Event{sent, loss}, Fault: &loss}
 	}
 	return claim.Claim{}
@@ -89,10 +96,15 @@ func (d *diagnosis) lateWrite() claim.Claim {
 
 // sets reports whether an operation sets a key to a value: write [key, value] or cas [key, [from, to]].
 func (w *operation) sets(key, value string) bool {
-	var parts []json.RawMessage
-	if w.f != "write" && w.f != "cas" || json.Unmarshal(w.value, &parts) != nil || len(parts) != 2 || history.Canonical(parts[0]) != key {
+	if w.f != "write" && w.f != "cas" {
 		return false
 	}
+
+	var parts []json.RawMessage
+	if json.Unmarshal(w.value, &parts) != nil || len(parts) != 2 || history.Canonical(parts[0]) != key {
+		return false
+	}
+
 	if w.f == "cas" {
 		var change []json.RawMessage
 		return json.Unmarshal(parts[1], &change) == nil && len(change) == 2 && history.Canonical(change[1]) == value
@@ -109,6 +121,7 @@ func (d *diagnosis) keptWrites() []claim.Claim {
 	if w.Kind != checker.Diverged || len(w.Missed) != 2 {
 		return nil
 	}
+
 	type arrival struct {
 		value json.RawMessage
 		at    time.Duration
@@ -116,26 +129,37 @@ func (d *diagnosis) keptWrites() []claim.Claim {
 	var all []string
 	lastKept := true
 	for i, kept := range w.Missed {
-		node := d.NodeOf(w.Missed[1-i].Reader.Process) // the node that does not return the other value
+		read := w.Missed[1-i].Reader // the read that does not return the other value
+		node := d.NodeOf(read.Process)
+
 		var came []arrival
 		for _, m := range w.Missed {
 			v, err := timeline.TraceWrite(d.Run, string(m.Key), string(m.Value))
 			if err != nil {
 				return nil
 			}
+
 			learned, known := v.LearnedBy(node)
-			if !known || learned.At > w.Missed[1-i].Reader.Time && w.Missed[1-i].Reader.Time > 0 {
+			isTooLate := read.Time > 0 && learned.At > read.Time
+			if !known || isTooLate {
 				return nil
 			}
 			came = append(came, arrival{m.Value, learned.At})
 		}
-		if came[0].at > came[1].at {
-			came[0], came[1] = came[1], came[0]
+
+		first := came[0]
+		last := came[1]
+		if first.at > last.at {
+			first, last = last, first
 		}
-		lastKept = lastKept && came[0].at < came[1].at && string(came[1].value) == string(kept.Value)
-		all = append(all, fmt.Sprintf("%s received the write of %s to key %s at %s and the write of %s at %s, and kept %s",
-			node, came[0].value, kept.Key, report.Seconds(came[0].at, came[1].at), came[1].value, report.Seconds(came[1].at, came[0].at), kept.Value))
+		lastKept = lastKept && first.at < last.at && string(last.value) == string(kept.Value)
+
+		text := fmt.Sprintf("%s received the write of %s to key %s at %s and the write of %s at %s, and kept %s",
+			node, first.value, kept.Key, report.Seconds(first.at, last.at),
+			last.value, report.Seconds(last.at, first.at), kept.Value)
+		all = append(all, text)
 	}
+
 	text := strings.Join(all, "; ")
 	if lastKept {
 		text += ". Each node kept the write that arrived last"
