@@ -47,26 +47,33 @@ func (k *Checker) Check(c *Claim) error {
 	return k.Err
 }
 
+// checkOrder requires that the claim's events are in chronological order, and that its cause precedes the symptom.
 func (k *Checker) checkOrder(c *Claim) error {
 	for i := 1; i < len(c.Events); i++ {
 		if c.Events[i].At < c.Events[i-1].At {
 			return errors.New("the events are not in the stated order")
 		}
 	}
-	if len(c.Events) > 0 && c.Began() > k.Symptom.At || c.Fault != nil && c.Fault.At > k.Symptom.At {
+
+	beginsLater := len(c.Events) > 0 && c.Began() > k.Symptom.At
+	faultIsLater := c.Fault != nil && c.Fault.At > k.Symptom.At
+	if beginsLater || faultIsLater {
 		return errors.New("the cause comes after the symptom")
 	}
 	return nil
 }
 
+// checkEffect requires that the claim's effect accounts for the symptom.
 func (k *Checker) checkEffect(c *Claim) error {
-	s, e := &k.Symptom, &c.Effect
+	s := &k.Symptom
+	e := &c.Effect
 	involved := func(element string) bool { return slices.Contains(s.Elements, element) }
 	outside := func(write Event) bool {
 		return !slices.ContainsFunc(s.Writes, func(op Span) bool {
 			return op.Node == write.Dest && op.From <= write.At && write.At <= op.Until
 		})
 	}
+
 	switch {
 	case s.Sum != nil && c.Mechanism != Isolation && s.Sum.Fit(*e) == Contradicts:
 		return errors.New("the effect does not match the error of the sum")
@@ -86,11 +93,13 @@ func (k *Checker) checkForgot(c *Claim) error {
 	if k.Reads == nil {
 		return nil
 	}
+
 	reads := k.Reads(c.Forgot)
 	next := slices.IndexFunc(reads, func(r Read) bool { return r.Began > c.Fault.At })
 	if next < 0 {
 		next = len(reads)
 	}
+
 	if next < len(reads) && reads[next].Has {
 		return errors.New("the value survived the kill")
 	}
@@ -106,6 +115,7 @@ func (k *Checker) checkBlame(c *Claim) error {
 	if !c.Holder && c.Omission == nil && c.Prevented == nil {
 		return nil
 	}
+
 	usual, err := k.usualTraffic()
 	switch {
 	case err != nil:
@@ -124,14 +134,18 @@ func (k *Checker) checkBlame(c *Claim) error {
 // usual delays may themselves be the mistake, and unlike a kill, a crash cannot be tested by a second run.
 const heldMax = time.Second
 
+// checkPrevented requires that the node usually takes the action, and that the claim's last event came before the
+// action was due.
 func (k *Checker) checkPrevented(c *Claim, usual *traffic) error {
-	a, end := c.Prevented, c.Events[len(c.Events)-1]
+	a := c.Prevented
+	end := c.Events[len(c.Events)-1]
 	if a.Peer != "" && !usual.routine(a) {
 		return errors.New("the node does not usually send such values to this peer")
 	}
 	if end.Kind == Killed && k.StopOf(a.Node, a.From, end.At) != nil {
 		return errors.New("the node had stopped before it was killed")
 	}
+
 	due := usual.due(a)
 	switch {
 	case end.Kind != Stopped:
@@ -140,23 +154,27 @@ func (k *Checker) checkPrevented(c *Claim, usual *traffic) error {
 	case due < a.From: // No node has retransmitted anything, but they may all have stopped before their timeouts.
 		due = a.From + heldMax
 	}
+
 	if end.At > due {
 		return errors.New("the node had had enough time to send the value")
 	}
 	return nil
 }
 
+// checkOmission requires that the recording would have shown the action, and that no stop or kill prevented it.
 func (k *Checker) checkOmission(a *Action, usual *traffic) error {
 	until := min(a.Until, k.Symptom.At)
 	if !k.Covers(until) {
 		return errors.New("only a sample of the messages was recorded")
 	}
+
 	if a.Node != "" && a.Peer != "" {
 		if !usual.routine(a) {
 			return errors.New("the node does not usually send such values to this peer")
 		}
 		until = min(until, usual.due(a))
 	}
+
 	if k.StopOf(a.Node, a.From, until) != nil {
 		return errors.New("the node had exited, or its output was ignored")
 	}
@@ -179,10 +197,12 @@ func (k *Checker) checkEvents(c *Claim) error {
 			return fmt.Errorf("event %+v is not in the recording", e)
 		}
 	}
+
 	// Without a journal, message events come from the nodes' logs.
 	if len(messages) == 0 || k.Run.Messages == "" {
 		return nil
 	}
+
 	kinds := [...]trace.MessageKind{Sent: trace.MessageSent, Delivered: trace.MessageReceived, Lost: trace.MessageLost}
 	err := k.Run.EachMessage(func(m *trace.Message) error {
 		messages = slices.DeleteFunc(messages, func(e Event) bool {
@@ -193,6 +213,7 @@ func (k *Checker) checkEvents(c *Claim) error {
 		}
 		return nil
 	})
+
 	switch {
 	case len(messages) == 0:
 		return nil
@@ -211,9 +232,13 @@ func (r *Recording) happened(e Event) bool {
 	case Stopped:
 		return slices.ContainsFunc(r.Stops, func(s Stop) bool { return s.Event() == e })
 	}
+
 	for i := range r.History {
-		if op := &r.History[i]; op.Time == e.At && op.Process >= 0 &&
-			(r.NodeOf == nil || matches(e.Src, r.NodeOf(op.Process))) {
+		op := &r.History[i]
+		if op.Time != e.At || op.Process < 0 {
+			continue
+		}
+		if r.NodeOf == nil || matches(e.Src, r.NodeOf(op.Process)) {
 			return true
 		}
 	}

@@ -73,7 +73,8 @@ type Claim struct {
 	// Src and Dest identify the link that failed.
 	Detail, Src, Dest string
 
-	// Reason says why an add is missing from a sum, if that is known. Its events belong to the run with marked adds.
+	// Reason explains why an add is missing from a sum, if that is known. Its events belong to the run with marked
+	// adds.
 	Reason *Claim
 
 	// MayHaveArrived is set if the node that misses a value received an equal one in a collection of unknown meaning.
@@ -81,7 +82,8 @@ type Claim struct {
 
 	// Request is the name of the client's request that Text is about, if that may differ from the checker's witness.
 	Request string
-	// Send is the name of the kafka send whose entry was lost or contradicted, if following that shows more than Request.
+	// Send is the name of the kafka send whose entry was lost or contradicted, if its timeline shows more than the
+	// timeline of Request.
 	Send string
 	// Open is the time during which Request was open. It is set if the calls of its node should follow the facts.
 	Open Span
@@ -148,7 +150,7 @@ func (c *Claim) Began() time.Duration {
 	return c.Events[0].At
 }
 
-// Message returns the name of the last message on which the claim or its reason rests, or "" if it names none.
+// Message returns the name of the last message on which the claim or its reason depends, or "" if it names none.
 func (c *Claim) Message() string {
 	for _, event := range slices.Backward(c.Events) {
 		if event.Name != "" {

@@ -43,7 +43,10 @@ var errEnough = errors.New("enough messages have been read")
 func (r *Recording) Messages(from, until time.Duration) iter.Seq[*trace.Message] {
 	return func(yield func(*trace.Message) bool) {
 		err := r.Run.EachMessage(func(m *trace.Message) error {
-			if m.At > until || !r.Covers(m.At) || max(m.At, 0) >= from && !yield(m) {
+			if m.At > until || !r.Covers(m.At) {
+				return errEnough
+			}
+			if max(m.At, 0) >= from && !yield(m) {
 				return errEnough
 			}
 			return nil
@@ -172,6 +175,7 @@ func (r *Recording) Kills(node string, from, until time.Duration) (all []Event) 
 		if op.Time < from || op.Time > until {
 			continue
 		}
+
 		killed := op.Killed()
 		slices.SortFunc(killed, trace.CompareNames)
 		for _, name := range killed {
@@ -189,9 +193,10 @@ func (r *Recording) KillBetween(node string, from, until time.Duration) []Claim 
 	if len(kills) == 0 {
 		return nil
 	}
+
 	kill := kills[len(kills)-1]
-	return []Claim{{Mechanism: Kill, Fault: &kills[0], Events: []Event{kill},
-		Text: fmt.Sprintf(" In between, %s was killed at %s.", node, report.Seconds(kill.At))}}
+	text := fmt.Sprintf(" In between, %s was killed at %s.", node, report.Seconds(kill.At))
+	return []Claim{{Mechanism: Kill, Fault: &kills[0], Events: []Event{kill}, Text: text}}
 }
 
 func matches(pattern, name string) bool { return pattern == "" || pattern == name }
@@ -211,6 +216,7 @@ func (r *Recording) Reads(node string, has func(index int) bool) (all []Read) {
 	if err != nil || r.NodeOf == nil {
 		return nil
 	}
+
 	for i := range r.History {
 		op := &r.History[i]
 		if op.Type != history.OK || op.F != "read" || op.Process < 0 || r.NodeOf(op.Process) != node {

@@ -45,18 +45,24 @@ func (r *Rerun) Without(from, until time.Duration) (persists, ok bool) {
 // run passes, and the test falls back on a run that omits only the blamed
 // fault.
 func (k *Checker) checkFault(c *Claim) error {
-	if c.Fault == nil || k.Rerun == nil && !c.Unproven {
+	if c.Fault == nil {
 		return nil
 	}
 	if k.Rerun == nil {
-		return errors.New("only a second run could confirm the claim")
+		if c.Unproven {
+			return errors.New("only a second run could confirm the claim")
+		}
+		return nil
 	}
-	at, last := c.Fault.At, c.Fault.At
+
+	at := c.Fault.At
+	last := at // the time of the last fault among the claim's events
 	for _, e := range c.Events {
 		if e.Kind == Lost || e.Kind == Killed {
 			last = max(last, e.At)
 		}
 	}
+
 	persists, ok := k.Rerun.Without(at, Forever)
 	if ok && persists {
 		k.harmless = append(k.harmless, *c.Fault)
@@ -65,6 +71,7 @@ func (k *Checker) checkFault(c *Claim) error {
 	if !ok {
 		return errors.New("the second run does not tell whether the fault matters")
 	}
+
 	if !c.Unproven && !k.hasFaultAfter(last) {
 		return nil
 	}

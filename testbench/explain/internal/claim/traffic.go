@@ -37,18 +37,24 @@ const (
 	transmissionsMax = 3
 )
 
+// usualTraffic returns the summary of the run's traffic. The first call reads the journal.
 func (r *Recording) usualTraffic() (*traffic, error) {
 	if r.traffic != nil {
 		return r.traffic, nil
 	}
+
 	t := &traffic{values: make(map[string]*control)}
 	rule, err := r.Run.Carriers()
 	if err == nil {
-		err = r.Run.EachMessage(func(m *trace.Message) error { t.add(m, r.Run.Values, rule); return nil })
+		err = r.Run.EachMessage(func(m *trace.Message) error {
+			t.add(m, r.Run.Values, rule)
+			return nil
+		})
 	}
 	if err != nil {
 		return nil, err
 	}
+
 	r.traffic = t
 	return t, nil
 }
@@ -62,6 +68,7 @@ func (t *traffic) add(m *trace.Message, fields []string, rule *carriers.Rule) {
 	if m.Kind != trace.MessageSent || wire.IsService(m.Src) || wire.IsService(m.Dest) {
 		return
 	}
+
 	if wire.IsClient(m.Src) {
 		for _, field := range fields {
 			value := string(jsontext.Field(m.Body, field))
@@ -71,6 +78,7 @@ func (t *traffic) add(m *trace.Message, fields []string, rule *carriers.Rule) {
 		}
 		return
 	}
+
 	if typ, _ := jsontext.Text(jsontext.Field(m.Body, "type")); sockets.IsPacket(typ) {
 		t.sockets = true
 		return
@@ -78,7 +86,9 @@ func (t *traffic) add(m *trace.Message, fields []string, rule *carriers.Rule) {
 	if len(t.values) == 0 {
 		return
 	}
-	on, toClient := link{m.Src, m.Dest}, wire.IsClient(m.Dest)
+
+	on := link{m.Src, m.Dest}
+	toClient := wire.IsClient(m.Dest)
 	rule.EachEvenIfQuoted(m.Body, func(number int, kind carriers.Kind) {
 		switch c := t.values[rule.Values()[number]]; {
 		case c == nil:
@@ -93,7 +103,8 @@ func (t *traffic) add(m *trace.Message, fields []string, rule *carriers.Rule) {
 // opaque reports whether values travel in a form that the recording does not show: over the nodes' own sockets, through
 // a store, or in an encoding such as a bitmap.
 func (t *traffic) opaque() bool {
-	spread, seen := 0, 0
+	spread := 0 // the number of values that reached another node
+	seen := 0   // the number of those that a message between nodes shows
 	for _, c := range t.values {
 		if c.spread {
 			spread++
@@ -141,12 +152,14 @@ func (t *traffic) due(a *Action) time.Duration {
 			}
 		}
 	}
+
 	switch {
 	case a.Retransmit && len(delays) == 0 && len(t.values) > 0:
 		return a.From - 1
 	case len(delays) < samplesMin:
 		return Forever
 	}
+
 	slices.Sort(delays)
 	return a.From + 2*delays[len(delays)*9/10] + Slack // Ignore the longest delays, which may include a restart.
 }

@@ -30,17 +30,11 @@ func Of(m *model.Run, whole bool) ([][]string, error) {
 	if _, err := m.Requests(); err != nil {
 		return lines, err
 	}
-	lost, values := make([]map[string]int, len(lines)), new(model.Items)
+
+	lost := make([]map[string]int, len(lines))
+	values := new(model.Items)
 	if whole {
-		err := m.Messages(func(message *model.Message) error {
-			if i := message.Fault; i >= 0 && i < len(lost) {
-				if lost[i] == nil {
-					lost[i] = make(map[string]int)
-				}
-				lost[i]["from "+message.Src+" to "+message.Dest]++
-			}
-			return nil
-		})
+		err := countLosses(m, lost)
 		if err == nil {
 			values, err = m.Values()
 		}
@@ -48,6 +42,7 @@ func Of(m *model.Run, whole bool) ([][]string, error) {
 			return lines, err
 		}
 	}
+
 	for i := range lines {
 		switch f := &m.Faults[i]; {
 		case f.Idle || f.From == f.Until:
@@ -60,18 +55,38 @@ func Of(m *model.Run, whole bool) ([][]string, error) {
 	return lines, nil
 }
 
+// countLosses fills lost with the number of messages that each of the first faults lost on each link.
+func countLosses(m *model.Run, lost []map[string]int) error {
+	return m.Messages(func(message *model.Message) error {
+		if i := message.Fault; i >= 0 && i < len(lost) {
+			if lost[i] == nil {
+				lost[i] = make(map[string]int)
+			}
+			lost[i]["from "+message.Src+" to "+message.Dest]++
+		}
+		return nil
+	})
+}
+
 // unserved describes the operations that overlap a fault and got no result, if the fault may explain any of them.
 func unserved(m *model.Run, fault int) []string {
-	f, operations, total := &m.Faults[fault], m.Operations(), 0
+	f := &m.Faults[fault]
+	operations := m.Operations()
+
 	var all []*model.Operation
-	var example *model.Operation // preferably one that began during the fault
+	total := 0
 	for i := range operations {
-		if op := &operations[i]; op.Began <= f.Until && f.From <= op.Ended && (op.Outcome == model.OK || op.Error != "") {
-			if total++; op.Unserved() {
+		op := &operations[i]
+		overlaps := op.Began <= f.Until && f.From <= op.Ended
+		if overlaps && (op.Outcome == model.OK || op.Error != "") {
+			total++
+			if op.Unserved() {
 				all = append(all, op)
 			}
 		}
 	}
+
+	var example *model.Operation // preferably one that began during the fault
 	for _, op := range all {
 		if (example == nil || example.Began < f.From) && mayExplain(m, fault, op) {
 			example = op
@@ -80,22 +95,34 @@ func unserved(m *model.Run, fault int) []string {
 	if example == nil {
 		return nil
 	}
-	outcomes, errors, functions, nodes := make(map[string]int), make(map[string]int), make(map[string]int), make(map[string]bool)
+	return describeUnserved(all, total, example)
+}
+
+// describeUnserved returns two lines about the operations that got no result. total is the number of all operations
+// during the fault, and example is the one that the user should follow.
+func describeUnserved(all []*model.Operation, total int, example *model.Operation) []string {
+	outcomes := make(map[string]int)
+	errors := make(map[string]int)
+	functions := make(map[string]int)
+	nodes := make(map[string]bool)
 	for _, op := range all {
 		outcomes[string(op.Outcome)]++
 		errors[report.Clip(op.Error)]++
 		functions[report.Clip(op.Invocation.F)]++
 		nodes[op.Node] = true
 	}
-	where, see := "", ""
+
+	var where, see string
 	if !nodes[""] {
 		where = " on " + faults.Names(slices.SortedFunc(maps.Keys(nodes), trace.CompareNames))
 	}
 	if q := example.LastRequest; q != nil && q.ID != "" {
 		see = "; see --follow " + report.Clip(q.ID)
 	}
+
 	return []string{
-		fmt.Sprintf("meanwhile, %s of %s got no result%s (%s): %s", report.Grouped(len(all)), report.Plural(total, "operation", "operations"),
+		fmt.Sprintf("meanwhile, %s of %s got no result%s (%s): %s",
+			report.Grouped(len(all)), report.Plural(total, "operation", "operations"),
 			where, mostFrequent(outcomes, 2), mostFrequent(errors, 3)),
 		fmt.Sprintf("  %s, invoked %s%s", mostFrequent(functions, 3), period(all[0].Began, all[len(all)-1].Began), see),
 	}
@@ -128,18 +155,20 @@ func losses(byLink map[string]int) []string {
 	return []string{report.Plural(total, "message was", "messages were") + " lost: " + mostFrequent(byLink, 2)}
 }
 
-// recovery says when the values that some node had by the end of a fault were on all nodes.
+// recovery describes when the values that some node had by the end of a fault were on all nodes.
 func recovery(values *model.Items, f *faults.Fault) []string {
 	if f.Until == faults.Forever || values.Omitted > 0 {
 		return nil
 	}
+
 	switch r := values.CaughtUp(f.Until); {
 	case r.Missing > 0:
 		where := faults.Names(r.Without)
 		if len(r.Without) > 1 && r.Missing > 1 {
 			where = "some of " + where
 		}
-		return []string{report.Plural(r.Missing, "value from before its end is", "values from before its end are") + " missing on " + where + " in the end"}
+		subject := report.Plural(r.Missing, "value from before its end is", "values from before its end are")
+		return []string{subject + " missing on " + where + " in the end"}
 	case r.At > f.Until && r.At != model.Unseen:
 		return []string{"the last value from before its end arrived " + report.Seconds(r.At-f.Until) + " later"}
 	}
@@ -148,15 +177,18 @@ func recovery(values *model.Items, f *faults.Fault) []string {
 
 // mostFrequent lists the names with the highest counts and sums up the others, as in "5 read, 3 add, and 2 more".
 func mostFrequent(counts map[string]int, limit int) string {
+	byCount := func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) }
+
 	var parts []string
 	rest := 0
-	for _, name := range slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) }) {
+	for _, name := range slices.SortedFunc(maps.Keys(counts), byCount) {
 		if len(parts) < limit {
 			parts = append(parts, report.Grouped(counts[name])+" "+name)
 		} else {
 			rest += counts[name]
 		}
 	}
+
 	if rest > 0 {
 		parts = append(parts, "and "+report.Grouped(rest)+" more")
 	}

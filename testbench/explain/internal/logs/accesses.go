@@ -28,6 +28,7 @@ func (t *traffic) replay(from, until time.Duration, each func(a *stores.Access))
 	if !t.usesStore {
 		return
 	}
+
 	if w := t.recent; w != nil && w.from <= from && until <= w.until {
 		for _, a := range w.accesses {
 			if from <= a.At && a.At <= until {
@@ -36,12 +37,15 @@ func (t *traffic) replay(from, until time.Duration, each func(a *stores.Access))
 		}
 		return
 	}
+
 	kept := &window{from: from, until: until}
 	err := stores.ReplayUntil(t.Run, until, func(a *stores.Access) {
 		if a.At < from {
 			return
 		}
-		if each(a); len(kept.accesses) <= windowMax {
+
+		each(a)
+		if len(kept.accesses) <= windowMax {
 			kept.accesses = append(kept.accesses, a)
 		}
 	})
@@ -63,20 +67,23 @@ func clip(value string) string {
 	return strings.ToValidUTF8(value[:head]+"…"+value[len(value)-tail:], "")
 }
 
+// place names the store and the key of an access. Its result also serves to compare the keys of two accesses.
 func place(a *stores.Access) string { return fmt.Sprintf("key %s of %s", clip(a.Key), a.Store) }
 
 // describeAccesses lists accesses in chronological order.
 func describeAccesses(all []*stores.Access) string {
-	var parts []string
 	var times []time.Duration
 	for _, a := range all {
 		times = append(times, a.At)
 	}
+
+	var parts []string
 	for i, a := range all {
 		where := place(a)
 		if i > 0 && place(all[i-1]) == where {
 			where = "it"
 		}
+
 		var did string
 		switch {
 		case a.Type == "read" && a.Value == "":
@@ -105,11 +112,18 @@ func (t *traffic) overwrite(a *stores.Access, send *request) claim.Claim {
 	if a.Held.Node == a.Node {
 		whose = "its own"
 	}
-	c := claim.Claim{Mechanism: claim.LostUpdate, Detail: "overwrite", Events: []claim.Event{a.Event()}, Text: fmt.Sprintf(" %s overwrote %s %s with %s in %s at %s",
-		a.Node, whose, clip(a.Held.Value), clip(a.Value), place(a), report.Seconds(a.At))}
+
+	c := claim.Claim{
+		Mechanism: claim.LostUpdate,
+		Detail:    "overwrite",
+		Events:    []claim.Event{a.Event()},
+		Text: fmt.Sprintf(" %s overwrote %s %s with %s in %s at %s",
+			a.Node, whose, clip(a.Held.Value), clip(a.Value), place(a), report.Seconds(a.At)),
+	}
 	if a.Uncertain() {
 		c.Text = " " + describeAccesses([]*stores.Access{a})
 	}
+
 	if commit := t.commitOf(a, send.key); commit != nil {
 		c.Mechanism = claim.KeyCollision
 		c.Text += fmt.Sprintf(". That is the offset which a client had asked it to commit for key %s at %s", send.key,

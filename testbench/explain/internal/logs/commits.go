@@ -22,23 +22,28 @@ func commitFault(r *request, reply []byte) string {
 	if valid {
 		return ""
 	}
+
 	const bytesMax = 160
 	return "was answered with " + jsontext.Abbreviate(reply, bytesMax)
 }
 
-// uncountedPoll describes the first message that was returned only by polls whose commit did not succeed. It returns nil
-// if there is none, or if a node stopped, which explains a missing reply better.
+// uncountedPoll describes the first message that was returned only by polls whose commit did not succeed. It returns
+// nil if there is none, or if a node stopped, which explains a missing reply better.
 func (t *traffic) uncountedPoll() *finding {
-	i := slices.IndexFunc(t.requests, func(r *request) bool { return r.ok && r.polledBy != nil && r.polledBy.commit.failure() != "" })
+	i := slices.IndexFunc(t.requests, func(r *request) bool {
+		return r.ok && r.polledBy != nil && r.polledBy.commit.failure() != ""
+	})
 	if i < 0 || t.StopOf("", 0, claim.Forever) != nil {
 		return nil
 	}
+
 	send := t.requests[i]
 	p := send.polledBy
-	return &finding{kind: FailedCommit, reply: p, evident: true, text: fmt.Sprintf(
-		"%s, and %s returned it in a poll at %s. But the commit_offsets that the client then sent %s. A poll counts only if"+
-			" its commit succeeds, and none of those with that message did, so the checker treats it as never polled.",
-		send.acknowledged(), p.node, report.Seconds(p.replied), p.commit.failure())}
+	text := fmt.Sprintf("%s, and %s returned it in a poll at %s. But the commit_offsets that the client then sent %s."+
+		" A poll counts only if its commit succeeds, and none of those with that message did,"+
+		" so the checker treats it as never polled.",
+		send.acknowledged(), p.node, report.Seconds(p.replied), p.commit.failure())
+	return &finding{kind: FailedCommit, reply: p, evident: true, text: text}
 }
 
 // readers has an entry for each client that has polled a key successfully since it was assigned. The value is the first
@@ -54,6 +59,7 @@ func (all readers) advance(p *poll) *poll {
 	if p.from == 0 { // The key is newly assigned.
 		delete(all, id)
 	}
+
 	rejected, hasPolled := all[id]
 	switch {
 	case len(p.entries) == 0 || p.commit == nil:
@@ -70,10 +76,10 @@ func (all readers) advance(p *poll) *poll {
 
 // skippedByClient describes a poll whose commit was rejected, and the later poll that continued past its messages.
 func skippedByClient(rejected, later *poll) *finding {
-	return &finding{kind: FailedCommit, reply: rejected.request, evident: true, text: fmt.Sprintf(
-		"%s, and returned %s. But the commit_offsets that the client then sent %s. A poll counts only if its commit"+
-			" succeeds, yet the client moves on, so the checker sees a skip: %s.",
-		rejected.asked(), rejected.returned(rejected.from), rejected.commit.failure(), later.asked())}
+	text := fmt.Sprintf("%s, and returned %s. But the commit_offsets that the client then sent %s."+
+		" A poll counts only if its commit succeeds, yet the client moves on, so the checker sees a skip: %s.",
+		rejected.asked(), rejected.returned(rejected.from), rejected.commit.failure(), later.asked())
+	return &finding{kind: FailedCommit, reply: rejected.request, evident: true, text: text}
 }
 
 // failure returns a clause about a commit that did not succeed. It returns "" if it did, or if r is nil.

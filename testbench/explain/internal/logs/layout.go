@@ -35,8 +35,11 @@ func numbersIn(storeKey string) []string {
 	return number().FindAllString(nodeName().ReplaceAllString(storeKey, "$1"), -1)
 }
 
+// roleOf classifies a store key with respect to the entry of a send.
 func roleOf(storeKey string, send *request) role {
-	switch numbers, offset := numbersIn(storeKey), send.offsetText(); {
+	numbers := numbersIn(storeKey)
+	offset := send.offsetText()
+	switch {
 	case len(numbers) == 0:
 		return ofAllKeys
 	case slices.Equal(numbers, []string{send.key, offset}), slices.Equal(numbers, []string{send.key + offset}):
@@ -66,9 +69,11 @@ func part(storeKey, value string, send *request) string {
 // from an offset counter.
 func holds(storeKey, value string, send *request) bool {
 	r := roleOf(storeKey, send)
-	if r == unrelated || r == ofAllKeys && !strings.Contains(value[:min(2, len(value))], "{") {
+	mayBeObject := strings.Contains(value[:min(2, len(value))], "{") // The object may be encoded as a string.
+	if r == unrelated || (r == ofAllKeys && !mayBeObject) {
 		return false
 	}
+
 	value = part(storeKey, value, send)
 	switch {
 	case r == ofEntry && !payload.IsContainer(value):
@@ -82,9 +87,17 @@ func holds(storeKey, value string, send *request) bool {
 		}
 		return lists([]byte(value), send)
 	}
+
+	// The value may be a text with separators, whose records are messages or pairs such as 17:5.
 	records := strings.FieldsFunc(value, func(c rune) bool { return strings.ContainsRune(",;| \n", c) })
-	return (len(records) > 1 || strings.Contains(value, ":")) && slices.ContainsFunc(records, func(record string) bool {
-		return record == send.message || slices.Equal(number().FindAllString(record, -1), []string{send.offsetText(), send.message})
+	if len(records) <= 1 && !strings.Contains(value, ":") {
+		return false
+	}
+	return slices.ContainsFunc(records, func(record string) bool {
+		if record == send.message {
+			return true
+		}
+		return slices.Equal(number().FindAllString(record, -1), []string{send.offsetText(), send.message})
 	})
 }
 
@@ -93,11 +106,14 @@ func holds(storeKey, value string, send *request) bool {
 // these may be nested in another object.
 func lists(value []byte, send *request) bool {
 	for item := jsontext.In(value); item.Next(); {
-		_, notOffset := strconv.Atoi(string(item.Name))
-		switch {
-		case item.Name == nil && isRecord(item.Value, send),
-			string(item.Name) == send.offsetText() && isRecord(item.Value, send),
-			item.Name != nil && notOffset != nil && !namesOffset(item.Name) && payload.IsContainer(item.Value) && lists(item.Value, send):
+		mayBeRecord := item.Name == nil || string(item.Name) == send.offsetText()
+		if mayBeRecord && isRecord(item.Value, send) {
+			return true
+		}
+
+		_, err := strconv.Atoi(string(item.Name))
+		isNamedField := item.Name != nil && err != nil && !namesOffset(item.Name)
+		if isNamedField && payload.IsContainer(item.Value) && lists(item.Value, send) {
 			return true
 		}
 	}
@@ -114,6 +130,7 @@ func isRecord(value []byte, send *request) bool {
 	if value[0] == '[' {
 		return slices.Equal(payload.Scalars(value), []string{send.offsetText(), send.message})
 	}
+
 	found := false
 	for field := jsontext.In(value); field.Next(); {
 		if !namesOffset(field.Name) {
@@ -130,6 +147,10 @@ func namesOffset(field []byte) bool { return strings.Contains(strings.ToLower(st
 // counts reports whether a stored value looks like an offset counter that holds
 // the send's offset or the next one.
 func counts(storeKey, value string, send *request) bool {
-	r, value := roleOf(storeKey, send), part(storeKey, value, send)
-	return (r == ofKey || r == ofAllKeys) && (value == send.offsetText() || value == strconv.FormatInt(send.offset+1, 10))
+	if r := roleOf(storeKey, send); r != ofKey && r != ofAllKeys {
+		return false
+	}
+
+	value = part(storeKey, value, send)
+	return value == send.offsetText() || value == strconv.FormatInt(send.offset+1, 10)
 }

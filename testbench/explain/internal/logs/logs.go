@@ -36,21 +36,30 @@ func Claims(r *claim.Recording, anomalies []string) []claim.Claim {
 	if f == nil {
 		return nil
 	}
+
 	last := claim.Claim{Detail: f.kind}
 	if f.evident {
 		last.Mechanism = claim.WrongReply
 	}
+
 	all := append(f.causes, last)
 	for i := range all {
-		all[i].Text, all[i].Request = f.text+all[i].Text, f.reply.name
-		// The timeline of a send shows what became of its entry. A poll's timeline helps only if the poll itself went wrong.
-		if ofPoll := i < len(f.causes) && (all[i].Mechanism == claim.StaleRead || all[i].Mechanism == claim.WrongReply); f.send != nil && !ofPoll {
-			all[i].Send = f.send.name
+		c := &all[i]
+		c.Text = f.text + c.Text
+		c.Request = f.reply.name
+
+		// The timeline of a send shows what became of its entry. A poll's timeline helps only if the poll itself went
+		// wrong.
+		blamesPoll := i < len(f.causes) && (c.Mechanism == claim.StaleRead || c.Mechanism == claim.WrongReply)
+		if f.send != nil && !blamesPoll {
+			c.Send = f.send.name
 		}
 		if !t.usesStore { // Otherwise the text lists the accesses.
-			all[i].Open = claim.Span{Node: f.reply.node, From: f.reply.sent, Until: f.reply.replied}
+			c.Open = claim.Span{Node: f.reply.node, From: f.reply.sent, Until: f.reply.replied}
 		}
-		all[i].Events = append(all[i].Events, claim.Event{Kind: claim.Sent, At: f.reply.replied, Src: f.reply.node, Name: f.reply.name})
+
+		reply := claim.Event{Kind: claim.Sent, At: f.reply.replied, Src: f.reply.node, Name: f.reply.name}
+		c.Events = append(c.Events, reply)
 	}
 	return all
 }

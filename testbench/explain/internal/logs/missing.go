@@ -28,25 +28,32 @@ type storage struct {
 	consulted bool
 }
 
+// storageOf follows the message of a send through the stores, until the reply to the later request p.
 func (t *traffic) storageOf(send, p *request) (s storage) {
 	t.replay(send.sent, max(send.replied, p.replied), func(a *stores.Access) {
-		s.consulted = s.consulted || s.stored != nil && (a.Type == "read" || a.Failed) && place(a) == place(s.stored)
+		if !s.consulted && s.stored != nil && (a.Type == "read" || a.Failed) {
+			s.consulted = place(a) == place(s.stored)
+		}
+
 		if a.Type == "read" {
 			if p.made(a) && roleOf(a.Key, send) != unrelated {
 				s.reads = append(s.reads, a)
 			}
 			return
 		}
+
 		if send.made(a) {
 			s.during = append(s.during, a)
 		}
 		if !a.Wrote {
 			return
 		}
+
 		switch {
 		case s.stored == nil:
 			if holds(a.Key, a.Value, send) && (roleOf(a.Key, send) == ofEntry || !holds(a.Key, a.Replaced(), send)) {
-				s.stored, s.readsBefore = a, len(s.reads)
+				s.stored = a
+				s.readsBefore = len(s.reads)
 			}
 		case place(a) != place(s.stored) || a.At > p.replied:
 		case holds(a.Key, a.Value, send):
@@ -67,14 +74,20 @@ func (t *traffic) whyMissing(send *request, p *poll) []claim.Claim {
 	return t.notStored(&s, send, p)
 }
 
+// neitherCommunicated is a sentence about two nodes that each answered a request on their own.
+const neitherCommunicated = " Neither node sent a message to another node or to a store" +
+	" between its request and its reply."
+
 // notStored explains why a poll missed a message that no store had received by then.
 func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
-	all, remote := t.rejected(send, s.during), send.node != p.node
+	remote := send.node != p.node
+	all := t.rejected(send, s.during)
 	if remote {
 		all = append(all, t.lostOnTheWay(send, p, p.replied)...)
 	}
+
 	all = append(all, t.KillBetween(send.node, send.replied, p.sent)...)
-	if send.node != p.node {
+	if remote {
 		all = append(all, t.KillBetween(p.node, send.replied, p.sent)...)
 	}
 	all = append(all, t.storedAfterPoll(s, send, p)...)
@@ -87,11 +100,12 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 	case len(s.during) > 0:
 		shown := s.during[max(0, len(s.during)-accessesShown):]
 		all = append(all, claim.Claim{Text: " While that send was open, " + describeAccesses(shown) + "."})
-	case send.node != p.node && t.alone(send) && t.alone(p.request):
-		c := claim.Claim{Text: " Neither node sent a message to another node or to a store between its request and its reply."}
+	case remote && t.alone(send) && t.alone(p.request):
+		c := claim.Claim{Text: neitherCommunicated}
 		if len(t.contacts[send.node]) == 0 {
-			c = claim.Claim{Mechanism: claim.Isolation,
-				Text: fmt.Sprintf(" Until the poll's reply, %s had sent no message to another node or to a store.", send.node)}
+			c.Mechanism = claim.Isolation
+			c.Text = fmt.Sprintf(" Until the poll's reply, %s had sent no message to another node or to a store.",
+				send.node)
 		}
 		all = append(all, c)
 	}
@@ -109,9 +123,11 @@ func (t *traffic) storedAfterPoll(s *storage, send *request, p *poll) (all []cla
 		if all != nil || !w.Wrote || !holds(w.Key, w.Value, send) || holds(w.Key, w.Replaced(), send) {
 			return
 		}
+
 		if len(s.reads) == 0 {
-			all = []claim.Claim{{Mechanism: claim.Late, Detail: "stored late", Text: fmt.Sprintf(" %s stored it in %s only at %s, after the poll's reply.",
-				w.Node, place(w), report.Seconds(w.At, p.replied))}}
+			text := fmt.Sprintf(" %s stored it in %s only at %s, after the poll's reply.",
+				w.Node, place(w), report.Seconds(w.At, p.replied))
+			all = []claim.Claim{{Mechanism: claim.Late, Detail: "stored late", Text: text}}
 		}
 		for _, read := range s.reads {
 			if place(read) == place(w) {
@@ -135,32 +151,41 @@ func readTooEarly(read, w *stores.Access, send *request) claim.Claim {
 // missingFromStore explains why a poll missed a message that had been written
 // to a store.
 //
-// An overwrite counts only if a node read the key, or had a cas of it rejected, before the poll's reply. The other
-// causes compare the write with the polled node's reads of that key during the poll.
+// An overwrite counts only if a node read the key, or had a cas of it rejected, before the poll's reply; otherwise it
+// was harmless. The other causes compare the write with the polled node's reads of that key during the poll.
 func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.Claim {
 	w := s.stored
 	stored := fmt.Sprintf(" %s stored it in %s at %s", w.Node, place(w), report.Seconds(w.At))
 	read := readOfPoll(s.reads, w, send, p)
+
 	switch {
-	case s.removed != nil && s.consulted && (read == nil || read.At >= s.removed.At): // An unread overwrite is harmless.
+	case s.removed != nil && s.consulted && (read == nil || read.At >= s.removed.At):
 		c := t.overwrite(s.removed, send)
 		c.Text = stored + "." + c.Text
 		return []claim.Claim{c}
 	case read != nil && read.Stale() && !holds(w.Key, read.Value, send) && holds(w.Key, read.Replaced(), send):
-		return []claim.Claim{{Mechanism: claim.StaleRead, Events: []claim.Event{read.Event()}, Text: stored + ". " + read.StaleText() + "."}}
+		text := stored + ". " + read.StaleText() + "."
+		return []claim.Claim{{Mechanism: claim.StaleRead, Events: []claim.Event{read.Event()}, Text: text}}
 	case read != nil && slices.Contains(s.reads[:s.readsBefore], read):
 		return []claim.Claim{readTooEarly(read, w, send)}
 	case read != nil && holds(w.Key, read.Value, send):
-		return []claim.Claim{{Mechanism: claim.WrongReply, Detail: "left out", Events: []claim.Event{read.Event()}, Text: fmt.Sprintf(
-			"%s, and %s read %s from there during the poll, but left the entry out of the reply.", stored, p.node, clip(read.Value))}}
+		return []claim.Claim{{
+			Mechanism: claim.WrongReply,
+			Detail:    "left out",
+			Events:    []claim.Event{read.Event()},
+			Text: fmt.Sprintf("%s, and %s read %s from there during the poll, but left the entry out of the reply.",
+				stored, p.node, clip(read.Value)),
+		}}
 	case read != nil, t.betweenNodes: // Another node may have read the key for the poll.
 		return nil
 	}
-	c := claim.Claim{Mechanism: claim.WrongReply, Detail: "not read",
-		Text: fmt.Sprintf("%s, but %s did not read that key during the poll.", stored, p.node)}
+
+	text := fmt.Sprintf("%s, but %s did not read that key during the poll.", stored, p.node)
+	c := claim.Claim{Mechanism: claim.WrongReply, Detail: "not read", Text: text}
 	if w.At > p.sent {
-		c = claim.Claim{Mechanism: claim.Late, Detail: "stored late", Text: fmt.Sprintf(" %s stored it in %s only at %s, after the poll had begun.",
-			w.Node, place(w), report.Seconds(w.At, p.sent))}
+		text = fmt.Sprintf(" %s stored it in %s only at %s, after the poll had begun.",
+			w.Node, place(w), report.Seconds(w.At, p.sent))
+		c = claim.Claim{Mechanism: claim.Late, Detail: "stored late", Text: text}
 	}
 	return append(t.KillBetween(p.node, send.replied, p.sent), c)
 }
@@ -169,15 +194,18 @@ func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.C
 // concurrent requests. It prefers one that has the last entry of the reply, and then one that misses the send's entry.
 func readOfPoll(reads []*stores.Access, w *stores.Access, send *request, p *poll) (read *stores.Access) {
 	rank := func(a *stores.Access) (n int) {
-		if last := len(p.entries) - 1; last >= 0 &&
-			holds(a.Key, a.Value, &request{key: p.key, offset: p.entries[last].offset, message: p.entries[last].message}) {
-			n += 2
+		if len(p.entries) > 0 {
+			last := p.entries[len(p.entries)-1]
+			if holds(a.Key, a.Value, &request{key: p.key, offset: last.offset, message: last.message}) {
+				n += 2
+			}
 		}
 		if !holds(a.Key, a.Value, send) {
 			n++
 		}
 		return n
 	}
+
 	for _, a := range reads {
 		if place(a) == place(w) && (read == nil || rank(a) >= rank(read)) {
 			read = a
@@ -202,11 +230,13 @@ func (t *traffic) deliveryOf(send *request, p *poll, until time.Duration) (d del
 		case m.Dest != p.node || !wire.IsNode(m.Src):
 		case m.Kind == trace.MessageSent && m.At <= until && carries(m.Body, send):
 			carriers[m.ID] = true
-			if d.sent++; d.sent == 1 {
+			d.sent++
+			if d.sent == 1 {
 				d.first = *m
 			}
 		case m.Kind == trace.MessageLost && carriers[m.ID]:
-			d.lost, d.losses = *m, d.losses+1
+			d.lost = *m
+			d.losses++
 		case m.Kind == trace.MessageReceived && carriers[m.ID]:
 			d.received = *m
 			return d
@@ -223,22 +253,24 @@ func (t *traffic) lostOnTheWay(send *request, p *poll, until time.Duration) []cl
 	if d.sent == 0 {
 		return nil
 	}
-	first, lost, received, losses := &d.first, &d.lost, &d.received, d.losses
-	if received.At > p.sent {
-		return []claim.Claim{{Mechanism: claim.Late, Text: fmt.Sprintf(
-			" The first message with that entry reached %s only at %s, after the poll had begun.", p.node,
-			report.Seconds(received.At, p.sent, p.replied))}}
+
+	if d.received.At > p.sent {
+		text := fmt.Sprintf(" The first message with that entry reached %s only at %s, after the poll had begun.",
+			p.node, report.Seconds(d.received.At, p.sent, p.replied))
+		return []claim.Claim{{Mechanism: claim.Late, Text: text}}
 	}
-	if losses < d.sent || lost.At > p.replied {
+	if d.losses < d.sent || d.lost.At > p.replied {
 		return nil
 	}
-	loss := claim.Event{Kind: claim.Lost, At: lost.At, Src: lost.Src, Dest: lost.Dest}
-	text := fmt.Sprintf(" The only message with that entry, from %s to %s at %s, was %s.", first.Src, p.node,
-		report.Seconds(first.At), trace.LossWords(lost.Why))
-	if losses > 1 {
-		text = fmt.Sprintf(" All %d messages with that entry to %s before the poll's reply were lost. The last was %s at %s.",
-			losses, p.node, trace.LossWords(lost.Why), report.Seconds(lost.At))
+
+	text := fmt.Sprintf(" The only message with that entry, from %s to %s at %s, was %s.",
+		d.first.Src, p.node, report.Seconds(d.first.At), trace.LossWords(d.lost.Why))
+	if d.losses > 1 {
+		text = fmt.Sprintf(" All %d messages with that entry to %s before the poll's reply were lost."+
+			" The last was %s at %s.", d.losses, p.node, trace.LossWords(d.lost.Why), report.Seconds(d.lost.At))
 	}
+
+	loss := claim.Event{Kind: claim.Lost, At: d.lost.At, Src: d.lost.Src, Dest: d.lost.Dest}
 	return []claim.Claim{{Mechanism: claim.LostMessage, Text: text, Events: []claim.Event{loss}, Fault: &loss}}
 }
 
@@ -248,6 +280,7 @@ func carries(body []byte, send *request) bool {
 	if offset := jsontext.Field(body, "offset"); jsontext.IsWhole(offset) && string(offset) != send.offsetText() {
 		return false
 	}
+
 	missing := []string{send.key, send.offsetText(), send.message}
 	payload.EachScalar(body, func(value []byte) {
 		for i, w := range missing {

@@ -16,14 +16,17 @@ const accessesShown = 4
 // wrongOffset describes a send whose offset is not higher than an earlier
 // send's.
 func (t *traffic) wrongOffset(first, second *request) *finding {
-	f := &finding{kind: "wrong offset", reply: second, text: fmt.Sprintf(
-		"offset %d of key %s was given to two messages: %s acknowledged message %s at %s, and %s acknowledged message %s at %s.",
-		first.offset, first.key, first.node, first.message, report.Seconds(first.replied, second.replied),
-		second.node, second.message, report.Seconds(second.replied, first.replied))}
+	f := &finding{kind: "wrong offset", reply: second}
+	f.text = fmt.Sprintf("offset %d of key %s was given to two messages:"+
+		" %s acknowledged message %s at %s, and %s acknowledged message %s at %s.",
+		first.offset, first.key,
+		first.node, first.message, report.Seconds(first.replied, second.replied),
+		second.node, second.message, report.Seconds(second.replied, first.replied))
 	if first.offset != second.offset {
 		f.text = fmt.Sprintf("%s. %s gave the later message %s the lower offset %d at %s.", first.acknowledged(),
 			second.node, second.message, second.offset, report.Seconds(second.replied))
 	}
+
 	if first.node == second.node {
 		f.causes = t.KillBetween(first.node, first.replied, second.sent)
 	}
@@ -31,14 +34,23 @@ func (t *traffic) wrongOffset(first, second *request) *finding {
 		f.causes = append(f.causes, chosenAlone(first, second))
 		return f
 	}
+
 	accesses := t.accessesOf(first, second)
 	if shown := lastOfEach(accesses, first, second); len(shown) > 0 {
 		f.text += " While these sends were open, " + describeAccesses(shown) + "."
 	}
+
 	used := keysWritten(first, accesses)
-	f.causes = slices.Concat(f.causes, t.changedBetween(first, second, used), staleRead(second, accesses, used),
-		t.rejected(second, accesses), t.rejected(first, accesses), rejectedOffset(first, second, accesses),
-		unconditionalWrite(first, second, accesses), t.removedFromLog(first, second))
+	f.causes = slices.Concat(
+		f.causes,
+		t.changedBetween(first, second, used),
+		staleRead(second, accesses, used),
+		t.rejected(second, accesses),
+		t.rejected(first, accesses),
+		rejectedOffset(first, second, accesses),
+		unconditionalWrite(first, second, accesses),
+		t.removedFromLog(first, second),
+	)
 	return f
 }
 
@@ -53,14 +65,16 @@ func lowers(a *stores.Access) bool {
 // them. On one node, an overlap of the sends makes a race possible, but does not prove it.
 func chosenAlone(first, second *request) claim.Claim {
 	if first.node != second.node {
-		return claim.Claim{Mechanism: claim.Isolation,
-			Text: " Neither node sent a message to another node or to a store between its request and its reply."}
+		return claim.Claim{Mechanism: claim.Isolation, Text: neitherCommunicated}
 	}
-	detail, text := "sends in sequence", " The two sends did not overlap on "+first.node
+
+	c := claim.Claim{Detail: "sends in sequence", Text: " The two sends did not overlap on " + first.node}
 	if first.stay.overlaps(second.stay) {
-		detail, text = "concurrent sends", " Both sends were open on "+first.node+" at the same time"
+		c.Detail = "concurrent sends"
+		c.Text = " Both sends were open on " + first.node + " at the same time"
 	}
-	return claim.Claim{Detail: detail, Text: text + ", and it sent no message to another node or to a store during either."}
+	c.Text += ", and it sent no message to another node or to a store during either."
+	return c
 }
 
 // changedBetween proposes the last write between two sends to a key that the first wrote and the second used, if it
@@ -72,15 +86,22 @@ func (t *traffic) changedBetween(first, second *request, used keySet) []claim.Cl
 		if role := roleOf(a.Key, second); role == unrelated || role == ofEntry || !used.mayHave(a) {
 			return
 		}
+
 		last := writes[place(a)]
-		consults := a.Type == "read" || a.Type == "cas" && a.Wrote && counts(a.Key, a.Value, second)
-		if consults && second.made(a) && last != nil && (between == nil || lowers(last) && !lowers(between)) {
-			between = last
+		takesOffset := a.Type == "cas" && a.Wrote && counts(a.Key, a.Value, second)
+		consults := a.Type == "read" || takesOffset
+		if consults && second.made(a) && last != nil {
+			if between == nil || (lowers(last) && !lowers(between)) {
+				between = last
+			}
 		}
-		if a.Wrote && a.Held != nil && a.Value != a.Held.Value && a.At > first.sent && (last == nil || lowers(a) || !lowers(last)) {
+
+		changesValue := a.Wrote && a.Held != nil && a.Value != a.Held.Value
+		if changesValue && a.At > first.sent && (last == nil || lowers(a) || !lowers(last)) {
 			writes[place(a)] = a
 		}
 	})
+
 	if between == nil {
 		return nil
 	}
@@ -97,6 +118,7 @@ func (t *traffic) accessesOf(first, second *request) (all []*stores.Access) {
 			all = append(all, a)
 		}
 	})
+
 	// If a node made no access itself, it may have forwarded its send.
 	for _, send := range []*request{first, second} {
 		if !slices.ContainsFunc(all, send.made) {
@@ -115,25 +137,36 @@ func (r *request) made(a *stores.Access) bool { return a.Node == r.node && r.ope
 // leaves out the accesses that came after the append.
 func lastOfEach(all []*stores.Access, first, second *request) []*stores.Access {
 	adds := func(a *stores.Access, send *request) bool {
-		return a.Type != "read" && roleOf(a.Key, send) != ofEntry && holds(a.Key, a.Value, send) && !holds(a.Key, a.Replaced(), send)
+		if a.Type == "read" || roleOf(a.Key, send) == ofEntry {
+			return false
+		}
+		return holds(a.Key, a.Value, send) && !holds(a.Key, a.Replaced(), send)
 	}
 	if slices.ContainsFunc(all, func(a *stores.Access) bool { return adds(a, first) }) {
 		all = slices.DeleteFunc(slices.Clone(all), func(a *stores.Access) bool {
-			return !adds(a, first) && !adds(a, second) && (holds(a.Key, a.Value, first) || holds(a.Key, a.Value, second))
+			if adds(a, first) || adds(a, second) {
+				return false
+			}
+			return holds(a.Key, a.Value, first) || holds(a.Key, a.Value, second)
 		})
 	}
+
 	written := slices.DeleteFunc(slices.Clone(all), func(a *stores.Access) bool {
-		return !slices.ContainsFunc(all, func(b *stores.Access) bool { return b.Type != "read" && place(b) == place(a) })
+		writesSameKey := func(b *stores.Access) bool { return b.Type != "read" && place(b) == place(a) }
+		return !slices.ContainsFunc(all, writesSameKey)
 	})
 	if len(written) > 0 {
 		all = written
 	}
+
 	shown := make(map[*stores.Access]bool)
 	for _, send := range []*request{first, second} {
-		own, n := slices.ContainsFunc(all, send.made), 0
+		own := slices.ContainsFunc(all, send.made) // If not, the node may have forwarded the send.
+		n := 0
 		for _, a := range slices.Backward(all) {
 			if n < accessesShown && send.open(a.At) && (!own || send.made(a)) {
-				shown[a], n = true, n+1
+				shown[a] = true
+				n++
 			}
 		}
 	}
@@ -149,8 +182,11 @@ func staleRead(send *request, accesses []*stores.Access, used keySet) []claim.Cl
 		if !send.made(a) || checked[place(a)] || a.Type == "write" {
 			continue
 		}
-		if checked[place(a)] = true; a.Stale() && roleOf(a.Key, send) >= ofKey && used.mayHave(a) {
-			return []claim.Claim{{Mechanism: claim.StaleRead, Events: []claim.Event{a.Event()}, Text: " " + a.StaleText() + "."}}
+		checked[place(a)] = true
+
+		if a.Stale() && roleOf(a.Key, send) >= ofKey && used.mayHave(a) {
+			text := " " + a.StaleText() + "."
+			return []claim.Claim{{Mechanism: claim.StaleRead, Events: []claim.Event{a.Event()}, Text: text}}
 		}
 	}
 	return nil
@@ -160,31 +196,40 @@ func staleRead(send *request, accesses []*stores.Access, used keySet) []claim.Cl
 // happened after the node last read that key.
 func unconditionalWrite(first, second *request, accesses []*stores.Access) []claim.Claim {
 	for i, w := range accesses {
-		for _, pair := range [][2]*request{{second, first}, {first, second}} {
-			send, other := pair[0], pair[1]
-			if w.Type != "write" || !w.Wrote || w.Held == nil || w.Uncertain() || !send.made(w) || !reflects(w.Key, w.Value, send) ||
-				roleOf(w.Key, send) == ofEntry {
-				continue
-			}
-			overwrote := w.Held.Node == other.node && other.open(w.Held.Since) && reflects(w.Key, w.Held.Value, other)
-			for _, r := range slices.Backward(accesses[:i]) {
-				if place(r) != place(w) {
-					continue
-				}
-				if r.Type != "read" || !send.made(r) {
-					overwrote = overwrote || r.Wrote && other.made(r) && reflects(r.Key, r.Value, other)
-					continue
-				}
-				if !overwrote || r.Replaced() == w.Held.Value {
-					break
-				}
-				return []claim.Claim{{Mechanism: claim.LostUpdate, Detail: "no cas", Events: []claim.Event{w.Event()}, Text: fmt.Sprintf(
-					" Key %s changed between a read of %s and its write at %s, which replaced %s with %s. Unlike a cas, a write succeeds even then.",
-					clip(w.Key), w.Node, report.Seconds(w.At), clip(w.Held.Value), clip(w.Value))}}
-			}
+		if w.Type != "write" || !w.Wrote || w.Held == nil || w.Uncertain() {
+			continue
 		}
+		if !overwrites(w, second, first, accesses[:i]) && !overwrites(w, first, second, accesses[:i]) {
+			continue
+		}
+
+		text := fmt.Sprintf(" Key %s changed between a read of %s and its write at %s, which replaced %s with %s."+
+			" Unlike a cas, a write succeeds even then.",
+			clip(w.Key), w.Node, report.Seconds(w.At), clip(w.Held.Value), clip(w.Value))
+		events := []claim.Event{w.Event()}
+		return []claim.Claim{{Mechanism: claim.LostUpdate, Detail: "no cas", Events: events, Text: text}}
 	}
 	return nil
+}
+
+// overwrites reports whether w is the write for send, and the key was written for the other send after the node had
+// last read it. earlier holds the accesses before w.
+func overwrites(w *stores.Access, send, other *request, earlier []*stores.Access) bool {
+	if !send.made(w) || !reflects(w.Key, w.Value, send) || roleOf(w.Key, send) == ofEntry {
+		return false
+	}
+
+	overwrote := w.Held.Node == other.node && other.open(w.Held.Since) && reflects(w.Key, w.Held.Value, other)
+	for _, a := range slices.Backward(earlier) {
+		switch {
+		case place(a) != place(w):
+		case a.Type == "read" && send.made(a):
+			return overwrote && a.Replaced() != w.Held.Value
+		case !overwrote:
+			overwrote = a.Wrote && other.made(a) && reflects(a.Key, a.Value, other)
+		}
+	}
+	return false
 }
 
 // reflects reports whether a stored value has the entry of a send, or is a counter that yields its offset.
@@ -202,12 +247,13 @@ func (t *traffic) removedFromLog(first, second *request) []claim.Claim {
 	if s.removed.Type == "cas" && !holds(s.removed.Key, s.removed.Value, second) {
 		return nil // The node knew the old log, and may have kept the message in a form that is not recognised.
 	}
+
 	c := t.overwrite(s.removed, first)
 	c.Text += fmt.Sprintf(" That removed message %s.", first.message)
 	return []claim.Claim{c}
 }
 
-// keySet holds the places of store keys. If it is empty, the keys are not known.
+// keySet holds store keys, as [place] names them. If it is empty, the keys are not known.
 type keySet map[string]bool
 
 func (s keySet) mayHave(a *stores.Access) bool { return len(s) == 0 || s[place(a)] }

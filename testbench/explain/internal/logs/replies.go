@@ -32,26 +32,32 @@ type entry struct {
 // poll returns becomes evident only at the end of the run, so that case is
 // considered last.
 func (t *traffic) firstWrongReply() *finding {
-	first, second := t.collision[0], t.collision[1]
+	first := t.collision[0]
+	second := t.collision[1]
 	if second == nil || !t.found(analysis.InconsistentOffsets) {
 		first, second = t.firstDecrease()
 	}
+
 	readers := make(readers)
 	for m := range t.Messages(0, t.probed) {
 		if second != nil && m.ID == second.replyID {
 			return t.wrongOffset(first, second)
 		}
-		if r := t.polls[m.ID]; r != nil && m.Kind == trace.MessageSent {
-			for _, p := range pollsOf(r, m.Body) {
-				if f := t.check(p); f != nil {
-					return f
-				}
-				if rejected := readers.advance(p); rejected != nil && t.found(analysis.PollSkip) {
-					return skippedByClient(rejected, p)
-				}
+
+		r := t.polls[m.ID]
+		if r == nil || m.Kind != trace.MessageSent {
+			continue
+		}
+		for _, p := range pollsOf(r, m.Body) {
+			if f := t.check(p); f != nil {
+				return f
+			}
+			if rejected := readers.advance(p); rejected != nil && t.found(analysis.PollSkip) {
+				return skippedByClient(rejected, p)
 			}
 		}
 	}
+
 	if t.found(analysis.Unseen, analysis.LostWrite) && t.Covers(claim.Forever) {
 		return t.neverPolled()
 	}
@@ -64,11 +70,13 @@ func (t *traffic) firstDecrease() (earlier, later *request) {
 	if !t.found(analysis.NonmonotonicSend) {
 		return nil, nil
 	}
+
 	for _, l := range t.logs {
 		var first *request // the send that was acknowledged first among those with a higher offset
 		for _, r := range slices.Backward(l.acked) {
 			if first != nil && first.replied < r.sent && (later == nil || r.replyID < later.replyID) {
-				earlier, later = first, r
+				earlier = first
+				later = r
 			}
 			if first == nil || r.replyID < first.replyID {
 				first = r
@@ -82,6 +90,7 @@ func (t *traffic) firstDecrease() (earlier, later *request) {
 func pollsOf(r *request, reply []byte) (all []*poll) {
 	lists := make(map[string][]byte)
 	jsontext.EachField(jsontext.Field(reply, "msgs"), func(key string, list []byte) { lists[key] = list })
+
 	jsontext.EachField([]byte(r.offsets), func(key string, from []byte) {
 		p := &poll{request: r, key: key}
 		p.from, _ = strconv.ParseInt(string(from), 10, 64)
@@ -103,32 +112,56 @@ func pollsOf(r *request, reply []byte) (all []*poll) {
 
 // check describes what is wrong with a poll. It returns nil if the poll is correct.
 func (t *traffic) check(p *poll) *finding {
+	if f := t.checkEntries(p); f != nil {
+		return f
+	}
+	return t.checkGaps(p)
+}
+
+// checkEntries describes the first wrong entry of a poll, or returns nil. It marks the sends before that entry as
+// polled.
+func (t *traffic) checkEntries(p *poll) *finding {
 	l := t.log(p.key)
 	for i, e := range p.entries {
 		send := l.byMessage[e.message]
+		isUnsorted := i > 0 && e.offset <= p.entries[i-1].offset
+		hasMoved := send != nil && send.polled && send.polledAt != e.offset
+
 		switch {
 		case send != nil && send.failed && t.found(analysis.AbortedRead):
 			return t.abortedEntry(p, e, send)
-		case i > 0 && e.offset <= p.entries[i-1].offset && t.found(analysis.InternalNonmonotonicPoll, analysis.InconsistentOffsets):
+		case isUnsorted && t.found(analysis.InternalNonmonotonicPoll, analysis.InconsistentOffsets):
 			text := fmt.Sprintf("%s, and returned offset %d after offset %d. The offsets in a reply must increase.",
 				p.asked(), e.offset, p.entries[i-1].offset)
 			return &finding{kind: "unsorted", text: text, reply: p.request, evident: true}
-		case contradicts(l, p, e) && t.found(analysis.InconsistentOffsets, analysis.Duplicate, analysis.Unsent, analysis.FutureRead):
+		case contradicts(l, p, e) &&
+			t.found(analysis.InconsistentOffsets, analysis.Duplicate, analysis.Unsent, analysis.FutureRead):
 			return t.wrongEntry(p, e)
-		case send != nil && send.polled && send.polledAt != e.offset && t.found(analysis.Duplicate):
+		case hasMoved && t.found(analysis.Duplicate):
 			return t.wrongEntry(p, e)
 		case e.offset < p.from && t.found(analysis.NonmonotonicPoll):
 			text := fmt.Sprintf("%s, but returned the earlier offset %d.", p.asked(), e.offset)
 			return &finding{kind: "too early", text: text, reply: p.request, evident: true}
 		case send != nil:
-			send.polled, send.polledAt = true, e.offset
+			send.polled = true
+			send.polledAt = e.offset
 			if send.polledBy == nil || p.commit.failure() == "" {
 				send.polledBy = p.request
 			}
 		}
 	}
+	return nil
+}
+
+// checkGaps describes the first acknowledged send that a poll has skipped, or returns nil. It marks the other sends
+// that the poll should have returned as missed.
+func (t *traffic) checkGaps(p *poll) *finding {
+	l := t.log(p.key)
 	sorted := slices.IsSortedFunc(p.entries, func(a, b entry) int { return cmp.Compare(a.offset, b.offset) })
-	start, _ := slices.BinarySearchFunc(l.acked, p.from, func(r *request, from int64) int { return cmp.Compare(r.offset, from) })
+	start, _ := slices.BinarySearchFunc(l.acked, p.from, func(r *request, from int64) int {
+		return cmp.Compare(r.offset, from)
+	})
+
 	rest := p.entries
 	for _, send := range l.acked[start:] {
 		for len(rest) > 0 && rest[0].offset < send.offset {
@@ -137,12 +170,15 @@ func (t *traffic) check(p *poll) *finding {
 		if len(rest) > 0 && rest[0].offset == send.offset {
 			continue
 		}
+
 		if len(rest) > 0 && sorted && t.found(analysis.PollSkip, analysis.InternalPollSkip, analysis.LostWrite) {
 			return t.skipped(p, send)
 		}
 		if send.replied < p.sent {
-			send.missedBy, t.missed[p.request] = p, true
+			send.missedBy = p
+			t.missed[p.request] = true
 		}
+
 		// A poll may end anywhere, so it is evidence only about the next
 		// message. If the poll is empty although an earlier poll returned that
 		// message, the log has lost its tail.
@@ -163,6 +199,7 @@ func contradicts(l *log, p *poll, e entry) bool {
 	return send == nil || send.sent > p.replied || l.byOffset[e.offset] != nil
 }
 
+// asked returns a clause that describes the request of a poll.
 func (p *poll) asked() string {
 	return fmt.Sprintf("%s was polled for key %s from offset %d at %s", p.node, p.key, p.from, report.Seconds(p.sent))
 }
@@ -173,10 +210,12 @@ func (p *poll) returned(around int64) string {
 	if len(p.entries) == 0 {
 		return "no message"
 	}
+
 	at := slices.IndexFunc(p.entries, func(e entry) bool { return e.offset > around })
 	if at < 0 {
 		at = len(p.entries)
 	}
+
 	var shown []string
 	if at > before {
 		shown = append(shown, "…")
@@ -187,21 +226,31 @@ func (p *poll) returned(around int64) string {
 	if at+after < len(p.entries) {
 		shown = append(shown, "…")
 	}
+
 	if len(p.entries) == 1 {
 		return "offset " + shown[0]
 	}
 	return "the offsets " + strings.Join(shown, ", ")
 }
 
+// acknowledged returns a clause that describes the reply to a send.
 func (r *request) acknowledged() string {
 	return fmt.Sprintf("%s acknowledged message %s of key %s with offset %d at %s", r.node, r.message, r.key, r.offset,
 		report.Seconds(r.replied))
 }
 
+// skipped describes a poll that returned a later entry than that of a send, but not the send's own.
 func (t *traffic) skipped(p *poll, send *request) *finding {
 	text := fmt.Sprintf("%s, and returned %s, but not %d. %s.", p.asked(), p.returned(send.offset), send.offset,
 		send.acknowledged())
-	return &finding{kind: "skipped", text: text, reply: p.request, send: send, causes: t.whyMissing(send, p), evident: true}
+	return &finding{
+		kind:    "skipped",
+		text:    text,
+		reply:   p.request,
+		send:    send,
+		causes:  t.whyMissing(send, p),
+		evident: true,
+	}
 }
 
 // neverPolled describes the first acknowledged message that no poll returned,
@@ -214,16 +263,21 @@ func (t *traffic) neverPolled() *finding {
 	if i < 0 {
 		return nil
 	}
+
 	send := t.requests[i]
 	p := send.missedBy
 	text := fmt.Sprintf("%s, but no poll returned it. %s, and returned %s.", send.acknowledged(), p.asked(),
 		p.returned(send.offset))
 	f := &finding{kind: "never polled", text: text, reply: p.request, send: send}
 	if !t.anyPolled && t.probed == claim.Forever {
-		f.kind, f.evident, f.send = "all polls empty", true, nil
-		f.text += fmt.Sprintf(" Every poll_ok of the run was empty, although %s asked for messages that had already been acknowledged.",
+		f.kind = "all polls empty"
+		f.evident = true
+		f.send = nil
+		f.text += fmt.Sprintf(" Every poll_ok of the run was empty,"+
+			" although %s asked for messages that had already been acknowledged.",
 			report.Plural(len(t.missed), "poll", "polls"))
 	}
+
 	// A poll may return only a first part of a log. It is then not to blame if no poll for the rest was answered.
 	if len(p.entries) == 0 || p.entries[len(p.entries)-1].offset > send.offset {
 		f.causes = t.whyMissing(send, p)
@@ -233,12 +287,15 @@ func (t *traffic) neverPolled() *finding {
 
 // abortedEntry describes an entry of a poll whose send has failed.
 func (t *traffic) abortedEntry(p *poll, e entry, send *request) *finding {
-	text := fmt.Sprintf("%s, and returned message %s at offset %d, although %s answered its send with a definite error at %s.",
+	text := fmt.Sprintf("%s, and returned message %s at offset %d,"+
+		" although %s answered its send with a definite error at %s.",
 		p.asked(), e.message, e.offset, send.node, report.Seconds(send.replied))
+
 	placed := *send
 	placed.offset = e.offset
 	if w := t.storageOf(&placed, p.request).stored; w != nil && send.open(w.At) {
-		text += fmt.Sprintf(" While that send was open, %s had stored the message in %s at %s.", w.Node, place(w), report.Seconds(w.At))
+		text += fmt.Sprintf(" While that send was open, %s had stored the message in %s at %s.",
+			w.Node, place(w), report.Seconds(w.At))
 	}
 	return &finding{kind: "aborted", text: text, reply: p.request, evident: true}
 }
@@ -246,15 +303,18 @@ func (t *traffic) abortedEntry(p *poll, e entry, send *request) *finding {
 // wrongEntry describes an entry of a poll that contradicts the sends.
 func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 	l := t.log(p.key)
-	f := &finding{kind: "wrong entry", reply: p.request, evident: true,
-		text: fmt.Sprintf("%s, and returned message %s at offset %d", p.asked(), report.Clip(e.message), e.offset)}
-	send, holder := l.byMessage[e.message], l.byOffset[e.offset]
+	send := l.byMessage[e.message]
+	holder := l.byOffset[e.offset] // the send that was acknowledged with the entry's offset
+
 	// Two acknowledgements with one offset are simpler to check, even if the second came after the poll.
-	if pair := t.collision; pair[1] != nil && pair[1].sent <= p.replied && t.found(analysis.InconsistentOffsets) &&
-		(slices.Contains(pair[:], send) || slices.Contains(pair[:], holder)) {
+	pair := t.collision
+	hasCollision := pair[1] != nil && pair[1].sent <= p.replied && t.found(analysis.InconsistentOffsets)
+	if hasCollision && (slices.Contains(pair[:], send) || slices.Contains(pair[:], holder)) {
 		return t.wrongOffset(pair[0], pair[1])
 	}
-	f.send = send
+
+	f := &finding{kind: "wrong entry", reply: p.request, send: send, evident: true}
+	f.text = fmt.Sprintf("%s, and returned message %s at offset %d", p.asked(), report.Clip(e.message), e.offset)
 	switch {
 	case send == nil || send.sent > p.replied:
 		f.send = nil
@@ -269,8 +329,11 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 	default:
 		f.text += "."
 	}
+
 	if holder != nil && holder.sent <= p.replied {
-		f.text, f.send = f.text+" "+holder.acknowledged()+".", holder
+		f.text += " " + holder.acknowledged() + "."
+		f.send = holder
+
 		// The other causes explain a missing entry, but not a wrong one.
 		f.causes = slices.DeleteFunc(t.whyMissing(holder, p), func(c claim.Claim) bool {
 			return c.Mechanism != claim.LostUpdate && c.Mechanism != claim.KeyCollision && c.Mechanism != claim.Kill

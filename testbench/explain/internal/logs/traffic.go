@@ -21,12 +21,12 @@ type request struct {
 	name          string // name of the message
 	client, typ   string
 	node          string        // the node that replied, or else the one that received the request
-	forwarded     bool          // whether another node than the receiver replied
+	forwarded     bool          // whether a node other than the receiver replied
 	sent, replied time.Duration // replied is [claim.Forever] if there was no reply
 	replyID       int64         // ID of the reply in the network
 	ok            bool          // whether the request succeeded
 	failed        bool          // whether the reply is a definite error
-	stay          stay          // on the node that received the request
+	stay          stay          // when the request was open on the node that received it
 
 	key, message string   // set only for a send
 	offset       int64    // set only for a send that succeeded
@@ -71,15 +71,24 @@ type traffic struct {
 // readTraffic collects the requests of a run. It stops where the progress check repeats a send, because the checker
 // does not see that send or its effects.
 func readTraffic(r *claim.Recording) *traffic {
-	t := &traffic{Recording: r, polls: make(map[int64]*request), logs: make(map[string]*log),
-		contacts: make(map[string][]int), missed: make(map[*request]bool), probed: claim.Forever}
-	run, known := model.Of(r.Run, nil, nil, ""), make(map[*model.Request]*request)
+	t := &traffic{
+		Recording: r,
+		polls:     make(map[int64]*request),
+		logs:      make(map[string]*log),
+		contacts:  make(map[string][]int),
+		missed:    make(map[*request]bool),
+		probed:    claim.Forever,
+	}
+
+	run := model.Of(r.Run, nil, nil, "")
+	known := make(map[*model.Request]*request)
 	inFlight := make(map[int64]*request)
 	last := make(map[string]*request) // keyed by client
 	for m := range t.Messages(0, claim.Forever) {
 		if m.At > t.probed {
 			break
 		}
+
 		t.position++
 		switch q := run.RequestOf(m.ID); {
 		case m.Kind != trace.MessageSent:
@@ -87,9 +96,11 @@ func readTraffic(r *claim.Recording) *traffic {
 				delete(inFlight, m.ID)
 				r.stay.from = t.position
 			}
-		case wire.IsClient(m.Src) && q == nil: // This begins a test, or a node has forwarded a request in its client's name.
+		case wire.IsClient(m.Src) && q == nil:
+			// The message begins a test, or a node has forwarded a request in its client's name.
 			if r := known[run.RequestNamed(m.Name())]; r != nil {
-				t.contacts[r.stay.node], t.betweenNodes = append(t.contacts[r.stay.node], t.position), true
+				t.contacts[r.stay.node] = append(t.contacts[r.stay.node], t.position)
+				t.betweenNodes = true
 			}
 		case wire.IsClient(m.Src):
 			r := t.addRequest(m)
@@ -97,7 +108,8 @@ func readTraffic(r *claim.Recording) *traffic {
 				p.commit = r
 			}
 			last[m.Src] = r
-			known[q], inFlight[m.ID] = r, r
+			known[q] = r
+			inFlight[m.ID] = r
 		case wire.IsClient(m.Dest):
 			if r := known[q]; r != nil {
 				t.addReply(r, m)
@@ -105,9 +117,12 @@ func readTraffic(r *claim.Recording) *traffic {
 		default:
 			t.contacts[m.Src] = append(t.contacts[m.Src], t.position)
 			t.usesStore = t.usesStore || wire.IsService(m.Dest)
-			t.betweenNodes = t.betweenNodes || wire.IsNode(m.Src) && wire.IsNode(m.Dest)
+			if wire.IsNode(m.Src) && wire.IsNode(m.Dest) {
+				t.betweenNodes = true
+			}
 		}
 	}
+
 	for _, l := range t.logs {
 		slices.SortFunc(l.acked, func(a, b *request) int { return cmp.Compare(a.offset, b.offset) })
 	}
@@ -121,9 +136,19 @@ func (t *traffic) log(key string) *log {
 	return t.logs[key]
 }
 
+// addRequest records a client's request. It returns nil for a send that the progress check has repeated.
 func (t *traffic) addRequest(m *trace.Message) *request {
-	r := &request{name: m.Name(), client: m.Src, node: m.Dest, sent: m.At, replied: claim.Forever, stay: stay{m.Dest, t.position, never}}
-	switch r.typ, _ = jsontext.Text(jsontext.Field(m.Body, "type")); r.typ {
+	r := &request{
+		name:    m.Name(),
+		client:  m.Src,
+		node:    m.Dest,
+		sent:    m.At,
+		replied: claim.Forever,
+		stay:    stay{m.Dest, t.position, never},
+	}
+	r.typ, _ = jsontext.Text(jsontext.Field(m.Body, "type"))
+
+	switch r.typ {
 	case "send":
 		r.key, _ = jsontext.Text(jsontext.Field(m.Body, "key"))
 		r.message = history.Canonical(jsontext.Field(m.Body, "msg"))
@@ -136,15 +161,23 @@ func (t *traffic) addRequest(m *trace.Message) *request {
 	case "poll", "commit_offsets":
 		r.offsets = string(jsontext.Field(m.Body, "offsets"))
 	}
+
 	t.requests = append(t.requests, r)
 	return r
 }
 
+// addReply records the reply to a client's request.
 func (t *traffic) addReply(r *request, m *trace.Message) {
+	r.replied = m.At
+	r.replyID = m.ID
+	r.forwarded = m.Src != r.node
+	r.node = m.Src
+	r.stay.until = t.position
+
 	reply := workload.ParseReply(m.Body)
-	r.replied, r.replyID, r.ok = m.At, m.ID, reply.Type == r.typ+"_ok"
-	r.node, r.forwarded, r.stay.until = m.Src, m.Src != r.node, t.position
+	r.ok = reply.Type == r.typ+"_ok"
 	r.failed = reply.Type == "error" && workload.ParseError(reply).Definite()
+
 	if r.ok && r.typ == "poll" {
 		t.polls[m.ID] = r
 		t.anyPolled = t.anyPolled || hasEntries(m.Body)
@@ -152,15 +185,19 @@ func (t *traffic) addReply(r *request, m *trace.Message) {
 	if r.typ == "commit_offsets" {
 		r.fault = commitFault(r, m.Body)
 	}
+
 	if !r.ok || r.typ != "send" {
 		return
 	}
+
 	offset, err := strconv.ParseInt(string(jsontext.Field(m.Body, "offset")), 10, 64)
-	r.offset, r.ok = offset, err == nil
+	r.offset = offset
+	r.ok = err == nil
 	switch l := t.log(r.key); {
 	case !r.ok:
 	case l.byOffset[offset] == nil:
-		l.byOffset[offset], l.acked = r, append(l.acked, r)
+		l.byOffset[offset] = r
+		l.acked = append(l.acked, r)
 	case t.collision[0] == nil:
 		t.collision = [2]*request{l.byOffset[offset], r}
 	}

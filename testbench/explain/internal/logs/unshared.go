@@ -72,8 +72,9 @@ func bodyMayHold(body []byte, send *request) bool {
 	return false
 }
 
-// writeMayHold reports whether a write or a cas, successful or not, might hold the message of a send. Offsets often equal
-// messages, so it ignores a number that replaces another one, is one more than a cas expects, or is the send's offset.
+// writeMayHold reports whether a write or a cas, successful or not, might hold the message of a send. Offsets often
+// equal messages, so it ignores a number that replaces another one, is one more than a cas expects, or is the send's
+// offset.
 func writeMayHold(a *stores.Access, send *request) bool {
 	if value, err := strconv.Atoi(a.Value); err == nil {
 		isIncrement := a.From == strconv.Itoa(value-1)

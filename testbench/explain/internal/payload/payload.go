@@ -27,6 +27,7 @@ func Scalars(value []byte) (all []string) {
 	return all
 }
 
+// walk calls f for each scalar in a JSON value, and also for the name of each field if names is set.
 func walk(value []byte, names bool, f func([]byte)) {
 	if len(value) == 0 {
 		return
@@ -35,6 +36,7 @@ func walk(value []byte, names bool, f func([]byte)) {
 		f(value)
 		return
 	}
+
 	for part := jsontext.In(value); part.Next(); {
 		if names && part.Name != nil {
 			f(part.Name)
@@ -79,14 +81,17 @@ func Amount(value string) (*big.Int, bool) {
 	if value == "" || value == "null" {
 		return new(big.Int), true
 	}
+
 	if text, isText := jsontext.Text([]byte(value)); isText {
-		if value = text; IsContainer(value) && !json.Valid([]byte(value)) {
+		value = text
+		if IsContainer(value) && !json.Valid([]byte(value)) {
 			return nil, false
 		}
 	}
 	if !IsContainer(value) {
 		return new(big.Int).SetString(value, 10)
 	}
+
 	total := new(big.Int)
 	for _, scalar := range Scalars([]byte(value)) {
 		if n, ok := new(big.Int).SetString(scalar, 10); ok {

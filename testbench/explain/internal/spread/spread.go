@@ -17,15 +17,18 @@ type Arrival struct {
 }
 
 // Path returns the indices of the arrivals that lead from the first node to the last, given all arrivals in order. It
-// ends at that node's first arrival, because the time until a node learns a value again is no delay of the value. If the
-// senders are known only part of the way back, its first hop covers the rest.
+// ends at that node's first arrival, because the time until a node learns a value again is no delay of the value. If
+// the senders are known only part of the way back, its first hop covers the rest.
 func Path(all []Arrival) []int {
-	path, reached := []int{0}, make(map[string]bool)
+	path := []int{0}
+	reached := make(map[string]bool)
 	for i, a := range all {
 		if !reached[a.Node] {
-			path[0], reached[a.Node] = i, true
+			path[0] = i
+			reached[a.Node] = true
 		}
 	}
+
 	for at := path[0]; at > 0; path = append(path, at) {
 		next := 0
 		for i, a := range all {
@@ -35,6 +38,7 @@ func Path(all []Arrival) []int {
 		}
 		at = next
 	}
+
 	slices.Reverse(path)
 	return path
 }
