@@ -69,11 +69,11 @@ type Rule struct {
 	votes   map[string]int                 // by path
 	asked   map[string]time.Duration       // by client, when it sent its last request
 	told    map[[2]string]*[echoesMax]bool // by sender and receiver, the numbers that have been in a message
-	news    map[string]bool                // by the path of a list, whether it has held a number that did not come from its receiver
+	news    map[string]bool                // by list path, whether it has held a number that is not from its receiver
 	relays  relays
 }
 
-// reader holds what the reads of a node show.
+// reader holds the state that is derived from the reads of one node.
 type reader struct {
 	last time.Duration // when its latest read began
 	// missedAt has, by the number of a value, when the last read began that came before the first one with the value.
@@ -86,10 +86,18 @@ type reader struct {
 // usually differ only at their ends.
 func (n *reader) unread(list []byte) []byte {
 	same := 0
-	for ; same < min(len(list), len(n.list)) && list[same] == n.list[same] && (same == 0 || list[same] <= '9' && list[same] != '"'); same++ {
+	limit := min(len(list), len(n.list))
+	for same < limit && list[same] == n.list[same] {
+		isPartOfNumbers := list[same] <= '9' && list[same] != '"'
+		if same > 0 && !isPartOfNumbers {
+			break
+		}
+		same++
 	}
+
 	n.list = append(n.list[:same], list[same:]...)
-	return append([]byte{'['}, list[max(0, bytes.LastIndexByte(list[:same], ','))+1:]...)
+	start := max(0, bytes.LastIndexByte(list[:same], ',')) + 1
+	return append([]byte{'['}, list[start:]...)
 }
 
 // never is the entry of [reader.missedAt] for a value that no read has returned.
@@ -105,35 +113,53 @@ type Add func(at time.Duration, src, dest string, body []byte) (arrived func())
 // pass every message of the run to its argument, in the order in which they were sent.
 func Learn(fields []string, read func(Add) error) (*Rule, error) {
 	r := &Rule{
-		fields: fields, usual: make(map[string]bool), numbers: make(map[string]int), refuted: make(map[string]bool),
-		readers: make(map[string]*reader), asked: make(map[string]time.Duration),
-		origins: make(map[string]string), votes: make(map[string]int),
-		told: make(map[[2]string]*[echoesMax]bool), news: make(map[string]bool),
-		relays: relays{first: make(map[string]map[int][]string), ahead: make(map[string]bool)},
+		fields:  fields,
+		usual:   make(map[string]bool),
+		numbers: make(map[string]int),
+		refuted: make(map[string]bool),
+		readers: make(map[string]*reader),
+		origins: make(map[string]string),
+		votes:   make(map[string]int),
+		asked:   make(map[string]time.Duration),
+		told:    make(map[[2]string]*[echoesMax]bool),
+		news:    make(map[string]bool),
+		relays:  relays{first: make(map[string]map[int][]string), ahead: make(map[string]bool)},
 	}
 	if len(fields) == 0 {
 		return r, nil
 	}
+
 	err := read(r.add)
 	for path, hasNews := range r.news {
 		r.refuted[path] = r.refuted[path] || !hasNews
 	}
-	named, most := 0, 0
-	for _, field := range fields {
+
+	r.countVotes()
+	r.relayed = r.relays.positions(r.usual)
+	r.relays = relays{}
+	return r, err
+}
+
+// countVotes marks the usual positions: those of the workload's fields, and those that have won enough votes.
+func (r *Rule) countVotes() {
+	named := 0 // the votes for the workload's fields
+	for _, field := range r.fields {
 		for _, path := range []string{"." + field, "." + field + elementStep} {
-			r.usual[path], named = true, named+r.votes[path]
+			r.usual[path] = true
+			named += r.votes[path]
 		}
 	}
+
+	most := 0
 	for _, votes := range r.votes {
 		most = max(most, votes)
 	}
+
 	for path, votes := range r.votes {
 		if votes > named && 4*votes >= 3*most {
 			r.usual[path] = true
 		}
 	}
-	r.relayed, r.relays = r.relays.positions(r.usual), relays{}
-	return r, err
 }
 
 func (r *Rule) add(at time.Duration, src, dest string, body []byte) (arrived func()) {
@@ -157,7 +183,9 @@ func (r *Rule) addRequest(node string, body []byte) {
 		if _, known := r.numbers[string(value)]; known || value == nil {
 			continue
 		}
-		r.numbers[string(value)], r.values = len(r.values), append(r.values, string(value))
+
+		r.numbers[string(value)] = len(r.values)
+		r.values = append(r.values, string(value))
 		r.containers = r.containers || isContainer(value)
 		if len(r.values) <= votersMax {
 			r.origins[string(bytes.Trim(value, `"`))] = node
@@ -175,15 +203,21 @@ func (r *Rule) addReply(node string, began, at time.Duration, body []byte) {
 	}
 	n.missedAt = append(n.missedAt, slices.Repeat([]time.Duration{never}, len(r.values)-len(n.missedAt))...)
 	n.shownAt = append(n.shownAt, make([]time.Duration, len(r.values)-len(n.shownAt))...)
+
 	for field := jsontext.In(body); field.Next(); {
 		if field.Value[0] != '[' {
 			continue
 		}
 		for list := jsontext.In(n.unread(field.Value)); list.Next(); {
-			if number, known := r.numbers[string(list.Value)]; known && n.missedAt[number] == never {
-				if n.missedAt[number], n.shownAt[number] = n.last, at; r.isVoting() {
-					r.relays.got(node, number, nil)
-				}
+			number, known := r.numbers[string(list.Value)]
+			if !known || n.missedAt[number] != never {
+				continue
+			}
+
+			n.missedAt[number] = n.last
+			n.shownAt[number] = at
+			if r.isVoting() {
+				r.relays.got(node, number, nil)
 			}
 		}
 		n.last = max(n.last, began)
@@ -196,15 +230,20 @@ func (r *Rule) vote(node, dest string, body []byte) (arrived func()) {
 	type ballot struct{ value, path string }
 	var ballots []ballot
 	brings := make(map[int][]string) // by the number of a value that dest is missing, its positions
-	told, heard := r.toldBy(node, dest), r.toldBy(dest, node)
+	told := r.toldBy(node, dest)
+	heard := r.toldBy(dest, node)
+
 	r.walk(body, r.containers, func(path, text []byte, _ int) {
 		listed := r.kindOf(path) == Listed && len(r.refuted)+len(r.news) < pathsMax
 		number, known := r.numbers[string(text)]
-		if senderHas := known && r.relays.has(node, number); senderHas && !r.relays.has(dest, number) {
+		senderHas := known && r.relays.has(node, number)
+		switch {
+		case senderHas && !r.relays.has(dest, number):
 			brings[number] = append(brings[number], string(path))
-		} else if !senderHas && number < votersMax && !r.relays.ahead[string(path)] && len(r.relays.ahead) < pathsMax {
-			r.relays.ahead[string(path)] = true
+		case !senderHas && number < votersMax:
+			r.relays.markAhead(path)
 		}
+
 		if isNumber(text) {
 			if listed && !known {
 				r.refuted[string(path)] = true
@@ -216,6 +255,7 @@ func (r *Rule) vote(node, dest string, body []byte) (arrived func()) {
 				}
 			}
 		}
+
 		text = bytes.Trim(text, `"`)
 		if r.origins[string(text)] != node {
 			return
@@ -224,12 +264,14 @@ func (r *Rule) vote(node, dest string, body []byte) (arrived func()) {
 			ballots = append(ballots, b)
 		}
 	})
+
 	for _, b := range ballots {
 		delete(r.origins, b.value)
 		if r.votes[b.path] > 0 || len(r.votes) < pathsMax {
 			r.votes[b.path]++
 		}
 	}
+
 	if len(brings) == 0 {
 		return nil
 	}
@@ -292,9 +334,12 @@ func (r *Rule) Find(body []byte, value string) (kind Kind, index int, found bool
 	if !bytes.Contains(body, bytes.Trim([]byte(value), `"`)) {
 		return Other, 0, false
 	}
+
 	r.walk(body, isContainer([]byte(value)), func(path, text []byte, at int) {
 		if string(text) == value && (!found || r.kindOf(path) < kind) {
-			kind, index, found = r.kindOf(path), at, true
+			kind = r.kindOf(path)
+			index = at
+			found = true
 		}
 	})
 	return kind, index, found
@@ -323,13 +368,20 @@ func (r *Rule) walk(body []byte, containers bool, visit func(path, text []byte, 
 		if len(path) > 0 && (containers || !isContainer(text)) {
 			visit(path, text, index)
 		}
-		for i, part := 0, jsontext.In(text); part.Next(); i++ {
+
+		part := jsontext.In(text)
+		for i := 0; part.Next(); i++ {
 			if part.Name == nil {
 				descend(append(path, elementStep...), part.Value, i)
 				continue
 			}
-			quoted = append(append(append(quoted[:0], '"'), part.Name...), '"')
-			switch _, isValue := r.numbers[string(quoted)]; {
+
+			quoted = append(quoted[:0], '"')
+			quoted = append(quoted, part.Name...)
+			quoted = append(quoted, '"')
+			_, isValue := r.numbers[string(quoted)]
+
+			switch {
 			case len(path) == 0 && IsProtocolField(part.Name):
 			case len(path) > 0 && isValue, isNumber(bytes.TrimPrefix(part.Name, []byte("n"))):
 				visit(append(path, nameStep...), part.Name, 0)
@@ -340,6 +392,7 @@ func (r *Rule) walk(body []byte, containers bool, visit func(path, text []byte, 
 			}
 		}
 	}
+
 	descend(make([]byte, 0, 64), body, 0)
 }
 

@@ -27,11 +27,19 @@ func (r *relays) got(node string, number int, paths []string) {
 	}
 }
 
+// markAhead records that a position has held something other than a value that its sender had.
+func (r *relays) markAhead(path []byte) {
+	if !r.ahead[string(path)] && len(r.ahead) < pathsMax {
+		r.ahead[string(path)] = true
+	}
+}
+
 // positions returns the set of paths that explain how some node got the values that came in no usual position.
 func (r *relays) positions(usual map[string]bool) map[string]bool {
 	found := make(map[string]bool)
 	for _, values := range r.first {
-		votes, unexplained := make(map[string]int), 0
+		votes := make(map[string]int)
+		unexplained := 0
 		for _, paths := range values {
 			if slices.ContainsFunc(paths, func(path string) bool { return usual[path] }) {
 				continue
@@ -41,8 +49,10 @@ func (r *relays) positions(usual map[string]bool) map[string]bool {
 				votes[path]++
 			}
 		}
+
 		for path, n := range votes {
-			found[path] = found[path] || n >= relayedMin && 4*n >= 3*unexplained && !r.ahead[path]
+			explains := n >= relayedMin && 4*n >= 3*unexplained && !r.ahead[path]
+			found[path] = found[path] || explains
 		}
 	}
 	return found

@@ -96,9 +96,15 @@ func (d *Disk) All() iter.Seq2[string, *File] {
 
 func (f *File) walk(prefix string, yield func(string, *File) bool) bool {
 	for _, name := range f.Names() {
-		entry, at := f.dir.entries[name], path.Join(prefix, name)
-		entry.parent, entry.name = f, name
-		if !yield(at, entry) || entry.IsDir() && !entry.walk(at, yield) {
+		entry := f.dir.entries[name]
+		entry.parent = f
+		entry.name = name
+
+		at := path.Join(prefix, name)
+		if !yield(at, entry) {
+			return false
+		}
+		if entry.IsDir() && !entry.walk(at, yield) {
 			return false
 		}
 	}

@@ -67,8 +67,10 @@ func (f *File) Unsynced() bool {
 // ReadAt implements [io.ReaderAt].
 func (f *File) ReadAt(p []byte, at int64) (n int, err error) {
 	if rest := max(0, f.size-at); rest < int64(len(p)) {
-		p, err = p[:rest], io.EOF
+		p = p[:rest]
+		err = io.EOF
 	}
+
 	for n < len(p) {
 		from := at + int64(n)
 		n += copy(p[n:], orZeros(f.sectors[from/SectorBytes])[from%SectorBytes:])
@@ -81,9 +83,11 @@ func (f *File) Write(p []byte, at int64) {
 	if end := at + int64(len(p)); f.disk.Model == Ext4 && len(p) > 0 && end > f.size {
 		f.appends = append(f.appends, end)
 	}
+
 	for len(p) > 0 {
 		n := copy(f.modify(at / SectorBytes)[at%SectorBytes:], p)
-		p, at = p[n:], at+int64(n)
+		p = p[n:]
+		at += int64(n)
 		f.size = max(f.size, at)
 	}
 }
@@ -103,10 +107,12 @@ func (f *File) modify(i int64) *sector {
 	if f.sectors == nil {
 		f.sectors = make(map[int64]*sector)
 	}
+
 	current := f.sectors[i]
 	if _, dirty := f.dirty[i]; dirty && current != nil {
 		return current
 	}
+
 	f.markDirty(i)
 	next := *orZeros(current)
 	f.sectors[i] = &next
@@ -121,6 +127,7 @@ func (f *File) markDirty(i int64) {
 	if f.dirty == nil {
 		f.dirty = make(map[int64]*sector)
 	}
+
 	durable, abandoned := f.abandoned[i]
 	if !abandoned {
 		durable = f.sectors[i]
@@ -138,6 +145,7 @@ func (f *File) Truncate(size int64) {
 		f.size = size
 		return
 	}
+
 	for _, i := range f.indexes(size, f.size) {
 		if i*SectorBytes < size {
 			clear(f.modify(i)[size%SectorBytes:])
@@ -146,17 +154,22 @@ func (f *File) Truncate(size int64) {
 		f.markDirty(i)
 		delete(f.sectors, i)
 	}
-	f.size, f.shortest = size, min(f.shortest, size)
+
+	f.size = size
+	f.shortest = min(f.shortest, size)
 	f.extensions = slices.DeleteFunc(f.extensions, func(s Span) bool { return s.From >= size })
 	f.appends = slices.DeleteFunc(f.appends, func(end int64) bool { return end > size })
 }
 
 // indexes returns the sorted indexes of the written sectors that overlap a range of bytes.
 func (f *File) indexes(from, to int64) (all []int64) {
-	first, last := from/SectorBytes, (to-1)/SectorBytes
+	first := from / SectorBytes
+	last := (to - 1) / SectorBytes
 	if last-first > int64(len(f.sectors)) {
-		return slices.DeleteFunc(slices.Sorted(maps.Keys(f.sectors)), func(i int64) bool { return i < first || i > last })
+		isOutside := func(i int64) bool { return i < first || i > last }
+		return slices.DeleteFunc(slices.Sorted(maps.Keys(f.sectors)), isOutside)
 	}
+
 	for i := first; i <= last; i++ {
 		if f.sectors[i] != nil {
 			all = append(all, i)
@@ -194,7 +207,15 @@ func (s Span) overlaps(i int64) bool { return i*SectorBytes < s.To && (i+1)*Sect
 // syncSize makes the length durable, and with it any truncation.
 func (f *File) syncSize() {
 	f.syncTruncation()
-	f.syncedSize, f.shortest, f.extensions, f.appends = f.size, f.size, nil, nil
+	f.markSizeSynced()
+}
+
+// markSizeSynced records that the current length is durable.
+func (f *File) markSizeSynced() {
+	f.syncedSize = f.size
+	f.shortest = f.size
+	f.extensions = nil
+	f.appends = nil
 }
 
 // syncTruncation removes the durable data beyond the smallest size that the file has had.
@@ -202,6 +223,7 @@ func (f *File) syncTruncation() {
 	if f.shortest == f.syncedSize {
 		return
 	}
+
 	for i, durable := range f.dirty {
 		if kept := f.shortest - i*SectorBytes; kept <= 0 {
 			f.dirty[i] = nil
@@ -242,24 +264,30 @@ func (f *File) Evict() []Span {
 func (f *File) revert(earlier map[int64]*sector, size int64) (changed []Span) {
 	previous := int64(-2) // the last sector that changed
 	for _, i := range slices.Sorted(maps.Keys(earlier)) {
-		was, is := orZeros(f.sectors[i]), orZeros(earlier[i])
-		if f.sectors[i] = earlier[i]; earlier[i] == nil {
+		was := orZeros(f.sectors[i])
+		is := orZeros(earlier[i])
+		f.sectors[i] = earlier[i]
+		if earlier[i] == nil {
 			delete(f.sectors, i)
 		}
-		from, to := int64(0), min(SectorBytes, size-i*SectorBytes)
+
+		from := int64(0)
+		to := min(SectorBytes, size-i*SectorBytes)
 		for from < to && was[from] == is[from] {
 			from++
 		}
 		for from < to && was[to-1] == is[to-1] {
 			to--
 		}
+
 		if from >= to {
 			continue
 		}
 		if i != previous+1 {
 			changed = append(changed, Span{From: i*SectorBytes + from})
 		}
-		changed[len(changed)-1].To, previous = i*SectorBytes+to, i
+		changed[len(changed)-1].To = i*SectorBytes + to
+		previous = i
 	}
 	return changed
 }

@@ -60,6 +60,7 @@ func (f *File) Path() (string, bool) {
 	if linked == f.disk.root {
 		return f.lastPath(), true
 	}
+
 	for at, other := range f.disk.All() { // It may have another name.
 		if other == f {
 			return at, true
@@ -98,19 +99,23 @@ func (f *File) Exchange(name string, to *File, toName string) {
 
 // move moves a directory entry. The old name then refers to the file left, or is removed if left is nil.
 func (f *File) move(name string, to *File, toName string, left *File) {
-	moved, replaced := f.Lookup(name), to.Lookup(toName)
+	moved := f.Lookup(name)
+	replaced := to.Lookup(toName)
 	if moved == replaced {
 		return
 	}
+
 	c := &change{edits: []edit{{in: f, name: name, after: left}, {in: to, name: toName, after: moved}}}
 	if f.disk.Model == Ext4 && replaced != nil && !moved.IsDir() {
 		c.flushes = moved
 	}
+
 	for _, e := range c.edits {
 		for dir := e.in; f != to && e.after != nil && dir != f.disk.root && dir.parent != nil; dir = dir.parent {
 			c.need(dir.parent.dir.last[dir.name])
 		}
 	}
+
 	f.disk.apply(c)
 }
 
@@ -127,9 +132,11 @@ func (d *Disk) apply(c *change) {
 		dir := e.in.dir
 		e.before = dir.entries[e.name]
 		c.need(dir.last[e.name])
-		dir.last[e.name], dir.pending = c, append(dir.pending, c)
+		dir.last[e.name] = c
+		dir.pending = append(dir.pending, c)
 		e.in.set(e.name, e.after)
 	}
+
 	if removed := c.edits[len(c.edits)-1].before; removed != nil && removed != c.edits[0].after {
 		d.held += removed.Allocated()
 		if removed.IsDir() {
@@ -138,7 +145,9 @@ func (d *Disk) apply(c *change) {
 			}
 		}
 	}
-	if d.pending = append(d.pending, c); len(d.pending) > pendingMax || d.held > heldBytesMax {
+
+	d.pending = append(d.pending, c)
+	if len(d.pending) > pendingMax || d.held > heldBytesMax {
 		d.compact()
 	}
 }
@@ -148,18 +157,23 @@ func (f *File) set(name string, file *File) {
 		delete(f.dir.entries, name)
 		return
 	}
-	f.dir.entries[name], file.parent, file.name = file, f, name
+
+	f.dir.entries[name] = file
+	file.parent = f
+	file.name = name
 }
 
 // compact forgets the changes that are durable. If that frees too little, it makes all changes durable.
 func (d *Disk) compact() {
 	d.pending = slices.DeleteFunc(d.pending, func(c *change) bool { return c.durable })
 	d.held = 0
+
 	for _, c := range d.pending {
 		if removed := c.edits[len(c.edits)-1].before; removed != nil {
 			d.held += removed.Allocated()
 		}
 	}
+
 	if len(d.pending) > pendingMax/2 || d.held > heldBytesMax/2 {
 		d.commitAll()
 	}
@@ -179,7 +193,9 @@ func (d *Disk) commitAll() {
 		}
 		c.commit()
 	}
-	d.pending, d.held = nil, 0
+
+	d.pending = nil
+	d.held = 0
 }
 
 // commit makes a change durable, together with those that it needs.
@@ -187,6 +203,7 @@ func (c *change) commit() {
 	if c.durable {
 		return
 	}
+
 	for _, earlier := range c.needs {
 		earlier.commit()
 	}
@@ -195,6 +212,7 @@ func (c *change) commit() {
 			delete(e.in.dir.last, e.name)
 		}
 	}
+
 	if c.flushes != nil {
 		c.flushes.syncData(Span{0, math.MaxInt64})
 	}

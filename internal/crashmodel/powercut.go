@@ -24,9 +24,17 @@ func drawFate(rng *rand.Rand) fate {
 
 // survivors returns a function that reports whether the i-th of n changes survives.
 func (f fate) survivors(rng *rand.Rand, n int) func(i int) bool {
-	prefix, victim := rng.IntN(n+1), rng.IntN(max(n, 1))
+	prefix := rng.IntN(n + 1)
+	victim := rng.IntN(max(n, 1))
+
 	return func(i int) bool {
-		return f == keepAll || f == keepPrefix && i < prefix || f == keepSome && i != victim && rng.IntN(2) == 0
+		switch f {
+		case keepPrefix:
+			return i < prefix
+		case keepSome:
+			return i != victim && rng.IntN(2) == 0
+		}
+		return f == keepAll
 	}
 }
 
@@ -38,32 +46,39 @@ func (d *Disk) PowerCut(rng *rand.Rand) {
 		if !f.Unsynced() {
 			continue
 		}
+
 		loss := Loss{Path: at, File: f, SizeBefore: f.size}
 		loss.Reverted = f.cut(rng)
-		if loss.SizeAfter = f.size; loss.SizeAfter != loss.SizeBefore || len(loss.Reverted) > 0 {
+		loss.SizeAfter = f.size
+		if loss.SizeAfter != loss.SizeBefore || len(loss.Reverted) > 0 {
 			d.Lost = append(d.Lost, loss)
 		}
 	}
 }
 
+// cutNames applies a power cut to the pending changes of names, and returns those that it has undone.
 func (d *Disk) cutNames(rng *rand.Rand) (lost []Loss) {
 	d.pending = slices.DeleteFunc(d.pending, func(c *change) bool { return c.durable })
 	if len(d.pending) == 0 {
 		return nil
 	}
+
 	fate := drawFate(rng)
 	if fate == keepSome && d.Model == Ext4 {
 		fate = keepPrefix
 	}
 	survives := fate.survivors(rng, len(d.pending))
+
 	var undone []*change
 	for i, c := range d.pending {
 		if survives(i) && !slices.ContainsFunc(c.needs, func(earlier *change) bool { return !earlier.durable }) {
 			c.commit()
 			continue
 		}
-		undone, lost = append(undone, c), append(lost, c.loss())
+		undone = append(undone, c)
+		lost = append(lost, c.loss())
 	}
+
 	for _, c := range slices.Backward(undone) {
 		for _, e := range c.edits {
 			e.in.set(e.name, e.before)
@@ -77,7 +92,8 @@ func (d *Disk) cutNames(rng *rand.Rand) (lost []Loss) {
 // cut applies a power cut to the contents of a file, and returns the ranges that it has reverted.
 func (f *File) cut(rng *rand.Rand) (reverted []Span) {
 	fate := drawFate(rng)
-	lost, size := maps.Clone(f.abandoned), f.syncedSize
+	lost := maps.Clone(f.abandoned)
+	size := f.syncedSize
 	if fate == keepNone {
 		lost = merged(lost, f.dirty)
 	} else {
@@ -85,10 +101,14 @@ func (f *File) cut(rng *rand.Rand) (reverted []Span) {
 		size = f.drawSize(rng, fate)
 		lost = merged(lost, f.drawSectors(rng, fate, size))
 	}
+
 	reverted = f.revert(lost, size)
-	f.dirty, f.abandoned = nil, nil
+	f.dirty = nil
+	f.abandoned = nil
+
 	f.Truncate(size)
-	f.syncedSize, f.shortest, f.extensions, f.appends, f.dirty = size, size, nil, nil, nil
+	f.markSizeSynced()
+	f.dirty = nil // the truncation is durable too
 	return reverted
 }
 
@@ -108,6 +128,7 @@ func (f *File) drawSize(rng *rand.Rand, fate fate) int64 {
 	case rng.IntN(4) == 0:
 		return f.syncedSize
 	}
+
 	size := f.syncedSize + rng.Int64N(f.size-f.syncedSize+1)
 	for _, s := range f.extensions {
 		if s.From < size && size < min(s.To, f.size) {
@@ -127,10 +148,13 @@ func (f *File) drawSectors(rng *rand.Rand, fate fate, size int64) map[int64]*sec
 		// The appended data reached the disk before the length did.
 		indexes = slices.DeleteFunc(indexes, Span{f.syncedSize, f.size}.overlaps)
 	}
+
 	if rng.IntN(2) == 0 { // A disk need not write sectors in ascending order.
 		slices.Reverse(indexes)
 	}
-	lost, survives := make(map[int64]*sector), fate.survivors(rng, len(indexes))
+
+	lost := make(map[int64]*sector)
+	survives := fate.survivors(rng, len(indexes))
 	for n, i := range indexes {
 		if !survives(n) {
 			lost[i] = f.dirty[i]

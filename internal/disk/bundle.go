@@ -24,6 +24,7 @@ func Bundle(d node.Disk) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	b := &bundle{disk: d, files: map[string]*bundled{}}
 	if err := b.parse(all); err != nil {
 		return nil, fmt.Errorf("%s: %w", d.Name(), err)
@@ -52,25 +53,32 @@ type bundleEntry struct {
 // parse reads the contents of the disk. If they do not start with a list, they are the contents of the first file.
 func (b *bundle) parse(all []byte) error {
 	line, rest, found := bytes.Cut(all, []byte("\n"))
-	list, is := bytes.CutPrefix(line, []byte(bundleMagic))
-	if !is {
+	list, isBundle := bytes.CutPrefix(line, []byte(bundleMagic))
+	if !isBundle {
 		b.last = &bundled{all}
 		b.files[""] = b.last
 		return nil
 	}
+
 	var entries []bundleEntry
 	if err := json.Unmarshal(list, &entries); err != nil || !found || len(entries) == 0 {
-		return errors.New("the list of files in the first line cannot be read: restore the disk as it was when the node stopped")
+		return errors.New("the list of files in the first line cannot be read: " +
+			"restore the disk as it was when the node stopped")
 	}
+
 	for i, e := range entries {
 		if i == len(entries)-1 {
 			e.Bytes = max(e.Bytes, len(rest))
 		}
 		if e.Bytes < 0 || e.Bytes > len(rest) {
-			return fmt.Errorf("file %q should have %d bytes, but only %d remain: restore the disk as it was when the node stopped", e.Name, e.Bytes, len(rest))
+			return fmt.Errorf("file %q should have %d bytes, but only %d remain: "+
+				"restore the disk as it was when the node stopped", e.Name, e.Bytes, len(rest))
 		}
-		b.last, b.begin = &bundled{rest[:e.Bytes:e.Bytes]}, int64(len(all)-len(rest))
-		b.files[e.Name], rest = b.last, rest[e.Bytes:]
+
+		b.last = &bundled{rest[:e.Bytes:e.Bytes]}
+		b.begin = int64(len(all) - len(rest))
+		b.files[e.Name] = b.last
+		rest = rest[e.Bytes:]
 	}
 	return nil
 }
@@ -80,6 +88,7 @@ func (b *bundle) sync() error {
 	if !b.stale {
 		return b.disk.Sync()
 	}
+
 	names := slices.Sorted(maps.Keys(b.files))
 	slices.SortStableFunc(names, func(x, y string) int { return cmp.Compare(b.sortKey(x), b.sortKey(y)) })
 	var entries []bundleEntry
@@ -88,6 +97,7 @@ func (b *bundle) sync() error {
 		entries = append(entries, bundleEntry{name, len(b.files[name].bytes)})
 		content = append(content, b.files[name].bytes...)
 	}
+
 	list, err := json.Marshal(entries)
 	if err != nil {
 		return err
@@ -96,8 +106,10 @@ func (b *bundle) sync() error {
 	if err := b.disk.Replace(all); err != nil {
 		return err
 	}
+
 	b.last = b.files[names[len(names)-1]]
-	b.begin, b.stale = int64(len(all)-len(b.last.bytes)), false
+	b.begin = int64(len(all) - len(b.last.bytes))
+	b.stale = false
 	return nil
 }
 
@@ -213,7 +225,9 @@ func (f bundleFile) Size() (size int64, err error) {
 
 func (f bundleFile) ReadAt(p []byte, at int64) (n int, err error) {
 	err = f.with(func(*bundle) error {
-		if n = copy(p, f.file.bytes[min(at, int64(len(f.file.bytes))):]); n < len(p) {
+		start := min(at, int64(len(f.file.bytes)))
+		n = copy(p, f.file.bytes[start:])
+		if n < len(p) {
 			return io.EOF
 		}
 		return nil
@@ -228,8 +242,10 @@ func (f bundleFile) WriteAt(p []byte, at int64) (n int, err error) {
 				return err // The caller truncates the partial write.
 			}
 		} else {
-			b.last, b.stale = f.file, true
+			b.last = f.file
+			b.stale = true
 		}
+
 		over := copy(f.file.bytes[at:], p)
 		f.file.bytes = append(f.file.bytes, p[over:]...)
 		n = len(p)
@@ -243,6 +259,7 @@ func (f bundleFile) Truncate(size int64) error {
 		if size < 0 || size > int64(len(f.file.bytes)) {
 			return io.ErrUnexpectedEOF
 		}
+
 		f.file.bytes = f.file.bytes[:size:size]
 		if f.file == b.last && !b.stale {
 			return b.disk.Truncate(b.begin + size)

@@ -34,11 +34,14 @@ const busyTimeout = time.Second
 
 // retryWhileBusy retries an operation that fails because another process uses a file, for up to busyTimeout.
 func retryWhileBusy(operation func() error) error {
-	for deadline := time.Now().Add(busyTimeout); ; time.Sleep(10 * time.Millisecond) {
+	deadline := time.Now().Add(busyTimeout)
+	for {
 		err := operation()
-		if busy := errors.Is(err, errLocked) || inUse(err); !busy || time.Now().After(deadline) {
+		busy := errors.Is(err, errLocked) || inUse(err)
+		if !busy || time.Now().After(deadline) {
 			return err
 		}
+		time.Sleep(10 * time.Millisecond)
 	}
 }
 
@@ -46,6 +49,7 @@ func open(dir, id string) (*File, error) {
 	if err := makeDirectory(dir, syncDir); err != nil {
 		return nil, err
 	}
+
 	var lock *os.File
 	err := retryWhileBusy(func() (err error) {
 		lock, err = lockFile(filepath.Join(dir, id+".lock"))
@@ -54,11 +58,13 @@ func open(dir, id string) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	files := realDirectory(dir)
 	f, err := openFile(files, id+Suffix)
 	if errors.Is(err, os.ErrNotExist) {
 		var created file
-		if created, err = files.create(id + Suffix); err == nil {
+		created, err = files.create(id + Suffix)
+		if err == nil {
 			f = &File{dir: files, name: id + Suffix, file: created}
 		}
 	}
@@ -66,6 +72,7 @@ func open(dir, id string) (*File, error) {
 		return nil, errors.Join(err, lock.Close())
 	}
 	f.lock = lock
+
 	// The previous process may have been killed between a rename and the sync of the directory. This one will rely on
 	// the names that it finds, so a power cut must not undo them.
 	if err := files.sync(); err != nil {
@@ -81,6 +88,7 @@ func makeDirectory(dir string, sync func(dir string) error) error {
 	if err != nil {
 		return err
 	}
+
 	var parents []string // the parent of each directory that does not exist yet
 	// On Windows, even the root may not exist.
 	for d := dir; d != filepath.Dir(d); d = filepath.Dir(d) {
@@ -89,6 +97,7 @@ func makeDirectory(dir string, sync func(dir string) error) error {
 		}
 		parents = append(parents, filepath.Dir(d))
 	}
+
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
@@ -134,11 +143,13 @@ func (d realDirectory) link(from, to string) error {
 	if runtime.GOOS != "windows" && os.Link(d.path(from), d.path(to)) == nil {
 		return nil
 	}
+
 	source, err := os.Open(d.path(from)) // Without a hard link, copy the file.
 	if err != nil {
 		return err
 	}
 	defer source.Close()
+
 	target, err := os.OpenFile(d.path(to), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err

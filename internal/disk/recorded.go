@@ -9,7 +9,8 @@ import (
 func OpenFor(s actor.Scope, dir, id string) (*File, error) {
 	var f *File
 	size, err := actor.External(s, func() (size int64, err error) {
-		if f, err = Open(dir, id); err != nil {
+		f, err = Open(dir, id)
+		if err != nil {
 			return 0, err
 		}
 		return f.size, nil
@@ -17,10 +18,12 @@ func OpenFor(s actor.Scope, dir, id string) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if f == nil { // This is a replay.
 		f = &File{dir: realDirectory(dir), name: id + Suffix, size: size}
 	}
-	f.dir, f.file = externalDirectory{s, f.dir}, externalFile{s, f.file}
+	f.dir = externalDirectory{s, f.dir}
+	f.file = externalFile{s, f.file}
 	return f, nil
 }
 
@@ -42,7 +45,11 @@ func (d externalDirectory) sync() error                      { return external(d
 
 func (d externalDirectory) file(open func(string) (file, error), name string) (file, error) {
 	f := externalFile{scope: d.scope}
-	if err := external(d.scope, func() (err error) { f.real, err = open(name); return err }); err != nil {
+	err := external(d.scope, func() (err error) {
+		f.real, err = open(name)
+		return err
+	})
+	if err != nil {
 		return nil, err
 	}
 	return f, nil
@@ -90,7 +97,8 @@ func (f externalFile) Truncate(size int64) error {
 
 func (f externalFile) Sync() error { return external(f.scope, func() error { return f.real.Sync() }) }
 
-// Close is not recorded. The last of several actors closes a disk, and a replay may run their last steps in another order.
+// Close is not recorded. The last of several actors closes a disk, and a replay may run their last steps in another
+// order.
 func (f externalFile) Close() error {
 	if f.real != nil {
 		return f.real.Close()

@@ -51,7 +51,10 @@ type Opened struct {
 // Open begins an incarnation. A disk whose sync failed works again, as if it had been repaired.
 func (s *Simulated) Open() *Opened {
 	s.incarnation++
-	s.Faults.SyncFails, s.Faults.Late, s.failed = false, false, false
+	s.Faults.SyncFails = false
+	s.Faults.Late = false
+	s.failed = false
+
 	dir := simulatedDirectory{s, s.incarnation, map[string]int{}}
 	dir.root().Sync() // as the function Open does
 	first := dir.lookup("")
@@ -142,6 +145,7 @@ func (s *Simulated) Flip(rng *rand.Rand) bool {
 	if synced == 0 {
 		return false
 	}
+
 	at := rng.Int64N(synced)
 	for _, f := range s.files.All() {
 		if at < f.SyncedSize() {
@@ -158,7 +162,8 @@ func (s *Simulated) step() error {
 	if s.Faults.Step == 0 {
 		return nil
 	}
-	if s.Faults.Step--; s.Faults.Step > 0 {
+	s.Faults.Step--
+	if s.Faults.Step > 0 {
 		return nil
 	}
 	return s.Faults.Err
@@ -281,6 +286,7 @@ func (f *simulatedFile) WriteAt(p []byte, at int64) (int, error) {
 	if f.ended() {
 		return len(p), nil
 	}
+
 	c := f.inode
 	err := f.disk.step()
 	grows := at+int64(len(p)) > c.Size()
@@ -291,6 +297,7 @@ func (f *simulatedFile) WriteAt(p []byte, at int64) (int, error) {
 		p = p[:len(p)/2]
 		err = f.fault("write", f.name, err)
 	}
+
 	c.Write(p, at)
 	return len(p), err
 }
@@ -300,7 +307,9 @@ func (f *simulatedFile) Sync() error {
 	if f.ended() {
 		return nil
 	}
-	c, err := f.inode, f.disk.step()
+
+	c := f.inode
+	err := f.disk.step()
 	switch {
 	case err != nil:
 	case f.disk.Faults.SyncFails:
@@ -308,6 +317,7 @@ func (f *simulatedFile) Sync() error {
 	case f.disk.Faults.Full && f.disk.Faults.Late && c.Size() > c.SyncedSize():
 		err = syscall.ENOSPC
 	}
+
 	if err != nil {
 		c.FailSync(crashmodel.Span{To: math.MaxInt64})
 		f.disk.failed = true
@@ -325,6 +335,7 @@ func (f *simulatedFile) Truncate(size int64) error {
 	if f.ended() {
 		return nil
 	}
+
 	err := f.disk.step()
 	if err == nil && (size < 0 || size > c.Size()) {
 		err = io.ErrUnexpectedEOF
@@ -340,8 +351,10 @@ func (f *simulatedFile) Close() error {
 	if f.closed {
 		return nil
 	}
+
 	f.closed = true
-	if f.handles[f.name]--; f.handles[f.name] == 0 {
+	f.handles[f.name]--
+	if f.handles[f.name] == 0 {
 		delete(f.handles, f.name)
 	}
 	return nil

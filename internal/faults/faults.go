@@ -153,6 +153,7 @@ func (l List) Lines(limit int) (lines []string) {
 	if len(l) <= limit {
 		limit = len(l) + 1
 	}
+
 	rest := make(map[string]int)
 	for i := range l {
 		if i < limit-1 {
@@ -164,11 +165,13 @@ func (l List) Lines(limit int) (lines []string) {
 	if len(rest) == 0 {
 		return lines
 	}
+
 	var kinds []string
 	for _, kind := range slices.Sorted(maps.Keys(rest)) {
 		kinds = append(kinds, fmt.Sprintf("%s %d", kind, rest[kind]))
 	}
-	return append(lines, fmt.Sprintf("and %d more (%s): eddy trace --type fault lists all", len(l)-len(lines), clip(strings.Join(kinds, ", "))))
+	return append(lines, fmt.Sprintf("and %d more (%s): eddy trace --type fault lists all",
+		len(l)-len(lines), clip(strings.Join(kinds, ", "))))
 }
 
 // Brief describes the faults in a part of one line. It names the first two, and counts the others.
@@ -177,7 +180,9 @@ func (l List) Brief() string {
 	for i := range l {
 		all = append(all, l[i].String())
 	}
-	if all = slices.Compact(all); len(all) > 2 {
+
+	all = slices.Compact(all)
+	if len(all) > 2 {
 		all = append(all[:2], fmt.Sprintf("%d more", len(all)-2))
 	}
 	return strings.Join(all, ", and ")
@@ -199,22 +204,25 @@ func (l List) Events() (events []Event) {
 		if f.End == ready {
 			events = append(events, Event{At: f.started, Text: Names(f.Nodes) + " " + endings[Kill], Fault: f})
 		}
-		switch end := (Event{At: f.Until, Ends: true, Fault: f}); {
-		case f.End == "":
-			continue
-		case f.states != nil:
-			end.Text = Names(f.Nodes) + " " + f.End
-			events = append(events, end)
-		case f.links != nil:
-			end.Text = f.End + ": the partition from " + seconds(f.From) + " has ended"
-			events = append(events, end)
-		default:
-			end.Text = f.Kind + " " + f.End
-			events = append(events, end)
+
+		if f.End != "" {
+			events = append(events, Event{At: f.Until, Ends: true, Text: f.describeEnd(), Fault: f})
 		}
 	}
+
 	slices.SortStableFunc(events, func(a, b Event) int { return cmp.Compare(a.At, b.At) })
 	return events
+}
+
+// describeEnd returns the text of the event that ends the fault.
+func (f *Fault) describeEnd() string {
+	switch {
+	case f.states != nil:
+		return Names(f.Nodes) + " " + f.End
+	case f.links != nil:
+		return f.End + ": the partition from " + seconds(f.From) + " has ended"
+	}
+	return f.Kind + " " + f.End
 }
 
 // These constants keep a description on one line.
@@ -230,11 +238,14 @@ func Names(nodes []string) string {
 		if len(parts) == namesMax {
 			return fmt.Sprintf("%s and %d more", strings.Join(parts, ", "), len(nodes)-i)
 		}
+
 		last := i
 		for last+1 < len(nodes) && follows(nodes[last], nodes[last+1]) {
 			last++
 		}
-		if parts = append(parts, clip(nodes[i])); last >= i+2 {
+
+		parts = append(parts, clip(nodes[i]))
+		if last >= i+2 {
 			parts[len(parts)-1] += ".." + nodes[last]
 			i = last
 		}
@@ -250,8 +261,11 @@ func follows(a, b string) bool {
 
 // sortedNames returns the keys of a map in natural order, in which n2 precedes n10.
 func sortedNames[V any](nodes map[string]V) []string {
-	return slices.SortedFunc(maps.Keys(nodes), func(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) })
+	return slices.SortedFunc(maps.Keys(nodes), compareNames)
 }
+
+// compareNames compares the names of two nodes in natural order.
+func compareNames(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) }
 
 func clip(text string) string {
 	if len(text) <= textBytesMax {

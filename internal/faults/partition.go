@@ -32,7 +32,13 @@ type links struct {
 }
 
 func newLinks(cut map[string][]string, shape string) *links {
-	l := &links{senders: make(map[string]map[string]bool), apart: make(map[string]bool), ring: make(map[string]int), shape: shape}
+	l := &links{
+		senders: make(map[string]map[string]bool),
+		apart:   make(map[string]bool),
+		ring:    make(map[string]int),
+		shape:   shape,
+	}
+
 	for key, nodes := range cut {
 		for i, node := range nodes {
 			switch {
@@ -73,7 +79,15 @@ func (l *links) touches(node string) bool {
 // partition returns the fault that cuts the given links.
 func partition(at time.Duration, l *links) Fault {
 	nodes, text := l.describe()
-	return Fault{Kind: Partition, From: at, Until: Forever, Nodes: nodes, Idle: len(nodes) == 0, Text: "partition: " + text, links: l}
+	return Fault{
+		Kind:  Partition,
+		From:  at,
+		Until: Forever,
+		Nodes: nodes,
+		Idle:  len(nodes) == 0,
+		Text:  "partition: " + text,
+		links: l,
+	}
 }
 
 // These constants limit the nodes on the larger side of a partition, and the single links, that are listed by name.
@@ -93,12 +107,17 @@ func (l *links) describe() (nodes []string, text string) {
 	case len(l.senders) == 0:
 		return nil, "cuts no link"
 	}
+
+	// One side consists of the receivers that drop the same senders as the first receiver.
 	receivers := sortedNames(l.senders)
-	others := sortedNames(l.senders[receivers[0]])
-	side := slices.DeleteFunc(slices.Clone(receivers), func(node string) bool { return !maps.Equal(l.senders[node], l.senders[receivers[0]]) })
+	dropped := l.senders[receivers[0]]
+	others := sortedNames(dropped)
+	dropsOthers := func(node string) bool { return !maps.Equal(l.senders[node], dropped) }
+	side := slices.DeleteFunc(slices.Clone(receivers), dropsOthers)
 	if len(side) == len(receivers) {
 		return describeSides(side, others, true)
 	}
+
 	differs := func(node string) bool { return !slices.Equal(sortedNames(l.senders[node]), side) }
 	if len(side)+len(others) == len(receivers) && !slices.ContainsFunc(others, differs) {
 		if len(others) < len(side) {
@@ -113,10 +132,12 @@ func (l *links) describe() (nodes []string, text string) {
 func describeSides(side, others []string, oneWay bool) (nodes []string, text string) {
 	rest := "the others"
 	if others != nil {
-		if rest = Names(others); strings.Count(rest, ",") >= othersNamed {
+		rest = Names(others)
+		if strings.Count(rest, ",") >= othersNamed {
 			rest = fmt.Sprintf("%d others", len(others))
 		}
 	}
+
 	if oneWay {
 		return side, Names(side) + " cannot receive from " + rest
 	}
@@ -130,15 +151,19 @@ func (l *links) describeEach(receivers []string) (nodes []string, text string) {
 	involved := make(map[string]bool)
 	for _, dest := range receivers {
 		for _, src := range sortedNames(l.senders[dest]) {
-			switch involved[src], involved[dest] = true, true; {
+			involved[src] = true
+			involved[dest] = true
+			switch {
 			case !l.cuts(dest, src):
 				pairs = append(pairs, src+"->"+dest)
-			case len(dest) < len(src) || len(dest) == len(src) && dest < src:
+			case compareNames(dest, src) < 0:
 				pairs = append(pairs, dest+"-"+src)
 			}
 		}
 	}
-	nodes, text = sortedNames(involved), "cuts "
+
+	nodes = sortedNames(involved)
+	text = "cuts "
 	if l.shape == "majorities-ring" {
 		text = "a ring that cuts "
 	}
@@ -150,21 +175,28 @@ func (l *links) describeEach(receivers []string) (nodes []string, text string) {
 
 // healSome restores some links. A partition that keeps other links ends, and a smaller one begins.
 func (r *reader) healSome(at time.Duration, healed map[string][]string) {
-	restored, open := newLinks(healed, ""), r.open
+	restored := newLinks(healed, "")
+	open := r.open
 	r.open = nil
+
 	for _, i := range open {
-		left, changed := make(map[string][]string), false
+		left := make(map[string][]string)
+		changed := false
 		if l := r.all[i].links; l != nil {
 			for dest, senders := range l.senders {
-				left[dest] = slices.DeleteFunc(sortedNames(senders), func(src string) bool { return restored.cuts(src, dest) })
+				isRestored := func(src string) bool { return restored.cuts(src, dest) }
+				left[dest] = slices.DeleteFunc(sortedNames(senders), isRestored)
 				changed = changed || len(left[dest]) < len(senders)
 			}
 		}
+
 		if !changed {
 			r.open = append(r.open, i)
 			continue
 		}
-		r.all[i].Until, r.all[i].End = at, endings[Partition]
+
+		r.all[i].Until = at
+		r.all[i].End = endings[Partition]
 		if rest := partition(at, newLinks(left, "")); !rest.Idle {
 			r.all[i].End += " in part"
 			r.add(rest)

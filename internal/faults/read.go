@@ -43,7 +43,9 @@ const Partly = "partly-"
 
 // irregular lists the kinds of fault whose operations are not named start-KIND and stop-KIND.
 var irregular = []struct{ kind, begins, ends string }{
-	{Kill, "kill", "start"}, {Pause, "pause", "resume"}, {membership, "remove-members", "add-members"},
+	{Kill, "kill", "start"},
+	{Pause, "pause", "resume"},
+	{membership, "remove-members", "add-members"},
 }
 
 // Begins returns the kind of fault that the operation f begins, and the operation that ends it.
@@ -76,8 +78,11 @@ func Read(entries []Entry) List {
 		e := entries[i]
 		invocation, inProgress := invoked[e.F]
 		r.began = e.At
-		switch text, took, _ := strings.Cut(textOf(e.Value), Took); {
-		case (text == ByHand || text == Maintenance) && i+1 < len(entries):
+
+		text, took, _ := strings.Cut(textOf(e.Value), Took)
+		isScripted := text == ByHand || text == Maintenance
+		switch {
+		case isScripted && i+1 < len(entries):
 			d, _ := time.ParseDuration(took)
 			r.began -= d
 			i++
@@ -92,6 +97,7 @@ func Read(entries []Entry) List {
 			invoked[e.F] = e
 		}
 	}
+
 	slices.SortStableFunc(r.all, func(a, b Fault) int { return cmp.Compare(a.From, b.From) })
 	return r.all
 }
@@ -121,17 +127,24 @@ func (r *reader) apply(e Entry, argument string) {
 	begun, _, begins := Begins(name)
 	ended, ends := Ends(name)
 	states := statesIn(e.Value)
-	switch cut := linksIn(e.Value); {
+	cut := linksIn(e.Value)
+
+	// Jepsen's own partitioner names its operations start and stop, so the values identify partitions too.
+	beginsPartition := begins && begun == Partition
+	endsPartition := ends && ended == Partition
+
+	switch {
 	case partly && ended == Partition:
 		r.healSome(e.At, cut)
-	case cut != nil || begins && begun == Partition: // Jepsen's own partitioner names its operations start and stop.
+	case cut != nil || beginsPartition:
 		r.add(partition(e.At, newLinks(cut, argument)))
-	case ends && ended == Partition || textOf(e.Value) == networkHealed:
+	case endsPartition || textOf(e.Value) == networkHealed:
 		r.end(Partition, e.At, nil)
 	case ends && partly:
 		maps.DeleteFunc(states, func(_, state string) bool { return stillDown(state) })
 		r.end(ended, e.At, states)
-	case ends && ended == Kill && states != nil && len(states) == 0: // Another operation is still restarting the nodes.
+	case ends && ended == Kill && states != nil && len(states) == 0:
+		// Another operation is still restarting the nodes.
 	case ends:
 		r.endAll(ended, e.At, states)
 	case states != nil && begins:
@@ -144,12 +157,14 @@ func (r *reader) apply(e Entry, argument string) {
 	case states != nil:
 		r.add(nodeFault(name, e.At, e.At, states))
 	default:
-		r.add(Fault{Kind: name, From: e.At, Until: e.At, Text: strings.TrimSuffix(clip(name+": "+textOf(e.Value)), ": ")})
+		text := strings.TrimSuffix(clip(name+": "+textOf(e.Value)), ": ")
+		r.add(Fault{Kind: name, From: e.At, Until: e.At, Text: text})
 	}
 }
 
 func (r *reader) add(f Fault) {
-	if r.all = append(r.all, f); f.Until == Forever {
+	r.all = append(r.all, f)
+	if f.Until == Forever {
 		r.open = append(r.open, len(r.all)-1)
 	}
 }
@@ -167,19 +182,23 @@ func statesIn(value json.RawMessage) map[string]string {
 	return states
 }
 
+// beginOnNodes begins a fault that has put each node into the given state, and ends the faults that it supersedes.
 func (r *reader) beginOnNodes(kind string, at time.Duration, states map[string]string, argument string) {
 	if kind == skew { // A new offset replaces the old one, and an offset of 0 is no fault.
 		r.end(skew, at, states)
-		some := len(states) > 0
-		if maps.DeleteFunc(states, func(_, offset string) bool { return offset == "0" }); some && len(states) == 0 {
+		hadNodes := len(states) > 0
+		maps.DeleteFunc(states, func(_, offset string) bool { return offset == "0" })
+		if hadNodes && len(states) == 0 {
 			return
 		}
 	}
+
 	if kind == Kill || kind == Retire {
 		for _, i := range r.end(Pause, at, states) {
 			r.all[i].End = "no longer paused"
 		}
 	}
+
 	if len(states) == 0 {
 		r.add(Fault{Kind: kind, From: at, Until: at, Idle: true, Text: clip(kind) + ": affects no node"})
 		return
@@ -194,12 +213,15 @@ func (r *reader) beginOnNodes(kind string, at time.Duration, states map[string]s
 
 // endAll ends all faults of a kind, except on the nodes whose new state shows that the attempt has failed.
 func (r *reader) endAll(kind string, at time.Duration, states map[string]string) {
-	back, started, failed := make(map[string]string), make(map[string]string), false
+	back := make(map[string]string) // the nodes on which the fault ends
 	for _, i := range r.open {
 		if r.all[i].Kind == kind {
 			maps.Copy(back, r.all[i].states)
 		}
 	}
+
+	started := make(map[string]string)
+	failed := false
 	for node, state := range states {
 		switch {
 		case state == "started":
@@ -209,12 +231,14 @@ func (r *reader) endAll(kind string, at time.Duration, states map[string]string)
 			failed = true
 		}
 	}
+
 	// The repair of a disk restarts the killed nodes, and may first kill a node without an entry for that.
 	for _, i := range r.end(Kill, at, started) {
 		for _, node := range r.all[i].Nodes {
 			delete(started, node)
 		}
 	}
+
 	if !failed {
 		back = nil
 	}
@@ -232,7 +256,12 @@ func stillDown(state string) bool {
 
 // endings describes the end of each kind of fault.
 var endings = map[string]string{
-	Partition: "healed", Kill: "restarted", Pause: "resumed", skew: "clock corrected", disk: "disk repaired", membership: "added back",
+	Partition:  "healed",
+	Kill:       "restarted",
+	Pause:      "resumed",
+	skew:       "clock corrected",
+	disk:       "disk repaired",
+	membership: "added back",
 }
 
 // end ends the faults of a kind on the given nodes, or everywhere if nodes is nil. It splits a fault that continues on
@@ -242,29 +271,42 @@ func (r *reader) end(kind string, at time.Duration, nodes map[string]string) (cl
 	r.open = nil
 	for _, i := range open {
 		f := r.all[i]
-		ending, continuing := make(map[string]string), make(map[string]string)
-		for node, state := range f.states {
-			if _, ends := nodes[node]; ends {
-				ending[node] = state
-			} else {
-				continuing[node] = state
-			}
-		}
-		if f.Kind != kind || nodes != nil && len(ending) == 0 {
+		ending, continuing := splitStates(f.states, nodes)
+		onOtherNodes := nodes != nil && len(ending) == 0
+		if f.Kind != kind || onOtherNodes {
 			r.open = append(r.open, i)
 			continue
 		}
+
 		if nodes != nil && len(continuing) > 0 {
 			r.add(nodeFault(kind, f.From, Forever, continuing))
 			f = nodeFault(kind, f.From, at, ending)
 		}
-		f.Until, f.End = at, cmp.Or(endings[kind], "ended")
+
+		f.Until = at
+		f.End = cmp.Or(endings[kind], "ended")
 		if kind == Kill && f.From <= r.began && at-r.began >= SlowRestart {
-			f.started, f.End = r.began, ready
+			f.started = r.began
+			f.End = ready
 		}
-		r.all[i], closed = f, append(closed, i)
+		r.all[i] = f
+		closed = append(closed, i)
 	}
 	return closed
+}
+
+// splitStates divides the states of a fault into those of the given nodes and those of all others.
+func splitStates(states, nodes map[string]string) (selected, others map[string]string) {
+	selected = make(map[string]string)
+	others = make(map[string]string)
+	for node, state := range states {
+		if _, found := nodes[node]; found {
+			selected[node] = state
+		} else {
+			others[node] = state
+		}
+	}
+	return selected, others
 }
 
 // nodeFault returns a fault that has put each node into the given state.
@@ -274,13 +316,16 @@ func nodeFault(kind string, from, until time.Duration, states map[string]string)
 	for _, node := range f.Nodes {
 		alike[states[node]] = append(alike[states[node]], node)
 	}
+
 	var parts []string
 	for _, node := range f.Nodes {
 		if nodes := alike[states[node]]; nodes[0] == node {
 			parts = append(parts, Names(nodes)+" "+describeState(kind, states[node]))
 		}
 	}
-	switch f.Text = strings.Join(parts, ", "); {
+
+	f.Text = strings.Join(parts, ", ")
+	switch {
 	case len(parts) > 1 && len(f.Text) > textBytesMax:
 		f.Text = clip(kind) + ": " + Names(f.Nodes)
 	case kind != Kill && kind != Pause:

@@ -21,18 +21,18 @@ import (
 	"eddy/internal/text/shell"
 )
 
-// Target is what a package is built for.
+// Target describes the platform and the options with which a package is built.
 type Target struct {
 	Name  string   // for errors, such as "with GOOS=wasip1 GOARCH=wasm"
 	Go    string   // the go command; empty for the one on the PATH
-	Env   []string // of the go command
-	Flags []string // of go build
+	Env   []string // environment variables for the go command
+	Flags []string // flags for go build
 	Tags  []string // build tags, besides the user's
 	Paths bool     // keep the paths of the sources, for a debugger
 	Strip bool     // omit the debug information, which takes much of the time of a build
 	Quiet bool     // print no note about a long build
-	Cache string   // the directory of what was built
-	Hints []Hint   // for errors that only this target has
+	Cache string   // the directory that holds the built programs
+	Hints []Hint   // remedies for errors that only this target has
 	// Change returns flags that depend on the packages, which it gets as go list -deps -json describes them. After a
 	// compile error it is called again without packages. It may be nil.
 	Change func(packages []byte) (flags []string, err error)
@@ -52,6 +52,7 @@ func (t Target) Build(dir string) (program string, err error) {
 	t.notice = cmp.Or(t.notice, newNotice(dir+" "+t.Name))
 	t.notice.quiet = t.Quiet
 	defer t.notice.cancel()
+
 	if _, err := exec.LookPath(cmp.Or(t.Go, "go")); err != nil {
 		return "", NoGo(dir)
 	}
@@ -59,61 +60,98 @@ func (t Target) Build(dir string) (program string, err error) {
 	if err != nil {
 		return "", err
 	}
-	t.Flags = slices.Clone(t.Flags)
-	if !t.Paths {
-		t.Flags = append(t.Flags, "-trimpath")
-	}
-	if t.Strip {
-		t.Flags = append(t.Flags, stripFlags(users)...)
-	}
-	t.Flags = append(t.Flags, "-tags", strings.Join(append(tagsIn(users), t.Tags...), ","))
-	if dir, err = t.find(dir); err != nil {
+
+	t.Flags = t.buildFlags(users)
+	dir, err = t.find(dir)
+	if err != nil {
 		return "", err
 	}
+
 	unchanged := t
-	if t.Change != nil {
-		packages, err := t.run(dir, "list", append(slices.Clone(t.Flags), "-deps", "-json=Dir,Name,ImportPath,GoFiles,Imports,Standard,Module", "."))
-		if err != nil {
-			return "", t.Failure(dir, err)
-		}
-		more, err := t.Change(packages)
-		if err != nil {
-			return "", err
-		}
-		t.Flags = append(t.Flags, more...)
+	more, err := t.changeFlags(dir)
+	if err != nil {
+		return "", err
 	}
-	parts, err := t.compile(dir)
+	t.Flags = append(t.Flags, more...)
+
+	buildIDs, err := t.compile(dir)
 	if err != nil {
 		return "", t.Failure(dir, cmp.Or(unchanged.originalError(dir), err))
 	}
-	program = filepath.Join(t.Cache, fmt.Sprintf("%x%s", sha256.Sum256(fmt.Append(parts, users)), suffix)) // The linker's flags are in no build ID.
+
+	// The key includes the user's flags, because the linker's flags are in no build ID.
+	key := sha256.Sum256(fmt.Append(buildIDs, users))
+	program = filepath.Join(t.Cache, fmt.Sprintf("%x%s", key, suffix))
 	now := time.Now()
 	if os.Chtimes(program, now, now) == nil {
 		return program, nil
 	}
-	if err := os.MkdirAll(t.Cache, 0o755); err != nil {
-		return "", fmt.Errorf("%s: cache the built program: %w", dir, err)
+
+	if err := t.link(dir, program); err != nil {
+		return "", err
 	}
-	made, err := os.MkdirTemp(t.Cache, "new-")
+	return program, nil
+}
+
+// buildFlags returns a copy of t.Flags with the flags for the target's other options, given the user's own flags.
+func (t Target) buildFlags(users []string) []string {
+	flags := slices.Clone(t.Flags)
+	if !t.Paths {
+		flags = append(flags, "-trimpath")
+	}
+	if t.Strip {
+		flags = append(flags, stripFlags(users)...)
+	}
+
+	tags := append(tagsIn(users), t.Tags...)
+	return append(flags, "-tags", strings.Join(tags, ","))
+}
+
+// changeFlags lists the packages of the program, and returns the flags that [Target.Change] derives from them.
+func (t Target) changeFlags(dir string) ([]string, error) {
+	if t.Change == nil {
+		return nil, nil
+	}
+
+	packages, err := t.list(dir, "-deps", "-json=Dir,Name,ImportPath,GoFiles,Imports,Standard,Module", ".")
 	if err != nil {
-		return "", fmt.Errorf("%s: cache the built program: %w", dir, err)
+		return nil, t.Failure(dir, err)
 	}
-	defer os.RemoveAll(made)
-	fresh := filepath.Join(made, "node")
+	return t.Change(packages)
+}
+
+// link builds the executable, moves it to the path program in the cache, and removes the oldest programs there.
+func (t Target) link(dir, program string) error {
+	if err := os.MkdirAll(t.Cache, 0o755); err != nil {
+		return fmt.Errorf("%s: cache the built program: %w", dir, err)
+	}
+	temporary, err := os.MkdirTemp(t.Cache, "new-")
+	if err != nil {
+		return fmt.Errorf("%s: cache the built program: %w", dir, err)
+	}
+	defer os.RemoveAll(temporary)
+
+	fresh := filepath.Join(temporary, "node")
 	t.notice.arm()
 	if _, err := t.run(dir, "build", append(slices.Clone(t.Flags), "-o", fresh, ".")); err != nil {
-		return "", t.Failure(dir, err)
+		return t.Failure(dir, err)
 	}
+
 	if err := os.Rename(fresh, program); err != nil {
-		return "", fmt.Errorf("%s: cache the built program: %w", dir, err)
+		return fmt.Errorf("%s: cache the built program: %w", dir, err)
 	}
 	KeepNewest(t.Cache, keptMax)
-	return program, nil
+	return nil
+}
+
+// list runs go list with the target's flags and the given arguments.
+func (t Target) list(dir string, args ...string) ([]byte, error) {
+	return t.run(dir, "list", slices.Concat(t.Flags, args))
 }
 
 // compile compiles the package and its dependencies without linking them, and returns their build IDs.
 func (t Target) compile(dir string) ([]byte, error) {
-	return t.run(dir, "list", append(slices.Clone(t.Flags), "-export", "-v", "-deps", "-f", "{{.ImportPath}} {{.BuildID}}", "."))
+	return t.list(dir, "-export", "-v", "-deps", "-f", "{{.ImportPath}} {{.BuildID}}", ".")
 }
 
 // originalError returns the compiler's error for the user's own files, if [Target.Change] replaces them with copies.
@@ -126,6 +164,7 @@ func (t Target) originalError(dir string) error {
 	if err != nil {
 		return nil
 	}
+
 	t.Flags = slices.Concat(t.Flags, more)
 	_, err = t.compile(dir)
 	return err
@@ -133,7 +172,8 @@ func (t Target) originalError(dir string) error {
 
 // SourceFile returns the error for a Go source file that was named instead of a program or a package.
 func SourceFile(path string) error {
-	return fmt.Errorf("%s: this is a source file: specify its directory, %s (which must contain only one program)", path, shell.Quote(filepath.Dir(path)))
+	return fmt.Errorf("%s: this is a source file: specify its directory, %s (which must contain only one program)",
+		path, shell.Quote(filepath.Dir(path)))
 }
 
 // userFlags returns the flags that the user has set for all builds: GOFLAGS, in the environment or by go env -w. Its
@@ -143,11 +183,13 @@ func (t Target) userFlags(dir string) (flags []string, suffix string, err error)
 	if err != nil {
 		return nil, "", t.Failure(dir, err)
 	}
+
 	suffix, rest, _ := strings.Cut(string(out), "\n")
 	for rest = strings.TrimSpace(rest); rest != ""; rest = strings.TrimSpace(rest) {
 		end := " "
 		if quote := rest[:1]; quote == "'" || quote == `"` {
-			rest, end = rest[1:], quote
+			rest = rest[1:]
+			end = quote
 		}
 		var flag string
 		flag, rest, _ = strings.Cut(rest, end)
@@ -177,9 +219,11 @@ func stripFlags(users []string) []string {
 	return []string{"-gcflags=all=-dwarf=false", "-ldflags=-w"}
 }
 
-// NoGo says that there is no go command to build a directory with.
+// NoGo returns the error for a directory that cannot be built because the go command is missing.
 func NoGo(dir string) error {
-	return fmt.Errorf("%s: the simulator needs the Go toolchain to build a Go package, but go is not on the PATH: install it (https://go.dev/dl), or build the node elsewhere with GOOS=wasip1 GOARCH=wasm and specify the .wasm file", dir)
+	return fmt.Errorf("%s: the simulator needs the Go toolchain to build a Go package, but go is not on the PATH: "+
+		"install it (https://go.dev/dl), "+
+		"or build the node elsewhere with GOOS=wasip1 GOARCH=wasm and specify the .wasm file", dir)
 }
 
 // keptMax is how many programs stay in the cache.
@@ -191,12 +235,16 @@ func (t Target) run(dir, verb string, args []string) ([]byte, error) {
 	command := exec.Command(cmp.Or(t.Go, "go"), append([]string{verb}, args...)...)
 	command.Dir = dir
 	command.Env = append(os.Environ(), t.Env...)
+
 	var complaint bytes.Buffer
-	if command.Stderr = &complaint; slices.Contains(args, "-export") {
+	command.Stderr = &complaint
+	if slices.Contains(args, "-export") {
 		command.Stderr = io.MultiWriter(&complaint, t.notice)
 	}
+
 	out, err := command.Output()
-	if text := strings.TrimSpace(compiledPackage().ReplaceAllString(complaint.String(), "")); err != nil && text != "" {
+	text := strings.TrimSpace(compiledPackage().ReplaceAllString(complaint.String(), ""))
+	if err != nil && text != "" {
 		err = errors.New(text)
 	}
 	return out, err
@@ -207,13 +255,17 @@ func (t Target) find(dir string) (string, error) {
 	var name []byte
 	if len(glob.In(dir, "*.go")) > 0 {
 		var err error
-		if name, err = t.run(dir, "list", append(slices.Clone(t.Flags), "-e", "-f", "{{.Name}}", ".")); err != nil {
+		name, err = t.list(dir, "-e", "-f", "{{.Name}}", ".")
+		if err != nil {
 			return "", t.Failure(dir, err)
 		}
-		if found := strings.TrimSpace(string(name)); found == "main" || found == "" { // without a name, the build reports the cause
+
+		// If the package has no name, the build reports the cause.
+		if found := strings.TrimSpace(string(name)); found == "main" || found == "" {
 			return dir, nil
 		}
 	}
+
 	const namedMax = 8
 	switch mains := t.mainsBelow(dir); {
 	case len(mains) == 1:
@@ -223,16 +275,21 @@ func (t Target) find(dir string) (string, error) {
 		for _, main := range mains[:min(len(mains), namedMax)] {
 			examples = append(examples, shell.Quote(main))
 		}
-		return "", fmt.Errorf("%s: this directory has several programs: specify the directory of one of them, such as %s", dir, strings.Join(examples, ", "))
+		return "", fmt.Errorf("%s: this directory has several programs: "+
+			"specify the directory of one of them, such as %s", dir, strings.Join(examples, ", "))
 	case name != nil:
-		return "", fmt.Errorf("%s: this is the Go package %s, a library: expected the directory of a main package", dir, bytes.TrimSpace(name))
+		return "", fmt.Errorf("%s: this is the Go package %s, a library: expected the directory of a main package",
+			dir, bytes.TrimSpace(name))
 	}
-	return "", fmt.Errorf("%s: this directory contains no Go package: expected the directory of a main package, or a program built for WASI; for a node in another language, such as Python, use eddy test --bin", dir)
+
+	return "", fmt.Errorf("%s: this directory contains no Go package: "+
+		"expected the directory of a main package, or a program built for WASI; "+
+		"for a node in another language, such as Python, use eddy test --bin", dir)
 }
 
 // mainsBelow returns the directories of the packages main below a directory.
 func (t Target) mainsBelow(dir string) (mains []string) {
-	out, err := t.run(dir, "list", append(slices.Clone(t.Flags), "-e", "-f", `{{if eq .Name "main"}}{{.Dir}}{{end}}`, "./..."))
+	out, err := t.list(dir, "-e", "-f", `{{if eq .Name "main"}}{{.Dir}}{{end}}`, "./...")
 	if err != nil {
 		return nil
 	}
@@ -240,6 +297,7 @@ func (t Target) mainsBelow(dir string) (mains []string) {
 	if err != nil {
 		return nil
 	}
+
 	for main := range strings.Lines(string(out)) {
 		if rel, err := filepath.Rel(root, strings.TrimSpace(main)); err == nil && strings.TrimSpace(main) != "" {
 			mains = append(mains, filepath.Join(dir, rel))
@@ -248,15 +306,27 @@ func (t Target) mainsBelow(dir string) (mains []string) {
 	return mains
 }
 
-// hints are for errors that every target has.
+// hints holds the remedies for errors that every target has.
 var hints = []Hint{
-	{`missing go\.sum entry|updates to go\.(mod|sum) needed|no required module provides`, "run go mod tidy in the module"},
-	{`go\.mod file not found|cannot find main module`, "make the directory a module: go mod init node, then go mod tidy"},
-	{`requires go >= `, "the module requires a newer version of Go: install it"},
-	{`dial tcp|proxyconnect|i/o timeout|no such host`, "a dependency could not be fetched: run go mod download with network access, or vendor it"},
+	{
+		Complaint: `missing go\.sum entry|updates to go\.(mod|sum) needed|no required module provides`,
+		Remedy:    "run go mod tidy in the module",
+	},
+	{
+		Complaint: `go\.mod file not found|cannot find main module`,
+		Remedy:    "make the directory a module: go mod init node, then go mod tidy",
+	},
+	{
+		Complaint: `requires go >= `,
+		Remedy:    "the module requires a newer version of Go: install it",
+	},
+	{
+		Complaint: `dial tcp|proxyconnect|i/o timeout|no such host`,
+		Remedy:    "a dependency could not be fetched: run go mod download with network access, or vendor it",
+	},
 }
 
-// ErrExcluded says that the package has no file for the target.
+// ErrExcluded is the error for a package that has no file for the target.
 var ErrExcluded = errors.New("build constraints exclude all Go files")
 
 type excluded struct{ error }
@@ -280,9 +350,11 @@ func (t Target) failure(dir string, complaint error) error {
 		text = text[:shownBytes] + "\n..."
 	}
 	text = strings.ReplaceAll("\n"+text, "\n", "\n  ")
+
 	for _, hint := range slices.Concat(hints, t.Hints) {
 		if regexp.MustCompile(hint.Complaint).MatchString(text) {
-			return fmt.Errorf("%s: this Go package does not build %s: %s. Output of go build:%s", dir, t.Name, hint.Remedy, text)
+			return fmt.Errorf("%s: this Go package does not build %s: %s. Output of go build:%s",
+				dir, t.Name, hint.Remedy, text)
 		}
 	}
 	return fmt.Errorf("%s: this Go package does not build %s. Output of go build:%s", dir, t.Name, text)

@@ -20,7 +20,7 @@ type notice struct {
 // compiledPackage matches the line that the go command prints with -v when it begins to compile a package.
 var compiledPackage = lazy.Regexp(`(?m)^[^\s:#]+\n`)
 
-// firstNotice has room for the one notice that a process prints, however many programs it builds.
+// firstNotice has capacity for the one notice that a process prints, however many programs it builds.
 var firstNotice = make(chan struct{}, 1)
 
 func newNotice(what string) *notice { return &notice{what: what, due: time.Now().Add(time.Second)} }
@@ -28,13 +28,17 @@ func newNotice(what string) *notice { return &notice{what: what, due: time.Now()
 // arm is called when something is compiled or linked.
 func (n *notice) arm() {
 	if n.timer == nil && !n.quiet {
-		n.timer = time.AfterFunc(time.Until(n.due), func() {
-			select {
-			case firstNotice <- struct{}{}:
-				fmt.Fprintf(os.Stderr, "Building %s. The first build compiles Go's standard library too, which can take a minute.\n", n.what)
-			default:
-			}
-		})
+		n.timer = time.AfterFunc(time.Until(n.due), n.print)
+	}
+}
+
+// print prints the notice, unless this process has printed one before.
+func (n *notice) print() {
+	select {
+	case firstNotice <- struct{}{}:
+		fmt.Fprintf(os.Stderr,
+			"Building %s. The first build compiles Go's standard library too, which can take a minute.\n", n.what)
+	default:
 	}
 }
 

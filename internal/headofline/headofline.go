@@ -48,15 +48,19 @@ func (t *Tracker) Add(m Event) Wait {
 		return Wait{}
 	}
 	if t.inFlight == nil {
-		t.inFlight, t.last = make(map[int64]flight), make(map[string]flight)
+		t.inFlight = make(map[int64]flight)
+		t.last = make(map[string]flight)
 	}
+
 	if m.Sent {
 		t.inFlight[m.ID] = flight{name: m.Name, src: m.Src, sent: m.At}
 		return Wait{}
 	}
+
 	f, known := t.inFlight[m.ID]
 	delete(t.inFlight, m.ID)
-	switch ahead, found := t.last[m.Dest]; {
+	ahead, found := t.last[m.Dest]
+	switch {
 	case !known || !m.Received:
 	case !wire.IsClient(m.Src):
 		f.received = m.At

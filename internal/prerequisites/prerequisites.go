@@ -55,19 +55,24 @@ func Check(program string) (warnings []string, err error) {
 	if !startsJava().Match(script) || strings.Contains(string(script), "PATH=") {
 		return nil, nil
 	}
+
 	var commands, remedies []string
 	for _, t := range tools {
 		if _, err := exec.LookPath(t.command); err == nil {
 			continue
 		}
 		if t.purpose != "" {
-			warnings = append(warnings, fmt.Sprintf("Maelstrom cannot %s, because %s is not on the PATH. %s", t.purpose, t.command, t.remedy()))
+			warnings = append(warnings, fmt.Sprintf("Maelstrom cannot %s, because %s is not on the PATH. %s",
+				t.purpose, t.command, t.remedy()))
 			continue
 		}
-		commands, remedies = append(commands, t.command), append(remedies, t.remedy())
+		commands = append(commands, t.command)
+		remedies = append(remedies, t.remedy())
 	}
+
 	if commands != nil {
-		err = setting.Errorf("%s cannot run, because the PATH has no %s. %s To test without Maelstrom, use {engine} builtin.",
+		err = setting.Errorf("%s cannot run, because the PATH has no %s. %s "+
+			"To test without Maelstrom, use {engine} builtin.",
 			program, strings.Join(commands, " and no "), strings.Join(remedies, " "))
 	}
 	return warnings, err
@@ -75,8 +80,8 @@ func Check(program string) (warnings []string, err error) {
 
 // failedCommand matches the messages with which a shell, the JVM, Jepsen and Elle report that a program is missing or
 // too old. One of its groups captures the command, except in the messages about the version or the absence of a JVM.
-var failedCommand = lazy.Regexp(`\b(java): (?:command )?not found|Cannot run program \\?"(\w+)|(gnuplot) is (?:installed|missing)|` +
-	`UnsupportedClassVersionError|Unable to locate a Java Runtime`)
+var failedCommand = lazy.Regexp(`\b(java): (?:command )?not found|Cannot run program \\?"(\w+)|` +
+	`(gnuplot) is (?:installed|missing)|UnsupportedClassVersionError|Unable to locate a Java Runtime`)
 
 // Remedy returns a sentence that explains how to install the program that Maelstrom's output reports as missing. It
 // returns "" if the output reports none.
@@ -84,13 +89,18 @@ func Remedy(output string) string {
 	if strings.Contains(output, "Unable to access jarfile") {
 		return "Download maelstrom.tar.bz2 from Maelstrom's releases; the source code has no jar."
 	}
+
 	found := failedCommand().FindStringSubmatch(output)
 	if found == nil {
 		return ""
 	}
+
 	command := strings.Join(found[1:], "")
+	if command == "" {
+		command = "java"
+	}
 	for _, t := range tools {
-		if t.command == command || command == "" && t.command == "java" {
+		if t.command == command {
 			return t.remedy()
 		}
 	}
@@ -101,9 +111,12 @@ func Remedy(output string) string {
 func StartError(bin string, err error) error {
 	switch {
 	case errors.Is(err, syscall.ENOEXEC):
-		return fmt.Errorf("%s cannot run on this machine: expected an executable for %s/%s, or a script whose first line names its interpreter, such as #!/usr/bin/env python3", bin, runtime.GOOS, runtime.GOARCH)
+		return fmt.Errorf("%s cannot run on this machine: expected an executable for %s/%s, "+
+			"or a script whose first line names its interpreter, such as #!/usr/bin/env python3",
+			bin, runtime.GOOS, runtime.GOARCH)
 	case errors.Is(err, fs.ErrNotExist):
-		return fmt.Errorf("%s exists, but the interpreter named in its first line (#!) or a library it needs does not", bin)
+		return fmt.Errorf("%s exists, but the interpreter named in its first line (#!) or a library it needs does not",
+			bin)
 	}
 	return err
 }

@@ -28,6 +28,7 @@ func prefixed(text, prefix string) string {
 		if !opened {
 			return b.String()
 		}
+
 		name, after, closed := strings.Cut(rest, "}")
 		if closed && name != "" && strings.Trim(name, "abcdefghijklmnopqrstuvwxyz-") == "" {
 			b.WriteString(prefix + name)
@@ -58,13 +59,16 @@ func flagText(err error) string {
 	case interface{ Unwrap() []error }:
 		wrapped = e.Unwrap()
 	}
-	done, text := "", err.Error()
+
+	done := ""
+	text := err.Error()
 	for _, each := range wrapped {
 		if each == nil {
 			continue
 		}
 		if before, after, found := strings.Cut(text, each.Error()); found {
-			done, text = done+before+flagText(each), after
+			done += before + flagText(each)
+			text = after
 		}
 	}
 	return done + text

@@ -47,8 +47,8 @@ type rule struct {
 	value func() any
 }
 
-// Rule returns a default that depends on other settings. When Fill calls value, earlier settings of the [List] have their
-// defaults.
+// Rule returns a default that depends on other settings. When Fill calls value, earlier settings of the [List] have
+// their defaults.
 func Rule[T any](text string, value func() T) any {
 	return rule{text, func() any { return value() }}
 }
@@ -126,16 +126,13 @@ func number(v reflect.Value) float64 {
 	return float64(v.Int())
 }
 
+// checkLimits returns an error if a number or a time is out of range. The argument expected names the kind of value.
 func (s Setting) checkLimits(expected string) error {
 	field := reflect.ValueOf(s.Field).Elem()
-	n := number(field)
-	enough := n > 0 || n == 0 && s.Default == nil
-	if s.Min != nil {
-		enough = n >= number(reflect.ValueOf(s.Min))
-	}
-	if enough && (s.Max == nil || n <= number(reflect.ValueOf(s.Max))) {
+	if s.allows(number(field)) {
 		return nil
 	}
+
 	switch {
 	case s.Min != nil:
 		expected = fmt.Sprintf("%s of at least %v", expected, s.Min)
@@ -144,6 +141,7 @@ func (s Setting) checkLimits(expected string) error {
 	default:
 		expected += " of at least 0"
 	}
+
 	if s.Max != nil {
 		expected = fmt.Sprintf("%s and at most %v", expected, s.Max)
 	}
@@ -151,6 +149,21 @@ func (s Setting) checkLimits(expected string) error {
 		expected += "; the default is " + s.defaultText()
 	}
 	return s.refuse(field, "expected "+expected)
+}
+
+// allows reports whether n is within the limits of the setting.
+func (s Setting) allows(n float64) bool {
+	var enough bool
+	switch {
+	case s.Min != nil:
+		enough = n >= number(reflect.ValueOf(s.Min))
+	case s.Default != nil:
+		enough = n > 0
+	default:
+		enough = n >= 0
+	}
+
+	return enough && (s.Max == nil || n <= number(reflect.ValueOf(s.Max)))
 }
 
 // List has the settings of a configuration.
@@ -181,6 +194,7 @@ func (all List) Fill() {
 		if r, ok := value.(rule); ok {
 			value = r.value()
 		}
+
 		if _, isWords := value.(Words); s.IsZero() && value != nil && !isWords {
 			reflect.ValueOf(s.Field).Elem().Set(reflect.ValueOf(value))
 		}

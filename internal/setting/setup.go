@@ -11,8 +11,8 @@ import (
 // Setup describes what a cluster runs with, after challenges, defaults and flags have been resolved.
 type Setup struct {
 	Values []Value
-	// RecoveryNeeded is how long the nodes can take to converge in a healthy network, if the test's recovery is shorter.
-	// Otherwise, and for a service that is not one of Eddy's own, it is 0.
+	// RecoveryNeeded is how long the nodes can take to converge in a healthy network, if the test's recovery is
+	// shorter. Otherwise, and for a service that is not one of Eddy's own, it is 0.
 	RecoveryNeeded time.Duration
 	Command        string // the command line of the first run; empty if there is none
 }
@@ -83,7 +83,10 @@ func (all List) Resolve(nodes int, isGiven func(name string) bool) (values []Val
 	}
 
 	for _, s := range all {
-		if !all.applies(s) || s.IsZero() && !isGiven(s.Name) {
+		if !all.applies(s) {
+			continue
+		}
+		if s.IsZero() && !isGiven(s.Name) {
 			continue
 		}
 

@@ -65,7 +65,8 @@ func (t Table[R]) Row(name string) (row R) {
 func (t Table[R]) Setting(field, defaultValue any) Setting {
 	s := Setting{Name: "strategy", Field: field, Default: defaultValue, Common: true}
 	for _, r := range t {
-		s.Choices, s.Strategies = append(s.Choices, r.strategy().Name), append(s.Strategies, r.strategy())
+		s.Choices = append(s.Choices, r.strategy().Name)
+		s.Strategies = append(s.Strategies, r.strategy())
 	}
 	return s
 }
@@ -81,6 +82,7 @@ func (t Table[R]) Describe(column func(R) any) string {
 		}
 		names[v] = append(names[v], r.strategy().Name)
 	}
+
 	var parts []string
 	for _, v := range values {
 		parts = append(parts, fmt.Sprintf("%v for %s", v, enumerate(names[v])))
@@ -127,7 +129,7 @@ func (all List) selected() Strategy {
 	return Table[Strategy](all.Strategies()).Row(cmp.Or(name, fmt.Sprint(all[0].Default)))
 }
 
-// reason says why a setting does not apply to a strategy.
+// reason explains why a setting does not apply to a strategy.
 func (all List) reason(row Strategy, s Setting) string {
 	if text := row.Reasons[s.Name]; text != "" {
 		return text
@@ -139,8 +141,14 @@ func (all List) reason(row Strategy, s Setting) string {
 func (all List) CheckStrategy() error {
 	row := all.selected()
 	for _, s := range all {
-		if !s.IsZero() && !s.Common && !row.Accepts(s.Name) && !row.ignores(s.Name) && all.restriction(s) != nil {
-			return Errorf("{"+s.Name+"} %v cannot be used with {strategy} %s: %s", reflect.ValueOf(s.Field).Elem(), row.Name, all.reason(row, s))
+		if s.IsZero() {
+			continue
+		}
+
+		isAllowed := s.Common || row.Accepts(s.Name) || row.ignores(s.Name)
+		if !isAllowed && all.restriction(s) != nil {
+			return Errorf("{"+s.Name+"} %v cannot be used with {strategy} %s: %s",
+				reflect.ValueOf(s.Field).Elem(), row.Name, all.reason(row, s))
 		}
 	}
 	return nil
@@ -151,7 +159,8 @@ func (all List) Unused() (unused []error) {
 	row := all.selected()
 	for _, s := range all {
 		if !s.IsZero() && row.ignores(s.Name) {
-			unused = append(unused, Errorf("{"+s.Name+"} has no effect with {strategy} %s: %s", row.Name, all.reason(row, s)))
+			err := Errorf("{"+s.Name+"} has no effect with {strategy} %s: %s", row.Name, all.reason(row, s))
+			unused = append(unused, err)
 		}
 	}
 	return unused

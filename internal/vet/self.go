@@ -40,7 +40,9 @@ func Start(ctx context.Context) {
 	default:
 		return
 	}
-	mainFile, checked := recording.MainFile(), make(chan Result, 1)
+
+	mainFile := recording.MainFile()
+	checked := make(chan Result, 1)
 	go func() {
 		r, err := checkSelf(recording.Self(""), info, mainFile)
 		if err != nil {
@@ -49,6 +51,7 @@ func Start(ctx context.Context) {
 		}
 		checked <- r
 	}()
+
 	go func() {
 		defer close(finished)
 		select {
@@ -89,12 +92,15 @@ func InTurns[R any](run func(job int) R) func(job int) R {
 	if len(started) == 0 {
 		return run
 	}
-	turn, free := make(chan struct{}, 1), make(chan struct{})
+
+	turn := make(chan struct{}, 1)
+	free := make(chan struct{})
 	go func() {
 		if !slices.ContainsFunc(Wait().Findings, func(f Finding) bool { return f.kind().sharesVariable }) {
 			close(free)
 		}
 	}()
+
 	return func(job int) R {
 		select {
 		case turn <- struct{}{}:
@@ -105,8 +111,9 @@ func InTurns[R any](run func(job int) R) func(job int) R {
 	}
 }
 
-// progress is the stored state of the check of one executable. It also depends on the files, because a new comment in one
-// of them may leave the executable unchanged. A check that cannot finish keeps its Source, and so gives up faster next time.
+// progress is the stored state of the check of one executable. It also depends on the files, because a new comment in
+// one of them may leave the executable unchanged. A check that cannot finish keeps its Source, and so gives up faster
+// next time.
 type progress struct {
 	Source   Source
 	Digest   []byte // the hash of Source.Files
@@ -129,18 +136,21 @@ func builtAt(self recording.Program) time.Time {
 	return self.Built
 }
 
+// checkSelf checks the source of the running program, or returns the cached result of an earlier check.
 func checkSelf(self recording.Program, info *debug.BuildInfo, mainFile string) (Result, error) {
 	here := ""
 	if !filepath.IsAbs(mainFile) { // With -trimpath, copies of a project give the same executable.
 		here, _ = os.Getwd()
 	}
 	path := filepath.Join(cacheDir("vetted"), keyOf(self.Build, here)+".json")
+
 	var p progress
 	text, err := os.ReadFile(path)
 	isCurrent := err == nil && json.Unmarshal(text, &p) == nil && bytes.Equal(p.Digest, digest(p.Source.Files))
 	if isCurrent && p.Finished {
 		return Result{Dir: p.Source.Dir, Findings: p.Findings}, nil
 	}
+
 	if _, err := exec.LookPath("go"); err != nil {
 		return Result{}, errors.New("go is not on the PATH")
 	}
@@ -148,6 +158,7 @@ func checkSelf(self recording.Program, info *debug.BuildInfo, mainFile string) (
 	if err := unchangedSince(builtAt(self), append([]string{mainFile}, p.Source.Files...)); err != nil {
 		return Result{}, err
 	}
+
 	if !isCurrent {
 		src, err := ownSource(info, mainFile, self.Path)
 		if err != nil || src.inEddy {
@@ -155,6 +166,7 @@ func checkSelf(self recording.Program, info *debug.BuildInfo, mainFile string) (
 		}
 		p = progress{Source: *src, Digest: digest(src.Files)}
 	}
+
 	p.Findings, err = p.Source.analyse(builtAt(self))
 	p.Finished = err == nil
 	text, _ = json.Marshal(p) // All of its types can be encoded.
@@ -168,11 +180,13 @@ func (src Source) analyse(built time.Time) (findings []Finding, err error) {
 	if err := unchangedSince(built, src.Files); err != nil {
 		return nil, err
 	}
+
 	src.hurried = true
 	tool, err := src.BuildTool("")
 	if err != nil {
 		return nil, err
 	}
+
 	findings, err = src.offline().Findings(tool)
 	// The first build of the tool takes long enough for an edit.
 	if err := cmp.Or(unchangedSince(built, src.Files), err); err != nil {
@@ -223,7 +237,8 @@ func locateSelf(info *debug.BuildInfo, mainFile, executable string) *Source {
 // locate returns the directory of a package, as the first of the given directories that has it sees it, or "".
 func (src Source) locate(importPath string, dirs ...string) string {
 	for _, src.Dir = range dirs {
-		if dir, err := src.Go(slices.Concat([]string{"list", "-find", "-f", "{{.Dir}}"}, src.Flags, []string{importPath})...); err == nil {
+		args := slices.Concat([]string{"list", "-find", "-f", "{{.Dir}}"}, src.Flags, []string{importPath})
+		if dir, err := src.Go(args...); err == nil {
 			return string(bytes.TrimSpace(dir))
 		}
 	}

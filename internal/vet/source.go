@@ -4,8 +4,9 @@
 // if they keep the rules for actors. It analyses only the program's own packages, so it does not see what a downloaded
 // module does, and it skips test files.
 //
-// A sweep uses one core during the check, and if the nodes share a package-level variable; see [InTurns]. Package simtest
-// checks only after a failure, so there a shared map can end the test with Go's error about concurrent map access.
+// A sweep uses one core during the check, and if the nodes share a package-level variable; see [InTurns]. Package
+// simtest checks only after a failure, so there a shared map can end the test with Go's error about concurrent map
+// access.
 package vet
 
 import (
@@ -40,7 +41,8 @@ type Source struct {
 
 // List finds the packages of the program that the arguments of go list select.
 func (src *Source) List(args ...string) error {
-	out, err := src.Go(slices.Concat([]string{"list", "-deps", "-buildvcs=false", "-json=ImportPath,Dir,GoFiles,DepOnly,Module"}, src.Flags, args)...)
+	list := []string{"list", "-deps", "-buildvcs=false", "-json=ImportPath,Dir,GoFiles,DepOnly,Module"}
+	out, err := src.Go(slices.Concat(list, src.Flags, args)...)
 	if err != nil {
 		return err
 	}
@@ -48,14 +50,17 @@ func (src *Source) List(args ...string) error {
 	if err != nil {
 		return err
 	}
+
 	hasActors := false
 	for objects := json.NewDecoder(bytes.NewReader(out)); objects.More(); {
 		var p listedPackage
 		if err := objects.Decode(&p); err != nil {
 			return fmt.Errorf("read the output of go list: %w", err)
 		}
+
 		if p.ImportPath == modpath.Actor {
-			hasActors, src.Eddy = true, p.Module.Dir
+			hasActors = true
+			src.Eddy = p.Module.Dir
 		} else if p.isOwn(root) {
 			src.inEddy = src.inEddy || p.Module.Path == modpath.Module
 			src.Packages = append(src.Packages, p.ImportPath)
@@ -64,6 +69,7 @@ func (src *Source) List(args ...string) error {
 			}
 		}
 	}
+
 	if !hasActors {
 		return errors.New("the program is not built on Eddy's package actor")
 	}
@@ -92,7 +98,8 @@ func (p *listedPackage) isOwn(root string) bool {
 	case !p.DepOnly:
 		return true
 	case p.Module.Path == modpath.Module: // An example may have packages of its own.
-		return p.Module.Version == "" && len(root) > len(p.Module.Dir) && strings.HasPrefix(p.Dir, root+string(filepath.Separator))
+		isBelowRoot := strings.HasPrefix(p.Dir, root+string(filepath.Separator))
+		return p.Module.Version == "" && len(root) > len(p.Module.Dir) && isBelowRoot
 	}
 	return cmp.Or(p.Module.Replace, &p.Module).Version == ""
 }

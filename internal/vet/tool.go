@@ -60,21 +60,34 @@ func (src *Source) buildToolIn(dir string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	// The go command needs half a second to find that the tool is current, so a file in the cache names the last build.
-	index := filepath.Join(cacheDir("eddyvet"), keyOf(toolchain, runtime.GOOS, runtime.GOARCH, digest(toolFiles(dir)))+".txt")
+	key := keyOf(toolchain, runtime.GOOS, runtime.GOARCH, digest(toolFiles(dir)))
+	index := filepath.Join(cacheDir("eddyvet"), key+".txt")
 	if path, err := os.ReadFile(index); err == nil && isFile(string(path)) {
 		return string(path), nil
 	}
+
 	root, _, _ := strings.Cut(string(toolchain), "\n")
 	tool := Source{
-		Dir: dir, command: filepath.Join(root, "bin", "go"), hurried: src.hurried,
-		Env: []string{"GOWORK=off", "GOFLAGS=-buildvcs=false", "GOOS=" + runtime.GOOS, "GOARCH=" + runtime.GOARCH},
+		Dir:     dir,
+		Env:     []string{"GOWORK=off", "GOFLAGS=-buildvcs=false", "GOOS=" + runtime.GOOS, "GOARCH=" + runtime.GOARCH},
+		command: filepath.Join(root, "bin", "go"),
+		hurried: src.hurried,
 	}
 	if _, err := tool.download("list", "-deps", "."); err != nil {
 		remedy := shell.Join([]string{"go", "-C", dir, "mod", "download"})
 		return "", fmt.Errorf("the modules of eddyvet could not be downloaded; run %s", remedy)
 	}
-	target := gobuild.Target{Name: "for this machine", Go: tool.command, Env: tool.offline().Env, Cache: cacheDir("eddyvet"), Paths: true, Quiet: true}
+
+	target := gobuild.Target{
+		Name:  "for this machine",
+		Go:    tool.command,
+		Env:   tool.offline().Env,
+		Cache: cacheDir("eddyvet"),
+		Paths: true,
+		Quiet: true,
+	}
 	path, err := target.Build(dir)
 	if err == nil {
 		writeCache(index, []byte(path))
@@ -113,11 +126,15 @@ func (src *Source) download(args ...string) ([]byte, error) {
 	if !src.hurried {
 		return src.Go(args...)
 	}
+
 	out, err := src.offline().Go(args...)
 	timedOut := cacheDir("eddyvet-timeout")
-	if info, statErr := os.Stat(timedOut); err == nil || statErr == nil && time.Since(info.ModTime()) < downloadBackOff {
+	info, statErr := os.Stat(timedOut)
+	timedOutRecently := statErr == nil && time.Since(info.ModTime()) < downloadBackOff
+	if err == nil || timedOutRecently {
 		return out, err
 	}
+
 	ctx, cancel := context.WithTimeout(context.Background(), downloadTimeout)
 	defer cancel()
 	command := exec.CommandContext(ctx, cmp.Or(src.command, "go"), args...)
