@@ -27,6 +27,7 @@ func Command(t *testing.T, args ...string) *exec.Cmd {
 			inputs.Declare(arg)
 		}
 	}
+
 	command := exec.CommandContext(t.Context(), Executable(t), args...)
 	command.Args[0] = "eddy" // This name appears in the commands that it suggests.
 	return command
@@ -36,10 +37,13 @@ func Command(t *testing.T, args ...string) *exec.Cmd {
 func Finish(t *testing.T, command *exec.Cmd) (stdout, stderr string, status int) {
 	t.Helper()
 	var out, remarks strings.Builder
-	command.Stdout, command.Stderr = &out, &remarks
-	if err := command.Run(); command.ProcessState == nil {
+	command.Stdout = &out
+	command.Stderr = &remarks
+	err := command.Run()
+	if command.ProcessState == nil {
 		t.Fatal(err)
 	}
+
 	status = command.ProcessState.ExitCode()
 	// A panic has the same exit status as an ordinary error.
 	if status == 2 && strings.Contains(remarks.String(), "\ngoroutine ") {
@@ -79,10 +83,12 @@ func Executable(t testing.TB) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	path := filepath.Join(t.TempDir(), "eddy")
 	if os.Link(self, path) == nil {
 		return path
 	}
+
 	// The two paths are on different file systems. The copy is written by cp rather than by this process, because a
 	// child process of another test could inherit the open file, and a file that is open for writing cannot be
 	// executed.
@@ -103,12 +109,14 @@ func Shell(t *testing.T) (run func(command string) (output string, status int)) 
 	if err := os.Rename(Executable(t), filepath.Join(dir, "my tools", "eddy")); err != nil {
 		t.Fatal(err)
 	}
+
 	return func(command string) (string, int) {
 		t.Helper()
 		cmd := exec.Command("sh", "-c", command)
 		cmd.Dir = dir
 		text, err := cmd.CombinedOutput()
-		if failed := (*exec.ExitError)(nil); err != nil && !errors.As(err, &failed) {
+		var exitErr *exec.ExitError
+		if err != nil && !errors.As(err, &exitErr) {
 			t.Fatal(err)
 		}
 		return string(text), cmd.ProcessState.ExitCode()
@@ -119,6 +127,7 @@ func Shell(t *testing.T) (run func(command string) (output string, status int)) 
 func TracedRun(t *testing.T, flags, strategy string) string {
 	t.Helper()
 	store := t.TempDir()
-	Output(t, "sim --node-count 3 --rate 50 --time-limit 3 --latency 10 --seed 1 --trace full --quiet "+flags+" --store "+store+" -- "+strategy)
+	line := "sim --node-count 3 --rate 50 --time-limit 3 --latency 10 --seed 1 --trace full --quiet " + flags
+	Output(t, line+" --store "+store+" -- "+strategy)
 	return filepath.Join(store, "latest")
 }

@@ -41,8 +41,10 @@ func Simulation(t *testing.T, o testbench.Options, strategy string) sim.Simulati
 	t.Helper()
 	sim.CollectLess(&o)
 	if !strings.Contains(strategy, "--data") { // the nodes have no disks
-		o.Nemesis = slices.DeleteFunc(slices.Clone(o.Nemesis), func(fault string) bool { return fault == nemesis.FaultDisk })
+		isDisk := func(fault string) bool { return fault == nemesis.FaultDisk }
+		o.Nemesis = slices.DeleteFunc(slices.Clone(o.Nemesis), isDisk)
 	}
+
 	s, err := Program().NewSimulation(o, strings.Fields(strategy), report.Meta{})
 	if err != nil {
 		t.Fatal(err)
@@ -68,23 +70,30 @@ func Files(t *testing.T, s sim.Simulation) map[string][]byte {
 	if err := os.Mkdir(filepath.Join(dir, stored.LogDir), 0o755); err != nil {
 		t.Fatal(err)
 	}
+
 	s.Actors.Trace.Mode = node.TraceFull
 	c, written := s.Watched(nil, filepath.Join(dir, stored.LogDir))
 	var trace bytes.Buffer
 	c.Simulator = func(w *actor.Simulator) { w.Trace(&trace) }
+
 	out := sim.Record(dir, s.Options, c, nil)
 	written.Close()
 	if out.Err != nil {
 		t.Fatal(out.Err)
 	}
-	found := map[string][]byte{"trace": trace.Bytes()}
+
 	logs := glob.In(out.Meta.Dir, stored.LogDir+"/*.log")
 	if len(logs) != len(s.Options.Nodes()) {
 		t.Fatalf("%d logs of %d nodes", len(logs), len(s.Options.Nodes()))
 	}
-	for _, path := range append(logs, filepath.Join(out.Meta.Dir, stored.HistoryFile),
-		filepath.Join(out.Meta.Dir, stored.MessagesFile), filepath.Join(out.Meta.Dir, stored.ResultsFile),
-	) {
+	paths := append(logs,
+		filepath.Join(out.Meta.Dir, stored.HistoryFile),
+		filepath.Join(out.Meta.Dir, stored.MessagesFile),
+		filepath.Join(out.Meta.Dir, stored.ResultsFile),
+	)
+
+	found := map[string][]byte{"trace": trace.Bytes()}
+	for _, path := range paths {
 		text, err := os.ReadFile(path)
 		if err != nil || len(text) == 0 {
 			t.Fatalf("%s: %d bytes, %v", path, len(text), err)
@@ -106,7 +115,9 @@ func Long(t *testing.T) {
 // latencies.
 func FaultyOptions(workload string, seed uint64, faults ...string) testbench.Options {
 	o := testbench.Defaults(Program().Workloads)
-	o.Workload, o.Seed, o.Nemesis = workload, seed, faults
+	o.Workload = workload
+	o.Seed = seed
+	o.Nemesis = faults
 	testruns.Vary(&o)
 	return o
 }
@@ -114,7 +125,12 @@ func FaultyOptions(workload string, seed uint64, faults ...string) testbench.Opt
 // ShortOptions returns the options of a run of 2 s without faults or stalls.
 func ShortOptions(workload string, nodes int) testbench.Options {
 	o := testbench.Defaults(Program().Workloads)
-	o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.Seed, o.Stalls = workload, nodes, 20, 2*time.Second, 1, "off"
+	o.Workload = workload
+	o.NodeCount = nodes
+	o.Rate = 20
+	o.TimeLimit = 2 * time.Second
+	o.Seed = 1
+	o.Stalls = "off"
 	return o
 }
 
@@ -125,13 +141,16 @@ func ChallengeOptions(t *testing.T, number string, seed uint64) (testbench.Optio
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	o := testbench.Defaults(Program().Workloads)
 	flags := pflag.NewFlagSet("test", pflag.ContinueOnError)
 	cmdline.Declare(flags, &o)
 	if err := c.Apply(flags); err != nil {
 		t.Fatal(err)
 	}
-	o.Workload, o.Seed = c.Workload, seed
+
+	o.Workload = c.Workload
+	o.Seed = seed
 	return o, c
 }
 

@@ -54,8 +54,10 @@ func Cases[C any](all []C, n int) (chosen []C) {
 // sizes in the wrong order cannot pass.
 func Size(short, usual, check, deep uint64) uint64 {
 	if sizes := []uint64{short, usual, check, deep}; !slices.IsSorted(sizes) {
-		panic(fmt.Sprintf("testscale: the sizes %d for the levels short, usual, check and deep must not decrease", sizes))
+		panic(fmt.Sprintf("testscale: the sizes %d for the levels short, usual, check and deep must not decrease",
+			sizes))
 	}
+
 	switch level := os.Getenv("EDDY_CHECK"); {
 	case testing.Short():
 		return short
@@ -72,7 +74,8 @@ func Seeds(short, usual, check uint64) uint64 { return Size(short, usual, check,
 
 // Sweep returns [Size] consecutive seeds, starting with [Offset]. It is for tests that must pass with any seed.
 func Sweep(short, usual, check, deep uint64) iter.Seq[uint64] {
-	first, count := Offset(), Size(short, usual, check, deep)
+	first := Offset()
+	count := Size(short, usual, check, deep)
 	return func(yield func(uint64) bool) {
 		for i := range count {
 			if !yield(first + i) {

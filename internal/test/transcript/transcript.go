@@ -37,12 +37,14 @@ func Check(t *testing.T, pattern string, start func(*testing.T, *Script) func(In
 	if len(files) == 0 {
 		t.Fatalf("no transcripts match %s", pattern)
 	}
+
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			want, err := os.ReadFile(file)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			s := new(Script)
 			s.play(t, string(want), start(t, s))
 			if got := s.out.String(); *update {
@@ -114,9 +116,11 @@ func (s *Script) Cancel(key any) {
 
 func (s *Script) play(t *testing.T, text string, handle func(Input)) {
 	for line := range strings.Lines(text) {
-		if line = strings.TrimRight(line, "\r\n"); strings.HasPrefix(line, " ") {
+		line = strings.TrimRight(line, "\r\n")
+		if strings.HasPrefix(line, " ") {
 			continue
 		}
+
 		fmt.Fprintln(&s.out, line)
 		switch verb, rest, _ := strings.Cut(line, " "); verb {
 		case "", "#":

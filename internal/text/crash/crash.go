@@ -15,8 +15,9 @@ import (
 	"eddy/internal/text/logline"
 )
 
-// Reason returns the line that says why a program ended, with the place in its source. Without a report of a runtime it is
-// the last line, or the one before it if only that names an error. Lines are without blank ones; without any it is empty.
+// Reason returns the line that explains why a program exited, with the position in its source. If no runtime has
+// reported an error, it returns the last line, or the one before it if only that one names an error. The argument must
+// not contain blank lines. If it is empty, so is the result.
 func Reason(stderr []string) string {
 	if reason := Error(stderr); reason != "" || len(stderr) == 0 {
 		return reason
@@ -24,13 +25,15 @@ func Reason(stderr []string) string {
 	return strings.TrimSpace(stderr[len(stderr)-1])
 }
 
-// Error is like [Reason], but returns "" if neither of the last two lines reports an error. The last line of such output may be an ordinary
-// log line, which must not be presented as the cause.
+// Error is like [Reason], but returns "" if neither of the last two lines reports an error. The last line of such
+// output may be an ordinary log line, which must not be presented as the cause.
 func Error(stderr []string) string {
 	if reason := Report(stderr); reason != "" {
 		return reason
 	}
-	for _, line := range slices.Backward(stderr[max(0, len(stderr)-2):]) { // The program has survived any earlier error.
+
+	// The program has survived any error before the last two lines.
+	for _, line := range slices.Backward(stderr[max(0, len(stderr)-2):]) {
 		if strings.Contains(line, "Error") || strings.Contains(line, "Exception") || strings.Contains(line, "panic") {
 			return strings.TrimSpace(line)
 		}
@@ -50,16 +53,19 @@ func Report(stderr []string) string {
 func First(log []string) string {
 	const linesMax = 200
 	log = Unstamp(log)
+
 	from := -1
 	for i := range log {
 		begins := beginsReport(log, i)
+		beginsNext := begins && i > from+1 // Python names the thread before its traceback
 		switch {
 		case from < 0 && begins:
 			from = i
-		case from >= 0 && (begins && i > from+1 || i == from+linesMax): // Python names the thread before its traceback.
+		case from >= 0 && (beginsNext || i == from+linesMax):
 			return Report(log[from:i])
 		}
 	}
+
 	if from < 0 {
 		return ""
 	}
@@ -70,22 +76,24 @@ func First(log []string) string {
 func beginsReport(log []string, i int) bool {
 	line := log[i]
 	if strings.Contains(line, "Error") || strings.Contains(line, "Exception") {
-		if i+1 < len(log) && call().MatchString(log[i+1]) && !strings.HasPrefix(line, causedBy) || ruby().MatchString(line) {
+		precedesCalls := i+1 < len(log) && call().MatchString(log[i+1]) && !strings.HasPrefix(line, causedBy)
+		if precedesCalls || ruby().MatchString(line) {
 			return true
 		}
 	}
 	return strings.HasPrefix(line, "Traceback (most recent call last)") || opening().MatchString(line)
 }
 
-// Excerpt returns at most so many lines that a report should show: the last ones or, if the line that says why the program
-// ended stands before them, that line and those after it. The last two are then replaced if necessary, so that the
-// excerpt has the innermost call of the program itself.
+// Excerpt returns the lines that a report should show, but no more than most. They are the last ones or, if the line
+// that explains the program's exit comes before those, that line and the ones after it. The last two are then replaced
+// if necessary, so that the excerpt has the innermost call of the program itself.
 func Excerpt(stderr []string, most int) []string {
 	from := max(0, len(stderr)-most)
 	at := begin(stderr)
 	if at < 0 || at >= from {
 		return stderr[from:]
 	}
+
 	lines := slices.Clone(stderr[at : at+most])
 	if cause := rootCause(stderr[at+most:]); cause != "" {
 		lines[most-1] = cause
@@ -107,11 +115,14 @@ func Condense(stderr []string) []string {
 	fromRuntime := func(line string) bool {
 		return json.Valid([]byte(line)) && line[0] == '{' && logline.FromRuntime([]byte(line))
 	}
-	if i := slices.IndexFunc(lines, func(l string) bool { return strings.Contains(l, `:"`+FailureEvent+`"`) && fromRuntime(l) }); i >= 0 {
+	isFailure := func(line string) bool { return strings.Contains(line, `:"`+FailureEvent+`"`) && fromRuntime(line) }
+
+	if i := slices.IndexFunc(lines, isFailure); i >= 0 {
 		reason, _ := jsontext.Text(jsontext.Field([]byte(lines[i]), "error"))
 		lines[i] = NodeFailure(reason, panicsite.InLogLine([]byte(lines[i])))
 		lines = slices.DeleteFunc(lines, fromRuntime)
 	}
+
 	for i, line := range lines {
 		lines[i] = elide.Line(line)
 	}
@@ -150,7 +161,7 @@ func NodeFailure(reason, place string) string {
 	return FailureEvent + ": " + strings.ReplaceAll(panicsite.Insert(reason, place), "\n", "; ")
 }
 
-// causedBy begins what Java names as the cause of an error; the last one is the first that happened.
+// causedBy begins a line in which Java names the cause of an error. The last such cause happened first.
 const causedBy = "Caused by: "
 
 func rootCause(lines []string) string {
@@ -172,8 +183,9 @@ func rootCause(lines []string) string {
 }
 
 var (
-	// opening begins the report of a runtime; what follows names the place.
-	opening = lazy.Regexp(`^(panic: |fatal error: |SIG[A-Z]+: |thread .* panicked at |Exception in thread |Unhandled exception|\*\* \(|terminate called |` + FailureEvent + `: )`)
+	// opening matches the first line of a runtime's report. The lines after it name the position in the source.
+	opening = lazy.Regexp(`^(panic: |fatal error: |SIG[A-Z]+: |thread .* panicked at |Exception in thread |` +
+		`Unhandled exception|\*\* \(|terminate called |` + FailureEvent + `: )`)
 	// ruby names the place first: later.rb:3:in 'load': settings.yml is missing (RuntimeError).
 	ruby = lazy.Regexp("^\\S.*:\\d+:in [`'].*': ")
 	// caret is the line below the source that JavaScript quotes: the error follows it.
@@ -185,8 +197,8 @@ var (
 	// place is where a call stands in the source. A script may have no extension, but its path then has a directory.
 	place = lazy.Regexp(`([^\s("']+\.[a-z]+|[^\s("']*/[^\s("':]+)(?::|", line )(\d+)`)
 	// library matches the files of a runtime or a library, except Go's standard library.
-	library = lazy.Regexp(`/pkg/mod/|@v\d|^node:|/node_modules/|/rustc/|/\.cargo/|^<internal:|/lib/ruby/|/gems/|^java\.|` +
-		`/(site|dist)-packages/|/lib/python[\d.]+/|^\./(csu|nptl|misc)/`)
+	library = lazy.Regexp(`/pkg/mod/|@v\d|^node:|/node_modules/|/rustc/|/\.cargo/|^<internal:|/lib/ruby/|` +
+		`/gems/|^java\.|/(site|dist)-packages/|/lib/python[\d.]+/|^\./(csu|nptl|misc)/`)
 	// goLibrary matches a function of Go's standard library. A trace names it in the line before its file, whose path
 	// depends on where Go is installed and on -trimpath.
 	goLibrary = lazy.Regexp(`^(created by )?(panic\(|` + goRoots + `(/[^ (]*)?\.[^/ (]*(\(| in goroutine|$))`)
@@ -202,7 +214,7 @@ const goRoots = `(archive|bufio|bytes|cmp|compress|container|context|crypto|data
 	`expvar|flag|fmt|go|hash|html|image|index|internal|io|iter|log|maps|math|mime|net|os|path|plugin|reflect|regexp|` +
 	`runtime|slices|sort|strconv|strings|structs|sync|syscall|testing|text|time|unicode|unique|unsafe|uuid|vendor|weak)`
 
-// begin finds the last report of an error. It is -1 without one.
+// begin returns the index of the line that begins the last report of an error, or -1 if there is none.
 func begin(lines []string) int {
 	for i, line := range slices.Backward(lines) {
 		switch {
@@ -226,10 +238,13 @@ const rustCauses = "Caused by:"
 
 // returnedError reports whether a line begins the report of an error that the main function of a Rust program returned.
 func returnedError(lines []string, i int) bool {
-	return strings.HasPrefix(lines[i], "Error: ") && i+1 < len(lines) && (lines[i+1] == rustCauses || lines[i+1] == "Stack backtrace:")
+	if !strings.HasPrefix(lines[i], "Error: ") || i+1 >= len(lines) {
+		return false
+	}
+	return lines[i+1] == rustCauses || lines[i+1] == "Stack backtrace:"
 }
 
-// beginOfMessage finds the first line of a message of JavaScript, which may have several, by its last.
+// beginOfMessage returns the index of the first line of a JavaScript error message, given the index of its last line.
 func beginOfMessage(lines []string, last int) int {
 	for i := last - 1; i >= 0; i-- {
 		if caret().MatchString(lines[i]) {
@@ -252,12 +267,14 @@ func tracedBack(lines []string) bool {
 	return false
 }
 
-// reported returns the reason that a report gives, whose message stands at an index.
+// reported returns the reason that a report gives, whose message is in the line with the index at.
 func reported(lines []string, at int) string {
-	why, after := strings.TrimSpace(lines[at]), lines[at+1:]
+	why := strings.TrimSpace(lines[at])
+	after := lines[at+1:]
 	if reason, ok := strings.CutPrefix(why, FailureEvent+": "); ok {
 		return reason
 	}
+
 	if len(after) > 0 && (strings.HasSuffix(why, ":") || strings.HasPrefix(why, "terminate called ")) { // Rust, C++
 		why += " " + strings.TrimSpace(after[0])
 	}
@@ -267,6 +284,7 @@ func reported(lines []string, at int) string {
 	if place().MatchString(why) {
 		return why
 	}
+
 	if tracedBack(lines[:at]) {
 		after = slices.Clone(lines[:at])
 		slices.Reverse(after)
@@ -282,14 +300,18 @@ func reported(lines []string, at int) string {
 func firstOwnCall(lines []string) int {
 	for i, line := range lines {
 		found := place().FindStringSubmatch(line)
-		if found != nil && !library().MatchString(found[1]) && (i == 0 || !isOfGo(lines[i-1], found[1])) {
+		if found == nil || library().MatchString(found[1]) {
+			continue
+		}
+		if i == 0 || !isOfGo(lines[i-1], found[1]) {
 			return i
 		}
 	}
 	return -1
 }
 
-// isOfGo reports whether a frame belongs to Go's standard library, given the line that names its function, and its file.
+// isOfGo reports whether a frame belongs to Go's standard library, given the line that names its function, and its
+// file.
 func isOfGo(function, file string) bool {
 	return goLibrary().MatchString(function) || (goInlined().MatchString(function) && goFile().MatchString(file))
 }

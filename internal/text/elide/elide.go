@@ -43,13 +43,16 @@ func Paragraph(text string) string {
 	if len(text) <= ParagraphMax {
 		return text
 	}
+
 	parts := strings.Split(text, `"`)
 	for i, part := range parts {
 		if len(part) > stringMax {
 			parts[i] = middle(part, stringKept)
 		}
 	}
-	if text = strings.Join(parts, `"`); len(text) > ParagraphMax {
+
+	text = strings.Join(parts, `"`)
+	if len(text) > ParagraphMax {
 		return middle(text, ParagraphMax/2)
 	}
 	return text
@@ -57,6 +60,7 @@ func Paragraph(text string) string {
 
 // middle keeps about the given number of bytes from the two ends of a text.
 func middle(text string, kept int) string {
-	head, tail := strings.ToValidUTF8(text[:kept/2], ""), strings.ToValidUTF8(text[len(text)-kept/2:], "")
+	head := strings.ToValidUTF8(text[:kept/2], "")
+	tail := strings.ToValidUTF8(text[len(text)-kept/2:], "")
 	return fmt.Sprintf("%s [%d bytes omitted] %s", head, len(text)-len(head)-len(tail), tail)
 }

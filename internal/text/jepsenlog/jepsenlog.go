@@ -40,7 +40,8 @@ func Start(dir string) (start time.Time) {
 // Span returns the times of the first and the last entry of the log.
 func Span(dir string) (first, last time.Time) {
 	_ = eachLine(dir, func(_ []byte, at time.Time) bool { // A log that cannot be read has no entries.
-		if last = at; first.IsZero() {
+		last = at
+		if first.IsZero() {
 			first = at
 		}
 		return true

@@ -32,7 +32,8 @@ var (
 	malformed      = lazy.Regexp(`(?s)^[^\n]* via STDOUT:(.*?)(?:\nThis is malformed because|$)`)
 	missingField   = lazy.Regexp(`(?s)\nThis is malformed because:.*?:(src|dest) missing-required-key`)
 	notObject      = lazy.Regexp(`^[\w.]+: (Don't know how to create ISeq from|nth not supported on this type): `)
-	invalidAddress = lazy.Regexp(`^[^{\n]*Invalid (source|dest) for message [^{]*\{(?::id \d+, )?(:src "(.*?)", :dest "(.*?)".*)`)
+	invalidAddress = lazy.Regexp(`^[^{\n]*Invalid (source|dest) for message [^{]*` +
+		`\{(?::id \d+, )?(:src "(.*?)", :dest "(.*?)".*)`)
 	// The destination may also disappear between Maelstrom's check and the delivery.
 	removedAddress = lazy.Regexp(`^[^{\n]*No such node in network: "(.*?)"`)
 )
@@ -41,11 +42,15 @@ var (
 // which cuts their lines short and removes their addresses.
 func Rejections(dir string) (all []Rejection) {
 	var exceptions [][]byte
-	inException, beforeInvocation := false, 0
+	inException := false
+	beforeInvocation := 0 // the number of rejections before the latest invocation
+
 	_ = scan(dir, func(line []byte, at time.Time) bool { // A log that cannot be read has no entries.
 		// A quoted line of a node may begin with a timestamp too.
-		if at.IsZero() || inException && !bytes.HasPrefix(line[len(stampLayout):], []byte(zoneLabel)) {
-			if inException = inException && !bytes.HasPrefix(line, []byte("\tat ")); inException {
+		isQuoted := inException && !at.IsZero() && !bytes.HasPrefix(line[len(stampLayout):], []byte(zoneLabel))
+		if at.IsZero() || isQuoted {
+			inException = inException && !bytes.HasPrefix(line, []byte("\tat "))
+			if inException {
 				text := &exceptions[len(all)-1]
 				*text = append(*text, line[:min(len(line), exceptionBytesMax-len(*text))]...)
 			}
@@ -64,6 +69,7 @@ func Rejections(dir string) (all []Rejection) {
 		}
 		return !entry.matches("maelstrom.db", "Tearing down ") && !entry.isShutdown()
 	})
+
 	for i := range all {
 		all[i].AfterInvocations = i >= beforeInvocation
 		all[i].parse(string(exceptions[i]))
@@ -75,6 +81,7 @@ func Rejections(dir string) (all []Rejection) {
 func (r *Rejection) parse(exception string) {
 	first, _, _ := strings.Cut(exception, "\n")
 	r.Reason = "Maelstrom reports " + strings.TrimSpace(first)
+
 	if found := notJSON().FindStringSubmatch(exception); found != nil {
 		r.Line = found[1]
 	} else if found := malformed().FindStringSubmatch(exception); found != nil {
@@ -87,11 +94,16 @@ func (r *Rejection) parse(exception string) {
 	} else if notObject().MatchString(first) { // Maelstrom fails in the same way for both, and logs neither.
 		r.Reason = "the line or its body is JSON, but not an object"
 	} else if found := invalidAddress().FindStringSubmatch(exception); found != nil {
-		r.Field, r.Address, r.Message = "dest", found[4], "{"+found[2]
+		r.Message = "{" + found[2]
 		if found[1] == "source" {
-			r.Field, r.Address = "src", found[3]
+			r.Field = "src"
+			r.Address = found[3]
+		} else {
+			r.Field = "dest"
+			r.Address = found[4]
 		}
 	} else if found := removedAddress().FindStringSubmatch(exception); found != nil {
-		r.Field, r.Address = "dest", found[1]
+		r.Field = "dest"
+		r.Address = found[1]
 	}
 }

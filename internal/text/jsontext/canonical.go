@@ -20,9 +20,10 @@ func IsPlainInteger(value []byte) bool {
 	if len(digits) > 0 && digits[0] == '-' {
 		digits = digits[1:]
 	}
-	if len(digits) == 0 || digits[0] == '0' && len(value) > 1 {
+	if len(digits) == 0 || (digits[0] == '0' && len(value) > 1) {
 		return false
 	}
+
 	for _, c := range digits {
 		if c < '0' || c > '9' {
 			return false
@@ -33,12 +34,12 @@ func IsPlainInteger(value []byte) bool {
 
 type canonicalizer struct {
 	text    []byte
-	members []member // of the open objects, the innermost last
+	members []member // the fields of the open objects, those of the innermost last
 	scratch []byte
 }
 
-// member is the place of an object's field in the output: its name without the quotes is [start+1, nameEnd), all of it
-// [start, end).
+// member is the position of an object's field in the output. The field occupies [start, end), and its name without the
+// quotes occupies [start+1, nameEnd).
 type member struct{ start, nameEnd, end int }
 
 // appendValue appends the form of the value at text[i], and returns the position after it.
@@ -49,6 +50,7 @@ func (c *canonicalizer) appendValue(dst []byte, i int) ([]byte, int) {
 	case '[':
 		return c.appendList(dst, i)
 	}
+
 	end := SkipValue(c.text, i)
 	value := c.text[i:end]
 	switch value[0] {
@@ -72,21 +74,26 @@ func (c *canonicalizer) appendList(dst []byte, i int) ([]byte, int) {
 func (c *canonicalizer) appendObject(dst []byte, i int) ([]byte, int) {
 	outer := len(c.members)
 	dst = append(dst, '{')
-	first, sorted := len(dst), true
+	first := len(dst)
+	sorted := true
+
 	for i = SkipSpace(c.text, i+1); c.text[i] != '}'; {
 		m := member{start: len(dst)}
 		end := SkipString(c.text, i)
 		dst = appendCanonicalString(dst, c.text[i:end])
 		m.nameEnd = len(dst) - 1
+
 		i = SkipSpace(c.text, SkipSpace(c.text, end)+1) // after the colon
 		dst, i = c.appendValue(append(dst, ':'), i)
 		m.end = len(dst)
+
 		if len(c.members) > outer {
 			sorted = sorted && compareNames(dst, c.members[len(c.members)-1], m) < 0
 		}
 		c.members = append(c.members, m)
 		dst, i = c.appendComma(dst, i)
 	}
+
 	if !sorted {
 		dst = c.sort(dst, first, c.members[outer:])
 	}
@@ -96,7 +103,8 @@ func (c *canonicalizer) appendObject(dst []byte, i int) ([]byte, int) {
 
 // appendComma moves past an element, and appends a comma if another follows.
 func (c *canonicalizer) appendComma(dst []byte, i int) ([]byte, int) {
-	if i = SkipSpace(c.text, i); c.text[i] != ',' {
+	i = SkipSpace(c.text, i)
+	if c.text[i] != ',' {
 		return dst, i
 	}
 	return append(dst, ','), SkipSpace(c.text, i+1)

@@ -90,5 +90,8 @@ func IsOneLine(b []byte) bool {
 	if last := len(b) - 1; last > 0 && b[0] == '"' && b[last] == '"' && !slices.ContainsFunc(b[1:last], needsCare) {
 		return true
 	}
-	return IsPlainInteger(b) || json.Valid(b) && utf8.Valid(b) && !slices.Contains(b, '\n') && !slices.Contains(b, '\r')
+	if IsPlainInteger(b) {
+		return true
+	}
+	return json.Valid(b) && utf8.Valid(b) && !slices.Contains(b, '\n') && !slices.Contains(b, '\r')
 }

@@ -32,6 +32,7 @@ func SkipValue(b []byte, i int) int {
 	if i >= len(b) {
 		return i
 	}
+
 	switch b[i] {
 	case '"':
 		return SkipString(b, i)
@@ -54,6 +55,7 @@ func SkipValue(b []byte, i int) int {
 		}
 		return i
 	}
+
 	for i < len(b) {
 		switch b[i] {
 		case ' ', '\t', '\n', '\r', ',', ']', '}', ':':
@@ -96,7 +98,7 @@ func Fields(object []byte, f func(name, value []byte) bool) bool {
 //		use(p.Name, p.Value)
 //	}
 type Parts struct {
-	Name  []byte // of a field, without its quotes
+	Name  []byte // the name of a field, without its quotes
 	Value []byte
 
 	quoted []byte // the name with its quotes
@@ -109,7 +111,7 @@ type Parts struct {
 // object at the end.
 func In(text []byte) Parts {
 	i := SkipSpace(text, 0)
-	if i == len(text) || text[i] != '{' && text[i] != '[' {
+	if i == len(text) || (text[i] != '{' && text[i] != '[') {
 		return Parts{}
 	}
 	return Parts{text: text, at: i + 1, named: text[i] == '{'}
@@ -126,15 +128,23 @@ func (p *Parts) Next() bool {
 			return false
 		}
 		end := SkipString(p.text, i)
-		p.quoted, p.Name = p.text[i:end], p.text[i+1:max(end-1, i+1)]
+		p.quoted = p.text[i:end]
+		p.Name = p.text[i+1 : max(end-1, i+1)]
 		i = SkipSpace(p.text, min(SkipSpace(p.text, end)+1, len(p.text))) // over the colon
 	}
+
 	end := SkipValue(p.text, i)
-	if end <= i || end == len(p.text) && p.text[i] != '[' && p.text[i] != '{' {
+	if end <= i {
 		return false
 	}
+	mayBeTruncated := end == len(p.text) && p.text[i] != '[' && p.text[i] != '{'
+	if mayBeTruncated {
+		return false
+	}
+
 	p.Value = p.text[i:end]
-	if p.at = SkipSpace(p.text, end); p.at < len(p.text) && p.text[p.at] == ',' {
+	p.at = SkipSpace(p.text, end)
+	if p.at < len(p.text) && p.text[p.at] == ',' {
 		p.at++
 	}
 	return true

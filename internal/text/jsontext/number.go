@@ -23,11 +23,13 @@ func ParseNumber(text string) Number {
 		exponent.SetString(strings.TrimPrefix(text[i+1:], "+"), 10)
 		text = text[:i]
 	}
+
 	whole, fraction, _ := strings.Cut(text, ".")
 	digits := whole + fraction
 	exponent.Add(exponent, big.NewInt(int64(len(whole))))
 	trimmed := strings.TrimLeft(digits, "0")
 	exponent.Sub(exponent, big.NewInt(int64(len(digits)-len(trimmed))))
+
 	n.digits = strings.TrimRight(trimmed, "0")
 	n.exponent = exponent
 	if n.digits == "" {
@@ -51,10 +53,12 @@ func (n Number) String() string {
 	if n.digits == "" {
 		return "0.0"
 	}
+
 	sign := ""
 	if n.negative {
 		sign = "-"
 	}
+
 	if !n.exponent.IsInt64() || n.exponent.Int64() < plainExponentMin || n.exponent.Int64() > plainExponentMax {
 		fraction := n.digits[1:]
 		if fraction == "" {
@@ -63,6 +67,7 @@ func (n Number) String() string {
 		power := new(big.Int).Sub(n.exponent, big.NewInt(1))
 		return sign + n.digits[:1] + "." + fraction + "e" + power.String()
 	}
+
 	point := int(n.exponent.Int64())
 	switch {
 	case point <= 0:
@@ -75,9 +80,11 @@ func (n Number) String() string {
 
 // Compare orders numbers by their exact value.
 func (n Number) Compare(m Number) int {
-	if s, t := n.sign(), m.sign(); s != t || s == 0 {
-		return s - t
+	sign := n.sign()
+	if other := m.sign(); sign != other || sign == 0 {
+		return sign - other
 	}
+
 	order := n.exponent.Cmp(m.exponent)
 	if order == 0 {
 		// Both are 0.digits: the text order of the digits is their order.
@@ -112,6 +119,11 @@ func appendCanonicalNumber(dst, number []byte) []byte {
 // isPlainDecimal reports whether a number is a short one such as 1.5 in canonical form.
 func isPlainDecimal(number []byte) bool {
 	whole, fraction, _ := bytes.Cut(number, []byte{'.'})
-	return len(whole) < plainExponentMax && IsPlainInteger(whole) && string(whole) != "0" &&
-		len(fraction) > 0 && !bytes.ContainsAny(fraction, "eE") && (fraction[len(fraction)-1] != '0' || len(fraction) == 1)
+	if len(whole) >= plainExponentMax || !IsPlainInteger(whole) || string(whole) == "0" {
+		return false
+	}
+	if len(fraction) == 0 || bytes.ContainsAny(fraction, "eE") {
+		return false
+	}
+	return fraction[len(fraction)-1] != '0' || len(fraction) == 1
 }

@@ -31,7 +31,14 @@ func shorten(dst, value []byte, limit, depth int) []byte {
 	case value[0] == '[':
 		return shortenList(dst, value, limit, depth)
 	}
-	text, end := bytes.TrimPrefix(value, []byte{'"'}), 0 // A very long number becomes a string too.
+	return shortenScalar(dst, value, limit)
+}
+
+// shortenScalar appends the beginning of a string, without splitting a character or an escape. A very long number
+// becomes a string too.
+func shortenScalar(dst, value []byte, limit int) []byte {
+	text := bytes.TrimPrefix(value, []byte{'"'})
+	end := 0
 	for next := 0; next <= limit-len(`"…"`); {
 		end = next
 		if text[end] == '\\' {
@@ -41,7 +48,10 @@ func shorten(dst, value []byte, limit, depth int) []byte {
 			next += size
 		}
 	}
-	return append(append(append(dst, '"'), text[:end]...), `…"`...)
+
+	dst = append(dst, '"')
+	dst = append(dst, text[:end]...)
+	return append(dst, `…"`...)
 }
 
 // More returns the JSON string that stands for n omitted elements or fields.
@@ -69,18 +79,26 @@ func countElements(list []byte) (n int) {
 }
 
 func shortenList(dst, list []byte, limit, depth int) []byte {
-	start, left := len(dst), countElements(list)
+	start := len(dst)
+	left := countElements(list)
+	markBytes := len(More(left)) + len(",")
+
 	dst = append(dst, '[')
-	for p, markBytes := In(list), len(More(left))+len(","); p.Next(); left -= countOf(p.Value) {
+	for p := In(list); p.Next(); left -= countOf(p.Value) {
 		space := limit - (len(dst) - start) - len("]")
 		if left > 1 {
 			space -= markBytes
 		}
-		if isFirst := len(dst) == start+1; len(p.Value) > space && (!isFirst || space < headBytes/2) {
-			return append(append(dst, More(left)...), ']')
+
+		isFirst := len(dst) == start+1
+		mayShorten := isFirst && space >= headBytes/2
+		if len(p.Value) > space && !mayShorten {
+			dst = append(dst, More(left)...)
+			return append(dst, ']')
 		}
 		dst = append(shorten(dst, p.Value, space, depth+1), ',')
 	}
+
 	return append(bytes.TrimSuffix(dst, []byte{','}), ']')
 }
 
@@ -123,16 +141,27 @@ type rankedField struct {
 func (m *rankedField) size() int { return len(m.name) + m.space + len(":,") }
 
 func shortenObject(dst, object []byte, limit, depth int) []byte {
-	fields, count := make([]rankedField, 0, 24), 0
+	fields := make([]rankedField, 0, 24)
+	count := 0
 	for p := In(object); p.Next(); count++ {
 		if string(p.Name) == "…" {
 			count += countOf(p.Value) - 1
-		} else if r := rankOf(p.Name, p.Value); len(fields) < limit || r >= rankPayload && len(fields) < 2*limit {
+			continue
+		}
+
+		r := rankOf(p.Name, p.Value)
+		fieldsMax := limit
+		if r >= rankPayload {
+			fieldsMax = 2 * limit
+		}
+		if len(fields) < fieldsMax {
 			fields = append(fields, rankedField{p.quoted, p.Value, count, r, min(len(p.Value), headBytes)})
 		}
 	}
+
 	fields = allot(fields, count, limit)
 	slices.SortFunc(fields, func(a, b rankedField) int { return a.position - b.position })
+
 	dst = append(dst, '{')
 	for _, m := range fields {
 		dst = append(append(dst, m.name...), ':')
@@ -146,7 +175,10 @@ func shortenObject(dst, object []byte, limit, depth int) []byte {
 
 // allot selects the fields that remain of an object with count fields, and divides the space among them.
 func allot(fields []rankedField, count, limit int) []rankedField {
-	slices.SortStableFunc(fields, func(a, b rankedField) int { return cmp.Or(int(b.rank-a.rank), len(a.value)-len(b.value)) })
+	slices.SortStableFunc(fields, func(a, b rankedField) int {
+		return cmp.Or(int(b.rank-a.rank), len(a.value)-len(b.value))
+	})
+
 	free := limit - len("{")
 	needed := 0
 	for _, m := range fields {
@@ -155,29 +187,47 @@ func allot(fields []rankedField, count, limit int) []rankedField {
 	if needed > free || len(fields) < count {
 		free -= len(`"…":}`) + len(More(count))
 	}
-	kept, shortened := fields[:0], 0
+
+	kept := fields[:0]
+	shortened := 0
 	for _, m := range fields {
-		if space := free - len(m.name) - len(":,"); needed >= limit && space >= headBytes/2 && len(m.value) > headBytes {
+		space := free - len(m.name) - len(":,")
+		if needed >= limit && space >= headBytes/2 && len(m.value) > headBytes {
 			if m.rank == rankPayload {
 				m.space = max(m.space, min(len(m.value), limit/2))
 			}
 			m.space = min(m.space, space)
 		}
+
 		if m.size() <= free {
-			kept, free = append(kept, m), free-m.size()
+			kept = append(kept, m)
+			free -= m.size()
 			if len(m.value) > m.space {
 				shortened++
 			}
 		}
 	}
-	for i := range kept {
-		if m := &kept[i]; len(m.value) > m.space {
-			extra := min(len(m.value)-m.space, free/shortened)
-			if m.rank == rankPayload {
-				extra = min(len(m.value)-m.space, free)
-			}
-			m.space, free, shortened = m.space+extra, free-extra, shortened-1
-		}
-	}
+
+	shareRest(kept, free, shortened)
 	return kept
+}
+
+// shareRest divides the bytes that are still free among the fields whose values do not fit, of which there are
+// shortened. A payload takes as much as it needs, and the others take equal shares.
+func shareRest(fields []rankedField, free, shortened int) {
+	for i := range fields {
+		m := &fields[i]
+		missing := len(m.value) - m.space
+		if missing <= 0 {
+			continue
+		}
+
+		extra := min(missing, free/shortened)
+		if m.rank == rankPayload {
+			extra = min(missing, free)
+		}
+		m.space += extra
+		free -= extra
+		shortened--
+	}
 }

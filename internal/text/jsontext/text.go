@@ -21,15 +21,18 @@ func appendString(dst []byte, s string, surrogates bool) []byte {
 			i++
 			continue
 		}
+
 		dst = append(dst, s[start:i]...)
 		r, size := utf8.DecodeRuneInString(s[i:])
 		if surrogates && r == utf8.RuneError && size == 1 && isSurrogate(s[i:]) {
-			r, size = rune(s[i]&0x0f)<<12|rune(s[i+1]&0x3f)<<6|rune(s[i+2]&0x3f), 3
+			r = rune(s[i]&0x0f)<<12 | rune(s[i+1]&0x3f)<<6 | rune(s[i+2]&0x3f)
+			size = 3
 		}
 		dst = AppendCharacter(dst, r)
 		i += size
 		start = i
 	}
+
 	dst = append(dst, s[start:]...)
 	return append(dst, '"')
 }
@@ -63,21 +66,20 @@ func Unquote(quoted []byte) string {
 	return string(content)
 }
 
-// Unescape decodes the content of a JSON string, between its quotes. Half a surrogate pair is written as [AppendCodePoint]
-// does, so the result is not valid UTF-8.
+// Unescape decodes the content of a JSON string, between its quotes. Half a surrogate pair is written as
+// [AppendCodePoint] does, so the result is not valid UTF-8.
 func Unescape(content []byte) string {
 	text := make([]byte, 0, len(content))
 	for i := 0; i < len(content); {
-		r, next := utf8.RuneError, i
+		var r rune
 		if content[i] == '\\' {
-			r, next = ReadEscape(content, i)
+			r, i = ReadEscape(content, i)
 		} else {
 			var size int
 			r, size = utf8.DecodeRune(content[i:])
-			next += size
+			i += size
 		}
 		text = AppendCodePoint(text, r)
-		i = next
 	}
 	return string(text)
 }
@@ -102,6 +104,7 @@ func ReadEscape(content []byte, i int) (r rune, next int) {
 	if i+1 >= len(content) {
 		return '\\', len(content)
 	}
+
 	switch c := content[i+1]; c {
 	case 'b':
 		return '\b', i + 2
@@ -117,6 +120,7 @@ func ReadEscape(content []byte, i int) (r rune, next int) {
 	default: // a quote, a backslash or a slash
 		return rune(c), i + 2
 	}
+
 	r, ok := ReadUnicodeEscape(content, i)
 	if !ok {
 		return utf8.RuneError, len(content)
@@ -134,6 +138,7 @@ func ReadUnicodeEscape(content []byte, i int) (r rune, ok bool) {
 	if i+6 > len(content) || content[i] != '\\' || content[i+1] != 'u' {
 		return 0, false
 	}
+
 	for _, c := range content[i+2 : i+6] {
 		switch {
 		case c >= '0' && c <= '9':

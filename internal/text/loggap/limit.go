@@ -39,6 +39,7 @@ func (l *Limit) Filter(text []byte) (kept []byte) {
 	if !l.Traced || l.BytesMax <= 0 {
 		return text
 	}
+
 	if len(l.partial) > 0 {
 		text = append(l.partial, text...)
 	}
@@ -46,17 +47,23 @@ func (l *Limit) Filter(text []byte) (kept []byte) {
 	if len(text)-end > partialBytesMax {
 		end = len(text)
 	}
-	text, l.partial = text[:end], bytes.Clone(text[end:])
+	l.partial = bytes.Clone(text[end:])
+	text = text[:end]
+
 	space := l.traceBytesMax() - l.Bytes
 	if !l.TraceEnded && int64(len(text)) <= space {
 		return text
 	}
+
 	for line := range bytes.Lines(text) {
-		switch at, isRecord := recordTime(line); {
-		case !isRecord || !l.TraceEnded && int64(len(kept)+len(line)) <= space:
+		at, isRecord := recordTime(line)
+		fits := !l.TraceEnded && int64(len(kept)+len(line)) <= space
+		switch {
+		case !isRecord || fits:
 			kept = append(kept, line...)
 		case !l.TraceEnded:
-			kept, l.TraceEnded = append(kept, Line(at, TraceEnded)...), true
+			kept = append(kept, Line(at, TraceEnded)...)
+			l.TraceEnded = true
 		}
 	}
 	return kept
@@ -82,11 +89,13 @@ func (l *Limit) Rest() []byte {
 // Append writes text to the log's file, which must be open for appending.
 func (l *Limit) Append(file *os.File, text []byte) error {
 	kept := l.BytesMax / 2
-	if kept > 0 && l.Bytes > kept && l.Bytes+int64(len(text)) > l.BytesMax && file.Truncate(kept) == nil {
+	mustCut := kept > 0 && l.Bytes > kept && l.Bytes+int64(len(text)) > l.BytesMax
+	if mustCut && file.Truncate(kept) == nil {
 		l.Cut += l.Bytes - kept
 		n, _ := fmt.Fprintf(file, "\n[eddy: %d MiB omitted here]\n", (l.Bytes-kept)>>20)
 		l.Bytes = kept + int64(n)
 	}
+
 	n, err := file.Write(text)
 	l.Bytes += int64(n)
 	return err
@@ -107,10 +116,13 @@ func (l *Limit) Inspect(path string) {
 	if l.BytesMax <= 0 {
 		return
 	}
+
 	marker := fmt.Appendf(nil, `"event":%q,"error":%q}`+"\n", Event, TraceEnded)
-	for lines := bufio.NewReader(io.NewSectionReader(file, l.BytesMax/2, l.BytesMax)); !l.TraceEnded; {
+	lines := bufio.NewReader(io.NewSectionReader(file, l.BytesMax/2, l.BytesMax))
+	for !l.TraceEnded {
 		line, err := lines.ReadSlice('\n')
-		if l.TraceEnded = bytes.HasSuffix(line, marker); err != nil && err != bufio.ErrBufferFull {
+		l.TraceEnded = bytes.HasSuffix(line, marker)
+		if err != nil && err != bufio.ErrBufferFull {
 			return
 		}
 	}
@@ -123,7 +135,8 @@ func (l *Limit) Warnings(node string) (all []string) {
 			"--store-max sets the limit.", node, l.BytesMax>>20))
 	}
 	if l.Cut > 0 {
-		all = append(all, fmt.Sprintf("%s wrote more than %d MiB to stderr: %d MiB are missing from the middle of its log. "+
+		all = append(all, fmt.Sprintf("%s wrote more than %d MiB to stderr: "+
+			"%d MiB are missing from the middle of its log. "+
 			"--store-max sets the limit.", node, l.BytesMax>>20, l.Cut>>20))
 	}
 	return all

@@ -23,8 +23,8 @@ import (
 // Key is the name of the field that marks a line.
 const Key = "runtime"
 
-// unmarkedFields returns the fields that an event of the runtime always had before lines were marked. The list of events
-// is final, because later ones always have the mark.
+// unmarkedFields returns the fields that an event of the runtime always had before lines were marked. The list of
+// events is final, because later ones always have the mark.
 func unmarkedFields(message string) (names []string, known bool) {
 	switch message {
 	case "spawn", "stop", "escalate", "hung", "late-answer", "dead-letter", "unblocked":
@@ -55,18 +55,22 @@ func IsAmbiguous(message string) bool {
 func FromRuntime(line []byte) bool {
 	var message []byte
 	for field := jsontext.In(line); field.Next(); {
-		switch name, value := string(field.Name), string(field.Value); {
+		name := string(field.Name)
+		value := string(field.Value)
+		switch {
 		case name == Key && (value == "true" || value == "false"):
 			return value == "true"
 		case message == nil && Canonical(name) == "event":
 			message = field.Value
 		}
 	}
+
 	event, _ := jsontext.Text(message)
 	names, known := unmarkedFields(event)
 	if !known || slices.ContainsFunc(names, func(name string) bool { return jsontext.Field(line, name) == nil }) {
 		return false
 	}
+
 	switch event {
 	case "panic":
 		return bytes.Contains(jsontext.Field(line, "error"), []byte(" panicked"))
@@ -77,8 +81,8 @@ func FromRuntime(line []byte) bool {
 	return true
 }
 
-// Canonical returns "level", "time" or "event" for the keys that zap's usual configurations give those fields. It returns
-// other keys unchanged.
+// Canonical returns "level", "time" or "event" for the keys that zap's usual configurations give those fields. It
+// returns other keys unchanged.
 func Canonical(key string) string {
 	switch key {
 	case "L":

@@ -32,16 +32,16 @@ var serverFlags = []string{"nats", "on"}
 func Args(args []string) []string {
 	clean := slices.Clone(args)
 	for i, arg := range args {
-		prefix, flag, value := "", "", arg
-		if name, rest, joined := strings.Cut(arg, "="); joined && strings.HasPrefix(arg, "-") {
-			prefix, flag, value = name+"=", name, rest
-		} else if i > 0 && strings.HasPrefix(args[i-1], "-") && !strings.Contains(args[i-1], "=") {
-			flag = args[i-1]
+		previous := ""
+		if i > 0 {
+			previous = args[i-1]
 		}
+		prefix, flag, value := splitArg(arg, previous)
 		flag = strings.ReplaceAll(strings.ToLower(strings.TrimLeft(flag, "-")), "_", "-")
-		secret := secretFlag().MatchString(flag)
+
 		// Another program's flag of such a name may be a switch, and then the next argument is a flag.
-		if secret && (prefix != "" || !strings.HasPrefix(value, "-") || strings.HasPrefix(flag, "nats-")) {
+		isValue := prefix != "" || !strings.HasPrefix(value, "-") || strings.HasPrefix(flag, "nats-")
+		if secretFlag().MatchString(flag) && isValue {
 			clean[i] = prefix + Mark
 		} else {
 			value = addresses(value, slices.Contains(serverFlags, flag))
@@ -51,12 +51,26 @@ func Args(args []string) []string {
 	return clean
 }
 
-// addresses replaces the user information of the URLs in text. If bare is set, text is an address even without a scheme.
+// splitArg returns the value in an argument and the flag that it may belong to, which is either in the same argument or
+// the previous one. The prefix is the part of the argument before the value, such as "--token=".
+func splitArg(arg, previous string) (prefix, flag, value string) {
+	if name, rest, joined := strings.Cut(arg, "="); joined && strings.HasPrefix(arg, "-") {
+		return name + "=", name, rest
+	}
+	if strings.HasPrefix(previous, "-") && !strings.Contains(previous, "=") {
+		return "", previous, arg
+	}
+	return "", "", arg
+}
+
+// addresses replaces the user information of the URLs in text. If bare is set, text is an address even without a
+// scheme.
 func addresses(text string, bare bool) string {
 	parts := strings.Split(text, "://")
 	if len(parts) == 1 && mysqlUser().MatchString(text) {
 		return mysqlUser().ReplaceAllString(text, Mark+"${1}")
 	}
+
 	for i, part := range parts {
 		authority, _, _ := strings.Cut(part, "/")
 		if at := strings.LastIndexByte(authority, '@'); at >= 0 && (i > 0 || bare) {

@@ -32,7 +32,9 @@ func Quote(arg string) string {
 
 // plain reports whether c can appear in a shell word without quoting.
 func plain(c rune) bool {
-	return 'A' <= c && c <= 'Z' || 'a' <= c && c <= 'z' || '0' <= c && c <= '9' || strings.ContainsRune("_@%+=:,./-", c)
+	isLetter := ('A' <= c && c <= 'Z') || ('a' <= c && c <= 'z')
+	isDigit := '0' <= c && c <= '9'
+	return isLetter || isDigit || strings.ContainsRune("_@%+=:,./-", c)
 }
 
 // unprintable reports whether c would be altered when it is printed in a report or on a terminal.

@@ -18,10 +18,14 @@ func Among(name string, known []string) string {
 
 // Nearest returns the known name with the smallest edit distance, or "" if that is more than a third of its length.
 func Nearest(name string, known []string) string {
-	best, distance := "", 0
+	best := ""
+	distance := 0
 	for _, k := range known {
-		if d := edits(name, k); d <= (len(k)+2)/3 && (best == "" || d < distance) {
-			best, distance = k, d
+		d := edits(name, k)
+		isSimilar := d <= (len(k)+2)/3
+		if isSimilar && (best == "" || d < distance) {
+			best = k
+			distance = d
 		}
 	}
 	return best
@@ -46,6 +50,7 @@ func edits(a, b string) int {
 	for j := range rows[0] {
 		rows[0][j] = j
 	}
+
 	for i := 1; i <= len(a); i++ {
 		for j := 1; j <= len(b); j++ {
 			cost := 1
@@ -58,5 +63,6 @@ func edits(a, b string) int {
 			}
 		}
 	}
+
 	return rows[len(a)][len(b)]
 }

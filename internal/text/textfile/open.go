@@ -113,8 +113,10 @@ func (l *limited) Read(p []byte) (int, error) {
 	if l.read > l.limit {
 		return 0, tooLarge(l.limit)
 	}
+
 	n, err := l.src.Read(p)
-	if l.read += int64(n); l.read > l.limit {
+	l.read += int64(n)
+	if l.read > l.limit {
 		return 0, tooLarge(l.limit)
 	}
 	return n, err

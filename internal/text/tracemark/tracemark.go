@@ -33,26 +33,32 @@ func Find(body []byte) (m Mark, found bool) {
 	if bytes.IndexByte(body, '@') < 0 { // This is all that most untraced messages cost.
 		return Mark{}, false
 	}
+
 	const opening = "," + quotedKey + ":"
 	if rest, endsInString := bytes.CutSuffix(body, []byte(`"}`)); endsInString {
 		value := bytes.LastIndexByte(rest, '"')
 		if value >= 0 && bytes.HasSuffix(rest[:value], []byte(opening)) {
 			m, found = parse(body[value : len(body)-1])
-			m.start, m.end = value-len(opening), len(body)-1
+			m.start = value - len(opening)
+			m.end = len(body) - 1
 			return m, found
 		}
 	}
+
 	if !bytes.Contains(body, []byte(quotedKey)) {
 		return Mark{}, false
 	}
+
 	previousEnd := 0
 	for field := jsontext.In(body); field.Next(); {
 		end := field.End()
 		if string(field.Name) == Key {
 			m, found = parse(field.Value)
-			m.start, m.end = previousEnd, end
+			m.start = previousEnd
+			m.end = end
 			if previousEnd == 0 { // The comma follows the first field.
-				m.start, m.end = bytes.IndexByte(body, '"'), end+bytes.IndexByte(body[end:], ',')+1
+				m.start = bytes.IndexByte(body, '"')
+				m.end = end + bytes.IndexByte(body[end:], ',') + 1
 			}
 		}
 		previousEnd = end
@@ -65,15 +71,18 @@ func parse(value []byte) (Mark, bool) {
 	if len(value) < len(`""`) || value[0] != '"' {
 		return Mark{}, false
 	}
+
 	text := value[1 : len(value)-1]
 	if bytes.IndexByte(text, '\\') >= 0 { // Some encoders escape the slash.
 		text = []byte(jsontext.Unescape(text))
 	}
+
 	slash := bytes.LastIndexByte(text, '/')
 	numberText, clockText, _ := bytes.Cut(text[slash+1:], []byte("@"))
 	number, numberErr := strconv.ParseInt(string(numberText), 10, 64)
 	clock, clockErr := strconv.ParseUint(string(clockText), 10, 64)
-	return Mark{Prefix: text[:slash+1], Number: number, Clock: clock}, slash > 0 && numberErr == nil && clockErr == nil
+	valid := slash > 0 && numberErr == nil && clockErr == nil
+	return Mark{Prefix: text[:slash+1], Number: number, Clock: clock}, valid
 }
 
 // From is like [Find], but accepts only a mark that names the given sender.
@@ -99,5 +108,6 @@ func Size(body []byte) int {
 
 // KeyIsTaken reports whether a body already has a field with the name of the mark.
 func KeyIsTaken(body []byte) bool {
-	return bytes.Contains(body, []byte(quotedKey[1:])) && jsontext.Field(body, Key) != nil // A quote is a slow byte to search for.
+	// The search omits the opening quote, because a quote is a slow byte to search for.
+	return bytes.Contains(body, []byte(quotedKey[1:])) && jsontext.Field(body, Key) != nil
 }

@@ -14,11 +14,13 @@ const width = 96
 // Paragraph returns the lines of a title followed by text. The first has the given indentation, and the others two more
 // columns. A very long text is shortened by [elide.Paragraph].
 func Paragraph(title, text, indent string) (lines []string) {
-	line, separator := indent+title, ""
+	line := indent + title
+	separator := ""
 	for word := range strings.FieldsSeq(elide.Paragraph(text)) {
 		if separator != "" && utf8.RuneCountInString(line+separator+word) > width {
 			lines = append(lines, line)
-			line, separator = indent+"  ", ""
+			line = indent + "  "
+			separator = ""
 		}
 		line += separator + word
 		separator = " "
