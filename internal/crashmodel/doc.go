@@ -29,8 +29,8 @@
 //   - A sync makes the names of its file or the entries of its directory durable, and with them all earlier changes of
 //     names. If the file has a new length or a new block, the sync makes all names durable. Otherwise it leaves later
 //     changes of other names as they are.
-//   - A file that has grown is cut only at the end of a write or of a block of 4096 bytes, so an append within one block
-//     survives whole or not at all.
+//   - A file that has grown is cut only at the end of a write or of a block of 4096 bytes, so an append within one
+//     block survives whole or not at all.
 //   - Appended data reaches the disk before the length does, so a tail holds no zeros unless a sync has failed.
 //   - If a rename that replaces a file survives, so does the data of the renamed file.
 //

@@ -6,6 +6,6 @@
 // full or slow, fail a sync, or flip a bit.
 //
 // Windows cannot rename, replace or remove a file that is open, but it can truncate one. [Simulated.LikeWindows]
-// applies these rules on any system. On Windows, files inherit the permissions of their directory; elsewhere, only their
-// owner may read them.
+// applies these rules on any system. On Windows, files inherit the permissions of their directory; elsewhere, only
+// their owner may read them.
 package disk

@@ -16,11 +16,15 @@ func Use(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
+
 	now := time.Now()
 	_ = os.Chtimes(dir, now, now) // the cache may be read-only
+
 	entries, _ := os.ReadDir(filepath.Dir(dir))
 	for _, entry := range entries {
-		if info, err := entry.Info(); err == nil && entry.Name() != filepath.Base(dir) && now.Sub(info.ModTime()) > unusedMax {
+		info, err := entry.Info()
+		isUnused := err == nil && now.Sub(info.ModTime()) > unusedMax
+		if isUnused && entry.Name() != filepath.Base(dir) {
 			_ = os.RemoveAll(filepath.Join(filepath.Dir(dir), entry.Name()))
 		}
 	}

@@ -12,5 +12,6 @@ const Event = "lost lines of this log"
 
 // Line returns a line that reports a gap. The reason must be printable ASCII.
 func Line(at time.Time, reason string) []byte {
-	return fmt.Appendf(nil, `{"level":"warn","time":%d,"runtime":true,"event":%q,"error":%q}`+"\n", at.UnixNano(), Event, reason)
+	return fmt.Appendf(nil, `{"level":"warn","time":%d,"runtime":true,"event":%q,"error":%q}`+"\n",
+		at.UnixNano(), Event, reason)
 }
