@@ -15,9 +15,14 @@ import (
 // Broadcast returns the broadcast service, which delivers every value to every node.
 func Broadcast() service.Service {
 	return service.Service{
-		Workload: broadcast.New(), Short: "Delivers every value to every node",
-		Long: helpWithStrategies("broadcast", new(gossip.Config)), Flags: gossipFlags(gossip.Broadcast, gossip.Config.Check),
-		Bugs: gossipBugs, Hunt: gossipHunt, Search: gossipSearch, Resolve: resolveGossip,
+		Workload: broadcast.New(),
+		Short:    "Delivers every value to every node",
+		Long:     helpWithStrategies("broadcast", new(gossip.Config)),
+		Flags:    gossipFlags(gossip.Broadcast, gossip.Config.Check),
+		Bugs:     gossipBugs,
+		Hunt:     gossipHunt,
+		Search:   gossipSearch,
+		Resolve:  resolveGossip,
 		Best: map[string]service.Strategy{
 			"3c": {Flags: []string{"--strategy", "paced"}, Default: true},
 			"3d": pacedEvery("150ms"),
@@ -26,8 +31,8 @@ func Broadcast() service.Service {
 	}
 }
 
-// pacedEvery returns the strategy paced with the given interval. A challenge's interval is far below the longest one that
-// meets its latency targets, because a busy machine adds a few hundred milliseconds to the maximum.
+// pacedEvery returns the strategy paced with the given interval. A challenge's interval is far below the longest one
+// that meets its latency targets, because a busy machine adds a few hundred milliseconds to the maximum.
 func pacedEvery(interval string) service.Strategy {
 	return service.Strategy{
 		Flags:  []string{"--strategy", "paced", "--interval", interval},
@@ -38,9 +43,14 @@ func pacedEvery(interval string) service.Strategy {
 // GSet returns the g-set service, an eventually consistent grow-only set.
 func GSet() service.Service {
 	return service.Service{
-		Workload: gset.New(), Short: "An eventually consistent grow-only set",
-		Long: helpWithStrategies("broadcast", new(gossip.Config)), Flags: gossipFlags(gossip.GSet, gossip.CheckGSet),
-		Bugs: gossipBugs, Hunt: gossipHunt, Search: gossipSearch, Resolve: resolveGossip,
+		Workload: gset.New(),
+		Short:    "An eventually consistent grow-only set",
+		Long:     helpWithStrategies("broadcast", new(gossip.Config)),
+		Flags:    gossipFlags(gossip.GSet, gossip.CheckGSet),
+		Bugs:     gossipBugs,
+		Hunt:     gossipHunt,
+		Search:   gossipSearch,
+		Resolve:  resolveGossip,
 	}
 }
 
@@ -48,7 +58,9 @@ var gossipSearch = []string{"strategy=flood,origin,batch,paced", "topology=line,
 
 var resolveGossip = resolver(func() configuration { return new(gossip.Config) }, gossipConvergence)
 
-func gossipFlags(build func(gossip.Config) node.Service, check func(gossip.Config) error) func(*pflag.FlagSet) service.Build {
+func gossipFlags(
+	build func(gossip.Config) node.Service, check func(gossip.Config) error,
+) func(*pflag.FlagSet) service.Build {
 	return func(flags *pflag.FlagSet) service.Build {
 		var c gossip.Config
 		given := configFlags(flags, &c)

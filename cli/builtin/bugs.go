@@ -38,7 +38,8 @@ func under(b service.Bug, run string) service.Bug {
 // slow selects a disk that is so slow that kills often interrupt a sync.
 const slow = "--data d --disk-latency 50ms"
 
-var gossipHunt = strings.Fields("--node-count 5 --rate 20 --time-limit 15 --latency 50 --latency-dist exponential --nemesis partition,loss,duplicate,reorder,pause,kill --nemesis-interval 3 --recovery 20s")
+var gossipHunt = strings.Fields("--node-count 5 --rate 20 --time-limit 15 --latency 50 --latency-dist exponential " +
+	"--nemesis partition,loss,duplicate,reorder,pause,kill --nemesis-interval 3 --recovery 20s")
 
 var gossipBugs = []service.Bug{
 	bug(gossip.SkipRetries, "a lost message is not retransmitted", "--data d --strategy flood"),
@@ -53,7 +54,9 @@ var gossipBugs = []service.Bug{
 // cumulatively selects a topology in which all links use cumulative acknowledgements.
 const cumulatively = " --topology line"
 
-var counterHunt = strings.Fields("--node-count 5 --concurrency 2n --rate 20 --time-limit 15 --latency 10 --latency-dist exponential --nemesis partition,loss,duplicate,reorder,pause,kill --nemesis-interval 3 --recovery 20s")
+var counterHunt = strings.Fields("--node-count 5 --concurrency 2n --rate 20 --time-limit 15 " +
+	"--latency 10 --latency-dist exponential " +
+	"--nemesis partition,loss,duplicate,reorder,pause,kill --nemesis-interval 3 --recovery 20s")
 
 var counterBugs = []service.Bug{
 	bug(counter.JoinAdds, "a node adds a received shard to its own copy instead of merging them", "--data d"),
@@ -65,10 +68,13 @@ var counterBugs = []service.Bug{
 	bug(journal.SkipLast, "a restart loses the last record", slow),
 }
 
-var kafkaHunt = strings.Fields("--node-count 3 --concurrency 2n --rate 50 --time-limit 15 --latency 10 --latency-dist exponential --nemesis partition,loss,duplicate,reorder,pause,kill --nemesis-interval 3 --strict")
+var kafkaHunt = strings.Fields("--node-count 3 --concurrency 2n --rate 50 --time-limit 15 " +
+	"--latency 10 --latency-dist exponential " +
+	"--nemesis partition,loss,duplicate,reorder,pause,kill --nemesis-interval 3 --strict")
 
 var kafkaBugs = []service.Bug{
-	under(bug(kafka.CommitGoesBack, "a committed offset decreases", "--data d"), "--key-count 1 --max-writes-per-key 1000 --concurrency 10n --latency 100"),
+	under(bug(kafka.CommitGoesBack, "a committed offset decreases", "--data d"),
+		"--key-count 1 --max-writes-per-key 1000 --concurrency 10n --latency 100"),
 	bug(kafka.ClosedTooEarly, "polls return entries above offsets that are not complete yet", "--data d"),
 	bug(kafka.EagerStart, "a restarted node assigns offsets that its earlier incarnation used", "--strategy owner"),
 	bug(kafka.AckOneForAll, "with --acks all, a send is acknowledged when one node has it", "--acks all"),
@@ -79,19 +85,24 @@ var kafkaBugs = []service.Bug{
 	bug(journal.SkipLast, "a restart loses the last record", slow),
 }
 
-var txnHunt = strings.Fields("--node-count 5 --concurrency 2n --rate 50 --time-limit 10 --latency 20 --latency-dist exponential --nemesis partition,loss,duplicate,reorder,pause,kill --nemesis-interval 3 --consistency-models read-committed,read-atomic --recovery 15s --strict")
+var txnHunt = strings.Fields("--node-count 5 --concurrency 2n --rate 50 --time-limit 10 " +
+	"--latency 20 --latency-dist exponential " +
+	"--nemesis partition,loss,duplicate,reorder,pause,kill --nemesis-interval 3 " +
+	"--consistency-models read-committed,read-atomic --recovery 15s --strict")
 
 var txnBugs = []service.Bug{
 	bug(txn.SkipRetries, "a lost message is not retransmitted", "--data d"),
 	bug(txn.LastComeStays, "a delayed write replaces a later one", "--data d"),
-	bug(txn.TiesStay, "when two writes have the same timestamp, each node keeps the one that arrives first", "--data d"),
+	bug(txn.TiesStay,
+		"when two writes have the same timestamp, each node keeps the one that arrives first", "--data d"),
 	bug(txn.ForgetsTheRest, "only the first write of another node's transaction is applied", "--data d"),
 	bug(txn.ClockStays, "a node's clock ignores the timestamps of received messages", "--data d"),
 	bug(journal.AckBeforeSync, "a transaction is acknowledged before it is on disk", slow),
 	bug(journal.SkipLast, "a restart loses the last record", slow),
 }
 
-var uniqueIDHunt = strings.Fields("--node-count 5 --rate 50 --time-limit 10 --latency 10 --latency-dist exponential --nemesis partition,loss,pause,kill,skew --nemesis-interval 2")
+var uniqueIDHunt = strings.Fields("--node-count 5 --rate 50 --time-limit 10 --latency 10 --latency-dist exponential " +
+	"--nemesis partition,loss,pause,kill,skew --nemesis-interval 2")
 
 var uniqueIDBugs = []service.Bug{
 	bug(uniqueids.ForgetsStarts, "IDs repeat after a kill", ""),
@@ -101,38 +112,53 @@ var uniqueIDBugs = []service.Bug{
 // small makes nodes write and install snapshots often.
 const small = "--data d --disk-latency 2ms --snapshot-every 5 --snapshot-behind 1"
 
-var kvHunt = strings.Fields("--node-count 5 --concurrency 4n --rate 50 --time-limit 10 --latency 5 --latency-dist exponential --nemesis partition,loss,duplicate,reorder,pause,kill,skew --nemesis-interval 2")
+var kvHunt = strings.Fields("--node-count 5 --concurrency 4n --rate 50 --time-limit 10 " +
+	"--latency 5 --latency-dist exponential " +
+	"--nemesis partition,loss,duplicate,reorder,pause,kill,skew --nemesis-interval 2")
 
 var kvBugs = []service.Bug{
 	bug(kv.StaleLocalRead, "a node serves reads from its own state, which may be stale", small),
 	// With a disk, terms are random, so two leaders would not share one.
-	under(bug(kv.VoteTwice, "a vote counts twice", "--snapshot-every 5 --snapshot-behind 1"), "--nemesis partition --nemesis-interval 1"),
-	under(bug(kv.NoTruncation, "a follower keeps entries that conflict with the leader's", "--data d --disk-latency 2ms"), "--rate 200 --nemesis partition,kill --nemesis-interval 0.7"),
-	bug(kv.OlderTermByCounting, "a leader commits entries of older terms by counting replicas (figure 8 of the Raft paper)", small),
+	under(bug(kv.VoteTwice, "a vote counts twice", "--snapshot-every 5 --snapshot-behind 1"),
+		"--nemesis partition --nemesis-interval 1"),
+	under(
+		bug(kv.NoTruncation, "a follower keeps entries that conflict with the leader's", "--data d --disk-latency 2ms"),
+		"--rate 200 --nemesis partition,kill --nemesis-interval 0.7"),
+	bug(kv.OlderTermByCounting,
+		"a leader commits entries of older terms by counting replicas (figure 8 of the Raft paper)", small),
 	bug(kv.CASTwice, "a command that is in the log twice is applied twice", small),
 	bug(kv.SnapshotWithoutLast, "a snapshot omits the last entry", small),
 	bug(kv.SnapshotWithoutSessions, "a snapshot omits the list of applied requests", small),
-	under(bug(kv.LeaseTooLong, "a leader reads under an expired lease", "--data d --read lease --silence 5"), "--rate 100 --nemesis partition --nemesis-interval 1"),
+	under(bug(kv.LeaseTooLong, "a leader reads under an expired lease", "--data d --read lease --silence 5"),
+		"--rate 100 --nemesis partition --nemesis-interval 1"),
 	bug(kv.ReadsBeforeApplied, "a read does not wait for the entries that it must see", small),
 	// The old leader must serve a read after a new one has committed a write, and before it steps down.
-	under(bug(kv.UnconfirmedIndex, "a leader serves reads without confirming its leadership", small), "--rate 100 --nemesis partition --nemesis-interval 1"),
+	under(bug(kv.UnconfirmedIndex, "a leader serves reads without confirming its leadership", small),
+		"--rate 100 --nemesis partition --nemesis-interval 1"),
 	bug(kv.AnswersEarly, "a write is acknowledged when it is proposed", small),
 	bug(kv.AnswersForEarlierIncarnations, "an entry from before a restart is mistaken for a later request", small),
 	bug(journal.AckBeforeSync, "votes and entries are acknowledged before they are on disk", small+" "+slow),
-	under(bug(journal.SkipLast, "a restart loses the last record", "--data d --disk-latency 2ms"), "--node-count 3 --nemesis kill --kill-targets all --nemesis-interval 1"),
-	under(bug(journal.IgnoreSyncError, "a failed sync is treated as successful", small+" "+slow), "--nemesis partition,disk,kill"),
+	under(bug(journal.SkipLast, "a restart loses the last record", "--data d --disk-latency 2ms"),
+		"--node-count 3 --nemesis kill --kill-targets all --nemesis-interval 1"),
+	under(bug(journal.IgnoreSyncError, "a failed sync is treated as successful", small+" "+slow),
+		"--nemesis partition,disk,kill"),
 }
 
-var lockHunt = strings.Fields("--node-count 5 --concurrency 2n --rate 50 --time-limit 10 --latency 10 --latency-dist exponential --nemesis partition,loss,duplicate,reorder,pause,kill --nemesis-interval 2")
+var lockHunt = strings.Fields("--node-count 5 --concurrency 2n --rate 50 --time-limit 10 " +
+	"--latency 10 --latency-dist exponential " +
+	"--nemesis partition,loss,duplicate,reorder,pause,kill --nemesis-interval 2")
 
 var lockBugs = []service.Bug{
-	under(bug(lock.ImpatientLease, "a lease expires after half its time", "--data d"), "--node-count 3 --rate 5 --time-limit 20 --nemesis partition --nemesis-interval 5"),
+	under(bug(lock.ImpatientLease, "a lease expires after half its time", "--data d"),
+		"--node-count 3 --rate 5 --time-limit 20 --nemesis partition --nemesis-interval 5"),
 	bug(lock.StaleSighting, "a lock is taken over even though its holder has renewed it", "--data d"),
 	bug(lock.AnyToken, "any client may release a lock", "--data d"),
 	bug(lock.TokensRepeat, "a token is used twice", "--data d"),
 }
 
-var listAppendHunt = strings.Fields("--node-count 3 --concurrency 4n --rate 40 --time-limit 10 --latency 10 --latency-dist exponential --nemesis partition,loss,duplicate,reorder,pause,kill --nemesis-interval 2")
+var listAppendHunt = strings.Fields("--node-count 3 --concurrency 4n --rate 40 --time-limit 10 " +
+	"--latency 10 --latency-dist exponential " +
+	"--nemesis partition,loss,duplicate,reorder,pause,kill --nemesis-interval 2")
 
 var listAppendBugs = []service.Bug{
 	bug(serial.StaleRead, "a read-only transaction returns stale state", "--strategy chunks"),
@@ -169,6 +195,7 @@ func (b *bugName) Set(name string) error {
 	if !slices.Contains(known, name) {
 		return fmt.Errorf("unknown bug %q%s", name, suggest.Among(name, known))
 	}
+
 	for _, field := range b.fields {
 		*field = name
 	}

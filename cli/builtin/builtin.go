@@ -20,11 +20,13 @@ import (
 // workloads that have no service and only test other programs.
 func Services() []service.Service {
 	all := []service.Service{
-		Echo(), UniqueIDs(), Broadcast(), GSet(), GCounter(), PNCounter(), Kafka(), TxnRWRegister(), LinKV(), TxnListAppend(), Lock(),
+		Echo(), UniqueIDs(), Broadcast(), GSet(), GCounter(), PNCounter(), Kafka(), TxnRWRegister(), LinKV(),
+		TxnListAppend(), Lock(),
 	}
 	for i := range all {
 		all[i].Builtin = true
 	}
+
 	for _, w := range workloads.Workloads() {
 		if !slices.ContainsFunc(all, func(s service.Service) bool { return s.Workload.Name == w.Name }) {
 			all = append(all, service.Service{Workload: w, Short: "Tests other programs, given with --bin"})
@@ -44,17 +46,20 @@ func help(page string) string {
 // helpWithStrategies is like help, and replaces the line {strategies} with the table of a configuration.
 func helpWithStrategies(page string, c configuration) string {
 	const columns = 80
-	table, width := c.Settings().Strategies(), 0
+	table := c.Settings().Strategies()
+	width := 0
 	for _, s := range table {
 		width = max(width, len(s.Name))
 	}
+
 	var lines []string
 	for _, s := range table {
 		line := fmt.Sprintf("  %-*s ", width, s.Name)
 		indent := strings.Repeat(" ", len(line))
 		for word := range strings.FieldsSeq(s.Summary) {
 			if len(line)+len(" ")+len(word) > columns {
-				lines, line = append(lines, line), indent
+				lines = append(lines, line)
+				line = indent
 			}
 			line += " " + word
 		}
@@ -65,5 +70,9 @@ func helpWithStrategies(page string, c configuration) string {
 
 // Echo returns the echo service.
 func Echo() service.Service {
-	return service.Service{Workload: workload.New(), Short: "Replies with the value that it receives", Flags: service.Fixed(echo.Service)}
+	return service.Service{
+		Workload: workload.New(),
+		Short:    "Replies with the value that it receives",
+		Flags:    service.Fixed(echo.Service),
+	}
 }

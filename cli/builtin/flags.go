@@ -46,31 +46,44 @@ func configFlags(flags *pflag.FlagSet, c configuration) (check func() error) {
 	}
 	flags.VisitAll(func(f *pflag.Flag) { f.Hidden = f.Hidden || strings.HasPrefix(f.Usage, noEffect) })
 	flags.SetNormalizeFunc(currentName)
+
 	return func() error {
-		wrong := []error{c.Check()}
-		for _, s := range all {
-			if s.Default != nil && flags.Changed(s.Name) && s.IsZero() { // c.Check treats zero as the default
-				wrong = append(wrong, s.Check())
-			}
-		}
-		if err := errors.Join(wrong...); err != nil {
+		if err := checkSettings(flags, c, all); err != nil {
 			return err
 		}
-		unused := all.Unused()
-		if c, ok := c.(interface{ Unused() error }); ok {
-			unused = append(unused, c.Unused())
-		}
-		for _, s := range all {
-			if why, obsolete := strings.CutPrefix(s.Help, noEffect); obsolete && !s.IsZero() {
-				unused = append(unused, setting.Errorf("{"+s.Name+"} "+noEffect+why))
-			}
-		}
-		if data, _ := flags.GetString("data"); data == "" && flags.Changed("disk-latency") {
-			unused = append(unused, setting.Errorf("{disk-latency} has no effect without {data}"))
-		}
-		if err := errors.Join(unused...); err != nil {
+		if err := unusedSettings(flags, c, all); err != nil {
 			return service.Warning{Unused: err}
 		}
 		return nil
 	}
+}
+
+// checkSettings validates a configuration whose settings have been parsed from flags.
+func checkSettings(flags *pflag.FlagSet, c configuration, all setting.List) error {
+	wrong := []error{c.Check()}
+	for _, s := range all {
+		if s.Default != nil && flags.Changed(s.Name) && s.IsZero() { // c.Check treats zero as the default
+			wrong = append(wrong, s.Check())
+		}
+	}
+	return errors.Join(wrong...)
+}
+
+// unusedSettings returns one joined error for all the settings that were given but have no effect.
+func unusedSettings(flags *pflag.FlagSet, c configuration, all setting.List) error {
+	unused := all.Unused()
+	if c, ok := c.(interface{ Unused() error }); ok {
+		unused = append(unused, c.Unused())
+	}
+
+	for _, s := range all {
+		if why, obsolete := strings.CutPrefix(s.Help, noEffect); obsolete && !s.IsZero() {
+			unused = append(unused, setting.Errorf("{"+s.Name+"} "+noEffect+why))
+		}
+	}
+
+	if data, _ := flags.GetString("data"); data == "" && flags.Changed("disk-latency") {
+		unused = append(unused, setting.Errorf("{disk-latency} has no effect without {data}"))
+	}
+	return errors.Join(unused...)
 }

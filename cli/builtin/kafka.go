@@ -18,10 +18,16 @@ import (
 // Kafka returns the kafka service, a set of replicated logs.
 func Kafka() service.Service {
 	return service.Service{
-		Workload: workload.New(), Short: "Replicated logs with offsets", Long: helpWithStrategies("kafka", new(kafka.Config)), Flags: kafkaFlags, Record: kv.Describe,
-		Bugs: kafkaBugs, Hunt: kafkaHunt, Search: []string{"strategy=leaderless,owner,cas,fallback", "window=5ms..500ms"},
-		Best:    map[string]service.Strategy{"5a": {Flags: []string{"--strategy", "local"}}},
-		Resolve: resolver(func() configuration { return new(kafkaConfig) }, nil),
+		Workload: workload.New(),
+		Short:    "Replicated logs with offsets",
+		Long:     helpWithStrategies("kafka", new(kafka.Config)),
+		Flags:    kafkaFlags,
+		Record:   kv.Describe,
+		Bugs:     kafkaBugs,
+		Hunt:     kafkaHunt,
+		Search:   []string{"strategy=leaderless,owner,cas,fallback", "window=5ms..500ms"},
+		Best:     map[string]service.Strategy{"5a": {Flags: []string{"--strategy", "local"}}},
+		Resolve:  resolver(func() configuration { return new(kafkaConfig) }, nil),
 	}
 }
 
@@ -68,6 +74,7 @@ func (c *kafkaConfig) Check() error {
 		}
 		return rejectSet(without(c.raft.Settings(), c.base.Settings()), "can be used only with {strategy} raft")
 	}
+
 	if bug := c.base.Journal.Bug; bug != "" && bug != journal.AckBeforeSync && bug != journal.SkipLast {
 		return setting.Errorf("{bug} %s cannot be used with {strategy} raft: it breaks another strategy", bug)
 	}
@@ -75,10 +82,16 @@ func (c *kafkaConfig) Check() error {
 }
 
 func (c kafkaConfig) raftConfig() raft.Config {
-	r, disk := c.raft, c.base.Journal
-	r.PollCount, r.PollBytes, r.Retention = c.base.PollCount, c.base.PollBytes, c.base.Retention
+	r := c.raft
+	r.PollCount = c.base.PollCount
+	r.PollBytes = c.base.PollBytes
+	r.Retention = c.base.Retention
 	r.Refresh = c.base.Refresh
-	r.Raft.Data, r.Raft.DiskLatency, r.Raft.Bug = disk.Dir, disk.SyncLatency, kv.Bug(disk.Bug)
+
+	disk := c.base.Journal
+	r.Raft.Data = disk.Dir
+	r.Raft.DiskLatency = disk.SyncLatency
+	r.Raft.Bug = kv.Bug(disk.Bug)
 	return r
 }
 
