@@ -31,14 +31,17 @@ func (a Axes) Set(text string) error {
 	if !found || flag == "" || values == "" {
 		return fmt.Errorf("%q: expected a flag and its values, such as interval=50ms,100ms", text)
 	}
-	added := sweep.Axis{Flag: flag, OfTest: a.OfTest || isOfActors(flag)}
+
 	if low, high, isRange := strings.Cut(values, ".."); isRange {
 		between, ok := sweep.Between(low, high)
 		if !ok {
-			return fmt.Errorf("%q: expected a range of two positive numbers or durations, such as interval=50ms..1s", text)
+			return fmt.Errorf("%q: expected a range of two positive numbers or durations, such as interval=50ms..1s",
+				text)
 		}
 		values = strings.Join(between, ",")
 	}
+
+	added := sweep.Axis{Flag: flag, OfTest: a.OfTest || isOfActors(flag)}
 	for _, value := range strings.Split(values, ",") {
 		if slices.Contains(added.Values, value) {
 			return fmt.Errorf("%q: %s appears twice", text, value)
@@ -69,6 +72,7 @@ func AxisFlags(a sweep.Axis) []string {
 		}
 		return words
 	}
+
 	flag := "--vary"
 	switch {
 	case a.OfTest && a.Flag == "bin":
@@ -96,6 +100,7 @@ func (c Configurations) Set(text string) error {
 		i = len(*c.To)
 		*c.To = append(*c.To, sweep.Axis{Flag: sweep.Configurations})
 	}
+
 	if slices.Contains((*c.To)[i].Values, value) {
 		return fmt.Errorf("%q appears twice", value)
 	}
@@ -122,44 +127,26 @@ var notVaried = []string{"actor", "bin", "seed", "log-stderr", "log-net-send", "
 // PlaceAxes decides for each axis whether it varies a strategy flag or a test flag. If both have a flag of that name,
 // such as topology, --vary refers to the strategy flag and --vary-test to the test flag. With --bin, the strategy flags
 // are unknown, so both refer to the test flag.
-func PlaceAxes(services Services, workloads workload.Workloads, of *testbench.Options, all []sweep.Axis) ([]sweep.Axis, error) {
+func PlaceAxes(
+	services Services, workloads workload.Workloads, of *testbench.Options, all []sweep.Axis,
+) ([]sweep.Axis, error) {
 	strategy := Strategy{Set: NewFlagSet("program")} // The flags of a program given with --bin are unknown.
 	if of.Bin == "" {
 		var err error
-		if strategy, err = services.Strategy(of.Workload); err != nil {
+		strategy, err = services.Strategy(of.Workload)
+		if err != nil {
 			return nil, err
 		}
 	}
-	o, test := testbench.Defaults(workloads), NewFlagSet("test")
+
+	o := testbench.Defaults(workloads)
+	test := NewFlagSet("test")
 	Declare(test, &o)
+
 	var placed []sweep.Axis
 	for _, a := range all {
-		ofTest := test.Lookup(a.Flag) != nil && !slices.Contains(notVaried, a.Flag)
-		switch {
-		case ofConfigurations(a), isOfActors(a.Flag), a.Flag == "bin" && a.OfTest && len(programs.Paths(of.Bin)) > 0:
-		case !a.OfTest && strategy.Set.Lookup(a.Flag) != nil:
-		case ofTest:
-			a.OfTest = true
-		case a.OfTest && strategy.Set.Lookup(a.Flag) != nil:
-			return nil, fmt.Errorf("--vary-test %s: this flag is the nodes', not the test's; use --vary %[1]s=%s",
-				a.Flag, strings.Join(a.Values, ","))
-		case a.OfTest:
-			hint := ""
-			if near := suggest.Nearest(a.Flag, FlagNames(Without(test, notVaried))); near != "" {
-				hint = "; did you mean " + near + "?"
-			}
-			return nil, fmt.Errorf("--vary-test %s: not a test flag that can be varied%s", a.Flag, hint)
-		case of.Bin != "" && slices.Contains(notVaried, a.Flag):
-			return nil, fmt.Errorf("--vary %s: the test's flag of this name cannot be varied. To set the flag --%[1]s of %s, use --config '--%[1]s=%[3]s'",
-				a.Flag, of.Bin, a.Values[0])
-		case of.Bin != "" && isNodeFlag(a.Flag): // It is spelt correctly, even if it resembles a test flag, as trace does.
-		case of.Bin != "": // Assume that it is one of the program's flags.
-			if near := suggest.Misspelt(a.Flag, FlagNames(Without(test, notVaried))); near != "" {
-				return nil, fmt.Errorf("--vary %s: did you mean the test flag %s? To set the strategy flag --%s of %s, use --config '--%s=%s'", a.Flag, near, a.Flag, of.Bin, a.Flag, a.Values[0])
-			}
-		default:
-			return nil, fmt.Errorf("--vary %s: neither a strategy flag of %s nor a test flag that can be varied; the strategy flags are %s",
-				a.Flag, of.Workload, strings.Join(FlagNames(strategy.Set), ", "))
+		if err := placeAxis(&a, of, strategy.Set, test); err != nil {
+			return nil, err
 		}
 		if slices.ContainsFunc(placed, func(b sweep.Axis) bool { return b.Flag == a.Flag && b.OfTest == a.OfTest }) {
 			return nil, fmt.Errorf("--vary %s appears twice: list all its values in one flag", a.Flag)
@@ -169,10 +156,49 @@ func PlaceAxes(services Services, workloads workload.Workloads, of *testbench.Op
 	return placed, nil
 }
 
+// placeAxis sets a.OfTest if the axis varies a test flag. It returns an error if the axis names no flag that can be
+// varied.
+func placeAxis(a *sweep.Axis, of *testbench.Options, strategy, test *pflag.FlagSet) error {
+	isTestFlag := test.Lookup(a.Flag) != nil && !slices.Contains(notVaried, a.Flag)
+	isStrategyFlag := strategy.Lookup(a.Flag) != nil
+	variesProgram := a.Flag == "bin" && a.OfTest && len(programs.Paths(of.Bin)) > 0
+
+	switch {
+	case ofConfigurations(*a), isOfActors(a.Flag), variesProgram:
+	case !a.OfTest && isStrategyFlag:
+	case isTestFlag:
+		a.OfTest = true
+	case a.OfTest && isStrategyFlag:
+		return fmt.Errorf("--vary-test %s: this flag is the nodes', not the test's; use --vary %[1]s=%s",
+			a.Flag, strings.Join(a.Values, ","))
+	case a.OfTest:
+		hint := ""
+		if near := suggest.Nearest(a.Flag, FlagNames(Without(test, notVaried))); near != "" {
+			hint = "; did you mean " + near + "?"
+		}
+		return fmt.Errorf("--vary-test %s: not a test flag that can be varied%s", a.Flag, hint)
+	case of.Bin != "" && slices.Contains(notVaried, a.Flag):
+		return fmt.Errorf("--vary %s: the test's flag of this name cannot be varied. "+
+			"To set the flag --%[1]s of %s, use --config '--%[1]s=%[3]s'", a.Flag, of.Bin, a.Values[0])
+	case of.Bin != "" && isNodeFlag(a.Flag): // It is spelt correctly, even if it resembles a test flag, as trace does.
+	case of.Bin != "": // Assume that it is one of the program's flags.
+		if near := suggest.Misspelt(a.Flag, FlagNames(Without(test, notVaried))); near != "" {
+			return fmt.Errorf("--vary %s: did you mean the test flag %s? "+
+				"To set the strategy flag --%s of %s, use --config '--%s=%s'",
+				a.Flag, near, a.Flag, of.Bin, a.Flag, a.Values[0])
+		}
+	default:
+		return fmt.Errorf("--vary %s: neither a strategy flag of %s nor a test flag that can be varied; "+
+			"the strategy flags are %s", a.Flag, of.Workload, strings.Join(FlagNames(strategy), ", "))
+	}
+	return nil
+}
+
 // UnusedOfAxes is like [UnusedOfFaults] for a sweep. It reports the options of faults that are not enabled at any point
 // of the grid.
 func UnusedOfAxes(flags *pflag.FlagSet, placed []sweep.Axis, o *testbench.Options) []string {
-	asked, varied := slices.Clone(o.Nemesis), map[string]bool{}
+	asked := slices.Clone(o.Nemesis)
+	varied := map[string]bool{}
 	for _, a := range placed {
 		if a.OfTest {
 			varied[a.Flag] = true
@@ -181,6 +207,7 @@ func UnusedOfAxes(flags *pflag.FlagSet, placed []sweep.Axis, o *testbench.Option
 			asked = append(asked, a.Values...)
 		}
 	}
+
 	at := *o
 	if varied["operations"] {
 		at.OperationCount = 1 // Every point of the grid is an ordered run.

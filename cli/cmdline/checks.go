@@ -26,9 +26,11 @@ func Check(s service.Service, others workload.Workloads) error {
 	if slices.Contains(others.Names(), w.Name) {
 		return fmt.Errorf("two services have a workload named %q: workload names must be unique", w.Name)
 	}
+
 	for number := range s.Best {
 		if !slices.ContainsFunc(w.Challenges, func(c workload.Challenge) bool { return c.Number == number }) {
-			return fmt.Errorf("service %s: Best names the challenge %s, which its workload does not have", w.Name, number)
+			return fmt.Errorf("service %s: Best names the challenge %s, which its workload does not have",
+				w.Name, number)
 		}
 	}
 	return nil
@@ -56,6 +58,7 @@ func checkDefaults(w workload.Workload, declare flagstate.Flags, more func(*pfla
 	if build == nil {
 		return fmt.Errorf("service %s: Flags returned nil: it must return the function that builds the service", w.Name)
 	}
+
 	DeclareNode(flags)
 	more(flags)
 	made, err := watched(w.Name, build)()
@@ -86,9 +89,11 @@ func CheckDashes(args []string) error {
 		if arg == "--" {
 			return nil
 		}
+
 		dashes := arg[:len(arg)-len(strings.TrimLeft(arg, "-\u2010\u2011\u2012\u2013\u2014\u2212"))]
 		if dashes != strings.Repeat("-", len(dashes)) {
-			return fmt.Errorf("%s begins with a typographic dash, perhaps copied from a web page: write --%s", arg, arg[len(dashes):])
+			return fmt.Errorf("%s begins with a typographic dash, perhaps copied from a web page: write --%s",
+				arg, arg[len(dashes):])
 		}
 	}
 	return nil
@@ -102,11 +107,13 @@ func CheckProcesses(o *testbench.Options) error {
 	case len(o.Actions) > 0:
 		return errors.New("--actions works only in eddy sim: the timing of real processes is not reproducible")
 	case o.Preempt != 0 || o.IndependentStreams || len(o.Branches) > 0:
-		return errors.New("--preempt, --apart and --branch work only in eddy sim: the test bench cannot control the order of messages between processes")
+		return errors.New("--preempt, --apart and --branch work only in eddy sim: " +
+			"the test bench cannot control the order of messages between processes")
 	case o.Stalls != "" && o.Stalls != stalls.Off:
 		return errors.New("--stalls works only in eddy sim: the operating system decides when real actors run")
 	case o.Ordered() || len(o.Order) > 0:
-		return errors.New("--operations and --order work only in eddy sim: the test bench cannot control the order of messages between processes")
+		return errors.New("--operations and --order work only in eddy sim: " +
+			"the test bench cannot control the order of messages between processes")
 	}
 	return overrides.CheckLive(o.Overrides)
 }

@@ -21,7 +21,9 @@ func CheckValues(flags *pflag.FlagSet, o *testbench.Options) error {
 	case flags.Changed("node-count") && o.NodeCount == 0:
 		return fmt.Errorf("--node-count 0: expected an integer from 1 to %d", testbench.NodesMax)
 	case flags.Changed("nodes") && flags.Changed("node-count"):
-		return fmt.Errorf("--nodes %s cannot be used with --node-count %d: specify either the names or the count (a challenge sets the count)", strings.Join(o.NodeNames, ","), o.NodeCount)
+		return fmt.Errorf("--nodes %s cannot be used with --node-count %d: "+
+			"specify either the names or the count (a challenge sets the count)",
+			strings.Join(o.NodeNames, ","), o.NodeCount)
 	case flags.Changed("nodes") && len(o.NodeNames) == 0:
 		return fmt.Errorf(`--nodes "": expected comma-separated names, such as n1,n2,n3`)
 	case flags.Changed("test-count") && count < 1:
@@ -58,20 +60,28 @@ const historyWarned = 1 << 30
 // do. Otherwise it grows quadratically: of n operations, half are reads, and each read returns n/4 values on average.
 func Growing(o *testbench.Options) []string {
 	w, err := o.Workloads.Named(o.Workload)
-	if err != nil || len(w.Values) == 0 || o.Ordered() || w.Checker.Lists && o.Bin == "" {
+	if err != nil || len(w.Values) == 0 || o.Ordered() {
 		return nil
 	}
+	if w.Checker.Lists && o.Bin == "" {
+		return nil
+	}
+
 	operations := o.Rate * o.TimeLimit.Seconds()
-	size := operations * operations / 8 * float64(1+len(strconv.Itoa(int(operations/2))))
+	valueBytes := 1 + len(strconv.Itoa(int(operations/2)))
+	size := operations * operations / 8 * float64(valueBytes)
 	if size < historyWarned {
 		return nil
 	}
-	the := "The"
+
+	opening := "The"
 	if w.Checker.Lists {
-		the = "If the nodes return their values in a different order each time, as a hash map does, the"
+		opening = "If the nodes return their values in a different order each time, as a hash map does, the"
 	}
-	return []string{fmt.Sprintf("%s history of this run needs about %.0f GiB of memory and as much disk space, because each read returns all values. Halving --rate or --time-limit reduces this to a quarter.",
-		the, math.Ceil(size/(1<<30)))}
+	warning := fmt.Sprintf("%s history of this run needs about %.0f GiB of memory and as much disk space, "+
+		"because each read returns all values. Halving --rate or --time-limit reduces this to a quarter.",
+		opening, math.Ceil(size/(1<<30)))
+	return []string{warning}
 }
 
 // FitConcurrency adjusts the default number of clients for a workload whose clients work in groups.
@@ -88,20 +98,24 @@ func unusedByWorkload(all workload.Workloads, flags *pflag.FlagSet, w *workload.
 		"topology":           func(w *workload.Workload) bool { return w.Topology },
 		"kills-forget":       func(w *workload.Workload) bool { return len(w.Values) > 0 },
 	}
-	for _, flag := range []string{"key-count", "min-txn-length", "max-txn-length", "max-writes-per-key", "official-clients"} {
+	optional := []string{"key-count", "min-txn-length", "max-txn-length", "max-writes-per-key", "official-clients"}
+	for _, flag := range optional {
 		uses[flag] = func(w *workload.Workload) bool { return slices.Contains(w.Uses, flag) }
 	}
+
 	flags.VisitAll(func(f *pflag.Flag) {
 		used := uses[f.Name]
 		if !f.Changed || used == nil || used(w) {
 			return
 		}
+
 		var users []string
 		for i := range all {
 			if used(&all[i]) {
 				users = append(users, all[i].Name)
 			}
 		}
+
 		text := fmt.Sprintf("--%s has no effect on the workload %s", f.Name, w.Name)
 		if len(users) > 0 {
 			text += "; it applies to " + strings.Join(users, ", ")
@@ -119,14 +133,17 @@ func UnusedOfFaults(o *testbench.Options, asked []string, given func(flag string
 	if o.Ordered() {
 		for _, name := range ineffective {
 			if given(name) {
-				unused = append(unused, fmt.Sprintf("--%s has no effect with --operations or --search exhaustive. In such runs, faults are single steps that --nemesis enables: %s.",
+				unused = append(unused, fmt.Sprintf("--%s has no effect with --operations or --search exhaustive. "+
+					"In such runs, faults are single steps that --nemesis enables: %s.",
 					name, strings.Join(testbench.OrderedFaults(), ", ")))
 			}
 		}
 	}
+
 	for _, f := range o.Faults.All() {
 		for _, s := range f.Settings {
-			if given(s.Name) && !slices.Contains(asked, f.Name) && !(o.Ordered() && slices.Contains(ineffective, s.Name)) {
+			isReported := o.Ordered() && slices.Contains(ineffective, s.Name)
+			if given(s.Name) && !slices.Contains(asked, f.Name) && !isReported {
 				unused = append(unused, fmt.Sprintf("--%s has no effect without --nemesis %s.", s.Name, f.Name))
 			}
 		}

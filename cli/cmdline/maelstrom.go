@@ -44,41 +44,32 @@ const defaultMaelstromWorkload = "lin-kv"
 // of eddy test.
 func ParseMaelstromTest(all workload.Workloads, args []string) (*MaelstromTest, error) {
 	t := &MaelstromTest{Options: testbench.Defaults(all), Flags: NewFlagSet("test")}
-	o, flags := &t.Options, t.Flags
+	o := &t.Options
+	flags := t.Flags
 	Declare(flags, o)
 	if slices.Contains(all.Names(), defaultMaelstromWorkload) {
 		o.Workload = defaultMaelstromWorkload
 	}
+
 	flags.StringVarP(&o.Workload, "workload", "w", o.Workload, "`workload` to run: "+strings.Join(all.Names(), ", "))
 	flags.IntVar(&t.Count, "test-count", 1, "number of runs; stops at the first failure")
 	flags.BoolVarP(&t.Help, "help", "h", false, "print this help")
 	each := flags.StringArrayP("node", "n", nil, "`name` of a node; repeatable")
 	file := flags.String("nodes-file", "", "`file` with one node name per line")
-	for _, f := range withoutJVM {
-		if f.bool {
-			flags.Bool(f.name, false, "")
-		} else {
-			flags.String(f.name, "", "")
-		}
-	}
-	flags.VisitAll(func(f *pflag.Flag) {
-		if list, is := f.Value.(pflag.SliceValue); is && f.Name != "node" {
-			f.Value = lastList{f.Value, list}
-		}
-	})
-	for _, name := range []string{"rate", "time-limit", "nemesis-interval", "latency", "availability", "node-count", "key-count", "max-txn-length", "max-writes-per-key", "test-count"} {
-		f := flags.Lookup(name)
-		f.Value = clojureNumber{f.Value}
-	}
+	declareWithoutJVM(flags)
+	acceptMaelstromSyntax(flags)
+
 	err := flags.Parse(args)
-	switch {
 	// --help works even if other arguments are invalid.
-	case t.Help || errors.Is(err, pflag.ErrHelp) || err != nil && slices.Contains(args, "--help"):
+	helpDespiteError := err != nil && slices.Contains(args, "--help")
+	switch {
+	case t.Help || errors.Is(err, pflag.ErrHelp) || helpDespiteError:
 		t.Help = true
 		return t, nil
 	case err != nil:
+		err = ExplainUnknown(err, flags)
 		var unknown *pflag.NotExistError
-		if err = ExplainUnknown(err, flags); errors.As(err, &unknown) && !strings.HasSuffix(err.Error(), "?") {
+		if errors.As(err, &unknown) && !strings.HasSuffix(err.Error(), "?") {
 			err = fmt.Errorf("%w; put the node's flags after --", err)
 		}
 		return t, err
@@ -87,18 +78,16 @@ func ParseMaelstromTest(all workload.Workloads, args []string) (*MaelstromTest, 
 	case !slices.Contains(all.Names(), o.Workload):
 		return t, fmt.Errorf("-w %s: there is no such workload%s", o.Workload, suggest.Among(o.Workload, all.Names()))
 	}
+
 	o.Args = flags.Args()
 	if err := t.nameNodes(*each, *file); err != nil {
 		return t, err
 	}
 	FitConcurrency(flags, o)
-	for _, check := range []func() error{
-		func() error { return CheckValues(flags, o) }, func() error { return CheckProcesses(o) }, o.Validate,
-	} {
-		if err := check(); err != nil {
-			return t, err
-		}
+	if err := t.check(); err != nil {
+		return t, err
 	}
+
 	t.skipRecovery()
 	t.Warnings = append(t.unusedWithoutJVM(), Unused(all, flags, o)...)
 	if err := CheckDashes(args); err != nil {
@@ -107,13 +96,56 @@ func ParseMaelstromTest(all workload.Workloads, args []string) (*MaelstromTest, 
 	return t, nil
 }
 
+// declareWithoutJVM declares the flags in withoutJVM.
+func declareWithoutJVM(flags *pflag.FlagSet) {
+	for _, f := range withoutJVM {
+		if f.bool {
+			flags.Bool(f.name, false, "")
+		} else {
+			flags.String(f.name, "", "")
+		}
+	}
+}
+
+// acceptMaelstromSyntax makes the flags parse their values as Maelstrom does: the last occurrence of a list replaces
+// the earlier ones, and numbers may be in Clojure's syntax.
+func acceptMaelstromSyntax(flags *pflag.FlagSet) {
+	flags.VisitAll(func(f *pflag.Flag) {
+		if list, isList := f.Value.(pflag.SliceValue); isList && f.Name != "node" {
+			f.Value = lastList{f.Value, list}
+		}
+	})
+
+	numbers := []string{
+		"rate", "time-limit", "nemesis-interval", "latency", "availability", "node-count", "key-count",
+		"max-txn-length", "max-writes-per-key", "test-count",
+	}
+	for _, name := range numbers {
+		f := flags.Lookup(name)
+		f.Value = clojureNumber{f.Value}
+	}
+}
+
+// check validates the parsed options for a run with real processes.
+func (t *MaelstromTest) check() error {
+	if err := CheckValues(t.Flags, &t.Options); err != nil {
+		return err
+	}
+	if err := CheckProcesses(&t.Options); err != nil {
+		return err
+	}
+	return t.Options.Validate()
+}
+
 // skipRecovery removes the final phase from the transaction workloads, because Maelstrom has no such phase and the
 // messages sent during it would count towards the run. The phase is kept if --strict or --recovery is given.
 func (t *MaelstromTest) skipRecovery() {
 	o := &t.Options
-	if o.Strict || t.Flags.Changed("recovery") || o.Workload != "txn-list-append" && o.Workload != "txn-rw-register" {
+	hasTransactions := o.Workload == "txn-list-append" || o.Workload == "txn-rw-register"
+	if o.Strict || t.Flags.Changed("recovery") || !hasTransactions {
 		return
 	}
+
 	o.Workloads = slices.Clone(o.Workloads)
 	for i, w := range o.Workloads {
 		if w.Name == o.Workload {
@@ -133,6 +165,7 @@ func (t *MaelstromTest) nameNodes(each []string, file string) error {
 		}
 		listed = strings.Fields(string(text))
 	}
+
 	o.NodeNames = slices.Concat(listed, o.NodeNames, each)
 	if t.Flags.Changed("node-count") {
 		o.NodeNames = nil
@@ -156,6 +189,7 @@ func (t *MaelstromTest) unusedWithoutJVM() []string {
 			given = append(given, "--"+f.name)
 		}
 	}
+
 	if len(given) == 0 {
 		return nil
 	}
@@ -186,10 +220,15 @@ func AsLogged(workloads workload.Workloads, dir string) (made stored.Manifest, k
 	if err != nil || test.Help {
 		return made, false
 	}
+
 	o := test.Options
 	return stored.Manifest{
-		Workload: o.Workload, Nodes: o.NodeCount, NodeNames: o.NodeNames, Concurrency: o.Concurrency,
-		Availability: o.Availability, ConsistencyModels: o.ConsistencyModels,
+		Workload:          o.Workload,
+		Nodes:             o.NodeCount,
+		NodeNames:         o.NodeNames,
+		Concurrency:       o.Concurrency,
+		Availability:      o.Availability,
+		ConsistencyModels: o.ConsistencyModels,
 	}, true
 }
 

@@ -46,16 +46,20 @@ type interval struct {
 // Actors returns the description of the nodes that the simulator needs.
 func (n Nodes) Actors() sim.Actors {
 	return sim.Actors{
-		Service: n.Service, LineMax: n.LineMax, LogLevel: n.LogLevel, Trace: n.Trace, Overrides: n.Overrides,
-		Hold: n.hold,
+		Service:   n.Service,
+		LineMax:   n.LineMax,
+		LogLevel:  n.LogLevel,
+		Trace:     n.Trace,
+		Overrides: n.Overrides,
+		Hold:      n.hold,
 	}
 }
 
 // CheckDisks returns an error if the run has disk faults and the nodes have no disks.
 func (n Nodes) CheckDisks(o *testbench.Options) error {
 	if slices.Contains(o.Nemesis, nemesis.FaultDisk) && n.Data == "" {
-		return fmt.Errorf("--nemesis %s: the nodes have no disks: add -- --data simulated if the service has that flag, "+
-			"or remove the fault", nemesis.FaultDisk)
+		return fmt.Errorf("--nemesis %s: the nodes have no disks: "+
+			"add -- --data simulated if the service has that flag, or remove the fault", nemesis.FaultDisk)
 	}
 	return nil
 }
@@ -65,6 +69,7 @@ func (n Nodes) checkMembers(o *testbench.Options) error {
 	if len(n.Members) == 0 || o.NodeCount < 0 || o.NodeCount > testbench.NodesMax {
 		return nil
 	}
+
 	all := o.Nodes()
 	for _, name := range n.Members {
 		if !slices.Contains(all, name) {
@@ -103,6 +108,7 @@ func declareStrategy(flags *pflag.FlagSet, name string, declare flagstate.Flags)
 			f.own = append(f.own, flag)
 		}
 	})
+
 	f.level, f.lineMax, f.trace = DeclareNode(flags)
 	if level := nodeflags.OfEddy(flags).Lookup("log-level"); level != nil {
 		f.own = append(f.own, level)
@@ -116,7 +122,8 @@ func declareStrategy(flags *pflag.FlagSet, name string, declare flagstate.Flags)
 func DeclareNode(flags *pflag.FlagSet) (level *string, lineMax *int, trace *Trace) {
 	nodeflags.Add(flags, func(added *pflag.FlagSet) {
 		level = added.String("log-level", "warn",
-			"lowest level to log: debug, info, warn or error; if it is not given, --trace full adds the program's info lines")
+			"lowest level to log: debug, info, warn or error; "+
+				"if it is not given, --trace full adds the program's info lines")
 		lineMax = added.Int("line-max", node.LineMaxDefault, "maximum length of an input line, in `bytes`")
 		trace = DeclareTrace(added)
 	})
@@ -154,17 +161,22 @@ func (f Strategy) Parse(args []string) (Nodes, error) {
 
 // Build builds the service from flags that have already been parsed.
 func (f Strategy) Build() (n Nodes, err error) {
-	if n.Service, n.Warnings, err = service.BuildWith(watched(f.name, f.build)); err != nil {
+	n.Service, n.Warnings, err = service.BuildWith(watched(f.name, f.build))
+	if err != nil {
 		return n, err
 	}
 	n.Service = f.named(n.Service)
-	if n.Overrides, err = f.actors.overrides(); err != nil {
+
+	n.Overrides, err = f.actors.overrides()
+	if err != nil {
 		return n, err
 	}
-	if n.Trace, err = f.trace.Options(); err != nil {
+	n.Trace, err = f.trace.Options()
+	if err != nil {
 		return n, err
 	}
-	if n.LogLevel, err = zapcore.ParseLevel(*f.level); err != nil {
+	n.LogLevel, err = zapcore.ParseLevel(*f.level)
+	if err != nil {
 		return n, fmt.Errorf("--log-level %s: unknown level; choose one of debug, info, warn, error", *f.level)
 	}
 	n.LineMax = *f.lineMax
@@ -191,11 +203,15 @@ func (f Strategy) named(s node.Service) node.Service {
 		if slices.Contains([]string{"", "0", "0s", "false", "[]"}, text) {
 			continue
 		}
+
 		settings[flag.Name] = text
-		if typ := flag.Value.Type(); (typ == "bool" || strings.Contains(typ, "int") || strings.HasPrefix(typ, "float")) && json.Valid([]byte(text)) {
+		typ := flag.Value.Type()
+		isBoolOrNumber := typ == "bool" || strings.Contains(typ, "int") || strings.HasPrefix(typ, "float")
+		if isBoolOrNumber && json.Valid([]byte(text)) {
 			settings[flag.Name] = json.RawMessage(text)
 		}
 	}
+
 	hasLevel := nodeflags.OfEddy(f.Set).Changed("log-level")
 	return func(n *node.Node) error {
 		state := nodestate.Of(n)

@@ -25,11 +25,19 @@ import (
 func Declare(flags *pflag.FlagSet, o *testbench.Options) {
 	o.ShareLists = history.ListBytesMin
 	own := map[string]pflag.Value{ // flags that have a custom syntax
-		"time-limit": Seconds(&o.TimeLimit), "nemesis-interval": Seconds(&o.NemesisInterval), "latency": Milliseconds(&o.LatencyMs),
-		"latency-dist": distribution(&o.LatencyDist), "store-max": mebibytes(&o.StoreBytesMax), "bandwidth": bandwidth(&o.Bandwidth),
-		"actor": actorOverrides(&o.Overrides), "actions": actions(&o.Actions), "branch": branches(&o.Branches), "order": order(&o.Order),
-		"jitter": value[time.Duration]{&o.Jitter, "duration", time.ParseDuration, machine.Format},
+		"time-limit":       Seconds(&o.TimeLimit),
+		"nemesis-interval": Seconds(&o.NemesisInterval),
+		"latency":          Milliseconds(&o.LatencyMs),
+		"latency-dist":     distribution(&o.LatencyDist),
+		"store-max":        mebibytes(&o.StoreBytesMax),
+		"bandwidth":        bandwidth(&o.Bandwidth),
+		"actor":            actorOverrides(&o.Overrides),
+		"actions":          actions(&o.Actions),
+		"branch":           branches(&o.Branches),
+		"order":            order(&o.Order),
+		"jitter":           value[time.Duration]{&o.Jitter, "duration", time.ParseDuration, machine.Format},
 	}
+
 	for _, s := range o.Settings() {
 		if value := own[s.Name]; value != nil {
 			flags.Var(value, s.Name, s.Usage())
@@ -37,6 +45,7 @@ func Declare(flags *pflag.FlagSet, o *testbench.Options) {
 			service.DeclareFlag(flags, s)
 		}
 	}
+
 	flags.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 		if name == "deeds" {
 			name = "actions" // Runs stored by older versions use the old name.
@@ -50,13 +59,16 @@ func Arguments(o testbench.Options, nodeArgs []string) []string {
 	args := append([]string{o.Workload}, Flags(o, "seed")...)
 	if o.Trace.On() {
 		for _, s := range o.Trace.Settings() {
-			if value := fmt.Sprint(reflect.ValueOf(s.Field).Elem()); value != fmt.Sprint(s.Default) && value != "0" {
+			value := fmt.Sprint(reflect.ValueOf(s.Field).Elem())
+			if value != fmt.Sprint(s.Default) && value != "0" {
 				args = append(args, "--"+s.Name, value)
 			}
 		}
 	}
+
 	if len(nodeArgs) > 0 {
-		args = append(append(args, "--"), nodeArgs...)
+		args = append(args, "--")
+		args = append(args, nodeArgs...)
 	}
 	return args
 }
@@ -81,9 +93,11 @@ type flagValue struct {
 }
 
 func flagValues(o testbench.Options, but ...string) []flagValue {
-	shown, set := testbench.Defaults(o.Workloads), pflag.NewFlagSet("", pflag.ContinueOnError)
+	shown := testbench.Defaults(o.Workloads)
+	set := pflag.NewFlagSet("", pflag.ContinueOnError)
 	Declare(set, &shown)
 	shown = o // The flags point into shown, so they take on the values of o.
+
 	var all []flagValue
 	ineffective := o.Ineffective()
 	set.VisitAll(func(f *pflag.Flag) {
@@ -120,22 +134,28 @@ func ParseGiven(all workload.Workloads, args []string) (o testbench.Options, nod
 	if names := all.Names(); !slices.Contains(names, o.Workload) {
 		return o, nil, fmt.Errorf("there is no workload %q%s", o.Workload, suggest.Among(o.Workload, names))
 	}
+
 	FitConcurrency(flags, &o)
 	return o, nodeArgs, CheckValues(flags, &o)
 }
 
-func parse(all workload.Workloads, args []string) (o testbench.Options, nodeArgs []string, flags *pflag.FlagSet, err error) {
+func parse(
+	all workload.Workloads, args []string,
+) (o testbench.Options, nodeArgs []string, flags *pflag.FlagSet, err error) {
 	if len(args) == 0 {
 		return o, nil, nil, errors.New("the arguments do not specify a workload")
 	}
+
 	o = testbench.Defaults(all)
 	flags = NewFlagSet("sim")
 	Declare(flags, &o)
 	trace := DeclareTrace(flags)
+
 	o.Workload = args[0]
 	own := args[1:]
 	if dash := slices.Index(own, "--"); dash >= 0 {
-		own, nodeArgs = own[:dash], own[dash+1:]
+		nodeArgs = own[dash+1:]
+		own = own[:dash]
 	}
 	if err := flags.Parse(own); err != nil {
 		return o, nil, flags, ExplainUnknown(err, flags)
@@ -143,6 +163,7 @@ func parse(all workload.Workloads, args []string) (o testbench.Options, nodeArgs
 	if flags.NArg() > 0 {
 		return o, nil, flags, fmt.Errorf("%q is not a flag", flags.Arg(0))
 	}
+
 	if o.Bin != "" && trace.Mode != node.TraceOff {
 		o.Trace, err = trace.Options()
 	}

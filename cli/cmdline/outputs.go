@@ -4,11 +4,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"github.com/spf13/pflag"
 	"io"
 	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/spf13/pflag"
 )
 
 // ToStdout is the output file name that stands for standard output.
@@ -23,25 +24,37 @@ func TryOutputs(flags *pflag.FlagSet, names ...string) error {
 		if path == "" {
 			continue
 		}
+
 		if other := flagOf[filepath.Clean(path)]; other != "" {
 			return fmt.Errorf("--%s %s: --%s writes to the same file; choose another one", name, path, other)
 		}
 		flagOf[filepath.Clean(path)] = name
+
 		if path == ToStdout {
 			continue
 		}
-		_, err := os.Stat(path)
-		missing := errors.Is(err, os.ErrNotExist)
-		file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o644)
-		if err != nil {
+		if err := tryOutput(path); err != nil {
 			return fmt.Errorf("--%s: cannot write the output: %w", name, err)
 		}
-		if err := file.Close(); err != nil {
-			return fmt.Errorf("--%s: cannot write the output: %w", name, err)
-		}
-		if missing {
-			_ = os.Remove(path)
-		}
+	}
+	return nil
+}
+
+// tryOutput opens a file for writing, and removes it again if it did not exist.
+func tryOutput(path string) error {
+	_, err := os.Stat(path)
+	missing := errors.Is(err, os.ErrNotExist)
+
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o644)
+	if err != nil {
+		return err
+	}
+	if err := file.Close(); err != nil {
+		return err
+	}
+
+	if missing {
+		_ = os.Remove(path)
 	}
 	return nil
 }
@@ -65,6 +78,7 @@ func WriteOutput(path string, write func(io.Writer) error) error {
 	case ToStdout:
 		return write(os.Stdout)
 	}
+
 	file, err := os.Create(path)
 	if err != nil {
 		return fmt.Errorf("cannot write the output: %w", err)

@@ -16,7 +16,8 @@ func Version() string {
 	if !ok {
 		return version
 	}
-	commit, changed := "", ""
+
+	var commit, changed string
 	for _, s := range info.Settings {
 		switch {
 		case s.Key == "vcs.revision":
@@ -25,6 +26,7 @@ func Version() string {
 			changed = ", changed"
 		}
 	}
+
 	if commit == "" {
 		return version
 	}

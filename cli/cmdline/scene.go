@@ -28,13 +28,18 @@ func PlayWorkloads(services Services) []play.WorkloadInfo {
 		if s.Flags == nil {
 			continue
 		}
+
 		hints := make(map[string]string)
 		for _, c := range s.Workload.Calls {
 			hints[c.F] = c.Example
 		}
 		all = append(all, play.WorkloadInfo{
-			Name: s.Workload.Name, Title: s.Short, Help: strings.TrimRight(flagUsages(s), "\n"),
-			Fs: s.Workload.Checker.Fs, Flags: WatchedFlags(s.Workload), AskHints: hints,
+			Name:     s.Workload.Name,
+			Title:    s.Short,
+			Help:     strings.TrimRight(flagUsages(s), "\n"),
+			Fs:       s.Workload.Checker.Fs,
+			Flags:    WatchedFlags(s.Workload),
+			AskHints: hints,
 		})
 	}
 	return all
@@ -46,10 +51,16 @@ const watchedNodes = 5
 // WatchedFlags returns the default flags of eddy play. They select a small cluster with enough latency to make the
 // messages visible.
 func WatchedFlags(w workload.Workload) map[string]string {
-	flags := map[string]string{"node-count": strconv.Itoa(watchedNodes), "rate": "10", "latency": "50", "time-limit": "20"}
+	flags := map[string]string{
+		"node-count": strconv.Itoa(watchedNodes),
+		"rate":       "10",
+		"latency":    "50",
+		"time-limit": "20",
+	}
 	if w.GroupsOf != nil {
 		flags["concurrency"] = fmt.Sprintf("%dn", w.GroupsOf(watchedNodes)/watchedNodes)
 	}
+
 	for _, c := range w.Challenges { // Use the consistency models that the default strategy guarantees.
 		for _, flag := range c.Flags {
 			if name, value, _ := strings.Cut(flag, "="); name == "consistency-models" {

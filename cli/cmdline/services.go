@@ -99,7 +99,9 @@ func (all Services) Nodes(o *testbench.Options, args []string) (Nodes, error) {
 
 // Simulation validates the options and node arguments, and returns the simulation of a service that they describe.
 // program is the name by which the user invoked this program.
-func (all Services) Simulation(program string, o testbench.Options, nodeArgs []string, meta report.Meta) (sim.Simulation, error) {
+func (all Services) Simulation(
+	program string, o testbench.Options, nodeArgs []string, meta report.Meta,
+) (sim.Simulation, error) {
 	if err := o.Validate(); err != nil {
 		return sim.Simulation{}, err
 	}
@@ -107,6 +109,7 @@ func (all Services) Simulation(program string, o testbench.Options, nodeArgs []s
 	if err != nil {
 		return sim.Simulation{}, err
 	}
+
 	warnings, err := runsize.Check(&o, runsize.Simulator)
 	for _, i := range nodes.intervals {
 		err = cmp.Or(err, runsize.CheckTimer(&o, i.flag, i.period))
@@ -114,8 +117,10 @@ func (all Services) Simulation(program string, o testbench.Options, nodeArgs []s
 	if err != nil {
 		return sim.Simulation{}, err
 	}
+
 	meta.Warnings = slices.Concat(meta.Warnings, nodes.Warnings, warnings)
-	return sim.Simulation{NodeArgs: nodeArgs, Meta: meta, Written: Written(program), Actors: nodes.Actors()}.With(o), nodes.CheckDisks(&o)
+	simulation := sim.Simulation{NodeArgs: nodeArgs, Meta: meta, Written: Written(program), Actors: nodes.Actors()}
+	return simulation.With(o), nodes.CheckDisks(&o)
 }
 
 // Written returns the function for the Written field of a [sim.Simulation]. It formats a run as an eddy sim command.

@@ -11,7 +11,8 @@ import (
 
 // Repeat returns the arguments that reproduce a simulated run: its seed, and every flag that differs from its default.
 func Repeat(o testbench.Options, nodeArgs []string) []string {
-	if o.Stalls == stalls.On && !stalls.HasStalls(o.Seed) || o.Stalls == stalls.Off {
+	seedHasNone := o.Stalls == stalls.On && !stalls.HasStalls(o.Seed)
+	if seedHasNone || o.Stalls == stalls.Off {
 		o.Stalls = ""
 	}
 	return repeatFrom(o, nodeArgs, stalls.HasStalls(o.Seed))
@@ -24,7 +25,8 @@ func repeatFrom(o testbench.Options, nodeArgs []string, couldStall bool) []strin
 	if o.Stalls == "" && couldStall && o.DefaultStalls() == stalls.On {
 		o.Stalls = stalls.Off
 	}
-	return slices.Concat([]string{"sim", o.Workload, "--seed", strconv.FormatUint(o.Seed, 10)}, Arguments(o, nodeArgs)[1:])
+	start := []string{"sim", o.Workload, "--seed", strconv.FormatUint(o.Seed, 10)}
+	return slices.Concat(start, Arguments(o, nodeArgs)[1:])
 }
 
 // With returns a copy of args with flags inserted before the "--" that precedes the node arguments, or at the end if

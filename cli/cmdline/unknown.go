@@ -19,13 +19,16 @@ func ExplainUnknown(err error, flags *pflag.FlagSet) error {
 	if !errors.As(err, &missing) {
 		return ExplainInvalid(err)
 	}
+
 	name := missing.GetSpecifiedName()
 	// Several letters after a single dash are treated as a long name with a missing dash.
 	if letters := missing.GetSpecifiedShortnames(); letters != "" {
-		if name, _, _ = strings.Cut(letters, "="); len(name) == 1 {
+		name, _, _ = strings.Cut(letters, "=")
+		if len(name) == 1 {
 			return err
 		}
 	}
+
 	if near := suggest.Nearest(name, FlagNames(flags)); near != "" {
 		return fmt.Errorf("%w; did you mean --%s?", err, near)
 	}
@@ -49,6 +52,7 @@ func ExplainInvalid(err error) error {
 	if !errors.As(err, &invalid) {
 		return err
 	}
+
 	flag := invalid.GetFlag()
 	value := cmp.Or(invalid.GetValue(), `""`)
 	if takes, known := expected[flag.Value.Type()]; known {

@@ -42,43 +42,58 @@ const secondsEnd = 1e9
 // Seconds returns a flag value for a duration. It accepts a number of seconds, as Maelstrom does, or a duration with a
 // unit.
 func Seconds(to *time.Duration) pflag.Value {
-	return value[time.Duration]{to, "seconds", func(text string) (time.Duration, error) {
-		if n, err := strconv.ParseFloat(text, 64); err == nil && n >= secondsEnd {
-			return 0, fmt.Errorf("%s seconds is too long: expected less than %d", text, int(secondsEnd))
-		} else if err == nil && n >= 0 {
-			return time.Duration(math.Round(n * float64(time.Second))), nil
-		}
-		d, err := time.ParseDuration(text)
-		if err != nil || d < 0 {
-			return 0, fmt.Errorf("%q is not a valid duration: expected a number of seconds, such as 20", text)
-		}
-		return d, nil
-	}, func(d time.Duration) string { return strconv.FormatFloat(d.Seconds(), 'g', -1, 64) }}
+	format := func(d time.Duration) string { return strconv.FormatFloat(d.Seconds(), 'g', -1, 64) }
+	return value[time.Duration]{to, "seconds", parseSeconds, format}
+}
+
+func parseSeconds(text string) (time.Duration, error) {
+	n, err := strconv.ParseFloat(text, 64)
+	switch {
+	case err == nil && n >= secondsEnd:
+		return 0, fmt.Errorf("%s seconds is too long: expected less than %d", text, int(secondsEnd))
+	case err == nil && n >= 0:
+		return time.Duration(math.Round(n * float64(time.Second))), nil
+	}
+
+	d, err := time.ParseDuration(text)
+	if err != nil || d < 0 {
+		return 0, fmt.Errorf("%q is not a valid duration: expected a number of seconds, such as 20", text)
+	}
+	return d, nil
 }
 
 // Milliseconds returns a flag value for a latency. It accepts a number of milliseconds, as Maelstrom does, or a
 // duration with a unit.
 func Milliseconds(to *int64) pflag.Value {
-	return value[int64]{to, "ms", func(text string) (int64, error) {
-		if n, err := strconv.ParseInt(text, 10, 64); err == nil {
-			return n, nil
-		}
-		d, err := time.ParseDuration(text)
-		if err != nil || d%time.Millisecond != 0 {
-			return 0, fmt.Errorf("%q is not a valid latency: expected a whole number of milliseconds, such as 100", text)
-		}
-		return d.Milliseconds(), nil
-	}, func(ms int64) string { return strconv.FormatInt(ms, 10) }}
+	format := func(ms int64) string { return strconv.FormatInt(ms, 10) }
+	return value[int64]{to, "ms", parseMilliseconds, format}
 }
 
+func parseMilliseconds(text string) (int64, error) {
+	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
+		return n, nil
+	}
+
+	d, err := time.ParseDuration(text)
+	if err != nil || d%time.Millisecond != 0 {
+		return 0, fmt.Errorf("%q is not a valid latency: expected a whole number of milliseconds, such as 100", text)
+	}
+	return d.Milliseconds(), nil
+}
+
+// mebibytes returns the flag value for a size that is given in MiB and stored in bytes.
 func mebibytes(to *int64) pflag.Value {
-	return value[int64]{to, "MiB", func(text string) (int64, error) {
-		n, err := strconv.ParseInt(text, 10, 64)
-		if err != nil || n < 0 || n > 1<<40 {
-			return 0, fmt.Errorf("%q is not a valid size: expected a whole number of MiB, such as 512, or 0 for no limit", text)
-		}
-		return n << 20, nil
-	}, func(bytes int64) string { return strconv.FormatInt(bytes>>20, 10) }}
+	format := func(bytes int64) string { return strconv.FormatInt(bytes>>20, 10) }
+	return value[int64]{to, "MiB", parseMebibytes, format}
+}
+
+func parseMebibytes(text string) (bytes int64, err error) {
+	n, err := strconv.ParseInt(text, 10, 64)
+	if err != nil || n < 0 || n > 1<<40 {
+		return 0, fmt.Errorf("%q is not a valid size: expected a whole number of MiB, such as 512, or 0 for no limit",
+			text)
+	}
+	return n << 20, nil
 }
 
 // byteUnits lists the units of a bandwidth. Each precedes those that are a suffix of it.
@@ -89,27 +104,37 @@ var byteUnits = []struct {
 
 // bandwidth returns the flag value for a number of bytes per second, such as 4MB, 4MB/s or 4000000.
 func bandwidth(to *int64) pflag.Value {
-	return value[int64]{to, "bytes", func(text string) (int64, error) {
-		number, scale := strings.TrimSuffix(text, "/s"), int64(1)
-		for _, unit := range byteUnits {
-			if rest, found := strings.CutSuffix(number, unit.name); found {
-				number, scale = rest, unit.bytes
-				break
-			}
+	return value[int64]{to, "bytes", parseBandwidth, formatBandwidth}
+}
+
+func parseBandwidth(text string) (int64, error) {
+	number := strings.TrimSuffix(text, "/s")
+	scale := int64(1)
+	for _, unit := range byteUnits {
+		if rest, found := strings.CutSuffix(number, unit.name); found {
+			number = rest
+			scale = unit.bytes
+			break
 		}
-		n, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
-		if n *= float64(scale); err != nil || !(n == 0 || 1 <= n && n <= 1e15) {
-			return 0, fmt.Errorf("%q is not a valid bandwidth: expected bytes per second, such as 500kB or 4MB, or 0 for no limit", text)
+	}
+
+	n, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
+	n *= float64(scale)
+	inRange := 1 <= n && n <= 1e15
+	if err != nil || (n != 0 && !inRange) {
+		return 0, fmt.Errorf("%q is not a valid bandwidth: "+
+			"expected bytes per second, such as 500kB or 4MB, or 0 for no limit", text)
+	}
+	return int64(math.Round(n)), nil
+}
+
+func formatBandwidth(bytes int64) string {
+	for _, unit := range byteUnits {
+		if bytes != 0 && bytes%unit.bytes == 0 {
+			return strconv.FormatInt(bytes/unit.bytes, 10) + unit.name
 		}
-		return int64(math.Round(n)), nil
-	}, func(bytes int64) string {
-		for _, unit := range byteUnits {
-			if bytes != 0 && bytes%unit.bytes == 0 {
-				return strconv.FormatInt(bytes/unit.bytes, 10) + unit.name
-			}
-		}
-		return "0"
-	}}
+	}
+	return "0"
 }
 
 func distribution(to *network.Distribution) pflag.Value {
@@ -127,13 +152,15 @@ func order(to *testbench.Order) pflag.Value {
 
 // actorOverrides returns the flag value for --actor, which may be repeated.
 func actorOverrides(to *[]string) pflag.Value {
-	return value[[]string]{to, "pattern:key=value", func(text string) ([]string, error) {
+	parse := func(text string) ([]string, error) {
 		return slices.Concat(*to, strings.Split(text, overrides.Separator)), nil
-	}, func(all []string) string { return strings.Join(all, overrides.Separator) }}
+	}
+	format := func(all []string) string { return strings.Join(all, overrides.Separator) }
+	return value[[]string]{to, "pattern:key=value", parse, format}
 }
 
 func branches(to *[]testbench.Branch) pflag.Value {
-	return value[[]testbench.Branch]{to, "time=seed", func(text string) ([]testbench.Branch, error) {
+	parse := func(text string) ([]testbench.Branch, error) {
 		all := slices.Clone(*to)
 		for one := range strings.SplitSeq(text, ",") {
 			branch, err := testbench.ParseBranch(one)
@@ -143,13 +170,16 @@ func branches(to *[]testbench.Branch) pflag.Value {
 			all = append(all, branch)
 		}
 		return all, nil
-	}, func(all []testbench.Branch) string {
-		var texts []string
-		for _, branch := range all {
-			texts = append(texts, branch.String())
-		}
-		return strings.Join(texts, ",")
-	}}
+	}
+	return value[[]testbench.Branch]{to, "time=seed", parse, formatBranches}
+}
+
+func formatBranches(all []testbench.Branch) string {
+	var texts []string
+	for _, branch := range all {
+		texts = append(texts, branch.String())
+	}
+	return strings.Join(texts, ",")
 }
 
 // Shell quotes arguments for a shell.
