@@ -16,10 +16,15 @@ import (
 // values with [sweep.NotApplicable], so that none of them can be recommended, and returns a warning for each.
 func DropOverridden(axes []sweep.Axis) (warnings []string) {
 	for n, a := range axes {
-		if at := slices.IndexFunc(axes[n+1:], func(later sweep.Axis) bool { return covers(later.Flag, a.Flag) }); at >= 0 {
-			axes[n].Values = []string{sweep.NotApplicable}
-			warnings = append(warnings, fmt.Sprintf("--vary %s cannot have any effect, because the later --vary %s overrides it. To compare its values, put it last.", a.Flag, axes[n+1+at].Flag))
+		overriding := slices.IndexFunc(axes[n+1:], func(later sweep.Axis) bool { return covers(later.Flag, a.Flag) })
+		if overriding < 0 {
+			continue
 		}
+
+		axes[n].Values = []string{sweep.NotApplicable}
+		warnings = append(warnings, fmt.Sprintf("--vary %s cannot have any effect, "+
+			"because the later --vary %s overrides it. To compare its values, put it last.",
+			a.Flag, axes[n+1+overriding].Flag))
 	}
 	return warnings
 }
@@ -27,11 +32,17 @@ func DropOverridden(axes []sweep.Axis) (warnings []string) {
 // covers reports whether two axes set the same option of actors, and the first certainly matches every actor that the
 // second matches.
 func covers(wide, narrow string) bool {
-	i, j := strings.LastIndexByte(wide, ':'), strings.LastIndexByte(narrow, ':')
-	if i < 0 || j < 0 || wide[i:] != narrow[j:] || narrow[:j] == overrides.Everything || strings.ContainsAny(wide[:i], `?[\`) {
+	i := strings.LastIndexByte(wide, ':')
+	j := strings.LastIndexByte(narrow, ':')
+	if i < 0 || j < 0 || wide[i:] != narrow[j:] {
 		return false
 	}
-	outer, inner := overrides.Override{Pattern: wide[:i]}, overrides.Override{Pattern: narrow[:j]}
+
+	outer := overrides.Override{Pattern: wide[:i]}
+	inner := overrides.Override{Pattern: narrow[:j]}
+	if inner.Pattern == overrides.Everything || strings.ContainsAny(outer.Pattern, `?[\`) {
+		return false
+	}
 	return outer.Matches(inner.Pattern) && (outer.Matches("stdout") || !inner.Matches("stdout"))
 }
 
@@ -41,20 +52,27 @@ func Repeated(axes []sweep.Axis) (warnings []string) {
 	for _, a := range axes {
 		first := make(map[any]string)
 		for _, value := range a.Values {
-			var key any = value
-			if d, err := time.ParseDuration(value); err == nil {
-				key = d
-			} else if x, err := strconv.ParseFloat(value, 64); err == nil {
-				key = x
-			}
+			key := parsedValue(value)
 			if earlier, repeated := first[key]; repeated {
-				warnings = append(warnings, fmt.Sprintf("--vary %s: %s and %s are the same value.", a.Flag, earlier, value))
+				warning := fmt.Sprintf("--vary %s: %s and %s are the same value.", a.Flag, earlier, value)
+				warnings = append(warnings, warning)
 			} else {
 				first[key] = value
 			}
 		}
 	}
 	return warnings
+}
+
+// parsedValue returns a value as a duration or a number if it is one, and otherwise as a string.
+func parsedValue(value string) any {
+	if d, err := time.ParseDuration(value); err == nil {
+		return d
+	}
+	if x, err := strconv.ParseFloat(value, 64); err == nil {
+		return x
+	}
+	return value
 }
 
 // AsVaried rewords an error about a value of --actor that came from an axis, so that it names the flag that the user

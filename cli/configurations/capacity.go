@@ -29,6 +29,7 @@ func ParseCapacity(goal string) (*Capacity, error) {
 	if strings.TrimSpace(parts[0]) != "throughput" {
 		return nil, nil
 	}
+
 	c := &Capacity{}
 	bounds := map[string]*time.Duration{"median": &c.Median, "p99": &c.P99, "max": &c.Max}
 	for _, part := range parts[1:] {
@@ -36,10 +37,12 @@ func ParseCapacity(goal string) (*Capacity, error) {
 		to := bounds[strings.TrimPrefix(strings.TrimSpace(name), "request-")]
 		d, err := time.ParseDuration(strings.ReplaceAll(strings.TrimPrefix(limit, "="), " ", ""))
 		if to == nil || err != nil || d <= 0 {
-			return nil, fmt.Errorf("%s: the throughput goal accepts bounds on the median, p99 or max request latency, such as p99 < 20ms", strings.TrimSpace(part))
+			return nil, fmt.Errorf("%s: the throughput goal accepts bounds on the median, p99 or max request latency, "+
+				"such as p99 < 20ms", strings.TrimSpace(part))
 		}
 		*to = d
 	}
+
 	if *c == (Capacity{}) {
 		return nil, fmt.Errorf("%s: the throughput goal needs a latency bound, as in 'throughput, p99 < 20ms'", goal)
 	}
@@ -55,7 +58,10 @@ func (c *Capacity) keptBy(l *testbench.Load) bool {
 // most of them within the bounds.
 func (c *Capacity) brokenByTail(out *testbench.Outcome) bool {
 	l := out.Run.Load
-	return out.Err == nil && !out.Interrupted && !isInvalid(out) && l != nil && !c.keptBy(l) && l.Unserved == 0 && l.Median < c.tightest()
+	if !ranToEnd(out) || isInvalid(out) || l == nil {
+		return false
+	}
+	return !c.keptBy(l) && l.Unserved == 0 && l.Median < c.tightest()
 }
 
 func (c *Capacity) tightest() time.Duration {
@@ -104,36 +110,52 @@ type capacitySearch struct {
 // stayed within the bounds, or the first invalid run. After a successful search, it measures the goodput at twice that
 // rate.
 func (s *capacitySearch) find(seed uint64, interrupts <-chan os.Signal) testbench.Outcome {
-	rate, step := float64(rateFirst), float64(stepFirst)
+	rate := float64(rateFirst)
+	step := float64(stepFirst)
 	if s.previous > 0 {
-		rate, step = s.previous, stepLater
+		rate = s.previous
+		step = stepLater
 	}
+
 	// A random offset prevents different searches from probing the same set of rates. Otherwise two equivalent
 	// configurations could differ by exactly one step every time.
-	offset, resolution, rateMax := rand.Float64(), resolution, rateMax
+	offset := rand.Float64()
+	ratioMax := resolution
+	highestRate := rateMax
 	if s.simulated {
-		offset, resolution, rateMax = rand.New(rand.NewPCG(seed, 0)).Float64(), simulatedResolution, simulatedRateMax
+		offset = rand.New(rand.NewPCG(seed, 0)).Float64()
+		ratioMax = simulatedResolution
+		highestRate = simulatedRateMax
 	}
-	rate *= math.Pow(resolution, offset-0.5)
-	var kept, broken testbench.Outcome
+	rate *= math.Pow(ratioMax, offset-0.5)
+
 	s.goodput = goodput{}
-	low, high := 0.0, math.Inf(1)
-	for s.curve = nil; high/low > resolution && high-low > 1 && low < rateMax && high > rateMin; {
-		rate = math.Round(min(max(rate, rateMin), rateMax))
+	s.curve = nil
+	var kept, broken testbench.Outcome
+	low := 0.0          // the rate of kept, the highest that has stayed within the bounds
+	high := math.Inf(1) // the rate of broken, the lowest that has exceeded them
+	for high/low > ratioMax && high-low > 1 && low < highestRate && high > rateMin {
+		rate = math.Round(min(max(rate, rateMin), highestRate))
 		out := s.probe(seed, rate, interrupts)
-		if !s.simulated && s.goal.brokenByTail(&out) { // A single pause of the machine can cause this, so confirm it with a second run.
+		if !s.simulated && s.goal.brokenByTail(&out) {
+			// A single pause of the machine can cause this, so confirm it with a second run.
 			s.curve = s.curve[:len(s.curve)-1]
 			out = s.probe(seed, rate, interrupts)
 		}
-		if out.Err != nil || out.Interrupted || isInvalid(&out) {
+		if !ranToEnd(&out) || isInvalid(&out) {
 			return out
 		}
+
 		if s.goal.keptBy(out.Run.Load) && sim.Failure(&out) == "" {
-			low, kept = rate, out
+			low = rate
+			kept = out
 		} else {
-			high, broken = rate, out
-			broken.History, broken.Run.History = nil, nil // It may take hundreds of megabytes.
+			high = rate
+			broken = out
+			broken.History = nil // It may take hundreds of megabytes.
+			broken.Run.History = nil
 		}
+
 		switch {
 		case low == 0:
 			rate /= step
@@ -144,6 +166,24 @@ func (s *capacitySearch) find(seed uint64, interrupts <-chan os.Signal) testbenc
 		}
 		step = min(step*step, stepFirst)
 	}
+
+	s.noteLimit(&broken)
+	if low == 0 {
+		broken.Err = fmt.Errorf("the bound is exceeded even at %d operations per second: %s", rateMin, s.limit)
+		return broken
+	}
+	s.previous = low
+
+	var overloaded testbench.Outcome
+	s.goodput, overloaded = s.measureGoodput(seed, low, interrupts)
+	if overloaded.Interrupted {
+		return overloaded
+	}
+	return kept
+}
+
+// noteLimit records the bottleneck of a run that has exceeded the bounds.
+func (s *capacitySearch) noteLimit(broken *testbench.Outcome) {
 	rejected := 0
 	for _, o := range broken.Results.Overloads {
 		rejected += o.Rejected
@@ -151,47 +191,50 @@ func (s *capacitySearch) find(seed uint64, interrupts <-chan os.Signal) testbenc
 	if rejected > broken.Run.Actors.Refused { // Full mailboxes are not why the requests failed.
 		broken.Run.Actors.Refused = 0
 	}
+
 	s.limit, s.generator = limitOf(&broken.Run, s.goal.tightest())
 	if hasProgramTime(&s.options) && broken.Run.Load != nil && broken.Run.Actors.BusyShare < loaded {
-		s.limit, s.generator = "--service-time, which the whole program takes for each message", false
+		s.limit = "--service-time, which the whole program takes for each message"
+		s.generator = false
 	}
-	if low == 0 {
-		broken.Err = fmt.Errorf("the bound is exceeded even at %d operations per second: %s", rateMin, s.limit)
-		return broken
-	}
-	s.previous = low
-	var overloaded testbench.Outcome
-	if s.goodput, overloaded = s.measureGoodput(seed, low, interrupts); overloaded.Interrupted {
-		return overloaded
-	}
-	return kept
 }
+
+// ranToEnd reports whether a run finished without an error or an interrupt.
+func ranToEnd(out *testbench.Outcome) bool { return out.Err == nil && !out.Interrupted }
 
 // isInvalid reports whether a run found a correctness violation. Requests that fail because the cluster is overloaded
 // are not violations.
 func isInvalid(out *testbench.Outcome) bool {
 	r := &out.Results
-	return r.Workload != nil && r.Workload.Verdict() == checker.Invalid || len(r.Problems) > 0
+	failsWorkload := r.Workload != nil && r.Workload.Verdict() == checker.Invalid
+	return failsWorkload || len(r.Problems) > 0
 }
 
 // loadOptions returns the options of an open-loop run at the given rate.
 func (s *capacitySearch) loadOptions(seed uint64, rate float64) testbench.Options {
 	o := s.options
-	o.Seed, o.Rate, o.ShareLists = seed, rate, sharedListBytes
-	o.OpenLoop, o.LoadTest = true, true
+	o.Seed = seed
+	o.Rate = rate
+	o.ShareLists = sharedListBytes
+	o.OpenLoop = true
+	o.LoadTest = true
 	return o
 }
 
+// probe runs the configuration at one rate, and adds the result to the curve. It repeats an invalid run with a longer
+// recovery, until that reaches the goal's maximum.
 func (s *capacitySearch) probe(seed uint64, rate float64, interrupts <-chan os.Signal) testbench.Outcome {
 	o := s.loadOptions(seed, rate)
 	for s.recovery = max(s.recovery, recoveryFirst); ; s.recovery *= 4 {
 		o.Recovery = min(s.recovery, s.goal.RecoveryMax)
 		out := s.run(o, interrupts)
-		if out.Err == nil && !out.Interrupted && isInvalid(&out) && o.Recovery < s.goal.RecoveryMax {
+		if ranToEnd(&out) && isInvalid(&out) && o.Recovery < s.goal.RecoveryMax {
 			continue
 		}
+
 		if l := out.Run.Load; l != nil {
-			s.curve = append(s.curve, sweep.LoadPoint{Offered: rate, PerSecond: l.PerSecond, Median: l.Median, P99: l.P99, Max: l.Max})
+			point := sweep.LoadPoint{Offered: rate, PerSecond: l.PerSecond, Median: l.Median, P99: l.P99, Max: l.Max}
+			s.curve = append(s.curve, point)
 		}
 		return out
 	}

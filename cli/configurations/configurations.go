@@ -89,8 +89,10 @@ func (s *Set) At(values []string) Configuration {
 		return c
 	}
 	if s.known == nil {
-		s.known, s.vetted = make(map[string]Configuration), make(map[string][]checker.Problem)
+		s.known = make(map[string]Configuration)
+		s.vetted = make(map[string][]checker.Problem)
 	}
+
 	c, err := s.settled(values)
 	if err == nil {
 		err = s.makeRunnable(&c)
@@ -100,6 +102,7 @@ func (s *Set) At(values []string) Configuration {
 	} else {
 		c.Setup = s.setupOf(&c)
 	}
+
 	s.known[key] = c
 	return c
 }
@@ -136,6 +139,7 @@ func (s *Set) serviceFlags() *pflag.FlagSet {
 	return s.declared
 }
 
+// settled returns the options and the node flags of the configuration that has the given value on each axis.
 func (s *Set) settled(values []string) (c Configuration, err error) {
 	c.Options = testbench.Defaults(s.Program.Workloads)
 	set := pflag.NewFlagSet("point", pflag.ContinueOnError)
@@ -168,6 +172,7 @@ func (s *Set) makeRunnable(c *Configuration) error {
 	if s.Processes {
 		return s.runProcesses(c)
 	}
+
 	simulated, err := s.Program.NewSimulation(c.Options, c.NodeArgs, report.Meta{})
 	if err == nil && c.Options.StrictActors {
 		simulated.Violations = s.violations(simulated)
@@ -176,10 +181,16 @@ func (s *Set) makeRunnable(c *Configuration) error {
 		s.warned = append(s.warned, c.Options.Bin)
 		command.Warn(simulated.Meta.Warnings)
 	}
+
 	c.simulated = simulated
 	c.Run = func(seed uint64, _ <-chan os.Signal) testbench.Outcome { return simulated.Seeded(seed).Run() }
 	if s.Capacity != nil {
-		c.search = &capacitySearch{goal: s.Capacity, options: simulated.Options, run: simulatedLoad(simulated), simulated: true}
+		c.search = &capacitySearch{
+			goal:      s.Capacity,
+			options:   simulated.Options,
+			run:       simulatedLoad(simulated),
+			simulated: true,
+		}
 		c.Run = func(seed uint64, interrupts <-chan os.Signal) testbench.Outcome {
 			search := *c.search
 			return search.find(seed, interrupts)
@@ -201,10 +212,13 @@ func (s *Set) violations(of sim.Simulation) []checker.Problem {
 }
 
 // runOrSearch is like c.Run, and also stores the final state of a capacity search.
-func (c *Configuration) runOrSearch(seed uint64, interrupts <-chan os.Signal, search *capacitySearch) testbench.Outcome {
+func (c *Configuration) runOrSearch(
+	seed uint64, interrupts <-chan os.Signal, search *capacitySearch,
+) testbench.Outcome {
 	if c.search == nil {
 		return c.Run(seed, interrupts)
 	}
+
 	*search = *c.search
 	out := search.find(seed, interrupts)
 	if !search.simulated { // Simulated searches run concurrently, and must depend only on their seeds.
@@ -217,9 +231,10 @@ func (c *Configuration) runOrSearch(seed uint64, interrupts <-chan os.Signal, se
 func simulatedLoad(simulated sim.Simulation) func(testbench.Options, <-chan os.Signal) testbench.Outcome {
 	return func(o testbench.Options, interrupts <-chan os.Signal) testbench.Outcome {
 		out := simulateUntil(simulated.With(o), interrupts, func() bool { return false })
-		if out.Err == nil && !out.Interrupted && !isInvalid(&out) && out.Run.Actors.Hottest == "" && !hasProgramTime(&o) {
-			out.Err = startError{errors.New("--goal throughput needs actors that take time: add a service time, such as " +
-				"--service-time 1ms or --actor 'PATTERN:service-time=1ms', or use real processes with --engine builtin")}
+		if ranToEnd(&out) && !isInvalid(&out) && out.Run.Actors.Hottest == "" && !hasProgramTime(&o) {
+			out.Err = startError{errors.New("--goal throughput needs actors that take time: add a service time, " +
+				"such as --service-time 1ms or --actor 'PATTERN:service-time=1ms', " +
+				"or use real processes with --engine builtin")}
 		}
 		return out
 	}
@@ -238,6 +253,7 @@ func (s *Set) runProcesses(c *Configuration) error {
 	if _, err := runsize.Check(&o, runsize.Processes); err != nil {
 		return err
 	}
+
 	// Unlike engine.Builtin, this engine does not replace a seed of 0.
 	chosen := engine.Engine{Run: func(job engine.Job) testbench.Outcome {
 		return realtime.Run(job.Options, realtime.Config{Store: job.Store, Interrupts: job.Interrupts})
@@ -248,6 +264,7 @@ func (s *Set) runProcesses(c *Configuration) error {
 			return err
 		}
 	}
+
 	var nodes cmdline.Nodes
 	var err error
 	if o.Bin == "" {
@@ -257,12 +274,14 @@ func (s *Set) runProcesses(c *Configuration) error {
 		_, err = realtime.FindProgram(o.Bin)
 	}
 	o.Env = append(slices.Clone(o.Env), node.MetricsVariable+"="+metricsEvery.String())
+
 	run := func(o testbench.Options, interrupts <-chan os.Signal) testbench.Outcome {
 		store, remove, err := scratch.New("bench")
 		if err != nil {
 			return testbench.Outcome{Options: o, Err: err}
 		}
 		defer remove()
+
 		out := notingInterrupts(interrupts, func(interrupts <-chan os.Signal) testbench.Outcome {
 			return chosen.Run(engine.Job{Options: o, Store: store, Interrupts: interrupts})
 		})
@@ -270,10 +289,12 @@ func (s *Set) runProcesses(c *Configuration) error {
 			scratch.KeepIfNamed(store, out.Err)
 			out.Err = startError{out.Err}
 		}
+
 		out.Meta.Actors = stored.Mishaps(out.Meta.Dir)
 		liveactors.Read(&out, slices.Concat(nodes.Overrides, o.Overrides))
 		return out
 	}
+
 	c.Run = func(seed uint64, interrupts <-chan os.Signal) testbench.Outcome {
 		o.Seed = seed
 		return run(o, interrupts)

@@ -41,9 +41,11 @@ type goodput struct {
 // overloadOptions returns the options of a run that offers twice the given capacity.
 func (s *capacitySearch) overloadOptions(seed uint64, capacity float64) (o testbench.Options, clients float64) {
 	o = s.loadOptions(seed, overloadFactor*capacity)
-	o.ClientTimeout = min(o.ClientTimeout, max(overloadTimeoutMin, timeoutPerBound*max(s.goal.Median, s.goal.P99, s.goal.Max)))
+	bound := max(s.goal.Median, s.goal.P99, s.goal.Max)
+	o.ClientTimeout = min(o.ClientTimeout, max(overloadTimeoutMin, timeoutPerBound*bound))
 	o.TimeLimit = max(o.TimeLimit, overloadTimeouts*o.ClientTimeout)
 	o.Recovery = min(max(s.recovery, 2*o.ClientTimeout), s.goal.RecoveryMax)
+
 	// Each client has one request in flight, and every request may take the whole timeout. Some workloads need an even
 	// number of clients per node.
 	nodes := float64(len(o.Nodes()))
@@ -54,30 +56,39 @@ func (s *capacitySearch) overloadOptions(seed uint64, capacity float64) (o testb
 
 // measureGoodput offers twice the given capacity. It also returns the outcome of that run, which is zero if there was
 // none. An invalid run does not disqualify the configuration, whose capacity was found with valid runs.
-func (s *capacitySearch) measureGoodput(seed uint64, capacity float64, interrupts <-chan os.Signal) (g goodput, out testbench.Outcome) {
+func (s *capacitySearch) measureGoodput(
+	seed uint64, capacity float64, interrupts <-chan os.Signal,
+) (g goodput, out testbench.Outcome) {
 	o, clients := s.overloadOptions(seed, capacity)
 	if clients > overloadClientsMax {
 		g.note = fmt.Sprintf("no goodput: twice the capacity needs %s clients, but the limit is %s",
 			report.Grouped(int(clients)), report.Grouped(overloadClientsMax))
 		return g, out
 	}
+
 	out = s.run(o, interrupts)
-	if out.Err == nil && !out.Interrupted && isInvalid(&out) && len(out.Results.Problems) == 0 && o.Recovery < s.goal.RecoveryMax && hasFinals(out.History) {
+	failsOnlyWorkload := ranToEnd(&out) && isInvalid(&out) && len(out.Results.Problems) == 0
+	if failsOnlyWorkload && o.Recovery < s.goal.RecoveryMax && hasFinals(out.History) {
 		o.Recovery = s.goal.RecoveryMax // The nodes may need longer to work off their backlogs.
 		out = s.run(o, interrupts)
 	}
-	l, due := out.Run.Load, o.Rate*o.TimeLimit.Seconds()
+
+	l := out.Run.Load
+	due := o.Rate * o.TimeLimit.Seconds()
 	switch {
 	case out.Err != nil || l == nil:
-		g.note = fmt.Sprintf("no goodput: the run at twice the capacity failed: %v", cmp.Or[any](out.Err, "it ended early"))
+		cause := cmp.Or[any](out.Err, "it ended early")
+		g.note = fmt.Sprintf("no goodput: the run at twice the capacity failed: %v", cause)
 	case float64(l.NotStarted) > (1-offeredShareMin)*due:
+		offered := (due - float64(l.NotStarted)) / o.TimeLimit.Seconds()
 		g.note = fmt.Sprintf("no goodput: this machine could offer only %s of %s ops/s, which is twice the capacity",
-			report.Grouped(int((due-float64(l.NotStarted))/o.TimeLimit.Seconds())), report.Grouped(int(o.Rate)))
+			report.Grouped(int(offered)), report.Grouped(int(o.Rate)))
 	case out.Run.Delivery.P99 > o.ClientTimeout/timeoutPerDelay:
-		g.note = fmt.Sprintf("no goodput: the load generator could not deliver %s ops/s, which is twice the capacity; it delayed messages by %v",
-			report.Grouped(int(o.Rate)), report.Brief(out.Run.Delivery.P99))
+		g.note = fmt.Sprintf("no goodput: the load generator could not deliver %s ops/s, which is twice the capacity; "+
+			"it delayed messages by %v", report.Grouped(int(o.Rate)), report.Brief(out.Run.Delivery.P99))
 	default:
-		g.measured, g.perSecond = true, servedPerSecond(out.History, l.Start+o.TimeLimit/2, l.Start+o.TimeLimit)
+		g.measured = true
+		g.perSecond = servedPerSecond(out.History, l.Start+o.TimeLimit/2, l.Start+o.TimeLimit)
 		if isInvalid(&out) {
 			g.note = "a run at twice the capacity was invalid: " + sim.Failure(&out)
 		}
@@ -91,7 +102,9 @@ func hasFinals(h history.History) bool { return len(h) > 0 && h[len(h)-1].Final 
 func servedPerSecond(h history.History, from, to time.Duration) float64 {
 	served := 0
 	for i := range h {
-		if op := &h[i]; op.Served() && op.Process != history.Nemesis && !op.Final && from <= op.Time && op.Time < to {
+		op := &h[i]
+		inPeriod := from <= op.Time && op.Time < to
+		if inPeriod && op.Served() && op.Process != history.Nemesis && !op.Final {
 			served++
 		}
 	}

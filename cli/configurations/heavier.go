@@ -32,27 +32,38 @@ func (s *Set) HeavierLoad(light *sweep.LightLoad, interrupts <-chan os.Signal) (
 	deadline := time.Now().Add(heavierTimeMax)
 	for _, load := range s.heavierLoads(light) {
 		trial := Set{
-			Program: s.Program, Options: s.Options, NodeArgs: s.NodeArgs, Combine: s.Combine, Processes: s.Processes,
-			Axes: slices.Concat(s.Axes, load),
+			Program:   s.Program,
+			Options:   s.Options,
+			NodeArgs:  s.NodeArgs,
+			Combine:   s.Combine,
+			Processes: s.Processes,
+			Axes:      slices.Concat(s.Axes, load),
 		}
-		values, flags := slices.Clone(light.Values), []string(nil)
+
+		values := slices.Clone(light.Values)
+		var flags []string
 		if s.Maelstrom { // Maelstrom is slow to start and cannot generate such a load.
 			flags = append(flags, "--engine="+engine.NameBuiltin)
 		}
 		for _, a := range load {
 			name, value := cmdline.TestFlag(a, a.Values[0])
-			values, flags = append(values, a.Values[0]), append(flags, "--"+name+"="+value)
+			values = append(values, a.Values[0])
+			flags = append(flags, "--"+name+"="+value)
 		}
+
 		c := trial.At(values)
 		if c.Wrong != "" {
 			return nil, false
 		}
-		switch out := trial.runUntil(&c, deadline, interrupts); {
+
+		out := trial.runUntil(&c, deadline, interrupts)
+		exceedsSize := light.Size > 0 && out.Run.Actors.DeepestWatched > light.Size
+		switch {
 		case out.Interrupted:
 			return nil, false
 		case sim.Failure(&out) != "":
 			neverFills = false
-		case out.Run.Actors.Refused > 0 || light.Size > 0 && out.Run.Actors.DeepestWatched > light.Size:
+		case out.Run.Actors.Refused > 0 || exceedsSize:
 			return flags, false
 		}
 	}
@@ -64,7 +75,8 @@ func (s *Set) runUntil(c *Configuration, deadline time.Time, interrupts <-chan o
 	if s.Processes {
 		return c.Run(s.Options.Seed, interrupts)
 	}
-	return simulateUntil(c.simulated.Seeded(s.Options.Seed), interrupts, func() bool { return time.Now().After(deadline) })
+	isOver := func() bool { return time.Now().After(deadline) }
+	return simulateUntil(c.simulated.Seeded(s.Options.Seed), interrupts, isOver)
 }
 
 // simulateUntil runs a simulation, and stops it at an interrupt or when isOver returns true.
@@ -93,22 +105,29 @@ func (s *Set) heavierLoads(light *sweep.LightLoad) (loads [][]sweep.Axis) {
 	rate := func(least float64) sweep.Axis {
 		return flag("rate", strconv.FormatFloat(max(o.Rate, least), 'f', -1, 64))
 	}
+
 	// Each client has one request in flight, so a mailbox fills only if the number of clients exceeds its capacity.
 	clients := max(32, min(2*light.Size, heavierClientsMax), clientsPerNode(&o))
 	common := []sweep.Axis{flag("concurrency", fmt.Sprint(clients+clients%2, "n"))}
 	if light.Size == 0 { // A small mailbox triggers the overflow policy sooner.
 		common = append(common, flag(light.Pattern+":mailbox", 2))
 	}
+
 	if s.Processes {
 		common = append(common, flag("time-limit", 1))
 		if o.Recovery > time.Second && len(o.Nemesis) == 0 {
 			common = append(common, flag("recovery", "1s"))
 		}
-		return [][]sweep.Axis{append([]sweep.Axis{rate(5000)}, common...), append([]sweep.Axis{rate(50_000)}, common...)}
+		return [][]sweep.Axis{
+			append([]sweep.Axis{rate(5000)}, common...),
+			append([]sweep.Axis{rate(50_000)}, common...),
+		}
 	}
+
 	least := float64(min(len(o.Nodes())*max(200, 4*light.Size), heavierSimulatedRateMax))
 	for _, serviceTime := range []string{"5ms", "20ms", "100ms"} {
-		loads = append(loads, slices.Concat([]sweep.Axis{rate(least), flag("time-limit", 2)}, common, []sweep.Axis{flag(light.Pattern+":service-time", serviceTime)}))
+		load := slices.Concat([]sweep.Axis{rate(least), flag("time-limit", 2)}, common)
+		loads = append(loads, append(load, flag(light.Pattern+":service-time", serviceTime)))
 	}
 	return loads
 }

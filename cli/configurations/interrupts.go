@@ -10,7 +10,8 @@ import (
 // because a run that is already being checked consumes the interrupt and finishes normally, but the benchmark must
 // still stop.
 func notingInterrupts(interrupts <-chan os.Signal, run func(<-chan os.Signal) testbench.Outcome) testbench.Outcome {
-	passed, result := make(chan os.Signal, 2), make(chan bool)
+	passed := make(chan os.Signal, 2)
+	result := make(chan bool)
 	go func() {
 		for interrupted := false; ; interrupted = true {
 			select {
@@ -24,6 +25,7 @@ func notingInterrupts(interrupts <-chan os.Signal, run func(<-chan os.Signal) te
 			}
 		}
 	}()
+
 	out := run(passed)
 	out.Interrupted = <-result || out.Interrupted
 	return out

@@ -42,18 +42,28 @@ func (p nodePart) String() string {
 // limitOf describes what has limited a run that broke the latency bound. generator reports whether that was the load
 // generator or the machine, and not the nodes.
 func limitOf(run *testbench.Run, bound time.Duration) (limit string, generator bool) {
-	a, l, late := &run.Actors, run.Load, max(run.Late.P99, run.Delivery.P99)
+	a := &run.Actors
+	l := run.Load
 	if l == nil {
 		return "the load generator, which cannot generate a higher rate", true
 	}
-	part, used := busiestPart(a), l.GeneratorCPU+l.NodesCPU
+
+	part := busiestPart(a)
 	busiest := part.busy >= loaded && part.busy > l.GeneratorBusy
+	used := l.GeneratorCPU + l.NodesCPU
+	late := max(run.Late.P99, run.Delivery.P99)
+	generatorLeads := l.GeneratorBusy >= loaded && l.GeneratorCPU >= l.NodesCPU
+
 	generatorBusy := fmt.Sprintf("the load generator, which was busy %.0f %% of the time", 100*l.GeneratorBusy)
-	generatorLate := fmt.Sprintf("the load generator, which was up to %v late because the machine was busy", late.Round(time.Millisecond))
-	generatorCPU := fmt.Sprintf("used %.0f %% of the machine's CPU time, while the nodes used %.0f %%", 100*l.GeneratorCPU, 100*l.NodesCPU)
+	generatorLate := fmt.Sprintf("the load generator, which was up to %v late because the machine was busy",
+		late.Round(time.Millisecond))
+	generatorCPU := fmt.Sprintf("used %.0f %% of the machine's CPU time, while the nodes used %.0f %%",
+		100*l.GeneratorCPU, 100*l.NodesCPU)
+
 	switch {
-	case a.Refused > 0 && l.Unserved > l.NotStarted: // Rejections that make no request fail are an effect of the overload.
-		return fmt.Sprintf("full mailboxes, which rejected %d messages, most often at %s", a.Refused, a.Rejecting), false
+	case a.Refused > 0 && l.Unserved > l.NotStarted: // Rejections that fail no request are an effect of the overload.
+		return fmt.Sprintf("full mailboxes, which rejected %d messages, most often at %s",
+			a.Refused, a.Rejecting), false
 	case busiest && part.busy >= overloaded && part.name != writerName:
 		return part.String(), false
 	case l.OtherCPU > disturbed: // They also make every goroutine look busier than it is.
@@ -70,11 +80,13 @@ func limitOf(run *testbench.Run, bound time.Duration) (limit string, generator b
 	case used >= saturated && l.GeneratorCPU > l.NodesCPU:
 		return "the load generator, which " + generatorCPU, true
 	case used >= saturated:
-		if limit = "the nodes' CPU time"; a.Hottest != "" {
+		limit = "the nodes' CPU time"
+		if a.Hottest != "" {
 			limit += " (busiest: " + part.name + ")"
 		}
-		return fmt.Sprintf("%s, which was %.0f %% of the machine's; the load generator used %.0f %%", limit, 100*l.NodesCPU, 100*l.GeneratorCPU), false
-	case l.GeneratorBusy >= saturated || l.GeneratorBusy >= loaded && l.GeneratorCPU >= l.NodesCPU:
+		return fmt.Sprintf("%s, which was %.0f %% of the machine's; the load generator used %.0f %%",
+			limit, 100*l.NodesCPU, 100*l.GeneratorCPU), false
+	case l.GeneratorBusy >= saturated || generatorLeads:
 		return generatorBusy, true
 	case late > bound/2:
 		return generatorLate, true

@@ -22,6 +22,7 @@ func (p patternChecks) take(c *Configuration, v *many.Verdict) {
 			patterns = append(patterns, arg[:colon])
 		}
 	}
+
 	key := strings.Join(patterns, "\x00")
 	if p[key] == nil {
 		p[key] = new(many.Patterns)
@@ -46,6 +47,7 @@ func (r *Runs) checkPatterns(c *Configuration, v *many.Verdict) {
 	if r.Of.Capacity != nil { // The error has stopped the capacity search, so there is no result to keep.
 		return
 	}
+
 	if r.patterns == nil {
 		r.patterns = &patternChecks{}
 	}
@@ -53,6 +55,7 @@ func (r *Runs) checkPatterns(c *Configuration, v *many.Verdict) {
 	if err := r.patterns.err(); err != nil && r.Of.Processes && !r.warned {
 		r.warned = true
 		r.Shown.Clear()
-		fmt.Fprintf(os.Stderr, "warning: in the first run, %v. The benchmark continues, because a later run may spawn the actor.\n", err)
+		fmt.Fprintf(os.Stderr, "warning: in the first run, %v. "+
+			"The benchmark continues, because a later run may spawn the actor.\n", err)
 	}
 }

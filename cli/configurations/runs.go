@@ -65,51 +65,66 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 	if r.until.IsZero() {
 		r.until = time.Now().Add(r.Budget)
 	}
+
 	work := workers.Work{First: r.Of.Options.Seed + uint64(first), Seeds: count}
 	if r.Of.takesTurns() {
 		rows = r.groupedByFlags(rows)
 		work.Together = r.seedsPerTurn(first)
 	}
+
 	var all []Configuration
 	for _, i := range rows {
 		c := r.Of.At(r.For.Rows[i].Values)
-		all, work.Runs = append(all, c), append(work.Runs, cmdline.Arguments(c.Options, c.NodeArgs))
+		all = append(all, c)
+		work.Runs = append(work.Runs, cmdline.Arguments(c.Options, c.NodeArgs))
 	}
+
 	stopCollecting := flagstate.CollectDoubts()
 	defer func() {
 		r.doubts.flags = append(r.doubts.flags, stopCollecting()...)
 		r.For.Doubt = r.doubts.String()
 	}()
 	r.checkFlags(all)
-	makes := vet.InTurns(many.Cores(0))
+
+	pool := vet.InTurns(many.Cores(0))
 	switch {
 	case r.On.Enabled():
-		makes = r.On.Pool(work, r.Shown.OfWorkers(r.stopped))
+		pool = r.On.Pool(work, r.Shown.OfWorkers(r.stopped))
 	case r.Of.Processes:
-		makes = r.oneByOne(func(job int) []string { row, _ := work.Job(job); return r.For.Rows[rows[row]].Values })
+		pool = r.oneByOne(func(job int) []string {
+			row, _ := work.Job(job)
+			return r.For.Rows[rows[row]].Values
+		})
 	}
 	if r.stopped() {
 		return false
 	}
-	jobs, done := len(rows)*count, 0
+
+	jobs := len(rows) * count
 	searches := make([]capacitySearch, jobs) // the state of the capacity search at the end of each job
-	late, unstarted := make([]bool, jobs), make([]startError, jobs)
+	late := make([]bool, jobs)
+	unstarted := make([]startError, jobs)
 	digests := make([][]uint64, len(rows))
 	for row := range digests {
 		digests[row] = make([]uint64, count)
 	}
-	failed := makes(jobs, func(job int) many.Verdict {
+
+	run := func(job int) many.Verdict {
 		row, _ := work.Job(job)
 		seed := work.Seed(job)
 		out := all[row].runOrSearch(seed, r.Interrupts, &searches[job])
 		errors.As(out.Err, &unstarted[job])
 		late[job] = r.Of.Processes && (out.Run.Late.Excessive() || out.Run.Delivery.Excessive())
 		return many.Judge(seed, &out)
-	}, func(job int, v many.Verdict) bool {
+	}
+
+	done := 0
+	take := func(job int, v many.Verdict) bool {
 		if v.Interrupted {
 			r.Ended = Interrupted
 			return false
 		}
+
 		row, _ := work.Job(job)
 		if err := unstarted[job]; err.error != nil {
 			r.Err = r.inConfiguration(rows[row], err)
@@ -120,11 +135,18 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		r.noteShortRecovery(&all[row], &v)
 		r.warnOfUntested(rows[row], &v)
 		r.take(rows[row], v, &searches[job], late[job])
-		if done++; !r.Of.Processes {
-			r.Shown.Show(progress.Bar(done, jobs, fmt.Sprintf("runs, comparing %s with %s each", report.Plural(len(rows), "configuration", "configurations"), report.Plural(first+count, "seed", "seeds"))))
+
+		done++
+		if !r.Of.Processes {
+			text := fmt.Sprintf("runs, comparing %s with %s each",
+				report.Plural(len(rows), "configuration", "configurations"),
+				report.Plural(first+count, "seed", "seeds"))
+			r.Shown.Show(progress.Bar(done, jobs, text))
 		}
 		return !r.stopped()
-	})
+	}
+
+	failed := pool(jobs, run, take)
 	r.Shown.Clear()
 	r.noteEqualRuns(all, digests)
 	r.Err = cmp.Or(r.Err, failed)
@@ -136,6 +158,7 @@ func (r *Runs) warnOfUntested(row int, v *many.Verdict) {
 	if r.untested || len(v.Untested) == 0 {
 		return
 	}
+
 	r.untested = true
 	r.Shown.Clear()
 	warning := fmt.Errorf("in the run with seed %d: %s", v.Seed, report.OneLine(strings.Join(v.Untested, " ")))
@@ -177,32 +200,53 @@ func (r *Runs) Failure() error {
 func (r *Runs) oneByOne(valuesOf func(job int) []string) many.Pool {
 	return func(jobs int, work func(int) many.Verdict, take func(int, many.Verdict) bool) error {
 		return many.InOrder(jobs, func(job int) many.Verdict {
-			each, text := r.Of.Expected(valuesOf(job)), "runs"
+			each := r.Of.Expected(valuesOf(job))
 			if r.finished > 0 {
 				each = r.spent / time.Duration(r.finished)
 			}
+			text := "runs"
 			if r.finished > 0 || r.Of.Capacity == nil { // The number of runs in a search is not known in advance.
 				text += ", " + About(each*time.Duration(jobs-job)) + " left"
 			}
 			r.Shown.Show(progress.Bar(job, jobs, text))
+
 			began := time.Now()
 			v := work(job)
 			took := time.Since(began)
-			r.spent, r.finished, r.longest = r.spent+took, r.finished+1, max(r.longest, took)
+			r.spent += took
+			r.finished++
+			r.longest = max(r.longest, took)
 			return v
 		}, take)
 	}
 }
 
+// take adds the verdict of a run to a row of the trial. late reports whether the load generator fell behind.
 func (r *Runs) take(row int, v many.Verdict, search *capacitySearch, late bool) {
-	run := sweep.Run{Seed: v.Seed, Figures: v.Figures, Failure: cmp.Or(v.Trouble, v.Failure), Finding: v.Finding, Busiest: v.Busiest, Types: v.Types}
-	run.Extra, run.Hottest, run.BusyShare, run.Imbalance = v.Extra, v.Hottest, v.BusyShare, v.Imbalance
-	run.Rejecting, run.DeepestWatched, run.Late = v.Rejecting, new(v.DeepestWatched), late
-	run.Defaults = strings.Trim(v.Defaults+r.Of.flagDefaults(), overrides.Separator)
-	run.Curve, run.Limit, run.GeneratorLimit = search.curve, search.limit, search.generator
-	if run.GoodputNote = search.goodput.note; search.goodput.measured {
+	run := sweep.Run{
+		Seed:           v.Seed,
+		Figures:        v.Figures,
+		Failure:        cmp.Or(v.Trouble, v.Failure),
+		Finding:        v.Finding,
+		Busiest:        v.Busiest,
+		Types:          v.Types,
+		Extra:          v.Extra,
+		Hottest:        v.Hottest,
+		BusyShare:      v.BusyShare,
+		Imbalance:      v.Imbalance,
+		Rejecting:      v.Rejecting,
+		DeepestWatched: new(v.DeepestWatched),
+		Late:           late,
+		Defaults:       strings.Trim(v.Defaults+r.Of.flagDefaults(), overrides.Separator),
+		Curve:          search.curve,
+		Limit:          search.limit,
+		GeneratorLimit: search.generator,
+		GoodputNote:    search.goodput.note,
+	}
+	if search.goodput.measured {
 		run.Extra[goodputMetric] = search.goodput.perSecond
 	}
+
 	// This error would recur in every further run.
 	if strings.HasPrefix(v.Trouble, "--actor") {
 		r.Err = cmp.Or(r.Err, errors.New(v.Trouble))

@@ -28,7 +28,8 @@ import (
 // setupOf describes a valid configuration. The result has no credentials, because it is printed and stored.
 func (s *Set) setupOf(c *Configuration) setting.Setup {
 	setup, isOwn := command.OwnSetup(s.Program, &c.Options, c.NodeArgs)
-	if !isOwn { // The declared default of a user's flag need not be what the nodes use, so only the arguments are known.
+	if !isOwn {
+		// The declared default of a user's flag need not be what the nodes use, so only the arguments are known.
 		setup.Values = flagargs.Values(c.NodeArgs)
 	}
 
@@ -111,9 +112,10 @@ func (s *Set) valuesOfTest(o testbench.Options) (values []setting.Value) {
 
 	names := []string{"node-count", "rate", "time-limit", "latency", "nemesis"}
 	flags.VisitAll(func(f *pflag.Flag) {
-		isVaried := slices.ContainsFunc(s.Axes, func(a sweep.Axis) bool { return a.Flag == f.Name })
+		hasAxis := slices.ContainsFunc(s.Axes, func(a sweep.Axis) bool { return a.Flag == f.Name })
+		isVaried := hasAxis && f.Name != "bin" && f.Name != "actor"
 		isUnusual := !s.isUsual(f) && !slices.Contains(notConditions, f.Name)
-		if (isUnusual || isVaried && f.Name != "bin" && f.Name != "actor") && !slices.Contains(names, f.Name) {
+		if (isUnusual || isVaried) && !slices.Contains(names, f.Name) {
 			names = append(names, f.Name)
 		}
 	})
