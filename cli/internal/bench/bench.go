@@ -102,34 +102,49 @@ func (c *Command) Cobra() *cobra.Command {
 			return c.run(cmd, args)
 		},
 	}
+
 	flags := cmd.Flags()
 	c.task.Declare(c.program, cmd, &c.options)
 	c.options.SameWorld = true
 	flags.Lookup("same-world").DefValue = "true"
 	flags.Lookup("seed").Usage = "first seed (default 1)"
-	flags.Lookup("bin").Usage = "comma-separated `programs` to compare: Go package directories or WASI modules, or any executables with --engine builtin or maelstrom (default: eddy's own nodes)"
+	flags.Lookup("bin").Usage = "comma-separated `programs` to compare: Go package directories or WASI modules, " +
+		"or any executables with --engine builtin or maelstrom (default: eddy's own nodes)"
 	c.declare(flags)
 	c.remote = workers.DeclareSweep(c.program, flags)
 	return cmd
 }
 
 func (c *Command) declare(flags *pflag.FlagSet) {
-	flags.Var(cmdline.Axes{To: &c.vary}, "vary", "compare these values of a flag or an actor's option ('gossip/link/*:mailbox=1,256'), or a range (interval=50ms..1s); repeatable")
+	flags.Var(cmdline.Axes{To: &c.vary}, "vary", "compare these values of a flag or an actor's option "+
+		"('gossip/link/*:mailbox=1,256'), or a range (interval=50ms..1s); repeatable")
 	flags.Var(cmdline.Axes{To: &c.vary, OfTest: true}, "vary-test", "compare these values of a test flag; repeatable")
-	flags.Var(cmdline.Configurations{To: &c.vary}, "config", "compare this set of strategy flags; repeatable, '' means none")
-	flags.BoolVar(&c.mixed, "mixed", false, "run the programs of --bin together in one cluster, instead of comparing them")
+	flags.Var(cmdline.Configurations{To: &c.vary}, "config",
+		"compare this set of strategy flags; repeatable, '' means none")
+	flags.BoolVar(&c.mixed, "mixed", false,
+		"run the programs of --bin together in one cluster, instead of comparing them")
 	flags.StringVar(&c.engine, "engine", "sim", "sim, or real processes, one run at a time: builtin or maelstrom")
 	flags.IntVar(&c.seeds, "seeds", seedsPerPoint, "runs per combination")
-	flags.StringVar(&c.json, "json", "", "write the table to this `file`, with the columns of --csv as keys; use - for standard output")
-	flags.StringVar(&c.csv, "csv", "", "write the metrics to this `file`, and each seed's metrics to a second file; --replay can rerun the sweep from this file")
+
+	flags.StringVar(&c.json, "json", "",
+		"write the table to this `file`, with the columns of --csv as keys; use - for standard output")
+	flags.StringVar(&c.csv, "csv", "", "write the metrics to this `file`, and each seed's metrics to a second file; "+
+		"--replay can rerun the sweep from this file")
 	flags.StringVar(&c.html, "html", "", "write a page with a chart and the table to this `file`")
 	flags.StringVar(&c.svg, "svg", "", "write the chart to this `file`")
-	flags.StringVar(&c.markdown, "markdown", "", "write the headline, the table, any comparison and the command to this `file`, in Markdown")
-	flags.StringVar(&c.benchstat, "benchstat", "", "write each run to this `file` in Go's benchmark format, for benchstat; raises the default of --seeds to 6")
+	flags.StringVar(&c.markdown, "markdown", "",
+		"write the headline, the table, any comparison and the command to this `file`, in Markdown")
+	flags.StringVar(&c.benchstat, "benchstat", "",
+		"write each run to this `file` in Go's benchmark format, for benchstat; raises the default of --seeds to 6")
+
 	flags.StringVar(&c.against, "against", "", "compare with the earlier sweep in this `file`, written by --csv")
-	flags.StringVar(&c.goal, "goal", "", "find the best configuration for a `goal`: a metric to minimise, and bounds for others, such as 'messages-per-op, median < 300ms'; or find each one's capacity: 'throughput, p99 < 20ms'")
-	flags.Var(cmdline.Seconds(&c.budget), "budget", "run additional seeds until all ranks are certain or this time has passed (default 120 with --goal)")
-	flags.StringVar(&c.baseline, "baseline", "", "compare the rows with this `row`, such as interval=50ms (default: the first)")
+	flags.StringVar(&c.goal, "goal", "", "find the best configuration for a `goal`: a metric to minimise, "+
+		"and bounds for others, such as 'messages-per-op, median < 300ms'; "+
+		"or find each one's capacity: 'throughput, p99 < 20ms'")
+	flags.Var(cmdline.Seconds(&c.budget), "budget",
+		"run additional seeds until all ranks are certain or this time has passed (default 120 with --goal)")
+	flags.StringVar(&c.baseline, "baseline", "",
+		"compare the rows with this `row`, such as interval=50ms (default: the first)")
 	flags.StringVar(&c.replay, "replay", "", "rerun the earlier sweep in this `file`, written by --csv")
 	flags.BoolVar(&c.quiet, "quiet", false, "do not show progress")
 }
@@ -138,9 +153,11 @@ func (c *Command) declare(flags *pflag.FlagSet) {
 func (c *Command) showFiles(flags *pflag.FlagSet, args []string) error {
 	flags.Visit(func(f *pflag.Flag) {
 		if f.Name != "quiet" && f.Name != "markdown" {
-			command.Warn([]string{fmt.Sprintf("--%s has no effect when bench prints or compares stored files.", f.Name)})
+			warning := fmt.Sprintf("--%s has no effect when bench prints or compares stored files.", f.Name)
+			command.Warn([]string{warning})
 		}
 	})
+
 	var all []sweep.Sweep
 	for _, path := range args {
 		s, err := sweep.ReadFile(path)
@@ -150,13 +167,16 @@ func (c *Command) showFiles(flags *pflag.FlagSet, args []string) error {
 		all = append(all, s)
 	}
 	if len(all) > 2 {
-		return fmt.Errorf("%s: expected one file written by --csv, or two files to compare, with the earlier one first", strings.Join(args, " and "))
+		return fmt.Errorf("%s: expected one file written by --csv, or two files to compare, with the earlier one first",
+			strings.Join(args, " and "))
 	}
 
-	later, against := all[len(all)-1], ""
+	later := all[len(all)-1]
+	against := ""
 	if len(all) == 2 {
 		against = args[0]
 	}
+
 	err := c.writeMarkdown(later, all[0], against)
 	switch {
 	case err != nil || c.markdown == cmdline.ToStdout:
@@ -194,13 +214,16 @@ var addable = slices.Concat(outputs, []string{"against", "replay", "quiet"}, wor
 // runReplay reruns a stored sweep. It takes the arguments from the sweep's file and the output flags from the current
 // command line.
 func (c *Command) runReplay(cmd *cobra.Command, args []string) error {
-	if foreign := givenFlags(cmd.Flags(), func(name string) bool { return !slices.Contains(addable, name) }); len(foreign) > 0 {
+	foreign := givenFlags(cmd.Flags(), func(name string) bool { return !slices.Contains(addable, name) })
+	if len(foreign) > 0 {
 		flag, _, _ := strings.Cut(foreign[0], "=")
-		return fmt.Errorf("%s cannot be used with --replay, because the file determines what to run; only these flags are allowed: %s", flag, strings.Join(addable, ", "))
+		return fmt.Errorf("%s cannot be used with --replay, because the file determines what to run; "+
+			"only these flags are allowed: %s", flag, strings.Join(addable, ", "))
 	}
 	if len(args) > 0 {
 		return fmt.Errorf("%s cannot be used with --replay, because the file determines what to run", args[0])
 	}
+
 	stored, err := sweep.ReadFile(c.replay)
 	if err != nil {
 		return fmt.Errorf("--replay: %w", err)
@@ -209,8 +232,10 @@ func (c *Command) runReplay(cmd *cobra.Command, args []string) error {
 	if !stored.HasCurrentModel() && c.against == "" { // A comparison says so itself.
 		command.Warn([]string{c.replay + " has another model of timing or clients, so the results may differ."})
 	}
+
 	again := (&Command{program: c.program, replaying: true}).Cobra()
-	again.SilenceErrors, again.SilenceUsage = true, true
+	again.SilenceErrors = true
+	again.SilenceUsage = true
 	added := givenFlags(cmd.Flags(), func(name string) bool { return name != "replay" })
 	if ranMixed(stored) && !slices.Contains(stored.Command, "--mixed=true") {
 		added = append(added, "--mixed=true")
@@ -222,16 +247,19 @@ func (c *Command) runReplay(cmd *cobra.Command, args []string) error {
 func (c *Command) run(cmd *cobra.Command, args []string) error {
 	flags := cmd.Flags()
 	args, given := command.SplitAtDash(cmd, args)
+
 	var earlier sweep.Sweep
 	if c.against != "" {
 		var err error
-		if earlier, err = sweep.ReadFile(c.against); err != nil {
+		earlier, err = sweep.ReadFile(c.against)
+		if err != nil {
 			return fmt.Errorf("--against: %w", err)
 		}
 	}
 	if ranMixed(earlier) && !flags.Changed("mixed") && !c.replaying && len(programs.Paths(c.options.Bin)) > 1 {
 		_ = flags.Set("mixed", "true") // cannot fail, because the value is valid
 	}
+
 	settings := c.settings(flags) // must be read before a challenge sets its own flags
 	if err := c.Prepare(flags, args, given); err != nil {
 		return err
@@ -239,6 +267,7 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 	settings = append(settings, c.implied...)
 	slices.SortFunc(settings, byFlagName) // A replay lists them in this order too.
 	planned, _ := c.round(c.all.Expected)
+
 	var source *vet.Own
 	if !c.onProcesses() && vet.SharesProcess(c.program, &c.options) {
 		withBin := func(dir string) []string { return c.withBin(flags, args, redact.Args(settings), dir) }
@@ -250,22 +279,19 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	c.trial.Command = c.arguments(args, settings, c.vary, given)
 	redacted := c.redactedArguments(args, settings, given)
 	status, err := c.tell(earlier, redacted, doubt)
 	if offer := source.Offer(status != 0); offer != "" {
 		fmt.Fprintf(c.reports, "\n%s\n", offer)
 	}
+
+	stoppedShort := ended != "" && (ended == configurations.Interrupted || c.trial.Seeds() < c.seeds)
 	switch {
 	case c.goal != "":
-		if ended != "" {
-			fmt.Fprintf(c.reports, "\nStopped early: %s.\n", ended)
-		}
-		if c.trial.Best() != nil {
-			fmt.Fprintf(c.reports, "\n%s", c.trial.Scope())
-		}
-		c.tellFirstRow()
-	case ended != "" && (ended == configurations.Interrupted || c.trial.Seeds() < c.seeds):
+		c.tellSearch(ended)
+	case stoppedShort:
 		when := "after " + report.Plural(c.trial.Seeds(), "run", "runs") + " of each configuration"
 		if ran, _ := c.round(c.all.Expected); ran < planned {
 			when = "before every configuration had run once"
@@ -277,10 +303,22 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 		c.tellFirstRow()
 		c.tellHeavierLoad(redacted)
 	}
+
 	if ended == configurations.Interrupted {
 		status = testbench.ExitCouldNot
 	}
 	return command.KeepVerdict(command.StatusError(status), err)
+}
+
+// tellSearch prints the conclusion of a search for a goal. ended is the reason if it has stopped early.
+func (c *Command) tellSearch(ended string) {
+	if ended != "" {
+		fmt.Fprintf(c.reports, "\nStopped early: %s.\n", ended)
+	}
+	if c.trial.Best() != nil {
+		fmt.Fprintf(c.reports, "\n%s", c.trial.Scope())
+	}
+	c.tellFirstRow()
 }
 
 // Prepare checks the flags and builds the configurations, without running them. args are the positional arguments, and
@@ -292,9 +330,12 @@ func (c *Command) Prepare(flags *pflag.FlagSet, args, given []string) (err error
 	if err := c.place(flags, given); err != nil {
 		return err
 	}
-	if c.reports, err = cmdline.PrepareOutputs(flags, outputs...); err != nil {
+
+	c.reports, err = cmdline.PrepareOutputs(flags, outputs...)
+	if err != nil {
 		return err
 	}
+
 	if err := c.grid(); err != nil {
 		return err
 	}
@@ -328,38 +369,26 @@ func byFlagName(a, b string) int {
 }
 
 // settle checks the flags, and determines the workload and the arguments of the nodes.
-func (c *Command) settle(flags *pflag.FlagSet, args, given []string) (err error) {
+func (c *Command) settle(flags *pflag.FlagSet, args, given []string) error {
 	if !flags.Changed("seed") {
 		c.options.Seed = 1
 	}
 	if err := c.settleCapacity(flags); err != nil {
 		return err
 	}
-	if c.goal != "" {
-		if c.trial.Goal, err = sweep.ParseGoal(c.goal); err != nil {
-			return fmt.Errorf("--goal: %w", err)
-		}
-		if !flags.Changed("seeds") {
-			c.seeds = seedsOfGoal
-		}
-		if !flags.Changed("budget") {
-			c.budget = budgetOfGoal
-		}
+	if err := c.settleGoal(flags); err != nil {
+		return err
 	}
 	if c.benchstat != "" {
-		if c.trial.SeedsMin = seedsOfBenchstat; !flags.Changed("seeds") {
+		c.trial.SeedsMin = seedsOfBenchstat
+		if !flags.Changed("seeds") {
 			c.seeds = max(c.seeds, seedsOfBenchstat)
 		}
 	}
-	switch programs := programs.Paths(c.options.Bin); {
-	case c.mixed && len(programs) < 2:
-		return errors.New("--mixed needs several programs: name them with --bin A,B")
-	case c.mixed && c.onProcesses():
-		return fmt.Errorf("--mixed cannot be used with --engine %s: only the simulator runs different programs in one cluster", c.engine)
-	case !c.mixed && len(programs) > 1:
-		c.vary = slices.Insert(c.vary, 0, sweep.Axis{Flag: "bin", Values: programs, OfTest: true})
-		c.options.Bin = programs[0]
+	if err := c.settlePrograms(); err != nil {
+		return err
 	}
+
 	c.task.Processes = c.onProcesses()
 	c.task.Purpose = command.Predict
 	if c.capacity != nil {
@@ -369,14 +398,22 @@ func (c *Command) settle(flags *pflag.FlagSet, args, given []string) (err error)
 	if err != nil {
 		return err
 	}
+
 	c.recordPauses(flags)
 	if !flags.Changed("jitter") && !c.onProcesses() {
 		c.implied = append(c.implied, "--jitter="+machine.Format(c.options.Jitter))
 	}
-	c.all = configurations.Set{Program: c.program, NodeArgs: nodeArgs, Processes: c.task.Processes, Capacity: c.capacity}
-	c.all.Combine = c.combineWithChallenge(given)
-	c.all.IsChallenge = c.task.Challenge != ""
-	c.all.Maelstrom = c.engine == engine.NameMaelstrom
+
+	c.all = configurations.Set{
+		Program:     c.program,
+		NodeArgs:    nodeArgs,
+		Processes:   c.task.Processes,
+		Capacity:    c.capacity,
+		Combine:     c.combineWithChallenge(given),
+		IsChallenge: c.task.Challenge != "",
+		Maelstrom:   c.engine == engine.NameMaelstrom,
+	}
+
 	if c.capacity != nil {
 		c.trial.Goal = sweep.Goal{Objective: sweep.PerSecond, Chosen: true}
 		c.trial.LoadBounds = sweep.LoadPoint{Median: c.capacity.Median, P99: c.capacity.P99, Max: c.capacity.Max}
@@ -384,24 +421,63 @@ func (c *Command) settle(flags *pflag.FlagSet, args, given []string) (err error)
 	} else {
 		c.applyTargets()
 	}
+
 	switch {
 	case c.seeds < 1:
 		return fmt.Errorf("--seeds %d: expected at least 1", c.seeds)
 	case c.remote.Enabled() && c.engine != "sim":
 		return fmt.Errorf("--on cannot be used with --engine %s: workers run only the simulator", c.engine)
 	case c.goal != "" && c.remote.Resumes():
-		return errors.New("--resume cannot be used with --goal: a search cannot be resumed; start it again without --resume")
+		return errors.New("--resume cannot be used with --goal: a search cannot be resumed; " +
+			"start it again without --resume")
 	}
 	return cmp.Or(c.checkEngine(), c.remote.Check(flags))
+}
+
+// settleGoal parses --goal, if it is set, and applies the defaults of a search to --seeds and --budget.
+func (c *Command) settleGoal(flags *pflag.FlagSet) (err error) {
+	if c.goal == "" {
+		return nil
+	}
+	c.trial.Goal, err = sweep.ParseGoal(c.goal)
+	if err != nil {
+		return fmt.Errorf("--goal: %w", err)
+	}
+
+	if !flags.Changed("seeds") {
+		c.seeds = seedsOfGoal
+	}
+	if !flags.Changed("budget") {
+		c.budget = budgetOfGoal
+	}
+	return nil
+}
+
+// settlePrograms checks --mixed. Without that flag, several programs in --bin become the first axis.
+func (c *Command) settlePrograms() error {
+	paths := programs.Paths(c.options.Bin)
+	switch {
+	case c.mixed && len(paths) < 2:
+		return errors.New("--mixed needs several programs: name them with --bin A,B")
+	case c.mixed && c.onProcesses():
+		return fmt.Errorf("--mixed cannot be used with --engine %s: "+
+			"only the simulator runs different programs in one cluster", c.engine)
+	case !c.mixed && len(paths) > 1:
+		c.vary = slices.Insert(c.vary, 0, sweep.Axis{Flag: "bin", Values: paths, OfTest: true})
+		c.options.Bin = paths[0]
+	}
+	return nil
 }
 
 // recordPauses makes the stored command state that a simulated program had no pauses. A stored command without --pauses
 // is from an earlier release, and keeps the default of eddy sim, which it had.
 func (c *Command) recordPauses(flags *pflag.FlagSet) {
 	ofActors := func(a sweep.Axis) bool { return strings.Contains(a.Flag, ":") }
-	hadPauses := !c.options.WASM && c.capacity == nil && len(c.options.Overrides) == 0 && !slices.ContainsFunc(c.vary, ofActors)
+	overridesActors := len(c.options.Overrides) > 0 || slices.ContainsFunc(c.vary, ofActors)
+	hadPauses := !c.options.WASM && c.capacity == nil && !overridesActors
 	// Those releases had no pauses in WebAssembly, which other systems and workers use.
 	keeps := hadPauses && c.replaying && runtime.GOOS == "linux" && !c.remote.Enabled()
+
 	switch {
 	case c.options.Bin == "" || c.onProcesses() || flags.Changed("pauses"):
 	case keeps:
@@ -418,6 +494,7 @@ func (c *Command) place(flags *pflag.FlagSet, given []string) error {
 			return err
 		}
 	}
+
 	c.remote.BuildWASM(&c.options)
 	placed, err := cmdline.PlaceAxes(c.program.Services, c.program.Workloads, &c.options, c.vary)
 	if err != nil {
@@ -454,10 +531,12 @@ func (c *Command) checkSize() error {
 	for _, a := range c.trial.Axes {
 		combinations *= float64(len(a.Values))
 	}
-	switch runs := combinations * float64(c.seeds); {
+
+	runs := combinations * float64(c.seeds)
+	switch {
 	case combinations > configurationsMax:
-		return fmt.Errorf("the values of --vary, --vary-test and --config give %.0f configurations, but the limit is %d: "+
-			"vary fewer flags or values", combinations, configurationsMax)
+		return fmt.Errorf("the values of --vary, --vary-test and --config give %.0f configurations, "+
+			"but the limit is %d: vary fewer flags or values", combinations, configurationsMax)
 	case c.goal == "" && runs > runsMax: // A search performs only the runs that it needs.
 		return fmt.Errorf("--seeds %d gives %.0f runs in total, but the limit is %d: use fewer seeds or configurations",
 			c.seeds, runs, runsMax)
@@ -469,70 +548,95 @@ func (c *Command) checkSize() error {
 func (c *Command) grid() (err error) {
 	t := &c.trial
 	t.Rows = sweep.Grid(t.Axes, func(values []string) string { return c.all.At(values).Wrong })
+
 	for a, axis := range t.Axes {
 		for _, value := range axis.Values {
 			fits := func(r sweep.Row) bool { return r.Values[a] == value && r.Skipped == "" }
 			if c.recommended || slices.ContainsFunc(t.Rows, fits) {
 				continue
 			}
+
 			alone := slices.Repeat([]string{sweep.NotApplicable}, len(t.Axes))
 			alone[a] = value
 			if wrong := c.all.At(alone).Wrong; wrong != "" {
-				axis.Values = []string{value}
-				_, ofChallenge := c.program.Services.Parse(c.options.Workload, cmdline.AxisArguments(axis, value))
-				if len(c.meta.Strategy) > 0 && !axis.OfTest && ofChallenge == nil {
-					wrong += fmt.Sprintf(". Challenge %s sets the strategy: compare others with --vary strategy=…, or select one with -- --strategy …", c.task.Challenge)
-				}
-				given := cmdline.Shell(cmdline.AxisFlags(axis)) + ": "
-				wrong = strings.TrimPrefix(wrong, given)
-				if name, text := cmdline.TestFlag(axis, value); name == "actor" { // The cause repeats the value twice.
-					wrong = strings.TrimPrefix(wrong, "--actor "+text+": ")
-					wrong = strings.TrimPrefix(wrong, text[strings.LastIndexByte(text, ':')+1:]+": ")
-				}
-				if c.isAmbiguous(axis) {
-					return fmt.Errorf("--vary %s=%s: %s\n%s", axis.Flag, value, wrong, ownerNote(axis))
-				}
-				if axis.OfTest && c.nodesHave(axis.Flag) {
-					wrong += "\nVarying the test's --" + axis.Flag + ". To vary the nodes', use --vary."
-				}
-				return errors.New(given + wrong)
+				return c.invalidValue(axis, value, wrong)
 			}
 		}
 	}
-	if !slices.ContainsFunc(t.Rows, func(r sweep.Row) bool { return r.Skipped == "" }) {
+
+	valid := slices.IndexFunc(t.Rows, func(r sweep.Row) bool { return r.Skipped == "" })
+	if valid < 0 {
 		return fmt.Errorf("no combination is valid: %s", t.Rows[0].Skipped)
 	}
-	valid := slices.IndexFunc(t.Rows, func(r sweep.Row) bool { return r.Skipped == "" })
 	checked := c.all.At(t.Rows[valid].Values).Options
 	sim.CollectLess(&checked)
-	if t.Baseline, err = t.Sweep.Find(c.baseline); err != nil {
+
+	t.Baseline, err = t.Sweep.Find(c.baseline)
+	if err != nil {
 		return fmt.Errorf("--baseline: %w", err)
 	}
 	return nil
 }
 
+// invalidValue returns the error for a value of an axis that is invalid even on its own. wrong is the reason.
+func (c *Command) invalidValue(axis sweep.Axis, value, wrong string) error {
+	axis.Values = []string{value}
+	_, errWithoutChallenge := c.program.Services.Parse(c.options.Workload, cmdline.AxisArguments(axis, value))
+	if len(c.meta.Strategy) > 0 && !axis.OfTest && errWithoutChallenge == nil {
+		wrong += fmt.Sprintf(". Challenge %s sets the strategy: compare others with --vary strategy=…, "+
+			"or select one with -- --strategy …", c.task.Challenge)
+	}
+
+	given := cmdline.Shell(cmdline.AxisFlags(axis)) + ": "
+	wrong = strings.TrimPrefix(wrong, given)
+	if name, text := cmdline.TestFlag(axis, value); name == "actor" { // The cause repeats the value twice.
+		wrong = strings.TrimPrefix(wrong, "--actor "+text+": ")
+		wrong = strings.TrimPrefix(wrong, text[strings.LastIndexByte(text, ':')+1:]+": ")
+	}
+
+	if c.isAmbiguous(axis) {
+		return fmt.Errorf("--vary %s=%s: %s\n%s", axis.Flag, value, wrong, ownerNote(axis))
+	}
+	if axis.OfTest && c.nodesHave(axis.Flag) {
+		wrong += "\nVarying the test's --" + axis.Flag + ". To vary the nodes', use --vary."
+	}
+	return errors.New(given + wrong)
+}
+
 // make performs the runs. If it stops early, ended is the reason; otherwise ended is empty.
 func (c *Command) make() (ended string, err error) {
-	runs := configurations.Runs{Of: &c.all, For: &c.trial, On: c.remote, Shown: progress.New(c.quiet), Budget: c.budget, Searches: c.goal != ""}
+	runs := configurations.Runs{
+		Of:       &c.all,
+		For:      &c.trial,
+		On:       c.remote,
+		Shown:    progress.New(c.quiet),
+		Budget:   c.budget,
+		Searches: c.goal != "",
+	}
 	var release func()
 	runs.Interrupts, release = realtime.Interrupts()
 	defer release()
 	c.trial.Run = runs.Make
+
 	fmt.Fprint(c.reports, c.programsNote())
 	for _, a := range c.ambiguous {
 		fmt.Fprintln(c.reports, ownerNote(a))
 	}
+
 	if c.goal == "" {
 		fmt.Fprintf(c.reports, "%s\n\n", c.announcement())
 		c.trial.SeedsMax = seedsOfBudget
 		c.trial.Compare(c.seeds, c.budget > 0)
 		return runs.Ended, c.explainPattern(configurations.AsVaried(runs.Failure(), c.trial.Axes))
 	}
+
 	if err := c.affordable(); err != nil {
 		return "", err
 	}
-	fmt.Fprintf(c.reports, "Running %s, up to %d seeds from %d for each configuration.%s\n\n", c.where(), c.seeds, c.options.Seed, c.unmeasured())
-	c.trial.SeedsMax, c.trial.Open = c.seeds, c.recommended
+	fmt.Fprintf(c.reports, "Running %s, up to %d seeds from %d for each configuration.%s\n\n",
+		c.where(), c.seeds, c.options.Seed, c.unmeasured())
+	c.trial.SeedsMax = c.seeds
+	c.trial.Open = c.recommended
 	c.trial.Admit = func(values []string) bool { return c.all.At(values).Wrong == "" }
 	c.trial.Find()
 	return runs.Ended, configurations.AsVaried(runs.Failure(), c.trial.Axes)
@@ -555,14 +659,17 @@ func (c *Command) arguments(args, settings []string, axes []sweep.Axis, nodeArgs
 	if c.goal == "" {
 		seeds = max(seeds, c.trial.Seeds()) // The budget may have allowed additional seeds.
 	}
-	all := slices.Concat(args, []string{fmt.Sprintf("--seed=%d", c.options.Seed), fmt.Sprintf("--seeds=%d", seeds)}, settings)
+
+	seedFlags := []string{fmt.Sprintf("--seed=%d", c.options.Seed), fmt.Sprintf("--seeds=%d", seeds)}
+	all := slices.Concat(args, seedFlags, settings)
 	for _, a := range axes {
 		if !isBinAxis(a) {
 			all = append(all, cmdline.AxisFlags(a)...)
 		}
 	}
 	if len(nodeArgs) > 0 {
-		all = append(append(all, "--"), nodeArgs...)
+		all = append(all, "--")
+		all = append(all, nodeArgs...)
 	}
 	return all
 }
@@ -587,19 +694,25 @@ func (c *Command) tell(earlier sweep.Sweep, args []string, doubt string) (status
 	made := c.described(c.trial.Result(), args, doubt)
 	all := c.described(c.trial.All(), args, doubt)
 	targets := sweep.TargetsOf(c.meta.Targets)
+
 	_, err = fmt.Fprint(c.reports, made.Table())
 	if c.against != "" {
 		fmt.Fprintf(c.reports, "\nAgainst %s:\n\n%s", c.against, made.Against(earlier))
 	}
-	title, seeds := commandOf(made), ""
-	if c.csv != "" && c.csv != cmdline.ToStdout {
-		seeds = sweep.SeedsFile(c.csv)
-	}
+
 	if slices.ContainsFunc(made.Rows, func(r sweep.Row) bool { return r.Failed > 0 }) {
 		status = 1
 	}
-	if c.benchstat != "" && slices.ContainsFunc(made.Rows, func(r sweep.Row) bool { return r.Skipped == "" && r.Runs-r.Failed < seedsOfBenchstat }) {
-		command.Warn([]string{fmt.Sprintf("benchstat needs %d valid runs of a configuration for its confidence intervals: raise --seeds.", seedsOfBenchstat)})
+	hasTooFewRuns := func(r sweep.Row) bool { return r.Skipped == "" && r.Runs-r.Failed < seedsOfBenchstat }
+	if c.benchstat != "" && slices.ContainsFunc(made.Rows, hasTooFewRuns) {
+		command.Warn([]string{fmt.Sprintf("benchstat needs %d valid runs of a configuration "+
+			"for its confidence intervals: raise --seeds.", seedsOfBenchstat)})
+	}
+
+	title := commandOf(made)
+	seeds := ""
+	if c.csv != "" && c.csv != cmdline.ToStdout {
+		seeds = sweep.SeedsFile(c.csv)
 	}
 	return status, errors.Join(
 		err,
@@ -623,6 +736,7 @@ func (c *Command) varySearched(given []string) error {
 			err = cmdline.Axes{To: &c.vary}.Set(text)
 		}
 	}
+
 	if err == nil && len(c.vary) == 0 {
 		err = errors.New("--goal has nothing to search: specify the flags to vary, such as --vary interval=50ms..1s")
 	}

@@ -34,20 +34,26 @@ func (c *Command) checkEngine() error {
 		}
 		return nil
 	case engine.NameMaelstrom:
-		w, err := c.program.Workloads.Named(c.options.Workload)
-		if err != nil {
-			return err
-		}
-		if w.EddyOnly {
-			return fmt.Errorf("--engine maelstrom: Maelstrom has no workload %s; use --engine builtin", w.Name)
-		}
-		if strings.Contains(c.trial.Goal.String(), "bytes-per-op") {
-			return fmt.Errorf("--goal: %s; use --engine builtin or the simulator", noBytesUnderMaelstrom)
-		}
-		_, err = maelstrom.Find()
-		return errors.Join(err, maelstrom.CheckOptions(c.options))
+		return c.checkMaelstrom()
 	}
 	return fmt.Errorf("--engine %s: expected sim, builtin or maelstrom", c.engine)
+}
+
+// checkMaelstrom returns an error if Maelstrom is not installed, or cannot run the test or measure the goal.
+func (c *Command) checkMaelstrom() error {
+	w, err := c.program.Workloads.Named(c.options.Workload)
+	if err != nil {
+		return err
+	}
+	if w.EddyOnly {
+		return fmt.Errorf("--engine maelstrom: Maelstrom has no workload %s; use --engine builtin", w.Name)
+	}
+	if strings.Contains(c.trial.Goal.String(), "bytes-per-op") {
+		return fmt.Errorf("--goal: %s; use --engine builtin or the simulator", noBytesUnderMaelstrom)
+	}
+
+	_, err = maelstrom.Find()
+	return errors.Join(err, maelstrom.CheckOptions(c.options))
 }
 
 // where returns the phrase that follows "Running" and names the engine, such as "under Maelstrom".
@@ -63,7 +69,8 @@ func (c *Command) where() string {
 
 // announcement returns the line that is printed before a comparison starts, if there is no --goal.
 func (c *Command) announcement() string {
-	each, details := report.Plural(c.seeds, "run", "runs"), fmt.Sprint("from seed ", c.options.Seed)
+	each := report.Plural(c.seeds, "run", "runs")
+	details := fmt.Sprint("from seed ", c.options.Seed)
 	if c.capacity != nil {
 		each = report.Plural(c.seeds, "capacity search", "capacity searches")
 	} else if c.onProcesses() {
@@ -89,7 +96,8 @@ func (c *Command) unmeasured() string {
 func (c *Command) round(timeOf func(values []string) time.Duration) (runs int, all time.Duration) {
 	for _, r := range c.trial.Rows {
 		if r.Skipped == "" {
-			runs, all = runs+1, all+timeOf(r.Values)
+			runs++
+			all += timeOf(r.Values)
 		}
 	}
 	return runs, all
@@ -102,21 +110,26 @@ func (c *Command) affordable() error {
 	if !c.onProcesses() || c.budget == 0 || all <= c.budget {
 		return nil
 	}
-	return fmt.Errorf("--goal with --engine %s: running each of the %d configurations once takes %v, but the budget is %v: pass fewer values to --vary, shorten the runs with --time-limit, or set --budget %.0f or more",
+	return fmt.Errorf("--goal with --engine %s: running each of the %d configurations once takes %v, "+
+		"but the budget is %v: pass fewer values to --vary, shorten the runs with --time-limit, "+
+		"or set --budget %.0f or more",
 		c.engine, runs, all, c.budget, 4*all.Seconds())
 }
 
-// tellHeavierLoad looks for a load that fills the mailboxes, if the comparison has not filled any, and prints the result.
-// command holds the arguments of the comparison.
+// tellHeavierLoad looks for a load that fills the mailboxes, if the comparison has not filled any, and prints the
+// result. command holds the arguments of the comparison.
 func (c *Command) tellHeavierLoad(command []string) {
 	light := c.trial.Result().LightLoad()
 	if light == nil {
 		return
 	}
+
 	interrupts, release := realtime.Interrupts()
 	defer release()
 	fmt.Fprintln(c.reports, "\nTrying a few short runs with heavier loads; Ctrl-C skips them.")
-	switch heavier, neverFills := c.all.HeavierLoad(light, interrupts); {
+	heavier, neverFills := c.all.HeavierLoad(light, interrupts)
+
+	switch {
 	case neverFills && light.Size == 0: // The search has looked only for rejections.
 		fmt.Fprintln(c.reports, "Even with a much heavier load, no message was rejected or dropped.")
 	case neverFills:
@@ -135,6 +148,8 @@ func withFlags(command, flags []string) string {
 		name := arg[:strings.LastIndexByte(arg, '=')+1] // such as --rate= or --actor=gossip:mailbox=
 		return name != "" && slices.ContainsFunc(flags, func(flag string) bool { return strings.HasPrefix(flag, name) })
 	}
-	kept := slices.Concat([]string{"bench"}, slices.DeleteFunc(slices.Clone(command[:dash]), replaced), command[dash:])
+
+	own := slices.DeleteFunc(slices.Clone(command[:dash]), replaced)
+	kept := slices.Concat([]string{"bench"}, own, command[dash:])
 	return program.Command(cmdline.With(kept, flags...))
 }

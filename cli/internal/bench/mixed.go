@@ -15,6 +15,7 @@ func ranMixed(s sweep.Sweep) bool {
 		bin, ok := strings.CutPrefix(arg, "--bin=")
 		return ok && len(programs.Paths(bin)) > 1
 	}
+
 	own := s.Command
 	if dash := slices.Index(own, "--"); dash >= 0 {
 		own = own[:dash]

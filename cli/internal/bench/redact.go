@@ -28,6 +28,7 @@ func redactedValue(a sweep.Axis, value string) string {
 	if value == sweep.NotApplicable || slices.Equal(args, clean) {
 		return value
 	}
+
 	text := strings.Join(clean, " ")
 	if a.Flag != sweep.Configurations {
 		text = strings.TrimPrefix(text, "--"+a.Flag+"=")
@@ -38,7 +39,10 @@ func redactedValue(a sweep.Axis, value string) string {
 // redactedSweep returns a copy of s that contains no credentials and is safe to store. command is the sweep's command
 // line, already redacted.
 func redactedSweep(s sweep.Sweep, command []string) sweep.Sweep {
-	s.Command, s.Axes, s.Rows = command, slices.Clone(s.Axes), slices.Clone(s.Rows)
+	s.Command = command
+	s.Axes = slices.Clone(s.Axes)
+	s.Rows = slices.Clone(s.Rows)
+
 	for i := range s.Rows {
 		values := slices.Clone(s.Rows[i].Values)
 		for a, value := range values {
@@ -65,7 +69,8 @@ func (c *Command) redactedArguments(args, settings, nodeArgs []string) []string 
 // receive the original values.
 func warnOfRedaction(path string, args []string) {
 	if slices.ContainsFunc(args, func(arg string) bool { return strings.Contains(arg, redact.Mark) }) {
-		command.Warn([]string{fmt.Sprintf("Credentials were removed from %s, so the nodes receive %s instead. If the nodes need them, run the command "+
-			"in the file's first line with the real values.", path, redact.Mark)})
+		command.Warn([]string{fmt.Sprintf("Credentials were removed from %s, so the nodes receive %s instead. "+
+			"If the nodes need them, run the command in the file's first line with the real values.",
+			path, redact.Mark)})
 	}
 }

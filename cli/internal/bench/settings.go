@@ -16,18 +16,27 @@ func (c *Command) warnOfUnused(flags *pflag.FlagSet) {
 	topologies := c.options.Topology
 	for _, a := range c.trial.Axes {
 		if f := flags.Lookup(a.Flag); a.OfTest && f != nil {
-			if f.Changed = true; a.Flag == "topology" {
+			f.Changed = true
+			if a.Flag == "topology" {
 				topologies = strings.Join(a.Values, ",")
 			}
 		}
 	}
-	all := slices.Concat(c.meta.Warnings, cmdline.Unused(c.program.Workloads, flags, &c.options), cmdline.UnusedOfAxes(flags, c.trial.Axes, &c.options))
-	rows, unusedIn := 0, make(map[string]int)
+	all := slices.Concat(
+		c.meta.Warnings,
+		cmdline.Unused(c.program.Workloads, flags, &c.options),
+		cmdline.UnusedOfAxes(flags, c.trial.Axes, &c.options),
+	)
+
+	rows := 0
+	unusedIn := make(map[string]int) // the number of rows that have each warning
 	var ofTest []string
 	for _, r := range c.trial.Rows {
 		if r.Skipped != "" {
 			continue
 		}
+		rows++
+
 		p := c.all.At(r.Values)
 		ofTest = slices.Concat(
 			command.UnusedInBench(flags, &p.Options, c.engine),
@@ -37,12 +46,15 @@ func (c *Command) warnOfUnused(flags *pflag.FlagSet) {
 		for _, text := range ofTest {
 			unusedIn[text]++
 		}
-		if rows++; p.Options.Bin == "" {
+
+		if p.Options.Bin == "" {
 			nodes, _ := c.program.Services.Parse(p.Options.Workload, p.NodeArgs) // The row is valid.
 			all = appendNew(all, nodes.Warnings)
 		}
 	}
-	command.Warn(appendNew(all, slices.DeleteFunc(ofTest, func(text string) bool { return unusedIn[text] < rows })))
+
+	inAllRows := slices.DeleteFunc(ofTest, func(text string) bool { return unusedIn[text] < rows })
+	command.Warn(appendNew(all, inAllRows))
 }
 
 // appendNew appends the texts that a list does not contain yet.
