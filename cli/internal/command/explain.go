@@ -38,7 +38,8 @@ func ExplainRunContext(ctx context.Context, s sim.Simulation, out *testbench.Out
 // checks without it.
 func SuggestStrictActors(s sim.Simulation, out *testbench.Outcome) {
 	if again.NeedsCause(out) && !s.Options.StrictActors && vet.Applies(s) {
-		out.Meta.Next = append(out.Meta.Next, report.Step{Purpose: "check actors", Command: s.Command("--strict-actors")})
+		step := report.Step{Purpose: "check actors", Command: s.Command("--strict-actors")}
+		out.Meta.Next = append(out.Meta.Next, step)
 	}
 }
 
@@ -62,18 +63,20 @@ func ExplainTest(out *testbench.Outcome, traced bool) {
 		return
 	}
 	commands := followCommands(out, explain.Of(out.Meta.Dir, out))
+
 	ofCommand := out.Meta.Flags
 	if dash := slices.Index(ofCommand, "--"); dash >= 0 {
 		ofCommand = ofCommand[:dash]
 	}
-	foreign := flagargs.Has(ofCommand, "bin")
-	if len(out.Meta.Flags) > 0 && (out.Options.Seed != 0 || !traced && !foreign) {
+	needsTrace := !traced && !flagargs.Has(ofCommand, "bin")
+	if len(out.Meta.Flags) > 0 && (out.Options.Seed != 0 || needsTrace) {
 		repeat := WithSeed(out.Meta.Flags, out.Options.Seed)
-		if !traced && !foreign {
+		if needsTrace {
 			repeat = cmdline.With(repeat, "--trace", "full")
 		}
 		commands = append([]string{program.Command(repeat)}, commands...)
 	}
+
 	out.Meta.Commands = commands
 	again.Keep(out)
 }
@@ -84,13 +87,16 @@ func WithSeed(args []string, seed uint64) []string {
 	if seed == 0 {
 		return args
 	}
+
 	var kept []string
 	for i, arg := range args {
 		if arg == "--" {
 			kept = append(kept, args[i:]...)
 			break
 		}
-		if !strings.HasPrefix(arg, "--seed=") && arg != "--seed" && (i == 0 || args[i-1] != "--seed") {
+		isFlag := arg == "--seed" || strings.HasPrefix(arg, "--seed=")
+		isValue := i > 0 && args[i-1] == "--seed"
+		if !isFlag && !isValue {
 			kept = append(kept, arg)
 		}
 	}

@@ -49,6 +49,7 @@ func (to Outputs) Finish(outcome *testbench.Outcome) error {
 	StoreError(outcome)
 	warnOfStormFiles(outcome)
 	to.NoteDoubt(outcome)
+
 	if outcome.Err != nil {
 		to.Source.TellOffer(to.Out(), false)
 		if err := report.CouldNotRun(to.Out(), setting.Flags(outcome.Err), outcome.Meta); err != nil {
@@ -56,6 +57,7 @@ func (to Outputs) Finish(outcome *testbench.Outcome) error {
 		}
 		return ExitStatus(testbench.ExitCouldNot)
 	}
+
 	if offer := to.Source.Offer(again.Failed(outcome)); offer != "" {
 		outcome.Meta.Next = append(outcome.Meta.Next, report.Step{Purpose: "cross-check", Command: offer})
 	}
@@ -67,6 +69,7 @@ func (to Outputs) Finish(outcome *testbench.Outcome) error {
 			Warn([]string{warning})
 		}
 	}
+
 	status := outcome.ExitStatus()
 	if status == 0 && report.MissedTargets(outcome.Results, outcome.Meta) > 0 {
 		status = 1
@@ -102,7 +105,13 @@ func (to Outputs) Keep(verdict error, r checker.Results) error {
 
 // Job returns the engine's job description for a run with real processes.
 func (to Outputs) Job(o testbench.Options, meta report.Meta) engine.Job {
-	job := engine.Job{Options: o, Meta: meta, Store: to.Store, Terminal: isatty.IsTerminal(os.Stderr.Fd()), Quiet: to.Quiet}
+	job := engine.Job{
+		Options:  o,
+		Meta:     meta,
+		Store:    to.Store,
+		Terminal: isatty.IsTerminal(os.Stderr.Fd()),
+		Quiet:    to.Quiet,
+	}
 	if !to.Quiet || o.LogStderr || o.LogNetSend || o.LogNetRecv {
 		job.Progress = os.Stderr
 	}

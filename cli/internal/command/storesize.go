@@ -22,17 +22,21 @@ func largeStoreWarning(store, except string) string {
 	var bytes, files int64
 	// The pattern matches only runs, because the store's directory may also hold other files.
 	for _, run := range glob.In(store, "*/[0-9]*T*") {
-		if link := filepath.Base(filepath.Dir(run)); run == filepath.Clean(except) || link == "latest" || link == "current" {
+		parent := filepath.Base(filepath.Dir(run))
+		if run == filepath.Clean(except) || parent == "latest" || parent == "current" {
 			continue
 		}
+
 		size, count := sizeOf(run)
-		bytes, files = bytes+size, files+count
+		bytes += size
+		files += count
 		if bytes > LargeStoreBytes {
 			prune := []string{"runs", "prune", "--keep", "5"}
 			if store != stored.DefaultStore {
 				prune = append(prune, "--store", store)
 			}
-			return fmt.Sprintf("Earlier runs in %s take more than %d GiB. To delete all but the last five runs: %s", store, LargeStoreBytes>>30, program.Command(prune))
+			return fmt.Sprintf("Earlier runs in %s take more than %d GiB. To delete all but the last five runs: %s",
+				store, LargeStoreBytes>>30, program.Command(prune))
 		}
 		if files > storeFilesMax {
 			break
@@ -51,7 +55,8 @@ func warnOfStormFiles(out *testbench.Outcome) {
 		return
 	}
 	if size, _ := sizeOf(out.Meta.Dir); size >= stormBytesWarned {
-		out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf("The files of this run take %d MiB. To keep less, lower --store-max or use --no-store.", size>>20))
+		out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf("The files of this run take %d MiB. "+
+			"To keep less, lower --store-max or use --no-store.", size>>20))
 	}
 }
 
@@ -62,7 +67,8 @@ func sizeOf(dir string) (bytes, files int64) {
 			return nil
 		}
 		if info, err := d.Info(); err == nil {
-			bytes, files = bytes+info.Size(), files+1
+			bytes += info.Size()
+			files++
 		}
 		return nil
 	})

@@ -31,20 +31,27 @@ type Task struct {
 // workload or the challenge.
 func (t *Task) Declare(p *program.Program, cmd *cobra.Command, o *testbench.Options) {
 	flags := cmd.Flags()
-	t.Program, *o = p, testbench.Defaults(p.Workloads)
+	t.Program = p
+	*o = testbench.Defaults(p.Workloads)
 	cmdline.Declare(flags, o)
+
 	flags.StringVarP(&t.workload, "workload", "w", "", "`workload` to run, as an alternative to the first argument")
-	flags.StringVar(&t.Challenge, "challenge", "", "use the flags and targets of a `challenge` (those with a number are Gossip Glomers): "+strings.Join(t.Program.ChallengeNumbers(), ", "))
-	_ = cmd.RegisterFlagCompletionFunc("challenge", func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+	flags.StringVar(&t.Challenge, "challenge", "", "use the flags and targets of a `challenge` "+
+		"(those with a number are Gossip Glomers): "+strings.Join(t.Program.ChallengeNumbers(), ", "))
+
+	complete := func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 		return t.Program.ChallengeNumbers(), cobra.ShellCompDirectiveNoFileComp
-	})
+	}
+	_ = cmd.RegisterFlagCompletionFunc("challenge", complete)
 }
 
 // Settle determines the workload, applies the flags of a challenge, and returns the arguments of the nodes.
-func (t *Task) Settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbench.Options, meta *report.Meta) ([]string, error) {
-	p := t.Program
+func (t *Task) Settle(
+	flags *pflag.FlagSet, args, nodeArgs []string, o *testbench.Options, meta *report.Meta,
+) ([]string, error) {
 	if len(args) > 1 {
-		return nil, fmt.Errorf("%s: expected one workload; arguments for the nodes come after --", strings.Join(args, " and "))
+		return nil, fmt.Errorf("%s: expected one workload; arguments for the nodes come after --",
+			strings.Join(args, " and "))
 	}
 	if len(args) == 1 {
 		if t.workload != "" && t.workload != args[0] {
@@ -52,47 +59,76 @@ func (t *Task) Settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbenc
 		}
 		t.workload = args[0]
 	}
+
 	if t.Challenge != "" {
-		c, err := p.Challenge(t.Challenge)
+		var err error
+		nodeArgs, err = t.settleChallenge(flags, nodeArgs, o, meta)
 		if err != nil {
 			return nil, err
 		}
-		if t.workload != "" && t.workload != c.Workload {
-			return nil, fmt.Errorf("--challenge %s belongs to the workload %s, not to %s", c.Number, c.Workload, t.workload)
-		}
-		t.workload, meta.Targets = c.Workload, c.Targets
-		if o.Bin == "" {
-			if nodeArgs, err = t.combine(c, nodeArgs); err != nil {
-				return nil, err
-			}
-			if len(nodeArgs) > 0 {
-				meta.Strategy = t.WithStrategyName(nodeArgs)
-			}
-		}
-		if meta.ChangedFlags, err = c.ApplyTo(flags, p.Workloads); err != nil {
-			return nil, err
-		}
 	}
-	if len(p.Workloads) == 1 && t.workload == "" {
-		t.workload = p.Workloads[0].Name
+	if err := t.settleWorkload(); err != nil {
+		return nil, err
 	}
-	if t.workload == "" {
-		return nil, fmt.Errorf("missing workload: specify one of %s, or use --challenge", strings.Join(p.Workloads.Names(), ", "))
-	}
-	if names := p.Workloads.Names(); !slices.Contains(names, t.workload) {
-		if slices.Contains(p.ChallengeNumbers(), t.workload) {
-			return nil, fmt.Errorf("%s is a challenge, not a workload: use --challenge %s", t.workload, t.workload)
-		}
-		return nil, fmt.Errorf("there is no workload %q%s", t.workload, suggest.Among(t.workload, names))
-	}
-	o.Workload, meta.Workload = t.workload, t.workload
+
+	o.Workload = t.workload
+	meta.Workload = t.workload
 	cmdline.FitConcurrency(flags, o)
 	if !t.Processes {
 		t.settleTiming(flags, o, meta)
 	}
+
 	meta.Warnings = append(meta.Warnings, t.UnusedTopology(flags, o, o.Topology, nodeArgs)...)
 	meta.Warnings = append(meta.Warnings, cmdline.Growing(o)...)
 	return nodeArgs, cmdline.CheckValues(flags, o)
+}
+
+// settleChallenge selects the workload and the targets of the challenge, and applies its flags. It returns the
+// arguments of the nodes.
+func (t *Task) settleChallenge(
+	flags *pflag.FlagSet, nodeArgs []string, o *testbench.Options, meta *report.Meta,
+) ([]string, error) {
+	c, err := t.Program.Challenge(t.Challenge)
+	if err != nil {
+		return nil, err
+	}
+	if t.workload != "" && t.workload != c.Workload {
+		return nil, fmt.Errorf("--challenge %s belongs to the workload %s, not to %s", c.Number, c.Workload, t.workload)
+	}
+	t.workload = c.Workload
+	meta.Targets = c.Targets
+
+	if o.Bin == "" {
+		nodeArgs, err = t.combine(c, nodeArgs)
+		if err != nil {
+			return nil, err
+		}
+		if len(nodeArgs) > 0 {
+			meta.Strategy = t.WithStrategyName(nodeArgs)
+		}
+	}
+
+	meta.ChangedFlags, err = c.ApplyTo(flags, t.Program.Workloads)
+	return nodeArgs, err
+}
+
+// settleWorkload checks that the workload exists. If none was named and the program has only one, it selects that one.
+func (t *Task) settleWorkload() error {
+	p := t.Program
+	if len(p.Workloads) == 1 && t.workload == "" {
+		t.workload = p.Workloads[0].Name
+	}
+
+	names := p.Workloads.Names()
+	switch {
+	case t.workload == "":
+		return fmt.Errorf("missing workload: specify one of %s, or use --challenge", strings.Join(names, ", "))
+	case slices.Contains(names, t.workload):
+		return nil
+	case slices.Contains(p.ChallengeNumbers(), t.workload):
+		return fmt.Errorf("%s is a challenge, not a workload: use --challenge %s", t.workload, t.workload)
+	}
+	return fmt.Errorf("there is no workload %q%s", t.workload, suggest.Among(t.workload, names))
 }
 
 // WithStrategyName adds the default --strategy to node flags that have none, so that a report names what ran.
@@ -107,6 +143,7 @@ func (t *Task) WithStrategyName(nodeArgs []string) []string {
 		isGiven = isGiven || f.Name == "strategy"
 		return nil
 	})
+
 	if f := strategy.Set.Lookup("strategy"); err == nil && f != nil && !isGiven {
 		_, described, _ := strings.Cut(f.Usage, "(default ") // A setting's default is not the value of its flag.
 		if name := cmp.Or(f.DefValue, strings.TrimSuffix(described, ")")); name != "" {
@@ -141,7 +178,8 @@ func (t *Task) UnusedTopology(flags *pflag.FlagSet, o *testbench.Options, value 
 	if err != nil || nodes.Topology == nil || *nodes.Topology == "given" {
 		return nil
 	}
-	return []string{"--topology " + value + " has no effect: with this strategy, the nodes choose their own neighbours. To use the test's topology, add -- --topology given."}
+	return []string{"--topology " + value + " has no effect: with this strategy, " +
+		"the nodes choose their own neighbours. To use the test's topology, add -- --topology given."}
 }
 
 // combine merges the challenge's node flags with the flags that the user gave. It returns an error if the result is

@@ -22,7 +22,7 @@ type Purpose int
 
 const (
 	Search    Purpose = iota // look for a failure, without distorting what the flags measure or script: eddy sim
-	Provoke                  // look for a failure, whatever that does to the metrics: the further seeds of eddy glomers
+	Provoke                  // look for a failure, whatever that does to the metrics: further seeds of eddy glomers
 	Enumerate                // try every order of messages: eddy sim --search exhaustive
 	Watch                    // show a run while the user injects faults: eddy play
 	Predict                  // measure what real processes would do: eddy glomers and eddy bench
@@ -89,9 +89,13 @@ func (t *Task) Timing(purpose Purpose, flags *pflag.FlagSet, o testbench.Options
 // settleTiming gives a simulation the timing for the task's purpose.
 func (t *Task) settleTiming(flags *pflag.FlagSet, o *testbench.Options, meta *report.Meta) {
 	timing := t.Timing(t.Purpose, flags, *o, *meta)
-	o.Jitter, o.Stalls, o.Pauses = timing.Jitter, timing.Stalls, timing.Pauses
+	o.Jitter = timing.Jitter
+	o.Stalls = timing.Stalls
+	o.Pauses = timing.Pauses
+
 	if o.Pauses == goroutines.PausesRarely && !flags.Changed("pauses") {
-		meta.Warnings = append(meta.Warnings, "Challenge "+t.Challenge+" has latency targets, so it runs with --pauses rarely. To look for races between goroutines, add --pauses often.")
+		meta.Warnings = append(meta.Warnings, "Challenge "+t.Challenge+" has latency targets, "+
+			"so it runs with --pauses rarely. To look for races between goroutines, add --pauses often.")
 	}
 }
 
@@ -120,7 +124,8 @@ func TimingAdvice(o *testbench.Options) string {
 // SuggestJitter adds the [TimingAdvice] to the report of a simulation, if it applies.
 func SuggestJitter(out *testbench.Outcome) {
 	stable, isSet := out.Results.Workload.(checker.StableLatencies)
-	isMeasured := isSet && stable.StableLatency() != nil || out.Results.Staleness() != nil
+	hasStableLatency := isSet && stable.StableLatency() != nil
+	isMeasured := hasStableLatency || out.Results.Staleness() != nil
 	if advice := TimingAdvice(&out.Options); advice != "" && isMeasured {
 		out.Meta.Next = append(out.Meta.Next, report.Step{Purpose: "timing", Command: advice})
 	}

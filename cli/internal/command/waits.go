@@ -30,7 +30,8 @@ func (to Outputs) notice(text string) {
 // than the run.
 func (to Outputs) AnnounceVerdict(out *testbench.Outcome) {
 	if failure := sim.Failure(out); failure != "" && again.NeedsCause(out) {
-		to.notice(fmt.Sprintf("The verdict is %v (%s). Searching for the cause.", out.Results.Valid, report.OneLine(failure)))
+		to.notice(fmt.Sprintf("The verdict is %v (%s). Searching for the cause.",
+			out.Results.Valid, report.OneLine(failure)))
 	}
 }
 
@@ -44,17 +45,21 @@ type Pace struct{ advised bool }
 
 // Watch returns a function for [sim.Config.Attend] that calls attend. The first time that a run falls well behind, it
 // suggests the given command, which runs real processes.
-func (p *Pace) Watch(to Outputs, o *testbench.Options, command string, attend func(*testbench.Conductor)) func(*testbench.Conductor) {
+func (p *Pace) Watch(
+	to Outputs, o *testbench.Options, command string, attend func(*testbench.Conductor),
+) func(*testbench.Conductor) {
 	if len(o.Nodes()) > processesMax {
 		return attend
 	}
+
 	var began time.Time
 	return func(run *testbench.Conductor) {
 		if began.IsZero() { // Until now, WebAssembly may have been compiling.
 			began = time.Now()
 		}
 		if p.fallsBehind(run.Status().Elapsed, time.Since(began)) {
-			to.notice("This simulation is slower than real time. To run real processes instead, use " + command + " --engine builtin.")
+			to.notice("This simulation is slower than real time. " +
+				"To run real processes instead, use " + command + " --engine builtin.")
 		}
 		attend(run)
 	}
