@@ -21,7 +21,8 @@ type lastingFlags map[flagID]*lastingFlag
 
 // note records the values that a load has given to a flag.
 func (all lastingFlags) note(d declared, v *variable) {
-	switch f := all[d.id]; {
+	f := all[d.id]
+	switch {
 	case f == nil && v.hasEscaped(d):
 		all[d.id] = &lastingFlag{first: v, values: d.values}
 	case f != nil && len(d.values) > 0 && !slices.Equal(d.values, f.values):
@@ -38,7 +39,8 @@ func (all lastingFlags) reset(d declared) {
 		return
 	}
 
-	value, initial := d.flag.Value, f.first.initial
+	value := d.flag.Value
+	initial := f.first.initial
 	if value.String() != initial {
 		_ = value.Set(initial) // The comparison below detects a failure.
 	}
@@ -47,11 +49,13 @@ func (all lastingFlags) reset(d declared) {
 	}
 }
 
-const lastingRemedy = "declare the flag and its variable inside the service's function Flags, or run the nodes with --bin"
+const lastingRemedy = "declare the flag and its variable inside the service's function Flags, " +
+	"or run the nodes with --bin"
 
 func doubtOf(name string) string {
-	return fmt.Sprintf("Eddy cannot reset --%s between runs. If the flag stores its value in a package-level variable, "+
-		"a run may get the value of another run. In that case, %s", name, lastingRemedy)
+	return fmt.Sprintf("Eddy cannot reset --%s between runs. "+
+		"If the flag stores its value in a package-level variable, a run may get the value of another run. "+
+		"In that case, %s", name, lastingRemedy)
 }
 
 func warn(name string) { fmt.Fprintf(os.Stderr, "warning: %s.\n", doubtOf(name)) }
@@ -68,8 +72,9 @@ func (all lastingFlags) check(flags []declared, doubt func(name string)) error {
 
 		isOmitted := len(d.values) == 0
 		if isOmitted && f.showsValue() {
-			return fmt.Errorf("--%s keeps its value in a package-level variable that Eddy cannot reset, so a run without "+
-				"this flag would get the value of another run. Give the flag to every run, %s", d.id.name, lastingRemedy)
+			return fmt.Errorf("--%s keeps its value in a package-level variable that Eddy cannot reset, "+
+				"so a run without this flag would get the value of another run. Give the flag to every run, %s",
+				d.id.name, lastingRemedy)
 		}
 
 		if (isOmitted || f.isMixed) && !f.hasWarned {

@@ -51,24 +51,30 @@ func (v *variable) save(value reflect.Value, pointers int) {
 	switch value.Kind() {
 	case reflect.Func:
 		v.hasFunc = true
+
 	case reflect.Interface:
 		v.save(value.Elem(), pointers)
+
 	case reflect.Struct:
 		value = copyOf(value)
 		for i := range value.NumField() {
 			v.save(writable(value.Field(i)), pointers)
 		}
+
 	case reflect.Pointer:
 		isLocation := value.Type() == reflect.TypeFor[*time.Location]() // time.Local fills itself in only once.
 		if pointers > 0 && !value.IsNil() && !isLocation && value.Type().Elem().Size() > 0 {
 			v.memory = append(v.memory, saved{value.Elem(), copyOf(value.Elem())})
 			v.save(value.Elem(), pointers-1)
 		}
+
 	case reflect.Slice:
 		if value.Len() > 0 {
-			elements := reflect.NewAt(reflect.ArrayOf(value.Len(), value.Type().Elem()), value.UnsafePointer()).Elem()
+			array := reflect.ArrayOf(value.Len(), value.Type().Elem())
+			elements := reflect.NewAt(array, value.UnsafePointer()).Elem()
 			v.memory = append(v.memory, saved{elements, copyOf(elements)})
 		}
+
 	case reflect.Map:
 		if !value.IsNil() {
 			entries := reflect.MakeMap(value.Type())
