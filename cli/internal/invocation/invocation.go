@@ -21,6 +21,7 @@ func Words(name string) []string {
 	if !ok {
 		return []string{name}
 	}
+
 	here, _ := os.Getwd()
 	dir, err := filepath.Rel(here, mainDir())
 	switch {
@@ -34,8 +35,8 @@ func Words(name string) []string {
 	return []string{"go", "run", "./" + filepath.ToSlash(dir)}
 }
 
-// mainDir returns the source directory of package main. The result is not an absolute path if the program was built with
-// -trimpath, or if the caller is not the main goroutine.
+// mainDir returns the source directory of package main. The result is not an absolute path if the program was built
+// with -trimpath, or if the caller is not the main goroutine.
 func mainDir() string {
 	for depth := 0; ; depth++ {
 		pc, file, _, ok := runtime.Caller(depth)
