@@ -23,32 +23,12 @@ func Read(out *testbench.Outcome, actorFlags []string) {
 	if out.Err != nil || out.Interrupted || out.Meta.Dir == "" {
 		return
 	}
+
 	var seen overrides.Seen
 	out.Run.Actors.Watch(out.Options.Overrides)
 	if run, err := trace.Open(out.Meta.Dir); err == nil {
-		all, _ := run.Metrics(0, 0) // A log that cannot be read has no metrics.
-		var loads []imbalance.Load
-		for _, m := range all {
-			loads = append(loads, imbalance.Load{Node: m.Node, Path: m.Path, Handled: m.Handled, Busy: m.Busy})
-			if m.Path != "stdout" { // As in the simulator.
-				out.Run.Actors.Add(m.Node, actor.Stats{Path: m.Path, Received: uint64(m.Handled), Rejected: int(m.Rejected), Deepest: m.Deepest})
-			}
-		}
-		out.Run.Actors.Imbalance = imbalance.Describe(loads)
-		// The share refers to the time in which clients sent requests.
-		var from time.Duration
-		if len(out.History) > 0 {
-			from = out.History[0].Time
-		}
-		to := from + out.Options.TimeLimit
-		if out.Options.OpenLoop {
-			from += out.Options.TimeLimit / 4 // The first intervals may have begun before the load.
-			out.Run.Actors.ReaderBusy = readerBusy(run, from, to)
-		}
-		if loaded, _ := run.Metrics(from, to); len(loaded) > 0 {
-			most := slices.MaxFunc(loaded, func(a, b trace.ActorMetrics) int { return cmp.Compare(a.BusyShare(), b.BusyShare()) })
-			out.Run.Actors.Hottest, out.Run.Actors.BusyShare = most.Path, most.BusyShare()
-		}
+		addTotals(&out.Run.Actors, run)
+		addBusyShares(out, run)
 		if len(actorFlags) > 0 {
 			seen = configurable(run)
 			out.Run.Actors.Defaults = seen.Defaults()
@@ -60,11 +40,54 @@ func Read(out *testbench.Outcome, actorFlags []string) {
 	out.NoteOverrides(seen.Check(actorFlags))
 }
 
-// configurable describes the actors whose nodes apply --actor. Other programs may log metrics too, with
-// package zaplog. Nodes that were built with release 97b6acb6 or earlier do not list their overrides, and are recognised
-// by the actor that writes their output.
+// addTotals adds the counts of all actors over the whole run, and describes any imbalance between shards.
+func addTotals(actors *testbench.Actors, run *trace.Run) {
+	all, _ := run.Metrics(0, 0) // A log that cannot be read has no metrics.
+	var loads []imbalance.Load
+	for _, m := range all {
+		loads = append(loads, imbalance.Load{Node: m.Node, Path: m.Path, Handled: m.Handled, Busy: m.Busy})
+		if m.Path == "stdout" { // The simulator does not count it either.
+			continue
+		}
+		actors.Add(m.Node, actor.Stats{
+			Path:     m.Path,
+			Received: uint64(m.Handled),
+			Rejected: int(m.Rejected),
+			Deepest:  m.Deepest,
+		})
+	}
+	actors.Imbalance = imbalance.Describe(loads)
+}
+
+// addBusyShares records the utilisation of the busiest actor and, under an open-loop load, of the busiest stdin reader.
+// Both refer to the time in which clients sent requests.
+func addBusyShares(out *testbench.Outcome, run *trace.Run) {
+	var from time.Duration
+	if len(out.History) > 0 {
+		from = out.History[0].Time
+	}
+	to := from + out.Options.TimeLimit
+
+	if out.Options.OpenLoop {
+		from += out.Options.TimeLimit / 4 // The first intervals may have begun before the load.
+		out.Run.Actors.ReaderBusy = readerBusy(run, from, to)
+	}
+
+	if loaded, _ := run.Metrics(from, to); len(loaded) > 0 {
+		busiest := slices.MaxFunc(loaded, func(a, b trace.ActorMetrics) int {
+			return cmp.Compare(a.BusyShare(), b.BusyShare())
+		})
+		out.Run.Actors.Hottest = busiest.Path
+		out.Run.Actors.BusyShare = busiest.BusyShare()
+	}
+}
+
+// configurable describes the actors whose nodes apply --actor. Other programs may log metrics too, with package zaplog.
+// Nodes that were built with release 97b6acb6 or earlier do not list their overrides, and are recognised by the actor
+// that writes their output.
 func configurable(run *trace.Run) (seen overrides.Seen) {
-	paths, hasWriter := map[string]bool{}, map[string]bool{}
+	paths := map[string]bool{}
+	hasWriter := map[string]bool{}
 	_ = run.EachMetricsLine(func(line *trace.MetricsLine) error { // A log that cannot be read has no metrics.
 		if slices.ContainsFunc(line.Actors, func(m actor.Metrics) bool { return m.Path == trace.Stdout }) {
 			hasWriter[line.Node] = true
@@ -78,13 +101,15 @@ func configurable(run *trace.Run) (seen overrides.Seen) {
 		}
 		return nil
 	})
+
 	seen.Paths = slices.Sorted(maps.Keys(paths))
 	return seen
 }
 
 // readerBusy returns the utilisation of the busiest stdin reader, in the intervals that end in the range (from, to].
 func readerBusy(run *trace.Run, from, to time.Duration) (share float64) {
-	busy, span := make(map[string]time.Duration), make(map[string]time.Duration)
+	busy := make(map[string]time.Duration)
+	span := make(map[string]time.Duration)
 	_ = run.EachMetricsLine(func(m *trace.MetricsLine) error { // A log that cannot be read has no metrics.
 		if m.At > from && m.At <= to {
 			busy[m.Node] += m.ReaderBusy
@@ -92,6 +117,7 @@ func readerBusy(run *trace.Run, from, to time.Duration) (share float64) {
 		}
 		return nil
 	})
+
 	for node := range span {
 		share = max(share, float64(busy[node])/float64(span[node]))
 	}
@@ -105,11 +131,14 @@ func rejections(log string) (reasons []string) {
 		return nil
 	}
 	defer file.Close()
+
 	head := make([]byte, 4<<20)
 	n, _ := file.ReadAt(head, 0)
+
+	kind := string(actor.RecordOverrideRejected)
 	for line := range bytes.Lines(head[:n]) {
 		var fields struct{ Event, Error string }
-		if kind := string(actor.RecordOverrideRejected); bytes.Contains(line, []byte(kind)) && json.Unmarshal(line, &fields) == nil && fields.Event == kind {
+		if bytes.Contains(line, []byte(kind)) && json.Unmarshal(line, &fields) == nil && fields.Event == kind {
 			reasons = append(reasons, fields.Error)
 		}
 	}
