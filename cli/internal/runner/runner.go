@@ -36,8 +36,8 @@ type Recording struct {
 	Err         error // why the header cannot be read
 }
 
-// Find returns the recordings in the directory of a run, in a directory of recordings, or in one file. They are sorted by
-// node, and then by time.
+// Find returns the recordings in the directory of a run, in a directory of recordings, or in one file. They are sorted
+// by node, and then by time.
 func Find(path string) ([]Recording, error) {
 	return find(path, func(Recording) bool { return true })
 }
@@ -56,27 +56,37 @@ func find(path string, wanted func(Recording) bool) (all []Recording, err error)
 	if info.IsDir() {
 		files = append(filesIn(filepath.Join(path, stored.RecordingDir)), filesIn(path)...)
 	}
+
 	for _, file := range files {
-		r := Recording{File: file, Node: strings.TrimSuffix(filepath.Base(file), replay.Suffix)}
-		if dash := strings.LastIndexByte(r.Node, '-'); dash > 0 {
-			r.Node = r.Node[:dash]
-		}
-		if id, err := url.PathUnescape(r.Node); err == nil {
-			r.Node = id
-		}
-		if r.Header, r.Err = readHeader(file); wanted(r) {
+		r := Recording{File: file, Node: nodeOf(file)}
+		r.Header, r.Err = readHeader(file)
+		if wanted(r) {
 			all = append(all, r)
 		}
 	}
+
 	slices.SortFunc(all, func(a, b Recording) int {
 		return cmp.Or(trace.CompareNames(a.Node, b.Node), cmp.Compare(a.File, b.File))
 	})
 	for i := range all {
-		if all[i].Incarnation = 1; i > 0 && all[i-1].Node == all[i].Node {
+		all[i].Incarnation = 1
+		if i > 0 && all[i-1].Node == all[i].Node {
 			all[i].Incarnation = all[i-1].Incarnation + 1
 		}
 	}
 	return all, nil
+}
+
+// nodeOf returns the ID of the node that is part of a recording's file name.
+func nodeOf(file string) string {
+	name := strings.TrimSuffix(filepath.Base(file), replay.Suffix)
+	if dash := strings.LastIndexByte(name, '-'); dash > 0 {
+		name = name[:dash]
+	}
+	if id, err := url.PathUnescape(name); err == nil {
+		return id
+	}
+	return name
 }
 
 func filesIn(dir string) (files []string) {
@@ -107,10 +117,12 @@ func (r Recording) Ending() (closed, truncated bool, err error) {
 		return false, false, err
 	}
 	defer file.Close()
+
 	in, err := recording.NewReader(file)
 	if err != nil {
 		return false, false, err
 	}
+
 	for {
 		if step, err := in.Next(); step == nil {
 			size, failed := file.Seek(0, io.SeekEnd)
@@ -136,17 +148,24 @@ func New(r Recording, path, bin string, otherBuild bool) (*Runner, error) {
 	case len(r.Header.Note) == 0: // A node always has one.
 		return nil, fmt.Errorf("%s was not recorded by a node. %s", r.File, onlyNodes)
 	}
-	run, made, self := &Runner{OtherBuild: otherBuild}, r.Header.Program, recording.Self("")
+
+	run := &Runner{OtherBuild: otherBuild}
+	made := r.Header.Program
+	self := recording.Self("")
 	if bin != "" {
 		run.programs = []string{bin}
 		return run, canReplay(bin)
 	}
+
 	if self.Package == made.Package {
-		if run.programs = []string{self.Path}; self.Build == made.Build || self.Path == made.Path {
+		run.programs = []string{self.Path}
+		if self.Build == made.Build || self.Path == made.Path {
 			return run, nil
 		}
 	}
-	switch err := checkRecorded(made.Path, path, r.File); {
+
+	err := checkRecorded(made.Path, path, r.File)
+	switch {
 	case err == nil:
 		run.programs = append(run.programs, made.Path)
 	case len(run.programs) == 0:
@@ -155,7 +174,8 @@ func New(r Recording, path, bin string, otherBuild bool) (*Runner, error) {
 	return run, nil
 }
 
-const onlyNodes = "eddy replay replays only programs that call node.Run; other programs replay their recordings with actor.NewReplay"
+const onlyNodes = "eddy replay replays only programs that call node.Run; " +
+	"other programs replay their recordings with actor.NewReplay"
 
 // checkRecorded returns an error unless the executable that a recording names may be run without being asked for.
 func checkRecorded(program string, runs ...string) error {
@@ -168,16 +188,27 @@ func checkRecorded(program string, runs ...string) error {
 	if info, err := os.Stat(program); err != nil || !info.Mode().IsRegular() {
 		return fmt.Errorf("%q is not an executable file", program)
 	}
-	module := strings.TrimSuffix(reflect.TypeFor[Runner]().PkgPath(), "/cli/internal/runner")
-	info, err := buildinfo.ReadFile(program)
-	if err != nil || info.Main.Path != module && !slices.ContainsFunc(info.Deps, func(m *debug.Module) bool { return m.Path == module }) {
+
+	if !isBuiltOnEddy(program) {
 		return fmt.Errorf("%q is not a Go program that is built on Eddy", program)
 	}
 	return canReplay(program)
 }
 
-// canReplay rejects an executable that does not know [replay.Variable]. It would do what the recorded arguments say, which
-// may be anything if the recording comes from someone else.
+// isBuiltOnEddy reports whether an executable is a Go program that contains Eddy's module.
+func isBuiltOnEddy(program string) bool {
+	info, err := buildinfo.ReadFile(program)
+	if err != nil {
+		return false
+	}
+
+	module := strings.TrimSuffix(reflect.TypeFor[Runner]().PkgPath(), "/cli/internal/runner")
+	isEddy := func(m *debug.Module) bool { return m.Path == module }
+	return isEddy(&info.Main) || slices.ContainsFunc(info.Deps, isEddy)
+}
+
+// canReplay rejects an executable that does not know [replay.Variable]. It would do what the recorded arguments say,
+// which may be anything if the recording comes from someone else.
 func canReplay(path string) error {
 	text, err := os.ReadFile(path)
 	if err == nil && !bytes.Contains(text, []byte(replay.Variable)) {
@@ -205,18 +236,22 @@ func (run *Runner) Replay(r Recording, request replay.Request) (result replay.Re
 	if r.Err != nil {
 		return result, fmt.Errorf("%s: %w", r.File, r.Err)
 	}
+
 	var first error
 	for _, program := range run.programs {
-		if result, err = run.replayIn(program, r, request); err == nil && result.Error == "" {
+		result, err = run.replayIn(program, r, request)
+		if err == nil && result.Error == "" {
 			return result, nil
 		}
+
 		if err == nil {
 			err = errors.New(result.Error)
 		}
 		if result.OtherBuild {
 			err = fmt.Errorf("%w. With --other-build, the replay shows where this build behaves differently", err)
 		}
-		if first = cmp.Or(first, err); !result.OtherBuild {
+		first = cmp.Or(first, err)
+		if !result.OtherBuild {
 			break
 		}
 	}
@@ -232,30 +267,38 @@ func (run *Runner) replayIn(program string, r Recording, request replay.Request)
 			return result, err
 		}
 	}
+
 	dir, err := os.MkdirTemp("", "eddy-replay-")
 	if err != nil {
 		return result, err
 	}
 	defer os.RemoveAll(dir)
-	request.Result, request.OtherBuild = filepath.Join(dir, "result.json"), run.OtherBuild
-	if request.File, err = filepath.Abs(r.File); err != nil {
+
+	request.Result = filepath.Join(dir, "result.json")
+	request.OtherBuild = run.OtherBuild
+	request.File, err = filepath.Abs(r.File)
+	if err != nil {
 		return result, err
 	}
 	value, err := json.Marshal(request)
 	if err != nil {
 		return result, err
 	}
+
 	var stderr bytes.Buffer
 	command := exec.Command(program, r.Header.Program.Args...)
-	command.Env, command.Stderr = append(os.Environ(), replay.Variable+"="+string(value)), &stderr
+	command.Env = append(os.Environ(), replay.Variable+"="+string(value))
+	command.Stderr = &stderr
 	if !request.Hold.IsZero() {
 		command.Stderr = os.Stderr
 	}
-	ended := command.Run()
+	runErr := command.Run()
+
 	text, err := os.ReadFile(request.Result)
 	if err != nil {
-		return result, fmt.Errorf("%s did not replay it (%v): %q", program, cmp.Or(ended, errors.New("it never called node.Run")),
-			stderr.Bytes()[:min(stderr.Len(), stderrMax)])
+		cause := cmp.Or(runErr, errors.New("it never called node.Run"))
+		quoted := stderr.Bytes()[:min(stderr.Len(), stderrMax)]
+		return result, fmt.Errorf("%s did not replay it (%v): %q", program, cause, quoted)
 	}
 	return result, json.Unmarshal(text, &result)
 }
