@@ -17,12 +17,15 @@ var systemLimits = lazy.Of(func() (limits []memory) {
 		bytes := (float64(machine.Totalram) + float64(machine.Totalswap)) * float64(machine.Unit)
 		limits = append(limits, memory{bytes, "the memory of this machine"})
 	}
+
 	// Go has reserved much of the address space by now. An unlimited one is the largest number.
 	var space syscall.Rlimit
 	if syscall.Getrlimit(syscall.RLIMIT_AS, &space) == nil {
 		pages, _ := firstNumber("/proc/self/statm")
-		limits = append(limits, memory{float64(space.Cur) - pages*float64(os.Getpagesize()), "the memory available under ulimit -v"})
+		free := float64(space.Cur) - pages*float64(os.Getpagesize())
+		limits = append(limits, memory{free, "the memory available under ulimit -v"})
 	}
+
 	groups, _ := os.ReadFile("/proc/self/cgroup")
 	_, group, _ := strings.Cut(strings.TrimSpace(string(groups)), "0::")
 	for _, file := range []string{path.Join(group, "memory.max"), "memory.max", "memory/memory.limit_in_bytes"} {

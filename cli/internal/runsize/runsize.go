@@ -60,10 +60,12 @@ func check(o *testbench.Options, engine Engine, limit memory, programBytes ...in
 	var total float64
 	var largest part
 	for _, p := range parts(o, engine, programBytes) {
-		if total += p.bytes; p.bytes > largest.bytes {
+		total += p.bytes
+		if p.bytes > largest.bytes {
 			largest = p
 		}
 	}
+
 	needs := fmt.Sprintf("%s; the run needs at least %s of memory, and %s is %s",
 		largest.cause, size(total), limit.name, size(limit.bytes))
 	switch {
@@ -78,8 +80,10 @@ func check(o *testbench.Options, engine Engine, limit memory, programBytes ...in
 			return []string{setting.Flags(setting.Errorf(needs + ".")).Error()}, nil
 		}
 	}
+
 	// Whether clients wait for other nodes depends on the service, so this is no reason to reject the run.
-	if most := o.Rate * o.TimeLimit.Seconds(); engine == Simulator && most*operationBytes > limit.bytes {
+	most := o.Rate * o.TimeLimit.Seconds()
+	if engine == Simulator && most*operationBytes > limit.bytes {
 		text := setting.Errorf("{rate} %.10g and {time-limit} %.10g allow %.3g operations; if the nodes keep up, "+
 			"the run needs %s of memory, and %s is %s.",
 			o.Rate, o.TimeLimit.Seconds(), most, size(most*operationBytes), limit.name, size(limit.bytes))
@@ -88,8 +92,12 @@ func check(o *testbench.Options, engine Engine, limit memory, programBytes ...in
 	return nil, nil
 }
 
+// parts estimates the memory that the nodes, the clients, the operations and the faults of a run need.
 func parts(o *testbench.Options, engine Engine, programBytes []int) []part {
-	nodes, clients, seconds := float64(len(o.Nodes())), float64(o.Workers()), o.TimeLimit.Seconds()
+	nodes := float64(len(o.Nodes()))
+	clients := float64(o.Workers())
+	seconds := o.TimeLimit.Seconds()
+
 	nodeBytes := float64(actorsBytes)
 	if engine == Processes || o.Bin != "" {
 		nodeBytes = processBytes
@@ -98,6 +106,7 @@ func parts(o *testbench.Options, engine Engine, programBytes []int) []part {
 	for i := 0; i < int(nodes) && len(programBytes) > 0; i++ { // Programs are assigned round-robin.
 		clusterBytes += max(0, float64(programBytes[i%len(programBytes)])-nodeBytes)
 	}
+
 	all := []part{
 		{clusterBytes, fmt.Sprintf("{node-count} %.0f is a large cluster", nodes)},
 		{clients * clientBytes, fmt.Sprintf("{concurrency} creates %.0f clients", clients)},
@@ -105,6 +114,7 @@ func parts(o *testbench.Options, engine Engine, programBytes []int) []part {
 	if o.Ordered() || len(o.Actions) > 0 { // these may end before the time limit
 		return all
 	}
+
 	// A high rate is a usual way to saturate a cluster. Each client then waits for one reply at a time.
 	rate := o.Rate
 	if trip := 4*time.Duration(o.LatencyMs)*time.Millisecond + 4*o.Jitter + o.ServiceTime; trip > 0 {
@@ -117,6 +127,7 @@ func parts(o *testbench.Options, engine Engine, programBytes []int) []part {
 		rate * seconds * operationBytes,
 		fmt.Sprintf("{rate} %.10g and {time-limit} %.10g produce %.3g operations", o.Rate, seconds, rate*seconds),
 	})
+
 	var faults float64
 	for _, f := range o.Faults.All() {
 		if slices.Contains(o.Nemesis, f.Name) {
@@ -130,9 +141,11 @@ func parts(o *testbench.Options, engine Engine, programBytes []int) []part {
 	if engine == Processes {
 		faults = min(faults, processRateMin*seconds)
 	}
+
 	return append(all, part{
 		faults * operationBytes,
-		fmt.Sprintf("{nemesis-interval} %v and {time-limit} %.10g produce %.3g faults", o.NemesisInterval, seconds, faults),
+		fmt.Sprintf("{nemesis-interval} %v and {time-limit} %.10g produce %.3g faults",
+			o.NemesisInterval, seconds, faults),
 	})
 }
 
@@ -142,7 +155,9 @@ func CheckTimer(o *testbench.Options, flag string, period time.Duration) error {
 	if period <= 0 {
 		return nil
 	}
-	if ticks := float64(len(o.Nodes())) * (o.TimeLimit + o.Recovery).Seconds() / period.Seconds(); ticks > TicksMax {
+
+	ticks := float64(len(o.Nodes())) * (o.TimeLimit + o.Recovery).Seconds() / period.Seconds()
+	if ticks > TicksMax {
 		return setting.Errorf("{"+flag+"} %v and {time-limit} %.10g produce %.3g timer events, but the limit is %.3g: "+
 			"choose a longer interval or a shorter run", period, o.TimeLimit.Seconds(), ticks, float64(TicksMax))
 	}
@@ -165,6 +180,7 @@ func available() memory {
 			lowest = m
 		}
 	}
+
 	if os.Getenv("GOMEMLIMIT") != "" {
 		if chosen := float64(debug.SetMemoryLimit(-1)); chosen > lowest.bytes {
 			return memory{chosen, "GOMEMLIMIT"}
