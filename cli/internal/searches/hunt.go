@@ -40,6 +40,7 @@ func HuntCommand(p *program.Program) *cobra.Command {
 		ValidArgsFunction: c.program.CompleteWorkload,
 		RunE:              func(cmd *cobra.Command, args []string) error { return c.run(cmd.Flags(), args) },
 	}
+
 	flags := cmd.Flags()
 	flags.StringSliceVar(&c.searches, "search", search.Names(), "search `strategies`, comma-separated")
 	flags.StringSliceVar(&c.bugs, "bug", nil, "comma-separated `bugs` to test (default: all)")
@@ -64,6 +65,7 @@ func (c *huntCommand) check(flags *pflag.FlagSet) error {
 	case c.read != "" && flags.Changed("csv"):
 		return errors.New("--read cannot be used with --csv: it runs nothing, so there are no results to write")
 	}
+
 	for _, name := range c.searches {
 		if _, err := search.New(name, testbench.Options{}); err != nil {
 			return err
@@ -84,6 +86,7 @@ func (c *huntCommand) run(flags *pflag.FlagSet, args []string) error {
 		many.TellHunts(os.Stdout, hunts)
 		return nil
 	}
+
 	bugs, err := c.program.Bugs(args, c.bugs)
 	if err != nil {
 		return err
@@ -92,18 +95,23 @@ func (c *huntCommand) run(flags *pflag.FlagSet, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	shown, release := progress.Watched(c.quiet)
 	defer release()
 	shown.Show(progress.Bar(0, len(bugs)*len(c.searches), "bugs and strategies"))
-	hunts := many.Hunts{Searches: c.searches, Repetitions: c.repetitions, Seeds: c.seeds, Limit: c.limit, First: c.seed}.
-		Make(shown.Context, bugs, func(pairs, of int) { shown.Show(progress.Bar(pairs, of, "bugs and strategies")) })
+	plan := many.Hunts{Searches: c.searches, Repetitions: c.repetitions, Seeds: c.seeds, Limit: c.limit, First: c.seed}
+	hunts := plan.Make(shown.Context, bugs, func(pairs, of int) {
+		shown.Show(progress.Bar(pairs, of, "bugs and strategies"))
+	})
 	shown.Clear()
+
 	if len(hunts) > 0 {
 		many.TellHunts(reports, hunts)
 	}
 	if err := cmdline.WriteOutput(c.csv, func(w io.Writer) error { return many.WriteHunts(w, hunts) }); err != nil {
 		return err
 	}
+
 	switch {
 	case shown.Interrupted():
 		fmt.Fprintf(reports, "\ninterrupted after %s\n", report.Plural(len(hunts), "hunt", "hunts"))

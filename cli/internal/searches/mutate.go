@@ -33,16 +33,20 @@ func MutateCommand(p *program.Program) *cobra.Command {
 		Args:              command.Exactly(1, "one service", "for example eddy mutate kafka"),
 		ValidArgsFunction: c.program.CompleteWorkload,
 	}
+
 	cmd.Flags().IntVar(&c.seeds, "seeds", 10, "runs per bug and fault")
 	cmd.Flags().Uint64Var(&c.seed, "seed", 1, "first seed")
 	cmd.Flags().StringSliceVar(&c.bugs, "bug", nil, "comma-separated `bugs` to test (default: all)")
 	cmd.Flags().BoolVar(&c.quiet, "quiet", false, "do not show progress")
+
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		if c.seeds < 1 {
 			return fmt.Errorf("--seeds %d: expected at least 1", c.seeds)
-		} else if c.seeds > mutateSeedsMax {
+		}
+		if c.seeds > mutateSeedsMax {
 			return fmt.Errorf("--seeds %d: expected at most %d for each bug and fault", c.seeds, mutateSeedsMax)
 		}
+
 		bugs, err := c.program.Bugs(args, c.bugs)
 		if err != nil {
 			return err
@@ -55,7 +59,9 @@ func MutateCommand(p *program.Program) *cobra.Command {
 func (c *mutateCommand) run(bugs []many.Bug) error {
 	shown, release := progress.Watched(c.quiet)
 	defer release()
-	tried, faults := many.Mutations{Seeds: c.seeds, First: c.seed}, many.Faults(bugs)
+
+	tried := many.Mutations{Seeds: c.seeds, First: c.seed}
+	faults := many.Faults(bugs)
 	var rows []many.Noticed
 	for i, b := range bugs {
 		shown.Show(progress.Bar(i, len(bugs), "bugs"))
@@ -66,6 +72,7 @@ func (c *mutateCommand) run(bugs []many.Bug) error {
 		rows = append(rows, row)
 	}
 	shown.Clear()
+
 	if len(rows) > 0 {
 		tried.Tell(os.Stdout, faults, rows)
 	}
@@ -73,7 +80,10 @@ func (c *mutateCommand) run(bugs []many.Bug) error {
 		fmt.Printf("\ninterrupted after %d of %d bugs\n", len(rows), len(bugs))
 		return command.ExitStatus(testbench.ExitCouldNot)
 	}
-	if slices.ContainsFunc(rows, func(n many.Noticed) bool { return n.Any() == (n.Bug == many.NoBug) }) {
+
+	// A bug that no fault reveals is a failure, and so is a failed run without a bug.
+	isUnexpected := func(n many.Noticed) bool { return n.Any() == (n.Bug == many.NoBug) }
+	if slices.ContainsFunc(rows, isUnexpected) {
 		return command.ExitStatus(1)
 	}
 	return nil

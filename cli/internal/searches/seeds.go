@@ -1,5 +1,6 @@
 // Package searches has the commands that search many simulated runs for failures: the sweeps and the exhaustive search
-// of eddy sim, eddy hunt and eddy mutate. Package many executes the runs; this package prints and shrinks their results.
+// of eddy sim, eddy hunt and eddy mutate. Package many executes the runs; this package prints and shrinks their
+// results.
 package searches
 
 import (
@@ -80,9 +81,10 @@ func tellOverloaded(to io.Writer, r *many.Result) {
 	if len(runs) == 0 {
 		return
 	}
+
 	worst := slices.MaxFunc(runs, func(a, b many.Verdict) int { return cmp.Compare(rejected(a), rejected(b)) })
-	fmt.Fprintf(to, "  %-15s in %d of %d seeds; with seed %d, the nodes rejected %s\n", "overloaded", len(runs), len(r.All), worst.Seed,
-		report.Plural(rejected(worst), "request", "requests"))
+	fmt.Fprintf(to, "  %-15s in %d of %d seeds; with seed %d, the nodes rejected %s\n",
+		"overloaded", len(runs), len(r.All), worst.Seed, report.Plural(rejected(worst), "request", "requests"))
 }
 
 // tellActors prints the number of runs in which actors panicked, restarted or rejected messages. It describes the first
@@ -92,8 +94,10 @@ func tellActors(to io.Writer, r *many.Result) {
 	if len(runs) == 0 {
 		return
 	}
+
 	worst := slices.MaxFunc(runs, func(a, b many.Verdict) int { return cmp.Compare(len(a.Actors), len(b.Actors)) })
-	fmt.Fprintf(to, "  %-15s panicked, restarted or rejected messages in %d of %d seeds, such as seed %d:\n", "actors", len(runs), len(r.All), worst.Seed)
+	fmt.Fprintf(to, "  %-15s panicked, restarted or rejected messages in %d of %d seeds, such as seed %d:\n",
+		"actors", len(runs), len(r.All), worst.Seed)
 	for _, text := range worst.Actors {
 		fmt.Fprintf(to, "  %-15s %s\n", "", report.OneLine(text))
 	}
@@ -101,16 +105,20 @@ func tellActors(to io.Writer, r *many.Result) {
 
 // tellMissed prints each missed target, the number of runs that missed it, and the first seed that did.
 func tellMissed(to io.Writer, r *many.Result) {
-	first, times := map[string]uint64{}, map[string]int{}
+	first := map[string]uint64{}
+	times := map[string]int{}
 	for _, v := range r.Missed {
 		for _, target := range v.Missed {
-			if times[target]++; times[target] == 1 {
+			times[target]++
+			if times[target] == 1 {
 				first[target] = v.Seed
 			}
 		}
 	}
+
 	for _, target := range slices.Sorted(maps.Keys(times)) {
-		fmt.Fprintf(to, "  missed target    %s: in %d of %d seeds, first in seed %d\n", target, times[target], len(r.All), first[target])
+		fmt.Fprintf(to, "  missed target    %s: in %d of %d seeds, first in seed %d\n",
+			target, times[target], len(r.All), first[target])
 	}
 }
 
@@ -148,8 +156,11 @@ func tellSolved(to io.Writer, meta report.Meta, r *many.Result) {
 	if name == "" || len(meta.ChangedFlags) > 0 {
 		return
 	}
+
 	isOfficial := func(missed string) bool {
-		return slices.ContainsFunc(meta.Targets, func(t report.Target) bool { return t.AddedTo == "" && describes(missed, t) })
+		return slices.ContainsFunc(meta.Targets, func(t report.Target) bool {
+			return t.AddedTo == "" && describes(missed, t)
+		})
 	}
 	solved := 0
 	for _, v := range r.All {
@@ -157,32 +168,41 @@ func tellSolved(to io.Writer, meta report.Meta, r *many.Result) {
 			solved++
 		}
 	}
-	fmt.Fprintf(to, "  official         %s is solved in %d of %s\n", name, solved, report.Plural(len(r.All), "seed", "seeds"))
+	fmt.Fprintf(to, "  official         %s is solved in %d of %s\n",
+		name, solved, report.Plural(len(r.All), "seed", "seeds"))
 }
 
 // TellUntested prints the "not tested" notes that apply to at least half of a sweep's runs, and all those about a
 // fault that hit no node. It uses the wording of the first run that has each note, and calls it an example if the
-// figures of other runs differ.
+// numbers in the notes of other runs differ.
 func TellUntested(to io.Writer, r *many.Result) {
 	var firsts []string
-	counts, copies := make(map[string]int), make(map[string]int) // by the kind of a note, and by its exact text
+	counts := make(map[string]int) // by the kind of a note
+	copies := make(map[string]int) // by its exact text
 	kindOf := func(text string) string { return numbers().ReplaceAllString(text, "") }
 	for _, v := range r.All {
 		for _, text := range v.Untested {
 			copies[text]++
-			if counts[kindOf(text)]++; counts[kindOf(text)] == 1 {
+			kind := kindOf(text)
+			counts[kind]++
+			if counts[kind] == 1 {
 				firsts = append(firsts, text)
 			}
 		}
 	}
+
 	for _, text := range firsts {
-		if n := counts[kindOf(text)]; 2*n >= len(r.All) || strings.Contains(text, "which affected no node") {
-			example := ""
-			if copies[text] < n {
-				example = ", for example"
-			}
-			fmt.Fprintf(to, "  %-15s in %d of %d seeds%s: %s\n", "not tested", min(n, len(r.All)), len(r.All), example, report.OneLine(text))
+		n := counts[kindOf(text)]
+		if 2*n < len(r.All) && !strings.Contains(text, "which affected no node") {
+			continue
 		}
+
+		example := ""
+		if copies[text] < n {
+			example = ", for example"
+		}
+		fmt.Fprintf(to, "  %-15s in %d of %d seeds%s: %s\n",
+			"not tested", min(n, len(r.All)), len(r.All), example, report.OneLine(text))
 	}
 }
 
@@ -195,13 +215,17 @@ func tellRanges(to io.Writer, r *many.Result) {
 			plain = append(plain, v.Figures)
 		}
 	}
-	switch stalled := len(r.Valid) - len(plain); {
+
+	stalled := len(r.Valid) - len(plain)
+	switch {
 	case stalled == 0:
 		fmt.Fprint(to, sweep.Ranges(plain))
 	case len(plain) == 0:
-		fmt.Fprintf(to, "%s  %-15s in all of these runs, so their latencies are higher than usual\n", sweep.Ranges(r.Valid), "stalls")
+		fmt.Fprintf(to, "%s  %-15s in all of these runs, so their latencies are higher than usual\n",
+			sweep.Ranges(r.Valid), "stalls")
 	default:
-		fmt.Fprintf(to, "%s  %-15s in %s, excluded from the metrics above\n", sweep.Ranges(plain), "stalls", report.Plural(stalled, "run", "runs"))
+		fmt.Fprintf(to, "%s  %-15s in %s, excluded from the metrics above\n",
+			sweep.Ranges(plain), "stalls", report.Plural(stalled, "run", "runs"))
 	}
 }
 
@@ -216,9 +240,11 @@ func tellTiming(to io.Writer, s sim.Simulation, r *many.Result) {
 // tellNoWaiting prints a note if no request ever waited in a mailbox, because the sweep has then not tested how actors
 // handle a backlog.
 func tellNoWaiting(to io.Writer, s sim.Simulation, r *many.Result) {
-	if s.Programs != nil || len(r.Valid) == 0 || slices.ContainsFunc(r.All, func(v many.Verdict) bool { return v.Waited }) {
+	waited := func(v many.Verdict) bool { return v.Waited }
+	if s.Programs != nil || len(r.Valid) == 0 || slices.ContainsFunc(r.All, waited) {
 		return
 	}
+
 	remedy := "raise --seeds or --rate"
 	if s.Options.Stalls == stalls.Off {
 		remedy = "add --stalls on"
@@ -236,12 +262,14 @@ func tellDependencies(to io.Writer, s sim.Simulation) {
 	if len(modules) == 0 || s.Options.Pauses == goroutines.PausesNever {
 		return
 	}
+
 	const most = 3
 	how := "pause only at locks and channels"
 	if loaded.HaveWASM() {
 		how = "do not pause"
 	}
-	fmt.Fprintf(to, "  %-15s Goroutines in dependencies %s. To pause them at every statement, add\n  %-15s --pause-modules %s\n",
+	fmt.Fprintf(to, "  %-15s Goroutines in dependencies %s. To pause them at every statement, add\n"+
+		"  %-15s --pause-modules %s\n",
 		"not tested", how, "", strings.Join(modules[:min(len(modules), most)], ","))
 }
 
@@ -254,22 +282,29 @@ func (c *Search) RunSeeds(s sim.Simulation) error {
 	b.KeepGoing = c.KeepGoing
 	b.On = vet.InTurns(many.Cores(0))
 	c.NoShrink = c.NoShrink || len(s.Violations) > 0 // Every run of such a program fails.
-	var before []many.Group                          // nil if there is no earlier sweep to compare with
+
+	var before []many.Group // nil if there is no earlier sweep to compare with
 	if c.Against != "" {
-		if before, err = many.ReadGroups(c.Against, s.Options.Workload); err != nil {
+		before, err = many.ReadGroups(c.Against, s.Options.Workload)
+		if err != nil {
 			return fmt.Errorf("--against %w", err)
 		}
 	}
+
 	fmt.Fprintf(c.To.Out(), "Running %d seeds from %d in the simulator%s.\n", b.Count, b.First, c.Remote.Where())
 	shown, release := progress.Watched(c.To.Quiet)
 	defer release()
 	if c.Remote.Enabled() {
 		work := workers.Work{
-			Runs: [][]string{cmdline.Arguments(s.Options, s.NodeArgs)}, First: b.First, Seeds: b.Count,
-			Search: c.Strategy, Challenge: officially(c.Challenge, s.Meta),
+			Runs:      [][]string{cmdline.Arguments(s.Options, s.NodeArgs)},
+			First:     b.First,
+			Seeds:     b.Count,
+			Search:    c.Strategy,
+			Challenge: officially(c.Challenge, s.Meta),
 		}
 		b.On = c.Remote.Pool(work, shown.OfWorkers(shown.Interrupted))
 	}
+
 	made, err := b.Make(shown.Context, func(made, failed int) {
 		shown.Show(progress.Bar(made, b.Count, fmt.Sprintf("seeds, %d failed", failed)))
 	})
@@ -280,18 +315,24 @@ func (c *Search) RunSeeds(s sim.Simulation) error {
 	if err != nil {
 		return err
 	}
+
 	doubt := c.To.Source.Tell(c.To.Out())
-	status, failures := made.Status(), made.Failures
+	status := made.Status()
+	failures := made.Failures
 	why, err := c.report(b, &made)
+
 	// Write the file before shrinking, which may take minutes.
 	file := b.File(&made, why)
 	file.Doubt = doubt
 	err = errors.Join(err, cmdline.WriteJSONFile(c.To.JSON, file))
+
+	canShrink := len(failures) > 0 && failures[0].Nondeterminism == "" && !c.NoShrink
 	if c.KeepGoing && (len(failures) > 1 || before != nil) {
 		c.triage(b, &made, why, before, shown)
-	} else if len(failures) > 0 && failures[0].Nondeterminism == "" && !c.NoShrink && !shown.Interrupted() {
+	} else if canShrink && !shown.Interrupted() {
 		shrinkAndTell(c.To.Out(), b.Planned(failures[0].Seed), failures[0].Failure, shown)
 	}
+
 	if made.Interrupted {
 		args, _ := s.Written(b.Base.Seeded(b.First).Options, s.NodeArgs, []string{"--seeds", fmt.Sprint(b.Count)})
 		command.TellResume(c.To.Out(), c.Remote, args)
@@ -313,87 +354,107 @@ func officially(challenge string, meta report.Meta) string {
 // reasons for the first [reasonsMax] failures, keyed by seed.
 func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, err error) {
 	why = map[uint64]string{}
-	failures := r.Failures
-	if len(failures) == 0 {
-		tellOverloaded(c.To.Out(), r)
-		tellActors(c.To.Out(), r)
-		tellRanges(c.To.Out(), r)
-		tellTiming(c.To.Out(), b.Base, r)
-		TellVacuous(c.To.Out(), b, r, c.Strategy)
-		tellRuns(c.To.Out(), "finding", r.Found)
-		tellMissed(c.To.Out(), r)
-		tellNarrow(c.To.Out(), b.Base.Meta, r)
-		tellSolved(c.To.Out(), b.Base.Meta, r)
-		TellUntested(c.To.Out(), r)
-		tellNoWaiting(c.To.Out(), b.Base, r)
-		tellDependencies(c.To.Out(), b.Base)
+	out := c.To.Out()
+	if len(r.Failures) == 0 {
+		tellOverloaded(out, r)
+		tellActors(out, r)
+		tellRanges(out, r)
+		tellTiming(out, b.Base, r)
+		TellVacuous(out, b, r, c.Strategy)
+		tellRuns(out, "finding", r.Found)
+		tellMissed(out, r)
+		tellNarrow(out, b.Base.Meta, r)
+		tellSolved(out, b.Base.Meta, r)
+		TellUntested(out, r)
+		tellNoWaiting(out, b.Base, r)
+		tellDependencies(out, b.Base)
 		return why, c.tellSummary(b, r)
 	}
-	for i, f := range failures {
-		s := b.Planned(f.Seed)
-		s.Meta.Flags = nil
-		fmt.Fprintf(c.To.Out(), "\nseed %d: %s\n", f.Seed, report.OneLine(f.Failure))
-		if f.Nondeterminism != "" { // The run has no other failure.
-			why[f.Seed] = checker.NotDeterministic
-			tellNondeterminism(c.To.Out(), f.Nondeterminism)
-			continue
-		}
-		outcome := c.runForFiles(s)
-		isInReport := i == 0 && f.Trouble == many.Judge(f.Seed, &outcome).Trouble
-		if f.Trouble != "" && !isInReport {
-			fmt.Fprintf(c.To.Out(), "  error   %s\n", report.OneLine(f.Trouble))
-		}
-		if f.Trouble != "" && outcome.Err == nil {
-			why[f.Seed] = many.Reason(f.Trouble)
-			c.tellRerunHadNoError(s)
-			continue
-		}
 
-		if sim.Differs(f.Digest, &outcome) {
-			text := sim.Nondeterminism(s.Options, func() sim.Config { return s.Config(nil) })
-			failures[i].Nondeterminism, why[f.Seed] = text, checker.NotDeterministic
-			tellNondeterminism(c.To.Out(), text)
-			if !c.failAgain(s, f.Failure, &outcome) {
-				continue
-			}
-			outcome.Run.Nondeterminism = text
+	for i := range r.Failures {
+		f := &r.Failures[i]
+		if err := c.reportFailure(b.Planned(f.Seed), f, i, why); err != nil {
+			return why, err
 		}
-		if i < reasonsMax {
-			command.ExplainRun(s, &outcome)
-			why[f.Seed] = many.Reason(cmp.Or(outcome.Meta.Cause, outcome.Run.Storm.Summary))
-			if failures[i].Nondeterminism = outcome.Run.Nondeterminism; outcome.Run.Nondeterminism != "" {
-				why[f.Seed] = strings.TrimSuffix(checker.NotDeterministic+": "+why[f.Seed], ": ")
-			}
-		}
-		c.To.NoteDoubt(&outcome)
-		if i == 0 {
-			command.SuggestStrictActors(s, &outcome)
-			// Without a Source, the report leaves the offer of --bin to the summary.
-			err := command.Outputs{Reports: c.To.Reports}.Finish(&outcome)
-			if err != nil && outcome.ExitStatus() == 0 {
-				return why, err
-			}
-		} else if outcome.Meta.Dir != "" {
-			fmt.Fprintf(c.To.Out(), "  files   %s\n", outcome.Meta.Dir)
-		}
-		fmt.Fprintf(c.To.Out(), "  replay  %s\n", s.Command())
 	}
+
 	if len(r.Found)+len(r.Missed) > 0 {
-		fmt.Fprintln(c.To.Out())
-		tellRuns(c.To.Out(), "finding", r.Found)
-		tellMissed(c.To.Out(), r)
+		fmt.Fprintln(out)
+		tellRuns(out, "finding", r.Found)
+		tellMissed(out, r)
 	}
-	tellSolved(c.To.Out(), b.Base.Meta, r)
+	tellSolved(out, b.Base.Meta, r)
 	return why, c.tellSummary(b, r)
+}
+
+// reportFailure reruns and prints the failure with the given index, and adds its reason to why. If the rerun shows that
+// the nodes are not deterministic, it records that in f.
+func (c *Search) reportFailure(s sim.Simulation, f *many.Verdict, index int, why map[uint64]string) error {
+	out := c.To.Out()
+	s.Meta.Flags = nil
+	fmt.Fprintf(out, "\nseed %d: %s\n", f.Seed, report.OneLine(f.Failure))
+	if f.Nondeterminism != "" { // The run has no other failure.
+		why[f.Seed] = checker.NotDeterministic
+		tellNondeterminism(out, f.Nondeterminism)
+		return nil
+	}
+
+	outcome := c.runForFiles(s)
+	isInReport := index == 0 && f.Trouble == many.Judge(f.Seed, &outcome).Trouble
+	if f.Trouble != "" && !isInReport {
+		fmt.Fprintf(out, "  error   %s\n", report.OneLine(f.Trouble))
+	}
+	if f.Trouble != "" && outcome.Err == nil {
+		why[f.Seed] = many.Reason(f.Trouble)
+		c.tellRerunHadNoError(s)
+		return nil
+	}
+
+	if sim.Differs(f.Digest, &outcome) {
+		text := sim.Nondeterminism(s.Options, func() sim.Config { return s.Config(nil) })
+		f.Nondeterminism = text
+		why[f.Seed] = checker.NotDeterministic
+		tellNondeterminism(out, text)
+		if !c.failAgain(s, f.Failure, &outcome) {
+			return nil
+		}
+		outcome.Run.Nondeterminism = text
+	}
+
+	if index < reasonsMax {
+		command.ExplainRun(s, &outcome)
+		why[f.Seed] = many.Reason(cmp.Or(outcome.Meta.Cause, outcome.Run.Storm.Summary))
+		f.Nondeterminism = outcome.Run.Nondeterminism
+		if f.Nondeterminism != "" {
+			why[f.Seed] = strings.TrimSuffix(checker.NotDeterministic+": "+why[f.Seed], ": ")
+		}
+	}
+
+	c.To.NoteDoubt(&outcome)
+	if index == 0 {
+		command.SuggestStrictActors(s, &outcome)
+		// Without a Source, the report leaves the offer of --bin to the summary.
+		err := command.Outputs{Reports: c.To.Reports}.Finish(&outcome)
+		if err != nil && outcome.ExitStatus() == 0 {
+			return err
+		}
+	} else if outcome.Meta.Dir != "" {
+		fmt.Fprintf(out, "  files   %s\n", outcome.Meta.Dir)
+	}
+	fmt.Fprintf(out, "  replay  %s\n", s.Command())
+	return nil
 }
 
 // tellRerunHadNoError reports that a seed could not run in the sweep, although it can run on its own.
 func (c *Search) tellRerunHadNoError(s sim.Simulation) {
 	if c.Remote.Enabled() {
-		fmt.Fprintln(c.To.Out(), "  That was on a worker. The seed can run on this machine, so a restart of the workers may help.")
+		fmt.Fprintln(c.To.Out(), "  That was on a worker. "+
+			"The seed can run on this machine, so a restart of the workers may help.")
 		return
 	}
-	fmt.Fprintln(c.To.Out(), "  A second run of the seed did not have this error, so it may depend on concurrent runs or on the machine.")
+
+	fmt.Fprintln(c.To.Out(), "  A second run of the seed did not have this error, "+
+		"so it may depend on concurrent runs or on the machine.")
 	fmt.Fprintf(c.To.Out(), "  replay  %s\n", s.Command())
 }
 
@@ -407,7 +468,8 @@ func (c *Search) tellSummary(b many.Sweep, r *many.Result) error {
 
 // tellNondeterminism reports a failure that cannot be reproduced.
 func tellNondeterminism(to io.Writer, text string) {
-	fmt.Fprintf(to, "  %s: %s\n  Eddy does not shrink a run that it cannot reproduce.\n", checker.NotDeterministic, report.OneLine(text))
+	fmt.Fprintf(to, "  %s: %s\n  Eddy does not shrink a run that it cannot reproduce.\n",
+		checker.NotDeterministic, report.OneLine(text))
 }
 
 // failAgain replaces a rerun, and its files, until it has the given failure. It prints and reports whether it has.
@@ -431,7 +493,10 @@ func (c *Search) failAgain(s sim.Simulation, failure string, rerun *testbench.Ou
 
 // Summary returns the last line of the report of a sweep that was to have the planned number of runs.
 func Summary(r *many.Result, planned int) string {
-	made, failed, vacuous := len(r.All), len(r.Failures), ""
+	made := len(r.All)
+	failed := len(r.Failures)
+
+	vacuous := ""
 	if n := len(r.Vacuous); n > 0 {
 		vacuous = fmt.Sprintf(", %d vacuous", n)
 	}
@@ -442,11 +507,14 @@ func Summary(r *many.Result, planned int) string {
 	if n := len(r.Missed); n > 0 {
 		beyond += fmt.Sprintf(", but %d missed a target", n)
 	}
+
 	switch {
 	case r.Interrupted:
-		return fmt.Sprintf("interrupted after %d of %d seeds: %d failed, %d valid%s", made, planned, failed, len(r.Valid), vacuous) + beyond
+		return fmt.Sprintf("interrupted after %d of %d seeds: %d failed, %d valid%s",
+			made, planned, failed, len(r.Valid), vacuous) + beyond
 	case failed > 0 && made < planned:
-		return fmt.Sprintf("%s, %d of %s failed%s (stopped at the first failure); --keep-going runs all %d", Outcome(r), failed, report.Plural(made, "seed", "seeds"), vacuous+beyond, planned)
+		return fmt.Sprintf("%s, %d of %s failed%s (stopped at the first failure); --keep-going runs all %d",
+			Outcome(r), failed, report.Plural(made, "seed", "seeds"), vacuous+beyond, planned)
 	case failed > 0:
 		return fmt.Sprintf("%s, %d of %d seeds failed%s", Outcome(r), failed, planned, vacuous) + beyond
 	case vacuous != "":
@@ -467,7 +535,8 @@ func (c *Search) runForFiles(s sim.Simulation) testbench.Outcome {
 func Shrink(s sim.Simulation, failure string, shown *progress.Line) (smallest sim.Simulation, tries int) {
 	defer shown.Clear()
 	return many.Shrink(shown.Context, s, failure, func(tries int, o *testbench.Options) {
-		shown.Show(fmt.Sprintf("shrinking the failed run: %d runs tried, now at %s and %v", tries, report.Plural(len(o.Nodes()), "node", "nodes"), o.TimeLimit))
+		shown.Show(fmt.Sprintf("shrinking the failed run: %d runs tried, now at %s and %v",
+			tries, report.Plural(len(o.Nodes()), "node", "nodes"), o.TimeLimit))
 	})
 }
 
@@ -476,6 +545,7 @@ func shrinkAndTell(to io.Writer, s sim.Simulation, failure string, shown *progre
 	if failure == sim.CouldNotRun || failure == sim.TooMuchWork {
 		return
 	}
+
 	smallest, tries := Shrink(s, failure, shown)
 	if text := many.Recheck(shown.Context, smallest, 0); text != "" {
 		fmt.Fprintln(to)
@@ -486,18 +556,24 @@ func shrinkAndTell(to io.Writer, s sim.Simulation, failure string, shown *progre
 		fmt.Fprintf(to, "\nFound no smaller run that fails in the same way; %d runs were tried.\n", tries)
 		return
 	}
-	size := func(o testbench.Options) string {
-		unit := "operations"
-		if o.Rate == 1 {
-			unit = "operation"
-		}
-		return fmt.Sprintf("%s, %v and %v %s per second", report.Plural(len(o.Nodes()), "node", "nodes"), o.TimeLimit, o.Rate, unit)
+
+	before := describeSize(s.Options)
+	after := describeSize(smallest.Options)
+	shrunk := "Shrunk from " + before + " to " + after
+	if before == after {
+		shrunk = "Found a simpler run, also with " + before
 	}
-	was, is := size(s.Options), size(smallest.Options)
-	shrunk := "Shrunk from " + was + " to " + is
-	if was == is {
-		shrunk = "Found a simpler run, also with " + was
-	}
-	fmt.Fprintf(to, "\n%s; %d runs were tried. It still fails (%s)%s:\n", shrunk, tries, failure, again.Decisions(smallest))
+	fmt.Fprintf(to, "\n%s; %d runs were tried. It still fails (%s)%s:\n",
+		shrunk, tries, failure, again.Decisions(smallest))
 	fmt.Fprintln(to, "  "+smallest.Command())
+}
+
+// describeSize returns the number of nodes, the duration and the rate of a run as a phrase.
+func describeSize(o testbench.Options) string {
+	unit := "operations"
+	if o.Rate == 1 {
+		unit = "operation"
+	}
+	nodes := report.Plural(len(o.Nodes()), "node", "nodes")
+	return fmt.Sprintf("%s, %v and %v %s per second", nodes, o.TimeLimit, o.Rate, unit)
 }

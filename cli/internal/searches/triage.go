@@ -41,23 +41,18 @@ func TellGroups(to io.Writer, groups, earlier []many.Group, shrunk func(many.Gro
 	if len(groups) > 0 {
 		fmt.Fprintf(to, "\nFailures by kind and, where known, by what went wrong first:\n")
 	}
+
 	for i, g := range groups {
-		fmt.Fprintf(to, "  %s%s: %s\n", report.Plural(len(g.Seeds), "run", "runs"), isNew(g, earlier), report.OneLine(g.String()))
-		var seeds []string
-		for _, seed := range g.Seeds[:min(seedsShown, len(g.Seeds))] {
-			seeds = append(seeds, fmt.Sprint(seed))
-		}
-		more := ""
-		if n := len(g.Seeds) - seedsShown; n > 0 {
-			more = fmt.Sprintf(" and %d more", n)
-		}
-		fmt.Fprintf(to, "      seeds %s%s\n", strings.Join(seeds, ", "), more)
+		runs := report.Plural(len(g.Seeds), "run", "runs")
+		fmt.Fprintf(to, "  %s%s: %s\n", runs, isNew(g, earlier), report.OneLine(g.String()))
+		tellSeeds(to, g.Seeds)
 		if i < groupsShrunk {
 			if command := shrunk(g); command != "" {
 				fmt.Fprintf(to, "      %s\n", command)
 			}
 		}
 	}
+
 	for _, before := range earlier {
 		if !slices.ContainsFunc(groups, before.Is) {
 			fmt.Fprintf(to, "  gone: %s (%d before)\n", report.OneLine(before.String()), len(before.Seeds))
@@ -65,10 +60,27 @@ func TellGroups(to io.Writer, groups, earlier []many.Group, shrunk func(many.Gro
 	}
 }
 
+// tellSeeds prints the first few seeds of a group, and the number of the others.
+func tellSeeds(to io.Writer, seeds []uint64) {
+	var shown []string
+	for _, seed := range seeds[:min(seedsShown, len(seeds))] {
+		shown = append(shown, fmt.Sprint(seed))
+	}
+
+	more := ""
+	if n := len(seeds) - seedsShown; n > 0 {
+		more = fmt.Sprintf(" and %d more", n)
+	}
+	fmt.Fprintf(to, "      seeds %s%s\n", strings.Join(shown, ", "), more)
+}
+
 // triage prints the failures of a --keep-going sweep by group, each with the command of a shrunk run.
-func (c *Search) triage(b many.Sweep, r *many.Result, why map[uint64]string, earlier []many.Group, shown *progress.Line) {
+func (c *Search) triage(
+	b many.Sweep, r *many.Result, why map[uint64]string, earlier []many.Group, shown *progress.Line,
+) {
 	ctx, cancel := context.WithTimeout(shown.Context, many.ShrinkTimeMax) // one deadline for all groups
 	defer cancel()
+
 	TellGroups(c.To.Out(), many.Grouped(r.Failures, why), earlier, func(g many.Group) string {
 		s := b.Planned(g.Seeds[0])
 		if c.NoShrink || strings.HasPrefix(why[g.Seeds[0]], checker.NotDeterministic) || ctx.Err() != nil {
@@ -80,6 +92,7 @@ func (c *Search) triage(b many.Sweep, r *many.Result, why map[uint64]string, ear
 		shown.Clear()
 		return smallest.Command()
 	})
+
 	if len(r.Failures) > reasonsMax {
 		fmt.Fprintf(c.To.Out(), "  Only the first %d failures were analysed to find their cause.\n", reasonsMax)
 	}

@@ -19,13 +19,18 @@ const vacuousShareMax = 0.1
 // if no run is valid.
 func TellVacuous(to io.Writer, b many.Sweep, r *many.Result, strategy string) {
 	tellRuns(to, "vacuous", r.Vacuous)
-	if float64(len(r.Vacuous)) <= vacuousShareMax*float64(len(r.All)) || strategy != search.Random && len(r.Valid) > 0 {
+
+	areFew := float64(len(r.Vacuous)) <= vacuousShareMax*float64(len(r.All))
+	areExpected := strategy != search.Random && len(r.Valid) > 0
+	if areFew || areExpected {
 		return
 	}
+
 	i := slices.IndexFunc(r.Vacuous, func(v many.Verdict) bool { return v.Error.Persistent })
 	if i < 0 {
 		i = max(0, slices.IndexFunc(r.Vacuous, func(v many.Verdict) bool { return v.Error.Text != "" }))
 	}
+
 	example := r.Vacuous[i]
 	if example.Error.Text != "" {
 		fmt.Fprintf(to, "  %-15s seed %d: %s\n", "error replies", example.Seed, report.OneLine(example.Error.Text))
@@ -37,9 +42,12 @@ func TellVacuous(to io.Writer, b many.Sweep, r *many.Result, strategy string) {
 // vacuousAdvice returns advice on avoiding vacuous runs. It mentions only flags that can make more requests succeed.
 func vacuousAdvice(o *testbench.Options, e testbench.CommonError, anyValid bool) string {
 	if e.Persistent && !anyValid {
-		return "No run is valid, and the nodes keep replying with this error. Replay the run to see the first such request."
+		return "No run is valid, and the nodes keep replying with this error. " +
+			"Replay the run to see the first such request."
 	}
-	advice := "More than a tenth of the runs are vacuous: too few requests succeeded for a verdict. Use a longer --time-limit"
+
+	advice := "More than a tenth of the runs are vacuous: too few requests succeeded for a verdict. " +
+		"Use a longer --time-limit"
 	if len(o.Nemesis) == 0 {
 		return advice + " or\n  a higher --rate."
 	}
