@@ -42,6 +42,7 @@ func Command(p *program.Program, only string) *cobra.Command {
 			return err
 		},
 	}
+
 	_, err := p.Services.Named(only)
 	for _, s := range p.Services {
 		if s.Flags != nil && (err != nil || s.Workload.Name == only) {
@@ -51,8 +52,8 @@ func Command(p *program.Program, only string) *cobra.Command {
 	return serve
 }
 
-// Simulated reports whether the simulator has built the program as WebAssembly. Such a program calls only [Node], so the
-// linker omits the other commands. They contain a web server, and would take minutes to compile after every edit.
+// Simulated reports whether the simulator has built the program as WebAssembly. Such a program calls only [Node], so
+// the linker omits the other commands. They contain a web server, and would take minutes to compile after every edit.
 const Simulated = hosted.Active && runtime.GOOS == "wasip1"
 
 // Node runs the command serve, given a program's whole command line. That may be empty if there is only one service.
@@ -61,18 +62,23 @@ func Node(services cmdline.Services, args []string) error {
 		args = []string{"serve", services[0].Workload.Name}
 	}
 	if len(args) < 2 || args[0] != "serve" {
-		return fmt.Errorf("to run a node, add -- serve SERVICE after --bin and the other flags, with one of %s", strings.Join(services.Names(), ", "))
+		return fmt.Errorf("to run a node, add -- serve SERVICE after --bin and the other flags, with one of %s",
+			strings.Join(services.Names(), ", "))
 	}
+
 	s, err := services.Named(args[1])
 	if err != nil {
 		return err
-	} else if s.Flags == nil {
+	}
+	if s.Flags == nil {
 		return fmt.Errorf("the workload %s has no service", args[1])
 	}
+
 	cmd := serveOne(s)
 	if err := cmd.ParseFlags(args[2:]); err != nil {
 		return cmdline.ExplainUnknown(err, cmd.Flags())
-	} else if err := cmd.ValidateArgs(cmd.Flags().Args()); err != nil {
+	}
+	if err := cmd.ValidateArgs(cmd.Flags().Args()); err != nil {
 		return err
 	}
 	return cmd.RunE(cmd, args[2:])
@@ -101,6 +107,7 @@ func serveOne(s service.Service) *cobra.Command {
 		if os.Getenv(replay.Variable) != "" { // A replay reads the recording instead of the node's usual input.
 			return node.Run(made.Service, node.Options{})
 		}
+
 		recorded, err := record()
 		if err != nil {
 			return err
@@ -110,23 +117,35 @@ func serveOne(s service.Service) *cobra.Command {
 		for _, text := range made.Warnings {
 			log.Warn(text)
 		}
+
 		made.Trace.To = records
 		if !nodeflags.OfEddy(flags).Changed("trace") {
 			made.Trace.Mode = "" // The node then obeys node.TraceVariable.
 		}
-		options := node.Options{LineMax: made.LineMax, Log: log, Trace: made.Trace, Metrics: metrics, Record: recorded, Actors: made.Overrides}
+		options := node.Options{
+			LineMax: made.LineMax,
+			Log:     log,
+			Trace:   made.Trace,
+			Metrics: metrics,
+			Record:  recorded,
+			Actors:  made.Overrides,
+		}
 		defer runtime.KeepAlive(newBallast())
+
 		if !Simulated && cluster.Given(flags) {
 			ctx, release := progress.UntilInterrupt()
 			defer release()
 			return cluster.Serve(ctx, flags, s, made.Service, options)
 		}
+
 		if isatty.IsTerminal(os.Stdin.Fd()) {
-			fmt.Fprintf(os.Stderr, "This node reads messages from stdin, one JSON object per line, starting with init. To run a cluster, use %s test %s.\n", program.Command(nil), s.Workload.Name)
+			fmt.Fprintf(os.Stderr, "This node reads messages from stdin, one JSON object per line, "+
+				"starting with init. To run a cluster, use %s test %s.\n", program.Command(nil), s.Workload.Name)
 		}
 		terminated, release := onTerminate()
 		defer release()
-		options.In, options.Stop = cmd.InOrStdin(), terminated
+		options.In = cmd.InOrStdin()
+		options.Stop = terminated
 		if err := node.Run(made.Service, options); err != nil {
 			return command.ExitStatus(1) // The node has already logged the error.
 		}
@@ -162,8 +181,8 @@ func yieldHelp(cmd *cobra.Command) {
 	}
 }
 
-// repeatedSignal is the time in which a second SIGTERM is a duplicate of the first. timeout(1) sends its signal first to
-// its command and then to the whole process group.
+// repeatedSignal is the time in which a second SIGTERM is a duplicate of the first. timeout(1) sends its signal first
+// to its command and then to the whole process group.
 const repeatedSignal = 100 * time.Millisecond
 
 // onTerminate returns a channel that SIGTERM closes. A second SIGTERM has its default effect, which ends the process.
@@ -176,13 +195,13 @@ func onTerminate() (terminated <-chan struct{}, release func()) {
 	return ctx.Done(), release
 }
 
-// ballastBytes is the garbage that a node may accumulate in addition to what Go allows. Go collects whenever the heap has
-// doubled, so a busy node with little state would otherwise collect about a hundred times per second.
+// ballastBytes is the garbage that a node may accumulate in addition to what Go allows. Go collects whenever the heap
+// has doubled, so a busy node with little state would otherwise collect about a hundred times per second.
 const ballastBytes = 8 << 20
 
-// newBallast returns memory that only makes the heap seem larger. Nothing writes to it, so the operating system does not
-// allocate it. There is none if the user has configured the garbage collector, or in WebAssembly, where all memory is
-// allocated.
+// newBallast returns memory that only makes the heap seem larger. Nothing writes to it, so the operating system does
+// not allocate it. There is none if the user has configured the garbage collector, or in WebAssembly, where all memory
+// is allocated.
 func newBallast() []byte {
 	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" || runtime.GOARCH == "wasm" {
 		return nil
@@ -195,7 +214,8 @@ func declareRecord(flags *pflag.FlagSet) func() (node.RecordOptions, error) {
 	var dir string
 	var mebibytes int64
 	flags.StringVar(&dir, "record", "", "record this node for eddy replay, in a new file in this `directory`")
-	flags.Int64Var(&mebibytes, "record-max", 256, "size limit of the recording in `MiB`; the node keeps running when it is reached")
+	flags.Int64Var(&mebibytes, "record-max", 256,
+		"size limit of the recording in `MiB`; the node keeps running when it is reached")
 
 	return func() (node.RecordOptions, error) {
 		if mebibytes < 1 || mebibytes > 4096 {
