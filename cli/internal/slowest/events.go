@@ -49,13 +49,18 @@ type events struct {
 
 func readEvents(r *trace.Run, requests []*Request) (*events, error) {
 	all := &events{
-		handlers: make(map[place][]*event), byID: make(map[place]*event), read: make(map[place][]*event),
-		written: make(map[string]*event), flights: make(map[string][]flight), asked: make(map[string]*event),
-		effects: make(map[place][]*event),
+		handlers: make(map[place][]*event),
+		byID:     make(map[place]*event),
+		read:     make(map[place][]*event),
+		written:  make(map[string]*event),
+		flights:  make(map[string][]flight),
+		asked:    make(map[string]*event),
+		effects:  make(map[place][]*event),
 	}
 	if r.Untraced() {
 		return all, nil
 	}
+
 	open := spansOf(requests)
 	_, err := r.Records(func(e *trace.Record) error {
 		all.hasPauses = all.hasPauses || e.Paused > 0
@@ -67,17 +72,24 @@ func readEvents(r *trace.Run, requests []*Request) (*events, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for _, handlers := range all.handlers {
 		slices.SortStableFunc(handlers, func(a, b *event) int {
 			return cmp.Or(cmp.Compare(a.end(), b.end()), cmp.Compare(a.clock, b.clock))
 		})
 	}
+	return all, all.readFlights(r, open)
+}
+
+// readFlights records the time in the network of each message to a node that overlaps one of the open spans.
+func (all *events) readFlights(r *trace.Run, open spans) error {
 	type departure struct {
 		name string
 		at   time.Duration
 	}
+
 	inFlight := make(map[int64]departure)
-	return all, r.EachMessage(func(m *trace.Message) error {
+	return r.EachMessage(func(m *trace.Message) error {
 		sent, known := inFlight[m.ID]
 		switch {
 		case m.Kind == trace.MessageSent && wire.IsNode(m.Dest):
@@ -94,14 +106,29 @@ func readEvents(r *trace.Run, requests []*Request) (*events, error) {
 
 func (all *events) add(r *trace.Record) {
 	e := &event{
-		at: r.At, waited: r.Waited, took: r.Took, clock: r.Clock, kind: r.Kind, typ: r.Type, node: r.Node,
-		actor: r.Actor, pausedWaiting: r.PausedWaiting, paused: r.Paused,
-		id: string(r.ID), cause: string(r.Cause), from: r.From, peer: cmp.Or(r.Src, r.Dest),
+		at:            r.At,
+		waited:        r.Waited,
+		took:          r.Took,
+		clock:         r.Clock,
+		kind:          r.Kind,
+		typ:           r.Type,
+		node:          r.Node,
+		actor:         r.Actor,
+		pausedWaiting: r.PausedWaiting,
+		paused:        r.Paused,
+		id:            string(r.ID),
+		cause:         string(r.Cause),
+		from:          r.From,
+		peer:          cmp.Or(r.Src, r.Dest),
 	}
-	if cause := (place{e.node, e.cause}); e.cause != "" && e.actor != trace.Stdin {
+
+	if e.cause != "" && e.actor != trace.Stdin {
+		cause := place{e.node, e.cause}
 		all.effects[cause] = append(all.effects[cause], e)
 	}
-	switch id := (place{e.node, e.id}); {
+
+	id := place{e.node, e.id}
+	switch {
 	case e.actor == trace.Stdin:
 		all.read[id] = append(all.read[id], e)
 	case e.actor != trace.Stdout:
@@ -110,7 +137,8 @@ func (all *events) add(r *trace.Record) {
 			all.handlers[key] = append(all.handlers[key], e)
 		}
 	case wire.IsService(e.peer):
-		all.asked[e.peer+"/"+e.node+"-"+string(jsontext.Field(r.BodyText(), "msg_id"))] = e
+		msgID := jsontext.Field(r.BodyText(), "msg_id")
+		all.asked[e.peer+"/"+e.node+"-"+string(msgID)] = e
 	case wire.IsClient(e.peer):
 		all.written[r.Name()] = e
 		all.written[e.cause] = e // --trace-body may have cut off the field that the name is made from
@@ -127,7 +155,8 @@ func (all *events) effectsUntil(id string, last *event, until time.Duration) (fo
 		for _, e := range all.effects[place{last.node, open[0]}] {
 			if !seen[e] && e.sent() <= until {
 				seen[e] = true
-				found, open = append(found, e), append(open, e.id)
+				found = append(found, e)
+				open = append(open, e.id)
 			}
 		}
 	}
@@ -144,7 +173,8 @@ const slack = 10 * time.Millisecond
 func spansOf(requests []*Request) (merged spans) {
 	byStart := slices.SortedFunc(slices.Values(requests), func(a, b *Request) int { return cmp.Compare(a.At, b.At) })
 	for _, r := range byStart {
-		from, to := r.At-slack, r.At+r.Latency+slack
+		from := r.At - slack
+		to := r.At + r.Latency + slack
 		if last := len(merged) - 1; last >= 0 && from <= merged[last].received {
 			merged[last].received = max(merged[last].received, to)
 		} else {

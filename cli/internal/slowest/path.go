@@ -29,34 +29,50 @@ func (all *events) explain(r *Request, injected faults.List) {
 	for _, part := range parts {
 		r.Parts[part] = 0
 	}
+
 	w := &walk{events: all, request: r, cursor: r.At + r.Latency, floor: r.delivered, visited: make(map[*event]bool)}
-	w.isHeld = len(injected.During(r.At, w.cursor).Where(func(f *faults.Fault) bool { return f.Kind == faults.Pause })) > 0
+	isPause := func(f *faults.Fault) bool { return f.Kind == faults.Pause }
+	w.isHeld = len(injected.During(r.At, w.cursor).Where(isPause)) > 0
+
 	w.take(Network, r.replied, r.replier+" to the client")
-	id := place{r.Node, r.ID}
-	if reply, read := cmp.Or(all.written[r.reply], all.written[r.ID]), all.read[id]; reply != nil && len(read) > 0 {
-		w.floor = max(w.floor, read[0].at)
-		w.take(w.outsideActors(Pipe), reply.at, reply.node+" stdout")
-		// Until its own handler returns, the request is not waiting for anything else.
-		first := all.byID[id]
-		if first != nil {
-			w.floor = max(w.floor, min(first.end(), reply.sent()))
-		}
-		w.follow(reply)
-		w.take(Unexplained, w.floor, "")
-		if w.floor = max(r.delivered, read[0].at); first != nil {
-			w.handled(first)
-			w.take(w.outsideActors(Handler), w.floor, r.Node+" stdin")
-		}
-		w.take(Unexplained, w.floor, "")
-		w.floor = r.delivered
-		w.admitted(read[0])
-		w.take(w.outsideActors(Pipe), w.floor, r.Node+" stdin")
+	reply := cmp.Or(all.written[r.reply], all.written[r.ID])
+	read := all.read[place{r.Node, r.ID}]
+	if reply != nil && len(read) > 0 {
+		w.insideNodes(read[0], reply)
 	}
 	w.take(Unexplained, w.floor, "")
+
 	w.floor = r.At
 	w.take(Network, r.At+r.wait.Took, "the client to "+r.Node)
 	w.take(HeadOfLine, r.At, "behind "+cmp.Or(r.wait.Behind, "a message")+" from "+r.wait.From+" to "+r.Node)
 	slices.Reverse(r.Path)
+}
+
+// insideNodes takes the time between the delivery of the request and the departure of its reply. read and reply are
+// their records of stdin and stdout.
+func (w *walk) insideNodes(read, reply *event) {
+	r := w.request
+	w.floor = max(w.floor, read.at)
+	w.take(w.outsideActors(Pipe), reply.at, reply.node+" stdout")
+
+	// Until its own handler returns, the request is not waiting for anything else.
+	first := w.byID[place{r.Node, r.ID}]
+	if first != nil {
+		w.floor = max(w.floor, min(first.end(), reply.sent()))
+	}
+	w.follow(reply)
+	w.take(Unexplained, w.floor, "")
+
+	w.floor = max(r.delivered, read.at)
+	if first != nil {
+		w.handled(first)
+		w.take(w.outsideActors(Handler), w.floor, r.Node+" stdin")
+	}
+	w.take(Unexplained, w.floor, "")
+
+	w.floor = r.delivered
+	w.admitted(read)
+	w.take(w.outsideActors(Pipe), w.floor, r.Node+" stdin")
 }
 
 // take assigns the time from the given moment up to the cursor to a part.
@@ -115,8 +131,10 @@ func (w *walk) handled(e *event) {
 	w.take(Pause, e.at+e.took, where)
 	w.take(onDisk(e, Handler), e.at, where+", "+e.typ)
 	w.take(Pause, e.at-e.pausedWaiting, where)
+
 	steps := len(w.request.Path)
-	if w.take(onDisk(e, Mailbox), e.sent(), where); len(w.request.Path) > steps {
+	w.take(onDisk(e, Mailbox), e.sent(), where)
+	if len(w.request.Path) > steps {
 		wait := &w.request.Path[steps]
 		wait.Behind = w.ahead(e, wait.At, wait.At+wait.Took)
 	}
@@ -130,23 +148,32 @@ func (w *walk) ahead(e *event, from, to time.Duration) string {
 		count       int
 		longest     *event
 	}
-	shares, largest := make(map[string]share), share{}
+	shares := make(map[string]share)
+	var largest share
+
 	handlers := w.handlers[place{e.node, e.actor}]
 	for _, other := range handlers[firstEndingAt(handlers, from):] {
 		if other.at >= to {
 			break
 		}
-		overlap, s := min(other.end(), to)-max(other.at, from), shares[other.typ]
+		overlap := min(other.end(), to) - max(other.at, from)
 		if other == e || overlap <= 0 {
 			continue
 		}
-		if s.total, s.count = s.total+overlap, s.count+1; overlap > s.most {
-			s.most, s.longest = overlap, other
+
+		s := shares[other.typ]
+		s.total += overlap
+		s.count++
+		if overlap > s.most {
+			s.most = overlap
+			s.longest = other
 		}
-		if shares[other.typ] = s; s.total > largest.total {
+		shares[other.typ] = s
+		if s.total > largest.total {
 			largest = s
 		}
 	}
+
 	switch {
 	case 2*largest.total <= to-from: // No type explains most of the wait.
 		return ""
@@ -166,32 +193,41 @@ func onDisk(e *event, part Part) Part {
 
 // before returns the event that led to a handler.
 func (w *walk) before(e *event) *event {
-	if e.kind != trace.Receive { // a timer or a timeout, which the cause has set
-		setter, set := w.byID[place{e.node, e.cause}], w.floor
-		if setter != nil && isTaskStep(e, actorpath.Expired) {
-			return w.interrupted(setter, e)
-		}
-		if setter != nil && w.fromOtherClient(setter) {
-			// Another request has started the timer of a batch that this one was already waiting for.
-			setter = w.lastArrivalBefore(setter)
-		}
-		if setter != nil {
-			set = setter.end()
-		}
-		w.take(onDisk(e, Timer), set, e.node+" "+e.actor+", "+e.typ)
-		return setter
+	if e.kind != trace.Receive {
+		return w.beforeTimer(e)
 	}
+
 	var arrival *event
 	for _, read := range w.read[place{e.node, e.id}] {
 		if read.at <= e.at {
 			arrival = read
 		}
 	}
+
 	if arrival == nil {
 		return w.sender(e)
 	}
 	w.take(w.outsideActors(Handler), arrival.at, e.node+" stdin")
 	return arrival
+}
+
+// beforeTimer takes the time of a timer or a timeout, which the cause of e has set, and returns the event before it.
+func (w *walk) beforeTimer(e *event) *event {
+	setter := w.byID[place{e.node, e.cause}]
+	if setter != nil && isTaskStep(e, actorpath.Expired) {
+		return w.interrupted(setter, e)
+	}
+	if setter != nil && w.fromOtherClient(setter) {
+		// Another request has started the timer of a batch that this one was already waiting for.
+		setter = w.lastArrivalBefore(setter)
+	}
+
+	setAt := w.floor
+	if setter != nil {
+		setAt = setter.end()
+	}
+	w.take(onDisk(e, Timer), setAt, e.node+" "+e.actor+", "+e.typ)
+	return setter
 }
 
 // fromOtherClient reports whether a handler received a client's request other than the one that is being explained.
@@ -224,16 +260,20 @@ func (w *walk) sender(e *event) *event {
 	if cause != nil && cause.at <= sent && sent <= cause.end() {
 		return cause
 	}
+
 	if e.from == "" { // The message came from outside the actors, such as a handler of Maelstrom's library.
 		return cause
 	}
 	if running := w.running(place{e.node, e.from}, sent, func(*event) bool { return true }); running != nil {
 		return running
 	}
+
 	effects := w.effectsUntil(e.cause, e, sent)
-	if running := w.running(place{e.node, ""}, sent, func(other *event) bool { return reaches(effects, other) }); running != nil {
+	isReached := func(other *event) bool { return reaches(effects, other) }
+	if running := w.running(place{e.node, ""}, sent, isReached); running != nil {
 		return running
 	}
+
 	// An Idler sends after its last handler has returned.
 	handlers := w.handlers[place{e.node, e.from}]
 	if i := firstEndingAt(handlers, sent); i > 0 && sent-handlers[i-1].end() < slack {
@@ -285,10 +325,12 @@ func (w *walk) arrived(e *event) *event {
 	if last != nil {
 		w.take(w.outsideActors(Pipe), last.received, e.node+" stdin")
 	}
+
 	if wire.IsClient(e.peer) { // the request was waiting for a request of another client
 		w.take(Unexplained, w.floor, "until "+e.id+" arrived")
 		return nil
 	}
+
 	departure := cmp.Or(w.written[e.id], w.asked[e.id])
 	switch {
 	case departure == nil && last != nil && last.sent > w.floor: // its sender's trace is incomplete

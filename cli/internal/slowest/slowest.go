@@ -1,8 +1,9 @@
 // Package slowest finds the slowest client requests of a run, and splits the latency of each into its parts.
 //
 // The latency of a request lasts from the moment its client sent it until the client received the reply, according to
-// the network's journal. Under Maelstrom, it also has the time inside the client, as the run's report does. If the reply
-// came after the client had given up, the request is marked as late, and its latency lasts until the node replied.
+// the network's journal. Under Maelstrom, it also has the time inside the client, as the run's report does. If the
+// reply came after the client had given up, the request is marked as late, and its latency lasts until the node
+// replied.
 //
 // The parts come from the critical path: starting at the reply, the analysis goes back to the handler that sent it,
 // then to the message that this handler received, and so on, across nodes, until it reaches the time at which the
@@ -69,7 +70,7 @@ type Request struct {
 	Outcome  model.Outcome          `json:"outcome"`            // what the client saw
 	Late     bool                   `json:"late,omitempty"`     // the client had given up before the reply
 	Rejected bool                   `json:"rejected,omitempty"` // the node was overloaded, and replied with error 11
-	Faults   faults.List            `json:"faults,omitempty"`   // the faults that affected the node while the request was open
+	Faults   faults.List            `json:"faults,omitempty"`   // the faults at the node while the request was open
 
 	reply     string // the reply's name in the network's journal
 	replier   string // the sender of the reply, which differs from Node if that has forwarded the request
@@ -96,9 +97,11 @@ const Max = 1000
 // Find analyses the n slowest requests among those that the filter's Node, Type and time span select.
 func Find(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 	if r.Messages == "" {
-		return nil, errors.New("client latencies are read from " + trace.MessagesFile + ", which this run does not have: specify the directory of a run that " +
-			"has finished. Maelstrom stores its messages only if it is not interrupted")
+		return nil, errors.New("client latencies are read from " + trace.MessagesFile +
+			", which this run does not have: specify the directory of a run that has finished. " +
+			"Maelstrom stores its messages only if it is not interrupted")
 	}
+
 	m := model.Open(r)
 	report, err := findRequests(m, n, f)
 	if err != nil {
@@ -108,6 +111,7 @@ func Find(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	report.Traced = len(events.byID) > 0
 	report.howToTrace = model.HowToTrace(r)
 	for _, request := range report.Requests {
@@ -132,39 +136,65 @@ func findRequests(m *model.Run, n int, f trace.Filter) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	report := &Report{Requests: []*Request{}}
 	var replied []*model.Request
 	for _, q := range all {
 		switch {
 		case q.ID == "" || q.AfterTest || !f.Lets(&trace.Record{At: q.Sent, Node: q.Node, Type: q.Type}):
 		case q.Answered():
-			report.Answered, replied = report.Answered+1, append(replied, q)
+			report.Answered++
+			replied = append(replied, q)
 		case q.Late():
-			report.Unanswered, report.Late, replied = report.Unanswered+1, report.Late+1, append(replied, q)
+			report.Unanswered++
+			report.Late++
+			replied = append(replied, q)
 		case q.Error == model.Unfinished && m.Manifest.Prefix: // Its reply may have come after the trace.
 		default:
 			report.Unanswered++
 		}
 	}
+
 	slices.SortStableFunc(replied, func(a, b *model.Request) int { return cmp.Compare(latency(b), latency(a)) })
 	byNumber := make(map[int64]*Request) // by the network's numbers for the request and the reply
 	for _, q := range replied[:min(len(replied), n)] {
-		request := &Request{ID: q.ID, Type: q.Type, Node: q.Node, At: q.Sent, Latency: min(q.Received, q.Began+latency(q)) - q.Sent,
-			Outcome: q.Outcome, Late: q.Late(), Rejected: q.Rejected, delivered: m.FateOf(q.Number).Ended, replied: q.Replied, of: q}
-		report.Requests, byNumber[q.Number], byNumber[q.ReplyNumber] = append(report.Requests, request), request, request
+		request := newRequest(m, q)
+		report.Requests = append(report.Requests, request)
+		byNumber[q.Number] = request
+		byNumber[q.ReplyNumber] = request
 	}
+
 	var waits headofline.Tracker
 	return report, m.Files.EachMessage(func(line *trace.Message) error {
 		wait := waits.Add(networkEvent(line))
-		switch request := byNumber[line.ID]; {
+		request := byNumber[line.ID]
+		switch {
 		case request == nil:
 		case line.Kind == trace.MessageReceived && line.ID == request.of.Number:
 			request.wait = wait
 		case line.Kind == trace.MessageSent && line.ID == request.of.ReplyNumber:
-			request.reply, request.replier = line.Name(), line.Src
+			request.reply = line.Name()
+			request.replier = line.Src
 		}
 		return nil
 	})
+}
+
+// newRequest converts a request of the model. Its times are those of the network's journal.
+func newRequest(m *model.Run, q *model.Request) *Request {
+	return &Request{
+		ID:        q.ID,
+		Type:      q.Type,
+		Node:      q.Node,
+		At:        q.Sent,
+		Latency:   min(q.Received, q.Began+latency(q)) - q.Sent,
+		Outcome:   q.Outcome,
+		Late:      q.Late(),
+		Rejected:  q.Rejected,
+		delivered: m.FateOf(q.Number).Ended,
+		replied:   q.Replied,
+		of:        q,
+	}
 }
 
 // includeClient extends an explained request by the time that its client took to send it and to report the reply.
@@ -172,20 +202,28 @@ func (r *Request) includeClient() {
 	const where = "inside the client"
 	before := r.At - r.of.Began
 	after := latency(r.of) - r.Latency - before
+
 	if after > 0 {
 		r.Path = append(r.Path, Segment{Part: Network, Where: where, At: r.At + r.Latency, Took: after})
 	}
 	if before > 0 {
 		r.Path = slices.Insert(r.Path, 0, Segment{Part: Network, Where: where, At: r.of.Began, Took: before})
 	}
+
 	r.Parts[Network] += before + after
-	r.At, r.Latency = r.of.Began, latency(r.of)
+	r.At = r.of.Began
+	r.Latency = latency(r.of)
 }
 
 // networkEvent converts a line of the journal for a [headofline.Tracker].
 func networkEvent(m *trace.Message) headofline.Event {
 	e := headofline.Event{
-		ID: m.ID, At: m.At, Src: m.Src, Dest: m.Dest, Sent: m.Kind == trace.MessageSent, Received: m.Kind == trace.MessageReceived,
+		ID:       m.ID,
+		At:       m.At,
+		Src:      m.Src,
+		Dest:     m.Dest,
+		Sent:     m.Kind == trace.MessageSent,
+		Received: m.Kind == trace.MessageReceived,
 	}
 	if e.Sent && wire.IsNode(m.Dest) { // Finding the name means parsing the body.
 		e.Name = m.Name()

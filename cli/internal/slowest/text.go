@@ -27,12 +27,14 @@ func (r *Report) WriteText(w io.Writer) error {
 		p.Table(r.rows())
 		p.Line("")
 	}
+
 	for _, request := range r.Requests {
 		if s, steps := request.dominant(); s.Where != "" {
-			total, where := timeline.Short(request.Parts[s.Part]), s.Where
+			total := timeline.Short(request.Parts[s.Part])
 			if took := timeline.Short(s.Took); took != total {
 				total += ", of which " + took
 			}
+			where := s.Where
 			if steps > 1 {
 				where += fmt.Sprintf(" (%d steps)", steps)
 			}
@@ -48,6 +50,7 @@ func (r *Report) WriteText(w io.Writer) error {
 			p.Line("  %s: during %s", request.ID, request.Faults.Brief())
 		}
 	}
+
 	if r.Late > 0 {
 		p.Line("%s a reply only after the client had timed out.", report.Plural(r.Late, "request had", "requests had"))
 	}
@@ -61,14 +64,19 @@ func (r *Report) WriteText(w io.Writer) error {
 	return p.Err()
 }
 
+// rows returns the heading and the cells of the table. It omits the columns of rare parts that no request has.
 func (r *Report) rows() [][]string {
 	shown := slices.DeleteFunc(slices.Clone(parts), func(part Part) bool {
-		return (part == Admission || part == Pause) && !slices.ContainsFunc(r.Requests, func(request *Request) bool { return request.Parts[part] > 0 })
+		isRare := part == Admission || part == Pause
+		hasPart := func(request *Request) bool { return request.Parts[part] > 0 }
+		return isRare && !slices.ContainsFunc(r.Requests, hasPart)
 	})
+
 	rows := [][]string{{"request", "at", "latency"}}
 	for _, part := range shown {
 		rows[0] = append(rows[0], string(part))
 	}
+
 	for _, request := range r.Requests {
 		name := request.ID + " " + report.ClipRunes(request.Type, 30) + " " + request.Node
 		switch {
@@ -79,6 +87,7 @@ func (r *Report) rows() [][]string {
 		case request.Outcome == model.Failed || request.Outcome == model.Unknown:
 			name += " (" + string(request.Outcome) + ")"
 		}
+
 		row := []string{name, report.Seconds(request.At), timeline.Short(request.Latency)}
 		for _, part := range shown {
 			cell := "-"
@@ -100,17 +109,21 @@ func (r *Request) dominant() (largest Segment, steps int) {
 	}
 	sums := make(map[Segment]sum)
 	part := slices.MaxFunc(parts, func(a, b Part) int { return cmp.Compare(r.Parts[a], r.Parts[b]) })
+
 	for _, s := range r.Path {
 		if s.Part != part {
 			continue
 		}
 		key := Segment{Part: s.Part, Where: s.Where}
 		total := sum{sums[key].took + s.Took, sums[key].steps + 1}
-		if sums[key] = total; total.took > largest.Took {
-			largest, steps = key, total.steps
+		sums[key] = total
+		if total.took > largest.Took {
+			largest = key
+			steps = total.steps
 			largest.Took = total.took
 		}
 	}
+
 	for _, s := range r.Path {
 		if s.Part == largest.Part && s.Where == largest.Where && 2*s.Took > largest.Took {
 			largest.Behind = s.Behind
