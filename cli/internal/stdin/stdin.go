@@ -23,7 +23,9 @@ func Messages(timeout time.Duration) io.Reader {
 	if info, err := os.Stdin.Stat(); err != nil || info.Mode()&os.ModeCharDevice != 0 {
 		return nil
 	}
-	in, first := bufio.NewReader(os.Stdin), make(chan string, 1)
+
+	in := bufio.NewReader(os.Stdin)
+	first := make(chan string, 1)
 	go func() {
 		for n := 1; ; n++ {
 			b, err := in.Peek(n)
@@ -33,6 +35,7 @@ func Messages(timeout time.Duration) io.Reader {
 			}
 		}
 	}()
+
 	select {
 	case b := <-first:
 		if b == "{" {
