@@ -15,6 +15,7 @@ package tables
 
 import (
 	"bufio"
+	"cmp"
 	_ "embed"
 	"fmt"
 	"io"
@@ -59,6 +60,7 @@ func namesIn(query string) names {
 		}
 		all[nested] = all[nested] || nesting().MatchString(text)
 	}
+
 	add(query)
 	all[star] = all["natural"] || strings.Contains(countsAll().ReplaceAllString(query, ""), "*")
 	for _, v := range view().FindAllStringSubmatch(Schema, -1) {
@@ -81,27 +83,36 @@ type loader struct {
 // load writes the statements for the wanted tables and columns of a run. It returns the value of [loader.shortened].
 func load(to io.Writer, m *model.Run, wanted names) (shortened map[string]int, err error) {
 	l := &loader{out: bufio.NewWriterSize(to, 64<<10), wanted: wanted, shortened: make(map[string]int)}
+
 	causes := new(model.Causes)
 	if wanted.has("records") && (wanted.has("origin") || wanted.has(star)) { // This takes a pass over the logs.
-		if causes, err = m.Causes(); err != nil {
-			return nil, err
-		}
-	}
-	origin := column[*trace.Record]{"origin", func(e *trace.Record) any { return name(causes.OriginOf(e)) }}
-	fmt.Fprintf(l.out, "pragma journal_mode = off;\npragma synchronous = off;\nbegin;\npragma application_id = %d;\n%s\n", applicationID, Schema)
-	for _, err := range []error{
-		fill(l, "requests", requestColumns, func(r request) bool { return r.Shortened }, func(each func(request) error) error { return eachRequest(m, each) }),
-		fill(l, "messages", messageColumns, func(m *model.Message) bool { return m.Bytes > 0 }, m.Messages),
-		fill(l, "records", append(slices.Clip(recordColumns), origin), isShortened, recordsOf(m.Files)),
-		fill(l, "logs", logColumns, func(model.LogLine) bool { return false }, m.LogLines),
-		fill(l, "faults", faultColumns, func(faultRow) bool { return false }, func(each func(faultRow) error) error { return eachFault(m, each) }),
-	} {
+		causes, err = m.Causes()
 		if err != nil {
 			return nil, err
 		}
 	}
+	origin := column[*trace.Record]{"origin", func(e *trace.Record) any { return name(causes.OriginOf(e)) }}
+	requests := func(each func(request) error) error { return eachRequest(m, each) }
+	faultRows := func(each func(faultRow) error) error { return eachFault(m, each) }
+
+	fmt.Fprintf(l.out, "pragma journal_mode = off;\npragma synchronous = off;\nbegin;\n"+
+		"pragma application_id = %d;\n%s\n", applicationID, Schema)
+	err = cmp.Or(
+		fill(l, "requests", requestColumns, func(r request) bool { return r.Shortened }, requests),
+		fill(l, "messages", messageColumns, func(m *model.Message) bool { return m.Bytes > 0 }, m.Messages),
+		fill(l, "records", append(slices.Clip(recordColumns), origin), isShortened, recordsOf(m.Files)),
+		fill(l, "logs", logColumns, func(model.LogLine) bool { return false }, m.LogLines),
+		fill(l, "faults", faultColumns, func(faultRow) bool { return false }, faultRows),
+	)
+	if err != nil {
+		return nil, err
+	}
+
 	// SQLite indexes a join by itself, but it scans the whole table for each row of a subquery or a recursion.
-	for _, index := range [][2]string{{"requests", "id"}, {"messages", "id"}, {"records", "id"}, {"records", "cause"}, {"records", "origin"}} {
+	indexes := [][2]string{
+		{"requests", "id"}, {"messages", "id"}, {"records", "id"}, {"records", "cause"}, {"records", "origin"},
+	}
+	for _, index := range indexes {
 		if wanted.has(index[0]) && wanted.has(index[1]) && wanted.has(nested) {
 			fmt.Fprintf(l.out, "create index %s_%s on %[1]s (%[2]s);\n", index[0], index[1])
 		}
@@ -114,20 +125,26 @@ func load(to io.Writer, m *model.Run, wanted names) (shortened map[string]int, e
 const statementBytes = 32 << 10
 
 // fill inserts the rows of one table, if it is wanted.
-func fill[T any](l *loader, table string, columns []column[T], isShortened func(T) bool, rows func(each func(T) error) error) error {
+func fill[T any](
+	l *loader, table string, columns []column[T], isShortened func(T) bool, rows func(each func(T) error) error,
+) error {
 	if !l.wanted.has(table) {
 		return nil
 	}
+
 	first := columns[0]
-	columns = slices.DeleteFunc(slices.Clone(columns), func(c column[T]) bool { return !l.wanted.has(c.name) && !l.wanted.has(star) })
+	isUnwanted := func(c column[T]) bool { return !l.wanted.has(c.name) && !l.wanted.has(star) }
+	columns = slices.DeleteFunc(slices.Clone(columns), isUnwanted)
 	if len(columns) == 0 { // The query only counts the rows.
 		columns = append(columns, first)
 	}
+
 	var list []string
 	for _, c := range columns {
 		list = append(list, strconv.Quote(c.name))
 	}
 	head := fmt.Sprintf("insert into %s (%s) values ", table, strings.Join(list, ","))
+
 	var statement []byte
 	flush := func() (err error) {
 		if len(statement) > 0 {
@@ -137,16 +154,20 @@ func fill[T any](l *loader, table string, columns []column[T], isShortened func(
 		statement = statement[:0]
 		return err
 	}
+
 	hasBodies := l.wanted.has("body") || l.wanted.has("reply")
 	err := rows(func(row T) error {
 		if hasBodies && isShortened(row) {
 			l.shortened[table]++
 		}
+
 		statement = append(statement, '(')
 		for _, c := range columns {
-			statement = append(appendLiteral(statement, c.value(row)), ',')
+			statement = appendLiteral(statement, c.value(row))
+			statement = append(statement, ',')
 		}
-		if statement = append(statement[:len(statement)-1], "),"...); len(statement) < statementBytes {
+		statement = append(statement[:len(statement)-1], "),"...)
+		if len(statement) < statementBytes {
 			return nil
 		}
 		return flush()
@@ -186,7 +207,10 @@ func appendText(b []byte, text string) []byte {
 	case strings.ContainsFunc(text, func(r rune) bool { return r < ' ' }):
 		return fmt.Appendf(b, "cast(x'%x' as text)", strings.ReplaceAll(text, "\x00", "\u2400"))
 	}
-	return append(append(append(b, '\''), strings.ReplaceAll(text, "'", "''")...), '\'')
+
+	b = append(b, '\'')
+	b = append(b, strings.ReplaceAll(text, "'", "''")...)
+	return append(b, '\'')
 }
 
 // recordsOf returns a function that reads the rows of the table records. Plain lines are only in the table logs.

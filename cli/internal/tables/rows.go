@@ -59,23 +59,33 @@ var requestColumns = []column[request]{
 
 func eachRequest(m *model.Run, each func(request) error) error {
 	fields := append([]string{"value", "to", "delta", "msg", "echo", "token"}, m.Files.Values...)
-	return m.Exchanges(func(q *model.Request, _ []byte) bool { return !q.AfterTest }, func(x *model.Exchange) error {
+	duringTest := func(q *model.Request, _ []byte) bool { return !q.AfterTest }
+	return m.Exchanges(duringTest, func(x *model.Exchange) error {
 		if !x.Answered() {
-			x.Reply, x.Shortened = nil, false
+			x.Reply = nil
+			x.Shortened = false
 		}
+
 		// The final reads show which values are lost, so they get their whole lists from the history.
-		if op := x.Op; x.Shortened && op != nil && op.Final && op.Outcome == model.OK {
-			whole := jsontext.Object{'{'}
-			for part := jsontext.In(x.Reply); part.Next(); {
-				if part.Value[0] == '[' {
-					part.Value, x.Shortened = op.Completion.Whole(), false
-				}
-				whole = append(whole.Name(string(part.Name)), part.Value...)
-			}
-			x.Reply = append(whole, '}')
+		isFinalRead := x.Op != nil && x.Op.Final && x.Op.Outcome == model.OK
+		if x.Shortened && isFinalRead {
+			restoreList(x)
 		}
 		return each(request{x, fields})
 	})
+}
+
+// restoreList replaces the shortened list in a reply with the whole value of its operation.
+func restoreList(x *model.Exchange) {
+	whole := jsontext.Object{'{'}
+	for part := jsontext.In(x.Reply); part.Next(); {
+		if part.Value[0] == '[' {
+			part.Value = x.Op.Completion.Whole()
+			x.Shortened = false
+		}
+		whole = append(whole.Name(string(part.Name)), part.Value...)
+	}
+	x.Reply = append(whole, '}')
 }
 
 var messageColumns = []column[*model.Message]{
@@ -136,12 +146,19 @@ var recordColumns = []column[*trace.Record]{
 
 // isTimed reports whether a record has the times of a message that an actor handled, or that entered or left the node.
 func isTimed(e *trace.Record) bool {
-	return e.Level == "" && (e.Handled() || e.Crossing() && (e.Kind == trace.Receive || e.Kind == trace.Send))
+	if e.Level != "" {
+		return false
+	}
+	isTransfer := e.Kind == trace.Receive || e.Kind == trace.Send
+	return e.Handled() || (e.Crossing() && isTransfer)
 }
 
 // isShortened reports whether a node has cut the body of a record. Earlier releases turned such a body into a string.
 func isShortened(e *trace.Record) bool {
-	return e.Level == "" && e.Raw != nil && (bytes.Contains(e.Body, []byte("…")) || bytes.HasPrefix(e.Body, []byte(`"`)))
+	if e.Level != "" || e.Raw == nil {
+		return false
+	}
+	return bytes.Contains(e.Body, []byte("…")) || bytes.HasPrefix(e.Body, []byte(`"`))
 }
 
 var logColumns = []column[model.LogLine]{
@@ -211,7 +228,8 @@ func field(body []byte, names ...string) string {
 		value := jsontext.NonNull(body, name)
 		if text, isText := jsontext.Text(value); isText {
 			return text
-		} else if value != nil {
+		}
+		if value != nil {
 			return string(value)
 		}
 	}

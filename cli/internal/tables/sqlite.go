@@ -26,7 +26,8 @@ const (
 	applicationID = 0x45646479
 	// minorMin is the oldest usable version of SQLite 3. It has safe mode, and the operator ->>.
 	minorMin = 38
-	install  = "install it with apt install sqlite3, dnf install sqlite, brew install sqlite or winget install SQLite.SQLite"
+	install  = "install it with apt install sqlite3, dnf install sqlite, brew install sqlite " +
+		"or winget install SQLite.SQLite"
 )
 
 // Database is a temporary database with the tables of a run.
@@ -47,43 +48,58 @@ func New(ctx context.Context, m *model.Run, query string) (*Database, error) {
 	if err != nil {
 		return nil, err
 	}
-	if d.dir, d.remove, err = scratch.New("sql"); err != nil {
+	d.dir, d.remove, err = scratch.New("sql")
+	if err != nil {
 		return nil, err
 	}
+
 	var wanted names
 	if query != "" {
 		wanted = namesIn(query)
 	}
-	cmd, stderr := d.command(fileName)
-	stdin, err := cmd.StdinPipe()
-	if err == nil {
-		err = cmd.Start()
-	}
-	if err == nil {
-		d.shortened, err = load(stdin, m, wanted)
-		stdin.Close()
-		if failed := cmd.Wait(); failed != nil {
-			err = fmt.Errorf("sqlite3 cannot create the database in %s (%v): %s", filepath.Dir(d.dir), failed, report.ClipRunes(stderr.String(), 300))
-		}
-	}
-	if err != nil {
+	if err := d.create(wanted); err != nil {
 		d.Close()
 		return nil, err
 	}
 	return d, nil
 }
 
+// create runs sqlite3 to create the file of the database, with the wanted tables and columns.
+func (d *Database) create(wanted names) error {
+	cmd, stderr := d.command(fileName)
+	stdin, err := cmd.StdinPipe()
+	if err != nil {
+		return err
+	}
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+
+	d.shortened, err = load(stdin, d.run, wanted)
+	stdin.Close()
+	if failed := cmd.Wait(); failed != nil {
+		return fmt.Errorf("sqlite3 cannot create the database in %s (%v): %s",
+			filepath.Dir(d.dir), failed, report.ClipRunes(stderr.String(), 300))
+	}
+	return err
+}
+
+// findProgram looks for sqlite3 on the PATH, and checks its version.
 func (d *Database) findProgram() (err error) {
-	if d.program, err = exec.LookPath("sqlite3"); err != nil {
+	d.program, err = exec.LookPath("sqlite3")
+	if err != nil {
 		return errors.New("--sql and --db need the program sqlite3, which is not on the PATH: " + install)
 	}
 	version, err := exec.Command(d.program, "-version").Output()
 	if err != nil {
 		return fmt.Errorf("%s does not run (%w): %s", d.program, err, install)
 	}
+
 	var major, minor, patch int
-	if n, _ := fmt.Sscanf(string(version), "%d.%d.%d", &major, &minor, &patch); n >= 2 && major == 3 && minor < minorMin {
-		return fmt.Errorf("--sql and --db need SQLite 3.%d or later, but %s is 3.%d: install a newer one", minorMin, d.program, minor)
+	n, _ := fmt.Sscanf(string(version), "%d.%d.%d", &major, &minor, &patch)
+	if n >= 2 && major == 3 && minor < minorMin {
+		return fmt.Errorf("--sql and --db need SQLite 3.%d or later, but %s is 3.%d: install a newer one",
+			minorMin, d.program, minor)
 	}
 	d.unsafe = slices.Compare([]int{major, minor, patch}, []int{3, 40, 1}) < 0
 	return nil
@@ -91,13 +107,15 @@ func (d *Database) findProgram() (err error) {
 
 // accessesFiles matches a call of a function that safe mode should reject, but does not before SQLite 3.40.1. The name
 // may be quoted, and a comment may follow it.
-var accessesFiles = lazy.Regexp(`(?i)\b(edit|fts3_tokenizer|load_extension|readfile|writefile|zipfile|zipfile_cds)["'\]\x60\s]*(\(|/\*|--)`)
+var accessesFiles = lazy.Regexp(`(?i)\b(edit|fts3_tokenizer|load_extension|readfile|writefile|zipfile|zipfile_cds)` +
+	`["'\]\x60\s]*(\(|/\*|--)`)
 
 // command returns a call of sqlite3 that ignores the user's settings, and stops at the first error.
 func (d *Database) command(args ...string) (cmd *exec.Cmd, stderr *bytes.Buffer) {
 	cmd = exec.CommandContext(d.ctx, d.program, append([]string{"-init", os.DevNull, "-batch", "-bail"}, args...)...)
 	stderr = new(bytes.Buffer)
-	cmd.Dir, cmd.Stderr = d.dir, stderr
+	cmd.Dir = d.dir
+	cmd.Stderr = stderr
 	return cmd, stderr
 }
 
@@ -126,12 +144,21 @@ func MayReplace(path string) error {
 		return err
 	}
 	defer file.Close()
-	const changesAt, applicationAt = 24, 68 // These are offsets in SQLite's header.
+
 	header, _ := io.ReadAll(io.LimitReader(file, 100))
-	if len(header) < 100 || binary.BigEndian.Uint32(header[applicationAt:]) != applicationID || binary.BigEndian.Uint32(header[changesAt:]) != 1 {
-		return fmt.Errorf("--db %s: the file exists, and is not a database as Eddy has written it: choose another name, or remove it", path)
+	if len(header) < 100 || !isUnchangedByOthers(header) {
+		return fmt.Errorf("--db %s: the file exists, and is not a database as Eddy has written it: "+
+			"choose another name, or remove it", path)
 	}
 	return nil
+}
+
+// isUnchangedByOthers reports whether a header is from a database that Eddy has written in its only transaction.
+func isUnchangedByOthers(header []byte) bool {
+	const changesAt, applicationAt = 24, 68 // These are offsets in SQLite's header.
+	application := binary.BigEndian.Uint32(header[applicationAt:])
+	changes := binary.BigEndian.Uint32(header[changesAt:])
+	return application == applicationID && changes == 1
 }
 
 // Query writes the result of a query: as one JSON object for each row, or as a table with at most limit rows. A limit
@@ -170,6 +197,6 @@ var errorPrefix = lazy.Regexp(`^(\w+ e|E)rror( in \w+ command line argument)?: (
 // queryError returns the error of a query for which sqlite3 has failed.
 func queryError(exit error, stderr string) error {
 	message := strings.TrimSpace(errorPrefix().ReplaceAllString(stderr, ""))
-	return fmt.Errorf("--sql: %s\nThe tables are requests, messages, records, logs and faults, and the views handled and "+
-		"facts; the help topic sql lists their columns", cmp.Or(message, exit.Error()))
+	return fmt.Errorf("--sql: %s\nThe tables are requests, messages, records, logs and faults, "+
+		"and the views handled and facts; the help topic sql lists their columns", cmp.Or(message, exit.Error()))
 }
