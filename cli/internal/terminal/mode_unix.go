@@ -23,8 +23,12 @@ func makeRaw(f *os.File) (restore func(), err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	raw := *old
 	raw.Lflag &^= unix.ECHO | unix.ICANON | unix.ISIG
-	raw.Cc[unix.VMIN], raw.Cc[unix.VTIME] = 1, 0
-	return func() { _ = unix.IoctlSetTermios(fd, setTermios, old) }, unix.IoctlSetTermios(fd, setTermios, &raw)
+	raw.Cc[unix.VMIN] = 1
+	raw.Cc[unix.VTIME] = 0
+
+	restore = func() { _ = unix.IoctlSetTermios(fd, setTermios, old) }
+	return restore, unix.IoctlSetTermios(fd, setTermios, &raw)
 }

@@ -50,6 +50,7 @@ func Open(in, out *os.File) (*Screen, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	keys := make(chan rune, 64)
 	go readKeys(in, keys)
 	_, _ = out.WriteString("\x1b[?1049h\x1b[?25l\x1b[?7l") // alternate screen, no cursor, no wrapping
@@ -73,6 +74,7 @@ func (s *Screen) Size() (width, height int) {
 // Draw replaces the contents of the screen. It cuts off what does not fit.
 func (s *Screen) Draw(lines []Line) error {
 	width, height := s.Size()
+
 	var b strings.Builder
 	b.WriteString("\x1b[H")
 	for i, line := range lines[:min(len(lines), height)] {
@@ -85,6 +87,7 @@ func (s *Screen) Draw(lines []Line) error {
 	if len(lines) < height {
 		b.WriteString("\r\n\x1b[J")
 	}
+
 	_, err := s.out.WriteString(b.String())
 	return err
 }
@@ -93,11 +96,14 @@ func (s *Screen) Draw(lines []Line) error {
 // key.
 func readKeys(from io.Reader, keys chan<- rune) {
 	defer close(keys)
-	for in := bufio.NewReader(from); ; {
+
+	in := bufio.NewReader(from)
+	for {
 		key, _, err := in.ReadRune()
 		if err != nil {
 			return
 		}
+
 		switch {
 		case key == '\n':
 			key = KeyEnter
@@ -107,6 +113,7 @@ func readKeys(from io.Reader, keys chan<- rune) {
 			if next, _ := in.Peek(1); next[0] != '[' && next[0] != 'O' {
 				break
 			}
+
 			_, _ = in.Discard(1)
 			var final byte
 			for in.Buffered() > 0 && final < '@' {
