@@ -34,7 +34,7 @@ const linesMax = 3600
 type nodeHistory struct {
 	lines   []*trace.MetricsLine // in the order of time
 	totals  map[string]*trace.ActorMetrics
-	loaded  map[string]*trace.ActorMetrics // like totals, for the intervals that lie mostly in the load or hold most of it
+	loaded  map[string]*trace.ActorMetrics // like totals, for intervals that lie mostly in the load or hold most of it
 	logged  bool                           // the lines come from the log, not from records
 	open    map[int]map[string]*counting   // without logged lines: the seconds that may still get records
 	next    int                            // the first second that has no line yet
@@ -87,17 +87,23 @@ func (h *History) Update() error {
 	}
 	err := h.logs.Poll(h.addRecord, h.addLine)
 	if !h.Running() {
-		last := 0
-		for _, n := range h.nodes {
-			for second := range n.open {
-				last = max(last, second+1)
-			}
-		}
-		for name, n := range h.nodes {
-			h.closeSeconds(name, n, last)
-		}
+		h.closeAllSeconds()
 	}
 	return err
+}
+
+// closeAllSeconds turns the remaining records of a finished run into lines, up to the same second for every node.
+func (h *History) closeAllSeconds() {
+	last := 0
+	for _, n := range h.nodes {
+		for second := range n.open {
+			last = max(last, second+1)
+		}
+	}
+
+	for name, n := range h.nodes {
+		h.closeSeconds(name, n, last)
+	}
 }
 
 // restartWithLoad makes the next poll read the logs from their beginning, because only a finished run shows which part
@@ -109,15 +115,18 @@ func (h *History) restartWithLoad() {
 	}
 	if logs, err := trace.Watch(h.watcher.Dir()); err == nil {
 		h.load = new(model.Open(run).Load())
-		h.logs, h.work = logs, model.NewWork(*h.load)
+		h.logs = logs
+		h.work = model.NewWork(*h.load)
 		clear(h.nodes)
 	}
 }
 
 func newNodeHistory() *nodeHistory {
 	return &nodeHistory{
-		totals: make(map[string]*trace.ActorMetrics), loaded: make(map[string]*trace.ActorMetrics),
-		open: make(map[int]map[string]*counting), waiting: make(map[int]int),
+		totals:  make(map[string]*trace.ActorMetrics),
+		loaded:  make(map[string]*trace.ActorMetrics),
+		open:    make(map[int]map[string]*counting),
+		waiting: make(map[int]int),
 	}
 }
 
@@ -136,6 +145,7 @@ func (h *History) addLine(line *trace.MetricsLine) {
 		*n = *newNodeHistory()
 		n.logged = true
 	}
+
 	line = withInput(line)
 	if h.work != nil {
 		h.work.AddMetrics(line)
@@ -148,25 +158,36 @@ func (h *History) keep(n *nodeHistory, line *trace.MetricsLine) {
 	if len(n.lines) > linesMax {
 		n.lines = n.lines[1:]
 	}
-	isLoaded := h.loadTime() > 0 && 2*h.load.Overlap(line.At-line.Interval, line.At) >= min(line.Interval, h.loadTime())
+
+	isLoaded := h.isUnderLoad(line)
 	for _, m := range line.Actors {
 		if n.totals[m.Path] == nil {
 			empty := trace.ActorMetrics{Node: line.Node, Metrics: actor.Metrics{Path: m.Path}}
-			n.totals[m.Path], n.loaded[m.Path] = new(empty), new(empty)
+			n.totals[m.Path] = new(empty)
+			n.loaded[m.Path] = new(empty)
 		}
 		n.totals[m.Path].Add(&m, line.Interval)
 		if isLoaded {
 			n.loaded[m.Path].Add(&m, line.Interval)
 		}
 	}
+
 	n.reason = cmp.Or(line.Input.Reason, n.reason)
 	h.end = max(h.end, line.At)
 }
 
+// isUnderLoad reports whether the interval of a line lies mostly in the load, or holds most of it.
+func (h *History) isUnderLoad(line *trace.MetricsLine) bool {
+	loadTime := h.loadTime()
+	return loadTime > 0 && 2*h.load.Overlap(line.At-line.Interval, line.At) >= min(line.Interval, loadTime)
+}
+
 func (h *History) addRecord(e *trace.Record) {
-	if e.Level != "" || e.Actor == trace.Stdin && e.Waited == 0 {
+	isImmediateInput := e.Actor == trace.Stdin && e.Waited == 0
+	if e.Level != "" || isImmediateInput {
 		return
 	}
+
 	if h.work != nil {
 		h.work.Add(e)
 	}
@@ -174,12 +195,14 @@ func (h *History) addRecord(e *trace.Record) {
 	if n.logged {
 		return
 	}
+
 	second := max(int(e.At/time.Second), n.next)
 	h.closeSeconds(e.Node, n, second-1) // the records of different actors are slightly out of order
 	if e.Actor == trace.Stdin {
 		n.addInput(e, second)
 		return
 	}
+
 	n.addRejection(e, second)
 	c := n.counting(second, e.Actor)
 	switch {
@@ -190,7 +213,8 @@ func (h *History) addRecord(e *trace.Record) {
 		}
 		t := c.types[e.Type]
 		c.types[e.Type] = actor.TypeMetrics{Type: e.Type, Handled: t.Handled + 1, Busy: t.Busy + e.Took}
-		c.Depth, c.Deepest = max(e.Depth-1, 0), max(c.Deepest, e.Depth)
+		c.Depth = max(e.Depth-1, 0)
+		c.Deepest = max(c.Deepest, e.Depth)
 		c.waits.Add(e.Waited)
 	case e.Kind == trace.Drop:
 		c.Rejected++
@@ -219,28 +243,41 @@ func (h *History) closeSeconds(name string, n *nodeHistory, until int) {
 		if len(n.open) == 0 { // one line covers a gap, however long it is
 			seconds = until - n.next
 		}
+
 		actors := n.open[n.next]
 		delete(n.open, n.next)
 		n.next += seconds
-		line := &trace.MetricsLine{Node: name, At: time.Duration(n.next) * time.Second,
-			Interval: time.Duration(seconds) * time.Second}
+		line := &trace.MetricsLine{
+			Node:     name,
+			At:       time.Duration(n.next) * time.Second,
+			Interval: time.Duration(seconds) * time.Second,
+		}
+
 		for path := range n.totals {
 			if actors[path] == nil {
 				line.Actors = append(line.Actors, actor.Metrics{Path: path})
 			}
 		}
 		for _, c := range actors {
-			c.WaitP50, c.WaitP99, c.WaitMax = c.waits.Quantile(0.5), c.waits.Quantile(0.99), c.waits.Max
-			if len(c.types) > 0 {
-				types := slices.SortedFunc(maps.Values(c.types), func(a, b actor.TypeMetrics) int {
-					return strings.Compare(a.Type, b.Type)
-				})
-				c.Types = &types
-			}
+			c.summarise()
 			line.Input.Reason = cmp.Or(c.reason, line.Input.Reason)
 			line.Actors = append(line.Actors, c.Metrics)
 		}
 		h.keep(n, line)
+	}
+}
+
+// summarise completes the metrics of a second with the quantiles of the waits and the sorted types.
+func (c *counting) summarise() {
+	c.WaitP50 = c.waits.Quantile(0.5)
+	c.WaitP99 = c.waits.Quantile(0.99)
+	c.WaitMax = c.waits.Max
+
+	if len(c.types) > 0 {
+		types := slices.SortedFunc(maps.Values(c.types), func(a, b actor.TypeMetrics) int {
+			return strings.Compare(a.Type, b.Type)
+		})
+		c.Types = &types
 	}
 }
 
@@ -256,9 +293,13 @@ func (h *History) loadTime() time.Duration {
 func (h *History) underLoad(n *nodeHistory) map[string]*trace.ActorMetrics {
 	sums := make(map[string]*trace.ActorMetrics)
 	for path, total := range n.totals {
-		sum, work := *n.loaded[path], h.work.Of(total.Node, path)
-		sum.Handled, sum.Busy, sum.Span = work.Handled, work.Busy, h.work.Span()
-		sum.Rejected, sum.Restarts = total.Rejected, total.Restarts
+		work := h.work.Of(total.Node, path)
+		sum := *n.loaded[path]
+		sum.Handled = work.Handled
+		sum.Busy = work.Busy
+		sum.Span = h.work.Span()
+		sum.Rejected = total.Rejected
+		sum.Restarts = total.Restarts
 		sum.Stuck = 0 // It would count as busy time. A row takes it from the total.
 		sums[path] = &sum
 	}
@@ -276,37 +317,64 @@ func (h *History) at(when time.Duration) (actors []trace.ActorMetrics, reasons m
 	for _, name := range slices.SortedFunc(maps.Keys(h.nodes), trace.CompareNames) {
 		n := h.nodes[name]
 		if when == WholeRun {
-			totals := n.totals
-			if h.loadTime() > 0 {
-				totals = h.underLoad(n)
-			}
-			var span time.Duration // an actor that was spawned late was idle before
-			for _, total := range totals {
-				span = max(span, total.Span)
-			}
-			for _, total := range totals {
-				actors = append(actors, *total)
-				actors[len(actors)-1].Span = span
-				n.fillDepth(&actors[len(actors)-1], WholeRun, h.load)
-			}
+			actors = h.appendTotals(actors, n)
 			reasons[name] = n.reason
 			continue
 		}
-		i, _ := slices.BinarySearchFunc(n.lines, when, func(l *trace.MetricsLine, t time.Duration) int {
-			return int(min(max(l.At-t, -1), 1))
-		})
-		if i = min(i, len(n.lines)-1); i < 0 || n.lines[i].At < when-lateMax ||
-			n.lines[i].At-n.lines[i].Interval > when+time.Second {
+
+		line := n.lineAt(when)
+		if line == nil {
 			silent = append(silent, name)
 			continue
 		}
-		for _, m := range n.lines[i].Actors {
+
+		for _, m := range line.Actors {
 			one := trace.ActorMetrics{Node: name, Metrics: actor.Metrics{Path: m.Path}}
-			one.Add(&m, n.lines[i].Interval)
-			n.fillDepth(&one, n.lines[i].At, nil)
+			one.Add(&m, line.Interval)
+			n.fillDepth(&one, line.At, nil)
 			actors = append(actors, one)
 		}
-		reasons[name] = n.lines[i].Input.Reason
+		reasons[name] = line.Input.Reason
 	}
 	return actors, reasons, silent
+}
+
+// appendTotals appends the metrics of a node's actors over the time under load or, if that is unknown, the whole run.
+func (h *History) appendTotals(actors []trace.ActorMetrics, n *nodeHistory) []trace.ActorMetrics {
+	totals := n.totals
+	if h.loadTime() > 0 {
+		totals = h.underLoad(n)
+	}
+
+	var span time.Duration // An actor that was spawned late counts as idle before that.
+	for _, total := range totals {
+		span = max(span, total.Span)
+	}
+
+	for _, total := range totals {
+		one := *total
+		one.Span = span
+		n.fillDepth(&one, WholeRun, h.load)
+		actors = append(actors, one)
+	}
+	return actors
+}
+
+// lineAt returns the line whose interval is at the given time, or nil if the node logged nothing around that time.
+func (n *nodeHistory) lineAt(when time.Duration) *trace.MetricsLine {
+	if len(n.lines) == 0 {
+		return nil
+	}
+
+	i, _ := slices.BinarySearchFunc(n.lines, when, func(l *trace.MetricsLine, t time.Duration) int {
+		return int(min(max(l.At-t, -1), 1))
+	})
+	line := n.lines[min(i, len(n.lines)-1)]
+
+	endsTooEarly := line.At < when-lateMax
+	beginsTooLate := line.At-line.Interval > when+time.Second
+	if endsTooEarly || beginsTooLate {
+		return nil
+	}
+	return line
 }

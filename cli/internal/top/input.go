@@ -16,8 +16,13 @@ import (
 func withInput(line *trace.MetricsLine) *trace.MetricsLine {
 	if in := line.Input; in != (trace.InputMetrics{}) {
 		line.Actors = append(line.Actors, actor.Metrics{
-			Path: trace.Stdin, Busy: line.ReaderBusy, Rejected: in.Rejected, Depth: in.Waiting, Deepest: in.Waiting,
-			WaitP99: in.WaitMax, WaitMax: in.WaitMax,
+			Path:     trace.Stdin,
+			Busy:     line.ReaderBusy,
+			Rejected: in.Rejected,
+			Depth:    in.Waiting,
+			Deepest:  in.Waiting,
+			WaitP99:  in.WaitMax,
+			WaitMax:  in.WaitMax,
 		})
 	}
 	return line
@@ -33,8 +38,10 @@ func (n *nodeHistory) addInput(e *trace.Record, second int) {
 	}
 	c := n.counting(second, trace.Stdin)
 	c.waits.Add(e.Waited)
+
 	last := int(e.At / time.Second)
-	for end := max(int((e.At-e.Waited)/time.Second), last-waitSecondsMax, 0) + 1; end <= last; end++ {
+	first := max(int((e.At-e.Waited)/time.Second), last-waitSecondsMax, 0)
+	for end := first + 1; end <= last; end++ {
 		n.waiting[end]++
 	}
 }
@@ -46,7 +53,8 @@ func (n *nodeHistory) addRejection(e *trace.Record, second int) {
 	}
 	if cause, rejected := overload.FindRejection(e.BodyText()); rejected {
 		c := n.counting(second, trace.Stdin)
-		c.Rejected, c.reason = c.Rejected+1, cause.String()
+		c.Rejected++
+		c.reason = cause.String()
 	}
 }
 

@@ -33,6 +33,7 @@ func Interact(ctx context.Context, screen *terminal.Screen, h *History, v View, 
 	d := &display{view: v}
 	ticker := time.NewTicker(pollEvery)
 	defer ticker.Stop()
+
 	var drawn []terminal.Line
 	var drawnWidth int
 	for {
@@ -41,8 +42,10 @@ func Interact(ctx context.Context, screen *terminal.Screen, h *History, v View, 
 			if err := screen.Draw(lines); err != nil {
 				return err
 			}
-			drawn, drawnWidth = lines, width
+			drawn = lines
+			drawnWidth = width
 		}
+
 		select {
 		case <-ctx.Done():
 			return nil
@@ -53,7 +56,8 @@ func Interact(ctx context.Context, screen *terminal.Screen, h *History, v View, 
 		case <-ticker.C:
 			if h.watcher.Replaced() {
 				if next, err := Open(paths...); err == nil { // else the new run has no files yet
-					h, d.view.At = next, Now
+					h = next
+					d.view.At = Now
 				}
 			}
 			if err := h.Update(); err != nil {
@@ -73,11 +77,14 @@ type display struct {
 // press handles a key, and reports whether the display stays open.
 func (d *display) press(key rune, h *History) bool {
 	next := func(all []string, current string) string { return all[(slices.Index(all, current)+1)%len(all)] }
-	switch v := &d.view; {
+	v := &d.view
+
+	switch {
 	case key == terminal.KeyInterrupt:
 		return false
 	case key == terminal.KeyEscape:
-		d.typing, v.Filter = false, ""
+		d.typing = false
+		v.Filter = ""
 	case d.typing:
 		d.edit(key)
 	case key == 'q':
@@ -87,7 +94,8 @@ func (d *display) press(key rune, h *History) bool {
 	case key == 'f':
 		v.Fold = next(Folds, v.Fold)
 	case key == '/':
-		d.typing, d.skipped = true, 0
+		d.typing = true
+		d.skipped = 0
 	case key == 'a' && v.At == WholeRun:
 		v.At = Now
 	case key == 'a':
@@ -115,7 +123,8 @@ func (d *display) edit(key rune) {
 
 // step moves the view by a second. Beyond the end of the run it returns to [Now].
 func (d *display) step(forward bool, h *History) {
-	switch at := &d.view.At; {
+	at := &d.view.At
+	switch {
 	case *at == Now && h.Running() && forward:
 	case (*at == Now || *at == WholeRun) && forward:
 		*at = time.Second
@@ -136,15 +145,19 @@ func (d *display) lines(h *History, height int) []terminal.Line {
 	settings := fmt.Sprintf("sort: %s   fold: %s", d.view.Sort, d.view.Fold)
 	help := "s sort  f fold  / filter  ←→ second  a whole run  ↑↓ scroll  q quit"
 	if d.typing {
-		settings, help = settings+"   filter: "+d.view.Filter+"_", "Enter keeps the filter, Esc clears it"
+		settings += "   filter: " + d.view.Filter + "_"
+		help = "Enter keeps the filter, Esc clears it"
 	} else if d.view.Filter != "" {
 		settings += "   filter: " + d.view.Filter
 	}
+
 	lines := []terminal.Line{{Text: t.title(), Style: terminal.Bold}, {Text: report.OneLine(settings + "   " + t.Run)}}
 	if t.Imbalance != "" {
 		lines = append(lines, terminal.Line{Text: t.Imbalance, Style: terminal.Red})
 	}
-	table, visible := t.lines(), max(height-len(lines)-2, 1)
+
+	table := t.lines()
+	visible := max(height-len(lines)-2, 1)
 	lines = append(lines, terminal.Line{Text: table[0], Style: terminal.Reverse})
 	d.skipped = max(min(d.skipped, len(t.Rows)-visible), 0)
 	for i := d.skipped; i < min(len(t.Rows), d.skipped+visible); i++ {
@@ -154,6 +167,7 @@ func (d *display) lines(h *History, height int) []terminal.Line {
 		}
 		lines = append(lines, line)
 	}
+
 	switch {
 	case h.end == 0 && t.Running:
 		lines = append(lines, terminal.Line{Text: "Waiting for the first metrics."})
@@ -162,6 +176,7 @@ func (d *display) lines(h *History, height int) []terminal.Line {
 			lines = append(lines, terminal.Line{Text: text})
 		}
 	}
+
 	for len(lines) < height-1 {
 		lines = append(lines, terminal.Line{})
 	}

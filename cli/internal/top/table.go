@@ -57,7 +57,8 @@ type Row struct {
 	Stuck     time.Duration `json:"stuck_ns"`
 	Reason    string        `json:"reason,omitempty"` // for stdin, what limits the node
 
-	Types []actor.TypeMetrics `json:"types,omitempty"` // handler time by type of message, the largest first; always totals
+	// Types holds the handler time by type of message, the largest first. The times are always totals.
+	Types []actor.TypeMetrics `json:"types,omitempty"`
 	total trace.ActorMetrics  // the sum of the row's actors, for Types
 	shown trace.ActorMetrics  // the same for the time that the table describes
 }
@@ -68,7 +69,7 @@ type Table struct {
 	Running   bool          `json:"running"`
 	WholeRun  bool          `json:"whole_run"`
 	At        time.Duration `json:"at_ns"`
-	UnderLoad time.Duration `json:"under_load_ns,omitempty"` // if set, rates, busy shares, depths and waits describe this time
+	UnderLoad time.Duration `json:"under_load_ns,omitempty"` // if set, the span of rates, busy shares, depths and waits
 	Nodes     int           `json:"nodes"`
 	Silent    []string      `json:"silent,omitempty"` // nodes without metrics at this time
 	Rows      []Row         `json:"actors"`
@@ -78,12 +79,17 @@ type Table struct {
 // Table returns the table for a view. Stuck actors come first, and then the input of nodes that reject requests.
 func (h *History) Table(v View) *Table {
 	t := &Table{Run: h.watcher.Dir(), Running: h.Running(), At: min(v.At, h.end), Nodes: len(h.nodes), Rows: []Row{}}
+	t.WholeRun = v.At == WholeRun || (v.At == Now && !t.Running)
 	when := t.At
-	if t.WholeRun = v.At == WholeRun || v.At == Now && !t.Running; t.WholeRun {
-		when, t.At, t.UnderLoad = WholeRun, h.end, h.loadTime()
+	if t.WholeRun {
+		when = WholeRun
+		t.At = h.end
+		t.UnderLoad = h.loadTime()
 	}
+
 	actors, reasons, silent := h.at(when)
 	t.Silent = silent
+
 	index := make(map[[2]string]int)
 	var loads []imbalance.Load
 	for i := range actors {
@@ -92,6 +98,7 @@ func (h *History) Table(v View) *Table {
 			continue
 		}
 		loads = append(loads, imbalance.Load{Node: a.Node, Path: a.Path, Handled: a.Handled, Busy: a.Busy})
+
 		key := [2]string{a.Node, a.Path}
 		if v.Fold != "none" {
 			key[1] = h.pattern(a.Path)
@@ -100,23 +107,31 @@ func (h *History) Table(v View) *Table {
 			key[0] = "*"
 		}
 		if _, known := index[key]; !known {
-			index[key], t.Rows = len(t.Rows), append(t.Rows, Row{Node: key[0], Actor: key[1]})
+			index[key] = len(t.Rows)
+			t.Rows = append(t.Rows, Row{Node: key[0], Actor: key[1]})
 		}
+
 		row := &t.Rows[index[key]]
 		total := a
 		if t.WholeRun {
 			total = h.nodes[a.Node].totals[a.Path]
 		}
-		if row.add(a, total); a.Path == trace.Stdin {
+		row.add(a, total)
+		if a.Path == trace.Stdin {
 			row.Reason = cmp.Or(row.Reason, reasons[a.Node])
 		}
 	}
+
 	t.Imbalance = imbalance.Describe(loads)
 	slices.SortFunc(t.Rows, func(a, b Row) int {
-		return cmp.Or(cmp.Compare(b.Stuck, a.Stuck), cmp.Compare(b.rejectedInput(), a.rejectedInput()),
+		return cmp.Or(
+			cmp.Compare(b.Stuck, a.Stuck),
+			cmp.Compare(b.rejectedInput(), a.rejectedInput()),
 			cmp.Compare(b.key(v.Sort), a.key(v.Sort)),
 			tieBreak(v.Sort, &a, &b),
-			trace.CompareNames(a.Node, b.Node), strings.Compare(a.Actor, b.Actor))
+			trace.CompareNames(a.Node, b.Node),
+			strings.Compare(a.Actor, b.Actor),
+		)
 	})
 	return t
 }
@@ -150,9 +165,12 @@ func (h *History) pattern(actorPath string) string {
 	parts := strings.Split(actorPath, "/")
 	for i, part := range parts {
 		name := part[strings.LastIndexAny(part, "-_.:")+1:]
-		if digits := strings.TrimPrefix(name, "n"); i > 0 && h.nodes[part] != nil {
+		digits := strings.TrimPrefix(name, "n")
+		isNumber := digits != "" && strings.Trim(digits, "0123456789") == ""
+
+		if i > 0 && h.nodes[part] != nil {
 			parts[i] = "*"
-		} else if h.nodes[name] != nil || digits != "" && strings.Trim(digits, "0123456789") == "" {
+		} else if h.nodes[name] != nil || isNumber {
 			parts[i] = strings.TrimSuffix(part, name) + "*"
 		}
 	}
@@ -164,10 +182,15 @@ func (r *Row) add(a, total *trace.ActorMetrics) {
 	r.PerSecond += a.PerSecond()
 	r.Rejected += a.Rejected
 	r.Restarts += a.Restarts
+
 	if !actorpath.IsWorker(a.Path) {
-		r.Depth, r.Deepest = max(r.Depth, a.Depth), max(r.Deepest, a.Deepest)
+		r.Depth = max(r.Depth, a.Depth)
+		r.Deepest = max(r.Deepest, a.Deepest)
 	}
-	r.Busy, r.WaitP99, r.Stuck = max(r.Busy, a.BusyShare()), max(r.WaitP99, a.WaitP99), max(r.Stuck, total.Stuck)
+	r.Busy = max(r.Busy, a.BusyShare())
+	r.WaitP99 = max(r.WaitP99, a.WaitP99)
+	r.Stuck = max(r.Stuck, total.Stuck)
+
 	r.shown.Add(&a.Metrics, 0)
 	r.total.Add(&total.Metrics, 0)
 	if r.total.Types != nil {
@@ -184,6 +207,7 @@ func (r *Row) mainType() string {
 	if r.Actor == actorpath.Handlers && len(r.Types) > 0 {
 		return r.requestTypes()
 	}
+
 	var all time.Duration
 	for _, t := range r.Types {
 		all += t.Busy
@@ -203,6 +227,7 @@ func (r *Row) requestTypes() string {
 		busy[actorpath.RequestType(t.Type)] += t.Busy
 		all += t.Busy
 	}
+
 	names := slices.SortedFunc(maps.Keys(busy), func(a, b string) int {
 		return cmp.Or(cmp.Compare(busy[b], busy[a]), strings.Compare(a, b))
 	})
@@ -245,6 +270,7 @@ func (t *Table) WriteText(w io.Writer, limit int) error {
 	if t.Imbalance != "" {
 		lines = append(lines, t.Imbalance+".")
 	}
+
 	_, err := io.WriteString(w, t.title()+"\n"+strings.Join(lines, "\n")+"\n")
 	return err
 }
@@ -252,13 +278,15 @@ func (t *Table) WriteText(w io.Writer, limit int) error {
 func (t *Table) title() string {
 	when := fmt.Sprintf("at %.0f s", t.At.Seconds())
 	if t.UnderLoad > 0 {
-		when = fmt.Sprintf("over %g s under load, with the p99 of the worst second", math.Round(10*t.UnderLoad.Seconds())/10)
+		seconds := math.Round(10*t.UnderLoad.Seconds()) / 10
+		when = fmt.Sprintf("over %g s under load, with the p99 of the worst second", seconds)
 	} else if t.WholeRun {
 		when = fmt.Sprintf("over %.0f s, with the p99 of the worst second", t.At.Seconds())
 	}
 	if t.Running {
 		when += ", running"
 	}
+
 	title := report.Plural(t.Nodes, "node", "nodes") + " " + when
 	if len(t.Silent) > 0 {
 		title += "; no metrics from " + strings.Join(t.Silent[:min(len(t.Silent), 8)], ", ")
@@ -266,42 +294,65 @@ func (t *Table) title() string {
 	return report.OneLine(title)
 }
 
-// lines returns the heading and a line for each row.
-func (t *Table) lines() []string {
+// cells returns the texts in the columns of a row.
+func (r Row) cells() []string {
 	count := func(n int64) string {
 		if n == 0 {
 			return "-"
 		}
 		return report.Grouped(int(n))
 	}
-	cells := [][]string{{"node", "actor", "of", "msg/s", "busy", "depth", "max", "wait p99", "rejected", "restarts",
-		"stuck", "most time in"}}
-	for _, r := range t.Rows {
-		if r.Types = nil; r.shown.Types != nil {
-			r.Types = *r.shown.Types
-		}
-		stuck, rate := "-", fmt.Sprintf("%.1f", r.PerSecond)
-		if r.Stuck > 0 {
-			stuck = fmt.Sprintf("%.0f s", r.Stuck.Seconds())
-		}
-		if r.Actor == trace.Stdin { // Its messages are not counted.
-			rate = "-"
-		} else if r.PerSecond >= 1000 {
-			rate = report.Grouped(int(r.PerSecond))
-		}
-		cells = append(cells, []string{
-			report.ClipRunes(r.Node, 20), report.ClipRunes(r.Actor, 60), fmt.Sprint(r.Actors), rate,
-			fmt.Sprintf("%.1f%%", 100*r.Busy),
-			count(int64(r.Depth)), count(int64(r.Deepest)), timeline.Short(r.WaitP99), count(r.Rejected),
-			count(r.Restarts), stuck, r.mainType(),
-		})
+
+	r.Types = nil // The text describes only the time that the table shows.
+	if r.shown.Types != nil {
+		r.Types = *r.shown.Types
 	}
+
+	stuck := "-"
+	if r.Stuck > 0 {
+		stuck = fmt.Sprintf("%.0f s", r.Stuck.Seconds())
+	}
+
+	rate := fmt.Sprintf("%.1f", r.PerSecond)
+	if r.Actor == trace.Stdin { // Its messages are not counted.
+		rate = "-"
+	} else if r.PerSecond >= 1000 {
+		rate = report.Grouped(int(r.PerSecond))
+	}
+
+	return []string{
+		report.ClipRunes(r.Node, 20),
+		report.ClipRunes(r.Actor, 60),
+		fmt.Sprint(r.Actors),
+		rate,
+		fmt.Sprintf("%.1f%%", 100*r.Busy),
+		count(int64(r.Depth)),
+		count(int64(r.Deepest)),
+		timeline.Short(r.WaitP99),
+		count(r.Rejected),
+		count(r.Restarts),
+		stuck,
+		r.mainType(),
+	}
+}
+
+// lines returns the heading and a line for each row.
+func (t *Table) lines() []string {
+	cells := [][]string{{
+		"node", "actor", "of", "msg/s", "busy", "depth", "max", "wait p99", "rejected", "restarts", "stuck",
+		"most time in",
+	}}
+	for _, r := range t.Rows {
+		cells = append(cells, r.cells())
+	}
+
 	widths := make([]int, len(cells[0]))
 	for _, row := range cells {
 		for i, cell := range row {
 			widths[i] = max(widths[i], utf8.RuneCountInString(cell))
 		}
 	}
+
 	lines := make([]string, len(cells))
 	for n, row := range cells {
 		lines[n] = fmt.Sprintf("%-*s %-*s", widths[0], row[0], widths[1], row[1])
