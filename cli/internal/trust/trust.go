@@ -21,11 +21,10 @@ func Check(program string, runs ...string) error {
 	if err != nil {
 		return fmt.Errorf("%q does not exist here", program)
 	}
-	// A path through /proc/self/cwd or /dev/fd is relative in effect.
-	root, _, _ := strings.Cut(strings.TrimPrefix(filepath.Clean(program), "/"), "/")
-	if (!filepath.IsAbs(program) || root == "proc" || root == "dev" && !strings.HasPrefix(filepath.Clean(program), "/dev/shm/")) && !remembered(resolved) {
+	if isRelative(program) && !remembered(resolved) {
 		return fmt.Errorf("%q is a relative path, so the program could have come with the run", program)
 	}
+
 	for _, run := range runs {
 		for _, dir := range deliveredWith(run) {
 			if passesThrough(program, dir) || passesThrough(resolved, dir) {
@@ -36,11 +35,21 @@ func Check(program string, runs ...string) error {
 	return nil
 }
 
+// isRelative reports whether the target of a path depends on the process that opens it. A path through /proc/self/cwd
+// or /dev/fd is relative in effect.
+func isRelative(path string) bool {
+	clean := filepath.Clean(path)
+	root, _, _ := strings.Cut(strings.TrimPrefix(clean, "/"), "/")
+	isDevice := root == "dev" && !strings.HasPrefix(clean, "/dev/shm/")
+	return !filepath.IsAbs(path) || root == "proc" || isDevice
+}
+
 func resolve(path string) (string, error) {
 	path, err := filepath.EvalSymlinks(path)
 	if err != nil || filepath.IsAbs(path) {
 		return path, err
 	}
+
 	here, err := os.Getwd()
 	if err == nil {
 		here, err = filepath.EvalSymlinks(here)
@@ -55,6 +64,7 @@ func passesThrough(path, dir string) bool {
 	if err != nil {
 		return false
 	}
+
 	for path, _ = filepath.Abs(path); ; path = filepath.Dir(path) {
 		if info, err := os.Stat(path); err == nil && os.SameFile(info, target) {
 			return true
@@ -70,6 +80,7 @@ func deliveredWith(run string) (dirs []string) {
 	if slices.Contains([]string{"latest", "current"}, filepath.Base(run)) {
 		dirs = append(dirs, filepath.Dir(filepath.Clean(run)))
 	}
+
 	dir, err := resolve(run)
 	if err != nil {
 		return dirs
@@ -81,6 +92,7 @@ func deliveredWith(run string) (dirs []string) {
 		dir = filepath.Dir(dir)
 	}
 	dirs = append(dirs, dir)
+
 	parent := filepath.Dir(dir)
 	made, _, _ := stored.ReadManifest(dir) // Without a manifest, the other signs of a store remain.
 	for _, store := range []string{parent, filepath.Dir(parent)} {
@@ -104,7 +116,9 @@ func Remember(program string) {
 	if err != nil {
 		return
 	}
-	if mark, err := markOf(resolved); err == nil && os.MkdirAll(filepath.Dir(mark), 0o755) == nil {
+
+	mark, err := markOf(resolved)
+	if err == nil && os.MkdirAll(filepath.Dir(mark), 0o755) == nil {
 		_ = os.WriteFile(mark, nil, 0o644)
 	}
 }
@@ -119,7 +133,8 @@ func remembered(resolved string) bool {
 
 func markOf(resolved string) (string, error) {
 	cache, err := os.UserCacheDir()
-	return filepath.Join(cache, "eddy", "named", fmt.Sprintf("%x", sha256.Sum256([]byte(resolved)))), err
+	name := fmt.Sprintf("%x", sha256.Sum256([]byte(resolved)))
+	return filepath.Join(cache, "eddy", "named", name), err
 }
 
 // Error is the rejection of a program that a run names. The command that reports it adds how to name a program.
