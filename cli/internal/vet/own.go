@@ -108,9 +108,9 @@ func InTurns(cores many.Pool) many.Pool {
 	}
 }
 
-// WithBin returns the arguments of sim or bench for a run in which the package in dir serves the workload with the given
-// flags. It drops --stalls, because a program of --bin gets pauses instead, and --strict-actors, with which a finding
-// would replace the verdict.
+// WithBin returns the arguments of sim or bench for a run in which the package in dir serves the workload with the
+// given flags. It drops --stalls, because a program of --bin gets pauses instead, and --strict-actors, with which a
+// finding would replace the verdict.
 func WithBin(args []string, dir, workload string, nodeArgs []string) (changed []string) {
 	for i := 0; i < len(args) && args[i] != "--"; i++ {
 		if name, _, _ := strings.Cut(args[i], "="); name != "--stalls" && name != "--strict-actors" {

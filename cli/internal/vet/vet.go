@@ -33,7 +33,9 @@ func Check(s sim.Simulation) (found []checker.Problem, warnings []string) {
 		return nil, nil
 	}
 	defer announce().Stop()
-	for _, path := range slices.Compact(slices.Sorted(slices.Values(programs.Paths(s.Options.Bin)))) {
+
+	paths := slices.Sorted(slices.Values(programs.Paths(s.Options.Bin)))
+	for _, path := range slices.Compact(paths) {
 		src, err := sourceOf(s, path)
 		if err == nil {
 			found, err = appendFindings(found, src)
@@ -56,10 +58,12 @@ func sourceOf(s sim.Simulation, path string) (*vet.Source, error) {
 	if info, err := os.Stat(path); err != nil || !info.IsDir() {
 		return nil, errors.New("it needs the source, so give --bin the directory of a Go package")
 	}
+
 	src := &vet.Source{Dir: path}
 	if loaded, _ := s.Programs.(programs.Programs); loaded.HaveWASM() {
 		src.Env = []string{"GOOS=wasip1", "GOARCH=wasm"}
 	}
+
 	// The directory is a main package, or else has exactly one below it.
 	if name, _ := src.Go("list", "-e", "-f", "{{.Name}}", "."); string(bytes.TrimSpace(name)) == "main" {
 		return src, src.List(".")
@@ -81,6 +85,7 @@ func appendFindings(found []checker.Problem, src *vet.Source) ([]checker.Problem
 			found = append(found, checker.Problem{Kind: "eddyvet", Text: f.Position() + ": " + f.Message})
 		}
 	}
+
 	slices.SortFunc(found, func(a, b checker.Problem) int { return strings.Compare(a.Text, b.Text) })
 	return slices.CompactFunc(found, func(a, b checker.Problem) bool { return a.Text == b.Text }), err
 }
