@@ -17,7 +17,8 @@ import (
 
 // For returns the lessons that use one of the given workloads.
 func For(workloads []string) []play.Lesson {
-	return slices.DeleteFunc(All(), func(l play.Lesson) bool { return !slices.Contains(workloads, l.Start.Scene.Workload) })
+	isOther := func(l play.Lesson) bool { return !slices.Contains(workloads, l.Start.Scene.Workload) }
+	return slices.DeleteFunc(All(), isOther)
 }
 
 // All returns all lessons in order.
@@ -27,9 +28,8 @@ func All() []play.Lesson {
 
 // scene returns the scene of a cluster that is small and slow enough to follow on screen.
 func scene(workload, nodes, rate, latency, seconds string, args ...string) play.Scene {
-	return play.Scene{Version: play.Version, Workload: workload, Args: args, Flags: map[string]string{
-		"node-count": nodes, "rate": rate, "latency": latency, "time-limit": seconds,
-	}}
+	flags := map[string]string{"node-count": nodes, "rate": rate, "latency": latency, "time-limit": seconds}
+	return play.Scene{Version: play.Version, Workload: workload, Args: args, Flags: flags}
 }
 
 //go:embed texts
@@ -39,11 +39,19 @@ var texts embed.FS
 // paragraphs of the explanation.
 func lesson(id string, start play.Scene, seed uint64, met func(*play.Played) (bool, string)) play.Lesson {
 	lines := strings.Split(strings.TrimSpace(textfile.Embedded(texts, "texts/"+id+".txt")), "\n")
-	return play.Lesson{LessonInfo: play.LessonInfo{ID: id, Title: lines[0], Task: lines[1], Text: lines[3:], Start: play.Start{Scene: start, Seed: seed}}, Met: met}
+	info := play.LessonInfo{
+		ID:    id,
+		Title: lines[0],
+		Task:  lines[1],
+		Text:  lines[3:],
+		Start: play.Start{Scene: start, Seed: seed},
+	}
+	return play.Lesson{LessonInfo: info, Met: met}
 }
 
 func lostValue() play.Lesson {
-	return lesson("lost-value", scene("broadcast", "5", "5", "100", "10", "--strategy", "flood", "--ack", "none", "--topology", "line"), 1, func(p *play.Played) (bool, string) {
+	cluster := scene("broadcast", "5", "5", "100", "10", "--strategy", "flood", "--ack", "none", "--topology", "line")
+	return lesson("lost-value", cluster, 1, func(p *play.Played) (bool, string) {
 		switch {
 		case p.Count(action.DoCut) == 0:
 			return false, "Cut a link while values are in flight."
@@ -60,7 +68,8 @@ func lostValue() play.Lesson {
 const cutFor = 2 * time.Second
 
 func healedPartition() play.Lesson {
-	return lesson("healed-partition", scene("broadcast", "5", "5", "100", "10", "--strategy", "flood", "--ack", "each", "--topology", "line"), 1, func(p *play.Played) (bool, string) {
+	cluster := scene("broadcast", "5", "5", "100", "10", "--strategy", "flood", "--ack", "each", "--topology", "line")
+	return lesson("healed-partition", cluster, 1, func(p *play.Played) (bool, string) {
 		switch {
 		case !lostInPartition(p.Film):
 			return false, "No message has been lost in a partition yet: cut a link that values have to cross."
@@ -82,7 +91,8 @@ func lostInPartition(f *play.Film) bool {
 
 // longestCut returns the longest time for which any link was cut.
 func longestCut(f *play.Film) time.Duration {
-	since, longest := make(map[[2]int64]int64), int64(0)
+	since := make(map[[2]int64]int64)
+	var longest int64
 	for _, c := range f.Cuts {
 		link := [2]int64{c[1], c[2]}
 		if c[3] == 1 {
@@ -96,10 +106,12 @@ func longestCut(f *play.Film) time.Duration {
 
 func silentHub() play.Lesson {
 	const hub = "n0"
-	return lesson("silent-hub", scene("broadcast", "5", "5", "100", "15", "--strategy", "paced"), 1, func(p *play.Played) (bool, string) {
+	cluster := scene("broadcast", "5", "5", "100", "15", "--strategy", "paced")
+	return lesson("silent-hub", cluster, 1, func(p *play.Played) (bool, string) {
 		if len(p.Actions) == 0 {
 			return false, "Pause n0, or cut it off from the others."
 		}
+
 		hubShown := regexp.MustCompile(`(?m)^hub: (\S+)$`) // matches a line in a node's state view
 		moved, err := p.Ever(func(views []string) bool {
 			elsewhere := 0
@@ -110,13 +122,15 @@ func silentHub() play.Lesson {
 			}
 			return elsewhere > len(views)/2
 		})
+
 		switch {
 		case err != nil:
 			return false, err.Error()
 		case !moved:
 			return false, "Most nodes still use n0 as the hub: keep it silent for longer."
 		case p.Verdict.Valid != "true":
-			return false, "Another node is the hub, but the run did not pass the check: resume or heal n0 before the run ends, and do not kill any node: a killed node loses its values."
+			return false, "Another node is the hub, but the run did not pass the check: " +
+				"resume or heal n0 before the run ends, and do not kill any node: a killed node loses its values."
 		}
 		return true, ""
 	})
@@ -129,6 +143,7 @@ func staleLeader() play.Lesson {
 		if len(p.Actions) == 0 {
 			return false, "Pause the leader, or cut it off from the others."
 		}
+
 		leadsIn := regexp.MustCompile(`(?m)^Leader in term (\d+)`) // matches a line in a node's state view
 		two, err := p.Ever(func(views []string) bool {
 			terms := make(map[string]bool)
@@ -139,20 +154,24 @@ func staleLeader() play.Lesson {
 			}
 			return len(terms) > 1
 		})
+
 		switch {
 		case err != nil:
 			return false, err.Error()
 		case !two:
-			return false, "There has been only one leader at a time so far: pause it until the other nodes elect a new one."
+			return false, "There has been only one leader at a time so far: " +
+				"pause it until the other nodes elect a new one."
 		case p.Verdict.Valid != "true":
-			return false, "There were two leaders, but the run did not pass the check: resume or heal what you paused or cut, so that the cluster replies again."
+			return false, "There were two leaders, but the run did not pass the check: " +
+				"resume or heal what you paused or cut, so that the cluster replies again."
 		}
 		return true, ""
 	})
 }
 
 func blindWrite() play.Lesson {
-	return lesson("blind-write", scene("g-counter", "3", "3", "100", "10", "--strategy", "seq-kv", "--bug", "retry-adds-again"), 1, func(p *play.Played) (bool, string) {
+	cluster := scene("g-counter", "3", "3", "100", "10", "--strategy", "seq-kv", "--bug", "retry-adds-again")
+	return lesson("blind-write", cluster, 1, func(p *play.Played) (bool, string) {
 		switch {
 		case p.Count(action.DoDrop) == 0:
 			return false, "Drop a message between a node and seq-kv."
