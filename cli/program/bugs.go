@@ -21,12 +21,15 @@ func (p *Program) Bugs(names, only []string) ([]many.Bug, error) {
 			return nil, err
 		}
 	}
+
 	var all []many.Bug
 	var known []string
 	for _, s := range p.Services {
-		if len(s.Bugs) == 0 || len(names) > 0 && !slices.Contains(names, s.Workload.Name) {
+		isSelected := len(names) == 0 || slices.Contains(names, s.Workload.Name)
+		if len(s.Bugs) == 0 || !isSelected {
 			continue
 		}
+
 		correct := service.Bug{Name: many.NoBug, Flags: s.Bugs[0].Flags}
 		for _, b := range append([]service.Bug{correct}, s.Bugs...) {
 			known = append(known, b.Name)
@@ -40,15 +43,18 @@ func (p *Program) Bugs(names, only []string) ([]many.Bug, error) {
 			all = append(all, many.Bug{Service: s.Workload.Name, Name: b.Name, Run: made})
 		}
 	}
+
 	for _, name := range only {
 		if !slices.Contains(known, name) {
 			slices.Sort(known)
-			return nil, fmt.Errorf("--bug %s: the services have no such bug; expected one of %s", name, strings.Join(slices.Compact(known), ", "))
+			return nil, fmt.Errorf("--bug %s: the services have no such bug; expected one of %s",
+				name, strings.Join(slices.Compact(known), ", "))
 		}
 	}
 	if len(all) == 0 {
 		return nil, fmt.Errorf("%s has no deliberate bugs to hunt for", strings.Join(names, ", "))
 	}
+
 	sim.CollectLess(&all[0].Run.Options)
 	return all, nil
 }
@@ -61,11 +67,13 @@ func (p *Program) withBug(s service.Service, b service.Bug) (sim.Simulation, err
 	if err := flags.Parse(replaced(s.Hunt, b.Run)); err != nil {
 		return sim.Simulation{}, err
 	}
+
 	o.Workload = s.Workload.Name
 	nodeArgs := slices.Clone(b.Flags)
 	if b.Name != many.NoBug {
 		nodeArgs = append(nodeArgs, "--bug", b.Name)
 	}
+
 	return p.NewSimulation(o, nodeArgs, report.Meta{})
 }
 

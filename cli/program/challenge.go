@@ -54,7 +54,8 @@ func changesProtocol(args []string) bool {
 func (p *Program) Challenge(number string) (Challenge, error) {
 	i := slices.IndexFunc(p.Challenges, func(c Challenge) bool { return c.Number == number })
 	if i < 0 {
-		return Challenge{}, fmt.Errorf("--challenge %s: no such challenge%s", number, suggest.Among(number, p.ChallengeNumbers()))
+		hint := suggest.Among(number, p.ChallengeNumbers())
+		return Challenge{}, fmt.Errorf("--challenge %s: no such challenge%s", number, hint)
 	}
 	return p.Challenges[i], nil
 }
@@ -86,21 +87,37 @@ func (c Challenge) Apply(flags *pflag.FlagSet) error {
 }
 
 // neutral lists the flags that can be changed without making a challenge unofficial.
-var neutral = []string{"seed", "apart", "pauses", "pause-modules", "race", "wasm", "actor", "strict", "strict-actors", "no-actor-checks", "bin", "log-stderr", "log-net-send", "log-net-recv", "store-max"}
+var neutral = []string{
+	"seed", "apart", "pauses", "pause-modules", "race", "wasm", "actor", "strict", "strict-actors", "no-actor-checks",
+	"bin", "log-stderr", "log-net-send", "log-net-recv", "store-max",
+}
+
+// isNeutral reports whether a challenge stays official with the flag's value.
+func isNeutral(f *pflag.Flag) bool {
+	switch f.Name {
+	case "stalls":
+		return f.Value.String() == stalls.Off
+	case "jitter":
+		return f.Value.String() == machine.Format(machine.Jitter)
+	}
+	return slices.Contains(neutral, f.Name)
+}
 
 // ApplyTo is like [Challenge.Apply], but also returns the flags that the user set to values other than the official
 // ones.
 func (c Challenge) ApplyTo(flags *pflag.FlagSet, workloads workload.Workloads) (unofficial []string, err error) {
-	o, official := testbench.Defaults(workloads), pflag.NewFlagSet("official", pflag.ContinueOnError)
+	o := testbench.Defaults(workloads)
+	official := pflag.NewFlagSet("official", pflag.ContinueOnError)
 	cmdline.Declare(official, &o)
 	if err := c.Apply(official); err != nil {
 		return nil, err
 	}
+
 	flags.Visit(func(f *pflag.Flag) {
-		isNeutral := slices.Contains(neutral, f.Name) || f.Name == "stalls" && f.Value.String() == stalls.Off ||
-			f.Name == "jitter" && f.Value.String() == machine.Format(machine.Jitter)
-		if other := official.Lookup(f.Name); other != nil && !isNeutral && other.Value.String() != f.Value.String() {
-			unofficial = append(unofficial, cmdline.Shell([]string{"--" + f.Name, strings.Trim(f.Value.String(), "[]")}))
+		other := official.Lookup(f.Name)
+		if other != nil && !isNeutral(f) && other.Value.String() != f.Value.String() {
+			value := strings.Trim(f.Value.String(), "[]")
+			unofficial = append(unofficial, cmdline.Shell([]string{"--" + f.Name, value}))
 		}
 	})
 	return unofficial, c.Apply(flags)

@@ -49,7 +49,8 @@ func CheckUnused(data string) error {
 	if data == "" || len(glob.In(data, "*"+disk.Suffix)) == 0 {
 		return nil
 	}
-	return fmt.Errorf("--data %s contains journals from an earlier run, but a test must start without data. Use a new directory", data)
+	return fmt.Errorf("--data %s contains journals from an earlier run, but a test must start without data. "+
+		"Use a new directory", data)
 }
 
 // RunWASIName is the name of the hidden command that runs a WASI program as a node in real time.
@@ -65,11 +66,13 @@ func WASICommand(path string, args []string) (bin string, all []string, err erro
 	if _, err := host.Load(path); err != nil {
 		return "", nil, fmt.Errorf("--bin %w", err)
 	}
+
 	self, err := os.Executable()
 	if err != nil {
 		return "", nil, fmt.Errorf("cannot find the node program: %w", err)
 	}
-	if path, err = filepath.Abs(path); err != nil {
+	path, err = filepath.Abs(path)
+	if err != nil {
 		return "", nil, err
 	}
 	return self, append([]string{RunWASIName, path}, args...), nil

@@ -36,24 +36,30 @@ func New(services []service.Service, serves string, more func(*pflag.FlagSet)) (
 	if len(services) == 0 {
 		return nil, errors.New("cli.Main needs at least one service")
 	}
-	p := &Program{Services: services, Loader: programs.NewLoader(CacheDir(), func(text string) { fmt.Fprintln(os.Stderr, text) })}
+
+	log := func(text string) { fmt.Fprintln(os.Stderr, text) }
+	p := &Program{Services: services, Loader: programs.NewLoader(CacheDir(), log)}
 	flagstate.BeginCommand()
-	all := !slices.ContainsFunc(services, func(s service.Service) bool { return s.Workload.Name == serves })
+
+	checksAll := !slices.ContainsFunc(services, func(s service.Service) bool { return s.Workload.Name == serves })
 	var wrong []error
 	for _, s := range services {
 		err := cmdline.Check(s, p.Workloads)
-		if err == nil && (all || s.Workload.Name == serves) {
+		if err == nil && (checksAll || s.Workload.Name == serves) {
 			err = cmdline.CheckFlags(s, more)
 		}
 		if err != nil {
 			wrong = append(wrong, err)
 			continue
 		}
+
 		p.Workloads = append(p.Workloads, s.Workload)
 		for _, c := range s.Workload.Challenges {
-			p.Challenges = append(p.Challenges, Challenge{Challenge: c, Workload: s.Workload.Name, Best: s.Best[c.Number]})
+			challenge := Challenge{Challenge: c, Workload: s.Workload.Name, Best: s.Best[c.Number]}
+			p.Challenges = append(p.Challenges, challenge)
 		}
 	}
+
 	slices.SortFunc(p.Challenges, func(a, b Challenge) int { return strings.Compare(a.Number, b.Number) })
 	return p, errors.Join(wrong...)
 }

@@ -33,28 +33,38 @@ func (p *Program) NewSimulation(o testbench.Options, nodeArgs []string, meta rep
 }
 
 // SimulationWith is like [Program.NewSimulation], but calls load to load the programs given with --bin.
-func (p *Program) SimulationWith(o testbench.Options, nodeArgs []string, meta report.Meta, load func(bin string, how programs.Build) (programs.Programs, error)) (sim.Simulation, error) {
+func (p *Program) SimulationWith(
+	o testbench.Options, nodeArgs []string, meta report.Meta,
+	load func(bin string, how programs.Build) (programs.Programs, error),
+) (sim.Simulation, error) {
 	if o.Bin == "" {
 		return p.Services.Simulation(Name(), o, nodeArgs, meta)
 	}
+
 	if err := o.Validate(); err != nil {
 		return sim.Simulation{}, err
 	}
 	if _, err := runsize.Check(&o, runsize.Simulator); err != nil { // This may save a long build.
 		return sim.Simulation{}, err
 	}
-	loaded, err := load(o.Bin, programs.Build{WASM: o.WASM, Build: native.Build{Race: o.Race, PauseModules: strings.Join(o.PauseModules, ",")}})
+
+	build := native.Build{Race: o.Race, PauseModules: strings.Join(o.PauseModules, ",")}
+	loaded, err := load(o.Bin, programs.Build{WASM: o.WASM, Build: build})
 	switch {
 	case err != nil:
 		return sim.Simulation{}, fmt.Errorf("--bin %w", err)
 	case loaded.HaveWASM() && slices.Contains(o.Nemesis, nemesis.FaultDisk):
-		return sim.Simulation{}, fmt.Errorf("--nemesis %s does not support WebAssembly programs; it needs the directory of a Go package, on Linux and without --wasm. To test power cuts instead, use --nemesis kill", nemesis.FaultDisk)
+		return sim.Simulation{}, fmt.Errorf("--nemesis %s does not support WebAssembly programs; "+
+			"it needs the directory of a Go package, on Linux and without --wasm. "+
+			"To test power cuts instead, use --nemesis kill", nemesis.FaultDisk)
 	}
+
 	warnings, err := runsize.Check(&o, runsize.Simulator, guestBytes(loaded)...)
 	if err != nil {
 		return sim.Simulation{}, err
 	}
 	meta.Warnings = slices.Concat(meta.Warnings, warnings)
+
 	for i, path := range programs.Paths(o.Bin) {
 		if len(o.Overrides) > 0 && loaded.NoActors(i) != "" {
 			return sim.Simulation{}, fmt.Errorf("--actor cannot be used with --bin %s: %s", path, loaded.NoActors(i))
@@ -64,7 +74,9 @@ func (p *Program) SimulationWith(o testbench.Options, nodeArgs []string, meta re
 			meta.Warnings = append(meta.Warnings, unchecked(o, nodeArgs, path, loaded[i])...)
 		}
 	}
-	return sim.Simulation{NodeArgs: nodeArgs, Meta: meta, Written: cmdline.Written(Name()), Programs: loaded}.With(o), nil
+
+	simulation := sim.Simulation{NodeArgs: nodeArgs, Meta: meta, Written: cmdline.Written(Name()), Programs: loaded}
+	return simulation.With(o), nil
 }
 
 // guestBytes returns the least memory of a node for each program, or 0 for one that does not run as WebAssembly.
@@ -85,26 +97,42 @@ func unchecked(o testbench.Options, nodeArgs []string, path string, loaded guest
 	if !isWASM {
 		return nil
 	}
+
 	if o.Race {
-		live := testbench.Defaults(o.Workloads)
-		live.Workload, live.Bin, live.Strict = o.Workload, path, o.Strict
-		live.NodeCount, live.Concurrency, live.Rate, live.TimeLimit = o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit
+		bin := path
 		if !module.CanPause() {
-			live.Bin = "PACKAGE"
+			bin = "PACKAGE"
 		}
-		warnings = append(warnings, fmt.Sprintf("--race has no effect: %s runs as WebAssembly, which has no race detector. "+
-			"To look for data races, run real processes, best with a high --rate and --concurrency: GOFLAGS=-race %s", path, Command(append([]string{"test"}, cmdline.Arguments(live, nodeArgs)...))))
+		warnings = append(warnings, fmt.Sprintf("--race has no effect: %s runs as WebAssembly, "+
+			"which has no race detector. To look for data races, run real processes, "+
+			"best with a high --rate and --concurrency: GOFLAGS=-race %s", path, testCommand(o, nodeArgs, bin)))
 	}
+
 	switch {
 	case o.Pauses == "" || o.Pauses == goroutines.PausesNever:
 	case !module.CanPause():
-		warnings = append(warnings, fmt.Sprintf("--pauses has no effect on %s, because a prebuilt module has no pause points. "+
+		warnings = append(warnings, fmt.Sprintf("--pauses has no effect on %s, "+
+			"because a prebuilt module has no pause points. "+
 			"To look for races in a Go program, give --bin the directory of its package.", path))
 	case o.Pauses == goroutines.PausesByPriority:
-		warnings = append(warnings, fmt.Sprintf("--pauses %s makes only a few long pauses in %s, because goroutines have no priorities "+
-			"in WebAssembly. To look for races, use --pauses often.", o.Pauses, path))
+		warnings = append(warnings, fmt.Sprintf("--pauses %s makes only a few long pauses in %s, "+
+			"because goroutines have no priorities in WebAssembly. "+
+			"To look for races, use --pauses often.", o.Pauses, path))
 	}
 	return warnings
+}
+
+// testCommand returns the eddy test command that runs bin as real processes, with the cluster size and the load of o.
+func testCommand(o testbench.Options, nodeArgs []string, bin string) string {
+	live := testbench.Defaults(o.Workloads)
+	live.Workload = o.Workload
+	live.Bin = bin
+	live.Strict = o.Strict
+	live.NodeCount = o.NodeCount
+	live.Concurrency = o.Concurrency
+	live.Rate = o.Rate
+	live.TimeLimit = o.TimeLimit
+	return Command(append([]string{"test"}, cmdline.Arguments(live, nodeArgs)...))
 }
 
 // StoredSimulation returns the simulation that produced the run in dir. It returns an error if the run names an
@@ -121,14 +149,19 @@ func (p *Program) StoredSimulationOf(dir, bin string) (sim.Simulation, error) {
 	case err != nil:
 		return sim.Simulation{}, err
 	case !ok:
-		return sim.Simulation{}, fmt.Errorf("%s is not a run, or was written by an older version: specify the directory of a failed run of eddy sim", dir)
+		return sim.Simulation{}, fmt.Errorf("%s is not a run, or was written by an older version: "+
+			"specify the directory of a failed run of eddy sim", dir)
 	case len(made.Again) == 0:
-		return sim.Simulation{}, fmt.Errorf("%s ran on %s: eddy cause can reproduce only runs of eddy sim", dir, cmp.Or(enginename.Display(made.Engine), "another engine"))
+		engine := cmp.Or(enginename.Display(made.Engine), "another engine")
+		return sim.Simulation{}, fmt.Errorf("%s ran on %s: eddy cause can reproduce only runs of eddy sim", dir, engine)
 	}
+
 	o, nodeArgs, err := cmdline.Parse(p.Workloads, made.Again)
 	if err != nil {
-		return sim.Simulation{}, fmt.Errorf("%s was produced by %s, and this version cannot reproduce it: %w", dir, cmdline.Shell(made.Again), err)
+		return sim.Simulation{}, fmt.Errorf("%s was produced by %s, and this version cannot reproduce it: %w",
+			dir, cmdline.Shell(made.Again), err)
 	}
+
 	switch {
 	case bin != "" && o.Bin == "":
 		return sim.Simulation{}, fmt.Errorf("--bin cannot be used with %s, which was simulated without it", dir)
@@ -141,6 +174,7 @@ func (p *Program) StoredSimulationOf(dir, bin string) (sim.Simulation, error) {
 			}
 		}
 	}
+
 	if _, err := os.Stat(filepath.Join(dir, sim.RepeatFile)); err != nil && o.Bin != "" {
 		o.WASM = true // Only runs of native programs have that file.
 	}
@@ -148,7 +182,8 @@ func (p *Program) StoredSimulationOf(dir, bin string) (sim.Simulation, error) {
 }
 
 // ErrOtherRun indicates that a stored run cannot be reproduced.
-var ErrOtherRun = errors.New("the same seed now gives a different run: either the program or Eddy has changed, or the program is not deterministic")
+var ErrOtherRun = errors.New("the same seed now gives a different run: " +
+	"either the program or Eddy has changed, or the program is not deterministic")
 
 // CheckSame returns [ErrOtherRun] if the operations and faults in the simulated history differ from the run that is
 // stored in dir.
@@ -161,10 +196,12 @@ func CheckSame(dir string, made history.History) error {
 	if err != nil {
 		return err
 	}
-	// The stored history is shorter if its run was interrupted.
-	if !slices.EqualFunc(made[:min(len(made), len(h))], h, func(a, b history.Op) bool {
+
+	sameOp := func(a, b history.Op) bool {
 		return a.Time == b.Time && a.Type == b.Type && a.Process == b.Process && a.F == b.F
-	}) {
+	}
+	prefix := made[:min(len(made), len(h))] // The stored history is shorter if its run was interrupted.
+	if !slices.EqualFunc(prefix, h, sameOp) {
 		return ErrOtherRun
 	}
 	return nil
