@@ -33,7 +33,9 @@ func New(quiet bool) *Line {
 	if quiet {
 		return &Line{Context: context.Background()}
 	}
-	p := &Line{Context: context.Background(), line: report.StatusLine{To: os.Stderr, Terminal: isatty.IsTerminal(os.Stderr.Fd())}}
+
+	line := report.StatusLine{To: os.Stderr, Terminal: isatty.IsTerminal(os.Stderr.Fd())}
+	p := &Line{Context: context.Background(), line: line}
 	if !p.line.Terminal {
 		p.last = time.Now()
 	}
@@ -97,13 +99,15 @@ func (p *Line) OfWorkers(stopped func() bool) workers.Watch {
 		p.Clear()
 		fmt.Fprintln(os.Stderr, text)
 	}
-	return workers.Watch{Log: say, Status: func(s remote.SweepStatus) bool {
-		p.suffix = fmt.Sprintf(", on %s with %s", report.Plural(s.Workers, "worker", "workers"), report.Plural(s.Cores, "core", "cores"))
+	status := func(s remote.SweepStatus) bool {
+		p.suffix = fmt.Sprintf(", on %s with %s",
+			report.Plural(s.Workers, "worker", "workers"), report.Plural(s.Cores, "core", "cores"))
 		if s.Done == 0 {
 			p.Show(Bar(0, s.Jobs, "runs"))
 		}
 		return !stopped()
-	}}
+	}
+	return workers.Watch{Log: say, Status: status}
 }
 
 const barWidth = 30
@@ -111,7 +115,9 @@ const barWidth = 30
 // Bar formats a progress bar, followed by a count such as "3 of 10 runs".
 func Bar(done, of int, what string) string {
 	full := barWidth * done / max(of, 1)
-	return fmt.Sprintf("[%s%s] %d of %d %s", strings.Repeat("#", full), strings.Repeat(".", barWidth-full), done, of, what)
+	bar := strings.Repeat("#", full)
+	rest := strings.Repeat(".", barWidth-full)
+	return fmt.Sprintf("[%s%s] %d of %d %s", bar, rest, done, of, what)
 }
 
 // UntilInterrupt returns a context that is cancelled by Ctrl-C. A second Ctrl-C exits the process.
@@ -119,6 +125,7 @@ func UntilInterrupt() (ctx context.Context, release func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	interrupts, restore := realtime.Interrupts()
 	over := make(chan struct{})
+
 	go func() {
 		for ctx.Err() == nil {
 			select {
@@ -134,5 +141,10 @@ func UntilInterrupt() (ctx context.Context, release func()) {
 		case <-over:
 		}
 	}()
-	return ctx, func() { cancel(); close(over); restore() }
+
+	return ctx, func() {
+		cancel()
+		close(over)
+		restore()
+	}
 }
