@@ -22,7 +22,8 @@ type repository struct {
 
 // repositoryAddress matches the addresses that Git accepts, and module paths. The groups are the scheme, the host, the
 // port or colon, the path and the revision with its @. A user name is left out.
-var repositoryAddress = regexp.MustCompile(`^((?:https?|ssh|git|git\+ssh)://)?(?:[^/@]+@)?([\w-]+(?:\.[\w-]+)*)(:\d*/|[:/])([\w~.+-][\w~.+/-]*)(@[^ %:]*)?$`)
+var repositoryAddress = regexp.MustCompile(`^((?:https?|ssh|git|git\+ssh)://)?(?:[^/@]+@)?` +
+	`([\w-]+(?:\.[\w-]+)*)(:\d*/|[:/])([\w~.+-][\w~.+/-]*)(@[^ %:]*)?$`)
 
 // usableRevision matches the revisions that the go command accepts, with their @.
 var usableRevision = regexp.MustCompile(`^@\w[\w.+-]*$`)
@@ -38,34 +39,52 @@ const (
 // the text is not an address. Its errors do not quote the address, which may contain a password.
 func parseRepository(address string) (*repository, error) {
 	m := repositoryAddress.FindStringSubmatch(address)
-	if plain := strings.NewReplacer(" ", "-", "%20", "-").Replace(address); m == nil && plain != address {
-		if r, _ := parseRepository(plain); r != nil {
-			return nil, errors.New("--eddy: the address cannot be used, because go.mod allows no space in it: " + remedyOfAlias)
-		}
-	}
-	if m == nil && strings.Contains(address, "://") {
-		return nil, errors.New("--eddy: the address cannot be used: " + remedyOfAddress)
-	}
 	if m == nil {
-		return nil, nil
+		return nil, checkNonAddress(address)
 	}
-	scheme, host, separator, path := m[1], strings.ToLower(m[2]), m[3], strings.TrimRight(m[4], "/")
+	scheme := m[1]
+	host := strings.ToLower(m[2])
+	separator := m[3]
+	path := strings.TrimRight(m[4], "/")
+	revision := m[5]
+
+	hasDot := strings.Contains(host, ".")
+	isDirectory := !hasDot && scheme == "" && (separator == "/" || len(host) == 1) // One letter is a drive.
+	hasPort := separator != "/" && (scheme != "" || separator != ":")
 	switch {
-	case !strings.Contains(host, ".") && scheme == "" && (separator == "/" || len(host) == 1): // a directory, or a drive
+	case isDirectory:
 		return nil, nil
-	case !strings.Contains(host, "."), separator != "/" && (scheme != "" || separator != ":"):
+	case !hasDot || hasPort:
 		return nil, fmt.Errorf("--eddy: the address of %s cannot be used: %s", host, remedyOfAddress)
-	case m[5] == "@":
+	case revision == "@":
 		return nil, errors.New("--eddy: the revision after @ is missing: give a commit, or remove the @ to use HEAD")
-	case m[5] != "" && !usableRevision.MatchString(m[5]):
-		return nil, errors.New("--eddy: the go command accepts no revision with a slash or another special character: " +
-			"give its commit, which git rev-parse prints")
+	case revision != "" && !usableRevision.MatchString(revision):
+		return nil, errors.New("--eddy: the go command accepts no revision with a slash or another special " +
+			"character: give its commit, which git rev-parse prints")
 	}
+
 	// The suffix tells the go command to use Git. It already knows these hosts, and rejects the suffix there.
-	if path = strings.TrimSuffix(path, ".git"); host != "github.com" && host != "bitbucket.org" {
+	path = strings.TrimSuffix(path, ".git")
+	if host != "github.com" && host != "bitbucket.org" {
 		path += ".git"
 	}
-	return &repository{Path: host + "/" + path, Revision: cmp.Or(strings.TrimPrefix(m[5], "@"), "HEAD")}, nil
+	return &repository{Path: host + "/" + path, Revision: cmp.Or(strings.TrimPrefix(revision, "@"), "HEAD")}, nil
+}
+
+// checkNonAddress returns an error if a text that does not match repositoryAddress was evidently meant as an address.
+func checkNonAddress(text string) error {
+	withoutSpaces := strings.NewReplacer(" ", "-", "%20", "-").Replace(text)
+	if withoutSpaces != text {
+		if r, _ := parseRepository(withoutSpaces); r != nil {
+			return errors.New("--eddy: the address cannot be used, because go.mod allows no space in it: " +
+				remedyOfAlias)
+		}
+	}
+
+	if strings.Contains(text, "://") {
+		return errors.New("--eddy: the address cannot be used: " + remedyOfAddress)
+	}
+	return nil
 }
 
 // fetch downloads the module, checks that it has the given path and suits the starters, and returns its go.mod file and
@@ -76,19 +95,23 @@ func (r *repository) fetch(module string) (mod []byte, commit string, err error)
 		Error, GoMod, Dir string
 		Origin            struct{ Hash string }
 	}
-	if json.Unmarshal(out, &download); download.Error != "" {
+	_ = json.Unmarshal(out, &download) // A command that has failed may print no JSON.
+	if download.Error != "" {
 		err = errors.New(download.Error)
 	}
 	if err != nil {
-		return nil, "", fmt.Errorf("--eddy: cannot fetch the repository: %w\nCheck the address and the revision. If Git reaches it only by SSH, "+
+		return nil, "", fmt.Errorf("--eddy: cannot fetch the repository: %w\n"+
+			"Check the address and the revision. If Git reaches it only by SSH, "+
 			"run git config --global url.git@HOST:.insteadOf https://HOST/", err)
 	}
-	if mod, err = os.ReadFile(download.GoMod); err == nil && directive(mod, "module") != module {
+
+	mod, err = os.ReadFile(download.GoMod)
+	if err == nil && directive(mod, "module") != module {
 		err = fmt.Errorf("--eddy %s: its go.mod does not declare the module %s", r.Path, module)
 	}
 	if err == nil && !suitsStarters(os.DirFS(download.Dir)) {
-		err = fmt.Errorf("--eddy %s@%s is too old for this starter, which calls Node.UseRecommended: give a later commit, "+
-			"such as the one that this program was built from", r.Path, r.Revision)
+		err = fmt.Errorf("--eddy %s@%s is too old for this starter, which calls Node.UseRecommended: "+
+			"give a later commit, such as the one that this program was built from", r.Path, r.Revision)
 	}
 	return mod, cmp.Or(download.Origin.Hash, r.Revision), err
 }
@@ -114,12 +137,16 @@ func (r *repository) runGo(dir string, args ...string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("go env: %w", err)
 	}
+
 	var stderr bytes.Buffer
 	c := exec.Command("go", args...)
-	c.Dir, c.Stderr, c.Env = dir, &stderr, append(os.Environ(), "GOWORK=off")
+	c.Dir = dir
+	c.Stderr = &stderr
+	c.Env = append(os.Environ(), "GOWORK=off")
 	for name, patterns := range private {
 		c.Env = append(c.Env, name+"="+strings.TrimPrefix(patterns+","+r.Path, ","))
 	}
+
 	out, err := c.Output()
 	if err != nil {
 		err = fmt.Errorf("go %s: %w\n%s", strings.Join(args, " "), err, bytes.TrimSpace(stderr.Bytes()))

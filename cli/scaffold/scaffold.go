@@ -109,7 +109,8 @@ type language struct {
 // every such file.
 func decoded[T any](name string) (content T) {
 	text, err := templates.ReadFile(path.Join("templates", name))
-	if err = errors.Join(err, json.Unmarshal(text, &content)); err != nil {
+	err = errors.Join(err, json.Unmarshal(text, &content))
+	if err != nil {
 		panic(err)
 	}
 	return content
@@ -131,25 +132,15 @@ func Write(p Project) (Writing, error) {
 	if err != nil {
 		return Writing{}, err
 	}
+
 	done := Writing{Next: page.next()}
 	for _, f := range append([]File{{From: "README.md", To: "README.md"}}, page.Files...) {
-		text, err := page.render(f)
-		if err != nil {
-			return Writing{}, err
-		}
-		to := filepath.Join(p.Dir, filepath.FromSlash(f.To))
-		if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
-			return Writing{}, err
-		}
-		mode := fs.FileMode(0o644)
-		if bytes.HasPrefix(text, []byte("#!")) {
-			mode = 0o755
-		}
-		if err := os.WriteFile(to, text, mode); err != nil {
+		if err := page.write(f); err != nil {
 			return Writing{}, err
 		}
 		done.Files = append(done.Files, f.To)
 	}
+
 	if page.Repository != "" {
 		if _, err := p.Eddy.repository.runGo(p.Dir, "mod", "tidy"); err != nil {
 			return Writing{}, fmt.Errorf("%w\nThe project has been written, except for go.sum: fix this, and run %s",
@@ -165,8 +156,10 @@ func checkEmpty(dir string) error {
 	if dir == "" {
 		return errors.New("the directory name is empty")
 	}
+
 	entries, err := os.ReadDir(dir)
-	switch info, statErr := os.Stat(dir); {
+	info, statErr := os.Stat(dir)
+	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil
 	case statErr == nil && !info.IsDir():
@@ -174,9 +167,11 @@ func checkEmpty(dir string) error {
 	case err != nil:
 		return err
 	}
+
 	entries = slices.DeleteFunc(entries, func(e fs.DirEntry) bool { return e.Name() == ".git" })
 	if len(entries) > 0 {
-		return fmt.Errorf("%s is not empty (it contains %s): specify a directory that does not exist yet", dir, entries[0].Name())
+		return fmt.Errorf("%s is not empty (it contains %s): specify a directory that does not exist yet",
+			dir, entries[0].Name())
 	}
 	return nil
 }
@@ -209,24 +204,44 @@ type File struct {
 // reliable lists the workloads whose nodes use an outbox.
 var reliable = []string{"broadcast", "txn-rw-register"}
 
+// packageName derives the name of a module, crate or npm package from the project's directory.
+func packageName(dir string) string {
+	notInNames := regexp.MustCompile(`[^a-z0-9_-]+`)
+	name := notInNames.ReplaceAllString(strings.ToLower(filepath.Base(dir)), "-")
+	name = strings.Trim(name, "-_")
+
+	beginsWithDigit := name != "" && name[0] >= '0' && name[0] <= '9'
+	if name == "" || beginsWithDigit {
+		return "node-" + name // The names of crates and binaries must begin with a letter.
+	}
+	return name
+}
+
 func newPage(p Project) (*page, error) {
 	abs, err := filepath.Abs(p.Dir)
 	if err != nil {
 		return nil, err
 	}
-	notInNames := regexp.MustCompile(`[^a-z0-9_-]+`)
-	name := strings.Trim(notInNames.ReplaceAllString(strings.ToLower(filepath.Base(abs)), "-"), "-_")
-	if name == "" || name[0] >= '0' && name[0] <= '9' {
-		name = "node-" + name // The names of crates and binaries must begin with a letter.
-	}
+	name := packageName(abs)
+
 	w := workloads()[slices.Index(Workloads(), p.Workload)]
 	w.New = cmp.Or(w.New, "New")
+	flags := fmt.Sprintf("--node-count 5 --rate %d --time-limit 10 --latency 20 "+
+		"--nemesis partition --nemesis-interval 3%s", cmp.Or(w.Rate, 20), w.Flags)
+	initMessage := []byte(`{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}`)
 	s := &page{
-		Project: p, language: decoded[language](p.Lang + "/language.json"), workload: w, Source: p.Eddy, Eddy: p.Eddy.Command,
-		Name: filepath.Base(abs), Module: "example.org/" + name, Package: name,
-		Flags:    fmt.Sprintf("--node-count 5 --rate %d --time-limit 10 --latency 20 --nemesis partition --nemesis-interval 3%s", cmp.Or(w.Rate, 20), w.Flags),
-		Messages: append([]json.RawMessage{[]byte(`{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}`)}, w.Hand...),
+		Project:  p,
+		language: decoded[language](p.Lang + "/language.json"),
+		workload: w,
+		Source:   p.Eddy,
+		Eddy:     p.Eddy.Command,
+		Name:     filepath.Base(abs),
+		Module:   "example.org/" + name,
+		Package:  name,
+		Flags:    flags,
+		Messages: append([]json.RawMessage{initMessage}, w.Hand...),
 	}
+
 	s.About = strings.TrimSpace(textfile.Embedded(templates, "templates/about/"+w.Template+".txt"))
 	for _, f := range s.language.Files {
 		if !f.Reliable || slices.Contains(reliable, w.Name) {
@@ -234,15 +249,19 @@ func newPage(p Project) (*page, error) {
 			s.Files = append(s.Files, f)
 		}
 	}
+
 	if s.repository != nil && !s.NeedsEddy {
-		return nil, fmt.Errorf("--eddy: a project in %s does not depend on Eddy's repository: remove --eddy, or use --lang go", p.Lang)
+		return nil, fmt.Errorf("--eddy: a project in %s does not depend on Eddy's repository: "+
+			"remove --eddy, or use --lang go", p.Lang)
 	}
 	if s.NeedsEddy {
-		s.Setup, s.Eddy = "", "./node"
+		s.Setup = ""
+		s.Eddy = "./node"
 		if err := s.requireEddy(); err != nil {
 			return nil, err
 		}
 	}
+
 	for _, text := range []*string{&s.Build, &s.Vet, &s.Run, &s.Test, &s.Seeds, &s.Glomers, &s.Maelstrom} {
 		filled, err := s.fill(*text)
 		if err != nil {
@@ -265,27 +284,35 @@ func (s *page) requireEddy() error {
 		s.Files = slices.DeleteFunc(s.Files, func(f File) bool { return f.To == "go.work" })
 		s.BuildVet = "go build -o eddyvet " + s.Source.Module + "/cmd/eddyvet"
 	}
+
 	if r := s.repository; r != nil {
 		mod, commit, err := r.fetch(s.Source.Module)
-		s.Repository, s.Commit, s.GoVersion = r.Path, commit, cmp.Or(directive(mod, "go"), goOfReleases)
+		s.Repository = r.Path
+		s.Commit = commit
+		s.GoVersion = cmp.Or(directive(mod, "go"), goOfReleases)
 		return err
 	}
 	if s.Version != "" {
 		s.GoVersion = goOfReleases
 		return nil
 	}
+
 	if s.Checkout == "" {
-		return errors.New("cannot find Eddy's source: specify its directory or its repository with --eddy, or keep the archive's " +
-			"source directory next to this program. Other templates, such as --lang go-library, do not need it")
+		return errors.New("cannot find Eddy's source: specify its directory or its repository with --eddy, " +
+			"or keep the archive's source directory next to this program. " +
+			"Other templates, such as --lang go-library, do not need it")
 	}
 	mod, err := os.ReadFile(filepath.Join(s.Checkout, "go.mod"))
 	if err != nil {
 		return err
 	}
-	if s.GoVersion = directive(mod, "go"); s.GoVersion == "" {
+	s.GoVersion = directive(mod, "go")
+	if s.GoVersion == "" {
 		return fmt.Errorf("%s: the go directive is missing", filepath.Join(s.Checkout, "go.mod"))
 	}
-	s.BuildVet = "go build -C " + cmdline.Shell([]string{filepath.Join(s.Checkout, "cmd", "eddyvet")}) + ` -o "$PWD/eddyvet" .`
+
+	vetDir := cmdline.Shell([]string{filepath.Join(s.Checkout, "cmd", "eddyvet")})
+	s.BuildVet = "go build -C " + vetDir + ` -o "$PWD/eddyvet" .`
 	if strings.ContainsAny(s.Checkout, " \t\"'`,()[]{}") || strings.Contains(s.Checkout, "//") {
 		s.Checkout = strconv.Quote(s.Checkout) // go.mod requires such paths to be quoted.
 	}
@@ -301,6 +328,25 @@ func (s *page) next() []string {
 		}
 	}
 	return all
+}
+
+// write renders a file into the project's directory. A script becomes executable.
+func (s *page) write(f File) error {
+	text, err := s.render(f)
+	if err != nil {
+		return err
+	}
+
+	to := filepath.Join(s.Project.Dir, filepath.FromSlash(f.To))
+	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
+		return err
+	}
+
+	mode := fs.FileMode(0o644)
+	if bytes.HasPrefix(text, []byte("#!")) {
+		mode = 0o755
+	}
+	return os.WriteFile(to, text, mode)
 }
 
 func (s *page) render(f File) ([]byte, error) {

@@ -19,7 +19,8 @@ import (
 func FindSource(given string) (s Source, err error) {
 	s.Module = modpath.Module
 	if _, err := os.Stat(given); err != nil {
-		if s.repository, err = parseRepository(given); err != nil {
+		s.repository, err = parseRepository(given)
+		if err != nil {
 			return s, err
 		}
 	}
@@ -27,7 +28,8 @@ func FindSource(given string) (s Source, err error) {
 	switch {
 	case s.repository != nil:
 	case given != "":
-		if s.Checkout, err = checkout(given, s.Module); err != nil {
+		s.Checkout, err = checkout(given, s.Module)
+		if err != nil {
 			return s, err
 		}
 	default:
@@ -61,6 +63,7 @@ func checkout(given, module string) (string, error) {
 	if _, err := os.Stat(dir); err != nil {
 		return "", fmt.Errorf("--eddy: %w", err)
 	}
+
 	if holdsModule(dir, module) {
 		return dir, nil
 	}
@@ -134,6 +137,7 @@ func callsEddy(s Source) (command, setup string) {
 	if found, err := exec.LookPath(name); err == nil && sameFile(found, self) {
 		return name, ""
 	}
+
 	switch {
 	case s.Version != "":
 		return "./eddy", `GOBIN="$PWD" go install ` + s.Module + "/cmd/eddy@" + s.Version
