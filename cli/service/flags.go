@@ -45,7 +45,8 @@ type names struct{ listValue }
 func (n names) Set(text string) error {
 	var all []string
 	for _, name := range strings.Split(text, ",") {
-		if name = strings.TrimSpace(name); name != "" {
+		name = strings.TrimSpace(name)
+		if name != "" {
 			all = append(all, name)
 		}
 	}

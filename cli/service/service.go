@@ -105,7 +105,8 @@ type Strategy struct {
 	// flags are added to the strategy's.
 	Default bool
 	// Timing lists the names of flags, without hyphens, that are alternative ways to time the strategy, such as an
-	// interval and a latency target. If the user gives one of them, the strategy's own values for all of them are omitted.
+	// interval and a latency target. If the user gives one of them, the strategy's own values for all of them are
+	// omitted.
 	Timing []string
 }
 
