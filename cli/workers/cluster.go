@@ -35,7 +35,8 @@ func DeclareCluster(flags *pflag.FlagSet) *Cluster {
 	nodeflags.Add(flags, func(added *pflag.FlagSet) {
 		added.StringVar(&c.name, "cluster", "", "join this cluster over NATS, instead of using stdin and stdout")
 		added.StringVar(&c.id, "id", "", "with --cluster: this node's ID")
-		added.StringSliceVar(&c.nodes, "nodes", nil, "with --cluster: the IDs of all nodes, in the same order on every node")
+		added.StringSliceVar(&c.nodes, "nodes", nil,
+			"with --cluster: the IDs of all nodes, in the same order on every node")
 		c.nats.Declare(added, "nats-data")
 		added.VisitAll(func(f *pflag.Flag) { c.names = append(c.names, f.Name) })
 	})
@@ -47,25 +48,44 @@ func (c *Cluster) Given(flags *pflag.FlagSet) bool {
 	return slices.ContainsFunc(c.names, nodeflags.OfEddy(flags).Changed)
 }
 
-// Serve runs a node of the cluster until ctx is done, and then stops it in an orderly way.
-func (c *Cluster) Serve(ctx context.Context, flags *pflag.FlagSet, s service.Service, built node.Service, options node.Options) error {
-	own := nodeflags.OfEddy(flags)
+// check returns an error if a flag that a node needs is missing, or has been replaced by a flag of the service.
+func (c *Cluster) check(flags, own *pflag.FlagSet, serviceName string) error {
 	for _, name := range []string{"cluster", "id", "nodes"} {
 		if flags.Lookup(name) != own.Lookup(name) {
-			return fmt.Errorf("a node needs Eddy's flag --%s to join a cluster over NATS, but the service %s has its own "+
-				"flag of that name: rename the service's flag", name, s.Workload.Name)
+			return fmt.Errorf("a node needs Eddy's flag --%s to join a cluster over NATS, but the service %s has "+
+				"its own flag of that name: rename the service's flag", name, serviceName)
 		}
 	}
+
 	if c.name == "" {
-		return errors.New("--cluster is required to run a node over NATS, as in --cluster demo --id n1 --nodes n1,n2,n3")
+		return errors.New("--cluster is required to run a node over NATS, " +
+			"as in --cluster demo --id n1 --nodes n1,n2,n3")
 	}
 	if len(c.nodes) == 0 {
-		return errors.New("--nodes is missing: list all nodes of the cluster, in the same order on every node, as in --nodes n1,n2,n3")
+		return errors.New("--nodes is missing: list all nodes of the cluster, in the same order on every node, " +
+			"as in --nodes n1,n2,n3")
 	}
-	var remains string
-	options.Stop, options.Stopped = ctx.Done(), func(text string) { remains = " " + text }
+	return nil
+}
+
+// Serve runs a node of the cluster until ctx is done, and then stops it in an orderly way.
+func (c *Cluster) Serve(
+	ctx context.Context, flags *pflag.FlagSet, s service.Service, built node.Service, options node.Options,
+) error {
+	own := nodeflags.OfEddy(flags)
+	if err := c.check(flags, own, s.Workload.Name); err != nil {
+		return err
+	}
+
+	var remains string // describes the data that only this node has when it stops
+	options.Stop = ctx.Done()
+	options.Stopped = func(text string) { remains = " " + text }
 	n := remote.Node{
-		Cluster: c.name, Service: s.Workload.Name, ID: c.id, Nodes: c.nodes, Log: func(text string) { fmt.Fprintln(os.Stderr, text) },
+		Cluster:     c.name,
+		Service:     s.Workload.Name,
+		ID:          c.id,
+		Nodes:       c.nodes,
+		Log:         func(text string) { fmt.Fprintln(os.Stderr, text) },
 		StopsItself: true,
 		Run: func(in io.Reader, out io.Writer) error {
 			options.In = nodestate.ProcessInput{Reader: in}
@@ -80,29 +100,37 @@ func (c *Cluster) Serve(ctx context.Context, flags *pflag.FlagSet, s service.Ser
 		return err
 	}
 	var err error
-	if n.Setup, err = SetupOf(s.Workload, c.id, c.nodes); err != nil {
+	n.Setup, err = SetupOf(s.Workload, c.id, c.nodes)
+	if err != nil {
 		return err
 	}
-	conn, end, err := c.nats.Connect(own, fmt.Sprintf("eddy node %s of %s", c.id, c.name), "Other nodes join with --nats")
+
+	client := fmt.Sprintf("eddy node %s of %s", c.id, c.name)
+	conn, end, err := c.nats.Connect(own, client, "Other nodes join with --nats")
 	if err != nil {
 		return err
 	}
 	defer end()
+
 	stats, err := conn.RunNode(ctx, n)
-	if c.nats.url == "" && stats.Requests > 0 { // The service takes a store for a second copy of its data.
+	if c.nats.url == "" && stats.Requests > 0 { // The service assumes that a store holds a second copy of its data.
 		remains = strings.TrimSuffix(remains, " Nothing remains only on this node.") +
-			" The data in the key-value services is only in this node's embedded NATS server, which keeps it only with --nats-data."
+			" The data in the key-value services is only in this node's embedded NATS server, " +
+			"which keeps it only with --nats-data."
 	}
 	if err != nil && remains != "" {
 		return fmt.Errorf("%w\nNode %s stopped.%s", err, c.id, remains)
-	} else if err != nil {
+	}
+	if err != nil {
 		return err
 	}
+
 	if options.Log != nil {
 		_ = options.Log.Sync() // The summary must be the last line.
 	}
-	fmt.Fprintf(os.Stderr, "Node %s stopped: %s received, %d sent, %d rejected, %d lost, %s to services.%s\n", c.id,
-		report.Plural(stats.Received, "message", "messages"), stats.Sent, stats.Refused, stats.Lost, report.Plural(stats.Requests, "request", "requests"), remains)
+	fmt.Fprintf(os.Stderr, "Node %s stopped: %s received, %d sent, %d rejected, %d lost, %s to services.%s\n",
+		c.id, report.Plural(stats.Received, "message", "messages"), stats.Sent, stats.Refused, stats.Lost,
+		report.Plural(stats.Requests, "request", "requests"), remains)
 	return nil
 }
 

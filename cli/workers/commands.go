@@ -31,11 +31,14 @@ func (n *Commands) Command(work json.RawMessage, dir string) (*exec.Cmd, error) 
 	if err := json.Unmarshal(work, &node); err != nil {
 		return nil, fmt.Errorf("its node description is not valid JSON: %w", err)
 	}
+
 	for _, variable := range node.Env {
 		if name, _, _ := strings.Cut(variable, "="); name != "EDDY_TRACE" && name != overload.TimeoutVariable {
-			return nil, fmt.Errorf("it sets %.40q in the environment; only EDDY_TRACE is allowed, apart from %s", variable, overload.TimeoutVariable)
+			return nil, fmt.Errorf("it sets %.40q in the environment; only EDDY_TRACE is allowed, apart from %s",
+				variable, overload.TimeoutVariable)
 		}
 	}
+
 	switch {
 	case node.Program != "":
 		return n.uploaded(node, dir)
@@ -53,6 +56,7 @@ func (n *Commands) service(node nodeWork) (*exec.Cmd, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot find the node program: %w", err)
 	}
+
 	node.Args = append([]string{"serve", node.Workload}, node.Args...)
 	return nodeCommand(self, node), nil
 }
@@ -83,18 +87,22 @@ func (n *Commands) checkFlags(node nodeWork) error {
 func (n *Commands) allowed(node nodeWork) (*exec.Cmd, error) {
 	switch {
 	case n.AllowBin == "":
-		return nil, fmt.Errorf("it requests the program %q, but this worker runs only its own services and WASI modules; --allow-bin DIR allows others", node.Bin)
+		return nil, fmt.Errorf("it requests the program %q, but this worker runs only its own services "+
+			"and WASI modules; --allow-bin DIR allows others", node.Bin)
 	case node.Bin != filepath.Base(node.Bin) || !filepath.IsLocal(node.Bin):
 		return nil, fmt.Errorf("it requests the program %q: expected a name in the --allow-bin directory", node.Bin)
 	}
+
 	path := filepath.Join(n.AllowBin, node.Bin)
-	switch info, err := os.Lstat(path); {
+	info, err := os.Lstat(path)
+	switch {
 	case err != nil:
 		return nil, fmt.Errorf("it requests the program %q, which is not in the --allow-bin directory", node.Bin)
 	case !info.Mode().IsRegular() || info.Mode()&0o111 == 0:
 		return nil, fmt.Errorf("it requests %q in the --allow-bin directory, which is not an executable file", node.Bin)
 	}
-	path, err := filepath.Abs(path)
+
+	path, err = filepath.Abs(path)
 	if err != nil {
 		return nil, err
 	}
@@ -106,6 +114,7 @@ func (n *Commands) uploaded(node nodeWork, dir string) (*exec.Cmd, error) {
 	if !n.AllowWASM {
 		return nil, errors.New("it requests an uploaded program, which this worker runs only with --allow-wasm")
 	}
+
 	path := n.downloaded[node.Program]
 	if path == "" { // Other nodes may be running the file, so it is written only once.
 		code, err := n.Fetch(node.Program) // Fetch rejects anything that is not a hash.
@@ -116,11 +125,13 @@ func (n *Commands) uploaded(node nodeWork, dir string) (*exec.Cmd, error) {
 		if err := os.WriteFile(path, code, 0o600); err != nil {
 			return nil, err
 		}
+
 		if n.downloaded == nil {
 			n.downloaded = make(map[string]string)
 		}
 		n.downloaded[node.Program] = path
 	}
+
 	self, args, err := program.WASICommand(path, node.Args)
 	if err != nil {
 		return nil, err

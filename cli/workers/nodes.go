@@ -50,7 +50,8 @@ type nodeWork struct {
 // DeclareNodes declares the flags of a test whose nodes run on workers. Status messages about the workers go to log.
 func DeclareNodes(flags *pflag.FlagSet, log func(string)) *Nodes {
 	r := &Nodes{access: DeclareAccess(flags), log: log}
-	flags.StringVar(&r.on, "on", "", "with --engine nats: run the nodes on the workers of the NATS server at this URL (default: embedded, which starts a server and a worker in this process)")
+	flags.StringVar(&r.on, "on", "", "with --engine nats: run the nodes on the workers of the NATS server "+
+		"at this URL (default: embedded, which starts a server and a worker in this process)")
 	return r
 }
 
@@ -80,9 +81,11 @@ func (r *Nodes) Settle(bin string, args []string, o *testbench.Options) error {
 	case bin == "":
 		r.node = nodeWork{Workload: o.Workload, Args: args, Env: timeout}
 	case programs.IsWASM(bin):
-		r.node, r.program = nodeWork{Bin: filepath.Base(bin), Args: args}, bin
+		r.node = nodeWork{Bin: filepath.Base(bin), Args: args}
+		r.program = bin
 	case bin != filepath.Base(bin):
-		return fmt.Errorf("--bin %s: workers run programs from their own --allow-bin directory: specify the file name in that directory, such as --bin %s", bin, shell.Quote(filepath.Base(bin)))
+		return fmt.Errorf("--bin %s: workers run programs from their own --allow-bin directory: "+
+			"specify the file name in that directory, such as --bin %s", bin, shell.Quote(filepath.Base(bin)))
 	default:
 		r.node = nodeWork{Bin: bin, Args: args, Env: append(timeout, o.Env...)}
 	}
@@ -91,14 +94,20 @@ func (r *Nodes) Settle(bin string, args []string, o *testbench.Options) error {
 
 // Engine returns an engine that runs the nodes on workers.
 func (r *Nodes) Engine() engine.Engine {
-	return engine.Engine{Name: EngineNATS, Says: "Running on the built-in engine, with nodes on workers over NATS.", Run: func(job engine.Job) testbench.Outcome {
-		bench, work, closeBench, err := r.openBench()
-		if err != nil {
-			return testbench.Outcome{Options: job.Options, Meta: job.Meta, Err: err}
-		}
-		defer closeBench()
-		return engine.Builtin(workerHost{bench, work, job.Options.Nodes()}).Run(job)
-	}}
+	return engine.Engine{
+		Name: EngineNATS,
+		Says: "Running on the built-in engine, with nodes on workers over NATS.",
+		Run:  r.run,
+	}
+}
+
+func (r *Nodes) run(job engine.Job) testbench.Outcome {
+	bench, work, closeBench, err := r.openBench()
+	if err != nil {
+		return testbench.Outcome{Options: job.Options, Meta: job.Meta, Err: err}
+	}
+	defer closeBench()
+	return engine.Builtin(workerHost{bench, work, job.Options.Nodes()}).Run(job)
 }
 
 // openBench finds the workers, and uploads the program if there is one.
@@ -107,21 +116,27 @@ func (r *Nodes) openBench() (bench *remote.Bench, work json.RawMessage, end func
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	conn, end, err := reachWorkers(r.on, r.access, "eddy test", func(ctx context.Context, conn *remote.Conn) {
+
+	conn, disconnect, err := reachWorkers(r.on, r.access, "eddy test", func(ctx context.Context, conn *remote.Conn) {
 		_, _ = conn.RunProcesses(ctx, r.embedded(build)) // The test receives any errors.
 	})
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	if work, err = r.upload(conn); err == nil {
+
+	work, err = r.upload(conn)
+	if err == nil {
 		bench, err = conn.OpenBench(context.Background(), build, r.log)
 	}
 	if err != nil {
-		end()
+		disconnect()
 		return nil, nil, nil, err
 	}
-	leave := end
-	return bench, work, func() { bench.Close(); leave() }, nil
+
+	return bench, work, func() {
+		bench.Close()
+		disconnect()
+	}, nil
 }
 
 // upload stores the WASI program, if there is one, on the server. It returns the encoded [nodeWork].
@@ -132,7 +147,8 @@ func (r *Nodes) upload(conn *remote.Conn) (json.RawMessage, error) {
 		if err != nil {
 			return nil, fmt.Errorf("--bin %w", err)
 		}
-		if node.Program, err = conn.PutProgram(context.Background(), code); err != nil {
+		node.Program, err = conn.PutProgram(context.Background(), code)
+		if err != nil {
 			return nil, fmt.Errorf("--bin %s: %w", r.program, err)
 		}
 	}
@@ -161,11 +177,16 @@ func (h workerHost) Start(id string) (realtime.Process, error) {
 // embedded returns an in-process runner that accepts only the nodes of this test.
 func (r *Nodes) embedded(build string) remote.Runner {
 	wanted, _ := json.Marshal(r.node) // cannot fail
-	return remote.Runner{Name: "this machine", Build: build, Cores: runtime.GOMAXPROCS(0), Log: func(string) {},
+	return remote.Runner{
+		Name:  "this machine",
+		Build: build,
+		Cores: runtime.GOMAXPROCS(0),
+		Log:   func(string) {},
 		Command: func(work json.RawMessage, _ string) (*exec.Cmd, error) {
 			if !bytes.Equal(work, wanted) {
 				return nil, errors.New("this program only runs the nodes of its own test")
 			}
 			return nodeCommand(r.node.Bin, r.node), nil
-		}}
+		},
+	}
 }

@@ -25,16 +25,27 @@ const textMax = 4 << 10
 
 // verdictText encodes a verdict in the form in which workers send it.
 func verdictText(v many.Verdict) json.RawMessage {
-	v.Failure, v.Trouble = v.Failure[:min(len(v.Failure), textMax)], v.Trouble[:min(len(v.Trouble), textMax)]
+	v.Failure = v.Failure[:min(len(v.Failure), textMax)]
+	v.Trouble = v.Trouble[:min(len(v.Trouble), textMax)]
+
 	text, err := json.Marshal(v)
 	if err != nil { // JSON cannot represent an infinite metric.
-		text, _ = json.Marshal(many.Verdict{Seed: v.Seed, Failure: "could not run", Trouble: err.Error(), Status: testbench.ExitCouldNot})
+		text, _ = json.Marshal(many.Verdict{
+			Seed:    v.Seed,
+			Failure: "could not run",
+			Trouble: err.Error(),
+			Status:  testbench.ExitCouldNot,
+		})
 	}
 	return text
 }
 
-func SweepWorker(p *program.Program, conn *remote.Conn, name, build string, cores int, allowWASM bool, log func(string)) remote.Worker {
-	prepare := &Preparer{Program: p, AllowWASM: allowWASM, Fetch: func(hash string) ([]byte, error) { return conn.Program(context.Background(), hash) }}
+// SweepWorker returns a worker that simulates the jobs of sweeps. It downloads their WASI programs through conn.
+func SweepWorker(
+	p *program.Program, conn *remote.Conn, name, build string, cores int, allowWASM bool, log func(string),
+) remote.Worker {
+	fetch := func(hash string) ([]byte, error) { return conn.Program(context.Background(), hash) }
+	prepare := &Preparer{Program: p, AllowWASM: allowWASM, Fetch: fetch}
 	return remote.Worker{Name: name, Build: build, Cores: cores, Programs: allowWASM, Log: log, Prepare: prepare.Jobs}
 }
 
@@ -56,6 +67,7 @@ func (p *Preparer) Jobs(text json.RawMessage) (remote.Jobs, error) {
 	if work.Seeds < 1 || len(work.Runs) < 1 {
 		return nil, errors.New("it has no runs")
 	}
+
 	all := jobs{work: work}
 	loaded := make(map[string]programs.Programs) // keyed by the value of --bin
 	for _, args := range work.Runs {
@@ -68,8 +80,10 @@ func (p *Preparer) Jobs(text json.RawMessage) (remote.Jobs, error) {
 		if err != nil {
 			return nil, err
 		}
-		all.simulations, all.plans = append(all.simulations, s), append(all.plans, plans)
+		all.simulations = append(all.simulations, s)
+		all.plans = append(all.plans, plans)
 	}
+
 	sim.CollectLess(&all.simulations[0].Options)
 	return all, nil
 }
@@ -85,11 +99,14 @@ func (p *Preparer) simulation(args []string, work *Work, loaded map[string]progr
 		const format = "this worker interprets %s as %s: run the same build of the program on all machines"
 		return sim.Simulation{}, fmt.Errorf(format, cmdline.Shell(args), cmdline.Shell(here))
 	}
+
 	if o.Bin != "" && loaded[o.Bin] == nil {
-		if loaded[o.Bin], err = p.guests(o.Bin, work.Programs); err != nil {
+		loaded[o.Bin], err = p.guests(o.Bin, work.Programs)
+		if err != nil {
 			return sim.Simulation{}, err
 		}
 	}
+
 	var meta report.Meta
 	if work.Challenge != "" {
 		of, err := p.Program.Challenge(work.Challenge)
@@ -98,20 +115,25 @@ func (p *Preparer) simulation(args []string, work *Work, loaded map[string]progr
 		}
 		meta.Targets = of.Targets
 	}
-	return p.Program.SimulationWith(o, nodeArgs, meta, func(bin string, _ programs.Build) (programs.Programs, error) { return loaded[bin], nil })
+
+	load := func(bin string, _ programs.Build) (programs.Programs, error) { return loaded[bin], nil }
+	return p.Program.SimulationWith(o, nodeArgs, meta, load)
 }
 
 // guests fetches and compiles the programs listed in a --bin value. The paths serve only as names, and no local file is
 // opened.
 func (p *Preparer) guests(bin string, hashes map[string]string) (all programs.Programs, err error) {
 	if !p.AllowWASM {
-		return nil, errors.New("--bin: this worker runs only its own services; --allow-wasm lets it run programs built for WASI")
+		return nil, errors.New("--bin: this worker runs only its own services; " +
+			"--allow-wasm lets it run programs built for WASI")
 	}
 	if p.host == nil {
-		if p.host, err = program.NewWASIHost(); err != nil {
+		p.host, err = program.NewWASIHost()
+		if err != nil {
 			return nil, err
 		}
 	}
+
 	for _, path := range programs.Paths(bin) {
 		code, err := p.Fetch(hashes[path])
 		if err != nil {
@@ -142,7 +164,9 @@ func (s jobs) Do(job int) json.RawMessage {
 }
 
 func (s jobs) GiveUp(job, deliveries int) json.RawMessage {
-	return s.failed(job, fmt.Errorf("%d workers started this run and did not finish it: it may need more memory than they have", deliveries))
+	err := fmt.Errorf("%d workers started this run and did not finish it: it may need more memory than they have",
+		deliveries)
+	return s.failed(job, err)
 }
 
 func (s jobs) failed(job int, err error) json.RawMessage {

@@ -14,7 +14,9 @@ import (
 )
 
 // AccessFlags are the names of the flags that [DeclareAccess] declares.
-var AccessFlags = []string{"nats-token", "nats-user", "nats-password", "nats-creds", "nats-nkey", "nats-ca", "nats-cert", "nats-key"}
+var AccessFlags = []string{
+	"nats-token", "nats-user", "nats-password", "nats-creds", "nats-nkey", "nats-ca", "nats-cert", "nats-key",
+}
 
 // Secrets can be passed in these environment variables, because other users of a machine can read a process's flags but
 // not its environment.
@@ -28,7 +30,8 @@ func DeclareAccess(flags *pflag.FlagSet) *remote.Access {
 	a := &remote.Access{}
 	flags.StringVar(&a.Token, "nats-token", "", "token for the NATS server; it is safer to set $"+tokenVariable)
 	flags.StringVar(&a.User, "nats-user", "", "user name for the NATS server")
-	flags.StringVar(&a.Password, "nats-password", "", "password for the NATS server; it is safer to set $"+passwordVariable)
+	flags.StringVar(&a.Password, "nats-password", "",
+		"password for the NATS server; it is safer to set $"+passwordVariable)
 	flags.StringVar(&a.Creds, "nats-creds", "", "credentials file for the NATS server, as written by nsc")
 	flags.StringVar(&a.NKey, "nats-nkey", "", "file that contains an nkey seed")
 	flags.StringVar(&a.CA, "nats-ca", "", "CA certificate file for verifying the NATS server")
@@ -39,10 +42,17 @@ func DeclareAccess(flags *pflag.FlagSet) *remote.Access {
 
 // accessArguments returns the flags that reproduce the access settings, omitting secrets.
 func accessArguments(a *remote.Access) []string {
+	flags := []struct{ name, value string }{
+		{"--nats-user", a.User},
+		{"--nats-creds", a.Creds},
+		{"--nats-nkey", a.NKey},
+		{"--nats-ca", a.CA},
+		{"--nats-cert", a.Cert},
+		{"--nats-key", a.Key},
+	}
+
 	var args []string
-	for _, f := range []struct{ name, value string }{
-		{"--nats-user", a.User}, {"--nats-creds", a.Creds}, {"--nats-nkey", a.NKey}, {"--nats-ca", a.CA}, {"--nats-cert", a.Cert}, {"--nats-key", a.Key},
-	} {
+	for _, f := range flags {
 		if f.value != "" {
 			args = append(args, f.name, f.value)
 		}
@@ -64,7 +74,8 @@ func withEnvironment(a remote.Access) remote.Access {
 // Dial connects to a NATS server with the given client name, using the credentials from the flags and the environment.
 func Dial(url, name string, given *remote.Access) (*remote.Conn, error) {
 	access := withEnvironment(*given)
-	access.URL, access.Name = url, name
+	access.URL = url
+	access.Name = name
 	return remote.Connect(access)
 }
 
@@ -79,15 +90,19 @@ type Server struct {
 
 // Declare declares the flags. dataFlag is the name of the flag that sets the embedded server's data directory.
 func (n *Server) Declare(flags *pflag.FlagSet, dataFlag string) {
-	flags.StringVar(&n.url, "nats", "", "URL of the NATS server, or of several in a cluster, separated by commas (default: an embedded server)")
-	flags.StringVar(&n.listen, "listen", remote.ListenDefault, "address of the embedded server; if other machines can reach it, it needs credentials")
+	flags.StringVar(&n.url, "nats", "",
+		"URL of the NATS server, or of several in a cluster, separated by commas (default: an embedded server)")
+	flags.StringVar(&n.listen, "listen", remote.ListenDefault,
+		"address of the embedded server; if other machines can reach it, it needs credentials")
 	flags.StringVar(&n.data, dataFlag, "", "directory for the data of the embedded server (default: a temporary one)")
-	n.access, n.own = DeclareAccess(flags), []string{"listen", dataFlag}
+	n.access = DeclareAccess(flags)
+	n.own = []string{"listen", dataFlag}
 }
 
 func (n *Server) check(flags *pflag.FlagSet) error {
 	if n.url != "" && slices.ContainsFunc(n.own, flags.Changed) {
-		return fmt.Errorf("--%s cannot be used with --nats: they configure the embedded server", strings.Join(n.own, " and --"))
+		return fmt.Errorf("--%s cannot be used with --nats: they configure the embedded server",
+			strings.Join(n.own, " and --"))
 	}
 	return nil
 }
@@ -99,25 +114,33 @@ func (n *Server) Connect(flags *pflag.FlagSet, name, others string) (conn *remot
 		return nil, nil, err
 	}
 	access := withEnvironment(*n.access)
-	access.URL, access.Name = n.url, name
-	end = func() {}
+	access.URL = n.url
+	access.Name = name
+
+	closeServer := func() {}
 	if n.url == "" {
 		server, err := remote.StartServer(remote.ServerOptions{Listen: n.listen, Data: n.data, Access: access})
 		if err != nil {
 			return nil, nil, err
 		}
-		end = server.Close
+		closeServer = server.Close
 		access.URL = server.URL()
-		access.Cert, access.Key = "", "" // The certificate and key belong to the server.
+		access.Cert = "" // The certificate and key belong to the server.
+		access.Key = ""
+
 		host, _, _ := net.SplitHostPort(n.listen)
 		fmt.Fprintf(os.Stdout, "NATS server at %s, on %s. %s %s.\n", server.URL(), host, others, server.URL())
 	}
-	if conn, err = remote.Connect(access); err != nil {
-		end()
+
+	conn, err = remote.Connect(access)
+	if err != nil {
+		closeServer()
 		return nil, nil, err
 	}
-	closeServer := end
-	return conn, func() { conn.Close(); closeServer() }, nil
+	return conn, func() {
+		conn.Close()
+		closeServer()
+	}, nil
 }
 
 // Embedded is the value of --on for a server that this program starts.
@@ -125,13 +148,17 @@ const Embedded = "embedded"
 
 // reachWorkers connects to the NATS server given by --on. For an embedded server, it first starts the server and an
 // in-process worker, which runs work in a goroutine until end is called.
-func reachWorkers(on string, given *remote.Access, name string, work func(context.Context, *remote.Conn)) (conn *remote.Conn, end func(), err error) {
+func reachWorkers(
+	on string, given *remote.Access, name string, work func(context.Context, *remote.Conn),
+) (conn *remote.Conn, end func(), err error) {
 	if on != Embedded {
-		if conn, err = Dial(on, name, given); err != nil {
+		conn, err = Dial(on, name, given)
+		if err != nil {
 			return nil, nil, err
 		}
 		return conn, conn.Close, nil
 	}
+
 	server, err := remote.StartServer(remote.ServerOptions{Listen: "127.0.0.1:0"})
 	if err != nil {
 		return nil, nil, err
@@ -141,6 +168,7 @@ func reachWorkers(on string, given *remote.Access, name string, work func(contex
 		server.Close()
 		return nil, nil, err
 	}
+
 	ctx, cancel := context.WithCancel(context.Background())
 	stopped := make(chan struct{})
 	go func() {
@@ -153,9 +181,14 @@ func reachWorkers(on string, given *remote.Access, name string, work func(contex
 		worker.Close()
 		server.Close()
 	}
-	if conn, err = remote.Connect(remote.Access{URL: server.URL(), Name: name}); err != nil {
+
+	conn, err = remote.Connect(remote.Access{URL: server.URL(), Name: name})
+	if err != nil {
 		stop()
 		return nil, nil, err
 	}
-	return conn, func() { conn.Close(); stop() }, nil
+	return conn, func() {
+		conn.Close()
+		stop()
+	}, nil
 }

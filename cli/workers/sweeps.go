@@ -30,12 +30,14 @@ type Sweep struct {
 	id      string // ID of the running sweep
 }
 
+// SweepFlags are the names of the flags that [DeclareSweep] declares.
 var SweepFlags = append([]string{"on", "resume"}, AccessFlags...)
 
 // DeclareSweep declares the flags of a sweep on workers.
 func DeclareSweep(p *program.Program, flags *pflag.FlagSet) *Sweep {
 	r := &Sweep{program: p, access: DeclareAccess(flags)}
-	flags.StringVar(&r.on, "on", "", "run on the workers of the NATS server at this URL; embedded starts a server and a worker in this process")
+	flags.StringVar(&r.on, "on", "",
+		"run on the workers of the NATS server at this URL; embedded starts a server and a worker in this process")
 	flags.StringVar(&r.resume, "resume", "", "with --on: resume the interrupted sweep with this ID")
 	return r
 }
@@ -47,7 +49,11 @@ func (r *Sweep) Enabled() bool { return r != nil && r.on != "" }
 func (r *Sweep) Resumes() bool { return r.resume != "" }
 
 // BuildWASM sets o.WASM if the sweep runs on workers and uses --bin, because workers run only WebAssembly programs.
-func (r *Sweep) BuildWASM(o *testbench.Options) { o.WASM = o.WASM || r.Enabled() && o.Bin != "" }
+func (r *Sweep) BuildWASM(o *testbench.Options) {
+	if r.Enabled() && o.Bin != "" {
+		o.WASM = true
+	}
+}
 
 // Where returns the phrase that follows "Running ... in the simulator" and names the workers, or "" for a local sweep.
 func (r *Sweep) Where() string {
@@ -70,7 +76,8 @@ func (r *Sweep) Check(flags *pflag.FlagSet) error {
 			}
 		}
 	case r.on == Embedded && r.resume != "":
-		return errors.New("--resume cannot be used with --on embedded: an embedded server deletes its data when it exits, so use a server that keeps running")
+		return errors.New("--resume cannot be used with --on embedded: " +
+			"an embedded server deletes its data when it exits, so use a server that keeps running")
 	}
 	return nil
 }
@@ -81,7 +88,8 @@ func (r *Sweep) Resume(args []string) []string {
 	if !r.Enabled() || r.on == Embedded || r.id == "" {
 		return nil
 	}
-	resume := slices.Concat([]string{"--on", remote.WithoutSecrets(r.on)}, accessArguments(r.access), []string{"--resume", r.id})
+	server := []string{"--on", remote.WithoutSecrets(r.on)}
+	resume := slices.Concat(server, accessArguments(r.access), []string{"--resume", r.id})
 	return cmdline.With(args, resume...)
 }
 
@@ -103,7 +111,8 @@ type Work struct {
 // Job returns the indices of the run and the seed that a job executes. Every run gets [Work.Together] seeds before any
 // run gets the next ones, so a sweep that stops early has about the same number of seeds for each run.
 func (w *Work) Job(job int) (run, seed int) {
-	run, seed = job%len(w.Runs), job/len(w.Runs)
+	run = job % len(w.Runs)
+	seed = job / len(w.Runs)
 	if w.Together <= 1 || seed >= w.Seeds {
 		return run, seed
 	}
@@ -133,6 +142,7 @@ func (r *Sweep) Pool(work Work, watch Watch) many.Pool {
 		if err != nil {
 			return err
 		}
+
 		conn, end, err := reachWorkers(r.on, r.access, "eddy sweep", func(ctx context.Context, conn *remote.Conn) {
 			worker := SweepWorker(r.program, conn, "embedded", build, runtime.GOMAXPROCS(0), true, func(string) {})
 			if _, err := conn.Work(ctx, worker); err != nil {
@@ -143,6 +153,7 @@ func (r *Sweep) Pool(work Work, watch Watch) many.Pool {
 			return err
 		}
 		defer end()
+
 		if err := r.uploadPrograms(conn, &work); err != nil {
 			return err
 		}
@@ -152,6 +163,7 @@ func (r *Sweep) Pool(work Work, watch Watch) many.Pool {
 		}
 		sweep := remote.NewSweep(build, jobs, text)
 		sweep.Programs = len(work.Programs) > 0
+
 		err = conn.RunSweep(sweep, r.resume, remote.SweepHandler{
 			Result: func(job int, result json.RawMessage) (bool, error) {
 				var v many.Verdict
@@ -174,6 +186,7 @@ func (r *Sweep) Pool(work Work, watch Watch) many.Pool {
 	}
 }
 
+// uploadPrograms stores the programs of all runs on the server, and records their hashes in work.
 func (r *Sweep) uploadPrograms(conn *remote.Conn, work *Work) error {
 	var host *wasi.Host
 	for _, args := range work.Runs {
@@ -181,21 +194,26 @@ func (r *Sweep) uploadPrograms(conn *remote.Conn, work *Work) error {
 		if err != nil {
 			return err
 		}
+
 		for _, path := range programs.Paths(o.Bin) {
 			if work.Programs[path] != "" {
 				continue
 			}
+
 			if host == nil {
-				if host, err = program.NewWASIHost(); err != nil {
+				host, err = program.NewWASIHost()
+				if err != nil {
 					return err
 				}
 				work.Programs = make(map[string]string)
 			}
+
 			code, err := host.CodeWith(path, strings.Join(o.PauseModules, ","))
 			if err != nil {
 				return fmt.Errorf("--bin %w", err)
 			}
-			if work.Programs[path], err = conn.PutProgram(context.Background(), code); err != nil {
+			work.Programs[path], err = conn.PutProgram(context.Background(), code)
+			if err != nil {
 				return fmt.Errorf("--bin %s: %w", path, err)
 			}
 		}
