@@ -51,6 +51,7 @@ func Reason(cause string) string {
 		bodies          = regexp.MustCompile(`\{.*?"type":"([^"]+)".*?( at [0-9.]+ s)`) // requests and replies
 		lists           = regexp.MustCompile(`_(, _)+`)                                 // lists of values
 	)
+
 	cause, _, _ = strings.Cut(cause, " Faults: ") // Runs with the same cause may differ in the faults that were tested.
 	cause = bodies.ReplaceAllString(cause, "$1$2")
 	text := namesAndNumbers.ReplaceAllStringFunc(cause, func(found string) string {
@@ -73,10 +74,12 @@ func Grouped(failures []Verdict, why map[uint64]string) []Group {
 		g := Group{Kind: f.Failure, Why: why[f.Seed]}
 		i := slices.IndexFunc(groups, g.Is)
 		if i < 0 {
-			i, groups = len(groups), append(groups, g)
+			i = len(groups)
+			groups = append(groups, g)
 		}
 		groups[i].Seeds = append(groups[i].Seeds, f.Seed)
 	}
+
 	slices.SortStableFunc(groups, func(a, b Group) int { return cmp.Compare(len(b.Seeds), len(a.Seeds)) })
 	return groups
 }
@@ -116,21 +119,35 @@ const failedRun = "failed"
 // replays it.
 func (s Sweep) File(r *Result, why map[uint64]string) File {
 	file := File{
-		Workload: s.Base.Options.Workload, Seeds: s.Count, Runs: []FileRun{}, Wording: currentWording,
-		Made: len(r.All), Valid: len(r.Valid), Vacuous: len(r.Vacuous), Failed: len(r.Failures),
+		Workload: s.Base.Options.Workload,
+		Seeds:    s.Count,
+		Runs:     []FileRun{},
+		Wording:  currentWording,
+		Made:     len(r.All),
+		Valid:    len(r.Valid),
+		Vacuous:  len(r.Vacuous),
+		Failed:   len(r.Failures),
 	}
 	s.Base.NodeArgs = redact.Args(s.Base.NodeArgs)
+
 	for _, v := range r.All {
 		run := FileRun{
-			Seed: v.Seed, Verdict: "valid", Cause: v.Failure, Reason: why[v.Seed], Missed: v.Missed,
-			Figures: map[string]float64{}, Command: s.Planned(v.Seed).Command(),
+			Seed:    v.Seed,
+			Verdict: "valid",
+			Cause:   v.Failure,
+			Reason:  why[v.Seed],
+			Missed:  v.Missed,
+			Figures: map[string]float64{},
+			Command: s.Planned(v.Seed).Command(),
 		}
+
 		switch {
 		case v.Vacuous:
 			run.Verdict = "vacuous"
 		case v.Failure != "":
 			run.Verdict = failedRun
 		}
+
 		for _, f := range sweep.Figures() {
 			if value := v.Figures[f]; !math.IsNaN(value) {
 				run.Figures[f.String()] = value
@@ -149,6 +166,7 @@ func ReadGroups(path, workload string) ([]Group, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var file File
 	if err := json.Unmarshal(text, &file); err != nil || file.Workload == "" {
 		return nil, setting.Errorf("%s: this file was not written by eddy sim {seeds} {json}", path)
@@ -156,7 +174,8 @@ func ReadGroups(path, workload string) ([]Group, error) {
 	if file.Workload != workload {
 		return nil, setting.Errorf("%s: its workload is %s, but this sweep runs %s", path, file.Workload, workload)
 	}
-	groups, why := []Group{}, map[uint64]string{}
+
+	why := map[uint64]string{}
 	var failures []Verdict
 	for _, r := range file.Runs {
 		if r.Verdict == failedRun {
@@ -164,6 +183,8 @@ func ReadGroups(path, workload string) ([]Group, error) {
 			why[r.Seed] = r.Reason
 		}
 	}
+
+	groups := []Group{}
 	for _, g := range Grouped(failures, why) {
 		g.oldWording = file.Wording != currentWording
 		if g.Kind == "a node broke the protocol: exit" {

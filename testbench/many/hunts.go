@@ -51,12 +51,15 @@ func (h Hunts) Make(ctx context.Context, bugs []Bug, took func(pairs, of int)) [
 	var made []Hunt
 	pairs := len(bugs) * len(h.Searches)
 	for pair := 0; pair < pairs && ctx.Err() == nil; pair++ {
-		bug, never := bugs[pair/len(h.Searches)], 0
+		bug := bugs[pair/len(h.Searches)]
+		strategy := h.Searches[pair%len(h.Searches)]
+		never := 0 // the number of hunts that have found nothing
 		for r := 0; r < h.Repetitions && 2*never <= h.Repetitions && ctx.Err() == nil; r++ {
-			one := h.one(ctx, bug, h.Searches[pair%len(h.Searches)], r)
+			one := h.one(ctx, bug, strategy, r)
 			if !one.Found && ctx.Err() != nil {
 				break // The hunt was interrupted, so its result is discarded.
 			}
+
 			made = append(made, one)
 			if !one.Found {
 				never++
@@ -67,30 +70,39 @@ func (h Hunts) Make(ctx context.Context, bugs []Bug, took func(pairs, of int)) [
 	return made
 }
 
+// one executes a single hunt.
 func (h Hunts) one(ctx context.Context, bug Bug, strategy string, repetition int) Hunt {
 	began := cputime.OfProcess()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+
 	made := Hunt{Service: bug.Service, Bug: bug.Name, Search: strategy, Repetition: repetition}
 	// Buggy nodes may exceed the limits of a bounded run during the progress check, which would leave the run without a
 	// verdict.
 	bug.Run.Options.NoProgressCheck = true
-	s, err := NewSweep(bug.Run.Seeded(h.First+uint64(repetition)*repetitionSeeds), cmp.Or(h.Seeds, math.MaxInt), strategy)
+	firstSeed := h.First + uint64(repetition)*repetitionSeeds
+	s, err := NewSweep(bug.Run.Seeded(firstSeed), cmp.Or(h.Seeds, math.MaxInt), strategy)
 	if err != nil {
 		return made
 	}
-	s.Alone, s.Bounded = true, true
+	s.Alone = true
+	s.Bounded = true
+
 	result, _ := s.Make(ctx, func(int, int) { // A local sweep cannot fail.
 		if cputime.OfProcess()-began >= h.Limit {
 			stop()
 		}
 	})
+
 	for _, v := range result.All {
 		made.Virtual += v.Elapsed.Seconds()
 	}
-	if made.Seeds = len(result.All); made.Seeds > 0 {
+	made.Seeds = len(result.All)
+	if made.Seeds > 0 {
 		if last := result.All[made.Seeds-1]; last.Failed() {
-			made.Found, made.Failure, made.Command = true, last.Failure, s.Planned(last.Seed).Command()
+			made.Found = true
+			made.Failure = last.Failure
+			made.Command = s.Planned(last.Seed).Command()
 		}
 	}
 	made.CPU = (cputime.OfProcess() - began).Seconds()

@@ -18,16 +18,21 @@ import (
 	"eddy/testbench/many/sweep"
 )
 
-var huntColumns = []string{"service", "bug", "search", "repetition", "found", "seeds", "cpu-seconds", "virtual-seconds", "failure", "command"}
+var huntColumns = []string{
+	"service", "bug", "search", "repetition", "found", "seeds", "cpu-seconds", "virtual-seconds", "failure", "command",
+}
 
 // WriteHunts writes hunts as CSV.
 func WriteHunts(to io.Writer, hunts []Hunt) error {
 	w := csv.NewWriter(to)
 	_ = w.Write(huntColumns) // w.Error reports errors below
+
 	seconds := func(s float64) string { return strconv.FormatFloat(s, 'f', 3, 64) }
 	for _, h := range hunts {
-		_ = w.Write([]string{h.Service, h.Bug, h.Search, strconv.Itoa(h.Repetition), strconv.FormatBool(h.Found), strconv.Itoa(h.Seeds),
-			seconds(h.CPU), seconds(h.Virtual), h.Failure, h.Command})
+		_ = w.Write([]string{
+			h.Service, h.Bug, h.Search, strconv.Itoa(h.Repetition), strconv.FormatBool(h.Found), strconv.Itoa(h.Seeds),
+			seconds(h.CPU), seconds(h.Virtual), h.Failure, h.Command,
+		})
 	}
 	w.Flush()
 	return w.Error()
@@ -40,28 +45,37 @@ func ReadHunts(path string) ([]Hunt, error) {
 		return nil, err
 	}
 	defer file.Close()
+
 	rows, err := csv.NewReader(file).ReadAll()
 	if err != nil || len(rows) == 0 || !slices.Equal(rows[0], huntColumns) {
 		return nil, setting.Errorf("%s: this file was not written by eddy hunt {csv}", path)
 	}
+
 	var hunts []Hunt
 	for i, row := range rows[1:] {
-		h := Hunt{Service: row[0], Bug: row[1], Search: row[2], Failure: row[8], Command: row[9]}
-		var wrong [5]error
-		h.Repetition, wrong[0] = strconv.Atoi(row[3])
-		h.Seeds, wrong[1] = strconv.Atoi(row[5])
-		h.CPU, wrong[2] = strconv.ParseFloat(row[6], 64)
-		h.Virtual, wrong[3] = strconv.ParseFloat(row[7], 64)
-		h.Found, wrong[4] = strconv.ParseBool(row[4])
-		if wrong[4] != nil {
-			wrong[4] = fmt.Errorf("the column found has %q: expected true or false", row[4])
-		}
-		if err := errors.Join(wrong[:]...); err != nil {
+		h, err := parseHunt(row)
+		if err != nil {
 			return nil, fmt.Errorf("%s: line %d: %w", path, i+2, err)
 		}
 		hunts = append(hunts, h)
 	}
 	return hunts, nil
+}
+
+// parseHunt parses a row that has the columns of huntColumns.
+func parseHunt(row []string) (Hunt, error) {
+	h := Hunt{Service: row[0], Bug: row[1], Search: row[2], Failure: row[8], Command: row[9]}
+
+	var wrong [5]error
+	h.Repetition, wrong[0] = strconv.Atoi(row[3])
+	h.Seeds, wrong[1] = strconv.Atoi(row[5])
+	h.CPU, wrong[2] = strconv.ParseFloat(row[6], 64)
+	h.Virtual, wrong[3] = strconv.ParseFloat(row[7], 64)
+	h.Found, wrong[4] = strconv.ParseBool(row[4])
+	if wrong[4] != nil {
+		wrong[4] = fmt.Errorf("the column found has %q: expected true or false", row[4])
+	}
+	return h, errors.Join(wrong[:]...)
 }
 
 // found summarizes the hunts for one bug with one strategy.
@@ -74,17 +88,23 @@ type found struct {
 }
 
 func foundBy(hunts []Hunt) found {
-	f := found{hunts: len(hunts)}
 	var seeds, cpu []float64
-	nothing := 0
+	misses := 0
 	for _, h := range hunts {
-		seeds, cpu = append(seeds, float64(h.Seeds)), append(cpu, h.CPU)
-		if f.once = f.once || h.Found; !h.Found {
-			nothing++
+		seeds = append(seeds, float64(h.Seeds))
+		cpu = append(cpu, h.CPU)
+		if !h.Found {
+			misses++
 		}
 	}
-	f.never, f.seeds, f.cpu = 2*nothing > len(hunts), sweep.Median(seeds), sweep.Median(cpu)
-	return f
+
+	return found{
+		hunts: len(hunts),
+		never: 2*misses > len(hunts),
+		once:  misses < len(hunts),
+		seeds: sweep.Median(seeds),
+		cpu:   sweep.Median(cpu),
+	}
 }
 
 type huntTable struct {
@@ -101,7 +121,9 @@ type huntRow struct {
 func tabulate(hunts []Hunt) huntTable {
 	t := huntTable{pace: map[string]float64{}}
 	cells := map[[3]string][]Hunt{}
-	virtual, cpu := map[string]float64{}, map[string]float64{}
+	virtual := map[string]float64{}
+	cpu := map[string]float64{}
+
 	for _, h := range hunts {
 		if !slices.Contains(t.searches, h.Search) {
 			t.searches = append(t.searches, h.Search)
@@ -109,11 +131,13 @@ func tabulate(hunts []Hunt) huntTable {
 		if !slices.ContainsFunc(t.rows, func(r huntRow) bool { return r.service == h.Service && r.bug == h.Bug }) {
 			t.rows = append(t.rows, huntRow{h.Service, h.Bug, map[string]found{}})
 		}
+
 		key := [3]string{h.Service, h.Bug, h.Search}
 		cells[key] = append(cells[key], h)
 		virtual[h.Search] += h.Virtual
 		cpu[h.Search] += h.CPU
 	}
+
 	for _, r := range t.rows {
 		for _, name := range t.searches {
 			if made := cells[[3]string{r.service, r.bug, name}]; len(made) > 0 {
@@ -121,6 +145,7 @@ func tabulate(hunts []Hunt) huntTable {
 			}
 		}
 	}
+
 	for _, name := range t.searches {
 		t.pace[name] = virtual[name] / max(cpu[name], 1e-9)
 	}
@@ -130,12 +155,16 @@ func tabulate(hunts []Hunt) huntTable {
 // against compares a strategy with random search. It returns the geometric mean of the ratios of their CPU times, taken
 // over the bugs that either of them finds. It also returns the bugs that only random search finds.
 func (t huntTable) against(name string) (ratio float64, missed []string) {
-	sum, n := 0.0, 0
+	sum := 0.0
+	n := 0
 	for _, r := range t.rows {
-		own, random := r.by[name], r.by[search.Random]
-		if r.bug == NoBug || own.never && random.never || own.hunts == 0 || random.hunts == 0 {
+		own := r.by[name]
+		random := r.by[search.Random]
+		neitherFinds := own.never && random.never
+		if r.bug == NoBug || neitherFinds || own.hunts == 0 || random.hunts == 0 {
 			continue
 		}
+
 		sum += math.Log(max(own.cpu, 1e-3) / max(random.cpu, 1e-3))
 		n++
 		if own.never && !random.never {
@@ -148,17 +177,26 @@ func (t huntTable) against(name string) (ratio float64, missed []string) {
 // TellHunts prints a table that shows which strategy finds which bugs, and how quickly.
 func TellHunts(to io.Writer, hunts []Hunt) {
 	t := tabulate(hunts)
+	t.writeRows(to)
+	fmt.Fprint(to, "\nMedian number of seeds until a run failed, and median CPU time. "+
+		"\"never\" means that more than half of the searches\n"+
+		"reached --cpu-limit or --seeds first, at the point in parentheses. A higher limit may find the bug.\n\n")
+
+	for _, name := range t.searches {
+		fmt.Fprintln(to, t.summary(name))
+	}
+}
+
+// writeRows prints the table, with a row for each bug and a column for each strategy.
+func (t huntTable) writeRows(to io.Writer) {
 	w := tabwriter.NewWriter(to, 0, 0, 3, ' ', 0)
 	fmt.Fprint(w, "service\tbug")
 	for _, name := range t.searches {
 		fmt.Fprintf(w, "\t%s", name)
 	}
 	fmt.Fprintln(w)
-	bugs := 0
+
 	for _, r := range t.rows {
-		if r.bug != NoBug {
-			bugs++
-		}
 		fmt.Fprintf(w, "%s\t%s", r.service, r.bug)
 		for _, name := range t.searches {
 			fmt.Fprintf(w, "\t%s", r.by[name].cell(r.bug == NoBug))
@@ -166,25 +204,31 @@ func TellHunts(to io.Writer, hunts []Hunt) {
 		fmt.Fprintln(w)
 	}
 	_ = w.Flush()
-	fmt.Fprint(to, "\nMedian number of seeds until a run failed, and median CPU time. \"never\" means that more than half of the searches\n"+
-		"reached --cpu-limit or --seeds first, at the point in parentheses. A higher limit may find the bug.\n\n")
-	for _, name := range t.searches {
-		n := 0
-		for _, r := range t.rows {
-			if f := r.by[name]; r.bug != NoBug && f.hunts > 0 && !f.never {
-				n++
-			}
+}
+
+// summary returns a line that says how many bugs a strategy finds, and how it compares with random search.
+func (t huntTable) summary(name string) string {
+	var bugs, detected int
+	for _, r := range t.rows {
+		if r.bug == NoBug {
+			continue
 		}
-		said := fmt.Sprintf("%-10s finds %d of %d bugs, %.0f virtual seconds per CPU second", name, n, bugs, t.pace[name])
-		if slices.Contains(t.searches, search.Random) && name != search.Random {
-			ratio, missed := t.against(name)
-			said += fmt.Sprintf(", %.2f times the CPU time of random search", ratio)
-			if len(missed) > 0 {
-				said += "; misses bugs that random search finds: " + strings.Join(missed, ", ")
-			}
+		bugs++
+		if f := r.by[name]; f.hunts > 0 && !f.never {
+			detected++
 		}
-		fmt.Fprintln(to, said)
 	}
+
+	text := fmt.Sprintf("%-10s finds %d of %d bugs, %.0f virtual seconds per CPU second",
+		name, detected, bugs, t.pace[name])
+	if slices.Contains(t.searches, search.Random) && name != search.Random {
+		ratio, missed := t.against(name)
+		text += fmt.Sprintf(", %.2f times the CPU time of random search", ratio)
+		if len(missed) > 0 {
+			text += "; misses bugs that random search finds: " + strings.Join(missed, ", ")
+		}
+	}
+	return text
 }
 
 func (f found) cell(correct bool) string {
@@ -196,6 +240,7 @@ func (f found) cell(correct bool) string {
 	case correct:
 		return "valid"
 	}
+
 	digits := 2
 	if f.cpu >= 10 {
 		digits = 0

@@ -63,9 +63,12 @@ func (m Mutations) Notice(ctx context.Context, b Bug, faults []string) Noticed {
 		case fault != AllFaults:
 			o.Nemesis = []string{fault}
 		}
+
 		noticed.Failed[fault] = 0
-		tried, runs = append(tried, fault), append(runs, b.Run.With(o))
+		tried = append(tried, fault)
+		runs = append(runs, b.Run.With(o))
 	}
+
 	first := len(runs) * m.Seeds // index of the first failed run; initially the number of runs
 	plan := func(run int) sim.Simulation { return runs[run/m.Seeds].Seeded(m.First + uint64(run%m.Seeds)) }
 	// Local runs cannot return an error.
@@ -73,7 +76,8 @@ func (m Mutations) Notice(ctx context.Context, b Bug, faults []string) Noticed {
 		if v.Failed() {
 			noticed.Failed[tried[run/m.Seeds]]++
 			if run < first {
-				first, noticed.Failure = run, v.Failure
+				first = run
+				noticed.Failure = v.Failure
 			}
 		}
 		return ctx.Err() == nil
@@ -85,11 +89,13 @@ func (m Mutations) Notice(ctx context.Context, b Bug, faults []string) Noticed {
 func (m Mutations) Tell(to io.Writer, faults []string, rows []Noticed) {
 	w := tabwriter.NewWriter(to, 0, 0, 3, ' ', 0)
 	fmt.Fprintf(w, "bug\t%s\tfirst failure\n", strings.Join(faults, "\t"))
+
 	var unnoticed []string
 	for _, r := range rows {
 		fmt.Fprint(w, r.Bug)
 		for _, fault := range faults {
-			switch n, tried := r.Failed[fault]; {
+			n, tried := r.Failed[fault]
+			switch {
 			case !tried:
 				fmt.Fprint(w, "\t")
 			case n == 0:
@@ -99,11 +105,13 @@ func (m Mutations) Tell(to io.Writer, faults []string, rows []Noticed) {
 			}
 		}
 		fmt.Fprintf(w, "\t%s\n", r.Failure)
+
 		if !r.Any() && r.Bug != NoBug {
 			unnoticed = append(unnoticed, r.Bug)
 		}
 	}
 	_ = w.Flush()
+
 	fmt.Fprintf(to, "\nThe table counts failed runs, out of %d for each fault.\n", m.Seeds)
 	if len(unnoticed) > 0 {
 		fmt.Fprintf(to, "Not detected by any run: %s\n", strings.Join(unnoticed, ", "))

@@ -60,50 +60,69 @@ func (o Orders) OfActors() bool {
 func (o Orders) NotVaried(run explain.Again) string {
 	options := o.Base.Options
 	options.Order = testbench.Order{0}
+
 	var names []string
 	for _, op := range run(options, testbench.Discard{}).History {
 		if op.Type == history.Invoke && !op.Final && op.Process != history.Nemesis {
 			names = append(names, report.OneLine(op.F))
 		}
 	}
-	return fmt.Sprintf("Seed %d chose the operations %s. Other seeds choose different operations.", options.Seed, strings.Join(names, ", "))
+	return fmt.Sprintf("Seed %d chose the operations %s. Other seeds choose different operations.",
+		options.Seed, strings.Join(names, ", "))
 }
 
 // Make performs the search and calls took after each run. It stops early if ctx is done.
 func (o Orders) Make(ctx context.Context, took func(*Tried)) (t Tried) {
-	e := search.NewExhaustive(o.FaultsMax)
-	random := rand.New(rand.NewPCG(o.Base.Options.Seed, 0))
-	e.Probe(random)
-	if o.each(e, Probes, &t, func() bool {
-		t.Estimate += e.Estimate() / Probes
-		e.Probe(random)
-		return ctx.Err() == nil
-	}); t.Failure != "" || o.TooMany(t.Estimate) {
+	o.probe(ctx, &t)
+	if t.Failure != "" || o.TooMany(t.Estimate) {
 		return t
 	}
+
 	for t.Faults = range o.FaultsMax + 1 {
-		e, t.Whole = search.NewExhaustive(t.Faults), false
+		t.Whole = false
 		if ctx.Err() == nil {
-			o.each(e, o.RunsMax-t.Runs, &t, func() bool {
-				t.Runs++
-				if t.Diverged = e.Steps().Diverged() && ctx.Err() == nil; t.Diverged {
-					return false
-				}
-				if e.Steps().Restarts() {
-					t.Differ = 0
-				} else if !e.Blocked() && t.Faults == o.FaultsMax {
-					t.Differ++
-				}
-				took(&t)
-				t.Whole = !e.Next()
-				return !t.Whole && ctx.Err() == nil
-			})
+			o.enumerate(ctx, &t, took)
 		}
 		if !t.Whole {
 			return t
 		}
 	}
 	return t
+}
+
+// probe executes [Probes] random runs, and sets t.Estimate from them.
+func (o Orders) probe(ctx context.Context, t *Tried) {
+	e := search.NewExhaustive(o.FaultsMax)
+	random := rand.New(rand.NewPCG(o.Base.Options.Seed, 0))
+	e.Probe(random)
+
+	o.each(e, Probes, t, func() bool {
+		t.Estimate += e.Estimate() / Probes
+		e.Probe(random)
+		return ctx.Err() == nil
+	})
+}
+
+// enumerate executes the orders that have at most t.Faults faults. It sets t.Whole if it has executed all of them.
+func (o Orders) enumerate(ctx context.Context, t *Tried, took func(*Tried)) {
+	e := search.NewExhaustive(t.Faults)
+	o.each(e, o.RunsMax-t.Runs, t, func() bool {
+		t.Runs++
+		t.Diverged = e.Steps().Diverged() && ctx.Err() == nil
+		if t.Diverged {
+			return false
+		}
+
+		if e.Steps().Restarts() {
+			t.Differ = 0
+		} else if !e.Blocked() && t.Faults == o.FaultsMax {
+			t.Differ++
+		}
+		took(t)
+
+		t.Whole = !e.Next()
+		return !t.Whole && ctx.Err() == nil
+	})
 }
 
 // each executes up to count runs in the orders that e chooses. It stops at the first failure, and calls next after
@@ -117,8 +136,10 @@ func (o Orders) each(e *search.Exhaustive, count int, t *Tried, next func() (goO
 		} else {
 			v = runs.one(0)
 		}
+
 		if v.Failed() && !e.Blocked() {
-			t.Failure, t.Order = v.Failure, e.Order()
+			t.Failure = v.Failure
+			t.Order = e.Order()
 			return
 		}
 		if !next() {

@@ -18,6 +18,7 @@ func unmatchedOf(err error) *Unmatched {
 	if !errors.As(err, &e) {
 		return nil
 	}
+
 	u := &Unmatched{Paths: e.Paths}
 	for _, o := range e.Overrides {
 		u.Overrides = append(u.Overrides, o.Text)
@@ -41,11 +42,18 @@ func (p *Patterns) Take(v *Verdict) {
 		p.matched = p.matched || v.Failure == ""
 		return
 	}
+
 	if p.overrides == nil {
 		p.overrides = u.Overrides
 	}
-	p.paths = slices.Compact(slices.Sorted(slices.Values(append(p.paths, u.Paths...))))
-	v.Failure, v.Trouble, v.Status, v.Unmatched = "", "", 0, nil
+	paths := slices.Concat(p.paths, u.Paths)
+	slices.Sort(paths)
+	p.paths = slices.Compact(paths)
+
+	v.Failure = ""
+	v.Trouble = ""
+	v.Status = 0
+	v.Unmatched = nil
 }
 
 // Err returns an error if a pattern has matched no actor in any valid run.

@@ -66,13 +66,31 @@ type Verdict struct {
 
 // Judge summarises the outcome of the run with the given seed.
 func Judge(seed uint64, out *testbench.Outcome) Verdict {
+	actors := &out.Run.Actors
 	v := Verdict{
-		Seed: seed, Failure: sim.Failure(out), Vacuous: sim.Vacuous(out), Status: out.ExitStatus(), Types: out.Run.Types,
-		Figures: sweep.Measure(out), Extra: sweep.MeasureExtra(out),
-		Interrupted: out.Interrupted, Elapsed: out.Run.Elapsed, Digest: out.Run.Digest, Untested: out.Untested,
-		Stalled: out.Meta.Stalls != "", Waited: out.Run.Actors.Waited, Actors: out.Meta.Actors,
+		Seed:           seed,
+		Failure:        sim.Failure(out),
+		Vacuous:        sim.Vacuous(out),
+		Status:         out.ExitStatus(),
+		Types:          out.Run.Types,
+		Figures:        sweep.Measure(out),
+		Extra:          sweep.MeasureExtra(out),
+		Interrupted:    out.Interrupted,
+		Elapsed:        out.Run.Elapsed,
+		Digest:         out.Run.Digest,
+		Untested:       out.Untested,
+		Stalled:        out.Meta.Stalls != "",
+		Actors:         out.Meta.Actors,
+		Unmatched:      unmatchedOf(out.Err),
+		Waited:         actors.Waited,
+		Hottest:        actors.Hottest,
+		BusyShare:      actors.BusyShare,
+		Imbalance:      actors.Imbalance,
+		Rejecting:      actors.Rejecting,
+		DeepestWatched: actors.DeepestWatched,
+		Defaults:       actors.Defaults,
 	}
-	v.Unmatched = unmatchedOf(out.Err)
+
 	if v.Failure == "" || v.Unmatched != nil {
 		if len(out.Results.StrictFindings) > 0 {
 			v.Finding = out.Results.StrictFindings[0]
@@ -83,13 +101,13 @@ func Judge(seed uint64, out *testbench.Outcome) Verdict {
 	if v.Vacuous {
 		v.Error = out.Run.CommonError
 	}
-	v.Hottest, v.BusyShare, v.Imbalance = out.Run.Actors.Hottest, out.Run.Actors.BusyShare, out.Run.Actors.Imbalance
-	v.Rejecting, v.DeepestWatched, v.Defaults = out.Run.Actors.Rejecting, out.Run.Actors.DeepestWatched, out.Run.Actors.Defaults
-	if out.Run.Actors.Refused > 0 {
-		v.Busiest = out.Run.Actors.Busiest
+	if actors.Refused > 0 {
+		v.Busiest = actors.Busiest
 	}
+
 	if out.Err != nil {
-		text := strings.Replace(setting.Flags(out.Err).Error(), "stderr:\n ", "stderr:", 1) // Keep the first of those lines.
+		// The summary has one line, which includes the first line of a node's standard error.
+		text := strings.Replace(setting.Flags(out.Err).Error(), "stderr:\n ", "stderr:", 1)
 		v.Trouble, _, _ = strings.Cut(text, "\n")
 	}
 	return v
@@ -121,6 +139,7 @@ func Recheck(ctx context.Context, s sim.Simulation, digest uint64) string {
 		}
 		return c
 	}
+
 	if digest == 0 {
 		digest = sim.Run(s.Options, config()).Run.Digest
 	}
@@ -144,7 +163,10 @@ func Cores(n int) Pool {
 
 // InOrder is a [Pool] that executes jobs sequentially on the caller's goroutine.
 func InOrder(jobs int, work func(int) Verdict, take func(int, Verdict) bool) error {
-	for job := 0; job < jobs && take(job, work(job)); job++ {
+	for job := range jobs {
+		if !take(job, work(job)) {
+			break
+		}
 	}
 	return nil
 }
@@ -171,24 +193,34 @@ func (r Runs) Make(take func(run int, v Verdict) (goOn bool)) error {
 	return r.On(r.Count, r.one, take)
 }
 
+// one executes the run with the given number.
 func (r Runs) one(run int) Verdict {
-	s, seen := r.Plan(run), r.Learner.Watch()
+	s := r.Plan(run)
+	seen := r.Learner.Watch()
+
 	c := s.Config(nil)
-	c.Choose, c.Steps = r.Choose, r.Steps
+	c.Choose = r.Choose
+	c.Steps = r.Steps
 	if seen != nil {
 		c.Recorder = seen
 	}
+
 	looks := 0
 	c.Attend = func(run *testbench.Conductor) {
-		if looks++; r.Bounded && looks == looksMax || r.Until != nil && r.Until.Err() != nil {
+		looks++
+		exceedsBound := r.Bounded && looks == looksMax
+		isCancelled := r.Until != nil && r.Until.Err() != nil
+		if exceedsBound || isCancelled {
 			run.Interrupt()
 		}
 	}
+
 	if r.Bounded {
 		c.PrintedMax = PrintedMax
 		// The actor checks would move the run off the thread whose CPU time a hunt measures.
 		c.Actors = false
 	}
+
 	out := sim.Run(s.Options, c)
 	if r.Bounded && out.Interrupted {
 		out = judgePrefix(out)
@@ -204,6 +236,7 @@ func judgePrefix(out testbench.Outcome) testbench.Outcome {
 	if w, err := out.Options.Workloads.Named(out.Options.Workload); err != nil || !w.Checker.Lasting {
 		return out
 	}
+
 	prefix := out.Run
 	prefix.Interrupted = false
 	judged := testbench.Judge(out.Options, prefix, out.Meta)

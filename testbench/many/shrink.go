@@ -22,16 +22,20 @@ const (
 // does not need. It also returns the number of runs tried, and calls trying before each of them.
 //
 // Shrink stops after [ShrinkTimeMax] or when ctx is done, interrupting the run in progress.
-func Shrink(ctx context.Context, s sim.Simulation, failure string, trying func(tries int, o *testbench.Options)) (smallest sim.Simulation, tries int) {
+func Shrink(
+	ctx context.Context, s sim.Simulation, failure string, trying func(tries int, o *testbench.Options),
+) (smallest sim.Simulation, tries int) {
 	// Every attempt would run until it reached the work limit.
 	if failure == sim.CouldNotRun || failure == sim.TooMuchWork {
 		return s, 0
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, ShrinkTimeMax)
 	defer cancel()
 	deadline, _ := ctx.Deadline()
 	until := deadline // when the current phase must stop
 	over := func() bool { return ctx.Err() != nil || time.Now().After(until) }
+
 	config := func(o testbench.Options) sim.Config {
 		c := s.With(o).Config(nil)
 		c.Attend = func(run *testbench.Conductor) {
@@ -46,6 +50,7 @@ func Shrink(ctx context.Context, s sim.Simulation, failure string, trying func(t
 		c.Recorder = to
 		return sim.Run(o, c)
 	}
+
 	same := explain.SameCause(s.Options, run)
 	fails := func(o testbench.Options) bool {
 		if over() {
@@ -57,9 +62,11 @@ func Shrink(ctx context.Context, s sim.Simulation, failure string, trying func(t
 			return sim.Failure(out) == failure && !sim.Vacuous(out) && !out.Interrupted
 		})
 	}
+
 	if s.Options.Ordered() {
 		return s.With(sim.ShrinkOrder(s.Options, config(s.Options), decideTriesMax, fails)), tries
 	}
+
 	// Each phase leaves part of the remaining time for the later phases.
 	until = deadline.Add(-time.Until(deadline) / 2)
 	smaller, _ := sim.Shrink(sim.WithoutPauses(s.Options, fails), shrinkTriesMax, fails)
@@ -69,6 +76,7 @@ func Shrink(ctx context.Context, s sim.Simulation, failure string, trying func(t
 			smaller = exact
 		}
 	}
+
 	until = deadline
 	if s.Programs != nil {
 		until = deadline.Add(-time.Until(deadline) / 3)
@@ -83,6 +91,7 @@ func Shrink(ctx context.Context, s sim.Simulation, failure string, trying func(t
 			smaller = decided
 		}
 	}
+
 	until = deadline
 	if s.Programs != nil && !over() {
 		smaller = sim.ShrinkPauses(smaller, current, decideTriesMax, fails)
@@ -90,13 +99,17 @@ func Shrink(ctx context.Context, s sim.Simulation, failure string, trying func(t
 	return s.With(smaller), tries
 }
 
-// withoutJitter looks for a seed with which the original run fails with exact timing, if the shrunk run has kept both its
-// jitter and its random faults. Without jitter, these faults hit other messages, so one seed does not show that the
+// withoutJitter looks for a seed with which the original run fails with exact timing, if the shrunk run has kept both
+// its jitter and its random faults. Without jitter, these faults hit other messages, so one seed does not show that the
 // failure needs it.
-func withoutJitter(original, shrunk testbench.Options, fails func(testbench.Options) bool) (o testbench.Options, found bool) {
-	if shrunk.Jitter == 0 || len(shrunk.Nemesis) == 0 && shrunk.Loss == 0 {
+func withoutJitter(
+	original, shrunk testbench.Options, fails func(testbench.Options) bool,
+) (o testbench.Options, found bool) {
+	hasRandomFaults := len(shrunk.Nemesis) > 0 || shrunk.Loss != 0
+	if shrunk.Jitter == 0 || !hasRandomFaults {
 		return o, false
 	}
+
 	o = original
 	o.Jitter = 0
 	for range exactSeedsMax {

@@ -34,7 +34,8 @@ type Sweep struct {
 // NewSweep returns a sweep of count runs, planned by the named search strategy and starting at the simulation's seed.
 func NewSweep(s sim.Simulation, count int, strategy string) (Sweep, error) {
 	chosen, err := search.New(strategy, s.Options)
-	return Sweep{Base: s, First: s.Options.Seed, Count: count, search: chosen, plans: make(map[uint64]testbench.Options)}, err
+	plans := make(map[uint64]testbench.Options)
+	return Sweep{Base: s, First: s.Options.Seed, Count: count, search: chosen, plans: plans}, err
 }
 
 // Planned returns the simulation that the sweep runs for a seed.
@@ -70,6 +71,7 @@ func (s Sweep) Make(ctx context.Context, took func(made, failed int)) (r Result,
 		if v.Interrupted && ctx.Err() != nil {
 			return false
 		}
+
 		patterns.Take(&v)
 		r.All = append(r.All, v)
 		if v.Failed() {
@@ -78,11 +80,13 @@ func (s Sweep) Make(ctx context.Context, took func(made, failed int)) (r Result,
 		took(len(r.All), failed)
 		return ctx.Err() == nil && (s.KeepGoing || failed == 0)
 	})
+
 	slices.SortFunc(r.All, bySeed)
 	if first := slices.IndexFunc(r.All, Verdict.Failed); !s.KeepGoing && first >= 0 {
 		r.All = r.All[:first+1]
 	}
 	r.classify()
+
 	r.Interrupted = ctx.Err() != nil && len(r.All) < s.Count && (s.KeepGoing || len(r.Failures) == 0)
 	if err == nil && len(r.Failures) == 0 && !r.Interrupted {
 		err = patterns.Err()
@@ -97,12 +101,16 @@ func (s Sweep) Recheck(ctx context.Context, r *Result) {
 	if i < 0 || len(r.Failures) > 0 || r.Interrupted || s.Base.Options.NoActorChecks {
 		return
 	}
+
 	v := &r.All[i]
-	if v.Nondeterminism = Recheck(ctx, s.Planned(v.Seed), v.Digest); v.Nondeterminism == "" {
+	v.Nondeterminism = Recheck(ctx, s.Planned(v.Seed), v.Digest)
+	if v.Nondeterminism == "" {
 		return
 	}
+
 	if s.Base.Options.StrictActors {
-		v.Failure, v.Status = checker.NotDeterministic, 1
+		v.Failure = checker.NotDeterministic
+		v.Status = 1
 	} else {
 		v.Finding = checker.NotDeterministic + ": " + strings.TrimSuffix(v.Nondeterminism, ".")
 	}
@@ -137,7 +145,9 @@ func (r *Result) Status() int {
 	for _, f := range r.Failures {
 		status = max(status, f.Status)
 	}
-	if len(r.Valid) == 0 && len(r.Vacuous) > 0 || len(r.Missed) > 0 {
+
+	allVacuous := len(r.Valid) == 0 && len(r.Vacuous) > 0
+	if allVacuous || len(r.Missed) > 0 {
 		status = max(status, 1)
 	}
 	return status
@@ -149,13 +159,19 @@ func bySeed(a, b Verdict) int { return cmp.Compare(a.Seed, b.Seed) }
 func (s Sweep) generations(ctx context.Context, r *Result, take func(Verdict) (goOn bool)) error {
 	size := cmp.Or(s.search.Generation(), s.Count)
 	if s.Alone {
-		s.On, size = InOrder, cmp.Or(min(s.search.Generation(), 1), s.Count)
+		s.On = InOrder
+		size = cmp.Or(min(s.search.Generation(), 1), s.Count)
 	}
+
 	goOn := true
 	for begun := 0; begun < s.Count && goOn; begun += size {
 		runs := Runs{
-			Count: min(size, s.Count-begun), On: s.On, Learner: s.search, Bounded: s.Bounded, Until: ctx,
-			Plan: func(run int) sim.Simulation { return s.Planned(s.First + uint64(begun+run)) },
+			Count:   min(size, s.Count-begun),
+			On:      s.On,
+			Learner: s.search,
+			Bounded: s.Bounded,
+			Until:   ctx,
+			Plan:    func(run int) sim.Simulation { return s.Planned(s.First + uint64(begun+run)) },
 		}
 		err := runs.Make(func(run int, v Verdict) bool {
 			v.Seed = s.First + uint64(begun+run) // The planned run may use a different seed.
@@ -165,6 +181,7 @@ func (s Sweep) generations(ctx context.Context, r *Result, take func(Verdict) (g
 		if err != nil {
 			return err
 		}
+
 		if goOn && s.search.Generation() > 0 {
 			s.learn(slices.SortedFunc(slices.Values(r.All[begun:]), bySeed))
 		}
