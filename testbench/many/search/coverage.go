@@ -69,6 +69,7 @@ func kindOf(m *network.Message) uint64 {
 	if _, rest, found := bytes.Cut(m.Body, []byte(`"type":"`)); found {
 		name, _, _ = bytes.Cut(rest, []byte(`"`))
 	}
+
 	kind := mix(network.Hash(name), uint64(bits.Len(uint(tracemark.Size(m.Body)))))
 	if wire.IsClient(m.Src) {
 		kind = ^kind
@@ -112,14 +113,17 @@ func (c *corpus) plan(o testbench.Options, i int) testbench.Options {
 	if len(c.kept) == 0 || rng.IntN(10) < freshShare {
 		return swarm(o, i)
 	}
+
 	from := c.kept
 	if n := len(from); n > recent && rng.IntN(2) == 0 {
 		from = from[n-recent:]
 	}
 	kept := one(rng, from)
+
 	if rng.IntN(3) == 0 {
 		next := kept
-		one(rng, []func(*testbench.Options, *rand.Rand){faultPace, otherRate, faultOptions, delays})(&next, rng)
+		change := one(rng, []func(*testbench.Options, *rand.Rand){faultPace, otherRate, faultOptions, delays})
+		change(&next, rng)
 		if next.Validate() == nil {
 			return next
 		}

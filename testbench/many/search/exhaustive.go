@@ -45,13 +45,15 @@ func (e *Exhaustive) Steps() *orders.Search { return &e.steps }
 
 // Choose is the function for the Choose field of the current run's [eddy/testbench/engine/sim.Config].
 func (e *Exhaustive) Choose(choices []testbench.Choice) int {
-	e.allowed, e.offers = e.allowed[:0], e.offers[:0]
+	e.allowed = e.allowed[:0]
 	for i := range choices {
 		if !choices[i].Fault() || e.faults < e.faultsMax {
 			e.allowed = append(e.allowed, i)
 		}
 	}
 	slices.SortStableFunc(e.allowed, func(i, j int) int { return choices[i].Compare(&choices[j]) })
+
+	e.offers = e.offers[:0]
 	for _, i := range e.allowed {
 		e.offers = append(e.offers, e.offer(&choices[i]))
 	}
@@ -59,6 +61,7 @@ func (e *Exhaustive) Choose(choices []testbench.Choice) int {
 	if chosen < 0 {
 		return -1
 	}
+
 	i := e.allowed[chosen]
 	if choices[i].Fault() {
 		e.faults++
@@ -73,6 +76,7 @@ func (e *Exhaustive) offer(c *testbench.Choice) orders.Choice {
 	if c.Step == testbench.StepActor {
 		return orders.Choice{ID: orders.ID(c.Number)}
 	}
+
 	name := choiceName{c.Step, c.Src, c.Dest, c.Number, c.Copy}
 	id, known := e.names[name]
 	if !known {
@@ -95,14 +99,20 @@ func (e *Exhaustive) Order() testbench.Order {
 
 // Next advances to the next run and reports whether there is one.
 func (e *Exhaustive) Next() bool {
-	e.faults, e.order = 0, e.order[:0]
+	e.beginRun()
 	return e.steps.Next()
 }
 
 // Probe makes the next run a randomly chosen one.
 func (e *Exhaustive) Probe(random *rand.Rand) {
-	e.faults, e.order = 0, e.order[:0]
+	e.beginRun()
 	e.steps.Probe(random)
+}
+
+// beginRun resets the state that belongs to the current run.
+func (e *Exhaustive) beginRun() {
+	e.faults = 0
+	e.order = e.order[:0]
 }
 
 // Estimate returns the total number of runs, as estimated by the latest probe. The mean over many probes converges to

@@ -21,6 +21,7 @@ func mixed(o testbench.Options, i int) testbench.Options {
 		}
 		i /= 2
 	}
+
 	if next := cheap[i%len(cheap)](o); next.Validate() == nil {
 		return next
 	}
@@ -74,6 +75,7 @@ func short(o testbench.Options, units, intervals time.Duration, rate float64) te
 	o.NemesisInterval = min(o.NemesisInterval, (o.TimeLimit / intervals).Truncate(time.Millisecond))
 	limitRate(&o, rate)
 	limitNodes(&o, mixedNodes)
+
 	faults, usual := asked(&o)
 	for i, f := range faults {
 		if atDefault(f.Rate, usual[i].Rate) {
@@ -88,6 +90,7 @@ func ordered(o testbench.Options) testbench.Options {
 	if o.Rate == 0 || o.Loss > 0 || len(o.Actions) > 0 || len(o.Branches) > 0 {
 		return o
 	}
+
 	const operations, limit = 50, 5 * time.Second
 	o.OperationCount = operations
 	o.TimeLimit = min(o.TimeLimit, limit)
@@ -105,5 +108,6 @@ func orderedFaults(o *testbench.Options) []string {
 	for _, f := range o.Faults.Named(o.Nemesis) {
 		effects = append(effects, f.Ordered...)
 	}
-	return slices.DeleteFunc(testbench.OrderedFaults(), func(fault string) bool { return !slices.Contains(effects, fault) })
+	isUnwanted := func(fault string) bool { return !slices.Contains(effects, fault) }
+	return slices.DeleteFunc(testbench.OrderedFaults(), isUnwanted)
 }

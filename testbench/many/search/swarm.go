@@ -22,7 +22,9 @@ import (
 func swarm(o testbench.Options, i int) testbench.Options {
 	rng := draws(&o, ofSwarm)
 	o.IndependentStreams = true // This lets the faults of a failed run be listed exactly.
-	o.TimeLimit = min(o.TimeLimit, max(timeLimitMin, (o.TimeLimit/shortest).Truncate(timeLimitStep))*time.Duration(luby(i+1)))
+	unit := max(timeLimitMin, (o.TimeLimit / shortest).Truncate(timeLimitStep))
+	o.TimeLimit = min(o.TimeLimit, unit*time.Duration(luby(i+1)))
+
 	for _, change := range dimensions {
 		next := o
 		change(&next, rng)
@@ -34,7 +36,9 @@ func swarm(o testbench.Options, i int) testbench.Options {
 }
 
 // dimensions lists the independent changes that swarm makes.
-var dimensions = []func(o *testbench.Options, rng *rand.Rand){fewerFaults, faultPace, faultOptions, fewerNodes, otherRate, otherTopology, delays}
+var dimensions = []func(o *testbench.Options, rng *rand.Rand){
+	fewerFaults, faultPace, faultOptions, fewerNodes, otherRate, otherTopology, delays,
+}
 
 // fewerFaults removes faults from half of the runs, because one fault may mask a bug that another reveals. In those
 // runs it keeps each fault with probability 1/2, and always at least one.
@@ -133,7 +137,8 @@ func otherRate(o *testbench.Options, rng *rand.Rand) {
 }
 
 func otherTopology(o *testbench.Options, rng *rand.Rand) {
-	if w, err := o.Workloads.Named(o.Workload); err == nil && w.Topology && o.Topology == testbench.Defaults(o.Workloads).Topology {
+	w, err := o.Workloads.Named(o.Workload)
+	if err == nil && w.Topology && o.Topology == testbench.Defaults(o.Workloads).Topology {
 		o.Topology = one(rng, workload.Topologies())
 	}
 }
