@@ -36,7 +36,10 @@ func (x actorSetting) names(path string) bool {
 
 // ofActors reports whether the axis varies an actor setting.
 func (a Axis) ofActors() bool {
-	return isActorKey(a.key()) && a.Flag != keyShards || a.key() == "actor" // A service may have its own flag --shards.
+	if a.Flag == keyShards { // A service may have its own flag --shards.
+		return false
+	}
+	return isActorKey(a.key()) || a.key() == "actor"
 }
 
 // ofServiceTime reports whether the axis varies a simulated service time. A service may have its own flag of that name.
@@ -46,7 +49,10 @@ func (a Axis) ofServiceTime() bool {
 
 // isCondition reports whether the axis describes the test rather than the nodes, as the rate of requests does.
 func (a Axis) isCondition() bool {
-	return a.ofServiceTime() || a.OfTest && !a.ofActors() && a.Flag != "bin"
+	if a.ofServiceTime() {
+		return true
+	}
+	return a.OfTest && !a.ofActors() && a.Flag != "bin"
 }
 
 // key returns the flag of the axis without its actor pattern.
@@ -54,46 +60,64 @@ func (a Axis) key() string { return a.Flag[strings.LastIndexByte(a.Flag, ':')+1:
 
 // split returns the actor settings of a row, and its other flags as text.
 func (s Sweep) split(r *Row) (settings []actorSetting, others string) {
-	var rest []string
-	override := func(text string) {
-		colon := strings.LastIndexByte(text, ':')
-		for option := range strings.SplitSeq(text[colon+1:], ",") {
-			if key, value, _ := strings.Cut(option, "="); isActorKey(key) {
-				settings = append(settings, actorSetting{text[:max(colon, 0)], key, value})
-			} else {
-				rest = append(rest, text[:colon+1]+option)
-			}
-		}
-	}
-	flag := func(name, value string) {
-		switch {
-		case name == "actor":
-			override(value)
-		case name == keyMailbox || name == keyOverflow:
-			override(overrides.Everything + ":" + name + "=" + value)
-		case strings.Contains(name, ":"):
-			override(name + "=" + value)
-		default:
-			rest = append(rest, strings.TrimSuffix(name+"="+value, "="))
-		}
-	}
+	var flags rowFlags
 	for a, axis := range s.Axes {
-		switch value := r.Values[a]; {
+		value := r.Values[a]
+		switch {
 		case value == NotApplicable:
 		case axis.Flag == Configurations:
-			args := strings.Split(" "+value, " --")
-			if own := strings.TrimSpace(args[0]); own != "" && own != defaultName { // A program may take -flag or a plain word.
-				rest = append(rest, own)
-			}
-			for _, arg := range args[1:] {
-				at := strings.IndexAny(arg+" ", "= ")
-				flag(arg[:at], strings.TrimLeft(arg[at:], "= "))
-			}
+			flags.addConfiguration(value)
 		default:
-			flag(axis.Flag, value)
+			flags.add(axis.Flag, value)
 		}
 	}
-	return settings, strings.Join(rest, " ")
+	return flags.settings, strings.Join(flags.others, " ")
+}
+
+// rowFlags sorts the flags of a row into actor settings and others.
+type rowFlags struct {
+	settings []actorSetting
+	others   []string
+}
+
+// addConfiguration adds the flags in a value of --config.
+func (f *rowFlags) addConfiguration(value string) {
+	args := strings.Split(" "+value, " --")
+	leading := strings.TrimSpace(args[0]) // A program may take -flag or a plain word.
+	if leading != "" && leading != defaultName {
+		f.others = append(f.others, leading)
+	}
+
+	for _, arg := range args[1:] {
+		at := strings.IndexAny(arg+" ", "= ")
+		f.add(arg[:at], strings.TrimLeft(arg[at:], "= "))
+	}
+}
+
+// add adds one flag, whose name has no leading dashes.
+func (f *rowFlags) add(name, value string) {
+	switch {
+	case name == "actor":
+		f.addOverride(value)
+	case name == keyMailbox || name == keyOverflow:
+		f.addOverride(overrides.Everything + ":" + name + "=" + value)
+	case strings.Contains(name, ":"):
+		f.addOverride(name + "=" + value)
+	default:
+		f.others = append(f.others, strings.TrimSuffix(name+"="+value, "="))
+	}
+}
+
+// addOverride adds each option in a value of --actor.
+func (f *rowFlags) addOverride(text string) {
+	colon := strings.LastIndexByte(text, ':')
+	for option := range strings.SplitSeq(text[colon+1:], ",") {
+		if key, value, _ := strings.Cut(option, "="); isActorKey(key) {
+			f.settings = append(f.settings, actorSetting{text[:max(colon, 0)], key, value})
+		} else {
+			f.others = append(f.others, text[:colon+1]+option)
+		}
+	}
 }
 
 // conditions returns the flags of a row for which [Axis.isCondition] holds.
@@ -118,8 +142,10 @@ func (s Sweep) partition(rows []int) (groups [][]int) {
 		if separate {
 			conditions = s.conditions(i)
 		}
+
 		if _, known := index[conditions]; !known {
-			index[conditions], groups = len(groups), append(groups, nil)
+			index[conditions] = len(groups)
+			groups = append(groups, nil)
 		}
 		groups[index[conditions]] = append(groups[index[conditions]], i)
 	}
@@ -130,11 +156,14 @@ func (s Sweep) partition(rows []int) (groups [][]int) {
 func (s Sweep) departures(row int) int {
 	r := &s.Rows[row]
 	settings, _ := s.split(r)
-	return len(slices.DeleteFunc(settings, func(x actorSetting) bool {
-		return len(r.Seeds) > 0 && !slices.ContainsFunc(r.Seeds, func(run Run) bool {
-			return !slices.Contains(strings.Split(run.Defaults, overrides.Separator), x.pattern+":"+x.key+"="+x.value)
-		})
-	}))
+	isDefault := func(x actorSetting) bool {
+		text := x.pattern + ":" + x.key + "=" + x.value
+		differs := func(run Run) bool {
+			return !slices.Contains(strings.Split(run.Defaults, overrides.Separator), text)
+		}
+		return len(r.Seeds) > 0 && !slices.ContainsFunc(r.Seeds, differs)
+	}
+	return len(slices.DeleteFunc(settings, isDefault))
 }
 
 // isDefault reports whether a row is known to have the program's own settings, apart from the conditions of the test.
@@ -145,6 +174,7 @@ func (s Sweep) isDefault(row int) bool {
 			r.Values[a] = NotApplicable
 		}
 	}
+
 	_, others := s.split(&r)
 	return others == "" && s.label(&r) != "" && s.departures(row) == 0
 }
@@ -152,11 +182,15 @@ func (s Sweep) isDefault(row int) bool {
 // byValues orders rows whatever their order on the command line: the one that departs least from the defaults comes
 // first, and then the one with the lower values.
 func (s Sweep) byValues(i, j int) int {
-	return cmp.Or(cmp.Compare(s.departures(i), s.departures(j)), slices.CompareFunc(s.Rows[i].Values, s.Rows[j].Values, func(a, b string) int {
+	byQuantity := func(a, b string) int {
 		x, _ := quantity(a)
 		y, _ := quantity(b)
 		return cmp.Or(cmp.Compare(x, y), strings.Compare(a, b))
-	}))
+	}
+	return cmp.Or(
+		cmp.Compare(s.departures(i), s.departures(j)),
+		slices.CompareFunc(s.Rows[i].Values, s.Rows[j].Values, byQuantity),
+	)
 }
 
 // mailbox returns the largest mailbox size that a row sets, or 0.
@@ -190,16 +224,22 @@ func (s Sweep) exercised(rows []int) exercise {
 			rowsWith[x]++
 		}
 		all = append(all, settings...)
-		e.rejected, e.deepest = e.rejected || s.Rows[i].rejects(), max(e.deepest, s.Rows[i].deepest())
+		e.rejected = e.rejected || s.Rows[i].rejects()
+		e.deepest = max(e.deepest, s.Rows[i].deepest())
 	}
+
 	for _, x := range all {
 		if rowsWith[x] == len(rows) {
 			continue
 		}
-		if e.varied[x.key] = true; x.key == keyMailbox || x.key == keyOverflow {
+		e.varied[x.key] = true
+		if x.key == keyMailbox || x.key == keyOverflow {
 			e.pattern = x.pattern
 		}
-		if size, err := strconv.Atoi(x.value); x.key == keyMailbox && err == nil && (e.smallest == 0 || size < e.smallest) {
+
+		size, err := strconv.Atoi(x.value)
+		isSize := x.key == keyMailbox && err == nil
+		if isSize && (e.smallest == 0 || size < e.smallest) {
 			e.smallest = size
 		}
 	}
@@ -220,13 +260,21 @@ func (e exercise) light() bool {
 // effective reports whether any of the settings that differ can have had an effect. If none differ, the rows differ in
 // some other way.
 func (e exercise) effective() bool {
-	return len(e.varied) == 0 || e.varied[keyShards] || e.varied[keyOnDemand] && e.processes || (e.varied[keyMailbox] || e.varied[keyOverflow]) && !e.light()
+	onDemandMatters := e.varied[keyOnDemand] && e.processes
+	mailboxesMatter := (e.varied[keyMailbox] || e.varied[keyOverflow]) && !e.light()
+	return len(e.varied) == 0 || e.varied[keyShards] || onDemandMatters || mailboxesMatter
 }
 
 // onProcesses reports whether the nodes were real processes. Only they have a throughput, except in a capacity search,
 // where only they have a CPU time.
 func (s Sweep) onProcesses() bool {
-	return s.has(PerSecond) && (s.has(CPUPerThousand) || !s.has(goodput) && !s.hasCurves())
+	if !s.has(PerSecond) {
+		return false
+	}
+	if s.has(CPUPerThousand) {
+		return true
+	}
+	return !s.has(goodput) && !s.hasCurves()
 }
 
 // rejects reports whether a mailbox or an overloaded node rejected or dropped a message in any valid run.
@@ -254,15 +302,11 @@ func (s Sweep) policyVerb(r *Row) string {
 			policies = append(policies, x.value)
 		}
 	}
-	if policies == nil { // The arguments that vary are those of other rows.
-		for i, arg := range s.Command {
-			isAxis := func(arg string) bool { return strings.HasPrefix(arg, "--vary") || strings.HasPrefix(arg, "--config") }
-			isValue := i > 0 && isAxis(s.Command[i-1]) && !strings.Contains(s.Command[i-1], "=")
-			if !isAxis(arg) && !isValue && strings.Contains(arg, "drop-") {
-				return "dropped"
-			}
-		}
+
+	if policies == nil && s.commandDrops() {
+		return "dropped"
 	}
+
 	drops := slices.ContainsFunc(policies, func(policy string) bool { return policy != "reject" })
 	switch {
 	case drops && slices.Contains(policies, "reject"):
@@ -271,6 +315,19 @@ func (s Sweep) policyVerb(r *Row) string {
 		return "dropped"
 	}
 	return "rejected"
+}
+
+// commandDrops reports whether the command selects a policy that drops messages for all rows. It ignores the arguments
+// that vary, because those belong to other rows.
+func (s Sweep) commandDrops() bool {
+	isAxis := func(arg string) bool { return strings.HasPrefix(arg, "--vary") || strings.HasPrefix(arg, "--config") }
+	for i, arg := range s.Command {
+		isValue := i > 0 && isAxis(s.Command[i-1]) && !strings.Contains(s.Command[i-1], "=")
+		if !isAxis(arg) && !isValue && strings.Contains(arg, "drop-") {
+			return true
+		}
+	}
+	return false
 }
 
 // queuesBeyondMailbox reports whether the deepest mailbox of a row is larger than a mailbox size that the row sets.
@@ -288,8 +345,10 @@ func (r *Row) deepest() int {
 	if e := r.Figures[DeepestMailbox]; len(r.Seeds) == 0 && e.N > 0 {
 		most = int(math.Ceil(e.Mean))
 	}
+
 	for _, run := range r.Seeds {
-		switch all := run.Figures[DeepestMailbox]; {
+		all := run.Figures[DeepestMailbox]
+		switch {
 		case math.IsNaN(all):
 		case run.DeepestWatched != nil:
 			most = max(most, *run.DeepestWatched)
@@ -311,9 +370,11 @@ type LightLoad struct {
 // Otherwise it returns nil.
 func (s Sweep) LightLoad() *LightLoad {
 	r := s.rank()
-	if len(r.groups) != 1 || !r.idle[r.order[0]] || slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Failed > 0 }) {
+	hasInvalidRuns := slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Failed > 0 })
+	if len(r.groups) != 1 || !r.idle[r.order[0]] || hasInvalidRuns {
 		return nil
 	}
+
 	e := s.exercised(r.order)
 	if !e.light() {
 		return nil

@@ -17,14 +17,29 @@ var benchUnits = [figures]struct {
 	unit   string
 	factor float64
 }{
-	MessagesPerOp: {"msgs/op", 1}, MedianMs: {"stable-median-sec", 1e-3}, MaxMs: {"stable-max-sec", 1e-3},
-	RequestMedianMs: {"request-median-sec", 1e-3}, RequestP99Ms: {"request-p99-sec", 1e-3}, PerSecond: {"ops/s", 1},
-	CPUPerThousand: {"cpu-sec/op", 1e-3}, PeakMiB: {"peak-B", 1 << 20}, ExcessP95Ms: {"excess-p95-sec", 1e-3},
-	ExcessMedianMs: {"excess-median-sec", 1e-3}, ExcessMaxMs: {"excess-max-sec", 1e-3}, DeepestMailbox: {"deepest-mailbox", 1},
-	RefusedMessages: {"rejected-msgs", 1}, HandlerUs: {"cpu-sec/msg", 1e-6}, bytesPerOp: {"net-B/op", 1},
-	failedRequests: {"failed-%", 1}, overloadRejections: {"overload-rejections", 1}, goodput: {"goodput-ops/s", 1},
-	stalenessMedianMs: {"staleness-median-sec", 1e-3}, stalenessMaxMs: {"staleness-max-sec", 1e-3}, unserved: {"unserved-%", 1},
-	rateReached: {"started-ops/s", 1}, served: {"served-%", 1},
+	MessagesPerOp:      {"msgs/op", 1},
+	MedianMs:           {"stable-median-sec", 1e-3},
+	MaxMs:              {"stable-max-sec", 1e-3},
+	RequestMedianMs:    {"request-median-sec", 1e-3},
+	RequestP99Ms:       {"request-p99-sec", 1e-3},
+	PerSecond:          {"ops/s", 1},
+	CPUPerThousand:     {"cpu-sec/op", 1e-3},
+	PeakMiB:            {"peak-B", 1 << 20},
+	ExcessP95Ms:        {"excess-p95-sec", 1e-3},
+	ExcessMedianMs:     {"excess-median-sec", 1e-3},
+	ExcessMaxMs:        {"excess-max-sec", 1e-3},
+	DeepestMailbox:     {"deepest-mailbox", 1},
+	RefusedMessages:    {"rejected-msgs", 1},
+	HandlerUs:          {"cpu-sec/msg", 1e-6},
+	bytesPerOp:         {"net-B/op", 1},
+	failedRequests:     {"failed-%", 1},
+	overloadRejections: {"overload-rejections", 1},
+	goodput:            {"goodput-ops/s", 1},
+	stalenessMedianMs:  {"staleness-median-sec", 1e-3},
+	stalenessMaxMs:     {"staleness-max-sec", 1e-3},
+	unserved:           {"unserved-%", 1},
+	rateReached:        {"started-ops/s", 1},
+	served:             {"served-%", 1},
 }
 
 // WriteBenchstat writes each valid run as a line in Go's benchmark format, which benchstat reads. Each benchmark name
@@ -38,6 +53,7 @@ func (s Sweep) WriteBenchstat(w io.Writer, workload string) error {
 	for _, line := range s.descriptions() {
 		fmt.Fprintln(&text, "#", line)
 	}
+
 	for _, f := range distinct(append([]Figure{PerSecond}, s.measured()...)) {
 		if about[f].rises {
 			fmt.Fprintln(&text, "Unit", benchUnits[f].unit, "better=higher")
@@ -48,26 +64,33 @@ func (s Sweep) WriteBenchstat(w io.Writer, workload string) error {
 			fmt.Fprintln(&text, "Unit", benchUnits[f].unit, "bound=lower")
 		}
 	}
+
 	for _, i := range s.made() {
 		name := "Benchmark_" + benchName(workload)
 		for a, axis := range s.Axes {
 			name += "/" + benchName(axis.Flag) + "=" + benchName(s.Rows[i].Values[a])
 		}
+
 		for _, run := range s.Rows[i].Seeds {
-			if run.Failure != "" {
-				continue
+			if run.Failure == "" {
+				writeBenchLine(&text, name, &run)
 			}
-			fmt.Fprint(&text, name, " 1")
-			for f := range figures {
-				if value := run.value(f); !math.IsNaN(value) {
-					fmt.Fprintf(&text, " %.6g %s", value*benchUnits[f].factor, benchUnits[f].unit)
-				}
-			}
-			fmt.Fprintln(&text)
 		}
 	}
+
 	_, err := text.WriteTo(w)
 	return err
+}
+
+// writeBenchLine writes the metrics of a run as one iteration of the named benchmark.
+func writeBenchLine(text *bytes.Buffer, name string, run *Run) {
+	fmt.Fprint(text, name, " 1")
+	for f := range figures {
+		if value := run.value(f); !math.IsNaN(value) {
+			fmt.Fprintf(text, " %.6g %s", value*benchUnits[f].factor, benchUnits[f].unit)
+		}
+	}
+	fmt.Fprintln(text)
 }
 
 // benchName replaces the characters that have a special meaning in a benchmark name or in benchstat's flags. For

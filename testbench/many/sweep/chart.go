@@ -45,14 +45,17 @@ func (s Sweep) SVG(w io.Writer, title string, targets Targets) error {
 	d := s.drawing(targets)
 	panels := d.panels()
 	legend := slices.Concat(legendLines(s.caution()), d.legend(), legendLines(s.descriptions()...))
+
 	top := panelHeight * math.Ceil(float64(len(panels))/2)
 	var page chart.Page
-	page.Open(2*panelWidth, top+lineHeight*float64(len(legend)+2), "Metrics of each configuration", chart.Style(styleSheet))
+	height := top + lineHeight*float64(len(legend)+2)
+	page.Open(2*panelWidth, height, "Metrics of each configuration", chart.Style(styleSheet))
 	for n, p := range panels {
 		page.Printf(`<g transform="translate(%g,%g)">`+"\n", panelWidth*float64(n%2), panelHeight*float64(n/2))
 		p.draw(&page)
 		page.Print("</g>\n")
 	}
+
 	for n, entry := range append(legend, legendEntry{series: -1, text: title}) {
 		y := top + lineHeight*float64(n+1)
 		if entry.series >= 0 {
@@ -60,6 +63,7 @@ func (s Sweep) SVG(w io.Writer, title string, targets Targets) error {
 		}
 		page.Text("listed", 28, y, abbreviated(entry.text))
 	}
+
 	_, err := page.WriteTo(w)
 	return err
 }
@@ -93,9 +97,12 @@ type drawing struct {
 	numeric  bool     // the values are quantities, so lines connect the points of a series
 	lettered bool     // the values are too long for the axis, so letters stand for them
 	series   []string
-	position map[int]struct{ x, series int } // keyed by row index
-	winner   int                             // index of the row that is clearly the best, or -1
+	position map[int]position // keyed by row index
+	winner   int              // index of the row that is clearly the best, or -1
 }
+
+// position holds the indices of a row's value on the x axis and of its series.
+type position struct{ x, series int }
 
 func (s Sweep) drawing(targets Targets) *drawing {
 	s.Rows = slices.Clone(s.Rows)
@@ -103,13 +110,17 @@ func (s Sweep) drawing(targets Targets) *drawing {
 		s.Rows[i].Values = s.effective(&s.Rows[i]).Values
 	}
 
-	d := &drawing{ranking: s.rank(), targets: targets, position: make(map[int]struct{ x, series int }), winner: -1}
-	axis, curves := d.chooseAxis(), s.hasCurves()
+	d := &drawing{ranking: s.rank(), targets: targets, position: make(map[int]position), winner: -1}
+	axis := d.chooseAxis()
+	curves := s.hasCurves()
 	for _, i := range s.made() {
-		others, x := Row{Values: slices.Clone(s.Rows[i].Values)}, 0
+		others := Row{Values: slices.Clone(s.Rows[i].Values)}
+		x := 0
 		if axis >= 0 {
-			x, others.Values[axis] = slices.Index(d.xValues, others.Values[axis]), NotApplicable
+			x = slices.Index(d.xValues, others.Values[axis])
+			others.Values[axis] = NotApplicable
 		}
+
 		name := s.label(&others)
 		if curves { // Each row has a curve, and the same colour in all panels.
 			name = s.label(&s.Rows[i])
@@ -117,17 +128,29 @@ func (s Sweep) drawing(targets Targets) *drawing {
 		if !slices.Contains(d.series, name) {
 			d.series = append(d.series, name)
 		}
-		d.position[i] = struct{ x, series int }{x, slices.Index(d.series, name)}
+		d.position[i] = position{x, slices.Index(d.series, name)}
 	}
-	d.lettered = !d.numeric && slices.ContainsFunc(d.xValues, func(value string) bool {
-		lines := folded(value, d.labelRunes())
-		return len(lines) > labelLines || slices.ContainsFunc(strings.FieldsFunc(value, isBreak), func(word string) bool { return len(word) > d.labelRunes() })
-	})
-	if s.unranked() == "" && len(d.groups) == 1 && d.Rows[d.order[0]].Failed == 0 &&
-		len(d.order) > 1 && !slices.ContainsFunc(d.order[1:], func(i int) bool { return d.ties(i, d.order[0]) }) {
+
+	d.lettered = !d.numeric && slices.ContainsFunc(d.xValues, d.isTooLong)
+	if s.unranked() == "" && d.hasWinner() {
 		d.winner = d.order[0]
 	}
 	return d
+}
+
+// isTooLong reports whether a value does not fit under the x axis, or only if one of its words is split.
+func (d *drawing) isTooLong(value string) bool {
+	width := d.labelRunes()
+	isTooWide := func(word string) bool { return len(word) > width }
+	return len(folded(value, width)) > labelLines || slices.ContainsFunc(strings.FieldsFunc(value, isBreak), isTooWide)
+}
+
+// hasWinner reports whether the first row is valid and clearly ahead of all others.
+func (d *drawing) hasWinner() bool {
+	if len(d.groups) != 1 || len(d.order) < 2 || d.Rows[d.order[0]].Failed != 0 {
+		return false
+	}
+	return !slices.ContainsFunc(d.order[1:], func(i int) bool { return d.ties(i, d.order[0]) })
 }
 
 func isBreak(c rune) bool { return c == ' ' || c == '-' }
@@ -135,20 +158,28 @@ func isBreak(c rune) bool { return c == ' ' || c == '-' }
 // chooseAxis makes the axis with the most values the x axis, and returns its index, or -1 if the sweep has no axes. In
 // a tie, it prefers an axis with numeric values.
 func (d *drawing) chooseAxis() (chosen int) {
-	chosen, d.xValues = -1, []string{""}
+	chosen = -1
+	d.xValues = []string{""}
 	for a, axis := range d.Axes {
 		var values []string
 		numeric := true
 		for _, i := range d.made() {
 			if value := d.Rows[i].Values[a]; !slices.Contains(values, value) {
 				_, isQuantity := quantity(value)
-				values, numeric = append(values, value), numeric && (isQuantity || value == NotApplicable)
+				values = append(values, value)
+				numeric = numeric && (isQuantity || value == NotApplicable)
 			}
 		}
-		if chosen < 0 || len(values) > len(d.xValues) || len(values) == len(d.xValues) && numeric {
-			chosen, d.xName, d.xValues, d.numeric = a, axis.Flag, values, numeric
+
+		winsTie := len(values) == len(d.xValues) && numeric
+		if chosen < 0 || len(values) > len(d.xValues) || winsTie {
+			chosen = a
+			d.xName = axis.Flag
+			d.xValues = values
+			d.numeric = numeric
 		}
 	}
+
 	if d.numeric {
 		slices.SortFunc(d.xValues, func(a, b string) int {
 			x, _ := quantity(a)
@@ -182,6 +213,7 @@ func (d *drawing) panels() (all []panel) {
 	if curves, drawn := d.curves(); drawn {
 		all = append(all, curves)
 	}
+
 	shown := d.shown(false)
 	for _, f := range shown[:min(len(shown), panelsMax-len(all))] {
 		title := strings.ReplaceAll(f.heading(), "\n", " ")
@@ -212,6 +244,7 @@ func (d *drawing) legend() (all []legendEntry) {
 			all = append(all, legendEntry{-1, letter(n) + ": " + value})
 		}
 	}
+
 	text := "Points are the means of the table, and bars are 95 % confidence intervals."
 	if d.winner >= 0 {
 		text += " A ring marks the best configuration."
@@ -260,7 +293,9 @@ func (d *drawing) plot(page *chart.Page, f Figure, title string) {
 		page.Text("faint", plotLeft+8, plotTop+24, "nothing measured")
 		return
 	}
-	low, high := slices.Min(values), slices.Max(values)
+
+	low := slices.Min(values)
+	high := slices.Max(values)
 	linear := low == 0 || high < logSpan*low
 	if linear { // The scale begins at 0, so that small differences look small.
 		values = append(values, 0)
@@ -270,6 +305,7 @@ func (d *drawing) plot(page *chart.Page, f Figure, title string) {
 			values = append(values, min(top, scaleSpan*high))
 		}
 	}
+
 	limit, label := d.bound(f)
 	far := limit > scaleSpan*slices.Max(values) && linear // Showing the bound would flatten the values.
 	if label != "" && !far {
@@ -278,6 +314,7 @@ func (d *drawing) plot(page *chart.Page, f Figure, title string) {
 	if far {
 		label += " (far above)"
 	}
+
 	frame(page, title, d.xName, label)
 	y := chart.ScaleFor(values, 0, plotBottom, plotTop)
 	page.Rows(y, plotLeft, plotRight, tick)
@@ -323,7 +360,9 @@ func (d *drawing) labelX(page *chart.Page) {
 		} else if !d.numeric {
 			lines = folded(value, d.labelRunes())
 		}
-		x, half := plotLeft+d.slot()*(float64(n)+0.5), runeWidth*float64(utf8.RuneCountInString(lines[0]))/2
+
+		x := plotLeft + d.slot()*(float64(n)+0.5)
+		half := runeWidth * float64(utf8.RuneCountInString(lines[0])) / 2
 		if x-half < free {
 			continue
 		}
@@ -337,21 +376,27 @@ func (d *drawing) labelX(page *chart.Page) {
 // points draws the value and the confidence interval of each row. The series are offset horizontally so that their bars
 // do not overlap.
 func (d *drawing) points(page *chart.Page, f Figure, y chart.Scale) {
-	rows := slices.SortedFunc(slices.Values(d.order), func(i, j int) int { return cmp.Compare(d.position[i].x, d.position[j].x) })
+	byX := func(i, j int) int { return cmp.Compare(d.position[i].x, d.position[j].x) }
+	rows := slices.SortedFunc(slices.Values(d.order), byX)
 	shift := min(3*pointRadius, 0.6*d.slot()/float64(len(d.series)))
 	if len(d.Axes) == 1 {
 		shift = 0 // Each value has one point.
 	}
+
 	previous := make(map[int][2]float64) // the latest point of each series
 	for _, i := range rows {
-		r, at := &d.Rows[i], d.position[i]
-		x, value := plotLeft+d.slot()*(float64(at.x)+0.5)+shift*(float64(at.series)-float64(len(d.series)-1)/2), r.mean(f)
+		r := &d.Rows[i]
+		at := d.position[i]
+		offset := shift * (float64(at.series) - float64(len(d.series)-1)/2)
+		x := plotLeft + d.slot()*(float64(at.x)+0.5) + offset
+		value := r.mean(f)
 		if math.IsNaN(value) {
 			if r.Failed > 0 {
 				cross(page, x, plotBottom-2*pointRadius, d.tooltip(r, f))
 			}
 			continue
 		}
+
 		stroke := fmt.Sprint("line", at.series%chart.Colours)
 		if from, connected := previous[at.series]; connected && d.numeric {
 			page.Line("trend "+stroke, from[0], from[1], x, y.At(value))
@@ -359,8 +404,10 @@ func (d *drawing) points(page *chart.Page, f Figure, y chart.Scale) {
 		if d.xValues[at.x] != NotApplicable {
 			previous[at.series] = [2]float64{x, y.At(value)}
 		}
+
 		low, high := r.interval(f)
 		page.Line("interval "+stroke, x, y.At(low), x, y.At(high))
+
 		if i == d.winner {
 			page.Printf(`<circle class="ring" cx="%.1f" cy="%.1f" r="%g"/>`+"\n", x, y.At(value), 2*pointRadius)
 		}
@@ -393,5 +440,6 @@ func marker(page *chart.Page, series int, class string, x, y float64, tooltip st
 }
 
 func cross(page *chart.Page, x, y float64, tooltip string) {
-	page.Printf(`<path class="invalid" d="M%.1f,%.1fm-4,-4l8,8m0,-8l-8,8"><title>%s</title></path>`+"\n", x, y, chart.Escaped(tooltip))
+	page.Printf(`<path class="invalid" d="M%.1f,%.1fm-4,-4l8,8m0,-8l-8,8"><title>%s</title></path>`+"\n",
+		x, y, chart.Escaped(tooltip))
 }

@@ -27,54 +27,70 @@ func (c column) width() int {
 // aligned formats the columns as text. It narrows the columns that can wrap until the lines fit in [tableWidth]
 // characters, but leaves them [axesWidth] characters in total.
 func aligned(columns []column) string {
-	widths, all := make([]int, len(columns)), -2
+	widths := fittedWidths(columns)
+	var text strings.Builder
+	writeRow(&text, columns, widths, func(c column) string { return c.heading })
+	for i := range columns[0].cells {
+		writeRow(&text, columns, widths, func(c column) string { return c.cells[i] })
+	}
+	return text.String()
+}
+
+// fittedWidths returns the width of each column, after it has narrowed the widest of those that can wrap.
+func fittedWidths(columns []column) []int {
+	widths := make([]int, len(columns))
+	total := -2 // Two spaces separate the columns.
 	for i, c := range columns {
 		widths[i] = c.width()
-		all += widths[i] + 2
+		total += widths[i] + 2
 	}
-	for all > max(tableWidth, least(columns)) {
+
+	for total > max(tableWidth, least(columns)) {
 		widest := -1
 		for i, c := range columns {
-			if c.wraps && widths[i] > 4 && (widest < 0 || widths[i] > widths[widest]) {
+			canNarrow := c.wraps && widths[i] > 4
+			if canNarrow && (widest < 0 || widths[i] > widths[widest]) {
 				widest = i
 			}
 		}
 		if widest < 0 {
 			break
 		}
+
 		widths[widest]--
-		all--
+		total--
 	}
-	var text strings.Builder
-	line := func(cell func(c column) string) {
-		parts, height := make([][]string, len(columns)), 1
+	return widths
+}
+
+// writeRow writes one cell of each column, on as many lines as the tallest cell needs.
+func writeRow(text *strings.Builder, columns []column, widths []int, cell func(c column) string) {
+	parts := make([][]string, len(columns))
+	height := 1
+	for i, c := range columns {
+		for part := range strings.SplitSeq(cell(c), "\n") {
+			parts[i] = append(parts[i], folded(part, widths[i])...)
+		}
+		height = max(height, len(parts[i]))
+	}
+
+	for n := range height {
+		line := ""
 		for i, c := range columns {
-			for part := range strings.SplitSeq(cell(c), "\n") {
-				parts[i] = append(parts[i], folded(part, widths[i])...)
+			part := ""
+			if n < len(parts[i]) {
+				part = parts[i][n]
 			}
-			height = max(height, len(parts[i]))
-		}
-		for n := range height {
-			row := ""
-			for i, c := range columns {
-				part := ""
-				if n < len(parts[i]) {
-					part = parts[i][n]
-				}
-				if pad := strings.Repeat(" ", widths[i]-utf8.RuneCountInString(part)); c.left {
-					row += part + pad + "  "
-				} else {
-					row += pad + part + "  "
-				}
+
+			pad := strings.Repeat(" ", widths[i]-utf8.RuneCountInString(part))
+			if c.left {
+				line += part + pad + "  "
+			} else {
+				line += pad + part + "  "
 			}
-			text.WriteString(strings.TrimRight(row, " ") + "\n")
 		}
+		text.WriteString(strings.TrimRight(line, " ") + "\n")
 	}
-	line(func(c column) string { return c.heading })
-	for i := range columns[0].cells {
-		line(func(c column) string { return c.cells[i] })
-	}
-	return text.String()
 }
 
 // folded breaks text into lines of at most width characters. Where possible, it breaks at a space or after a hyphen.
@@ -82,23 +98,26 @@ func folded(text string, width int) []string { return foldedAt(text, width, true
 
 // foldedAt is like folded, but breaks after a hyphen only if hyphens is set. Sentences keep the names of flags whole.
 func foldedAt(text string, width int, hyphens bool) (lines []string) {
-	for rest := []rune(text); ; {
-		if len(rest) <= width {
-			return append(lines, string(rest))
-		}
+	rest := []rune(text)
+	for len(rest) > width {
 		at := width
 		for at > 0 && rest[at] != ' ' && !(hyphens && hyphenBefore(rest, at)) {
 			at--
 		}
+
 		switch {
 		case at == 0:
-			lines, rest = append(lines, string(rest[:width])), rest[width:]
+			lines = append(lines, string(rest[:width]))
+			rest = rest[width:]
 		case rest[at] == ' ':
-			lines, rest = append(lines, string(rest[:at])), rest[at+1:]
+			lines = append(lines, string(rest[:at]))
+			rest = rest[at+1:]
 		default:
-			lines, rest = append(lines, string(rest[:at])), rest[at:]
+			lines = append(lines, string(rest[:at]))
+			rest = rest[at:]
 		}
 	}
+	return append(lines, string(rest))
 }
 
 // hyphenBefore reports whether the character before index at is a hyphen that joins two parts of a word.

@@ -19,23 +19,30 @@ func change(before, now *Row, f Figure) contrast {
 			return c
 		}
 	}
-	x, y := *before.estimate(f), *now.estimate(f)
+
+	x := *before.estimate(f)
+	y := *now.estimate(f)
 	if x.N == 0 || y.N == 0 {
 		return contrast{}
 	}
-	old, u := f.log(before.mean(f))
-	new, v := f.log(now.mean(f))
-	c := contrast{n: min(x.N, y.N), mean: new - old}
+
+	logBefore, roundingBefore := f.log(before.mean(f))
+	logNow, roundingNow := f.log(now.mean(f))
+	c := contrast{n: min(x.N, y.N), mean: logNow - logBefore}
 	if math.Abs(c.mean) <= negligible {
 		return contrast{n: c.n}
 	}
+
 	relative := func(e Estimate) float64 {
 		if e.N < 2 {
 			return varies
 		}
 		return e.err() / (e.Mean + about[f].step)
 	}
-	c.err = math.Hypot(max(relative(x), u/math.Sqrt(float64(x.N))), max(relative(y), v/math.Sqrt(float64(y.N))))
+	c.err = math.Hypot(
+		max(relative(x), roundingBefore/math.Sqrt(float64(x.N))),
+		max(relative(y), roundingNow/math.Sqrt(float64(y.N))),
+	)
 	return c
 }
 
@@ -62,12 +69,14 @@ func incomparable(a, b *Row, f Figure) bool {
 	const rounding = 1 + 1e-6 // Earlier releases rounded their means.
 	aLow, aHigh := a.possible(f)
 	bLow, bHigh := b.possible(f)
-	return (aLow < aHigh || bLow < bHigh) && aLow <= bHigh*rounding && bLow <= aHigh*rounding
+	isUncertain := aLow < aHigh || bLow < bHigh
+	overlap := aLow <= bHigh*rounding && bLow <= aHigh*rounding
+	return isUncertain && overlap
 }
 
 // Against compares each row with the same row of an earlier sweep. The text begins with what got worse, and its tables
-// show every metric that has changed. The probability that any of the significant differences is spurious is at most 5%.
-// If the sweeps have different models of timing or clients, the text says so, and calls no change worse or better.
+// show every metric that has changed. The probability that any of the significant differences is spurious is at most
+// 5%. If the sweeps have different models of timing or clients, the text says so, and calls no change worse or better.
 func (s Sweep) Against(earlier Sweep) string {
 	c := s.changesSince(earlier, tableWidth)
 	var text strings.Builder
@@ -94,6 +103,7 @@ type changes struct {
 func (s Sweep) changesSince(earlier Sweep, width int) (c changes) {
 	both, added := s.matching(earlier)
 	_, removed := earlier.matching(s)
+
 	var metrics []revision
 	var unmeasured []string
 	sameModel := s.model() == earlier.model()
@@ -107,7 +117,8 @@ func (s Sweep) changesSince(earlier Sweep, width int) (c changes) {
 
 	var nouns [trends][]string
 	for _, rows := range both {
-		before, now := rows[0], rows[1]
+		before := rows[0]
+		now := rows[1]
 		for _, n := range validity(before, now) {
 			c.notes = append(c.notes, n.line(s.label(now), width))
 		}
@@ -191,6 +202,7 @@ func (s Sweep) matching(other Sweep) (both [][2]*Row, unmatched []string) {
 	for _, i := range other.made() {
 		points[other.key(other.Rows[i])] = &other.Rows[i]
 	}
+
 	for _, i := range s.made() {
 		if r := points[s.key(s.Rows[i])]; r != nil {
 			both = append(both, [2]*Row{r, &s.Rows[i]})
@@ -198,6 +210,7 @@ func (s Sweep) matching(other Sweep) (both [][2]*Row, unmatched []string) {
 			unmatched = append(unmatched, cmp.Or(s.label(&s.Rows[i]), "the default flags"))
 		}
 	}
+
 	if more := len(unmatched) - unmatchedMax; more > 0 {
 		unmatched = append(unmatched[:unmatchedMax], fmt.Sprint(more, " more"))
 	}
@@ -212,19 +225,25 @@ func (s Sweep) flagsBeyond(other Sweep) []string {
 		if name == "--jitter" && s.model() != other.model() { // The comparison already says that the timing may differ.
 			return true
 		}
+
 		equal := func(their string) bool { return canonical(their) == canonical(flag) }
-		return theirs == nil || slices.ContainsFunc(theirs, equal) || slices.Contains([]string{"--vary", "--vary-test", "--config"}, name)
+		selectsRows := slices.Contains([]string{"--vary", "--vary-test", "--config"}, name)
+		return theirs == nil || selectsRows || slices.ContainsFunc(theirs, equal)
 	})
 }
 
-// flags returns the arguments of the command, with each value attached to its flag, and "-- " before those of the nodes.
+// flags returns the arguments of the command, with each value attached to its flag, and "-- " before those of the
+// nodes.
 func (s Sweep) flags() (all []string) {
-	prefix, previous := "", ""
+	var prefix, previous string
 	for _, arg := range s.Command {
+		followsFlag := strings.HasPrefix(previous, "-") && !strings.Contains(previous, "=")
+		isValue := followsFlag && !strings.HasPrefix(arg, "-")
 		switch {
 		case arg == "--":
-			prefix, arg = "-- ", ""
-		case previous == "--config" || strings.HasPrefix(previous, "-") && !strings.Contains(previous, "=") && !strings.HasPrefix(arg, "-"):
+			prefix = "-- "
+			arg = ""
+		case previous == "--config" || isValue:
 			all[len(all)-1] += "=" + arg
 			arg = ""
 		default:
@@ -255,22 +274,26 @@ type revision struct {
 
 // revisions compares pairs of rows in every metric, and returns the metrics in the order of their trends.
 func (s Sweep) revisions(both [][2]*Row, sameModel bool) (all []revision) {
-	figures, changes := s.important(), make(map[Figure][]contrast)
+	figures := s.important()
+	changes := make(map[Figure][]contrast)
 	var chances []float64
 	for _, f := range figures {
 		for _, rows := range both {
 			c := change(rows[0], rows[1], f)
-			if changes[f] = append(changes[f], c); c.n > 0 && !c.same() {
+			changes[f] = append(changes[f], c)
+			if c.n > 0 && !c.same() {
 				chances = append(chances, c.chance())
 			}
 		}
 	}
+
 	limit := holm(chances, chance)
 	for _, f := range figures {
 		r := revision{f, flat, column{heading: f.heading(), left: true}}
 		for i, rows := range both {
 			cell, t := changed(f, rows[0], rows[1], changes[f][i], limit, sameModel)
-			r.cells, r.trend = append(r.cells, cell), min(r.trend, t)
+			r.cells = append(r.cells, cell)
+			r.trend = min(r.trend, t)
 		}
 		all = append(all, r)
 	}
@@ -289,8 +312,10 @@ func (s Sweep) revisionTables(both [][2]*Row, metrics []revision) (tables [][]co
 		}
 		columns = append(columns, c)
 	}
+
 	for n, m := range metrics {
-		switch fits := n == 0 || least(append(columns, m.column)) <= tableWidth; {
+		fits := n == 0 || least(append(columns, m.column)) <= tableWidth
+		switch {
 		case fits && omitted == nil:
 			columns = append(columns, m.column)
 		case m.trend == flat:
@@ -307,30 +332,41 @@ const markIncomparable = "n/a"
 
 // changed describes a change in a metric. The change is significant if its p-value is at most limit.
 func changed(f Figure, earlier, later *Row, c contrast, limit float64, sameModel bool) (string, trend) {
-	before, now := earlier.mean(f), later.mean(f)
+	before := earlier.mean(f)
+	now := later.mean(f)
 	text := fmt.Sprintf("%s → %s ", earlier.format(f), later.format(f))
-	switch explained := incomparable(earlier, later, f); {
+
+	explained := incomparable(earlier, later, f)
+	looksSame := explained && f.format(before) == f.format(now)
+	switch {
 	case c.n == 0 || math.IsNaN(before) || math.IsNaN(now):
 		return "-", flat
-	case c.same() || explained && f.format(before) == f.format(now):
+	case c.same() || looksSame:
 		return later.format(f) + " same", flat
 	case explained:
 		return text + markIncomparable, flat
 	}
+
 	worseBy := (now + about[f].step) / (before + about[f].step)
 	if about[f].rises {
 		worseBy = 1 / worseBy
 	}
-	markBetter, markWorse := "better", "worse"
+	beginsToLose := f.countsLosses() && before == 0
+	hasRisen := c.mean > 0
+
+	markBetter := "better"
+	markWorse := "worse"
 	if !sameModel {
-		markBetter, markWorse = "changed", "changed"
+		markBetter = "changed"
+		markWorse = "changed"
 	}
+
 	switch {
-	case c.chance() > limit && (worseBy >= large || f.countsLosses() && before == 0):
+	case c.chance() > limit && (worseBy >= large || beginsToLose):
 		return text + "unsure", doubtful
 	case c.chance() > limit:
 		return text + "unsure", flat
-	case c.mean > 0 == about[f].rises:
+	case hasRisen == about[f].rises:
 		return text + markBetter, better
 	}
 	return text + markWorse, worse
@@ -353,6 +389,7 @@ func (s Sweep) key(r Row) string {
 	for i, axis := range s.Axes {
 		flags = append(flags, axis.Flag+"="+canonical(r.Values[i]))
 	}
+
 	slices.SortStableFunc(flags, func(a, b string) int {
 		return strings.Compare(a[:strings.IndexByte(a, '=')], b[:strings.IndexByte(b, '=')])
 	})

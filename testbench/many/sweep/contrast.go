@@ -34,12 +34,16 @@ func contrasted(logs []float64, rounding float64) contrast {
 	if c.n == 0 {
 		return c
 	}
+
 	e := estimated(logs)
-	if c.mean = e.Mean; slices.Max(logs)-slices.Min(logs) <= negligible && math.Abs(c.mean) <= negligible {
+	c.mean = e.Mean
+	if slices.Max(logs)-slices.Min(logs) <= negligible && math.Abs(c.mean) <= negligible {
 		return contrast{n: c.n}
 	}
+
 	c.least = max(0, slices.Min(logs), -slices.Max(logs))
-	if c.err = varies; c.n > 1 {
+	c.err = varies
+	if c.n > 1 {
 		c.err = e.err()
 	}
 	c.err = max(c.err, math.Sqrt(rounding/float64(c.n)))
@@ -59,6 +63,7 @@ func compared(a, b *Row, f Figure) contrast {
 	if a.of == nil {
 		a.index()
 	}
+
 	var logs []float64
 	noise := 0.0
 	for _, r := range b.Seeds {
@@ -66,9 +71,11 @@ func compared(a, b *Row, f Figure) contrast {
 		if !both || r.Failure != "" || math.IsNaN(r.value(f)-before.value(f)) {
 			continue
 		}
+
 		x, u := f.log(before.value(f))
 		y, v := f.log(r.value(f))
-		logs, noise = append(logs, y-x), noise+u*u+v*v
+		logs = append(logs, y-x)
+		noise = noise + u*u + v*v
 	}
 	return contrasted(logs, noise/float64(max(1, len(logs)))).supporting(a, b, f)
 }
@@ -87,14 +94,17 @@ func (c contrast) supporting(a, b *Row, f Figure) contrast {
 func ratioOf(baseline, r *Row, f Figure) contrast {
 	c := compared(baseline, r, f)
 	ratio := r.mean(f) / baseline.mean(f)
+
 	var residuals []float64
 	for i := range r.Seeds {
 		if base := baseline.of[r.Seeds[i].Seed]; base != nil && r.Seeds[i].Failure == "" {
 			residuals = append(residuals, (r.Seeds[i].value(f)-ratio*base.value(f))/baseline.mean(f))
 		}
 	}
+
 	if !math.IsNaN(ratio) && !math.IsInf(ratio, 0) {
-		c.ratio = Estimate{N: 1, Mean: ratio, Half: estimated(slices.DeleteFunc(residuals, math.IsNaN)).Half}
+		half := estimated(slices.DeleteFunc(residuals, math.IsNaN)).Half
+		c.ratio = Estimate{N: 1, Mean: ratio, Half: half}
 	}
 	return c
 }
@@ -102,20 +112,28 @@ func ratioOf(baseline, r *Row, f Figure) contrast {
 // unpaired is like [compared], but treats the runs of the two rows as independent samples with a common variance. It
 // leaves out the runs whose value is more than the factor outlying above their row's median.
 func unpaired(a, b *Row, f Figure, outlying float64) contrast {
-	x, y := a.logs(f, outlying), b.logs(f, outlying)
+	x := a.logs(f, outlying)
+	y := b.logs(f, outlying)
 	if x.N < 2 || y.N < 2 {
 		return contrast{}
 	}
-	n, m := float64(x.N), float64(y.N)
+
+	n := float64(x.N)
+	m := float64(y.N)
 	variance := (n*(n-1)*x.err()*x.err() + m*(m-1)*y.err()*y.err()) / (n + m - 2)
 	_, u := f.log(a.mean(f))
 	_, v := f.log(b.mean(f))
-	// The field n exceeds the degrees of freedom by one.
-	return contrast{n: x.N + y.N - 1, mean: y.Mean - x.Mean, err: math.Sqrt(max(variance, (u*u+v*v)/2) * (1/n + 1/m))}.supporting(a, b, f)
+
+	c := contrast{
+		n:    x.N + y.N - 1, // The field exceeds the degrees of freedom by one.
+		mean: y.Mean - x.Mean,
+		err:  math.Sqrt(max(variance, (u*u+v*v)/2) * (1/n + 1/m)),
+	}
+	return c.supporting(a, b, f)
 }
 
-// logs estimates the mean logarithm of a metric over the valid runs, without those that exceed the median by more than the
-// factor outlying.
+// logs estimates the mean logarithm of a metric over the valid runs, without those that exceed the median by more than
+// the factor outlying.
 func (r *Row) logs(f Figure, outlying float64) Estimate {
 	values := r.measured(f)
 	for i, x := range values {
@@ -140,18 +158,23 @@ const runsMin = 4
 // correction. One slow run can hide any difference from both, so times are also compared without their slow runs.
 func (s Sweep) difference(a, b *Row, f Figure) (c contrast, p float64) {
 	c = change(a, b, f)
-	switch processes := s.onProcesses(); {
-	case c.n == 0 || c.same() || processes && c.n < runsMin:
+	processes := s.onProcesses()
+	hasTooFewRuns := processes && c.n < runsMin
+	switch {
+	case c.n == 0 || c.same() || hasTooFewRuns:
 		return c, 1
 	case !processes && s.evident(a, b, f, c):
 		return c, 0
-	case !processes && (c.n == 1 || len(a.Seeds) == 0 || f == s.Goal.Objective): // There, the objective depends mostly on the seed.
+	case !processes && (c.n == 1 || len(a.Seeds) == 0 || f == s.Goal.Objective):
+		// In the simulator, the objective depends mostly on the seed.
 		return c, c.chance()
 	}
+
 	p = min(1, 2*c.chance(), 2*unpaired(a, b, f, math.Inf(1)).chance())
 	if about[f].unit != "ms" && f != CPUPerThousand {
 		return c, p
 	}
+
 	// Leaving runs out underestimates the variance, so this test gets a smaller share of the level.
 	if usual := unpaired(a, b, f, slowRun); usual.n < a.estimate(f).N+b.estimate(f).N-1 {
 		p = min(p, 6*usual.chance())
@@ -161,7 +184,9 @@ func (s Sweep) difference(a, b *Row, f Figure) (c contrast, p float64) {
 
 // evident reports whether the contrast c between two simulated rows needs no test; see the package comment.
 func (s Sweep) evident(a, b *Row, f Figure, c contrast) bool {
-	return f == RefusedMessages && a.rejects() != b.rejects() || f == s.Goal.Objective && c.least >= math.Log(1.6)
+	onlyOneRejects := f == RefusedMessages && a.rejects() != b.rejects()
+	alwaysFarApart := f == s.Goal.Objective && c.least >= math.Log(1.6)
+	return onlyOneRejects || alwaysFarApart
 }
 
 // index builds the map from seeds to valid runs that comparisons use.
@@ -191,7 +216,10 @@ func (c contrast) chance() float64 {
 
 // within reports whether the confidence interval of the ratio lies within a factor of 1.
 func (c contrast) within(factor float64) bool {
-	return c.n == 0 || c.same() || c.n > 1 && math.Abs(c.mean)+studentT(c.n-1, chance)*c.err < math.Log(factor)
+	if c.n == 0 || c.same() {
+		return true
+	}
+	return c.n > 1 && math.Abs(c.mean)+studentT(c.n-1, chance)*c.err < math.Log(factor)
 }
 
 // String returns the ratio with its 95% confidence interval, such as "1.20 ± 0.04".

@@ -107,7 +107,8 @@ func columnsOf(metrics []Figure) string {
 
 // figuresIn is the inverse of [columnsOf]. It ignores unknown names.
 func figuresIn(columns string) []Figure {
-	return slices.DeleteFunc(allFigures(), func(f Figure) bool { return !slices.Contains(strings.Fields(columns), about[f].column) })
+	names := strings.Fields(columns)
+	return slices.DeleteFunc(allFigures(), func(f Figure) bool { return !slices.Contains(names, about[f].column) })
 }
 
 // WriteCSV writes the sweep as CSV, preceded by a comment line that holds its command.
@@ -116,6 +117,7 @@ func (s Sweep) WriteCSV(w io.Writer) error {
 	if err != nil {
 		return err
 	}
+
 	var text bytes.Buffer
 	fmt.Fprintf(&text, "%s%s\n", commandPrefix, command)
 	out := csv.NewWriter(&text)
@@ -124,6 +126,7 @@ func (s Sweep) WriteCSV(w io.Writer) error {
 		_ = out.Write(asText(s.record(&s.Rows[i])))
 	}
 	out.Flush()
+
 	_, err = w.Write(text.Bytes())
 	return err
 }
@@ -135,20 +138,9 @@ func (s Sweep) WriteJSON(w io.Writer) error {
 	names := s.header()
 	var rows []json.RawMessage
 	for _, i := range s.rank().order {
-		var fields []string
-		for n, text := range s.record(&s.Rows[i]) {
-			name := names[n]
-			if slices.Contains(names[:n], name) {
-				name += "_2" // A varied flag has the name of another flag, or of a column.
-			}
-			value, _ := json.Marshal(text) // Marshalling a string cannot fail.
-			if n >= len(s.Axes) && !slices.Contains(textColumns, names[n]) {
-				value = []byte(cmp.Or(text, "null"))
-			}
-			fields = append(fields, fmt.Sprintf("%q:%s", name, value))
-		}
-		rows = append(rows, json.RawMessage("{"+strings.Join(fields, ",")+"}"))
+		rows = append(rows, s.jsonRow(names, &s.Rows[i]))
 	}
+
 	out := json.NewEncoder(w)
 	out.SetEscapeHTML(false)
 	out.SetIndent("", "  ")
@@ -160,6 +152,25 @@ func (s Sweep) WriteJSON(w io.Writer) error {
 	}{s.Command, s.Headline(), s.Doubt, rows})
 }
 
+// jsonRow returns a row as a JSON object whose keys are the given column names.
+func (s Sweep) jsonRow(names []string, r *Row) json.RawMessage {
+	var fields []string
+	for n, text := range s.record(r) {
+		name := names[n]
+		if slices.Contains(names[:n], name) {
+			name += "_2" // A varied flag has the name of another flag, or of a column.
+		}
+
+		value, _ := json.Marshal(text) // Marshalling a string cannot fail.
+		isNumber := n >= len(s.Axes) && !slices.Contains(textColumns, names[n])
+		if isNumber {
+			value = []byte(cmp.Or(text, "null"))
+		}
+		fields = append(fields, fmt.Sprintf("%q:%s", name, value))
+	}
+	return json.RawMessage("{" + strings.Join(fields, ",") + "}")
+}
+
 // SeedsFile returns the path of the file that holds the per-seed metrics for the sweep at path. For sweep.csv it is
 // sweep-seeds.csv.
 func SeedsFile(path string) string {
@@ -169,74 +180,106 @@ func SeedsFile(path string) string {
 
 // These are the columns of the seeds file that are neither flags nor metrics.
 const (
-	seedColumn, invalidColumn, findingColumn, defaultsColumn = "seed", "invalid", "finding", "defaults"
-	imbalanceColumn                                          = "imbalance"
+	seedColumn      = "seed"
+	invalidColumn   = "invalid"
+	findingColumn   = "finding"
+	defaultsColumn  = "defaults"
+	imbalanceColumn = "imbalance"
 )
 
 // WriteSeeds writes a CSV file with a row for each run. The row holds the flags, the seed, the metrics and, for an
 // invalid run, the reason. Columns for lower bounds, findings, [Run.Defaults] and the busiest actor follow if any run
 // needs them, then the metrics that are newer than those columns, and then any [Sweep.Doubt].
 func (s Sweep) WriteSeeds(w io.Writer) error {
+	optional := s.optionalColumns()
+	invalidAt := len(s.Axes) + 1 + int(indexed) // Released columns keep their positions.
+
 	out := csv.NewWriter(w)
+	header := s.seedsHeader(optional)
+	_ = out.Write(slices.Insert(header, invalidAt, invalidColumn)) // out.Error reports any error below.
+	for _, r := range s.Rows {
+		for _, run := range r.Seeds {
+			record := s.seedsRecord(optional, r.Values, &run)
+			_ = out.Write(asText(slices.Insert(record, invalidAt, run.Failure)))
+		}
+	}
+
+	out.Flush()
+	return out.Error()
+}
+
+// optionalColumns says which of the optional columns a seeds file has.
+type optionalColumns struct{ bounds, findings, defaults, loads bool }
+
+func (s Sweep) optionalColumns() (has optionalColumns) {
+	hasLoad := func(run Run) bool { return run.Hottest+run.Imbalance != "" }
+	for i := range s.Rows {
+		r := &s.Rows[i]
+		hasDefaults := len(r.Seeds) > 0 && r.Seeds[0].Defaults != ""
+		has.bounds = has.bounds || len(r.lowerBounds) > 0
+		has.findings = has.findings || len(r.Found) > 0
+		has.defaults = has.defaults || hasDefaults
+		has.loads = has.loads || slices.ContainsFunc(r.Seeds, hasLoad)
+	}
+	return has
+}
+
+// seedsHeader returns the column names of the seeds file, except for invalidColumn.
+func (s Sweep) seedsHeader(has optionalColumns) []string {
 	header := append(s.header()[:len(s.Axes)], seedColumn)
 	for _, a := range about[:rateReached] {
 		header = append(header, a.column)
 	}
-	bounds := slices.ContainsFunc(s.Rows, func(r Row) bool { return len(r.lowerBounds) > 0 })
-	if bounds {
+
+	if has.bounds {
 		header = append(header, boundsColumn)
 	}
-	findings := slices.ContainsFunc(s.Rows, func(r Row) bool { return len(r.Found) > 0 })
-	if findings {
+	if has.findings {
 		header = append(header, findingColumn)
 	}
-	defaults := slices.ContainsFunc(s.Rows, func(r Row) bool { return len(r.Seeds) > 0 && r.Seeds[0].Defaults != "" })
-	if defaults {
+	if has.defaults {
 		header = append(header, defaultsColumn)
 	}
-	loads := slices.ContainsFunc(s.Rows, func(r Row) bool {
-		return slices.ContainsFunc(r.Seeds, func(run Run) bool { return run.Hottest+run.Imbalance != "" })
-	})
-	if loads {
+	if has.loads {
 		header = append(header, hottestColumn, busyColumn, imbalanceColumn)
 	}
+
 	for _, a := range about[rateReached:] {
 		header = append(header, a.column)
 	}
 	if s.Doubt != "" {
 		header = append(header, doubtColumn)
 	}
-	invalidAt := len(s.Axes) + 1 + int(indexed)                    // Released columns keep their positions.
-	_ = out.Write(slices.Insert(header, invalidAt, invalidColumn)) // out.Error reports any error below.
-	for _, r := range s.Rows {
-		for _, run := range r.Seeds {
-			record := append(slices.Clone(r.Values), strconv.FormatUint(run.Seed, 10))
-			for f := range rateReached {
-				record = append(record, cell(run.value(f), 1, 1))
-			}
-			if bounds {
-				record = append(record, columnsOf(run.lowerBounds()))
-			}
-			if findings {
-				record = append(record, run.Finding)
-			}
-			if defaults {
-				record = append(record, run.Defaults)
-			}
-			if loads {
-				record = append(record, run.Hottest, cell(run.BusyShare, 1, 1), run.Imbalance)
-			}
-			for f := rateReached; f < figures; f++ {
-				record = append(record, cell(run.value(f), 1, 1))
-			}
-			if s.Doubt != "" {
-				record = append(record, s.Doubt)
-			}
-			_ = out.Write(asText(slices.Insert(record, invalidAt, run.Failure)))
-		}
+	return header
+}
+
+// seedsRecord returns the cells of a run for the columns of [Sweep.seedsHeader]. values are its row's axis values.
+func (s Sweep) seedsRecord(has optionalColumns, values []string, run *Run) []string {
+	record := append(slices.Clone(values), strconv.FormatUint(run.Seed, 10))
+	for f := range rateReached {
+		record = append(record, cell(run.value(f), 1, 1))
 	}
-	out.Flush()
-	return out.Error()
+
+	if has.bounds {
+		record = append(record, columnsOf(run.lowerBounds()))
+	}
+	if has.findings {
+		record = append(record, run.Finding)
+	}
+	if has.defaults {
+		record = append(record, run.Defaults)
+	}
+	if has.loads {
+		record = append(record, run.Hottest, cell(run.BusyShare, 1, 1), run.Imbalance)
+	}
+
+	for f := rateReached; f < figures; f++ {
+		record = append(record, cell(run.value(f), 1, 1))
+	}
+	if s.Doubt != "" {
+		record = append(record, s.Doubt)
+	}
+	return record
 }
 
 // addSeeds reads the output of WriteSeeds and attaches the runs to the rows. A row is left unchanged if the runs in the
@@ -250,38 +293,22 @@ func (s *Sweep) addSeeds(r io.Reader) error {
 	if err != nil || len(records) == 0 || len(records[0]) < len(s.Axes) {
 		return err
 	}
+
 	runs := make(map[string][]Run)
 	for _, record := range records[1:] {
-		cells, run := make(map[string]string), Run{}
-		for i, name := range records[0][len(s.Axes):] {
-			cells[name] = record[len(s.Axes)+i]
-		}
-		if run.Seed, err = strconv.ParseUint(cells[seedColumn], 10, 64); err != nil {
-			return fmt.Errorf("%s is %q: expected an integer", seedColumn, cells[seedColumn])
-		}
-		run.Failure, run.Finding, run.Defaults = cells[invalidColumn], cells[findingColumn], cells[defaultsColumn]
-		if run.Hottest, run.Imbalance = cells[hottestColumn], cells[imbalanceColumn]; run.Hottest != "" {
-			if run.BusyShare, err = figure(busyColumn, cells[busyColumn]); err != nil {
-				return err
-			}
-		}
-		run.GeneratorLimit = slices.Contains(figuresIn(cells[boundsColumn]), PerSecond)
-		for f, a := range about {
-			x := math.NaN()
-			if text := cells[a.column]; text != "" {
-				if x, err = figure(a.column, text); err != nil {
-					return err
-				}
-			}
-			run.setValue(Figure(f), x)
+		run, err := parseRun(namedCells(records[0], record, len(s.Axes)))
+		if err != nil {
+			return err
 		}
 		key := strings.Join(record[:len(s.Axes)], "\x00")
 		runs[key] = append(runs[key], run)
 	}
+
 	for i, r := range s.Rows {
 		if of := runs[strings.Join(r.Values, "\x00")]; r.summarises(of) {
 			s.Rows[i] = Collect(r.Values, of)
-			s.Rows[i].lowerBounds, s.Rows[i].earlier = r.lowerBounds, r.earlier
+			s.Rows[i].lowerBounds = r.lowerBounds
+			s.Rows[i].earlier = r.earlier
 			s.Rows[i].Setup = r.Setup
 		}
 	}
@@ -289,13 +316,64 @@ func (s *Sweep) addSeeds(r io.Reader) error {
 	return nil
 }
 
+// namedCells returns the cells of a record that follow the given number of axes, by the names of their columns. Some
+// columns are missing from older files.
+func namedCells(header, record []string, axes int) map[string]string {
+	cells := make(map[string]string)
+	for i, name := range header[axes:] {
+		cells[name] = record[axes+i]
+	}
+	return cells
+}
+
+// parseRun parses the cells of a row of the seeds file.
+func parseRun(cells map[string]string) (Run, error) {
+	seed, err := strconv.ParseUint(cells[seedColumn], 10, 64)
+	if err != nil {
+		return Run{}, fmt.Errorf("%s is %q: expected an integer", seedColumn, cells[seedColumn])
+	}
+
+	run := Run{
+		Seed:           seed,
+		Failure:        cells[invalidColumn],
+		Finding:        cells[findingColumn],
+		Defaults:       cells[defaultsColumn],
+		Hottest:        cells[hottestColumn],
+		Imbalance:      cells[imbalanceColumn],
+		GeneratorLimit: slices.Contains(figuresIn(cells[boundsColumn]), PerSecond),
+	}
+	if run.Hottest != "" {
+		run.BusyShare, err = figure(busyColumn, cells[busyColumn])
+		if err != nil {
+			return Run{}, err
+		}
+	}
+
+	for f, a := range about {
+		x := math.NaN()
+		if text := cells[a.column]; text != "" {
+			x, err = figure(a.column, text)
+			if err != nil {
+				return Run{}, err
+			}
+		}
+		run.setValue(Figure(f), x)
+	}
+	return run, nil
+}
+
 // summarises reports whether a row that was read from a file can be the summary of the runs. Releases have stored
 // different kinds of mean, and a spreadsheet may have rounded them, so each only has to be near the runs' range.
 func (r *Row) summarises(runs []Run) bool {
 	for f := range figures {
-		values, mean := (&Row{Seeds: runs}).measured(f), r.estimate(f).Mean
+		values := (&Row{Seeds: runs}).measured(f)
+		if len(values) == 0 || r.estimate(f).N <= 0 {
+			continue
+		}
+
+		mean := r.estimate(f).Mean
 		margin := mean/100 + max(about[f].step, 0.01)
-		if len(values) > 0 && r.estimate(f).N > 0 && (mean < slices.Min(values)-margin || mean > slices.Max(values)+margin) {
+		if mean < slices.Min(values)-margin || mean > slices.Max(values)+margin {
 			return false
 		}
 	}
@@ -337,10 +415,12 @@ func ReadFile(path string) (Sweep, error) {
 		return Sweep{}, fmt.Errorf("read a sweep: %w", err)
 	}
 	defer file.Close()
+
 	s, err := Read(file)
 	if err != nil {
 		return Sweep{}, fmt.Errorf("read a sweep from %s: %w", path, err)
 	}
+
 	seeds, err := textfile.Open(SeedsFile(path), textfile.ReportBytesMax)
 	if err == nil {
 		defer seeds.Close()
@@ -358,18 +438,24 @@ func (s *Sweep) estimateServed() {
 	if !s.servedIsEstimate {
 		return
 	}
+
 	asked := make(map[string]float64)
 	for i, r := range s.Rows {
 		if r.estimate(rateReached).N > 0 {
-			asked[s.conditions(i)] = slices.Max(append(r.measured(rateReached), r.mean(rateReached), asked[s.conditions(i)]))
+			conditions := s.conditions(i)
+			asked[conditions] = slices.Max(append(r.measured(rateReached), r.mean(rateReached), asked[conditions]))
 		}
 	}
+
 	for i := range s.Rows {
-		r, rate := &s.Rows[i], asked[s.conditions(i)]
+		r := &s.Rows[i]
+		rate := asked[s.conditions(i)]
 		for n, run := range r.Seeds {
 			r.Seeds[n].setValue(served, shareServed(run.value(unserved), run.value(rateReached), rate))
 		}
-		if *r.estimate(served) = estimated(r.measured(served)); len(r.Seeds) == 0 && r.estimate(unserved).N > 0 {
+
+		*r.estimate(served) = estimated(r.measured(served))
+		if len(r.Seeds) == 0 && r.estimate(unserved).N > 0 {
 			*r.estimate(served) = estimated([]float64{shareServed(r.mean(unserved), r.mean(rateReached), rate)})
 		}
 	}
@@ -382,11 +468,14 @@ func Read(r io.Reader) (Sweep, error) {
 	if err != nil {
 		return s, err
 	}
+
 	first, rest, _ := strings.Cut(string(text), "\n")
-	if s.Command, err = commandOf(first, separatorOf(rest)); err != nil {
+	s.Command, err = commandOf(first, separatorOf(rest))
+	if err != nil {
 		return s, err
 	}
 	s.Goal.Chosen = slices.ContainsFunc(s.Command, func(arg string) bool { return strings.HasPrefix(arg, "--goal=") })
+
 	records, err := recordsOf(rest)
 	if err != nil {
 		return s, err
@@ -394,42 +483,17 @@ func Read(r io.Reader) (Sweep, error) {
 	if len(records) == 0 {
 		return s, fmt.Errorf("missing header row")
 	}
+
 	header := records[0]
-	axes := slices.Index(header, about[0].column)
-	if axes < 0 || slices.ContainsFunc(runColumns, func(name string) bool { return !slices.Contains(header[axes:], name) }) {
-		return s, fmt.Errorf("the columns do not match a sweep: expected the varied flags, then %s", about[0].column)
-	}
-	for _, flag := range header[:axes] {
-		at := slices.IndexFunc(s.Command, func(arg string) bool { return strings.HasPrefix(arg, flag+"=") })
-		s.Axes = append(s.Axes, Axis{Flag: flag, OfTest: at > 0 && s.Command[at-1] == "--vary-test"})
+	if err := s.addAxes(header); err != nil {
+		return s, err
 	}
 	for i, record := range records[1:] {
-		cells := make(map[string]string) // keyed by column name; some columns are missing from older files
-		for at, name := range header[axes:] {
-			cells[name] = record[axes+at]
+		if err := s.addRow(header, record, i+1); err != nil {
+			return s, err
 		}
-		if version, err := strconv.Atoi(cmp.Or(cells[formatColumn], "1")); err != nil || version < 1 || version > csvFormat {
-			return s, fmt.Errorf("the file has format %.20q, but this eddy reads only up to format %d: use a newer eddy", cells[formatColumn], csvFormat)
-		}
-		row, err := parseRow(record[:axes], cells)
-		if err != nil {
-			return s, fmt.Errorf("point %d: %w", i+1, err)
-		}
-		if row.earlier && row.estimate(stalenessMaxMs).N > 0 && !slices.ContainsFunc(s.Command, namesKafka) {
-			row.lowerBounds = []Figure{stalenessMedianMs, stalenessMaxMs}
-		}
-		if goal, err := ParseGoal(cells[goalColumn]); err == nil { // Otherwise the rows are ranked as without a goal.
-			s.Goal.Objective, s.Goal.Bounds = goal.Objective, goal.Bounds
-		}
-		for a, value := range row.Values {
-			if !slices.Contains(s.Axes[a].Values, value) {
-				s.Axes[a].Values = append(s.Axes[a].Values, value)
-			}
-		}
-		s.Rows = append(s.Rows, row)
-		s.storedModel = cells[modelColumn]
-		s.Doubt = cells[doubtColumn]
 	}
+
 	if s.storedModel == "" {
 		s.upgrade()
 	}
@@ -443,6 +507,55 @@ func Read(r io.Reader) (Sweep, error) {
 	return s, nil
 }
 
+// addAxes checks the header of a sweep file, and adds an axis for each column before the first metric.
+func (s *Sweep) addAxes(header []string) error {
+	axes := slices.Index(header, about[0].column)
+	isMissing := func(name string) bool { return !slices.Contains(header[axes:], name) }
+	if axes < 0 || slices.ContainsFunc(runColumns, isMissing) {
+		return fmt.Errorf("the columns do not match a sweep: expected the varied flags, then %s", about[0].column)
+	}
+
+	for _, flag := range header[:axes] {
+		at := slices.IndexFunc(s.Command, func(arg string) bool { return strings.HasPrefix(arg, flag+"=") })
+		s.Axes = append(s.Axes, Axis{Flag: flag, OfTest: at > 0 && s.Command[at-1] == "--vary-test"})
+	}
+	return nil
+}
+
+// addRow adds a record of a sweep file, and applies its cells that describe the whole sweep. point is the number of the
+// record, for errors.
+func (s *Sweep) addRow(header, record []string, point int) error {
+	cells := namedCells(header, record, len(s.Axes))
+	version, err := strconv.Atoi(cmp.Or(cells[formatColumn], "1"))
+	if err != nil || version < 1 || version > csvFormat {
+		return fmt.Errorf("the file has format %.20q, but this eddy reads only up to format %d: use a newer eddy",
+			cells[formatColumn], csvFormat)
+	}
+
+	row, err := parseRow(record[:len(s.Axes)], cells)
+	if err != nil {
+		return fmt.Errorf("point %d: %w", point, err)
+	}
+	if row.earlier && row.estimate(stalenessMaxMs).N > 0 && !slices.ContainsFunc(s.Command, namesKafka) {
+		row.lowerBounds = []Figure{stalenessMedianMs, stalenessMaxMs}
+	}
+
+	for a, value := range row.Values {
+		if !slices.Contains(s.Axes[a].Values, value) {
+			s.Axes[a].Values = append(s.Axes[a].Values, value)
+		}
+	}
+	s.Rows = append(s.Rows, row)
+
+	if goal, err := ParseGoal(cells[goalColumn]); err == nil { // Otherwise the rows are ranked as without a goal.
+		s.Goal.Objective = goal.Objective
+		s.Goal.Bounds = goal.Bounds
+	}
+	s.storedModel = cells[modelColumn]
+	s.Doubt = cells[doubtColumn]
+	return nil
+}
+
 // namesKafka reports whether an argument selects the workload kafka, whose staleness is exact.
 func namesKafka(arg string) bool {
 	return strings.TrimPrefix(arg, "--workload=") == "kafka" || strings.HasPrefix(arg, "--challenge=5")
@@ -452,26 +565,32 @@ func parseRow(values []string, cells map[string]string) (row Row, err error) {
 	bounds, marked := cells[boundsColumn]
 	row = Row{Values: values, Failure: cells["note"], lowerBounds: figuresIn(bounds), earlier: !marked}
 	row.Setup = parseSetup(cells)
+
 	for i, to := range []*int{&row.Runs, &row.Failed} {
 		column := runColumns[i]
-		if *to, err = strconv.Atoi(cells[column]); err != nil {
+		*to, err = strconv.Atoi(cells[column])
+		if err != nil {
 			return row, fmt.Errorf("%s is %q: expected an integer", column, cells[column])
 		}
 	}
 	if row.Runs == 0 {
-		row.Skipped, row.Failure = row.Failure, ""
+		row.Skipped = row.Failure
+		row.Failure = ""
 	}
+
 	for f, a := range about {
 		e := Estimate{Mean: math.NaN(), Half: math.NaN()}
 		if mean := cells[a.column]; mean != "" {
 			e.N = 1
-			if e.Mean, err = figure(a.column, mean); err != nil {
+			e.Mean, err = figure(a.column, mean)
+			if err != nil {
 				return row, err
 			}
 		}
 		if half := cells[a.column+intervalSuffix]; half != "" {
 			e.N = row.Runs - row.Failed
-			if e.Half, err = figure(a.column+intervalSuffix, half); err != nil {
+			e.Half, err = figure(a.column+intervalSuffix, half)
+			if err != nil {
 				return row, err
 			}
 		}

@@ -23,11 +23,14 @@ func estimated(values []float64) Estimate {
 	if e.N == 0 {
 		return e
 	}
-	sum, squares := 0.0, 0.0
+
+	sum := 0.0
 	for _, x := range values {
 		sum += x
 	}
 	e.Mean = sum / float64(e.N)
+
+	squares := 0.0
 	for _, x := range values {
 		squares += (x - e.Mean) * (x - e.Mean)
 	}
@@ -77,7 +80,8 @@ func toDigits(x float64, digits int) float64 {
 }
 
 func number(x float64) string {
-	switch size := math.Abs(x); {
+	size := math.Abs(x)
+	switch {
 	case x == math.Trunc(x) && size < 1e15, size >= 100:
 		return strconv.FormatFloat(x, 'f', 0, 64)
 	case size >= 10:
@@ -93,7 +97,9 @@ func number(x float64) string {
 func tail(t float64, freedom int) float64 {
 	angle := math.Atan(math.Abs(t) / math.Sqrt(float64(freedom)))
 	sin, cos := math.Sincos(angle)
-	within, term := 0.0, 1.0
+
+	within := 0.0
+	term := 1.0
 	if freedom%2 == 1 {
 		term = cos
 	}
@@ -101,6 +107,7 @@ func tail(t float64, freedom int) float64 {
 		within += term
 		term *= cos * cos * float64(n) / float64(n+1)
 	}
+
 	within *= sin
 	if freedom%2 == 1 {
 		within = (angle + within) * 2 / math.Pi
@@ -126,10 +133,13 @@ var usualT = func() (all [32]float64) {
 }()
 
 func bisectT(freedom int, probability float64) float64 {
-	low, high := 0.0, 1.0
+	low := 0.0
+	high := 1.0
 	for tail(high, freedom) > probability {
-		low, high = high, 2*high
+		low = high
+		high *= 2
 	}
+
 	for high-low > 1e-9*high {
 		if middle := (low + high) / 2; tail(middle, freedom) > probability {
 			low = middle

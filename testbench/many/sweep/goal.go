@@ -18,8 +18,8 @@ import (
 type Goal struct {
 	Objective Figure
 	Bounds    []Bound
-	// Chosen is set if the user has chosen the goal. Otherwise, the objective does not apply to rows that differ only in
-	// actor settings, and all bounds are a challenge's targets; see the package comment.
+	// Chosen is set if the user has chosen the goal. Otherwise, the objective does not apply to rows that differ only
+	// in actor settings, and all bounds are a challenge's targets; see the package comment.
 	Chosen bool
 	// Shown lists further bounds, which a table marks as met or missed. Unlike Bounds, they never rank rows by
 	// their means.
@@ -69,39 +69,49 @@ type Bound struct {
 // ParseGoal parses a goal such as "messages-per-op, median < 300ms, lost = 0", which consists of a metric to minimise
 // and bounds on other metrics. Metrics may also be given by the names that they have in tables and files.
 func ParseGoal(text string) (g Goal, err error) {
-	g.Objective, g.Chosen = -1, true
+	g.Objective = -1
+	g.Chosen = true
 	for part := range strings.SplitSeq(text, ",") {
-		if part = strings.TrimSpace(part); part == "" {
-			continue
-		}
-		at := strings.IndexAny(part, "<>=≤≥")
-		if at < 0 {
-			f, err := figureNamed(part)
-			if err == nil && g.Objective >= 0 {
-				err = fmt.Errorf("%s and %s: only one metric can be minimised; give the other a bound, such as %s < 300", about[g.Objective].short, part, part)
-			}
-			if err != nil {
-				return g, err
-			}
-			g.Objective = f
-			continue
-		}
-		b, always, err := parseBound(part, at)
-		if err != nil {
+		if err := g.addPart(strings.TrimSpace(part)); err != nil {
 			return g, err
 		}
-		if !always {
-			g.Bounds = append(g.Bounds, b)
-		}
 	}
+
 	switch {
 	case g.Objective >= 0:
 	case len(g.Bounds) > 0:
 		g.Objective = g.Bounds[0].Figure
 	default:
-		return g, fmt.Errorf("%q has no metric: expected a metric to minimise, such as messages-per-op, followed by bounds, such as median < 300ms", text)
+		return g, fmt.Errorf("%q has no metric: expected a metric to minimise, such as messages-per-op, "+
+			"followed by bounds, such as median < 300ms", text)
 	}
 	return g, nil
+}
+
+// addPart adds the objective or the bound that one of the comma-separated parts of a goal states.
+func (g *Goal) addPart(part string) error {
+	if part == "" {
+		return nil
+	}
+
+	if at := strings.IndexAny(part, "<>=≤≥"); at >= 0 {
+		b, always, err := parseBound(part, at)
+		if err == nil && !always {
+			g.Bounds = append(g.Bounds, b)
+		}
+		return err
+	}
+
+	f, err := figureNamed(part)
+	if err != nil {
+		return err
+	}
+	if g.Objective >= 0 {
+		return fmt.Errorf("%s and %s: only one metric can be minimised; give the other a bound, such as %s < 300",
+			about[g.Objective].short, part, part)
+	}
+	g.Objective = f
+	return nil
 }
 
 // neverLost lists the names of counts that are 0 in every valid run. A goal may require them to be 0.
@@ -109,18 +119,24 @@ var neverLost = []string{"lost", "invalid", "failed"}
 
 // parseBound parses a bound whose operator starts at index at. always is true if every valid run meets the bound.
 func parseBound(text string, at int) (b Bound, always bool, err error) {
-	name, rest := strings.TrimSpace(text[:at]), text[at:]
+	name := strings.TrimSpace(text[:at])
+	rest := text[at:]
 	value := strings.TrimLeft(rest, "<>=≤≥ ")
 	operator := strings.TrimSpace(rest[:len(rest)-len(value)])
+
 	if slices.Contains(neverLost, strings.ToLower(name)) {
 		if n, err := strconv.ParseFloat(value, 64); err != nil || n != 0 || strings.HasPrefix(operator, ">") {
-			return b, false, fmt.Errorf("%s: only %s = 0 is possible, because bench never prefers a configuration with an invalid run", text, name)
+			return b, false, fmt.Errorf("%s: only %s = 0 is possible, "+
+				"because bench never prefers a configuration with an invalid run", text, name)
 		}
 		return b, true, nil
 	}
-	if b.Figure, err = figureNamed(name); err != nil {
+
+	b.Figure, err = figureNamed(name)
+	if err != nil {
 		return b, false, err
 	}
+
 	switch operator {
 	case "<", ">":
 	case "<=", ">=", "≤", "≥", "=<", "=>":
@@ -128,8 +144,10 @@ func parseBound(text string, at int) (b Bound, always bool, err error) {
 	default:
 		return b, false, fmt.Errorf("%s: expected < or > between a metric and its bound", text)
 	}
+
 	b.Above = strings.ContainsAny(operator, ">≥")
-	if b.Limit, err = b.parseValue(value); err != nil {
+	b.Limit, err = b.parseValue(value)
+	if err != nil {
 		return b, false, fmt.Errorf("%s: %w", text, err)
 	}
 	return b, false, nil
@@ -137,10 +155,13 @@ func parseBound(text string, at int) (b Bound, always bool, err error) {
 
 // parseValue parses a value of the metric, which is a number in the metric's unit or, for a latency, a duration.
 func (f Figure) parseValue(text string) (float64, error) {
-	unit, expected := about[f].unit, "expected a number, such as 2.5"
-	if n, err := strconv.ParseFloat(strings.TrimSpace(strings.TrimSuffix(text, unit)), 64); err == nil && n >= 0 && n < 1e15 {
+	unit := about[f].unit
+	n, err := strconv.ParseFloat(strings.TrimSpace(strings.TrimSuffix(text, unit)), 64)
+	if err == nil && n >= 0 && n < 1e15 {
 		return n, nil
 	}
+
+	expected := "expected a number, such as 2.5"
 	if unit == "ms" {
 		if d, err := time.ParseDuration(strings.ReplaceAll(text, " ", "")); err == nil && d >= 0 {
 			return float64(d) / float64(time.Millisecond), nil
@@ -150,26 +171,31 @@ func (f Figure) parseValue(text string) (float64, error) {
 	return 0, fmt.Errorf("%q is not a valid value for %s: %s", text, about[f].short, expected)
 }
 
+// figureNamed returns the metric that has the given name in goals, tables or files.
 func figureNamed(text string) (Figure, error) {
-	name := strings.ToLower(strings.NewReplacer(" ", "-", "_", "-").Replace(text))
+	hyphenate := strings.NewReplacer(" ", "-", "_", "-")
+	name := strings.ToLower(hyphenate.Replace(text))
 	if name == "staleness" { // A bound on staleness usually applies to every read.
 		return stalenessMaxMs, nil
 	}
 	if name == "p99" { // Only requests have this percentile.
 		return RequestP99Ms, nil
 	}
+
 	for f, a := range about {
 		for _, known := range []string{a.short, a.name, Figure(f).label(), a.column, a.heading} {
-			if name == strings.ToLower(strings.NewReplacer(" ", "-", "_", "-").Replace(known)) {
+			if name == strings.ToLower(hyphenate.Replace(known)) {
 				return Figure(f), nil
 			}
 		}
 	}
+
+	names := shortNames(allFigures())
 	hint := ""
-	if near := suggest.Nearest(name, shortNames(allFigures())); near != "" {
+	if near := suggest.Nearest(name, names); near != "" {
 		hint = "; did you mean " + near + "?"
 	}
-	return 0, fmt.Errorf("unknown metric %s: expected one of %s%s", text, strings.Join(shortNames(allFigures()), ", "), hint)
+	return 0, fmt.Errorf("unknown metric %s: expected one of %s%s", text, strings.Join(names, ", "), hint)
 }
 
 func shortNames(all []Figure) (names []string) {
@@ -183,7 +209,10 @@ func shortNames(all []Figure) (names []string) {
 func (b Bound) String() string { return about[b.Figure].short + b.limit() }
 
 func (b Bound) limit() string {
-	operator := map[bool]string{false: " < ", true: " > "}[b.Above]
+	operator := " < "
+	if b.Above {
+		operator = " > "
+	}
 	if b.Equal {
 		operator = strings.TrimRight(operator, " ") + "= "
 	}
@@ -214,16 +243,21 @@ func (g Goal) OnRun(r Run) (Goal, error) {
 		if has(f) {
 			return f, nil
 		}
-		return f, fmt.Errorf("--goal: these runs do not measure %s; they measure %s", about[f].short,
-			strings.Join(shortNames(slices.DeleteFunc(allFigures(), func(f Figure) bool { return !has(f) })), ", "))
+		measured := slices.DeleteFunc(allFigures(), func(f Figure) bool { return !has(f) })
+		return f, fmt.Errorf("--goal: these runs do not measure %s; they measure %s",
+			about[f].short, strings.Join(shortNames(measured), ", "))
 	}
+
 	var err error
-	if g.Objective, err = resolved(g.Objective); err != nil {
+	g.Objective, err = resolved(g.Objective)
+	if err != nil {
 		return g, err
 	}
+
 	g.Bounds = slices.Clone(g.Bounds)
 	for i := range g.Bounds {
-		if g.Bounds[i].Figure, err = resolved(g.Bounds[i].Figure); err != nil {
+		g.Bounds[i].Figure, err = resolved(g.Bounds[i].Figure)
+		if err != nil {
 			return g, err
 		}
 	}
@@ -240,12 +274,14 @@ func (b Bound) room(r *Row) contrast {
 	if e.N == 0 {
 		return contrast{}
 	}
+
 	limit, _ := b.log(b.Limit)
 	mean, _ := b.log(e.Mean)
 	room := contrast{n: e.N, mean: limit - mean, err: varies}
 	if math.Abs(room.mean) <= negligible && !(e.Half > 0) {
 		return contrast{n: e.N}
 	}
+
 	if e.N > 1 { // The error is scaled like the margin, which gives the t test of the mean itself.
 		step := about[b.Figure].step
 		scale := 1 / (e.Mean + step)
@@ -254,6 +290,7 @@ func (b Bound) room(r *Row) contrast {
 		}
 		room.err = scale * max(e.err(), step/2/math.Sqrt(float64(e.N)))
 	}
+
 	if b.Above {
 		room.mean = -room.mean
 	}
@@ -262,7 +299,8 @@ func (b Bound) room(r *Row) contrast {
 
 // beyond returns the amount by which the row's mean misses the bound, or 0 if it meets the bound.
 func (b Bound) beyond(r *Row) float64 {
-	switch room := b.room(r); {
+	room := b.room(r)
+	switch {
 	case room.n == 0:
 		return math.Inf(1)
 	case math.Abs(room.mean) > negligible:
@@ -302,7 +340,8 @@ func (g Goal) isMetBy(r *Row) bool {
 // surely returns 1 if the row's mean meets the bound with confidence, -1 if it misses the bound with
 // confidence, and 0 if the result is not significant.
 func (b Bound) surely(r *Row) int {
-	switch room := b.room(r); {
+	room := b.room(r)
+	switch {
 	case room.same() && b.Equal:
 		return 1
 	case room.same() || room.n == 0:
@@ -316,7 +355,8 @@ func (b Bound) surely(r *Row) int {
 // mark says whether the row's mean meets the bound. A metric that is only a lower bound can show that the true value is
 // above a limit, but never that it is below one.
 func (b Bound) mark(r *Row) string {
-	switch meets := b.beyond(r) == 0; {
+	meets := b.beyond(r) == 0
+	switch {
 	case r.isLowerBound(b.Figure) && meets != b.Above:
 		return markUnsure
 	case meets:
@@ -335,14 +375,16 @@ func (b Bound) isMissedBy(x float64) bool {
 	if x == b.Limit {
 		return !b.Equal
 	}
-	return x > b.Limit != b.Above
+	isAbove := x > b.Limit
+	return isAbove != b.Above
 }
 
 // misses returns a clause for each bound that some of a row's runs have missed.
 func (g Goal) misses(r *Row) (clauses []string) {
 	for _, b := range g.allBounds() {
 		if n := b.missedBy(r); n > 0 {
-			clauses = append(clauses, fmt.Sprintf("%d of %s missed %s", n, report.Plural(len(r.measured(b.Figure)), "run", "runs"), b))
+			runs := report.Plural(len(r.measured(b.Figure)), "run", "runs")
+			clauses = append(clauses, fmt.Sprintf("%d of %s missed %s", n, runs, b))
 		}
 	}
 	return clauses

@@ -36,25 +36,36 @@ func Grid(axes []Axis, wrong func(values []string) string) []Row {
 	for _, values := range Points(axes) {
 		rows = append(rows, Row{Values: values, Skipped: wrong(values)})
 	}
+
 	all := slices.Clone(rows)
 	for i, r := range all {
-		less, why := slices.Clone(r.Values), r.Skipped
-		for a := named(axes, why); a >= 0 && less[a] != NotApplicable; a = named(axes, why) {
-			less[a] = NotApplicable
-			why = wrong(less)
+		fewer := slices.Clone(r.Values)
+		why := r.Skipped
+		for a := named(axes, why); a >= 0 && fewer[a] != NotApplicable; a = named(axes, why) {
+			fewer[a] = NotApplicable
+			why = wrong(fewer)
 		}
-		stands := func(full Row) bool {
-			for a, value := range less {
-				if value != NotApplicable && value != full.Values[a] {
-					return false
-				}
-			}
-			return full.Skipped == ""
-		}
-		if why == "" && !slices.ContainsFunc(all, stands) {
-			rows[i] = Row{Values: less}
+
+		isValidMatch := func(full Row) bool { return full.Skipped == "" && matches(full.Values, fewer) }
+		if why == "" && !slices.ContainsFunc(all, isValidMatch) {
+			rows[i] = Row{Values: fewer}
 		}
 	}
+	return withoutDuplicates(rows)
+}
+
+// matches reports whether full has the same value as partial on every axis that applies to partial.
+func matches(full, partial []string) bool {
+	for a, value := range partial {
+		if value != NotApplicable && value != full[a] {
+			return false
+		}
+	}
+	return true
+}
+
+// withoutDuplicates removes the rows that have the same values as an earlier one.
+func withoutDuplicates(rows []Row) []Row {
 	seen := make(map[string]bool)
 	return slices.DeleteFunc(rows, func(r Row) bool {
 		key := strings.Join(r.Values, "\x00")
@@ -67,7 +78,8 @@ func Grid(axes []Axis, wrong func(values []string) string) []Row {
 // named returns the index of the first strategy axis whose flag is mentioned in an error message, or -1 if there is
 // none.
 func named(axes []Axis, why string) int {
-	for _, word := range strings.FieldsFunc(why, func(c rune) bool { return c != '-' && !unicode.IsLetter(c) && !unicode.IsDigit(c) }) {
+	isSeparator := func(c rune) bool { return c != '-' && !unicode.IsLetter(c) && !unicode.IsDigit(c) }
+	for _, word := range strings.FieldsFunc(why, isSeparator) {
 		if a := slices.IndexFunc(axes, func(a Axis) bool { return a.ofStrategy() && word == "--"+a.Flag }); a >= 0 {
 			return a
 		}
@@ -206,10 +218,12 @@ func (r *Run) setValue(f Figure, x float64) {
 func Collect(values []string, runs []Run) Row {
 	slices.SortFunc(runs, func(a, b Run) int { return cmp.Compare(a.Seed, b.Seed) })
 	row := Row{Values: values, Runs: len(runs), Seeds: runs}
-	short := 0
+
+	short := 0 // the number of valid runs that fell short of the rate
 	for _, r := range runs {
 		if r.Failure == "" {
-			row.lowerBounds, short = distinct(append(row.lowerBounds, r.lowerBounds()...)), short+int(r.Extra[fellShortOfRate])
+			row.lowerBounds = distinct(append(row.lowerBounds, r.lowerBounds()...))
+			short += int(r.Extra[fellShortOfRate])
 		}
 		switch {
 		case r.Failure != "":
@@ -220,6 +234,7 @@ func Collect(values []string, runs []Run) Row {
 			row.Finding = cmp.Or(row.Finding, r.Finding)
 		}
 	}
+
 	if 2*short < row.Runs-row.Failed { // A single slow run does not describe the configuration.
 		row.lowerBounds = slices.DeleteFunc(row.lowerBounds, func(f Figure) bool { return slices.Contains(atLoad, f) })
 	}
@@ -248,7 +263,9 @@ func (r *Row) hottest() (path string, share float64) {
 		if hottest == "" {
 			continue
 		}
-		if shares[hottest] = append(shares[hottest], run.BusyShare); len(shares[hottest]) > len(shares[path]) {
+
+		shares[hottest] = append(shares[hottest], run.BusyShare)
+		if len(shares[hottest]) > len(shares[path]) {
 			path = hottest
 		}
 	}
@@ -257,7 +274,8 @@ func (r *Row) hottest() (path string, share float64) {
 
 // Measured reports whether the row was run and measured both messages per operation and a median latency.
 func (r Row) Measured() bool {
-	return r.Skipped == "" && r.Figures[MessagesPerOp].N > 0 && (r.Figures[MedianMs].N > 0 || r.Figures[RequestMedianMs].N > 0)
+	hasMedian := r.Figures[MedianMs].N > 0 || r.Figures[RequestMedianMs].N > 0
+	return r.Skipped == "" && r.Figures[MessagesPerOp].N > 0 && hasMedian
 }
 
 // Sweep is a grid and its results, in the order of [Points].
@@ -293,6 +311,7 @@ func (s Sweep) Find(text string) (int, error) {
 		for _, value := range r.Values {
 			known = append(known, strings.Fields(value)...)
 		}
+
 		unknown := func(word string) bool { return !slices.Contains(known, word) }
 		if r.Skipped == "" && (slices.Contains(known, text) || !slices.ContainsFunc(strings.Fields(text), unknown)) {
 			return i, nil

@@ -35,34 +35,29 @@ const (
 
 func fits(headline string) bool { return strings.Count(wrapped(headline, ""), "\n") <= headlineLines }
 
-// summary returns the headline without the command that may follow it, and what it has said. If there are several
-// groups, the headline has a line for each.
+// summary returns the headline without the command that may follow it, and a record of its content. If there are
+// several groups, the headline has a line for each.
 func (r *ranking) summary() (text string, all said) {
 	if text := r.unranked(); text != "" || len(r.order) < 2 {
 		return text, all
 	}
+
 	var lines []string
 	for _, order := range r.groups {
 		if len(order) < 2 {
 			continue
 		}
+
 		names := r.namesIn(order)
-		w := writer{ranking: r, rows: names.withoutRepeats(order), first: order[0], names: names, brief: len(r.groups) > 1}
-		sentences := slices.DeleteFunc(w.sentences(), func(text string) bool { return text == "" })
-		line := sentences[0]
-		if w.brief {
-			line = w.groupName() + ": " + line
-			sentences = sentences[:1]
+		w := writer{
+			ranking: r,
+			rows:    names.withoutRepeats(order),
+			first:   order[0],
+			names:   names,
+			brief:   len(r.groups) > 1,
 		}
-		for _, next := range sentences[1:] { // The table and its notes have whatever does not fit.
-			if fits(line + " " + next) {
-				line += " " + next
-			}
-		}
-		if r.HeavierCommand == "" { // Otherwise the line introduces that command.
-			line = joined(line, w.margin())
-		}
-		lines = append(lines, line)
+		lines = append(lines, w.line())
+
 		all.quoted = distinct(append(all.quoted, w.quoted...))
 		all.misses = append(all.misses, w.misses...)
 		all.narrow = append(all.narrow, w.narrow...)
@@ -87,6 +82,27 @@ type writer struct {
 	said
 }
 
+// line returns the headline of the group: the verdict, and the remarks that fit.
+func (w *writer) line() string {
+	sentences := slices.DeleteFunc(w.sentences(), func(text string) bool { return text == "" })
+	line := sentences[0]
+	if w.brief {
+		line = w.groupName() + ": " + line
+		sentences = sentences[:1]
+	}
+
+	for _, next := range sentences[1:] { // The table and its notes have whatever does not fit.
+		if fits(line + " " + next) {
+			line += " " + next
+		}
+	}
+
+	if w.HeavierCommand == "" { // Otherwise the line introduces that command.
+		line = joined(line, w.margin())
+	}
+	return line
+}
+
 // groupName returns the conditions that the rows of the group share.
 func (w *writer) groupName() string {
 	names := rowNames{of: w.Sweep}
@@ -100,19 +116,25 @@ func (w *writer) groupName() string {
 
 // sentences returns the verdict, which is always shown, followed by remarks, the most important one first.
 func (w *writer) sentences() []string {
-	isSetting := func(a int) bool { return !w.Axes[a].ofServiceTime() }
 	n := 1 // The best rows are the leading ones of which none is behind another.
 	for n < len(w.rows) && !slices.ContainsFunc(w.rows[:n], func(i int) bool { return !w.ties(w.rows[n], i) }) {
 		n++
 	}
-	tied, behind := w.rows[:n], slices.DeleteFunc(slices.Clone(w.rows), func(i int) bool { return w.ties(i, w.first) })
+	tied := w.rows[:n]
+	behind := slices.DeleteFunc(slices.Clone(w.rows), func(i int) bool { return w.ties(i, w.first) })
+
+	isSetting := func(a int) bool { return !w.Axes[a].ofServiceTime() }
+	tiesAndMeetsGoal := func(i int) bool { return w.ties(i, w.first) && w.Goal.isMetBy(&w.Rows[i]) }
 	switch {
 	case w.Rows[w.first].Failed > 0:
 		return []string{"Every configuration has invalid runs."}
 	case !w.Goal.Chosen && len(w.names.differ) > 0 && !slices.ContainsFunc(w.names.differ, isSetting):
-		return []string{"There is no setting to recommend: service-time only sets how slow the simulated actors are.",
-			fmt.Sprintf("To find a mailbox size for each time, add --vary '%s:mailbox=1,256'.", cmp.Or(w.names.pattern, "**"))}
-	case !slices.ContainsFunc(w.rows, func(i int) bool { return w.ties(i, w.first) && w.Goal.isMetBy(&w.Rows[i]) }):
+		pattern := cmp.Or(w.names.pattern, "**")
+		return []string{
+			"There is no setting to recommend: service-time only sets how slow the simulated actors are.",
+			fmt.Sprintf("To find a mailbox size for each time, add --vary '%s:mailbox=1,256'.", pattern),
+		}
+	case !slices.ContainsFunc(w.rows, tiesAndMeetsGoal):
 		return []string{joined(w.noneMeets(), w.missed(w.first))}
 	}
 
@@ -143,6 +165,7 @@ func (w *writer) recommendation(tied, behind []int) []string {
 	case len(tied) > 1:
 		return w.tie(tied, behind)
 	}
+
 	verdict := "Use " + w.choice()
 	if !w.hasChoice() {
 		verdict = "The results are best with " + w.choice()
@@ -150,10 +173,12 @@ func (w *writer) recommendation(tied, behind []int) []string {
 	if f, ok := w.deciding(behind[0], w.first); ok && w.brief {
 		verdict += fmt.Sprintf(" (%s: %s against %s)", f.label(), w.quote(w.first, f), w.quote(behind[0], f))
 	}
+
 	if w.brief {
 		return []string{joined(verdict+".", w.missedRuns(tied))}
 	}
-	return []string{joined(verdict+".", w.against(behind[0]), w.missedRuns(tied), w.uncertainty()), w.shortfall(), w.losses()}
+	verdict = joined(verdict+".", w.against(behind[0]), w.missedRuns(tied), w.uncertainty())
+	return []string{verdict, w.shortfall(), w.losses()}
 }
 
 // joined joins the sentences that are not empty.
@@ -196,11 +221,13 @@ func (w *writer) choice() string {
 	if full := report.OneLine(w.names.full(w.first)); !w.brief && full != "" && len(full) <= headlineName {
 		name = full
 	}
+
 	major, _ := w.implied()
 	implied := w.unstated(&w.Rows[w.first], major)
 	if implied != "" && len(implied) <= tableWidth && !w.brief {
 		name += " (" + report.OneLine(implied) + ")"
 	}
+
 	if w.isDefault(w.first) && !strings.HasPrefix(name, "the default") && !w.brief {
 		name += ", which is the default"
 	}
@@ -209,13 +236,19 @@ func (w *writer) choice() string {
 
 // tie is like sentences if several rows tie for the first place. It begins with the rows that are certainly behind.
 func (w *writer) tie(tied, behind []int) []string {
-	isOpen := func(i int) bool { _, doubted := w.doubt(i, w.first); return doubted }
-	doubted, remedy := slices.ContainsFunc(tied[1:], isOpen), ""
+	isOpen := func(i int) bool {
+		_, doubted := w.doubt(i, w.first)
+		return doubted
+	}
+	doubted := slices.ContainsFunc(tied[1:], isOpen)
+	remedy := ""
 	if doubted {
 		remedy = "To decide, add seeds with --budget."
 	}
+
 	verdict := joined(w.noDifference(tied, doubted), w.missedRuns(tied))
-	if behind = slices.DeleteFunc(behind, isOpen); len(behind) > 0 && !w.brief {
+	behind = slices.DeleteFunc(behind, isOpen)
+	if len(behind) > 0 && !w.brief {
 		verdict = joined(w.beats(behind), w.against(behind[0]), verdict)
 	}
 	return []string{verdict, w.shortfall(), remedy, w.losses(), w.hint()}
@@ -236,16 +269,21 @@ func asSubject(name string) string {
 
 // noDifference returns the verdict on the rows that tie for the first place.
 func (w *writer) noDifference(tied []int, doubted bool) string {
-	text, which := "No difference that matters", "any of these"
+	text := "No difference that matters"
 	if doubted || w.idle[w.first] {
 		text = "No clear difference"
 	}
+
+	which := "any of these"
 	if len(tied) == 2 {
-		text, which = text+" between "+w.name(tied[0])+" and "+w.name(tied[1]), "either"
+		text += " between " + w.name(tied[0]) + " and " + w.name(tied[1])
+		which = "either"
 	} else if len(tied) < len(w.rows) {
 		text += fmt.Sprintf(" among the best %d", len(tied))
 	}
-	switch text += " (" + w.values(tied) + ")"; {
+	text += " (" + w.values(tied) + ")"
+
+	switch {
 	case w.isDefault(w.first):
 		text += "; keep " + w.choice()
 	case slices.ContainsFunc(tied, func(i int) bool { return w.Goal.beyond(&w.Rows[i]) > 0 }):
@@ -268,10 +306,16 @@ func (w *writer) hasChoice() bool {
 func (w *writer) values(tied []int) string {
 	for _, mustMatter := range []bool{true, false} {
 		for _, f := range w.deciders(tied) {
-			ranked := slices.SortedFunc(slices.Values(tied), func(i, j int) int { return cmp.Compare(w.score(i, f), w.score(j, f)) })
-			best, worst := ranked[0], ranked[len(ranked)-1]
-			switch gap := w.worseBy(comparison{worst, best, f}); {
-			case !(gap > 1+negligible) || mustMatter && gap < w.threshold(f):
+			byScore := func(i, j int) int { return cmp.Compare(w.score(i, f), w.score(j, f)) }
+			ranked := slices.SortedFunc(slices.Values(tied), byScore)
+			best := ranked[0]
+			worst := ranked[len(ranked)-1]
+
+			gap := w.worseBy(comparison{worst, best, f})
+			differs := gap > 1+negligible // false if the gap is unknown
+			isTooSmall := mustMatter && gap < w.threshold(f)
+			switch {
+			case !differs || isTooSmall:
 			case len(tied) > 2:
 				return f.noun() + ": " + w.quote(best, f) + " to " + w.quote(worst, f)
 			default:
@@ -286,19 +330,27 @@ func (w *writer) values(tied []int) string {
 // first row, and names the rival last, so that no value seems to belong to the wrong row.
 func (w *writer) against(rival int) string {
 	r := &w.Rows[rival]
-	name, runs := w.rivalName(rival), report.Plural(r.Runs, "run", "runs")
+	name := w.rivalName(rival)
+	runs := report.Plural(r.Runs, "run", "runs")
 	reason, _ := w.reason(rival, w.first)
 	gain, _ := w.metric(reason)
+
 	switch {
 	case reason.figure == byFlaws && r.Failed > 0:
-		return fmt.Sprintf("With %s, %d of %s %s invalid.", name, r.Failed, runs, map[bool]string{true: "was", false: "were"}[r.Failed == 1])
+		verb := "were"
+		if r.Failed == 1 {
+			verb = "was"
+		}
+		return fmt.Sprintf("With %s, %d of %s %s invalid.", name, r.Failed, runs, verb)
 	case reason.figure == byFlaws:
-		return fmt.Sprintf("It has no finding%s, compared with %s, where %d of %s had a finding.", w.cost(rival), name, len(r.Found), runs)
+		return fmt.Sprintf("It has no finding%s, compared with %s, where %d of %s had a finding.",
+			w.cost(rival), name, len(r.Found), runs)
 	case reason.figure == byRuns && w.Goal.misses(r) == nil: // The sweep was read without its single runs.
 		return w.missed(rival)
 	case reason.figure == byRuns:
 		w.misses = append(w.misses, rival)
-		return fmt.Sprintf("It meets the targets in every run%s, compared with %s, where %s.", w.cost(rival), name, listed(w.Goal.misses(r), "and"))
+		return fmt.Sprintf("It meets the targets in every run%s, compared with %s, where %s.",
+			w.cost(rival), name, listed(w.Goal.misses(r), "and"))
 	case reason.figure == byBounds:
 		name += ", which misses " + w.Goal.missed(r).String()
 	}
@@ -308,7 +360,9 @@ func (w *writer) against(rival int) string {
 // quote returns a row's value of a metric, with its unit.
 func (w *writer) quote(row int, f Figure) string {
 	w.quoted = append(w.quoted, f)
-	switch r := &w.Rows[row]; {
+
+	r := &w.Rows[row]
+	switch {
 	case r.estimate(f).N == 0:
 		return "no value"
 	case r.isLowerBound(f):
@@ -335,7 +389,8 @@ func (w *writer) missed(row int) string {
 	return fmt.Sprintf("With %s, the cluster misses %s.", w.name(row), listed(all, "and"))
 }
 
-// missedRuns returns a reservation if any run of the best rows missed a bound. It counts the runs of the first such row.
+// missedRuns returns a reservation if any run of the best rows missed a bound. It counts the runs of the first such
+// row.
 func (w *writer) missedRuns(best []int) string {
 	rows := slices.DeleteFunc(slices.Clone(best), func(i int) bool {
 		isSaid := i == w.first && len(w.Goal.missedOnAverage(&w.Rows[i])) > 0
@@ -344,6 +399,7 @@ func (w *writer) missedRuns(best []int) string {
 	if len(rows) == 0 {
 		return ""
 	}
+
 	w.misses = append(w.misses, rows[0])
 	text := fmt.Sprintf("With %s, %s.", w.name(rows[0]), listed(w.Goal.misses(&w.Rows[rows[0]]), "and"))
 	if len(rows) > 1 {
@@ -357,7 +413,8 @@ func (w *writer) uncertainty() string {
 	for _, i := range w.rows[1:] {
 		if f, doubted := w.doubt(i, w.first); doubted {
 			return fmt.Sprintf("This is not certain: more seeds (--budget) could settle the %s.", f.subject())
-		} else if w.Rows[w.first].Runs == 1 && w.Rows[i].flaws() == 0 {
+		}
+		if w.Rows[w.first].Runs == 1 && w.Rows[i].flaws() == 0 {
 			return "This is not certain, because it rests on one seed; --budget adds more."
 		}
 	}
@@ -368,7 +425,8 @@ func (w *writer) uncertainty() string {
 func (w *writer) shortfall() string {
 	r := &w.Rows[w.first]
 	if r.fellShort() {
-		return fmt.Sprintf("With %s, the rate reached only %s.", w.name(w.first), rateReached.amount(r.mean(rateReached)))
+		reached := rateReached.amount(r.mean(rateReached))
+		return fmt.Sprintf("With %s, the rate reached only %s.", w.name(w.first), reached)
 	}
 	for _, b := range w.Goal.allBounds() {
 		if b.missedBy(r) == 0 && b.mark(r) == markUnsure {
@@ -395,31 +453,38 @@ func (w *writer) cost(rival int) string {
 	if why, _ := w.reason(rival, w.first); why.figure == byRuns && w.counts(comparison{w.first, rival, byGoal}) {
 		return ", but " + w.fact(comparison{w.first, rival, w.Goal.Objective})
 	}
+
 	var costs []comparison
 	for _, f := range w.metrics() {
 		if w.Rows[rival].fellShort() && slices.Contains(atLoad, f) { // The rival had a lighter load.
 			continue
 		}
-		if c := (comparison{w.first, rival, f}); w.worseBy(c) >= matters && w.clear(c) {
+		c := comparison{w.first, rival, f}
+		if w.worseBy(c) >= matters && w.clear(c) {
 			costs = append(costs, c)
 		}
 	}
+
 	if costs == nil {
 		return ""
 	}
-	return ", but " + w.fact(slices.MaxFunc(costs, func(a, b comparison) int { return cmp.Compare(w.worseBy(a), w.worseBy(b)) }))
+	largest := slices.MaxFunc(costs, func(a, b comparison) int { return cmp.Compare(w.worseBy(a), w.worseBy(b)) })
+	return ", but " + w.fact(largest)
 }
 
 // noEffect explains why the settings of a group cannot have made a difference.
 func (w *writer) noEffect() []string {
-	e, of := w.exercised(w.rows), ""
+	e := w.exercised(w.rows)
+	of := ""
 	if e.pattern != overrides.Everything {
 		of = " of " + e.pattern
 	}
+
 	verdict := "No difference"
 	if w.isDefault(w.first) {
 		verdict += ", so keep the default"
 	}
+
 	switch {
 	case !e.light():
 		return []string{verdict + ".", w.hint()}
@@ -430,6 +495,7 @@ func (w *writer) noEffect() []string {
 	default:
 		verdict += ": the load was too light to fill a mailbox" + of + "."
 	}
+
 	switch {
 	case !e.varied[keyMailbox] && w.HeavierCommand == "":
 		return []string{verdict, "Even in a full mailbox, it does not apply to input that waits for space."}
@@ -445,12 +511,14 @@ func (w *writer) noEffect() []string {
 
 // hint says why the simulator cannot show the effect of an actor setting, or returns "".
 func (w *writer) hint() string {
-	switch e := w.exercised(w.rows); {
+	e := w.exercised(w.rows)
+	switch {
 	case e.processes:
 	case e.varied[keyOnDemand]:
 		return "The simulator has no goroutines, so compare on-demand with --engine builtin."
 	case e.varied[keyShards] && !strings.Contains(strings.Join(w.Command, " "), "service-time"):
-		return fmt.Sprintf("Simulated handlers take no time, so add --actor '%s:service-time=1ms', or use --engine builtin.", cmp.Or(w.names.pattern, "**"))
+		return fmt.Sprintf("Simulated handlers take no time, so add --actor '%s:service-time=1ms', "+
+			"or use --engine builtin.", cmp.Or(w.names.pattern, "**"))
 	}
 	return ""
 }

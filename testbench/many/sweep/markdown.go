@@ -70,8 +70,15 @@ func (m *markdown) table(columns []column) {
 		}
 		m.WriteString("|\n")
 	}
+
 	line(func(c column) string { return markdownText(strings.ReplaceAll(c.heading, "\n", " ")) })
-	line(func(c column) string { return map[bool]string{true: ":--", false: "--:"}[c.left] })
+	line(func(c column) string {
+		if c.left {
+			return ":--"
+		}
+		return "--:"
+	})
+
 	for n := range columns[0].cells {
 		line(func(c column) string {
 			if c.left {

@@ -17,8 +17,8 @@ const (
 
 // currentModel returns the version of the model with which this release runs the sweep's command.
 func (s Sweep) currentModel() string {
-	if slices.Contains([]string{"5a", "5b", "5c"}, s.valueOf("--challenge")) &&
-		s.valueOf("--engine") != "maelstrom" && s.valueOf("--official-clients") != "false" {
+	isKafka := slices.Contains([]string{"5a", "5b", "5c"}, s.valueOf("--challenge"))
+	if isKafka && s.valueOf("--engine") != "maelstrom" && s.valueOf("--official-clients") != "false" {
 		return modelOfficialClients
 	}
 	return modelCurrent
@@ -38,6 +38,7 @@ func (s *Sweep) upgrade() {
 		}
 		s.Command = slices.Insert(s.Command, end, "--jitter=0")
 	}
+
 	switch {
 	case engine == "maelstrom": // It has its own timing and clients.
 		s.storedModel = modelCurrent
@@ -58,6 +59,6 @@ func (s Sweep) valueOf(name string) string {
 	return ""
 }
 
-// HasCurrentModel reports whether the sweep was made with this release's model of timing and clients. If it was not, its
-// command can now give the same nodes other results.
+// HasCurrentModel reports whether the sweep was made with this release's model of timing and clients. If it was not,
+// its command can now give the same nodes other results.
 func (s Sweep) HasCurrentModel() bool { return s.model() == s.currentModel() }

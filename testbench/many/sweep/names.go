@@ -14,7 +14,8 @@ import (
 func (s Sweep) label(r *Row) string {
 	var parts []string
 	for i, axis := range s.Axes {
-		switch value := r.Values[i]; {
+		value := r.Values[i]
+		switch {
 		case value == NotApplicable:
 		case axis.Flag == Configurations:
 			parts = append(parts, value)
@@ -45,7 +46,9 @@ func (s Sweep) namesIn(rows []int) rowNames {
 			patterns = append(patterns, axis.Flag[:max(0, strings.LastIndexByte(axis.Flag, ':'))])
 		}
 	}
-	if patterns = slices.Compact(patterns); len(patterns) == 1 {
+
+	patterns = slices.Compact(patterns)
+	if len(patterns) == 1 {
 		n.pattern = patterns[0]
 	}
 	return n
@@ -56,7 +59,8 @@ func (s Sweep) namesIn(rows []int) rowNames {
 func (n rowNames) keyed(row int) string {
 	for _, a := range n.differ {
 		axis := n.of.Axes[a]
-		if axis.OfTest && slices.ContainsFunc(n.of.Axes, func(b Axis) bool { return b.Flag == axis.Flag && !b.OfTest }) {
+		isNamesake := func(b Axis) bool { return b.Flag == axis.Flag && !b.OfTest }
+		if axis.OfTest && slices.ContainsFunc(n.of.Axes, isNamesake) {
 			return n.owned(row)
 		}
 	}
@@ -110,7 +114,8 @@ func (n rowNames) withoutRepeats(rows []int) (kept []int) {
 // full is like owned, but returns a name such as "mailbox=16 for gossip/link/*". It also says that a single flag is the
 // nodes', if it could be the test's.
 func (n rowNames) full(row int) string {
-	switch name := n.owned(row); {
+	name := n.owned(row)
+	switch {
 	case name != "" && len(n.differ) == 1 && n.of.Rows[row].hasNamesake(n.of.Axes[n.differ[0]]):
 		return name + " for the nodes"
 	case n.pattern == "" || name == "":
@@ -192,7 +197,8 @@ func (f Figure) predicate(amount string) string {
 	return text
 }
 
-// clause states a configuration's value of the metric, as in "it sends 2 messages per op" or "its throughput is 9 ops/s".
+// clause states a configuration's value of the metric, as in "it sends 2 messages per op" or "its throughput is 9
+// ops/s".
 func (f Figure) clause(amount string) string {
 	if predicates[f] == "" {
 		return "its " + f.subject() + " is " + amount

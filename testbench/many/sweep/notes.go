@@ -32,54 +32,78 @@ func (r *Row) mistakes() (notes []note) {
 		}
 		notes = append(notes, note{text: text, whole: true})
 	}
+
 	if n := len(r.Found); n > 0 {
-		notes = append(notes, note{text: fmt.Sprintf("%d of %d with a finding, first seed %d: %s", n, r.Runs, r.Found[0], r.Finding), whole: true})
+		text := fmt.Sprintf("%d of %d with a finding, first seed %d: %s", n, r.Runs, r.Found[0], r.Finding)
+		notes = append(notes, note{text: text, whole: true})
 	}
 	return notes
 }
 
-// notesOn returns the notes about a row: its invalid runs and findings, a rate that it did not reach, the runs that missed
-// a bound which its mean meets, its narrow latencies, and an uneven group of shards. They are followed by either its
-// bottleneck or the runs and the actor in which mailboxes overflowed.
+// notesOn returns the notes about a row: its invalid runs and findings, a rate that it did not reach, the runs that
+// missed a bound which its mean meets, its narrow latencies, and an uneven group of shards. They are followed by either
+// its bottleneck or the runs and the actor in which mailboxes overflowed.
 func (s Sweep) notesOn(r *Row) []note {
 	notes := r.mistakes()
 	if r.fellShort() {
-		notes = append(notes, note{whole: true, text: "reached only " + rateReached.amount(r.mean(rateReached)) +
-			", because its clients wait for replies; its latencies are not those at --rate"})
+		text := "reached only " + rateReached.amount(r.mean(rateReached)) +
+			", because its clients wait for replies; its latencies are not those at --rate"
+		notes = append(notes, note{text: text, whole: true})
 	}
+
 	for _, b := range s.Goal.allBounds() {
 		if n := b.missedBy(r); n > 0 && b.beyond(r) == 0 {
 			text := fmt.Sprintf("%d of %d runs missed %s", n, len(r.measured(b.Figure)), b)
 			notes = append(notes, note{text: text, whole: true, ofMisses: true})
 		}
 	}
+
 	if latencies := s.narrowLatencies(r); latencies != nil {
 		notes = append(notes, note{text: "narrow " + narrow.List(latencies), whole: true, ofMargin: true})
 	}
 	if text := r.imbalance(); text != "" {
 		notes = append(notes, note{text: text, whole: true, ofShards: true})
 	}
+
 	if run := r.limiting(); run != nil {
-		notes = append(notes, note{text: "limited by " + run.Limit})
-		noted := slices.DeleteFunc(slices.Clone(r.Seeds), func(run Run) bool { return run.GoodputNote == "" })
-		if len(noted) > 0 {
-			notes = append(notes, note{text: fmt.Sprintf("in %d of %s, %s", len(noted), report.Plural(r.Runs, "search", "searches"), noted[0].GoodputNote), whole: true})
-		}
-		return notes
+		return append(notes, r.capacityNotes(run)...)
 	}
 	if late := slices.DeleteFunc(slices.Clone(r.Seeds), func(run Run) bool { return !run.Late }); len(late) > 0 {
-		notes = append(notes, note{whole: true, text: fmt.Sprintf("in %d of %s, the load generator fell behind on this machine, "+
-			"so the results may be worse than the nodes are", len(late), report.Plural(r.Runs, "run", "runs"))})
+		text := fmt.Sprintf("in %d of %s, the load generator fell behind on this machine, "+
+			"so the results may be worse than the nodes are", len(late), report.Plural(r.Runs, "run", "runs"))
+		notes = append(notes, note{text: text, whole: true})
 	}
+	return append(notes, s.overflowNotes(r)...)
+}
+
+// capacityNotes returns the bottleneck that the given search has found, and any problem with the row's goodput.
+func (r *Row) capacityNotes(limiting *Run) []note {
+	notes := []note{{text: "limited by " + limiting.Limit}}
+	noted := slices.DeleteFunc(slices.Clone(r.Seeds), func(run Run) bool { return run.GoodputNote == "" })
+	if len(noted) > 0 {
+		searches := report.Plural(r.Runs, "search", "searches")
+		text := fmt.Sprintf("in %d of %s, %s", len(noted), searches, noted[0].GoodputNote)
+		notes = append(notes, note{text: text, whole: true})
+	}
+	return notes
+}
+
+// overflowNotes says in how many of a row's runs mailboxes overflowed, and at which actor.
+func (s Sweep) overflowNotes(r *Row) (notes []note) {
 	counts := r.measured(RefusedMessages)
-	if bursts := slices.DeleteFunc(slices.Clone(counts), func(n float64) bool { return n == 0 }); len(bursts) > 0 && len(bursts) < len(counts) {
+	bursts := slices.DeleteFunc(slices.Clone(counts), func(n float64) bool { return n == 0 })
+	if len(bursts) > 0 && len(bursts) < len(counts) {
 		total := int(math.Round(r.mean(RefusedMessages) * float64(len(counts))))
-		notes = append(notes, note{text: fmt.Sprintf("%s %s, in %d of %d runs", report.Plural(total, "message", "messages"), s.overflowVerb(r), len(bursts), len(counts))})
+		messages := report.Plural(total, "message", "messages")
+		text := fmt.Sprintf("%s %s, in %d of %d runs", messages, s.overflowVerb(r), len(bursts), len(counts))
+		notes = append(notes, note{text: text})
 	}
+
 	run := r.refusing()
 	if run == nil || r.overloaded() { // The actor's count cannot be compared with the rejections at the edge.
 		return notes
 	}
+
 	// The table already shows the actor if the row's pattern names it.
 	settings, _ := s.split(r)
 	if !slices.ContainsFunc(settings, func(x actorSetting) bool { return x.names(run.Rejecting) }) {
@@ -92,7 +116,9 @@ func (s Sweep) notesOn(r *Row) []note {
 func (r *Row) refusing() (most *Run) {
 	for i := range r.Seeds {
 		run := &r.Seeds[i]
-		if x := run.Figures[RefusedMessages]; x > 0 && run.Rejecting != "" && (most == nil || x > most.Figures[RefusedMessages]) {
+		rejected := run.Figures[RefusedMessages]
+		isMost := most == nil || rejected > most.Figures[RefusedMessages]
+		if rejected > 0 && run.Rejecting != "" && isMost {
 			most = run
 		}
 	}
@@ -105,6 +131,7 @@ func (s Sweep) queueLegend(order []int) string {
 	const prefix = "queued: at any actor; "
 	row := order[slices.IndexFunc(order, s.queuesBeyondMailbox)]
 	settings, _ := s.split(&s.Rows[row])
+
 	var path string
 	most := 0.0
 	for _, run := range s.Rows[row].Seeds {
@@ -113,10 +140,13 @@ func (s Sweep) queueLegend(order []int) string {
 			most = depth
 		}
 	}
-	if path == "" || slices.ContainsFunc(settings, func(x actorSetting) bool { return overrides.Override{Pattern: x.pattern}.Matches(path) }) {
+
+	matchesPath := func(x actorSetting) bool { return overrides.Override{Pattern: x.pattern}.Matches(path) }
+	if path == "" || slices.ContainsFunc(settings, matchesPath) {
 		return prefix + "input that waits for space can exceed a mailbox's size"
 	}
-	return report.OneLine(prefix + "with " + cmp.Or(s.namesIn(order).keyed(row), "this setting") + ", the deepest queue was at " + path)
+	name := cmp.Or(s.namesIn(order).keyed(row), "this setting")
+	return report.OneLine(prefix + "with " + name + ", the deepest queue was at " + path)
 }
 
 // nameWidthMax is the maximum length of a row name that still leaves space for a note on the same line.
@@ -125,7 +155,9 @@ const nameWidthMax = 28
 // newNotes returns the notes about a row, except for those that the headline includes.
 func (s Sweep) newNotes(row int, headline said) []note {
 	return slices.DeleteFunc(s.notesOn(&s.Rows[row]), func(n note) bool {
-		return n.ofMisses && slices.Contains(headline.misses, row) || n.ofMargin && slices.Contains(headline.narrow, row)
+		repeatsMisses := n.ofMisses && slices.Contains(headline.misses, row)
+		repeatsMargin := n.ofMargin && slices.Contains(headline.narrow, row)
+		return repeatsMisses || repeatsMargin
 	})
 }
 
@@ -172,6 +204,7 @@ func (n note) line(name string, width int) string {
 	if n.whole || utf8.RuneCountInString(text) <= width {
 		return text
 	}
+
 	text = folded(text, width-1)[0]
 	if at := max(strings.LastIndex(text, "; "), strings.LastIndex(text, ", wh")); at > len(name) {
 		return text[:at]
@@ -192,6 +225,7 @@ func (s Sweep) skipped() (lines []string) {
 		}
 		points[r.Skipped] = append(points[r.Skipped], s.label(&r))
 	}
+
 	for _, reason := range reasons {
 		lines = append(lines, fmt.Sprintf("skipped: %s (%s)", reason, strings.Join(points[reason], "; ")))
 	}

@@ -17,5 +17,8 @@ func (r *Row) overloaded() bool { return r.estimate(overloadRejections).Mean > 0
 
 // overflows reports whether a full mailbox rejected or dropped a message in any valid run.
 func (r *Row) overflows() bool {
-	return r.rejects() && (!r.overloaded() || r.Figures[RefusedMessages].Mean > r.estimate(overloadRejections).Mean+negligible)
+	if !r.overloaded() {
+		return r.rejects()
+	}
+	return r.rejects() && r.Figures[RefusedMessages].Mean > r.estimate(overloadRejections).Mean+negligible
 }

@@ -25,6 +25,7 @@ func (s Sweep) HTML(w io.Writer, title string, targets Targets) error {
 		p.draw(&page)
 		_, _ = page.WriteTo(&charts)
 	}
+
 	for _, entry := range d.legend() {
 		legend.WriteString("<li>")
 		if entry.series >= 0 {
@@ -35,13 +36,22 @@ func (s Sweep) HTML(w io.Writer, title string, targets Targets) error {
 		}
 		legend.WriteString(chart.Escaped(entry.text) + "</li>")
 	}
-	t, all := d.table(math.MaxInt, false), d.table(math.MaxInt, true)
+
+	t := d.table(math.MaxInt, false)
+	all := d.table(math.MaxInt, true)
 	notes := strings.Join(slices.Concat(t.legend, d.notes(math.MaxInt), s.skipped()), "\n")
 	_, err := strings.NewReplacer(
-		"{title}", chart.Escaped(title), "{headline}", chart.Escaped(d.opening()),
-		"{command}", commandHTML(title), "{heavier}", commandHTML(s.HeavierCommand), "{charts}", charts.String(), "{legend}", legend.String(),
-		"{table}", t.html(), "{all}", all.html(), "{all-legend}", chart.Escaped(strings.Join(all.legend, "\n")),
-		"{shared}", chart.Escaped(s.shared()), "{notes}", chart.Escaped(strings.TrimSpace(notes)),
+		"{title}", chart.Escaped(title),
+		"{headline}", chart.Escaped(d.opening()),
+		"{command}", commandHTML(title),
+		"{heavier}", commandHTML(s.HeavierCommand),
+		"{charts}", charts.String(),
+		"{legend}", legend.String(),
+		"{table}", t.html(),
+		"{all}", all.html(),
+		"{all-legend}", chart.Escaped(strings.Join(all.legend, "\n")),
+		"{shared}", chart.Escaped(s.shared()),
+		"{notes}", chart.Escaped(strings.TrimSpace(notes)),
 	).WriteString(w, htmlPage)
 	return err
 }
@@ -66,10 +76,12 @@ func (t table) html() string {
 			} else if c.left {
 				class = ` class="left"`
 			}
-			fmt.Fprintf(&text, `<%s%s data-is="%s">%s</%s>`, tag, class, chart.Escaped(c.heading), chart.Escaped(strings.TrimSpace(cell(c))), tag)
+			content := chart.Escaped(strings.TrimSpace(cell(c)))
+			fmt.Fprintf(&text, `<%s%s data-is="%s">%s</%s>`, tag, class, chart.Escaped(c.heading), content, tag)
 		}
 		text.WriteString("</tr>\n")
 	}
+
 	text.WriteString("<thead>")
 	line("th", func(c column) string { return c.heading })
 	text.WriteString("</thead><tbody>")

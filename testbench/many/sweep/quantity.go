@@ -40,11 +40,12 @@ const stepMin = 1.2
 // rounded to two significant digits. ok is false if a and b are not positive numbers or durations, or if they are too
 // close together.
 func part(a, b string, fraction float64) (value string, ok bool) {
-	x, one := quantity(a)
-	y, two := quantity(b)
-	if !one || !two || x <= 0 || y <= 0 || max(x/y, y/x) < stepMin {
+	x, xOK := quantity(a)
+	y, yOK := quantity(b)
+	if !xOK || !yOK || x <= 0 || y <= 0 || max(x/y, y/x) < stepMin {
 		return "", false
 	}
+
 	middle := rounded(x * math.Pow(y/x, fraction))
 	if _, err := time.ParseDuration(a); err == nil && a != "0" {
 		value = time.Duration(math.Round(middle)).String()
@@ -68,6 +69,7 @@ func Between(a, b string) (values []string, ok bool) {
 	if y, _ := quantity(b); y <= 0 || a == b {
 		return nil, false
 	}
+
 	values = []string{a}
 	for i := 1; i < rangeValues-1; i++ {
 		if value, ok := part(a, b, float64(i)/(rangeValues-1)); ok && !slices.Contains(values, value) {

@@ -41,7 +41,7 @@ type ranking struct {
 	tiers    [][]Figure             // the criteria, in order
 	protocol map[int]string         // for each row, its flags other than actor settings
 	guesses  bool                   // see [Sweep.guess]
-	idle     map[int]bool           // the rows whose settings cannot have had an effect, so that all differences are noise
+	idle     map[int]bool           // the rows whose settings cannot have had an effect, so all differences are noise
 	chances  map[comparison]float64 // the p-values, with the lower index first
 	limit    [figures]float64       // for each metric, the highest p-value of a significant difference
 }
@@ -49,19 +49,25 @@ type ranking struct {
 // rank ranks the rows that have runs.
 func (s Sweep) rank() *ranking { return s.ranked(false) }
 
-// guess is like rank, but takes every mean of the objective and of a bound at face value. A search uses it to choose what
-// to run next. Nothing that is reported depends on it.
+// guess is like rank, but takes every mean of the objective and of a bound at face value. A search uses it to choose
+// what to run next. Nothing that is reported depends on it.
 func (s Sweep) guess() *ranking { return s.ranked(true) }
 
 func (s Sweep) ranked(guesses bool) *ranking {
 	r := &ranking{
-		Sweep: s, guesses: guesses, standings: make([]Standing, len(s.Rows)),
-		tiers: s.criteria(), protocol: make(map[int]string), idle: make(map[int]bool), chances: make(map[comparison]float64),
+		Sweep:     s,
+		guesses:   guesses,
+		standings: make([]Standing, len(s.Rows)),
+		tiers:     s.criteria(),
+		protocol:  make(map[int]string),
+		idle:      make(map[int]bool),
+		chances:   make(map[comparison]float64),
 	}
 	rows := slices.SortedStableFunc(slices.Values(s.made()), s.byValues)
 	for _, i := range rows {
 		_, r.protocol[i] = s.split(&s.Rows[i])
 	}
+
 	groups := s.partition(rows)
 	for _, group := range groups {
 		idle := !r.hasGoal(group) && !s.exercised(group).effective()
@@ -69,16 +75,20 @@ func (s Sweep) ranked(guesses bool) *ranking {
 			r.idle[i] = idle
 		}
 	}
-	others, level := slices.DeleteFunc(s.measured(), s.redundant), s.level()
+
+	others := slices.DeleteFunc(s.measured(), s.redundant)
+	level := s.level()
 	if slices.ContainsFunc(groups, r.hasGoal) {
 		others = slices.DeleteFunc(others, func(f Figure) bool { return f == s.Goal.Objective })
 		r.test(groups, level, s.Goal.Objective)
 		level /= 2
 	}
 	r.test(groups, level, others...)
+
 	for _, group := range groups {
 		order := r.sorted(group)
-		r.groups, r.order = append(r.groups, order), append(r.order, order...)
+		r.groups = append(r.groups, order)
+		r.order = append(r.order, order...)
 		r.place(order)
 		r.star(order)
 	}
@@ -94,6 +104,7 @@ func (s Sweep) criteria() [][]Figure {
 	if s.Goal.Objective == PerSecond || slices.ContainsFunc(s.Goal.figures(), Figure.countsLosses) {
 		tiers[3], tiers[4] = tiers[4], tiers[3]
 	}
+
 	tiers = append(tiers, s.delays())
 	for _, f := range []Figure{PerSecond, RefusedMessages, CPUPerThousand, PeakMiB, MessagesPerOp, bytesPerOp} {
 		tiers = append(tiers, []Figure{f})
@@ -115,7 +126,8 @@ func (r *ranking) hasGoal(rows []int) bool {
 // score returns how bad a row is by a criterion, or NaN if that is unknown. For a metric, the difference between two
 // scores is the logarithm of the ratio between the values.
 func (s Sweep) score(row int, f Figure) float64 {
-	switch r := &s.Rows[row]; {
+	r := &s.Rows[row]
+	switch {
 	case f == byFlaws:
 		return r.flaws()
 	case f == byBounds:
@@ -129,6 +141,7 @@ func (s Sweep) score(row int, f Figure) float64 {
 	case f == byGoal:
 		f = s.Goal.Objective
 	}
+
 	log, _ := f.log(s.Rows[row].mean(f))
 	if about[f].rises {
 		return -log
@@ -154,9 +167,9 @@ func (s Sweep) threshold(f Figure) float64 {
 	return matters
 }
 
-// test sets the significance level of a family of metrics. It applies Holm's correction over these metrics and all pairs
-// of competing rows, and halves the level for each time that the sweep has examined its ranks to decide whether it needs
-// more seeds.
+// test sets the significance level of a family of metrics. It applies Holm's correction over these metrics and all
+// pairs of competing rows, and halves the level for each time that the sweep has examined its ranks to decide whether
+// it needs more seeds.
 func (r *ranking) test(groups [][]int, level float64, family ...Figure) {
 	var chances []float64
 	for _, f := range family {
@@ -164,13 +177,15 @@ func (r *ranking) test(groups [][]int, level float64, family ...Figure) {
 			for n, i := range group {
 				for _, j := range group[:n] {
 					c, p := r.difference(&r.Rows[j], &r.Rows[i], f)
-					if r.chances[comparison{min(i, j), max(i, j), f}] = p; c.n > 0 && !c.same() {
+					r.chances[comparison{min(i, j), max(i, j), f}] = p
+					if c.n > 0 && !c.same() {
 						chances = append(chances, p)
 					}
 				}
 			}
 		}
 	}
+
 	limit := holm(chances, level/math.Pow(2, float64(r.Looks)))
 	for _, f := range family {
 		r.limit[f] = limit
@@ -186,8 +201,11 @@ func (r *ranking) clear(c comparison) bool {
 	if r.idle[c.row] || !(r.worseBy(c) >= least) {
 		return false
 	}
+
 	p, tested := r.chances[comparison{min(c.row, c.other), max(c.row, c.other), c.figure}]
-	return tested && p <= r.limit[c.figure] || r.guesses && c.figure == r.Goal.Objective
+	isSignificant := tested && p <= r.limit[c.figure]
+	isGuessed := r.guesses && c.figure == r.Goal.Objective
+	return isSignificant || isGuessed
 }
 
 // metric returns the metric behind the criterion of a comparison. ok is false if there is none, or if it does not apply
@@ -207,8 +225,11 @@ func (r *ranking) counts(c comparison) bool {
 	if !(r.score(c.row, c.figure) > r.score(c.other, c.figure)) {
 		return false
 	}
-	row, other := &r.Rows[c.row], &r.Rows[c.other]
-	switch m, ok := r.metric(c); {
+
+	row := &r.Rows[c.row]
+	other := &r.Rows[c.other]
+	m, ok := r.metric(c)
+	switch {
 	case c.figure == byRuns:
 		return !r.idle[c.row]
 	case !ok:
@@ -217,10 +238,13 @@ func (r *ranking) counts(c comparison) bool {
 		return true
 	case c.figure == byBounds:
 		bound := r.Goal.missed(row)
-		if r.score(c.row, bound.Figure) < r.score(c.other, bound.Figure) { // The bound is on the good side of the metric.
-			m = m.reversed()
+		if r.score(c.row, bound.Figure) < r.score(c.other, bound.Figure) {
+			m = m.reversed() // The bound is on the good side of the metric.
 		}
-		return r.guesses || r.clear(m) || r.Goal.beyond(other) == 0 && bound.surely(row) < 0 && bound.surely(other) > 0
+		if r.guesses || r.clear(m) {
+			return true
+		}
+		return r.Goal.beyond(other) == 0 && bound.surely(row) < 0 && bound.surely(other) > 0
 	case other.fellShort() && slices.Contains(atLoad, m.figure):
 		return false
 	default:
@@ -231,39 +255,56 @@ func (r *ranking) counts(c comparison) bool {
 // vetoed reports whether the row that is worse by a criterion may be far better by one that applies earlier, or in a
 // latency that matters more.
 func (r *ranking) vetoed(c comparison) bool {
-	row, other := &r.Rows[c.row], &r.Rows[c.other]
-	if own, others := r.Goal.beyond(row), r.Goal.beyond(other); own == 0 && others > 0 || own+math.Log(matters) <= others {
+	own := r.Goal.beyond(&r.Rows[c.row])
+	others := r.Goal.beyond(&r.Rows[c.other])
+	onlyOwnMeetsBounds := own == 0 && others > 0
+	isCloserToBounds := own+math.Log(matters) <= others
+	if onlyOwnMeetsBounds || isCloserToBounds {
 		return true
 	}
-	return slices.ContainsFunc(r.before(c), func(f Figure) bool {
-		gain := comparison{c.other, c.row, f}
-		if _, isGoal := r.metric(comparison{c.row, c.other, byGoal}); isGoal && f == r.Goal.Objective && r.worseBy(gain) >= large {
-			return true
-		}
-		if f == served && r.worseBy(gain) >= matters && r.failsMore(c.other, c.row) {
-			return true
-		}
-		if !(r.worseBy(gain) >= striking) {
-			return r.clear(gain)
-		}
-		// A few slow runs are no reason, but a few runs with losses are.
-		measured := change(row, other, f)
-		return r.clear(gain) || math.Abs(measured.mean) >= math.Log(striking) && (measured.least > 0 || f.countsLosses())
-	})
+	return slices.ContainsFunc(r.before(c), func(f Figure) bool { return r.mayBeFarBetter(c.row, c.other, f) })
 }
 
-// before returns the metrics that take precedence over the criterion of a comparison. Among the latencies, these are the
-// ones in which its row gains more milliseconds than it loses.
+// mayBeFarBetter reports whether a row's advantage over another in a metric prevents later criteria from deciding
+// against it.
+func (r *ranking) mayBeFarBetter(row, other int, f Figure) bool {
+	gain := comparison{other, row, f}
+	_, hasObjective := r.metric(comparison{row, other, byGoal})
+	if hasObjective && f == r.Goal.Objective && r.worseBy(gain) >= large {
+		return true
+	}
+	if f == served && r.worseBy(gain) >= matters && r.failsMore(other, row) {
+		return true
+	}
+	if !(r.worseBy(gain) >= striking) {
+		return r.clear(gain)
+	}
+
+	// A few slow runs are no reason, but a few runs with losses are.
+	measured := change(&r.Rows[row], &r.Rows[other], f)
+	isStriking := math.Abs(measured.mean) >= math.Log(striking) && (measured.least > 0 || f.countsLosses())
+	return r.clear(gain) || isStriking
+}
+
+// before returns the metrics that take precedence over the criterion of a comparison. Among the latencies, these are
+// the ones in which its row gains more milliseconds than it loses.
 func (r *ranking) before(c comparison) (all []Figure) {
 	loss := func(f Figure) float64 { return r.Rows[c.row].mean(f) - r.Rows[c.other].mean(f) }
 	for _, tier := range r.tiers[3:] {
+		isLastTier := slices.Contains(tier, c.figure)
 		for _, f := range tier {
 			m, ok := r.metric(comparison{c.row, c.other, f})
-			if ok && !(r.Rows[c.row].fellShort() && slices.Contains(atLoad, m.figure)) && (!slices.Contains(tier, c.figure) || len(tier) > 1 && -loss(f) > loss(c.figure)) {
+			hadLighterLoad := r.Rows[c.row].fellShort() && slices.Contains(atLoad, m.figure)
+			if !ok || hadLighterLoad {
+				continue
+			}
+
+			gainsMore := isLastTier && len(tier) > 1 && -loss(f) > loss(c.figure)
+			if !isLastTier || gainsMore {
 				all = append(all, m.figure)
 			}
 		}
-		if slices.Contains(tier, c.figure) {
+		if isLastTier {
 			return all
 		}
 	}
@@ -273,10 +314,11 @@ func (r *ranking) before(c comparison) (all []Figure) {
 // reason returns the first criterion that puts a row behind another. behind is false if the rows tie.
 func (r *ranking) reason(row, other int) (c comparison, behind bool) {
 	for _, f := range r.inOrder([]int{row, other}) {
-		if f == byRuns && r.counts(comparison{row, other, byGoal}) { // A metric gives the same order, and explains more.
-			continue
+		if f == byRuns && r.counts(comparison{row, other, byGoal}) {
+			continue // A metric gives the same order, and explains more.
 		}
-		if c = (comparison{row, other, f}); r.counts(c) {
+		c = comparison{row, other, f}
+		if r.counts(c) {
 			return c, true
 		}
 	}
@@ -314,6 +356,7 @@ func (r *ranking) sorted(rows []int) (order []int) {
 		}
 		return r.Goal.beyond(&r.Rows[i])
 	}
+
 	for rows = slices.Clone(rows); len(rows) > 0; {
 		best := rows
 		for _, f := range r.inOrder(rows) {
@@ -322,25 +365,29 @@ func (r *ranking) sorted(rows []int) (order []int) {
 				return slices.ContainsFunc(rivals, func(j int) bool { return r.counts(comparison{i, j, f}) })
 			})
 		}
+
 		slices.SortStableFunc(best, func(i, j int) int { return cmp.Compare(place(i), place(j)) })
-		order, rows = append(order, best...), slices.DeleteFunc(rows, func(i int) bool { return slices.Contains(best, i) })
+		order = append(order, best...)
+		rows = slices.DeleteFunc(rows, func(i int) bool { return slices.Contains(best, i) })
 	}
 	return order
 }
 
 // span returns the difference between the highest and the lowest value of a metric.
 func (s Sweep) span(rows []int, f Figure) float64 {
-	low, high := math.Inf(1), math.Inf(-1)
+	low := math.Inf(1)
+	high := math.Inf(-1)
 	for _, i := range rows {
 		if e := s.Rows[i].estimate(f); e.N > 0 {
-			low, high = min(low, e.Mean), max(high, e.Mean)
+			low = min(low, e.Mean)
+			high = max(high, e.Mean)
 		}
 	}
 	return high - low
 }
 
-// flaws orders rows by correctness. It is 0 if all runs are valid and have no finding, 1 if they are valid but some have
-// a finding, and otherwise 1 plus the share of invalid runs.
+// flaws orders rows by correctness. It is 0 if all runs are valid and have no finding, 1 if they are valid but some
+// have a finding, and otherwise 1 plus the share of invalid runs.
 func (r *Row) flaws() float64 {
 	if r.Failed == 0 && len(r.Found) == 0 {
 		return 0

@@ -48,6 +48,7 @@ const (
 // its type, so it never changes. The values of later metrics are kept in [Extra].
 const indexed = HandlerUs + 1
 
+// about describes each metric.
 var about = [figures]struct {
 	name    string // key in the JSON of sweeps; also the default label
 	short   string // name in goals
@@ -57,29 +58,98 @@ var about = [figures]struct {
 	step    float64 // smallest difference that matters, or the rounding step
 	rises   bool    // whether higher values are better
 }{
-	MessagesPerOp:      {name: "messages per op", short: "messages-per-op", heading: "msgs/op", column: "messages_per_op", step: 1e-4},
-	MedianMs:           {name: "median latency", short: "median", heading: "median", column: "median_ms", step: 1, unit: "ms"},
-	MaxMs:              {name: "max latency", short: "max", heading: "max", column: "max_ms", step: 1, unit: "ms"},
-	RequestMedianMs:    {name: "median request", short: "request-median", heading: "req median", column: "request_median_ms", step: 0.01, unit: "ms"},
-	RequestP99Ms:       {name: "p99 request", short: "request-p99", heading: "req p99", column: "request_p99_ms", step: 0.01, unit: "ms"},
-	PerSecond:          {name: "ops a second", short: "ops-per-second", heading: "ops/s", column: "ops_per_second", step: 0.01, rises: true},
-	CPUPerThousand:     {name: "CPU s / 1000 ops", short: "cpu", heading: "CPU s/1000", column: "cpu_s_per_1000_ops", step: 1e-4},
-	PeakMiB:            {name: "peak memory", short: "peak-memory", heading: "peak", column: "peak_mib", step: 0.01, unit: "MiB"},
-	ExcessP95Ms:        {name: "p95 excess", short: "excess-p95", heading: "excess p95", column: "excess_p95_ms", step: 1, unit: "ms"},
-	ExcessMedianMs:     {name: "median excess", short: "excess-median", heading: "excess median", column: "excess_median_ms", step: 1, unit: "ms"},
-	ExcessMaxMs:        {name: "max excess", short: "excess-max", heading: "excess max", column: "excess_max_ms", step: 1, unit: "ms"},
-	DeepestMailbox:     {name: "deepest mailbox", short: "deepest-mailbox", heading: "mailbox", column: "deepest_mailbox", step: 1},
-	RefusedMessages:    {name: "refused messages", short: "refused", heading: "rejected", column: "refused_messages", step: 1},
-	HandlerUs:          {name: "handler time", short: "handler-time", heading: "handler", column: "handler_us", step: 0.01, unit: "µs"},
-	bytesPerOp:         {name: "bytes per op", short: "bytes-per-op", heading: "bytes/op", column: "bytes_per_op", step: 0.01},
-	failedRequests:     {name: "failed requests", short: "failed-requests", heading: "failed requests", column: "failed_percent", step: 1, unit: "%"},
-	overloadRejections: {name: "overload rejections", short: "overload-rejections", heading: "overload", column: "overload_rejections", step: 1},
-	goodput:            {name: "goodput at twice the capacity", short: "goodput", heading: "goodput", column: "goodput_at_2x", step: 1, rises: true},
-	stalenessMedianMs:  {name: "median staleness", short: "staleness-median", heading: "median stale", column: "staleness_median_ms", step: 1, unit: "ms"},
-	stalenessMaxMs:     {name: "max staleness", short: "staleness-max", heading: "max stale", column: "staleness_max_ms", step: 1, unit: "ms"},
-	unserved:           {name: "unserved requests", short: "unserved-requests", heading: "unserved", column: "unserved_percent", step: 0.1, unit: "%"},
-	rateReached:        {name: "rate reached", short: "rate-reached", heading: "rate reached", column: "rate_reached", step: 0.01, rises: true},
-	served:             {name: "served requests", short: "served-requests", heading: "served", column: "served_percent", step: 0.1, unit: "%", rises: true},
+	MessagesPerOp: {
+		name: "messages per op", short: "messages-per-op", heading: "msgs/op",
+		column: "messages_per_op", step: 1e-4,
+	},
+	MedianMs: {
+		name: "median latency", short: "median", heading: "median",
+		column: "median_ms", step: 1, unit: "ms",
+	},
+	MaxMs: {
+		name: "max latency", short: "max", heading: "max",
+		column: "max_ms", step: 1, unit: "ms",
+	},
+	RequestMedianMs: {
+		name: "median request", short: "request-median", heading: "req median",
+		column: "request_median_ms", step: 0.01, unit: "ms",
+	},
+	RequestP99Ms: {
+		name: "p99 request", short: "request-p99", heading: "req p99",
+		column: "request_p99_ms", step: 0.01, unit: "ms",
+	},
+	PerSecond: {
+		name: "ops a second", short: "ops-per-second", heading: "ops/s",
+		column: "ops_per_second", step: 0.01, rises: true,
+	},
+	CPUPerThousand: {
+		name: "CPU s / 1000 ops", short: "cpu", heading: "CPU s/1000",
+		column: "cpu_s_per_1000_ops", step: 1e-4,
+	},
+	PeakMiB: {
+		name: "peak memory", short: "peak-memory", heading: "peak",
+		column: "peak_mib", step: 0.01, unit: "MiB",
+	},
+	ExcessP95Ms: {
+		name: "p95 excess", short: "excess-p95", heading: "excess p95",
+		column: "excess_p95_ms", step: 1, unit: "ms",
+	},
+	ExcessMedianMs: {
+		name: "median excess", short: "excess-median", heading: "excess median",
+		column: "excess_median_ms", step: 1, unit: "ms",
+	},
+	ExcessMaxMs: {
+		name: "max excess", short: "excess-max", heading: "excess max",
+		column: "excess_max_ms", step: 1, unit: "ms",
+	},
+	DeepestMailbox: {
+		name: "deepest mailbox", short: "deepest-mailbox", heading: "mailbox",
+		column: "deepest_mailbox", step: 1,
+	},
+	RefusedMessages: {
+		name: "refused messages", short: "refused", heading: "rejected",
+		column: "refused_messages", step: 1,
+	},
+	HandlerUs: {
+		name: "handler time", short: "handler-time", heading: "handler",
+		column: "handler_us", step: 0.01, unit: "µs",
+	},
+	bytesPerOp: {
+		name: "bytes per op", short: "bytes-per-op", heading: "bytes/op",
+		column: "bytes_per_op", step: 0.01,
+	},
+	failedRequests: {
+		name: "failed requests", short: "failed-requests", heading: "failed requests",
+		column: "failed_percent", step: 1, unit: "%",
+	},
+	overloadRejections: {
+		name: "overload rejections", short: "overload-rejections", heading: "overload",
+		column: "overload_rejections", step: 1,
+	},
+	goodput: {
+		name: "goodput at twice the capacity", short: "goodput", heading: "goodput",
+		column: "goodput_at_2x", step: 1, rises: true,
+	},
+	stalenessMedianMs: {
+		name: "median staleness", short: "staleness-median", heading: "median stale",
+		column: "staleness_median_ms", step: 1, unit: "ms",
+	},
+	stalenessMaxMs: {
+		name: "max staleness", short: "staleness-max", heading: "max stale",
+		column: "staleness_max_ms", step: 1, unit: "ms",
+	},
+	unserved: {
+		name: "unserved requests", short: "unserved-requests", heading: "unserved",
+		column: "unserved_percent", step: 0.1, unit: "%",
+	},
+	rateReached: {
+		name: "rate reached", short: "rate-reached", heading: "rate reached",
+		column: "rate_reached", step: 0.01, rises: true,
+	},
+	served: {
+		name: "served requests", short: "served-requests", heading: "served",
+		column: "served_percent", step: 0.1, unit: "%", rises: true,
+	},
 }
 
 // Figures returns the metrics of a [Sample]. Goals, tables and files also have those of [Extra].
@@ -136,7 +206,10 @@ func rateOf(o *testbench.Outcome) (rate float64, fellShort bool) {
 		rate = float64(o.Results.Stats.Count) / seconds
 		return rate, rate < o.Options.Rate*(0.8-2/math.Sqrt(o.Options.Rate*seconds))
 	}
-	return o.Run.PerSecond, o.Run.PerSecond < o.Options.Rate/matters && o.Run.Held.Sum > o.Options.TimeLimit/20
+
+	isSlower := o.Run.PerSecond < o.Options.Rate/matters
+	clientsWereBusy := o.Run.Held.Sum > o.Options.TimeLimit/20
+	return o.Run.PerSecond, isSlower && clientsWereBusy
 }
 
 // shareServed returns the metric served. A request that a waiting client could not even send is not served either.
@@ -151,43 +224,57 @@ func shareServed(unservedPercent, reached, asked float64) float64 {
 // MeasureExtra returns the metrics of a run that [Measure] does not.
 func MeasureExtra(o *testbench.Outcome) Extra {
 	e := make(Extra)
-	// Maelstrom counts messages, but not their bytes.
-	if net := o.Results.Net; net != nil && net.Servers.MsgsPerOp != nil && (net.ServerBytes > 0 || net.Servers.MsgCount == 0) {
-		e[bytesPerOp.String()] = float64(net.ServerBytesPerOp)
+	if net := o.Results.Net; net != nil && net.Servers.MsgsPerOp != nil {
+		hasBytes := net.ServerBytes > 0 || net.Servers.MsgCount == 0 // Maelstrom counts messages, but not their bytes.
+		if hasBytes {
+			e[bytesPerOp.String()] = float64(net.ServerBytesPerOp)
+		}
 	}
-	stats, counted := o.Results.Stats, 0
-	requests, notServed := stats.Count, 0
+
+	if rate, fellShort := rateOf(o); rate > 0 && !o.Options.OpenLoop {
+		e[rateReached.String()] = rate
+		if fellShort {
+			e[fellShortOfRate] = 1
+		}
+	}
+
+	if requests, notServed := countRequests(o); requests > 0 {
+		e[failedRequests.String()] = 100 * float64(requests-o.Results.Stats.OKCount) / float64(requests)
+		e[unserved.String()] = 100 * float64(notServed) / float64(requests)
+		e[served.String()] = shareServed(e[unserved.String()], (&Run{Extra: e}).value(rateReached), o.Options.Rate)
+		e[overloadRejections.String()] = overloadRejectionsOf(o)
+	}
+
+	if q := o.Results.Staleness(); q != nil {
+		e[stalenessMedianMs.String()] = float64(q.MedianMs)
+		e[stalenessMaxMs.String()] = float64(q.MaxMs)
+		if o.Results.StalenessIsLowerBound() {
+			e[stalenessIsLowerBound] = 1
+		}
+	}
+	return e
+}
+
+// countRequests returns the number of a run's operations that sent a request, and the number that were not served.
+func countRequests(o *testbench.Outcome) (requests, notServed int) {
+	requests = o.Results.Stats.Count
+	completed := 0
 	for i := range o.History {
 		op := &o.History[i]
 		if op.Type == history.Invoke || op.Process == history.Nemesis {
 			continue
 		}
-		switch counted++; {
-		case counted > stats.Count: // The statistics omit the final reads that Maelstrom does not have.
+
+		completed++
+		switch {
+		case completed > o.Results.Stats.Count: // The statistics omit the final reads that Maelstrom does not have.
 		case !op.Requested():
 			requests--
 		case !op.Served():
 			notServed++
 		}
 	}
-	if rate, fellShort := rateOf(o); rate > 0 && !o.Options.OpenLoop {
-		if e[rateReached.String()] = rate; fellShort {
-			e[fellShortOfRate] = 1
-		}
-	}
-	if requests > 0 {
-		e[failedRequests.String()] = 100 * float64(requests-stats.OKCount) / float64(requests)
-		e[unserved.String()] = 100 * float64(notServed) / float64(requests)
-		e[served.String()] = shareServed(e[unserved.String()], (&Run{Extra: e}).value(rateReached), o.Options.Rate)
-		e[overloadRejections.String()] = overloadRejectionsOf(o)
-	}
-	if q := o.Results.Staleness(); q != nil {
-		e[stalenessMedianMs.String()], e[stalenessMaxMs.String()] = float64(q.MedianMs), float64(q.MaxMs)
-		if o.Results.StalenessIsLowerBound() {
-			e[stalenessIsLowerBound] = 1
-		}
-	}
-	return e
+	return requests, notServed
 }
 
 // Measure returns the metrics of a run. A simulated run has no throughput, CPU time or memory.
@@ -196,61 +283,99 @@ func Measure(o *testbench.Outcome) Sample {
 	for f := range s {
 		s[f] = math.NaN()
 	}
+
 	if net := o.Results.Net; net != nil && net.Servers.MsgsPerOp != nil {
 		s[MessagesPerOp] = float64(*net.Servers.MsgsPerOp)
 	}
-	if settling, ok := o.Results.Workload.(checker.StableLatencies); ok {
-		if q := settling.StableLatency(); q != nil {
-			s[MedianMs], s[MaxMs] = float64(q.MedianMs), float64(q.MaxMs)
+
+	s.measureStableLatencies(o)
+	s.measureActors(o)
+	s.measureRequests(o)
+	return s
+}
+
+// measureStableLatencies sets the metrics for the time that values take to reach all nodes.
+func (s *Sample) measureStableLatencies(o *testbench.Outcome) {
+	if stable, ok := o.Results.Workload.(checker.StableLatencies); ok {
+		if q := stable.StableLatency(); q != nil {
+			s[MedianMs] = float64(q.MedianMs)
+			s[MaxMs] = float64(q.MaxMs)
 		}
-		if q := settling.ExcessLatency(); q != nil {
-			s[ExcessMedianMs], s[ExcessP95Ms], s[ExcessMaxMs] = float64(q.MedianMs), float64(q.P95Ms), float64(q.MaxMs)
+		if q := stable.ExcessLatency(); q != nil {
+			s[ExcessMedianMs] = float64(q.MedianMs)
+			s[ExcessP95Ms] = float64(q.P95Ms)
+			s[ExcessMaxMs] = float64(q.MaxMs)
 		}
 	}
+
 	if q := o.Run.Convergence; q != nil {
-		s[MedianMs], s[MaxMs] = float64(q.MedianMs), float64(q.MaxMs)
+		s[MedianMs] = float64(q.MedianMs)
+		s[MaxMs] = float64(q.MaxMs)
 	}
-	metered := o.Run.Usage != testbench.Usage{} // Maelstrom starts the nodes itself, so their usage is unknown.
-	real := metered || o.Meta.Engine == "Maelstrom"
+}
+
+// isMetered reports whether the CPU time and the memory of a run's nodes are known. Maelstrom starts the nodes itself,
+// so their usage is unknown there.
+func isMetered(o *testbench.Outcome) bool { return o.Run.Usage != testbench.Usage{} }
+
+// measureActors sets the metrics for mailboxes and handlers.
+func (s *Sample) measureActors(o *testbench.Outcome) {
 	if a := o.Run.Actors; a.Handled > 0 {
-		s[DeepestMailbox], s[RefusedMessages] = float64(a.Deepest), float64(a.Refused)
-		if metered {
+		s[DeepestMailbox] = float64(a.Deepest)
+		s[RefusedMessages] = float64(a.Refused)
+		if isMetered(o) {
 			s[HandlerUs] = float64(o.Run.Usage.CPU.Microseconds()) / float64(a.Handled)
 		}
 	}
+
 	if n := overloadRejectionsOf(o); n > 0 { // The history has these even if the nodes log no metrics.
 		s[RefusedMessages] = float64(o.Run.Actors.Refused) + n
 	}
-	requests, any := o.Results.Latencies.Combined()
-	if any {
-		s[RequestMedianMs], s[RequestP99Ms] = requests.MedianMs, requests.P99Ms
+}
+
+// measureRequests sets the metrics for the latency, the throughput and the cost of requests.
+func (s *Sample) measureRequests(o *testbench.Outcome) {
+	requests, hasRequests := o.Results.Latencies.Combined()
+	if hasRequests {
+		s[RequestMedianMs] = requests.MedianMs
+		s[RequestP99Ms] = requests.P99Ms
 	}
-	if any && real {
-		if s[PerSecond] = requests.PerSecond; requests.PerSecond == 0 { // The run was shorter than a second.
+
+	onProcesses := isMetered(o) || o.Meta.Engine == "Maelstrom"
+	if hasRequests && onProcesses {
+		s[PerSecond] = requests.PerSecond
+		if requests.PerSecond == 0 { // The run was shorter than a second.
 			s[PerSecond] = o.Run.PerSecond
 		}
 	}
-	if any && metered {
+
+	if hasRequests && isMetered(o) {
 		s[CPUPerThousand] = o.Run.Usage.CPU.Seconds() / float64(o.Results.Stats.Count) * 1000
 		if o.Run.Usage.PeakBytes > 0 {
 			s[PeakMiB] = float64(o.Run.Usage.PeakBytes) / (1 << 20)
 		}
 	}
+
 	if l := o.Run.Load; l != nil {
-		s[PerSecond], s[RequestMedianMs], s[RequestP99Ms] = l.PerSecond, l.Median.Seconds()*1000, l.P99.Seconds()*1000
+		s[PerSecond] = l.PerSecond
+		s[RequestMedianMs] = l.Median.Seconds() * 1000
+		s[RequestP99Ms] = l.P99.Seconds() * 1000
 	}
-	return s
 }
 
 // Ranges returns a line for each measured metric, with its minimum, mean and maximum. For simulated runs that have
 // stable latencies, it leaves out the request latencies.
 func Ranges(samples []Sample) string {
+	settles := slices.ContainsFunc(samples, func(s Sample) bool {
+		return !math.IsNaN(s[MedianMs]) && math.IsNaN(s[PerSecond])
+	})
+
 	var text strings.Builder
-	settles := slices.ContainsFunc(samples, func(s Sample) bool { return !math.IsNaN(s[MedianMs]) && math.IsNaN(s[PerSecond]) })
 	for _, f := range Figures() {
 		if settles && (f == RequestMedianMs || f == RequestP99Ms) {
 			continue
 		}
+
 		var values []float64
 		for _, s := range samples {
 			if !math.IsNaN(s[f]) {
@@ -260,6 +385,7 @@ func Ranges(samples []Sample) string {
 		if len(values) == 0 {
 			continue
 		}
+
 		e := estimated(values)
 		fmt.Fprintf(&text, "  %-22s min %s   mean %s   max %s%s\n", f.label(),
 			number(slices.Min(values)), number(e.Mean), number(slices.Max(values)), f.unit())
@@ -295,6 +421,7 @@ func (s *Sample) UnmarshalJSON(text []byte) error {
 	if len(values) != len(s) {
 		return fmt.Errorf("a run has %d metrics: expected %d", len(values), len(s))
 	}
+
 	for f, value := range values {
 		s[f] = math.NaN()
 		if value != nil {

@@ -44,7 +44,8 @@ func (t *Trial) Add(row int, r Run) { t.Rows[row].Seeds = append(t.Rows[row].See
 func (t *Trial) Compare(seeds int, more bool) {
 	t.field = t.made()
 	for t.take(seeds) && more && t.seeds < t.SeedsMax {
-		if t.Looks++; !t.Result().rank().undecided {
+		t.Looks++
+		if !t.Result().rank().undecided {
 			return
 		}
 		seeds = min(moreSeeds(t.seeds), t.SeedsMax)
@@ -61,6 +62,7 @@ func (t *Trial) take(seeds int) (goOn bool) {
 			t.Rows[i].Skipped = notRun
 			return true
 		}
+
 		n := 0
 		for n < len(runs) && runs[n].Seed == runs[0].Seed+uint64(n) {
 			n++
@@ -68,6 +70,7 @@ func (t *Trial) take(seeds int) (goOn bool) {
 		seeds = min(seeds, n)
 		return false
 	})
+
 	if len(t.field) > 0 {
 		t.seeds = max(t.seeds, seeds)
 	}
@@ -83,8 +86,10 @@ const notRun = "bench stopped before its first run"
 // the additional seeds change the results, it tries further intermediate values. More time therefore makes the result
 // more certain, rather than changing it. If the leader is narrow, the search also keeps the best row that is not.
 func (t *Trial) Find() {
-	t.searching, t.field = true, t.made()
+	t.searching = true
+	t.field = t.made()
 	slices.SortStableFunc(t.field, func(i, j int) int { return cmp.Compare(t.eccentric(i), t.eccentric(j)) })
+
 	for seeds := 1; t.take(seeds); seeds = min(moreSeeds(seeds), t.SeedsMax) {
 		for added := t.between(); len(added) > 0; added = t.between() {
 			if !t.Run(added, 0, t.seeds) {
@@ -92,14 +97,17 @@ func (t *Trial) Find() {
 			}
 			t.field = append(t.field, added...)
 		}
+
 		t.Looks++
 		if !t.restoreMargin() {
 			return
 		}
 
 		final := t.Result()
-		standings, order := final.rank().standings, final.guess().order
-		if t.seeds == t.SeedsMax || t.seeds >= max(2, t.SeedsMin) && standings[order[0]].Last == 1 {
+		standings := final.rank().standings
+		order := final.guess().order
+		isDecided := t.seeds >= max(2, t.SeedsMin) && standings[order[0]].Last == 1
+		if t.seeds == t.SeedsMax || isDecided {
 			return
 		}
 
@@ -107,7 +115,8 @@ func (t *Trial) Find() {
 		safest, needed := t.bestWithMargin()
 		for n, i := range order {
 			mayWin := standings[i].First == 1 && !t.Goal.hopeless(&final.Rows[i], &final.Rows[order[0]])
-			if n < fieldMin || mayWin || needed && t.field[i] == safest {
+			isSafest := needed && t.field[i] == safest
+			if n < fieldMin || mayWin || isSafest {
 				kept = append(kept, t.field[i])
 			}
 		}
@@ -129,11 +138,15 @@ func (t *Trial) eccentric(row int) (distance int) {
 
 // hopeless reports whether a row is much worse than the best one.
 func (g Goal) hopeless(r, best *Row) bool {
+	if r.Failed > 0 {
+		return true
+	}
+
 	cost := math.Log(r.mean(g.Objective) / best.mean(g.Objective))
 	if about[g.Objective].rises {
 		cost = -cost
 	}
-	return r.Failed > 0 || g.beyond(best) == 0 && max(cost, g.beyond(r)) > math.Log(hopeless)
+	return g.beyond(best) == 0 && max(cost, g.beyond(r)) > math.Log(hopeless)
 }
 
 // Seeds returns the number of seeds that all compared rows have completed.
@@ -147,16 +160,20 @@ func (t *Trial) Result() Sweep {
 	for _, i := range t.field {
 		final.Rows[i] = t.collected(i, max(1, t.seeds))
 	}
-	if t.searching {
-		final.Rows, final.Baseline = nil, -1
-		for n, i := range t.field {
-			if final.Rows = append(final.Rows, t.collected(i, max(1, t.seeds))); i == t.Baseline {
-				final.Baseline = n
-			}
+	if !t.searching {
+		return final
+	}
+
+	final.Rows = nil
+	final.Baseline = -1
+	for n, i := range t.field {
+		final.Rows = append(final.Rows, t.collected(i, max(1, t.seeds)))
+		if i == t.Baseline {
+			final.Baseline = n
 		}
-		if final.Baseline < 0 {
-			final.Baseline = final.rank().order[0]
-		}
+	}
+	if final.Baseline < 0 {
+		final.Baseline = final.rank().order[0]
 	}
 	return final
 }
@@ -180,7 +197,11 @@ func (t *Trial) collected(row, seeds int) Row {
 	return Collect(t.Rows[row].Values, runs[:min(seeds, len(runs))])
 }
 
-func (t *Trial) row(i int) *Row { r := t.collected(i, max(1, t.seeds)); return &r }
+// row summarizes a row, restricted to the seeds that all compared rows have completed.
+func (t *Trial) row(i int) *Row {
+	r := t.collected(i, max(1, t.seeds))
+	return &r
+}
 
 // Best returns the axis values of the best row, or nil if nothing has run yet.
 func (t *Trial) Best() []string {
@@ -210,6 +231,7 @@ func (t *Trial) between() (added []int) {
 		if !ok {
 			return
 		}
+
 		values := slices.Clone(r.Values)
 		values[axis] = value
 		if !slices.ContainsFunc(t.Rows, func(r Row) bool { return slices.Equal(r.Values, values) }) && t.Admit(values) {
@@ -217,16 +239,22 @@ func (t *Trial) between() (added []int) {
 			t.Rows = append(t.Rows, Row{Values: values})
 		}
 	}
+
 	for i := range t.Rows {
 		r := t.row(i)
 		isBest := slices.Equal(r.Values, best.Values)
-		if r.Runs == 0 || r.Failed > 0 || t.Goal.beyond(r) > 0 && !isBest {
+		if r.Runs == 0 || r.Failed > 0 {
 			continue
 		}
+		if !isBest && t.Goal.beyond(r) > 0 {
+			continue
+		}
+
 		for a, axis := range t.Axes {
 			if !axis.ofStrategy() {
 				continue
 			}
+
 			neighbours := t.neighbours(i, a)
 			worse := 0
 			for _, n := range neighbours {
@@ -236,11 +264,14 @@ func (t *Trial) between() (added []int) {
 					worse++
 				}
 			}
+
 			if worse == 2 && isBest {
 				try(r, neighbours[0], a, halfway)
 				try(r, neighbours[1], a, halfway)
 			}
-			if len(neighbours) == 1 && isBest && t.Open && near(r.Values[a], axis.Values) && t.Goal.trades(best, neighbours[0]) {
+
+			isAtOpenEnd := len(neighbours) == 1 && isBest && t.Open
+			if isAtOpenEnd && near(r.Values[a], axis.Values) && t.Goal.trades(best, neighbours[0]) {
 				try(r, neighbours[0], a, beyond)
 			}
 		}
@@ -250,7 +281,8 @@ func (t *Trial) between() (added []int) {
 
 // saves reports whether a's objective is better than b's by a margin that matters in practice.
 func (g Goal) saves(a, b *Row) bool {
-	x, y := a.mean(g.Objective), b.mean(g.Objective)
+	x := a.mean(g.Objective)
+	y := b.mean(g.Objective)
 	if about[g.Objective].rises {
 		x, y = y, x
 	}
@@ -268,21 +300,29 @@ func (g Goal) trades(a, b *Row) bool {
 // neighbours returns the rows that have the next lower and the next higher value on an axis, and the same values on all
 // other axes.
 func (t *Trial) neighbours(row, axis int) (found []*Row) {
-	own, _ := quantity(t.Rows[row].Values[axis])
-	below, above := -1, -1
-	at := func(i int) float64 { x, _ := quantity(t.Rows[i].Values[axis]); return x }
+	at := func(i int) float64 {
+		x, _ := quantity(t.Rows[i].Values[axis])
+		return x
+	}
+	own := at(row)
+	below := -1
+	above := -1
+
 	for i, r := range t.Rows {
 		values := slices.Clone(r.Values)
 		values[axis] = t.Rows[row].Values[axis]
-		if _, numeric := quantity(r.Values[axis]); !numeric || len(r.Seeds) == 0 || !slices.Equal(values, t.Rows[row].Values) {
+		_, numeric := quantity(r.Values[axis])
+		if !numeric || len(r.Seeds) == 0 || !slices.Equal(values, t.Rows[row].Values) {
 			continue
 		}
+
 		if x := at(i); x < own && (below < 0 || x > at(below)) {
 			below = i
 		} else if x > own && (above < 0 || x < at(above)) {
 			above = i
 		}
 	}
+
 	for _, i := range []int{below, above} {
 		if i >= 0 {
 			found = append(found, t.row(i))
@@ -302,32 +342,45 @@ func (t *Trial) Scope() string {
 	if left := len(slices.DeleteFunc(slices.Clone(t.Rows), func(r Row) bool { return r.Skipped != notRun })); left > 0 {
 		text += fmt.Sprintf(" The budget ran out before %d more could run.", left)
 	}
+
 	best := t.first(Sweep.rank)
 	i := slices.IndexFunc(t.Rows, func(r Row) bool { return slices.Equal(r.Values, best.Values) })
 	for a, axis := range t.Axes {
-		own, numeric := quantity(best.Values[a])
-		if !axis.ofStrategy() || !numeric {
-			continue
+		if _, numeric := quantity(best.Values[a]); axis.ofStrategy() && numeric {
+			text += t.untried(i, a)
 		}
-		tried, below, above := []string{best.Values[a]}, false, false
-		for _, n := range t.neighbours(i, a) {
-			if x, _ := quantity(n.Values[a]); x < own {
-				tried, below = slices.Insert(tried, 0, n.Values[a]), true
-			} else {
-				tried, above = append(tried, n.Values[a]), true
-			}
-		}
-		if len(tried) == 1 {
-			continue
-		}
-		last := len(tried) - 1
-		text += fmt.Sprintf(" No %s was tried between %s and %s", axis.Flag, strings.Join(tried[:last], ", "), tried[last])
-		if !below {
-			text += ", and none below"
-		} else if !above {
-			text += ", and none above"
-		}
-		text += "."
 	}
 	return wrapped(text, "")
+}
+
+// untried returns a sentence, with a leading space, about the gaps around a row's value on a numeric axis. It returns
+// "" if the row has no neighbours on that axis.
+func (t *Trial) untried(row, axis int) string {
+	value := t.Rows[row].Values[axis]
+	own, _ := quantity(value)
+
+	tried := []string{value}
+	var below, above bool
+	for _, n := range t.neighbours(row, axis) {
+		if x, _ := quantity(n.Values[axis]); x < own {
+			tried = slices.Insert(tried, 0, n.Values[axis])
+			below = true
+		} else {
+			tried = append(tried, n.Values[axis])
+			above = true
+		}
+	}
+	if len(tried) == 1 {
+		return ""
+	}
+
+	last := len(tried) - 1
+	text := fmt.Sprintf(" No %s was tried between %s and %s",
+		t.Axes[axis].Flag, strings.Join(tried[:last], ", "), tried[last])
+	if !below {
+		text += ", and none below"
+	} else if !above {
+		text += ", and none above"
+	}
+	return text + "."
 }

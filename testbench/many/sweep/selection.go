@@ -21,11 +21,21 @@ func (r *ranking) required() []Figure {
 			}
 		}
 	}
-	needed := map[Figure]bool{goodput: r.has(goodput), served: r.has(served) && !r.redundant(rateReached), unserved: r.loses(unserved)}
-	load := slices.DeleteFunc([]Figure{goodput, served, unserved}, func(f Figure) bool { return !needed[f] })
+	deciding = slices.DeleteFunc(r.metrics(), func(f Figure) bool { return !slices.Contains(deciding, f) })
+
+	var load []Figure
+	if r.has(goodput) {
+		load = append(load, goodput)
+	}
+	if r.has(served) && !r.redundant(rateReached) {
+		load = append(load, served)
+	}
+	if r.loses(unserved) {
+		load = append(load, unserved)
+	}
+
 	_, headline := r.summary()
 	quoted := headline.quoted
-	deciding = slices.DeleteFunc(r.metrics(), func(f Figure) bool { return !slices.Contains(deciding, f) })
 	if r.differs(stalenessMaxMs) {
 		quoted = append(quoted, stalenessMaxMs)
 	}
@@ -38,15 +48,19 @@ func (r *ranking) shown(all bool) []Figure {
 	if len(r.order) < 2 {
 		return r.important()
 	}
-	required, others := r.required(), r.usual()
+
+	required := r.required()
+	others := r.usual()
 	for _, f := range distinct(slices.Concat(r.metrics(), r.measured())) {
 		if all || r.differs(f) {
 			others = append(others, f)
 		}
 	}
 	others = slices.DeleteFunc(others, func(f Figure) bool {
-		return r.uniform(f) || r.redundant(f) || !all && (f == served || f == rateReached)
+		isAboutRate := f == served || f == rateReached
+		return r.uniform(f) || r.redundant(f) || (isAboutRate && !all)
 	})
+
 	if len(required)+len(others) > 0 {
 		return distinct(append(required, others...))
 	}
@@ -80,18 +94,26 @@ func (s Sweep) important() []Figure {
 	if !s.loses(unserved) { // A column of zeros should not displace the others.
 		all = append(slices.DeleteFunc(all, func(f Figure) bool { return f == unserved }), unserved)
 	}
-	return slices.DeleteFunc(all, func(f Figure) bool { return f != s.Goal.Objective && (!s.has(f) || s.redundant(f) || f == served) })
+	return slices.DeleteFunc(all, func(f Figure) bool {
+		return f != s.Goal.Objective && (!s.has(f) || s.redundant(f) || f == served)
+	})
 }
 
 // redundant reports whether a metric outside the goal only repeats another one, or the flag --rate, in every row.
 func (s Sweep) redundant(f Figure) bool {
-	if f == rateReached || f == served && !s.loses(unserved) {
+	followsRate := f == served && !s.loses(unserved)
+	if f == rateReached || followsRate {
 		return !slices.ContainsFunc(s.Rows, func(r Row) bool { return r.fellShort() })
 	}
-	repeats := func(other Figure) bool {
-		return !slices.ContainsFunc(s.made(), func(i int) bool { return f.format(s.Rows[i].mean(f)) != f.format(s.Rows[i].mean(other)) })
+	if slices.Contains(s.Goal.figures(), f) {
+		return false
 	}
-	return !slices.Contains(s.Goal.figures(), f) && (f == overloadRejections || f == failedRequests && repeats(unserved))
+
+	if f == failedRequests {
+		differs := func(i int) bool { return f.format(s.Rows[i].mean(f)) != f.format(s.Rows[i].mean(unserved)) }
+		return !slices.ContainsFunc(s.made(), differs)
+	}
+	return f == overloadRejections
 }
 
 // distinct returns the metrics with duplicates removed.

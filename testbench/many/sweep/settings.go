@@ -64,7 +64,8 @@ func (s Sweep) states(r *Row, name string) bool {
 	for a, axis := range s.Axes {
 		hasFlags := axis.Flag == Configurations || axis.Flag == "actor"
 		inFlags := hasFlags && slices.ContainsFunc(strings.Fields(r.Values[a]), setsIt)
-		if inFlags || axis.Flag == name && !axis.belongsToTest() {
+		isAxis := axis.Flag == name && !axis.belongsToTest()
+		if inFlags || isAxis {
 			return true
 		}
 	}

@@ -10,7 +10,9 @@ import (
 
 // imbalance returns the description of an uneven group in a valid run of the row, if most of them had one.
 func (r *Row) imbalance() string {
-	uneven := slices.DeleteFunc(slices.Clone(r.Seeds), func(run Run) bool { return run.Failure != "" || run.Imbalance == "" })
+	uneven := slices.DeleteFunc(slices.Clone(r.Seeds), func(run Run) bool {
+		return run.Failure != "" || run.Imbalance == ""
+	})
 	if 2*len(uneven) <= r.Runs-r.Failed {
 		return ""
 	}

@@ -30,11 +30,13 @@ func restorePoints(records [][]string) {
 	if len(records) == 0 {
 		return
 	}
+
 	first := max(0, slices.Index(records[0], about[0].column))
 	hasComma := func(record []string) bool { return slices.ContainsFunc(record[first:], decimalComma.MatchString) }
 	if !slices.ContainsFunc(records, hasComma) {
 		return
 	}
+
 	for _, record := range records {
 		for i, cell := range record {
 			if decimalComma.MatchString(cell) {
@@ -53,20 +55,27 @@ func commandOf(line string, separator rune) (command []string, err error) {
 			return command, nil
 		}
 	}
+
 	cells := csv.NewReader(strings.NewReader(line))
-	cells.Comma, cells.LazyQuotes = separator, true
+	cells.Comma = separator
+	cells.LazyQuotes = true
 	command, err = cells.Read()
 	if err != nil || !strings.HasPrefix(command[0], commandPrefix) {
-		return nil, fmt.Errorf("the first line is not %q followed by arguments: expected a file written by eddy bench --csv", strings.TrimSpace(commandPrefix))
+		return nil, fmt.Errorf("the first line is not %q followed by arguments: "+
+			"expected a file written by eddy bench --csv", strings.TrimSpace(commandPrefix))
 	}
+
 	last := len(command) - 1
-	if whole := []byte(strings.TrimPrefix(command[0], commandPrefix)); last == 0 && json.Unmarshal(whole, &command) == nil {
+	whole := []byte(strings.TrimPrefix(command[0], commandPrefix))
+	if last == 0 && json.Unmarshal(whole, &command) == nil {
 		return command, nil
 	}
+
 	head, opened := strings.CutPrefix(command[0], commandPrefix+"[")
 	tail, closed := strings.CutSuffix(command[last], "]")
 	if !opened || !closed || last == 0 || json.Unmarshal([]byte(head), &command[0]) != nil {
-		return nil, fmt.Errorf("another program has saved this file and changed the arguments in its first line: use the original file written by eddy bench --csv")
+		return nil, fmt.Errorf("another program has saved this file and changed the arguments in its first line: " +
+			"use the original file written by eddy bench --csv")
 	}
 	command[last] = tail
 	return command, nil
@@ -78,6 +87,7 @@ func recordsOf(text string) (records [][]string, err error) {
 	in.Comma = separatorOf(text)
 	in.TrimLeadingSpace = in.Comma != '\t'
 	in.FieldsPerRecord = -1 // The number of fields is checked below, ignoring trailing empty cells.
+
 	for {
 		record, err := in.Read()
 		for i := range record {
@@ -89,6 +99,7 @@ func recordsOf(text string) (records [][]string, err error) {
 				record[i] = strings.ToLower(record[i])
 			}
 		}
+
 		switch {
 		case err == io.EOF:
 			restorePoints(records)

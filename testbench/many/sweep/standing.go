@@ -38,7 +38,9 @@ func (r *ranking) place(order []int) {
 		r.standings[i].First = 1
 		for _, earlier := range order[:n] {
 			if _, doubted := r.doubt(i, earlier); doubted {
-				open[i], open[earlier], r.undecided = open[i]+1, open[earlier]+1, true
+				open[i]++
+				open[earlier]++
+				r.undecided = true
 			} else if !r.ties(i, earlier) {
 				r.standings[i].First++
 			}
@@ -47,6 +49,7 @@ func (r *ranking) place(order []int) {
 			r.undecided = true // With one seed, the variation between seeds is only an assumption.
 		}
 	}
+
 	// The ranges are widened so that neither of their ends decreases down the table.
 	worst := 0
 	for _, i := range order {
@@ -61,26 +64,34 @@ func (r *ranking) place(order []int) {
 // doubt reports whether more seeds could change the order of a row and an earlier one, and returns the first metric
 // that they could settle.
 func (r *ranking) doubt(row, earlier int) (_ Figure, doubted bool) {
-	worse, better := &r.Rows[row], &r.Rows[earlier]
+	worse := &r.Rows[row]
+	better := &r.Rows[earlier]
 	why, behind := r.reason(row, earlier)
-	if better.Failed > 0 || worse.flaws() != better.flaws() || r.idle[row] && !behind {
+	isNoise := r.idle[row] && !behind
+	if better.Failed > 0 || worse.flaws() != better.flaws() || isNoise {
 		return 0, false
 	}
-	// A row that is behind by a bound may meet it after all, and then win by the objective. The earlier one may miss it.
+
+	// A row that is behind by a bound may meet it after all, and then win by the objective. The earlier one may miss
+	// it.
 	for _, b := range r.Goal.Bounds {
 		mayMiss := r.Goal.beyond(better) == 0 && r.Goal.beyond(worse) == 0 && behind && b.surely(better) == 0
 		mayMeet := b.beyond(worse) > 0 && b.surely(worse) == 0 && !r.clear(comparison{row, earlier, r.Goal.Objective})
-		if mayMiss || mayMeet && why.figure != byRuns { // More seeds cannot undo a run that has missed a target.
+		mayCatchUp := mayMeet && why.figure != byRuns // More seeds cannot undo a run that has missed a target.
+		if mayMiss || mayCatchUp {
 			return b.Figure, true
 		}
 	}
+
 	// A tie is open in every metric whose interval admits a difference that matters. An order is open only in the
 	// metrics that it has passed over, although they point far the other way or the user has chosen them.
 	open := r.deciders([]int{row, earlier})
 	if behind {
 		open = slices.DeleteFunc(r.before(why), func(f Figure) bool {
 			gain := r.worseBy(comparison{earlier, row, f})
-			return !(gain >= large || f == served && gain >= matters || r.Goal.Chosen && f == r.Goal.Objective)
+			servesMore := f == served && gain >= matters
+			isChosen := r.Goal.Chosen && f == r.Goal.Objective
+			return !(gain >= large || servesMore || isChosen)
 		})
 	}
 	for _, f := range open {
@@ -108,14 +119,19 @@ func (r *ranking) deciders(rows []int) (all []Figure) {
 // serve fewer requests than the first one do not take part.
 func (r *ranking) star(order []int) {
 	rivals := slices.DeleteFunc(slices.Clone(order), func(i int) bool {
-		return r.Rows[i].Failed > 0 || r.Rows[i].flaws() > r.Rows[order[0]].flaws() || r.counts(comparison{i, order[0], served})
+		isLessCorrect := r.Rows[i].Failed > 0 || r.Rows[i].flaws() > r.Rows[order[0]].flaws()
+		return isLessCorrect || r.counts(comparison{i, order[0], served})
 	})
+
 	traded := append(r.usualDelays(), MessagesPerOp)
 	loses := func(row, other int) bool {
-		return slices.ContainsFunc(traded, func(f Figure) bool { return r.worseBy(comparison{row, other, f}) >= matters })
+		isWorse := func(f Figure) bool { return r.worseBy(comparison{row, other, f}) >= matters }
+		return slices.ContainsFunc(traded, isWorse)
 	}
+
 	for n, i := range rivals {
-		r.standings[i].Star = n == 0 || !slices.ContainsFunc(rivals, func(j int) bool { return loses(i, j) && !loses(j, i) })
+		dominates := func(j int) bool { return loses(i, j) && !loses(j, i) }
+		r.standings[i].Star = n == 0 || !slices.ContainsFunc(rivals, dominates)
 	}
 }
 

@@ -26,6 +26,7 @@ func (s Sweep) Table() string {
 	if s.HeavierCommand != "" {
 		text.WriteString("  " + s.HeavierCommand + "\n")
 	}
+
 	t := r.table(tableWidth, false)
 	if shared := s.shared(); shared != "" {
 		text.WriteString("\n" + wrapped(shared, ""))
@@ -34,6 +35,7 @@ func (s Sweep) Table() string {
 	for _, line := range slices.Concat(t.legend, r.notes(tableWidth)) {
 		text.WriteString(wrapped(line, ""))
 	}
+
 	if t.settings != nil {
 		text.WriteString("\n" + aligned(t.settings))
 	}
@@ -95,7 +97,8 @@ const (
 // noise.
 func (r *ranking) table(width int, all bool) table {
 	t := table{order: r.order}
-	ranked, hasGoal := len(t.order) > 1 && r.unranked() == "", slices.ContainsFunc(r.groups, r.hasGoal)
+	ranked := len(t.order) > 1 && r.unranked() == ""
+	hasGoal := slices.ContainsFunc(r.groups, r.hasGoal)
 	if ranked {
 		starred := hasGoal && r.Goal.Bounds == nil && r.Goal.Objective == MessagesPerOp && r.differs(MessagesPerOp)
 		t.add(column{heading: "rank", left: true}, func(i int) string {
@@ -105,40 +108,55 @@ func (r *ranking) table(width int, all bool) table {
 			return r.standings[i].text(starred)
 		})
 	}
+
 	for a := range r.Axes {
 		r.addAxis(&t, a)
 	}
+
 	busiest := r.busiest(t.order, all)
 	if busiest.cells != nil {
 		width -= busiest.width() + 2
 	}
-	shown, required := r.shown(all), r.required()
-	var fitting []Figure
-	var omitted, noisy []string
+
+	shown := r.shown(all)
+	required := r.required()
 	implied, minor := r.implied()
 	if all {
 		implied = append(implied, minor...)
 	}
 	r.addImplied(&t, implied, distinct(slices.Concat(required, shown[:min(len(shown), metricsMin)])), width)
 
-	_, headline := r.summary()
+	var fitting []Figure
+	var omitted []string
 	trial := table{order: t.order, columns: slices.Clone(t.columns)}
 	for n, f := range shown {
 		wider := trial
-		if r.addFigure(&wider, f); n == 0 && ranked && (hasGoal && r.ratioFits(trial, f, width) || r.Baseline != r.made()[0]) {
-			r.addRatio(&wider, f)
+		r.addFigure(&wider, f)
+		if n == 0 && ranked {
+			ratioFits := hasGoal && r.ratioFits(trial, f, width)
+			if ratioFits || r.Baseline != r.made()[0] {
+				r.addRatio(&wider, f)
+			}
 		}
+
 		switch {
 		case n == 0:
-			trial, t.columns = wider, slices.Clone(wider.columns)
+			trial = wider
+			t.columns = slices.Clone(wider.columns)
 		case slices.Contains(required, f) || least(wider.columns) <= width:
-			trial, fitting = wider, append(fitting, f)
+			trial = wider
+			fitting = append(fitting, f)
 		default:
 			omitted = append(omitted, f.noun())
 		}
 	}
+
 	// The metrics were chosen by their importance, but related ones belong next to each other.
-	for _, f := range distinct(slices.Concat(shown[:1], r.Goal.figures()[1:], []Figure{goodput, served, rateReached, unserved}, r.metrics(), allFigures())) {
+	load := []Figure{goodput, served, rateReached, unserved}
+	byRelation := distinct(slices.Concat(shown[:1], r.Goal.figures()[1:], load, r.metrics(), allFigures()))
+	_, headline := r.summary()
+	var noisy []string
+	for _, f := range byRelation {
 		if slices.Contains(fitting, f) {
 			r.addFigure(&t, f)
 		} else if f != shown[0] {
@@ -149,6 +167,7 @@ func (r *ranking) table(width int, all bool) table {
 			noisy = append(noisy, f.noun())
 		}
 	}
+
 	if busiest.cells != nil {
 		t.columns = append(t.columns, busiest)
 	}
@@ -184,10 +203,13 @@ func (s Sweep) addRatio(t *table, f Figure) {
 
 // addFigure appends the column for a metric. For each bound on the metric, the cells say whether the row meets it.
 func (s Sweep) addFigure(t *table, f Figure) {
-	heading, bounds := f.heading(), slices.DeleteFunc(s.Goal.allBounds(), func(b Bound) bool { return b.Figure != f })
+	heading := f.heading()
+	bounds := slices.DeleteFunc(s.Goal.allBounds(), func(b Bound) bool { return b.Figure != f })
 	for _, b := range bounds {
-		heading = strings.TrimSuffix(heading, f.unit()) + "\n" + strings.TrimSpace(b.limit()) // The bound includes the unit.
+		limit := strings.TrimSpace(b.limit()) // It includes the unit.
+		heading = strings.TrimSuffix(heading, f.unit()) + "\n" + limit
 	}
+
 	mark := func(i int) (text string) {
 		for _, b := range bounds {
 			text += b.mark(&s.Rows[i])
@@ -198,6 +220,7 @@ func (s Sweep) addFigure(t *table, f Figure) {
 	for _, i := range t.order {
 		widest = max(widest, len(mark(i)))
 	}
+
 	t.add(column{heading: heading}, func(i int) string {
 		if s.Rows[i].estimate(f).N == 0 {
 			return fmt.Sprintf("-%*s", widest, "")
@@ -224,8 +247,11 @@ func (r *Row) spread(f Figure, always bool) string {
 	if len(values) < 2 {
 		return ""
 	}
-	low, high := slices.Min(values), slices.Max(values)
-	if f.format(low) == f.format(high) || !always && high-low < max(r.mean(f)/2, 2*about[f].step) {
+
+	low := slices.Min(values)
+	high := slices.Max(values)
+	isNarrow := !always && high-low < max(r.mean(f)/2, 2*about[f].step)
+	if f.format(low) == f.format(high) || isNarrow {
 		return ""
 	}
 	return "\n(" + f.format(low) + markRange + f.format(high) + ")"
@@ -237,13 +263,17 @@ const busyShown = 0.25
 
 // busiest returns the column that shows each row's busiest actor. The column has no cells if the table should omit it.
 func (s Sweep) busiest(order []int, always bool) column {
-	c, most := column{heading: "busiest actor,\nshare of time", left: true}, 0.0
+	c := column{heading: "busiest actor,\nshare of time", left: true}
+	most := 0.0
 	for _, i := range order {
 		if path, share := s.Rows[i].hottest(); path != "" {
-			c.cells, most = append(c.cells, fmt.Sprintf("%s %.0f %%", report.OneLine(path), 100*share)), max(most, share)
+			c.cells = append(c.cells, fmt.Sprintf("%s %.0f %%", report.OneLine(path), 100*share))
+			most = max(most, share)
 		}
 	}
-	if len(c.cells) < len(order) || most < busyShown && !always {
+
+	isUnimportant := most < busyShown && !always
+	if len(c.cells) < len(order) || isUnimportant {
 		c.cells = nil
 	}
 	return c
@@ -257,56 +287,75 @@ func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted 
 		if n == 0 && ranked {
 			ranks = strings.Join(c.cells, "\n")
 		} else if !c.left {
-			figures, headings = figures+strings.Join(c.cells, "\n")+"\n", headings+c.heading
+			figures += strings.Join(c.cells, "\n") + "\n"
+			headings += c.heading
 		}
 	}
+
 	ratio := "ratio: " + strings.ReplaceAll(shown[0].heading(), "\n", " ") + " relative to the baseline"
 	if strings.Contains(figures, "±") {
 		ratio += ", ± its 95 % confidence interval"
 	}
+
 	var partial []string
 	for _, f := range shown {
-		if slices.ContainsFunc(r.Rows, func(row Row) bool { n := len(row.measured(f)); return n > 0 && n < row.Runs-row.Failed }) {
+		isPartial := func(row Row) bool {
+			n := len(row.measured(f))
+			return n > 0 && n < row.Runs-row.Failed
+		}
+		if slices.ContainsFunc(r.Rows, isPartial) {
 			partial = append(partial, f.noun())
 		}
 	}
+
 	text, headline := r.summary()
 	openRanks := "a range of ranks: more seeds could order these rows"
 	if !strings.Contains(text, "--budget") {
 		openRanks += "; --budget adds them"
 	}
+
 	hasNarrowNote := slices.ContainsFunc(t.order, func(i int) bool {
 		return slices.ContainsFunc(r.newNotes(i, headline), func(n note) bool { return n.ofMargin })
 	})
 	hasRatio := slices.ContainsFunc(t.columns, func(c column) bool { return c.heading == "ratio" && !c.left })
-	for _, entry := range []struct {
+
+	entries := []struct {
 		appears bool
 		text    string
 	}{
 		{true, r.method()},
-		{len(partial) > 0, "Some runs could not measure the " + listed(partial, "and") + ", and are left out of those means."},
+		{len(partial) > 0,
+			"Some runs could not measure the " + listed(partial, "and") + ", and are left out of those means."},
 		{strings.Contains(figures, markRange), "in brackets: the lowest and the highest result of a run"},
 		{strings.Contains(figures, markAtLeast), markAtLeast + ": a lower bound; the true value may be higher"},
 		{ranked && len(r.groups) > 1, "rank: among the rows with the same conditions"},
 		{strings.Contains(ranks, markRange), openRanks},
 		{strings.Contains(ranks, markStar), markStar + ": one of the best trade-offs between messages and delays"},
 		{hasRatio, ratio},
-		{strings.Contains(headings, "excess"), "excess: stable latency beyond the delay that partitions made unavoidable"},
-		{strings.Contains(headings, "stale"), "stale: the age of the oldest write that a read or poll is known to have missed"},
+		{strings.Contains(headings, "excess"),
+			"excess: stable latency beyond the delay that partitions made unavoidable"},
+		{strings.Contains(headings, "stale"),
+			"stale: the age of the oldest write that a read or poll is known to have missed"},
 		{slices.Contains(shown, served), "load served: the requests sent and served, of those that --rate asked for"},
-		{slices.Contains(shown, served) && r.servedIsEstimate, "This older file does not state --rate, so its highest rate takes that place."},
-		{strings.Contains(headings, unserved.heading()), "not served: timed out, was rejected, or got an error that is no result"},
-		{strings.Contains(headings, "failed"), "failed: got any error, such as a missing key; request latencies leave these out"},
-		{strings.Contains(headings, goodput.heading()), "2× load: requests served in time while twice the capacity was offered"},
+		{slices.Contains(shown, served) && r.servedIsEstimate,
+			"This older file does not state --rate, so its highest rate takes that place."},
+		{strings.Contains(headings, unserved.heading()),
+			"not served: timed out, was rejected, or got an error that is no result"},
+		{strings.Contains(headings, "failed"),
+			"failed: got any error, such as a missing key; request latencies leave these out"},
+		{strings.Contains(headings, goodput.heading()),
+			"2× load: requests served in time while twice the capacity was offered"},
 		{strings.Contains(figures, markUnsure), "maybe: a lower bound cannot confirm the bound in the heading"},
 		{hasNarrowNote && headline.narrow == nil, narrowLegend()},
 		{len(noisy) > 0, "The differences in " + listed(noisy, "and") + " are small or may be noise."},
 		{len(omitted) > 0 && len(t.order) > 1, "Also in --csv and --html: " + strings.Join(omitted, ", ")},
-	} {
+	}
+	for _, entry := range entries {
 		if entry.appears {
 			t.legend = append(t.legend, entry.text)
 		}
 	}
+
 	if strings.Contains(headings, DeepestMailbox.heading()) && slices.ContainsFunc(t.order, r.queuesBeyondMailbox) {
 		t.legend = append(t.legend, r.queueLegend(t.order))
 	}
@@ -317,7 +366,8 @@ func (r *ranking) method() string {
 	first := &r.Rows[r.order[0]]
 	switch {
 	case first.earlier && len(first.Seeds) == 0:
-		return "The values may be geometric means: the file is from an earlier release, and its file of seeds is missing."
+		return "The values may be geometric means: the file is from an earlier release, " +
+			"and its file of seeds is missing."
 	case len(first.Seeds) == 0:
 		return "Each value is a mean. Without the file of seeds, spreads are unknown and ranks are less certain."
 	case slices.ContainsFunc(r.order, func(i int) bool { return r.Rows[i].Runs != first.Runs || r.Rows[i].Failed > 0 }):
@@ -343,7 +393,8 @@ func (s Sweep) uniform(f Figure) bool {
 func least(columns []column) (width int) {
 	flags := 0
 	for _, c := range columns {
-		if width += 2; c.wraps {
+		width += 2
+		if c.wraps {
 			flags += c.width()
 		} else {
 			width += c.width()
