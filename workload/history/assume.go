@@ -35,21 +35,25 @@ type assumptions struct {
 // complete fills in the missing fields that do not depend on later operations.
 func (a *assumptions) complete(op *Op, has parts) error {
 	if op.Process != Nemesis {
-		switch a.clients++; {
+		a.clients++
+		switch {
 		case a.clients == 1:
 			a.unplaced = !has.process
 		case a.unplaced == has.process:
 			return fmt.Errorf("some operations have a process and others do not: set it on all operations or on none")
 		}
 	}
+
 	switch {
 	case a.count == 0:
-		a.untimed, a.unindexed = !has.time, !has.index
+		a.untimed = !has.time
+		a.unindexed = !has.index
 	case a.untimed != !has.time:
 		return fmt.Errorf("some operations have a time and others do not: set it on all operations or on none")
 	case a.unindexed != !has.index:
 		return fmt.Errorf("some operations have an index and others do not: set it on all operations or on none")
 	}
+
 	if !has.f {
 		a.unnamed++
 	}
@@ -59,7 +63,10 @@ func (a *assumptions) complete(op *Op, has parts) error {
 	if a.untimed {
 		op.Time = spaced(a.count)
 	}
-	a.unsorted = a.unsorted || a.count > 0 && op.Index <= a.last
+
+	if a.count > 0 && op.Index <= a.last {
+		a.unsorted = true
+	}
 	a.last = op.Index
 	a.count++
 	return nil
@@ -95,13 +102,17 @@ func (a *assumptions) whole(h History, name string) (History, []string, error) {
 			return h, nil, fmt.Errorf("%s: %w", name, err)
 		}
 	}
+
 	if len(h) > 0 && h[0].Time.Abs() > startMax {
 		a.shifted = true
-		for i, start := 0, h[0].Time; i < len(h); i++ {
+		start := h[0].Time
+		for i := range h {
 			h[i].Time -= start
 		}
 	}
-	a.only = a.clients > 0 && !slices.ContainsFunc(h, func(op Op) bool { return op.Process != Nemesis && op.Type == Invoke })
+
+	isInvocation := func(op Op) bool { return op.Process != Nemesis && op.Type == Invoke }
+	a.only = a.clients > 0 && !slices.ContainsFunc(h, isInvocation)
 	if a.unplaced {
 		if err := place(h, a.only); err != nil {
 			return h, nil, fmt.Errorf("%s: %w", name, err)
@@ -122,6 +133,7 @@ func (a *assumptions) sentences() []string {
 	if a.count == 0 {
 		return all
 	}
+
 	const inOrder = "they are assumed to be 1 ms apart, in file order, so latencies are meaningless."
 	switch {
 	case a.unindexed && a.untimed:
@@ -131,22 +143,28 @@ func (a *assumptions) sentences() []string {
 	case a.untimed:
 		all = append(all, "The operations have no times: "+inOrder)
 	}
+
 	if a.shifted {
-		all = append(all, "The times are not relative to the start of the run: they are treated as relative to the first operation.")
+		all = append(all, "The times are not relative to the start of the run: "+
+			"they are treated as relative to the first operation.")
 	}
 	if a.unsorted {
 		all = append(all, "The operations are out of order: they have been sorted by index.")
 	}
 	if a.unnamed > 0 {
-		all = append(all, fmt.Sprintf("%d operations without f are assumed to be txn, because their values are lists of reads and writes.", a.unnamed))
+		all = append(all, fmt.Sprintf("%d operations without f are assumed to be txn, "+
+			"because their values are lists of reads and writes.", a.unnamed))
 	}
+
 	if a.unplaced && !a.only {
-		all = append(all, "The operations have no processes: each invocation is assumed to have its own process, and each completion is matched to the only pending invocation that is consistent with it.")
+		all = append(all, "The operations have no processes: each invocation is assumed to have its own process, "+
+			"and each completion is matched to the only pending invocation that is consistent with it.")
 	} else if a.unplaced {
 		all = append(all, "The operations have no processes: each is assumed to have its own process.")
 	}
 	if a.only {
-		all = append(all, "The history contains only completions: each operation is assumed to have started right after the previous one of its process, so real-time order proves nothing.")
+		all = append(all, "The history contains only completions: each operation is assumed to have started "+
+			"right after the previous one of its process, so real-time order proves nothing.")
 	}
 	return all
 }
@@ -168,6 +186,7 @@ func place(h History, only bool) error {
 			}
 			continue
 		}
+
 		invoked, err := completedBy(h, i, open)
 		if err != nil {
 			return err
@@ -190,15 +209,18 @@ func completedBy(h History, completion int, open []int) (int, error) {
 			}
 		}
 	}
+
 	switch {
 	case len(same) == 0:
-		return 0, fmt.Errorf("operation %d completes %s, but no such operation is pending: expected an earlier invocation, or a history that contains only completions", op.Index, op.F)
+		return 0, fmt.Errorf("operation %d completes %s, but no such operation is pending: "+
+			"expected an earlier invocation, or a history that contains only completions", op.Index, op.F)
 	case len(same) == 1:
 		return same[0], nil
 	case len(fits) == 1:
 		return fits[0], nil
 	}
-	return 0, fmt.Errorf("operation %d completes %s, but it matches %d pending operations: add a process to each operation", op.Index, op.F, max(len(fits), 2))
+	return 0, fmt.Errorf("operation %d completes %s, but it matches %d pending operations: "+
+		"add a process to each operation", op.Index, op.F, max(len(fits), 2))
 }
 
 // fitting reports whether a completion's value matches an invocation's. The parts that the invocation specifies must be
@@ -210,12 +232,14 @@ func fitting(invoked, completed json.RawMessage) bool {
 	if invoked[0] != '[' || len(completed) == 0 || completed[0] != '[' {
 		return Canonical(invoked) == Canonical(completed)
 	}
-	asked, answered := elements(Canonical(invoked)), elements(Canonical(completed))
-	if len(asked) != len(answered) {
+
+	request := elements(Canonical(invoked))
+	reply := elements(Canonical(completed))
+	if len(request) != len(reply) {
 		return false
 	}
-	for i := range asked {
-		if !fitting(json.RawMessage(asked[i]), json.RawMessage(answered[i])) {
+	for i := range request {
+		if !fitting(json.RawMessage(request[i]), json.RawMessage(reply[i])) {
 			return false
 		}
 	}
@@ -233,21 +257,25 @@ func begun(h History) History {
 		if op.Process == Nemesis {
 			continue
 		}
-		before, any := last[op.Process]
-		if !any {
+		before, seen := last[op.Process]
+		if !seen {
 			before = -1
 		}
 		next[before] = append(next[before], i)
 		last[op.Process] = i
 	}
+
 	all := make(History, 0, 2*len(h))
 	begin := func(before int) {
 		for _, i := range next[before] {
 			op := h[i]
-			op.Type, op.Error, op.Time = Invoke, nil, h[max(before, 0)].Time
+			op.Type = Invoke
+			op.Error = nil
+			op.Time = h[max(before, 0)].Time
 			all = append(all, op)
 		}
 	}
+
 	begin(-1)
 	for i, op := range h {
 		all = append(all, op)
@@ -261,17 +289,25 @@ func isTransaction(raw json.RawMessage) bool {
 	if len(raw) == 0 || raw[0] != '[' {
 		return false
 	}
-	some, sound := false, true
+
+	ok := false // an empty list is not a transaction
 	EachElement(raw, func(mop json.RawMessage) bool {
-		some = true
-		sound = false
-		if mop[0] == '[' {
-			EachElement(mop, func(f json.RawMessage) bool {
-				sound = string(f) == `"r"` || string(f) == `"w"` || string(f) == `"append"`
-				return false
-			})
-		}
-		return sound
+		ok = isReadOrWrite(mop)
+		return ok
 	})
-	return some && sound
+	return ok
+}
+
+// isReadOrWrite reports whether mop is a list that begins with the name of one of Elle's micro-operations.
+func isReadOrWrite(mop json.RawMessage) bool {
+	if mop[0] != '[' {
+		return false
+	}
+
+	ok := false
+	EachElement(mop, func(f json.RawMessage) bool {
+		ok = string(f) == `"r"` || string(f) == `"w"` || string(f) == `"append"`
+		return false
+	})
+	return ok
 }

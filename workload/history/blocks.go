@@ -13,28 +13,38 @@ import (
 // readLines reads a history that has one operation per line, using toJSON to convert each line. Blocks of lines are
 // parsed in parallel and assembled in order. The argument size is the file size, or 0 if it is unknown. If share is
 // true, long lists in read results are replaced by a [List].
-func readLines(src *bufio.Reader, size int64, name string, toJSON lineDecoder, share bool) (h History, assumed []string, err error) {
+func readLines(
+	src *bufio.Reader, size int64, name string, toJSON lineDecoder, share bool,
+) (h History, assumed []string, err error) {
 	var a assumptions
 	var continued, long Lists
 	var rest []byte // a partial line that belongs to the next block
 	var read int64
-	lines, begun := 0, 0
+	lines := 0 // number of lines in the blocks that have been taken
+	begun := 0 // number of blocks whose parsing has begun
+
+	// The blocks form a ring. They are parsed concurrently, and taken in order.
 	blocks := make([]block, runtime.GOMAXPROCS(0)+1)
+	atEnd := false
 	for taken := 0; ; taken++ {
-		for ; begun < taken+len(blocks) && (begun == 0 || !blocks[(begun-1)%len(blocks)].last); begun++ {
+		for ; begun < taken+len(blocks) && !atEnd; begun++ {
 			b := &blocks[begun%len(blocks)]
 			if b.parsed == nil {
-				b.parsed, b.names = make(chan struct{}, 1), names{}
+				b.parsed = make(chan struct{}, 1)
+				b.names = names{}
 			}
 			rest = b.fill(src, rest)
+			atEnd = b.last
 			go b.parse(toJSON)
 		}
+
 		b := &blocks[taken%len(blocks)]
 		<-b.parsed
 		read += int64(len(b.text))
 		if n := len(h) + len(b.ops); n > cap(h) {
 			h = slices.Grow(h, len(b.ops)+expected(n, read, size))
 		}
+
 		for i := range b.ops {
 			op := &b.ops[i]
 			err := continued.resolve(&op.Op, op.has.list)
@@ -49,7 +59,9 @@ func readLines(src *bufio.Reader, size int64, name string, toJSON lineDecoder, s
 			}
 			h = append(h, op.Op)
 		}
-		if lines += b.line; b.err != nil {
+
+		lines += b.line
+		if b.err != nil {
 			return h, nil, fmt.Errorf("%s, line %d: %w", name, lines, b.err)
 		}
 		if b.last {
@@ -104,46 +116,67 @@ func (b *block) fill(src *bufio.Reader, start []byte) (rest []byte) {
 		if err == nil || err == io.EOF || err == io.ErrUnexpectedEOF { // the EOF may come from ReadFull or from src
 			_, err = src.Peek(1)
 		}
-		if b.last = err != nil; err == io.EOF {
+
+		b.last = err != nil
+		if err == io.EOF {
 			return nil
 		}
 		if lines > end || b.last {
-			rest, b.text, b.broken = b.text[lines:], b.text[:lines], err
+			rest = b.text[lines:]
+			b.text = b.text[:lines]
+			b.broken = err
 			return rest
 		}
 	}
 }
 
+// parse parses the lines of the block up to the first error, and then signals b.parsed.
 func (b *block) parse(toJSON lineDecoder) {
-	b.ops, b.line, b.err = b.ops[:0], 0, nil
+	b.ops = b.ops[:0]
+	b.line = 0
+	b.err = nil
+
 	for rest := b.text; len(rest) > 0 && b.err == nil; {
 		var line []byte
 		line, rest, _ = bytes.Cut(rest, []byte{'\n'})
 		b.line++
-		// Ignore a trailing comma, which is left over if the line was part of a JSON array.
-		if line = bytes.TrimRight(line, " \t\r,"); len(bytes.TrimSpace(line)) == 0 {
-			continue
-		}
-		if named, err := checkFormat(line); named {
-			b.err = err
-			continue
-		}
-		if line, b.err = toJSON(line); b.err == nil {
-			op := parsedOp{line: b.line}
-			if op.Op, op.has, b.err = parseOp(line, b.names); b.err == nil {
-				b.kept.own(&op.Op)
-				b.ops = append(b.ops, op)
-			}
-		}
-		if cut, is := b.err.(*TruncatedError); is {
+		b.err = b.parseLine(line, toJSON)
+		if cut, ok := b.err.(*TruncatedError); ok {
 			cut.Last = b.last && len(rest) == 0
 		}
 	}
+
 	if b.err == nil && b.broken != nil {
 		b.line++
 		b.err = b.broken
 	}
 	b.parsed <- struct{}{}
+}
+
+// parseLine appends the operation on a line to b.ops, unless the line is blank or announces the format version.
+func (b *block) parseLine(line []byte, toJSON lineDecoder) error {
+	// Ignore a trailing comma, which is left over if the line was part of a JSON array.
+	line = bytes.TrimRight(line, " \t\r,")
+	if len(bytes.TrimSpace(line)) == 0 {
+		return nil
+	}
+	if named, err := checkFormat(line); named {
+		return err
+	}
+
+	line, err := toJSON(line)
+	if err != nil {
+		return err
+	}
+	op := parsedOp{line: b.line}
+	op.Op, op.has, err = parseOp(line, b.names)
+	if err != nil {
+		return err
+	}
+
+	b.kept.own(&op.Op)
+	b.ops = append(b.ops, op)
+	return nil
 }
 
 // keeper copies the parts of a line that an operation retains, packing many of them into one allocation.
@@ -153,7 +186,10 @@ const keeperBytes = 1 << 16
 
 // own replaces the fields of op that alias its input line with copies.
 func (k *keeper) own(op *Op) {
-	op.Key, op.Value, op.Error, op.Extra = k.copy(op.Key), k.copy(op.Value), k.copy(op.Error), k.copy(op.Extra)
+	op.Key = k.copy(op.Key)
+	op.Value = k.copy(op.Value)
+	op.Error = k.copy(op.Error)
+	op.Extra = k.copy(op.Extra)
 }
 
 func (k *keeper) copy(part json.RawMessage) json.RawMessage {
@@ -163,6 +199,7 @@ func (k *keeper) copy(part json.RawMessage) json.RawMessage {
 	if len(part) > keeperBytes/16 {
 		return bytes.Clone(part)
 	}
+
 	if len(part) > len(k.free) {
 		k.free = make([]byte, keeperBytes)
 	}

@@ -44,6 +44,7 @@ func Compare(a, b string) int {
 			return cmp.Compare(n, m)
 		}
 	}
+
 	kind := kindOf(a)
 	if other := kindOf(b); kind != other {
 		return kind - other
@@ -100,19 +101,24 @@ func compareNumbers(a, b string) int {
 // compareStrings orders strings by UTF-16 code unit, as Java does. This differs from code point order in one way:
 // characters outside the Basic Multilingual Plane are encoded as surrogates, and so sort before U+E000 to U+FFFF.
 func compareStrings(a, b string) int {
-	ra, rb := []rune(a), []rune(b)
+	ra := []rune(a)
+	rb := []rune(b)
 	for i := 0; i < len(ra) && i < len(rb); i++ {
 		if ra[i] == rb[i] {
 			continue
 		}
-		if high := ra[i] > 0xffff; high != (rb[i] > 0xffff) {
-			if high {
-				return cmp.Compare(0xd800, rb[i])
-			}
+		aIsSurrogate := ra[i] > 0xffff
+		bIsSurrogate := rb[i] > 0xffff
+		switch {
+		case aIsSurrogate == bIsSurrogate:
+			return cmp.Compare(ra[i], rb[i])
+		case aIsSurrogate:
+			return cmp.Compare(0xd800, rb[i])
+		default:
 			return cmp.Compare(ra[i], 0xd800)
 		}
-		return cmp.Compare(ra[i], rb[i])
 	}
+
 	if len(ra) != len(rb) {
 		return cmp.Compare(len(ra), len(rb))
 	}
@@ -120,10 +126,12 @@ func compareStrings(a, b string) int {
 }
 
 func compareArrays(a, b string) int {
-	as, bs := elements(a), elements(b)
+	as := elements(a)
+	bs := elements(b)
 	if len(as) != len(bs) {
 		return cmp.Compare(len(as), len(bs))
 	}
+
 	for i := range as {
 		if order := Compare(as[i], bs[i]); order != 0 {
 			return order

@@ -90,10 +90,12 @@ func (r *ednReader) peek(ahead int) byte {
 }
 
 func (r *ednReader) form(dst []byte) ([]byte, error) {
-	if r.depth++; r.depth > ednDepthMax {
+	r.depth++
+	if r.depth > ednDepthMax {
 		return dst, fmt.Errorf("EDN values are nested more than %d deep", ednDepthMax)
 	}
 	defer func() { r.depth-- }()
+
 	switch c := r.src[r.pos]; c {
 	case '"':
 		return r.stringForm(dst)
@@ -178,6 +180,7 @@ func (r *ednReader) set(dst []byte) ([]byte, error) {
 	if err != nil {
 		return dst, err
 	}
+
 	slices.SortFunc(members, Compare)
 	dst = append(dst, '[')
 	for i, member := range members {
@@ -215,6 +218,7 @@ func (r *ednReader) mapKey(namespace string, taken map[string]byte) (string, err
 	if err != nil {
 		return "", err
 	}
+
 	written := r.src[start:r.pos]
 	name := string(raw)
 	switch {
@@ -225,6 +229,7 @@ func (r *ednReader) mapKey(namespace string, taken map[string]byte) (string, err
 	case raw[0] == '[' || raw[0] == '{':
 		name = Canonical(raw)
 	}
+
 	kind := written[0]
 	if bytes.IndexByte([]byte{':', '"', '\\'}, kind) < 0 {
 		kind = 0
@@ -257,6 +262,7 @@ func (r *ednReader) dispatch(dst []byte) ([]byte, error) {
 	case c == 0 || isDelimiter(c):
 		return dst, fmt.Errorf("unexpected lone #: expected a tag, a set or ##Inf")
 	}
+
 	tag := string(r.token())
 	if err := r.skipBlank(); err != nil {
 		return dst, err
@@ -280,7 +286,8 @@ func (r *ednReader) stringForm(dst []byte) ([]byte, error) {
 			escaped := r.src[r.pos:min(r.pos+6, len(r.src))]
 			size := escapeSize(escaped)
 			if size == 0 {
-				return dst, fmt.Errorf("invalid escape %s in a string: expected one of \\t \\r \\n \\b \\f \\\" \\\\ \\u0000", excerpt(escaped))
+				return dst, fmt.Errorf("invalid escape %s in a string: "+
+					"expected one of \\t \\r \\n \\b \\f \\\" \\\\ \\u0000", excerpt(escaped))
 			}
 			dst = append(dst, escaped[:size]...)
 			r.pos += size - 1
@@ -290,6 +297,7 @@ func (r *ednReader) stringForm(dst []byte) ([]byte, error) {
 			dst = append(dst, c)
 		}
 	}
+
 	r.pos = start // report the position at which the string was opened
 	return dst, fmt.Errorf("unterminated string: expected a closing quote")
 }
@@ -328,6 +336,7 @@ func (r *ednReader) character(dst []byte) ([]byte, error) {
 	r.pos = min(r.pos+max(size, 1), len(r.src))
 	r.token()
 	name := string(r.src[start:r.pos])
+
 	if named, ok := namedCharacters[name]; ok {
 		return jsontext.Requote(dst, named), nil
 	}
@@ -337,7 +346,8 @@ func (r *ednReader) character(dst []byte) ([]byte, error) {
 		}
 	}
 	if name == "" || utf8.RuneCountInString(name) > 1 {
-		return dst, fmt.Errorf("\\%s is not a character: expected a single character, or a name such as \\newline", name)
+		return dst, fmt.Errorf("\\%s is not a character: expected a single character, or a name such as \\newline",
+			name)
 	}
 	return jsontext.Requote(dst, name), nil
 }
@@ -352,6 +362,7 @@ func ednToJSON(src []byte) (json.RawMessage, *ednReader, error) {
 	if err != nil {
 		return nil, r, err
 	}
+
 	if err := r.skipBlank(); err != nil {
 		return nil, r, err
 	}

@@ -26,6 +26,7 @@ func appendAtom(dst, token []byte) ([]byte, error) {
 	if jsontext.IsPlainInteger(token) { // fast path for the most common token
 		return append(dst, token...), nil
 	}
+
 	switch text := string(token); {
 	case text == "nil":
 		return append(dst, "null"...), nil
@@ -68,16 +69,20 @@ func appendNumber(dst []byte, text string) ([]byte, error) {
 			return n.Append(dst, 10), nil
 		}
 	}
-	return dst, fmt.Errorf("%s is not a valid number: expected a form such as 1, 1N, 1.5, 1.5M or 1/2", excerpt([]byte(text)))
+	return dst, fmt.Errorf("%s is not a valid number: expected a form such as 1, 1N, 1.5, 1.5M or 1/2",
+		excerpt([]byte(text)))
 }
 
 // jsonFloat converts a floating-point number to JSON syntax. It always keeps the decimal point, which distinguishes 1.0
 // from 1.
 func jsonFloat(text string) string {
-	mantissa, exponent := text, ""
+	mantissa := text
+	exponent := ""
 	if i := strings.IndexAny(text, "eE"); i >= 0 {
-		mantissa, exponent = text[:i], text[i:]
+		mantissa = text[:i]
+		exponent = text[i:]
 	}
+
 	whole, fraction, _ := strings.Cut(mantissa, ".")
 	return whole + "." + cmp.Or(fraction, "0") + exponent
 }

@@ -51,10 +51,11 @@ const maelstromRecovery = 10 * time.Second
 func (h History) finalPolls() int {
 	next := -1 // index of the client operation after the current one
 	for i := len(h) - 1; i >= 0; i-- {
-		switch op := &h[i]; {
+		op := &h[i]
+		switch {
 		case op.Process == Nemesis:
 			continue
-		case next >= 0 && h[next].F == "crash" && h[next].Type == Invoke && h[next].Time-op.Time >= maelstromRecovery:
+		case next >= 0 && beginsFinalPolls(&h[next], op):
 			return next
 		case !slices.Contains([]string{"crash", "assign", "poll"}, op.F):
 			return len(h)
@@ -64,19 +65,32 @@ func (h History) finalPolls() int {
 	return len(h)
 }
 
+// beginsFinalPolls reports whether op is the invocation of a crash that comes at least a recovery period after the
+// previous client operation.
+func beginsFinalPolls(op, previous *Op) bool {
+	return op.F == "crash" && op.Type == Invoke && op.Time-previous.Time >= maelstromRecovery
+}
+
 // findFinals returns the index of the first final read, or len(h), and the results of [History.markFinals].
 func (h History) findFinals(partial bool) (start, count int, applies bool) {
 	written := false
 	for _, op := range h {
-		if op.Process != Nemesis && !slices.Contains(setOps, op.F) {
+		if op.Process == Nemesis {
+			continue
+		}
+		if !slices.Contains(setOps, op.F) {
 			return len(h), 0, false
 		}
-		written = written || op.F != "read" && op.Process != Nemesis
+		if op.F != "read" {
+			written = true
+		}
 	}
 	if !written {
 		return len(h), 0, false
 	}
-	workers, last := h.workers(), map[int]bool{}
+
+	workers := h.workers()
+	last := map[int]bool{} // the workers whose final read has been found
 	start = len(h)
 	for start > 0 && len(last) < workers {
 		op := &h[start-1]
@@ -88,7 +102,9 @@ func (h History) findFinals(partial bool) (start, count int, applies bool) {
 		}
 		start--
 	}
-	if len(last) == 0 || len(last) < workers && !partial {
+
+	enough := len(last) >= workers || partial
+	if len(last) == 0 || !enough {
 		return len(h), 0, true
 	}
 	return start, len(last), true
@@ -97,13 +113,15 @@ func (h History) findFinals(partial bool) (start, count int, applies bool) {
 // workers infers the number of workers in a run. As in Jepsen, worker i starts as process i, and after each operation
 // with an unknown outcome its process number increases by the number of workers.
 func (h History) workers() int {
-	processes, crashed := map[int]bool{}, map[int]bool{}
+	processes := map[int]bool{}
+	crashed := map[int]bool{}
 	for _, op := range h {
 		if op.Process != Nemesis {
 			processes[op.Process] = true
 			crashed[op.Process] = op.Type == Info
 		}
 	}
+
 	fits := func(n int) bool {
 		for process := range processes {
 			if process >= n && !crashed[process-n] {

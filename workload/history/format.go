@@ -32,16 +32,20 @@ func (e *Encoder) Append(dst []byte, op Op) []byte {
 		return append(op.appendJSON(dst, nil), '\n')
 	}
 	if e.last == nil {
-		dst = fmt.Appendf(dst, "%s%d,\"type\":\"format %[2]d: this file needs a newer eddy\"}\n", formatField, FormatVersion)
+		dst = fmt.Appendf(dst, "%s%d,\"type\":\"format %[2]d: this file needs a newer eddy\"}\n",
+			formatField, FormatVersion)
 	}
+
 	number := op.List.of.source
 	if missing := number + 1 - len(e.last); missing > 0 {
 		e.last = append(e.last, make([]List, missing)...)
 	}
 	shared, more := op.List.difference(e.last[number])
 	e.last[number] = op.List
+
 	op.Value = slices.Concat([]byte{'['}, more, []byte{']'})
-	return append(op.appendJSON(dst, fmt.Appendf(nil, `,"eddy:list":%d,"eddy:from":%d`, number, shared)), '\n')
+	fields := fmt.Appendf(nil, `,"eddy:list":%d,"eddy:from":%d`, number, shared)
+	return append(op.appendJSON(dst, fields), '\n')
 }
 
 // Decoder decodes the lines that an [Encoder] wrote. The lines must be decoded in the order in which they were written.
@@ -53,11 +57,13 @@ func (d *Decoder) Decode(line []byte) (op Op, any bool, err error) {
 	if named, err := checkFormat(line); named {
 		return op, false, err
 	}
+
 	has, err := op.unmarshal(line)
 	if err == nil {
 		err = d.lists.resolve(&op, has.list)
 	}
-	op.Value, op.List = op.Whole(), List{}
+	op.Value = op.Whole()
+	op.List = List{}
 	return op, true, err
 }
 
@@ -67,9 +73,11 @@ func checkFormat(line []byte) (named bool, err error) {
 	if !bytes.HasPrefix(line, []byte(formatField)) {
 		return false, nil
 	}
+
 	version, err := strconv.Atoi(string(jsontext.Field(line, "eddy:format")))
 	if err == nil && version > FormatVersion {
-		err = fmt.Errorf("the history has format version %d, but this program reads only up to %d: use a newer eddy", version, FormatVersion)
+		err = fmt.Errorf("the history has format version %d, but this program reads only up to %d: use a newer eddy",
+			version, FormatVersion)
 	}
 	return true, err
 }
@@ -91,15 +99,19 @@ func (s *Lists) resolve(op *Op, c continued) error {
 	if c.number < 0 || c.number >= listsMax || len(op.Value) == 0 || op.Value[0] != '[' {
 		return errors.New("an operation with eddy:list and eddy:from must have a list as its value")
 	}
+
 	for len(s.sources) <= c.number {
 		s.sources = append(s.sources, source{})
 	}
 	last := s.sources[c.number].last
 	if c.from < 0 || c.from > last.n {
-		return fmt.Errorf("the value continues list %d after element %d, but the list has %d: is part of the file missing?", c.number, c.from, last.n)
+		return fmt.Errorf("the value continues list %d after element %d, but the list has %d: "+
+			"is part of the file missing?", c.number, c.from, last.n)
 	}
+
 	op.List = last.first(c.from).extended(c.number, op.Value[1:len(op.Value)-1])
-	s.sources[c.number].last, op.Value = op.List, nil
+	op.Value = nil
+	s.sources[c.number].last = op.List
 	return nil
 }
 
@@ -115,7 +127,8 @@ func (s *Lists) share(op *Op) {
 // prefix with the previous list from the same source.
 func (s *Lists) Take(source string, op *Op) {
 	short := s.Shorten(source, op.Value)
-	if op.List = s.Add(source, short.First, short.Text); !op.List.IsZero() {
+	op.List = s.Add(source, short.First, short.Text)
+	if !op.List.IsZero() {
 		op.Value = nil
 	}
 }

@@ -18,10 +18,12 @@ func (h History) Whole() History {
 	if !h.HasLists() {
 		return h
 	}
+
 	whole := slices.Clone(h)
 	for i := range whole {
 		op := &whole[i]
-		op.Value, op.List = op.Whole(), List{}
+		op.Value = op.Whole()
+		op.List = List{}
 	}
 	return whole
 }
@@ -44,18 +46,21 @@ func (h History) Pair() (Pairing, error) {
 		if op.Process == Nemesis {
 			continue
 		}
+
 		invoked, busy := open[op.Process]
 		switch {
 		case op.Type == Invoke && busy:
-			return Pairing{}, fmt.Errorf("operation %d: process %d invokes %s while its %s (operation %d) is still pending: a process can run only one operation at a time",
+			return Pairing{}, fmt.Errorf("operation %d: process %d invokes %s while its %s (operation %d) "+
+				"is still pending: a process can run only one operation at a time",
 				op.Index, op.Process, op.F, h[invoked].F, h[invoked].Index)
 		case op.Type == Invoke:
 			open[op.Process] = int32(i)
 		case !busy:
-			return Pairing{}, fmt.Errorf("operation %d: process %d completes %s without having invoked it: expected an earlier invocation",
-				op.Index, op.Process, op.F)
+			return Pairing{}, fmt.Errorf("operation %d: process %d completes %s without having invoked it: "+
+				"expected an earlier invocation", op.Index, op.Process, op.F)
 		default:
-			partner[i], partner[invoked] = invoked, int32(i)
+			partner[i] = invoked
+			partner[invoked] = int32(i)
 			delete(open, op.Process)
 		}
 	}

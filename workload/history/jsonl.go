@@ -32,12 +32,13 @@ func (e *TruncatedError) Error() string {
 // invalidLine returns the error for a line that is not JSON. A truncated line, left by a killed writer, has its own
 // message.
 func invalidLine(line []byte) error {
-	var any json.RawMessage
-	err := json.NewDecoder(bytes.NewReader(line)).Decode(&any)
+	var value json.RawMessage
+	err := json.NewDecoder(bytes.NewReader(line)).Decode(&value)
 	if errors.Is(err, io.ErrUnexpectedEOF) {
 		return &TruncatedError{End: string(tail(line))}
 	}
-	return fmt.Errorf("the line is not JSON (%w): expected one operation, such as {\"index\":0,\"time\":0,\"type\":\"invoke\",\"process\":0,\"f\":\"read\",\"value\":null}", err)
+	return fmt.Errorf("the line is not JSON (%w): expected one operation, such as "+
+		"{\"index\":0,\"time\":0,\"type\":\"invoke\",\"process\":0,\"f\":\"read\",\"value\":null}", err)
 }
 
 func tail(line []byte) []byte {

@@ -17,36 +17,44 @@ func readJSONValues(src io.Reader, name string) (h History, assumed []string, er
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", name, err)
 	}
+
 	var a assumptions
 	fail := func(at int, err error) (History, []string, error) {
 		return h, nil, fmt.Errorf("%s, line %d: %w", name, 1+bytes.Count(text[:at], []byte{'\n'}), err)
 	}
-	open := 0
-	for i := 0; ; {
-		for i < len(text) && (strings.IndexByte(blanks, text[i]) >= 0 || text[i] == '[' || open > 0 && text[i] == ']') {
-			switch text[i] {
-			case '[':
-				open++
-			case ']':
-				open--
-			}
+
+	open := 0 // number of arrays that are still open
+	for i := 0; i < len(text); {
+		switch c := text[i]; {
+		case strings.IndexByte(blanks, c) >= 0:
 			i++
-		}
-		if i == len(text) {
-			if open > 0 {
-				return fail(len(text), fmt.Errorf("unexpected end of input: expected ']'"))
+		case c == '[':
+			open++
+			i++
+		case c == ']' && open > 0:
+			open--
+			i++
+		default:
+			end := max(jsontext.SkipValue(text, i), i+1)
+			if err := appendJSONOp(&h, text[i:end], &a); err != nil {
+				return fail(i, err)
 			}
-			return a.whole(h, name)
+			i = end
 		}
-		end := max(jsontext.SkipValue(text, i), i+1)
-		raw := text[i:end]
-		var any json.RawMessage
-		if err := json.Unmarshal(raw, &any); err != nil {
-			return fail(i, fmt.Errorf("the operation that starts here is not valid JSON (%w): expected an object such as {\"type\":\"invoke\",\"process\":0,\"f\":\"read\",\"value\":null}", err))
-		}
-		if err := appendOp(&h, any, &a); err != nil {
-			return fail(i, err)
-		}
-		i = end
 	}
+
+	if open > 0 {
+		return fail(len(text), fmt.Errorf("unexpected end of input: expected ']'"))
+	}
+	return a.whole(h, name)
+}
+
+// appendJSONOp is like appendOp for a text that may not be valid JSON.
+func appendJSONOp(h *History, text []byte, a *assumptions) error {
+	var value json.RawMessage
+	if err := json.Unmarshal(text, &value); err != nil {
+		return fmt.Errorf("the operation that starts here is not valid JSON (%w): "+
+			"expected an object such as {\"type\":\"invoke\",\"process\":0,\"f\":\"read\",\"value\":null}", err)
+	}
+	return appendOp(h, value, a)
 }

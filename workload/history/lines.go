@@ -14,7 +14,8 @@ import (
 
 // opLine matches an operation as Jepsen prints it, either in history.txt or after the logger's name in a log. The
 // groups are the logger, the process, the type, f, and the value followed by any error.
-var opLine = lazy.Regexp(`^[ \t]*(.*\bjepsen\.(?:util|print)\s*[-:]?\s+)?(\d+|:?nemesis)\s+:(invoke|ok|fail|info)\s+(\S+)\s*(.*)$`)
+var opLine = lazy.Regexp(`^[ \t]*(.*\bjepsen\.(?:util|print)\s*[-:]?\s+)?` +
+	`(\d+|:?nemesis)\s+:(invoke|ok|fail|info)\s+(\S+)\s*(.*)$`)
 
 // logStamp matches the timestamp of a log line.
 var logStamp = lazy.Regexp(`\b(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)[,.](\d{3})`)
@@ -86,31 +87,40 @@ func (r *opLines) finalReads() []string {
 	if r.final {
 		return nil
 	}
+
 	marked, applies := r.h.markFinals(!r.log)
 	switch {
 	case !applies:
 		return nil
 	case marked == 0:
-		return []string{"This format does not mark final reads, and the history does not end with a read by each client, so no read is treated as final."}
+		return []string{"This format does not mark final reads, and the history does not end with a read " +
+			"by each client, so no read is treated as final."}
 	}
-	return []string{fmt.Sprintf("This format does not mark final reads: the last read of each client is assumed to be final (%d).", marked)}
+	return []string{fmt.Sprintf("This format does not mark final reads: "+
+		"the last read of each client is assumed to be final (%d).", marked)}
 }
 
 func (r *opLines) read(line []byte) error {
 	parts := opLine().FindSubmatch(line)
 	blank := len(bytes.TrimSpace(line)) == 0
+
 	switch {
 	case parts != nil:
 		r.log = r.log || len(parts[1]) > 0
 		return r.add(parts)
 	case r.failure != nil && !r.log:
-		r.failure, r.longer = append(append(r.failure, '\n'), line...), true
+		r.failure = append(r.failure, '\n')
+		r.failure = append(r.failure, line...)
+		r.longer = true
 	case blank:
 	case (len(r.h) == 0 || r.log) && !brokenLine().Match(line):
-		r.final = r.final || len(r.h) > 0 && bytes.Contains(line, []byte(waitingForRecovery))
+		if !r.final && len(r.h) > 0 {
+			r.final = bytes.Contains(line, []byte(waitingForRecovery))
+		}
 		r.skipped++
 	default:
-		return fmt.Errorf("%q is not an operation: expected process, :type, :f and value, separated by tabs, such as 0\t:invoke\t:write\t3", excerpt(line))
+		return fmt.Errorf("%q is not an operation: expected process, :type, :f and value, separated by tabs, "+
+			"such as 0\t:invoke\t:write\t3", excerpt(line))
 	}
 	return nil
 }
@@ -121,21 +131,25 @@ func (r *opLines) add(line [][]byte) error {
 	if err != nil {
 		return err
 	}
+
 	if at, stamped := timeOfLine(line[1]); stamped {
 		if r.started.IsZero() {
 			r.started = at
 		}
-		op.Time, has.time = at.Sub(r.started), true
+		op.Time = at.Sub(r.started)
+		has.time = true
 		// Threads may log in a different order than they read the clock, so keep times from decreasing.
 		if len(r.h) > 0 {
 			op.Time = max(op.Time, r.h[len(r.h)-1].Time)
 		}
 	}
+
 	op.Final = op.Process != Nemesis && r.final
 	if err := r.complete(&op, has); err != nil {
 		return err
 	}
-	r.failure, r.h = failure, append(r.h, op)
+	r.failure = failure
+	r.h = append(r.h, op)
 	return nil
 }
 
@@ -144,7 +158,8 @@ func (r *opLines) endError() {
 	if r.longer {
 		r.h[len(r.h)-1].Error = errorOf(bytes.TrimSpace(r.failure))
 	}
-	r.failure, r.longer = nil, false
+	r.failure = nil
+	r.longer = false
 }
 
 func timeOfLine(logger []byte) (at time.Time, ok bool) {
@@ -163,29 +178,33 @@ func opOfLine(line [][]byte, open map[int]json.RawMessage) (op Op, has parts, fa
 	has = parts{process: true, f: true}
 	op.Type, _ = parseType(string(line[3]))
 	op.Process = Nemesis
-	if last := line[2][len(line[2])-1]; last != 's' {
+	if isNemesis := line[2][len(line[2])-1] == 's'; !isNemesis {
 		if op.Process, err = parseInt[int]("process", line[2]); err != nil {
 			return op, has, nil, err
 		}
 	}
 	op.F = string(bytes.TrimPrefix(line[4], []byte(":")))
+
 	r := &ednReader{src: line[5]}
-	value, any, err := r.next(nil)
+	value, found, err := r.next(nil)
 	if err != nil {
 		return op, has, nil, fmt.Errorf("the value %s: %w", excerpt(line[5]), err)
 	}
-	if any {
+	if found {
 		op.Value = present(value)
 	}
 	if rest := bytes.TrimSpace(line[5][r.pos:]); len(rest) > 0 {
-		op.Error, failure = errorOf(rest), rest
+		op.Error = errorOf(rest)
+		failure = rest
 	}
+
 	switch {
 	case op.Process == Nemesis:
 	case op.Type == Invoke:
 		open[op.Process] = op.Value
 	case op.Type != OK && op.Error == nil && bytes.HasPrefix(line[5], []byte(":")):
-		op.Value, op.Error = open[op.Process], op.Value
+		op.Error = op.Value
+		op.Value = open[op.Process]
 	}
 	return op, has, failure, nil
 }

@@ -55,14 +55,17 @@ func (l List) bytes() int {
 
 // AppendJSON appends the list as JSON, as the node sent it.
 func (l List) AppendJSON(dst []byte) []byte {
-	return append(l.appendElements(append(dst, '[')), ']')
+	dst = append(dst, '[')
+	dst = l.appendElements(dst)
+	return append(dst, ']')
 }
 
 func (l List) appendElements(dst []byte) []byte {
 	if l.of == nil {
 		return dst
 	}
-	if dst = l.of.before.appendElements(dst); l.of.before.n > 0 {
+	dst = l.of.before.appendElements(dst)
+	if l.of.before.n > 0 {
 		dst = append(dst, ',')
 	}
 	return append(dst, l.own()...)
@@ -82,10 +85,13 @@ func (l List) End() (piece *Piece, before List) { return l.of, l.of.before }
 
 // Each calls f for each element of l, starting at index from. That index must lie within the last piece.
 func (l List) Each(from int, f func(element json.RawMessage)) {
-	ends, start := l.of.ends[:l.n-l.of.before.n], uint32(0)
-	if from -= l.of.before.n; from > 0 {
+	ends := l.of.ends[:l.n-l.of.before.n]
+	from -= l.of.before.n
+	var start uint32
+	if from > 0 {
 		start = ends[from-1] + 1
 	}
+
 	for _, end := range ends[from:] {
 		f(bytes.TrimSpace(l.of.text[start:end:end]))
 		start = end + 1
@@ -97,10 +103,12 @@ func (l List) Each(from int, f func(element json.RawMessage)) {
 func (l List) extended(source int, more []byte) List {
 	if l.of != nil {
 		n, end := l.of.begins(l.n-l.of.before.n, len(l.of.ends), more)
-		if l.n += n; n > 0 {
+		l.n += n
+		if n > 0 {
 			more = more[min(len(more), end+1):]
 		}
 	}
+
 	switch {
 	case len(bytes.TrimSpace(more)) == 0:
 		return l
@@ -109,23 +117,31 @@ func (l List) extended(source int, more []byte) List {
 	case l.n < l.of.before.n+len(l.of.ends) || int64(len(l.of.text))+int64(len(more)) >= math.MaxUint32:
 		depth := l.of.depth + 1
 		if depth > listDepthMax {
-			whole := l.appendElements(nil)
-			return List{}.extended(source, append(append(whole, ','), more...))
+			whole := append(l.appendElements(nil), ',')
+			return List{}.extended(source, append(whole, more...))
 		}
 		l.of = &Piece{source: source, before: l, depth: depth}
 	}
-	p := l.of
+
+	l.of.add(more)
+	return List{l.of, l.of.before.n + len(l.of.ends)}
+}
+
+// add appends the comma-separated elements in more to the piece, and records where each of them ends.
+func (p *Piece) add(more []byte) {
 	if len(p.text) > 0 {
 		p.text = append(p.text, ',')
 	}
 	at := len(p.text)
 	p.text = append(p.text, more...)
+
 	for at < len(p.text) {
-		at = jsontext.SkipSpace(p.text, jsontext.SkipValue(p.text, jsontext.SkipSpace(p.text, at)))
+		at = jsontext.SkipSpace(p.text, at)
+		at = jsontext.SkipValue(p.text, at)
+		at = jsontext.SkipSpace(p.text, at)
 		p.ends = append(p.ends, uint32(at))
 		at++ // skip the comma
 	}
-	return List{p, p.before.n + len(p.ends)}
 }
 
 // begins returns how many elements of l form a prefix of text, which holds comma-separated elements, and the offset at
@@ -135,11 +151,13 @@ func (l List) begins(text []byte) (n, end int) {
 		return 0, 0
 	}
 	if before := l.of.before; before.n > 0 {
-		if n, end = before.begins(text); n < before.n || end == len(text) || text[end] != ',' {
+		n, end = before.begins(text)
+		if n < before.n || end == len(text) || text[end] != ',' {
 			return n, end
 		}
 		end++
 	}
+
 	own, length := l.of.begins(0, l.n-l.of.before.n, text[end:])
 	if own == 0 {
 		return n, max(0, end-1)
@@ -153,6 +171,7 @@ func (p *Piece) begins(from, to int, text []byte) (n, end int) {
 	if from == to {
 		return 0, 0
 	}
+
 	start := 0
 	if from > 0 {
 		start = int(p.ends[from-1]) + 1
@@ -160,10 +179,12 @@ func (p *Piece) begins(from, to int, text []byte) (n, end int) {
 	same := start + commonLength(p.text[start:p.ends[to-1]], text)
 	n = sort.Search(to-from, func(i int) bool { return int(p.ends[from+i]) > same })
 	if n > 0 { // the last element may match only partly: 12 is a prefix of 123
-		if next := int(p.ends[from+n-1]) - start; next < len(text) && text[next] != ',' && text[next] != ']' {
+		next := int(p.ends[from+n-1]) - start
+		if next < len(text) && text[next] != ',' && text[next] != ']' {
 			n--
 		}
 	}
+
 	if n == 0 {
 		return 0, 0
 	}
@@ -191,9 +212,12 @@ type source struct {
 // ends. It returns zeros unless the prefix covers at least half of the last list.
 func (s *source) beginsLast(number int, text []byte) (n, end int) {
 	if s.whole != nil && 2*commonLength(s.whole, text) >= s.bytes {
-		s.last, s.whole = List{}.extended(number, s.whole), nil
+		s.last = List{}.extended(number, s.whole)
+		s.whole = nil
 	}
-	if n, end = s.last.begins(text); 2*end < s.bytes {
+
+	n, end = s.last.begins(text)
+	if 2*end < s.bytes {
 		return 0, 0
 	}
 	return n, end
@@ -223,6 +247,7 @@ func (s *Lists) Shorten(source string, text []byte) Shortened {
 	if at < 0 {
 		return whole
 	}
+
 	list := text[at+1:]
 	n, end := s.sources[number].beginsLast(number, list)
 	if n == 0 || end >= len(list) {
@@ -234,7 +259,13 @@ func (s *Lists) Shorten(source string, text []byte) Shortened {
 		}
 		end++
 	}
-	return Shortened{Text: slices.Concat(text[:at+1], list[end:]), First: s.sources[number].last.first(n), Bytes: end, at: at}
+
+	return Shortened{
+		Text:  slices.Concat(text[:at+1], list[end:]),
+		First: s.sources[number].last.first(n),
+		Bytes: end,
+		at:    at,
+	}
 }
 
 // Insert is like [Lists.Shorten], but the elements of the first list are passed separately; they belong in text at the
@@ -242,10 +273,12 @@ func (s *Lists) Shorten(source string, text []byte) Shortened {
 // before.
 func (s *Lists) Insert(name string, text []byte, at int, elements []byte) Shortened {
 	number, known := s.numbers[name]
-	n, end := 0, 0
+	var n, end int
 	if known {
-		if from := &s.sources[number]; from.memory == &elements[0] && from.bytes <= len(elements) {
-			n, end = from.last.n, from.bytes
+		from := &s.sources[number]
+		if from.memory == &elements[0] && from.bytes <= len(elements) {
+			n = from.last.n
+			end = from.bytes
 		} else {
 			n, end = from.beginsLast(number, elements)
 		}
@@ -253,9 +286,14 @@ func (s *Lists) Insert(name string, text []byte, at int, elements []byte) Shorte
 	if n == 0 {
 		return Shortened{Text: slices.Concat(text[:at], elements, text[at:])}
 	}
+
 	end = min(len(elements), end+len(","))
 	first := s.sources[number].last.first(n)
-	s.sources[number] = source{last: first.extended(number, elements[end:]), bytes: len(elements), memory: &elements[0]}
+	s.sources[number] = source{
+		last:   first.extended(number, elements[end:]),
+		bytes:  len(elements),
+		memory: &elements[0],
+	}
 	return Shortened{Text: slices.Concat(text[:at], elements[end:], text[at:]), First: first, Bytes: end, at: at - 1}
 }
 
@@ -264,7 +302,10 @@ func (s Shortened) Whole() []byte {
 	if s.Bytes == 0 {
 		return s.Text
 	}
-	whole := s.First.appendElements(append(make([]byte, 0, len(s.Text)+s.Bytes), s.Text[:s.at+1]...))
+
+	whole := make([]byte, 0, len(s.Text)+s.Bytes)
+	whole = append(whole, s.Text[:s.at+1]...)
+	whole = s.First.appendElements(whole)
 	if len(whole) < s.at+1+s.Bytes {
 		whole = append(whole, ',')
 	}
@@ -286,14 +327,17 @@ func (s *Lists) Add(name string, first List, value json.RawMessage) List {
 			s.numbers = make(map[string]int)
 		}
 		number = len(s.sources)
-		s.numbers[name], s.sources = number, append(s.sources, source{})
+		s.numbers[name] = number
+		s.sources = append(s.sources, source{})
 	}
+
 	value = bytes.TrimSpace(value)
 	value = value[1 : len(value)-1]
 	if first.IsZero() {
 		s.sources[number] = source{whole: value, bytes: len(value)}
 		return List{}
 	}
+
 	last := first.extended(number, value)
 	if newest := s.sources[number].last; newest.of == last.of && newest.n >= last.n {
 		return last // keep the longer list that Insert has already recorded
@@ -304,7 +348,8 @@ func (s *Lists) Add(name string, first List, value json.RawMessage) List {
 
 // commonLength returns the length of the longest common prefix of a and b.
 func commonLength(a, b []byte) int {
-	n, i := min(len(a), len(b)), 0
+	n := min(len(a), len(b))
+	i := 0
 	for step := 4 << 10; step > 0; step /= 8 {
 		for i+step <= n && bytes.Equal(a[i:i+step], b[i:i+step]) {
 			i += step
@@ -320,11 +365,15 @@ func (l List) difference(earlier List) (shared int, more []byte) {
 	if shared == l.n {
 		return shared, nil
 	}
-	if own := shared - l.of.before.n; own > 0 {
+
+	own := shared - l.of.before.n
+	switch {
+	case own > 0:
 		return shared, l.own()[l.of.ends[own-1]+1:]
-	} else if own == 0 {
+	case own == 0:
 		return shared, l.own()
 	}
+
 	more = l.appendElements(nil)
 	if shared > 0 {
 		more = more[len(l.first(shared).appendElements(nil))+1:]

@@ -66,9 +66,13 @@ type Op struct {
 
 // Killed returns the names of the nodes that a nemesis operation killed, in no particular order.
 func (o *Op) Killed() (nodes []string) {
-	if o.Process != Nemesis || o.F != "kill" && o.F != "retire" {
+	if o.Process != Nemesis {
 		return nil
 	}
+	if o.F != "kill" && o.F != "retire" {
+		return nil
+	}
+
 	var states map[string]string
 	if json.Unmarshal(o.Value, &states) != nil {
 		return nil // this entry only requests the kill, and lists no outcome
@@ -111,10 +115,12 @@ func (o *Op) appendJSON(dst, fields []byte) []byte {
 	} else {
 		dst = strconv.AppendInt(dst, int64(o.Process), 10)
 	}
+
 	dst = append(dst, `,"f":`...)
 	dst = jsontext.Requote(dst, o.F)
 	if len(o.Key) > 0 {
-		dst = append(append(dst, `,"key":`...), o.Key...)
+		dst = append(dst, `,"key":`...)
+		dst = append(dst, o.Key...)
 	}
 	dst = append(dst, `,"value":`...)
 	if len(o.Value) == 0 {
@@ -123,6 +129,7 @@ func (o *Op) appendJSON(dst, fields []byte) []byte {
 		dst = append(dst, o.Value...)
 	}
 	dst = append(dst, fields...)
+
 	if o.Final {
 		dst = append(dst, `,"final?":true`...)
 	}
@@ -147,7 +154,8 @@ func (o Op) MarshalJSON() ([]byte, error) {
 func (o *Op) UnmarshalJSON(data []byte) error {
 	has, err := o.unmarshal(data)
 	if err == nil && has.list.any {
-		err = fmt.Errorf("the value continues list %d of its history: expected an operation with a complete value", has.list.number)
+		err = fmt.Errorf("the value continues list %d of its history: expected an operation with a complete value",
+			has.list.number)
 	}
 	return err
 }
@@ -164,8 +172,10 @@ func (o *Op) unmarshal(data []byte) (has parts, err error) {
 	case !has.index:
 		return has, fmt.Errorf("the operation has no index: expected its position in the run, such as \"index\":0")
 	case !has.time:
-		return has, fmt.Errorf("the operation has no time: expected the number of nanoseconds since the start of the run")
+		return has, fmt.Errorf("the operation has no time: " +
+			"expected the number of nanoseconds since the start of the run")
 	}
+
 	op.Key = append(json.RawMessage(nil), op.Key...)
 	op.Value = append(json.RawMessage(nil), op.Value...)
 	op.Error = append(json.RawMessage(nil), op.Error...)
@@ -175,7 +185,9 @@ func (o *Op) unmarshal(data []byte) (has parts, err error) {
 }
 
 // opFields lists the names of the JSON fields that parseOp recognises.
-var opFields = []string{"index", "time", "type", "process", "f", "key", "value", "error", "extra", "final?", "eddy:list", "eddy:from"}
+var opFields = []string{
+	"index", "time", "type", "process", "f", "key", "value", "error", "extra", "final?", "eddy:list", "eddy:from",
+}
 
 // parseOp parses an operation from a valid JSON object, and reports in has which optional fields were present. Key,
 // Value, Error and Extra alias the line.
@@ -190,6 +202,7 @@ func parseOp(line []byte, known names) (op Op, has parts, err error) {
 			}
 			seen |= 1 << i
 		}
+
 		switch string(field.Name) {
 		case "index":
 			op.Index, err = parseInt[int]("index", raw)
@@ -197,7 +210,8 @@ func parseOp(line []byte, known names) (op Op, has parts, err error) {
 		case "time":
 			var ns int64
 			ns, err = parseInt[int64]("time", raw)
-			op.Time, has.time = time.Duration(ns), true
+			op.Time = time.Duration(ns)
+			has.time = true
 		case "type":
 			op.Type, err = parseTypeField(raw)
 		case "process":
@@ -226,6 +240,7 @@ func parseOp(line []byte, known names) (op Op, has parts, err error) {
 			has.list.from, err = parseInt[int]("eddy:from", raw)
 		}
 	}
+
 	switch {
 	case err != nil:
 		return op, has, err
@@ -273,6 +288,7 @@ func parseInt[T int | int64](key string, raw []byte) (T, error) {
 	if n, err := strconv.ParseInt(number, 10, 64); err == nil && int64(T(n)) == n {
 		return T(n), nil
 	}
+
 	x, err := strconv.ParseFloat(number, 64) // Java prints an integral double as 1.5E3
 	if err != nil || x != math.Trunc(x) || math.Abs(x) >= 1<<63 || float64(T(x)) != x {
 		return 0, fmt.Errorf("%s is %s: expected an integer", key, excerpt(raw))
@@ -294,9 +310,11 @@ func parseTypeField(raw []byte) (Type, error) {
 			return t, nil
 		}
 	}
+
 	var name string
 	if err := json.Unmarshal(raw, &name); err == nil {
-		if t, ok := parseType(strings.TrimPrefix(strings.ToLower(strings.TrimSpace(name)), ":")); ok {
+		name = strings.ToLower(strings.TrimSpace(name))
+		if t, ok := parseType(strings.TrimPrefix(name, ":")); ok {
 			return t, nil
 		}
 	}

@@ -41,6 +41,7 @@ func readFile(path string, share bool) (h History, assumed []string, err error) 
 		return nil, nil, fmt.Errorf("read history: %w", err)
 	}
 	defer file.Close()
+
 	h, assumed, err = read(file, path, share)
 	restoreValues(h, path)
 	return h, assumed, err
@@ -64,6 +65,7 @@ func read(src io.Reader, name string, share bool) (h History, assumed []string, 
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", name, err)
 	}
+
 	switch format {
 	case formatEDN:
 		return readEDN(text, name, share)
@@ -72,8 +74,9 @@ func read(src io.Reader, name string, share bool) (h History, assumed []string, 
 	case formatJSONValues:
 		return readJSONValues(text, name)
 	}
-	size := int64(0)
-	if file, is := src.(*os.File); is {
+
+	var size int64
+	if file, ok := src.(*os.File); ok {
 		if info, err := file.Stat(); err == nil {
 			size = info.Size()
 		}
@@ -87,10 +90,12 @@ func pasted(src *bufio.Reader) (*bufio.Reader, error) {
 	start, _ := src.Peek(1 << 10)
 	above := heading().Find(start)
 	_, _ = src.Discard(len(above)) // cannot fail after the Peek
-	fenced, withNumbers := bytes.Contains(above, fence), numbered().Match(start[len(above):])
+	fenced := bytes.Contains(above, fence)
+	withNumbers := numbered().Match(start[len(above):])
 	if !fenced && !withNumbers {
 		return src, nil
 	}
+
 	text, err := io.ReadAll(src)
 	if fenced {
 		text, _, _ = bytes.Cut(text, fence)
@@ -118,13 +123,15 @@ func formatOf(src *bufio.Reader) (format, error) {
 	if err != nil && !errors.Is(err, io.EOF) {
 		return 0, err
 	}
+
 	text := bytes.TrimLeft(start, blanks)
 	inside := bytes.TrimLeft(text, blanks+"[")
 	switch {
 	case len(text) == 0:
 		return formatJSONLines, nil
 	case bytes.HasPrefix(text, []byte("JEPSEN")):
-		return 0, fmt.Errorf("this file is in Jepsen's binary format: expected the history.edn or history.txt that Jepsen writes next to it")
+		return 0, fmt.Errorf("this file is in Jepsen's binary format: " +
+			"expected the history.edn or history.txt that Jepsen writes next to it")
 	case text[0] == '[' && isJSONObject(inside):
 		return formatJSONValues, nil
 	case text[0] == ';' || text[0] == '#' || text[0] == '[' || text[0] == '(':
@@ -139,7 +146,8 @@ func formatOf(src *bufio.Reader) (format, error) {
 		return formatOpLines, nil
 	}
 	return 0, fmt.Errorf("the file starts with %q: expected operations, one per line, "+
-		"as JSON ({\"index\":0,...}) or as Maelstrom's EDN ({:index 0, ...}); docs/verdicts.md lists the other formats", excerpt(firstLine(text)))
+		"as JSON ({\"index\":0,...}) or as Maelstrom's EDN ({:index 0, ...}); docs/verdicts.md lists the other formats",
+		excerpt(firstLine(text)))
 }
 
 // blanks lists the characters that may separate operations.
@@ -162,9 +170,17 @@ func readEDN(src io.Reader, name string, share bool) (h History, assumed []strin
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", name, err)
 	}
-	if h, assumed, err := readLines(bufio.NewReader(bytes.NewReader(text)), int64(len(text)), name, ednLine, share); err == nil {
+
+	// Most histories have one map on each line, which allows them to be parsed in parallel.
+	lines := bufio.NewReader(bytes.NewReader(text))
+	if h, assumed, err := readLines(lines, int64(len(text)), name, ednLine, share); err == nil {
 		return h, assumed, nil
 	}
+	return readEDNForms(text, name)
+}
+
+// readEDNForms reads a history in EDN form by form, regardless of its line breaks.
+func readEDNForms(text []byte, name string) (h History, assumed []string, err error) {
 	r := &ednReader{src: text}
 	var a assumptions
 	open := 0 // number of vectors and lists that are still open
@@ -175,6 +191,7 @@ func readEDN(src io.Reader, name string, share bool) (h History, assumed []strin
 		if r.pos == len(r.src) && open == 0 {
 			return a.whole(h, name)
 		}
+
 		switch c := r.peek(0); {
 		case c == '[' || c == '(':
 			open++
@@ -185,6 +202,7 @@ func readEDN(src io.Reader, name string, share bool) (h History, assumed []strin
 			r.pos++
 			continue
 		}
+
 		start := *r // save the position; computing its line number is slow, so that is done only on error
 		form, err := r.required(nil, "an operation or the end of the vector")
 		if err != nil && r.line() != start.line() {
@@ -199,8 +217,9 @@ func readEDN(src io.Reader, name string, share bool) (h History, assumed []strin
 	}
 }
 
-// exceptionData matches the data of an exception, and the key that follows it. Maelstrom stores a malformed reply there,
-// and prints its field names as keywords even if they contain spaces or brackets. The exception's message repeats it.
+// exceptionData matches the data of an exception, and the key that follows it. Maelstrom stores a malformed reply
+// there, and prints its field names as keywords even if they contain spaces or brackets. The exception's message
+// repeats the reply.
 var exceptionData = lazy.Regexp(`, :data \{:type :malformed-rpc-response, .*?\}(, :at \[|\}, :error ")`)
 
 // ednLine converts a line that holds one complete EDN map to JSON.
@@ -218,8 +237,10 @@ func ednLine(line []byte) (json.RawMessage, error) {
 // appendOp parses a form as an operation and appends it to h.
 func appendOp(h *History, form json.RawMessage, a *assumptions) error {
 	if form[0] != '{' {
-		return fmt.Errorf("%s is not an operation: expected a map such as {:index 0, :time 0, :type :invoke, :process 0, :f :read, :value nil}", excerpt(form))
+		return fmt.Errorf("%s is not an operation: expected a map such as "+
+			"{:index 0, :time 0, :type :invoke, :process 0, :f :read, :value nil}", excerpt(form))
 	}
+
 	op, has, err := parseOp(form, nil)
 	if err != nil {
 		return err
@@ -242,12 +263,14 @@ func ReadResults(src io.Reader, name string) (json.RawMessage, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
+
 	results, r, err := ednToJSON(edn)
 	if err != nil {
 		return nil, fmt.Errorf("%s, line %d: %w", name, r.line(), err)
 	}
 	if results[0] != '{' {
-		return nil, fmt.Errorf("%s: the file contains %s: expected a map such as {:workload {...}, :valid? true}", name, excerpt(results))
+		return nil, fmt.Errorf("%s: the file contains %s: expected a map such as {:workload {...}, :valid? true}",
+			name, excerpt(results))
 	}
 	return results, nil
 }

@@ -14,21 +14,28 @@ func restoreValues(h History, path string) {
 	if !isEDN || !slices.ContainsFunc(h, hasGeneratedValue) {
 		return
 	}
-	same := func(a, b Op) bool {
-		return a.Process == b.Process && a.Type == b.Type && a.F == b.F && (a.F != "send" || bytes.Equal(a.Value, b.Value))
-	}
+
 	for _, name := range []string{base + ".txt", base + ".txt.gz"} {
 		printed, _ := ReadFile(name) // After an error, there are too few operations.
-		if len(printed) < len(h) || !slices.EqualFunc(h, printed[:len(h)], same) {
+		if len(printed) < len(h) || !slices.EqualFunc(h, printed[:len(h)], sameOperation) {
 			continue
 		}
 		for i, op := range h {
 			if hasGeneratedValue(op) {
-				h[i].Value, h[i].List = printed[i].Value, printed[i].List
+				h[i].Value = printed[i].Value
+				h[i].List = printed[i].List
 			}
 		}
 		return
 	}
+}
+
+// sameOperation reports whether a and b may be the same operation of a kafka run. It compares only the values of sends.
+func sameOperation(a, b Op) bool {
+	if a.Process != b.Process || a.Type != b.Type || a.F != b.F {
+		return false
+	}
+	return a.F != "send" || bytes.Equal(a.Value, b.Value)
 }
 
 // hasGeneratedValue reports whether op is a successful poll without a result, or an assign whose keys are numbers
