@@ -39,9 +39,11 @@ func (s *finalScript) Next(now time.Duration, rng *rand.Rand) (inv workload.Invo
 		s.crashed = true
 		return workload.Invocation{F: "crash", Final: true}, now, true
 	case !s.assigned:
-		s.assigned, s.pollDue = true, max(now, s.pollDue)
+		s.assigned = true
+		s.pollDue = max(now, s.pollDue)
 		return workload.Invocation{F: "assign", Value: keyList(s.keys), Final: true}, now, true
 	}
+
 	due = max(now, s.pollDue)
 	s.pollDue = due + workload.Stagger(rng, finalPollMean)
 	return workload.Invocation{F: "poll", Value: pollValue, Final: true}, due, true

@@ -49,13 +49,17 @@ const (
 
 func newGenerator(s workload.Setting, _ *rand.Rand) workload.Generator {
 	g := &generator{
-		pool: workload.NewKeyPool(s.Options), now: s.Now, assignOneIn: laterAssignOneIn,
-		crashMean: crashInterval / time.Duration(max(1, s.Workers)), crashDue: s.Now(),
-		behind: make(map[string]seen),
+		pool:        workload.NewKeyPool(s.Options),
+		now:         s.Now,
+		assignOneIn: laterAssignOneIn,
+		crashMean:   crashInterval / time.Duration(max(1, s.Workers)),
+		crashDue:    s.Now(),
+		behind:      make(map[string]seen),
 	}
 	if s.Options.OfficialClients {
 		g.assignOneIn = officialAssignOneIn
 	}
+
 	if s.LoadTest {
 		return newLoad(g, s)
 	}
@@ -68,6 +72,7 @@ func (g *generator) Next(rng *rand.Rand) workload.Invocation {
 		g.crashDue = now + workload.Stagger(rng, g.crashMean)
 		return workload.Invocation{F: "crash"}
 	}
+
 	op := g.drawn
 	if op.key == "" {
 		op = g.draw(rng)
@@ -76,6 +81,7 @@ func (g *generator) Next(rng *rand.Rand) workload.Invocation {
 	if rng.IntN(g.assignOneIn) > 0 {
 		return op.inv
 	}
+
 	g.drawn = op
 	keys := []string{op.key}
 	if len(g.behind) > 0 && rng.IntN(catchUpOneIn) == 0 {
@@ -93,7 +99,9 @@ func (g *generator) draw(rng *rand.Rand) keyed {
 	if !write {
 		return keyed{key, workload.Invocation{F: "poll", Value: pollValue}}
 	}
-	return keyed{key, workload.Invocation{F: "send", Value: sendValue(key, strconv.AppendInt(make([]byte, 0, 20), int64(value), 10))}}
+
+	message := strconv.AppendInt(make([]byte, 0, 20), int64(value), 10)
+	return keyed{key, workload.Invocation{F: "send", Value: sendValue(key, message)}}
 }
 
 // Ended records the offsets of sends and polls.
@@ -101,6 +109,7 @@ func (g *generator) Ended(inv workload.Invocation, done workload.Completion) {
 	if done.Type != history.OK {
 		return
 	}
+
 	switch inv.F {
 	case "send":
 		key, offset := sentOffset(done.Value)
@@ -122,6 +131,7 @@ func (g *generator) Ended(inv workload.Invocation, done workload.Completion) {
 
 func (g *generator) knownOffsets() offsets { return g.known }
 
+// reach returns the highest offsets that were sent to a key and polled from it, as far as they are remembered.
 func (g *generator) reach(key string) seen {
 	if s, ok := g.behind[key]; ok {
 		return s

@@ -36,10 +36,27 @@ func New() workload.Workload {
 		Uses:         []string{"key-count", "max-writes-per-key", "official-clients"},
 		NewGenerator: newGenerator,
 		NewClient:    newClient,
-		Calls: []workload.Call{
-			{F: "assign", Reply: workload.Schema{Type: "list_committed_offsets_ok", Field: "offsets", Kind: offsetsKind}, Idempotent: true},
-			{F: "poll", Example: `[["poll"]]`, Reply: workload.Schema{Type: "poll_ok", Field: "msgs", Kind: messagesKind}},
-			{F: "send", Example: `[["send","1",7777]]`, Reply: workload.Schema{Type: "send_ok", Field: "offset", Kind: offsetKind}},
+		Calls:        calls(),
+	}
+}
+
+// calls describes the first request of each operation, and its reply.
+func calls() []workload.Call {
+	return []workload.Call{
+		{
+			F:          "assign",
+			Reply:      workload.Schema{Type: "list_committed_offsets_ok", Field: "offsets", Kind: offsetsKind},
+			Idempotent: true,
+		},
+		{
+			F:       "poll",
+			Example: `[["poll"]]`,
+			Reply:   workload.Schema{Type: "poll_ok", Field: "msgs", Kind: messagesKind},
+		},
+		{
+			F:       "send",
+			Example: `[["send","1",7777]]`,
+			Reply:   workload.Schema{Type: "send_ok", Field: "offset", Kind: offsetKind},
 		},
 	}
 }
@@ -48,7 +65,11 @@ func New() workload.Workload {
 var (
 	offsetKind   = &workload.Kind{Form: "an integer", Not: "a 64-bit integer", Admits: isOffset}
 	offsetsKind  = &workload.Kind{Form: "{key: offset, ...}", Not: "an object of 64-bit integers", Admits: isOffsets}
-	messagesKind = &workload.Kind{Form: "{key: [[offset, message], ...], ...}", Not: "an object of lists of [offset, message] pairs with 64-bit offsets", Admits: isMessages}
+	messagesKind = &workload.Kind{
+		Form:   "{key: [[offset, message], ...], ...}",
+		Not:    "an object of lists of [offset, message] pairs with 64-bit offsets",
+		Admits: isMessages,
+	}
 )
 
 // requestBytes is enough for a usual request with its msg_id, apart from its offsets.
@@ -63,12 +84,12 @@ var (
 var commitReply = workload.Schema{Type: "commit_offsets_ok"}
 
 // rejectedCommit is the remark about a definite error, after which Maelstrom's client would have other positions.
-const rejectedCommit = "rejected a commit_offsets with a definite error; Maelstrom's client would then skip the messages" +
-	" that it has just polled, which can make the run invalid there"
+const rejectedCommit = "rejected a commit_offsets with a definite error; Maelstrom's client would then skip " +
+	"the messages that it has just polled, which can make the run invalid there"
 
 // skippedMessages replaces rejectedCommit for an official client.
-const skippedMessages = "rejected a commit_offsets with a definite error; as in Maelstrom, the client then skips the messages" +
-	" that it has just polled, which can make the run invalid with a poll-skip"
+const skippedMessages = "rejected a commit_offsets with a definite error; as in Maelstrom, the client then skips " +
+	"the messages that it has just polled, which can make the run invalid with a poll-skip"
 
 // client keeps the position of the next poll for each of its assigned keys.
 type client struct {
@@ -92,7 +113,9 @@ func (c *client) Configure(o workload.Options) { c.official = o.OfficialClients 
 // Invoke starts an operation. A crash completes immediately with an unknown outcome, so that a new process takes over.
 // An assign in the final phase starts at the beginning of each log and needs no request.
 func (c *client) Invoke(inv workload.Invocation) workload.Step {
-	c.inv, c.committing = inv, false
+	c.inv = inv
+	c.committing = false
+
 	switch {
 	case inv.F == "crash":
 		return workload.Step{Done: workload.Completion{Type: history.Info}}
@@ -105,9 +128,12 @@ func (c *client) Invoke(inv workload.Invocation) workload.Step {
 	case inv.F == "poll":
 		return workload.Ask(c.positions.request("poll"))
 	}
+
 	c.key, c.message = sendOf(inv.Value)
-	body := append(make([]byte, 0, requestBytes), `{"type":"send","key":`...)
-	body = append(jsontext.AppendString(body, c.key), `,"msg":`...)
+	body := make([]byte, 0, requestBytes)
+	body = append(body, `{"type":"send","key":`...)
+	body = jsontext.AppendString(body, c.key)
+	body = append(body, `,"msg":`...)
 	return workload.Ask(append(body, c.message...))
 }
 
@@ -115,16 +141,9 @@ func (c *client) Invoke(inv workload.Invocation) workload.Step {
 func (c *client) Answered(r workload.Reply) workload.Step {
 	call := c.workload.Call(c.inv.F)
 	if r.Type == "error" {
-		done := c.workload.Failed(c.inv, call, workload.ParseError(r))
-		if c.committing && done.Type == history.Fail {
-			done.Remark = rejectedCommit
-			if c.official {
-				c.adoptPositions()
-				done.Remark = skippedMessages
-			}
-		}
-		return workload.Step{Done: done}
+		return c.rejected(call, workload.ParseError(r))
 	}
+
 	want := call.Reply
 	if c.committing {
 		want = commitReply
@@ -133,6 +152,7 @@ func (c *client) Answered(r workload.Reply) workload.Step {
 	if err != nil {
 		return workload.Step{Done: workload.Malformed(c.inv, err.(*workload.MalformedError))}
 	}
+
 	switch {
 	case c.committing:
 		return c.showPolled()
@@ -142,9 +162,27 @@ func (c *client) Answered(r workload.Reply) workload.Step {
 	case c.inv.F == "poll":
 		return c.advance(field)
 	}
-	sent := append(append(make([]byte, 0, 32), '['), field...)
-	sent = append(append(append(sent, ','), c.message...), ']')
+
+	sent := make([]byte, 0, 32)
+	sent = append(sent, '[')
+	sent = append(sent, field...)
+	sent = append(sent, ',')
+	sent = append(sent, c.message...)
+	sent = append(sent, ']')
 	return workload.Step{Done: workload.Completion{Type: history.OK, Value: sendValue(c.key, sent)}}
+}
+
+// rejected completes an operation whose latest request received an error reply.
+func (c *client) rejected(call *workload.Call, e workload.RPCError) workload.Step {
+	done := c.workload.Failed(c.inv, call, e)
+	if c.committing && done.Type == history.Fail {
+		done.Remark = rejectedCommit
+		if c.official {
+			c.adoptPositions()
+			done.Remark = skippedMessages
+		}
+	}
+	return workload.Step{Done: done}
 }
 
 // TimedOut completes the operation, regardless of which of its requests timed out.
@@ -165,11 +203,13 @@ func (c *client) assign() {
 // if the commit succeeds. Otherwise the messages do not appear in the history, so they must be polled again. An
 // official client skips them instead.
 func (c *client) advance(messages json.RawMessage) workload.Step {
-	c.polled, c.next = messages, c.next[:0]
+	c.polled = messages
+	c.next = c.next[:0]
+
 	var highest offsets
-	eachPolled(messages, func(key string, offset int64, any bool) {
-		next := int64(0)
-		if any {
+	eachPolled(messages, func(key string, offset int64, hasMessages bool) {
+		var next int64
+		if hasMessages {
 			next = offset + 1
 			highest.raise(key, max(0, offset))
 		}
@@ -178,6 +218,7 @@ func (c *client) advance(messages json.RawMessage) workload.Step {
 	if len(highest.all) == 0 {
 		return c.showPolled()
 	}
+
 	c.committing = true
 	return workload.Ask(highest.request("commit_offsets"))
 }
@@ -189,6 +230,7 @@ func (c *client) adoptPositions() {
 	}
 }
 
+// showPolled completes a poll successfully with the messages that it returned.
 func (c *client) showPolled() workload.Step {
 	c.adoptPositions()
 	value := emptyPollValue
@@ -201,9 +243,12 @@ func (c *client) showPolled() workload.Step {
 // sendValue builds the value of a send operation. In an invocation, message is the message itself. In a completion, it
 // is the pair [offset, message].
 func sendValue(key string, message []byte) json.RawMessage {
-	value := append(make([]byte, 0, len(`[["send","",]]`)+len(key)+len(message)), `[["send",`...)
-	value = append(jsontext.AppendString(value, key), ',')
-	return append(append(value, message...), "]]"...)
+	value := make([]byte, 0, len(`[["send","",]]`)+len(key)+len(message))
+	value = append(value, `[["send",`...)
+	value = jsontext.AppendString(value, key)
+	value = append(value, ',')
+	value = append(value, message...)
+	return append(value, "]]"...)
 }
 
 // sendOf extracts the key and the message from the value of a send operation.
@@ -238,6 +283,7 @@ func isOffset(value []byte) bool {
 }
 
 func isOffsets(value []byte) bool {
-	good := true
-	return jsontext.EachField(value, func(_ string, offset []byte) { good = good && isOffset(offset) }) && good
+	allOffsets := true
+	isObject := jsontext.EachField(value, func(_ string, offset []byte) { allOffsets = allOffsets && isOffset(offset) })
+	return isObject && allOffsets
 }

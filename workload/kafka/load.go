@@ -14,41 +14,51 @@ type load struct {
 	*generator
 	workers int
 	pollers int           // the workers below this number poll
-	hasKeys map[int]int   // by worker, the process whose assign has succeeded, plus 1
-	pending map[*byte]int // by the first byte of its value, the worker of each open assign
-	process []int         // by worker, the process of its latest assign
+	hasKeys map[int]int   // for each worker, 1 plus the process whose assign has succeeded
+	pending map[*byte]int // worker of each open assign, keyed by the address of the assign's value
+	process []int         // for each worker, the process of its latest assign
 }
 
 var _ workload.Assigner = (*load)(nil)
 
 func newLoad(g *generator, s workload.Setting) *load {
 	return &load{
-		generator: g, workers: s.Workers, pollers: min(s.Workers, 2*max(1, s.Nodes)),
-		hasKeys: make(map[int]int), pending: make(map[*byte]int), process: make([]int, s.Workers),
+		generator: g,
+		workers:   s.Workers,
+		pollers:   min(s.Workers, 2*max(1, s.Nodes)),
+		hasKeys:   make(map[int]int),
+		pending:   make(map[*byte]int),
+		process:   make([]int, s.Workers),
 	}
 }
 
 // Assign returns the next operation and a worker for it.
 func (l *load) Assign(pool workload.Pool, rng *rand.Rand) (worker int, inv workload.Invocation) {
 	free := func(below int) (int, bool) {
-		if worker, any := pool.Free(rng.IntN(below), below); any {
+		if worker, found := pool.Free(rng.IntN(below), below); found {
 			return worker, true
 		}
 		return pool.Free(0, below)
 	}
-	if inv = l.Next(rng); inv.F != "poll" && inv.F != "assign" {
+
+	inv = l.Next(rng)
+	if inv.F != "poll" && inv.F != "assign" {
 		worker, _ = free(l.workers)
 		return worker, inv
 	}
-	worker, any := free(l.pollers)
-	for ; !any; worker, any = free(l.pollers) {
+
+	worker, found := free(l.pollers)
+	for !found {
 		l.pollers = min(l.workers, 2*l.pollers)
+		worker, found = free(l.pollers)
 	}
+
 	if inv.F == "poll" && l.hasKeys[worker] != pool.Process(worker)+1 {
 		inv = workload.Invocation{F: "assign", Value: keyList([]string{l.draw(rng).key})}
 	}
 	if inv.F == "assign" {
-		l.pending[&inv.Value[0]], l.process[worker] = worker, pool.Process(worker)
+		l.pending[&inv.Value[0]] = worker
+		l.process[worker] = pool.Process(worker)
 	}
 	return worker, inv
 }

@@ -58,9 +58,11 @@ func (o *offsets) raise(key string, offset int64) {
 
 // add adds a new key.
 func (o *offsets) add(key string, offset int64) {
-	if o.all = append(o.all, keyOffset{key, offset}); len(o.all) <= unindexedMax {
+	o.all = append(o.all, keyOffset{key, offset})
+	if len(o.all) <= unindexedMax {
 		return
 	}
+
 	if o.index == nil {
 		o.index = make(map[string]int, 2*len(o.all))
 	}
@@ -72,12 +74,16 @@ func (o *offsets) add(key string, offset int64) {
 // request returns the unfinished body of a request that has the offsets as its field "offsets".
 func (o *offsets) request(typ string) []byte {
 	dst := make([]byte, 0, requestBytes+len(o.all)*len(`"1234":12345,`))
-	dst = append(append(append(dst, `{"type":"`...), typ...), `","offsets":{`...)
+	dst = append(dst, `{"type":"`...)
+	dst = append(dst, typ...)
+	dst = append(dst, `","offsets":{`...)
+
 	for i, e := range o.all {
 		if i > 0 {
 			dst = append(dst, ',')
 		}
-		dst = append(jsontext.AppendString(dst, e.key), ':')
+		dst = jsontext.AppendString(dst, e.key)
+		dst = append(dst, ':')
 		dst = strconv.AppendInt(dst, e.offset, 10)
 	}
 	return append(dst, '}')

@@ -9,7 +9,9 @@ import (
 
 // Chart plots the lag of each poll before the recovery phase. The lag rises during a partition.
 func (k *Results) Chart() *report.Chart {
-	c := &report.Chart{Title: "realtime lag of each poll: the age of the oldest message that the process had not yet polled"}
+	c := &report.Chart{
+		Title: "realtime lag of each poll: the age of the oldest message that the process had not yet polled",
+	}
 	for _, l := range k.Lags {
 		if l.Final {
 			continue
@@ -21,8 +23,10 @@ func (k *Results) Chart() *report.Chart {
 	if len(c.Marks) == 0 {
 		return nil
 	}
+
 	if q := k.RealtimeLags; q != nil {
-		c.RuleMs, c.Rule = float64(q.P99Ms), fmt.Sprintf("99 %% within %s ms", report.Grouped(int(q.P99Ms)))
+		c.RuleMs = float64(q.P99Ms)
+		c.Rule = fmt.Sprintf("99 %% within %s ms", report.Grouped(int(q.P99Ms)))
 	}
 	return c
 }

@@ -13,10 +13,12 @@ import (
 // isMessages reports whether a value has the form of a poll's messages.
 func isMessages(value []byte) bool { return scanPolled(value, func([]byte, int64, bool) {}) }
 
-// eachPolled calls f for each key in the messages of a poll, with its highest offset. any is false without messages.
-// It ignores the text after the messages.
-func eachPolled(messages []byte, f func(key string, offset int64, any bool)) {
-	scanPolled(messages, func(quoted []byte, offset int64, any bool) { f(jsontext.Unquote(quoted), offset, any) })
+// eachPolled calls f for each key in the messages of a poll, with the key's highest offset and whether it has any
+// messages. It ignores the text after the messages.
+func eachPolled(messages []byte, f func(key string, offset int64, hasMessages bool)) {
+	scanPolled(messages, func(quoted []byte, offset int64, hasMessages bool) {
+		f(jsontext.Unquote(quoted), offset, hasMessages)
+	})
 }
 
 // polledOf returns the value of a completed poll, [["poll", messages]], from the beginning of its messages.
@@ -26,29 +28,36 @@ func polledOf(value []byte) []byte {
 }
 
 // scanPolled is like eachPolled, but does not decode the keys. It stops and returns false if the form is wrong.
-func scanPolled(text []byte, f func(quoted []byte, offset int64, any bool)) (ok bool) {
+func scanPolled(text []byte, f func(quoted []byte, offset int64, hasMessages bool)) (ok bool) {
 	if tokenAt(text, 0) != '{' {
 		return false
 	}
+
 	for i := afterToken(text, 0); tokenAt(text, i) == '"'; i = afterComma(text, i) {
 		end := jsontext.SkipString(text, i)
-		quoted, highest, any := text[i:end], int64(-1), false
-		switch i = afterToken(text, end); tokenAt(text, i) {
+		quoted := text[i:end]
+		i = afterToken(text, end)
+
+		highest := int64(-1)
+		hasMessages := false
+		switch tokenAt(text, i) {
 		case 'n':
 			i += len("null")
 		case '[':
 			for i = afterToken(text, i); tokenAt(text, i) != ']'; i = afterComma(text, i) {
 				var offset int64
-				if offset, i, ok = scanPair(text, i); !ok {
+				offset, i, ok = scanPair(text, i)
+				if !ok {
 					return false
 				}
-				highest, any = max(highest, offset), true
+				highest = max(highest, offset)
+				hasMessages = true
 			}
 			i++
 		default:
 			return false
 		}
-		f(quoted, highest, any)
+		f(quoted, highest, hasMessages)
 	}
 	return true
 }
@@ -58,11 +67,14 @@ func scanPair(text []byte, i int) (offset int64, end int, ok bool) {
 	if tokenAt(text, i) != '[' {
 		return 0, 0, false
 	}
+
 	i = afterToken(text, i)
 	end = jsontext.SkipValue(text, i)
-	if offset, ok = offsetOf(text[i:end]); !ok || tokenAt(text, end) != ',' {
+	offset, ok = offsetOf(text[i:end])
+	if !ok || tokenAt(text, end) != ',' {
 		return 0, 0, false
 	}
+
 	end = jsontext.SkipValue(text, afterToken(text, end))
 	return offset, afterToken(text, end), tokenAt(text, end) == ']'
 }
@@ -82,7 +94,8 @@ func offsetOf(value []byte) (offset int64, ok bool) {
 
 // tokenAt returns the first byte from position i on that is not white space, or 0 if there is none.
 func tokenAt(text []byte, i int) byte {
-	if i = jsontext.SkipSpace(text, i); i < len(text) {
+	i = jsontext.SkipSpace(text, i)
+	if i < len(text) {
 		return text[i]
 	}
 	return 0
@@ -95,7 +108,8 @@ func afterToken(text []byte, i int) int {
 
 // afterComma skips white space, and a comma if there is one.
 func afterComma(text []byte, i int) int {
-	if i = jsontext.SkipSpace(text, i); i < len(text) && text[i] == ',' {
+	i = jsontext.SkipSpace(text, i)
+	if i < len(text) && text[i] == ',' {
 		return jsontext.SkipSpace(text, i+1)
 	}
 	return i

@@ -78,13 +78,18 @@ type Messages struct {
 
 // allowedAnomalies lists the anomalies that, as in Maelstrom, do not make a run invalid. Eddy's analysis never reports
 // them, so they occur only in results that Maelstrom stored.
-var allowedAnomalies = []string{"int-send-skip", "G0", "G0-process", "G0-realtime", "PL-1-cycle-exists", "strong-PL-1-cycle-exists"}
+var allowedAnomalies = []string{
+	"int-send-skip", "G0", "G0-process", "G0-realtime", "PL-1-cycle-exists", "strong-PL-1-cycle-exists",
+}
 
-func check(h history.History, pairs history.Pairing, options checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
+func check(
+	h history.History, pairs history.Pairing, options checker.Options,
+) (checker.WorkloadResults, []checker.Witness, error) {
 	found, err := analysis.Analyze(h, pairs, options.NodeOf)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	if options.Unfinished { // The run was cut short, and a later poll could still have returned these messages.
 		found.Unseen = nil
 		delete(found.Cases, analysis.LostWrite)
@@ -93,16 +98,27 @@ func check(h history.History, pairs history.Pairing, options checker.Options) (c
 	if !options.Strict {
 		delete(found.Cases, analysis.CommitWentBack)
 	}
-	k := &Results{
-		BadErrorTypes: []string{}, ErrorTypes: []string{}, InfoTxnCauses: causesOf(found.Unknown),
-		Anomalies: map[string]Anomaly{},
-		Messages:  &Messages{Keys: found.Keys, Acknowledged: found.Sent, Polled: found.Polled},
 
-		unfinished: options.Unfinished,
+	k := &Results{
+		BadErrorTypes: []string{},
+		ErrorTypes:    []string{},
+		InfoTxnCauses: causesOf(found.Unknown),
+		Anomalies:     map[string]Anomaly{},
+		Messages:      &Messages{Keys: found.Keys, Acknowledged: found.Sent, Polled: found.Polled},
+		unfinished:    options.Unfinished,
 	}
 	if len(wentBack) > 0 && !options.Strict {
-		k.strictFindings = []string{fmt.Sprintf("%s: %s", analysis.CommitWentBack, describe(analysis.CommitWentBack, wentBack[0]))}
+		first := describe(analysis.CommitWentBack, wentBack[0])
+		k.strictFindings = []string{fmt.Sprintf("%s: %s", analysis.CommitWentBack, first)}
 	}
+	k.setLags(found)
+	k.setAnomalies(h, found)
+	k.Valid = checker.VerdictOf(len(k.BadErrorTypes) == 0)
+	return k, witnessesOf(h, k.BadErrorTypes, found), nil
+}
+
+// setLags records the lag of each poll, the quantiles of these lags, and the largest one.
+func (k *Results) setLags(found *analysis.Analysis) {
 	k.Lags = found.Lags
 	var lagsMs []int64
 	for _, lag := range found.Lags {
@@ -111,9 +127,20 @@ func check(h history.History, pairs history.Pairing, options checker.Options) (c
 		}
 	}
 	k.RealtimeLags = checker.QuantilesOf(lagsMs)
+
 	if lag := found.Lag; lag != nil {
-		k.WorstRealtimeLag = Lag{TimeS: float64(lag.TimeNs) / 1e9, Process: &lag.Process, Key: jsontext.AppendString(nil, lag.Key), LagS: float64(lag.LagNs) / 1e9, Final: lag.Final}
+		k.WorstRealtimeLag = Lag{
+			TimeS:   float64(lag.TimeNs) / 1e9,
+			Process: &lag.Process,
+			Key:     jsontext.AppendString(nil, lag.Key),
+			LagS:    float64(lag.LagNs) / 1e9,
+			Final:   lag.Final,
+		}
 	}
+}
+
+// setAnomalies records the anomalies that were found, and lists those that make the run invalid.
+func (k *Results) setAnomalies(h history.History, found *analysis.Analysis) {
 	for kind, cases := range found.Cases {
 		k.Anomalies[kind] = Anomaly{Count: len(cases), Errs: jepsenCases(h, kind, telling(kind, cases))}
 		k.ErrorTypes = append(k.ErrorTypes, kind)
@@ -122,14 +149,13 @@ func check(h history.History, pairs history.Pairing, options checker.Options) (c
 		k.Unseen = unseenOf(found)
 		k.ErrorTypes = append(k.ErrorTypes, analysis.Unseen)
 	}
+
 	slices.Sort(k.ErrorTypes)
 	for _, kind := range k.ErrorTypes {
 		if !slices.Contains(allowedAnomalies, kind) {
 			k.BadErrorTypes = append(k.BadErrorTypes, kind)
 		}
 	}
-	k.Valid = checker.VerdictOf(len(k.BadErrorTypes) == 0)
-	return k, witnessesOf(h, k.BadErrorTypes, found), nil
 }
 
 // causesOf returns the distinct errors of operations, in the order of the history.
@@ -161,6 +187,7 @@ func unseenOf(found *analysis.Analysis) *Unseen {
 // messages. Unlike Jepsen, it does not list all lost writes, because each case includes its operations.
 func telling(kind string, cases []analysis.Case) []analysis.Case {
 	const listMax, jumpsMax = 32, 8
+
 	cases = slices.Clone(cases)
 	switch kind {
 	case analysis.Duplicate:
@@ -184,13 +211,17 @@ func (k *Results) MarshalJSON() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for _, kind := range slices.Sorted(maps.Keys(k.Anomalies)) {
 		each, err := json.Marshal(k.Anomalies[kind])
 		if err != nil {
 			return nil, err
 		}
-		text = append(jsontext.AppendString(append(text[:len(text)-1], ','), kind), ':')
-		text = append(append(text, each...), '}')
+		text = append(text[:len(text)-1], ',') // replace the closing brace
+		text = jsontext.AppendString(text, kind)
+		text = append(text, ':')
+		text = append(text, each...)
+		text = append(text, '}')
 	}
 	return text, nil
 }
@@ -206,6 +237,7 @@ func (k *Results) UnmarshalJSON(data []byte) error {
 	if err := json.Unmarshal(data, &all); err != nil {
 		return err
 	}
+
 	k.Anomalies = map[string]Anomaly{}
 	for kind, raw := range all {
 		if !strings.Contains(string(raw), `"count"`) {

@@ -49,7 +49,6 @@ func jepsenCases(h history.History, kind string, cases []analysis.Case) []json.R
 }
 
 func jepsenCaseOf(h history.History, kind string, c analysis.Case) jepsenCase {
-	e := jepsenCase{Key: jsontext.AppendString(nil, c.Key), Value: c.Value}
 	ops := make([]history.Op, len(c.Ops))
 	for i, at := range c.Ops {
 		ops[i] = h[at]
@@ -61,25 +60,43 @@ func jepsenCaseOf(h history.History, kind string, c analysis.Case) jepsenCase {
 		}
 		return &ops[i]
 	}
+
+	e := jepsenCase{Key: jsontext.AppendString(nil, c.Key), Value: c.Value}
 	switch kind {
 	case analysis.InconsistentOffsets:
-		e.Offset, e.Index, e.Values = &c.Offset, &c.Index, c.Values
+		e.Offset = &c.Offset
+		e.Index = &c.Index
+		e.Values = c.Values
 	case analysis.CommitWentBack:
-		e.Offsets, e.Ops = c.Offsets, ops
+		e.Offsets = c.Offsets
+		e.Ops = ops
 	case analysis.Duplicate:
-		e.Count, e.Offsets = len(c.Offsets), c.Offsets
+		e.Count = len(c.Offsets)
+		e.Offsets = c.Offsets
 	case analysis.InternalPollSkip, analysis.InternalNonmonotonicPoll:
-		e.Values, e.Delta, e.Skipped, e.Op = c.Values, &c.Delta, c.Skipped, op(0)
+		e.Values = c.Values
+		e.Delta = &c.Delta
+		e.Skipped = c.Skipped
+		e.Op = op(0)
 	case analysis.PollSkip:
-		e.Delta, e.Skipped, e.Ops = &c.Delta, c.Skipped, ops[:min(2, len(ops))]
+		e.Delta = &c.Delta
+		e.Skipped = c.Skipped
+		e.Ops = ops[:min(2, len(ops))]
 	case analysis.NonmonotonicPoll, analysis.NonmonotonicSend:
-		e.Values, e.Delta, e.Ops = c.Values, &c.Delta, ops
+		e.Values = c.Values
+		e.Delta = &c.Delta
+		e.Ops = ops
 	case analysis.LostWrite:
-		e.Index, e.MaxReadIndex, e.Writer, e.MaxRead = &c.Index, &c.MaxReadIndex, op(0), op(1)
+		e.Index = &c.Index
+		e.MaxReadIndex = &c.MaxReadIndex
+		e.Writer = op(0)
+		e.MaxRead = op(1)
 	case analysis.AbortedRead:
-		e.Writer, e.Reader = op(0), op(1)
+		e.Writer = op(0)
+		e.Reader = op(1)
 	case analysis.FutureRead:
-		e.Reader, e.Writer = op(0), op(1)
+		e.Reader = op(0)
+		e.Writer = op(1)
 	case analysis.Unsent:
 		e.Reader = op(0)
 	}
@@ -91,6 +108,7 @@ func witnessesOf(h history.History, kinds []string, found *analysis.Analysis) []
 	if len(kinds) == 0 {
 		return nil
 	}
+
 	each := max(1, checker.WitnessesMax/len(kinds))
 	var all []checker.Witness
 	for _, kind := range kinds {
@@ -116,6 +134,7 @@ func earliest[T any](cases []T, most int, ops func(T) []int) []T {
 		}
 		return math.MaxInt
 	}
+
 	cases = slices.Clone(cases)
 	slices.SortStableFunc(cases, func(a, b T) int { return cmp.Compare(shownBy(a), shownBy(b)) })
 	return cases[:min(most, len(cases))]
@@ -134,9 +153,14 @@ func witnessOf(h history.History, kind string, c analysis.Case) checker.Witness 
 }
 
 func unseenWitness(h history.History, u analysis.UnseenMessages) checker.Witness {
-	w := checker.Witness{Kind: analysis.Unseen, Value: jsontext.AppendString(nil, u.Key), Note: fmt.Sprintf("key %s: %s acknowledged but never polled: %s",
-		u.Key, report.Plural(len(u.Messages), "message", "messages"), listed(u.Messages))}
-	w.Keys, w.Elements = []string{u.Key}, elements(u.Messages)
+	w := checker.Witness{
+		Kind:  analysis.Unseen,
+		Value: jsontext.AppendString(nil, u.Key),
+		Note: fmt.Sprintf("key %s: %s acknowledged but never polled: %s",
+			u.Key, report.Plural(len(u.Messages), "message", "messages"), listed(u.Messages)),
+		Keys:     []string{u.Key},
+		Elements: elements(u.Messages),
+	}
 	for _, at := range u.Ops {
 		w.Events = append(w.Events, showing(h[at], analysis.Case{Key: u.Key}))
 	}
@@ -166,8 +190,10 @@ func describe(kind string, c analysis.Case) string {
 	value := string(c.Value)
 	var last, next string
 	if len(c.Values) > 1 {
-		last, next = string(c.Values[0]), string(c.Values[1])
+		last = string(c.Values[0])
+		next = string(c.Values[1])
 	}
+
 	switch kind {
 	case analysis.CommitWentBack:
 		now := "no committed offset"
@@ -176,7 +202,9 @@ func describe(kind string, c analysis.Case) string {
 		}
 		return key + fmt.Sprintf("a node listed %s after it had listed or acknowledged %d", now, c.Offsets[0])
 	case analysis.Duplicate:
-		return key + fmt.Sprintf("message %s has several offsets: %s", value, strings.Trim(strings.ReplaceAll(fmt.Sprint(c.Offsets[:min(checker.WitnessesMax, len(c.Offsets))]), " ", ", "), "[]"))
+		offsets := fmt.Sprint(c.Offsets[:min(checker.WitnessesMax, len(c.Offsets))])
+		offsets = strings.Trim(strings.ReplaceAll(offsets, " ", ", "), "[]")
+		return key + fmt.Sprintf("message %s has several offsets: %s", value, offsets)
 	case analysis.AbortedRead:
 		return key + fmt.Sprintf("message %s was polled although its send failed", value)
 	case analysis.FutureRead:
@@ -186,16 +214,21 @@ func describe(kind string, c analysis.Case) string {
 	case analysis.InconsistentOffsets:
 		return key + fmt.Sprintf("offset %d holds different messages: %s", c.Offset, listed(c.Values))
 	case analysis.InternalPollSkip:
-		return key + fmt.Sprintf("one poll returned message %s, then %s, and skipped %s", last, next, skipped(c.Skipped, last, next))
+		return key + fmt.Sprintf("one poll returned message %s, then %s, and skipped %s",
+			last, next, skipped(c.Skipped, last, next))
 	case analysis.PollSkip:
-		return key + fmt.Sprintf("a process polled up to message %s, then continued at %s and skipped %s", last, next, skipped(c.Skipped, last, next))
+		return key + fmt.Sprintf("a process polled up to message %s, then continued at %s and skipped %s",
+			last, next, skipped(c.Skipped, last, next))
 	case analysis.LostWrite:
-		return key + fmt.Sprintf("message %s was acknowledged but never polled, although later messages for the same key were polled", value)
+		return key + fmt.Sprintf("message %s was acknowledged but never polled, "+
+			"although later messages for the same key were polled", value)
 	}
+
 	if last == next {
 		return key + fmt.Sprintf("%s %s twice", nonmonotonic[kind], last)
 	}
-	return key + fmt.Sprintf("%s %s, then %s, which is %s earlier in the log", nonmonotonic[kind], last, next, report.Plural(-c.Delta, "position", "positions"))
+	return key + fmt.Sprintf("%s %s, then %s, which is %s earlier in the log",
+		nonmonotonic[kind], last, next, report.Plural(-c.Delta, "position", "positions"))
 }
 
 var nonmonotonic = map[string]string{

@@ -16,11 +16,14 @@ func (k *Results) WriteFigures(p *report.Page) {
 			rest = "not yet polled"
 		}
 		p.Row("messages", fmt.Sprintf("%s acknowledged in %s: %s polled, %s %s",
-			report.Grouped(m.Acknowledged), report.Plural(m.Keys, "key", "keys"), report.Grouped(m.Polled), report.Grouped(m.Acknowledged-m.Polled), rest))
+			report.Grouped(m.Acknowledged), report.Plural(m.Keys, "key", "keys"),
+			report.Grouped(m.Polled), report.Grouped(m.Acknowledged-m.Polled), rest))
 	}
+
 	p.Quantiles("realtime lag", k.RealtimeLags)
 	if lag := k.WorstRealtimeLag; lag.Process != nil && lag.LagS > 0 {
-		text := fmt.Sprintf("%.3f s, process %d at %.3f s on key %s", lag.LagS, *lag.Process, lag.TimeS, report.Clip(string(lag.Key)))
+		text := fmt.Sprintf("%.3f s, process %d at %.3f s on key %s",
+			lag.LagS, *lag.Process, lag.TimeS, report.Clip(string(lag.Key)))
 		if lag.Final {
 			text += ", in a final poll, which the row above leaves out"
 		}
@@ -33,7 +36,8 @@ func (k *Results) Summary() string {
 	if k.Messages == nil {
 		return "no anomaly found"
 	}
-	return fmt.Sprintf("%s acknowledged in %s, all polled in order", report.Plural(k.Messages.Acknowledged, "message", "messages"), report.Plural(k.Messages.Keys, "key", "keys"))
+	return fmt.Sprintf("%s acknowledged in %s, all polled in order",
+		report.Plural(k.Messages.Acknowledged, "message", "messages"), report.Plural(k.Messages.Keys, "key", "keys"))
 }
 
 // Reason lists the anomalies that make the run invalid, with their counts.
@@ -42,6 +46,7 @@ func (k *Results) Reason() string {
 	for _, kind := range k.BadErrorTypes {
 		all = append(all, fmt.Sprintf("%s %s", report.Grouped(casesOf(k, kind)), kind))
 	}
+
 	switch {
 	case len(k.Error) > 0:
 		return "the workload's checker failed"
@@ -79,13 +84,20 @@ func (k *Results) WitnessTitle() (string, int) {
 func (k *Results) WriteWitnesses(p *report.Page, loc report.Locator, witnesses []checker.Witness) {
 	for _, w := range witnesses {
 		p.Paragraph(p.Bad(w.Kind)+": ", w.Kind+": ", clipped(w.Note), "    ")
+
 		var rows [][]string
 		for _, e := range w.Events {
 			node := ""
 			if loc.NodeOf != nil {
 				node = "on " + loc.NodeOf(e.Process)
 			}
-			rows = append(rows, []string{fmt.Sprintf("process %d", e.Process), node, loc.Seconds(e.Time), fmt.Sprintf("[%d]", e.Index), clipped(e.Did)})
+			rows = append(rows, []string{
+				fmt.Sprintf("process %d", e.Process),
+				node,
+				loc.Seconds(e.Time),
+				fmt.Sprintf("[%d]", e.Index),
+				clipped(e.Did),
+			})
 		}
 		p.Table("      ", nil, rows)
 	}

@@ -98,6 +98,7 @@ func Analyze(h history.History, pairs history.Pairing, nodeOf func(process int) 
 	if err := r.read(h, pairs); err != nil {
 		return nil, err
 	}
+
 	a := &analyzer{history: h, pairs: pairs, ops: r.ops, logs: r.all, found: &Analysis{Cases: map[string][]Case{}}}
 	a.gather()
 	for _, l := range a.logs {
@@ -110,6 +111,7 @@ func Analyze(h history.History, pairs history.Pairing, nodeOf func(process int) 
 		a.unsent(l)
 		a.unseen(l)
 	}
+
 	a.processes()
 	a.commits(nodeOf)
 	return a.found, nil
@@ -147,39 +149,53 @@ func (a *analyzer) gather() {
 		ns := int64(a.history[o.at].Time)
 		switch o.f {
 		case "send":
-			m := o.messages[0]
-			l := a.logs[m.log]
-			l.facts[m.value].writer, l.facts[m.value].sent = int32(i), o.ended
-			if o.placed {
-				l.tail.reaches(m.offset, ns)
-			}
-			if o.placed && o.ended == history.OK {
-				l.place(m.offset, m.value)
-			}
+			a.gatherSend(int32(i), ns)
 		case "poll":
-			if o.repeated {
-				break // a repeated poll adds no information
-			}
-			for l, polled := range a.polled(o) {
-				if o.ended != history.Fail {
-					l.tail.reaches(highest(polled), ns)
-				}
-				for _, m := range polled {
-					l.place(m.offset, m.value)
-					if f := &l.facts[m.value]; f.reader == none && o.ended == history.OK {
-						f.reader = int32(i)
-					}
-				}
+			if !o.repeated { // a repeated poll adds no information
+				a.gatherPoll(int32(i), ns)
 			}
 		default:
 			continue
 		}
+
 		switch o.ended {
 		case history.OK:
 			a.found.EndNs = ns
 		case history.Info:
 			if op := a.history[o.at]; op.Type == history.Info {
 				a.found.Unknown = append(a.found.Unknown, op)
+			}
+		}
+	}
+}
+
+// gatherSend records the message of a send that completed at the time ns, and its offset if that is known.
+func (a *analyzer) gatherSend(op int32, ns int64) {
+	o := &a.ops[op]
+	m := o.messages[0]
+	l := a.logs[m.log]
+	l.facts[m.value].writer = op
+	l.facts[m.value].sent = o.ended
+
+	if o.placed {
+		l.tail.reaches(m.offset, ns)
+	}
+	if o.placed && o.ended == history.OK {
+		l.place(m.offset, m.value)
+	}
+}
+
+// gatherPoll records the messages and offsets of a poll that completed at the time ns.
+func (a *analyzer) gatherPoll(op int32, ns int64) {
+	o := &a.ops[op]
+	for l, polled := range a.polled(o) {
+		if o.ended != history.Fail {
+			l.tail.reaches(highest(polled), ns)
+		}
+		for _, m := range polled {
+			l.place(m.offset, m.value)
+			if f := &l.facts[m.value]; f.reader == none && o.ended == history.OK {
+				f.reader = op
 			}
 		}
 	}

@@ -17,21 +17,23 @@ type committed struct {
 // assign parses the keys of an assign operation and their committed offsets. Maelstrom's histories contain only the
 // keys.
 func (r *reader) assign(o *operation, op history.Op) (fault string) {
-	place := map[*log]int{}
-	if len(op.Value) > 0 && !jsontext.Elements(op.Value, func(key []byte) bool {
+	index := map[*log]int{}
+	addKey := func(key []byte) bool {
 		l := r.log(keyText(key))
-		place[l] = len(o.assigned)
+		index[l] = len(o.assigned)
 		o.assigned = append(o.assigned, committed{l, -1})
 		return true
-	}) {
+	}
+	if len(op.Value) > 0 && !jsontext.Elements(op.Value, addKey) {
 		return "expected a list of keys"
 	}
 	if op.Type != history.OK || op.Extra == nil {
 		return ""
 	}
+
 	o.listed = len(o.assigned) > 0
 	jsontext.Fields(op.Extra, func(key, text []byte) bool {
-		if i, assigned := place[r.log(keyText(key))]; assigned {
+		if i, assigned := index[r.log(keyText(key))]; assigned {
 			if offset, err := strconv.ParseInt(string(text), 10, 64); err == nil {
 				o.assigned[i].offset = offset
 			}
@@ -54,6 +56,7 @@ func (a *analyzer) commits(nodeOf func(process int) string) {
 	if nodeOf == nil || !slices.ContainsFunc(a.ops, func(o operation) bool { return o.listed }) {
 		return
 	}
+
 	type place struct {
 		node string
 		log  *log
@@ -62,7 +65,8 @@ func (a *analyzer) commits(nodeOf func(process int) string) {
 	kills := killsOf(a.history)
 	for i := range a.ops {
 		o := &a.ops[i]
-		if o.ended != history.OK || !o.listed && o.f != "poll" {
+		involvesCommits := o.listed || o.f == "poll"
+		if o.ended != history.OK || !involvesCommits {
 			continue
 		}
 		node := nodeOf(a.history[o.at].Process)
@@ -71,6 +75,7 @@ func (a *analyzer) commits(nodeOf func(process int) string) {
 		if started > invoked {
 			continue
 		}
+
 		raise := func(l *log, offset int64) {
 			at := place{node, l}
 			known := commits[at]
@@ -86,20 +91,36 @@ func (a *analyzer) commits(nodeOf func(process int) string) {
 				raise(l, highest(polled))
 			}
 		}
+
 		if !o.listed {
 			continue
 		}
 		for _, c := range o.assigned {
-			known := commits[place{node, c.log}]
-			for j := len(known) - 1; j >= 0 && int(a.ops[known[j].op].at) > started && known[j].offset > c.offset; j-- {
-				if int(a.ops[known[j].op].at) < invoked {
-					a.add(CommitWentBack, Case{Key: c.log.key, Offsets: []int64{known[j].offset, c.offset}, Ops: a.at(int32(i), known[j].op)})
-					break
-				}
+			if earlier, found := a.higherCommit(commits[place{node, c.log}], c.offset, started, invoked); found {
+				a.add(CommitWentBack, Case{
+					Key:     c.log.key,
+					Offsets: []int64{earlier.offset, c.offset},
+					Ops:     a.at(int32(i), earlier.op),
+				})
 			}
 			raise(c.log, c.offset)
 		}
 	}
+}
+
+// higherCommit returns the last of the known commits that exceeds offset and lies between the history positions started
+// and invoked.
+func (a *analyzer) higherCommit(known []commit, offset int64, started, invoked int) (commit, bool) {
+	for _, c := range slices.Backward(known) {
+		at := int(a.ops[c.op].at)
+		if at <= started || c.offset <= offset {
+			break
+		}
+		if at < invoked {
+			return c, true
+		}
+	}
+	return commit{}, false
 }
 
 // killsOf returns, for each node, the history positions at which it was killed.

@@ -24,6 +24,7 @@ func (c *Case) Excerpt(op history.Op) json.RawMessage {
 	if pairs == nil {
 		return op.Value
 	}
+
 	key, _ := json.Marshal(c.Key)
 	var text []string
 	for _, pair := range pairs {
@@ -37,30 +38,40 @@ func (c *Case) Excerpt(op history.Op) json.RawMessage {
 // Describe describes the part of an operation that is relevant to the case.
 func (c *Case) Describe(op history.Op) string {
 	if op.F == "send" {
-		parts, n := elements(only(op.Value), "send")
-		if n != 2 {
-			return ""
-		}
-		message, offset := string(parts[1]), ""
-		if pair, n := elements(parts[1], ""); n == 2 {
-			message, offset = string(pair[1]), string(pair[0])
-		}
-		switch {
-		case op.Type == history.Fail:
-			return "failed to send " + message
-		case offset == "":
-			return "sent " + message
-		}
-		return fmt.Sprintf("sent %s, offset %s", message, offset)
+		return describeSend(op)
 	}
 	if op.F == "assign" && op.Extra != nil {
 		return "received the committed offsets " + string(op.Extra)
 	}
+
 	pairs := c.pairs(op)
 	if pairs == nil {
 		return ""
 	}
 	return "polled " + strings.Join(pairs, " ")
+}
+
+// describeSend describes the message of a send, and its offset if that is known.
+func describeSend(op history.Op) string {
+	parts, n := elements(only(op.Value), "send")
+	if n != 2 {
+		return ""
+	}
+
+	message := string(parts[1])
+	offset := ""
+	if pair, n := elements(parts[1], ""); n == 2 {
+		offset = string(pair[0])
+		message = string(pair[1])
+	}
+
+	switch {
+	case op.Type == history.Fail:
+		return "failed to send " + message
+	case offset == "":
+		return "sent " + message
+	}
+	return fmt.Sprintf("sent %s, offset %s", message, offset)
 }
 
 // pairs returns the [offset, message] pairs of a poll that are relevant to the case, with "..." in place of the
@@ -70,13 +81,18 @@ func (c *Case) pairs(op history.Op) (shown []string) {
 	if n != 1 {
 		return nil
 	}
+
 	var pairs [][]byte
 	jsontext.Fields(parts[0], func(key, list []byte) bool {
 		if string(keyText(key)) == c.Key {
-			jsontext.Elements(list, func(pair []byte) bool { pairs = append(pairs, pair); return true })
+			jsontext.Elements(list, func(pair []byte) bool {
+				pairs = append(pairs, pair)
+				return true
+			})
 		}
 		return true
 	})
+
 	wanted := c.wanted(pairs)
 	cut := false
 	for i, pair := range pairs {
@@ -85,7 +101,8 @@ func (c *Case) pairs(op history.Op) (shown []string) {
 			continue
 		}
 		if cut {
-			shown, cut = append(shown, "..."), false
+			shown = append(shown, "...")
+			cut = false
 		}
 		shown = append(shown, string(pair))
 	}
@@ -98,14 +115,10 @@ func (c *Case) pairs(op history.Op) (shown []string) {
 // wanted selects the pairs near the case's messages, or the last few pairs if the poll has none of those messages.
 func (c *Case) wanted(pairs [][]byte) []bool {
 	wanted := make([]bool, len(pairs))
-	asked := func(message []byte) bool {
-		text := history.Canonical(message)
-		return c.Value != nil && string(c.Value) == text || slices.ContainsFunc(c.Values, func(v json.RawMessage) bool { return string(v) == text })
-	}
 	found := 0
 	for i, pair := range pairs {
 		parts, _ := elements(pair, "")
-		if len(parts) != 2 || found >= shownMax || !asked(parts[1]) {
+		if len(parts) != 2 || found >= shownMax || !c.involves(parts[1]) {
 			continue
 		}
 		found++
@@ -113,10 +126,20 @@ func (c *Case) wanted(pairs [][]byte) []bool {
 			wanted[j] = true
 		}
 	}
+
 	if found == 0 {
 		for i := max(0, len(pairs)-2*around-1); i < len(pairs); i++ {
 			wanted[i] = true
 		}
 	}
 	return wanted
+}
+
+// involves reports whether message is one of the case's messages.
+func (c *Case) involves(message []byte) bool {
+	text := history.Canonical(message)
+	if c.Value != nil && string(c.Value) == text {
+		return true
+	}
+	return slices.ContainsFunc(c.Values, func(v json.RawMessage) bool { return string(v) == text })
 }

@@ -43,12 +43,14 @@ func (a *analyzer) measure(poll int32, keys []progress) {
 	if len(keys) == 0 {
 		return
 	}
+
 	o := &a.ops[poll]
 	began := int64(a.history[a.begin(poll)].Time)
 	o.lagging = keys[0].log
 	for _, p := range keys {
 		if lag := began - p.log.tail.since(p.offset); lag > o.lagNs {
-			o.lagging, o.lagNs = p.log, lag
+			o.lagging = p.log
+			o.lagNs = lag
 		}
 	}
 }
@@ -61,13 +63,20 @@ func (a *analyzer) lags() {
 		if o.lagging == nil {
 			continue
 		}
-		op := &a.history[o.at]
 		if worst < 0 || o.lagNs > a.found.Lags[worst].LagNs {
 			worst = len(a.found.Lags)
 		}
-		began := int64(a.history[a.begin(int32(i))].Time)
-		a.found.Lags = append(a.found.Lags, Lag{TimeNs: began, Process: op.Process, Key: o.lagging.key, LagNs: o.lagNs, Final: op.Final})
+
+		op := &a.history[o.at]
+		a.found.Lags = append(a.found.Lags, Lag{
+			TimeNs:  int64(a.history[a.begin(int32(i))].Time),
+			Process: op.Process,
+			Key:     o.lagging.key,
+			LagNs:   o.lagNs,
+			Final:   op.Final,
+		})
 	}
+
 	if worst >= 0 {
 		largest := a.found.Lags[worst]
 		a.found.Lag = &largest

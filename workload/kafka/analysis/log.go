@@ -71,6 +71,7 @@ func (l *log) place(offset int64, value int32) {
 	if f.index != none && l.slots[f.index].offset == offset {
 		return // the common case: another process has already polled it
 	}
+
 	i, known := l.at[offset]
 	if !known {
 		i = int32(len(l.slots))
@@ -90,13 +91,16 @@ func (l *log) order() {
 	for v := range l.facts {
 		l.facts[v].index = none
 	}
+
 	for i := range l.slots {
 		s := &l.slots[i]
 		if len(s.others) > 0 {
 			all := s.values()
 			l.messages.Sort(all)
-			s.value, s.others = all[0], all[1:]
+			s.value = all[0]
+			s.others = all[1:]
 		}
+
 		l.facts[s.value].index = int32(i)
 		for _, v := range s.values() {
 			f := &l.facts[v]

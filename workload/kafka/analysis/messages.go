@@ -13,9 +13,16 @@ func (a *analyzer) offsets(l *log) {
 	for i := range l.slots {
 		s := &l.slots[i]
 		if len(s.others) > 0 {
-			a.add(InconsistentOffsets, Case{Key: l.key, Offset: s.offset, Index: i, Values: l.list(s.values()), Ops: a.showing(l, s.offset, s.values())})
+			a.add(InconsistentOffsets, Case{
+				Key:    l.key,
+				Offset: s.offset,
+				Index:  i,
+				Values: l.list(s.values()),
+				Ops:    a.showing(l, s.offset, s.values()),
+			})
 		}
 	}
+
 	for _, v := range l.repeated() {
 		c := Case{Key: l.key, Value: l.messages.Value(v), Index: int(l.facts[v].first)}
 		for i := l.facts[v].first; i <= l.facts[v].last; i++ {
@@ -37,6 +44,7 @@ func (a *analyzer) showing(l *log, offset int64, values []int32) []int {
 	if len(a.found.Cases[InconsistentOffsets])+len(a.found.Cases[Duplicate]) >= casesShownMax {
 		return nil
 	}
+
 	var all []int
 	for _, v := range values {
 		i := slices.IndexFunc(a.ops, func(o operation) bool {
@@ -52,7 +60,7 @@ func (a *analyzer) showing(l *log, offset int64, values []int32) []int {
 // lost finds lost writes. If a message has several offsets, its last offset determines whether it should have been
 // polled, and its first offset determines how far the log was polled.
 func (a *analyzer) lost(l *log) {
-	bound := int32(none)
+	bound := int32(none) // the furthest slot that was polled
 	for _, f := range l.facts {
 		if f.reader != none {
 			bound = max(bound, f.first)
@@ -61,13 +69,15 @@ func (a *analyzer) lost(l *log) {
 	if bound == none {
 		return
 	}
-	var furthest int32 = none
+
+	furthest := int32(none) // the poll that returned a message in that slot
 	for _, v := range l.slots[bound].values() {
 		if r := l.facts[v].reader; r != none {
 			furthest = r
 			break
 		}
 	}
+
 	for i := range l.slots[:bound+1] {
 		for _, v := range l.slots[i].values() {
 			f := l.facts[v]
@@ -75,8 +85,11 @@ func (a *analyzer) lost(l *log) {
 				continue
 			}
 			a.add(LostWrite, Case{
-				Key: l.key, Value: l.messages.Value(v), Index: int(f.first), MaxReadIndex: int(bound),
-				Ops: a.at(f.writer, furthest),
+				Key:          l.key,
+				Value:        l.messages.Value(v),
+				Index:        int(f.first),
+				MaxReadIndex: int(bound),
+				Ops:          a.at(f.writer, furthest),
 			})
 		}
 	}
@@ -88,6 +101,7 @@ func (a *analyzer) unsent(l *log) {
 		if f.reader == none {
 			continue
 		}
+
 		c := Case{Key: l.key, Value: l.messages.Value(int32(v)), Ops: a.at(f.reader)}
 		if f.writer == none {
 			a.add(Unsent, c)
@@ -129,6 +143,7 @@ func (a *analyzer) unseen(l *log) {
 	if len(all) == 0 {
 		return
 	}
+
 	l.messages.Sort(all)
 	u := UnseenMessages{Key: l.key, Messages: l.list(all)}
 	for _, v := range all[:min(unseenOpsMax, len(all))] {

@@ -42,15 +42,17 @@ func (a *analyzer) polled(o *operation) iter.Seq2[*log, []message] {
 			return
 		}
 		for rest := o.messages; len(rest) > 0; {
-			l, n := rest[0].log, 1
+			l := rest[0].log
+			n := 1
 			for n < len(rest) && rest[n].log == l {
 				n++
 			}
-			of := rest[:n]
+
+			messages := rest[:n]
 			if rest[0].value == none {
-				of = nil
+				messages = nil
 			}
-			if !yield(a.logs[l], of) {
+			if !yield(a.logs[l], messages) {
 				return
 			}
 			rest = rest[n:]
@@ -81,13 +83,15 @@ func (r *reader) log(key []byte) *log {
 		r.last = l
 		return l
 	}
+
 	l, known := r.logs[string(key)]
 	if !known {
 		l = newLog(string(key), int32(len(r.all)))
 		r.logs[l.key] = l
 		r.all = append(r.all, l)
 	}
-	r.last.next, r.last = l, l
+	r.last.next = l
+	r.last = l
 	return l
 }
 
@@ -97,13 +101,17 @@ func (r *reader) read(h history.History, pairs history.Pairing) error {
 		if op.Process == history.Nemesis {
 			continue
 		}
-		if _, completed := pairs.Of(i); op.Type == history.Invoke && (completed || op.F != "send") {
+		_, completed := pairs.Of(i)
+		isOpenSend := !completed && op.F == "send"
+		if op.Type == history.Invoke && !isOpenSend {
 			continue
 		}
+
 		o := operation{at: int32(i), ended: op.Type, f: op.F}
 		if o.ended == history.Invoke {
 			o.ended = history.Info
 		}
+
 		var fault string
 		switch op.F {
 		case "send":
@@ -128,20 +136,25 @@ func (r *reader) send(o *operation, op history.Op) string {
 	if n != 2 {
 		return sendForm
 	}
-	l, sent, text := r.log(keyText(parts[0])), message{}, parts[1]
+
+	l := r.log(keyText(parts[0]))
+	sent := message{log: l.number}
+	text := parts[1]
 	if pair, n := elements(text, ""); n == 2 {
 		if string(pair[0]) != "null" {
 			offset, err := strconv.ParseInt(string(pair[0]), 10, 64)
 			if err != nil {
 				return sendForm
 			}
-			sent.offset, o.placed = offset, true
+			sent.offset = offset
+			o.placed = true
 		}
 		text = pair[1]
 	} else if op.Type == history.OK {
 		return sendForm
 	}
-	sent.log, sent.value = l.number, l.id(text)
+
+	sent.value = l.id(text)
 	o.messages = []message{sent}
 	return ""
 }
@@ -159,21 +172,15 @@ func (r *reader) readPoll(o *operation, op history.Op) string {
 	case n == 0 || string(parts[0]) == "null":
 		return ""
 	}
+
 	sum := crc32.Checksum(op.Value, crc32.MakeTable(crc32.Castagnoli))
 	if same := r.known[sum]; op.Type == history.OK && bytes.Equal(same.text, op.Value) {
-		o.messages, o.repeated = same.messages, true
+		o.messages = same.messages
+		o.repeated = true
 		return ""
 	}
-	r.poll = r.poll[:0]
-	good := jsontext.Fields(parts[0], func(key, pairs []byte) bool {
-		l, before := r.log(keyText(key)), len(r.poll)
-		fine := string(pairs) == "null" || jsontext.Elements(pairs, func(pair []byte) bool { return r.readPair(l, pair) })
-		if len(r.poll) == before {
-			r.poll = append(r.poll, message{log: l.number, value: none})
-		}
-		return fine
-	})
-	if !good {
+
+	if !r.readMessages(parts[0]) {
 		return pollForm
 	}
 	o.messages = slices.Clone(r.poll)
@@ -181,6 +188,20 @@ func (r *reader) readPoll(o *operation, op history.Op) string {
 		r.known[sum] = answer{op.Value, o.messages}
 	}
 	return ""
+}
+
+// readMessages parses the messages of a poll into r.poll. It reports whether they are well formed.
+func (r *reader) readMessages(messages []byte) bool {
+	r.poll = r.poll[:0]
+	return jsontext.Fields(messages, func(key, pairs []byte) bool {
+		l := r.log(keyText(key))
+		before := len(r.poll)
+		ok := string(pairs) == "null" || jsontext.Elements(pairs, func(pair []byte) bool { return r.readPair(l, pair) })
+		if len(r.poll) == before {
+			r.poll = append(r.poll, message{log: l.number, value: none})
+		}
+		return ok
+	})
 }
 
 // readPair parses an [offset, message] pair and adds it to the current poll. It reports whether the pair is well
@@ -222,6 +243,7 @@ func elements(list []byte, name string) (parts [2][]byte, n int) {
 	if name != "" && (!all.Next() || string(keyText(all.Value)) != name) {
 		return parts, -1
 	}
+
 	for ; all.Next(); n++ {
 		if n < len(parts) {
 			parts[n] = all.Value

@@ -33,6 +33,7 @@ func (c *comparison) jump(skip, back string, l *log, last, next int32, ops ...in
 		c.add(op, back, of)
 		return
 	}
+
 	skipped := l.between(last, next)
 	of.Skipped = l.list(skipped)
 	of.Ops = append(of.Ops, c.a.proof(l, skipped[0])...)
@@ -76,10 +77,12 @@ func (a *analyzer) processes() {
 			return c.cases
 		})
 	}
+
 	var cases []comparedCase
 	for _, group := range groups {
 		cases = append(cases, group()...)
 	}
+
 	slices.SortStableFunc(cases, func(x, y comparedCase) int { return int(x.op - y.op) })
 	for _, c := range cases {
 		a.add(c.anomaly, c.Case)
@@ -96,11 +99,13 @@ func (c *comparison) run(group, groups int) {
 		if number%groups != group {
 			continue
 		}
+
 		p := all[number]
 		if p == nil {
 			p = &process{of: map[*log]int{}, sends: map[*log]int32{}}
 			all[number] = p
 		}
+
 		switch o.f {
 		case "assign":
 			if o.ended != history.Fail {
@@ -147,10 +152,15 @@ func (c *comparison) poll(p *process, op int32) {
 	a := c.a
 	ended := a.ops[op].ended
 	for l, polled := range a.polled(&a.ops[op]) {
-		first, last := int32(none), int32(none)
+		first := int32(none)
+		last := int32(none)
 		for j, m := range polled {
 			if ended == history.OK && l.facts[m.value].sent == history.Fail {
-				c.add(op, AbortedRead, Case{Key: l.key, Value: l.messages.Value(m.value), Ops: a.at(l.facts[m.value].writer, op)})
+				c.add(op, AbortedRead, Case{
+					Key:   l.key,
+					Value: l.messages.Value(m.value),
+					Ops:   a.at(l.facts[m.value].writer, op),
+				})
 			}
 			if j == 0 {
 				first = m.value
@@ -162,12 +172,16 @@ func (c *comparison) poll(p *process, op int32) {
 		if ended != history.OK {
 			continue
 		}
+
 		k := p.key(l)
 		if k.op != none && l.delta(k.last, first) != 1 {
 			c.jump(PollSkip, NonmonotonicPoll, l, k.last, first, k.op, op)
 		}
-		k.op, k.last, k.offset = op, last, max(k.offset, highest(polled))
+		k.op = op
+		k.last = last
+		k.offset = max(k.offset, highest(polled))
 	}
+
 	if ended == history.OK {
 		a.measure(op, p.keys)
 	}
@@ -180,11 +194,18 @@ func (c *comparison) send(p *process, op int32) {
 	if o.ended == history.Fail {
 		return
 	}
-	l, next := a.logs[o.messages[0].log], o.messages[0].value
+
+	l := a.logs[o.messages[0].log]
+	next := o.messages[0].value
 	if before, sent := p.sends[l]; sent {
 		last := a.ops[before].messages[0].value
 		if delta := l.delta(last, next); delta < 1 {
-			c.add(op, NonmonotonicSend, Case{Key: l.key, Values: l.list([]int32{last, next}), Delta: delta, Ops: a.at(before, op)})
+			c.add(op, NonmonotonicSend, Case{
+				Key:    l.key,
+				Values: l.list([]int32{last, next}),
+				Delta:  delta,
+				Ops:    a.at(before, op),
+			})
 		}
 	}
 	p.sends[l] = op
