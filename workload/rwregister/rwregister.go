@@ -16,22 +16,47 @@ import (
 func New() workload.Workload {
 	w := txn.New("txn-rw-register", "w", txn.Registers)
 	w.Final = txn.ReadEveryKey
-	w.Checker.Check, w.Checker.OwnFinals = check, true
+	w.Checker.Check = check
+	w.Checker.OwnFinals = true
+
 	w.Challenges = []workload.Challenge{
-		{Number: "6a", Flags: []string{"node-count=1", "concurrency=2n", "time-limit=20", "rate=1000", "consistency-models=read-uncommitted", "availability=total"}},
-		{Number: "6b", Flags: []string{"node-count=2", "concurrency=2n", "time-limit=20", "rate=1000", "consistency-models=read-uncommitted", "availability=total", "nemesis=partition"}},
-		{Number: "6c", Flags: []string{"node-count=2", "concurrency=2n", "time-limit=20", "rate=1000", "consistency-models=read-committed", "availability=total", "nemesis=partition"}},
+		{
+			Number: "6a",
+			Flags: []string{
+				"node-count=1", "concurrency=2n", "time-limit=20", "rate=1000",
+				"consistency-models=read-uncommitted", "availability=total",
+			},
+		},
+		{
+			Number: "6b",
+			Flags: []string{
+				"node-count=2", "concurrency=2n", "time-limit=20", "rate=1000",
+				"consistency-models=read-uncommitted", "availability=total", "nemesis=partition",
+			},
+		},
+		{
+			Number: "6c",
+			Flags: []string{
+				"node-count=2", "concurrency=2n", "time-limit=20", "rate=1000",
+				"consistency-models=read-committed", "availability=total", "nemesis=partition",
+			},
+		},
 	}
 	return w
 }
 
-func check(h history.History, _ history.Pairing, options checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
+func check(
+	h history.History, _ history.Pairing, options checker.Options,
+) (checker.WorkloadResults, []checker.Witness, error) {
 	t, witnesses, err := txn.Check(h, analysis.Registers, options)
 	if err != nil {
 		return nil, nil, err
 	}
-	if t.AnomalyTypes == nil { // match Maelstrom, which includes these fields even if they are empty
-		t.AnomalyTypes, t.Anomalies = []string{}, json.RawMessage("null")
+
+	// Maelstrom includes these fields even if they are empty.
+	if t.AnomalyTypes == nil {
+		t.AnomalyTypes = []string{}
+		t.Anomalies = json.RawMessage("null")
 	}
 	return t, witnesses, nil
 }

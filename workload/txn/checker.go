@@ -63,6 +63,7 @@ func Check(h history.History, data analysis.Data, options checker.Options) (*Res
 	if err != nil {
 		return nil, nil, err
 	}
+
 	h, finals := checker.SplitFinals(h)
 	finals = withoutRedundantRejections(finals, options.NodeOf)
 	if options.Unfinished { // The final reads can be checked only if all of them were performed.
@@ -72,55 +73,76 @@ func Check(h history.History, data analysis.Data, options checker.Options) (*Res
 	if err != nil {
 		return nil, nil, err
 	}
+
 	t := &Results{}
-	recovered := checker.Beside(func() []checker.Witness { return slices.Concat(t.converge(finals), t.lost(h, finals)) })
+	recovered := checker.Beside(func() []checker.Witness {
+		return slices.Concat(t.converge(finals), t.lost(h, finals))
+	})
 	found, err := analysis.Check(h, pairs, data, models, options.Strict)
 	witnesses := recovered()
 	if err != nil {
 		return nil, nil, err
 	}
-	t.Valid = checker.VerdictOf(len(found.Forbidden) == 0)
-	t.AnomalyTypes = slices.Clone(found.Forbidden)
+
+	t.NoReads = !slices.ContainsFunc(h, hasRead)
+	if err := t.setAnomalies(found, models); err != nil {
+		return nil, nil, err
+	}
+	t.setFindings(found, options.Strict)
+
+	// List first the witnesses that determine the verdict.
+	if options.Strict {
+		return t, append(witnesses, anomalyWitnesses(found)...), nil
+	}
+	return t, append(anomalyWitnesses(found), witnesses...), nil
+}
+
+// setAnomalies records the anomalies that the models forbid, and the verdict that follows from them and from t.NoReads.
+func (t *Results) setAnomalies(found *analysis.Analysis, models []string) (err error) {
+	types := slices.Clone(found.Forbidden)
 	if len(found.Undecided) > 0 {
-		t.AnomalyTypes = append(t.AnomalyTypes, undecidedAnomaly)
+		types = append(types, undecidedAnomaly)
 	}
 	if found.Unrelated {
-		t.AnomalyTypes = append(t.AnomalyTypes, unrelatedAnomaly)
+		types = append(types, unrelatedAnomaly)
 	}
-	t.NoReads = !slices.ContainsFunc(h, hasRead)
-	if t.Valid == checker.Valid && (len(t.AnomalyTypes) > 0 || t.NoReads) {
+
+	t.Valid = checker.VerdictOf(len(found.Forbidden) == 0)
+	if t.Valid == checker.Valid && (len(types) > 0 || t.NoReads) {
 		t.Valid = checker.Unknown
 	}
-	if len(t.AnomalyTypes) == 0 {
-		t.AnomalyTypes = nil
-	} else {
-		slices.Sort(t.AnomalyTypes)
-		t.Not, t.AlsoNot, t.asked = found.Not, found.AlsoNot, models
-		if t.Anomalies, err = json.Marshal(byType(found)); err != nil {
-			return nil, nil, err
-		}
+	if len(types) == 0 {
+		return nil
 	}
+
+	slices.Sort(types)
+	t.AnomalyTypes = types
+	t.Not = found.Not
+	t.AlsoNot = found.AlsoNot
+	t.asked = models
+	t.Anomalies, err = json.Marshal(byType(found))
+	return err
+}
+
+// setFindings records the findings that Maelstrom does not check. In a strict check, they determine the verdict instead
+// of being listed.
+func (t *Results) setFindings(found *analysis.Analysis, strict bool) {
 	if !slices.Contains(slices.Concat(found.Forbidden, found.StrictOnly), "unwritten-read") {
 		t.unwritten = reasonOf(found, "unwritten-read")
 	}
+
+	afterRecovery := t.afterRecovery()
+	if strict {
+		if len(afterRecovery) > 0 {
+			t.Valid = checker.Invalid
+		}
+		return
+	}
+
 	for _, kind := range found.StrictOnly {
 		t.strictFindings = append(t.strictFindings, kind+": "+reasonOf(found, kind))
 	}
-	if options.Strict {
-		witnesses = append(witnesses, anomalyWitnesses(found)...)
-	} else {
-		witnesses = append(anomalyWitnesses(found), witnesses...) // list first the witnesses that determine the verdict
-	}
-	if after := t.afterRecovery(); len(after) > 0 {
-		t.strictFindings = append(t.strictFindings, after...)
-		if options.Strict {
-			t.Valid = checker.Invalid
-		}
-	}
-	if options.Strict {
-		t.strictFindings = nil
-	}
-	return t, witnesses, nil
+	t.strictFindings = append(t.strictFindings, afterRecovery...)
 }
 
 // hasRead reports whether op is the successful completion of a transaction with a read.
@@ -150,6 +172,7 @@ func byType(found *analysis.Analysis) map[string]any {
 	if found.Unrelated {
 		all[unrelatedAnomaly] = true
 	}
+
 	for _, kind := range found.Forbidden {
 		var some []analysis.Finding
 		for _, f := range found.Findings {
@@ -165,22 +188,33 @@ func byType(found *analysis.Analysis) map[string]any {
 // anomalyWitnesses returns the first finding of each forbidden type.
 func anomalyWitnesses(found *analysis.Analysis) []checker.Witness {
 	var all []checker.Witness
-	told := map[string]bool{}
+	listed := map[string]bool{}
 	for _, f := range found.Findings {
-		if told[f.Kind] || !slices.Contains(found.Forbidden, f.Kind) {
-			continue
+		if !listed[f.Kind] && slices.Contains(found.Forbidden, f.Kind) {
+			listed[f.Kind] = true
+			all = append(all, witnessOf(f))
 		}
-		told[f.Kind] = true
-		w := checker.Witness{Kind: f.Kind, Because: f.Because, Keys: f.Keys, Elements: f.Elements}
-		for _, t := range f.Transactions {
-			w.Events = append(w.Events, checker.Event{
-				Index: t.Index, Process: t.Process, Time: t.Began, F: "txn", Did: string(t.Value), Answered: t.Ended,
-			})
-		}
-		if m := f.Missed; m != nil {
-			w.Missed = []checker.Missed{{Key: m.Key, Value: m.Value, Writer: &w.Events[m.Writer], Reader: &w.Events[m.Reader]}}
-		}
-		all = append(all, w)
 	}
 	return all
+}
+
+// witnessOf converts a finding to a witness.
+func witnessOf(f analysis.Finding) checker.Witness {
+	w := checker.Witness{Kind: f.Kind, Because: f.Because, Keys: f.Keys, Elements: f.Elements}
+	for _, t := range f.Transactions {
+		w.Events = append(w.Events, checker.Event{
+			Index:    t.Index,
+			Process:  t.Process,
+			Time:     t.Began,
+			F:        "txn",
+			Did:      string(t.Value),
+			Answered: t.Ended,
+		})
+	}
+
+	if m := f.Missed; m != nil {
+		missed := checker.Missed{Key: m.Key, Value: m.Value, Writer: &w.Events[m.Writer], Reader: &w.Events[m.Reader]}
+		w.Missed = []checker.Missed{missed}
+	}
+	return w
 }

@@ -24,16 +24,23 @@ const divergedMax = checker.WitnessesMax
 // withoutRedundantRejections removes the final reads that an overloaded node rejected although it served other final
 // reads of the same keys. All clients read at the same moment, which can overload a healthy node. nodeOf may be nil.
 func withoutRedundantRejections(finals history.History, nodeOf func(process int) string) history.History {
-	rejected := func(op history.Op) bool { _, found := overload.FindRejection(op.Error); return found }
+	rejected := func(op history.Op) bool {
+		_, found := overload.FindRejection(op.Error)
+		return found
+	}
 	if nodeOf == nil || !slices.ContainsFunc(finals, rejected) {
 		return finals
 	}
+
 	served := make(map[[2]string]bool) // keyed by node and key
 	for _, op := range finals {
 		if op.Type == history.OK {
-			eachMop(op.Value, func(_, key, _ json.RawMessage) { served[[2]string{nodeOf(op.Process), history.Canonical(key)}] = true })
+			eachMop(op.Value, func(_, key, _ json.RawMessage) {
+				served[[2]string{nodeOf(op.Process), history.Canonical(key)}] = true
+			})
 		}
 	}
+
 	return slices.DeleteFunc(slices.Clone(finals), func(op history.Op) bool {
 		redundant := rejected(op)
 		if redundant {
@@ -50,6 +57,7 @@ func (t *Results) converge(finals history.History) []checker.Witness {
 	if len(finals) == 0 {
 		return nil
 	}
+
 	shown := map[string]*Divergence{} // the values that were read for each key
 	var unanswered *history.Op
 	for i, op := range finals {
@@ -61,31 +69,43 @@ func (t *Results) converge(finals history.History) []checker.Witness {
 			unanswered = &finals[i]
 		}
 	}
-	alike := 0
-	var keys []string
-	for key, d := range shown {
-		if len(d.Values) > 1 {
-			keys = append(keys, key)
-		} else {
-			alike++
-		}
-	}
-	slices.SortFunc(keys, history.Compare)
-	t.DivergedCount, t.ConvergedKeys = len(keys), &alike
-	for _, key := range keys[:min(len(keys), divergedMax)] {
-		t.Diverged = append(t.Diverged, *shown[key])
-	}
+	t.setDiverged(shown)
+
 	var witnesses []checker.Witness
 	if unanswered != nil {
 		witnesses = append(witnesses, checker.Witness{
-			Kind: checker.Unreadable, Known: checker.EventOf(*unanswered), Count: t.Unreadable, Got: unanswered.Error,
+			Kind:  checker.Unreadable,
+			Known: checker.EventOf(*unanswered),
+			Count: t.Unreadable,
+			Got:   unanswered.Error,
 		})
 	}
 	for i := range t.Diverged {
 		d := &t.Diverged[i]
-		witnesses = append(witnesses, checker.Witness{Kind: checker.Diverged, Value: d.Key, Events: d.Events, Missed: d.missed()})
+		w := checker.Witness{Kind: checker.Diverged, Value: d.Key, Events: d.Events, Missed: d.missed()}
+		witnesses = append(witnesses, w)
 	}
 	return witnesses
+}
+
+// setDiverged counts the keys with one final value and the keys with several, and lists the first few of the latter.
+func (t *Results) setDiverged(shown map[string]*Divergence) {
+	converged := 0
+	var diverged []string
+	for key, d := range shown {
+		if len(d.Values) > 1 {
+			diverged = append(diverged, key)
+		} else {
+			converged++
+		}
+	}
+	t.DivergedCount = len(diverged)
+	t.ConvergedKeys = &converged
+
+	slices.SortFunc(diverged, history.Compare)
+	for _, key := range diverged[:min(len(diverged), divergedMax)] {
+		t.Diverged = append(t.Diverged, *shown[key])
+	}
 }
 
 // missed compares the first two distinct values that were read. For each one, it returns the last write that the value
@@ -103,6 +123,7 @@ func (d *Divergence) missed() (all []checker.Missed) {
 				return true
 			})
 		}
+
 		if len(last) > 0 && string(last) != "null" {
 			all = append(all, checker.Missed{Key: d.Key, Value: last, Reader: &d.Events[1-i]})
 		}
@@ -110,6 +131,7 @@ func (d *Divergence) missed() (all []checker.Missed) {
 	return all
 }
 
+// show records that the final read op returned a value for a key, unless an earlier read returned the same value.
 func show(shown map[string]*Divergence, key, value json.RawMessage, op history.Op) {
 	name := history.Canonical(key)
 	d := shown[name]
@@ -117,6 +139,7 @@ func show(shown map[string]*Divergence, key, value json.RawMessage, op history.O
 		d = &Divergence{Key: key}
 		shown[name] = d
 	}
+
 	text := json.RawMessage(history.Canonical(value))
 	if !slices.ContainsFunc(d.Values, func(v json.RawMessage) bool { return string(v) == string(text) }) {
 		d.Values = append(d.Values, text)

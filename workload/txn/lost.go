@@ -16,54 +16,73 @@ const lostWrite = "lost-write"
 // read returned the old value. Values are unique per key, so no later write can have restored the old value. The only
 // exception is a transaction that read a value and then wrote that same value itself.
 func (t *Results) lost(h, finals history.History) (witnesses []checker.Witness) {
-	type final struct {
-		value string
-		read  history.Op
-	}
-	found := map[string][]final{} // the distinct final values of each key
-	for _, op := range finals {
-		if op.Type != history.OK {
-			continue
-		}
-		eachMop(op.Value, func(_, key, value json.RawMessage) {
-			name, text := history.Canonical(key), history.Canonical(value)
-			if !slices.ContainsFunc(found[name], func(f final) bool { return f.value == text }) {
-				found[name] = append(found[name], final{text, op})
-			}
-		})
-	}
+	found := finalValues(finals)
 	for _, op := range h {
 		if len(found) == 0 || op.Type != history.OK || op.Process == history.Nemesis {
 			continue
 		}
+
 		last := map[string]string{} // the value that the transaction wrote last, by key
 		eachMop(op.Value, func(f, key, value json.RawMessage) {
 			if string(f) == `"w"` {
 				last[history.Canonical(key)] = history.Canonical(value)
 			}
 		})
+
 		holds := map[string]string{} // the value that the transaction last read or wrote, by key
 		eachMop(op.Value, func(f, key, value json.RawMessage) {
-			name, text := history.Canonical(key), history.Canonical(value)
+			name := history.Canonical(key)
+			text := history.Canonical(value)
 			before, known := holds[name]
 			holds[name] = text
 			if string(f) != `"w"` || !known || before == last[name] {
 				return
 			}
-			i := slices.IndexFunc(found[name], func(f final) bool { return f.value == before })
+
+			i := slices.IndexFunc(found[name], func(f finalValue) bool { return f.value == before })
 			if i < 0 {
 				return
 			}
 			read := found[name][i].read
 			found[name] = slices.Delete(found[name], i, i+1)
-			if t.LostWrites++; len(witnesses) < checker.WitnessesMax {
+
+			t.LostWrites++
+			if len(witnesses) < checker.WitnessesMax {
 				witnesses = append(witnesses, checker.Witness{
-					Kind: lostWrite, Value: key, Events: []checker.Event{*checker.EventOf(op), *checker.EventOf(read)},
-					Keys: []string{name}, Elements: []string{before, text},
-					Note: fmt.Sprintf("key %s is %s after recovery, although a transaction had overwritten that value with %s", name, before, text),
+					Kind:     lostWrite,
+					Value:    key,
+					Events:   []checker.Event{*checker.EventOf(op), *checker.EventOf(read)},
+					Keys:     []string{name},
+					Elements: []string{before, text},
+					Note: fmt.Sprintf("key %s is %s after recovery, "+
+						"although a transaction had overwritten that value with %s", name, before, text),
 				})
 			}
 		})
 	}
 	return witnesses
+}
+
+// finalValue is a value of a key in canonical form, with the first final read that returned it.
+type finalValue struct {
+	value string
+	read  history.Op
+}
+
+// finalValues returns the distinct values that the final reads returned for each key.
+func finalValues(finals history.History) map[string][]finalValue {
+	found := map[string][]finalValue{}
+	for _, op := range finals {
+		if op.Type != history.OK {
+			continue
+		}
+		eachMop(op.Value, func(_, key, value json.RawMessage) {
+			name := history.Canonical(key)
+			text := history.Canonical(value)
+			if !slices.ContainsFunc(found[name], func(f finalValue) bool { return f.value == text }) {
+				found[name] = append(found[name], finalValue{text, op})
+			}
+		})
+	}
+	return found
 }

@@ -22,8 +22,16 @@ import (
 
 // Registers and Lists validate the "txn" field of a reply in the register and list workloads, respectively.
 var (
-	Registers = &workload.Kind{Form: `[["r", key, value], ["w", key, value], ...]`, Not: "a list of reads and writes", Admits: isRegisterTxn}
-	Lists     = &workload.Kind{Form: `[["r", key, [...]], ["append", key, element], ...]`, Not: "a list of reads of lists and appends", Admits: isListTxn}
+	Registers = &workload.Kind{
+		Form:   `[["r", key, value], ["w", key, value], ...]`,
+		Not:    "a list of reads and writes",
+		Admits: isRegisterTxn,
+	}
+	Lists = &workload.Kind{
+		Form:   `[["r", key, [...]], ["append", key, element], ...]`,
+		Not:    "a list of reads of lists and appends",
+		Admits: isListTxn,
+	}
 )
 
 // New returns a transactional workload, for which the caller must set Checker.Check. The argument write is the name of
@@ -31,20 +39,37 @@ var (
 func New(name, write string, kind *workload.Kind) workload.Workload {
 	reply := *kind // A write without its value is not merely malformed, so it must reach alters.
 	reply.Admits = func(value []byte) bool { return kind.Admits(value) || shortWrite(value) != "" }
+
 	return workload.Workload{
-		Name:         name,
-		Checker:      checker.Checker{Fs: []string{"txn"}, NamesKeys: true, ChecksUnfinished: true, Admits: kind.Admits, Empty: func() checker.WorkloadResults { return &Results{} }},
+		Name: name,
+		Checker: checker.Checker{
+			Fs:               []string{"txn"},
+			NamesKeys:        true,
+			ChecksUnfinished: true,
+			Admits:           kind.Admits,
+			Empty:            func() checker.WorkloadResults { return &Results{} },
+		},
 		Models:       analysis.Models(),
 		KeepsClients: true,
 		Uses:         []string{"key-count", "min-txn-length", "max-txn-length", "max-writes-per-key"},
 		// The default final phase reads nothing, and only waits for the nodes to recover. Maelstrom has no such phase.
 		Final: func(workload.Generator) workload.Script { return &everyKey{} },
 		NewGenerator: func(s workload.Setting, _ *rand.Rand) workload.Generator {
-			return &generator{pool: workload.NewKeyPool(s.Options), write: write, least: s.Options.MinTxnLength, most: s.Options.MaxTxnLength}
+			return &generator{
+				pool:  workload.NewKeyPool(s.Options),
+				write: write,
+				least: s.Options.MinTxnLength,
+				most:  s.Options.MaxTxnLength,
+			}
 		},
-		Calls: []workload.Call{
-			{F: "txn", Argument: "txn", Example: `[["r",1,null],["` + write + `",1,7777]]`, Reply: workload.Schema{Type: "txn_ok", Field: "txn", Kind: &reply}, Alters: alters, Remarks: remarks},
-		},
+		Calls: []workload.Call{{
+			F:        "txn",
+			Argument: "txn",
+			Example:  `[["r",1,null],["` + write + `",1,7777]]`,
+			Reply:    workload.Schema{Type: "txn_ok", Field: "txn", Kind: &reply},
+			Alters:   alters,
+			Remarks:  remarks,
+		}},
 	}
 }
 
@@ -65,9 +90,7 @@ func (g *generator) Next(rng *rand.Rand) workload.Invocation {
 		key, written, write := g.pool.Draw(rng)
 		g.keys = max(g.keys, key+1)
 		if write {
-			value = append(append(append(value, `["`...), g.write...), `",`...)
-			value = append(strconv.AppendInt(value, int64(key), 10), ',')
-			value = append(strconv.AppendInt(value, int64(written), 10), ']')
+			value = appendWrite(value, g.write, key, written)
 		} else {
 			value = appendRead(value, key)
 		}
@@ -77,7 +100,19 @@ func (g *generator) Next(rng *rand.Rand) workload.Invocation {
 
 func appendRead(value []byte, key int) []byte {
 	value = append(value, `["r",`...)
-	return append(strconv.AppendInt(value, int64(key), 10), `,null]`...)
+	value = strconv.AppendInt(value, int64(key), 10)
+	return append(value, `,null]`...)
+}
+
+// appendWrite appends a micro-operation with the name f that writes the value written to key.
+func appendWrite(value []byte, f string, key, written int) []byte {
+	value = append(value, `["`...)
+	value = append(value, f...)
+	value = append(value, `",`...)
+	value = strconv.AppendInt(value, int64(key), 10)
+	value = append(value, ',')
+	value = strconv.AppendInt(value, int64(written), 10)
+	return append(value, ']')
 }
 
 // ReadEveryKey returns a script that reads every key that the generator has used. The generator must come from a
@@ -96,6 +131,7 @@ func (s *everyKey) Next(now time.Duration, _ *rand.Rand) (workload.Invocation, t
 	if s.next == s.keys {
 		return workload.Invocation{}, now, false
 	}
+
 	value := []byte{'['}
 	for end := min(s.next+readsMax, s.keys); s.next < end; s.next++ {
 		if len(value) > 1 {
@@ -115,13 +151,18 @@ func alters(asked, replied json.RawMessage) string {
 	if how := shortWrite(replied); how != "" {
 		return how
 	}
-	want, got := operations(asked), operations(replied)
+
+	want := operations(asked)
+	got := operations(replied)
 	if len(want) != len(got) {
-		return fmt.Sprintf("the request has %s, but the reply has %d", report.Plural(len(want), "operation", "operations"), len(got))
+		return fmt.Sprintf("the request has %s, but the reply has %d",
+			report.Plural(len(want), "operation", "operations"), len(got))
 	}
+
 	for i := range want {
-		if w, g := want[i], got[i]; !isCopy(w, g) && repeated(w) != repeated(g) && !slices.Equal(sorted(want), sorted(got)) {
-			return fmt.Sprintf("operation %d is %s in the request, but %s in the reply", i+1, written(w), written(g))
+		if !echoes(want[i], got[i]) && !slices.Equal(sorted(want), sorted(got)) {
+			return fmt.Sprintf("operation %d is %s in the request, but %s in the reply",
+				i+1, written(want[i]), written(got[i]))
 		}
 	}
 	return ""
@@ -132,28 +173,45 @@ func shortWrite(replied json.RawMessage) string {
 	if len(replied) == 0 || replied[0] != '[' {
 		return ""
 	}
-	for i, mops := 1, jsontext.In(replied); mops.Next(); i++ {
-		if mops.Value[0] != '[' {
-			continue
-		}
-		parts := jsontext.In(mops.Value)
-		if parts.Next() && (string(parts.Value) == `"w"` || string(parts.Value) == `"append"`) && parts.Next() && !parts.Next() {
-			return fmt.Sprintf("operation %d is %s in the reply, without the value that was written", i, jsontext.Abbreviate(mops.Value, 40))
+
+	mops := jsontext.In(replied)
+	for i := 1; mops.Next(); i++ {
+		if isShortWrite(mops.Value) {
+			return fmt.Sprintf("operation %d is %s in the reply, without the value that was written",
+				i, jsontext.Abbreviate(mops.Value, 40))
 		}
 	}
 	return ""
 }
 
+// isShortWrite reports whether raw is a list that consists only of the name of a write and a key.
+func isShortWrite(raw []byte) bool {
+	if raw[0] != '[' {
+		return false
+	}
+	parts := jsontext.In(raw)
+	if !parts.Next() {
+		return false
+	}
+
+	isWrite := string(parts.Value) == `"w"` || string(parts.Value) == `"append"`
+	return isWrite && parts.Next() && !parts.Next()
+}
+
 // remarks describes a reply that echoes the requested operations in a different order, or their keys as strings. Elle
 // uses the order in the reply.
 func remarks(asked, replied json.RawMessage) string {
-	want, got := operations(asked), operations(replied)
+	want := operations(asked)
+	got := operations(replied)
+
 	for i := range min(len(want), len(got)) {
-		if !isCopy(want[i], got[i]) && repeated(want[i]) != repeated(got[i]) {
-			return fmt.Sprintf("replied to a transaction with its operations in a different order: operation %d is %s in the request, but %s in the reply", i+1, written(want[i]), written(got[i]))
+		if !echoes(want[i], got[i]) {
+			return fmt.Sprintf("replied to a transaction with its operations in a different order: "+
+				"operation %d is %s in the request, but %s in the reply", i+1, written(want[i]), written(got[i]))
 		}
 		if got[i][1][0] == '"' && want[i][1][0] != '"' {
-			return fmt.Sprintf("replied to a transaction with the string %s for the key %s; Eddy takes it for the number, but Maelstrom's checker can fail with an exception", got[i][1], want[i][1])
+			return fmt.Sprintf("replied to a transaction with the string %s for the key %s; Eddy takes it "+
+				"for the number, but Maelstrom's checker can fail with an exception", got[i][1], want[i][1])
 		}
 	}
 	return ""
@@ -179,9 +237,15 @@ func repeated(parts mop) [3]string {
 // isRead reports whether f is the name of a read. In a stored history, a keyword may have kept its colon.
 func isRead(f json.RawMessage) bool { return string(f) == `"r"` || string(f) == `":r"` }
 
+// echoes reports whether got repeats the part of want that a reply must echo.
+func echoes(want, got mop) bool { return isCopy(want, got) || repeated(want) == repeated(got) }
+
 // isCopy reports whether got repeats want byte for byte, apart from the result of a read.
 func isCopy(want, got mop) bool {
-	return bytes.Equal(want[0], got[0]) && bytes.Equal(want[1], got[1]) && (isRead(want[0]) || bytes.Equal(want[2], got[2]))
+	if !bytes.Equal(want[0], got[0]) || !bytes.Equal(want[1], got[1]) {
+		return false
+	}
+	return isRead(want[0]) || bytes.Equal(want[2], got[2])
 }
 
 func written(parts mop) string {
@@ -202,10 +266,18 @@ func isTxn(value []byte, write string, readable func(value []byte) bool) bool {
 	if value[0] != '[' {
 		return false
 	}
+
 	sound := true
 	history.EachElement(value, func(mop json.RawMessage) bool {
 		f, _, value, ok := history.Mop(mop)
-		sound = ok && (string(f) == `"r"` && readable(value) || string(f) == strconv.Quote(write))
+		switch {
+		case !ok:
+			sound = false
+		case string(f) == `"r"` && readable(value):
+			sound = true
+		default:
+			sound = string(f) == strconv.Quote(write)
+		}
 		return sound
 	})
 	return sound

@@ -20,46 +20,63 @@ func (t *Results) Summary() string {
 
 // TooFew reports whether there is no verdict because no transaction depends on another, or none has read anything.
 func (t *Results) TooFew() bool {
-	return slices.Equal(t.AnomalyTypes, []string{unrelatedAnomaly}) || t.NoReads && len(t.AnomalyTypes) == 0
+	if len(t.AnomalyTypes) == 0 {
+		return t.NoReads
+	}
+	return slices.Equal(t.AnomalyTypes, []string{unrelatedAnomaly})
 }
 
 // Reason names the anomalies and the models that they violate, and counts the keys that did not converge.
 func (t *Results) Reason() string {
 	var all []string
-	if t.NoReads && len(t.AnomalyTypes) == 0 {
+	switch {
+	case t.NoReads && len(t.AnomalyTypes) == 0:
 		all = append(all, "no transaction with a read succeeded, so the run proves nothing")
-	} else if t.TooFew() {
+	case t.TooFew():
 		all = append(all, "no transaction depends on another, so the run proves nothing")
-	} else if len(t.AnomalyTypes) > 0 {
-		text := strings.Join(t.AnomalyTypes, ", ")
-		if len(t.Not) > 0 {
-			text += ": violates " + strings.Join(t.Not, ", ")
-			asked := slices.DeleteFunc(slices.Clone(t.asked), func(model string) bool { return !slices.Contains(t.AlsoNot, model) })
-			if len(asked) > 0 {
-				text += ", and so " + strings.Join(asked, " and ")
-			}
-		}
-		all = append(all, text)
+	case len(t.AnomalyTypes) > 0:
+		all = append(all, t.describeAnomalies())
 	}
 	if len(t.strictFindings) == 0 {
 		all = append(all, t.afterRecovery()...)
 	}
+
 	if len(all) == 0 {
 		return checker.DefaultReason(t.Valid)
 	}
 	return strings.Join(all, "; ")
 }
 
+// describeAnomalies names the anomalies, the weakest models that they violate, and the requested models that are
+// stronger than those.
+func (t *Results) describeAnomalies() string {
+	text := strings.Join(t.AnomalyTypes, ", ")
+	if len(t.Not) == 0 {
+		return text
+	}
+	text += ": violates " + strings.Join(t.Not, ", ")
+
+	stronger := slices.DeleteFunc(slices.Clone(t.asked), func(model string) bool {
+		return !slices.Contains(t.AlsoNot, model)
+	})
+	if len(stronger) > 0 {
+		text += ", and so " + strings.Join(stronger, " and ")
+	}
+	return text
+}
+
 // afterRecovery describes any problems with the final reads.
 func (t *Results) afterRecovery() (all []string) {
 	switch {
 	case t.DivergedCount > 0:
-		all = append(all, fmt.Sprintf("nodes disagree on %s after recovery", report.Plural(t.DivergedCount, "key", "keys")))
+		keys := report.Plural(t.DivergedCount, "key", "keys")
+		all = append(all, fmt.Sprintf("nodes disagree on %s after recovery", keys))
 	case t.Unreadable > 0:
 		all = append(all, fmt.Sprintf("%s failed after recovery", report.Plural(t.Unreadable, "read", "reads")))
 	}
 	if t.LostWrites > 0 {
-		all = append(all, fmt.Sprintf("%s an overwritten value after recovery, so a write was lost or is not returned", report.Plural(t.LostWrites, "key has", "keys have")))
+		all = append(all, fmt.Sprintf("%s an overwritten value after recovery, so a write was lost or is not returned",
+			report.Plural(t.LostWrites, "key has", "keys have")))
 	}
 	return all
 }
@@ -100,22 +117,34 @@ func writeWitness(p *report.Page, loc report.Locator, w checker.Witness) {
 		for _, e := range w.Events {
 			shown = append(shown, fmt.Sprintf("%s on %s [%d]", report.Clip(e.Did), loc.Node(&e), e.Index))
 		}
-		p.Paragraph(p.Bad("diverged")+": ", "diverged: ", fmt.Sprintf("key %s after recovery: %s", report.Clip(string(w.Value)), strings.Join(shown, ", ")), "    ")
-		return
+		text := fmt.Sprintf("key %s after recovery: %s", report.Clip(string(w.Value)), strings.Join(shown, ", "))
+		p.Paragraph(p.Bad("diverged")+": ", "diverged: ", text, "    ")
 	case lostWrite:
-		p.Paragraph(p.Bad("lost write")+": ", "lost write: ", fmt.Sprintf("%s [%d]", w.Note, w.Events[0].Index), "    ")
-		return
+		text := fmt.Sprintf("%s [%d]", w.Note, w.Events[0].Index)
+		p.Paragraph(p.Bad("lost write")+": ", "lost write: ", text, "    ")
 	case checker.Unreadable:
-		p.Paragraph(p.Bad("unreadable")+": ", "unreadable: ", fmt.Sprintf("%s failed after recovery, the last by %s with %s",
-			report.Plural(w.Count, "read", "reads"), loc.Operation(w.Known), report.Clip(string(w.Got))), "    ")
-		return
+		text := fmt.Sprintf("%s failed after recovery, the last by %s with %s",
+			report.Plural(w.Count, "read", "reads"), loc.Operation(w.Known), report.Clip(string(w.Got)))
+		p.Paragraph(p.Bad("unreadable")+": ", "unreadable: ", text, "    ")
+	default:
+		writeAnomaly(p, loc, w)
 	}
-	p.Line("    " + p.Bad(w.Kind))
+}
+
+// writeAnomaly writes a table of the transactions of an anomaly, followed by its explanation.
+func writeAnomaly(p *report.Page, loc report.Locator, w checker.Witness) {
 	var rows [][]string
 	for i, e := range w.Events {
-		rows = append(rows, []string{fmt.Sprintf("T%d", i+1), fmt.Sprintf("[%d]", e.Index), loc.Node(&e),
-			fmt.Sprintf("%s to %s", loc.Seconds(e.Time), loc.Seconds(e.Answered)), report.ClipRunes(e.Did, mopsRunesMax)})
+		rows = append(rows, []string{
+			fmt.Sprintf("T%d", i+1),
+			fmt.Sprintf("[%d]", e.Index),
+			loc.Node(&e),
+			fmt.Sprintf("%s to %s", loc.Seconds(e.Time), loc.Seconds(e.Answered)),
+			report.ClipRunes(e.Did, mopsRunesMax),
+		})
 	}
+
+	p.Line("    " + p.Bad(w.Kind))
 	p.Table("      ", nil, rows)
 	for _, because := range w.Because {
 		p.Paragraph("", "", because, "      ")
@@ -127,5 +156,6 @@ func (t *Results) Warnings(report.Locator) []string {
 	if t.unwritten == "" {
 		return nil
 	}
-	return []string{t.unwritten + ". The requested consistency models allow this; read-committed and stronger models forbid it."}
+	return []string{t.unwritten +
+		". The requested consistency models allow this; read-committed and stronger models forbid it."}
 }

@@ -36,20 +36,13 @@ func Check(h history.History, pairs history.Pairing, data Data, models []string,
 	if a.txns, err = a.read(h, pairs); err != nil {
 		return nil, err
 	}
-	a.dense, a.others = nil, nil
+	a.dense = nil
+	a.others = nil
 	if err := a.readWrites(); err != nil {
 		return nil, err
 	}
-	ordered := checker.Beside(func() (o order) {
-		if asksFor(models, inRealtime) {
-			o = realtimeOrder(h, a.txns)
-		}
-		if asksForProcess(models) {
-			more := processOrder(a.txns)
-			o = order{append(o.edges, more.edges...), o.related || more.related}
-		}
-		return o
-	})
+
+	ordered := checker.Beside(func() order { return orderFor(models, h, a.txns) })
 	a.dirtyReads()
 	a.lostUpdates()
 	if data == Lists {
@@ -57,13 +50,17 @@ func Check(h history.History, pairs history.Pairing, data Data, models []string,
 	} else {
 		a.registers()
 	}
+
 	inOrder := ordered()
 	a.related = a.related || inOrder.related
 	a.edges = append(a.edges, inOrder.edges...)
+
 	edges := a.edges
-	if a.edges = nil; data == Lists {
+	a.edges = nil
+	if data == Lists {
 		return a.conclude(models, a.findCycles(edges)), nil
 	}
+
 	undecided := a.findCycles(edges)
 	undecided = append(undecided, a.beyondElle(edges, models)...)
 	return a.conclude(models, undecided), nil
@@ -101,9 +98,13 @@ func (a *analysis) findCycles(edges edgeList) (undecided []string) {
 		part := parts[i]
 		known := map[string]bool{}
 		for _, f := range forms {
-			if known[f.name] || f.needs != 0 && !part.has(f.needs) {
+			if known[f.name] {
 				continue
 			}
+			if f.needs != 0 && !part.has(f.needs) {
+				continue
+			}
+
 			cycle, limited := f.find(part)
 			if cycle == nil && f.name == "G1c" {
 				cycle = a.ownReadIn(component)
@@ -114,6 +115,7 @@ func (a *analysis) findCycles(edges edgeList) (undecided []string) {
 			if cycle == nil {
 				continue
 			}
+
 			name := inOrder(f.name, cycle)
 			for name := range implied(name) {
 				known[name] = true
@@ -129,7 +131,8 @@ func (a *analysis) findCycles(edges edgeList) (undecided []string) {
 func (a *analysis) ownReadIn(component []int32) []edge {
 	for _, e := range a.own {
 		if i, in := slices.BinarySearch(component, e.from); in {
-			e.from, e.to = int32(i), int32(i)
+			e.from = int32(i)
+			e.to = int32(i)
 			return []edge{e}
 		}
 	}
@@ -150,12 +153,14 @@ func (a *analysis) conclude(models, undecided []string) *Analysis {
 			found[f.Kind] = true
 		}
 	}
+
 	for _, f := range a.findings {
 		if !found[f.Kind] && forbidden(f.Kind) && !slices.Contains(r.StrictOnly, f.Kind) {
 			r.StrictOnly = append(r.StrictOnly, f.Kind)
 		}
 	}
 	slices.Sort(r.StrictOnly)
+
 	var kinds []string
 	for name := range found {
 		kinds = append(kinds, name)
@@ -171,6 +176,7 @@ func (a *analysis) conclude(models, undecided []string) *Analysis {
 	slices.Sort(r.Forbidden)
 	slices.Sort(r.Undecided)
 	r.Not, r.AlsoNot = ruledOut(kinds)
+
 	r.Findings = a.sorted()
 	for i := range r.Findings {
 		a.complete(&r.Findings[i])

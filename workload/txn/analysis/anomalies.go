@@ -29,7 +29,9 @@ var alsoIs = map[string][]string{
 }
 
 // cycleAnomalies lists the anomalies that have process and realtime variants.
-var cycleAnomalies = []string{"G0", "G1", "G1c", "G-single-item", "G-single", "G-nonadjacent-item", "G-nonadjacent", "G2-item", "G2"}
+var cycleAnomalies = []string{
+	"G0", "G1", "G1c", "G-single-item", "G-single", "G-nonadjacent-item", "G-nonadjacent", "G2-item", "G2",
+}
 
 const (
 	inProcess  = "-process"
@@ -43,6 +45,7 @@ func init() {
 	for _, name := range cycleAnomalies {
 		plain[name] = slices.Clone(alsoIs[name])
 	}
+
 	for _, name := range cycleAnomalies {
 		alsoIs[name] = append(alsoIs[name], name+inProcess)
 		alsoIs[name+inProcess] = append(alsoIs[name+inProcess], name+inRealtime)
@@ -84,6 +87,7 @@ func forbiddenBy(names []string) func(anomaly string) bool {
 			direct[anomaly] = true
 		}
 	}
+
 	return func(anomaly string) bool {
 		for name := range implied(anomaly) {
 			if direct[name] {
@@ -121,12 +125,15 @@ func ruledOut(anomalies []string) (weakest, stronger []string) {
 			}
 		}
 	}
+
 	for name := range broken {
-		lesser := false
+		includesBroken := false
 		for included := range includedIn(name) {
-			lesser = lesser || included != name && broken[included]
+			if included != name && broken[included] {
+				includesBroken = true
+			}
 		}
-		if lesser {
+		if includesBroken {
 			stronger = append(stronger, name)
 		} else {
 			weakest = append(weakest, name)

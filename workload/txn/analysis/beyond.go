@@ -18,17 +18,20 @@ func (a *analysis) beyondElle(edges edgeList, models []string) (undecided []stri
 	if slices.ContainsFunc(a.findings, func(f Finding) bool { return forbidden(f.Kind) }) {
 		return nil
 	}
+
 	a.unrepeatable()
 	more := a.furtherEdges(models)
 	if len(more) == 0 {
 		return nil
 	}
+
 	known := map[string]bool{}
 	for _, f := range a.findings {
 		for name := range implied(f.Kind) {
 			known[name] = true
 		}
 	}
+
 	before := len(a.findings)
 	undecided = a.findCycles(append(slices.Clip(edges), more...))
 	kept := a.findings[:before]
@@ -39,6 +42,7 @@ func (a *analysis) beyondElle(edges edgeList, models []string) (undecided []stri
 		}
 	}
 	a.findings = kept
+
 	if !a.strict {
 		return nil
 	}
@@ -53,18 +57,32 @@ func (a *analysis) unrepeatable() {
 		if a.txns[t].outcome != history.OK {
 			continue
 		}
+
 		reads.next()
 		for i := range a.txns[t].mops {
 			m := &a.txns[t].mops[i]
-			if !m.read || m.value != initial && !a.shownBy(int32(t), m.value) {
+			if !m.read {
 				continue
 			}
+			if m.value != initial && !a.shownBy(int32(t), m.value) {
+				continue
+			}
+
 			first := reads.of(m.key)
 			if *first == nil {
 				*first = m
 			} else if (*first).value != m.value {
-				a.find(Finding{Kind: "G-single-item", strictOnly: true, ops: []int32{int32(t)}, key: m.key, version: initial, state: a.text(m.value),
-					reason: fmt.Sprintf("T1 read key %s as %s and then as %s, and wrote neither: it missed one of the writes and saw the other", a.names.Texts[m.key], a.text((*first).value), a.text(m.value))})
+				a.find(Finding{
+					Kind:       "G-single-item",
+					strictOnly: true,
+					ops:        []int32{int32(t)},
+					key:        m.key,
+					version:    initial,
+					state:      a.text(m.value),
+					reason: fmt.Sprintf("T1 read key %s as %s and then as %s, and wrote neither: "+
+						"it missed one of the writes and saw the other",
+						a.names.Texts[m.key], a.text((*first).value), a.text(m.value)),
+				})
 				break
 			}
 		}
@@ -80,7 +98,9 @@ func (a *analysis) shownBy(t, version int32) bool {
 // furtherEdges returns the dependencies that only beyondElle uses.
 func (a *analysis) furtherEdges(models []string) (more edgeList) {
 	writes := a.writesInOrder()
-	realtimeAsked, processAsked := asksFor(models, inRealtime), asksForProcess(models)
+	realtimeAsked := asksFor(models, inRealtime)
+	processAsked := asksForProcess(models)
+
 	for t := range a.txns {
 		reader := &a.txns[t]
 		if reader.outcome != history.OK {
@@ -91,6 +111,7 @@ func (a *analysis) furtherEdges(models []string) (more edgeList) {
 			if !m.read || m.value == initial || !a.shownBy(int32(t), m.value) || a.writes.intermediate[m.value] {
 				continue
 			}
+
 			writer := a.writes.by[m.value]
 			if externalRead(reader.mops, m.key) != m || a.txns[writer].outcome != history.OK {
 				more.add(edge{from: writer, to: int32(t), kind: wr, before: m.value, after: m.value})
@@ -98,50 +119,74 @@ func (a *analysis) furtherEdges(models []string) (more edgeList) {
 			if a.txns[writer].outcome != history.OK {
 				continue // the writer's end time is unknown, so no write is known to follow it
 			}
-			replaced := func(v int32, by kind) {
-				if next := a.writes.by[v]; next != int32(t) && next != writer {
-					more.add(edge{from: int32(t), to: next, kind: rw, before: m.value, after: v, by: by})
-				}
-			}
-			later := writes[m.key]
-			from, _ := slices.BinarySearchFunc(later, a.txns[writer].completed, func(v int32, ended int) int {
-				return cmp.Compare(a.txns[a.writes.by[v]].invoked, ended)
-			})
-			later = later[from:]
+
+			later := a.writesAfter(writer, writes[m.key])
 			if realtimeAsked {
-				// Two kinds of write need no edge, because real-time order already implies one: writes that began
-				// after the reader completed, and writes that began after another of these writes had completed.
-				end := reader.completed
-				for _, v := range later {
-					next := &a.txns[a.writes.by[v]]
-					if next.invoked > end {
-						break
-					}
-					replaced(v, realtime)
-					end = min(end, next.completed)
-				}
+				a.addRealtimeOverwrites(&more, int32(t), m.value, later)
 			}
 			if processAsked {
-				for _, v := range later {
-					if a.txns[a.writes.by[v]].op.Process == a.txns[writer].op.Process {
-						replaced(v, process)
-						break
-					}
-				}
+				a.addProcessOverwrite(&more, int32(t), m.value, later)
 			}
 		}
 	}
 	return more
 }
 
+// writesAfter returns the versions whose transactions began after the transaction writer had completed. The versions
+// must be sorted as by writesInOrder.
+func (a *analysis) writesAfter(writer int32, versions []int32) []int32 {
+	from, _ := slices.BinarySearchFunc(versions, a.txns[writer].completed, func(v int32, ended int) int {
+		return cmp.Compare(a.txns[a.writes.by[v]].invoked, ended)
+	})
+	return versions[from:]
+}
+
+// addRealtimeOverwrites adds rw edges from the reader of a version to the writers of the later versions of its key.
+//
+// Two kinds of write need no edge, because real-time order already implies one: writes that began after the reader
+// completed, and writes that began after another of these writes had completed.
+func (a *analysis) addRealtimeOverwrites(edges *edgeList, reader, read int32, later []int32) {
+	end := a.txns[reader].completed
+	for _, v := range later {
+		next := &a.txns[a.writes.by[v]]
+		if next.invoked > end {
+			return
+		}
+		a.addOverwrite(edges, reader, read, v, realtime)
+		end = min(end, next.completed)
+	}
+}
+
+// addProcessOverwrite adds an rw edge from the reader of a version to the writer of the first later version that the
+// same process wrote.
+func (a *analysis) addProcessOverwrite(edges *edgeList, reader, read int32, later []int32) {
+	writer := &a.txns[a.writes.by[read]]
+	for _, v := range later {
+		if a.txns[a.writes.by[v]].op.Process == writer.op.Process {
+			a.addOverwrite(edges, reader, read, v, process)
+			return
+		}
+	}
+}
+
+// addOverwrite adds an rw edge from the reader of the version read to the writer of the version written, unless that is
+// the reader itself or the writer of read. The argument by is the order from which the edge was inferred.
+func (a *analysis) addOverwrite(edges *edgeList, reader, read, written int32, by kind) {
+	if next := a.writes.by[written]; next != reader && next != a.writes.by[read] {
+		edges.add(edge{from: reader, to: next, kind: rw, before: read, after: written, by: by})
+	}
+}
+
 // writesInOrder returns the committed versions of each key, sorted by the start of their transactions.
 func (a *analysis) writesInOrder() [][]int32 {
 	all := make([][]int32, len(a.names.Texts))
 	for v, of := range a.versions {
-		if writer := a.writes.by[v]; writer != none && a.txns[writer].outcome == history.OK && !a.writes.intermediate[v] {
+		writer := a.writes.by[v]
+		if writer != none && a.txns[writer].outcome == history.OK && !a.writes.intermediate[v] {
 			all[of.key] = append(all[of.key], int32(v))
 		}
 	}
+
 	for _, versions := range all {
 		slices.SortFunc(versions, func(x, y int32) int {
 			return cmp.Compare(a.txns[a.writes.by[x]].invoked, a.txns[a.writes.by[y]].invoked)

@@ -28,7 +28,8 @@
 //	internal            a read contradicts an earlier read or write of the same transaction
 //	future-read         a transaction reads a value that it writes only later
 //	G1a                 a transaction reads a value of a failed transaction (aborted read)
-//	G1b                 a transaction reads a value that its writer overwrote in the same transaction (intermediate read)
+//	G1b                 a transaction reads a value that its writer overwrote in the same transaction
+//	                    (intermediate read)
 //	unwritten-read      a transaction reads a value that no transaction wrote
 //	dirty-update        a transaction appends to a list after an element of a failed transaction
 //	lost-update         several transactions read the same version of a key and then write the key

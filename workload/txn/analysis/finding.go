@@ -63,7 +63,8 @@ const partiesMax = 16
 func (a *analysis) cycleFinding(name string, cycle []edge, component []int32) Finding {
 	f := Finding{Kind: name, version: initial}
 	for _, e := range cycle {
-		e.from, e.to = component[e.from], component[e.to]
+		e.from = component[e.from]
+		e.to = component[e.to]
 		// Consecutive realtime edges are merged, since the order is transitive.
 		if last := len(f.steps) - 1; last >= 0 && e.kind == realtime && f.steps[last].kind == realtime {
 			f.steps[last].to = e.to
@@ -71,10 +72,12 @@ func (a *analysis) cycleFinding(name string, cycle []edge, component []int32) Fi
 		}
 		f.steps = append(f.steps, e)
 	}
+
 	if last := len(f.steps) - 1; last > 0 && f.steps[0].kind == realtime && f.steps[last].kind == realtime {
 		f.steps[0].from = f.steps[last].from
 		f.steps = f.steps[:last]
 	}
+
 	for _, e := range f.steps {
 		f.ops = append(f.ops, e.from)
 	}
@@ -86,15 +89,22 @@ func (a *analysis) complete(f *Finding) {
 	for _, t := range f.ops[:min(len(f.ops), partiesMax)] {
 		of := &a.txns[t]
 		f.Transactions = append(f.Transactions, Transaction{
-			Index: of.op.Index, Process: of.op.Process, Outcome: of.outcome, Began: of.began, Ended: of.op.Time, Value: of.op.Value,
+			Index:   of.op.Index,
+			Process: of.op.Process,
+			Outcome: of.outcome,
+			Began:   of.began,
+			Ended:   of.op.Time,
+			Value:   of.op.Value,
 		})
 	}
+
 	if f.reason != "" {
 		f.Because = []string{f.reason}
 	}
 	for i := range f.steps {
 		f.Because = append(f.Because, a.because(f, i))
 	}
+
 	f.Missed = a.missed(f)
 	f.Keys, f.Elements = a.involved(f)
 	f.data = a.encode(f)
@@ -109,10 +119,12 @@ func (a *analysis) involved(f *Finding) (keys, elements []string) {
 		if f.mop != nil {
 			key = f.mop.key
 		}
-		keys, versions = []string{a.names.Texts[key]}, a.accessed(f.ops[:min(len(f.ops), partiesMax)], key)
+		keys = []string{a.names.Texts[key]}
+		versions = a.accessed(f.ops[:min(len(f.ops), partiesMax)], key)
 	} else if f.Missed != nil {
 		keys = []string{string(f.Missed.Key)}
 	}
+
 	for _, e := range f.steps {
 		if e.kind&(ww|wr|rw) == 0 {
 			continue
@@ -122,6 +134,7 @@ func (a *analysis) involved(f *Finding) (keys, elements []string) {
 			keys = append(keys, key)
 		}
 	}
+
 	slices.Sort(versions)
 	for _, v := range slices.Compact(versions) {
 		if v != initial {
@@ -151,16 +164,25 @@ func (a *analysis) accessed(txns []int32, key int32) (versions []int32) {
 // first.
 func (a *analysis) missed(f *Finding) *Missed {
 	for i := range f.steps {
-		if e, next := &f.steps[i], (i+1)%len(f.steps); e.kind == rw && max(i, next) < partiesMax {
-			return &Missed{Key: json.RawMessage(a.keyOf(e)), Value: json.RawMessage(a.text(e.after)), Reader: i, Writer: next}
+		e := &f.steps[i]
+		next := (i + 1) % len(f.steps)
+		if e.kind == rw && max(i, next) < partiesMax {
+			return &Missed{
+				Key:    json.RawMessage(a.keyOf(e)),
+				Value:  json.RawMessage(a.text(e.after)),
+				Reader: i,
+				Writer: next,
+			}
 		}
 	}
 	if f.Kind != "lost-update" {
 		return nil
 	}
+
 	m := &Missed{Key: json.RawMessage(a.names.Texts[f.key]), Reader: 1}
 	if a.txns[f.ops[1]].op.Time < a.txns[f.ops[0]].op.Time {
-		m.Writer, m.Reader = 1, 0
+		m.Writer = 1
+		m.Reader = 0
 	}
 	for _, op := range a.txns[f.ops[m.Writer]].mops {
 		if !op.read && op.key == f.key {
@@ -173,34 +195,47 @@ func (a *analysis) missed(f *Finding) *Missed {
 // because returns a sentence that explains why transaction i of a cycle must precede the next one.
 func (a *analysis) because(f *Finding, i int) string {
 	e := &f.steps[i]
-	from, to := fmt.Sprintf("T%d", i+1), fmt.Sprintf("T%d", (i+1)%len(f.steps)+1)
-	reason := ""
+	from := fmt.Sprintf("T%d", i+1)
+	to := fmt.Sprintf("T%d", (i+1)%len(f.steps)+1)
+
+	var reason string
 	switch e.kind {
 	case process:
 		reason = fmt.Sprintf("process %d ran %s first", a.txns[e.from].op.Process, from)
 	case realtime:
-		ended, began := a.txns[e.from].op.Time, a.txns[e.to].began
-		reason = fmt.Sprintf("%s ended at %s, before %s began at %s", from, report.Seconds(ended, began), to, report.Seconds(began, ended))
+		ended := a.txns[e.from].op.Time
+		began := a.txns[e.to].began
+		reason = fmt.Sprintf("%s ended at %s, before %s began at %s",
+			from, report.Seconds(ended, began), to, report.Seconds(began, ended))
 	case wr:
 		reason = fmt.Sprintf("%s wrote %s to key %s, and %s read it", from, a.text(e.after), a.keyOf(e), to)
 	case ww:
 		reason = fmt.Sprintf("%s wrote %s to key %s, and %s wrote %s%s", from, a.text(e.before), a.keyOf(e), to,
 			a.text(e.after), a.orderEvidence(e))
 	case rw:
-		if e.by != 0 {
-			reason = fmt.Sprintf("%s read key %s as %s, and %s wrote %s in a write that began after the write of %s had completed", from, a.keyOf(e), a.text(e.before), to, a.text(e.after), a.text(e.before))
-			break
-		}
-		state, evidence := "as unwritten", ", which that read did not see"
-		if e.before != initial {
-			state, evidence = "as "+a.text(e.before), a.orderEvidence(e)
-			if a.data == Lists {
-				state = "up to " + a.text(e.before)
-			}
-		}
-		reason = fmt.Sprintf("%s read key %s %s, and %s wrote %s%s", from, a.keyOf(e), state, to, a.text(e.after), evidence)
+		reason = a.rwReason(e, from, to)
 	}
 	return fmt.Sprintf("%s before %s: %s", from, to, reason)
+}
+
+// rwReason explains an rw edge. The arguments from and to are the names of its transactions, such as T1.
+func (a *analysis) rwReason(e *edge, from, to string) string {
+	if e.by != 0 {
+		return fmt.Sprintf("%s read key %s as %s, and %s wrote %s in a write that began "+
+			"after the write of %s had completed",
+			from, a.keyOf(e), a.text(e.before), to, a.text(e.after), a.text(e.before))
+	}
+
+	state := "as unwritten"
+	evidence := ", which that read did not see"
+	if e.before != initial {
+		state = "as " + a.text(e.before)
+		if a.data == Lists {
+			state = "up to " + a.text(e.before)
+		}
+		evidence = a.orderEvidence(e)
+	}
+	return fmt.Sprintf("%s read key %s %s, and %s wrote %s%s", from, a.keyOf(e), state, to, a.text(e.after), evidence)
 }
 
 // orderEvidence returns a clause that states why the version e.after is ordered after e.before. That order need not
@@ -224,11 +259,12 @@ func (f Finding) MarshalJSON() ([]byte, error) { return f.data, nil }
 
 // encode returns the JSON encoding of a finding.
 func (a *analysis) encode(f *Finding) []byte {
-	o := object("{")
 	all := make([][]byte, 0, len(f.ops)+1)
 	for _, t := range f.ops[:min(len(f.ops), partiesMax)] {
 		all = append(all, a.txns[t].op.AppendJSON(nil))
 	}
+
+	o := object("{")
 	switch {
 	case len(f.steps) > 0:
 		o.add("cycle", array(append(all, all[0])))

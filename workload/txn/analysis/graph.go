@@ -78,6 +78,7 @@ func bySource[E any](n int, edges iter.Seq2[int32, E]) (start []int32, sorted []
 	for v := range n {
 		start[v+1] += start[v]
 	}
+
 	sorted = make([]E, start[n])
 	next := slices.Clone(start)
 	for from, e := range edges {
@@ -113,7 +114,7 @@ func (w walk) step(node int32, e *edge) (to int32, allowed bool) {
 
 // components numbers the strongly connected components of the walk's nodes; see [arcs.components].
 func (w walk) components() (of []int32) {
-	of, _ = arcsOf(2*w.size(), func(yield func(from, to int32) bool) {
+	edges := func(yield func(from, to int32) bool) {
 		for node := range int32(2 * w.size()) {
 			for i := w.start[node/2]; i < w.start[node/2+1]; i++ {
 				if to, ok := w.step(node, &w.edges[i]); ok && !yield(node, to) {
@@ -121,7 +122,9 @@ func (w walk) components() (of []int32) {
 				}
 			}
 		}
-	}).components()
+	}
+
+	of, _ = arcsOf(2*w.size(), edges).components()
 	return of
 }
 
@@ -140,7 +143,9 @@ func arcsOf(n int, edges iter.Seq2[int32, int32]) arcs {
 func (a arcs) components() (of []int32, sizes []int32) {
 	n := len(a.start) - 1
 	of = slices.Repeat([]int32{none}, n)
-	index, low := make([]int32, n), make([]int32, n) // numbered from 1; 0 means not visited yet
+	index := make([]int32, n) // order of the first visit, counting from 1; 0 means not visited yet
+	low := make([]int32, n)   // lowest index of an open node that is known to be reachable from each node
+
 	type frame struct {
 		node int32
 		next int32 // next edge to visit
@@ -150,10 +155,12 @@ func (a arcs) components() (of []int32, sizes []int32) {
 	count := int32(0)
 	enter := func(node int32) {
 		count++
-		index[node], low[node] = count, count
+		index[node] = count
+		low[node] = count
 		open = append(open, node)
 		frames = append(frames, frame{node, a.start[node]})
 	}
+
 	for root := range int32(n) {
 		if index[root] != 0 {
 			continue
@@ -171,6 +178,7 @@ func (a arcs) components() (of []int32, sizes []int32) {
 				}
 				continue
 			}
+
 			node := f.node
 			frames = frames[:len(frames)-1]
 			if len(frames) > 0 {
@@ -180,6 +188,8 @@ func (a arcs) components() (of []int32, sizes []int32) {
 			if low[node] != index[node] {
 				continue
 			}
+
+			// The node is the root of a component, which consists of the open nodes from it onwards.
 			size := int32(0)
 			for member := none; member != node; {
 				member = open[len(open)-1]
@@ -198,6 +208,7 @@ func (a arcs) components() (of []int32, sizes []int32) {
 func (a arcs) cyclic() [][]int32 {
 	of, sizes := a.components()
 	at := slices.Repeat([]int32{none}, len(sizes))
+
 	var all [][]int32
 	for v, component := range of {
 		if sizes[component] < 2 {
@@ -243,6 +254,7 @@ func (l edgeList) within(sets [][]int32, n int) []*graph {
 	if len(sets) == 0 {
 		return nil
 	}
+
 	type place struct{ set, index int32 }
 	places := make([]place, n)
 	for i, set := range sets {
@@ -250,15 +262,20 @@ func (l edgeList) within(sets [][]int32, n int) []*graph {
 			places[v] = place{int32(i + 1), int32(j)}
 		}
 	}
+
 	edges := make([][]edge, len(sets))
 	for _, part := range l {
 		for _, e := range part {
-			if from, to := places[e.from], places[e.to]; from.set == to.set && from.set > 0 {
-				e.from, e.to = from.index, to.index
+			from := places[e.from]
+			to := places[e.to]
+			if from.set == to.set && from.set > 0 {
+				e.from = from.index
+				e.to = to.index
 				edges[from.set-1] = append(edges[from.set-1], e)
 			}
 		}
 	}
+
 	all := make([]*graph, len(sets))
 	for i, set := range sets {
 		all[i] = newGraph(len(set), edges[i])

@@ -11,7 +11,8 @@ import (
 // elements, so the longest list read from a key gives that key's version order. Every other list read from the key
 // must be a prefix of it.
 func (a *analysis) lists() {
-	known, appended := newMarks[listState](len(a.names.Texts)), newMarks[bool](len(a.versions))
+	known := newMarks[listState](len(a.names.Texts))
+	appended := newMarks[bool](len(a.versions))
 	for t := range a.txns {
 		if a.txns[t].outcome == history.OK {
 			known.next()
@@ -21,6 +22,7 @@ func (a *analysis) lists() {
 			a.duplicateElements(int32(t))
 		}
 	}
+
 	reads := a.readsOfKeys()
 	a.incompatibleOrders(reads)
 	order := a.listOrders(reads)
@@ -38,6 +40,17 @@ type listState struct {
 	null  bool // the last operation read null
 }
 
+// allows reports whether the result of a read agrees with the state.
+func (s *listState) allows(read *mop) bool {
+	switch {
+	case !s.any:
+		return true
+	case s.whole:
+		return slices.Equal(s.list, read.list) && !(s.empty && read.null)
+	}
+	return len(read.list) >= len(s.list) && slices.Equal(read.list[len(read.list)-len(s.list):], s.list)
+}
+
 // listInternal finds internal anomalies, which are reads that contradict the transaction's earlier reads and appends.
 // As in Elle, null differs from an empty list. A read that contradicts an earlier read of null counts only in a strict
 // check.
@@ -53,20 +66,34 @@ func (a *analysis) listInternal(t int32, expected *marks[listState]) {
 			*known = listState{any: true, list: append(state.list, m.value), own: true, whole: state.whole}
 			continue
 		}
-		agrees := !state.any || state.whole && slices.Equal(state.list, m.list) && !(state.empty && m.null) ||
-			!state.whole && len(m.list) >= len(state.list) && slices.Equal(m.list[len(m.list)-len(state.list):], state.list)
-		if !agrees {
-			text, words := a.listText(state.list), "after it had itself read or appended"
-			if !state.whole {
-				words = "which does not end with its own appends"
-			}
-			a.find(Finding{Kind: "internal", strictOnly: state.null, ops: []int32{t}, mop: m, version: initial, expected: text,
-				reason: fmt.Sprintf("T1 read key %s = %s, %s %s", a.names.Texts[m.key], a.shown(m), words, text)})
+
+		if !state.allows(m) {
+			a.find(a.internalFinding(t, m, state))
 			if !state.null || a.strict {
 				return
 			}
 		}
 		*known = listState{any: true, list: m.list, whole: true, empty: len(m.list) == 0 && !m.null, null: m.null}
+	}
+}
+
+// internalFinding describes a read m by transaction t that contradicts the state of its list.
+func (a *analysis) internalFinding(t int32, m *mop, state listState) Finding {
+	expected := a.listText(state.list)
+	contradiction := "after it had itself read or appended"
+	if !state.whole {
+		contradiction = "which does not end with its own appends"
+	}
+
+	return Finding{
+		Kind:       "internal",
+		strictOnly: state.null,
+		ops:        []int32{t},
+		mop:        m,
+		version:    initial,
+		expected:   expected,
+		reason: fmt.Sprintf("T1 read key %s = %s, %s %s",
+			a.names.Texts[m.key], a.shown(m), contradiction, expected),
 	}
 }
 
@@ -85,13 +112,20 @@ func (a *analysis) futureRead(t int32, appended *marks[bool]) {
 		m := &a.txns[t].mops[i]
 		if !m.read {
 			if read := early[m.value]; read != nil {
-				a.find(Finding{Kind: "future-read", ops: []int32{t}, mop: read, version: m.value,
-					reason: fmt.Sprintf("T1 read %s in key %s before it appended that element itself", a.text(m.value), a.names.Texts[m.key])})
+				a.find(Finding{
+					Kind:    "future-read",
+					ops:     []int32{t},
+					mop:     read,
+					version: m.value,
+					reason: fmt.Sprintf("T1 read %s in key %s before it appended that element itself",
+						a.text(m.value), a.names.Texts[m.key]),
+				})
 				return
 			}
 			*appended.of(m.value) = true
 			continue
 		}
+
 		for _, v := range m.list {
 			if a.writes.by[v] != t || *appended.of(v) || early[v] != nil {
 				continue
@@ -110,10 +144,18 @@ func (a *analysis) duplicateElements(t int32) {
 		m := &a.txns[t].mops[i]
 		sorted := slices.Clone(m.list)
 		slices.Sort(sorted)
+
 		for j := 1; j < len(sorted); j++ {
 			if sorted[j] == sorted[j-1] {
-				a.find(Finding{Kind: "duplicate-elements", ops: []int32{t}, mop: m, version: sorted[j],
-					reason: fmt.Sprintf("T1 read key %s = %s, which contains %s more than once, although it was appended only once", a.names.Texts[m.key], a.listText(m.list), a.text(sorted[j]))})
+				a.find(Finding{
+					Kind:    "duplicate-elements",
+					ops:     []int32{t},
+					mop:     m,
+					version: sorted[j],
+					reason: fmt.Sprintf("T1 read key %s = %s, which contains %s more than once, "+
+						"although it was appended only once",
+						a.names.Texts[m.key], a.listText(m.list), a.text(sorted[j])),
+				})
 				break
 			}
 		}
@@ -136,6 +178,7 @@ func (a *analysis) readsOfKeys() [][]listRead {
 			}
 		}
 	}
+
 	for _, all := range reads {
 		slices.SortStableFunc(all, func(x, y listRead) int { return len(x.list) - len(y.list) })
 	}
@@ -146,11 +189,17 @@ func (a *analysis) readsOfKeys() [][]listRead {
 func (a *analysis) incompatibleOrders(reads [][]listRead) {
 	for key, all := range reads {
 		for i := 1; i < len(all); i++ {
-			short, long := all[i-1], all[i]
+			short := all[i-1]
+			long := all[i]
 			if !slices.Equal(short.list, long.list[:len(short.list)]) {
-				a.find(Finding{Kind: "incompatible-order", ops: []int32{short.by, long.by}, key: int32(key), version: initial,
+				a.find(Finding{
+					Kind:    "incompatible-order",
+					ops:     []int32{short.by, long.by},
+					key:     int32(key),
+					version: initial,
 					reason: fmt.Sprintf("T1 read key %s = %s and T2 read it as %s: neither is a prefix of the other",
-						a.names.Texts[key], a.listText(short.list), a.listText(long.list))})
+						a.names.Texts[key], a.listText(short.list), a.listText(long.list)),
+				})
 				break
 			}
 		}
@@ -166,12 +215,16 @@ type listOrders struct {
 // listOrders derives the order of each key's elements from the longest list that was read. If a key was never read but
 // has a single append, its order consists of that element.
 func (a *analysis) listOrders(reads [][]listRead) *listOrders {
-	o := &listOrders{elements: make([][]int32, len(a.names.Texts)), place: slices.Repeat([]int32{none}, len(a.versions))}
 	appends := make([][]int32, len(a.names.Texts))
 	for v, of := range a.versions {
 		if writer := a.writes.by[v]; writer != none && a.txns[writer].happened() {
 			appends[of.key] = append(appends[of.key], int32(v))
 		}
+	}
+
+	o := &listOrders{
+		elements: make([][]int32, len(a.names.Texts)),
+		place:    slices.Repeat([]int32{none}, len(a.versions)),
 	}
 	for key, all := range reads {
 		longest := appends[key]
@@ -204,8 +257,14 @@ func (a *analysis) dirtyUpdates(orders *listOrders) {
 				aborted = writer
 			case history.OK:
 				if aborted != none {
-					a.find(Finding{Kind: "dirty-update", ops: []int32{aborted, writer}, key: int32(key), version: v,
-						reason: fmt.Sprintf("T2 appended %s to key %s after an append by T1, although T1 failed", a.text(v), a.names.Texts[key])})
+					a.find(Finding{
+						Kind:    "dirty-update",
+						ops:     []int32{aborted, writer},
+						key:     int32(key),
+						version: v,
+						reason: fmt.Sprintf("T2 appended %s to key %s after an append by T1, although T1 failed",
+							a.text(v), a.names.Texts[key]),
+					})
 				}
 				aborted = none
 			}
@@ -218,7 +277,9 @@ func (a *analysis) dirtyUpdates(orders *listOrders) {
 func (a *analysis) listEdges(orders *listOrders) {
 	readers := make([][]int32, len(a.versions)) // for each version, the transactions whose read ended with it
 	seen := make([]visibility, len(a.versions))
-	untouched := make([][]int32, len(a.names.Texts))
+	untouched := make([][]int32, len(a.names.Texts)) // for each key, the transactions that read it as empty
+
+	// Each reader depends on the writer of the last element that it saw.
 	for t := range a.txns {
 		for i := range a.txns[t].mops {
 			m := &a.txns[t].mops[i]
@@ -228,6 +289,7 @@ func (a *analysis) listEdges(orders *listOrders) {
 			for _, element := range m.list {
 				seen[element] = inOtherRead
 			}
+
 			v := m.last(Lists)
 			if v == initial {
 				untouched[m.key] = append(untouched[m.key], int32(t))
@@ -239,6 +301,8 @@ func (a *analysis) listEdges(orders *listOrders) {
 			}
 		}
 	}
+
+	// Each writer depends on the writer and on the readers of the preceding element.
 	for v, of := range a.versions {
 		writer := a.writes.by[v]
 		if writer == none || !a.txns[writer].happened() {
@@ -247,6 +311,7 @@ func (a *analysis) listEdges(orders *listOrders) {
 		if seen[v] == inOtherRead && orders.place[v] != none {
 			seen[v] = inLongestRead
 		}
+
 		previous := orders.before(of.key, int32(v))
 		observers := untouched[of.key]
 		if previous != initial {

@@ -33,26 +33,53 @@ var models = map[string]model{
 
 	"parallel-snapshot-isolation": {[]string{"causal-cerone", "update-atomic"}, []string{"internal", "G1a"}},
 	"snapshot-isolation": {
-		[]string{"forward-consistent-view", "monotonic-atomic-view", "monotonic-snapshot-read", "parallel-snapshot-isolation", "prefix"},
+		[]string{
+			"forward-consistent-view", "monotonic-atomic-view", "monotonic-snapshot-read",
+			"parallel-snapshot-isolation", "prefix",
+		},
 		[]string{"internal", "G1", "G-SI", "G-nonadjacent"},
 	},
-	"repeatable-read":      {[]string{"cursor-stability", "monotonic-atomic-view"}, []string{"G1", "G2-item", "lost-update"}},
-	"update-serializable":  {[]string{"forward-consistent-view"}, []string{"G1", "G-update"}},
-	"view-serializable":    {},
-	"serializable":         {[]string{"repeatable-read", "snapshot-isolation", "update-serializable", "view-serializable"}, []string{"G1", "G2", "internal"}},
+	"repeatable-read": {
+		[]string{"cursor-stability", "monotonic-atomic-view"},
+		[]string{"G1", "G2-item", "lost-update"},
+	},
+	"update-serializable": {[]string{"forward-consistent-view"}, []string{"G1", "G-update"}},
+	"view-serializable":   {},
+	"serializable": {
+		[]string{"repeatable-read", "snapshot-isolation", "update-serializable", "view-serializable"},
+		[]string{"G1", "G2", "internal"},
+	},
 	"1SR":                  {},
 	"session-serializable": {[]string{"1SR"}, nil},
 
-	"strong-session-read-uncommitted":   {[]string{"read-uncommitted"}, []string{"G0-process"}},
-	"strong-session-read-committed":     {[]string{"read-committed", "strong-session-read-uncommitted"}, []string{"G1c-process"}},
-	"strong-session-snapshot-isolation": {[]string{"snapshot-isolation", "strong-session-read-committed"}, []string{"internal", "G1-process", "G-nonadjacent-process"}},
-	"strong-session-serializable":       {[]string{"serializable", "strong-session-snapshot-isolation"}, []string{"G1-process", "G2-process"}},
+	"strong-session-read-uncommitted": {[]string{"read-uncommitted"}, []string{"G0-process"}},
+	"strong-session-read-committed": {
+		[]string{"read-committed", "strong-session-read-uncommitted"},
+		[]string{"G1c-process"},
+	},
+	"strong-session-snapshot-isolation": {
+		[]string{"snapshot-isolation", "strong-session-read-committed"},
+		[]string{"internal", "G1-process", "G-nonadjacent-process"},
+	},
+	"strong-session-serializable": {
+		[]string{"serializable", "strong-session-snapshot-isolation"},
+		[]string{"G1-process", "G2-process"},
+	},
 
-	"strong-read-uncommitted":   {[]string{"strong-session-read-uncommitted"}, []string{"G0-realtime"}},
-	"strong-read-committed":     {[]string{"strong-session-read-committed", "strong-read-uncommitted"}, []string{"G1c-realtime"}},
-	"strong-snapshot-isolation": {[]string{"strong-session-snapshot-isolation", "strong-read-committed"}, []string{"internal", "G1-realtime", "G-nonadjacent-realtime"}},
+	"strong-read-uncommitted": {[]string{"strong-session-read-uncommitted"}, []string{"G0-realtime"}},
+	"strong-read-committed": {
+		[]string{"strong-session-read-committed", "strong-read-uncommitted"},
+		[]string{"G1c-realtime"},
+	},
+	"strong-snapshot-isolation": {
+		[]string{"strong-session-snapshot-isolation", "strong-read-committed"},
+		[]string{"internal", "G1-realtime", "G-nonadjacent-realtime"},
+	},
 	"strong-serializable": {
-		[]string{"linearizable", "serializable", "session-serializable", "strong-session-serializable", "strong-snapshot-isolation"},
+		[]string{
+			"linearizable", "serializable", "session-serializable", "strong-session-serializable",
+			"strong-snapshot-isolation",
+		},
 		[]string{"G1", "G1c-realtime", "G2-realtime"},
 	},
 
@@ -68,13 +95,24 @@ var models = map[string]model{
 
 // otherNames maps aliases to model names. Maelstrom accepts strict-serializable, but reports it as strong-serializable.
 var otherNames = map[string]string{
-	"strict-serializable": "strong-serializable", "conflict-serializable": "serializable",
-	"PL-1": "read-uncommitted", "PL-2": "read-committed", "PL-CS": "cursor-stability", "PL-2L": "monotonic-view",
-	"PL-2+": "consistent-view", "PL-FCV": "forward-consistent-view", "PL-MSR": "monotonic-snapshot-read",
-	"PL-SI": "snapshot-isolation", "PL-2.99": "repeatable-read", "PL-3U": "update-serializable", "PL-3": "serializable",
-	"PL-SS":               "strong-serializable",
-	"strong-session-PL-1": "strong-session-read-uncommitted", "strong-session-PL-2": "strong-session-read-committed",
-	"strong-PL-1": "strong-read-uncommitted", "strong-PL-2": "strong-read-committed",
+	"strict-serializable":   "strong-serializable",
+	"conflict-serializable": "serializable",
+	"PL-1":                  "read-uncommitted",
+	"PL-2":                  "read-committed",
+	"PL-CS":                 "cursor-stability",
+	"PL-2L":                 "monotonic-view",
+	"PL-2+":                 "consistent-view",
+	"PL-FCV":                "forward-consistent-view",
+	"PL-MSR":                "monotonic-snapshot-read",
+	"PL-SI":                 "snapshot-isolation",
+	"PL-2.99":               "repeatable-read",
+	"PL-3U":                 "update-serializable",
+	"PL-3":                  "serializable",
+	"PL-SS":                 "strong-serializable",
+	"strong-session-PL-1":   "strong-session-read-uncommitted",
+	"strong-session-PL-2":   "strong-session-read-committed",
+	"strong-PL-1":           "strong-read-uncommitted",
+	"strong-PL-2":           "strong-read-committed",
 }
 
 // DefaultModel is the model that is checked if none is requested, as in Maelstrom.
@@ -93,6 +131,7 @@ func ParseModels(names []string) ([]string, error) {
 	if len(names) == 0 {
 		names = []string{DefaultModel}
 	}
+
 	var all []string
 	for _, name := range names {
 		name = strings.TrimSpace(name)
@@ -100,7 +139,8 @@ func ParseModels(names []string) ([]string, error) {
 			name = other
 		}
 		if _, known := models[name]; !known {
-			return nil, fmt.Errorf("unknown consistency model %q: expected one or more of %s", name, strings.Join(Models(), ", "))
+			return nil, fmt.Errorf("unknown consistency model %q: expected one or more of %s",
+				name, strings.Join(Models(), ", "))
 		}
 		all = append(all, name)
 	}

@@ -12,6 +12,19 @@ type order struct {
 	related bool // at least one transaction is ordered after another
 }
 
+// orderFor returns the realtime and process dependencies that the consistency models require.
+func orderFor(models []string, h history.History, txns []transaction) (o order) {
+	if asksFor(models, inRealtime) {
+		o = realtimeOrder(h, txns)
+	}
+	if asksForProcess(models) {
+		more := processOrder(txns)
+		o.edges = append(o.edges, more.edges...)
+		o.related = o.related || more.related
+	}
+	return o
+}
+
 // realtimeOrder returns the realtime dependencies. Their total number is quadratic, so it returns only the transitive
 // reduction: edges to each transaction from the latest transactions that completed before it began. These form a
 // frontier with about as many transactions as there are clients. When a transaction completes, the ones that had
@@ -21,6 +34,7 @@ func realtimeOrder(h history.History, txns []transaction) (o order) {
 	frontier := []int32{}
 	before := make([][]int32, len(txns))            // for each open transaction, the frontier when it began
 	over := slices.Repeat([]int32{none}, len(txns)) // for each transaction, the one that superseded it
+
 	for i := range h {
 		t := at[i]
 		if h[i].Type == history.Invoke && h[i].Process != history.Nemesis && len(frontier) > 0 {
@@ -29,6 +43,7 @@ func realtimeOrder(h history.History, txns []transaction) (o order) {
 		if t == none {
 			continue
 		}
+
 		if h[i].Type == history.Invoke {
 			for _, earlier := range frontier {
 				o.edges.add(edge{from: earlier, to: t, kind: realtime, before: initial, after: initial})
@@ -36,6 +51,7 @@ func realtimeOrder(h history.History, txns []transaction) (o order) {
 			before[t] = append([]int32(nil), frontier...)
 			continue
 		}
+
 		if txns[t].outcome != history.OK {
 			continue // the time at which it ended is unknown
 		}
@@ -43,6 +59,7 @@ func realtimeOrder(h history.History, txns []transaction) (o order) {
 			over[earlier] = t
 		}
 		before[t] = nil
+
 		kept := frontier[:0]
 		for _, earlier := range frontier {
 			if over[earlier] != t {
@@ -63,7 +80,7 @@ func processOrder(txns []transaction) (o order) {
 			continue
 		}
 		by := txns[t].op.Process
-		if earlier, any := last[by]; any {
+		if earlier, seen := last[by]; seen {
 			o.related = true
 			o.edges.add(edge{from: earlier, to: int32(t), kind: process, before: initial, after: initial})
 		}

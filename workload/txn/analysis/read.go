@@ -100,8 +100,10 @@ func (v *values) version(key int32, raw json.RawMessage) int32 {
 	if id, known := v.others[of]; known {
 		return id
 	}
+
 	id := int32(len(v.versions))
 	v.versions = append(v.versions, of)
+
 	const denseMin = 16
 	if int(of.text) >= 2*len(dense)+denseMin {
 		v.others[of] = id
@@ -160,6 +162,7 @@ func (r *reader) read(h history.History, pairs history.Pairing) ([]transaction, 
 		all = append(all, t)
 		return nil
 	}
+
 	for i := range h {
 		op := &h[i]
 		if op.Process == history.Nemesis || op.Type == history.Invoke {
@@ -170,6 +173,7 @@ func (r *reader) read(h history.History, pairs history.Pairing) ([]transaction, 
 			return nil, err
 		}
 	}
+
 	for i := range h {
 		op := &h[i]
 		if op.Process == history.Nemesis || op.Type != history.Invoke {
@@ -188,13 +192,16 @@ func (r *reader) read(h history.History, pairs history.Pairing) ([]transaction, 
 func (r *reader) mops(t *transaction) error {
 	raw := t.op.Value
 	if len(raw) == 0 || raw[0] != '[' {
-		return fmt.Errorf(`its value is %.60s: expected a transaction such as [["r",1,null],[%q,2,3]]`, orNull(raw), r.data.writeName())
+		return fmt.Errorf(`its value is %.60s: expected a transaction such as [["r",1,null],[%q,2,3]]`,
+			orNull(raw), r.data.writeName())
 	}
+
 	var failed error
 	r.txn = r.txn[:0]
 	history.EachElement(raw, func(element json.RawMessage) bool {
 		m, err := r.mop(element, t.outcome == history.OK)
-		r.txn, failed = append(r.txn, m), err
+		r.txn = append(r.txn, m)
+		failed = err
 		return err == nil
 	})
 	t.mops = r.kept.copy(r.txn)
@@ -204,22 +211,27 @@ func (r *reader) mops(t *transaction) error {
 func (r *reader) mop(raw json.RawMessage, ok bool) (mop, error) {
 	name, key, value, whole := history.Mop(raw)
 	if !whole {
-		return mop{}, fmt.Errorf(`%.60s is neither a read nor a write: expected ["r",key,value] or [%q,key,value]`, raw, r.data.writeName())
+		return mop{}, fmt.Errorf(`%.60s is neither a read nor a write: expected ["r",key,value] or [%q,key,value]`,
+			raw, r.data.writeName())
 	}
+
 	m := mop{key: r.key(key), value: initial}
-	switch f := strings.Replace(string(name), `":`, `"`, 1); { // keywords may keep their colon
+	f := strings.Replace(string(name), `":`, `"`, 1) // keywords may keep their colon
+	switch {
 	case f == `"r"`:
-		m.read, m.known = true, ok
+		m.read = true
+		m.known = ok
 		return m, r.result(&m, value)
 	case f == `"`+r.data.writeName()+`"`:
 		if r.data == Registers && string(value) == "null" {
-			return m, fmt.Errorf("%.60s writes null, which is the value of an unwritten key: expected another value", raw)
+			return m, fmt.Errorf("%.60s writes null, which is the value of an unwritten key: expected another value",
+				raw)
 		}
 		m.value = r.version(m.key, value)
 		return m, nil
 	default:
-		return m, fmt.Errorf(`%.60s is neither a read nor a write: expected "r" or %q, not %.20s; is this history from another workload?`,
-			raw, r.data.writeName(), f)
+		return m, fmt.Errorf(`%.60s is neither a read nor a write: expected "r" or %q, not %.20s; `+
+			`is this history from another workload?`, raw, r.data.writeName(), f)
 	}
 }
 

@@ -22,10 +22,17 @@ func (a *analysis) registers() {
 			a.registerInternal(int32(t), known)
 		}
 	}
+
 	x := a.externals()
 	a.ownReads(x)
 	follows := x.follows(a)
 	a.cyclicVersions(follows)
+	a.registerEdges(x, follows)
+}
+
+// registerEdges adds the dependencies between register transactions. The argument follows holds, for each version, the
+// versions that directly follow it.
+func (a *analysis) registerEdges(x *externals, follows [][]int32) {
 	for v := range a.versions {
 		writer := a.writes.by[v]
 		// A version can have readers even if it was never committed or written. The transaction that overwrote it
@@ -45,6 +52,7 @@ func (a *analysis) registers() {
 			}
 		}
 	}
+
 	for key, readers := range x.untouched {
 		for _, reader := range readers {
 			for _, v := range x.written[key] {
@@ -68,8 +76,16 @@ func (a *analysis) registerInternal(t int32, expected *marks[registerState]) {
 		before := expected.of(m.key)
 		state := before.version
 		if m.read && before.known && state != m.value {
-			a.find(Finding{Kind: "internal", strictOnly: state == initial, ops: []int32{t}, mop: m, version: state, expected: a.text(state),
-				reason: fmt.Sprintf("T1 read key %s = %s after it had itself read or written %s", a.names.Texts[m.key], a.text(m.value), a.text(state))})
+			a.find(Finding{
+				Kind:       "internal",
+				strictOnly: state == initial,
+				ops:        []int32{t},
+				mop:        m,
+				version:    state,
+				expected:   a.text(state),
+				reason: fmt.Sprintf("T1 read key %s = %s after it had itself read or written %s",
+					a.names.Texts[m.key], a.text(m.value), a.text(state)),
+			})
 			if state != initial || a.strict {
 				return
 			}
@@ -83,23 +99,33 @@ func (a *analysis) registerInternal(t int32, expected *marks[registerState]) {
 func (a *analysis) ownReads(x *externals) {
 	for v, readers := range x.readers {
 		for _, t := range readers {
-			if t == a.writes.by[v] {
-				if !a.writes.intermediate[v] {
-					a.own = append(a.own, edge{from: t, to: t, kind: wr, before: int32(v), after: int32(v)})
-				}
-				a.find(Finding{Kind: "future-read", strictOnly: true, ops: []int32{t}, mop: externalRead(a.txns[t].mops, a.versions[v].key), version: int32(v),
-					reason: fmt.Sprintf("T1 read %s from key %s before it wrote that value itself", a.text(int32(v)), a.names.Texts[a.versions[v].key])})
+			if t != a.writes.by[v] {
+				continue
 			}
+			if !a.writes.intermediate[v] {
+				a.own = append(a.own, edge{from: t, to: t, kind: wr, before: int32(v), after: int32(v)})
+			}
+
+			key := a.versions[v].key
+			a.find(Finding{
+				Kind:       "future-read",
+				strictOnly: true,
+				ops:        []int32{t},
+				mop:        externalRead(a.txns[t].mops, key),
+				version:    int32(v),
+				reason: fmt.Sprintf("T1 read %s from key %s before it wrote that value itself",
+					a.text(int32(v)), a.names.Texts[key]),
+			})
 		}
 	}
 }
 
 // externals holds the external reads and writes of committed transactions.
 type externals struct {
-	readers   [][]int32 // for each version, the transactions that read it
-	untouched [][]int32 // for each key, the transactions that read it as unwritten
-	written   [][]int32 // for each key, the versions that were written
-	updates   [][2]int32
+	readers   [][]int32  // for each version, the transactions that read it
+	untouched [][]int32  // for each key, the transactions that read it as unwritten
+	written   [][]int32  // for each key, the versions that were written
+	updates   [][2]int32 // pairs of a version that a transaction read and the version with which it replaced it
 }
 
 func (a *analysis) externals() *externals {
@@ -108,11 +134,13 @@ func (a *analysis) externals() *externals {
 		untouched: make([][]int32, len(a.names.Texts)),
 		written:   make([][]int32, len(a.names.Texts)),
 	}
+
 	firsts := newMarks[*mop](len(a.names.Texts))
 	for t := range a.txns {
 		if a.txns[t].outcome != history.OK {
 			continue
 		}
+
 		firsts.next()
 		mops := a.txns[t].mops
 		for i := range mops {
@@ -121,6 +149,7 @@ func (a *analysis) externals() *externals {
 			if *first == nil {
 				*first = m
 			}
+
 			switch read := *first; {
 			case !m.read && !a.writes.intermediate[m.value]:
 				x.written[m.key] = append(x.written[m.key], m.value)
@@ -157,8 +186,7 @@ func (x *externals) follows(a *analysis) [][]int32 {
 
 // cyclicVersions finds cycles in the version order, and discards the order of the affected keys.
 func (a *analysis) cyclicVersions(follows [][]int32) {
-	cyclic := map[int32]bool{}
-	for _, component := range arcsOf(len(a.versions), func(yield func(from, to int32) bool) {
+	edges := func(yield func(from, to int32) bool) {
 		for v, all := range follows {
 			for _, next := range all {
 				if !yield(int32(v), next) {
@@ -166,18 +194,30 @@ func (a *analysis) cyclicVersions(follows [][]int32) {
 				}
 			}
 		}
-	}).cyclic() {
+	}
+
+	cyclic := map[int32]bool{}
+	for _, component := range arcsOf(len(a.versions), edges).cyclic() {
 		key := a.versions[component[0]].key
 		cyclic[key] = true
+
 		var parties []int32
 		for _, v := range component {
 			if writer := a.writes.by[v]; writer != none && !slices.Contains(parties, writer) {
 				parties = append(parties, writer)
 			}
 		}
-		a.find(Finding{Kind: "cyclic-versions", ops: parties, key: key, version: initial, list: component,
-			reason: fmt.Sprintf("the values of key %s form a cycle: the reads of the writing transactions imply that each of %s precedes the others", a.names.Texts[key], a.listText(component))})
+		a.find(Finding{
+			Kind:    "cyclic-versions",
+			ops:     parties,
+			key:     key,
+			version: initial,
+			list:    component,
+			reason: fmt.Sprintf("the values of key %s form a cycle: the reads of the writing transactions imply "+
+				"that each of %s precedes the others", a.names.Texts[key], a.listText(component)),
+		})
 	}
+
 	for v := range follows {
 		if cyclic[a.versions[v].key] {
 			follows[v] = nil

@@ -31,13 +31,17 @@ var forms = func() []form {
 		{name: "G-nonadjacent-item", deps: ww | wr, first: rw, rws: nonadjacentRW},
 		{name: "G2-item", deps: ww | wr, first: rw, rws: adjacentRW},
 	}
-	all := plain
-	for _, variant := range []struct {
+	variants := []struct {
 		suffix string
 		needs  kind
-	}{{inProcess, process}, {inRealtime, realtime}} {
+	}{{inProcess, process}, {inRealtime, realtime}}
+
+	all := plain
+	for _, variant := range variants {
 		for _, f := range plain {
-			f.name, f.deps, f.needs = f.name+variant.suffix, f.deps|variant.needs, variant.needs
+			f.name += variant.suffix
+			f.deps |= variant.needs
+			f.needs = variant.needs
 			all = append(all, f)
 		}
 	}
@@ -81,15 +85,22 @@ func (f form) find(g *graph) (cycle []edge, limited bool) {
 	if f.rws != noRW {
 		allowed |= rw
 	}
+
 	n := g.size() * stateCount
 	s := &search{
-		graph: g, form: f, walk: walk{graph: g, allowed: allowed, nonadjacent: f.rws == nonadjacentRW},
-		seen: make([]int32, n), by: make([]int32, n), previous: make([]int32, n), length: make([]int32, n),
+		graph:    g,
+		form:     f,
+		walk:     walk{graph: g, allowed: allowed, nonadjacent: f.rws == nonadjacentRW},
+		seen:     make([]int32, n),
+		by:       make([]int32, n),
+		previous: make([]int32, n),
+		length:   make([]int32, n),
 	}
 	of := s.walk.components()
 	if f.rws == oneRW {
 		s.deps = walk{graph: g, allowed: f.deps}.components()
 	}
+
 	for e := range int32(len(g.edges)) {
 		first := &g.edges[e]
 		if first.kind&f.first == 0 {
@@ -99,9 +110,11 @@ func (f form) find(g *graph) (cycle []edge, limited bool) {
 		if of[2*first.from] != of[to] || !s.leadsBack(first.to, first.from) {
 			continue
 		}
+
 		s.begin(e)
 		limited = s.steps > stepsMax
-		if limited || s.best != nil && len(s.best) <= f.least() {
+		isShortest := s.best != nil && len(s.best) <= f.least()
+		if limited || isShortest {
 			break
 		}
 	}
@@ -134,28 +147,32 @@ func (s *search) begin(first int32) {
 	if s.rws == nonadjacentRW {
 		flags |= afterRW
 	}
+
 	s.stamp++
 	state := s.edges[first].to*stateCount + flags
 	s.reach(state, first, none, 1)
 	layer := []int32{state}
-	for length := 2; len(layer) > 0 && s.steps <= stepsMax && (s.best == nil || length <= len(s.best)); length++ {
+	for length := 2; len(layer) > 0 && s.worthTrying(length); length++ {
 		// Follow the zero-length edges first. Otherwise the paths found would not be the shortest.
 		for i := 0; i < len(layer); i++ {
 			var found bool
-			if layer, found = s.extend(layer, layer[i], home, length, true); found {
+			layer, found = s.extend(layer, layer[i], home, length, true)
+			if found {
 				return
 			}
 		}
 		if s.best != nil && length == len(s.best) {
 			return // later cycles cannot be shorter
 		}
+
 		var next []int32
 		for _, state := range layer {
 			if s.length[state] != int32(length-1) {
 				continue // a shorter path has been found since
 			}
 			var found bool
-			if next, found = s.extend(next, state, home, length, false); found {
+			next, found = s.extend(next, state, home, length, false)
+			if found {
 				return
 			}
 		}
@@ -163,23 +180,31 @@ func (s *search) begin(first int32) {
 	}
 }
 
+// worthTrying reports whether the search is within its limit, and has not found a cycle that is shorter than length.
+func (s *search) worthTrying(length int) bool {
+	return s.steps <= stepsMax && (s.best == nil || length <= len(s.best))
+}
+
 // extend follows either the edges that add no length to a path (if free is true) or the other edges, and appends the
 // states that they reach. It reports whether a cycle was found.
 func (s *search) extend(to []int32, state, home int32, length int, free bool) (reached []int32, found bool) {
+	before := state % stateCount // the flags of the path so far
 	if free {
-		if state%stateCount&afterNeeded == 0 {
+		if before&afterNeeded == 0 {
 			return to, false
 		}
 		length--
 	}
+
 	v := state / stateCount
 	for e := s.start[v]; e < s.start[v+1]; e++ {
 		s.steps++
 		edge := &s.edges[e]
-		if s.free(state%stateCount, edge) != free || !s.mayTake(edge, state%stateCount, length) || !s.leadsBack(edge.to, home) {
+		if s.free(before, edge) != free || !s.mayTake(edge, before, length) || !s.leadsBack(edge.to, home) {
 			continue
 		}
-		flags := s.taken(state%stateCount, edge)
+
+		flags := s.taken(before, edge)
 		if edge.to == home && s.complete(flags) {
 			s.keep(state, e)
 			return to, true
@@ -197,7 +222,10 @@ func (s *search) extend(to []int32, state, home int32, length int, free bool) (r
 func (s *search) free(flags int32, e *edge) bool { return flags&afterNeeded != 0 && e.kind == s.needs }
 
 func (s *search) reach(state, by, previous int32, length int) {
-	s.seen[state], s.by[state], s.previous[state], s.length[state] = s.stamp, by, previous, int32(length)
+	s.seen[state] = s.stamp
+	s.by[state] = by
+	s.previous[state] = previous
+	s.length[state] = int32(length)
 }
 
 // mayTake reports whether the form allows e as the next edge of a path. The argument length is the length of the path
@@ -248,6 +276,7 @@ func (s *search) keep(state, last int32) {
 		way = append(way, s.by[state])
 	}
 	slices.Reverse(way)
+
 	var cycle []edge
 	for _, e := range way {
 		if n := len(cycle); n > 0 && s.needs != 0 && cycle[n-1].kind == s.needs && s.edges[e].kind == s.needs {
@@ -256,6 +285,7 @@ func (s *search) keep(state, last int32) {
 		}
 		cycle = append(cycle, s.edges[e])
 	}
+
 	met := map[int32]bool{}
 	for _, e := range cycle {
 		if met[e.from] {

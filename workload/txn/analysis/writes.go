@@ -21,6 +21,7 @@ func (a *analysis) readWrites() error {
 	n := len(a.versions)
 	a.writes = writes{by: slices.Repeat([]int32{none}, n), intermediate: make([]bool, n)}
 	final := newMarks[bool](len(a.names.Texts))
+
 	for t := range a.txns {
 		final.next()
 		mops := a.txns[t].mops
@@ -30,12 +31,15 @@ func (a *analysis) readWrites() error {
 				continue
 			}
 			if other := a.writes.by[m.value]; other != none {
-				return fmt.Errorf("the history writes %s to key %s twice (operations %d and %d): expected unique values for each key, so that each read identifies one write",
+				return fmt.Errorf("the history writes %s to key %s twice (operations %d and %d): "+
+					"expected unique values for each key, so that each read identifies one write",
 					a.text(m.value), a.names.Texts[m.key], a.txns[other].op.Index, a.txns[t].op.Index)
 			}
+
 			a.writes.by[m.value] = int32(t)
 			overwritten := final.of(m.key)
-			a.writes.intermediate[m.value], *overwritten = *overwritten, true
+			a.writes.intermediate[m.value] = *overwritten
+			*overwritten = true
 		}
 	}
 	return nil
@@ -48,29 +52,60 @@ func (a *analysis) dirtyReads() {
 			continue
 		}
 		for i := range a.txns[t].mops {
-			m := &a.txns[t].mops[i]
-			if !m.read {
-				continue
+			if m := &a.txns[t].mops[i]; m.read {
+				a.intermediateRead(int32(t), m)
+				a.uncommittedRead(int32(t), m)
 			}
-			if v := m.last(a.data); v != initial && a.writes.intermediate[v] && a.writes.by[v] != int32(t) {
-				a.find(Finding{Kind: "G1b", ops: []int32{int32(t), a.writes.by[v]}, mop: m, version: v,
-					reason: fmt.Sprintf("T1 read %s from key %s, an intermediate value that T2 later overwrote", a.text(v), a.names.Texts[m.key])})
-			}
-			a.eachSeen(m, func(v int32) bool {
-				switch writer := a.writes.by[v]; {
-				case writer == none:
-					a.find(Finding{Kind: "unwritten-read", strictOnly: a.data == Registers, ops: []int32{int32(t)}, mop: m, version: v,
-						reason: fmt.Sprintf("T1 read %s from key %s, which no transaction wrote", a.text(v), a.names.Texts[m.key])})
-				case !a.txns[writer].happened():
-					a.find(Finding{Kind: "G1a", ops: []int32{int32(t), writer}, mop: m, version: v,
-						reason: fmt.Sprintf("T1 read %s from key %s, which T2 wrote although T2 failed", a.text(v), a.names.Texts[m.key])})
-				default:
-					return true
-				}
-				return false // report only one finding per read
-			})
 		}
 	}
+}
+
+// intermediateRead records a finding if the read m by transaction t returned a version that its writer overwrote.
+func (a *analysis) intermediateRead(t int32, m *mop) {
+	v := m.last(a.data)
+	if v == initial || !a.writes.intermediate[v] || a.writes.by[v] == t {
+		return
+	}
+
+	a.find(Finding{
+		Kind:    "G1b",
+		ops:     []int32{t, a.writes.by[v]},
+		mop:     m,
+		version: v,
+		reason: fmt.Sprintf("T1 read %s from key %s, an intermediate value that T2 later overwrote",
+			a.text(v), a.names.Texts[m.key]),
+	})
+}
+
+// uncommittedRead records a finding if the read m by transaction t returned a version that was never written, or whose
+// writer failed.
+func (a *analysis) uncommittedRead(t int32, m *mop) {
+	a.eachSeen(m, func(v int32) bool {
+		switch writer := a.writes.by[v]; {
+		case writer == none:
+			a.find(Finding{
+				Kind:       "unwritten-read",
+				strictOnly: a.data == Registers,
+				ops:        []int32{t},
+				mop:        m,
+				version:    v,
+				reason: fmt.Sprintf("T1 read %s from key %s, which no transaction wrote",
+					a.text(v), a.names.Texts[m.key]),
+			})
+		case !a.txns[writer].happened():
+			a.find(Finding{
+				Kind:    "G1a",
+				ops:     []int32{t, writer},
+				mop:     m,
+				version: v,
+				reason: fmt.Sprintf("T1 read %s from key %s, which T2 wrote although T2 failed",
+					a.text(v), a.names.Texts[m.key]),
+			})
+		default:
+			return true
+		}
+		return false // report only one finding per read
+	})
 }
 
 // eachSeen calls do for every version that a read returned, until do returns false.
@@ -104,6 +139,7 @@ func (a *analysis) lostUpdates() {
 	reads := newMarks[firstRead](len(a.names.Texts))
 	updates := map[seen][]int32{}
 	var order []seen
+
 	for t := range a.txns {
 		if a.txns[t].outcome != history.OK {
 			continue
@@ -119,6 +155,7 @@ func (a *analysis) lostUpdates() {
 			if m.read || first.read == nil || first.updated {
 				continue
 			}
+
 			first.updated = true
 			s := seen{m.key, a.state(first.read)}
 			if len(updates[s]) == 0 {
@@ -127,6 +164,7 @@ func (a *analysis) lostUpdates() {
 			updates[s] = append(updates[s], int32(t))
 		}
 	}
+
 	for _, s := range order {
 		if len(updates[s]) > 1 {
 			a.lostUpdate(s, updates[s], false)
@@ -141,8 +179,16 @@ func (a *analysis) lostUpdates() {
 }
 
 func (a *analysis) lostUpdate(s seen, all []int32, strictOnly bool) {
-	a.find(Finding{Kind: "lost-update", strictOnly: strictOnly, ops: all, key: s.key, version: initial, state: s.state,
-		reason: fmt.Sprintf("all of these transactions read key %s = %s and then wrote the key, so at most one of them saw the current value", a.names.Texts[s.key], s.state)})
+	a.find(Finding{
+		Kind:       "lost-update",
+		strictOnly: strictOnly,
+		ops:        all,
+		key:        s.key,
+		version:    initial,
+		state:      s.state,
+		reason: fmt.Sprintf("all of these transactions read key %s = %s and then wrote the key, "+
+			"so at most one of them saw the current value", a.names.Texts[s.key], s.state),
+	})
 }
 
 // state returns the result of a read as JSON.
