@@ -76,7 +76,8 @@ type Step struct {
 func (m Meta) flagLine() string {
 	words := make([]string, len(m.Flags))
 	for i, arg := range m.Flags {
-		if words[i] = arg; arg == "" || strings.ContainsAny(arg, " \t;&|<>()$`\\\"'*?[{#") {
+		words[i] = arg
+		if arg == "" || strings.ContainsAny(arg, " \t;&|<>()$`\\\"'*?[{#") {
 			words[i] = "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
 		}
 	}
@@ -111,9 +112,12 @@ func (t Target) Met(r checker.Results) bool {
 	if !measured {
 		return false
 	}
+	if figure < t.Below {
+		return true
+	}
 
 	hasAllowance := t.Allowance > 0 && t.total != nil && figure < allowedFactorMax*t.Below
-	return figure < t.Below || hasAllowance && t.total(r) <= t.Allowance
+	return hasAllowance && t.total(r) <= t.Allowance
 }
 
 // IsLatency reports whether the target bounds a time, which pauses, stalls and a busy machine can increase. A workload
@@ -150,13 +154,14 @@ func MaxStableLatency(below time.Duration) Target {
 }
 
 func stableLatency(name string, below time.Duration, quantile func(checker.Quantiles) int64) Target {
-	return Target{Name: name, Below: float64(below.Milliseconds()), Unit: "ms", Measure: func(r checker.Results) (float64, bool) {
+	measure := func(r checker.Results) (float64, bool) {
 		q := stableLatencies(r)
 		if q == nil {
 			return 0, false
 		}
 		return float64(quantile(*q)), true
-	}}
+	}
+	return Target{Name: name, Below: float64(below.Milliseconds()), Unit: "ms", Measure: measure}
 }
 
 // stableLatencies returns the quantiles of the stable latencies, or nil if the workload has none.

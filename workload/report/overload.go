@@ -17,8 +17,8 @@ const (
 	reasonRunesMax       = 160
 )
 
-// overload writes the section with which the report of an overloaded cluster begins. Without rejections, it has the
-// sentences from actors about input that waited for long.
+// overload writes the section with which the report of an overloaded cluster begins. If no request was rejected, the
+// section consists of those sentences in actors that describe input that waited for a long time.
 func (p *Page) overload(all []checker.Overload, actors []string) {
 	const title = "OVERLOADED"
 	var paragraphs []string
@@ -30,6 +30,7 @@ func (p *Page) overload(all []checker.Overload, actors []string) {
 	if len(paragraphs) == 0 {
 		return
 	}
+
 	p.Paragraph(p.doubt(title)+": ", title+": ", paragraphs[0], "")
 	for _, text := range paragraphs[1:] {
 		p.Paragraph("", "", text, "  ")
@@ -39,58 +40,82 @@ func (p *Page) overload(all []checker.Overload, actors []string) {
 
 // describeOverloads returns a summary, followed by a paragraph for each of the most frequent reasons.
 func describeOverloads(all []checker.Overload) []string {
-	total := sumOverloads(all)
-	summary := fmt.Sprintf("%s rejected with error 11 %s.", Plural(total.Rejected, "request was", "requests were"), overloadPeriod(total))
+	paragraphs := []string{summarizeOverloads(sumOverloads(all))}
+
+	reasons := groupOverloads(all, func(o checker.Overload) string { return o.Reason })
+	var remedies []string
+	outage := false
+	for _, same := range reasons[:min(len(reasons), overloadReasonsShown)] {
+		text := fmt.Sprintf("%s: %s.", rejectionsByNode(same), ClipRunes(same[0].Reason, reasonRunesMax))
+		if cause, ok := overload.ParseCause(same[0].Reason); ok {
+			if cause.Type != "" && sumOverloads(same).AfterFault {
+				outage = true
+			}
+			if remedy := cause.Remedy(); !slices.Contains(remedies, remedy) {
+				text += " Remedy: " + remedy + "."
+				remedies = append(remedies, remedy)
+			}
+		}
+		paragraphs = append(paragraphs, text)
+	}
+
+	if len(reasons) > overloadReasonsShown {
+		rest := reasons[overloadReasonsShown:]
+		rejected := Grouped(sumOverloads(slices.Concat(rest...)).Rejected)
+		text := fmt.Sprintf("%s for %s.", rejected, Plural(len(rest), "other reason", "other reasons"))
+		paragraphs = append(paragraphs, text)
+	}
+	if outage {
+		paragraphs = append(paragraphs, "Faults had been injected by then. "+
+			"Requests also take too long during and after an outage, whatever the load.")
+	}
+	return paragraphs
+}
+
+// summarizeOverloads describes how many requests were rejected in total, and when.
+func summarizeOverloads(total checker.Overload) string {
+	summary := fmt.Sprintf("%s rejected with error 11 %s.",
+		Plural(total.Rejected, "request was", "requests were"), overloadPeriod(total))
 	if total.Final > 0 {
 		summary += fmt.Sprintf(" That includes %s in the final phase.", Grouped(total.Final))
 	}
 	if total.Unknown > 0 {
 		summary += " A rejected request has no effect, but this workload counts its outcome as unknown."
 	}
-	paragraphs, reasons := []string{summary}, groupOverloads(all, func(o checker.Overload) string { return o.Reason })
-	var remedies []string
-	outage := false
-	for _, same := range reasons[:min(len(reasons), overloadReasonsShown)] {
-		text := fmt.Sprintf("%s: %s.", rejectionsByNode(same), ClipRunes(same[0].Reason, reasonRunesMax))
-		if cause, ok := overload.ParseCause(same[0].Reason); ok {
-			outage = outage || cause.Type != "" && sumOverloads(same).AfterFault
-			if remedy := cause.Remedy(); !slices.Contains(remedies, remedy) {
-				text, remedies = text+" Remedy: "+remedy+".", append(remedies, remedy)
-			}
-		}
-		paragraphs = append(paragraphs, text)
-	}
-	if len(reasons) > overloadReasonsShown {
-		rest := reasons[overloadReasonsShown:]
-		paragraphs = append(paragraphs, fmt.Sprintf("%s for %s.", Grouped(sumOverloads(slices.Concat(rest...)).Rejected), Plural(len(rest), "other reason", "other reasons")))
-	}
-	if outage {
-		paragraphs = append(paragraphs, "Faults had been injected by then. Requests also take too long during and after an outage, whatever the load.")
-	}
-	return paragraphs
+	return summary
 }
 
 // sumOverloads combines the counts and the periods of at least one overload.
 func sumOverloads(all []checker.Overload) checker.Overload {
 	sum := all[0]
 	for _, o := range all[1:] {
-		sum.Rejected, sum.Unknown, sum.Final = sum.Rejected+o.Rejected, sum.Unknown+o.Unknown, sum.Final+o.Final
-		sum.First, sum.Last, sum.AfterFault = min(sum.First, o.First), max(sum.Last, o.Last), sum.AfterFault && o.AfterFault
+		sum.Rejected += o.Rejected
+		sum.Unknown += o.Unknown
+		sum.Final += o.Final
+		sum.First = min(sum.First, o.First)
+		sum.Last = max(sum.Last, o.Last)
+		sum.AfterFault = sum.AfterFault && o.AfterFault
 	}
 	return sum
 }
 
 // groupOverloads groups overloads by a key. The group with the most rejections comes first.
 func groupOverloads(all []checker.Overload, key func(checker.Overload) string) (groups [][]checker.Overload) {
-	index, counts := make(map[string]int), make(map[string]int)
+	index := make(map[string]int)
+	counts := make(map[string]int)
 	for _, o := range all {
-		if _, known := index[key(o)]; !known {
-			index[key(o)], groups = len(groups), append(groups, nil)
+		k := key(o)
+		if _, known := index[k]; !known {
+			index[k] = len(groups)
+			groups = append(groups, nil)
 		}
-		groups[index[key(o)]] = append(groups[index[key(o)]], o)
-		counts[key(o)] += o.Rejected
+		groups[index[k]] = append(groups[index[k]], o)
+		counts[k] += o.Rejected
 	}
-	slices.SortStableFunc(groups, func(a, b []checker.Overload) int { return cmp.Compare(counts[key(b[0])], counts[key(a[0])]) })
+
+	slices.SortStableFunc(groups, func(a, b []checker.Overload) int {
+		return cmp.Compare(counts[key(b[0])], counts[key(a[0])])
+	})
 	return groups
 }
 
@@ -108,9 +133,11 @@ func rejectionsByNode(all []checker.Overload) string {
 	for _, same := range nodes[:min(len(nodes), overloadNodesShown)] {
 		parts = append(parts, Grouped(sumOverloads(same).Rejected)+" by "+Clip(cmp.Or(same[0].Node, "a node")))
 	}
+
 	if len(nodes) > overloadNodesShown {
 		rest := nodes[overloadNodesShown:]
-		parts = append(parts, Grouped(sumOverloads(slices.Concat(rest...)).Rejected)+" by "+Plural(len(rest), "other node", "other nodes"))
+		rejected := Grouped(sumOverloads(slices.Concat(rest...)).Rejected)
+		parts = append(parts, rejected+" by "+Plural(len(rest), "other node", "other nodes"))
 	}
 	return strings.Join(parts, ", ")
 }

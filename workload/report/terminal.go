@@ -22,58 +22,36 @@ import (
 )
 
 // Terminal writes the report of a run: any overload, the verdict, the mishaps of actors, a table of metrics, warnings,
-// the evidence for any failure, the run's directory, and the verdict again as the last line. It returns an error only if
-// writing to w fails.
+// the evidence for any failure, the run's directory, and the verdict again as the last line. It returns an error only
+// if writing to w fails.
 func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	p := newPage(w)
-	if title := "MACHINE TOO BUSY"; meta.Busy != "" {
+	if meta.Busy != "" {
+		const title = "MACHINE TOO BUSY"
 		p.Paragraph(p.doubt(title)+": ", title+": ", meta.Busy, "")
 		p.section()
 	}
 	p.overload(r.Overloads, meta.Actors)
 	p.headline(r, meta)
 	p.actors(meta.Actors)
+
 	invariants, rules, failures, protocol := splitProblems(r.Problems)
 	p.problems("The run was stopped", invariants)
 	p.problems("Violations of the rules for actors", rules)
 	p.figures(r, meta)
-	for _, answered := range meta.Errors {
-		label := padded("error replies", labelWidth)
-		p.Paragraph(p.Faint(label)+" ", label+" ", answered, "  ")
-	}
-	p.lines("faults", meta.Faults)
-	if len(meta.MessageFaults) > 0 {
-		label := padded("message faults", labelWidth)
-		p.Paragraph(p.Faint(label)+" ", label+" ", strings.Join(meta.MessageFaults, ", "), "  ")
-	}
-	if meta.Stalls != "" {
-		label := padded("actor stalls", labelWidth)
-		p.Paragraph(p.Faint(label)+" ", label+" ", meta.Stalls, "  ")
-	}
-	for i, line := range meta.PowerCuts {
-		label := padded("", labelWidth)
-		if i == 0 {
-			label = padded("power cuts", labelWidth)
-		}
-		p.Paragraph(p.Faint(label)+" ", label+" ", line, "  ")
-	}
+	p.errorsAndFaults(meta)
 	if !meta.Interrupted && !r.Stopped && len(invariants) == 0 {
 		p.targets(r, meta)
 	}
-	for _, finding := range r.StrictFindings {
-		p.section()
-		title, effect := "not checked by Maelstrom: ", ""
-		if r.Valid != checker.Invalid {
-			effect = " With --strict this makes the run invalid."
-		}
-		p.Paragraph(p.doubt(title), title, finding+"."+effect, "  ")
-	}
+
+	p.strictFindings(r)
 	p.warnings(r, meta.Warnings, meta.NodeOf)
 	p.problems("Node failures", failures)
 	p.problems("Protocol violations", protocol)
 	if !meta.Interrupted {
 		p.witnesses(r, meta.NodeOf)
 	}
+
 	p.cause(meta)
 	p.files(meta)
 	if meta.Disks != "" {
@@ -84,6 +62,41 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	}
 	p.lastLine(r, meta)
 	return p.write(w)
+}
+
+// errorsAndFaults writes the rows that describe the error replies to clients and the injected faults.
+func (p *Page) errorsAndFaults(meta Meta) {
+	for _, summary := range meta.Errors {
+		p.wrappedRow("error replies", summary)
+	}
+
+	p.lines("faults", meta.Faults)
+	if len(meta.MessageFaults) > 0 {
+		p.wrappedRow("message faults", strings.Join(meta.MessageFaults, ", "))
+	}
+	if meta.Stalls != "" {
+		p.wrappedRow("actor stalls", meta.Stalls)
+	}
+
+	label := "power cuts"
+	for _, line := range meta.PowerCuts {
+		p.wrappedRow(label, line)
+		label = ""
+	}
+}
+
+// strictFindings writes a section for each finding that Maelstrom does not check.
+func (p *Page) strictFindings(r checker.Results) {
+	const title = "not checked by Maelstrom: "
+	effect := ""
+	if r.Valid != checker.Invalid {
+		effect = " With --strict this makes the run invalid."
+	}
+
+	for _, finding := range r.StrictFindings {
+		p.section()
+		p.Paragraph(p.doubt(title), title, finding+"."+effect, "  ")
+	}
 }
 
 // CouldNotRun writes the report of a run that produced no results, and gives the reason.
@@ -98,6 +111,7 @@ func CouldNotRun(w io.Writer, reason error, meta Meta) error {
 		}
 		p.Line(line)
 	}
+
 	p.actors(meta.Actors)
 	p.warnings(checker.Results{}, meta.Warnings, nil)
 	p.files(meta)
@@ -169,6 +183,12 @@ func (p *Page) Row(label, text string) {
 	p.Line("  " + p.Faint(padded(label, labelWidth)) + " " + text)
 }
 
+// wrappedRow is like [Page.Row], but wraps a long text.
+func (p *Page) wrappedRow(label, text string) {
+	label = padded(label, labelWidth)
+	p.Paragraph(p.Faint(label)+" ", label+" ", text, "  ")
+}
+
 // lines writes a row with several lines. They do not wrap, so that a search finds each one whole.
 func (p *Page) lines(label string, lines []string) {
 	for _, line := range lines {
@@ -182,13 +202,16 @@ func padded(text string, width int) string {
 }
 
 func (p *Page) headline(r checker.Results, meta Meta) {
-	if meta.Running {
+	switch {
+	case meta.Running:
 		p.Line(p.doubt("RUNNING") + ": no verdict, because the test has not finished yet")
-	} else if meta.Interrupted {
+	case meta.Interrupted:
 		p.Line(p.doubt("INTERRUPTED") + ": no verdict, because the test did not finish")
-	} else {
-		p.Line(p.verdict(r.Valid, strings.ToUpper(r.Valid.String())) + ": " + Reasons(r) + beyond(r) + p.reservation(r))
+	default:
+		verdict := p.verdict(r.Valid, strings.ToUpper(r.Valid.String()))
+		p.Line(verdict + ": " + Reasons(r) + beyond(r) + p.reservation(r))
 	}
+
 	run := subject(meta)
 	if meta.Engine != "" {
 		run += " on " + enginename.Display(meta.Engine)
@@ -234,9 +257,11 @@ func (p *Page) verdict(v checker.Verdict, text string) string {
 }
 
 func (p *Page) actors(sentences []string) {
-	if sentences = slices.DeleteFunc(slices.Clone(sentences), overload.IsWait); len(sentences) == 0 {
+	sentences = slices.DeleteFunc(slices.Clone(sentences), overload.IsWait)
+	if len(sentences) == 0 {
 		return
 	}
+
 	p.section()
 	p.Line("  " + p.strong("What the actors did"))
 	for _, text := range sentences {
@@ -249,22 +274,34 @@ func (p *Page) figures(r checker.Results, meta Meta) {
 	if len(meta.Strategy) > 0 {
 		p.Row("strategy", strings.Join(meta.Strategy, " "))
 	}
+
 	p.operations(r.Stats)
 	p.Row("ok fraction", okFraction(r))
 	p.latencies(r.Latencies)
-	if r.Net != nil && r.Net.Servers.MsgsPerOp != nil {
-		p.Row("messages per op", fmt.Sprintf("%s between nodes (%s messages), %s in total",
-			Figure(float64(*r.Net.Servers.MsgsPerOp)), Grouped(r.Net.Servers.MsgCount), Figure(float64(*r.Net.All.MsgsPerOp))))
+	if r.Net != nil {
+		p.network(r.Net)
 	}
-	if r.Net != nil && r.Net.ServerBytesPerOp > 0 {
-		p.Row("bytes per op", fmt.Sprintf("%s between nodes (%s bytes)",
-			Figure(float64(r.Net.ServerBytesPerOp)), Grouped(int(r.Net.ServerBytes))))
-	}
-	if r.Net != nil && r.Net.Packets > 0 {
-		p.Row("connections", Grouped(r.Net.Packets)+" data packets on connections that the nodes opened")
-	}
+
 	if f, ok := r.Workload.(FigureWriter); ok {
 		f.WriteFigures(p)
+	}
+}
+
+// network writes the rows that count the messages, bytes and packets of a run.
+func (p *Page) network(net *checker.Net) {
+	if net.Servers.MsgsPerOp != nil {
+		between := Figure(float64(*net.Servers.MsgsPerOp))
+		total := Figure(float64(*net.All.MsgsPerOp))
+		p.Row("messages per op", fmt.Sprintf("%s between nodes (%s messages), %s in total",
+			between, Grouped(net.Servers.MsgCount), total))
+	}
+
+	if net.ServerBytesPerOp > 0 {
+		p.Row("bytes per op", fmt.Sprintf("%s between nodes (%s bytes)",
+			Figure(float64(net.ServerBytesPerOp)), Grouped(int(net.ServerBytes))))
+	}
+	if net.Packets > 0 {
+		p.Row("connections", Grouped(net.Packets)+" data packets on connections that the nodes opened")
 	}
 }
 
@@ -283,7 +320,8 @@ func (p *Page) latencies(l checker.Latencies) {
 	for _, f := range slices.Sorted(maps.Keys(l)) {
 		q := l[f]
 		ms := func(x float64) string { return Figure(x) + " ms" }
-		text := fmt.Sprintf("median %s   p95 %s   p99 %s   max %s", ms(q.MedianMs), ms(q.P95Ms), ms(q.P99Ms), ms(q.MaxMs))
+		text := fmt.Sprintf("median %s   p95 %s   p99 %s   max %s",
+			ms(q.MedianMs), ms(q.P95Ms), ms(q.P99Ms), ms(q.MaxMs))
 		if q.PerSecond > 0 {
 			text += fmt.Sprintf("   %s/s", Figure(q.PerSecond))
 		}
@@ -291,8 +329,8 @@ func (p *Page) latencies(l checker.Latencies) {
 	}
 }
 
-// okFraction formats the fraction of operations that succeeded. Unlike the counts of outcomes, it includes the operations
-// that were open when the run ended.
+// okFraction formats the fraction of operations that succeeded. Unlike the counts of outcomes, it includes the
+// operations that were open when the run ended.
 func okFraction(r checker.Results) string {
 	text := Percent(r.Availability.OKFraction)
 	if open := openOperations(r); open > 0 {
@@ -301,18 +339,20 @@ func okFraction(r checker.Results) string {
 	return text
 }
 
-// openOperations returns the number of operations that were open when the run ended. It is derived from the fraction that
-// succeeded, so it returns 0 if none did, or if there are too many for the precision of that fraction.
+// openOperations returns the number of operations that were open when the run ended. It is derived from the fraction
+// that succeeded, so it returns 0 if none did, or if there are too many for the precision of that fraction.
 func openOperations(r checker.Results) int {
 	const exactMax = 1 << 22
 	if r.Availability.OKFraction == 0 || r.Stats.Count > exactMax {
 		return 0
 	}
-	return max(0, int(math.Round(float64(r.Stats.OKCount)/float64(r.Availability.OKFraction)))-r.Stats.Count)
+	invoked := int(math.Round(float64(r.Stats.OKCount) / float64(r.Availability.OKFraction)))
+	return max(0, invoked-r.Stats.Count)
 }
 
 func endings(c checker.Counts) string {
-	return fmt.Sprintf("%7s ok  %5s failed  %5s unknown", Grouped(c.OKCount), Grouped(c.FailCount), Grouped(c.InfoCount))
+	return fmt.Sprintf("%7s ok  %5s failed  %5s unknown",
+		Grouped(c.OKCount), Grouped(c.FailCount), Grouped(c.InfoCount))
 }
 
 // Quantiles writes a row of latencies, or nothing if q is nil.
@@ -321,7 +361,8 @@ func (p *Page) Quantiles(label string, q *checker.Quantiles) {
 		return
 	}
 	ms := func(n int64) string { return Grouped(int(n)) + " ms" }
-	p.Row(label, fmt.Sprintf("median %s   p95 %s   p99 %s   max %s", ms(q.MedianMs), ms(q.P95Ms), ms(q.P99Ms), ms(q.MaxMs)))
+	p.Row(label, fmt.Sprintf("median %s   p95 %s   p99 %s   max %s",
+		ms(q.MedianMs), ms(q.P95Ms), ms(q.P99Ms), ms(q.MaxMs)))
 }
 
 func (p *Page) targets(r checker.Results, meta Meta) {
@@ -329,34 +370,27 @@ func (p *Page) targets(r checker.Results, meta Meta) {
 	if len(targets) == 0 {
 		return
 	}
+
 	p.section()
 	if len(meta.ChangedFlags) > 0 {
-		text := strings.Join(meta.ChangedFlags, " ") + ". The run differs from the official command, so the targets do not affect the exit status."
+		text := strings.Join(meta.ChangedFlags, " ") +
+			". The run differs from the official command, so the targets do not affect the exit status."
 		p.Paragraph(p.doubt("not the official flags")+": ", "not the official flags: ", text, "  ")
 	}
+
 	width := 0
 	for _, t := range targets {
 		width = max(width, utf8.RuneCountInString(bound(t)))
 	}
-	for i, t := range targets {
-		label := ""
-		if i == 0 {
-			label = "targets"
-		}
-		measured, known := t.Measure(r)
-		answer, figures := p.Bad("missed"), Figure(measured)+unitOf(t)
-		if t.Met(r) {
-			answer = p.good("met")
-		}
-		if t.Met(r) && measured >= t.Below {
-			answer += " by its allowance"
-		}
-		if !known {
-			answer, figures = p.doubt("not measured"), "-"
-		}
-		p.Row(label, fmt.Sprintf("%s  %9s  %s", padded(bound(t), width), figures, answer))
+	label := "targets"
+	for _, t := range targets {
+		metric, outcome := p.outcome(t, r)
+		p.Row(label, fmt.Sprintf("%s  %9s  %s", padded(bound(t), width), metric, outcome))
+		label = ""
 	}
-	switch name, solved := Official(r, targets); {
+
+	name, solved := Official(r, targets)
+	switch {
 	case name == "" || len(meta.ChangedFlags) > 0:
 	case solved:
 		p.Row("", name+" is solved")
@@ -365,12 +399,32 @@ func (p *Page) targets(r checker.Results, meta Meta) {
 	}
 }
 
+// outcome formats the measured value of a target's metric, and whether the run met the target.
+func (p *Page) outcome(t Target, r checker.Results) (metric, outcome string) {
+	value, measured := t.Measure(r)
+	if !measured {
+		return "-", p.doubt("not measured")
+	}
+
+	metric = Figure(value) + unitOf(t)
+	switch {
+	case !t.Met(r):
+		return metric, p.Bad("missed")
+	case value >= t.Below:
+		return metric, p.good("met") + " by its allowance"
+	}
+	return metric, p.good("met")
+}
+
 // Official reports whether a run is valid and meets all targets but those that were added to an official challenge. It
 // also returns the name of that challenge, or "" if no target was added.
 func Official(r checker.Results, targets []Target) (name string, solved bool) {
 	solved = r.Valid == checker.Valid
 	for _, t := range targets {
-		name, solved = cmp.Or(name, t.AddedTo), solved && (t.AddedTo != "" || t.Met(r))
+		name = cmp.Or(name, t.AddedTo)
+		if solved && t.AddedTo == "" {
+			solved = t.Met(r)
+		}
 	}
 	return name, solved
 }
@@ -397,6 +451,7 @@ func (p *Page) warnings(r checker.Results, warnings []string, nodeOf func(int) s
 	if len(warnings) == 0 {
 		return
 	}
+
 	p.section()
 	for _, warning := range warnings {
 		p.Paragraph(p.doubt("warning")+": ", "warning: ", warning, "  ")
@@ -425,29 +480,36 @@ func (p *Page) problems(heading string, problems []checker.Problem) {
 	if len(problems) == 0 {
 		return
 	}
+
 	p.section()
 	p.Line("  " + p.strong(heading))
 	for _, problem := range problems {
-		title := strings.TrimSpace(problem.Node+" "+problem.Kind) + ": "
-		p.Paragraph(p.Bad(strings.TrimSuffix(title, ": "))+": ", title, problem.Text, "    ")
-		if problem.Line != "" {
-			p.Line("      line      " + Clip(problem.Line))
-		}
-		if problem.Expected != "" {
-			p.Paragraph("expected  ", "expected  ", problem.Expected, "      ")
-		}
-		for _, line := range problem.Stack {
-			p.Line("      " + ClipRunes(OneLine(line), 2*stderrRunesMax)) // A line about a lock names two positions.
-		}
-		if problem.Suspected { // Its text quotes the log. There may be one such problem for each node.
-			continue
-		}
-		for i, line := range problem.Stderr {
-			if i == 0 {
-				p.Line("      last lines on stderr:")
-			}
-			p.Line("        " + ClipRunes(line, stderrRunesMax))
-		}
+		p.problem(problem)
+	}
+}
+
+// problem writes a problem with its details.
+func (p *Page) problem(problem checker.Problem) {
+	title := strings.TrimSpace(problem.Node + " " + problem.Kind)
+	p.Paragraph(p.Bad(title)+": ", title+": ", problem.Text, "    ")
+
+	if problem.Line != "" {
+		p.Line("      line      " + Clip(problem.Line))
+	}
+	if problem.Expected != "" {
+		p.Paragraph("expected  ", "expected  ", problem.Expected, "      ")
+	}
+	for _, line := range problem.Stack {
+		p.Line("      " + ClipRunes(OneLine(line), 2*stderrRunesMax)) // A line about a lock names two positions.
+	}
+
+	// The text of a suspected exit already quotes the log, and there may be one such problem for each node.
+	if problem.Suspected || len(problem.Stderr) == 0 {
+		return
+	}
+	p.Line("      last lines on stderr:")
+	for _, line := range problem.Stderr {
+		p.Line("        " + ClipRunes(line, stderrRunesMax))
 	}
 }
 
@@ -479,6 +541,7 @@ func (p *Page) lastLine(r checker.Results, meta Meta) {
 		p.Line(subject(meta) + ": " + p.Bad("interrupted") + ", no verdict")
 		return
 	}
+
 	switch r.Valid {
 	case checker.Valid:
 		p.Line(subject(meta) + ": " + p.good("valid") + beyond(r) + missedTargets(r, meta) + p.reservation(r))
@@ -497,6 +560,7 @@ func missedTargets(r checker.Results, meta Meta) string {
 	if missed == 0 {
 		return ""
 	}
+
 	conjunction := "but"
 	if beyond(r) != "" {
 		conjunction = "and"
@@ -548,6 +612,7 @@ func (p *Page) printable(text string) string {
 	if !p.colours {
 		return Printable(text)
 	}
+
 	var b strings.Builder
 	at := 0
 	for _, colour := range painted().FindAllStringIndex(text, -1) {
@@ -572,6 +637,7 @@ func (p *Page) cause(meta Meta) {
 	if meta.Cause == "" && len(meta.Commands) == 0 {
 		return
 	}
+
 	p.section()
 	p.Line("  " + p.strong("What went wrong first"))
 	if meta.Cause != "" {

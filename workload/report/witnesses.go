@@ -15,6 +15,7 @@ func (p *Page) witnesses(r checker.Results, nodeOf func(int) string) {
 	if len(r.Witnesses) == 0 {
 		return
 	}
+
 	r.Witnesses = firstOfEachKind(r.Witnesses)
 	p.section()
 	p.Line("  " + p.strong(witnessTitle(r)) + p.Faint("  [index in the history]"))
@@ -149,6 +150,7 @@ func (p *Page) Table(indent string, header []string, rows [][]string) {
 		}
 		return
 	}
+
 	lines := Aligned(append([][]string{header}, rows...))
 	p.Line(indent + p.Faint(lines[0]))
 	for _, line := range lines[1:] {
@@ -167,6 +169,7 @@ func Aligned(table [][]string) []string {
 			widths[i] = max(widths[i], utf8.RuneCountInString(Printable(cell)))
 		}
 	}
+
 	var lines []string
 	for _, row := range table {
 		var line strings.Builder

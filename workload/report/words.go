@@ -32,56 +32,87 @@ func Reasons(r checker.Results) string {
 	if r.Interrupted {
 		return r.Unjudged
 	}
-	var all []string
-	add := func(reason string) {
-		fact, _, _ := strings.Cut(reason, ", so ") // The workload and the test bench may draw conclusions from the same fact.
-		if reason != "" && !slices.ContainsFunc(all, func(earlier string) bool { return strings.HasPrefix(earlier, fact+", so ") }) {
-			all = append(all, reason)
-		}
-	}
-	invariants, rules, failures, protocol := splitProblems(r.Problems)
-	for _, p := range invariants {
-		add(fmt.Sprintf("the invariant %q is broken", strings.TrimPrefix(p.Kind, checker.InvariantPrefix)))
-	}
-	if r.Workload != nil && r.Workload.Verdict() != checker.Valid && (!r.Stopped && len(invariants) == 0 || r.Workload.Verdict() == checker.Invalid) {
-		add(r.Workload.Reason())
-	}
-	add(r.Unjudged)
-	for _, f := range slices.Sorted(maps.Keys(r.Stats.ByF)) {
-		counts := r.Stats.ByF[f]
-		if r.Stats.Valid == checker.Invalid && counts.Valid == checker.Invalid && !slices.Contains(r.MayFail, f) {
-			add(fmt.Sprintf("0 of %s %s operations succeeded", Grouped(counts.Count), f))
-		}
-	}
-	if r.Availability.Valid == checker.Invalid {
-		add(fmt.Sprintf("only %s of the operations succeeded, below the required availability", Percent(r.Availability.OKFraction)))
-	}
-	if slices.ContainsFunc(failures, func(p checker.Problem) bool { return p.Kind == checker.NoProgress }) {
-		add("requests kept failing although no fault was active")
-	}
-	exited := exits.List(failures, nil)
-	if len(exited) > 0 {
-		add(countExits(exited))
-	}
-	if n := len(rules); n > 0 {
-		add(Plural(n, "violation", "violations") + " of the rules for actors")
-	}
-	if n := len(protocol); n > 0 {
-		add(Plural(n, "protocol violation", "protocol violations"))
-	}
-	// A run that ended early proves nothing, but the reason why it ended matters more.
-	if len(exited)+len(protocol) > 0 {
-		if i := slices.IndexFunc(all, func(reason string) bool { return strings.HasSuffix(reason, "the run proves nothing") }); i >= 0 {
-			all = append(slices.Concat(all[:i], all[i+1:]), all[i])
-		}
-	}
+
+	all := reasonsOf(r)
 	if len(all) == 0 {
-		add("the results give no reason")
+		all.add("the results give no reason")
 	}
 	if onlyStatistics(r) {
 		return strings.Join(all, "; ") + "; the operations that succeeded show no anomaly"
 	}
 	return strings.Join(all, "; ")
+}
+
+// reasonsOf lists everything that is wrong with a run that is not valid, the most serious first.
+func reasonsOf(r checker.Results) reasonList {
+	var all reasonList
+	invariants, rules, failures, protocol := splitProblems(r.Problems)
+	for _, p := range invariants {
+		all.add(fmt.Sprintf("the invariant %q is broken", strings.TrimPrefix(p.Kind, checker.InvariantPrefix)))
+	}
+
+	if r.Workload != nil {
+		verdict := r.Workload.Verdict()
+		stopped := r.Stopped || len(invariants) > 0
+		undecided := verdict != checker.Valid && !stopped
+		if verdict == checker.Invalid || undecided {
+			all.add(r.Workload.Reason())
+		}
+	}
+	all.add(r.Unjudged)
+	all.addStatistics(r)
+
+	if slices.ContainsFunc(failures, func(p checker.Problem) bool { return p.Kind == checker.NoProgress }) {
+		all.add("requests kept failing although no fault was active")
+	}
+	exited := exits.List(failures, nil)
+	if len(exited) > 0 {
+		all.add(countExits(exited))
+	}
+	if n := len(rules); n > 0 {
+		all.add(Plural(n, "violation", "violations") + " of the rules for actors")
+	}
+	if n := len(protocol); n > 0 {
+		all.add(Plural(n, "protocol violation", "protocol violations"))
+	}
+
+	// A run that ended early proves nothing, but the reason why it ended matters more.
+	if len(exited)+len(protocol) > 0 {
+		provesNothing := func(reason string) bool { return strings.HasSuffix(reason, "the run proves nothing") }
+		if i := slices.IndexFunc(all, provesNothing); i >= 0 {
+			all = append(slices.Concat(all[:i], all[i+1:]), all[i])
+		}
+	}
+	return all
+}
+
+// reasonList holds the reasons for a verdict.
+type reasonList []string
+
+// add appends a reason, unless it is empty or an earlier reason draws a conclusion from the same fact. The workload and
+// the test bench may both draw one.
+func (l *reasonList) add(reason string) {
+	fact, _, _ := strings.Cut(reason, ", so ")
+	sameFact := func(earlier string) bool { return strings.HasPrefix(earlier, fact+", so ") }
+	if reason != "" && !slices.ContainsFunc(*l, sameFact) {
+		*l = append(*l, reason)
+	}
+}
+
+// addStatistics adds a reason for each kind of operation that had to succeed and never did, and one if the availability
+// is too low.
+func (l *reasonList) addStatistics(r checker.Results) {
+	for _, f := range slices.Sorted(maps.Keys(r.Stats.ByF)) {
+		counts := r.Stats.ByF[f]
+		if r.Stats.Valid == checker.Invalid && counts.Valid == checker.Invalid && !slices.Contains(r.MayFail, f) {
+			l.add(fmt.Sprintf("0 of %s %s operations succeeded", Grouped(counts.Count), f))
+		}
+	}
+
+	if r.Availability.Valid == checker.Invalid {
+		l.add(fmt.Sprintf("only %s of the operations succeeded, below the required availability",
+			Percent(r.Availability.OKFraction)))
+	}
 }
 
 // countExits returns a phrase with the number of nodes that exited, and the number that are suspected of it.
@@ -105,8 +136,11 @@ func countExits(all []exits.Exit) string {
 
 // onlyStatistics reports whether the only problem is that no operation of some kind succeeded.
 func onlyStatistics(r checker.Results) bool {
-	return r.Workload != nil && r.Workload.Verdict() == checker.Valid && r.Stats.Valid == checker.Invalid &&
-		r.Unjudged == "" && r.Availability.Valid != checker.Invalid && len(r.Problems) == 0 && r.Stats.OKCount > 0
+	if r.Workload == nil || r.Workload.Verdict() != checker.Valid {
+		return false
+	}
+	hasOtherReason := r.Unjudged != "" || r.Availability.Valid == checker.Invalid || len(r.Problems) > 0
+	return r.Stats.Valid == checker.Invalid && r.Stats.OKCount > 0 && !hasOtherReason
 }
 
 // Plural formats a count with a singular or plural noun, such as "1 key" or "2,000 keys".
@@ -130,8 +164,10 @@ func Grouped(n int) string {
 	digits := strconv.Itoa(n)
 	sign := ""
 	if n < 0 {
-		sign, digits = "-", digits[1:]
+		sign = "-"
+		digits = digits[1:]
 	}
+
 	for i := len(digits) - 3; i > 0; i -= 3 {
 		digits = digits[:i] + "," + digits[i:]
 	}
@@ -176,21 +212,32 @@ const clipRunesMax = 60
 // Printable escapes the characters that a terminal would interpret: control characters other than newline and tab, and
 // bidirectional formatting characters.
 func Printable(text string) string {
-	obeyed := func(r rune) bool {
-		return r < 0x20 && r != '\n' && r != '\t' || r >= 0x7f && r < 0xa0 || r >= 0x202a && r <= 0x202e || r >= 0x2066 && r <= 0x2069
-	}
-	if strings.IndexFunc(text, obeyed) < 0 {
+	if !strings.ContainsFunc(text, isInterpreted) {
 		return text
 	}
+
 	var b strings.Builder
 	for _, r := range text {
-		if obeyed(r) {
+		if isInterpreted(r) {
 			b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
 		} else {
 			b.WriteRune(r)
 		}
 	}
 	return b.String()
+}
+
+// isInterpreted reports whether [Printable] escapes r.
+func isInterpreted(r rune) bool {
+	switch {
+	case r < 0x20:
+		return r != '\n' && r != '\t'
+	case r >= 0x7f && r < 0xa0: // DEL and the C1 control characters
+		return true
+	case r >= 0x202a && r <= 0x202e: // bidirectional embeddings and overrides
+		return true
+	}
+	return r >= 0x2066 && r <= 0x2069 // bidirectional isolates
 }
 
 // colour matches ANSI colour sequences.
@@ -202,6 +249,7 @@ func NodeLine(line string, colours bool) string {
 	if !strings.Contains(line, "\x1b[") {
 		return Printable(line)
 	}
+
 	var b strings.Builder
 	at := 0
 	for _, found := range colour().FindAllStringIndex(line, -1) {
@@ -211,6 +259,7 @@ func NodeLine(line string, colours bool) string {
 		}
 		at = found[1]
 	}
+
 	b.WriteString(Printable(line[at:]))
 	if colours && at > 0 {
 		b.WriteString("\x1b[0m")
@@ -263,7 +312,8 @@ func LastLines(text []byte, most int) []string {
 	}
 
 	lines = slices.DeleteFunc(lines, func(l string) bool {
-		return strings.TrimSpace(l) == "" || strings.Contains(l, `,"event":"metrics","node":`) && logline.FromRuntime([]byte(l))
+		isMetrics := strings.Contains(l, `,"event":"metrics","node":`) && logline.FromRuntime([]byte(l))
+		return strings.TrimSpace(l) == "" || isMetrics
 	})
 	return lines[max(0, len(lines)-most):]
 }
@@ -289,6 +339,7 @@ func WriteJSON(path string, r checker.Results) error {
 	if err := encoder.Encode(r); err != nil {
 		return fmt.Errorf("write results to %s: %w", path, err)
 	}
+
 	if err := os.WriteFile(path, text.Bytes(), 0o644); err != nil {
 		return fmt.Errorf("write results: %w", err)
 	}
