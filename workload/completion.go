@@ -30,15 +30,18 @@ func (w *Workload) Complete(inv Invocation, r Reply) Completion {
 	if r.Type == "error" {
 		return w.Failed(inv, c, ParseError(r))
 	}
+
 	field, err := c.Reply.Take(r)
 	if err != nil {
 		return Malformed(inv, err.(*MalformedError))
 	}
 	if c.Alters != nil {
 		if altered := c.Alters(inv.Value, field); altered != "" {
-			return Malformed(inv, &MalformedError{Body: r.body, Want: c.Reply, Faults: []string{altered}, Altered: true})
+			err := &MalformedError{Body: r.body, Want: c.Reply, Faults: []string{altered}, Altered: true}
+			return Malformed(inv, err)
 		}
 	}
+
 	done := Completion{Type: history.OK, Value: inv.Value}
 	if c.Remarks != nil {
 		done.Remark = c.Remarks(inv.Value, field)
@@ -67,11 +70,14 @@ func (w *Workload) Failed(inv Invocation, c *Call, e RPCError) Completion {
 	if e.Definite() || c.Idempotent {
 		done.Type = history.Fail
 	}
+
 	text := e.Text
 	if text == nil {
 		text = json.RawMessage("null")
 	}
-	done.Error = append(append(strconv.AppendQuote([]byte("["), e.Name()), ','), text...)
+	done.Error = strconv.AppendQuote([]byte("["), e.Name())
+	done.Error = append(done.Error, ',')
+	done.Error = append(done.Error, text...)
 	done.Error = append(done.Error, ']')
 	return done
 }

@@ -59,5 +59,6 @@ func (p *KeyPool) replace(i int) {
 	for _, key := range p.keys {
 		newest = max(newest, key)
 	}
-	p.keys[i], p.written[i] = newest+1, 0
+	p.keys[i] = newest + 1
+	p.written[i] = 0
 }

@@ -42,7 +42,8 @@ func (s Schema) String() string {
 	if s.Field != "" {
 		field = fmt.Sprintf(", %q: %s", s.Field, s.Kind.Form)
 	}
-	return fmt.Sprintf(`{"type": %q%s, "in_reply_to": ...}, with an optional integer "msg_id" and nothing else`, s.Type, field)
+	return fmt.Sprintf(`{"type": %q%s, "in_reply_to": ...}, with an optional integer "msg_id" and nothing else`,
+		s.Type, field)
 }
 
 // Reply is the body of a reply, with the fields that are common to all replies already parsed.
@@ -81,7 +82,8 @@ func ParseReply(body []byte) Reply {
 		case "in_reply_to":
 			r.Answered = value
 			n, err := strconv.ParseInt(string(value), 10, 64)
-			r.InReplyTo, r.Answers = n, err == nil
+			r.InReplyTo = n
+			r.Answers = err == nil
 		}
 	})
 	return r
@@ -121,7 +123,8 @@ func (s Schema) Take(r Reply) (json.RawMessage, error) {
 		case name == s.Field:
 			field = value
 			if !s.Kind.Admits(value) {
-				faults = append(faults, fmt.Sprintf("%q is %s, not %s", name, jsontext.Abbreviate(value, 40), s.Kind.Not))
+				fault := fmt.Sprintf("%q is %s, not %s", name, jsontext.Abbreviate(value, 40), s.Kind.Not)
+				faults = append(faults, fault)
 			}
 		case name == "msg_id" || name == "in_reply_to":
 			if !jsontext.IsWhole(value) {
@@ -131,11 +134,13 @@ func (s Schema) Take(r Reply) (json.RawMessage, error) {
 			faults = append(faults, fmt.Sprintf("%q is not an allowed field", name))
 		}
 	})
+
 	for _, name := range []string{"type", s.Field, "in_reply_to"} {
 		if name != "" && !slices.Contains(seen, name) {
 			faults = append(faults, fmt.Sprintf("%q is missing", name))
 		}
 	}
+
 	if len(faults) > 0 {
 		return nil, &MalformedError{Body: r.body, Want: s, Faults: faults}
 	}

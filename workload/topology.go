@@ -47,6 +47,7 @@ func Topology(name string, nodes []string) ([]Neighbours, error) {
 		if name == "line" && len(nodes) < 2 {
 			return nil, nil
 		}
+
 		cluster := make([]Neighbours, len(nodes))
 		for i, node := range nodes {
 			cluster[i] = Neighbours{Node: node, Peers: []string{}}
@@ -70,6 +71,7 @@ func grid(i, n int) []int {
 	for side*side < n {
 		side++
 	}
+
 	peers := within(n, i+side, i-side)
 	if column := i % side; column < side-1 {
 		peers = append(peers, within(n, i+1)...)
@@ -105,6 +107,7 @@ func total(i, n int) []int {
 	return peers
 }
 
+// within returns the candidates that are valid indexes in a cluster of n nodes.
 func within(n int, candidates ...int) []int {
 	return slices.DeleteFunc(candidates, func(i int) bool { return i < 0 || i >= n })
 }
@@ -118,8 +121,11 @@ func InitRequest(node string, nodes []string, msgID int64) []byte {
 func InitRequests(nodes []string) func(node string, msgID int64) []byte {
 	list := appendList([]byte(`,"node_ids":`), nodes)
 	return func(node string, msgID int64) []byte {
-		body := append(make([]byte, 0, len(list)+len(node)+64), `{"type":"init","node_id":`...)
-		return finishRequest(append(jsontext.AppendString(body, node), list...), msgID)
+		body := make([]byte, 0, len(list)+len(node)+64)
+		body = append(body, `{"type":"init","node_id":`...)
+		body = jsontext.AppendString(body, node)
+		body = append(body, list...)
+		return finishRequest(body, msgID)
 	}
 }
 

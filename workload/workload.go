@@ -152,6 +152,7 @@ func (l Workloads) Check(name string, h history.History, options checker.Options
 	if err != nil {
 		return checker.Results{}, err
 	}
+
 	r, err := w.Check(h, options)
 	var foreign *checker.ForeignError
 	if errors.As(err, &foreign) {
@@ -170,11 +171,16 @@ func (l Workloads) Check(name string, h history.History, options checker.Options
 // Request returns the body of the request for an operation.
 func (w *Workload) Request(inv Invocation, msgID int64) []byte {
 	c := w.Call(inv.F)
-	body := make([]byte, 0, len(`{"type":"","":`)+len(c.Reply.Type)+len(c.Argument)+len(inv.Value)+requestEndBytes)
-	body = jsontext.AppendString(append(body, `{"type":`...), requestType(c))
+	size := len(`{"type":"","":`) + len(c.Reply.Type) + len(c.Argument) + len(inv.Value) + requestEndBytes
+	body := make([]byte, 0, size)
+
+	body = append(body, `{"type":`...)
+	body = jsontext.AppendString(body, requestType(c))
 	if c.Argument != "" {
-		body = jsontext.AppendString(append(body, ','), c.Argument)
-		body = append(append(body, ':'), inv.Value...)
+		body = append(body, ',')
+		body = jsontext.AppendString(body, c.Argument)
+		body = append(body, ':')
+		body = append(body, inv.Value...)
 	}
 	return finishRequest(body, msgID)
 }
@@ -202,32 +208,42 @@ func (w *Workload) Call(f string) *Call {
 
 // Validate returns an error if the workload is incomplete.
 func (w *Workload) Validate() error {
-	lacks := func(what string) error { return fmt.Errorf("workload %q is missing %s", w.Name, what) }
+	missing := func(what string) error { return fmt.Errorf("workload %q is missing %s", w.Name, what) }
 	switch {
 	case w.Name == "":
 		return errors.New("a workload has no name: set its Name field")
 	case len(w.Checker.Fs) == 0:
-		return lacks("operations: list its clients' operations in Checker.Fs")
+		return missing("operations: list its clients' operations in Checker.Fs")
 	case w.Checker.Check == nil:
-		return lacks("a checker: set Checker.Check")
+		return missing("a checker: set Checker.Check")
 	case w.NewGenerator == nil:
-		return lacks("a generator: set NewGenerator")
+		return missing("a generator: set NewGenerator")
 	case w.NewClient == nil && len(w.Calls) == 0:
-		return lacks("calls: describe each operation's request and reply in Calls, or set NewClient")
+		return missing("calls: describe each operation's request and reply in Calls, or set NewClient")
 	}
+
 	if !isName(w.Name) {
-		return fmt.Errorf("workload %q: Name must consist of lower-case letters, digits and hyphens, such as rate-limiter, because it is used in commands and directory names", w.Name)
+		return fmt.Errorf("workload %q: Name must consist of lower-case letters, digits and hyphens, "+
+			"such as rate-limiter, because it is used in commands and directory names", w.Name)
 	}
+	return w.validateCalls()
+}
+
+// validateCalls returns an error if a call is incomplete, or if the calls do not match the checker's operations.
+func (w *Workload) validateCalls() error {
 	for _, c := range w.Calls {
 		switch {
 		case !slices.Contains(w.Checker.Fs, c.F):
 			return fmt.Errorf("workload %q has a call for %q, which is not in Checker.Fs", w.Name, c.F)
 		case c.Reply.Type == "":
-			return fmt.Errorf("workload %q: the call for %q has no reply type: set Reply.Type, such as %q", w.Name, c.F, c.F+"_ok")
+			return fmt.Errorf("workload %q: the call for %q has no reply type: set Reply.Type, such as %q",
+				w.Name, c.F, c.F+"_ok")
 		case c.Reply.Field != "" && c.Reply.Kind == nil:
-			return fmt.Errorf("workload %q: the call for %q does not specify the kind of the reply field %q: set Reply.Kind, such as workload.Any", w.Name, c.F, c.Reply.Field)
+			return fmt.Errorf("workload %q: the call for %q does not specify the kind of the reply field %q: "+
+				"set Reply.Kind, such as workload.Any", w.Name, c.F, c.Reply.Field)
 		}
 	}
+
 	for _, f := range w.Checker.Fs {
 		if w.NewClient == nil && !slices.ContainsFunc(w.Calls, func(c Call) bool { return c.F == f }) {
 			return fmt.Errorf("workload %q has an operation %q in Checker.Fs that is missing from Calls", w.Name, f)
@@ -245,9 +261,11 @@ func isName(name string) bool {
 func (w *Workload) CheckInvocation(inv Invocation) error {
 	switch {
 	case !slices.Contains(w.Checker.Fs, inv.F):
-		return fmt.Errorf("the generator of workload %s produced the operation %q, which is not in Checker.Fs: %s", w.Name, inv.F, strings.Join(w.Checker.Fs, ", "))
+		return fmt.Errorf("the generator of workload %s produced the operation %q, which is not in Checker.Fs: %s",
+			w.Name, inv.F, strings.Join(w.Checker.Fs, ", "))
 	case inv.Value != nil && !wire.Valid(inv.Value) && !json.Valid(inv.Value): // wire is faster, and stricter
-		return fmt.Errorf("the generator of workload %s produced an operation %q whose Value is not JSON: %s", w.Name, inv.F, jsontext.Abbreviate(inv.Value, 40))
+		return fmt.Errorf("the generator of workload %s produced an operation %q whose Value is not JSON: %s",
+			w.Name, inv.F, jsontext.Abbreviate(inv.Value, 40))
 	}
 	return nil
 }

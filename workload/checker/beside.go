@@ -14,6 +14,7 @@ func Beside[T any](f func() T) (result func() T) {
 		broken string // value and location of f's panic, if any
 	}
 	done := make(chan outcome, 1)
+
 	go func() {
 		var o outcome
 		defer func() {
@@ -24,6 +25,7 @@ func Beside[T any](f func() T) (result func() T) {
 		}()
 		o.value = f()
 	}()
+
 	return func() T {
 		o := <-done
 		if o.broken != "" {

@@ -21,8 +21,9 @@ type Options struct {
 	// NodeOf returns the node of a client process. It is nil if that is not known.
 	NodeOf func(process int) string
 
-	// LostInPartition reports whether the partition that began at from had lost a message from or to a node by until. If
-	// it is nil, none is known to have. The counters' checker names only such partitions for a stale read.
+	// LostInPartition reports whether the partition that began at the time from had dropped a message from or to node
+	// by the time until. If it is nil, no partition is known to have dropped one. The checker of the counters names
+	// only such partitions as the cause of a stale read.
 	LostInPartition func(node string, from, until time.Duration) bool
 
 	// Strict makes a run invalid for findings that Maelstrom does not check. Otherwise the verdict is Maelstrom's, and
@@ -93,22 +94,27 @@ func (c *Checker) Results(workload string, h history.History, options Options) (
 	if err != nil {
 		return Results{}, fmt.Errorf("the history is inconsistent: %w", oneLine(err))
 	}
+
 	r := c.figures(h, pairs, options)
 	outcome, witnesses, err := c.runCheck(workload, h, pairs, options)
 	if err != nil {
 		return Results{}, err
 	}
-	r.Workload, r.Witnesses = outcome, witnesses
+	r.Workload = outcome
+	r.Witnesses = witnesses
 	if s, ok := outcome.(StrictReporter); ok {
 		r.StrictFindings = s.StrictFindings()
 	}
+
 	r.Valid = Merge(r.Stats.Valid, r.Availability.Valid, outcome.Verdict(), VerdictOf(len(r.Problems) == 0))
 	r.MarkVacuous(h)
 	if options.Stopped != "" {
 		c.markStopped(&r, h, options)
 	}
 	if options.Interrupted {
-		r.Valid, r.Interrupted, r.Witnesses = Unknown, true, nil
+		r.Valid = Unknown
+		r.Interrupted = true
+		r.Witnesses = nil
 		r.Unjudged = "the run was interrupted, so it has no verdict"
 	}
 	return r, nil
@@ -122,19 +128,26 @@ func (c *Checker) markStopped(r *Results, h history.History, options Options) {
 		if w, ok := r.Workload.(symptomReporter); ok {
 			reason = strings.Join(append([]string{reason}, w.Symptoms(h)...), ". ")
 		}
-		r.Stats.Valid, r.Availability.Valid = Unknown, Unknown
-		if r.Workload.Verdict() != Invalid || !c.Lasting && !c.ChecksUnfinished {
+		r.Stats.Valid = Unknown
+		r.Availability.Valid = Unknown
+
+		violationsLast := c.Lasting || c.ChecksUnfinished
+		if r.Workload.Verdict() != Invalid || !violationsLast {
 			r.Workload = &Unparsed{Valid: Unknown, JSON: json.RawMessage(`{"valid?":"unknown"}`)}
-			r.Witnesses, r.StrictFindings = nil, nil
+			r.Witnesses = nil
+			r.StrictFindings = nil
 		}
 		r.Valid = Merge(r.Workload.Verdict(), VerdictOf(len(r.Problems) == 0))
 	}
-	r.Valid, r.Stopped, r.Unjudged = Merge(r.Valid, Unknown), true, reason
+
+	r.Valid = Merge(r.Valid, Unknown)
+	r.Stopped = true
+	r.Unjudged = reason
 }
 
-// symptomReporter is implemented by the results of a workload that can describe signs of a mistake in an unfinished run.
-// They do not decide its verdict, but they may be why the run did too much work. Each symptom is a sentence without its
-// final full stop.
+// symptomReporter is implemented by the results of a workload that can describe signs of a mistake in an unfinished
+// run. They do not decide its verdict, but they may be why the run did too much work. Each symptom is a sentence
+// without its final full stop.
 type symptomReporter interface {
 	Symptoms(h history.History) []string
 }
@@ -142,21 +155,32 @@ type symptomReporter interface {
 // figures computes the metrics that all workloads share: statistics, availability, latencies, rejections and message
 // counts.
 func (c *Checker) figures(h history.History, pairs history.Pairing, options Options) Results {
-	r := Results{Latencies: latenciesOf(h, pairs), Problems: options.Problems, Overloads: overloadsOf(h, options.NodeOf), MayFail: c.MayFail}
+	r := Results{
+		Latencies: latenciesOf(h, pairs),
+		Problems:  options.Problems,
+		Overloads: overloadsOf(h, options.NodeOf),
+		MayFail:   c.MayFail,
+	}
+
 	if c.OwnFinals {
 		h, _ = SplitFinals(h)
 	}
-	r.Stats, r.Availability, r.Net = CheckStats(h, c.MayFail), checkAvailability(h, options.Availability), checkNet(h, options.Net)
+	r.Stats = CheckStats(h, c.MayFail)
+	r.Availability = checkAvailability(h, options.Availability)
+	r.Net = checkNet(h, options.Net)
 	return r
 }
 
 // runCheck calls Check and turns a panic or missing results into an error.
-func (c *Checker) runCheck(workload string, h history.History, pairs history.Pairing, options Options) (outcome WorkloadResults, witnesses []Witness, err error) {
+func (c *Checker) runCheck(
+	workload string, h history.History, pairs history.Pairing, options Options,
+) (outcome WorkloadResults, witnesses []Witness, err error) {
 	defer func() {
 		if value := recover(); value != nil {
 			err = fmt.Errorf("the checker of workload %s panicked: %v%s", workload, value, panicsite.Here())
 		}
 	}()
+
 	if !c.Lists {
 		h = h.Whole()
 	}
@@ -185,13 +209,15 @@ func (e escapedError) Unwrap() error { return e.error }
 // final read succeeded. A valid verdict then becomes Unknown. [Checker.Decode] does not call MarkVacuous, so stored
 // results keep their original verdict.
 func (r *Results) MarkVacuous(h history.History) {
-	if r.Unjudged = vacuous(h); r.Unjudged != "" {
+	r.Unjudged = vacuous(h)
+	if r.Unjudged != "" {
 		r.Valid = Merge(r.Valid, Unknown)
 	}
 }
 
+// vacuous returns the reason why a history proves nothing, or "" if there is none.
 func vacuous(h history.History) string {
-	invoked, finals, answered := 0, 0, 0
+	var invoked, finals, answered int
 	for _, op := range h {
 		switch {
 		case op.Process == history.Nemesis:
@@ -205,6 +231,7 @@ func vacuous(h history.History) string {
 			answered++
 		}
 	}
+
 	switch {
 	case invoked == 0:
 		return "no operation was invoked, so the run proves nothing"
@@ -224,11 +251,13 @@ func (c *Checker) Decode(workload string, data json.RawMessage) (Results, error)
 	if c.Empty != nil {
 		r.Workload = c.Empty()
 	}
+
 	if err := json.Unmarshal(data, &r); err != nil {
 		return Results{}, fmt.Errorf("read the results of a %s run: %w", workload, err)
 	}
 	if r.Valid == NotJudged {
-		return Results{}, fmt.Errorf("read the results of a %s run: missing field \"valid?\": expected true, false or \"unknown\"", workload)
+		return Results{}, fmt.Errorf("read the results of a %s run: missing field \"valid?\": "+
+			"expected true, false or \"unknown\"", workload)
 	}
 	return r, nil
 }
@@ -236,15 +265,24 @@ func (c *Checker) Decode(workload string, data json.RawMessage) (Results, error)
 // expectFs returns an error if the history contains an operation that does not belong to this workload.
 func (c *Checker) expectFs(workload string, h history.History) error {
 	for _, op := range h {
-		if op.Process != history.Nemesis && !slices.Contains(c.Fs, op.F) && (c.Admits == nil || len(op.Value) == 0 || !c.Admits(op.Value)) {
+		if op.Process != history.Nemesis && !c.owns(op.F, op.Value) {
 			return &ForeignError{Workload: workload, Fs: c.Fs, F: op.F, Index: op.Index}
 		}
 		if op.Key != nil && !c.NamesKeys {
-			return fmt.Errorf("operation %d has the key %.40s: expected no key, because all %s clients share the same data; split the history by key",
+			return fmt.Errorf("operation %d has the key %.40s: expected no key, "+
+				"because all %s clients share the same data; split the history by key",
 				op.Index, op.Key, article(workload))
 		}
 	}
 	return nil
+}
+
+// owns reports whether an operation with the given name and value belongs to this workload.
+func (c *Checker) owns(f string, value []byte) bool {
+	if slices.Contains(c.Fs, f) {
+		return true
+	}
+	return c.Admits != nil && len(value) > 0 && c.Admits(value)
 }
 
 // ForeignError reports that a history contains an operation of another workload.
@@ -262,7 +300,8 @@ func (e *ForeignError) Error() string {
 	if len(e.Likely) > 0 {
 		question = " is this " + article(either(e.Likely)) + " history?"
 	}
-	return fmt.Sprintf("the history contains the operation `%s` (operation %d):%s expected %s history, in which clients only %s",
+	return fmt.Sprintf("the history contains the operation `%s` (operation %d):%s "+
+		"expected %s history, in which clients only %s",
 		strings.ReplaceAll(e.F, "\n", `\n`), e.Index, question, article(e.Workload), strings.Join(e.Fs, " and "))
 }
 
@@ -292,6 +331,7 @@ func SplitFinals(h history.History) (rest, finals history.History) {
 	if !slices.ContainsFunc(h[first:], func(op history.Op) bool { return !op.Final }) {
 		return h[:first:first], h[first:]
 	}
+
 	rest = append(make(history.History, 0, len(h)), h[:first]...)
 	for _, op := range h[first:] {
 		if op.Final {

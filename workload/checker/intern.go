@@ -24,10 +24,12 @@ func (t *Interner) ID(raw json.RawMessage) int32 {
 	if id, known := t.others[string(raw)]; known {
 		return id
 	}
+
 	text := history.Canonical(raw)
 	if text != string(raw) { // raw is a non-canonical spelling, such as -0
 		return t.ID(json.RawMessage(text))
 	}
+
 	id := int32(len(t.Texts))
 	t.Texts = append(t.Texts, text)
 	if small && n < 2*len(t.Texts)+denseMin { // generated values count up from 0, so the table stays dense
@@ -37,6 +39,7 @@ func (t *Interner) ID(raw json.RawMessage) int32 {
 		t.dense[n] = id + 1
 		return id
 	}
+
 	if t.others == nil {
 		t.others = map[string]int32{}
 	}
@@ -57,9 +60,13 @@ func (t *Interner) Sort(ids []int32) {
 
 // smallIndex parses an integer of at most 7 digits without leading zeros.
 func smallIndex(raw []byte) (int, bool) {
-	if len(raw) == 0 || len(raw) > 7 || raw[0] == '0' && len(raw) > 1 {
+	if len(raw) == 0 || len(raw) > 7 {
 		return 0, false
 	}
+	if raw[0] == '0' && len(raw) > 1 {
+		return 0, false
+	}
+
 	n := 0
 	for _, c := range raw {
 		if c < '0' || c > '9' {

@@ -34,12 +34,14 @@ func LatenciesOf(h history.History) Latencies {
 
 func latenciesOf(h history.History, pairs history.Pairing) Latencies {
 	waits := make(map[string][]time.Duration)
-	first, last := time.Duration(math.MaxInt64), time.Duration(0)
+	first := time.Duration(math.MaxInt64)
+	last := time.Duration(0)
 	for i, op := range h[:h.UnmarkedFinals()] {
 		if op.Process == history.Nemesis || op.Type != history.Invoke || op.Final {
 			continue
 		}
-		first, last = min(first, op.Time), max(last, op.Time)
+		first = min(first, op.Time)
+		last = max(last, op.Time)
 		if end, ended := pairs.Of(i); ended && h[end].Type == history.OK {
 			waits[op.F] = append(waits[op.F], h[end].Time-op.Time)
 		}
@@ -47,6 +49,7 @@ func latenciesOf(h history.History, pairs history.Pairing) Latencies {
 	if last == 0 {
 		return nil // the history has no timestamps
 	}
+
 	all := make(Latencies)
 	for f, of := range waits {
 		all[f] = latencyOf(of, last-first)
@@ -60,8 +63,10 @@ func latencyOf(waits []time.Duration, within time.Duration) Latency {
 	slices.Sort(waits)
 	n := len(waits)
 	at := func(q float64) float64 {
-		return math.Round(float64(waits[min(n-1, int(float64(n)*q))])/float64(time.Millisecond)*1000) / 1000
+		wait := waits[min(n-1, int(float64(n)*q))]
+		return math.Round(float64(wait)/float64(time.Millisecond)*1000) / 1000
 	}
+
 	l := Latency{Count: n, MedianMs: at(0.5), P95Ms: at(0.95), P99Ms: at(0.99), MaxMs: at(1)}
 	if within >= time.Second {
 		l.PerSecond = math.Round(float64(n)/within.Seconds()*100) / 100
@@ -76,8 +81,10 @@ func (l Latencies) Combined() (all Latency, any bool) {
 		any = true
 		all.Count += each.Count
 		all.PerSecond += each.PerSecond
-		all.MedianMs, all.P95Ms = max(all.MedianMs, each.MedianMs), max(all.P95Ms, each.P95Ms)
-		all.P99Ms, all.MaxMs = max(all.P99Ms, each.P99Ms), max(all.MaxMs, each.MaxMs)
+		all.MedianMs = max(all.MedianMs, each.MedianMs)
+		all.P95Ms = max(all.P95Ms, each.P95Ms)
+		all.P99Ms = max(all.P99Ms, each.P99Ms)
+		all.MaxMs = max(all.MaxMs, each.MaxMs)
 	}
 	return all, any
 }

@@ -26,11 +26,13 @@ func (m Multiplicities) MarshalJSON() ([]byte, error) {
 			taken[string(each.Value)] = true
 		}
 	}
+
 	out := []byte{'{'}
 	for i, each := range m {
 		if i > 0 {
 			out = append(out, ',')
 		}
+
 		key := string(each.Value)
 		var text string
 		if json.Unmarshal(each.Value, &text) == nil && each.Value[0] == '"' && !taken[text] {
@@ -41,11 +43,13 @@ func (m Multiplicities) MarshalJSON() ([]byte, error) {
 			return nil, err
 		}
 		out = append(out, quoted...)
+
 		count, err := json.Marshal(each.Times)
 		if err != nil {
 			return nil, err
 		}
-		out = append(append(out, ':'), count...)
+		out = append(out, ':')
+		out = append(out, count...)
 	}
 	return append(out, '}'), nil
 }
@@ -57,6 +61,7 @@ func (m *Multiplicities) UnmarshalJSON(data []byte) error {
 	if err := json.Unmarshal(data, &counts); err != nil {
 		return err
 	}
+
 	*m = nil
 	for key, times := range counts {
 		value := json.RawMessage(key)

@@ -12,8 +12,8 @@ type Overload struct {
 	Node     string        `json:"node,omitempty"` // empty if [Options.NodeOf] is nil
 	Reason   string        `json:"reason"`         // as the node gave it, such as "its actor gossip is busy"
 	Rejected int           `json:"rejected"`
-	Unknown  int           `json:"unknown,omitempty"` // the part of Rejected that the workload records as unknown outcomes
-	Final    int           `json:"final,omitempty"`   // the part of Rejected that belongs to the final phase
+	Unknown  int           `json:"unknown,omitempty"` // how many of them the workload records as unknown outcomes
+	Final    int           `json:"final,omitempty"`   // how many of them belong to the final phase
 	First    time.Duration `json:"first_ns"`
 	Last     time.Duration `json:"last_ns"`
 	// AfterFault is set if the nemesis had acted before the first of these rejections.
@@ -26,26 +26,32 @@ func overloadsOf(h history.History, nodeOf func(process int) string) (all []Over
 		node  string
 		cause overload.Cause
 	}
-	index, faults := make(map[key]int), false
+	index := make(map[key]int)
+	afterFault := false
+
 	for i := range h {
 		op := &h[i]
 		if op.Process == history.Nemesis {
-			faults = true
+			afterFault = true
 			continue
 		}
 		cause, rejected := overload.FindRejection(op.Error)
 		if !rejected {
 			continue
 		}
+
 		k := key{cause: cause}
 		if nodeOf != nil {
 			k.node = nodeOf(op.Process)
 		}
 		if _, known := index[k]; !known {
-			index[k], all = len(all), append(all, Overload{Node: k.node, Reason: cause.String(), First: op.Time, AfterFault: faults})
+			index[k] = len(all)
+			all = append(all, Overload{Node: k.node, Reason: cause.String(), First: op.Time, AfterFault: afterFault})
 		}
+
 		o := &all[index[k]]
-		o.Rejected, o.Last = o.Rejected+1, op.Time
+		o.Rejected++
+		o.Last = op.Time
 		if op.Type == history.Info {
 			o.Unknown++
 		}

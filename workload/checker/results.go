@@ -21,7 +21,7 @@ type Results struct {
 	Problems     []Problem       `json:"problems,omitempty"`
 	Witnesses    []Witness       `json:"witnesses,omitempty"`
 
-	// LaterProblems are those that came after the history was complete. They are findings, and do not affect the verdict.
+	// LaterProblems occurred after the history was complete. They are findings, and do not affect the verdict.
 	LaterProblems []Problem `json:"later-problems,omitempty"`
 
 	// Overloads counts the operations that overloaded nodes rejected. Checkers treat them like any other error 11.
@@ -277,7 +277,8 @@ func (u *Unparsed) UnmarshalJSON(data []byte) error {
 	if err := json.Unmarshal(data, &judged); err != nil {
 		return err
 	}
-	u.Valid, u.JSON = judged.Valid, append(json.RawMessage(nil), data...)
+	u.Valid = judged.Valid
+	u.JSON = append(json.RawMessage(nil), data...)
 	return nil
 }
 
@@ -286,7 +287,10 @@ func (r *Results) FirstLost() *Witness {
 	var first *Witness
 	for i := range r.Witnesses {
 		w := &r.Witnesses[i]
-		if w.Kind == Lost && w.Known != nil && (first == nil || w.Known.Time < first.Known.Time) {
+		if w.Kind != Lost || w.Known == nil {
+			continue
+		}
+		if first == nil || w.Known.Time < first.Known.Time {
 			first = w
 		}
 	}

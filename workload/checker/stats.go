@@ -48,6 +48,7 @@ func CheckStats(h history.History, mayFail []string) Stats {
 		counts.add(op.Type)
 		s.ByF[op.F] = counts
 	}
+
 	s.Valid = Valid
 	for f, counts := range s.ByF {
 		counts.Valid = VerdictOf(counts.OKCount > 0)
@@ -73,6 +74,7 @@ func ParseAvailability(text string) (AvailabilityGoal, error) {
 	case "total":
 		return AvailabilityGoal{Total: true}, nil
 	}
+
 	fraction, err := strconv.ParseFloat(text, 64)
 	if err != nil || !(fraction >= 0 && fraction <= 1) {
 		return AvailabilityGoal{}, fmt.Errorf("invalid availability %q: expected total or a number from 0 to 1", text)
@@ -88,7 +90,7 @@ type Availability struct {
 }
 
 func checkAvailability(h history.History, goal AvailabilityGoal) Availability {
-	oks, invocations := 0, 0
+	var oks, invocations int
 	for _, op := range h {
 		switch op.Type {
 		case history.OK:
@@ -97,6 +99,7 @@ func checkAvailability(h history.History, goal AvailabilityGoal) Availability {
 			invocations++
 		}
 	}
+
 	a := Availability{Valid: Valid, OKFraction: 1}
 	if invocations > 0 {
 		a.OKFraction = float32(float64(oks) / float64(invocations))
@@ -153,20 +156,23 @@ func checkNet(h history.History, stats *NetStats) *Net {
 	if stats == nil {
 		return nil
 	}
+
 	ops := 0
 	for _, op := range h {
 		if op.Type == history.Invoke && op.Process != history.Nemesis {
 			ops++
 		}
 	}
+
 	net := &Net{
-		All:     figuresOf(stats.All).perOp(ops),
-		Clients: figuresOf(stats.Clients),
-		Servers: figuresOf(stats.Servers).perOp(ops),
-		Packets: stats.Packets,
-		Valid:   Valid,
+		All:         figuresOf(stats.All).perOp(ops),
+		Clients:     figuresOf(stats.Clients),
+		Servers:     figuresOf(stats.Servers).perOp(ops),
+		Packets:     stats.Packets,
+		ServerBytes: stats.ServerBytes,
+		Valid:       Valid,
 	}
-	if net.ServerBytes = stats.ServerBytes; ops > 0 {
+	if ops > 0 {
 		net.ServerBytesPerOp = float32(float64(stats.ServerBytes) / float64(ops))
 	}
 	return net

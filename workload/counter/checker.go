@@ -69,34 +69,38 @@ func (c *Results) Off(sum *big.Int) *big.Int {
 
 // check verifies that every final read returned a possible sum, using the same rules as Maelstrom's
 // src/maelstrom/workload/pn_counter.clj. An add that never completed has an unknown outcome.
-func check(h history.History, pairs history.Pairing, o checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
+func check(
+	h history.History, pairs history.Pairing, o checker.Options,
+) (checker.WorkloadResults, []checker.Witness, error) {
 	fold := counterFold{sum: new(big.Int), byProcess: map[int]*addsOf{}}
-	c := &Results{FinalReads: []json.RawMessage{}}
-	for i, op := range h {
-		if op.Process == history.Nemesis {
-			continue
-		}
-		var err error
-		_, completed := pairs.Of(i)
-		switch {
-		case op.F == "add" && (op.Type == history.OK || op.Type == history.Info || !completed):
-			err = fold.add(op)
-		case op.F == "read" && op.Type == history.OK:
-			_, err = integerOf(op)
-		}
-		if err != nil {
-			return nil, nil, err
-		}
-	}
-	var err error
-	if c.Acceptable, err = sumsOf(fold.sum, fold.doubtful); err != nil {
+	if err := fold.collect(h, pairs); err != nil {
 		return nil, nil, err
 	}
+	acceptable, err := sumsOf(fold.sum, fold.doubtful)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	c := &Results{FinalReads: []json.RawMessage{}, Acceptable: acceptable}
+	c.checkFinalReads(h)
+
+	c.ReadStaleness, c.StalestRead = stalenessOf(h, pairs)
+	if c.StalestRead != nil {
+		c.StalestRead.addCandidates(h, o)
+	}
+	c.LowerBound = c.ReadStaleness != nil
+	return c, fold.witnesses(c.Errors), nil
+}
+
+// checkFinalReads compares the final reads with the acceptable sums, and sets the verdict.
+func (c *Results) checkFinalReads(h history.History) {
+	hasReads := false
 	for _, op := range h {
-		if op.F == "read" && op.Type == history.OK {
-			c.unmarked = true
+		if op.F != "read" || op.Type != history.OK {
+			continue
 		}
-		if !op.Final || op.Type != history.OK || op.F != "read" {
+		hasReads = true
+		if !op.Final {
 			continue
 		}
 		c.FinalReads = append(c.FinalReads, op.Value)
@@ -104,16 +108,12 @@ func check(h history.History, pairs history.Pairing, o checker.Options) (checker
 			c.Errors = append(c.Errors, op)
 		}
 	}
-	if c.ReadStaleness, c.StalestRead = stalenessOf(h, pairs); c.StalestRead != nil {
-		c.StalestRead.addCandidates(h, o)
-	}
-	c.LowerBound = c.ReadStaleness != nil
+
 	c.Valid = checker.VerdictOf(len(c.Errors) == 0)
 	if len(c.FinalReads) == 0 {
 		c.Valid = checker.Unknown
 	}
-	c.unmarked = c.unmarked && !slices.ContainsFunc(h, func(op history.Op) bool { return op.Final })
-	return c, fold.witnesses(c.Errors), nil
+	c.unmarked = hasReads && !slices.ContainsFunc(h, func(op history.Op) bool { return op.Final })
 }
 
 // integerOf parses the value of an operation as an integer of any size.
@@ -124,7 +124,8 @@ func integerOf(op history.Op) (*big.Int, error) {
 		if strings.HasPrefix(string(op.Value), "[") {
 			question = "; is this history from a set workload?"
 		}
-		return nil, fmt.Errorf("operation %d: the value of %s is %.40s: expected an integer%s", op.Index, op.F, history.Canonical(op.Value), question)
+		return nil, fmt.Errorf("operation %d: the value of %s is %.40s: expected an integer%s",
+			op.Index, op.F, history.Canonical(op.Value), question)
 	}
 	return n, nil
 }
@@ -145,15 +146,41 @@ type addsOf struct {
 	first, last history.Op
 }
 
+// collect records every add that did not fail. It returns an error if the value of such an add, or the result of a
+// read, is not an integer.
+func (f *counterFold) collect(h history.History, pairs history.Pairing) error {
+	for i, op := range h {
+		if op.Process == history.Nemesis {
+			continue
+		}
+
+		_, completed := pairs.Of(i)
+		mayHaveHappened := op.Type == history.OK || op.Type == history.Info || !completed
+		var err error
+		switch {
+		case op.F == "add" && mayHaveHappened:
+			err = f.add(op)
+		case op.F == "read" && op.Type == history.OK:
+			_, err = integerOf(op)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (f *counterFold) add(op history.Op) error {
 	delta, err := integerOf(op)
 	if err != nil {
 		return err
 	}
 	if op.Type != history.OK {
-		f.doubtful, f.unknown = append(f.doubtful, delta), append(f.unknown, op)
+		f.doubtful = append(f.doubtful, delta)
+		f.unknown = append(f.unknown, op)
 		return nil
 	}
+
 	f.sum.Add(f.sum, delta)
 	adds := f.byProcess[op.Process]
 	if adds == nil {
@@ -169,17 +196,27 @@ func (f *counterFold) add(op history.Op) error {
 
 // witnesses returns the wrong reads, the sum of each process's adds, and the adds with an unknown outcome.
 func (f *counterFold) witnesses(wrong []history.Op) []checker.Witness {
-	var all []checker.Witness
 	if len(wrong) == 0 {
 		return nil
 	}
+
+	var all []checker.Witness
 	for _, op := range wrong[:min(checker.WitnessesMax, len(wrong))] {
-		all = append(all, checker.Witness{Kind: checker.WrongSum, Value: op.Value, Known: checker.EventOf(op), Note: f.difference(op)})
+		all = append(all, checker.Witness{
+			Kind:  checker.WrongSum,
+			Value: op.Value,
+			Known: checker.EventOf(op),
+			Note:  f.difference(op),
+		})
 	}
 	for _, p := range f.processes[:min(checker.WitnessesMax, len(f.processes))] {
 		adds := f.byProcess[p]
-		all = append(all, checker.Witness{Kind: checker.AddsOf, Value: json.RawMessage(adds.sum.String()), Count: adds.count,
-			Events: []checker.Event{*checker.EventOf(adds.first), *checker.EventOf(adds.last)}})
+		all = append(all, checker.Witness{
+			Kind:   checker.AddsOf,
+			Value:  json.RawMessage(adds.sum.String()),
+			Count:  adds.count,
+			Events: []checker.Event{*checker.EventOf(adds.first), *checker.EventOf(adds.last)},
+		})
 	}
 	for _, op := range f.unknown[:min(checker.WitnessesMax, len(f.unknown))] {
 		all = append(all, checker.Witness{Kind: checker.AddInDoubt, Value: op.Value, Known: checker.EventOf(op)})
@@ -199,15 +236,18 @@ func (f *counterFold) difference(read history.Op) string {
 	if off.Sign() > 0 {
 		note = fmt.Sprintf("%s more than the %s acknowledged", off, f.sum)
 	}
+
 	if own := f.byProcess[read.Process]; own != nil && own.sum.Cmp(n) == 0 && len(f.processes) > 1 {
 		return note + fmt.Sprintf("; this process alone added %s", n)
 	}
+
 	missing := new(big.Int).Neg(off)
 	if many := int64(len(f.processes)); many > fewProcesses && missing.CmpAbs(big.NewInt(many*many)) < 0 {
 		return note // Among many processes, one is likely to have any small total by chance.
 	}
 	for _, p := range f.processes {
-		if adds := f.byProcess[p]; adds.sum.Cmp(missing) == 0 && (len(f.processes) > 1 || p != read.Process) {
+		isSoleAdder := len(f.processes) == 1 && p == read.Process
+		if f.byProcess[p].sum.Cmp(missing) == 0 && !isSoleAdder {
 			return note + fmt.Sprintf(", which equals the total that process %d added", p)
 		}
 	}

@@ -36,10 +36,14 @@ func PN() workload.Workload {
 // are generated and then discarded, so one operation in three is an add.
 func G() workload.Workload {
 	w := PN()
-	either := w.NewGenerator
-	w.Name, w.Calls[0].Example = "g-counter", "3"
-	w.Challenges = []workload.Challenge{{Number: "4", Flags: []string{"node-count=3", "rate=100", "time-limit=20", "nemesis=partition"}}}
-	w.NewGenerator = func(s workload.Setting, rng *rand.Rand) workload.Generator { return growing{either(s, rng)} }
+	w.Name = "g-counter"
+	w.Calls[0].Example = "3"
+	w.Challenges = []workload.Challenge{
+		{Number: "4", Flags: []string{"node-count=3", "rate=100", "time-limit=20", "nemesis=partition"}},
+	}
+
+	signed := w.NewGenerator
+	w.NewGenerator = func(s workload.Setting, rng *rand.Rand) workload.Generator { return growing{signed(s, rng)} }
 	return w
 }
 

@@ -43,6 +43,7 @@ func stalenessOf(h history.History, pairs history.Pairing) (_ *checker.Quantiles
 		if op.Type == history.Invoke && paired {
 			result = &h[partner]
 		}
+
 		switch {
 		case op.Process == history.Nemesis || result.Type == history.Fail:
 		case op.F == "add":
@@ -61,13 +62,17 @@ func stalenessOf(h history.History, pairs history.Pairing) (_ *checker.Quantiles
 			if err != nil || !invoked.allows(value, totals{}) {
 				continue // No delay explains this value.
 			}
+
+			began := h[partner].Time
 			var age time.Duration
 			first := sort.Search(len(acks), func(n int) bool { return !invoked.allows(value, acks[n].totals) })
 			if first < len(acks) {
-				age = max(0, h[partner].Time-acks[first].at)
+				age = max(0, began-acks[first].at)
 			}
 			stalenessMs = append(stalenessMs, age.Milliseconds())
-			if began := h[partner].Time; age >= time.Millisecond && (stalest == nil || age > stalest.Began-stalest.Since) {
+
+			isStalest := stalest == nil || age > stalest.Began-stalest.Since
+			if age >= time.Millisecond && isStalest {
 				stalest = &stalestRead{Process: op.Process, Began: began, Value: value, Since: began - age}
 			}
 		}

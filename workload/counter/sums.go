@@ -24,7 +24,8 @@ func sumsOf(certain *big.Int, doubtful []*big.Int) (sumSet, error) {
 	for _, delta := range doubtful {
 		sums = sums.withOrWithout(delta)
 		if len(sums) > sumRangesMax {
-			return nil, fmt.Errorf("%d adds have an unknown outcome, so the sum could lie in more than %d separate ranges, which is too many to check", len(doubtful), sumRangesMax)
+			return nil, fmt.Errorf("%d adds have an unknown outcome, so the sum could lie in more than %d "+
+				"separate ranges, which is too many to check", len(doubtful), sumRangesMax)
 		}
 	}
 	return sums, nil
@@ -37,6 +38,7 @@ func (s sumSet) withOrWithout(delta *big.Int) sumSet {
 		all = append(all, r, sumRange{new(big.Int).Add(r.low, delta), new(big.Int).Add(r.high, delta)})
 	}
 	slices.SortFunc(all, func(a, b sumRange) int { return a.low.Cmp(b.low) })
+
 	joined := all[:1]
 	for _, r := range all[1:] {
 		last := &joined[len(joined)-1]
@@ -62,7 +64,8 @@ func (r *sumRange) UnmarshalJSON(data []byte) error {
 	if err := json.Unmarshal(data, &ends); err != nil || ends[0] == nil || ends[1] == nil {
 		return fmt.Errorf("invalid range %s: expected two integers", data)
 	}
-	r.low, r.high = ends[0], ends[1]
+	r.low = ends[0]
+	r.high = ends[1]
 	return nil
 }
 

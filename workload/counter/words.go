@@ -9,7 +9,8 @@ import (
 
 // WriteFigures writes the staleness of the reads, and describes the stalest one.
 func (c *Results) WriteFigures(p *report.Page) {
-	if p.Quantiles("staleness", c.ReadStaleness); c.ReadStaleness != nil {
+	p.Quantiles("staleness", c.ReadStaleness)
+	if c.ReadStaleness != nil {
 		p.Row("", "These are lower bounds: a sum does not show which adds it is missing.")
 	}
 	if c.StalestRead != nil {
@@ -19,14 +20,16 @@ func (c *Results) WriteFigures(p *report.Page) {
 
 // Summary reports the number of final reads and the expected sums.
 func (c *Results) Summary() string {
-	return fmt.Sprintf("%s correct, expected %s", report.Plural(len(c.FinalReads), "final read", "final reads"), c.Expected())
+	reads := report.Plural(len(c.FinalReads), "final read", "final reads")
+	return fmt.Sprintf("%s correct, expected %s", reads, c.Expected())
 }
 
 // Reason reports how many final reads were wrong, or why there were none to check.
 func (c *Results) Reason() string {
 	switch {
 	case len(c.Errors) > 0:
-		return fmt.Sprintf("%d of %s wrong: expected %s", len(c.Errors), report.Plural(len(c.FinalReads), "final read", "final reads"), c.Expected())
+		reads := report.Plural(len(c.FinalReads), "final read", "final reads")
+		return fmt.Sprintf("%d of %s wrong: expected %s", len(c.Errors), reads, c.Expected())
 	case c.unmarked:
 		return "no read is marked as final (:final? true), so the run proves nothing"
 	case len(c.FinalReads) == 0 && len(c.Error) == 0:
@@ -49,14 +52,15 @@ func (c *Results) WriteWitnesses(p *report.Page, loc report.Locator, witnesses [
 	}
 }
 
+// story describes a witness in one sentence.
 func story(loc report.Locator, w checker.Witness) string {
 	value := report.Clip(string(w.Value))
 	switch w.Kind {
 	case checker.WrongSum:
 		return fmt.Sprintf("%s read by %s: %s", value, loc.Operation(w.Known), w.Note)
 	case checker.AddsOf:
-		return fmt.Sprintf("%s is the sum of %s acknowledged to %s, the last at %s", value, report.Plural(w.Count, "add", "adds"),
-			loc.Operation(&w.Events[0]), loc.Time(&w.Events[1]))
+		return fmt.Sprintf("%s is the sum of %s acknowledged to %s, the last at %s",
+			value, report.Plural(w.Count, "add", "adds"), loc.Operation(&w.Events[0]), loc.Time(&w.Events[1]))
 	}
 	return fmt.Sprintf("%s may or may not have been added by %s", value, loc.Operation(w.Known))
 }

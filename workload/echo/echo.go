@@ -32,9 +32,13 @@ func New() workload.Workload {
 		},
 		AnyWorker:    true,
 		NewGenerator: workload.Always(echoing{}),
-		Calls: []workload.Call{
-			{F: "echo", Argument: "echo", Example: `"hello"`, Reply: workload.Schema{Type: "echo_ok", Field: "echo", Kind: workload.Any}, Whole: true},
-		},
+		Calls: []workload.Call{{
+			F:        "echo",
+			Argument: "echo",
+			Example:  `"hello"`,
+			Reply:    workload.Schema{Type: "echo_ok", Field: "echo", Kind: workload.Any},
+			Whole:    true,
+		}},
 	}
 }
 
@@ -66,7 +70,9 @@ func (e *Results) Verdict() checker.Verdict { return e.Valid }
 
 // check compares requests and replies. As in Maelstrom, a failed operation counts as a wrong reply, and one with an
 // unknown outcome is ignored.
-func check(h history.History, pairs history.Pairing, o checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
+func check(
+	h history.History, pairs history.Pairing, o checker.Options,
+) (checker.WorkloadResults, []checker.Witness, error) {
 	result := &Results{Errors: []Error{}}
 	var witnesses []checker.Witness
 	for i, op := range h {
@@ -74,24 +80,37 @@ func check(h history.History, pairs history.Pairing, o checker.Options) (checker
 		if op.Type != history.Invoke || !completed || h[completion].Type == history.Info {
 			continue
 		}
+
 		reply := h[completion]
 		if _, rejected := overload.FindRejection(reply.Error); rejected && o.MayOverload {
 			continue
 		}
-		if echo := echoOf(reply.Value); bytes.Equal(op.Value, echo) || history.Canonical(op.Value) == history.Canonical(echo) {
+		echo := echoOf(reply.Value)
+		if bytes.Equal(op.Value, echo) || history.Canonical(op.Value) == history.Canonical(echo) {
 			continue
 		}
-		sent, got := json.RawMessage(history.Canonical(op.Value)), json.RawMessage(history.Canonical(reply.Value))
+
+		sent := json.RawMessage(history.Canonical(op.Value))
+		got := json.RawMessage(history.Canonical(reply.Value))
 		var note string
 		if reply.Type == history.Fail {
 			result.Refused++
 			note = "error " + errorWords(reply.Error)
 		}
-		result.Errors = append(result.Errors, Error{json.RawMessage(`"sent"`), sent, json.RawMessage(`"but got back"`), got})
+		wrong := Error{json.RawMessage(`"sent"`), sent, json.RawMessage(`"but got back"`), got}
+		result.Errors = append(result.Errors, wrong)
 		if len(witnesses) < checker.WitnessesMax {
-			witnesses = append(witnesses, checker.Witness{Kind: checker.WrongEcho, Value: sent, Got: got, Invoked: checker.EventOf(op), Known: checker.EventOf(reply), Note: note})
+			witnesses = append(witnesses, checker.Witness{
+				Kind:    checker.WrongEcho,
+				Value:   sent,
+				Got:     got,
+				Invoked: checker.EventOf(op),
+				Known:   checker.EventOf(reply),
+				Note:    note,
+			})
 		}
 	}
+
 	result.Valid = checker.VerdictOf(len(result.Errors) == 0)
 	return result, witnesses, nil
 }
@@ -99,10 +118,14 @@ func check(h history.History, pairs history.Pairing, o checker.Options) (checker
 // errorWords formats the error of a failed operation as its name and text, such as: temporarily-unavailable, "busy".
 func errorWords(e json.RawMessage) string {
 	var parts []json.RawMessage
-	var name string
-	if json.Unmarshal(e, &parts) != nil || len(parts) != 2 || json.Unmarshal(parts[0], &name) != nil {
+	if json.Unmarshal(e, &parts) != nil || len(parts) != 2 {
 		return string(e)
 	}
+	var name string
+	if json.Unmarshal(parts[0], &name) != nil {
+		return string(e)
+	}
+
 	if string(parts[1]) == "null" {
 		return name
 	}
@@ -129,8 +152,10 @@ func (e *Results) Reason() string {
 		parts = append(parts, report.Plural(e.Refused, "error reply", "error replies"))
 	}
 	if wrong := len(e.Errors) - e.Refused; wrong > 0 {
-		parts = append(parts, report.Plural(wrong, "reply differs from its request", "replies differ from their requests"))
+		text := report.Plural(wrong, "reply differs from its request", "replies differ from their requests")
+		parts = append(parts, text)
 	}
+
 	if len(parts) > 0 {
 		return strings.Join(parts, "; ")
 	}

@@ -79,7 +79,9 @@ func (l *Results) Pictures() []checker.Picture { return l.pictures }
 // picturesMax limits the number of diagrams.
 const picturesMax = 4
 
-func check(h history.History, pairs history.Pairing, options checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
+func check(
+	h history.History, pairs history.Pairing, options checker.Options,
+) (checker.WorkloadResults, []checker.Witness, error) {
 	h, err := withNamedKeys(h, pairs)
 	if err != nil {
 		return nil, nil, err
@@ -89,44 +91,92 @@ func check(h history.History, pairs history.Pairing, options checker.Options) (c
 	if err != nil {
 		return nil, nil, err
 	}
-	result := &Results{single: single, Valid: checker.Valid, Results: map[string]KeyResult{}, Failures: []json.RawMessage{}}
-	var witnesses []checker.Witness
-	vanished, first := 0, ""
+
+	c := keyChecker{
+		strict: options.Strict,
+		results: &Results{
+			single:   single,
+			Valid:    checker.Valid,
+			Results:  map[string]KeyResult{},
+			Failures: []json.RawMessage{},
+		},
+	}
 	for i, key := range keys {
 		r := registers[key]
 		r.limits = limitsOf(options)
-		verdict := linearizable(r.limits, r.actions)
-		judged := KeyResult{Linearizable: Linearizable{Valid: verdict}, Timeline: Part{checker.Valid}, Valid: verdict}
-		if verdict == checker.Invalid {
-			culprit, explained := r.culprit()
-			judged.Linearizable.Op, judged.Linearizable.PreviousOK = completedOf(culprit), r.previousOK(culprit)
-			if len(witnesses) < checker.WitnessesMax {
-				witnesses = append(witnesses, r.witness(key, culprit))
-			}
-			if len(result.pictures) < picturesMax {
-				result.pictures = append(result.pictures, checker.Picture{Name: pictureName(key, i), Draw: explained.draw})
-			}
-		}
-		if seen, missed := r.vanished(); verdict == checker.Valid && missed != nil {
-			if options.Strict {
-				verdict, judged.Valid = checker.Invalid, checker.Invalid
-				judged.Linearizable = Linearizable{Valid: verdict, Op: completedOf(*missed), PreviousOK: completedOf(*seen)}
-				witnesses = append(witnesses, vanishedWitness(key, seen, missed))
-			} else if vanished++; vanished == 1 {
-				first = fmt.Sprintf("key %s: %s at %s found no such key, after %s at %s", excerpt(json.RawMessage(key)), missed.f, report.Seconds(missed.op.Time), seen, report.Seconds(seen.op.Time))
-			}
-		}
-		if verdict == checker.Invalid { // as in Jepsen, an undecided key is not a failure
-			result.Failures = append(result.Failures, json.RawMessage(key))
-		}
-		result.Results[key] = judged
-		result.Valid = checker.Merge(result.Valid, verdict)
+		c.check(key, i, r)
 	}
-	if vanished > 0 {
-		result.strictFindings = []string{fmt.Sprintf("%s vanished: %s", report.Plural(vanished, "key", "keys"), first)}
+
+	if c.vanished > 0 {
+		finding := fmt.Sprintf("%s vanished: %s", report.Plural(c.vanished, "key", "keys"), c.firstVanished)
+		c.results.strictFindings = []string{finding}
 	}
-	result.AnsweredFraction = answeredFraction(h)
-	return result, witnesses, nil
+	c.results.AnsweredFraction = answeredFraction(h)
+	return c.results, c.witnesses, nil
+}
+
+// keyChecker collects the results and the witnesses of all keys.
+type keyChecker struct {
+	strict    bool // a vanished key makes the run invalid
+	results   *Results
+	witnesses []checker.Witness
+
+	vanished      int    // number of vanished keys, if the check is not strict
+	firstVanished string // describes the first of these keys
+}
+
+// check checks the operations on one key, and records the result. The argument index is the key's position among all
+// keys.
+func (c *keyChecker) check(key string, index int, r *register) {
+	verdict := linearizable(r.limits, r.actions)
+	result := Linearizable{Valid: verdict}
+	switch verdict {
+	case checker.Invalid:
+		result = c.explainFailure(key, index, r)
+	case checker.Valid:
+		result = c.checkVanished(key, r)
+	}
+
+	if result.Valid == checker.Invalid { // as in Jepsen, an undecided key is not a failure
+		c.results.Failures = append(c.results.Failures, json.RawMessage(key))
+	}
+	c.results.Results[key] = KeyResult{Linearizable: result, Timeline: Part{checker.Valid}, Valid: result.Valid}
+	c.results.Valid = checker.Merge(c.results.Valid, result.Valid)
+}
+
+// explainFailure returns the result of a key that is not linearizable. For the first few such keys, it also records a
+// witness and a diagram.
+func (c *keyChecker) explainFailure(key string, index int, r *register) Linearizable {
+	culprit, explained := r.culprit()
+	result := Linearizable{Valid: checker.Invalid, Op: completedOf(culprit), PreviousOK: r.previousOK(culprit)}
+
+	if len(c.witnesses) < checker.WitnessesMax {
+		c.witnesses = append(c.witnesses, r.witness(key, culprit))
+	}
+	if len(c.results.pictures) < picturesMax {
+		picture := checker.Picture{Name: pictureName(key, index), Draw: explained.draw}
+		c.results.pictures = append(c.results.pictures, picture)
+	}
+	return result
+}
+
+// checkVanished returns the result of a linearizable key. It is invalid only if the key vanished in a strict check.
+func (c *keyChecker) checkVanished(key string, r *register) Linearizable {
+	seen, missed := r.vanished()
+	if missed == nil {
+		return Linearizable{Valid: checker.Valid}
+	}
+	if c.strict {
+		c.witnesses = append(c.witnesses, vanishedWitness(key, seen, missed))
+		return Linearizable{Valid: checker.Invalid, Op: completedOf(*missed), PreviousOK: completedOf(*seen)}
+	}
+
+	c.vanished++
+	if c.vanished == 1 {
+		c.firstVanished = fmt.Sprintf("key %s: %s at %s found no such key, after %s at %s",
+			excerpt(json.RawMessage(key)), missed.f, report.Seconds(missed.op.Time), seen, report.Seconds(seen.op.Time))
+	}
+	return Linearizable{Valid: checker.Valid}
 }
 
 // register holds the operations on one key.
@@ -148,6 +198,7 @@ func registersOf(h history.History, pairs history.Pairing) (map[string]*register
 		if op.Type != history.Invoke || op.Process == history.Nemesis {
 			continue
 		}
+
 		key, argument, err := keyed(op)
 		if err != nil {
 			return nil, nil, err
@@ -157,18 +208,21 @@ func registersOf(h history.History, pairs history.Pairing) (map[string]*register
 			r = &register{}
 			registers[key] = r
 		}
+
 		d := action{op: op, f: op.F, outcome: argument, called: i, returned: endless, unknown: true}
 		if end, completed := pairs.Of(i); completed {
 			if h[end].Type == history.Fail {
 				if errorName(&h[end]) == noKey {
-					d.answer, d.returned = &h[end], end
+					d.answer = &h[end]
+					d.returned = end
 					r.missed = append(r.missed, d)
 				}
 				continue
 			}
 			d.answer = &h[end]
 			if h[end].Type == history.OK {
-				d.unknown, d.returned = false, end
+				d.unknown = false
+				d.returned = end
 				if _, d.outcome, err = keyed(&h[end]); err != nil {
 					return nil, nil, err
 				}
@@ -178,7 +232,10 @@ func registersOf(h history.History, pairs history.Pairing) (map[string]*register
 			return nil, nil, err
 		}
 	}
-	keys := slices.SortedFunc(maps.Keys(registers), func(a, b string) int { return cmp.Or(history.Compare(a, b), strings.Compare(a, b)) })
+
+	keys := slices.SortedFunc(maps.Keys(registers), func(a, b string) int {
+		return cmp.Or(history.Compare(a, b), strings.Compare(a, b))
+	})
 	return registers, keys, nil
 }
 
@@ -196,10 +253,13 @@ func (r *register) add(d action) error {
 	default:
 		pair, ok := pairOf(d.outcome)
 		if !ok {
-			return fmt.Errorf("operation %d: the value of a cas contains %s: expected two values, the old one and the new one", d.op.Index, excerpt(d.outcome))
+			return fmt.Errorf("operation %d: the value of a cas contains %s: "+
+				"expected two values, the old one and the new one", d.op.Index, excerpt(d.outcome))
 		}
-		d.from, d.to = r.number(pair[0]), r.number(pair[1])
+		d.from = r.number(pair[0])
+		d.to = r.number(pair[1])
 	}
+
 	r.actions = append(r.actions, d)
 	return nil
 }
@@ -210,7 +270,8 @@ func withNamedKeys(h history.History, pairs history.Pairing) (history.History, e
 	if !slices.ContainsFunc(h, func(op history.Op) bool { return op.Key != nil }) {
 		return h, nil
 	}
-	within := true // whether the values already include the keys
+
+	valuesHaveKeys := true
 	named := slices.Clone(h)
 	for i, op := range h {
 		if op.Process == history.Nemesis {
@@ -221,17 +282,22 @@ func withNamedKeys(h history.History, pairs history.Pairing) (history.History, e
 			key = h[begun].Key
 		}
 		if key == nil {
-			return nil, fmt.Errorf("operation %d: the %s has no key, but other operations do: set a key on all operations or on none", op.Index, op.F)
+			return nil, fmt.Errorf("operation %d: the %s has no key, but other operations do: "+
+				"set a key on all operations or on none", op.Index, op.F)
 		}
+
 		pair, isPair := pairOf(op.Value)
-		within = within && isPair && history.Canonical(pair[0]) == history.Canonical(key)
+		valuesHaveKeys = valuesHaveKeys && isPair && history.Canonical(pair[0]) == history.Canonical(key)
+
 		value := op.Value
 		if value == nil {
 			value = json.RawMessage("null")
 		}
-		named[i].Key, named[i].Value = nil, slices.Concat([]byte{'['}, key, []byte{','}, value, []byte{']'})
+		named[i].Key = nil
+		named[i].Value = slices.Concat([]byte{'['}, key, []byte{','}, value, []byte{']'})
 	}
-	if within {
+
+	if valuesHaveKeys {
 		return h, nil
 	}
 	return named, nil
@@ -247,6 +313,7 @@ func underKeys(h history.History) (keyed history.History, single bool) {
 	if !single {
 		return h, false
 	}
+
 	one := slices.Clone(h)
 	for i, op := range one {
 		if op.Process == history.Nemesis {
@@ -268,15 +335,18 @@ func keyed(op *history.Op) (key string, argument json.RawMessage, err error) {
 	if ok {
 		return history.Canonical(pair[0]), pair[1], nil
 	}
+
 	example := "[0,3]"
 	if op.F == "cas" {
 		var flat []json.RawMessage
 		if json.Unmarshal(op.Value, &flat) == nil && len(flat) == 3 {
-			return history.Canonical(flat[0]), slices.Concat([]byte{'['}, flat[1], []byte{','}, flat[2], []byte{']'}), nil
+			argument = slices.Concat([]byte{'['}, flat[1], []byte{','}, flat[2], []byte{']'})
+			return history.Canonical(flat[0]), argument, nil
 		}
 		example = `["x",[3,4]]`
 	}
-	return "", nil, fmt.Errorf("operation %d: the value of a %s is %s: expected a key and a value, such as %s", op.Index, op.F, excerpt(op.Value), example)
+	return "", nil, fmt.Errorf("operation %d: the value of a %s is %s: expected a key and a value, such as %s",
+		op.Index, op.F, excerpt(op.Value), example)
 }
 
 func pairOf(raw json.RawMessage) (pair [2]json.RawMessage, ok bool) {
@@ -308,6 +378,7 @@ func (r *register) culprit() (action, *explanation) {
 	ends := slices.Clone(r.actions)
 	ends = slices.DeleteFunc(ends, func(d action) bool { return d.unknown })
 	slices.SortFunc(ends, func(a, b action) int { return cmp.Compare(a.returned, b.returned) })
+
 	// Binary search works because a prefix that is not linearizable cannot become linearizable when it is extended.
 	first, _ := slices.BinarySearchFunc(ends, checker.Invalid, func(d action, wanted checker.Verdict) int {
 		if linearizable(r.limits, pendingAt(r.actions, d.returned)) == wanted {
@@ -335,8 +406,14 @@ func (r *register) previousOK(culprit action) *Completed {
 }
 
 func completedOf(d action) *Completed {
-	return &Completed{Process: d.answer.Process, Type: d.answer.Type.String(), F: d.f, Value: json.RawMessage(history.Canonical(d.outcome)),
-		Index: d.answer.Index, Time: int64(d.answer.Time)}
+	return &Completed{
+		Process: d.answer.Process,
+		Type:    d.answer.Type.String(),
+		F:       d.f,
+		Value:   json.RawMessage(history.Canonical(d.outcome)),
+		Index:   d.answer.Index,
+		Time:    int64(d.answer.Time),
+	}
 }
 
 // witness returns the last operations of a linearization of everything before the culprit, followed by the culprit.
@@ -346,7 +423,12 @@ func (r *register) witness(key string, culprit action) checker.Witness {
 	for len(order) > 0 && order[len(order)-1].unknown {
 		order = order[:len(order)-1] // an operation with an unknown outcome may take effect later, or never
 	}
-	w := checker.Witness{Kind: checker.NotLinearizable, Value: json.RawMessage(key), Got: json.RawMessage(history.Canonical(culprit.outcome))}
+
+	w := checker.Witness{
+		Kind:  checker.NotLinearizable,
+		Value: json.RawMessage(key),
+		Got:   json.RawMessage(history.Canonical(culprit.outcome)),
+	}
 	holds := absent
 	for i := range order {
 		_, holds = order[i].step(holds)
@@ -360,7 +442,8 @@ func (r *register) witness(key string, culprit action) checker.Witness {
 
 func eventOfAction(d *action, then string) checker.Event {
 	e := *checker.EventOf(*d.op)
-	e.Did, e.Then = d.String(), then
+	e.Did = d.String()
+	e.Then = then
 	if d.returned != endless {
 		e.Answered = d.answer.Time
 	}
@@ -368,11 +451,19 @@ func eventOfAction(d *action, then string) checker.Event {
 }
 
 func pictureName(key string, number int) string {
-	plain := strings.IndexFunc(key, func(r rune) bool { return !('0' <= r && r <= '9' || 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z') }) < 0
+	plain := !strings.ContainsFunc(key, func(r rune) bool { return !isAlphanumeric(r) })
 	if !plain || len(key) > 40 {
 		return fmt.Sprintf("linearizability-%d.html", number)
 	}
 	return "linearizability-key-" + key + ".html"
+}
+
+// isAlphanumeric reports whether r is an ASCII letter or digit.
+func isAlphanumeric(r rune) bool {
+	isDigit := '0' <= r && r <= '9'
+	isLower := 'a' <= r && r <= 'z'
+	isUpper := 'A' <= r && r <= 'Z'
+	return isDigit || isLower || isUpper
 }
 
 const noKey = `"key-does-not-exist"`
@@ -394,7 +485,7 @@ func errorName(op *history.Op) (name string) {
 func (r *Results) TooFew() bool { return r.AnsweredFraction != nil && *r.AnsweredFraction == 1 }
 
 func answeredFraction(h history.History) *float32 {
-	invoked, answered := 0, 0
+	var invoked, answered int
 	for _, op := range h {
 		switch {
 		case op.Process == history.Nemesis:
@@ -408,6 +499,7 @@ func answeredFraction(h history.History) *float32 {
 			}
 		}
 	}
+
 	if invoked == 0 {
 		return nil
 	}

@@ -39,9 +39,11 @@ func New() workload.Workload {
 			Empty:     func() checker.WorkloadResults { return &Results{} },
 		},
 		// This challenge comes from Maelstrom's guide, not from Gossip Glomers.
-		Challenges: []workload.Challenge{
-			{Number: "lin-kv", Flags: []string{"node-count=5", "concurrency=4n", "time-limit=20", "rate=300", "nemesis=partition"}, Targets: []report.Target{messages}},
-		},
+		Challenges: []workload.Challenge{{
+			Number:  "lin-kv",
+			Flags:   []string{"node-count=5", "concurrency=4n", "time-limit=20", "rate=300", "nemesis=partition"},
+			Targets: []report.Target{messages},
+		}},
 		KeepsClients: true,
 		GroupsOf:     func(nodes int) int { return 2 * nodes },
 		Timeout: func(latencyMs int64) time.Duration {
@@ -50,7 +52,12 @@ func New() workload.Workload {
 		NewGenerator: func(s workload.Setting, _ *rand.Rand) workload.Generator { return newRegisters(s) },
 		NewClient:    func(w *workload.Workload) workload.Client { return &registerClient{workload: w} },
 		Calls: []workload.Call{
-			{F: "read", Example: "[0,null]", Reply: workload.Schema{Type: "read_ok", Field: "value", Kind: workload.Any}, Idempotent: true},
+			{
+				F:          "read",
+				Example:    "[0,null]",
+				Reply:      workload.Schema{Type: "read_ok", Field: "value", Kind: workload.Any},
+				Idempotent: true,
+			},
 			{F: "write", Example: "[0,3]", Reply: workload.Schema{Type: "write_ok"}},
 			{F: "cas", Example: "[0,[3,4]]", Reply: workload.Schema{Type: "cas_ok"}},
 		},
@@ -103,32 +110,39 @@ func (r *registers) Next(*rand.Rand) workload.Invocation {
 func (r *registers) Assign(pool workload.Pool, rng *rand.Rand) (worker int, inv workload.Invocation) {
 	g := r.freeGroup(pool, rng)
 	group := r.update(g, pool)
-	first, half := g*r.size, g*r.size+r.size/2
+
+	first := g * r.size
+	half := first + r.size/2
 	reader, reads := pool.Free(first, half)
 	writer, writes := pool.Free(half, first+r.size)
 	if reads && (!writes || rng.IntN(2) == 0) {
 		return reader, workload.Invocation{F: "read", Value: keyAnd(group.key, "null")}
 	}
+
 	if rng.IntN(3) == 0 {
-		return writer, workload.Invocation{F: "write", Value: keyAnd(group.key, strconv.Itoa(rng.IntN(registerValues)))}
+		value := strconv.Itoa(rng.IntN(registerValues))
+		return writer, workload.Invocation{F: "write", Value: keyAnd(group.key, value)}
 	}
-	return writer, workload.Invocation{F: "cas", Value: keyAnd(group.key, fmt.Sprintf("[%d,%d]", rng.IntN(registerValues), rng.IntN(registerValues)))}
+	from := rng.IntN(registerValues)
+	to := rng.IntN(registerValues)
+	return writer, workload.Invocation{F: "cas", Value: keyAnd(group.key, fmt.Sprintf("[%d,%d]", from, to))}
 }
 
 // freeGroup returns a random group that has a free worker. A load test has too many groups to list the free ones, so it
-// draws from all groups, and falls back to the next free worker's.
+// draws from all groups, and falls back to the group of the next free worker.
 func (r *registers) freeGroup(pool workload.Pool, rng *rand.Rand) int {
 	if r.loadTest {
 		g := rng.IntN(len(r.groups))
-		worker, any := pool.Free(g*r.size, (g+1)*r.size)
-		if !any {
+		worker, found := pool.Free(g*r.size, (g+1)*r.size)
+		if !found {
 			worker, _ = pool.Free(0, len(r.groups)*r.size)
 		}
 		return worker / r.size
 	}
+
 	var free []int
 	for g := range r.groups {
-		if _, any := pool.Free(g*r.size, (g+1)*r.size); any {
+		if _, found := pool.Free(g*r.size, (g+1)*r.size); found {
 			free = append(free, g)
 		}
 	}
@@ -170,22 +184,33 @@ func (c *registerClient) Invoke(inv workload.Invocation) workload.Step {
 		panic(fmt.Sprintf("workload: invalid lin-kv value %s: expected [key, value]", inv.Value)) // cannot happen
 	}
 	c.key = value[0]
+
 	body := append([]byte(`{"type":`), strconv.Quote(inv.F)...)
-	body = append(append(body, `,"key":`...), c.key...)
+	body = appendField(body, `,"key":`, c.key)
 	switch inv.F {
 	case "write":
-		body = append(append(body, `,"value":`...), value[1]...)
+		body = appendField(body, `,"value":`, value[1])
 	case "cas":
 		from, to, _ := bytes.Cut(bytes.Trim(value[1], "[]"), []byte(","))
-		body = append(append(append(append(body, `,"from":`...), from...), `,"to":`...), to...)
+		body = appendField(body, `,"from":`, from)
+		body = appendField(body, `,"to":`, to)
 	}
 	return workload.Ask(body)
+}
+
+// appendField appends a field to a JSON object. The prefix consists of a comma, the field's name and a colon.
+func appendField(body []byte, prefix string, value []byte) []byte {
+	body = append(body, prefix...)
+	return append(body, value...)
 }
 
 func (c *registerClient) Answered(r workload.Reply) workload.Step {
 	done := c.workload.Complete(c.inv, r)
 	if done.Type == history.OK && c.inv.F == "read" {
-		done.Value = append(append(append(append([]byte("["), c.key...), ','), done.Value...), ']')
+		pair := append([]byte("["), c.key...)
+		pair = append(pair, ',')
+		pair = append(pair, done.Value...)
+		done.Value = append(pair, ']')
 	}
 	return workload.Step{Done: done}
 }

@@ -39,7 +39,8 @@ func pendingAt(all []action, position int) []action {
 			continue
 		}
 		if d.returned > position {
-			d.unknown, d.returned = true, endless
+			d.unknown = true
+			d.returned = endless
 		}
 		if !d.unknown || d.f != "read" {
 			some = append(some, d)
@@ -98,10 +99,15 @@ func (s state) after(d *action) (ok bool, then state) {
 		return true, state{}
 	case d.unknown:
 		then.unread = true
-		return d.f == "cas" && int(s.holds) == d.from || d.f == "write" && !s.unread, then
+		if d.f == "cas" {
+			return int(s.holds) == d.from, then
+		}
+		return d.f == "write" && !s.unread, then
 	}
+
 	then.left--
-	needs := d.f == "cas" || d.f == "read" && d.to != absent
+	readsValue := d.f == "read" && d.to != absent
+	needs := d.f == "cas" || readsValue
 	return ok && (needs || !s.unread), then
 }
 
@@ -187,11 +193,13 @@ func (e *explanation) longest() []action {
 	var best []int
 	for _, partition := range e.info.PartialLinearizations() {
 		for _, order := range partition {
-			if len(order) > len(best) || len(order) == len(best) && slices.Compare(order, best) < 0 {
+			winsTie := len(order) == len(best) && slices.Compare(order, best) < 0
+			if len(order) > len(best) || winsTie {
 				best = order
 			}
 		}
 	}
+
 	all := make([]action, len(best))
 	for i, n := range best {
 		all[i] = e.actions[n]
@@ -217,6 +225,7 @@ func (d *action) String() string {
 			text = "null"
 		}
 	}
+
 	if d.unknown {
 		text += " (unknown)"
 	}

@@ -41,39 +41,54 @@ func linearizable(l limits, actions []action) checker.Verdict {
 	s := newSearch(actions)
 	now := startOf(actions)
 	began := time.Now()
+
 	var steps []step
 	for after := s.known(); now.left > 0; {
-		if len(s.seen) > l.bytes/reachedBytes || l.time > 0 && len(s.seen)%1024 == 0 && time.Since(began) > l.time {
+		outOfTime := l.time > 0 && len(s.seen)%1024 == 0 && time.Since(began) > l.time
+		if len(s.seen) > l.bytes/reachedBytes || outOfTime {
 			return checker.Unknown
 		}
+
 		if taken, then, found := s.choose(now, after); found {
 			steps = append(steps, step{taken, now})
 			s.take(taken)
-			now, after = then, s.known()
+			now = then
+			after = s.known()
 			continue
 		}
+
+		// No operation can be next, so undo the last step.
 		if len(steps) == 0 {
 			return checker.Invalid
 		}
 		last := steps[len(steps)-1]
 		steps = steps[:len(steps)-1]
 		s.restore(last.taken)
-		now, after = last.from, last.taken
+		now = last.from
+		after = last.taken
 	}
 	return checker.Valid
 }
 
 func newSearch(actions []action) *search {
-	s := &search{actions: actions, next: make([]int32, len(actions)+2), previous: make([]int32, len(actions)+2), seen: map[reached]struct{}{}}
-	for _, head := range []int32{s.known(), s.unknown()} {
-		s.next[head], s.previous[head] = head, head
+	s := &search{
+		actions:  actions,
+		next:     make([]int32, len(actions)+2),
+		previous: make([]int32, len(actions)+2),
+		seen:     map[reached]struct{}{},
 	}
+	for _, head := range []int32{s.known(), s.unknown()} {
+		s.next[head] = head
+		s.previous[head] = head
+	}
+
 	for i := range actions {
 		head := s.known()
 		if actions[i].unknown {
 			head = s.unknown()
 		}
-		s.previous[i], s.next[i] = s.previous[head], head
+		s.previous[i] = s.previous[head]
+		s.next[i] = head
 		s.restore(int32(i))
 	}
 	return s
@@ -98,6 +113,7 @@ func (s *search) choose(now state, after int32) (taken int32, then state, found 
 				behind = i == after
 				continue
 			}
+
 			ok, then := now.after(d)
 			if !ok {
 				continue
@@ -114,12 +130,18 @@ func (s *search) choose(now state, after int32) (taken int32, then state, found 
 
 // take removes an operation from its list, and restore puts it back. Operations must be restored in reverse order.
 func (s *search) take(i int32) {
-	s.next[s.previous[i]], s.previous[s.next[i]] = s.next[i], s.previous[i]
+	previous := s.previous[i]
+	next := s.next[i]
+	s.next[previous] = next
+	s.previous[next] = previous
 	s.left = s.left.with(i)
 }
 
 func (s *search) restore(i int32) {
-	s.next[s.previous[i]], s.previous[s.next[i]] = i, i
+	previous := s.previous[i]
+	next := s.next[i]
+	s.next[previous] = i
+	s.previous[next] = i
 	s.left = s.left.with(i)
 }
 

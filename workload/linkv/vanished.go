@@ -22,15 +22,21 @@ func (r *register) vanished() (seen, missed *action) {
 	if after < 0 {
 		return nil, nil
 	}
+
 	missed = &r.missed[after]
 	for i := range r.actions {
-		if d := &r.actions[i]; d.showsKey() && d.returned < missed.called && (seen == nil || d.returned > seen.returned) {
+		d := &r.actions[i]
+		if !d.showsKey() || d.returned >= missed.called {
+			continue
+		}
+		if seen == nil || d.returned > seen.returned {
 			seen = d
 		}
 	}
 	return seen, missed
 }
 
+// showsKey reports whether the operation proves that its key exists.
 func (d *action) showsKey() bool { return !d.unknown && d.to != absent }
 
 func vanishedWitness(key string, seen, missed *action) checker.Witness {
@@ -38,8 +44,12 @@ func vanishedWitness(key string, seen, missed *action) checker.Witness {
 	if pair, ok := pairOf(left); ok && seen.f == "cas" {
 		left = pair[1]
 	}
-	w := checker.Witness{Kind: checker.NotLinearizable, Value: json.RawMessage(key),
-		Events: []checker.Event{eventOfAction(seen, history.Canonical(left)), eventOfAction(missed, "")}}
+
+	w := checker.Witness{
+		Kind:   checker.NotLinearizable,
+		Value:  json.RawMessage(key),
+		Events: []checker.Event{eventOfAction(seen, history.Canonical(left)), eventOfAction(missed, "")},
+	}
 	w.Events[1].Did = missed.f + " that found no such key"
 	return w
 }

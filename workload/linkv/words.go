@@ -42,12 +42,14 @@ func (l *Results) WriteWitnesses(p *report.Page, loc report.Locator, witnesses [
 		if !l.single {
 			p.Line("    " + report.Clip("key "+string(w.Value)))
 		}
+
 		var rows [][]string
 		for i, e := range w.Events {
-			completed, value := "-", report.Clip(e.Then)
+			completed := "-"
 			if e.Answered > 0 {
 				completed = loc.Seconds(e.Answered)
 			}
+			value := report.Clip(e.Then)
 			if i == len(w.Events)-1 {
 				value = "impossible in any order"
 			}
@@ -63,9 +65,11 @@ func (l *Results) Reason() string {
 	for _, r := range l.Results {
 		count[r.Valid]++
 	}
+
 	keys := report.Grouped(len(l.Results))
 	if count[checker.Invalid] == 0 {
-		return fmt.Sprintf("%s of %s keys undecided: the search reached its memory limit (raise it with eddy check --search-memory)", report.Grouped(count[checker.Unknown]), keys)
+		return fmt.Sprintf("%s of %s keys undecided: the search reached its memory limit "+
+			"(raise it with eddy check --search-memory)", report.Grouped(count[checker.Unknown]), keys)
 	}
 	return fmt.Sprintf("%s of %s keys not linearizable", report.Grouped(count[checker.Invalid]), keys)
 }

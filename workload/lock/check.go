@@ -67,7 +67,9 @@ type lock struct {
 }
 
 // check checks the history of each lock, using the times that the clients recorded.
-func check(h history.History, pairs history.Pairing, _ checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
+func check(
+	h history.History, pairs history.Pairing, _ checker.Options,
+) (checker.WorkloadResults, []checker.Witness, error) {
 	c := collection{results: &Results{Stuck: []string{}}, locks: map[string]*lock{}}
 	for i := range h {
 		if h[i].Process == history.Nemesis || h[i].Type != history.Invoke {
@@ -81,6 +83,7 @@ func check(h history.History, pairs history.Pairing, _ checker.Options) (checker
 			return nil, nil, fmt.Errorf("operation %d: %w", h[end].Index, err)
 		}
 	}
+
 	c.leases(h)
 	for _, name := range slices.Sorted(maps.Keys(c.locks)) {
 		if l := c.locks[name]; len(l.grants) > 0 || l.final != nil {
@@ -90,25 +93,30 @@ func check(h history.History, pairs history.Pairing, _ checker.Options) (checker
 			c.judgeLiveness(l)
 		}
 	}
+
 	r := c.results
 	r.Valid = checker.VerdictOf(r.OverlapCount+r.OrderCount+r.RepeatCount+r.StaleCount+len(r.Stuck) == 0)
 	return r, c.witnesses, nil
 }
 
+// collection holds the operations on all locks, and the results of checking them.
 type collection struct {
 	results   *Results
 	locks     map[string]*lock
 	witnesses []checker.Witness
 }
 
+// take records an operation, given its invocation and its completion.
 func (c *collection) take(invoke, end *history.Op) error {
 	if len(end.Value) == 0 {
 		return fmt.Errorf(`%s has no value: expected an object such as {"lock":"a","token":1,"ttl_ms":1000}`, end.F)
 	}
 	v, err := readValue(end.Value)
 	if err != nil || v.Lock == "" {
-		return fmt.Errorf("the value of %s is %.200s: expected an object with a lock name and, if applicable, a token", end.F, end.Value)
+		return fmt.Errorf("the value of %s is %.200s: expected an object with a lock name and, if applicable, a token",
+			end.F, end.Value)
 	}
+
 	l := c.locks[v.Lock]
 	if l == nil {
 		l = &lock{name: v.Lock}
@@ -116,8 +124,10 @@ func (c *collection) take(invoke, end *history.Op) error {
 	}
 	ok := end.Type == history.OK
 	if invoke.F == fAcquire && invoke.Final {
-		l.final, l.usable = end, l.usable || ok
+		l.final = end
+		l.usable = l.usable || ok
 	}
+
 	switch {
 	case !ok:
 		if end.F == fAcquire && bytes.Contains(end.Error, []byte("precondition-failed")) {
@@ -125,7 +135,8 @@ func (c *collection) take(invoke, end *history.Op) error {
 		}
 	case end.F == fAcquire:
 		c.results.GrantCount++
-		l.grants = append(l.grants, &grant{v.Token, invoke, end, invoke.Time + time.Duration(v.TTLMs)*time.Millisecond})
+		until := invoke.Time + time.Duration(v.TTLMs)*time.Millisecond
+		l.grants = append(l.grants, &grant{v.Token, invoke, end, until})
 	default:
 		if end.F == fRenew {
 			c.results.RenewCount++
@@ -157,6 +168,7 @@ func (c *collection) leases(h history.History) {
 			}
 		}
 	}
+
 	for _, op := range h {
 		if op.Type != history.Invoke || op.F != fRelease {
 			continue
@@ -168,7 +180,8 @@ func (c *collection) leases(h history.History) {
 	}
 }
 
-func byAnswer(a, b *grant) int { return cmp.Compare(a.done.Time, b.done.Time) }
+func byAnswer(a, b *grant) int     { return cmp.Compare(a.done.Time, b.done.Time) }
+func byInvocation(a, b *grant) int { return cmp.Compare(a.invoked.Time, b.invoked.Time) }
 
 // highest returns a function that finds, among the grants completed before a given time, the one with the highest
 // token, or nil.
@@ -180,8 +193,11 @@ func (l *lock) highest() func(before time.Duration) *grant {
 			top[i] = top[i-1]
 		}
 	}
+
 	return func(before time.Duration) *grant {
-		n, _ := slices.BinarySearchFunc(answered, before, func(g *grant, at time.Duration) int { return cmp.Compare(g.done.Time, at) })
+		n, _ := slices.BinarySearchFunc(answered, before, func(g *grant, at time.Duration) int {
+			return cmp.Compare(g.done.Time, at)
+		})
 		if n == 0 {
 			return nil
 		}
@@ -196,16 +212,19 @@ func (c *collection) judgeOrder(l *lock) {
 	for _, g := range l.grants {
 		if before := first[g.token]; before != nil {
 			c.results.RepeatCount++
-			c.witness(kindRepeat, l, fmt.Sprintf("token %d of lock %s was granted twice", g.token, l.name), before.done, g.done)
+			note := fmt.Sprintf("token %d of lock %s was granted twice", g.token, l.name)
+			c.witness(kindRepeat, l, note, before.done, g.done)
 			continue
 		}
 		first[g.token] = g
 	}
+
 	highest := l.highest()
-	for _, g := range slices.SortedStableFunc(slices.Values(l.grants), func(a, b *grant) int { return cmp.Compare(a.invoked.Time, b.invoked.Time) }) {
+	for _, g := range slices.SortedStableFunc(slices.Values(l.grants), byInvocation) {
 		if h := highest(g.invoked.Time); h != nil && g.token < h.token {
 			c.results.OrderCount++
-			c.witness(kindOrder, l, fmt.Sprintf("token %d of lock %s was granted after the higher token %d", g.token, l.name, h.token), h.done, g.done)
+			note := fmt.Sprintf("token %d of lock %s was granted after the higher token %d", g.token, l.name, h.token)
+			c.witness(kindOrder, l, note, h.done, g.done)
 		}
 	}
 }
@@ -219,7 +238,9 @@ func (c *collection) judgeOverlap(l *lock) {
 		}
 		if longest != nil && g.done.Time < longest.until && g.token != longest.token {
 			c.results.OverlapCount++
-			c.witness(kindOverlap, l, fmt.Sprintf("lock %s was granted to token %d while token %d held it until %s", l.name, g.token, longest.token, report.Seconds(longest.until, g.done.Time)), longest.done, g.done)
+			note := fmt.Sprintf("lock %s was granted to token %d while token %d held it until %s",
+				l.name, g.token, longest.token, report.Seconds(longest.until, g.done.Time))
+			c.witness(kindOverlap, l, note, longest.done, g.done)
 		}
 		if longest == nil || g.until > longest.until {
 			longest = g
@@ -234,10 +255,16 @@ func (c *collection) judgeUses(l *lock) {
 		if h := highest(u.invoked.Time); h == nil || h.token <= u.token {
 			continue
 		}
-		if c.results.StaleCount++; len(c.witnesses) < checker.WitnessesMax {
-			later := l.grants[slices.IndexFunc(l.grants, func(g *grant) bool { return g.token > u.token && g.done.Time < u.invoked.Time })]
-			c.witness(kindStale, l, fmt.Sprintf("%s of lock %s was accepted with token %d after token %d was granted", u.done.F, l.name, u.token, later.token), later.done, u.done)
+		c.results.StaleCount++
+		if len(c.witnesses) >= checker.WitnessesMax {
+			continue
 		}
+
+		supersedes := func(g *grant) bool { return g.token > u.token && g.done.Time < u.invoked.Time }
+		later := l.grants[slices.IndexFunc(l.grants, supersedes)]
+		note := fmt.Sprintf("%s of lock %s was accepted with token %d after token %d was granted",
+			u.done.F, l.name, u.token, later.token)
+		c.witness(kindStale, l, note, later.done, u.done)
 	}
 }
 
@@ -253,6 +280,7 @@ func (c *collection) witness(kind string, of *lock, note string, ops ...*history
 	if len(c.witnesses) == checker.WitnessesMax {
 		return
 	}
+
 	text, _ := json.Marshal(of.name)
 	w := checker.Witness{Kind: kind, Value: text, Note: note, Keys: []string{of.name}}
 	for _, op := range ops {

@@ -32,7 +32,8 @@ import (
 // New returns the lock workload.
 func New() workload.Workload {
 	return workload.Workload{
-		Name: "lock", EddyOnly: true,
+		Name:     "lock",
+		EddyOnly: true,
 		Checker: checker.Checker{
 			NamesKeys: true,
 			Fs:        []string{fAcquire, fRenew, fRelease},
@@ -46,7 +47,11 @@ func New() workload.Workload {
 		NewGenerator: func(s workload.Setting, _ *rand.Rand) workload.Generator { return newGenerator(s) },
 		NewClient:    func(w *workload.Workload) workload.Client { return &client{workload: w} },
 		Calls: []workload.Call{
-			{F: fAcquire, Example: `{"lock":"l0","ttl_ms":2000}`, Reply: workload.Schema{Type: "acquire_ok", Field: "token", Kind: workload.Integer}},
+			{
+				F:       fAcquire,
+				Example: `{"lock":"l0","ttl_ms":2000}`,
+				Reply:   workload.Schema{Type: "acquire_ok", Field: "token", Kind: workload.Integer},
+			},
 			{F: fRenew, Example: `{"lock":"l0","token":1}`, Reply: workload.Schema{Type: "renew_ok"}},
 			{F: fRelease, Example: `{"lock":"l0","token":1}`, Reply: workload.Schema{Type: "release_ok"}},
 		},
@@ -117,8 +122,11 @@ func (g *generator) Next(rng *rand.Rand) workload.Invocation {
 	if rng.IntN(pastShare) == 0 {
 		v.Token = g.past[i]
 	}
+
 	if v.Token == 0 || f == fAcquire {
-		f, v.Token, v.TTLMs = fAcquire, 0, leaseMs
+		f = fAcquire
+		v.Token = 0
+		v.TTLMs = leaseMs
 	}
 	return workload.Invocation{F: f, Value: v.text()}
 }
@@ -129,7 +137,9 @@ func (g *generator) Ended(inv workload.Invocation, done workload.Completion) {
 	if err != nil {
 		return
 	}
+
 	i := slices.Index(g.locks, v.Lock)
+	renewFailed := inv.F == fRenew && done.Type == history.Fail
 	switch {
 	case inv.F == fAcquire && done.Type == history.OK:
 		if v.Token > g.held[i] {
@@ -138,9 +148,10 @@ func (g *generator) Ended(inv workload.Invocation, done workload.Completion) {
 			}
 			g.held[i] = v.Token
 		}
-	case inv.F == fRelease || inv.F == fRenew && done.Type == history.Fail:
+	case inv.F == fRelease || renewFailed:
 		if g.held[i] == v.Token {
-			g.past[i], g.held[i] = v.Token, 0
+			g.past[i] = v.Token
+			g.held[i] = 0
 		}
 	}
 }
@@ -160,6 +171,7 @@ func (s *finalScript) Next(now time.Duration, _ *rand.Rand) (inv workload.Invoca
 	if s.pause {
 		now += retryPause
 	}
+
 	v := value{Lock: s.locks[s.at], Token: s.release}
 	if s.release != 0 {
 		return workload.Invocation{F: fRelease, Value: v.text(), Final: true}, now, true
@@ -174,7 +186,8 @@ func (s *finalScript) Ended(inv workload.Invocation, done workload.Completion) {
 	s.pause = done.Type != history.OK
 	switch {
 	case inv.F == fRelease:
-		s.release, s.pause = 0, false
+		s.release = 0
+		s.pause = false
 		s.at++
 	case done.Type == history.OK:
 		s.release = v.Token
@@ -194,13 +207,18 @@ func (c *client) Invoke(inv workload.Invocation) workload.Step {
 	if err != nil {
 		panic("workload lock: " + err.Error()) // cannot happen: the generator encoded it
 	}
-	c.inv, c.value = inv, v
+	c.inv = inv
+	c.value = v
+
 	body := append([]byte(`{"type":`), strconv.Quote(inv.F)...)
-	body = jsontext.AppendString(append(body, `,"lock":`...), v.Lock)
+	body = append(body, `,"lock":`...)
+	body = jsontext.AppendString(body, v.Lock)
 	if inv.F == fAcquire {
-		return workload.Ask(strconv.AppendInt(append(body, `,"ttl_ms":`...), v.TTLMs, 10))
+		body = append(body, `,"ttl_ms":`...)
+		return workload.Ask(strconv.AppendInt(body, v.TTLMs, 10))
 	}
-	return workload.Ask(strconv.AppendInt(append(body, `,"token":`...), v.Token, 10))
+	body = append(body, `,"token":`...)
+	return workload.Ask(strconv.AppendInt(body, v.Token, 10))
 }
 
 func (c *client) Answered(r workload.Reply) workload.Step {
@@ -208,7 +226,9 @@ func (c *client) Answered(r workload.Reply) workload.Step {
 	if done.Type == history.OK && c.inv.F == fAcquire {
 		v := c.value
 		if err := json.Unmarshal(done.Value, &v.Token); err != nil || v.Token <= 0 {
-			done.Type, done.Error = history.Info, jsontext.AppendString(nil, "the token is "+string(done.Value)+": expected a positive 64-bit integer")
+			reason := "the token is " + string(done.Value) + ": expected a positive 64-bit integer"
+			done.Type = history.Info
+			done.Error = jsontext.AppendString(nil, reason)
 		}
 		done.Value = v.text()
 	}

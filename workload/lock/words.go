@@ -15,8 +15,7 @@ func (r *Results) Summary() string {
 
 // Reason lists the anomalies with their counts.
 func (r *Results) Reason() string {
-	var parts []string
-	for _, a := range []struct {
+	anomalies := []struct {
 		count     int
 		one, many string
 	}{
@@ -25,7 +24,10 @@ func (r *Results) Reason() string {
 		{r.OrderCount, "token out of order", "tokens out of order"},
 		{r.StaleCount, "stale token accepted", "stale tokens accepted"},
 		{len(r.Stuck), "lock could not be acquired after recovery", "locks could not be acquired after recovery"},
-	} {
+	}
+
+	var parts []string
+	for _, a := range anomalies {
 		if a.count > 0 {
 			parts = append(parts, report.Plural(a.count, a.one, a.many))
 		}

@@ -78,14 +78,9 @@ func Of(h history.History) *Cuts {
 	if len(all) == 0 {
 		return nil
 	}
+
 	for _, deaf := range all {
-		for _, dest := range slices.Sorted(maps.Keys(deaf)) {
-			for _, name := range append([]string{dest}, deaf[dest]...) {
-				if _, known := c.nodes[name]; !known {
-					c.nodes[name] = len(c.nodes)
-				}
-			}
-		}
+		c.addNodes(deaf)
 	}
 	for i, deaf := range all {
 		if deaf != nil {
@@ -93,6 +88,17 @@ func Of(h history.History) *Cuts {
 		}
 	}
 	return c
+}
+
+// addNodes assigns an index to each node of a partition that does not have one yet.
+func (c *Cuts) addNodes(deaf map[string][]string) {
+	for _, dest := range slices.Sorted(maps.Keys(deaf)) {
+		for _, name := range append([]string{dest}, deaf[dest]...) {
+			if _, known := c.nodes[name]; !known {
+				c.nodes[name] = len(c.nodes)
+			}
+		}
+	}
 }
 
 // links returns a matrix, indexed by source and destination, of the links that deliver messages. The argument deaf
@@ -117,10 +123,12 @@ func (c *Cuts) Everywhere(node string, from time.Duration) (time.Duration, bool)
 	if !known {
 		return 0, false
 	}
+
 	e := 0
 	for e+1 < len(c.epochs) && c.epochs[e+1].from <= from {
 		e++
 	}
+
 	at := start{n, e}
 	till, done := c.known[at]
 	if !done {
@@ -132,8 +140,10 @@ func (c *Cuts) Everywhere(node string, from time.Duration) (time.Duration, bool)
 
 // spread propagates information from a node through the epochs, starting with the epoch from.
 func (c *Cuts) spread(node, from int) end {
-	has, reached := make([]bool, len(c.nodes)), []int{node}
+	has := make([]bool, len(c.nodes))
 	has[node] = true
+	reached := []int{node}
+
 	for e := from; e < len(c.epochs); e++ {
 		if c.epochs[e].hears == nil {
 			return end{epoch: e}
@@ -141,7 +151,8 @@ func (c *Cuts) spread(node, from int) end {
 		for i := 0; i < len(reached); i++ {
 			for dest, hears := range c.epochs[e].hears[reached[i]] {
 				if hears && !has[dest] {
-					has[dest], reached = true, append(reached, dest)
+					has[dest] = true
+					reached = append(reached, dest)
 				}
 			}
 		}

@@ -20,7 +20,9 @@ import (
 func Checker(addF string) checker.Checker {
 	return checker.Checker{
 		Fs: []string{addF, "read"},
-		Check: func(h history.History, pairs history.Pairing, o checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
+		Check: func(
+			h history.History, pairs history.Pairing, o checker.Options,
+		) (checker.WorkloadResults, []checker.Witness, error) {
 			return check(addF, h, pairs, o)
 		},
 		Empty: func() checker.WorkloadResults { return &Results{} },
@@ -28,11 +30,14 @@ func Checker(addF string) checker.Checker {
 	}
 }
 
-func check(addF string, h history.History, pairs history.Pairing, o checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
+func check(
+	addF string, h history.History, pairs history.Pairing, o checker.Options,
+) (checker.WorkloadResults, []checker.Witness, error) {
 	fold, err := foldSet(addF, h, pairs)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	result := fold.result(h)
 	result.ExcessLatencies = fold.excess(h, o.NodeOf, o.Latency, result.Elements)
 	fold.forgive(addF, h, o.KillsForget, result)
@@ -84,6 +89,7 @@ func foldSet(addF string, h history.History, pairs history.Pairing) (*setFold, e
 			return nil, err
 		}
 	}
+
 	f.lists.fold(f)
 	return f, nil
 }
@@ -108,14 +114,18 @@ func (f *setFold) invokeAdd(position int32, op history.Op) {
 	if f.added[id] == none {
 		f.elements = append(f.elements, id)
 	}
-	f.added[id], f.known[id], f.present[id], f.absent[id] = position, none, none, none
+
+	f.added[id] = position
+	f.known[id] = none
+	f.present[id] = none
+	f.absent[id] = none
 }
 
 func (f *setFold) completeAdd(position int32, op history.Op) error {
 	id := f.intern(op.Value)
 	if f.added[id] == none {
-		return fmt.Errorf("operation %d: %s completes with the value %s, but it was invoked with a different value: the two must match",
-			op.Index, op.F, history.Canonical(op.Value))
+		return fmt.Errorf("operation %d: %s completes with the value %s, but it was invoked with a different value: "+
+			"the two must match", op.Index, op.F, history.Canonical(op.Value))
 	}
 	if op.Type == history.OK && f.known[id] == none {
 		f.known[id] = position
@@ -123,6 +133,7 @@ func (f *setFold) completeAdd(position int32, op history.Op) error {
 	return nil
 }
 
+// completeRead records, for every added value, whether a read returned it.
 func (f *setFold) completeRead(invocation, completion int32, op history.Op) error {
 	f.reads++
 	var times map[int32]int32 // number of extra occurrences of each value in this read
@@ -135,6 +146,7 @@ func (f *setFold) completeRead(invocation, completion int32, op history.Op) erro
 			f.seenIn[id] = f.reads
 			return true
 		}
+
 		if times == nil {
 			times = map[int32]int32{}
 		}
@@ -143,9 +155,10 @@ func (f *setFold) completeRead(invocation, completion int32, op history.Op) erro
 		return true
 	})
 	if !isList {
-		return fmt.Errorf("operation %d: the value read is %.40s: expected a list of values; is this history from a counter workload?",
-			op.Index, history.Canonical(op.Value))
+		return fmt.Errorf("operation %d: the value read is %.40s: expected a list of values; "+
+			"is this history from a counter workload?", op.Index, history.Canonical(op.Value))
 	}
+
 	for _, id := range f.elements {
 		if f.seenIn[id] == f.reads {
 			if f.known[id] == none {

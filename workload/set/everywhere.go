@@ -28,22 +28,10 @@ type Partial struct {
 const partialShown = 5
 
 // partial finds the values that some final reads returned and others did not. It returns nil if the final reads agree.
-func (f *setFold) partial(h history.History, pairs history.Pairing, o checker.Options, s *Results) (*Partial, []checker.Witness) {
-	finals, showing := 0, make([]int, len(f.added)) // how many final reads return each value
-	lastShown, counted := make([]int32, len(f.added)), make([]int, len(f.added))
-	for i, op := range h {
-		if !isFinalRead(&op) {
-			continue
-		}
-		finals++
-		history.EachElement(op.Whole(), func(raw json.RawMessage) bool {
-			if id := f.values.ID(raw); counted[id] < finals {
-				counted[id], lastShown[id] = finals, int32(i)
-				showing[id]++
-			}
-			return true
-		})
-	}
+func (f *setFold) partial(
+	h history.History, pairs history.Pairing, o checker.Options, s *Results,
+) (*Partial, []checker.Witness) {
+	finals, showing, lastShown := f.countFinalReads(h)
 	var missing []int32
 	for _, e := range s.Elements {
 		if n := showing[e.id]; n > 0 && n < finals && e.Outcome == Stable {
@@ -53,20 +41,51 @@ func (f *setFold) partial(h history.History, pairs history.Pairing, o checker.Op
 	if len(missing) == 0 {
 		return nil, nil
 	}
+
 	p := &Partial{Count: len(missing), Finals: finals, strict: o.Strict}
 	for _, id := range missing[:min(partialShown, len(missing))] {
 		p.Some = append(p.Some, f.values.Value(id))
 	}
+
 	first := missing[0]
 	at := slices.IndexFunc(h, func(op history.Op) bool { return isFinalRead(&op) && !f.shows(op, first) })
 	p.Misses = invocationOf(h, pairs, at)
 	if o.NodeOf != nil {
 		p.Node = o.NodeOf(h[at].Process)
 	}
+
 	return p, []checker.Witness{{
-		Kind: checker.Lost, Value: f.values.Value(first), Invoked: checker.EventOf(h[f.added[first]]), Known: checker.EventOf(h[f.known[first]]),
-		LastSeen: invocationOf(h, pairs, int(lastShown[first])), LastMissed: p.Misses,
+		Kind:       checker.Lost,
+		Value:      f.values.Value(first),
+		Invoked:    checker.EventOf(h[f.added[first]]),
+		Known:      checker.EventOf(h[f.known[first]]),
+		LastSeen:   invocationOf(h, pairs, int(lastShown[first])),
+		LastMissed: p.Misses,
 	}}
+}
+
+// countFinalReads returns the number of final reads. For each value, it also returns how many of them returned the
+// value, and the position of the last one that did.
+func (f *setFold) countFinalReads(h history.History) (finals int, showing []int, lastShown []int32) {
+	showing = make([]int, len(f.added))
+	lastShown = make([]int32, len(f.added))
+	counted := make([]int, len(f.added)) // for each value, the number of the last final read that counted it
+
+	for i, op := range h {
+		if !isFinalRead(&op) {
+			continue
+		}
+		finals++
+		history.EachElement(op.Whole(), func(raw json.RawMessage) bool {
+			if id := f.values.ID(raw); counted[id] < finals {
+				counted[id] = finals
+				lastShown[id] = int32(i)
+				showing[id]++
+			}
+			return true
+		})
+	}
+	return finals, showing, lastShown
 }
 
 func isFinalRead(op *history.Op) bool {
@@ -109,12 +128,16 @@ func (s *Results) StrictFindings() []string {
 }
 
 // compareFinals records any disagreement between the final reads.
-func (s *Results) compareFinals(f *setFold, h history.History, pairs history.Pairing, o checker.Options) []checker.Witness {
+func (s *Results) compareFinals(
+	f *setFold, h history.History, pairs history.Pairing, o checker.Options,
+) []checker.Witness {
 	if s.LostCount > 0 {
 		return nil // the run is invalid anyway
 	}
+
 	var witnesses []checker.Witness
-	if s.Partial, witnesses = f.partial(h, pairs, o, s); s.Partial == nil || !o.Strict {
+	s.Partial, witnesses = f.partial(h, pairs, o, s)
+	if s.Partial == nil || !o.Strict {
 		return nil
 	}
 	s.Valid = checker.Invalid

@@ -22,11 +22,13 @@ func (f *setFold) excess(
 	if cuts == nil {
 		return nil
 	}
+
 	var excesses []int64
 	for _, e := range elements {
 		if e.Outcome != Stable {
 			continue
 		}
+
 		add := h[f.added[e.id]]
 		// The node had received the value by the time it became known. It had also received it one latency after the
 		// invocation, because a request waits at most that long behind earlier messages. The history does not show the
@@ -40,6 +42,7 @@ func (f *setFold) excess(
 		if earliest == received+latency { // No partition was in the way.
 			earliest = add.Time
 		}
+
 		inevitable := max(0, earliest-h[f.known[e.id]].Time)
 		excesses = append(excesses, max(0, e.LatencyMs-inevitable.Milliseconds()))
 	}

@@ -24,39 +24,48 @@ func (f *setFold) forgive(addF string, h history.History, nodeOf func(process in
 	if nodeOf == nil || s.LostCount == 0 {
 		return
 	}
+
 	holders := f.holders(addF, h, nodeOf, s)
 	killed := lastKills(h)
 	s.Forgotten = []json.RawMessage{}
-	lost, lostMs := []json.RawMessage{}, []int64(nil)
+	lost := []json.RawMessage{}
+	var lostMs []int64
 	for i := range s.Elements {
 		e := &s.Elements[i]
 		if e.Outcome != LostElement {
 			continue
 		}
-		gone := !slices.ContainsFunc(holders[e.id], func(x holder) bool {
-			at, was := killed[x.node]
-			return !was || at < x.last
+		survives := slices.ContainsFunc(holders[e.id], func(x holder) bool {
+			at, wasKilled := killed[x.node]
+			return !wasKilled || at < x.last
 		})
-		if gone && len(holders[e.id]) > 0 {
+		if !survives && len(holders[e.id]) > 0 {
 			e.Outcome = ForgottenElement
 			s.Forgotten = append(s.Forgotten, e.Value)
 		} else {
-			lost, lostMs = append(lost, e.Value), append(lostMs, e.LatencyMs)
+			lost = append(lost, e.Value)
+			lostMs = append(lostMs, e.LatencyMs)
 		}
 	}
+
 	s.LostLatencies = checker.QuantilesOf(lostMs)
-	s.Lost, s.LostCount, s.ForgottenCount = lost, len(lost), len(s.Forgotten)
+	s.Lost = lost
+	s.LostCount = len(lost)
+	s.ForgottenCount = len(s.Forgotten)
 	s.judge()
 }
 
 // holders returns the nodes that had each lost value.
-func (f *setFold) holders(addF string, h history.History, nodeOf func(process int) string, s *Results) map[int32][]holder {
+func (f *setFold) holders(
+	addF string, h history.History, nodeOf func(process int) string, s *Results,
+) map[int32][]holder {
 	holders := make(map[int32][]holder)
 	for _, e := range s.Elements {
 		if e.Outcome == LostElement {
 			holders[e.id] = nil
 		}
 	}
+
 	// An operation proves only that the node had the value at some time after the invocation: the node may be killed
 	// while its reply is in transit.
 	invoked := make(map[int]time.Duration)
@@ -73,6 +82,7 @@ func (f *setFold) holders(addF string, h history.History, nodeOf func(process in
 		}
 		holders[id] = append(known, holder{node, invoked[op.Process]})
 	}
+
 	for i, op := range h {
 		switch {
 		case op.Type == history.Invoke:
@@ -81,7 +91,10 @@ func (f *setFold) holders(addF string, h history.History, nodeOf func(process in
 		case op.F == addF:
 			prove(op.Value, op)
 		case op.F == "read" && !f.lists.followed(int32(i), op.List):
-			history.EachElement(op.Whole(), func(raw json.RawMessage) bool { prove(raw, op); return true })
+			history.EachElement(op.Whole(), func(raw json.RawMessage) bool {
+				prove(raw, op)
+				return true
+			})
 		}
 	}
 	return holders

@@ -30,16 +30,20 @@ type listRead struct{ length, invocation, completion int32 }
 
 func (l *lists) add(f *setFold, invocation, completion int32, list history.List) {
 	if l.ids == nil {
-		l.ids, l.last = make(map[*history.Piece][]int32), make(map[*history.Piece]*growth)
+		l.ids = make(map[*history.Piece][]int32)
+		l.last = make(map[*history.Piece]*growth)
 	}
 	l.intern(f, list)
+
 	end, _ := list.End()
 	g := l.last[end]
 	if g == nil || g.list.Len() > list.Len() {
 		g = &growth{}
-		l.runs, l.last[end] = append(l.runs, g), g
+		l.runs = append(l.runs, g)
+		l.last[end] = g
 	}
-	g.list, g.reads = list, append(g.reads, listRead{int32(list.Len()), invocation, completion})
+	g.list = list
+	g.reads = append(g.reads, listRead{int32(list.Len()), invocation, completion})
 }
 
 // intern assigns IDs to the elements of a list, in order.
@@ -108,22 +112,26 @@ func (f *setFold) countRepeated(ids, places []int32) {
 	}
 }
 
+// fold records the effect of the growth's reads on each value. The argument places holds the position of each value in
+// the last list, or math.MaxInt32 if the list does not contain it.
 func (g *growth) fold(f *setFold, places []int32) {
 	reads := g.reads
 	latest := make([]int32, len(reads)) // latest[i] is the read with the latest invocation in reads[:i+1]
-	after := make([]int32, len(reads)+1)
-	after[len(reads)] = none // after[i] is the latest invocation in reads[i:]
 	for i := range reads {
 		latest[i] = int32(i)
 		if i > 0 && reads[latest[i-1]].invocation > reads[i].invocation {
 			latest[i] = latest[i-1]
 		}
 	}
+
+	after := make([]int32, len(reads)+1) // after[i] is the latest invocation in reads[i:]
+	after[len(reads)] = none
 	for i, r := range slices.Backward(reads) {
 		after[i] = max(after[i+1], r.invocation)
 	}
+
 	for id, place := range places {
-		// The index with is that of the first read that returned the value.
+		// with is the index of the first read that returned the value.
 		with := sort.Search(len(reads), func(i int) bool { return reads[i].length > place })
 		if with < len(reads) {
 			f.firstSeen[id] = earlier(f.firstSeen[id], reads[with].completion)
@@ -132,7 +140,8 @@ func (g *growth) fold(f *setFold, places []int32) {
 		if added == none {
 			continue
 		}
-		// The index since is that of the first read that completed after the add was invoked.
+
+		// since is the index of the first read that completed after the add was invoked.
 		since := sort.Search(len(reads), func(i int) bool { return reads[i].completion > added })
 		if first := max(with, since); first < len(reads) {
 			f.known[id] = earlier(f.known[id], reads[first].completion)

@@ -12,13 +12,15 @@ func (s *Results) Chart() *report.Chart {
 	if len(s.Elements) == 0 {
 		return nil
 	}
+
 	c := &report.Chart{}
 	var lost, unread, forgotten int
 	for _, e := range s.Elements {
 		m := report.Mark{At: e.Added, Kind: report.Absent}
 		switch e.Outcome {
 		case Stable:
-			m.Kind, m.Ms = report.Plain, float64(e.LatencyMs)
+			m.Kind = report.Plain
+			m.Ms = float64(e.LatencyMs)
 			c.HighMs = max(c.HighMs, m.Ms)
 		case LostElement:
 			m.Kind = report.Bad
@@ -30,9 +32,11 @@ func (s *Results) Chart() *report.Chart {
 		}
 		c.Marks = append(c.Marks, m)
 	}
+
 	c.Title = chartTitle(lost, unread, forgotten)
 	if q := s.StableLatencies; q != nil {
-		c.RuleMs, c.Rule = float64(q.MedianMs), fmt.Sprintf("median %s ms", report.Grouped(int(q.MedianMs)))
+		c.RuleMs = float64(q.MedianMs)
+		c.Rule = fmt.Sprintf("median %s ms", report.Grouped(int(q.MedianMs)))
 	}
 	return c
 }

@@ -94,7 +94,10 @@ type Element struct {
 // the deciding read.
 func (f *setFold) element(h history.History, id int32) Element {
 	e := Element{Value: f.values.Value(id), Added: h[f.added[id]].Time, id: id}
-	known, present, absent := f.known[id], f.present[id], f.absent[id]
+	known := f.known[id]
+	present := f.present[id]
+	absent := f.absent[id]
+
 	switch {
 	case present != none && absent < present:
 		e.Outcome = Stable
@@ -121,10 +124,16 @@ const worstStaleMax = 8
 func (f *setFold) result(h history.History) *Results {
 	f.values.Sort(f.elements)
 	s := &Results{
-		Lost: []json.RawMessage{}, NeverRead: []json.RawMessage{}, Stale: []json.RawMessage{},
-		WorstStale: []StaleElement{}, Elements: make([]Element, 0, len(f.elements)),
-		AttemptCount: len(f.elements), Repeated: f.repetitions(), Unknown: f.unknown(h),
+		Lost:         []json.RawMessage{},
+		NeverRead:    []json.RawMessage{},
+		Stale:        []json.RawMessage{},
+		WorstStale:   []StaleElement{},
+		Elements:     make([]Element, 0, len(f.elements)),
+		AttemptCount: len(f.elements),
+		Repeated:     f.repetitions(),
+		Unknown:      f.unknown(h),
 	}
+
 	var stale []Element
 	var stableMs, lostMs []int64
 	for _, id := range f.elements {
@@ -144,9 +153,13 @@ func (f *setFold) result(h history.History) *Results {
 			s.NeverRead = append(s.NeverRead, e.Value)
 		}
 	}
-	s.StableCount, s.LostCount = len(stableMs), len(lostMs)
-	s.NeverReadCount, s.StaleCount = len(s.NeverRead), len(s.Stale)
-	s.StableLatencies, s.LostLatencies = checker.QuantilesOf(stableMs), checker.QuantilesOf(lostMs)
+
+	s.StableCount = len(stableMs)
+	s.LostCount = len(lostMs)
+	s.NeverReadCount = len(s.NeverRead)
+	s.StaleCount = len(s.Stale)
+	s.StableLatencies = checker.QuantilesOf(stableMs)
+	s.LostLatencies = checker.QuantilesOf(lostMs)
 	s.WorstStale = append(s.WorstStale, f.worstStale(h, stale)...)
 	s.judge()
 	return s
@@ -168,11 +181,15 @@ func (s *Results) judge() {
 func (f *setFold) worstStale(h history.History, stale []Element) []StaleElement {
 	slices.SortStableFunc(stale, func(a, b Element) int { return int(a.LatencyMs - b.LatencyMs) })
 	slices.Reverse(stale)
+
 	var worst []StaleElement
 	for _, e := range stale[:min(worstStaleMax, len(stale))] {
 		worst = append(worst, StaleElement{
-			Element: e.Value, Outcome: "stable", StableLatencyMs: e.LatencyMs,
-			Known: asAdd(h[f.known[e.id]]), LastAbsent: asAdd(h[f.absent[e.id]]),
+			Element:         e.Value,
+			Outcome:         "stable",
+			StableLatencyMs: e.LatencyMs,
+			Known:           asAdd(h[f.known[e.id]]),
+			LastAbsent:      asAdd(h[f.absent[e.id]]),
 		})
 	}
 	return worst
@@ -203,7 +220,10 @@ func (f *setFold) witnesses(h history.History, elements []Element) []checker.Wit
 		if e.Outcome != LostElement {
 			continue
 		}
-		w := checker.Witness{Kind: checker.Lost, Value: e.Value,
+
+		w := checker.Witness{
+			Kind:       checker.Lost,
+			Value:      e.Value,
 			Invoked:    checker.EventOf(h[f.added[e.id]]),
 			Known:      checker.EventOf(h[f.known[e.id]]),
 			LastMissed: checker.EventOf(h[f.absent[e.id]]),
@@ -211,7 +231,9 @@ func (f *setFold) witnesses(h history.History, elements []Element) []checker.Wit
 		if f.present[e.id] != none {
 			w.LastSeen = checker.EventOf(h[f.present[e.id]])
 		}
-		if all = append(all, w); len(all) == checker.WitnessesMax {
+
+		all = append(all, w)
+		if len(all) == checker.WitnessesMax {
 			break
 		}
 	}

@@ -35,7 +35,8 @@ func (f *setFold) unknown(h history.History) *Unknown {
 			s = &Unknown{First: checker.EventOf(h[at])}
 			s.Altered = f.alteredFrom(f.values.Value(int32(id)))
 		}
-		if s.Count++; len(s.Some) < unknownShown {
+		s.Count++
+		if len(s.Some) < unknownShown {
 			s.Some = append(s.Some, f.values.Value(int32(id)))
 		}
 	}
@@ -56,9 +57,11 @@ func (f *setFold) alteredFrom(value json.RawMessage) json.RawMessage {
 
 // text formats the finding as a warning for the report.
 func (s *Unknown) text(loc report.Locator) string {
-	text := fmt.Sprintf("Reads returned %s that no client added: %s. The first was returned to %s.", report.Plural(s.Count, "value", "values"), examples(s.Some), loc.Operation(s.First))
+	text := fmt.Sprintf("Reads returned %s that no client added: %s. The first was returned to %s.",
+		report.Plural(s.Count, "value", "values"), examples(s.Some), loc.Operation(s.First))
 	if s.Altered != nil {
-		text += fmt.Sprintf(" The client added %s: a node must not turn %s into %s.", s.Altered, report.TypeOf(s.Altered), report.TypeOf(s.Some[0]))
+		text += fmt.Sprintf(" The client added %s: a node must not turn %s into %s.",
+			s.Altered, report.TypeOf(s.Altered), report.TypeOf(s.Some[0]))
 	}
 	return text + " Maelstrom ignores this."
 }

@@ -15,7 +15,8 @@ import (
 func (s *Results) Summary() string {
 	text := fmt.Sprintf("%s added, none lost", report.Plural(s.AttemptCount, "value", "values"))
 	if s.NeverReadCount > 0 {
-		text = fmt.Sprintf("%s of %s values added and read, none lost", report.Grouped(s.StableCount), report.Grouped(s.AttemptCount))
+		text = fmt.Sprintf("%s of %s values added and read, none lost",
+			report.Grouped(s.StableCount), report.Grouped(s.AttemptCount))
 	}
 	if s.ForgottenCount > 0 {
 		text += fmt.Sprintf(", %s forgotten by killed nodes", report.Grouped(s.ForgottenCount))
@@ -38,7 +39,8 @@ func (s *Results) Reason() string {
 	case s.Valid == checker.Unknown && s.AttemptCount == 0:
 		return "no value was added, so the run proves nothing"
 	case s.Valid == checker.Unknown:
-		return fmt.Sprintf("0 of %s values confirmed by a read, so the run proves nothing", report.Grouped(s.AttemptCount))
+		return fmt.Sprintf("0 of %s values confirmed by a read, so the run proves nothing",
+			report.Grouped(s.AttemptCount))
 	}
 	return checker.DefaultReason(s.Valid)
 }
@@ -74,12 +76,13 @@ func (s *Results) WriteFigures(p *report.Page) {
 	if s.NeverReadCount > 0 {
 		verb = "attempted"
 	}
-	p.Row("values", fmt.Sprintf("%s %s: %s stable, %s lost, %s never read",
-		report.Grouped(s.AttemptCount), verb, report.Grouped(s.StableCount), report.Grouped(s.LostCount), report.Grouped(s.NeverReadCount)))
+	p.Row("values", fmt.Sprintf("%s %s: %s stable, %s lost, %s never read", report.Grouped(s.AttemptCount), verb,
+		report.Grouped(s.StableCount), report.Grouped(s.LostCount), report.Grouped(s.NeverReadCount)))
 	if s.ForgottenCount > 0 {
 		p.Row("forgotten", fmt.Sprintf("%s, known only to killed nodes (allowed by --kills-forget): %s",
 			report.Plural(s.ForgottenCount, "value", "values"), examples(s.Forgotten)))
 	}
+
 	p.Quantiles("stable latency", s.StableLatencies)
 	p.Quantiles("excess latency", s.ExcessLatencies)
 	p.Quantiles("lost latency", s.LostLatencies)
@@ -143,7 +146,13 @@ func examples(values []json.RawMessage) string {
 func (s *Results) WriteWitnesses(p *report.Page, loc report.Locator, witnesses []checker.Witness) {
 	var rows [][]string
 	for _, w := range witnesses {
-		rows = append(rows, []string{report.Clip(string(w.Value)), loc.Cell(w.Invoked), known(loc, w.Known), loc.Cell(w.LastSeen), loc.Cell(w.LastMissed)})
+		rows = append(rows, []string{
+			report.Clip(string(w.Value)),
+			loc.Cell(w.Invoked),
+			known(loc, w.Known),
+			loc.Cell(w.LastSeen),
+			loc.Cell(w.LastMissed),
+		})
 	}
 	p.Table("    ", []string{"value", "added", "acknowledged", "last read with it", "later read without it"}, rows)
 }

@@ -24,9 +24,10 @@ func New() workload.Workload {
 			Lasting: true,
 			Empty:   func() checker.WorkloadResults { return &Results{} },
 		},
-		Challenges: []workload.Challenge{
-			{Number: "2", Flags: []string{"node-count=3", "time-limit=30", "rate=1000", "availability=total", "nemesis=partition"}},
-		},
+		Challenges: []workload.Challenge{{
+			Number: "2",
+			Flags:  []string{"node-count=3", "time-limit=30", "rate=1000", "availability=total", "nemesis=partition"},
+		}},
 		KeepsClients: true,
 		NewGenerator: workload.Always(workload.Repeating{F: "generate"}),
 		Calls: []workload.Call{
@@ -56,7 +57,9 @@ func (u *Results) Verdict() checker.Verdict { return u.Valid }
 // DuplicatedMax is the maximum number of duplicate IDs listed in the results. Jepsen has the same limit.
 const DuplicatedMax = 48
 
-func check(h history.History, _ history.Pairing, _ checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
+func check(
+	h history.History, _ history.Pairing, _ checker.Options,
+) (checker.WorkloadResults, []checker.Witness, error) {
 	var ids checker.Interner
 	var times []int
 	var repeated []json.RawMessage // in the order in which they were first duplicated
@@ -72,17 +75,20 @@ func check(h history.History, _ history.Pairing, _ checker.Options) (checker.Wor
 			if int(id) == len(times) {
 				times = append(times, 0)
 			}
-			if times[id]++; times[id] == 2 && len(repeated) < checker.WitnessesMax {
+			times[id]++
+			if times[id] == 2 && len(repeated) < checker.WitnessesMax {
 				repeated = append(repeated, ids.Value(id))
 			}
 		}
 	}
+
 	duplicates := checker.Multiplicities{}
 	for id, n := range times {
 		if n > 1 {
 			duplicates = append(duplicates, checker.Multiplicity{Value: ids.Value(int32(id)), Times: n})
 		}
 	}
+
 	u.Valid = checker.VerdictOf(len(duplicates) == 0)
 	u.DuplicatedCount = len(duplicates)
 	u.Duplicated = mostFrequent(duplicates)
@@ -103,9 +109,14 @@ func mostFrequent(all checker.Multiplicities) checker.Multiplicities {
 
 // rangeOf returns the lowest and the highest of the given values, which must be in canonical form. It ignores null.
 func rangeOf(texts []string) [2]json.RawMessage {
-	low, high := "null", "null"
+	low := "null"
+	high := "null"
+
 	for _, text := range texts {
-		if low == "null" || text != "null" && history.Compare(text, low) < 0 {
+		if text == "null" {
+			continue
+		}
+		if low == "null" || history.Compare(text, low) < 0 {
 			low = text
 		}
 		if history.Compare(text, high) > 0 {
@@ -126,6 +137,7 @@ func duplicateWitnesses(h history.History, repeated []json.RawMessage) []checker
 	if len(all) == 0 {
 		return nil
 	}
+
 	for _, op := range h {
 		if op.Process == history.Nemesis || op.Type != history.OK {
 			continue
@@ -170,6 +182,7 @@ func (u *Results) WriteWitnesses(p *report.Page, loc report.Locator, witnesses [
 		for _, e := range w.Events {
 			all = append(all, loc.Operation(&e))
 		}
-		p.Paragraph("", "", fmt.Sprintf("%s: returned to %s", report.Clip(string(w.Value)), strings.Join(all, ", ")), "    ")
+		text := fmt.Sprintf("%s: returned to %s", report.Clip(string(w.Value)), strings.Join(all, ", "))
+		p.Paragraph("", "", text, "    ")
 	}
 }

@@ -17,8 +17,8 @@ import (
 	"eddy/workload/history"
 )
 
-// RunOf builds a history from lines of the form "ms process type f value", such as "120 0 ok read [1,2]". A "-" in place of
-// the value or of one of its elements stands for null, and a trailing "!" marks a final read.
+// RunOf builds a history from lines of the form "ms process type f value", such as "120 0 ok read [1,2]". A "-" in
+// place of the value or of one of its elements stands for null, and a trailing "!" marks a final read.
 func RunOf(t *testing.T, lines ...string) history.History {
 	t.Helper()
 	var h history.History
@@ -28,6 +28,7 @@ func RunOf(t *testing.T, lines ...string) history.History {
 		if n, err := fmt.Sscan(line, &ms, &process, &kind, &f, &value); n != 5 {
 			t.Fatalf("line %q: %v", line, err)
 		}
+
 		op := fmt.Sprintf(`{"index":%d,"time":%d,"type":%q,"process":%s,"f":%q,"value":%s,"final?":%v}`,
 			i, time.Duration(ms*float64(time.Millisecond)), kind, quotedNemesis(process), f,
 			expandNulls(strings.TrimSuffix(value, "!")), strings.HasSuffix(value, "!"))
@@ -91,32 +92,41 @@ func RecordingsOf(t *testing.T, workload string) []Recording {
 	if len(dirs) == 0 {
 		t.Fatalf("no recordings of %s", workload)
 	}
+
 	var all []Recording
 	for _, dir := range dirs {
-		workload := filepath.Base(filepath.Dir(dir))
-		r := Recording{Name: workload + "/" + filepath.Base(dir), Workload: workload}
-		paths := glob.In(dir, "history.edn*")
-		if len(paths) != 1 {
-			t.Fatalf("%s: histories %v", dir, paths)
-		}
-		var err error
-		if r.History, err = history.ReadFile(paths[0]); err != nil {
-			t.Fatal(err)
-		}
-		if r.Results, err = history.ReadResultsFile(filepath.Join(dir, "results.edn")); err != nil {
-			t.Fatal(err)
-		}
-		flags, err := os.ReadFile(filepath.Join(dir, "flags.txt"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if _, models, asked := strings.Cut(strings.TrimSpace(string(flags)), "--consistency-models "); asked {
-			r.Options.ConsistencyModels = strings.Split(models, " , ")
-		}
-		r.Options.Availability.Total = strings.Contains(string(flags), "--availability total")
-		all = append(all, r)
+		all = append(all, readRecording(t, dir))
 	}
 	return all
+}
+
+// readRecording reads the history, the results and the flags of the run in dir.
+func readRecording(t *testing.T, dir string) Recording {
+	t.Helper()
+	workload := filepath.Base(filepath.Dir(dir))
+	r := Recording{Name: workload + "/" + filepath.Base(dir), Workload: workload}
+
+	paths := glob.In(dir, "history.edn*")
+	if len(paths) != 1 {
+		t.Fatalf("%s: histories %v", dir, paths)
+	}
+	var err error
+	if r.History, err = history.ReadFile(paths[0]); err != nil {
+		t.Fatal(err)
+	}
+	if r.Results, err = history.ReadResultsFile(filepath.Join(dir, "results.edn")); err != nil {
+		t.Fatal(err)
+	}
+
+	flags, err := os.ReadFile(filepath.Join(dir, "flags.txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, models, found := strings.Cut(strings.TrimSpace(string(flags)), "--consistency-models "); found {
+		r.Options.ConsistencyModels = strings.Split(models, " , ")
+	}
+	r.Options.Availability.Total = strings.Contains(string(flags), "--availability total")
+	return r
 }
 
 // Fields decodes a JSON object into its fields.
