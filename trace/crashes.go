@@ -17,7 +17,11 @@ import (
 func (r *Run) Crashes() (all []Failure) {
 	for _, exit := range r.listExits() {
 		all = append(all, Failure{
-			At: exit.At, Node: exit.Node, Text: exitText(&exit), Suspected: exit.Suspected, earliest: exit.Vague,
+			At:        exit.At,
+			Node:      exit.Node,
+			Text:      exitText(&exit),
+			Suspected: exit.Suspected,
+			earliest:  exit.Vague,
 		})
 	}
 	return all

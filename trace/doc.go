@@ -22,7 +22,8 @@
 //  3. Its own time, or the time at which the test bench read it from a process. If the log repeats the node's messages,
 //     the line is moved by up to a second, so that it stands between the same messages as in the log. In a traced
 //     log, the stamped lines bound it in the same way. Plain text has its own time only if it begins with a date,
-//     milliseconds and a zone. That time counts if the test bench has noted none, and the messages do not contradict it.
+//     milliseconds and a zone. That time counts if the test bench has noted none, and the messages do not contradict
+//     it.
 //  4. The messages that the log repeats, if those include the node's input; see package internal/position. The line
 //     gets the time of the last one, which is a lower bound. The first repetition must be among the first 1,000 lines.
 //  5. Two stamped lines around it, if one call of a handler has written both.

@@ -20,9 +20,11 @@ type Filter struct {
 	From, To time.Duration
 	Between  bool // whether to filter by From and To
 
-	// Level selects the log lines of this level and above, such as "warn". Records and lines without a level do not match.
+	// Level selects the log lines of this level and above, such as "warn". Records and lines without a level do not
+	// match.
 	Level string
-	// Pattern selects the lines of a listing by their text. [Filter.Lets] ignores it, because a record has no such text.
+	// Pattern selects the lines of a listing by their text. [Filter.Lets] ignores it, because a record has no such
+	// text.
 	Pattern *regexp.Regexp
 }
 
@@ -38,20 +40,41 @@ func Kinds() []string {
 // Lets reports whether the record e matches the filter.
 func (f *Filter) Lets(e *Record) bool {
 	switch {
-	case f.Between && (e.At < f.From || e.At > f.To || e.Log.Timing == logline.Untimed):
+	case f.Between && !f.includesTime(e):
 		return false
 	case f.Level != "" && e.Log.Level < max(logline.ParseLevel(f.Level), logline.Debug):
 		return false
 	case f.Node != "" && !oneOf(f.Node, e.Node):
 		return false
-	case f.Event != "" && !oneOf(f.Event, e.Kind) && (e.Level == "" || !selectsLine(f.Event, e.Kind)):
+	case f.Event != "" && !f.includesEvent(e):
 		return false
-	case f.Type != "" && !hasWords(f.Type, e.Type) && (e.About == "" || !oneOf(f.Type, e.About)):
+	case f.Type != "" && !f.includesType(e):
 		return false
 	case f.Actor != "" && !MatchesActor(f.Actor, e.Actor):
 		return false
 	}
 	return true
+}
+
+// includesTime reports whether e has a time between f.From and f.To.
+func (f *Filter) includesTime(e *Record) bool {
+	return f.From <= e.At && e.At <= f.To && e.Log.Timing != logline.Untimed
+}
+
+// includesEvent reports whether f.Event lists the event of a record, or the message of a log line.
+func (f *Filter) includesEvent(e *Record) bool {
+	if oneOf(f.Event, e.Kind) {
+		return true
+	}
+	return e.Level != "" && selectsLine(f.Event, e.Kind)
+}
+
+// includesType reports whether f.Type lists the type of a record's message, or its kind of state change.
+func (f *Filter) includesType(e *Record) bool {
+	if hasWords(f.Type, e.Type) {
+		return true
+	}
+	return e.About != "" && oneOf(f.Type, e.About)
 }
 
 // LetsAny reports whether any actor path in the set actors matches the filter.
@@ -81,8 +104,8 @@ func selectsLine(list, message string) bool {
 	return oneOf(list, logline.AnyEvent) || strings.Contains(","+list+",", ","+unescaped([]byte(message))+",")
 }
 
-// hasWords reports whether a message type has the words of one in a list. Packets with several messages have a + between
-// their names.
+// hasWords reports whether messageType contains the words of an entry in a comma-separated list. The type of a packet
+// with several messages has a + between their names.
 func hasWords(list, messageType string) bool {
 	words := func(s string) string { return " " + strings.ReplaceAll(s, "+", " ") + " " }
 	for one := range strings.SplitSeq(list, ",") {

@@ -28,7 +28,8 @@ func (r *Run) Incomplete() (logs []string, err error) {
 // marksGap reports whether a line says that other lines were dropped. The marker is near the start of its line, and
 // later text may be the body of a message.
 func marksGap(line []byte) bool {
-	return bytes.Contains(line[:min(len(line), 112)], []byte(`"event":"`+loggap.Event+`"`)) && logline.FromRuntime(line)
+	start := line[:min(len(line), 112)]
+	return bytes.Contains(start, []byte(`"event":"`+loggap.Event+`"`)) && logline.FromRuntime(line)
 }
 
 // numbering follows the numbers at the end of IDs. Each actor numbers the internal messages that it handles, as in
@@ -36,7 +37,7 @@ func marksGap(line []byte) bool {
 // skips none. The keys are the prefixes of internal IDs, and the names of nodes.
 type numbering map[string]*sequence
 
-// sequence is the highest ID so far.
+// sequence holds the highest ID that has occurred so far.
 type sequence struct {
 	prefix string // changes when a node restarts
 	last   int64
@@ -49,28 +50,34 @@ func (n numbering) skips(e *Record) bool {
 	if at < 0 || id[at] == ':' { // In the first releases, all actors of a node shared one counter, as in n1:88.
 		return false
 	}
-	key, isOutput := id[:at], id[at] == '/'
+
+	key := id[:at]
+	isOutput := id[at] == '/'
 	if isOutput && e.Actor == Stdout && e.Kind == Send {
 		key = []byte(e.Node)
 	} else if isOutput || bytes.IndexByte(id, ':') < 0 {
 		return false
 	}
+
 	s := n[string(key)]
 	if s == nil {
 		s = &sequence{}
 		n[string(key)] = s
 	}
+
 	// In the trace of a replay, a message to another node uses up a number, but has a hash in its ID.
 	if isOutput && wire.IsNode(e.Dest) {
 		s.last++
 		return false
 	}
+
 	number, err := strconv.ParseInt(string(id[at+1:]), 10, 64)
 	if err != nil {
 		return false
 	}
 	if s.prefix != string(id[:at]) {
-		s.prefix, s.last = string(id[:at]), number
+		s.prefix = string(id[:at])
+		s.last = number
 	}
 	skipped := number > s.last+1
 	s.last = max(s.last, number)

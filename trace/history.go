@@ -33,16 +33,19 @@ func (r *Run) Faults() (history.History, error) {
 	if r.History == "" {
 		return nil, nil
 	}
-	var some []byte // a small part of the history
+
+	var some []byte // the lines that mention the nemesis, which are a small part of the history
 	err := r.eachLine(r.History, func(line []byte, _ bool) error {
 		if bytes.Contains(line, []byte(`"nemesis"`)) {
-			some = append(append(some, line...), '\n')
+			some = append(some, line...)
+			some = append(some, '\n')
 		}
 		return nil
 	})
 	if err != nil || len(some) == 0 {
 		return nil, err
 	}
+
 	h, err := history.Read(bytes.NewReader(some), r.History)
 	return slices.DeleteFunc(h, func(op history.Op) bool { return op.Process != history.Nemesis }), err
 }
@@ -58,6 +61,7 @@ func (r *Run) exportedFaults(f Filter, end time.Duration) faults.List {
 	if f.Between {
 		all = all.During(f.From, f.To)
 	}
+
 	for i := range all {
 		if all[i].Until == faults.Forever {
 			all[i].Until = max(all[i].From, end)
@@ -71,6 +75,7 @@ func (r *Run) CountOps() (n int64, known bool, err error) {
 	if r.History == "" {
 		return 0, false, nil
 	}
+
 	err = r.eachLine(r.History, func(line []byte, _ bool) error {
 		if string(jsontext.Field(line, "type")) == `"invoke"` {
 			n++

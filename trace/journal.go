@@ -24,7 +24,12 @@ const (
 	messagesSampled // from here on only some messages are recorded
 )
 
-var messageKinds = map[string]MessageKind{"send": MessageSent, "recv": MessageReceived, "lost": MessageLost, "sampled": messagesSampled}
+var messageKinds = map[string]MessageKind{
+	"send":    MessageSent,
+	"recv":    MessageReceived,
+	"lost":    MessageLost,
+	"sampled": messagesSampled,
+}
 
 // Message is one line of the network's journal. Body is valid only until the callback that received the message
 // returns.
@@ -39,28 +44,22 @@ type Message struct {
 	// Bytes is the length of the body as it was sent, if the journal has only a part of it. Otherwise it is 0.
 	Bytes int
 
-	untraced bool   // nodes recorded nothing: the name uses the network's number
-	name     string // that Name has returned
+	untraced bool   // the nodes recorded nothing, so the name uses the network's sequence number
+	name     string // caches the result of Name
 }
 
-// EachMessage calls each for every line of the network's journal, in order. It skips invalid lines, but returns an error
-// if there are no others.
+// EachMessage calls each for every line of the network's journal, in order. It skips invalid lines, but returns an
+// error if there are no others.
 func (r *Run) EachMessage(each func(m *Message) error) error {
 	if r.Messages == "" {
 		return nil
 	}
-	j := &journal{batches: make(chan *batch, batchesAhead), free: make(chan *batch, batchesAhead), stop: make(chan struct{})}
-	for range batchesAhead {
-		j.free <- &batch{}
-	}
-	go func() {
-		defer close(j.batches)
-		j.failed = j.read(r)
-	}()
+
+	j := r.startJournal()
 	for b := range j.batches {
 		if err := r.eachOf(b.messages, each); err != nil {
 			close(j.stop)
-			for range j.batches { // until the file is closed
+			for range j.batches { // Wait until the file is closed.
 			}
 			if errors.Is(err, errStop) {
 				return nil
@@ -69,8 +68,11 @@ func (r *Run) EachMessage(each func(m *Message) error) error {
 		}
 		j.free <- b
 	}
+
 	if j.failed == nil && !j.found && j.foreign != "" {
-		return fmt.Errorf("%s contains no messages. Its first line is %q: expected lines in eddy's format, such as %s", r.Messages, j.foreign, `{"time":0,"type":"send","id":0,"src":"c0","dest":"n0","body":{}}`)
+		const example = `{"time":0,"type":"send","id":0,"src":"c0","dest":"n0","body":{}}`
+		return fmt.Errorf("%s contains no messages. Its first line is %q: expected lines in eddy's format, such as %s",
+			r.Messages, j.foreign, example)
 	}
 	return j.failed
 }
@@ -90,21 +92,21 @@ func (r *Run) eachOf(messages []Message, each func(m *Message) error) error {
 	return nil
 }
 
-// journal reads the network's journal while its user works on earlier messages.
+// journal reads the network's journal in a goroutine, while the caller works on earlier messages.
 type journal struct {
 	batches chan *batch
-	free    chan *batch // batches that the user has finished
+	free    chan *batch // batches that the caller has finished with
 	stop    chan struct{}
 
-	// These are set when batches is closed.
-	found   bool   // a message
-	foreign string // the first line, if it is no message
+	// These fields may be read once batches is closed.
+	found   bool   // the file contains a message
+	foreign string // the first line, if it is not a message
 	failed  error
 }
 
 type batch struct {
 	messages []Message
-	text     []byte // their lines
+	text     []byte // the lines from which the messages were parsed
 }
 
 const (
@@ -112,13 +114,35 @@ const (
 	batchesAhead = 4
 )
 
+// startJournal starts the goroutine that reads the network's journal.
+func (r *Run) startJournal() *journal {
+	j := &journal{
+		batches: make(chan *batch, batchesAhead),
+		free:    make(chan *batch, batchesAhead),
+		stop:    make(chan struct{}),
+	}
+	for range batchesAhead {
+		j.free <- &batch{}
+	}
+
+	go func() {
+		defer close(j.batches)
+		j.failed = j.read(r)
+	}()
+	return j
+}
+
+// read parses the journal into batches and sends them to j.batches, until the file ends or j.stop is closed.
 func (j *journal) read(r *Run) error {
-	p, next := newParser(), <-j.free
+	p := newParser()
+	next := <-j.free
 	err := r.eachLine(r.Messages, func(line []byte, _ bool) error {
 		start := len(next.text)
 		next.text = append(next.text, line...)
 		m, ok := p.message(next.text[start:])
-		if j.found = j.found || ok; !j.found && j.foreign == "" {
+
+		j.found = j.found || ok
+		if !j.found && j.foreign == "" {
 			j.foreign = jsontext.Abbreviate(line, loggedBytesMax/4)
 		}
 		if ok || m.Kind == messagesSampled {
@@ -127,16 +151,19 @@ func (j *journal) read(r *Run) error {
 		if len(next.text) < batchBytes {
 			return nil
 		}
+
 		j.batches <- next
 		select {
 		case next = <-j.free:
-			next.messages, next.text = next.messages[:0], next.text[:0]
+			next.messages = next.messages[:0]
+			next.text = next.text[:0]
 			return nil
 		case <-j.stop:
 			next = &batch{}
 			return errStop
 		}
 	})
+
 	j.batches <- next
 	return err
 }
@@ -155,12 +182,15 @@ func (p *parser) message(line []byte) (m Message, ok bool) {
 	if !last {
 		return m, ok
 	}
-	if m.Body = body[:len(body)-1]; fields < 5 { // another program wrote the line
+
+	m.Body = body[:len(body)-1]
+	if fields < 5 { // another program wrote the line
 		_, ok = p.fields(&m, line)
 	} else if !bytes.HasSuffix(m.Body, []byte{'}'}) {
 		const length = `,"body_bytes":`
 		if at := bytes.LastIndex(m.Body, []byte(length)); at >= 0 {
-			m.Body, m.Bytes = m.Body[:at], int(integer(m.Body[at+len(length):]))
+			m.Bytes = int(integer(m.Body[at+len(length):]))
+			m.Body = m.Body[:at]
 		}
 	}
 	return m, ok
@@ -224,6 +254,7 @@ func (e *Record) Name() string {
 	if e.untraced {
 		return string(e.ID)
 	}
+
 	switch e.Actor {
 	case Stdin:
 		return string(e.ID)
@@ -242,7 +273,9 @@ func messageName(src, dest string, body []byte) string {
 	if mark, found := tracemark.Find(body); found {
 		return string(mark.Prefix) + strconv.FormatInt(mark.Number, 10)
 	}
-	msgID, inReplyTo := jsontext.NonNull(body, "msg_id"), jsontext.NonNull(body, "in_reply_to")
+
+	msgID := jsontext.NonNull(body, "msg_id")
+	inReplyTo := jsontext.NonNull(body, "in_reply_to")
 	own := wire.IsClient(src) || wire.IsService(src)
 	switch {
 	case own && msgID != nil:

@@ -14,13 +14,16 @@ import (
 )
 
 // If the nodes did not record their input, records are made from the network's journal: a message that enters or leaves
-// a node is a record of its stdin or stdout. The cause of a message is the request that it replies to; without one, it
-// is the last message that the node received, unless that is longer ago than causeWithin: then a timer sent it. A node
-// learns a value when it first receives a message that carries it, by the rule of package carriers. A message
-// to a node that has exited has no record there. The exception is a client's request, which has no other record and
-// may have caused an exit whose time is vague. The node learns nothing from it.
+// a node becomes a record of its stdin or stdout.
+//
+// The cause of a reply is its request. The cause of any other message is the last message that the node received,
+// unless that arrived more than causeWithin earlier, in which case a timer is assumed to have sent it. A node learns a
+// value when it first receives a message that carries it, by the rule of package carriers.
+//
+// A message to a node that has exited has no record there. The exception is a client's request, which has no other
+// record and may have caused an exit whose time is vague. The node learns nothing from it.
 
-// causeWithin is how long after a message a node may send others because of it.
+// causeWithin is the time after the arrival of a message during which it counts as the cause of the node's output.
 const causeWithin = 5 * time.Millisecond
 
 // deliveredMax is how many delivered messages are remembered, in case a copy of one arrives.
@@ -29,20 +32,21 @@ const deliveredMax = 1 << 16
 // searchedBytesMax bounds the bodies that are searched for values.
 const searchedBytesMax = 1 << 30
 
+// journalRecords derives records from the lines of the network's journal.
 type journalRecords struct {
 	run    *Run
 	each   func(e *Record) error
-	record Record // the current one
+	record Record // the current record
 
-	types     *parser                // it keeps the types of messages
-	sent      map[int64]*sentMessage // by the network's number
+	types     *parser                // interns the types of messages
+	sent      map[int64]*sentMessage // keyed by the network's sequence number
 	delivered []int64
-	clocks    map[string]uint64          // Lamport's, by node
-	received  map[string]receivedMessage // the last one, by node
+	clocks    map[string]uint64          // the Lamport clock of each node
+	received  map[string]receivedMessage // the last message that each node received
 	requests  map[requestKey]string      // the names of the requests that have no reply yet
 	carriers  *carriers.Rule
-	learned   map[string][]bool // by node, and by the number of a value
-	searched  int64             // bytes of bodies
+	learned   map[string][]bool // for each node, whether it has learned the value with each index
+	searched  int64             // total size of the bodies that have been searched for values
 	exits     *exits.Tracker
 }
 
@@ -76,17 +80,26 @@ func (r *Run) recordsOfJournal(message func(m *Message) error, each func(e *Reco
 	if err != nil {
 		return t, err
 	}
+
 	j := &journalRecords{
-		run: r, types: newParser(), sent: make(map[int64]*sentMessage), clocks: make(map[string]uint64), received: make(map[string]receivedMessage),
-		requests: make(map[requestKey]string), carriers: rule, learned: make(map[string][]bool),
-		exits: exits.NewTracker(r.listExits()),
+		run:      r,
+		types:    newParser(),
+		sent:     make(map[int64]*sentMessage),
+		clocks:   make(map[string]uint64),
+		received: make(map[string]receivedMessage),
+		requests: make(map[requestKey]string),
+		carriers: rule,
+		learned:  make(map[string][]bool),
+		exits:    exits.NewTracker(r.listExits()),
 	}
 	j.each = func(e *Record) error {
 		t.Records++
 		t.Bytes += int64(len(e.Body))
-		e.Time, e.untraced = r.began+int64(e.At), true
+		e.Time = r.began + int64(e.At)
+		e.untraced = true
 		return each(e)
 	}
+
 	err = r.EachMessage(func(m *Message) error {
 		if message != nil {
 			if err := message(m); err != nil {
@@ -122,9 +135,10 @@ func (j *journalRecords) addSent(m *Message) error {
 	if !wire.IsNode(m.Src) && !wire.IsNode(m.Dest) {
 		return nil
 	}
+
 	sent := &sentMessage{name: m.Name()}
 	var replyTo []byte
-	for field := jsontext.In(m.Body); field.Next(); { // once, since a reply may have all that there is
+	for field := jsontext.In(m.Body); field.Next(); { // A reply may be very large, so scan it only once.
 		switch string(field.Name) {
 		case "type":
 			sent.typ = j.types.name(field.Value)
@@ -134,6 +148,7 @@ func (j *journalRecords) addSent(m *Message) error {
 			replyTo = field.Value
 		}
 	}
+
 	if wire.IsNode(m.Dest) {
 		sent.body = bytes.Clone(m.Body)
 	}
@@ -141,16 +156,25 @@ func (j *journalRecords) addSent(m *Message) error {
 	if !wire.IsNode(m.Src) {
 		return nil
 	}
+
 	j.clocks[m.Src]++
 	sent.clock = j.clocks[m.Src]
 	j.record = Record{
-		At: m.At, Kind: Send, Node: m.Src, Actor: Stdout, Type: sent.typ, Dest: m.Dest, ID: []byte(sent.name),
-		Cause: []byte(j.causeOf(m, replyTo)), Body: m.Body, Clock: sent.clock,
+		At:    m.At,
+		Kind:  Send,
+		Node:  m.Src,
+		Actor: Stdout,
+		Type:  sent.typ,
+		Dest:  m.Dest,
+		ID:    []byte(sent.name),
+		Cause: []byte(j.causeOf(m, replyTo)),
+		Body:  m.Body,
+		Clock: sent.clock,
 	}
 	return j.each(&j.record)
 }
 
-// causeOf is the name of the message that made a node send another; empty if a timer did.
+// causeOf returns the name of the message that caused a node to send m, or "" if a timer did.
 func (j *journalRecords) causeOf(m *Message, replyTo []byte) string {
 	if replyTo != nil {
 		key := newRequestKey(m.Dest, m.Src, string(replyTo))
@@ -184,14 +208,25 @@ func (j *journalRecords) addReceived(m *Message) error {
 	if sent.typ == "init" {
 		delete(j.learned, m.Dest)
 	}
+
 	j.record = Record{
-		At: m.At, Kind: Receive, Node: m.Dest, Actor: Stdin, Type: sent.typ, Src: m.Src, ID: []byte(sent.name), Body: sent.body, Clock: j.clocks[m.Dest],
+		At:    m.At,
+		Kind:  Receive,
+		Node:  m.Dest,
+		Actor: Stdin,
+		Type:  sent.typ,
+		Src:   m.Src,
+		ID:    []byte(sent.name),
+		Body:  sent.body,
+		Clock: j.clocks[m.Dest],
 	}
 	err := j.each(&j.record)
 	if err == nil && isReceived {
 		err = j.addLearned(m, sent)
 	}
-	if j.delivered = append(j.delivered, m.ID); len(j.delivered) > deliveredMax {
+
+	j.delivered = append(j.delivered, m.ID)
+	if len(j.delivered) > deliveredMax {
 		delete(j.sent, j.delivered[0])
 		j.delivered = j.delivered[1:]
 	}
@@ -205,22 +240,36 @@ func (j *journalRecords) addLearned(m *Message, sent *sentMessage) (failed error
 		return nil
 	}
 	j.searched += int64(len(sent.body))
+
 	if j.learned[m.Dest] == nil {
 		j.learned[m.Dest] = make([]bool, len(values))
 	}
-	learned, ofSender := j.learned[m.Dest], j.learned[m.Src]
+	learned := j.learned[m.Dest]
+	ofSender := j.learned[m.Src]
+
 	j.carriers.Each(sent.body, func(i int, kind carriers.Kind) {
 		if failed != nil || learned[i] || kind == carriers.Other {
 			return
 		}
-		senderHasIt := wire.IsService(m.Src) || ofSender != nil && ofSender[i]
-		if kind == carriers.Listed && !(senderHasIt && j.carriers.Confirmed(m.Dest, values[i], m.At)) {
-			return
+		if kind == carriers.Listed {
+			senderLearnedIt := ofSender != nil && ofSender[i]
+			senderHasIt := senderLearnedIt || wire.IsService(m.Src)
+			if !senderHasIt || !j.carriers.Confirmed(m.Dest, values[i], m.At) {
+				return
+			}
 		}
+
 		learned[i] = true
 		quoted, _ := json.Marshal(values[i]) // A string can always be encoded.
 		j.record = Record{
-			At: m.At, Kind: State, Node: m.Dest, Actor: Stdin, About: actor.FactLearned, Value: inside(quoted), Cause: []byte(sent.name), Clock: j.clocks[m.Dest],
+			At:    m.At,
+			Kind:  State,
+			Node:  m.Dest,
+			Actor: Stdin,
+			About: actor.FactLearned,
+			Value: inside(quoted),
+			Cause: []byte(sent.name),
+			Clock: j.clocks[m.Dest],
 		}
 		failed = j.each(&j.record)
 	})
@@ -233,6 +282,7 @@ func (r *Run) Carriers() (*carriers.Rule, error) {
 	if r.carriers != nil {
 		return r.carriers, nil
 	}
+
 	rule, err := carriers.Learn(r.Values, func(add carriers.Add) error {
 		inFlight := make(map[int64]func())
 		return r.EachMessage(func(m *Message) error {
@@ -259,7 +309,8 @@ func (e *Record) Line() []byte {
 	if !e.untraced {
 		return e.Raw
 	}
-	text, err := json.Marshal(struct {
+
+	line := struct {
 		Time  int64           `json:"time"`
 		Event string          `json:"event"`
 		Node  string          `json:"node"`
@@ -273,7 +324,23 @@ func (e *Record) Line() []byte {
 		About string          `json:"about,omitempty"`
 		Value string          `json:"value,omitempty"`
 		Body  json.RawMessage `json:"body,omitempty"`
-	}{e.Time, e.Kind, e.Node, e.Actor, e.Type, string(e.ID), string(e.Cause), e.Src, e.Dest, e.Clock, e.About, unescaped(e.Value), e.Body})
+	}{
+		Time:  e.Time,
+		Event: e.Kind,
+		Node:  e.Node,
+		Actor: e.Actor,
+		Type:  e.Type,
+		ID:    string(e.ID),
+		Cause: string(e.Cause),
+		Src:   e.Src,
+		Dest:  e.Dest,
+		Clock: e.Clock,
+		About: e.About,
+		Value: unescaped(e.Value),
+		Body:  e.Body,
+	}
+
+	text, err := json.Marshal(line)
 	if err != nil {
 		return []byte(strconv.Quote(err.Error()))
 	}

@@ -12,7 +12,7 @@ import (
 	"eddy/trace/internal/plaintext"
 )
 
-// readBytes is the buffer of a file that is read alone.
+// readBytes is the size of the buffer for a file that is not merged with others.
 const readBytes = 256 << 10
 
 // lines reads a file line by line. Lines may be longer than its buffer.
@@ -27,12 +27,14 @@ func newLines(file io.Reader, buffer int) *lines {
 	return &lines{in: textfile.NewReaderSize(file, buffer)}
 }
 
-// next is the next line without its line feed, valid until the next call. whole is false for a last line that has no
-// line feed, or at which a compressed file is truncated. At the end of the file the error is [io.EOF].
+// next returns the next line without its line feed. The line is valid until the next call. The result whole is false
+// for a last line that has no line feed, or at which a compressed file is truncated. At the end of the file the error
+// is [io.EOF].
 func (l *lines) next() (line []byte, whole bool, err error) {
 	if l.cut {
 		return nil, false, io.EOF
 	}
+
 	var long []byte // It is not reused, because a merge would then keep the longest line of every log.
 	for {
 		part, err := l.in.ReadSlice('\n')
@@ -47,6 +49,7 @@ func (l *lines) next() (line []byte, whole bool, err error) {
 			long = append(long, part...)
 			part = long
 		}
+
 		switch {
 		case err == nil:
 			return bytes.TrimSuffix(part[:len(part)-1], []byte{'\r'}), true, nil
@@ -61,8 +64,8 @@ func (l *lines) next() (line []byte, whole bool, err error) {
 	}
 }
 
-// lookAhead takes the line that next has just returned. It returns that line, which may have moved, and the start of the
-// text that follows it. Both are valid until the next call of next.
+// lookAhead takes the line that next has just returned. It returns that line, which may have moved, and the start of
+// the text that follows it. Both are valid until the next call of next.
 func (l *lines) lookAhead(line []byte) (moved, following []byte) {
 	if l.in.Buffered() < plaintext.LookAheadBytes { // Filling the buffer overwrites the line.
 		l.saved = append(l.saved[:0], line...)

@@ -44,8 +44,8 @@ func (r *Run) MergedWithLogLines(each func(e *Record) error) error {
 	})
 }
 
-// MergedWithAllLines is like [Run.MergedWithLogLines], but includes the lines for which the trace also has a record, and
-// ends with the plain lines that have no time, one log after another. It is intended for Eddy's own analyses.
+// MergedWithAllLines is like [Run.MergedWithLogLines], but includes the lines for which the trace also has a record,
+// and ends with the plain lines that have no time, one log after another. It is intended for Eddy's own analyses.
 func (r *Run) MergedWithAllLines(each func(e *Record) error) error {
 	merge := r.newLineMerge()
 	if err := r.mergeWithLines(merge, each); err != nil {
@@ -86,6 +86,7 @@ func (r *Run) mergeWithLines(merge *lineMerge, each func(e *Record) error) error
 		})
 	})
 	defer stop()
+
 	line, more := next()
 	passLines := func(while func() bool) error {
 		for ; more && while(); line, more = next() {
@@ -95,6 +96,7 @@ func (r *Run) mergeWithLines(merge *lineMerge, each func(e *Record) error) error
 		}
 		return nil
 	}
+
 	err := r.Merged(func(e *Record) error {
 		if err := passLines(func() bool { return line.At < e.At }); err != nil {
 			return err
@@ -102,7 +104,7 @@ func (r *Run) mergeWithLines(merge *lineMerge, each func(e *Record) error) error
 		if err := each(e); err != nil {
 			return err
 		}
-		// In virtual time, many records have the time of a line. It follows the record of its handler.
+		// In virtual time, many records have the same time as a line. The line follows the record of its handler.
 		return passLines(func() bool {
 			return line.At == e.At && line.Node == e.Node && line.Actor == e.Actor && bytes.Equal(line.Cause, e.ID)
 		})
@@ -116,18 +118,22 @@ func (r *Run) mergeWithLines(merge *lineMerge, each func(e *Record) error) error
 // mergeLines calls each for the log lines, merged by time. It marks those for which the trace also has a record.
 func (r *Run) mergeLines(merge *lineMerge, each func(e *Record) error) error {
 	type event struct{ node, actor, kind string }
-	var recorded map[event]bool // Most runs have no line for which it must be read.
+	var recorded map[event]bool // It is filled on demand, because most runs have no line that needs it.
+	note := func(e *Record) error {
+		recorded[event{e.Node, e.Actor, e.Kind}] = true
+		return nil
+	}
+
 	return r.mergeLogs(merge, func(line *Record) error {
-		hasKindOfRecord := line.Log.Kind == logline.Structured && slices.Contains(actor.RecordKinds, actor.RecordKind(line.Kind))
+		isStructured := line.Log.Kind == logline.Structured
+		hasKindOfRecord := isStructured && slices.Contains(actor.RecordKinds, actor.RecordKind(line.Kind))
 		if !hasKindOfRecord || !logline.FromRuntime(line.Raw) {
 			return each(line)
 		}
+
 		if recorded == nil {
 			recorded = make(map[event]bool)
-			if _, err := r.Records(func(e *Record) error {
-				recorded[event{e.Node, e.Actor, e.Kind}] = true
-				return nil
-			}); err != nil {
+			if _, err := r.Records(note); err != nil {
 				return err
 			}
 		}
@@ -157,7 +163,9 @@ func (f *Failure) String() string {
 	if f.earliest {
 		when = "some time after"
 	}
-	text := fmt.Sprintf("%s %s %s: %s", f.Node, when, report.Seconds(f.At), jsontext.Abbreviate([]byte(f.Text), loggedBytesMax))
+
+	reason := jsontext.Abbreviate([]byte(f.Text), loggedBytesMax)
+	text := fmt.Sprintf("%s %s %s: %s", f.Node, when, report.Seconds(f.At), reason)
 	if f.Type != "" {
 		text += ", while handling " + elide.Name(f.Type)
 	}
@@ -167,10 +175,10 @@ func (f *Failure) String() string {
 	return text
 }
 
-// loggedBytesMax is how much of a line of the log is shown.
+// loggedBytesMax limits the number of bytes that are shown from a line of a log.
 const loggedBytesMax = 300
 
-// failuresMax bounds the different panics that are kept.
+// failuresMax limits the number of distinct panics that are kept.
 const failuresMax = 100
 
 // Panics returns the actors' panics in chronological order. Identical panics of one actor are merged and counted.
@@ -185,12 +193,18 @@ func (r *Run) RecordedPanics() ([]Failure, error) { return r.failures(r.Merged) 
 func (r *Run) failures(read func(each func(e *Record) error) error) ([]Failure, error) {
 	var all []Failure
 	err := read(func(e *Record) error {
-		if e.Kind != Panic || e.Level != "" && !logline.FromRuntime(e.Raw) {
+		if e.Kind != Panic {
 			return nil
 		}
+		if e.Level != "" && !logline.FromRuntime(e.Raw) { // The program has logged this line, not the runtime.
+			return nil
+		}
+
 		f := Failure{At: e.At, Node: e.Node, Actor: e.Actor, Type: e.Type, Count: 1}
 		f.Text = panicsite.Insert(unescaped(e.Text), panicsite.InLogLine(e.Raw))
-		i := slices.IndexFunc(all, func(o Failure) bool { return o.Node == f.Node && o.Actor == f.Actor && o.Text == f.Text })
+		i := slices.IndexFunc(all, func(o Failure) bool {
+			return o.Node == f.Node && o.Actor == f.Actor && o.Text == f.Text
+		})
 		switch {
 		case i >= 0:
 			all[i].Count++
@@ -199,6 +213,7 @@ func (r *Run) failures(read func(each func(e *Record) error) error) ([]Failure, 
 		}
 		return nil
 	})
+
 	slices.SortStableFunc(all, func(a, b Failure) int { return cmp.Compare(a.At, b.At) })
 	return all, err
 }
@@ -214,7 +229,9 @@ func (e *Record) LogText() string {
 	var head logHead
 	for field := jsontext.In(e.Raw); field.Next(); {
 		_, first := head.add(field.Name)
-		switch name, value := string(field.Name), string(field.Value); {
+		name := string(field.Name)
+		value := string(field.Value)
+		switch {
 		case first && (name != "node" || value == `"`+e.Node+`"`):
 		case name == logline.Key && (value == "true" || value == "false"):
 		case name == "stack" && logline.FromRuntime(e.Raw):

@@ -44,7 +44,13 @@ func (r *Run) newLogReader(path string, p *parser, journal *crossings) *logReade
 		node:          node,
 		began:         r.began,
 		mayBeUnmarked: !r.maelstrom,
-		placer:        placer{path: path, node: node, journal: journal, times: logtimes.Open(r.Dir, node), traced: !r.Inferred()},
+		placer: placer{
+			path:    path,
+			node:    node,
+			journal: journal,
+			times:   logtimes.Open(r.Dir, node),
+			traced:  !r.Inferred(),
+		},
 	}
 }
 
@@ -111,8 +117,8 @@ func (l *logReader) takeLogLine(line, following []byte) {
 	l.placer.placeTimed(e, isStamped)
 }
 
-// isStampedText reports whether a log line in JSON wraps plain text. Since stamped text has had its mark, the simulator
-// has also noted the time of every log line.
+// isStampedText reports whether a log line in JSON wraps plain text. The releases that mark stamped text also note the
+// time of every log line in a simulation, so an unmarked line counts only if no time was noted for it.
 func (l *logReader) isStampedText(line []byte) bool {
 	if logline.IsStampedText(line) {
 		return true
@@ -129,7 +135,8 @@ func (l *logReader) isStampedText(line []byte) bool {
 func (l *logReader) takeStampedObject(kind lineKind, object, stamp, following []byte) {
 	e := &l.parser.record
 	if kind == lineLog {
-		e.Log = logline.Line{Kind: logline.Structured, Number: l.number, Level: logline.ParseLevel(e.Level), Text: object}
+		level := logline.ParseLevel(e.Level)
+		e.Log = logline.Line{Kind: logline.Structured, Number: l.number, Level: level, Text: object}
 	} else {
 		*e = Record{Log: logline.Line{Kind: logline.Plain, Number: l.number, Text: object}}
 		e.Log.Level, e.Log.Message = plaintext.LevelOf(object)

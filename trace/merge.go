@@ -25,8 +25,8 @@ func (r *Run) Merged(each func(e *Record) error) error {
 	return r.mergeLogs(nil, each)
 }
 
-// mergeLogs is like Merged, but makes no records from the network's journal. If lines is not nil, it reads the log lines
-// that have a time instead of the records.
+// mergeLogs is like Merged, but makes no records from the network's journal. If lines is not nil, it reads the log
+// lines that have a time instead of the records.
 func (r *Run) mergeLogs(lines *lineMerge, each func(e *Record) error) error {
 	var open []*cursor
 	defer func() {
@@ -34,6 +34,7 @@ func (r *Run) mergeLogs(lines *lineMerge, each func(e *Record) error) error {
 			c.file.Close()
 		}
 	}()
+
 	buffer := min(max(mergeBytes/max(len(r.Logs), 1), 4<<10), readBytes)
 	names := newParser().names
 	var next cursors
@@ -49,6 +50,7 @@ func (r *Run) mergeLogs(lines *lineMerge, each func(e *Record) error) error {
 			c.merge = lines
 			c.reader = r.newLogReader(path, c.parser, lines.journal)
 		}
+
 		more, err := c.advance()
 		if err != nil {
 			return err
@@ -57,23 +59,29 @@ func (r *Run) mergeLogs(lines *lineMerge, each func(e *Record) error) error {
 			next = append(next, c)
 		}
 	}
-	heap.Init(&next)
-	for len(next) > 0 {
-		c := next[0]
+	return next.drain(each)
+}
+
+// drain calls each for the remaining records of all cursors, in order.
+func (h cursors) drain(each func(e *Record) error) error {
+	heap.Init(&h)
+	for len(h) > 0 {
+		c := h[0]
 		if err := each(&c.parser.record); err != nil {
 			if errors.Is(err, errStop) {
 				return nil
 			}
 			return err
 		}
+
 		more, err := c.advance()
 		switch {
 		case err != nil:
 			return err
 		case more:
-			heap.Fix(&next, 0)
+			heap.Fix(&h, 0)
 		default:
-			heap.Pop(&next)
+			heap.Pop(&h)
 		}
 	}
 	return nil
@@ -86,6 +94,7 @@ func (r *Run) Together(message func(m *Message) error, record func(e *Record) er
 		_, err := r.recordsOfJournal(message, record)
 		return err
 	}
+
 	var failed error
 	next, stop := iter.Pull(func(yield func(*Record) bool) {
 		failed = r.mergeLogs(nil, func(e *Record) error {
@@ -96,19 +105,14 @@ func (r *Run) Together(message func(m *Message) error, record func(e *Record) er
 		})
 	})
 	defer stop()
-	each := r.EachMessage
-	if r.actorsOnly {
-		each = func(message func(*Message) error) error {
-			_, err := r.recordsOfJournal(message, record)
-			return err
-		}
-	} else if says, err := r.saysLearned(); err != nil {
+
+	each, err := r.journalSource(record)
+	if err != nil {
 		return err
-	} else if !says {
-		each = func(message func(*Message) error) error { return r.LearnedByMessages(message, record) }
 	}
+
 	e, more := next()
-	err := each(func(m *Message) error {
+	err = each(func(m *Message) error {
 		for ; more && e.At < m.At; e, more = next() {
 			if err := record(e); err != nil {
 				return err
@@ -122,10 +126,31 @@ func (r *Run) Together(message func(m *Message) error, record func(e *Record) er
 	return cmp.Or(err, failed)
 }
 
+// journalSource returns a function that iterates over the network's journal. That function also passes to record the
+// records that are missing from the logs and can be derived from the journal.
+func (r *Run) journalSource(record func(e *Record) error) (each func(func(*Message) error) error, err error) {
+	if r.actorsOnly {
+		return func(message func(*Message) error) error {
+			_, err := r.recordsOfJournal(message, record)
+			return err
+		}, nil
+	}
+
+	recorded, err := r.saysLearned()
+	if err != nil {
+		return nil, err
+	}
+	if recorded {
+		return r.EachMessage, nil
+	}
+	return func(message func(*Message) error) error { return r.LearnedByMessages(message, record) }, nil
+}
+
 // saysLearned reports whether any node recorded the values that it learned. Eddy's own services do.
 func (r *Run) saysLearned() (says bool, err error) {
 	_, err = r.Records(func(e *Record) error {
-		if _, says = e.Learned(); says {
+		_, says = e.Learned()
+		if says {
 			return errStop
 		}
 		return nil
@@ -139,7 +164,7 @@ type lineMerge struct {
 	untimed map[string]bool // the paths of the logs in which a line has been skipped, because it has no time
 }
 
-// cursor is a position in one log. Its parser holds the record there.
+// cursor is a position in one log. Its parser holds the record at that position.
 type cursor struct {
 	file   io.Closer
 	lines  *lines
@@ -157,7 +182,12 @@ func (r *Run) openCursor(path string, buffer int) (*cursor, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read a trace: %w", err)
 	}
-	return &cursor{file: file, lines: newLines(interruptible{r.ctx, file}, buffer), parser: newParser(), began: r.began}, nil
+	return &cursor{
+		file:   file,
+		lines:  newLines(interruptible{r.ctx, file}, buffer),
+		parser: newParser(),
+		began:  r.began,
+	}, nil
 }
 
 // advance moves to the next record or log line.
@@ -201,16 +231,20 @@ func (c *cursor) takeLogLine(line []byte) bool {
 // isSurelyRecord returns true for most trace records, and is much faster than parsing them.
 func isSurelyRecord(line []byte) bool {
 	mayHaveLevel := bytes.Contains(line, []byte("level")) || bytes.IndexByte(line, 'L') >= 0
-	return !mayHaveLevel && bytes.HasPrefix(line, []byte(`{"time":`)) && bytes.Contains(line, []byte(`,"actor":"`)) &&
-		!bytes.Contains(line, []byte(`"`+logline.StampKey+`":{`))
+	if mayHaveLevel || !bytes.HasPrefix(line, []byte(`{"time":`)) {
+		return false
+	}
+	return bytes.Contains(line, []byte(`,"actor":"`)) && !bytes.Contains(line, []byte(`"`+logline.StampKey+`":{`))
 }
 
-// cursors is a heap of logs by their next record.
+// cursors is a heap of logs, ordered by their next records.
 type cursors []*cursor
 
 func (h cursors) Len() int { return len(h) }
+
 func (h cursors) Less(i, j int) bool {
-	a, b := &h[i].parser.record, &h[j].parser.record
+	a := &h[i].parser.record
+	b := &h[j].parser.record
 	switch {
 	case a.Time != b.Time:
 		return a.Time < b.Time
@@ -219,6 +253,7 @@ func (h cursors) Less(i, j int) bool {
 	}
 	return h[i].log < h[j].log
 }
+
 func (h cursors) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
 func (h *cursors) Push(x any)   { *h = append(*h, x.(*cursor)) }
 func (h *cursors) Pop() any {

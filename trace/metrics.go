@@ -36,7 +36,7 @@ type InputMetrics struct {
 	WaitingBytes int           `json:"waiting_bytes,omitempty"`
 	Rejected     int64         `json:"rejected,omitempty"`    // clients' requests that got error 11 in the interval
 	WaitMax      time.Duration `json:"wait_max_ns,omitempty"` // the longest wait in the interval
-	Reason       string        `json:"reason,omitempty"`      // what limits the node, such as "its actor gossip is busy"
+	Reason       string        `json:"reason,omitempty"`      // the bottleneck, such as "its actor gossip is busy"
 }
 
 // metricsKey occurs in every metrics line. Searching for it is much faster than parsing the other lines.
@@ -87,9 +87,15 @@ func (a *ActorMetrics) Add(m *actor.Metrics, interval time.Duration) {
 	a.Busy += m.Busy
 	a.Rejected += m.Rejected
 	a.Restarts += m.Restarts
-	a.Depth, a.Stuck = m.Depth, m.Stuck
+
+	a.Depth = m.Depth
+	a.Stuck = m.Stuck
+
 	a.Deepest = max(a.Deepest, m.Deepest)
-	a.WaitP50, a.WaitP99, a.WaitMax = max(a.WaitP50, m.WaitP50), max(a.WaitP99, m.WaitP99), max(a.WaitMax, m.WaitMax)
+	a.WaitP50 = max(a.WaitP50, m.WaitP50)
+	a.WaitP99 = max(a.WaitP99, m.WaitP99)
+	a.WaitMax = max(a.WaitMax, m.WaitMax)
+
 	if m.Types != nil {
 		a.addTypes(*m.Types)
 	}
@@ -104,6 +110,7 @@ func (a *ActorMetrics) addTypes(more []actor.TypeMetrics) {
 	if a.Types != nil {
 		all = slices.Clone(*a.Types)
 	}
+
 	for _, m := range more {
 		if i := slices.IndexFunc(all, func(t actor.TypeMetrics) bool { return t.Type == m.Type }); i >= 0 {
 			all[i].Handled += m.Handled
@@ -112,6 +119,7 @@ func (a *ActorMetrics) addTypes(more []actor.TypeMetrics) {
 			all = append(all, m)
 		}
 	}
+
 	slices.SortStableFunc(all, func(a, b actor.TypeMetrics) int { return cmp.Compare(b.Busy, a.Busy) })
 	a.Types = &all
 }
@@ -132,20 +140,24 @@ func (r *Run) Metrics(from, to time.Duration) ([]ActorMetrics, error) {
 	type key struct{ node, path string }
 	index := make(map[key]int)
 	var all []ActorMetrics
+
 	err := r.EachMetricsLine(func(line *MetricsLine) error {
-		if line.At <= from || to != 0 && line.At > to {
+		isTooLate := to != 0 && line.At > to
+		if line.At <= from || isTooLate {
 			return nil
 		}
 		for _, m := range line.Actors {
 			i, known := index[key{line.Node, m.Path}]
 			if !known {
-				i, index[key{line.Node, m.Path}] = len(all), len(all)
+				i = len(all)
+				index[key{line.Node, m.Path}] = i
 				all = append(all, ActorMetrics{Node: line.Node, Metrics: actor.Metrics{Path: m.Path}})
 			}
 			all[i].Add(&m, line.Interval)
 		}
 		return nil
 	})
+
 	slices.SortFunc(all, func(a, b ActorMetrics) int {
 		return cmp.Or(CompareNames(a.Node, b.Node), strings.Compare(a.Path, b.Path))
 	})

@@ -31,20 +31,66 @@ func WriteOTLPOfMany(w io.Writer, r *Run, f Filter) (spans int, err error) {
 	return writeOTLP(w, r, f, hashOf(fmt.Appendf(nil, "%s %d %d", r.Dir, r.began, later)), later)
 }
 
-// writeOTLP is [WriteOTLP] with the first half of the ids of traces, and a time in ns that is added to all others.
+// writeOTLP implements [WriteOTLP]. The argument run is the first half of every trace ID, and later is a number of
+// nanoseconds that is added to all times.
 func writeOTLP(w io.Writer, r *Run, f Filter, run uint64, later int64) (spans int, err error) {
-	o := &spanWriter{to: w, run: run, later: later, causes: make(map[uint64]uint64), firsts: make(map[uint64]uint64), handled: make(map[uint64]bool),
-		sent: make(map[uint64]int64), copies: make(map[uint64]uint64)}
-	relations, err := r.Relations(hashOf)
-	if err != nil {
+	o := &spanWriter{
+		to:      w,
+		run:     run,
+		later:   later,
+		causes:  make(map[uint64]uint64),
+		firsts:  make(map[uint64]uint64),
+		handled: make(map[uint64]bool),
+		sent:    make(map[uint64]int64),
+		copies:  make(map[uint64]uint64),
+	}
+	if err := o.index(r, f); err != nil {
 		return 0, err
 	}
-	for _, of := range relations {
-		if _, known := o.causes[of.ID]; !known && !of.Tick {
-			o.causes[of.ID] = of.Cause
+
+	var end time.Duration
+	err = r.Merged(func(e *Record) error {
+		end = max(end, e.At)
+		if f.Lets(e) {
+			return o.add(e)
+		}
+		return nil
+	})
+
+	start := r.began + later
+	for i, fault := range r.exportedFaults(f, end) {
+		id := hashOf(fmt.Appendf(nil, "fault %d", i))
+		span := &otlpSpan{
+			Trace:      fmt.Sprintf("%016x%016x", run, id),
+			ID:         fmt.Sprintf("%016x", id),
+			Name:       fault.Text,
+			Kind:       otlpInternal,
+			Start:      start + int64(fault.From),
+			End:        start + int64(fault.Until),
+			Attributes: []otlpAttribute{{"eddy.event", otlpValue{Text: "fault"}}},
+		}
+		err = cmp.Or(err, o.put(faultsNode, span))
+	}
+
+	if err == nil && (o.bytes > 0 || o.all == 0) {
+		err = o.flush()
+	}
+	return o.all, err
+}
+
+// index reads the cause of every message, and notes which of the selected messages were sent or handled.
+func (o *spanWriter) index(r *Run, f Filter) error {
+	relations, err := r.Relations(hashOf)
+	if err != nil {
+		return err
+	}
+	for _, relation := range relations {
+		if _, known := o.causes[relation.ID]; !known && !relation.Tick {
+			o.causes[relation.ID] = relation.Cause
 		}
 	}
-	if _, err = r.Records(func(e *Record) error {
+
+	_, err = r.Records(func(e *Record) error {
 		switch {
 		case !f.Lets(e):
 		case e.Actor == Stdout:
@@ -53,31 +99,12 @@ func writeOTLP(w io.Writer, r *Run, f Filter, run uint64, later int64) (spans in
 			o.handled[hashOf(e.ID)] = true
 		}
 		return nil
-	}); err != nil {
-		return 0, err
-	}
-	var end time.Duration
-	err = r.Merged(func(e *Record) error {
-		if end = max(end, e.At); f.Lets(e) {
-			return o.add(e)
-		}
-		return nil
 	})
-	for i, fault := range r.exportedFaults(f, end) {
-		id, start := hashOf(fmt.Appendf(nil, "fault %d", i)), r.began+later
-		err = cmp.Or(err, o.put(faultsNode, &otlpSpan{
-			Trace: fmt.Sprintf("%016x%016x", run, id), ID: fmt.Sprintf("%016x", id), Name: fault.Text, Kind: otlpInternal,
-			Start: start + int64(fault.From), End: start + int64(fault.Until), Attributes: []otlpAttribute{{"eddy.event", otlpValue{Text: "fault"}}},
-		}))
-	}
-	if err == nil && (o.bytes > 0 || o.all == 0) {
-		err = o.flush()
-	}
-	return o.all, err
+	return err
 }
 
-// The parts of OTLP JSON that are written (opentelemetry-proto, trace.proto). Ids are hexadecimal there, and 64-bit
-// integers strings.
+// These types are the parts of OTLP JSON that are written (opentelemetry-proto, trace.proto). In that format, IDs are
+// hexadecimal and 64-bit integers are strings.
 type (
 	otlpLine struct {
 		Nodes []*otlpNode `json:"resourceSpans"`
@@ -123,24 +150,26 @@ const (
 
 const (
 	otlpLineBytesMax = 1 << 20
-	otlpNodeBytes    = 200     // what a node adds to a line, besides its name and spans
-	otlpTextBytesMax = 8 << 10 // of a name or an attribute
+	otlpNodeBytes    = 200     // size that a node adds to a line, apart from its name and its spans
+	otlpTextBytesMax = 8 << 10 // limits the length of a name or an attribute
 )
 
+// spanWriter converts records to spans, and writes them in lines of limited length. It identifies a message by the hash
+// of its ID.
 type spanWriter struct {
 	to      io.Writer
 	run     uint64
 	later   int64
-	causes  map[uint64]uint64 // by message; a tick has none
-	firsts  map[uint64]uint64 // by message, what its trace begins with
-	handled map[uint64]bool   // messages that an actor handled
-	sent    map[uint64]int64  // when a message left its node
-	copies  map[uint64]uint64 // spans by their first id: a message that arrives twice has two
+	causes  map[uint64]uint64 // the cause of each message; a tick has none
+	firsts  map[uint64]uint64 // for each message, the first message of its trace
+	handled map[uint64]bool   // the messages that an actor handled
+	sent    map[uint64]int64  // the time at which each message left its node
+	copies  map[uint64]uint64 // number of spans for each original span ID; a message that arrives twice has two
 
 	line  otlpLine
 	nodes map[string]*otlpNode
-	bytes int // of the line
-	all   int
+	bytes int // estimated size of the line
+	all   int // number of spans so far
 }
 
 func (o *spanWriter) flush() error {
@@ -148,39 +177,53 @@ func (o *spanWriter) flush() error {
 	if err == nil {
 		_, err = o.to.Write(append(text, '\n'))
 	}
-	o.line, o.nodes, o.bytes = otlpLine{}, nil, 0
+
+	o.line = otlpLine{}
+	o.nodes = nil
+	o.bytes = 0
 	return err
 }
 
+// put adds a span of a node to the current line. It first flushes the line if the span does not fit.
 func (o *spanWriter) put(node string, s *otlpSpan) error {
 	text, err := json.Marshal(s)
 	if err != nil {
 		return err
 	}
+
 	size := len(text) + otlpNodeBytes + 6*len(node)
 	if o.bytes > 0 && o.bytes+size > otlpLineBytesMax {
 		if err := o.flush(); err != nil {
 			return err
 		}
 	}
-	of := o.nodes[node]
-	if of == nil {
-		of = &otlpNode{}
-		of.Resource.Attributes = []otlpAttribute{{"service.name", otlpValue{Text: node}}}
-		of.Scopes[0].Scope.Name = "eddy"
-		if o.nodes == nil {
-			o.nodes = make(map[string]*otlpNode)
-		}
-		o.nodes[node], o.line.Nodes = of, append(o.line.Nodes, of)
+
+	resource := o.nodes[node]
+	if resource == nil {
+		resource = o.addNode(node)
 		o.bytes += size - len(text)
 	}
-	of.Scopes[0].Spans = append(of.Scopes[0].Spans, text)
+	resource.Scopes[0].Spans = append(resource.Scopes[0].Spans, text)
 	o.bytes += len(text) + 1
 	o.all++
 	return nil
 }
 
-// What a span of a message is about, as a part of its id.
+// addNode adds a node without spans to the current line.
+func (o *spanWriter) addNode(name string) *otlpNode {
+	node := &otlpNode{}
+	node.Resource.Attributes = []otlpAttribute{{"service.name", otlpValue{Text: name}}}
+	node.Scopes[0].Scope.Name = "eddy"
+
+	if o.nodes == nil {
+		o.nodes = make(map[string]*otlpNode)
+	}
+	o.nodes[name] = node
+	o.line.Nodes = append(o.line.Nodes, node)
+	return node
+}
+
+// These constants distinguish the spans of one message. They are mixed into the IDs of the spans.
 const (
 	aboutHandling = 1 + iota
 	aboutSending
@@ -194,7 +237,7 @@ func hashOf(id []byte) uint64 {
 	return h.Sum64()
 }
 
-// spanOf is the id of the first span about a message.
+// spanOf returns the ID of the first span of the given kind for a message.
 func spanOf(about, message uint64) uint64 { return message ^ about*0x9e3779b97f4a7c15 }
 
 // traceHopsMax bounds the search for the first message of a trace.
@@ -214,10 +257,12 @@ func (o *spanWriter) first(message uint64) uint64 {
 		}
 		at = cause
 	}
+
 	o.firsts[message] = at
 	return at
 }
 
+// add adds the span of a record.
 func (o *spanWriter) add(e *Record) error {
 	owner := e.ID
 	if len(owner) == 0 {
@@ -226,18 +271,30 @@ func (o *spanWriter) add(e *Record) error {
 	if len(owner) == 0 {
 		return nil // an actor that was started has no cause
 	}
+
 	message := hashOf(owner)
-	s := otlpSpan{Trace: fmt.Sprintf("%016x%016x", o.run, o.first(message)), Name: jsontext.Abbreviate([]byte(spanName(e)), otlpTextBytesMax),
-		Kind: otlpInternal, Start: e.Time, End: e.Time + int64(e.Took), Attributes: attributes(e)}
+	s := otlpSpan{
+		Trace:      fmt.Sprintf("%016x%016x", o.run, o.first(message)),
+		Name:       jsontext.Abbreviate([]byte(spanName(e)), otlpTextBytesMax),
+		Kind:       otlpInternal,
+		Start:      e.Time,
+		End:        e.Time + int64(e.Took),
+		Attributes: attributes(e),
+	}
+
 	var id, parent uint64
 	switch {
 	case e.Actor == Stdout:
-		s.Kind, s.Start = otlpProducer, e.Time-int64(e.Waited)
-		id, parent = spanOf(aboutSending, message), o.handlingOf(e.Cause)
+		s.Kind = otlpProducer
+		s.Start = e.Time - int64(e.Waited)
+		id = spanOf(aboutSending, message)
+		parent = o.handlingOf(e.Cause)
 	case e.Actor == Stdin && e.Kind == Receive:
-		s.Kind, id = otlpConsumer, spanOf(aboutFlight, message)
+		s.Kind = otlpConsumer
+		id = spanOf(aboutFlight, message)
 		if at, known := o.sent[message]; known {
-			parent, s.Start = spanOf(aboutSending, message), min(at, e.Time)
+			parent = spanOf(aboutSending, message)
+			s.Start = min(at, e.Time)
 		} else if request := o.causes[message]; o.sent[request] != 0 && wire.IsService(e.Src) {
 			parent = spanOf(aboutSending, request)
 		}
@@ -249,21 +306,31 @@ func (o *spanWriter) add(e *Record) error {
 			parent = spanOf(aboutFlight, message)
 		}
 	default:
-		id, parent = spanOf(aboutState, hashOf(append([]byte(e.Node+e.Actor+e.Words()), e.Raw...))), o.handlingOf(owner)
+		content := append([]byte(e.Node+e.Actor+e.Words()), e.Raw...)
+		id = spanOf(aboutState, hashOf(content))
+		parent = o.handlingOf(owner)
 	}
-	o.copies[id]++
-	if n := o.copies[id]; n > 1 {
-		id = hashOf(fmt.Appendf(nil, "%x %d", id, n))
-	}
-	s.ID = fmt.Sprintf("%016x", id)
+
+	s.ID = fmt.Sprintf("%016x", o.unique(id))
 	if parent != 0 {
 		s.Parent = fmt.Sprintf("%016x", parent)
 	}
-	s.Start, s.End = s.Start+o.later, s.End+o.later
+	s.Start += o.later
+	s.End += o.later
 	return o.put(e.Node, &s)
 }
 
-// handlingOf is the span of the actor that handled a message.
+// unique returns id if no span has used it yet, and otherwise a new ID that is derived from it.
+func (o *spanWriter) unique(id uint64) uint64 {
+	o.copies[id]++
+	if n := o.copies[id]; n > 1 {
+		return hashOf(fmt.Appendf(nil, "%x %d", id, n))
+	}
+	return id
+}
+
+// handlingOf returns the ID of the span in which an actor handled a message. If none did, it returns the ID of the
+// span of the message's flight.
 func (o *spanWriter) handlingOf(id []byte) uint64 {
 	switch message := hashOf(id); {
 	case len(id) == 0:
@@ -288,18 +355,29 @@ func spanName(e *Record) string {
 }
 
 func attributes(e *Record) (all []otlpAttribute) {
-	for _, a := range []struct {
+	candidates := []struct {
 		name   string
 		text   string
 		number int64
 	}{
-		{"eddy.event", e.Kind, 0}, {"eddy.actor", e.Actor, 0}, {"eddy.id", string(e.ID), 0}, {"eddy.cause", string(e.Cause), 0},
-		{"eddy.from", e.From, 0}, {"eddy.text", e.Words(), 0}, {"eddy.body", string(e.Body), 0},
-		{"eddy.depth", "", int64(e.Depth)}, {"eddy.waited_ns", "", int64(e.Waited)}, {"eddy.clock", "", int64(e.Clock)},
-		{"eddy.paused_waiting_ns", "", int64(e.PausedWaiting)}, {"eddy.paused_ns", "", int64(e.Paused)},
-	} {
+		{"eddy.event", e.Kind, 0},
+		{"eddy.actor", e.Actor, 0},
+		{"eddy.id", string(e.ID), 0},
+		{"eddy.cause", string(e.Cause), 0},
+		{"eddy.from", e.From, 0},
+		{"eddy.text", e.Words(), 0},
+		{"eddy.body", string(e.Body), 0},
+		{"eddy.depth", "", int64(e.Depth)},
+		{"eddy.waited_ns", "", int64(e.Waited)},
+		{"eddy.clock", "", int64(e.Clock)},
+		{"eddy.paused_waiting_ns", "", int64(e.PausedWaiting)},
+		{"eddy.paused_ns", "", int64(e.Paused)},
+	}
+
+	for _, a := range candidates {
 		if a.text != "" || a.number != 0 {
-			all = append(all, otlpAttribute{a.name, otlpValue{jsontext.Abbreviate([]byte(a.text), otlpTextBytesMax), a.number}})
+			text := jsontext.Abbreviate([]byte(a.text), otlpTextBytesMax)
+			all = append(all, otlpAttribute{a.name, otlpValue{text, a.number}})
 		}
 	}
 	return all

@@ -46,43 +46,26 @@ const (
 func (p *parser) parse(line []byte) lineKind {
 	line = unwrap(line)
 	e := &p.record
-	*e, p.interval, p.marked, p.hasActors, p.disowned = Record{Raw: line}, 0, false, false, false
-	i := jsontext.SkipSpace(line, 0)
-	end := len(bytes.TrimRight(line, " \t\r"))
-	if i >= len(line) || line[i] != '{' || line[end-1] != '}' {
+	*e = Record{Raw: line}
+	p.interval = 0
+	p.marked = false
+	p.hasActors = false
+	p.disowned = false
+	if !p.takeFields(line) {
 		return lineForeign
 	}
-	for i++; ; i++ {
-		if i = jsontext.SkipSpace(line, i); i >= len(line) || line[i] != '"' {
-			break
-		}
-		keyEnd := jsontext.SkipString(line, i)
-		key := line[i+1 : max(keyEnd-1, i+1)]
-		i = jsontext.SkipSpace(line, keyEnd)
-		if i >= len(line) || line[i] != ':' {
-			return lineForeign
-		}
-		i = jsontext.SkipSpace(line, i+1)
-		start := i
-		i = jsontext.SkipValue(line, i)
-		if i >= len(line) || i == start {
-			return lineForeign // cut, or no JSON
-		}
-		p.take(key, line[start:i])
-		if i = jsontext.SkipSpace(line, i); i >= len(line) || line[i] != ',' {
-			break
-		}
-	}
+
+	isMetrics := e.Kind == "metrics" && e.Time != 0 && p.interval > 0 && p.hasActors && !p.disowned
+	hasActor := e.Node != "" && e.Actor != ""
 	switch {
-	case i >= len(line) || line[i] != '}':
-		return lineForeign
-	case e.Kind == "metrics" && e.Time != 0 && p.interval > 0 && p.hasActors && !p.disowned:
+	case isMetrics:
 		return lineMetrics
-	case e.Level != "" && !(p.marked && e.Node != "" && e.Actor != ""):
+	case e.Level != "" && !(p.marked && hasActor):
 		return p.parseLogLine(line)
-	case e.Time == 0 || e.Kind == "" || e.Node == "" || e.Actor == "":
+	case e.Time == 0 || e.Kind == "" || !hasActor:
 		return lineForeign
 	}
+
 	e.Level = ""
 	if e.About == "" && (e.Kind == State || e.Kind == Retry) {
 		p.takeWords()
@@ -90,18 +73,60 @@ func (p *parser) parse(line []byte) lineKind {
 	return lineRecord
 }
 
-// parseLogLine reads a line again that has turned out to be a log line. A key may occur twice in it, if it comes from an
-// earlier release or from a program's own logger. The logger's fields precede the program's, so the first one counts.
+// takeFields passes each field of a line to take, and reports whether the line is a complete JSON object.
+func (p *parser) takeFields(line []byte) bool {
+	i := jsontext.SkipSpace(line, 0)
+	end := len(bytes.TrimRight(line, " \t\r"))
+	if i >= len(line) || line[i] != '{' || line[end-1] != '}' {
+		return false
+	}
+
+	for i++; ; i++ {
+		i = jsontext.SkipSpace(line, i)
+		if i >= len(line) || line[i] != '"' {
+			break
+		}
+		keyEnd := jsontext.SkipString(line, i)
+		key := line[i+1 : max(keyEnd-1, i+1)]
+		i = jsontext.SkipSpace(line, keyEnd)
+		if i >= len(line) || line[i] != ':' {
+			return false
+		}
+
+		start := jsontext.SkipSpace(line, i+1)
+		i = jsontext.SkipValue(line, start)
+		if i >= len(line) || i == start {
+			return false // The line is truncated, or is not JSON.
+		}
+		p.take(key, line[start:i])
+
+		i = jsontext.SkipSpace(line, i)
+		if i >= len(line) || line[i] != ',' {
+			break
+		}
+	}
+	return i < len(line) && line[i] == '}'
+}
+
+// parseLogLine parses a line again after it has turned out to be a log line. A key may occur twice in it, if it comes
+// from an earlier release or from a program's own logger. The logger's fields precede the program's, so the first one
+// counts.
 func (p *parser) parseLogLine(line []byte) lineKind {
 	e := &p.record
 	*e = Record{Raw: line}
 	var head logHead
 	for field := jsontext.In(line); field.Next(); {
-		if inHead, first := head.add(field.Name); (first || !inHead) && !isNamespace(field.Value) {
+		inHead, first := head.add(field.Name)
+		isRepeated := inHead && !first
+		if !isRepeated && !isNamespace(field.Value) {
 			p.take(field.Name, field.Value)
 		}
 	}
-	e.Clock, p.interval = 0, 0 // Fields with these names must not move the line.
+
+	// A program's fields with these names must not move the line.
+	e.Clock = 0
+	p.interval = 0
+
 	if e.Time == 0 || !head.has("event") {
 		return lineForeign
 	}
@@ -120,7 +145,8 @@ func (h *logHead) add(key []byte) (inHead, first bool) {
 	if i < 0 {
 		return false, false
 	}
-	first, h[i] = !h[i], true
+	first = !h[i]
+	h[i] = true
 	return true, first
 }
 
@@ -131,9 +157,12 @@ func (h *logHead) has(key string) bool { return h[slices.Index(logHeadKeys[:], k
 func (p *parser) takeWords() {
 	e := &p.record
 	if value, learned := bytes.CutPrefix(e.Text, []byte("+value ")); learned {
-		e.About, e.Value, e.Text = actor.FactLearned, value, nil
+		e.About = actor.FactLearned
+		e.Value = value
+		e.Text = nil
 		return
 	}
+
 	words := strings.Fields(string(e.Text))
 	if len(words) < 2 {
 		return
@@ -141,13 +170,17 @@ func (p *parser) takeWords() {
 	switch about := words[0]; {
 	case about == actor.FactSent && len(words) == 3:
 		first, last, _ := strings.Cut(words[2], "..")
-		e.First, e.Last = integer([]byte(first)), integer([]byte(cmp.Or(last, first)))
+		e.First = integer([]byte(first))
+		e.Last = integer([]byte(cmp.Or(last, first)))
 	case (about == actor.FactAcked || about == actor.FactHas) && len(words) == 5 && words[2] == "up":
 		e.Last = integer([]byte(words[4]))
 	case about != actor.FactForgot || len(words) != 2:
 		return
 	}
-	e.About, e.Peer, e.Text = words[0], words[1], nil
+
+	e.About = words[0]
+	e.Peer = words[1]
+	e.Text = nil
 }
 
 // take reads one field.
@@ -155,7 +188,9 @@ func (p *parser) take(key, value []byte) {
 	e := &p.record
 	switch string(key) {
 	case "time":
-		if e.Time = integer(value); len(value) > 0 && value[0] == '"' || bytes.IndexByte(value, '.') >= 0 {
+		e.Time = integer(value)
+		isString := len(value) > 0 && value[0] == '"'
+		if isString || bytes.IndexByte(value, '.') >= 0 {
 			e.Time = timeOf(value)
 		}
 	case "event":
@@ -220,7 +255,7 @@ func (p *parser) take(key, value []byte) {
 		e.Paused = time.Duration(integer(value))
 	case "clock":
 		e.Clock = uint64(integer(value))
-	case "error": // of an ordinary line
+	case "error": // This field occurs in ordinary log lines.
 		if e.Text == nil {
 			e.Text = inside(value)
 		}
@@ -229,14 +264,21 @@ func (p *parser) take(key, value []byte) {
 			e.Level = p.name(value)
 		}
 	default:
-		if p.depth < namespacesMax && isNamespace(value) {
-			p.depth++
-			for field := jsontext.In(value); field.Next(); {
-				p.take(field.Name, field.Value)
-			}
-			p.depth--
-		}
+		p.takeNamespace(value)
 	}
+}
+
+// takeNamespace reads the fields inside value if it is a namespace; see isNamespace.
+func (p *parser) takeNamespace(value []byte) {
+	if p.depth >= namespacesMax || !isNamespace(value) {
+		return
+	}
+
+	p.depth++
+	for field := jsontext.In(value); field.Next(); {
+		p.take(field.Name, field.Value)
+	}
+	p.depth--
 }
 
 // namespacesMax is the number of nested namespaces in which a record is found.
@@ -244,11 +286,14 @@ const namespacesMax = 8
 
 // isNamespace reports whether a value is an object into which zap.Namespace has put the fields of package zaplog.
 func isNamespace(value []byte) bool {
-	return len(value) > 0 && value[0] == '{' &&
-		(bytes.Contains(value, []byte(`"record":true,"node":`)) || bytes.Contains(value, []byte(`"event":"metrics","node":`)))
+	if len(value) == 0 || value[0] != '{' {
+		return false
+	}
+	return bytes.Contains(value, []byte(`"record":true,"node":`)) ||
+		bytes.Contains(value, []byte(`"event":"metrics","node":`))
 }
 
-// inside is the text between the quotes of a string; nil if the value is no string.
+// inside returns the text between the quotes of a JSON string, or nil if the value is not a string.
 func inside(value []byte) []byte {
 	if len(value) < 2 || value[0] != '"' {
 		return nil
@@ -256,11 +301,13 @@ func inside(value []byte) []byte {
 	return value[1 : len(value)-1]
 }
 
+// name returns the text of a JSON string. It interns short texts.
 func (p *parser) name(value []byte) string {
 	text := inside(value)
 	if text == nil || len(text) > nameBytesMax {
 		return string(text)
 	}
+
 	name, known := p.names[string(text)]
 	if !known {
 		name = string(text)
@@ -272,13 +319,14 @@ func (p *parser) name(value []byte) string {
 	return name
 }
 
-// integer reads a number; 0 if there is none.
+// integer parses the integer at the start of value. It returns 0 if there is none.
 func integer(value []byte) int64 {
 	var n int64
 	negative := len(value) > 0 && value[0] == '-'
 	if negative {
 		value = value[1:]
 	}
+
 	for _, c := range value {
 		if c < '0' || c > '9' {
 			break

@@ -20,9 +20,13 @@ import (
 // handled at the same instant, so every slice lasts at least a microsecond and starts after its cause. The argument
 // at_ns holds the recorded time.
 func WritePerfetto(w io.Writer, r *Run, f Filter) (sliceCount int, err error) {
-	p := &perfetto{out: bufio.NewWriterSize(w, 64<<10), processes: make(map[string]int),
-		trackOf: make(map[[2]string]int32)}
+	p := &perfetto{
+		out:       bufio.NewWriterSize(w, 64<<10),
+		processes: make(map[string]int),
+		trackOf:   make(map[[2]string]int32),
+	}
 	p.out.WriteString(`{"displayTimeUnit":"ns","traceEvents":[`)
+
 	selected := func(each func(e *Record)) error {
 		_, err := r.Records(func(e *Record) error {
 			if f.Lets(e) {
@@ -32,19 +36,23 @@ func WritePerfetto(w io.Writer, r *Run, f Filter) (sliceCount int, err error) {
 		})
 		return err
 	}
+
 	if err := selected(p.collect); err != nil {
 		return 0, err
 	}
 	p.layOut()
+
 	next := 0
-	if err := selected(func(e *Record) {
+	writeNext := func(e *Record) {
 		if next < len(p.events) { // a running node may have appended records since the first pass
 			p.write(e, next)
 			next++
 		}
-	}); err != nil {
+	}
+	if err := selected(writeNext); err != nil {
 		return 0, err
 	}
+
 	p.writeFaults(r, f)
 	p.out.WriteString("\n]}\n")
 	return p.sliceCount, p.out.Flush()
@@ -89,11 +97,15 @@ func (p *perfetto) collect(e *Record) {
 		}
 		return hashOf(id)
 	}
+
 	event := placed{start: e.At, clock: e.Clock, id: hash(e.ID), cause: hash(e.Cause), track: p.track(e), from: -1}
-	if event.isSlice = e.Handled() || e.Crossing(); e.Handled() {
+	event.isSlice = e.Handled() || e.Crossing()
+	if e.Handled() {
 		event.took = e.Took
 	}
-	p.events, p.origin = append(p.events, event), min(p.origin, e.At)
+
+	p.events = append(p.events, event)
+	p.origin = min(p.origin, e.At)
 }
 
 // track returns the index of the record's track. For a new one it writes the names of the thread and its process.
@@ -102,13 +114,16 @@ func (p *perfetto) track(e *Record) int32 {
 	if known {
 		return index
 	}
+
 	process, known := p.processes[e.Node]
 	if !known {
 		process = len(p.processes) + 1
 		p.processes[e.Node] = process
 	}
 	index = int32(len(p.tracks))
-	p.trackOf[[2]string{e.Node, e.Actor}], p.tracks = index, append(p.tracks, track{process: process, free: -1 << 62})
+	p.trackOf[[2]string{e.Node, e.Actor}] = index
+	p.tracks = append(p.tracks, track{process: process, free: -1 << 62})
+
 	if !known {
 		p.end(arguments(p.begin("M", "process_name", index)).Text("name", e.Node), "}")
 	}
@@ -125,9 +140,11 @@ func (p *perfetto) layOut() {
 		}
 	}
 	slices.SortStableFunc(order, func(a, b int32) int {
-		x, y := &p.events[a], &p.events[b]
+		x := &p.events[a]
+		y := &p.events[b]
 		return cmp.Or(cmp.Compare(x.start, y.start), cmp.Compare(x.clock, y.clock))
 	})
+
 	// A message between nodes has up to three slices with one ID: it is sent, read and handled.
 	latest := make(map[uint64]int32, len(order))
 	for _, i := range order {
@@ -137,24 +154,35 @@ func (p *perfetto) layOut() {
 			from, known = latest[e.cause]
 		}
 		if known {
-			e.from, e.start = from, max(e.start, p.events[from].start+sliceMin)
+			e.from = from
+			e.start = max(e.start, p.events[from].start+sliceMin)
 		}
+
 		t := &p.tracks[e.track]
-		e.start, e.took = max(e.start, t.free), max(e.took, sliceMin)
+		e.start = max(e.start, t.free)
+		e.took = max(e.took, sliceMin)
 		t.free = e.start + e.took
 		if e.id != 0 {
 			latest[e.id] = i
 		}
 	}
+
 	p.sliceCount = len(order)
-	// An instant event comes after the ends of its handler's arrows, because Perfetto would attach them to it instead.
+	p.layOutInstants(latest)
+}
+
+// layOutInstants moves each instant event behind the ends of its handler's arrows, because Perfetto would otherwise
+// attach them to the instant event. The argument latest holds the index of the last slice of each message.
+func (p *perfetto) layOutInstants(latest map[uint64]int32) {
 	for i := range p.events {
-		if e := &p.events[i]; !e.isSlice {
-			if handler, known := latest[e.cause]; known && p.events[handler].track == e.track {
-				e.start = max(e.start, p.events[handler].start)
-			}
-			e.start += sliceMin * 3 / 4
+		e := &p.events[i]
+		if e.isSlice {
+			continue
 		}
+		if handler, known := latest[e.cause]; known && p.events[handler].track == e.track {
+			e.start = max(e.start, p.events[handler].start)
+		}
+		e.start += sliceMin * 3 / 4
 	}
 }
 
@@ -162,32 +190,64 @@ func (p *perfetto) layOut() {
 func (p *perfetto) write(e *Record, index int) {
 	event := &p.events[index]
 	if !event.isSlice {
-		name := cmp.Or(e.About, e.Kind)
-		o := p.timed(p.begin("i", name, event.track), "ts", event.start-p.origin).Text("s", "t").Text("cat", e.Kind)
-		p.end(arguments(o).Text("type", e.Type).Text("cause", string(e.Cause)).Text("text", e.Words()), "}")
+		p.writeInstant(e, event)
 		return
 	}
-	start := event.start - p.origin
-	o := p.timed(p.timed(p.begin("X", cmp.Or(e.Type, e.Kind), event.track), "ts", start), "dur", event.took).
-		Text("cat", e.Kind)
-	p.end(arguments(o).Text("id", string(e.ID)).Text("cause", string(e.Cause)).Text("from", cmp.Or(e.From, e.Src)).
-		Text("dest", e.Dest).
-		Int("at_ns", int64(e.At)).Int("waited_ns", int64(e.Waited)).Int("took_ns", int64(e.Took)).
-		Int("paused_waiting_ns", int64(e.PausedWaiting)).Int("paused_ns", int64(e.Paused)).
-		Text("text", e.Words()).Text("body", string(e.BodyText())), "}")
+
+	p.writeSlice(e, event)
 	if event.from >= 0 {
-		// Both ends lie strictly inside their slices, so that the order of events with equal timestamps does not
-		// matter.
-		cause, id := &p.events[event.from], int64(index)+1
-		p.end(p.timed(p.begin("s", "cause", cause.track), "ts", cause.start-p.origin+sliceMin/2).Text("cat", "cause").
-			Int("id", id), "")
-		p.end(p.timed(p.begin("f", "cause", event.track), "ts", start+sliceMin/4).Text("cat", "cause").Int("id", id).
-			Text("bp", "e"), "")
+		p.writeArrow(&p.events[event.from], event, int64(index)+1)
 	}
 	if e.Handled() && e.Depth > 0 {
+		start := event.start - p.origin
 		p.counter(e.Actor, event.track, start, e.Depth)
 		p.counter(e.Actor, event.track, start+event.took-1, e.Depth-1)
 	}
+}
+
+func (p *perfetto) writeInstant(e *Record, event *placed) {
+	o := p.begin("i", cmp.Or(e.About, e.Kind), event.track)
+	o = p.timed(o, "ts", event.start-p.origin)
+	o = o.Text("s", "t").Text("cat", e.Kind)
+
+	o = arguments(o).
+		Text("type", e.Type).
+		Text("cause", string(e.Cause)).
+		Text("text", e.Words())
+	p.end(o, "}")
+}
+
+func (p *perfetto) writeSlice(e *Record, event *placed) {
+	o := p.begin("X", cmp.Or(e.Type, e.Kind), event.track)
+	o = p.timed(o, "ts", event.start-p.origin)
+	o = p.timed(o, "dur", event.took)
+	o = o.Text("cat", e.Kind)
+
+	o = arguments(o).
+		Text("id", string(e.ID)).
+		Text("cause", string(e.Cause)).
+		Text("from", cmp.Or(e.From, e.Src)).
+		Text("dest", e.Dest).
+		Int("at_ns", int64(e.At)).
+		Int("waited_ns", int64(e.Waited)).
+		Int("took_ns", int64(e.Took)).
+		Int("paused_waiting_ns", int64(e.PausedWaiting)).
+		Int("paused_ns", int64(e.Paused)).
+		Text("text", e.Words()).
+		Text("body", string(e.BodyText()))
+	p.end(o, "}")
+}
+
+// writeArrow writes a flow arrow between two slices. Both ends lie strictly inside their slices, so that the order of
+// events with equal timestamps does not matter.
+func (p *perfetto) writeArrow(cause, effect *placed, id int64) {
+	start := p.begin("s", "cause", cause.track)
+	start = p.timed(start, "ts", cause.start-p.origin+sliceMin/2)
+	p.end(start.Text("cat", "cause").Int("id", id), "")
+
+	finish := p.begin("f", "cause", effect.track)
+	finish = p.timed(finish, "ts", effect.start-p.origin+sliceMin/4)
+	p.end(finish.Text("cat", "cause").Int("id", id).Text("bp", "e"), "")
 }
 
 func (p *perfetto) writeFaults(r *Run, f Filter) {
@@ -195,15 +255,24 @@ func (p *perfetto) writeFaults(r *Run, f Filter) {
 	for i := range p.events {
 		end = max(end, p.events[i].start+p.events[i].took)
 	}
+
 	for i, fault := range r.exportedFaults(f, end) {
 		track := p.track(&Record{Node: faultsNode, Actor: "nemesis"})
-		p.end(p.timed(p.begin("b", fault.Text, track), "ts", max(fault.From-p.origin, 0)).Text("cat", "fault").Int("id", int64(i)), "")
-		p.end(p.timed(p.begin("e", fault.Text, track), "ts", max(fault.Until-p.origin, 0)).Text("cat", "fault").Int("id", int64(i)), "")
+		p.writeFaultEvent("b", fault.Text, track, fault.From, int64(i))
+		p.writeFaultEvent("e", fault.Text, track, fault.Until, int64(i))
 	}
 }
 
+// writeFaultEvent writes the beginning or the end of a fault, depending on the phase.
+func (p *perfetto) writeFaultEvent(phase, name string, track int32, at time.Duration, id int64) {
+	o := p.begin(phase, name, track)
+	o = p.timed(o, "ts", max(at-p.origin, 0))
+	p.end(o.Text("cat", "fault").Int("id", id), "")
+}
+
 func (p *perfetto) counter(actor string, track int32, at time.Duration, depth int) {
-	o := arguments(p.timed(p.begin("C", actor+" mailbox", track), "ts", at))
+	o := p.begin("C", actor+" mailbox", track)
+	o = arguments(p.timed(o, "ts", at))
 	p.end(strconv.AppendInt(o.Name("depth"), int64(depth), 10), "}")
 }
 
@@ -213,8 +282,11 @@ const threadIDBase = 1_000_000
 
 // begin starts an event of the given phase.
 func (p *perfetto) begin(phase, name string, track int32) jsontext.Object {
-	return jsontext.Object(append(p.line[:0], '{')).Text("ph", phase).Text("name", name).
-		Int("pid", int64(p.tracks[track].process)).Int("tid", threadIDBase+int64(track))
+	return jsontext.Object(append(p.line[:0], '{')).
+		Text("ph", phase).
+		Text("name", name).
+		Int("pid", int64(p.tracks[track].process)).
+		Int("tid", threadIDBase+int64(track))
 }
 
 // timed adds a time in microseconds, the unit of the format.
@@ -227,10 +299,13 @@ func arguments(o jsontext.Object) jsontext.Object { return append(o.Name("args")
 
 // end closes and writes an event. The buffered writer keeps the first error for Flush.
 func (p *perfetto) end(o jsontext.Object, closing string) {
-	if p.written++; p.written > 1 {
+	p.written++
+	if p.written > 1 {
 		p.out.WriteByte(',')
 	}
-	p.line = append(append(o, closing...), '}')
+
+	o = append(o, closing...)
+	p.line = append(o, '}')
 	p.out.WriteByte('\n')
 	p.out.Write(p.line)
 }

@@ -12,9 +12,9 @@ import (
 )
 
 // placer gives the lines of one log their times, and their ranks among the node's messages. It has four sources, any of
-// which may be missing: the time in the line, the time that the test bench has noted, the messages that the log repeats,
-// and the stamped lines. Only the simulator's notes are exact. With processes, the test bench reads the log and the
-// output from separate pipes, so the last two sources correct its times.
+// which may be missing: the time in the line, the time that the test bench has noted, the messages that the log
+// repeats, and the stamped lines. Only the simulator's notes are exact. With processes, the test bench reads the log
+// and the output from separate pipes, so the last two sources correct its times.
 type placer struct {
 	path    string
 	node    string

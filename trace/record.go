@@ -43,8 +43,8 @@ type Record struct {
 	Took   time.Duration
 	Clock  uint64
 
-	// PausedWaiting and Paused are the simulator's pauses before and in the handler, in a program of --bin. They are not
-	// part of Waited and Took, so the message was sent at At-PausedWaiting-Waited, and its handler returned at
+	// PausedWaiting and Paused are the simulator's pauses before and in the handler, in a program of --bin. They are
+	// not part of Waited and Took, so the message was sent at At-PausedWaiting-Waited, and its handler returned at
 	// At+Took+Paused.
 	PausedWaiting, Paused time.Duration
 
@@ -100,6 +100,7 @@ func (e *Record) Words() string {
 	case actor.FactAcked, actor.FactHas:
 		return e.About + " " + e.Peer + " up to " + strconv.FormatInt(e.Last, 10)
 	}
+
 	words := e.About
 	if e.Peer != "" {
 		words += " " + e.Peer
@@ -112,6 +113,7 @@ func (e *Record) Words() string {
 	if e.Last != 0 {
 		words += strconv.FormatInt(e.Last, 10)
 	}
+
 	if e.Type == describe.DecisionType {
 		words += ":"
 	}
@@ -143,7 +145,13 @@ func (e *Record) Learned() (value string, learned bool) {
 
 // Handled reports whether the record describes an actor handling a message. Only such records have Waited and Took.
 func (e *Record) Handled() bool {
-	return e.Actor != Stdin && (e.Kind == Receive || e.Kind == Tick || e.Kind == Timeout && len(e.ID) > 0)
+	switch e.Kind {
+	case Receive, Tick:
+		return e.Actor != Stdin
+	case Timeout:
+		return e.Actor != Stdin && len(e.ID) > 0
+	}
+	return false
 }
 
 // Crossing reports whether the record describes a message that the node read from stdin or wrote to stdout.

@@ -19,7 +19,8 @@ func (r *Run) Relations(hash func(id []byte) uint64) (all []Relation, err error)
 	_, err = r.Records(func(e *Record) error {
 		switch {
 		case e.Actor == Stdout && wire.IsService(e.Dest):
-			asked[e.Node+"/"+e.Dest+"/"+string(jsontext.Field(e.BodyText(), "msg_id"))] = hash(e.ID)
+			msgID := jsontext.Field(e.BodyText(), "msg_id")
+			asked[e.Node+"/"+e.Dest+"/"+string(msgID)] = hash(e.ID)
 		case e.Actor == Stdin && wire.IsService(e.Src):
 			// The body may be truncated before its in_reply_to, but the node also puts that number into the ID.
 			msgID, found := bytes.CutPrefix(e.ID, []byte(e.Src+"/"+e.Node+"-"))
@@ -30,6 +31,7 @@ func (r *Run) Relations(hash func(id []byte) uint64) (all []Relation, err error)
 				all = append(all, Relation{hash(e.ID), request, false})
 			}
 		}
+
 		if len(e.ID) > 0 && len(e.Cause) > 0 && string(e.ID) != string(e.Cause) {
 			all = append(all, Relation{hash(e.ID), hash(e.Cause), e.Kind == Tick})
 		}

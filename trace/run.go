@@ -38,12 +38,12 @@ type Run struct {
 
 	ctx        context.Context // see [OpenContext]; may be nil
 	began      int64
-	started    int64             // by run.json or Maelstrom's log; 0 if they do not say
+	started    int64             // the start according to run.json or Maelstrom's log; 0 if neither has it
 	maelstrom  bool              // Maelstrom runs the test, and announces its start only after the nodes have started
-	simulated  int64             // when a run in virtual time was made; 0 for others
+	simulated  int64             // the real time at which a simulated run was stored; 0 for other runs
 	traceFlag  bool              // the command line of the run mentions a trace
 	untraced   bool              // there is a journal, and no node recorded anything
-	actorsOnly bool              // there is a journal, and the nodes recorded their actors but not their input and output
+	actorsOnly bool              // there is a journal, and the nodes recorded their actors but not their own I/O
 	held       map[string][]byte // the files of a run in memory
 	carriers   *carriers.Rule    // nil until it is needed
 	incomplete map[string]bool   // the logs that are missing records; nil until [Run.Visit] has read all logs
@@ -80,8 +80,10 @@ func OpenContext(ctx context.Context, paths ...string) (*Run, error) {
 		return nil, err
 	}
 	if len(r.Logs) == 0 && r.Messages == "" && r.History == "" {
-		return nil, fmt.Errorf("open a trace: found neither logs nor %s in %s: expected the directory of a run", MessagesFile, strings.Join(paths, " "))
+		return nil, fmt.Errorf("open a trace: found neither logs nor %s in %s: expected the directory of a run",
+			MessagesFile, strings.Join(paths, " "))
 	}
+
 	slices.SortFunc(r.Logs, CompareNames)
 	return r, r.findStart()
 }
@@ -92,15 +94,18 @@ func (r *Run) locate(paths []string) error {
 		info, err := os.Stat(path)
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
-			return fmt.Errorf("open a trace: %s does not exist: expected the directory of a run, such as store/latest", path)
+			return fmt.Errorf("open a trace: %s does not exist: expected the directory of a run, such as store/latest",
+				path)
 		case err != nil:
 			return fmt.Errorf("open a trace: %w", err)
 		case info.Mode()&fs.ModeNamedPipe != 0:
-			return fmt.Errorf("open a trace: %s is a pipe, but logs are read more than once: save it to a file first", path)
+			return fmt.Errorf("open a trace: %s is a pipe, but logs are read more than once: save it to a file first",
+				path)
 		case !info.IsDir():
 			r.Logs = append(r.Logs, path)
 		case len(paths) > 1:
-			return fmt.Errorf("open a trace: %s is a directory: expected a single run directory or a list of log files", path)
+			return fmt.Errorf("open a trace: %s is a directory: "+
+				"expected a single run directory or a list of log files", path)
 		default:
 			if err := r.find(path); err != nil {
 				return err
@@ -124,6 +129,7 @@ func Held(files map[string][]byte, values []string) (*Run, error) {
 			r.History = name
 		}
 	}
+
 	slices.SortFunc(r.Logs, CompareNames)
 	return r, r.findStart()
 }
@@ -133,6 +139,7 @@ func (r *Run) open(path string) (io.ReadCloser, error) {
 	if r.held != nil {
 		return io.NopCloser(bytes.NewReader(r.held[path])), nil
 	}
+
 	file, err := textfile.OpenBinary(path)
 	if err != nil {
 		return nil, err
@@ -140,6 +147,7 @@ func (r *Run) open(path string) (io.ReadCloser, error) {
 	if !isGzip(file) {
 		return file, nil
 	}
+
 	plain, err := gzip.NewReader(file)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("unzip %s: %w", path, err), file.Close())
@@ -172,11 +180,12 @@ func (r *Run) find(dir string) error {
 	if resolved, err := filepath.EvalSymlinks(dir); err == nil {
 		r.Dir = resolved
 	}
+
 	r.Logs = logsIn(r.Dir)
-	for name, place := range map[string]*string{MessagesFile: &r.Messages, HistoryFile: &r.History} {
+	for name, field := range map[string]*string{MessagesFile: &r.Messages, HistoryFile: &r.History} {
 		path := filepath.Join(r.Dir, name)
 		if _, err := os.Stat(path); err == nil {
-			*place = path
+			*field = path
 		} else if !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("open a trace: %w", err)
 		}
@@ -186,13 +195,13 @@ func (r *Run) find(dir string) error {
 
 // readManifest takes what the run needs from run.json, or else from Maelstrom's log.
 func (r *Run) readManifest() error {
-	var says struct {
+	var manifest struct {
 		Values  []string  `json:"values"`
 		Started time.Time `json:"started"`
 		Flags   []string  `json:"flags"`
 		Engine  string    `json:"engine"`
 	}
-	found, err := runfiles.DecodeManifest(r.Dir, &says)
+	found, err := runfiles.DecodeManifest(r.Dir, &manifest)
 	if err != nil {
 		return fmt.Errorf("open a trace: read %s: %w", RunFile, err)
 	}
@@ -204,14 +213,16 @@ func (r *Run) readManifest() error {
 		return nil
 	}
 
-	r.Values = says.Values
-	r.maelstrom = says.Engine == maelstrom
-	r.traceFlag = slices.ContainsFunc(says.Flags, func(flag string) bool { return strings.HasPrefix(flag, "--trace") })
-	if info, err := os.Stat(filepath.Join(r.Dir, RunFile)); err == nil && says.Engine == simulator {
+	r.Values = manifest.Values
+	r.maelstrom = manifest.Engine == maelstrom
+	r.traceFlag = slices.ContainsFunc(manifest.Flags, func(flag string) bool {
+		return strings.HasPrefix(flag, "--trace")
+	})
+	if info, err := os.Stat(filepath.Join(r.Dir, RunFile)); err == nil && manifest.Engine == simulator {
 		r.simulated = info.ModTime().UnixNano()
 	}
-	if !says.Started.IsZero() {
-		r.started = says.Started.UnixNano()
+	if !manifest.Started.IsZero() {
+		r.started = manifest.Started.UnixNano()
 	}
 	return nil
 }
@@ -224,7 +235,7 @@ func CompareNames(a, b string) int {
 	return strings.Compare(a, b)
 }
 
-// eachLine calls f for the lines of a file, as [lines.next] has them.
+// eachLine calls each for every line of a file, with the results of [lines.next].
 func (r *Run) eachLine(path string, each func(line []byte, whole bool) error) error {
 	return r.eachLogLine(path, func(line, _ []byte, whole bool) error { return each(line, whole) })
 }
@@ -236,6 +247,7 @@ func (r *Run) eachLogLine(path string, each func(line, following []byte, whole b
 		return fmt.Errorf("read a trace: %w", err)
 	}
 	defer file.Close()
+
 	in := newLines(interruptible{r.ctx, file}, readBytes)
 	for {
 		line, whole, err := in.next()
@@ -262,7 +274,8 @@ func (r *Run) Inferred() bool { return r.untraced || r.actorsOnly }
 // Virtual reports whether the run used the simulator's virtual time, so that its seed determines every record.
 func (r *Run) Virtual() bool {
 	sinceEpoch := time.Unix(0, r.began).Sub(actor.NewSimulator(0).Now())
-	return r.simulated != 0 || r.held != nil || sinceEpoch >= 0 && sinceEpoch < 24*time.Hour
+	beganNearEpoch := sinceEpoch >= 0 && sinceEpoch < 24*time.Hour
+	return r.simulated != 0 || r.held != nil || beganNearEpoch
 }
 
 // Start returns the start of the run, in ns since 1970. [Record.At] and the times in the history and the journal are

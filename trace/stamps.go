@@ -10,8 +10,8 @@ import (
 	"eddy/internal/text/logline"
 )
 
-// stamps holds the stamped lines of one log. They are written synchronously with exact times, so each of the other lines
-// was written between the two around it.
+// stamps holds the stamped lines of one log. They are written synchronously with exact times, so each of the other
+// lines was written between the two stamped lines around it.
 type stamps []stampedLine
 
 type stampedLine struct {
@@ -20,7 +20,7 @@ type stampedLine struct {
 	handler uint64 // a hash of the actor and the cause; 0 if the line has no cause
 }
 
-// stampsOf ignores an error, which the caller's own pass over the log reports.
+// stampsOf returns the stamped lines of a log. It ignores an error, which the caller's own pass over the log reports.
 func (r *Run) stampsOf(path string) stamps {
 	all := stamps{}
 	seed := maphash.MakeSeed()

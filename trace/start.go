@@ -9,21 +9,21 @@ import (
 	"eddy/trace/internal/plaintext"
 )
 
-// Of each log so many lines, and of the journal so many messages, are read to find the start: a node's init comes
-// first.
+// These constants limit the number of lines of each log, and the number of messages of the journal, that are read to
+// find the start of a run. They can be small, because a node's init comes first.
 const (
 	startLinesMax    = 64
 	startMessagesMax = 100_000
 )
 
-// findStart finds out when the run began. The network's journal counts from there, and the logs have the time of day.
-// run.json has it. Otherwise, both have the init of each node. A log has it later, by the start of the process, so the
-// least difference counts.
+// findStart determines when the run began. The times in the network's journal are relative to that moment, but the logs
+// have the time of day. The start is taken from run.json if possible, and is otherwise inferred from the nodes' inits.
 func (r *Run) findStart() error {
 	inits, first, firstMetrics, err := r.initTimes()
 	if err != nil {
 		return err
 	}
+
 	if first == math.MaxInt64 {
 		r.untraced = r.Messages != "" // there are no records
 		r.began = cmp.Or(r.started, firstMetrics)
@@ -32,6 +32,7 @@ func (r *Run) findStart() error {
 		}
 		return nil
 	}
+
 	if len(inits) == 0 && r.Messages != "" {
 		found, err := r.recordsMessages()
 		if err != nil {
@@ -39,17 +40,28 @@ func (r *Run) findStart() error {
 		}
 		r.actorsOnly = !found
 	}
+
 	if r.started != 0 {
 		r.began = r.started
 		return nil
 	}
 	r.began = first
-	least, messages := int64(math.MaxInt64), 0
-	sent := make(map[int64]bool) // inits, by the network's number
-	err = r.EachMessage(func(m *Message) error {
-		if messages++; len(inits) == 0 || messages > startMessagesMax {
+	return r.alignInits(inits)
+}
+
+// alignInits sets the start of the run by comparing the times at which the nodes recorded their inits with the times
+// in the journal. A log has the init later than the journal, by the time that the process took to start, so the
+// smallest difference counts. If no init is found, the start is unchanged. alignInits modifies inits.
+func (r *Run) alignInits(inits map[string]int64) error {
+	least := int64(math.MaxInt64)
+	messages := 0
+	sent := make(map[int64]bool) // the network's sequence numbers of the inits
+	err := r.EachMessage(func(m *Message) error {
+		messages++
+		if len(inits) == 0 || messages > startMessagesMax {
 			return errStop
 		}
+
 		if m.Kind == MessageSent && string(jsontext.Field(m.Body, "type")) == `"init"` {
 			sent[m.ID] = true
 		}
@@ -59,6 +71,7 @@ func (r *Run) findStart() error {
 		}
 		return nil
 	})
+
 	if least != math.MaxInt64 {
 		r.began = least
 	}
@@ -94,7 +107,7 @@ func timeOfLine(p *parser, line []byte) (ns int64, found bool) {
 	return t.UnixNano(), found
 }
 
-// recordsMessages reports whether one of the first records is of a message that entered or left a node.
+// recordsMessages reports whether one of the first records describes a message that entered or left a node.
 func (r *Run) recordsMessages() (found bool, err error) {
 	records := 0
 	_, err = r.Records(func(e *Record) error {
@@ -108,23 +121,32 @@ func (r *Run) recordsMessages() (found bool, err error) {
 	return found, err
 }
 
-// initTimes reads the head of each log: when each node recorded its init, the time of the first record, and the
-// start of the first interval with metrics, or 0.
+// initTimes reads the head of each log. It returns the time at which each node recorded its init, the time of the first
+// record or math.MaxInt64, and the start of the first interval with metrics or 0.
 func (r *Run) initTimes() (inits map[string]int64, first, firstMetrics int64, err error) {
-	inits, first = make(map[string]int64), math.MaxInt64
+	inits = make(map[string]int64)
+	first = math.MaxInt64
 	p := newParser()
+	e := &p.record
+
 	for _, path := range r.Logs {
 		lines := 0
 		err := r.eachLine(path, func(line []byte, _ bool) error {
-			kind, e := p.parse(line), &p.record
-			if kind == lineLog || kind == lineForeign && r.traceFlag {
+			kind := p.parse(line)
+			mayPrecedeTrace := kind == lineForeign && r.traceFlag
+			if kind == lineLog || mayPrecedeTrace {
 				return nil // Records are written in batches, so any number of log lines may precede the first.
 			}
-			if lines++; lines > startLinesMax {
+			lines++
+			if lines > startLinesMax {
 				return errStop
 			}
-			if kind == lineMetrics && (firstMetrics == 0 || e.Time-int64(p.interval) < firstMetrics) {
-				firstMetrics = e.Time - int64(p.interval)
+
+			if kind == lineMetrics {
+				began := e.Time - int64(p.interval)
+				if firstMetrics == 0 || began < firstMetrics {
+					firstMetrics = began
+				}
 			}
 			if kind != lineRecord {
 				return nil

@@ -19,8 +19,10 @@ func unwrap(line []byte) []byte {
 			line = bytes.TrimRight([]byte(stored.Log), "\r\n")
 		}
 	}
+
 	if !beginsObject(line) {
-		line = line[max(0, bytes.Index(line[:min(len(line), prefixBytesMax)], []byte(`{"`))):]
+		start := bytes.Index(line[:min(len(line), prefixBytesMax)], []byte(`{"`))
+		line = line[max(0, start):]
 	}
 	return bytes.TrimSuffix(line, []byte("\x1b[0m"))
 }

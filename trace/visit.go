@@ -18,7 +18,7 @@ type Tally struct {
 	Silent   []string `json:"silent"`    // nodes that logged no trace records
 }
 
-// errStop ends a reading early. The caller does not see it.
+// errStop stops an iteration early. It is not returned to the caller.
 var errStop = errors.New("stop")
 
 // Visitor holds the functions to which [Run.Visit] passes the lines of the logs. Any of them may be nil.
@@ -29,8 +29,8 @@ type Visitor struct {
 	// Line gets every line that is neither a record nor empty, as [Record.Log] describes it. It is intended for Eddy's
 	// own analyses.
 	Line func(e *Record) error
-	// PlaceFrom is the lowest level of the lines for which Line needs a position among the messages. Finding one may take
-	// a pass over the network's journal.
+	// PlaceFrom is the lowest level of the lines for which Line needs a position among the messages. Finding one may
+	// take a pass over the network's journal.
 	PlaceFrom logline.Level
 	// Text gets every line that is not a record, as it was written, with its number in the log of a node. e is nil
 	// unless the line is a log line or has metrics.
@@ -85,8 +85,10 @@ func (r *Run) visit(v Visitor, incomplete map[string]bool) (t Tally, err error) 
 	if !r.Inferred() || v.Record == nil {
 		return t, nil
 	}
+
 	derived, err := r.recordsOfJournal(nil, v.Record)
-	if t.Records += derived.Records; r.untraced {
+	t.Records += derived.Records
+	if r.untraced {
 		t = Tally{Bytes: derived.Bytes, Records: derived.Records, Foreign: t.Foreign}
 	}
 	return t, err
@@ -97,7 +99,7 @@ func (r *Run) LogRecords(path string, each func(e *Record) error) error {
 	return r.readLog(r.newLogReader(path, newParser(), nil), &Tally{}, Visitor{Record: each}, nil)
 }
 
-// readLog visits one log. If that is missing records, it adds the path to incomplete, unless that is nil.
+// readLog visits one log. If records are missing from it and incomplete is not nil, it adds the path to incomplete.
 func (r *Run) readLog(reader *logReader, t *Tally, v Visitor, incomplete map[string]bool) error {
 	reader.skipsPlain = v.Line == nil
 	reader.placer.from = v.PlaceFrom

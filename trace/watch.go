@@ -19,7 +19,7 @@ import (
 // Watcher reads the logs of a run while its nodes write them. It is not safe for concurrent use.
 type Watcher struct {
 	paths     []string
-	dir       string                 // the run's directory with links resolved; empty if individual log files are watched
+	dir       string                 // the run's directory with links resolved; empty for individual log files
 	began     int64                  // the start of the run in ns since 1970; 0 until it is known
 	logs      map[string]*watchedLog // by path
 	changed   time.Time              // the latest modification of a log
@@ -49,7 +49,9 @@ func Watch(paths ...string) (*Watcher, error) {
 	if err := r.locate(paths); err != nil {
 		return nil, err
 	}
-	if w.dir = r.Dir; w.dir != "" {
+
+	w.dir = r.Dir
+	if w.dir != "" {
 		info, err := os.Stat(filepath.Join(w.dir, RunFile))
 		if err == nil {
 			w.changed = info.ModTime()
@@ -60,7 +62,9 @@ func Watch(paths ...string) (*Watcher, error) {
 	}
 	w.maelstrom = r.maelstrom
 	w.pending = r.maelstrom && r.started == 0
-	if slices.SortFunc(r.Logs, CompareNames); len(r.Logs) > 0 && r.started == 0 {
+
+	slices.SortFunc(r.Logs, CompareNames)
+	if len(r.Logs) > 0 && r.started == 0 {
 		if err := r.findStart(); err != nil {
 			return nil, err
 		}
@@ -99,7 +103,8 @@ func (w *Watcher) awaitsStart() bool {
 			w.changed = info.ModTime()
 		}
 	}
-	running := w.Running() // first, because the start is stored before the results
+
+	running := w.Running() // Check this first, because the start is stored before the results.
 	r := &Run{}
 	if r.find(w.dir) == nil && r.started != 0 {
 		w.began = r.started
@@ -133,8 +138,8 @@ func (w *Watcher) Poll(record func(e *Record), metrics func(m *MetricsLine)) err
 	})
 }
 
-// PollAllLines is like [Watcher.Poll], but passes plain lines instead of metrics, as [Run.MergedWithAllLines] does. Such
-// a line has a time only if the test bench has already stored it. It is intended for Eddy's own analyses.
+// PollAllLines is like [Watcher.Poll], but passes plain lines instead of metrics, as [Run.MergedWithAllLines] does.
+// Such a line has a time only if the test bench has already stored it. It is intended for Eddy's own analyses.
 func (w *Watcher) PollAllLines(each func(e *Record)) error {
 	return w.poll(false, func(_ *logReader, kind lineKind) {
 		if e := &w.parser.record; kind == lineRecord || kind == lineLog || e.Log.IsListed() {
@@ -180,6 +185,7 @@ func (w *Watcher) read(path string, each func(reader *logReader, line, following
 		return err
 	}
 	defer file.Close()
+
 	info, err := file.Stat()
 	if err != nil {
 		return err
@@ -213,6 +219,7 @@ func (w *Watcher) read(path string, each func(reader *logReader, line, following
 	if err != nil || size == 0 {
 		return err
 	}
+
 	in := newLines(io.NewSectionReader(file, start, size), int(min(size+16, readBytes)))
 	for {
 		line, _, err := in.next()

@@ -22,6 +22,7 @@ func timeOf(value []byte) int64 {
 		}
 		return 0
 	}
+
 	n, _ := strconv.ParseFloat(string(value), 64)
 	switch {
 	case n < 1e11:

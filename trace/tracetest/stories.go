@@ -10,35 +10,48 @@ import (
 	"eddy/trace"
 )
 
-// StoryRecords is a small run by hand: client c1 gives n1 the value 7, which goes to n2 at the second try and never to n3, to
-// which it was sent once.
+// StoryRecords holds the records of a small hand-written run. Client c1 gives n1 the value 7, which reaches n2 at the
+// second attempt. It is sent to n3 only once, and never arrives there.
 var StoryRecords = map[string]string{
 	"n1": lines(
-		`"time":1000,"event":"receive","actor":"stdin","type":"init","id":"c0/1","src":"c0","clock":1,"body":{"type":"init","msg_id":1}`,
+		`"time":1000,"event":"receive","actor":"stdin","type":"init","id":"c0/1","src":"c0","clock":1,`+
+			`"body":{"type":"init","msg_id":1}`,
 		`"time":1000,"event":"spawn","actor":"gossip/link/n2"`,
 		`"time":1000,"event":"spawn","actor":"gossip/link/n3"`,
-		`"time":1100,"event":"receive","actor":"stdin","type":"broadcast","id":"c1/5","src":"c1","clock":2,"body":{"type":"broadcast","msg_id":5,"message":7}`,
+		`"time":1100,"event":"receive","actor":"stdin","type":"broadcast","id":"c1/5","src":"c1","clock":2,`+
+			`"body":{"type":"broadcast","msg_id":5,"message":7}`,
 		`"time":1100,"event":"state","actor":"gossip","cause":"c1/5","clock":3,"about":"learned","value":"7"`,
 		`"time":1100,"event":"receive","actor":"gossip","type":"broadcast","id":"c1/5","depth":1,"took_ns":5,"clock":3`,
-		`"time":1105,"event":"receive","actor":"gossip/link/n2","type":"gossip.offer","id":"n1:1","cause":"c1/5","from":"gossip","depth":2,"waited_ns":40,"took_ns":3,"clock":4`,
-		`"time":1106,"event":"receive","actor":"gossip/link/n3","type":"gossip.offer","id":"n1:2","cause":"c1/5","from":"gossip","depth":1,"waited_ns":10,"took_ns":3,"clock":5`,
-		`"time":1110,"event":"send","actor":"stdout","type":"gossip","id":"n1/1","cause":"n1:1","from":"gossip/link/n2","dest":"n2","clock":6,"body":{"type":"gossip","first":1,"values":[7]}`,
-		`"time":1111,"event":"send","actor":"stdout","type":"gossip","id":"n1/2","cause":"n1:2","from":"gossip/link/n3","dest":"n3","clock":7,"body":{"type":"gossip","first":1,"values":[7]}`,
-		`"time":2000,"event":"tick","actor":"gossip/link/n2","type":"gossip.timer","id":"n1:3","cause":"n1:1","clock":8`,
-		`"time":2000,"event":"retry","actor":"gossip/link/n2","cause":"n1:3","clock":8,"about":"sent","peer":"n2","first":1,"last":1`,
-		`"time":2001,"event":"send","actor":"stdout","type":"gossip","id":"n1/3","cause":"n1:3","from":"gossip/link/n2","dest":"n2","clock":9,"body":{"type":"gossip","first":1,"values":[7]}`,
+		`"time":1105,"event":"receive","actor":"gossip/link/n2","type":"gossip.offer","id":"n1:1","cause":"c1/5",`+
+			`"from":"gossip","depth":2,"waited_ns":40,"took_ns":3,"clock":4`,
+		`"time":1106,"event":"receive","actor":"gossip/link/n3","type":"gossip.offer","id":"n1:2","cause":"c1/5",`+
+			`"from":"gossip","depth":1,"waited_ns":10,"took_ns":3,"clock":5`,
+		`"time":1110,"event":"send","actor":"stdout","type":"gossip","id":"n1/1","cause":"n1:1",`+
+			`"from":"gossip/link/n2","dest":"n2","clock":6,"body":{"type":"gossip","first":1,"values":[7]}`,
+		`"time":1111,"event":"send","actor":"stdout","type":"gossip","id":"n1/2","cause":"n1:2",`+
+			`"from":"gossip/link/n3","dest":"n3","clock":7,"body":{"type":"gossip","first":1,"values":[7]}`,
+		`"time":2000,"event":"tick","actor":"gossip/link/n2","type":"gossip.timer","id":"n1:3","cause":"n1:1",`+
+			`"clock":8`,
+		`"time":2000,"event":"retry","actor":"gossip/link/n2","cause":"n1:3","clock":8,`+
+			`"about":"sent","peer":"n2","first":1,"last":1`,
+		`"time":2001,"event":"send","actor":"stdout","type":"gossip","id":"n1/3","cause":"n1:3",`+
+			`"from":"gossip/link/n2","dest":"n2","clock":9,"body":{"type":"gossip","first":1,"values":[7]}`,
 	),
 	"n2": lines(
-		`"time":1000,"event":"receive","actor":"stdin","type":"init","id":"c2/1","src":"c2","clock":1,"body":{"type":"init","msg_id":1}`,
-		`"time":2100,"event":"receive","actor":"stdin","type":"gossip","id":"n1/3","src":"n1","clock":10,"body":{"type":"gossip","first":1,"values":[7],"eddy":"n1/3@9"}`,
+		`"time":1000,"event":"receive","actor":"stdin","type":"init","id":"c2/1","src":"c2","clock":1,`+
+			`"body":{"type":"init","msg_id":1}`,
+		`"time":2100,"event":"receive","actor":"stdin","type":"gossip","id":"n1/3","src":"n1","clock":10,`+
+			`"body":{"type":"gossip","first":1,"values":[7],"eddy":"n1/3@9"}`,
 		`"time":2100,"event":"state","actor":"gossip","cause":"n1/3","clock":11,"about":"learned","value":"7"`,
 		`"time":2100,"event":"receive","actor":"gossip","type":"gossip","id":"n1/3","depth":1,"clock":11`,
 	),
 	"n3": lines(
-		`"time":1000,"event":"receive","actor":"stdin","type":"init","id":"c3/1","src":"c3","clock":1,"body":{"type":"init","msg_id":1}`,
+		`"time":1000,"event":"receive","actor":"stdin","type":"init","id":"c3/1","src":"c3","clock":1,` +
+			`"body":{"type":"init","msg_id":1}`,
 	),
 }
 
+// StoryJournal is the network's journal of the run that [StoryRecords] describes.
 const StoryJournal = `{"time":0,"type":"send","id":0,"src":"c0","dest":"n1","body":{"type":"init","msg_id":1}}
 {"time":0,"type":"recv","id":0,"src":"c0","dest":"n1"}
 {"time":90,"type":"send","id":1,"src":"c1","dest":"n1","body":{"type":"broadcast","msg_id":5,"message":7}}
@@ -51,15 +64,16 @@ const StoryJournal = `{"time":0,"type":"send","id":0,"src":"c0","dest":"n1","bod
 {"time":1100,"type":"recv","id":4,"src":"n1","dest":"n2"}
 `
 
-// lines makes records of what follows the node in each.
+// lines joins records, one on each line. They have no braces and no node; [Told] adds those.
 func lines(records ...string) string { return strings.Join(records, "\n") }
 
+// Story returns the run of [StoryRecords] with the given journal.
 func Story(t *testing.T, journal string) *trace.Run {
 	t.Helper()
 	return Told(t, StoryRecords, journal)
 }
 
-// Told is a run of such records, which are completed with their nodes.
+// Told returns a run with the given records, which have the form of [StoryRecords]. It adds the node to each record.
 func Told(t *testing.T, records map[string]string, journal string) *trace.Run {
 	t.Helper()
 	logs := make(map[string]string)
@@ -74,7 +88,7 @@ func Told(t *testing.T, records map[string]string, journal string) *trace.Run {
 	return RunOf(t, logs, journal)
 }
 
-// Untraced is a run of which there is only the network's journal. Lines are "ms kind id src dest body-or-why".
+// Untraced returns a run that has only the network's journal. Each line has the form "ms kind id src dest body-or-why".
 func Untraced(t *testing.T, lines ...string) *trace.Run {
 	t.Helper()
 	var text strings.Builder
@@ -89,6 +103,7 @@ func Untraced(t *testing.T, lines ...string) *trace.Run {
 		}
 		text.WriteString("}\n")
 	}
+
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "messages.jsonl"), []byte(text.String()), 0o644); err != nil {
 		t.Fatal(err)
@@ -96,6 +111,7 @@ func Untraced(t *testing.T, lines ...string) *trace.Run {
 	if err := os.WriteFile(filepath.Join(dir, "run.json"), []byte(`{"values":["message"]}`), 0o644); err != nil {
 		t.Fatal(err)
 	}
+
 	r, err := trace.Open(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -103,7 +119,8 @@ func Untraced(t *testing.T, lines ...string) *trace.Run {
 	return r
 }
 
-// Gossiped is a value that n1 is given, sends n2 within an object's keys, and n3 in vain.
+// Gossiped returns a run in which n1 receives a value and sends it on as the key of an object. The message to n2
+// arrives, and the message to n3 is lost.
 func Gossiped(t *testing.T) *trace.Run {
 	return Untraced(t,
 		`1 send 0 c1 n1 {"type":"init","msg_id":1,"node_id":"n1"}`, `1 recv 0 c1 n1`,
@@ -112,7 +129,8 @@ func Gossiped(t *testing.T) *trace.Run {
 		`2 send 3 n3 c3 {"type":"init_ok","in_reply_to":1}`, `2 recv 3 n3 c3`,
 		`5 send 4 c4 n1 {"type":"broadcast","message":77,"msg_id":9}`, `5 recv 4 c4 n1`,
 		`5 send 5 n1 c4 {"type":"broadcast_ok","in_reply_to":9}`, `5 recv 5 n1 c4`,
-		`6 send 6 n1 n2 {"type":"sync","state":{"77":{"at":3}}}`, `6 send 7 n1 n3 {"type":"sync","state":{"77":{"at":3}}}`,
+		`6 send 6 n1 n2 {"type":"sync","state":{"77":{"at":3}}}`,
+		`6 send 7 n1 n3 {"type":"sync","state":{"77":{"at":3}}}`,
 		`30 lost 7 n1 n3 partition`, `31 recv 6 n1 n2`, `32 send 8 n2 n1 {"type":"ack"}`, `33 recv 8 n2 n1`,
 		`90 send 9 n1 n2 {"type":"heartbeat"}`, `91 recv 9 n1 n2`,
 	)

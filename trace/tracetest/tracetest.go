@@ -9,13 +9,14 @@ import (
 	"eddy/trace"
 )
 
-// RunOf makes the directory of a run of logs, by node, and a journal.
+// RunOf writes the given log of each node and the journal to a temporary directory, and opens it as a run.
 func RunOf(t *testing.T, logs map[string]string, journal string) *trace.Run {
 	t.Helper()
 	dir := t.TempDir()
 	if err := os.Mkdir(filepath.Join(dir, "node-logs"), 0o755); err != nil {
 		t.Fatal(err)
 	}
+
 	write := func(name, text string) {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
 			t.Fatal(err)
@@ -27,6 +28,7 @@ func RunOf(t *testing.T, logs map[string]string, journal string) *trace.Run {
 	if journal != "" {
 		write("messages.jsonl", journal)
 	}
+
 	r, err := trace.Open(dir)
 	if err != nil {
 		t.Fatal(err)

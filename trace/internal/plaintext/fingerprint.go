@@ -2,8 +2,8 @@ package plaintext
 
 import "bytes"
 
-// Fingerprint identifies a message by its addresses, its msg_id and its in_reply_to. It is the sum of a hash for each of
-// those fields, so it depends neither on their order nor on the notation in which a language prints them.
+// Fingerprint identifies a message by its addresses, its msg_id and its in_reply_to. It is the sum of a hash for each
+// of those fields, so it depends neither on their order nor on the notation in which a language prints them.
 type Fingerprint struct {
 	Sum   uint64
 	HasID bool // the message has a msg_id or an in_reply_to; without one, many messages share the sum
@@ -18,7 +18,10 @@ const (
 )
 
 var fieldNames = [...][]byte{
-	srcField: []byte("src"), destField: []byte("dest"), idField: []byte("msg_id"), replyField: []byte("in_reply_to"),
+	srcField:   []byte("src"),
+	destField:  []byte("dest"),
+	idField:    []byte("msg_id"),
+	replyField: []byte("in_reply_to"),
 }
 
 // FingerprintOf returns the fingerprint of a message.

@@ -30,7 +30,8 @@ var (
 		"from \\S.*:\\d+:in [`'].*" + `|File ".*", line \d+.*)$`)
 
 	// remark matches the other lines that a runtime writes within or after a stack trace, such as Go's registers.
-	remark = lazy.Regexp(`^(\.\.\..* frames elided\.\.\.|[a-z][a-z0-9]{1,5} +0x[0-9a-f]+|-----|note: .*RUST_BACKTRACE.*|` +
+	remark = lazy.Regexp(`^(\.\.\..* frames elided\.\.\.|[a-z][a-z0-9]{1,5} +0x[0-9a-f]+|-----|` +
+		`note: .*RUST_BACKTRACE.*|` +
 		`During handling of the above exception.*|The above exception was the direct cause.*)$`)
 )
 

@@ -1,8 +1,8 @@
 // Package position finds where a line of a log stands among the messages of its node, without a clock.
 //
-// Maelstrom's libraries log each message that they receive or send, and the network's journal has the same messages with
-// their times. A line was therefore written after the last message that the log has repeated, and before the next one
-// that the node sent. The next one that it received is no bound, because a message may wait in the node's input.
+// Maelstrom's libraries log each message that they receive or send, and the network's journal has the same messages
+// with their times. A line was therefore written after the last message that the log has repeated, and before the next
+// one that the node sent. The next one that it received is no bound, because a message may wait in the node's input.
 //
 // The repetitions are matched to the journal by their fingerprints, and not just counted. A program may log only some
 // messages or log one twice, and a node that is killed never reads those that were waiting.
@@ -101,7 +101,8 @@ func (t *Tracker) Bounds(m *Messages) (b Bounds, known bool) {
 	}
 	t.pending = t.pending[:0]
 
-	received, sent := &m.lists[plaintext.Received], &m.lists[plaintext.Sent]
+	received := &m.lists[plaintext.Received]
+	sent := &m.lists[plaintext.Sent]
 	if t.beyond || len(received.sums) == 0 {
 		return b, false
 	}
