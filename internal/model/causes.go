@@ -18,9 +18,9 @@ const RPC = "rpc"
 // Causes links each message between a node's actors to the message whose handler sent it. In a live node, each actor
 // writes its records in batches, so a cause may follow its effect in the log. Queries therefore need all records.
 type Causes struct {
-	series   map[string]*series // by prefix
-	callers  map[id]string      // by the message that began a call, the actor that sent it to the actor rpc
-	requests map[id]request     // by the message that made the actor rpc send a request
+	series   map[string]*series // keyed by prefix
+	callers  map[id]string      // for each message that began a call, the actor that sent it to the actor rpc
+	requests map[id]request     // the request that each message made the actor rpc send
 	replies  map[request]id     // the first reply to each request; the zero value after a timeout
 }
 
@@ -51,18 +51,26 @@ type request struct {
 }
 
 func newCauses() *Causes {
-	return &Causes{series: make(map[string]*series), callers: make(map[id]string), requests: make(map[id]request), replies: make(map[request]id)}
+	return &Causes{
+		series:   make(map[string]*series),
+		callers:  make(map[id]string),
+		requests: make(map[id]request),
+		replies:  make(map[request]id),
+	}
 }
 
 func (c *Causes) idOf(text []byte) id {
 	if len(text) == 0 {
 		return id{}
 	}
+
 	prefix := text[:bytes.LastIndexAny(text, "./:-")+1]
 	number, err := strconv.ParseInt(string(text[len(prefix):]), 10, 64)
 	if err != nil {
-		prefix, number = text, -1
+		prefix = text
+		number = -1
 	}
+
 	s := c.series[string(prefix)]
 	if s == nil {
 		s = &series{prefix: string(prefix)}
@@ -88,7 +96,9 @@ func (c *Causes) add(e *trace.Record) {
 			c.replies[q] = reply
 		}
 	}
-	switch isInput := bytes.IndexByte(e.ID, '/') >= 0; {
+
+	isInput := bytes.IndexByte(e.ID, '/') >= 0
+	switch {
 	case e.Actor == trace.Stdout && e.From == RPC:
 		c.requests[c.idOf(e.Cause)] = numberIn("msg_id")
 	case e.Actor == RPC && e.Kind == trace.Timeout && len(e.ID) == 0:
@@ -96,32 +106,46 @@ func (c *Causes) add(e *trace.Record) {
 	case e.Actor == RPC && isInput:
 		ended(numberIn("in_reply_to"), c.idOf(e.ID))
 	case e.Handled() && len(e.ID) > 0 && !isInput:
-		own := c.idOf(e.ID)
-		next, s := step{number: own.number, isAnswer: e.From == RPC}, own.series
-		// Each tick of a periodic timer causes the next one. The timers of rpc belong to a single call.
-		if e.Kind != trace.Tick || e.Actor == RPC {
-			next.cause = c.idOf(e.Cause)
-		}
-		if e.Actor == RPC && e.Kind == trace.Receive && e.From != "" {
-			c.callers[own] = e.From
-		}
-		s.unsorted = s.unsorted || len(s.steps) > 0 && s.steps[len(s.steps)-1].number > own.number
-		s.actor, s.steps = e.Actor, append(s.steps, next)
+		c.addStep(e)
 	}
 }
 
-// causeOf returns the cause of a message between actors. The record of the answer to a call names the call, but it is
-// the reply that has caused it, if there was one.
+// addStep records a message between actors, given the record of its handler.
+func (c *Causes) addStep(e *trace.Record) {
+	own := c.idOf(e.ID)
+	next := step{number: own.number, isAnswer: e.From == RPC}
+	// Each tick of a periodic timer causes the next one. The timers of rpc belong to a single call.
+	if e.Kind != trace.Tick || e.Actor == RPC {
+		next.cause = c.idOf(e.Cause)
+	}
+	if e.Actor == RPC && e.Kind == trace.Receive && e.From != "" {
+		c.callers[own] = e.From
+	}
+
+	s := own.series
+	if n := len(s.steps); n > 0 && s.steps[n-1].number > own.number {
+		s.unsorted = true
+	}
+	s.actor = e.Actor
+	s.steps = append(s.steps, next)
+}
+
+// causeOf returns the cause of a message between actors. The record of the result of a call names the call as its
+// cause, but causeOf returns the reply instead, if there was one.
 func (c *Causes) causeOf(i id) (cause id, isInternal bool) {
 	s := i.series
 	if s.unsorted {
 		slices.SortStableFunc(s.steps, func(a, b step) int { return cmp.Compare(a.number, b.number) })
 		s.unsorted = false
 	}
-	at, found := slices.BinarySearchFunc(s.steps, i.number, func(s step, n int64) int { return cmp.Compare(s.number, n) })
+
+	at, found := slices.BinarySearchFunc(s.steps, i.number, func(s step, n int64) int {
+		return cmp.Compare(s.number, n)
+	})
 	if !found {
 		return id{}, false
 	}
+
 	cause = s.steps[at].cause
 	for n := 0; s.steps[at].isAnswer && n < chainMax; n++ { // A call may consist of several requests.
 		reply := c.replies[c.requests[cause]]
@@ -140,7 +164,8 @@ const chainMax = 256
 // handled it. The actor is empty for a message that came from the network, which ends the chain. So does a timer.
 func (c *Causes) Chain(message string) iter.Seq2[string, string] {
 	return func(yield func(message, actor string) bool) {
-		for i, n := c.idOf([]byte(message)), 0; i.series != nil && n < chainMax; n++ {
+		i := c.idOf([]byte(message))
+		for n := 0; i.series != nil && n < chainMax; n++ {
 			cause, isInternal := c.causeOf(i)
 			actor := ""
 			if isInternal {
@@ -192,7 +217,8 @@ func (c *Causes) originOf(i id) string {
 
 // OriginOf returns the origin of the message that a record or a log line belongs to.
 func (c *Causes) OriginOf(e *trace.Record) string {
-	if e.Level == "" && (e.Handled() || e.Actor == trace.Stdin && len(e.ID) > 0) {
+	isInput := e.Actor == trace.Stdin && len(e.ID) > 0
+	if e.Level == "" && (e.Handled() || isInput) {
 		return c.Origin(e.ID)
 	}
 	return c.Origin(e.Cause)

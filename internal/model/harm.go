@@ -12,7 +12,7 @@ import (
 // harm records the links and the nodes whose messages each fault has affected.
 type harm struct {
 	all  faults.List
-	hits []map[link]time.Duration // by fault, the time of the first hit on each link; see hit
+	hits []map[link]time.Duration // for each fault, the time of the first hit on each link; see hit
 
 	next int   // the first fault that has not been near yet
 	near []int // the faults within margin of the current line of the journal
@@ -63,10 +63,12 @@ func (h *harm) sent(m *trace.Message) {
 	if wire.IsClient(m.Src) || wire.IsClient(m.Dest) {
 		return
 	}
+
 	for _, i := range h.near {
 		f := &h.all[i]
 		delaysAll := len(f.Nodes) == 0 && f.Kind != faults.Loss && f.Hinders(m.Src, m.Dest)
-		if distance(f, m.At) == 0 && (delaysAll || f.Kind == faults.Pause && f.Touches(m.Dest)) {
+		pausesDest := f.Kind == faults.Pause && f.Touches(m.Dest)
+		if distance(f, m.At) == 0 && (delaysAll || pausesDest) {
 			h.hit(i, m)
 		}
 	}
@@ -85,34 +87,48 @@ func (h *harm) repeated(m *trace.Message) {
 func (h *harm) lost(m *trace.Message) int {
 	best := -1
 	for _, i := range h.near {
-		f, explains := &h.all[i], false
-		switch m.Why {
-		case trace.LostInPartition:
-			explains = f.Cuts(m.Src, m.Dest)
-		case trace.LostWithNode:
-			explains = isKill(f) && f.Touches(m.Dest)
-		case trace.LostOnTheWay: // Outside a fault and the action lose, --p-loss has lost it.
-			explains = (f.Kind == faults.Loss || f.Kind == "lose" && f.Touches(m.Src)) && distance(f, m.At) == 0
+		f := &h.all[i]
+		if !explainsLoss(f, m) {
+			continue
 		}
-		if explains && (best < 0 || distance(f, m.At) < distance(&h.all[best], m.At)) {
+		if best < 0 || distance(f, m.At) < distance(&h.all[best], m.At) {
 			best = i
 		}
 	}
+
 	if best >= 0 {
 		h.hit(best, m)
 	}
 	return best
 }
 
+// explainsLoss reports whether a fault may have lost a message, given the reason in the journal.
+func explainsLoss(f *faults.Fault, m *trace.Message) bool {
+	switch m.Why {
+	case trace.LostInPartition:
+		return f.Cuts(m.Src, m.Dest)
+	case trace.LostWithNode:
+		return isKill(f) && f.Touches(m.Dest)
+	case trace.LostOnTheWay:
+		// A loss outside a fault and outside the action lose is due to --p-loss.
+		losesFromSrc := f.Kind == "lose" && f.Touches(m.Src)
+		return (f.Kind == faults.Loss || losesFromSrc) && distance(f, m.At) == 0
+	}
+	return false
+}
+
 func isKill(f *faults.Fault) bool { return f.Kind == faults.Kill || f.Kind == faults.Retire }
 
-// hasHit reports whether a fault had hit a link by some time. Hits before the period of interest count, because a sender
-// that got no reply may have stopped trying. If the fault names nodes, or if the journal cannot show its hits, it is
-// enough that a hit is possible.
+// hasHit reports whether a fault had hit a link by some time. Hits before the period of interest count, because a
+// sender that got no reply may have stopped trying. If the fault names nodes, or if the journal cannot show its hits,
+// it is enough that a hit is possible.
 func (m *Run) hasHit(fault int, l link, until time.Duration, possible bool) bool {
 	f := &m.Faults[fault]
 	first, hit := m.readJournal().harm.hits[fault][l]
-	return hit && first <= until || possible && (namesNodes(f) || !m.showsHits(f))
+	if hit && first <= until {
+		return true
+	}
+	return possible && (namesNodes(f) || !m.showsHits(f))
 }
 
 func namesNodes(f *faults.Fault) bool { return len(f.Nodes) > 0 && f.Kind != faults.Partition }
@@ -121,7 +137,10 @@ func namesNodes(f *faults.Fault) bool { return len(f.Nodes) > 0 && f.Kind != fau
 // that open a connection.
 func (m *Run) showsHits(f *faults.Fault) bool {
 	j := m.readJournal()
-	return m.Files.Messages != "" && j.err == nil && !j.packets && (m.Files.Sampled == 0 || f.Until < m.Files.Sampled)
+	if m.Files.Messages == "" || j.err != nil || j.packets {
+		return false
+	}
+	return m.Files.Sampled == 0 || f.Until < m.Files.Sampled
 }
 
 // Affected reports whether the fault with an index had affected a node by some time.
@@ -147,7 +166,9 @@ func (m *Run) Affecting(node string, from, until time.Duration) faults.List {
 // Hindering returns the faults that lost or delayed the messages from src to dest during a period, or that kept one of
 // the two from working.
 func (m *Run) Hindering(src, dest string, from, until time.Duration) faults.List {
-	return m.During(from, until, func(i int) bool { return m.Faults[i].Hinders(src, dest) && m.hasHit(i, link{src, dest}, until, true) })
+	return m.During(from, until, func(i int) bool {
+		return m.Faults[i].Hinders(src, dest) && m.hasHit(i, link{src, dest}, until, true)
+	})
 }
 
 // Harmless reports whether the fault with an index is known to have affected no node and no message.

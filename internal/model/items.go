@@ -9,15 +9,15 @@ import (
 // Items describes things that every node should come to have, such as the values of a set or the entries of a log.
 type Items struct {
 	Nodes   []string
-	Outages [][]Outage // by the index of a node
+	Outages [][]Outage // indexed like Nodes
 	All     []Item     // in the order of their births
 	// Omitted is the number of further items, which are not followed because there are too many.
 	Omitted int
 
-	forgets []bool // by the index of a node, whether a second arrival shows that it had lost an item
+	forgets []bool // for each node, whether a second arrival shows that it had lost an item
 	durable bool   // whether the nodes restore their items from a journal
 
-	ends []time.Duration // by the index of an item, the end of its last gap; nil until it is needed
+	ends []time.Duration // for each item, the end of its last gap; nil until it is needed
 }
 
 // Item is one of [Items].
@@ -26,7 +26,8 @@ type Item struct {
 	Born     time.Duration // when the first node got it
 	Arrivals []Arrival     // sorted by node, and then by time
 	Missing  []int32       // the indices of the nodes that do not have it in the end, in order
-	// Void is set for a value that no node has in the end, and whose request was not acknowledged. No node owes it.
+	// Void is set for a value that no node has in the end, and whose request was not acknowledged. No node is required
+	// to have it.
 	Void bool
 }
 
@@ -59,20 +60,29 @@ func Outages(starts, stops []time.Duration) (all []Outage) {
 // NewItems returns the items that nodes have recorded, of which only the arrivals must be set. A node has an item in
 // the end if it got it after its last start, or at any time if it has a journal.
 func NewItems(nodes []string, outages [][]Outage, durable bool, all []Item) *Items {
-	s := &Items{Nodes: nodes, All: all, Outages: outages, durable: durable, forgets: slices.Repeat([]bool{true}, len(nodes))}
+	s := &Items{
+		Nodes:   nodes,
+		All:     all,
+		Outages: outages,
+		durable: durable,
+		forgets: slices.Repeat([]bool{true}, len(nodes)),
+	}
 	s.settle(func(_ *Item, _ int32, got bool) bool { return got })
 	return s
 }
 
-// settle sorts the items and finds the nodes that are missing each. has makes that decision; its last argument says
-// whether the arrivals show that the node has the item.
+// settle sorts the items and finds the nodes that are missing each of them. It calls has to decide whether a node has
+// an item. The argument got reports whether the arrivals show that it does.
 func (s *Items) settle(has func(item *Item, node int32, got bool) bool) {
 	for i := range s.All {
 		item := &s.All[i]
-		slices.SortFunc(item.Arrivals, func(a, b Arrival) int { return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.At, b.At)) })
+		slices.SortFunc(item.Arrivals, func(a, b Arrival) int {
+			return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.At, b.At))
+		})
 		if len(item.Arrivals) > 0 {
 			item.Born = slices.MinFunc(item.Arrivals, func(a, b Arrival) int { return cmp.Compare(a.At, b.At) }).At
 		}
+
 		s.eachNode(item, func(node int32, arrivals []Arrival) {
 			got := len(arrivals) > 0 && (s.durable || arrivals[len(arrivals)-1].At >= s.lastStart(node))
 			if !has(item, node, got) {
@@ -80,6 +90,7 @@ func (s *Items) settle(has func(item *Item, node int32, got bool) bool) {
 			}
 		})
 	}
+
 	slices.SortStableFunc(s.All, func(a, b Item) int { return cmp.Compare(a.Born, b.Born) })
 }
 
@@ -151,7 +162,8 @@ type Gap struct {
 // Unseen is the end of a gap that only a read shows. The item came in a form that was not recognised.
 const Unseen = Forever - 1
 
-// Gaps appends the gaps of an item to a list. The first gap of each node begins with the item's birth, and may be empty.
+// Gaps appends the gaps of an item to a list. The first gap of each node begins with the item's birth, and may be
+// empty.
 func (s *Items) Gaps(gaps []Gap, item *Item) []Gap {
 	s.eachNode(item, func(node int32, arrivals []Arrival) {
 		_, missing := slices.BinarySearch(item.Missing, node)
@@ -164,13 +176,18 @@ func (s *Items) Gaps(gaps []Gap, item *Item) []Gap {
 			if before > 0 {
 				gap.Until = min(gap.Until, arrivals[0].At)
 			}
+			arrivals = arrivals[before:]
+
 			// A node does not record what it restores from its disk. So a restart has lost the item only if the node
 			// gets it again, or is missing it in the end.
-			arrivals = arrivals[before:]
-			if lost := missing || len(arrivals) > 0 && s.forgets[node]; lost && gap.Until != Unseen && o.Up != Forever {
-				gaps, gap = append(gaps, gap), Gap{node, max(o.Down, gap.Until), Unseen}
+			getsItAgain := len(arrivals) > 0 && s.forgets[node]
+			lost := missing || getsItAgain
+			if lost && gap.Until != Unseen && o.Up != Forever {
+				gaps = append(gaps, gap)
+				gap = Gap{node, max(o.Down, gap.Until), Unseen}
 			}
 		}
+
 		if missing {
 			gap.Until = Forever
 		} else if len(arrivals) > 0 {
@@ -193,41 +210,53 @@ type Recovery struct {
 // CaughtUp returns the recovery from the state at a moment, such as the end of a fault. It ignores the nodes that are
 // down when the run ends.
 func (s *Items) CaughtUp(from time.Duration) Recovery {
-	var gaps []Gap
 	if s.ends == nil { // The end of each item's last gap lets most items be skipped.
-		s.ends = make([]time.Duration, len(s.All))
-		for i := range s.All {
-			gaps = s.Gaps(gaps[:0], &s.All[i])
-			for _, gap := range gaps {
-				s.ends[i] = max(s.ends[i], gap.Until)
-			}
-		}
+		s.findEnds()
 	}
-	r, without := Recovery{At: from}, make([]bool, len(s.Nodes))
+
+	r := Recovery{At: from}
+	without := make([]bool, len(s.Nodes))
+	var gaps []Gap
 	for i := 0; i < len(s.All) && s.All[i].Born <= from; i++ {
 		if s.ends[i] <= from || s.All[i].Void {
 			continue
 		}
+
 		missing := false
 		gaps = s.Gaps(gaps[:0], &s.All[i])
 		for _, gap := range gaps {
 			if gap.From > from || s.downInTheEnd(gap.Node) {
 				continue
 			}
-			if r.At = max(r.At, gap.Until); gap.Until == Forever {
-				missing, without[gap.Node] = true, true
+			r.At = max(r.At, gap.Until)
+			if gap.Until == Forever {
+				missing = true
+				without[gap.Node] = true
 			}
 		}
 		if missing {
 			r.Missing++
 		}
 	}
-	for node, is := range without {
-		if is {
+
+	for node, isWithout := range without {
+		if isWithout {
 			r.Without = append(r.Without, s.Nodes[node])
 		}
 	}
 	return r
+}
+
+// findEnds computes s.ends.
+func (s *Items) findEnds() {
+	s.ends = make([]time.Duration, len(s.All))
+	var gaps []Gap
+	for i := range s.All {
+		gaps = s.Gaps(gaps[:0], &s.All[i])
+		for _, gap := range gaps {
+			s.ends[i] = max(s.ends[i], gap.Until)
+		}
+	}
 }
 
 func (s *Items) downInTheEnd(node int32) bool {

@@ -27,47 +27,67 @@ type joiner struct {
 
 // mayHaveRequest is false for the operation with which a client of kafka crashes on purpose.
 func mayHaveRequest(op *Operation) bool {
-	return op.Invocation.F != "crash" || op.Completion != nil && op.Completion.Requested()
+	if op.Invocation.F != "crash" {
+		return true
+	}
+	return op.Completion != nil && op.Completion.Requested()
 }
 
 // join links requests and operations. Both must be in the order in which they began.
 func join(requests []*Request, operations []Operation, inexact bool) {
-	j := joiner{inexact: inexact, processes: make(map[int]*process), isName: make(map[string]bool), isType: make(map[string]bool)}
+	j := joiner{
+		inexact:   inexact,
+		processes: make(map[int]*process),
+		isName:    make(map[string]bool),
+		isType:    make(map[string]bool),
+	}
 	for i := range operations {
 		if op := &operations[i]; mayHaveRequest(op) {
-			if j.processes[op.Invocation.Process] == nil {
-				j.processes[op.Invocation.Process] = new(process)
-			}
-			p := j.processes[op.Invocation.Process]
-			p.operations, j.isName[op.Invocation.F] = append(p.operations, op), true
+			j.addOperation(op)
 		}
 	}
-	remaining := make(map[string][]*Request) // by client, the requests that have not been linked yet
+
+	remaining := make(map[string][]*Request) // for each client, the requests that have not been linked yet
 	for _, q := range requests {
-		remaining[q.Client], j.isType[q.Type] = append(remaining[q.Client], q), true
+		remaining[q.Client] = append(remaining[q.Client], q)
+		j.isType[q.Type] = true
 	}
-	owners := make(map[string]*process)
-	unclaimed := make(map[string][]*Operation) // by node, the operations of processes that have no client yet
+
+	owners := make(map[string]*process)        // the process of each client
+	unclaimed := make(map[string][]*Operation) // for each node, the operations of processes that have no client yet
 	for _, q := range requests {
 		for ; len(operations) > 0 && operations[0].Began <= q.Sent+j.slack(); operations = operations[1:] {
 			if op := &operations[0]; mayHaveRequest(op) && !j.processes[op.Invocation.Process].hasClient {
 				unclaimed[op.Node] = append(unclaimed[op.Node], op)
 			}
 		}
+
 		if p := owners[q.Client]; p == nil || !j.link(p, q) {
-			// Operations have no node if the run does not say which node a process used.
+			// Operations have no node if the run does not record which node a process used.
 			for _, node := range [...]string{q.Node, ""} {
 				unclaimed[node] = slices.DeleteFunc(unclaimed[node], func(op *Operation) bool {
 					return j.processes[op.Invocation.Process].hasClient || op.Ended < q.Sent-j.slack()
 				})
 				if p := j.choose(unclaimed[node], remaining[q.Client]); p != nil && j.link(p, q) {
-					p.hasClient, owners[q.Client] = true, p
+					p.hasClient = true
+					owners[q.Client] = p
 					break
 				}
 			}
 		}
 		remaining[q.Client] = remaining[q.Client][1:]
 	}
+}
+
+// addOperation adds an operation to its process.
+func (j *joiner) addOperation(op *Operation) {
+	p := j.processes[op.Invocation.Process]
+	if p == nil {
+		p = new(process)
+		j.processes[op.Invocation.Process] = p
+	}
+	p.operations = append(p.operations, op)
+	j.isName[op.Invocation.F] = true
 }
 
 func (j *joiner) slack() time.Duration {
@@ -80,26 +100,39 @@ func (j *joiner) slack() time.Duration {
 // mayBegin reports whether a request can be the first one of an operation. An operation usually has the name of its
 // request, but kafka's assign sends list_committed_offsets.
 func (j *joiner) mayBegin(op *Operation, q *Request) bool {
+	if op.FirstRequest != nil {
+		return false
+	}
 	name := op.Invocation.F
-	return op.FirstRequest == nil && (name == q.Type || !j.isName[q.Type] && !j.isType[name])
+	if name == q.Type {
+		return true
+	}
+	return !j.isName[q.Type] && !j.isType[name]
 }
 
 // find returns the index of the operation to which a request belongs, or -1. previous is the preceding request of the
 // same client if that belongs to operations[0].
 func (j *joiner) find(operations []*Operation, q, previous *Request) int {
 	continues := previous != nil && previous.Answered() && q.Sent <= operations[0].Ended
-	// In virtual time, an operation can end and the next one begin at the very instant of a request.
-	if continues && (q.Sent < operations[0].Ended && !j.isName[q.Type] || previous.Type == "poll" && q.Type == "commit_offsets") {
-		return 0
+	if continues {
+		// In virtual time, an operation can end and the next one begin at the very instant of a request.
+		isWithin := q.Sent < operations[0].Ended && !j.isName[q.Type]
+		commitsPoll := previous.Type == "poll" && q.Type == "commit_offsets"
+		if isWithin || commitsPoll {
+			return 0
+		}
 	}
+
 	for i, op := range operations {
 		if op.Began > q.Sent+j.slack() {
 			break
 		}
-		if (i > 0 || previous == nil) && q.Sent-j.slack() <= op.Ended && j.mayBegin(op, q) {
+		isNew := i > 0 || previous == nil
+		if isNew && q.Sent-j.slack() <= op.Ended && j.mayBegin(op, q) {
 			return i
 		}
 	}
+
 	// After an unknown outcome, the request belongs to the process that has taken over the client.
 	if continues && (q.Sent < operations[0].Ended || operations[0].Outcome != Unknown) {
 		return 0
@@ -113,8 +146,10 @@ func (j *joiner) link(p *process, q *Request) bool {
 	if i < 0 {
 		return false
 	}
+
 	p.operations = p.operations[i:]
-	if q.Op = p.operations[0]; q.Op.FirstRequest == nil {
+	q.Op = p.operations[0]
+	if q.Op.FirstRequest == nil {
 		q.Op.FirstRequest = q
 	}
 	q.Op.LastRequest = q
@@ -134,7 +169,8 @@ func (j *joiner) choose(open []*Operation, requests []*Request) (best *process) 
 			return p
 		}
 		if misfit := j.misfit(p.operations, requests); best == nil || misfit < least {
-			best, least = p, misfit
+			best = p
+			least = misfit
 		}
 	}
 	return best
@@ -152,6 +188,7 @@ func (j *joiner) misfit(operations []*Operation, requests []*Request) time.Durat
 		if last := operations[len(operations)-1]; count > 0 && last.Outcome == Unknown && q.Sent > last.Ended {
 			break // The process has ended, and its successor has taken over the client.
 		}
+
 		count++
 		i := j.find(operations, q, previous)
 		if i < 0 {
@@ -161,7 +198,9 @@ func (j *joiner) misfit(operations []*Operation, requests []*Request) time.Durat
 		if i > 0 || previous == nil {
 			sum += (q.Sent - operations[i].Began).Abs()
 		}
-		operations, previous = operations[i:], q
+		operations = operations[i:]
+		previous = q
+
 		switch op := operations[0]; {
 		case q.Answered() && op.Ended != Forever && op.Ended+skew >= q.Received:
 			sum += (op.Ended - q.Received).Abs()

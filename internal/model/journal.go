@@ -49,7 +49,7 @@ func typeOf(body []byte) string {
 // journal holds what one pass over the network's journal has found.
 type journal struct {
 	err     error
-	fates   map[int64]*[pageSize]fate // by the network's number divided by pageSize
+	fates   map[int64]*[pageSize]fate // keyed by the network's sequence number divided by pageSize
 	reasons []string                  // the reasons for losses
 	harm    harm
 	exits   *exits.Tracker
@@ -73,53 +73,76 @@ type fate struct {
 
 // readJournal reads the network's journal, unless it has been read before.
 func (m *Run) readJournal() *journal {
-	if m.journal == nil {
-		m.journal = &journal{
-			fates: make(map[int64]*[pageSize]fate), harm: newHarm(m.Faults), clients: newClients(m.Files.Values),
-			nodes: make(map[string]bool), starts: make(map[string][]time.Duration),
-			exits: exits.NewTracker(m.Exits()),
-		}
-		m.journal.err = m.Files.EachMessage(func(line *trace.Message) error {
-			m.journal.add(line)
-			if m.Files.Sampled == 0 || line.At < m.Files.Sampled || line.Kind != trace.MessageSent || !wire.IsClient(line.Src) {
-				m.journal.clients.add(line)
-			}
-			return nil
-		})
+	if m.journal != nil {
+		return m.journal
 	}
+
+	m.journal = &journal{
+		fates:   make(map[int64]*[pageSize]fate),
+		harm:    newHarm(m.Faults),
+		clients: newClients(m.Files.Values),
+		nodes:   make(map[string]bool),
+		starts:  make(map[string][]time.Duration),
+		exits:   exits.NewTracker(m.Exits()),
+	}
+	m.journal.err = m.Files.EachMessage(func(line *trace.Message) error {
+		m.journal.add(line)
+
+		isSampled := m.Files.Sampled != 0 && line.At >= m.Files.Sampled
+		isSampledRequest := isSampled && line.Kind == trace.MessageSent && wire.IsClient(line.Src)
+		if !isSampledRequest {
+			m.journal.clients.add(line)
+		}
+		return nil
+	})
 	return m.journal
 }
 
 func (j *journal) add(line *trace.Message) {
 	j.harm.advance(line.At)
-	switch f := j.slot(line.ID); line.Kind {
+
+	f := j.slot(line.ID)
+	switch line.Kind {
 	case trace.MessageSent:
-		f.isInit = wire.IsClient(line.Src) && typeOf(line.Body) == "init"
-		j.packets = j.packets || bytes.HasPrefix(line.Body, []byte(`{"type":"tcp `))
-		j.harm.sent(line)
-		for _, end := range [...]string{line.Src, line.Dest} {
-			if wire.IsNode(end) {
-				j.nodes[end] = true
-			}
-		}
+		j.addSent(line, f)
 	case trace.MessageReceived:
-		if f.delivered {
-			j.harm.repeated(line)
-			return
-		}
-		f.ended = line.At
-		f.delivered = j.exits.Deliver(line.Dest, line.At, f.isInit)
-		if !f.delivered {
-			f.fault = 0
-			f.reason = j.numberOf(exits.Loss)
-		}
-		if f.isInit {
-			j.starts[line.Dest] = append(j.starts[line.Dest], line.At)
-		}
+		j.addReceived(line, f)
 	case trace.MessageLost:
-		if fault := j.harm.lost(line); !f.delivered {
-			f.ended, f.fault, f.reason = line.At, int32(fault+1), j.numberOf(line.Why)
+		fault := j.harm.lost(line)
+		if !f.delivered {
+			f.ended = line.At
+			f.fault = int32(fault + 1)
+			f.reason = j.numberOf(line.Why)
 		}
+	}
+}
+
+func (j *journal) addSent(line *trace.Message, f *fate) {
+	f.isInit = wire.IsClient(line.Src) && typeOf(line.Body) == "init"
+	j.packets = j.packets || bytes.HasPrefix(line.Body, []byte(`{"type":"tcp `))
+	j.harm.sent(line)
+
+	for _, end := range [...]string{line.Src, line.Dest} {
+		if wire.IsNode(end) {
+			j.nodes[end] = true
+		}
+	}
+}
+
+func (j *journal) addReceived(line *trace.Message, f *fate) {
+	if f.delivered {
+		j.harm.repeated(line)
+		return
+	}
+
+	f.ended = line.At
+	f.delivered = j.exits.Deliver(line.Dest, line.At, f.isInit)
+	if !f.delivered {
+		f.fault = 0
+		f.reason = j.numberOf(exits.Loss)
+	}
+	if f.isInit {
+		j.starts[line.Dest] = append(j.starts[line.Dest], line.At)
 	}
 }
 
@@ -137,6 +160,7 @@ func (j *journal) numberOf(reason string) uint8 {
 	if reason == "" {
 		reason = "lost"
 	}
+
 	for i, known := range j.reasons {
 		if known == reason || i == 254 {
 			return uint8(i + 1)
@@ -162,6 +186,7 @@ func (m *Run) Messages(each func(*Message) error) error {
 	if err := m.readJournal().err; err != nil {
 		return err
 	}
+
 	var message Message
 	return m.Files.EachMessage(func(line *trace.Message) error {
 		if line.Kind != trace.MessageSent {

@@ -8,7 +8,8 @@ import (
 )
 
 // InferredTimes is the sentence with which a view explains the times that are [logline.Inferred].
-const InferredTimes = "The times of plain log lines are inferred: each has that of the last message or stamped line in its log."
+const InferredTimes = "The times of plain log lines are inferred: " +
+	"each has that of the last message or stamped line in its log."
 
 // LogLine is a line of a node's log that is not a trace record.
 type LogLine struct {

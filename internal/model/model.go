@@ -70,7 +70,7 @@ const Forever = faults.Forever
 type Run struct {
 	Files  *trace.Run
 	Faults faults.List
-	// NodeOf returns the node of a client process. It is nil if the run does not say.
+	// NodeOf returns the node of a client process. It is nil if the run does not record that.
 	NodeOf func(process int) string
 	// Manifest is the zero value if the run has none.
 	Manifest stored.Manifest
@@ -94,7 +94,8 @@ func Open(files *trace.Run) *Run {
 	m := &Run{Files: files, Faults: entries.Faults(), damage: err}
 	if files.Dir != "" {
 		if made, found, err := stored.ReadManifest(files.Dir); found && err == nil {
-			m.Manifest, m.NodeOf = made, made.Layout().NodeOf()
+			m.Manifest = made
+			m.NodeOf = made.Layout().NodeOf()
 			m.Manifest.Prefix = IsPrefix(files.Dir)
 		}
 	}
@@ -103,7 +104,13 @@ func Open(files *trace.Run) *Run {
 
 // Of returns the model of a run that has just ended, whose history is still in memory.
 func Of(files *trace.Run, h history.History, nodeOf func(process int) string, engine string) *Run {
-	return &Run{Files: files, Faults: h.Faults(), NodeOf: nodeOf, Manifest: stored.Manifest{Engine: engine}, history: &h}
+	return &Run{
+		Files:    files,
+		Faults:   h.Faults(),
+		NodeOf:   nodeOf,
+		Manifest: stored.Manifest{Engine: engine},
+		history:  &h,
+	}
 }
 
 // History returns as much of the history as can be read. Long reads are in [history.Op.List].

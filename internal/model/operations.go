@@ -47,7 +47,7 @@ type Operation struct {
 }
 
 // Unserved reports whether the client did not get a result. An error that follows from the data, such as a missing key,
-// is a result, and so is nothing if a client of kafka crashes on purpose.
+// counts as a result. A client of kafka that crashes on purpose needs no result.
 func (op *Operation) Unserved() bool {
 	if op.Completion == nil {
 		return !op.inPrefix
@@ -60,23 +60,35 @@ func (m *Run) Operations() []Operation {
 	if m.operations != nil {
 		return m.operations
 	}
+
 	h := m.History()
 	finals := len(h)
 	if !m.Manifest.Interrupted {
 		finals = h.UnmarkedFinals()
 	}
+
 	m.operations = make([]Operation, 0, len(h)/2+1)
-	open := make(map[int]int) // by process, the index of its operation
+	open := make(map[int]int) // the index of each process's open operation
 	for i := range h {
 		switch entry := &h[i]; {
 		case entry.Process == history.Nemesis:
 		case entry.Type == history.Invoke:
-			op := Operation{Invocation: entry, First: i, Last: i, Began: entry.Time, Ended: Forever, Outcome: Unknown, Error: Unfinished, Final: entry.Final || i >= finals}
-			op.inPrefix = m.Manifest.Prefix
+			op := Operation{
+				Invocation: entry,
+				First:      i,
+				Last:       i,
+				Began:      entry.Time,
+				Ended:      Forever,
+				Outcome:    Unknown,
+				Error:      Unfinished,
+				Final:      entry.Final || i >= finals,
+				inPrefix:   m.Manifest.Prefix,
+			}
 			if m.NodeOf != nil {
 				op.Node = m.NodeOf(entry.Process)
 			}
-			open[entry.Process], m.operations = len(m.operations), append(m.operations, op)
+			open[entry.Process] = len(m.operations)
+			m.operations = append(m.operations, op)
 		default:
 			if at, found := open[entry.Process]; found {
 				m.operations[at].complete(entry, i)
@@ -88,10 +100,15 @@ func (m *Run) Operations() []Operation {
 }
 
 func (op *Operation) complete(entry *history.Op, position int) {
-	op.Completion, op.Last, op.Ended, op.Error = entry, position, entry.Time, ErrorName(entry.Error)
+	op.Completion = entry
+	op.Last = position
+	op.Ended = entry.Time
+	op.Error = ErrorName(entry.Error)
+
 	switch entry.Type {
 	case history.OK:
-		op.Outcome, op.Error = OK, ""
+		op.Outcome = OK
+		op.Error = ""
 	case history.Fail:
 		op.Outcome = Failed
 	}
@@ -120,6 +137,7 @@ func (m *Run) Load() Period {
 			}
 		}
 	}
+
 	if load.From >= load.Until {
 		return Period{-Forever, Forever}
 	}
@@ -138,10 +156,12 @@ func ErrorName(value []byte) string {
 	if !strings.Contains(text, " ") {
 		return text
 	}
+
 	switch name := codeName().FindStringSubmatch(text); {
 	case name != nil:
 		return cmp.Or(name[1], name[2])
-	case strings.HasPrefix(text, "indeterminate: no reply"), strings.HasPrefix(text, "indeterminate: Client read timeout"):
+	case strings.HasPrefix(text, "indeterminate: no reply"),
+		strings.HasPrefix(text, "indeterminate: Client read timeout"):
 		return Timeout
 	case strings.HasPrefix(text, "indeterminate: connection reset"):
 		return Reset

@@ -12,7 +12,8 @@ import (
 const PrefixDir = "traced-start"
 
 // PrefixWarning is the warning with which the views show a traced prefix.
-const PrefixWarning = "This trace covers only the start of its run, so what does not happen in it may have happened later."
+const PrefixWarning = "This trace covers only the start of its run, " +
+	"so what does not happen in it may have happened later."
 
 // IsPrefix reports whether dir holds a traced prefix. The first release with prefixes marked them only by their name.
 func IsPrefix(dir string) bool {
@@ -20,7 +21,8 @@ func IsPrefix(dir string) bool {
 		return false
 	}
 	made, _, _ := stored.ReadManifest(dir)
-	return made.Prefix || made.Interrupted && filepath.Base(dir) == PrefixDir
+	isMarkedByName := made.Interrupted && filepath.Base(dir) == PrefixDir
+	return made.Prefix || isMarkedByName
 }
 
 // EndsEarly reports whether the files stop before the run did, so that they cannot show that something never happened.

@@ -27,17 +27,23 @@ func (m *Run) Visit(v trace.Visitor) (trace.Tally, error) {
 	if m.facts != nil {
 		return m.Files.Visit(v)
 	}
+
 	f := &facts{
-		nodes: make(map[string]bool), learned: newArrivals(len(m.Files.Logs), m.only), causes: newCauses(),
-		requests: make(map[string]int), starts: make(map[string][]time.Duration),
+		nodes:    make(map[string]bool),
+		learned:  newArrivals(len(m.Files.Logs), m.only),
+		causes:   newCauses(),
+		requests: make(map[string]int),
+		starts:   make(map[string][]time.Duration),
 	}
 	each := v.Record
 	v.Record = func(e *trace.Record) error {
-		if f.add(e, m.Files.Untraced()); each == nil {
+		f.add(e, m.Files.Untraced())
+		if each == nil {
 			return nil
 		}
 		return each(e)
 	}
+
 	tally, err := m.Files.Visit(v)
 	if err == nil {
 		f.learned.resolve(f.causes)
@@ -57,11 +63,13 @@ func (m *Run) Causes() (*Causes, error) {
 
 // add takes the next record. A fact of stdin is inferred from a message, and is kept only if there are no others.
 func (f *facts) add(e *trace.Record, untraced bool) {
-	if f.nodes[e.Node] = true; untraced || e.Actor != trace.Stdin {
+	f.nodes[e.Node] = true
+	if untraced || e.Actor != trace.Stdin {
 		f.learned.add(e)
 	}
 	f.causes.add(e)
 	f.durable = f.durable || e.Actor == "journal"
+
 	switch {
 	case e.Actor != trace.Stdin || e.Kind != trace.Receive:
 	case e.Type == "init":
@@ -78,7 +86,7 @@ func (m *Run) readFacts() (f *facts, err error) {
 	return m.facts, err
 }
 
-// Partial says why the nodes' records are incomplete, or returns "" if nothing shows that they are.
+// Partial returns the reason why the nodes' records are incomplete, or "" if nothing shows that they are.
 func (m *Run) Partial() (string, error) {
 	gaps, err := m.Gaps()
 	if gaps == "" && m.Manifest.Prefix {
@@ -93,6 +101,7 @@ func (m *Run) Gaps() (string, error) {
 	if err != nil || m.Files.Untraced() {
 		return "", err
 	}
+
 	if f.partial == nil {
 		logs, err := m.Files.Incomplete()
 		if err != nil {
@@ -110,7 +119,8 @@ func (m *Run) Gaps() (string, error) {
 
 // SaysSampled reports whether the run's command line made the nodes trace only some of their messages.
 func (m *Run) SaysSampled() bool {
-	words := strings.Fields(strings.ReplaceAll(strings.Join(m.Manifest.Flags, " "), "=", " "))
+	flags := strings.Join(m.Manifest.Flags, " ")
+	words := strings.Fields(strings.ReplaceAll(flags, "=", " "))
 	i := slices.Index(words, "--trace-sample")
 	return i >= 0 && i+1 < len(words) && words[i+1] != "1"
 }
@@ -118,10 +128,12 @@ func (m *Run) SaysSampled() bool {
 // seemsSampled reports whether the nodes have recorded clearly fewer requests than they received. A sampled trace has
 // at most half.
 func (m *Run) seemsSampled() bool {
-	recorded, delivered := 0, 0
+	recorded := 0
 	for _, count := range m.facts.requests {
 		recorded += count
 	}
+
+	delivered := 0
 	for _, q := range m.readJournal().clients.all {
 		if m.facts.starts[q.Node] != nil && m.FateOf(q.Number).Delivered {
 			delivered++

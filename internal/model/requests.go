@@ -34,7 +34,7 @@ type Request struct {
 	Received time.Duration // the client received the reply while it was waiting for it
 
 	Code     string // the code in the reply, if that is an error
-	Rejected bool   // the reply says that the node was overloaded
+	Rejected bool   // the reply reports that the node was overloaded
 
 	AfterTest bool // see [Run.AfterTest]; such a request has no operation, and counts nowhere
 
@@ -79,8 +79,13 @@ type clients struct {
 
 func newClients(fields []string) clients {
 	return clients{
-		byID: make(map[string]*Request), byNumber: make(map[int64]*Request), last: make(map[string]*Request), unseen: make(map[int64]*Request),
-		types: make(map[string]string), fields: fields, adds: make(map[string]*Request),
+		byID:     make(map[string]*Request),
+		byNumber: make(map[int64]*Request),
+		last:     make(map[string]*Request),
+		unseen:   make(map[int64]*Request),
+		types:    make(map[string]string),
+		fields:   fields,
+		adds:     make(map[string]*Request),
 	}
 }
 
@@ -100,7 +105,8 @@ func (c *clients) add(m *trace.Message) {
 }
 
 func (c *clients) addRequest(m *trace.Message) {
-	kind, id := typeOf(m.Body), m.Name()
+	kind := typeOf(m.Body)
+	id := m.Name()
 	// A request that is already known has been forwarded by a node, in the name of its client.
 	if kind == "init" || kind == "topology" || id == "" || c.byID[id] != nil {
 		return
@@ -108,8 +114,22 @@ func (c *clients) addRequest(m *trace.Message) {
 	if c.types[kind] == "" {
 		c.types[kind] = kind
 	}
-	q := &Request{ID: id, Client: m.Src, Node: m.Dest, Type: c.types[kind], Sent: m.At, Replied: Forever, Received: Forever, Number: m.ID}
-	c.all, c.byID[id], c.byNumber[m.ID], c.last[m.Src] = append(c.all, q), q, q, q
+
+	q := &Request{
+		ID:       id,
+		Client:   m.Src,
+		Node:     m.Dest,
+		Type:     c.types[kind],
+		Sent:     m.At,
+		Replied:  Forever,
+		Received: Forever,
+		Number:   m.ID,
+	}
+	c.all = append(c.all, q)
+	c.byID[id] = q
+	c.byNumber[m.ID] = q
+	c.last[m.Src] = q
+
 	for _, field := range c.fields {
 		if value := jsontext.Field(m.Body, field); value != nil {
 			c.adds[string(value)] = q
@@ -123,8 +143,14 @@ func (c *clients) addReply(m *trace.Message) {
 	if q == nil || q.Replied != Forever || !reply.Answers {
 		return
 	}
-	q.Replied, q.ReplyNumber, c.unseen[m.ID], c.byNumber[m.ID] = m.At, m.ID, q, q
-	if q.isError = reply.Type == "error"; q.isError {
+
+	q.Replied = m.At
+	q.ReplyNumber = m.ID
+	c.unseen[m.ID] = q
+	c.byNumber[m.ID] = q
+
+	q.isError = reply.Type == "error"
+	if q.isError {
 		q.Code = string(workload.ParseError(reply).Code)
 		_, q.Rejected = overload.FindRejection(m.Body)
 	}
@@ -145,47 +171,65 @@ func (m *Run) Requests() ([]*Request, error) {
 		return c.all, j.err
 	}
 	c.joined = true
+
 	operations := m.Operations()
 	join(c.all, operations, m.underMaelstrom())
 	for _, q := range c.all {
 		q.AfterTest = q.Op == nil && m.AfterTest(q.Number)
 		q.conclude()
 	}
+
 	for i := range operations {
 		op := &operations[i]
-		unrecorded := m.Files.Messages == "" || m.Files.Sampled > 0 && op.Began >= m.Files.Sampled
+		isSampled := m.Files.Sampled > 0 && op.Began >= m.Files.Sampled
+		unrecorded := m.Files.Messages == "" || isSampled
 		if unrecorded && op.FirstRequest == nil && mayHaveRequest(op) {
-			q := &Request{Node: op.Node, Type: op.Invocation.F, Op: op, Began: op.Began, Ended: op.Ended, Outcome: op.Outcome,
-				Error: op.Error, Sent: Forever, Replied: Forever, Received: Forever}
-			op.FirstRequest, op.LastRequest, c.all = q, q, append(c.all, q)
+			q := standIn(op)
+			op.FirstRequest = q
+			op.LastRequest = q
+			c.all = append(c.all, q)
 		}
 	}
+
 	slices.SortStableFunc(c.all, func(a, b *Request) int { return cmp.Compare(a.Began, b.Began) })
 	return c.all, j.err
 }
 
+// standIn returns a request that stands for a whole operation whose messages are not in the journal.
+func standIn(op *Operation) *Request {
+	return &Request{
+		Node:     op.Node,
+		Type:     op.Invocation.F,
+		Op:       op,
+		Began:    op.Began,
+		Ended:    op.Ended,
+		Outcome:  op.Outcome,
+		Error:    op.Error,
+		Sent:     Forever,
+		Replied:  Forever,
+		Received: Forever,
+	}
+}
+
 // conclude sets the outcome of a request, and the times that its client saw.
 func (q *Request) conclude() {
-	q.Began, q.Ended, q.Outcome = q.Sent, q.Received, OK
-	switch e := (workload.RPCError{Code: []byte(q.Code)}); {
-	case !q.Answered() && q.AfterTest:
-		q.Outcome, q.Error = Unknown, Unfinished
-	case !q.Answered():
-		q.Outcome, q.Error = Unknown, Timeout
-	case q.isError && e.Definite():
-		q.Outcome, q.Error = Failed, e.Name()
-	case q.isError:
-		q.Outcome, q.Error = Unknown, e.Name()
-	}
+	q.Began = q.Sent
+	q.Ended = q.Received
+	q.Outcome, q.Error = q.outcomeInJournal()
+
 	op := q.Op
 	if op == nil || op.LastRequest != q {
 		return
 	}
-	// The history knows more than the messages. For example, a read has no effect even if it times out.
-	if q.Outcome = op.Outcome; !q.isError || !q.Answered() || op.Outcome == OK {
+
+	// The history has more information than the messages. For example, a read has no effect even if it times out.
+	q.Outcome = op.Outcome
+	if !q.isError || !q.Answered() || op.Outcome == OK {
 		q.Error = op.Error
 	}
-	if op.Error = q.Error; op.FirstRequest == q {
+	op.Error = q.Error
+
+	if op.FirstRequest == q {
 		q.Began = min(q.Sent, op.Began)
 	}
 	switch {
@@ -194,6 +238,22 @@ func (q *Request) conclude() {
 	case op.FirstRequest == q && op.Completion != nil:
 		q.Ended = max(q.Ended, op.Ended) // The clocks of Maelstrom's history and journal differ slightly.
 	}
+}
+
+// outcomeInJournal returns the outcome of a request and the name of its error, as far as its messages show them.
+func (q *Request) outcomeInJournal() (outcome Outcome, errorName string) {
+	e := workload.RPCError{Code: []byte(q.Code)}
+	switch {
+	case !q.Answered() && q.AfterTest:
+		return Unknown, Unfinished
+	case !q.Answered():
+		return Unknown, Timeout
+	case q.isError && e.Definite():
+		return Failed, e.Name()
+	case q.isError:
+		return Unknown, e.Name()
+	}
+	return OK, ""
 }
 
 // Exchange is a request with the bodies of its messages.
@@ -212,26 +272,32 @@ func (m *Run) Exchanges(match func(q *Request, body []byte) bool, each func(*Exc
 	if err != nil {
 		return err
 	}
+
 	unanswered := make(map[int64]*Exchange)
 	err = m.Files.EachMessage(func(line *trace.Message) error {
 		if line.Kind != trace.MessageSent {
 			return nil
 		}
-		x := unanswered[line.ID]
+
 		if q := m.RequestOf(line.ID); q != nil && q.Number == line.ID && match(q, line.Body) {
-			x = &Exchange{Request: q, Body: bytes.Clone(line.Body), Shortened: line.Bytes > 0}
-			if q.Replied != Forever {
-				unanswered[q.ReplyNumber] = x
-				return nil
+			x := &Exchange{Request: q, Body: bytes.Clone(line.Body), Shortened: line.Bytes > 0}
+			if q.Replied == Forever {
+				return each(x)
 			}
-		} else if x != nil {
-			delete(unanswered, line.ID)
-			x.Reply, x.Shortened = line.Body, x.Shortened || line.Bytes > 0
-		} else {
+			unanswered[q.ReplyNumber] = x
 			return nil
 		}
+
+		x := unanswered[line.ID]
+		if x == nil {
+			return nil
+		}
+		delete(unanswered, line.ID)
+		x.Reply = line.Body
+		x.Shortened = x.Shortened || line.Bytes > 0
 		return each(x)
 	})
+
 	for _, q := range all {
 		if err == nil && q.ID == "" && match(q, nil) {
 			err = each(&Exchange{Request: q})

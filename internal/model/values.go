@@ -21,7 +21,7 @@ type arrivals struct {
 	only     string // see [Run.FollowOnly]
 	indirect []indirect
 	items    []Item
-	numbers  map[string]int // by value, its index in items, or -1 if it is omitted
+	numbers  map[string]int // the index of each value in items, or -1 if it is omitted
 	nodes    []string       // the nodes that the arrivals refer to, in the order in which they appeared
 	indices  map[string]int32
 	learns   map[string]bool // the nodes that have recorded a value themselves
@@ -34,13 +34,21 @@ type indirect struct {
 }
 
 func newArrivals(nodes int, only string) arrivals {
-	return arrivals{limit: arrivalsMax / max(nodes, 1), only: only, numbers: make(map[string]int), indices: make(map[string]int32), learns: make(map[string]bool)}
+	return arrivals{
+		limit:   arrivalsMax / max(nodes, 1),
+		only:    only,
+		numbers: make(map[string]int),
+		indices: make(map[string]int32),
+		learns:  make(map[string]bool),
+	}
 }
 
 func (a *arrivals) indexOf(node string) int32 {
 	i, known := a.indices[node]
 	if !known {
-		i, a.indices[node], a.nodes = int32(len(a.nodes)), int32(len(a.nodes)), append(a.nodes, node)
+		i = int32(len(a.nodes))
+		a.indices[node] = i
+		a.nodes = append(a.nodes, node)
 	}
 	return i
 }
@@ -50,10 +58,13 @@ func (a *arrivals) item(value string) *Item {
 	if a.only != "" && value != a.only {
 		return nil
 	}
+
 	i, known := a.numbers[value]
 	if !known {
-		if i = -1; len(a.items) < a.limit {
-			i, a.items = len(a.items), append(a.items, Item{Value: value})
+		i = -1
+		if len(a.items) < a.limit {
+			i = len(a.items)
+			a.items = append(a.items, Item{Value: value})
 		}
 		a.numbers[value] = i
 	}
@@ -71,22 +82,27 @@ func (a *arrivals) add(e *trace.Record) {
 	if e.Actor != trace.Stdin {
 		a.learns[e.Node] = true
 	}
-	if item := a.item(value); item != nil {
-		arrival := Arrival{At: e.At, Node: a.indexOf(e.Node), From: -1}
-		if sender := senderOf(e.Cause); sender == e.Node {
-			a.indirect = append(a.indirect, indirect{a.numbers[value], len(item.Arrivals), string(e.Cause)})
-		} else if wire.IsNode(sender) {
-			arrival.From = a.indexOf(sender)
-		}
-		item.Arrivals = append(item.Arrivals, arrival)
+
+	item := a.item(value)
+	if item == nil {
+		return
 	}
+
+	arrival := Arrival{At: e.At, Node: a.indexOf(e.Node), From: -1}
+	if sender := senderOf(e.Cause); sender == e.Node {
+		a.indirect = append(a.indirect, indirect{a.numbers[value], len(item.Arrivals), string(e.Cause)})
+	} else if wire.IsNode(sender) {
+		arrival.From = a.indexOf(sender)
+	}
+	item.Arrivals = append(item.Arrivals, arrival)
 }
 
 // resolve finds the senders of the indirect arrivals.
 func (a *arrivals) resolve(causes *Causes) {
 	for _, i := range a.indirect {
 		arrival := &a.items[i.item].Arrivals[i.arrival]
-		if sender := senderOf([]byte(causes.Origin([]byte(i.cause)))); wire.IsNode(sender) && sender != a.nodes[arrival.Node] {
+		origin := causes.Origin([]byte(i.cause))
+		if sender := senderOf([]byte(origin)); wire.IsNode(sender) && sender != a.nodes[arrival.Node] {
 			arrival.From = a.indexOf(sender)
 		}
 	}
@@ -103,7 +119,11 @@ func senderOf(id []byte) string {
 }
 
 // FollowOnly limits [Run.Values] to one value, which saves the work for all others.
-func (m *Run) FollowOnly(value string) { m.only, m.facts, m.values = value, nil, nil }
+func (m *Run) FollowOnly(value string) {
+	m.only = value
+	m.facts = nil
+	m.values = nil
+}
 
 // Values returns the values that clients have added to a set, and when each node got them. It has no items for other
 // workloads, unless their nodes record what they learn.
@@ -111,6 +131,7 @@ func (m *Run) Values() (*Items, error) {
 	if m.values != nil {
 		return m.values, nil
 	}
+
 	f, err := m.readFacts()
 	if err != nil {
 		return nil, err
@@ -119,6 +140,7 @@ func (m *Run) Values() (*Items, error) {
 		m.values = new(Items)
 		return m.values, nil
 	}
+
 	found, complete, err := m.findArrivals()
 	if err != nil {
 		return nil, err
@@ -126,30 +148,42 @@ func (m *Run) Values() (*Items, error) {
 	if _, err := m.Requests(); err != nil {
 		return nil, err
 	}
+	m.values = m.settleValues(found, complete)
+	return m.values, nil
+}
+
+// settleValues turns arrivals into items, and decides which nodes have each of them in the end. If complete is false, a
+// missing arrival proves nothing. The requests must have their outcomes.
+func (m *Run) settleValues(found *arrivals, complete bool) *Items {
+	// A client may have added a value that no node has recorded. If an item has arrivals, they replace this time.
 	adds := m.journal.clients.adds
-	for _, value := range slices.Sorted(maps.Keys(adds)) { // Perhaps no node has recorded it.
-		if item := found.item(value); item != nil { // Its arrivals, if there are any, replace this time.
+	for _, value := range slices.Sorted(maps.Keys(adds)) {
+		if item := found.item(value); item != nil {
 			item.Born = adds[value].Sent
 		}
 	}
+
 	s := m.newValues(found)
 	reads := m.lastReads(s, found.numbers)
 	s.settle(func(item *Item, node int32, got bool) bool {
-		if read := &reads[node]; read.has != nil && (read.final || read.has[found.numbers[item.Value]]) {
-			return read.has[found.numbers[item.Value]]
+		if read := &reads[node]; read.has != nil {
+			if returned := read.has[found.numbers[item.Value]]; returned || read.final {
+				return returned
+			}
 		}
-		if add := adds[item.Value]; add != nil && add.Outcome == Failed && !s.forgets[node] && len(item.Arrivals) == 1 {
+		add := adds[item.Value]
+		if add != nil && add.Outcome == Failed && !s.forgets[node] && len(item.Arrivals) == 1 {
 			return false // The node has only received the request, and has rejected it.
 		}
 		return got || !complete
 	})
+
 	for i := range s.All {
 		item := &s.All[i]
 		add := adds[item.Value]
 		item.Void = len(item.Missing) == len(s.Nodes) && add != nil && add.Outcome != OK
 	}
-	m.values = s
-	return s, nil
+	return s
 }
 
 // findArrivals returns the arrivals that the nodes have recorded, and those that messages show for the other nodes.
@@ -161,12 +195,16 @@ func (m *Run) findArrivals() (found *arrivals, complete bool, err error) {
 	}
 	nodes := m.nodes()
 	hasMessages := m.Files.Messages != "" && len(m.Files.Values) > 0 && m.Files.Sampled == 0
-	if found = &m.facts.learned; partial != "" || m.Files.Untraced() && !hasMessages {
+
+	found = &m.facts.learned
+	hasNoSource := m.Files.Untraced() && !hasMessages
+	if partial != "" || hasNoSource {
 		found = new(newArrivals(len(nodes), m.only))
 	}
 	if !hasMessages || m.Files.Untraced() || len(found.learns) == len(nodes) {
 		return found, hasMessages || len(found.learns) > 0, nil
 	}
+
 	return found, true, m.Files.LearnedByMessages(nil, func(e *trace.Record) error {
 		if !found.learns[e.Node] {
 			found.add(e)
@@ -187,42 +225,69 @@ const stopSlack = 10 * time.Millisecond
 
 // newValues turns arrivals into items, whose missing nodes have not been found yet.
 func (m *Run) newValues(found *arrivals) *Items {
-	s := &Items{Nodes: m.nodes(), All: found.items, Omitted: len(found.numbers) - len(found.items), durable: m.facts.durable}
+	s := &Items{
+		Nodes:   m.nodes(),
+		All:     found.items,
+		Omitted: len(found.numbers) - len(found.items),
+		durable: m.facts.durable,
+	}
+
 	stops := m.Stops()
-	neverResumed := m.Faults.Where(func(f *faults.Fault) bool { return f.Kind == faults.Pause && f.Until == Forever })
 	for _, node := range s.Nodes {
 		starts := m.journal.starts[node]
 		if starts == nil || m.Files.Sampled > 0 {
 			starts = m.facts.starts[node]
 		}
+		s.Outages = append(s.Outages, Outages(starts, stops[node]))
 		// A message may bring a value that the node still has, but a node records only what is new to it.
-		s.Outages, s.forgets = append(s.Outages, Outages(starts, stops[node])), append(s.forgets, found.learns[node])
+		s.forgets = append(s.forgets, found.learns[node])
 	}
-	indices := make([]int32, len(found.nodes))
-	for i, node := range found.nodes {
-		indices[i] = int32(slices.Index(s.Nodes, node))
+
+	s.renumber(found.nodes)
+	s.dropUnhandled(m.Faults)
+	return s
+}
+
+// renumber converts the nodes of all arrivals from indices in names to indices in s.Nodes.
+func (s *Items) renumber(names []string) {
+	indices := make([]int32, len(names))
+	for i, name := range names {
+		indices[i] = int32(slices.Index(s.Nodes, name))
 	}
+
 	for i := range s.All {
-		arrivals := s.All[i].Arrivals
-		for k := range arrivals {
-			if arrivals[k].Node = indices[arrivals[k].Node]; arrivals[k].From >= 0 {
-				arrivals[k].From = indices[arrivals[k].From]
+		for k := range s.All[i].Arrivals {
+			a := &s.All[i].Arrivals[k]
+			a.Node = indices[a.Node]
+			if a.From >= 0 {
+				a.From = indices[a.From]
 			}
 		}
-		// The network also delivers messages to a node that is being killed, or that stays paused.
-		s.All[i].Arrivals = slices.DeleteFunc(arrivals, func(a Arrival) bool {
-			isDown := func(o Outage) bool { return o.Down+stopSlack < a.At && a.At < o.Up }
-			isPaused := func(f faults.Fault) bool { return f.From < a.At && f.Touches(s.Nodes[a.Node]) }
-			return !s.forgets[a.Node] && (slices.ContainsFunc(s.Outages[a.Node], isDown) || slices.ContainsFunc(neverResumed, isPaused))
-		})
 	}
-	return s
+}
+
+// dropUnhandled removes the arrivals that were inferred from messages which their node cannot have handled. The network
+// also delivers messages to a node that is being killed, or that stays paused.
+func (s *Items) dropUnhandled(all faults.List) {
+	neverResumed := all.Where(func(f *faults.Fault) bool { return f.Kind == faults.Pause && f.Until == Forever })
+	isUnhandled := func(a Arrival) bool {
+		if s.forgets[a.Node] { // The node has recorded its arrivals itself.
+			return false
+		}
+		isDown := func(o Outage) bool { return o.Down+stopSlack < a.At && a.At < o.Up }
+		isPaused := func(f faults.Fault) bool { return f.From < a.At && f.Touches(s.Nodes[a.Node]) }
+		return slices.ContainsFunc(s.Outages[a.Node], isDown) || slices.ContainsFunc(neverResumed, isPaused)
+	}
+
+	for i := range s.All {
+		s.All[i].Arrivals = slices.DeleteFunc(s.All[i].Arrivals, isUnhandled)
+	}
 }
 
 // read is the result of a read of the set.
 type read struct {
 	final bool
-	has   []bool // by the number of a value; nil if there was no read
+	has   []bool // indexed by the number of a value; nil if there was no read
 }
 
 // lastReads returns, for each node, the successful read that began last, unless the node has restarted since.
@@ -233,12 +298,14 @@ func (m *Run) lastReads(s *Items, numbers map[string]int) []read {
 			last[op.Node] = op
 		}
 	}
+
 	reads := make([]read, len(s.Nodes))
 	for i, node := range s.Nodes {
 		op := last[node]
 		if op == nil || op.Ended < s.lastStart(int32(i)) {
 			continue
 		}
+
 		has := make([]bool, len(s.All))
 		var canonical []byte
 		isList := jsontext.Elements(op.Completion.Whole(), func(element []byte) bool {

@@ -65,15 +65,19 @@ func (w *Work) Add(e *trace.Record) {
 	if !e.Handled() && e.Kind != trace.Send {
 		return
 	}
-	sums, busy := w.sumsOf(e.Node, e.Actor), w.load.Overlap(e.At, e.At+e.Took)
+
+	sums := w.sumsOf(e.Node, e.Actor)
+	busy := w.load.Overlap(e.At, e.At+e.Took)
 	if w.load.Holds(e.At) {
 		sums.recorded.handled++
 	}
 	sums.recorded.busy += busy
 	sums.tookTime = sums.tookTime || e.Took > 0
+
 	for second, part := range histogram.BySecond(max(e.At, w.load.From), busy) {
 		if second != sums.second {
-			sums.second, sums.busyInSecond = second, 0
+			sums.second = second
+			sums.busyInSecond = 0
 		}
 		sums.busyInSecond += part
 		sums.peak = max(sums.peak, min(sums.busyInSecond.Seconds(), 1))
@@ -84,8 +88,10 @@ func (w *Work) Add(e *trace.Record) {
 func (w *Work) AddMetrics(line *trace.MetricsLine) {
 	w.observe(line.At-line.Interval, line.At)
 	share := float64(w.load.Overlap(line.At-line.Interval, line.At)) / float64(line.Interval)
+
 	for _, m := range line.Actors {
-		sums, second := w.sumsOf(line.Node, m.Path), trace.ActorMetrics{Span: max(line.Interval, time.Second), Metrics: m}
+		sums := w.sumsOf(line.Node, m.Path)
+		second := trace.ActorMetrics{Span: max(line.Interval, time.Second), Metrics: m}
 		sums.measured.handled += share * float64(m.Handled)
 		sums.measured.busy += time.Duration(share * float64(m.Busy))
 		sums.tookTime = sums.tookTime || m.Busy > 0
@@ -110,7 +116,10 @@ func (w *Work) Of(node, path string) ActorWork {
 	busy := max(sums.recorded.busy, sums.measured.busy)
 	share := min(float64(busy)/float64(w.Span()), 1)
 	return ActorWork{
-		Handled: int64(math.Round(max(sums.recorded.handled, sums.measured.handled))),
-		Busy:    busy, Share: share, Peak: max(sums.peak, share), TookTime: sums.tookTime,
+		Handled:  int64(math.Round(max(sums.recorded.handled, sums.measured.handled))),
+		Busy:     busy,
+		Share:    share,
+		Peak:     max(sums.peak, share),
+		TookTime: sums.tookTime,
 	}
 }

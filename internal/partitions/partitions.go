@@ -1,6 +1,6 @@
-// Package partitions decides whether the partitions of a run have tested its nodes. The rule is the same on every engine:
-// they must cut links for long enough, and either lose a message, or separate nodes that need no messages while clients
-// are served on both sides.
+// Package partitions decides whether the partitions of a run have tested its nodes. The rule is the same on every
+// engine: they must cut links for long enough, and either lose a message, or separate nodes that need no messages while
+// clients are served on both sides.
 package partitions
 
 import (
@@ -30,7 +30,10 @@ var services = service.Names()
 
 // CanCut reports whether m goes from one node to another. Partitions affect no other messages.
 func CanCut(m *network.Message) bool {
-	return m.Src != m.Dest && !m.InvolvesClient() && !slices.Contains(services, m.Src) && !slices.Contains(services, m.Dest)
+	if m.Src == m.Dest || m.InvolvesClient() {
+		return false
+	}
+	return !slices.Contains(services, m.Src) && !slices.Contains(services, m.Dest)
 }
 
 // Idle is the warning about partitions that had no effect.
@@ -51,6 +54,7 @@ func (r Run) Untested() string {
 	if len(cuts) == 0 {
 		return ""
 	}
+
 	var total time.Duration
 	end := r.History[0].Time + r.TimeLimit
 	for _, p := range cuts.Periods() {
@@ -59,13 +63,17 @@ func (r Run) Untested() string {
 	if total >= min(briefMax, r.TimeLimit/briefShare) {
 		return ""
 	}
-	return fmt.Sprintf("The run hardly tests --nemesis partition, which cut links for only %v of %v. Try another --seed.", report.Brief(total), r.TimeLimit)
+	return fmt.Sprintf("The run hardly tests --nemesis partition, which cut links for only %v of %v. "+
+		"Try another --seed.", report.Brief(total), r.TimeLimit)
 }
 
 // servedOnBothSides reports whether operations succeeded during a partition on two nodes that it separates.
 func (r Run) servedOnBothSides(f *faults.Fault) bool {
-	h, served := r.History, make(map[string]bool)
-	for i := sort.Search(len(h), func(i int) bool { return h[i].Time >= f.From }); i < len(h) && h[i].Time <= f.Until; i++ {
+	h := r.History
+	first := sort.Search(len(h), func(i int) bool { return h[i].Time >= f.From })
+
+	served := make(map[string]bool)
+	for i := first; i < len(h) && h[i].Time <= f.Until; i++ {
 		if h[i].Type != history.OK || h[i].Process == history.Nemesis {
 			continue
 		}
@@ -73,6 +81,7 @@ func (r Run) servedOnBothSides(f *faults.Fault) bool {
 		if served[node] {
 			continue
 		}
+
 		for other := range served {
 			if f.Cuts(node, other) || f.Cuts(other, node) {
 				return true
