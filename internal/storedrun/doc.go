@@ -1,5 +1,5 @@
 // Package storedrun turns the files of a run into one value, a [Run], and checks it with one function, [Run.Judge]. The
-// commands and package maelstrom only select from these and print.
+// commands and package maelstrom use that function whenever they compute a verdict from stored files.
 //
 // A Run has one of three sources:
 //
@@ -19,8 +19,9 @@
 // [Run.Convert] writes. The original is never modified. The warnings of a run are stored in its run.json, where the
 // pages and a later check find them.
 //
-// The callers differ only in their [Rule]. They add the cause of a failure themselves, because package explain is above
-// the engines, which use this package.
+// Two callers can still reach different verdicts for one run. Each passes a [Rule] that determines whether Eddy's or
+// Maelstrom's verdict counts, and a caller may change the options first, as the flags of eddy check do. The callers add
+// the cause of a failure themselves, because package explain is above the engines, which use this package.
 //
 // # Endings
 //
