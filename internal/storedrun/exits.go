@@ -88,6 +88,7 @@ func (s *signsOfLife) suspectedExits(nodes []*cluster.Node) (all []checker.Probl
 func (s *signsOfLife) finalTimeouts() map[string]time.Duration {
 	invoked := make(map[int]time.Duration) // by process
 	timeouts := make(map[string]time.Duration)
+
 	for i := range s.history {
 		op := &s.history[i]
 		switch {
@@ -108,8 +109,14 @@ func suspectedExit(node string, last time.Duration, stderr []string) checker.Pro
 	if reason := crash.Reason(stderr); reason != "" {
 		text += fmt.Sprintf(", and its log ends with %#q", reason)
 	}
+
 	return checker.Problem{
-		Node: node, Kind: checker.Exit, Text: text + ".", Stderr: crash.Excerpt(stderr, stderrLinesMax),
-		First: last, AfterFirst: true, Suspected: true,
+		Node:       node,
+		Kind:       checker.Exit,
+		Text:       text + ".",
+		Stderr:     crash.Excerpt(stderr, stderrLinesMax),
+		First:      last,
+		AfterFirst: true,
+		Suspected:  true,
 	}
 }

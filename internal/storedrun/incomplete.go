@@ -34,18 +34,21 @@ func EndingWarnings(dir string) []string {
 	return []string{subject + ", so its files are incomplete."}
 }
 
-// MissingFromTrace returns a warning for each kind of evidence that the files of a run lack.
+// MissingFromTrace returns a warning for each kind of evidence that is missing from the files of a run.
 func MissingFromTrace(run *trace.Run) (warnings []string) {
 	if logs, _ := run.Incomplete(); len(logs) > 0 { // The analysis reports a log that cannot be read.
 		for i, path := range logs {
 			logs[i] = filepath.Base(path)
 		}
-		warnings = append(warnings, "Records are missing from "+report.Clip(strings.Join(logs, ", "))+", so counts are too low and causes may be "+
+		names := report.Clip(strings.Join(logs, ", "))
+		warnings = append(warnings, "Records are missing from "+names+", so counts are too low and causes may be "+
 			`wrong. Unless another tool has removed them, the line "`+loggap.Event+`" in the log gives the reason.`)
 	}
 	if nodes := nodesWithoutLog(run); len(nodes) > 0 {
-		warnings = append(warnings, "The run has no log of "+report.Clip(strings.Join(nodes, ", "))+", so counts are too low and causes may be wrong.")
+		names := report.Clip(strings.Join(nodes, ", "))
+		warnings = append(warnings, "The run has no log of "+names+", so counts are too low and causes may be wrong.")
 	}
+
 	warnings = append(warnings, PrefixWarnings(run)...)
 	if how := truncation(run.Messages, "messages"); how != "" {
 		warnings = append(warnings, how+", and some requests may seem to have no reply.")
@@ -59,7 +62,8 @@ func MissingFromTrace(run *trace.Run) (warnings []string) {
 // PrefixWarnings returns a warning if a run is a traced prefix, or if its only trace is in one.
 func PrefixWarnings(run *trace.Run) []string {
 	if dir := model.TracedPrefix(run); dir != "" {
-		return []string{"Only the start of this run was traced. For the actors' records, specify the directory " + dir + "."}
+		const advice = "Only the start of this run was traced. For the actors' records, specify the directory "
+		return []string{advice + dir + "."}
 	}
 	if model.IsPrefix(run.Dir) {
 		return []string{model.PrefixWarning}
@@ -78,7 +82,7 @@ func (r *Run) missingOperations() (warnings []string) {
 	return warnings
 }
 
-// truncation returns a clause that says why a file of a run is known to lack some of its entries, or "" if it is not.
+// truncation returns a clause that explains why entries are missing from a file of a run, or "" if none is known to be.
 func truncation(path, entries string) string {
 	if endsInMidLine(path) {
 		return fmt.Sprintf("%s ends in the middle of a line, so later %s are missing", filepath.Base(path), entries)
@@ -89,8 +93,8 @@ func truncation(path, entries string) string {
 	return ""
 }
 
-// shrinkage says how much smaller a file is than at the end of its run, or returns "" if it is not known to be smaller.
-// A file that has only lost its final line feed is still complete.
+// shrinkage describes how much smaller a file is than at the end of its run, or returns "" if it is not known to be
+// smaller. A file that has only lost its final line feed is still complete.
 func shrinkage(path string) string {
 	made, _, _ := stored.ReadManifest(filepath.Dir(path))
 	name := filepath.Base(path)
@@ -98,16 +102,19 @@ func shrinkage(path string) string {
 	if err != nil || info.Size() >= made.Sizes[name]-1 {
 		return ""
 	}
-	return fmt.Sprintf("%s has only %s of the %s bytes that the run wrote", name, report.Grouped(int(info.Size())), report.Grouped(int(made.Sizes[name])))
+
+	return fmt.Sprintf("%s has only %s of the %s bytes that the run wrote",
+		name, report.Grouped(int(info.Size())), report.Grouped(int(made.Sizes[name])))
 }
 
-// endsInMidLine reports whether a file lacks its final line feed. It is false for an empty or unreadable file.
+// endsInMidLine reports whether a file is missing its final line feed. It is false for an empty or unreadable file.
 func endsInMidLine(path string) bool {
 	file, err := os.Open(path)
 	if err != nil {
 		return false
 	}
 	defer file.Close()
+
 	var last [1]byte
 	if _, err = file.Seek(-1, io.SeekEnd); err == nil {
 		_, err = file.Read(last[:])
@@ -124,9 +131,11 @@ func nodesWithoutLog(run *trace.Run) []string {
 	if !known {
 		return nil
 	}
+
 	nodes := made.Layout().Nodes()
 	missing := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool {
-		return slices.ContainsFunc(run.Logs, func(log string) bool { return strings.HasPrefix(filepath.Base(log), node+".") })
+		isLogOfNode := func(log string) bool { return strings.HasPrefix(filepath.Base(log), node+".") }
+		return slices.ContainsFunc(run.Logs, isLogOfNode)
 	})
 	if len(missing) == len(nodes) { // The manifest does not describe these logs.
 		return nil

@@ -29,7 +29,8 @@ func (r *Run) Judge(rule Rule) testbench.Outcome {
 		return out
 	}
 
-	// Eddy's checker can decide alone about any history that Maelstrom has written. Only a check does so after an abort.
+	// Eddy's checker can decide alone about any history that Maelstrom has written. After an abort, it does so only
+	// under EddysVerdict.
 	hasFailed := end.Kind == ending.CouldNotStart && rule != EddysVerdict
 	isIncomplete := r.IsIncomplete() && (r.HistoryFile == "" || hasFailed)
 	if isIncomplete && !r.Interrupted && end.Kind == ending.CouldNotStart {

@@ -18,6 +18,7 @@ func complete(w *workload.Workload, request []byte, r workload.Reply) (done work
 			return w.Complete(workload.Invocation{F: c.F, Value: jsontext.Field(request, c.Argument)}, r)
 		}
 	}
+
 	// The request is a later step of an operation, such as kafka's commit_offsets, whose reply has no further field.
 	_, err := want.Take(r)
 	if malformed, ok := errors.AsType[*workload.MalformedError](err); ok && r.Type != "error" {
@@ -27,7 +28,8 @@ func complete(w *workload.Workload, request []byte, r workload.Reply) (done work
 }
 
 // malformedResponse matches Maelstrom's exception for a malformed reply. Its groups capture the request and the reply.
-var malformedResponse = lazy.Regexp(`(?s)^indeterminate: Malformed RPC response\..*?\n\n(.*?)\n\n.*? instead received\n\n(.*?)\n\n`)
+var malformedResponse = lazy.Regexp(`(?s)^indeterminate: Malformed RPC response\..*?\n\n(.*?)\n\n` +
+	`.*? instead received\n\n(.*?)\n\n`)
 
 // rewordErrors replaces these exceptions in a history with the errors of Eddy's clients, because reports quote them.
 func rewordErrors(w *workload.Workload, h history.History) {
@@ -37,6 +39,7 @@ func rewordErrors(w *workload.Workload, h history.History) {
 		if found == nil {
 			continue
 		}
+
 		request, requestErr := history.ReadResults(strings.NewReader(found[1]), "request")
 		reply, replyErr := history.ReadResults(strings.NewReader(found[2]), "reply")
 		if requestErr != nil || replyErr != nil {

@@ -143,8 +143,11 @@ type reviewEvent struct {
 func (r *Run) newReview(h history.History, exit *jepsenlog.Exit) *review {
 	o := &r.Options
 	config := cluster.Config{
-		Names: o.Nodes(), Timeout: o.RequestTimeout(), SetupTimeout: o.ClientTimeout, InitTimeout: initTimeout,
-		LateReplies: slices.Contains(o.Nemesis, nemesis.FaultPause),
+		Names:        o.Nodes(),
+		Timeout:      o.RequestTimeout(),
+		SetupTimeout: o.ClientTimeout,
+		InitTimeout:  initTimeout,
+		LateReplies:  slices.Contains(o.Nemesis, nemesis.FaultPause),
 	}
 	if exit != nil && !slices.Contains(config.Names, exit.Node) { // The options may be unknown.
 		config.Names = append(config.Names, exit.Node)
@@ -156,8 +159,12 @@ func (r *Run) newReview(h history.History, exit *jepsenlog.Exit) *review {
 			processes[h[i].Process] = true
 		}
 	}
+
 	v := &review{
-		Review: cluster.NewReview(config, len(processes)), dir: r.Dir, options: o, history: h,
+		Review:     cluster.NewReview(config, len(processes)),
+		dir:        r.Dir,
+		options:    o,
+		history:    h,
 		partitions: partitions.Run{History: h, NodeOf: r.Meta.NodeOf, TimeLimit: o.TimeLimit},
 	}
 	v.LastStderr = func(node string) []string {
@@ -187,7 +194,8 @@ func (v *review) replay(journal *jepsenstore.Journal, interrupted bool) error {
 func (v *review) addFaults() {
 	for _, op := range v.history {
 		if op.Process == history.Nemesis {
-			v.pending = append(v.pending, reviewEvent{op.Time, func() { v.Cluster.Silence.FaultChanged(op.F, op.Time) }})
+			apply := func() { v.Cluster.Silence.FaultChanged(op.F, op.Time) }
+			v.pending = append(v.pending, reviewEvent{op.Time, apply})
 		}
 	}
 }

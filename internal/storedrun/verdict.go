@@ -12,7 +12,7 @@ import (
 	"eddy/workload/checker"
 )
 
-// Rule says whose verdict counts for a run that both Maelstrom and Eddy have checked.
+// Rule determines whose verdict counts for a run that both Maelstrom and Eddy have checked.
 type Rule int
 
 const (
@@ -22,8 +22,8 @@ const (
 	EddysVerdict
 	// MaelstromsVerdict is for showing a run of Maelstrom, whose options may be unknown.
 	MaelstromsVerdict
-	// ListedVerdict is like MaelstromsVerdict, for the pages of a run that a list also shows. If Maelstrom's checker for
-	// the workload threw an exception, Eddy's checker can make the run invalid, but not valid.
+	// ListedVerdict is like MaelstromsVerdict, for the pages of a run that a list also shows. If Maelstrom's checker
+	// for the workload threw an exception, Eddy's checker can make the run invalid, but not valid.
 	ListedVerdict
 )
 

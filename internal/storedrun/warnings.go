@@ -60,7 +60,7 @@ func (r *Run) storedWarnings() []string {
 	return slices.DeleteFunc(slices.Clone(r.manifest.Warnings), dependsOnRule)
 }
 
-// uncheckedWarning says why Maelstrom has not checked a test that it has run to its end. That happens if a node has
+// uncheckedWarning explains why Maelstrom has not checked a test that it has run to its end. That happens if a node has
 // exited, which makes the run invalid as on the other engines. It also happens to correct nodes, if a service replies
 // to one that Maelstrom has just removed.
 func (r *Run) uncheckedWarning(run *testbench.Run) []string {
@@ -241,7 +241,12 @@ func (l *lateness) add(e *jepsenstore.Event) {
 	isSent := e.Kind == trace.MessageSent
 	isReceived := e.Kind == trace.MessageReceived
 	wait := l.waits.Add(headofline.Event{
-		ID: m.ID, At: e.At, Src: m.Src, Dest: m.Dest, Sent: isSent, Received: isReceived,
+		ID:       m.ID,
+		At:       e.At,
+		Src:      m.Src,
+		Dest:     m.Dest,
+		Sent:     isSent,
+		Received: isReceived,
 	})
 
 	switch {

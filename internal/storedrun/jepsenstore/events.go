@@ -34,6 +34,7 @@ func eachEvent(paths []string, each func(*journalEvent)) error {
 			f.file.Close()
 		}
 	}()
+
 	for _, path := range paths {
 		file, err := os.Open(path)
 		if err != nil {
@@ -45,6 +46,7 @@ func eachEvent(paths []string, each func(*journalEvent)) error {
 			return err
 		}
 	}
+
 	for {
 		var next *journalFile
 		for _, f := range open {
@@ -55,6 +57,7 @@ func eachEvent(paths []string, each func(*journalEvent)) error {
 		if next == nil {
 			return nil
 		}
+
 		each(&next.next)
 		if err := next.advance(); err != nil {
 			return err
@@ -94,8 +97,10 @@ func eventOf(object any) (e journalEvent, err error) {
 	}
 	m, _ := event.parts[3].(record)
 	if m.tag != "msg" || len(m.parts) != 4 {
-		return e, fmt.Errorf("%v is not a message: this version of Maelstrom uses a different journal format", event.parts[3])
+		return e, fmt.Errorf("%v is not a message: this version of Maelstrom uses a different journal format",
+			event.parts[3])
 	}
+
 	number, _ := event.parts[0].(int64)
 	at, _ := event.parts[1].(int64)
 	id, _ := m.parts[0].(int64)

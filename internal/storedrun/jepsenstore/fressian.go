@@ -94,6 +94,7 @@ func (f *fressian) read() (object any, err error) {
 	case next[0] == codeFooter:
 		return nil, io.EOF
 	}
+
 	defer damage.Return(&err)
 	return f.object(), nil
 }
@@ -114,6 +115,7 @@ func (f *fressian) object() any {
 	case isList(code):
 		return f.list(f.listLength(code))
 	}
+
 	switch code {
 	case codeNull:
 		return nil
@@ -132,7 +134,8 @@ func (f *fressian) object() any {
 	case codeBigInt:
 		return bigInt(f.object())
 	case codeKeyword, codeSymbol: // Both consist of a namespace and a name.
-		space, name := f.object(), f.object()
+		space := f.object()
+		name := f.object()
 		if within, ok := space.(string); ok && within != "" {
 			return fmt.Sprintf("%s/%v", within, name)
 		}
@@ -158,7 +161,8 @@ func (f *fressian) object() any {
 		f.remember()
 		return f.object()
 	case codeResetCaches:
-		f.cache, f.structs = nil, nil
+		f.cache = nil
+		f.structs = nil
 		return f.object()
 	}
 	panic(damage.Errorf("unknown code %#x", code))
@@ -232,10 +236,12 @@ func (f *fressian) appendObject(to []byte) []byte {
 	case next[0] < codeCached:
 		return strconv.AppendInt(to, f.packed(f.byte()), 10)
 	case isList(next[0]):
-		return append(f.appendElements(append(to, '['), false), ']')
+		to = f.appendElements(append(to, '['), false)
+		return append(to, ']')
 	case next[0] == codeMap && isList(next[1]):
 		f.byte()
-		return append(f.appendElements(append(to, '{'), true), '}')
+		to = f.appendElements(append(to, '{'), true)
+		return append(to, '}')
 	}
 	return appendJSON(to, f.object())
 }
@@ -343,23 +349,33 @@ func (f *fressian) text(code byte) string {
 			}
 		}
 	}
+	return decodeUnits(raw)
+}
+
+// decodeUnits decodes a sequence of UTF-16 code units, each of which is encoded like a UTF-8 code point.
+func decodeUnits(raw []byte) string {
 	if !slices.ContainsFunc(raw, func(b byte) bool { return b >= utf8.RuneSelf }) {
 		return string(raw)
 	}
 
 	var units []uint16
 	for len(raw) > 0 {
-		unit, size := uint16(raw[0]), 1
+		unit := uint16(raw[0])
+		size := 1
 		switch {
 		case unit >= 0xe0:
-			unit, size = unit&0x0f, min(3, len(raw))
+			unit &= 0x0f
+			size = min(3, len(raw))
 		case unit >= 0x80:
-			unit, size = unit&0x1f, min(2, len(raw))
+			unit &= 0x1f
+			size = min(2, len(raw))
 		}
+
 		for _, b := range raw[1:size] {
 			unit = unit<<6 | uint16(b)&0x3f
 		}
-		units, raw = append(units, unit), raw[size:]
+		units = append(units, unit)
+		raw = raw[size:]
 	}
 	return string(utf16.Decode(units))
 }
@@ -384,35 +400,51 @@ func appendJSON(to []byte, value any) []byte {
 	case int64:
 		return strconv.AppendInt(to, v, 10)
 	case float64:
-		at := len(to)
-		to = strconv.AppendFloat(to, v, 'g', -1, 64)
-		if !bytes.ContainsAny(to[at:], ".e") {
-			to = append(to, ".0"...)
-		}
-		return to
+		return appendFloat(to, v)
 	case *big.Int:
 		return v.Append(to, 10)
 	case []any:
-		to = append(to, '[')
-		for i, item := range v {
-			if i > 0 {
-				to = append(to, ',')
-			}
-			to = appendJSON(to, item)
-		}
-		return append(to, ']')
+		return appendList(to, v)
 	case fields:
-		to = append(to, '{')
-		for i := 0; i+1 < len(v); i += 2 {
-			if i > 0 {
-				to = append(to, ',')
-			}
-			to = appendString(to, v[i])
-			to = appendJSON(append(to, ':'), v[i+1])
-		}
-		return append(to, '}')
+		return appendFields(to, v)
 	}
 	return appendString(to, value)
+}
+
+// appendFloat appends a number with a decimal point or an exponent, which distinguishes it from an integer.
+func appendFloat(to []byte, x float64) []byte {
+	at := len(to)
+	to = strconv.AppendFloat(to, x, 'g', -1, 64)
+	if !bytes.ContainsAny(to[at:], ".e") {
+		to = append(to, ".0"...)
+	}
+	return to
+}
+
+// appendList appends a list as a JSON array.
+func appendList(to []byte, list []any) []byte {
+	to = append(to, '[')
+	for i, item := range list {
+		if i > 0 {
+			to = append(to, ',')
+		}
+		to = appendJSON(to, item)
+	}
+	return append(to, ']')
+}
+
+// appendFields appends a map as a JSON object.
+func appendFields(to []byte, all fields) []byte {
+	to = append(to, '{')
+	for i := 0; i+1 < len(all); i += 2 {
+		if i > 0 {
+			to = append(to, ',')
+		}
+		to = appendString(to, all[i])
+		to = append(to, ':')
+		to = appendJSON(to, all[i+1])
+	}
+	return append(to, '}')
 }
 
 // appendString appends an object as a JSON string.

@@ -130,24 +130,31 @@ func exceptionIn(result json.RawMessage) (message string, threw bool) {
 	if json.Unmarshal(result, &fields) != nil {
 		return "", false
 	}
+
 	if thrown := fields["error"]; thrown != nil && string(fields["valid?"]) == `"unknown"` {
-		var chain struct {
-			Via []struct{ Type, Message string }
-		}
-		if json.Unmarshal(thrown, &chain) == nil && len(chain.Via) > 0 {
-			message = cmp.Or(chain.Via[0].Message, chain.Via[0].Type)
-		} else if json.Unmarshal(thrown, &message) != nil {
-			message = string(thrown)
-		}
-		message, _, _ = strings.Cut(strings.TrimSpace(message), "\n")
-		return report.ClipRunes(message, exceptionRunesMax), true
+		return messageOf(thrown), true
 	}
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
-		if message, threw = exceptionIn(fields[name]); threw {
-			break
+		if message, threw := exceptionIn(fields[name]); threw {
+			return message, true
 		}
 	}
-	return message, threw
+	return "", false
+}
+
+// messageOf returns the start of the first line of an exception's message.
+func messageOf(exception json.RawMessage) (message string) {
+	var chain struct {
+		Via []struct{ Type, Message string }
+	}
+	if json.Unmarshal(exception, &chain) == nil && len(chain.Via) > 0 {
+		message = cmp.Or(chain.Via[0].Message, chain.Via[0].Type)
+	} else if json.Unmarshal(exception, &message) != nil {
+		message = string(exception)
+	}
+
+	message, _, _ = strings.Cut(strings.TrimSpace(message), "\n")
+	return report.ClipRunes(message, exceptionRunesMax)
 }
 
 // exceptionRunesMax limits the length of an exception's message in a warning.

@@ -117,6 +117,7 @@ func (t *Test) LoggedHistory() (history.History, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	h, err := history.Read(bytes.NewReader(entries), filepath.Join(t.Dir, jepsenlog.File))
 	if start := jepsenlog.Start(t.Dir); !start.IsZero() {
 		for i := range h {

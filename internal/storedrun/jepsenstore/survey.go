@@ -16,7 +16,7 @@ type survey struct {
 	firstRequest time.Duration              // when the first operation was sent to a node
 	requests     map[string][]time.Duration // send times of the clients' requests, by type
 	lastIDs      map[string]int64           // the msg_id of each client's last request
-	unread       map[int64]time.Duration    // send times of messages between nodes that were not received, by message ID
+	unread       map[int64]time.Duration    // send times of the unreceived messages between nodes, by message ID
 	longest      time.Duration              // longest delivery time of a message between nodes
 	end          time.Duration
 	counts       messageCounts
@@ -45,8 +45,8 @@ func (s *survey) add(e *journalEvent) {
 	}
 }
 
-// addRequest counts a client's request, unless a node has only forwarded it in the client's name. The client itself uses
-// each msg_id once, in ascending order.
+// addRequest counts a client's request, unless a node has only forwarded it in the client's name. The client itself
+// uses each msg_id once, in ascending order.
 func (s *survey) addRequest(e *journalEvent) {
 	request := workload.ParseReply(e.body)
 	if id, err := strconv.ParseInt(string(request.MsgID), 10, 64); err == nil {
@@ -82,6 +82,7 @@ func (s *survey) latestStart(h history.History) time.Duration {
 		}
 		invoked[op.F] = append(invoked[op.F], op.Time)
 	}
+
 	for typ, sent := range s.requests {
 		slices.Sort(sent)
 		for i, at := range invoked[typ][:min(len(invoked[typ]), len(sent))] {
