@@ -207,8 +207,12 @@ func TestNodeThatHasExitedLearnsNothing(t *testing.T) {
 			t.Errorf("%s: n1 learns nothing before its exit:\n%s", dir, before)
 		}
 		after, _, _ := eddytest.Run(t, "trace", dir, "--node", "n1", "--between", "0.35s..")
-		if !strings.Contains(after, "gossip") || strings.Contains(after, "+value") {
-			t.Errorf("%s: want messages and no values after the exit:\n%s", dir, after)
+		if !strings.Contains(after, "from c4") || strings.Contains(after, "gossip") || strings.Contains(after, "+value") {
+			t.Errorf("%s: want only the clients' requests after the exit:\n%s", dir, after)
+		}
+		sent, _, _ := eddytest.Run(t, "trace", dir, "--node", "n0", "--between", "0.35s..")
+		if !strings.Contains(sent, "gossip to n1  because of c5/2  DELIVERED AFTER") {
+			t.Errorf("%s: the gossip to n1 is not marked as lost:\n%s", dir, sent)
 		}
 		story, _, _ := eddytest.Run(t, "trace", dir, "--follow", "8")
 		if !strings.Contains(story, "on 1 of 2 nodes") || !strings.Contains(story, "missing on n1: n1 ") {

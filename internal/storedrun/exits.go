@@ -54,19 +54,29 @@ func (s *signsOfLife) last(node string) time.Duration {
 func lastServed(h history.History, node string, nodeOf func(process int) string) (last time.Duration) {
 	invoked := make(map[int]time.Duration) // by process
 	for _, op := range h {
-		if op.Type == history.Invoke {
+		switch {
+		case !needsReply(&op):
+		case op.Type == history.Invoke:
 			invoked[op.Process] = op.Time
-		} else if op.Type == history.OK && op.Process != history.Nemesis && nodeOf(op.Process) == node {
+		case op.Type == history.OK && nodeOf(op.Process) == node:
 			last = max(last, invoked[op.Process])
 		}
 	}
 	return last
 }
 
-// suspectedExits returns a problem for each node that may have exited like the one that Maelstrom has named. The last
-// operation of such a node has timed out. In addition, the node has shown no sign of life since that operation began,
-// or a runtime has reported an uncaught error in its log. A node that only waits for a dead peer usually shows one.
-func (s *signsOfLife) suspectedExits(nodes []*cluster.Node) (all []checker.Problem) {
+// needsReply reports whether an operation depends on a reply from a node. A client of kafka can complete a crash or an
+// assign by itself.
+func needsReply(op *history.Op) bool {
+	return op.Process != history.Nemesis && op.F != "crash" && op.F != "assign"
+}
+
+// suspectedExits returns a problem for each node that may have exited like the one that Maelstrom has named, whose log
+// ends with the lines in named. The last operation of such a node has timed out. In addition, the node has shown no
+// sign of life since that operation began, or its log ends fatally. A node that only waits for a dead peer usually
+// shows a sign of life.
+func (s *signsOfLife) suspectedExits(nodes []*cluster.Node, named []string) (all []checker.Problem) {
+	named = crash.Condense(named)
 	timeouts := s.finalTimeouts()
 	for _, n := range nodes {
 		invoked, timedOut := timeouts[n.ID]
@@ -77,7 +87,7 @@ func (s *signsOfLife) suspectedExits(nodes []*cluster.Node) (all []checker.Probl
 		stderr, _ := jepsenlog.LastStderr(s.dir, n.ID) // A missing log has no lines.
 		stderr = crash.Condense(stderr)
 		last := s.last(n.ID)
-		if last <= invoked || crash.Report(stderr) != "" {
+		if last <= invoked || crash.EndsFatally(stderr, named) {
 			all = append(all, suspectedExit(n.ID, last, stderr))
 		}
 	}
@@ -92,7 +102,7 @@ func (s *signsOfLife) finalTimeouts() map[string]time.Duration {
 	for i := range s.history {
 		op := &s.history[i]
 		switch {
-		case op.Process == history.Nemesis:
+		case !needsReply(op):
 		case op.Type == history.Invoke:
 			invoked[op.Process] = op.Time
 		case model.ErrorName(op.Error) == model.Timeout:

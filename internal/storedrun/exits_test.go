@@ -20,6 +20,8 @@ func TestOnlyANodeThatHasFallenSilentIsSuspectedOfAnExit(t *testing.T) {
 	invoked := history.Op{Type: history.Invoke, F: "read", Time: 2 * time.Second}
 	timedOut := history.Op{Type: history.Info, F: "read", Time: 7 * time.Second, Error: []byte(`"net-timeout"`)}
 	served := history.Op{Type: history.OK, F: "read", Time: 2 * time.Second}
+	assign := history.Op{Type: history.Invoke, F: "assign", Time: 8 * time.Second}
+	assigned := history.Op{Type: history.OK, F: "assign", Time: 8 * time.Second}
 
 	for _, c := range []struct {
 		name, message, log string
@@ -28,6 +30,11 @@ func TestOnlyANodeThatHasFallenSilentIsSuspectedOfAnExit(t *testing.T) {
 	}{
 		{"silent since before its last request", early, "giving up\n", history.History{invoked, timedOut}, time.Second},
 		{"crashed during its last request", late, stack, history.History{invoked, timedOut}, 3 * time.Second},
+		{"ends like the named node", late, "10:02 out of IDs\n", history.History{invoked, timedOut}, 3 * time.Second},
+		{"silent, apart from the client's own operations", early, "", history.History{invoked, timedOut, assign, assigned},
+			time.Second},
+		{"has survived its last line before", late, "9:59 out of IDs\n10:02 out of IDs\n", history.History{invoked, timedOut}, 0},
+		{"has survived its error before", late, stack + stack, history.History{invoked, timedOut}, 0},
 		{"without requests", early, "", nil, 0},
 		{"idle after its last reply", early, "", history.History{invoked, served}, 0},
 		{"has logged a panic, and replies", early, stack, history.History{invoked, served}, 0},
@@ -44,7 +51,7 @@ func TestOnlyANodeThatHasFallenSilentIsSuspectedOfAnExit(t *testing.T) {
 		}
 
 		signs := signsOfLife{dir: files.Dir, history: c.ops, nodeOf: func(int) string { return "n0" }, files: files}
-		got := signs.suspectedExits([]*cluster.Node{{ID: "n0"}})
+		got := signs.suspectedExits([]*cluster.Node{{ID: "n0"}}, []string{"10:01 out of IDs"})
 		switch {
 		case c.want == 0 && len(got) == 0:
 		case len(got) != 1 || !got[0].Suspected || got[0].First != c.want || c.want == 0:

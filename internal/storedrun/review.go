@@ -59,7 +59,7 @@ func (r *Run) addMistakes(run *testbench.Run) *checker.Net {
 	switch {
 	case run.Interrupted || !isComparable:
 	case exit != nil: // Maelstrom names only one node that has exited, so others would seem silent.
-		suspected = signs.suspectedExits(c.Nodes)
+		suspected = signs.suspectedExits(c.Nodes, exit.Stderr)
 	case err != nil:
 		run.Warnings = append(run.Warnings, "The replies could not be checked: "+err.Error()+".")
 	default:

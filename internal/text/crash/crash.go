@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"unicode"
 
 	"eddy/internal/actorkit/panicsite"
 	"eddy/internal/lazy"
@@ -47,6 +48,25 @@ func Report(stderr []string) string {
 		return reported(stderr, at)
 	}
 	return ""
+}
+
+// EndsFatally reports whether stderr ends with an uncaught error, or in the same words as exited, which is the stderr of
+// a copy of the program that is known to have exited. Neither counts if the program has survived that line before.
+func EndsFatally(stderr, exited []string) bool {
+	at := begin(stderr)
+	if at < 0 {
+		at = len(stderr) - 1
+		if at < 0 || len(exited) == 0 || !sameWords(stderr[at], exited[len(exited)-1]) {
+			return false
+		}
+	}
+
+	return !slices.ContainsFunc(stderr[:at], func(line string) bool { return sameWords(line, stderr[at]) })
+}
+
+// sameWords reports whether two lines differ only in their numbers, such as times and the IDs of nodes.
+func sameWords(a, b string) bool {
+	return slices.Equal(strings.FieldsFunc(a, unicode.IsDigit), strings.FieldsFunc(b, unicode.IsDigit))
 }
 
 // First is like [Report], but describes the first report in a log, whose program may have kept running afterwards.
