@@ -297,17 +297,8 @@ func (a *actorTrail) conclude(s *Timeline) {
 
 // concludeVisit adds an actor's last message with the value, and those that may have made it forget the value.
 func (a *actorTrail) concludeVisit(s *Timeline, v *visit) {
-	next := "the next one of each kind"
-	switch {
-	case a.lastRead[v.last.Node] > v.last.At:
-		next = "the first different ones since the last read with it"
-	case v.later.inRound > 0 && v.later.inRound < roundShown:
-		next = "the different ones up to the next of that kind, and the first of each other kind"
-	case v.later.inRound > 0:
-		next = "the first different ones"
-	}
-	s.conclude("Its trail ends at %s %s. This is that actor's last message with it, and then %s:",
-		v.last.Node, v.last.Actor, next)
+	s.conclude("Its trail ends at %s %s. Here is that actor's last message with the value, and a selection of later ones:",
+		v.last.Node, v.last.Actor)
 
 	slices.SortStableFunc(v.later.shown, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
 	for _, step := range append([]Step{v.last}, v.later.shown...) {
