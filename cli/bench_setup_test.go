@@ -213,8 +213,8 @@ func TestAHeadlineSaysWhichSettingsAreTheTests(t *testing.T) {
 	const bench = "bench broadcast --seeds 4 --quiet --time-limit 3 --rate 100 "
 	eddytest.ExpectMatches(t, eddytest.Output(t, bench+"--vary-test latency=50,100 --vary interval=100ms,480ms"),
 		`interval=480ms under the test's latency=\d+`)
-	eddytest.ExpectMatches(t, eddytest.Output(t, bench+"--vary topology=grid,line --vary-test topology=tree4,total"),
-		`topology=line under the test's topology=total`)
+	eddytest.ExpectMatches(t, eddytest.Output(t, bench+"--vary topology=star,mesh --vary-test topology=tree4,total"),
+		`topology=star under the test's topology=total`)
 }
 
 func TestBenchPutsADoubtInTheHeadlineAndInEveryFile(t *testing.T) {

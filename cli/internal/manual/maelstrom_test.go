@@ -18,7 +18,7 @@ func TestCommandsOfTheManualWorkUnderMaelstromOrNameTheirEngine(t *testing.T) {
 	pages, _ := filepath.Glob("../../../docs/*.md")
 	steps, _ := filepath.Glob("../../../docs/tutorial/*/README.md")
 	help, _ := filepath.Glob("../../help/*.txt")
-	topics, _ := filepath.Glob("help/topics/*.txt")
+	topics, _ := filepath.Glob("../../help/topics/*.txt")
 	help = append(help, topics...)
 	command := regexp.MustCompile("(?m)(?:^\\s*(?:\\$ )?|`)(?:(?:\\./)?eddy test|task test-([a-z-]+)(?: --)?)((?: [^ `\n|>#]+)*)")
 	found := map[string]string{}
