@@ -17,9 +17,12 @@ import (
 	"eddy/testbench/stored"
 )
 
+// loggedStart is the beginning of the log of a test of Maelstrom.
+const loggedStart = "2020-01-03 08:46:00,000{GMT}\tINFO\t[jepsen test runner] jepsen.core: Command line:\n" +
+	"lein run test -w echo --bin node --node-count 1\n"
+
 // loggedOperations is the log of a test of Maelstrom that has not got further than its first operation.
-const loggedOperations = "2020-01-03 08:46:00,000{GMT}\tINFO\t[jepsen test runner] jepsen.core: Command line:\n" +
-	"lein run test -w echo --bin node --node-count 1\n" +
+const loggedOperations = loggedStart +
 	"2020-01-03 08:46:03,150{GMT}\tINFO\t[jepsen test runner] jepsen.util: Relative time begins now\n" +
 	"2020-01-03 08:46:03,200{GMT}\tINFO\t[jepsen worker 0] jepsen.util: 0\t:invoke\t:echo\t\"a\"\n" +
 	"2020-01-03 08:46:03,210{GMT}\tINFO\t[jepsen worker 0] jepsen.util: 0\t:ok\t:echo\t{:echo \"a\"}\n"
@@ -102,7 +105,7 @@ func holdSilently(t *testing.T, dir string) {
 func TestEveryCommandSaysTheSameAboutEachEnding(t *testing.T) {
 	t.Parallel()
 	const onlySimulations = "eddy cause can reproduce only runs of eddy sim"
-	const onlyEddy = "specify the directory of a failed run of eddy sim"
+	const onlyEddy = "ran on Maelstrom: " + onlySimulations
 
 	logged := func(log string) runMaker {
 		return runOfFiles(map[string]string{"jepsen.log": log, "node-logs/n0.log": "started\n"})
@@ -157,6 +160,8 @@ func TestEveryCommandSaysTheSameAboutEachEnding(t *testing.T) {
 		{"Maelstrom/could not start", fixtureRun("no-init", "broadcast"),
 			2, "COULD NOT RUN", stored.NotJudged, stored.NotJudged, "could not run", ""},
 		{"Maelstrom/interrupted", logged(recentOperations + loggedShutdown),
+			2, "INTERRUPTED", stored.NotJudged, "interrupted", "was interrupted", ""},
+		{"Maelstrom/interrupted before it started a node", runOfFiles(map[string]string{"jepsen.log": loggedStart}),
 			2, "INTERRUPTED", stored.NotJudged, "interrupted", "was interrupted", ""},
 		{"Maelstrom/killed, and just copied", logged(loggedOperations),
 			2, "INTERRUPTED", stored.NotJudged, "interrupted", "was interrupted", ""},

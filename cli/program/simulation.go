@@ -12,6 +12,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/runsize"
 	"eddy/cli/internal/trust"
+	"eddy/internal/storedrun"
 	"eddy/internal/text/enginename"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
@@ -148,6 +149,8 @@ func (p *Program) StoredSimulationOf(dir, bin string) (sim.Simulation, error) {
 	switch {
 	case err != nil:
 		return sim.Simulation{}, err
+	case !ok && storedrun.IsForeign(dir):
+		return sim.Simulation{}, fmt.Errorf("%s ran on Maelstrom: eddy cause can reproduce only runs of eddy sim", dir)
 	case !ok:
 		return sim.Simulation{}, fmt.Errorf("%s is not a run, or was written by an older version: "+
 			"specify the directory of a failed run of eddy sim", dir)

@@ -17,7 +17,7 @@ import (
 	"eddy/workload/report"
 )
 
-// EndingWarnings returns a warning if the run in dir has not finished, or has no verdict from Maelstrom. It is for the
+// EndingWarnings returns a warning if the run in dir has not finished, or if Maelstrom's checker failed. It is for the
 // views that print no report. They show the error of a run that could not start themselves.
 func EndingWarnings(dir string) []string {
 	end := ending.Of(dir)

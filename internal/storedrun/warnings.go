@@ -98,7 +98,7 @@ func (m *maelstromsResults) warnings(rule Rule, h history.History) (all []string
 		case jepsenstore.WorkloadChecker:
 			effect = "Eddy's checker has taken its place."
 			if rule == ListedVerdict {
-				effect = "Eddy's checker can only show that the run is invalid."
+				effect = "The verdict stays unknown, unless Eddy's checker finds the run invalid."
 			}
 			remedy = cmp.Or(remedy, emptyPollRemedy(t, h))
 			remedy = strings.TrimSpace(remedy + " The verdict of Maelstrom's checker is unknown.")

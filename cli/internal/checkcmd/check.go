@@ -201,9 +201,8 @@ func requireOneRun(p *program.Program, path string, run *storedrun.Run) error {
 // requireHistory returns an error if a directory has no history, unless the run's stored error or Maelstrom's log may
 // explain why.
 func requireHistory(run *storedrun.Run) error {
-	// Jepsen itself has no node-logs.
-	hasLogs := run.IsIncomplete() && rundir.Exists(filepath.Join(run.Dir, stored.LogDir))
-	if run.HistoryFile != "" || hasLogs || run.Ending().Error != "" {
+	hasMaelstromsLog := run.IsIncomplete() && run.Meta.Engine == storedrun.Engine
+	if run.HistoryFile != "" || hasMaelstromsLog || run.Ending().Error != "" {
 		return nil
 	}
 

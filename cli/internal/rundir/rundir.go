@@ -20,6 +20,7 @@ import (
 	"eddy/testbench/explain/again"
 	"eddy/testbench/stored"
 	"eddy/trace"
+	"eddy/workload/checker"
 	"eddy/workload/report"
 )
 
@@ -68,7 +69,9 @@ func Open(p *program.Program, path string) (*storedrun.Run, error) {
 // AddCause adds what went wrong first to the outcome of a failed run in Maelstrom's store. Eddy's own runs have it in
 // their results. It returns an argument for eddy trace --follow, or "".
 func AddCause(run *storedrun.Run, out *testbench.Outcome) (follow string) {
-	if !run.HasJournal() || !again.NeedsCause(out) {
+	// No operation is to blame for a verdict that is unknown because of an exception in a checker.
+	isUnchecked := run.Ending().Kind == ending.CheckerThrew && out.Results.Valid == checker.Unknown
+	if !run.HasJournal() || isUnchecked || !again.NeedsCause(out) {
 		return ""
 	}
 	if err := run.Convert(out); err != nil {

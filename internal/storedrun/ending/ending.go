@@ -117,7 +117,7 @@ func (e Ending) Clause() string {
 	case e.Kind == CouldNotStart:
 		return "could not run"
 	case e.Kind == CheckerThrew:
-		return "has no verdict from Maelstrom, whose checker failed"
+		return "was not fully checked by Maelstrom, whose checker failed"
 	case !e.IsUnfinished():
 		return ""
 	case e.Kind == Running:
