@@ -29,7 +29,8 @@ func simulation(arguments []string) (sim.Simulation, error) {
 		return sim.Simulation{}, err
 	}
 	if o.Bin != "" {
-		return sim.Simulation{}, errors.New("--bin: an exported page cannot run programs; use eddy play on your machine")
+		err := errors.New("--bin: an exported page cannot run programs; use eddy play on your machine")
+		return sim.Simulation{}, err
 	}
 	return services.Simulation("eddy", o, nodeArgs, report.Meta{})
 }
@@ -37,8 +38,9 @@ func simulation(arguments []string) (sim.Simulation, error) {
 func main() {
 	bench := &play.Bench{Workloads: cmdline.PlayWorkloads(services), Make: simulation, Lessons: lessons.All()}
 	if text, err := base64.StdEncoding.DecodeString(start); err == nil && start != "" {
-		_ = json.Unmarshal(text, &bench.Start) // what --export wrote
+		_ = json.Unmarshal(text, &bench.Start) // It cannot fail, because eddy play --export has encoded the text.
 	}
+
 	js.Global().Set("eddyAnswer", js.FuncOf(func(_ js.Value, args []js.Value) any {
 		return string(bench.Answer([]byte(args[0].String())))
 	}))

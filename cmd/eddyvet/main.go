@@ -87,6 +87,7 @@ func main() {
 		}
 		return
 	}
+
 	flag.BoolFunc("V", "print version and exit", printVersion)
 	multichecker.Main(append(rules, ignore.Analyzer)...)
 }
@@ -102,6 +103,7 @@ func printVersion(string) error {
 	if err != nil {
 		return err
 	}
+
 	fmt.Printf("eddyvet version devel buildID=%x\n", sha256.Sum256(code))
 	os.Exit(0)
 	return nil

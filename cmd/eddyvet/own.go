@@ -31,6 +31,7 @@ func checkOwn(out io.Writer, args []string) error {
 	if first < 0 {
 		return errors.New("no package is named: use eddyvet -own [BUILDFLAG...] PACKAGE")
 	}
+
 	own, err := loadWithStubs(args[:first], args[first:])
 	if err != nil { // The stubs only save time. They need a temporary directory, and a source outside the module cache.
 		own, err = load(args[:first], args[first:])
@@ -38,10 +39,12 @@ func checkOwn(out io.Writer, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	graph, err := checker.Analyze(append(rules, ignore.Analyzer), own, nil)
 	if err != nil {
 		return err
 	}
+
 	findings := []finding{}
 	for _, action := range graph.Roots {
 		if action.Err != nil {
@@ -52,9 +55,11 @@ func checkOwn(out io.Writer, args []string) error {
 			findings = append(findings, finding{action.Analyzer.Name, d.Category, at.Filename, at.Line, d.Message})
 		}
 	}
+
 	slices.SortFunc(findings, func(a, b finding) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Message, b.Message))
 	})
+
 	encoder := json.NewEncoder(out)
 	encoder.SetEscapeHTML(false)
 	return encoder.Encode(slices.Compact(findings))
@@ -73,13 +78,17 @@ func load(buildFlags, patterns []string) ([]*packages.Package, error) {
 	if len(own) == 0 {
 		return nil, fmt.Errorf("no package matches %s", strings.Join(patterns, " "))
 	}
+
 	for p := range packages.Postorder(own) {
 		if len(p.Errors) > 0 {
 			return nil, fmt.Errorf("cannot load package %s\n%w", p, p.Errors[0])
 		}
 	}
+
 	for _, p := range own {
-		maps.DeleteFunc(p.Imports, func(_ string, imported *packages.Package) bool { return !slices.Contains(own, imported) })
+		maps.DeleteFunc(p.Imports, func(_ string, imported *packages.Package) bool {
+			return !slices.Contains(own, imported)
+		})
 	}
 	return own, nil
 }

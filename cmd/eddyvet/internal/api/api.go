@@ -86,9 +86,10 @@ func IsDelivery(t types.Type) bool { return TypeName(t) == Actor+".Delivery" }
 // IsConcurrencySafe reports whether the function is a method of Context that reads only what never changes, so that
 // any goroutine may call it.
 func IsConcurrencySafe(name string) bool {
-	method, ok := strings.CutPrefix(name, Actor+".Context.")
-	return ok && slices.Contains([]string{"Self", "Path", "System"}, method) ||
-		name == Task+".Task.Node" || name == Task+".Task.From"
+	if method, ok := strings.CutPrefix(name, Actor+".Context."); ok {
+		return slices.Contains([]string{"Self", "Path", "System"}, method)
+	}
+	return name == Task+".Task.Node" || name == Task+".Task.From"
 }
 
 // ReadsClock reports whether the function is a method of Context that only reads the clock, which all actors of a
@@ -131,6 +132,7 @@ func Mailbox(f *types.Signature) types.Type {
 	if context := ContextParam(f); context != nil {
 		return messageType(context)
 	}
+
 	for param := range f.Params().Variables() {
 		if context := actorContext(param.Type()); context != nil && f.Recv() != nil {
 			methods, ok := messageType(context).Underlying().(*types.Interface)
@@ -193,6 +195,20 @@ var encodes = []string{
 	Task + ".Freshen",
 }
 
+// otherEmitters are the remaining functions that produce a message.
+var otherEmitters = []string{
+	Actor + ".Reply.Fail", Actor + ".Context.After", Actor + ".Do", Task + ".Each", Task + ".Spawn",
+	Task + ".Task.Sleep",
+}
+
+// callsElsewhere are the functions whose function arguments run in another actor or task.
+var callsElsewhere = []string{
+	Spawn, SpawnShards, Node + ".Handle", Node + ".HandleByKey", Task + ".Handle", Task + ".Spawn",
+}
+
+// synchronousPackages are the packages of the standard library whose function arguments run in the caller's goroutine.
+var synchronousPackages = []string{"slices", "maps", "sort", "strings", "bytes", "math/rand", "math/rand/v2"}
+
 // Waits reports whether a function that is not analyzed may suspend the calling task. It assumes so of any
 // function that takes a Task.
 func Waits(f *types.Func) bool {
@@ -203,9 +219,7 @@ func Waits(f *types.Func) bool {
 func Emits(name string) bool {
 	_, sends := Sends[name]
 	_, builds := Builds[name]
-	return sends || builds || slices.Contains(encodes, name) ||
-		name == Actor+".Reply.Fail" || name == Actor+".Context.After" || name == Actor+".Do" ||
-		name == Task+".Each" || name == Task+".Spawn" || name == Task+".Task.Sleep"
+	return sends || builds || slices.Contains(encodes, name) || slices.Contains(otherEmitters, name)
 }
 
 // CallsBack reports whether a function that is not analyzed calls its function argument i in the caller's goroutine,
@@ -214,10 +228,12 @@ func CallsBack(f *types.Func, i int) bool {
 	if f == nil || f.Pkg() == nil {
 		return false
 	}
+
 	name := Name(f)
-	elsewhere := []string{Spawn, SpawnShards, Node + ".Handle", Node + ".HandleByKey", Task + ".Handle", Task + ".Spawn"}
-	if work, starts := Starts[name]; starts && work == i || slices.Contains(elsewhere, name) {
+	work, starts := Starts[name]
+	startsArgument := starts && work == i
+	if startsArgument || slices.Contains(callsElsewhere, name) {
 		return false
 	}
-	return InRuntime(f.Pkg()) || slices.Contains([]string{"slices", "maps", "sort", "strings", "bytes", "math/rand", "math/rand/v2"}, f.Pkg().Path())
+	return InRuntime(f.Pkg()) || slices.Contains(synchronousPackages, f.Pkg().Path())
 }

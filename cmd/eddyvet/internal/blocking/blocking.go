@@ -29,8 +29,14 @@ Stopped and the functions for Context.Cleanup may block, to release resources.`,
 	Requires:  reach.Requires,
 	FactTypes: []analysis.Fact{new(blocks)},
 	Run: reach.Rule{
-		Root: mustNotBlock, Exempt: api.Actor + ".Context.Cleanup", Instruction: channelOperation, Call: call,
-		Fact: func() (analysis.Fact, *reach.Operation) { f := new(blocks); return f, &f.Operation },
+		Root:        mustNotBlock,
+		Exempt:      api.Actor + ".Context.Cleanup",
+		Instruction: channelOperation,
+		Call:        call,
+		Fact: func() (analysis.Fact, *reach.Operation) {
+			f := new(blocks)
+			return f, &f.Operation
+		},
 	}.Run,
 }
 
@@ -54,12 +60,14 @@ func init() {
 			remedies[prefix+"."+name] = remedy
 		}
 	}
+
 	add("use Context.After to get a message later", "time", "Sleep")
 	add("use actor.Ask, whose reply arrives as a message", api.Actor, "Call CallContext")
 	add("use Ref.Send and check its result, or actor.Ask", api.Actor, "Ref.SendWait Ref.SendFrom")
 	add("use actor.Watch, which reports the termination as a message", api.Actor, "Ref.Await")
 	add("use System.BeginStop", api.Actor, "System.Stop")
 	add(useDo, api.Actor, "System.Stats")
+
 	add(useDo, "sync", "WaitGroup.Wait Cond.Wait")
 	add(useDo, "golang.org/x/sync/errgroup", "Group.Wait")
 	add("use package journal, or actor.Do", api.Node+".Disk", "Read Append Sync Truncate Replace")
@@ -71,6 +79,7 @@ func init() {
 	add(useDo, "fmt", "Scan Scanf Scanln")
 	add(useDo, "path/filepath", "Walk WalkDir Glob")
 	add(useDo, "os/exec.Cmd", "Run Wait Output CombinedOutput")
+
 	add(useDo, "net", `Dial DialTimeout DialTCP Dialer.Dial Dialer.DialContext Listener.Accept TCPListener.Accept
 		Conn.Read Conn.Write conn.Read conn.Write PacketConn.ReadFrom PacketConn.WriteTo LookupHost LookupIP LookupAddr
 		Resolver.LookupHost Resolver.LookupIPAddr`)
@@ -102,7 +111,8 @@ func call(f *types.Func, call *ssa.CallCommon) *reach.Operation {
 			InTask:   "remove the lock, keep the state in an actor, and reach it with task.Call",
 		}
 	}
-	if remedy := remedies[name]; remedy != "" && !(len(call.Args) > 0 && isStandardOutput(call.Args[0])) {
+
+	if remedy := remedies[name]; remedy != "" && !prints(call) {
 		return operation(api.Short(name), remedy)
 	}
 	if slices.Contains(streams, name) && slices.ContainsFunc(call.Args, isStream) {
@@ -125,6 +135,11 @@ func isStream(v ssa.Value) bool {
 	}
 	name := api.TypeName(v.Type())
 	return (name == "os.File" || name == "net.Conn" || name == "net.TCPConn") && !isStandardOutput(v)
+}
+
+// prints reports whether the receiver or the first argument of a call is os.Stdout or os.Stderr.
+func prints(call *ssa.CallCommon) bool {
+	return len(call.Args) > 0 && isStandardOutput(call.Args[0])
 }
 
 // isStandardOutput reports whether v is os.Stdout or os.Stderr. Printing is treated like logging.
@@ -162,6 +177,7 @@ func isLocalBuffer(v ssa.Value) bool {
 	if size, constant := made.Size.(*ssa.Const); constant && size.Int64() == 0 {
 		return false
 	}
+
 	sends := false
 	for _, use := range *made.Referrers() {
 		switch use := use.(type) {

@@ -38,14 +38,21 @@ wait for them.`,
 }
 
 func run(pass *analysis.Pass) (any, error) {
-	reach.Rule{
-		Root: func(f *ssa.Function) bool { return program.IsHandler(f) || api.IsService(f.Signature) },
-		Call: call, Fix: fix,
-		Fact: func() (analysis.Fact, *reach.Operation) { f := new(nondeterministic); return f, &f.Operation },
-	}.Check(pass)
+	clockAndRandomness.Check(pass)
 	ids.Check(pass)
 	checkGoroutines(pass)
 	return nil, nil
+}
+
+// clockAndRandomness reports the wall clock and global randomness in handlers and service functions.
+var clockAndRandomness = reach.Rule{
+	Root: func(f *ssa.Function) bool { return program.IsHandler(f) || api.IsService(f.Signature) },
+	Call: call,
+	Fix:  fix,
+	Fact: func() (analysis.Fact, *reach.Operation) {
+		f := new(nondeterministic)
+		return f, &f.Operation
+	},
 }
 
 // timers are the functions that start a timer on the wall clock.
@@ -64,14 +71,14 @@ func call(f *types.Func, _ *ssa.CallCommon) *reach.Operation {
 	operation := func(problem, remedy, inTask string) *reach.Operation {
 		return &reach.Operation{Problem: api.Short(name) + " " + problem, Remedy: remedy, InTask: inTask}
 	}
-	switch name {
-	case "time.Now", "time.Since", "time.Until":
+
+	switch {
+	case name == "time.Now" || name == "time.Since" || name == "time.Until":
 		return operation("reads the wall clock", "use Context.Now or Context.Elapsed", "use Task.Now or Task.Elapsed")
-	}
-	if slices.Contains(timers, name) {
-		return operation("uses the wall clock", "use Context.After or actor.SpawnTicker", "use Task.Sleep or Task.SetTimeout")
-	}
-	if isRandom(f, name) {
+	case slices.Contains(timers, name):
+		return operation("uses the wall clock",
+			"use Context.After or actor.SpawnTicker", "use Task.Sleep or Task.SetTimeout")
+	case isRandom(f, name):
 		o := operation("ignores the simulation's seed", "use Context.Rand", "use Task.Rand")
 		o.Category = "random"
 		return o
@@ -83,6 +90,7 @@ func isRandom(f *types.Func, name string) bool {
 	if name == "" || f.Signature().Recv() != nil {
 		return false
 	}
+
 	switch f.Pkg().Path() {
 	case "math/rand", "math/rand/v2":
 		return !strings.HasPrefix(f.Name(), "New")
@@ -102,32 +110,39 @@ func fix(pass *analysis.Pass, pos token.Pos) []analysis.SuggestedFix {
 		if pos < file.FileStart || pos > file.FileEnd {
 			continue
 		}
+
 		path, _ := astutil.PathEnclosingInterval(file, pos, pos+1)
 		call, ok := path[0].(*ast.CallExpr)
 		context := contextInScope(pass, path, pos)
 		if !ok || context == "" {
 			return nil
 		}
-		f := typeutil.StaticCallee(pass.TypesInfo, call)
-		var text string
-		switch name := api.Name(f); {
-		case name == "time.Now":
-			text = context + ".Now"
-		case name == "time.Since":
-			text = context + ".Now().Sub"
-		case strings.HasPrefix(name, "math/rand/v2.") && f.Name() != "N":
-			text = context + ".Rand()." + f.Name()
-		case name == "math/rand.Intn":
-			text = context + ".Rand().IntN"
-		case name == "math/rand.Float64" || name == "math/rand.Shuffle" || name == "math/rand.Perm":
-			text = context + ".Rand()." + f.Name()
-		default:
+
+		text := replacement(typeutil.StaticCallee(pass.TypesInfo, call), context)
+		if text == "" {
 			return nil
 		}
 		edit := analysis.TextEdit{Pos: call.Fun.Pos(), End: call.Fun.End(), NewText: []byte(text)}
 		return []analysis.SuggestedFix{{Message: "Use " + text, TextEdits: []analysis.TextEdit{edit}}}
 	}
 	return nil
+}
+
+// replacement returns the equivalent of f that uses the Context with the given name, or "" if there is none.
+func replacement(f *types.Func, context string) string {
+	switch name := api.Name(f); {
+	case name == "time.Now":
+		return context + ".Now"
+	case name == "time.Since":
+		return context + ".Now().Sub"
+	case strings.HasPrefix(name, "math/rand/v2.") && f.Name() != "N":
+		return context + ".Rand()." + f.Name()
+	case name == "math/rand.Intn":
+		return context + ".Rand().IntN"
+	case name == "math/rand.Float64" || name == "math/rand.Shuffle" || name == "math/rand.Perm":
+		return context + ".Rand()." + f.Name()
+	}
+	return ""
 }
 
 // contextInScope returns the name of the Context parameter of the innermost function that has one, or "".
@@ -142,8 +157,10 @@ func contextInScope(pass *analysis.Pass, path []ast.Node, pos token.Pos) string 
 		default:
 			continue
 		}
+
 		if param := api.ContextParam(t.(*types.Signature)); param != nil {
-			if _, visible := pass.Pkg.Scope().Innermost(pos).LookupParent(param.Name(), pos); visible == param {
+			_, visible := pass.Pkg.Scope().Innermost(pos).LookupParent(param.Name(), pos)
+			if visible == param {
 				return param.Name()
 			}
 			return ""

@@ -29,29 +29,52 @@ type startsStray struct{ reach.Operation }
 
 func (*startsStray) AFact() {}
 
+// These rules have no roots, so they report nothing themselves. They export facts, and find the operations of a
+// goroutine for [checkGoroutines].
+var (
+	waiting = reach.Rule{
+		Root:        noRoots,
+		Instruction: receivesTime,
+		Call:        waitingCall,
+		Fact: func() (analysis.Fact, *reach.Operation) {
+			f := new(waits)
+			return f, &f.Operation
+		},
+	}
+	sending = reach.Rule{
+		Root: noRoots,
+		Call: sendingCall,
+		Fact: func() (analysis.Fact, *reach.Operation) {
+			f := new(sends)
+			return f, &f.Operation
+		},
+	}
+)
+
+func noRoots(*ssa.Function) bool { return false }
+
 // checkGoroutines reports the goroutines of a node that wait on the wall clock or send messages. The work of actor.Do
 // may do both.
 func checkGoroutines(pass *analysis.Pass) {
-	waiting := reach.Rule{
-		Root: func(*ssa.Function) bool { return false }, Instruction: receivesTime, Call: waitingCall,
-		Fact: func() (analysis.Fact, *reach.Operation) { f := new(waits); return f, &f.Operation },
-	}
 	waiting.Check(pass)
-	sending := reach.Rule{
-		Root: waiting.Root, Call: sendingCall,
-		Fact: func() (analysis.Fact, *reach.Operation) { f := new(sends); return f, &f.Operation },
-	}
 	sending.Check(pass)
-	reach.Rule{
-		Root: program.IsNodeRoot, AllUses: true, Exempt: api.Actor + ".Do",
+
+	strays := reach.Rule{
+		Root:    program.IsNodeRoot,
+		AllUses: true,
+		Exempt:  api.Actor + ".Do",
 		Use: func(use program.Use) *reach.Operation {
 			if !startsGoroutine(use.Site) {
 				return nil
 			}
 			return cmp.Or(waiting.First(pass, use), sending.First(pass, use))
 		},
-		Fact: func() (analysis.Fact, *reach.Operation) { f := new(startsStray); return f, &f.Operation },
-	}.Check(pass)
+		Fact: func() (analysis.Fact, *reach.Operation) {
+			f := new(startsStray)
+			return f, &f.Operation
+		},
+	}
+	strays.Check(pass)
 }
 
 func startsGoroutine(instruction ssa.Instruction) bool {
@@ -98,6 +121,7 @@ func receivesTime(instruction ssa.Instruction) *reach.Operation {
 			channels = append(channels, state.Chan)
 		}
 	}
+
 	if slices.ContainsFunc(channels, func(c ssa.Value) bool { return c.Type().String() == "<-chan time.Time" }) {
 		return wait("a ticker or timer")
 	}

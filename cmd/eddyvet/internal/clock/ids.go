@@ -21,12 +21,18 @@ func (*makesID) AFact() {}
 
 // ids reports a node's calls of the [generators].
 var ids = reach.Rule{
-	Root: program.IsNodeRoot, AllUses: true, Exempt: api.Actor + ".Do", Call: generatorCall,
-	Fact: func() (analysis.Fact, *reach.Operation) { f := new(makesID); return f, &f.Operation },
+	Root:    program.IsNodeRoot,
+	AllUses: true,
+	Exempt:  api.Actor + ".Do",
+	Call:    generatorCall,
+	Fact: func() (analysis.Fact, *reach.Operation) {
+		f := new(makesID)
+		return f, &f.Operation
+	},
 }
 
-// generators holds the functions and methods that make an ID from randomness or the time, other than those of
-// [isRandom]. The keys are import paths without a major version.
+// generators holds the functions and methods that make an ID from randomness or the time, except for those that
+// [isRandom] recognizes. The keys are import paths without a major version.
 var generators = map[string]string{
 	"uuid":                          "New NewV4 NewV7",
 	"github.com/bwmarrin/snowflake": "Generate",
@@ -49,6 +55,7 @@ func generatorCall(f *types.Func, _ *ssa.CallCommon) *reach.Operation {
 	if !slices.Contains(strings.Fields(names), f.Name()) {
 		return nil
 	}
+
 	return &reach.Operation{
 		Category: "ids",
 		Problem:  f.Pkg().Name() + "." + f.Name() + " makes an ID that ignores the simulation's seed",

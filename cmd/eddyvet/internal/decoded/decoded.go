@@ -2,6 +2,7 @@
 package decoded
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/token"
@@ -42,6 +43,11 @@ type choice struct {
 func (*choice) AFact()           {}
 func (c *choice) String() string { return fmt.Sprintf("raw %v, standard %v", c.Raw, c.Standard) }
 
+// isRaw reports whether the package is known to run with the raw form, which is the default of a program.
+func (c *choice) isRaw(pkg *types.Package) bool {
+	return !c.Standard && (c.Raw || pkg.Name() == "main")
+}
+
 const (
 	remedyOfRaw       = "begin the service with n.UseRecommended(), or decode into a specific type"
 	remedyOfUnmarshal = "use Node.Unmarshal, or decode into a specific type"
@@ -53,34 +59,18 @@ func run(pass *analysis.Pass) (any, error) {
 	if len(p.Funcs) == 0 {
 		return nil, nil
 	}
-	c, values := choiceOf(pass, p), newFlow(p)
-	isRaw := !c.Standard && (c.Raw || pass.Pkg.Name() == "main")
+
+	c := choiceOf(pass, p)
+	values := newFlow(p)
+	ignored := pass.ResultOf[ignore.Analyzer].(*ignore.Set)
 	for _, t := range testsOf(p) {
 		source := values.of(t.value)
-		if source != byNode && source != byWire || pass.ResultOf[ignore.Analyzer].(*ignore.Set).Covers("decoded", t.pos) {
-			continue
-		}
-		if slices.ContainsFunc(values.assigned(t.value), func(stored types.Type) bool { return stored == nil || t.accepts(stored) }) {
-			continue
-		}
-		report := func(holds, remedy string) {
-			message := fmt.Sprintf("%s, because the value holds %s, in %s: %s", t.problem, holds, program.Label(t.in), remedy)
-			ignore.Report(pass, analysis.Diagnostic{Pos: t.pos, Message: message})
-		}
-		failsRaw, failsStandard := !t.acceptsRaw(), !t.acceptsStandard()
-		switch {
-		case failsRaw && source == byWire:
-			report("raw JSON", remedyOfUnmarshal)
-		case source == byWire:
-		case failsStandard && (failsRaw || c.Standard && !c.Raw):
-			report("decoded JSON", remedyOfStandard)
-		case failsRaw && isRaw:
-			report("raw JSON", remedyOfRaw)
-		case failsRaw && c.IfRaw == "":
-			c.IfRaw = t.problem + " at " + program.Where(pass.Fset, t.pos)
+		if source.isDecoded() && !ignored.Covers("decoded", t.pos) && !t.acceptsAny(values.assigned(t.value)) {
+			check(pass, c, t, source)
 		}
 	}
-	if isRaw {
+
+	if c.isRaw(pass.Pkg) {
 		reportImports(pass)
 		c.IfRaw = ""
 	}
@@ -90,43 +80,69 @@ func run(pass *analysis.Pass) (any, error) {
 	return nil, nil
 }
 
+// check reports a test of a decoded value if it cannot succeed. If that depends on the form that an importing package
+// chooses, it records the test in c instead.
+func check(pass *analysis.Pass, c *choice, t test, source source) {
+	failsRaw := !t.acceptsRaw()
+	failsStandard := !t.acceptsStandard()
+	onlyStandard := c.Standard && !c.Raw
+
+	switch {
+	case failsRaw && source == byWire:
+		t.report(pass, "raw JSON", remedyOfUnmarshal)
+	case source == byWire:
+	case failsStandard && (failsRaw || onlyStandard):
+		t.report(pass, "decoded JSON", remedyOfStandard)
+	case failsRaw && c.isRaw(pass.Pkg):
+		t.report(pass, "raw JSON", remedyOfRaw)
+	case failsRaw && c.IfRaw == "":
+		c.IfRaw = t.problem + " at " + program.Where(pass.Fset, t.pos)
+	}
+}
+
 // choiceOf returns the forms that a package and its imports choose.
 func choiceOf(pass *analysis.Pass, p *program.Program) *choice {
 	c := new(choice)
 	for _, imported := range pass.Pkg.Imports() {
-		if theirs := new(choice); pass.ImportPackageFact(imported, theirs) {
-			c.Raw, c.Standard = c.Raw || theirs.Raw, c.Standard || theirs.Standard
-			if c.IfRaw == "" {
-				c.IfRaw = theirs.IfRaw
-			}
+		var theirs choice
+		if pass.ImportPackageFact(imported, &theirs) {
+			c.Raw = c.Raw || theirs.Raw
+			c.Standard = c.Standard || theirs.Standard
+			c.IfRaw = cmp.Or(c.IfRaw, theirs.IfRaw)
 		}
 	}
+
 	for _, f := range p.Funcs {
 		for instruction := range program.Instructions(f) {
-			call, ok := instruction.(ssa.CallInstruction)
-			if !ok {
-				continue
-			}
-			switch api.Name(program.Callee(call.Common())) {
-			case api.Node + ".Node.UseRecommended":
-				c.Standard = true
-			case api.Node + ".Node.DecodeAny":
-				form, constant := call.Common().Args[1].(*ssa.Const)
-				c.Raw = c.Raw || !constant || form.Int64() == 0
-				c.Standard = c.Standard || !constant || form.Int64() != 0
+			if call, ok := instruction.(ssa.CallInstruction); ok {
+				c.addCall(call.Common())
 			}
 		}
 	}
 	return c
 }
 
+// addCall adds the form that a call chooses, if any. An argument that is not a constant counts as both forms.
+func (c *choice) addCall(call *ssa.CallCommon) {
+	switch api.Name(program.Callee(call)) {
+	case api.Node + ".Node.UseRecommended":
+		c.Standard = true
+	case api.Node + ".Node.DecodeAny":
+		form, constant := call.Args[1].(*ssa.Const)
+		c.Raw = c.Raw || !constant || form.Int64() == 0
+		c.Standard = c.Standard || !constant || form.Int64() != 0
+	}
+}
+
 // reportImports reports the imports of packages that need the standard form.
 func reportImports(pass *analysis.Pass) {
 	for _, file := range pass.Files {
 		for _, spec := range file.Imports {
-			name, theirs := pass.TypesInfo.PkgNameOf(spec), new(choice)
-			if name != nil && pass.ImportPackageFact(name.Imported(), theirs) && theirs.IfRaw != "" {
-				message := fmt.Sprintf("%s, in package %s or its imports, because the value holds raw JSON: %s", theirs.IfRaw, name.Name(), remedyOfRaw)
+			var theirs choice
+			name := pass.TypesInfo.PkgNameOf(spec)
+			if name != nil && pass.ImportPackageFact(name.Imported(), &theirs) && theirs.IfRaw != "" {
+				message := fmt.Sprintf("%s, in package %s or its imports, because the value holds raw JSON: %s",
+					theirs.IfRaw, name.Name(), remedyOfRaw)
 				ignore.Report(pass, analysis.Diagnostic{Pos: spec.Pos(), Message: message})
 			}
 		}
@@ -142,11 +158,25 @@ type test struct {
 	in      *ssa.Function
 }
 
+// report reports that the test cannot succeed. holds describes the content of the value.
+func (t test) report(pass *analysis.Pass, holds, remedy string) {
+	message := fmt.Sprintf("%s, because the value holds %s, in %s: %s", t.problem, holds, program.Label(t.in), remedy)
+	ignore.Report(pass, analysis.Diagnostic{Pos: t.pos, Message: message})
+}
+
 // accepts reports whether the test can succeed for a value of the given type.
 func (t test) accepts(held types.Type) bool {
 	return slices.ContainsFunc(t.types, func(wanted types.Type) bool {
-		return wanted == nil && types.Comparable(held) || wanted != nil && types.AssignableTo(held, wanted)
+		if wanted == nil {
+			return types.Comparable(held)
+		}
+		return types.AssignableTo(held, wanted)
 	})
+}
+
+// acceptsAny reports whether the test can succeed for at least one of the types. A nil type stands for any type.
+func (t test) acceptsAny(held []types.Type) bool {
+	return slices.ContainsFunc(held, func(one types.Type) bool { return one == nil || t.accepts(one) })
 }
 
 // acceptsRaw reports whether the test may succeed for a wire.Raw. It does not examine interfaces and type parameters.
@@ -167,9 +197,12 @@ func (t test) acceptsStandard() bool {
 		types.Typ[types.UntypedNil], types.Typ[types.Bool], types.Typ[types.String], types.Typ[types.Float64],
 		types.NewSlice(empty), types.NewMap(types.Typ[types.String], empty),
 	}
+
 	return slices.ContainsFunc(t.types, func(wanted types.Type) bool {
-		return wanted == nil || types.IsInterface(wanted) || api.TypeName(wanted) == "encoding/json.Number" ||
-			slices.ContainsFunc(standard, func(held types.Type) bool { return types.Identical(held, wanted) })
+		if wanted == nil || types.IsInterface(wanted) || api.TypeName(wanted) == "encoding/json.Number" {
+			return true
+		}
+		return slices.ContainsFunc(standard, func(held types.Type) bool { return types.Identical(held, wanted) })
 	})
 }
 
@@ -177,47 +210,73 @@ func (t test) acceptsStandard() bool {
 // Outside a type switch, so are those of one expression. The test includes the types of later unchecked assertions.
 func testsOf(p *program.Program) (tests []test) {
 	for _, f := range p.Funcs {
-		checked := map[any]int{} // indexes in tests, by value and by expression
-		add := func(v ssa.Value, wanted types.Type, pos token.Pos, problem string) {
-			if isAny(v.Type()) && pos.IsValid() {
-				tests = append(tests, test{v, []types.Type{wanted}, problem, pos, f})
-			}
-		}
-		compare := func(v, with ssa.Value, pos token.Pos) {
-			if box, ok := with.(*ssa.MakeInterface); ok {
-				add(v, box.X.Type(), pos, "the comparison with "+describe(box.X)+" finds no match")
-			} else if isNil(with) && isListElement(v) { // A field or a key may be absent, and then its value is nil.
-				add(v, types.Typ[types.UntypedNil], pos, "the comparison with nil finds no match")
-			}
-		}
+		c := collector{in: f, checked: map[any]int{}}
 		for instruction := range program.Instructions(f) {
-			switch i := instruction.(type) {
-			case *ssa.BinOp:
-				compare(i.X, i.Y, i.Pos())
-				compare(i.Y, i.X, i.Pos())
-			case *ssa.MapUpdate:
-				add(i.Key, nil, i.Pos(), "the use as a map key panics")
-			case *ssa.Lookup:
-				add(i.Index, nil, i.Pos(), "the use as a map key panics")
-			case *ssa.TypeAssert:
-				expression := expressionOf(i.X)
-				if _, found := checked[i.X]; found || isCaseClause(f, i.Pos()) {
-					expression = i.X
-				}
-				if n, found := checked[expression]; found {
-					if tests[n].types = append(tests[n].types, i.AssertedType); i.CommaOk {
-						continue
-					}
-				}
-				n := len(tests)
-				add(i.X, i.AssertedType, i.Pos(), "the assertion to "+nameOf(i.AssertedType)+" fails")
-				if i.CommaOk && len(tests) > n {
-					checked[i.X], checked[expression] = n, n
-				}
-			}
+			c.visit(instruction)
 		}
+		tests = append(tests, c.tests...)
 	}
 	return tests
+}
+
+// A collector finds the tests in one function.
+type collector struct {
+	in      *ssa.Function
+	tests   []test
+	checked map[any]int // the indexes in tests of the checked assertions, by value and by expression
+}
+
+func (c *collector) visit(instruction ssa.Instruction) {
+	switch i := instruction.(type) {
+	case *ssa.BinOp:
+		c.addComparison(i.X, i.Y, i.Pos())
+		c.addComparison(i.Y, i.X, i.Pos())
+	case *ssa.MapUpdate:
+		c.add(i.Key, nil, i.Pos(), "the use as a map key panics")
+	case *ssa.Lookup:
+		c.add(i.Index, nil, i.Pos(), "the use as a map key panics")
+	case *ssa.TypeAssert:
+		c.addAssertion(i)
+	}
+}
+
+// add adds a test of v, if v has the type any and the test appears in the source.
+func (c *collector) add(v ssa.Value, wanted types.Type, pos token.Pos, problem string) {
+	if isAny(v.Type()) && pos.IsValid() {
+		c.tests = append(c.tests, test{value: v, types: []types.Type{wanted}, problem: problem, pos: pos, in: c.in})
+	}
+}
+
+// addComparison adds a comparison of v with a value of a known type, or of a list element with nil. A field or a map
+// entry may correctly be compared with nil, because that is its value when it is absent.
+func (c *collector) addComparison(v, with ssa.Value, pos token.Pos) {
+	if box, ok := with.(*ssa.MakeInterface); ok {
+		c.add(v, box.X.Type(), pos, "the comparison with "+describe(box.X)+" finds no match")
+	} else if isNil(with) && isListElement(v) {
+		c.add(v, types.Typ[types.UntypedNil], pos, "the comparison with nil finds no match")
+	}
+}
+
+// addAssertion adds a type assertion, or merges it into the test of an earlier checked assertion; see [testsOf].
+func (c *collector) addAssertion(a *ssa.TypeAssert) {
+	expression := expressionOf(a.X)
+	if _, found := c.checked[a.X]; found || isCaseClause(c.in, a.Pos()) {
+		expression = a.X
+	}
+
+	if n, found := c.checked[expression]; found {
+		c.tests[n].types = append(c.tests[n].types, a.AssertedType)
+		if a.CommaOk {
+			return
+		}
+	}
+
+	n := len(c.tests)
+	c.add(a.X, a.AssertedType, a.Pos(), "the assertion to "+nameOf(a.AssertedType)+" fails")
+	if a.CommaOk && len(c.tests) > n {
+		c.checked[a.X] = n
+		c.checked[expression] = n
+	}
 }
 
 // isCaseClause reports whether a clause of a switch in f begins at pos.

@@ -11,7 +11,7 @@ import (
 	"eddy/cmd/eddyvet/internal/program"
 )
 
-// source says who has made a value, and everything that it refers to.
+// source identifies the code that has created a value and everything that the value refers to.
 type source uint8
 
 const (
@@ -20,6 +20,8 @@ const (
 	byWire               // package wire has decoded it, in the raw form
 	other                // it may come from anywhere else
 )
+
+func (s source) isDecoded() bool { return s == byNode || s == byWire }
 
 // join returns the source of a value that comes from one of two sources.
 func (s source) join(t source) source {
@@ -32,8 +34,8 @@ func (s source) join(t source) source {
 // flow finds the sources of the values in one package. It ignores the order of statements, and treats a field as one
 // variable in all values of its struct.
 type flow struct {
-	inputs   map[any][]ssa.Value // what a variable, a field or a parameter is given
-	seeds    map[any]source      // the sources of those that code outside the package fills
+	inputs   map[any][]ssa.Value // the values that are assigned to a variable, a field or a parameter
+	seeds    map[any]source      // the sources of the variables, fields and parameters that other packages fill
 	bound    map[*ssa.FreeVar]ssa.Value
 	elements []assignment // the assignments to parts of other values
 }
@@ -53,7 +55,10 @@ type slot struct {
 // These tables give the index of an argument, as in package api.
 var (
 	// decodesFor are the functions that pass a decoded value to a function argument, as its last parameter.
-	decodesFor = map[string]int{api.Task + ".Handle": 2, api.Task + ".Update": 3, api.Node + ".RPC": 3, api.Node + ".Read": 4, api.Node + ".ReadFresh": 4}
+	decodesFor = map[string]int{
+		api.Task + ".Handle": 2, api.Task + ".Update": 3,
+		api.Node + ".RPC": 3, api.Node + ".Read": 4, api.Node + ".ReadFresh": 4,
+	}
 	// decodesInto are the functions that decode into their last argument.
 	decodesInto = map[string]source{api.Node + ".Node.Unmarshal": byNode, api.Node + "/wire.Unmarshal": byWire}
 )
@@ -75,7 +80,8 @@ func (f *flow) index(instruction ssa.Instruction) {
 			f.bound[variable] = i.Bindings[n]
 		}
 	case *ssa.Store:
-		f.inputs[f.holder(i.Addr)] = append(f.inputs[f.holder(i.Addr)], i.Val)
+		holder := f.holder(i.Addr)
+		f.inputs[holder] = append(f.inputs[holder], i.Val)
 		if s := slotAt(i.Addr); s.container != nil {
 			f.elements = append(f.elements, assignment{s, i.Val})
 		}
@@ -87,29 +93,40 @@ func (f *flow) index(instruction ssa.Instruction) {
 }
 
 func (f *flow) indexCall(call *ssa.CallCommon) {
-	if callee := program.Origin(call.StaticCallee()); callee != nil && callee.Blocks != nil && len(callee.Params) == len(call.Args) {
+	callee := program.Origin(call.StaticCallee())
+	if callee != nil && callee.Blocks != nil && len(callee.Params) == len(call.Args) {
 		for n, param := range callee.Params {
 			f.inputs[param] = append(f.inputs[param], call.Args[n])
 		}
 		return
 	}
+
 	name := api.Name(program.Callee(call))
 	if n, ok := decodesFor[name]; ok {
 		if fn := functionOf(call.Args[n]); fn != nil && len(fn.Params) > 0 {
 			f.seed(fn.Params[len(fn.Params)-1], byNode)
 		}
 	}
-	for _, arg := range call.Args { // Any other function may fill a variable whose address it gets.
-		if box, ok := arg.(*ssa.MakeInterface); ok {
-			arg = box.X
-		}
-		if _, pointer := arg.Type().Underlying().(*types.Pointer); pointer && api.TypeName(arg.Type()) != api.Node+".Node" {
-			if s, decodes := decodesInto[name]; decodes {
-				f.seed(f.holder(arg), s)
-			} else if _, isParam := arg.(*ssa.Parameter); !isParam {
-				f.seed(f.holder(arg), other)
-			}
-		}
+
+	for _, arg := range call.Args {
+		f.indexArgument(name, arg)
+	}
+}
+
+// indexArgument records an argument of a function of another package, which may fill a variable whose address it gets.
+func (f *flow) indexArgument(callee string, arg ssa.Value) {
+	if box, ok := arg.(*ssa.MakeInterface); ok {
+		arg = box.X
+	}
+	_, isPointer := arg.Type().Underlying().(*types.Pointer)
+	if !isPointer || api.TypeName(arg.Type()) == api.Node+".Node" {
+		return
+	}
+
+	if s, decodes := decodesInto[callee]; decodes {
+		f.seed(f.holder(arg), s)
+	} else if _, isParam := arg.(*ssa.Parameter); !isParam {
+		f.seed(f.holder(arg), other)
 	}
 }
 
@@ -120,7 +137,8 @@ func functionOf(v ssa.Value) *ssa.Function {
 	if closure, ok := v.(*ssa.MakeClosure); ok {
 		v = closure.Fn
 	}
-	if call, ok := v.(*ssa.Call); ok { // a function that returns a literal
+
+	if call, ok := v.(*ssa.Call); ok { // The called function may return a literal.
 		for instruction := range program.Instructions(orEmpty(call.Call.StaticCallee())) {
 			if exit, ok := instruction.(*ssa.Return); ok && len(exit.Results) == 1 {
 				if closure, ok := exit.Results[0].(*ssa.MakeClosure); ok {
@@ -130,8 +148,10 @@ func functionOf(v ssa.Value) *ssa.Function {
 			}
 		}
 	}
+
+	// The function may be the wrapper of a method value, so it is looked up by its declaration.
 	fn, _ := v.(*ssa.Function)
-	if object, isDeclared := orEmpty(fn).Object().(*types.Func); isDeclared { // It may be the wrapper of a method value.
+	if object, isDeclared := orEmpty(fn).Object().(*types.Func); isDeclared {
 		return fn.Prog.FuncValue(object.Origin())
 	}
 	return fn
@@ -159,7 +179,7 @@ func (f *flow) holder(address ssa.Value) any {
 	return address
 }
 
-// of returns the source of a value or, for an address, of what it points to.
+// of returns the source of a value or, for an address, the source of the value at that address.
 func (f *flow) of(v ssa.Value) source {
 	budget := visitsMax
 	return search{f, map[any]bool{}, &budget}.value(v)
@@ -172,13 +192,15 @@ const visitsMax = 2000
 type search struct {
 	*flow
 	seen   map[any]bool
-	budget *int // what remains of visitsMax
+	budget *int // the number of values that it may still visit; see [visitsMax]
 }
 
 func (s search) value(v ssa.Value) source {
-	if *s.budget--; *s.budget < 0 || decodesItself(v.Type()) {
+	*s.budget--
+	if *s.budget < 0 || decodesItself(v.Type()) {
 		return other
 	}
+
 	switch v := v.(type) {
 	case *ssa.Const:
 		return nobody
@@ -227,8 +249,8 @@ func (s search) all(key any, values []ssa.Value) (joined source) {
 	return joined
 }
 
-// field returns the source of a field: that of its struct if the decoder has filled it, and otherwise that of the
-// values that the package assigns to the field.
+// field returns the source of a field. If a decoder has filled the struct, it is the source of the struct. Otherwise it
+// is the source of the values that the package assigns to the field.
 func (s search) field(of ssa.Value, index int) source {
 	field := program.Field(of.Type(), index)
 	switch {
@@ -237,12 +259,15 @@ func (s search) field(of ssa.Value, index int) source {
 	case api.TypeName(of.Type()) == api.Node+".Request" && field.Name() == "Body":
 		return byNode
 	}
+
 	if field.Exported() || field.Embedded() {
 		// The search for the struct is separate, because its result may be discarded.
-		if outer := (search{s.flow, maps.Clone(s.seen), s.budget}).value(of); outer == byNode || outer == byWire {
+		separate := search{s.flow, maps.Clone(s.seen), s.budget}
+		if outer := separate.value(of); outer.isDecoded() {
 			return outer
 		}
 	}
+
 	if s.inputs[field.Origin()] == nil && s.seeds[field.Origin()] == nobody {
 		return other
 	}
@@ -274,14 +299,10 @@ func decodesItself(t types.Type) bool {
 func (f *flow) assigned(v ssa.Value) (all []types.Type) {
 	from := slotOf(v)
 	for _, a := range f.elements {
-		same := from.container == nil || types.Identical(a.container.Type(), from.container.Type()) &&
-			(a.key == nil || from.key == nil || a.key == from.key)
-		if !same || !isAny(a.value.Type()) {
+		if !from.mayBe(a.slot) || !isAny(a.value.Type()) || !f.of(a.container).isDecoded() {
 			continue
 		}
-		if s := f.of(a.container); s != byNode && s != byWire {
-			continue
-		}
+
 		if box, ok := a.value.(*ssa.MakeInterface); ok {
 			all = append(all, box.X.Type())
 		} else if isNil(a.value) {
@@ -291,6 +312,15 @@ func (f *flow) assigned(v ssa.Value) (all []types.Type) {
 		}
 	}
 	return all
+}
+
+// mayBe reports whether s may be the same slot as t. The zero slot may be any slot.
+func (s slot) mayBe(t slot) bool {
+	if s.container == nil {
+		return true
+	}
+	keysMayMatch := t.key == nil || s.key == nil || t.key == s.key
+	return types.Identical(t.container.Type(), s.container.Type()) && keysMayMatch
 }
 
 // slotOf returns the slot from which v is loaded directly, or the zero slot.

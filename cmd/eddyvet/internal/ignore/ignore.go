@@ -66,6 +66,7 @@ func run(pass *analysis.Pass) (any, error) {
 			}
 			set.spans = append(set.spans, span{file.FileStart, file.FileEnd, suppressed})
 		}
+
 		for _, group := range file.Comments {
 			for _, comment := range group.List {
 				if named := parse(pass, comment); named != nil {
@@ -92,12 +93,14 @@ func parse(pass *analysis.Pass, comment *ast.Comment) []string {
 	if !ok {
 		return nil
 	}
+
 	text, _, _ = strings.Cut(text, " // ")
 	words := strings.Fields(text)
 	if len(words) < 2 {
 		pass.Reportf(comment.Pos(), "this comment suppresses nothing: write %s RULE reason", directive)
 		return nil
 	}
+
 	named := strings.Split(words[0], ",")
 	for _, rule := range named {
 		if !slices.Contains(rules, rule) {
@@ -115,6 +118,7 @@ func extent(lines *token.File, file *ast.File, group *ast.CommentGroup, comment 
 			return f.Pos(), f.End()
 		}
 	}
+
 	line := func(pos token.Pos) int { return lines.PositionFor(pos, false).Line }
 	start := lines.LineStart(line(comment.Pos()))
 	for n := range ast.Preorder(file) {
@@ -122,6 +126,7 @@ func extent(lines *token.File, file *ast.File, group *ast.CommentGroup, comment 
 			return start, comment.Pos()
 		}
 	}
+
 	if after := line(group.End()) + 2; after <= lines.LineCount() {
 		return comment.Pos(), lines.LineStart(after) - 1
 	}

@@ -53,12 +53,7 @@ func (w *walker) place(e ast.Expr) place {
 func (w *walker) eval(e ast.Expr) (t taint) {
 	switch e := ast.Unparen(e).(type) {
 	case *ast.Ident:
-		variable := w.place(e).variable
-		for p, part := range w.taints {
-			if p.variable == variable && variable != nil && part.origin >= t.origin {
-				t = part.union(t)
-			}
-		}
+		return w.variable(w.place(e).variable)
 	case *ast.SelectorExpr:
 		return w.field(e)
 	case *ast.CompositeLit:
@@ -83,7 +78,8 @@ func (w *walker) eval(e ast.Expr) (t taint) {
 	case *ast.UnaryExpr:
 		return w.eval(e.X)
 	case *ast.BinaryExpr:
-		if t = w.eval(e.X).union(w.eval(e.Y)); !isString(w.pass.TypesInfo.TypeOf(e)) {
+		t = w.eval(e.X).union(w.eval(e.Y))
+		if !isString(w.pass.TypesInfo.TypeOf(e)) {
 			return taint{}
 		}
 	case *ast.FuncLit:
@@ -96,6 +92,17 @@ func (w *walker) eval(e ast.Expr) (t taint) {
 	return t
 }
 
+// variable returns the taint of a variable, including its fields. v may be nil.
+func (w *walker) variable(v *types.Var) (t taint) {
+	for p, part := range w.taints {
+		if p.variable == v && v != nil && part.origin >= t.origin {
+			t = part.union(t)
+		}
+	}
+	return t
+}
+
+// field returns the taint of a selector expression.
 func (w *walker) field(e *ast.SelectorExpr) taint {
 	p := w.place(e)
 	if t, assigned := w.taints[p]; assigned || p.field == nil {
@@ -110,13 +117,19 @@ func (w *walker) field(e *ast.SelectorExpr) taint {
 	return taint{}
 }
 
-// literal interprets a function literal where it is written, and returns what a call of it does.
+// literal interprets a function literal where it is written, and returns its summary.
 func (w *walker) literal(e *ast.FuncLit) *summary {
-	outer, loop, s := w.summary, w.loop, &summary{}
-	w.summary, w.loop = s, nil
+	outerSummary := w.summary
+	outerLoop := w.loop
+
+	s := &summary{}
+	w.summary = s
+	w.loop = nil
 	w.function(e.Type, e.Body)
-	w.summary, w.loop = outer, loop
-	outer.Sent = append(outer.Sent, s.Sent...)
+
+	w.summary = outerSummary
+	w.loop = outerLoop
+	w.summary.Sent = append(w.summary.Sent, s.Sent...)
 	return s
 }
 
@@ -149,6 +162,7 @@ var preserves = strings.Fields(`slices.Collect slices.AppendSeq slices.Clone sli
 var appends = strings.Fields(`strings.Builder.WriteString strings.Builder.Write bytes.Buffer.WriteString
 	bytes.Buffer.Write fmt.Fprint fmt.Fprintf fmt.Fprintln`)
 
+// call interprets a call and returns the taint of its result.
 func (w *walker) call(call *ast.CallExpr) taint {
 	args := call.Args
 	method, _ := ast.Unparen(call.Fun).(*ast.SelectorExpr)
@@ -157,12 +171,14 @@ func (w *walker) call(call *ast.CallExpr) taint {
 	} else if literal, ok := call.Fun.(*ast.FuncLit); ok {
 		w.eval(literal)
 	}
+
 	taints := make([]taint, len(args))
 	var all taint
 	for i, arg := range args {
 		taints[i] = w.eval(arg)
 		all = all.union(taints[i])
 	}
+
 	switch name := w.calleeName(call); {
 	case name == "maps.Keys" || name == "maps.Values" || name == "maps.All":
 		return w.source(call.Pos())
@@ -219,6 +235,7 @@ func (w *walker) apply(call *ast.CallExpr, args []ast.Expr, taints []taint) (res
 	if s == nil {
 		return taint{}
 	}
+
 	for i, t := range taints {
 		if slices.Contains(s.Sent, i) {
 			w.sent(t, call.Pos())
@@ -230,6 +247,7 @@ func (w *walker) apply(call *ast.CallExpr, args []ast.Expr, taints []taint) (res
 			w.sort(args[i], t)
 		}
 	}
+
 	w.emits(s.Emits, call.Pos())
 	if s.Unordered {
 		result = result.union(w.source(cmp.Or(s.origin, call.Pos())))
@@ -237,6 +255,7 @@ func (w *walker) apply(call *ast.CallExpr, args []ast.Expr, taints []taint) (res
 	return result
 }
 
+// sort records that a list with taint t is sorted in place.
 func (w *walker) sort(list ast.Expr, t taint) {
 	p := w.place(list)
 	if p.field != nil {
@@ -261,10 +280,12 @@ func (w *walker) emits(chain []string, pos token.Pos) {
 	if len(chain) == 0 {
 		return
 	}
+
 	chain = slices.Compact(slices.Concat([]string{w.name}, chain))
 	if w.summary.Emits == nil {
 		w.summary.Emits = chain
 	}
+
 	if w.loop == nil || w.loop.unique {
 		return
 	}

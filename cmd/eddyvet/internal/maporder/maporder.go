@@ -31,7 +31,7 @@ another map, and lists that are sorted afterwards are correct.`,
 	Run:       run,
 }
 
-// summary is what callers need to know about a function. Parameter 0 of a method is its receiver.
+// summary describes the effects of a function for its callers. Parameter 0 of a method is its receiver.
 type summary struct {
 	Emits     []string // the chain of calls by which it sends a message or draws a random number, if it does
 	Unordered bool     // a result depends on the order of a map
@@ -59,25 +59,35 @@ func run(pass *analysis.Pass) (any, error) {
 	if !api.Analyzed(pass) {
 		return nil, nil
 	}
+
 	c := &checker{
-		pass: pass, decls: map[*types.Func]*ast.FuncDecl{}, fields: map[*types.Var]taint{},
-		sorted: map[*types.Var]bool{}, reported: map[token.Pos]bool{},
+		pass:     pass,
+		decls:    map[*types.Func]*ast.FuncDecl{},
+		fields:   map[*types.Var]taint{},
+		sorted:   map[*types.Var]bool{},
+		reported: map[token.Pos]bool{},
 	}
+
 	var all []*types.Func
 	for _, file := range pass.Files {
 		for _, d := range file.Decls {
 			if d, ok := d.(*ast.FuncDecl); ok && d.Body != nil {
 				f := pass.TypesInfo.Defs[d.Name].(*types.Func)
-				c.decls[f], all = d, append(all, f)
+				c.decls[f] = d
+				all = append(all, f)
 			}
 		}
 	}
+
 	// The first pass finds the fields, and the second reports.
 	for _, c.final = range []bool{false, true} {
 		c.summaries = map[*types.Func]*summary{}
 		for _, f := range all {
-			if s := c.summaryOf(f); c.final && f.Exported() {
-				pass.ExportObjectFact(f, &summary{s.Emits, s.Unordered, s.Sent, s.Returned, s.Sorted, token.NoPos})
+			s := c.summaryOf(f)
+			if c.final && f.Exported() {
+				fact := *s
+				fact.origin = token.NoPos
+				pass.ExportObjectFact(f, &fact)
 			}
 		}
 	}
@@ -89,6 +99,7 @@ func (c *checker) summaryOf(f *types.Func) *summary {
 	if s, started := c.summaries[f]; started {
 		return s
 	}
+
 	s := &summary{}
 	if c.decls[f] == nil {
 		if f == nil || !c.pass.ImportObjectFact(f, s) {
@@ -96,7 +107,15 @@ func (c *checker) summaryOf(f *types.Func) *summary {
 		}
 		return s
 	}
+
 	c.summaries[f] = s
+	c.interpret(f, s)
+	return s
+}
+
+// interpret walks through a function of this package and fills in its summary. It also records the fields of the
+// parameters that the function leaves in the order of a map.
+func (c *checker) interpret(f *types.Func, s *summary) {
 	_, name, _ := strings.Cut(api.Short(api.Name(f)), ".")
 	w := &walker{checker: c, name: name, summary: s, taints: map[place]taint{}, locals: map[*types.Var]*summary{}}
 	if f.Signature().Recv() != nil {
@@ -106,23 +125,27 @@ func (c *checker) summaryOf(f *types.Func) *summary {
 	for i, param := range w.params {
 		w.taints[place{variable: param}] = taint{params: []int{i}}
 	}
+
 	w.function(c.decls[f].Type, c.decls[f].Body)
+
 	for p, t := range w.taints {
 		outlives := p.field != nil && slices.Contains(w.params, p.variable)
 		if outlives && t.origin > c.fields[p.field].origin {
 			c.fields[p.field] = taint{origin: t.origin}
 		}
 	}
-	return s
 }
 
 func (c *checker) report(origin token.Pos, chain []string, format string, args ...any) {
-	if c.final && !c.reported[origin] {
-		c.reported[origin] = true
-		o := reach.Operation{
-			Problem: "the iteration order of a map " + fmt.Sprintf(format, args...), Chain: chain,
-			Remedy: "sort the keys first, with slices.Sorted(maps.Keys(m))",
-		}
-		ignore.Report(c.pass, analysis.Diagnostic{Pos: origin, Message: o.Message()})
+	if !c.final || c.reported[origin] {
+		return
 	}
+	c.reported[origin] = true
+
+	o := reach.Operation{
+		Problem: "the iteration order of a map " + fmt.Sprintf(format, args...),
+		Remedy:  "sort the keys first, with slices.Sorted(maps.Keys(m))",
+		Chain:   chain,
+	}
+	ignore.Report(c.pass, analysis.Diagnostic{Pos: origin, Message: o.Message()})
 }

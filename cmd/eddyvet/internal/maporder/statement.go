@@ -9,7 +9,7 @@ import (
 	"slices"
 )
 
-// A taint says what the order or choice of the elements in a value depends on.
+// A taint describes the inputs on which the order or choice of the elements in a value depends.
 type taint struct {
 	origin token.Pos // an iteration over a map, if valid
 	params []int     // parameters of the function
@@ -55,6 +55,7 @@ func (w *walker) function(t *ast.FuncType, body *ast.BlockStmt) {
 			}
 		}
 	}
+
 	w.statement(body)
 	w.results = outer
 }
@@ -93,9 +94,11 @@ func (w *walker) returns(n *ast.ReturnStmt) {
 			t = t.union(w.taints[place{variable: result}])
 		}
 	}
+
 	s := w.summary
 	s.origin = cmp.Or(s.origin, t.origin)
-	s.Unordered, s.Returned = s.origin.IsValid(), t.union(taint{params: s.Returned}).params
+	s.Unordered = s.origin.IsValid()
+	s.Returned = t.union(taint{params: s.Returned}).params
 }
 
 func (w *walker) assignment(left []ast.Expr, op token.Token, right []ast.Expr) {
@@ -107,24 +110,32 @@ func (w *walker) assignment(left []ast.Expr, op token.Token, right []ast.Expr) {
 			taints[i] = w.eval(e)
 		}
 	}
+
 	for i, e := range left {
-		t, p := taints[min(i, len(right)-1)], w.place(e)
-		target, indexed := e.(*ast.IndexExpr)
-		switch {
-		case p.variable == nil:
-		case op == token.ADD_ASSIGN && isString(w.pass.TypesInfo.TypeOf(e)):
-			w.taints[p] = w.eval(e).union(t).union(w.accumulated(e, right[0]))
-		case op != token.ASSIGN && op != token.DEFINE: // sums and the like do not depend on the order
-		case indexed && w.isCounter(target):
-			w.taints[p] = w.eval(target.X).union(w.accumulated(target.X, right[min(i, len(right)-1)]))
-		case indexed:
-			w.taints[p] = w.eval(target.X).union(t)
-		default:
-			if p.field == nil {
-				maps.DeleteFunc(w.taints, func(q place, _ taint) bool { return q.variable == p.variable })
-			}
-			w.taints[p] = t
+		from := min(i, len(right)-1) // One expression may yield all values.
+		w.assign(e, op, right[from], taints[from])
+	}
+}
+
+// assign interprets the assignment to e of a value with taint t.
+func (w *walker) assign(e ast.Expr, op token.Token, value ast.Expr, t taint) {
+	p := w.place(e)
+	target, indexed := e.(*ast.IndexExpr)
+
+	switch {
+	case p.variable == nil:
+	case op == token.ADD_ASSIGN && isString(w.pass.TypesInfo.TypeOf(e)):
+		w.taints[p] = w.eval(e).union(t).union(w.accumulated(e, value))
+	case op != token.ASSIGN && op != token.DEFINE: // Sums and the like do not depend on the order.
+	case indexed && w.isCounter(target):
+		w.taints[p] = w.eval(target.X).union(w.accumulated(target.X, value))
+	case indexed:
+		w.taints[p] = w.eval(target.X).union(t)
+	default:
+		if p.field == nil {
+			maps.DeleteFunc(w.taints, func(q place, _ taint) bool { return q.variable == p.variable })
 		}
+		w.taints[p] = t
 	}
 }
 
@@ -161,23 +172,35 @@ func (w *walker) branch(n *ast.IfStmt) {
 		w.statement(n.Init)
 	}
 	w.eval(n.Cond)
-	before, outer := maps.Clone(w.taints), w.loop
-	if outer != nil && !outer.picks && (w.comparesKey(n.Cond, token.EQL) || exits(n.Body) && !w.isArbitrary(n.Cond)) {
+
+	before := maps.Clone(w.taints)
+	outer := w.loop
+	if outer != nil && !outer.picks && w.selectsOneEntry(n) {
 		w.loop = &loop{taint: outer.taint, stmt: outer.stmt, unique: true}
 	}
 	w.statement(n.Body)
 	w.loop = outer
+
 	then := w.taints
 	w.taints = before
 	if n.Else != nil {
 		w.statement(n.Else)
 	}
+
 	for p, t := range then {
 		if !w.sortsIn(n.Body, p) {
 			t = t.union(w.taints[p])
 		}
 		w.taints[p] = t
 	}
+}
+
+// selectsOneEntry reports whether the body of an if statement runs for at most one entry of the current loop.
+func (w *walker) selectsOneEntry(n *ast.IfStmt) bool {
+	if w.comparesKey(n.Cond, token.EQL) {
+		return true
+	}
+	return exits(n.Body) && !w.isArbitrary(n.Cond)
 }
 
 // sortsIn reports whether a block sorts p. A condition around a sort usually skips lists that are too short for it.
@@ -196,6 +219,7 @@ func (w *walker) comparesKey(condition ast.Expr, op token.Token) bool {
 	if !ok || w.loop.stmt.Key == nil {
 		return false
 	}
+
 	if e.Op == token.LAND && op == token.EQL {
 		return w.comparesKey(e.X, op) || w.comparesKey(e.Y, op)
 	}
@@ -229,9 +253,11 @@ func (w *walker) rangeLoop(n *ast.RangeStmt) {
 	if isMap(w.pass.TypesInfo.TypeOf(n.X)) {
 		order = w.source(n.Pos())
 	}
+
+	// The walker tracks only one loop, so the order of a parameter counts only if no other loop is being tracked.
 	outer := w.loop
-	// The order of a parameter matters only in a loop of its own, since there is one current loop.
-	if n.Key != nil && (order.origin.IsValid() || outer == nil && order.params != nil) {
+	inParameterOrder := outer == nil && order.params != nil
+	if n.Key != nil && (order.origin.IsValid() || inParameterOrder) {
 		w.loop = &loop{taint: order, stmt: n}
 		w.classify(n)
 	}
@@ -256,7 +282,9 @@ func (w *walker) classify(n *ast.RangeStmt) {
 			w.loop.chosen = true // a limit on the number of entries
 		}
 	}
-	if w.loop.picks = picks && !w.loop.unique; w.loop.picks {
+
+	w.loop.picks = picks && !w.loop.unique
+	if w.loop.picks {
 		for _, e := range []ast.Expr{n.Key, n.Value} {
 			w.taints[w.place(e)] = taint{origin: w.loop.origin, chosen: true}
 		}

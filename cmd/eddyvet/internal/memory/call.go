@@ -19,32 +19,55 @@ func (f *function) call(site ssa.CallInstruction) value {
 	if builtin, ok := call.Value.(*ssa.Builtin); ok {
 		return f.builtin(builtin.Name(), call.Args)
 	}
-	var results types.Type = call.Signature().Results()
-	if call.Signature().Results().Len() == 1 {
-		results = call.Signature().Results().At(0).Type()
-	}
-	var v value
-	callee, args := f.eval(call.Value), f.evalAll(call.Args)
+
+	var result value
+	callee := f.eval(call.Value)
+	args := f.evalAll(call.Args)
 	if b := f.bind(callee, args); b != nil && !call.IsInvoke() {
-		b.args = call.Args
-		if f.fn.Synthetic == "" || !api.TakesTask(f.fn.Signature) { // A method value for task.Handle is no caller.
-			f.called[program.Origin(call.StaticCallee())] = true
-		}
-		if v = b.apply(); call.Signature().Results().Len() == 1 {
-			v = v.part(index(0))
-		}
+		result = f.callWithSummary(call, b)
 	} else {
-		name := api.Name(program.Callee(call))
-		f.callAny(callee, methodName(call), args)
-		f.invokeInTask(site, callee, args)
-		if call.IsInvoke() {
-			f.lendReceiver(call.Value)
-		}
-		f.passContexts(name, call.Args)
-		v = f.library(name, call.Args, results)
+		result = f.callWithoutSummary(site, callee, args)
 	}
+
 	f.runtime(site)
-	return v
+	return result
+}
+
+// callWithSummary applies the callee's summary, and returns the result of the call.
+func (f *function) callWithSummary(call *ssa.CallCommon, b *binding) value {
+	b.args = call.Args
+
+	// The wrapper of a method value that is passed to task.Handle does not count as a caller of the method.
+	wrapsTask := f.fn.Synthetic != "" && api.TakesTask(f.fn.Signature)
+	if !wrapsTask {
+		f.called[program.Origin(call.StaticCallee())] = true
+	}
+
+	results := b.apply()
+	if call.Signature().Results().Len() == 1 {
+		return results.part(index(0))
+	}
+	return results
+}
+
+// callWithoutSummary interprets a call of an interface method, of a library function, or of a function value that is
+// not known exactly. It returns the result of the call.
+func (f *function) callWithoutSummary(site ssa.CallInstruction, callee value, args []value) value {
+	call := site.Common()
+	name := api.Name(program.Callee(call))
+
+	f.callAny(callee, methodName(call), args)
+	f.invokeInTask(site, callee, args)
+	if call.IsInvoke() {
+		f.lendReceiver(call.Value)
+	}
+	f.passContexts(name, call.Args)
+
+	results := call.Signature().Results()
+	if results.Len() == 1 {
+		return f.library(name, call.Args, results.At(0).Type())
+	}
+	return f.library(name, call.Args, results)
 }
 
 // methodName returns the name of the interface method that a call invokes, or "".
@@ -59,7 +82,9 @@ func methodName(call *ssa.CallCommon) string {
 func (f *function) goStatement(call *ssa.CallCommon) {
 	c := Callback{Access: f.here(), Method: methodName(call), Args: f.evalAll(call.Args), By: "the goroutine"}
 	callee := f.eval(call.Value)
-	if f.bind(callee, nil) == nil && !api.IsConcurrencySafe(api.Name(program.Callee(call))) && slices.ContainsFunc(call.Args, isContext) {
+
+	mayUseContext := f.bind(callee, nil) == nil && !api.IsConcurrencySafe(api.Name(program.Callee(call)))
+	if mayUseContext && slices.ContainsFunc(call.Args, isContext) {
 		f.useElsewhere(Use{Access: Access{Path: Path(null)}, Certain: true}, c)
 	}
 	f.start(c, callee)
@@ -70,17 +95,23 @@ func (f *function) runtime(site ssa.CallInstruction) {
 	call := site.Common()
 	name := api.Name(program.Callee(call))
 	for i, arg := range call.Args {
-		is := func(table map[string]int) bool { n, ok := table[name]; return ok && n == i }
+		listedIn := func(table map[string]int) bool {
+			n, ok := table[name]
+			return ok && n == i
+		}
+
 		switch {
-		case is(api.Sends) && !isSelf(call.Args[0]):
+		case listedIn(api.Sends) && !isSelf(call.Args[0]):
 			f.send(f.eval(arg), arg.Type(), describe(arg), api.IsDelivery(resultOf(site)))
-		case is(api.Starts):
+		case listedIn(api.Starts):
 			f.start(Callback{Access: f.here(), By: "the function passed to " + api.Short(name)}, f.eval(arg))
-		case is(api.Builds) && name == api.SpawnShards: // The second shard must not use what the first has taken over.
+		case listedIn(api.Builds) && name == api.SpawnShards:
+			// The constructor is interpreted twice, because a second shard must not use memory that the first has
+			// taken over.
 			f.checkShards(arg)
 			f.build(api.Spawn, arg)
 			f.build(api.Spawn, arg)
-		case is(api.Builds):
+		case listedIn(api.Builds):
 			f.build(name, arg)
 		case name == api.Task+".Spawn" && isFunction(arg):
 			f.checkSpawned(f.eval(arg))
@@ -109,10 +140,12 @@ func isSelf(v ssa.Value) bool {
 	return ok && api.Name(program.Callee(&call.Call)) == api.Actor+".Context.Self"
 }
 
+// describe returns the words by which a report refers to a message.
 func describe(message ssa.Value) string {
 	if box, ok := message.(*ssa.MakeInterface); ok {
 		message = box.X
 	}
+
 	_, name, named := strings.Cut(api.Short(api.TypeName(message.Type())), ".")
 	if named && !types.IsInterface(message.Type()) {
 		return "message " + name
@@ -125,6 +158,7 @@ func (f *function) build(name string, builder ssa.Value) {
 	if name == api.Spawn {
 		f.start(Callback{Access: f.here(), By: "the constructor of the new actor", Spawned: true}, f.eval(builder))
 	}
+
 	b := f.bind(f.eval(builder), nil)
 	signature, ok := builder.Type().Underlying().(*types.Signature)
 	switch {
@@ -139,17 +173,14 @@ func (f *function) build(name string, builder ssa.Value) {
 
 // send gives away all memory that a message of type t refers to.
 func (f *function) send(message value, t types.Type, what string, checked bool) {
-	name, box := typeRoot(t), ""
+	name := receivedRoot(message, t)
+	box := ""
 	if isReference(t) {
 		box = deref
 	}
-	if types.IsInterface(t) {
-		if name = ""; len(message) == 1 {
-			name = string(message[0].To.typed())
-		}
-	}
+
 	var shares []Share
-	var unused []string // the ways to Contexts that a function value captures without using them
+	var unused []string // the steps to the Contexts that a function value captures without using them
 	f.heap.reachable(message, func(p Path, way string, certain bool) {
 		if slices.ContainsFunc(unused, func(prefix string) bool { return strings.HasPrefix(way, prefix) }) {
 			return
@@ -157,25 +188,40 @@ func (f *function) send(message value, t types.Type, what string, checked bool) 
 		for _, steps := range f.unusedContexts(p) {
 			unused = append(unused, way+steps)
 		}
+
 		s := f.delivered(Share{Access: f.here(), By: what, Checked: checked})
-		if s.Path = p; firstField(way) != "" {
-			s.By = "field " + firstField(way) + " of " + what
+		s.Path = p
+		if field := firstField(way); field != "" {
+			s.By = "field " + field + " of " + what
 		}
 		if name != "" && certain {
 			s.As = Path(name + strings.TrimPrefix(way, box))
 		}
 		shares = append(shares, s)
 	})
+
 	for _, s := range shares {
 		f.noteSecondReceiver(s)
 		f.give(s)
 	}
 }
 
+// receivedRoot returns the root by which the receiver names a message of type t, or "" if it is not known.
+func receivedRoot(message value, t types.Type) string {
+	switch {
+	case !types.IsInterface(t):
+		return typeRoot(t)
+	case len(message) == 1:
+		return string(message[0].To.typed())
+	}
+	return ""
+}
+
 // noteSecondReceiver records memory that is sent although it has been sent before.
 func (f *function) noteSecondReceiver(s Share) {
 	earlier, given := f.heap.given[s.Path]
-	if f.final && given && !earlier.Task && !earlier.Checked && !strings.Contains(string(s.Path), element) {
+	sentBefore := given && !earlier.Task && !earlier.Checked
+	if f.final && sentBefore && !strings.Contains(string(s.Path), element) {
 		earlier.Access = s.Access
 		f.sentTwice = append(f.sentTwice, s, earlier)
 	}
@@ -203,14 +249,17 @@ func (f *function) bind(callee value, args []value) *binding {
 	if len(callee) != 1 || callee[0].At != "" {
 		return nil
 	}
+
 	name := callee[0].To.functionName()
-	fn, summary := program.Origin(f.functions[name]), f.imported[name]
+	fn := program.Origin(f.functions[name])
+	summary := f.imported[name]
 	if fn != nil {
 		summary = f.summaryOf(fn)
 	}
 	if summary == nil {
 		return nil
 	}
+
 	b := &binding{Summary: summary, f: f, callee: fn, inputs: map[Path]value{}, before: f.heap.clone(), site: f.site()}
 	for i, arg := range args {
 		b.inputs[inputRoot(param, i)] = arg
@@ -259,7 +308,8 @@ func (b *binding) access(a Access) Access {
 // atCall is like access, but the position is that of the call, because the callee may have other, correct callers.
 func (b *binding) atCall(a Access) Access {
 	if pos := b.f.at.Pos(); pos.IsValid() {
-		a.Where, a.pos = b.f.where(a), pos
+		a.Where = b.f.where(a)
+		a.pos = pos
 	}
 	return b.access(a)
 }
@@ -268,51 +318,68 @@ func (b *binding) atCall(a Access) Access {
 // graph of objects has more, and their number would multiply with each caller. Its callers ignore them.
 const sharesMax = 128
 
-// apply has the effects of the call, and returns its results as a tuple.
+// apply applies the effects of the call to the caller, and returns its results as a tuple.
 func (b *binding) apply() value {
 	f := b.f
 	f.heap.forget(b.site)
 	b.applyAccesses()
 	b.applyLoans()
 	b.callBack()
-	shares := func(list []Share, h *heap, add func(Share)) {
-		if len(list) > sharesMax {
-			return
-		}
-		for _, s := range list {
-			s.Access = b.access(s.Access)
-			s = f.delivered(s)
-			targets, as := b.resolveIn(h, s.Path), s.As
-			if s.Shallow {
-				for _, target := range targets.withoutNil() {
-					s.Path = target.To
-					add(s)
-				}
-				continue
-			}
-			h.reachable(targets, func(p Path, way string, certain bool) {
-				if s.Path, s.As = p, ""; as != "" && certain {
-					s.As = as + Path(strings.TrimPrefix(way, deref))
-				}
-				add(s)
-			})
-		}
-	}
+
 	var given []Share
-	shares(b.Given, b.before, func(s Share) { given = append(given, s); f.noteSecondReceiver(s) })
+	b.translateShares(b.Given, b.before, func(s Share) {
+		given = append(given, s)
+		f.noteSecondReceiver(s)
+	})
 	for _, s := range given {
 		f.heap.given[s.Path] = s
 	}
+
 	for _, cell := range slices.Sorted(maps.Keys(b.Cells)) {
-		address, v := b.resolve(cell), b.translate(b.Cells[cell])
+		address := b.resolve(cell)
+		v := b.translate(b.Cells[cell])
 		f.release(address, v)
 		f.heap.set(address, v)
 	}
-	// The kept paths describe memory at the callee's exit. Whether it is given is as the callee says.
+
+	// The kept paths describe memory at the callee's exit. They must not change which memory counts as given, because
+	// the callee's list of given memory has already decided that.
 	unchanged := maps.Clone(f.heap.given)
-	shares(b.Kept, f.heap, f.give)
+	b.translateShares(b.Kept, f.heap, f.give)
 	f.heap.given = unchanged
+
 	return b.translate(b.Results)
+}
+
+// translateShares calls add for each part of the caller's memory that the callee's shares cover. It resolves their
+// paths in h.
+func (b *binding) translateShares(shares []Share, h *heap, add func(Share)) {
+	if len(shares) > sharesMax {
+		return
+	}
+
+	for _, s := range shares {
+		s.Access = b.access(s.Access)
+		s = b.f.delivered(s)
+		targets := b.resolveIn(h, s.Path)
+		if s.Shallow {
+			for _, target := range targets.withoutNil() {
+				s.Path = target.To
+				add(s)
+			}
+			continue
+		}
+
+		as := s.As
+		h.reachable(targets, func(p Path, way string, certain bool) {
+			s.Path = p
+			s.As = ""
+			if as != "" && certain {
+				s.As = as + Path(strings.TrimPrefix(way, deref))
+			}
+			add(s)
+		})
+	}
 }
 
 // applyAccesses records the reads and writes of the call, and its uses of Contexts.
@@ -322,6 +389,7 @@ func (b *binding) applyAccesses() {
 		u.Access = b.atCall(u.Access)
 		f.use(u)
 	}
+
 	for p, shallow := range b.Reads {
 		f.read(b.resolve(p), shallow)
 	}
@@ -333,7 +401,8 @@ func (b *binding) applyAccesses() {
 	}
 }
 
-// applyPossibly has the effects of a function that may never be called, or later. What it stores is only possible.
+// applyPossibly applies the effects of a function that may be called later or never. The references that it stores are
+// added to those that the cells already hold.
 func (b *binding) applyPossibly() {
 	before := b.f.heap.clone()
 	b.apply()

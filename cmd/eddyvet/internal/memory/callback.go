@@ -49,8 +49,9 @@ func (p Path) functionName() string {
 func (f *function) leaveToCallers(c Callback) {
 	all := f.summary.Callbacks
 	same := func(d Callback) bool { return d.sameFunction(c) && d.By == c.By && d.pos == c.pos }
-	outside := c.Path.isInput() || c.Method == "" && (c.Path[0] == param || c.Path[0] == captured)
-	if f.final && outside && len(all) < callbacksMax && !slices.ContainsFunc(all, same) {
+	functionInInput := c.Method == "" && c.Path.startsAtInput()
+	fromOutside := c.Path.isInput() || functionInInput
+	if f.final && fromOutside && len(all) < callbacksMax && !slices.ContainsFunc(all, same) {
 		f.summary.Callbacks = append(all, c)
 	}
 }
@@ -63,7 +64,9 @@ func (f *function) callUnknown(callee value, method string, args []value) {
 		c.Path = r.To
 		f.leaveToCallers(c)
 	}
-	if method != "" || len(callee) != 1 || !callee[0].To.isInput() {
+
+	passedByCaller := method == "" && len(callee) == 1 && callee[0].To.isInput()
+	if !passedByCaller {
 		f.readAll(args)
 	}
 }
@@ -89,9 +92,11 @@ func (b *binding) arguments(c Callback) (args []value) {
 func (b *binding) callBack() {
 	f := b.f
 	for _, c := range b.Callbacks {
-		callee, args := b.resolve(c.Path), b.arguments(c)
+		callee := b.resolve(c.Path)
+		args := b.arguments(c)
 		if c.By != "" {
-			c.Access, c.Args = b.atCall(c.Access), args
+			c.Access = b.atCall(c.Access)
+			c.Args = args
 			f.start(b.dispatch(c, callee))
 			continue
 		}
@@ -110,10 +115,12 @@ func (f *function) callAny(callee value, method string, args []value) {
 		}
 		return
 	}
+
 	f.callUnknown(callee, method, args)
 	if method != "" || !f.final {
 		return
 	}
+
 	for _, r := range callee {
 		if b := f.bind(value{r}, args); b != nil {
 			b.applyAccesses()
@@ -128,13 +135,15 @@ func (b *binding) dispatch(c Callback, receiver value) (Callback, value) {
 		if !ok || c.Method == "" || c.Path != inputRoot(param, i)+deref {
 			continue
 		}
+
 		prog := b.f.fn.Prog
 		for method := range prog.MethodSets.MethodSet(box.X.Type()).Methods() {
 			if method.Obj().Name() != c.Method {
 				continue
 			}
 			if fn := prog.MethodValue(method); fn != nil {
-				c.Method, c.Args = "", append([]value{b.f.eval(box.X)}, c.Args...)
+				c.Method = ""
+				c.Args = append([]value{b.f.eval(box.X)}, c.Args...)
 				return c, b.f.eval(fn)
 			}
 		}
@@ -142,7 +151,7 @@ func (b *binding) dispatch(c Callback, receiver value) (Callback, value) {
 	return c, receiver
 }
 
-// A task is what a function uses when it runs in another goroutine.
+// A task holds the memory, Contexts and function values that a function uses when it runs in another goroutine.
 type task struct {
 	shares   []Share    // the memory that it reads and writes
 	globals  []Access   // its writes to package-level variables
@@ -152,42 +161,64 @@ type task struct {
 
 // add adds the effects of call c of any function that callee may be, and of the functions that this calls back.
 func (t *task) add(f *function, c Callback, callee value, nesting int) {
-	share := func(cells value, shallow, written bool) {
-		for _, cell := range cells.withoutNil() {
-			s := Share{Access: c.Access, By: c.By, Task: true, Shallow: shallow, Written: written}
-			s.Path = cell.To
-			t.shares = append(t.shares, s)
-		}
-	}
 	for _, r := range callee {
 		b := f.bind(value{r}, c.Args)
 		if b == nil || c.Method != "" {
-			unknown := c
-			unknown.Path = r.To
-			t.unknown = append(t.unknown, unknown)
-			if nesting > 0 && !r.To.isInput() { // as in callUnknown
-				f.heap.reachable(slices.Concat(c.Args...), func(p Path, _ string, _ bool) { share(pointerTo(p), false, false) })
-			}
+			t.addUnknown(f, c, r.To, nesting)
 			continue
 		}
-		for _, p := range slices.Sorted(maps.Keys(b.Reads)) {
-			share(b.resolve(p), b.Reads[p], false)
-		}
-		for _, w := range b.Writes {
-			switch {
-			case c.Spawned: // A constructor may initialize the memory that it takes over.
-			case w.Path[0] == global:
-				t.globals = append(t.globals, b.access(w))
-			default:
-				share(b.resolve(w.Path), true, true)
+
+		t.addAccesses(b, c)
+		if nesting < nestingMax {
+			for _, inner := range b.Callbacks {
+				next := c
+				next.Method = inner.Method
+				next.Args = b.arguments(inner)
+				t.add(f, next, b.resolve(inner.Path), nesting+1)
 			}
 		}
-		t.contexts = append(t.contexts, b.contexts()...)
-		for _, inner := range b.Callbacks {
-			if nesting < nestingMax {
-				t.add(f, Callback{c.Access, inner.Method, b.arguments(inner), c.By, c.Spawned}, b.resolve(inner.Path), nesting+1)
-			}
+	}
+}
+
+// addUnknown adds call c of a function value that has no summary, or of a method of an interface value.
+func (t *task) addUnknown(f *function, c Callback, callee Path, nesting int) {
+	unknown := c
+	unknown.Path = callee
+	t.unknown = append(t.unknown, unknown)
+
+	// As in callUnknown, the function is assumed to read its arguments, unless a caller passes it.
+	if nesting > 0 && !callee.isInput() {
+		f.heap.reachable(slices.Concat(c.Args...), func(p Path, _ string, _ bool) {
+			t.share(c, pointerTo(p), false, false)
+		})
+	}
+}
+
+// addAccesses adds the reads and writes of call c, and its uses of Contexts.
+func (t *task) addAccesses(b *binding, c Callback) {
+	for _, p := range slices.Sorted(maps.Keys(b.Reads)) {
+		t.share(c, b.resolve(p), b.Reads[p], false)
+	}
+
+	for _, w := range b.Writes {
+		switch {
+		case c.Spawned: // A constructor may initialize the memory that it takes over.
+		case w.Path[0] == global:
+			t.globals = append(t.globals, b.access(w))
+		default:
+			t.share(c, b.resolve(w.Path), true, true)
 		}
+	}
+
+	t.contexts = append(t.contexts, b.contexts()...)
+}
+
+// share records that call c uses the cells.
+func (t *task) share(c Callback, cells value, shallow, written bool) {
+	for _, cell := range cells.withoutNil() {
+		s := Share{Access: c.Access, By: c.By, Task: true, Shallow: shallow, Written: written}
+		s.Path = cell.To
+		t.shares = append(t.shares, s)
 	}
 }
 
@@ -195,6 +226,7 @@ func (t *task) add(f *function, c Callback, callee value, nesting int) {
 func (f *function) start(c Callback, callee value) {
 	var t task
 	t.add(f, c, callee, 0)
+
 	for _, use := range t.contexts {
 		f.useElsewhere(use, c)
 	}
@@ -220,14 +252,15 @@ func (f *function) checkFieldWrite(s Share) {
 	if !f.final || !s.Written || !program.IsHandler(f.fn) {
 		return
 	}
+
 	s.Path = f.actorState(s.Path)
 	if s.Path != "" && !strings.Contains(string(s.Path), deref) {
 		f.modifiesState(s)
 	}
 }
 
-// noteStoredFunctions records what the function values use that are in an actor's state when the function returns.
-// Another handler may start them; see [pkg.storedTask].
+// noteStoredFunctions finds the function values that are in an actor's state when the function returns, and records
+// the memory and the Contexts that they use. Another handler may start them; see [pkg.storedTask].
 func (f *function) noteStoredFunctions(exit *heap) {
 	tasks := map[Path]task{} // Many cells may lead to the same function value.
 	for _, cell := range slices.Sorted(maps.Keys(exit.cells)) {
@@ -239,11 +272,13 @@ func (f *function) noteStoredFunctions(exit *heap) {
 			if p.functionName() == "" {
 				return
 			}
+
 			t, known := tasks[p]
 			if !known {
 				t = f.stateUsedBy(p, exit)
 				tasks[p] = t
 			}
+
 			stored := f.stored[holder+Path(way)]
 			stored.shares = append(stored.shares, t.shares...)
 			stored.contexts = append(stored.contexts, t.contexts...)
@@ -261,10 +296,12 @@ func (f *function) stateUsedBy(p Path, exit *heap) task {
 	for _, s := range t.shares {
 		f.heap.give(s)
 	}
+
 	used := task{contexts: t.contexts}
 	for _, kept := range slices.Sorted(maps.Keys(f.heap.kept)) {
 		s := f.heap.kept[kept]
-		if s.Path = f.actorState(kept); s.Path != "" {
+		s.Path = f.actorState(kept)
+		if s.Path != "" {
 			used.shares = append(used.shares, s)
 		}
 	}
@@ -278,7 +315,9 @@ func (f *function) actorState(p Path) Path {
 	if name, ok := f.shared[root]; ok {
 		return name + Path(steps)
 	}
-	if v := input(f.fn, p); v != nil && !api.IsActor(v.Type()) && !(p[0] == captured && program.IsHandler(f.fn)) {
+
+	capturedByHandler := p[0] == captured && program.IsHandler(f.fn)
+	if v := input(f.fn, p); v != nil && !api.IsActor(v.Type()) && !capturedByHandler {
 		return ""
 	}
 	return stateName(f.fn, p)
@@ -291,14 +330,17 @@ func (p *pkg) storedTask(f *ssa.Function, c Callback) (shares []Share) {
 	if c.By == "" || name == "" {
 		return nil
 	}
+
 	by := c.By + " (" + stateText(name) + ")"
 	if slices.ContainsFunc(p.stored[name].contexts, func(u Use) bool { return u.Certain && u.Path.outer() }) {
 		p.contextLeaves(f, Share{Access: c.Access, By: by})
 	}
+
 	for _, s := range p.stored[name].shares {
 		path := s.Path
-		s.Access, s.By = c.Access, by
+		s.Access = c.Access
 		s.Path = path
+		s.By = by
 		shares = append(shares, s)
 	}
 	return shares

@@ -31,8 +31,10 @@ func (f *function) passContexts(callee string, args []ssa.Value) {
 		return
 	}
 	for _, arg := range args {
-		if certain := isContext(arg); certain || api.TypeName(arg.Type()) == api.Actor+".Scope" {
-			f.use(useOf(f.eval(arg), Use{f.here(), certain, api.ReadsClock(callee)}))
+		certain := isContext(arg)
+		if certain || api.TypeName(arg.Type()) == api.Actor+".Scope" {
+			u := Use{Access: f.here(), Certain: certain, Clock: api.ReadsClock(callee)}
+			f.use(useOf(f.eval(arg), u))
 		}
 	}
 }
@@ -40,7 +42,8 @@ func (f *function) passContexts(callee string, args []ssa.Value) {
 // useOf returns u as a use of the Context v.
 func useOf(v value, u Use) Use {
 	u.Path = Path(null)
-	if v = v.withoutNil(); len(v) == 1 && v[0].To.outer() {
+	v = v.withoutNil()
+	if len(v) == 1 && v[0].To.outer() {
 		u.Path = v[0].To
 	}
 	return u
@@ -51,6 +54,7 @@ func (f *function) use(u Use) {
 	if v := input(f.fn, u.Path); v != nil && api.IsContext(v.Type()) {
 		u.Certain = true
 	}
+
 	same := func(other Use) bool {
 		return other.Path == u.Path && other.Certain == u.Certain && other.Clock == u.Clock
 	}
@@ -74,10 +78,12 @@ func (f *function) useElsewhere(u Use, c Callback) {
 	if c.Spawned && u.pos.IsValid() {
 		s.Access = u.Access
 	}
+
 	switch {
 	case u.Clock && c.Spawned:
 	case !u.Certain && u.Path.outer():
-		s.Path = u.Path + scopeStep // A handler that passes its Context for the Scope will find this path among the kept.
+		// A handler that passes its Context as the Scope will find this path among the kept paths.
+		s.Path = u.Path + scopeStep
 		f.give(s)
 	case u.Certain && f.final && (u.Path.outer() || !c.Spawned):
 		f.contextLeaves(f.fn, s)
@@ -91,9 +97,11 @@ func (f *function) unusedContexts(p Path) (steps []string) {
 	if b == nil || b.callee == nil {
 		return nil
 	}
+
 	for i, variable := range b.callee.FreeVars {
-		from := func(p Path) bool { root, _ := p.split(); return root == inputRoot(captured, i) }
-		used := slices.ContainsFunc(b.Contexts, func(u Use) bool { return from(u.Path) && !u.Clock })
+		used := slices.ContainsFunc(b.Contexts, func(u Use) bool {
+			return u.Path.root() == inputRoot(captured, i) && !u.Clock
+		})
 		if t := elementType(variable.Type()); t != nil && api.IsContext(t) && !used {
 			steps = append(steps, index(i)+deref)
 		}
@@ -106,11 +114,13 @@ func (p *pkg) contextLeaves(in *ssa.Function, s Share) {
 	problem := s.By + " takes the Context out of its actor"
 	remedy := "pass on Context.Self instead, and use the Context when a message arrives"
 	if p.inTask[in] {
-		problem, remedy = s.By+" takes the Task out of its handler", "use task.Each for concurrent steps, and send only data"
+		problem = s.By + " takes the Task out of its handler"
+		remedy = "use task.Each for concurrent steps, and send only data"
 	} else if s.Spawned {
 		problem = "the constructor of the new actor runs in that actor's goroutine, but uses the Context of its parent"
 		remedy = "use the constructor's own parameter, or use the parent's Context before the call of Spawn"
 	}
+
 	if p.inActor[in] {
 		p.report("capture", s.Access, problem, remedy)
 	}

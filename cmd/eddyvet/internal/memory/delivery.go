@@ -27,6 +27,7 @@ func (f *function) enter(block *ssa.BasicBlock, after map[*ssa.BasicBlock]*heap)
 	if f.heap == nil {
 		f.heap = newHeap()
 	}
+
 	for p, s := range f.heap.given {
 		if s.delivery != nil && !s.Checked && f.dependsOnDelivery(p, block, ways) {
 			f.heap.setChecked(s.delivery, true)
@@ -44,10 +45,13 @@ func (h *heap) along(from, to *ssa.BasicBlock) *heap {
 	if delivery == nil {
 		return h
 	}
-	if h = h.clone(); accepted {
+
+	h = h.clone()
+	if accepted {
 		h.setChecked(delivery, false)
 		return h
 	}
+
 	rejected := func(_ Path, s Share) bool { return s.delivery == delivery }
 	maps.DeleteFunc(h.given, rejected)
 	maps.DeleteFunc(h.kept, rejected)
@@ -63,18 +67,28 @@ func outcome(condition ssa.Value, holds bool) (delivery ssa.Value, accepted bool
 			return outcome(c.X, !holds)
 		}
 	case *ssa.BinOp:
-		delivery, other := c.X, c.Y
-		if _, swapped := delivery.(*ssa.Const); swapped {
-			delivery, other = other, delivery
-		}
-		known, ok := other.(*ssa.Const)
-		if !ok || !api.IsDelivery(known.Type()) || c.Op != token.EQL && c.Op != token.NEQ {
-			break
-		}
-		equal, isAccepted := holds == (c.Op == token.EQL), constant.Sign(known.Value) == 0
-		if equal || isAccepted {
-			return delivery, equal && isAccepted
-		}
+		return comparisonOutcome(c, holds)
+	}
+	return nil, false
+}
+
+// comparisonOutcome is like outcome, for a condition that may compare the result of a send with a constant.
+func comparisonOutcome(c *ssa.BinOp, holds bool) (delivery ssa.Value, accepted bool) {
+	delivery, other := c.X, c.Y
+	if _, swapped := delivery.(*ssa.Const); swapped {
+		delivery, other = other, delivery
+	}
+
+	known, ok := other.(*ssa.Const)
+	testsEquality := c.Op == token.EQL || c.Op == token.NEQ
+	if !ok || !api.IsDelivery(known.Type()) || !testsEquality {
+		return nil, false
+	}
+
+	equal := holds == (c.Op == token.EQL)
+	knownIsAccepted := constant.Sign(known.Value) == 0
+	if equal || knownIsAccepted {
+		return delivery, equal && knownIsAccepted
 	}
 	return nil, false
 }
@@ -93,33 +107,46 @@ func (h *heap) setChecked(delivery ssa.Value, checked bool) {
 // dependsOnDelivery reports whether the ways into a block differ in more than the acceptance of the memory at p: one of
 // them is undecided, has dropped a reference to the memory, or has set a variable that later branches may test.
 func (f *function) dependsOnDelivery(p Path, block *ssa.BasicBlock, ways []*heap) bool {
-	refers := func(v value) bool {
-		return slices.ContainsFunc(v, func(r ref) bool { _, ok := r.reaches(p); return ok })
-	}
 	for i, sent := range ways {
 		for j, unsent := range ways {
 			if !sent.hasGiven(p) || unsent == nil || unsent.hasGiven(p) {
 				continue
 			}
-			for _, instruction := range block.Instrs {
-				phi, ok := instruction.(*ssa.Phi)
-				if !ok || phi.Edges[i] == phi.Edges[j] {
-					continue
-				}
-				// The index of a loop differs between its entry and its later iterations, whatever was accepted.
-				entry := block.Dominates(block.Preds[i]) != block.Dominates(block.Preds[j])
-				if !entry && isTested(phi, map[ssa.Value]bool{}) || refers(f.eval(phi.Edges[j])) && !refers(f.eval(phi.Edges[i])) {
-					return true
-				}
+
+			if f.variablesDiffer(p, block, i, j) {
+				return true
 			}
 			for cell := range f.heap.cells {
-				if refers(unsent.content(cell)) && !refers(sent.content(cell)) {
+				if unsent.content(cell).reaches(p) && !sent.content(cell).reaches(p) {
 					return true
 				}
 			}
 		}
 	}
+
 	return slices.ContainsFunc(ways, func(h *heap) bool { return h != nil && h.given[p].Checked })
+}
+
+// variablesDiffer compares two edges into a block, given by their indexes. The memory at p has been sent on only the
+// first. It reports whether a variable that differs between them is tested later, or refers to the memory only on the
+// second edge.
+func (f *function) variablesDiffer(p Path, block *ssa.BasicBlock, sent, unsent int) bool {
+	for _, instruction := range block.Instrs {
+		phi, ok := instruction.(*ssa.Phi)
+		if !ok || phi.Edges[sent] == phi.Edges[unsent] {
+			continue
+		}
+
+		// The index of a loop differs between its entry and its later iterations, whatever was accepted.
+		loopEntry := block.Dominates(block.Preds[sent]) != block.Dominates(block.Preds[unsent])
+		if !loopEntry && isTested(phi, map[ssa.Value]bool{}) {
+			return true
+		}
+		if f.eval(phi.Edges[unsent]).reaches(p) && !f.eval(phi.Edges[sent]).reaches(p) {
+			return true
+		}
+	}
+	return false
 }
 
 // hasGiven reports whether the memory at p has been given away. h may be nil.
@@ -137,6 +164,7 @@ func isTested(v ssa.Value, seen map[ssa.Value]bool) bool {
 		return false
 	}
 	seen[v] = true
+
 	return slices.ContainsFunc(*v.Referrers(), func(user ssa.Instruction) bool {
 		switch user.(type) {
 		case *ssa.Phi, *ssa.BinOp, *ssa.UnOp:
@@ -150,9 +178,12 @@ func isTested(v ssa.Value, seen map[ssa.Value]bool) bool {
 // delivered returns s as memory that the current call sends. If the call returns a Delivery, s is checked exactly if
 // the caller uses that result.
 func (f *function) delivered(s Share) Share {
-	s.delivery, s.Flags = nil, f.flagsSet(s.Flags)
+	s.delivery = nil
+	s.Flags = f.flagsSet(s.Flags)
+
 	if call, ok := f.at.(*ssa.Call); ok && !s.Task && api.IsDelivery(call.Type()) {
-		if s.Checked = s.Checked && len(*call.Referrers()) > 0; s.Checked {
+		s.Checked = s.Checked && len(*call.Referrers()) > 0
+		if s.Checked {
 			s.delivery = call
 		}
 	}
@@ -163,7 +194,8 @@ func (f *function) delivered(s Share) Share {
 func (f *function) release(address, v value) {
 	for p, share := range f.heap.kept {
 		replaces := func(r ref) bool { return r.To.leadsTo(p) && !f.heap.retains(r.To, v, p) }
-		if (share.Checked || share.delivery != nil) && p.outer() && slices.ContainsFunc(address, replaces) {
+		checked := share.Checked || share.delivery != nil
+		if checked && p.outer() && slices.ContainsFunc(address, replaces) {
 			f.released[share.pos] = true
 		}
 	}

@@ -23,9 +23,11 @@ func (p *pkg) exportSummary(function *types.Func, s *Summary) {
 	if p.compressor == nil {
 		p.compressor, _ = flate.NewWriter(nil, flate.BestSpeed) // It fails only for an invalid level.
 	}
+
 	var encoded bytes.Buffer
 	p.compressor.Reset(&encoded)
-	if err := cmp.Or(json.NewEncoder(p.compressor).Encode(s), p.compressor.Close()); err != nil {
+	err := cmp.Or(json.NewEncoder(p.compressor).Encode(s), p.compressor.Close())
+	if err != nil {
 		panic(fmt.Sprintf("encode the summary of %s: %v", function, err))
 	}
 	p.pass.ExportObjectFact(function, &fact{encoded.Bytes()})
@@ -37,6 +39,7 @@ func (p *pkg) importSummary(function *types.Func, s *Summary) bool {
 	if !p.pass.ImportObjectFact(function, &f) {
 		return false
 	}
+
 	if err := json.NewDecoder(flate.NewReader(bytes.NewReader(f.Encoded))).Decode(s); err != nil {
 		panic(fmt.Sprintf("decode the summary of %s: %v", function, err))
 	}

@@ -27,15 +27,24 @@ func (f *function) flagsSet(known []string) []string {
 	here := f.at.Block()
 	for instruction := range program.Instructions(f.fn) {
 		store, ok := instruction.(*ssa.Store)
-		if !ok || !here.Dominates(store.Block()) && !store.Block().Dominates(here) {
+		if !ok {
 			continue
 		}
-		sum, isSum := store.Val.(*ssa.BinOp)
-		if isConstant(store.Val) && !isZero(store.Val) || isSum && sum.Op == token.ADD {
+
+		onSamePath := here.Dominates(store.Block()) || store.Block().Dominates(here)
+		if onSamePath && setsFlag(store.Val) {
 			known = withFlag(known, flagName(store.Addr, ""))
 		}
 	}
 	return known
+}
+
+// setsFlag reports whether storing v sets a flag or increments a counter.
+func setsFlag(v ssa.Value) bool {
+	if sum, ok := v.(*ssa.BinOp); ok {
+		return sum.Op == token.ADD
+	}
+	return isConstant(v) && !isZero(v)
 }
 
 // flagsClear returns the known flags and those of a cell that are clear at the current instruction, because the
@@ -48,7 +57,8 @@ func (f *function) flagsClear(known []string, cell Path) []string {
 			}
 		}
 		if len(block.Preds) == 1 {
-			known = withFlag(known, flagName(clearAlong(block.Preds[0], block), cell))
+			tested := clearAlong(block.Preds[0], block)
+			known = withFlag(known, flagName(tested, cell))
 		}
 	}
 	return known
@@ -60,6 +70,7 @@ func (h *heap) withoutReturned(from, to *ssa.BasicBlock) *heap {
 	if flag == nil || len(h.given) == 0 {
 		return h
 	}
+
 	h = h.clone()
 	maps.DeleteFunc(h.given, func(p Path, s Share) bool { return s.guards(Access{Flags: []string{flagName(flag, p)}}) })
 	return h
@@ -71,16 +82,25 @@ func clearAlong(from, to *ssa.BasicBlock) ssa.Value {
 	if !ok {
 		return nil
 	}
-	tested, clear := branch.Cond, from.Succs[1]
-	if c, ok := tested.(*ssa.BinOp); ok && isZero(c.Y) && (c.Op == token.EQL || c.Op == token.NEQ || c.Op == token.GTR) {
-		if tested = c.X; c.Op == token.EQL {
-			clear = from.Succs[0]
+
+	tested := branch.Cond
+	ifClear := from.Succs[1]
+	if c, ok := tested.(*ssa.BinOp); ok && comparesWithZero(c) {
+		tested = c.X
+		if c.Op == token.EQL {
+			ifClear = from.Succs[0]
 		}
 	}
-	if load, ok := tested.(*ssa.UnOp); ok && load.Op == token.MUL && to == clear {
+
+	if load, ok := tested.(*ssa.UnOp); ok && load.Op == token.MUL && to == ifClear {
 		return load.X
 	}
 	return nil
+}
+
+// comparesWithZero reports whether c has the form x == 0, x != 0 or x > 0. The constant may also be false.
+func comparesWithZero(c *ssa.BinOp) bool {
+	return isZero(c.Y) && (c.Op == token.EQL || c.Op == token.NEQ || c.Op == token.GTR)
 }
 
 // isConstant reports whether v is a boolean or integer constant.
@@ -103,9 +123,13 @@ func isBoolean(t types.Type) bool {
 // the way to that cell: the flag of one peer does not protect a buffer that all peers get.
 func flagName(address ssa.Value, cell Path) string {
 	a, ok := address.(*ssa.FieldAddr)
-	if !ok || cell != "" && !holds(a.X.Type(), cell) {
+	if !ok {
 		return ""
 	}
+	if cell != "" && !holds(a.X.Type(), cell) {
+		return ""
+	}
+
 	if field := program.Field(a.X.Type(), a.Field); field != nil {
 		return typeRoot(a.X.Type()) + "." + field.Name()
 	}
@@ -114,13 +138,18 @@ func flagName(address ssa.Value, cell Path) string {
 
 // holds reports whether the way to a cell includes a field of the struct that a pointer of type t refers to.
 func holds(t types.Type, cell Path) bool {
-	if target := elementType(t); target != nil {
-		if s, ok := target.Underlying().(*types.Struct); ok {
-			for field := range s.Fields() {
-				if strings.Contains(string(cell), "/"+field.Name()+"/") {
-					return true
-				}
-			}
+	target := elementType(t)
+	if target == nil {
+		return false
+	}
+	s, ok := target.Underlying().(*types.Struct)
+	if !ok {
+		return false
+	}
+
+	for field := range s.Fields() {
+		if strings.Contains(string(cell), "/"+field.Name()+"/") {
+			return true
 		}
 	}
 	return false

@@ -31,16 +31,30 @@ type function struct {
 	nesting int             // the number of callbacks that are being interpreted for it
 }
 
+func newFunction(p *pkg, fn *ssa.Function, summary *Summary) *function {
+	return &function{
+		pkg:      p,
+		fn:       fn,
+		summary:  summary,
+		values:   map[ssa.Value]value{},
+		sites:    map[ssa.Instruction]int{},
+		released: map[token.Pos]bool{},
+		shared:   map[Path]Path{},
+	}
+}
+
 // loopPasses is the number of passes over a function with loops. The analysis stops there and not at a fixed point,
 // so it can miss a reference that takes more iterations to arrive.
 const loopPasses = 3
 
+// run interprets the function's blocks and fills in its summary.
 func (f *function) run() {
 	blocks, loops := reversePostorder(f.fn)
 	passes := 1
 	if loops {
 		passes = loopPasses
 	}
+
 	after := map[*ssa.BasicBlock]*heap{}
 	var exit *heap
 	for pass := 1; pass <= passes; pass++ {
@@ -56,6 +70,7 @@ func (f *function) run() {
 			}
 		}
 	}
+
 	if exit != nil {
 		f.summarize(exit)
 		f.noteStoredFunctions(exit)
@@ -79,6 +94,7 @@ func reversePostorder(f *ssa.Function) (blocks []*ssa.BasicBlock, loops bool) {
 		}
 		blocks = append(blocks, block)
 	}
+
 	visit(f.Blocks[0])
 	slices.Reverse(blocks)
 	return blocks, loops
@@ -93,27 +109,37 @@ func (f *function) summarize(exit *heap) {
 			escaping = append(escaping, exit.cells[cell]...)
 		}
 	}
-	roots := map[Path]bool{}
-	exit.reachable(escaping, func(p Path, _ string, _ bool) { root, _ := p.split(); roots[root] = true })
-	visible := func(p Path) bool { root, _ := p.split(); return p.outer() || roots[root] }
+
+	escapingRoots := map[Path]bool{}
+	exit.reachable(escaping, func(p Path, _ string, _ bool) { escapingRoots[p.root()] = true })
+	visible := func(p Path) bool { return p.outer() || escapingRoots[p.root()] }
+
 	for cell, v := range exit.cells {
 		if visible(cell) {
 			s.Cells[cell] = v
 		}
 	}
-	collect := func(shares map[Path]Share) (list []Share) {
-		for _, p := range slices.Sorted(maps.Keys(shares)) {
-			if share := shares[p]; visible(p) && !f.released[share.pos] {
-				share.Path = p
-				// The function's results may tell its caller whether the message was accepted.
-				share.Checked = share.Checked || share.delivery != nil && f.fn.Signature.Results().Len() > 0
-				list = append(list, share)
-			}
-		}
-		return list
-	}
-	s.Given, s.Kept = collect(exit.given), collect(exit.kept)
+	s.Given = f.visibleShares(exit.given, visible)
+	s.Kept = f.visibleShares(exit.kept, visible)
 	s.Callbacks = withoutOptionalStarts(s.Callbacks)
+}
+
+// visibleShares returns the shares that belong in the summary, sorted by path.
+func (f *function) visibleShares(shares map[Path]Share, visible func(Path) bool) (list []Share) {
+	for _, p := range slices.Sorted(maps.Keys(shares)) {
+		share := shares[p]
+		if !visible(p) || f.released[share.pos] {
+			continue
+		}
+
+		share.Path = p
+		// The function's results may show its caller whether the message was accepted.
+		if share.delivery != nil && f.fn.Signature.Results().Len() > 0 {
+			share.Checked = true
+		}
+		list = append(list, share)
+	}
+	return list
 }
 
 // eval returns the references in an SSA value.
@@ -121,6 +147,7 @@ func (f *function) eval(v ssa.Value) value {
 	input := func(kind byte, index int) value {
 		return newHeap().load(pointerTo(inputRoot(kind, index)), v.Type())
 	}
+
 	switch v := v.(type) {
 	case *ssa.Parameter:
 		return input(param, slices.Index(f.fn.Params, v))
@@ -242,7 +269,9 @@ func (f *function) closure(v *ssa.MakeClosure) value {
 		variable := f.eval(binding)
 		f.heap.store(closure.address(index(n)), variable, binding.Type())
 		f.lend(variable, loan{borrower: fn, as: inputRoot(captured, n), pos: v.Pos()})
-		if _, declared := binding.(*ssa.Alloc); declared && len(variable) == 1 && program.IsHandler(fn) && !isConstructor(fn) {
+
+		_, declared := binding.(*ssa.Alloc)
+		if declared && len(variable) == 1 && program.IsHandler(fn) && !isConstructor(fn) {
 			f.shared[variable[0].To] = stateName(fn, inputRoot(captured, n))
 		}
 	}
@@ -271,7 +300,8 @@ func (f *function) selection(v ssa.Value) value {
 			return f.load(f.eval(v.X), v.Type())
 		}
 	case *ssa.Lookup:
-		return withOK(f.load(f.eval(v.X).address(element), elementType(v.X.Type())), v.CommaOk)
+		found := f.load(f.eval(v.X).address(element), elementType(v.X.Type()))
+		return withOK(found, v.CommaOk)
 	case *ssa.Next:
 		over := v.Iter.(*ssa.Range).X
 		return f.load(f.eval(over).address(element), elementType(over.Type())).as(index(2))
@@ -302,25 +332,33 @@ func (f *function) variable(t types.Type, escapes bool) value {
 // assert returns the result of a type assertion. It names a handler's message by its type.
 func (f *function) assert(v *ssa.TypeAssert) value {
 	box := f.eval(v.X)
-	if _, ok := v.X.(*ssa.Parameter); ok && isMessage(f.fn, v.X.Type()) && typeRoot(v.AssertedType) != "" {
+	_, isParameter := v.X.(*ssa.Parameter)
+	if isParameter && isMessage(f.fn, v.X.Type()) && typeRoot(v.AssertedType) != "" {
 		box = pointerTo(Path(string(received) + ":" + typeRoot(v.AssertedType)))
 	}
+
 	if isReference(v.AssertedType) {
 		return box
 	}
 	return f.heap.load(box, v.AssertedType)
 }
 
+// slice returns the result of a slice expression, and marks the ends at which it is shortened.
 func (f *function) slice(v *ssa.Slice) value {
 	if made, ok := v.X.(*ssa.Alloc); ok && made.Comment == "makeslice" {
 		return f.eval(v.X)
 	}
-	low, constant := v.Low.(*ssa.Const)
-	high, call := v.High.(*ssa.Call)
-	whole := v.High == nil || call && high.Call.Value.Name() == "len"
+
+	low, lowIsConstant := v.Low.(*ssa.Const)
+	high, highIsCall := v.High.(*ssa.Call)
+	highIsLen := highIsCall && high.Call.Value.Name() == "len"
+	toEnd := v.High == nil || highIsLen
+
 	sliced := f.eval(v.X).change(func(r ref) ref {
-		r.Truncated = v.Max == nil && (r.Truncated || !whole)
-		r.Advanced = r.Advanced || v.Low != nil && !(constant && low.Int64() == 0)
+		lowIsZero := lowIsConstant && low.Int64() == 0
+		fromStart := v.Low == nil || lowIsZero
+		r.Truncated = v.Max == nil && (r.Truncated || !toEnd)
+		r.Advanced = r.Advanced || !fromStart
 		return r
 	})
 	return sliced.withoutNil()
@@ -333,9 +371,11 @@ func (f *function) unknown(t types.Type) value {
 	if !ok {
 		return f.heap.load(fresh, t)
 	}
+
 	var all value
 	for n := range results.Len() {
-		all = all.union(f.heap.load(fresh.address(index(n)), results.At(n).Type()).as(index(n)))
+		member := f.heap.load(fresh.address(index(n)), results.At(n).Type())
+		all = all.union(member.as(index(n)))
 	}
 	return all
 }
@@ -345,15 +385,17 @@ func (f *function) load(address value, t types.Type) value {
 	return f.heap.load(address, t)
 }
 
+// read records a read of the memory at an address. A read that follows references takes precedence over a shallow one.
 func (f *function) read(address value, shallow bool) {
 	for _, r := range address {
-		if earlier, ok := f.summary.Reads[r.To]; f.final && r.To.outer() && (earlier || !ok) {
+		wasShallow, known := f.summary.Reads[r.To]
+		if f.final && r.To.outer() && (wasShallow || !known) {
 			f.summary.Reads[r.To] = shallow
 		}
 	}
 }
 
-// readAll records that all memory may be read that the values refer to.
+// readAll records that any memory which the values refer to may be read.
 func (f *function) readAll(values []value) {
 	for _, v := range values {
 		f.heap.reachable(v, func(p Path, _ string, _ bool) { f.read(pointerTo(p), false) })
@@ -369,6 +411,7 @@ func (f *function) assign(address, v value, t types.Type) {
 			f.write(pointerTo(r.To+element), f.here())
 		}
 	}
+
 	f.release(address, v)
 	f.heap.store(address, v, t)
 }
@@ -382,25 +425,37 @@ func (f *function) here() Access {
 func (f *function) write(cells value, at Access) {
 	// A target that is a clone on some ways through the function indicates copy-on-write.
 	copyOnWrite := len(cells) > 1 && slices.ContainsFunc(cells, func(r ref) bool { return r.To[0] == clone })
-	if cells = f.checkIDs(cells, at); !f.final || len(cells) == 0 || copyOnWrite {
+	cells = f.checkIDs(cells, at)
+	if !f.final || len(cells) == 0 || copyOnWrite {
 		return
 	}
+
 	var conflicts []Share
 	for _, cell := range cells {
 		at.Path = cell.To
-		if cell.To.outer() && !(cell.To[0] == global && f.ignore.Covers("globals", at.pos)) {
+		suppressed := cell.To[0] == global && f.ignore.Covers("globals", at.pos)
+		if cell.To.outer() && !suppressed {
 			w := at
 			w.Flags = f.flagsClear(at.Flags, cell.To)
 			f.summary.addWrite(w)
 		}
-		for _, p := range slices.Sorted(maps.Keys(f.heap.given)) {
-			if s := f.heap.given[p]; s.conflicts(cell.To) && !s.Checked && !s.guards(at) && !s.mayBeOtherElement(p) {
-				conflicts = append(conflicts, s)
-				break
-			}
+		if s, ok := f.conflictingShare(at); ok {
+			conflicts = append(conflicts, s)
 		}
 	}
+
 	if len(conflicts) == len(cells) { // see [heap.allGiven]
 		f.conflict(f.fn, conflicts[0], f.actorState(conflicts[0].Path), at)
 	}
+}
+
+// conflictingShare returns the first memory, in the order of paths, that has been given away and that w modifies.
+func (f *function) conflictingShare(w Access) (Share, bool) {
+	for _, p := range slices.Sorted(maps.Keys(f.heap.given)) {
+		s := f.heap.given[p]
+		if s.conflicts(w.Path) && !s.Checked && !s.guards(w) && !s.mayBeOtherElement(p) {
+			return s, true
+		}
+	}
+	return Share{}, false
 }

@@ -37,17 +37,21 @@ type Share struct {
 // conflicts reports whether a write to cell changes the shared memory.
 func (s Share) conflicts(cell Path) bool {
 	_, inside := cell.below(s.Path)
-	return s.Path.contains(cell) || cell.contains(s.Path) || inside && !s.Shallow
+	reached := inside && !s.Shallow
+	return s.Path.contains(cell) || cell.contains(s.Path) || reached
 }
 
 // mayBeOtherElement reports whether memory named p is reached through an element of a container. Two elements have the
 // same name, but need not be the same memory.
 func (s Share) mayBeOtherElement(p Path) bool {
+	if strings.Contains(string(p), element+deref) {
+		return true
+	}
 	_, rest, _ := strings.Cut(string(p), element)
-	return strings.Contains(string(p), element+deref) || s.delivery != nil && strings.Contains(rest, deref)
+	return s.delivery != nil && strings.Contains(rest, deref)
 }
 
-// heap is what is known about memory at one point of a function.
+// heap describes the state of memory at one point of a function.
 type heap struct {
 	// cells holds the references that have been stored. Any other cell c still refers to c+"/*".
 	cells map[Path]value
@@ -69,12 +73,14 @@ func (h *heap) join(other *heap) *heap {
 	if h == nil {
 		return other.clone()
 	}
+
 	for cell := range other.cells {
 		h.cells[cell] = h.content(cell)
 	}
 	for cell, v := range h.cells {
 		h.cells[cell] = v.union(other.content(cell))
 	}
+
 	maps.Copy(h.given, other.given)
 	maps.Copy(h.kept, other.kept)
 	return h
@@ -122,18 +128,27 @@ func (h *heap) set(cells, v value) {
 	cells = cells.withoutNil()
 	for _, cell := range cells {
 		maps.DeleteFunc(h.kept, func(p Path, _ Share) bool { return cell.To.leadsTo(p) && !h.retains(cell.To, v, p) })
-		if len(cells) > 1 || !cell.To.outer() && strings.Contains(string(cell.To), element) {
+
+		inLocalContainer := !cell.To.outer() && strings.Contains(string(cell.To), element)
+		if len(cells) > 1 || inLocalContainer {
 			h.cells[cell.To] = h.cells[cell.To].union(v)
 		} else {
 			h.cells[cell.To] = v
 		}
-		if len(v) == 0 || slices.ContainsFunc(v, func(r ref) bool { return r.Advanced }) {
-			continue
-		}
-		for p, share := range h.given {
-			if steps, ok := v[0].reaches(p); ok && !share.Checked && h.allGiven(v, steps) {
-				h.kept[cell.To+deref+Path(steps)] = share
-			}
+
+		h.keepThrough(cell.To, v)
+	}
+}
+
+// keepThrough records the paths through a cell to memory that has been given away, after v is stored in the cell.
+func (h *heap) keepThrough(cell Path, v value) {
+	if len(v) == 0 || slices.ContainsFunc(v, func(r ref) bool { return r.Advanced }) {
+		return
+	}
+
+	for p, share := range h.given {
+		if steps, ok := v[0].reaches(p); ok && !share.Checked && h.allGiven(v, steps) {
+			h.kept[cell+deref+Path(steps)] = share
 		}
 	}
 }
@@ -151,7 +166,7 @@ func (h *heap) retains(cell Path, v value, p Path) bool {
 // allGiven reports whether every target of v has been given away. If only some have, the ways through the function
 // on which they were given away are probably those on which v refers to the others.
 func (h *heap) allGiven(v value, steps string) bool {
-	return !slices.ContainsFunc(v, func(r ref) bool { _, given := h.given[r.To+Path(steps)]; return !given })
+	return !slices.ContainsFunc(v, func(r ref) bool { return !h.hasGiven(r.To + Path(steps)) })
 }
 
 // follow returns the memory that the steps lead to from v.
@@ -160,6 +175,7 @@ func (h *heap) follow(v value, steps string) value {
 	if len(parts) == 1 {
 		return nil // a part of v itself, which is a copy
 	}
+
 	v = v.part(parts[0])
 	for i, part := range parts[1:] {
 		if i > 0 {
@@ -181,6 +197,7 @@ func (h *heap) follow(v value, steps string) value {
 func (h *heap) reachable(v value, visit func(p Path, way string, certain bool)) {
 	cells := slices.Sorted(maps.Keys(h.cells))
 	seen := map[Path]bool{}
+
 	var walk func(v value, way string, certain bool)
 	walk = func(v value, way string, certain bool) {
 		for _, r := range v {
@@ -188,8 +205,11 @@ func (h *heap) reachable(v value, visit func(p Path, way string, certain bool)) 
 				continue
 			}
 			seen[r.To] = true
-			way, certain := way+r.At+deref, certain && len(v.part(r.At)) == 1
+
+			way := way + r.At + deref
+			certain := certain && len(v.part(r.At)) == 1
 			visit(r.To, way, certain)
+
 			first, _ := slices.BinarySearch(cells, r.To)
 			for _, cell := range cells[first:] {
 				if !strings.HasPrefix(string(cell), string(r.To)) {
@@ -215,13 +235,18 @@ func firstField(steps string) string {
 
 // give records that another goroutine can use the memory at s.Path.
 func (h *heap) give(s Share) {
-	if earlier, ok := h.given[s.Path]; ok && earlier.Written && (earlier.pos == s.pos || s.Task && !s.Written) {
-		return
+	if earlier, ok := h.given[s.Path]; ok && earlier.Written {
+		onlyRead := s.Task && !s.Written
+		if earlier.pos == s.pos || onlyRead {
+			return
+		}
 	}
+
 	h.given[s.Path] = s
 	if !h.replaced(s.Path) {
 		h.kept[s.Path] = s
 	}
+
 	for cell, v := range h.cells {
 		for _, r := range v {
 			if steps, ok := r.reaches(s.Path); ok && !h.replacedFrom(r.To, s.Path) {
@@ -233,8 +258,7 @@ func (h *heap) give(s Share) {
 
 // replaced reports whether the memory named p is no longer found at p.
 func (h *heap) replaced(p Path) bool {
-	root, _ := p.split()
-	return h.replacedFrom(root, p)
+	return h.replacedFrom(p.root(), p)
 }
 
 // replacedFrom is like replaced, for the references on the way to p from start, which is a prefix of p.
@@ -243,9 +267,13 @@ func (h *heap) replacedFrom(start, p Path) bool {
 		if p[end] != '/' {
 			continue
 		}
+
 		cell := p[:end]
 		v, stored := h.cells[cell]
-		original := func(r ref) bool { _, ok := r.reaches(p); return ok && r.To == cell+deref }
+		original := func(r ref) bool {
+			_, ok := r.reaches(p)
+			return ok && r.To == cell+deref
+		}
 		if stored && cell.leadsTo(p) && !slices.ContainsFunc(v, original) {
 			return true
 		}

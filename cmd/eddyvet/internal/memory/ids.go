@@ -7,12 +7,14 @@ const nodeIDs = Path(string(global) + "node.Node.IDs")
 // list, the way to the write may be one on which the list has been copied.
 func (f *function) checkIDs(cells value, at Access) (others value) {
 	for _, cell := range cells {
-		if root, _ := cell.To.split(); root != nodeIDs {
+		if cell.To.root() != nodeIDs {
 			others = append(others, cell)
 		}
 	}
+
 	if len(others) == 0 && len(cells) > 0 && f.final {
-		f.report("alias", at, "the result of Node.IDs is modified, although the node and all its actors use it", "modify slices.Clone(n.IDs())")
+		f.report("alias", at, "the result of Node.IDs is modified, although the node and all its actors use it",
+			"modify slices.Clone(n.IDs())")
 	}
 	return others
 }

@@ -15,21 +15,26 @@ func (f *function) builtin(name string, args []ssa.Value) value {
 	if len(args) == 0 {
 		return nil
 	}
-	first, t := f.eval(args[0]), elementType(args[0].Type())
+
+	first := f.eval(args[0])
+	t := elementType(args[0].Type())
 	_, isMap := args[0].Type().Underlying().(*types.Map)
+
 	switch name {
 	case "append":
 		added := f.load(f.eval(args[1]).address(element), t)
 		if capped, ok := args[0].(*ssa.Slice); ok && capped.Max != nil {
 			return f.clone(first, t, added)
 		}
+
 		grown := f.grow(first)
 		if t != nil && len(added) > 0 {
-			f.heap.store(grown.address(element), f.heap.load(first.address(element), t).union(added), t)
+			elements := f.heap.load(first.address(element), t).union(added)
+			f.heap.store(grown.address(element), elements, t)
 		}
 		return grown
 	case "copy":
-		f.assign(first.address(element), f.load(f.eval(args[1]).address(element), t), t)
+		f.copyElements(first, args[1], t)
 	case "delete", "clear":
 		if t != nil {
 			f.assign(first.address(element), zero(t), t)
@@ -42,10 +47,16 @@ func (f *function) builtin(name string, args []ssa.Value) value {
 	return nil
 }
 
+// copyElements interprets a copy of the elements, of type t, from one container to another.
+func (f *function) copyElements(to value, from ssa.Value, t types.Type) {
+	elements := f.load(f.eval(from).address(element), t)
+	f.assign(to.address(element), elements, t)
+}
+
 // grow returns the result of appending to a slice.
 func (f *function) grow(slice value) value {
 	f.appendTo(slice)
-	grown := slice.withoutNil().change(func(r ref) ref { r.Truncated = false; return r })
+	grown := slice.withoutNil().clipped()
 	if len(grown) < len(slice) || len(grown) == 0 {
 		return grown.union(f.allocate(local, ""))
 	}
@@ -65,7 +76,7 @@ func (f *function) appendTo(slice value) {
 	f.write(overwritten.address(element), f.here())
 }
 
-// clone returns a new container with the elements, of type t, of another, and with more.
+// clone returns a new container that holds the elements, of type t, of another container, and the references in more.
 func (f *function) clone(container value, t types.Type, more value) value {
 	elements := f.load(container.address(element), t).union(more)
 	fresh := f.allocate(clone, "")
@@ -87,6 +98,7 @@ func init() {
 			modifies[prefix+"."+name] = arg
 		}
 	}
+
 	add(0, "slices", "Sort SortFunc SortStableFunc Reverse Delete DeleteFunc Insert Replace Compact CompactFunc")
 	add(0, "sort", "Sort Stable Slice SliceStable Ints Strings Float64s")
 	add(0, "maps", "Insert DeleteFunc")
@@ -100,9 +112,10 @@ func init() {
 
 // appendsTo returns the slice that a function such as strconv.AppendInt or time.Time.AppendFormat extends, or nil.
 func appendsTo(name string, args []ssa.Value, results types.Type) ssa.Value {
-	_, slice := results.Underlying().(*types.Slice)
+	_, returnsSlice := results.Underlying().(*types.Slice)
 	i := slices.IndexFunc(args, func(arg ssa.Value) bool { return types.Identical(arg.Type(), results) })
-	if !slice || i < 0 || !strings.HasPrefix(name[strings.LastIndex(name, ".")+1:], "Append") {
+	unqualified := name[strings.LastIndex(name, ".")+1:]
+	if !returnsSlice || i < 0 || !strings.HasPrefix(unqualified, "Append") {
 		return nil
 	}
 	return args[i]
@@ -114,16 +127,19 @@ func (f *function) library(name string, args []ssa.Value, results types.Type) va
 	if len(args) == 0 {
 		return f.unknown(results)
 	}
+
 	first := f.eval(args[0])
 	prefix := func(prefixes ...string) bool {
 		return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(name, p) })
 	}
+
 	if i, ok := modifies[name]; ok {
 		f.write(f.eval(args[i]).address(element), f.here())
 		if prefix("slices.") && isReference(results) {
 			return first
 		}
 	}
+
 	switch {
 	case prefix("slices.Clone", "maps.Clone", "bytes.Clone", "slices.Collect", "slices.Sorted"):
 		return f.clone(first, elementType(results), nil)
@@ -134,10 +150,9 @@ func (f *function) library(name string, args []ssa.Value, results types.Type) va
 	case name == api.Node+".Node.IDs":
 		return pointerTo(nodeIDs + deref)
 	case name == "slices.Clip":
-		return first.change(func(r ref) ref { r.Truncated = false; return r })
+		return first.clipped()
 	case name == "maps.Copy":
-		t := elementType(args[0].Type())
-		f.assign(first.address(element), f.load(f.eval(args[1]).address(element), t), t)
+		f.copyElements(first, args[1], elementType(args[0].Type()))
 	case appendsTo(name, args, results) != nil:
 		return f.grow(f.eval(appendsTo(name, args, results)))
 	case name == "bytes.Buffer.Bytes":
@@ -157,6 +172,7 @@ func (f *function) reply(t types.Type) value {
 	if typeRoot(t) == "" || types.IsInterface(t) {
 		return f.unknown(t)
 	}
+
 	box := pointerTo(Path(string(received) + ":" + typeRoot(t)))
 	if isReference(t) {
 		return box

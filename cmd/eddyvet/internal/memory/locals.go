@@ -3,6 +3,7 @@ package memory
 import (
 	"cmp"
 	"fmt"
+	"go/token"
 	"maps"
 	"slices"
 
@@ -21,12 +22,17 @@ const remedyOfLocals = "keep the state in an actor, and reach it with task.Call 
 func (f *function) checkTasks(exit *heap) {
 	for f.at = range program.Instructions(f.fn) {
 		made, ok := f.at.(*ssa.MakeClosure)
-		if ok && api.TakesTask(made.Fn.(*ssa.Function).Signature) && (!f.inTask[f.fn] || isSpawned(made)) {
+		if !ok {
+			continue
+		}
+		fn := made.Fn.(*ssa.Function)
+		if !api.TakesTask(fn.Signature) {
+			continue
+		}
+
+		if !f.inTask[f.fn] || isSpawned(made) {
 			f.heap = exit.clone()
-			at := Access{Chain: []string{program.Label(made.Fn.(*ssa.Function))}, pos: made.Pos()}
-			if !at.pos.IsValid() {
-				at.pos = made.Fn.Pos()
-			}
+			at := Access{Chain: []string{program.Label(fn)}, pos: cmp.Or(made.Pos(), fn.Pos())}
 			f.checkCaptures(at, f.eval(made), nil, 0)
 		}
 	}
@@ -39,16 +45,18 @@ func isSpawned(made *ssa.MakeClosure) bool {
 	})
 }
 
-// invokeInTask has the accesses of the methods in this package that a task may call through an interface.
+// invokeInTask records the accesses of the methods in this package that a task may call through an interface.
 func (f *function) invokeInTask(site ssa.CallInstruction, box value, args []value) {
 	if !site.Common().IsInvoke() || !f.inTask[f.fn] || !f.final {
 		return
 	}
+
 	for _, call := range f.program.Calls(f.fn) {
 		method := call.Callee
 		if call.Site != site || method.Signature.Recv() == nil || method.Name() != site.Common().Method.Name() {
 			continue
 		}
+
 		receiver := box
 		if t := method.Signature.Recv().Type(); !isReference(t) {
 			receiver = f.load(box, t)
@@ -66,11 +74,13 @@ func (f *function) checkSpawned(run value) {
 		if b == nil || !f.final {
 			continue
 		}
+
 		for _, u := range b.Contexts {
 			if u.Certain && u.Path[0] == captured {
 				u.pos = cmp.Or(u.pos, f.at.Pos())
-				f.report("capture", u.Access, "the function for task.Spawn runs in an actor of its own, but uses the Task or Context of another function",
-					"use the Task that is its parameter")
+				problem := "the function for task.Spawn runs in an actor of its own, " +
+					"but uses the Task or Context of another function"
+				f.report("capture", u.Access, problem, "use the Task that is its parameter")
 			}
 		}
 	}
@@ -84,21 +94,14 @@ func (f *function) checkCaptures(at Access, callee value, args []value, nesting 
 		if b == nil {
 			continue
 		}
-		for _, w := range b.Writes {
-			if w.Path[0] == global || w.Path[0] == received || len(b.resolve(w.Path).withoutNil()) == 0 {
-				continue
-			}
-			if !w.pos.IsValid() {
-				w.pos = at.pos
-			}
-			w.Chain = slices.Compact(slices.Clone(w.Chain))
-			f.report("locals", w, "a task modifies "+describeInput(b.callee, w.Path)+", which is not one of its local variables", remedyOfLocals)
-		}
+
+		f.checkCapturedWrites(b, at.pos)
 		for _, p := range slices.Sorted(maps.Keys(b.Reads)) {
 			for _, at.Path = range b.stateNames(p) {
 				f.taskReads = append(f.taskReads, Share{Access: at, Shallow: b.Reads[p]})
 			}
 		}
+
 		for _, c := range b.Callbacks {
 			if c.Method == "" && nesting < nestingMax {
 				f.checkCaptures(at, b.resolve(c.Path), b.arguments(c), nesting+1)
@@ -107,11 +110,27 @@ func (f *function) checkCaptures(at Access, callee value, args []value, nesting 
 	}
 }
 
+// checkCapturedWrites reports the writes of a task's function to memory that it has captured. A write in another
+// package is reported at taskPos.
+func (f *function) checkCapturedWrites(b *binding, taskPos token.Pos) {
+	for _, w := range b.Writes {
+		if w.Path[0] == global || w.Path[0] == received || len(b.resolve(w.Path).withoutNil()) == 0 {
+			continue
+		}
+
+		w.pos = cmp.Or(w.pos, taskPos)
+		w.Chain = slices.Compact(slices.Clone(w.Chain))
+		problem := "a task modifies " + describeInput(b.callee, w.Path) + ", which is not one of its local variables"
+		f.report("locals", w, problem, remedyOfLocals)
+	}
+}
+
 // describeInput returns f's name for memory, for a report.
 func describeInput(f *ssa.Function, p Path) string {
 	if f == nil || input(f, p) == nil {
 		return "memory"
 	}
+
 	v := input(f, p)
 	_, steps := p.split()
 	if f.Synthetic != "" { // v is the receiver of a method value.
@@ -125,6 +144,7 @@ func (b *binding) stateNames(p Path) (names []Path) {
 	if b.callee != nil && p[0] == captured {
 		names = append(names, stateName(b.callee, p))
 	}
+
 	given := b.f.heap.given
 	for _, r := range b.resolve(p).withoutNil() {
 		names = append(names, b.f.actorState(r.To))
@@ -134,12 +154,14 @@ func (b *binding) stateNames(p Path) (names []Path) {
 			}
 		}
 	}
+
 	return slices.DeleteFunc(names, func(name Path) bool { return name == "" })
 }
 
 // checkTaskReads reports the tasks that read memory which an actor modifies. entries are as in [pkg.checkState].
 func (p *pkg) checkTaskReads(entries []*ssa.Function) {
-	writes := p.stateWrites(slices.DeleteFunc(slices.Clone(entries), func(f *ssa.Function) bool { return p.inTask[f] }))
+	outsideTasks := slices.DeleteFunc(slices.Clone(entries), func(f *ssa.Function) bool { return p.inTask[f] })
+	writes := p.stateWrites(outsideTasks)
 	for _, read := range p.taskReads {
 		if w, ok := firstConflict(read, writes); ok {
 			problem := fmt.Sprintf("a task reads %s, which an actor modifies (%s)", stateText(read.Path), p.where(w))

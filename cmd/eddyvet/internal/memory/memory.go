@@ -97,13 +97,8 @@ type pkg struct {
 }
 
 func run(pass *analysis.Pass) (any, error) {
-	p := &pkg{
-		pass: pass, program: pass.ResultOf[program.Analyzer].(*program.Program),
-		ignore:    pass.ResultOf[ignore.Analyzer].(*ignore.Set),
-		summaries: map[*ssa.Function]*Summary{}, called: map[*ssa.Function]bool{}, inActor: map[*ssa.Function]bool{},
-		functions: map[string]*ssa.Function{}, imported: map[string]*Summary{}, stored: map[Path]task{},
-		inTask: map[*ssa.Function]bool{},
-	}
+	p := newPkg(pass)
+
 	var handlers []*ssa.Function
 	for _, f := range p.program.Funcs {
 		if program.IsHandler(f) {
@@ -114,18 +109,44 @@ func run(pass *analysis.Pass) (any, error) {
 			p.mark(p.inTask, f)
 		}
 	}
-	for _, f := range p.program.Funcs {
-		if s, object := p.summaryOf(f), program.Object(f); s != nil && object != nil && object.Exported() {
-			exported := p.exported(*s, program.IsHandler(f) || api.IsService(f.Signature))
-			exported.Literals = p.literalsOf(s)
-			p.exportSummary(object, exported)
-		}
-	}
+
+	p.summarizeAll()
 	p.checkGlobals(handlers)
 	p.checkState(handlers)
 	p.checkServices()
+
 	slices.SortStableFunc(p.findings, func(a, b analysis.Diagnostic) int { return int(a.Pos - b.Pos) })
 	return p.findings, nil
+}
+
+func newPkg(pass *analysis.Pass) *pkg {
+	return &pkg{
+		pass:      pass,
+		program:   pass.ResultOf[program.Analyzer].(*program.Program),
+		ignore:    pass.ResultOf[ignore.Analyzer].(*ignore.Set),
+		summaries: map[*ssa.Function]*Summary{},
+		called:    map[*ssa.Function]bool{},
+		inActor:   map[*ssa.Function]bool{},
+		inTask:    map[*ssa.Function]bool{},
+		functions: map[string]*ssa.Function{},
+		imported:  map[string]*Summary{},
+		stored:    map[Path]task{},
+	}
+}
+
+// summarizeAll computes the summaries of the package's functions, and exports those of the exported functions as facts.
+func (p *pkg) summarizeAll() {
+	for _, f := range p.program.Funcs {
+		s := p.summaryOf(f)
+		object := program.Object(f)
+		if s == nil || object == nil || !object.Exported() {
+			continue
+		}
+
+		exported := p.exported(*s, program.IsHandler(f) || api.IsService(f.Signature))
+		exported.Literals = p.literalsOf(s)
+		p.exportSummary(object, exported)
+	}
 }
 
 // mark adds f and all functions that it calls to a set.
@@ -144,15 +165,14 @@ func (p *pkg) summaryOf(fn *ssa.Function) *Summary {
 		return s
 	}
 	p.summaries[fn] = nil
+
 	s := &Summary{Reads: map[Path]bool{}, Cells: map[Path]value{}}
 	if fn.Blocks != nil {
-		(&function{
-			pkg: p, fn: fn, summary: s, values: map[ssa.Value]value{},
-			sites: map[ssa.Instruction]int{}, released: map[token.Pos]bool{}, shared: map[Path]Path{},
-		}).run()
+		newFunction(p, fn, s).run()
 	} else if object := program.Object(fn); object == nil || !p.importSummary(object, s) {
 		return nil
 	}
+
 	maps.Copy(p.imported, s.Literals)
 	p.summaries[fn] = s
 	return s
@@ -163,14 +183,19 @@ func (p *pkg) summaryOf(fn *ssa.Function) *Summary {
 func (p *pkg) exported(s Summary, handler bool) *Summary {
 	export := func(a *Access) {
 		a.Chain = slices.Concat([]string{p.pass.Pkg.Name() + "." + a.Chain[0]}, a.Chain[1:])
-		a.Where, a.pos = p.where(*a), token.NoPos
+		a.Where = p.where(*a)
+		a.pos = token.NoPos
 	}
+
 	s.Writes = slices.DeleteFunc(slices.Clone(s.Writes), func(w Access) bool { return handler && w.Path[0] == global })
-	s.Given, s.Kept = slices.Clone(s.Given), slices.Clone(s.Kept)
+	s.Given = slices.Clone(s.Given)
+	s.Kept = slices.Clone(s.Kept)
+	s.Contexts = slices.Clone(s.Contexts)
+	s.Callbacks = slices.Clone(s.Callbacks)
+
 	for i := range s.Writes {
 		export(&s.Writes[i])
 	}
-	s.Contexts, s.Callbacks = slices.Clone(s.Contexts), slices.Clone(s.Callbacks)
 	for i := range s.Contexts {
 		export(&s.Contexts[i].Access)
 	}

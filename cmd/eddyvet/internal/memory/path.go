@@ -41,15 +41,25 @@ func (p Path) split() (root Path, steps string) {
 	return p, ""
 }
 
+func (p Path) root() Path {
+	root, _ := p.split()
+	return root
+}
+
+// startsAtInput reports whether p starts at a parameter or a captured variable.
+func (p Path) startsAtInput() bool {
+	return p[0] == param || p[0] == captured
+}
+
 // outer reports whether p starts outside the function.
 func (p Path) outer() bool {
 	return p[0] == param || p[0] == captured || p[0] == global || p[0] == received
 }
 
-// isInput reports whether p is what a parameter or a captured variable refers to, without a field or an element.
+// isInput reports whether p is the target of a parameter or a captured variable, and not a field or an element of it.
 func (p Path) isInput() bool {
 	_, steps := p.split()
-	return (p[0] == param || p[0] == captured) && strings.ReplaceAll(steps, deref, "") == ""
+	return p.startsAtInput() && strings.ReplaceAll(steps, deref, "") == ""
 }
 
 // typed returns p with the name of its root's type as the root, or "" if the root has none.
@@ -104,7 +114,11 @@ type ref struct {
 // reaches returns the steps from the target of r to p. It returns false if p may belong to an element that was cut off.
 func (r ref) reaches(p Path) (steps string, ok bool) {
 	steps, ok = p.below(r.To)
-	return steps, ok && !r.Advanced && !(r.Truncated && (r.To + element).leadsTo(p))
+	if !ok || r.Advanced {
+		return steps, false
+	}
+	cutOff := r.Truncated && (r.To + element).leadsTo(p)
+	return steps, !cutOff
 }
 
 // A value is the set of references that an SSA value or a variable may hold. Values are never modified.
@@ -146,6 +160,22 @@ func (v value) withoutNil() value {
 	return slices.DeleteFunc(slices.Clone(v), func(r ref) bool { return r.To[0] == null })
 }
 
+// clipped returns v as slices whose capacity equals their length, so that append overwrites no elements.
+func (v value) clipped() value {
+	return v.change(func(r ref) ref {
+		r.Truncated = false
+		return r
+	})
+}
+
+// reaches reports whether any reference in v leads to p.
+func (v value) reaches(p Path) bool {
+	return slices.ContainsFunc(v, func(r ref) bool {
+		_, ok := r.reaches(p)
+		return ok
+	})
+}
+
 // part returns a field or an element of a struct, array or tuple.
 func (v value) part(steps string) (part value) {
 	for _, r := range v {
@@ -159,7 +189,10 @@ func (v value) part(steps string) (part value) {
 
 // as is the inverse of part.
 func (v value) as(steps string) value {
-	return v.change(func(r ref) ref { r.At = steps + r.At; return r })
+	return v.change(func(r ref) ref {
+		r.At = steps + r.At
+		return r
+	})
 }
 
 // address returns a pointer to a part of the memory that v refers to.
@@ -186,7 +219,7 @@ func references(t types.Type) (all []string) {
 		}
 	case *types.Struct:
 		for field := range t.Fields() {
-			if field.Exported() || !api.InRuntime(field.Pkg()) && field.Pkg().Path() != "time" {
+			if !isSafeToShare(field) {
 				for _, steps := range references(field.Type()) {
 					all = append(all, "/"+field.Name()+steps)
 				}
@@ -194,6 +227,14 @@ func references(t types.Type) (all []string) {
 		}
 	}
 	return all
+}
+
+// isSafeToShare reports whether a field is private to the runtime or to package time.
+func isSafeToShare(field *types.Var) bool {
+	if field.Exported() {
+		return false
+	}
+	return api.InRuntime(field.Pkg()) || field.Pkg().Path() == "time"
 }
 
 // elementType returns the type of the elements of a map or slice, or nil.

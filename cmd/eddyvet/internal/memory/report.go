@@ -50,6 +50,7 @@ func (p *pkg) conflict(in *ssa.Function, s Share, state Path, write Access) {
 	if state != "" {
 		modified = fmt.Sprintf("%s, which the actor modifies (%s)", stateText(state), p.where(write))
 	}
+
 	if !s.Task {
 		p.report(s.Rule(), s.Access, s.By+" refers to "+modified, remedyOfMessage)
 	} else if p.inActor[in] {
@@ -69,10 +70,11 @@ func (p *pkg) checkGlobals(handlers []*ssa.Function) {
 		if p.summaries[f] == nil {
 			return
 		}
+
 		for _, w := range p.summaries[f].Writes {
 			if w.Path[0] == global && w.pos.IsValid() {
 				w.Chain = slices.Concat(callers, w.Chain)
-				name, _ := w.Path[1:].split()
+				name := w.Path[1:].root()
 				p.report("globals", w, fmt.Sprintf("package-level variable %s is modified", string(name)),
 					"all actors share it, as do all nodes in a simulation; move it into the state of one actor")
 			}
@@ -82,23 +84,29 @@ func (p *pkg) checkGlobals(handlers []*ssa.Function) {
 
 // visit calls found for each function that the roots lead to, breadth first, with the functions on the way. It does not
 // follow a use at which the rule "globals" is suppressed.
-func (p *pkg) visit(roots []*ssa.Function, uses func(*ssa.Function) []program.Use, found func(*ssa.Function, []string)) {
-	seen := map[*ssa.Function]bool{}
+func (p *pkg) visit(
+	roots []*ssa.Function, uses func(*ssa.Function) []program.Use, found func(*ssa.Function, []string),
+) {
 	type step struct {
 		f     *ssa.Function
 		chain []string
 	}
+
 	var queue []step
+	seen := map[*ssa.Function]bool{}
 	for _, f := range roots {
-		queue, seen[f] = append(queue, step{f: f}), true
+		queue = append(queue, step{f: f})
+		seen[f] = true
 	}
+
 	for ; len(queue) > 0; queue = queue[1:] {
 		at := queue[0]
 		found(at.f, at.chain)
 		for _, use := range uses(at.f) {
 			if !seen[use.Func] && !p.ignore.Covers("globals", use.Pos()) {
 				seen[use.Func] = true
-				queue = append(queue, step{use.Func, append(slices.Clip(at.chain), program.Label(at.f))})
+				chain := append(slices.Clip(at.chain), program.Label(at.f))
+				queue = append(queue, step{use.Func, chain})
 			}
 		}
 	}

@@ -32,9 +32,13 @@ const loansMax = 1024
 
 // lend records a loan of the outer memory that v refers to. l.as is the borrower's name for v.
 func (f *function) lend(v value, l loan) {
-	if !f.final || !f.program.InNode(f.fn) && !program.IsNodeRoot(f.fn) {
+	if !f.final {
 		return
 	}
+	if !f.program.InNode(f.fn) && !program.IsNodeRoot(f.fn) {
+		return
+	}
+
 	f.heap.reachable(v, func(p Path, way string, _ bool) {
 		part := loan{p, l.borrower, l.as + Path(way), l.pos}
 		if all := f.summary.loans; p.outer() && len(all) < loansMax && !slices.Contains(all, part) {
@@ -50,7 +54,10 @@ func (f *function) lendReceiver(v ssa.Value) {
 		if use.Site != f.at || use.Func.Signature.Recv() == nil {
 			continue
 		}
-		isState := func(p *ssa.Parameter) bool { return api.IsActor(p.Type()) && typeRoot(p.Type()) == typeRoot(v.Type()) }
+
+		isState := func(p *ssa.Parameter) bool {
+			return api.IsActor(p.Type()) && typeRoot(p.Type()) == typeRoot(v.Type())
+		}
 		i := max(0, slices.IndexFunc(use.Func.Params, isState))
 		f.lend(f.eval(v), loan{borrower: use.Func, as: inputRoot(param, i), pos: use.Pos()})
 	}
@@ -70,6 +77,7 @@ func (p *pkg) writesWithLoans(f *ssa.Function, kind byte) []Access {
 	if s == nil {
 		return nil
 	}
+
 	writes := slices.DeleteFunc(slices.Clone(s.Writes), func(w Access) bool { return w.Path[0] != kind })
 	for _, l := range s.loans {
 		if l.path[0] != kind || p.summaryOf(l.borrower) == nil {
@@ -77,7 +85,8 @@ func (p *pkg) writesWithLoans(f *ssa.Function, kind byte) []Access {
 		}
 		for _, w := range p.summaryOf(l.borrower).Writes {
 			if steps, ok := w.Path.below(l.as); ok {
-				w.Path, w.pos = l.path+Path(steps), cmp.Or(w.pos, l.pos)
+				w.Path = l.path + Path(steps)
+				w.pos = cmp.Or(w.pos, l.pos)
 				writes = append(writes, w)
 			}
 		}
@@ -85,17 +94,18 @@ func (p *pkg) writesWithLoans(f *ssa.Function, kind byte) []Access {
 	return writes
 }
 
-// checkServices reports the writes of a node's code to shared memory, other than those of [pkg.checkGlobals].
+// checkServices reports the writes of a node's code to shared memory, except for those that [pkg.checkGlobals] reports.
 func (p *pkg) checkServices() {
 	roots := slices.DeleteFunc(slices.Clone(p.program.Funcs), func(f *ssa.Function) bool {
 		return !program.IsNodeRoot(f) || p.ignore.Covers("globals", f.Pos())
 	})
 	p.visit(roots, p.program.Uses, func(f *ssa.Function, _ []string) {
 		for _, w := range p.writesWithLoans(f, global) {
-			name, _ := w.Path[1:].split()
+			name := w.Path[1:].root()
 			p.reportShared(w, "package-level variable "+string(name)+" is modified")
 		}
 	})
+
 	for _, f := range p.program.Funcs {
 		if p.program.InNode(f) || p.ignore.Covers("globals", f.Pos()) { // A node's own closures are not shared.
 			continue

@@ -9,19 +9,25 @@ func (f *function) checkShards(constructor ssa.Value) {
 	if b == nil || !f.final {
 		return
 	}
+
 	shared := make(map[Path]bool)
 	f.heap.reachable(f.eval(constructor), func(p Path, _ string, _ bool) { shared[p] = true })
-	for _, b := range []*binding{b, f.bind(b.resultOnly().part(index(0)), nil)} {
-		if b == nil {
-			continue
-		}
-		for _, w := range b.Writes {
-			for _, cell := range b.resolve(w.Path) {
-				for p := range shared {
-					if _, isInside := cell.To.below(p); isInside {
-						f.report("capture", b.access(w), "each shard modifies memory that all shards have captured",
-							"create a shard's state inside its constructor, and tell the shards apart by Context.Path")
-					}
+
+	returned := f.bind(b.resultOnly().part(index(0)), nil)
+	f.checkShardWrites(b, shared)
+	if returned != nil {
+		f.checkShardWrites(returned, shared)
+	}
+}
+
+// checkShardWrites reports the writes of a shard's function to the memory that all shards share.
+func (f *function) checkShardWrites(b *binding, shared map[Path]bool) {
+	for _, w := range b.Writes {
+		for _, cell := range b.resolve(w.Path) {
+			for p := range shared {
+				if _, isInside := cell.To.below(p); isInside {
+					f.report("capture", b.access(w), "each shard modifies memory that all shards have captured",
+						"create a shard's state inside its constructor, and tell the shards apart by Context.Path")
 				}
 			}
 		}

@@ -14,11 +14,9 @@ import (
 
 // checkState compares the memory that handlers give away with the memory that the handlers of both actors write.
 func (p *pkg) checkState(handlers []*ssa.Function) {
-	// A handler that others call is part of their summaries. They may hand over what it has kept.
-	entries := slices.DeleteFunc(slices.Clone(handlers), func(f *ssa.Function) bool {
-		return p.summaries[f] == nil || p.called[f] && !(f.Signature.Recv() != nil && isMessage(f, f.Params[0].Type()))
-	})
+	entries := slices.DeleteFunc(slices.Clone(handlers), func(f *ssa.Function) bool { return !p.isEntry(f) })
 	p.checkTaskReads(entries)
+
 	writes := p.stateWrites(entries)
 	receiverWrites := slices.Concat(writes, p.messageWrites(entries, writes))
 	checkReceiver := func(s Share, problem string) {
@@ -28,21 +26,9 @@ func (p *pkg) checkState(handlers []*ssa.Function) {
 			p.report(s.Rule(), s.Access, problem, remedyOfMessage)
 		}
 	}
+
 	for _, f := range entries {
-		var shares []Share
-		for _, s := range p.summaries[f].Kept {
-			used := !s.Task || strings.HasSuffix(string(s.Path), scopeStep)
-			if v := input(f, s.Path); v != nil && used && api.IsContext(v.Type()) {
-				p.contextLeaves(f, s)
-			}
-			if s.Path = stateName(f, s.Path); s.Path != "" {
-				shares = append(shares, s)
-			}
-		}
-		for _, c := range p.summaries[f].Callbacks {
-			shares = append(shares, p.storedTask(f, c)...)
-		}
-		for _, s := range shares {
+		for _, s := range p.sharedState(f) {
 			if s.Written {
 				p.modifiesState(s)
 			} else if w, ok := firstConflict(s, writes); ok {
@@ -52,9 +38,43 @@ func (p *pkg) checkState(handlers []*ssa.Function) {
 			}
 		}
 	}
+
 	for _, s := range p.sentTwice {
 		checkReceiver(s, "memory that is shared with another actor")
 	}
+}
+
+// isEntry reports whether a handler is checked on its own. A handler that other functions call is instead part of their
+// summaries, because they may hand over the memory that it has kept. A method of a message is always checked.
+func (p *pkg) isEntry(f *ssa.Function) bool {
+	if p.summaries[f] == nil {
+		return false
+	}
+	if !p.called[f] {
+		return true
+	}
+	return f.Signature.Recv() != nil && isMessage(f, f.Params[0].Type())
+}
+
+// sharedState returns the parts of the actor's state that handler f gives away but keeps, named as in [stateName]. It
+// reports the Contexts that f gives away.
+func (p *pkg) sharedState(f *ssa.Function) (shares []Share) {
+	for _, s := range p.summaries[f].Kept {
+		used := !s.Task || strings.HasSuffix(string(s.Path), scopeStep)
+		if v := input(f, s.Path); v != nil && used && api.IsContext(v.Type()) {
+			p.contextLeaves(f, s)
+		}
+
+		s.Path = stateName(f, s.Path)
+		if s.Path != "" {
+			shares = append(shares, s)
+		}
+	}
+
+	for _, c := range p.summaries[f].Callbacks {
+		shares = append(shares, p.storedTask(f, c)...)
+	}
+	return shares
 }
 
 func firstConflict(s Share, writes []Access) (Access, bool) {
@@ -70,7 +90,8 @@ func firstConflict(s Share, writes []Access) (Access, bool) {
 func (p *pkg) stateWrites(entries []*ssa.Function) (writes []Access) {
 	for _, f := range entries {
 		for _, w := range p.summaries[f].Writes {
-			if w.Path = stateName(f, w.Path); w.Path != "" && !isConstructor(f) {
+			w.Path = stateName(f, w.Path)
+			if w.Path != "" && !isConstructor(f) {
 				writes = append(writes, w)
 			}
 		}
@@ -82,31 +103,48 @@ func (p *pkg) stateWrites(entries []*ssa.Function) (writes []Access) {
 func (p *pkg) messageWrites(entries []*ssa.Function, stateWrites []Access) (writes []Access) {
 	receivers := map[string]int{}
 	for _, f := range entries {
-		if mailbox := api.Mailbox(f.Signature); mailbox != nil && api.TypeName(mailbox) == "" && !isConstructor(f) {
+		mailbox := api.Mailbox(f.Signature)
+		if mailbox != nil && api.TypeName(mailbox) == "" && !isConstructor(f) {
 			receivers[typeRoot(mailbox)]++
 		}
 	}
+
 	for _, f := range entries {
 		// If several actors take a plain slice or map of the same type, it is unknown which of them gets a message.
 		mailbox := api.Mailbox(f.Signature)
-		ambiguous := mailbox == nil || typeRoot(mailbox) != "" && receivers[typeRoot(mailbox)] > 1
+		severalReceivers := mailbox != nil && typeRoot(mailbox) != "" && receivers[typeRoot(mailbox)] > 1
+		ambiguous := mailbox == nil || severalReceivers
 		if ambiguous && !api.TakesTask(f.Signature) { // The messages of a task are the replies to its calls.
 			continue
 		}
-		s := p.summaries[f]
-		for _, w := range s.Writes {
-			if w.Path = messageName(f, w.Path); w.Path != "" {
+
+		for _, w := range p.summaries[f].Writes {
+			w.Path = messageName(f, w.Path)
+			if w.Path != "" {
 				writes = append(writes, w)
 			}
 		}
-		for _, cell := range slices.Sorted(maps.Keys(s.Cells)) {
-			for _, r := range s.Cells[cell] {
-				state, message := stateName(f, cell), messageName(f, r.To)
-				for _, w := range stateWrites {
-					if steps, ok := w.Path.below(state + deref); ok && state != "" && message != "" {
-						w.Path = message + Path(steps)
-						writes = append(writes, w)
-					}
+		writes = append(writes, p.storedMessageWrites(f, stateWrites)...)
+	}
+	return writes
+}
+
+// storedMessageWrites returns those of stateWrites that modify a part of a message which handler f has stored in the
+// actor's state. Their paths are as in [messageName].
+func (p *pkg) storedMessageWrites(f *ssa.Function, stateWrites []Access) (writes []Access) {
+	cells := p.summaries[f].Cells
+	for _, cell := range slices.Sorted(maps.Keys(cells)) {
+		for _, r := range cells[cell] {
+			state := stateName(f, cell)
+			message := messageName(f, r.To)
+			if state == "" || message == "" {
+				continue
+			}
+
+			for _, w := range stateWrites {
+				if steps, ok := w.Path.below(state + deref); ok {
+					w.Path = message + Path(steps)
+					writes = append(writes, w)
 				}
 			}
 		}
@@ -119,10 +157,12 @@ func messageName(f *ssa.Function, p Path) Path {
 	if p[0] == received {
 		return p.typed()
 	}
+
 	v, ok := input(f, p).(*ssa.Parameter)
 	if !ok || !isMessage(f, v.Type()) || types.IsInterface(v.Type()) || typeRoot(v.Type()) == "" {
 		return ""
 	}
+
 	_, steps := p.split()
 	if isReference(v.Type()) {
 		steps = strings.TrimPrefix(steps, deref)
@@ -132,7 +172,7 @@ func messageName(f *ssa.Function, p Path) Path {
 
 // input returns the parameter or captured variable of f at which a path starts, or nil.
 func input(f *ssa.Function, p Path) ssa.Value {
-	root, _ := p.split()
+	root := p.root()
 	for i, v := range f.Params {
 		if root == inputRoot(param, i) {
 			return v
@@ -152,6 +192,7 @@ func stateName(f *ssa.Function, p Path) Path {
 	if p[0] == newActor {
 		return p.typed()
 	}
+
 	_, steps := p.split()
 	switch v := input(f, p).(type) {
 	case *ssa.FreeVar:
@@ -164,7 +205,9 @@ func stateName(f *ssa.Function, p Path) Path {
 		if pointer {
 			steps = strings.TrimPrefix(steps, deref)
 		}
-		if api.IsActor(v.Type()) || pointer && name != "" && !api.IsContext(v.Type()) && !isMessage(f, v.Type()) {
+
+		mayBeState := pointer && name != "" && !api.IsContext(v.Type()) && !isMessage(f, v.Type())
+		if api.IsActor(v.Type()) || mayBeState {
 			return Path(name + steps)
 		}
 	}
@@ -185,6 +228,10 @@ func isMessage(handler *ssa.Function, t types.Type) bool {
 
 func isConstructor(f *ssa.Function) bool {
 	results := f.Signature.Results()
-	return results.Len() > 0 &&
-		(api.TypeName(results.At(0).Type()) == api.Actor+".Actor" || api.IsActor(results.At(0).Type()))
+	if results.Len() == 0 {
+		return false
+	}
+
+	first := results.At(0).Type()
+	return api.TypeName(first) == api.Actor+".Actor" || api.IsActor(first)
 }

@@ -69,20 +69,25 @@ func (r *resolver) findUses(f *ssa.Function) {
 		return
 	}
 	r.resolve(f)
+
 	uses := r.program.CallsAsUses(f)
 	for instruction := range Instructions(f) {
 		for _, used := range r.usedBy(instruction) {
-			if use := (Use{instruction, Origin(used)}); used != nil && !slices.Contains(uses, use) {
+			use := Use{Site: instruction, Func: Origin(used)}
+			if used != nil && !slices.Contains(uses, use) {
 				uses = append(uses, use)
 			}
 		}
 	}
+
 	r.program.uses[f] = uses
 	for _, use := range uses {
 		r.findUses(use.Func)
 	}
 }
 
+// usedBy returns the functions that an instruction starts or uses as values, and the handlers of an actor that it
+// creates.
 func (r *resolver) usedBy(instruction ssa.Instruction) (used []*ssa.Function) {
 	switch i := instruction.(type) {
 	case *ssa.MakeClosure: // The instructions that use its result count instead.
@@ -90,17 +95,10 @@ func (r *resolver) usedBy(instruction ssa.Instruction) (used []*ssa.Function) {
 	case *ssa.MakeInterface:
 		used = r.handlersOf(i)
 	case *ssa.Go:
-		// The goroutine also runs the arguments for the parameters that it captures and calls.
-		for _, f := range r.started[i] {
-			r.resolve(f)
-			for _, param := range r.invoked[f] {
-				if param.Parent() != f {
-					r.follow(i.Parent(), i, param, true, map[ssa.Value]bool{})
-				}
-			}
-		}
+		r.followGoArguments(i)
 		used = r.started[i]
 	}
+
 	for _, operand := range instruction.Operands(nil) {
 		switch v := (*operand).(type) {
 		case *ssa.Function:
@@ -112,14 +110,29 @@ func (r *resolver) usedBy(instruction ssa.Instruction) (used []*ssa.Function) {
 	return used
 }
 
+// followGoArguments adds the arguments of a go statement to the functions that it starts, if the goroutine captures
+// their parameters and calls them.
+func (r *resolver) followGoArguments(statement *ssa.Go) {
+	for _, f := range r.started[statement] {
+		r.resolve(f)
+		for _, param := range r.invoked[f] {
+			if param.Parent() != f {
+				r.follow(statement.Parent(), statement, param, true, map[ssa.Value]bool{})
+			}
+		}
+	}
+}
+
 // handlersOf returns the handlers of the actor that is converted to an interface, or nil if the value is no actor.
 func (r *resolver) handlersOf(box *ssa.MakeInterface) []*ssa.Function {
 	t := box.X.Type()
 	if !api.IsActor(t) {
 		return nil
 	}
+
 	receive, _, _ := types.LookupFieldOrMethod(t, true, nil, "Receive")
 	handlers := []*ssa.Function{box.Parent().Prog.FuncValue(receive.(*types.Func).Origin())}
+
 	isState := func(param *ssa.Parameter) bool { return api.TypeName(param.Type()) == api.TypeName(t) }
 	for _, f := range r.program.Funcs {
 		if slices.ContainsFunc(f.Params, isState) && IsHandler(f) {

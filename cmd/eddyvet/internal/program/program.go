@@ -63,12 +63,30 @@ func run(pass *analysis.Pass) (any, error) {
 	if !api.Analyzed(pass) {
 		return p, nil
 	}
+
+	p.build(pass)
+	r := newResolver(pass, p)
+	r.resolveAll()
+	p.values = r
+
+	for _, f := range p.Funcs {
+		r.findUses(f)
+		if IsNodeRoot(f) {
+			p.markNode(f)
+		}
+	}
+	return p, nil
+}
+
+// build builds the SSA form of the package, and lists its functions.
+func (p *Program) build(pass *analysis.Pass) {
 	prog := ssa.NewProgram(pass.Fset, 0)
 	for _, imported := range pass.Pkg.Imports() {
 		prog.CreatePackage(imported, nil, nil, true)
 	}
 	pkg := prog.CreatePackage(pass.Pkg, pass.Files, pass.TypesInfo, false)
 	pkg.Build()
+
 	for _, file := range pass.Files {
 		for _, d := range file.Decls {
 			if d, ok := d.(*ast.FuncDecl); ok {
@@ -77,16 +95,6 @@ func run(pass *analysis.Pass) (any, error) {
 		}
 	}
 	p.add(pkg.Func("init"))
-	r := newResolver(pass, p)
-	r.resolveAll()
-	p.values = r
-	for _, f := range p.Funcs {
-		r.findUses(f)
-		if IsNodeRoot(f) {
-			p.markNode(f)
-		}
-	}
-	return p, nil
 }
 
 func (p *Program) add(f *ssa.Function) {
@@ -102,9 +110,13 @@ func (p *Program) add(f *ssa.Function) {
 // IsHandler reports whether f runs in an actor's goroutine by its declaration: it takes a Context, as Receive and
 // constructors do, or a Task, it handles a message, or it is one of the optional methods of an actor.
 func IsHandler(f *ssa.Function) bool {
-	receiver, optional := f.Signature.Recv(), slices.Contains([]string{"Idle", "Stopped", "View"}, f.Name())
-	return api.Mailbox(f.Signature) != nil || api.TakesTask(f.Signature) ||
-		receiver != nil && optional && api.IsActor(receiver.Type())
+	if api.Mailbox(f.Signature) != nil || api.TakesTask(f.Signature) {
+		return true
+	}
+
+	receiver := f.Signature.Recv()
+	optional := slices.Contains([]string{"Idle", "Stopped", "View"}, f.Name())
+	return receiver != nil && optional && api.IsActor(receiver.Type())
 }
 
 // Instructions returns the instructions of f.
@@ -155,6 +167,7 @@ func Label(f *ssa.Function) string {
 		}
 		return "func in " + Label(f)
 	}
+
 	if object, ok := f.Object().(*types.Func); ok {
 		name := api.Short(api.Name(object))
 		if object.Signature().Recv() != nil || f.Blocks != nil {

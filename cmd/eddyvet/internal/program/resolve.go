@@ -33,11 +33,16 @@ type resolver struct {
 
 func newResolver(pass *analysis.Pass, p *Program) *resolver {
 	r := &resolver{
-		pass: pass, program: p, stored: map[any][]ssa.Value{}, bound: map[*ssa.FreeVar]ssa.Value{},
-		passed: map[*ssa.Parameter][]ssa.Value{}, invoked: map[*ssa.Function][]*ssa.Parameter{},
+		pass:    pass,
+		program: p,
+		stored:  map[any][]ssa.Value{},
+		bound:   map[*ssa.FreeVar]ssa.Value{},
+		passed:  map[*ssa.Parameter][]ssa.Value{},
+		invoked: map[*ssa.Function][]*ssa.Parameter{},
 		started: map[*ssa.Go][]*ssa.Function{},
 	}
-	for _, f := range p.Funcs { // a function precedes its literals, so their variables are bound in time
+
+	for _, f := range p.Funcs { // A function precedes its literals, so their variables are bound in time.
 		for instruction := range Instructions(f) {
 			r.index(instruction)
 		}
@@ -60,9 +65,10 @@ func (r *resolver) index(instruction ssa.Instruction) {
 			r.boxed = append(r.boxed, i)
 		}
 	case ssa.CallInstruction:
-		if callee := Origin(i.Common().StaticCallee()); callee != nil && len(callee.Params) == len(i.Common().Args) {
+		call := i.Common()
+		if callee := Origin(call.StaticCallee()); callee != nil && len(callee.Params) == len(call.Args) {
 			for n, param := range callee.Params {
-				r.passed[param] = append(r.passed[param], i.Common().Args[n])
+				r.passed[param] = append(r.passed[param], call.Args[n])
 			}
 		}
 	}
@@ -108,6 +114,7 @@ func Field(t types.Type, index int) *types.Var {
 func (r *resolver) resolveAll() {
 	for _, f := range r.program.Funcs {
 		r.resolve(f)
+
 		var fact callsParams
 		for i, param := range f.Params {
 			if slices.Contains(r.invoked[f], param) {
@@ -126,11 +133,13 @@ func (r *resolver) resolve(f *ssa.Function) {
 		return
 	}
 	r.program.calls[f] = nil
+
 	for instruction := range Instructions(f) {
 		site, ok := instruction.(ssa.CallInstruction)
 		if !ok {
 			continue
 		}
+
 		_, concurrent := instruction.(*ssa.Go)
 		call := site.Common()
 		if call.IsInvoke() {
@@ -138,6 +147,7 @@ func (r *resolver) resolve(f *ssa.Function) {
 		} else {
 			r.follow(f, site, call.Value, concurrent, map[ssa.Value]bool{})
 		}
+
 		for i, arg := range call.Args {
 			if !concurrent && isFunc(arg) && r.callsBack(call, i) {
 				r.follow(f, site, arg, false, map[ssa.Value]bool{})
@@ -155,10 +165,13 @@ func (r *resolver) callsBack(call *ssa.CallCommon, i int) bool {
 		r.resolve(callee)
 		return slices.Contains(r.invoked[callee], callee.Params[i])
 	}
-	var fact callsParams
+
 	object := Object(call.StaticCallee())
-	return api.CallsBack(object, i) ||
-		object != nil && r.pass.ImportObjectFact(object, &fact) && slices.Contains(fact.Indexes, i)
+	if api.CallsBack(object, i) {
+		return true
+	}
+	var fact callsParams
+	return object != nil && r.pass.ImportObjectFact(object, &fact) && slices.Contains(fact.Indexes, i)
 }
 
 // IsLoopBody reports whether f is the body of a loop that ranges over a function.
@@ -169,13 +182,18 @@ func IsLoopBody(f *ssa.Function) bool { return f.Synthetic == "range-over-func y
 func (r *resolver) invoke(f *ssa.Function, site ssa.CallInstruction) {
 	call := site.Common()
 	pkg := call.Method.Pkg()
-	if pkg == nil || pkg != r.pass.Pkg && !r.inModule(pkg) || api.InRuntime(pkg) {
+	if pkg == nil || api.InRuntime(pkg) {
 		return
 	}
+	if pkg != r.pass.Pkg && !r.inModule(pkg) {
+		return
+	}
+
 	boxes := r.boxed
 	if assigned := r.assignedBoxes(call.Value); assigned != nil {
 		boxes = assigned
 	}
+
 	for _, box := range boxes {
 		if types.Identical(box.Type(), call.Value.Type()) {
 			member, _, _ := types.LookupFieldOrMethod(box.X.Type(), true, pkg, call.Method.Name())
@@ -193,10 +211,13 @@ func (r *resolver) assignedBoxes(v ssa.Value) (boxes []*ssa.MakeInterface) {
 	if load, ok := v.(*ssa.UnOp); ok && load.Op == token.MUL {
 		holder := r.holder(load.X)
 		field, isField := holder.(*types.Var)
-		if _, isVariable := holder.(*ssa.Alloc); isVariable || isField && !field.Exported() {
+		isPrivateField := isField && !field.Exported()
+		_, isVariable := holder.(*ssa.Alloc)
+		if isVariable || isPrivateField {
 			sources = r.stored[holder]
 		}
 	}
+
 	for _, source := range sources {
 		box, ok := source.(*ssa.MakeInterface)
 		if !ok {
@@ -218,6 +239,7 @@ func (r *resolver) follow(f *ssa.Function, site ssa.CallInstruction, v ssa.Value
 		return
 	}
 	seen[v] = true
+
 	var sources []ssa.Value
 	switch v := v.(type) {
 	case *ssa.Function:
@@ -237,39 +259,54 @@ func (r *resolver) follow(f *ssa.Function, site ssa.CallInstruction, v ssa.Value
 	case *ssa.Extract:
 		sources = []ssa.Value{v.Tuple}
 	case *ssa.Lookup:
-		sources, kept = r.stored[v.X.Type().String()], true
+		sources = r.stored[v.X.Type().String()]
+		kept = true
 	case *ssa.Field:
 		if field := Field(v.X.Type(), v.Field); field != nil {
-			sources, kept = r.stored[field.Origin()], true
+			sources = r.stored[field.Origin()]
+			kept = true
 		}
 	case *ssa.UnOp:
 		if v.Op == token.MUL {
 			holder := r.holder(v.X)
-			_, variable := holder.(*ssa.Alloc)
-			sources, kept = r.stored[holder], kept || !variable
+			_, isVariable := holder.(*ssa.Alloc)
+			sources = r.stored[holder]
+			kept = kept || !isVariable
 		}
 	case *ssa.Call:
-		if callee := Origin(v.Call.StaticCallee()); callee != nil {
-			for instruction := range Instructions(callee) {
-				if exit, ok := instruction.(*ssa.Return); ok && len(exit.Results) == 1 {
-					sources = append(sources, exit.Results[0])
-				}
-			}
-		}
+		sources = returnedBy(Origin(v.Call.StaticCallee()))
 	}
+
 	for _, source := range sources {
 		r.follow(f, site, source, kept, seen)
 	}
 }
 
+// returnedBy returns the values that a function with a single result may return. f may be nil.
+func returnedBy(f *ssa.Function) (results []ssa.Value) {
+	if f == nil {
+		return nil
+	}
+
+	for instruction := range Instructions(f) {
+		if exit, ok := instruction.(*ssa.Return); ok && len(exit.Results) == 1 {
+			results = append(results, exit.Results[0])
+		}
+	}
+	return results
+}
+
+// add records that f calls or starts callee, which may be nil.
 func (r *resolver) add(f *ssa.Function, site ssa.CallInstruction, callee *ssa.Function) {
-	if callee = Origin(callee); callee == nil {
+	callee = Origin(callee)
+	if callee == nil {
 		return
 	}
 	if statement, ok := site.(*ssa.Go); ok {
 		r.started[statement] = append(r.started[statement], callee)
 		return
 	}
+
 	r.resolve(callee)
 	r.program.calls[f] = append(r.program.calls[f], Call{site, callee})
 	for _, param := range r.invoked[callee] {

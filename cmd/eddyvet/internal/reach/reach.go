@@ -71,6 +71,7 @@ func (r Rule) Run(pass *analysis.Pass) (any, error) {
 // other exported function that reaches one.
 func (r Rule) Check(pass *analysis.Pass) {
 	s := r.search(pass)
+
 	var roots []*ssa.Function
 	for _, f := range s.program.Funcs {
 		if s.ignored(f.Pos()) && strings.HasSuffix(pass.Fset.Position(f.Pos()).Filename, "_test.go") {
@@ -82,6 +83,7 @@ func (r Rule) Check(pass *analysis.Pass) {
 			s.export(f, object)
 		}
 	}
+
 	reported := map[token.Pos]bool{}
 	s.from(roots, func(pos token.Pos, o Operation) bool {
 		if !reported[pos] {
@@ -102,6 +104,7 @@ func (r Rule) First(pass *analysis.Pass, use program.Use) (first *Operation) {
 	if use.Func.Blocks == nil {
 		return s.external(use)
 	}
+
 	s.from([]*ssa.Function{use.Func}, func(pos token.Pos, o Operation) bool {
 		o.Where = cmp.Or(o.Where, program.Where(pass.Fset, pos))
 		first = &o
@@ -111,9 +114,15 @@ func (r Rule) First(pass *analysis.Pass, use program.Use) (first *Operation) {
 }
 
 func (r Rule) search(pass *analysis.Pass) search {
-	return search{r, pass, pass.ResultOf[program.Analyzer].(*program.Program), pass.ResultOf[ignore.Analyzer].(*ignore.Set)}
+	return search{
+		rule:    r,
+		pass:    pass,
+		program: pass.ResultOf[program.Analyzer].(*program.Program),
+		ignore:  pass.ResultOf[ignore.Analyzer].(*ignore.Set),
+	}
 }
 
+// A search applies a rule to one package.
 type search struct {
 	rule    Rule
 	pass    *analysis.Pass
@@ -123,6 +132,7 @@ type search struct {
 
 func (s search) ignored(pos token.Pos) bool { return s.ignore.Covers(s.pass.Analyzer.Name, pos) }
 
+// export exports the nearest operation that f reaches, if there is one, as a fact about its declaration.
 func (s search) export(f *ssa.Function, object *types.Func) {
 	s.from([]*ssa.Function{f}, func(pos token.Pos, found Operation) bool {
 		fact, o := s.rule.Fact()
@@ -136,62 +146,95 @@ func (s search) export(f *ssa.Function, object *types.Func) {
 	})
 }
 
+// A step is a function that the search has reached.
+type step struct {
+	f     *ssa.Function
+	chain []string
+	site  token.Pos // the position of the call to f; it is used for wrappers, which have no source
+	task  bool      // the chain begins in a task
+}
+
+// next returns the step to a function that is used at pos.
+func (at step) next(f *ssa.Function, pos token.Pos) step {
+	chain := at.chain
+	if f.Synthetic == "" {
+		chain = append(slices.Clip(chain), program.Label(f))
+	}
+	return step{f: f, chain: chain, site: cmp.Or(pos, at.site), task: at.task}
+}
+
 // from searches breadth first, and calls found for each operation until it returns false.
 func (s search) from(roots []*ssa.Function, found func(token.Pos, Operation) bool) {
-	type step struct {
-		f     *ssa.Function
-		chain []string
-		site  token.Pos // the position of the call to f; it is used for wrappers, which have no source
-		task  bool      // the chain begins in a task
-	}
-	uses := s.program.CallsAsUses
-	if s.rule.AllUses {
-		uses = s.program.Uses
-	}
 	var queue []step
 	seen := map[*ssa.Function]bool{}
 	for _, f := range roots {
-		queue, seen[f] = append(queue, step{f, []string{program.Label(f)}, f.Pos(), api.TakesTask(f.Signature)}), true
+		root := step{f: f, chain: []string{program.Label(f)}, site: f.Pos(), task: api.TakesTask(f.Signature)}
+		queue = append(queue, root)
+		seen[f] = true
 	}
+
 	for ; len(queue) > 0; queue = queue[1:] {
 		at := queue[0]
-		stop := func(pos token.Pos, o *Operation) bool {
-			if o == nil || s.ignored(pos) {
-				return false
-			}
-			o.Chain = slices.Concat(at.chain, o.Chain)
-			if at.task {
-				o.Remedy = cmp.Or(o.InTask, o.Remedy)
-			}
-			return !found(cmp.Or(pos, at.site), *o)
+		if !s.visit(at, found) {
+			return
 		}
-		for instruction := range program.Instructions(at.f) {
-			if stop(instruction.Pos(), s.operation(instruction)) {
-				return
-			}
-		}
-		for _, use := range uses(at.f) {
-			if call := use.Call(); call != nil && s.rule.Exempt != "" && api.Name(program.Callee(call)) == s.rule.Exempt {
-				continue
-			}
+
+		for _, use := range s.uses(at.f) {
 			pos := use.Pos()
-			if s.rule.Use != nil && stop(pos, s.rule.Use(use)) {
-				return
-			}
-			if use.Func.Blocks == nil {
-				if stop(pos, s.external(use)) {
-					return
-				}
-			} else if !seen[use.Func] && !s.ignored(pos) {
+			if use.Func.Blocks != nil && !seen[use.Func] && !s.isExempt(use) && !s.ignored(pos) {
 				seen[use.Func] = true
-				chain := at.chain
-				if use.Func.Synthetic == "" {
-					chain = append(slices.Clip(chain), program.Label(use.Func))
-				}
-				queue = append(queue, step{use.Func, chain, cmp.Or(pos, at.site), at.task})
+				queue = append(queue, at.next(use.Func, pos))
 			}
 		}
 	}
+}
+
+// visit calls found for the operations in one function, including its uses of other packages' functions. It returns
+// false as soon as found does.
+func (s search) visit(at step, found func(token.Pos, Operation) bool) bool {
+	stop := func(pos token.Pos, o *Operation) bool {
+		if o == nil || s.ignored(pos) {
+			return false
+		}
+		o.Chain = slices.Concat(at.chain, o.Chain)
+		if at.task {
+			o.Remedy = cmp.Or(o.InTask, o.Remedy)
+		}
+		return !found(cmp.Or(pos, at.site), *o)
+	}
+
+	for instruction := range program.Instructions(at.f) {
+		if stop(instruction.Pos(), s.operation(instruction)) {
+			return false
+		}
+	}
+
+	for _, use := range s.uses(at.f) {
+		if s.isExempt(use) {
+			continue
+		}
+		if s.rule.Use != nil && stop(use.Pos(), s.rule.Use(use)) {
+			return false
+		}
+		if use.Func.Blocks == nil && stop(use.Pos(), s.external(use)) {
+			return false
+		}
+	}
+	return true
+}
+
+// uses returns the uses of f that the rule follows.
+func (s search) uses(f *ssa.Function) []program.Use {
+	if s.rule.AllUses {
+		return s.program.Uses(f)
+	}
+	return s.program.CallsAsUses(f)
+}
+
+// isExempt reports whether a use is a call of the function that [Rule.Exempt] names.
+func (s search) isExempt(use program.Use) bool {
+	call := use.Call()
+	return call != nil && s.rule.Exempt != "" && api.Name(program.Callee(call)) == s.rule.Exempt
 }
 
 func (s search) operation(instruction ssa.Instruction) *Operation {
@@ -210,7 +253,9 @@ func (s search) external(use program.Use) *Operation {
 	if object == nil {
 		return nil
 	}
-	if fact, o := s.rule.Fact(); s.pass.ImportObjectFact(object, fact) {
+
+	fact, o := s.rule.Fact()
+	if s.pass.ImportObjectFact(object, fact) {
 		return o
 	}
 	if s.rule.Call == nil {

@@ -58,23 +58,8 @@ func checkLoggers(pass *analysis.Pass) {
 	}
 
 	found := findLoggers(pass, p)
-	own := imported{HasNode: slices.ContainsFunc(pass.Pkg.Imports(), func(pkg *types.Package) bool {
-		return pkg.Path() == api.Node || pkg.Path() == api.Task || pkg.Path() == api.CLI || factOf(pass, pkg).HasNode
-	})}
-	rule := reach.Rule{
-		Root: func(*ssa.Function) bool { return own.HasNode }, AllUses: true,
-		Instruction: func(instruction ssa.Instruction) *reach.Operation {
-			if !found[instruction] || (p.InNode(instruction.Parent()) && variable(instruction) != nil) {
-				return nil // Any use of os.Stdout in a node's code has been reported.
-			}
-			return &reach.Operation{
-				Category: "stdout",
-				Problem:  "a logger writes to standard output, which carries the node's messages",
-				Remedy:   "log to standard error",
-			}
-		},
-		Fact: func() (analysis.Fact, *reach.Operation) { f := new(createsLogger); return f, &f.Operation },
-	}
+	own := imported{HasNode: leadsToNode(pass)}
+	rule := loggerRule(p, found, own.HasNode)
 	rule.Check(pass)
 
 	for _, file := range pass.Files {
@@ -106,6 +91,40 @@ func checkLoggers(pass *analysis.Pass) {
 	}
 }
 
+// leadsToNode reports whether the package imports package node, directly or not.
+func leadsToNode(pass *analysis.Pass) bool {
+	return slices.ContainsFunc(pass.Pkg.Imports(), func(pkg *types.Package) bool {
+		return pkg.Path() == api.Node || pkg.Path() == api.Task || pkg.Path() == api.CLI || factOf(pass, pkg).HasNode
+	})
+}
+
+// loggerRule returns the rule whose operations are the instructions in found. It has roots only in a package that leads
+// to a node.
+func loggerRule(p *program.Program, found map[ssa.Instruction]bool, hasNode bool) reach.Rule {
+	return reach.Rule{
+		Root:    func(*ssa.Function) bool { return hasNode },
+		AllUses: true,
+		Instruction: func(instruction ssa.Instruction) *reach.Operation {
+			if !found[instruction] {
+				return nil
+			}
+			if p.InNode(instruction.Parent()) && variable(instruction) != nil {
+				return nil // Any use of os.Stdout in a node's code has been reported.
+			}
+
+			return &reach.Operation{
+				Category: "stdout",
+				Problem:  "a logger writes to standard output, which carries the node's messages",
+				Remedy:   "log to standard error",
+			}
+		},
+		Fact: func() (analysis.Fact, *reach.Operation) {
+			f := new(createsLogger)
+			return f, &f.Operation
+		},
+	}
+}
+
 func factOf(pass *analysis.Pass, pkg *types.Package) (fact imported) {
 	pass.ImportPackageFact(pkg, &fact)
 	return fact
@@ -126,6 +145,7 @@ func findLoggers(pass *analysis.Pass, p *program.Program) map[ssa.Instruction]bo
 			}
 		}
 	}
+
 	exportWriterFacts(pass, p)
 	return found
 }
@@ -138,8 +158,10 @@ func outputsOf(pass *analysis.Pass, instruction ssa.Instruction) (outputs []ssa.
 		if v == nil {
 			return nil
 		}
+
 		isPaths := isOfLogging(v) && v.Name() == "OutputPaths"
-		if isPaths || (isOfLogging(v) && isWriter(i.Val.Type())) || pass.ImportObjectFact(v, new(logsTo)) {
+		isLogWriter := isOfLogging(v) && isWriter(i.Val.Type())
+		if isPaths || isLogWriter || pass.ImportObjectFact(v, new(logsTo)) {
 			outputs = append(outputs, i.Val)
 		}
 	case ssa.CallInstruction:
@@ -147,11 +169,13 @@ func outputsOf(pass *analysis.Pass, instruction ssa.Instruction) (outputs []ssa.
 		if callee == nil {
 			return nil
 		}
+
 		var fact logsTo
 		pass.ImportObjectFact(callee, &fact)
 		for n, arg := range i.Common().Args {
 			isPaths := api.Name(callee) == "go.uber.org/zap.Open"
-			if isPaths || (isOfLogging(callee) && isWriter(arg.Type())) || slices.Contains(fact.Params, n) {
+			isLogWriter := isOfLogging(callee) && isWriter(arg.Type())
+			if isPaths || isLogWriter || slices.Contains(fact.Params, n) {
 				outputs = append(outputs, arg)
 			}
 		}
@@ -165,6 +189,7 @@ func isStdoutByDefault(instruction ssa.Instruction) bool {
 	if !ok {
 		return false
 	}
+
 	switch api.Name(program.Callee(&call.Call)) {
 	case "go.uber.org/zap.NewExample":
 		return true

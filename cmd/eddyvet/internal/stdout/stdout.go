@@ -37,8 +37,14 @@ func run(pass *analysis.Pass) (any, error) {
 
 // printing reports any use of standard output in a node's code.
 var printing = reach.Rule{
-	Root: program.IsNodeRoot, AllUses: true, Instruction: variable, Call: call,
-	Fact: func() (analysis.Fact, *reach.Operation) { f := new(prints); return f, &f.Operation },
+	Root:        program.IsNodeRoot,
+	AllUses:     true,
+	Instruction: variable,
+	Call:        call,
+	Fact: func() (analysis.Fact, *reach.Operation) {
+		f := new(prints)
+		return f, &f.Operation
+	},
 }
 
 // prints is the fact that a function leads to a use of standard output.

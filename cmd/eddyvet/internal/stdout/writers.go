@@ -63,6 +63,7 @@ func originsAtLogger(pass *analysis.Pass, p *program.Program, user ssa.Instructi
 			}
 		}
 	}
+
 	for _, v := range s.variables {
 		if v.Exported() && v.Pkg() == pass.Pkg {
 			pass.ExportObjectFact(v, new(logsTo))
@@ -143,8 +144,10 @@ func (s *search) follow(v ssa.Value, calls []*ssa.Call) {
 
 // followParam continues with the argument of the call that has been entered, or else with those of all calls.
 func (s *search) followParam(param *ssa.Parameter, calls []*ssa.Call) {
-	if last := len(calls) - 1; last >= 0 && program.Origin(calls[last].Call.StaticCallee()) == param.Parent() {
-		s.follow(calls[last].Call.Args[slices.Index(param.Parent().Params, param)], calls[:last])
+	last := len(calls) - 1
+	if last >= 0 && program.Origin(calls[last].Call.StaticCallee()) == param.Parent() {
+		n := slices.Index(param.Parent().Params, param)
+		s.follow(calls[last].Call.Args[n], calls[:last])
 		return
 	}
 
@@ -232,6 +235,7 @@ func (s *search) followResult(call *ssa.Call, index int, calls []*ssa.Call) {
 	case object != nil && s.pass.ImportObjectFact(object, new(isStdout)):
 		s.origins = append(s.origins, call)
 	}
+
 	_, isAppend := call.Call.Value.(*ssa.Builtin)
 	for _, arg := range call.Call.Args {
 		if isAppend || isWriter(arg.Type()) {
