@@ -43,6 +43,7 @@ func run(args []string) error {
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
+
 	chosen, err := choice(*only, *skip)
 	if err != nil {
 		return err
@@ -50,6 +51,7 @@ func run(args []string) error {
 	if flags.NArg() == 0 {
 		return fmt.Errorf("which files? name at least one")
 	}
+
 	for _, name := range flags.Args() {
 		if err := refreshFile(name, chosen, *check); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
@@ -58,18 +60,19 @@ func run(args []string) error {
 	return nil
 }
 
-// choice returns a function that says whether to refresh a place with these commands.
+// choice returns a function that reports whether a place with the given commands is to be refreshed.
 func choice(only, skip string) (func(commands string) bool, error) {
 	wanted, err := regexp.Compile(only)
 	if err != nil {
 		return nil, fmt.Errorf("--only: %w", err)
 	}
-	left, err := regexp.Compile(skip)
+	skipped, err := regexp.Compile(skip)
 	if err != nil {
 		return nil, fmt.Errorf("--skip: %w", err)
 	}
+
 	return func(commands string) bool {
-		return wanted.MatchString(commands) && (skip == "" || !left.MatchString(commands))
+		return wanted.MatchString(commands) && (skip == "" || !skipped.MatchString(commands))
 	}, nil
 }
 
@@ -82,24 +85,27 @@ func refreshFile(name string, chosen func(string) bool, check bool) error {
 	if err != nil || bytes.Equal(old, []byte(fresh)) {
 		return err
 	}
+
 	if check {
 		return differing(string(old), fresh)
 	}
 	return os.WriteFile(name, []byte(fresh), 0o644)
 }
 
-// differing names the first line in which two texts differ.
+// differing returns an error that quotes the first line in which two texts differ.
 func differing(old, fresh string) error {
-	was, is := strings.Split(old, "\n"), strings.Split(fresh, "\n")
+	oldLines := strings.Split(old, "\n")
+	freshLines := strings.Split(fresh, "\n")
 	i := 0
-	for i < len(was) && i < len(is) && was[i] == is[i] {
+	for i < len(oldLines) && i < len(freshLines) && oldLines[i] == freshLines[i] {
 		i++
 	}
-	line := func(of []string) string {
-		if i < len(of) {
-			return strconv.Quote(of[i])
+
+	quote := func(lines []string) string {
+		if i < len(lines) {
+			return strconv.Quote(lines[i])
 		}
 		return "the end of the page"
 	}
-	return fmt.Errorf("line %d is %s, and its command prints %s", i+1, line(was), line(is))
+	return fmt.Errorf("line %d is %s, and its command prints %s", i+1, quote(oldLines), quote(freshLines))
 }

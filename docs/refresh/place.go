@@ -2,18 +2,19 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
 // place is a part of a page that commands fill: a console block or a table.
 type place struct {
-	begin, end int // of the lines between the two that frame it
+	begin, end int // the range of the lines between its opening line and its closing line
 	commands   []string
 	console    bool
-	filters    []string // of a console block: the i-th chooses the lines of the i-th command that the page shows
+	filters    []string // in a console block, filter i selects the lines of command i's output that the page shows
 }
 
-// script returns the commands of a place as one text, to choose by.
+// script returns the commands of a place as one text, which --only and --skip are matched against.
 func (p *place) script() string { return strings.Join(p.commands, "\n") }
 
 const (
@@ -23,9 +24,10 @@ const (
 	tableEnd   = "<!-- end -->"
 	showBegin  = "<!-- show: "
 	prompt     = "$ "
-	continued  = "> " // a further line of a command
+	continued  = "> " // begins a continuation line of a command
 )
 
+// places returns the console blocks and the tables in the lines of a page.
 func places(lines []string) ([]place, error) {
 	var all []place
 	var filters []string
@@ -34,6 +36,7 @@ func places(lines []string) ([]place, error) {
 			filters = append(filters, strings.TrimSuffix(filter, " -->"))
 			continue
 		}
+
 		p := place{begin: i + 1, filters: filters}
 		filters = nil
 		closing := fence
@@ -41,25 +44,23 @@ func places(lines []string) ([]place, error) {
 		case lines[i] == console:
 			p.console = true
 		case strings.HasPrefix(lines[i], fence):
-			// another language: passed over
+			// A block in another language has no commands, and is skipped.
 		case strings.HasPrefix(lines[i], tableBegin):
 			closing = tableEnd
 			p.commands = []string{strings.TrimSuffix(strings.TrimPrefix(lines[i], tableBegin), " -->")}
 		default:
 			continue
 		}
-		for p.end = p.begin; p.end < len(lines) && lines[p.end] != closing; p.end++ {
-		}
-		if p.end == len(lines) {
+
+		length := slices.Index(lines[p.begin:], closing)
+		if length < 0 {
 			return nil, fmt.Errorf("line %d: %q is not closed by %q", i+1, lines[i], closing)
 		}
+		p.end = p.begin + length
+
 		if p.console {
-			p.commands = commandsOf(lines[p.begin:p.end])
-			if len(p.commands) == 0 || !strings.HasPrefix(lines[p.begin], prompt) {
-				return nil, fmt.Errorf("line %d: a console block begins with a command, %q and what to run", i+1, prompt)
-			}
-			if len(p.filters) > len(p.commands) {
-				return nil, fmt.Errorf("line %d: %d filters for %d commands", i+1, len(p.filters), len(p.commands))
+			if err := p.readCommands(lines); err != nil {
+				return nil, err
 			}
 		}
 		if len(p.commands) > 0 {
@@ -70,6 +71,18 @@ func places(lines []string) ([]place, error) {
 	return all, nil
 }
 
+// readCommands finds the commands of a console block in the lines of its page, and checks the block's form.
+func (p *place) readCommands(lines []string) error {
+	p.commands = commandsOf(lines[p.begin:p.end])
+	if len(p.commands) == 0 || !strings.HasPrefix(lines[p.begin], prompt) {
+		return fmt.Errorf("line %d: a console block begins with a command, %q and what to run", p.begin, prompt)
+	}
+	if len(p.filters) > len(p.commands) {
+		return fmt.Errorf("line %d: %d filters for %d commands", p.begin, len(p.filters), len(p.commands))
+	}
+	return nil
+}
+
 // commandsOf returns the commands of a console block. Some take several lines.
 func commandsOf(lines []string) []string {
 	var commands []string
@@ -77,8 +90,9 @@ func commandsOf(lines []string) []string {
 	for _, line := range lines {
 		switch {
 		case strings.HasPrefix(line, prompt):
-			commands, open = append(commands, line[len(prompt):]), true
-		case open && strings.HasPrefix(line+" ", continued): // an empty one may have lost its space
+			commands = append(commands, line[len(prompt):])
+			open = true
+		case open && strings.HasPrefix(line+" ", continued): // An empty continuation line may have lost its space.
 			commands[len(commands)-1] += "\n" + strings.TrimPrefix(strings.TrimPrefix(line, ">"), " ")
 		default:
 			open = false
@@ -87,7 +101,7 @@ func commandsOf(lines []string) []string {
 	return commands
 }
 
-// executor runs commands in one shell and returns what each printed: on standard output and, where both is set, on
+// An executor runs commands in one shell and returns the standard output of each. If both is set, the output includes
 // standard error.
 type executor func(commands []string, both bool) ([]string, error)
 
@@ -98,26 +112,39 @@ func refresh(page string, chosen func(commands string) bool, execute executor) (
 	if err != nil {
 		return "", err
 	}
+
 	var out []string
 	done := 0
 	for _, p := range all {
 		if !chosen(p.script()) {
 			continue
 		}
-		printed, err := execute(p.commands, p.console)
+		printed, err := p.output(execute)
 		if err != nil {
 			return "", fmt.Errorf("line %d: %w", p.begin, err)
 		}
-		for i, filter := range p.filters {
-			if printed[i], err = cut(printed[i], filter); err != nil {
-				return "", fmt.Errorf("line %d: %w", p.begin, err)
-			}
-		}
+
 		out = append(out, lines[done:p.begin]...)
 		out = append(out, p.filled(printed)...)
 		done = p.end
 	}
 	return strings.Join(append(out, lines[done:]...), "\n"), nil
+}
+
+// output runs the commands of a place, and returns the output of each, shortened by its filter.
+func (p *place) output(execute executor) ([]string, error) {
+	printed, err := execute(p.commands, p.console)
+	if err != nil {
+		return nil, err
+	}
+
+	for i, filter := range p.filters {
+		printed[i], err = cut(printed[i], filter)
+		if err != nil {
+			return nil, err
+		}
+	}
+	return printed, nil
 }
 
 // filled returns the new lines of a place.
@@ -127,14 +154,15 @@ func (p *place) filled(printed []string) []string {
 		if p.console {
 			lines = append(lines, shown(p.commands[i])...)
 		}
-		if text = strings.TrimRight(text, " \n"); text != "" {
+		text = strings.TrimRight(text, " \n")
+		if text != "" {
 			lines = append(lines, strings.Split(text, "\n")...)
 		}
 	}
 	return lines
 }
 
-// shown returns a command as it stands in a page.
+// shown returns the lines of a command as they appear in a page.
 func shown(command string) []string {
 	lines := strings.Split(prompt+strings.ReplaceAll(command, "\n", "\n"+continued), "\n")
 	for i := range lines {

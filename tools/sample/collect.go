@@ -36,6 +36,7 @@ func (t *texts) addDir(root fs.FS, dir string) error {
 		case d.IsDir() || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go"):
 			return nil
 		}
+
 		source, err := fs.ReadFile(root, name)
 		if err != nil {
 			return err
@@ -72,6 +73,7 @@ func (t *texts) addFile(name, source string) error {
 		if text == "" {
 			continue
 		}
+
 		start := at(group.Pos())
 		context := code([]string{lines[start.Line-1][:start.Column-1]})
 		if len(context) == 0 { // The comment has its own lines, so it describes the code that follows.
@@ -118,10 +120,14 @@ func countWords(text string) int {
 func code(lines []string) []string {
 	var found []string
 	for _, line := range lines {
-		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "//") {
-			if found = append(found, line); len(found) == 2 {
-				break
-			}
+		line = strings.TrimSpace(line)
+		if line == "" || strings.HasPrefix(line, "//") {
+			continue
+		}
+
+		found = append(found, line)
+		if len(found) == 2 {
+			break
 		}
 	}
 	return found

@@ -45,6 +45,7 @@ func run(args []string) error {
 	if *out == "" || flags.NArg() > 0 || *to <= *from {
 		return fmt.Errorf("give -o FILE, and -from below -to")
 	}
+
 	p := picture{from: *from, to: *to}
 	if err := p.read(*dir); err != nil {
 		return err
@@ -56,7 +57,7 @@ func run(args []string) error {
 	return nil
 }
 
-// carried is a message of the network.
+// carried is a message that the network has delivered, has lost, or still has in flight.
 type carried struct {
 	src, dest   string
 	sent, ended time.Duration
@@ -83,6 +84,7 @@ func (p *picture) read(dir string) error {
 	if err != nil {
 		return err
 	}
+
 	byID := map[int64]*carried{}
 	return run.EachMessage(func(m *trace.Message) error {
 		c := byID[m.ID]
@@ -95,9 +97,11 @@ func (p *picture) read(dir string) error {
 			if c.body.Type == "init" {
 				p.nodes = c.body.NodeIDs
 			}
-			byID[m.ID], p.messages = c, append(p.messages, c)
+			byID[m.ID] = c
+			p.messages = append(p.messages, c)
 		case c != nil && c.ended < 0:
-			c.ended, c.lost = m.At, m.Kind == trace.MessageLost
+			c.ended = m.At
+			c.lost = m.Kind == trace.MessageLost
 		}
 		return nil
 	})
@@ -111,62 +115,95 @@ func (p *picture) y(node string) float64 {
 	return topMargin + float64(slices.Index(p.nodes, node)*lineDistance)
 }
 
-const pictureHead = `<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" viewBox="0 0 %d %d" font-family="system-ui, sans-serif" font-size="12">
-<rect width="100%%" height="100%%" fill="#fff"/>
-<defs><marker id="head" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="6" markerHeight="6" orient="auto"><path d="M0 0 8 4 0 8z" fill="#2a6fb5"/></marker></defs>
-`
+// These are the formats of the diagram's SVG elements.
+const (
+	pictureHead = `<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" viewBox="0 0 %d %d" ` +
+		`font-family="system-ui, sans-serif" font-size="12">` + "\n" +
+		`<rect width="100%%" height="100%%" fill="#fff"/>` + "\n" +
+		`<defs><marker id="head" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="6" markerHeight="6" orient="auto">` +
+		`<path d="M0 0 8 4 0 8z" fill="#2a6fb5"/></marker></defs>` + "\n"
 
+	nodeLine  = `<text x="8" y="%.0f" fill="#333">%s</text><path d="M%d %.0fH%d" stroke="#bbb"/>` + "\n"
+	timeLabel = `<text x="%.0f" y="%d" fill="#777" text-anchor="middle">%.2f s</text>` + "\n"
+	lostLine  = `<path d="M%.1f %.1fL%.1f %.1f" stroke="#c0392b" stroke-dasharray="4 3" fill="none"/>`
+	lostCross = `<path d="M%.1f %.1fl%d %dm0 -%dl-%d %d" stroke="#c0392b" stroke-width="1.6"/>` + "\n"
+	arrowLine = `<path d="M%.1f %.1fL%.1f %.1f" %s marker-end="url(#head)"/>` + "\n"
+	itemCount = `<text x="%.1f" y="%.1f" fill="#2a6fb5" font-size="10">%d</text>` + "\n"
+
+	clientValue = `<circle cx="%.1f" cy="%.1f" r="9" fill="#2e8b57"/>` +
+		`<text x="%.1f" y="%.1f" fill="#fff" font-size="10" text-anchor="middle">%s</text>` + "\n"
+)
+
+// draw returns the text of the SVG file.
 func (p *picture) draw() string {
 	var b strings.Builder
 	height := topMargin + (len(p.nodes)-1)*lineDistance + bottomMargin
 	fmt.Fprintf(&b, pictureHead, pictureWidth, height, pictureWidth, height)
+
 	for _, n := range p.nodes {
-		fmt.Fprintf(&b, `<text x="8" y="%.0f" fill="#333">%s</text><path d="M%d %.0fH%d" stroke="#bbb"/>`+"\n", p.y(n)+4, n, leftMargin, p.y(n), pictureWidth-rightMargin)
+		fmt.Fprintf(&b, nodeLine, p.y(n)+4, n, leftMargin, p.y(n), pictureWidth-rightMargin)
 	}
 	for i := range 6 {
 		t := p.from + time.Duration(i)*(p.to-p.from)/5
-		fmt.Fprintf(&b, `<text x="%.0f" y="%d" fill="#777" text-anchor="middle">%.2f s</text>`+"\n", p.x(t), height-8, t.Seconds())
+		fmt.Fprintf(&b, timeLabel, p.x(t), height-8, t.Seconds())
 	}
+
 	for _, m := range p.messages {
 		p.arrow(&b, m)
 	}
 	for _, m := range p.messages {
 		p.client(&b, m)
 	}
+
 	b.WriteString("</svg>\n")
 	return b.String()
 }
 
-// arrow draws a message between nodes that begins in the part that is drawn.
+// shows reports whether t is in the interval that the diagram shows.
+func (p *picture) shows(t time.Duration) bool { return p.from <= t && t <= p.to }
+
+// arrow draws a message between nodes, if it was sent in the interval that the diagram shows.
 func (p *picture) arrow(b *strings.Builder, m *carried) {
-	if !slices.Contains(p.nodes, m.src) || !slices.Contains(p.nodes, m.dest) || m.sent < p.from || m.sent > p.to || m.ended < 0 {
+	betweenNodes := slices.Contains(p.nodes, m.src) && slices.Contains(p.nodes, m.dest)
+	if !betweenNodes || !p.shows(m.sent) || m.ended < 0 {
 		return
 	}
 	p.count++
-	x1, y1, x2, y2 := p.x(m.sent), p.y(m.src), p.x(m.ended), p.y(m.dest)
+
+	x1 := p.x(m.sent)
+	y1 := p.y(m.src)
+	x2 := p.x(m.ended)
+	y2 := p.y(m.dest)
 	if m.lost {
 		p.lost++
-		x2, y2 = x1+18, y1+(y2-y1)*0.45 // it ends on the way
-		fmt.Fprintf(b, `<path d="M%.1f %.1fL%.1f %.1f" stroke="#c0392b" stroke-dasharray="4 3" fill="none"/>`, x1, y1, x2, y2)
-		fmt.Fprintf(b, `<path d="M%.1f %.1fl%d %dm0 -%dl-%d %d" stroke="#c0392b" stroke-width="1.6"/>`+"\n",
-			x2-crossSize, y2-crossSize, 2*crossSize, 2*crossSize, 2*crossSize, 2*crossSize, 2*crossSize)
+		drawLoss(b, x1, y1, x1+18, y1+(y2-y1)*0.45) // The line stops before it reaches the destination.
 		return
 	}
+
 	style := `stroke="#2a6fb5"`
 	if strings.HasSuffix(m.body.Type, "_ok") {
 		style = `stroke="#9bb8d3" stroke-dasharray="2 3"` // an acknowledgement
 	}
-	fmt.Fprintf(b, `<path d="M%.1f %.1fL%.1f %.1f" %s marker-end="url(#head)"/>`+"\n", x1, y1, x2, y2, style)
+	fmt.Fprintf(b, arrowLine, x1, y1, x2, y2, style)
 	if n := len(m.body.Items); n > 0 {
-		fmt.Fprintf(b, `<text x="%.1f" y="%.1f" fill="#2a6fb5" font-size="10">%d</text>`+"\n", x1+(x2-x1)*0.3+3, y1+(y2-y1)*0.3-2, n)
+		fmt.Fprintf(b, itemCount, x1+(x2-x1)*0.3+3, y1+(y2-y1)*0.3-2, n)
 	}
+}
+
+// drawLoss draws a dashed line that ends in a cross.
+func drawLoss(b *strings.Builder, x1, y1, x2, y2 float64) {
+	const side = 2 * crossSize
+	fmt.Fprintf(b, lostLine, x1, y1, x2, y2)
+	fmt.Fprintf(b, lostCross, x2-crossSize, y2-crossSize, side, side, side, side, side)
 }
 
 // client marks a value that a client handed to a node.
 func (p *picture) client(b *strings.Builder, m *carried) {
-	if !strings.HasPrefix(m.src, "c") || m.body.Type != "broadcast" || m.ended < p.from || m.ended > p.to {
+	if !strings.HasPrefix(m.src, "c") || m.body.Type != "broadcast" || !p.shows(m.ended) {
 		return
 	}
-	x, y := p.x(m.ended), p.y(m.dest)
-	fmt.Fprintf(b, `<circle cx="%.1f" cy="%.1f" r="9" fill="#2e8b57"/><text x="%.1f" y="%.1f" fill="#fff" font-size="10" text-anchor="middle">%s</text>`+"\n", x, y, x, y+3.5, m.body.Message)
+
+	x := p.x(m.ended)
+	y := p.y(m.dest)
+	fmt.Fprintf(b, clientValue, x, y, x, y+3.5, m.body.Message)
 }
