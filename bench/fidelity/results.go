@@ -38,6 +38,7 @@ func cell(all []result) string {
 	if len(all) == 0 {
 		return ""
 	}
+
 	var messages, median, most, write float64
 	verdicts := make(map[any]int)
 	for _, r := range all {
@@ -47,6 +48,7 @@ func cell(all []result) string {
 		write += r.writeLatency()
 		verdicts[r.Valid]++
 	}
+
 	n := float64(len(all))
 	parts := []string{fmt.Sprintf("%.3g", messages/n)}
 	if all[0].Workload.Stable != nil {
@@ -54,6 +56,7 @@ func cell(all []result) string {
 	} else {
 		parts = append(parts, fmt.Sprintf("%.2f", write/n))
 	}
+
 	note := func(verdict string, count int) {
 		if count == len(all) {
 			parts = append(parts, verdict)

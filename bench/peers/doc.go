@@ -7,12 +7,14 @@
 //
 //	go test -run Behaviour -v .     a full mailbox, a panic, a stop with a full queue, against testdata/behaviour.md
 //	for i in $(seq 30); do go test -run '^$' -bench Work -benchtime 20ms .; done | go run eddy/bench/table -own eddy
-//	for p in channels eddy eddy-on-demand protoactor-go; do go test -run '^$' -bench "Idle/.*/$p\$" -benchtime 1x .; done | go run eddy/bench/table -own eddy
+//	for p in channels eddy eddy-on-demand protoactor-go; do
+//		go test -run '^$' -bench "Idle/.*/$p\$" -benchtime 1x .
+//	done | go run eddy/bench/table -own eddy
 //	go test -run '^$' -bench Echo -benchtime 200000x . | go run eddy/bench/table -own eddy
 //
-// A peer is a file: how it starts an actor, sends to it, asks it and stops it. The work is in work_test.go, the
-// failures in behaviour_test.go, the nodes in echo_test.go. Every message is the same pointer, so no peer pays for
-// putting a value behind an interface.
+// Each peer has a file that defines how to start an actor, send it a message or a request, and stop it. The work is in
+// work_test.go, the failures are in behaviour_test.go, and the nodes are in echo_test.go. Every message is the same
+// pointer, so no peer pays for converting a value to an interface.
 //
 // README.md and docs/performance.md have the results.
 package peers

@@ -26,6 +26,7 @@ import (
 func main() {
 	own := flag.String("own", "eddy", "the row that others are held against")
 	flag.Parse()
+
 	r := results{own: *own, lines: map[string][]string{}, rivals: map[string][]string{}, cells: map[string]cell{}}
 	if err := r.read(os.Stdin); err != nil {
 		fmt.Fprintln(os.Stderr, "table: reading the benchmarks' output:", err)
@@ -36,54 +37,64 @@ func main() {
 	}
 }
 
-// cell is one figure.
+// cell is the result of one library in one case of a benchmark.
 type cell struct {
 	ns     float64
 	allocs int
-	bytes  float64 // of an actor or a process; 0 if not reported
+	bytes  float64 // the memory of an actor or a process; 0 if it is not reported
 	of     string  // "actor" or "process"
 }
 
-// results are the figures by "benchmark/line/rival", and the names in the order in which they came: the lines and the
-// rivals by their benchmark.
+// results holds the cells and the names of their tables, columns and rows. The names are in the order of the input.
 type results struct {
-	own           string
+	own           string // the row that the others are compared with
 	benchmarks    []string
-	lines, rivals map[string][]string
-	cells         map[string]cell
+	lines, rivals map[string][]string // the cases and the libraries, by benchmark
+	cells         map[string]cell     // by "benchmark/line/rival"
 }
 
-// figure is a line such as "BenchmarkDecode/echo/eddy-wire-2  100  512 ns/op  0 B/op  0 allocs/op".
-var figure = regexp.MustCompile(`^Benchmark(\w+)/([^/\s]+)/(\S+?)(?:-\d+)?\s+\d+\s+([\d.]+) ns/op(?:\s+([\d.]+) B/(actor|process))?.*\s(\d+) allocs/op`)
+// resultLine matches a line such as "BenchmarkDecode/echo/eddy-wire-2  100  512 ns/op  0 B/op  0 allocs/op".
+var resultLine = regexp.MustCompile(`^Benchmark(\w+)/([^/\s]+)/(\S+?)(?:-\d+)?\s+\d+\s+([\d.]+) ns/op` +
+	`(?:\s+([\d.]+) B/(actor|process))?.*\s(\d+) allocs/op`)
 
 func (r *results) read(in io.Reader) error {
 	scanner := bufio.NewScanner(in)
 	for scanner.Scan() {
-		m := figure.FindStringSubmatch(scanner.Text())
+		m := resultLine.FindStringSubmatch(scanner.Text())
 		if m == nil {
 			continue
 		}
+
 		ns, err := strconv.ParseFloat(m[4], 64)
 		if err != nil {
 			return err
 		}
-		bytes, _ := strconv.ParseFloat(m[5], 64) // 0 where there is none
+		bytes, _ := strconv.ParseFloat(m[5], 64) // It is 0 if the line reports no memory.
 		allocs, err := strconv.Atoi(m[7])
 		if err != nil {
 			return err
 		}
-		r.benchmarks = with(r.benchmarks, m[1])
-		r.lines[m[1]] = with(r.lines[m[1]], m[2])
-		r.rivals[m[1]] = with(r.rivals[m[1]], m[3])
-		key := strings.Join(m[1:4], "/")
-		if known, ok := r.cells[key]; ok {
-			ns, allocs, bytes = min(ns, known.ns), min(allocs, known.allocs), min(bytes, known.bytes)
-		}
-		r.cells[key] = cell{ns, allocs, bytes, m[6]}
+		r.add(m[1], m[2], m[3], cell{ns: ns, allocs: allocs, bytes: bytes, of: m[6]})
 	}
 	return scanner.Err()
 }
 
+// add records a result. If the benchmark was repeated, the cell keeps the minimum of each metric.
+func (r *results) add(benchmark, line, rival string, c cell) {
+	r.benchmarks = with(r.benchmarks, benchmark)
+	r.lines[benchmark] = with(r.lines[benchmark], line)
+	r.rivals[benchmark] = with(r.rivals[benchmark], rival)
+
+	key := benchmark + "/" + line + "/" + rival
+	if known, ok := r.cells[key]; ok {
+		c.ns = min(c.ns, known.ns)
+		c.allocs = min(c.allocs, known.allocs)
+		c.bytes = min(c.bytes, known.bytes)
+	}
+	r.cells[key] = c
+}
+
+// with appends name to names, unless they already contain it.
 func with(names []string, name string) []string {
 	if slices.Contains(names, name) {
 		return names
@@ -93,7 +104,9 @@ func with(names []string, name string) []string {
 
 func (r *results) print(out io.Writer, benchmark string) {
 	lines := r.lines[benchmark]
-	fmt.Fprintf(out, "| %s | %s |\n|%s\n", benchmark, strings.Join(lines, " | "), strings.Repeat(" --- |", len(lines)+1))
+	rule := strings.Repeat(" --- |", len(lines)+1)
+	fmt.Fprintf(out, "| %s | %s |\n|%s\n", benchmark, strings.Join(lines, " | "), rule)
+
 	for _, rival := range r.rivals[benchmark] {
 		fmt.Fprintf(out, "| %s |", rival)
 		for _, line := range lines {
@@ -104,12 +117,13 @@ func (r *results) print(out io.Writer, benchmark string) {
 	fmt.Fprintln(out)
 }
 
-// text is a cell in words: "512ns · 1 · 0", "3366 B · 1", "2.4µs · 1 · 18 MB".
+// text formats a cell, for example as "512ns · 1 · 0", "3366 B · 1" or "2.4µs · 1 · 18 MB".
 func (r *results) text(benchmark, line, rival string) string {
 	c, ok := r.cells[benchmark+"/"+line+"/"+rival]
 	if !ok {
 		return ""
 	}
+
 	own, compared := r.cells[benchmark+"/"+line+"/"+r.own]
 	switch {
 	case compared && c.of == "process":
@@ -122,7 +136,7 @@ func (r *results) text(benchmark, line, rival string) string {
 	return fmt.Sprintf("%s · %d", duration(c.ns), c.allocs)
 }
 
-// duration is a time to three digits.
+// duration formats a time with three significant digits.
 func duration(ns float64) string {
 	unit := time.Duration(1)
 	for ns/float64(unit) >= 1000 {

@@ -25,6 +25,7 @@ func table(title string, benchmarks []suite.Benchmark, libraries []library, m me
 	}
 	text := line(header) + line(slices.Repeat([]string{"---"}, len(header)))
 	means := slices.Repeat([]float64{1}, len(header)-1)
+
 	for _, b := range benchmarks {
 		var values []float64
 		for _, l := range libraries {

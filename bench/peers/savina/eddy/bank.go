@@ -12,6 +12,7 @@ func bank(sys *actor.System, result actor.Ref[int]) {
 	for i := range accounts {
 		accounts[i] = spawn(sys, numbered("account", i), &account{completed: completed})
 	}
+
 	spawnFunc(sys, "teller", func(*actor.Context[signal], signal) {
 		random := suite.Rand(1)
 		for range suite.Transfers {
@@ -50,6 +51,7 @@ func (a *account) Receive(c *actor.Context[operation], m operation) {
 	} else {
 		a.deferred = append(a.deferred, m)
 	}
+
 	for !a.waiting && len(a.deferred) > 0 {
 		next := a.deferred[0]
 		a.deferred = a.deferred[1:]

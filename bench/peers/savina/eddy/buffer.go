@@ -14,6 +14,7 @@ func buffer(sys *actor.System, result actor.Ref[int]) {
 			manager.Send(progress{item: item, consumed: true, consumer: c.Self()})
 		}).Send(0)
 	}
+
 	for i := range suite.Producers {
 		produced := 0
 		spawnFunc(sys, numbered("producer", i), func(c *actor.Context[signal], _ signal) {
@@ -53,9 +54,11 @@ func (a *manager) Receive(_ *actor.Context[progress], m progress) {
 		a.items = append(a.items, m.item)
 		a.paused = append(a.paused, m.producer)
 	}
+
 	for len(a.idle) > 0 && len(a.items) > 0 {
 		a.idle[0].Send(a.items[0])
-		a.idle, a.items = a.idle[1:], a.items[1:]
+		a.idle = a.idle[1:]
+		a.items = a.items[1:]
 	}
 	for len(a.paused) > 0 && len(a.items) < suite.BufferSize-suite.Producers {
 		a.paused[0].Send(signal{})

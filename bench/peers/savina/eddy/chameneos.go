@@ -10,7 +10,8 @@ func chameneos(sys *actor.System, result actor.Ref[int]) {
 	sum := spawnSum(sys, suite.Chameneos, result)
 	mall := spawn(sys, "mall", &mall{meetingsLeft: suite.Meetings})
 	for i := range suite.Chameneos {
-		spawn(sys, numbered("creature", i), &creature{mall: mall, sum: sum, colour: i % 3}).Send(encounter{kind: opened})
+		ref := spawn(sys, numbered("creature", i), &creature{mall: mall, sum: sum, colour: i % 3})
+		ref.Send(encounter{kind: opened})
 	}
 }
 
@@ -46,7 +47,8 @@ func (m *mall) Receive(_ *actor.Context[visitor], v visitor) {
 	case m.meetingsLeft == 0:
 		v.ref.Send(encounter{kind: closed})
 	case !m.occupied:
-		m.waiting, m.occupied = v, true
+		m.waiting = v
+		m.occupied = true
 	default:
 		m.meetingsLeft--
 		m.occupied = false

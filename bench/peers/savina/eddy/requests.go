@@ -11,10 +11,12 @@ func big(sys *actor.System, result actor.Ref[int]) {
 		sender  int
 		isReply bool
 	}
+
 	sum := spawnSum(sys, suite.BigActors, result)
 	all := make([]actor.Ref[ping], suite.BigActors) // complete before the first message
 	for i := range all {
-		random, sent := suite.Rand(i), 0
+		random := suite.Rand(i)
+		sent := 0
 		all[i] = spawnFunc(sys, numbered("pinger", i), func(_ *actor.Context[ping], m ping) {
 			switch {
 			case !m.isReply:
@@ -27,6 +29,7 @@ func big(sys *actor.System, result actor.Ref[int]) {
 			}
 		})
 	}
+
 	for _, pinger := range all {
 		pinger.Send(ping{isReply: true})
 	}
@@ -39,6 +42,7 @@ func dictionary(sys *actor.System, result actor.Ref[int]) {
 		key    int
 		write  bool
 	}
+
 	sum := spawnSum(sys, suite.DictionaryClients, result)
 	values := map[int]int{}
 	owner := spawnFunc(sys, "dictionary", func(_ *actor.Context[access], m access) {
@@ -47,8 +51,10 @@ func dictionary(sys *actor.System, result actor.Ref[int]) {
 		}
 		m.client.Send(values[m.key])
 	})
+
 	for i := range suite.DictionaryClients {
-		random, sent := suite.Rand(i), 0
+		random := suite.Rand(i)
+		sent := 0
 		spawnFunc(sys, numbered("client", i), func(c *actor.Context[int], _ int) {
 			if sent == suite.DictionaryRequests {
 				sum.Send(sent)
@@ -68,20 +74,25 @@ func philosophers(sys *actor.System, result actor.Ref[int]) {
 		seat        int
 		release     bool
 	}
+
 	sum := spawnSum(sys, suite.Philosophers, result)
 	var taken [suite.Philosophers]bool
 	waiter := spawnFunc(sys, "waiter", func(_ *actor.Context[request], m request) {
-		left, right := m.seat, (m.seat+1)%len(taken)
+		left := m.seat
+		right := (m.seat + 1) % len(taken)
 		switch {
 		case m.release:
-			taken[left], taken[right] = false, false
+			taken[left] = false
+			taken[right] = false
 		case taken[left] || taken[right]:
 			m.philosopher.Send(false)
 		default:
-			taken[left], taken[right] = true, true
+			taken[left] = true
+			taken[right] = true
 			m.philosopher.Send(true)
 		}
 	})
+
 	for seat := range suite.Philosophers {
 		meals := 0
 		spawnFunc(sys, numbered("philosopher", seat), func(c *actor.Context[bool], granted bool) {

@@ -42,6 +42,7 @@ func (f *fibCall) Receive(c *actor.Context[int], n int) {
 		spawn(c, "left", &fibCall{parent: c.Self()}).Send(n - 1)
 		spawn(c, "right", &fibCall{parent: c.Self()}).Send(n - 2)
 	}
+
 	if f.pending == 0 {
 		f.parent.Send(f.sum)
 		c.Stop()
@@ -74,6 +75,7 @@ func (s *subtree) Receive(c *actor.Context[int], n int) {
 			spawn(c, strconv.Itoa(i), &subtree{parent: c.Self(), firstLeaf: s.firstLeaf + i*leaves}).Send(leaves)
 		}
 	}
+
 	if s.pending == 0 {
 		s.parent.Send(s.sum)
 	}

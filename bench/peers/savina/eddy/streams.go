@@ -20,6 +20,7 @@ func counting(sys *actor.System, result actor.Ref[int]) {
 			result.Send(count)
 		}
 	})
+
 	spawnFunc(sys, "producer", func(*actor.Context[signal], signal) {
 		for range suite.Increments {
 			counter.Send(number{value: 1})
@@ -42,6 +43,7 @@ func throughput(sys *actor.System, result actor.Ref[int]) {
 			}
 		})
 	}
+
 	for range suite.ThroughputMessages {
 		for _, worker := range workers {
 			worker.SendWait(signal{})
@@ -78,7 +80,8 @@ func (f *filter) Receive(c *actor.Context[number], m number) {
 		f.primes = append(f.primes, m.value)
 	default:
 		if !f.hasNext {
-			f.next, f.hasNext = spawn(c, "next", &filter{result: f.result}), true
+			f.next = spawn(c, "next", &filter{result: f.result})
+			f.hasNext = true
 		}
 		f.next.Send(m)
 	}

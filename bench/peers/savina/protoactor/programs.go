@@ -59,6 +59,7 @@ func counting(result ref) {
 			send(c, result, count)
 		}
 	})
+
 	post(spawn(func(c scope, m any) {
 		if _, ok := m.(signal); ok {
 			for range suite.Increments {
@@ -84,6 +85,7 @@ func throughput(result ref) {
 			}
 		})
 	}
+
 	for range suite.ThroughputMessages {
 		for _, worker := range workers {
 			post(worker, signal{})
@@ -123,6 +125,7 @@ func fibCall(parent ref) handler {
 			send(c, spawnChild(c, fibCall(self(c))), n-1)
 			send(c, spawnChild(c, fibCall(self(c))), n-2)
 		}
+
 		if pending == 0 {
 			send(c, parent, sum)
 			stop(c)
@@ -151,6 +154,7 @@ func subtree(parent ref, firstLeaf int) handler {
 				send(c, spawnChild(c, subtree(self(c), firstLeaf+i*leaves)), leaves)
 			}
 		}
+
 		if pending == 0 {
 			send(c, parent, sum)
 		}
@@ -163,6 +167,7 @@ func chameneos(result ref) {
 		colour int
 	}
 	type changed struct{ colour int }
+
 	sum := spawnSum(suite.Chameneos, result)
 	meetingsLeft := suite.Meetings
 	var waiting ref
@@ -180,8 +185,10 @@ func chameneos(result ref) {
 			waiting = nil
 		}
 	})
+
 	for i := range suite.Chameneos {
-		colour, meetings := i%3, 0
+		colour := i % 3
+		meetings := 0
 		post(spawn(func(c scope, m any) {
 			switch m := m.(type) {
 			case signal:
@@ -204,10 +211,12 @@ func chameneos(result ref) {
 
 func big(result ref) {
 	type ping struct{ sender int }
+
 	sum := spawnSum(suite.BigActors, result)
 	all := make([]ref, suite.BigActors)
 	for i := range all {
-		random, sent := suite.Rand(i), 0
+		random := suite.Rand(i)
+		sent := 0
 		all[i] = spawn(func(c scope, m any) {
 			switch m := m.(type) {
 			case ping:
@@ -222,6 +231,7 @@ func big(result ref) {
 			}
 		})
 	}
+
 	for _, pinger := range all {
 		post(pinger, signal{})
 	}
@@ -233,6 +243,7 @@ func dictionary(result ref) {
 		key    int
 		write  bool
 	}
+
 	sum := spawnSum(suite.DictionaryClients, result)
 	values := map[int]int{}
 	owner := spawn(func(c scope, m any) {
@@ -243,8 +254,10 @@ func dictionary(result ref) {
 			send(c, m.client, values[m.key])
 		}
 	})
+
 	for i := range suite.DictionaryClients {
-		random, sent := suite.Rand(i), 0
+		random := suite.Rand(i)
+		sent := 0
 		post(spawn(func(c scope, m any) {
 			if _, ok := m.(int); !ok {
 				return
@@ -266,6 +279,7 @@ func buffer(result ref) {
 		item int
 	}
 	type consumed produced
+
 	var idle, paused []ref
 	var items []int
 	total := 0
@@ -281,15 +295,18 @@ func buffer(result ref) {
 				send(c, result, total)
 			}
 		}
+
 		for len(idle) > 0 && len(items) > 0 {
 			send(c, idle[0], items[0])
-			idle, items = idle[1:], items[1:]
+			idle = idle[1:]
+			items = items[1:]
 		}
 		for len(paused) > 0 && len(items) < suite.BufferSize-suite.Producers {
 			send(c, paused[0], signal{})
 			paused = paused[1:]
 		}
 	})
+
 	for i := range suite.Consumers {
 		post(spawn(func(c scope, m any) {
 			if item, ok := m.(int); ok {
@@ -298,6 +315,7 @@ func buffer(result ref) {
 			}
 		}), 0)
 	}
+
 	for i := range suite.Producers {
 		count := 0
 		post(spawn(func(c scope, m any) {
@@ -316,21 +334,26 @@ func philosophers(result ref) {
 		seat        int
 	}
 	type release struct{ seat int }
+
 	sum := spawnSum(suite.Philosophers, result)
 	var taken [suite.Philosophers]bool
 	waiter := spawn(func(c scope, m any) {
 		switch m := m.(type) {
 		case release:
-			taken[m.seat], taken[(m.seat+1)%len(taken)] = false, false
+			taken[m.seat] = false
+			taken[(m.seat+1)%len(taken)] = false
 		case request:
-			left, right := m.seat, (m.seat+1)%len(taken)
+			left := m.seat
+			right := (m.seat + 1) % len(taken)
 			granted := !taken[left] && !taken[right]
 			if granted {
-				taken[left], taken[right] = true, true
+				taken[left] = true
+				taken[right] = true
 			}
 			send(c, m.philosopher, granted)
 		}
 	})
+
 	for seat := range suite.Philosophers {
 		meals := 0
 		post(spawn(func(c scope, m any) {
@@ -366,6 +389,7 @@ func bank(result ref) {
 	for i := range accounts {
 		accounts[i] = spawn(account(completed))
 	}
+
 	post(spawn(func(c scope, m any) {
 		if _, ok := m.(signal); ok {
 			random := suite.Rand(1)
@@ -378,7 +402,8 @@ func bank(result ref) {
 }
 
 func account(completed ref) handler {
-	balance, waiting := 0, false
+	balance := 0
+	waiting := false
 	var deferred []any
 	return func(c scope, m any) {
 		switch m.(type) {
@@ -388,6 +413,7 @@ func account(completed ref) handler {
 		case debit, credit:
 			deferred = append(deferred, m)
 		}
+
 		for !waiting && len(deferred) > 0 {
 			switch next := deferred[0].(type) {
 			case debit:

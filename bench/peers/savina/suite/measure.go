@@ -20,8 +20,10 @@ type Times struct{ Wall, CPU time.Duration }
 // Measure runs a program, and checks the result that it returns.
 func (b Benchmark) Measure(program func() int) (Times, error) {
 	result := make(chan int, 1)
-	began, used := time.Now(), cpuTime()
+	began := time.Now()
+	used := cpuTime()
 	go func() { result <- program() }()
+
 	select {
 	case got := <-result:
 		if got != b.Want {
@@ -48,6 +50,7 @@ func Main(prepare func(name string) (program func() int)) {
 	if flag.NArg() != 1 {
 		log.Fatalf("usage: %s [-cpuprofile FILE] BENCHMARK", os.Args[0])
 	}
+
 	b, err := Named(flag.Arg(0))
 	if err != nil {
 		log.Fatal(err)
@@ -71,6 +74,7 @@ func (b Benchmark) report(program func() int, profile string) error {
 		}
 		defer pprof.StopCPUProfile()
 	}
+
 	times, err := b.Measure(program)
 	if err != nil {
 		return err
