@@ -25,6 +25,7 @@ import (
 	"eddy/internal/glob"
 	"eddy/internal/setting"
 	"eddy/internal/storedrun"
+	"eddy/internal/storedrun/ending"
 	"eddy/internal/text/shell"
 	"eddy/testbench"
 	"eddy/testbench/stored"
@@ -202,7 +203,7 @@ func requireOneRun(p *program.Program, path string, run *storedrun.Run) error {
 // explain why.
 func requireHistory(run *storedrun.Run) error {
 	hasMaelstromsLog := run.IsIncomplete() && run.Meta.Engine == storedrun.Engine
-	if run.HistoryFile != "" || hasMaelstromsLog || run.Ending().Error != "" {
+	if run.HistoryFile != "" || hasMaelstromsLog || run.Ending().Kind == ending.CouldNotStart {
 		return nil
 	}
 
