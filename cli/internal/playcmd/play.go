@@ -281,15 +281,20 @@ func (c *playCommand) simulateAgain(dir string) (open Opened, isReproduced bool,
 	return Opened{start: start(s), bin: s.Options.Bin}, true, nil
 }
 
-// openFiles opens the run in dir from Eddy's files for it, which are in the directory files.
+// openFiles opens the run in dir. It reads the results and messages from the directory files, which differs from dir
+// if the run was converted from Maelstrom's store.
 func (c *playCommand) openFiles(dir, files string, made stored.Manifest) (Opened, error) {
 	results, err := stored.Results(files, c.program.Workloads)
 	if err != nil {
 		return Opened{}, fmt.Errorf("%s has no results: %w", dir, err)
 	}
 
-	o := testbench.Options{NodeCount: made.Nodes, NodeNames: made.NodeNames, Concurrency: made.Concurrency}
-	o.Workload = made.Workload
+	o := testbench.Options{
+		Workload:    made.Workload,
+		NodeCount:   made.Nodes,
+		NodeNames:   made.NodeNames,
+		Concurrency: made.Concurrency,
+	}
 	run, err := play.OpenStored(dir, files, o, results)
 	if err != nil {
 		return Opened{}, err

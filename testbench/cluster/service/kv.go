@@ -56,8 +56,8 @@ func (s *linearizable) Handle(_ string, body []byte, _ *rand.Rand) ([]byte, erro
 		return nil, err
 	}
 
-	found, there := s.keys[r.Key]
-	out := r.CarryOut(found, there, true)
+	value, exists := s.keys[r.Key]
+	out := r.CarryOut(value, exists, true)
 	if out.Write {
 		if s.keys == nil {
 			s.keys = make(map[string]Value)

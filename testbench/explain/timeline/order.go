@@ -70,11 +70,15 @@ func (o *ordering) observe(e *trace.Record) {
 // causesSearched is the number of recent records among which the cause of a log line is looked for.
 const causesSearched = 1024
 
-// clockOf returns the clock for a log line, or for the record that was last observed.
+// clockOf returns the clock that orders e among the records of the same instant. e is a log line, or the record that
+// was last observed. A line takes the clock of its cause, or else that of the last message that its node sent or
+// received before it. A line that cannot be placed gets the highest clock, so it comes last.
 func (o *ordering) clockOf(e *trace.Record) uint64 {
-	if e.Level == "" {
+	isLogLine := e.Level != ""
+	if !isLogLine {
 		return o.current
 	}
+
 	now := o.instants[e.Node]
 	if now == nil || now.at != e.At {
 		return math.MaxUint64

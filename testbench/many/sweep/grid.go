@@ -235,7 +235,8 @@ func Collect(values []string, runs []Run) Row {
 		}
 	}
 
-	if 2*short < row.Runs-row.Failed { // A single slow run does not describe the configuration.
+	mostKeptRate := 2*short < row.Runs-row.Failed
+	if mostKeptRate { // A few slow runs do not describe the configuration.
 		row.lowerBounds = slices.DeleteFunc(row.lowerBounds, func(f Figure) bool { return slices.Contains(atLoad, f) })
 	}
 	for _, f := range allFigures() {

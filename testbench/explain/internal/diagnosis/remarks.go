@@ -18,7 +18,7 @@ import (
 
 func wrongReply(text string) claim.Claim { return claim.Claim{Mechanism: claim.WrongReply, Text: text} }
 
-// otherEcho proposes that a wrong echo is the text of another request, and names the most recent one.
+// otherEcho returns the claim that a wrong echo is the text of another request. It names the latest such request.
 func (d *diagnosis) otherEcho() claim.Claim {
 	w := d.witness
 	if w.Kind != checker.WrongEcho || w.Invoked == nil {
@@ -28,7 +28,8 @@ func (d *diagnosis) otherEcho() claim.Claim {
 	own := d.operationAt(w.Invoked.Index)
 	echo := string(jsontext.Field(w.Got, "echo"))
 	for _, op := range slices.Backward(d.ops) {
-		if own != nil && op != own && op.first < own.last && string(op.value) == echo {
+		beganBeforeReply := own != nil && op != own && op.first < own.last
+		if beganBeforeReply && string(op.value) == echo {
 			sent := report.Seconds(op.began, own.began)
 			return wrongReply(fmt.Sprintf(" That is the text of another request, sent at %s.", sent))
 		}
