@@ -1,7 +1,7 @@
 // Package program represents the services, workloads and challenges that a command offers, and sets up runs from them.
 // It turns options into simulations and into command lines for nodes.
 //
-// It may import package cmdline and the test bench. The commands in package cli and the workers are built on it.
+// It may import package cmdline and the test bench. The commands of package cli and the workers are built on it.
 package program
 
 import (

@@ -38,8 +38,9 @@ type Service struct {
 	// Eddy cannot see what a flag.Func assigns. It suspects one that is declared only once, or that captures no local
 	// variable, and warns if runs differ in such a flag. If a flag.Value shows the value of another run and cannot be
 	// reset, the run fails with an error that names the flag. A value that leaks despite these checks makes the rows of a
-	// benchmark equal. Its headline therefore begins with "Caution" after that warning, and if rows with different flags
-	// send exactly the same messages with every seed. None of these limits applies to a program of --bin.
+	// benchmark equal. The headline of eddy bench therefore begins with "Caution" after that warning, and if rows with
+	// different flags send exactly the same messages with every seed. None of these limits applies to a program of
+	// --bin.
 	//
 	// A flag may have any name. It replaces a flag of that name which Eddy would add, such as --log-level.
 	Flags func(*pflag.FlagSet) Build

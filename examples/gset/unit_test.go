@@ -19,6 +19,7 @@ func TestReadReturnsAnAddedElement(t *testing.T) {
 	if got := reply.Text("value"); got != "[7]" {
 		t.Errorf("read returned %s, want [7]", got)
 	}
+	cluster.Healthy()
 }
 
 func TestSetIgnoresDuplicates(t *testing.T) {

@@ -32,7 +32,7 @@ type watchdogLine struct {
 }
 
 // NoteBlocked adds the reports of the nodes' watchdogs to the results of a live run. A handler that never returned
-// makes the run invalid, unless it was in a system call, which a slow disk can explain. noteBlocked reports whether it
+// makes the run invalid, unless it was in a system call, which a slow disk can explain. NoteBlocked reports whether it
 // found a handler that makes the run invalid.
 func NoteBlocked(out *testbench.Outcome) (blocked bool) {
 	if out.Err != nil || out.Meta.Dir == "" {
