@@ -17,7 +17,7 @@ import (
 // doubts holds the reasons that the runs have given to distrust the result of a benchmark. Each is a clause for
 // [sweep.Sweep.Doubt], and describes the first case of its kind.
 type doubts struct {
-	flags     []string // the flags that may carry a value from one run to another
+	flags     string // sentences about the flags that may carry a value from one run to another
 	equalRuns string
 	failures  string
 
@@ -27,8 +27,16 @@ type doubts struct {
 
 // String joins the clauses. Equal runs are only a symptom of a flag that cannot be reset, so such a flag replaces them.
 func (d doubts) String() string {
-	all := []string{cmp.Or(strings.Join(d.flags, ". "), d.equalRuns), d.recovery, d.failures}
+	all := []string{cmp.Or(d.flags, d.equalRuns), d.recovery, d.failures}
 	return strings.Join(slices.DeleteFunc(all, func(clause string) bool { return clause == "" }), ". Also, ")
+}
+
+// addFlags records doubts about flags.
+func (d *doubts) addFlags(sentences []string) {
+	if d.flags != "" {
+		sentences = slices.Insert(sentences, 0, d.flags)
+	}
+	d.flags = strings.Join(sentences, ". ")
 }
 
 // noteFailures records a doubt if actors have panicked or restarted in a run. The table shows only rejected messages.

@@ -81,7 +81,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 
 	stopCollecting := flagstate.CollectDoubts()
 	defer func() {
-		r.doubts.flags = append(r.doubts.flags, stopCollecting()...)
+		r.doubts.addFlags(stopCollecting())
 		r.For.Doubt = r.doubts.String()
 	}()
 	r.checkFlags(all)
