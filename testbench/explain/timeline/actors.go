@@ -297,8 +297,12 @@ func (a *actorTrail) conclude(s *Timeline) {
 
 // concludeVisit adds an actor's last message with the value, and those that may have made it forget the value.
 func (a *actorTrail) concludeVisit(s *Timeline, v *visit) {
-	s.conclude("Its trail ends at %s %s. Here is that actor's last message with the value, and a selection of later ones:",
-		v.last.Node, v.last.Actor)
+	selection := "later ones"
+	if a.lastRead[v.last.Node] > v.last.At {
+		selection = "those since the last read that returned it"
+	}
+	s.conclude("Its trail ends at %s %s. Here is that actor's last message with the value, and a selection of %s:",
+		v.last.Node, v.last.Actor, selection)
 
 	slices.SortStableFunc(v.later.shown, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
 	for _, step := range append([]Step{v.last}, v.later.shown...) {
