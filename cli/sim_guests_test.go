@@ -117,7 +117,8 @@ func TestCompileErrorNamesTheUsersFileAndColumn(t *testing.T) {
 	}
 }
 
-// The node divides by the time that its own code has taken, so it fails only if there are no pauses.
+// The node divides by the time that its own code has taken, less the nanosecond that a reading of the clock adds. So it
+// fails only if there are no pauses.
 func TestSingleSeedUsesTheDefaultPauses(t *testing.T) {
 	t.Parallel()
 	testscale.CheckOnly(t) // It builds a program for the simulator.
@@ -128,7 +129,7 @@ func TestSingleSeedUsesTheDefaultPauses(t *testing.T) {
 		t.Fatal(err)
 	}
 	timed := strings.NewReplacer(`"os")`, `"os"; "time")`,
-		"directory, _ :=", `if t := time.Now(); m.Body["echo"] != nil { println(1 / int(time.Since(t))) }; directory, _ :=`).Replace(string(source))
+		"directory, _ :=", `if t := time.Now(); m.Body["echo"] != nil { println(1 / int(time.Since(t)-1)) }; directory, _ :=`).Replace(string(source))
 	if err := os.WriteFile(main, []byte(timed), 0o600); err != nil {
 		t.Fatal(err)
 	}

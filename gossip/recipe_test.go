@@ -56,7 +56,7 @@ func TestRecipeForANewStrategyWithAFlagPassesTheTests(t *testing.T) {
 	}
 	replaced["mine.go"] = write("mine.go", strings.Replace(strategy, find(strategy, `min\(mineFanout`), "min(p.store.config.Recipe", 1))
 	replaced["strategies.go"] = write("strategies.go", insertAfter(table, rowPattern, row))
-	replaced["config.go"] = write("config.go", insertAfter(config, `strategyTable.Setting\(.*\n`, entry))
+	replaced["config.go"] = write("config.go", insertAfter(config, `setting.List\{\n\t\tstrategy,\n`, entry))
 	overlay, err := json.Marshal(map[string]any{"Replace": replaced})
 	if err != nil {
 		t.Fatal(err)

@@ -157,6 +157,7 @@ var (
 	rivalIs    = regexp.MustCompile(`compared with ([\w= ]+)`)
 	rowCount   = regexp.MustCompile(`\d+ other rows|the best \d+|p99|\d+ of \d+ runs? missed`)
 	narrowness = regexp.MustCompile(` With [\w= ]+, the margin is narrow: .*`)
+	inOneRun   = regexp.MustCompile(`\(([\d.]+) of [\d.]+ ms in one run\)`)
 	bestCount  = regexp.MustCompile(`among the best (\d+)`)
 	twoValues  = regexp.MustCompile(`No clear difference[^(]* \((.+: .+ (and|to) .+|all ranked metrics are equal)\)`)
 )
@@ -171,6 +172,13 @@ func falseClaim(s Sweep, seen map[string]int) string {
 		seen["narrow"]++
 		if slices.Max(s.Rows[r.order[0]].measured(MedianMs)) <= 0.85*s.Goal.Bounds[0].Limit {
 			return "the first row is not narrow"
+		}
+		if value := inOneRun.FindStringSubmatch(margin); value != nil { // The table has only the mean.
+			missed := func(ms float64) bool { return ms >= s.Goal.Bounds[0].Limit }
+			highest := slices.Max(slices.DeleteFunc(slices.Clone(s.Rows[r.order[0]].measured(MedianMs)), missed))
+			if got, _ := strconv.ParseFloat(value[1], 64); math.Abs(got-highest) > 0.005*highest {
+				return fmt.Sprintf("the highest median within the bound is %v, not %v", highest, got)
+			}
 		}
 		headline = strings.TrimSuffix(wrapped(strings.TrimSuffix(text, margin), ""), "\n")
 	}
@@ -187,6 +195,7 @@ func falseClaim(s Sweep, seen map[string]int) string {
 		return "the headline is too long"
 	}
 	text = strings.ReplaceAll(text, "less than 15 % below", "below") // This defines "narrow", and is no result.
+	text = inOneRun.ReplaceAllString(text, "")
 	for _, number := range anyNumber.FindAllString(rowCount.ReplaceAllString(text, ""), -1) {
 		if !slices.Contains(anyNumber.FindAllString(table, -1), strings.TrimSuffix(number, ",")) {
 			return number + " is not in the table"
