@@ -71,8 +71,8 @@ func (o *ordering) observe(e *trace.Record) {
 const causesSearched = 1024
 
 // clockOf returns the clock that orders e among the records of the same instant. e is a log line, or the record that
-// was last observed. A line takes the clock of its cause, or else that of the last message that its node sent or
-// received before it. A line that cannot be placed gets the highest clock, so it comes last.
+// was last observed. A line takes the clock of its cause, or else the clock of the last message that its node sent
+// or received before it. A line that cannot be placed gets the highest clock, so it comes last.
 func (o *ordering) clockOf(e *trace.Record) uint64 {
 	isLogLine := e.Level != ""
 	if !isLogLine {

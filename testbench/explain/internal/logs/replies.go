@@ -239,7 +239,7 @@ func (r *request) acknowledged() string {
 		report.Seconds(r.replied))
 }
 
-// skipped describes a poll that returned a later entry than that of a send, but not the send's own.
+// skipped describes a poll that omitted the entry of a send, although it returned a later one.
 func (t *traffic) skipped(p *poll, send *request) *finding {
 	text := fmt.Sprintf("%s, and returned %s, but not %d. %s.", p.asked(), p.returned(send.offset), send.offset,
 		send.acknowledged())
