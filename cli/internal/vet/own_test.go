@@ -117,7 +117,9 @@ func TestMisleadingHabitsPutTheVerdictInDoubt(t *testing.T) {
 	marks := expect("grep -n '// habit ' misleading.go", "global")
 	for _, mark := range regexp.MustCompile(`(?m)^(\d+):.* (\w+)$`).FindAllStringSubmatch(marks, -1) {
 		for command, verdict := range verdictLines {
-			expect("HABIT="+mark[2]+" "+command, "^("+verdict+").*may be wrong", `misleading.go:`+mark[1]+`\b`, `--bin .*serve broadcast`)
+			// The verdict wraps if it also has a finding, which depends on real time for a short sleep.
+			doubted := "^(" + verdict + `).*(\n  .*)*may\s+be\s+wrong`
+			expect("HABIT="+mark[2]+" "+command, doubted, `misleading.go:`+mark[1]+`\b`, `--bin .*serve broadcast`)
 		}
 	}
 	expect("HABIT=global GOMAXPROCS=4 "+simulate+" --rate 100 --seeds 16 --no-shrink", "^broadcast: .*may be wrong") // Parallel runs would crash.
