@@ -9,6 +9,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/setting"
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/tracemark"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/internal/storm"
@@ -46,7 +47,8 @@ type workBound struct {
 	phase     phase // the last phase reported to the detector
 	found     Storm
 
-	recoverySteps int // steps of the recovery since the nodes have settled; see checkRecovery
+	recoverySteps int   // steps of the recovery since the nodes have settled; see checkRecovery
+	messageBytes  int64 // see [Conductor.MessageBytes]
 }
 
 func newWorkBound(c *Conductor, speed float64) workBound {
@@ -133,8 +135,17 @@ func (b *workBound) current() *storm.Detector {
 	return b.detector
 }
 
+// envelopeBytes is the approximate size of a message without its body, together with the timestamp of a log line.
+const envelopeBytes = 64
+
+// MessageBytes returns the approximate size that all messages so far would have in a log, if each were logged once. It
+// is the same with and without a trace.
+func (c *Conductor) MessageBytes() int64 { return c.work.messageBytes }
+
 // sent accounts for a message, and ends the run if the detector asks for that.
 func (b *workBound) sent(at time.Duration, m *network.Message) {
+	b.messageBytes += int64(envelopeBytes + tracemark.Size(m.Body))
+
 	switch {
 	case wire.IsClient(m.Src):
 		b.detector.Requested(m)

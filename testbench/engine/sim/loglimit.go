@@ -6,18 +6,22 @@ import (
 	"slices"
 )
 
-// Together, the programs of a run may log logReserve bytes, and logBytesPerOperation more for each operation that the
-// clients have started. [testbench.Options.MaxWork] multiplies both. A node that logs every message needs about a
-// kilobyte for each of them.
+// Together, the programs of a run may log logReserve bytes, logBytesPerOperation more for each operation that the
+// clients have started, and logBytesPerMessageByte more for each byte of the messages that have been sent.
+// [testbench.Options.MaxWork] multiplies the sum.
 const (
 	logReserve           = 256 << 20
 	logBytesPerOperation = 64 << 10
+
+	// Messages have a limit of their own, so logging them must not stop a run. The sender and the receiver each log a
+	// message, and a logger's quoting and fields may double its size.
+	logBytesPerMessageByte = 4
 )
 
 // logBudget counts the bytes that the programs of a run have logged.
 type logBudget struct {
 	used    int64
-	allowed int64 // the limit when it was last computed; it only grows
+	allowed float64 // the limit when it was last computed; it only grows, and may exceed an int64
 }
 
 // Logged accounts for bytes that the node wrote to its standard error. It stops the run if its logs exceed their limit.
@@ -27,13 +31,14 @@ func (n *host) Logged(bytes int) {
 
 	budget := &n.run.logBudget
 	budget.used += int64(bytes)
-	if budget.used <= budget.allowed {
+	if float64(budget.used) <= budget.allowed {
 		return
 	}
 
-	operations := int64(n.run.conductor.Status().Invoked)
-	budget.allowed = int64(n.run.maxWork) * (logReserve + operations*logBytesPerOperation)
-	if budget.used > budget.allowed {
+	forOperations := int64(n.run.conductor.Status().Invoked) * logBytesPerOperation
+	forMessages := n.run.conductor.MessageBytes() * logBytesPerMessageByte
+	budget.allowed = float64(n.run.maxWork) * float64(logReserve+forOperations+forMessages)
+	if float64(budget.used) > budget.allowed {
 		n.stopForLogs()
 	}
 }
@@ -44,7 +49,8 @@ func (n *host) stopForLogs() {
 	most := slices.MaxFunc(n.run.nodes, func(a, b *host) int { return cmp.Compare(a.logBytes, b.logBytes) })
 	detail := fmt.Sprintf("; the nodes had logged %d MiB, of which %s had written the most, %d MiB",
 		n.run.logBudget.used>>20, most.id, most.logBytes>>20)
-	advice := fmt.Sprintf("The logs may have %d MiB, and %d KiB more for each operation. "+
+	advice := fmt.Sprintf("Apart from copies of the messages, the logs may have %d MiB, "+
+		"and %d KiB more for each operation. "+
 		"Check whether the nodes keep passing on the same values, or log their whole state. "+
 		"If these logs are intended, add --max-work %d.",
 		n.run.maxWork*(logReserve>>20), n.run.maxWork*(logBytesPerOperation>>10), 10*n.run.maxWork)

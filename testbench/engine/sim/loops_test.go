@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -135,6 +136,62 @@ func TestRunStopsAtTheLimitOfItsLogs(t *testing.T) {
 	if out := run(2*logBytesPerOperation, 1); out.Results.Valid != checker.Valid {
 		t.Errorf("within the allowance of the operations: %s", out.Run.Storm.Text)
 	}
+}
+
+// slowStorm runs two nodes that pass one message back and forth for ten seconds, 10,000 times in all. Its body has the
+// given size. For the nth message that it receives, a node logs the number of bytes that logBytes returns.
+func slowStorm(bodyBytes int, logBytes func(n int) int) testbench.Outcome {
+	o := testbench.Defaults(builtin.Workloads())
+	o.Workload = "echo"
+	o.NodeCount = 2
+	o.TimeLimit = 10 * time.Second
+	o.Rate = 1
+	o.Seed = 1
+
+	other := map[string]string{"n0": "n1", "n1": "n0"}
+	padding := strings.Repeat("x", bodyBytes)
+	passed := 0
+	return Run(o, Config{Start: func(w *actor.Simulator, id string, out func([]byte)) Process {
+		node := new(verbose)
+		node.scripted = &scripted{simulator: w, id: id, out: out, handle: func(n *scripted, m *received) {
+			isRequest := m.Body.Type == "echo"
+			if isRequest {
+				n.reply(m, `,"echo":`+string(m.Body.Echo))
+			}
+			if isRequest && passed > 0 {
+				return
+			}
+
+			passed++
+			node.bench.(interface{ Logged(int) }).Logged(logBytes(passed))
+			body := fmt.Sprintf(`"type":"pass","count":%d,"padding":"%s"`, passed, padding)
+			n.after(time.Millisecond, func() { n.send(other[id], body) })
+		}}
+		return node
+	}})
+}
+
+func TestRunIsNotStoppedForLoggingItsMessages(t *testing.T) {
+	testscale.CheckOnly(t)     // It sends 200 MiB.
+	const bodyBytes = 20 << 10 // The messages stay within their limit, but two copies of each exceed logReserve.
+	logged := 0
+	out := slowStorm(bodyBytes, func(int) int {
+		logged += 2 * bodyBytes
+		return 2 * bodyBytes
+	})
+
+	if out.Results.Valid != checker.Valid {
+		t.Errorf("the verdict is %v, want valid: %s", out.Results.Valid, out.Run.Storm.Text)
+	}
+	if logged <= logReserve {
+		t.Errorf("the nodes logged %d bytes, want more than the reserve of %d", logged, logReserve)
+	}
+}
+
+func TestSlowStormWithGrowingLogLinesIsStopped(t *testing.T) {
+	const bytesPerValue = 10
+	out := slowStorm(0, func(values int) int { return values * bytesPerValue })
+	expectStopped(t, &out, checker.Unknown, `reached the simulator's limit of log output`)
 }
 
 func TestUnansweredRequestIsNamedByItsType(t *testing.T) {
