@@ -72,6 +72,7 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	run.diagnoseUnready()
 	meta.Workload = options.Workload
 	meta.Strict = options.Strict
+	meta.Targets = margin.Targets(meta.Targets, meta.Engine)
 	meta.Warnings = slices.Concat(meta.Warnings, run.Warnings)
 	stormAt := len(meta.Warnings)
 	notTested := untested(&options, &run)

@@ -96,7 +96,7 @@ type Target struct {
 	// Allowance is the number of messages or failed operations that a run may have in total, however few operations it
 	// has. A slow machine starts fewer operations, which raises a ratio whose numerator depends on time, such as the
 	// messages that are sent on a timer. It applies only to the targets of [ServerMessagesPerOp] and [NotOK], and only
-	// while the metric is less than ten times its bound.
+	// while the metric is less than ten times its bound. The test bench gives a simulated run no allowance.
 	Allowance int
 
 	total func(checker.Results) int // returns the numerator of the metric; nil if Allowance does not apply

@@ -15,6 +15,7 @@ import (
 	"eddy/cli/service"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
+	"eddy/internal/text/enginename"
 	"eddy/testbench"
 	"eddy/testbench/show/challenges"
 	"eddy/workload"
@@ -205,6 +206,29 @@ func TestStrictRunDoesNotCallTheOfficialChallengeUnsolved(t *testing.T) {
 		var text strings.Builder
 		if err := report.Terminal(&text, out.Results, out.Meta); err != nil || strings.Contains(text.String(), "is not solved") == strict {
 			t.Errorf("strict %t: %v\n%s", strict, err, &text)
+		}
+	}
+}
+
+func TestOnlyProcessesGetTheAllowanceOfATarget(t *testing.T) {
+	t.Parallel()
+	of, err := eddy.Challenge("5c")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	// At this rate, the batches of Eddy's node exceed the target, but stay within its allowance.
+	o, _ := eddytest.ChallengeOptions(t, of.Number, 1)
+	o.Rate = 50
+	run := eddytest.Simulate(t, o, "").Run
+
+	for engine, wantMet := range map[string]bool{enginename.Builtin: true, enginename.Simulator: false} {
+		out := testbench.Judge(o, run, report.Meta{Engine: engine, Targets: of.Targets})
+		if met := report.MissedTargets(out.Results, out.Meta) == 0; met != wantMet {
+			t.Errorf("%s: the report has met = %t, want %t", engine, met, wantMet)
+		}
+		if row := challenges.Of(of.Challenge, of.Workload, &out); row.Met != wantMet {
+			t.Errorf("%s: the row has met = %t, want %t", engine, row.Met, wantMet)
 		}
 	}
 }

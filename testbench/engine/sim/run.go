@@ -38,6 +38,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/actorkit/orders"
+	"eddy/internal/text/enginename"
 	"eddy/testbench"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/stored"
@@ -137,7 +138,7 @@ type Config struct {
 // Run executes a run and checks it. If the run could not be executed, the outcome's Err field holds the reason.
 func Run(options testbench.Options, config Config) testbench.Outcome {
 	config.Meta.Workload = options.Workload
-	config.Meta.Engine = "simulator"
+	config.Meta.Engine = enginename.Simulator
 
 	run, err := conduct(options, &config)
 	if err != nil {

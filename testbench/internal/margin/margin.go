@@ -1,5 +1,5 @@
-// Package margin warns of a target that a run has only just met. It gives no such advice while another target is
-// missed, because more margin for one usually costs the other.
+// Package margin decides whether a run gets the allowance of its targets, and warns of a target that it has only just
+// met. It gives no such advice while another target is missed, because more margin for one usually costs the other.
 package margin
 
 import (
@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"eddy/internal/narrow"
+	"eddy/internal/text/enginename"
 	"eddy/workload/checker"
 	"eddy/workload/report"
 )
@@ -16,9 +17,27 @@ import (
 // laptop.
 const fewerShareMax = 0.18
 
-// Warning returns a warning about the targets that a run meets only by their allowance, or that it might miss under
-// Maelstrom. It returns "" if there are none.
+// Targets returns the targets as they apply to a run on the given engine. An allowance makes up for a slow machine. A
+// simulation has none, so there it would only reward a node that keeps its clients waiting.
+func Targets(targets []report.Target, engine string) []report.Target {
+	if engine != enginename.Simulator {
+		return targets
+	}
+
+	exact := slices.Clone(targets)
+	for i := range exact {
+		exact[i].Allowance = 0
+	}
+	return exact
+}
+
+// Warning returns a warning about the targets that a valid run meets only by their allowance, or that it might miss
+// under Maelstrom. It returns "" if there are none.
 func Warning(results checker.Results, targets []report.Target) string {
+	if results.Valid != checker.Valid {
+		return ""
+	}
+
 	var sentences []string
 	for _, t := range targets {
 		if !t.Met(results) {
@@ -46,7 +65,7 @@ func Warning(results checker.Results, targets []report.Target) string {
 
 // Narrow returns the latencies that are narrow, if the run was simulated, is valid and has met all targets.
 func Narrow(results checker.Results, meta report.Meta, targets []report.Target) (all []narrow.Latency) {
-	if meta.Engine != "simulator" || meta.Interrupted || results.Valid != checker.Valid {
+	if meta.Engine != enginename.Simulator || meta.Interrupted || results.Valid != checker.Valid {
 		return nil
 	}
 	if !meetsAll(results, targets) {

@@ -46,12 +46,18 @@ func TestWarningExplainsAnAllowanceAndPredictsNoMissWithinIt(t *testing.T) {
 	} {
 		perOp := float32(c.messages) / float32(c.operations)
 		r := checker.Results{Net: &checker.Net{Servers: checker.NetFigures{MsgCount: c.messages, MsgsPerOp: &perOp}}}
+		r.Valid = checker.Valid
 		target := report.ServerMessagesPerOp(0.1)
 		target.Allowance = 1000
 
 		got := Warning(r, []report.Target{target})
 		if start := got[:strings.IndexAny(got+".", ".:")]; start != c.want {
 			t.Errorf("%+v: got %q", c, got)
+		}
+
+		r.Valid = checker.Invalid
+		if got := Warning(r, []report.Target{target}); got != "" {
+			t.Errorf("%+v: an invalid run gets %q, want no warning", c, got)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"eddy/internal/text/elide"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
+	"eddy/testbench/internal/margin"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -58,6 +59,7 @@ type Row struct {
 // there is one, must reproduce the run. A second step must do so with --strict, which explains the
 // findings of a valid run.
 func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
+	c.Targets = margin.Targets(c.Targets, o.Meta.Engine)
 	row := Row{
 		Challenge:    c.Number,
 		Workload:     name,
