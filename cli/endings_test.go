@@ -181,6 +181,8 @@ func TestEveryCommandSaysTheSameAboutEachEnding(t *testing.T) {
 
 			expectOutput(t, []string{"runs", "--store", store, "--json", "-"}, 0, `"verdict": "`+c.listed+`"`)
 			expectOutput(t, []string{"check", dir}, c.status, c.check)
+			verdictInJSON := map[int]string{0: "true", 1: "false", 2: `"unknown"`}[c.status]
+			expectOutput(t, []string{"check", dir, "--json", "-"}, c.status, `{ "valid?": `+verdictInJSON)
 			expectOutput(t, []string{"cause", dir}, 2, cmp.Or(c.cause, c.ending))
 
 			summary := expectOutput(t, []string{"trace", dir}, 0, c.ending)

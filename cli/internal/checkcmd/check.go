@@ -29,6 +29,7 @@ import (
 	"eddy/internal/text/shell"
 	"eddy/testbench"
 	"eddy/testbench/stored"
+	"eddy/workload/checker"
 	"eddy/workload/report"
 )
 
@@ -90,13 +91,26 @@ func (c *checkCommand) run(flags *pflag.FlagSet, args []string) error {
 	out := Judge(run)
 	if out.Err != nil {
 		_ = report.CouldNotRun(reports, setting.Flags(out.Err), out.Meta)
-		return command.ExitStatus(testbench.ExitCouldNot)
+		status := command.ExitStatus(testbench.ExitCouldNot)
+		if run.Ending().Kind != ending.CouldNotStart {
+			return status // The arguments or the files are wrong, so there is no run to give a verdict on.
+		}
+		return command.Outputs{JSON: c.json}.Keep(status, resultsWithoutOperations(&out))
 	}
 
 	if err := report.Terminal(reports, out.Results, out.Meta); err != nil {
 		return err
 	}
 	return command.Outputs{JSON: c.json}.Keep(command.StatusError(out.ExitStatus()), out.Results)
+}
+
+// resultsWithoutOperations returns the results of a run that could not start. They have the keys of any other results,
+// because scripts read those.
+func resultsWithoutOperations(out *testbench.Outcome) checker.Results {
+	results := testbench.Judge(out.Options, testbench.Run{}, report.Meta{}).Results
+	results.Valid = checker.Unknown
+	results.Unjudged = setting.Flags(out.Err).Error()
+	return results
 }
 
 // override applies the flags of the command to a run. They take precedence over its own options.
