@@ -263,6 +263,7 @@ func (h *History) closeSeconds(name string, n *nodeHistory, until int) {
 			line.Input.Reason = cmp.Or(c.reason, line.Input.Reason)
 			line.Actors = append(line.Actors, c.Metrics)
 		}
+		slices.SortFunc(line.Actors, func(a, b actor.Metrics) int { return strings.Compare(a.Path, b.Path) })
 		h.keep(n, line)
 	}
 }
@@ -311,7 +312,8 @@ const lateMax = 2500 * time.Millisecond
 
 // at returns the metrics of the interval that includes the given time, or of the whole run if that is [WholeRun].
 // reasons holds what limited the input of each node. silent lists the nodes that logged nothing then, because they were
-// killed or paused.
+// killed or paused. The order of the actors is fixed, because it affects the rounding of their sums, and thereby the
+// order of rows that are nearly tied.
 func (h *History) at(when time.Duration) (actors []trace.ActorMetrics, reasons map[string]string, silent []string) {
 	reasons = make(map[string]string)
 	for _, name := range slices.SortedFunc(maps.Keys(h.nodes), trace.CompareNames) {
@@ -351,8 +353,8 @@ func (h *History) appendTotals(actors []trace.ActorMetrics, n *nodeHistory) []tr
 		span = max(span, total.Span)
 	}
 
-	for _, total := range totals {
-		one := *total
+	for _, path := range slices.Sorted(maps.Keys(totals)) {
+		one := *totals[path]
 		one.Span = span
 		n.fillDepth(&one, WholeRun, h.load)
 		actors = append(actors, one)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -45,6 +46,39 @@ func rowsOf(t *Table) (rows []string) {
 		rows = append(rows, fmt.Sprintf("%s %s x%d %.0f/s %.0f%%", r.Node, r.Actor, r.Actors, r.PerSecond, 100*r.Busy))
 	}
 	return rows
+}
+
+func TestNearlyTiedRowsAlwaysHaveTheSameOrder(t *testing.T) {
+	// The links of every node handle the same numbers of messages in three seconds. Their rates are not exact in
+	// floating point, so the sums depend on the order of the additions.
+	const nodes, links, seconds = 8, 20, 3
+	dir, log := runningCluster(t)
+	for node := range nodes {
+		var actors []string
+		for link := range links {
+			actors = append(actors, fmt.Sprintf(`{"actor":"link/%d","handled":%d}`, link, link*link*link+1))
+		}
+		name := fmt.Sprint("n", node)
+		log(name, metricsLine(name, 1, strings.Join(actors, ",")))
+		for second := 2; second <= seconds; second++ {
+			log(name, metricsLine(name, second, `{"actor":"link/0"}`))
+		}
+	}
+
+	h, err := Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	view := View{At: WholeRun, Sort: "rate", Fold: "links"}
+	want := rowsOf(h.Table(view))
+	if len(want) != nodes {
+		t.Fatalf("the rows are %q, want one for each of %d nodes", want, nodes)
+	}
+	for range 20 {
+		if got := rowsOf(h.Table(view)); !slices.Equal(got, want) {
+			t.Fatalf("the rows are %q, but they were %q before", got, want)
+		}
+	}
 }
 
 func TestTablesFollowAGrowingLog(t *testing.T) {
