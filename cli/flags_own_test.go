@@ -58,10 +58,20 @@ var furtherFlagCommands = []flagCommand{
 }
 
 // varyingText matches the parts of an output that depend on real time.
-var varyingText = regexp.MustCompile(`\d{8}T[\d.]+\S*|[\d.]+ ?m?s of real time|[\d,.]+ times`)
+var varyingText = regexp.MustCompile(`\d{8}T[\d.]+\S*`)
 
-// runForm runs a command of the program whose service has the named form.
+// warningLine matches a warning on stderr.
+var warningLine = regexp.MustCompile(`(?m)^warning: .*\n`)
+
+// runForm runs a command of the program whose service has the named form, and returns all that it prints.
 func runForm(t *testing.T, form, dir, line string) (output string, status int) {
+	t.Helper()
+	stdout, stderr, status := runFormApart(t, form, dir, line)
+	return stdout + stderr, status
+}
+
+// runFormApart is like runForm, but returns the two streams separately.
+func runFormApart(t *testing.T, form, dir, line string) (stdout, stderr string, status int) {
 	t.Helper()
 	values := flagValues[cmp.Or(flagForms[form].reference, "local")]
 	line = strings.NewReplacer("SHORT", values[0], "LONG", values[1], "NEVER", values[2]).Replace(line)
@@ -69,8 +79,8 @@ func runForm(t *testing.T, form, dir, line string) (output string, status int) {
 	command := eddytest.Command(t, strings.Fields(line)...)
 	command.Dir = dir
 	command.Env = append(os.Environ(), projectVariable+"=flags "+form, "GOMAXPROCS=4", "GORACE=atexit_sleep_ms=0")
-	stdout, stderr, status := eddytest.Finish(t, command)
-	return varyingText.ReplaceAllString(stdout+stderr, "…"), status
+	stdout, stderr, status = eddytest.Finish(t, command)
+	return varyingText.ReplaceAllString(stdout, "…"), stderr, status
 }
 
 func TestEveryFormOfAFlagGivesTheResultsOfALocalVariable(t *testing.T) {
@@ -88,8 +98,11 @@ func expectResultsOfLocalVariables(t *testing.T, commands []flagCommand) {
 	outputs := func(t *testing.T, form string) (all []string) {
 		dir := t.TempDir()
 		for _, c := range commands {
-			output, status := runForm(t, form, dir, c.line)
-			all = append(all, fmt.Sprintf("%sstatus %d", output, status))
+			// Apart from its warnings, stderr depends on the machine: it has the progress of a slow command, and a
+			// notice if the NATS server is not in the cache yet.
+			stdout, stderr, status := runFormApart(t, form, dir, c.line)
+			warnings := strings.Join(warningLine.FindAllString(stderr, -1), "")
+			all = append(all, fmt.Sprintf("%s%sstatus %d", stdout, warnings, status))
 		}
 		return all
 	}
