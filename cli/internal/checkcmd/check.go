@@ -109,6 +109,7 @@ func (c *checkCommand) run(flags *pflag.FlagSet, args []string) error {
 func resultsWithoutOperations(out *testbench.Outcome) checker.Results {
 	results := testbench.Judge(out.Options, testbench.Run{}, report.Meta{}).Results
 	results.Valid = checker.Unknown
+	results.Net = nil // The messages of the setup have not been counted.
 	results.Unjudged = setting.Flags(out.Err).Error()
 	return results
 }
