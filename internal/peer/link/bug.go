@@ -32,6 +32,7 @@ func (l *Link) retransmit(now time.Duration) {
 	l.sent = l.acked
 	l.probing = l.tries > l.config.Tries
 	l.gapEnd = 0
+	l.repair = repair{}
 
 	switch l.config.Bug {
 	case GivesUp:

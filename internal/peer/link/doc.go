@@ -35,11 +35,14 @@
 // time share messages.
 //
 // Acknowledgements are cumulative: one number covers all items up to it. They travel with other messages, or alone
-// after AckDelay. A receiver that has been missing items for 100 ms reports the gap, and the sender retransmits exactly
-// those items, once. If an item is not acknowledged within Retry, the sender retransmits all items from that one on
-// (go-back-N). After Tries attempts it sends a single message, and the rest only when that is acknowledged, so a silent
-// peer costs one message per RetryMax. If the first message from the peer shows that it has just started, the link
-// immediately retransmits what it sent before. An idle link sends nothing.
+// after AckDelay. A receiver that has been missing items for 100 ms reports the first gap, and the sender retransmits
+// exactly those items, once. That repairs one gap per round trip. If the items that were in flight at the first report
+// still have gaps after a timeout, the sender retransmits up to 16 KiB of them together, and starts that timeout again.
+//
+// If no item is acknowledged within Retry, the sender retransmits all unacknowledged items (go-back-N). After Tries
+// attempts it sends a single message, and the rest only when that is acknowledged, so a silent peer costs one message
+// per RetryMax. If the first message from the peer shows that it has just started, the link immediately retransmits
+// what it sent before. An idle link sends nothing.
 //
 // The single messages to a silent peer request an immediate reply, as a handshake does. Of such requests that carry no
 // new item, eight in 100 ms get one, and the others share a reply at the end of that time.
@@ -66,6 +69,7 @@
 //     a message from the peer arrives. Then [Received].Lost is true, as after a restart of the peer. QueueBytes
 //     limits their size in the same way.
 //   - At most QueueMax items wait behind a gap.
+//   - Beyond 16 KiB of items per timeout, gaps take a round trip each to repair.
 //   - The link challenges at most 4 incarnations at a time, and keeps at most 16 messages from each.
 //   - About 4 MiB of items are in flight at most.
 //   - One call of Due returns at most about 1 MiB.

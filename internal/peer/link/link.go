@@ -67,6 +67,14 @@ type sending struct {
 	gapEnd      int64  // last item of the gap that the peer has reported; 0 for none
 	lastGapAck  int64  // value of acked when a gap was last retransmitted; -1 for none
 	awaited     int64  // the item that is to be acknowledged immediately; 0 for none
+	repair      repair
+}
+
+// repair is a timeout for the items that were in flight when the peer reported a gap. Unlike Link.retryAt, it is not
+// restarted by the acknowledgement of only some of them.
+type repair struct {
+	upTo     int64 // the last of those items
+	deadline time.Duration
 }
 
 // item is an encoded value in the send queue.
@@ -292,7 +300,7 @@ func (l *Link) receive(now time.Duration, m *Frame, r *Received) {
 	}
 	if addressed && m.Of == l.epoch {
 		l.handleAck(now, m.Ack)
-		l.handleGap(m)
+		l.handleGap(now, m)
 	}
 
 	if len(m.Items) > 0 {
@@ -308,7 +316,7 @@ func (l *Link) receive(now time.Duration, m *Frame, r *Received) {
 }
 
 // handleGap schedules the retransmission of the items that m reports as missing. Each gap is retransmitted only once.
-func (l *Link) handleGap(m *Frame) {
+func (l *Link) handleGap(now time.Duration, m *Frame) {
 	reportsCurrentGap := m.Ack == l.acked && m.Gap > l.acked+1 && m.Gap <= l.sent
 	if !reportsCurrentGap || l.lastGapAck == l.acked {
 		return
@@ -320,8 +328,31 @@ func (l *Link) handleGap(m *Frame) {
 	}
 
 	l.gapEnd = m.Gap - 1
+
+	// The peer reports only its first gap, and the repair of each one postpones the retransmission timeout. Many gaps
+	// would thus take a round trip each. So items that are overdue are retransmitted too, although some have arrived.
+	isRepairing := l.acked < l.repair.upTo
+	isOverdue := isRepairing && now >= l.repair.deadline
+	if isOverdue {
+		l.gapEnd = max(l.gapEnd, l.blindEnd(l.repair.upTo))
+	}
+	if isOverdue || !isRepairing {
+		l.repair = repair{upTo: l.sent, deadline: now + l.retryDelay()}
+	}
+
 	l.pings.forget()
 	l.tries++
+}
+
+// blindEnd returns the last item, up to the given number, that a retransmission may include without evidence of its
+// loss.
+func (l *Link) blindEnd(upTo int64) int64 {
+	limit := l.queue[0].offset + int64(limits.BlindBytes.Get())
+	end := l.acked
+	for end < upTo && l.queue[end-l.acked].end() <= limit {
+		end++
+	}
+	return end
 }
 
 // startPeerEpoch starts receiving the items of a new epoch of the peer.

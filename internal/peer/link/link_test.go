@@ -212,6 +212,71 @@ func TestGapRetransmitsOnlyMissingItems(t *testing.T) {
 	}
 }
 
+// repairGaps sends each of count items in its own message, of which every second one is lost. It then runs both links
+// without loss until all items are acknowledged. It returns how long that took, and the most bytes of items that were
+// retransmitted together.
+func repairGaps(t *testing.T, count int, item []byte, latency time.Duration) (took time.Duration, mostBytes int) {
+	t.Helper()
+	a, b := newLink(1), newLink(5)
+	meet(t, 0, a, b)
+
+	const start = 10 * time.Second
+	toA := make(map[time.Duration][]Outgoing) // by time of arrival
+	toB := make(map[time.Duration][]Outgoing)
+	for n := range count {
+		a.Push(item, 0)
+		if out := a.Due(start); n%2 == 1 {
+			toB[start+latency] = append(toB[start+latency], out...)
+		}
+	}
+
+	for now := start; now < start+time.Minute; now += 10 * ms {
+		for _, o := range toA[now] {
+			a.Receive(now, read(t, o))
+		}
+		for _, o := range toB[now] {
+			b.Receive(now, read(t, o))
+		}
+		if a.Queued() == 0 {
+			return now - start, mostBytes
+		}
+
+		toA[now+latency] = append(toA[now+latency], b.Due(now)...)
+		size := 0
+		for _, o := range a.Due(now) {
+			toB[now+latency] = append(toB[now+latency], o)
+			size += o.itemBytes()
+		}
+		mostBytes = max(mostBytes, size)
+	}
+	t.Fatalf("%d items are unacknowledged after a minute, want none", a.Queued())
+	return 0, 0
+}
+
+func TestManyGapsDoNotTakeARoundTripEach(t *testing.T) {
+	const latency = 50 * ms
+	took, _ := repairGaps(t, 200, []byte(`1`), latency)
+
+	// The first report starts a timeout, the next report after it causes the retransmission, and that is acknowledged.
+	const report = 2*latency + gapTimeout
+	if want := report + newLink(1).config.Retry + 2*report; took > want {
+		t.Errorf("100 gaps were repaired in %v, want at most %v", took, want)
+	}
+}
+
+func TestFewGapsAreRepairedSingly(t *testing.T) {
+	if _, mostBytes := repairGaps(t, 6, []byte(`1`), 50*ms); mostBytes != 1 {
+		t.Errorf("%d items were retransmitted together, want 1", mostBytes)
+	}
+}
+
+func TestRepairOfManyGapsIsLimitedInBytes(t *testing.T) {
+	_, mostBytes := repairGaps(t, 200, bytes.Repeat([]byte(`1`), 1<<10), 50*ms)
+	if want := limits.BlindBytes.Get(); mostBytes != want {
+		t.Errorf("at most %d bytes were retransmitted together, want %d", mostBytes, want)
+	}
+}
+
 func TestSilentPeerCostsOneMessagePerRetry(t *testing.T) {
 	l := newLink(1)
 	const long = 10_000

@@ -97,6 +97,9 @@ func TestBacklogOfAPausedNodeCausesOnlyReplies(t *testing.T) {
 // In this run, half of a mesh of counters is paused for minutes before its first contact, and then reads all hellos.
 func TestResumedCounterDoesNotReplyToEveryHello(t *testing.T) { check(t, draw(5230932)) }
 
+// In this run, loss leaves dozens of gaps in the values on a link whose round trip takes more than two seconds.
+func TestLinkWithManyGapsFallsSilent(t *testing.T) { check(t, draw(2790892)) }
+
 // withTinyMailboxes returns a run without latency. A reply then reaches a link at the same instant as its next command,
 // so one of them is always dropped.
 func withTinyMailboxes(strategy strategy, seed uint64, overflow string, kills bool) scenario {
