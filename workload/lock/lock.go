@@ -70,7 +70,9 @@ const (
 	// locksUsual is the default number of locks.
 	locksUsual = 3
 	// In the final phase, a worker waits for retryPause before it retries an acquire, and gives up after finalLimit.
-	retryPause = 500 * time.Millisecond
+	// The pause is not a round number, because every retry would then arrive in the same phase of a node's periodic
+	// work, and could meet a full mailbox each time. A random pause would keep the nodes from batching the retries.
+	retryPause = 496_300 * time.Microsecond
 	finalLimit = 20 * time.Second
 )
 

@@ -2,6 +2,7 @@ package services
 
 import (
 	"fmt"
+	"iter"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -53,23 +54,37 @@ func TestNoMailboxSettingMakesAServiceWrong(t *testing.T) {
 	for _, c := range mailboxCases {
 		t.Run(c.workload+" "+c.strategy, func(t *testing.T) {
 			t.Parallel()
-			o := testbench.Defaults(eddy.Workloads)
-			o.Workload, o.NodeCount, o.Rate, o.TimeLimit = c.workload, 5, 40, 3*time.Second
-			o.Concurrency, o.LatencyMs, o.Strict = "2n", 5, true
-			if c.workload == "txn-rw-register" {
-				o.ConsistencyModels = []string{"read-committed"}
-			}
-			paths := actorPaths(t, o, c.strategy)
-			for seed := range testscale.Sweep(1, 1, 3, 8) {
-				o.Seed, o.Overrides = seed, drawOverrides(rand.New(rand.NewPCG(seed, 0)), paths)
-				out := eddytest.Simulation(t, o, c.strategy).Run()
-				if stats := out.Results.Stats; out.Err != nil || out.Results.Valid != checker.Valid || stats.OKCount < stats.Count/8 {
-					t.Errorf("seed %d with --actor %q: %v, valid: %v, %d of %d operations succeeded, %v",
-						seed, o.Overrides, out.Err, out.Results.Valid, stats.OKCount, stats.Count, out.Results.Problems)
-				}
-			}
+			checkDrawnMailboxes(t, c.workload, c.strategy, testscale.Sweep(1, 1, 3, 8))
 		})
 	}
+}
+
+// checkDrawnMailboxes runs a service with the mailbox settings that each seed draws.
+func checkDrawnMailboxes(t *testing.T, workload, strategy string, seeds iter.Seq[uint64]) {
+	o := testbench.Defaults(eddy.Workloads)
+	o.Workload, o.NodeCount, o.Rate, o.TimeLimit = workload, 5, 40, 3*time.Second
+	o.Concurrency, o.LatencyMs, o.Strict = "2n", 5, true
+	if workload == "txn-rw-register" {
+		o.ConsistencyModels = []string{"read-committed"}
+	}
+
+	paths := actorPaths(t, o, strategy)
+	for seed := range seeds {
+		o.Seed, o.Overrides = seed, drawOverrides(rand.New(rand.NewPCG(seed, 0)), paths)
+		out := eddytest.Simulation(t, o, strategy).Run()
+		stats := out.Results.Stats
+		if out.Err != nil || out.Results.Valid != checker.Valid || stats.OKCount < stats.Count/8 {
+			t.Errorf("seed %d with --actor %q: %v, valid: %v, %d of %d operations succeeded, %v",
+				seed, o.Overrides, out.Err, out.Results.Valid, stats.OKCount, stats.Count, out.Results.Problems)
+		}
+	}
+}
+
+// In these runs, final acquires that are retried at a round interval would always find a tick in the replica's mailbox.
+// With the first seed, most operations would fail, and with the second, a lock would seem to be stuck.
+func TestFinalAcquiresDoNotKeepInStepWithATicker(t *testing.T) {
+	t.Parallel()
+	checkDrawnMailboxes(t, "lock", "", slices.Values([]uint64{2790002, 2790200}))
 }
 
 // In this run, probes sent at a round interval would always be evicted from the replica's mailbox by its ticker's
