@@ -22,9 +22,9 @@ func (v Violation) String() string { return v.Rule + ": " + v.Text }
 // CheckRules makes the simulator look for actors that break the rules: memory that is sent in a message and then
 // modified while both actors can reach it, handlers that call [Call] or [Ref.SendWait], actors that wait for space in
 // each other's mailboxes, a request that one call of a handler forwards twice, and timers, requests and children that
-// are started with another actor's [Context]. Under [Simulator.Guard] it also notices handlers that sleep, and
-// goroutines that send messages on a handler's behalf. The checks do not change the run. Call CheckRules before any
-// actor is spawned, and [Simulator.Violations] for the results.
+// are started with another actor's [Context]. Under [Simulator.Guard] it also notices handlers that sleep for
+// 50 ms or more, and goroutines that send messages on a handler's behalf. The checks do not change the run. Call
+// CheckRules before any actor is spawned, and [Simulator.Violations] for the results.
 //
 // It is safe to transfer ownership of memory, to share settings that nobody modifies, or to share the prefix of a slice
 // to which only its owner appends. None of these is reported. A buffer may be reused, as in append(buf[:0], …), only

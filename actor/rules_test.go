@@ -208,6 +208,53 @@ func TestOnlyTheContextOfAnotherActorIsReported(t *testing.T) {
 	}
 }
 
+// violationsOfSleeps lets a guarded handler sleep once for each duration, and returns the violations.
+func violationsOfSleeps(t *testing.T, sleeps []time.Duration) []actor.Violation {
+	t.Helper()
+	simulator := actor.NewSimulator(1)
+	simulator.CheckRules()
+	sleeper := spawnFunc(actor.NewSystem("n1", simulator), "sleeper", func(_ *actor.Context[int], i int) {
+		time.Sleep(sleeps[i])
+	})
+
+	err := simulator.Guard(func() {
+		for i := range sleeps {
+			sleeper.Send(i)
+			simulator.Run(time.Second)
+		}
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return simulator.Violations()
+}
+
+// The guard sees most of these sleeps, as it sees one of a microsecond on a busy machine.
+func TestShortSleepsAreNeverReported(t *testing.T) {
+	t.Parallel()
+	found := violationsOfSleeps(t, slices.Repeat([]time.Duration{49 * time.Millisecond}, 5))
+	if len(found) > 0 {
+		t.Errorf("got %v, want no violations", found)
+	}
+}
+
+func TestLongSleepsAreReportedOnce(t *testing.T) {
+	t.Parallel()
+	short := slices.Repeat([]time.Duration{30 * time.Millisecond}, 3)
+	for name, sleeps := range map[string][]time.Duration{
+		"the shortest long sleeps":      slices.Repeat([]time.Duration{50 * time.Millisecond}, 10),
+		"a long sleep after short ones": append(short, 400*time.Millisecond),
+	} {
+		found := violationsOfSleeps(t, sleeps)
+		if len(found) != 1 {
+			t.Fatalf("%s: got %v, want one violation", name, found)
+		}
+		if want := "a handler of sleeper calls time.Sleep at "; !strings.HasPrefix(found[0].Text, want) {
+			t.Errorf("%s: got %q, want the prefix %q", name, found[0].Text, want)
+		}
+	}
+}
+
 func TestGuardReturnsWhenAHandlerBlocks(t *testing.T) {
 	t.Parallel()
 	simulator, never := actor.NewSimulator(1), make(chan int)

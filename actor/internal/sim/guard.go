@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -37,11 +38,8 @@ func (sim *Simulator) Guard(run func()) *kernel.Blocked {
 			return stall.Elapsed >= computingMax
 		}
 
-		beginsToSleep := stall.Elapsed == 0 && stall.Stack.State == "sleep"
-		if beginsToSleep && rules != nil {
-			position := goroutine.Origin(stall.Stack.Frames())
-			const remedy = "Use Context.After, which sends a message later, or Task.Sleep"
-			rules.report(blockingCall(s.Actor, "time.Sleep", position, remedy))
+		if rules != nil {
+			rules.checkSleep(s.Actor, stall.Stack)
 		}
 		return stall.Blocked >= blockedMax || stall.Elapsed >= computingMax
 	})
@@ -50,6 +48,24 @@ func (sim *Simulator) Guard(run func()) *kernel.Blocked {
 		return describeBlocked(step, stack)
 	}
 	return nil
+}
+
+// checkSleep is called by the guard with the stack of a slow handler, and reports a long sleep. The guard sees a short
+// one only by chance, so reporting that would let real time decide the verdict. The requested duration counts, because
+// on a busy machine any sleep can take long.
+func (r *ruleChecker) checkSleep(a *kernel.Actor, stack goroutine.Stack) {
+	if stack.Sleep() < goroutine.LongSleep {
+		return
+	}
+
+	position := goroutine.Origin(stack.Frames())
+	if slices.Contains(r.sleeps, position) { // Duplicates would displace other violations from r.reported.
+		return
+	}
+	r.sleeps = append(r.sleeps, position)
+
+	const remedy = "Use Context.After, which sends a message later, or Task.Sleep"
+	r.report(blockingCall(a, "time.Sleep", position, remedy))
 }
 
 // beginGuarded shows a step to the guard, if there is one. The steps for which a service waits are part of its own.

@@ -50,6 +50,7 @@ type ruleChecker struct {
 	memory   *ownership.Checker // detects memory that actors share
 	found    []Violation        // violations other than shared memory, without duplicates
 	reported chan Violation     // violations that other goroutines have found
+	sleeps   []string           // positions of the sleeps that have been reported; owned by the guard
 
 	coroutines goroutine.Local[queue] // the actor of each goroutine that has called [queue.Join]
 }

@@ -338,6 +338,21 @@ func TestSimulatorNamesTheLineAtWhichAHandlerBlocks(t *testing.T) {
 	wantMatches(t, err.(*actor.BlockedError).Stack, `\n.*/actor/node/task\.`) // The test bench chooses its advice by this.
 }
 
+func TestLongSleepOfATaskIsReported(t *testing.T) {
+	sim := actor.NewSimulator(1)
+	defer schedule.Of(sim).Close()
+	sim.CheckRules()
+	simulate(sim, func(*task.Task, actor.Ref[add], int) (int, error) {
+		time.Sleep(400 * time.Millisecond)
+		return 0, nil
+	}, node.Options{}, line("work", 1, 0))
+
+	if err := sim.Guard(func() { sim.Run(time.Second) }); err != nil {
+		t.Fatal(err)
+	}
+	wantMatches(t, fmt.Sprint(sim.Violations()), `calls time.Sleep at .*tools_test.go:\d+`)
+}
+
 func TestBlockingCallInAHandlerIsReportedWithAdviceForTasks(t *testing.T) {
 	checkLeaks(t)
 	blocking := func(_ *task.Task, sum actor.Ref[add], _ int) (int, error) {

@@ -117,7 +117,7 @@ func TestMisleadingHabitsPutTheVerdictInDoubt(t *testing.T) {
 	marks := expect("grep -n '// habit ' misleading.go", "global")
 	for _, mark := range regexp.MustCompile(`(?m)^(\d+):.* (\w+)$`).FindAllStringSubmatch(marks, -1) {
 		for command, verdict := range verdictLines {
-			// The verdict wraps if it also has a finding, which depends on real time for a short sleep.
+			// The verdict wraps if it also has a finding. Real time decides whether the goroutine of goticker sends.
 			doubted := "^(" + verdict + `).*(\n  .*)*may\s+be\s+wrong`
 			expect("HABIT="+mark[2]+" "+command, doubted, `misleading.go:`+mark[1]+`\b`, `--bin .*serve broadcast`)
 		}

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"eddy/internal/actorkit/modpath"
 )
@@ -75,6 +76,15 @@ func (s Stack) Receiver(method string) string {
 		return ""
 	}
 	return arguments[:max(strings.IndexAny(arguments, "?,)"), 0)]
+}
+
+// Sleep returns the duration that a sleeping goroutine has passed to time.Sleep. It returns 0 for any other goroutine.
+func (s Stack) Sleep() time.Duration {
+	if s.State != "sleep" {
+		return 0
+	}
+	nanoseconds, _ := strconv.ParseInt(s.Receiver("time.Sleep"), 0, 64) // A receiver is the first argument.
+	return time.Duration(nanoseconds)
 }
 
 // Frame is one call in a stack.

@@ -74,15 +74,22 @@ type Guard[Step any] struct {
 // Stall describes a step that is taking long.
 type Stall struct {
 	Stack   Stack
-	Elapsed time.Duration // time since the Guard first reported the step
+	Elapsed time.Duration // time since the Guard first saw the step
 	Blocked time.Duration // how much of that time the step has been blocked without interruption
 }
 
 const (
-	sampleInterval = 10 * time.Millisecond  // initial interval between samples of the current step
-	slowStepDelay  = 2 * time.Millisecond   // how long a sampled step may run before its stack is first read
-	stackInterval  = 500 * time.Millisecond // interval between further reads of the stack
+	sampleInterval = 5 * time.Millisecond // interval between samples of the current step
+
+	// Reading a stack stops the world. So that of a slow step is read every earlyInterval only at first, which shows
+	// every sleep of [LongSleep], and then every lateInterval.
+	earlyInterval = 20 * time.Millisecond
+	lateInterval  = 500 * time.Millisecond
 )
+
+// LongSleep is the shortest sleep that a Guard does not miss, if it begins in the first half second of a step, and the
+// machine delays the Guard by less than half as long.
+const LongSleep = 50 * time.Millisecond
 
 // NewGuard returns a Guard that is ready for one call of Run.
 func NewGuard[Step any]() *Guard[Step] { return &Guard[Step]{Sensor: NewSensor[Step]()} }
@@ -92,9 +99,9 @@ func (g *Guard[Step]) IsCurrent() bool { return Current() == g.key }
 
 // Run calls run in another goroutine, and waits for it. If run panics or calls runtime.Goexit, so does Run.
 //
-// While a step takes long, Run calls giveUp twice a second. If that returns true, and [Debugged] does not, Run returns
-// the step and its stack without waiting any longer. Should the step end after all, End then blocks for ever, so that
-// the function has no further effects.
+// While a step takes long, Run calls giveUp at least twice a second. If that returns true, and [Debugged] does not, Run
+// returns the step and its stack without waiting any longer. Should the step end after all, End then blocks for ever,
+// so that the function has no further effects.
 func (g *Guard[Step]) Run(run func(), giveUp func(Step, Stall) bool) (step Step, stack Stack, gaveUp bool) {
 	started := make(chan uint64, 1)
 	exited := make(chan func(), 1)
@@ -113,34 +120,30 @@ func (g *Guard[Step]) Run(run func(), giveUp func(Step, Stall) bool) (step Step,
 	}()
 
 	number := <-started
-	interval := sampleInterval
+	ticker := time.NewTicker(sampleInterval)
+	defer ticker.Stop()
+
 	var stall Stall
-	for delay := interval; ; {
+	for {
 		select {
 		case exit := <-exited:
 			exit()
 			return step, stack, false
-		case <-time.After(delay):
+		case <-ticker.C:
 		}
 
 		current, rounds := g.Sample()
-		endedQuickly := rounds == 1 && delay == slowStepDelay // The previous step has ended, and this is another one.
-		switch {
-		case rounds == 0 || endedQuickly:
-			delay = interval
-			continue
-		case rounds == 1:
-			delay = slowStepDelay
-			continue
-		case delay != stackInterval:
+		if rounds <= 1 {
 			stall = Stall{}
-			interval = min(2*interval, time.Second) // Reading a stack stops the world, so do it less and less often.
-		default:
-			stall.Elapsed += delay
-			stall.Blocked += delay
+			continue
 		}
 
-		delay = stackInterval
+		stall.Elapsed += sampleInterval
+		stall.Blocked += sampleInterval
+		if !isStackDue(stall.Elapsed) {
+			continue
+		}
+
 		all := All()
 		i := slices.IndexFunc(all, func(s Stack) bool { return s.Number == number })
 		if i < 0 || !g.IsStuck() {
@@ -159,4 +162,12 @@ func (g *Guard[Step]) Run(run func(), giveUp func(Step, Stall) bool) (step Step,
 			}
 		}
 	}
+}
+
+// isStackDue reports whether to read the stack of a step that has taken a multiple of sampleInterval.
+func isStackDue(elapsed time.Duration) bool {
+	if elapsed < lateInterval {
+		return elapsed%earlyInterval == 0
+	}
+	return elapsed%lateInterval == 0
 }
