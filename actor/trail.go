@@ -79,7 +79,13 @@ func newTrail(a *kernel.Actor, tracing *Tracing) *trail {
 	}
 }
 
-func (tr *trail) now() time.Duration { return tr.actor.System().Executor().Elapsed() }
+func (tr *trail) now() time.Duration {
+	executor := tr.actor.System().Executor()
+	if hosted.Active {
+		return hosted.Peek(executor.Elapsed)
+	}
+	return executor.Elapsed()
+}
 
 // Sending tags messages, and the signals that become messages.
 func (tr *trail) Sending(sig *kernel.Signal, from *kernel.Actor) *kernel.Signal {

@@ -52,6 +52,7 @@ func TestAsWebAssembly(t *testing.T) {
 		sample bool
 	}{
 		{"trace changes no run", TestTraceDoesNotChangeARunWithoutPauses, true},
+		{"trace changes no reading", TestTraceDoesNotChangeTheReadingsOfTheClock, true},
 		{"stamps", TestLogLinesOfAProgramAreStampedDuringTheirCauses, true},
 		{"pauses and actors", TestPausesAreNotTheTimeOfActors, true},
 		{"states", TestStatesOfAProgramCanBeInspected, true},
@@ -171,6 +172,31 @@ func TestTraceDoesNotChangeARunWithoutPauses(t *testing.T) {
 		for _, traced := range []string{" --trace full", " --trace messages", " --trace full --trace-sample 3"} {
 			if !bytes.Equal(fileOf(t, ownRun(t, flags+traced, "unruly"), "history.jsonl"), want) {
 				t.Errorf("seed %d:%s changes the history", seed+1, traced)
+			}
+		}
+	}
+}
+
+// A traced program collects garbage at other times, logs more lines, and reads the clock for its records. Requests pile
+// up while the nemesis pauses the node, so that one step has many runnable goroutines and allocates up to 24 MiB.
+func TestTraceDoesNotChangeTheReadingsOfTheClock(t *testing.T) {
+	t.Parallel()
+	const load = "unique-ids --node-count 1 --concurrency 16 --rate 200 --time-limit 2 --latency 5 " +
+		"--nemesis pause --nemesis-interval 0.3 --pauses never"
+
+	for _, service := range []string{"ids-allocating-little", "ids-allocating-much", "ids-reading-often"} {
+		for seed := range testscale.Sweep(1, 1, 1, 10) {
+			flags := fmt.Sprint(load, " --seed ", seed)
+			want := fileOf(t, ownRun(t, flags, service), "history.jsonl")
+			if ids := bytes.Count(want, []byte("n0[")); ids < 100 {
+				t.Fatalf("%s, seed %d: the history has %d IDs, want at least 100", service, seed, ids)
+			}
+
+			for _, mode := range []string{"full", "messages"} {
+				got := fileOf(t, ownRun(t, flags+" --trace "+mode, service), "history.jsonl")
+				if !bytes.Equal(got, want) {
+					t.Errorf("%s, seed %d: --trace %s changes the history", service, seed, mode)
+				}
 			}
 		}
 	}

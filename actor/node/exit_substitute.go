@@ -69,7 +69,7 @@ func (e *ledgerEntry) substitute(n *Node, id entryID) Line {
 		line.reply.expires = n.replyExpiry(e.arrived)
 	}
 	if n.tracer != nil {
-		line.departure = n.tracer.NewDeparture("error", nil, nil, n.now())
+		line.departure = n.tracer.NewDeparture("error", nil, nil, n.traceTime())
 	}
 	return line
 }

@@ -121,7 +121,7 @@ func (in *ingress) prepareNode(init *wire.Message, id string, nodes *roster) {
 	n.state().Log = n.log
 	if n.tracer != nil {
 		n.startTrace(in.service)
-		n.tracer.RecordReceive(init, n.now(), 0)
+		n.tracer.RecordReceive(init, n.traceTime(), 0)
 	}
 
 	table := spawnRPC(n)

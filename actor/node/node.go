@@ -222,7 +222,7 @@ func (n *Node) encode(h wire.Header, fields any, from *actor.Source) Line {
 
 	out := Line{Dest: h.Dest, Data: append(line, '\n'), List: elements}
 	if n.tracer != nil {
-		out.departure = n.tracer.NewDeparture(h.Type, fields, from, n.now())
+		out.departure = n.tracer.NewDeparture(h.Type, fields, from, n.traceTime())
 	}
 	return out
 }

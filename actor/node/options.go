@@ -111,7 +111,7 @@ func (o Options) withDefaults() (Options, func()) {
 
 // withEnvironment completes the options of a live node from its environment. They must have their defaults.
 func (o Options) withEnvironment() Options {
-	o.Log = logcore.Runtime(o.Log)
+	o.Log = logcore.Runtime(nodelog.Hosted(o.Log))
 	if o.Record.Dir == "" {
 		o.Record = recordOptionsFromEnv()
 	}

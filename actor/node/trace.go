@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+	"time"
 
 	"go.uber.org/zap"
 
@@ -154,10 +155,13 @@ func (o Options) traceDestination() func(lines []byte) {
 	return nodelog.Forward(o.Log)
 }
 
+// traceTime returns the time for a record. It replaces n.now wherever only a traced node reads the clock.
+func (n *Node) traceTime() time.Duration { return hosted.Peek(n.now) }
+
 // startTrace is called when init arrives at a traced node. Records are held back until the service has announced its
 // settings or has returned, so that those come first.
 func (n *Node) startTrace(service Service) {
-	at := n.now()
+	at := n.traceTime()
 	release := n.tracer.Hold()
 
 	state := n.state()
@@ -171,7 +175,7 @@ func (n *Node) startTrace(service Service) {
 
 	n.tracer.SetNode(n.id, n.System)
 	n.tracer.SetCluster(n.nodes.ids, n.nodes.positions)
-	state.TraceDecision = func(d describe.Decision) { n.tracer.RecordDecision(d, n.now()) }
+	state.TraceDecision = func(d describe.Decision) { n.tracer.RecordDecision(d, n.traceTime()) }
 
 	if _, simulated := n.System.Executor().(*actor.Host); hosted.Active && !simulated {
 		n.setLog(n.log.WithOptions(zap.WithClock(tracing.LogClock(n.System))))

@@ -26,8 +26,7 @@ func Trace(lines []byte) {
 }
 
 // ReportStamp reports by how many bytes a trace has lengthened a line that is about to be written to standard error.
-// Like the trace itself, these bytes must not count as the program's work. It must be the last report in a call
-// of [Unobserved], which then leaves the program's count of clock reads alone.
+// Like the trace itself, these bytes must not count as the program's work. It is called in [Unobserved].
 func ReportStamp(bytes int) { send(binary.AppendVarint([]byte{byte(KindStamp)}, int64(bytes))) }
 
 // ParseStamp decodes the content of a report of [KindStamp].

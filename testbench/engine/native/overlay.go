@@ -93,6 +93,7 @@ var edits = []edit{
 		"func NumCPU() int {\n\treturn hostProcessors\n}\n\nfunc machineCPU() int {\n"},
 
 	// Readings of the clock increase strictly; see overlay/runtime/clock.go.
+	{"runtime/mgc.go", "sec, nsec, _ := time_now()", "sec, nsec, _ := hostPeekTime()"},
 	{"time/time.go", "subMono(runtimeNano()-startNano, t.ext)", "subMono(hostReadMonotonic()-startNano, t.ext)"},
 	{"time/time.go", "subMono(t.ext, runtimeNano()-startNano)",
 		"subMono(t.ext, runtimeNano()+hostMonotonicLead()-startNano)"},
@@ -178,6 +179,7 @@ var edits = []edit{
 
 	// A program that is built on Eddy reports on its actors; see overlay/runtime/observe.go.
 	prefix("runtime/time.go", "func timeSleep(ns int64) {\n", "getg().hostSlept += max(ns, 0)"),
+	{"runtime/mgc.go", "return gcController.heapLive.Load() >= trigger", "return hostMustCollect(trigger)"},
 	// The scavenger's timer would reorder other timers that are due at the same time.
 	prefix("runtime/mgcscavenge.go", "func (s *scavengerState) wake() {\n", "if hostObserved { return }"),
 

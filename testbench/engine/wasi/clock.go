@@ -7,12 +7,17 @@ package wasi
 // not shorter than the virtual one. The monotonic clock of a program with actors has no lead, for the reason given in
 // overlay/runtime/clock.go in package native.
 //
-// Unlike in that package, a guest computes its timers from its readings. Ticks would therefore come ever earlier as the
-// lead grows, and a program would measure less than the interval between two of them. So each timeout is extended by
-// the lead, and once the lead exceeds aheadMax, the guest waits for the simulator to catch up.
+// A trace must not change the lead. So a reading does not count if Go's scheduler takes it, if the program is in
+// hosted.Unobserved, or if it is the garbage collector's reading of the wall clock.
+//
+// Unlike in package native, a guest computes its timers from its readings. Ticks would therefore come ever earlier as
+// the lead grows, and a program would measure less than the interval between two of them. So each timeout is extended
+// by the lead, and once the lead exceeds aheadMax, the guest waits for the simulator to catch up.
 
 import (
 	"time"
+
+	"github.com/tetratelabs/wazero/api"
 
 	"eddy/internal/actorkit/hosted"
 	"eddy/testbench/engine/internal/points"
@@ -40,6 +45,9 @@ type clock struct {
 
 	inTimeNow    bool   // the guest has read the wall clock, and reads the monotonic one next
 	firstAddress uint32 // where the guest stored its first reading
+
+	quietAddress uint32            // address of the variable quiet in package eddypoints; 0 if the guest has none
+	collector    api.MutableGlobal // see collectorExport; nil if the guest has none
 }
 
 func (k *clock) leadOf(id uint32) time.Duration {
@@ -68,6 +76,24 @@ func (k *clock) isScheduler(address uint32) bool {
 	return k.isGo && address < k.firstAddress+schedulerStackBytes
 }
 
+// takeCollectorMark reports whether the garbage collector has announced this reading of a clock, and clears its mark.
+func (k *clock) takeCollectorMark(id uint32) bool {
+	if id != clockRealtime || k.collector == nil || k.collector.Get() == 0 {
+		return false
+	}
+	k.collector.Set(0)
+	return true
+}
+
+// shareQuiet receives the address of the variable that is set while the program runs unobserved.
+func (c call) shareQuiet() { c.instance.clock.quietAddress = c.arg(0) }
+
+// isQuiet reports whether the program runs unobserved.
+func (c call) isQuiet() bool {
+	address := c.instance.clock.quietAddress
+	return address != 0 && c.read(address, 1)[0] != 0
+}
+
 // time returns the virtual time of the guest, which may be slightly ahead of the simulator's; see [call.look].
 func (c call) time() time.Duration { return max(c.now(), c.instance.clock.spent) }
 
@@ -89,6 +115,11 @@ func (c call) clockTime() {
 	address := c.arg(2)
 	if id > clockThread {
 		panic(errInvalid)
+	}
+
+	if k.takeCollectorMark(id) || c.isQuiet() { // These readings neither count nor take time.
+		c.put64(address, c.clockValue(id))
+		return
 	}
 
 	if !k.isScheduler(address) {

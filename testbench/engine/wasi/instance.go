@@ -104,6 +104,7 @@ func (g *instance) run() error {
 		// These are the only references to the module that outlive this call.
 		g.pauses.memory = nil
 		g.fuel = nil
+		g.clock.collector = nil
 		release()
 	}()
 
@@ -126,6 +127,7 @@ func (g *instance) run() error {
 		g.fuel = fuel
 		fuel.Set(g.loopsMax())
 	}
+	g.clock.collector, _ = module.ExportedGlobal(collectorExport).(api.MutableGlobal)
 
 	_, err = module.ExportedFunction("_start").Call(ctx)
 	var exit *sys.ExitError

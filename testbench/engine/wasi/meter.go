@@ -10,14 +10,17 @@ import (
 // fuelExport is the name of the exported global that holds the number of loop iterations left.
 const fuelExport = "eddy.fuel"
 
-// prepare rewrites a module for the simulator: it adds the loop counter, shortens jumps, joins the data segments and
-// removes the custom sections.
+// prepare rewrites a module for the simulator: it adds the loop counter, shortens jumps, marks Go's garbage collector,
+// joins the data segments and removes the custom sections.
 func prepare(code []byte) (prepared []byte, err error) {
 	defer damage.Return(&err)
 	// With debug information, wazero looks up source lines whenever it unwinds a guest. For a Rust program that takes a
 	// second.
 	m := slices.DeleteFunc(readSections(code), func(s section) bool { return s.id == sectionCustom })
 	m.meter()
+	if names, found := customSection(code, "name"); found && isGo(code) {
+		m.markCollector(names)
+	}
 	m.joinData()
 	return m.bytes(), nil
 }
@@ -28,18 +31,8 @@ func prepare(code []byte) (prepared []byte, err error) {
 // taken to handle a message. [BenchmarkMeter] compares it with wazero's own context check, which costs several
 // times as much.
 func (s *sections) meter() {
-	globals := s.reader(sectionGlobal)
-	defined := globals.uleb()
-	fuel := s.importedGlobals() + defined
-	// The global is a mutable i64. It is initialised to the limit, because a start function runs before the first
-	// step sets it.
-	global := append([]byte{valueI64, 1, opI64Const}, leb(stepLoopsMax)...)
-	s.set(sectionGlobal, join(uleb(defined+1), globals.rest(), global, []byte{opEnd}))
-
-	exports := s.reader(sectionExport)
-	export := append(append(uleb(uint64(len(fuelExport))), fuelExport...), exportGlobal)
-	s.set(sectionExport, join(uleb(exports.uleb()+1), exports.rest(), export, uleb(fuel)))
-
+	// The global is initialised to the limit, because a start function runs before the first step sets it.
+	fuel := s.addGlobal(fuelExport, stepLoopsMax)
 	if bodies := s.reader(sectionCode); len(bodies.data) > 1 {
 		s.set(sectionCode, meterBodies(bodies, fuel))
 	}
@@ -67,10 +60,7 @@ func meterBodies(r reader, fuel uint64) []byte {
 // meterBody appends the body of one function to out, with the given check before each backward branch.
 func meterBody(out, body, check []byte) []byte {
 	r := reader{data: body}
-	for range r.uleb() { // Skip the declarations of locals.
-		r.uleb()
-		r.uleb()
-	}
+	r.skipLocals()
 
 	copied := 0
 	var open []bool // for each open block, whether it is a loop

@@ -17,8 +17,13 @@ const (
 	sectionData   = 11
 	sectionCount  = 12 // holds the number of data segments; precedes the code section
 
-	valueI64     = 0x7e
-	exportGlobal = 3
+	valueI64 = 0x7e
+
+	// These are the kinds of imports and exports.
+	kindFunction = 0
+	kindTable    = 1
+	kindMemory   = 2
+	kindGlobal   = 3
 
 	opUnreachable = 0x00
 	opBlock       = 0x02
@@ -34,6 +39,7 @@ const (
 	opGlobalSet   = 0x24
 	opI32Const    = 0x41
 	opI64Const    = 0x42
+	opI32Eqz      = 0x45
 	opI64Eqz      = 0x50
 	opI64Sub      = 0x7d
 	blockEmpty    = 0x40
@@ -103,6 +109,14 @@ func (r *reader) uleb() uint64 {
 func (r *reader) ulebs(n uint64) {
 	for range n {
 		r.uleb()
+	}
+}
+
+// skipLocals skips the declarations of locals at the start of a function's body.
+func (r *reader) skipLocals() {
+	for range r.uleb() {
+		r.uleb() // count
+		r.uleb() // type
 	}
 }
 
@@ -223,28 +237,47 @@ func (s sections) bytes() []byte {
 	return out
 }
 
-// importedGlobals returns the number of imported globals. They precede the module's own globals in the index space.
-func (s sections) importedGlobals() (globals uint64) {
+// addGlobal adds a mutable global of type i64, exports it under a name, and returns its index.
+func (s *sections) addGlobal(name string, initial int64) (index uint64) {
+	globals := s.reader(sectionGlobal)
+	defined := globals.uleb()
+	index = s.imported(kindGlobal) + defined
+	global := join([]byte{valueI64, 1, opI64Const}, leb(initial), []byte{opEnd})
+	s.set(sectionGlobal, join(uleb(defined+1), globals.rest(), global))
+
+	exports := s.reader(sectionExport)
+	exported := exports.uleb()
+	export := join(uleb(uint64(len(name))), []byte(name), []byte{kindGlobal}, uleb(index))
+	s.set(sectionExport, join(uleb(exported+1), exports.rest(), export))
+	return index
+}
+
+// imported returns the number of imports of one kind. They precede the module's own definitions in the index space.
+func (s sections) imported(wanted byte) (count uint64) {
 	r := s.reader(sectionImport)
 	for range r.uleb() {
 		r.bytes() // module name
 		r.bytes() // import name
-		switch kind := r.byte(); kind {
-		case 0: // function
+		kind := r.byte()
+		if kind == wanted {
+			count++
+		}
+
+		switch kind {
+		case kindFunction:
 			r.uleb()
-		case 1: // table
+		case kindTable:
 			r.byte()
 			r.limits()
-		case 2: // memory
+		case kindMemory:
 			r.limits()
-		case 3:
+		case kindGlobal:
 			r.skip(2)
-			globals++
 		default:
 			panic(damage.Errorf("import of kind %d is not part of WebAssembly 2.0", kind))
 		}
 	}
-	return globals
+	return count
 }
 
 func (r *reader) limits() {

@@ -149,19 +149,17 @@ func Clock(sys *actor.System) (now func() int64) {
 	return func() int64 { return start + int64(time.Since(began)) }
 }
 
-// LogClock returns the same clock as [Clock], for a zap logger. Like zap's own, it calls time.Now once for each line,
-// which takes time in a simulated program.
+// LogClock returns the same clock as [Clock], for the zap logger of a program that the simulator runs.
 func LogClock(sys *actor.System) zapcore.Clock {
-	return logClock{Clock: zapcore.DefaultClock, start: startOf(sys), began: sys.Began()}
+	return logClock{Clock: zapcore.DefaultClock, now: Clock(sys)}
 }
 
 type logClock struct {
 	zapcore.Clock
-	start int64
-	began time.Time
+	now func() int64
 }
 
-func (c logClock) Now() time.Time { return time.Unix(0, c.start+int64(c.Clock.Now().Sub(c.began))) }
+func (c logClock) Now() time.Time { return time.Unix(0, hosted.Peek(c.now)) }
 
 // SetCluster sets the IDs of all nodes, and their indexes.
 func (t *Tracer) SetCluster(ids []string, indexes map[string]int) {

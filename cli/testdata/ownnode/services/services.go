@@ -44,6 +44,10 @@ var Named = map[string]node.Service{
 	"stderr":  logging(withPrint, withText, withJSON),
 	"set":     set(false),
 	"unruly":  set(true),
+
+	"ids-allocating-little": clockIDs(allocate(16)),
+	"ids-allocating-much":   clockIDs(allocate(512)),
+	"ids-reading-often":     clockIDs(readOften),
 }
 
 type (

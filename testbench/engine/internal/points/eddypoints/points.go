@@ -35,10 +35,15 @@ var state struct {
 	unlisted uint32
 }
 
-// quiet is set by package hosted while code runs unobserved.
+// quiet is set by package hosted while code runs unobserved. The simulator reads it when the program reads the clock.
 //
 //go:linkname quiet eddypoints.quiet
 var quiet bool
+
+//go:wasmimport eddy share_quiet
+func shareQuiet(quiet unsafe.Pointer) uint32
+
+func init() { shareQuiet(unsafe.Pointer(&quiet)) }
 
 //go:wasmimport eddy point
 func ask(place, visit uint32, state unsafe.Pointer) uint32

@@ -6,8 +6,10 @@
 // for each reading so far. So a measured period is always longer than the virtual one, even between two ticks, and a
 // deadline has passed when its timer fires. Timers ignore the lead, and keep their exact times.
 //
-// The monotonic clock of a program with actors has no lead. Such a program reads it more often if it is traced, and
-// computes its timers from the readings, so a trace would change the run.
+// A trace must not change the lead. So the readings of the garbage collector, which runs more often in a traced program,
+// do not count, and neither do those in [HostUnobserved]. The monotonic clock of a program with actors has no lead at
+// all: the program computes its timers from it, and the library of an earlier release reads it more often if it is
+// traced.
 //
 // The file clock.go in package wasi has the rules for WebAssembly.
 
@@ -39,7 +41,11 @@ func hostMonotonicLead() int64 {
 func time_now() (sec int64, nsec int32, mono int64) {
 	hostLook()
 	hostCountReading()
+	return hostPeekTime()
+}
 
+// hostPeekTime is like time_now, but its reading neither counts nor takes time. The garbage collector calls it.
+func hostPeekTime() (sec int64, nsec int32, mono int64) {
 	now := hostWallTime()
 	return now / 1e9, int32(now % 1e9), faketime + hostMonotonicLead()
 }

@@ -14,11 +14,8 @@ const hostRecordReport = 14
 // hostObserved is set once the program has called [HostInspectWith].
 var hostObserved bool
 
-// These constants are hosted.KindStamp and hosted.KindClock.
-const (
-	hostKindStamp = 4
-	hostKindClock = 5
-)
+// hostKindClock is hosted.KindClock.
+const hostKindClock = 5
 
 // hostClockReport is the buffer of [hostReportClock], which must not allocate.
 var hostClockReport = [9]byte{hostKindClock}
@@ -33,11 +30,7 @@ func hostReportClock() {
 	hostSend(hostRecordReport, unsafe.Pointer(&hostClockReport), int32(len(hostClockReport)))
 }
 
-// hostStamping is set if the current call of [HostUnobserved] stamps a log line.
-var hostStamping bool
-
 func HostReport(report []byte) {
-	hostStamping = report[0] == hostKindStamp
 	hostSend(hostRecordReport, unsafe.Pointer(unsafe.SliceData(report)), int32(len(report)))
 }
 
@@ -51,13 +44,6 @@ func HostUnobserved(f func()) {
 		gp.hostQuiet = quiet
 		gp.m.chacha8 = generator
 		gp.m.cheaprand = cheap
-
-		// A traced program reads the clock more often, which must not make its time pass sooner. A log line causes no
-		// such reads, and a loop that logs while it waits for the clock must still see time pass.
-		if !hostStamping {
-			hostLooks = 0
-		}
-		hostStamping = false
 	}()
 
 	gp.hostQuiet = true
@@ -68,6 +54,8 @@ func HostUnobserved(f func()) {
 var hostReseeds uint64
 
 func HostReseed() {
+	hostLooks = 0 // A handler begins. Only one that reads the clock in a loop should see time pass, not a busy step.
+
 	mp := getg().m
 	mp.chacha8.Init64([4]uint64{hostSplitMix(&hostReseeds)})
 	hostAssign(&mp.cheaprand, hostSplitMix(&hostReseeds))
@@ -161,6 +149,16 @@ func hostInspects(inspect func()) {
 			exit(0)
 		}
 	}
+}
+
+// hostHeadroom is how far the heap may exceed the collector's trigger while the inspector waits for the end of a step.
+// It repeats headroomBytes in package hosted.
+const hostHeadroom = 64 << 20
+
+// hostMustCollect reports whether an allocation must start a garbage collection.
+func hostMustCollect(trigger uint64) bool {
+	live := gcController.heapLive.Load()
+	return live >= trigger && (!hostObserved || live-trigger >= hostHeadroom)
 }
 
 // hostIsAsked reports whether the query is hosted.QueryNow.
