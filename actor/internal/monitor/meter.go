@@ -5,6 +5,7 @@ import (
 
 	"eddy/actor/internal/kernel"
 	"eddy/internal/actorkit/histogram"
+	"eddy/internal/actorkit/hosted"
 )
 
 // meter counts what one actor does. Except for stamp and collect, its methods belong to the actor.
@@ -62,7 +63,13 @@ func newMeter(a *kernel.Actor, interval time.Duration) *meter {
 	return m
 }
 
-func (m *meter) now() time.Duration { return m.actor.System().Executor().Elapsed() }
+func (m *meter) now() time.Duration {
+	executor := m.actor.System().Executor()
+	if hosted.Active { // A trace changes which messages are timed.
+		return hosted.Peek(executor.Elapsed)
+	}
+	return executor.Elapsed()
+}
 
 // stride returns the current sampling interval, in messages.
 func (m *meter) stride() int { return min(1+m.inInterval/maxStride, maxStride) }

@@ -3,13 +3,19 @@ package main
 
 import (
 	"os"
+	"time"
 
 	"eddy/actor/node"
 	"eddy/cli/testdata/ownnode/services"
 )
 
 func main() {
-	if node.Run(services.Named[os.Args[1]], node.Options{}) != nil {
+	var options node.Options
+	if os.Args[1] == "ids-reading-often" { // Metrics read the clock too.
+		options.Metrics = 100 * time.Millisecond
+	}
+
+	if node.Run(services.Named[os.Args[1]], options) != nil {
 		os.Exit(1)
 	}
 }

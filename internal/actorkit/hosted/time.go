@@ -18,8 +18,8 @@ func Now() time.Time {
 	return Epoch.Add(now - ClockOrigin)
 }
 
-// Peek returns the result of read, which reads a clock for a trace or a log. The simulator does not count that as one of
-// the program's own readings, each of which moves the clock.
+// Peek returns the result of read, which reads a clock for a trace, a metric or a log. The simulator does not count
+// that as one of the program's own readings, each of which moves the clock.
 func Peek[T any](read func() T) (now T) {
 	Unobserved(func() { now = read() })
 	return now

@@ -84,8 +84,9 @@
 //     TestOverlayAppliesToEverySupportedGo then names each edit whose text no longer occurs. Adapt the edit;
 //     changedLibrary has placeholders for names that differ between versions.
 //  2. Compare runtime/rand.go, proc.go, time.go, lock_spinbit.go and netpoll*.go with the previous version. Look for
-//     new sources of randomness, background threads and reads of the real clock. Compare each file that the overlay
-//     replaces, too: a new declaration there must be added to ours.
+//     new sources of randomness, background threads and reads of the real clock, and for new callers of time_now,
+//     which must not count as the program (runtime/clock.go; collector.go in package wasi). Compare each file that the
+//     overlay replaces, too: a new declaration there must be added to ours.
 //  3. Run `GOTOOLCHAIN=go1.N.0 EDDY_CHECK=1 go test -tags check ./testbench/engine/native`. It runs every test
 //     program twice for each seed and compares the messages, and it checks the behaviour of sockets.
 //  4. Update fallbackToolchains and the versions in .ci/run, and eddypoints/maps.go in package points.

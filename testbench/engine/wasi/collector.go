@@ -13,7 +13,8 @@ const collectorExport = "eddy.collector"
 const collectorFunction = "runtime.gcMarkTermination"
 
 // markCollector makes collectorFunction set the global collectorExport when it starts. The argument is the content of
-// the module's name section. A module that does not name that function stays unchanged.
+// the module's name section. A module that does not name that function stays unchanged. Go's linker omits the names
+// only if it gets the flag -s.
 func (s *sections) markCollector(names []byte) {
 	function, found := functionNamed(names, collectorFunction)
 	if !found {

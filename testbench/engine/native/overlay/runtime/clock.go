@@ -6,10 +6,10 @@
 // for each reading so far. So a measured period is always longer than the virtual one, even between two ticks, and a
 // deadline has passed when its timer fires. Timers ignore the lead, and keep their exact times.
 //
-// A trace must not change the lead. So the readings of the garbage collector, which runs more often in a traced program,
-// do not count, and neither do those in [HostUnobserved]. The monotonic clock of a program with actors has no lead at
-// all: the program computes its timers from it, and the library of an earlier release reads it more often if it is
-// traced.
+// A trace must not change the lead. So the readings of the garbage collector, which runs more often in a traced
+// program, do not count, and neither do those in [HostUnobserved]. The monotonic clock of a program with actors has no
+// lead at all: the program computes its timers from it, and the library of an earlier release reads it more often if it
+// is traced.
 //
 // The file clock.go in package wasi has the rules for WebAssembly.
 
