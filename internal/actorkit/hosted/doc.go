@@ -26,6 +26,9 @@ const IncarnationVariable = "EDDY_INCARNATION"
 // service time. A paused goroutine then continues only in the next step, which may begin long after its pause.
 const SlowStepsVariable = "EDDY_SLOW_STEPS"
 
+// NoPausesVariable is the environment variable that is set if the simulator pauses no goroutines; see [Peek].
+const NoPausesVariable = "EDDY_NO_PAUSES"
+
 // QueryNow asks a node for the states of its actors immediately, after which it exits. Any other query is the ID of a
 // message, and asks for the states before and after its handler.
 const QueryNow = "?"

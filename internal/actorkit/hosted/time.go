@@ -18,9 +18,17 @@ func Now() time.Time {
 	return Epoch.Add(now - ClockOrigin)
 }
 
-// Peek returns the result of read, which reads a clock for a trace, a metric or a log. The simulator does not count
-// that as one of the program's own readings, each of which moves the clock.
+var hasNoPauses = Active && os.Getenv(NoPausesVariable) != ""
+
+// Peek returns the result of read, which reads a clock for a trace, a metric or a log. In a run without pauses, that
+// does not count as one of the program's own readings, each of which moves the clock.
+//
+// With pauses, a trace changes the run anyway, and each reading takes time. That gives consecutive records different
+// times, which the reader of a trace needs to put the program's log lines between them.
 func Peek[T any](read func() T) (now T) {
+	if !hasNoPauses {
+		return read()
+	}
 	Unobserved(func() { now = read() })
 	return now
 }

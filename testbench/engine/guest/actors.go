@@ -9,6 +9,7 @@ import (
 	"eddy/actor"
 	"eddy/internal/actorkit/goroutine"
 	"eddy/internal/actorkit/hosted"
+	"eddy/testbench/goroutines"
 )
 
 // Env returns the environment variables for a program that is built on Eddy; see [Config.Env].
@@ -16,6 +17,9 @@ func (g *Guest) Env() []string {
 	env := slices.Clone(g.cluster.config.Env)
 	if len(env) > 0 && g.incarnation > 1 {
 		env = append(env, fmt.Sprint(hosted.IncarnationVariable, "=", g.incarnation-1))
+	}
+	if pauses := g.cluster.config.Pauses; pauses == "" || pauses == goroutines.PausesNever {
+		env = append(env, hosted.NoPausesVariable+"=1")
 	}
 	if goroutine.IsWatchdogOff() {
 		env = append(env, goroutine.WatchdogVariable+"=off")

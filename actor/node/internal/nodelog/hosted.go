@@ -9,15 +9,15 @@ import (
 	"eddy/internal/actorkit/hosted"
 )
 
-// Hosted adapts a logger to a program that the simulator runs. The time of a line is then not one of the program's own
-// readings of the clock, because a trace changes which lines are logged. In any other program, it returns log.
+// Hosted adapts a logger to a program that the simulator runs. It reads the time of a line with [hosted.Peek], because
+// a trace changes which lines are logged. In any other program, it returns log.
 func Hosted(log *zap.Logger) *zap.Logger {
 	if !hosted.Active {
 		return log
 	}
-	return log.WithOptions(zap.WithClock(unobservedClock{zapcore.DefaultClock}))
+	return log.WithOptions(zap.WithClock(peekingClock{zapcore.DefaultClock}))
 }
 
-type unobservedClock struct{ zapcore.Clock }
+type peekingClock struct{ zapcore.Clock }
 
-func (c unobservedClock) Now() time.Time { return hosted.Peek(c.Clock.Now) }
+func (c peekingClock) Now() time.Time { return hosted.Peek(c.Clock.Now) }

@@ -8,8 +8,8 @@
 //
 // A trace must not change the lead. So the readings of the garbage collector, which runs more often in a traced
 // program, do not count, and neither do those in [HostUnobserved]. The monotonic clock of a program with actors has no
-// lead at all: the program computes its timers from it, and the library of an earlier release reads it more often if it
-// is traced.
+// lead at all: the program computes its timers from it, and the library of an earlier release counts the readings of
+// its tracer among its own.
 //
 // The file clock.go in package wasi has the rules for WebAssembly.
 
