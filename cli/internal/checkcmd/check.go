@@ -110,7 +110,7 @@ func resultsWithoutOperations(out *testbench.Outcome) checker.Results {
 	results := testbench.Judge(out.Options, testbench.Run{}, report.Meta{}).Results
 	results.Valid = checker.Unknown
 	results.Net = nil // The messages of the setup have not been counted.
-	results.Unjudged = setting.Flags(out.Err).Error()
+	results.Unjudged = ending.Brief(setting.Flags(out.Err).Error())
 	return results
 }
 
