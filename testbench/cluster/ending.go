@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/lazy"
+	"eddy/internal/alike"
 	"eddy/internal/text/crash"
 )
 
@@ -94,26 +94,7 @@ func (f failure) matches(node, what string) bool {
 	if known[0] != lines[0] && known[0] != strings.ReplaceAll(lines[0], node, f.nodes[0]) {
 		return false
 	}
-	return exitReason(known[1:]) == exitReason(lines[1:])
-}
-
-var (
-	numbers = lazy.Regexp(`0x[0-9a-f]+|[0-9]+`)
-	// sourceLine matches a FILE:LINE in the reason for an exit. The name of a script may have no extension.
-	sourceLine = lazy.Regexp(`\w+\.[a-z]+:\d+|, at \S+:\d+$|:\d+:in `)
-)
-
-// exitReason returns the reason for an exit without the parts that vary between nodes: numbers such as timestamps, and
-// the end of a long line, which may have been shortened at another position. It keeps the positions in the source.
-func exitReason(stderr []string) string {
-	const comparedBytes = 100
-	reason := crash.Reason(stderr)
-	positions := sourceLine().FindAllString(reason, -1)
-	reason = numbers().ReplaceAllString(reason, "0")
-	if strings.Contains(reason, " bytes omitted]") {
-		reason = reason[:min(len(reason), comparedBytes)]
-	}
-	return reason + strings.Join(positions, " ")
+	return alike.Errors(crash.Reason(known[1:]), crash.Reason(lines[1:]))
 }
 
 func (e *ending) Err() (err error) {

@@ -3,6 +3,7 @@ package cluster
 import (
 	"slices"
 
+	"eddy/internal/alike"
 	"eddy/internal/text/crash"
 	"eddy/internal/text/logline"
 )
@@ -35,7 +36,7 @@ func (n *Node) stderrIfSilent() []string {
 	var distinct []string
 	seen := make(map[string]bool)
 	for _, line := range slices.Backward(crash.Condense(port.LastStderr())) {
-		form := numbers().ReplaceAllString(line, "0")
+		form := alike.WithoutNumbers(line)
 		if !seen[form] {
 			seen[form] = true
 			distinct = append(distinct, line)

@@ -1,0 +1,50 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"eddy/internal/alike"
+	"eddy/internal/text/crash"
+	"eddy/workload/checker"
+)
+
+// foldExits returns the failures of nodes, starting with the earliest. Of the exits with the same error, it keeps only
+// the earliest, whose text then names the other nodes.
+func foldExits(failures []checker.Problem) (folded []checker.Problem) {
+	type failure struct {
+		checker.Problem
+		error string // empty unless the node exited with an error in its log
+	}
+	var all []failure
+	for _, p := range failures {
+		f := failure{Problem: p}
+		if p.Kind == checker.Exit {
+			f.error = crash.Error(p.Stderr)
+		}
+		all = append(all, f)
+	}
+	slices.SortStableFunc(all, func(a, b failure) int { return cmp.Compare(a.First, b.First) })
+
+	sameError := func(a, b failure) bool { return a.error != "" && alike.Errors(a.error, b.error) }
+	for group := range alike.Groups(all, sameError) {
+		var nodes []string
+		for _, f := range group {
+			nodes = append(nodes, f.Node)
+			nodes = append(nodes, f.Others...)
+		}
+
+		earliest := group[0].Problem
+		if len(group) > 1 {
+			when := "at"
+			if earliest.AfterFirst {
+				when = "some time after"
+			}
+			earliest.Text += fmt.Sprintf(" The same error ended %s; %s was the earliest, %s %s.",
+				alike.Names(nodes), earliest.Node, when, Seconds(earliest.First))
+		}
+		folded = append(folded, earliest)
+	}
+	return folded
+}

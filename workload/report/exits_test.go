@@ -1,0 +1,50 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/workload/checker"
+)
+
+// panicked returns the exit of a node whose index was out of range in the given line of its source.
+func panicked(node string, at time.Duration, index, line int) checker.Problem {
+	return checker.Problem{Node: node, Kind: checker.Exit, Text: "exited.", First: at, Stderr: []string{
+		fmt.Sprintf("panic: index out of range [%d]", index),
+		"goroutine 1 [running]:",
+		"main.add()",
+		fmt.Sprintf("\t/src/main.go:%d +0x1", line),
+	}}
+}
+
+func TestNodesWithTheSamePanicShareTheEntryOfTheEarliest(t *testing.T) {
+	silent := func(node string) checker.Problem {
+		return checker.Problem{Node: node, Kind: checker.Exit, Text: "exited.", First: 5 * time.Second}
+	}
+	merged := panicked("n3", 3*time.Second, 9, 54)
+	merged.Others = []string{"n4"}
+
+	var got []string
+	for _, p := range foldExits([]checker.Problem{
+		panicked("n0", 2*time.Second, 7, 54),
+		panicked("n1", 4*time.Second, 7, 61),
+		panicked("n2", 1*time.Second, 8, 54),
+		merged,
+		silent("n5"),
+		silent("n6"),
+	}) {
+		got = append(got, p.Node+" "+p.Text)
+	}
+
+	want := []string{
+		"n2 exited. The same error ended n0, n2..n4; n2 was the earliest, at 1.000 s.",
+		"n1 exited.",
+		"n5 exited.",
+		"n6 exited.",
+	}
+	if strings.Join(got, "\n") != strings.Join(want, "\n") {
+		t.Errorf("the entries are %q, want %q", got, want)
+	}
+}
