@@ -190,7 +190,7 @@ func TestNodeThatHasExitedLearnsNothing(t *testing.T) {
 	// Release 8eb4ee9d stored an earlier time, and the other engines store the exact one.
 	dirs := []string{original}
 	for _, exit := range []string{`"first_ns":1,"after_first":true`, `"first_ns":349000000`} {
-		dir, remove, err := rundir.WithEddyFiles(eddy, original, false)
+		dir, remove, err := rundir.WithEddyFiles(eddy, original, rundir.Records)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -163,7 +163,7 @@ func TestValueThatIsLearnedAgainWasNotDelayed(t *testing.T) {
 	out := eddytest.Output(t, "trace --follow 7", dir)
 	eddytest.ExpectMatches(t, out, `n1 had it at 1\.\d+ s, and got it again from n\d at [4-9]\.\d+ s, after a restart \(2\.000 s n1 killed`)
 	eddytest.ExpectNone(t, out, `(took|held it for) [\d.]+ s|took 0 | 0 passed`)
-	eddytest.ExpectMatches(t, eddytest.Output(t, "trace", dir), `What stands out 1 of 6 operations got no result value 8 took [^v]* actor of`)
+	eddytest.ExpectMatches(t, eddytest.Output(t, "trace", dir), `What stands out 1 of 6 operations got no result value 8 took [^v]* Faults 2`)
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --follow 7 --json", dir), `"at_s": ?1\b`)
 
 	listing := eddytest.Output(t, "trace --type fault", dir)

@@ -46,7 +46,7 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 
 	p.strictFindings(r)
 	p.warnings(r, meta.Warnings, meta.NodeOf)
-	p.problems("Node failures", failures)
+	p.problems("Node failures", foldExits(failures))
 	p.problems("Protocol violations", protocol)
 	if !meta.Interrupted {
 		p.witnesses(r, meta.NodeOf)
@@ -208,8 +208,7 @@ func (p *Page) headline(r checker.Results, meta Meta) {
 	case meta.Interrupted:
 		p.Line(p.doubt("INTERRUPTED") + ": no verdict, because the test did not finish")
 	default:
-		verdict := p.verdict(r.Valid, strings.ToUpper(r.Valid.String()))
-		p.Line(verdict + ": " + Reasons(r) + beyond(r) + p.reservation(r))
+		p.verdictLine(r)
 	}
 
 	run := subject(meta)
@@ -220,6 +219,23 @@ func (p *Page) headline(r checker.Results, meta Meta) {
 		run += ", " + meta.flagLine()
 	}
 	p.Line(p.Faint(run))
+}
+
+// verdictLine writes the verdict of a finished run with its reasons.
+func (p *Page) verdictLine(r checker.Results) {
+	verdict := p.verdict(r.Valid, strings.ToUpper(r.Valid.String()))
+	p.Line(verdict + ": " + Reasons(r) + beyond(r) + p.reservation(r))
+}
+
+// Conclusion writes the verdict of a finished run and its cause, in the words of the full report. It returns an error
+// only if writing to w fails.
+func Conclusion(w io.Writer, r checker.Results) error {
+	p := newPage(w)
+	p.verdictLine(r)
+	if r.Cause != "" {
+		p.Paragraph(p.strong("cause")+": ", "cause: ", r.Cause, "  ")
+	}
+	return p.write(w)
 }
 
 // reservation returns a clause to append to a verdict that may be wrong. Otherwise it returns "".
@@ -503,8 +519,7 @@ func (p *Page) problem(problem checker.Problem) {
 		p.Line("      " + ClipRunes(OneLine(line), 2*stderrRunesMax)) // A line about a lock names two positions.
 	}
 
-	// The text of a suspected exit already quotes the log, and there may be one such problem for each node.
-	if problem.Suspected || len(problem.Stderr) == 0 {
+	if len(problem.Stderr) == 0 {
 		return
 	}
 	p.Line("      last lines on stderr:")

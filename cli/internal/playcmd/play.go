@@ -225,7 +225,7 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (Opened, erro
 		return Opened{}, fmt.Errorf("--%s cannot be used with %s: a stored run keeps its own flags", given, dir)
 	}
 
-	files, remove, err := rundir.WithEddyFiles(c.program, dir, true)
+	files, remove, err := rundir.WithEddyFiles(c.program, dir, rundir.Page)
 	if err != nil {
 		return Opened{}, err
 	}

@@ -85,11 +85,25 @@ func AddCause(run *storedrun.Run, out *testbench.Outcome) (follow string) {
 	return follow
 }
 
-// Convert writes Eddy's files for a run in Maelstrom's store, with Maelstrom's verdict. They are in the outcome's
-// directory, unless the error says why there are none. Finding the cause takes time, and only the pages show it.
-func Convert(run *storedrun.Run, withCause bool) (testbench.Outcome, error) {
-	out := run.Judge(storedrun.ListedVerdict)
-	if withCause {
+// A View selects the results with which a run in Maelstrom's store is converted. Finding the cause takes time, so only
+// the views that show it ask for it.
+type View struct {
+	rule     storedrun.Rule
+	hasCause bool
+}
+
+// These are the views of a run.
+var (
+	Records = View{rule: storedrun.ListedVerdict}                 // shows no cause
+	Page    = View{rule: storedrun.ListedVerdict, hasCause: true} // agrees with the list of runs
+	Report  = View{rule: storedrun.EddysVerdict, hasCause: true}  // agrees with eddy check
+)
+
+// Convert writes Eddy's files for a run in Maelstrom's store. They are in the outcome's directory, unless the error
+// says why there are none.
+func Convert(run *storedrun.Run, view View) (testbench.Outcome, error) {
+	out := run.Judge(view.rule)
+	if view.hasCause {
 		AddCause(run, &out)
 	}
 	run.Keep(&out)
@@ -103,7 +117,7 @@ func Convert(run *storedrun.Run, withCause bool) (testbench.Outcome, error) {
 
 // WithEddyFiles returns a directory that holds Eddy's files for the run in dir. This is usually dir itself. A run that
 // was started directly with Maelstrom is converted into a temporary directory, which remove deletes.
-func WithEddyFiles(p *program.Program, dir string, withCause bool) (files string, remove func(), err error) {
+func WithEddyFiles(p *program.Program, dir string, view View) (files string, remove func(), err error) {
 	if !storedrun.IsForeign(dir) {
 		return dir, func() {}, nil
 	}
@@ -113,7 +127,7 @@ func WithEddyFiles(p *program.Program, dir string, withCause bool) (files string
 		return "", nil, err
 	}
 
-	out, err := Convert(run, withCause)
+	out, err := Convert(run, view)
 	if err != nil {
 		run.Close()
 		return "", nil, err
@@ -127,11 +141,11 @@ func WithEddyFiles(p *program.Program, dir string, withCause bool) (files string
 
 // OpenTrace is like [trace.Open], but also reads the history and the messages of a run in Maelstrom's own store. The
 // caller must call release when it has finished reading.
-func OpenTrace(p *program.Program, withCause bool, paths ...string) (run *trace.Run, release func(), err error) {
+func OpenTrace(p *program.Program, view View, paths ...string) (run *trace.Run, release func(), err error) {
 	release = func() {}
 	if len(paths) == 1 {
 		command.Warn(storedrun.EndingWarnings(paths[0]))
-		files, remove, err := WithEddyFiles(p, paths[0], withCause)
+		files, remove, err := WithEddyFiles(p, paths[0], view)
 		if err != nil {
 			fmt.Fprintf(os.Stderr, "warning: Only the node logs are shown. %s.\n", report.OneLine(err.Error()))
 		} else {

@@ -110,7 +110,7 @@ func (c *Server) imported(entry stored.Entry) (dir string) {
 	}
 	run.Target = filepath.Join(parent, filepath.FromSlash(entry.Name))
 
-	out, err := rundir.Convert(run, true)
+	out, err := rundir.Convert(run, rundir.Page)
 	if err != nil {
 		return ""
 	}

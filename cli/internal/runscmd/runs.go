@@ -202,7 +202,7 @@ func (c *runsCommand) entryOf(dir string) stored.Entry {
 		return entry
 	}
 
-	files, remove, err := rundir.WithEddyFiles(c.program, dir, false)
+	files, remove, err := rundir.WithEddyFiles(c.program, dir, rundir.Records)
 	if err != nil {
 		command.Warn([]string{report.OneLine(err.Error()) + "."})
 		return entry

@@ -9,11 +9,42 @@ import (
 	"path/filepath"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
+	"eddy/internal/storedrun/ending"
 	"eddy/internal/text/redact"
 	"eddy/testbench/explain/overview"
 	"eddy/testbench/stored"
 	"eddy/trace"
+	"eddy/workload/checker"
+	"eddy/workload/report"
 )
+
+// runSummary prints the summary of a run that was opened from args. It calls warn when it has read the logs.
+func (c *traceCommand) runSummary(to io.Writer, run *trace.Run, args []string, warn func()) error {
+	s, err := overview.Summarise(run)
+	warn()
+	if err != nil {
+		return err
+	}
+
+	s.Error = ending.Brief(ending.Of(run.Dir).Error)
+	s.Results = c.resultsOf(run)
+	return command.Print(to, c.json, namedSummary{nameRun(args, run), s})
+}
+
+// resultsOf returns the results from which the run's report was printed, or nil if the run has no verdict.
+func (c *traceCommand) resultsOf(run *trace.Run) *checker.Results {
+	if run.Dir == "" {
+		return nil
+	}
+
+	// Logs whose results are missing or damaged still have a summary.
+	results, err := stored.Results(run.Dir, c.program.Workloads)
+	if err != nil || results.Interrupted {
+		return nil
+	}
+	return &results
+}
 
 // runName identifies the run that eddy trace has read, which may be older than the last one that the user has seen.
 type runName struct {
@@ -49,13 +80,19 @@ func nameRun(paths []string, run *trace.Run) runName {
 // pathsNamed is the number of log files that the heading of a summary lists.
 const pathsNamed = 3
 
-// namedSummary is a summary that begins with the name of its run.
+// namedSummary is a summary that begins with the conclusion of its run's report, and with the name of the run.
 type namedSummary struct {
 	Run runName `json:"run"`
 	*overview.Summary
 }
 
 func (s namedSummary) WriteText(w io.Writer) error {
+	if s.Results != nil {
+		if err := report.Conclusion(w, *s.Results); err != nil {
+			return err
+		}
+	}
+
 	paths := s.Run.Paths
 	heading := "Run: " + cmdline.Shell(paths[:min(len(paths), pathsNamed)])
 	if len(paths) > pathsNamed {

@@ -11,7 +11,7 @@ import (
 	"eddy/internal/test/eddytest"
 )
 
-func TestSummaryBeginsByNamingItsRun(t *testing.T) {
+func TestSummaryBeginsWithTheVerdictAndTheNameOfItsRun(t *testing.T) {
 	t.Parallel()
 	store := t.TempDir()
 	args := append(strings.Fields("sim echo --node-count 1 --time-limit 1 --seed 1 --trace full --store"), store)
@@ -22,7 +22,8 @@ func TestSummaryBeginsByNamingItsRun(t *testing.T) {
 	}
 
 	summary := eddytest.Output(t, "trace --store", store)
-	want := "Run: " + cmdline.Shell([]string{dir}) + "\nMade by: " + cmdline.Shell(args) + "\n"
+	want := "VALID: every reply echoed its request\n" +
+		"Run: " + cmdline.Shell([]string{dir}) + "\nMade by: " + cmdline.Shell(args) + "\n"
 	if !strings.HasPrefix(summary, want) {
 		t.Errorf("the summary does not begin with %q:\n%s", want, summary)
 	}
@@ -42,6 +43,84 @@ func TestSummaryBeginsByNamingItsRun(t *testing.T) {
 	summary = eddytest.Output(t, "trace", log)
 	if want := "Run: " + cmdline.Shell([]string{log}) + "\n"; !strings.HasPrefix(summary, want) {
 		t.Errorf("the summary of a log does not begin with %q:\n%s", want, summary)
+	}
+}
+
+// section returns the lines of a text from the first that begins with heading up to the next empty one.
+func section(t *testing.T, text, heading string) []string {
+	t.Helper()
+	start := strings.Index(text, "\n"+heading)
+	if start < 0 {
+		t.Fatalf("no line begins with %q:\n%s", heading, text)
+	}
+	lines, _, _ := strings.Cut(text[start+1:], "\n\n")
+	return strings.Split(lines, "\n")
+}
+
+func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+func TestSummaryOfAnInvalidRunHasTheVerdictAndTheCauseOfItsReport(t *testing.T) {
+	t.Parallel()
+	const lossy = " --node-count 3 --rate 10 --time-limit 5 --stalls off --no-actor-checks "
+	for name, command := range map[string]string{
+		"wrong sum":  "sim g-counter --nemesis loss --seed 1" + lossy + "-- --strategy seq-kv --bug retry-adds-again",
+		"lost value": "sim broadcast --nemesis partition --nemesis-interval 2 --latency 50 --seed 2" + lossy + "-- --bug gives-up",
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			store := t.TempDir()
+			report, _, _ := eddytest.Run(t, cmdline.With(strings.Fields(command), "--store", store)...)
+			verdict := section(t, report, "INVALID: ")[0]
+			explanation := section(t, report, "  What went wrong first")[1:]
+			cause, _, _ := strings.Cut(oneLine(strings.Join(explanation, " ")), " trace --follow")
+			cause = cause[:strings.LastIndex(cause, ".")+1] // The name of the program precedes the command.
+
+			summary := eddytest.Output(t, "trace --store", store)
+			if want := oneLine(verdict + " cause: " + cause); !strings.HasPrefix(oneLine(summary), want) {
+				t.Errorf("the summary does not begin with %q:\n%s", want, summary)
+			}
+			eddytest.ExpectNone(t, summary, `What stands out nothing|does not show why|value \d+ is missing on n\d: `)
+		})
+	}
+}
+
+func TestSummaryOfChallenge3dFitsAScreen(t *testing.T) {
+	t.Parallel()
+	const screenLines = 50
+
+	// With a service time, the summary has a table of handlers, as it does for processes.
+	store := t.TempDir()
+	eddytest.Output(t, "sim broadcast --challenge 3d --time-limit 5 --seed 1 --service-time 50us --trace full --store", store)
+	summary := eddytest.Output(t, "trace --store", store)
+	if lines := strings.Count(summary, "\n"); lines > screenLines {
+		t.Errorf("the summary has %d lines, want at most %d:\n%s", lines, screenLines, summary)
+	}
+
+	var rows []string
+	for _, line := range section(t, summary, "  node ")[1:] {
+		rows = append(rows, strings.Fields(line)[0])
+	}
+	if want := []string{"n0", "n1..n24"}; !slices.Equal(rows, want) {
+		t.Errorf("the table of nodes has the rows %q, want %q:\n%s", rows, want, summary)
+	}
+
+	var decoded struct{ Nodes []struct{ Node string } }
+	if err := json.Unmarshal([]byte(eddytest.Output(t, "trace --json --store", store)), &decoded); err != nil {
+		t.Fatal(err)
+	}
+	if len(decoded.Nodes) != 25 {
+		t.Errorf("the JSON has %d nodes, want all 25", len(decoded.Nodes))
+	}
+}
+
+func TestRestartedNodeKeepsItsOwnRow(t *testing.T) {
+	t.Parallel()
+	_, dir := eddytest.ScriptedRun(t, "broadcast --node-count 5 --trace full", "2s kill n3; 2.1s restart n3")
+	summary := eddytest.Output(t, "trace", dir)
+
+	hasOwnRow := func(line string) bool { return strings.Fields(line)[0] == "n3" }
+	if !slices.ContainsFunc(section(t, summary, "  node "), hasOwnRow) {
+		t.Errorf("n3 has no row of its own:\n%s", summary)
 	}
 }
 

@@ -28,7 +28,6 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/internal/storedrun"
-	"eddy/internal/storedrun/ending"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
 	"eddy/internal/text/redact"
@@ -252,7 +251,7 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	}
 
 	shown.Show("reading " + strings.Join(args, ", "))
-	run, release, err := rundir.OpenTrace(c.program, c.html != "", args...)
+	run, release, err := rundir.OpenTrace(c.program, c.view(), args...)
 	if err != nil {
 		return explainMissingLatest(err, args)
 	}
@@ -262,6 +261,20 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	}
 	return c.showRun(to, shown, run, args)
 }
+
+// view returns the results that the selected output needs.
+func (c *traceCommand) view() rundir.View {
+	isSummary := !c.isExport() && c.slowest == 0 && c.follow == "" && c.filter.Any()
+	switch {
+	case c.html != "":
+		return rundir.Page
+	case isSummary && !c.json:
+		return rundir.Report
+	}
+	return rundir.Records
+}
+
+func (c *traceCommand) isExport() bool { return c.sql+c.db+c.otlp+c.html+c.perfetto != "" }
 
 // runState implements --state.
 func (c *traceCommand) runState(to io.Writer, args []string) error {
@@ -291,9 +304,8 @@ func (c *traceCommand) showRun(to io.Writer, shown *progress.Line, run *trace.Ru
 	}
 
 	// The summary and --follow find the gaps in the logs while they read them, so they warn afterwards.
-	isExport := c.sql+c.db+c.otlp+c.html+c.perfetto != ""
 	isListing := c.follow == "" && !c.filter.Any()
-	if isExport || c.slowest > 0 || isListing {
+	if c.isExport() || c.slowest > 0 || isListing {
 		warn()
 	}
 
@@ -327,14 +339,7 @@ func (c *traceCommand) showRun(to io.Writer, shown *progress.Line, run *trace.Ru
 		}
 		return err
 	}
-
-	s, err := overview.Summarise(run)
-	warn()
-	if err != nil {
-		return err
-	}
-	s.Error = ending.Brief(ending.Of(run.Dir).Error)
-	return command.Print(to, c.json, namedSummary{nameRun(args, run), s})
+	return c.runSummary(to, run, args, warn)
 }
 
 // checkEvents rejects values of --event that are neither a kind of record nor the message of a log line in the run.
@@ -476,7 +481,7 @@ func (c *traceCommand) runDiff(to io.Writer, args []string) error {
 
 	var runs [2]*trace.Run
 	for i, path := range args {
-		run, release, err := rundir.OpenTrace(c.program, false, path)
+		run, release, err := rundir.OpenTrace(c.program, rundir.Records, path)
 		if err != nil {
 			return err
 		}

@@ -58,6 +58,8 @@ func busier(a, b *ActorSummary) bool {
 	return cmp.Or(cmp.Compare(a.Busy, b.Busy), cmp.Compare(a.WaitP99, b.WaitP99)) > 0
 }
 
+func (s *Summary) hasBottleneck() bool { return s.Busiest != nil && isBottleneck(s.Busiest) }
+
 // bottleneck returns a sentence that names the bottleneck, or says that there is none.
 func (s *Summary) bottleneck() string {
 	a := s.Busiest

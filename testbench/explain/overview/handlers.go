@@ -118,7 +118,7 @@ func (s *Summary) handlerTable(p *timeline.Printer) {
 	}
 
 	rows := [][]string{{"actor and message type", "under load", "time", "of actor", "took p50", "p99", "max"}}
-	for _, h := range s.Handlers[:min(len(s.Handlers), 2*standOut)] {
+	for _, h := range s.Handlers[:min(len(s.Handlers), standOut)] {
 		if h.Share == 0 {
 			break
 		}
@@ -128,6 +128,6 @@ func (s *Summary) handlerTable(p *timeline.Printer) {
 		})
 	}
 
-	p.Table(rows)
 	p.Line("")
+	p.Table(rows)
 }

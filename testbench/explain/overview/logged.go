@@ -1,11 +1,13 @@
 package overview
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"eddy/internal/actorkit/describe"
+	"eddy/internal/alike"
 	"eddy/internal/faults"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
@@ -88,32 +90,58 @@ func (l *logLines) addTo(s *Summary, traced bool) {
 	slices.SortStableFunc(s.otherLines, loggroup.CompareCounts)
 }
 
-// loggedLines writes the number of warnings and errors, and some of their kinds. Errors come first, so that no number
+// loggedLines returns the number of warnings and errors, and some of their kinds. Errors come first, so that no number
 // of warnings hides them.
-func (s *Summary) loggedLines(p *timeline.Printer) {
-	if len(s.problems) == 0 {
-		return
+func (s *Summary) loggedLines() []string {
+	kinds := slices.DeleteFunc(slices.Clone(s.problems), s.repeatsCrashes)
+	if len(kinds) == 0 {
+		return nil
 	}
 
-	firstWarning := slices.IndexFunc(s.problems, func(kind *loggroup.Kind) bool { return kind.Level == logline.Warn })
-	if firstWarning < 0 {
-		firstWarning = len(s.problems)
-	}
-	errors := s.problems[:firstWarning]
-	warnings := s.problems[firstWarning:]
-	p.Line("  the logs have %s and %s:",
-		report.Plural(total(warnings), "warning", "warnings"), report.Plural(total(errors), "error", "errors"))
+	errors, warnings := splitByLevel(s.problems)
+	lines := []string{fmt.Sprintf("the logs have %s and %s:",
+		report.Plural(total(warnings), "warning", "warnings"), report.Plural(total(errors), "error", "errors"))}
 
+	errors, warnings = splitByLevel(kinds)
 	errors = loggroup.Select(errors, standOut)
 	warnings = loggroup.Select(warnings, max(standOut-len(errors), warningsShownMin))
 	for _, kind := range slices.Concat(errors, warnings) {
-		p.Line("    %s: %s (%s%s)", kind.Level, exampleOf(kind), countOf(kind), since(kind.First))
+		lines = append(lines, fmt.Sprintf("  %s: %s (%s%s)", kind.Level, exampleOf(kind), countOf(kind), since(kind.First)))
 	}
 
-	if more := len(s.problems) - len(errors) - len(warnings); more > 0 {
-		p.Line("    and %s", report.Plural(more, "other message", "other messages"))
+	if more := len(kinds) - len(errors) - len(warnings); more > 0 {
+		lines = append(lines, "  and "+report.Plural(more, "other message", "other messages"))
 	}
-	p.Line("    --level warn lists the lines.")
+	return append(lines, "  --level warn lists the lines.")
+}
+
+// splitByLevel divides kinds, which are ordered by descending level, into errors and warnings.
+func splitByLevel(kinds []*loggroup.Kind) (errors, warnings []*loggroup.Kind) {
+	firstWarning := slices.IndexFunc(kinds, func(kind *loggroup.Kind) bool { return kind.Level == logline.Warn })
+	if firstWarning < 0 {
+		return kinds, nil
+	}
+	return kinds[:firstWarning], kinds[firstWarning:]
+}
+
+// repeatsCrashes reports whether each line of a kind is the error with which its node exited. The summary has then
+// listed it already.
+func (s *Summary) repeatsCrashes(kind *loggroup.Kind) bool {
+	nodes := kind.Nodes()
+	if kind.Level <= logline.Warn || kind.IsRest || kind.Count > len(nodes) {
+		return false
+	}
+
+	text := alike.WithoutNumbers(kind.Examples[0].Text)
+	for _, node := range nodes {
+		isListed := func(f trace.Failure) bool {
+			return f.Node == node && strings.Contains(alike.WithoutNumbers(f.Text), text)
+		}
+		if !slices.ContainsFunc(s.Crashes, isListed) {
+			return false
+		}
+	}
+	return true
 }
 
 // commonestLines writes the commonest kinds of the other lines, and how to list them all.

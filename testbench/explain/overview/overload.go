@@ -46,24 +46,24 @@ func (c *counting) addReply(node, dest string, body []byte) {
 	}
 }
 
-// overloadLine writes a line about the rejections, if there are any. The tables that follow cannot show them, because
-// rejected requests reach no actor.
-func (s *Summary) overloadLine(p *timeline.Printer) {
+// overloadLines describes the rejections, if there are any. The tables cannot show them, because rejected requests
+// reach no actor.
+func (s *Summary) overloadLines() []string {
 	var total int64
 	for _, n := range s.Nodes {
 		total += n.Rejected
 	}
 	if total == 0 {
-		return
+		return nil
 	}
 
 	most := slices.MaxFunc(s.Nodes, func(a, b NodeSummary) int { return cmp.Compare(a.Rejected, b.Rejected) })
-	p.Line("")
-	p.Line("Overloaded nodes rejected %s before any actor received them; %s rejected %s.",
-		report.Plural(int(total), "request", "requests"), most.Node, grouped(most.Rejected))
+	lines := []string{fmt.Sprintf("Overloaded nodes rejected %s before any actor received them; %s rejected %s.",
+		report.Plural(int(total), "request", "requests"), most.Node, grouped(most.Rejected))}
 	if s.overloadCause != (overload.Cause{}) {
-		p.Line("The most frequent reason: %s.", report.ClipRunes(s.overloadCause.String(), 160))
+		lines = append(lines, "  The most frequent reason: "+report.ClipRunes(s.overloadCause.String(), 160)+".")
 	}
+	return lines
 }
 
 // longestInputWait returns a clause about the node whose input waited longest, or "" if none waited long. Mailboxes

@@ -11,6 +11,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/histogram"
+	"eddy/internal/alike"
 	"eddy/internal/model"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/timeline"
@@ -211,41 +212,71 @@ func (r Requests) failed() int64 {
 	return n
 }
 
+// isLike reports whether two groups of requests to different nodes can share a row.
+func (r Requests) isLike(other Requests) bool {
+	sameKind := r.Type == other.Type && areNodes(r.Dest, other.Dest)
+	sameCounts := alike.Counts(r.Sent, other.Sent) && alike.Failures(r.Retransmitted, other.Retransmitted)
+	sameLosses := alike.Failures(r.TimedOut, other.TimedOut) && alike.Failures(r.Unanswered, other.Unanswered)
+	sameErrors := maps.EqualFunc(r.Errors, other.Errors, alike.Failures)
+	sameLatency := r.hasReplies() == other.hasReplies() && alike.Times(r.P50, other.P50)
+	return sameKind && sameCounts && sameLosses && sameErrors && sameLatency
+}
+
+func (r Requests) hasReplies() bool { return r.Unanswered < r.Sent }
+
 func (s *Summary) requestTable(p *timeline.Printer) {
 	if len(s.Requests) == 0 {
 		return
 	}
 
-	p.Line("")
-	p.Line("Requests that the nodes sent")
+	groups, rest := firstGroups(s.Requests, Requests.isLike, 2*standOut)
 	rows := [][]string{{"to", "type", "sent", "latency p50", "p99", "max", "timed out", "no reply", "errors"}}
-	for _, r := range s.Requests[:min(len(s.Requests), 2*standOut)] {
-		var codes []string
-		for _, code := range slices.SortedFunc(maps.Keys(r.Errors), trace.CompareNames) {
-			codes = append(codes, fmt.Sprintf("%s with code %s", grouped(r.Errors[code]), report.Clip(code)))
-		}
-
-		latencies := []string{timeline.Short(r.P50), timeline.Short(r.P99), timeline.Short(r.Max)}
-		if r.Unanswered == r.Sent {
-			latencies = []string{"-", "-", "-"}
-		}
-		sent := grouped(r.Sent)
-		if r.Retransmitted > 0 {
-			sent += " + " + grouped(r.Retransmitted) + " retransmitted"
-		}
-
-		outcomes := []string{count(r.TimedOut), count(r.Unanswered), cmp.Or(strings.Join(codes, ", "), "-")}
-		rows = append(rows, slices.Concat([]string{r.Dest, r.Type, sent}, latencies, outcomes))
+	for _, group := range groups {
+		rows = append(rows, requestRow(group))
 	}
 
+	p.Line("")
+	p.Line("Requests that the nodes sent")
 	p.Table(rows)
-	if more := len(s.Requests) - 2*standOut; more > 0 {
-		p.Line("  and %s; --json has all of them", report.Plural(more, "more row", "more rows"))
+	if rest > 0 {
+		p.Line("  and %s; --json has all of them", report.Plural(rest, "more row", "more rows"))
 	}
 }
 
-// timeoutLine writes a line about the calls to other nodes that timed out, if there are any.
-func (s *Summary) timeoutLine(p *timeline.Printer) {
+// requestRow returns the cells for some groups of requests that are alike.
+func requestRow(group []Requests) []string {
+	first := group[0]
+	sent := rangeOf(group, grouped, func(r Requests) int64 { return r.Sent })
+	if first.Retransmitted > 0 {
+		sent += " + " + rangeOf(group, grouped, func(r Requests) int64 { return r.Retransmitted }) + " retransmitted"
+	}
+
+	latencies := []string{"-", "-", "-"}
+	if first.hasReplies() {
+		latencies = []string{
+			rangeOf(group, timeline.Short, func(r Requests) time.Duration { return r.P50 }),
+			rangeOf(group, timeline.Short, func(r Requests) time.Duration { return r.P99 }),
+			rangeOf(group, timeline.Short, func(r Requests) time.Duration { return r.Max }),
+		}
+	}
+
+	var codes []string
+	for _, code := range slices.SortedFunc(maps.Keys(first.Errors), trace.CompareNames) {
+		replies := rangeOf(group, grouped, func(r Requests) int64 { return r.Errors[code] })
+		codes = append(codes, replies+" with code "+report.Clip(code))
+	}
+
+	outcomes := []string{
+		rangeOf(group, count, func(r Requests) int64 { return r.TimedOut }),
+		rangeOf(group, count, func(r Requests) int64 { return r.Unanswered }),
+		cmp.Or(strings.Join(codes, ", "), "-"),
+	}
+	receivers := namesOf(group, func(r Requests) string { return r.Dest })
+	return slices.Concat([]string{receivers, first.Type, sent}, latencies, outcomes)
+}
+
+// timeoutLines describes the calls to other nodes that timed out, if there are any.
+func (s *Summary) timeoutLines() []string {
 	var total, late int64
 	var most Requests
 	for _, r := range s.Requests {
@@ -256,18 +287,19 @@ func (s *Summary) timeoutLine(p *timeline.Printer) {
 		}
 	}
 	if total == 0 {
-		return
+		return nil
 	}
 
-	p.Line("  %s timed out, including %s of the %s of type %s to %s",
-		report.Plural(int(total), "call", "calls"), grouped(most.TimedOut), grouped(most.Sent), most.Type, most.Dest)
+	lines := []string{fmt.Sprintf("%s timed out, including %s of the %s of type %s to %s",
+		report.Plural(int(total), "call", "calls"), grouped(most.TimedOut), grouped(most.Sent), most.Type, most.Dest)}
 	if late > 0 {
-		p.Line("    %s of them got a late reply", grouped(late))
+		lines = append(lines, "  "+grouped(late)+" of them got a late reply")
 	}
+	return lines
 }
 
-// unansweredLine writes a line about the requests without a reply, if there are any.
-func (s *Summary) unansweredLine(p *timeline.Printer) {
+// unansweredLines describes the requests without a reply, if there are any.
+func (s *Summary) unansweredLines() []string {
 	var total int64
 	var most Requests
 	for _, r := range s.Requests {
@@ -277,8 +309,9 @@ func (s *Summary) unansweredLine(p *timeline.Printer) {
 		}
 	}
 
-	if total > 0 {
-		p.Line("  no reply is recorded for %s of the nodes, including %s of type %s to %s",
-			report.Plural(int(total), "request", "requests"), grouped(most.Unanswered), most.Type, most.Dest)
+	if total == 0 {
+		return nil
 	}
+	return []string{fmt.Sprintf("no reply is recorded for %s of the nodes, including %s of type %s to %s",
+		report.Plural(int(total), "request", "requests"), grouped(most.Unanswered), most.Type, most.Dest)}
 }

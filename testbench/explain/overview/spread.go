@@ -25,6 +25,7 @@ func (s *Summary) addValues(m *model.Run, values *model.Items) error {
 		s.Values++
 		if len(item.Missing) > 0 {
 			s.Missed++
+			s.countMissing(item.Value, values.Without(item))
 			if len(s.Missing) < standOut {
 				s.Missing = append(s.Missing, spreadOf(m, values, item))
 			}
@@ -69,6 +70,31 @@ func (s *Summary) addValues(m *model.Run, values *model.Items) error {
 		s.Slowest[i].AtMost = atMost
 	}
 	return nil
+}
+
+// missingValues holds the values that the same nodes are missing.
+type missingValues struct {
+	nodes []string
+	first []string // the first values, as JSON
+	count int
+}
+
+// countMissing adds a value that the given nodes do not have. Only the first groups are kept.
+func (s *Summary) countMissing(value string, nodes []string) {
+	i := slices.IndexFunc(s.missingFrom, func(m missingValues) bool { return slices.Equal(m.nodes, nodes) })
+	if i < 0 && len(s.missingFrom) == standOut {
+		return
+	}
+	if i < 0 {
+		i = len(s.missingFrom)
+		s.missingFrom = append(s.missingFrom, missingValues{nodes: nodes})
+	}
+
+	m := &s.missingFrom[i]
+	m.count++
+	if len(m.first) < standOut {
+		m.first = append(m.first, value)
+	}
 }
 
 // spreadOf describes how one value reached the nodes, including its path to the last of them.

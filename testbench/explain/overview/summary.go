@@ -27,6 +27,7 @@ import (
 	"eddy/testbench/explain/timeline"
 	"eddy/testbench/internal/loggroup"
 	"eddy/trace"
+	"eddy/workload/checker"
 )
 
 // Summary holds the metrics of a run.
@@ -68,6 +69,10 @@ type Summary struct {
 	Crashes  []trace.Failure `json:"crashes,omitempty"` // crashes of whole nodes, from the run's results
 	Error    string          `json:"error,omitempty"`   // why the test could not run, if the caller has set it
 
+	// Results holds the verdict and the cause, if the caller has set it. The text then follows [report.Conclusion], so
+	// it offers no cause of its own, and does not call a failed run unremarkable.
+	Results *checker.Results `json:"-"`
+
 	isUnfinished bool // the run was interrupted, or is still running
 
 	// Handlers breaks down handler time by actor and message type, with the most
@@ -84,6 +89,7 @@ type Summary struct {
 
 	problems       []*loggroup.Kind // the kinds of warning and error, by descending level and then by frequency
 	otherLines     []*loggroup.Kind // the kinds of the other log lines, by frequency
+	missingFrom    []missingValues  // all missing values, by the nodes that do not have them
 	lostBetween    map[string]int64 // like Lost, but without the messages of clients
 	effects        [][]string       // by the index of a fault
 	whyUntraced    string           // see [model.WhyUntraced]

@@ -198,10 +198,10 @@ func TestWarningsAndErrorsStandOutAndShortWaitsDoNot(t *testing.T) {
 		return fmt.Sprintf(`{"level":%q,"time":2000000000,"msg":%q}`+"\n", level, message)
 	}
 	for want, logs := range map[string]map[string]string{
-		"What stands out\n  nothing\n\nThe commonest kinds of log line, with an example of each\n  once on n1: info: ready\n" +
-			"  --event log lists the lines, and --grep searches them.\n": {"n1": record + line("info", "ready")},
-		"What stands out\n  the logs have 3 warnings and 1 error:\n    error: broken (once on n2, from 1.000 s)\n" +
-			"    warn: slow (3 times on n1, n2, from 1.000 s)\n    --level warn lists the lines.\n": {
+		"What stands out\n  nothing\n\n(?s:.*)\nThe commonest kinds of log line, with an example of each\n" +
+			"  once on n1: info: ready\n  --event log lists the lines, and --grep searches them.\n$": {"n1": record + line("info", "ready")},
+		"What stands out\n  the logs have 3 warnings and 1 error:\n    error: broken \\(once on n2, from 1.000 s\\)\n" +
+			"    warn: slow \\(3 times on n1, n2, from 1.000 s\\)\n    --level warn lists the lines.\n\n": {
 			"n1": record + line("warn", "slow") + line("warn", "slow"), "n2": line("WARN", "slow") + line("ERROR", "broken"),
 		},
 	} {
@@ -210,8 +210,11 @@ func TestWarningsAndErrorsStandOutAndShortWaitsDoNot(t *testing.T) {
 			t.Fatal(err)
 		}
 		var text strings.Builder
-		if err := s.WriteText(&text); err != nil || !strings.HasSuffix(text.String(), want) {
-			t.Errorf("%v:\n%s", err, &text)
+		if err := s.WriteText(&text); err != nil {
+			t.Fatal(err)
+		}
+		if !regexp.MustCompile(want).MatchString(text.String()) {
+			t.Errorf("the summary does not match %q:\n%s", want, &text)
 		}
 	}
 }
@@ -378,9 +381,9 @@ func TestPauseOfANodeMakesNoBottleneck(t *testing.T) {
 "time":999000000,"event":"receive","actor":"set","type":"add","id":"c1/1","took_ns":`
 	for want, records := range map[string]map[string]string{
 		`^No actor is a bottleneck: the busiest, n0 set, .* That includes 2.000 s in which a fault had paused n0\.$`: {"n0": handler + "2002000000"},
-		`^The bottleneck is n0 set: .* That includes 2.000 s in which a fault had paused n0\.$`:                      {"n0": handler + "3400000000", "n1": handler + "1"},
-		`^The bottleneck is n2 set`:               {"n0": handler + "2800000000", "n2": handler + "2500000000"},
-		`^The bottleneck is n1 set: .* at p99\.$`: {"n0": handler + "2002000000", "n1": handler + "1500000000"},
+		`^  The bottleneck is n0 set: .* That includes 2.000 s in which a fault had paused n0\.$`:                    {"n0": handler + "3400000000", "n1": handler + "1"},
+		`^  The bottleneck is n2 set`:               {"n0": handler + "2800000000", "n2": handler + "2500000000"},
+		`^  The bottleneck is n1 set: .* at p99\.$`: {"n0": handler + "2002000000", "n1": handler + "1500000000"},
 	} {
 		_, text := summarise(t, withFiles(t, tracetest.Told(t, records, ""), map[string]string{trace.HistoryFile: oneSecondOfLoad + pause}))
 		if !regexp.MustCompile("(?m)" + want).MatchString(text) {

@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"eddy/internal/text/elide"
 	"eddy/workload/report"
@@ -43,7 +44,7 @@ func (p *Printer) Table(rows [][]string) {
 			if i == len(widths) {
 				widths = append(widths, 0)
 			}
-			widths[i] = max(widths[i], len(elide.Name(cell)))
+			widths[i] = max(widths[i], utf8.RuneCountInString(elide.Name(cell)))
 		}
 	}
 
