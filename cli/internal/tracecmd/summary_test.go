@@ -72,8 +72,7 @@ func TestSummaryOfAnInvalidRunHasTheVerdictAndTheCauseOfItsReport(t *testing.T) 
 			report, _, _ := eddytest.Run(t, cmdline.With(strings.Fields(command), "--store", store)...)
 			verdict := section(t, report, "INVALID: ")[0]
 			explanation := section(t, report, "  What went wrong first")[1:]
-			cause, _, _ := strings.Cut(oneLine(strings.Join(explanation, " ")), " trace --follow")
-			cause = cause[:strings.LastIndex(cause, ".")+1] // The name of the program precedes the command.
+			cause := strings.Join(explanation[:len(explanation)-1], " ") // The last line is a command.
 
 			summary := eddytest.Output(t, "trace --store", store)
 			if want := oneLine(verdict + " cause: " + cause); !strings.HasPrefix(oneLine(summary), want) {
