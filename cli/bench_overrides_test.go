@@ -24,9 +24,7 @@ func TestAConfigurationThatLosesValuesDiffers(t *testing.T) {
 	t.Parallel()
 	text, _ := eddytest.Shell(t)("'my tools/eddy' bench broadcast --node-count 3 --time-limit 3 --seeds 2 --nemesis loss --loss-rate 0.6 " +
 		"--vary ack=none,each --quiet -- --strategy flood")
-	if strings.Contains(text, "No difference") || !strings.Contains(text, "Use ack=each. With ack=none, 2 of 2 runs were invalid.") {
-		t.Error(text)
-	}
+	eddytest.ExpectMatches(t, text, `Use ack=each\. It is valid in every run, compared with ack=none, where 2 of 2 runs were invalid\.`)
 }
 
 func TestBenchWarnsOnceOfAFaultThatDoesNotAct(t *testing.T) {

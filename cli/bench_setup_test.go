@@ -48,15 +48,17 @@ func TestTheCommandOfEachRowGivesItsMetrics(t *testing.T) {
 				t.Fatalf("the exit status is %d:\n%s", status, report)
 			}
 
-			eddytest.ExpectNone(t, report, `jitter=|pauses=|same-world=|stalls=`) // These have their usual values.
+			table, _, _ := strings.Cut(report, "\nTo run ")
+			eddytest.ExpectNone(t, table, `jitter=|pauses=|same-world=|stalls=`) // These have their usual values.
 
 			var file struct{ Rows []benchRow }
 			decodeOutput(t, run, "cat rows.json", &file)
 			if len(file.Rows) != c.rows {
 				t.Fatalf("got %d rows, want %d:\n%s", len(file.Rows), c.rows, report)
 			}
-			if !strings.Contains(report, "first row:\n  "+file.Rows[0].Command+"\n") {
-				t.Errorf("the report does not end with %s:\n%s", file.Rows[0].Command, report)
+			namesFirstRow := !strings.Contains(table, "Too few runs to choose") && !strings.Contains(table, "No effect")
+			if got := strings.Contains(report, ":\n  "+file.Rows[0].Command+"\n"); got != namesFirstRow {
+				t.Errorf("the report ends with %s: %t, want %t:\n%s", file.Rows[0].Command, got, namesFirstRow, report)
 			}
 
 			for _, row := range file.Rows {
@@ -130,7 +132,7 @@ func TestBenchShowsTheIntervalThatARowRanWith(t *testing.T) {
 	for _, text := range []string{report, stored} {
 		eddytest.ExpectMatches(t, text,
 			`In all rows, the nodes have ack=cumulative topology=star, and the test has node-count=5 .*latency=100\.`,
-			`strategy interval .*\(nodes\) \(nodes\)`, ` paced 482ms `, ` batch 250ms `)
+			`rank strategy msgs/op .* interval \(nodes\) .* \(nodes\) 1`, ` paced [^a]*baseline [\d. ]+ 482ms 2`, ` batch [\d.± ]+ 250ms `)
 		eddytest.ExpectNone(t, text, `150ms`)
 	}
 	for _, name := range benchFileNames {
@@ -144,11 +146,8 @@ func TestBenchHeadlineNamesTheImpliedSettingsOfTheWinner(t *testing.T) {
 	const bench = "bench broadcast --node-count 5 --rate 100 --time-limit 3 --seeds 4 --quiet "
 	eddytest.ExpectMatches(t, eddytest.Output(t, bench+"--vary strategy=flood,paced,push-pull"),
 		`Use strategy=paced \(ack=cumulative topology=star interval=482ms\)\.`, `In all rows, the test has`,
-		`flood each grid - `, `push-pull - mesh 60ms `)
-
-	// The columns would not fit beside these longer names, so there is a second table.
-	eddytest.ExpectMatches(t, eddytest.Output(t, bench+"--config --strategy=flood --config --strategy=push-pull"),
-		`other settings`, `--strategy=flood ack=each topology=grid`, `--strategy=push-pull topology=mesh interval=60ms`)
+		`rank strategy msgs/op ratio median max bytes/op`, // The settings would not fit too, so they get a second table.
+		`other settings`, `flood ack=each topology=grid`, `push-pull topology=mesh interval=60ms`)
 }
 
 func TestBenchSaysWhoseFlagItVaries(t *testing.T) {
@@ -158,7 +157,7 @@ func TestBenchSaysWhoseFlagItVaries(t *testing.T) {
 	eddytest.ExpectMatches(t, eddytest.Output(t, bench+"--vary topology=star,mesh"),
 		note, `Use topology=star for the nodes\.`, `rank topology .* \(nodes\) `)
 	eddytest.ExpectMatches(t, eddytest.Output(t, bench+"--vary-test topology=line,total -- --topology given"),
-		`best with the test's topology=line\.`, `the nodes have [^,]*topology=given`, `rank topology .* \(test\) `)
+		`Use the test's topology=line\.`, `the nodes have [^,]*topology=given`, `rank topology .* \(test\) `)
 
 	for args, want := range map[string]string{
 		"g-set --vary-test interval=1s,2s":    `this flag is the nodes', not the test's; use --vary interval=1s,2s`,
@@ -193,11 +192,11 @@ func TestAHeadlineBeginsWithAMissedTarget(t *testing.T) {
 	}
 
 	report := bench("--config", "--strategy flood", "--config", "--strategy flood --topology mesh")
-	eddytest.ExpectMatches(t, report, `No configuration meets all targets\. With .* mesh, the cluster misses messages-per-op < 30`)
+	eddytest.ExpectMatches(t, report, `No row is acceptable\. The best, .* mesh, misses messages-per-op < 30`)
 	eddytest.ExpectNone(t, report, `Use `)
 
 	eddytest.ExpectMatches(t, bench("--config", "--strategy flood", "--config", "--strategy batch --interval 2s"),
-		`With --strategy flood, the cluster misses median .* and messages-per-op < 30 with`)
+		`The best, --strategy flood, misses median .* and messages-per-op < 30 with`)
 }
 
 func TestARowIsNotNamedAfterAnOverriddenFlag(t *testing.T) {
@@ -212,7 +211,7 @@ func TestAHeadlineSaysWhichSettingsAreTheTests(t *testing.T) {
 	t.Parallel()
 	const bench = "bench broadcast --seeds 4 --quiet --time-limit 3 --rate 100 "
 	eddytest.ExpectMatches(t, eddytest.Output(t, bench+"--vary-test latency=50,100 --vary interval=100ms,480ms"),
-		`interval=480ms under the test's latency=\d+`)
+		`The test's latency=50: Use interval=480ms\. `, `The test's latency=100: Use interval=480ms\. `)
 	eddytest.ExpectMatches(t, eddytest.Output(t, bench+"--vary topology=star,mesh --vary-test topology=tree4,total"),
 		`topology=star under the test's topology=total`)
 }

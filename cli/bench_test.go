@@ -248,7 +248,7 @@ func TestASearchEndsWithTheCommandOfTheFirstRow(t *testing.T) {
 	run := eddytest.Shell(t)
 	text, status := run("'my tools/eddy' bench broadcast --node-count 5 --latency 50 --rate 50 --time-limit 2 --quiet --seeds 8" +
 		" --vary interval=50ms..1s --vary strategy=batch,flood --goal 'messages-per-op, median < 300ms, lost = 0'")
-	if status != 0 || !strings.Contains(strings.Join(strings.Fields(text), " "), "interval=520ms beats interval=470ms and interval=220ms.") {
+	if status != 0 || !strings.Contains(strings.Join(strings.Fields(text), " "), "Too few runs to choose among interval=520ms and ") {
 		t.Fatalf("exit status %d\n%s", status, text)
 	}
 	lines := strings.Split(strings.TrimSpace(text), "\n")
@@ -289,7 +289,7 @@ func TestVaryTakesTheFlagsOfAnotherProgram(t *testing.T) {
 func TestBenchNamesItsStrategyAndACommandThatRepeatsARow(t *testing.T) {
 	t.Parallel()
 	run := eddytest.Shell(t)
-	text, status := run("'my tools/eddy' bench --challenge 3c --time-limit 3 --vary interval=100ms,482ms --seeds 1 --seed 2 --quiet --json a.json")
+	text, status := run("'my tools/eddy' bench --challenge 3c --time-limit 3 --rate 100 --vary interval=100ms,482ms --seeds 1 --seed 2 --quiet --json a.json")
 	row := regexp.MustCompile(`(?m)^1\S* +\d+ms +([\d.]+) `).FindStringSubmatch(text)
 	if status != 0 || row == nil || !strings.Contains(text, "In all rows, the nodes have strategy=paced ") {
 		t.Fatalf("exit status %d\n%s", status, text)

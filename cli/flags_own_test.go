@@ -38,7 +38,7 @@ var flagCommands = []flagCommand{
 	{"sim" + smallCluster + "--no-store", `broadcast: valid`},
 	{"bench" + smallCluster + "--seeds 3 --vary interval=SHORT,LONG --csv rows.csv", `Use interval=`},
 	{"bench" + smallCluster + "--seeds 2 --config --interval=LONG --config=", `Use --interval`},
-	{"bench" + smallCluster + "--seeds 2 --vary latency=0,50", `rank`},
+	{"bench" + smallCluster + "--seeds 2 --vary latency=0,50", `Only the conditions vary`},
 	{"bench" + smallCluster + "--seeds 2 --vary interval=NEVER,SHORT,LONG " +
 		"--goal messages-per-op,max<1s", `met .* missed`},
 	{"bench --replay rows.csv --quiet", `Use interval=`},

@@ -27,6 +27,7 @@ import (
 	"eddy/cli/workers"
 	"eddy/internal/machine"
 	"eddy/internal/text/redact"
+	"eddy/internal/text/wrap"
 	"eddy/testbench"
 	"eddy/testbench/engine"
 	"eddy/testbench/engine/programs"
@@ -290,7 +291,7 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 	stoppedShort := ended != "" && (ended == configurations.Interrupted || c.trial.Seeds() < c.seeds)
 	switch {
 	case c.goal != "":
-		c.tellSearch(ended)
+		c.tellSearch(ended, redacted)
 	case stoppedShort:
 		when := "after " + report.Plural(c.trial.Seeds(), "run", "runs") + " of each configuration"
 		if ran, _ := c.round(c.all.Expected); ran < planned {
@@ -300,7 +301,7 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 		command.TellResume(c.reports, c.remote, SameFiles(flags, c.trial.Command))
 		status = testbench.ExitCouldNot
 	case ended == "" && c.capacity == nil:
-		c.tellFirstRow()
+		c.tellNext(redacted)
 		c.tellHeavierLoad(redacted)
 	}
 
@@ -310,15 +311,16 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 	return command.KeepVerdict(command.StatusError(status), err)
 }
 
-// tellSearch prints the conclusion of a search for a goal. ended is the reason if it has stopped early.
-func (c *Command) tellSearch(ended string) {
+// tellSearch prints the conclusion of a search for a goal. ended is the reason if it has stopped early, and
+// command holds the arguments of the search.
+func (c *Command) tellSearch(ended string, command []string) {
 	if ended != "" {
 		fmt.Fprintf(c.reports, "\nStopped early: %s.\n", ended)
 	}
 	if c.trial.Best() != nil {
 		fmt.Fprintf(c.reports, "\n%s", c.trial.Scope())
+		c.tellNext(command)
 	}
-	c.tellFirstRow()
 }
 
 // Prepare checks the flags and builds the configurations, without running them. args are the positional arguments, and
@@ -695,10 +697,13 @@ func (c *Command) tell(earlier sweep.Sweep, args []string, doubt string) (status
 	all := c.described(c.trial.All(), args, doubt)
 	targets := sweep.TargetsOf(c.meta.Targets)
 
-	_, err = fmt.Fprint(c.reports, made.Table())
 	if c.against != "" {
-		fmt.Fprintf(c.reports, "\nAgainst %s:\n\n%s", c.against, made.Against(earlier))
+		if made.Doubt != "" { // The headline, which also says so, comes only after the comparison.
+			fmt.Fprintln(c.reports, strings.Join(wrap.Paragraph("Caution: ", made.Doubt+".", ""), "\n")+"\n")
+		}
+		fmt.Fprintf(c.reports, "Against %s:\n\n%s\n", c.against, made.Against(earlier))
 	}
+	_, err = fmt.Fprint(c.reports, made.Table())
 
 	if slices.ContainsFunc(made.Rows, func(r sweep.Row) bool { return r.Failed > 0 }) {
 		status = 1
@@ -743,11 +748,26 @@ func (c *Command) varySearched(given []string) error {
 	return err
 }
 
-// tellFirstRow prints the command that repeats the first run of the best configuration.
-func (c *Command) tellFirstRow() {
-	best := c.trial.Best()
-	if best == nil {
-		return
+// tellNext prints the commands that follow from the answer: those that repeat the first run of the best rows, and one
+// with more seeds if there were too few. command holds the arguments of the benchmark.
+func (c *Command) tellNext(command []string) {
+	result := c.trial.Result()
+	rows, seeds := result.Next()
+
+	switch {
+	case len(rows) == 1 && slices.Equal(result.Rows[rows[0]].Values, c.trial.Best()):
+		fmt.Fprintln(c.reports, "\nTo run the configuration in the first row:")
+	case len(rows) == 1:
+		fmt.Fprintln(c.reports, "\nTo run the configuration that the headline names:")
+	case len(rows) > 1:
+		fmt.Fprintln(c.reports, "\nTo run the best configuration under each condition:")
 	}
-	fmt.Fprintf(c.reports, "\nTo run the configuration in the first row:\n  %s\n", c.all.At(best).Setup.Command)
+	for _, i := range rows {
+		fmt.Fprintf(c.reports, "  %s\n", c.all.At(result.Rows[i].Values).Setup.Command)
+	}
+
+	if seeds > 0 && c.goal == "" { // A search ends with its budget rather than with its seeds.
+		more := withFlags(command, []string{fmt.Sprint("--seeds=", seeds)})
+		fmt.Fprintf(c.reports, "\nTo run the benchmark with more seeds:\n  %s\n", more)
+	}
 }

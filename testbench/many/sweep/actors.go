@@ -42,19 +42,6 @@ func (a Axis) ofActors() bool {
 	return isActorKey(a.key()) || a.key() == "actor"
 }
 
-// ofServiceTime reports whether the axis varies a simulated service time. A service may have its own flag of that name.
-func (a Axis) ofServiceTime() bool {
-	return a.key() == "service-time" && (a.OfTest || a.key() != a.Flag)
-}
-
-// isCondition reports whether the axis describes the test rather than the nodes, as the rate of requests does.
-func (a Axis) isCondition() bool {
-	if a.ofServiceTime() {
-		return true
-	}
-	return a.OfTest && !a.ofActors() && a.Flag != "bin"
-}
-
 // key returns the flag of the axis without its actor pattern.
 func (a Axis) key() string { return a.Flag[strings.LastIndexByte(a.Flag, ':')+1:] }
 
@@ -120,38 +107,6 @@ func (f *rowFlags) addOverride(text string) {
 	}
 }
 
-// conditions returns the flags of a row for which [Axis.isCondition] holds.
-func (s Sweep) conditions(row int) string {
-	r := Row{Values: slices.Clone(s.Rows[row].Values)}
-	for a, axis := range s.Axes {
-		if !axis.isCondition() {
-			r.Values[a] = NotApplicable
-		}
-	}
-	return s.label(&r)
-}
-
-// partition returns the groups of rows that compete with each other. A setting that suits one load may not suit
-// another, so actor settings are ranked separately for each combination of [Sweep.conditions], unless the user has
-// chosen a goal. The groups and their rows keep the order of rows.
-func (s Sweep) partition(rows []int) (groups [][]int) {
-	separate := !s.Goal.Chosen && len(s.exercised(rows).varied) > 0
-	index := make(map[string]int)
-	for _, i := range rows {
-		conditions := ""
-		if separate {
-			conditions = s.conditions(i)
-		}
-
-		if _, known := index[conditions]; !known {
-			index[conditions] = len(groups)
-			groups = append(groups, nil)
-		}
-		groups[index[conditions]] = append(groups[index[conditions]], i)
-	}
-	return groups
-}
-
 // departures returns the number of a row's actor settings that are not known to be the program's defaults.
 func (s Sweep) departures(row int) int {
 	r := &s.Rows[row]
@@ -168,15 +123,9 @@ func (s Sweep) departures(row int) int {
 
 // isDefault reports whether a row is known to have the program's own settings, apart from the conditions of the test.
 func (s Sweep) isDefault(row int) bool {
-	r := Row{Values: slices.Clone(s.Rows[row].Values)}
-	for a, axis := range s.Axes {
-		if axis.isCondition() {
-			r.Values[a] = NotApplicable
-		}
-	}
-
-	_, others := s.split(&r)
-	return others == "" && s.label(&r) != "" && s.departures(row) == 0
+	chosen := s.choices(row)
+	_, others := s.split(chosen)
+	return others == "" && s.label(chosen) != "" && s.departures(row) == 0
 }
 
 // byValues orders rows whatever their order on the command line: the one that departs least from the defaults comes
@@ -366,17 +315,18 @@ type LightLoad struct {
 	Size    int      // the smallest mailbox size, which a load must exceed; 0 if only overflow policies were compared
 }
 
-// LightLoad describes the sweep if its rows differ only in actor settings and the load was too light to compare them.
-// Otherwise it returns nil.
+// LightLoad describes the sweep if its rows differ only in the settings of mailboxes, and the load was too light for
+// those to have an effect. Otherwise it returns nil.
 func (s Sweep) LightLoad() *LightLoad {
 	r := s.rank()
-	hasInvalidRuns := slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Failed > 0 })
-	if len(r.groups) != 1 || !r.idle[r.order[0]] || hasInvalidRuns {
+	answers := r.answers()
+	if len(r.groups) != 1 || len(answers) != 1 || answers[0].kind != noEffect || r.hasGoal(r.order) {
 		return nil
 	}
 
 	e := s.exercised(r.order)
-	if !e.light() {
+	variesMailboxes := e.varied[keyMailbox] || e.varied[keyOverflow]
+	if !variesMailboxes || e.rejected {
 		return nil
 	}
 	largest := slices.MaxFunc(r.order, func(i, j int) int { return cmp.Compare(s.mailbox(i), s.mailbox(j)) })

@@ -53,19 +53,21 @@ func TestActorSettingsAreRecommendedInTheOrderOfTheCriteria(t *testing.T) {
 		ranks, want  string
 	}{
 		{linkMailbox, "1,256,16", []metrics{{RefusedMessages: 369, CPUPerThousand: 0.05}}, "[3 1 1]",
-			"mailbox=16 beats mailbox=1. It rejects or drops 0 messages instead of 369, " +
-				"but its CPU time is 0.20 ms per op instead of 0.05 ms per op, compared with mailbox=1. No difference that matters between mailbox=16 and mailbox=256 ("},
+			"No difference that matters between mailbox=16 and mailbox=256: the runs exclude one (maximum latency: 50.0 ms and 50.0 ms). " +
+				"Keep mailbox=16 for gossip/link/*. mailbox=16 beats mailbox=1: it rejects or drops 0 messages instead of 369, " +
+				"but its CPU time is 0.20 ms per op instead of 0.05 ms per op."},
 		{"mailbox", "4,16", []metrics{{RequestP99Ms: 40, CPUPerThousand: 0.1}}, "[2 1]", "Use mailbox=16. Its p99 request latency is "},
 		{"**:on-demand", "false,true", []metrics{{CPUPerThousand: 0.4, PeakMiB: 10}}, "[2 1]",
 			"Use on-demand=true for all actors. Its CPU time is "},
 		{"mailbox", "4,16", []metrics{{PeakMiB: 60}}, "[2 1]", "Use mailbox=16. It uses "},
-		{"mailbox", "4,16", []metrics{{PeakMiB: 30.9}}, "[1 1]", "No difference that matters between mailbox=4 and mailbox=16 ("},
+		{"mailbox", "4,16", []metrics{{PeakMiB: 30.9}}, "[1 1]", "No difference that matters between mailbox=4 and mailbox=16: the runs exclude one ("},
 		{"mailbox", "1,2", []metrics{{RefusedMessages: 90}, {RefusedMessages: 9}}, "[2 1]",
 			"Use mailbox=2. It rejects or drops 9 messages instead of 90, compared with mailbox=1."},
-		{Configurations, "--mailbox 1,--actor **:mailbox=8,(default)", []metrics{{RefusedMessages: 5}}, "[3 1 1]", "The default beats --mailbox 1. It rejects "},
+		{Configurations, "--mailbox 1,--actor **:mailbox=8,(default)", []metrics{{RefusedMessages: 5}}, "[3 1 1]", "No difference that matters between the default and --actor **:mailbox=8: "},
 		{"mailbox", "4,16", []metrics{{DeepestMailbox: 3, RequestP99Ms: 40}, light}, "[1 1]",
-			"No difference: the load was too light to fill a mailbox."},
-		{"overflow", "drop-oldest,reject", nil, "[1 1]", "No difference: no message was rejected or dropped, so the overflow policy never applied. Even in a full mailbox, it does not apply to input that waits for space."},
+			"No effect: no mailbox filled, so these runs never exercised the setting. The differences are noise. The load was too light"},
+		{"overflow", "drop-oldest,reject", nil, "[1 1]", "No effect: no message was rejected or dropped, so these runs never exercised the setting. " +
+			"The differences are noise. A policy applies only to a full mailbox, and not to input that waits for space."},
 	} {
 		s := onProcesses(random(), 0.002, c.flag, strings.Split(c.values, ","), c.truths...)
 		if !strings.HasPrefix(s.Headline(), c.want) || ranks(s) != c.ranks {
@@ -78,9 +80,11 @@ func TestAnInvalidSettingIsLastHoweverFast(t *testing.T) {
 	s := onProcesses(random(), 0.01, "mailbox", []string{"1", "16"}, metrics{RequestP99Ms: 0.1}, metrics{RefusedMessages: 7})
 	s.Rows[0].Seeds[2].Failure = "values lost"
 	s.Rows[0] = Collect(s.Rows[0].Values, s.Rows[0].Seeds)
-	if text := s.Table(); !strings.HasPrefix(text, "Use mailbox=16. With mailbox=1, 1 of 5 runs was invalid.") || !strings.Contains(text, "\ninvalid  1 ") {
-		t.Error(text)
+	if text := s.Table(); !strings.Contains(text, "\ninvalid  1 ") {
+		t.Errorf("mailbox=1 is not marked as invalid:\n%s", text)
 	}
+	expectText(t, s.Headline(), "Use mailbox=16. It is valid in every run, but its p99 request latency is ",
+		"compared with mailbox=1, where 1 of 5 runs was invalid.")
 }
 
 func TestNoiseRarelyRecommendsASetting(t *testing.T) {
@@ -127,8 +131,8 @@ func underConditions() Sweep {
 }
 
 func TestEachConditionGetsItsOwnRecommendation(t *testing.T) {
-	if text := underConditions().Headline(); !strings.HasPrefix(text, "The test's rate=10: No difference that matters between mailbox=1 and mailbox=16 (") ||
-		!strings.HasSuffix(text, "); use either.\nThe test's rate=900: Use mailbox=16 (rejected messages: 0 against 9).") {
+	if text := underConditions().Headline(); !strings.HasPrefix(text, "The test's rate=10: No difference that matters between mailbox=1 and mailbox=16: ") ||
+		!strings.HasSuffix(text, "). Keep mailbox=1.\nThe test's rate=900: Use mailbox=16. It rejects or drops 0 messages instead of 9, compared with mailbox=1.") {
 		t.Error(text)
 	}
 }
@@ -197,9 +201,10 @@ func TestAWinnerThatMayMissABoundComesWithTheRunsThatMissedIt(t *testing.T) {
 		sampled([]string{"300ms"}, figured(3, 140), figured(3, 141), figured(3, 142)),
 	}}
 	s.Goal, _ = ParseGoal("messages-per-op, median < 200ms")
-	expectText(t, s.Headline(), "Use interval=400ms.", "This is not certain: more seeds (--budget) could settle the median latency.")
+	expectText(t, s.Headline(), "Too few runs to confirm the lead of interval=400ms, because its median latency (195 ms) is uncertain.",
+		"It sends 1 message per op instead of 2, compared with interval=390ms.")
 	expectText(t, s.Table(), "195 met", "With interval=400ms, 1 of 3 runs missed median < 200ms", "interval=390ms: 1 of 3 runs missed")
-	if text := s.Table(); strings.Contains(text, "interval=400ms: ") {
+	if text := s.Table(); strings.Contains(text, "interval=400ms: 1 of 3") {
 		t.Errorf("a note repeats the headline:\n%s", text)
 	}
 }
@@ -209,7 +214,7 @@ func TestATargetOnTheObjectiveIsShownToo(t *testing.T) {
 		sampled([]string{"400ms"}, figured(2, 100), figured(2.1, 100), figured(2.6, 100)),
 		sampled([]string{"300ms"}, figured(9, 100), figured(9, 100), figured(9, 100)),
 	}}
-	expectText(t, s.Table(), "< 2.5", "2.23 met", "9 missed", "With interval=400ms, 1 of 3 runs missed messages-per-op < 2.5.")
+	expectText(t, s.Table(), "< 2.5", "2.23 missed 1/3", "9 missed", "With interval=400ms, 1 of 3 runs missed messages-per-op < 2.5.")
 }
 
 func TestARowThatFellShortOfTheRateDoesNotWinByItsLatency(t *testing.T) {
@@ -222,7 +227,7 @@ func TestARowThatFellShortOfTheRateDoesNotWinByItsLatency(t *testing.T) {
 		s.Rows[row] = Collect(s.Rows[row].Values, s.Rows[row].Seeds)
 	}
 	for _, s := range []Sweep{s, reread(t, s)} {
-		expectText(t, s.Table(), "It serves 98.9 % of the requests instead of 24.9 %, compared with mailbox=1.", "≥1.0", "mailbox=1: reached only 2")
+		expectText(t, s.Table(), "beats mailbox=1: it serves 98.9 % of the requests instead of 24.9 %.", "≥1.0", "mailbox=1: reached only 2")
 		if ranks(s) != "[3 1 1]" || strings.Count(s.Table(), "reached only") != 1 {
 			t.Error(s.Table())
 		}

@@ -98,7 +98,7 @@ type drawing struct {
 	lettered bool     // the values are too long for the axis, so letters stand for them
 	series   []string
 	position map[int]position // keyed by row index
-	winner   int              // index of the row that is clearly the best, or -1
+	winner   int              // index of the row that is clearly the best, or noRow
 }
 
 // position holds the indices of a row's value on the x axis and of its series.
@@ -110,7 +110,7 @@ func (s Sweep) drawing(targets Targets) *drawing {
 		s.Rows[i].Values = s.effective(&s.Rows[i]).Values
 	}
 
-	d := &drawing{ranking: s.rank(), targets: targets, position: make(map[int]position), winner: -1}
+	d := &drawing{ranking: s.rank(), targets: targets, position: make(map[int]position), winner: noRow}
 	axis := d.chooseAxis()
 	curves := s.hasCurves()
 	for _, i := range s.made() {
@@ -132,8 +132,8 @@ func (s Sweep) drawing(targets Targets) *drawing {
 	}
 
 	d.lettered = !d.numeric && slices.ContainsFunc(d.xValues, d.isTooLong)
-	if s.unranked() == "" && d.hasWinner() {
-		d.winner = d.order[0]
+	if answers := d.answers(); len(d.groups) == 1 && len(answers) == 1 && answers[0].kind == winner {
+		d.winner = answers[0].first()
 	}
 	return d
 }
@@ -143,14 +143,6 @@ func (d *drawing) isTooLong(value string) bool {
 	width := d.labelRunes()
 	isTooWide := func(word string) bool { return len(word) > width }
 	return len(folded(value, width)) > labelLines || slices.ContainsFunc(strings.FieldsFunc(value, isBreak), isTooWide)
-}
-
-// hasWinner reports whether the first row is valid and clearly ahead of all others.
-func (d *drawing) hasWinner() bool {
-	if len(d.groups) != 1 || len(d.order) < 2 || d.Rows[d.order[0]].Failed != 0 {
-		return false
-	}
-	return !slices.ContainsFunc(d.order[1:], func(i int) bool { return d.ties(i, d.order[0]) })
 }
 
 func isBreak(c rune) bool { return c == ' ' || c == '-' }

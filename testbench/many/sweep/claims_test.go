@@ -24,7 +24,7 @@ func rejecting(counts ...[]float64) Sweep {
 
 func TestFewerRejectionsWinOnlyWhenTheSeedsProveIt(t *testing.T) {
 	s := rejecting([]float64{1038, 1053}, []float64{86, 390})
-	if text := s.Headline(); text != "No clear difference between mailbox=1 and mailbox=2 (rejected or dropped messages: 1046 and 238). To decide, add seeds with --budget." || ranks(s) != "[1–2 1–2]" {
+	if text := s.Headline(); text != "Too few runs to choose between mailbox=1 and mailbox=2 (rejected or dropped messages: 1046 and 238). To decide, raise --seeds, or let --budget add seeds for a time." || ranks(s) != "[1–2 1–2]" {
 		t.Error(s.Table())
 	}
 	s = rejecting([]float64{1038, 1053, 990, 1100, 1020}, []float64{86, 390, 200, 150, 240})
@@ -46,7 +46,7 @@ func TestThereIsNoRatioToZero(t *testing.T) {
 func TestEveryMissedBoundIsNamed(t *testing.T) {
 	s := rejecting([]float64{5, 6}, []float64{0, 0})
 	s.Goal = Targets{MedianMs: 10, MaxMs: 30}.Goal()
-	if text := s.Headline(); !strings.Contains(text, "With mailbox=2, the cluster misses median < 10ms with 20 ms and max < 30ms with 50 ms.") {
+	if text := s.Headline(); !strings.Contains(text, "The best, mailbox=2, misses median < 10ms with 20 ms and max < 30ms with 50 ms.") {
 		t.Error(text)
 	}
 }
@@ -54,7 +54,7 @@ func TestEveryMissedBoundIsNamed(t *testing.T) {
 func TestAServiceTimeIsNotRecommended(t *testing.T) {
 	s := worlds(random(), 5, 0.01, 1, 2)
 	s.Axes[0].Flag = "gossip:service-time"
-	if text := s.Headline(); !strings.HasPrefix(text, "There is no setting to recommend") || !strings.Contains(text, "--vary 'gossip:mailbox=") {
+	if text := s.Headline(); !strings.HasPrefix(text, "Only the conditions vary, so no row is recommended.") {
 		t.Error(text)
 	}
 }
@@ -80,7 +80,8 @@ func TestADeeperQueueDoesNotDecideATie(t *testing.T) {
 	for i, r := range s.Rows {
 		s.Rows[i] = Collect(r.Values, r.Seeds[:1])
 	}
-	if text := s.Headline(); text != "No clear difference between mailbox=1 and mailbox=256 (throughput: 228 ops/s and 259 ops/s). To decide, add seeds with --budget." {
+	if text := s.Headline(); text != "Too few runs to choose between mailbox=1 and mailbox=256 (throughput: 228 ops/s and 259 ops/s). "+
+		"It takes four runs of real processes to prove any difference, so use --seeds 4 or more." {
 		t.Error(text)
 	}
 }
@@ -92,7 +93,7 @@ func TestAFewFailuresDoNotOutweighHalfOfTheLoad(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	expectText(t, s.Table(), "Use --batch 50ms.", "This is not certain: more seeds (--budget) could settle the share of requests served.",
+	expectText(t, s.Table(), "Too few runs to confirm the lead of --batch 50ms, because its share of requests served (85.7 %) is uncertain.",
 		"(0–1.53)", "its highest rate takes that place")
 	if order := s.rank().order; !slices.Equal(order[3:], []int{3, 4}) {
 		t.Error(s.Table())
@@ -102,6 +103,7 @@ func TestAFewFailuresDoNotOutweighHalfOfTheLoad(t *testing.T) {
 func TestAHigherRateDoesNotCountAsServingMore(t *testing.T) {
 	s := worlds(random(), 5, 0.001, 2, 1)
 	s.Axes[0] = Axis{Flag: "rate", OfTest: true}
+	s.Goal.Chosen = true // Otherwise, conditions are not ranked.
 	for i, m := range []metrics{{rateReached: 100, served: 100, unserved: 0}, {rateReached: 600, served: 60, unserved: 0}} {
 		s.Rows[i].Seeds[0].Extra = Extra{fellShortOfRate: float64(5 * i)}
 		for f, x := range m {
@@ -122,13 +124,14 @@ func TestOneSeedNamesNoWinnerWithoutAReservation(t *testing.T) {
 	}
 }
 
-func TestAHeadlineBeginsWithTheRowsThatAreBeaten(t *testing.T) {
+func TestAnOpenQuestionStillNamesARowThatIsBeaten(t *testing.T) {
 	s := Sweep{Axes: []Axis{{Flag: "shards"}}, Rows: []Row{
 		withMaxima("1", 1, 700, 710, 690, 700), withMaxima("2", 1, 490, 500, 480, 490),
 		withMaxima("4", 1, 310, 330, 290, 310), withMaxima("8", 1, 320, 270, 330, 280),
 	}}
-	const want = "shards=4 beats shards=2 and shards=1. Its maximum latency is 310 ms instead of 490 ms, compared with shards=2. " +
-		"No clear difference between shards=4 and shards=8 (maximum latency: 310 ms and 300 ms). To decide, add seeds with --budget."
+	const want = "Too few runs to choose between shards=4 and shards=8 (maximum latency: 310 ms and 300 ms). " +
+		"To decide, raise --seeds, or let --budget add seeds for a time. " +
+		"shards=4 beats shards=2: its maximum latency is 310 ms instead of 490 ms."
 	if got := s.Headline(); got != want {
 		t.Errorf(" got %s\nwant %s", got, want)
 	}
@@ -176,12 +179,12 @@ func TestEveryKindOfRecommendationNamesTheRunsThatMissedATarget(t *testing.T) {
 		withMaxima("1s", 1, 595, 596, 599), withMaxima("2s", 1, 596, 597, 601),
 	}}
 	s.Goal.Chosen = true
-	expectText(t, s.Headline(), "between interval=1s and interval=2s", "With interval=2s, 1 of 3 runs missed max < 600ms.")
+	expectText(t, s.Table(), "between interval=1s and interval=2s", "Keep interval=1s.", "interval=2s: 1 of 3 runs missed max < 600ms")
 
 	s = underConditions()
 	s.Goal.Shown = []Bound{{Figure: MedianMs, Limit: 1}, {Figure: MaxMs, Limit: 1}}
 	for line := range strings.Lines(s.Headline()) {
-		expectText(t, line, ": No configuration meets all targets. ", "misses median < 1ms with ", "and max < 1ms with ")
+		expectText(t, line, ": No row is acceptable. ", "misses median < 1ms with ", "and max < 1ms with ")
 	}
 }
 
@@ -204,19 +207,19 @@ func TestARowThatMeetsAChallengeInEveryRunComesFirst(t *testing.T) {
 	}}
 	const want = "Use interval=1s. It meets the targets in every run, but it sends 3 messages per op instead of 2, " +
 		"compared with interval=2s, where 1 of 3 runs missed max < 600ms. With interval=1s, the margin is narrow: " +
-		"the simulated maximum latency (581 of 600 ms) is less than 15 % below its target; " +
-		"no row meets the targets with more margin, so try sending sooner, or confirm the result with --engine builtin."
+		"the simulated maximum latency (581 of 600 ms) is less than 15 % below its target. " +
+		"No row meets the targets with more margin, so try sending sooner, or confirm the result with --engine builtin."
 	if s.Headline() != want || ranks(s) != "[2 1]" {
 		t.Error(s.Table())
 	}
 
 	chosen := s
 	chosen.Goal.Chosen = true // The bounds of a user's goal apply to the mean.
-	expectText(t, chosen.Headline(), "Use interval=2s.")
+	expectText(t, chosen.Headline(), "the lead of interval=2s,")
 
 	s.Rows[1] = withMaxima("1s", 40, 580, 581, 582) // It always misses the other target.
-	expectText(t, s.Headline(), "Use interval=2s.", "1 of 3 runs missed")
+	expectText(t, s.Headline(), "the lead of interval=2s,", "1 of 3 runs missed")
 
 	s.Rows[1] = sampled([]string{"1s"}, figured(2, 1, 588), figured(2, 1, 601), figured(2, 1, 601))
-	expectText(t, s.Headline(), "; each misses a target in some runs.")
+	expectText(t, s.Table(), "With interval=1s, 2 of 3 runs missed max < 600ms.", "597 missed 2/3", "597 missed 1/3")
 }

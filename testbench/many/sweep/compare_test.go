@@ -56,7 +56,7 @@ func TestTheDefaultWinsAmongEqualsAlsoInAStoredSweep(t *testing.T) {
 		return onProcesses(random(), 0.002, linkMailbox, []string{"1", "64", "256"}, metrics{RefusedMessages: 369})
 	}
 	s, stored := build(), build()
-	if text := s.Headline(); !strings.Contains(text, "between mailbox=64 and mailbox=256 (") || !strings.HasSuffix(text, "; use either.") {
+	if text := s.Headline(); !strings.Contains(text, "between mailbox=64 and mailbox=256: ") || !strings.Contains(text, ". Keep mailbox=64 for gossip/link/*. ") {
 		t.Error(text)
 	}
 	for i := range s.Rows[2].Seeds {
@@ -66,7 +66,7 @@ func TestTheDefaultWinsAmongEqualsAlsoInAStoredSweep(t *testing.T) {
 	if err := s.WriteSeeds(&seeds); err != nil || stored.addSeeds(&seeds) != nil {
 		t.Fatal("cannot store the runs", err)
 	}
-	if text := stored.Headline(); !strings.Contains(text, "; keep mailbox=256 for gossip/link/*, which is the default.") {
+	if text := stored.Headline(); !strings.Contains(text, ". Keep mailbox=256 for gossip/link/*, which is the default.") {
 		t.Error(text)
 	}
 }
@@ -137,5 +137,8 @@ func TestMarkdownHasTheComparisonAndKeepsNamesAsText(t *testing.T) {
 	}
 
 	expectText(t, text.String(), `Against \*old\*.csv: Got worse: maximum latency. | interval | max latency ms |`,
-		`| a\|b | 202 → 402 worse |`, `- Only in the earlier benchmark: interval=\<gone\>.`+" ```sh eddy bench ```")
+		`| a\|b | 202 → 402 worse |`, `- Only in the earlier benchmark: interval=\<gone\>. Only one configuration ran`, "```sh eddy bench ```")
+	if !strings.HasPrefix(text.String(), "Against ") {
+		t.Errorf("the document does not begin with the comparison:\n%s", &text)
+	}
 }

@@ -37,6 +37,26 @@
 // time, or the number of messages if handlers are quick. Bench and the summary add up a shard's load over the whole
 // run, so they miss a busy key that moves between shards. Bench names the shard only for the best row that has one.
 //
+// # Conditions and choices
+//
+// An axis is a choice if a user can make it: a flag of the nodes, an actor setting, the program, or the test's topology.
+// The other flags of the test are conditions, and so is a service time. Rows are ranked, compared and given a baseline
+// only under equal conditions. If only conditions vary, there are no ranks, unless a goal asks for the best row.
+//
+// # Answers
+//
+// For each condition, the ranking gives the first of these answers that applies (answer.go). The headline puts it into
+// words, and the chart and [Sweep.Next] use it too.
+//
+//  1. No row is acceptable: the first row has an invalid run, or no row that is as correct meets the bounds on average.
+//  2. No effect: all rows have the same results with every seed, or they differ only in mailboxes that never filled.
+//  3. Too few runs: the first row has a range of ranks.
+//  4. A tie: another row shares the first rank.
+//  5. A winner.
+//
+// There is no answer if the measurements cannot be ranked at all, because the load generator was the bottleneck or the
+// recovery was too short. The headline then gives that reason.
+//
 // # Ranks
 //
 // A row is behind another if it is clearly worse by the first of these criteria in which the two clearly differ:
@@ -66,8 +86,8 @@
 // means about the direction. Times, except a simulated objective, are also tested without the runs that are 60 % above
 // their row's median. The objective has a level of 5 % for all pairs of rows, with Holm's correction, and the other
 // metrics share half as much, or all of it if no objective applies. For real processes, the levels are halved, and each
-// row needs four runs, because overflows come in bursts. If actor settings cannot have had an effect, because no
-// mailbox filled, no difference is significant.
+// row needs four runs, because overflows come in bursts. If the actor settings of two rows cannot have had an effect,
+// because their mailboxes never filled, no difference between them is significant.
 //
 // The simulator gives equal configurations equal results, so there two differences need no test: only one row has
 // rejected messages, or the objective is 60 % higher with every seed.

@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"math/rand/v2"
 	"regexp"
@@ -152,23 +153,23 @@ func TestRanksFollowTheOrderAndTheMetricThatDecidedIsAColumn(t *testing.T) {
 
 var (
 	anyNumber  = regexp.MustCompile(`<?\d[\d,]*(\.\d+)?(e-\d+)?`)
-	favoured   = regexp.MustCompile(`^Use (.+?)[.,]|^([^.]+?) beats |^No clear difference between (.+?) and `)
-	insteadOf  = regexp.MustCompile(`(I|but i)(ts? [^,]+) instead of ([^,]+),`)
-	rivalIs    = regexp.MustCompile(`compared with ([\w= ]+)`)
-	rowCount   = regexp.MustCompile(`\d+ other rows|the best \d+|p99|\d+ of \d+ runs? missed`)
+	favoured   = regexp.MustCompile(`^Use (.+?)[.,]|lead of (.+?),|\. Keep (.+?)\.`)
+	insteadOf  = regexp.MustCompile(`(\. I|: i|but i)(ts? [^,]+) instead of ([^,]+?)(,|\. |\.$)`)
+	rivalIs    = regexp.MustCompile(`(?:compared with|beats) ([\w= ]+)`)
+	decoyLoss  = regexp.MustCompile(` [\w= ]+ looks better because .*?\.( |$)`)
+	rowCount   = regexp.MustCompile(`\d+ other rows|the best \d+|p99|\d+ of \d+ runs? missed|--seeds 4|service-time=1ms`)
 	narrowness = regexp.MustCompile(` With [\w= ]+, the margin is narrow: .*`)
 	inOneRun   = regexp.MustCompile(`\(([\d.]+) of [\d.]+ ms in one run\)`)
-	bestCount  = regexp.MustCompile(`among the best (\d+)`)
-	twoValues  = regexp.MustCompile(`No clear difference[^(]* \((.+: .+ (and|to) .+|all ranked metrics are equal)\)`)
+	bestCount  = regexp.MustCompile(`matters among the best (\d+)`)
+	twoValues  = regexp.MustCompile(`Too few runs to choose[^(]* \((.+: .+ (and|to) .+|their means are equal)\)`)
 )
 
 // falseClaim returns a description of the first claim in the headline that the table contradicts, or "". It counts the
 // claims that it has checked in seen.
 func falseClaim(s Sweep, seen map[string]int) string {
 	r, text := s.rank(), s.Headline()
-	headline, table, _ := strings.Cut(s.Table(), "\n\n")
-	lines := 4
-	if margin := narrowness.FindString(text); margin != "" { // It is never omitted, and adds to the other sentences.
+	_, table, _ := strings.Cut(s.Table(), "\n\n")
+	if margin := narrowness.FindString(text); margin != "" {
 		seen["narrow"]++
 		if slices.Max(s.Rows[r.order[0]].measured(MedianMs)) <= 0.85*s.Goal.Bounds[0].Limit {
 			return "the first row is not narrow"
@@ -180,19 +181,6 @@ func falseClaim(s Sweep, seen map[string]int) string {
 				return fmt.Sprintf("the highest median within the bound is %v, not %v", highest, got)
 			}
 		}
-		headline = strings.TrimSuffix(wrapped(strings.TrimSuffix(text, margin), ""), "\n")
-	}
-	if strings.Contains(text, " missed ") || strings.Contains(text, "not certain") { // These are never omitted.
-		lines++
-	}
-	if beaten, _, isTie := strings.Cut(text, ". No "); isTie && strings.Contains(beaten, " beats ") {
-		if !strings.Contains(beaten, "compared with") && !strings.HasSuffix(beaten, "invalid") {
-			return "the headline does not say what the tied rows gain"
-		}
-		lines += 3 // It has two verdicts, and the first one states a gain and a cost.
-	}
-	if strings.Count(headline, "\n") >= lines {
-		return "the headline is too long"
 	}
 	text = strings.ReplaceAll(text, "less than 15 % below", "below") // This defines "narrow", and is no result.
 	text = inOneRun.ReplaceAllString(text, "")
@@ -220,38 +208,41 @@ func falseClaim(s Sweep, seen map[string]int) string {
 		}
 		return strings.Contains(text, part)
 	}
-	if claims("Every configuration has invalid") != (len(valid) == 0) {
+	if claims("With the best, ") != (len(valid) == 0) {
 		return "invalid runs"
 	}
 	if len(valid) == 0 {
 		return ""
 	}
+	if claims("valid in every run") && winner.Failed > 0 {
+		return "the winner has an invalid run"
+	}
+	all := slices.Collect(maps.Values(rows))
 	named := favoured.FindStringSubmatch(text)
 	meetsNone := s.Goal.Bounds != nil && !slices.ContainsFunc(valid, func(r *Row) bool { return r.mean(MedianMs) < s.Goal.Bounds[0].Limit })
 	switch {
-	case claims("configuration meets") != meetsNone:
+	case claims("No row is acceptable") != meetsNone:
 		return "the bound"
 	case meetsNone:
-	case claims("Use ") == (claims("No clear difference") || claims("No difference")):
-		return "there is not exactly one verdict"
-	case named != nil && rows[named[1]+named[2]+named[3]] != winner:
+	case len(slices.DeleteFunc([]string{"Use ", "No difference", "Too few", "No effect"}, func(s string) bool { return !claims(s) })) != 1:
+		return "there is not exactly one answer"
+	case named != nil && rows[named[1]+named[2]+named[3]] != winner && s.Goal.isMetBy(winner):
 		return "the headline does not name the first row"
 	case claims("Use ") && s.Goal.Bounds != nil && winner.mean(MedianMs) >= s.Goal.Bounds[0].Limit:
 		return "the winner misses the bound"
-	case claims("Use ") && !claims("instead of") && !claims("invalid") && !claims("in every run"):
+	case claims("Use ") && !claims("instead of") && !claims("valid in every run") && !claims("targets in every run"):
 		return "no reason is given"
-	case claims("in every run") && slices.Max(winner.measured(MedianMs)) >= s.Goal.Bounds[0].Limit:
+	case claims("targets in every run") && slices.Max(winner.measured(MedianMs)) >= s.Goal.Bounds[0].Limit:
 		return "a run of the winner misses the bound"
-	case claims("No clear difference") && !twoValues.MatchString(text):
+	case claims("Too few runs to choose") && !twoValues.MatchString(text):
 		return "the values of the tied rows are missing"
 	case claims("default"):
 		return "no row is known to be the default"
-	case !claims("Use ") && claims(" beats ") != slices.ContainsFunc(r.order, func(i int) bool {
-		_, doubted := r.doubt(i, r.order[0])
-		return !doubted && !r.ties(i, r.order[0])
+	case !claims("Use ") && !claims("lead of") && claims(" beats ") != slices.ContainsFunc(r.order, func(i int) bool {
+		return r.standings[i].First > 1 && !r.ties(i, r.order[0])
 	}):
 		return "the rows that are beaten"
-	case claims("but it") && !worseThan(valid, 1.05, r.metrics()...):
+	case claims("but it") && !worseThan(all, matters, r.metrics()...) && !(s.Goal.Chosen && worseThan(all, alike, s.Goal.Objective)):
 		return "the cost is none"
 	}
 	if m := bestCount.FindStringSubmatch(text); m != nil {
@@ -262,14 +253,14 @@ func falseClaim(s Sweep, seen map[string]int) string {
 			}
 		}
 	}
-	if s.Goal.Bounds != nil && !meetsNone {
+	if s.Goal.Bounds != nil && !meetsNone && s.Goal.isMetBy(winner) {
 		missed := slices.DeleteFunc(winner.measured(MedianMs), func(x float64) bool { return x < s.Goal.Bounds[0].Limit })
 		want := fmt.Sprintf("With %s, %d of %d runs missed", s.label(winner), len(missed), winner.Runs)
 		if len(missed) > 0 && !(claims("runs missed") && strings.Contains(text, want)) {
 			return "the runs that missed the bound are not named"
 		}
 	}
-	for _, m := range insteadOf.FindAllStringSubmatch(text, -1) {
+	for _, m := range insteadOf.FindAllStringSubmatch(decoyLoss.ReplaceAllString(text, " "), -1) {
 		seen["gain or cost"]++
 		f := Figure(slices.IndexFunc(allFigures(), func(f Figure) bool { return f.clause(f.amount(winner.mean(f))) == "i"+m[2] }))
 		switch rival := changedRow(s, winner, rivalIs.FindStringSubmatch(text)[1]); {
@@ -277,7 +268,7 @@ func falseClaim(s Sweep, seen map[string]int) string {
 			return "the rival is not named by the settings in which it differs"
 		case f < 0 || m[3] != f.amount(rival.mean(f)):
 			return "a value belongs to another row"
-		case (factor(rival, winner, f) > 1) != (m[1] == "I"):
+		case (factor(rival, winner, f) > 1) != (m[1] != "but i"):
 			return "a gain and a cost are confused"
 		}
 	}
@@ -303,7 +294,7 @@ func changedRow(s Sweep, r *Row, settings string) *Row {
 func TestHeadlinesFollowFromTheRows(t *testing.T) {
 	seen := make(map[string]int)
 	forEachGenerated(t, func(s Sweep, _ *rand.Rand) string { return falseClaim(s, seen) })
-	for _, claim := range []string{"invalid", "Use ", "No clear difference", "but it", "gain or cost", "runs missed", "configuration meets", " beats ", "the best", "narrow"} {
+	for _, claim := range []string{"valid in every run", "Use ", "Too few", "but it", "gain or cost", "runs missed", "No row is acceptable", " beats ", "narrow"} {
 		if seen[claim] == 0 {
 			t.Errorf("no headline had %s", strconv.Quote(claim))
 		}

@@ -46,12 +46,12 @@ func TestARunWithZeroDoesNotCollapseACellARatioOrABound(t *testing.T) {
 	s := Sweep{Axes: []Axis{{Flag: "strategy"}}, Goal: Goal{Objective: MaxMs, Chosen: true}, Rows: []Row{
 		withMaxima("steady", 1, 1390, 1390, 1390, 1390, 1390), withMaxima("erratic", 1, 235, 5738, 3246, 0, 4682),
 	}}
-	expectText(t, s.Table(), "No clear difference", "erratic 2780 2.00 ± 2.30 (0–5738)")
+	expectText(t, s.Table(), "Too few runs to choose", "erratic 2780 2.00 ± 2.30 (0–5738)")
 	if low, high := s.Rows[1].interval(MaxMs); low != 0 || math.Round(high) != 5994 {
 		t.Errorf("the chart shows %v to %v", low, high)
 	}
 	s.Goal, _ = ParseGoal("messages-per-op, max < 600ms")
-	expectText(t, s.Table(), "No configuration meets max < 600ms", "1390 missed", "2780 missed (0–5738)")
+	expectText(t, s.Table(), "No row is acceptable. The best, strategy=steady, misses max < 600ms", "1390 missed", "2780 missed (0–5738)")
 }
 
 func TestATiePassesToTheLatencyThatDiffersMost(t *testing.T) {
@@ -88,7 +88,7 @@ func TestALargeDifferenceThatClientsSeeIsNotPassedOverAsNoise(t *testing.T) {
 			}
 			setAll(&s.Rows[i], MessagesPerOp, 3+0.3*float64(i))
 		}
-		if s.Goal.Chosen = c.goal; ranks(s) != "[1–2 1–2]" || !strings.HasPrefix(s.Headline(), "No clear difference") {
+		if s.Goal.Chosen = c.goal; ranks(s) != "[1–2 1–2]" || !strings.HasPrefix(s.Headline(), "Too few runs to choose") {
 			t.Error(s.Table())
 		}
 	}

@@ -286,7 +286,8 @@ type Sweep struct {
 	Rows    []Row
 	Goal    Goal // ranks the rows; the zero value ranks them by messages per op
 	Looks   int  // number of times that the ranks are examined to decide whether to add runs
-	// Baseline is the index of the row with which the table compares the others.
+	// Baseline is the index of the row with which the table compares the others. Under another condition, the
+	// row with the same settings takes its place.
 	Baseline int
 
 	// HeavierCommand and NeverFills complete the headline of a sweep with a [Sweep.LightLoad]. HeavierCommand is a

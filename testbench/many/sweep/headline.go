@@ -10,9 +10,8 @@ import (
 	"eddy/workload/report"
 )
 
-// Headline says which configuration is clearly the best and why, in which case it begins with "Use". Otherwise it says
-// which rows the first one beats, and which it does not. If the first row only just meets a bound on a simulated
-// latency, it ends with the best row that has a margin. It is empty if there is only one row.
+// Headline gives the answer for each condition, on a line of its own; the package comment lists the five answers. That
+// of a winner begins with "Use". The headline is empty if there is only one row.
 func (s Sweep) Headline() string {
 	text, _ := s.rank().summary()
 	return strings.TrimSpace(s.caution() + text + " " + s.HeavierCommand)
@@ -26,42 +25,26 @@ func (s Sweep) caution() string {
 	return "Caution: " + report.OneLine(s.Doubt) + ". "
 }
 
-// These constants limit a headline. Only a verdict with its reason and reservations may need more lines. A row with a
-// longer name is called by its position in the table.
-const (
-	headlineLines = 4
-	headlineName  = 50
-)
-
-func fits(headline string) bool { return strings.Count(wrapped(headline, ""), "\n") <= headlineLines }
-
-// summary returns the headline without the command that may follow it, and a record of its content. If there are
-// several groups, the headline has a line for each.
+// summary returns the headline without the caution and the command that may surround it, and a record of its content.
 func (r *ranking) summary() (text string, all said) {
 	if text := r.unranked(); text != "" || len(r.order) < 2 {
 		return text, all
 	}
+	if !r.compares() {
+		return "Only the conditions vary, so no row is recommended. The table shows how the results change.", all
+	}
 
 	var lines []string
-	for _, order := range r.groups {
-		if len(order) < 2 {
-			continue
+	for _, a := range r.answers() {
+		w := writer{ranking: r, answer: a, names: r.namesIn(a.rows), said: &all}
+		line := joined(w.sentences()...)
+		if len(r.groups) > 1 {
+			line = r.conditionName(a.first()) + ": " + line
 		}
-
-		names := r.namesIn(order)
-		w := writer{
-			ranking: r,
-			rows:    names.withoutRepeats(order),
-			first:   order[0],
-			names:   names,
-			brief:   len(r.groups) > 1,
-		}
-		lines = append(lines, w.line())
-
-		all.quoted = distinct(append(all.quoted, w.quoted...))
-		all.misses = append(all.misses, w.misses...)
-		all.narrow = append(all.narrow, w.narrow...)
+		lines = append(lines, line)
 	}
+
+	all.quoted = distinct(all.quoted)
 	return strings.Join(lines, "\n"), all
 }
 
@@ -72,113 +55,37 @@ type said struct {
 	narrow []int // the rows whose narrow latencies it has listed
 }
 
-// writer composes the headline of a group.
+// writer puts an answer into words.
 type writer struct {
 	*ranking
-	rows  []int // best first
-	first int
+	answer
 	names rowNames
-	brief bool // only the first sentence is shown, on one line
-	said
+	*said
 }
 
-// line returns the headline of the group: the verdict, and the remarks that fit.
-func (w *writer) line() string {
-	sentences := slices.DeleteFunc(w.sentences(), func(text string) bool { return text == "" })
-	line := sentences[0]
-	if w.brief {
-		line = w.groupName() + ": " + line
-		sentences = sentences[:1]
-	}
-
-	for _, next := range sentences[1:] { // The table and its notes have whatever does not fit.
-		if fits(line + " " + next) {
-			line += " " + next
-		}
-	}
-
-	if w.HeavierCommand == "" { // Otherwise the line introduces that command.
-		line = joined(line, w.margin())
-	}
-	return line
-}
-
-// groupName returns the conditions that the rows of the group share.
-func (w *writer) groupName() string {
-	names := rowNames{of: w.Sweep}
-	for a, axis := range w.Axes {
-		if axis.isCondition() {
-			names.differ = append(names.differ, a)
-		}
-	}
-	return asSubject(names.owned(w.first))
-}
-
-// sentences returns the verdict, which is always shown, followed by remarks, the most important one first.
+// sentences returns the answer, followed by any reservations. Some of them may be empty.
 func (w *writer) sentences() []string {
-	n := 1 // The best rows are the leading ones of which none is behind another.
-	for n < len(w.rows) && !slices.ContainsFunc(w.rows[:n], func(i int) bool { return !w.ties(w.rows[n], i) }) {
-		n++
-	}
-	tied := w.rows[:n]
-	behind := slices.DeleteFunc(slices.Clone(w.rows), func(i int) bool { return w.ties(i, w.first) })
-
-	isSetting := func(a int) bool { return !w.Axes[a].ofServiceTime() }
-	tiesAndMeetsGoal := func(i int) bool { return w.ties(i, w.first) && w.Goal.isMetBy(&w.Rows[i]) }
-	switch {
-	case w.Rows[w.first].Failed > 0:
-		return []string{"Every configuration has invalid runs."}
-	case !w.Goal.Chosen && len(w.names.differ) > 0 && !slices.ContainsFunc(w.names.differ, isSetting):
-		pattern := cmp.Or(w.names.pattern, "**")
-		return []string{
-			"There is no setting to recommend: service-time only sets how slow the simulated actors are.",
-			fmt.Sprintf("To find a mailbox size for each time, add --vary '%s:mailbox=1,256'.", pattern),
+	switch w.kind {
+	case noneAcceptable:
+		return []string{"No row is acceptable.", w.failure()}
+	case noEffect:
+		return []string{w.missed(), w.missedRuns(), w.lackOfEffect(), w.wayToEffect()}
+	case tooFewRuns:
+		question := []string{w.openQuestion(), w.wayToDecide(), w.simulatorHint(), w.lead()}
+		if w.leads {
+			question = []string{w.openLead(), w.gainAndCost(), w.wayToDecide()}
 		}
-	case !slices.ContainsFunc(w.rows, tiesAndMeetsGoal):
-		return []string{joined(w.noneMeets(), w.missed(w.first))}
+		return slices.Concat([]string{w.missed()}, question, []string{w.decoyLoss(), w.missedRuns(), w.shortfall()})
+	case tie:
+		return []string{
+			w.missed(), w.equivalence(), w.rowToKeep(), w.simulatorHint(),
+			w.lead(), w.decoyLoss(), w.missedRuns(), w.shortfall(), w.losses(), w.margin(),
+		}
 	}
-
-	all := w.recommendation(tied, behind)
-	all[0] = joined(w.missed(w.first), all[0]) // A goal may have replaced a target with a looser bound.
-	return all
-}
-
-// noneMeets returns the verdict if no correct row meets the goal.
-func (w *writer) noneMeets() string {
-	_, bounds, _ := strings.Cut(w.Goal.String(), ", ")
-	if !w.Goal.Chosen && len(w.Goal.Shown) > 0 {
-		bounds = "all targets"
+	return []string{
+		w.missed(), w.recommendation(), w.gainAndCost(),
+		w.decoyLoss(), w.missedRuns(), w.singleSeed(), w.shortfall(), w.losses(), w.margin(),
 	}
-	if w.Rows[w.rows[len(w.rows)-1]].flaws() > 0 {
-		return "No correct configuration meets " + bounds + "."
-	}
-	return "No configuration meets " + bounds + "."
-}
-
-// recommendation is like sentences if one of the best rows meets the goal.
-func (w *writer) recommendation(tied, behind []int) []string {
-	switch {
-	case w.idle[w.first] && len(behind) == 0 && !w.brief:
-		all := w.noEffect()
-		all[0] = joined(w.missedRuns(tied), all[0]) // The verdict comes last, because it may introduce a command.
-		return all
-	case len(tied) > 1:
-		return w.tie(tied, behind)
-	}
-
-	verdict := "Use " + w.choice()
-	if !w.hasChoice() {
-		verdict = "The results are best with " + w.choice()
-	}
-	if f, ok := w.deciding(behind[0], w.first); ok && w.brief {
-		verdict += fmt.Sprintf(" (%s: %s against %s)", f.label(), w.quote(w.first, f), w.quote(behind[0], f))
-	}
-
-	if w.brief {
-		return []string{joined(verdict+".", w.missedRuns(tied))}
-	}
-	verdict = joined(verdict+".", w.against(behind[0]), w.missedRuns(tied), w.uncertainty())
-	return []string{verdict, w.shortfall(), w.losses()}
 }
 
 // joined joins the sentences that are not empty.
@@ -192,122 +99,239 @@ func (w *writer) name(row int) string { return w.nameBy(w.names, row) }
 // rivalName returns the flags in which a row differs from the first row.
 func (w *writer) rivalName(row int) string {
 	names := w.names
-	names.differ = w.namesIn([]int{w.first, row}).differ
+	names.differ = w.namesIn([]int{w.first(), row}).differ
 	return w.nameBy(names, row)
 }
 
+// nameBy falls back on the flags as they were given, because later flags may have overridden every difference.
 func (w *writer) nameBy(names rowNames, row int) string {
-	if name := report.OneLine(names.owned(row)); name != "" && len(name) <= headlineName {
-		return name
-	}
-	return fmt.Sprint("row ", slices.Index(w.order, row)+1)
+	return report.OneLine(cmp.Or(names.owned(row), w.label(&w.Rows[row]), "the default"))
 }
 
-// others returns the names of some rows, or their number if the names are too long.
-func (w *writer) others(rows []int) string {
+// namesMax is the length up to which a sentence lists the names of more than two rows.
+const namesMax = 50
+
+// peerNames returns a phrase such as "between a and b" or "among the best 4 rows".
+func (w *writer) peerNames() string {
 	var names []string
-	for _, i := range rows {
+	for _, i := range w.peers {
 		names = append(names, w.name(i))
 	}
-	if text := listed(names, "and"); len(text) <= headlineName {
-		return text
+
+	text := listed(names, "and")
+	switch {
+	case len(names) == 2:
+		return "between " + text
+	case len(text) <= namesMax:
+		return "among " + text
+	case slices.Equal(w.peers, w.rows[:len(w.peers)]):
+		return fmt.Sprintf("among the best %d rows", len(w.peers))
 	}
-	return fmt.Sprint(len(rows), " other rows")
+	return fmt.Sprintf("among %s and %d other rows", names[0], len(names)-1)
 }
 
 // choice returns the name of the first row with its owner and its implied settings, and says whether it is the default.
 func (w *writer) choice() string {
-	name := w.name(w.first)
-	if full := report.OneLine(w.names.full(w.first)); !w.brief && full != "" && len(full) <= headlineName {
-		name = full
-	}
+	name := cmp.Or(report.OneLine(w.names.full(w.first())), w.name(w.first()))
 
+	// With several conditions, the same settings would be repeated on each line.
 	major, _ := w.implied()
-	implied := w.unstated(&w.Rows[w.first], major)
-	if implied != "" && len(implied) <= tableWidth && !w.brief {
+	implied := w.unstated(&w.Rows[w.first()], major)
+	if implied != "" && len(implied) <= tableWidth && len(w.groups) == 1 {
 		name += " (" + report.OneLine(implied) + ")"
 	}
 
-	if w.isDefault(w.first) && !strings.HasPrefix(name, "the default") && !w.brief {
+	if w.isDefault(w.first()) && !strings.HasPrefix(name, "the default") {
 		name += ", which is the default"
 	}
 	return name
 }
 
-// tie is like sentences if several rows tie for the first place. It begins with the rows that are certainly behind.
-func (w *writer) tie(tied, behind []int) []string {
-	isOpen := func(i int) bool {
-		_, doubted := w.doubt(i, w.first)
-		return doubted
-	}
-	doubted := slices.ContainsFunc(tied[1:], isOpen)
-	remedy := ""
-	if doubted {
-		remedy = "To decide, add seeds with --budget."
-	}
-
-	verdict := joined(w.noDifference(tied, doubted), w.missedRuns(tied))
-	behind = slices.DeleteFunc(behind, isOpen)
-	if len(behind) > 0 && !w.brief {
-		verdict = joined(w.beats(behind), w.against(behind[0]), verdict)
-	}
-	return []string{verdict, w.shortfall(), remedy, w.losses(), w.hint()}
-}
-
-// beats says that the first row is ahead of some others.
-func (w *writer) beats(behind []int) string {
-	return asSubject(w.name(w.first)) + " beats " + w.others(behind) + "."
-}
-
 // asSubject capitalizes the name of a row, unless it begins with a flag.
 func asSubject(name string) string {
-	if strings.HasPrefix(name, "the ") || strings.HasPrefix(name, "row ") {
+	if strings.HasPrefix(name, "the ") {
 		return capitalized(name)
 	}
 	return name
 }
 
-// noDifference returns the verdict on the rows that tie for the first place.
-func (w *writer) noDifference(tied []int, doubted bool) string {
-	text := "No difference that matters"
-	if doubted || w.idle[w.first] {
-		text = "No clear difference"
-	}
+// hasChoice reports whether the rows differ in a setting. Otherwise a goal has asked for the best of some conditions.
+func (w *writer) hasChoice() bool { return w.conditions(w.rows[0]) == w.conditions(w.rows[1]) }
 
-	which := "any of these"
-	if len(tied) == 2 {
-		text += " between " + w.name(tied[0]) + " and " + w.name(tied[1])
-		which = "either"
-	} else if len(tied) < len(w.rows) {
-		text += fmt.Sprintf(" among the best %d", len(tied))
+// recommendation names the winner.
+func (w *writer) recommendation() string {
+	if !w.hasChoice() {
+		return "The results are best with " + w.choice() + "."
 	}
-	text += " (" + w.values(tied) + ")"
+	return "Use " + w.choice() + "."
+}
 
+// gainAndCost compares the winner with the runner-up. It names the latter last, so that no value seems to belong to the
+// wrong row.
+func (w *writer) gainAndCost() string {
+	if w.runnerUp == noRow {
+		return ""
+	}
+	return fmt.Sprintf("%s, compared with %s.", capitalized(w.advantage()), w.runnerUpName())
+}
+
+// lead is like gainAndCost for a first row that is not the only best one.
+func (w *writer) lead() string {
+	if w.runnerUp == noRow {
+		return ""
+	}
+	return fmt.Sprintf("%s beats %s: %s.", asSubject(w.name(w.first())), w.runnerUpName(), w.advantage())
+}
+
+// runnerUpName returns the name of the runner-up, and the reason if it has lost by something other than a metric.
+func (w *writer) runnerUpName() string {
+	name := w.rivalName(w.runnerUp)
+	switch why, _ := w.reason(w.runnerUp, w.first()); why.figure {
+	case byFlaws, byRuns:
+		return name + ", where " + w.defect(why)
+	case byBounds:
+		return name + ", which misses " + w.Goal.missed(&w.Rows[w.runnerUp]).String()
+	}
+	return name
+}
+
+// advantage returns a clause about what the first row gains over the runner-up, and at what cost.
+func (w *writer) advantage() string {
+	why, _ := w.reason(w.runnerUp, w.first())
+	gain, _ := w.metric(why)
+
+	var text string
 	switch {
-	case w.isDefault(w.first):
-		text += "; keep " + w.choice()
-	case slices.ContainsFunc(tied, func(i int) bool { return w.Goal.beyond(&w.Rows[i]) > 0 }):
-		text += "; " + w.name(w.first) + " meets the bounds"
-	case !slices.ContainsFunc(tied, func(i int) bool { return !w.Goal.failsChallenge(&w.Rows[i]) }):
-		text += "; each misses a target in some runs"
-	case w.hasChoice() && !doubted:
-		text += "; use " + which
+	case why.figure == byFlaws && w.Rows[w.runnerUp].Failed > 0:
+		text = "it is valid in every run"
+	case why.figure == byFlaws:
+		text = "it has no finding"
+	case why.figure == byRuns:
+		text = "it meets the targets in every run"
+	default:
+		text = w.fact(gain.reversed())
 	}
-	return text + "."
+	return text + w.cost()
 }
 
-// hasChoice reports whether the rows differ in more than the conditions of the test, which are no settings to use.
-func (w *writer) hasChoice() bool {
-	return slices.ContainsFunc(w.names.differ, func(a int) bool { return !w.Axes[a].isCondition() })
+// cost returns a clause about a clear disadvantage of the first row against the runner-up, if there is one. It prefers
+// the objective, which a reader looks at first, and otherwise takes the largest.
+func (w *writer) cost() string {
+	first := w.first()
+	objective, hasObjective := w.metric(comparison{first, w.runnerUp, byGoal})
+	if hasObjective && w.worseBy(objective) >= w.threshold(objective.figure) {
+		return ", but " + w.fact(objective)
+	}
+
+	var costs []comparison
+	for _, f := range w.metrics() {
+		if w.Rows[w.runnerUp].fellShort() && slices.Contains(atLoad, f) { // The runner-up had a lighter load.
+			continue
+		}
+		c := comparison{first, w.runnerUp, f}
+		if w.worseBy(c) >= matters && w.clear(c) {
+			costs = append(costs, c)
+		}
+	}
+
+	if costs == nil {
+		return ""
+	}
+	largest := slices.MaxFunc(costs, func(a, b comparison) int { return cmp.Compare(w.worseBy(a), w.worseBy(b)) })
+	return ", but " + w.fact(largest)
 }
 
-// values quotes tied rows in the first metric that would order them if its difference were significant, or else in the
+// decoyLoss says why a row has lost that looks better than the first.
+func (w *writer) decoyLoss() string {
+	if w.decoy == noRow {
+		return ""
+	}
+
+	why, _ := w.reason(w.decoy, w.first())
+	looks := w.decoyMetric.clause(w.quote(w.decoy, w.decoyMetric))
+	return fmt.Sprintf("%s looks better because %s, but %s.", asSubject(w.name(w.decoy)), looks, w.defect(why))
+}
+
+// defect returns a clause about the criterion by which a row is behind another.
+func (w *writer) defect(why comparison) string {
+	r := &w.Rows[why.row]
+	runs := report.Plural(r.Runs, "run", "runs")
+	switch {
+	case why.figure == byFlaws && r.Failed == 1:
+		return "1 of " + runs + " was invalid"
+	case why.figure == byFlaws && r.Failed > 1:
+		return fmt.Sprintf("%d of %s were invalid", r.Failed, runs)
+	case why.figure == byFlaws:
+		return fmt.Sprintf("%d of %s had a finding", len(r.Found), runs)
+	case why.figure == byRuns && w.Goal.misses(r) != nil:
+		w.misses = append(w.misses, why.row)
+		return listed(w.Goal.misses(r), "and")
+	case why.figure == byRuns, why.figure == byBounds: // A sweep that was read without its seeds has only means.
+		return "it misses " + w.missedBounds(why.row)
+	}
+
+	loss, _ := w.metric(why)
+	return w.fact(loss)
+}
+
+// failure says what the best row fails, if no row is acceptable.
+func (w *writer) failure() string {
+	name := w.name(w.first())
+	if r := &w.Rows[w.first()]; r.Failed > 0 {
+		invalid := w.defect(comparison{row: w.first(), figure: byFlaws})
+		return fmt.Sprintf("With the best, %s, %s: %s.", name, invalid, strings.TrimSuffix(report.OneLine(r.Failure), "."))
+	}
+	return fmt.Sprintf("The best, %s, misses %s.", name, w.missedBounds(w.first()))
+}
+
+// equivalence states a tie.
+func (w *writer) equivalence() string {
+	text := "No difference that matters " + w.peerNames()
+	if e := w.exercised(w.peers); w.cannotDiffer(w.peers) && e.light() {
+		return text + ": in these rows, " + e.lightness() + "."
+	}
+	return text + ": the runs exclude one (" + w.values() + ")."
+}
+
+// rowToKeep names one of the rows of a tie.
+func (w *writer) rowToKeep() string {
+	if !w.hasChoice() {
+		return ""
+	}
+	return "Keep " + w.choice() + "."
+}
+
+// openQuestion names the rows that the runs cannot order, with their values.
+func (w *writer) openQuestion() string {
+	text := fmt.Sprintf("Too few runs to choose %s (%s).", w.peerNames(), w.values())
+	if w.isDefault(w.first()) && !strings.HasPrefix(w.name(w.first()), "the default") {
+		text += " The default is " + w.name(w.first()) + "."
+	}
+	return text
+}
+
+// openLead names a row that is ahead of all others, and the metric in which more runs could still defeat it.
+func (w *writer) openLead() string {
+	open, _ := w.doubt(w.peers[1], w.first())
+	return fmt.Sprintf("Too few runs to confirm the lead of %s, because its %s (%s) is uncertain.",
+		w.name(w.first()), open.subject(), w.quote(w.first(), open))
+}
+
+// wayToDecide says how to get enough runs.
+func (w *writer) wayToDecide() string {
+	if w.onProcesses() && w.Rows[w.first()].Runs < runsMin {
+		return "It takes four runs of real processes to prove any difference, so use --seeds 4 or more."
+	}
+	return "To decide, raise --seeds, or let --budget add seeds for a time."
+}
+
+// values quotes the peers in the first metric that would order them if its difference were significant, or else in the
 // first that differs at all. Of more than two rows, it quotes the range.
-func (w *writer) values(tied []int) string {
+func (w *writer) values() string {
 	for _, mustMatter := range []bool{true, false} {
-		for _, f := range w.deciders(tied) {
+		for _, f := range w.deciders(w.peers) {
 			byScore := func(i, j int) int { return cmp.Compare(w.score(i, f), w.score(j, f)) }
-			ranked := slices.SortedFunc(slices.Values(tied), byScore)
+			ranked := slices.SortedFunc(slices.Values(w.peers), byScore)
 			best := ranked[0]
 			worst := ranked[len(ranked)-1]
 
@@ -316,45 +340,69 @@ func (w *writer) values(tied []int) string {
 			isTooSmall := mustMatter && gap < w.threshold(f)
 			switch {
 			case !differs || isTooSmall:
-			case len(tied) > 2:
+			case len(w.peers) > 2:
 				return f.noun() + ": " + w.quote(best, f) + " to " + w.quote(worst, f)
 			default:
-				return f.noun() + ": " + w.quote(tied[0], f) + " and " + w.quote(tied[1], f)
+				return f.noun() + ": " + w.quote(w.peers[0], f) + " and " + w.quote(w.peers[1], f)
 			}
 		}
 	}
-	return "all ranked metrics are equal"
+	return "their means are equal"
 }
 
-// against says what the first row gains over a row that is behind it, and at what cost. It follows a sentence about the
-// first row, and names the rival last, so that no value seems to belong to the wrong row.
-func (w *writer) against(rival int) string {
-	r := &w.Rows[rival]
-	name := w.rivalName(rival)
-	runs := report.Plural(r.Runs, "run", "runs")
-	reason, _ := w.reason(rival, w.first)
-	gain, _ := w.metric(reason)
+// lackOfEffect gives the evidence that the runs have not exercised the settings.
+func (w *writer) lackOfEffect() string {
+	const conclusion = ", so these runs never exercised the setting."
+	if w.haveSameResults(w.rows) {
+		return "No effect: all rows had the same results with every seed" + conclusion
+	}
+	return "No effect: " + w.exercised(w.rows).lightness() + conclusion + " The differences are noise."
+}
+
+// lightness returns a clause with the evidence that a load was too light.
+func (e exercise) lightness() string {
+	switch {
+	case !e.varied[keyMailbox]:
+		return "no message was rejected or dropped"
+	case e.pattern == overrides.Everything:
+		return "no mailbox filled"
+	}
+	return "no mailbox of " + e.pattern + " filled"
+}
+
+// wayToEffect says what would exercise the settings.
+func (w *writer) wayToEffect() string {
+	e := w.exercised(w.rows)
+	switch {
+	case w.HeavierCommand != "":
+		return "This command fills the mailboxes:"
+	case w.NeverFills:
+		return "A much heavier load did not change that."
+	case e.varied[keyMailbox]:
+		return joined("The load was too light: raise --rate and --concurrency.", w.simulatorHint())
+	case e.varied[keyOverflow]:
+		return "A policy applies only to a full mailbox, and not to input that waits for space."
+	}
+	const other = "It may matter only with faults (--nemesis), latency or more load, or the program may ignore it."
+	return cmp.Or(w.simulatorHint(), other)
+}
+
+// simulatorHint says why the simulator cannot show the effect of an actor setting, or returns "".
+func (w *writer) simulatorHint() string {
+	e := w.exercised(w.rows)
+	path, _ := w.Rows[w.first()].hottest()
+	handlersTakeTime := path != "" || strings.Contains(strings.Join(w.Command, " "), "service-time")
 
 	switch {
-	case reason.figure == byFlaws && r.Failed > 0:
-		verb := "were"
-		if r.Failed == 1 {
-			verb = "was"
-		}
-		return fmt.Sprintf("With %s, %d of %s %s invalid.", name, r.Failed, runs, verb)
-	case reason.figure == byFlaws:
-		return fmt.Sprintf("It has no finding%s, compared with %s, where %d of %s had a finding.",
-			w.cost(rival), name, len(r.Found), runs)
-	case reason.figure == byRuns && w.Goal.misses(r) == nil: // The sweep was read without its single runs.
-		return w.missed(rival)
-	case reason.figure == byRuns:
-		w.misses = append(w.misses, rival)
-		return fmt.Sprintf("It meets the targets in every run%s, compared with %s, where %s.",
-			w.cost(rival), name, listed(w.Goal.misses(r), "and"))
-	case reason.figure == byBounds:
-		name += ", which misses " + w.Goal.missed(r).String()
+	case e.processes || len(e.varied) == 0 || w.hasGoal(w.rows) && !w.Goal.Chosen:
+		return ""
+	case e.varied[keyOnDemand]:
+		return "The simulator has no goroutines, so compare on-demand with --engine builtin."
+	case !handlersTakeTime && !e.rejected:
+		return fmt.Sprintf("Simulated handlers take no time, so add --actor '%s:service-time=1ms', "+
+			"or use --engine builtin.", cmp.Or(w.names.pattern, overrides.Everything))
 	}
-	return fmt.Sprintf("%s%s, compared with %s.", capitalized(w.fact(gain.reversed())), w.cost(rival), name)
+	return ""
 }
 
 // quote returns a row's value of a metric, with its unit.
@@ -377,56 +425,52 @@ func (w *writer) fact(c comparison) string {
 	return c.figure.clause(w.quote(c.row, c.figure)) + " instead of " + w.quote(c.other, c.figure)
 }
 
-// missed returns a sentence about the bounds that a row misses, or "" if there are none.
-func (w *writer) missed(row int) string {
+// missedBounds lists the bounds that the means of a row miss, with those means.
+func (w *writer) missedBounds(row int) string {
 	var all []string
 	for _, b := range w.Goal.missedOnAverage(&w.Rows[row]) {
 		all = append(all, fmt.Sprintf("%s with %s", b, w.quote(row, b.Figure)))
 	}
-	if all == nil {
-		return ""
-	}
-	return fmt.Sprintf("With %s, the cluster misses %s.", w.name(row), listed(all, "and"))
+	return listed(all, "and")
 }
 
-// missedRuns returns a reservation if any run of the best rows missed a bound. It counts the runs of the first such
-// row.
-func (w *writer) missedRuns(best []int) string {
-	rows := slices.DeleteFunc(slices.Clone(best), func(i int) bool {
-		isSaid := i == w.first && len(w.Goal.missedOnAverage(&w.Rows[i])) > 0
-		return isSaid || w.Goal.misses(&w.Rows[i]) == nil
-	})
-	if len(rows) == 0 {
+// missed returns a reservation if the first row misses a target on average. That can happen if a goal has replaced the
+// target with a looser bound.
+func (w *writer) missed() string {
+	bounds := w.missedBounds(w.first())
+	if bounds == "" {
+		return ""
+	}
+	return fmt.Sprintf("With %s, the cluster misses %s.", w.name(w.first()), bounds)
+}
+
+// missedRuns returns a reservation if single runs of the first row have missed a bound that its mean meets.
+func (w *writer) missedRuns() string {
+	r := &w.Rows[w.first()]
+	if w.Goal.misses(r) == nil || len(w.Goal.missedOnAverage(r)) > 0 {
 		return ""
 	}
 
-	w.misses = append(w.misses, rows[0])
-	text := fmt.Sprintf("With %s, %s.", w.name(rows[0]), listed(w.Goal.misses(&w.Rows[rows[0]]), "and"))
-	if len(rows) > 1 {
-		text += " Runs of " + w.others(rows[1:]) + " also missed a bound."
-	}
-	return text
+	w.misses = append(w.misses, w.first())
+	return fmt.Sprintf("With %s, %s.", w.name(w.first()), listed(w.Goal.misses(r), "and"))
 }
 
-// uncertainty returns a reservation if more seeds may place another row before the first.
-func (w *writer) uncertainty() string {
-	for _, i := range w.rows[1:] {
-		if f, doubted := w.doubt(i, w.first); doubted {
-			return fmt.Sprintf("This is not certain: more seeds (--budget) could settle the %s.", f.subject())
-		}
-		if w.Rows[w.first].Runs == 1 && w.Rows[i].flaws() == 0 {
-			return "This is not certain, because it rests on one seed; --budget adds more."
-		}
+// singleSeed returns a reservation if the winner rests on one run, whose variation can only be assumed. An invalid run
+// of every other row needs no second one.
+func (w *writer) singleSeed() string {
+	isCorrect := func(i int) bool { return w.Rows[i].flaws() == 0 }
+	if w.Rows[w.first()].Runs > 1 || !slices.ContainsFunc(w.rows[1:], isCorrect) {
+		return ""
 	}
-	return ""
+	return "This is not certain, because it rests on one seed; --budget adds more."
 }
 
 // shortfall returns a reservation if the first row did not reach the rate, or if its metrics cannot confirm a bound.
 func (w *writer) shortfall() string {
-	r := &w.Rows[w.first]
+	r := &w.Rows[w.first()]
 	if r.fellShort() {
 		reached := rateReached.amount(r.mean(rateReached))
-		return fmt.Sprintf("With %s, the rate reached only %s.", w.name(w.first), reached)
+		return fmt.Sprintf("With %s, the rate reached only %s.", w.name(w.first()), reached)
 	}
 	for _, b := range w.Goal.allBounds() {
 		if b.missedBy(r) == 0 && b.mark(r) == markUnsure {
@@ -440,85 +484,9 @@ func (w *writer) shortfall() string {
 // or dropped, unless the headline has quoted them.
 func (w *writer) losses() string {
 	for _, f := range []Figure{unserved, RefusedMessages} {
-		if w.Rows[w.first].mean(f) > 0 && !slices.Contains(w.quoted, f) {
-			return fmt.Sprintf("With %s, the cluster %s.", w.name(w.first), f.predicate(w.quote(w.first, f)))
+		if w.Rows[w.first()].mean(f) > 0 && !slices.Contains(w.quoted, f) {
+			return fmt.Sprintf("With %s, the cluster %s.", w.name(w.first()), f.predicate(w.quote(w.first(), f)))
 		}
-	}
-	return ""
-}
-
-// cost returns a clause about the largest clear disadvantage of the first row against another, if it matters. If the
-// rival has lost only because of single runs, its advantage in the objective comes first.
-func (w *writer) cost(rival int) string {
-	if why, _ := w.reason(rival, w.first); why.figure == byRuns && w.counts(comparison{w.first, rival, byGoal}) {
-		return ", but " + w.fact(comparison{w.first, rival, w.Goal.Objective})
-	}
-
-	var costs []comparison
-	for _, f := range w.metrics() {
-		if w.Rows[rival].fellShort() && slices.Contains(atLoad, f) { // The rival had a lighter load.
-			continue
-		}
-		c := comparison{w.first, rival, f}
-		if w.worseBy(c) >= matters && w.clear(c) {
-			costs = append(costs, c)
-		}
-	}
-
-	if costs == nil {
-		return ""
-	}
-	largest := slices.MaxFunc(costs, func(a, b comparison) int { return cmp.Compare(w.worseBy(a), w.worseBy(b)) })
-	return ", but " + w.fact(largest)
-}
-
-// noEffect explains why the settings of a group cannot have made a difference.
-func (w *writer) noEffect() []string {
-	e := w.exercised(w.rows)
-	of := ""
-	if e.pattern != overrides.Everything {
-		of = " of " + e.pattern
-	}
-
-	verdict := "No difference"
-	if w.isDefault(w.first) {
-		verdict += ", so keep the default"
-	}
-
-	switch {
-	case !e.light():
-		return []string{verdict + ".", w.hint()}
-	case !e.varied[keyMailbox]:
-		verdict += ": no message was rejected or dropped, so the overflow policy never applied."
-	case w.NeverFills:
-		verdict += ": no mailbox" + of + " ever filled."
-	default:
-		verdict += ": the load was too light to fill a mailbox" + of + "."
-	}
-
-	switch {
-	case !e.varied[keyMailbox] && w.HeavierCommand == "":
-		return []string{verdict, "Even in a full mailbox, it does not apply to input that waits for space."}
-	case w.NeverFills:
-		return []string{verdict, "A much heavier load did not change that."}
-	case w.HeavierCommand != "":
-		return []string{verdict + " This command fills the mailboxes:"}
-	case e.processes:
-		return []string{verdict, "Raise --rate and --concurrency."}
-	}
-	return []string{verdict, "Raise --rate and --concurrency, and add a --service-time."}
-}
-
-// hint says why the simulator cannot show the effect of an actor setting, or returns "".
-func (w *writer) hint() string {
-	e := w.exercised(w.rows)
-	switch {
-	case e.processes:
-	case e.varied[keyOnDemand]:
-		return "The simulator has no goroutines, so compare on-demand with --engine builtin."
-	case e.varied[keyShards] && !strings.Contains(strings.Join(w.Command, " "), "service-time"):
-		return fmt.Sprintf("Simulated handlers take no time, so add --actor '%s:service-time=1ms', "+
-			"or use --engine builtin.", cmp.Or(w.names.pattern, "**"))
 	}
 	return ""
 }

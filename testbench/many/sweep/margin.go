@@ -52,23 +52,19 @@ func (s Sweep) hasMargin(row int) bool {
 	return r.flaws() == 0 && !slices.ContainsFunc(s.Goal.allBounds(), mayMiss) && !s.isNarrow(row)
 }
 
-// margin returns the last sentence of a headline whose first row meets the bounds, but is narrow. Otherwise it
-// returns "".
+// margin returns a reservation if the first row meets the bounds, but is narrow.
 func (w *writer) margin() string {
-	latencies := w.narrowLatencies(&w.Rows[w.first])
+	latencies := w.narrowLatencies(&w.Rows[w.first()])
 	if latencies == nil {
 		return ""
 	}
 
-	advice := "no row meets the targets with more margin, so " + adviceIfNarrow
-	if n := slices.IndexFunc(w.rows, w.hasMargin); n >= 0 {
-		advice = "try " + w.name(w.rows[n]) + ", the best row that is not narrow"
+	advice := "No row meets the targets with more margin, so " + adviceIfNarrow
+	if w.safer != noRow {
+		advice = "Confirm the result with --engine builtin, or try " + w.name(w.safer) + ", the best row that is not narrow"
 	}
-	if w.brief { // The notes have the latencies.
-		return "The margin is narrow; " + advice + "."
-	}
-	w.narrow = append(w.narrow, w.first)
-	return fmt.Sprintf("With %s, the %s; %s.", w.name(w.first), narrow.Clause(latencies), advice)
+	w.narrow = append(w.narrow, w.first())
+	return fmt.Sprintf("With %s, the %s. %s.", w.name(w.first()), narrow.Clause(latencies), advice)
 }
 
 const adviceIfNarrow = "try sending sooner, or confirm the result with --engine builtin"
@@ -79,32 +75,34 @@ func narrowLegend() string {
 		narrow.Percent, adviceIfNarrow)
 }
 
-// bestWithMargin returns the best row that has a margin, among all that a search has tried. needed is false if there is
-// none, or if the best row is not narrow.
-func (t *Trial) bestWithMargin() (row int, needed bool) {
+// bestWithMargin returns, for each condition whose best row is narrow, the best row that has a margin, among all that a
+// search has tried.
+func (t *Trial) bestWithMargin() (rows []int) {
 	final := t.Result()
-	if !final.isNarrow(final.rank().order[0]) {
-		return 0, false
-	}
+	all := t.All().guess()
+	for _, group := range final.rank().groups {
+		if !final.isNarrow(group[0]) {
+			continue
+		}
 
-	all := t.All()
-	order := all.guess().order
-	n := slices.IndexFunc(order, all.hasMargin)
-	if n < 0 {
-		return 0, false
+		tried := all.groupUnder(final.conditions(group[0]))
+		if n := slices.IndexFunc(tried, all.hasMargin); n >= 0 {
+			rows = append(rows, tried[n])
+		}
 	}
-	return order[n], true
+	return rows
 }
 
-// restoreMargin returns the best row with a margin to the field, if the search has discarded it and the headline needs
-// it. The row first makes up the seeds that it has missed, which may show that it is narrow too.
+// restoreMargin returns the best rows with a margin to the field, if the search has discarded them and the headline
+// needs them. Such a row first makes up the seeds that it has missed, which may show that it is narrow too.
 func (t *Trial) restoreMargin() (goOn bool) {
 	for {
-		row, needed := t.bestWithMargin()
-		if !needed || slices.Contains(t.field, row) {
+		missing := slices.DeleteFunc(t.bestWithMargin(), func(row int) bool { return slices.Contains(t.field, row) })
+		if len(missing) == 0 {
 			return true
 		}
 
+		row := missing[0]
 		done := len(t.Rows[row].Seeds)
 		if done < t.seeds && !t.Run([]int{row}, done, t.seeds-done) {
 			return false

@@ -33,7 +33,7 @@ func TestANarrowWinnerIsFollowedByTheBestRowWithAMargin(t *testing.T) {
 	for _, text := range []string{s.Table(), reread(t, s).Table(), markdown.String(), page.String()} {
 		expectText(t, text, "Use interval=a.",
 			"With interval=a, the margin is narrow: the simulated maximum latency (589 of 600 ms) is less than 15 % "+
-				"below its target; try interval=b, the best row that is not narrow.",
+				"below its target. Confirm the result with --engine builtin, or try interval=b, the best row that is not narrow.",
 			"interval=narrow-once: narrow maximum latency (520 of 600 ms in one run)")
 		if n := strings.Count(oneLine(text), ": narrow maximum"); n != 1 { // The headline has the winner's.
 			t.Errorf("%d notes on narrow rows, want 1:\n%s", n, text)
@@ -54,7 +54,7 @@ func TestARowThatMissesATargetIsNoAlternativeToANarrowWinner(t *testing.T) {
 		withMaxima("erratic", 2, 200, 200, 200, 700),
 		withMaxima("chatty", 40, 200, 200, 200, 200),
 	)
-	expectText(t, s.Headline(), "no row meets the targets with more margin, so try sending sooner, or confirm")
+	expectText(t, s.Headline(), "No row meets the targets with more margin, so try sending sooner, or confirm")
 }
 
 func TestTheOnlyRowCanBeNarrow(t *testing.T) {

@@ -19,11 +19,13 @@ func (s Sweep) Markdown(w io.Writer, command string) error {
 	return err
 }
 
-// MarkdownAgainst is like [Sweep.Markdown], but adds the comparison of [Sweep.Against] before the command. name
+// MarkdownAgainst is like [Sweep.Markdown], but begins with the comparison of [Sweep.Against], after any caution. name
 // identifies the earlier sweep, for example by its file.
 func (s Sweep) MarkdownAgainst(w io.Writer, command string, earlier Sweep, name string) error {
 	var text markdown
-	text.results(s)
+	if caution := s.caution(); caution != "" {
+		text.paragraphs(caution)
+	}
 
 	c := s.changesSince(earlier, math.MaxInt)
 	text.paragraphs("Against " + name + ":")
@@ -33,6 +35,7 @@ func (s Sweep) MarkdownAgainst(w io.Writer, command string, earlier Sweep, name 
 	}
 	text.list(c.notes)
 
+	text.results(s)
 	text.command(command)
 	_, err := io.WriteString(w, text.String())
 	return err

@@ -176,9 +176,6 @@ func (r *ranking) notes(width int) (lines []string) {
 	firstUneven := slices.IndexFunc(r.order, func(i int) bool { return r.Rows[i].imbalance() != "" })
 	for n, i := range r.order {
 		name := cmp.Or(names.keyed(i), r.label(&r.Rows[i]))
-		if width <= tableWidth && utf8.RuneCountInString(name) > nameWidthMax {
-			name = fmt.Sprint("row ", n+1)
-		}
 		for _, note := range r.newNotes(i, headline) {
 			if note.ofShards && n != firstUneven {
 				continue
@@ -197,11 +194,11 @@ func (r *ranking) notes(width int) (lines []string) {
 }
 
 // line formats the note, prefixed by the name of its row. A line that is too long is cut at a clause boundary or,
-// failing that, truncated with "…".
+// failing that, truncated with "…". After a long name, the note needs a second line anyway, so it stays whole.
 func (n note) line(name string, width int) string {
 	// Actor names may contain any character, including newlines.
 	text := report.OneLine(strings.TrimPrefix(name+": "+n.text, ": "))
-	if n.whole || utf8.RuneCountInString(text) <= width {
+	if n.whole || utf8.RuneCountInString(name) > nameWidthMax || utf8.RuneCountInString(text) <= width {
 		return text
 	}
 

@@ -41,9 +41,11 @@ type ranking struct {
 	tiers    [][]Figure             // the criteria, in order
 	protocol map[int]string         // for each row, its flags other than actor settings
 	guesses  bool                   // see [Sweep.guess]
-	idle     map[int]bool           // the rows whose settings cannot have had an effect, so all differences are noise
 	chances  map[comparison]float64 // the p-values, with the lower index first
 	limit    [figures]float64       // for each metric, the highest p-value of a significant difference
+
+	unexercised      map[int]bool    // the rows of groups whose settings cannot have had an effect
+	unexercisedPairs map[[2]int]bool // a cache for [ranking.areUnexercised]
 }
 
 // rank ranks the rows that have runs.
@@ -60,8 +62,10 @@ func (s Sweep) ranked(guesses bool) *ranking {
 		standings: make([]Standing, len(s.Rows)),
 		tiers:     s.criteria(),
 		protocol:  make(map[int]string),
-		idle:      make(map[int]bool),
 		chances:   make(map[comparison]float64),
+
+		unexercised:      make(map[int]bool),
+		unexercisedPairs: make(map[[2]int]bool),
 	}
 	rows := slices.SortedStableFunc(slices.Values(s.made()), s.byValues)
 	for _, i := range rows {
@@ -70,9 +74,9 @@ func (s Sweep) ranked(guesses bool) *ranking {
 
 	groups := s.partition(rows)
 	for _, group := range groups {
-		idle := !r.hasGoal(group) && !s.exercised(group).effective()
+		isUnexercised := r.cannotDiffer(group)
 		for _, i := range group {
-			r.idle[i] = idle
+			r.unexercised[i] = isUnexercised
 		}
 	}
 
@@ -93,6 +97,21 @@ func (s Sweep) ranked(guesses bool) *ranking {
 		r.star(order)
 	}
 	return r
+}
+
+// cannotDiffer reports whether some rows differ only in actor settings that cannot have had an effect.
+func (r *ranking) cannotDiffer(rows []int) bool {
+	return !r.hasGoal(rows) && !r.exercised(rows).effective()
+}
+
+// areUnexercised reports whether every difference between two rows must be noise. That also holds for two large
+// mailboxes that never filled, although a small one in another row did.
+func (r *ranking) areUnexercised(row, other int) bool {
+	pair := [2]int{min(row, other), max(row, other)}
+	if _, isKnown := r.unexercisedPairs[pair]; !isKnown {
+		r.unexercisedPairs[pair] = r.unexercised[row] || r.cannotDiffer(pair[:])
+	}
+	return r.unexercisedPairs[pair]
 }
 
 // criteria returns the criteria in the order in which they apply. Within a tier, the metric in which the rows differ by
@@ -198,7 +217,7 @@ func (r *ranking) clear(c comparison) bool {
 	if c.figure == served && r.failsMore(c.row, c.other) {
 		least = alike
 	}
-	if r.idle[c.row] || !(r.worseBy(c) >= least) {
+	if !(r.worseBy(c) >= least) || r.areUnexercised(c.row, c.other) {
 		return false
 	}
 
@@ -231,7 +250,7 @@ func (r *ranking) counts(c comparison) bool {
 	m, ok := r.metric(c)
 	switch {
 	case c.figure == byRuns:
-		return !r.idle[c.row]
+		return !r.areUnexercised(c.row, c.other)
 	case !ok:
 		return c.figure == byFlaws // One run proves that a configuration can go wrong.
 	case row.estimate(m.figure).N == 0:

@@ -115,7 +115,7 @@ func TestRanksFollowEffects(t *testing.T) {
 
 func TestEqualIsEqual(t *testing.T) {
 	s := worlds(random(), 5, 0, 1, 1, 1)
-	if got := ranks(s); got != "[1 1 1]" || !strings.HasPrefix(s.Table(), "No difference that matters (all ranked metrics are equal); use any of these.") {
+	if got := ranks(s); got != "[1 1 1]" || !strings.HasPrefix(s.Table(), "No effect: all rows had the same results with every seed") {
 		t.Errorf("the ranks are %s\n%s", got, s.Table())
 	}
 	for i := range s.Rows {
@@ -124,7 +124,7 @@ func TestEqualIsEqual(t *testing.T) {
 		}
 		s.Rows[i] = Collect(s.Rows[i].Values, s.Rows[i].Seeds)
 	}
-	if got := s.Headline(); got != "No difference that matters (all ranked metrics are equal); use any of these." {
+	if got := s.Headline(); !strings.HasPrefix(got, "No effect: ") || !strings.HasSuffix(got, "the program may ignore it.") {
 		t.Error(got)
 	}
 }
@@ -162,7 +162,7 @@ func TestAGoalPrefersWhatKeepsItsBounds(t *testing.T) {
 		t.Error(text)
 	}
 	s.Goal.Bounds[0].Limit = 10
-	if text := s.Headline(); !strings.HasPrefix(text, "No configuration meets median < 10ms. With interval=4ms, the cluster misses median < 10ms with 50.5 ms.") {
+	if text := s.Headline(); !strings.HasPrefix(text, "No row is acceptable. The best, interval=4ms, misses median < 10ms with 50.5 ms.") {
 		t.Error(text)
 	}
 }

@@ -84,7 +84,8 @@ const notRun = "bench stopped before its first run"
 // neighbouring rows until no better row can lie between them, assuming that each metric is monotonic between
 // neighbours. Only then does it give the promising rows more seeds, until the leader is the best with confidence. If
 // the additional seeds change the results, it tries further intermediate values. More time therefore makes the result
-// more certain, rather than changing it. If the leader is narrow, the search also keeps the best row that is not.
+// more certain, rather than changing it. If the leader is narrow, the search also keeps the best row that is not. Each
+// condition has a leader of its own.
 func (t *Trial) Find() {
 	t.searching = true
 	t.field = t.made()
@@ -105,19 +106,21 @@ func (t *Trial) Find() {
 
 		final := t.Result()
 		standings := final.rank().standings
-		order := final.guess().order
-		isDecided := t.seeds >= max(2, t.SeedsMin) && standings[order[0]].Last == 1
+		groups := final.guess().groups
+		isOpen := func(group []int) bool { return standings[group[0]].Last > 1 }
+		isDecided := t.seeds >= max(2, t.SeedsMin) && !slices.ContainsFunc(groups, isOpen)
 		if t.seeds == t.SeedsMax || isDecided {
 			return
 		}
 
 		var kept []int
-		safest, needed := t.bestWithMargin()
-		for n, i := range order {
-			mayWin := standings[i].First == 1 && !t.Goal.hopeless(&final.Rows[i], &final.Rows[order[0]])
-			isSafest := needed && t.field[i] == safest
-			if n < fieldMin || mayWin || isSafest {
-				kept = append(kept, t.field[i])
+		safest := t.bestWithMargin()
+		for _, group := range groups {
+			for n, i := range group {
+				mayWin := standings[i].First == 1 && !t.Goal.hopeless(&final.Rows[i], &final.Rows[group[0]])
+				if n < fieldMin || mayWin || slices.Contains(safest, t.field[i]) {
+					kept = append(kept, t.field[i])
+				}
 			}
 		}
 		t.field = kept
@@ -203,18 +206,13 @@ func (t *Trial) row(i int) *Row {
 	return &r
 }
 
-// Best returns the axis values of the best row, or nil if nothing has run yet.
+// Best returns the axis values of the first row of the table, or nil if nothing has run yet.
 func (t *Trial) Best() []string {
 	if t.seeds == 0 {
 		return nil
 	}
-	return t.first(Sweep.rank).Values
-}
-
-// first returns the first of the rows that are still being compared.
-func (t *Trial) first(rank func(Sweep) *ranking) *Row {
-	final := t.Result()
-	return &final.Rows[rank(final).order[0]]
+	final := t.Result().rank()
+	return final.Rows[final.order[0]].Values
 }
 
 // between adds rows with intermediate values wherever a better row than the current best may lie, and returns their
@@ -225,7 +223,7 @@ func (t *Trial) first(rank func(Sweep) *ranking) *Row {
 //   - beyond the best row, if it is at the end of an axis and [Trial.Open] is set.
 func (t *Trial) between() (added []int) {
 	const halfway, beyond = 0.5, -1 // fractions of the way to a neighbour; -1 steps away from it
-	best := t.first(Sweep.guess)
+	leaders := t.Result().guess()
 	try := func(r, other *Row, axis int, fraction float64) {
 		value, ok := part(r.Values[axis], other.Values[axis], fraction)
 		if !ok {
@@ -242,10 +240,13 @@ func (t *Trial) between() (added []int) {
 
 	for i := range t.Rows {
 		r := t.row(i)
-		isBest := slices.Equal(r.Values, best.Values)
-		if r.Runs == 0 || r.Failed > 0 {
+		rivals := leaders.groupUnder(t.conditions(i))
+		if r.Runs == 0 || r.Failed > 0 || rivals == nil {
 			continue
 		}
+
+		best := &leaders.Rows[rivals[0]]
+		isBest := slices.Equal(r.Values, best.Values)
 		if !isBest && t.Goal.beyond(r) > 0 {
 			continue
 		}
@@ -331,7 +332,8 @@ func (t *Trial) neighbours(row, axis int) (found []*Row) {
 	return found
 }
 
-// Scope describes what a search has tried: the number of configurations, and the values around the best one.
+// Scope describes what a search has tried: the number of configurations, and the values around the best one if
+// there is only one condition.
 func (t *Trial) Scope() string {
 	tried := len(t.made())
 	text := fmt.Sprintf("Tried %d configurations", tried)
@@ -343,7 +345,12 @@ func (t *Trial) Scope() string {
 		text += fmt.Sprintf(" The budget ran out before %d more could run.", left)
 	}
 
-	best := t.first(Sweep.rank)
+	final := t.Result().rank()
+	if len(final.groups) > 1 {
+		return wrapped(text, "")
+	}
+
+	best := &final.Rows[final.order[0]]
 	i := slices.IndexFunc(t.Rows, func(r Row) bool { return slices.Equal(r.Values, best.Values) })
 	for a, axis := range t.Axes {
 		if _, numeric := quantity(best.Values[a]); axis.ofStrategy() && numeric {

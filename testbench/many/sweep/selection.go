@@ -51,13 +51,16 @@ func (r *ranking) shown(all bool) []Figure {
 
 	required := r.required()
 	others := r.usual()
+	if !r.compares() { // No difference between conditions is tested, so each one may be of interest.
+		others = r.important()
+	}
 	for _, f := range distinct(slices.Concat(r.metrics(), r.measured())) {
 		if all || r.differs(f) {
 			others = append(others, f)
 		}
 	}
 	others = slices.DeleteFunc(others, func(f Figure) bool {
-		isAboutRate := f == served || f == rateReached
+		isAboutRate := (f == served || f == rateReached) && r.compares()
 		return r.uniform(f) || r.redundant(f) || (isAboutRate && !all)
 	})
 

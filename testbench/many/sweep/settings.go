@@ -201,23 +201,19 @@ func (s Sweep) addSettings(t *table, names []string) {
 	}
 }
 
-// addImplied adds the named settings to a table that has its axes. They become columns if that leaves space for the
-// given metrics, and otherwise a second table.
-func (s Sweep) addImplied(t *table, names []string, metrics []Figure, width int) {
+// addImplied adds the named settings to a table that has its metrics. They become columns if there is space left, and
+// otherwise a second table.
+func (s Sweep) addImplied(t *table, names []string, width int) {
 	if len(names) == 0 {
 		return
 	}
 
-	trial := table{order: t.order, columns: slices.Clone(t.columns)}
-	s.addSettings(&trial, names)
-	for _, f := range metrics {
-		s.addFigure(&trial, f)
-	}
-	if least(trial.columns) <= width {
-		s.addSettings(t, names)
+	wider := table{order: t.order, columns: slices.Clone(t.columns)}
+	s.addSettings(&wider, names)
+	if least(wider.columns) <= width {
+		t.columns = wider.columns
 		return
 	}
-
 	t.settings = s.settingsTable(t.order, names)
 }
 

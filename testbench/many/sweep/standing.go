@@ -12,7 +12,7 @@ type Standing struct {
 	First, Last int
 	// Star marks a configuration that no other beats in all of messages per operation, latency and staleness.
 	Star bool
-	// Against holds the ratio of each of the [Figures] to its value in the baseline row.
+	// Against holds the ratio of each of the [Figures] to its value in the baseline of the row's condition.
 	Against [indexed]contrast
 }
 
@@ -22,7 +22,7 @@ func (s Sweep) Standings() (all []Standing, seeds int) {
 	r := s.rank()
 	for _, i := range r.order {
 		for _, f := range Figures() {
-			r.standings[i].Against[f] = ratioOf(&s.Rows[s.Baseline], &s.Rows[i], f)
+			r.standings[i].Against[f] = ratioOf(&s.Rows[r.baselineOf(i)], &s.Rows[i], f)
 		}
 		if r.undecided {
 			seeds = max(seeds, moreSeeds(s.Rows[i].Runs))
@@ -67,7 +67,7 @@ func (r *ranking) doubt(row, earlier int) (_ Figure, doubted bool) {
 	worse := &r.Rows[row]
 	better := &r.Rows[earlier]
 	why, behind := r.reason(row, earlier)
-	isNoise := r.idle[row] && !behind
+	isNoise := !behind && r.areUnexercised(row, earlier)
 	if better.Failed > 0 || worse.flaws() != better.flaws() || isNoise {
 		return 0, false
 	}

@@ -137,7 +137,9 @@ func TestRuleFindsTwofoldDifferenceDespiteFewOrSlowRuns(t *testing.T) {
 		{machine{false, 0.15, 0.15}, 8, RequestP99Ms, 70},
 	} {
 		share := percentage(func(rng *rand.Rand) bool {
-			return strings.HasPrefix(c.sweep(rng, c.runs, nil, metrics{c.figure: 2}).Headline(), "Use mailbox=64")
+			s := c.sweep(rng, c.runs, nil, metrics{c.figure: 2})
+			a := s.rank().answers()[0]
+			return a.leads && s.Rows[a.first()].Values[0] == "64"
 		})
 		if t.Logf("%+v: found in %.1f %%", c, share); share < c.want {
 			t.Errorf("want at least %v %%", c.want)
@@ -149,13 +151,13 @@ func TestASlowRunDoesNotDisplaceTheDefault(t *testing.T) {
 	s := machine{noise: 0.02}.sweep(random(), 6, metrics{RequestP99Ms: 2}, nil, nil)
 	s.Rows[2].Seeds[5].Figures[RequestP99Ms] *= 20 // The default now has the worst mean.
 	s.Rows[2] = Collect(s.Rows[2].Values, s.Rows[2].Seeds)
-	expectText(t, s.Headline(), "No clear difference", "keep mailbox=256 for gossip/link/*, which is the default.")
+	expectText(t, s.Headline(), "Too few runs to choose among mailbox=256, ", "The default is mailbox=256.")
 }
 
 func TestALaterCriterionDoesNotDecideAgainstTheObjectiveOrTheBounds(t *testing.T) {
 	s := Sweep{Axes: []Axis{{Flag: "interval"}}, Rows: []Row{withMaxima("100ms", 1.4, 90), withMaxima("200ms", 1, 219)}}
-	expectText(t, s.Headline(), "No clear difference")
+	expectText(t, s.Headline(), "Too few runs to choose")
 	s.Rows = []Row{withMaxima("100ms", 2, 60, 130, 90), withMaxima("200ms", 1, 200, 100, 150)}
 	s.Goal, _ = ParseGoal("messages-per-op, max < 10ms")
-	expectText(t, s.Headline(), "No configuration meets max < 10ms. With interval=100ms,")
+	expectText(t, s.Headline(), "No row is acceptable. The best, interval=100ms, misses max < 10ms")
 }

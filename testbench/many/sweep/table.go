@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/lazy"
 	"eddy/workload/report"
 )
 
@@ -15,10 +16,12 @@ import (
 func (s Sweep) Table() string {
 	r := s.rank()
 	var text strings.Builder
-	if opening := r.opening(); len(r.groups) > 1 { // Each load has one line.
-		text.WriteString(opening + "\n")
-	} else {
-		text.WriteString(wrapped(opening, ""))
+	indent := ""
+	if r.compares() && len(r.groups) > 1 { // Each condition has a paragraph.
+		indent = "  "
+	}
+	for paragraph := range strings.SplitSeq(r.opening(), "\n") {
+		text.WriteString(wrapped(paragraph, indent))
 	}
 	if len(r.order) == 0 {
 		return text.String()
@@ -51,9 +54,6 @@ func (r *ranking) opening() string {
 		return "No run has finished."
 	}
 	summary, _ := r.summary()
-	if len(r.order) > 1 {
-		return r.caution() + cmp.Or(summary, "No two configurations ran under the same conditions.")
-	}
 	return r.caution() + cmp.Or(summary, "Only one configuration ran, so there is nothing to compare it with.")
 }
 
@@ -78,9 +78,6 @@ func (t *table) add(c column, cell func(row int) string) {
 // added.
 const axesWidth = 26
 
-// metricsMin is the number of metrics that take precedence over the columns of implied settings.
-const metricsMin = 3
-
 // These are the marks that can appear in a table.
 const (
 	markStar    = "*"
@@ -92,12 +89,12 @@ const (
 	markAtLeast = "≥"
 )
 
-// table returns a table with the ranks, the settings, the [ranking.required] metrics, and as many others as fit in
-// width. If all is set, the table also has the minor settings, and the less important metrics that differ only by
-// noise.
+// table returns a table with the ranks, the axes, the [ranking.required] metrics, as many others as fit in width, and
+// then the implied settings. If all is set, the table also has the minor settings, and the less important metrics that
+// differ only by noise.
 func (r *ranking) table(width int, all bool) table {
 	t := table{order: r.order}
-	ranked := len(t.order) > 1 && r.unranked() == ""
+	ranked := r.compares() && r.unranked() == ""
 	hasGoal := slices.ContainsFunc(r.groups, r.hasGoal)
 	if ranked {
 		starred := hasGoal && r.Goal.Bounds == nil && r.Goal.Objective == MessagesPerOp && r.differs(MessagesPerOp)
@@ -120,11 +117,6 @@ func (r *ranking) table(width int, all bool) table {
 
 	shown := r.shown(all)
 	required := r.required()
-	implied, minor := r.implied()
-	if all {
-		implied = append(implied, minor...)
-	}
-	r.addImplied(&t, implied, distinct(slices.Concat(required, shown[:min(len(shown), metricsMin)])), width)
 
 	var fitting []Figure
 	var omitted []string
@@ -170,10 +162,17 @@ func (r *ranking) table(width int, all bool) table {
 
 	if busiest.cells != nil {
 		t.columns = append(t.columns, busiest)
+		width += busiest.width() + 2
 	}
-	if minor != nil && !all {
+
+	implied, minor := r.implied()
+	if all {
+		implied = append(implied, minor...)
+	} else if minor != nil {
 		omitted = append(omitted, describeMinor(minor))
 	}
+	r.addImplied(&t, implied, width)
+
 	r.explain(&t, ranked, append(shown[:1:1], fitting...), noisy, omitted)
 	return t
 }
@@ -188,17 +187,27 @@ func (r *ranking) ratioFits(t table, f Figure, width int) bool {
 	return least(t.columns) <= width
 }
 
-// addRatio appends the column that compares a metric with the baseline, unless the baseline's value is 0 or only a
-// lower bound.
-func (s Sweep) addRatio(t *table, f Figure) {
-	if base := &s.Rows[s.Baseline]; base.mean(f) > 0 && !base.isLowerBound(f) {
-		t.add(column{heading: "ratio"}, func(i int) string {
-			if i == s.Baseline {
-				return "baseline"
-			}
-			return ratioOf(base, &s.Rows[i], f).String()
-		})
+// addRatio appends the column that compares a metric with the baseline of each row's condition. A baseline whose value
+// is 0 or only a lower bound gives no ratios.
+func (r *ranking) addRatio(t *table, f Figure) {
+	hasRatio := func(i int) bool {
+		base := &r.Rows[r.baselineOf(i)]
+		return base.mean(f) > 0 && !base.isLowerBound(f)
 	}
+	if !slices.ContainsFunc(t.order, hasRatio) {
+		return
+	}
+
+	t.add(column{heading: "ratio"}, func(i int) string {
+		switch base := r.baselineOf(i); {
+		case !hasRatio(i):
+			return "-"
+		case i == base:
+			return "baseline"
+		default:
+			return ratioOf(&r.Rows[base], &r.Rows[i], f).String()
+		}
+	})
 }
 
 // addFigure appends the column for a metric. For each bound on the metric, the cells say whether the row meets it.
@@ -212,7 +221,7 @@ func (s Sweep) addFigure(t *table, f Figure) {
 
 	mark := func(i int) (text string) {
 		for _, b := range bounds {
-			text += b.mark(&s.Rows[i])
+			text += s.cellMark(b, &s.Rows[i])
 		}
 		return text
 	}
@@ -228,6 +237,19 @@ func (s Sweep) addFigure(t *table, f Figure) {
 		return fmt.Sprintf("%s%-*s", s.Rows[i].format(f), widest, mark(i)) + s.Rows[i].spread(f, len(t.order) == 1)
 	})
 }
+
+// cellMark says whether a row meets a bound. A challenge is a single run, so one that has missed a target counts in the
+// ranking even if the mean meets it. The mark then has the share of such runs.
+func (s Sweep) cellMark(b Bound, r *Row) string {
+	mark := b.mark(r)
+	if missed := b.missedBy(r); missed > 0 && mark == markMet && !s.Goal.Chosen {
+		return fmt.Sprintf("%s %d/%d", markMissed, missed, len(r.measured(b.Figure)))
+	}
+	return mark
+}
+
+// missedInRuns matches the mark of a row whose mean meets a bound that some of its runs have missed.
+var missedInRuns = lazy.Regexp(markMissed + ` \d+/\d+`)
 
 // format returns the mean of a metric without its unit, and marks a lower bound.
 func (r *Row) format(f Figure) string {
@@ -327,8 +349,9 @@ func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted 
 		{len(partial) > 0,
 			"Some runs could not measure the " + listed(partial, "and") + ", and are left out of those means."},
 		{strings.Contains(figures, markRange), "in brackets: the lowest and the highest result of a run"},
+		{missedInRuns().MatchString(figures), "missed N/M: the mean meets the target, but N of M runs missed it"},
 		{strings.Contains(figures, markAtLeast), markAtLeast + ": a lower bound; the true value may be higher"},
-		{ranked && len(r.groups) > 1, "rank: among the rows with the same conditions"},
+		{ranked && len(r.groups) > 1, "Rows are compared only with those that have the same conditions."},
 		{strings.Contains(ranks, markRange), openRanks},
 		{strings.Contains(ranks, markStar), markStar + ": one of the best trade-offs between messages and delays"},
 		{hasRatio, ratio},

@@ -1,0 +1,166 @@
+package sweep
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// atSizes returns a sweep of two strategies in clusters of two sizes. In the larger one, the other strategy wins.
+func atSizes() Sweep {
+	s := Sweep{Axes: []Axis{{Flag: "node-count", OfTest: true}, {Flag: "strategy"}}}
+	for _, row := range []struct {
+		values   []string
+		messages float64
+	}{
+		{[]string{"5", "flood"}, 2},
+		{[]string{"5", "batch"}, 4},
+		{[]string{"15", "flood"}, 30},
+		{[]string{"15", "batch"}, 10},
+	} {
+		r := withMaxima("", row.messages, 100, 101, 99)
+		r.Values = row.values
+		s.Rows = append(s.Rows, r)
+	}
+	return s
+}
+
+func expectNext(t *testing.T, s Sweep, wantRows []int, wantSeeds int) {
+	t.Helper()
+	rows, seeds := s.Next()
+	if !slices.Equal(rows, wantRows) {
+		t.Errorf("the rows to run next are %v, want %v:\n%s", rows, wantRows, s.Table())
+	}
+	if seeds != wantSeeds {
+		t.Errorf("the seeds to try next are %d, want %d:\n%s", seeds, wantSeeds, s.Table())
+	}
+}
+
+func TestEachConditionHasItsOwnWinnerAndBaseline(t *testing.T) {
+	for _, isChosen := range []bool{false, true} {
+		s := atSizes()
+		s.Goal.Chosen = isChosen
+
+		expectText(t, s.Table(),
+			"The test's node-count=5: Use strategy=flood. It sends 2 messages per op instead of 4, compared with strategy=batch.",
+			"The test's node-count=15: Use strategy=batch. It sends 10 messages per op instead of 30",
+			"1* 5 flood 2 baseline", "2 5 batch 4 2 ", "1* 15 batch 10 0.33 ", "2 15 flood 30 baseline")
+		expectNext(t, s, []int{0, 3}, 0)
+	}
+}
+
+func TestConditionsAloneGetNoRanksUnlessAGoalAsks(t *testing.T) {
+	s := atSizes()
+	s.Rows = []Row{s.Rows[0], s.Rows[2]}
+	expectText(t, s.Table(), "Only the conditions vary, so no row is recommended.", "5 flood 2 15 flood 30")
+	for _, word := range []string{"rank", "ratio", "baseline"} {
+		if strings.Contains(s.Table(), word) {
+			t.Errorf("the table has %q, want no comparison:\n%s", word, s.Table())
+		}
+	}
+	expectNext(t, s, nil, 0)
+
+	s.Goal.Chosen = true
+	expectText(t, s.Headline(), "The results are best with the test's node-count=5.")
+	expectNext(t, s, []int{0}, 0)
+}
+
+func TestServiceTimeInAConfigurationIsACondition(t *testing.T) {
+	s := Sweep{Axes: []Axis{{Flag: Configurations}}, Rows: []Row{
+		withMaxima("--actor gossip:service-time=1ms", 1, 100, 101, 99),
+		withMaxima("--actor gossip:service-time=9ms", 2, 900, 901, 899),
+	}}
+	expectText(t, s.Headline(), "Only the conditions vary")
+}
+
+func TestSearchFindsTheBestValueForEachCondition(t *testing.T) {
+	trial := Trial{SeedsMax: 4, Admit: func([]string) bool { return true }}
+	trial.Axes = []Axis{
+		{Flag: "latency", Values: []string{"100ms", "300ms"}, OfTest: true},
+		{Flag: "interval", Values: []string{"50ms", "1s"}},
+	}
+	trial.Rows = Grid(trial.Axes, func([]string) string { return "" })
+	trial.Goal, _ = ParseGoal("messages-per-op, median < 500ms")
+
+	milliseconds := func(text string) float64 {
+		ms, err := MedianMs.parseValue(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return ms
+	}
+	trial.Run = func(rows []int, first, count int) bool {
+		for _, i := range rows {
+			latency := milliseconds(trial.Rows[i].Values[0])
+			interval := milliseconds(trial.Rows[i].Values[1])
+			for seed := first; seed < first+count; seed++ {
+				trial.Add(i, Run{Seed: uint64(seed), Figures: figured(1000/interval, latency+interval)})
+			}
+		}
+		return true
+	}
+	trial.Find()
+
+	result := trial.Result()
+	best, _ := result.Next()
+	if len(best) != 2 {
+		t.Fatalf("got %d best rows, want one for each latency:\n%s", len(best), result.Table())
+	}
+	for _, i := range best {
+		if median := result.Rows[i].mean(MedianMs); median < 450 || median >= 500 {
+			t.Errorf("%v has the median %v, want just below the bound:\n%s", result.Rows[i].Values, median, result.Table())
+		}
+	}
+}
+
+func TestThreeRunsOfProcessesAskForFourAndOfferNoRow(t *testing.T) {
+	s := onProcesses(random(), 0.01, "strategy", []string{"a", "b"}, metrics{MessagesPerOp: 10})
+	for i, r := range s.Rows {
+		s.Rows[i] = Collect(r.Values, r.Seeds[:3])
+	}
+
+	expectText(t, s.Headline(), "Too few runs to choose between strategy=a and strategy=b", "It takes four runs")
+	expectNext(t, s, nil, runsMin)
+}
+
+func TestEqualRowsWithAMailboxOfOneHadNoEffect(t *testing.T) {
+	s := rejecting([]float64{0, 0}, []float64{0, 0}) // The mailbox of one message has filled, without consequences.
+	expectText(t, s.Headline(), "No effect: all rows had the same results with every seed", "service-time", "--engine builtin")
+	expectNext(t, s, nil, 0)
+	if s.LightLoad() == nil {
+		t.Error("the load is not light, want a search for a heavier one")
+	}
+}
+
+func TestLargeMailboxesThatNeverFilledTieDespiteTheirNoise(t *testing.T) {
+	s := onProcesses(random(), 0.3, linkMailbox, []string{"1", "64", "256"}, metrics{RefusedMessages: 400, MaxMs: 900})
+	expectText(t, s.Headline(),
+		"No difference that matters between mailbox=64 and mailbox=256: in these rows, no mailbox of gossip/link/* filled.",
+		"Keep mailbox=64", "mailbox=64 beats mailbox=1: ")
+	if got, want := ranks(s), "[3 1 1]"; got != want {
+		t.Errorf("the ranks are %s, want %s", got, want)
+	}
+}
+
+func TestWinnerComesWithTheRowThatLooksBetterAndWhyItLost(t *testing.T) {
+	s := challenged(
+		withMaxima("100ms", 3, 200, 200, 200),
+		withMaxima("200ms", 2, 300, 300, 300),
+		withMaxima("500ms", 1, 500, 500, 610),
+	)
+	expectText(t, s.Table(), "Use interval=200ms.",
+		"interval=500ms looks better because it sends 1 message per op, but 1 of 3 runs missed max < 600ms.",
+		"537 missed 1/3", "missed N/M: the mean meets the target")
+}
+
+func TestRowsWithLongNamesAreNotCalledByNumbers(t *testing.T) {
+	long := func(n int) string {
+		return fmt.Sprintf("--strategy batch --topology tree:4 --ack cumulative --interval %ds", n)
+	}
+	s := challenged(withMaxima(long(1), 1, 200, 200, 200), withMaxima(long(2), 2, 500, 500, 610))
+	s.Axes[0].Flag = Configurations
+	s.Rows = append(s.Rows, withMaxima(long(3), 3, 500, 610, 610))
+
+	expectText(t, s.Table(), "Use "+long(1)+".", long(3)+": 2 of 3 runs missed")
+}
