@@ -52,16 +52,19 @@ func (a *Access) Stale() bool {
 
 // StaleText returns a clause that describes a stale read.
 func (a *Access) StaleText() string {
-	if a.uncertain {
-		return fmt.Sprintf("%s read %s from %s at %s, although %s had written %s to key %s at %s;"+
-			" %[3]s may return stale values",
-			a.Node, clip(a.Value), a.Store, report.Seconds(a.At),
-			a.Held.Node, clip(a.Held.Value), clip(a.Key), report.Seconds(a.Held.Since))
+	reason := a.Store + " may return stale values"
+	if a.Store == "seq-kv" { // It never serves a client from a state that is older than the client's last write.
+		reason += ", unless the node first writes a new value to any key"
 	}
 
-	return fmt.Sprintf("%s read %s from %s at %s, although key %s had held %s since %s; %[3]s may return stale values",
+	if a.uncertain {
+		return fmt.Sprintf("%s read %s from %s at %s, although %s had written %s to key %s at %s; %s",
+			a.Node, clip(a.Value), a.Store, report.Seconds(a.At),
+			a.Held.Node, clip(a.Held.Value), clip(a.Key), report.Seconds(a.Held.Since), reason)
+	}
+	return fmt.Sprintf("%s read %s from %s at %s, although key %s had held %s since %s; %s",
 		a.Node, clip(a.Value), a.Store, report.Seconds(a.At),
-		clip(a.Key), clip(a.Held.Value), report.Seconds(a.Held.Since))
+		clip(a.Key), clip(a.Held.Value), report.Seconds(a.Held.Since), reason)
 }
 
 // StaleReplies returns the reads that were answered from an old state.
