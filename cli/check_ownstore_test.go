@@ -149,7 +149,7 @@ func TestCheckReadsWhatIsLeftOfARunOfMaelstrom(t *testing.T) {
 		}, 1, "n1 exit: exited during the run with exit status 2 (panic: no slot"},
 		"second exit": {func(t *testing.T, dir string) {
 			rewrite(t, dir, "jepsen.log", strings.NewReplacer("Node n1 crashed", "Node n0 crashed").Replace)
-		}, 1, "n1 exit: may have exited too: it showed no sign of life after"},
+		}, 1, "n1 exit: exited during the run, as its log shows (panic: no slot"},
 		"exit in the setup": {func(t *testing.T, dir string) { removeFiles(t, dir, "history.edn", "net-journal") }, 2,
 			"COULD NOT RUN: node n1 exited with exit status 2 before replying to init; last lines on stderr:"},
 		"interrupted": {func(t *testing.T, dir string) {
@@ -180,10 +180,54 @@ func TestReportAndSummaryListTheSameExits(t *testing.T) {
 	_, dir := crashedStore(t)
 	rewrite(t, dir, "jepsen.log", strings.NewReplacer("Node n1 crashed", "Node n0 crashed").Replace)
 
-	expectOutput(t, []string{"check", dir}, 1, "1 node exited, and 1 more may have", "its log ends with `panic: no slot",
-		"What went wrong first n1 may have panicked some time after")
-	expectOutput(t, []string{"trace", dir}, 0, "What stands out n1 some time after", "may have exited; panic: no slot",
+	expectOutput(t, []string{"check", dir}, 1, "2 nodes exited", "Node failures n1 exit:",
+		"What went wrong first n1 panicked some time after")
+	expectOutput(t, []string{"trace", dir}, 0, "What stands out n1 some time after 1.593 s: panic: no slot",
 		"n0 some time after")
+}
+
+func TestSilentNodeWithoutAnErrorInItsLogHasStoppedReplying(t *testing.T) {
+	t.Parallel()
+	_, dir := crashedStore(t)
+	rewrite(t, dir, "jepsen.log", strings.NewReplacer("Node n1 crashed", "Node n0 crashed").Replace)
+	writeRun(t, dir, "", map[string]string{"node-logs/n1.log": "waiting\n"})
+
+	expectOutput(t, []string{"check", dir}, 1, "INVALID: 1 node exited, and 1 more stopped replying",
+		"n1 silence: stopped replying. Its log shows no exit")
+}
+
+func TestCheckReplacesTheGuessesOfAnEarlierRelease(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	writeRun(t, dir, "", map[string]string{
+		"run.json": `{"workload":"echo","engine":"Maelstrom","nodes":3,"concurrency":"3"}`,
+		"history.jsonl": `{"index":0,"time":1,"process":0,"type":"invoke","f":"echo","value":"a"}
+{"index":1,"time":2,"process":0,"type":"ok","f":"echo","value":{"echo":"a"}}
+`,
+		"results.json": `{"valid?":false,"workload":{"valid?":true},"cause":"n1 may have panicked.","problems":[
+{"node":"n0","kind":"exit","text":"exited.","stderr":["panic: boom"],"first_ns":9000000,"after_first":true},
+{"node":"n1","kind":"exit","text":"may have exited too.","stderr":["panic: boom"],"first_ns":5000000,
+ "after_first":true,"suspected":true},
+{"node":"n2","kind":"exit","text":"may have exited too.","first_ns":1000000,"after_first":true,"suspected":true}]}`,
+	})
+
+	expectOutput(t, []string{"check", dir}, 1, "2 nodes exited, and 1 more stopped replying",
+		"What went wrong first n1 panicked some time after 0.005 s (boom).")
+}
+
+func TestReportOfAnInterruptedTestMentionsAPanicButNotTheInterrupt(t *testing.T) {
+	t.Parallel()
+	_, dir := crashedStore(t)
+	removeFiles(t, dir, "history.edn")
+	rewrite(t, dir, "jepsen.log", cutAt("Run complete"))
+	const interrupt = "Traceback (most recent call last):\n  File \"node.py\", line 9, in main\nKeyboardInterrupt\n"
+	writeRun(t, dir, "", map[string]string{"node-logs/n0.log": interrupt})
+
+	text := expectOutput(t, []string{"check", dir}, 2, "INTERRUPTED",
+		"warning: The log of n1 has an uncaught error (panic: no slot for this node, at main.go:21).")
+	if strings.Contains(text, "KeyboardInterrupt") {
+		t.Errorf("the report presents the interrupt as an error:\n%s", text)
+	}
 }
 
 func TestFlagsOfCheckApplyToARunOfMaelstrom(t *testing.T) {

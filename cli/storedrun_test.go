@@ -207,8 +207,13 @@ func TestNodeThatHasExitedLearnsNothing(t *testing.T) {
 			t.Errorf("%s: n1 learns nothing before its exit:\n%s", dir, before)
 		}
 		after, _, _ := eddytest.Run(t, "trace", dir, "--node", "n1", "--between", "0.35s..")
-		if !strings.Contains(after, "from c4") || strings.Contains(after, "gossip") || strings.Contains(after, "+value") {
-			t.Errorf("%s: want only the clients' requests after the exit:\n%s", dir, after)
+		for _, want := range []string{"from c4  DELIVERED AFTER", "gossip from n0  DELIVERED AFTER"} {
+			if !strings.Contains(after, want) {
+				t.Errorf("%s: %q is missing after the exit:\n%s", dir, want, after)
+			}
+		}
+		if strings.Contains(after, "+value") {
+			t.Errorf("%s: n1 learns a value after its exit:\n%s", dir, after)
 		}
 		sent, _, _ := eddytest.Run(t, "trace", dir, "--node", "n0", "--between", "0.35s..")
 		if !strings.Contains(sent, "gossip to n1  because of c5/2  DELIVERED AFTER") {

@@ -20,8 +20,9 @@ import (
 // unless that arrived more than causeWithin earlier, in which case a timer is assumed to have sent it. A node learns a
 // value when it first receives a message that carries it, by the rule of package carriers.
 //
-// A message to a node that has exited has no record there. The exception is a client's request, which has no other
-// record and may have caused an exit whose time is vague. The node learns nothing from it.
+// Every delivery has a record, even if its node has exited, because the time of an exit may be only a guess, and the
+// first message after it is often its cause. The node learns nothing from such a message, nor from one that it may not
+// have survived; see [exits.Doubts].
 
 // causeWithin is the time after the arrival of a message during which it counts as the cause of the node's output.
 const causeWithin = 5 * time.Millisecond
@@ -48,6 +49,7 @@ type journalRecords struct {
 	learned   map[string][]bool // for each node, whether it has learned the value with each index
 	searched  int64             // total size of the bodies that have been searched for values
 	exits     *exits.Tracker
+	doubts    *exits.Doubts
 }
 
 type sentMessage struct {
@@ -80,6 +82,10 @@ func (r *Run) recordsOfJournal(message func(m *Message) error, each func(e *Reco
 	if err != nil {
 		return t, err
 	}
+	doubts, err := r.Doubts()
+	if err != nil {
+		return t, err
+	}
 
 	j := &journalRecords{
 		run:      r,
@@ -90,7 +96,8 @@ func (r *Run) recordsOfJournal(message func(m *Message) error, each func(e *Reco
 		requests: make(map[requestKey]string),
 		carriers: rule,
 		learned:  make(map[string][]bool),
-		exits:    exits.NewTracker(r.listExits()),
+		exits:    exits.NewTracker(r.storedExits()),
+		doubts:   doubts,
 	}
 	j.each = func(e *Record) error {
 		t.Records++
@@ -195,10 +202,6 @@ func (j *journalRecords) addReceived(m *Message) error {
 		return nil
 	}
 	isReceived := j.exits.Deliver(m.Dest, m.At, sent.typ == "init")
-	if !isReceived && !wire.IsClient(m.Src) {
-		delete(j.sent, m.ID)
-		return nil
-	}
 
 	j.clocks[m.Dest] = max(j.clocks[m.Dest], sent.clock) + 1
 	j.received[m.Dest] = receivedMessage{sent.name, m.At}
@@ -249,6 +252,9 @@ func (j *journalRecords) addLearned(m *Message, sent *sentMessage) (failed error
 
 	j.carriers.Each(sent.body, func(i int, kind carriers.Kind) {
 		if failed != nil || learned[i] || kind == carriers.Other {
+			return
+		}
+		if _, isInDoubt := j.doubts.Of(m.Dest, values[i]); isInDoubt {
 			return
 		}
 		if kind == carriers.Listed {

@@ -151,7 +151,7 @@ type Failure struct {
 	Text  string        `json:"text"`            // the error message, with the source line
 	Count int           `json:"count,omitempty"` // how often this actor panicked with this error
 
-	// Suspected is set for the crash of a node that is only inferred from the node's silence.
+	// Suspected is set for the crash of a node that no engine has seen, and that only the node's log shows.
 	Suspected bool `json:"suspected,omitempty"`
 
 	earliest bool // the time is unknown, and At is the earliest that is possible

@@ -17,6 +17,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/carriers"
+	"eddy/internal/exits"
 	"eddy/internal/glob"
 	"eddy/internal/runfiles"
 	"eddy/internal/text/jepsenlog"
@@ -48,7 +49,8 @@ type Run struct {
 	carriers   *carriers.Rule    // nil until it is needed
 	incomplete map[string]bool   // the logs that are missing records; nil until [Run.Visit] has read all logs
 
-	activity *activity // nil until [Run.LastActive] is called
+	activity *activity     // nil until it is needed
+	doubts   *exits.Doubts // nil until it is needed
 }
 
 // FormatVersion is the format version of a run's files, which is stored in run.json. A run has version 1 if run.json

@@ -1,9 +1,10 @@
 // Package exits holds the list of the nodes that exited during a run. The report, the summary, the timelines and the
-// diagnosis all take their exits from [List], and use a [Tracker] to leave out the messages that came afterwards.
+// diagnosis all take their exits from [List], and use a [Tracker] to mark the messages that came afterwards.
 //
 // The list is stored in the run's results, as the problems of kind [checker.Exit]. Eddy's own engines see each exit
-// happen. Maelstrom names one node and no time, so package storedrun adds the nodes that it suspects, and gives each
-// exit the time of the node's last sign of life.
+// happen. Maelstrom names one node and no time, so package storedrun adds the nodes whose logs show an exit, and gives
+// each exit the time of the node's last sign of life. A node that is merely silent has not exited; see [Problems].
+// [Doubts] finds the values that a node may not have kept before it exited.
 package exits
 
 import (
@@ -21,9 +22,10 @@ const Loss = "exited"
 type Exit struct {
 	Node      string
 	At        time.Duration
-	Vague     bool     // the time is unknown, and At is the earliest that is possible
-	Suspected bool     // no engine has seen the exit; it is inferred from the node's silence
-	Stderr    []string // the last lines of the node's log
+	By        time.Duration // when the node had certainly exited; equal to At unless the run's files show otherwise
+	Vague     bool          // the time is unknown, and At is the earliest that is possible
+	Suspected bool          // no engine has seen the exit; it is inferred from the node's log
+	Stderr    []string      // the last lines of the node's log
 }
 
 // List returns the exits among the problems of a run, starting with the earliest. lastActive returns the time of a
@@ -53,6 +55,7 @@ func List(problems []checker.Problem, lastActive func(node string) time.Duration
 		if exit.Vague && lastActive != nil {
 			all[i].At = max(exit.At, lastActive(exit.Node))
 		}
+		all[i].By = all[i].At
 	}
 	slices.SortStableFunc(all, func(a, b Exit) int { return cmp.Compare(a.At, b.At) })
 	return all
@@ -61,6 +64,14 @@ func List(problems []checker.Problem, lastActive func(node string) time.Duration
 // skewMax is how far the times in a node's log may be behind those of the network. A vague time may come from the log,
 // and must not drop a message that the node has logged.
 const skewMax = 10 * time.Millisecond
+
+// skew returns how far the times of the exit may be behind those of the network.
+func (e *Exit) skew() time.Duration {
+	if e.Vague {
+		return skewMax
+	}
+	return 0
+}
 
 // Tracker follows the deliveries of a run in order of time. The network also delivers messages to a node that has
 // exited, but that node receives none until it is restarted.
@@ -72,10 +83,7 @@ type Tracker struct {
 func NewTracker(all []Exit) *Tracker {
 	t := &Tracker{pending: make(map[string][]time.Duration)}
 	for _, exit := range all {
-		if exit.Vague {
-			exit.At += skewMax
-		}
-		t.pending[exit.Node] = append(t.pending[exit.Node], exit.At)
+		t.pending[exit.Node] = append(t.pending[exit.Node], exit.At+exit.skew())
 	}
 	return t
 }

@@ -1,7 +1,9 @@
 package exits
 
 import (
+	"fmt"
 	"reflect"
+	"slices"
 	"testing"
 	"time"
 
@@ -18,10 +20,10 @@ func TestListHasEachNodeWithItsBestTimeAndStartsWithTheEarliest(t *testing.T) {
 
 	got := List(problems, func(node string) time.Duration { return lastActive[node] })
 	want := []Exit{
-		{Node: "n4", At: 10, Vague: true, Suspected: true},
-		{Node: "n1", At: 20},
-		{Node: "n3", At: 30, Vague: true},
-		{Node: "n2", At: 40},
+		{Node: "n4", At: 10, By: 10, Vague: true, Suspected: true},
+		{Node: "n1", At: 20, By: 20},
+		{Node: "n3", At: 30, By: 30, Vague: true},
+		{Node: "n2", At: 40, By: 40},
 	}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
@@ -46,5 +48,31 @@ func TestNodeReceivesNothingBetweenItsExitAndItsRestart(t *testing.T) {
 		if got := tracker.Deliver(c.node, c.at, c.isInit); got != c.want {
 			t.Errorf("to %s at %d: received is %v, want %v", c.node, c.at, got, c.want)
 		}
+	}
+}
+
+func TestSilentNodeThatAnEarlierReleaseSuspectedHasNotExited(t *testing.T) {
+	const guess = "may have exited too: it showed no sign of life after 1.000 s."
+	stored := []checker.Problem{
+		{Node: "n3", Kind: checker.Exit, Stderr: []string{"panic: boom"}},
+		{Node: "n0", Kind: checker.Exit, Suspected: true, Text: guess},
+		{Node: "n1", Kind: checker.Exit, Suspected: true, Text: guess, Stderr: []string{"panic: full"}},
+		{Node: "n2", Kind: checker.Exit, Suspected: true, Text: guess, Stderr: []string{"waiting for n3"}},
+	}
+
+	upgraded, changed := Upgrade(stored)
+	if !changed {
+		t.Error("the stored problems are reported as unchanged")
+	}
+	var got []string
+	for _, p := range upgraded {
+		got = append(got, fmt.Sprint(p.Kind, " ", p.Node, p.Others))
+	}
+	if want := []string{"exit n3[]", "exit n1[]", "silence n0[n2]"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+
+	if _, changed := Upgrade(upgraded); changed {
+		t.Error("the upgraded problems were changed again")
 	}
 }

@@ -26,6 +26,9 @@ type Item struct {
 	Born     time.Duration // when the first node got it
 	Arrivals []Arrival     // sorted by node, and then by time
 	Missing  []int32       // the indices of the nodes that do not have it in the end, in order
+	// Unsure holds those of Missing that are only not known to have it. They have no final read, and either exited just
+	// after it was delivered to them, or belong to a run that did not finish.
+	Unsure []int32
 	// Void is set for a value that no node has in the end, and whose request was not acknowledged. No node is required
 	// to have it.
 	Void bool
@@ -227,6 +230,9 @@ func (s *Items) CaughtUp(from time.Duration) Recovery {
 		for _, gap := range gaps {
 			if gap.From > from || s.downInTheEnd(gap.Node) {
 				continue
+			}
+			if gap.Until == Forever && slices.Contains(s.All[i].Unsure, gap.Node) {
+				gap.Until = Unseen
 			}
 			r.At = max(r.At, gap.Until)
 			if gap.Until == Forever {

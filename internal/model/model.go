@@ -23,7 +23,8 @@
 //     although the network's journal has such deliveries. [Run.Exits] lists the exits.
 //   - A node gets a value when it records that it has learned it or, without such records, when a message carries it
 //     there. Package carriers has the rule for messages. Whether a node has a value in the end is decided by its final
-//     read, which is also what the checker sees. Only a node without a final read is judged by what it got.
+//     read, which is also what the checker sees. Only a node without a final read is judged by what it got. A
+//     node does not get a value from a message that it may not have survived; see [exits.Doubts].
 //   - Whatever an actor does has at most one origin: the message from the network with which its chain of [Causes]
 //     began. The sender of that message is where a fact came from.
 //   - A fault affects the nodes that it names, and both ends of each link on which it has lost, held or repeated a
@@ -146,8 +147,8 @@ func (m *Run) Problems() []checker.Problem {
 	return slices.Concat(m.readResults().Problems, m.readResults().Later)
 }
 
-// Exits returns the certain and the suspected exits of nodes, starting with the earliest.
-func (m *Run) Exits() []exits.Exit { return exits.List(m.Problems(), m.Files.LastActive) }
+// Exits returns the exits of nodes, starting with the earliest.
+func (m *Run) Exits() []exits.Exit { return m.Files.Exits(m.Problems()) }
 
 // AfterTest reports whether the message with a number in the network was sent after the last operation, while the test
 // bench checked that the nodes make progress again. The history and the report leave such messages out.

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"eddy/internal/storedrun/ending"
 	"eddy/testbench/stored"
 	"eddy/trace"
 )
@@ -31,6 +32,9 @@ func (m *Run) EndsEarly() bool {
 	m.readJournal() // This finds the point at which the sampling began.
 	return m.Manifest.Prefix || m.Files.Sampled > 0
 }
+
+// IsUnfinished reports whether the run was interrupted or is still running.
+func (m *Run) IsUnfinished() bool { return ending.Of(m.Files.Dir).IsUnfinished() }
 
 // TracedPrefix returns the directory of the traced prefix of a run that has no trace of its own, or "".
 func TracedPrefix(files *trace.Run) string {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/exits"
 	"eddy/internal/faults"
 	"eddy/internal/text/jsontext"
 	"eddy/trace"
@@ -148,13 +149,17 @@ func (m *Run) Values() (*Items, error) {
 	if _, err := m.Requests(); err != nil {
 		return nil, err
 	}
-	m.values = m.settleValues(found, complete)
+	doubts, err := m.Files.Doubts()
+	if err != nil {
+		return nil, err
+	}
+	m.values = m.settleValues(found, complete, doubts)
 	return m.values, nil
 }
 
 // settleValues turns arrivals into items, and decides which nodes have each of them in the end. If complete is false, a
 // missing arrival proves nothing. The requests must have their outcomes.
-func (m *Run) settleValues(found *arrivals, complete bool) *Items {
+func (m *Run) settleValues(found *arrivals, complete bool, doubts *exits.Doubts) *Items {
 	// A client may have added a value that no node has recorded. If an item has arrivals, they replace this time.
 	adds := m.journal.clients.adds
 	for _, value := range slices.Sorted(maps.Keys(adds)) {
@@ -178,10 +183,18 @@ func (m *Run) settleValues(found *arrivals, complete bool) *Items {
 		return got || !complete
 	})
 
+	isUnfinished := m.IsUnfinished()
 	for i := range s.All {
 		item := &s.All[i]
 		add := adds[item.Value]
 		item.Void = len(item.Missing) == len(s.Nodes) && add != nil && add.Outcome != OK
+
+		for _, node := range item.Missing {
+			_, isInDoubt := doubts.Of(s.Nodes[node], item.Value)
+			if !reads[node].final && (isInDoubt || isUnfinished) {
+				item.Unsure = append(item.Unsure, node)
+			}
+		}
 	}
 	return s
 }

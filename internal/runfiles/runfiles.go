@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"path/filepath"
 
+	"eddy/internal/exits"
 	"eddy/internal/text/textfile"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -63,6 +64,7 @@ func ReadResults(dir string) Results {
 	if err != nil || json.Unmarshal(text, &results) != nil {
 		return Results{}
 	}
+	results.Problems, _ = exits.Upgrade(results.Problems)
 	return results
 }
 

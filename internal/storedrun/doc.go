@@ -35,6 +35,7 @@
 //
 // Maelstrom does not record when a node exited. The time of such an exit is the node's last sign of life: its last
 // successful operation, message or log line. It is marked as only the earliest that is possible. Maelstrom also names
-// only one node, so the others that have fallen silent are added to the problems as suspected. Views read all of them
-// through package exits.
+// only one node, so the others whose last request has timed out are added to the problems: as exits if their logs show
+// one, and otherwise as a silence. The exits are in order, starting with the earliest. Views read them through package
+// exits.
 package storedrun

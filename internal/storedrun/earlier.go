@@ -56,7 +56,7 @@ func (c *earlierCheck) problems(strict bool) (deciding, findings []checker.Probl
 
 	// Strict results do not say which problems would also count otherwise.
 	for _, p := range c.results.Problems {
-		if p.Kind == checker.Exit {
+		if p.Kind == checker.Exit || p.Suspected {
 			deciding = append(deciding, p)
 		} else {
 			findings = append(findings, p)

@@ -2,20 +2,22 @@ package storedrun
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
+	"eddy/internal/exits"
+	"eddy/internal/faults"
 	"eddy/internal/model"
 	"eddy/internal/text/crash"
 	"eddy/internal/text/jepsenlog"
+	"eddy/testbench"
 	"eddy/testbench/cluster"
 	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"
 )
-
-// stderrLinesMax is the number of lines of a node's log that are stored with a suspected exit.
-const stderrLinesMax = 10
 
 // signsOfLife holds the evidence about when the nodes of a test under Maelstrom were running.
 type signsOfLife struct {
@@ -71,11 +73,10 @@ func needsReply(op *history.Op) bool {
 	return op.Process != history.Nemesis && op.F != "crash" && op.F != "assign"
 }
 
-// suspectedExits returns a problem for each node that may have exited like the one that Maelstrom has named, whose log
-// ends with the lines in named. The last operation of such a node has timed out. In addition, the node has shown no
-// sign of life since that operation began, or its log ends fatally. A node that only waits for a dead peer usually
-// shows a sign of life.
-func (s *signsOfLife) suspectedExits(nodes []*cluster.Node, named []string) (all []checker.Problem) {
+// unnamed returns the nodes that have failed besides the one that Maelstrom has named, whose log ends with the lines in
+// named. The last operation of such a node has timed out. It has exited if its log ends fatally, and has otherwise only
+// stopped replying.
+func (s *signsOfLife) unnamed(nodes []*cluster.Node, named []string) (all []exits.Unnamed) {
 	named = crash.Condense(named)
 	timeouts := s.finalTimeouts()
 	for _, n := range nodes {
@@ -86,18 +87,22 @@ func (s *signsOfLife) suspectedExits(nodes []*cluster.Node, named []string) (all
 
 		stderr, _ := jepsenlog.LastStderr(s.dir, n.ID) // A missing log has no lines.
 		stderr = crash.Condense(stderr)
-		last := s.last(n.ID)
-		if last <= invoked || crash.EndsFatally(stderr, named) {
-			all = append(all, suspectedExit(n.ID, last, stderr))
+		if crash.EndsFatally(stderr, named) {
+			all = append(all, exits.Unnamed{Node: n.ID, Since: s.last(n.ID), Stderr: stderr, Exited: true})
+		} else if lastServed(s.history, n.ID, s.nodeOf) <= invoked.last { // A timeout ends after later successes.
+			all = append(all, exits.Unnamed{Node: n.ID, Since: invoked.first})
 		}
 	}
 	return all
 }
 
-// finalTimeouts returns, for each node whose last operation has timed out, when that operation was invoked.
-func (s *signsOfLife) finalTimeouts() map[string]time.Duration {
+// invocations holds when the first and the last of some operations were invoked.
+type invocations struct{ first, last time.Duration }
+
+// finalTimeouts returns, for each node whose last operations have timed out, when those were invoked.
+func (s *signsOfLife) finalTimeouts() map[string]invocations {
 	invoked := make(map[int]time.Duration) // by process
-	timeouts := make(map[string]time.Duration)
+	timeouts := make(map[string]invocations)
 
 	for i := range s.history {
 		op := &s.history[i]
@@ -106,7 +111,13 @@ func (s *signsOfLife) finalTimeouts() map[string]time.Duration {
 		case op.Type == history.Invoke:
 			invoked[op.Process] = op.Time
 		case model.ErrorName(op.Error) == model.Timeout:
-			timeouts[s.nodeOf(op.Process)] = invoked[op.Process]
+			node := s.nodeOf(op.Process)
+			span, continues := timeouts[node]
+			span.last = invoked[op.Process]
+			if !continues {
+				span.first = span.last
+			}
+			timeouts[node] = span
 		default:
 			delete(timeouts, s.nodeOf(op.Process))
 		}
@@ -114,19 +125,65 @@ func (s *signsOfLife) finalTimeouts() map[string]time.Duration {
 	return timeouts
 }
 
-func suspectedExit(node string, last time.Duration, stderr []string) checker.Problem {
-	text := "may have exited too: it showed no sign of life after " + report.Seconds(last)
-	if reason := crash.Reason(stderr); reason != "" {
-		text += fmt.Sprintf(", and its log ends with %#q", reason)
+// orderExits sorts the exits among the problems of a test under Maelstrom, so that the earliest comes first. Maelstrom
+// names any of the nodes that have exited.
+func (r *Run) orderExits(problems []checker.Problem) {
+	var positions []int
+	var exited []checker.Problem
+	for i, p := range problems {
+		if isExit(p) && p.AfterFirst {
+			positions = append(positions, i)
+			exited = append(exited, p)
+		}
+	}
+	if len(exited) < 2 {
+		return
 	}
 
-	return checker.Problem{
-		Node:       node,
-		Kind:       checker.Exit,
-		Text:       text + ".",
-		Stderr:     crash.Excerpt(stderr, stderrLinesMax),
-		First:      last,
-		AfterFirst: true,
-		Suspected:  true,
+	files, err := r.openFiles()
+	if err != nil { // The times from the history still give an order.
+		files = new(trace.Run)
 	}
+	rank := make(map[string]int)
+	for i, exit := range files.Exits(exited) {
+		rank[exit.Node] = i
+	}
+
+	slices.SortStableFunc(exited, func(a, b checker.Problem) int { return rank[a.Node] - rank[b.Node] })
+	for i, position := range positions {
+		problems[position] = exited[i]
+	}
+}
+
+// interruptions are parts of the errors with which Ctrl-C itself ends a node, directly or by closing its output.
+var interruptions = []string{"Interrupt", "SIGINT", "Broken pipe", "broken pipe", "EPIPE"}
+
+// loggedErrors returns a warning if the logs of an unfinished run have uncaught errors that its problems do not
+// mention. Maelstrom reports an exit only at the end of a test, and Eddy's engines store theirs only then.
+func (r *Run) loggedErrors(run *testbench.Run) []string {
+	if !run.Interrupted || r.isSeparate {
+		return nil
+	}
+
+	exited := exits.List(run.Problems, nil)
+	var nodes, reasons []string
+	for _, node := range r.Options.Nodes() {
+		stderr, _ := jepsenlog.LastStderr(r.Dir, node) // A missing log has no lines.
+		reason := crash.Report(crash.Condense(stderr))
+		isInterruption := slices.ContainsFunc(interruptions, func(s string) bool { return strings.Contains(reason, s) })
+		isKnown := slices.ContainsFunc(exited, func(exit exits.Exit) bool { return exit.Node == node })
+		if reason != "" && !isInterruption && !isKnown {
+			nodes = append(nodes, node)
+			reasons = append(reasons, reason)
+		}
+	}
+	if len(nodes) == 0 {
+		return nil
+	}
+
+	warning := fmt.Sprintf("The log of %s has an uncaught error (%s).", nodes[0], report.OneLine(reasons[0]))
+	if len(nodes) > 1 {
+		warning += " There is also one on " + faults.Names(nodes[1:]) + "."
+	}
+	return []string{warning}
 }

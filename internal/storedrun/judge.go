@@ -56,6 +56,8 @@ func (r *Run) Judge(rule Rule) testbench.Outcome {
 		earlier = r.readEarlierCheck()
 		earlier.addMistakes(&run, r.Options.Strict)
 	}
+	r.orderExits(run.Problems)
+	run.Warnings = slices.Concat(r.loggedErrors(&run), run.Warnings)
 
 	out = testbench.Judge(r.Options, run, out.Meta)
 	out.Meta.Running = out.Interrupted && r.isRunning()

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/exits"
 	"eddy/internal/faults"
 	"eddy/internal/partitions"
 	"eddy/internal/storedrun/jepsenstore"
@@ -50,7 +51,7 @@ func (r *Run) addMistakes(run *testbench.Run) *checker.Net {
 
 	c := v.Cluster
 	var signs *signsOfLife
-	var suspected []checker.Problem
+	var unnamed []checker.Problem
 	if exit != nil {
 		signs = r.readSignsOfLife()
 		v.Advance(signs.last(exit.Node))
@@ -58,8 +59,8 @@ func (r *Run) addMistakes(run *testbench.Run) *checker.Net {
 	}
 	switch {
 	case run.Interrupted || !isComparable:
-	case exit != nil: // Maelstrom names only one node that has exited, so others would seem silent.
-		suspected = signs.suspectedExits(c.Nodes, exit.Stderr)
+	case exit != nil: // Maelstrom names only one node that has exited, so others would seem to violate the protocol.
+		unnamed = exits.Problems(signs.unnamed(c.Nodes, exit.Stderr))
 	case err != nil:
 		run.Warnings = append(run.Warnings, "The replies could not be checked: "+err.Error()+".")
 	default:
@@ -70,7 +71,7 @@ func (r *Run) addMistakes(run *testbench.Run) *checker.Net {
 		run.Hang.First = c.Unanswered.FirstTimeout()
 	}
 
-	run.Problems = append(c.Findings.Problems(false), suspected...)
+	run.Problems = append(c.Findings.Problems(false), unnamed...)
 	run.Tolerated = c.Findings.Problems(true)
 	run.Warnings = append(run.Warnings, c.Findings.Warnings()...)
 	run.Errors = c.Inspector.Errors.Rows()

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/exits"
 	"eddy/internal/faults"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/nemesis"
@@ -17,7 +18,7 @@ import (
 )
 
 // KindSilence is the kind of problem where a node stops answering.
-const KindSilence = "silence"
+const KindSilence = exits.KindSilence
 
 // silenceMin is how long a node may take to recover from a fault, which allows for several elections. It is also how
 // long all nodes must be silent before the run ends early. Two client timeouts are used instead if that is longer.

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"eddy/internal/exits"
 	"eddy/internal/faults"
 	"eddy/internal/runfiles"
 	"eddy/internal/storedrun/ending"
@@ -141,6 +142,10 @@ func (s *Store) read(dir string) (run Entry, results checker.Results, err error)
 	}
 
 	results, err = decode(text)
+	if problems, changed := exits.Upgrade(results.Problems); changed {
+		results.Problems = problems
+		results.Cause = "" // It rests on the same guesses.
+	}
 	return run, results, err
 }
 

@@ -129,8 +129,9 @@ type Problem struct {
 	OthersFirst []time.Duration `json:"others_first_ns,omitempty"` // time of the first occurrence on each of Others
 	// AfterFirst is set if the time of the problem is unknown, and First is only the earliest that is possible.
 	AfterFirst bool `json:"after_first,omitempty"`
-	// Suspected is set for an exit that is only inferred from the node's silence. Such a problem always follows an
-	// exit that is certain, so it never decides the verdict.
+	// Suspected is set for an exit that only the node's log shows, and for the silence of a node that may be waiting
+	// for one that has exited. A run with such a problem also has an exit that an engine has seen, so it never decides
+	// the verdict.
 	Suspected bool `json:"suspected,omitempty"`
 	// About distinguishes tolerated problems of one kind, so that no program needs to parse Text. It is not stored.
 	About string `json:"-"`

@@ -467,7 +467,7 @@ func splitProblems(all []checker.Problem) (invariants, rules, failures, protocol
 			invariants = append(invariants, problem)
 		case problem.BreaksActorRule():
 			rules = append(rules, problem)
-		case problem.Kind == checker.Exit || problem.Kind == checker.NoProgress:
+		case problem.Kind == checker.Exit || problem.Kind == checker.NoProgress || problem.Suspected:
 			failures = append(failures, problem)
 		default:
 			protocol = append(protocol, problem)

@@ -67,7 +67,7 @@ func reasonsOf(r checker.Results) reasonList {
 	}
 	exited := exits.List(failures, nil)
 	if len(exited) > 0 {
-		all.add(countExits(exited))
+		all.add(countExits(exited, failures))
 	}
 	if n := len(rules); n > 0 {
 		all.add(Plural(n, "violation", "violations") + " of the rules for actors")
@@ -115,21 +115,16 @@ func (l *reasonList) addStatistics(r checker.Results) {
 	}
 }
 
-// countExits returns a phrase with the number of nodes that exited, and the number that are suspected of it.
-func countExits(all []exits.Exit) string {
-	certain := make(map[string]bool)
-	suspected := 0
-	for _, exit := range all {
-		if exit.Suspected {
-			suspected++
-		} else {
-			certain[exit.Node] = true
-		}
+// countExits returns a phrase with the number of nodes that exited, and of those that then only stopped replying.
+func countExits(exited []exits.Exit, failures []checker.Problem) string {
+	nodes := make(map[string]bool)
+	for _, exit := range exited {
+		nodes[exit.Node] = true
 	}
+	text := Plural(len(nodes), "node", "nodes") + " exited"
 
-	text := Plural(len(certain), "node", "nodes") + " exited"
-	if suspected > 0 {
-		text += fmt.Sprintf(", and %d more may have", suspected)
+	if i := slices.IndexFunc(failures, func(p checker.Problem) bool { return p.Kind == exits.KindSilence }); i >= 0 {
+		text += fmt.Sprintf(", and %d more stopped replying", 1+len(failures[i].Others))
 	}
 	return text
 }

@@ -69,6 +69,13 @@ func Open(p *program.Program, path string) (*storedrun.Run, error) {
 // AddCause adds what went wrong first to the outcome of a failed run in Maelstrom's store. Eddy's own runs have it in
 // their results. It returns an argument for eddy trace --follow, or "".
 func AddCause(run *storedrun.Run, out *testbench.Outcome) (follow string) {
+	isOwn := run.Meta.Engine == storedrun.Engine && !storedrun.IsForeign(run.Dir)
+	if isOwn && out.Results.Cause == "" && again.NeedsCause(out) { // An earlier release's cause has been discarded.
+		follow = explain.Of(run.Dir, out)
+		out.Results.Cause = out.Meta.Cause
+		return follow
+	}
+
 	// No operation is to blame for a verdict that is unknown because of an exception in a checker.
 	isUnchecked := run.Ending().Kind == ending.CheckerThrew && out.Results.Valid == checker.Unknown
 	if !run.HasJournal() || isUnchecked || !again.NeedsCause(out) {

@@ -56,16 +56,16 @@ func EndsFatally(stderr, exited []string) bool {
 	at := begin(stderr)
 	if at < 0 {
 		at = len(stderr) - 1
-		if at < 0 || len(exited) == 0 || !sameWords(stderr[at], exited[len(exited)-1]) {
+		if at < 0 || len(exited) == 0 || !SameWords(stderr[at], exited[len(exited)-1]) {
 			return false
 		}
 	}
 
-	return !slices.ContainsFunc(stderr[:at], func(line string) bool { return sameWords(line, stderr[at]) })
+	return !slices.ContainsFunc(stderr[:at], func(line string) bool { return SameWords(line, stderr[at]) })
 }
 
-// sameWords reports whether two lines differ only in their numbers, such as times and the IDs of nodes.
-func sameWords(a, b string) bool {
+// SameWords reports whether two lines differ only in their numbers, such as times and the IDs of nodes.
+func SameWords(a, b string) bool {
 	return slices.Equal(strings.FieldsFunc(a, unicode.IsDigit), strings.FieldsFunc(b, unicode.IsDigit))
 }
 

@@ -79,7 +79,8 @@ func newActorTrail(v *ValueTrace, missing []Cause) *actorTrail {
 	}
 
 	a.missing = slices.DeleteFunc(slices.Clone(missing), func(c Cause) bool {
-		return slices.Contains([]Kind{LostInKill, LostInCrash, InFlight, late, outputIgnored}, c.Kind)
+		blameless := []Kind{LostInKill, LostInCrash, InFlight, late, outputIgnored, unconfirmed, spreading}
+		return slices.Contains(blameless, c.Kind)
 	})
 	for _, c := range a.missing {
 		if c.Kind != Ignored {

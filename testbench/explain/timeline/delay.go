@@ -19,7 +19,12 @@ import (
 // which is nil if there is none.
 func (v *ValueTrace) arrivals() (all []spread.Arrival, by []*Transfer) {
 	last := make(map[string]time.Duration)
-	for _, a := range v.Learned {
+	unsure := v.unsure()
+	for i, a := range v.Learned {
+		if i > 0 && slices.Contains(unsure, a.Node) {
+			continue
+		}
+
 		before, again := last[a.Node]
 		restarted := slices.ContainsFunc(v.starts[a.Node], func(at time.Duration) bool {
 			return before < at && at <= a.At
@@ -163,7 +168,7 @@ func (s *Timeline) addHop(v *ValueTrace, d *delay, from, to spread.Arrival, t *T
 func (s *Timeline) concludeDelay(v *ValueTrace, d *delay) error {
 	isMissing := func(node string) bool {
 		_, got := v.LearnedBy(node)
-		return !got
+		return !got || slices.Contains(v.unsure(), node)
 	}
 	which := "the last node"
 	if slices.ContainsFunc(v.Nodes, isMissing) {

@@ -38,6 +38,7 @@ func followText(t *testing.T, r *trace.Run, subject string) string {
 func TestNothingReachesANodeAfterItsExit(t *testing.T) {
 	messages := []string{
 		`5 send 0 n2 n3 {"type":"hello"}`, `5 recv 0 n2 n3`, `6 send 1 n3 n2 {"type":"hello"}`,
+		`7 send 6 c3 n2 {"type":"read","msg_id":1}`, `7 recv 6 c3 n2`, // This shows that n2 has gone.
 		`10 send 2 c1 n0 {"type":"broadcast","message":7,"msg_id":1}`, `10 recv 2 c1 n0`,
 		`11 send 3 n0 n1 {"type":"gossip","message":7}`, `30 recv 3 n0 n1`,
 		`31 send 4 n1 n2 {"type":"gossip","message":7}`, `50 recv 4 n1 n2`,
@@ -46,7 +47,7 @@ func TestNothingReachesANodeAfterItsExit(t *testing.T) {
 	for fields, exit := range map[string]string{
 		`"first_ns":5000000`:                  "n2 exited at 0.005 s",
 		`"after_first":true`:                  "n2 exited some time after 0.005 s",
-		`"after_first":true,"suspected":true`: "n2 may have exited some time after 0.005 s",
+		`"after_first":true,"suspected":true`: "n2 exited some time after 0.005 s",
 	} {
 		r := withExit(t, fields, messages...)
 		for subject, wanted := range map[string][]string{
@@ -65,6 +66,100 @@ func TestNothingReachesANodeAfterItsExit(t *testing.T) {
 			}
 		}
 	}
+}
+
+func expectPhrases(t *testing.T, text string, phrases ...string) {
+	t.Helper()
+	for _, want := range phrases {
+		if !strings.Contains(text, want) {
+			t.Errorf("%q is missing from: %s", want, text)
+		}
+	}
+}
+
+func TestListingMarksAllDeliveriesAfterAnExit(t *testing.T) {
+	r := withExit(t, `"after_first":true`, `5 send 0 n2 n0 {"type":"hello"}`,
+		`50 send 1 n0 n2 {"type":"gossip","message":7}`, `50 recv 1 n0 n2`,
+		`60 send 2 c1 n2 {"type":"read","msg_id":1}`, `60 recv 2 c1 n2`)
+
+	var text strings.Builder
+	if err := timeline.List(&text, r, trace.Filter{Node: "n2"}, 0, false); err != nil {
+		t.Fatal(err)
+	}
+	const mark = "  DELIVERED AFTER THE RECEIVER'S LAST SIGN OF LIFE"
+	expectPhrases(t, text.String(), "n0:1 gossip from n0"+mark, "c1/1 read from c1"+mark)
+}
+
+func TestNodeThatDiedWhileHandlingAValueIsNotKnownToHaveIt(t *testing.T) {
+	const (
+		request = `11 send 1 n0 n2 {"type":"gossip","message":7,"msg_id":4}`
+		oneWay  = `11 send 1 n0 n2 {"type":"gossip","message":7}`
+		reply   = `13 send 2 n2 n0 {"type":"gossip_ok","in_reply_to":4}`
+		read    = `13 send 2 n2 c2 {"type":"read_ok","messages":[7],"in_reply_to":1}`
+		other   = `13 send 2 n2 n0 {"type":"hello"}`
+		later   = `90 send 2 n2 n0 {"type":"hello"}`
+	)
+	for _, c := range []struct {
+		name, gossip, lastOutput string
+		has                      bool
+	}{
+		{"acknowledged", request, reply, true},
+		{"returned by a read", oneWay, read, true},
+		{"survived", oneWay, later, true},
+		{"not survived", oneWay, other, false},
+		{"never acknowledged", request, later, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := withExit(t, `"after_first":true`,
+				`10 send 0 c1 n0 {"type":"broadcast","message":7,"msg_id":1}`, `10 recv 0 c1 n0`,
+				c.gossip, `12 recv 1 n0 n2`, c.lastOutput)
+			text := followText(t, r, "7")
+
+			if c.has {
+				expectPhrases(t, text, "value 7 is on 2 of 2 nodes")
+				return
+			}
+			expectPhrases(t, text, "value 7 is known to be on 1 of 2 nodes",
+				"not known to be on n2: it was delivered at 0.012 s (message n0:1)")
+			if strings.Contains(text, "+value 7 because of n0:1") {
+				t.Errorf("got a step in which n2 learns the value, want none: %s", text)
+			}
+		})
+	}
+}
+
+func TestExitIsBlamedOnlyIfTheValueNeededItsNode(t *testing.T) {
+	// n0 sends its values directly to both peers, but omits n1 for the value 8.
+	r := withExit(t, `"first_ns":20000000`, `0 send 0 n2 n1 {"type":"hello"}`, `0 send 1 n1 n2 {"type":"hello"}`,
+		`1 send 2 c1 n0 {"type":"broadcast","message":7,"msg_id":1}`, `1 recv 2 c1 n0`,
+		`2 send 3 n0 n1 {"type":"gossip","message":7}`, `2 recv 3 n0 n1`,
+		`2 send 4 n0 n2 {"type":"gossip","message":7}`, `2 recv 4 n0 n2`,
+		`50 send 5 c1 n0 {"type":"broadcast","message":8,"msg_id":2}`, `50 recv 5 c1 n0`,
+		`51 send 6 n0 n2 {"type":"gossip","message":8}`, `51 recv 6 n0 n2`,
+		`51 send 7 n0 c1 {"type":"broadcast_ok","in_reply_to":2}`)
+	expectPhrases(t, followText(t, r, "8"), "missing on n1: n0 received it at 0.050 s, but never sent it to n1")
+}
+
+func TestOnlyHolderThatDiedIsBlamedRatherThanAnEarlierExit(t *testing.T) {
+	r := withExit(t, `"first_ns":5000000,"others":["n0"],"others_first_ns":[50000000]`,
+		`0 send 0 n0 n1 {"type":"hello"}`, `0 send 1 n0 n2 {"type":"hello"}`,
+		`0 send 2 n2 n1 {"type":"hello"}`, `0 send 3 n1 n2 {"type":"hello"}`,
+		`50 send 4 c1 n0 {"type":"broadcast","message":8,"msg_id":1}`, `50 recv 4 c1 n0`)
+	expectPhrases(t, followText(t, r, "8"),
+		"missing on n1, n2: n0 received it at 0.050 s. n0 exited at 0.050 s, before it had sent it to any node")
+}
+
+func TestValueThatWasAboutToBeSentInAnInterruptedRunIsNotMissing(t *testing.T) {
+	r := tracetest.Untraced(t, `0 send 0 n0 n1 {"type":"hello"}`, `0 send 1 n1 n0 {"type":"hello"}`,
+		`50 send 2 c1 n0 {"type":"broadcast","message":8,"msg_id":1}`, `50 recv 2 c1 n0`,
+		`51 send 3 n0 c1 {"type":"broadcast_ok","in_reply_to":1}`)
+	expectPhrases(t, followText(t, r, "8"), "missing on n1: n0 received it at 0.050 s, but never sent it to n1")
+
+	manifest := `{"values":["message"],"interrupted":true}`
+	if err := os.WriteFile(filepath.Join(r.Dir, trace.RunFile), []byte(manifest), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	expectPhrases(t, followText(t, r, "8"), "not yet on n1: n0 received it at 0.050 s, and the recording ends")
 }
 
 func TestNodeThatExitsSoonAfterALossIsNotBlamedForNotRetransmitting(t *testing.T) {

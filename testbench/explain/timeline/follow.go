@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/exits"
 	"eddy/internal/faults"
 	"eddy/internal/model"
 	"eddy/internal/text/jsontext"
@@ -121,6 +122,7 @@ type Timeline struct {
 	pathLinks map[linkEnds]time.Duration // the links between them, with the time of the value's arrival
 	lostTo    []string                   // the nodes that are missing the subject, and to which messages were lost
 	ambiguous bool                       // the fields about a value count equal numbers, so the text omits them
+	isUnsure  bool                       // further nodes may have the value, or may be about to get it
 	ofKey     bool                       // the steps are the requests for a key
 	filter    trace.Filter
 	lines     int  // the number of lines for the steps; 0 for the default
@@ -286,6 +288,7 @@ func (d *ValueTrace) summarise(s *Timeline) (err error) {
 	without := d.Without()
 	s.Nodes = len(d.Nodes)
 	s.Has = max(0, len(d.Nodes)-len(without))
+	s.isUnsure = len(d.unsure()) > 0
 
 	for _, node := range without[:min(len(without), missingShown)] {
 		c, err := d.explain(recording, node)
@@ -305,7 +308,7 @@ func (d *ValueTrace) messageIDs() map[string]*Transfer {
 		ids[d.Transfers[i].Name] = &d.Transfers[i]
 	}
 
-	for _, g := range d.Requests {
+	for _, g := range slices.Concat(d.Requests, d.unreceived) {
 		ids[g.Cause] = nil
 	}
 
@@ -358,6 +361,11 @@ func (d *ValueTrace) addSteps(s *Timeline, actors *actorTrail) error {
 		}
 	}
 
+	isLate := make(map[string]bool)
+	for _, a := range d.afterExit {
+		isLate[a.Cause] = true
+	}
+
 	inFamily := func(*trace.Record) bool { return false }
 	if d.unlearned { // What the node did instead of learning the value is the best clue.
 		family, err := familyOf(d.model, d.Learned[0].Cause)
@@ -380,6 +388,9 @@ func (d *ValueTrace) addSteps(s *Timeline, actors *actorTrail) error {
 			step := stepOf(e)
 			if transfer != nil {
 				step.addFlight(transfer)
+			}
+			if step.isDelivery() && isLate[step.ID] {
+				step.Fate = afterExit
 			}
 			s.add(step)
 		}
@@ -724,6 +735,12 @@ type losses map[string]string
 // tooLate is the fate of a reply that its client no longer waited for.
 const tooLate = "too late"
 
+// afterExit is the only fate that the receiver's step has too.
+var afterExit = trace.LossWords(exits.Loss)
+
+// isDelivery reports whether a message enters a node in the step.
+func (s *Step) isDelivery() bool { return s.Actor == trace.Stdin && s.Event == trace.Receive }
+
 func readLosses(m *model.Run) (losses, error) {
 	lost := make(losses)
 	return lost, m.Messages(func(message *model.Message) error {
@@ -739,6 +756,8 @@ func readLosses(m *model.Run) (losses, error) {
 func (l losses) mark(s *Step) {
 	if s.Actor == trace.Stdout {
 		s.Fate = l[s.name]
+	} else if s.isDelivery() && l[s.ID] == afterExit {
+		s.Fate = afterExit
 	}
 }
 

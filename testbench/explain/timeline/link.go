@@ -141,10 +141,14 @@ func (l *link) describeFailures() string {
 	return strings.Join(parts, "; ")
 }
 
-// claims proposes the reasons why the receiver does not have the value.
-func (l *link) claims() []claim.Claim {
+// claims proposes the reasons why the receiver does not have the value. next is the node to which the receiver would
+// have passed it on, or "" if the receiver is the node that is missing it.
+func (l *link) claims(next string) []claim.Claim {
 	had, _ := l.LearnedBy(l.src)
 	exit, hasExited := l.exitClaim(l.checker.Recording, l.dest)
+	if hasExited && next != "" { // The exit of another node matters only if the value usually travels through that node.
+		exit.Prevented = &claim.Action{Node: l.dest, Peer: next, Origin: l.origin, From: max(had.At, exit.Began())}
+	}
 	delivered := slices.IndexFunc(l.transfers, func(t Transfer) bool { return t.Delivered })
 
 	var all []claim.Claim
@@ -153,6 +157,9 @@ func (l *link) claims() []claim.Claim {
 		all = []claim.Claim{l.ignored(&l.transfers[delivered])}
 	case l.tooLate(had) && l.src != l.origin:
 		return []claim.Claim{l.late(l.src)}
+	case len(l.transfers) == 0 && hasExited: // The sender's own stop comes first, but it is not blamed otherwise.
+		all = l.neverSent(had)
+		all[len(all)-1] = exit
 	case hasExited:
 		all = []claim.Claim{exit}
 	case len(l.transfers) == 0:
@@ -183,13 +190,19 @@ func (l *link) complete(c *claim.Claim) {
 		c.Text += " (" + l.describeFailures() + ")"
 	}
 
-	if l.dest != l.node && c.Detail != string(NotKept) {
+	if l.dest != l.node && c.Detail != string(NotKept) && !l.diedWithIt(c) {
 		either := "it did not reach %s either. %s"
 		if l.mentionReached(l.dest) {
 			either = "it did not reach %s in the usual field. %s"
 		}
 		c.Text = fmt.Sprintf(either, l.dest, c.Text)
 	}
+}
+
+// diedWithIt reports whether a claim blames the exit of the only node that ever had the value.
+func (l *link) diedWithIt(c *claim.Claim) bool {
+	blamesSender := c.Prevented != nil && c.Prevented.Node == l.src && c.Detail == string(LostInCrash)
+	return blamesSender && len(l.Transfers) == 0
 }
 
 // muted returns the protocol error after which the sender's output was ignored, if that came before the last read.
@@ -288,7 +301,11 @@ func (l *link) neverSent(had Arrival) []claim.Claim {
 	if mentioned {
 		c.Text += ". " + l.describeMentions(mentions)
 	}
-	return append(l.interruptions(send, events, received, "sent it to "+l.dest), c)
+	action := "sent it to " + l.dest
+	if len(l.Transfers) == 0 {
+		action = "sent it to any node"
+	}
+	return append(l.interruptions(send, events, received, action), c)
 }
 
 // mentionsAfter returns the later messages on the link that had a number that equals the value, in another field.

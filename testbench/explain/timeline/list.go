@@ -168,7 +168,7 @@ func (l *listing) stepOf(e *trace.Record) (step Step, matches bool) {
 }
 
 func (l *listing) markLost(step *Step) {
-	if l.lost == nil && step.Actor == trace.Stdout {
+	if l.lost == nil && (step.Actor == trace.Stdout || step.isDelivery()) {
 		l.lost, _ = readLosses(l.model)
 	}
 	l.lost.mark(step)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/exits"
 	"eddy/internal/model"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
@@ -35,6 +36,8 @@ const (
 	LostInCrash    Kind = "gone with the node that died"
 	NeverLearned   Kind = "never learned by any node"
 
+	unconfirmed   Kind = "delivered, but not known to be kept"
+	spreading     Kind = "still spreading at the end"
 	late          Kind = "arrived after the last read"
 	unanswered    Kind = "request never answered"
 	outputIgnored Kind = "output ignored after a protocol violation"
@@ -66,6 +69,42 @@ func Explain(r *trace.Run, v *ValueTrace, node string) (Cause, error) {
 
 // explain implements [Explain].
 func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
+	if !slices.Contains(v.unsure(), node) {
+		return v.checkedCause(r, node)
+	}
+	if doubt, found := v.doubts.Of(node, v.Value); found {
+		return v.explainDoubt(node, &doubt), nil
+	}
+
+	c, err := v.checkedCause(r, node)
+	if err == nil && len(v.Learned) > 0 {
+		v.allowForEarlyEnd(&c)
+	}
+	return c, err
+}
+
+// explainDoubt explains why a node is not known to have a value that was delivered to it.
+func (v *ValueTrace) explainDoubt(node string, doubt *exits.Doubt) Cause {
+	text := fmt.Sprintf("it was delivered at %s (message %s), but nothing shows that %s kept it. %s",
+		report.Seconds(doubt.At), doubt.Message, node, claim.StopOfExit(&doubt.Exit).Text)
+	return Cause{Value: v.Value, Node: node, Kind: unconfirmed, At: doubt.At, Text: text, message: doubt.Message}
+}
+
+// allowForEarlyEnd corrects a cause in a run that did not finish, whose files cannot show that something never happens.
+func (v *ValueTrace) allowForEarlyEnd(c *Cause) {
+	switch c.Kind {
+	case NotRepeated, GaveUp:
+		c.Text += ", as far as the unfinished run shows"
+	case NotSent, InFlight, unanswered, undetermined:
+		first := v.Learned[0]
+		text := fmt.Sprintf("%s received it at %s, and the recording ends before it has spread further",
+			first.Node, report.Seconds(first.At))
+		*c = Cause{Value: c.Value, Node: c.Node, Kind: spreading, At: first.At, Text: text}
+	}
+}
+
+// checkedCause returns the first reason for a missing value that passes the check.
+func (v *ValueTrace) checkedCause(r *claim.Recording, node string) (Cause, error) {
 	if len(v.Learned)+len(v.Requests) == 0 && len(v.unreceived) > 0 {
 		return v.explainUnreceived(r, node), nil
 	}
@@ -81,7 +120,15 @@ func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
 	}
 
 	k := claim.Checker{Recording: r, Symptom: claim.Symptom{At: claim.Forever}}
-	k.Reads = func(node string) []claim.Read { return r.SetReads(node, v.Value) }
+	k.Reads = func(reader string) []claim.Read {
+		reads := r.SetReads(reader, v.Value)
+		_, got := v.LearnedBy(reader)
+		// Without a final read, a node is missing the value because it never got it, and not because of an early read.
+		if reader == node && !got && !slices.ContainsFunc(reads, func(read claim.Read) bool { return read.Final }) {
+			return nil
+		}
+		return reads
+	}
 	for c, err := range v.Claims(&k, node) {
 		if err != nil {
 			return Cause{}, err
@@ -107,10 +154,10 @@ func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
 // explainUnreceived explains why a node is missing a value whose request never arrived at any node.
 func (v *ValueTrace) explainUnreceived(r *claim.Recording, node string) Cause {
 	a := v.unreceived[0]
-	if exit, hasExited := v.exitClaim(r, a.Node); hasExited {
+	if exit := r.ExitBefore(a.Node, v.lateDelivery(a.Node)); exit != nil {
 		text := fmt.Sprintf("a client sent it to %s at %s (message %s), but %s",
-			a.Node, report.Seconds(a.At), a.Cause, exit.Text)
-		return Cause{Value: v.Value, Node: node, Kind: LostInCrash, At: exit.Began(), Text: text, message: a.Cause}
+			a.Node, report.Seconds(a.At), a.Cause, exitWords(exit, "the value arrived"))
+		return Cause{Value: v.Value, Node: node, Kind: LostInCrash, At: exit.At, Text: text, message: a.Cause}
 	}
 
 	text := fmt.Sprintf("a client sent it to %s at %s (message %s), but %[1]s never received that request",
@@ -149,51 +196,68 @@ func (v *ValueTrace) Claims(k *claim.Checker, node string) iter.Seq2[claim.Claim
 			propose(m.afterArrival(arrival))
 			return
 		}
-		if exit, hasExited := v.exitClaim(k.Recording, node); hasExited && !yield(exit, nil) {
+
+		// If the value never left its first node, the fate of that node matters more than an exit of this one.
+		exit, hasExited := v.exitClaim(k.Recording, node)
+		if hasExited && len(v.Transfers) > 0 && !yield(exit, nil) {
 			return
 		}
 
-		for _, ends := range m.brokenLinks() {
+		links, next := m.brokenLinks()
+		for _, ends := range links {
 			l, err := readLink(k.Run, &m, ends.src, ends.dest)
 			if err != nil {
 				yield(claim.Claim{}, err)
 				return
 			}
-			if !propose(l.claims()) {
+			if !propose(l.claims(next[ends.dest])) {
 				return
 			}
 		}
-		propose(m.reach())
+		if !hasExited || yield(exit, nil) {
+			propose(m.reach())
+		}
 	}
 }
 
 // exitClaim proposes that a node had exited before the value was delivered to it, or before any node had the value. It
 // reports false if that is not so, or if the node was restarted afterwards.
 func (v *ValueTrace) exitClaim(r *claim.Recording, node string) (claim.Claim, bool) {
-	var at time.Duration
-	var event string
-	switch i := slices.IndexFunc(v.afterExit, func(a Arrival) bool { return a.Node == node }); {
-	case i >= 0:
-		at = v.afterExit[i].At
-		event = "the value arrived"
-	case len(v.Learned) > 0:
+	at := v.lateDelivery(node)
+	event := "the value arrived"
+	if at == never && len(v.Learned) > 0 {
 		at = v.Learned[0].At
 		event = "the value was added"
-	default:
-		return claim.Claim{}, false
 	}
 
 	exit := r.ExitBefore(node, at)
-	if exit == nil || len(r.Kills(node, at, claim.Forever)) > 0 {
+	mayHaveRun := exit != nil && exit.By >= at && v.lateDelivery(node) == never
+	if exit == nil || mayHaveRun || len(r.Kills(node, at, claim.Forever)) > 0 {
 		return claim.Claim{}, false
 	}
 
-	text := exit.Text + ", before " + event
-	if exit.Vague {
-		text = exit.Text + ", and showed no sign of life after " + event
-	}
+	text := exitWords(exit, event)
 	events := []claim.Event{exit.Event()}
 	return claim.Claim{Mechanism: claim.NodeStopped, Detail: string(LostInCrash), Text: text, Events: events}, true
+}
+
+// never is a time before every exit.
+const never = -claim.Forever
+
+// lateDelivery returns when the value was first delivered to a node after its exit, or [never].
+func (v *ValueTrace) lateDelivery(node string) time.Duration {
+	if i := slices.IndexFunc(v.afterExit, func(a Arrival) bool { return a.Node == node }); i >= 0 {
+		return v.afterExit[i].At
+	}
+	return never
+}
+
+// exitWords describes an exit that preceded an event, as far as its time is known.
+func exitWords(exit *claim.Stop, event string) string {
+	if exit.Vague {
+		return exit.Text + ", and showed no sign of life after " + event
+	}
+	return exit.Text + ", before " + event
 }
 
 // absence holds the state for explaining why a value is missing on one node.
@@ -347,8 +411,8 @@ const linksMax = 8
 // brokenLinks returns the links on which the value may have got stuck. Links
 // that attempted a transfer come first. Ties are broken by distance from the
 // node that is missing the value, and then by how early the sender had the
-// value.
-func (m *absence) brokenLinks() (all []linkEnds) {
+// value. next maps each receiver to the next node on the way to the one that is missing the value.
+func (m *absence) brokenLinks() (all []linkEnds, next map[string]string) {
 	tried := make(map[linkEnds]time.Duration) // the time of the first transfer on each link
 	for _, t := range slices.Backward(m.Transfers) {
 		tried[linkEnds{t.Src, t.Dest}] = t.Sent
@@ -361,6 +425,7 @@ func (m *absence) brokenLinks() (all []linkEnds) {
 
 	// Search backwards from the node, through the nodes that never had the value.
 	depth := map[string]int{m.node: 0}
+	next = make(map[string]string)
 	for queue := []string{m.node}; len(queue) > 0; queue = queue[1:] {
 		for _, src := range m.Nodes {
 			_, holds := had[src]
@@ -371,6 +436,7 @@ func (m *absence) brokenLinks() (all []linkEnds) {
 				all = append(all, linkEnds{src, queue[0]})
 			case !visited:
 				depth[src] = depth[queue[0]] + 1
+				next[src] = queue[0]
 				queue = append(queue, src)
 			}
 		}
@@ -391,5 +457,5 @@ func (m *absence) brokenLinks() (all []linkEnds) {
 		untriedB, atB := first(b)
 		return cmp.Or(untriedA-untriedB, depth[a.dest]-depth[b.dest], cmp.Compare(atA, atB))
 	})
-	return all[:min(len(all), linksMax)]
+	return all[:min(len(all), linksMax)], next
 }

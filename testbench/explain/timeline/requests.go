@@ -43,7 +43,7 @@ func (s *Timeline) concludeMessage(m *model.Run) error {
 	last := own[len(own)-1]
 	name := strings.TrimSpace(s.Of + " " + report.Clip(first.Type))
 	switch {
-	case first.Actor == trace.Stdout && last.Node != first.Node:
+	case first.Actor == trace.Stdout && last.Node != first.Node && last.Fate == "":
 		s.conclude("%s left %s at %s, and reached %s at %s.",
 			name, first.Node, report.Seconds(first.At), last.Node, report.Seconds(last.At))
 	case first.Actor == trace.Stdout:

@@ -263,7 +263,7 @@ func TestAValueThatDiedWithItsNodeNamesTheCrash(t *testing.T) {
 		t.Fatal(err)
 	}
 	var text bytes.Buffer
-	if err := s.WriteText(&text); err != nil || !strings.Contains(text.String(), "\n  missing on n2: n0 received it at 0.001 s. n0 panicked at 0.003 s (boom), before it had sent it to n2\n") {
+	if err := s.WriteText(&text); err != nil || !strings.Contains(text.String(), "\n  missing on n1, n2: n0 received it at 0.001 s. n0 panicked at 0.003 s (boom), before it had sent it to any node\n") {
 		t.Errorf("%v: %s", err, text.String())
 	}
 }

@@ -76,27 +76,38 @@ func (s *Timeline) writeCaveats(p *Printer) {
 
 func (s *Timeline) showsInterleaving() bool { return s.interleaving != nil && s.filter.Any() }
 
+// absenceLabels holds the words that introduce the kinds of cause for which a value is not known to be missing.
+var absenceLabels = map[Kind]string{unconfirmed: "not known to be on", spreading: "not yet on"}
+
 // writeHolders writes how many nodes have the value, and why the others do not.
 func (s *Timeline) writeHolders(p *Printer) {
+	on := "on"
+	others := "missing on"
+	if s.isUnsure {
+		on = "known to be on"
+		others = "not known to be on"
+	}
+
 	if s.Nodes > 0 {
 		inTime := ""
 		if slices.ContainsFunc(s.Missing, func(c Cause) bool { return c.Kind == late }) {
 			inTime = " in time for their last read"
 		}
-		p.Line("value %s is on %d of %d nodes%s", report.Clip(s.Of), s.Has, s.Nodes, inTime)
+		p.Line("value %s is %s %d of %d nodes%s", report.Clip(s.Of), on, s.Has, s.Nodes, inTime)
 	}
 
-	for i := 0; i < len(s.Missing); {
-		nodes := []string{s.Missing[i].Node}
-		text := s.Missing[i].Text
-		for i++; i < len(s.Missing) && s.Missing[i].Text == text; i++ {
-			nodes = append(nodes, s.Missing[i].Node)
+	nodes := make(map[string][]string) // by the text of their cause
+	for _, c := range s.Missing {
+		nodes[c.Text] = append(nodes[c.Text], c.Node)
+	}
+	for _, c := range s.Missing {
+		if alike := nodes[c.Text]; alike[0] == c.Node {
+			p.Line("  %s %s: %s", cmp.Or(absenceLabels[c.Kind], "missing on"), strings.Join(alike, ", "), c.Text)
 		}
-		p.Line("  missing on %s: %s", strings.Join(nodes, ", "), text)
 	}
 
 	if more := s.Nodes - s.Has - len(s.Missing); more > 0 && s.Nodes > 0 {
-		p.Line("  also missing on %s", report.Plural(more, "other node", "other nodes"))
+		p.Line("  also %s %s", others, report.Plural(more, "other node", "other nodes"))
 	}
 }
 

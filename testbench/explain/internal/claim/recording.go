@@ -66,13 +66,15 @@ func (r *Recording) Covers(until time.Duration) bool {
 // recording, either because the node exited or because the test bench ignores
 // its output after a protocol violation. It lasts until the node restarts.
 type Stop struct {
-	Node      string
-	At        time.Duration
-	Exited    bool
-	Vague     bool   // At is only the earliest possible time
-	Suspected bool   // the exit is only inferred from the node's silence
-	Logged    string // the line of the node's own log that gives the reason for an exit, or else its last line
-	Text      string // a description, as a sentence without the final full stop
+	Node   string
+	At     time.Duration
+	By     time.Duration // when the output had certainly ended
+	Exited bool
+	Vague  bool   // At is only the earliest possible time
+	Logged string // the line of the node's own log that gives the reason for an exit, or else its last line
+	Error  string // the uncaught error that the node's runtime has reported, if any
+	Text   string // a description, as a sentence without the final full stop
+	Brief  string // for an exit, Text without the reason
 }
 
 // Mutes reports whether the test bench ignores the output of a node after the given problem.
@@ -94,7 +96,7 @@ func stops(problems []checker.Problem, exited []exits.Exit) (all []Stop) {
 		}
 	}
 	for _, exit := range exited {
-		all = append(all, exitStop(&exit))
+		all = append(all, StopOfExit(&exit))
 	}
 
 	slices.SortStableFunc(all, func(a, b Stop) int { return cmp.Compare(a.At, b.At) })
@@ -111,34 +113,39 @@ func quote(line string) string {
 
 func violationStop(kind, node string, at time.Duration) Stop {
 	const text = "%s violated the protocol at %s (%s), and its output was ignored from then on"
-	return Stop{Node: node, At: at, Text: fmt.Sprintf(text, node, report.Seconds(at), kind)}
+	return Stop{Node: node, At: at, By: at, Text: fmt.Sprintf(text, node, report.Seconds(at), kind)}
 }
 
-func exitStop(exit *exits.Exit) Stop {
-	s := Stop{Node: exit.Node, At: exit.At, Exited: true, Vague: exit.Vague, Suspected: exit.Suspected}
+// StopOfExit returns the stop that describes an exit.
+func StopOfExit(exit *exits.Exit) Stop {
+	s := Stop{Node: exit.Node, At: exit.At, By: exit.By, Exited: true, Vague: exit.Vague}
 	s.Logged = crash.Reason(exit.Stderr)
+	s.Error = crash.Report(exit.Stderr)
 
-	subject := exit.Node
-	if exit.Suspected {
-		subject += " may have"
-	}
-	when := "at " + report.Seconds(exit.At)
-	if exit.Vague {
-		when = "some time after " + report.Seconds(exit.At)
-	}
-
-	reason := crash.Report(exit.Stderr)
-	switch text, panicked := strings.CutPrefix(reason, "panic: "); {
+	verb := "exited"
+	reason := ""
+	switch text, panicked := strings.CutPrefix(s.Error, "panic: "); {
 	case panicked:
-		s.Text = fmt.Sprintf("%s panicked %s (%s)", subject, when, text)
-	case reason != "":
-		s.Text = fmt.Sprintf("%s crashed %s (%s)", subject, when, strings.TrimSuffix(reason, "."))
+		verb = "panicked"
+		reason = text
+	case s.Error != "":
+		verb = "crashed"
+		reason = strings.TrimSuffix(s.Error, ".")
 	case len(exit.Stderr) == 0:
-		s.Text = fmt.Sprintf("%s exited %s", subject, when)
 	case s.Logged != strings.TrimSpace(exit.Stderr[len(exit.Stderr)-1]):
-		s.Text = fmt.Sprintf("%s exited %s (the second to last line of its log was %s)", subject, when, quote(s.Logged))
+		reason = "the second to last line of its log was " + quote(s.Logged)
 	default: // The line may have nothing to do with the exit.
-		s.Text = fmt.Sprintf("%s exited %s (the last line of its log was %s)", subject, when, quote(s.Logged))
+		reason = "the last line of its log was " + quote(s.Logged)
+	}
+
+	when := "at"
+	if exit.Vague {
+		when = "some time after"
+	}
+	s.Brief = fmt.Sprintf("%s %s %s %s", exit.Node, verb, when, report.Seconds(exit.At))
+	s.Text = s.Brief
+	if reason != "" {
+		s.Text += " (" + reason + ")"
 	}
 	return s
 }
@@ -206,6 +213,7 @@ func matches(pattern, name string) bool { return pattern == "" || pattern == nam
 type Read struct {
 	Began, Ended time.Duration
 	Has          bool
+	Final        bool
 }
 
 // Reads returns the successful reads from a node, in order of completion. has
@@ -223,7 +231,7 @@ func (r *Recording) Reads(node string, has func(index int) bool) (all []Read) {
 			continue
 		}
 		if begin, paired := pairs.Of(i); paired {
-			all = append(all, Read{Began: r.History[begin].Time, Ended: op.Time, Has: has(i)})
+			all = append(all, Read{Began: r.History[begin].Time, Ended: op.Time, Has: has(i), Final: op.Final})
 		}
 	}
 	return all

@@ -96,7 +96,9 @@ func TestAValueThatWasOnlyInTheMemoryOfADeadNodeIsLostByItsCrash(t *testing.T) {
 		`1 send 3 c2 n0 {"type":"broadcast","message":19,"msg_id":1}`, `1 recv 3 c2 n0`, `2 send 4 n0 c2 {"type":"broadcast_ok","in_reply_to":1}`,
 		`3 send 5 n0 n1 {"type":"gossip","messages":[18]}`, `4 recv 5 n0 n1`)
 	out.Meta.NodeOf = func(process int) string { return []string{"n0", "n1"}[process] }
-	explained(t, out).claims("lost value", claim.NodeStopped).states("19", "n1", "n0", "0.001 s", "0.005 s", "main.go:81")
+	explained(t, out).claims("lost value", claim.NodeStopped).
+		reads("n0 panicked at 0.005 s (boom, at main.go:81). So the value 19, acknowledged by n0 at 0.002 s, never" +
+			" reached n1: n0 received it at 0.001 s. n0 panicked at 0.005 s, before it had sent it to any node.")
 }
 
 // n1 dies first, but only n0 had the value.
@@ -208,7 +210,8 @@ func TestAnOldStateIsTheReasonOnlyIfTheLatestMakesTheAnswerRight(t *testing.T) {
 			`7 send 6 seq-kv n0 {"type":"read_ok","value":26,"in_reply_to":1}`, `8 recv 6 seq-kv n0`, `8 send 9 seq-kv n0 {"type":"read_ok","value":26,"in_reply_to":2}`, `9 send 7 n0 c1 {"type":"read_ok","value":26,"in_reply_to":1}`)
 		e := explained(t, out)
 		if blamed {
-			e.claims("stale sum", claim.StaleRead).blames("n0", `"x"`, "26")
+			e.claims("stale sum", claim.StaleRead).blames("n0", `"x"`, "26").
+				states("seq-kv may return stale values, unless the node first writes")
 		} else {
 			e.hasNoRule()
 		}

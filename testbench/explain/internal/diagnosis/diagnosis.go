@@ -32,6 +32,8 @@ type diagnosis struct {
 	requests   []request        // requests of the operations that show the symptom
 	shownUntil time.Duration    // when the last of those operations ended; 0 if there are none
 
+	exit        *claim.Stop // the earliest exit; nil if there is none
+	deadlock    deadlock
 	circulation *circulation   // nil if no value circulates
 	counter     *storm.Counter // the result of repeats, once it has been called
 }
@@ -53,6 +55,8 @@ func diagnose(run *trace.Run, again Again, out *testbench.Outcome) *diagnosis {
 	d.ops = operationsOf(d.model, r.NodeOf)
 	d.Symptom.At = shownAt(d.witness)
 	d.circulation = findCirculation(r)
+	d.exit = d.firstExit()
+	d.deadlock = d.findDeadlock()
 
 	if d.isLoss() {
 		d.failure = d.knownValue() + ", is missing" + d.onReader() + "."
@@ -97,7 +101,7 @@ func (d *diagnosis) preferSilence() {
 
 // explainProblem describes a protocol violation, and what the messages show about it.
 func (d *diagnosis) explainProblem(p *checker.Problem) string {
-	return describeProblem(p) + d.lateReply(p) + d.lastOutput(p)
+	return d.describeProblem(p) + d.lateReply(p) + d.lastOutput(p)
 }
 
 // describe sets the description and the details of a symptom other than a lost value.
@@ -229,7 +233,7 @@ func (d *diagnosis) facts(remark string) string {
 		x.alone = x.alone && shared // This matters only if a node cannot know the latest value on its own.
 		text += " " + x.String()
 		if x.hangs() {
-			text += d.lastStep(&x) + waitingPlaces(x.node, d.out.Run.Hang.Stack)
+			text += d.lastStep(&x) + d.waitingPlaces(x.node, d.out.Run.Hang.Stack)
 		}
 	}
 	return text

@@ -2,11 +2,9 @@ package diagnosis
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
-	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -25,12 +23,11 @@ const (
 // It describes the first exit of the run. Only a simulator knows the time of an exit exactly enough. name is the
 // ID of the very last message, if it has one.
 func (d *diagnosis) beforeExit() (text, name string) {
-	i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited })
-	if i < 0 || d.again == nil || d.usesSockets() {
+	exit := d.exit
+	if exit == nil || d.again == nil || d.usesSockets() {
 		return "", ""
 	}
 
-	exit := &d.Stops[i]
 	// The log may already quote the message, and a data race is not due to a single one.
 	if strings.Contains(exit.Logged, `"body":`) || strings.Contains(exit.Logged, "concurrent map") {
 		return "", ""

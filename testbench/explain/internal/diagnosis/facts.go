@@ -55,18 +55,14 @@ func shownAt(w *checker.Witness) time.Duration {
 }
 
 // describeProblem returns a sentence about a protocol violation.
-func describeProblem(p *checker.Problem) string {
-	if p.Kind == checker.Exit {
-		return claim.Stops([]checker.Problem{*p})[0].Text + "."
-	}
-
+func (d *diagnosis) describeProblem(p *checker.Problem) string {
 	text := strings.TrimSpace(p.Node + " " + p.Text)
 	switch {
 	case p.Kind == cluster.KindSilence:
-		text += waitingPlaces(p.Node, p.Stack)
+		text += d.waitingPlaces(p.Node, p.Stack)
 	case p.Node == "" && len(p.Stack) > 0: // The problem names no node, so use the first one in the stack.
 		node, _, _ := strings.Cut(p.Stack[0], ": ")
-		text += waitingPlaces(node, p.Stack)
+		text += d.waitingPlaces(node, p.Stack)
 	case claim.Mutes(*p) && p.Line != "":
 		text += " The line was `" + jsontext.Abbreviate([]byte(p.Line), bodyBytesMax) + "`."
 	}
@@ -76,19 +72,26 @@ func describeProblem(p *checker.Problem) string {
 // placesShown is the number of places at which goroutines wait that an explanation lists.
 const placesShown = 4
 
-// waitingPlaces returns a sentence about the source lines at which the goroutines of a node wait, or "" if the engine
-// has not reported any. Each line of stack begins with the name of a node.
+// placesOf returns the descriptions of the source lines at which the goroutines of a node wait. Each line of stack
+// begins with the name of a node.
 //
 // Not every such goroutine is stuck. A lock's holder is named if it took the lock at least a second before the end.
-func waitingPlaces(node string, stack []string) string {
-	var places []string
+func placesOf(node string, stack []string) (places []string) {
 	for _, line := range stack {
 		if place, own := strings.CutPrefix(line, node+": "); own && len(places) < placesShown {
 			places = append(places, place)
 		}
 	}
+	return places
+}
 
-	if places == nil {
+// waitingPlaces returns a sentence with the result of [placesOf], or "" if the engine has not reported any. It leaves
+// out the deadlock with which the explanation begins.
+func (d *diagnosis) waitingPlaces(node string, stack []string) string {
+	places := slices.DeleteFunc(placesOf(node, stack), func(place string) bool {
+		return node == d.deadlock.node && place == d.deadlock.place
+	})
+	if len(places) == 0 {
 		return ""
 	}
 	return fmt.Sprintf(" On %s at the end of the run, %s.", node, strings.Join(places, "; "))
@@ -115,6 +118,8 @@ func (d *diagnosis) describeFailure() (text string, ops []int) {
 		return d.describeFailedReads()
 	case d.witness != nil:
 		return d.describeWrongResult()
+	case len(r.Problems) > 0 && r.Problems[0].Kind == checker.Exit:
+		return d.exit.Text + ".", nil
 	case len(r.Problems) > 0:
 		return d.explainProblem(&r.Problems[0]), nil
 	case r.Valid == checker.Valid && d.out.Run.Unanswered != "":

@@ -20,7 +20,7 @@ type Incident struct {
 	Kind   string // the kind of a problem, or a similar name
 	Node   string // empty unless it concerns one node
 	At     time.Duration
-	Before bool // whether its text goes before the explanation
+	Before bool // whether it happened before the cause or, if there is none, before the failure
 
 	text string // one or more sentences
 	// core is the part of text that an explanation quotes if it has already reported the incident.
@@ -31,11 +31,17 @@ type Incident struct {
 	stop string
 	// always is set if the incident is worth mentioning even if it came after the failure.
 	always bool
+	// opens is set for a crash or a panic that may begin the explanation, even if it came after the cause.
+	opens bool
 }
+
+// inAddition joins two sentences without claiming a connection between them.
+const inAddition = " In addition, "
 
 // addIncidents adds the incidents that an explanation does not already mention. They go before the explanation if they
 // happened before its cause or, if it has none, before the failure became visible. Each sentence gives its own times,
-// so the text claims no order and no connection between an incident and the failure.
+// so the text claims no order and no connection between an incident and the failure. The first crash, panic or deadlock
+// precedes everything else.
 func (e *Explanation) addIncidents() {
 	d := e.d
 	text := e.Text
@@ -57,11 +63,20 @@ func (e *Explanation) addIncidents() {
 		e.Incidents = []Incident{{Kind: "impossible read", At: at}}
 	}
 
+	incidents := e.incidents()
+	var opening *Incident
+	if i := slices.IndexFunc(incidents, func(i Incident) bool { return i.opens }); i >= 0 {
+		opening = new(incidents[i])
+	}
+	isCause := opening != nil && e.Cause.Mechanism == claim.NodeStopped && strings.Contains(text, opening.core)
+
 	byTime := func(a, b Incident) int { return cmp.Compare(a.At, b.At) }
-	for _, i := range slices.SortedStableFunc(slices.Values(e.incidents()), byTime) {
+	for _, i := range slices.SortedStableFunc(slices.Values(incidents), byTime) {
 		switch {
 		case strings.Contains(text, i.core):
 			continue
+		case opening != nil && i == *opening:
+			i.Before = i.At <= began
 		case i.brief != "" && strings.Contains(text, i.brief):
 			text += " The violation was that " + i.text
 		case i.At > d.Symptom.At && !i.always:
@@ -83,10 +98,20 @@ func (e *Explanation) addIncidents() {
 		text += " Eddy could not determine the cause."
 	}
 
-	if text != "" {
+	isAlone := len(before) == 0
+	if !isAlone && e.isStuckInDeadlock() {
+		before[len(before)-1] += " So " + text
+	} else if text != "" {
 		before = append(before, text)
 	}
-	e.Text = d.withoutRepeatedPlaces(strings.Join(append(before, after...), " In addition, "))
+	e.Text = d.withoutRepeatedPlaces(strings.Join(append(before, after...), inAddition))
+
+	if opening != nil {
+		e.open(opening, isAlone && isCause)
+	}
+	if d.deadlock.node != "" {
+		e.Text = d.deadlock.String() + " " + capitalized(e.Text)
+	}
 
 	if text != "" && slices.ContainsFunc(d.out.Run.Tolerated, isForeignReply) {
 		e.Text += " In this run, some requests were answered by another node than the one that received them, so an" +
@@ -98,7 +123,7 @@ func (e *Explanation) addIncidents() {
 // silence and an unanswered request may add that sentence to a text.
 func (d *diagnosis) withoutRepeatedPlaces(text string) string {
 	for _, node := range d.out.Run.Hang.Nodes {
-		if places := waitingPlaces(node, d.out.Run.Hang.Stack); places != "" && strings.Count(text, places) > 1 {
+		if places := d.waitingPlaces(node, d.out.Run.Hang.Stack); places != "" && strings.Count(text, places) > 1 {
 			head, tail, _ := strings.Cut(text, places)
 			text = head + places + strings.ReplaceAll(tail, places, "")
 		}
@@ -138,8 +163,8 @@ func isUntyped(p checker.Problem) bool { return p.Kind == cluster.KindUntyped }
 func (e *Explanation) incidents() (all []Incident) {
 	d := e.d
 	all = e.problemIncidents()
-	if i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited }); i >= 0 {
-		all = append(all, e.exitIncident(&d.Stops[i]))
+	if d.exit != nil {
+		all = append(all, e.exitIncident(d.exit))
 	}
 	all = append(all, d.repetitionIncidents()...)
 
@@ -203,16 +228,12 @@ func (e *Explanation) problemIncident(p *checker.Problem) Incident {
 	return found
 }
 
-// exitIncident describes the exit of a node, and names the other nodes that exited or may have exited.
+// exitIncident describes the exit of a node, and names the other nodes that exited.
 func (e *Explanation) exitIncident(s *claim.Stop) Incident {
 	text := s.Text + "."
 	others := e.d.stoppedBesides(&claim.Stop{Node: s.Node, Exited: true}, e.Text)
 	if len(others) > 0 {
 		text += " " + listed(others) + " exited too."
-	}
-	suspects := e.d.stoppedBesides(&claim.Stop{Node: s.Node, Exited: true, Suspected: true}, e.Text)
-	if len(suspects) > 0 {
-		text += " " + listed(suspects) + " may have exited too."
 	}
 
 	return Incident{
@@ -223,6 +244,7 @@ func (e *Explanation) exitIncident(s *claim.Stop) Incident {
 		core:   s.Text,
 		stop:   "the exit of " + s.Node,
 		always: true,
+		opens:  e.opensWithExit(),
 	}
 }
 
@@ -252,7 +274,7 @@ func (d *diagnosis) unansweredIncident() Incident {
 	own := d.about(run.Unanswered+".", d.firstUnanswered())
 	text := own.facts("")
 	if len(own.requests) == 0 { // The description of a request would already include these source lines.
-		text += waitingPlaces(run.Hang.Nodes[0], run.Hang.Stack)
+		text += d.waitingPlaces(run.Hang.Nodes[0], run.Hang.Stack)
 	}
 	return Incident{Kind: "unanswered", At: claim.Forever, always: true, text: text, core: run.Unanswered}
 }
@@ -299,14 +321,18 @@ func (d *diagnosis) panics(cause *claim.Claim) (all []Incident) {
 		chosen = panics[:1]
 	}
 
-	for _, f := range chosen[:min(len(chosen), panickingNodesMax)] {
+	chosen = chosen[:min(len(chosen), panickingNodesMax)]
+	for _, f := range chosen {
+		isEarlier := func(other trace.Failure) bool { return other.At < f.At }
+		isFirst := len(d.Stops) == 0 && !slices.ContainsFunc(chosen, isEarlier)
 		text := strings.TrimSuffix(f.String(), ".")
 		all = append(all, Incident{
-			Kind: "panic",
-			Node: f.Node,
-			At:   f.At,
-			text: text + "." + d.restarts(f.Node),
-			core: text,
+			Kind:  "panic",
+			Node:  f.Node,
+			At:    f.At,
+			text:  text + "." + d.restarts(f.Node),
+			core:  text,
+			opens: isFirst && f.At <= d.Symptom.At,
 		})
 	}
 	return all
@@ -353,8 +379,7 @@ func (d *diagnosis) restarts(node string) string {
 // those whose stop an explanation already describes.
 func (d *diagnosis) stoppedBesides(first *claim.Stop, explanation string) (others []string) {
 	for _, s := range d.Stops {
-		isAlike := s.Exited == first.Exited && s.Suspected == first.Suspected
-		if !isAlike || s.Node == first.Node || s.At > d.Symptom.At {
+		if s.Exited != first.Exited || s.Node == first.Node || s.At > d.Symptom.At {
 			continue
 		}
 		if !slices.Contains(others, s.Node) && !strings.Contains(explanation, s.Text) {
@@ -381,11 +406,13 @@ func (d *diagnosis) failedRequests() (i Incident, found bool) {
 // about returns the diagnosis of another failure in the same run. ops are the indices of the operations that show it.
 func (d *diagnosis) about(failure string, ops []int) *diagnosis {
 	own := &diagnosis{
-		Checker: &claim.Checker{Recording: d.Recording},
-		model:   d.model,
-		out:     d.out,
-		ops:     d.ops,
-		failure: failure,
+		Checker:  &claim.Checker{Recording: d.Recording},
+		model:    d.model,
+		out:      d.out,
+		ops:      d.ops,
+		failure:  failure,
+		exit:     d.exit,
+		deadlock: d.deadlock,
 	}
 	own.lookUp(ops)
 	return own
