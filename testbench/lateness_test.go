@@ -31,7 +31,7 @@ func TestATargetThatABusyMachineMissesIsTold(t *testing.T) {
 func TestATargetThatMaelstromMightMissIsTold(t *testing.T) {
 	for figure, want := range map[float64]bool{20: false, 26: true, 31: false} {
 		target := report.Target{Name: "server messages per op", Below: 30, Measure: func(checker.Results) (float64, bool) { return figure, true }}
-		if got := margin.Warning(checker.Results{}, []report.Target{target}); (got != "") != want {
+		if got := margin.Warning(checker.Results{Valid: checker.Valid}, []report.Target{target}); (got != "") != want {
 			t.Errorf("%v messages: %q", figure, got)
 		}
 	}

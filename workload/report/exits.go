@@ -1,17 +1,15 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 
 	"eddy/internal/alike"
 	"eddy/internal/text/crash"
 	"eddy/workload/checker"
 )
 
-// foldExits returns the failures of nodes, starting with the earliest. Of the exits with the same error, it keeps only
-// the earliest, whose text then names the other nodes.
+// foldExits shortens a list of the failures of nodes, which begins with the earliest. Of the exits with the same error,
+// it keeps only the first, whose text then names the other nodes.
 func foldExits(failures []checker.Problem) (folded []checker.Problem) {
 	type failure struct {
 		checker.Problem
@@ -25,7 +23,6 @@ func foldExits(failures []checker.Problem) (folded []checker.Problem) {
 		}
 		all = append(all, f)
 	}
-	slices.SortStableFunc(all, func(a, b failure) int { return cmp.Compare(a.First, b.First) })
 
 	sameError := func(a, b failure) bool { return a.error != "" && alike.Errors(a.error, b.error) }
 	for group := range alike.Groups(all, sameError) {

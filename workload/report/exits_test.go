@@ -28,9 +28,9 @@ func TestNodesWithTheSamePanicShareTheEntryOfTheEarliest(t *testing.T) {
 
 	var got []string
 	for _, p := range foldExits([]checker.Problem{
-		panicked("n0", 2*time.Second, 7, 54),
-		panicked("n1", 4*time.Second, 7, 61),
 		panicked("n2", 1*time.Second, 8, 54),
+		panicked("n0", 2*time.Second, 7, 54),
+		panicked("n1", 2*time.Second, 7, 61),
 		merged,
 		silent("n5"),
 		silent("n6"),

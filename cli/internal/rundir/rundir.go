@@ -168,6 +168,35 @@ func OpenTrace(p *program.Program, view View, paths ...string) (run *trace.Run, 
 	return run, release, err
 }
 
+// Results returns the results from which the report of a run is printed, or nil if the run has no verdict. path is the
+// directory that the user has named, and files the one that holds Eddy's files for it.
+func Results(p *program.Program, path, files string) *checker.Results {
+	results, err := stored.Results(files, p.Workloads)
+	if err != nil || results.Interrupted { // Logs whose results are missing or damaged can still be read.
+		return nil
+	}
+
+	// Only a run that Eddy has started under Maelstrom can be missing a cause that AddCause would find.
+	made, _, _ := stored.ReadManifest(files)
+	mayFindCause := made.Engine == storedrun.Engine && !storedrun.IsForeign(path)
+	if results.Valid == checker.Valid || results.Cause != "" || !mayFindCause {
+		return &results
+	}
+
+	run, err := Open(p, path)
+	if err != nil {
+		return &results
+	}
+	defer run.Close()
+
+	out := run.Judge(Report.rule)
+	if out.Err != nil {
+		return &results
+	}
+	AddCause(run, &out)
+	return &out.Results
+}
+
 // Model returns the model of the run in dir. It is empty if the run cannot be opened.
 func Model(dir string) *model.Run {
 	run, err := trace.Open(dir)

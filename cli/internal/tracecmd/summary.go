@@ -10,12 +10,12 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/rundir"
 	"eddy/internal/storedrun/ending"
 	"eddy/internal/text/redact"
 	"eddy/testbench/explain/overview"
 	"eddy/testbench/stored"
 	"eddy/trace"
-	"eddy/workload/checker"
 	"eddy/workload/report"
 )
 
@@ -28,22 +28,10 @@ func (c *traceCommand) runSummary(to io.Writer, run *trace.Run, args []string, w
 	}
 
 	s.Error = ending.Brief(ending.Of(run.Dir).Error)
-	s.Results = c.resultsOf(run)
+	if run.Dir != "" && !c.json {
+		s.Results = rundir.Results(c.program, args[0], run.Dir)
+	}
 	return command.Print(to, c.json, namedSummary{nameRun(args, run), s})
-}
-
-// resultsOf returns the results from which the run's report was printed, or nil if the run has no verdict.
-func (c *traceCommand) resultsOf(run *trace.Run) *checker.Results {
-	if run.Dir == "" {
-		return nil
-	}
-
-	// Logs whose results are missing or damaged still have a summary.
-	results, err := stored.Results(run.Dir, c.program.Workloads)
-	if err != nil || results.Interrupted {
-		return nil
-	}
-	return &results
 }
 
 // runName identifies the run that eddy trace has read, which may be older than the last one that the user has seen.

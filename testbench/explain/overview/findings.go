@@ -47,6 +47,9 @@ func (s *Summary) findings() (lines []string) {
 	}
 	lines = append(lines, failureLines(s.Crashes)...)
 	lines = append(lines, failureLines(s.Panics)...)
+	if len(s.silent) > 0 {
+		lines = append(lines, alike.Names(s.silent)+" stopped replying, without an exit in the log")
+	}
 	if s.Results != nil {
 		lines = append(lines, s.Results.StrictFindings...)
 	}
@@ -122,10 +125,14 @@ func (s *Summary) valueLines() (lines []string) {
 		cause = nil
 	}
 	if cause != nil {
-		lines = append(lines, fmt.Sprintf("value %s is missing on %s: %s", report.Clip(cause.Value), cause.Node, cause.Text))
+		state := "is missing on"
+		if len(s.missingFrom) == 0 {
+			state = "is not known to be on"
+		}
+		lines = append(lines, fmt.Sprintf("value %s %s %s: %s", report.Clip(cause.Value), state, cause.Node, cause.Text))
 	}
 
-	rest := s.Missed
+	rest := s.Missed - s.unconfirmed
 	for _, m := range s.missingFrom {
 		rest -= m.count
 		isExplained := cause != nil && m.count == 1 && len(m.nodes) == 1 && m.first[0] == cause.Value
@@ -135,6 +142,9 @@ func (s *Summary) valueLines() (lines []string) {
 	}
 	if rest > 0 {
 		lines = append(lines, report.Plural(rest, "more value is", "more values are")+" missing on some node")
+	}
+	if s.unconfirmed > 0 {
+		lines = append(lines, report.Plural(s.unconfirmed, "value is", "values are")+" not known to be on all nodes")
 	}
 
 	for _, j := range s.Slowest {

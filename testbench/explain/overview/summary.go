@@ -17,6 +17,7 @@ import (
 	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/actorkit/histogram"
 	"eddy/internal/actorkit/imbalance"
+	"eddy/internal/exits"
 	"eddy/internal/faults"
 	"eddy/internal/model"
 	"eddy/internal/storedrun/ending"
@@ -59,8 +60,8 @@ type Summary struct {
 	Missed  int      `json:"missed"`  // total number of such values
 	Values  int      `json:"values"`  // number of values that were followed
 	Unseen  int      `json:"unseen"`  // number of values not followed because of the limit
-	// Cause explains why the first value in Missing is missing. It is nil if
-	// the logs exceed explainBytesMax.
+	// Cause explains why a node does not have one of the first values in Missing. It is nil if the logs exceed
+	// explainBytesMax.
 	Cause    *timeline.Cause `json:"cause,omitempty"`
 	Retriers []Traffic       `json:"retriers"`          // the links with the most retries
 	Behind   []ActorSummary  `json:"behind"`            // the individual actors whose messages waited longest
@@ -89,7 +90,9 @@ type Summary struct {
 
 	problems       []*loggroup.Kind // the kinds of warning and error, by descending level and then by frequency
 	otherLines     []*loggroup.Kind // the kinds of the other log lines, by frequency
-	missingFrom    []missingValues  // all missing values, by the nodes that do not have them
+	missingFrom    []missingValues  // the missing values, by the nodes that do not have them
+	unconfirmed    int              // the number of values that are not known to be missing, or to be on all nodes
+	silent         []string         // the nodes that stopped replying after another had exited
 	lostBetween    map[string]int64 // like Lost, but without the messages of clients
 	effects        [][]string       // by the index of a fault
 	whyUntraced    string           // see [model.WhyUntraced]
@@ -221,6 +224,7 @@ type counting struct {
 	fromRecords bool  // whether the traffic is counted from the records, because there is no complete journal
 	outgoing    *requestCounter
 	rejections  rejections
+	running     *exits.Tracker // tells the deliveries that a node has received from those after its exit
 }
 
 func newCounting(m *model.Run) *counting {
@@ -235,6 +239,7 @@ func newCounting(m *model.Run) *counting {
 		work:     model.NewWork(m.Load()),
 		pauses:   m.Faults.Where(func(f *faults.Fault) bool { return f.Kind == faults.Pause }),
 		end:      m.End(),
+		running:  exits.NewTracker(m.Exits()),
 	}
 }
 
@@ -252,6 +257,7 @@ func Summarise(r *trace.Run) (*Summary, error) {
 		lostBetween: make(map[string]int64),
 		Faults:      m.Faults,
 		Crashes:     r.Crashes(),
+		silent:      silentNodes(m),
 		whyUntraced: model.WhyUntraced(r),
 		howToTrace:  model.HowToTrace(r),
 	}
@@ -307,13 +313,18 @@ func Summarise(r *trace.Run) (*Summary, error) {
 	if len(s.Missing) == 0 || s.Bytes > explainBytesMax {
 		return s, nil
 	}
-	d, err := timeline.TraceValue(r, s.Missing[0].Value)
-	if err != nil {
-		return nil, err
+	return s, s.explainMissing(r)
+}
+
+// silentNodes returns the nodes that have stopped replying after another node's exit.
+func silentNodes(m *model.Run) (nodes []string) {
+	for _, p := range m.Problems() {
+		if p.Kind == exits.KindSilence && p.Suspected {
+			nodes = append(nodes, p.Node)
+			nodes = append(nodes, p.Others...)
+		}
 	}
-	cause, err := timeline.Explain(r, d, s.Missing[0].Without[0])
-	s.Cause = &cause
-	return s, err
+	return nodes
 }
 
 // countOperations counts the operations by their outcome. Without a history, the requests in the records count.
@@ -393,13 +404,18 @@ func (c *counting) link(src, dest string) *Traffic {
 
 // add counts a record for its node and its actor.
 func (c *counting) add(e *trace.Record) {
+	isInput := e.Actor == trace.Stdin && e.Kind == trace.Receive
+	if isInput && !c.running.Deliver(e.Node, e.At, e.Type == "init") {
+		return
+	}
+
 	c.from = min(c.from, e.At)
 	c.to = max(c.to, e.At+e.Took)
 	c.work.Add(e)
 
 	n := c.node(e.Node)
 	n.Records++
-	if e.Actor == trace.Stdin && e.Kind == trace.Receive {
+	if isInput {
 		c.addReceived(e, n)
 		return
 	}
