@@ -15,7 +15,7 @@ const (
 	tie                              // the runs exclude a difference that matters between the first row and its peers
 	tooFewRuns                       // more runs could put one of the peers before the first row
 	noEffect                         // the runs have not exercised the settings in which the rows differ
-	noneAcceptable                   // the first row has invalid runs, or no correct row meets the bounds
+	noneAcceptable                   // the best row has invalid runs, or misses a bound on average
 )
 
 // noRow is the index of a row that does not exist.
@@ -89,6 +89,10 @@ func (r *ranking) answerOf(rows []int) answer {
 		keep := equivalent[slices.IndexFunc(equivalent, meetsGoal)]
 		others := slices.DeleteFunc(slices.Clone(rows), func(i int) bool { return i == keep })
 		return r.answerOf(append([]int{keep}, others...))
+	case !meetsGoal(first):
+		// The rows whose means meet the targets are behind the first, so they have missed a target in some run too.
+		a.kind = noneAcceptable
+		return a
 	case equivalent != nil:
 		a.kind = tie
 		a.peers = append([]int{first}, equivalent...)
@@ -141,11 +145,18 @@ func (r *ranking) decoyAmong(behind []int, first int) (row int, lead Figure) {
 		return noRow, 0
 	}
 
-	looksBetter := func(i int) bool { return r.worseBy(comparison{first, i, lead}) >= r.threshold(lead) }
+	looksBetter := func(i int) bool { return r.looksWorse(comparison{first, i, lead}) }
 	if n := slices.IndexFunc(behind, looksBetter); n > 0 {
 		return behind[n], lead
 	}
 	return noRow, 0
+}
+
+// looksWorse reports whether the table shows a row as worse than another in a metric, by an amount that is not a tie.
+// Rounding can hide such a difference between small values.
+func (s Sweep) looksWorse(c comparison) bool {
+	isVisible := c.figure.format(s.Rows[c.row].mean(c.figure)) != c.figure.format(s.Rows[c.other].mean(c.figure))
+	return isVisible && s.worseBy(c) >= s.threshold(c.figure)
 }
 
 // Next says what is worth running after the sweep. rows holds the best row of each condition, unless the settings had

@@ -49,6 +49,7 @@
 // words, and the chart and [Sweep.Next] use it too.
 //
 //  1. No row is acceptable: the first row has an invalid run, or no row that is as correct meets the bounds on average.
+//     This answer also replaces a tie or a winner if the row to recommend misses a target of the challenge on average.
 //  2. No effect: all rows have the same results with every seed, or they differ only in mailboxes that never filled.
 //  3. Too few runs: the first row has a range of ranks.
 //  4. A tie: another row shares the first rank.

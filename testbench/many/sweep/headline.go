@@ -219,7 +219,7 @@ func (w *writer) advantage() string {
 func (w *writer) cost() string {
 	first := w.first()
 	objective, hasObjective := w.metric(comparison{first, w.runnerUp, byGoal})
-	if hasObjective && w.worseBy(objective) >= w.threshold(objective.figure) {
+	if hasObjective && w.looksWorse(objective) {
 		return ", but " + w.fact(objective)
 	}
 
@@ -229,7 +229,7 @@ func (w *writer) cost() string {
 			continue
 		}
 		c := comparison{first, w.runnerUp, f}
-		if w.worseBy(c) >= matters && w.clear(c) {
+		if w.looksWorse(c) && w.clear(c) {
 			costs = append(costs, c)
 		}
 	}

@@ -263,7 +263,8 @@ func (r *ranking) counts(c comparison) bool {
 		if r.guesses || r.clear(m) {
 			return true
 		}
-		return r.Goal.beyond(other) == 0 && bound.surely(row) < 0 && bound.surely(other) > 0
+		areOnOppositeSides := r.Goal.beyond(other) == 0 && bound.surely(row) < 0 && bound.surely(other) > 0
+		return areOnOppositeSides && !r.areUnexercised(c.row, c.other)
 	case other.fellShort() && slices.Contains(atLoad, m.figure):
 		return false
 	default:
