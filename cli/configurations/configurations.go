@@ -34,6 +34,7 @@ import (
 	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/internal/actorkit/overrides"
+	"eddy/internal/gobuild"
 	"eddy/internal/scratch"
 	"eddy/internal/setting"
 	"eddy/testbench"
@@ -98,7 +99,9 @@ func (s *Set) At(values []string) Configuration {
 		err = s.makeRunnable(&c)
 	}
 	if err != nil {
-		c.Wrong = strings.ReplaceAll(setting.Flags(err).Error(), "\n", "; ")
+		// eddy test compares nothing, so the remedy for a program that cannot be simulated is another engine.
+		forBench := strings.NewReplacer("\n", "; ", gobuild.AsProcesses, "--engine builtin")
+		c.Wrong = forBench.Replace(setting.Flags(err).Error())
 	} else {
 		c.Setup = s.setupOf(&c)
 	}

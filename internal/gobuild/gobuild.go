@@ -21,6 +21,10 @@ import (
 	"eddy/internal/text/shell"
 )
 
+// AsProcesses is the remedy that errors name for a program that the simulator cannot run. A command that can run
+// processes itself replaces it with its own flag.
+const AsProcesses = "eddy test --bin"
+
 // Target describes the platform and the options with which a package is built.
 type Target struct {
 	Name  string   // for errors, such as "with GOOS=wasip1 GOARCH=wasm"
@@ -284,7 +288,7 @@ func (t Target) find(dir string) (string, error) {
 
 	return "", fmt.Errorf("%s: this directory contains no Go package: "+
 		"expected the directory of a main package, or a program built for WASI; "+
-		"for a node in another language, such as Python, use eddy test --bin", dir)
+		"for a node in another language, such as Python, use %s", dir, AsProcesses)
 }
 
 // mainsBelow returns the directories of the packages main below a directory.
