@@ -7,7 +7,7 @@
 // Each cell shows the time per operation, its ratio to Eddy's row, and the number of allocations. If the benchmark
 // reports the memory of a process, that replaces the allocations. If it reports the memory of an actor, the cell shows
 // only that value and its ratio. If a benchmark was repeated, the table shows the minimum, because other programs on
-// the machine can only make a measurement worse.
+// the machine can only make a measurement worse. With -legend, a sentence below each table explains its cells.
 package main
 
 import (
@@ -25,6 +25,7 @@ import (
 
 func main() {
 	own := flag.String("own", "eddy", "the row that others are held against")
+	legend := flag.Bool("legend", false, "explain the cells below each table")
 	flag.Parse()
 
 	r := results{own: *own, lines: map[string][]string{}, rivals: map[string][]string{}, cells: map[string]cell{}}
@@ -34,6 +35,9 @@ func main() {
 	}
 	for _, benchmark := range r.benchmarks {
 		r.print(os.Stdout, benchmark)
+		if *legend {
+			fmt.Printf("%s\n\n", r.legend(benchmark))
+		}
 	}
 }
 
@@ -110,30 +114,48 @@ func (r *results) print(out io.Writer, benchmark string) {
 	for _, rival := range r.rivals[benchmark] {
 		fmt.Fprintf(out, "| %s |", rival)
 		for _, line := range lines {
-			fmt.Fprintf(out, " %s |", r.text(benchmark, line, rival))
+			text, _ := r.text(benchmark, line, rival)
+			fmt.Fprintf(out, " %s |", text)
 		}
 		fmt.Fprintln(out)
 	}
 	fmt.Fprintln(out)
 }
 
-// text formats a cell, for example as "512ns · 1 · 0", "3366 B · 1" or "2.4µs · 1 · 18 MB".
-func (r *results) text(benchmark, line, rival string) string {
+// text formats a cell, for example as "512ns · 1 · 0", "3366 B · 1" or "2.4µs · 1 · 18 MB". meaning names its parts.
+// Both are empty if the library has no result for the case.
+func (r *results) text(benchmark, line, rival string) (text, meaning string) {
 	c, ok := r.cells[benchmark+"/"+line+"/"+rival]
 	if !ok {
-		return ""
+		return "", ""
 	}
 
 	own, compared := r.cells[benchmark+"/"+line+"/"+r.own]
+	ratio := "its ratio to the row " + r.own
 	switch {
 	case compared && c.of == "process":
-		return fmt.Sprintf("%s · %.2g · %.0f MB", duration(c.ns), c.ns/own.ns, c.bytes/1e6)
+		return fmt.Sprintf("%s · %.2g · %.0f MB", duration(c.ns), c.ns/own.ns, c.bytes/1e6),
+			"time per operation · " + ratio + " · peak memory of the process"
 	case compared && c.bytes > 0:
-		return fmt.Sprintf("%.0f B · %.2g", c.bytes, c.bytes/own.bytes)
+		return fmt.Sprintf("%.0f B · %.2g", c.bytes, c.bytes/own.bytes), "memory per actor · " + ratio
 	case compared:
-		return fmt.Sprintf("%s · %.2g · %d", duration(c.ns), c.ns/own.ns, c.allocs)
+		return fmt.Sprintf("%s · %.2g · %d", duration(c.ns), c.ns/own.ns, c.allocs),
+			"time per operation · " + ratio + " · allocations per operation"
 	}
-	return fmt.Sprintf("%s · %d", duration(c.ns), c.allocs)
+	return fmt.Sprintf("%s · %d", duration(c.ns), c.allocs), "time per operation · allocations per operation"
+}
+
+// legend explains each kind of cell in the table of a benchmark.
+func (r *results) legend(benchmark string) string {
+	var meanings []string
+	for _, rival := range r.rivals[benchmark] {
+		for _, line := range r.lines[benchmark] {
+			if _, meaning := r.text(benchmark, line, rival); meaning != "" {
+				meanings = with(meanings, meaning)
+			}
+		}
+	}
+	return "Each cell has: " + strings.Join(meanings, "; or: ") + ". Lower is better."
 }
 
 // duration formats a time with three significant digits.
