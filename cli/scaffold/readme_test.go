@@ -25,6 +25,9 @@ const shorter = " --time-limit 2 --recovery 6s --nemesis-interval 1 --engine bui
 // fewer is appended to every sweep command for the same reason.
 const fewer = " --seeds 3 --time-limit 3 --quiet"
 
+// asWASM is appended to every benchmark for a second run. A cluster of 25 such nodes would take minutes.
+const asWASM = " --bin . --wasm --node-count 5 --time-limit 5 --recovery 2s --quiet"
+
 // Every command in every README is run exactly as printed, except that the runs are shortened.
 func TestEveryCommandOfEveryREADMEWorks(t *testing.T) {
 	testscale.CheckOnly(t)
@@ -101,6 +104,10 @@ func (r reader) follow(t *testing.T, lang, workload string) {
 				if workload == "echo" { // A challenge cannot be shortened, so the shortest stands for all.
 					r.run(t, dir, command)
 				}
+			case strings.Contains(command, " bench "):
+				seen = append(seen, "bench")
+				r.expectDifference(t, dir, command+" --quiet")
+				r.expectDifference(t, dir, command+asWASM+" -- serve "+workload)
 			case strings.Contains(command, " sim "):
 				r.run(t, dir, command+fewer)
 			case strings.HasPrefix(command, "printf "):
@@ -127,6 +134,22 @@ func (r reader) follow(t *testing.T, lang, workload string) {
 	}
 	if !slices.Contains(seen, "hand") || !slices.Contains(seen, "test") {
 		t.Errorf("the README has commands for %q only", seen)
+	}
+	if got, want := slices.Contains(seen, "bench"), lang == "go" && workload == "broadcast"; got != want {
+		t.Errorf("the README has a benchmark: %t, want %t", got, want)
+	}
+}
+
+// expectDifference runs a benchmark, and checks that it has a winner, or a tie whose rows beat another one.
+func (r reader) expectDifference(t *testing.T, dir, command string) {
+	t.Helper()
+	out := r.run(t, dir, command)
+	text := strings.Join(strings.Fields(out), " ")
+
+	hasWinner := strings.Contains(out, "\nUse ")
+	hasBeatenRow := strings.Contains(text, "No difference that matters") && strings.Contains(text, " beats ")
+	if !hasWinner && !hasBeatenRow {
+		t.Errorf("%s\nthe rows do not differ, want a winner or a beaten row:\n%s", command, out)
 	}
 }
 

@@ -85,6 +85,7 @@ type workload struct {
 	Hand      []json.RawMessage // example requests to send after init
 
 	NoChallenge bool // eddy glomers has no challenge for the workload
+	HasInterval bool // the node with actors has the flag --interval, and its README has benchmarks
 }
 
 var workloads = lazy.Of(func() []workload { return decoded[[]workload]("workloads.json") })
