@@ -180,7 +180,7 @@ func (w *writer) lead() string {
 	if w.runnerUp == noRow {
 		return ""
 	}
-	return fmt.Sprintf("%s beats %s: %s.", asSubject(w.name(w.first())), w.runnerUpName(), w.advantage())
+	return fmt.Sprintf("%s beats %s: %s.", asSubject(w.name(w.first())), w.rivalName(w.runnerUp), w.advantage())
 }
 
 // runnerUpName returns the name of the runner-up, and the reason if it has lost by something other than a metric.
