@@ -9,7 +9,7 @@ import (
 // Metrics describe what one actor did during an interval; see [MeterTo].
 type Metrics struct {
 	Path    string        `json:"actor"`
-	Handled int64         `json:"handled,omitempty"` // number of messages, timers and replies handled
+	Handled int64         `json:"handled,omitempty"` // number of messages, timers and replies, even late ones
 	Busy    time.Duration `json:"busy_ns,omitempty"` // wall-clock time spent in handlers, including a running one
 	Depth   int           `json:"depth,omitempty"`   // messages in the mailbox at the end of the interval
 	Deepest int           `json:"deepest,omitempty"` // high-water mark of the mailbox during the interval

@@ -19,15 +19,13 @@ import (
 // trail is the hook that records the messages of one traced actor. The methods that [Context] calls accept a nil trail.
 type trail struct {
 	kernel.NoHook
-	actor       *kernel.Actor
-	tracing     *Tracing
-	out         Trail
-	bodies      BodyTrail // out, if it is a BodyTrail; otherwise nil
-	idPrefix    string    // prefix of the IDs that this actor assigns
-	lastID      int64     // sequence number of the most recently assigned MessageID
-	rootCount   int       // number of messages without a cause so far; used for sampling
-	typeName    string    // name of the actor's message type; empty for an interface
-	dynamicType bool      // the type name depends on the message, which is an interface or a MessageTyper
+	actor     *kernel.Actor
+	tracing   *Tracing
+	out       Trail
+	bodies    BodyTrail // out, if it is a BodyTrail; otherwise nil
+	idPrefix  string    // prefix of the IDs that this actor assigns
+	lastID    int64     // sequence number of the most recently assigned MessageID
+	rootCount int       // number of messages without a cause so far; used for sampling
 
 	clock     uint64        // the actor's Lamport clock
 	next      *kernel.Note  // the note of a message that has left the mailbox, until its handler is called
@@ -65,17 +63,14 @@ func tagOf(n *kernel.Note) (t *tag) {
 }
 
 func newTrail(a *kernel.Actor, tracing *Tracing) *trail {
-	messages := a.MessageType()
 	to := tracing.tracer.Trail(a.Path())
 	bodies, _ := to.(BodyTrail)
 	return &trail{
-		actor:       a,
-		context:     a.Context().(active.Actor),
-		tracing:     tracing,
-		out:         to,
-		bodies:      bodies,
-		typeName:    kernel.ShortTypeName(messages),
-		dynamicType: messages.Kind() == reflect.Interface || messages.Implements(reflect.TypeFor[MessageTyper]()),
+		actor:   a,
+		context: a.Context().(active.Actor),
+		tracing: tracing,
+		out:     to,
+		bodies:  bodies,
 	}
 }
 
@@ -100,6 +95,8 @@ func (tr *trail) Sending(sig *kernel.Signal, from *kernel.Actor) *kernel.Signal 
 		if sender, known := tr.tracing.active.Current().(Scope); known {
 			return tr.tagged(sig, tag{source: trailOf(sender.owner()).source()})
 		}
+	case !sig.IsForHandler():
+		return sig
 	case sig.Ticker() != nil:
 		return tr.tagged(sig, tag{source: trailOf(sig.Ticker()).source()})
 	case sig.Request() != nil:
@@ -109,8 +106,6 @@ func (tr *trail) Sending(sig *kernel.Signal, from *kernel.Actor) *kernel.Signal 
 			source = &Source{From: path}
 		} else if j, ok := sig.Action().(*job); ok {
 			source = j.cause
-		} else {
-			return sig
 		}
 	}
 
@@ -192,7 +187,7 @@ func (tr *trail) Begin(sig *kernel.Signal) {
 func (tr *trail) Receive(message any) {
 	switch n := tr.next; {
 	case n != nil:
-		tr.open(tagOf(n), RecordReceive, tr.typeName, n.SentAt)
+		tr.open(tagOf(n), RecordReceive, "", n.SentAt)
 		switch source := tr.current(); { // This step is the origin of the reply.
 		case tagOf(n).replySource != nil:
 			*tagOf(n).replySource = source
@@ -203,16 +198,14 @@ func (tr *trail) Receive(message any) {
 		t := &tag{source: *tr.due}
 		t.source.From = tr.actor.Path()
 		t.source.Skipped = !tr.sampleRoot()
-		tr.open(t, tr.dueKind, tr.typeName, kernel.Never)
+		tr.open(t, tr.dueKind, "", kernel.Never)
 	}
 	if tr.tag == nil || tr.tag.source.Skipped {
 		return
 	}
 
-	if tr.dynamicType { // Otherwise the name of a signal says more than the actor's only message type.
-		tr.record.Type = kernel.MessageTypeName(message, tr.typeName)
-	}
-	if tr.bodies != nil {
+	tr.record.Type = tr.actor.HandlerName(tr.record.Type, message)
+	if _, isCallback := message.(kernel.Callback); !isCallback && tr.bodies != nil { // See [trail.answered].
 		tr.bodies.Body(message)
 	}
 	if hook := tr.hostingHook(); hook != nil {
@@ -260,9 +253,10 @@ func (tr *trail) answered(value any, err error) {
 	}
 }
 
-// open begins the record of a message, which is the cause of everything the actor does until End is called. sentAt is
-// [kernel.Never] for a message that was not in the mailbox.
-func (tr *trail) open(t *tag, kind RecordKind, typ string, sentAt time.Duration) {
+// open begins the record of a message, which is the cause of everything the actor does until End is called. Its type is
+// the name of the signal, if any, until Receive gets the message. sentAt is [kernel.Never] for a message that was not
+// in the mailbox.
+func (tr *trail) open(t *tag, kind RecordKind, signal string, sentAt time.Duration) {
 	tr.assignID(t)
 	tr.tag = t
 	tr.clock = max(tr.clock, t.source.Clock) + 1
@@ -272,7 +266,7 @@ func (tr *trail) open(t *tag, kind RecordKind, typ string, sentAt time.Duration)
 		At:    tr.now(),
 		Kind:  kind,
 		Path:  tr.actor.Path(),
-		Type:  typ,
+		Type:  signal,
 		ID:    t.id,
 		Cause: t.source.ID,
 		From:  t.source.From,

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"bytes"
 	"strings"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/actorkit/schedule"
 	"eddy/internal/peer/handover"
+	"eddy/internal/text/jsontext"
 )
 
 // Line is a line of output: its destination, and its bytes including the line feed.
@@ -25,6 +27,13 @@ type Line struct {
 	departure *tracing.Departure // nil if the node is not traced
 	reply     clientReply        // zero unless the line is a reply to a client
 	cost
+}
+
+// MessageType returns the type in the line's body, under which traces and metrics list the line.
+func (l Line) MessageType() string {
+	_, body, _ := bytes.Cut(l.Data, []byte(`,"body":`))
+	typ, _ := jsontext.Text(jsontext.Field(body, "type"))
+	return typ
 }
 
 // cost tells a simulator whether a line takes service time.

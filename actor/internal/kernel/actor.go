@@ -100,8 +100,16 @@ func (a *Actor) Restarts() int32 { return a.restarts }
 // Received returns the number of messages that the actor has handled.
 func (a *Actor) Received() uint64 { return a.received }
 
-// CountReceived counts a reply that the actor handles without a message.
-func (a *Actor) CountReceived() { a.received++ }
+// Callback takes the place of the message for the hooks, if a callback handles the outcome of a request.
+type Callback struct{}
+
+// BeginCallback counts an outcome that the actor handles without a message.
+func (a *Actor) BeginCallback() {
+	a.received++
+	if a.hooks.wantMessages() {
+		a.hooks.receive(Callback{})
+	}
+}
 
 // Incarnation returns the value that the constructor has returned most recently, or nil.
 func (a *Actor) Incarnation() any { return a.typed.incarnation() }

@@ -1,6 +1,7 @@
 package kernel
 
 import (
+	"cmp"
 	"reflect"
 	"strings"
 	"time"
@@ -16,29 +17,32 @@ type messageTyper interface{ MessageType() string }
 // TypeName returns the name of the actor's message type.
 func (a *Actor) TypeName() string { return a.typed.messageType().String() }
 
-// MessageName returns the name of one of the actor's messages in records.
+// MessageName returns the name of one of the actor's messages in records: the result of its MessageType method, or else
+// the name of its type.
 func (a *Actor) MessageName(m any) string {
-	return MessageTypeName(m, ShortTypeName(a.typed.messageType()))
-}
-
-// MessageTypeName returns the name of a message: the result of its MessageType method, or else the name of its type.
-func MessageTypeName(m any, staticName string) string {
 	if named, ok := m.(messageTyper); ok {
 		return named.MessageType()
 	}
-	if m == nil || staticName != "" {
-		return staticName
+	if m == nil {
+		return ""
 	}
 	return CutTypeArguments(reflect.TypeOf(m).String())
 }
 
-// ShortTypeName returns the name of a type without type arguments, or "" for an interface, whose values have their own
-// names.
-func ShortTypeName(t reflect.Type) string {
-	if t.Kind() == reflect.Interface {
-		return ""
+// HandlerName returns the type under which traces and metrics list the handling of a message. signal is the name of the
+// signal from which the message was made (see [Signal.IsForHandler]), or "" for a timer or a message from the mailbox.
+func (a *Actor) HandlerName(signal string, message any) string {
+	switch message.(type) {
+	case Callback:
+		return cmp.Or(signal, answerName) // A timeout has no signal.
+	case messageTyper:
+	default:
+		// If all messages of the actor have the same name, that of the signal says more.
+		if signal != "" && a.MessageType().Kind() != reflect.Interface {
+			return signal
+		}
 	}
-	return CutTypeArguments(t.String())
+	return a.SafeMessageName(message)
 }
 
 // CutTypeArguments removes the type arguments from the name of a type.

@@ -79,7 +79,7 @@ type Tracer interface {
 	Hook
 	// Activate is called before code of the actor runs without an entry.
 	Activate()
-	// Receive is called with each message before its handler.
+	// Receive is called with each message before its handler, or with a [Callback].
 	Receive(message any)
 	// Cause identifies the current step, which is setting a deadline. BeginDue gets the result when that expires.
 	Cause() any
@@ -226,11 +226,11 @@ func (h *hooks) wantMessages() bool {
 }
 
 func (h *hooks) receive(message any) {
+	if h.types != nil && h.types.IsDue() {
+		h.types.Start(message) // This comes first, because the time in a record also includes rendering the message.
+	}
 	if h.trail != nil {
 		h.trail.Receive(message)
-	}
-	if h.types != nil && h.types.IsDue() {
-		h.types.Start(message)
 	}
 }
 

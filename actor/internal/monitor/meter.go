@@ -43,6 +43,8 @@ type sample struct {
 	waits    histogram.Histogram // times that messages spent in the mailbox
 	byType   typeTotals          // time spent in handlers, by the type of their message
 	restarts int32               // number of restarts since the actor was spawned
+
+	lateSignals int64 // number of signals that came too late for their handler; progress does not count them
 }
 
 const (
@@ -147,6 +149,10 @@ func (m *meter) begin(sig *kernel.Signal) {
 		depth++
 	}
 	m.sample.maxDepth = max(m.sample.maxDepth, depth)
+
+	if !sig.IsMessage() && sig.IsForHandler() && m.actor.Phase().Active() {
+		m.types.beginSignal(sig)
+	}
 
 	if n := sig.Note(); n != nil && n.Timed {
 		weight := int(m.actor.Received() + 1 - m.lastTimed)

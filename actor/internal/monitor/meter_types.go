@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"eddy/actor/internal/kernel"
 )
 
 // TypeMetrics has the fields of actor.TypeMetrics.
@@ -39,6 +41,24 @@ type typeTimer struct {
 	weight     int64         // the number of messages that this handler stands for
 	explained  time.Duration // the time that has been added to types since the last call of reconcile
 	startedAt  time.Duration // when the handler that is being timed was called
+
+	signal       string // the name of the current signal, if it is for a handler
+	beforeSignal uint64 // the value of Actor.Received when the actor took that signal
+}
+
+// beginSignal is called before the actor takes a signal that is for a handler.
+func (t *typeTimer) beginSignal(sig *kernel.Signal) {
+	t.signal = sig.Name()
+	t.beforeSignal = t.meter.actor.Received()
+}
+
+// endSignal counts the current signal if it has not reached a handler, as a late reply does not. A trace lists it too.
+func (t *typeTimer) endSignal() {
+	if t.meter.actor.Received() == t.beforeSignal {
+		t.meter.sample.byType.of(t.signal).Handled++
+		t.meter.sample.lateSignals++
+	}
+	t.signal = ""
 }
 
 // IsDue reports whether the next handler is to be timed.
@@ -56,7 +76,7 @@ func (t *typeTimer) Start(message any) {
 		t.next += rand.Uint64N(2*stride - 1) // A fixed stride could always hit the same type.
 	}
 
-	t.current = t.meter.sample.byType.of(t.meter.actor.SafeMessageName(message))
+	t.current = t.meter.sample.byType.of(t.meter.actor.HandlerName(t.signal, message))
 	t.weight = int64(skipped)
 	t.startedAt = t.meter.now()
 }
@@ -69,6 +89,9 @@ func (t *typeTimer) Stop() {
 		t.current.Busy += busy
 		t.explained += busy
 		t.current = nil
+	}
+	if t.signal != "" {
+		t.endSignal()
 	}
 }
 

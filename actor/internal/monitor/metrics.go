@@ -203,6 +203,7 @@ func (c *collector) add(u update) {
 	t.Restarts += int64(max(s.restarts-p.restarts, 0))
 	t.waits.Merge(&s.waits)
 	t.byType.merge(s.byType)
+	t.Handled += s.lateSignals
 	p.restarts = max(p.restarts, s.restarts)
 	if u.final {
 		p.credit(t)
