@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"eddy/internal/faults"
-	"eddy/internal/lazy"
+	"eddy/internal/model"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"
@@ -99,10 +99,6 @@ func (all addedDelays) describe(from, until, least time.Duration, when string) s
 // timeoutMin is the shortest time after which an error may be a node's own timeout.
 const timeoutMin = 20 * time.Millisecond
 
-// saysTimeout matches the error of an operation whose client gave up, or whose node reported a timeout. It does not
-// match the description of a malformed or altered reply, which may quote any text.
-var saysTimeout = lazy.Regexp(`(?i)^("net-|\[|"indeterminate: (no reply|error)).*(timed?[ -]?out|deadline)`)
-
 // timeoutWarning returns a warning if the simulator's delays may have made an operation time out, on its client or in
 // a node.
 func (r *Run) timeoutWarning(o *Options, verdict checker.Verdict) string {
@@ -128,7 +124,7 @@ func (r *Run) timeoutWarning(o *Options, verdict checker.Verdict) string {
 		from := began[op.Process]
 		took := op.Time - from
 		failedSlowly := op.Process != history.Nemesis && op.Type != history.OK && took >= timeoutMin
-		if !failedSlowly || !saysTimeout().Match(op.Error) {
+		if !failedSlowly || !model.TimedOut(op) {
 			continue
 		}
 

@@ -5,8 +5,10 @@ import (
 	"math"
 	"time"
 
+	"eddy/internal/model"
 	"eddy/testbench/delays"
 	"eddy/workload/checker"
+	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -84,7 +86,7 @@ const heldShareMax = 0.05
 
 // warnings returns warnings about delays that affect the run's metrics. hung is set if requests were never answered or
 // the nodes were overloaded, in which case more clients would not help.
-func (m *rateMeter) warnings(o *Options, hung bool, added addedDelays) []string {
+func (m *rateMeter) warnings(o *Options, h history.History, clients int, hung bool, added addedDelays) []string {
 	var warnings []string
 	if late := m.late.Figures(); late.Excessive() {
 		warnings = append(warnings, fmt.Sprintf("The test bench started operations late (%v): the machine is too slow "+
@@ -97,16 +99,22 @@ func (m *rateMeter) warnings(o *Options, hung bool, added addedDelays) []string 
 	// Operations are due at random times, so waiting need not lower the rate.
 	fellShort := math.Round(10*m.perSecond())/10 < o.Rate
 	if run > 0 && fellShort && held > time.Duration(heldShareMax*float64(run)) {
-		advice := " Increase --concurrency to sustain the rate."
-		if hung {
-			advice = ""
+		text := fmt.Sprintf("The run reached %.1f operations per second instead of --rate %v: "+
+			"for %v of %v every client was waiting for a reply.",
+			m.perSecond(), o.Rate, report.Brief(held), report.Brief(run))
+
+		timeouts := model.WaitForTimeouts(h, clients)
+		if timeouts != "" {
+			text += " They mostly waited for " + timeouts + "."
 		}
-		if text := added.describe(m.started, m.stopped, held/addedShare, "during the operations"); text != "" && !hung {
-			advice = " " + text + advice
+		delayed := added.describe(m.started, m.stopped, held/addedShare, "during the operations")
+		if delayed != "" && !hung {
+			text += " " + delayed
 		}
-		warnings = append(warnings, fmt.Sprintf("The run reached %.1f operations per second instead of --rate %v: "+
-			"for %v of %v every client was waiting for a reply.%s",
-			m.perSecond(), o.Rate, report.Brief(held), report.Brief(run), advice))
+		if timeouts == "" && !hung {
+			text += " Increase --concurrency to sustain the rate."
+		}
+		warnings = append(warnings, text)
 	}
 	return warnings
 }

@@ -363,7 +363,7 @@ func (c *Conductor) addWarnings(run *Run, silent map[*cluster.Node]bool) {
 			return found
 		}
 		hung := len(silent)+len(run.Hang.Nodes) > 0 || slices.ContainsFunc(run.History, rejected)
-		warn(c.rate.warnings(&c.options, hung, c.added)...)
+		warn(c.rate.warnings(&c.options, run.History, c.threads.workers, hung, c.added)...)
 	}
 
 	nodes := c.cluster.Nodes

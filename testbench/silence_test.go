@@ -90,6 +90,54 @@ func TestMoreClientsAreNotAdvisedIfRequestsHang(t *testing.T) {
 	}
 }
 
+func TestMoreClientsAreAdvisedUnlessRequestsTimeOut(t *testing.T) {
+	const advice = "Increase --concurrency to sustain the rate."
+	type handler = func(n *fakeNode, src string, b body)
+	serve := (*fakeNode).handle
+	giveUp := func(n *fakeNode, src string, b body) { n.reply(src, b, `"type":"error","code":0`) }
+
+	// slowly returns nodes that respond to the requests of clients after a second.
+	slowly := func(respond handler) func(*fakeNode, string, body) bool {
+		return func(n *fakeNode, src string, b body) bool {
+			if b.Type != "broadcast" && b.Type != "read" {
+				return false
+			}
+			n.run.clock.At(n.run.clock.Now()+time.Second, func() { respond(n, src, b) })
+			return true
+		}
+	}
+
+	for _, c := range []struct {
+		name, actions string
+		nodes         func(*fakeNode, string, body) bool
+		want          string // the end of the warning
+	}{
+		{"slow replies", "", slowly(serve), "reply. " + advice},
+		{"slow replies and one timeout", "1.5s pause n0; 8s resume n0", slowly(serve), "reply. " + advice},
+		{"timeouts during a fault", "1s pause n0,n1,n2; 12s resume n0,n1,n2", nil, "for 6 requests that timed out."},
+		{"timeouts in the nodes", "", slowly(giveUp), "for 45 requests that timed out."},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			o := smallOptions()
+			o.TimeLimit = 15 * time.Second
+			var err error
+			o.Actions, err = action.Parse(c.actions)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			warnings := simulate(t, o, c.nodes).Warnings
+			i := slices.IndexFunc(warnings, func(w string) bool { return strings.HasPrefix(w, "The run reached") })
+			if i < 0 {
+				t.Fatalf("the warnings are %q, want one about the rate", warnings)
+			}
+			if !strings.HasSuffix(warnings[i], c.want) {
+				t.Errorf("the warning is %q, want it to end with %q", warnings[i], c.want)
+			}
+		})
+	}
+}
+
 func TestSilenceBeginsAfterTheLastReply(t *testing.T) {
 	o := smallOptions()
 	o.TimeLimit, o.Concurrency = 30*time.Second, "2n"

@@ -155,8 +155,8 @@ func blockedByKills(o *Options, run *Run) string {
 		return ""
 	}
 	return fmt.Sprintf("For %v of %v every client was waiting for a request to a killed node to time out, "+
-		"so no operation could start. Raise --concurrency, or use --kill-process in the simulator, "+
-		"which fails such requests immediately.", report.Brief(blocked), o.TimeLimit)
+		"so no operation could start. In the simulator, --kill-process fails such requests immediately.",
+		report.Brief(blocked), o.TimeLimit)
 }
 
 // unsupported returns a warning that suggests --skip-operations if some operations always failed with error 10.

@@ -40,6 +40,7 @@ func TellVacuous(to io.Writer, b many.Sweep, r *many.Result, strategy string) {
 }
 
 // vacuousAdvice returns advice on avoiding vacuous runs. It mentions only flags that can make more requests succeed.
+// That excludes --concurrency, because clients that a fault keeps waiting mostly wait for requests that time out.
 func vacuousAdvice(o *testbench.Options, e testbench.CommonError, anyValid bool) string {
 	if e.Persistent && !anyValid {
 		return "No run is valid, and the nodes keep replying with this error. " +
@@ -51,7 +52,7 @@ func vacuousAdvice(o *testbench.Options, e testbench.CommonError, anyValid bool)
 	if len(o.Nemesis) == 0 {
 		return advice + " or\n  a higher --rate."
 	}
-	advice += " or\n  --nemesis-interval, or a higher --rate or --concurrency."
+	advice += " or\n  --nemesis-interval, or a higher --rate."
 	if !anyValid {
 		advice += " No run is valid, so first check that requests succeed\n  without faults."
 	}
