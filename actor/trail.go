@@ -427,6 +427,9 @@ func (tr *trail) trace(kind RecordKind, what any) {
 	switch what := what.(type) {
 	case Fact:
 		r.Fact = what
+	case describe.LinkFact:
+		r.Fact = Fact{About: what.About, Peer: what.Peer, First: what.First, Last: what.Last}
+		r.Count = what.InFlight
 	case string:
 		if known, ok := fact.Parse(what); ok {
 			r.Fact = Fact(known)

@@ -291,14 +291,20 @@ func (a *agreement) read() {
 		a.requests = queried[requestRow](a.T, a.dir, "select * from requests order by t, rowid")
 	}
 
-	eddytest.Output(a.T, "trace --html", filepath.Join(a.dir, "page.html"), a.dir)
-	data := regexp.MustCompile(`<script id="data"[^>]*>([^<]*)<`).FindStringSubmatch(a.file("page.html"))[1]
+	readPage(a.T, a.dir, &a.page)
+}
+
+// readPage draws the page of a run, and decodes its data.
+func readPage(t *testing.T, dir string, page any) {
+	path := filepath.Join(dir, "page.html")
+	eddytest.Output(t, "trace --html", path, dir)
+	data := regexp.MustCompile(`<script id="data"[^>]*>([^<]*)<`).FindStringSubmatch(eddytest.FileText(t, path))[1]
 	plain, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(data)))
 	if err == nil {
-		err = json.NewDecoder(plain).Decode(&a.page)
+		err = json.NewDecoder(plain).Decode(page)
 	}
 	if err != nil {
-		a.Fatal(err)
+		t.Fatal(err)
 	}
 }
 

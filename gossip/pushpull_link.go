@@ -2,6 +2,7 @@ package gossip
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"eddy/actor"
@@ -9,6 +10,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/gossip/set"
 	"eddy/internal/actorkit/describe"
+	"eddy/internal/peer/link"
 	"eddy/internal/peer/rtt"
 )
 
@@ -149,12 +151,15 @@ type pushPullLink struct {
 	incarnation, peerIncarnation int64 // random numbers that reveal a restart
 
 	acked, sent int             // positions in this node's log
+	inFlight    []int           // the positions between those two whose values were sent, and not skipped
 	attempt     int             // increases whenever sent moves back, which outdates earlier acknowledgements
 	confirmed   bool            // the peer's current incarnation has sent an acknowledgement
 	unanswered  int             // number of requests since the last reply
 	retryAt     time.Duration   // no new request is sent before this time
 	fromPeer    map[string]bool // values that the peer has sent, and therefore does not need
 	ack         pushPullAck     // how much of the peer's log has arrived
+
+	flight link.FlightTrace `eddy:"-"`
 }
 
 func (l *pushPullLink) Receive(c *actor.Context[pushPullCommand], m pushPullCommand) {
@@ -187,6 +192,7 @@ func (l *pushPullLink) reset() {
 	l.attempt++
 	l.acked = 0
 	l.sent = 0
+	l.inFlight = nil
 	l.confirmed = false
 	l.fromPeer = make(map[string]bool)
 	l.ack = pushPullAck{}
@@ -242,10 +248,12 @@ func (l *pushPullLink) handleAck(b *pushPullBody, log set.Log) {
 		l.attempt++
 		l.acked = ack.Count
 		l.sent = ack.Count
+		l.inFlight = nil
 		return
 	}
 	l.acked = max(l.acked, ack.Count)
 	l.sent = max(l.sent, ack.Count)
+	l.inFlight = slices.DeleteFunc(l.inFlight, func(position int) bool { return position < l.acked })
 }
 
 // send sends the acknowledgement, and as many new values as the window allows.
@@ -263,6 +271,7 @@ func (l *pushPullLink) send(log set.Log, pull bool) {
 	for ; l.sent < end; l.sent++ {
 		if v := log.At(l.sent); !l.fromPeer[string(v)] {
 			b.Values = append(b.Values, v)
+			l.inFlight = append(l.inFlight, l.sent)
 		}
 	}
 	b.End = l.sent
@@ -274,15 +283,18 @@ func (l *pushPullLink) send(log set.Log, pull bool) {
 }
 
 func (l *pushPullLink) View() string {
-	return fmt.Sprintf("sent %d values, of which %s has acknowledged %d; received %d",
-		l.sent, l.peer, l.acked, l.ack.Count)
+	return fmt.Sprintf("%s acknowledged up to %d, sent up to %d, %d in flight; received up to %d",
+		l.peer, l.acked, l.sent, l.InFlight(), l.ack.Count)
 }
+
+// InFlight implements [link.FlightCounter].
+func (l *pushPullLink) InFlight() int { return len(l.inFlight) }
 
 // traceChanges records the progress of the link since an earlier copy of it, as docs/log-formats.md defines the facts.
 func (l *pushPullLink) traceChanges(c *actor.Context[pushPullCommand], before pushPullLink) {
 	traceIf := func(changed bool, kind actor.RecordKind, about string, first, last int) {
 		if changed {
-			c.Trace(kind, actor.Fact{About: about, Peer: l.peer, First: int64(first), Last: int64(last)})
+			l.flight.Trace(c, kind, actor.Fact{About: about, Peer: l.peer, First: int64(first), Last: int64(last)}, l)
 		}
 	}
 
@@ -298,4 +310,5 @@ func (l *pushPullLink) traceChanges(c *actor.Context[pushPullCommand], before pu
 	traceIf(rewound, actor.RecordRetry, actor.FactSent, l.acked+1, before.sent)
 	sent := max(before.sent, l.acked)
 	traceIf(l.sent > sent, actor.RecordState, actor.FactSent, sent+1, l.sent)
+	l.flight.EndStep(c, l.peer, l)
 }

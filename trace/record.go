@@ -99,6 +99,8 @@ func (e *Record) Words() string {
 		return "+value " + unescaped(e.Value)
 	case actor.FactAcked, actor.FactHas:
 		return e.About + " " + e.Peer + " up to " + strconv.FormatInt(e.Last, 10)
+	case describe.AboutInFlight:
+		return strconv.Itoa(e.Count) + " in flight to " + e.Peer
 	}
 
 	words := e.About

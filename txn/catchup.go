@@ -26,6 +26,8 @@ type peer struct {
 	link   *link.Link
 	legacy bool // the peer runs a release without version vectors (legacy.go)
 
+	flight link.FlightTrace `eddy:"-"`
+
 	// Sending.
 	held       bool      // the stream has a gap, so the peer gets no transactions until a transfer has begun
 	transfer   *transfer // nil unless a transfer has parts that are not queued yet
@@ -61,7 +63,8 @@ func (r replicate) handle(s *store, c *actor.Context[message]) {
 
 	p := s.peers[i]
 	frame := (*link.Frame)(&r.Body)
-	h := p.link.ReceiveTraced(c.Elapsed(), frame, peerTracer{c, p.id})
+	h := p.link.ReceiveTraced(c.Elapsed(), frame, peerTracer{c, p})
+	p.flight.EndStep(c, p.id, p.link)
 	if h.Present {
 		p.legacy = frame.Note >= 0
 		s.resynchronize(p, frame, h.Lost)

@@ -66,7 +66,7 @@ func (s *store) flush(c *actor.Context[message], p *peer, now time.Duration) (se
 		p.link.Greet() // The peer acknowledges a hello immediately.
 	}
 
-	p.link.FlushTraced(now, peerTracer{c, p.id}, func(o link.Outgoing) {
+	p.link.FlushTraced(now, peerTracer{c, p}, func(o link.Outgoing) {
 		o.Note = s.relay.note()
 		p.confirmed = s.relay.delivered
 		if s.departure.ledger.Begun() {
@@ -75,16 +75,17 @@ func (s *store) flush(c *actor.Context[message], p *peer, now time.Duration) (se
 		s.node.Send(p.id, replicateType, o)
 		sent = true
 	})
+	p.flight.EndStep(c, p.id, p.link)
 	return sent
 }
 
 // peerTracer is the [link.Tracer] of the link to one peer.
 type peerTracer struct {
 	c    *actor.Context[message]
-	peer string
+	peer *peer
 }
 
 func (t peerTracer) Trace(kind actor.RecordKind, fact actor.Fact) {
-	fact.Peer = t.peer
-	t.c.Trace(kind, fact)
+	fact.Peer = t.peer.id
+	t.peer.flight.Trace(t.c, kind, fact, t.peer.link)
 }

@@ -101,6 +101,14 @@ func (l *Link) Handle(command Command) {
 // View implements [link.Machine].
 func (l *Link) View() string { return l.sender.view() }
 
+// InFlight implements [link.FlightCounter]. Values have numbers only if acknowledgements are cumulative.
+func (l *Link) InFlight() int {
+	if connection := l.Connection(); connection != nil {
+		return connection.InFlight()
+	}
+	return 0
+}
+
 // Connection returns the link's reliable connection, or nil unless acknowledgements are cumulative.
 func (l *Link) Connection() *link.Link {
 	if s, ok := l.sender.(*cumulative); ok {

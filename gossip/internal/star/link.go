@@ -128,10 +128,20 @@ func (l *Link) Acknowledged() (position int, heardFrom bool) {
 func (l *Link) View() string {
 	p := &l.progress
 	items := l.snapshot.items
-	inFlight := p.missing(items, p.acked, p.sent)
 	queued := p.missing(items, p.sent, len(items))
 	return fmt.Sprintf("acknowledged up to %d, %d in flight, %d queued; received up to %d%s",
-		p.acked, len(inFlight), len(queued), l.snapshot.inbound.upTo, preview.Queued(queued))
+		p.acked, l.InFlight(), len(queued), l.snapshot.inbound.upTo, preview.Queued(queued))
+}
+
+// InFlight implements [link.FlightCounter].
+func (l *Link) InFlight() (values int) {
+	p := &l.progress
+	for i := p.acked; i < p.sent; i++ {
+		if p.needs(i, &l.snapshot.items[i]) {
+			values++
+		}
+	}
+	return values
 }
 
 // observe adopts a snapshot, and handles what has changed since the previous one.

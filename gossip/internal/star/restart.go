@@ -91,8 +91,8 @@ func (c *Coordinator) observeIncarnation(from int, b *Body) bool {
 const settleWindows = 3
 
 func (l *Link) peerRestarted() {
-	l.trace(actor.RecordState, actor.FactForgot, 0, 0)
 	l.progress.forget()
+	l.trace(actor.RecordState, actor.FactForgot, 0, 0)
 
 	// If the hub was back before it was missed, it still has all its leaves, and each would send it the whole history.
 	if l.snapshot.role == peerIsHub && !l.detector.silent() {

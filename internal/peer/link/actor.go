@@ -62,6 +62,7 @@ type linkActor[C, R any] struct {
 	watched  bool
 
 	decisions *describe.Decisions `eddy:"-"` // nil unless the machine is a Decider
+	flight    FlightTrace         `eddy:"-"`
 }
 
 // Start holds the arguments of a [Machine]'s constructor that change when the link actor restarts.
@@ -110,6 +111,9 @@ func (a *linkActor[C, R]) Receive(c *actor.Context[envelope[C, R]], e envelope[C
 	if a.decisions != nil {
 		a.machine.(Decider).LogDecisions(a.decisions, a.peer)
 	}
+	if counter, counts := a.machine.(FlightCounter); counts && c.Traced() {
+		a.flight.EndStep(c, a.peer, counter)
+	}
 
 	if a.watched && (a.next.missed || len(a.next.reports) > 0) {
 		a.next.peer = a.peer
@@ -145,8 +149,14 @@ func (a *linkActor[C, R]) StopTimer(timer C) {
 func (a *linkActor[C, R]) Report(report R) { a.next.reports = append(a.next.reports, report) }
 
 func (a *linkActor[C, R]) Trace(kind actor.RecordKind, fact actor.Fact) {
-	if a.c.Traced() {
-		fact.Peer = a.peer
+	if !a.c.Traced() {
+		return
+	}
+
+	fact.Peer = a.peer
+	if counter, counts := a.machine.(FlightCounter); counts {
+		a.flight.Trace(a.c, kind, fact, counter)
+	} else {
 		a.c.Trace(kind, fact)
 	}
 }

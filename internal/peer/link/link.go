@@ -171,17 +171,20 @@ func (l *Link) QueuedBytes() int {
 	return int(l.queue[len(l.queue)-1].end() - l.queue[0].offset)
 }
 
+// InFlight implements [FlightCounter].
+func (l *Link) InFlight() int { return int(l.sent - l.acked) }
+
 // Describe returns a human-readable description of the link's state. waiting is the number of items that the caller has
 // yet to push.
 func (l *Link) Describe(waiting int) string {
-	inFlight := int(l.sent - l.acked)
+	inFlight := l.InFlight()
 	return fmt.Sprintf("acknowledged up to %d, %d in flight, %d queued; received up to %d",
 		l.acked, inFlight, len(l.queue)-inFlight+waiting, l.receivedUpTo)
 }
 
 // Unsent returns the items that are queued but not in flight.
 func (l *Link) Unsent() (items [][]byte) {
-	for _, it := range l.queue[min(int(l.sent-l.acked), len(l.queue)):] {
+	for _, it := range l.queue[min(l.InFlight(), len(l.queue)):] {
 		items = append(items, it.data)
 	}
 	return items

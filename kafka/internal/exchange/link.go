@@ -116,6 +116,9 @@ func (l *peerLink) Handle(command linkCommand) { command.apply(l) }
 // View implements [link.Machine].
 func (l *peerLink) View() string { return l.endpoint.Describe(0) }
 
+// InFlight implements [link.FlightCounter].
+func (l *peerLink) InFlight() int { return l.endpoint.InFlight() }
+
 func (b batch) apply(l *peerLink) {
 	l.clock = max(l.clock, b.clock)
 

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 
-	"eddy/actor"
 	"eddy/testbench/show/internal/chart"
 )
 
@@ -84,47 +83,6 @@ func (b *builder) count(t *topic, title string) chart.Chart {
 		}
 	}
 	return chart.Chart{Kind: chart.Lines, Title: title, Rows: rows.sorted()}
-}
-
-// links shows how many sequence numbers each link has sent beyond the last one that was acknowledged.
-func (b *builder) links(t *topic) chart.Chart {
-	type progress struct{ sent, acked int64 }
-	rows := make(rowSet)
-	for _, h := range b.holders(t) {
-		peers := make(map[string]progress)
-		for _, f := range b.factsOf(t, h) {
-			p := peers[f.peer]
-			switch {
-			case f.life != running:
-				for peer := range peers {
-					set(rows.of(h, peer), f.at, 0)
-				}
-				clear(peers)
-				continue
-			case f.about == actor.FactSent:
-				// A link never sends what has been acknowledged, unless it has restarted.
-				p = progress{max(p.sent, f.last), min(p.acked, f.first-1)}
-			case f.about == actor.FactAcked:
-				p.acked = f.last
-			default:
-				p = progress{}
-			}
-
-			peers[f.peer] = p
-			set(rows.of(h, f.peer), f.at, chart.Value(max(0, p.sent-p.acked)))
-		}
-	}
-
-	busy := slices.DeleteFunc(rows.sorted(), func(r chart.Row) bool {
-		most, _ := peak(&r)
-		return most == 0
-	})
-	c := b.amounts("links: sequence numbers sent, and not yet acknowledged", busy)
-	if !t.any(func(f fact) bool { return f.about == actor.FactSent && !f.retry }) {
-		c.Note += " These links record only their retransmissions."
-	}
-	abridge(&c)
-	return c
 }
 
 // sums shows the nodes' sums with the sum of the acknowledged adds, and then the differences.

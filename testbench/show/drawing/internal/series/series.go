@@ -11,7 +11,7 @@
 //
 //   - About is FactLearned or begins with +: how many items each node is missing.
 //   - Value is a number: that number for each node, or for each node and Peer.
-//   - FactSent with a range, and FactAcked: the unacknowledged sequence numbers of each link.
+//   - FactSent with a range, and FactAcked: the items that each link has in flight.
 //   - Value has a few different texts: a coloured band for each node.
 //   - Any other shape: how often each node has recorded it.
 //
@@ -22,8 +22,9 @@
 //   - Value and Last identify an item; with First, a fact covers that Value's items in the range. Items that no two
 //     nodes share are counted. A restarted node is taken to have lost its items, unless it has a journal and does not
 //     record them again.
-//   - A fact with only Last is drawn as a number. The sequence numbers of paced include values that the peer already
-//     has.
+//   - A fact with only Last is drawn as a number.
+//   - Eddy's links count their items in flight. For other links, and in traces of earlier releases, the chart shows the
+//     unacknowledged sequence numbers, which may include items that the link has skipped.
 //   - Decisions and facts with at most 30 different texts are bands, which end when their actor stops or restarts. If
 //     the values are nodes, another band shows the choice of the majority, not counting paused nodes and cut links.
 //   - A read or a poll is compared with the updates that had been acknowledged when it began. A poll shows only the
@@ -96,6 +97,7 @@ type fact struct {
 	about       string
 	peer        string
 	first, last int64
+	inFlight    int    // for a fact about a link, if the link counts its items
 	old, value  string // old is set only in a decision
 	retry       bool
 	life        life
@@ -154,6 +156,8 @@ func (f *Facts) addFact(e *trace.Record) {
 		last:  e.Last,
 		retry: e.Kind == trace.Retry,
 		value: jsontext.Unescape(e.Value),
+
+		inFlight: e.Count,
 	}
 	name, shape := classify(e, &one)
 
@@ -182,7 +186,8 @@ const valueTopic = "value"
 // classify returns the topic of a record. For a decision, it sets the old and the new value of one.
 func classify(e *trace.Record, one *fact) (name string, s shape) {
 	sendsRange := e.About == actor.FactSent && e.First > 0
-	aboutLink := sendsRange || e.About == actor.FactAcked || e.About == actor.FactForgot
+	aboutLink := sendsRange || e.About == actor.FactAcked || e.About == actor.FactForgot ||
+		e.About == describe.AboutInFlight
 
 	switch {
 	case e.Type == describe.DecisionType:

@@ -50,6 +50,8 @@ func scripted(t *testing.T, script string) *Facts {
 				e.Actor = value
 			case "first":
 				fmt.Sscan(value, &e.First)
+			case "count":
+				fmt.Sscan(value, &e.Count)
 			case "last":
 				fmt.Sscan(value, &e.Last)
 			}
@@ -217,6 +219,22 @@ func TestTheShapeOfAFactSelectsItsChart(t *testing.T) {
 			50 n1 has peer=n0 last=2`, want: `
 			amounts links: sequence numbers sent, and not yet acknowledged
 			n0 → n1: 10=3 30=1 40=0 50=2`},
+		"links that count their items": {script: `
+			10 n0 sent peer=n1 first=1 last=100 count=2 actor=link/n1
+			10 n0 sent peer=n2 first=1 last=100 count=5 actor=link/n2
+			20 n0 in-flight peer=n1 count=1 actor=link/n1
+			30 n0 acked peer=n1 last=50 actor=link/n1
+			40 n0 restart actor=link/n1
+			50 n0 restart actor=link/n2`, want: `
+			amounts links: items sent, and not yet acknowledged
+			n0 → n1: 10=2 20=1 30=0
+			n0 → n2: 10=5 50=0`},
+		"only some nodes count the items of their links": {script: `
+			10 n0 sent peer=n1 first=1 last=100 count=2
+			10 n1 sent peer=n0 first=1 last=100`, want: `
+			amounts links: sequence numbers sent, and not yet acknowledged
+			n0 → n1: 10=2
+			n1 → n0: 10=100`},
 		"a leader needs a majority, and must be running": {script: `
 			10 n0 decide leader none n0
 			11 n1 decide leader none n0

@@ -1,0 +1,80 @@
+package series
+
+import (
+	"cmp"
+	"slices"
+
+	"eddy/actor"
+	"eddy/testbench/show/internal/chart"
+)
+
+// links shows how many items each link has in flight. If a node does not count them, it shows how many sequence numbers
+// a link has sent beyond the last one that was acknowledged.
+func (b *builder) links(t *topic) chart.Chart {
+	rows := make(rowSet)
+	allCount := true
+	for _, h := range b.holders(t) {
+		facts := append(b.factsOf(t, h), b.ends[h.node]...)
+		slices.SortStableFunc(facts, func(x, y fact) int { return cmp.Compare(x.at, y.at) })
+
+		counts := slices.ContainsFunc(facts, func(f fact) bool { return f.inFlight > 0 })
+		sends := slices.ContainsFunc(facts, func(f fact) bool { return f.about == actor.FactSent })
+		allCount = allCount && (counts || !sends)
+		addLinks(rows, h, facts, counts)
+	}
+
+	busy := slices.DeleteFunc(rows.sorted(), func(r chart.Row) bool {
+		most, _ := peak(&r)
+		return most == 0
+	})
+	c := b.amounts("links: items sent, and not yet acknowledged", busy)
+	if !allCount {
+		c.Title = "links: sequence numbers sent, and not yet acknowledged"
+		c.Note += " They may include items that a link has skipped because its peer had them."
+	}
+	if !t.any(func(f fact) bool { return f.about == actor.FactSent && !f.retry }) {
+		c.Note += " These links record only their retransmissions."
+	}
+	abridge(&c)
+	return c
+}
+
+// addLinks adds a row for each link of a holder. counts is set if its facts have the number of items in flight.
+func addLinks(rows rowSet, h holder, facts []fact, counts bool) {
+	type progress struct {
+		actor       string
+		sent, acked int64
+	}
+	peers := make(map[string]progress)
+
+	for _, f := range facts {
+		if f.life != running {
+			for peer, p := range peers {
+				if f.life != actorEnded || f.actor == p.actor {
+					set(rows.of(h, peer), f.at, 0)
+					delete(peers, peer)
+				}
+			}
+			continue
+		}
+
+		p := peers[f.peer]
+		switch f.about {
+		case actor.FactSent:
+			p.sent = max(p.sent, f.last)
+			p.acked = min(p.acked, f.first-1) // A link never sends what has been acknowledged, unless it has restarted.
+		case actor.FactAcked:
+			p.acked = f.last
+		default:
+			p = progress{}
+		}
+		p.actor = f.actor
+		peers[f.peer] = p
+
+		amount := max(0, p.sent-p.acked)
+		if counts {
+			amount = int64(f.inFlight)
+		}
+		set(rows.of(h, f.peer), f.at, chart.Value(amount))
+	}
+}
