@@ -69,6 +69,13 @@ func Open(p *program.Program, path string) (*storedrun.Run, error) {
 // AddCause adds what went wrong first to the outcome of a failed run in Maelstrom's store. Eddy's own runs have it in
 // their results. It returns an argument for eddy trace --follow, or "".
 func AddCause(run *storedrun.Run, out *testbench.Outcome) (follow string) {
+	isOwn := run.Meta.Engine == storedrun.Engine && !storedrun.IsForeign(run.Dir)
+	if isOwn && out.Results.Cause == "" && again.NeedsCause(out) { // An earlier release's cause has been discarded.
+		follow = explain.Of(run.Dir, out)
+		out.Results.Cause = out.Meta.Cause
+		return follow
+	}
+
 	// No operation is to blame for a verdict that is unknown because of an exception in a checker.
 	isUnchecked := run.Ending().Kind == ending.CheckerThrew && out.Results.Valid == checker.Unknown
 	if !run.HasJournal() || isUnchecked || !again.NeedsCause(out) {
@@ -159,6 +166,35 @@ func OpenTrace(p *program.Program, view View, paths ...string) (run *trace.Run, 
 		release()
 	}
 	return run, release, err
+}
+
+// Results returns the results from which the report of a run is printed, or nil if the run has no verdict. path is the
+// directory that the user has named, and files the one that holds Eddy's files for it.
+func Results(p *program.Program, path, files string) *checker.Results {
+	results, err := stored.Results(files, p.Workloads)
+	if err != nil || results.Interrupted { // Logs whose results are missing or damaged can still be read.
+		return nil
+	}
+
+	// Only a run that Eddy has started under Maelstrom can be missing a cause that AddCause would find.
+	made, _, _ := stored.ReadManifest(files)
+	mayFindCause := made.Engine == storedrun.Engine && !storedrun.IsForeign(path)
+	if results.Valid == checker.Valid || results.Cause != "" || !mayFindCause {
+		return &results
+	}
+
+	run, err := Open(p, path)
+	if err != nil {
+		return &results
+	}
+	defer run.Close()
+
+	out := run.Judge(Report.rule)
+	if out.Err != nil {
+		return &results
+	}
+	AddCause(run, &out)
+	return &out.Results
 }
 
 // Model returns the model of the run in dir. It is empty if the run cannot be opened.
