@@ -181,7 +181,7 @@ func TestMetricsAndFullTraceCountTheSameMessagesOfEachType(t *testing.T) {
 			maps.Copy(all, traced)
 			for key := range all {
 				if measured[key] != traced[key] {
-					t.Errorf("%v: the metrics count %d messages, want %d as in the trace", key, measured[key], traced[key])
+					t.Errorf("%v: the metrics count %d, want %d as in the trace", key, measured[key], traced[key])
 				}
 			}
 		})
