@@ -95,7 +95,7 @@ func (tr *trail) Sending(sig *kernel.Signal, from *kernel.Actor) *kernel.Signal 
 		if sender, known := tr.tracing.active.Current().(Scope); known {
 			return tr.tagged(sig, tag{source: trailOf(sender.owner()).source()})
 		}
-	case !sig.IsForHandler():
+	case !kernel.IsForHandler(sig):
 		return sig
 	case sig.Ticker() != nil:
 		return tr.tagged(sig, tag{source: trailOf(sig.Ticker()).source()})
@@ -204,7 +204,7 @@ func (tr *trail) Receive(message any) {
 		return
 	}
 
-	tr.record.Type = tr.actor.HandlerName(tr.record.Type, message)
+	tr.record.Type = kernel.HandlerName(tr.actor, tr.record.Type, message)
 	if _, isCallback := message.(kernel.Callback); !isCallback && tr.bodies != nil { // See [trail.answered].
 		tr.bodies.Body(message)
 	}

@@ -284,7 +284,6 @@ func (l *lastJobs) take(e kernel.Executor) *job {
 }
 
 func (*job) Name() string   { return "worked" }
-func (*job) IsResult()      {}
 func (*job) Effect() string { return "handles the result of Do" }
 
 // Apply passes the result of a finished job to the actor that started it.

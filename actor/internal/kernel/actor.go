@@ -103,8 +103,8 @@ func (a *Actor) Received() uint64 { return a.received }
 // Callback takes the place of the message for the hooks, if a callback handles the outcome of a request.
 type Callback struct{}
 
-// BeginCallback counts an outcome that the actor handles without a message.
-func (a *Actor) BeginCallback() {
+// CountReceived counts an outcome that the actor handles without a message, and tells the hooks.
+func (a *Actor) CountReceived() {
 	a.received++
 	if a.hooks.wantMessages() {
 		a.hooks.receive(Callback{})

@@ -30,8 +30,8 @@ func (a *Actor) MessageName(m any) string {
 }
 
 // HandlerName returns the type under which traces and metrics list the handling of a message. signal is the name of the
-// signal from which the message was made (see [Signal.IsForHandler]), or "" for a timer or a message from the mailbox.
-func (a *Actor) HandlerName(signal string, message any) string {
+// signal from which the message was made (see [IsForHandler]), or "" for a timer or a message from the mailbox.
+func HandlerName(a *Actor, signal string, message any) string {
 	switch message.(type) {
 	case Callback:
 		return cmp.Or(signal, answerName) // A timeout has no signal.

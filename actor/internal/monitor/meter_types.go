@@ -76,7 +76,7 @@ func (t *typeTimer) Start(message any) {
 		t.next += rand.Uint64N(2*stride - 1) // A fixed stride could always hit the same type.
 	}
 
-	t.current = t.meter.sample.byType.of(t.meter.actor.HandlerName(t.signal, message))
+	t.current = t.meter.sample.byType.of(kernel.HandlerName(t.meter.actor, t.signal, message))
 	t.weight = int64(skipped)
 	t.startedAt = t.meter.now()
 }
