@@ -13,6 +13,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/headofline"
+	"eddy/internal/model"
 	"eddy/internal/prerequisites"
 	"eddy/internal/storedrun/jepsenstore"
 	"eddy/internal/text/loggap"
@@ -164,12 +165,7 @@ func (r *Run) rateWarning(run *testbench.Run) []string {
 	}
 
 	started := 0
-	reason := "Either the machine is too slow or too busy, or every client was waiting for a reply; in that case, " +
-		"increase --concurrency."
 	for _, op := range run.History {
-		if _, rejected := overload.FindRejection(op.Error); rejected {
-			reason = "The nodes were overloaded, so more clients would not help."
-		}
 		if op.Type == history.Invoke && op.Process != history.Nemesis && !op.Final {
 			started++
 		}
@@ -181,7 +177,22 @@ func (r *Run) rateWarning(run *testbench.Run) []string {
 	}
 	const warning = "Maelstrom started only %s of the %s operations that --rate asks for, so messages per operation " +
 		"may be too high. %s"
+	reason := reasonForLowRate(run.History, r.Options.Workers())
 	return []string{fmt.Sprintf(warning, report.Grouped(started), report.Figure(math.Round(expected)), reason)}
+}
+
+// reasonForLowRate returns a sentence on why the clients have started too few operations.
+func reasonForLowRate(h history.History, clients int) string {
+	for _, op := range h {
+		if _, rejected := overload.FindRejection(op.Error); rejected {
+			return "The nodes were overloaded, so more clients would not help."
+		}
+	}
+	if timeouts := model.WaitForTimeouts(h, clients); timeouts != "" {
+		return "The clients mostly waited for " + timeouts + "."
+	}
+	return "Either the machine is too slow or too busy, or every client was waiting for a reply; in that case, " +
+		"increase --concurrency."
 }
 
 // endedTraces returns a warning for each node under Maelstrom that stopped tracing because its log reached the size

@@ -9,6 +9,7 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/cluster/network"
 	"eddy/trace"
+	"eddy/workload/history"
 )
 
 // deliveries passes messages to a measurement of lateness, for a run with a latency of 100 ms.
@@ -68,5 +69,21 @@ func TestLateDeliveriesCauseAWarning(t *testing.T) {
 		if warning := d.warning(); strings.Contains(warning, "too busy") != warns {
 			t.Errorf("%v late: warning %q", late, warning)
 		}
+	}
+}
+
+func TestMoreClientsAreAdvisedOnlyIfTheRepliesArrive(t *testing.T) {
+	const advice = "increase --concurrency"
+	request := history.Op{Type: history.Invoke, F: "echo"}
+
+	slow := history.History{request, {Type: history.OK, F: "echo", Time: 4 * time.Second}}
+	if got := reasonForLowRate(slow, 1); !strings.Contains(got, advice) {
+		t.Errorf("after a slow reply, the reason is %q, want it to contain %q", got, advice)
+	}
+
+	timedOut := history.History{request, {Type: history.Info, F: "echo", Time: 5 * time.Second, Error: []byte(`"net-timeout"`)}}
+	const want = "The clients mostly waited for 1 request that timed out."
+	if got := reasonForLowRate(timedOut, 1); got != want {
+		t.Errorf("after a timeout, the reason is %q, want %q", got, want)
 	}
 }

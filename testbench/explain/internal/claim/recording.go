@@ -66,15 +66,16 @@ func (r *Recording) Covers(until time.Duration) bool {
 // recording, either because the node exited or because the test bench ignores
 // its output after a protocol violation. It lasts until the node restarts.
 type Stop struct {
-	Node   string
-	At     time.Duration
-	By     time.Duration // when the output had certainly ended
-	Exited bool
-	Vague  bool   // At is only the earliest possible time
-	Logged string // the line of the node's own log that gives the reason for an exit, or else its last line
-	Error  string // the uncaught error that the node's runtime has reported, if any
-	Text   string // a description, as a sentence without the final full stop
-	Brief  string // for an exit, Text without the reason
+	Node      string
+	At        time.Duration
+	By        time.Duration // when the output had certainly ended
+	Exited    bool
+	Vague     bool   // At is only the earliest possible time
+	Suspected bool   // no engine has seen the exit; it is inferred from the node's log
+	Logged    string // the line of the node's own log that gives the reason for an exit, or else its last line
+	Error     string // the uncaught error that the node's runtime has reported, if any
+	Text      string // a description, as a sentence without the final full stop
+	Brief     string // for an exit, Text without the reason
 }
 
 // Mutes reports whether the test bench ignores the output of a node after the given problem.
@@ -118,7 +119,7 @@ func violationStop(kind, node string, at time.Duration) Stop {
 
 // StopOfExit returns the stop that describes an exit.
 func StopOfExit(exit *exits.Exit) Stop {
-	s := Stop{Node: exit.Node, At: exit.At, By: exit.By, Exited: true, Vague: exit.Vague}
+	s := Stop{Node: exit.Node, At: exit.At, By: exit.By, Exited: true, Vague: exit.Vague, Suspected: exit.Suspected}
 	s.Logged = crash.Reason(exit.Stderr)
 	s.Error = crash.Report(exit.Stderr)
 
