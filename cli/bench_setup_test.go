@@ -250,7 +250,7 @@ func TestAShortRecoveryIsNamedAndRanksNoRow(t *testing.T) {
 
 	report := output("bench" + counter + "--seeds 2 --quiet --recovery 1s --vary interval=100ms,1500ms")
 	eddytest.ExpectMatches(t, report, `Caution: `+hint+`\. The rows are not ranked`)
-	eddytest.ExpectNone(t, report, `Use interval|rank `)
+	eddytest.ExpectNone(t, report, `Use interval|rank |To run the`)
 
 	for _, args := range []string{"--vary-test recovery=1s,4s", "--vary-test recovery=1s,1100ms", "--vary interval=1s,20s"} {
 		report = output("bench" + counter + "--seeds 2 --quiet " + args)

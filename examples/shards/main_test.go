@@ -73,7 +73,7 @@ func TestBenchKeepsFourShardsAndNamesTheBusyOne(t *testing.T) {
 		t.Fatal("the task bench-shards is missing:", err)
 	}
 	dir := t.TempDir()
-	want := []string{`shards=4 beats shards=2 and shards=1\.`, `keep\s+shards=4\s+for\s+log,\s+which\s+is\s+the\s+default`, `log/\* \d+ %`, `shards=4: n0 log/\d is much busier`}
+	want := []string{`shards=4 beats shards=2: `, `Keep\s+shards=4\s+for\s+log,\s+which\s+is\s+the\s+default`, `log/\* \d+ %`, `shards=4: n0 log/\d is much busier`}
 	command(t, dir, "bench "+string(args[1])+" --csv stored.csv", 0, want...)
 	command(t, dir, "bench "+string(args[1])+" --seeds 32", 0, want...)
 	command(t, dir, "bench stored.csv", 0, want...)

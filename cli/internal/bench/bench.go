@@ -676,13 +676,18 @@ func (c *Command) arguments(args, settings []string, axes []sweep.Axis, nodeArgs
 	return all
 }
 
-// described returns a sweep of the trial as it is printed and stored: each row has its setup, the doubt about the
-// source precedes those of the runs, and there are no credentials.
-func (c *Command) described(s sweep.Sweep, args []string, doubt string) sweep.Sweep {
+// withSetups returns a sweep of the trial in which each row has its setup.
+func (c *Command) withSetups(s sweep.Sweep) sweep.Sweep {
 	for i, r := range s.Rows {
 		s.Rows[i].Setup = c.all.At(r.Values).Setup
 	}
+	return s
+}
 
+// described returns a sweep of the trial as it is printed and stored: each row has its setup, the doubt about the
+// source precedes those of the runs, and there are no credentials.
+func (c *Command) described(s sweep.Sweep, args []string, doubt string) sweep.Sweep {
+	s = c.withSetups(s)
 	if doubt != "" && s.Doubt != "" {
 		doubt += ". Also, "
 	}
@@ -751,7 +756,7 @@ func (c *Command) varySearched(given []string) error {
 // tellNext prints the commands that follow from the answer: those that repeat the first run of the best rows, and one
 // with more seeds if there were too few. command holds the arguments of the benchmark.
 func (c *Command) tellNext(command []string) {
-	result := c.trial.Result()
+	result := c.withSetups(c.trial.Result()) // A recovery that is too short for a setup leaves the rows unranked.
 	rows, seeds := result.Next()
 
 	switch {
@@ -763,7 +768,7 @@ func (c *Command) tellNext(command []string) {
 		fmt.Fprintln(c.reports, "\nTo run the best configuration under each condition:")
 	}
 	for _, i := range rows {
-		fmt.Fprintf(c.reports, "  %s\n", c.all.At(result.Rows[i].Values).Setup.Command)
+		fmt.Fprintf(c.reports, "  %s\n", result.Rows[i].Setup.Command)
 	}
 
 	if seeds > 0 && c.goal == "" { // A search ends with its budget rather than with its seeds.

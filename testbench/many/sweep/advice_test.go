@@ -53,14 +53,14 @@ func TestActorSettingsAreRecommendedInTheOrderOfTheCriteria(t *testing.T) {
 		ranks, want  string
 	}{
 		{linkMailbox, "1,256,16", []metrics{{RefusedMessages: 369, CPUPerThousand: 0.05}}, "[3 1 1]",
-			"No difference that matters between mailbox=16 and mailbox=256: the runs exclude one (maximum latency: 50.0 ms and 50.0 ms). " +
+			"No difference that matters between mailbox=16 and mailbox=256: the runs exclude such a difference (maximum latency: 50.0 ms and 50.0 ms). " +
 				"Keep mailbox=16 for gossip/link/*. mailbox=16 beats mailbox=1: it rejects or drops 0 messages instead of 369, " +
 				"but its CPU time is 0.20 ms per op instead of 0.05 ms per op."},
 		{"mailbox", "4,16", []metrics{{RequestP99Ms: 40, CPUPerThousand: 0.1}}, "[2 1]", "Use mailbox=16. Its p99 request latency is "},
 		{"**:on-demand", "false,true", []metrics{{CPUPerThousand: 0.4, PeakMiB: 10}}, "[2 1]",
 			"Use on-demand=true for all actors. Its CPU time is "},
 		{"mailbox", "4,16", []metrics{{PeakMiB: 60}}, "[2 1]", "Use mailbox=16. It uses "},
-		{"mailbox", "4,16", []metrics{{PeakMiB: 30.9}}, "[1 1]", "No difference that matters between mailbox=4 and mailbox=16: the runs exclude one ("},
+		{"mailbox", "4,16", []metrics{{PeakMiB: 30.9}}, "[1 1]", "No difference that matters between mailbox=4 and mailbox=16: the runs exclude such a difference ("},
 		{"mailbox", "1,2", []metrics{{RefusedMessages: 90}, {RefusedMessages: 9}}, "[2 1]",
 			"Use mailbox=2. It rejects or drops 9 messages instead of 90, compared with mailbox=1."},
 		{Configurations, "--mailbox 1,--actor **:mailbox=8,(default)", []metrics{{RefusedMessages: 5}}, "[3 1 1]", "No difference that matters between the default and --actor **:mailbox=8: "},
@@ -201,7 +201,7 @@ func TestAWinnerThatMayMissABoundComesWithTheRunsThatMissedIt(t *testing.T) {
 		sampled([]string{"300ms"}, figured(3, 140), figured(3, 141), figured(3, 142)),
 	}}
 	s.Goal, _ = ParseGoal("messages-per-op, median < 200ms")
-	expectText(t, s.Headline(), "Too few runs to confirm the lead of interval=400ms, because its median latency (195 ms) is uncertain.",
+	expectText(t, s.Headline(), "Too few runs to confirm the lead of interval=400ms over interval=390ms (median latency: 195 ms and 190 ms).",
 		"It sends 1 message per op instead of 2, compared with interval=390ms.")
 	expectText(t, s.Table(), "195 met", "With interval=400ms, 1 of 3 runs missed median < 200ms", "interval=390ms: 1 of 3 runs missed")
 	if text := s.Table(); strings.Contains(text, "interval=400ms: 1 of 3") {

@@ -115,10 +115,11 @@ func (r *ranking) hasAcceptable(rows []int) bool {
 	return first.Failed == 0 && slices.ContainsFunc(rows, isAcceptable)
 }
 
-// haveSameResults reports whether some rows are equal, with every seed, in all metrics that could order them.
+// haveSameResults reports whether some rows are equal, with every seed, in their goodput and in all metrics that could
+// order them.
 func (r *ranking) haveSameResults(rows []int) bool {
 	first := &r.Rows[rows[0]]
-	metrics := append(r.metrics(), r.Goal.figures()...)
+	metrics := slices.Concat(r.metrics(), r.Goal.figures(), []Figure{goodput})
 	for _, i := range rows[1:] {
 		row := &r.Rows[i]
 		differs := func(f Figure) bool {

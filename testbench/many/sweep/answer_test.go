@@ -164,3 +164,28 @@ func TestRowsWithLongNamesAreNotCalledByNumbers(t *testing.T) {
 
 	expectText(t, s.Table(), "Use "+long(1)+".", long(3)+": 2 of 3 runs missed")
 }
+
+func TestConditionsAloneNameARowThatFails(t *testing.T) {
+	s := challenged(withMaxima("100", 1, 200, 200), withMaxima("400", 1, 800, 800), withMaxima("900", 1, 950, 950))
+	s.Axes[0] = Axis{Flag: "latency", OfTest: true}
+	expectText(t, s.Headline(), "With the test's latency=400, the cluster misses max < 600ms with 800 ms. It is not the only row that fails.")
+
+	s.Rows[1] = Collect([]string{"400"}, []Run{{Seed: 1, Failure: "values lost"}})
+	expectText(t, s.Headline(), "With the test's latency=400, 1 of 1 run was invalid.")
+}
+
+func TestWinnerWithAFindingHasAReservation(t *testing.T) {
+	s := challenged(withMaxima("100ms", 1, 200, 200), Collect([]string{"1s"}, []Run{{Seed: 1, Failure: "values lost"}}))
+	s.Rows[0].Found = []uint64{0, 1}
+	expectText(t, s.Headline(), "Use interval=100ms.", "With interval=100ms, 2 of 2 runs had a finding.")
+}
+
+func TestLoadIsNotCalledLightIfTheNodesCouldNotServeIt(t *testing.T) {
+	s := rejecting([]float64{0, 0}, []float64{0, 0})
+	for _, r := range s.Rows {
+		for i := range r.Seeds {
+			r.Seeds[i].Limit = "the node's actor kafka"
+		}
+	}
+	expectText(t, s.Headline(), "No effect", "Even overload did not change that.")
+}

@@ -93,7 +93,7 @@ func TestAFewFailuresDoNotOutweighHalfOfTheLoad(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	expectText(t, s.Table(), "Too few runs to confirm the lead of --batch 50ms, because its share of requests served (85.7 %) is uncertain.",
+	expectText(t, s.Table(), "Too few runs to confirm the lead of --batch 50ms over the default (requests served: 85.7 % and 92.4 %).",
 		"(0–1.53)", "its highest rate takes that place")
 	if order := s.rank().order; !slices.Equal(order[3:], []int{3, 4}) {
 		t.Error(s.Table())
@@ -215,10 +215,10 @@ func TestARowThatMeetsAChallengeInEveryRunComesFirst(t *testing.T) {
 
 	chosen := s
 	chosen.Goal.Chosen = true // The bounds of a user's goal apply to the mean.
-	expectText(t, chosen.Headline(), "the lead of interval=2s,")
+	expectText(t, chosen.Headline(), "the lead of interval=2s over")
 
 	s.Rows[1] = withMaxima("1s", 40, 580, 581, 582) // It always misses the other target.
-	expectText(t, s.Headline(), "the lead of interval=2s,", "1 of 3 runs missed")
+	expectText(t, s.Headline(), "the lead of interval=2s over", "1 of 3 runs missed")
 
 	s.Rows[1] = sampled([]string{"1s"}, figured(2, 1, 588), figured(2, 1, 601), figured(2, 1, 601))
 	expectText(t, s.Table(), "With interval=1s, 2 of 3 runs missed max < 600ms.", "597 missed 2/3", "597 missed 1/3")

@@ -31,7 +31,9 @@ func (r *ranking) summary() (text string, all said) {
 		return text, all
 	}
 	if !r.compares() {
-		return "Only the conditions vary, so no row is recommended. The table shows how the results change.", all
+		w := writer{ranking: r, names: r.namesIn(r.order), said: &all}
+		const text = "Only the conditions vary, so no row is recommended. The table shows how the results change."
+		return joined(text, w.failedConditions()), all
 	}
 
 	var lines []string
@@ -53,6 +55,8 @@ type said struct {
 	quoted []Figure
 	misses []int // the rows whose runs that missed a bound it has counted
 	narrow []int // the rows whose narrow latencies it has listed
+
+	hasWayToDecide bool // it has said how to get enough runs, which is the same for all conditions
 }
 
 // writer puts an answer into words.
@@ -71,20 +75,25 @@ func (w *writer) sentences() []string {
 	case noEffect:
 		return []string{w.missed(), w.missedRuns(), w.lackOfEffect(), w.wayToEffect()}
 	case tooFewRuns:
-		question := []string{w.openQuestion(), w.wayToDecide(), w.simulatorHint(), w.lead()}
 		if w.leads {
-			question = []string{w.openLead(), w.gainAndCost(), w.wayToDecide()}
+			return []string{
+				w.missed(), w.openLead(), w.gainAndCost(), w.wayToDecide(),
+				w.decoyLoss(), w.findings(), w.missedRuns(), w.shortfall(), w.margin(),
+			}
 		}
-		return slices.Concat([]string{w.missed()}, question, []string{w.decoyLoss(), w.missedRuns(), w.shortfall()})
+		return []string{
+			w.missed(), w.openQuestion(), w.wayToDecide(), w.simulatorHint(),
+			w.lead(), w.decoyLoss(), w.findings(), w.missedRuns(), w.shortfall(),
+		}
 	case tie:
 		return []string{
 			w.missed(), w.equivalence(), w.rowToKeep(), w.simulatorHint(),
-			w.lead(), w.decoyLoss(), w.missedRuns(), w.shortfall(), w.losses(), w.margin(),
+			w.lead(), w.decoyLoss(), w.findings(), w.missedRuns(), w.shortfall(), w.losses(), w.margin(),
 		}
 	}
 	return []string{
 		w.missed(), w.recommendation(), w.gainAndCost(),
-		w.decoyLoss(), w.missedRuns(), w.singleSeed(), w.shortfall(), w.losses(), w.margin(),
+		w.decoyLoss(), w.findings(), w.missedRuns(), w.singleSeed(), w.shortfall(), w.losses(), w.margin(),
 	}
 }
 
@@ -284,13 +293,34 @@ func (w *writer) failure() string {
 	return fmt.Sprintf("The best, %s, misses %s.", name, w.missedBounds(w.first()))
 }
 
+// failedConditions says what the first row fails that has an invalid run or misses a bound.
+func (w *writer) failedConditions() string {
+	isAcceptable := func(i int) bool { return w.Rows[i].Failed == 0 && w.Goal.isMetBy(&w.Rows[i]) }
+	failed := slices.DeleteFunc(slices.Clone(w.order), isAcceptable)
+	if len(failed) == 0 {
+		return ""
+	}
+
+	row := failed[0]
+	failure := "the cluster misses " + w.missedBounds(row)
+	if w.Rows[row].Failed > 0 {
+		failure = w.defect(comparison{row: row, figure: byFlaws})
+	}
+
+	text := fmt.Sprintf("With %s, %s.", w.name(row), failure)
+	if len(failed) > 1 {
+		text += " It is not the only row that fails."
+	}
+	return text
+}
+
 // equivalence states a tie.
 func (w *writer) equivalence() string {
 	text := "No difference that matters " + w.peerNames()
 	if e := w.exercised(w.peers); w.cannotDiffer(w.peers) && e.light() {
 		return text + ": in these rows, " + e.lightness() + "."
 	}
-	return text + ": the runs exclude one (" + w.values() + ")."
+	return text + ": the runs exclude such a difference (" + w.values() + ")."
 }
 
 // rowToKeep names one of the rows of a tie.
@@ -310,15 +340,22 @@ func (w *writer) openQuestion() string {
 	return text
 }
 
-// openLead names a row that is ahead of all others, and the metric in which more runs could still defeat it.
+// openLead names a row that is ahead of all others, and a rival and a metric in which more runs could still defeat it.
+// It quotes both rows, because the uncertain value may be that of either.
 func (w *writer) openLead() string {
-	open, _ := w.doubt(w.peers[1], w.first())
-	return fmt.Sprintf("Too few runs to confirm the lead of %s, because its %s (%s) is uncertain.",
-		w.name(w.first()), open.subject(), w.quote(w.first(), open))
+	rival := w.peers[1]
+	open, _ := w.doubt(rival, w.first())
+	return fmt.Sprintf("Too few runs to confirm the lead of %s over %s (%s: %s and %s).",
+		w.name(w.first()), w.name(rival), open.noun(), w.quote(w.first(), open), w.quote(rival, open))
 }
 
-// wayToDecide says how to get enough runs.
+// wayToDecide says how to get enough runs, unless the line of an earlier condition has done so.
 func (w *writer) wayToDecide() string {
+	if w.hasWayToDecide {
+		return ""
+	}
+	w.hasWayToDecide = true
+
 	if w.onProcesses() && w.Rows[w.first()].Runs < runsMin {
 		return "It takes four runs of real processes to prove any difference, so use --seeds 4 or more."
 	}
@@ -329,7 +366,7 @@ func (w *writer) wayToDecide() string {
 // first that differs at all. Of more than two rows, it quotes the range.
 func (w *writer) values() string {
 	for _, mustMatter := range []bool{true, false} {
-		for _, f := range w.deciders(w.peers) {
+		for _, f := range append(w.deciders(w.peers), goodput) {
 			byScore := func(i, j int) int { return cmp.Compare(w.score(i, f), w.score(j, f)) }
 			ranked := slices.SortedFunc(slices.Values(w.peers), byScore)
 			best := ranked[0]
@@ -378,12 +415,16 @@ func (w *writer) wayToEffect() string {
 		return "This command fills the mailboxes:"
 	case w.NeverFills:
 		return "A much heavier load did not change that."
+	case w.Rows[w.first()].limiting() != nil: // A capacity search has already tried more load than the nodes can serve.
+		return "Even overload did not change that."
+	case e.varied[keyMailbox] && w.Rows[w.first()].fellShort():
+		return "Each client waits for its reply, so few messages can queue up: raise --concurrency."
 	case e.varied[keyMailbox]:
 		return joined("The load was too light: raise --rate and --concurrency.", w.simulatorHint())
 	case e.varied[keyOverflow]:
 		return "A policy applies only to a full mailbox, and not to input that waits for space."
 	}
-	const other = "It may matter only with faults (--nemesis), latency or more load, or the program may ignore it."
+	const other = "It may matter only with more faults (--nemesis), latency or load, or the program may ignore it."
 	return cmp.Or(w.simulatorHint(), other)
 }
 
@@ -442,6 +483,14 @@ func (w *writer) missed() string {
 		return ""
 	}
 	return fmt.Sprintf("With %s, the cluster misses %s.", w.name(w.first()), bounds)
+}
+
+// findings returns a reservation if runs of the first row had a finding.
+func (w *writer) findings() string {
+	if len(w.Rows[w.first()].Found) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("With %s, %s.", w.name(w.first()), w.defect(comparison{row: w.first(), figure: byFlaws}))
 }
 
 // missedRuns returns a reservation if single runs of the first row have missed a bound that its mean meets.

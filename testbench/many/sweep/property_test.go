@@ -945,9 +945,6 @@ var claimKinds = func() []claimKind {
 	kinds := []claimKind{
 		{pattern(`\(([\w ]+): # and #\)`), claim.checkPair},
 		{pattern(`\(([\w ]+): # to #\)`), claim.checkRange},
-		{pattern(`its ([\w ]+) \(#\) is uncertain`), func(c claim) {
-			c.expect(c.owner, metricCalled(c.match[1]), c.match[2])
-		}},
 		{pattern(`§ with #`), func(c claim) { c.expect(c.owner, metricCalled(c.match[1]), c.match[3]) }},
 		{pattern(`(\d+) of (\d+) runs? missed §`), claim.checkMissedRuns},
 		{pattern(`(\d+) of (\d+) runs? (?:was|were|had) (invalid|a finding)`), claim.checkFlawedRuns},

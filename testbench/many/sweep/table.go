@@ -17,7 +17,7 @@ func (s Sweep) Table() string {
 	r := s.rank()
 	var text strings.Builder
 	indent := ""
-	if r.compares() && len(r.groups) > 1 { // Each condition has a paragraph.
+	if r.compares() && len(r.groups) > 1 && r.unranked() == "" { // Each condition has a paragraph.
 		indent = "  "
 	}
 	for paragraph := range strings.SplitSeq(r.opening(), "\n") {
