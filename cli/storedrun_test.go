@@ -207,7 +207,7 @@ func TestNodeThatHasExitedLearnsNothing(t *testing.T) {
 			t.Errorf("%s: n1 learns nothing before its exit:\n%s", dir, before)
 		}
 		after, _, _ := eddytest.Run(t, "trace", dir, "--node", "n1", "--between", "0.35s..")
-		for _, want := range []string{"from c4  DELIVERED AFTER", "gossip from n0  DELIVERED AFTER"} {
+		for _, want := range []string{"from c4  RECEIVER EXITED", "gossip from n0  RECEIVER EXITED"} {
 			if !strings.Contains(after, want) {
 				t.Errorf("%s: %q is missing after the exit:\n%s", dir, want, after)
 			}
@@ -216,7 +216,7 @@ func TestNodeThatHasExitedLearnsNothing(t *testing.T) {
 			t.Errorf("%s: n1 learns a value after its exit:\n%s", dir, after)
 		}
 		sent, _, _ := eddytest.Run(t, "trace", dir, "--node", "n0", "--between", "0.35s..")
-		if !strings.Contains(sent, "gossip to n1  because of c5/2  DELIVERED AFTER") {
+		if !strings.Contains(sent, "gossip to n1  because of c5/2  RECEIVER EXITED") {
 			t.Errorf("%s: the gossip to n1 is not marked as lost:\n%s", dir, sent)
 		}
 		story, _, _ := eddytest.Run(t, "trace", dir, "--follow", "8")

@@ -2,12 +2,10 @@ package trace
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"eddy/internal/exits"
 	"eddy/internal/runfiles"
-	"eddy/internal/text/crash"
 	"eddy/workload/checker"
 )
 
@@ -20,7 +18,7 @@ func (r *Run) Crashes() (all []Failure) {
 		all = append(all, Failure{
 			At:        exit.At,
 			Node:      exit.Node,
-			Text:      exitText(&exit),
+			Text:      exits.Text(exit.Stderr),
 			Suspected: exit.Suspected,
 			earliest:  exit.Vague,
 		})
@@ -42,20 +40,24 @@ func (r *Run) Exits(problems []checker.Problem) []exits.Exit {
 	return all
 }
 
-func (r *Run) storedExits() []exits.Exit {
+func (r *Run) storedExits() []exits.Exit { return r.Exits(r.storedProblems()) }
+
+func (r *Run) storedProblems() []checker.Problem {
 	results := runfiles.ReadResults(r.Dir)
-	return r.Exits(slices.Concat(results.Problems, results.Later))
+	return slices.Concat(results.Problems, results.Later)
 }
 
-// Doubts returns the values that were delivered to a node shortly before its exit, and that it is not known to have
-// kept. It is intended for Eddy's own analyses. If a node has exited, the first call reads the network's journal.
+// Doubts returns the values that were delivered to a node which exited or stopped replying, and that it is not known to
+// have kept. It is intended for Eddy's own analyses. If there is such a node, the first call reads the journal.
 func (r *Run) Doubts() (*exits.Doubts, error) {
 	if r.doubts != nil {
 		return r.doubts, nil
 	}
 
-	exited := r.storedExits()
-	if len(exited) == 0 || len(r.Values) == 0 {
+	problems := r.storedProblems()
+	exited := r.Exits(problems)
+	silent := exits.Silent(problems)
+	if len(exited)+len(silent) == 0 || len(r.Values) == 0 {
 		r.doubts = new(exits.Doubts)
 		return r.doubts, nil
 	}
@@ -64,11 +66,11 @@ func (r *Run) Doubts() (*exits.Doubts, error) {
 	if err != nil {
 		return nil, err
 	}
-	doubts := exits.NewDoubts(exited, rule)
+	doubts := exits.NewDoubts(exited, silent, rule)
 	err = r.EachMessage(func(m *Message) error {
 		switch m.Kind {
 		case MessageSent:
-			doubts.Sent(m.ID, m.Src, m.Dest, m.Name(), m.Body)
+			doubts.Sent(m.ID, m.At, m.Src, m.Dest, m.Name(), m.Body)
 		case MessageReceived:
 			doubts.Delivered(m.ID, m.At)
 		}
@@ -78,15 +80,4 @@ func (r *Run) Doubts() (*exits.Doubts, error) {
 		r.doubts = doubts
 	}
 	return doubts, err
-}
-
-// exitText returns the error with which a node exited. It does not present an ordinary log line as that error.
-func exitText(exit *exits.Exit) string {
-	if reason := crash.Error(exit.Stderr); reason != "" {
-		return reason
-	}
-	if len(exit.Stderr) == 0 {
-		return "exited"
-	}
-	return fmt.Sprintf("exited; the last line of its log was %q", crash.Reason(exit.Stderr))
 }

@@ -4,14 +4,16 @@
 // The list is stored in the run's results, as the problems of kind [checker.Exit]. Eddy's own engines see each exit
 // happen. Maelstrom names one node and no time, so package storedrun adds the nodes whose logs show an exit, and gives
 // each exit the time of the node's last sign of life. A node that is merely silent has not exited; see [Problems].
-// [Doubts] finds the values that a node may not have kept before it exited.
+// [Doubts] finds the values that a node may not have kept before it exited or stopped replying.
 package exits
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
+	"eddy/internal/text/crash"
 	"eddy/workload/checker"
 )
 
@@ -59,6 +61,18 @@ func List(problems []checker.Problem, lastActive func(node string) time.Duration
 	}
 	slices.SortStableFunc(all, func(a, b Exit) int { return cmp.Compare(a.At, b.At) })
 	return all
+}
+
+// Text returns the error with which a node exited, given the last lines of its log. It does not present an ordinary log
+// line as that error. The report and the summary fold the exits whose texts are alike.
+func Text(stderr []string) string {
+	if reason := crash.Error(stderr); reason != "" {
+		return reason
+	}
+	if len(stderr) == 0 {
+		return "exited"
+	}
+	return fmt.Sprintf("exited; the last line of its log was %q", crash.Reason(stderr))
 }
 
 // skewMax is how far the times in a node's log may be behind those of the network. A vague time may come from the log,

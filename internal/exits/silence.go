@@ -14,6 +14,22 @@ import (
 // KindSilence is the kind of problem in which a node stops replying.
 const KindSilence = "silence"
 
+// Silent returns the nodes that have stopped replying, with the time at which each began to leave requests unanswered.
+func Silent(problems []checker.Problem) map[string]time.Duration {
+	since := make(map[string]time.Duration)
+	for _, p := range problems {
+		if p.Kind != KindSilence {
+			continue
+		}
+
+		since[p.Node] = p.First
+		for i, at := range p.OthersFirst { // Early releases stored no times for the other nodes.
+			since[p.Others[i]] = at
+		}
+	}
+	return since
+}
+
 // stderrLinesMax is the number of lines of a node's log that are stored with an inferred exit.
 const stderrLinesMax = 10
 

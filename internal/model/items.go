@@ -26,12 +26,26 @@ type Item struct {
 	Born     time.Duration // when the first node got it
 	Arrivals []Arrival     // sorted by node, and then by time
 	Missing  []int32       // the indices of the nodes that do not have it in the end, in order
-	// Unsure holds those of Missing that are only not known to have it. They have no final read, and either exited just
-	// after it was delivered to them, or belong to a run that did not finish.
-	Unsure []int32
+	// Unsure holds those of Missing that are not [Lacking]. None of them has a final read.
+	Unsure map[int32]Absence
 	// Void is set for a value that no node has in the end, and whose request was not acknowledged. No node is required
 	// to have it.
 	Void bool
+}
+
+// Absence says how certain it is that a node does not have an item.
+type Absence uint8
+
+// These are the kinds of absence, starting with the most certain.
+const (
+	Lacking Absence = iota // the node does not have it
+	InDoubt                // it was delivered, but the node may have failed before it had kept it
+	Pending                // the run did not finish, and the node was still up
+)
+
+// String returns the words with which all views introduce the nodes, as in "value 7 is missing on n2".
+func (a Absence) String() string {
+	return [...]string{Lacking: "missing on", InDoubt: "not known to be on", Pending: "not yet on"}[a]
 }
 
 // Arrival is a moment at which a node got an item. A node that has lost its memory gets it again.
@@ -231,7 +245,7 @@ func (s *Items) CaughtUp(from time.Duration) Recovery {
 			if gap.From > from || s.downInTheEnd(gap.Node) {
 				continue
 			}
-			if gap.Until == Forever && slices.Contains(s.All[i].Unsure, gap.Node) {
+			if gap.Until == Forever && s.All[i].Unsure[gap.Node] != Lacking {
 				gap.Until = Unseen
 			}
 			r.At = max(r.At, gap.Until)

@@ -190,13 +190,25 @@ func (m *Run) settleValues(found *arrivals, complete bool, doubts *exits.Doubts)
 		item.Void = len(item.Missing) == len(s.Nodes) && add != nil && add.Outcome != OK
 
 		for _, node := range item.Missing {
-			_, isInDoubt := doubts.Of(s.Nodes[node], item.Value)
-			if !reads[node].final && (isInDoubt || isUnfinished) {
-				item.Unsure = append(item.Unsure, node)
+			doubt, isInDoubt := doubts.Of(s.Nodes[node], item.Value)
+			switch {
+			case reads[node].final:
+			case isInDoubt:
+				item.Void = item.Void && doubt.Exit != nil // A node that is only silent may still have the value.
+				item.setUnsure(node, InDoubt)
+			case isUnfinished && !s.downInTheEnd(node):
+				item.setUnsure(node, Pending)
 			}
 		}
 	}
 	return s
+}
+
+func (item *Item) setUnsure(node int32, absence Absence) {
+	if item.Unsure == nil {
+		item.Unsure = make(map[int32]Absence)
+	}
+	item.Unsure[node] = absence
 }
 
 // findArrivals returns the arrivals that the nodes have recorded, and those that messages show for the other nodes.

@@ -1,14 +1,13 @@
 package storedrun
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"eddy/internal/exits"
-	"eddy/internal/faults"
 	"eddy/internal/model"
+	"eddy/internal/storedrun/ending"
 	"eddy/internal/text/crash"
 	"eddy/internal/text/jepsenlog"
 	"eddy/testbench"
@@ -16,7 +15,6 @@ import (
 	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
-	"eddy/workload/report"
 )
 
 // signsOfLife holds the evidence about when the nodes of a test under Maelstrom were running.
@@ -155,9 +153,6 @@ func (r *Run) orderExits(problems []checker.Problem) {
 	}
 }
 
-// interruptions are parts of the errors with which Ctrl-C itself ends a node, directly or by closing its output.
-var interruptions = []string{"Interrupt", "SIGINT", "Broken pipe", "broken pipe", "EPIPE"}
-
 // loggedErrors returns a warning if the logs of an unfinished run have uncaught errors that its problems do not
 // mention. Maelstrom reports an exit only at the end of a test, and Eddy's engines store theirs only then.
 func (r *Run) loggedErrors(run *testbench.Run) []string {
@@ -166,24 +161,12 @@ func (r *Run) loggedErrors(run *testbench.Run) []string {
 	}
 
 	exited := exits.List(run.Problems, nil)
-	var nodes, reasons []string
-	for _, node := range r.Options.Nodes() {
-		stderr, _ := jepsenlog.LastStderr(r.Dir, node) // A missing log has no lines.
-		reason := crash.Report(crash.Condense(stderr))
-		isInterruption := slices.ContainsFunc(interruptions, func(s string) bool { return strings.Contains(reason, s) })
-		isKnown := slices.ContainsFunc(exited, func(exit exits.Exit) bool { return exit.Node == node })
-		if reason != "" && !isInterruption && !isKnown {
-			nodes = append(nodes, node)
-			reasons = append(reasons, reason)
-		}
+	isKnown := func(node string) bool {
+		return slices.ContainsFunc(exited, func(exit exits.Exit) bool { return exit.Node == node })
 	}
-	if len(nodes) == 0 {
+	text := ending.UncaughtErrors(r.Dir, slices.DeleteFunc(slices.Clone(r.Options.Nodes()), isKnown))
+	if text == "" {
 		return nil
 	}
-
-	warning := fmt.Sprintf("The log of %s has an uncaught error (%s).", nodes[0], report.OneLine(reasons[0]))
-	if len(nodes) > 1 {
-		warning += " There is also one on " + faults.Names(nodes[1:]) + "."
-	}
-	return []string{warning}
+	return []string{"The" + strings.TrimPrefix(text, "the") + "."}
 }

@@ -39,12 +39,45 @@ func TestNodesWithTheSamePanicShareTheEntryOfTheEarliest(t *testing.T) {
 	}
 
 	want := []string{
-		"n2 exited. The same error ended n0, n2..n4; n2 was the earliest, at 1.000 s.",
+		"n2 exited. n0, n2..n4 exited in a similar way; n2 was the earliest, at 1.000 s.",
 		"n1 exited.",
 		"n5 exited.",
 		"n6 exited.",
 	}
 	if strings.Join(got, "\n") != strings.Join(want, "\n") {
 		t.Errorf("the entries are %q, want %q", got, want)
+	}
+}
+
+func TestExitsWithoutAnErrorAreFoldedByTheirLastLine(t *testing.T) {
+	exit := func(node, line string) checker.Problem {
+		return checker.Problem{Node: node, Kind: checker.Exit, Text: "exited.", Stderr: []string{line}}
+	}
+	for line, want := range map[string]string{
+		"gossip to n4: timeout": "n1, n2 exited in the same way",
+		"gossip to n5: timeout": "n1, n2 exited in a similar way",
+	} {
+		folded := foldExits([]checker.Problem{exit("n1", "gossip to n4: timeout"), exit("n2", line)})
+		if !strings.Contains(folded[0].Text, want) {
+			t.Errorf("the first entry is %q, want it to contain %q", folded[0].Text, want)
+		}
+	}
+}
+
+func TestConclusionWithoutACauseHasTheFirstProblem(t *testing.T) {
+	const want = "  n2 exit: exited with status 3.\n"
+	r := checker.Results{
+		Valid:    checker.Invalid,
+		Problems: []checker.Problem{{Node: "n2", Kind: checker.Exit, Text: "exited with status 3."}},
+	}
+	for cause, hasProblem := range map[string]bool{"": true, "n2 exited.": false} {
+		r.Cause = cause
+		var text strings.Builder
+		if err := Conclusion(&text, r); err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Contains(text.String(), want); got != hasProblem {
+			t.Errorf("with the cause %q, the problem is shown: %t, want %t:\n%s", cause, got, hasProblem, &text)
+		}
 	}
 }

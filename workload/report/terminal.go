@@ -227,13 +227,21 @@ func (p *Page) verdictLine(r checker.Results) {
 	p.Line(verdict + ": " + Reasons(r) + beyond(r) + p.reservation(r))
 }
 
-// Conclusion writes the verdict of a finished run and its cause, in the words of the full report. It returns an error
-// only if writing to w fails.
+// Conclusion writes the verdict of a finished run and its cause, in the words of the full report. If there is no cause,
+// it writes the report's first problem instead. It returns an error only if writing to w fails.
 func Conclusion(w io.Writer, r checker.Results) error {
 	p := newPage(w)
 	p.verdictLine(r)
 	if r.Cause != "" {
 		p.Paragraph(p.strong("cause")+": ", "cause: ", r.Cause, "  ")
+		return p.write(w)
+	}
+
+	invariants, rules, failures, protocol := splitProblems(r.Problems)
+	if problems := slices.Concat(invariants, rules, failures, protocol); len(problems) > 0 {
+		first := problems[0]
+		first.Text = ClipRunes(first.Text, 2*stderrRunesMax)
+		p.problemText(first, "  ")
 	}
 	return p.write(w)
 }
@@ -504,10 +512,15 @@ func (p *Page) problems(heading string, problems []checker.Problem) {
 	}
 }
 
+// problemText writes a problem without its details.
+func (p *Page) problemText(problem checker.Problem, indent string) {
+	title := strings.TrimSpace(problem.Node + " " + problem.Kind)
+	p.Paragraph(p.Bad(title)+": ", title+": ", problem.Text, indent)
+}
+
 // problem writes a problem with its details.
 func (p *Page) problem(problem checker.Problem) {
-	title := strings.TrimSpace(problem.Node + " " + problem.Kind)
-	p.Paragraph(p.Bad(title)+": ", title+": ", problem.Text, "    ")
+	p.problemText(problem, "    ")
 
 	if problem.Line != "" {
 		p.Line("      line      " + Clip(problem.Line))

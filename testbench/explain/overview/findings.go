@@ -3,12 +3,10 @@ package overview
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/alike"
-	"eddy/internal/faults"
 	"eddy/internal/text/elide"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
@@ -45,8 +43,7 @@ func (s *Summary) findings() (lines []string) {
 	if s.Error != "" {
 		lines = append(lines, "the test could not run: "+s.Error)
 	}
-	lines = append(lines, failureLines(s.Crashes)...)
-	lines = append(lines, failureLines(s.Panics)...)
+	lines = append(lines, s.crashLines()...)
 	if len(s.silent) > 0 {
 		lines = append(lines, alike.Names(s.silent)+" stopped replying, without an exit in the log")
 	}
@@ -68,7 +65,8 @@ func (s *Summary) findings() (lines []string) {
 		operations := report.Plural(int(s.Ops), "operation", "operations")
 		lines = append(lines, fmt.Sprintf("%s of %s got no result", report.Grouped(s.unserved), operations))
 	}
-	lines = slices.Concat(lines, s.timeoutLines(), s.unansweredLines(), s.valueLines(), s.waitLines())
+	lines = slices.Concat(lines, s.timeoutLines(), s.unansweredLines(), s.absentLines(), s.delayedLines(),
+		s.waitLines())
 
 	if s.Unseen > 0 {
 		lines = append(lines, report.Grouped(s.Unseen)+" more values were not followed: there are too many")
@@ -76,8 +74,17 @@ func (s *Summary) findings() (lines []string) {
 	return lines
 }
 
+// crashLines returns the lines about the nodes that crashed and the actors that panicked.
+func (s *Summary) crashLines() []string {
+	lines := failureLines(s.Crashes)
+	if s.uncaught != "" {
+		lines = append(lines, s.uncaught)
+	}
+	return append(lines, failureLines(s.Panics)...)
+}
+
 // failureLines returns a line for each of the first errors among some crashes or panics, which are in order of time. It
-// describes the earliest, and names the other nodes that had the same error.
+// describes the earliest, and names the other nodes that had the same or a similar error.
 func failureLines(failures []trace.Failure) (lines []string) {
 	sameError := func(a, b trace.Failure) bool { return alike.Errors(a.Text, b.Text) }
 	groups, rest := firstGroups(failures, sameError, standOut)
@@ -86,7 +93,10 @@ func failureLines(failures []trace.Failure) (lines []string) {
 		others := slices.Collect(each(group, func(f trace.Failure) string { return f.Node }))
 		others = slices.DeleteFunc(others, func(node string) bool { return node == group[0].Node })
 
-		if len(others) > 0 {
+		differs := slices.ContainsFunc(group, func(f trace.Failure) bool { return f.Text != group[0].Text })
+		if len(others) > 0 && differs {
+			line += "; similar on " + alike.Names(others)
+		} else if len(others) > 0 {
 			line += "; the same on " + alike.Names(others)
 		} else if len(group) > 1 {
 			line += fmt.Sprintf("; %s like it", report.Plural(len(group)-1, "more", "more"))
@@ -118,53 +128,14 @@ func (s *Summary) actorProblemLines() (lines []string) {
 	return lines
 }
 
-// valueLines returns the values that are missing on some node, and those that a fault may have delayed.
-func (s *Summary) valueLines() (lines []string) {
-	cause := s.Cause
-	if s.hasReportedCause() { // A run has one cause, and the report's has been checked against the recording.
-		cause = nil
-	}
-	if cause != nil {
-		state := "is missing on"
-		if len(s.missingFrom) == 0 {
-			state = "is not known to be on"
-		}
-		lines = append(lines, fmt.Sprintf("value %s %s %s: %s", report.Clip(cause.Value), state, cause.Node, cause.Text))
-	}
-
-	rest := s.Missed - s.unconfirmed
-	for _, m := range s.missingFrom {
-		rest -= m.count
-		isExplained := cause != nil && m.count == 1 && len(m.nodes) == 1 && m.first[0] == cause.Value
-		if !isExplained {
-			lines = append(lines, m.String())
-		}
-	}
-	if rest > 0 {
-		lines = append(lines, report.Plural(rest, "more value is", "more values are")+" missing on some node")
-	}
-	if s.unconfirmed > 0 {
-		lines = append(lines, report.Plural(s.unconfirmed, "value is", "values are")+" not known to be on all nodes")
-	}
-
+// delayedLines returns the slowest values that a fault may have delayed.
+func (s *Summary) delayedLines() (lines []string) {
 	for _, j := range s.Slowest {
 		if during := j.delayedBy(); during != nil {
 			lines = append(lines, j.words()+", during "+during.Brief())
 		}
 	}
 	return lines
-}
-
-func (m missingValues) String() string {
-	nodes := faults.Names(m.nodes)
-	values := strings.Join(slices.Collect(each(m.first, report.Clip)), ", ")
-	switch {
-	case m.count == 1:
-		return fmt.Sprintf("value %s is missing on %s", values, nodes)
-	case m.count > len(m.first):
-		values += ", …"
-	}
-	return fmt.Sprintf("%s values are missing on %s: %s", report.Grouped(m.count), nodes, values)
 }
 
 // waitMin is the shortest wait in a queue that stands out.

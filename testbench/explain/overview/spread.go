@@ -7,13 +7,12 @@ import (
 
 	"eddy/internal/model"
 	"eddy/testbench/explain/internal/spread"
-	"eddy/testbench/explain/timeline"
-	"eddy/trace"
 )
 
 // addValues adds the values that some node is missing, and those that took longest to reach all nodes.
 func (s *Summary) addValues(m *model.Run, values *model.Items) error {
 	s.Unseen = values.Omitted
+	s.absent = groupAbsences(values)
 	s.Slowest = []Spread{} // Scripts iterate over the lists in the JSON, so they must not be null.
 	s.Missing = []Spread{}
 
@@ -27,7 +26,6 @@ func (s *Summary) addValues(m *model.Run, values *model.Items) error {
 		s.Values++
 		if len(item.Missing) > 0 {
 			s.Missed++
-			s.countMissing(values, item)
 			if len(s.Missing) < standOut {
 				s.Missing = append(s.Missing, spreadOf(m, values, item))
 			}
@@ -72,61 +70,6 @@ func (s *Summary) addValues(m *model.Run, values *model.Items) error {
 		s.Slowest[i].AtMost = atMost
 	}
 	return nil
-}
-
-// missingValues holds the values that the same nodes are missing.
-type missingValues struct {
-	nodes []string
-	first []string // the first values, as JSON
-	count int
-}
-
-// countMissing adds a value that is not on all nodes. It is grouped by the nodes that are known to be missing it. Only
-// the first groups are kept.
-func (s *Summary) countMissing(values *model.Items, item *model.Item) {
-	var nodes []string
-	for _, node := range item.Missing {
-		if !slices.Contains(item.Unsure, node) {
-			nodes = append(nodes, values.Nodes[node])
-		}
-	}
-	if nodes == nil {
-		s.unconfirmed++
-		return
-	}
-
-	i := slices.IndexFunc(s.missingFrom, func(m missingValues) bool { return slices.Equal(m.nodes, nodes) })
-	if i < 0 && len(s.missingFrom) == standOut {
-		return
-	}
-	if i < 0 {
-		i = len(s.missingFrom)
-		s.missingFrom = append(s.missingFrom, missingValues{nodes: nodes})
-	}
-
-	m := &s.missingFrom[i]
-	m.count++
-	if len(m.first) < standOut {
-		m.first = append(m.first, item.Value)
-	}
-}
-
-// explainMissing finds out why a value is not on a node. It prefers a value that is known to be missing.
-func (s *Summary) explainMissing(r *trace.Run) error {
-	value := s.Missing[0].Value
-	node := s.Missing[0].Without[0]
-	if len(s.missingFrom) > 0 {
-		value = s.missingFrom[0].first[0]
-		node = s.missingFrom[0].nodes[0]
-	}
-
-	d, err := timeline.TraceValue(r, value)
-	if err != nil {
-		return err
-	}
-	cause, err := timeline.Explain(r, d, node)
-	s.Cause = &cause
-	return err
 }
 
 // spreadOf describes how one value reached the nodes, including its path to the last of them.

@@ -10,7 +10,9 @@ package overview
 import (
 	"cmp"
 	"maps"
+	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"eddy/actor/node/wire"
@@ -71,7 +73,7 @@ type Summary struct {
 	Error    string          `json:"error,omitempty"`   // why the test could not run, if the caller has set it
 
 	// Results holds the verdict and the cause, if the caller has set it. The text then follows [report.Conclusion], so
-	// it offers no cause of its own, and does not call a failed run unremarkable.
+	// it does not repeat the cause, and does not call a failed run unremarkable.
 	Results *checker.Results `json:"-"`
 
 	isUnfinished bool // the run was interrupted, or is still running
@@ -90,8 +92,8 @@ type Summary struct {
 
 	problems       []*loggroup.Kind // the kinds of warning and error, by descending level and then by frequency
 	otherLines     []*loggroup.Kind // the kinds of the other log lines, by frequency
-	missingFrom    []missingValues  // the missing values, by the nodes that do not have them
-	unconfirmed    int              // the number of values that are not known to be missing, or to be on all nodes
+	absent         []absentValues   // the values that are not on all nodes, starting with the most certain absence
+	uncaught       string           // see [ending.UncaughtErrors]
 	silent         []string         // the nodes that stopped replying after another had exited
 	lostBetween    map[string]int64 // like Lost, but without the messages of clients
 	effects        [][]string       // by the index of a fault
@@ -310,10 +312,14 @@ func Summarise(r *trace.Run) (*Summary, error) {
 		return nil, err
 	}
 
-	if len(s.Missing) == 0 || s.Bytes > explainBytesMax {
+	if s.isUnfinished {
+		s.addUncaughtErrors(r)
+	}
+
+	if len(s.absent) == 0 || s.Bytes > explainBytesMax {
 		return s, nil
 	}
-	return s, s.explainMissing(r)
+	return s, s.explainAbsence(r)
 }
 
 // silentNodes returns the nodes that have stopped replying after another node's exit.
@@ -361,6 +367,18 @@ func (s *Summary) addLogLines(r *trace.Run, logs *logLines) (err error) {
 		s.Panics, err = r.RecordedPanics()
 	}
 	return err
+}
+
+// addUncaughtErrors adds the errors with which the logs end, for the nodes whose exits have not been stored.
+func (s *Summary) addUncaughtErrors(r *trace.Run) {
+	var nodes []string
+	for _, path := range r.Logs {
+		node := strings.TrimSuffix(filepath.Base(path), ".log")
+		if !slices.ContainsFunc(s.Crashes, func(f trace.Failure) bool { return f.Node == node }) {
+			nodes = append(nodes, node)
+		}
+	}
+	s.uncaught = ending.UncaughtErrors(r.Dir, nodes)
 }
 
 // explainBytesMax is the maximum size of the logs for which a missing value is

@@ -46,7 +46,7 @@ func (s *Summary) WriteText(w io.Writer) error {
 
 // withoutRecords writes what is known about a run that has no records.
 func (s *Summary) withoutRecords(p *timeline.Printer) {
-	for _, line := range slices.Concat(failureLines(s.Crashes), failureLines(s.Panics), s.loggedLines()) {
+	for _, line := range slices.Concat(s.crashLines(), s.loggedLines()) {
 		p.Line("  %s", line)
 	}
 

@@ -14,8 +14,14 @@ import (
 // withExit returns a run with the given messages, in whose results n2 has exited. fields holds the details as JSON.
 func withExit(t *testing.T, fields string, messages ...string) *trace.Run {
 	t.Helper()
+	return withProblem(t, `"kind":"exit",`+fields, messages...)
+}
+
+// withProblem is like withExit for any problem of n2.
+func withProblem(t *testing.T, fields string, messages ...string) *trace.Run {
+	t.Helper()
 	r := tracetest.Untraced(t, messages...)
-	results := `{"problems":[{"node":"n2","kind":"exit",` + fields + `}]}`
+	results := `{"problems":[{"node":"n2",` + fields + `}]}`
 	if err := os.WriteFile(filepath.Join(r.Dir, trace.ResultsFile), []byte(results), 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -86,7 +92,7 @@ func TestListingMarksAllDeliveriesAfterAnExit(t *testing.T) {
 	if err := timeline.List(&text, r, trace.Filter{Node: "n2"}, 0, false); err != nil {
 		t.Fatal(err)
 	}
-	const mark = "  DELIVERED AFTER THE RECEIVER'S LAST SIGN OF LIFE"
+	const mark = "  RECEIVER EXITED"
 	expectPhrases(t, text.String(), "n0:1 gossip from n0"+mark, "c1/1 read from c1"+mark)
 }
 
@@ -149,16 +155,64 @@ func TestOnlyHolderThatDiedIsBlamedRatherThanAnEarlierExit(t *testing.T) {
 		"missing on n1, n2: n0 received it at 0.050 s. n0 exited at 0.050 s, before it had sent it to any node")
 }
 
+func TestDeliveryToAFailedNodeCountsOnlyAfterASignOfLife(t *testing.T) {
+	const (
+		oneWay  = `11 send 1 n0 n2 {"type":"gossip","message":7}`
+		request = `11 send 1 n0 n2 {"type":"gossip","message":7,"msg_id":4}`
+		before  = `12 send 2 n2 n0 {"type":"hello"}`
+		later   = `30 send 2 n2 n0 {"type":"hello"}`
+		reply   = `13 send 2 n2 n0 {"type":"gossip_ok","in_reply_to":4}`
+
+		slowExit  = `"kind":"exit","first_ns":45000000`
+		laterExit = `"kind":"exit","first_ns":500000000`
+		silence   = `"kind":"silence","first_ns":200000000`
+	)
+	for _, c := range []struct{ name, problem, gossip, lastOutput, want string }{
+		{"slow exit", slowExit, oneWay, before, "nothing shows that n2 kept it. n2 exited at 0.045 s"},
+		{"output before the exit", slowExit, oneWay, later, "is on 2 of 2 nodes"},
+		{"quiet long before the exit", laterExit, oneWay, before, "is on 2 of 2 nodes"},
+		{"hung", silence, oneWay, before, "nothing shows that n2 kept it. n2 left requests unanswered from 0.200 s"},
+		{"hung, but still sending", silence, request, later, "not known to be on n2"},
+		{"acknowledged before the hang", silence, request, reply, "is on 2 of 2 nodes"},
+		{"output before the hang", silence, oneWay, later, "is on 2 of 2 nodes"},
+		{"quiet without failing", `"kind":"unusual reply"`, oneWay, before, "is on 2 of 2 nodes"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := withProblem(t, c.problem,
+				`10 send 0 c1 n0 {"type":"broadcast","message":7,"msg_id":1}`, `10 recv 0 c1 n0`,
+				c.gossip, `12 recv 1 n0 n2`, c.lastOutput)
+			expectPhrases(t, followText(t, r, "7"), c.want)
+		})
+	}
+}
+
+// interrupt marks a run as interrupted.
+func interrupt(t *testing.T, r *trace.Run) {
+	t.Helper()
+	manifest := `{"values":["message"],"interrupted":true}`
+	if err := os.WriteFile(filepath.Join(r.Dir, trace.RunFile), []byte(manifest), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestInterruptedRunSaysHowFarAValueHadCome(t *testing.T) {
+	r := tracetest.Untraced(t, `0 send 0 n2 n1 {"type":"hello"}`, `0 send 1 n3 n1 {"type":"hello"}`,
+		`50 send 2 c1 n0 {"type":"broadcast","message":8,"msg_id":1}`, `50 recv 2 c1 n0`,
+		`51 send 3 n0 n1 {"type":"gossip","message":8}`, `60 recv 3 n0 n1`,
+		`61 send 4 n1 n2 {"type":"gossip","message":8}`)
+	interrupt(t, r)
+	expectPhrases(t, followText(t, r, "8"),
+		"not yet on n2: n1 sent it at 0.061 s, and the recording ends while that message is in flight",
+		"not yet on n3: n1 received it at 0.060 s, and the recording ends")
+}
+
 func TestValueThatWasAboutToBeSentInAnInterruptedRunIsNotMissing(t *testing.T) {
 	r := tracetest.Untraced(t, `0 send 0 n0 n1 {"type":"hello"}`, `0 send 1 n1 n0 {"type":"hello"}`,
 		`50 send 2 c1 n0 {"type":"broadcast","message":8,"msg_id":1}`, `50 recv 2 c1 n0`,
 		`51 send 3 n0 c1 {"type":"broadcast_ok","in_reply_to":1}`)
 	expectPhrases(t, followText(t, r, "8"), "missing on n1: n0 received it at 0.050 s, but never sent it to n1")
 
-	manifest := `{"values":["message"],"interrupted":true}`
-	if err := os.WriteFile(filepath.Join(r.Dir, trace.RunFile), []byte(manifest), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	interrupt(t, r)
 	expectPhrases(t, followText(t, r, "8"), "not yet on n1: n0 received it at 0.050 s, and the recording ends")
 }
 

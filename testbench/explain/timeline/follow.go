@@ -122,7 +122,7 @@ type Timeline struct {
 	pathLinks map[linkEnds]time.Duration // the links between them, with the time of the value's arrival
 	lostTo    []string                   // the nodes that are missing the subject, and to which messages were lost
 	ambiguous bool                       // the fields about a value count equal numbers, so the text omits them
-	isUnsure  bool                       // further nodes may have the value, or may be about to get it
+	unsure    map[string]model.Absence   // the further nodes that may have the value, or may be about to get it
 	ofKey     bool                       // the steps are the requests for a key
 	filter    trace.Filter
 	lines     int  // the number of lines for the steps; 0 for the default
@@ -288,7 +288,7 @@ func (d *ValueTrace) summarise(s *Timeline) (err error) {
 	without := d.Without()
 	s.Nodes = len(d.Nodes)
 	s.Has = max(0, len(d.Nodes)-len(without))
-	s.isUnsure = len(d.unsure()) > 0
+	s.unsure = d.unsure()
 
 	for _, node := range without[:min(len(without), missingShown)] {
 		c, err := d.explain(recording, node)

@@ -69,7 +69,7 @@ func Explain(r *trace.Run, v *ValueTrace, node string) (Cause, error) {
 
 // explain implements [Explain].
 func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
-	if !slices.Contains(v.unsure(), node) {
+	if v.unsure()[node] == model.Lacking {
 		return v.checkedCause(r, node)
 	}
 	if doubt, found := v.doubts.Of(node, v.Value); found {
@@ -85,8 +85,13 @@ func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
 
 // explainDoubt explains why a node is not known to have a value that was delivered to it.
 func (v *ValueTrace) explainDoubt(node string, doubt *exits.Doubt) Cause {
+	failure := fmt.Sprintf("%s left requests unanswered from %s on", node, report.Seconds(doubt.SilentSince))
+	if doubt.Exit != nil {
+		failure = claim.StopOfExit(doubt.Exit).Text
+	}
+
 	text := fmt.Sprintf("it was delivered at %s (message %s), but nothing shows that %s kept it. %s",
-		report.Seconds(doubt.At), doubt.Message, node, claim.StopOfExit(&doubt.Exit).Text)
+		report.Seconds(doubt.At), doubt.Message, node, failure)
 	return Cause{Value: v.Value, Node: node, Kind: unconfirmed, At: doubt.At, Text: text, message: doubt.Message}
 }
 
@@ -96,11 +101,34 @@ func (v *ValueTrace) allowForEarlyEnd(c *Cause) {
 	case NotRepeated, GaveUp:
 		c.Text += ", as far as the unfinished run shows"
 	case NotSent, InFlight, unanswered, undetermined:
-		first := v.Learned[0]
-		text := fmt.Sprintf("%s received it at %s, and the recording ends before it has spread further",
-			first.Node, report.Seconds(first.At))
-		*c = Cause{Value: c.Value, Node: c.Node, Kind: spreading, At: first.At, Text: text}
+		*c = v.explainSpreading(c.Node)
 	}
+}
+
+// explainSpreading describes how far the value had come on its way to a node when an unfinished run ended.
+func (v *ValueTrace) explainSpreading(node string) Cause {
+	c := Cause{Value: v.Value, Node: node, Kind: spreading}
+	isInFlight := func(t Transfer) bool { return t.Dest == node && !t.Delivered && t.Lost == "" }
+	if i := slices.IndexFunc(v.Transfers, isInFlight); i >= 0 {
+		t := &v.Transfers[i]
+		c.At = t.Written
+		c.Text = fmt.Sprintf("%s sent it at %s, and the recording ends while that message is in flight",
+			t.Src, report.Seconds(t.Written))
+		return c
+	}
+
+	var latest Arrival // on the last node that got the value
+	hasIt := make(map[string]bool)
+	for _, a := range v.Learned {
+		if !hasIt[a.Node] {
+			latest = a
+		}
+		hasIt[a.Node] = true
+	}
+	c.At = latest.At
+	c.Text = fmt.Sprintf("%s received it at %s, and the recording ends before it has spread further",
+		latest.Node, report.Seconds(latest.At))
+	return c
 }
 
 // checkedCause returns the first reason for a missing value that passes the check.

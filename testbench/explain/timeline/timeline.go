@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/alike"
 	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
@@ -76,14 +77,11 @@ func (s *Timeline) writeCaveats(p *Printer) {
 
 func (s *Timeline) showsInterleaving() bool { return s.interleaving != nil && s.filter.Any() }
 
-// absenceLabels holds the words that introduce the kinds of cause for which a value is not known to be missing.
-var absenceLabels = map[Kind]string{unconfirmed: "not known to be on", spreading: "not yet on"}
-
 // writeHolders writes how many nodes have the value, and why the others do not.
 func (s *Timeline) writeHolders(p *Printer) {
 	on := "on"
 	others := "missing on"
-	if s.isUnsure {
+	if len(s.unsure) > 0 {
 		on = "known to be on"
 		others = "not known to be on"
 	}
@@ -96,14 +94,13 @@ func (s *Timeline) writeHolders(p *Printer) {
 		p.Line("value %s is %s %d of %d nodes%s", report.Clip(s.Of), on, s.Has, s.Nodes, inTime)
 	}
 
-	nodes := make(map[string][]string) // by the text of their cause
-	for _, c := range s.Missing {
-		nodes[c.Text] = append(nodes[c.Text], c.Node)
-	}
-	for _, c := range s.Missing {
-		if alike := nodes[c.Text]; alike[0] == c.Node {
-			p.Line("  %s %s: %s", cmp.Or(absenceLabels[c.Kind], "missing on"), strings.Join(alike, ", "), c.Text)
+	sameLine := func(a, b Cause) bool { return a.Text == b.Text && s.unsure[a.Node] == s.unsure[b.Node] }
+	for group := range alike.Groups(s.Missing, sameLine) {
+		var nodes []string
+		for _, c := range group {
+			nodes = append(nodes, c.Node)
 		}
+		p.Line("  %s %s: %s", s.unsure[nodes[0]], strings.Join(nodes, ", "), group[0].Text)
 	}
 
 	if more := s.Nodes - s.Has - len(s.Missing); more > 0 && s.Nodes > 0 {
@@ -187,7 +184,9 @@ func (s *Step) message() string {
 		}
 	}
 
-	if s.Fate != "" {
+	if s.Fate == afterExit { // These words claim no order, because the message may have caused the exit.
+		b.WriteString("  RECEIVER EXITED")
+	} else if s.Fate != "" {
 		fmt.Fprintf(&b, "  %s", strings.ToUpper(s.Fate))
 	}
 	if s.Body != "" && !s.described() {

@@ -5,12 +5,10 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/exits"
 	"eddy/trace"
 	"eddy/workload/report"
 )
-
-// inputDelayMax is how long before an exit a message may have arrived that is shown as the node's last input.
-const inputDelayMax = 100 * time.Millisecond
 
 // Messages that arrive within togetherMax of each other may be handled in any order, so they are listed together. If
 // there are more than inputsShown of them, the list is omitted.
@@ -43,7 +41,7 @@ func (d *diagnosis) beforeExit() (text, name string) {
 		switch {
 		case m.Kind == trace.MessageSent && m.Dest == exit.Node:
 			inFlight[m.ID] = input{quoted(m.Body), m.Name()}
-		case m.Kind == trace.MessageReceived && in.body != "" && m.At >= exit.At-inputDelayMax:
+		case m.Kind == trace.MessageReceived && in.body != "" && m.At >= exit.At-exits.InputDelayMax:
 			if m.At > lastAt+togetherMax {
 				last = nil
 			}

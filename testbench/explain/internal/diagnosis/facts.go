@@ -89,7 +89,7 @@ func placesOf(node string, stack []string) (places []string) {
 // out the deadlock with which the explanation begins.
 func (d *diagnosis) waitingPlaces(node string, stack []string) string {
 	places := slices.DeleteFunc(placesOf(node, stack), func(place string) bool {
-		return node == d.deadlock.node && place == d.deadlock.place
+		return node == d.deadlock.node && slices.Contains(d.deadlock.places, place)
 	})
 	if len(places) == 0 {
 		return ""

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/alike"
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/logs"
@@ -233,7 +234,7 @@ func (e *Explanation) exitIncident(s *claim.Stop) Incident {
 	text := s.Text + "."
 	others := e.d.stoppedBesides(&claim.Stop{Node: s.Node, Exited: true}, e.Text)
 	if len(others) > 0 {
-		text += " " + listed(others) + " exited too."
+		text += " " + alike.Names(others) + " exited too."
 	}
 
 	return Incident{
@@ -375,11 +376,12 @@ func (d *diagnosis) restarts(node string) string {
 	return fmt.Sprintf(" Restarts on %s discarded the state of %s.", node, listed(parts))
 }
 
-// stoppedBesides returns the other nodes that stopped in the same way before the failure became visible, except
-// those whose stop an explanation already describes.
+// stoppedBesides returns the other nodes that stopped in the same way, except those whose stop an explanation already
+// describes. The verdict counts all exits, but a protocol error matters only until the failure became visible.
 func (d *diagnosis) stoppedBesides(first *claim.Stop, explanation string) (others []string) {
 	for _, s := range d.Stops {
-		if s.Exited != first.Exited || s.Node == first.Node || s.At > d.Symptom.At {
+		isIrrelevant := !s.Exited && s.At > d.Symptom.At
+		if s.Exited != first.Exited || s.Node == first.Node || isIrrelevant {
 			continue
 		}
 		if !slices.Contains(others, s.Node) && !strings.Contains(explanation, s.Text) {

@@ -49,6 +49,7 @@ func (e *Explanation) opensWithExit() bool {
 func (e *Explanation) open(i *Incident, isCause bool) {
 	first := i.text
 	rest, isFirst := strings.CutPrefix(e.Text, i.core)
+	rest = strings.Replace(rest, inAddition+i.core+".", "", 1) // The opening replaces a sentence that says no more.
 	switch {
 	case isFirst:
 		first = i.core
@@ -75,12 +76,12 @@ func (d *diagnosis) withoutRepeatedError(text string) string {
 	return text
 }
 
-// deadlock is a line of source code at which the goroutines of a node are stuck. The zero value means none.
+// deadlock holds the lines of source code at which the goroutines of a node are stuck. The zero value means none.
 type deadlock struct {
 	node   string
 	since  time.Duration // when the node began to leave requests unanswered
 	silent bool          // it has stopped replying for good
-	place  string
+	places []string
 }
 
 // heldLock is a part of the place that an engine reports for a lock that has long been held.
@@ -98,11 +99,17 @@ func (d *diagnosis) findDeadlock() deadlock {
 
 	var all []deadlock
 	add := func(candidate deadlock, stack []string) {
-		places := placesOf(candidate.node, stack) // The locks come first.
-		if i := slices.IndexFunc(places, candidate.isStuckAt); i >= 0 {
-			candidate.place = places[i]
-			all = append(all, candidate)
+		isInnocent := func(place string) bool { return !candidate.isStuckAt(place) }
+		candidate.places = slices.DeleteFunc(placesOf(candidate.node, stack), isInnocent)
+		if len(candidate.places) == 0 {
+			return
 		}
+
+		// The locks come first. Unless the holder of one is known, any of the waiting goroutines may be to blame.
+		if strings.Contains(candidate.places[0], heldLock) {
+			candidate.places = candidate.places[:1]
+		}
+		all = append(all, candidate)
 	}
 
 	for _, p := range d.out.Results.Problems {
@@ -134,10 +141,10 @@ func (l deadlock) isStuckAt(place string) bool {
 // String describes the deadlock in a sentence.
 func (l deadlock) String() string {
 	verb := "hangs"
-	if l.silent && strings.Contains(l.place, heldLock) {
+	if l.silent && strings.Contains(l.places[0], heldLock) {
 		verb = "is deadlocked"
 	}
-	return fmt.Sprintf("%s %s: at the end of the run, %s.", l.node, verb, l.place)
+	return fmt.Sprintf("%s %s: at the end of the run, %s.", l.node, verb, strings.Join(l.places, "; "))
 }
 
 // isStuckInDeadlock reports whether the cause is that a lost value was not passed on by the deadlocked node, which

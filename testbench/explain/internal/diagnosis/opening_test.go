@@ -96,3 +96,30 @@ func finalRead(process int) history.History {
 		{Index: 1, Type: history.OK, Process: process, F: "read", Final: true, Time: 91 * time.Millisecond},
 	}
 }
+
+func TestHangWithoutAKnownHolderBeginsWithAllBlockedLines(t *testing.T) {
+	const (
+		reader = "1 goroutine waits at main.go:125 [sync.Mutex.Lock]"
+		relock = "1 goroutine waits at main.go:25 [sync.Mutex.Lock]"
+	)
+	silence := silenceOf("n0", time.Second, "n0: "+reader, "n0: "+relock)
+	out := outcomeOf(t, checker.Results{Problems: []checker.Problem{silence}}, nil)
+	explained(t, out).states("n0 hangs: at the end of the run, " + reader + "; " + relock + ".").omits("On n0 at")
+}
+
+func TestExitThatOpensACauseIsNotRepeated(t *testing.T) {
+	problems := []checker.Problem{vaguePanic("n1", 5*time.Millisecond), silenceOf("n0", 1)}
+	out := outcomeOf(t, checker.Results{Problems: problems}, nil)
+	explained(t, out).states("n1 panicked", "n0 stopped replying").omits("In addition, n1 panicked")
+}
+
+func TestExitsAfterTheFailureAreNamedToo(t *testing.T) {
+	known := checker.Event{Process: 0, Time: 11 * time.Millisecond, F: "broadcast"}
+	missed := checker.Event{Process: 2, Time: 90 * time.Millisecond, F: "read"}
+	lost := checker.Witness{Kind: checker.Lost, Value: json.RawMessage(`19`), Known: &known, LastMissed: &missed}
+	results := checker.Results{
+		Witnesses: []checker.Witness{lost},
+		Problems:  []checker.Problem{vaguePanic("n1", 5*time.Millisecond), vaguePanic("n3", time.Second)},
+	}
+	explained(t, outcomeOf(t, results, finalRead(2))).states("n1 panicked", "n3 exited too.")
+}
