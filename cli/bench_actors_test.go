@@ -17,7 +17,7 @@ func TestALightLoadIsFollowedByACommandThatTellsTheSettingsApart(t *testing.T) {
 	t.Parallel()
 	run := eddytest.Shell(t)
 	text, status := run("'my tools/eddy' bench broadcast --node-count 3 --time-limit 1 --seeds 2 --quiet --vary 'gossip/link/*:mailbox=2,1024' -- --strategy flood")
-	if status != 0 || !strings.Contains(text, "the load was too light") {
+	if status != 0 || !strings.Contains(text, "The load was too light") {
 		t.Fatalf("exit status %d\n%s", status, text)
 	}
 	if text, status = run(commandIn(t, text, "bench")); status != 0 || !strings.Contains(text, "Use mailbox=2 for gossip/link/*. Its maximum latency is") {
