@@ -112,6 +112,8 @@ type batch struct {
 const (
 	batchBytes   = 256 << 10
 	batchesAhead = 4
+
+	shortLineBytes = 100 // few lines of a journal are shorter
 )
 
 // startJournal starts the goroutine that reads the network's journal.
@@ -137,6 +139,11 @@ func (j *journal) read(r *Run) error {
 	p := newParser()
 	next := <-j.free
 	err := r.eachLine(r.Messages, func(line []byte, _ bool) error {
+		if next.text == nil { // Growing a batch line by line would take longer than parsing it.
+			next.text = make([]byte, 0, batchBytes+batchBytes/8)
+			next.messages = make([]Message, 0, batchBytes/shortLineBytes)
+		}
+
 		start := len(next.text)
 		next.text = append(next.text, line...)
 		m, ok := p.message(next.text[start:])

@@ -316,7 +316,8 @@ func Summarise(r *trace.Run) (*Summary, error) {
 		s.addUncaughtErrors(r)
 	}
 
-	if len(s.absent) == 0 || s.Bytes > explainBytesMax {
+	// An explanation reads the run again. For a value in doubt, it could only repeat that nothing is known.
+	if len(s.absent) == 0 || s.absent[0].absence == model.InDoubt || s.Bytes > explainBytesMax {
 		return s, nil
 	}
 	return s, s.explainAbsence(r)
