@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"strconv"
 	"time"
 
@@ -136,12 +137,17 @@ func (r *Run) startJournal() *journal {
 
 // read parses the journal into batches and sends them to j.batches, until the file ends or j.stop is closed.
 func (j *journal) read(r *Run) error {
+	expectedBytes := int64(batchBytes + batchBytes/8) // The last line exceeds the limit.
+	if info, err := os.Stat(r.Messages); err == nil {
+		expectedBytes = min(expectedBytes, info.Size())
+	}
+
 	p := newParser()
 	next := <-j.free
 	err := r.eachLine(r.Messages, func(line []byte, _ bool) error {
 		if next.text == nil { // Growing a batch line by line would take longer than parsing it.
-			next.text = make([]byte, 0, batchBytes+batchBytes/8)
-			next.messages = make([]Message, 0, batchBytes/shortLineBytes)
+			next.text = make([]byte, 0, expectedBytes)
+			next.messages = make([]Message, 0, expectedBytes/shortLineBytes)
 		}
 
 		start := len(next.text)
