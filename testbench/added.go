@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"eddy/internal/faults"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"

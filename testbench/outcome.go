@@ -12,7 +12,7 @@ import (
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/faults"
 	"eddy/internal/narrow"
-	"eddy/internal/partitions"
+	"eddy/internal/storedrun/partitions"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/goroutines"
 	"eddy/testbench/internal/margin"

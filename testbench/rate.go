@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/delays"
 	"eddy/workload/checker"
 	"eddy/workload/history"

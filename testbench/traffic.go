@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/partitions"
+	"eddy/internal/storedrun/partitions"
 	"eddy/testbench/cluster/network"
 	"eddy/trace"
 	"eddy/workload"

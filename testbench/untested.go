@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/partitions"
+	"eddy/internal/storedrun/partitions"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/workload/checker"
 	"eddy/workload/history"

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/partitions"
+	"eddy/internal/storedrun/partitions"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 )

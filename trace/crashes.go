@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"eddy/internal/exits"
-	"eddy/internal/runfiles"
+	"eddy/internal/storedrun/exits"
+	"eddy/internal/storedrun/runfiles"
 	"eddy/workload/checker"
 )
 

@@ -9,7 +9,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node/wire"
 	"eddy/internal/carriers"
-	"eddy/internal/exits"
+	"eddy/internal/storedrun/exits"
 	"eddy/internal/text/jsontext"
 )
 

@@ -17,9 +17,9 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/carriers"
-	"eddy/internal/exits"
 	"eddy/internal/glob"
-	"eddy/internal/runfiles"
+	"eddy/internal/storedrun/exits"
+	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/text/jepsenlog"
 	"eddy/internal/text/textfile"
 	"eddy/workload/history"

@@ -23,6 +23,9 @@
 // Maelstrom's verdict counts, and a caller may change the options first, as the flags of eddy check do. The callers add
 // the cause of a failure themselves, because package explain is above the engines, which use this package.
 //
+// The packages in this directory are the only ones in the top-level internal that import layers above actor/node. They
+// belong to the layer of the test bench, except runfiles, which package trace uses, and exits, which reports use.
+//
 // # Endings
 //
 // A run has one ending, which package ending decides: it is still running, could not start, was interrupted, finished,

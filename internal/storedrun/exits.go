@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/exits"
-	"eddy/internal/model"
 	"eddy/internal/storedrun/ending"
+	"eddy/internal/storedrun/exits"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/crash"
 	"eddy/internal/text/jepsenlog"
 	"eddy/testbench"

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/exits"
+	"eddy/internal/storedrun/exits"
 	"eddy/testbench/cluster"
 	"eddy/trace/tracetest"
 	"eddy/workload/history"

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/model"
 	"eddy/internal/storedrun/ending"
 	"eddy/internal/storedrun/jepsenstore"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/loggap"
 	"eddy/testbench/stored"
 	"eddy/trace"

@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"eddy/internal/model"
 	"eddy/internal/storedrun/ending"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jepsenlog"
 	"eddy/testbench"
 	"eddy/trace"

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/exits"
 	"eddy/internal/faults"
-	"eddy/internal/partitions"
+	"eddy/internal/storedrun/exits"
 	"eddy/internal/storedrun/jepsenstore"
+	"eddy/internal/storedrun/partitions"
 	"eddy/internal/text/jepsenlog"
 	"eddy/testbench"
 	"eddy/testbench/cluster"

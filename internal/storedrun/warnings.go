@@ -13,9 +13,9 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/headofline"
-	"eddy/internal/model"
 	"eddy/internal/prerequisites"
 	"eddy/internal/storedrun/jepsenstore"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/loggap"
 	"eddy/internal/text/overload"
 	"eddy/testbench"

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/exits"
 	"eddy/internal/faults"
+	"eddy/internal/storedrun/exits"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"

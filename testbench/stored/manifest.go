@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"eddy/internal/runfiles"
+	"eddy/internal/storedrun/runfiles"
 	"eddy/testbench/cluster"
 	"eddy/trace"
 )

@@ -10,11 +10,11 @@ import (
 	"path/filepath"
 	"time"
 
-	"eddy/internal/exits"
 	"eddy/internal/faults"
-	"eddy/internal/runfiles"
 	"eddy/internal/storedrun/ending"
+	"eddy/internal/storedrun/exits"
 	"eddy/internal/storedrun/jepsenstore"
+	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/text/jepsenlog"
 	"eddy/testbench/internal/mishap"
 	"eddy/trace"

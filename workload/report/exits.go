@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"eddy/internal/alike"
-	"eddy/internal/exits"
+	"eddy/internal/storedrun/exits"
 	"eddy/workload/checker"
 )
 

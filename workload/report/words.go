@@ -13,8 +13,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"eddy/internal/exits"
 	"eddy/internal/lazy"
+	"eddy/internal/storedrun/exits"
 	"eddy/internal/text/crash"
 	"eddy/internal/text/logline"
 	"eddy/workload/checker"

@@ -24,7 +24,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/faults"
 	"eddy/internal/headofline"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/trace"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/timeline"
 	"eddy/workload/report"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 )
 
 // The inputs are what the named versions of sqlite3 print for one query.

@@ -24,7 +24,7 @@ import (
 	"strings"
 
 	"eddy/internal/lazy"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/logline"
 	"eddy/trace"
 )

@@ -8,7 +8,7 @@ import (
 
 	"eddy/internal/faults"
 	"eddy/internal/lazy"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/workload/report"
 )
 

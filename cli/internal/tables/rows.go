@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"eddy/internal/faults"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/tracemark"
 	"eddy/trace"

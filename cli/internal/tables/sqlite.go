@@ -15,8 +15,8 @@ import (
 	"strings"
 
 	"eddy/internal/lazy"
-	"eddy/internal/model"
 	"eddy/internal/scratch"
+	"eddy/internal/storedrun/model"
 	"eddy/workload/report"
 )
 

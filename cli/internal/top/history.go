@@ -13,7 +13,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/actorkit/histogram"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/trace"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/overload"
 	"eddy/trace"
 )

@@ -9,7 +9,7 @@ import (
 
 	"eddy/actor/node"
 	"eddy/cli/internal/terminal"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/trace"
 	"eddy/workload/report"
 )

@@ -21,7 +21,7 @@ import (
 	"eddy/cli/internal/top"
 	"eddy/cli/program"
 	"eddy/cli/progress"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/suggest"
 	"eddy/testbench/stored"

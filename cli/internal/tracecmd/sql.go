@@ -16,7 +16,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/tables"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench"
 	"eddy/trace"
 	"eddy/workload/report"

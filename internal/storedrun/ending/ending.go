@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"eddy/internal/runfiles"
 	"eddy/internal/storedrun/jepsenstore"
+	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/text/crash"
 	"eddy/internal/text/textfile"
 	"eddy/workload/report"

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"eddy/internal/runfiles"
+	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/text/jepsenlog"
 	"eddy/workload/checker"
 	"eddy/workload/history"

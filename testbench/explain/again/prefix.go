@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/elide"
 	"eddy/internal/text/redact"
 	"eddy/testbench"

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"eddy/internal/alike"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/workload/report"

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/histogram"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 )

@@ -12,7 +12,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/histogram"
 	"eddy/internal/alike"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"

@@ -3,7 +3,7 @@ package overview
 import (
 	"testing"
 
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/trace/tracetest"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/internal/spread"
 )
 

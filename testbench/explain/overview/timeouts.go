@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strconv"
 
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/trace"
 )
 

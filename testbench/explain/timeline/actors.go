@@ -11,7 +11,7 @@ import (
 	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/carriers"
 	"eddy/internal/lazy"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/shell"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"

@@ -9,7 +9,7 @@ import (
 
 	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/faults"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/internal/spread"
 	"eddy/trace"
 	"eddy/workload/report"

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"eddy/internal/faults"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/spread"
 	"eddy/trace"

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/exits"
 	"eddy/internal/faults"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/exits"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
 	"eddy/testbench/explain/internal/claim"

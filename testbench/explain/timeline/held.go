@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"eddy/internal/faults"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/trace"
 	"eddy/workload/report"
 )

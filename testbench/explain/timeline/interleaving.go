@@ -5,7 +5,7 @@ import (
 	"cmp"
 	"slices"
 
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/elide"
 	"eddy/workload/report"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"eddy/internal/faults"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
 	"eddy/trace"
 	"eddy/workload/report"

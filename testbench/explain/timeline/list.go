@@ -16,7 +16,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/faults"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/elide"
 	"eddy/internal/text/logline"
 	"eddy/testbench/cluster/nemesis"

@@ -8,7 +8,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/faults"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/trace"
 	"eddy/workload/report"
 )

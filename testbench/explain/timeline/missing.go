@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/exits"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/exits"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/report"

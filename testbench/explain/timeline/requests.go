@@ -10,7 +10,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/faults"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
 	"eddy/trace"
 	"eddy/workload/report"

@@ -8,7 +8,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/actorpath"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/stores"

@@ -9,7 +9,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/faults"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/elide"
 	"eddy/trace"
 	"eddy/workload/report"

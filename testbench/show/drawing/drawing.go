@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/cluster/service"
 	"eddy/testbench/show/drawing/internal/series"
 	"eddy/testbench/show/picture"

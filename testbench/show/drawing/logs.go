@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"

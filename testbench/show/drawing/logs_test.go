@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/show/internal/loglist"
 	"eddy/trace"
 	"eddy/workload/report"

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/textfile"
 	"eddy/testbench/explain"
 	"eddy/testbench/show/picture"

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"eddy/internal/faults"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/logline"
 	"eddy/testbench/show/drawing/internal/series"
 	"eddy/testbench/show/internal/chart"

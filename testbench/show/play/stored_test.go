@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/logline"
 	"eddy/testbench"
 	"eddy/trace"

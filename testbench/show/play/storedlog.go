@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/logline"
 	"eddy/trace"
 )

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/exits"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/exits"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/crash"
 	"eddy/testbench/explain/internal/payload"
 	"eddy/trace"

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"eddy/internal/lazy"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench"
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"

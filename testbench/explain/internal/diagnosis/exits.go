@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/exits"
+	"eddy/internal/storedrun/exits"
 	"eddy/trace"
 	"eddy/workload/report"
 )

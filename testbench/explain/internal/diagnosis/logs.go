@@ -3,7 +3,7 @@ package diagnosis
 import (
 	"slices"
 
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/logs"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/exits"
+	"eddy/internal/storedrun/exits"
 	"eddy/internal/text/crash"
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"

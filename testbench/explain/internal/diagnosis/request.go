@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/overload"
 	"eddy/trace"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"eddy/internal/faults"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 )
 
 // Arrival is a moment at which a node learned a value. A node that has lost its memory learns the value again.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/imbalance"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/show/internal/chart"
 	"eddy/trace"
 )

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/show/internal/chart"
 	"eddy/trace"
 	"eddy/workload/history"

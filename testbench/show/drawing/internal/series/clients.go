@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/show/internal/chart"
 	"eddy/workload/history"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/show/internal/chart"
 	"eddy/workload/report"
 )

@@ -48,7 +48,7 @@ import (
 	"eddy/actor"
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/faults"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/show/internal/chart"
 	"eddy/trace"

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"eddy/internal/faults"
-	"eddy/internal/model"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/show/internal/chart"
 	"eddy/trace"
 	"eddy/workload/history"

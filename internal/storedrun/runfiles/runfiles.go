@@ -9,7 +9,7 @@ import (
 	"io/fs"
 	"path/filepath"
 
-	"eddy/internal/exits"
+	"eddy/internal/storedrun/exits"
 	"eddy/internal/text/textfile"
 	"eddy/workload/checker"
 	"eddy/workload/history"

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/exits"
 	"eddy/internal/faults"
+	"eddy/internal/storedrun/exits"
 	"eddy/internal/text/jsontext"
 	"eddy/trace"
 )

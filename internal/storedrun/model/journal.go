@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/exits"
+	"eddy/internal/storedrun/exits"
 	"eddy/internal/text/jsontext"
 	"eddy/trace"
 )

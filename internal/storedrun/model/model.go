@@ -55,9 +55,9 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/exits"
 	"eddy/internal/faults"
-	"eddy/internal/runfiles"
+	"eddy/internal/storedrun/exits"
+	"eddy/internal/storedrun/runfiles"
 	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/checker"
