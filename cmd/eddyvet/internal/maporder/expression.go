@@ -23,37 +23,37 @@ func (w *walker) source(pos token.Pos) taint {
 	return taint{origin: pos}
 }
 
-// place returns the zero place if e does not start at a variable.
-func (w *walker) place(e ast.Expr) place {
+// location returns the zero location if e does not start at a variable.
+func (w *walker) location(e ast.Expr) location {
 	switch e := ast.Unparen(e).(type) {
 	case *ast.Ident:
 		v, _ := w.pass.TypesInfo.ObjectOf(e).(*types.Var)
-		return place{variable: v}
+		return location{variable: v}
 	case *ast.SelectorExpr:
 		if field, ok := w.pass.TypesInfo.ObjectOf(e.Sel).(*types.Var); ok && field.IsField() {
-			return place{w.place(e.X).variable, field.Origin()}
+			return location{w.location(e.X).variable, field.Origin()}
 		}
 	case *ast.IndexExpr:
-		return w.place(e.X)
+		return w.location(e.X)
 	case *ast.SliceExpr:
-		return w.place(e.X)
+		return w.location(e.X)
 	case *ast.StarExpr:
-		return w.place(e.X)
+		return w.location(e.X)
 	case *ast.UnaryExpr:
-		return w.place(e.X)
+		return w.location(e.X)
 	case *ast.CallExpr:
 		if w.pass.TypesInfo.Types[e.Fun].IsType() || w.calleeName(e) == "sort.Reverse" {
-			return w.place(e.Args[0])
+			return w.location(e.Args[0])
 		}
 	}
-	return place{}
+	return location{}
 }
 
 // eval returns the taint of an expression, and interprets the calls in it.
 func (w *walker) eval(e ast.Expr) (t taint) {
 	switch e := ast.Unparen(e).(type) {
 	case *ast.Ident:
-		return w.variable(w.place(e).variable)
+		return w.variable(w.location(e).variable)
 	case *ast.SelectorExpr:
 		return w.field(e)
 	case *ast.CompositeLit:
@@ -104,14 +104,14 @@ func (w *walker) variable(v *types.Var) (t taint) {
 
 // field returns the taint of a selector expression.
 func (w *walker) field(e *ast.SelectorExpr) taint {
-	p := w.place(e)
+	p := w.location(e)
 	if t, assigned := w.taints[p]; assigned || p.field == nil {
 		return t
 	}
 	if w.final && !w.sorted[p.field] && slices.Contains(w.params, p.variable) {
 		return w.fields[p.field]
 	}
-	if whole := w.taints[place{variable: p.variable}]; whole.chosen {
+	if whole := w.taints[location{variable: p.variable}]; whole.chosen {
 		return whole
 	}
 	return taint{}
@@ -185,7 +185,7 @@ func (w *walker) call(call *ast.CallExpr) taint {
 	case name == "append" || strings.HasPrefix(name, "strconv.Append") || strings.HasPrefix(name, "fmt.Append"):
 		return all.union(w.accumulated(args[0], args[1:]...))
 	case slices.Contains(appends, name):
-		if p := w.place(args[0]); p.variable != nil {
+		if p := w.location(args[0]); p.variable != nil {
 			w.taints[p] = all.union(w.accumulated(args[0], args[1:]...))
 		}
 	case isSort(name):
@@ -200,8 +200,8 @@ func (w *walker) call(call *ast.CallExpr) taint {
 		w.emits([]string{api.Short(name)}, call.Pos())
 	case strings.HasPrefix(name, "math/rand/v2.Rand."):
 		w.emits([]string{api.Short(name)}, call.Pos())
-	case w.locals[w.place(call.Fun).variable] != nil:
-		s := w.locals[w.place(call.Fun).variable]
+	case w.locals[w.location(call.Fun).variable] != nil:
+		s := w.locals[w.location(call.Fun).variable]
 		w.emits(s.Emits, call.Pos())
 		return taint{origin: s.origin}
 	default:
@@ -212,7 +212,7 @@ func (w *walker) call(call *ast.CallExpr) taint {
 
 // resultOf returns the taint of the results of the function or method that e names.
 func (w *walker) resultOf(e ast.Expr) taint {
-	s := cmp.Or(w.locals[w.place(e).variable], w.summaryOf(w.callee(&ast.CallExpr{Fun: e})))
+	s := cmp.Or(w.locals[w.location(e).variable], w.summaryOf(w.callee(&ast.CallExpr{Fun: e})))
 	if s == nil || !s.Unordered {
 		return taint{}
 	}
@@ -257,7 +257,7 @@ func (w *walker) apply(call *ast.CallExpr, args []ast.Expr, taints []taint) (res
 
 // sort records that a list with taint t is sorted in place.
 func (w *walker) sort(list ast.Expr, t taint) {
-	p := w.place(list)
+	p := w.location(list)
 	if p.field != nil {
 		w.sorted[p.field] = true
 	}

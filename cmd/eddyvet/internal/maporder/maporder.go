@@ -39,7 +39,7 @@ type summary struct {
 	Returned  []int    // the parameters whose order reaches a result
 	Sorted    []int    // the parameters that it sorts in place
 
-	origin token.Pos // the place in this package that determines the result's order
+	origin token.Pos // the position in this package that determines the result's order
 }
 
 func (*summary) AFact() {}
@@ -117,13 +117,13 @@ func (c *checker) summaryOf(f *types.Func) *summary {
 // parameters that the function leaves in the order of a map.
 func (c *checker) interpret(f *types.Func, s *summary) {
 	_, name, _ := strings.Cut(api.Short(api.Name(f)), ".")
-	w := &walker{checker: c, name: name, summary: s, taints: map[place]taint{}, locals: map[*types.Var]*summary{}}
+	w := &walker{checker: c, name: name, summary: s, taints: map[location]taint{}, locals: map[*types.Var]*summary{}}
 	if f.Signature().Recv() != nil {
 		w.params = append(w.params, f.Signature().Recv())
 	}
 	w.params = slices.AppendSeq(w.params, f.Signature().Params().Variables())
 	for i, param := range w.params {
-		w.taints[place{variable: param}] = taint{params: []int{i}}
+		w.taints[location{variable: param}] = taint{params: []int{i}}
 	}
 
 	w.function(c.decls[f].Type, c.decls[f].Body)

@@ -22,8 +22,8 @@ func (t taint) union(other taint) taint {
 	return taint{cmp.Or(t.origin, other.origin), slices.Compact(params), t.chosen || other.chosen}
 }
 
-// A place is a variable, or the last field of an expression that starts at the variable.
-type place struct{ variable, field *types.Var }
+// A location is a variable, or the last field of an expression that starts at the variable.
+type location struct{ variable, field *types.Var }
 
 // walker follows taints through one function, in source order.
 type walker struct {
@@ -31,7 +31,7 @@ type walker struct {
 	name    string
 	summary *summary
 	params  []*types.Var
-	taints  map[place]taint
+	taints  map[location]taint
 	locals  map[*types.Var]*summary // summaries of the function literals that variables hold
 	results []*types.Var            // named results
 	loop    *loop                   // the innermost enclosing loop whose order is tainted
@@ -51,7 +51,7 @@ func (w *walker) function(t *ast.FuncType, body *ast.BlockStmt) {
 	if t.Results != nil {
 		for _, field := range t.Results.List {
 			for _, name := range field.Names {
-				w.results = append(w.results, w.place(name).variable)
+				w.results = append(w.results, w.location(name).variable)
 			}
 		}
 	}
@@ -91,7 +91,7 @@ func (w *walker) returns(n *ast.ReturnStmt) {
 	}
 	if n.Results == nil {
 		for _, result := range w.results {
-			t = t.union(w.taints[place{variable: result}])
+			t = t.union(w.taints[location{variable: result}])
 		}
 	}
 
@@ -105,7 +105,7 @@ func (w *walker) assignment(left []ast.Expr, op token.Token, right []ast.Expr) {
 	taints := make([]taint, len(left))
 	for i, e := range right {
 		if literal, ok := e.(*ast.FuncLit); ok {
-			w.locals[w.place(left[i]).variable] = w.literal(literal)
+			w.locals[w.location(left[i]).variable] = w.literal(literal)
 		} else {
 			taints[i] = w.eval(e)
 		}
@@ -119,7 +119,7 @@ func (w *walker) assignment(left []ast.Expr, op token.Token, right []ast.Expr) {
 
 // assign interprets the assignment to e of a value with taint t.
 func (w *walker) assign(e ast.Expr, op token.Token, value ast.Expr, t taint) {
-	p := w.place(e)
+	p := w.location(e)
 	target, indexed := e.(*ast.IndexExpr)
 
 	switch {
@@ -133,7 +133,7 @@ func (w *walker) assign(e ast.Expr, op token.Token, value ast.Expr, t taint) {
 		w.taints[p] = w.eval(target.X).union(t)
 	default:
 		if p.field == nil {
-			maps.DeleteFunc(w.taints, func(q place, _ taint) bool { return q.variable == p.variable })
+			maps.DeleteFunc(w.taints, func(q location, _ taint) bool { return q.variable == p.variable })
 		}
 		w.taints[p] = t
 	}
@@ -204,9 +204,9 @@ func (w *walker) selectsOneEntry(n *ast.IfStmt) bool {
 }
 
 // sortsIn reports whether a block sorts p. A condition around a sort usually skips lists that are too short for it.
-func (w *walker) sortsIn(block *ast.BlockStmt, p place) bool {
+func (w *walker) sortsIn(block *ast.BlockStmt, p location) bool {
 	for n := range ast.Preorder(block) {
-		if call, ok := n.(*ast.CallExpr); ok && isSort(w.calleeName(call)) && w.place(call.Args[0]) == p {
+		if call, ok := n.(*ast.CallExpr); ok && isSort(w.calleeName(call)) && w.location(call.Args[0]) == p {
 			return true
 		}
 	}
@@ -223,8 +223,8 @@ func (w *walker) comparesKey(condition ast.Expr, op token.Token) bool {
 	if e.Op == token.LAND && op == token.EQL {
 		return w.comparesKey(e.X, op) || w.comparesKey(e.Y, op)
 	}
-	key := w.place(w.loop.stmt.Key)
-	return e.Op == op && key.variable != nil && (w.place(e.X) == key || w.place(e.Y) == key)
+	key := w.location(w.loop.stmt.Key)
+	return e.Op == op && key.variable != nil && (w.location(e.X) == key || w.location(e.Y) == key)
 }
 
 // isArbitrary reports whether many entries of the current loop satisfy a condition: it excludes one key, or it does
@@ -286,9 +286,9 @@ func (w *walker) classify(n *ast.RangeStmt) {
 	w.loop.picks = picks && !w.loop.unique
 	if w.loop.picks {
 		for _, e := range []ast.Expr{n.Key, n.Value} {
-			w.taints[w.place(e)] = taint{origin: w.loop.origin, chosen: true}
+			w.taints[w.location(e)] = taint{origin: w.loop.origin, chosen: true}
 		}
-		delete(w.taints, place{})
+		delete(w.taints, location{})
 	}
 }
 
