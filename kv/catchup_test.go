@@ -152,7 +152,7 @@ func (s catchUp) run(t *testing.T, seed uint64, r *rand.Rand) time.Duration {
 			c.Simulator.At(c.Simulator.Elapsed(), func() { c.Kill(failing) })
 		}
 	}
-	c.answer = func(_ int64, a reply) { hasServed = hasServed || len(a.Value) >= s.storeBytes/keys }
+	c.onReply = func(_ int64, a reply) { hasServed = hasServed || len(a.Value) >= s.storeBytes/keys }
 	for !hasServed && c.Simulator.Elapsed()-start <= s.bound() {
 		c.ask(c.Others(follower)[0], write(`"steady"`, text(s.writeBytes)))
 		c.ask(follower, read(fmt.Sprint(keys-1)))

@@ -21,14 +21,14 @@ import (
 // cluster runs the replicas n1, n2 and so on with simulated disks, and tracks the leader.
 type cluster struct {
 	*nodetest.Cluster
-	t      *testing.T
-	config Config
-	cut    map[string]bool                       // links that are cut, such as "n1 n2"; one entry per direction
-	drop   func(from string, m *pb.Message) bool // selects Raft messages to drop; may be nil
-	leads  string                                // sender of the last append or heartbeat
-	term   uint64                                // term of that message
-	asked  int64
-	answer func(id int64, s reply) // called for each reply to a client
+	t       *testing.T
+	config  Config
+	cut     map[string]bool                       // links that are cut, such as "n1 n2"; one entry per direction
+	drop    func(from string, m *pb.Message) bool // selects Raft messages to drop; may be nil
+	leads   string                                // sender of the last append or heartbeat
+	term    uint64                                // term of that message
+	asked   int64
+	onReply func(id int64, s reply) // called for each reply to a client
 }
 
 // reply is the body of a reply to a client.
@@ -50,8 +50,8 @@ func newCluster(t *testing.T, seed uint64, size int, config Config) *cluster {
 	c.Cut = func(src, dest string) bool { return c.cut[src+" "+dest] }
 	c.Route = c.inspect
 	c.OnReply = func(id int64, m *nodetest.Message) {
-		if c.answer != nil {
-			c.answer(id, c.replyOf(m))
+		if c.onReply != nil {
+			c.onReply(id, c.replyOf(m))
 		}
 	}
 	c.StartAll()
@@ -186,7 +186,7 @@ func TestLostForwardIsRepeatedAndAppliedOnce(t *testing.T) {
 	drops, until := 0, c.Simulator.Elapsed()+400*time.Millisecond
 	// The leader accepts the proposal, but the follower does not learn that until it has proposed it again.
 	c.drop = func(from string, m *pb.Message) bool {
-		drop := from == c.leads && c.Simulator.Elapsed() < until && raftid.Place(m.GetTo()) == slices.Index(c.IDs, follower)
+		drop := from == c.leads && c.Simulator.Elapsed() < until && raftid.NodeIndex(m.GetTo()) == slices.Index(c.IDs, follower)
 		if drop {
 			drops++
 		}

@@ -65,7 +65,7 @@ func (s *compaction) isLarge() bool {
 	return s.bytes+s.since > limits.RaftLargeBytes.Get() && s.config.statefulMachine() == nil
 }
 
-// compact takes a snapshot if one is due. Large stores are left to compactBeside.
+// compact takes a snapshot if one is due. Large stores are left to compactConcurrently.
 func (s *state) compact(log raftlog.Log) {
 	if !s.compaction.isDue(s.applied) || s.compaction.isLarge() {
 		return
@@ -143,9 +143,9 @@ func (s snapshotter) snapshot(last []byte, entries []*pb.Entry) []byte {
 	return store.Snapshot()
 }
 
-// snapshotPatience is the timeout for building a snapshot. It is long because the process may be paused in the
+// snapshotBuildTimeout limits the wait for the snapshotter. It is long because the process may be paused in the
 // meantime.
-const snapshotPatience = time.Hour
+const snapshotBuildTimeout = time.Hour
 
 type snapshotMade struct {
 	index uint64
@@ -154,8 +154,8 @@ type snapshotMade struct {
 	actor.Answer[[]byte]
 }
 
-// compactBeside asks the snapshotter to build a snapshot concurrently, if one is due and the store is large.
-func (r *replica) compactBeside(c *actor.Context[message]) {
+// compactConcurrently asks the snapshotter to build a snapshot concurrently, if one is due and the store is large.
+func (r *replica) compactConcurrently(c *actor.Context[message]) {
 	s := &r.state
 	if !s.compaction.isDue(s.applied) || !s.compaction.isLarge() {
 		return
@@ -175,7 +175,7 @@ func (r *replica) compactBeside(c *actor.Context[message]) {
 	must("read the in-memory log", err)
 	entries := raftlog.EntriesBetween(r.storage.Log, s.compaction.at, s.applied)
 	made := snapshotMade{index: s.applied, conf: s.members.Conf, bytes: s.compaction.since}
-	actor.Ask(c, r.snapshotter, snapshotPatience, func(done actor.Reply[[]byte]) snapshotOrder {
+	actor.Ask(c, r.snapshotter, snapshotBuildTimeout, func(done actor.Reply[[]byte]) snapshotOrder {
 		return snapshotOrder{last.GetData(), entries, done}
 	}, func(a actor.Answer[[]byte]) message {
 		made.Answer = a

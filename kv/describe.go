@@ -63,7 +63,7 @@ func (r *replica) logDecisions() {
 	d := r.decisions
 	var voters []int
 	for _, id := range r.members.Conf.GetVoters() {
-		voters = append(voters, raftid.Place(id))
+		voters = append(voters, raftid.NodeIndex(id))
 	}
 	slices.Sort(voters)
 	if len(voters) > 0 {
@@ -91,21 +91,21 @@ func (r *replica) logFollowers() {
 	phases := make(map[int]string) // by node, which may have an old and a new raft ID
 	if r.leader != nil {
 		r.raft.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
-			if place := raftid.Place(id); phases[place] == "" || p.IsLearner {
-				phases[place] = progressPhases[p.State]
+			if nodeIndex := raftid.NodeIndex(id); phases[nodeIndex] == "" || p.IsLearner {
+				phases[nodeIndex] = progressPhases[p.State]
 			}
 		})
 	}
 
-	for place, peer := range d.Nodes {
-		if phases[place] == "" {
+	for nodeIndex, peer := range d.Nodes {
+		if phases[nodeIndex] == "" {
 			d.Abandon(peer)
 			d.Unwatch(peer)
 			continue
 		}
 
-		d.CatchUp(peer, phases[place])
-		f := &r.leader.followers[place]
+		d.CatchUp(peer, phases[nodeIndex])
+		f := &r.leader.followers[nodeIndex]
 		if f.owesReply && r.ticks-f.owedSince >= r.config.Election {
 			d.Suspect(peer, true)
 		}

@@ -27,7 +27,7 @@ func untilNextWrite(t *testing.T, seed uint64, config Config) time.Duration {
 	c.Kill(killed)
 	at, next := c.Simulator.Elapsed(), time.Duration(0)
 	c.Simulator.Run(2 * nodetest.HopUsual) // deliver the messages that the leader sent before it was killed
-	c.answer = func(_ int64, s reply) {
+	c.onReply = func(_ int64, s reply) {
 		if s.Type == "write_ok" && next == 0 {
 			next = c.Simulator.Elapsed() - at
 		}

@@ -25,7 +25,7 @@ func TestRefusalKeepsTheCodeOfItsError(t *testing.T) {
 		node.Errorf(maelstrom.NotSupported, "why"): maelstrom.NotSupported,
 		errors.New("why"):                          maelstrom.MalformedRequest,
 	} {
-		if got := kvstore.Refused(err); !got.Failed || got.Code != want || got.Text != "why" {
+		if got := kvstore.Rejected(err); !got.Failed || got.Code != want || got.Text != "why" {
 			t.Errorf("%v: got %+v, want error %d", err, got, want)
 		}
 	}

@@ -15,7 +15,7 @@ import (
 func proposeAt(times ...time.Duration) *requests {
 	q := newRequests(1, 1, "")
 	for _, now := range times {
-		q.add(&request{deadline: time.Minute, answer: func(kvstore.Result) {}})
+		q.add(&request{deadline: time.Minute, reply: func(kvstore.Result) {}})
 		q.tick(now, time.Hour, 1, 1)
 		q.proposed(q.take(1), 1)
 	}
@@ -59,7 +59,7 @@ func TestRequestsThatWouldMissTheirDeadlineAreNotProposed(t *testing.T) {
 
 func TestLagOutlastsARequestButNotAnIdlePeriod(t *testing.T) {
 	q := proposeAt(0)
-	q.add(&request{deadline: time.Hour, answer: func(kvstore.Result) {}})
+	q.add(&request{deadline: time.Hour, reply: func(kvstore.Result) {}})
 	q.expire(time.Minute, "")
 	if q.tick(time.Minute, time.Hour, 1, 1); q.lag() != time.Minute {
 		t.Errorf("while a request is pending, the lag is %v, want a minute", q.lag())

@@ -35,7 +35,7 @@ func TestRollingRestartBarelyPausesAcknowledgements(t *testing.T) {
 		c.must("n1", write("1", "1"))
 		acknowledgedAt, longest, down, loaded := c.Simulator.Elapsed(), time.Duration(0), "", true
 		var admitted []int64
-		c.answer = func(_ int64, r reply) {
+		c.onReply = func(_ int64, r reply) {
 			if now := c.Simulator.Elapsed(); r.Type == "write_ok" {
 				acknowledgedAt, longest = now, max(longest, now-acknowledgedAt)
 			}
@@ -147,7 +147,7 @@ func TestTransferEndsTheLease(t *testing.T) {
 	leader, successor := c.leads, ""
 	c.drop = func(_ string, m *pb.Message) bool {
 		if m.GetType() == pb.MsgTimeoutNow {
-			successor = c.IDs[raftid.Place(m.GetTo())]
+			successor = c.IDs[raftid.NodeIndex(m.GetTo())]
 		}
 		return false
 	}

@@ -29,15 +29,15 @@ type joiner interface {
 	advance(r *replica, c *actor.Context[message])
 
 	// stepBootstrap handles a peer's message of the bootstrap protocol.
-	stepBootstrap(r *replica, place int, m bootstrap.Body)
+	stepBootstrap(r *replica, nodeIndex int, m bootstrap.Body)
 	// screen handles queries and reports, and reports whether to process the rest of a peer's message.
-	screen(r *replica, c *actor.Context[message], place int, m exchange.Body) bool
+	screen(r *replica, c *actor.Context[message], nodeIndex int, m exchange.Body) bool
 	// verify reports whether the Raft library, whose status is given, may process m.
 	verify(r *replica, c *actor.Context[message], m *pb.Message, in exchange.Body, status raft.BasicStatus) bool
 	// misaddressed handles a Raft message for another raft ID of this node.
-	misaddressed(r *replica, c *actor.Context[message], place int, m *pb.Message)
+	misaddressed(r *replica, c *actor.Context[message], nodeIndex int, m *pb.Message)
 	// maySend reports whether Raft messages may be sent to a peer.
-	maySend(r *replica, c *actor.Context[message], place int) bool
+	maySend(r *replica, c *actor.Context[message], nodeIndex int) bool
 
 	// The remaining methods are described at their counterparts in [recovery.Machine].
 	mayCampaign(r *replica) bool
@@ -49,14 +49,14 @@ type joiner interface {
 }
 
 func (m bootstrapRequest) handle(r *replica, _ *actor.Context[message]) {
-	place, known := r.node.Place(m.From)
-	if !known || raftid.Place(m.Body.ID) != place {
+	nodeIndex, known := r.node.Place(m.From)
+	if !known || raftid.NodeIndex(m.Body.ID) != nodeIndex {
 		return
 	}
 	if m.Body.Kind == bootstrap.KindHello {
 		r.members.Join(m.Body.ID)
 	}
-	r.joiner.stepBootstrap(r, place, m.Body)
+	r.joiner.stepBootstrap(r, nodeIndex, m.Body)
 }
 
 func (r *replica) facts() recovery.Facts {
@@ -66,7 +66,7 @@ func (r *replica) facts() recovery.Facts {
 		Term:        r.term,
 		Lead:        r.lead,
 		Leads:       r.leader != nil,
-		Unavailable: r.departure != nil || r.storage.IsRefused(),
+		Unavailable: r.departure != nil || r.storage.IsStalled(),
 		Log:         r.storage.Log,
 		History:     r.storage.History,
 		Applied:     r.state.applied,
@@ -75,16 +75,16 @@ func (r *replica) facts() recovery.Facts {
 	}
 }
 
-// explain returns a function like answer that adds the state of the recovery to an error 11.
-func (r *replica) explain(answer func(kvstore.Result)) func(kvstore.Result) {
+// explain returns a function like reply that adds the state of the recovery to an error 11.
+func (r *replica) explain(reply func(kvstore.Result)) func(kvstore.Result) {
 	if r.hasLeader() {
-		return answer
+		return reply
 	}
 	return func(res kvstore.Result) {
 		if res.Failed && res.Code == maelstrom.TemporarilyUnavailable {
 			res.Text = because(res.Text, r.joiner.status(r))
 		}
-		answer(res)
+		reply(res)
 	}
 }
 
@@ -101,7 +101,7 @@ type memoryJoiner struct {
 const bootstrapElections = 10
 
 func (j *memoryJoiner) start(r *replica, _ *actor.Context[message], incarnation uint64) {
-	r.id = raftid.Random(raftid.Place(r.id), incarnation)
+	r.id = raftid.Random(raftid.NodeIndex(r.id), incarnation)
 	j.machine.Self = r.id
 	must("start Raft", r.startRaft())
 }
@@ -120,8 +120,8 @@ func (j *memoryJoiner) tick(r *replica, _ *actor.Context[message]) {
 	}
 }
 
-func (j *memoryJoiner) stepBootstrap(r *replica, place int, m bootstrap.Body) {
-	j.machine.Step(place, m)
+func (j *memoryJoiner) stepBootstrap(r *replica, nodeIndex int, m bootstrap.Body) {
+	j.machine.Step(nodeIndex, m)
 	j.flush(r)
 }
 
@@ -139,7 +139,7 @@ func (j *memoryJoiner) flush(r *replica) {
 
 	j.begun = true
 	j.trouble = ""
-	wasReplaced := !slices.Contains(members, r.id) && len(raftid.At(members, raftid.Place(r.id))) > 0
+	wasReplaced := !slices.Contains(members, r.id) && len(raftid.At(members, raftid.NodeIndex(r.id))) > 0
 	if wasReplaced {
 		r.node.Log().Warn(fmt.Sprintf("%s was killed and has no disk, so its votes, its log and its store are gone. "+
 			"It will rejoin the cluster as a learner and become a voter once it has caught up", r.node.ID()))
@@ -151,25 +151,25 @@ func (j *memoryJoiner) flush(r *replica) {
 	r.election.reset(0)
 }
 
-func (j *memoryJoiner) screen(r *replica, _ *actor.Context[message], place int, m exchange.Body) bool {
+func (j *memoryJoiner) screen(r *replica, _ *actor.Context[message], nodeIndex int, m exchange.Body) bool {
 	peerHasJournal := m.Report != nil && m.Report.Starts > 0 // only a journal counts starts
 	if !j.begun && j.trouble == "" && peerHasJournal {
 		j.trouble = fmt.Sprintf("%s runs without --data, so it cannot join through %s, which has a journal: "+
-			"restart %[1]s with --data", r.node.ID(), r.node.IDs()[place])
+			"restart %[1]s with --data", r.node.ID(), r.node.IDs()[nodeIndex])
 		r.node.Log().Error(j.trouble)
 	}
 
 	if !j.begun {
 		return false
 	}
-	if m.Report != nil && r.notePresence(place, m.Report) {
+	if m.Report != nil && r.notePresence(nodeIndex, m.Report) {
 		return false
 	}
 
 	if m.Query != nil {
 		p := r.facts().Report(m.Query)
 		p.Transient = r.departure != nil
-		r.node.Send(r.node.IDs()[place], exchange.Type, exchange.Body{Report: p})
+		r.node.Send(r.node.IDs()[nodeIndex], exchange.Type, exchange.Body{Report: p})
 	}
 	return m.Query == nil
 }
@@ -199,7 +199,7 @@ type diskJoiner struct {
 func (j *diskJoiner) start(r *replica, c *actor.Context[message], incarnation uint64) {
 	j.machine = recovery.New(j.config, r.storage.Starts, c.Rand())
 	if j.config.Blank {
-		r.id = raftid.Random(raftid.Place(r.id), incarnation)
+		r.id = raftid.Random(raftid.NodeIndex(r.id), incarnation)
 	}
 }
 
@@ -224,20 +224,20 @@ func (j *diskJoiner) advance(r *replica, c *actor.Context[message]) {
 	}
 	j.perform(r, c, j.machine.AdvanceJoining(r.facts()))
 
-	for place := range j.config.Nodes {
-		if m := j.machine.Release(place); m != nil {
-			r.receive(c, place, *m)
+	for nodeIndex := range j.config.Nodes {
+		if m := j.machine.Release(nodeIndex); m != nil {
+			r.receive(c, nodeIndex, *m)
 		}
 	}
 }
 
 func (*diskJoiner) stepBootstrap(*replica, int, bootstrap.Body) {}
 
-func (j *diskJoiner) screen(r *replica, c *actor.Context[message], place int, m exchange.Body) bool {
-	if m.Report != nil && r.notePresence(place, m.Report) {
+func (j *diskJoiner) screen(r *replica, c *actor.Context[message], nodeIndex int, m exchange.Body) bool {
+	if m.Report != nil && r.notePresence(nodeIndex, m.Report) {
 		return false
 	}
-	proceed, actions := j.machine.Screen(r.facts(), place, m)
+	proceed, actions := j.machine.Screen(r.facts(), nodeIndex, m)
 	j.perform(r, c, actions)
 	return proceed
 }
@@ -250,12 +250,12 @@ func (j *diskJoiner) verify(
 	return valid
 }
 
-func (j *diskJoiner) misaddressed(r *replica, c *actor.Context[message], place int, m *pb.Message) {
-	j.perform(r, c, j.machine.Misaddressed(r.facts(), place, m))
+func (j *diskJoiner) misaddressed(r *replica, c *actor.Context[message], nodeIndex int, m *pb.Message) {
+	j.perform(r, c, j.machine.Misaddressed(r.facts(), nodeIndex, m))
 }
 
-func (j *diskJoiner) maySend(r *replica, c *actor.Context[message], place int) bool {
-	allowed, actions := j.machine.MaySend(r.facts(), place)
+func (j *diskJoiner) maySend(r *replica, c *actor.Context[message], nodeIndex int) bool {
+	allowed, actions := j.machine.MaySend(r.facts(), nodeIndex)
 	j.perform(r, c, actions)
 	return allowed
 }

@@ -69,23 +69,24 @@ func TestReadIndexRequestStandsForAHeartbeatReplyOnlyWhileThereIsNoOther(t *test
 func TestIdleLeaderAsksAMajorityFirstAndTheOthersWhenItDoesNotReply(t *testing.T) {
 	config := Config{}.filled()
 	l, out, peers := newLeader(config, 5, 0), newOutbox(5, 1), []int{1, 2, 3, 4}
-	for _, place := range peers { // the last message to n5 is the oldest, so its next one is due first
-		l.send(place, 10-place, false)
-		l.followers[place].silence.announced = 30
+	for _, nodeIndex := range peers { // the last message to n5 is the oldest, so its next one is due first
+		l.send(nodeIndex, 10-nodeIndex, false)
+		l.followers[nodeIndex].silence.announced = 30
 	}
 	l.followers[3].requested = true
 	entry := func() {
-		for _, place := range peers {
+		for _, nodeIndex := range peers {
 			out.add(&pb.Message{
-				Type: pb.MsgApp.Enum(), To: proto.Uint64(raftid.New(place, 0)), Entries: []*pb.Entry{{}},
-			}, l.followers[place].silence.due())
+				Type: pb.MsgApp.Enum(), To: proto.Uint64(raftid.New(nodeIndex, 0)), Entries: []*pb.Entry{{}},
+			}, l.followers[nodeIndex].silence.due())
 		}
 	}
 	var story []string
 	tick := func(now int) {
 		l.expedite(now, true, peers, 2, &out)
-		out.flush(now, func(int, peerQueue) exchange.Body { return exchange.Body{} }, func(place int, _ exchange.Body) {
-			story = append(story, fmt.Sprintf("%d:n%d", now, place+1))
+		header := func(int, peerQueue) exchange.Body { return exchange.Body{} }
+		out.flush(now, header, func(nodeIndex int, _ exchange.Body) {
+			story = append(story, fmt.Sprintf("%d:n%d", now, nodeIndex+1))
 		})
 	}
 	entry()

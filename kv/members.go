@@ -18,37 +18,37 @@ import (
 
 // memberChange is a configuration change that a client requested.
 type memberChange struct {
-	place int
+	place int // index of the node
 	add   bool
 	call  *rollCall // nil for an addition; see removal
 }
 
 func (r *replica) changeMembers(c *actor.Context[message], m node.Request[memberBody, node.None], add bool) {
-	place, known := r.node.Place(m.Body.Node)
+	nodeIndex, known := r.node.Place(m.Body.Node)
 	if !known {
 		m.Fail(node.Errorf(maelstrom.MalformedRequest,
 			"node %q is unknown: expected one of the %d nodes listed in init", m.Body.Node, len(r.node.IDs())))
 		return
 	}
-	_, heard := r.members.Latest[place]
+	_, heard := r.members.Latest[nodeIndex]
 	if add && !r.storage.HasDisk() && !heard {
 		m.Fail(node.Errorf(maelstrom.TemporarilyUnavailable,
 			"this node has received no message from %s since it started", m.Body.Node))
 		return
 	}
 
-	answer := r.explain(replyTo(m, noFields))
-	change := &memberChange{place: place, add: add}
+	reply := r.explain(replyTo(m, noFields))
+	change := &memberChange{place: nodeIndex, add: add}
 	if add {
 		waitUntil := min(m.Deadline(), c.Elapsed()+promotionElections*r.config.electionTimeout())
-		a := addition{place, answer, waitUntil}
-		answer = func(res kvstore.Result) { r.additions.applied(a, res) }
+		a := addition{nodeIndex, reply, waitUntil}
+		reply = func(res kvstore.Result) { r.additions.applied(a, res) }
 	} else {
 		change.call = r.newRollCall(c.Rand())
 	}
 
 	r.expireAt(c, m.Deadline())
-	r.requests.add(&request{change: change, answer: answer, deadline: m.Deadline()})
+	r.requests.add(&request{change: change, reply: reply, deadline: m.Deadline()})
 }
 
 // additions holds the add_member requests whose node has become a learner. A reply waits briefly for the node to become
@@ -57,8 +57,8 @@ func (r *replica) changeMembers(c *actor.Context[message], m node.Request[member
 type additions []addition
 
 type addition struct {
-	place    int
-	answer   func(kvstore.Result)
+	place    int // index of the node
+	reply    func(kvstore.Result)
 	deadline time.Duration // time since the node's start at which the reply stops waiting
 }
 
@@ -68,7 +68,7 @@ const promotionElections = 3
 // applied handles the result of the configuration change that a has requested.
 func (all *additions) applied(a addition, res kvstore.Result) {
 	if res.Failed || len(*all) >= limits.RaftRequests.Get() {
-		a.answer(res)
+		a.reply(res)
 		return
 	}
 	*all = append(*all, a)
@@ -78,7 +78,7 @@ func (a addition) Deadline() time.Duration { return a.deadline }
 
 // expire replies to the requests that are due, and returns the next deadline.
 func (all *additions) expire(due time.Duration) time.Duration {
-	return deadline.Expire((*[]addition)(all), due, func(a addition) { a.answer(kvstore.Result{}) })
+	return deadline.Expire((*[]addition)(all), due, func(a addition) { a.reply(kvstore.Result{}) })
 }
 
 // tick replies to the requests that need not wait any longer.
@@ -86,7 +86,7 @@ func (all *additions) tick(now time.Duration, members *membership.State) {
 	*all = slices.DeleteFunc(*all, func(a addition) bool {
 		done := now >= a.deadline || len(raftid.At(members.Conf.GetLearners(), a.place)) == 0
 		if done {
-			a.answer(kvstore.Result{})
+			a.reply(kvstore.Result{})
 		}
 		return done
 	})
@@ -118,8 +118,8 @@ func (r *replica) absentees(change *memberChange) (absent []int) {
 	for _, id := range voters {
 		selfAvailable := id == r.id && !r.facts().Unavailable
 		available := selfAvailable || change.call.isAvailable(id)
-		if !available && raftid.Place(id) != change.place {
-			absent = append(absent, raftid.Place(id))
+		if !available && raftid.NodeIndex(id) != change.place {
+			absent = append(absent, raftid.NodeIndex(id))
 		}
 	}
 

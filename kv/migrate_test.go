@@ -262,12 +262,12 @@ func TestDamagedDatabaseIsRefusedOrReadAsItWas(t *testing.T) {
 		t.Fatalf("%d records: %v", len(want), err)
 	}
 	dir := t.TempDir()
-	refused := 0
+	rejected := 0
 	check := func(what string, damaged []byte) {
 		got, err := raftlog.ReadDatabase(put(t, dir, "n0.db", damaged))
 		switch {
 		case err != nil:
-			refused++
+			rejected++
 		case len(got) > 0 && !bytes.Equal(bytes.Join(got, nil), bytes.Join(want, nil)):
 			t.Errorf("%s: %d records, which are not those that were saved", what, len(got))
 		}
@@ -279,7 +279,7 @@ func TestDamagedDatabaseIsRefusedOrReadAsItWas(t *testing.T) {
 		check("a flipped bit", damaged)
 		check("a short file", whole[:rng.IntN(len(whole))])
 	}
-	if refused < 50 {
-		t.Errorf("%d damaged files were refused", refused)
+	if rejected < 50 {
+		t.Errorf("%d damaged files were refused", rejected)
 	}
 }

@@ -41,8 +41,8 @@ type (
 
 func (m readRequest) handle(r *replica, c *actor.Context[message]) {
 	cmd := kvstore.Command{Op: kvstore.OpRead, Key: string(m.Body.Key)}
-	answer := replyTo(m.Request, func(value wire.Raw) valueBody { return valueBody{value} })
-	r.submit(c, cmd, m.Deadline(), answer)
+	reply := replyTo(m.Request, func(value wire.Raw) valueBody { return valueBody{value} })
+	r.submit(c, cmd, m.Deadline(), reply)
 }
 
 func (m writeRequest) handle(r *replica, c *actor.Context[message]) {
@@ -58,8 +58,8 @@ func (m casRequest) handle(r *replica, c *actor.Context[message]) {
 
 func (m txnRequest) handle(r *replica, c *actor.Context[message]) {
 	cmd := kvstore.Command{Op: kvstore.OpTxn, To: m.Body.Txn}
-	answer := replyTo(m.Request, func(txn wire.Raw) txnReply { return txnReply{txn} })
-	r.submit(c, from(m.Request, m.Body.ID, cmd), m.Deadline(), answer)
+	reply := replyTo(m.Request, func(txn wire.Raw) txnReply { return txnReply{txn} })
+	r.submit(c, from(m.Request, m.Body.ID, cmd), m.Deadline(), reply)
 }
 
 func (m addMember) handle(r *replica, c *actor.Context[message]) { r.changeMembers(c, m.Request, true) }

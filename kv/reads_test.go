@@ -150,11 +150,11 @@ func TestVotesAfterALateReportWaitForTheLease(t *testing.T) {
 
 // readOnce runs one read against a leader that replies after roundTrip ticks, and returns the ticks at which the read
 // index was requested. The timeout is 20 ticks, and the read fails after 300.
-func readOnce(q *reads, start, roundTrip int) (requested []int, answer kvstore.Result) {
+func readOnce(q *reads, start, roundTrip int) (requested []int, result kvstore.Result) {
 	done, replies := false, map[int]string{}
 	q.add(pendingRead{
 		command: kvstore.Command{Op: kvstore.OpRead, Key: "1"}, deadline: q.duration(start + 300),
-		answer: func(r kvstore.Result) { done, answer = true, r },
+		reply: func(r kvstore.Result) { done, result = true, r },
 	})
 	s := kvstore.New()
 	s.Values["1"] = []byte("2")
@@ -167,7 +167,7 @@ func readOnce(q *reads, start, roundTrip int) (requested []int, answer kvstore.R
 			requested = append(requested, tick-start)
 		}
 	}
-	return requested, answer
+	return requested, result
 }
 
 func TestReadIndexRequestsBackOffAndFollowRoundTrips(t *testing.T) {
@@ -182,9 +182,9 @@ func TestReadIndexRequestsBackOffAndFollowRoundTrips(t *testing.T) {
 		{"a slow leader", 50, []int{0, 20, 60}, "2"},
 		{"a leader that is known to be slow", 50, []int{0}, "2"},
 	} {
-		requested, answer := readOnce(q, i*1000, c.roundTrip)
-		if !slices.Equal(requested, c.want) || string(answer.Value) != c.value {
-			t.Errorf("%s: requests at %v and the result %+v, want %v and the value %q", c.name, requested, answer, c.want, c.value)
+		requested, result := readOnce(q, i*1000, c.roundTrip)
+		if !slices.Equal(requested, c.want) || string(result.Value) != c.value {
+			t.Errorf("%s: requests at %v and the result %+v, want %v and the value %q", c.name, requested, result, c.want, c.value)
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 func TestPendingRequestsAreBoundedInBytesAndReleased(t *testing.T) {
 	q, value, rejected := newRequests(1, 1, ""), make([]byte, 1<<20), 0
 	for range 100 {
-		q.add(&request{command: kvstore.Command{To: value}, deadline: time.Second, answer: func(kvstore.Result) { rejected++ }})
+		q.add(&request{command: kvstore.Command{To: value}, deadline: time.Second, reply: func(kvstore.Result) { rejected++ }})
 	}
 	if want := 100 - requestBytesMax/len(value); rejected != want {
 		t.Errorf("%d requests are rejected, want %d", rejected, want)

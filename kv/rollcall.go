@@ -22,7 +22,7 @@ type rollCall struct {
 
 func (r *replica) newRollCall(random *rand.Rand) *rollCall {
 	return &rollCall{
-		nonce:   raftid.Random(raftid.Place(r.id), random.Uint64()),
+		nonce:   raftid.Random(raftid.NodeIndex(r.id), random.Uint64()),
 		reports: make([]*exchange.Report, len(r.node.IDs())),
 	}
 }
@@ -35,9 +35,9 @@ func (r *replica) callRoll(call *rollCall) {
 	}
 
 	call.askAt = r.ticks + r.config.Heartbeat
-	for place := range call.reports {
-		if place != raftid.Place(r.id) {
-			to := cmp.Or(r.members.Latest[place], raftid.New(place, 0))
+	for nodeIndex := range call.reports {
+		if nodeIndex != raftid.NodeIndex(r.id) {
+			to := cmp.Or(r.members.Latest[nodeIndex], raftid.New(nodeIndex, 0))
 			r.node.Send(r.nameOf(to), exchange.Type, r.facts().Query(exchange.Query{Nonce: call.nonce}, to))
 		}
 	}
@@ -57,16 +57,16 @@ func (r *replica) rollCallOf(nonce uint64) *rollCall {
 }
 
 // notePresence records a peer's report if it replies to a roll call, and reports whether it does.
-func (r *replica) notePresence(place int, p *exchange.Report) bool {
+func (r *replica) notePresence(nodeIndex int, p *exchange.Report) bool {
 	call := r.rollCallOf(p.Nonce)
 	if call == nil {
 		return false
 	}
 
 	p.Outline.Add(p.Commit) // earlier releases report only this position
-	call.reports[place] = nil
+	call.reports[nodeIndex] = nil
 	if p.Term > 0 && !r.facts().IsForeign(p.Outline, p.Sample) { // a replica that has withdrawn reports no term
-		call.reports[place] = p
+		call.reports[nodeIndex] = p
 		if !p.Transient {
 			call.heardAt = r.ticks
 		}

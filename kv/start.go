@@ -20,7 +20,7 @@ import (
 func (r *replica) begin(members []uint64) error {
 	r.members.Know(members)
 	if !slices.Contains(members, r.id) {
-		r.members.Excluded = len(raftid.At(members, raftid.Place(r.id))) == 0
+		r.members.Excluded = len(raftid.At(members, raftid.NodeIndex(r.id))) == 0
 		return nil
 	}
 	return r.storage.Found(&pb.ConfState{Voters: slices.Sorted(slices.Values(members))})

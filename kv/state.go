@@ -76,7 +76,7 @@ func (s *state) applyConfChange(
 	must(fmt.Sprintf("apply the configuration change in entry %d", e.GetIndex()), err)
 
 	for _, c := range change.GetChanges() {
-		s.members.ChangedAt[raftid.Place(c.GetNodeId())] = e.GetIndex()
+		s.members.ChangedAt[raftid.NodeIndex(c.GetNodeId())] = e.GetIndex()
 	}
 
 	var res kvstore.Result

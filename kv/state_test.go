@@ -19,8 +19,8 @@ func TestSnapshotFollowsSomeEntriesOrAChangeOfTheMembers(t *testing.T) {
 	members.Set(&pb.ConfState{Voters: []uint64{raftid.New(0, 0), raftid.New(1, 0)}})
 	s, log := state{config: config, store: kvstore.New(), members: members, compaction: compaction{config: config}}, Bug("").newLog()
 	write := kvstore.Command{Op: kvstore.OpWrite, Key: "1", To: []byte("1")}
-	remove := func(place int) *pb.ConfChangeV2 {
-		change := members.Change(place, false)
+	remove := func(nodeIndex int) *pb.ConfChangeV2 {
+		change := members.Change(nodeIndex, false)
 		change.Context = kvstore.Encode(kvstore.Command{})
 		return change
 	}

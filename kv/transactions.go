@@ -104,7 +104,7 @@ func (e execution) handle(r *replica, c *actor.Context[message]) {
 		if !res.Failed && !local {
 			r.currentAt = max(r.currentAt, arrived)
 		}
-		e.answer(res)
+		e.respond(res)
 	})
 }
 
@@ -114,7 +114,7 @@ func (r *replica) isFreshFor(cmd *kvstore.Command, now time.Duration) bool {
 	return m != nil && r.currentAt > 0 && now-r.currentAt < m.Staleness(cmd.To)
 }
 
-func (e execution) answer(r kvstore.Result) {
+func (e execution) respond(r kvstore.Result) {
 	if r.Failed {
 		e.reply.Fail(r.Err())
 		return

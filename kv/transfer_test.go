@@ -216,7 +216,7 @@ func TestLeaderKeepsItsEntriesUntilTheFollowerHasThem(t *testing.T) {
 		}
 	}
 	c.drop = func(_ string, m *pb.Message) bool {
-		isForAway := c.IDs[raftid.Place(m.GetTo())] == away
+		isForAway := c.IDs[raftid.NodeIndex(m.GetTo())] == away
 		return isForAway && m.GetType() == pb.MsgApp && c.Simulator.Elapsed() < lastChunkAt+300*time.Millisecond
 	}
 	for range 200 {

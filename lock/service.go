@@ -98,10 +98,10 @@ type (
 		text wire.Raw
 		err  error
 	}
-	// request is a client request. Its answer method replies with a successful outcome, or returns the error to send to
-	// the client.
+	// request is a client request. Its respond method replies with a successful outcome, or returns the error to send
+	// to the client.
 	request interface {
-		answer(outcome) error
+		respond(outcome) error
 		Fail(error)
 		Deadline() time.Duration
 	}
@@ -163,7 +163,7 @@ func (m acquireRequest) handle(l *locks, c *actor.Context[message]) {
 	l.execute(c, m, transactionOf(m.Request, m.Body.ID), cmd)
 }
 
-func (m acquireRequest) answer(o outcome) error {
+func (m acquireRequest) respond(o outcome) error {
 	if !o.Done {
 		return node.Errorf(maelstrom.PreconditionFailed, "lock %q is held: %s", m.Body.Lock, o.Held)
 	}
@@ -182,7 +182,7 @@ func (l *locks) executeToken(c *actor.Context[message], m tokenRequest, op opera
 	l.execute(c, m, transactionOf(m.Request, m.Body.ID), command{Op: op, Lock: m.Body.Lock, Token: m.Body.Token})
 }
 
-func (m tokenRequest) answer(o outcome) error {
+func (m tokenRequest) respond(o outcome) error {
 	if !o.Done {
 		return node.Errorf(maelstrom.PreconditionFailed,
 			"token %d does not hold lock %q: %s", m.Body.Token, m.Body.Lock, o.Held)
@@ -213,7 +213,7 @@ func (m done) handle(l *locks, c *actor.Context[message]) {
 		var o outcome
 		decode(m.text, &o)
 		l.note(c, m.lock, o)
-		m.err = m.answer(o)
+		m.err = m.respond(o)
 	}
 	if m.err != nil {
 		m.Fail(m.err)

@@ -22,11 +22,11 @@ import (
 )
 
 const (
-	receivedMax    = 1 << 16 // messages queued for a node; NATS drops any more
-	inputMax       = 1024    // lines queued for the node's standard input
-	inputBatch     = 64 << 10
-	requestsMax    = 1024 // requests queued for the key-value services
-	requestsAtOnce = 64
+	receivedMax      = 1 << 16 // messages queued for a node; NATS drops any more
+	inputMax         = 1024    // lines queued for the node's standard input
+	inputBatch       = 64 << 10
+	requestsMax      = 1024 // requests queued for the key-value services
+	storeConcurrency = 64
 
 	// Once outgoingBytesMax bytes are queued for NATS, the node's output waits. If the queue has not moved for
 	// stallTimeout, further messages are dropped instead.
@@ -322,14 +322,14 @@ func (b *bridge) receive(m *nats.Msg) {
 	body, header, err := parseBody(m.Data)
 	switch {
 	case err != nil:
-		b.refuse(m, maelstrom.MalformedRequest, err.Error())
+		b.reject(m, maelstrom.MalformedRequest, err.Error())
 	case fromNode && !slices.Contains(b.Nodes, sender):
-		b.refuse(m, maelstrom.MalformedRequest, fmt.Sprintf("%s is not a node of the cluster %s", sender, b.Cluster))
+		b.reject(m, maelstrom.MalformedRequest, fmt.Sprintf("%s is not a node of the cluster %s", sender, b.Cluster))
 	case fromNode:
 		b.stats.Received++
 		b.deliver(sender, body)
 	case header.Type == "init":
-		b.refuse(m, maelstrom.NotSupported, "clients cannot send init")
+		b.reject(m, maelstrom.NotSupported, "clients cannot send init")
 	default:
 		b.receiveRequest(m, body, header)
 	}
@@ -343,7 +343,7 @@ func (b *bridge) receivePart(m *nats.Msg, sender string) {
 	body, err := b.partial[sender].add(m)
 	switch {
 	case err != nil:
-		b.refuse(m, 0, err.Error())
+		b.reject(m, 0, err.Error())
 	case body != nil:
 		b.receive(&nats.Msg{Subject: m.Subject, Data: body})
 	}
@@ -353,7 +353,7 @@ func (b *bridge) receivePart(m *nats.Msg, sender string) {
 func (b *bridge) receiveRequest(m *nats.Msg, body []byte, header bodyHeader) {
 	if !isInbox(m.Reply) {
 		why := fmt.Sprintf("its reply subject is %q: expected a subject below %s or _INBOX", m.Reply, inboxPrefix)
-		b.refuse(&nats.Msg{Subject: m.Subject}, 0, why)
+		b.reject(&nats.Msg{Subject: m.Subject}, 0, why)
 		return
 	}
 	if b.stopping {
@@ -379,8 +379,8 @@ func isInbox(subject string) bool {
 	return hasPrefix && !strings.ContainsAny(subject, "*> ")
 }
 
-// refuse counts an invalid message and replies with an error.
-func (b *bridge) refuse(m *nats.Msg, code int, why string) {
+// reject counts an invalid message and replies with an error.
+func (b *bridge) reject(m *nats.Msg, code int, why string) {
 	b.stats.Refused++
 	text := fmt.Sprintf("Rejected a message to %s: %s. Further ones are counted but not logged.", m.Subject, why)
 	b.logOnce("refused", text)

@@ -160,6 +160,6 @@ func (c *Conn) checkPeers(ctx context.Context, n *Node, roundTrip time.Duration)
 func (b *bridge) checkHello(m *nats.Msg) {
 	var peer hello
 	if json.Unmarshal(m.Data, &peer) != nil || peer.Service != b.Service || !slices.Equal(peer.Nodes, b.Nodes) {
-		b.refuse(&nats.Msg{Subject: m.Subject}, 0, "its sender runs a different service or lists different nodes")
+		b.reject(&nats.Msg{Subject: m.Subject}, 0, "its sender runs a different service or lists different nodes")
 	}
 }

@@ -67,7 +67,7 @@ func (m *member) end() (NodeStats, error) {
 // hears waits until the node logs a message that contains want.
 func (m *member) hears(t *testing.T, want string) {
 	t.Helper()
-	for deadline := time.After(patience); ; {
+	for deadline := time.After(timeout); ; {
 		select {
 		case text := <-m.said:
 			if strings.Contains(text, want) {
@@ -124,7 +124,7 @@ func broadcast() node.Service {
 // eventually polls until the condition holds, or fails the test.
 func eventually(t *testing.T, what string, is func() bool) {
 	t.Helper()
-	for until := time.Now().Add(patience); !is(); time.Sleep(10 * time.Millisecond) {
+	for until := time.Now().Add(timeout); !is(); time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(until) {
 			t.Fatal("it is never so that " + what)
 		}
@@ -160,7 +160,7 @@ func TestAnyNATSClientSpeaksWithANode(t *testing.T) {
 		`{"type":"nonsense","msg_id":7}`:                    `{"type":"error","code":10,"text":"this node does not support messages of type \"nonsense\"","in_reply_to":7}`,
 		`{"type":"broadcast"}`:                              `{"type":"error","code":12,"text":"broadcast: field \"message\" is missing, expected a JSON value"}`,
 	} {
-		m := must(nc.Request("eddy.demo.n1", []byte(body), patience))(t)
+		m := must(nc.Request("eddy.demo.n1", []byte(body), timeout))(t)
 		if got := string(m.Data); got != want {
 			t.Errorf("%s: %s, want %s", body, got, want)
 		}
@@ -432,7 +432,7 @@ func TestOnlyOneOfTwoNodesWithTheSameIDStarts(t *testing.T) {
 	case err = <-rivals[1].ended:
 		rivals[1].ended <- err
 		survivor = rivals[0]
-	case <-time.After(patience):
+	case <-time.After(timeout):
 		t.Fatal("both run")
 	}
 	if err == nil || !strings.Contains(err.Error(), "another node n1 of the cluster demo started at the same time") && !strings.Contains(err.Error(), "is already running") {
@@ -511,7 +511,7 @@ func TestNothingAcknowledgedIsLostWhileTheServerRestarts(t *testing.T) {
 		}
 		within := 300 * time.Millisecond
 		if i < 40 { // the server is there
-			within = patience
+			within = timeout
 		}
 		attempt, cancel := context.WithTimeout(t.Context(), within)
 		if demo.Call(attempt, ids[i%3], map[string]any{"type": "broadcast", "message": i}, nil) == nil {

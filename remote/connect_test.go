@@ -41,7 +41,7 @@ func TestConnectionMovesFromASilentServerToAnother(t *testing.T) {
 	for name, message := range map[string][]byte{"short messages": nil, "blocked writes": make([]byte, 1<<20)} {
 		c := must(connectWith(Access{URL: silentServer(t, other.Addr())}, short))(t)
 		defer c.Close()
-		for deadline := time.Now().Add(patience); c.nc.ConnectedUrl() != url; time.Sleep(5 * time.Millisecond) {
+		for deadline := time.Now().Add(timeout); c.nc.ConnectedUrl() != url; time.Sleep(5 * time.Millisecond) {
 			_ = c.nc.Publish("eddy.test", message) // This fails while the server is silent.
 			if time.Now().After(deadline) {
 				t.Fatalf("%s: the connection stays with the silent server", name)

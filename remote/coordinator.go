@@ -77,7 +77,7 @@ type coordinator struct {
 	taken      map[int]int // number of results already accepted from each range that had an invalid one
 	inbox      string      // subject on which workers report their presence
 	workers    map[string]*seenWorker
-	logged     map[string]bool // workers whose refusal was logged; "" once the absence of workers was logged
+	logged     map[string]bool // workers whose rejection was logged; "" once the absence of workers was logged
 	status     SweepStatus
 	lastWorker time.Time
 }
@@ -276,7 +276,7 @@ func (r *coordinator) notify() {
 	_ = r.conn.nc.PublishRequest(noticeSubject(r.id), r.inbox, text)
 }
 
-// meet records a worker's reply. A refusal is logged once.
+// meet records a worker's reply. A rejection is logged once.
 func (r *coordinator) meet(text []byte) {
 	var p presence
 	if json.Unmarshal(text, &p) != nil || p.Name == "" || p.Cores < 0 {

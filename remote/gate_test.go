@@ -64,7 +64,7 @@ func joinAs(t *testing.T, url, fields string, nodes ...string) (*Conn, *member, 
 	c, requests := must(Connect(Access{URL: url}))(t), new(atomic.Int32)
 	t.Cleanup(c.Close)
 	if fields == oldFields {
-		c.waits.objection = patience // On a busy machine, the objection can take more than a second.
+		c.waits.objection = timeout // On a busy machine, the objection can take more than a second.
 	}
 	m := join(t, c, Node{Cluster: "demo", ID: nodes[0], Nodes: slices.Sorted(slices.Values(nodes)), Setup: [][]byte{[]byte(`{"type":"init"}`)},
 		Run: scripted(func(line string, say func(string)) {
@@ -101,7 +101,7 @@ func TestReplacedProcessYieldsBeforeItServes(t *testing.T) {
 func expectYield(t *testing.T, demo client.Cluster, link *cable, old, replacement *member, served *atomic.Int32) {
 	eventually(t, "the old process exits", func() bool {
 		var reply struct{ Type string }
-		ctx, cancel := context.WithTimeout(t.Context(), patience)
+		ctx, cancel := context.WithTimeout(t.Context(), timeout)
 		defer cancel()
 		if err := demo.Call(ctx, "n1", map[string]string{"type": "read"}, &reply); err != nil || reply.Type != "new" {
 			t.Fatalf("got %q and %v, want a reply from the replacement", reply.Type, err)
@@ -220,7 +220,7 @@ func TestGateWaitsLongerAfterASilenceOrARivalThanAfterAReconnection(t *testing.T
 
 // distantGate returns the gate of the first node, whose peers are not running.
 func distantGate(t *testing.T, roundTrip time.Duration, nodes ...string) *gate {
-	nc := must(nats.Connect("127.0.0.1", nats.InProcessServer(distantServer(roundTrip)), nats.Timeout(patience)))(t)
+	nc := must(nats.Connect("127.0.0.1", nats.InProcessServer(distantServer(roundTrip)), nats.Timeout(timeout)))(t)
 	t.Cleanup(nc.Close)
 	g := newGate(&Conn{nc: nc, waits: defaultWaits}, Node{Cluster: "demo", ID: nodes[0], Nodes: nodes}, "12345678", 0, 0)
 	must(0, g.subscribe())(t)

@@ -45,7 +45,7 @@ func benchmarkLog(b *testing.B, clients int, start func(b *testing.B, urls []str
 	var started atomic.Int64
 	var running sync.WaitGroup
 	b.ResetTimer()
-	used := processorTime()
+	used := cpuTime()
 	for i := range clients {
 		running.Go(func() {
 			for turn := i; started.Add(1) <= int64(b.N); turn++ {
@@ -59,7 +59,7 @@ func benchmarkLog(b *testing.B, clients int, start func(b *testing.B, urls []str
 	running.Wait()
 	b.StopTimer()
 	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "sends/s")
-	b.ReportMetric(float64((processorTime()-used).Microseconds())/float64(b.N), "cpu-µs/send")
+	b.ReportMetric(float64((cpuTime()-used).Microseconds())/float64(b.N), "cpu-µs/send")
 	if added := must(appenders[0]())(b) - before - 1; added != int64(b.N) {
 		b.Errorf("the log has grown by %d entries, want %d", added, b.N)
 	}

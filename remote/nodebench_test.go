@@ -21,9 +21,9 @@ import (
 // BenchmarkEcho sends requests to an echo node over NATS and over pipes, both sequentially, which measures latency, and
 // 64 at a time. The server, the node and the client share this machine's CPUs.
 func BenchmarkEcho(b *testing.B) {
-	for _, atOnce := range []int{1, 64} {
-		b.Run(fmt.Sprintf("over=nats/at-once=%d", atOnce), func(b *testing.B) { echoOverNATS(b, atOnce) })
-		b.Run(fmt.Sprintf("over=pipes/at-once=%d", atOnce), func(b *testing.B) { echoOverPipes(b, atOnce) })
+	for _, concurrency := range []int{1, 64} {
+		b.Run(fmt.Sprintf("over=nats/at-once=%d", concurrency), func(b *testing.B) { echoOverNATS(b, concurrency) })
+		b.Run(fmt.Sprintf("over=pipes/at-once=%d", concurrency), func(b *testing.B) { echoOverPipes(b, concurrency) })
 	}
 }
 
@@ -47,7 +47,7 @@ func serveB(b *testing.B) *Server {
 	return s
 }
 
-func echoOverNATS(b *testing.B, atOnce int) {
+func echoOverNATS(b *testing.B, concurrency int) {
 	s := serveB(b)
 	ctx, cancel := context.WithCancel(context.Background())
 	ready, ended := make(chan string, 1), make(chan error, 1)
@@ -60,12 +60,12 @@ func echoOverNATS(b *testing.B, atOnce int) {
 	<-ready
 	demo := connectB(b, s).Client("demo")
 	request := json.RawMessage(`{"type":"echo","echo":"please echo 17"}`)
-	asked := make(chan int)
-	done := make(chan error, atOnce)
+	requests := make(chan int)
+	done := make(chan error, concurrency)
 	b.ResetTimer()
-	for range atOnce {
+	for range concurrency {
 		go func() {
-			for range asked {
+			for range requests {
 				if err := demo.Call(ctx, "n1", request, nil); err != nil {
 					done <- err
 					return
@@ -75,10 +75,10 @@ func echoOverNATS(b *testing.B, atOnce int) {
 		}()
 	}
 	for i := range b.N {
-		asked <- i
+		requests <- i
 	}
-	close(asked)
-	for range atOnce {
+	close(requests)
+	for range concurrency {
 		if err := <-done; err != nil {
 			b.Fatal(err)
 		}
@@ -90,7 +90,7 @@ func echoOverNATS(b *testing.B, atOnce int) {
 	}
 }
 
-func echoOverPipes(b *testing.B, atOnce int) {
+func echoOverPipes(b *testing.B, concurrency int) {
 	theirIn, in, err := os.Pipe()
 	if err != nil {
 		b.Fatal(err)
@@ -115,10 +115,10 @@ func echoOverPipes(b *testing.B, atOnce int) {
 	say(`{"src":"c0","dest":"n1","body":` + string(workload.InitRequest("n1", []string{"n1"}, 1)) + "}\n")
 	hear()
 	b.ResetTimer()
-	asked := 0
-	for answered := range b.N {
-		for ; asked < min(b.N, answered+atOnce); asked++ {
-			say(fmt.Sprintf(`{"src":"c1","dest":"n1","body":{"type":"echo","echo":"please echo 17","msg_id":%d}}`+"\n", asked+1))
+	requests := 0
+	for replies := range b.N {
+		for ; requests < min(b.N, replies+concurrency); requests++ {
+			say(fmt.Sprintf(`{"src":"c1","dest":"n1","body":{"type":"echo","echo":"please echo 17","msg_id":%d}}`+"\n", requests+1))
 		}
 		hear()
 	}
@@ -170,11 +170,11 @@ func BenchmarkMessages(b *testing.B) {
 		time.Sleep(50 * time.Millisecond)
 	}
 	b.ResetTimer()
-	used := processorTime()
+	used := cpuTime()
 	start()
 	b.StopTimer()
 	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "messages/s")
-	b.ReportMetric(float64((processorTime()-used).Microseconds())/float64(b.N), "cpu-µs/message")
+	b.ReportMetric(float64((cpuTime()-used).Microseconds())/float64(b.N), "cpu-µs/message")
 	cancel()
 	for range ids {
 		if err := <-ended; err != nil {

@@ -121,8 +121,8 @@ func TestAServerRestartsAndNoResultIsLost(t *testing.T) {
 		t.Fatal(err, restarted)
 	}
 	eachOnce(t, got.taken, jobs)
-	told := strings.Join(got.said, "\n")
-	if !strings.Contains(told, "Lost the connection") || !strings.Contains(told, "Reconnected") {
-		t.Errorf("the log is %q", told)
+	logged := strings.Join(got.said, "\n")
+	if !strings.Contains(logged, "Lost the connection") || !strings.Contains(logged, "Reconnected") {
+		t.Errorf("the log is %q", logged)
 	}
 }

@@ -47,7 +47,7 @@ func BenchmarkRanges(b *testing.B) {
 			}
 			defer c.Close()
 			b.ResetTimer()
-			used := processorTime()
+			used := cpuTime()
 			err = c.RunSweep(Sweep{Format: format, Build: testBuild, Jobs: b.N, Batch: 1}, "", SweepHandler{
 				Result:   func(int, json.RawMessage) (bool, error) { return true, nil },
 				Progress: func(SweepStatus) bool { return true }, Log: func(string) {}, Started: func(string) {},
@@ -57,7 +57,7 @@ func BenchmarkRanges(b *testing.B) {
 				b.Fatal(err)
 			}
 			b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "ranges/s")
-			b.ReportMetric(float64((processorTime()-used).Microseconds())/float64(b.N), "cpu-µs/range")
+			b.ReportMetric(float64((cpuTime()-used).Microseconds())/float64(b.N), "cpu-µs/range")
 			cancel()
 			for range workers {
 				if err := <-ended; err != nil {
@@ -68,9 +68,9 @@ func BenchmarkRanges(b *testing.B) {
 	}
 }
 
-// processorTime returns the CPU time of this process, which unlike elapsed time does not depend on the machine's other
+// cpuTime returns the CPU time of this process, which unlike elapsed time does not depend on the machine's other
 // load.
-func processorTime() time.Duration {
+func cpuTime() time.Duration {
 	var used syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &used) // cannot fail for RUSAGE_SELF
 	return time.Duration(used.Utime.Nano() + used.Stime.Nano())

@@ -104,32 +104,32 @@ func (r *runner) handle(ctx context.Context, m *nats.Msg) {
 	case m.Subject == benchWho:
 		r.reply(m, "")
 	default:
-		refusal := r.place(ctx, m)
-		if refusal != "" {
+		rejection := r.startProcess(ctx, m)
+		if rejection != "" {
 			r.stats.Refused++
-			if !r.logged[refusal] && len(r.logged) < 100 {
-				r.logged[refusal] = true
-				r.Log("Rejected a test node: " + refusal + ".")
+			if !r.logged[rejection] && len(r.logged) < 100 {
+				r.logged[rejection] = true
+				r.Log("Rejected a test node: " + rejection + ".")
 			}
 		}
-		r.reply(m, refusal)
+		r.reply(m, rejection)
 	}
 }
 
-func (r *runner) reply(m *nats.Msg, refusal string) {
+func (r *runner) reply(m *nats.Msg, rejection string) {
 	if !isInbox(m.Reply) {
 		return
 	}
 
-	p := presence{ID: r.id, Name: r.Name, Build: r.Build, Cores: r.Cores, Refusal: refusal}
+	p := presence{ID: r.id, Name: r.Name, Build: r.Build, Cores: r.Cores, Refusal: rejection}
 	text, _ := json.Marshal(p) // cannot fail
 
 	// If the reply cannot be sent, the bench times out.
 	_ = r.conn.nc.Publish(m.Reply, text)
 }
 
-// place starts a process, or returns the reason for rejecting it.
-func (r *runner) place(ctx context.Context, m *nats.Msg) (refusal string) {
+// startProcess starts a process, or returns the reason for rejecting it.
+func (r *runner) startProcess(ctx context.Context, m *nats.Msg) (rejection string) {
 	var p placement
 	switch err := json.Unmarshal(m.Data, &p); {
 	case err != nil:

@@ -205,7 +205,7 @@ func TestAProcessEndsWithWhoAskedForIt(t *testing.T) {
 	ended := must(worker.nc.SubscribeSync(benchRun + "*.from.end"))(t)
 	run(t, b, 0, "sleep 1000")
 	asker.nc.Close()
-	m := must(ended.NextMsg(patience))(t)
+	m := must(ended.NextMsg(timeout))(t)
 	if !strings.Contains(string(m.Data), "signal: killed") {
 		t.Errorf("%s", m.Data)
 	}
@@ -317,7 +317,7 @@ func TestHostilePlacementsAreRefusedAndCounted(t *testing.T) {
 			change(&wrong)
 			text = must(json.Marshal(wrong))(t)
 		}
-		m := must(c.nc.Request(at, text, patience))(t)
+		m := must(c.nc.Request(at, text, timeout))(t)
 		if !strings.Contains(string(m.Data), strings.TrimSpace(want)) {
 			t.Errorf("%s is answered with %s", text, m.Data)
 		}
@@ -326,7 +326,7 @@ func TestHostilePlacementsAreRefusedAndCounted(t *testing.T) {
 	must(0, c.nc.Publish(benchOver+"..", nil))(t)
 	must(0, c.nc.PublishMsg(&nats.Msg{Subject: benchOver + "x", Data: nil}))(t)
 	hostile++ // the first has no subject that anybody hears
-	must(c.nc.Request(benchWho, nil, patience))(t)
+	must(c.nc.Request(benchWho, nil, timeout))(t)
 	c.waits.firstWorker = 200 * time.Millisecond
 	if _, err := c.OpenBench(t.Context(), "fedcba9876543210", func(string) {}); err == nil || !strings.Contains(err.Error(), "start one with eddy worker --nats nats://127.0.0.1") {
 		t.Error(err)

@@ -25,8 +25,8 @@ import (
 	"github.com/nats-io/nkeys"
 )
 
-// refused checks that connecting, or opening the sweep store, fails with an error that contains want.
-func refused(t *testing.T, a Access, want string) {
+// expectRejected checks that connecting, or opening the sweep store, fails with an error that contains want.
+func expectRejected(t *testing.T, a Access, want string) {
 	t.Helper()
 	c, err := Connect(a)
 	if err == nil {
@@ -74,7 +74,7 @@ func startForeign(t testing.TB, o server.Options) *server.Server {
 
 func foreignURL(t testing.TB, s *server.Server) string {
 	t.Helper()
-	if !s.ReadyForConnections(patience) {
+	if !s.ReadyForConnections(timeout) {
 		t.Fatal("a server is not ready")
 	}
 	return "nats://" + s.Addr().String()
@@ -84,12 +84,12 @@ func TestPasswordAndTokenAreRequired(t *testing.T) {
 	t.Parallel()
 	user := must(StartServer(ServerOptions{Listen: "127.0.0.1:0", Access: Access{User: "eddy", Password: "right"}}))(t)
 	t.Cleanup(user.Close)
-	refused(t, Access{URL: user.URL()}, "rejects these credentials")
-	refused(t, Access{URL: user.URL(), User: "eddy", Password: "wrong"}, "check the password")
+	expectRejected(t, Access{URL: user.URL()}, "rejects these credentials")
+	expectRejected(t, Access{URL: user.URL(), User: "eddy", Password: "wrong"}, "check the password")
 	allowed(t, Access{URL: user.URL(), User: "eddy", Password: "right"})
 	token := must(StartServer(ServerOptions{Listen: "127.0.0.1:0", Access: Access{Token: "right"}}))(t)
 	t.Cleanup(token.Close)
-	refused(t, Access{URL: token.URL(), Token: "wrong"}, "rejects these credentials")
+	expectRejected(t, Access{URL: token.URL(), Token: "wrong"}, "rejects these credentials")
 	allowed(t, Access{URL: token.URL(), Token: "right"})
 }
 
@@ -153,11 +153,11 @@ func TestTLSOnBothSides(t *testing.T) {
 	if !strings.HasPrefix(s.URL(), "tls://") {
 		t.Error(s.URL())
 	}
-	refused(t, Access{URL: s.URL()}, "specify the CA certificate with nats-ca")
-	refused(t, Access{URL: s.URL(), CA: otherCA}, "specify the CA certificate with nats-ca")
-	refused(t, Access{URL: s.URL(), CA: ca}, "specify one with nats-cert")
+	expectRejected(t, Access{URL: s.URL()}, "specify the CA certificate with nats-ca")
+	expectRejected(t, Access{URL: s.URL(), CA: otherCA}, "specify the CA certificate with nats-ca")
+	expectRejected(t, Access{URL: s.URL(), CA: ca}, "specify one with nats-cert")
 	allowed(t, Access{URL: s.URL(), CA: ca, Cert: cert, Key: key})
-	refused(t, Access{URL: serve(t).URL(), CA: ca}, "does not support TLS")
+	expectRejected(t, Access{URL: serve(t).URL(), CA: ca}, "does not support TLS")
 }
 
 func TestNKeyIsRequired(t *testing.T) {
@@ -171,7 +171,7 @@ func TestNKeyIsRequired(t *testing.T) {
 	right, public := file()
 	wrong, _ := file()
 	url := foreign(t, server.Options{JetStream: true, Nkeys: []*server.NkeyUser{{Nkey: public}}})
-	refused(t, Access{URL: url, NKey: wrong}, "rejects these credentials")
+	expectRejected(t, Access{URL: url, NKey: wrong}, "rejects these credentials")
 	allowed(t, Access{URL: url, NKey: right})
 }
 
@@ -197,17 +197,18 @@ func TestCredentialsFileIsRequired(t *testing.T) {
 		must(0, os.WriteFile(path, must(jwt.FormatUserConfig(token, must(user.Seed())(t)))(t), 0o600))(t)
 		return path
 	}
-	refused(t, Access{URL: url}, "rejects these credentials")
-	refused(t, Access{URL: url, Creds: creds(must(nkeys.CreateAccount())(t))}, "rejects these credentials")
+	expectRejected(t, Access{URL: url}, "rejects these credentials")
+	expectRejected(t, Access{URL: url, Creds: creds(must(nkeys.CreateAccount())(t))}, "rejects these credentials")
 	allowed(t, Access{URL: url, Creds: creds(account)})
 }
 
 func TestErrorsNameTheRemedy(t *testing.T) {
 	t.Parallel()
-	refused(t, Access{}, "URL of the NATS server is missing")
-	refused(t, Access{URL: "nats://127.0.0.1:1"}, "start one with nats-server -js or eddy worker")
-	refused(t, Access{URL: foreign(t, server.Options{})}, "has JetStream disabled: start it with nats-server -js")
-	refused(t, Access{URL: "nats://127.0.0.1:1", NKey: "/nowhere"}, "expected the seed of a user")
+	expectRejected(t, Access{}, "URL of the NATS server is missing")
+	expectRejected(t, Access{URL: "nats://127.0.0.1:1"}, "start one with nats-server -js or eddy worker")
+	expectRejected(t, Access{URL: foreign(t, server.Options{})},
+		"has JetStream disabled: start it with nats-server -js")
+	expectRejected(t, Access{URL: "nats://127.0.0.1:1", NKey: "/nowhere"}, "expected the seed of a user")
 	s := serve(t)
 	c := connect(t, s)
 	must(c.js.CreateStream(t.Context(), jetstream.StreamConfig{Name: storeStream, Subjects: []string{storePrefix + ">"}, Metadata: map[string]string{formatKey: "0"}}))(t)

@@ -54,7 +54,7 @@ type store struct {
 
 // serveStore serves requests to the key-value services concurrently, until the node's input is closed.
 func (b *bridge) serveStore(ctx context.Context) {
-	slots := make(chan struct{}, requestsAtOnce)
+	slots := make(chan struct{}, storeConcurrency)
 	var opened *store
 	for {
 		var m wire.Message

@@ -67,15 +67,15 @@ func lastingAddress() string {
 
 var lastingPorts atomic.Int32
 
-// patience is the timeout for events that happen immediately on an idle machine.
-const patience = 30 * time.Second
+// timeout limits the wait for events that happen immediately on an idle machine.
+const timeout = 30 * time.Second
 
 // receive receives from a channel, or ends the test if nothing comes.
 func receive[T any](t *testing.T, from <-chan T) (v T) {
 	t.Helper()
 	select {
 	case v = <-from:
-	case <-time.After(patience):
+	case <-time.After(timeout):
 		t.Fatal("nothing comes")
 	}
 	return v
@@ -93,7 +93,7 @@ func connect(t *testing.T, s *Server) *Conn {
 	t.Helper()
 	c := must(Connect(Access{URL: s.URL()}))(t)
 	c.waits.otherWorkers = 100 * time.Millisecond
-	c.waits.firstWorker, c.waits.hello = patience, patience
+	c.waits.firstWorker, c.waits.hello = timeout, timeout
 	t.Cleanup(c.Close)
 	return c
 }
@@ -171,7 +171,7 @@ func ask(t *testing.T, c *Conn, o Sweep, resume string, take func(job int) bool,
 		},
 		Progress: func(s SweepStatus) bool {
 			got.last = s
-			return time.Since(began) < 4*patience && (attend == nil || attend(s))
+			return time.Since(began) < 4*timeout && (attend == nil || attend(s))
 		},
 		Log: func(text string) {
 			got.said = append(got.said, text)
@@ -340,16 +340,16 @@ func TestAWorkerOfAnotherBuildRefusesByName(t *testing.T) {
 	c := &counting{done: make([]atomic.Int32, jobs)}
 	other := &counting{done: make([]atomic.Int32, jobs)}
 	work(t, connect(t, s), "stranger", other, func(w *Worker) { w.Build = "fedcba9876543210" })
-	refused := false
+	rejected := false
 	want := "Worker stranger is excluded: the worker runs build fedcba9876543210, but the sweep was started by build 0123456789abcdef"
 	got, err := ask(t, connect(t, s), NewSweep(testBuild, jobs, nil), "", nil, nil, func(text string) {
-		if !refused && strings.Contains(text, want) {
-			refused = true
+		if !rejected && strings.Contains(text, want) {
+			rejected = true
 			work(t, connect(t, s), "friend", c, nil)
 		}
 	})
-	if err != nil || !refused {
-		t.Fatal(err, refused)
+	if err != nil || !rejected {
+		t.Fatal(err, rejected)
 	}
 	eachOnce(t, got.taken, jobs)
 	for job := range other.done {
@@ -373,7 +373,7 @@ func visitors(t *testing.T, s *Server, c *counting, leave bool, count int) (aske
 			visit := func(change turn) {
 				change.Worker, change.Range = fmt.Sprint("visitor", number), -1
 				for t.Context().Err() == nil { // the sweep may have just started
-					m, err := visitor.nc.Request(turnSubject(id), must(json.Marshal(change))(t), patience)
+					m, err := visitor.nc.Request(turnSubject(id), must(json.Marshal(change))(t), timeout)
 					if err == nil && json.Unmarshal(m.Data, &got) == nil {
 						return
 					}

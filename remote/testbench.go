@@ -35,10 +35,10 @@ const (
 	benchOver = "eddy.bench.over."
 	benchRun  = "eddy.bench.run."
 
-	askEvery        = 50 * time.Millisecond
-	signsPerSilence = 10
-	placeTimeout    = 30 * time.Second // the worker may have to compile the program
-	processesMax    = 512              // maximum number of processes on one worker
+	pollInterval     = 50 * time.Millisecond
+	signsPerSilence  = 10
+	placementTimeout = 30 * time.Second // the worker may have to compile the program
+	processesMax     = 512              // maximum number of processes on one worker
 )
 
 var tokenForm = lazy.Regexp(`^[A-Z2-7]{26}$`)
@@ -106,8 +106,8 @@ func (b *Bench) findWorkers(ctx context.Context, log func(string)) error {
 	}
 	defer func() { _ = subscription.Unsubscribe() }()
 
-	ask := time.NewTicker(askEvery)
-	defer ask.Stop()
+	poll := time.NewTicker(pollInterval)
+	defer poll.Stop()
 	timeout := time.NewTimer(c.waits.firstWorker)
 	defer timeout.Stop()
 
@@ -128,7 +128,7 @@ func (b *Bench) findWorkers(ctx context.Context, log func(string)) error {
 			}
 			b.workers = append(b.workers, p)
 			timeout.Reset(c.waits.otherWorkers)
-		case <-ask.C:
+		case <-poll.C:
 			_ = c.nc.PublishRequest(benchWho, inbox, nil) // sent periodically, so a failure is harmless
 		case <-timeout.C:
 			return nil
@@ -166,7 +166,7 @@ func (b *Bench) Start(number int, node string, work json.RawMessage) (*Process, 
 		return nil, err
 	}
 
-	m, err := p.nc.Request(benchAt+w.ID, text, placeTimeout)
+	m, err := p.nc.Request(benchAt+w.ID, text, placementTimeout)
 	go p.run(b.conn.waits.silence)
 
 	var reply presence

@@ -97,7 +97,7 @@ type worker struct {
 // knownSweep is a running sweep.
 type knownSweep struct {
 	isDecided bool          // the worker has accepted or rejected the sweep
-	refusal   error         // why the worker does not take part
+	rejection error         // why the worker does not take part
 	heard     time.Time     // time of the last notice
 	over      chan struct{} // closed when the sweep is over
 }
@@ -175,8 +175,8 @@ func (w *worker) notice(ctx context.Context, m *nats.Msg) {
 // present tells the coordinator of a sweep whether the worker takes part.
 func (w *worker) present(k *knownSweep, announcement *nats.Msg) {
 	reply := presence{ID: w.id, Name: w.Name, Build: w.Build, Cores: w.Cores}
-	if k.refusal != nil {
-		reply.Refusal = k.refusal.Error()
+	if k.rejection != nil {
+		reply.Refusal = k.rejection.Error()
 	}
 	if announcement.Reply != "" && k.isDecided {
 		text, _ := json.Marshal(reply)                  // cannot fail
@@ -188,13 +188,13 @@ func (w *worker) present(k *knownSweep, announcement *nats.Msg) {
 // coordinator does not send its description. The next notice then tries again.
 func (w *worker) join(id string, n notice, announcement *nats.Msg) {
 	var sweep Sweep
-	var refusal error
+	var rejection error
 	switch {
 	case n.Build != w.Build:
-		refusal = fmt.Errorf("the worker runs build %s, but the sweep was started by build %s: "+
+		rejection = fmt.Errorf("the worker runs build %s, but the sweep was started by build %s: "+
 			"run the same program on all machines", w.Build, n.Build)
 	case n.Programs && !w.Programs:
-		refusal = errors.New("it does not run uploaded programs: start it with --allow-wasm")
+		rejection = errors.New("it does not run uploaded programs: start it with --allow-wasm")
 	case w.preparing != "":
 		return
 	default:
@@ -202,15 +202,15 @@ func (w *worker) join(id string, n notice, announcement *nats.Msg) {
 		if err != nil {
 			return
 		}
-		refusal = json.Unmarshal(m.Data, &sweep)
-		if refusal == nil {
-			refusal = sweep.validate()
+		rejection = json.Unmarshal(m.Data, &sweep)
+		if rejection == nil {
+			rejection = sweep.validate()
 		}
 	}
 
 	w.sweeps[id] = &knownSweep{over: make(chan struct{})}
-	if refusal != nil {
-		w.reject(id, refusal)
+	if rejection != nil {
+		w.reject(id, rejection)
 		return
 	}
 
@@ -245,11 +245,11 @@ func (w *worker) begin(ctx context.Context, p preparation) {
 	}
 }
 
-func (w *worker) reject(id string, refusal error) {
+func (w *worker) reject(id string, rejection error) {
 	k := w.sweeps[id]
 	k.isDecided = true
-	k.refusal = refusal
-	w.Log(fmt.Sprintf("Rejected sweep %s: %v.", id, refusal))
+	k.rejection = rejection
+	w.Log(fmt.Sprintf("Rejected sweep %s: %v.", id, rejection))
 }
 
 // forget stops work on a sweep.

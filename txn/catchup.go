@@ -55,7 +55,7 @@ const (
 
 // handle processes a frame from a peer.
 func (r replicate) handle(s *store, c *actor.Context[message]) {
-	s.greet(c)
+	s.startHandshakes(c)
 	i := slices.IndexFunc(s.peers, func(p *peer) bool { return p.id == r.From })
 	if i < 0 {
 		return

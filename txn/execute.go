@@ -8,7 +8,7 @@ import (
 
 // execution is the outcome of a transaction whose writes have not been applied yet.
 type execution struct {
-	answer answered
+	reply  answered
 	writes []written // in the order of the transaction
 }
 
@@ -21,7 +21,7 @@ type written struct {
 // execute executes a transaction without changing the registers. Reads see the transaction's own writes. Any error is
 // meant for the client.
 func (r *registers) execute(txn []wire.Raw) (execution, error) {
-	x := execution{answer: answered{'['}}
+	x := execution{reply: answered{'['}}
 	own := map[string]int{} // index of the last write to each key
 	for i, mop := range txn {
 		m, err := ParseMop(mop, "w")
@@ -45,11 +45,11 @@ func (r *registers) execute(txn []wire.Raw) (execution, error) {
 		}
 
 		if i > 0 {
-			x.answer = append(x.answer, ',')
+			x.reply = append(x.reply, ',')
 		}
-		x.answer = m.AppendResult(x.answer, value)
+		x.reply = m.AppendResult(x.reply, value)
 	}
 
-	x.answer = append(x.answer, ']')
+	x.reply = append(x.reply, ']')
 	return x, nil
 }

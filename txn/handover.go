@@ -37,7 +37,7 @@ func (m handOver) handle(s *store, c *actor.Context[message]) {
 	now := c.Elapsed()
 	version := 1 + s.have[s.incarnation]
 	if !ledger.Begun() {
-		s.greet(c)
+		s.startHandshakes(c)
 		for _, p := range s.peers {
 			s.offer(p, nil)
 		}

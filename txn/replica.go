@@ -19,8 +19,8 @@ type replica struct {
 	serial    int64    // number of the last record with writes from peers
 }
 
-func newReplica(place int, bug Bug) *replica {
-	return &replica{place: place, registers: newRegisters(bug), have: versions{}}
+func newReplica(index int, bug Bug) *replica {
+	return &replica{place: index, registers: newRegisters(bug), have: versions{}}
 }
 
 // replay applies a record of the journal.

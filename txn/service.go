@@ -34,8 +34,8 @@ func (c Config) serve(n *node.Node) error {
 	config.Journal.Holds = "txn-rw-register"
 	config.Journal.Format = 1
 
-	place, _ := n.Place(n.ID())
-	loaded := newReplica(place, config.Bug)
+	index, _ := n.Place(n.ID())
+	loaded := newReplica(index, config.Bug)
 	j, err := journal.Load[message](n, config.Journal, func(_ journal.Position, text []byte) error {
 		return loaded.replay(text)
 	})
@@ -45,7 +45,7 @@ func (c Config) serve(n *node.Node) error {
 
 	to := actor.Spawn(n, "txn", func(c *actor.Context[message]) actor.Actor[message] {
 		if j == nil { // only then is the store restarted after a panic, and it must start empty
-			return newStore(c, n.For(c), config, nil, newReplica(place, config.Bug))
+			return newStore(c, n.For(c), config, nil, newReplica(index, config.Bug))
 		}
 		return newStore(c, n.For(c), config, j, loaded)
 	}, actor.Capacity(config.Mailbox), config.Overflow.Option(), j.Restarts())

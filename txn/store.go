@@ -113,13 +113,13 @@ func (s *store) Receive(c *actor.Context[message], m message) {
 	}
 }
 
-func (timerAlone) handle(s *store, c *actor.Context[message])  { s.greet(c) }
+func (timerAlone) handle(s *store, c *actor.Context[message])  { s.startHandshakes(c) }
 func (timerWindow) handle(s *store, c *actor.Context[message]) { s.sendDue(c) }
 
-// greet starts the handshake with every peer, once per incarnation. If this node was killed, the peers respond with the
-// writes that it has lost. It is not called until the first message arrives, because a node must not send to nodes that
-// are not up yet.
-func (s *store) greet(c *actor.Context[message]) {
+// startHandshakes starts the handshake with every peer, once per incarnation. If this node was killed, the peers
+// respond with the writes that it has lost. It is not called until the first message arrives, because a node must not
+// send to nodes that are not up yet.
+func (s *store) startHandshakes(c *actor.Context[message]) {
 	if s.greeted {
 		return
 	}
@@ -132,7 +132,7 @@ func (s *store) greet(c *actor.Context[message]) {
 }
 
 func (r txn) handle(s *store, c *actor.Context[message]) {
-	s.greet(c)
+	s.startHandshakes(c)
 
 	x, err := s.registers.execute(r.Body.Txn)
 	if err != nil {
@@ -140,7 +140,7 @@ func (r txn) handle(s *store, c *actor.Context[message]) {
 		return
 	}
 	if len(x.writes) == 0 {
-		r.ReplyWith(x.answer)
+		r.ReplyWith(x.reply)
 		return
 	}
 
@@ -167,7 +167,7 @@ func (r txn) handle(s *store, c *actor.Context[message]) {
 		}
 		s.publish(c, groups)
 		traceTxns(c, s.incarnation, 0, at.time)
-		r.ReplyWith(x.answer)
+		r.ReplyWith(x.reply)
 	})
 }
 

@@ -10,9 +10,9 @@ import (
 // A node that has missed many writes gets offers from all its peers, and each would transfer the same registers. So it
 // requests one transfer first, and the others when that has ended. Those contain only what the first peer did not have.
 
-// sourcePatience is how long the first transfer may make no progress before the next peer is asked as well. So
+// sourceTimeout is how long the first transfer may make no progress before the next peer is asked as well. So
 // several peers are asked if a link needs longer than this for one part.
-const sourcePatience = 3 * time.Second
+const sourceTimeout = 3 * time.Second
 
 // turns holds the order in which a store requests transfers.
 type turns struct {
@@ -58,7 +58,7 @@ func (s *store) requestOutOfTurn(p *peer) {
 // watchSource sets the timer that checks whether the current transfer makes progress.
 func (s *store) watchSource(c *actor.Context[message]) {
 	s.turns.progressed = false
-	s.turns.timer = c.After(sourcePatience, timerSource{})
+	s.turns.timer = c.After(sourceTimeout, timerSource{})
 }
 
 func (timerSource) handle(s *store, c *actor.Context[message]) {

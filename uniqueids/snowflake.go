@@ -16,10 +16,10 @@ import (
 )
 
 const (
-	placeBits       = 10
+	nodeBits        = 10
 	incarnationBits = 4
 	countBits       = 8
-	nodesMax        = 1 << placeBits
+	nodesMax        = 1 << nodeBits
 	countMax        = 1 << countBits
 )
 
@@ -27,9 +27,10 @@ var epoch = time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC).UnixMilli()
 
 // snowflake generates IDs. It holds the millisecond and the sequence number of the last one.
 type snowflake struct {
-	place, incarnation int64
-	millis             int64
-	count              int64
+	place       int64 // index of this node
+	incarnation int64
+	millis      int64
+	count       int64
 }
 
 // next returns the next ID, given the current time in milliseconds since the epoch.
@@ -45,7 +46,7 @@ func (g *snowflake) next(now int64) int64 {
 		g.count = 0
 	}
 
-	id := g.millis<<placeBits | g.place
+	id := g.millis<<nodeBits | g.place
 	id = id<<incarnationBits | g.incarnation
 	return id<<countBits | g.count
 }
@@ -94,13 +95,13 @@ type pending struct {
 
 // serveSnowflakes starts the generator, and routes messages to it.
 func serveSnowflakes(n *node.Node, config Config) error {
-	place := slices.Index(n.IDs(), n.ID())
-	if place >= nodesMax {
+	index := slices.Index(n.IDs(), n.ID())
+	if index >= nodesMax {
 		return setting.Errorf("{strategy} snowflake: %s is node %d, but an ID supports only %d nodes",
-			n.ID(), place+1, nodesMax)
+			n.ID(), index+1, nodesMax)
 	}
 	if config.Bug == NoPlace {
-		place = 0
+		index = 0
 	}
 
 	j, until, err := loadReservation(n, config.Journal)
@@ -109,7 +110,7 @@ func serveSnowflakes(n *node.Node, config Config) error {
 	}
 
 	to := actor.Spawn(n, "ids", func(c *actor.Context[message]) actor.Actor[message] {
-		return newGenerator(c, place, j, until)
+		return newGenerator(c, index, j, until)
 	}, actor.Capacity(mailbox), j.Restarts())
 	node.Route[request](n, "generate", to)
 	node.Route[handOver](n, handover.Type, to)
@@ -134,11 +135,11 @@ func loadReservation(n *node.Node, options journal.Options) (j *journal.Journal[
 }
 
 // newGenerator returns a generator for the node with the given index, which continues after the reservation until.
-func newGenerator(c *actor.Context[message], place int, j *journal.Journal[message], until int64) *generator {
+func newGenerator(c *actor.Context[message], index int, j *journal.Journal[message], until int64) *generator {
 	// The previous incarnation may have used the current millisecond.
 	first := max(until, c.Now().UnixMilli()-epoch+1)
 	g := &generator{
-		snowflake: snowflake{place: int64(place), incarnation: c.Rand().Int64N(1 << incarnationBits), millis: first},
+		snowflake: snowflake{place: int64(index), incarnation: c.Rand().Int64N(1 << incarnationBits), millis: first},
 		journal:   j,
 		writer:    durable.NewWriter(j, nil),
 		until:     until,

@@ -35,13 +35,13 @@ func TestSnowflakesOutlastAMillisecondsCount(t *testing.T) {
 
 func TestSnowflakesOfAllNodesAndIncarnationsDiffer(t *testing.T) {
 	seen := map[int64]bool{}
-	for place := range int64(nodesMax) {
+	for nodeIndex := range int64(nodesMax) {
 		for incarnation := range int64(1 << incarnationBits) {
-			g := &snowflake{place: place, incarnation: incarnation}
+			g := &snowflake{place: nodeIndex, incarnation: incarnation}
 			for range 3 {
 				id := g.next(1 << 40)
 				if seen[id] || id < 0 {
-					t.Fatalf("node %d, incarnation %d: %d comes twice or is negative", place, incarnation, id)
+					t.Fatalf("node %d, incarnation %d: %d comes twice or is negative", nodeIndex, incarnation, id)
 				}
 				seen[id] = true
 			}

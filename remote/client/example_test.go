@@ -23,10 +23,10 @@ func Example() {
 	defer cancel()
 	var read struct{ Messages []int }
 	err = client.New(conn, "demo").Call(ctx, "n1", map[string]string{"type": "read"}, &read)
-	var refused *client.Error
+	var rejected *client.Error
 	switch {
-	case errors.As(err, &refused):
-		fmt.Println("error", refused.Code, refused.Text)
+	case errors.As(err, &rejected):
+		fmt.Println("error", rejected.Code, rejected.Text)
 	case err != nil:
 		fmt.Println(err) // after a timeout the request may have taken effect
 	default:

@@ -24,7 +24,7 @@ func interleave(on lists, t transaction) wire.Raw {
 	if t.reads() {
 		return t.execute(on)
 	}
-	answer := t.execute(over(on.get))
+	result := t.execute(over(on.get))
 	var held transaction
 	if kept := on.get(heldName); kept != nil {
 		held, _ = parse(kept)
@@ -41,5 +41,5 @@ func interleave(on lists, t transaction) wire.Raw {
 	now.execute(on)
 	held.execute(on)
 	on.put(heldName, later.execute(over(on.get)))
-	return answer
+	return result
 }

@@ -129,8 +129,8 @@ const (
 	// commitLatencies is the duration of a commit in units of latency, from reading the root to the reply to its
 	// compare-and-set.
 	commitLatencies = 12
-	// patience is how long a request to a store is retried before the round starts over.
-	patience = time.Second
+	// storeTimeout is how long a request to a store is retried before the round starts over.
+	storeTimeout = time.Second
 	// waitingMax limits the number of waiting requests, and batchMax the number of requests in one commit.
 	waitingMax, batchMax = 10_000, 1000
 )

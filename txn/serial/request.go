@@ -29,7 +29,7 @@ type request struct {
 	conflicted bool // a commit that included it failed because another node committed first
 }
 
-func (r *request) answer(txn wire.Raw) {
+func (r *request) reply(txn wire.Raw) {
 	if !r.done {
 		r.done = true
 		r.client.Reply(txnReply{txn})

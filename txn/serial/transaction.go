@@ -61,10 +61,10 @@ func (o overlay) put(key string, list wire.Raw) { o.changed[key] = list }
 
 // execute executes the transaction and returns the result for the client.
 func (t transaction) execute(on lists) wire.Raw {
-	answer := wire.Raw{'['}
+	result := wire.Raw{'['}
 	for i, m := range t {
 		if i > 0 {
-			answer = append(answer, ',')
+			result = append(result, ',')
 		}
 
 		value := m.Value
@@ -76,9 +76,9 @@ func (t transaction) execute(on lists) wire.Raw {
 		} else {
 			on.put(m.Name, extended(on.get(m.Name), value))
 		}
-		answer = m.AppendResult(answer, value)
+		result = m.AppendResult(result, value)
 	}
-	return append(answer, ']')
+	return append(result, ']')
 }
 
 // extended returns a copy of a list with one element appended. It copies because earlier trees may still use the list.

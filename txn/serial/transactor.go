@@ -140,7 +140,7 @@ func (m txnRequest) handle(t *transactor, c *actor.Context[message]) {
 
 	r := &request{transaction: parsed, client: m}
 	if t.config.Bug == StaleRead && parsed.reads() && t.root != "" && t.isCached(r) {
-		r.answer(parsed.execute(t.draft()))
+		r.reply(parsed.execute(t.draft()))
 		return
 	}
 
@@ -207,7 +207,7 @@ func (t *transactor) expire(now time.Duration) (next time.Duration) {
 // root are both idempotent.
 func (t *transactor) retries() node.KVOptions {
 	return node.KVOptions{
-		Within: max(patience, 2*t.config.Retry),
+		Within: max(storeTimeout, 2*t.config.Retry),
 		Retry:  node.Retry{First: t.config.Retry, Factor: 2, Jitter: 0.2},
 	}
 }
@@ -326,7 +326,7 @@ func (t *transactor) execute(c *actor.Context[message]) {
 	for i, r := range t.waiting {
 		switch {
 		case r.fresh && i < t.loaded && r.reads():
-			r.answer(r.execute(state))
+			r.reply(r.execute(state))
 		case len(batch) < batchMax && (i < t.loaded || t.isCached(r)):
 			batch = append(batch, r)
 			writes = writes || !r.reads()
@@ -473,7 +473,7 @@ func (t *transactor) committed(c *actor.Context[message]) {
 	}
 
 	for i, r := range done.requests {
-		r.answer(done.answers[i])
+		r.reply(done.answers[i])
 	}
 }
 

@@ -110,7 +110,7 @@ const (
 	helloRetriesMax = 32
 )
 
-func (b *Machine) isProposer() bool { return raftid.Place(b.Self) == b.members[0] }
+func (b *Machine) isProposer() bool { return raftid.NodeIndex(b.Self) == b.members[0] }
 
 // Tick starts the bootstrap once the other nodes have had time to start. After that, it retransmits messages that may
 // have been lost, until the replica is a voter. The election timeout and the heartbeat interval are given in ticks.
@@ -143,15 +143,15 @@ func (b *Machine) retry() {
 
 	b.retries = 0
 	b.retriesMax = min(2*b.retriesMax, helloRetriesMax)
-	for place := range b.nodes {
-		b.send(place, Body{Kind: KindHello})
+	for nodeIndex := range b.nodes {
+		b.send(nodeIndex, Body{Kind: KindHello})
 	}
 }
 
-func (b *Machine) send(place int, body Body) {
-	if place != raftid.Place(b.Self) {
+func (b *Machine) send(nodeIndex int, body Body) {
+	if nodeIndex != raftid.NodeIndex(b.Self) {
 		body.ID = b.Self
-		b.Out = append(b.Out, Message{place, body})
+		b.Out = append(b.Out, Message{nodeIndex, body})
 	}
 }
 
@@ -168,13 +168,13 @@ func (b *Machine) prepare(round uint64) {
 
 // request sends the request of the current phase to the members that have not replied to it.
 func (b *Machine) request() {
-	for _, place := range b.members {
-		_, promised := b.promises[place]
+	for _, nodeIndex := range b.members {
+		_, promised := b.promises[nodeIndex]
 		switch {
 		case b.proposed == nil && !promised:
-			b.send(place, Body{Kind: kindPrepare, Ballot: b.ballot})
-		case slices.Contains(b.proposed, b.promises[place].id) && !b.acceptors[place]:
-			b.send(place, Body{Kind: kindPropose, Ballot: b.ballot, Members: b.proposed})
+			b.send(nodeIndex, Body{Kind: kindPrepare, Ballot: b.ballot})
+		case slices.Contains(b.proposed, b.promises[nodeIndex].id) && !b.acceptors[nodeIndex]:
+			b.send(nodeIndex, Body{Kind: kindPropose, Ballot: b.ballot, Members: b.proposed})
 		}
 	}
 }
@@ -190,9 +190,9 @@ func (b *Machine) advance() {
 	}
 
 	b.Decided = b.proposed
-	for _, place := range b.members {
-		if p, promised := b.promises[place]; promised {
-			b.send(place, Body{Kind: kindDecided, To: p.id, Members: b.Decided})
+	for _, nodeIndex := range b.members {
+		if p, promised := b.promises[nodeIndex]; promised {
+			b.send(nodeIndex, Body{Kind: kindDecided, To: p.id, Members: b.Decided})
 		}
 	}
 }
@@ -218,9 +218,9 @@ func (b *Machine) isAccepted() bool {
 // choose picks the proposal once every member has promised.
 func (b *Machine) choose() {
 	var last proposal
-	for _, place := range b.members {
+	for _, nodeIndex := range b.members {
 		// Skip this incarnation's own earlier proposals, which it knows were not decided.
-		if a := b.promises[place].accepted; a.Ballot.Proposer != b.Self && a.Ballot.compare(last.Ballot) > 0 {
+		if a := b.promises[nodeIndex].accepted; a.Ballot.Proposer != b.Self && a.Ballot.compare(last.Ballot) > 0 {
 			last = a
 		}
 	}
@@ -234,21 +234,21 @@ func (b *Machine) choose() {
 	}
 
 	b.proposed = []uint64{b.Self}
-	for _, place := range b.members[1:] {
-		b.proposed = append(b.proposed, b.promises[place].id)
+	for _, nodeIndex := range b.members[1:] {
+		b.proposed = append(b.proposed, b.promises[nodeIndex].id)
 	}
 	slices.Sort(b.proposed)
 }
 
 // Step handles a message from the node with the given index.
-func (b *Machine) Step(place int, m Body) {
+func (b *Machine) Step(nodeIndex int, m Body) {
 	if m.To != 0 && m.To != b.Self {
 		return // the message is addressed to an earlier incarnation
 	}
 
 	reply := func(body Body) {
 		body.To = m.ID
-		b.send(place, body)
+		b.send(nodeIndex, body)
 	}
 	if b.Decided != nil {
 		switch m.Kind {
@@ -281,17 +281,17 @@ func (b *Machine) Step(place int, m Body) {
 		b.accepted = proposal{m.Ballot, m.Members}
 		reply(Body{Kind: kindAccepted, Ballot: m.Ballot})
 	case kindPromise:
-		if m.Ballot == b.ballot && b.proposed == nil && slices.Contains(b.members, place) {
-			b.promises[place] = promise{m.ID, m.Accepted}
+		if m.Ballot == b.ballot && b.proposed == nil && slices.Contains(b.members, nodeIndex) {
+			b.promises[nodeIndex] = promise{m.ID, m.Accepted}
 			b.advance()
 		}
 	case kindAccepted:
-		if m.Ballot == b.ballot && b.proposed != nil && b.promises[place].id == m.ID {
-			b.acceptors[place] = true
+		if m.Ballot == b.ballot && b.proposed != nil && b.promises[nodeIndex].id == m.ID {
+			b.acceptors[nodeIndex] = true
 			b.advance()
 		}
 	case kindRejected:
-		restarted := b.proposed != nil && b.promises[place].id != m.ID
+		restarted := b.proposed != nil && b.promises[nodeIndex].id != m.ID
 		if b.isProposer() && (restarted || m.Ballot.compare(b.ballot) > 0) {
 			b.prepare(max(b.ballot.Round, m.Ballot.Round) + 1)
 		}

@@ -23,30 +23,30 @@ type posted struct {
 
 func newBootstraps(size int) *bootstraps {
 	b := &bootstraps{at: make([]*Machine, size)}
-	for place := range size {
-		b.restart(place)
+	for nodeIndex := range size {
+		b.restart(nodeIndex)
 	}
 	return b
 }
 
 // restart replaces a node's state machine with a new incarnation that remembers nothing.
-func (b *bootstraps) restart(place int) {
+func (b *bootstraps) restart(nodeIndex int) {
 	b.next++
 	members := make([]int, len(b.at))
 	for i := range members {
 		members[i] = i
 	}
-	b.at[place] = New(members, len(members))
-	b.at[place].Self = raftid.New(place, b.next)
-	b.at[place].start()
-	b.collect(place)
+	b.at[nodeIndex] = New(members, len(members))
+	b.at[nodeIndex].Self = raftid.New(nodeIndex, b.next)
+	b.at[nodeIndex].start()
+	b.collect(nodeIndex)
 }
 
-func (b *bootstraps) collect(place int) {
-	for _, m := range b.at[place].Out {
-		b.queue = append(b.queue, posted{place, m})
+func (b *bootstraps) collect(nodeIndex int) {
+	for _, m := range b.at[nodeIndex].Out {
+		b.queue = append(b.queue, posted{nodeIndex, m})
 	}
-	b.at[place].Out = nil
+	b.at[nodeIndex].Out = nil
 }
 
 // deliver delivers the message at index i. If keep is true, a copy stays in the queue.
@@ -64,9 +64,9 @@ func (b *bootstraps) settle() {
 		for len(b.queue) > 0 {
 			b.deliver(0, false)
 		}
-		for place := range b.at {
-			b.at[place].retry()
-			b.collect(place)
+		for nodeIndex := range b.at {
+			b.at[nodeIndex].retry()
+			b.collect(nodeIndex)
 		}
 	}
 }
@@ -74,9 +74,9 @@ func (b *bootstraps) settle() {
 func TestFirstStartAgreesOnEveryMember(t *testing.T) {
 	b := newBootstraps(3)
 	b.settle()
-	for place, at := range b.at {
+	for nodeIndex, at := range b.at {
 		if len(at.Decided) != 3 || !slices.Contains(at.Decided, at.Self) {
-			t.Errorf("node %d has decided on %v, want itself and two others", place, at.Decided)
+			t.Errorf("node %d has decided on %v, want itself and two others", nodeIndex, at.Decided)
 		}
 	}
 }
@@ -109,23 +109,23 @@ func TestAtMostOneClusterBegins(t *testing.T) {
 				kills++
 				b.restart(killable[rng.IntN(len(killable))])
 			case n < 20:
-				place := rng.IntN(size)
-				b.at[place].retry()
-				b.collect(place)
+				nodeIndex := rng.IntN(size)
+				b.at[nodeIndex].retry()
+				b.collect(nodeIndex)
 			case n < 25 && len(b.queue) > 0:
 				i := rng.IntN(len(b.queue))
 				b.queue = slices.Delete(b.queue, i, i+1)
 			case len(b.queue) > 0:
 				b.deliver(rng.IntN(len(b.queue)), n < 35)
 			}
-			for place, at := range b.at {
+			for nodeIndex, at := range b.at {
 				switch {
 				case at.Decided == nil:
 				case decided == nil:
 					decided = at.Decided
 					clusters++
 				case !slices.Equal(decided, at.Decided):
-					t.Fatalf("seed %d: node %d has decided on %x, another on %x", seed, place, at.Decided, decided)
+					t.Fatalf("seed %d: node %d has decided on %x, another on %x", seed, nodeIndex, at.Decided, decided)
 				}
 			}
 		}
@@ -143,10 +143,10 @@ func TestAcceptanceOfAnotherBallotDoesNotCount(t *testing.T) {
 	proposer := b.at[0]
 	other := proposer.ballot
 	other.Round++
-	for place := 1; place < 3; place++ {
-		proposer.Step(place, Body{Kind: kindAccepted, Ballot: other, ID: b.at[place].Self})
-		if proposer.acceptors[place] {
-			t.Errorf("node %d counts as an acceptor", place)
+	for nodeIndex := 1; nodeIndex < 3; nodeIndex++ {
+		proposer.Step(nodeIndex, Body{Kind: kindAccepted, Ballot: other, ID: b.at[nodeIndex].Self})
+		if proposer.acceptors[nodeIndex] {
+			t.Errorf("node %d counts as an acceptor", nodeIndex)
 		}
 	}
 }

@@ -49,8 +49,8 @@ type Report struct {
 }
 
 // MembersAt returns the voters and learners of the node with the given index.
-func (p *Report) MembersAt(place int) []uint64 {
-	return raftid.At(slices.Concat(p.Voters, p.Learners), place)
+func (p *Report) MembersAt(nodeIndex int) []uint64 {
+	return raftid.At(slices.Concat(p.Voters, p.Learners), nodeIndex)
 }
 
 // Mark is the furthest state that a replica has shown in its messages. It saved that state before it sent them, so a

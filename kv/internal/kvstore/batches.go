@@ -78,7 +78,7 @@ func DescribeEntry(data []byte) string {
 
 	var parts []string
 	for _, c := range b.Commands {
-		parts = append(parts, fmt.Sprintf("%s (request %d of node %d)", c.To, c.Serial, raftid.Place(c.Origin)+1))
+		parts = append(parts, fmt.Sprintf("%s (request %d of node %d)", c.To, c.Serial, raftid.NodeIndex(c.Origin)+1))
 	}
 	return strings.Join(parts, ", ")
 }

@@ -164,8 +164,8 @@ func DecodeCommands(data []byte) ([]Command, error) {
 // Err returns the error of a failed result.
 func (r Result) Err() error { return node.Errorf(r.Code, "%s", r.Text) }
 
-// Refused returns the result for a request that is rejected because of err.
-func Refused(err error) Result {
+// Rejected returns the result for a request that is rejected because of err.
+func Rejected(err error) Result {
 	var e *node.Error
 	if errors.As(err, &e) {
 		return Failure(e.Code, e.Text)

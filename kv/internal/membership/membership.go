@@ -52,23 +52,23 @@ func (m *State) Set(conf *pb.ConfState) {
 // Know records each ID as the latest of its node.
 func (m *State) Know(ids []uint64) {
 	for _, id := range ids {
-		m.Latest[raftid.Place(id)] = id
+		m.Latest[raftid.NodeIndex(id)] = id
 	}
 }
 
 // Join records that an incarnation which is not a voter has asked to join the cluster.
 func (m *State) Join(id uint64) {
-	place := raftid.Place(id)
-	m.Joining[place] = id
-	if len(raftid.At(m.Conf.GetVoters(), place)) == 0 {
-		m.Latest[place] = id
+	nodeIndex := raftid.NodeIndex(id)
+	m.Joining[nodeIndex] = id
+	if len(raftid.At(m.Conf.GetVoters(), nodeIndex)) == 0 {
+		m.Latest[nodeIndex] = id
 	}
 }
 
 // Announce records the raft ID that a peer with a disk is using.
-func (m *State) Announce(place int, id uint64) {
-	if raftid.Place(id) == place {
-		m.Running[place] = id
+func (m *State) Announce(nodeIndex int, id uint64) {
+	if raftid.NodeIndex(id) == nodeIndex {
+		m.Running[nodeIndex] = id
 	}
 }
 
@@ -85,13 +85,14 @@ func (m *State) IsJoint() bool { return len(m.Conf.GetVotersOutgoing()) > 0 }
 
 // Peers returns the node indexes of the voters other than self.
 func (m *State) Peers(self uint64) []int {
-	var places []int
+	var nodeIndexes []int
 	for _, id := range slices.Concat(m.Conf.GetVoters(), m.Conf.GetVotersOutgoing()) {
-		if place := raftid.Place(id); id != self && place < m.nodes && !slices.Contains(places, place) {
-			places = append(places, place)
+		nodeIndex := raftid.NodeIndex(id)
+		if id != self && nodeIndex < m.nodes && !slices.Contains(nodeIndexes, nodeIndex) {
+			nodeIndexes = append(nodeIndexes, nodeIndex)
 		}
 	}
-	return places
+	return nodeIndexes
 }
 
 // Quorum returns how many peers form a majority together with the leader. In a joint configuration it returns the
@@ -105,24 +106,24 @@ func (m *State) Quorum(peers []int) int {
 
 // MustNotify reports whether to tell a node that it is not a member. It returns true at most once per interval, which
 // is given in ticks.
-func (m *State) MustNotify(place, tick, interval int) bool {
-	last, notified := m.notified[place]
+func (m *State) MustNotify(nodeIndex, tick, interval int) bool {
+	last, notified := m.notified[nodeIndex]
 	notifiedRecently := notified && tick-last < interval
 	ids := slices.Concat(m.Conf.GetVoters(), m.Conf.GetVotersOutgoing(), m.Conf.GetLearners())
-	if len(raftid.At(ids, place)) > 0 || notifiedRecently {
+	if len(raftid.At(ids, nodeIndex)) > 0 || notifiedRecently {
 		return false
 	}
 
-	m.notified[place] = tick
+	m.notified[nodeIndex] = tick
 	return true
 }
 
 // Change returns the configuration change that adds or removes the node with the given index. A new member is a
 // learner, which does not count towards the majority, until admission promotes it.
-func (m *State) Change(place int, add bool) *pb.ConfChangeV2 {
-	ids := raftid.At(slices.Concat(m.Conf.GetVoters(), m.Conf.GetLearners()), place)
+func (m *State) Change(nodeIndex int, add bool) *pb.ConfChangeV2 {
+	ids := raftid.At(slices.Concat(m.Conf.GetVoters(), m.Conf.GetLearners()), nodeIndex)
 	if len(ids) == 0 {
-		ids = []uint64{cmp.Or(m.Running[place], m.Latest[place], raftid.New(place, 0))}
+		ids = []uint64{cmp.Or(m.Running[nodeIndex], m.Latest[nodeIndex], raftid.New(nodeIndex, 0))}
 	}
 
 	switch {
@@ -166,7 +167,9 @@ func (m *State) IsOutdated(proposal *pb.Message) bool {
 }
 
 // LastChange returns a log index that is not before the last applied change to the node of the given raft ID.
-func (m *State) LastChange(id uint64) uint64 { return max(m.RestoredAt, m.ChangedAt[raftid.Place(id)]) }
+func (m *State) LastChange(id uint64) uint64 {
+	return max(m.RestoredAt, m.ChangedAt[raftid.NodeIndex(id)])
+}
 
 // Allows reports whether at least one voter remains after a change. Every replica evaluates this when it applies the
 // change, so all reach the same result. The proposer cannot decide it, because it may not know the latest
@@ -193,9 +196,9 @@ func (m *State) Admission(caughtUp func(id uint64) bool) *pb.ConfChangeV2 {
 		return nil // only one configuration change may be in progress
 	}
 
-	for place := range m.nodes {
-		voters := raftid.At(m.Conf.GetVoters(), place)
-		learners := raftid.At(m.Conf.GetLearners(), place)
+	for nodeIndex := range m.nodes {
+		voters := raftid.At(m.Conf.GetVoters(), nodeIndex)
+		learners := raftid.At(m.Conf.GetLearners(), nodeIndex)
 		for _, id := range learners {
 			if caughtUp(id) {
 				all := append(voters, learners...)
@@ -203,11 +206,11 @@ func (m *State) Admission(caughtUp func(id uint64) bool) *pb.ConfChangeV2 {
 				return ConfChange(pb.ConfChangeAddNode, id, earlier)
 			}
 		}
-		if len(learners) > 0 && slices.Contains(voters, m.Running[place]) {
+		if len(learners) > 0 && slices.Contains(voters, m.Running[nodeIndex]) {
 			return ConfChange(pb.ConfChangeRemoveNode, learners[0], nil) // the voter is back, so the learner is gone
 		}
 
-		id, asks := m.Joining[place]
+		id, asks := m.Joining[nodeIndex]
 		isNew := !slices.Contains(voters, id) && !slices.Contains(learners, id)
 		if asks && isNew && len(voters)+len(learners) > 0 {
 			return ConfChange(pb.ConfChangeAddLearnerNode, id, learners)

@@ -35,7 +35,7 @@ func ReadDatabase(path string) (records [][]byte, err error) {
 	if err := checkMetas(path); err != nil {
 		return nil, err
 	}
-	db, err := bbolt.Open(path, 0, &bbolt.Options{ReadOnly: true, Timeout: lockPatience})
+	db, err := bbolt.Open(path, 0, &bbolt.Options{ReadOnly: true, Timeout: lockTimeout})
 	switch {
 	case errors.Is(err, bolterrors.ErrTimeout):
 		return nil, errors.New("another process has it open: stop that process first")
@@ -98,5 +98,5 @@ func checkMetas(path string) error {
 	return nil
 }
 
-// lockPatience is the timeout for locking the database, which a process that was just killed may still have open.
-const lockPatience = time.Second
+// lockTimeout is the timeout for locking the database, which a process that was just killed may still have open.
+const lockTimeout = time.Second

@@ -217,7 +217,7 @@ func Describe(data []byte) string {
 func describeHardState(hard *pb.HardState) string {
 	vote := "no vote"
 	if hard.GetVote() != raft.None {
-		vote = fmt.Sprintf("vote for node %d", raftid.Place(hard.GetVote())+1)
+		vote = fmt.Sprintf("vote for node %d", raftid.NodeIndex(hard.GetVote())+1)
 	}
 	return fmt.Sprintf("term %d, %s, committed up to %d", hard.GetTerm(), vote, hard.GetCommit())
 }

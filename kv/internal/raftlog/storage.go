@@ -112,8 +112,8 @@ func (s *Storage[M]) MarkMigrated() {
 // IsBusy reports whether a record is being written, in which case Raft must wait.
 func (s *Storage[M]) IsBusy() bool { return s.saving }
 
-// IsRefused reports whether Raft is waiting for a disk that is full or has failed.
-func (s *Storage[M]) IsRefused() bool {
+// IsStalled reports whether Raft is waiting for a disk that is full or has failed.
+func (s *Storage[M]) IsStalled() bool {
 	return s.saving && (s.Writer.DiskFull() || s.Journal.Failed() != nil)
 }
 
@@ -145,7 +145,7 @@ func (s *Storage[M]) Outline() History {
 // is none.
 func (s *Storage[M]) Trouble() string {
 	switch {
-	case !s.IsRefused():
+	case !s.IsStalled():
 		return ""
 	case s.Journal.Failed() != nil:
 		return "this node's disk failed: restart the node"

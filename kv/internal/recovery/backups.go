@@ -21,9 +21,9 @@ type startCounts struct {
 }
 
 // note records the count that a peer has announced.
-func (s *startCounts) note(place int, count uint64) {
-	if count > s.counts[place] {
-		s.counts[place] = count
+func (s *startCounts) note(nodeIndex int, count uint64) {
+	if count > s.counts[nodeIndex] {
+		s.counts[nodeIndex] = count
 		s.unsaved = true
 	}
 }
@@ -41,7 +41,7 @@ func (v *Machine) needsRestored() bool {
 	voters := v.latestVoters()
 	restored := 0
 	for _, id := range voters {
-		if p := s.reportOf(id); p != nil && p.Starts < v.starts.counts[raftid.Place(id)] {
+		if p := s.reportOf(id); p != nil && p.Starts < v.starts.counts[raftid.NodeIndex(id)] {
 			restored++
 		}
 	}
@@ -81,7 +81,7 @@ func (v *Machine) StartsSaved(f Facts, counts []uint64) []Action {
 	s.counts[self] = counts[self]
 	s.saving = false
 	if rises {
-		v.askAll()
+		v.queryAll()
 	}
 	return v.take()
 }

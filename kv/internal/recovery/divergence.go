@@ -26,13 +26,13 @@ import (
 // Histories can also part after a survey, so each message from a leader or a candidate is checked too.
 
 // markForeign records that the report of the node with the given index shows another history.
-func (v *Machine) markForeign(place int, p *exchange.Report) {
+func (v *Machine) markForeign(nodeIndex int, p *exchange.Report) {
 	s := &v.survey
-	known := s.foreign[place] != nil
-	s.reports[place] = nil
-	s.foreign[place] = p
-	v.peers[place].held = nil
-	v.do(Forget{place})
+	known := s.foreign[nodeIndex] != nil
+	s.reports[nodeIndex] = nil
+	s.foreign[nodeIndex] = p
+	v.peers[nodeIndex].held = nil
+	v.do(Forget{nodeIndex})
 
 	leader := slices.IndexFunc(s.foreign, func(p *exchange.Report) bool { return p != nil && p.Leads })
 	if v.isOutnumbered() && leader >= 0 {
@@ -50,9 +50,9 @@ func (v *Machine) markForeign(place int, p *exchange.Report) {
 
 // reviewReports compares the reports with this replica's history again, which may have grown since they arrived.
 func (v *Machine) reviewReports() {
-	for place, p := range v.survey.reports {
+	for nodeIndex, p := range v.survey.reports {
 		if p != nil && v.phase != diverged && v.replica.IsForeign(p.Outline, p.Sample) {
-			v.markForeign(place, p)
+			v.markForeign(nodeIndex, p)
 		}
 	}
 }
@@ -67,11 +67,11 @@ func (v *Machine) isOutnumbered() bool {
 func (v *Machine) isDisputed() bool {
 	s := &v.survey
 	margin := 1
-	for _, place := range v.replica.Members.Peers(v.replica.ID) {
-		p := s.reports[place]
+	for _, nodeIndex := range v.replica.Members.Peers(v.replica.ID) {
+		p := s.reports[nodeIndex]
 		opposes := func(other *exchange.Report) bool { return other != nil && v.conflicts(p, other) }
 		switch {
-		case s.foreign[place] != nil:
+		case s.foreign[nodeIndex] != nil:
 			margin--
 		case p != nil && slices.ContainsFunc(s.foreign, opposes):
 			margin++
@@ -117,7 +117,7 @@ func (v *Machine) Verify(f Facts, m *pb.Message, in exchange.Body, status raft.B
 func (v *Machine) isValid(m *pb.Message, in exchange.Body, term uint64) bool {
 	log := v.replica.Log
 	switch {
-	case !v.accepts(raftid.Place(m.GetFrom())) || v.survey.ignores(m, v.replica.History, v.replica.Ticks):
+	case !v.accepts(raftid.NodeIndex(m.GetFrom())) || v.survey.ignores(m, v.replica.History, v.replica.Ticks):
 		return false
 	case m.GetType() == pb.MsgPreVote || m.GetType() == pb.MsgVote:
 		// An uncommitted entry of another history can make a log look up to date although it is missing committed ones.
@@ -125,7 +125,7 @@ func (v *Machine) isValid(m *pb.Message, in exchange.Body, term uint64) bool {
 	case !exchange.IsFromLeader(m) || m.GetTerm() < term:
 	case v.replica.Unchecked:
 	case v.replica.History.Contradicts(m):
-		v.withdraw(raftid.Place(m.GetFrom()))
+		v.withdraw(raftid.NodeIndex(m.GetFrom()))
 		return false
 	case m.GetType() == pb.MsgSnap:
 		v.do(Offer{m})

@@ -38,8 +38,8 @@ func (v *Machine) legacyReport(m *pb.Message) *exchange.Report {
 
 // joinLegacy proposes this replica as a learner, if it is joining and m comes from a leader of an earlier release. That
 // leader promotes the learner by itself.
-func (v *Machine) joinLegacy(place int, m *pb.Message) {
-	p := v.survey.reports[place]
+func (v *Machine) joinLegacy(nodeIndex int, m *pb.Message) {
+	p := v.survey.reports[nodeIndex]
 	fromLegacyLeader := p != nil && p.Legacy && exchange.IsFromLeader(m)
 	if v.phase != joining || v.replica.Members.IsMember(v.replica.ID) || !fromLegacyLeader {
 		return

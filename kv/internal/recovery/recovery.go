@@ -76,8 +76,8 @@ func New(config Config, starts []uint64, random *rand.Rand) *Machine {
 		peers:  make([]contact, len(config.Nodes)),
 		blank:  config.Blank,
 	}
-	for _, place := range config.Initial {
-		v.initial = append(v.initial, raftid.New(place, 0))
+	for _, nodeIndex := range config.Initial {
+		v.initial = append(v.initial, raftid.New(nodeIndex, 0))
 	}
 	return v
 }
@@ -109,9 +109,9 @@ func (v *Machine) MayCampaign(f Facts) bool {
 }
 
 // accepts reports whether Raft messages from the given peer may reach the Raft library.
-func (v *Machine) accepts(place int) bool {
+func (v *Machine) accepts(nodeIndex int) bool {
 	takesPart := v.phase == joining || v.phase == settled
-	return takesPart && v.survey.reports[place] != nil
+	return takesPart && v.survey.reports[nodeIndex] != nil
 }
 
 // lose records evidence that the replica has lost data, and withdraws its raft ID from the cluster.
@@ -138,7 +138,7 @@ func (v *Machine) Tick(f Facts) []Action {
 	// Maelstrom fails a node that sends to one that has not started.
 	v.awake = v.awake || v.replica.Ticks >= v.config.Election
 	if v.awake && v.phase == surveying {
-		v.ask(v.survey.missing()...)
+		v.query(v.survey.missing()...)
 	}
 	v.saveStarts()
 
@@ -146,7 +146,7 @@ func (v *Machine) Tick(f Facts) []Action {
 		v.do(SaveCommit{})
 		v.reviewReports()
 		if v.phase == surveying && (v.isDisputed() || v.needsRestored()) {
-			v.askAll()
+			v.queryAll()
 		}
 	}
 	return v.take()
@@ -212,7 +212,8 @@ func (v *Machine) missingVoters() []int {
 	if len(voters) == 0 {
 		voters = v.initial
 	}
-	return slices.DeleteFunc(v.survey.missing(), func(place int) bool { return len(raftid.At(voters, place)) == 0 })
+	hasNoVoter := func(nodeIndex int) bool { return len(raftid.At(voters, nodeIndex)) == 0 }
+	return slices.DeleteFunc(v.survey.missing(), hasNoVoter)
 }
 
 // awaitsVoters reports whether a missing voter may have a later backup, with which the cluster should continue. That is
@@ -319,5 +320,5 @@ func (v *Machine) assume(id uint64) {
 	f.Lead = raft.None
 	f.Leads = false
 
-	v.askAll()
+	v.queryAll()
 }

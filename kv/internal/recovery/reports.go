@@ -22,40 +22,40 @@ func (v *Machine) announcedID() uint64 {
 	return v.replica.ID
 }
 
-// ask sends a query to each of the given peers, unless it has sent one recently.
-func (v *Machine) ask(places ...int) {
-	for _, place := range places {
-		if place == v.survey.self || v.phase == diverged || v.replica.Ticks < v.peers[place].askAt {
+// query sends a query to each of the given peers, unless it has sent one recently.
+func (v *Machine) query(nodeIndexes ...int) {
+	for _, nodeIndex := range nodeIndexes {
+		if nodeIndex == v.survey.self || v.phase == diverged || v.replica.Ticks < v.peers[nodeIndex].askAt {
 			continue
 		}
 
-		v.peers[place].askAt = v.replica.Ticks + v.config.Heartbeat
+		v.peers[nodeIndex].askAt = v.replica.Ticks + v.config.Heartbeat
 		q := exchange.Query{Nonce: v.nonce, ID: v.announcedID(), Starts: v.starts.counts[v.survey.self]}
-		v.do(Send{place, v.replica.Query(q, raftid.New(place, 0))})
+		v.do(Send{nodeIndex, v.replica.Query(q, raftid.New(nodeIndex, 0))})
 	}
 }
 
-// askAll sends a query to every peer.
-func (v *Machine) askAll() {
-	for place := range v.peers {
-		v.peers[place].askAt = 0
-		v.ask(place)
+// queryAll sends a query to every peer.
+func (v *Machine) queryAll() {
+	for nodeIndex := range v.peers {
+		v.peers[nodeIndex].askAt = 0
+		v.query(nodeIndex)
 	}
 }
 
 // MaySend reports whether Raft messages may be sent to a peer. A peer that may have another history gets a query
 // instead.
-func (v *Machine) MaySend(f Facts, place int) (bool, []Action) {
-	if v.survey.reports[place] != nil {
+func (v *Machine) MaySend(f Facts, nodeIndex int) (bool, []Action) {
+	if v.survey.reports[nodeIndex] != nil {
 		return true, nil
 	}
 	v.replica = f
-	v.ask(place)
+	v.query(nodeIndex)
 	return false, v.take()
 }
 
 // reportFor returns the reply to a query from the node with the given index.
-func (v *Machine) reportFor(place int, q *exchange.Query) *exchange.Report {
+func (v *Machine) reportFor(nodeIndex int, q *exchange.Query) *exchange.Report {
 	if v.phase == diverged {
 		return &exchange.Report{Nonce: q.Nonce, ID: v.announcedID(), History: true}
 	}
@@ -64,65 +64,65 @@ func (v *Machine) reportFor(place int, q *exchange.Query) *exchange.Report {
 	p.ID = v.announcedID()
 	p.Mark = v.marks[q.ID]
 	p.Starts = v.starts.counts[v.survey.self]
-	p.SeenStarts = v.starts.counts[place]
+	p.SeenStarts = v.starts.counts[nodeIndex]
 
 	// The log of a new cluster ends at index 1. A replica without a log gets a term above 1 only from such a cluster.
-	_, seen := v.marks[raftid.New(place, 0)]
+	_, seen := v.marks[raftid.New(nodeIndex, 0)]
 	hasTermWithoutLog := p.Last.Index == 0 && p.Term > 1
 	p.History = seen || v.loss != "" || p.Last.Index > 1 || hasTermWithoutLog
 	return p
 }
 
 // Screen handles the parts of a peer's message that concern recovery, and reports whether to process the rest.
-func (v *Machine) Screen(f Facts, place int, m exchange.Body) (bool, []Action) {
+func (v *Machine) Screen(f Facts, nodeIndex int, m exchange.Body) (bool, []Action) {
 	v.replica = f
 	v.awake = true
 
 	switch {
 	case m.Query != nil:
-		v.receiveQuery(place, m.Query)
+		v.receiveQuery(nodeIndex, m.Query)
 	case m.Report != nil:
-		v.receiveReport(place, m.Report)
+		v.receiveReport(nodeIndex, m.Report)
 	case m.Diverged:
 		v.logf(zap.ErrorLevel, "%s has committed entries that this cluster has lost: see its log",
-			v.config.Nodes[place])
-	case m.NotAMember && v.survey.foreign[place] == nil, v.accepts(place):
+			v.config.Nodes[nodeIndex])
+	case m.NotAMember && v.survey.foreign[nodeIndex] == nil, v.accepts(nodeIndex):
 		return true, nil
 	default:
-		v.postpone(place, m)
+		v.postpone(nodeIndex, m)
 	}
 
-	reportedAsForeign := m.Report != nil && v.survey.foreign[place] != nil
-	if v.survey.reports[place] == nil && !reportedAsForeign {
-		v.ask(place)
+	reportedAsForeign := m.Report != nil && v.survey.foreign[nodeIndex] != nil
+	if v.survey.reports[nodeIndex] == nil && !reportedAsForeign {
+		v.query(nodeIndex)
 	}
 	return false, v.take()
 }
 
 // receiveQuery records what a query shows about its sender, and replies with a report.
-func (v *Machine) receiveQuery(place int, q *exchange.Query) {
-	v.do(Announce{place, q.ID})
+func (v *Machine) receiveQuery(nodeIndex int, q *exchange.Query) {
+	v.do(Announce{nodeIndex, q.ID})
 	foreign := v.replica.IsForeign(q.Outline, q.Sample)
 	if !foreign {
-		v.starts.note(place, q.Starts)
+		v.starts.note(nodeIndex, q.Starts)
 	}
 
-	if v.survey.reports[place] == nil || foreign {
-		v.ask(place) // ask first, so that the peer has reported by the time that it replies to init
+	if v.survey.reports[nodeIndex] == nil || foreign {
+		v.query(nodeIndex) // ask first, so that the peer has reported by the time that it replies to init
 	}
-	v.do(Send{place, exchange.Body{Report: v.reportFor(place, q)}})
+	v.do(Send{nodeIndex, exchange.Body{Report: v.reportFor(nodeIndex, q)}})
 }
 
 // postpone keeps a message that the replica cannot accept yet, so that it need not wait for a retransmission.
-func (v *Machine) postpone(place int, m exchange.Body) {
+func (v *Machine) postpone(nodeIndex int, m exchange.Body) {
 	for _, encoded := range m.Messages {
 		message := &pb.Message{}
 		switch {
 		case proto.Unmarshal(encoded, message) != nil:
 		case message.GetTo() == v.nonce:
-			v.receiveReport(place, v.legacyReport(message))
+			v.receiveReport(nodeIndex, v.legacyReport(message))
 		default:
-			v.peers[place].held = &m
+			v.peers[nodeIndex].held = &m
 			if exchange.IsFromLeader(message) {
 				v.ledUntil = v.replica.Ticks + v.config.Election + m.Silence
 			}
@@ -131,24 +131,24 @@ func (v *Machine) postpone(place int, m exchange.Body) {
 }
 
 // Release returns a peer's postponed message once the replica can accept it, and otherwise nil.
-func (v *Machine) Release(place int) (m *exchange.Body) {
-	if v.accepts(place) {
-		m = v.peers[place].held
-		v.peers[place].held = nil
+func (v *Machine) Release(nodeIndex int) (m *exchange.Body) {
+	if v.accepts(nodeIndex) {
+		m = v.peers[nodeIndex].held
+		v.peers[nodeIndex].held = nil
 	}
 	return m
 }
 
 // Misaddressed handles a Raft message for another raft ID of this node. Unless the message was delayed, the cluster
 // does not know this replica's ID, and the sender's report will show that.
-func (v *Machine) Misaddressed(f Facts, place int, m *pb.Message) []Action {
+func (v *Machine) Misaddressed(f Facts, nodeIndex int, m *pb.Message) []Action {
 	v.replica = f
 	switch {
 	case m.GetTo() == v.nonce:
-		v.receiveReport(place, v.legacyReport(m))
-	case f.Lead == raft.None && f.Ticks >= v.peers[place].askAt:
-		v.joinLegacy(place, m)
-		v.ask(append(v.survey.missing(), place)...)
+		v.receiveReport(nodeIndex, v.legacyReport(m))
+	case f.Lead == raft.None && f.Ticks >= v.peers[nodeIndex].askAt:
+		v.joinLegacy(nodeIndex, m)
+		v.query(append(v.survey.missing(), nodeIndex)...)
 	}
 	return v.take()
 }
@@ -168,33 +168,33 @@ func disowns(p *exchange.Report, encoded []byte) bool {
 }
 
 // receiveReport records a peer's reply to one of this start's queries, and acts on it.
-func (v *Machine) receiveReport(place int, p *exchange.Report) {
+func (v *Machine) receiveReport(nodeIndex int, p *exchange.Report) {
 	if p.Nonce != v.nonce || v.phase == diverged {
 		return
 	}
 
 	p.Outline.Add(p.Commit) // earlier releases report only this position
 	if v.replica.IsForeign(p.Outline, p.Sample) {
-		v.markForeign(place, p)
+		v.markForeign(nodeIndex, p)
 		return
 	}
 
-	v.do(Announce{place, p.ID})
-	v.starts.note(place, p.Starts)
+	v.do(Announce{nodeIndex, p.ID})
+	v.starts.note(nodeIndex, p.Starts)
 	v.starts.seen = max(v.starts.seen, p.SeenStarts)
-	v.survey.add(place, p, v.replica.Ticks)
+	v.survey.add(nodeIndex, p, v.replica.Ticks)
 
 	isDisowned := func(encoded []byte) bool { return disowns(p, encoded) }
-	if held := v.peers[place].held; held != nil && slices.ContainsFunc(held.Messages, isDisowned) {
-		v.peers[place].held = nil
+	if held := v.peers[nodeIndex].held; held != nil && slices.ContainsFunc(held.Messages, isDisowned) {
+		v.peers[nodeIndex].held = nil
 	}
-	v.compareWith(place, p)
+	v.compareWith(nodeIndex, p)
 }
 
 // compareWith compares this replica's state with a peer's report of the same history, to detect a loss of data. A
 // joining replica asks the leader to admit it instead.
-func (v *Machine) compareWith(place int, p *exchange.Report) {
-	peer := v.config.Nodes[place]
+func (v *Machine) compareWith(nodeIndex int, p *exchange.Report) {
+	peer := v.config.Nodes[nodeIndex]
 	own := p.MembersAt(v.survey.self)
 	isCurrentLeader := p.Leads && p.Commit.Index >= v.replica.Applied
 	isReplaced := isCurrentLeader && len(own) > 0 && !slices.Contains(own, v.replica.ID)
@@ -202,7 +202,7 @@ func (v *Machine) compareWith(place int, p *exchange.Report) {
 	switch {
 	case v.phase == joining:
 		if isReplaced && v.survey.vacancy(v.config.Recover) == raft.None {
-			v.do(RequestJoin{place})
+			v.do(RequestJoin{nodeIndex})
 		}
 	case v.blank:
 		if p.History {

@@ -64,12 +64,12 @@ func (v *Machine) lostMajority() string {
 	voters := v.latestVoters()
 	var lost []int
 	for _, id := range voters {
-		place := raftid.Place(id)
-		running, known := v.replica.Members.Running[place]
+		nodeIndex := raftid.NodeIndex(id)
+		running, known := v.replica.Members.Running[nodeIndex]
 		peerHasNewID := known && running != id
-		selfHasNewID := place == v.survey.self && v.replica.ID != id
+		selfHasNewID := nodeIndex == v.survey.self && v.replica.ID != id
 		if peerHasNewID || selfHasNewID {
-			lost = append(lost, place)
+			lost = append(lost, nodeIndex)
 		}
 	}
 
@@ -86,6 +86,10 @@ func (v *Machine) lostMajority() string {
 
 func (v *Machine) name() string { return v.config.Nodes[v.config.Self] }
 
-func (v *Machine) senderOf(m *pb.Message) string { return v.config.Nodes[raftid.Place(m.GetFrom())] }
+func (v *Machine) senderOf(m *pb.Message) string {
+	return v.config.Nodes[raftid.NodeIndex(m.GetFrom())]
+}
 
-func (v *Machine) namesOf(places []int) string { return raftid.Names(v.config.Nodes, places...) }
+func (v *Machine) namesOf(nodeIndexes []int) string {
+	return raftid.Names(v.config.Nodes, nodeIndexes...)
+}

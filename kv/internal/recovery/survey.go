@@ -59,14 +59,14 @@ func newSurvey(config Config) survey {
 	}
 }
 
-func (s *survey) add(place int, p *exchange.Report, tick int) {
-	s.reports[place] = p
-	s.foreign[place] = nil
-	if s.first[place] != nil {
+func (s *survey) add(nodeIndex int, p *exchange.Report, tick int) {
+	s.reports[nodeIndex] = p
+	s.foreign[nodeIndex] = nil
+	if s.first[nodeIndex] != nil {
 		return
 	}
 
-	s.first[place] = p
+	s.first[nodeIndex] = p
 	s.term = max(s.term, p.Term)
 	if s.last.Before(p.Last) {
 		s.last = p.Last
@@ -80,30 +80,30 @@ func (s *survey) protectLast(tick int) { s.lastUntil = tick + 2*s.timeout }
 
 // missing returns the indexes of the peers that have not reported.
 func (s *survey) missing() []int {
-	var places []int
-	for place, p := range s.reports {
-		if p == nil && s.foreign[place] == nil && place != s.self {
-			places = append(places, place)
+	var nodeIndexes []int
+	for nodeIndex, p := range s.reports {
+		if p == nil && s.foreign[nodeIndex] == nil && nodeIndex != s.self {
+			nodeIndexes = append(nodeIndexes, nodeIndex)
 		}
 	}
-	return places
+	return nodeIndexes
 }
 
 // foreigners returns the indexes of the peers that have another history.
 func (s *survey) foreigners() []int {
-	var places []int
-	for place, p := range s.foreign {
+	var nodeIndexes []int
+	for nodeIndex, p := range s.foreign {
 		if p != nil {
-			places = append(places, place)
+			nodeIndexes = append(nodeIndexes, nodeIndex)
 		}
 	}
-	return places
+	return nodeIndexes
 }
 
 // present counts the replicas among ids whose node is this one or has reported.
 func (s *survey) present(ids []uint64) (n int) {
 	for _, id := range ids {
-		if place := raftid.Place(id); place == s.self || s.reportOf(id) != nil {
+		if nodeIndex := raftid.NodeIndex(id); nodeIndex == s.self || s.reportOf(id) != nil {
 			n++
 		}
 	}
@@ -112,8 +112,8 @@ func (s *survey) present(ids []uint64) (n int) {
 
 // reportOf returns the report of the node that a raft ID belongs to, or nil.
 func (s *survey) reportOf(id uint64) *exchange.Report {
-	if place := raftid.Place(id); place >= 0 && place < len(s.reports) {
-		return s.reports[place]
+	if nodeIndex := raftid.NodeIndex(id); nodeIndex >= 0 && nodeIndex < len(s.reports) {
+		return s.reports[nodeIndex]
 	}
 	return nil
 }
@@ -173,7 +173,7 @@ func (s *survey) ignores(m *pb.Message, own raftlog.History, tick int) bool {
 	}
 
 	last := raftlog.Position{Term: m.GetLogTerm(), Index: m.GetIndex()}
-	return !s.supports(raftid.Place(m.GetFrom()), last, own, tick)
+	return !s.supports(raftid.NodeIndex(m.GetFrom()), last, own, tick)
 }
 
 // vacancy returns the raft ID of this node's voter if a replica that has lost data may continue as that voter, and

@@ -141,14 +141,14 @@ func (c *cluster) deliver() {
 }
 
 func (c *cluster) nameOf(id uint64) string {
-	name := raftid.Names(c.names, raftid.Place(id))
-	if id == raft.None || id == raftid.New(raftid.Place(id), 0) {
+	name := raftid.Names(c.names, raftid.NodeIndex(id))
+	if id == raft.None || id == raftid.New(raftid.NodeIndex(id), 0) {
 		return name
 	}
 	if !slices.Contains(c.ids, id) {
 		c.ids = append(c.ids, id)
 	}
-	return fmt.Sprint(name, "#", 1+slices.Index(raftid.At(c.ids, raftid.Place(id)), id))
+	return fmt.Sprint(name, "#", 1+slices.Index(raftid.At(c.ids, raftid.NodeIndex(id)), id))
 }
 
 func (r *replica) printf(format string, args ...any) {
@@ -170,9 +170,9 @@ func (r *replica) handle(in transcript.Input) {
 	case "admit":
 		for _, each := range r.replicas {
 			if each.machine != nil {
-				voters := slices.DeleteFunc(slices.Clone(each.Members.Conf.GetVoters()), func(id uint64) bool { return raftid.Place(id) == r.index })
+				voters := slices.DeleteFunc(slices.Clone(each.Members.Conf.GetVoters()), func(id uint64) bool { return raftid.NodeIndex(id) == r.index })
 				if len(voters) == 0 { // The leader replicates its configuration to a replica without a log.
-					voters = slices.DeleteFunc(r.founders(), func(id uint64) bool { return raftid.Place(id) == r.index })
+					voters = slices.DeleteFunc(r.founders(), func(id uint64) bool { return raftid.NodeIndex(id) == r.index })
 				}
 				each.Members.Set(&pb.ConfState{Voters: append(voters, r.ID)})
 				each.advance()
@@ -279,7 +279,7 @@ func (r *replica) receive(from int, body exchange.Body) {
 
 // step passes a Raft message to the machine, and follows the sender if it is an accepted leader.
 func (r *replica) step(m *pb.Message, body exchange.Body) {
-	from := raftid.Place(m.GetFrom())
+	from := raftid.NodeIndex(m.GetFrom())
 	if m.GetTo() != r.ID {
 		r.printf("drops %v, which is for %s", m.GetType(), r.nameOf(m.GetTo()))
 		r.perform(r.machine.Misaddressed(r.Facts, from, m))
