@@ -147,26 +147,26 @@ func TestFlagsToVaryAreFoundByName(t *testing.T) {
 		{flag: "seed", wantMistaken: "--vary seed: neither a strategy flag"},
 		{flag: "interval", ofTest: true, wantMistaken: "--vary-test interval"},
 	} {
-		placed, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, []sweep.Axis{{Flag: c.flag, Values: []string{c.value}, OfTest: c.ofTest}})
+		axes, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, []sweep.Axis{{Flag: c.flag, Values: []string{c.value}, OfTest: c.ofTest}})
 		switch {
 		case c.wantMistaken != "":
 			if err == nil || !strings.Contains(err.Error(), c.wantMistaken) {
 				t.Errorf("%s: %v", c.flag, err)
 			}
-		case err != nil || placed[0].OfTest != c.wantOfTest:
-			t.Errorf("%s: %+v, %v", c.flag, placed, err)
+		case err != nil || axes[0].OfTest != c.wantOfTest:
+			t.Errorf("%s: %+v, %v", c.flag, axes, err)
 		}
 	}
 	options.Bin = "./mynode"
-	if placed, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, []sweep.Axis{{Flag: "every", Values: []string{"1s", "2s"}}}); err != nil || placed[0].OfTest {
+	if axes, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, []sweep.Axis{{Flag: "every", Values: []string{"1s", "2s"}}}); err != nil || axes[0].OfTest {
 		t.Errorf("a flag of another program: %v", err)
 	}
 	if _, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, []sweep.Axis{{Flag: "node-cuont", Values: []string{"1"}}}); err == nil || !strings.Contains(err.Error(), "did you mean the test flag node-count?") {
 		t.Errorf("a misspelt flag of the test: %v", err)
 	}
 	trace := []sweep.Axis{{Flag: "trace", Values: []string{"off", "full"}}}
-	if placed, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, trace); err != nil || placed[0].OfTest {
-		t.Errorf("a flag of the nodes that resembles the test's --race: %+v, %v", placed, err)
+	if axes, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, trace); err != nil || axes[0].OfTest {
+		t.Errorf("a flag of the nodes that resembles the test's --race: %+v, %v", axes, err)
 	}
 	options.Bin = ""
 	twice := []sweep.Axis{{Flag: "interval"}, {Flag: "interval"}}
@@ -199,9 +199,9 @@ func TestReplayTakesNoOtherFlags(t *testing.T) {
 func TestSmallMailboxesRefuseMessagesWhileHandlersAreBusy(t *testing.T) {
 	t.Parallel()
 	s, _ := swept(t, "broadcast", "--node-count", "5", "--rate", "100", "--time-limit", "2", "--seeds", "2", "--vary", "service-time=0s,5ms", "--vary", "mailbox=1,256")
-	refused := func(row int) float64 { return s.Rows[row].Figures[sweep.RefusedMessages].Mean }
-	if refused(1) != 0 || !(refused(2) > refused(0)) || refused(3) != 0 {
-		t.Errorf("refused are %v, %v, %v and %v messages", refused(0), refused(1), refused(2), refused(3))
+	rejected := func(row int) float64 { return s.Rows[row].Figures[sweep.RefusedMessages].Mean }
+	if rejected(1) != 0 || !(rejected(2) > rejected(0)) || rejected(3) != 0 {
+		t.Errorf("refused are %v, %v, %v and %v messages", rejected(0), rejected(1), rejected(2), rejected(3))
 	}
 	if idle, busy := s.Rows[1].Figures[sweep.DeepestMailbox].Mean, s.Rows[3].Figures[sweep.DeepestMailbox].Mean; busy <= idle {
 		t.Errorf("the deepest mailbox has %v messages without and %v with a service time", idle, busy)

@@ -76,7 +76,7 @@ func checked(t *testing.T, args ...string) testbench.Outcome {
 		t.Fatal(err)
 	}
 	defer run.Close()
-	return checkcmd.Judge(run)
+	return checkcmd.Check(run)
 }
 
 func TestWhatIsTakenForGrantedIsSaid(t *testing.T) {

@@ -112,7 +112,7 @@ func TestDefaultConcurrencyFitsTheGroupsOfTheWorkload(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		_, err := (&command.Task{Program: eddy}).Settle(flags, []string{c.workload}, nil, &o, &report.Meta{})
+		_, err := (&command.Task{Program: eddy}).Resolve(flags, []string{c.workload}, nil, &o, &report.Meta{})
 		if err != nil || o.Concurrency != c.want {
 			t.Errorf("%s --concurrency %q: %s, %v", c.workload, c.given, o.Concurrency, err)
 		}
@@ -174,11 +174,11 @@ func TestAComparisonWarnsOfOptionsOfFaultsThatNoPointHas(t *testing.T) {
 		cmdline.Declare(flags, o)
 		flags.Var(cmdline.Axes{To: &vary}, "vary", "")
 		err := flags.Parse(strings.Fields(c.args))
-		placed, wrong := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, o, vary)
+		axes, wrong := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, o, vary)
 		if err != nil || wrong != nil {
 			t.Fatal(err, wrong)
 		}
-		if got := cmdline.UnusedOfAxes(flags, placed, o); len(got) > 0 != (c.want != "") || len(got) > 0 && !strings.HasPrefix(got[0], c.want) {
+		if got := cmdline.UnusedOfAxes(flags, axes, o); len(got) > 0 != (c.want != "") || len(got) > 0 && !strings.HasPrefix(got[0], c.want) {
 			t.Errorf("%s: %q", c.args, got)
 		}
 	}

@@ -24,7 +24,7 @@ import (
 
 func TestServicesThatNoCommandCanBeMadeOfAreRefusedByName(t *testing.T) {
 	t.Parallel()
-	refusing := func(*pflag.FlagSet) service.Build {
+	rejecting := func(*pflag.FlagSet) service.Build {
 		return func() (node.Service, error) { return nil, errors.New("--size 0: must be above 0") }
 	}
 	twice := func(set *pflag.FlagSet) service.Build {
@@ -47,7 +47,7 @@ func TestServicesThatNoCommandCanBeMadeOfAreRefusedByName(t *testing.T) {
 		{"no kind of field", func(s *Service) { s.Workload.Calls[0].Reply.Kind = nil }, `the kind of the reply field "echo": set Reply.Kind`},
 		{"a flag twice", func(s *Service) { s.Flags = twice }, "service echo cannot declare its flags: echo flag redefined: size"},
 		{"nil for a service", func(s *Service) { s.Flags = service.Fixed(nil) }, "service echo: the function returned by Flags returned a nil service"},
-		{"bad defaults", func(s *Service) { s.Flags = refusing }, "service echo does not accept its own defaults: --size 0: must be above 0"},
+		{"bad defaults", func(s *Service) { s.Flags = rejecting }, "service echo does not accept its own defaults: --size 0: must be above 0"},
 		{"no build", func(s *Service) { s.Flags = func(*pflag.FlagSet) service.Build { return nil } }, "service echo: Flags returned nil"},
 		{"a challenge of others", func(s *Service) { s.Best = map[string]service.Strategy{"3d": {}} }, "service echo: Best names the challenge 3d"},
 	} {
@@ -112,7 +112,7 @@ func TestAProgramOfOneWorkloadDoesNotAskWhich(t *testing.T) {
 	o := testbench.Defaults(p.Workloads)
 	flags := cmdline.NewFlagSet("")
 	cmdline.Declare(flags, &o)
-	if _, err := (&command.Task{Program: p}).Settle(flags, nil, nil, &o, &report.Meta{}); err != nil || o.Workload != "echo" {
+	if _, err := (&command.Task{Program: p}).Resolve(flags, nil, nil, &o, &report.Meta{}); err != nil || o.Workload != "echo" {
 		t.Errorf("the workload is %q, %v", o.Workload, err)
 	}
 }

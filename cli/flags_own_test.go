@@ -292,7 +292,7 @@ func TestPausedRunOfThePageReportsAFlagThatCannotBeReset(t *testing.T) {
 
 func TestPausedRunOfThePageKeepsItsFlagsDuringOtherRuns(t *testing.T) {
 	t.Parallel()
-	answers := func(p *program.Program) (all []string) {
+	outputs := func(p *program.Program) (all []string) {
 		b := playcmd.Bench(p, playcmd.Opened{})
 		defer b.Close()
 		for _, at := range []time.Duration{time.Second, 3 * time.Second} {
@@ -303,8 +303,8 @@ func TestPausedRunOfThePageKeepsItsFlagsDuringOtherRuns(t *testing.T) {
 		return all
 	}
 
-	want := answers(programWithFlag(t, declaredLocally(declareDuration)))
-	got := answers(programWithFlag(t, declaredOnce(declareDuration)))
+	want := outputs(programWithFlag(t, declaredLocally(declareDuration)))
+	got := outputs(programWithFlag(t, declaredOnce(declareDuration)))
 	if want[2] == want[3] {
 		t.Fatalf("the interval has no effect: %s", want[2])
 	}

@@ -45,7 +45,7 @@ type (
 
 func (p *polite) Receive(c *actor.Context[politeMessage], m politeMessage) { m.handle(p, c) }
 
-func (p *polite) tell(what string) {
+func (p *polite) broadcast(what string) {
 	for _, id := range p.node.IDs() {
 		if id != p.node.ID() {
 			p.node.Send(id, what, node.None{})
@@ -56,7 +56,7 @@ func (p *polite) tell(what string) {
 func (p *polite) ask() {
 	if len(p.waiting) > 0 && !p.asking {
 		p.asking = true
-		p.tell("ask")
+		p.broadcast("ask")
 	}
 }
 
@@ -67,10 +67,10 @@ func (m politeEcho) handle(p *polite, _ *actor.Context[politeMessage]) {
 
 func (m politeAsk) handle(p *polite, _ *actor.Context[politeMessage]) {
 	if p.asking {
-		p.tell("no")
+		p.broadcast("no")
 		return
 	}
-	p.tell("yes")
+	p.broadcast("yes")
 }
 
 func (m politeYes) handle(p *polite, _ *actor.Context[politeMessage]) {

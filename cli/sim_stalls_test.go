@@ -53,7 +53,7 @@ func TestASeedIsTheSameRunAloneInASweepAndFromItsFiles(t *testing.T) {
 	testscale.CheckOnly(t)
 	t.Parallel()
 	run := eddytest.Shell(t)
-	figures := regexp.MustCompile(`(?m)^  (operations|messages per op|values|stable latency) .*$`)
+	metrics := regexp.MustCompile(`(?m)^  (operations|messages per op|values|stable latency) .*$`)
 	for _, flags := range []string{"", "--stalls off", "--concurrency 1n"} {
 		start := "'my tools/eddy' sim broadcast --seed 3 --time-limit 3 --rate 30 --p-loss 0.5 " + flags
 		const nodes = " -- --strategy flood --ack none"
@@ -62,9 +62,9 @@ func TestASeedIsTheSameRunAloneInASweepAndFromItsFiles(t *testing.T) {
 		_, command, _ := strings.Cut(sweep, "  replay  ")
 		command, _, _ = strings.Cut(command, "\n")
 		replayed, _ := run(command)
-		want := strings.Join(figures.FindAllString(alone, -1), "\n")
+		want := strings.Join(metrics.FindAllString(alone, -1), "\n")
 		for _, out := range []string{sweep, replayed} {
-			if got := strings.Join(figures.FindAllString(out, -1), "\n"); got != want || want == "" {
+			if got := strings.Join(metrics.FindAllString(out, -1), "\n"); got != want || want == "" {
 				t.Errorf("%s: the run alone has\n%s\nbut another has\n%s", flags, want, out)
 			}
 		}

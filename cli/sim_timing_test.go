@@ -32,7 +32,7 @@ func settled(t *testing.T, p *program.Program, with command.Task, line string) s
 		t.Fatal(err)
 	}
 	args, nodeArgs := command.SplitAtDash(cmd, cmd.Flags().Args())
-	nodeArgs, err := with.Settle(cmd.Flags(), args, nodeArgs, &o, &meta)
+	nodeArgs, err := with.Resolve(cmd.Flags(), args, nodeArgs, &o, &meta)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,11 +25,11 @@ func TestFailuresOfOneReasonAreOneGroup(t *testing.T) {
 		t.Fatalf("%+v", groups)
 	}
 	before := []many.Group{{Kind: "values lost", Why: why[7], Seeds: make([]uint64, 4)}, {Kind: "values lost", Why: "it was forgotten", Seeds: make([]uint64, 2)}}
-	var told bytes.Buffer
-	searches.TellGroups(&told, groups, before, func(many.Group) string { return "eddy sim" })
+	var printed bytes.Buffer
+	searches.PrintGroups(&printed, groups, before, func(many.Group) string { return "eddy sim" })
 	for _, want := range []string{"2 runs, new: values lost: value _, acknowledged by n_", "seeds 3, 5", "1 run, still failing (4 before): values lost", "gone: values lost: it was forgotten (2 before)", "      eddy sim"} {
-		if !strings.Contains(told.String(), want) {
-			t.Errorf("no %q in\n%s", want, &told)
+		if !strings.Contains(printed.String(), want) {
+			t.Errorf("no %q in\n%s", want, &printed)
 		}
 	}
 }

@@ -29,7 +29,7 @@ func TestSweepReportsWhatMostOfItsRunsDidNotTest(t *testing.T) {
 		{},
 	}}
 	var out strings.Builder
-	searches.TellUntested(&out, r)
+	searches.PrintUntested(&out, r)
 	if want := "  not tested      in 2 of 3 seeds, for example: For 4.9s of 5s all clients waited.\n"; out.String() != want {
 		t.Errorf("got %q, want %q", out.String(), want)
 	}
@@ -40,7 +40,7 @@ func TestSweepReportsEvenOneRunInWhichAFaultHitNoNode(t *testing.T) {
 	o := eddytest.ShortOptions("echo", 3)
 	o.Nemesis, o.Faults.Kill.Targets = []string{"kill"}, []string{"minority-third"}
 	var out strings.Builder
-	searches.TellUntested(&out, &many.Result{All: []many.Verdict{{Untested: eddytest.Simulation(t, o, "").Run().Untested}, {}, {}}})
+	searches.PrintUntested(&out, &many.Result{All: []many.Verdict{{Untested: eddytest.Simulation(t, o, "").Run().Untested}, {}, {}}})
 	eddytest.ExpectMatches(t, out.String(), "in 1 of 3 seeds: The run does not test --nemesis kill")
 }
 
@@ -59,7 +59,7 @@ func TestChallengesWithLatencyTargetsChooseRarePausesAndSaySo(t *testing.T) {
 		if err := cmd.ParseFlags(strings.Fields(args + " --bin .")); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := task.Settle(cmd.Flags(), nil, nil, &o, &meta); err != nil {
+		if _, err := task.Resolve(cmd.Flags(), nil, nil, &o, &meta); err != nil {
 			t.Fatal(err)
 		}
 		said := strings.Contains(strings.Join(meta.Warnings, " "), "--pauses rarely")

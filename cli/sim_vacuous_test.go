@@ -64,23 +64,23 @@ func TestShortRunsWithoutFaultsAreVacuous(t *testing.T) {
 	}
 }
 
-// refusing is a node that replies to every request of the workload with an error.
-type refusing struct {
+// rejectingNode is a node that replies to every request of the workload with an error.
+type rejectingNode struct {
 	sim.Process
 	code int
 	out  func([]byte)
 }
 
-func (refusing) Err() error       { return nil }
-func (refusing) Identity() string { return "" }
+func (rejectingNode) Err() error       { return nil }
+func (rejectingNode) Identity() string { return "" }
 
-func (n refusing) Config(*testbench.Options, []string, func(string, []byte)) sim.Config {
+func (n rejectingNode) Config(*testbench.Options, []string, func(string, []byte)) sim.Config {
 	return sim.Config{Start: func(_ *actor.Simulator, _ string, out func([]byte)) sim.Process {
-		return refusing{code: n.code, out: out}
+		return rejectingNode{code: n.code, out: out}
 	}}
 }
 
-func (n refusing) Feed(line []byte) {
+func (n rejectingNode) Feed(line []byte) {
 	var m struct {
 		Src, Dest string
 		Body      struct {
@@ -100,7 +100,7 @@ func (n refusing) Feed(line []byte) {
 	n.out(fmt.Appendf(nil, `{"src":%q,"dest":%q,"body":{"in_reply_to":%d,"type":%s}}`, m.Dest, m.Src, m.Body.ID, reply))
 }
 
-// malformed is a code that makes a refusing node send a reply of a wrong type instead of an error.
+// malformed is a code that makes a rejectingNode send a reply of a wrong type instead of an error.
 const malformed = -1
 
 func TestVacuousSweepShowsTheErrorAndACommand(t *testing.T) {
@@ -109,13 +109,13 @@ func TestVacuousSweepShowsTheErrorAndACommand(t *testing.T) {
 		o := testbench.Defaults(eddy.Workloads)
 		o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.Nemesis = "g-counter", 3, 20, 2*time.Second, []string{"partition"}
 		b := many.Sweep{Base: eddytest.Simulation(t, o, ""), First: 1, Count: 3}
-		b.Base.Programs = refusing{code: code}
+		b.Base.Programs = rejectingNode{code: code}
 		r, err := b.Make(t.Context(), func(int, int) {})
 		if err != nil || len(r.Vacuous) != 3 || r.Status() != 1 {
 			t.Fatalf("error %d: %d vacuous, status %d, %v", code, len(r.Vacuous), r.Status(), err)
 		}
 		var out strings.Builder
-		searches.TellVacuous(&out, b, &r, search.Random)
+		searches.PrintVacuous(&out, b, &r, search.Random)
 		text, want := out.String(), fmt.Sprintf("seed 1: error %d (", code)
 		if code == malformed {
 			want = "sent a malformed reply to "

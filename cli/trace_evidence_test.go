@@ -51,8 +51,8 @@ func evidence(t *testing.T, simulate func(flags string) (dir string)) (names []s
 	return names, runs
 }
 
-// answer holds what --follow reports about a value, in a form that does not depend on message IDs.
-type answer struct {
+// valueReport holds what --follow reports about a value, in a form that does not depend on message IDs.
+type valueReport struct {
 	has, requests int
 	missing       []string // the nodes that are missing the value
 	explained     int      // the number of missing nodes for which a cause is given
@@ -60,7 +60,7 @@ type answer struct {
 	crossings     []string // the messages that carried the value between nodes
 }
 
-func answerOf(t *testing.T, run *trace.Run, value string) (a answer) {
+func valueReportOf(t *testing.T, run *trace.Run, value string) (a valueReport) {
 	t.Helper()
 	followed, err := timeline.Follow(run, value)
 	if err != nil {
@@ -85,15 +85,15 @@ func answerOf(t *testing.T, run *trace.Run, value string) (a answer) {
 
 // checkEvidence compares the --follow results for the first values of a run across the kinds of trace. It returns the
 // results for the run without a trace.
-func checkEvidence(t *testing.T, values int, simulate func(flags string) (dir string)) (all []answer) {
+func checkEvidence(t *testing.T, values int, simulate func(flags string) (dir string)) (all []valueReport) {
 	t.Helper()
 	names, runs := evidence(t, simulate)
 	lost := make(map[string]bool)
 	for value := range values {
-		least := answerOf(t, runs[0], strconv.Itoa(value))
+		least := valueReportOf(t, runs[0], strconv.Itoa(value))
 		all, lost[strconv.Itoa(value)] = append(all, least), len(least.missing) > 0
 		for i, run := range runs[1:] {
-			got := answerOf(t, run, strconv.Itoa(value))
+			got := valueReportOf(t, run, strconv.Itoa(value))
 			omitted := slices.ContainsFunc(least.crossings, func(c string) bool { return !slices.Contains(got.crossings, c) })
 			if got.has != least.has || got.requests != least.requests || !slices.Equal(got.missing, least.missing) ||
 				got.explained < least.explained || got.partitions < least.partitions || omitted {
@@ -121,11 +121,11 @@ func TestMoreEvidenceNeverGivesAPoorerAnswer(t *testing.T) {
 	var lost, held int
 	for seed := range testscale.Size(1, 1, 1, 3) {
 		for _, strategy := range []string{"", "--strategy batch --bug gives-up", "--strategy batch --bug trusts-the-network"} {
-			answers := checkEvidence(t, 8, func(flags string) string {
+			reports := checkEvidence(t, 8, func(flags string) string {
 				return eddytest.TracedRun(t, fmt.Sprintf("broadcast --rate 8 --recovery 3s --nemesis partition --nemesis-interval 1.5 --no-actor-checks --seed %d %s",
 					seed+1, flags), strategy)
 			})
-			for _, a := range answers {
+			for _, a := range reports {
 				lost, held = lost+a.explained, held+a.partitions
 			}
 		}
@@ -212,7 +212,7 @@ func droppingNode(n *node.Node) error {
 func TestFollowShowsAValueThatANodeReceivedButNeverLearned(t *testing.T) {
 	t.Parallel()
 	var full string
-	answers := checkEvidence(t, 8, func(flags string) string {
+	reports := checkEvidence(t, 8, func(flags string) string {
 		store := t.TempDir()
 		args := strings.Fields("sim --node-count 1 --rate 20 --time-limit 1 --seed 1 --quiet " + flags + " --store " + store)
 		runProject(t, "dropping", args...)
@@ -222,8 +222,8 @@ func TestFollowShowsAValueThatANodeReceivedButNeverLearned(t *testing.T) {
 		}
 		return dir
 	})
-	if answers[3].has != 0 || answers[3].explained != 1 || answers[4].has != 1 {
-		t.Errorf("without a trace, the answers for 3 and 4 are %+v and %+v", answers[3], answers[4])
+	if reports[3].has != 0 || reports[3].explained != 1 || reports[4].has != 1 {
+		t.Errorf("without a trace, the answers for 3 and 4 are %+v and %+v", reports[3], reports[4])
 	}
 	for _, want := range []string{"broadcast from c", "cli.commit  because of c", "never recorded that it had learned it"} {
 		if !strings.Contains(full, want) {

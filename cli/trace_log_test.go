@@ -58,8 +58,8 @@ func TestFatalLogLineTerminatesOnlyTheSimulatedNode(t *testing.T) {
 	})
 	results, _ := os.ReadFile(filepath.Join(dir, stored.ResultsFile))
 	eddytest.ExpectMatches(t, string(results), `exited during the run with exit status 1 .*disk is gone.*disk\\":3`)
-	if mishaps := stored.Mishaps(dir); len(mishaps) > 0 {
-		t.Errorf("the run has the events %q", mishaps)
+	if events := stored.Mishaps(dir); len(events) > 0 {
+		t.Errorf("the run has the events %q", events)
 	}
 	s := eddytest.Simulation(t, eddytest.ShortOptions("echo", 1), "")
 	s.Actors.Service = func(n *node.Node) error { n.Log().Fatal("no disk"); return nil }

@@ -56,8 +56,8 @@ func (s *served) request(count int, body func(i int) string) {
 	}
 }
 
-// processor returns the CPU time that the node has used so far.
-func (s *served) processor() time.Duration {
+// cpuTime returns the CPU time that the node has used so far.
+func (s *served) cpuTime() time.Duration {
 	all, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", s.cmd.Process.Pid))
 	fields := strings.Fields(string(all[strings.LastIndexByte(string(all), ')')+1:]))
 	user, _ := strconv.Atoi(fields[11])
@@ -68,15 +68,17 @@ func (s *served) processor() time.Duration {
 // BenchmarkStoredKeys reports the CPU time of a write to a new key of lin-kv with a journal, with 64 writes at a time. It
 // is averaged over the second half of the first 100,000 keys and over the second half of 1,000,000 keys.
 func BenchmarkStoredKeys(b *testing.B) {
-	const atOnce = 64
+	const concurrency = 64
 	s := serve(b, "lin-kv", "--data", b.TempDir(), "--client-timeout", "1m") // A node drops replies that are too late.
 	keys := 0
 	writeUpTo := func(end int) (microseconds float64) {
-		first, before := keys, s.processor()
-		for ; keys < end; keys += atOnce {
-			s.request(atOnce, func(i int) string { return fmt.Sprintf(`"type":"write","key":%d,"value":1`, keys+i) })
+		first, before := keys, s.cpuTime()
+		for ; keys < end; keys += concurrency {
+			s.request(concurrency, func(i int) string {
+				return fmt.Sprintf(`"type":"write","key":%d,"value":1`, keys+i)
+			})
 		}
-		return float64((s.processor() - before).Microseconds()) / float64(keys-first)
+		return float64((s.cpuTime() - before).Microseconds()) / float64(keys-first)
 	}
 	for _, all := range []int{100_000, 1_000_000} {
 		writeUpTo(all / 2)
@@ -100,11 +102,12 @@ func BenchmarkNewKeys(b *testing.B) {
 			half := time.Duration(0)
 			for keys := 0; keys < 1_000_000; keys += 500 {
 				if keys == 25_000 || keys == 500_000 {
-					half = s.processor()
+					half = s.cpuTime()
 				}
 				s.request(500, func(i int) string { return fmt.Sprintf(service[1], keys+i) })
 				if all := keys + 500; all == 50_000 || all == 1_000_000 {
-					b.ReportMetric(float64((s.processor()-half).Microseconds()/int64(all/2)), fmt.Sprintf("µs-at-%d", all))
+					b.ReportMetric(float64((s.cpuTime()-half).Microseconds()/int64(all/2)),
+						fmt.Sprintf("µs-at-%d", all))
 				}
 			}
 			b.ReportMetric(0, "ns/op")

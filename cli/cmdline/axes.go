@@ -143,22 +143,22 @@ func PlaceAxes(
 	test := NewFlagSet("test")
 	Declare(test, &o)
 
-	var placed []sweep.Axis
+	var resolved []sweep.Axis
 	for _, a := range all {
-		if err := placeAxis(&a, of, strategy.Set, test); err != nil {
+		if err := resolveAxis(&a, of, strategy.Set, test); err != nil {
 			return nil, err
 		}
-		if slices.ContainsFunc(placed, func(b sweep.Axis) bool { return b.Flag == a.Flag && b.OfTest == a.OfTest }) {
+		if slices.ContainsFunc(resolved, func(b sweep.Axis) bool { return b.Flag == a.Flag && b.OfTest == a.OfTest }) {
 			return nil, fmt.Errorf("--vary %s appears twice: list all its values in one flag", a.Flag)
 		}
-		placed = append(placed, a)
+		resolved = append(resolved, a)
 	}
-	return placed, nil
+	return resolved, nil
 }
 
-// placeAxis sets a.OfTest if the axis varies a test flag. It returns an error if the axis names no flag that can be
+// resolveAxis sets a.OfTest if the axis varies a test flag. It returns an error if the axis names no flag that can be
 // varied.
-func placeAxis(a *sweep.Axis, of *testbench.Options, strategy, test *pflag.FlagSet) error {
+func resolveAxis(a *sweep.Axis, of *testbench.Options, strategy, test *pflag.FlagSet) error {
 	isTestFlag := test.Lookup(a.Flag) != nil && !slices.Contains(notVaried, a.Flag)
 	isStrategyFlag := strategy.Lookup(a.Flag) != nil
 	variesProgram := a.Flag == "bin" && a.OfTest && len(programs.Paths(of.Bin)) > 0
@@ -196,15 +196,15 @@ func placeAxis(a *sweep.Axis, of *testbench.Options, strategy, test *pflag.FlagS
 
 // UnusedOfAxes is like [UnusedOfFaults] for a sweep. It reports the options of faults that are not enabled at any point
 // of the grid.
-func UnusedOfAxes(flags *pflag.FlagSet, placed []sweep.Axis, o *testbench.Options) []string {
-	asked := slices.Clone(o.Nemesis)
+func UnusedOfAxes(flags *pflag.FlagSet, axes []sweep.Axis, o *testbench.Options) []string {
+	requested := slices.Clone(o.Nemesis)
 	varied := map[string]bool{}
-	for _, a := range placed {
+	for _, a := range axes {
 		if a.OfTest {
 			varied[a.Flag] = true
 		}
 		if a.OfTest && a.Flag == "nemesis" {
-			asked = append(asked, a.Values...)
+			requested = append(requested, a.Values...)
 		}
 	}
 
@@ -212,7 +212,7 @@ func UnusedOfAxes(flags *pflag.FlagSet, placed []sweep.Axis, o *testbench.Option
 	if varied["operations"] {
 		at.OperationCount = 1 // Every point of the grid is an ordered run.
 	}
-	return UnusedOfFaults(&at, asked, func(flag string) bool { return flags.Changed(flag) || varied[flag] })
+	return UnusedOfFaults(&at, requested, func(flag string) bool { return flags.Changed(flag) || varied[flag] })
 }
 
 // Without returns a copy of the flag set that omits the named flags.

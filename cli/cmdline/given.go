@@ -128,7 +128,7 @@ func unusedByWorkload(all workload.Workloads, flags *pflag.FlagSet, w *workload.
 // UnusedOfFaults is like [Unused] for the options of faults that are not listed in asked. In an ordered run, where a
 // fault is a single step, it also covers the options that such a run ignores. The function given reports whether a flag
 // was set.
-func UnusedOfFaults(o *testbench.Options, asked []string, given func(flag string) bool) (unused []string) {
+func UnusedOfFaults(o *testbench.Options, requested []string, given func(flag string) bool) (unused []string) {
 	ineffective := o.Ineffective()
 	if o.Ordered() {
 		for _, name := range ineffective {
@@ -143,7 +143,7 @@ func UnusedOfFaults(o *testbench.Options, asked []string, given func(flag string
 	for _, f := range o.Faults.All() {
 		for _, s := range f.Settings {
 			isReported := o.Ordered() && slices.Contains(ineffective, s.Name)
-			if given(s.Name) && !slices.Contains(asked, f.Name) && !isReported {
+			if given(s.Name) && !slices.Contains(requested, f.Name) && !isReported {
 				unused = append(unused, fmt.Sprintf("--%s has no effect without --nemesis %s.", s.Name, f.Name))
 			}
 		}

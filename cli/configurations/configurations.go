@@ -94,7 +94,7 @@ func (s *Set) At(values []string) Configuration {
 		s.vetted = make(map[string][]checker.Problem)
 	}
 
-	c, err := s.settled(values)
+	c, err := s.resolve(values)
 	if err == nil {
 		err = s.makeRunnable(&c)
 	}
@@ -142,8 +142,8 @@ func (s *Set) serviceFlags() *pflag.FlagSet {
 	return s.declared
 }
 
-// settled returns the options and the node flags of the configuration that has the given value on each axis.
-func (s *Set) settled(values []string) (c Configuration, err error) {
+// resolve returns the options and the node flags of the configuration that has the given value on each axis.
+func (s *Set) resolve(values []string) (c Configuration, err error) {
 	c.Options = testbench.Defaults(s.Program.Workloads)
 	set := pflag.NewFlagSet("point", pflag.ContinueOnError)
 	cmdline.Declare(set, &c.Options)

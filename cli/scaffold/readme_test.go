@@ -113,13 +113,13 @@ func (r reader) follow(t *testing.T, lang, workload string) {
 			case strings.HasPrefix(command, "printf "):
 				seen = append(seen, "hand")
 				out := r.run(t, dir, command)
-				answers := strings.Count(out, `_ok"`)
+				replies := strings.Count(out, `_ok"`)
 				want := strings.Count(command, `"msg_id"`)
 				if strings.Contains(out, `"lin-kv"`) {
 					want-- // The lin-kv service is not running, so the node does not reply to that request.
 				}
-				if answers != want {
-					t.Errorf("%s\n%d answers to %d messages:\n%s", command, answers, want, out)
+				if replies != want {
+					t.Errorf("%s\n%d answers to %d messages:\n%s", command, replies, want, out)
 				}
 			case strings.Contains(command, " test "+workload):
 				seen = append(seen, "test")

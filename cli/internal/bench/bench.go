@@ -267,7 +267,7 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 	}
 	settings = append(settings, c.implied...)
 	slices.SortFunc(settings, byFlagName) // A replay lists them in this order too.
-	planned, _ := c.round(c.all.Expected)
+	planned, _ := c.roundCost(c.all.Expected)
 
 	var source *vet.Own
 	if !c.onProcesses() && vet.SharesProcess(c.program, &c.options) {
@@ -275,61 +275,61 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 		source = vet.StartOwn(&c.options, c.quiet, withBin)
 	}
 	command.AnnounceLog(c.quiet)
-	ended, err := c.make()
-	doubt := source.Tell(c.reports)
+	stopReason, err := c.runTrial()
+	doubt := source.PrintFindings(c.reports)
 	if err != nil {
 		return err
 	}
 
 	c.trial.Command = c.arguments(args, settings, c.vary, given)
 	redacted := c.redactedArguments(args, settings, given)
-	status, err := c.tell(earlier, redacted, doubt)
+	status, err := c.writeResults(earlier, redacted, doubt)
 	if offer := source.Offer(status != 0); offer != "" {
 		fmt.Fprintf(c.reports, "\n%s\n", offer)
 	}
 
-	stoppedShort := ended != "" && (ended == configurations.Interrupted || c.trial.Seeds() < c.seeds)
+	stoppedShort := stopReason != "" && (stopReason == configurations.Interrupted || c.trial.Seeds() < c.seeds)
 	switch {
 	case c.goal != "":
-		c.tellSearch(ended, redacted)
+		c.printSearchResult(stopReason, redacted)
 	case stoppedShort:
 		when := "after " + report.Plural(c.trial.Seeds(), "run", "runs") + " of each configuration"
-		if ran, _ := c.round(c.all.Expected); ran < planned {
+		if ran, _ := c.roundCost(c.all.Expected); ran < planned {
 			when = "before every configuration had run once"
 		}
-		fmt.Fprintf(c.reports, "\n%s %s\n", ended, when)
-		command.TellResume(c.reports, c.remote, SameFiles(flags, c.trial.Command))
+		fmt.Fprintf(c.reports, "\n%s %s\n", stopReason, when)
+		command.PrintResumeCommand(c.reports, c.remote, SameFiles(flags, c.trial.Command))
 		status = testbench.ExitCouldNot
-	case ended == "" && c.capacity == nil:
-		c.tellNext(redacted)
-		c.tellHeavierLoad(redacted)
+	case stopReason == "" && c.capacity == nil:
+		c.printNextCommands(redacted)
+		c.suggestHeavierLoad(redacted)
 	}
 
-	if ended == configurations.Interrupted {
+	if stopReason == configurations.Interrupted {
 		status = testbench.ExitCouldNot
 	}
 	return command.KeepVerdict(command.StatusError(status), err)
 }
 
-// tellSearch prints the conclusion of a search for a goal. ended is the reason if it has stopped early, and
+// printSearchResult prints the conclusion of a search for a goal. stopReason is set if it has stopped early, and
 // command holds the arguments of the search.
-func (c *Command) tellSearch(ended string, command []string) {
-	if ended != "" {
-		fmt.Fprintf(c.reports, "\nStopped early: %s.\n", ended)
+func (c *Command) printSearchResult(stopReason string, command []string) {
+	if stopReason != "" {
+		fmt.Fprintf(c.reports, "\nStopped early: %s.\n", stopReason)
 	}
 	if c.trial.Best() != nil {
 		fmt.Fprintf(c.reports, "\n%s", c.trial.Scope())
-		c.tellNext(command)
+		c.printNextCommands(command)
 	}
 }
 
 // Prepare checks the flags and builds the configurations, without running them. args are the positional arguments, and
 // given are those for the nodes.
 func (c *Command) Prepare(flags *pflag.FlagSet, args, given []string) (err error) {
-	if err := c.settle(flags, args, given); err != nil {
+	if err := c.resolveFlags(flags, args, given); err != nil {
 		return err
 	}
-	if err := c.place(flags, given); err != nil {
+	if err := c.resolveAxes(flags, given); err != nil {
 		return err
 	}
 
@@ -338,7 +338,7 @@ func (c *Command) Prepare(flags *pflag.FlagSet, args, given []string) (err error
 		return err
 	}
 
-	if err := c.grid(); err != nil {
+	if err := c.buildRows(); err != nil {
 		return err
 	}
 	c.warnOfUnused(flags)
@@ -370,15 +370,15 @@ func byFlagName(a, b string) int {
 	return strings.Compare(a, b)
 }
 
-// settle checks the flags, and determines the workload and the arguments of the nodes.
-func (c *Command) settle(flags *pflag.FlagSet, args, given []string) error {
+// resolveFlags checks the flags, and determines the workload and the arguments of the nodes.
+func (c *Command) resolveFlags(flags *pflag.FlagSet, args, given []string) error {
 	if !flags.Changed("seed") {
 		c.options.Seed = 1
 	}
-	if err := c.settleCapacity(flags); err != nil {
+	if err := c.parseCapacity(flags); err != nil {
 		return err
 	}
-	if err := c.settleGoal(flags); err != nil {
+	if err := c.parseGoal(flags); err != nil {
 		return err
 	}
 	if c.benchstat != "" {
@@ -387,7 +387,7 @@ func (c *Command) settle(flags *pflag.FlagSet, args, given []string) error {
 			c.seeds = max(c.seeds, seedsOfBenchstat)
 		}
 	}
-	if err := c.settlePrograms(); err != nil {
+	if err := c.resolvePrograms(); err != nil {
 		return err
 	}
 
@@ -396,7 +396,7 @@ func (c *Command) settle(flags *pflag.FlagSet, args, given []string) error {
 	if c.capacity != nil {
 		c.task.Purpose = command.Saturate
 	}
-	nodeArgs, err := c.task.Settle(flags, args, given, &c.options, &c.meta)
+	nodeArgs, err := c.task.Resolve(flags, args, given, &c.options, &c.meta)
 	if err != nil {
 		return err
 	}
@@ -436,8 +436,8 @@ func (c *Command) settle(flags *pflag.FlagSet, args, given []string) error {
 	return cmp.Or(c.checkEngine(), c.remote.Check(flags))
 }
 
-// settleGoal parses --goal, if it is set, and applies the defaults of a search to --seeds and --budget.
-func (c *Command) settleGoal(flags *pflag.FlagSet) (err error) {
+// parseGoal parses --goal, if it is set, and applies the defaults of a search to --seeds and --budget.
+func (c *Command) parseGoal(flags *pflag.FlagSet) (err error) {
 	if c.goal == "" {
 		return nil
 	}
@@ -455,8 +455,8 @@ func (c *Command) settleGoal(flags *pflag.FlagSet) (err error) {
 	return nil
 }
 
-// settlePrograms checks --mixed. Without that flag, several programs in --bin become the first axis.
-func (c *Command) settlePrograms() error {
+// resolvePrograms checks --mixed. Without that flag, several programs in --bin become the first axis.
+func (c *Command) resolvePrograms() error {
 	paths := programs.Paths(c.options.Bin)
 	switch {
 	case c.mixed && len(paths) < 2:
@@ -489,8 +489,8 @@ func (c *Command) recordPauses(flags *pflag.FlagSet) {
 	}
 }
 
-// place determines the axes of the sweep, that is, the flags that vary and their values.
-func (c *Command) place(flags *pflag.FlagSet, given []string) error {
+// resolveAxes determines the axes of the sweep, that is, the flags that vary and their values.
+func (c *Command) resolveAxes(flags *pflag.FlagSet, given []string) error {
 	if c.goal != "" && len(c.vary) == 0 {
 		if err := c.varySearched(given); err != nil {
 			return err
@@ -498,24 +498,24 @@ func (c *Command) place(flags *pflag.FlagSet, given []string) error {
 	}
 
 	c.remote.BuildWASM(&c.options)
-	placed, err := cmdline.PlaceAxes(c.program.Services, c.program.Workloads, &c.options, c.vary)
+	axes, err := cmdline.PlaceAxes(c.program.Services, c.program.Workloads, &c.options, c.vary)
 	if err != nil {
 		return err
 	}
-	if c.capacity != nil && slices.ContainsFunc(placed, isRateAxis) {
+	if c.capacity != nil && slices.ContainsFunc(axes, isRateAxis) {
 		return errRateOfCapacity
 	}
-	command.Warn(slices.Concat(configurations.DropOverridden(placed), configurations.Repeated(placed)))
+	command.Warn(slices.Concat(configurations.DropOverridden(axes), configurations.Repeated(axes)))
 
-	for i, a := range placed {
-		if !c.recommended && !c.vary[i].OfTest && c.hasNamesake(a, placed) {
+	for i, a := range axes {
+		if !c.recommended && !c.vary[i].OfTest && c.hasNamesake(a, axes) {
 			c.ambiguous = append(c.ambiguous, a)
 		}
 		c.vary[i].OfTest = a.OfTest // The stored command must show which axes are conditions of the test.
 	}
 
-	c.trial.Axes = placed
-	c.all.Axes = placed
+	c.trial.Axes = axes
+	c.all.Axes = axes
 	c.all.Options = c.options
 	return c.checkSize()
 }
@@ -546,8 +546,9 @@ func (c *Command) checkSize() error {
 	return nil
 }
 
-// grid builds the rows of the trial. It returns an error if the user gave a value that is invalid in every combination.
-func (c *Command) grid() (err error) {
+// buildRows builds the rows of the trial. It returns an error if the user gave a value that is invalid in every
+// combination.
+func (c *Command) buildRows() (err error) {
 	t := &c.trial
 	t.Rows = sweep.Grid(t.Axes, func(values []string) string { return c.all.At(values).Wrong })
 
@@ -605,8 +606,8 @@ func (c *Command) invalidValue(axis sweep.Axis, value, wrong string) error {
 	return errors.New(given + wrong)
 }
 
-// make performs the runs. If it stops early, ended is the reason; otherwise ended is empty.
-func (c *Command) make() (ended string, err error) {
+// runTrial performs the runs. If it stops early, stopReason says why; otherwise it is empty.
+func (c *Command) runTrial() (stopReason string, err error) {
 	runs := configurations.Runs{
 		Of:       &c.all,
 		For:      &c.trial,
@@ -632,11 +633,11 @@ func (c *Command) make() (ended string, err error) {
 		return runs.Ended, c.explainPattern(configurations.AsVaried(runs.Failure(), c.trial.Axes))
 	}
 
-	if err := c.affordable(); err != nil {
+	if err := c.checkBudget(); err != nil {
 		return "", err
 	}
 	fmt.Fprintf(c.reports, "Running %s, up to %d seeds from %d for each configuration.%s\n\n",
-		c.where(), c.seeds, c.options.Seed, c.unmeasured())
+		c.enginePhrase(), c.seeds, c.options.Seed, c.unmeasuredNote())
 	c.trial.SeedsMax = c.seeds
 	c.trial.Open = c.recommended
 	c.trial.Admit = func(values []string) bool { return c.all.At(values).Wrong == "" }
@@ -684,9 +685,9 @@ func (c *Command) withSetups(s sweep.Sweep) sweep.Sweep {
 	return s
 }
 
-// described returns a sweep of the trial as it is printed and stored: each row has its setup, the doubt about the
+// forOutput returns a sweep of the trial as it is printed and stored: each row has its setup, the doubt about the
 // source precedes those of the runs, and there are no credentials.
-func (c *Command) described(s sweep.Sweep, args []string, doubt string) sweep.Sweep {
+func (c *Command) forOutput(s sweep.Sweep, args []string, doubt string) sweep.Sweep {
 	s = c.withSetups(s)
 	if doubt != "" && s.Doubt != "" {
 		doubt += ". Also, "
@@ -695,44 +696,46 @@ func (c *Command) described(s sweep.Sweep, args []string, doubt string) sweep.Sw
 	return redactedSweep(s, args)
 }
 
-// tell prints the sweep and writes its output files, which record args as their command line. The --csv file also
-// includes the rows that a search abandoned.
-func (c *Command) tell(earlier sweep.Sweep, args []string, doubt string) (status int, err error) {
-	made := c.described(c.trial.Result(), args, doubt)
-	all := c.described(c.trial.All(), args, doubt)
+// writeResults prints the sweep and writes its output files, which record args as their command line. The --csv file
+// also includes the rows that a search abandoned.
+func (c *Command) writeResults(earlier sweep.Sweep, args []string, doubt string) (status int, err error) {
+	result := c.forOutput(c.trial.Result(), args, doubt)
+	all := c.forOutput(c.trial.All(), args, doubt)
 	targets := sweep.TargetsOf(c.meta.Targets)
 
 	if c.against != "" {
-		if made.Doubt != "" { // The headline, which also says so, comes only after the comparison.
-			fmt.Fprintln(c.reports, strings.Join(wrap.Paragraph("Caution: ", made.Doubt+".", ""), "\n")+"\n")
+		if result.Doubt != "" { // The headline, which also says so, comes only after the comparison.
+			fmt.Fprintln(c.reports, strings.Join(wrap.Paragraph("Caution: ", result.Doubt+".", ""), "\n")+"\n")
 		}
-		fmt.Fprintf(c.reports, "Against %s:\n\n%s\n", c.against, made.Against(earlier))
+		fmt.Fprintf(c.reports, "Against %s:\n\n%s\n", c.against, result.Against(earlier))
 	}
-	_, err = fmt.Fprint(c.reports, made.Table())
+	_, err = fmt.Fprint(c.reports, result.Table())
 
-	if slices.ContainsFunc(made.Rows, func(r sweep.Row) bool { return r.Failed > 0 }) {
+	if slices.ContainsFunc(result.Rows, func(r sweep.Row) bool { return r.Failed > 0 }) {
 		status = 1
 	}
 	hasTooFewRuns := func(r sweep.Row) bool { return r.Skipped == "" && r.Runs-r.Failed < seedsOfBenchstat }
-	if c.benchstat != "" && slices.ContainsFunc(made.Rows, hasTooFewRuns) {
+	if c.benchstat != "" && slices.ContainsFunc(result.Rows, hasTooFewRuns) {
 		command.Warn([]string{fmt.Sprintf("benchstat needs %d valid runs of a configuration "+
 			"for its confidence intervals: raise --seeds.", seedsOfBenchstat)})
 	}
 
-	title := commandOf(made)
+	title := commandOf(result)
 	seeds := ""
 	if c.csv != "" && c.csv != cmdline.ToStdout {
 		seeds = sweep.SeedsFile(c.csv)
 	}
 	return status, errors.Join(
 		err,
-		cmdline.WriteOutput(c.json, made.WriteJSON),
+		cmdline.WriteOutput(c.json, result.WriteJSON),
 		cmdline.WriteOutput(c.csv, all.WriteCSV),
 		cmdline.WriteOutput(seeds, all.WriteSeeds),
-		cmdline.WriteOutput(c.benchstat, func(w io.Writer) error { return made.WriteBenchstat(w, c.options.Workload) }),
-		c.writeMarkdown(made, earlier, c.against),
-		cmdline.WriteOutput(c.html, func(w io.Writer) error { return made.HTML(w, title, targets) }),
-		cmdline.WriteOutput(c.svg, func(w io.Writer) error { return made.SVG(w, title, targets) }),
+		cmdline.WriteOutput(c.benchstat, func(w io.Writer) error {
+			return result.WriteBenchstat(w, c.options.Workload)
+		}),
+		c.writeMarkdown(result, earlier, c.against),
+		cmdline.WriteOutput(c.html, func(w io.Writer) error { return result.HTML(w, title, targets) }),
+		cmdline.WriteOutput(c.svg, func(w io.Writer) error { return result.SVG(w, title, targets) }),
 	)
 }
 
@@ -753,9 +756,9 @@ func (c *Command) varySearched(given []string) error {
 	return err
 }
 
-// tellNext prints the commands that follow from the answer: those that repeat the first run of the best rows, and one
-// with more seeds if there were too few. command holds the arguments of the benchmark.
-func (c *Command) tellNext(command []string) {
+// printNextCommands prints the commands that follow from the result: those that reproduce the first run of the best
+// rows, and one with more seeds if there were too few. command holds the arguments of the benchmark.
+func (c *Command) printNextCommands(command []string) {
 	result := c.withSetups(c.trial.Result()) // A recovery that is too short for a setup leaves the rows unranked.
 	rows, seeds := result.Next()
 

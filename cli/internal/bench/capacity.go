@@ -21,9 +21,9 @@ const (
 	ClientsOfCapacity = "512n"
 )
 
-// settleCapacity handles --goal throughput. With that goal, each run of the comparison is a search for the highest
+// parseCapacity handles --goal throughput. With that goal, each run of the comparison is a search for the highest
 // sustainable request rate.
-func (c *Command) settleCapacity(flags *pflag.FlagSet) (err error) {
+func (c *Command) parseCapacity(flags *pflag.FlagSet) (err error) {
 	c.capacity, err = configurations.ParseCapacity(c.goal)
 	if err != nil {
 		return fmt.Errorf("--goal: %w", err)

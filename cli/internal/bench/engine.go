@@ -56,8 +56,8 @@ func (c *Command) checkMaelstrom() error {
 	return errors.Join(err, maelstrom.CheckOptions(c.options))
 }
 
-// where returns the phrase that follows "Running" and names the engine, such as "under Maelstrom".
-func (c *Command) where() string {
+// enginePhrase returns the phrase that follows "Running" and names the engine, such as "under Maelstrom".
+func (c *Command) enginePhrase() string {
 	switch c.engine {
 	case engine.NameBuiltin:
 		return "on the built-in engine"
@@ -74,17 +74,18 @@ func (c *Command) announcement() string {
 	if c.capacity != nil {
 		each = report.Plural(c.seeds, "capacity search", "capacity searches")
 	} else if c.onProcesses() {
-		_, round := c.round(c.all.Expected)
-		details = configurations.About(round * time.Duration(c.seeds))
+		_, roundCost := c.roundCost(c.all.Expected)
+		details = configurations.About(roundCost * time.Duration(c.seeds))
 	}
-	return fmt.Sprintf("Running %s, %s of each configuration, %s.", c.where(), each, details) + c.unmeasured()
+	line := fmt.Sprintf("Running %s, %s of each configuration, %s.", c.enginePhrase(), each, details)
+	return line + c.unmeasuredNote()
 }
 
 const noBytesUnderMaelstrom = "Maelstrom does not count the bytes between nodes"
 
-// unmeasured returns further lines for an announcement if the table will lack a column because of the engine. They
+// unmeasuredNote returns further lines for an announcement if the engine cannot measure a column of the table. They
 // include the engine's warnings.
-func (c *Command) unmeasured() string {
+func (c *Command) unmeasuredNote() string {
 	if c.engine != engine.NameMaelstrom {
 		return ""
 	}
@@ -92,8 +93,8 @@ func (c *Command) unmeasured() string {
 	return strings.TrimSuffix("\n"+noBytesUnderMaelstrom+", so bytes/op is unknown.\n"+warnings, "\n")
 }
 
-// round returns the number of valid configurations and the total time needed to run each of them once.
-func (c *Command) round(timeOf func(values []string) time.Duration) (runs int, all time.Duration) {
+// roundCost returns the number of valid configurations and the total time needed to run each of them once.
+func (c *Command) roundCost(timeOf func(values []string) time.Duration) (runs int, all time.Duration) {
 	for _, r := range c.trial.Rows {
 		if r.Skipped == "" {
 			runs++
@@ -103,10 +104,10 @@ func (c *Command) round(timeOf func(values []string) time.Duration) (runs int, a
 	return runs, all
 }
 
-// affordable returns an error if the nodes are real processes and the budget is too short to run every configuration
+// checkBudget returns an error if the nodes are real processes and the budget is too short to run every configuration
 // once.
-func (c *Command) affordable() error {
-	runs, all := c.round(func(values []string) time.Duration { return c.all.At(values).Options.TimeLimit })
+func (c *Command) checkBudget() error {
+	runs, all := c.roundCost(func(values []string) time.Duration { return c.all.At(values).Options.TimeLimit })
 	if !c.onProcesses() || c.budget == 0 || all <= c.budget {
 		return nil
 	}
@@ -116,9 +117,9 @@ func (c *Command) affordable() error {
 		c.engine, runs, all, c.budget, 4*all.Seconds())
 }
 
-// tellHeavierLoad looks for a load that fills the mailboxes, if the comparison has not filled any, and prints the
+// suggestHeavierLoad looks for a load that fills the mailboxes, if the comparison has not filled any, and prints the
 // result. command holds the arguments of the comparison.
-func (c *Command) tellHeavierLoad(command []string) {
+func (c *Command) suggestHeavierLoad(command []string) {
 	light := c.trial.Result().LightLoad()
 	if light == nil {
 		return

@@ -14,14 +14,14 @@ import (
 
 // hasNamesake reports whether the name of an axis of --vary may also be a flag of the other owner, which none of the
 // placed axes varies.
-func (c *Command) hasNamesake(a sweep.Axis, placed []sweep.Axis) bool {
+func (c *Command) hasNamesake(a sweep.Axis, axes []sweep.Axis) bool {
 	if a.OfTest {
 		return c.options.Bin != ""
 	}
 
 	ofTest := sweep.Axis{Flag: a.Flag, Values: a.Values, OfTest: true}
 	_, err := cmdline.PlaceAxes(c.program.Services, c.program.Workloads, &c.options, []sweep.Axis{ofTest})
-	isVaried := slices.ContainsFunc(placed, func(b sweep.Axis) bool { return b.Flag == a.Flag && b.OfTest })
+	isVaried := slices.ContainsFunc(axes, func(b sweep.Axis) bool { return b.Flag == a.Flag && b.OfTest })
 	return err == nil && a.Flag != sweep.Configurations && !isVaried
 }
 

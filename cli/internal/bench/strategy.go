@@ -14,7 +14,7 @@ func (c *Command) combineWithChallenge(given []string) func(ofRow []string) []st
 		return nil
 	}
 
-	challenge, _ := c.program.Challenge(c.task.Challenge) // The task has been settled, so the challenge exists.
+	challenge, _ := c.program.Challenge(c.task.Challenge) // The task has been resolved, so the challenge exists.
 	if challenge.Best.Timing == nil {
 		return nil
 	}

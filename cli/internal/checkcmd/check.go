@@ -88,7 +88,7 @@ func (c *checkCommand) run(flags *pflag.FlagSet, args []string) error {
 	}
 
 	c.override(flags, run)
-	out := Judge(run)
+	out := Check(run)
 	if out.Err != nil {
 		_ = report.CouldNotRun(reports, setting.Flags(out.Err), out.Meta)
 		status := command.ExitStatus(testbench.ExitCouldNot)
@@ -130,8 +130,8 @@ func (c *checkCommand) override(flags *pflag.FlagSet, run *storedrun.Run) {
 	run.SearchTime = c.searchTime
 }
 
-// Judge checks a run with Eddy's checker alone, and completes the outcome for a report.
-func Judge(run *storedrun.Run) testbench.Outcome {
+// Check checks a run with Eddy's checker alone, and completes the outcome for a report.
+func Check(run *storedrun.Run) testbench.Outcome {
 	shown := progress.New(false)
 	defer shown.Clear()
 	shown.Show("checking " + cmp.Or(run.HistoryFile, run.Dir))

@@ -123,12 +123,12 @@ func checkNode(t *testing.T, bin string, args []string, wrong string, valid chec
 		t.Fatal(err)
 	}
 	eddytest.FollowReport(t, out.Meta.Dir, text.String())
-	told := out.Meta.Cause
+	cause := out.Meta.Cause
 	if valid != checker.Invalid {
-		told = strings.Join(strings.Fields(text.String()), " ")
+		cause = strings.Join(strings.Fields(text.String()), " ")
 	}
-	if valid != anyVerdict && out.Results.Valid != valid || !strings.Contains(told, says) {
-		t.Errorf("%v, and no %q in %q; the report:\n%s", out.Results.Valid, says, told, text.String())
+	if valid != anyVerdict && out.Results.Valid != valid || !strings.Contains(cause, says) {
+		t.Errorf("%v, and no %q in %q; the report:\n%s", out.Results.Valid, says, cause, text.String())
 	}
 }
 

@@ -51,7 +51,7 @@ func (to Outputs) Finish(outcome *testbench.Outcome) error {
 	to.NoteDoubt(outcome)
 
 	if outcome.Err != nil {
-		to.Source.TellOffer(to.Out(), false)
+		to.Source.PrintOffer(to.Out(), false)
 		if err := report.CouldNotRun(to.Out(), setting.Flags(outcome.Err), outcome.Meta); err != nil {
 			return err
 		}
@@ -79,7 +79,7 @@ func (to Outputs) Finish(outcome *testbench.Outcome) error {
 
 // NoteDoubt prints what the check of the source has found, and adds any doubt to the results and their file.
 func (to Outputs) NoteDoubt(out *testbench.Outcome) {
-	doubt := to.Source.Tell(to.Out())
+	doubt := to.Source.PrintFindings(to.Out())
 	if doubt == "" {
 		return
 	}
@@ -92,7 +92,7 @@ func (to Outputs) NoteDoubt(out *testbench.Outcome) {
 
 // Qualified prints what the check of the source has found, and returns the line of a verdict with any doubt added.
 func (to Outputs) Qualified(verdict string) string {
-	if doubt := to.Source.Tell(to.Out()); doubt != "" {
+	if doubt := to.Source.PrintFindings(to.Out()); doubt != "" {
 		return strings.TrimSuffix(verdict, ".") + "; " + doubt
 	}
 	return verdict
@@ -146,8 +146,8 @@ func KeepVerdict(verdict, err error) error {
 	return verdict
 }
 
-// TellResume prints the command that resumes an interrupted sweep on workers, if there is one.
-func TellResume(to io.Writer, of *workers.Sweep, args []string) {
+// PrintResumeCommand prints the command that resumes an interrupted sweep on workers, if there is one.
+func PrintResumeCommand(to io.Writer, of *workers.Sweep, args []string) {
 	if resume := of.Resume(args); resume != nil {
 		fmt.Fprintf(to, "  resume  %s\n", program.Command(resume))
 	}

@@ -45,8 +45,8 @@ func (t *Task) Declare(p *program.Program, cmd *cobra.Command, o *testbench.Opti
 	_ = cmd.RegisterFlagCompletionFunc("challenge", complete)
 }
 
-// Settle determines the workload, applies the flags of a challenge, and returns the arguments of the nodes.
-func (t *Task) Settle(
+// Resolve determines the workload, applies the flags of a challenge, and returns the arguments of the nodes.
+func (t *Task) Resolve(
 	flags *pflag.FlagSet, args, nodeArgs []string, o *testbench.Options, meta *report.Meta,
 ) ([]string, error) {
 	if len(args) > 1 {
@@ -62,12 +62,12 @@ func (t *Task) Settle(
 
 	if t.Challenge != "" {
 		var err error
-		nodeArgs, err = t.settleChallenge(flags, nodeArgs, o, meta)
+		nodeArgs, err = t.applyChallenge(flags, nodeArgs, o, meta)
 		if err != nil {
 			return nil, err
 		}
 	}
-	if err := t.settleWorkload(); err != nil {
+	if err := t.resolveWorkload(); err != nil {
 		return nil, err
 	}
 
@@ -75,7 +75,7 @@ func (t *Task) Settle(
 	meta.Workload = t.workload
 	cmdline.FitConcurrency(flags, o)
 	if !t.Processes {
-		t.settleTiming(flags, o, meta)
+		t.applyTiming(flags, o, meta)
 	}
 
 	meta.Warnings = append(meta.Warnings, t.UnusedTopology(flags, o, o.Topology, nodeArgs)...)
@@ -83,9 +83,9 @@ func (t *Task) Settle(
 	return nodeArgs, cmdline.CheckValues(flags, o)
 }
 
-// settleChallenge selects the workload and the targets of the challenge, and applies its flags. It returns the
+// applyChallenge selects the workload and the targets of the challenge, and applies its flags. It returns the
 // arguments of the nodes.
-func (t *Task) settleChallenge(
+func (t *Task) applyChallenge(
 	flags *pflag.FlagSet, nodeArgs []string, o *testbench.Options, meta *report.Meta,
 ) ([]string, error) {
 	c, err := t.Program.Challenge(t.Challenge)
@@ -112,8 +112,8 @@ func (t *Task) settleChallenge(
 	return nodeArgs, err
 }
 
-// settleWorkload checks that the workload exists. If none was named and the program has only one, it selects that one.
-func (t *Task) settleWorkload() error {
+// resolveWorkload checks that the workload exists. If none was named and the program has only one, it selects that one.
+func (t *Task) resolveWorkload() error {
 	p := t.Program
 	if len(p.Workloads) == 1 && t.workload == "" {
 		t.workload = p.Workloads[0].Name

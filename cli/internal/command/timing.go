@@ -86,8 +86,8 @@ func (t *Task) Timing(purpose Purpose, flags *pflag.FlagSet, o testbench.Options
 	return timing
 }
 
-// settleTiming gives a simulation the timing for the task's purpose.
-func (t *Task) settleTiming(flags *pflag.FlagSet, o *testbench.Options, meta *report.Meta) {
+// applyTiming gives a simulation the timing for the task's purpose.
+func (t *Task) applyTiming(flags *pflag.FlagSet, o *testbench.Options, meta *report.Meta) {
 	timing := t.Timing(t.Purpose, flags, *o, *meta)
 	o.Jitter = timing.Jitter
 	o.Stalls = timing.Stalls
@@ -100,7 +100,7 @@ func (t *Task) settleTiming(flags *pflag.FlagSet, o *testbench.Options, meta *re
 }
 
 // TimingFlags returns the flags that eddy sim needs, besides the given ones, to repeat the stalls and pauses of a
-// settled challenge.
+// resolved challenge.
 func (t *Task) TimingFlags(flags *pflag.FlagSet, o testbench.Options, meta report.Meta) (args []string) {
 	usual := t.Timing(Search, flags, o, meta)
 	if wanted := cmp.Or(o.Stalls, stalls.Off); wanted != cmp.Or(usual.Stalls, stalls.Off) {

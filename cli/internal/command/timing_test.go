@@ -22,7 +22,7 @@ func timed(t *testing.T, purpose Purpose, line string) (o testbench.Options, rep
 	if err := cmd.ParseFlags(strings.Fields(line)); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := task.Settle(cmd.Flags(), cmd.Flags().Args(), nil, &o, &meta); err != nil {
+	if _, err := task.Resolve(cmd.Flags(), cmd.Flags().Args(), nil, &o, &meta); err != nil {
 		t.Fatal(err)
 	}
 	o.Stalls = cmp.Or(o.Stalls, "off")

@@ -43,7 +43,7 @@ func parsed(t *testing.T, p *program.Program, engine, line string) (o testbench.
 		t.Fatal(err)
 	}
 	args, nodeArgs = SplitAtDash(cmd, cmd.Flags().Args())
-	nodeArgs, err := task.Settle(cmd.Flags(), args, nodeArgs, &o, &meta)
+	nodeArgs, err := task.Resolve(cmd.Flags(), args, nodeArgs, &o, &meta)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -40,7 +40,7 @@ func Declare(s service.Service, flags *pflag.FlagSet) (build service.Build) {
 		return s.Flags(flags)
 	}
 
-	alone(func(st *state) {
+	exclusively(func(st *state) {
 		st.undo()
 		build = s.Flags(flags)
 	})
@@ -58,7 +58,7 @@ func Load[T any](s service.Service, args []string, load func(declare Flags) (T, 
 
 	var loaded key
 	var own []declared
-	alone(func(st *state) {
+	exclusively(func(st *state) {
 		own, err = st.load(s, args, func(declare Flags) (err error) {
 			result, err = load(declare)
 			return err
@@ -91,7 +91,7 @@ func Load[T any](s service.Service, args []string, load func(declare Flags) (T, 
 // BeginCommand separates the commands that one process executes, as a test does. It keeps the values that the program
 // has assigned to its flags' variables since the previous command.
 func BeginCommand() {
-	alone(func(st *state) {
+	exclusively(func(st *state) {
 		for _, v := range st.changed {
 			v.keepIfAssigned()
 		}
@@ -117,8 +117,9 @@ func CollectDoubts() (stop func() []string) {
 	}
 }
 
-// alone calls use while no nodes execute.
-func alone(use func(*state)) {
+// exclusively calls use with the state, in a turn that it shares with no other goroutine. It waits until the runs that
+// hold or await a turn have finished, and holds back later ones, so use may change the variables that nodes read.
+func exclusively(use func(*state)) {
 	enter(key{})
 	defer leave()
 

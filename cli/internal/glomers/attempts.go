@@ -97,7 +97,7 @@ func (c *glomersCommand) attemptWith(
 	if err := cmd.ParseFlags(slices.Concat(selection, flags)); err != nil {
 		return a, err
 	}
-	a.nodeArgs, err = task.Settle(cmd.Flags(), nil, nodeArgs, &a.options, &a.meta)
+	a.nodeArgs, err = task.Resolve(cmd.Flags(), nil, nodeArgs, &a.options, &a.meta)
 	if err != nil {
 		return a, err
 	}

@@ -25,8 +25,8 @@ import (
 	"eddy/workload/checker"
 )
 
-// placeBins parses the values of --bin and assigns each program to its challenge or workload.
-func (c *glomersCommand) placeBins() error {
+// assignBins parses the values of --bin and assigns each program to its challenge or workload.
+func (c *glomersCommand) assignBins() error {
 	c.programs = make(map[string][]string)
 	for _, given := range c.bins {
 		name, words, err := c.parseBin(given)

@@ -15,7 +15,7 @@ import (
 func TestGlomersTakesAProgramForEachWorkload(t *testing.T) {
 	t.Parallel()
 	own := glomersCommand{program: eddy, bins: []string{"broadcast=./b", "kafka=python3 'my k.py' -x"}}
-	if err := own.placeBins(); err != nil {
+	if err := own.assignBins(); err != nil {
 		t.Fatal(err)
 	}
 	chosen, err := own.chosen()
@@ -27,7 +27,7 @@ func TestGlomersTakesAProgramForEachWorkload(t *testing.T) {
 		t.Fatal(err)
 	}
 	own = glomersCommand{program: eddy, bins: []string{"./all", "broadcast=./b", "3b=" + path}}
-	if err := own.placeBins(); err != nil {
+	if err := own.assignBins(); err != nil {
 		t.Fatal(err)
 	}
 	for i, want := range []string{"./all", "./all", "./b", path, "./b"} {
@@ -41,11 +41,11 @@ func TestGlomersTakesAProgramForEachWorkload(t *testing.T) {
 		{"kafka=", "expected the path of a program"},
 		{"kafka='x", "--bin kafka='x: "},
 	} {
-		if err := (&glomersCommand{program: eddy, bins: []string{c.bin}}).placeBins(); err == nil || !strings.Contains(err.Error(), c.want) {
+		if err := (&glomersCommand{program: eddy, bins: []string{c.bin}}).assignBins(); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("--bin %s: %v", c.bin, err)
 		}
 	}
-	if err := (&glomersCommand{program: eddy, bins: []string{"kafka=./k"}, args: []string{"-v"}}).placeBins(); err == nil || !strings.Contains(err.Error(), "put a single workload's arguments into --bin") {
+	if err := (&glomersCommand{program: eddy, bins: []string{"kafka=./k"}, args: []string{"-v"}}).assignBins(); err == nil || !strings.Contains(err.Error(), "put a single workload's arguments into --bin") {
 		t.Errorf("error %v", err)
 	}
 }
@@ -62,7 +62,7 @@ func TestChallengesRunWithAProgram(t *testing.T) {
 	t.Parallel()
 	testscale.CheckOnly(t) // It builds a program for the simulator.
 	own := glomersCommand{program: eddy, engine: "sim", bins: []string{"echo=../../../testbench/engine/wasi/testdata/echo"}, seed: 1, to: command.Outputs{Quiet: true}, only: []string{"1"}}
-	if err := own.placeBins(); err != nil {
+	if err := own.assignBins(); err != nil {
 		t.Fatal(err)
 	}
 	if err := own.run(); err != nil {

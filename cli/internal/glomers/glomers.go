@@ -104,7 +104,7 @@ func (c *glomersCommand) runArgs(cmd *cobra.Command, args []string) (err error) 
 	if err := c.passFlags(cmd.Flags()); err != nil {
 		return err
 	}
-	if err := c.placeBins(); err != nil {
+	if err := c.assignBins(); err != nil {
 		return err
 	}
 
@@ -244,7 +244,7 @@ func (c *glomersCommand) summarise(attempts []attempt, rows []challenges.Row) er
 
 	file := map[string]any{"rows": rows}
 	summary := wrap.Paragraph("", challenges.Summary(rows, len(attempts)), "")
-	doubt := c.to.Source.Tell(c.to.Out())
+	doubt := c.to.Source.PrintFindings(c.to.Out())
 	if doubt != "" {
 		file["doubt"] = doubt
 		summary[len(summary)-1] = c.to.Qualified(summary[len(summary)-1])
@@ -252,7 +252,7 @@ func (c *glomersCommand) summarise(attempts []attempt, rows []challenges.Row) er
 		summary = append(summary, advice)
 	}
 
-	c.to.Source.TellOffer(c.to.Out(), c.failsInProcess(attempts, rows))
+	c.to.Source.PrintOffer(c.to.Out(), c.failsInProcess(attempts, rows))
 	fmt.Fprintln(c.to.Out(), strings.Join(summary, "\n"))
 	return cmdline.WriteJSONFile(c.to.JSON, file)
 }

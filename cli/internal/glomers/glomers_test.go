@@ -55,8 +55,8 @@ func TestEveryChallengeHasARowAndMeetsItsTargets(t *testing.T) {
 			t.Errorf("row %+v", row)
 		}
 		for key, bound := range row.Targets {
-			if figure, known := row.Measured[key]; !known || figure >= bound {
-				t.Errorf("challenge %s: %s is %v, known %v, of at most %v", row.Challenge, key, figure, known, bound)
+			if measured, known := row.Measured[key]; !known || measured >= bound {
+				t.Errorf("challenge %s: %s is %v, known %v, of at most %v", row.Challenge, key, measured, known, bound)
 			}
 		}
 	}

@@ -32,7 +32,7 @@ func glomersRows(t *testing.T, c glomersCommand) ([]challenges.Row, string) {
 	t.Helper()
 	var table bytes.Buffer
 	c.to = command.Outputs{JSON: filepath.Join(t.TempDir(), "rows.json"), Store: t.TempDir(), Quiet: true, Reports: &table}
-	if err := c.placeBins(); err != nil {
+	if err := c.assignBins(); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.run(); err != nil && !errors.As(err, new(command.ExitStatus)) {
@@ -240,7 +240,7 @@ func TestGlomersRejectsItsArgumentsBeforeAnyRun(t *testing.T) {
 	} {
 		var table bytes.Buffer
 		c.program, c.to = eddy, command.Outputs{Quiet: true, Reports: &table}
-		if err := c.placeBins(); err != nil {
+		if err := c.assignBins(); err != nil {
 			t.Fatal(err)
 		}
 		if err := c.run(); err == nil || !strings.Contains(err.Error(), c.want) || table.Len() > 0 {

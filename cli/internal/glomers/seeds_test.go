@@ -99,7 +99,7 @@ func TestAdviceAfterProcessesNamesAHarderRunOfASolvedChallenge(t *testing.T) {
 		{"sim", "../../testdata/unlocked", ""},
 	} {
 		c := &glomersCommand{program: eddy, engine: each.engine, bins: []string{each.bin}, only: []string{"3b", "3c", "3d", "4"}, seeds: furtherSeeds}
-		if err := c.placeBins(); err != nil {
+		if err := c.assignBins(); err != nil {
 			t.Fatal(err)
 		}
 		attempts, err := c.attempts()
@@ -125,7 +125,7 @@ func TestTildeInABinIsTheHomeDirectory(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := &glomersCommand{program: eddy, bins: []string{"1=~/go/bin/echo", "2=~/my node", "kafka=python3 ~/k.py a~/b"}}
-	if err := c.placeBins(); err != nil {
+	if err := c.assignBins(); err != nil {
 		t.Fatal(err)
 	}
 	got := slices.Concat(c.programs["1"], c.programs["2"], c.programs["kafka"])

@@ -104,7 +104,7 @@ func TestGlomersFindsATimeoutThatIsTooTight(t *testing.T) {
 
 func TestGlomersFindsANodeThatExitsOnASlowerNetwork(t *testing.T) {
 	t.Parallel()
-	impatient := func(n *node.Node) error {
+	withShortTimeout := func(n *node.Node) error {
 		task.Spawn(n, "watchdog", func(t *task.Task) {
 			t.Sleep(500 * time.Millisecond)
 			if _, err := task.RPC[node.None](t, node.Call{Dest: "n0", Type: "topology", Within: 250 * time.Millisecond}); err != nil {
@@ -113,7 +113,7 @@ func TestGlomersFindsANodeThatExitsOnASlowerNetwork(t *testing.T) {
 		}, actor.Restarts(0, time.Second))
 		return repeater(node.Call{})(n)
 	}
-	p := projectOf(t, builtin.Broadcast(), impatient, shortBroadcast...)
+	p := projectOf(t, builtin.Broadcast(), withShortTimeout, shortBroadcast...)
 	_, table := glomersRows(t, glomersCommand{program: p, engine: "sim", seed: glomersSeed, seeds: 1, only: []string{"3e"}})
 	eddytest.ExpectMatches(t, table, `finding: A short run passes at a latency of 100 ms, but at 150 ms n\d exited .* --latency 150 `)
 }

@@ -15,7 +15,7 @@ import (
 
 func TestSpansAreSentToACollector(t *testing.T) {
 	t.Parallel()
-	got, answer := 0, func(w http.ResponseWriter) {}
+	got, respond := 0, func(w http.ResponseWriter) {}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		var traces struct {
@@ -30,7 +30,7 @@ func TestSpansAreSentToACollector(t *testing.T) {
 		for _, node := range traces.ResourceSpans {
 			got += len(node.ScopeSpans[0].Spans)
 		}
-		answer(w)
+		respond(w)
 	}))
 	defer server.Close()
 	run, err := trace.Held(map[string][]byte{"messages.jsonl": []byte(`{"time":1,"type":"send","id":1,"src":"c1","dest":"n1","body":{"type":"echo","msg_id":1}}
@@ -56,7 +56,7 @@ func TestSpansAreSentToACollector(t *testing.T) {
 			_, _ = io.WriteString(w, `{"partialSuccess":{"rejectedSpans":"3","errorMessage":"too old"}}`)
 		},
 	} {
-		answer = says
+		respond = says
 		if _, err := Send(server.URL+"/", run, trace.Filter{}); err == nil || !strings.HasSuffix(err.Error(), want) {
 			t.Errorf("%v, expected %s", err, want)
 		}

@@ -158,7 +158,7 @@ func (c *playCommand) openSimulation(flags *pflag.FlagSet, args, nodeArgs []stri
 
 	var meta report.Meta
 	c.task.Purpose = command.Watch
-	nodeArgs, err := c.task.Settle(flags, args, nodeArgs, o, &meta)
+	nodeArgs, err := c.task.Resolve(flags, args, nodeArgs, o, &meta)
 	if err != nil {
 		return Opened{}, err
 	}

@@ -39,8 +39,8 @@ func flooded() play.Scene {
 
 const floodedActions = "2s cut n0 n1,n2,n3,n4; 4s heal; 5s kill n4; 5500ms restart n4; 6s pause n1; 7s resume n1; 7s skew n2 -3s"
 
-// filmed mirrors the JSON form of a [play.Film].
-type filmed struct {
+// timelineReply mirrors the JSON form of a [play.Film].
+type timelineReply struct {
 	End      int64
 	Nodes    []string
 	Ends     []string
@@ -61,7 +61,7 @@ type filmed struct {
 func TestAFilmIsTheRunOfTheCommandLine(t *testing.T) {
 	t.Parallel()
 	b := Bench(eddy, Opened{})
-	film := eddytest.Ask[filmed](t, b, play.Request{Do: play.DoFilm, Scene: flooded(), Seed: 3, Actions: floodedActions})
+	timeline := eddytest.Ask[timelineReply](t, b, play.Request{Do: play.DoFilm, Scene: flooded(), Seed: 3, Actions: floodedActions})
 	store := t.TempDir()
 	o, nodeArgs, err := cmdline.Parse(eddy.Workloads, []string{"broadcast", "--seed=3", "--node-count=5", "--rate=10", "--time-limit=10", "--latency=50", "--actions=" + floodedActions, "--", "--strategy", "flood", "--ack", "none"})
 	if err != nil {
@@ -76,24 +76,24 @@ func TestAFilmIsTheRunOfTheCommandLine(t *testing.T) {
 	if out.Err != nil || out.Results.Valid != checker.Invalid {
 		t.Fatalf("%v, %v", out.Results.Valid, out.Err)
 	}
-	if film.Verdict.Valid != "false" || film.Verdict.First == "" || film.Verdict.First != out.Results.Cause {
-		t.Errorf("the page says %q, the command line %q", film.Verdict.First, out.Results.Cause)
+	if timeline.Verdict.Valid != "false" || timeline.Verdict.First == "" || timeline.Verdict.First != out.Results.Cause {
+		t.Errorf("the page says %q, the command line %q", timeline.Verdict.First, out.Results.Cause)
 	}
-	if film.Command != s.Command() {
-		t.Errorf("the command is %s, not %s", film.Command, s.Command())
+	if timeline.Command != s.Command() {
+		t.Errorf("the command is %s, not %s", timeline.Command, s.Command())
 	}
-	name := func(place int64) string {
-		if place < int64(len(film.Nodes)) {
-			return film.Nodes[place]
+	name := func(index int64) string {
+		if index < int64(len(timeline.Nodes)) {
+			return timeline.Nodes[index]
 		}
-		return film.Ends[place-int64(len(film.Nodes))]
+		return timeline.Ends[index-int64(len(timeline.Nodes))]
 	}
 	sent, ended := make(map[int64]string), make(map[int64][]string)
-	for _, m := range film.Messages {
-		sent[m[0]] = fmt.Sprintf("%d %s>%s %s", m[3], name(m[1]), name(m[2]), film.Types[m[5]])
+	for _, m := range timeline.Messages {
+		sent[m[0]] = fmt.Sprintf("%d %s>%s %s", m[3], name(m[1]), name(m[2]), timeline.Types[m[5]])
 		switch {
 		case m.Lost() >= 0:
-			ended[m[0]] = append(ended[m[0]], fmt.Sprintf("%d %s", m[4], film.Lost[m.Lost()]))
+			ended[m[0]] = append(ended[m[0]], fmt.Sprintf("%d %s", m[4], timeline.Lost[m.Lost()]))
 		case m[4] >= 0:
 			ended[m[0]] = append(ended[m[0]], fmt.Sprintf("%d", m[4]))
 		}
@@ -102,7 +102,7 @@ func TestAFilmIsTheRunOfTheCommandLine(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	journalled, fates := 0, make(map[int64][]string)
+	journalled, deliveries := 0, make(map[int64][]string)
 	for line := range bytes.Lines(journal) {
 		var m struct {
 			Time           int64
@@ -121,13 +121,13 @@ func TestAFilmIsTheRunOfTheCommandLine(t *testing.T) {
 				t.Fatalf("message %d is %s in the film, %s in the journal", m.ID, sent[m.ID], want)
 			}
 		default:
-			fates[m.ID] = append(fates[m.ID], strings.TrimSpace(fmt.Sprintf("%d %s", m.Time, m.Why)))
+			deliveries[m.ID] = append(deliveries[m.ID], strings.TrimSpace(fmt.Sprintf("%d %s", m.Time, m.Why)))
 		}
 	}
 	if journalled != len(sent) {
 		t.Errorf("%d messages in the film, %d in the journal", len(sent), journalled)
 	}
-	for id, want := range fates {
+	for id, want := range deliveries {
 		if !slices.Equal(ended[id], want) {
 			t.Errorf("message %d ends %v in the film, %v in the journal", id, ended[id], want)
 		}
@@ -138,18 +138,18 @@ func TestAFilmIsTheRunOfTheCommandLine(t *testing.T) {
 			invoked++
 		}
 	}
-	if invoked != len(film.Ops) || film.End != int64(out.Run.Elapsed) {
-		t.Errorf("%d operations up to %d, where the run has %d up to %d", len(film.Ops), film.End, invoked, out.Run.Elapsed)
+	if invoked != len(timeline.Ops) || timeline.End != int64(out.Run.Elapsed) {
+		t.Errorf("%d operations up to %d, where the run has %d up to %d", len(timeline.Ops), timeline.End, invoked, out.Run.Elapsed)
 	}
 	for _, want := range []string{"[5000000000 4 down 0]", "[5500000000 4 starting 0]", "[6000000000 1 paused 0]", "[7000000000 1 running 0]", "[7000000000 2 skewed -3000000000]"} {
-		if !slices.ContainsFunc(film.States, func(s []any) bool {
+		if !slices.ContainsFunc(timeline.States, func(s []any) bool {
 			return fmt.Sprintf("[%.0f %.0f %v %.0f]", s[0], s[1], s[2], s[3]) == want
 		}) {
-			t.Errorf("the states lack %s: %v", want, film.States)
+			t.Errorf("the states lack %s: %v", want, timeline.States)
 		}
 	}
-	if len(film.Cuts) != 16 || film.Cuts[0] != [4]int64{2_000_000_000, 0, 1, 1} {
-		t.Errorf("the cuts are %v", film.Cuts)
+	if len(timeline.Cuts) != 16 || timeline.Cuts[0] != [4]int64{2_000_000_000, 0, 1, 1} {
+		t.Errorf("the cuts are %v", timeline.Cuts)
 	}
 }
 
@@ -184,20 +184,20 @@ func TestAMomentIsTheSameHoweverOneGotThere(t *testing.T) {
 func TestAMessageTellsWhatCausedIt(t *testing.T) {
 	t.Parallel()
 	b := Bench(eddy, Opened{})
-	film := eddytest.Ask[filmed](t, b, play.Request{Do: play.DoFilm, Scene: flooded(), Seed: 3})
+	timeline := eddytest.Ask[timelineReply](t, b, play.Request{Do: play.DoFilm, Scene: flooded(), Seed: 3})
 	caused := 0
-	for _, m := range film.Messages {
-		if film.Types[m[5]] != "gossip" {
+	for _, m := range timeline.Messages {
+		if timeline.Types[m[5]] != "gossip" {
 			continue
 		}
 		letter := eddytest.Ask[play.MessageView](t, b, play.Request{Do: play.DoMessage, Scene: flooded(), Seed: 3, ID: m[0]})
-		if letter.ID != m[0] || letter.Src != film.Nodes[m[1]] || !bytes.Contains(letter.Body, []byte(`"values":`)) {
+		if letter.ID != m[0] || letter.Src != timeline.Nodes[m[1]] || !bytes.Contains(letter.Body, []byte(`"values":`)) {
 			t.Fatalf("message %d is %+v", m[0], letter)
 		}
-		first := slices.IndexFunc(film.Messages, func(f play.MessageRow) bool {
+		first := slices.IndexFunc(timeline.Messages, func(f play.MessageRow) bool {
 			return len(letter.Causes) > 0 && f[0] == letter.Causes[len(letter.Causes)-1]
 		})
-		if first < 0 || film.Types[film.Messages[first][5]] != "broadcast" {
+		if first < 0 || timeline.Types[timeline.Messages[first][5]] != "broadcast" {
 			t.Fatalf("message %d goes back to %v, which is no client's broadcast", m[0], letter.Causes)
 		}
 		caused++
@@ -283,8 +283,8 @@ func TestWhatCannotBeAnsweredIsASentenceWithTheRemedy(t *testing.T) {
 		{`{"do":"verdict","scene":{"version":"1","workload":"echo"},"lesson":"algebra"}`, `unknown lesson "algebra"`},
 	} {
 		var failed play.Failed
-		if answer := b.Answer([]byte(c.request)); json.Unmarshal(answer, &failed) != nil || !strings.Contains(failed.Error, c.want) {
-			t.Errorf("%s: %s; want %s", c.request, answer, c.want)
+		if reply := b.Answer([]byte(c.request)); json.Unmarshal(reply, &failed) != nil || !strings.Contains(failed.Error, c.want) {
+			t.Errorf("%s: %s; want %s", c.request, reply, c.want)
 		}
 	}
 }
@@ -466,7 +466,7 @@ func TestARunOfProcessesIsShownAsItsFilesHaveIt(t *testing.T) {
 		t.Fatal(out.Err)
 	}
 	request := play.Request{Do: play.DoFilm, Scene: cmdline.Scene(s.Options, s.NodeArgs), Seed: 1, Actions: action.Format(s.Options.Actions)}
-	want := eddytest.Ask[filmed](t, Bench(eddy, Opened{}), request)
+	want := eddytest.Ask[timelineReply](t, Bench(eddy, Opened{}), request)
 	made := filepath.Join(out.Meta.Dir, stored.RunFile)
 	text, err := os.ReadFile(made)
 	if err != nil {
@@ -482,7 +482,7 @@ func TestARunOfProcessesIsShownAsItsFilesHaveIt(t *testing.T) {
 	}
 	b := Bench(eddy, open)
 	request = play.Request{Do: play.DoFilm, Scene: open.start.Scene}
-	got := eddytest.Ask[filmed](t, b, request)
+	got := eddytest.Ask[timelineReply](t, b, request)
 	if !slices.Equal(got.Messages, want.Messages) || !slices.Equal(got.Types, want.Types) || !slices.Equal(got.Nodes, want.Nodes) || len(got.Ops) != len(want.Ops) || got.End != want.End {
 		t.Errorf("%d messages, %d operations up to %d, where the run has %d, %d, %d", len(got.Messages), len(got.Ops), got.End, len(want.Messages), len(want.Ops), want.End)
 	}
@@ -505,8 +505,8 @@ func TestARunOfProcessesIsShownAsItsFilesHaveIt(t *testing.T) {
 			t.Fatal(err)
 		}
 		var failed play.Failed
-		if answer := b.Answer(text); json.Unmarshal(answer, &failed) != nil || failed.Error == "" {
-			t.Errorf("%s: %.200s", text, answer)
+		if reply := b.Answer(text); json.Unmarshal(reply, &failed) != nil || failed.Error == "" {
+			t.Errorf("%s: %.200s", text, reply)
 		}
 	}
 }

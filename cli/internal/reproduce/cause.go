@@ -115,18 +115,18 @@ func (c *causeCommand) simulate(s sim.Simulation, decisions *explain.Decisions) 
 // examine searches for the moment at which the failure of a reproduced run became inevitable. It prints the result, and
 // stores it with the run in dir.
 func (c *causeCommand) examine(dir string, s sim.Simulation, out *testbench.Outcome, d *explain.Decisions) error {
-	futures, failure := sim.FuturesOf(out, func() sim.Config { return s.Config(nil) })
+	forks, failure := sim.FuturesOf(out, func() sim.Config { return s.Config(nil) })
 	fmt.Fprintf(c.to.Out(), "%s: %s\n", s.Options.Workload, report.OneLine(failure))
 
 	shown, release := progress.Watched(c.to.Quiet)
 	defer release()
-	tryFutures := func(at time.Duration, n int, tell func(bool) bool) {
+	tryForks := func(at time.Duration, n int, yield func(bool) bool) {
 		shown.Show(fmt.Sprintf("simulating %d futures from %.3f s", n, at.Seconds()))
 		if !shown.Interrupted() {
-			futures.From(at, n, func(fails bool) bool { return tell(fails) && !shown.Interrupted() })
+			forks.From(at, n, func(fails bool) bool { return yield(fails) && !shown.Interrupted() })
 		}
 	}
-	found := explain.FindInevitable(sim.LastMoment(out.History), false, tryFutures)
+	found := explain.FindInevitable(sim.LastMoment(out.History), false, tryForks)
 	shown.Clear()
 	if shown.Interrupted() {
 		return errors.New("interrupted before finding when the failure became inevitable")

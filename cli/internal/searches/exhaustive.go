@@ -79,7 +79,7 @@ func (c *Search) Exhaust(s sim.Simulation) error {
 	shown.Clear()
 
 	out := c.To.Out()
-	c.To.Source.Tell(out)
+	c.To.Source.PrintFindings(out)
 	switch {
 	case tried.Failure != "":
 		return c.reportOrder(s, tried.Order, tried.Failure, shown)
@@ -88,7 +88,7 @@ func (c *Search) Exhaust(s sim.Simulation) error {
 			"so the search cannot cover all orders. " +
 			"To find the first step that differs, run a sweep with --seeds 10 --strict-actors")
 	case tried.Whole:
-		c.tellAllValid(s, &orders, &tried)
+		c.printAllValid(s, &orders, &tried)
 		return nil
 	case orders.TooMany(tried.Estimate):
 		return fmt.Errorf("these bounds allow about %.1g runs, but --seeds limits the search to %d; "+
@@ -98,7 +98,7 @@ func (c *Search) Exhaust(s sim.Simulation) error {
 	}
 
 	fmt.Fprintln(out)
-	c.To.Source.TellOffer(out, false)
+	c.To.Source.PrintOffer(out, false)
 	total := outOf(max(tried.Estimate, float64(tried.Runs)))
 	verdict := fmt.Sprintf("no failure in %d runs%s within these bounds", tried.Runs, total)
 	fmt.Fprintf(out, "%s: %s\n", o.Workload, c.To.Qualified(verdict))
@@ -125,8 +125,8 @@ func (c *Search) announceOrders(orders *many.Orders, o *testbench.Options) {
 		ordered, nodes, operations, o.TimeLimit, faultsText(o.Nemesis, c.FaultsMax), limit)
 }
 
-// tellAllValid prints the report of a search that has tried every order without a failure.
-func (c *Search) tellAllValid(s sim.Simulation, orders *many.Orders, tried *many.Tried) {
+// printAllValid prints the report of a search that has tried every order without a failure.
+func (c *Search) printAllValid(s sim.Simulation, orders *many.Orders, tried *many.Tried) {
 	out := c.To.Out()
 	fmt.Fprintf(out, "  %-15s %s\n", "not tested", orders.NotVaried(s.Observed))
 	if orders.OfActors() {
@@ -138,7 +138,7 @@ func (c *Search) tellAllValid(s sim.Simulation, orders *many.Orders, tried *many
 	}
 
 	fmt.Fprintln(out)
-	c.To.Source.TellOffer(out, false)
+	c.To.Source.PrintOffer(out, false)
 	distinct := report.Plural(tried.Differ, "distinct order", "distinct orders")
 	runs := c.To.Qualified(report.Plural(tried.Runs, "run", "runs"))
 	fmt.Fprintf(out, "%s: valid, nothing fails within these bounds: %s, in %s\n", s.Options.Workload, distinct, runs)

@@ -63,8 +63,8 @@ func Outcome(r *many.Result) string {
 
 func couldRun(v many.Verdict) bool { return v.Status != testbench.ExitCouldNot }
 
-// tellRuns lists the first few of the given runs, which did not fail, each with its finding.
-func tellRuns(to io.Writer, kind string, runs []many.Verdict) {
+// printRuns lists the first few of the given runs, which did not fail, each with its finding.
+func printRuns(to io.Writer, kind string, runs []many.Verdict) {
 	const most = 5
 	for _, v := range runs[:min(most, len(runs))] {
 		fmt.Fprintf(to, "  %-15s seed %d: %s\n", kind, v.Seed, report.OneLine(cmp.Or(v.Finding, v.Failure)))
@@ -74,8 +74,8 @@ func tellRuns(to io.Writer, kind string, runs []many.Verdict) {
 	}
 }
 
-// tellOverloaded prints the number of runs in which overloaded nodes rejected requests, and the worst of them.
-func tellOverloaded(to io.Writer, r *many.Result) {
+// printOverloaded prints the number of runs in which overloaded nodes rejected requests, and the worst of them.
+func printOverloaded(to io.Writer, r *many.Result) {
 	rejected := func(v many.Verdict) int { return int(v.Extra["overload rejections"]) }
 	runs := slices.DeleteFunc(slices.Clone(r.All), func(v many.Verdict) bool { return rejected(v) == 0 })
 	if len(runs) == 0 {
@@ -87,9 +87,9 @@ func tellOverloaded(to io.Writer, r *many.Result) {
 		"overloaded", len(runs), len(r.All), worst.Seed, report.Plural(rejected(worst), "request", "requests"))
 }
 
-// tellActors prints the number of runs in which actors panicked, restarted or rejected messages. It describes the first
-// of the runs with the most kinds of such events.
-func tellActors(to io.Writer, r *many.Result) {
+// printActorEvents prints the number of runs in which actors panicked, restarted or rejected messages. It describes the
+// first of the runs with the most kinds of such events.
+func printActorEvents(to io.Writer, r *many.Result) {
 	runs := slices.DeleteFunc(slices.Clone(r.All), func(v many.Verdict) bool { return len(v.Actors) == 0 })
 	if len(runs) == 0 {
 		return
@@ -103,8 +103,8 @@ func tellActors(to io.Writer, r *many.Result) {
 	}
 }
 
-// tellMissed prints each missed target, the number of runs that missed it, and the first seed that did.
-func tellMissed(to io.Writer, r *many.Result) {
+// printMissedTargets prints each missed target, the number of runs that missed it, and the first seed that did.
+func printMissedTargets(to io.Writer, r *many.Result) {
 	first := map[string]uint64{}
 	times := map[string]int{}
 	for _, v := range r.Missed {
@@ -122,8 +122,9 @@ func tellMissed(to io.Writer, r *many.Result) {
 	}
 }
 
-// tellNarrow prints a warning with the highest narrow latency for each target, unless a seed has missed any target.
-func tellNarrow(to io.Writer, meta report.Meta, r *many.Result) {
+// printMarginalLatencies prints a warning with the highest marginal latency for each target, unless a seed has missed
+// any target.
+func printMarginalLatencies(to io.Writer, meta report.Meta, r *many.Result) {
 	if len(r.Missed) > 0 {
 		return
 	}
@@ -150,8 +151,8 @@ func tellNarrow(to io.Writer, meta report.Meta, r *many.Result) {
 // describes reports whether a text of [report.Missed] is about the target.
 func describes(missed string, t report.Target) bool { return strings.HasPrefix(missed, t.Name+" <") }
 
-// tellSolved prints how many runs have solved the official challenge, if targets were added to it.
-func tellSolved(to io.Writer, meta report.Meta, r *many.Result) {
+// printSolved prints how many runs have solved the official challenge, if targets were added to it.
+func printSolved(to io.Writer, meta report.Meta, r *many.Result) {
 	name, _ := report.Official(checker.Results{}, meta.Targets)
 	if name == "" || len(meta.ChangedFlags) > 0 {
 		return
@@ -172,10 +173,10 @@ func tellSolved(to io.Writer, meta report.Meta, r *many.Result) {
 		name, solved, report.Plural(len(r.All), "seed", "seeds"))
 }
 
-// TellUntested prints the "not tested" notes that apply to at least half of a sweep's runs, and all those about a
+// PrintUntested prints the "not tested" notes that apply to at least half of a sweep's runs, and all those about a
 // fault that hit no node. It uses the wording of the first run that has each note, and calls it an example if the
 // numbers in the notes of other runs differ.
-func TellUntested(to io.Writer, r *many.Result) {
+func PrintUntested(to io.Writer, r *many.Result) {
 	var firsts []string
 	counts := make(map[string]int) // by the kind of a note
 	copies := make(map[string]int) // by its exact text
@@ -206,9 +207,9 @@ func TellUntested(to io.Writer, r *many.Result) {
 	}
 }
 
-// tellRanges prints the range of each metric over the valid runs. Runs with stalls would distort the ranges, so they
+// printRanges prints the range of each metric over the valid runs. Runs with stalls would distort the ranges, so they
 // are included only if there are no other valid runs.
-func tellRanges(to io.Writer, r *many.Result) {
+func printRanges(to io.Writer, r *many.Result) {
 	var plain []sweep.Sample
 	for _, v := range r.All {
 		if v.Failure == "" && !v.Stalled {
@@ -229,17 +230,17 @@ func tellRanges(to io.Writer, r *many.Result) {
 	}
 }
 
-// tellTiming prints a note if the ranges include stable latencies that exact timing may have distorted.
-func tellTiming(to io.Writer, s sim.Simulation, r *many.Result) {
+// printTimingNote prints a note if the ranges include stable latencies that exact timing may have distorted.
+func printTimingNote(to io.Writer, s sim.Simulation, r *many.Result) {
 	isMeasured := func(of sweep.Sample) bool { return !math.IsNaN(of[sweep.MedianMs]) }
 	if advice := command.TimingAdvice(&s.Options); advice != "" && slices.ContainsFunc(r.Valid, isMeasured) {
 		fmt.Fprintf(to, "  %-15s %s\n", "timing", advice)
 	}
 }
 
-// tellNoWaiting prints a note if no request ever waited in a mailbox, because the sweep has then not tested how actors
-// handle a backlog.
-func tellNoWaiting(to io.Writer, s sim.Simulation, r *many.Result) {
+// printNoWaitingNote prints a note if no request ever waited in a mailbox, because the sweep has then not tested how
+// actors handle a backlog.
+func printNoWaitingNote(to io.Writer, s sim.Simulation, r *many.Result) {
 	waited := func(v many.Verdict) bool { return v.Waited }
 	if s.Programs != nil || len(r.Valid) == 0 || slices.ContainsFunc(r.All, waited) {
 		return
@@ -255,8 +256,8 @@ func tellNoWaiting(to io.Writer, s sim.Simulation, r *many.Result) {
 // numbers matches counts and durations, and lists in parentheses, all of which differ between seeds.
 var numbers = lazy.Regexp(`[0-9][0-9.,]*[mµn]?s?|\(.*?\)`)
 
-// tellDependencies points out that a sweep is unlikely to find races in the dependencies of a Go program.
-func tellDependencies(to io.Writer, s sim.Simulation) {
+// printDependencyNote points out that a sweep is unlikely to find races in the dependencies of a Go program.
+func printDependencyNote(to io.Writer, s sim.Simulation) {
 	loaded, _ := s.Programs.(programs.Programs)
 	modules := loaded.Dependencies()
 	if len(modules) == 0 || s.Options.Pauses == goroutines.PausesNever {
@@ -316,7 +317,7 @@ func (c *Search) RunSeeds(s sim.Simulation) error {
 		return err
 	}
 
-	doubt := c.To.Source.Tell(c.To.Out())
+	doubt := c.To.Source.PrintFindings(c.To.Out())
 	status := made.Status()
 	failures := made.Failures
 	why, err := c.report(b, &made)
@@ -330,12 +331,12 @@ func (c *Search) RunSeeds(s sim.Simulation) error {
 	if c.KeepGoing && (len(failures) > 1 || before != nil) {
 		c.triage(b, &made, why, before, shown)
 	} else if canShrink && !shown.Interrupted() {
-		shrinkAndTell(c.To.Out(), b.Planned(failures[0].Seed), failures[0].Failure, shown)
+		shrinkAndPrint(c.To.Out(), b.Planned(failures[0].Seed), failures[0].Failure, shown)
 	}
 
 	if made.Interrupted {
 		args, _ := s.Written(b.Base.Seeded(b.First).Options, s.NodeArgs, []string{"--seeds", fmt.Sprint(b.Count)})
-		command.TellResume(c.To.Out(), c.Remote, args)
+		command.PrintResumeCommand(c.To.Out(), c.Remote, args)
 		status = testbench.ExitCouldNot
 	}
 	return command.KeepVerdict(command.StatusError(status), err)
@@ -356,19 +357,19 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 	why = map[uint64]string{}
 	out := c.To.Out()
 	if len(r.Failures) == 0 {
-		tellOverloaded(out, r)
-		tellActors(out, r)
-		tellRanges(out, r)
-		tellTiming(out, b.Base, r)
-		TellVacuous(out, b, r, c.Strategy)
-		tellRuns(out, "finding", r.Found)
-		tellMissed(out, r)
-		tellNarrow(out, b.Base.Meta, r)
-		tellSolved(out, b.Base.Meta, r)
-		TellUntested(out, r)
-		tellNoWaiting(out, b.Base, r)
-		tellDependencies(out, b.Base)
-		return why, c.tellSummary(b, r)
+		printOverloaded(out, r)
+		printActorEvents(out, r)
+		printRanges(out, r)
+		printTimingNote(out, b.Base, r)
+		PrintVacuous(out, b, r, c.Strategy)
+		printRuns(out, "finding", r.Found)
+		printMissedTargets(out, r)
+		printMarginalLatencies(out, b.Base.Meta, r)
+		printSolved(out, b.Base.Meta, r)
+		PrintUntested(out, r)
+		printNoWaitingNote(out, b.Base, r)
+		printDependencyNote(out, b.Base)
+		return why, c.printSummary(b, r)
 	}
 
 	for i := range r.Failures {
@@ -380,11 +381,11 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 
 	if len(r.Found)+len(r.Missed) > 0 {
 		fmt.Fprintln(out)
-		tellRuns(out, "finding", r.Found)
-		tellMissed(out, r)
+		printRuns(out, "finding", r.Found)
+		printMissedTargets(out, r)
 	}
-	tellSolved(out, b.Base.Meta, r)
-	return why, c.tellSummary(b, r)
+	printSolved(out, b.Base.Meta, r)
+	return why, c.printSummary(b, r)
 }
 
 // reportFailure reruns and prints the failure with the given index, and adds its reason to why. If the rerun shows that
@@ -395,7 +396,7 @@ func (c *Search) reportFailure(s sim.Simulation, f *many.Verdict, index int, why
 	fmt.Fprintf(out, "\nseed %d: %s\n", f.Seed, report.OneLine(f.Failure))
 	if f.Nondeterminism != "" { // The run has no other failure.
 		why[f.Seed] = checker.NotDeterministic
-		tellNondeterminism(out, f.Nondeterminism)
+		printNondeterminism(out, f.Nondeterminism)
 		return nil
 	}
 
@@ -406,7 +407,7 @@ func (c *Search) reportFailure(s sim.Simulation, f *many.Verdict, index int, why
 	}
 	if f.Trouble != "" && outcome.Err == nil {
 		why[f.Seed] = many.Reason(f.Trouble)
-		c.tellRerunHadNoError(s)
+		c.printRerunHadNoError(s)
 		return nil
 	}
 
@@ -414,7 +415,7 @@ func (c *Search) reportFailure(s sim.Simulation, f *many.Verdict, index int, why
 		text := sim.Nondeterminism(s.Options, func() sim.Config { return s.Config(nil) })
 		f.Nondeterminism = text
 		why[f.Seed] = checker.NotDeterministic
-		tellNondeterminism(out, text)
+		printNondeterminism(out, text)
 		if !c.failAgain(s, f.Failure, &outcome) {
 			return nil
 		}
@@ -445,8 +446,8 @@ func (c *Search) reportFailure(s sim.Simulation, f *many.Verdict, index int, why
 	return nil
 }
 
-// tellRerunHadNoError reports that a seed could not run in the sweep, although it can run on its own.
-func (c *Search) tellRerunHadNoError(s sim.Simulation) {
+// printRerunHadNoError reports that a seed could not run in the sweep, although it can run on its own.
+func (c *Search) printRerunHadNoError(s sim.Simulation) {
 	if c.Remote.Enabled() {
 		fmt.Fprintln(c.To.Out(), "  That was on a worker. "+
 			"The seed can run on this machine, so a restart of the workers may help.")
@@ -458,16 +459,16 @@ func (c *Search) tellRerunHadNoError(s sim.Simulation) {
 	fmt.Fprintf(c.To.Out(), "  replay  %s\n", s.Command())
 }
 
-// tellSummary prints the verdict of a sweep.
-func (c *Search) tellSummary(b many.Sweep, r *many.Result) error {
+// printSummary prints the verdict of a sweep.
+func (c *Search) printSummary(b many.Sweep, r *many.Result) error {
 	fmt.Fprintln(c.To.Out())
-	c.To.Source.TellOffer(c.To.Out(), slices.ContainsFunc(r.Failures, couldRun))
+	c.To.Source.PrintOffer(c.To.Out(), slices.ContainsFunc(r.Failures, couldRun))
 	_, err := fmt.Fprintf(c.To.Out(), "%s: %s\n", b.Base.Options.Workload, c.To.Qualified(Summary(r, b.Count)))
 	return err
 }
 
-// tellNondeterminism reports a failure that cannot be reproduced.
-func tellNondeterminism(to io.Writer, text string) {
+// printNondeterminism reports a failure that cannot be reproduced.
+func printNondeterminism(to io.Writer, text string) {
 	fmt.Fprintf(to, "  %s: %s\n  Eddy does not shrink a run that it cannot reproduce.\n",
 		checker.NotDeterministic, report.OneLine(text))
 }
@@ -540,8 +541,8 @@ func Shrink(s sim.Simulation, failure string, shown *progress.Line) (smallest si
 	})
 }
 
-// shrinkAndTell shrinks a failed run and prints the command of the smallest run as the last line.
-func shrinkAndTell(to io.Writer, s sim.Simulation, failure string, shown *progress.Line) {
+// shrinkAndPrint shrinks a failed run and prints the command of the smallest run as the last line.
+func shrinkAndPrint(to io.Writer, s sim.Simulation, failure string, shown *progress.Line) {
 	if failure == sim.CouldNotRun || failure == sim.TooMuchWork {
 		return
 	}
@@ -549,7 +550,7 @@ func shrinkAndTell(to io.Writer, s sim.Simulation, failure string, shown *progre
 	smallest, tries := Shrink(s, failure, shown)
 	if text := many.Recheck(shown.Context, smallest, 0); text != "" {
 		fmt.Fprintln(to)
-		tellNondeterminism(to, text)
+		printNondeterminism(to, text)
 		return
 	}
 	if smallest.Command() == s.Command() {

@@ -12,12 +12,12 @@ func TestSweepSaysWhetherTheOfficialChallengeIsSolved(t *testing.T) {
 	meta := report.Meta{Targets: []report.Target{{Name: "latency"}, {Name: "messages", AddedTo: "the challenge"}}}
 	r := &many.Result{All: []many.Verdict{{}, {Missed: []string{"messages < 1"}}, {Missed: []string{"latency < 1"}}, {Failure: "lost"}}}
 	var text strings.Builder
-	if tellSolved(&text, meta, r); !strings.HasSuffix(text.String(), "the challenge is solved in 2 of 4 seeds\n") {
+	if printSolved(&text, meta, r); !strings.HasSuffix(text.String(), "the challenge is solved in 2 of 4 seeds\n") {
 		t.Error(text.String())
 	}
 	text.Reset()
 	meta.ChangedFlags = []string{"--rate 1"}
-	if tellSolved(&text, meta, r); text.Len() > 0 {
+	if printSolved(&text, meta, r); text.Len() > 0 {
 		t.Errorf("with changed flags: %s", text.String())
 	}
 }
@@ -26,14 +26,14 @@ func TestSweepCallsNoLatencyNarrowIfASeedHasMissedAnotherTarget(t *testing.T) {
 	meta := report.Meta{Targets: []report.Target{{Name: "latency", Below: 600}, {Name: "messages", Below: 30}}}
 	r := &many.Result{All: []many.Verdict{{Narrow: map[string]float64{"latency": 590}}}}
 	var text strings.Builder
-	if tellNarrow(&text, meta, r); !strings.Contains(text.String(), "narrow") {
+	if printMarginalLatencies(&text, meta, r); !strings.Contains(text.String(), "narrow") {
 		t.Errorf("without a miss: %q", &text)
 	}
 
 	text.Reset()
 	r.Missed = []many.Verdict{{Missed: []string{"messages < 30"}}}
 	r.All = append(r.All, r.Missed...)
-	if tellNarrow(&text, meta, r); text.Len() > 0 {
+	if printMarginalLatencies(&text, meta, r); text.Len() > 0 {
 		t.Errorf("with a miss: %s", &text)
 	}
 }

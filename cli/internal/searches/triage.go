@@ -35,9 +35,9 @@ const (
 	groupsShrunk = 5
 )
 
-// TellGroups prints each group of failures with the command that shrunk returns for it, and the earlier groups that are
-// gone.
-func TellGroups(to io.Writer, groups, earlier []many.Group, shrunk func(many.Group) string) {
+// PrintGroups prints each group of failures with the command that shrunk returns for it, and the earlier groups that
+// are gone.
+func PrintGroups(to io.Writer, groups, earlier []many.Group, shrunk func(many.Group) string) {
 	if len(groups) > 0 {
 		fmt.Fprintf(to, "\nFailures by kind and, where known, by what went wrong first:\n")
 	}
@@ -45,7 +45,7 @@ func TellGroups(to io.Writer, groups, earlier []many.Group, shrunk func(many.Gro
 	for i, g := range groups {
 		runs := report.Plural(len(g.Seeds), "run", "runs")
 		fmt.Fprintf(to, "  %s%s: %s\n", runs, isNew(g, earlier), report.OneLine(g.String()))
-		tellSeeds(to, g.Seeds)
+		printFirstSeeds(to, g.Seeds)
 		if i < groupsShrunk {
 			if command := shrunk(g); command != "" {
 				fmt.Fprintf(to, "      %s\n", command)
@@ -60,8 +60,8 @@ func TellGroups(to io.Writer, groups, earlier []many.Group, shrunk func(many.Gro
 	}
 }
 
-// tellSeeds prints the first few seeds of a group, and the number of the others.
-func tellSeeds(to io.Writer, seeds []uint64) {
+// printFirstSeeds prints the first few seeds of a group, and the number of the others.
+func printFirstSeeds(to io.Writer, seeds []uint64) {
 	var shown []string
 	for _, seed := range seeds[:min(seedsShown, len(seeds))] {
 		shown = append(shown, fmt.Sprint(seed))
@@ -81,7 +81,7 @@ func (c *Search) triage(
 	ctx, cancel := context.WithTimeout(shown.Context, many.ShrinkTimeMax) // one deadline for all groups
 	defer cancel()
 
-	TellGroups(c.To.Out(), many.Grouped(r.Failures, why), earlier, func(g many.Group) string {
+	PrintGroups(c.To.Out(), many.Grouped(r.Failures, why), earlier, func(g many.Group) string {
 		s := b.Planned(g.Seeds[0])
 		if c.NoShrink || strings.HasPrefix(why[g.Seeds[0]], checker.NotDeterministic) || ctx.Err() != nil {
 			return s.Command()

@@ -14,11 +14,11 @@ import (
 // vacuousShareMax is the fraction of vacuous runs above which a sweep describes one of them in detail.
 const vacuousShareMax = 0.1
 
-// TellVacuous lists the vacuous runs. If there are many, it also prints the error and the command of one of them, with
+// PrintVacuous lists the vacuous runs. If there are many, it also prints the error and the command of one of them, with
 // advice. Search strategies other than random generate short runs on purpose, so for them it prints these details only
 // if no run is valid.
-func TellVacuous(to io.Writer, b many.Sweep, r *many.Result, strategy string) {
-	tellRuns(to, "vacuous", r.Vacuous)
+func PrintVacuous(to io.Writer, b many.Sweep, r *many.Result, strategy string) {
+	printRuns(to, "vacuous", r.Vacuous)
 
 	areFew := float64(len(r.Vacuous)) <= vacuousShareMax*float64(len(r.All))
 	areExpected := strategy != search.Random && len(r.Valid) > 0

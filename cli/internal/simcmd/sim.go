@@ -91,7 +91,7 @@ func (c *simCommand) isSweep() bool { return c.many.Seeds > 0 || c.isExhaustive(
 func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 	o := &c.options
 	meta := report.Meta{Flags: os.Args[1:]}
-	nodeArgs, err := c.settle(cmd, args, &meta)
+	nodeArgs, err := c.resolveFlags(cmd, args, &meta)
 	if err != nil {
 		return err
 	}
@@ -126,8 +126,8 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 	return c.runOnce(made)
 }
 
-// settle checks the command line, completes the options and meta, and returns the arguments of the nodes.
-func (c *simCommand) settle(cmd *cobra.Command, args []string, meta *report.Meta) ([]string, error) {
+// resolveFlags checks the command line, completes the options and meta, and returns the arguments of the nodes.
+func (c *simCommand) resolveFlags(cmd *cobra.Command, args []string, meta *report.Meta) ([]string, error) {
 	flags := cmd.Flags()
 	o := &c.options
 	if !flags.Changed("strict-actors") {
@@ -138,7 +138,7 @@ func (c *simCommand) settle(cmd *cobra.Command, args []string, meta *report.Meta
 	}
 
 	args, nodeArgs := command.SplitAtDash(cmd, args)
-	nodeArgs, err := c.task.Settle(flags, args, nodeArgs, o, meta)
+	nodeArgs, err := c.task.Resolve(flags, args, nodeArgs, o, meta)
 	if err != nil {
 		return nil, err
 	}
@@ -155,7 +155,7 @@ func (c *simCommand) settle(cmd *cobra.Command, args []string, meta *report.Meta
 	}
 
 	if o.Bin == "" { // For programs, see traceActors.
-		if err := c.to.TraceForPicture(flags); err != nil {
+		if err := c.to.TraceForDiagram(flags); err != nil {
 			return nil, err
 		}
 	}
@@ -215,11 +215,11 @@ func (c *simCommand) simulation(flags *pflag.FlagSet, nodeArgs []string, meta re
 
 // traceActors applies the trace flags to a simulation. It warns of each program that cannot be traced.
 func (c *simCommand) traceActors(flags *pflag.FlagSet, s *sim.Simulation) error {
-	asked, err := c.trace.Options()
+	requested, err := c.trace.Options()
 	loaded, _ := s.Programs.(programs.Programs)
 	if err != nil || loaded == nil {
 		if len(c.trace.Arguments(flags)) > 0 { // The trace does not affect the course of such a run.
-			s.Actors.Trace = asked
+			s.Actors.Trace = requested
 		}
 		return err
 	}
@@ -231,7 +231,7 @@ func (c *simCommand) traceActors(flags *pflag.FlagSet, s *sim.Simulation) error 
 		warning := fmt.Sprintf("--trace records only the network's messages for %s: %s.", path, why)
 		if why == "" {
 			traceable++
-		} else if asked.On() && !slices.Contains(warnings, warning) {
+		} else if requested.On() && !slices.Contains(warnings, warning) {
 			warnings = append(warnings, warning)
 		}
 	}
@@ -241,10 +241,10 @@ func (c *simCommand) traceActors(flags *pflag.FlagSet, s *sim.Simulation) error 
 	needsTrace := c.to.HTML != "" && !flags.Changed("trace")
 	keepsRun := traceable == len(loaded) && s.Options.Pauses == goroutines.PausesNever
 	if needsTrace && keepsRun {
-		asked.Mode = node.TraceFull
+		requested.Mode = node.TraceFull
 	}
-	if asked.On() && traceable > 0 {
-		s.Options.Trace = asked
+	if requested.On() && traceable > 0 {
+		s.Options.Trace = requested
 	}
 	return nil
 }

@@ -27,35 +27,35 @@ func (e *event) end() time.Duration { return e.at + e.took + e.paused }
 // sent returns the time at which the message began to wait.
 func (e *event) sent() time.Duration { return e.at - e.pausedWaiting - e.waited }
 
-// place identifies something within one node: an actor or a message.
-type place struct{ node, name string }
+// nodeKey identifies something within one node: an actor or a message.
+type nodeKey struct{ node, name string }
 
 // flight is the time of a message in the network.
 type flight struct{ sent, received time.Duration }
 
 // events holds everything that happened while one of the slow requests was open.
 type events struct {
-	handlers map[place][]*event // by actor, and with an empty name for the whole node; sorted by their end
-	byID     map[place]*event   // handlers, by the ID of the message
-	read     map[place][]*event // records of stdin, by ID; a duplicated message has several
-	written  map[string]*event  // records of stdout, by the name in the network's journal
-	effects  map[place][]*event // handlers and records of stdout, by the ID of their cause
+	handlers map[nodeKey][]*event // by actor, and with an empty name for the whole node; sorted by their end
+	byID     map[nodeKey]*event   // handlers, by the ID of the message
+	read     map[nodeKey][]*event // records of stdin, by ID; a duplicated message has several
+	written  map[string]*event    // records of stdout, by the name in the network's journal
+	effects  map[nodeKey][]*event // handlers and records of stdout, by the ID of their cause
 	flights  map[string][]flight
-	// asked maps the ID of a service's reply to the record of the request.
-	asked map[string]*event
+	// requests maps the ID of a service's reply to the record of the request.
+	requests map[string]*event
 	// hasPauses is set if the simulator has paused the nodes. Their input and output then take no other time.
 	hasPauses bool
 }
 
 func readEvents(r *trace.Run, requests []*Request) (*events, error) {
 	all := &events{
-		handlers: make(map[place][]*event),
-		byID:     make(map[place]*event),
-		read:     make(map[place][]*event),
+		handlers: make(map[nodeKey][]*event),
+		byID:     make(map[nodeKey]*event),
+		read:     make(map[nodeKey][]*event),
 		written:  make(map[string]*event),
 		flights:  make(map[string][]flight),
-		asked:    make(map[string]*event),
-		effects:  make(map[place][]*event),
+		requests: make(map[string]*event),
+		effects:  make(map[nodeKey][]*event),
 	}
 	if r.Untraced() {
 		return all, nil
@@ -123,22 +123,22 @@ func (all *events) add(r *trace.Record) {
 	}
 
 	if e.cause != "" && e.actor != trace.Stdin {
-		cause := place{e.node, e.cause}
+		cause := nodeKey{e.node, e.cause}
 		all.effects[cause] = append(all.effects[cause], e)
 	}
 
-	id := place{e.node, e.id}
+	id := nodeKey{e.node, e.id}
 	switch {
 	case e.actor == trace.Stdin:
 		all.read[id] = append(all.read[id], e)
 	case e.actor != trace.Stdout:
 		all.byID[id] = e
-		for _, key := range []place{{e.node, e.actor}, {e.node, ""}} {
+		for _, key := range []nodeKey{{e.node, e.actor}, {e.node, ""}} {
 			all.handlers[key] = append(all.handlers[key], e)
 		}
 	case wire.IsService(e.peer):
 		msgID := jsontext.Field(r.BodyText(), "msg_id")
-		all.asked[e.peer+"/"+e.node+"-"+string(msgID)] = e
+		all.requests[e.peer+"/"+e.node+"-"+string(msgID)] = e
 	case wire.IsClient(e.peer):
 		all.written[r.Name()] = e
 		all.written[e.cause] = e // --trace-body may have cut off the field that the name is made from
@@ -152,7 +152,7 @@ func (all *events) add(r *trace.Record) {
 func (all *events) effectsUntil(id string, last *event, until time.Duration) (found []*event) {
 	seen := map[*event]bool{last: true}
 	for open := []string{id}; len(open) > 0; open = open[1:] {
-		for _, e := range all.effects[place{last.node, open[0]}] {
+		for _, e := range all.effects[nodeKey{last.node, open[0]}] {
 			if !seen[e] && e.sent() <= until {
 				seen[e] = true
 				found = append(found, e)

@@ -36,7 +36,7 @@ func (all *events) explain(r *Request, injected faults.List) {
 
 	w.take(Network, r.replied, r.replier+" to the client")
 	reply := cmp.Or(all.written[r.reply], all.written[r.ID])
-	read := all.read[place{r.Node, r.ID}]
+	read := all.read[nodeKey{r.Node, r.ID}]
 	if reply != nil && len(read) > 0 {
 		w.insideNodes(read[0], reply)
 	}
@@ -56,7 +56,7 @@ func (w *walk) insideNodes(read, reply *event) {
 	w.take(w.outsideActors(Pipe), reply.at, reply.node+" stdout")
 
 	// Until its own handler returns, the request is not waiting for anything else.
-	first := w.byID[place{r.Node, r.ID}]
+	first := w.byID[nodeKey{r.Node, r.ID}]
 	if first != nil {
 		w.floor = max(w.floor, min(first.end(), reply.sent()))
 	}
@@ -151,7 +151,7 @@ func (w *walk) ahead(e *event, from, to time.Duration) string {
 	shares := make(map[string]share)
 	var largest share
 
-	handlers := w.handlers[place{e.node, e.actor}]
+	handlers := w.handlers[nodeKey{e.node, e.actor}]
 	for _, other := range handlers[firstEndingAt(handlers, from):] {
 		if other.at >= to {
 			break
@@ -198,7 +198,7 @@ func (w *walk) before(e *event) *event {
 	}
 
 	var arrival *event
-	for _, read := range w.read[place{e.node, e.id}] {
+	for _, read := range w.read[nodeKey{e.node, e.id}] {
 		if read.at <= e.at {
 			arrival = read
 		}
@@ -213,7 +213,7 @@ func (w *walk) before(e *event) *event {
 
 // beforeTimer takes the time of a timer or a timeout, which the cause of e has set, and returns the event before it.
 func (w *walk) beforeTimer(e *event) *event {
-	setter := w.byID[place{e.node, e.cause}]
+	setter := w.byID[nodeKey{e.node, e.cause}]
 	if setter != nil && isTaskStep(e, actorpath.Expired) {
 		return w.interrupted(setter, e)
 	}
@@ -232,19 +232,19 @@ func (w *walk) beforeTimer(e *event) *event {
 
 // fromOtherClient reports whether a handler received a client's request other than the one that is being explained.
 func (w *walk) fromOtherClient(e *event) bool {
-	read := w.read[place{e.node, e.id}]
+	read := w.read[nodeKey{e.node, e.id}]
 	return len(read) > 0 && wire.IsClient(read[0].peer) && e.id != w.request.ID
 }
 
 // lastArrivalBefore returns the actor's last handler before e that received a message from another node or a service,
 // or nil if there is none after the floor.
 func (w *walk) lastArrivalBefore(e *event) *event {
-	handlers := w.handlers[place{e.node, e.actor}]
+	handlers := w.handlers[nodeKey{e.node, e.actor}]
 	for _, earlier := range slices.Backward(handlers[:firstEndingAt(handlers, e.at+1)]) {
 		if earlier.end() <= w.floor {
 			break
 		}
-		if read := w.read[place{e.node, earlier.id}]; len(read) > 0 && !wire.IsClient(read[0].peer) {
+		if read := w.read[nodeKey{e.node, earlier.id}]; len(read) > 0 && !wire.IsClient(read[0].peer) {
 			return earlier
 		}
 	}
@@ -256,7 +256,7 @@ func (w *walk) lastArrivalBefore(e *event) *event {
 // handler, so sender looks for it in the actors that the request has reached.
 func (w *walk) sender(e *event) *event {
 	sent := e.sent()
-	cause := w.byID[place{e.node, e.cause}]
+	cause := w.byID[nodeKey{e.node, e.cause}]
 	if cause != nil && cause.at <= sent && sent <= cause.end() {
 		return cause
 	}
@@ -264,18 +264,18 @@ func (w *walk) sender(e *event) *event {
 	if e.from == "" { // The message came from outside the actors, such as a handler of Maelstrom's library.
 		return cause
 	}
-	if running := w.running(place{e.node, e.from}, sent, func(*event) bool { return true }); running != nil {
+	if running := w.running(nodeKey{e.node, e.from}, sent, func(*event) bool { return true }); running != nil {
 		return running
 	}
 
 	effects := w.effectsUntil(e.cause, e, sent)
 	isReached := func(other *event) bool { return reaches(effects, other) }
-	if running := w.running(place{e.node, ""}, sent, isReached); running != nil {
+	if running := w.running(nodeKey{e.node, ""}, sent, isReached); running != nil {
 		return running
 	}
 
 	// An Idler sends after its last handler has returned.
-	handlers := w.handlers[place{e.node, e.from}]
+	handlers := w.handlers[nodeKey{e.node, e.from}]
 	if i := firstEndingAt(handlers, sent); i > 0 && sent-handlers[i-1].end() < slack {
 		w.take(w.outsideActors(Handler), handlers[i-1].end(), e.node+" "+e.from)
 		return handlers[i-1]
@@ -294,7 +294,7 @@ func reaches(messages []*event, handler *event) bool {
 
 // running returns a wanted handler that was running at the given time. In virtual time there can be several at one
 // instant. The one with the lowest clock is the closest to the event that ended the wait.
-func (w *walk) running(of place, at time.Duration, wanted func(*event) bool) *event {
+func (w *walk) running(of nodeKey, at time.Duration, wanted func(*event) bool) *event {
 	const candidatesMax = 256
 	handlers := w.handlers[of]
 	handlers = handlers[firstEndingAt(handlers, at):]
@@ -331,7 +331,7 @@ func (w *walk) arrived(e *event) *event {
 		return nil
 	}
 
-	departure := cmp.Or(w.written[e.id], w.asked[e.id])
+	departure := cmp.Or(w.written[e.id], w.requests[e.id])
 	switch {
 	case departure == nil && last != nil && last.sent > w.floor: // its sender's trace is incomplete
 		w.take(Network, last.sent, route)

@@ -35,8 +35,8 @@ func (in *instruments) declare(flags *pflag.FlagSet) {
 	flags.BoolVar(&in.profile, "profile", false, "store CPU profiles of the nodes, with a pprof label for each actor")
 }
 
-// settle validates the flags and adds the environment variable that enables metrics to the options.
-func (in *instruments) settle(flags *pflag.FlagSet, engine string, noStore bool, o *testbench.Options) error {
+// apply validates the flags and adds the environment variable that enables metrics to the options.
+func (in *instruments) apply(flags *pflag.FlagSet, engine string, noStore bool, o *testbench.Options) error {
 	remote := engine == workers.EngineNATS // Workers do not accept additional environment variables.
 	asksForMetrics := flags.Changed("metrics") && in.metrics != 0
 	needsLocalNodes := in.profile || asksForMetrics

@@ -76,7 +76,7 @@ func Command(p *program.Program) *cobra.Command {
 type plan struct {
 	meta       report.Meta
 	engine     engine.Engine
-	bin        string        // the value of --bin; [testCommand.place] may replace it in the options
+	bin        string        // the value of --bin; [testCommand.resolveProgram] may replace it in the options
 	given      []string      // the arguments after "--"
 	nodeArgs   []string      // given, combined with the node flags of a challenge
 	nodes      cmdline.Nodes // the parsed flags of Eddy's own nodes
@@ -85,11 +85,11 @@ type plan struct {
 
 // run makes the runs that the command line specifies, up to the first failure.
 func (c *testCommand) run(cmd *cobra.Command, args []string) error {
-	p, err := c.settle(cmd, args)
+	p, err := c.resolveFlags(cmd, args)
 	if err != nil {
 		return err
 	}
-	if err := c.settleNodes(cmd.Flags(), p); err != nil {
+	if err := c.resolveNodes(cmd.Flags(), p); err != nil {
 		return err
 	}
 
@@ -114,13 +114,13 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 	return command.Repeated(c.to.Out(), c.times, func(i int) error { return c.runOnce(p, i) })
 }
 
-// settle determines the workload and the engine, and checks the flags against them.
-func (c *testCommand) settle(cmd *cobra.Command, args []string) (p *plan, err error) {
+// resolveFlags determines the workload and the engine, and checks the flags against them.
+func (c *testCommand) resolveFlags(cmd *cobra.Command, args []string) (p *plan, err error) {
 	flags := cmd.Flags()
 	o := &c.options
 	p = &plan{meta: report.Meta{Flags: os.Args[1:]}}
 	args, p.given = command.SplitAtDash(cmd, args)
-	p.nodeArgs, err = c.task.Settle(flags, args, p.given, o, &p.meta)
+	p.nodeArgs, err = c.task.Resolve(flags, args, p.given, o, &p.meta)
 	if err != nil {
 		return nil, err
 	}
@@ -143,7 +143,7 @@ func (c *testCommand) settle(cmd *cobra.Command, args []string) (p *plan, err er
 	p.warn(cmdline.Unused(c.program.Workloads, flags, o))
 	p.warn(command.Unused(flags, o, p.engine.Name))
 	p.warn(c.task.UnusedDiskLatency(o, p.nodeArgs))
-	return p, c.instruments.settle(flags, c.engine, c.to.NoStore, o)
+	return p, c.instruments.apply(flags, c.engine, c.to.NoStore, o)
 }
 
 // warn adds warnings to the report of each run.
@@ -151,11 +151,11 @@ func (p *plan) warn(warnings []string) {
 	p.meta.Warnings = append(p.meta.Warnings, warnings...)
 }
 
-// settleNodes determines how the nodes are started, and checks the complete options.
-func (c *testCommand) settleNodes(flags *pflag.FlagSet, p *plan) (err error) {
+// resolveNodes determines how the nodes are started, and checks the complete options.
+func (c *testCommand) resolveNodes(flags *pflag.FlagSet, p *plan) (err error) {
 	o := &c.options
 	p.bin = o.Bin
-	p.nodes, err = c.place(flags, p.nodeArgs)
+	p.nodes, err = c.resolveProgram(flags, p.nodeArgs)
 	if err != nil {
 		return err
 	}
@@ -178,10 +178,10 @@ func (c *testCommand) settleNodes(flags *pflag.FlagSet, p *plan) (err error) {
 
 // announce completes the warnings of the plan and prints them, followed by the engine that is used.
 func (c *testCommand) announce(p *plan) {
-	unplaced := c.options
-	unplaced.Bin = p.bin
+	withGivenBin := c.options
+	withGivenBin.Bin = p.bin
 	p.warn(p.nodes.Warnings)
-	p.warn(command.ShortRecovery(c.program, &unplaced, p.nodeArgs))
+	p.warn(command.ShortRecovery(c.program, &withGivenBin, p.nodeArgs))
 	command.Warn(p.meta.Warnings)
 
 	fmt.Fprintln(c.to.Out(), p.engine.Says)
@@ -248,13 +248,13 @@ func (c *testCommand) forgetFiles(outcome *testbench.Outcome) {
 	})
 }
 
-// place determines which program runs the nodes. For Eddy's own nodes, it also returns their parsed flags.
-func (c *testCommand) place(flags *pflag.FlagSet, nodeArgs []string) (nodes cmdline.Nodes, err error) {
+// resolveProgram determines which program runs the nodes. For Eddy's own nodes, it also returns their parsed flags.
+func (c *testCommand) resolveProgram(flags *pflag.FlagSet, nodeArgs []string) (nodes cmdline.Nodes, err error) {
 	o := &c.options
 	bin := o.Bin
 	if bin == "" {
 		// Only Eddy's own nodes are traced for the diagram. For other programs, it is drawn from the network's journal.
-		if err := c.to.TraceForPicture(flags); err != nil {
+		if err := c.to.TraceForDiagram(flags); err != nil {
 			return nodes, err
 		}
 	}
@@ -291,7 +291,7 @@ func (c *testCommand) passTrace(flags *pflag.FlagSet, nodeArgs []string) ([]stri
 		return slices.Concat(nodeArgs, given), nil
 	}
 
-	asked, err := c.trace.Options()
-	c.options.Env = append(c.options.Env, asked.Variable())
+	requested, err := c.trace.Options()
+	c.options.Env = append(c.options.Env, requested.Variable())
 	return nodeArgs, err
 }

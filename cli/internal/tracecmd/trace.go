@@ -558,19 +558,19 @@ func (c *traceCommand) writeOTLP(to io.Writer, run *trace.Run) error {
 	return err
 }
 
-// pictureGCPercent is the GOGC value used while drawing a diagram. It makes a large diagram about 10% faster; at this
+// diagramGCPercent is the GOGC value used while drawing a diagram. It makes a large diagram about 10% faster; at this
 // setting, two million messages take 700 MiB.
-const pictureGCPercent = 200
+const diagramGCPercent = 200
 
 // writeHTML writes the diagram of a run, or of the part that --between selects.
 func (c *traceCommand) writeHTML(to io.Writer, run *trace.Run) error {
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(pictureGCPercent)
+		debug.SetGCPercent(diagramGCPercent)
 	}
 
 	var part drawing.Span
 	if c.filter.Between {
 		part = drawing.Span{From: c.filter.From, To: c.filter.To}
 	}
-	return command.WritePicture(to, run, part, c.html, c.program.Workloads)
+	return command.WriteDiagram(to, run, part, c.html, c.program.Workloads)
 }

@@ -18,8 +18,8 @@ import (
 // Own is a command's view of a user's nodes that are simulated in this process: it checks their source, and offers the
 // command that runs each on its own. A nil Own does neither.
 type Own struct {
-	withBin     func(dir string) []string
-	quiet, told bool
+	withBin        func(dir string) []string
+	quiet, printed bool
 }
 
 // SharesProcess reports whether a simulation runs a user's own nodes in this process.
@@ -42,9 +42,9 @@ func StartOwn(o *testbench.Options, quiet bool, withBin func(dir string) []strin
 	return &Own{withBin: withBin, quiet: quiet}
 }
 
-// Tell waits for the check, and prints its findings unless it has done so before. It returns a clause for the verdict,
-// or "" if there is no reason to doubt that.
-func (c *Own) Tell(to io.Writer) (doubt string) {
+// PrintFindings waits for the check, and prints its findings unless it has done so before. It returns a clause for the
+// verdict, or "" if there is no reason to doubt that.
+func (c *Own) PrintFindings(to io.Writer) (doubt string) {
 	if c == nil {
 		return ""
 	}
@@ -53,10 +53,10 @@ func (c *Own) Tell(to io.Writer) (doubt string) {
 	}
 
 	result := vet.Wait()
-	if text := result.Text(); text != "" && !c.told {
+	if text := result.Text(); text != "" && !c.printed {
 		fmt.Fprintln(to, report.Printable(text))
 	}
-	c.told = true
+	c.printed = true
 	return result.Doubt()
 }
 
@@ -70,7 +70,7 @@ func (c *Own) Offer(isInvalid bool) string {
 
 	var text string
 	switch {
-	case vet.Wait().Doubt() != "": // Tell has given the reason.
+	case vet.Wait().Doubt() != "": // PrintFindings has given the reason.
 		text = "To run each node on its own: "
 	case isInvalid:
 		text = "The nodes share one process. To run each on its own: "
@@ -85,8 +85,8 @@ func (c *Own) Offer(isInvalid bool) string {
 	return text + program.Command(c.withBin(dir))
 }
 
-// TellOffer prints the line of [Own.Offer], if there is one.
-func (c *Own) TellOffer(to io.Writer, isInvalid bool) {
+// PrintOffer prints the line of [Own.Offer], if there is one.
+func (c *Own) PrintOffer(to io.Writer, isInvalid bool) {
 	if offer := c.Offer(isInvalid); offer != "" {
 		fmt.Fprintln(to, offer)
 	}

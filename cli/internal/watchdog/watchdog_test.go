@@ -32,8 +32,8 @@ func TestOwnLogLinesAreListedAndNeverTakenForEvents(t *testing.T) {
 		panics, _ := run.Panics()
 		gaps, _ := run.Incomplete()
 		stuck, recovered := readWatchdog(run.Logs[0])
-		if mishaps := stored.Mishaps(dir); len(mishaps)+len(panics)+len(gaps)+len(stuck)+len(recovered) > 0 {
-			t.Errorf("%s: the run has the events %v", mode, []any{mishaps, panics, gaps, stuck, recovered})
+		if events := stored.Mishaps(dir); len(events)+len(panics)+len(gaps)+len(stuck)+len(recovered) > 0 {
+			t.Errorf("%s: the run has the events %v", mode, []any{events, panics, gaps, stuck, recovered})
 		}
 		for _, message := range messages {
 			eddytest.ExpectMatches(t, eddytest.Output(t, "trace --node n0 --between 0s..3s --event", message, dir), "warn: "+message+` .*field_node="n9"`)

@@ -13,8 +13,8 @@ import (
 	"eddy/workload"
 )
 
-// TraceForPicture enables full tracing if --html needs it for the diagram and --trace was not given.
-func (to Outputs) TraceForPicture(flags *pflag.FlagSet) error {
+// TraceForDiagram enables full tracing if --html needs it for the diagram and --trace was not given.
+func (to Outputs) TraceForDiagram(flags *pflag.FlagSet) error {
 	if to.HTML == "" || flags.Changed("trace") {
 		return nil
 	}
@@ -29,13 +29,13 @@ func (to Outputs) Draw(workloads workload.Workloads, dir string, verdict error) 
 	}
 	run, err := trace.Open(dir)
 	if err == nil {
-		err = WritePicture(to.Out(), run, drawing.Span{}, to.HTML, workloads)
+		err = WriteDiagram(to.Out(), run, drawing.Span{}, to.HTML, workloads)
 	}
 	return KeepVerdict(verdict, err)
 }
 
-// WritePicture writes the page of a part of a run to path, and reports that to the writer.
-func WritePicture(to io.Writer, run *trace.Run, part drawing.Span, path string, workloads workload.Workloads) error {
+// WriteDiagram writes the page of a part of a run to path, and reports that to the writer.
+func WriteDiagram(to io.Writer, run *trace.Run, part drawing.Span, path string, workloads workload.Workloads) error {
 	page, err := drawing.Of(run, part, workloads)
 	if err != nil {
 		return fmt.Errorf("--html %s: %w", path, err)

@@ -16,7 +16,7 @@ import (
 	"eddy/internal/test/testscale"
 )
 
-// The test in this file checks the figures of bench with code of its own. It must not use package sweep.
+// The test in this file checks the metrics of bench with code of its own. It must not use package sweep.
 
 // csvRecords returns the rows of a CSV file, keyed by column name.
 func csvRecords(t *testing.T, path string) (rows []map[string]string) {
@@ -49,9 +49,9 @@ func parsedNumber(t *testing.T, text string) float64 {
 // correctReply matches the errors that are results of an operation.
 var correctReply = regexp.MustCompile(`^\["(key-does-not-exist|key-already-exists|precondition-failed|txn-conflict)"`)
 
-// requestFigures computes the metrics of a stored run that follow from its requests and messages, by their CSV columns.
+// requestMetrics computes the metrics of a stored run that follow from its requests and messages, by their CSV columns.
 // If ownFinals is set, Maelstrom does not have the final reads, so they are not counted.
-func requestFigures(t *testing.T, dir string, ownFinals bool) map[string]float64 {
+func requestMetrics(t *testing.T, dir string, ownFinals bool) map[string]float64 {
 	type entry struct {
 		Time    float64
 		Type, F string
@@ -82,11 +82,11 @@ func requestFigures(t *testing.T, dir string, ownFinals bool) map[string]float64
 			}
 		}
 	}
-	figures := map[string]float64{"failed_percent": 100 * failed / requests, "unserved_percent": 100 * unserved / requests, "messages_per_op": 0, "bytes_per_op": 0}
+	metrics := map[string]float64{"failed_percent": 100 * failed / requests, "unserved_percent": 100 * unserved / requests, "messages_per_op": 0, "bytes_per_op": 0}
 	for _, all := range latencies {
 		slices.Sort(all)
-		figures["request_median_ms"] = max(figures["request_median_ms"], all[len(all)/2])
-		figures["request_p99_ms"] = max(figures["request_p99_ms"], all[len(all)*99/100])
+		metrics["request_median_ms"] = max(metrics["request_median_ms"], all[len(all)/2])
+		metrics["request_p99_ms"] = max(metrics["request_p99_ms"], all[len(all)*99/100])
 	}
 	type message struct {
 		Time            float64
@@ -106,23 +106,23 @@ func requestFigures(t *testing.T, dir string, ownFinals bool) map[string]float64
 	}
 	for _, m := range messages {
 		if m.Type == "send" && m.Src[0] != 'c' && m.Dest[0] != 'c' {
-			figures["messages_per_op"] += 1 / invocations
-			figures["bytes_per_op"] += float64(len(m.Body)) / invocations
+			metrics["messages_per_op"] += 1 / invocations
+			metrics["bytes_per_op"] += float64(len(m.Body)) / invocations
 		}
 	}
-	return figures
+	return metrics
 }
 
-// addCheckedFigures adds the delays that the workload's checker has computed from the history. Each checker tests its
+// addCheckedMetrics adds the delays that the workload's checker has computed from the history. Each checker tests its
 // own against their definitions.
-func addCheckedFigures(t *testing.T, dir string, figures map[string]float64) {
+func addCheckedMetrics(t *testing.T, dir string, metrics map[string]float64) {
 	results := decoded[struct{ Workload map[string]json.RawMessage }](t, eddytest.FileText(t, filepath.Join(dir, "results.json")))
 	for key, prefix := range map[string]string{"stable-latencies": "", "excess-latencies": "excess_", "staleness": "staleness_", "realtime-lags": "staleness_"} {
 		if text := results.Workload[key]; text != nil {
 			quantiles := decoded[map[string]float64](t, string(text))
-			figures[prefix+"median_ms"], figures[prefix+"max_ms"] = quantiles["0.5"], quantiles["1"]
+			metrics[prefix+"median_ms"], metrics[prefix+"max_ms"] = quantiles["0.5"], quantiles["1"]
 			if prefix == "excess_" {
-				figures["excess_p95_ms"] = quantiles["0.95"]
+				metrics["excess_p95_ms"] = quantiles["0.95"]
 			}
 		}
 	}
@@ -190,8 +190,8 @@ func TestEveryFigureOfBenchFollowsFromTheHistories(t *testing.T) {
 			values := make(map[[2]string][]float64) // by rate and column
 			for _, run := range csvRecords(t, "b-seeds.csv") {
 				eddytest.Output(t, fmt.Sprintf("sim %s --same-world --jitter 50us --stalls off --rate %s --seed %s", flags, run["rate"], run["seed"]))
-				want := requestFigures(t, "store/latest", strings.HasPrefix(flags, "txn-rw-register"))
-				addCheckedFigures(t, "store/latest", want)
+				want := requestMetrics(t, "store/latest", strings.HasPrefix(flags, "txn-rw-register"))
+				addCheckedMetrics(t, "store/latest", want)
 				want["served_percent"] = (100 - want["unserved_percent"]) * min(1, parsedNumber(t, run["rate_reached"])/parsedNumber(t, run["rate"]))
 				for column, text := range run {
 					x, measured := want[column]
