@@ -37,7 +37,8 @@ func TestBenchFindsOutWhichSettingIsTheDefault(t *testing.T) {
 			text, _ := eddytest.Shell(t)("set -f; 'my tools/eddy' bench broadcast --node-count 2 --time-limit 1 --recovery 1s --seeds 1 --quiet " +
 				"--vary rate=10,20 --csv b.csv " + flags + " && cat b-seeds.csv")
 			if !regexp.MustCompile(`(?m)^10,256,.*:mailbox=256(,|$)`).MatchString(text) || regexp.MustCompile(`(?m)^10,64,.*:mailbox=64`).MatchString(text) {
-				t.Error(text)
+				t.Errorf("want mailbox=256 in the command of its row, and no mailbox=64 in that of the default, "+
+					"got:\n%s", text)
 			}
 		})
 	}
@@ -131,7 +132,7 @@ func TestTableComesBeforeSearchForHeavierLoad(t *testing.T) {
 	t.Parallel()
 	text, _ := eddytest.Shell(t)("'my tools/eddy' bench echo --node-count 1 --time-limit 1 --seeds 1 --quiet --vary 'echo:mailbox=8,16'")
 	if table := strings.Index(text, "\nrank "); table < 0 || strings.Index(text, "with heavier loads") < table {
-		t.Error(text)
+		t.Errorf("want the table before the search with heavier loads, got:\n%s", text)
 	}
 }
 

@@ -106,7 +106,8 @@ func TestBenchShowsAndBoundsStaleness(t *testing.T) {
 		}
 		var err error
 		if s.Goal, err = sweep.ParseGoal("messages-per-op, staleness < 300ms"); err != nil || !strings.HasPrefix(s.Headline(), "Use "+flag+"=50ms.") {
-			t.Errorf("%s: %v: %s", workload, err, s.Headline())
+			t.Errorf("%s: got the headline %q and the error %v, want it to recommend %s=50ms",
+				workload, s.Headline(), err, flag)
 		}
 		slower := s
 		slower.Rows = []sweep.Row{sweep.Collect(s.Rows[0].Values, s.Rows[1].Seeds)}
@@ -121,7 +122,7 @@ func TestReleasedFileWithoutStalenessIsCompared(t *testing.T) {
 	const path = "testdata/kafka-ea880980.csv"
 	earlier, err := sweep.ReadFile(path)
 	if err != nil || len(earlier.Rows[0].Seeds) != 2 {
-		t.Fatalf("%v: %+v", err, earlier)
+		t.Fatalf("got %+v, %v, want a first row with 2 seeds", earlier, err)
 	}
 	later, _ := swept(t, "--replay", path)
 	text := later.Against(earlier)
@@ -147,7 +148,7 @@ func TestBenchSaysWhichRowFellShortOfTheRate(t *testing.T) {
 	text := strings.Join(strings.Fields(eddytest.Output(t, "bench echo --node-count 1 --concurrency 4 --rate 1000 --time-limit 1 --seeds 2 --quiet "+
 		"--vary echo:service-time=100us,4ms")), " ")
 	if !strings.Contains(text, "service-time=4ms: reached only 249 ops/s") || !strings.Contains(text, "≥16") || strings.Count(text, "reached only") != 1 {
-		t.Error(text)
+		t.Errorf("want only service-time=4ms to fall short, with 249 ops/s and \"≥16\", got:\n%s", text)
 	}
 }
 
@@ -155,6 +156,6 @@ func TestBenchShowsEveryTargetOfAChallenge(t *testing.T) {
 	t.Parallel()
 	text := eddytest.Output(t, "bench kafka --challenge 5c --seeds 1 --quiet")
 	if !strings.Contains(text, "< 0.1") || !strings.Contains(text, "< 0.05%") || strings.Count(text, " met") != 2 {
-		t.Error(text)
+		t.Errorf("want the targets < 0.1 and < 0.05%%, both met, got:\n%s", text)
 	}
 }

@@ -50,7 +50,7 @@ func TestSweepCoversTheGridAndLeavesOutUselessFlags(t *testing.T) {
 		case (r.Values[0] == "flood") != (r.Values[2] == sweep.NotApplicable):
 			t.Errorf("there is a point %v", r.Values)
 		case r.Runs != 3 || r.Failed != 0 || !r.Measured() || !(r.Figures[sweep.MessagesPerOp].Mean > 0):
-			t.Errorf("%+v", r)
+			t.Errorf("got the row %+v, want 3 valid, measured runs that sent messages", r)
 		}
 	}
 	small, large := s.Rows[0].Figures[sweep.MessagesPerOp].Mean, s.Rows[2].Figures[sweep.MessagesPerOp].Mean
@@ -151,10 +151,10 @@ func TestFlagsToVaryAreFoundByName(t *testing.T) {
 		switch {
 		case c.wantMistaken != "":
 			if err == nil || !strings.Contains(err.Error(), c.wantMistaken) {
-				t.Errorf("%s: %v", c.flag, err)
+				t.Errorf("%s: got the error %v, want one that contains %q", c.flag, err, c.wantMistaken)
 			}
 		case err != nil || axes[0].OfTest != c.wantOfTest:
-			t.Errorf("%s: %+v, %v", c.flag, axes, err)
+			t.Errorf("%s: got %+v, %v, want an axis whose OfTest is %v", c.flag, axes, err, c.wantOfTest)
 		}
 	}
 	options.Bin = "./mynode"
@@ -220,7 +220,7 @@ func TestValuesThatAreNeverValidAreErrors(t *testing.T) {
 		cmd.SilenceErrors, cmd.SilenceUsage = true, true
 		cmd.SetArgs([]string{"broadcast", "--vary", c[0]})
 		if err := cmd.Execute(); err == nil || !strings.Contains(err.Error(), c[1]) {
-			t.Errorf("%s: %v", c[0], err)
+			t.Errorf("%s: got the error %v, want one that contains %q", c[0], err, c[1])
 		}
 	}
 }

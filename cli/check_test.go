@@ -86,7 +86,7 @@ func TestWhatIsTakenForGrantedIsSaid(t *testing.T) {
 	} {
 		out := checked(t, workloadOfFile[file], "../docs/examples/histories/"+file)
 		if said := strings.Join(out.Meta.Warnings, " "); out.Err != nil || !strings.Contains(said, want) || want == "" && said != "" {
-			t.Errorf("%s: %v, %q", file, out.Err, said)
+			t.Errorf("%s: got the error %v and the warnings %q, want the warning %q", file, out.Err, said, want)
 		}
 	}
 }
@@ -139,7 +139,8 @@ func TestRunIsJudgedAgainAsItWas(t *testing.T) {
 	}
 	made, known, err := stored.ReadManifest(out.Meta.Dir)
 	if err != nil || !known || made.Workload != "echo" || made.Availability != "total" || made.Nodes != 2 || made.Concurrency != "1n" {
-		t.Errorf("%+v, %v, %v", made, known, err)
+		t.Errorf("got the manifest %+v (known: %v), %v, want echo with total availability, "+
+			"2 nodes and the concurrency 1n", made, known, err)
 	}
 	o.NodeCount, o.NodeNames = 0, []string{"a", "b"}
 	named := eddytest.Simulation(t, o, "").Record(t.TempDir(), nil)
@@ -158,7 +159,7 @@ func TestRunIsJudgedAgainAsItWas(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := checkcmd.Open(eddy, []string{other}); err == nil || !strings.Contains(err.Error(), "read ") {
-			t.Errorf("%s: %v", wrong, err)
+			t.Errorf("%s: got the error %v, want one about reading the file", wrong, err)
 		}
 	}
 }

@@ -30,7 +30,7 @@ func TestLatencyIsUnderstoodWithItsUnit(t *testing.T) {
 	for _, text := range []string{"fast", "1.5", "1.5ms", ""} {
 		var got int64
 		if err := cmdline.Milliseconds(&got).Set(text); err == nil || strings.Contains(err.Error(), "strconv") {
-			t.Errorf("%q: %v", text, err)
+			t.Errorf("%q: got the error %v, want one that does not mention strconv", text, err)
 		}
 	}
 }

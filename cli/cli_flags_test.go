@@ -30,7 +30,7 @@ func TestZeroIsNoCountWhereAFlagGivesIt(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := cmdline.CheckValues(flags, &o); err == nil || err.Error() != c.want {
-			t.Errorf("--%s %q: %v", c.flag, c.value, err)
+			t.Errorf("--%s %q: got the error %v, want %q", c.flag, c.value, err, c.want)
 		}
 	}
 }
@@ -54,7 +54,7 @@ func TestFlagsThatDoNothingAreWarnedOf(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := strings.Join(cmdline.Unused(eddy.Workloads, flags, &o), " "); got != c.want {
-			t.Errorf("%s --%s %q: %q", c.workload, c.flag, c.value, got)
+			t.Errorf("%s --%s %q: got %q, want %q", c.workload, c.flag, c.value, got, c.want)
 		}
 	}
 }
@@ -154,7 +154,7 @@ func TestOrderedRunsWarnOfWhatOnlyTimedFaultsHeed(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := cmdline.Unused(eddy.Workloads, flags, &o); len(got) > 0 != (c.want != "") || len(got) > 0 && !strings.HasPrefix(got[0], c.want) {
-			t.Errorf("%s: %q", c.flags, got)
+			t.Errorf("%s: got %q, want a warning that begins with %q, or none if that is empty", c.flags, got, c.want)
 		}
 	}
 }
@@ -179,7 +179,7 @@ func TestAComparisonWarnsOfOptionsOfFaultsThatNoPointHas(t *testing.T) {
 			t.Fatal(err, wrong)
 		}
 		if got := cmdline.UnusedOfAxes(flags, axes, o); len(got) > 0 != (c.want != "") || len(got) > 0 && !strings.HasPrefix(got[0], c.want) {
-			t.Errorf("%s: %q", c.args, got)
+			t.Errorf("%s: got %q, want a warning that begins with %q, or none if that is empty", c.args, got, c.want)
 		}
 	}
 }

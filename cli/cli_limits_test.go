@@ -36,7 +36,7 @@ func TestEveryServiceRejectsAMailboxThatCannotFit(t *testing.T) {
 	t.Parallel()
 	for _, name := range eddy.Services.Names() {
 		if out := eddytest.Stderr(t, "serve", name, "--mailbox", "1000000000000"); !strings.Contains(out, "1048576") {
-			t.Errorf("%s: %s", name, out)
+			t.Errorf("%s: got %q, want an error that names the limit 1048576", name, out)
 		}
 	}
 }
@@ -110,7 +110,7 @@ func TestCommandsRejectWorkThatCannotFit(t *testing.T) {
 		"worker --cores" + huge:                                           "expected at most",
 	} {
 		if out := eddytest.Stderr(t, strings.Fields(line)...); !strings.Contains(out, want) {
-			t.Errorf("%s: %s", line, out)
+			t.Errorf("%s: got %q, want an error that contains %q", line, out, want)
 		}
 	}
 }

@@ -97,7 +97,7 @@ func TestHelpNamesServicesThatTheProgramHas(t *testing.T) {
 	for _, c := range root.Commands() {
 		for line := range strings.Lines(printedBy(t, p, "help --help-all "+c.Name())) {
 			if strings.HasPrefix(line, "  eddy ") && (strings.Contains(line, "broadcast") || strings.Contains(line, "3d")) {
-				t.Errorf("%s: %s", c.Name(), line)
+				t.Errorf("%s: got %q, want no example with broadcast or 3d", c.Name(), line)
 			}
 		}
 	}
@@ -138,7 +138,7 @@ func TestNodesGetTheWholePathOfTheirData(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := eddy.ServeItself(&o, []string{"--data", "d"}); err != nil || !slices.Equal(o.Args[len(o.Args)-2:], []string{"--data", filepath.Join(here, "d")}) {
-		t.Errorf("%q, %v", o.Args, err)
+		t.Errorf("got %q, %v, want arguments that end with --data %s", o.Args, err, filepath.Join(here, "d"))
 	}
 }
 
@@ -147,7 +147,7 @@ func TestExamplesInTheHelpNameTheProgram(t *testing.T) {
 	for _, c := range (commandLine{program: eddy}).rootCommand().Commands() {
 		for line := range strings.Lines(help.Suited(eddy, c.Long, "node")) {
 			if strings.HasPrefix(line, "  eddy ") || strings.Contains(line, " ./eddy ") {
-				t.Errorf("%s: %s", c.Name(), line)
+				t.Errorf("%s: got %q, want examples that name the program instead of eddy", c.Name(), line)
 			}
 		}
 	}
@@ -165,7 +165,7 @@ func TestFlagsInTheHelpNameTheProgram(t *testing.T) {
 			t.Fatal(err)
 		}
 		if help := strings.Join(strings.Fields(text.String()), " "); !strings.Contains(help, "(default: node") {
-			t.Error(help)
+			t.Errorf("want a default that names the program, \"(default: node\", got:\n%s", help)
 		}
 	}
 }

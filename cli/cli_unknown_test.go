@@ -59,7 +59,7 @@ func TestValuesThatMakeNoSenseAreToldWithoutTheParsersWords(t *testing.T) {
 		root := commandLine{program: eddy}.rootCommand()
 		root.SetArgs([]string{"sim", "echo", c.flag})
 		if err := root.Execute(); err == nil || err.Error() != c.want {
-			t.Errorf("%s: %v", c.flag, err)
+			t.Errorf("%s: got the error %v, want %q", c.flag, err, c.want)
 		}
 	}
 }
@@ -74,7 +74,8 @@ func TestEveryTypeOfFlagHasItsWords(t *testing.T) {
 			if err := cmd.Flags().Set(f.Name, "\x00no such thing"); err != nil {
 				checked++
 				if text := cmdline.ExplainInvalid(err).Error(); strings.Contains(text, "strconv") || strings.Contains(text, "invalid") || strings.Contains(text, "missing unit") {
-					t.Errorf("%s --%s: %s", cmd.Name(), f.Name, text)
+					t.Errorf(`%s --%s: got %q, want an explanation without "strconv", "invalid" or "missing unit"`,
+						cmd.Name(), f.Name, text)
 				}
 				return
 			}

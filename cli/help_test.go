@@ -78,7 +78,7 @@ func TestHelpOfATestListsTheWorkloads(t *testing.T) {
 	for _, name := range []string{"test", "sim", "bench"} {
 		cmd, _, err := commandLine{program: eddy}.rootCommand().Find([]string{name})
 		if err != nil || !strings.Contains(strings.Join(strings.Fields(helpOf(t, cmd)), " "), strings.Join(eddy.Workloads.Names(), ", ")) {
-			t.Errorf("%s: %v\n%s", name, err, helpOf(t, cmd))
+			t.Errorf("%s: want the list of workloads in the help, got the error %v and:\n%s", name, err, helpOf(t, cmd))
 		}
 	}
 }

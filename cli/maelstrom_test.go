@@ -56,7 +56,8 @@ func TestALinkNamedMaelstromRunsATestAndKeepsItsFiles(t *testing.T) {
 	} {
 		for _, link := range []string{"latest", "current", "echo/latest"} {
 			if info, err := os.Stat(filepath.Join(store, link, name)); err != nil || info.Size() == 0 && name != "node-logs/n0.log" {
-				t.Errorf("%s: %v", name, err)
+				t.Errorf("%s: got the error %v, want the file to exist, and to have content unless it is a node's log",
+					name, err)
 			}
 		}
 	}
@@ -105,7 +106,8 @@ func TestArgumentsOfMaelstromsTest(t *testing.T) {
 	} {
 		parsed, err := cmdline.ParseMaelstromTest(eddy.Workloads, strings.Fields(line.args))
 		if err != nil || !line.check(parsed) {
-			t.Errorf("%s: %v %+v", line.args, err, parsed.Options)
+			t.Errorf("%s: got the options %+v and the error %v, want them to match the arguments",
+				line.args, parsed.Options, err)
 		}
 	}
 }
@@ -238,7 +240,8 @@ func TestCommandLinesOfPublicProjectsRun(t *testing.T) {
 			s := eddytest.Simulation(t, o, "")
 			outcome := sim.Record(t.TempDir(), s.Options, s.Config(nil), nil)
 			if outcome.Err != nil || outcome.Results.Valid != checker.Valid {
-				t.Fatalf("%v: %v", outcome.Err, report.Reasons(outcome.Results))
+				t.Fatalf("got the error %v and the reasons %q, want a valid run",
+					outcome.Err, report.Reasons(outcome.Results))
 			}
 			if _, err := jepsen.Save(&outcome); err != nil {
 				t.Fatal(err)

@@ -78,7 +78,7 @@ func TestTheTraceOfAReplayKeepsTheLimitOfTheRun(t *testing.T) {
 		}
 	}
 	if text, status := run(fmt.Sprintf("'my tools/eddy' serve echo --mailbox 4096 --record '%s/recordings' <'%[1]s/input' >/dev/null", dir)); status != 0 {
-		t.Fatal(text)
+		t.Fatalf("the node exited with %v, want 0:\n%v", status, text)
 	}
 	for _, c := range []struct {
 		flags   string

@@ -21,7 +21,7 @@ func shortEchoRun(t *testing.T, run func(string) (string, int), flags string) (s
 	t.Helper()
 	store = t.TempDir()
 	if out, status := run("'my tools/eddy' test echo --engine builtin --node-count 1 --time-limit 1 --rate 50 --store " + store + " " + flags); status != 0 {
-		t.Fatal(out)
+		t.Fatalf("the test exited with %v, want 0:\n%v", status, out)
 	}
 	files, _ := filepath.Glob(filepath.Join(store, "latest", stored.RecordingDir, "*"))
 	if len(files) != 1 {

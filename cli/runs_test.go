@@ -32,7 +32,7 @@ func TestCommandsThatLackTheirSubjectSayWhatItIs(t *testing.T) {
 		root.SetArgs(c.args)
 		root.SilenceErrors, root.SilenceUsage = true, true
 		if err := root.Execute(); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%q: %v", c.args, err)
+			t.Errorf("%q: got the error %v, want one that contains %q", c.args, err, c.want)
 		}
 	}
 }

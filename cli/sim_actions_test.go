@@ -101,7 +101,7 @@ func TestAHubThatNoClientComesToGreetsItsNeighbours(t *testing.T) {
 	o := &s.Options
 	o.Seed, o.IndependentStreams, o.NodeCount, o.Rate, o.TimeLimit, o.LatencyMs, o.LatencyDist = 1000001, true, 4, 10, 1100*time.Millisecond, 10, "exponential"
 	if out := s.Run(); out.Err != nil || out.Results.Valid != checker.Valid {
-		t.Errorf("%v, %v", out.Results.Valid, out.Err)
+		t.Errorf("got %v, %v, want a valid run", out.Results.Valid, out.Err)
 	}
 }
 
@@ -109,7 +109,8 @@ func TestAActionAfterTheRunIsWarnedOf(t *testing.T) {
 	t.Parallel()
 	out := eddytest.ByHand(t, "broadcast", "", "9h kill n0").Run()
 	if out.Err != nil || len(out.Run.Ineffective) != 1 || !strings.Contains(out.Run.Ineffective[0], `"9h0m0s kill n0" had no effect: the run had already ended`) {
-		t.Errorf("%v, %q", out.Err, out.Run.Ineffective)
+		t.Errorf("got the error %v and the warnings %q, want one warning that the kill came after the run",
+			out.Err, out.Run.Ineffective)
 	}
 }
 
@@ -119,7 +120,7 @@ func TestActionOnAMessageThatIsNeverSentIsReported(t *testing.T) {
 	const idle = "1s lose n2 n3; 1s late n3 n4 1s; 1s twice n4 n2 30ms; 1s lose n0 n1 100000"
 	out := eddytest.ByHand(t, "broadcast", "", idle+"; 1s lose n0 n1; 1s late n0 n2 1s; 1s twice n3 n0 30ms").Run()
 	if out.Err != nil || len(out.Untested) != 4 {
-		t.Fatalf("%v, %q", out.Err, out.Untested)
+		t.Fatalf("got the error %v and the notes %q, want 4 notes about what was not tested", out.Err, out.Untested)
 	}
 	for i, text := range strings.Split(idle, "; ") {
 		if !strings.Contains(out.Untested[i], `"`+text+`" had no effect`) {
@@ -133,7 +134,7 @@ func TestANodeIsNotCutFromItself(t *testing.T) {
 	o := testbench.Defaults(eddy.Workloads)
 	o.Workload, o.NodeCount, o.Actions = "broadcast", 3, []action.Action{{Do: action.DoCut, Nodes: []string{"n0", "n1"}, Others: []string{"n1", "n2"}}}
 	if err := o.Validate(); err == nil || !strings.Contains(err.Error(), "n1 is on both sides") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one that says that n1 is on both sides", err)
 	}
 }
 

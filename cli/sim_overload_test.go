@@ -31,7 +31,7 @@ func TestEveryToolShowsTheSameRejections(t *testing.T) {
 	report, dir := overloadedRun(t, "--trace full")
 	results, err := stored.Results(dir, eddy.Workloads)
 	if err != nil || results.Valid != checker.Valid || len(results.Overloads) == 0 {
-		t.Fatalf("%v\n%s", err, report)
+		t.Fatalf("want a valid run with overloads, got the error %v and:\n%s", err, report)
 	}
 	var rejected int64
 	for _, o := range results.Overloads {

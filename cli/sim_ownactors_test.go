@@ -281,7 +281,8 @@ func TestPausesAreNotTheTimeOfActors(t *testing.T) {
 				want = c.took
 			}
 			if e.Took != want || e.Waited > 16*c.took { // A request waits only for those of the other clients.
-				t.Errorf("%s%s: %s", c.service, c.flags, e.Raw)
+				t.Errorf("%s%s: got %s, want a handler that took %v and waited at most %v",
+					c.service, c.flags, e.Raw, want, 16*c.took)
 			}
 			paused, waited = paused+e.Paused+e.PausedWaiting, waited+e.Waited
 			return nil

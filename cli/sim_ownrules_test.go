@@ -45,7 +45,7 @@ func TestStrictActorsChecksTheSourceOfAProgram(t *testing.T) {
 		}
 	}
 	if text := run(1, "bench --vary latency=0,1 --seeds 1"+flags+sleeper+" --strict-actors"); !strings.Contains(text, "an actor broke a rule: eddyvet") {
-		t.Error(text)
+		t.Errorf("want eddyvet to report that an actor broke a rule, got:\n%s", text)
 	}
 	if text := run(0, "sim"+flags+sleeper); strings.Contains(text, "--strict-actors") {
 		t.Errorf("a valid run suggests the flag:\n%s", text)

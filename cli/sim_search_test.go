@@ -202,7 +202,7 @@ func TestAHuntFindsAMistakeAndNothingWithoutOne(t *testing.T) {
 		t.Errorf("both searches find the bug, and nothing without it:\n%s", text)
 	}
 	if err := many.WriteHunts(&file, hunts); err != nil || strings.Count(file.String(), "\n") != 1+len(hunts) {
-		t.Errorf("%v\n%s", err, &file)
+		t.Errorf("want a header and %v rows, got the error %v and:\n%s", len(hunts), err, &file)
 	}
 }
 

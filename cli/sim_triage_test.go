@@ -22,7 +22,7 @@ func TestFailuresOfOneReasonAreOneGroup(t *testing.T) {
 	failures := []many.Verdict{{Seed: 3, Failure: "values lost"}, {Seed: 5, Failure: "values lost"}, {Seed: 7, Failure: "values lost"}, {Seed: 9, Failure: "stuck"}}
 	groups := many.Grouped(failures, why)
 	if len(groups) != 3 || len(groups[0].Seeds) != 2 || groups[0].Seeds[1] != 5 {
-		t.Fatalf("%+v", groups)
+		t.Fatalf("got %+v, want 3 groups, the first with 2 seeds, of which the second is 5", groups)
 	}
 	before := []many.Group{{Kind: "values lost", Why: why[7], Seeds: make([]uint64, 4)}, {Kind: "values lost", Why: "it was forgotten", Seeds: make([]uint64, 2)}}
 	var printed bytes.Buffer
@@ -50,7 +50,7 @@ func TestAFileOfAnEarlierSweepIsThatOfTheWorkload(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := many.ReadGroups(file, "broadcast"); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v", text, err)
+			t.Errorf("%s: got the error %v, want one that contains %q", text, err, want)
 		}
 	}
 }

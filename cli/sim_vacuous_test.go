@@ -45,7 +45,8 @@ func TestVacuousSeedsAreCountedApart(t *testing.T) {
 		err = json.Unmarshal(text, &file)
 	}
 	if err != nil || file.Made != 40 || file.Vacuous != len(r.Vacuous) || file.Valid+file.Vacuous != 40 || file.Runs[39].Seed != 40 {
-		t.Errorf("%v: %+v", err, file)
+		t.Errorf("got %+v, %v, want the seeds 1 to 40, of which %v are vacuous and the others valid",
+			file, err, len(r.Vacuous))
 	}
 }
 

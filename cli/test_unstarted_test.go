@@ -52,6 +52,6 @@ func TestTraceOfARunThatCouldNotStartGivesTheReason(t *testing.T) {
 	run := eddytest.Shell(t)
 	text, _ := run("'my tools/eddy' test echo --engine builtin --bin false --quiet >/dev/null 2>&1; 'my tools/eddy' trace")
 	if !strings.Contains(text, "test could not run: node n") || strings.Contains(text, "\n  nothing") {
-		t.Error(text)
+		t.Errorf("want the reason why the test could not run, and no line that says \"nothing\", got:\n%s", text)
 	}
 }

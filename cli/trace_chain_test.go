@@ -43,7 +43,7 @@ func TestFollowingALostValueShowsTheFaultyActorWithTheDecisiveMessage(t *testing
 		results, err := stored.Results(dir, eddy.Workloads)
 		value := regexp.MustCompile(`The value (\d+)`).FindStringSubmatch(results.Cause)
 		if value == nil {
-			t.Fatalf("%s: %q, %v", mistake, results.Cause, err)
+			t.Fatalf("%s: got the cause %q, %v, want it to name a value", mistake, results.Cause, err)
 		}
 		conclusion, _, _ := strings.Cut(eddytest.Output(t, "trace --follow", value[1], dir), "\n\n")
 		eddytest.ExpectMatches(t, conclusion, strings.NewReplacer("VALUE", value[1], ` "offer"`, `"offer"`).Replace(want))

@@ -66,7 +66,7 @@ func TestThePictureOfAValidRunNamesNoValues(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, v := drawing.VerdictOf(run, eddy.Workloads); v.Word != "valid" || !strings.HasSuffix(v.Reason, "none lost") || v.Cause != "" || len(v.Values) > 0 {
-		t.Errorf("%+v", v)
+		t.Errorf("got %+v, want a valid verdict with none lost, and without a cause or values", v)
 	}
 }
 

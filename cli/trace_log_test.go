@@ -90,7 +90,8 @@ func TestLongNamesAreShortened(t *testing.T) {
 	}
 	for _, text := range texts {
 		if strings.Contains(text, long) || !strings.Contains(text, "bytes omitted") {
-			t.Error(strings.ReplaceAll(text, long, "LONG"))
+			t.Errorf("want the long name to be shortened, with \"bytes omitted\", got:\n%s",
+				strings.ReplaceAll(text, long, "LONG"))
 		}
 	}
 }

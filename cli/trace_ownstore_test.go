@@ -85,7 +85,7 @@ func TestRunOfMaelstromHasOnlyItsOwnRecordings(t *testing.T) {
 		start := time.Now()
 		const init = `{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}`
 		if out, status := run("echo '" + init + "' | 'my tools/eddy' serve broadcast --record " + dir); status != 0 {
-			t.Fatal(out)
+			t.Fatalf("the node exited with %v, want 0:\n%v", status, out)
 		}
 		time.Sleep(2 * time.Millisecond) // The log's timestamps have millisecond resolution.
 		runs = append(runs, maelstromRun(t, store, start, time.Now(), "--record "+dir))

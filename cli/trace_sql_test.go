@@ -32,7 +32,7 @@ func queried[Row any](t *testing.T, dir, query string) []Row {
 	t.Helper()
 	out, remarks, status := eddytest.Run(t, "trace", "--json", "--sql", query, dir)
 	if status != 0 {
-		t.Fatalf("%s: %s", query, remarks)
+		t.Fatalf("%s: the exit status is %v, want 0: %s", query, status, remarks)
 	}
 	return jsonLines[Row](t, out)
 }
@@ -84,7 +84,8 @@ func TestPlausibleQueriesAreRightOrGetANote(t *testing.T) {
 	}, 8) {
 		out, notes, _ := eddytest.Run(t, "trace", "--json", "--sql", "select "+c.holds+" as holds", runs[c.workload])
 		if out != `{"holds":1}`+"\n" || !strings.Contains(notes, c.note) || c.note == "" && notes != "" {
-			t.Errorf("%s: %s\n%s%s", c.workload, c.holds, out, notes)
+			t.Errorf("%s: %s: want the condition to hold, with the note %q, got:\n%s%s",
+				c.workload, c.holds, c.note, out, notes)
 		}
 	}
 }
@@ -188,7 +189,7 @@ func TestQueryChangesNothingAndAWrongOneNamesTheTables(t *testing.T) {
 		"select 1 a union select 2 union select 3":             "a\n1\n2\nand 1 more: --list 0 shows all\n",
 	} {
 		if got := eddytest.Output(t, "trace --list 2 --sql", query, dir); got != want {
-			t.Errorf("%s:\n%s", query, got)
+			t.Errorf("%s: got:\n%s\nwant:\n%s", query, got, want)
 		}
 	}
 }
@@ -212,7 +213,7 @@ func TestRunsOfEarlierReleasesHaveTables(t *testing.T) {
 		row := queried[struct{ Requests, Joined, Records int }](t, dir,
 			"select count(*) requests, count(op) joined, (select count(*) from records where body->>'type' is not null) records from requests")[0]
 		if row.Requests == 0 || row.Joined != row.Requests || row.Records == 0 {
-			t.Errorf("%s: %+v", dir, row)
+			t.Errorf("%s: got %+v, want some records and some requests, each joined to its operation", dir, row)
 		}
 	}
 	if len(runs) == 0 {
@@ -241,7 +242,7 @@ func TestDatabaseReplacesOnlyAnUnchangedOneOfItsOwn(t *testing.T) {
 func TestHelpKeepsTheLinesOfTheSchema(t *testing.T) {
 	t.Parallel()
 	if text := eddytest.Output(t, "help sql"); !strings.Contains(text, "\n  create table requests (\n") {
-		t.Error(text)
+		t.Errorf("want \"create table requests (\" on a line of its own, got:\n%s", text)
 	}
 }
 
@@ -256,7 +257,7 @@ func TestPlainLogLinesOfAProcessHaveTheirTimes(t *testing.T) {
 	eddytest.Output(t, "test echo --engine builtin --node-count 1 --time-limit 0.2 --rate 50 --quiet --bin sh --store", store, "--", script, eddytest.Executable(t))
 	const query = "select text, t > 0 and t <= (select max(ended) + 60 from requests) timed from logs where node = 'n0' and level is null order by line"
 	if got := eddytest.Output(t, "trace --json --sql", query, filepath.Join(store, "latest")); got != `{"text":"cache is cold","timed":1}`+"\n"+`{"text":"`+"\uFFFD"+`","timed":1}`+"\n" {
-		t.Error(got)
+		t.Errorf("want both lines of the log, each with a time, got:\n%s", got)
 	}
 }
 

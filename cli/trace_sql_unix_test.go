@@ -43,7 +43,8 @@ func TestStoppedQueryLeavesNoProcessAndNoDatabase(t *testing.T) {
 		pid := 0
 		failed := cmd.Wait()
 		if _, err := fmt.Sscan(string(fileOf(t, pidFile)), &pid); err != nil || failed == nil {
-			t.Fatalf("%v: %v, %v", signal, err, failed)
+			t.Fatalf("%v: reading the process ID gave %v and the command %v, want only the command to fail",
+				signal, err, failed)
 		}
 		if left, _ := os.ReadDir(temporary); len(left) > 0 || syscall.Kill(pid, 0) == nil {
 			t.Errorf("%v leaves the files %v, or the process %d", signal, left, pid)

@@ -74,7 +74,7 @@ func TestEveryRecordOfEveryStrategyIsReadable(t *testing.T) {
 					if !json.Valid(e.Raw) || len(e.Body) > 0 && e.Body[0] != '{' || len(e.Body) > node.TraceBodyMaxDefault ||
 						needsText && (len(e.Text) == 0 || unreadable.Match(slices.Concat(e.Text, e.Body))) {
 						if !reported[e.Type] {
-							t.Errorf("%s", e.Raw)
+							t.Errorf("want a readable text for the record %s", e.Raw)
 						}
 						reported[e.Type] = true
 					}

@@ -62,7 +62,7 @@ func TestEveryOutputShowsTheFaults(t *testing.T) {
 		for _, filter := range []string{"--type fault", "--event fault", "--type partition", "--type broadcast_ok", "--between 4.5s..4.6s --node n1"} {
 			out := eddytest.Output(t, "trace "+filter, dir)
 			if eddytest.ExpectMatches(t, out, `2\.345 s ---- fault partition: n0 cut off.* 4\.567 s ---- fault healed`); strings.Contains(out, "No ") {
-				t.Errorf("%s:\n%s", filter, out)
+				t.Errorf("%s: want no note that nothing matches, got:\n%s", filter, out)
 			}
 		}
 		eddytest.ExpectMatches(t, eddytest.Output(t, "trace --json --between 2.3s..2.4s", dir), `"event":"fault","type":"partition","ends":false,"nodes":\["n0"\].*?"at_s":2\.345}`)
@@ -129,7 +129,7 @@ func TestPartsOfADelayAddUpAndNameTheFault(t *testing.T) {
 		}
 		for _, m := range slow {
 			if sum(m[0], "took "+number) != sum(m[0], `\+`+number) || !strings.Contains(m[0], c.fault) {
-				t.Errorf("%v: %s", c, m[0])
+				t.Errorf("%v: got %s, want parts that add up to the total, and the fault %q", c, m[0], c.fault)
 			}
 			out := eddytest.Output(t, "trace --follow "+m[1], dir)
 			expectOneScreen(t, out)
@@ -137,7 +137,8 @@ func TestPartsOfADelayAddUpAndNameTheFault(t *testing.T) {
 			total := sum(conclusion, "It took "+number)
 			if !strings.HasPrefix(out, "value "+m[1]+" is on") || total == 0 || total != sum(conclusion, "held it for "+number+"|"+number+" passed") ||
 				!strings.Contains(conclusion, c.fault) {
-				t.Errorf("%v:\n%s", c, out)
+				t.Errorf("%v: want the value's story, with parts that add up to the total, and the fault %q, got:\n%s",
+					c, c.fault, out)
 			}
 		}
 	}

@@ -98,7 +98,8 @@ func TestWorkerRunsOnlyItsOwnSimulator(t *testing.T) {
 	} {
 		_, err := preparing.Jobs(text)
 		if err == nil || !strings.Contains(err.Error(), strings.TrimSpace(wrong)) && !strings.Contains(err.Error(), "expected one of") {
-			t.Errorf("%s: %v", text, err)
+			t.Errorf("%s: got the error %v, want one that contains %q or lists the valid values",
+				text, err, strings.TrimSpace(wrong))
 		}
 	}
 }
@@ -135,7 +136,7 @@ func TestWorkerFetchesProgramsByTheirHash(t *testing.T) {
 		t.Fatal(err)
 	}
 	if text := string(jobs.Do(0)); strings.Contains(text, "could not run") {
-		t.Error(text)
+		t.Errorf("want the job to run, got:\n%s", text)
 	}
 	for want, text := range map[string]json.RawMessage{
 		"the server does not have it": work("/elsewhere/flood", "/elsewhere/flood", "other"),
@@ -144,12 +145,12 @@ func TestWorkerFetchesProgramsByTheirHash(t *testing.T) {
 		"this is a script":             work("/bin/sh", "/bin/sh", "none"),
 	} {
 		if _, err := preparing.Jobs(text); err == nil || !strings.Contains(err.Error(), strings.TrimSpace(want)) {
-			t.Errorf("%s: %v", text, err)
+			t.Errorf("%s: got the error %v, want one that contains %q", text, err, strings.TrimSpace(want))
 		}
 	}
 	preparing.AllowWASM = false
 	if _, err := preparing.Jobs(work("/elsewhere/flood", "/elsewhere/flood", "good")); err == nil || !strings.Contains(err.Error(), "--allow-wasm") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one that names --allow-wasm", err)
 	}
 }
 
@@ -236,14 +237,14 @@ func TestCallSendsARequestToAServiceOverNATS(t *testing.T) {
 			ended <- err
 		}()
 		if text := <-ready; !strings.Contains(text, "is ready") {
-			t.Error(text)
+			t.Errorf("got %q, want a line that says that the node is ready", text)
 		}
 	}
 	call := func(node, body string) string {
 		return eddytest.Output(t, "", "call", "demo", node, body, "--nats", server.URL())
 	}
 	if got := call("n1", `{"type": "broadcast", "message": 7}`); got != "{\"type\":\"broadcast_ok\"}\n" {
-		t.Error(got)
+		t.Errorf("got %q, want broadcast_ok", got)
 	}
 	for until := time.Now().Add(time.Minute); call("n2", `{"type": "read"}`) != "{\"type\":\"read_ok\",\"messages\":[7]}\n"; time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(until) {
@@ -251,7 +252,7 @@ func TestCallSendsARequestToAServiceOverNATS(t *testing.T) {
 		}
 	}
 	if got := eddytest.Stderr(t, "call", "demo", "n3", `{"type": "read"}`, "--nats", server.URL()); !strings.Contains(got, "start it with eddy serve SERVICE --cluster demo --id n3") {
-		t.Error(got)
+		t.Errorf("got %q, want the command that starts n3", got)
 	}
 	cancel()
 	for range ids {
@@ -275,11 +276,11 @@ func TestWorkerStartsOnlyItsOwnServicesAndAllowedPrograms(t *testing.T) {
 	allows := workers.Commands{Program: eddy, AllowBin: dir}
 	command, err := allows.Command(json.RawMessage(`{"bin":"mynode","args":["--x"],"env":["EDDY_TRACE=full"]}`), "")
 	if err != nil || command.Path != filepath.Join(dir, "mynode") || len(command.Args) != 2 {
-		t.Errorf("%v, %v", command, err)
+		t.Errorf("got %v, %v, want mynode from the allowed directory, with one argument", command, err)
 	}
 	command, err = bare.Command(json.RawMessage(`{"workload":"broadcast","args":["--strategy","flood","--data","d"]}`), "")
 	if err != nil || strings.Join(command.Args[1:], " ") != "serve broadcast --strategy flood --data d" {
-		t.Errorf("%v, %v", command, err)
+		t.Errorf("got %v, %v, want serve broadcast --strategy flood --data d", command, err)
 	}
 	for want, work := range map[string]string{
 		"node description is not valid JSON": `sh -c evil`,
@@ -292,22 +293,22 @@ func TestWorkerStartsOnlyItsOwnServicesAndAllowedPrograms(t *testing.T) {
 		"only EDDY_TRACE is allowed":         `{"workload":"broadcast","env":["LD_PRELOAD=/tmp/evil.so"]}`,
 	} {
 		if _, err := bare.Command(json.RawMessage(work), ""); err == nil || !strings.Contains(err.Error(), strings.TrimSpace(want)) {
-			t.Errorf("%s: %v", work, err)
+			t.Errorf("%s: got the error %v, want one that contains %q", work, err, strings.TrimSpace(want))
 		}
 	}
 	if _, err := bare.Command(json.RawMessage(`{"bin":"node.wasm","program":"x"}`), dir); err == nil || !strings.Contains(err.Error(), "runs only with --allow-wasm") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one that names --allow-wasm", err)
 	}
 	uploads := workers.Commands{Program: eddy, AllowWASM: true, Fetch: func(string) ([]byte, error) { return []byte("#!/bin/sh\n"), nil }}
 	if _, err := uploads.Command(json.RawMessage(`{"bin":"node.wasm","program":"x"}`), dir); err == nil || !strings.Contains(err.Error(), "this is a script") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one that says that the program is a script", err)
 	}
 	if _, err := bare.Command(json.RawMessage(`{"bin":"mynode"}`), ""); err == nil || !strings.Contains(err.Error(), "--allow-bin DIR allows others") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one that suggests --allow-bin", err)
 	}
 	for want, bin := range map[string]string{"expected a name": "/bin/sh", "expected a name in": "../mynode", "expected a name ": "..", "is not in the": "sh", "is not an executable": "text", "not an executable file": "link"} {
 		if _, err := allows.Command(json.RawMessage(`{"bin":"`+bin+`"}`), ""); err == nil || !strings.Contains(err.Error(), strings.TrimSpace(want)) {
-			t.Errorf("%s: %v", bin, err)
+			t.Errorf("%s: got the error %v, want one that contains %q", bin, err, strings.TrimSpace(want))
 		}
 	}
 }

@@ -102,7 +102,7 @@ func (c *cluster) replied(number int64) reply { return c.replyOf(c.Reply(number)
 
 func (c *cluster) replyOf(m *nodetest.Message) (r reply) {
 	if m != nil && m.Decode(&r) != nil {
-		c.t.Fatalf("%s", m.Data)
+		c.t.Fatalf("got %s, want a reply that can be decoded", m.Data)
 	}
 	return r
 }
@@ -226,7 +226,7 @@ func TestMessagesBetweenReplicasAreBoundedInBytes(t *testing.T) {
 	c.Simulator.Run(time.Second)
 	for _, number := range all {
 		if c.replied(number).Type != "write_ok" {
-			t.Fatalf("%+v", c.replied(number))
+			t.Fatalf("got %+v, want write_ok", c.replied(number))
 		}
 	}
 	if bound := 2*10_000*4/3 + 1000; longest > bound || longest < 5000 { // allow for one extra entry, and for base64

@@ -167,13 +167,13 @@ func TestAnyNATSClientSpeaksWithANode(t *testing.T) {
 	}
 	err := client.New(nc, "demo").Call(t.Context(), "n1", map[string]string{"type": "nonsense"}, nil)
 	if coded := (*client.Error)(nil); !errors.As(err, &coded) || coded.Code != 10 {
-		t.Error(err)
+		t.Errorf("got the error %v, want one with the code 10", err)
 	}
 	if err := client.New(nc, "demo").Call(t.Context(), "n9", map[string]string{"type": "read"}, nil); !errors.Is(err, client.ErrNoNode) {
-		t.Error(err)
+		t.Errorf("got the error %v, want ErrNoNode", err)
 	}
 	if err := client.New(nc, "demo").Call(t.Context(), "n1.n2", map[string]string{"type": "read"}, nil); err == nil || !strings.Contains(err.Error(), "expected names") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one that says which names are expected", err)
 	}
 }
 
@@ -254,10 +254,10 @@ func TestMessagesOverMaxPayloadArriveOrAreRefusedAtOnce(t *testing.T) {
 		return !errors.Is(err, client.ErrNoNode)
 	})
 	if coded := (*client.Error)(nil); !errors.As(err, &coded) || coded.Code != 13 || !strings.Contains(coded.Text, "the reply has 10022 bytes, but the NATS server accepts 10000 (its max_payload)") {
-		t.Error(err)
+		t.Errorf("got the error %v, want the code 13, with the size of the reply and the server's max_payload", err)
 	}
 	if err := c.Client("demo").Call(t.Context(), "n1", map[string]string{"type": strings.Repeat("x", limit)}, nil); err == nil || !strings.Contains(err.Error(), "the request has 10011 bytes") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one that says that the request has 10011 bytes", err)
 	}
 	for _, length := range []int{limit - 100, limit, 500_000, 10} {
 		line := receive(t, reached)
@@ -278,7 +278,8 @@ func TestANodeEndsWhenTheServerClosesItsConnection(t *testing.T) {
 	must(0, c.nc.Publish(strings.Repeat("x", 5000), nil))(t)
 	err := receive(t, m.ended)
 	if m.ended <- err; err == nil || !strings.Contains(err.Error(), "closed the connection") || !strings.Contains(strings.ToLower(err.Error()), "maximum control line") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one that says that the server closed the connection because of its maximum "+
+			"control line", err)
 	}
 }
 
@@ -332,7 +333,7 @@ func TestHostileMessagesToANodeAreRefusedAndCounted(t *testing.T) {
 	must(0, attacker.nc.Publish("eddy.demo.n1.n2", []byte(`{"type":"x","src":"n9"}`)))(t)
 	must(0, demo.Call(t.Context(), "n1", map[string]string{"type": "hello"}, nil))(t)
 	if line := receive(t, reached); !strings.Contains(line, `"src":"n2","dest":"n1","body":{"type":"x","src":"n9"}`) {
-		t.Error(line)
+		t.Errorf("got %q, want the message from n2 to n1, with its body unchanged", line)
 	}
 	if line := receive(t, reached); !strings.Contains(line, "hello") || len(reached) > 0 {
 		t.Errorf("the node is reached by %s", line)
@@ -377,7 +378,7 @@ func TestAServerKeepsNodesFromForgingTheirSource(t *testing.T) {
 	})
 	for len(reached) > 0 {
 		if line := <-reached; !strings.Contains(line, "right") {
-			t.Error(line)
+			t.Errorf("got %q, want the message with the right source", line)
 		}
 	}
 }
@@ -436,7 +437,7 @@ func TestOnlyOneOfTwoNodesWithTheSameIDStarts(t *testing.T) {
 		t.Fatal("both run")
 	}
 	if err == nil || !strings.Contains(err.Error(), "another node n1 of the cluster demo started at the same time") && !strings.Contains(err.Error(), "is already running") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one that says that another n1 is starting or running", err)
 	}
 	if _, err := survivor.end(); err != nil {
 		t.Errorf("the other one ends, too: %v", err)
@@ -457,7 +458,7 @@ func TestNodeThatExitsOrPrintsNonsenseIsReported(t *testing.T) {
 	err := receive(t, m.ended)
 	m.ended <- err
 	if err == nil || !strings.Contains(err.Error(), "broken") || !strings.Contains(err.Error(), "node n1 has exited") {
-		t.Error(err)
+		t.Errorf(`got the error %v, want one that says that n1 has exited, with the cause "broken"`, err)
 	}
 	if m.stats.Lost != 3 {
 		t.Errorf("%d of 3 lines are lost", m.stats.Lost)

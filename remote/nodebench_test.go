@@ -109,7 +109,7 @@ func echoOverPipes(b *testing.B, concurrency int) {
 	}
 	hear := func() {
 		if !lines.Scan() {
-			b.Fatal(lines.Err())
+			b.Fatalf("want another line, but the output ended with the error %v", lines.Err())
 		}
 	}
 	say(`{"src":"c0","dest":"n1","body":` + string(workload.InitRequest("n1", []string{"n1"}, 1)) + "}\n")
@@ -216,7 +216,7 @@ func benchmarkStore(b *testing.B, url string) {
 		b.Run(kind.Type, func(b *testing.B) {
 			for range b.N {
 				if got := replyOf(k.asks(context.Background(), "lin-kv", request)); got.Type != kind.Type+"_ok" {
-					b.Fatal(got)
+					b.Fatalf("got %v, want a reply of type %s_ok", got, kind.Type)
 				}
 			}
 		})

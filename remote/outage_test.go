@@ -90,7 +90,7 @@ func TestAServerOfThreeIsKilledUnderLoadAndNoResultIsLost(t *testing.T) {
 		return true
 	})
 	if err != nil || !killed {
-		t.Fatal(err, killed)
+		t.Fatalf("got the error %v (server killed: %v), want the sweep to complete after the kill", err, killed)
 	}
 	eachOnce(t, got.taken, jobs)
 }
@@ -118,7 +118,8 @@ func TestAServerRestartsAndNoResultIsLost(t *testing.T) {
 		return true
 	})
 	if err != nil || !restarted {
-		t.Fatal(err, restarted)
+		t.Fatalf("got the error %v (server restarted: %v), want the sweep to complete after the restart",
+			err, restarted)
 	}
 	eachOnce(t, got.taken, jobs)
 	logged := strings.Join(got.said, "\n")

@@ -87,7 +87,7 @@ func TestAProcessOnAWorkerReadsAndPrintsAllBytes(t *testing.T) {
 	hostOf(t, connect(t, s), "two")
 	b := bench(t, connect(t, s), 2)
 	if got := b.Workers(); !slices.Equal(got, []string{"one", "two"}) {
-		t.Error(got)
+		t.Errorf("got %v, want the workers one and two", got)
 	}
 	text := bytes.Repeat([]byte("0123456789abcdef"), 3<<20/16) // more than a message holds
 	p := run(t, b, 1, fmt.Sprintf("head -c %d; echo done >&2; exit 3", len(text)))
@@ -103,7 +103,7 @@ func TestAProcessOnAWorkerReadsAndPrintsAllBytes(t *testing.T) {
 		t.Errorf("%d bytes come back of %d", len(got), len(text))
 	}
 	if err := <-failed; err != nil || string(errs) != "done\n" {
-		t.Errorf("%q, %v", errs, err)
+		t.Errorf(`got %q on stderr and the error %v, want the line "done"`, errs, err)
 	}
 	status, lost := p.Wait()
 	if status != "exit status 3" || lost != nil || p.worker != "two" {
@@ -125,7 +125,7 @@ func TestAProcessOnAWorkerIsPausedResumedAndKilled(t *testing.T) {
 		close(lines)
 	}()
 	if got := receive(t, lines); got != "tick" {
-		t.Error(got)
+		t.Errorf(`got %q, want "tick"`, got)
 	}
 	p.Pause()
 	eventually(t, "a paused process is silent", func() bool {
@@ -138,16 +138,16 @@ func TestAProcessOnAWorkerIsPausedResumedAndKilled(t *testing.T) {
 	})
 	p.Resume()
 	if got := receive(t, lines); got != "tick" {
-		t.Error(got)
+		t.Errorf(`got %q, want "tick"`, got)
 	}
 	p.Kill()
 	for range lines { // until the output ends
 	}
 	if status, lost := p.Wait(); status != "signal: killed" || lost != nil {
-		t.Errorf("%s, %v", status, lost)
+		t.Errorf(`got %s, %v, want the status "signal: killed"`, status, lost)
 	}
 	if hosted := end(); hosted.Processes != 1 || hosted.Refused != 0 {
-		t.Errorf("%+v", hosted)
+		t.Errorf("got %+v, want 1 process and no rejections", hosted)
 	}
 }
 
@@ -164,7 +164,7 @@ func TestANodeKeepsItsDirectoryForItsRun(t *testing.T) {
 	}
 	dir := strings.TrimSpace(printed(b, "echo kept > file; pwd"))
 	if got := printed(b, "cat file"); got != "kept\n" {
-		t.Error(got)
+		t.Errorf(`got %q, want the line "kept"`, got)
 	}
 	other := bench(t, connect(t, s), 1)
 	if got := printed(other, "cat file"); got != "" {
@@ -189,7 +189,7 @@ func TestDeadWorkerIsNotReportedAsExitOfTheNode(t *testing.T) {
 	p := run(t, b, 0, "sleep 1000")
 	worker.nc.Close() // the worker keeps running, but is unreachable
 	if _, lost := p.Wait(); lost == nil || !strings.Contains(lost.Error(), "worker one has been silent for 3s") {
-		t.Error(lost)
+		t.Errorf("got the error %v, want one that says that worker one has been silent for 3s", lost)
 	}
 	end()
 }
@@ -207,10 +207,10 @@ func TestAProcessEndsWithWhoAskedForIt(t *testing.T) {
 	asker.nc.Close()
 	m := must(ended.NextMsg(timeout))(t)
 	if !strings.Contains(string(m.Data), "signal: killed") {
-		t.Errorf("%s", m.Data)
+		t.Errorf(`got %s, want the status "signal: killed"`, m.Data)
 	}
 	if hosted := end(); hosted.Processes != 1 {
-		t.Errorf("%+v", hosted)
+		t.Errorf("got %+v, want 1 process", hosted)
 	}
 }
 
@@ -221,7 +221,7 @@ func TestAWorkerThatEndsSaysThatItsNodesAreLost(t *testing.T) {
 	p := run(t, bench(t, connect(t, s), 1), 0, "sleep 1000")
 	end()
 	if _, lost := p.Wait(); lost == nil || lost.Error() != "worker one was stopped" {
-		t.Error(lost)
+		t.Errorf(`got the error %v, want "worker one was stopped"`, lost)
 	}
 }
 
@@ -234,12 +234,12 @@ func TestLostBytesEndAProcess(t *testing.T) {
 		in := run(t, b, 0, "cat >/dev/null")
 		must(0, in.nc.Publish(in.subject("in"), []byte("\x00\x00\x00\x00\x00\x00\x00\x07"+chunk)))(t) // as if seven messages had gone
 		if _, lost := in.Wait(); lost == nil || !strings.Contains(lost.Error(), "NATS lost part of its input") {
-			t.Error(lost)
+			t.Errorf("got the error %v, want one that says that NATS lost part of the input", lost)
 		}
 		out := run(t, b, 0, "sleep 1000")
 		must(0, out.nc.Publish(out.subject("from.out"), []byte("\x00\x00\x00\x00\x00\x00\x00\x01"+chunk)))(t)
 		if _, lost := out.Wait(); lost == nil || !strings.Contains(lost.Error(), "NATS lost part of its output") {
-			t.Error(lost)
+			t.Errorf("got the error %v, want one that says that NATS lost part of the output", lost)
 		}
 	}
 }
@@ -329,7 +329,7 @@ func TestHostilePlacementsAreRefusedAndCounted(t *testing.T) {
 	must(c.nc.Request(benchWho, nil, timeout))(t)
 	c.waits.firstWorker = 200 * time.Millisecond
 	if _, err := c.OpenBench(t.Context(), "fedcba9876543210", func(string) {}); err == nil || !strings.Contains(err.Error(), "start one with eddy worker --nats nats://127.0.0.1") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one with the command that starts a worker", err)
 	}
 	if hosted := end(); hosted.Refused != hostile || hosted.Processes != 0 {
 		t.Errorf("%+v, and %d messages were hostile", hosted, hostile)

@@ -103,7 +103,7 @@ func TestTheUserOfAnEmbeddedServerStaysBelowEddysPrefix(t *testing.T) {
 		t.Fatal(err)
 	}
 	if said := receive(t, c.events); !strings.Contains(said, "payroll.pay") {
-		t.Error(said)
+		t.Errorf("got %q, want an event about payroll.pay", said)
 	}
 }
 
@@ -111,15 +111,15 @@ func TestServerThatOthersReachRequiresCredentials(t *testing.T) {
 	t.Parallel()
 	for _, listen := range []string{"0.0.0.0:0", ":0", "10.1.2.3:4222", "[::]:0", "example.org:4222"} {
 		if s, err := StartServer(ServerOptions{Listen: listen}); err == nil || !strings.Contains(err.Error(), "without credentials") {
-			t.Errorf("%s: %v, %v", listen, s, err)
+			t.Errorf("%s: got %v, %v, want an error about listening without credentials", listen, s, err)
 		}
 	}
 	if _, err := StartServer(ServerOptions{Listen: "4222"}); err == nil || !strings.Contains(err.Error(), "expected an address and a port") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one that asks for an address and a port", err)
 	}
 	taken := serve(t)
 	if _, err := StartServer(ServerOptions{Listen: strings.TrimPrefix(taken.URL(), "nats://")}); err == nil || !strings.Contains(err.Error(), "listen on another port") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one that suggests another port", err)
 	}
 }
 
@@ -151,7 +151,7 @@ func TestTLSOnBothSides(t *testing.T) {
 	s := must(StartServer(ServerOptions{Listen: "127.0.0.1:0", Access: Access{Cert: cert, Key: key, CA: ca}}))(t)
 	t.Cleanup(s.Close)
 	if !strings.HasPrefix(s.URL(), "tls://") {
-		t.Error(s.URL())
+		t.Errorf("got %q, want a URL that begins with tls://", s.URL())
 	}
 	expectRejected(t, Access{URL: s.URL()}, "specify the CA certificate with nats-ca")
 	expectRejected(t, Access{URL: s.URL(), CA: otherCA}, "specify the CA certificate with nats-ca")
@@ -213,7 +213,7 @@ func TestErrorsNameTheRemedy(t *testing.T) {
 	c := connect(t, s)
 	must(c.js.CreateStream(t.Context(), jetstream.StreamConfig{Name: storeStream, Subjects: []string{storePrefix + ">"}, Metadata: map[string]string{formatKey: "0"}}))(t)
 	if _, err := c.openStore(t.Context(), "demo"); err == nil || !strings.Contains(err.Error(), `belongs to another version of Eddy (format "0", this one has "1")`) {
-		t.Error(err)
+		t.Errorf("got the error %v, want one about another version of Eddy, with both formats", err)
 	}
 }
 
@@ -286,6 +286,6 @@ func TestSecretsOfAURLAreNotShown(t *testing.T) {
 	t.Parallel()
 	got := WithoutSecrets("nats://eddy:secret@a:4222,nats://token@b:4222,c:4222")
 	if got != "nats://a:4222,nats://b:4222,c:4222" {
-		t.Error(got)
+		t.Errorf("got %q, want the three addresses without their credentials", got)
 	}
 }

@@ -140,7 +140,7 @@ func TestAStoreWithoutJetStreamSaysSo(t *testing.T) {
 	c := must(Connect(Access{URL: url}))(t)
 	t.Cleanup(c.Close)
 	if _, err := c.openStore(t.Context(), "demo"); err == nil || !strings.Contains(err.Error(), "JetStream disabled") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one that says that JetStream is disabled", err)
 	}
 	cluster3(t, Access{URL: url}, "demo", broadcast) // needs none
 }

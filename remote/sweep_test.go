@@ -349,7 +349,7 @@ func TestAWorkerOfAnotherBuildRefusesByName(t *testing.T) {
 		}
 	})
 	if err != nil || !rejected {
-		t.Fatal(err, rejected)
+		t.Fatalf("got the error %v (rejected: %v), want no error and a rejection by the worker", err, rejected)
 	}
 	eachOnce(t, got.taken, jobs)
 	for job := range other.done {
@@ -431,7 +431,7 @@ func TestOnlyWorkersThatAcceptProgramsGetTheirSweeps(t *testing.T) {
 		}
 	})
 	if err != nil || !started {
-		t.Fatal(err, got.said)
+		t.Fatalf("got the error %v and the log %v, want the sweep to start and complete", err, got.said)
 	}
 	eachOnce(t, got.taken, jobs)
 	got, err = ask(t, connect(t, s), NewSweep(testBuild, jobs, nil), "", nil, nil) // both take part in this one

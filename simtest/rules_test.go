@@ -74,7 +74,8 @@ func TestAFailureThatCannotBeReproducedIsExplainedFromAnotherRun(t *testing.T) {
 	if !r.failed || !strings.Contains(told, "values lost\nnot deterministic: seed 1 gave two different runs. They first differ at") ||
 		!strings.Contains(told, "actor set of n0") || strings.Contains(told, "\nVALID") ||
 		!strings.Contains(told, "from another run") || !strings.Contains(told, "went wrong first") {
-		t.Error(told)
+		t.Errorf("want a failure that is not deterministic, with the first difference and a cause from another run, "+
+			"got:\n%s", told)
 	}
 }
 

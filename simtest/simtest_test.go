@@ -56,7 +56,7 @@ func flooding(ack gossip.Ack) Cluster {
 func TestAServiceThatLosesNothingPasses(t *testing.T) {
 	r := record(t, func(tb testing.TB) { Run(tb, flooding(gossip.AckEach)) })
 	if r.failed || !strings.Contains(r.told.String(), "seeds: ") {
-		t.Error(r.told.String())
+		t.Errorf("want a test that passes and reports its seeds, got:\n%s", r.told.String())
 	}
 }
 
@@ -116,7 +116,7 @@ func TestAnInvariantIsCheckedAfterEveryStep(t *testing.T) {
 	}, 1
 	r := record(t, func(tb testing.TB) { Run(tb, c) })
 	if text := r.told.String(); !strings.Contains(text, "invariant there are few steps is broken") || !strings.Contains(text, "there were more than 1000") {
-		t.Error(text)
+		t.Errorf("want the broken invariant and its explanation, got:\n%s", text)
 	}
 }
 
@@ -158,7 +158,7 @@ func TestAClusterThatMakesNoSenseIsRefused(t *testing.T) {
 func TestFindsSaysWhatElseFailed(t *testing.T) {
 	r := record(t, func(tb testing.TB) { Finds(tb, flooding(gossip.AckNone), "not linearizable") })
 	if !r.failed || !strings.Contains(r.told.String(), `none of 20 seeds failed with "not linearizable"; failures of other kinds: map[`) {
-		t.Error(r.told.String())
+		t.Errorf("want a failure that lists the other kinds of failures in the 20 seeds, got:\n%s", r.told.String())
 	}
 }
 
@@ -167,7 +167,7 @@ func TestFindsSaysThatAllWereValid(t *testing.T) {
 	c.Seeds = 2
 	r := record(t, func(tb testing.TB) { Finds(tb, c, "lost values") })
 	if !r.failed || !strings.Contains(r.told.String(), `none of 2 seeds failed with "lost values"; all were valid`) {
-		t.Error(r.told.String())
+		t.Errorf("want a failure that says that both seeds were valid, got:\n%s", r.told.String())
 	}
 }
 
@@ -176,7 +176,7 @@ func TestASmallerRunNeedsItsSeed(t *testing.T) {
 	defer func() { *smallerFlag = "" }()
 	r := record(t, func(tb testing.TB) { Run(tb, flooding(gossip.AckEach)) })
 	if !r.failed || !strings.Contains(r.told.String(), "requires -eddy.seed") {
-		t.Error(r.told.String())
+		t.Errorf("want a failure that asks for -eddy.seed, got:\n%s", r.told.String())
 	}
 }
 
@@ -184,7 +184,8 @@ func TestTheShapeOfAFuzzedRunStaysWithinItsBounds(t *testing.T) {
 	c := flooding(gossip.AckEach)
 	o := c.shaped(7, []byte{0, 255, 4, 200, 49})
 	if len(o.Nemesis) != 0 || o.NodeCount != 1+255%10 || o.Rate != 80 || o.LatencyMs != 200 || o.NemesisInterval != 5*time.Second || o.Seed != 7 {
-		t.Errorf("%+v", o)
+		t.Errorf("got %+v, want no faults, %v nodes, the rate 80, a latency of 200 ms, "+
+			"a nemesis interval of 5s and seed 7", o, 1+255%10)
 	}
 	plain, same := c.options(7), c.shaped(7, nil)
 	plain.Workloads, same.Workloads = nil, nil

@@ -143,7 +143,8 @@ func TestASweepWithoutStallsSaysThatNoRequestWaited(t *testing.T) {
 		c := staging(true, false)
 		change(&c)
 		if r := record(t, func(tb testing.TB) { Run(tb, c) }); r.failed || !strings.Contains(r.told.String(), "no request ever waited") {
-			t.Errorf("%s: %s", name, r.told.String())
+			t.Errorf("%s: want a test that passes and says that no request ever waited, got:\n%s",
+				name, r.told.String())
 		}
 		if c.Stalls = StallsOn; !record(t, func(tb testing.TB) { Run(tb, c) }).failed {
 			t.Errorf("%s: StallsOn has no effect", name)

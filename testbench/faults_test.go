@@ -226,7 +226,7 @@ func TestFaultsThatAnEngineCannotDoAreRefused(t *testing.T) {
 			env.Nodes = append(env.Nodes, plainNode{})
 		}
 		if _, err := New(o, env); err == nil || !strings.Contains(err.Error(), "nemesis "+fault) {
-			t.Errorf("%s: %v", fault, err)
+			t.Errorf("%s: got the error %v, want one that names the fault", fault, err)
 		}
 	}
 }

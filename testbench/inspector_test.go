@@ -44,7 +44,7 @@ func TestReplyThatAnswersNoRequestIsToldWithItsLineOncePerKind(t *testing.T) {
 			}
 			told := starting(out.Warnings, "n0 ")[0]
 			if !strings.Contains(told, c.want) || !strings.Contains(told, "times, first at") || !strings.Contains(told, `Line: {"src":"n0"`) {
-				t.Errorf("%s", told)
+				t.Errorf("got %q, want %q with a count, the first time and the line", told, c.want)
 			}
 			if len(out.Problems) != 0 {
 				t.Errorf("Maelstrom passes over such replies, yet they are problems: %+v", out.Problems)
@@ -120,7 +120,7 @@ func TestSecondReplyToInitIsCalledOne(t *testing.T) {
 		t.Fatalf("verdict %v, problems %+v", out.Results.Valid, out.Results.Problems)
 	}
 	if text := out.Results.Problems[0].Text; !strings.Contains(text, `sent a duplicate reply to init after client c1 had closed; the first reply was {"type":"init_ok","in_reply_to":1}`) || strings.Contains(text, "5s") {
-		t.Errorf("%s", text)
+		t.Errorf("got %q, want a duplicate reply to init that quotes the first reply and names no timeout", text)
 	}
 }
 
@@ -150,11 +150,11 @@ func TestErrorsThatNodesAnswerAreCountedWithTheirText(t *testing.T) {
 	}).judge(t, o)
 	if len(out.Meta.Errors) != 1 || !strings.HasPrefix(out.Meta.Errors[0], "error 11 (temporarily-unavailable) ") || !strings.HasSuffix(out.Meta.Errors[0], `"busy"`) ||
 		!strings.Contains(out.Meta.Errors[0], "times from n1, first at ") {
-		t.Errorf("%q", out.Meta.Errors)
+		t.Errorf(`got %q, want one entry for error 11 from n1, with its count and the text "busy"`, out.Meta.Errors)
 	}
 	reason := out.Results.Workload.Reason()
 	if !strings.Contains(reason, "error replies") {
-		t.Errorf("%s", reason)
+		t.Errorf("got %q, want a reason that mentions error replies", reason)
 	}
 }
 
@@ -223,7 +223,7 @@ func TestReplyThatAnotherClientWaitsForMayHaveGoneToTheWrongClient(t *testing.T)
 	})
 	told := strings.Join(out.Warnings, "\n")
 	if !strings.Contains(told, fmt.Sprintf("; %s is waiting for a reply to its own request %d, so this reply may have the wrong dest", wronged, last)) {
-		t.Errorf("%q %s", wronged, told)
+		t.Errorf("want a warning that %q is waiting for a reply to its request %v, got:\n%s", wronged, last, told)
 	}
 }
 
@@ -245,6 +245,6 @@ func TestAMessageToANodeThatMayNotRunYetIsAWarning(t *testing.T) {
 		return b.Type == "hello"
 	})
 	if told := starting(out.Warnings, "n0 "); len(told) != 1 || !strings.Contains(told[0], "sent a message to n1 before n1 had replied to init") {
-		t.Errorf("%q", out.Warnings)
+		t.Errorf("got %q, want one warning that n0 sent to n1 before n1 had replied to init", out.Warnings)
 	}
 }

@@ -82,7 +82,8 @@ func TestReportBeginsWithTheMachineOnlyIfItSpoiledTheRun(t *testing.T) {
 		out := Judge(smallOptions(), Run{Late: delays.Figures{Count: 1000, P99: c.p99, Max: c.max}}, report.Meta{Targets: []report.Target{target}})
 		var text strings.Builder
 		if err := report.Terminal(&text, out.Results, out.Meta); err != nil || strings.HasPrefix(text.String(), "MACHINE TOO BUSY") != c.want {
-			t.Errorf("%+v: %v\n%s", c, err, &text)
+			t.Errorf("%+v: want MACHINE TOO BUSY at the start to be %v, got the error %v and:\n%s",
+				c, c.want, err, &text)
 		}
 	}
 }

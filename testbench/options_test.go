@@ -27,7 +27,7 @@ func TestNodeCountNamesNodesFromZero(t *testing.T) {
 	o := Defaults(builtin.Workloads())
 	o.NodeCount = 3
 	if got := o.Nodes(); !slices.Equal(got, []string{"n0", "n1", "n2"}) {
-		t.Error(got)
+		t.Errorf("got %v, want [n0 n1 n2]", got)
 	}
 }
 
@@ -35,11 +35,11 @@ func TestNodesMayHaveNames(t *testing.T) {
 	o := Defaults(builtin.Workloads())
 	o.NodeNames = []string{"a", "db-1", "n7"}
 	if err := o.Validate(); err != nil || !slices.Equal(o.Nodes(), o.NodeNames) || o.Workers() != 3 {
-		t.Errorf("%v, %v", o.Nodes(), err)
+		t.Errorf("got %v, %v, want the nodes %v with 3 workers", o.Nodes(), err, o.NodeNames)
 	}
 	o.NodeCount = 2 // NodeCount overrides NodeNames, as in Maelstrom.
 	if got := o.Nodes(); !slices.Equal(got, []string{"n0", "n1"}) {
-		t.Error(got)
+		t.Errorf("got %v, want [n0 n1]", got)
 	}
 }
 

@@ -22,7 +22,7 @@ func TestUndoneNameComesWithRemedies(t *testing.T) {
 		}
 		text := strings.Join(describePowerCuts(cuts, c.model, c.failed)[1:], "\n")
 		if strings.Contains(text, "sync its directory") != c.wantSync || strings.Contains(text, "--crash-model ext4") != c.wantTheModel {
-			t.Errorf("%+v:\n%s", c, text)
+			t.Errorf("%+v: want only the remedies that the case expects, got:\n%s", c, text)
 		}
 	}
 }

@@ -86,7 +86,8 @@ func TestMoreClientsAreNotAdvisedIfRequestsHang(t *testing.T) {
 	o.TimeLimit = 8 * time.Second
 	warnings := strings.Join(simulate(t, o, deafAfter(5)).judge(t, o).Run.Warnings, " ")
 	if !strings.Contains(warnings, "every client was waiting") || strings.Contains(warnings, "Increase --concurrency") {
-		t.Error(warnings)
+		t.Errorf("got %q, want a warning that every client was waiting, without the advice to increase --concurrency",
+			warnings)
 	}
 }
 

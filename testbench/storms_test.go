@@ -20,6 +20,6 @@ func TestFailuresAreReportedOnlyIfTheyOutnumberSuccesses(t *testing.T) {
 		t.Errorf("got %q", text)
 	}
 	if text := mostlyFailing(h, []string{"renew"}); text != "" {
-		t.Error(text)
+		t.Errorf("got %q, want no report", text)
 	}
 }

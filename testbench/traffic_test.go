@@ -29,7 +29,7 @@ func TestClusterThatSendsWithoutEndIsTold(t *testing.T) {
 		t.Fatalf("verdict %v, stricter %q", out.Results.Valid, out.Results.StrictFindings)
 	}
 	if text := out.Results.StrictFindings[0]; !strings.HasPrefix(text, "nodes never stop sending: ") || !strings.Contains(text, `mostly of type "flood", and at least half that rate since second`) {
-		t.Error(text)
+		t.Errorf("got %q, want a finding that the nodes never stop sending messages of type flood", text)
 	}
 	o.Strict = true
 	out = run.judge(t, o)
@@ -68,7 +68,7 @@ func TestMessagesThatGrowWithTimeAreTold(t *testing.T) {
 	}
 	got := traffic.finding(5, 0, 20*time.Second)
 	if !strings.HasPrefix(got, "messages per operation grow over time: 28 in the first quarter of the run, 1") || !strings.Contains(got, `"sync"`) {
-		t.Error(got)
+		t.Errorf("got %q, want a finding that the sync messages per operation grow from 28", got)
 	}
 	if got := traffic.finding(200, 0, 20*time.Second); got != "" {
 		t.Errorf("in a cluster of 200 nodes: %s", got)
@@ -78,6 +78,6 @@ func TestMessagesThatGrowWithTimeAreTold(t *testing.T) {
 func TestFloodWithoutFaultsDoesNotRunAway(t *testing.T) {
 	o := floodOptions()
 	if out := simulate(t, o, nil).judge(t, o); len(out.Results.StrictFindings) != 0 {
-		t.Error(out.Results.StrictFindings)
+		t.Errorf("got %v, want no findings", out.Results.StrictFindings)
 	}
 }

@@ -101,7 +101,7 @@ func TestNodesThatDoNotKnowMembershipAreTold(t *testing.T) {
 			{Process: history.Nemesis, Type: history.Info, F: "add-members", Value: json.RawMessage(`{"n1":"not-supported"}`)},
 		}
 		if told := membersKept(h); (told != "") != c.told {
-			t.Errorf("%s: %q", c.fate, told)
+			t.Errorf("%s: got %q; want a text: %v", c.fate, told, c.told)
 		}
 	}
 }

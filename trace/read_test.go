@@ -39,7 +39,8 @@ func TestLogsAreTakenAsTheyAre(t *testing.T) {
 	}, "")
 	tally, err := r.Records(func(*trace.Record) error { return nil })
 	if err != nil || tally.Records != 2 || tally.LogLines != 1 || tally.Foreign != 2 || tally.Cut != 1 || strings.Join(tally.Silent, " ") != "n2 n3" {
-		t.Errorf("%+v, %v", tally, err)
+		t.Errorf("got %+v, %v, want 2 records, 1 log line, 2 foreign lines, 1 cut line, and the silent nodes n2 and n3",
+			tally, err)
 	}
 }
 
@@ -76,7 +77,7 @@ func TestTimesCountFromTheBeginningOfTheRunWhereTheNetworkTellsIt(t *testing.T) 
 		return nil
 	})
 	if err != nil || len(kinds) != 3 {
-		t.Errorf("%v, %v", kinds, err)
+		t.Errorf("got %v, %v, want 3 kinds", kinds, err)
 	}
 }
 
@@ -111,6 +112,6 @@ func TestRecordsOfTheFirstReleaseHaveTheirFactsInWords(t *testing.T) {
 		return nil
 	})
 	if got := strings.Join(facts, ", "); err != nil || got != "learned 7, sent n2 , has n2 " {
-		t.Errorf("%q, %v", got, err)
+		t.Errorf(`got %q, %v, want the facts "learned 7", "sent n2" and "has n2"`, got, err)
 	}
 }

@@ -22,7 +22,7 @@ func TestAJournalThatAnEditorSavedIsTheSame(t *testing.T) {
 		err = r.EachMessage(func(m *trace.Message) error {
 			kinds = append(kinds, m.Kind)
 			if m.ID != 5 || m.Dest != "n1" || m.Kind == trace.MessageReceived && m.At != 9 {
-				t.Errorf("%q: %+v", text, m)
+				t.Errorf("%q: got %+v, want message 5 to n1, received at 9", text, m)
 			}
 			return nil
 		})
@@ -35,7 +35,7 @@ func TestAJournalThatAnEditorSavedIsTheSame(t *testing.T) {
 		"spaces":                     strings.NewReplacer(`":`, `" : `, `,"`, `, "`).Replace(journal),
 	} {
 		if kinds, err := read(text); err != nil || len(kinds) != 2 {
-			t.Errorf("%s: %v, %v", name, kinds, err)
+			t.Errorf("%s: got %v, %v, want 2 kinds", name, kinds, err)
 		}
 	}
 	if _, err := read("[" + strings.ReplaceAll(journal, "\n", ",") + "]"); err == nil || !strings.Contains(err.Error(), "contains no messages") {

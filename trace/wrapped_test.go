@@ -81,7 +81,7 @@ func TestLogsWithAGapAreIncomplete(t *testing.T) {
 			t.Fatal(err)
 		}
 		if logs, err := run.Incomplete(); err != nil || !slices.Equal(logs, []string{LogDir + "/n1.log"}) {
-			t.Errorf("%s: %v, %v", line, logs, err)
+			t.Errorf("%s: got %v, %v, want only the log of n1", line, logs, err)
 		}
 	}
 }

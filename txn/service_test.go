@@ -39,7 +39,7 @@ func TestTransactionThatMakesNoSenseChangesNothing(t *testing.T) {
 		{`5`, `"code":12`, "txn"},
 	} {
 		if got := c.ask("n0", wrong.txn); !strings.Contains(got, wrong.code) || !strings.Contains(got, wrong.says) {
-			t.Errorf("%s: %s", wrong.txn, got)
+			t.Errorf("%s: got %s, want an error with %q and %q", wrong.txn, got, wrong.code, wrong.says)
 		}
 	}
 	c.expect("n0", `[["r",1,null]]`, `[["r",1,null]]`)
@@ -262,7 +262,7 @@ func TestStrategyThatMakesNoSenseIsRefused(t *testing.T) {
 		{Config{QueueMax: -1}, "queue-max -1"},
 	} {
 		if err := c.config.Check(); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%+v: %v", c.config, err)
+			t.Errorf("%+v: got the error %v, want one that contains %q", c.config, err, c.want)
 		}
 	}
 	if err := (Config{}).Check(); err != nil {

@@ -66,7 +66,7 @@ func TestNeighboursAreMutual(t *testing.T) {
 
 func TestUnknownTopologyNamesTheKnown(t *testing.T) {
 	if _, err := Topology("star", names(3)); err == nil || !strings.Contains(err.Error(), `"star"`) || !strings.Contains(err.Error(), "tree4") {
-		t.Error(err)
+		t.Errorf(`got the error %v, want one that quotes "star" and lists tree4`, err)
 	}
 }
 

@@ -69,7 +69,7 @@ func ask(b *testing.B, r runtime) {
 	b.ResetTimer()
 	for range b.N {
 		if answer, err := request(m, 5*time.Second); err != nil || answer != m {
-			b.Fatal(answer, err)
+			b.Fatalf("got %v, %v, want %v and no error", answer, err, m)
 		}
 	}
 }

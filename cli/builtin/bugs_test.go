@@ -51,6 +51,6 @@ func TestABugThatThereIsNotIsRefusedByName(t *testing.T) {
 	LinKV().Flags(flags)
 	err := flags.Parse([]string{"--bug", "lease-to-long"})
 	if err == nil || !strings.Contains(err.Error(), "lease-to-long") || !strings.Contains(err.Error(), "lease-too-long") {
-		t.Errorf("%v", err)
+		t.Errorf("got the error %v, want one that names lease-to-long and suggests lease-too-long", err)
 	}
 }

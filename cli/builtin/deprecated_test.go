@@ -19,7 +19,7 @@ func TestFlagsHaveTheirNamesOfEarlierReleases(t *testing.T) {
 		flags := pflag.NewFlagSet(c.name, pflag.ContinueOnError)
 		c.service.Flags(flags)
 		if err := flags.Set(c.old, c.value); err != nil || !flags.Changed(c.name) || flags.Lookup(c.name).Value.String() != c.value {
-			t.Errorf("--%s %s: %v", c.old, c.value, err)
+			t.Errorf("--%s %s: got the error %v, want --%s to be set to that value", c.old, c.value, err, c.name)
 		}
 	}
 }

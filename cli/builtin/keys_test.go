@@ -51,7 +51,7 @@ func (s *served) request(count int, body func(i int) string) {
 	}
 	for range count {
 		if reply, err := s.out.ReadString('\n'); err != nil || strings.Contains(reply, `"error"`) {
-			s.b.Fatal(reply, err)
+			s.b.Fatalf("got %q, %v, want a successful reply", reply, err)
 		}
 	}
 }

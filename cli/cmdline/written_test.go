@@ -12,6 +12,6 @@ func TestCommandOfARunDoesNotNameTheTemporaryProgramOfGoRun(t *testing.T) {
 	o := testbench.Defaults(builtin.Workloads())
 	o.Workload = "echo"
 	if _, line := Written("/tmp/go-build123/b001/exe/node")(o, nil, nil); !strings.HasPrefix(line, "go run ") {
-		t.Error(line)
+		t.Errorf(`got %q, want a command that begins with "go run"`, line)
 	}
 }

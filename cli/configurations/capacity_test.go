@@ -76,7 +76,7 @@ func TestASearchEndsAtAnInvalidRunThatHadTimeToRecover(t *testing.T) {
 
 func TestParseCapacity(t *testing.T) {
 	if c, err := ParseCapacity(" throughput , p99 < 20ms, request-median <= 1 ms"); err != nil || *c != (Capacity{P99: 20e6, Median: 1e6}) {
-		t.Error(c, err)
+		t.Errorf("got %v, %v, want the bounds 20ms for p99 and 1ms for the median", c, err)
 	}
 	if c, err := ParseCapacity("messages-per-op, median < 300ms"); c != nil || err != nil {
 		t.Error(c, err)

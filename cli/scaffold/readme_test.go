@@ -124,7 +124,7 @@ func (r reader) follow(t *testing.T, lang, workload string) {
 			case strings.Contains(command, " test "+workload):
 				seen = append(seen, "test")
 				if out := r.run(t, dir, command+shorter); !strings.Contains(out, "VALID: ") || strings.Contains(out, "INVALID") {
-					t.Errorf("%s\n%s", command, out)
+					t.Errorf("%s: want a valid run, got:\n%s", command, out)
 				}
 			default:
 				seen = append(seen, strings.Fields(command)[0])

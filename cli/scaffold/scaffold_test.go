@@ -160,7 +160,7 @@ func TestNodeOfAReleaseNamesIt(t *testing.T) {
 	released := Source{Module: "example.org/eddy", Version: "v1.2.3", Command: "eddy"}
 	written, err := Write(Project{Dir: dir, Lang: "go", Workload: "echo", Eddy: released})
 	if err != nil || slices.Contains(written.Files, "go.work") {
-		t.Fatal(written.Files, err)
+		t.Fatalf("got %v, %v, want a project without go.work", written.Files, err)
 	}
 	for name, wants := range map[string][]string{
 		"go.mod":    {"example.org/eddy v1.2.3", "example.org/eddy/cmd/eddyvet v1.2.3", "tool example.org/eddy/cmd/eddyvet"},

@@ -32,7 +32,7 @@ func TestOutputsAreReplacedAndNothingElse(t *testing.T) {
 		"<!-- $ table -->\nTABLE\n<!-- end -->\n"
 	got, err := refresh(before, everything, loud)
 	if err != nil || got != after {
-		t.Errorf("%v\n%s", err, got)
+		t.Errorf("got the error %v and:\n%s\nwant:\n%s", err, got, after)
 	}
 	if again, _ := refresh(got, everything, loud); again != got {
 		t.Errorf("the second time changes the page again:\n%s", again)
@@ -46,7 +46,7 @@ func TestPlacesAreChosenByTheirCommands(t *testing.T) {
 	}
 	got, err := refresh(before, chosen, loud)
 	if err != nil || !strings.Contains(got, "FIRST") || strings.Contains(got, "TABLE") {
-		t.Errorf("%v\n%s", err, got)
+		t.Errorf("want FIRST to be refreshed, and not TABLE, got the error %v and:\n%s", err, got)
 	}
 }
 
@@ -72,7 +72,7 @@ func TestAPageShowsWhatAFilterChooses(t *testing.T) {
 		page := "<!-- show: " + filter + " -->\n```console\n$ a\n%s\n$ b\none\ntwo\nthree\n\nfour\n```\n"
 		got, err := refresh(fmt.Sprintf(page, "stale"), everything, printing("one\ntwo\nthree\n\nfour\n"))
 		if err != nil || got != fmt.Sprintf(page, want) {
-			t.Errorf("%s: %v\n%s", filter, err, got)
+			t.Errorf("%s: want the output %q, got the error %v and:\n%s", filter, want, err, got)
 		}
 	}
 	for _, filter := range []string{"grep five", "tr a-z A-Z"} {
@@ -85,7 +85,7 @@ func TestAPageShowsWhatAFilterChooses(t *testing.T) {
 func TestAShellKeepsTheStatusAndHidesProgress(t *testing.T) {
 	printed, err := shell([]string{"printf ' 12.5s  running  7 operations: 7 ok\\n[##..] 5 of 10 seeds, 0 failed\\n'; false", "echo $?"}, true)
 	if err != nil || len(printed) != 2 || printed[0] != "" || printed[1] != "1\n" {
-		t.Errorf("%q %v", printed, err)
+		t.Errorf("got %q, %v, want no progress from the first command, and the status 1 from the second", printed, err)
 	}
 }
 

@@ -15,11 +15,11 @@ func TestDamageIsReturnedAndOtherPanicsGoOn(t *testing.T) {
 		t.Error(err)
 	}
 	if err := decode(Errorf("it ends after %d bytes", 3)); err == nil || err.Error() != "it ends after 3 bytes" {
-		t.Error(err)
+		t.Errorf(`got the error %v, want "it ends after 3 bytes"`, err)
 	}
 	defer func() {
 		if value := recover(); value != "a mistake" {
-			t.Errorf("%v", value)
+			t.Errorf(`recovered %v, want "a mistake"`, value)
 		}
 	}()
 	_ = decode("a mistake")

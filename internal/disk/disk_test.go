@@ -71,7 +71,7 @@ func TestAppendTruncateAndReplacePersist(t *testing.T) {
 			d = open()
 			must(t, d.Append([]byte("three,")))
 			if got := content(t, d); got != "one,two,three," {
-				t.Errorf("%q", got)
+				t.Errorf(`got %q, want "one,two,three,"`, got)
 			}
 			must(t, d.Truncate(4))
 			must(t, d.Append([]byte("four,")))
@@ -210,7 +210,7 @@ func TestReplaceOverwritesLeftoverTemporaryFile(t *testing.T) {
 	must(t, f.Replace([]byte("all")))
 	must(t, f.Append([]byte("!")))
 	if got := content(t, f); got != "all!" {
-		t.Errorf("%q", got)
+		t.Errorf(`got %q, want "all!"`, got)
 	}
 }
 
@@ -224,7 +224,7 @@ func TestKilledIncarnationCannotWrite(t *testing.T) {
 	must(t, d.Replace([]byte("of a dead node")))
 	must(t, d.Truncate(0))
 	if got := content(t, s.Open()); got != "kept" {
-		t.Errorf("%q", got)
+		t.Errorf(`got %q, want "kept"`, got)
 	}
 }
 
@@ -244,7 +244,7 @@ func TestLaterSyncDoesNotRecoverFailedSync(t *testing.T) {
 	must(t, d.Sync())
 	s.Files().PowerCut(rand.New(rand.NewPCG(1, 1)))
 	if got := content(t, s.Open()); got != string(slices.Concat(kept, make([]byte, len(lost)), kept)) {
-		t.Errorf("%q", got)
+		t.Errorf("got %q, want %q twice, with %v zero bytes in between", got, kept, len(lost))
 	}
 }
 
@@ -368,7 +368,7 @@ func TestOnlyTheOwnerReadsTheFiles(t *testing.T) {
 	must(t, err)
 	defer f.Close()
 	if got := content(t, f); got != "of an earlier version" {
-		t.Errorf("%q", got)
+		t.Errorf(`got %q, want "of an earlier version"`, got)
 	}
 	must(t, f.Replace([]byte("all")))
 	must(t, f.Create(".1", []byte("more")))
@@ -376,7 +376,7 @@ func TestOnlyTheOwnerReadsTheFiles(t *testing.T) {
 	must(t, err)
 	for _, e := range entries {
 		if info, err := e.Info(); err != nil || info.Mode().Perm() != 0o600 {
-			t.Errorf("%s: %v %v", e.Name(), info.Mode(), err)
+			t.Errorf("%s: got the mode %v, %v, want 0600", e.Name(), info.Mode(), err)
 		}
 	}
 	if len(entries) != 3 {
@@ -391,19 +391,19 @@ func TestPartialWriteOnFullDiskCanBeTruncated(t *testing.T) {
 	must(t, d.Sync())
 	s.Faults.Full = true
 	if err := d.Append([]byte("12")); !errors.Is(err, node.ErrDiskFull) {
-		t.Errorf("%v", err)
+		t.Errorf("got the error %v, want ErrDiskFull from Append", err)
 	}
 	if err := d.Replace([]byte("12")); !errors.Is(err, node.ErrDiskFull) {
-		t.Errorf("%v", err)
+		t.Errorf("got the error %v, want ErrDiskFull from Replace", err)
 	}
 	if got := content(t, d); got != "kept1" {
-		t.Errorf("%q", got)
+		t.Errorf(`got %q, want "kept1"`, got)
 	}
 	must(t, d.Truncate(4))
 	s.Faults.Full = false
 	must(t, d.Append([]byte("!")))
 	if got := content(t, d); got != "kept!" {
-		t.Errorf("%q", got)
+		t.Errorf(`got %q, want "kept!"`, got)
 	}
 }
 
@@ -423,7 +423,7 @@ func TestFlipChangesOneSyncedBit(t *testing.T) {
 		got := []byte(content(t, d))
 		at := slices.IndexFunc(got, func(b byte) bool { return b != 0 })
 		if at < 0 || at > 3 || got[at]&(got[at]-1) != 0 || len(bytes.Trim(got[at+1:], "\x00")) != 0 {
-			t.Fatalf("%q", got)
+			t.Fatalf("got %q, want exactly one bit set, in the first 4 bytes", got)
 		}
 		seen[at] = true
 	}

@@ -25,7 +25,7 @@ func TestUseRemovesDirectoriesThatAreLongUnused(t *testing.T) {
 	}
 	for name, stays := range map[string]bool{"old": false, "recent": true, "used": true, "new": true} {
 		if _, err := os.Stat(filepath.Join(cache, name)); (err == nil) != stays {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: Stat returned %v; want the directory to stay: %v", name, err, stays)
 		}
 	}
 }

@@ -103,9 +103,9 @@ func TestCheckSaysWhatIsAllowed(t *testing.T) {
 	}
 	zero := new(sample).settings()
 	if err := zero[0].Check(); err == nil || !strings.HasPrefix(err.Error(), `colour "": unknown value`) {
-		t.Errorf("%v", err)
+		t.Errorf("got the error %v, want one that says that the empty colour is unknown", err)
 	}
 	if err := zero[1].Check(); err == nil || !strings.HasPrefix(err.Error(), "retry 0s: expected a time above 0") {
-		t.Errorf("%v", err)
+		t.Errorf("got the error %v, want one that says that retry must be above 0", err)
 	}
 }

@@ -20,7 +20,7 @@ func TestExitsAreMergedOnlyIfTheirReasonsAgree(t *testing.T) {
 	exit("n3", 2, "n3 has no handler for "+long)
 	exit("n4", 1, "disk is full")
 	if len(e.failures) != 3 || fmt.Sprint(e.failures[0].nodes) != "[n2 n10]" {
-		t.Error(e.Err())
+		t.Errorf("want 3 failures, the first of n2 and n10, got: %v", e.Err())
 	}
 }
 
@@ -32,7 +32,7 @@ func TestPanicsAreMergedOnlyIfTheirLinesAgree(t *testing.T) {
 			e.add(fmt.Sprint("n", i), "exited"+stderrIndent+strings.Join(stderr, stderrIndent))
 		}
 		if len(e.failures) != 2 || fmt.Sprint(e.failures[1].nodes) != "[n1 n2]" {
-			t.Error(e.Err())
+			t.Errorf("want 2 failures, the second of n1 and n2, got: %v", e.Err())
 		}
 	}
 }

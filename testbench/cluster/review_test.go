@@ -34,6 +34,6 @@ func TestReviewWarnsOfAMessageWithoutAType(t *testing.T) {
 	r := NewReview(Config{Names: []string{"n0", "n1"}}, 1)
 	r.Sent(&network.Message{Src: "n0", Dest: "n1", Body: []byte(`{"part":1}`)})
 	if got := fmt.Sprint(r.Cluster.Findings.Warnings()); !strings.Contains(got, `without a type: {"part":1}`) {
-		t.Error(got)
+		t.Errorf("got %q, want a warning that quotes the message without a type", got)
 	}
 }

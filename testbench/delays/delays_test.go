@@ -24,7 +24,7 @@ func TestFiguresAreWithinAFewPercent(t *testing.T) {
 	slices.Sort(all)
 	f := l.Figures()
 	if f.Count != 100_000 || f.Max != all[len(all)-1] {
-		t.Errorf("%+v", f)
+		t.Errorf("got %+v, want the count 100,000 and the maximum %v", f, all[len(all)-1])
 	}
 	for _, c := range []struct{ got, want time.Duration }{{f.P50, all[50_000]}, {f.P99, all[99_000]}} {
 		if c.got > c.want || 1.07*float64(c.got) < float64(c.want) {
@@ -37,7 +37,7 @@ func TestEarlyIsOnTime(t *testing.T) {
 	var l Collection
 	l.Add(-time.Second)
 	if f := l.Figures(); f.Max != 0 || f.Count != 1 || f.Excessive() {
-		t.Errorf("%+v", f)
+		t.Errorf("got %+v, want one delay of 0, which is not excessive", f)
 	}
 	if (Figures{}).Excessive() {
 		t.Error("nothing measured is excessive")

@@ -16,7 +16,7 @@ func TestReaderReadsWhatWriterWrote(t *testing.T) {
 	}
 	r := NewReader(&text, "history.jsonl")
 	if op, err := r.Next(); err != nil || op.F != "read" || string(op.Value) != "[1,2]" {
-		t.Errorf("%+v, %v", op, err)
+		t.Errorf("got %+v, %v, want a read of [1,2]", op, err)
 	}
 	if _, err := r.Next(); !errors.Is(err, io.EOF) {
 		t.Errorf("after the last operation: %v", err)

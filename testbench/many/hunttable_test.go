@@ -36,7 +36,7 @@ func TestTableNamesTheLimitThatEndedAHunt(t *testing.T) {
 	var table strings.Builder
 	TellHunts(&table, []Hunt{{Service: "s", Bug: "hard", Search: search.Random, Seeds: 40, CPU: 3}})
 	if text := table.String(); !strings.Contains(text, "never (40, 3.00 s)") || !strings.Contains(text, "--cpu-limit") {
-		t.Error(text)
+		t.Errorf("want \"never (40, 3.00 s)\" and the flag --cpu-limit, got:\n%s", text)
 	}
 }
 
@@ -49,7 +49,7 @@ func TestHuntsSavedByASpreadsheetAreReadOrRejected(t *testing.T) {
 		}
 		hunts, err := ReadHunts(path)
 		if (err != nil) != (found == "WAHR") || err == nil && hunts[0].Found != (found == "TRUE") {
-			t.Errorf("%s: %+v, %v", found, hunts, err)
+			t.Errorf("%s: got %+v, %v, want an error only for WAHR, and Found only for TRUE", found, hunts, err)
 		}
 	}
 }

@@ -136,6 +136,6 @@ func TestWhatIsNoLinkIsNotReplacedByTheLatestRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := stored.PointLatest(store, filepath.Join(store, "echo/3")); err == nil || !strings.Contains(err.Error(), "rename it") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one that suggests renaming it", err)
 	}
 }

@@ -48,7 +48,7 @@ func TestTransactionThatMakesNoSenseChangesNothing(t *testing.T) {
 			{`5`, `"code":12`, "txn"},
 		} {
 			if got := c.call("n0", wrong.txn); !strings.Contains(got, wrong.code) || !strings.Contains(got, wrong.says) {
-				t.Errorf("%s: %s", wrong.txn, got)
+				t.Errorf("%s: got %s, want an error with %q and %q", wrong.txn, got, wrong.code, wrong.says)
 			}
 		}
 		c.expect("n0", `[["r",1,null]]`, `[["r",1,null]]`)
@@ -199,7 +199,7 @@ func TestKilledNodeContinuesFromTheStores(t *testing.T) {
 	c.Run(time.Second)
 	c.call("n0", `[["append",2,3]]`)
 	if got := c.call("n0", `[["r",2,null],["r",1,null]]`); !strings.Contains(got, `["r",2,[3]],["r",1,[1`) {
-		t.Error(got)
+		t.Errorf("got %v, want the lists from before the kill, [3] and one that begins with 1", got)
 	}
 	c.Healthy()
 }
@@ -229,7 +229,7 @@ func TestStrategyThatMakesNoSenseIsRefused(t *testing.T) {
 		{Config{ShelfChunks: 1}, "cache-chunks 1"},
 	} {
 		if err := c.config.Check(); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%+v: %v", c.config, err)
+			t.Errorf("%+v: got the error %v, want one that contains %q", c.config, err, c.want)
 		}
 	}
 	if err := (Config{}).Check(); err != nil {

@@ -11,7 +11,7 @@ import (
 func TestAnEmptyHistoryIsUnknownInEveryWorkload(t *testing.T) {
 	for _, name := range builtin.Workloads().Names() {
 		if r, err := builtin.Workloads().Check(name, history.History{}, checker.Options{}); err != nil || r.Valid != checker.Unknown {
-			t.Errorf("%s: %v, %v", name, r.Valid, err)
+			t.Errorf("%s: got %v, %v, want the verdict unknown", name, r.Valid, err)
 		}
 	}
 }

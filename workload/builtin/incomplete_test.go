@@ -27,7 +27,7 @@ func TestLineBreaksInAHistoryStayOutOfErrors(t *testing.T) {
 	mismatched[1].F = forged
 	for _, h := range []history.History{operation(forged, ""), mismatched, operation("acquire", "[\n1]")} {
 		if _, err := Workloads().Check("lock", h, checker.Options{}); err == nil || strings.Contains(err.Error(), "\n") {
-			t.Errorf("%+v: %q", h[1], err)
+			t.Errorf("%+v: got the error %q, want one without a line break", h[1], err)
 		}
 	}
 }

@@ -86,7 +86,8 @@ func TestWriteWithoutItsValueIsAlteredAndAKeyAsAStringIsRemarkedOn(t *testing.T)
 		}
 		for _, txn := range []string{`[["r",8],["WRITE",8,7]]`, `[7,[]]`, `null`} {
 			if done := complete(txn); done.Malformed == nil || done.Malformed.Altered {
-				t.Errorf("%s, %s: %s", c.name, txn, done.Error)
+				t.Errorf("%s, %s: got %s, want a malformed reply that does not count as altered",
+					c.name, txn, done.Error)
 			}
 		}
 		if done := complete(`[["r","8",null],["WRITE","8",7]]`); done.Type != history.OK || !strings.Contains(done.Remark, `the string "8" for the key 8`) {

@@ -46,7 +46,7 @@ func recorded(t *testing.T, workload, name string, options checker.Options) (his
 	dir := filepath.Join("../workloadtest/testdata/recordings", workload, name)
 	paths, err := filepath.Glob(filepath.Join(dir, "history.edn*"))
 	if err != nil || len(paths) != 1 {
-		t.Fatalf("%s: %v, %v", dir, paths, err)
+		t.Fatalf("%s: got %v, %v, want one history", dir, paths, err)
 	}
 	h, err := history.ReadFile(paths[0])
 	if err != nil {
@@ -150,7 +150,7 @@ func TestOperationsThatNeverEndedAreCounted(t *testing.T) {
 	r := checker.Results{MayFail: []string{"crash"}, Availability: checker.Availability{OKFraction: 6.0 / 9}, Stats: checker.Stats{
 		Counts: checker.Counts{Count: 7, OKCount: 6, InfoCount: 1}, ByF: map[string]checker.Counts{"crash": {Count: 1, InfoCount: 1}}}}
 	if text := terminal(t, r, report.Meta{}); !strings.Contains(text, "counting 2 operations that never ended") {
-		t.Error(text)
+		t.Errorf("want a count of 2 operations that never ended, got:\n%s", text)
 	}
 	if ppm, _ := report.NotOK(1).Measure(r); ppm != 250_000 {
 		t.Errorf("%v ppm did not succeed, want 2 of 8", ppm)

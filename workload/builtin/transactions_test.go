@@ -22,7 +22,7 @@ func TestTransactionIsOneUnderAnyName(t *testing.T) {
 		`0 0 invoke write [["w",1,1]]`, `1 0 ok write [["w",1,1]]`, `2 1 invoke read [["r",1,null]]`, `3 1 ok read [["r",1,1]]`,
 	})...)
 	if w.Valid != checker.Valid {
-		t.Errorf("%+v", w)
+		t.Errorf("got %+v, want a valid result", w)
 	}
 }
 
@@ -46,7 +46,7 @@ func TestNodesThatNeverTalkAreInvalid(t *testing.T) {
 		t.Errorf("%v, %d diverged, %v, %d operations", r.Valid, w.DivergedCount, w.AnomalyTypes, r.Stats.Count)
 	}
 	if first := r.Witnesses[0]; first.Kind != checker.Diverged || string(first.Value) != "1" || first.Events[0].Did != "1" || first.Events[1].Did != "null" || first.Events[1].Process != 1 {
-		t.Errorf("%+v", first)
+		t.Errorf("got %+v, want a divergence on key 1, with a read of 1 and a read of null by process 1", first)
 	}
 }
 
@@ -62,7 +62,8 @@ func TestReplacedValueAfterRecoveryIsALostWrite(t *testing.T) {
 			t.Errorf("finally %s: %v, %d writes lost", final, r.Valid, w.LostWrites)
 		}
 		if lost > 0 && (w.FailureKind() != "lost-write" || r.Witnesses[0].Note != "key 1 is 1 after recovery, although a transaction had overwritten that value with 2") {
-			t.Errorf("%s: %+v", w.FailureKind(), r.Witnesses[0])
+			t.Errorf("got %s with the witness %+v, want a lost-write in which key 1 is 1 again after 2",
+				w.FailureKind(), r.Witnesses[0])
 		}
 	}
 }
@@ -119,7 +120,7 @@ func TestNodesThatAgreeAfterRecoveryAreValid(t *testing.T) {
 		`10 1 invoke txn [["r",1,null],["r",2,null]]!`, `11 1 ok txn [["r",1,1],["r",2,{"b":2,"a":1}]]!`,
 	})...)
 	if r.Valid != checker.Valid || w.ConvergedKeys == nil || *w.ConvergedKeys != 2 || w.DivergedCount != 0 {
-		t.Errorf("%v, %+v", r.Valid, w)
+		t.Errorf("got %v, %+v, want a valid run with 2 converged keys and none diverged", r.Valid, w)
 	}
 }
 
@@ -131,7 +132,8 @@ func TestNodeThatDoesNotAnswerAfterRecoveryIsInvalid(t *testing.T) {
 		`10 1 invoke txn [["r",1,null]]!`, `11 1 fail txn [["r",1,null]]!`,
 	})...)
 	if r.Valid != checker.Invalid || w.Unreadable != 1 || r.Availability.Valid != checker.Valid || r.Witnesses[0].Kind != checker.Unreadable {
-		t.Errorf("%v, %+v", r.Valid, w)
+		t.Errorf("got %v, %+v, want an invalid run with 1 unreadable node as its witness, and valid availability",
+			r.Valid, w)
 	}
 }
 
@@ -139,7 +141,8 @@ func TestTransactionsThatHaveNothingInCommonProveNothing(t *testing.T) {
 	for _, workload := range []string{"txn-rw-register", "txn-list-append"} {
 		r, w := transactionsOf(t, workload, compactLines([]string{`0 0 invoke txn [["r",1,null]]`, `1 0 ok txn [["r",1,null]]`})...)
 		if r.Valid != checker.Unknown || strings.Join(w.AnomalyTypes, " ") != "empty-transaction-graph" {
-			t.Errorf("%s: %v, %v", workload, r.Valid, w.AnomalyTypes)
+			t.Errorf("%s: got %v, %v, want the verdict unknown and only empty-transaction-graph",
+				workload, r.Valid, w.AnomalyTypes)
 		}
 	}
 }
@@ -152,10 +155,10 @@ func TestAnomaliesAreWrittenUnderMaelstromsNames(t *testing.T) {
 	out, err := json.Marshal(r.Workload)
 	if err != nil || !strings.HasPrefix(string(out), `{"valid?":false,"anomaly-types":["G0"],"anomalies":{"G0":[{"cycle":[{"index":`) ||
 		!strings.Contains(string(out), `"not":["read-uncommitted"]`) {
-		t.Errorf("%s, %v", out, err)
+		t.Errorf("got %s, %v, want an invalid result with the cycle of G0, which rules out read-uncommitted", out, err)
 	}
 	if len(r.Witnesses) != 1 || r.Witnesses[0].Kind != "G0" || len(r.Witnesses[0].Because) != 2 {
-		t.Errorf("%+v", r.Witnesses)
+		t.Errorf("got %+v, want one witness of G0 with 2 reasons", r.Witnesses)
 	}
 }
 
@@ -215,13 +218,13 @@ func TestReadOfWhatNobodyWroteIsNamedAndProvesSomething(t *testing.T) {
 		r := checked(t, "txn-rw-register", checker.Options{ConsistencyModels: []string{model}}, h...)
 		w := r.Workload.(*txn.Results)
 		if r.Valid != want {
-			t.Errorf("%s: %v, %v", model, r.Valid, w.AnomalyTypes)
+			t.Errorf("%s: got %v, %v, want the verdict %v", model, r.Valid, w.AnomalyTypes, want)
 		}
 		if model == "read-uncommitted" && !strings.Contains(strings.Join(w.Warnings(report.Locator{}), " "), "read 0 from key 1, which no transaction wrote") {
 			t.Errorf("warnings: %q", w.Warnings(report.Locator{}))
 		}
 		if model == "strict-serializable" && !strings.Contains(strings.Join(w.AnomalyTypes, " "), "G-single-item-realtime") {
-			t.Errorf("%s: %v", model, w.AnomalyTypes)
+			t.Errorf("%s: got %v, want G-single-item-realtime among the anomalies", model, w.AnomalyTypes)
 		}
 	}
 }

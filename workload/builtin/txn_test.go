@@ -21,7 +21,7 @@ func drawTransactions(t *testing.T, name string, o workload.Options, n int) (wor
 		inv := g.Next(rng)
 		var txn [][3]any
 		if err := json.Unmarshal(inv.Value, &txn); err != nil || inv.F != "txn" || inv.Final {
-			t.Fatalf("%+v: %v", inv, err)
+			t.Fatalf("got %+v, %v, want a transaction that is not final", inv, err)
 		}
 		all = append(all, txn)
 	}

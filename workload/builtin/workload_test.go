@@ -103,7 +103,8 @@ func TestTimeoutsFailReadsOnlyWhereTheyAreIdempotent(t *testing.T) {
 	} {
 		w := named(t, c.workload)
 		if done := w.TimedOut(workload.Invocation{F: c.f}); done.Type != c.want || string(done.Error) != `"net-timeout"` {
-			t.Errorf("%s %s: %v, %s", c.workload, c.f, done.Type, done.Error)
+			t.Errorf(`%s %s: got %v, %s, want %v with the error "net-timeout"`,
+				c.workload, c.f, done.Type, done.Error, c.want)
 		}
 	}
 }
@@ -134,7 +135,7 @@ func TestEchoAsksForOneOf128Texts(t *testing.T) {
 	for range 5000 {
 		value := string(g.Next(rng).Value)
 		if !form.MatchString(value) {
-			t.Fatal(value)
+			t.Fatalf("got %v, want a match for %v", value, form)
 		}
 		seen[value] = true
 	}
@@ -145,6 +146,6 @@ func TestEchoAsksForOneOf128Texts(t *testing.T) {
 
 func TestUnknownWorkloadNamesTheKnown(t *testing.T) {
 	if _, err := Workloads().Named("broadcats"); err == nil || !strings.Contains(err.Error(), `"broadcats"`) || !strings.Contains(err.Error(), strings.Join(Workloads().Names(), ", ")) {
-		t.Error(err)
+		t.Errorf("got the error %v, want one that quotes the name and lists the workloads", err)
 	}
 }

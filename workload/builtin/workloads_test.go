@@ -169,7 +169,7 @@ func TestAvailabilityIsHeldToItsGoal(t *testing.T) {
 	}
 	for _, wrong := range []string{"-0.1", "1.1", "NaN", "most"} {
 		if _, err := checker.ParseAvailability(wrong); err == nil || !strings.Contains(err.Error(), "expected total or a number from 0 to 1") {
-			t.Errorf("%q: %v", wrong, err)
+			t.Errorf("%q: got the error %v, want one that says to give total or a number from 0 to 1", wrong, err)
 		}
 	}
 }
@@ -266,14 +266,14 @@ func TestResultsSurviveJSON(t *testing.T) {
 func TestResultsOfOtherWorkloadsAreKeptAsTheyAre(t *testing.T) {
 	r, err := decode("bank", json.RawMessage(`{"valid?":"unknown","stats":{"valid?":true},"workload":{"valid?":"unknown","error-types":["unseen"]}}`))
 	if err != nil || r.Valid != checker.Unknown || r.Workload.Verdict() != checker.Unknown {
-		t.Fatalf("%+v, %v", r, err)
+		t.Fatalf("got %+v, %v, want the verdict unknown for the run and the workload", r, err)
 	}
 	if text, err := json.Marshal(r.Workload); err != nil || string(text) != `{"valid?":"unknown","error-types":["unseen"]}` {
 		t.Errorf("workload %s, %v", text, err)
 	}
 	for _, wrong := range []string{`{}`, `{"valid?":7}`, `{"valid?":true,"workload":{"valid?":"perhaps"}}`} {
 		if _, err := decode("bank", json.RawMessage(wrong)); err == nil || !strings.Contains(err.Error(), "bank run") {
-			t.Errorf("%s: %v", wrong, err)
+			t.Errorf("%s: got the error %v, want one about the bank run", wrong, err)
 		}
 	}
 }

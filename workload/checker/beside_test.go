@@ -14,9 +14,9 @@ func TestAPanicBesideACheckIsAnErrorOfTheCheck(t *testing.T) {
 	}}
 	_, err := c.Results("register", nil, Options{})
 	if err == nil || !strings.Contains(err.Error(), "the checker of workload register panicked: no such key at ") || !strings.Contains(err.Error(), "beside_test.go:") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one with the checker's panic and its position", err)
 	}
 	if n := Beside(func() int { return 7 })(); n != 7 {
-		t.Error(n)
+		t.Errorf("got %v, want 7", n)
 	}
 }

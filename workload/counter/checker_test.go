@@ -91,7 +91,7 @@ func TestFinalReadsMustShowASumOfWhatWasAdded(t *testing.T) {
 			t.Errorf("%s: %v, acceptable %s; want %v, %s", c.name, got.Valid, acceptable, c.valid, c.acceptable)
 		}
 		if c.valid == checker.Unknown && !strings.Contains(got.Reason(), "marked as final") {
-			t.Errorf("%s: %s", c.name, got.Reason())
+			t.Errorf(`%s: got %q, want a reason that contains "marked as final"`, c.name, got.Reason())
 		}
 	}
 }
@@ -142,7 +142,7 @@ func TestTooManySumsAreRefusedAndNotGuessed(t *testing.T) {
 		lines = append(lines, fmt.Sprintf("%d info add %d", i+1, int64(1)<<(i+10)))
 	}
 	if _, err := judge("g-counter", counted(t, lines...), checker.Options{}); err == nil || !strings.Contains(err.Error(), "40 adds have an unknown outcome") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one that says that 40 adds have an unknown outcome", err)
 	}
 }
 
@@ -153,23 +153,23 @@ func TestWrongSumIsProvedByTheReadAndTheAdds(t *testing.T) {
 		kinds = append(kinds, w.Kind)
 	}
 	if got := strings.Join(kinds, " "); got != "wrong-sum wrong-sum adds adds add-in-doubt" {
-		t.Fatal(got)
+		t.Fatalf("got %q, want the witnesses wrong-sum twice, adds twice and add-in-doubt", got)
 	}
 	if _, r := judgeCounter(t, "0 ok add -4", "1 ok read 0!"); r.Witnesses[0].Note != "4 more than the -4 acknowledged, which equals the total that process 0 added" {
-		t.Errorf("%+v", r.Witnesses[0])
+		t.Errorf("got %+v, want a note that attributes the excess of 4 to process 0", r.Witnesses[0])
 	}
 	first, second, adds := r.Witnesses[0], r.Witnesses[1], r.Witnesses[2]
 	if string(first.Value) != "6" || first.Known.Index != 9 || first.Note != "3 less than the 9 acknowledged; this process alone added 6" {
-		t.Errorf("%+v", first)
+		t.Errorf("got %+v, want the read of 6 at index 9, with a note that its process alone added 6", first)
 	}
 	if second.Note != "3 less than the 9 acknowledged, which equals the total that process 1 added" {
-		t.Errorf("%+v", second)
+		t.Errorf("got %+v, want a note that attributes the missing 3 to process 1", second)
 	}
 	if string(adds.Value) != "6" || adds.Count != 2 || adds.Events[0].Index != 1 || adds.Events[1].Index != 5 {
-		t.Errorf("%+v", adds)
+		t.Errorf("got %+v, want 2 adds with the sum 6, at the indexes 1 and 5", adds)
 	}
 	if doubt := r.Witnesses[4]; string(doubt.Value) != "9" || doubt.Known.Process != 2 {
-		t.Errorf("%+v", doubt)
+		t.Errorf("got %+v, want the add of 9 by process 2", doubt)
 	}
 	if _, r := judgeCounter(t, "0 ok add 4", "0 ok read 4!"); r.Witnesses != nil {
 		t.Errorf("a valid run has witnesses: %+v", r.Witnesses)
@@ -193,7 +193,7 @@ func TestSmallDifferenceIsNotAttributedToOneOfManyProcesses(t *testing.T) {
 	for read, attributed := range map[int]bool{107: false, 10: true} {
 		_, r := judgeCounter(t, "0 ok add 1", "1 ok add 2", "2 ok add 3", "3 ok add 4", "4 ok add 100", fmt.Sprintf("0 ok read %d!", read))
 		if note := r.Witnesses[0].Note; strings.Contains(note, "equals the total") != attributed {
-			t.Error(note)
+			t.Errorf("got the note %q; want it to attribute the difference: %v", note, attributed)
 		}
 	}
 }

@@ -30,7 +30,7 @@ func tally(t *testing.T, name string, n int) (deltas map[int]int, reads int) {
 		}
 		delta, err := strconv.Atoi(string(inv.Value))
 		if err != nil || inv.F != "add" {
-			t.Fatal(inv, err)
+			t.Fatalf("got %v, %v, want an add of an integer", inv, err)
 		}
 		deltas[delta]++
 	}
@@ -103,7 +103,8 @@ func TestCountersReadOnceAtTheEnd(t *testing.T) {
 		s := w.Final(nil)
 		inv, _, more := s.Next(0, nil)
 		if _, _, again := s.Next(0, nil); inv.F != "read" || !inv.Final || !more || again {
-			t.Errorf("%s: %+v, %v, %v", name, inv, more, again)
+			t.Errorf("%s: got %+v, with more to come: %v and then %v, want one final read and nothing after it",
+				name, inv, more, again)
 		}
 	}
 }

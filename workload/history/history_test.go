@@ -151,7 +151,7 @@ func TestFormatIsKnownByContent(t *testing.T) {
 	} {
 		h, err := Read(strings.NewReader(text), "history")
 		if err != nil || len(h) != 1 || string(h[0].AppendJSON(nil)) != line0 {
-			t.Errorf("%s: %+v, %v", name, h, err)
+			t.Errorf("%s: got %+v, %v, want the one operation %s", name, h, err, line0)
 		}
 	}
 	if h, err := Read(strings.NewReader(""), "history"); err != nil || len(h) != 0 {
@@ -191,7 +191,7 @@ func TestOneHistoryInManyForms(t *testing.T) {
 	} {
 		h, err := Read(strings.NewReader(c.text), "history")
 		if err != nil || lines(h) != c.want {
-			t.Errorf("%s: %v\n%s", name, err, lines(h))
+			t.Errorf("%s: got the error %v and:\n%s\nwant:\n%s", name, err, lines(h), c.want)
 		}
 	}
 }
@@ -199,14 +199,15 @@ func TestOneHistoryInManyForms(t *testing.T) {
 func TestErrorOfSeveralLinesIsOneError(t *testing.T) {
 	h, err := Read(strings.NewReader("0\t:invoke\t:add\t1\n0\t:info\t:add\t1\tConnection lost\n  at n1\n\n  at n2\n1\t:invoke\t:read\tnil\n"), "history.txt")
 	if err != nil || len(h) != 3 || string(h[1].Error) != `"Connection lost\n  at n1\n\n  at n2"` || h[2].Error != nil {
-		t.Errorf("%v\n%s", err, lines(h))
+		t.Errorf("want 3 operations, with all lines of the error in the second, got the error %v and:\n%s",
+			err, lines(h))
 	}
 }
 
 func TestIndentedLinesOfOperationsAreRead(t *testing.T) {
 	h, err := Read(strings.NewReader("    0\t:invoke\t:add\t1\n\t0\t:ok\t:add\t1\n"), "history.txt")
 	if err != nil || len(h) != 2 {
-		t.Errorf("%v\n%s", err, lines(h))
+		t.Errorf("want 2 operations, got the error %v and:\n%s", err, lines(h))
 	}
 }
 
@@ -223,7 +224,8 @@ func TestCompletionFindsTheOpenOperationThatItFits(t *testing.T) {
 	h, err := Read(strings.NewReader(`[{:type :invoke, :value [[:r 1 nil] [:w 2 1]]} {:type :invoke, :value [[:r 1 nil] [:w 2 2]]}
  {:type :ok, :value [[:r 1 7] [:w 2 2]]} {:type :ok, :value [[:r 1 7] [:w 2 1]]}]`), "h")
 	if err != nil || h[2].Process != h[1].Process || h[3].Process != h[0].Process || h[0].Process == h[1].Process || h[0].F != "txn" {
-		t.Errorf("%v\n%s", err, lines(h))
+		t.Errorf("want each completion to get the process of the invocation that it fits, got the error %v and:\n%s",
+			err, lines(h))
 	}
 }
 
@@ -248,7 +250,7 @@ func TestIndicesAreGivenWhereAHistoryHasNone(t *testing.T) {
 	text := strings.Replace(line0, `"index":0,`, ``, 1)
 	h, err := Read(strings.NewReader(text+"\n"+text), "h")
 	if err != nil || h[0].Index != 0 || h[1].Index != 1 {
-		t.Errorf("%+v, %v", h, err)
+		t.Errorf("got %+v, %v, want the indexes 0 and 1", h, err)
 	}
 }
 
@@ -291,7 +293,7 @@ func TestTimesOfDayCountFromTheFirstOperation(t *testing.T) {
 	for _, text := range []string{day, "[" + strings.ReplaceAll(strings.TrimSpace(day), "\n", ",") + "]"} {
 		h, assumed, err := read(strings.NewReader(text), "h", false)
 		if err != nil || len(h) != 2 || h[0].Time != 0 || h[1].Time != 2*time.Microsecond || len(assumed) != 1 {
-			t.Errorf("%v, %q, %v", h, assumed, err)
+			t.Errorf("got %v, %q, %v, want the times 0 and 2µs, and one assumption", h, assumed, err)
 		}
 	}
 }
@@ -320,7 +322,7 @@ func TestPastedHistoriesAreTheSame(t *testing.T) {
 			}
 		}
 		if err != nil || !reflect.DeepEqual(h, want) {
-			t.Errorf("%s: %v, %v", name, h, err)
+			t.Errorf("%s: got %v, %v, want %v", name, h, err, want)
 		}
 	}
 	if _, err := Read(strings.NewReader("n/a\t:invoke\t:read\tnil\n0\t:ok\t:read\t[1]\n"), "h"); err == nil || !strings.Contains(err.Error(), `line 1: "n/a\t:invoke`) {
@@ -336,15 +338,15 @@ func TestFieldsAndKeysStandOnceInAMap(t *testing.T) {
 		`{1 2, 1N 3}`,
 	} {
 		if _, _, err := ednToJSON([]byte(text)); err == nil || !strings.Contains(err.Error(), "appears twice in one map") {
-			t.Errorf("%s: %v", text, err)
+			t.Errorf("%s: got the error %v, want one that says that a key appears twice", text, err)
 		}
 	}
 	if got, _, err := ednToJSON([]byte(`{:a 1, "a" 2, 1 3, "1" 4}`)); err != nil || string(got) != `{"a":1,"\"a\"":2,"1":3,"\"1\"":4}` {
-		t.Errorf("%s, %v", got, err)
+		t.Errorf("got %s, %v, want 4 distinct keys, with the strings quoted", got, err)
 	}
 	_, err := Read(strings.NewReader(`{"index":0,"time":0,"type":"ok","process":0,"f":"read","value":1,"value":2}`), "h")
 	if err == nil || !strings.Contains(err.Error(), "line 1: the operation has a duplicate field value") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one about the duplicate field value in line 1", err)
 	}
 }
 
@@ -385,6 +387,6 @@ func TestKeywordsMayBePrintedAsStrings(t *testing.T) {
 		t.Fatal(err)
 	}
 	if h, err := ReadFile(path); err != nil || len(h) != 1 || h[0].F != "add" || h[0].Process != Nemesis {
-		t.Errorf("%+v, %v", h, err)
+		t.Errorf("got %+v, %v, want one add by the nemesis", h, err)
 	}
 }

@@ -118,7 +118,7 @@ func TestALaterFormatIsRefusedByName(t *testing.T) {
 	} {
 		_, err := Read(strings.NewReader(text), "file")
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v", text, err)
+			t.Errorf("%s: got the error %v, want one that contains %q, or none if that is empty", text, err, want)
 		}
 	}
 }

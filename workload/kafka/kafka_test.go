@@ -46,7 +46,7 @@ func TestSendShowsTheOffsetItGot(t *testing.T) {
 	done := conversation(t, kafkaClientOf(t), opOf("send", `[["send","k1",5]]`),
 		[]string{`{"type":"send","key":"k1","msg":5,"msg_id":7}`}, []string{`{"type":"send_ok","offset":1000,"in_reply_to":7}`})
 	if done.Type != history.OK || string(done.Value) != `[["send","k1",[1000,5]]]` {
-		t.Errorf("%v %s", done.Type, done.Value)
+		t.Errorf("got %v, %s, want a successful send of 5 to k1 at offset 1000", done.Type, done.Value)
 	}
 }
 
@@ -58,7 +58,7 @@ func TestPollGoesOnFromWhereItWasAndCommits(t *testing.T) {
 		[]string{`{"type":"poll","offsets":{"a":0,"b":0},"msg_id":7}`, `{"type":"commit_offsets","offsets":{"b":9},"msg_id":7}`},
 		[]string{`{"type":"poll_ok","msgs":{"b":[[4,"x"],[9,"y"]],"a":[]},"in_reply_to":7}`, `{"type":"commit_offsets_ok","in_reply_to":7}`})
 	if done.Type != history.OK || string(done.Value) != `[["poll",{"b":[[4,"x"],[9,"y"]],"a":[]}]]` {
-		t.Errorf("%v %s", done.Type, done.Value)
+		t.Errorf("got %v, %s, want a successful poll with the messages of the reply", done.Type, done.Value)
 	}
 	// An empty poll commits nothing.
 	conversation(t, c, opOf("poll", `[["poll"]]`), []string{`{"type":"poll","offsets":{"a":0,"b":10},"msg_id":7}`}, []string{`{"type":"poll_ok","msgs":{},"in_reply_to":7}`})
@@ -73,14 +73,14 @@ func TestFinalAssignStartsFromTheBeginningWithoutAsking(t *testing.T) {
 	inv := opOf("assign", `["a"]`)
 	inv.Final = true
 	if done := conversation(t, c, inv, nil, nil); done.Type != history.OK || string(done.Value) != `["a"]` {
-		t.Errorf("%+v", done)
+		t.Errorf(`got %+v, want a successful assign of ["a"]`, done)
 	}
 	conversation(t, c, opOf("poll", `[["poll"]]`), []string{`{"type":"poll","offsets":{"a":0},"msg_id":7}`}, []string{`{"type":"poll_ok","msgs":{},"in_reply_to":7}`})
 }
 
 func TestCrashEndsUnknownWithoutAsking(t *testing.T) {
 	if done := conversation(t, kafkaClientOf(t), opOf("crash", ""), nil, nil); done.Type != history.Info || done.Value != nil || done.Error != nil {
-		t.Errorf("%+v", done)
+		t.Errorf("got %+v, want an unknown outcome without a value or an error", done)
 	}
 }
 
@@ -101,11 +101,12 @@ func TestOutcomesOfUnansweredAndRefusedRequests(t *testing.T) {
 		client := kafkaClientOf(t)
 		client.Invoke(opOf(c.f, c.value))
 		if done := client.TimedOut().Done; done.Type != c.timeout || string(done.Error) != `"net-timeout"` || string(done.Value) != c.value {
-			t.Errorf("%s: %+v", c.f, done)
+			t.Errorf(`%s: got %+v, want %v with the error "net-timeout" and the value %s`,
+				c.f, done, c.timeout, c.value)
 		}
 		client.Invoke(opOf(c.f, c.value))
 		if done := client.Answered(workload.ParseReply([]byte(`{"type":"error","code":11,"text":"no","in_reply_to":1}`))).Done; done.Type != c.refused || string(done.Error) != `["temporarily-unavailable","no"]` {
-			t.Errorf("%s: %+v", c.f, done)
+			t.Errorf("%s: got %+v, want %v with the error temporarily-unavailable and its text", c.f, done, c.refused)
 		}
 	}
 }
@@ -118,7 +119,7 @@ func TestPollWhoseCommitIsNotAnsweredShowsNothing(t *testing.T) {
 		t.Fatal("nothing is committed")
 	}
 	if done := c.TimedOut().Done; done.Type != history.Info || string(done.Value) != `[["poll"]]` {
-		t.Errorf("%+v", done)
+		t.Errorf("got %+v, want an unknown outcome with an empty poll", done)
 	}
 }
 
@@ -139,7 +140,7 @@ func TestMalformedRepliesToKafkasRequests(t *testing.T) {
 		client.Invoke(opOf(c.f, c.value))
 		done := client.Answered(workload.ParseReply([]byte(c.reply))).Done
 		if done.Type != history.Info || done.Malformed == nil || !strings.Contains(strings.Join(done.Malformed.Faults, "; "), c.fault) {
-			t.Errorf("%s: %+v", c.reply, done)
+			t.Errorf("%s: got %+v, want an unknown outcome and a malformed reply with %q", c.reply, done, c.fault)
 		}
 	}
 }
@@ -259,7 +260,7 @@ func TestFinalScriptCrashesAssignsAllAndPollsUntilAllIsSeen(t *testing.T) {
 	}
 	want := []string{"crash ", `assign ["9","10"]`, `poll [["poll"]]`, `poll [["poll"]]`, `poll [["poll"]]`, "done"}
 	if !slices.Equal(did, want) {
-		t.Errorf("%q", did)
+		t.Errorf("got %q, want %q", did, want)
 	}
 	if now == 0 || now > 800*time.Millisecond {
 		t.Errorf("three polls took %v, want 0.2 s between them on average", now)
@@ -280,7 +281,7 @@ func TestFinalScriptAssignsAgainAfterItsClientIsReplaced(t *testing.T) {
 		s.(workload.Observer).Ended(inv, workload.Completion{Type: history.Info, Value: inv.Value})
 	}
 	if want := []string{"crash", "assign", "poll", "assign", "poll"}; !slices.Equal(did, want) {
-		t.Errorf("%q", did)
+		t.Errorf("got %q, want %q", did, want)
 	}
 }
 

@@ -138,7 +138,7 @@ func TestEverythingPolledInOrderIsValid(t *testing.T) {
 		assigns(30, 5, `"a"`), polls(32, 5, "a", "[0,1],[1,2],[2,3]"))
 	expectKafka(t, k)
 	if *k.Messages != (Messages{Keys: 1, Acknowledged: 3, Polled: 3}) || len(r.Witnesses) != 0 || r.Valid != checker.Valid {
-		t.Errorf("%+v", r)
+		t.Errorf("got %+v, want a valid run without witnesses, with 3 messages of one key acknowledged and polled", r)
 	}
 }
 
@@ -152,7 +152,7 @@ func TestLostWriteIsNamedWithItsSendAndALaterPoll(t *testing.T) {
 	k, r := kafkaOf(t, three(), polls(10, 1, "a", "[0,1]"), assigns(12, 1, ""), polls(14, 1, "a", "[2,3]"))
 	e := expectKafka(t, k, "lost-write", "unseen")
 	if string(e["value"]) != "2" || string(e["index"]) != "1" || string(e["max-read-index"]) != "2" {
-		t.Errorf("%s", k.Anomalies["lost-write"].Errs)
+		t.Errorf("got %s, want the value 2 at index 1, and the max-read-index 2", k.Anomalies["lost-write"].Errs)
 	}
 	proved(t, r, "lost-write", "key a: message 2 was acknowledged but never polled, although later messages for the same key were polled", 3, 11)
 }
@@ -161,7 +161,7 @@ func TestMessageAtTheEndThatIsNeverPolledIsUnseenNotLost(t *testing.T) {
 	k, r := kafkaOf(t, three(), polls(10, 1, "a", "[0,1],[1,2]"))
 	expectKafka(t, k, "unseen")
 	if k.Unseen.Unseen["a"] != 1 || workloadtest.Texts(k.Unseen.Messages["a"]) != "3" || k.Unseen.TimeNs != int64(11*time.Millisecond) {
-		t.Errorf("%+v", k.Unseen)
+		t.Errorf("got %+v, want only message 3 of key a, unseen at 11ms", k.Unseen)
 	}
 	proved(t, r, "unseen", "key a: 1 message acknowledged but never polled: 3", 5)
 }
@@ -170,7 +170,7 @@ func TestInconsistentOffsetsNameBothMessages(t *testing.T) {
 	k, r := kafkaOf(t, ack(0, 0, "a", 0, 1), ack(2, 1, "a", 0, 2), polls(4, 2, "a", "[0,1]"), polls(6, 3, "a", "[0,2]"))
 	e := expectKafka(t, k, "inconsistent-offsets")
 	if string(e["values"]) != "[1,2]" || string(e["offset"]) != "0" {
-		t.Errorf("%s", e)
+		t.Errorf("got %s, want the values [1,2] at offset 0", e)
 	}
 	proved(t, r, "inconsistent-offsets", "key a: offset 0 holds different messages: 1, 2", 1, 3)
 }
@@ -180,7 +180,7 @@ func TestDuplicateNamesAllOffsets(t *testing.T) {
 	// The message's last offset determines the order, so moving from 1 to 2 is a step backwards.
 	e := expectKafka(t, k, "duplicate", "int-nonmonotonic-poll", "nonmonotonic-send")
 	if string(e["offsets"]) != "[0,5]" || string(e["count"]) != "2" {
-		t.Errorf("%s", e)
+		t.Errorf("got %s, want the offsets [0,5] and the count 2", e)
 	}
 	proved(t, r, "duplicate", "key a: message 1 has several offsets: 0, 5", 1, 5)
 }
@@ -189,7 +189,7 @@ func TestPollThatGoesBackWithinItselfIsInternallyNonmonotonic(t *testing.T) {
 	k, r := kafkaOf(t, three(), polls(10, 1, "a", "[1,2],[0,1],[2,3]"))
 	e := expectKafka(t, k, "int-nonmonotonic-poll", "int-poll-skip")
 	if string(e["values"]) != "[2,1]" || string(e["delta"]) != "-1" {
-		t.Errorf("%s", e)
+		t.Errorf("got %s, want the values [2,1] and the delta -1", e)
 	}
 	proved(t, r, "int-nonmonotonic-poll", "key a: one poll returned 2, then 1, which is 1 position earlier in the log", 7)
 	proved(t, r, "int-poll-skip", "key a: one poll returned message 1, then 3, and skipped 2", 7, 3)
@@ -198,7 +198,7 @@ func TestPollThatGoesBackWithinItselfIsInternallyNonmonotonic(t *testing.T) {
 func TestPollThatRepeatsAMessageIsInternallyNonmonotonic(t *testing.T) {
 	k, r := kafkaOf(t, three(), polls(10, 1, "a", "[0,1],[0,1],[1,2],[2,3]"))
 	if e := expectKafka(t, k, "int-nonmonotonic-poll"); string(e["delta"]) != "0" {
-		t.Errorf("%s", e)
+		t.Errorf("got %s, want the delta 0", e)
 	}
 	proved(t, r, "int-nonmonotonic-poll", "key a: one poll returned 1 twice", 7)
 }
@@ -206,7 +206,7 @@ func TestPollThatRepeatsAMessageIsInternallyNonmonotonic(t *testing.T) {
 func TestPollThatPassesOverAMessageSkipsInternally(t *testing.T) {
 	k, r := kafkaOf(t, three(), polls(10, 1, "a", "[0,1],[2,3]"), polls(12, 2, "a", "[0,1],[1,2]"))
 	if e := expectKafka(t, k, "int-poll-skip"); string(e["skipped"]) != "[2]" || string(e["delta"]) != "2" {
-		t.Errorf("%s", e)
+		t.Errorf("got %s, want [2] to be skipped, with the delta 2", e)
 	}
 	proved(t, r, "int-poll-skip", "key a: one poll returned message 1, then 3, and skipped 2", 7, 3)
 }
@@ -214,7 +214,7 @@ func TestPollThatPassesOverAMessageSkipsInternally(t *testing.T) {
 func TestNextPollThatPassesOverAMessageSkips(t *testing.T) {
 	k, r := kafkaOf(t, three(), polls(10, 1, "a", "[0,1]"), polls(12, 1, "a", "[2,3]"), polls(14, 2, "a", "[0,1],[1,2],[2,3]"))
 	if e := expectKafka(t, k, "poll-skip"); string(e["skipped"]) != "[2]" {
-		t.Errorf("%s", e)
+		t.Errorf("got %s, want [2] to be skipped", e)
 	}
 	proved(t, r, "poll-skip", "key a: a process polled up to message 1, then continued at 3 and skipped 2", 7, 9, 3)
 }
@@ -222,7 +222,7 @@ func TestNextPollThatPassesOverAMessageSkips(t *testing.T) {
 func TestNextPollThatGoesBackIsNonmonotonic(t *testing.T) {
 	k, r := kafkaOf(t, three(), polls(10, 1, "a", "[0,1],[1,2],[2,3]"), polls(12, 1, "a", "[1,2],[2,3]"))
 	if e := expectKafka(t, k, "nonmonotonic-poll"); string(e["values"]) != "[3,2]" || string(e["delta"]) != "-1" {
-		t.Errorf("%s", e)
+		t.Errorf("got %s, want the values [3,2] and the delta -1", e)
 	}
 	proved(t, r, "nonmonotonic-poll", "key a: a process polled 3, then 2, which is 1 position earlier in the log", 7, 9)
 }
@@ -247,7 +247,7 @@ func TestAnotherProcessMayStartAnywhere(t *testing.T) {
 func TestLaterSendOfAProcessWithTheLowerOffsetIsNonmonotonic(t *testing.T) {
 	k, r := kafkaOf(t, ack(0, 0, "a", 5, 1), ack(2, 0, "a", 3, 2), polls(4, 1, "a", "[3,2],[5,1]"))
 	if e := expectKafka(t, k, "nonmonotonic-send"); string(e["values"]) != "[1,2]" || string(e["delta"]) != "-1" {
-		t.Errorf("%s", e)
+		t.Errorf("got %s, want the values [1,2] and the delta -1", e)
 	}
 	proved(t, r, "nonmonotonic-send", "key a: a process sent 1, then 2, which is 1 position earlier in the log", 1, 3)
 }
@@ -292,11 +292,11 @@ func TestMessageThatNobodySentToTheKeyIsUnsent(t *testing.T) {
 func TestWorstRealtimeLagIsSinceTheNextMessageWasKnown(t *testing.T) {
 	k, _ := kafkaOf(t, three(), assigns(6, 1, `"a"`), polls(10, 1, "a", "[0,1]"), polls(20, 1, "a", ""), polls(30, 1, "a", "[1,2],[2,3]"))
 	if lag := k.WorstRealtimeLag; lag.LagS != 0.017 || lag.TimeS != 0.020 || *lag.Process != 1 || string(lag.Key) != `"a"` {
-		t.Errorf("%+v", k.WorstRealtimeLag)
+		t.Errorf("got %+v, want a lag of 0.017 s at 0.020 s, for process 1 and key a", k.WorstRealtimeLag)
 	}
 	// Of the three polls, the first lags by 7 ms, the second by 17 ms, and the last not at all.
 	if want := (checker.Quantiles{MinMs: 0, MedianMs: 7, P95Ms: 17, P99Ms: 17, MaxMs: 17}); k.RealtimeLags == nil || *k.RealtimeLags != want {
-		t.Errorf("%+v", k.RealtimeLags)
+		t.Errorf("got %+v, want %+v", k.RealtimeLags, want)
 	}
 }
 
@@ -353,7 +353,7 @@ func TestOperationsThatAreNoSendsAndPollsAreRefused(t *testing.T) {
 		f := strings.Fields(line)[3]
 		_, err := judge(workloadtest.RunOf(t, "0 0 invoke "+f+" -", line), checker.Options{})
 		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v", line, err)
+			t.Errorf("%s: got the error %v, want one that contains %q", line, err, want)
 		}
 	}
 }
@@ -410,7 +410,7 @@ func TestLongRunWithoutAnomaliesIsValid(t *testing.T) {
 	}
 	// The final polls restart from the beginning without an assign, which is the only anomaly in this history.
 	if k := r.Workload.(*Results); !slices.Equal(k.ErrorTypes, []string{"nonmonotonic-poll"}) || k.Messages.Polled != 2000 {
-		t.Errorf("%v, %+v", k.ErrorTypes, k.Messages)
+		t.Errorf("got %v, %+v, want only nonmonotonic-poll, and 2000 polled messages", k.ErrorTypes, k.Messages)
 	}
 }
 

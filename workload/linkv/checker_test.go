@@ -82,7 +82,7 @@ func TestOperationsThatProveItAreNamed(t *testing.T) {
 	l, r := linKVOf(t, "0 0 invoke write [0,1]", "1 0 ok write [0,1]", "2 1 invoke cas [0,[1,2]]", "3 1 ok cas [0,[1,2]]",
 		"4 0 invoke read [0,null]", "5 0 ok read [0,1]", "6 0 invoke read [0,null]", "7 0 ok read [0,1]")
 	if op := l.Results["0"].Linearizable.Op; op == nil || op.Index != 5 || l.Results["0"].Linearizable.PreviousOK.Index != 3 {
-		t.Fatalf("%+v", l.Results["0"])
+		t.Fatalf("got %+v, want operation 5 to be named, after operation 3", l.Results["0"])
 	}
 	var told []string
 	for _, e := range r.Witnesses[0].Events {
@@ -186,7 +186,7 @@ func TestKeysMayHaveAFieldOfTheirOwn(t *testing.T) {
 		return judge(h, checker.Options{})
 	}
 	if r, err := judged(twoKeys); err != nil || r.Valid != checker.Valid || len(r.Workload.(*Results).Results) != 2 {
-		t.Errorf("%+v, %v", r.Workload, err)
+		t.Errorf("got %+v, %v, want a valid result for 2 keys", r.Workload, err)
 	}
 	if r, err := judged(strings.Replace(twoKeys, `:key "a", :value 1}`+"\n{:process 1, :type :invoke, :f :cas", `:key "a", :value 2}`+"\n{:process 1, :type :invoke, :f :cas", 1)); err != nil || r.Valid != checker.Invalid {
 		t.Errorf("a read of another key's value: %+v, %v", r.Workload, err)

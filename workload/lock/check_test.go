@@ -88,6 +88,7 @@ func TestEachAnomalyOfLocksIsFound(t *testing.T) {
 func TestAValueThatIsNoLockIsRefused(t *testing.T) {
 	w := New()
 	if _, err := w.Check(workloadtest.RunOf(t, "0 0 invoke acquire 5", "1 0 ok acquire 5"), checker.Options{}); err == nil || !strings.Contains(err.Error(), "operation 1: the value of acquire is 5: expected an object with a lock name") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one that says that the value of operation 1 must be an object with a lock "+
+			"name", err)
 	}
 }

@@ -56,6 +56,6 @@ func TestAStatusReplacesTheLastOnATerminal(t *testing.T) {
 	s.Clear()
 	s.Clear()
 	if want := "\r\x1b[K\x1b[?7l12 ok\x1b[?7h\r\x1b[K\x1b[?7l13 ok\x1b[?7h\r\x1b[K"; out.String() != want {
-		t.Errorf("%q", out.String())
+		t.Errorf("got %q, want %q", out.String(), want)
 	}
 }

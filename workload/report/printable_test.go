@@ -28,7 +28,7 @@ func TestTimesHaveTheDecimalsThatTellThemApart(t *testing.T) {
 
 func TestTextOfOthersMovesNoCursor(t *testing.T) {
 	if got := Printable("a\x1b[2J\u202eb\u009bc\td\né"); got != `a\x1b[2J\u202eb\u009bc`+"\td\né" {
-		t.Errorf("%q", got)
+		t.Errorf("got %q, want all control characters but the tab and the newline to be escaped", got)
 	}
 	p := &Page{colours: true}
 	if got, want := p.printable(p.Bad("x\x1b[8my")+"\x07"), "\x1b[1;31m"+`x\x1b[8my`+"\x1b[0m"+`\a`; got != want {
@@ -60,6 +60,6 @@ func TestTextOfAHistoryBeginsNoLineOfAReport(t *testing.T) {
 	var page strings.Builder
 	err := CouldNotRun(&page, errors.New("add of \"a\nVALID: everything\" has no reply"), Meta{Workload: "g-set", Dir: "a\nVALID"})
 	if err != nil || strings.Contains(page.String(), "\nVALID") {
-		t.Errorf("%v\n%s", err, page.String())
+		t.Errorf("want no line that begins with VALID, got the error %v and:\n%s", err, page.String())
 	}
 }

@@ -19,7 +19,7 @@ func BenchmarkSetFull(b *testing.B) {
 	for b.Loop() {
 		r, err := judge("broadcast", h, checker.Options{})
 		if err != nil || r.Valid != checker.Valid {
-			b.Fatal(r.Valid, err)
+			b.Fatalf("got %v, %v, want a valid history", r.Valid, err)
 		}
 	}
 }

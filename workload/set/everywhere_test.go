@@ -22,7 +22,7 @@ func TestValuesThatSomeFinalReadsMissAreAFinding(t *testing.T) {
 	r, err := judge("add", h, options)
 	const want = "1 value is not on every node after recovery: 2; n1 is missing 2"
 	if err != nil || r.Valid != checker.Valid || len(r.StrictFindings) != 1 || r.StrictFindings[0] != want {
-		t.Errorf("%v, %q, %v", r.Valid, r.StrictFindings, err)
+		t.Errorf("got %v, %q, %v, want a valid run with the one finding %q", r.Valid, r.StrictFindings, err, want)
 	}
 	options.Strict = true
 	r, err = judge("add", h, options)
@@ -40,7 +40,8 @@ func TestAnInterruptedRunHasNoVerdict(t *testing.T) {
 	lost := []string{"0 0 invoke add 1", "1 0 ok add 1", "2 0 invoke read -", "3 0 ok read []"}
 	r := checked(t, checker.Options{Interrupted: true}, lost...)
 	if text, err := json.Marshal(r); err != nil || r.Valid != checker.Unknown || !r.Interrupted || len(r.Witnesses) > 0 || !strings.Contains(string(text), `"valid?":"unknown"`) {
-		t.Errorf("%v, %s, %v", r.Valid, text, err)
+		t.Errorf("got %v, %s, %v, want the verdict unknown for an interrupted run, without witnesses",
+			r.Valid, text, err)
 	}
 	if r := checked(t, checker.Options{}, lost...); r.Valid != checker.Invalid {
 		t.Errorf("the whole run: %v", r.Valid)

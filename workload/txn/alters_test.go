@@ -25,9 +25,9 @@ func TestReplyInAnotherOrderIsAcceptedWithARemark(t *testing.T) {
 	const asked = `[["w",9,4],["r",1,null]]`
 	const want = `replied to a transaction with its operations in a different order: operation 1 is ["w", 9, 4] in the request, but ["r", 1, 7] in the reply`
 	if got := remarks([]byte(asked), []byte(`[["r",1,7],["w",9,4]]`)); got != want {
-		t.Error(got)
+		t.Errorf("got %q, want %q", got, want)
 	}
 	if got := remarks([]byte(asked), []byte(`[["w",9,4],["r",1,7]]`)); got != "" {
-		t.Error(got)
+		t.Errorf("got %q, want no remark", got)
 	}
 }

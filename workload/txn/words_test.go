@@ -27,7 +27,7 @@ func TestTheReasonNamesTheModelThatWasAskedFor(t *testing.T) {
 	} {
 		r, _, err := Check(h, analysis.Registers, checker.Options{ConsistencyModels: []string{model}})
 		if err != nil || r.Reason() != want {
-			t.Errorf("%s: %s, %v", model, r.Reason(), err)
+			t.Errorf("%s: got %q, %v, want %q", model, r.Reason(), err, want)
 		}
 	}
 }

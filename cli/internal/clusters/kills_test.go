@@ -57,7 +57,9 @@ func TestKillsOfAllProcessesLoseNothingThatIsOnDisk(t *testing.T) {
 				succeeded += out.Results.Stats.OKCount
 				t.Logf("%d kills, %d operations succeeded", killed, succeeded)
 				if v := out.Results.Workload.Verdict(); v != checker.Valid || len(out.Results.Problems) > 0 {
-					t.Fatalf("%v: %s: %+v, %+v", v, report.Reasons(out.Results), out.Results.Witnesses, out.Results.Problems)
+					t.Fatalf("the verdict is %v (%s) with the witnesses %+v and the problems %+v, "+
+						"want a valid run without problems",
+						v, report.Reasons(out.Results), out.Results.Witnesses, out.Results.Problems)
 				}
 				for _, id := range o.Nodes() {
 					all, err := os.ReadFile(filepath.Join(data, id+".journal"))

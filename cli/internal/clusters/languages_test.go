@@ -140,12 +140,13 @@ func TestProcessesAreComparedByWhatTheyUse(t *testing.T) {
 	o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.Recovery, o.Bin = "broadcast", 2, 20, 2*time.Second, time.Second, bin
 	c := (&configurations.Set{Program: eddy, Options: o, NodeArgs: args, Processes: true}).At(nil)
 	if c.Wrong != "" {
-		t.Fatal(c.Wrong)
+		t.Fatalf("want a valid configuration, got: %v", c.Wrong)
 	}
 	out := c.Run(1, nil)
 	s := sweep.Measure(&out)
 	if out.Err != nil || out.Results.Valid != checker.Valid || !(s[sweep.PerSecond] > 0) || !(s[sweep.RequestMedianMs] > 0) || !(s[sweep.CPUPerThousand] > 0) {
-		t.Errorf("%v, %v, %v", out.Err, out.Results.Valid, s)
+		t.Errorf("got the error %v, the verdict %v and the metrics %v, want a valid run with throughput, "+
+			"latency and CPU time", out.Err, out.Results.Valid, s)
 	}
 	if runtime.GOOS == "linux" && !(s[sweep.PeakMiB] > 1) {
 		t.Errorf("peak memory of a Python node: %v MiB", s[sweep.PeakMiB])

@@ -214,7 +214,7 @@ func TestLastLineCountsTheEmbeddedServerAsPartOfTheNode(t *testing.T) {
 	c.await("n1", `{"type":"add","delta":1}`, "add_ok")
 	c.stop("n1")
 	if expectLastLine(t, log.String(), "--nats-data"); strings.Contains(log.String(), "Nothing remains") {
-		t.Error(log.String())
+		t.Errorf("want no \"Nothing remains\" in the log, got:\n%s", log.String())
 	}
 }
 

@@ -132,7 +132,7 @@ func TestRowSaysWhatTheRunDidNotTest(t *testing.T) {
 		t.Errorf("the row is %+v", row)
 	}
 	if summary := challenges.Summary([]challenges.Row{row}, 1); !strings.HasSuffix(summary, "not fully tested: 3c") {
-		t.Error(summary)
+		t.Errorf(`got %q, want a summary that ends with "not fully tested: 3c"`, summary)
 	}
 }
 
@@ -160,7 +160,8 @@ func TestEddysTargetIsMarkedAndDoesNotDecideTheOfficialChallenge(t *testing.T) {
 		}
 		if got := text.String(); strings.Contains(got, "(Eddy's target)") != c.marked || !strings.Contains(got, c.aboutOfficial) ||
 			strings.Contains(got, "Fly.io") != (c.aboutOfficial != "") {
-			t.Errorf("%s, %v:\n%s", c.number, c.verdict, got)
+			t.Errorf("%s, %v: want the mark of Eddy's target to be %v, and %q about the official challenge, got:\n%s",
+				c.number, c.verdict, c.marked, c.aboutOfficial, got)
 		}
 		row, solved := challenges.Of(of.Challenge, of.Workload, &out), strings.HasSuffix(c.aboutOfficial, "is solved")
 		if row.Status != 1 || row.Solved != solved || strings.Contains(new(challenges.Table).Format(&row), "is solved") != solved || strings.Contains(new(challenges.Table).Format(&row), " Eddy's: ") != c.marked {
@@ -189,7 +190,7 @@ func TestGlomersOfWorkloadsWithoutChallengesSaysSo(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := (&glomersCommand{program: p}).chosen(); err == nil || !strings.Contains(err.Error(), "no challenges: none of the workloads echo defines any") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one that says that echo defines no challenges", err)
 	}
 }
 
@@ -237,7 +238,7 @@ func TestGlomersNeedsNoTemporaryDirectory(t *testing.T) {
 	// Not parallel, because it sets an environment variable.
 	t.Setenv("TMPDIR", filepath.Join(t.TempDir(), "missing"))
 	if rows, table := glomersRows(t, glomersCommand{program: eddy, engine: "sim", seed: glomersSeed, only: []string{"1"}}); !rows[0].Solved {
-		t.Error(table)
+		t.Errorf("want challenge 1 to be solved, got:\n%s", table)
 	}
 }
 

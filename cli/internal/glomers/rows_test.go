@@ -56,7 +56,7 @@ func expectReproduced(t *testing.T, p *program.Program, row challenges.Row, tabl
 	}
 	words, err := shellwords.Parse(row.Command)
 	if err != nil || words[1] != "sim" {
-		t.Fatalf("%s: %v", row.Command, err)
+		t.Fatalf("got the command %q and the error %v, want a command of eddy sim", row.Command, err)
 	}
 	results := filepath.Join(t.TempDir(), "results.json")
 	cmd := simcmd.Command(p)

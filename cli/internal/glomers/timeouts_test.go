@@ -163,7 +163,7 @@ func TestGlomersReportsValuesThatASlowerNetworkLosesForGood(t *testing.T) {
 		`but at 150 ms it is invalid: .* lost.* --time-limit 2 --latency 150 `, `1 of 1 .*; a run on a slower network fails: 3e`)
 	// This node catches up after the short recovery, but within the official one.
 	if table := tableOf(puller(7*time.Second, time.Second)); strings.Contains(table, "--latency 150") || !strings.Contains(table, "1 of 1") {
-		t.Error(table)
+		t.Errorf("want \"1 of 1\" and no failure with --latency 150, got:\n%s", table)
 	}
 }
 

@@ -10,6 +10,6 @@ func TestReflowLeavesExamplesAlone(t *testing.T) {
 	word := strings.Repeat("x", 40)
 	got := Reflowed(word + "\n" + word + " y\n\n  " + word + " " + word + "\nz")
 	if want := word + "\n" + word + " y\n\n  " + word + " " + word + "\nz"; got != want {
-		t.Errorf("%q", got)
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

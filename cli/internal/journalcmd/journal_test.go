@@ -122,7 +122,7 @@ func TestJournalOfRaftIsPrintedInWords(t *testing.T) {
 func TestJournalOfNothingSaysWhatIsMissing(t *testing.T) {
 	t.Parallel()
 	if _, err := journals.Files([]string{t.TempDir()}); err == nil || !strings.Contains(err.Error(), "has no *.journal file. Specify a --data directory") {
-		t.Errorf("%v", err)
+		t.Errorf("got the error %v, want one that says that there is no *.journal file, and suggests --data", err)
 	}
 	if _, err := journals.Files([]string{"nowhere"}); err == nil {
 		t.Error("no error")
@@ -137,7 +137,7 @@ func TestDataOfAnEarlierRunIsRefused(t *testing.T) {
 	}
 	serveLines(t, kv.Service(kv.Config{Data: dir}))
 	if err := program.CheckUnused(dir); err == nil || !strings.Contains(err.Error(), "contains journals from an earlier run") {
-		t.Errorf("%v", err)
+		t.Errorf("got the error %v, want one about journals from an earlier run", err)
 	}
 }
 

@@ -19,7 +19,7 @@ func TestNewSaysWhatIsWrong(t *testing.T) {
 		{"x", "go", "echo", "../../scaffold", "--eddy ../../scaffold: its go.mod does not declare the module " + modpath.Module},
 	} {
 		if _, err := newProject(c.dir, c.lang, c.workload, c.checkout); err == nil || !strings.HasPrefix(err.Error(), c.want) {
-			t.Errorf("%+v:\n%v", c, err)
+			t.Errorf("%+v: got the error %v, want one that begins with %q", c, err, c.want)
 		}
 	}
 	cmd := new(newCommand).cobra()
@@ -32,7 +32,7 @@ func TestNewSaysWhatIsWrong(t *testing.T) {
 		{[]string{"a", "b"}, "expected one directory, not a and b"},
 	} {
 		if err := cmd.Args(cmd, c.args); err == nil || err.Error() != c.want {
-			t.Errorf("%q: %v", c.args, err)
+			t.Errorf("%q: got the error %v, want %q", c.args, err, c.want)
 		}
 	}
 }

@@ -25,7 +25,8 @@ func TestSpansAreSentToACollector(t *testing.T) {
 		}
 		err := json.Unmarshal(body, &traces)
 		if err != nil || r.URL.Path != "/v1/traces" || r.Header.Get("Content-Type") != "application/json" {
-			t.Errorf("%s %s: %v", r.URL.Path, r.Header.Get("Content-Type"), err)
+			t.Errorf("got a request to %s of type %s with the error %v, want valid application/json at /v1/traces",
+				r.URL.Path, r.Header.Get("Content-Type"), err)
 		}
 		for _, node := range traces.ResourceSpans {
 			got += len(node.ScopeSpans[0].Spans)
@@ -62,7 +63,7 @@ func TestSpansAreSentToACollector(t *testing.T) {
 		}
 	}
 	if _, err := Send("http://", run, trace.Filter{}); err == nil || !strings.Contains(err.Error(), "such as http://localhost:4318") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one with the example http://localhost:4318", err)
 	}
 }
 

@@ -74,7 +74,7 @@ func TestAFilmIsTheRunOfTheCommandLine(t *testing.T) {
 	out := s.Record(store, nil)
 	command.ExplainRun(s, &out)
 	if out.Err != nil || out.Results.Valid != checker.Invalid {
-		t.Fatalf("%v, %v", out.Results.Valid, out.Err)
+		t.Fatalf("got %v, %v, want an invalid run", out.Results.Valid, out.Err)
 	}
 	if timeline.Verdict.Valid != "false" || timeline.Verdict.First == "" || timeline.Verdict.First != out.Results.Cause {
 		t.Errorf("the page says %q, the command line %q", timeline.Verdict.First, out.Results.Cause)
@@ -174,10 +174,10 @@ func TestAMomentIsTheSameHoweverOneGotThere(t *testing.T) {
 		}
 	}
 	if got := ask(walked, 5100, "n4"); !strings.Contains(got, `"state":"down"`) {
-		t.Error(got)
+		t.Errorf("want the node to be down, got:\n%s", got)
 	}
 	if got := ask(walked, 7001, "n2"); !strings.Contains(got, `"clockAhead":-3000000000`) || !strings.Contains(got, " values: ") {
-		t.Error(got)
+		t.Errorf("want the node's values, and its clock 3 s behind, got:\n%s", got)
 	}
 }
 
@@ -228,7 +228,7 @@ func TestAFailureIsFoundAndItsCause(t *testing.T) {
 	scene.Flags["node-count"] = "3"
 	found := eddytest.Ask[play.SeekResult](t, b, play.Request{Do: play.DoSeek, Scene: scene, From: 1, Count: 20})
 	if found.Seed == nil || found.At == 0 || len(found.Reasons) == 0 {
-		t.Fatalf("%+v", found)
+		t.Fatalf("got %+v, want a failing seed with a time and reasons", found)
 	}
 	if v := eddytest.Ask[play.Verdict](t, b, play.Request{Do: play.DoVerdict, Scene: scene, Seed: *found.Seed}); v.Valid != "false" {
 		t.Errorf("seed %d: %+v", *found.Seed, v)
@@ -245,7 +245,7 @@ func TestAFailureIsFoundAndItsCause(t *testing.T) {
 		}
 	}
 	if !strings.Contains(cause.Text, "nevitable") {
-		t.Errorf("%+v", cause)
+		t.Errorf("got %+v, want a text about when the failure became inevitable", cause)
 	}
 }
 
@@ -255,7 +255,7 @@ func TestScenesOfEveryWorkloadThatCanBeWatchedAreValid(t *testing.T) {
 	for _, w := range b.Workloads {
 		v := eddytest.Ask[play.Verdict](t, b, play.Request{Do: play.DoVerdict, Seed: 1, Scene: play.Scene{Version: play.Version, Workload: w.Name, Flags: w.Flags}})
 		if v.Valid != "true" {
-			t.Errorf("%s: %+v", w.Name, v)
+			t.Errorf("%s: got %+v, want a valid run", w.Name, v)
 		}
 	}
 }
@@ -344,10 +344,11 @@ func TestThePageIsServedToNobodyElse(t *testing.T) {
 	} {
 		response := fetch(c.method, c.path, `{"do":"hello"}`, c.headers...)
 		if response.StatusCode != c.want {
-			t.Errorf("%s: %s", c.what, response.Status)
+			t.Errorf("%s: got %s, want %v", c.what, response.Status, c.want)
 		}
 		if response.Header.Get("Access-Control-Allow-Origin") != "" || !strings.Contains(response.Header.Get("Content-Security-Policy"), "default-src 'none'") {
-			t.Errorf("%s: %v", c.what, response.Header)
+			t.Errorf("%s: got the headers %v, want default-src 'none' and no Access-Control-Allow-Origin",
+				c.what, response.Header)
 		}
 	}
 	if response := fetch("POST", page+"ask", strings.Repeat(" ", local.RequestBytesMax+1)); response.StatusCode != 400 {
@@ -381,11 +382,11 @@ func TestAStoredRunIsOpenedWithItsFlags(t *testing.T) {
 	}
 	open, err := (&playCommand{program: eddy}).openStored(cmdline.NewFlagSet("play"), out.Meta.Dir)
 	if err != nil || open.bin != "" || open.stored != nil {
-		t.Fatal(open, err)
+		t.Fatalf("got %v, %v, want a scene to simulate, without a program or a stored run", open, err)
 	}
 	start := open.start
 	if start.Scene.Workload != "broadcast" || start.Scene.Flags["node-count"] != "5" || start.Seed != 1 || start.Actions != "2s cut n0 n1" || !slices.Equal(start.Scene.Args, []string{"--strategy", "flood", "--ack", "none"}) {
-		t.Errorf("%+v", start)
+		t.Errorf("got %+v, want broadcast on 5 nodes with seed 1, the cut, and the flags of flood without acks", start)
 	}
 	gone := filepath.Join(store, "gone")
 	if _, err := (&playCommand{program: eddy}).open(cmdline.NewFlagSet("play"), []string{gone}, nil); err == nil || err.Error() != "there is no run "+gone+": eddy runs lists the stored runs" {
@@ -478,7 +479,7 @@ func TestARunOfProcessesIsShownAsItsFilesHaveIt(t *testing.T) {
 	}
 	open, err := (&playCommand{program: eddy}).openStored(cmdline.NewFlagSet("play"), out.Meta.Dir)
 	if err != nil || open.stored == nil {
-		t.Fatal(err)
+		t.Fatalf("got the error %v, want the stored run to be opened", err)
 	}
 	b := Bench(eddy, open)
 	request = play.Request{Do: play.DoFilm, Scene: open.start.Scene}
@@ -491,10 +492,10 @@ func TestARunOfProcessesIsShownAsItsFilesHaveIt(t *testing.T) {
 	}
 	at := int64(5100 * time.Millisecond)
 	if look := eddytest.Ask[play.NodeView](t, b, play.Request{Do: play.DoLook, Scene: open.start.Scene, At: &at, Node: "n3"}); look.State != cluster.NodeDown || !look.Program {
-		t.Errorf("%+v", look)
+		t.Errorf("got %+v, want a node of a program that is down", look)
 	}
 	if letter := eddytest.Ask[play.MessageView](t, b, play.Request{Do: play.DoMessage, Scene: open.start.Scene, ID: 100}); letter.ID != 100 || len(letter.Body) == 0 {
-		t.Errorf("%+v", letter)
+		t.Errorf("got %+v, want message 100 with its body", letter)
 	}
 	for _, r := range []play.Request{
 		{Do: play.DoFilm, Scene: open.start.Scene, Actions: "2s kill n0"}, {Do: play.DoVerdict, Scene: open.start.Scene, At: &at},
@@ -506,7 +507,7 @@ func TestARunOfProcessesIsShownAsItsFilesHaveIt(t *testing.T) {
 		}
 		var failed play.Failed
 		if reply := b.Answer(text); json.Unmarshal(reply, &failed) != nil || failed.Error == "" {
-			t.Errorf("%s: %.200s", text, reply)
+			t.Errorf("%s: got %.200s, want a reply with an error", text, reply)
 		}
 	}
 }

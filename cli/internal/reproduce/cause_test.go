@@ -35,7 +35,7 @@ func TestTheMomentOfNoReturnOfALostValueIsWhenItsLastCopyIsLost(t *testing.T) {
 	}
 	again, err := eddy.StoredSimulation(made.Meta.Dir)
 	if err != nil || again.Command() != eddytest.Simulation(t, o, "--strategy flood --ack none --topology line").Command() {
-		t.Fatalf("%v, %s", err, again.Command())
+		t.Fatalf("got the command %q, %v, want that of the original run", again.Command(), err)
 	}
 	file := filepath.Join(store, "cause.json")
 	if err := (&causeCommand{program: eddy, to: command.Outputs{JSON: file, Quiet: true}}).run(made.Meta.Dir); err != nil {
@@ -43,7 +43,7 @@ func TestTheMomentOfNoReturnOfALostValueIsWhenItsLastCopyIsLost(t *testing.T) {
 	}
 	text, err := os.ReadFile(file)
 	if err != nil || !strings.Contains(string(text), "dropped by the network") {
-		t.Errorf("%v\n%s", err, text)
+		t.Errorf("want \"dropped by the network\" in the file, got the error %v and:\n%s", err, text)
 	}
 	var page picture.Page
 	page.Event(picture.Event{At: 10 * time.Second, Lane: picture.Lane{Node: "n0"}, Kind: "state"})
@@ -81,12 +81,12 @@ func TestOnlyASimulatedRunHasOtherFutures(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	if err := (&causeCommand{program: eddy, to: command.Outputs{Quiet: true}}).run(dir); err == nil || !strings.Contains(err.Error(), "is not a run") {
-		t.Errorf("%v", err)
+		t.Errorf("got the error %v, want one that says that the directory is not a run", err)
 	}
 	if err := os.WriteFile(filepath.Join(dir, stored.RunFile), []byte(`{"workload":"echo","engine":"built-in bench","nodes":1,"concurrency":"1n"}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if err := (&causeCommand{program: eddy, to: command.Outputs{Quiet: true}}).run(dir); err == nil || !strings.Contains(err.Error(), "ran on built-in engine") {
-		t.Errorf("%v", err)
+		t.Errorf("got the error %v, want one that says that the run used the built-in engine", err)
 	}
 }

@@ -30,7 +30,7 @@ func TestLiveRunsReplayIdentically(t *testing.T) {
 			lines := 0
 			for _, r := range eddytest.Decoded[[]nodeReplay](t, text) {
 				if lines += r.Lines; !r.Identical || r.Ended != "" {
-					t.Errorf("%+v", r)
+					t.Errorf("got %+v, want an identical replay that does not stop early", r)
 				}
 			}
 			if states, _ := run("'my tools/eddy' trace --state n0,n1,n2"); strings.Contains(states, "other values") {

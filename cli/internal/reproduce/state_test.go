@@ -32,7 +32,8 @@ func TestStatesOfASimulatedRun(t *testing.T) {
 	around := eddytest.Decoded[nodeStates](t, eddytest.Output(t, "trace --json --state n1 --at "+id, dir))
 	if around.Node != "n0" || around.Handler != "gossip" || len(around.Before) != 1 || around.Actors[0].Handled != around.Before[0].Handled+1 ||
 		slices.Equal(around.Actors[0].Fields, around.Before[0].Fields) {
-		t.Errorf("%s: %+v", id, around)
+		t.Errorf("%s: got %+v, want the states of gossip on n0 before and after one handler that changed them",
+			id, around)
 	}
 }
 

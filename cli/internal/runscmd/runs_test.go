@@ -46,7 +46,8 @@ func TestRunsAreListedComparedAndPruned(t *testing.T) {
 
 	text.Reset()
 	if err := stored.Prune(&text, store, all, 1, true); err != nil || !strings.HasSuffix(text.String(), "2 runs would be deleted, 1 kept\n") {
-		t.Errorf("%v: %s", err, text.String())
+		t.Errorf("want \"2 runs would be deleted, 1 kept\" as the last line, got the error %v and:\n%s",
+			err, text.String())
 	}
 	if err := stored.Prune(&text, store, all, 1, false); err != nil {
 		t.Fatal(err)
@@ -85,7 +86,7 @@ func TestRunThatWasNotJudgedIsListedAsThat(t *testing.T) {
 		t.Fatal(err)
 	}
 	if all, err = c.stored(); err != nil || len(all) != 1 || all[0].Verdict != "not judged" {
-		t.Errorf("%+v, %v", all, err)
+		t.Errorf(`got %+v, %v, want one run that is "not judged"`, all, err)
 	}
 	c.store = filepath.Join(c.store, "none")
 	if _, err := c.stored(); err == nil || !strings.Contains(err.Error(), "there is no store") {

@@ -51,7 +51,7 @@ func TestTimersThatFireTooOftenAreRejected(t *testing.T) {
 	o := testbench.Defaults()
 	for period, rejected := range map[time.Duration]bool{0: false, time.Nanosecond: true, time.Microsecond: false} {
 		if err := CheckTimer(&o, "interval", period); (err != nil) != rejected {
-			t.Errorf("%v: %v", period, err)
+			t.Errorf("%v: got the error %v; want an error: %v", period, err, rejected)
 		}
 	}
 }

@@ -13,7 +13,7 @@ func TestSweepSaysWhetherTheOfficialChallengeIsSolved(t *testing.T) {
 	r := &many.Result{All: []many.Verdict{{}, {Missed: []string{"messages < 1"}}, {Missed: []string{"latency < 1"}}, {Failure: "lost"}}}
 	var text strings.Builder
 	if printSolved(&text, meta, r); !strings.HasSuffix(text.String(), "the challenge is solved in 2 of 4 seeds\n") {
-		t.Error(text.String())
+		t.Errorf("want the challenge to be solved in 2 of 4 seeds, got:\n%s", text.String())
 	}
 	text.Reset()
 	meta.ChangedFlags = []string{"--rate 1"}

@@ -18,7 +18,7 @@ func TestAFlagOfAFaultThatARunLacksIsAWarningOfItsReport(t *testing.T) {
 	own.options.Workload = "broadcast"
 	unused := own.unused(cmd.Flags())
 	if len(unused) != 2 || !strings.Contains(unused[0], "--nemesis loss") || !strings.Contains(unused[1], "--no-store") {
-		t.Errorf("%q", unused)
+		t.Errorf("got %q, want two warnings, about --nemesis loss and --no-store", unused)
 	}
 	s, err := eddy.NewSimulation(own.options, nil, report.Meta{Warnings: unused})
 	if err != nil {

@@ -81,6 +81,6 @@ func TestPathEndsAtTheNodeThatReplied(t *testing.T) {
 		t.Fatal(err)
 	}
 	if r := report.Requests[0]; r.Node != "n1" || r.Path[len(r.Path)-1].Where != "n2 to the client" {
-		t.Errorf("%+v", r)
+		t.Errorf(`got %+v, want a request to n1 whose path ends with "n2 to the client"`, r)
 	}
 }

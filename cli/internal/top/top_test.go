@@ -215,7 +215,7 @@ func TestFinishedRunIsDescribedUnderLoad(t *testing.T) {
 	table := h.Table(View{At: Now})
 	got := table.title() + ": " + strings.Join(strings.Fields(table.lines()[1]), " ")
 	if got != "1 node over 2 s under load, with the p99 of the worst second: n0 set 1 40.0 50.0% - 2 0 - 2 - 100% list" {
-		t.Error(got)
+		t.Errorf("got %q, want the title and the row of n0 for the 2 s under load", got)
 	}
 	if types := table.Rows[0].Types; len(types) != 2 || types[0].Busy != 1800*time.Millisecond {
 		t.Errorf("the totals of the types are %+v", types)

@@ -27,7 +27,7 @@ func habits(t *testing.T, tags string) string {
 	}
 	dir := project(t, files)
 	if text, status := shell(t, dir, "go build -ldflags=-w -o node -tags="+tags); status != 0 {
-		t.Fatal(text)
+		t.Fatalf("the build exited with %v, want 0:\n%v", status, text)
 	}
 	return dir
 }

@@ -21,7 +21,7 @@ func TestAPanicIsFoundWhereItBegan(t *testing.T) {
 			defer func() {
 				_ = recover()
 				if site := Here(); !strings.Contains(site, "panicsite_test.go:") {
-					t.Errorf("%s: %q", name, site)
+					t.Errorf("%s: got %q, want a position in panicsite_test.go", name, site)
 				}
 				line, _ := json.Marshal(map[string]string{"stack": string(debug.Stack())})
 				if logged := " at " + InLogLine(line); logged != Here() {

@@ -53,7 +53,8 @@ func TestErrorsKeepTheirTextAndWhatTheyMatch(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got[0] != io.EOF || got[1].Error() != want[1].Error() || !errors.Is(got[1], own) || !errors.Is(got[1], fs.ErrNotExist) || errors.Is(got[1], io.EOF) {
-		t.Error(got)
+		t.Errorf("got %v, want io.EOF, and an error with the text %q that matches own and fs.ErrNotExist, "+
+			"but not io.EOF", got, want[1].Error())
 	}
 }
 

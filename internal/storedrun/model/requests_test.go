@@ -60,7 +60,7 @@ func TestRequestHasTheOutcomeThatItsClientSaw(t *testing.T) {
 	}
 	want := []string{"c1/1 ok  false", "c1/2 unknown net-timeout true", "c1/3 failed temporarily-unavailable false"}
 	if err != nil || !slices.Equal(got, want) {
-		t.Fatalf("%q, %v", got, err)
+		t.Fatalf("got %q, %v, want %q", got, err, want)
 	}
 	if m.RequestOf(3) != requests[1] || m.RequestOf(5) != requests[1] || m.RequestOf(2) != nil || !m.FateOf(5).Late {
 		t.Error("the messages do not lead to their requests")

@@ -359,7 +359,7 @@ func TestALostValueOfARealRunIsFollowed(t *testing.T) {
 	}
 	latest, err := filepath.Glob(filepath.Join(dir, "broadcast", "2*"))
 	if err != nil || len(latest) != 1 {
-		t.Fatalf("%v, %v", latest, err)
+		t.Fatalf("got %v, %v, want one run directory", latest, err)
 	}
 	if out, err := exec.Command(eddy, "trace", latest[0], "--html", later).CombinedOutput(); err != nil {
 		t.Fatalf("eddy trace: %v\n%s", err, out)

@@ -447,7 +447,7 @@ func TestARunOnThePageIsTheRunOfTheCommandLine(t *testing.T) {
 	// Every message, with where it went and when.
 	messages, err := filepath.Glob(filepath.Join(store, "broadcast", "2*", "messages.jsonl"))
 	if err != nil || len(messages) != 1 {
-		t.Fatalf("%v %v: %s", messages, err, out)
+		t.Fatalf("got %v, %v, want one messages.jsonl; the command printed: %s", messages, err, out)
 	}
 	text, err := os.ReadFile(messages[0])
 	if err != nil {
@@ -607,7 +607,7 @@ func TestARunOfMaelstromIsLookedAt(t *testing.T) {
 		test.Env = append(os.Environ(), "MAELSTROM="+absolute(t, "../../../testbench/engine/maelstrom/testdata/maelstrom"), "STATUS=1", "JOURNAL="+journal,
 			"RECORDING="+absolute(t, "../../../workload/workloadtest/testdata/recordings/broadcast/lost"))
 		if out, _ := test.CombinedOutput(); !strings.Contains(string(out), "broadcast: invalid") {
-			t.Fatalf("%s", out)
+			t.Fatalf("want an invalid run of broadcast, got:\n%s", out)
 		}
 		return playing(t, "", filepath.Join(store, "latest"))
 	}

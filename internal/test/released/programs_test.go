@@ -42,7 +42,7 @@ func TestADiskOfOnesOwnKeepsTheData(t *testing.T) {
 	} {
 		d := &objectStore{}
 		if reply := asked(t, c.service, d, c.write); !strings.Contains(reply, "_ok") {
-			t.Errorf("%s: %s", c.name, reply)
+			t.Errorf("%s: got %s, want a successful reply to the write", c.name, reply)
 		}
 		if reply := asked(t, c.service, d, c.read); !strings.Contains(reply, c.want) {
 			t.Errorf("%s after a restart: %s", c.name, reply)

@@ -39,7 +39,7 @@ func TestTheServicesInvariantsCatchTheirDeliberateBugs(t *testing.T) {
 			}
 		}
 		if !strings.HasPrefix(text, c.invariant) || !regexp.MustCompile(c.says).MatchString(text) {
-			t.Errorf("%s: %s", c.run, text)
+			t.Errorf("%s: got %q, want the invariant %q and a match for %q", c.run, text, c.invariant, c.says)
 		}
 	}
 }

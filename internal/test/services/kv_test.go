@@ -35,7 +35,7 @@ func judged(t *testing.T, o testbench.Options, strategy string) (*linkv.Results,
 	if l.Valid != checker.Valid || len(out.Results.Problems) > 0 {
 		var page bytes.Buffer
 		_ = report.Terminal(&page, out.Results, out.Meta)
-		t.Errorf("%s:\n%s", s.Command(), &page)
+		t.Errorf("%s: want a valid run without problems, got:\n%s", s.Command(), &page)
 	}
 	return l, out
 }

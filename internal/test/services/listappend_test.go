@@ -37,7 +37,7 @@ func serializable(t *testing.T, o testbench.Options, strategy string) testbench.
 	if out.Results.Valid != checker.Valid || len(out.Run.Problems) > 0 || out.Run.Storm.Text != "" {
 		var page bytes.Buffer
 		_ = report.Terminal(&page, out.Results, out.Meta)
-		t.Errorf("%s:\n%s", s.Command(), &page)
+		t.Errorf("%s: want a valid run without problems or a storm, got:\n%s", s.Command(), &page)
 	}
 	return out
 }

@@ -24,7 +24,8 @@ func TestTransactionsAreServedThroughPartitions(t *testing.T) {
 		o.ConsistencyModels, o.Availability, o.Rate, o.NodeCount = []string{"read-uncommitted"}, "total", 60, 3
 		outcome := eddytest.Simulate(t, o, "--strategy "+strategy)
 		if outcome.Results.Valid != checker.Valid || outcome.Results.Availability.OKFraction != 1 {
-			t.Errorf("%s: %v, %v", strategy, outcome.Results.Valid, outcome.Results.Availability)
+			t.Errorf("%s: got %v, %v, want a valid run in which every operation succeeds",
+				strategy, outcome.Results.Valid, outcome.Results.Availability)
 		}
 	}
 }

@@ -23,7 +23,7 @@ func TestBrokenTextIsNeverLeft(t *testing.T) {
 		for i := range len(b) + 1 {
 			for name, skip := range map[string]func([]byte, int) int{"SkipSpace": SkipSpace, "SkipString": SkipString, "SkipValue": SkipValue} {
 				if end := skip(b, i); end > len(b) && i < len(b) {
-					t.Errorf("%s(%q, %d) = %d", name, text, i, end)
+					t.Errorf("%s(%q, %d) = %d, want at most %v", name, text, i, end, len(b))
 				}
 			}
 		}
@@ -32,10 +32,10 @@ func TestBrokenTextIsNeverLeft(t *testing.T) {
 
 func TestLongTextIsShortenedForPeople(t *testing.T) {
 	if got := Abbreviate([]byte("abcdef\xff"), 6); got != "abcdef... (7 bytes)" {
-		t.Errorf("%q", got)
+		t.Errorf(`got %q, want "abcdef... (7 bytes)"`, got)
 	}
 	if got := Abbreviate([]byte("a\xff"), 6); got != "a\uFFFD" {
-		t.Errorf("%q", got)
+		t.Errorf("got %q, want the invalid byte to be replaced by U+FFFD", got)
 	}
 }
 
@@ -44,7 +44,7 @@ func TestVisibleEscapesWhatATerminalObeys(t *testing.T) {
 	v := Visible(&out)
 	for _, b := range []byte("{\"a\":\"\x7f\u009b2J\u202e é世\"}\n") { // characters may come in pieces
 		if n, err := v.Write([]byte{b}); n != 1 || err != nil {
-			t.Fatal(n, err)
+			t.Fatalf("Write returned %v, %v, want 1, nil", n, err)
 		}
 	}
 	if want := `{"a":"\u007f\u009b2J\u202e é世"}` + "\n"; out.String() != want {

@@ -66,7 +66,7 @@ func recorded(t *testing.T, workload, name string) (history.History, checker.Res
 	t.Helper()
 	paths, err := filepath.Glob("../../../workload/workloadtest/testdata/recordings/" + workload + "/" + name + "/history.edn*")
 	if err != nil || len(paths) != 1 {
-		t.Fatalf("%v, %v", paths, err)
+		t.Fatalf("got %v, %v, want one file", paths, err)
 	}
 	h, err := history.ReadFile(paths[0])
 	if err != nil {

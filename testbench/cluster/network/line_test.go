@@ -29,7 +29,7 @@ func TestLineOfAMessageParsesBack(t *testing.T) {
 func TestLineMayBeWrittenInOtherWays(t *testing.T) {
 	p, err := ParseLine([]byte("\t{ \"body\" : { \"a\" : [ ] } , \"\\u0073rc\":\"n\\u0030\", \"id\": -7 ,\"dest\" : \"n1\" } \r"))
 	if err != nil || p.Src != "n0" || p.Dest != "n1" || string(p.Body) != `{ "a" : [ ] }` {
-		t.Errorf("%+v, %v", p, err)
+		t.Errorf("got %+v, %v, want a message from n0 to n1 with its body unchanged", p, err)
 	}
 }
 
@@ -41,7 +41,7 @@ func TestLinesThatMaelstromAcceptsAreParsed(t *testing.T) {
 		`{"src":"n0","dest":"n1","body":{"a":1}}, debug`:                `{"a":1}`,
 	} {
 		if p, err := ParseLine([]byte(line)); err != nil || string(p.Body) != want || p.Tolerated == "" {
-			t.Errorf("%q: %+v, %v", line, p, err)
+			t.Errorf("%q: got %+v, %v, want the body %s and a note on what was tolerated", line, p, err, want)
 		}
 	}
 	for _, line := range []string{`{"src":"n0","dest":"n1","body":{"a":01}}`, `{"src":"n0","dest":"n1","body":{}`, "hello {}"} {
@@ -54,7 +54,7 @@ func TestLinesThatMaelstromAcceptsAreParsed(t *testing.T) {
 func TestOfARepeatedFieldTheLastCounts(t *testing.T) {
 	p, err := ParseLine([]byte(`{"src":"x","src":"n0","dest":"n1","body":{}}`))
 	if err != nil || p.Src != "n0" {
-		t.Errorf("%+v, %v", p, err)
+		t.Errorf("got %+v, %v, want the source n0", p, err)
 	}
 }
 

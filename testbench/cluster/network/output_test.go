@@ -58,7 +58,7 @@ func TestLinesDoNotShareMemory(t *testing.T) {
 	}
 	for _, line := range kept {
 		if string(line) != "0123456789" && string(line) != "XXXXXXXXXX" {
-			t.Fatalf("%q", line)
+			t.Fatalf(`got %q, want "0123456789" or "XXXXXXXXXX"`, line)
 		}
 	}
 }

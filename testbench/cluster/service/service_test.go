@@ -310,7 +310,7 @@ func TestLWWKVIgnoresCreateIfNotExists(t *testing.T) {
 	s := open(t, "lww-kv", 1)
 	want := `{"type":"error","code":20,"text":"key does not exist"}`
 	if got := s.ask("n0", `{"type":"cas","key":1,"from":1,"to":2,"create_if_not_exists":true}`); got != want {
-		t.Error(got)
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
 
@@ -338,7 +338,7 @@ func TestUnknownRequestsAreNotAnswered(t *testing.T) {
 func TestRequestWithoutAnIDIsAnsweredInReplyToNull(t *testing.T) {
 	reply, err := New("lin-tso").Handle("n0", []byte(`{"type":"ts"}`), nil)
 	if err != nil || string(reply) != `{"type":"ts_ok","ts":0,"in_reply_to":null}` {
-		t.Errorf("%s, %v", reply, err)
+		t.Errorf("got %s, %v, want ts_ok in reply to null", reply, err)
 	}
 }
 

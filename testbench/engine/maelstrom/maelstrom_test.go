@@ -37,7 +37,7 @@ func TestNodeNamesBecomeAFlag(t *testing.T) {
 	o.NodeNames = []string{"a", "b"}
 	args, err := arguments(o, "node")
 	if err != nil || !strings.Contains(strings.Join(args, " "), "--nodes a,b") {
-		t.Errorf("%v, %v", args, err)
+		t.Errorf("got %v, %v, want arguments with --nodes a,b", args, err)
 	}
 }
 
@@ -73,7 +73,7 @@ func TestRecordedRunsBecomeOutcomes(t *testing.T) {
 				t.Errorf("verdict %v, exit status %d, %d operations", out.Results.Valid, out.ExitStatus(), len(out.History))
 			}
 			if out.Meta.Engine != "Maelstrom" || out.Meta.Workload != c.workload || len(out.Meta.Flags) != 1 {
-				t.Errorf("%+v", out.Meta)
+				t.Errorf("got %+v, want the engine Maelstrom, the workload %s and one flag", out.Meta, c.workload)
 			}
 			if want := "called with: test -w " + c.workload + " --bin " + filepath.Join(out.Meta.Dir, launcherFile) + "\n"; output.String() != want {
 				t.Errorf("output %q, want %q", output.String(), want)
@@ -167,7 +167,7 @@ func TestFlagsAreMaelstroms(t *testing.T) {
 		"--nemesis", "partition", "--nemesis-interval", "0.5", "--topology", "tree4", "--availability", "total",
 		"--consistency-models", "a , b", "--key-count", "5", "--max-txn-length", "3", "--max-writes-per-key", "100", "--log-stderr", "--log-net-send", "--log-net-recv", "--", "serve", "broadcast"}
 	if err != nil || !slices.Equal(got, want) {
-		t.Errorf("%v\n%q", err, got)
+		t.Errorf("got %q, %v, want %q", got, err, want)
 	}
 }
 
@@ -223,7 +223,8 @@ func TestMaelstromIsFoundByTheVariableThenOnThePath(t *testing.T) {
 			t.Errorf("variable %q, PATH %q: %q, %v", c.variable, c.path, got, err)
 		}
 		if (c.wrong == "no Maelstrom found") != errors.Is(err, ErrNotFound) {
-			t.Errorf("%v", err)
+			t.Errorf("got the error %v where %q is expected; want ErrNotFound only if no Maelstrom is found",
+				err, c.wrong)
 		}
 	}
 }
@@ -266,7 +267,7 @@ func TestMessagesComeFromTheJournal(t *testing.T) {
 	o.LatencyMs, o.Rate, o.TimeLimit = 60, 10, 20*time.Second
 	out := Run(o, Config{Program: fake(t), Store: t.TempDir()})
 	if out.Err != nil || len(out.Meta.Warnings) > 0 {
-		t.Fatal(out.Err, out.Meta.Warnings)
+		t.Fatalf("got the error %v and the warnings %q, want neither", out.Err, out.Meta.Warnings)
 	}
 	text, err := os.ReadFile(filepath.Join(out.Meta.Dir, stored.MessagesFile))
 	if err != nil {

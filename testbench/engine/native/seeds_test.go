@@ -62,7 +62,7 @@ func record(t *testing.T, o testbench.Options, p *Program, args ...string) []byt
 		t.Fatal(out.Err)
 	}
 	for _, p := range out.Results.Problems {
-		t.Fatalf("%s: %s: %s\n%s", p.Node, p.Kind, p.Text, strings.Join(p.Stderr, "\n"))
+		t.Fatalf("want no problems, got: %s: %s: %s\n%s", p.Node, p.Kind, p.Text, strings.Join(p.Stderr, "\n"))
 	}
 	messages, err := os.ReadFile(filepath.Join(dir, stored.MessagesFile))
 	if err != nil {

@@ -41,7 +41,7 @@ func use(t *testing.T, what, actions string) string {
 		t.Errorf("%s: %v", what, out.Err)
 	}
 	for _, p := range out.Results.Problems {
-		t.Errorf("%s: %s", what, p.Text)
+		t.Errorf("%s: want no problems, got: %s", what, p.Text)
 	}
 	return strings.TrimSpace(said.String())
 }

@@ -68,7 +68,7 @@ func TestPausedNodesResumeWithTheirState(t *testing.T) {
 		t.Errorf("the nemesis did %v", count)
 	}
 	if out.Results.Valid != checker.Valid || len(out.Results.Problems) != 0 {
-		t.Errorf("%+v", out.Results)
+		t.Errorf("got %+v, want a valid run without problems", out.Results)
 	}
 }
 

@@ -19,7 +19,7 @@ func TestNoProcessIsLeftBehind(t *testing.T) {
 	out := measure(t, quick("child"))
 	names, _ := filepath.Glob(filepath.Join(out.Meta.Dir, stored.LogDir, "*.log"))
 	if len(names) != 3 {
-		t.Fatal(names)
+		t.Fatalf("got %v, want 3 log files", names)
 	}
 	for _, name := range names {
 		text, _ := os.ReadFile(name)

@@ -106,7 +106,7 @@ func TestLoopOrdersImmediateCallbacksWithOverdueOnes(t *testing.T) {
 		l.At(l.Now(), note(3))
 	})
 	if l.run(); !slices.Equal(order, []int{1, 2, 3, 4}) {
-		t.Error(order)
+		t.Errorf("got %v, want the order [1 2 3 4]", order)
 	}
 }
 
@@ -122,6 +122,6 @@ func TestLoopRunsCallbacksInOrderOfTime(t *testing.T) {
 	l.At(now+4*time.Millisecond, l.stop)
 	l.run()
 	if !slices.Equal(order, []int{1, 2, 3, 4}) {
-		t.Error(order)
+		t.Errorf("got %v, want the order [1 2 3 4]", order)
 	}
 }

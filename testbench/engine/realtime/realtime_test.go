@@ -113,7 +113,7 @@ func TestCorrectNodesAreValid(t *testing.T) {
 			o.Workload, o.Availability, o.Recovery = workload, "total", recovery
 			out := measure(t, o)
 			if out.Results.Valid != checker.Valid || out.ExitStatus() != 0 || out.Results.Stats.OKCount == 0 {
-				t.Errorf("%+v", out.Results)
+				t.Errorf("got %+v, want a valid run with successful operations and the exit status 0", out.Results)
 			}
 		})
 	}
@@ -215,7 +215,7 @@ func TestFloodOfStderrStaysInTheLog(t *testing.T) {
 	o.Workload = "echo"
 	out := measure(t, o)
 	if out.Results.Valid != checker.Valid {
-		t.Errorf("%+v", out.Results)
+		t.Errorf("got %+v, want a valid run", out.Results)
 	}
 	if info, err := os.Stat(filepath.Join(out.Meta.Dir, stored.LogDir, "n1.log")); err != nil || info.Size() < 100_000 {
 		t.Errorf("log of n1: %v, %v", info, err)
@@ -366,7 +366,8 @@ func TestClosedStdoutIsAProblem(t *testing.T) {
 	out := measure(t, o)
 	p := out.Results.Problems
 	if out.Results.Valid != checker.Invalid || len(p) != 1 || p[0].Node != "n0" || !strings.Contains(p[0].Text, "closed its stdout but keeps running") {
-		t.Errorf("%v, %+v", out.Results.Valid, p)
+		t.Errorf("got %v, %+v, want an invalid run whose only problem is that n0 closed its stdout",
+			out.Results.Valid, p)
 	}
 }
 

@@ -23,6 +23,6 @@ func TestALineThatAProgramPrintsInPiecesIsShownAsOne(t *testing.T) {
 	logs.Close()
 	text, err := os.ReadFile(shown.Name())
 	if want := "n0: panic: boom\nn0: \nn0: goroutine 1 [running]:\nn0: main.main()\n"; err != nil || string(text) != want {
-		t.Errorf("%q, %v", text, err)
+		t.Errorf("got %q, %v, want %q", text, err, want)
 	}
 }

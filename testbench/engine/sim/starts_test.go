@@ -112,7 +112,7 @@ func TestMessagesAndActionsWaitUntilANodeHasStarted(t *testing.T) {
 func TestNodesThatFailFromTheStartAreReportedTogether(t *testing.T) {
 	_, out := runGreeters(jitteredOptions(), errors.New("no such flag"))
 	if text := fmt.Sprint(out.Err); !strings.HasPrefix(text, "node n0 exited") || !strings.HasSuffix(text, "did the same.") {
-		t.Error(text)
+		t.Errorf("got %q, want one error that says that n0 exited and that the others did the same", text)
 	}
 }
 

@@ -152,7 +152,7 @@ func TestStoreReadsThatServeOperationsAreStoppedOnlyByTheTotalBound(t *testing.T
 	out := runScripted("echo", lasting(time.Minute), scanning(400))
 	expectStopped(t, &out, checker.Unknown, `the nodes and services sent each other at least .* while the clients began about`)
 	if warnings := strings.Join(out.Meta.Warnings, " "); !strings.Contains(warnings, "--max-work 10") || strings.Contains(warnings, "repeated") {
-		t.Error(warnings)
+		t.Errorf("got %q, want a warning that names --max-work 10 and no repetition", warnings)
 	}
 }
 
@@ -186,7 +186,7 @@ func TestStoppedRunIsInvalidOnlyIfItsHistoryAlreadyIs(t *testing.T) {
 		out := runScripted(c.workload, oneKey, chatter(func(m *received) string { return c.replies[m.Body.Type] }))
 		expectStopped(t, &out, c.want, `sent the same hello to n\d at least [\d,]+ times while virtual time stood still`)
 		if reasons := report.Reasons(out.Results); strings.Contains(reasons, "lost") || strings.Contains(reasons, "unseen") {
-			t.Errorf("%s: %s", c.workload, reasons)
+			t.Errorf("%s: got %q, want no reason about lost or unseen values", c.workload, reasons)
 		}
 	}
 }

@@ -124,7 +124,7 @@ func TestSameSeedGivesTheSameMessages(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if got := record(t, o, p); !bytes.Equal(got, want) {
-				t.Error(firstDifference(got, want))
+				t.Errorf("want the same messages as in the first run: %v", firstDifference(got, want))
 			}
 		})
 	}

@@ -22,7 +22,7 @@ func TestUnknownRunNeedsACauseIfMostOperationsDidNotSucceed(t *testing.T) {
 		out := &testbench.Outcome{Results: checker.Results{Valid: c.verdict, Stopped: c.stopped}}
 		out.Results.Stats.OKCount, out.Results.Stats.InfoCount = c.ok, c.unknown
 		if NeedsCause(out) != c.want {
-			t.Errorf("%+v", c)
+			t.Errorf("%+v: NeedsCause is %v, want %v", c, !c.want, c.want)
 		}
 	}
 }

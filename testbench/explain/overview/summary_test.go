@@ -46,7 +46,7 @@ func TestSummaryCountsAndPointsAtWhatStandsOut(t *testing.T) {
 	}
 	var text bytes.Buffer
 	if err := s.WriteText(&text); err != nil || !strings.Contains(text.String(), "value 7 is missing on n3") {
-		t.Errorf("%v:\n%s", err, text.String())
+		t.Errorf("want \"value 7 is missing on n3\", got the error %v and:\n%s", err, text.String())
 	}
 }
 
@@ -57,7 +57,7 @@ func TestNoMoreIsKeptThanActorsLinksAndValuesNeed(t *testing.T) {
 	}
 	s, err := overview.Summarise(tracetest.RunOf(t, map[string]string{"n1": log.String()}, ""))
 	if err != nil || s.Records != 20_000 || len(s.Actors) != 1 {
-		t.Fatalf("%+v, %v", s, err)
+		t.Fatalf("got %+v, %v, want 20,000 records of one actor", s, err)
 	}
 	for _, q := range []struct{ got, want time.Duration }{{s.Actors[0].WaitP50, 10_000}, {s.Actors[0].WaitP99, 19_800}} {
 		if q.got > q.want || q.got < q.want*87/100 {
@@ -89,11 +89,11 @@ func TestPanicsAreNamedWithoutATrace(t *testing.T) {
 	const line = `{"level":"error","time":1000000200,"event":"panic","actor":"kafka/log","error":"actor kafka/log panicked: boom","stack":"x"}` + "\n"
 	s, err := overview.Summarise(tracetest.RunOf(t, map[string]string{"n1": line + line}, ""))
 	if err != nil || len(s.Panics) != 1 || s.Panics[0].Count != 2 || s.Panics[0].Node != "n1" {
-		t.Fatalf("%+v, %v", s, err)
+		t.Fatalf("got %+v, %v, want one panic on n1, counted twice", s, err)
 	}
 	var text bytes.Buffer
 	if err := s.WriteText(&text); err != nil || !strings.Contains(text.String(), "actor kafka/log panicked: boom (2 times)") {
-		t.Errorf("%v\n%s", err, text.String())
+		t.Errorf("want the panic of kafka/log, counted twice, got the error %v and:\n%s", err, text.String())
 	}
 }
 
@@ -111,7 +111,7 @@ func TestValuesOfATracedRunAreFollowedByItsMessages(t *testing.T) {
 	run.Values = []string{"message"}
 	s, err := overview.Summarise(run)
 	if err != nil || len(s.Slowest) != 1 || s.Slowest[0].Took != 3*time.Second || len(s.Slowest[0].Path) != 2 {
-		t.Errorf("%+v, %v", s.Slowest, err)
+		t.Errorf("got %+v, %v, want one slow value that took 3s in 2 steps", s.Slowest, err)
 	}
 }
 
@@ -126,7 +126,7 @@ func TestUnreadableLogIsNotCalledUntraced(t *testing.T) {
 	}
 	var text strings.Builder
 	if err := s.WriteText(&text); err != nil || !strings.Contains(text.String(), "a JSON object on one line") {
-		t.Errorf("%v:\n%s", err, &text)
+		t.Errorf("want the advice that a record is a JSON object on one line, got the error %v and:\n%s", err, &text)
 	}
 }
 
@@ -143,14 +143,14 @@ func TestRequestWithoutReplyStandsOut(t *testing.T) {
 `
 	s, err := overview.Summarise(tracetest.RunOf(t, nil, journal))
 	if err != nil || len(s.Requests) != 1 {
-		t.Fatalf("%+v, %v", s, err)
+		t.Fatalf("got %+v, %v, want one kind of request", s, err)
 	}
 	if r := s.Requests[0]; r.Dest != "n1" || r.Type != "ping" || r.Sent != 2 || r.Retransmitted != 1 || r.Unanswered != 1 || r.Errors["11"] != 1 || r.Max != 4 {
 		t.Errorf("the requests are %+v", r)
 	}
 	var text bytes.Buffer
 	if err := s.WriteText(&text); err != nil || !strings.Contains(text.String(), "no reply is recorded for 1 request") {
-		t.Errorf("%v:\n%s", err, text.String())
+		t.Errorf("want a note that no reply is recorded for 1 request, got the error %v and:\n%s", err, text.String())
 	}
 }
 
@@ -269,10 +269,10 @@ func TestValueThatAHubPassesOnHasAnExactTimeOrABound(t *testing.T) {
 		s, text := summarise(t, run)
 		if isBound := strings.Contains(want, "at most"); !strings.Contains(text, want) ||
 			s.Slowest[0].AtMost != isBound || strings.Contains(text, "shows when 5 of 5 values") != isBound {
-			t.Errorf("%s:\n%s", push, text)
+			t.Errorf("%s: want %q, marked as a bound only if it is one, got:\n%s", push, want, text)
 		}
 		if story, err := timeline.Follow(run, "3"); err != nil || !strings.Contains(story.Conclusion[0], want) {
-			t.Errorf("%s: %q, %v", push, story.Conclusion, err)
+			t.Errorf("%s: got %q, %v, want a conclusion that contains %q", push, story.Conclusion, err, want)
 		}
 	}
 }
@@ -283,7 +283,7 @@ func TestCrashAfterTheHistoryStandsOut(t *testing.T) {
 	}})
 	s, text := summarise(t, withFiles(t, tracetest.Gossiped(t), map[string]string{trace.ResultsFile: string(results)}))
 	if len(s.Crashes) != 1 || !strings.Contains(text, "What stands out\n  n1 at 4.000 s: panic: the lock file exists") {
-		t.Errorf("%+v\n%s", s.Crashes, text)
+		t.Errorf("got the crashes %+v, want only the panic of n1 at 4 s to stand out in:\n%s", s.Crashes, text)
 	}
 }
 
@@ -329,7 +329,7 @@ func TestCallsThatTimedOutStandOut(t *testing.T) {
 		s, text := summarise(t, tracetest.Told(t, records, journal))
 		want := "  set: 1 call to other actors timed out\n  1 call timed out, including 1 of the 1 of type ping to n1\n    1 of them got a late reply\n"
 		if r := s.Requests[0]; r.TimedOut != 1 || r.Late != 1 || !strings.Contains(text, want) {
-			t.Errorf("%+v\n%s", r, text)
+			t.Errorf("got %+v, want 1 timeout, 1 late reply, and %q in:\n%s", r, want, text)
 		}
 	}
 }
@@ -345,10 +345,11 @@ func TestTimesDescribeTheLoadAndCountsTheWholeRun(t *testing.T) {
 `})
 	s, text := summarise(t, run)
 	if a := s.Actors[0]; a.Busy != 0.7 || a.WaitMax != 0 || a.Deepest != 1 || a.Handled != 2 || s.Handlers[0].Took != 701*time.Millisecond || s.Behind == nil {
-		t.Errorf("%+v", s)
+		t.Errorf("got %+v, want an actor that is 70%% busy with 2 messages and no wait, a handler of 701ms, "+
+			"and Behind set", s)
 	}
 	if !strings.Contains(text, "The bottleneck is n0 set") || strings.Contains(text, "waited up to") {
-		t.Error(text)
+		t.Errorf("want n0 set as the bottleneck, and no waiting time, got:\n%s", text)
 	}
 }
 
@@ -363,10 +364,11 @@ func TestMessageTypesDescribeTheLoadAndKeepTheirTotals(t *testing.T) {
 "time":2000000000,"event":"tick","actor":"set","type":"flush","id":"n0:2.2","took_ns":900000000
 "time":3000000000,"event":"tick","actor":"set","type":"sweep","id":"n0:2.3","took_ns":800000000`}, ""), map[string]string{trace.HistoryFile: oneSecondOfLoad}))
 	if h := s.Handlers[1]; len(s.Handlers) != 3 || h.Type != "flush" || h.Handled != 2 || h.Took != time.Second || h.Share != 0.25 || h.TookMax != 100*time.Millisecond {
-		t.Errorf("%+v", s.Handlers)
+		t.Errorf("got %+v, want 3 types, the second being flush with 2 messages, 1s in all, "+
+			"a share of 0.25 and a maximum of 100ms", s.Handlers)
 	}
 	if !strings.Contains(text, "type list took 75.0 %") || !strings.Contains(strings.Join(strings.Fields(text), " "), "set flush 1 100 ms 25.0 %") || strings.Contains(text, "sweep") {
-		t.Error(text)
+		t.Errorf("want 75 %% for list, 25 %% for flush, and no mention of sweep, got:\n%s", text)
 	}
 }
 
@@ -409,6 +411,6 @@ func TestTimeoutsOfTheCheckForProgressCountNowhere(t *testing.T) {
 	s, text := summarise(t, withFiles(t, tracetest.Told(t, map[string]string{"n0": first + strings.Join(records, "\n")}, strings.Join(journal, "")),
 		map[string]string{trace.HistoryFile: oneSecondOfLoad, trace.ResultsFile: string(results)}))
 	if !strings.Contains(text, "  set: 1 call to other actors timed out\n") || !strings.Contains(text, "  1 call timed out") || s.Actors[1].Timeouts != 2 {
-		t.Errorf("%+v\n%s", s.Actors, text)
+		t.Errorf("got the actors %+v, want 2 timeouts of the second, and only 1 of them in:\n%s", s.Actors, text)
 	}
 }

@@ -82,7 +82,7 @@ func TestAWriteOverWhatItsNodeHadNotReadLosesAnUpdate(t *testing.T) {
 		case err != nil:
 			t.Error(err)
 		case c.want == "" && len(lost) > 0:
-			t.Errorf("%s: %s", name, lost[0].LostText())
+			t.Errorf("%s: got %q, want no lost update", name, lost[0].LostText())
 		case c.want != "" && (len(lost) != 1 || !strings.HasPrefix(lost[0].LostText(), c.want)):
 			t.Errorf("%s: %d lost updates, expected %s", name, len(lost), c.want)
 			for _, a := range lost {
@@ -95,10 +95,10 @@ func TestAWriteOverWhatItsNodeHadNotReadLosesAnUpdate(t *testing.T) {
 func TestTheWriteThatAddsMoreThanWasAskedForIsFound(t *testing.T) {
 	twice, err := stores.Excess(asked(t, "n0 add=2", "n0 cas=0>2 cas_ok", "n1 add=3", "n1 cas=2>8 cas_ok"))
 	if want := `n1 changed key "x" of lin-kv from 2 to 8 at 0.005 s, although clients had added only 5 in total by then`; err != nil || twice != want {
-		t.Errorf("%s, %v", twice, err)
+		t.Errorf("got %q, %v, want %q", twice, err, want)
 	}
 	if right, err := stores.Excess(asked(t, "n0 add=2", "n1 add=3", "n0 write=2 write_ok", "n1 cas=2>5 cas_ok")); err != nil || right != "" {
-		t.Errorf("%s, %v", right, err)
+		t.Errorf("got %q, %v, want no excess", right, err)
 	}
 }
 
@@ -106,7 +106,7 @@ func TestAnAddThatTheStoreRefusedAndNobodyRepeatedIsNamed(t *testing.T) {
 	refused := []string{"n0 add=2", "n1 add=3", "n0 added", "n1 added", "n1 cas=0>3 cas_ok", "n0 cas=0>2 error"}
 	text, err := stores.Dropped(asked(t, refused...))
 	if want := `n0 acknowledged the add of 2 that a client sent at 0.000 s, but lin-kv rejected its cas of key "x" from 0 to 2 at 0.007 s. In the whole run, n0 acknowledged 1 add of 2, and itself made no write of that amount`; err != nil || text != want {
-		t.Errorf("%s, %v", text, err)
+		t.Errorf("got %q, %v, want %q", text, err, want)
 	}
 	if text, err := stores.Dropped(asked(t, append(refused, "n0 cas=3>5 cas_ok")...)); err != nil || text != "" {
 		t.Errorf("repeated: %s, %v", text, err)
@@ -146,10 +146,11 @@ func TestRejectedAddIsNotBlamedIfAnotherNodeMayHaveWrittenIt(t *testing.T) {
 			`5 send 4 n0 c1 {"type":"add_ok","in_reply_to":1}`,
 			`99 send 5 n0 n1 {"type":"add","delta":2}`, c.later))
 		if err != nil || (len(claims) > 0) != c.blamed {
-			t.Fatalf("%s: %+v, %v", c.name, claims, err)
+			t.Fatalf("%s: got %+v, %v; want a claim: %v", c.name, claims, err, c.blamed)
 		}
 		if c.blamed && ((claims[0].Effect.Change != nil) != c.sized || !strings.HasSuffix(claims[0].Text, "but none arrived")) {
-			t.Errorf("%s: %+v", c.name, claims[0])
+			t.Errorf(`%s: got %+v, want a text that ends with "but none arrived"; want the size of the change: %v`,
+				c.name, claims[0], c.sized)
 		}
 	}
 }
@@ -180,7 +181,7 @@ func TestTheLargerOfTwoCausesComesFirst(t *testing.T) {
 	claims, err := stores.SumClaims(asked(t, "n1 read error", "n0 add=2", "n0 cas=0>2 cas_ok", "n0 added",
 		"n0 add=1", "n0 cas=2>3 cas_ok", "n0 added", "n1 write=0 write_ok", "n0 add=9", "n0 cas=3>12 error", "n0 added"))
 	if err != nil || len(claims) != 2 || claims[0].Mechanism != claim.RejectedCAS {
-		t.Errorf("%v, %v", claims, err)
+		t.Errorf("got %v, %v, want 2 claims, with the rejected compare-and-set first", claims, err)
 	}
 }
 

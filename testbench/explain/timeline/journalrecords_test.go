@@ -53,7 +53,7 @@ func TestUntracedRunsPartAtTheFirstMessageThatDiffers(t *testing.T) {
 		`1 send 1 c2 n2 {"type":"init","msg_id":1,"node_id":"n2"}`, `2 recv 1 c2 n2`)
 	apart, err := timeline.Diff(a, b)
 	if err != nil || apart.Same || apart.Node != "n2" || apart.Records != 1 || len(apart.A) != 4 || len(apart.B) != 1 {
-		t.Errorf("%+v, %v", apart, err)
+		t.Errorf("got %+v, %v, want a difference on n2 after 1 record, with 4 and 1 further records", apart, err)
 	}
 }
 
@@ -69,7 +69,8 @@ func TestValueThatChangedItsTypeIsToldAsThat(t *testing.T) {
 	}
 	c, err := timeline.Explain(r, d, "n2")
 	if err != nil || c.Kind != timeline.Altered || c.Text != `n2 received it from n1 at 0.003 s (message n1:1) as "7", which is a string, although the client had sent a number` {
-		t.Errorf("%+v, %v", c, err)
+		t.Errorf("got %+v, %v, want a value that was altered from a number to a string on its way from n1 to n2",
+			c, err)
 	}
 }
 
@@ -82,7 +83,7 @@ func TestNoMatchHasAReason(t *testing.T) {
 	} {
 		var text strings.Builder
 		if err := timeline.List(&text, tracetest.Gossiped(t), filter, 0, false); err != nil || text.String() != want {
-			t.Errorf("%+v: %q, %v", filter, text.String(), err)
+			t.Errorf("%+v: got %q, %v, want %q", filter, text.String(), err, want)
 		}
 	}
 }
@@ -95,7 +96,7 @@ func TestOnlyTheCausesOfAnUntracedRunAreMarkedAsInferred(t *testing.T) {
 		}
 		var text strings.Builder
 		if err := story.WriteText(&text); err != nil || strings.Contains(text.String(), "is inferred") != (of == "c4/9") {
-			t.Errorf("%s: %v\n%s", of, err, &text)
+			t.Errorf("%s: want \"is inferred\" only for c4/9, got the error %v and:\n%s", of, err, &text)
 		}
 	}
 }

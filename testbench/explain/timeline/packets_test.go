@@ -20,11 +20,11 @@ func TestPacketsDoNotBringTheirSizeAsAValue(t *testing.T) {
 		`3 send 1 c1 n0 {"type":"broadcast","message":98,"msg_id":1}`, `3 recv 1 c1 n0`)
 	v, err := timeline.TraceValue(r, "98")
 	if err != nil || len(v.Transfers) != 0 || len(v.Requests) != 1 {
-		t.Fatalf("%+v, %v", v, err)
+		t.Fatalf("got %+v, %v, want one request and no transfers", v, err)
 	}
 	cause, err := timeline.Explain(r, v, "n1")
 	if err != nil || strings.Contains(cause.Text, "brought") || strings.Contains(cause.Text, "never sent") {
-		t.Errorf("%+v, %v", cause, err)
+		t.Errorf(`got %+v, %v, want a cause without "brought" or "never sent"`, cause, err)
 	}
 }
 
@@ -82,7 +82,7 @@ func TestOrdinaryLogLineIsNotQuotedAsTheReasonForAnExit(t *testing.T) {
 	}
 	for _, text := range []string{explainValue(t, r, "n1").Text, r.Crashes()[0].Text} {
 		if !strings.Contains(text, `the last line of its log was "listening"`) {
-			t.Error(text)
+			t.Errorf(`got %q, want "listening" to be quoted as the last line of the log`, text)
 		}
 	}
 }
@@ -101,7 +101,8 @@ func TestNodeThatHasExitedDoesNotLearnAValue(t *testing.T) {
 		}
 		learned := slices.ContainsFunc(s.Steps, func(step timeline.Step) bool { return step.Node == "n1" && step.Event == trace.State })
 		if s.Has != has || learned != (has == 2) || has == 1 && s.Missing[0].Text != "n1 exited at 0.005 s, before the value arrived" {
-			t.Errorf("%s: %+v", exit, s)
+			t.Errorf("%s: got %+v, want the value on %v nodes, and on n1 only if it arrived before the exit",
+				exit, s, has)
 		}
 	}
 }
@@ -111,7 +112,7 @@ func TestCopiesThatAreSentTogetherAreNotCalledRetransmissions(t *testing.T) {
 		`2 send 2 n0 n1 {"type":"gossip","message":77}`, `2 lost 2 n0 n1 "partition"`,
 		`2 send 3 n0 n1 {"type":"gossip","message":77}`, `2 lost 3 n0 n1 "partition"`)
 	if text := explainValue(t, r, "n1").Text; !strings.Contains(text, "So was every copy that it sent at that time (2 in all). n0 did not send it") {
-		t.Error(text)
+		t.Errorf("got %q, want the 2 copies to count as sent at one time", text)
 	}
 }
 
@@ -124,6 +125,6 @@ func TestCrashAfterLostRetransmissionsDoesNotDenyThem(t *testing.T) {
 		t.Fatal(err)
 	}
 	if text := explainValue(t, r, "n1").Text; !strings.HasSuffix(text, "was lost too. n0 exited at 0.050 s, before it had retransmitted it to n1 again") {
-		t.Error(text)
+		t.Errorf("got %q, want the lost retransmission, followed by the exit of n0 at 0.050 s", text)
 	}
 }

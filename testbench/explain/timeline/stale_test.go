@@ -30,7 +30,7 @@ func TestRepliesOfSeqKVFromAnOldStateAreFound(t *testing.T) {
 	r := tracetest.RunOf(t, nil, staleJournal)
 	stale, err := stores.StaleReplies(r)
 	if err != nil || len(stale) != 1 || stale[0].Node != "n1" || stale[0].Value != "1" || stale[0].Held.Value != "3" {
-		t.Fatalf("%+v, %v", stale, err)
+		t.Fatalf("got %+v, %v, want one stale reply to n1, with 1 instead of 3", stale, err)
 	}
 	timeline, err := timeline.Follow(r, "c1/7")
 	if err != nil {
@@ -38,7 +38,7 @@ func TestRepliesOfSeqKVFromAnOldStateAreFound(t *testing.T) {
 	}
 	var text bytes.Buffer
 	if err := timeline.WriteText(&text); err != nil || !strings.Contains(text.String(), "read_ok from seq-kv 1, stale: held 3") {
-		t.Errorf("%v\n%s", err, text.String())
+		t.Errorf("want the read_ok to be marked as stale, got the error %v and:\n%s", err, text.String())
 	}
 }
 
@@ -51,6 +51,6 @@ func TestLinesThatServicesLogStandAfterTheirMessage(t *testing.T) {
 `
 	timeline, err := timeline.Follow(tracetest.RunOf(t, map[string]string{"n1": log}, ""), "c1/7")
 	if err != nil || len(timeline.Steps) != 4 || timeline.Steps[2].Text != `warn: greeted by="c1"` {
-		t.Errorf("%+v, %v", timeline, err)
+		t.Errorf("got %+v, %v, want 4 steps, the third being the logged warning", timeline, err)
 	}
 }

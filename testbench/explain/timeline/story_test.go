@@ -41,7 +41,7 @@ func TestValueIsFollowedAcrossNodesInTheOrderOfClocks(t *testing.T) {
 func TestPrefixAloneCannotBeFollowed(t *testing.T) {
 	for _, of := range []string{"value=", "key="} {
 		if s, err := timeline.Follow(tracetest.Story(t, tracetest.StoryJournal), of); err == nil {
-			t.Errorf("%s: %+v", of, s)
+			t.Errorf("%s: got %+v, want an error", of, s)
 		}
 	}
 }
@@ -89,7 +89,7 @@ func TestMessageIsFollowedToItsCausesAndItsEffects(t *testing.T) {
 func TestValueIsFollowedWithoutTheNetworksJournal(t *testing.T) {
 	s, err := timeline.Follow(tracetest.Story(t, ""), "7")
 	if err != nil || s.Has != 2 || len(s.Missing) != 1 || s.Missing[0].Node != "n3" {
-		t.Errorf("%+v, %v", s, err)
+		t.Errorf("got %+v, %v, want the value on 2 nodes, and missing on n3", s, err)
 	}
 }
 
@@ -184,7 +184,7 @@ func TestDiffFindsTheFirstRecordThatDiffers(t *testing.T) {
 	a, b := tracetest.Story(t, tracetest.StoryJournal), tracetest.Story(t, tracetest.StoryJournal)
 	same, err := timeline.Diff(a, b)
 	if err != nil || !same.Same {
-		t.Fatalf("%+v, %v", same, err)
+		t.Fatalf("got %+v, %v, want no difference", same, err)
 	}
 	changed, err := os.ReadFile(b.Logs[0])
 	if err != nil {
@@ -196,13 +196,14 @@ func TestDiffFindsTheFirstRecordThatDiffers(t *testing.T) {
 	}
 	p, err := timeline.Diff(a, b)
 	if err != nil || p.Same || p.Node != "n1" || p.Records != 11 || p.At != 1000 || p.A[0].Text != "sent n2 1..1" || p.B[0].Text != "sent n2 1..2" || len(p.Before) == 0 {
-		t.Errorf("%+v, %v", p, err)
+		t.Errorf("got %+v, %v, want a difference on n1 after 11 records, at 1000, between sending 1..1 and 1..2, "+
+			"with its context", p, err)
 	}
 	if err := os.WriteFile(b.Logs[0], changed[:bytes.Index(changed, []byte("\n"))+1], 0o644); err != nil {
 		t.Fatal(err)
 	}
 	if p, err = timeline.Diff(a, b); err != nil || p.Records != 1 || len(p.B) != 0 || len(p.A) == 0 {
-		t.Errorf("%+v, %v", p, err)
+		t.Errorf("got %+v, %v, want a difference after 1 record, where only the first run continues", p, err)
 	}
 }
 
@@ -224,7 +225,7 @@ func TestTheActorThatHeldAValueIsNamed(t *testing.T) {
 `
 	s, err := timeline.Follow(tracetest.Told(t, records, journal), "7")
 	if err != nil || len(s.Held) != 1 {
-		t.Fatalf("%+v, %v", s, err)
+		t.Fatalf("got %+v, %v, want one hold", s, err)
 	}
 	if got, want := s.Held[0].String(), "n1 store/link/n2 held it for 400 ms before sending it to n2 at 0.400 s; meanwhile, 1 message was lost in a partition"; got != want {
 		t.Errorf("%s\nwant\n%s", got, want)
@@ -246,7 +247,7 @@ func TestAHoldEndsWithTheFirstMessageThatIsNotLost(t *testing.T) {
 		}
 		var text bytes.Buffer
 		if err := s.WriteText(&text); err != nil || !strings.Contains(text.String(), "n0 held it for 400 ms before sending it to n1 at 0.400 s") {
-			t.Errorf("%s: %v: %s", name, err, text.String())
+			t.Errorf("%s: want n0 to hold the value for 400 ms, got the error %v and:\n%s", name, err, text.String())
 		}
 	}
 }
@@ -264,7 +265,8 @@ func TestAValueThatDiedWithItsNodeNamesTheCrash(t *testing.T) {
 	}
 	var text bytes.Buffer
 	if err := s.WriteText(&text); err != nil || !strings.Contains(text.String(), "\n  missing on n1, n2: n0 received it at 0.001 s. n0 panicked at 0.003 s (boom), before it had sent it to any node\n") {
-		t.Errorf("%v: %s", err, text.String())
+		t.Errorf("want the panic of n0 as the reason why n1 and n2 are missing the value, got the error %v and:\n%s",
+			err, text.String())
 	}
 }
 
@@ -272,6 +274,6 @@ func TestAnErrorCodeIsNotAValue(t *testing.T) {
 	run := tracetest.Untraced(t, `1 send 1 c1 n0 {"type":"broadcast","message":11,"msg_id":1}`, `1 recv 1 c1 n0`,
 		`2 send 2 n0 c1 {"type":"broadcast_ok","in_reply_to":1}`, `3 send 3 n1 c2 {"type":"error","code":11,"in_reply_to":1}`)
 	if s, err := timeline.Follow(run, "11"); err != nil || s.Has != 1 || s.Nodes != 2 {
-		t.Errorf("%+v, %v", s, err)
+		t.Errorf("got %+v, %v, want the value on 1 of 2 nodes", s, err)
 	}
 }

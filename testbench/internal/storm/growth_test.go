@@ -38,7 +38,7 @@ func TestOnlyFastSteadyGrowthIsStoppedEarly(t *testing.T) {
 			}
 		}
 		if (text == "") != (c.want == "") || !regexp.MustCompile(c.want).MatchString(text) {
-			t.Errorf("%s: %q", c.name, text)
+			t.Errorf("%s: got %q, want a match for %q, or nothing if that is empty", c.name, text, c.want)
 		}
 	}
 }

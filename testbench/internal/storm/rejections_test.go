@@ -72,14 +72,14 @@ func TestReadsOfMissingKeysAreCounted(t *testing.T) {
 			`lin-kv n0 {"type":"error","code":20,"text":"key does not exist","in_reply_to":1}`}
 	})
 	if expectText(t, s, "of those with error 20", `:0", "`); s.PerOperation {
-		t.Errorf("%+v", s)
+		t.Errorf("got %+v, want PerOperation to be false", s)
 	}
 }
 
 func TestLongValuesAreShownWhereTheyDiffer(t *testing.T) {
 	common := strings.Repeat("1,", 100)
 	if a, b := nearDifference(common+"2", common+"3,4"); len(a) > 40 || !strings.HasSuffix(a, "1,2") || !strings.HasSuffix(b, "1,3,4") {
-		t.Error(a, b)
+		t.Errorf(`got %q and %q, want short excerpts that end with "1,2" and "1,3,4"`, a, b)
 	}
 }
 

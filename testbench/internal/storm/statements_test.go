@@ -69,7 +69,7 @@ func TestComputationIsStoppedOnlyIfItCannotFinish(t *testing.T) {
 		case s == nil && c.want != "":
 			t.Errorf("%s: the run was not stopped", c.name)
 		case s != nil && (s.Text != c.want || s.Node != "n1" || s.Summary != "the nodes kept computing"):
-			t.Errorf("%s: %+v", c.name, s)
+			t.Errorf("%s: got %+v, want n1 to keep computing, with the text %q", c.name, s, c.want)
 		}
 	}
 }

@@ -95,7 +95,7 @@ func TestStormWithAServiceIsAttributedToTheNode(t *testing.T) {
 			s = d.Sent(0, m)
 		}
 		if s.Node != "n0" {
-			t.Errorf("%+v", s)
+			t.Errorf("got %+v, want the node n0", s)
 		}
 	}
 }
@@ -107,7 +107,7 @@ func TestOneCopyForEachOperationIsNotCalledARepetition(t *testing.T) {
 		for key := range 400 {
 			if s := d.Sent(0, message(0, 1, `{"type":"read","key":%d}`, key)); s != nil {
 				if !s.PerOperation || s.Example != "" || strings.Contains(s.Text, "the same") {
-					t.Errorf("%+v", s)
+					t.Errorf("got %+v, want a storm per operation, without an example or a repetition", s)
 				}
 				return
 			}
@@ -136,7 +136,7 @@ func TestRepliesToAReusedIDDoNotHideARepetition(t *testing.T) {
 		for value := range 3 {
 			if s := d.Sent(0, message(0, 1, `{"type":"copy","value":%d,"msg_id":1}`, value)); s != nil {
 				if !strings.Contains(s.Text, "n0 sent the same copy to n1") {
-					t.Error(s.Text)
+					t.Errorf("got %q, want a text that says that n0 sent the same copy to n1", s.Text)
 				}
 				return
 			}
@@ -173,7 +173,7 @@ func TestMessageThatKeepsReturningIsNamedDespiteManyOperations(t *testing.T) {
 		for i := range 800 {
 			if s := d.Sent(0, message(i%2, 1-i%2, `{"type":"txn","key":%d}`, i/2)); s != nil {
 				if s.PerOperation || !strings.Contains(s.Text, "Other nodes sent that same message to n") {
-					t.Errorf("%+v", s)
+					t.Errorf("got %+v, want a message that keeps returning, and no storm per operation", s)
 				}
 				return
 			}
@@ -218,7 +218,7 @@ func TestStatedPeriodContainsAllCountedCopies(t *testing.T) {
 	}
 	tally.add(5*time.Second, message(0, 1, `{"type":"other"}`))
 	if got := tally.repetition(false).Text; got != "n0 sent the same ping to n1 at least 1,001 times between 1.000 s and 2.001 s" {
-		t.Error(got)
+		t.Errorf("got %q, want 1,001 pings from n0 to n1 between 1.000 s and 2.001 s", got)
 	}
 }
 
@@ -278,7 +278,7 @@ func TestRepliesToAFewCopiesAreMentioned(t *testing.T) {
 		tally.add(0, message(1, 0, `{"type":"gossip_ok","in_reply_to":%d}`, id))
 	}
 	if text := tally.describe(tally.mostCopied()); !strings.HasSuffix(text, "and each was answered with gossip_ok") {
-		t.Error(text)
+		t.Errorf("got %q, want a text that says that each copy got a gossip_ok", text)
 	}
 }
 
@@ -289,7 +289,7 @@ func TestAcknowledgementsThatNameNoRequestAreMentioned(t *testing.T) {
 		tally.add(0, message(1, 0, `{"type":"gossip_ok","in_reply_to":0}`))
 	}
 	if text := tally.describe(tally.mostCopied()); !strings.Contains(text, "n1 sent back at least 7 messages of type gossip_ok") {
-		t.Error(text)
+		t.Errorf("got %q, want a text that says that n1 sent back at least 7 gossip_ok", text)
 	}
 }
 

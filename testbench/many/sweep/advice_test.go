@@ -133,7 +133,8 @@ func underConditions() Sweep {
 func TestEachConditionGetsItsOwnRecommendation(t *testing.T) {
 	if text := underConditions().Headline(); !strings.HasPrefix(text, "The test's rate=10: No difference that matters between mailbox=1 and mailbox=16: ") ||
 		!strings.HasSuffix(text, "). Keep mailbox=1.\nThe test's rate=900: Use mailbox=16. It rejects or drops 0 messages instead of 9, compared with mailbox=1.") {
-		t.Error(text)
+		t.Errorf("want the advice to keep mailbox=1 at the rate 10, and to use mailbox=16 at the rate 900, got:\n%s",
+			text)
 	}
 }
 
@@ -164,7 +165,7 @@ func TestAWideTableKeepsItsBounds(t *testing.T) {
 	s.Axes[0].Flag = strings.Repeat("long-flag-", 4)
 	s.Goal, _ = ParseGoal("messages-per-op, median < 1000000ms, max < 100ms")
 	if text := s.Table(); !strings.Contains(text, "200 missed") {
-		t.Error(text)
+		t.Errorf("want \"200 missed\" in the table, got:\n%s", text)
 	}
 }
 
@@ -189,7 +190,8 @@ func TestDroppedMessagesAreNotCalledRejected(t *testing.T) {
 		s := onProcesses(random(), 0.002, c.flag, strings.Split(c.values, ","), few, many)
 		s.Command, s.Rows[0].Seeds[0].Rejecting = strings.Fields(c.command), "rpc"
 		if !strings.Contains(s.Headline(), "It rejects or drops 9 messages instead of 90") || !strings.Contains(s.Table(), ": rpc "+c.note+" the most messages") {
-			t.Errorf("%s=%s %s:\n%s", c.flag, c.values, c.command, s.Table())
+			t.Errorf("%s=%s %s: want \"rejects or drops\" in the headline, and %q in the note on rpc, got:\n%s",
+				c.flag, c.values, c.command, c.note, s.Table())
 		}
 	}
 }
@@ -229,7 +231,7 @@ func TestARowThatFellShortOfTheRateDoesNotWinByItsLatency(t *testing.T) {
 	for _, s := range []Sweep{s, reread(t, s)} {
 		expectText(t, s.Table(), "beats mailbox=1: it serves 98.9 % of the requests instead of 24.9 %.", "≥1.0", "mailbox=1: reached only 2")
 		if ranks(s) != "[3 1 1]" || strings.Count(s.Table(), "reached only") != 1 {
-			t.Error(s.Table())
+			t.Errorf("want the ranks [3 1 1], and one row that fell short of the rate, got:\n%s", s.Table())
 		}
 	}
 }

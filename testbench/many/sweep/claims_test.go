@@ -25,11 +25,11 @@ func rejecting(counts ...[]float64) Sweep {
 func TestFewerRejectionsWinOnlyWhenTheSeedsProveIt(t *testing.T) {
 	s := rejecting([]float64{1038, 1053}, []float64{86, 390})
 	if text := s.Headline(); text != "Too few runs to choose between mailbox=1 and mailbox=2 (rejected or dropped messages: 1046 and 238). To decide, raise --seeds, or let --budget add seeds for a time." || ranks(s) != "[1–2 1–2]" {
-		t.Error(s.Table())
+		t.Errorf("want too few runs to choose, and the ranks [1–2 1–2], got:\n%s", s.Table())
 	}
 	s = rejecting([]float64{1038, 1053, 990, 1100, 1020}, []float64{86, 390, 200, 150, 240})
 	if !strings.HasPrefix(s.Headline(), "Use mailbox=2.") || ranks(s) != "[2 1]" {
-		t.Error(s.Table())
+		t.Errorf("want the advice to use mailbox=2, and the ranks [2 1], got:\n%s", s.Table())
 	}
 }
 
@@ -38,7 +38,7 @@ func TestThereIsNoRatioToZero(t *testing.T) {
 	s.Goal = Goal{Objective: RefusedMessages, Chosen: true}
 	for s.Baseline = range 2 {
 		if text := s.Table(); strings.Contains(text, "±") || strings.Contains(text, "ratio") != (s.Baseline == 0) {
-			t.Error(text)
+			t.Errorf("want no \"±\", and a ratio only if the first row is the baseline, got:\n%s", text)
 		}
 	}
 }
@@ -47,7 +47,7 @@ func TestEveryMissedBoundIsNamed(t *testing.T) {
 	s := rejecting([]float64{5, 6}, []float64{0, 0})
 	s.Goal = Targets{MedianMs: 10, MaxMs: 30}.Goal()
 	if text := s.Headline(); !strings.Contains(text, "The best, mailbox=2, misses median < 10ms with 20 ms and max < 30ms with 50 ms.") {
-		t.Error(text)
+		t.Errorf("got %q, want a headline that names the missed bounds of both the median and the maximum", text)
 	}
 }
 
@@ -55,14 +55,14 @@ func TestAServiceTimeIsNotRecommended(t *testing.T) {
 	s := worlds(random(), 5, 0.01, 1, 2)
 	s.Axes[0].Flag = "gossip:service-time"
 	if text := s.Headline(); !strings.HasPrefix(text, "Only the conditions vary, so no row is recommended.") {
-		t.Error(text)
+		t.Errorf("got %q, want a headline that recommends no row, because only the conditions vary", text)
 	}
 }
 
 func TestRowsWithoutTheirSeedsAreNotCalledEqual(t *testing.T) {
 	s, err := Read(strings.NewReader(fileOf(t, worlds(random(), 5, 0.01, 1, 4))))
 	if text := s.Headline(); err != nil || !strings.HasPrefix(text, "Use interval=1ms. It sends") {
-		t.Error(err, text)
+		t.Errorf("got %q, %v, want the advice to use interval=1ms", text, err)
 	}
 }
 
@@ -70,7 +70,7 @@ func TestTheLegendLocatesAQueueAtAnotherActor(t *testing.T) {
 	s := onProcesses(random(), 0.01, linkMailbox, []string{"1", "64"}, metrics{DeepestMailbox: 24}, metrics{DeepestMailbox: 2})
 	s.Rows[0].Seeds[0].Busiest = "n0 gossip"
 	if text := s.Table(); !strings.Contains(text, "with mailbox=1, the deepest queue was at gossip\n") {
-		t.Error(text)
+		t.Errorf("want a legend that locates the deepest queue of mailbox=1 at gossip, got:\n%s", text)
 	}
 }
 
@@ -82,7 +82,7 @@ func TestADeeperQueueDoesNotDecideATie(t *testing.T) {
 	}
 	if text := s.Headline(); text != "Too few runs to choose between mailbox=1 and mailbox=256 (throughput: 228 ops/s and 259 ops/s). "+
 		"It takes four runs of real processes to prove any difference, so use --seeds 4 or more." {
-		t.Error(text)
+		t.Errorf("got %q, want too few runs to choose by throughput, and the advice to use --seeds 4", text)
 	}
 }
 
@@ -96,7 +96,7 @@ func TestAFewFailuresDoNotOutweighHalfOfTheLoad(t *testing.T) {
 	expectText(t, s.Table(), "Too few runs to confirm the lead of --batch 50ms over the default (requests served: 85.7 % and 92.4 %).",
 		"(0–1.53)", "its highest rate takes that place")
 	if order := s.rank().order; !slices.Equal(order[3:], []int{3, 4}) {
-		t.Error(s.Table())
+		t.Errorf("want the rows 3 and 4 to rank last, in that order, got:\n%s", s.Table())
 	}
 }
 
@@ -111,7 +111,7 @@ func TestAHigherRateDoesNotCountAsServingMore(t *testing.T) {
 		}
 	}
 	if ranks(s) != "[1 2]" {
-		t.Error(s.Table())
+		t.Errorf("want the ranks [1 2], got:\n%s", s.Table())
 	}
 }
 
@@ -119,7 +119,7 @@ func TestOneSeedNamesNoWinnerWithoutAReservation(t *testing.T) {
 	for _, slow := range []float64{200, 300, 10_000} {
 		s := Sweep{Axes: []Axis{{Flag: "interval"}}, Rows: []Row{withMaxima("250ms", 1, 100), withMaxima("251ms", 1.01, slow)}}
 		if text := s.Headline(); strings.HasPrefix(text, "Use ") != strings.Contains(text, "not certain") {
-			t.Error(text)
+			t.Errorf(`got %q, want a headline that says "not certain" if and only if it names a winner`, text)
 		}
 	}
 }
@@ -145,7 +145,7 @@ func TestFewerMessagesDoNotMakeUpForFailingAFewPercentOfTheRequests(t *testing.T
 			setAll(&s.Rows[i], served, 100-share)
 		}
 		if ranks(s) != want {
-			t.Error(s.Table())
+			t.Errorf("want the ranks %s, got:\n%s", want, s.Table())
 		}
 	}
 }
@@ -155,7 +155,7 @@ func TestArgumentsWithoutTwoDashesAreProtocolSettings(t *testing.T) {
 		s := worlds(random(), 5, 0.001, 2, 1)
 		s.Axes[0].Flag, s.Rows[0].Values[0], s.Rows[1].Values[0] = Configurations, form+"100ms", form+"1s"
 		if text := s.Headline(); !strings.HasPrefix(text, "Use "+form+"1s. ") {
-			t.Error(text)
+			t.Errorf("got %q, want the advice to use %s1s", text, form)
 		}
 	}
 }
@@ -210,7 +210,7 @@ func TestARowThatMeetsAChallengeInEveryRunComesFirst(t *testing.T) {
 		"the simulated maximum latency (581 of 600 ms) is less than 15 % below its target. " +
 		"No row meets the targets with more margin, so try sending sooner, or confirm the result with --engine builtin."
 	if s.Headline() != want || ranks(s) != "[2 1]" {
-		t.Error(s.Table())
+		t.Errorf("want the headline %q and the ranks [2 1], got:\n%s", want, s.Table())
 	}
 
 	chosen := s

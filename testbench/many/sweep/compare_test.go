@@ -20,10 +20,11 @@ func TestComparisonBeginsWithWhatGotWorseAndShowsEveryChange(t *testing.T) {
 	}
 	if strings.Count(text, " worse ") != 4 || strings.Count(text, " better ") != 2 || !strings.Contains(text, "0 → 504 worse") ||
 		!strings.Contains(text, "Not shown") {
-		t.Error(after.Against(before))
+		t.Errorf("want 4 worse and 2 better metrics, \"0 → 504 worse\", and a note on what is not shown, got:\n%s",
+			after.Against(before))
 	}
 	if text := before.Against(before); !strings.HasPrefix(text, "Nothing got significantly worse.\n\n") {
-		t.Error(text)
+		t.Errorf("want nothing to get significantly worse, got:\n%s", text)
 	}
 }
 
@@ -33,7 +34,7 @@ func TestComparisonNamesABurstAndANewFailure(t *testing.T) {
 	runs[0].Figures[RefusedMessages], runs[1].Failure = 40, "values lost"
 	after.Rows[0] = Collect(after.Rows[0].Values, runs)
 	if text := after.Against(before); !strings.HasPrefix(text, "Got worse: correctness.\nLooks worse") || !strings.Contains(text, "0 → 10 unsure") {
-		t.Error(text)
+		t.Errorf("want correctness to get worse, and the burst \"0 → 10\" to be unsure, got:\n%s", text)
 	}
 }
 
@@ -42,12 +43,12 @@ func TestComparisonWarnsOfDifferentFlags(t *testing.T) {
 	before.Command = []string{"broadcast", "--rate=5", "--vary", "a=1,2", "--config", "--ack none", "--", "--strategy", "flood"}
 	after.Command = []string{"broadcast", "--vary", "a=1", "--rate=5", "--", "--strategy=flood"}
 	if text := after.Against(before); strings.Contains(text, "Warning") {
-		t.Error(text)
+		t.Errorf("want no warning, got:\n%s", text)
 	}
 	after.Command = []string{"broadcast", "--rate=6", "--", "--strategy", "batch"}
 	if text := strings.Join(strings.Fields(after.Against(before)), " "); !strings.Contains(text, "earlier benchmark had: --rate=5 and -- --strategy=flood.") ||
 		!strings.Contains(text, "later benchmark had: --rate=6 and -- --strategy=batch.") {
-		t.Error(text)
+		t.Errorf("want a warning with the rate and the strategy of both benchmarks, got:\n%s", text)
 	}
 }
 
@@ -57,7 +58,7 @@ func TestTheDefaultWinsAmongEqualsAlsoInAStoredSweep(t *testing.T) {
 	}
 	s, stored := build(), build()
 	if text := s.Headline(); !strings.Contains(text, "between mailbox=64 and mailbox=256: ") || !strings.Contains(text, ". Keep mailbox=64 for gossip/link/*. ") {
-		t.Error(text)
+		t.Errorf("got %q, want the advice to keep mailbox=64 rather than mailbox=256", text)
 	}
 	for i := range s.Rows[2].Seeds {
 		s.Rows[2].Seeds[i].Defaults = linkMailbox + "=256"
@@ -67,7 +68,7 @@ func TestTheDefaultWinsAmongEqualsAlsoInAStoredSweep(t *testing.T) {
 		t.Fatal("cannot store the runs", err)
 	}
 	if text := stored.Headline(); !strings.Contains(text, ". Keep mailbox=256 for gossip/link/*, which is the default.") {
-		t.Error(text)
+		t.Errorf("got %q, want the advice to keep the default, mailbox=256", text)
 	}
 }
 
@@ -79,14 +80,14 @@ func TestSeedsOfAnotherSweepDoNotReplaceTheMeans(t *testing.T) {
 		t.Fatal("cannot store the runs", err)
 	}
 	if text := after.Against(before); !strings.Contains(text, "0 → 504 worse") {
-		t.Error(text)
+		t.Errorf("want \"0 → 504 worse\", got:\n%s", text)
 	}
 }
 
 func TestAGoalKeepsTheDefaultAmongEquals(t *testing.T) {
 	s := onProcesses(random(), 0, Configurations, []string{"--strategy flood", "--mailbox 4", "(default)"})
 	if s.Goal, _ = ParseGoal("median"); s.rank().order[0] != 2 {
-		t.Error(s.Table())
+		t.Errorf("want the default to rank first, got:\n%s", s.Table())
 	}
 }
 
@@ -96,7 +97,7 @@ func TestComparisonMatchesFlagsAndRowsByValue(t *testing.T) {
 	before.Command = strings.Fields("broadcast --jitter=50us --recovery=0 -- --share 0.50")
 	after.Command = strings.Fields("broadcast --jitter=0.05ms --recovery=0s -- --share=.5")
 	if text := after.Against(before); !strings.HasPrefix(text, "Nothing got significantly worse.\n\n") {
-		t.Error(text)
+		t.Errorf("want nothing to get significantly worse, got:\n%s", text)
 	}
 	after.Command[1] = "--jitter=0"
 	expectText(t, after.Against(before), "earlier benchmark had: --jitter=50us.", "later benchmark had: --jitter=0.")
@@ -123,7 +124,8 @@ func TestComparisonDoesNotBlameTheNodeForAnotherModel(t *testing.T) {
 		text := after.Against(released)
 		if strings.HasPrefix(text, otherModel+"\nChanged: number of messages") != c.differs ||
 			strings.Contains(text, "worse") == c.differs || strings.Contains(text, "Warning") {
-			t.Errorf("%s:\n%s", c.stored, text)
+			t.Errorf(`%s: want no warning, and "changed" instead of "worse" only if the model differs (%v), `+
+				"got:\n%s", c.stored, c.differs, text)
 		}
 	}
 }

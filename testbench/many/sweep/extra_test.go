@@ -44,14 +44,17 @@ func TestExtraFiguresFollowTheReleasedColumnsAndAreReadAgain(t *testing.T) {
 	s := withBytes()
 	var seeds bytes.Buffer
 	if err := s.WriteSeeds(&seeds); err != nil || !strings.Contains(seeds.String(), ",handler_us,invalid,bytes_per_op,failed_percent,") {
-		t.Fatalf("%v\n%s", err, &seeds)
+		t.Fatalf("want bytes_per_op and failed_percent after the released columns, got the error %v and:\n%s",
+			err, &seeds)
 	}
 	again, err := Read(strings.NewReader(fileOf(t, s)))
 	if err != nil || math.Round(again.Rows[1].mean(bytesPerOp)) != 400 {
-		t.Fatalf("%v\n%s", err, again.Table())
+		t.Fatalf("want a mean of 400 bytes per operation in the second row, got the error %v and:\n%s",
+			err, again.Table())
 	}
 	if err := again.addSeeds(&seeds); err != nil || again.Rows[1].Seeds[0].value(bytesPerOp) != 400 {
-		t.Errorf("%v\n%s", err, again.Table())
+		t.Errorf("want 400 bytes per operation for the first seed of the second row, got the error %v and:\n%s",
+			err, again.Table())
 	}
 }
 

@@ -68,7 +68,7 @@ func TestATiePassesToTheLatencyThatDiffersMost(t *testing.T) {
 		} {
 			s := onProcesses(random(), 0, flag, []string{"1", "2"}, c.a, c.b)
 			if expectText(t, s.Headline(), "Use "+flag+"=2. "+c.want, "compared with "+flag+"=1."); ranks(s) != "[2 1]" {
-				t.Error(s.Table())
+				t.Errorf("want the ranks [2 1], got:\n%s", s.Table())
 			}
 		}
 	}
@@ -89,7 +89,7 @@ func TestALargeDifferenceThatClientsSeeIsNotPassedOverAsNoise(t *testing.T) {
 			setAll(&s.Rows[i], MessagesPerOp, 3+0.3*float64(i))
 		}
 		if s.Goal.Chosen = c.goal; ranks(s) != "[1–2 1–2]" || !strings.HasPrefix(s.Headline(), "Too few runs to choose") {
-			t.Error(s.Table())
+			t.Errorf("want too few runs to choose, and the ranks [1–2 1–2], got:\n%s", s.Table())
 		}
 	}
 }
@@ -195,7 +195,7 @@ func TestTheChangeOfStatisticIsNoRegressionAndNoImprovement(t *testing.T) {
 		before := releasedFile(t, now.Rows[0], 24)
 		for _, text := range []string{now.Against(before), before.Against(now)} {
 			if !strings.HasPrefix(text, otherModel+"\nNothing changed significantly.\n\n") {
-				t.Error(text)
+				t.Errorf("want the note on another model, and no significant change, got:\n%s", text)
 			}
 		}
 		expectText(t, before.Table(), "may be geometric means")

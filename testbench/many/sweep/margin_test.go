@@ -71,7 +71,7 @@ func TestProcessesMissedTargetsAndMessagesAreNeverNarrow(t *testing.T) {
 		"messages":  challenged(withMaxima("a", 28, 200, 200), withMaxima("b", 29.9, 200, 200)),
 	} {
 		if text := s.Table(); strings.Contains(text, "narrow") {
-			t.Errorf("%s:\n%s", name, text)
+			t.Errorf("%s: want no row to be called narrow, got:\n%s", name, text)
 		}
 	}
 }

@@ -63,11 +63,11 @@ func TestTheGoodputIsShownStoredAndExplained(t *testing.T) {
 		}
 	}
 	if again, err := Read(strings.NewReader(fileOf(t, s))); err != nil || again.Rows[0].mean(goodput) != 1234 {
-		t.Errorf("%v\n%s", err, again.Table())
+		t.Errorf("want a goodput of 1234 in the first row, got the error %v and:\n%s", err, again.Table())
 	}
 	var text bytes.Buffer
 	if err := s.WriteBenchstat(&text, "echo"); err != nil || !strings.Contains(text.String(), " 1234 goodput-ops/s") {
-		t.Errorf("%v\n%s", err, &text)
+		t.Errorf("want \"1234 goodput-ops/s\", got the error %v and:\n%s", err, &text)
 	}
 }
 

@@ -125,7 +125,8 @@ func TestEqualIsEqual(t *testing.T) {
 		s.Rows[i] = Collect(s.Rows[i].Values, s.Rows[i].Seeds)
 	}
 	if got := s.Headline(); !strings.HasPrefix(got, "No effect: ") || !strings.HasSuffix(got, "the program may ignore it.") {
-		t.Error(got)
+		t.Errorf("got %q, want a headline that says that the flag has no effect, and that the program may ignore it",
+			got)
 	}
 }
 
@@ -159,11 +160,11 @@ func TestAGoalPrefersWhatKeepsItsBounds(t *testing.T) {
 		t.Errorf("the ranks are %s", got)
 	}
 	if text := s.Headline(); !strings.HasPrefix(text, "Use interval=3ms.") {
-		t.Error(text)
+		t.Errorf("got %q, want the advice to use interval=3ms", text)
 	}
 	s.Goal.Bounds[0].Limit = 10
 	if text := s.Headline(); !strings.HasPrefix(text, "No row is acceptable. The best, interval=4ms, misses median < 10ms with 50.5 ms.") {
-		t.Error(text)
+		t.Errorf("got %q, want no acceptable row, and the bound that interval=4ms misses", text)
 	}
 }
 
@@ -172,7 +173,7 @@ func TestOfConfigurationsWithTheSameObjectiveTheOneWithFewerMessagesIsNamed(t *t
 		sampled([]string{"1s"}, figured(2, 0, 9)), sampled([]string{"2s"}, figured(0, 0, 9)),
 	}}
 	if text := s.Headline(); !strings.HasPrefix(text, "Use interval=2s. It sends 0 messages per op instead of 2, compared with interval=1s.") {
-		t.Error(text)
+		t.Errorf("got %q, want the advice to use interval=2s, because it sends fewer messages", text)
 	}
 	if got := s.Rows[1].mean(MessagesPerOp); got != 0 {
 		t.Errorf("no messages are %v", got)
@@ -223,7 +224,7 @@ func TestGoalsAreReadAsPeopleWriteThem(t *testing.T) {
 		"messages-per-op, speed < 3": "unknown metric speed: expected one of messages-per-op, median, max",
 	} {
 		if _, err := ParseGoal(text); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v", text, err)
+			t.Errorf("%q: got the error %v, want one that contains %q", text, err, want)
 		}
 	}
 }

@@ -118,7 +118,8 @@ func TestFileOfASweepIsTheSameHoweverItWasSaved(t *testing.T) {
 	} {
 		again, err := Read(strings.NewReader(saved))
 		if err != nil || !slices.Equal(again.Command, s.Command) || fileOf(t, again) != fileOf(t, s) {
-			t.Errorf("%s: %v, %q\n%s", name, err, again.Command, again.Table())
+			t.Errorf("%s: want the same sweep with the command %q, got the error %v, the command %q and:\n%s",
+				name, s.Command, err, again.Command, again.Table())
 		}
 	}
 }
@@ -154,7 +155,7 @@ func TestForeignFilesAreRefusedInWords(t *testing.T) {
 		"# eddy bench [\"x\"]\n\"a\n": "quote",
 	} {
 		if _, err := Read(strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v", text, err)
+			t.Errorf("%q: got the error %v, want one that contains %q", text, err, want)
 		}
 	}
 	var text bytes.Buffer
@@ -250,7 +251,7 @@ func TestChartOfNothingMeasuredSaysSo(t *testing.T) {
 	s := Sweep{Rows: []Row{{Figures: [indexed]Estimate{{Mean: math.NaN()}}}}}
 	var picture bytes.Buffer
 	if err := s.SVG(&picture, "", Targets{}); err != nil || !strings.Contains(picture.String(), "nothing measured") {
-		t.Errorf("%v: %s", err, picture.String())
+		t.Errorf("want a chart that says \"nothing measured\", got the error %v and:\n%s", err, picture.String())
 	}
 }
 
@@ -267,7 +268,7 @@ func TestATableNamesTheSeedsOfFindings(t *testing.T) {
 	runs[1].Finding = "1 value is not on every node"
 	text := Sweep{Rows: []Row{Collect(nil, runs)}}.Table()
 	if text = strings.Join(strings.Fields(text), " "); !strings.Contains(text, "1 of 2 with a finding, first seed 2: 1 value is not on every node") {
-		t.Error(text)
+		t.Errorf("want the finding of 1 of 2 runs, with its first seed, 2, got:\n%s", text)
 	}
 }
 
@@ -300,7 +301,7 @@ func TestNoCellIsAFormula(t *testing.T) {
 		}
 		again, err := Read(strings.NewReader(text.String()))
 		if err != nil || again.Rows[0].Failure != note {
-			t.Errorf("%q: %+v %v", note, again.Rows, err)
+			t.Errorf("%q: got %+v, %v, want the same note as the failure of the first row", note, again.Rows, err)
 		}
 	}
 }

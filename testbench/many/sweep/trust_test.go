@@ -145,7 +145,7 @@ func TestOneBurstIsNotAveragedAway(t *testing.T) {
 	s := rejecting([]float64{0, 183, 0, 0, 0}, []float64{0, 0, 0, 0, 0})
 	text := s.Table()
 	if !strings.HasPrefix(text, "Use mailbox=2.") || !strings.Contains(text, "drops 0 messages instead of 37") || !strings.Contains(text, "183 messages rejected, in 1 of 5 runs") {
-		t.Error(text)
+		t.Errorf("want the advice to use mailbox=2, and the burst of 183 rejections in 1 of 5 runs, got:\n%s", text)
 	}
 	if _, high := s.Rows[0].interval(RefusedMessages); high < 37 {
 		t.Errorf("the chart ends at %v", high)

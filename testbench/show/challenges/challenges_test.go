@@ -170,7 +170,7 @@ func TestReferenceStandsForAllWarningsOfTheEarlierRow(t *testing.T) {
 func TestOnlyMessagesAreCalledCloseToTheirTarget(t *testing.T) {
 	out := testbench.Outcome{Results: checker.Results{Valid: checker.Valid}}
 	if row := Of(workload.Challenge{Targets: []report.Target{fixed("elections", 19, 20)}}, "lin-kv", &out); len(row.Warnings) > 0 {
-		t.Error(row.Warnings)
+		t.Errorf("got %v, want no warnings", row.Warnings)
 	}
 }
 
@@ -186,7 +186,8 @@ func TestEveryFindingIsInTheTextTheKeysAndTheSummary(t *testing.T) {
 		t.Errorf("the row is %+v", row)
 	}
 	if got := Summary([]Row{row}, 1); !strings.HasSuffix(got, "targets; findings that Maelstrom does not check: 3d; slow: 3d; a further seed fails: 3d") {
-		t.Error(got)
+		t.Errorf("got %q, want a summary that lists 3d for its findings, as slow, and for a further seed that fails",
+			got)
 	}
 }
 
@@ -208,7 +209,7 @@ func TestRowKeepsWhatItsCallerHasSet(t *testing.T) {
 		t.Errorf("the row is %+v", row)
 	}
 	if got := Summary([]Row{row}, 1); !strings.Contains(got, "unofficial target: 5c") {
-		t.Error(got)
+		t.Errorf(`got %q, want a summary with "unofficial target: 5c"`, got)
 	}
 }
 

@@ -21,7 +21,8 @@ func TestQuotedTextIsBoundedAndCannotReverseThePage(t *testing.T) {
 		d.show(w, http.StatusOK, page, c.data)
 		html := w.Body.String()
 		if strings.Contains(html, "\u202e") || strings.Count(html, `n0 sent \u202eword`) != 2 || strings.Count(html, "word") > c.wordsMax {
-			t.Errorf("%s:\n%.5000s", page, html)
+			t.Errorf("%s: want the U+202E to be escaped in both quotes, and at most %v words, got:\n%.5000s",
+				page, c.wordsMax, html)
 		}
 	}
 }

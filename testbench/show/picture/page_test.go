@@ -167,7 +167,7 @@ func TestAnEmptyPageHasEmptyColumns(t *testing.T) {
 		if unzipped, err := gzip.NewReader(bytes.NewReader(zipped)); err != nil {
 			t.Fatal(err)
 		} else if _, err := io.Copy(text, unzipped); err != nil || text.Len() == 0 || strings.Contains(text.String(), "null") {
-			t.Errorf("%s, %v", text, err)
+			t.Errorf("got %s, %v, want data without null", text, err)
 		}
 	}
 }

@@ -187,7 +187,7 @@ func TestWhatElleTakesForKnowledge(t *testing.T) {
 				}
 			}
 			if c.elle == "" && !strict && len(a.Forbidden) > 0 {
-				t.Errorf("%s: %v", c.name, a.Forbidden)
+				t.Errorf("%s: got %v, want no forbidden anomalies", c.name, a.Forbidden)
 			}
 		}
 	}

@@ -165,7 +165,7 @@ T2 before T1: T2 ended at 0.009 s, before T1 began at 0.012 s`
 		t.Errorf("reason:\n%s\nwant:\n%s", told, want)
 	}
 	if out, err := json.Marshal(f); err != nil || !strings.Contains(string(out), `"steps":[{"type":"rw","key":3,"value":null,"value'":1,`) {
-		t.Errorf("%s, %v", out, err)
+		t.Errorf("got %s, %v, want steps that begin with rw on key 3, from null to 1", out, err)
 	}
 }
 
@@ -184,17 +184,17 @@ func TestHistoryThatCannotBeJudgedIsRefused(t *testing.T) {
 		h := runOf(t, c.line)
 		pairs, _ := h.Pair()
 		if _, err := Check(h, pairs, c.data, []string{"serializable"}, true); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s: %v", c.line, err)
+			t.Errorf("%s: got the error %v, want one that contains %q", c.line, err, c.want)
 		}
 	}
 }
 
 func TestUnknownModelNamesTheKnown(t *testing.T) {
 	if _, err := ParseModels([]string{"read-comitted"}); err == nil || !strings.Contains(err.Error(), "read-committed") {
-		t.Error(err)
+		t.Errorf("got the error %v, want one that names read-committed", err)
 	}
 	if got, err := ParseModels(nil); err != nil || !slices.Equal(got, []string{"strong-serializable"}) {
-		t.Error(got, err)
+		t.Errorf("got %v, %v, want the default, strong-serializable", got, err)
 	}
 }
 
@@ -232,11 +232,11 @@ func TestTwoModelsFindWhatEachOfThemFinds(t *testing.T) {
 	h := runOf(t, `0 1 ok 0 [["w",1,1]]`, `2 3 ok 1 [["r",1,1],["w",1,2]]`, `4 5 ok 1 [["r",1,1]]`)
 	for _, models := range [][]string{{"strong-session-serializable"}, {"strong-session-serializable", "strong-read-uncommitted"}, {"strong-read-uncommitted", "strong-session-serializable"}} {
 		if a := judge(t, h, Registers, false, models...); !slices.Equal(a.Forbidden, []string{"G-single-item-process"}) {
-			t.Errorf("%v: %v", models, a.Forbidden)
+			t.Errorf("%v: got %v, want only G-single-item-process", models, a.Forbidden)
 		}
 	}
 	if a := judge(t, h, Registers, false, "strong-read-uncommitted"); len(a.Forbidden) > 0 {
-		t.Errorf("%v", a.Forbidden)
+		t.Errorf("got %v, want no forbidden anomalies", a.Forbidden)
 	}
 }
 

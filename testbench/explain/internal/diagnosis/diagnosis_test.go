@@ -86,7 +86,7 @@ func TestADuplicatedIDIsShownByTheAnswersThatTheSentenceNames(t *testing.T) {
 	out := &testbench.Outcome{}
 	out.Results.Witnesses = []checker.Witness{w}
 	if _, ops := diagnose(nil, nil, out).describeFailure(); !slices.Equal(ops, []int{1, 3}) {
-		t.Errorf("%v", ops)
+		t.Errorf("got %v, want the operations [1 3]", ops)
 	}
 }
 
@@ -97,7 +97,7 @@ func TestOutageBeforeTheFinalReadsIsShownByItsFirstFailure(t *testing.T) {
 	}
 	out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{{Kind: checker.Unreadable, Count: 1, Known: &checker.Event{Index: 7}}}}, h)
 	if text, ops := diagnose(nil, nil, out).describeFailure(); !strings.Contains(text, "1.000 s") || !slices.Equal(ops, []int{5}) {
-		t.Errorf("%v: %s", ops, text)
+		t.Errorf("got %q with the operations %v, want operation 5 at 1.000 s", text, ops)
 	}
 	h[1].Process = history.Nemesis // The operation may have failed because of a fault.
 	if text, ops := diagnose(nil, nil, out).describeFailure(); !slices.Equal(ops, []int{7}) {
@@ -113,12 +113,12 @@ func TestReadsAfterRecoveryThatFailAsAllTransactionsDidAreNotTheFirstThing(t *te
 	}}
 	out.Results.Witnesses = []checker.Witness{w}
 	if text, ops := diagnose(nil, nil, out).describeFailure(); !slices.Equal(ops, []int{3}) {
-		t.Errorf("%v: %s", ops, text)
+		t.Errorf("got %q with the operations %v, want operation 3", text, ops)
 	}
 	out.Results.Stats.Valid = checker.Invalid
 	out.Results.Stats.ByF = map[string]checker.Counts{"txn": {Valid: checker.Invalid}}
 	if text, ops := diagnose(nil, nil, out).describeFailure(); !strings.Contains(text, "txn-conflict") || !slices.Equal(ops, []int{0}) {
-		t.Errorf("%v: %s", ops, text)
+		t.Errorf("got %q with the operations %v, want the txn-conflict of operation 0", text, ops)
 	}
 }
 

@@ -263,7 +263,7 @@ func TestStaleValueOfAnyFormIsQuoted(t *testing.T) {
 	} {
 		for _, both := range (scenario{workload: "g-counter", program: p}).failures(t, 2) {
 			if !regexp.MustCompile(want).MatchString(both[1].Text) {
-				t.Error(both[1])
+				t.Errorf("want a match for %q, got: %v", want, both[1])
 			}
 		}
 	}

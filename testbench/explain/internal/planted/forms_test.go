@@ -75,7 +75,7 @@ func TestValueThatMayHaveArrivedInACollectionIsOnlyCalledMissing(t *testing.T) {
 	for _, both := range (scenario{workload: "broadcast", program: sentOnce(fields), faults: "partition"}).failures(t, 2) {
 		both[0].expect(t, want{rule: "lost value", mechanism: claim.LostMessage, facts: ` \d+ \D+ n\d\D+ [1-9]\d* \D+$`})
 		if !both[0].Cause.MayHaveArrived {
-			t.Error(both[0])
+			t.Errorf("want a cause that says that the value may have arrived, got: %v", both[0])
 		}
 	}
 }

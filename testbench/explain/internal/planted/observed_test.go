@@ -96,7 +96,7 @@ func TestNecessaryKillIsNamed(t *testing.T) {
 func TestHarmlessKillIsNotNamed(t *testing.T) {
 	for _, both := range (scenario{workload: "unique-ids", program: collidingIDs, faults: "kill"}).failures(t, 3) {
 		if both[0].Cause.Rule != "" || both[0].Needs != nil || strings.Contains(both[0].Text, "kill") {
-			t.Error(both[0])
+			t.Errorf("want no rule, no necessary fault and no mention of the kill, got: %v", both[0])
 		}
 	}
 }
@@ -106,7 +106,7 @@ func TestUntestedKillIsMarkedAsInferred(t *testing.T) {
 		for i, e := range both {
 			e.expect(t, want{rule: "kill in between", mechanism: claim.Kill})
 			if strings.Contains(e.Text, "inferred") != (i == 1) {
-				t.Errorf("%s: %s", modes[i], e)
+				t.Errorf(`%s: want "inferred" only in the mode %s, got: %s`, modes[i], modes[1], e)
 			}
 		}
 	}

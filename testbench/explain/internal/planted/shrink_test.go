@@ -86,6 +86,6 @@ func TestFaultThatOnlyChangesTheAnomaliesIsNoCause(t *testing.T) {
 		t.Fatalf("the runs must fail in different ways, not as %q and %q", first, second)
 	}
 	if text := again.Decisions(s.simulation(with)); strings.Contains(text, "n0") {
-		t.Error(text)
+		t.Errorf("got %q, want no mention of n0", text)
 	}
 }
