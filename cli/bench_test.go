@@ -192,7 +192,7 @@ func TestReplayTakesNoOtherFlags(t *testing.T) {
 	cmd.SilenceErrors, cmd.SilenceUsage = true, true
 	cmd.SetArgs([]string{"--replay", "x.csv", "--rate", "5"})
 	if err := cmd.Execute(); err == nil || !strings.Contains(err.Error(), "--rate cannot be used with --replay") {
-		t.Errorf("the error is %v", err)
+		t.Errorf("got the error %v, want one that rejects --rate with --replay", err)
 	}
 }
 

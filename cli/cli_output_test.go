@@ -40,7 +40,7 @@ func TestOutputsAreTriedAndLeftAsTheyAre(t *testing.T) {
 		t.Errorf("two outputs in a file: %v", err)
 	}
 	if err := cmdline.TryOutputs(flags, "wrong"); err == nil || !strings.HasPrefix(err.Error(), "--wrong: cannot write the output: open ") {
-		t.Errorf("error %v", err)
+		t.Errorf("got the error %v, want one that says that the output of --wrong cannot be opened", err)
 	}
 }
 

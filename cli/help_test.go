@@ -216,6 +216,6 @@ func TestMistypedTopicGetsASuggestion(t *testing.T) {
 	t.Parallel()
 	err := commandLine{eddy, []string{"help", "fualts"}}.execute()
 	if err == nil || !strings.Contains(err.Error(), "did you mean faults?") {
-		t.Errorf("error %v", err)
+		t.Errorf("got the error %v, want one that suggests faults", err)
 	}
 }

@@ -98,6 +98,6 @@ func TestSearchWithoutAnEstimateSaysWhenItStops(t *testing.T) {
 	t.Parallel()
 	text := eddytest.Output(t, "sim echo --search exhaustive --stalls on --seeds 3 --seed 1 --no-store --quiet")
 	if !strings.Contains(text, "no estimate of their number, and the search stops after 3 runs") {
-		t.Errorf("the output is:\n%s", text)
+		t.Errorf("want a note that there is no estimate and that the search stops after 3 runs, got:\n%s", text)
 	}
 }

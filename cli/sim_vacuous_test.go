@@ -123,7 +123,8 @@ func TestVacuousSweepShowsTheErrorAndACommand(t *testing.T) {
 		}
 		if !strings.Contains(text, want) || !strings.Contains(text, b.Planned(1).Command()) ||
 			strings.Contains(text, "Use a longer") != longerMayHelp {
-			t.Errorf("error %d:\n%s", code, text)
+			t.Errorf("error %d: want %q, the command of a run, and advice on a longer run only if it may help, "+
+				"got:\n%s", code, want, text)
 		}
 	}
 }

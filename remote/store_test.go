@@ -189,7 +189,7 @@ func TestServerHasAReplicaIfItLagsOnlyByLaterMessages(t *testing.T) {
 			Cluster: &jetstream.ClusterInfo{Leader: "leader", Replicas: []*jetstream.PeerInfo{&c.peer}},
 		}
 		if got := hasReplica(&info, "own", 90); got != c.want {
-			t.Errorf("%s: got %t", name, got)
+			t.Errorf("%s: got %t, want %v", name, got, c.want)
 		}
 	}
 }

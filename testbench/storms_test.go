@@ -17,7 +17,7 @@ func TestFailuresAreReportedOnlyIfTheyOutnumberSuccesses(t *testing.T) {
 	}
 	want := `. 100 operations of type poll had failed, and 99 had succeeded. The first failed at 1.000 s with the error "no key"`
 	if text := mostlyFailing(h[:len(h)-1], []string{"renew"}); text != want {
-		t.Errorf("got %q", text)
+		t.Errorf("got %q, want %q", text, want)
 	}
 	if text := mostlyFailing(h, []string{"renew"}); text != "" {
 		t.Errorf("got %q, want no report", text)

@@ -75,6 +75,6 @@ func TestTheClientsCanOfferTwiceTheCapacity(t *testing.T) {
 	}
 	s.run = func(testbench.Options, <-chan os.Signal) testbench.Outcome { panic("the run is too large") }
 	if g, _ := s.measureGoodput(1, rateMax, nil); g.measured || !strings.Contains(g.note, "but the limit is") {
-		t.Errorf("got %+v", g)
+		t.Errorf("got %+v, want no measurement, and a note about the limit", g)
 	}
 }

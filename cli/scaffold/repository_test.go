@@ -50,7 +50,7 @@ func TestOnlyAProjectThatNeedsEddyTakesARepository(t *testing.T) {
 		_, err = Write(Project{Dir: t.TempDir(), Lang: "python", Workload: "echo", Eddy: source})
 	}
 	if !strings.Contains(fmt.Sprint(err), "remove --eddy") {
-		t.Errorf("the error is %v", err)
+		t.Errorf("got the error %v, want one that says to remove --eddy", err)
 	}
 }
 

@@ -25,7 +25,7 @@ func TestCheckoutIsRecognisedInEveryFormOfGoMod(t *testing.T) {
 		}
 		source, err := FindSource(checkout)
 		if (err == nil) != valid {
-			t.Errorf("%q: error %v", text, err)
+			t.Errorf("%q: got the error %v; want it to be accepted: %v", text, err, valid)
 		}
 		if err != nil {
 			continue

@@ -92,7 +92,7 @@ func TestOwnRejectsBadArguments(t *testing.T) {
 	for _, args := range [][]string{nil, {"-race"}, {"./missing"}, {"-unknown", "."}} {
 		var out bytes.Buffer
 		if err := checkOwn(&out, args); err == nil || out.Len() > 0 {
-			t.Errorf("%q: got %q, %v", args, &out, err)
+			t.Errorf("%q: got %q, %v, want an error and no output", args, &out, err)
 		}
 	}
 }
@@ -108,6 +108,6 @@ func TestVersionDoesNotDependOnThePath(t *testing.T) {
 	command.Env = append(os.Environ(), variable+"=1")
 	out, err := command.Output()
 	if err != nil || !regexp.MustCompile(`^eddyvet version devel buildID=[0-9a-f]{64}\n$`).Match(out) {
-		t.Errorf("got %q, %v", out, err)
+		t.Errorf("got %q, %v, want the version devel with a build ID", out, err)
 	}
 }

@@ -161,7 +161,7 @@ func TestSlowHashStopsWhenCancelled(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := slowHash(ctx, "tea"); !errors.Is(err, context.Canceled) {
-		t.Errorf("got %v", err)
+		t.Errorf("got the error %v, want context.Canceled", err)
 	}
 }
 

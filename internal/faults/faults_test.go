@@ -144,7 +144,7 @@ func TestFaultOnManyNodesTakesOneLine(t *testing.T) {
 func TestManyFaultsAreFolded(t *testing.T) {
 	lines := read(t, strings.Repeat("1 kill {\"n0\":\"killed\"}\n1 start {}\n1 pause {}\n", 50)).Lines(3)
 	if len(lines) != 3 || !strings.HasPrefix(lines[2], "and 98 more (kill 49, pause 49)") {
-		t.Errorf("got %q", lines)
+		t.Errorf("got %q, want 3 lines, the last for 49 more kills and 49 more pauses", lines)
 	}
 }
 

@@ -77,7 +77,7 @@ func TestMalformedReplyGetsEddysErrorInTheHistory(t *testing.T) {
 		h := history.History{{Error: []byte(`"indeterminate: Malformed RPC response. The request:\n\n{:type \"` + typ +
 			`\"}\n\n... but instead received\n\n{:type \"` + typ + `_ok\",\n :extra 1}\n\nThis is malformed"`)}}
 		if rewordErrors(w, h); !strings.Contains(string(h[0].Error), `\"extra\" is not an allowed field`) {
-			t.Errorf("%s: got %s", typ, h[0].Error)
+			t.Errorf("%s: got %s, want an error that says that the field extra is not allowed", typ, h[0].Error)
 		}
 	}
 }

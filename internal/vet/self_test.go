@@ -79,7 +79,7 @@ func TestAnEditBeforeGoRunDoesNotPreventTheCheck(t *testing.T) {
 
 		_, err := checkSelf(self, &debug.BuildInfo{}, mainFile)
 		if err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%+v: got %v", c, err)
+			t.Errorf("%+v: got the error %v, want one that contains %q", c, err, c.want)
 		}
 	}
 }

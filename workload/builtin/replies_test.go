@@ -69,7 +69,7 @@ func TestStoredTransactionIsNotTakenForAltered(t *testing.T) {
 	for _, read := range [][3]string{{`[[":r",1,null]]`, "ok", `[[":r",1,[7]]]`}, {`null`, "ok", `[["r",1,[7]]]`}} {
 		h := serial(t, [3]string{`[["append",1,7]]`, "ok", `[["append",1,7]]`}, read)
 		if r, err := named(t, "txn-list-append").Check(h, checker.Options{}); err != nil || r.Valid != checker.Valid {
-			t.Errorf("%s: %s, error %v", read, report.Reasons(r), err)
+			t.Errorf("%s: got the reasons %q and the error %v, want a valid history", read, report.Reasons(r), err)
 		}
 	}
 }

@@ -218,7 +218,7 @@ func TestReportOfAnInterruptedRunGivesNoVerdict(t *testing.T) {
 		}
 		text := out.String()
 		if !strings.HasPrefix(text, "INTERRUPTED: no verdict") || !strings.HasSuffix(text, "broadcast: interrupted, no verdict\n") {
-			t.Errorf("%v: the report is\n%s", verdict, text)
+			t.Errorf("%v: want a report that begins and ends with the interruption, got:\n%s", verdict, text)
 		}
 		if strings.Contains(strings.ToLower(text), "valid") {
 			t.Errorf("%v: a verdict stands in the report:\n%s", verdict, text)

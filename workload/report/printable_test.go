@@ -52,7 +52,7 @@ func TestLinesOfNodesKeepTheirColoursOnlyWhereTheseAreShown(t *testing.T) {
 func TestLastLinesRemovesTheColoursOfAStampedLine(t *testing.T) {
 	line := logline.AppendStamped(nil, logline.Stamp{Time: 1}, "\x1b[31mfull\x1b[0m")
 	if got := LastLines(line, 9); len(got) != 1 || got[0] != "full" {
-		t.Errorf("got %q", got)
+		t.Errorf(`got %q, want the one line "full"`, got)
 	}
 }
 

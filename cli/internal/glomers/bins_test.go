@@ -46,7 +46,7 @@ func TestGlomersTakesAProgramForEachWorkload(t *testing.T) {
 		}
 	}
 	if err := (&glomersCommand{program: eddy, bins: []string{"kafka=./k"}, args: []string{"-v"}}).assignBins(); err == nil || !strings.Contains(err.Error(), "put a single workload's arguments into --bin") {
-		t.Errorf("error %v", err)
+		t.Errorf("got the error %v, want one that says to put the arguments into --bin", err)
 	}
 }
 

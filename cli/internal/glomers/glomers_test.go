@@ -174,10 +174,10 @@ func TestOnlyRefusesWhatIsNoChallenge(t *testing.T) {
 	t.Parallel()
 	err := (&glomersCommand{program: eddy, engine: "sim", only: []string{"3d", "7z"}, to: command.Outputs{Quiet: true}}).run()
 	if err == nil || !strings.Contains(err.Error(), "7z") || !strings.Contains(err.Error(), "3e") {
-		t.Errorf("the error is %v", err)
+		t.Errorf("got the error %v, want one that names 7z and lists challenges such as 3e", err)
 	}
 	if err := (&glomersCommand{program: eddy, engine: "abacus"}).run(); err == nil || !strings.Contains(err.Error(), "abacus") {
-		t.Errorf("the error is %v", err)
+		t.Errorf("got the error %v, want one that names the engine abacus", err)
 	}
 }
 

@@ -158,6 +158,6 @@ func TestSegmentsArePrintedAsOneJournal(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := journals.Print(io.Discard, file, false, (&journalCommand{program: eddy}).records); err == nil || !strings.Contains(err.Error(), file+".1") {
-		t.Errorf("error %v", err)
+		t.Errorf("got the error %v, want one that names the segment %s.1", err, file)
 	}
 }

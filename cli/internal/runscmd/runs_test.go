@@ -41,7 +41,7 @@ func TestRunsAreListedComparedAndPruned(t *testing.T) {
 		t.Errorf("%v, the comparison:\n%s", err, text.String())
 	}
 	if _, err := c.named("broadcast/never"); err == nil || !strings.Contains(err.Error(), "no such run") {
-		t.Errorf("error %v", err)
+		t.Errorf("got the error %v, want one that says that there is no such run", err)
 	}
 
 	text.Reset()
@@ -90,6 +90,6 @@ func TestRunThatWasNotJudgedIsListedAsThat(t *testing.T) {
 	}
 	c.store = filepath.Join(c.store, "none")
 	if _, err := c.stored(); err == nil || !strings.Contains(err.Error(), "there is no store") {
-		t.Errorf("error %v", err)
+		t.Errorf("got the error %v, want one that says that there is no store", err)
 	}
 }

@@ -93,7 +93,7 @@ func TestEachStatementHasItsOwnTable(t *testing.T) {
 
 func TestTextMayBeInDoubleQuotes(t *testing.T) {
 	if got, err := query(t, `select "read" type`, false); err != nil || got != "type\nread\n" {
-		t.Errorf("got %q, error %v", got, err)
+		t.Errorf("got %q, %v, want the column type with the value read", got, err)
 	}
 }
 

@@ -18,6 +18,6 @@ func TestTopWithoutMetricsSaysHowToGetThem(t *testing.T) {
 	}
 	if err := (&topCommand{}).print(context.Background(), new(bytes.Buffer), history); err == nil ||
 		!strings.Contains(err.Error(), "--trace full") {
-		t.Errorf("error %v", err)
+		t.Errorf("got the error %v, want one that suggests --trace full", err)
 	}
 }

@@ -79,7 +79,7 @@ func TestSimplestFindsTheFewestDeviations(t *testing.T) {
 		return []int{2, 2, 2, 3, 1, 2}, slices.Equal(o, long) || slices.Equal(o, short)
 	}
 	if got, proven := Simplest(long, 100, try); !slices.Equal(got, short) || !proven {
-		t.Errorf("got %v, %v", got, proven)
+		t.Errorf("got %v, %v, want %v, true", got, proven, short)
 	}
 	if got, proven := Simplest(long, 10, try); !slices.Equal(got, long) || proven {
 		t.Errorf("with too few runs: got %v, %v", got, proven)

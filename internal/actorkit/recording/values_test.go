@@ -34,7 +34,7 @@ func TestPlainDataSurvivesEncoding(t *testing.T) {
 	data, err := Encode(&want)
 	var got sample
 	if err = errors.Join(err, Decode(data, &got)); err != nil || !reflect.DeepEqual(got, want) {
-		t.Errorf("got %+v, %v", got, err)
+		t.Errorf("got %+v, %v, want %+v", got, err, want)
 	}
 	for size := range len(data) {
 		if Decode(data[:size], new(sample)) == nil {

@@ -46,7 +46,7 @@ func TestLogLinesHaveTheTimesAtWhichTheyWereWritten(t *testing.T) {
 	}
 	want := []string{"n0:1 1ms  starting", "n0:4 3ms  in two pieces", `n0:5 500ns warn {"level":"war`, "n0:6 ?  [eddy: 3 MiB ", "n0:7 ?  after the gap", "n1:1 ?  no times"}
 	if got := lines(); !slices.Equal(got, want) {
-		t.Errorf("got %q", got)
+		t.Errorf("got %q, want %q", got, want)
 	}
 	if err := os.WriteFile(filepath.Join(run.Dir, "log-times", "n0.txt"), []byte("1000000 2\nnonsense\n5 -1\n"), 0o644); err != nil {
 		t.Fatal(err)

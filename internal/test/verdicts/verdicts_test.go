@@ -133,7 +133,7 @@ func TestExitAfterAnErrorReplyToInitIsNotReportedAsASecondCause(t *testing.T) {
 		o.Workload, o.NodeCount, o.TimeLimit, o.Args = "echo", 2, time.Second, []string{"error-exit", "0"}
 		text := fmt.Sprint(underMaelstrom(t, o).Err)
 		if !strings.HasPrefix(text, "node n1 replied to init with error 13") || strings.Contains(text, "before replying") {
-			t.Errorf("the error is %q", text)
+			t.Errorf("got the error %q, want only the error 13 of n1 in reply to init", text)
 		}
 	})
 }

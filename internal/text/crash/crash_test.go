@@ -118,7 +118,7 @@ func TestEveryPackageOfGoIsRecognisedAsLibrary(t *testing.T) {
 
 func TestHandledErrorIsNoReportOfACrash(t *testing.T) {
 	if got := Report([]string{"Error: retrying", "bye"}); got != "" {
-		t.Errorf("got %q", got)
+		t.Errorf("got %q, want no report", got)
 	}
 }
 
@@ -135,7 +135,7 @@ func TestTraceRecordsAreNotAReason(t *testing.T) {
 
 func TestLongLineIsShortened(t *testing.T) {
 	if got := Reason(Condense([]string{"panic: " + strings.Repeat("x", 9000) + " end"})); len(got) > 500 || !strings.HasSuffix(got, " end") {
-		t.Errorf("got %q", got)
+		t.Errorf("got %q, want at most 500 bytes that keep the end of the line", got)
 	}
 }
 
@@ -161,6 +161,6 @@ func TestLoggedWordPanicIsNotTheReportOfARuntime(t *testing.T) {
 func TestFirstFindsAReportInAStampedLine(t *testing.T) {
 	log := []string{stamped("a worker has died:\npanic: boom\nmain.work()\n\t/src/main.go:7 +0x1f")}
 	if got := First(log); got != "panic: boom, at main.go:7" {
-		t.Errorf("got %q", got)
+		t.Errorf(`got %q, want "panic: boom, at main.go:7"`, got)
 	}
 }

@@ -11,7 +11,7 @@ func TestFindRejectionLooksThroughTheWrappingOfAnError(t *testing.T) {
 		`"the node is overloaded: its actor gossip is`:                                                                     {},
 	} {
 		if got, ok := FindRejection([]byte(text)); got != want || ok != (want != Cause{}) {
-			t.Errorf("%s: got %+v, %v", text, got, ok)
+			t.Errorf("%s: got %+v, %v, want %+v", text, got, ok, want)
 		}
 	}
 }

@@ -117,7 +117,7 @@ func TestWaitingGoroutines(t *testing.T) {
 		const want = "now tries to take it again at main.go:20"
 		o := options("echo")
 		if text := fmt.Sprint(run(o, p, "init").Err); !strings.Contains(text, want) || strings.Contains(text, "flush") {
-			t.Errorf("the error is %s", text)
+			t.Errorf("got the error %s, want one that contains %q and does not mention flush", text, want)
 		}
 		if text := fmt.Sprint(run(o, p, "ignore").Err); !strings.Contains(text, "must flush stdout") {
 			t.Errorf("if no goroutine waits, the error is %s", text)

@@ -339,7 +339,7 @@ func main() {
 	}
 	defer syscall.Close(inherited)
 	if out := run(options("echo"), p, strconv.Itoa(inherited)); out.Err == nil || !strings.Contains(out.Err.Error(), "exit status 7") {
-		t.Errorf("error %v", out.Err)
+		t.Errorf("got the error %v, want the exit status 7", out.Err)
 	}
 }
 
@@ -362,7 +362,7 @@ func main() {
 		o.Seed = seed
 		out := run(o, p)
 		if out.Err == nil || !regexp.MustCompile(`panic: \d+`).MatchString(out.Err.Error()) {
-			t.Fatalf("error %v", out.Err)
+			t.Fatalf("got the error %v, want a panic with the process ID", out.Err)
 		}
 		return out.Err.Error()
 	}
@@ -627,6 +627,6 @@ func main() {
 func TestAnUnknownRuntimeIsNamed(t *testing.T) {
 	root := write(t, map[string]string{"src/runtime/lock_futex.go": "package runtime\n"})
 	if _, err := changedLibrary(root, "amd64"); err == nil || !strings.Contains(err.Error(), "runtime/lock_futex.go does not contain the line") {
-		t.Errorf("error %v", err)
+		t.Errorf("got the error %v, want one about the missing line in runtime/lock_futex.go", err)
 	}
 }

@@ -96,6 +96,6 @@ func TestUnknownGoWithoutAFallbackIsUnsupported(t *testing.T) {
 	_, err := Load(t.TempDir(), t.TempDir())
 	if !errors.Is(err, ErrUnsupported) || !strings.Contains(err.Error(), "not go1.99.0") ||
 		!strings.Contains(err.Error(), "no network") {
-		t.Errorf("error %v", err)
+		t.Errorf(`got the error %v, want ErrUnsupported with the version go1.99.0 and the cause "no network"`, err)
 	}
 }

@@ -113,7 +113,8 @@ func TestSkewAndDiskFaultsAreRefused(t *testing.T) {
 	for fault, why := range map[string]string{"skew": "are processes", "disk": "use this machine's real disks"} {
 		out := runIn(t, t.TempDir(), withFaults("echo", fault))
 		if out.Err == nil || !strings.Contains(out.Err.Error(), "nemesis "+fault+": the nodes of the built-in engine "+why) || out.ExitStatus() != 2 {
-			t.Errorf("error %v", out.Err)
+			t.Errorf("got the error %v, want one that rejects %s because the nodes %s, and the exit status 2",
+				out.Err, fault, why)
 		}
 	}
 }

@@ -60,7 +60,7 @@ func TestGoexitInAHandlerFailsTheRun(t *testing.T) {
 		return &scripted{simulator: w, id: id, out: out, handle: func(*scripted, *received) { runtime.Goexit() }}
 	}})
 	if out.Err == nil || !strings.Contains(out.Err.Error(), "runtime.Goexit") {
-		t.Errorf("error %v", out.Err)
+		t.Errorf("got the error %v, want one that names runtime.Goexit", out.Err)
 	}
 }
 

@@ -206,6 +206,6 @@ func TestUnansweredRequestIsNamedByItsType(t *testing.T) {
 		}
 	})
 	if !strings.Contains(out.Run.Unanswered, "the first was commit_offsets c") {
-		t.Errorf("got %q", out.Run.Unanswered)
+		t.Errorf("got %q, want commit_offsets to be named as the first request", out.Run.Unanswered)
 	}
 }

@@ -115,7 +115,7 @@ func TestLogFatalTerminatesOnlyItsNode(t *testing.T) {
 				}
 				want := regexp.MustCompile(`n1 .*log.Fatal at [^\n]*stdlog_test.go:\d+: gave up.*the run was not stored`)
 				if !want.MatchString(strings.Join(strings.Fields(text.String()), " ")) {
-					t.Errorf("the report is:\n%s", &text)
+					t.Errorf("want a match for %v, got:\n%s", want, &text)
 				}
 			})
 		}

@@ -70,7 +70,7 @@ func TestInvalidModulesAreRefusedWithARemedy(t *testing.T) {
 		})
 	}
 	if _, err := h.Load("nowhere.wasm"); err == nil || !strings.Contains(err.Error(), "there is no such file") {
-		t.Errorf("error %v", err)
+		t.Errorf("got the error %v, want one that says that there is no such file", err)
 	}
 }
 
@@ -125,7 +125,7 @@ func TestMissingToolchainIsNamed(t *testing.T) {
 	}
 	t.Setenv("PATH", t.TempDir())
 	if _, err := h.Load("testdata/echo"); err == nil || !strings.Contains(err.Error(), "go is not on the PATH") {
-		t.Errorf("error %v", err)
+		t.Errorf("got the error %v, want one that says that go is not on the PATH", err)
 	}
 }
 

@@ -231,6 +231,6 @@ func TestRetryIsNotAttributedToAnAddThatCameAfterIt(t *testing.T) {
 		t.Fatal(err)
 	}
 	if text, err := stores.Dropped(run); text != "" || err != nil {
-		t.Errorf("got %q, %v", text, err)
+		t.Errorf("got %q, %v, want no dropped add", text, err)
 	}
 }

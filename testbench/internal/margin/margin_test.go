@@ -52,7 +52,7 @@ func TestWarningExplainsAnAllowanceAndPredictsNoMissWithinIt(t *testing.T) {
 
 		got := Warning(r, []report.Target{target})
 		if start := got[:strings.IndexAny(got+".", ".:")]; start != c.want {
-			t.Errorf("%+v: got %q", c, got)
+			t.Errorf("%+v: got %q, want it to begin with %q", c, got, c.want)
 		}
 
 		r.Valid = checker.Invalid

@@ -34,7 +34,7 @@ func TestBurstOfEqualAcknowledgementsIsNoRepetition(t *testing.T) {
 	d := detector(2, 1, time.Minute)
 	for i := range 2 * repeatsMin {
 		if s := d.Sent(0, message(0, 1, `{"type":"gossip_ok","in_reply_to":%d}`, i)); s != nil {
-			t.Fatal(s.Text)
+			t.Fatalf("want no storm, got: %v", s.Text)
 		}
 	}
 }

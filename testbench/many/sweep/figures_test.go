@@ -116,7 +116,7 @@ func TestOnlyRequestsWithoutAResultAreNotServed(t *testing.T) {
 	}
 	out.Results.Stats = checker.CheckStats(out.History, nil)
 	if e := MeasureExtra(&out); e[unserved.String()] != 50 || e[failedRequests.String()] != 87.5 {
-		t.Errorf("got %v", e)
+		t.Errorf("got %v, want 50%% of the requests unserved and 87.5%% failed", e)
 	}
 	out.Options.Rate = 100
 	for reached, want := range map[float64]float64{0: 50, 40: 20, 104: 50} { // The clients of an open loop have no rate.

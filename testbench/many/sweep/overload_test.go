@@ -25,7 +25,7 @@ func TestOverloadRejectionsCountAsRejectedMessages(t *testing.T) {
 	out.Run.Actors = testbench.Actors{Handled: 60, Refused: 2}
 	run := Run{Figures: Measure(&out), Extra: MeasureExtra(&out)}
 	if run.value(RefusedMessages) != 42 || run.value(overloadRejections) != 40 {
-		t.Errorf("got %+v", run)
+		t.Errorf("got %+v, want 42 rejected messages, 40 of them for overload", run)
 	}
 }
 

@@ -237,7 +237,7 @@ func TestAGoalOfAnotherWorkloadListsItsFigures(t *testing.T) {
 	s := figured(3)
 	s[RequestMedianMs] = 4
 	if _, err := g.On(s); err == nil || !strings.Contains(err.Error(), "they measure messages-per-op, request-median") {
-		t.Errorf("the error is %v", err)
+		t.Errorf("got the error %v, want one that lists the metrics of the workload", err)
 	}
 	s[MedianMs], s[ExcessMedianMs] = 5000, 20
 	if g, err := g.On(s); err != nil || g.Objective != ExcessMedianMs {

@@ -88,6 +88,6 @@ func TestForcedExitInARunOfAnEarlierReleaseIsAStop(t *testing.T) {
 	stops := Stops([]checker.Problem{{Node: "n0", Kind: checker.Exit, First: ms, Stderr: []string{"started"},
 		Text: "exited during the run with a goroutine that spins and never waits, at node/loop.go:71; the last message that it read: {}"}})
 	if len(stops) != 1 || !stops[0].Exited || stops[0].Event() != (Event{Kind: Stopped, At: ms, Src: "n0"}) {
-		t.Errorf("got %+v", stops)
+		t.Errorf("got %+v, want one exit of n0 at 1 ms", stops)
 	}
 }
