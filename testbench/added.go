@@ -9,6 +9,7 @@ import (
 
 	"eddy/internal/faults"
 	"eddy/internal/storedrun/model"
+	"eddy/testbench/cluster"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"
@@ -153,4 +154,4 @@ func (r *Run) timeoutWarning(o *Options, verdict checker.Verdict) string {
 }
 
 // isLateReply reports whether p may be about a reply to a client that had given up.
-func isLateReply(p checker.Problem) bool { return strings.HasPrefix(p.Text, "replied to client ") }
+func isLateReply(p checker.Problem) bool { return p.About == cluster.AboutLateReply }

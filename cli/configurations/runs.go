@@ -248,7 +248,7 @@ func (r *Runs) take(row int, v many.Verdict, search *capacitySearch, late bool) 
 	}
 
 	// This error would recur in every further run.
-	if strings.HasPrefix(v.Trouble, "--actor") {
+	if v.BadOverride {
 		r.Err = cmp.Or(r.Err, errors.New(v.Trouble))
 	}
 	if r.Searches && !r.resolved && run.Failure == "" {

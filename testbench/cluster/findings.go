@@ -34,11 +34,15 @@ const (
 	AboutForeignReply = "request of another node" // a node replied to a request that another node had received
 )
 
+// AboutLateReply is the [checker.Problem.About] of a reply to a client that had already given up.
+const AboutLateReply = "late reply"
+
 // Finding describes a mistake that a node made. It is either a problem, which
 // makes the run invalid, or a warning, if Maelstrom tolerates the mistake.
 type Finding struct {
 	Kind     string
 	About    string // distinguishes a node's findings of the same kind; if empty, What is used instead
+	detail   string // becomes [checker.Problem.About] unless this is a warning; it does not affect merging
 	node     string
 	What     string // a clause whose subject is the node, such as "printed ..."
 	Line     []byte
@@ -218,6 +222,7 @@ func (l *findings) Problems(tolerated bool) []checker.Problem {
 			First:       f.began(),
 			OthersFirst: f.othersFirst,
 			AfterFirst:  f.afterFirst,
+			About:       f.detail,
 		}
 		if tolerated {
 			p.About = f.About

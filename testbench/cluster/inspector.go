@@ -312,6 +312,7 @@ func (i *inspector) unknownAddress(n *Node, line []byte, e *network.UnknownEndpo
 		if i.cluster.Clients.had(e.ID) {
 			f.What = fmt.Sprintf("replied to client %s, which had already closed (clients wait at most %v for a reply)",
 				e.ID, i.cluster.Silence.Timeout)
+			f.detail = AboutLateReply
 		}
 		f.Expected = `one reply to each request, with the request's "src" as its "dest", before the client's timeout`
 	default:
@@ -370,6 +371,7 @@ func (i *inspector) Exited(n *Node, status string, lastStderr []string) {
 	lastStderr = crash.Condense(lastStderr)
 	f := Finding{
 		Kind:     checker.Exit,
+		detail:   status,
 		What:     what,
 		stderr:   crash.Excerpt(lastStderr, stderrLines),
 		Expected: "a node that keeps running until the end of the test, whatever requests it receives",

@@ -52,6 +52,7 @@ func (p *Patterns) Take(v *Verdict) {
 
 	v.Failure = ""
 	v.Trouble = ""
+	v.BadOverride = false
 	v.Status = 0
 	v.Unmatched = nil
 }

@@ -3,11 +3,13 @@ package many
 import (
 	"cmp"
 	"context"
+	"errors"
 	"runtime"
 	"strings"
 	"time"
 
 	"eddy/internal/actorkit/orders"
+	"eddy/internal/actorkit/overrides"
 	"eddy/internal/pool"
 	"eddy/internal/setting"
 	"eddy/testbench"
@@ -62,6 +64,9 @@ type Verdict struct {
 	Nondeterminism string `json:"-"`
 
 	seen *search.Seen // nil unless the search learns from its runs
+
+	// BadOverride is set if Trouble is due to a value of the flag --actor.
+	BadOverride bool `json:"bad_override,omitempty"`
 }
 
 // Judge summarises the outcome of the run with the given seed.
@@ -109,6 +114,7 @@ func Judge(seed uint64, out *testbench.Outcome) Verdict {
 		// The summary has one line, which includes the first line of a node's standard error.
 		text := strings.Replace(setting.Flags(out.Err).Error(), "stderr:\n ", "stderr:", 1)
 		v.Trouble, _, _ = strings.Cut(text, "\n")
+		v.BadOverride = errors.Is(out.Err, overrides.ErrFlag)
 	}
 	return v
 }

@@ -9,6 +9,7 @@ import (
 
 	"eddy/internal/actorkit/panicsite"
 	"eddy/workload/history"
+	"eddy/workload/internal/conclusion"
 )
 
 // Options holds additional requirements for a run, and information about the run that is not in its history.
@@ -234,9 +235,9 @@ func vacuous(h history.History) string {
 
 	switch {
 	case invoked == 0:
-		return "no operation was invoked, so the run proves nothing"
+		return conclusion.Draw("no operation was invoked", conclusion.ProvesNothing)
 	case finals > 0 && answered == 0:
-		return "no final read succeeded, so the final state is unknown"
+		return conclusion.Draw("no final read succeeded", conclusion.FinalStateUnknown)
 	}
 	return ""
 }

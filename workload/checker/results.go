@@ -133,7 +133,8 @@ type Problem struct {
 	// for one that has exited. A run with such a problem also has an exit that an engine has seen, so it never decides
 	// the verdict.
 	Suspected bool `json:"suspected,omitempty"`
-	// About distinguishes tolerated problems of one kind, so that no program needs to parse Text. It is not stored.
+	// About distinguishes problems of one kind, so that no program needs to parse Text. For an exit that Eddy's own
+	// engines have seen, it is the status, such as "exit status 2". It is not stored.
 	About string `json:"-"`
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"eddy/workload/checker"
+	"eddy/workload/internal/conclusion"
 	"eddy/workload/report"
 )
 
@@ -31,9 +32,9 @@ func (c *Results) Reason() string {
 		reads := report.Plural(len(c.FinalReads), "final read", "final reads")
 		return fmt.Sprintf("%d of %s wrong: expected %s", len(c.Errors), reads, c.Expected())
 	case c.unmarked:
-		return "no read is marked as final (:final? true), so the run proves nothing"
+		return conclusion.Draw("no read is marked as final (:final? true)", conclusion.ProvesNothing)
 	case len(c.FinalReads) == 0 && len(c.Error) == 0:
-		return "no final read succeeded, so the run proves nothing"
+		return conclusion.Draw("no final read succeeded", conclusion.ProvesNothing)
 	}
 	return checker.DefaultReason(c.Valid)
 }

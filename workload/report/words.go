@@ -18,6 +18,7 @@ import (
 	"eddy/internal/text/crash"
 	"eddy/internal/text/logline"
 	"eddy/workload/checker"
+	"eddy/workload/internal/conclusion"
 )
 
 // Reasons explains the verdict. For a valid run it returns a summary, and for any other run it lists everything that is
@@ -78,7 +79,7 @@ func reasonsOf(r checker.Results) reasonList {
 
 	// A run that ended early proves nothing, but the reason why it ended matters more.
 	if len(exited)+len(protocol) > 0 {
-		provesNothing := func(reason string) bool { return strings.HasSuffix(reason, "the run proves nothing") }
+		provesNothing := func(reason string) bool { return conclusion.Is(reason, conclusion.ProvesNothing) }
 		if i := slices.IndexFunc(all, provesNothing); i >= 0 {
 			all = append(slices.Concat(all[:i], all[i+1:]), all[i])
 		}
@@ -92,8 +93,7 @@ type reasonList []string
 // add appends a reason, unless it is empty or an earlier reason draws a conclusion from the same fact. The workload and
 // the test bench may both draw one.
 func (l *reasonList) add(reason string) {
-	fact, _, _ := strings.Cut(reason, ", so ")
-	sameFact := func(earlier string) bool { return strings.HasPrefix(earlier, fact+", so ") }
+	sameFact := func(earlier string) bool { return conclusion.Covers(earlier, reason) }
 	if reason != "" && !slices.ContainsFunc(*l, sameFact) {
 		*l = append(*l, reason)
 	}

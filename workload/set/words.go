@@ -8,6 +8,7 @@ import (
 
 	"eddy/workload/checker"
 	"eddy/workload/history"
+	"eddy/workload/internal/conclusion"
 	"eddy/workload/report"
 )
 
@@ -37,10 +38,10 @@ func (s *Results) Reason() string {
 	case s.Valid == checker.Invalid && s.Partial != nil:
 		return s.Partial.text()
 	case s.Valid == checker.Unknown && s.AttemptCount == 0:
-		return "no value was added, so the run proves nothing"
+		return conclusion.Draw("no value was added", conclusion.ProvesNothing)
 	case s.Valid == checker.Unknown:
-		return fmt.Sprintf("0 of %s values confirmed by a read, so the run proves nothing",
-			report.Grouped(s.AttemptCount))
+		fact := fmt.Sprintf("0 of %s values confirmed by a read", report.Grouped(s.AttemptCount))
+		return conclusion.Draw(fact, conclusion.ProvesNothing)
 	}
 	return checker.DefaultReason(s.Valid)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"eddy/workload/checker"
+	"eddy/workload/internal/conclusion"
 	"eddy/workload/report"
 )
 
@@ -31,9 +32,9 @@ func (t *Results) Reason() string {
 	var all []string
 	switch {
 	case t.NoReads && len(t.AnomalyTypes) == 0:
-		all = append(all, "no transaction with a read succeeded, so the run proves nothing")
+		all = append(all, conclusion.Draw("no transaction with a read succeeded", conclusion.ProvesNothing))
 	case t.TooFew():
-		all = append(all, "no transaction depends on another, so the run proves nothing")
+		all = append(all, conclusion.Draw("no transaction depends on another", conclusion.ProvesNothing))
 	case len(t.AnomalyTypes) > 0:
 		all = append(all, t.describeAnomalies())
 	}

@@ -168,14 +168,19 @@ func (t *Task) UnusedDiskLatency(o *testbench.Options, nodeArgs []string) []stri
 	return []string{"--" + name + " has no effect on real processes; it works only in eddy sim."}
 }
 
-// UnusedTopology returns a warning if --topology has the given value, but the nodes choose their own topology and
-// ignore the one that the test sends.
-func (t *Task) UnusedTopology(flags *pflag.FlagSet, o *testbench.Options, value string, nodeArgs []string) []string {
-	if o.Bin != "" || !flags.Changed("topology") || !t.IsEddysFlag("topology") {
-		return nil
+// IgnoresTopology reports whether the nodes are known to choose their own topology, and to ignore the one that the test
+// sends.
+func (t *Task) IgnoresTopology(o *testbench.Options, nodeArgs []string) bool {
+	if o.Bin != "" || !t.IsEddysFlag("topology") {
+		return false
 	}
 	nodes, err := t.Program.Services.Parse(t.workload, nodeArgs)
-	if err != nil || nodes.Topology == nil || *nodes.Topology == "given" {
+	return err == nil && nodes.Topology != nil && *nodes.Topology != "given"
+}
+
+// UnusedTopology returns a warning if --topology has the given value, but the nodes ignore it.
+func (t *Task) UnusedTopology(flags *pflag.FlagSet, o *testbench.Options, value string, nodeArgs []string) []string {
+	if !flags.Changed("topology") || !t.IgnoresTopology(o, nodeArgs) {
 		return nil
 	}
 	return []string{"--topology " + value + " has no effect: with this strategy, " +

@@ -26,6 +26,8 @@ type attempt struct {
 	nodeArgs []string
 	meta     report.Meta
 	buildErr error // why the user's program cannot be built
+
+	usesTopology bool // whether --topology is given, and may affect the nodes
 }
 
 // hasFlagsOf reports whether two attempts run the same nodes with the same options.
@@ -103,6 +105,7 @@ func (c *glomersCommand) attemptWith(
 	}
 
 	a.Challenge = of
+	a.usesTopology = cmd.Flags().Changed("topology") && !task.IgnoresTopology(&a.options, a.nodeArgs)
 	if c.simulated() {
 		timing := task.TimingFlags(cmd.Flags(), a.options, a.meta)
 		a.meta.Flags = slices.Concat([]string{"sim", of.Workload}, selection, timing, flags)
@@ -130,10 +133,7 @@ func (c *glomersCommand) selection(of program.Challenge) (flags, nodeArgs []stri
 
 // warnOfTopology warns if --topology has no effect on any of the runs.
 func (c *glomersCommand) warnOfTopology(attempts []attempt) {
-	uses := func(a attempt) bool {
-		ignored := func(warning string) bool { return strings.HasPrefix(warning, "--topology") }
-		return slices.Contains(a.meta.Flags, "--topology") && !slices.ContainsFunc(a.meta.Warnings, ignored)
-	}
+	uses := func(a attempt) bool { return a.usesTopology }
 	if c.topology != "" && !slices.ContainsFunc(attempts, uses) {
 		command.Warn([]string{"--topology " + c.topology +
 			" has no effect: these nodes get no topology, or choose their own neighbours."})

@@ -251,8 +251,7 @@ func noteUnsaved(outcome *testbench.Outcome, err error) {
 func crashed(problems []checker.Problem) string {
 	for _, p := range problems {
 		if p.Kind == checker.Exit {
-			_, status, _ := strings.Cut(p.Text, " with ")
-			return fmt.Sprintf("Node %s crashed with %s", p.Node, status[:strings.IndexAny(status+";", ";(")])
+			return fmt.Sprintf("Node %s crashed with %s", p.Node, p.About)
 		}
 	}
 	return ""

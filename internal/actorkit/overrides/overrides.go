@@ -43,12 +43,15 @@ var policies = map[string]actor.Overflow{
 	"drop-oldest": actor.DropOldest,
 }
 
-// ParseAll parses a list of overrides. Its errors begin with the flag.
+// ErrFlag is wrapped by every error that is due to an override. Its text is the flag, with which those errors begin.
+var ErrFlag = errors.New("--actor")
+
+// ParseAll parses a list of overrides. Its errors wrap [ErrFlag].
 func ParseAll(texts []string) (all []Override, err error) {
 	for _, text := range texts {
 		o, err := parse(text)
 		if err != nil {
-			return nil, fmt.Errorf("--actor %s: %w", text, err)
+			return nil, fmt.Errorf("%w %s: %w", ErrFlag, text, err)
 		}
 		all = append(all, o)
 	}
@@ -161,8 +164,8 @@ func CheckLive(texts []string) error {
 	all, err := ParseAll(texts)
 	for _, o := range all {
 		if slices.Contains(o.Keys, "service-time") && !hosted.Active {
-			return fmt.Errorf("--actor %s: service-time works only in the simulator; "+
-				"it cannot change how long real handlers take", o.Text)
+			return fmt.Errorf("%w %s: service-time works only in the simulator; "+
+				"it cannot change how long real handlers take", ErrFlag, o.Text)
 		}
 	}
 	return err
@@ -173,8 +176,9 @@ func RejectShards(texts []string) error {
 	all, _ := ParseAll(texts) // Errors are reported where the overrides are applied.
 	for _, o := range all {
 		if slices.Contains(o.Keys, "shards") {
-			return fmt.Errorf("--actor %s: Eddy's own services have no group of shards. "+
-				"In Eddy's repository, task bench-shards compares the shards of the node in examples/shards", o.Text)
+			return fmt.Errorf("%w %s: Eddy's own services have no group of shards. "+
+				"In Eddy's repository, task bench-shards compares the shards of the node in examples/shards",
+				ErrFlag, o.Text)
 		}
 	}
 	return nil
@@ -220,15 +224,18 @@ func (e *UnmatchedError) Error() string {
 		}
 	}
 
-	return fmt.Sprintf("--actor %s: the pattern matched %s. The actors are: %s",
-		o.Text, cause, strings.Join(paths, ", "))
+	return fmt.Sprintf("%v %s: the pattern matched %s. The actors are: %s",
+		ErrFlag, o.Text, cause, strings.Join(paths, ", "))
 }
+
+// Unwrap returns [ErrFlag].
+func (e *UnmatchedError) Unwrap() error { return ErrFlag }
 
 // Check returns an error if an override was rejected, or an [UnmatchedError] if one has matched no actor on any node.
 func (s Seen) Check(texts []string) error {
 	all, err := ParseAll(texts)
 	if len(s.Rejected) > 0 {
-		return errors.New("--actor: " + s.Rejected[0])
+		return fmt.Errorf("%w: %s", ErrFlag, s.Rejected[0])
 	}
 
 	all = slices.DeleteFunc(all, func(o Override) bool {
@@ -242,7 +249,7 @@ func (s Seen) Check(texts []string) error {
 	case len(all) == 0:
 		return err
 	case len(s.Paths) == 0:
-		return fmt.Errorf("--actor %s: %w", all[0].Text, ErrNotApplied)
+		return fmt.Errorf("%w %s: %w", ErrFlag, all[0].Text, ErrNotApplied)
 	}
 	return &UnmatchedError{Overrides: all, Paths: slices.Compact(slices.Sorted(slices.Values(s.Paths)))}
 }

@@ -34,7 +34,7 @@ var layers = []string{
 	"actor",
 	"actor/node",
 	services,
-	"workload/checker workload/history workload/reach workload/report internal/storedrun/exits",
+	"workload/checker workload/history workload/internal workload/reach workload/report internal/storedrun/exits",
 	"workload",
 	"trace internal/storedrun/runfiles",
 	"testbench actor/node/nodetest internal/storedrun",
