@@ -18,6 +18,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"eddy/internal/text/elide"
 )
 
 // Forever is the end of a fault that never ended.
@@ -267,9 +269,4 @@ func sortedNames[V any](nodes map[string]V) []string {
 // compareNames compares the names of two nodes in natural order.
 func compareNames(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) }
 
-func clip(text string) string {
-	if len(text) <= textBytesMax {
-		return text
-	}
-	return strings.ToValidUTF8(text[:textBytesMax], "") + "…"
-}
+func clip(text string) string { return elide.End(text, textBytesMax) }

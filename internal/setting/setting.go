@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/text/english"
 	"eddy/internal/text/suggest"
 )
 
@@ -65,8 +66,8 @@ func Names[T ~string](choices ...T) []string {
 // Usage returns the help for the flag. It names the default if the field is zero.
 func (s Setting) Usage() string {
 	text := s.Help
-	if last := len(s.Choices) - 1; last > 0 && reflect.TypeOf(s.Field).Elem().Kind() == reflect.String {
-		text = strings.TrimPrefix(text+": "+strings.Join(s.Choices[:last], ", ")+" or "+s.Choices[last], ": ")
+	if len(s.Choices) > 1 && reflect.TypeOf(s.Field).Elem().Kind() == reflect.String {
+		text = strings.TrimPrefix(text+": "+english.Or(s.Choices), ": ")
 	}
 	if s.Default != nil && s.IsZero() {
 		text += " (default " + s.defaultText() + ")"

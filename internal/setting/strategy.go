@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"eddy/internal/text/english"
 )
 
 // Strategy is the part of a row in a service's table of strategies that the flags, the help and the tests read.
@@ -85,18 +87,9 @@ func (t Table[R]) Describe(column func(R) any) string {
 
 	var parts []string
 	for _, v := range values {
-		parts = append(parts, fmt.Sprintf("%v for %s", v, enumerate(names[v])))
+		parts = append(parts, fmt.Sprintf("%v for %s", v, english.And(names[v])))
 	}
 	return strings.Join(parts, "; ")
-}
-
-// enumerate returns a text such as "a, b and c".
-func enumerate(names []string) string {
-	last := len(names) - 1
-	if last == 0 {
-		return names[0]
-	}
-	return strings.Join(names[:last], ", ") + " and " + names[last]
 }
 
 // Strategies returns the table of the first setting, or nil if it has none.
@@ -118,7 +111,7 @@ func (all List) restriction(s Setting) (names []string) {
 // Annotated returns s with a help text that names the strategies that it applies to, unless it applies to all.
 func (all List) Annotated(s Setting) Setting {
 	if names := all.restriction(s); names != nil {
-		s.Help += " (" + enumerate(names) + " only)"
+		s.Help += " (" + english.And(names) + " only)"
 	}
 	return s
 }
@@ -134,7 +127,7 @@ func (all List) reason(row Strategy, s Setting) string {
 	if text := row.Reasons[s.Name]; text != "" {
 		return text
 	}
-	return "it applies only to " + enumerate(all.restriction(s))
+	return "it applies only to " + english.And(all.restriction(s))
 }
 
 // CheckStrategy returns an error for the first setting that has a value, but that the selected strategy rejects.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/panicsite"
+	"eddy/internal/text/english"
 	"eddy/workload/history"
 	"eddy/workload/internal/conclusion"
 )
@@ -299,20 +300,11 @@ type ForeignError struct {
 func (e *ForeignError) Error() string {
 	question := ""
 	if len(e.Likely) > 0 {
-		question = " is this " + article(either(e.Likely)) + " history?"
+		question = " is this " + article(english.Or(e.Likely)) + " history?"
 	}
 	return fmt.Sprintf("the history contains the operation `%s` (operation %d):%s "+
 		"expected %s history, in which clients only %s",
 		strings.ReplaceAll(e.F, "\n", `\n`), e.Index, question, article(e.Workload), strings.Join(e.Fs, " and "))
-}
-
-// either formats names as "a, b or c".
-func either(names []string) string {
-	last := len(names) - 1
-	if last == 0 {
-		return names[0]
-	}
-	return strings.Join(names[:last], ", ") + " or " + names[last]
 }
 
 // article prefixes name with the indefinite article "a" or "an".

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/program"
+	"eddy/internal/text/wrap"
 )
 
 // Suited adapts a help text to the program. It fills in the program's workloads, and rewrites the examples to use the
@@ -47,25 +48,23 @@ func Reflowed(text string) string { return wrapped(text, helpWidth) }
 
 // wrapped is like [Reflowed] for lines of the given width.
 func wrapped(text string, width int) string {
-	var lines []string
-	open := false // more words may be appended to the last line
-	for _, line := range strings.Split(text, "\n") {
-		if line == "" || line[0] == ' ' {
-			lines = append(lines, line)
-			open = false
-			continue
-		}
-
-		for _, word := range strings.Fields(line) {
-			last := len(lines) - 1
-			if open && utf8.RuneCountInString(lines[last])+1+utf8.RuneCountInString(word) <= width {
-				lines[last] += " " + word
-				continue
-			}
-			lines = append(lines, word)
-			open = true
+	var lines, paragraph []string
+	endParagraph := func() {
+		if len(paragraph) > 0 {
+			lines = append(lines, wrap.Lines(strings.Join(paragraph, " "), "", "", width)...)
+			paragraph = nil
 		}
 	}
+
+	for line := range strings.SplitSeq(text, "\n") {
+		if line == "" || line[0] == ' ' {
+			endParagraph()
+			lines = append(lines, line)
+			continue
+		}
+		paragraph = append(paragraph, line)
+	}
+	endParagraph()
 	return strings.Join(lines, "\n")
 }
 

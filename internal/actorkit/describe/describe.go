@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
 )
 
@@ -61,12 +62,14 @@ func (d *Description) Include(message any) {
 		m.Describe(d)
 	case viewer:
 		d.beginClause()
-		d.text = append(d.text, clip(m.View(), 2*d.Limit)...)
+		d.text = append(d.text, elide.End(m.View(), 2*d.Limit)...)
 	}
 }
 
 // Text returns the clauses, separated by semicolons.
-func (d *Description) Text() string { return clip(strings.TrimSuffix(string(d.text), ":"), 2*d.Limit) }
+func (d *Description) Text() string {
+	return elide.End(strings.TrimSuffix(string(d.text), ":"), 2*d.Limit)
+}
 
 // AppendFacts appends the facts as an object of at most Limit bytes, or nothing if there are none.
 func (d *Description) AppendFacts(dst []byte) []byte {
@@ -181,7 +184,7 @@ func (d *Description) value(arg any) {
 	case Nodes:
 		d.list(len(v), func(i int) any { return Node(v[i]) })
 	default:
-		text := clip(fmt.Sprint(v), d.Limit/2)
+		text := elide.End(fmt.Sprint(v), d.Limit/2)
 		d.text = append(d.text, text...)
 		d.facts = jsontext.AppendString(d.facts, text)
 	}
@@ -203,11 +206,4 @@ func (d *Description) list(n int, element func(i int) any) {
 		d.value(element(i))
 	}
 	d.facts = append(d.facts, ']')
-}
-
-func clip(text string, limit int) string {
-	if len(text) <= limit {
-		return text
-	}
-	return strings.ToValidUTF8(text[:limit], "") + "…"
 }

@@ -58,6 +58,14 @@ func Paragraph(text string) string {
 	return text
 }
 
+// End keeps at most bytesMax bytes from the start of a text, and adds an ellipsis if it has omitted any.
+func End(text string, bytesMax int) string {
+	if len(text) <= bytesMax {
+		return text
+	}
+	return strings.ToValidUTF8(text[:bytesMax], "") + "…"
+}
+
 // middle keeps about the given number of bytes from the two ends of a text.
 func middle(text string, kept int) string {
 	head := strings.ToValidUTF8(text[:kept/2], "")

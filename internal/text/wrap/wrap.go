@@ -1,4 +1,4 @@
-// Package wrap breaks the prose of reports into lines.
+// Package wrap breaks the prose of reports and help pages into lines.
 package wrap
 
 import (
@@ -8,18 +8,24 @@ import (
 	"eddy/internal/text/elide"
 )
 
-// width is the number of columns at which paragraphs wrap.
-const width = 96
+// paragraphWidth is the number of columns at which the paragraphs of reports wrap.
+const paragraphWidth = 96
 
 // Paragraph returns the lines of a title followed by text. The first has the given indentation, and the others two more
 // columns. A very long text is shortened by [elide.Paragraph].
-func Paragraph(title, text, indent string) (lines []string) {
-	line := indent + title
+func Paragraph(title, text, indent string) []string {
+	return Lines(elide.Paragraph(text), indent+title, indent+"  ", paragraphWidth)
+}
+
+// Lines fills lines of the given width with the words of text. The first line begins with first, and the others with
+// indent. Every line has at least one word, even if that makes it too long.
+func Lines(text, first, indent string, width int) (lines []string) {
+	line := first
 	separator := ""
-	for word := range strings.FieldsSeq(elide.Paragraph(text)) {
+	for word := range strings.FieldsSeq(text) {
 		if separator != "" && utf8.RuneCountInString(line+separator+word) > width {
 			lines = append(lines, line)
-			line = indent + "  "
+			line = indent
 			separator = ""
 		}
 		line += separator + word

@@ -3,9 +3,9 @@ package timeline
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/text/english"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -61,10 +61,8 @@ func (m *absence) reach() []claim.Claim {
 	}
 
 	text := fmt.Sprintf("it reached only %d nodes", len(holders))
-	if last := len(holders) - 1; last == 0 {
-		text = "it reached only " + holders[0]
-	} else if last < holdersNamed {
-		text = "it reached only " + strings.Join(holders[:last], ", ") + " and " + holders[last]
+	if len(holders) <= holdersNamed {
+		text = "it reached only " + english.And(holders)
 	}
 
 	if len(lost) == 0 {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/text/english"
 	"eddy/testbench/chart"
 )
 
@@ -51,7 +52,7 @@ func (s Sweep) unranked() string {
 		return ""
 	}
 	return fmt.Sprintf("Not ranked: the load generator or a busy machine, not the nodes, was the limit for %s. "+
-		"In those cases, the throughput is only a lower bound.", listed(limited, "and"))
+		"In those cases, the throughput is only a lower bound.", english.And(limited))
 }
 
 // curveLatency returns the name of the latency that the curves show, and a function that extracts it. This is the p99

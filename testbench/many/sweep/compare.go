@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/text/english"
 	"eddy/workload/report"
 )
 
@@ -188,7 +189,7 @@ func appendList(lines []string, title string, items []string) []string {
 	if len(items) == 0 {
 		return lines
 	}
-	return append(lines, report.OneLine(title+": "+listed(items, "and")+"."))
+	return append(lines, report.OneLine(title+": "+english.And(items)+"."))
 }
 
 const otherModel = "Eddy's model of timing or clients differs, so a change may not be the node's."

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"eddy/internal/actorkit/overrides"
+	"eddy/internal/text/english"
 	"eddy/workload/report"
 )
 
@@ -127,7 +128,7 @@ func (w *writer) peerNames() string {
 		names = append(names, w.name(i))
 	}
 
-	text := listed(names, "and")
+	text := english.And(names)
 	switch {
 	case len(names) == 2:
 		return "between " + text
@@ -274,7 +275,7 @@ func (w *writer) defect(why comparison) string {
 		return fmt.Sprintf("%d of %s had a finding", len(r.Found), runs)
 	case why.figure == byRuns && w.Goal.misses(r) != nil:
 		w.misses = append(w.misses, why.row)
-		return listed(w.Goal.misses(r), "and")
+		return english.And(w.Goal.misses(r))
 	case why.figure == byRuns, why.figure == byBounds: // A sweep that was read without its seeds has only means.
 		return "it misses " + w.missedBounds(why.row)
 	}
@@ -472,7 +473,7 @@ func (w *writer) missedBounds(row int) string {
 	for _, b := range w.Goal.missedOnAverage(&w.Rows[row]) {
 		all = append(all, fmt.Sprintf("%s with %s", b, w.quote(row, b.Figure)))
 	}
-	return listed(all, "and")
+	return english.And(all)
 }
 
 // missed returns a reservation if the first row misses a target on average. That can happen if a goal has replaced the
@@ -501,7 +502,7 @@ func (w *writer) missedRuns() string {
 	}
 
 	w.misses = append(w.misses, w.first())
-	return fmt.Sprintf("With %s, %s.", w.name(w.first()), listed(w.Goal.misses(r), "and"))
+	return fmt.Sprintf("With %s, %s.", w.name(w.first()), english.And(w.Goal.misses(r)))
 }
 
 // singleSeed returns a reservation if the winner rests on one run, whose variation can only be assumed. An invalid run
@@ -541,12 +542,3 @@ func (w *writer) losses() string {
 }
 
 func capitalized(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
-
-// listed joins words as in "a, b or c".
-func listed(words []string, conjunction string) string {
-	last := len(words) - 1
-	if last < 1 {
-		return strings.Join(words, "")
-	}
-	return strings.Join(words[:last], ", ") + " " + conjunction + " " + words[last]
-}

@@ -8,6 +8,7 @@ import (
 
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/setting"
+	"eddy/internal/text/english"
 	"eddy/workload/report"
 )
 
@@ -276,7 +277,7 @@ func describeMinor(names []string) string {
 	if len(names) > minorNamesMax {
 		return fmt.Sprint(len(names), " minor settings of the nodes")
 	}
-	return "the nodes' " + listed(names, "and")
+	return "the nodes' " + english.And(names)
 }
 
 // descriptions returns the shared settings and the implied settings of each row, for a file that has no table.

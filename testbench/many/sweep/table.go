@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"eddy/internal/lazy"
+	"eddy/internal/text/english"
 	"eddy/workload/report"
 )
 
@@ -347,7 +348,7 @@ func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted 
 	}{
 		{true, r.method()},
 		{len(partial) > 0,
-			"Some runs could not measure the " + listed(partial, "and") + ", and are left out of those means."},
+			"Some runs could not measure the " + english.And(partial) + ", and are left out of those means."},
 		{strings.Contains(figures, markRange), "in brackets: the lowest and the highest result of a run"},
 		{missedInRuns().MatchString(figures), "missed N/M: the mean meets the target, but N of M runs missed it"},
 		{strings.Contains(figures, markAtLeast), markAtLeast + ": a lower bound; the true value may be higher"},
@@ -370,7 +371,7 @@ func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted 
 			"2× load: requests served in time while twice the capacity was offered"},
 		{strings.Contains(figures, markUnsure), "maybe: a lower bound cannot confirm the bound in the heading"},
 		{hasNarrowNote && headline.narrow == nil, narrowLegend()},
-		{len(noisy) > 0, "The differences in " + listed(noisy, "and") + " are small or may be noise."},
+		{len(noisy) > 0, "The differences in " + english.And(noisy) + " are small or may be noise."},
 		{len(omitted) > 0 && len(t.order) > 1, "Also in --csv and --html: " + strings.Join(omitted, ", ")},
 	}
 	for _, entry := range entries {

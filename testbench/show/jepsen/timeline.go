@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/text/elide"
 	"eddy/workload/history"
 )
 
@@ -100,18 +101,9 @@ func writeBox(w io.Writer, column, row, rows int, op, done *history.Op) error {
 	}
 
 	text := fmt.Sprintf("%s %s %s %s",
-		appendProcess(nil, op.Process), op.F, clipped(request, boxBytesMax), clipped(reply, boxBytesMax))
+		appendProcess(nil, op.Process), op.F, elide.End(request, boxBytesMax), elide.End(reply, boxBytesMax))
 	const format = "<a class=%s id=i%d href=#i%[2]d style=\"left:%.2frem;top:%dpx;height:%dpx\" title=\"%s\">%s</a>\n"
 	_, err := fmt.Fprintf(w, format, outcome, done.Index, 7.2*float64(column), 16*row, 16*rows,
-		html.EscapeString(clipped(tooltip, tooltipBytesMax)), html.EscapeString(text))
+		html.EscapeString(elide.End(tooltip, tooltipBytesMax)), html.EscapeString(text))
 	return err
-}
-
-// clipped truncates text to at most bytesMax bytes, and adds an ellipsis if it
-// did so.
-func clipped(text string, bytesMax int) string {
-	if len(text) <= bytesMax {
-		return text
-	}
-	return strings.ToValidUTF8(text[:bytesMax], "") + "…"
 }

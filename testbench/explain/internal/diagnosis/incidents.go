@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"eddy/internal/alike"
+	"eddy/internal/text/english"
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/logs"
@@ -223,7 +224,7 @@ func (e *Explanation) problemIncident(p *checker.Problem) Incident {
 
 	others := e.d.stoppedBesides(&claim.Stop{Node: p.Node}, e.Text)
 	if found.stop != "" && len(others) > 0 {
-		found.text += " The output of " + listed(others) + " was also ignored after such an error."
+		found.text += " The output of " + english.And(others) + " was also ignored after such an error."
 		found.stop = "the protocol errors"
 	}
 	return found
@@ -373,7 +374,7 @@ func (d *diagnosis) restarts(node string) string {
 		}
 		parts = append(parts, part)
 	}
-	return fmt.Sprintf(" Restarts on %s discarded the state of %s.", node, listed(parts))
+	return fmt.Sprintf(" Restarts on %s discarded the state of %s.", node, english.And(parts))
 }
 
 // stoppedBesides returns the other nodes that stopped in the same way, except those whose stop an explanation already

@@ -3,7 +3,6 @@ package diagnosis
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/payload"
@@ -167,12 +166,4 @@ func (d *diagnosis) claimsOf(v *timeline.ValueTrace, k *claim.Checker, node stri
 		all = append(all, c)
 	}
 	return all
-}
-
-// listed joins names into an English list, such as "n0, n1 and n2".
-func listed(names []string) string {
-	if last := len(names) - 1; last > 0 {
-		return strings.Join(names[:last], ", ") + " and " + names[last]
-	}
-	return strings.Join(names, "")
 }

@@ -7,6 +7,7 @@ import (
 	"sort"
 	"time"
 
+	"eddy/internal/text/english"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/workload/checker"
@@ -116,7 +117,7 @@ func (d *diagnosis) neededKill() []claim.Claim {
 		nodes = append(nodes, together.Src)
 	}
 	remark := fmt.Sprintf(" The kill of %s at %s causes this:"+
-		" if the faults end just before that kill, the failure disappears.", listed(nodes), report.Seconds(kill.At))
+		" if the faults end just before that kill, the failure disappears.", english.And(nodes), report.Seconds(kill.At))
 
 	return []claim.Claim{{
 		Mechanism: claim.Kill,
