@@ -65,6 +65,19 @@
 // In Raft only the leader suspects peers, and in the counter's mesh no node does. A new cluster also goes through the
 // phases of catch-up.
 //
+// # Adding a field
+//
+// Follow Depth, from the actor to the views:
+//
+//  1. Declare the field in actor/record.go, and set it in actor/tracer.go.
+//  2. Write it in both encoders: actor/node/internal/tracing/records.go and actor/zaplog/zaplog.go. Test it in
+//     actor/node/trace_test.go.
+//  3. Add it to [Record], and read it in parse.go. For the exports, write it in otlp.go and perfetto.go.
+//  4. The listings of eddy trace are in testbench/explain/timeline. Add the field to Step in follow.go, print it in
+//     timeline.go, and decide in fold.go and screen.go what becomes of it when similar rows are merged.
+//  5. For SQL, add a column to rows.go and schema.sql in cli/internal/tables.
+//  6. Describe it in docs/log-formats.md and docs/lnav.json, and list its names in internal/test/released/next.txt.
+//
 // # Exports
 //
 // In OpenTelemetry, a request with all that it causes is a trace, a node is a service, and faults are spans too. --otlp

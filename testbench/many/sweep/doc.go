@@ -7,7 +7,9 @@
 // # Adding a metric
 //
 // The exported arrays keep their lengths, so a new metric belongs to [Extra]. Add its constant, its entries in the
-// tables about, wording and benchUnits, and its value in [MeasureExtra]. Goals, tables, charts and files then have it.
+// tables about (sample.go), wording (names.go) and benchUnits (benchstat.go), and its value in [MeasureExtra]. Goals,
+// charts and files then have it. The terminal's table shows it only if the rows clearly differ in it, unless you also
+// add it to the method usual (selection.go). Lower values are better, unless its entry in about sets rises.
 //
 // # Runs
 //
