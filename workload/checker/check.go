@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/panicsite"
+	"eddy/internal/text/english"
 	"eddy/workload/history"
+	"eddy/workload/internal/conclusion"
 )
 
 // Options holds additional requirements for a run, and information about the run that is not in its history.
@@ -234,9 +236,9 @@ func vacuous(h history.History) string {
 
 	switch {
 	case invoked == 0:
-		return "no operation was invoked, so the run proves nothing"
+		return conclusion.Draw("no operation was invoked", conclusion.ProvesNothing)
 	case finals > 0 && answered == 0:
-		return "no final read succeeded, so the final state is unknown"
+		return conclusion.Draw("no final read succeeded", conclusion.FinalStateUnknown)
 	}
 	return ""
 }
@@ -298,20 +300,11 @@ type ForeignError struct {
 func (e *ForeignError) Error() string {
 	question := ""
 	if len(e.Likely) > 0 {
-		question = " is this " + article(either(e.Likely)) + " history?"
+		question = " is this " + article(english.Or(e.Likely)) + " history?"
 	}
 	return fmt.Sprintf("the history contains the operation `%s` (operation %d):%s "+
 		"expected %s history, in which clients only %s",
 		strings.ReplaceAll(e.F, "\n", `\n`), e.Index, question, article(e.Workload), strings.Join(e.Fs, " and "))
-}
-
-// either formats names as "a, b or c".
-func either(names []string) string {
-	last := len(names) - 1
-	if last == 0 {
-		return names[0]
-	}
-	return strings.Join(names[:last], ", ") + " or " + names[last]
 }
 
 // article prefixes name with the indefinite article "a" or "an".
