@@ -58,8 +58,8 @@ type Environment struct {
 	// one. It scales the limit on the work that a run may do; see [Options.MaxWork]. If it is 0, as it is for real
 	// processes, only the work done at a single instant is limited.
 	Speed float64
-	// OnFate, if not nil, is called to report the fate of a message in transit, such as loss, delay or duplication; see
-	// [network.Config].
+	// OnFate, if not nil, is called to report the delivery outcome of a message in transit, such as loss, delay or
+	// duplication; see [network.Config].
 	OnFate func(at time.Duration, m *network.Message, which int, f network.Fate)
 	// Steps, if not nil, is notified of the state that a step of an ordered run touches, in cases where this is
 	// known only after the step has been taken.
@@ -75,7 +75,8 @@ type Environment struct {
 // initTimeout is the default value of [Environment.InitTimeout].
 const initTimeout = 10 * time.Second
 
-// Conductor runs one test. All methods must be called on the goroutine that runs the callbacks of its clock.
+// Conductor is the test runner: it runs one test. All methods must be called on the goroutine that runs the callbacks
+// of its clock.
 type Conductor struct {
 	startup   startupPhase // used only with Options.LoadTest
 	loadMeter loadMeter    // used only with Options.OpenLoop

@@ -7,12 +7,12 @@
 // (package realtime) and simulated nodes in virtual time (package sim), where the history is deterministic for a given
 // seed.
 //
-//	conductor, err := testbench.New(options, testbench.Environment{
+//	runner, err := testbench.New(options, testbench.Environment{
 //		Clock: clock, Rand: rng, Nodes: nodes, Recorder: recording, Ended: stop,
 //	})
-//	conductor.Start()                 // from now on, callbacks of the clock drive the run
-//	conductor.FromNode("n0", line)    // for each line that a node prints
-//	outcome := testbench.Judge(options, conductor.Run(), meta)
+//	runner.Start()              // from now on, callbacks of the clock drive the run
+//	runner.FromNode("n0", line) // for each line that a node prints
+//	outcome := testbench.Judge(options, runner.Run(), meta)
 //
 // A run has the phases of a Maelstrom test: init, topology, operations and faults until the time limit, the end of the
 // faults, recovery, final reads. Operations, errors, processes and the history follow Maelstrom's rules. But Maelstrom
@@ -25,7 +25,8 @@
 // the retries. A history does not show crashes or most protocol errors, so eddy check takes them from the other files
 // of the run.
 //
-// The conductor advances through the phases (phases.go). Its parts, each in its own file, own the rest of the state:
+// The test runner, [Conductor], advances through the phases (phases.go). Its parts, each in its own file, own the rest
+// of the state:
 //
 //   - workers: what each worker's process is doing; threads: which worker is next
 //   - entries: the history

@@ -9,20 +9,20 @@ import (
 	"eddy/workload/checker"
 )
 
-// mishaps are things that go wrong in a node, each with a part of the text that reports it.
-var mishaps = map[string]func(n *fakeNode){
+// nodeFailures are things that go wrong in a node, each with a part of the text that reports it.
+var nodeFailures = map[string]func(n *fakeNode){
 	"exited during the run":  func(n *fakeNode) { n.run.Exited(n.id, "exit status 2", nil) },
 	"that is not a message":  func(n *fakeNode) { n.run.FromNode(n.id, []byte("hello")) },
 	"the run was stopped at": func(n *fakeNode) { n.send(n.id, `"type":"again"`) },
 }
 
-// expectOnlyAFinding runs nodes that suffer each mishap on a request for which isEddys is true.
+// expectOnlyAFinding runs nodes that suffer each failure on a request for which isEddys is true.
 func expectOnlyAFinding(t *testing.T, o Options, serve func(*fakeNode, string, body) bool, isEddys func(n *fakeNode) bool) {
 	t.Helper()
-	for text, mishap := range mishaps {
+	for text, fail := range nodeFailures {
 		run := simulate(t, o, func(n *fakeNode, src string, b body) bool {
 			if isEddys(n) {
-				mishap(n)
+				fail(n)
 				return true
 			}
 			return serve(n, src, b)

@@ -82,8 +82,8 @@ func (t faultTarget) Pause(node string) json.RawMessage { return t.run.cluster.P
 func (t faultTarget) Skew(node string, ahead time.Duration) json.RawMessage {
 	return t.run.cluster.Skew(node, ahead)
 }
-func (t faultTarget) BreakDisk(node, harm string, slowdown int) json.RawMessage {
-	return t.run.cluster.BreakDisk(node, harm, slowdown)
+func (t faultTarget) BreakDisk(node, fault string, slowdown int) json.RawMessage {
+	return t.run.cluster.BreakDisk(node, fault, slowdown)
 }
 
 func (t faultTarget) Restart(done func(map[string]json.RawMessage)) {

@@ -30,8 +30,8 @@ func (n *fakeNode) Resume() { n.paused = false; n.readOn() }
 
 func (n *fakeNode) SetClock(ahead time.Duration) { n.ahead = ahead }
 
-func (n *fakeNode) BreakDisk(harm string, slowdown int) bool {
-	n.disk = harm
+func (n *fakeNode) BreakDisk(fault string, slowdown int) bool {
+	n.disk = fault
 	return true
 }
 
@@ -85,7 +85,7 @@ func TestAllFaultsAtOnceReplayWithTheirSeed(t *testing.T) {
 func TestEveryFaultDoesSomethingAndStandsInTheHistory(t *testing.T) {
 	for fault, want := range map[string]struct {
 		first, done, end string
-		harm             func(s simulation) int64
+		affected         func(s simulation) int64
 	}{
 		"partition": {`start-partition "`, `start-partition ["isolated"`, `stop-partition "network-healed"`, func(s simulation) int64 { return s.Net.Harm.LostInPartition }},
 		"loss":      {`start-loss 0.2`, `start-loss 0.2`, `stop-loss `, func(s simulation) int64 { return s.Net.Harm.LostOnTheWay }},
@@ -104,7 +104,7 @@ func TestEveryFaultDoesSomethingAndStandsInTheHistory(t *testing.T) {
 		if len(got) < 8 || len(got)%2 != 0 || !strings.HasPrefix(got[0], want.first) || !strings.HasPrefix(got[1], want.done) || !strings.HasPrefix(got[len(got)-1], want.end) {
 			t.Errorf("%s: acts %q", fault, got)
 		}
-		if want.harm(s) < 5 {
+		if want.affected(s) < 5 {
 			t.Errorf("%s did next to nothing: %+v", fault, s.Net.Harm)
 		}
 		for _, n := range s.nodes {

@@ -42,17 +42,17 @@ type Storm struct {
 
 // workBound stops a run whose nodes do too much work.
 type workBound struct {
-	conductor *Conductor
-	detector  *storm.Detector
-	phase     phase // the last phase reported to the detector
-	found     Storm
+	runner   *Conductor
+	detector *storm.Detector
+	phase    phase // the last phase reported to the detector
+	found    Storm
 
 	recoverySteps int   // steps of the recovery since the nodes have settled; see checkRecovery
 	messageBytes  int64 // see [Conductor.MessageBytes]
 }
 
 func newWorkBound(c *Conductor, speed float64) workBound {
-	return workBound{conductor: c, detector: storm.New(storm.Config{
+	return workBound{runner: c, detector: storm.New(storm.Config{
 		Nodes:     len(c.options.Nodes()),
 		Speed:     speed,
 		Factor:    float64(max(1, c.options.MaxWork)),
@@ -128,7 +128,7 @@ func (c *Conductor) recovery() time.Duration {
 
 // current returns the detector, first notifying it if the run has entered a new phase.
 func (b *workBound) current() *storm.Detector {
-	if c := b.conductor; c.phase != b.phase {
+	if c := b.runner; c.phase != b.phase {
 		b.phase = c.phase
 		b.detector.NextPhase(c.clock.Now())
 	}
@@ -173,7 +173,7 @@ const (
 // checkRecovery counts n steps, and fails the run if its recovery is too long to simulate. The length alone does not
 // decide that, because nodes without timers need no steps for any length.
 func (b *workBound) checkRecovery(n int) {
-	c := b.conductor
+	c := b.runner
 	settled := c.clock.Now() - c.traffic.quietFrom - recoverySettling
 	if c.phase != phaseRecovery || settled <= 0 {
 		return
@@ -221,7 +221,7 @@ func (c *Conductor) Limited(node, limit, detail, advice string) {
 
 // stop records the storm s and ends the run. It does nothing if s is nil.
 func (b *workBound) stop(s *storm.Storm) {
-	c := b.conductor
+	c := b.runner
 	if s == nil || c.phase == phaseOver {
 		return
 	}

@@ -92,16 +92,16 @@ func TestPartitionsThatHarmNoMessageAreTold(t *testing.T) {
 
 func TestNodesThatDoNotKnowMembershipAreTold(t *testing.T) {
 	for _, c := range []struct {
-		fate string
-		told bool
+		state string
+		told  bool
 	}{{"not-supported", true}, {"removed", false}, {"timeout", true}, {"temporarily-unavailable", true}} {
 		h := history.History{
 			{Process: history.Nemesis, Type: history.Info, F: "remove-members", Value: json.RawMessage(`"one"`)},
-			{Process: history.Nemesis, Type: history.Info, F: "remove-members", Value: json.RawMessage(`{"n1":"` + c.fate + `"}`)},
+			{Process: history.Nemesis, Type: history.Info, F: "remove-members", Value: json.RawMessage(`{"n1":"` + c.state + `"}`)},
 			{Process: history.Nemesis, Type: history.Info, F: "add-members", Value: json.RawMessage(`{"n1":"not-supported"}`)},
 		}
 		if told := membersKept(h); (told != "") != c.told {
-			t.Errorf("%s: %q", c.fate, told)
+			t.Errorf("%s: %q", c.state, told)
 		}
 	}
 }

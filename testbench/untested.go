@@ -32,13 +32,13 @@ func idleFaults(o *Options, run *Run) (warnings []string) {
 		return nil
 	}
 
-	harm := run.Net.Harm
+	impact := run.Net.Harm
 	hit := faultsThatHitNodes(run.History)
 	messages := map[string]int64{
-		nemesis.FaultLoss:      harm.LostOnTheWay,
-		nemesis.FaultDuplicate: harm.Duplicated,
-		nemesis.FaultReorder:   harm.HeldBack,
-		nemesis.FaultLatency:   harm.Slowed,
+		nemesis.FaultLoss:      impact.LostOnTheWay,
+		nemesis.FaultDuplicate: impact.Duplicated,
+		nemesis.FaultReorder:   impact.HeldBack,
+		nemesis.FaultLatency:   impact.Slowed,
 	}
 
 	for _, fault := range slices.Concat(nemesis.Known(), nemesis.Maintenance()) {

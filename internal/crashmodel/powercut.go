@@ -6,24 +6,26 @@ import (
 	"slices"
 )
 
-// fate is the pattern in which the unsynced changes of a file, or those of all names, survive. Drawing a pattern first
-// makes the extreme outcomes likely however many changes there are.
-type fate int
+// survivalPattern is the pattern in which the unsynced changes of a file, or those of all names, survive. Drawing a
+// pattern first makes the extreme outcomes likely however many changes there are.
+type survivalPattern int
 
 const (
-	keepAll fate = iota
+	keepAll survivalPattern = iota
 	keepNone
 	keepPrefix
 	keepSome // one change is lost, and each of the others survives independently
 )
 
-func drawFate(rng *rand.Rand) fate {
-	fates := [...]fate{keepAll, keepNone, keepNone, keepPrefix, keepPrefix, keepPrefix, keepSome, keepSome, keepSome}
-	return fates[rng.IntN(len(fates))]
+func drawPattern(rng *rand.Rand) survivalPattern {
+	patterns := [...]survivalPattern{
+		keepAll, keepNone, keepNone, keepPrefix, keepPrefix, keepPrefix, keepSome, keepSome, keepSome,
+	}
+	return patterns[rng.IntN(len(patterns))]
 }
 
 // survivors returns a function that reports whether the i-th of n changes survives.
-func (f fate) survivors(rng *rand.Rand, n int) func(i int) bool {
+func (f survivalPattern) survivors(rng *rand.Rand, n int) func(i int) bool {
 	prefix := rng.IntN(n + 1)
 	victim := rng.IntN(max(n, 1))
 
@@ -63,11 +65,11 @@ func (d *Disk) cutNames(rng *rand.Rand) (lost []Loss) {
 		return nil
 	}
 
-	fate := drawFate(rng)
-	if fate == keepSome && d.Model == Ext4 {
-		fate = keepPrefix
+	pattern := drawPattern(rng)
+	if pattern == keepSome && d.Model == Ext4 {
+		pattern = keepPrefix
 	}
-	survives := fate.survivors(rng, len(d.pending))
+	survives := pattern.survivors(rng, len(d.pending))
 
 	var undone []*change
 	for i, c := range d.pending {
@@ -91,15 +93,15 @@ func (d *Disk) cutNames(rng *rand.Rand) (lost []Loss) {
 
 // cut applies a power cut to the contents of a file, and returns the ranges that it has reverted.
 func (f *File) cut(rng *rand.Rand) (reverted []Span) {
-	fate := drawFate(rng)
+	pattern := drawPattern(rng)
 	lost := maps.Clone(f.abandoned)
 	size := f.syncedSize
-	if fate == keepNone {
+	if pattern == keepNone {
 		lost = merged(lost, f.dirty)
 	} else {
 		f.syncTruncation()
-		size = f.drawSize(rng, fate)
-		lost = merged(lost, f.drawSectors(rng, fate, size))
+		size = f.drawSize(rng, pattern)
+		lost = merged(lost, f.drawSectors(rng, pattern, size))
 	}
 
 	reverted = f.revert(lost, size)
@@ -121,9 +123,9 @@ func merged(a, b map[int64]*sector) map[int64]*sector {
 }
 
 // drawSize returns a length between the durable one and the current one.
-func (f *File) drawSize(rng *rand.Rand, fate fate) int64 {
+func (f *File) drawSize(rng *rand.Rand, pattern survivalPattern) int64 {
 	switch {
-	case fate == keepAll, fate == keepSome && rng.IntN(4) > 0:
+	case pattern == keepAll, pattern == keepSome && rng.IntN(4) > 0:
 		return f.size
 	case rng.IntN(4) == 0:
 		return f.syncedSize
@@ -142,9 +144,9 @@ func (f *File) drawSize(rng *rand.Rand, fate fate) int64 {
 }
 
 // drawSectors returns the durable contents of the dirty sectors that do not survive if the file keeps the given size.
-func (f *File) drawSectors(rng *rand.Rand, fate fate, size int64) map[int64]*sector {
+func (f *File) drawSectors(rng *rand.Rand, pattern survivalPattern, size int64) map[int64]*sector {
 	indexes := slices.Sorted(maps.Keys(f.dirty))
-	if size > f.syncedSize && (fate != keepSome || f.disk.Model == Ext4) {
+	if size > f.syncedSize && (pattern != keepSome || f.disk.Model == Ext4) {
 		// The appended data reached the disk before the length did.
 		indexes = slices.DeleteFunc(indexes, Span{f.syncedSize, f.size}.overlaps)
 	}
@@ -154,7 +156,7 @@ func (f *File) drawSectors(rng *rand.Rand, fate fate, size int64) map[int64]*sec
 	}
 
 	lost := make(map[int64]*sector)
-	survives := fate.survivors(rng, len(indexes))
+	survives := pattern.survivors(rng, len(indexes))
 	for n, i := range indexes {
 		if !survives(n) {
 			lost[i] = f.dirty[i]

@@ -48,7 +48,7 @@ var setup = []string{"create a", "old a 0 1024", "sync a", "sync ."}
 var groups = []struct {
 	name      string
 	model     crashmodel.Model
-	harm      string
+	fault     string
 	seeds     uint64
 	scenarios []scenario
 }{
@@ -104,7 +104,7 @@ var groups = []struct {
 }
 
 // implementation runs scripts, each in a directory of its own, and returns their files after a power cut.
-type implementation func(seed uint64, model crashmodel.Model, harm string, scripts [][]string) []map[string][]byte
+type implementation func(seed uint64, model crashmodel.Model, fault string, scripts [][]string) []map[string][]byte
 
 func TestEveryDiskFollowsTheCrashModel(t *testing.T) {
 	inputs.Module()
@@ -146,7 +146,7 @@ func conform(t *testing.T, offers int, run implementation) {
 			scripts, seen = append(scripts, strings.Split(s.commands, "; ")), append(seen, map[string]bool{})
 		}
 		for seed := uint64(0); seed < g.seeds && len(scripts) > 0; seed++ {
-			for i, files := range run(seed, g.model, g.harm, scripts) {
+			for i, files := range run(seed, g.model, g.fault, scripts) {
 				seen[i][state(files)] = true
 			}
 		}
@@ -178,7 +178,7 @@ func state(files map[string][]byte) string {
 	return strings.Join(all, " ")
 }
 
-func onSimulated(seed uint64, model crashmodel.Model, harm string, scripts [][]string) (all []map[string][]byte) {
+func onSimulated(seed uint64, model crashmodel.Model, fault string, scripts [][]string) (all []map[string][]byte) {
 	rng := rand.New(rand.NewPCG(seed, 1))
 	for _, script := range scripts {
 		s := &disk.Simulated{}
@@ -187,7 +187,7 @@ func onSimulated(seed uint64, model crashmodel.Model, harm string, scripts [][]s
 		for _, command := range setup {
 			opened.Do(command)
 		}
-		s.Faults = disk.Faults{Full: harm == nemesis.DiskFull, SyncFails: harm == nemesis.DiskSync}
+		s.Faults = disk.Faults{Full: fault == nemesis.DiskFull, SyncFails: fault == nemesis.DiskSync}
 		for _, command := range script {
 			opened.Do(command)
 		}
@@ -205,7 +205,7 @@ func onSimulated(seed uint64, model crashmodel.Model, harm string, scripts [][]s
 }
 
 func onProgram(t *testing.T, program guest.Executable) implementation {
-	return func(seed uint64, model crashmodel.Model, harm string, scripts [][]string) (all []map[string][]byte) {
+	return func(seed uint64, model crashmodel.Model, fault string, scripts [][]string) (all []map[string][]byte) {
 		simulator := actor.NewSimulator(seed)
 		config := guest.NewCluster([]string{"n1"}, []guest.Executable{program}, guest.Config{}).Config()
 		var dump map[string][]byte
@@ -224,7 +224,7 @@ func onProgram(t *testing.T, program guest.Executable) implementation {
 		for dir := range scripts {
 			feed(dir, slices.Concat([]string{"mkdir .", "sync .."}, setup))
 		}
-		drive.(nemesis.DiskFaulty).BreakDisk(harm, 1)
+		drive.(nemesis.DiskFaulty).BreakDisk(fault, 1)
 		for dir, script := range scripts {
 			feed(dir, script)
 		}

@@ -356,10 +356,10 @@ func describeState(kind, state string) string {
 // describeSetting describes a fault that affects all messages, given its rate or its factor.
 func describeSetting(kind, setting string) string {
 	x, err := strconv.ParseFloat(setting, 64)
-	harm := map[string]string{"loss": "lost", "duplicate": "delivered twice", "reorder": "delayed"}[kind]
+	effect := map[string]string{"loss": "lost", "duplicate": "delivered twice", "reorder": "delayed"}[kind]
 	switch {
-	case err == nil && harm != "":
-		return fmt.Sprintf("%s: %.3g %% of messages %s", kind, 100*x, harm)
+	case err == nil && effect != "":
+		return fmt.Sprintf("%s: %.3g %% of messages %s", kind, 100*x, effect)
 	case err == nil && kind == "latency":
 		return fmt.Sprintf("latency: messages take %g times as long", x)
 	}

@@ -279,14 +279,14 @@ func (c *Cluster) Skew(id string, ahead time.Duration) (state json.RawMessage) {
 
 // BreakDisk injects a fault into a node's disk. It returns nil if the node has
 // no disk that supports faults.
-func (c *Cluster) BreakDisk(id, harm string, slowdown int) (state json.RawMessage) {
+func (c *Cluster) BreakDisk(id, fault string, slowdown int) (state json.RawMessage) {
 	n := c.ByID[id]
 	port, can := n.Port.(nemesis.DiskFaulty)
-	if !can || !port.BreakDisk(harm, slowdown) {
+	if !can || !port.BreakDisk(fault, slowdown) {
 		return nil
 	}
 	n.Harmed = true
-	return json.RawMessage(strconv.Quote(harm))
+	return json.RawMessage(strconv.Quote(fault))
 }
 
 // RepairDisks repairs the disks of the given nodes. It kills the nodes that

@@ -5,13 +5,13 @@ import (
 	"time"
 )
 
-// chance returns the futures of a run whose failure is inevitable once the time
-// reaches from. Before that, the fraction of futures that pass is 1/every, or
+// chance returns the forks of a run whose failure is inevitable once the time
+// reaches from. Before that, the fraction of forks that pass is 1/every, or
 // all of them if every is 0.
 func chance(from time.Duration, every int) Futures {
-	return func(at time.Duration, n int, tell func(bool) bool) {
+	return func(at time.Duration, n int, yield func(bool) bool) {
 		for i := range n {
-			if !tell(at >= from || every > 0 && i%every != every-1) {
+			if !yield(at >= from || every > 0 && i%every != every-1) {
 				return
 			}
 		}

@@ -59,11 +59,11 @@ type (
 // the given number of continuations from a given time, and returns how many of them fail.
 //
 // Deprecated: Use [explain.FindInevitable].
-func FindInevitable(end time.Duration, failing func(at time.Duration, futures int) int) Inevitable {
-	return explain.FindInevitable(end, false, func(at time.Duration, futures int, tell func(fails bool) bool) {
-		failed := failing(at, futures)
-		for i := range futures {
-			if !tell(i >= futures-failed) {
+func FindInevitable(end time.Duration, failing func(at time.Duration, forks int) int) Inevitable {
+	return explain.FindInevitable(end, false, func(at time.Duration, forks int, yield func(fails bool) bool) {
+		failed := failing(at, forks)
+		for i := range forks {
+			if !yield(i >= forks-failed) {
 				return
 			}
 		}

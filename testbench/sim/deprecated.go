@@ -4,9 +4,10 @@
 package sim
 
 import (
-	"go.uber.org/zap/zapcore"
 	"slices"
 	"time"
+
+	"go.uber.org/zap/zapcore"
 
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
@@ -154,10 +155,10 @@ func Vacuous(o *testbench.Outcome) bool { return sim.Vacuous(o) }
 //
 // Deprecated: Use [sim.FuturesOf].
 func FailingFutures(
-	options testbench.Options, config func() Config, same func(*testbench.Outcome) bool, at time.Duration, futures int,
+	options testbench.Options, config func() Config, same func(*testbench.Outcome) bool, at time.Duration, forks int,
 ) (failed int) {
 	before := slices.DeleteFunc(slices.Clone(options.Branches), func(b testbench.Branch) bool { return b.At >= at })
-	for i := range futures {
+	for i := range forks {
 		options.Branches = append(slices.Clip(before), testbench.Branch{At: at, Seed: 1 + uint64(i)})
 		if out := sim.Run(options, config()); same(&out) {
 			failed++

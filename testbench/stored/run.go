@@ -16,7 +16,7 @@ import (
 	"eddy/internal/storedrun/jepsenstore"
 	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/text/jepsenlog"
-	"eddy/testbench/internal/mishap"
+	"eddy/testbench/internal/actorevents"
 	"eddy/trace"
 	"eddy/workload"
 	"eddy/workload/checker"
@@ -161,7 +161,7 @@ func (r *Entry) judged(results checker.Results) {
 }
 
 // Mishaps returns the value of [report.Meta.Actors] for the run in dir, from the logs of its nodes.
-func Mishaps(dir string) []string { return mishap.InRun(dir) }
+func Mishaps(dir string) []string { return actorevents.InRun(dir) }
 
 // Report writes the report of a run, in the form in which it was printed when the run finished.
 func (s *Store) Report(to io.Writer, dir string) error {

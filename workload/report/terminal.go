@@ -21,9 +21,9 @@ import (
 	"eddy/workload/checker"
 )
 
-// Terminal writes the report of a run: any overload, the verdict, the mishaps of actors, a table of metrics, warnings,
-// the evidence for any failure, the run's directory, and the verdict again as the last line. It returns an error only
-// if writing to w fails.
+// Terminal writes the report of a run: any overload, the verdict, the runtime events of actors, a table of metrics,
+// warnings, the evidence for any failure, the run's directory, and the verdict again as the last line. It returns an
+// error only if writing to w fails.
 func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	p := newPage(w)
 	if meta.Busy != "" {

@@ -22,7 +22,7 @@ func TestAnalysisAgreesWithTheDefinition(t *testing.T) {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 		for _, e := range r.Workload.(*Results).Elements {
-			outcome, latency := fateByDefinition(t, h, string(e.Value))
+			outcome, latency := outcomeByDefinition(t, h, string(e.Value))
 			if e.Outcome != outcome || e.LatencyMs != latency {
 				t.Fatalf("seed %d: value %s has outcome %d after %d ms, by definition %d after %d ms",
 					seed, e.Value, e.Outcome, e.LatencyMs, outcome, latency)
@@ -68,7 +68,7 @@ func randomSet(random *rand.Rand) json.RawMessage {
 	return text
 }
 
-func fateByDefinition(t *testing.T, h history.History, value string) (Outcome, int64) {
+func outcomeByDefinition(t *testing.T, h history.History, value string) (Outcome, int64) {
 	t.Helper()
 	pairs, err := h.Pair()
 	if err != nil {

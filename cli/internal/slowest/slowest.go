@@ -191,7 +191,7 @@ func newRequest(m *model.Run, q *model.Request) *Request {
 		Outcome:   q.Outcome,
 		Late:      q.Late(),
 		Rejected:  q.Rejected,
-		delivered: m.FateOf(q.Number).Ended,
+		delivered: m.DeliveryOf(q.Number).Ended,
 		replied:   q.Replied,
 		of:        q,
 	}

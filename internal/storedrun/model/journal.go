@@ -11,15 +11,16 @@ import (
 	"eddy/trace"
 )
 
-// Message is a message on the network, with its fate.
+// Message is a message on the network, with its delivery outcome.
 type Message struct {
 	*trace.Message // the line of the journal in which it was sent
-	Fate
+	Delivery
 	AfterTest bool // see [Run.AfterTest]
 }
 
-// Fate is what became of a message. If it was neither delivered nor lost, it was in flight when the run ended.
-type Fate struct {
+// Delivery is the delivery outcome of a message. If it was neither delivered nor lost, it was in flight when the run
+// ended.
+type Delivery struct {
 	Delivered bool
 	Lost      string        // the reason for its loss; empty unless no copy arrived
 	Ended     time.Duration // when the first copy arrived, or the last one was lost
@@ -48,22 +49,22 @@ func typeOf(body []byte) string {
 
 // journal holds what one pass over the network's journal has found.
 type journal struct {
-	err     error
-	fates   map[int64]*[pageSize]fate // keyed by the network's sequence number divided by pageSize
-	reasons []string                  // the reasons for losses
-	harm    harm
-	exits   *exits.Tracker
-	clients clients
-	nodes   map[string]bool
-	starts  map[string][]time.Duration // by node, the times at which it received init
-	packets bool                       // whether the nodes used their own sockets
+	err        error
+	deliveries map[int64]*[pageSize]packedDelivery // keyed by the network's sequence number divided by pageSize
+	reasons    []string                            // the reasons for losses
+	impact     impact
+	exits      *exits.Tracker
+	clients    clients
+	nodes      map[string]bool
+	starts     map[string][]time.Duration // by node, the times at which it received init
+	packets    bool                       // whether the nodes used their own sockets
 }
 
-// pageSize is the number of fates that are allocated together. The network numbers its messages consecutively.
+// pageSize is the number of deliveries that are allocated together. The network numbers its messages consecutively.
 const pageSize = 64
 
-// fate is the compact form of a [Fate].
-type fate struct {
+// packedDelivery is the compact form of a [Delivery].
+type packedDelivery struct {
 	ended     time.Duration
 	fault     int32 // an index in Run.Faults, plus 1
 	reason    uint8 // an index in journal.reasons, plus 1
@@ -78,12 +79,12 @@ func (m *Run) readJournal() *journal {
 	}
 
 	m.journal = &journal{
-		fates:   make(map[int64]*[pageSize]fate),
-		harm:    newHarm(m.Faults),
-		clients: newClients(m.Files.Values),
-		nodes:   make(map[string]bool),
-		starts:  make(map[string][]time.Duration),
-		exits:   exits.NewTracker(m.Exits()),
+		deliveries: make(map[int64]*[pageSize]packedDelivery),
+		impact:     newImpact(m.Faults),
+		clients:    newClients(m.Files.Values),
+		nodes:      make(map[string]bool),
+		starts:     make(map[string][]time.Duration),
+		exits:      exits.NewTracker(m.Exits()),
 	}
 	m.journal.err = m.Files.EachMessage(func(line *trace.Message) error {
 		m.journal.add(line)
@@ -99,7 +100,7 @@ func (m *Run) readJournal() *journal {
 }
 
 func (j *journal) add(line *trace.Message) {
-	j.harm.advance(line.At)
+	j.impact.advance(line.At)
 
 	f := j.slot(line.ID)
 	switch line.Kind {
@@ -108,7 +109,7 @@ func (j *journal) add(line *trace.Message) {
 	case trace.MessageReceived:
 		j.addReceived(line, f)
 	case trace.MessageLost:
-		fault := j.harm.lost(line)
+		fault := j.impact.lost(line)
 		if !f.delivered {
 			f.ended = line.At
 			f.fault = int32(fault + 1)
@@ -117,10 +118,10 @@ func (j *journal) add(line *trace.Message) {
 	}
 }
 
-func (j *journal) addSent(line *trace.Message, f *fate) {
+func (j *journal) addSent(line *trace.Message, f *packedDelivery) {
 	f.isInit = wire.IsClient(line.Src) && typeOf(line.Body) == "init"
 	j.packets = j.packets || bytes.HasPrefix(line.Body, []byte(`{"type":"tcp `))
-	j.harm.sent(line)
+	j.impact.sent(line)
 
 	for _, end := range [...]string{line.Src, line.Dest} {
 		if wire.IsNode(end) {
@@ -129,9 +130,9 @@ func (j *journal) addSent(line *trace.Message, f *fate) {
 	}
 }
 
-func (j *journal) addReceived(line *trace.Message, f *fate) {
+func (j *journal) addReceived(line *trace.Message, f *packedDelivery) {
 	if f.delivered {
-		j.harm.repeated(line)
+		j.impact.repeated(line)
 		return
 	}
 
@@ -146,11 +147,11 @@ func (j *journal) addReceived(line *trace.Message, f *fate) {
 	}
 }
 
-func (j *journal) slot(number int64) *fate {
-	page := j.fates[int64(uint64(number)/pageSize)]
+func (j *journal) slot(number int64) *packedDelivery {
+	page := j.deliveries[int64(uint64(number)/pageSize)]
 	if page == nil {
-		page = new([pageSize]fate)
-		j.fates[int64(uint64(number)/pageSize)] = page
+		page = new([pageSize]packedDelivery)
+		j.deliveries[int64(uint64(number)/pageSize)] = page
 	}
 	return &page[uint64(number)%pageSize]
 }
@@ -170,14 +171,14 @@ func (j *journal) numberOf(reason string) uint8 {
 	return uint8(len(j.reasons))
 }
 
-// FateOf returns the fate of the message that has a number in the network.
-func (m *Run) FateOf(number int64) Fate {
+// DeliveryOf returns the delivery outcome of the message with the given network sequence number.
+func (m *Run) DeliveryOf(number int64) Delivery {
 	j := m.readJournal()
 	f := j.slot(number)
 	if f.delivered || f.reason == 0 {
-		return Fate{Delivered: f.delivered, Ended: f.ended, Late: j.clients.unseen[number] != nil, Fault: -1}
+		return Delivery{Delivered: f.delivered, Ended: f.ended, Late: j.clients.unseen[number] != nil, Fault: -1}
 	}
-	return Fate{Lost: j.reasons[f.reason-1], Ended: f.ended, Fault: int(f.fault) - 1}
+	return Delivery{Lost: j.reasons[f.reason-1], Ended: f.ended, Fault: int(f.fault) - 1}
 }
 
 // Messages calls each for every message, in the order in which they were sent. The message is valid only during the
@@ -192,7 +193,7 @@ func (m *Run) Messages(each func(*Message) error) error {
 		if line.Kind != trace.MessageSent {
 			return nil
 		}
-		message = Message{line, m.FateOf(line.ID), m.AfterTest(line.ID)}
+		message = Message{line, m.DeliveryOf(line.ID), m.AfterTest(line.ID)}
 		return each(&message)
 	})
 }

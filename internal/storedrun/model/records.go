@@ -135,7 +135,7 @@ func (m *Run) seemsSampled() bool {
 
 	delivered := 0
 	for _, q := range m.readJournal().clients.all {
-		if m.facts.starts[q.Node] != nil && m.FateOf(q.Number).Delivered {
+		if m.facts.starts[q.Node] != nil && m.DeliveryOf(q.Number).Delivered {
 			delivered++
 		}
 	}

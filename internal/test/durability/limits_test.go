@@ -126,9 +126,9 @@ func trySmallLimits(t *testing.T, r row, built node.Service, seed uint64) {
 
 // drawFaults sets the faults of the disks and of the network for the next burst.
 func (c *cluster) drawFaults(random *rand.Rand) {
-	harms := []simulated.Faults{{}, {}, {}, {Slow: 100}, {Slow: 100}, {Slow: 1500}, {Full: true}, {Full: true}, {SyncFails: true}}
+	diskFaults := []simulated.Faults{{}, {}, {}, {Slow: 100}, {Slow: 100}, {Slow: 1500}, {Full: true}, {Full: true}, {SyncFails: true}}
 	for _, id := range c.IDs {
-		c.Disks[id].Faults = harms[random.IntN(len(harms))]
+		c.Disks[id].Faults = diskFaults[random.IntN(len(diskFaults))]
 	}
 	switch c.Cut = nil; random.IntN(5) {
 	case 0:

@@ -34,15 +34,15 @@ func (m *Hands) Refuse(a Action, reason string) {
 	m.Ineffective = append(m.Ineffective, fmt.Sprintf("The action %q had no effect: %s.", a, reason))
 }
 
-// setFate assigns a fate to the future message that an action selects. The action
+// setOutcome assigns a delivery outcome to the future message that an action selects. The action
 // counts as ineffective until that message is sent, and is then recorded with its effect.
-func (m *Hands) setFate(a Action, fate network.Fate, effect string) {
+func (m *Hands) setOutcome(a Action, outcome network.Fate, effect string) {
 	src := a.Nodes[0]
 	dest := a.Others[0]
 	m.Refuse(a, fmt.Sprintf("%s sent no such message to %s", src, dest))
 	sentence := m.Ineffective[len(m.Ineffective)-1]
 
-	m.Cluster.Network.SetFateFunc(src, dest, int(a.Message), fate, func() {
+	m.Cluster.Network.SetFateFunc(src, dest, int(a.Message), outcome, func() {
 		if i := slices.Index(m.Ineffective, sentence); i >= 0 {
 			m.Ineffective = slices.Delete(m.Ineffective, i, i+1)
 		}

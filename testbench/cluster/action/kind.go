@@ -26,7 +26,7 @@ type actionKind struct {
 	endedBy string // name of the action that ends this one, if any
 	weight  Weight
 	// inject applies the action and, if it has no effect, returns the reason.
-	// It is nil for actions that the conductor performs itself.
+	// It is nil for actions that the runner performs itself.
 	inject func(m *Hands, a Action) (reason string)
 	// words describes the action as the cause of a failure. began and span are
 	// phrases for its start time and its time span.
@@ -135,7 +135,7 @@ var actionKinds = lazy.Of(func() []actionKind {
 		},
 		{
 			do:            DoDisk,
-			args:          []argument{nodesArg, harmArg, slowdownArg},
+			args:          []argument{nodesArg, diskFaultArg, slowdownArg},
 			endedBy:       DoMend,
 			delaysReplies: true,
 			inject: func(m *Hands, a Action) string {
@@ -161,7 +161,7 @@ var actionKinds = lazy.Of(func() []actionKind {
 			args:   []argument{fromArg, toArg, whichArg},
 			toCome: true,
 			weight: WeighsLoss,
-			inject: fate(func(Action) network.Fate { return network.Fate{Lost: true} }),
+			inject: injectOutcome(func(Action) network.Fate { return network.Fate{Lost: true} }),
 			words:  func(a Action, began, _ string) string { return message(a) + " at " + began + " lost" },
 		},
 		{
@@ -170,7 +170,7 @@ var actionKinds = lazy.Of(func() []actionKind {
 			toCome:        true,
 			delaysReplies: true,
 			weight:        WeighsDelay,
-			inject:        fate(func(a Action) network.Fate { return network.Fate{Late: a.For} }),
+			inject:        injectOutcome(func(a Action) network.Fate { return network.Fate{Late: a.For} }),
 			words: func(a Action, began, _ string) string {
 				return fmt.Sprintf("%s at %s delayed by %v", message(a), began, a.For)
 			},
@@ -181,7 +181,9 @@ var actionKinds = lazy.Of(func() []actionKind {
 			toCome:        true,
 			delaysReplies: true,
 			weight:        WeighsDelay,
-			inject:        fate(func(a Action) network.Fate { return network.Fate{Twice: true, Again: a.For} }),
+			inject: injectOutcome(func(a Action) network.Fate {
+				return network.Fate{Twice: true, Again: a.For}
+			}),
 			words: func(a Action, began, _ string) string {
 				return message(a) + " at " + began + " duplicated"
 			},
@@ -282,15 +284,15 @@ func (d Action) Words(end time.Duration, more string) string {
 func (d Action) nodes() string  { return strings.Join(d.Nodes, " and ") }
 func (d Action) others() string { return strings.Join(d.Others, " and ") }
 
-// fate returns the inject function of an action that assigns a fate to a future message.
-func fate(fateOf func(a Action) network.Fate) func(m *Hands, a Action) string {
+// injectOutcome returns the inject function of an action that assigns a delivery outcome to a future message.
+func injectOutcome(outcomeOf func(a Action) network.Fate) func(m *Hands, a Action) string {
 	return func(m *Hands, a Action) string {
 		effects := map[string]string{
 			DoLose:  "is lost",
 			DoLate:  "is delayed by " + a.For.String(),
 			DoTwice: "arrives twice",
 		}
-		m.setFate(a, fateOf(a), effects[a.Do])
+		m.setOutcome(a, outcomeOf(a), effects[a.Do])
 		return ""
 	}
 }
@@ -426,7 +428,7 @@ var (
 			return nil
 		},
 	}
-	harmArg = argument{
+	diskFaultArg = argument{
 		name: "HARM",
 		text: func(a *Action) string { return a.Harm },
 		parse: func(a *Action, word string) error {

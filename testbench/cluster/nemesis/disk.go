@@ -27,14 +27,14 @@ const (
 // DiskHarms returns all kinds of disk fault.
 func DiskHarms() []string { return []string{DiskFull, DiskSlow, DiskSync, DiskFlip} }
 
-// diskHarmsUsual returns the kinds of disk fault that are injected by default.
-func diskHarmsUsual() []string { return []string{DiskFull, DiskSlow, DiskSync} }
+// defaultDiskFaults returns the kinds of disk fault that are injected by default.
+func defaultDiskFaults() []string { return []string{DiskFull, DiskSlow, DiskSync} }
 
 // DiskFaulty is the port of a node whose disk can fail.
 type DiskFaulty interface {
 	// BreakDisk injects one of [DiskHarms] into the node's disk. slowdown is the factor for [DiskSlow]. It returns
 	// false if the node has no disk.
-	BreakDisk(harm string, slowdown int) bool
+	BreakDisk(fault string, slowdown int) bool
 	// RepairDisk ends all faults of the disk, and reports whether the node must restart.
 	RepairDisk() (restart bool)
 }
@@ -48,14 +48,14 @@ type DiskOptions struct {
 }
 
 func (o *DiskOptions) fault() Fault {
-	const harmsHelp = "kinds of fault for {nemesis} disk: any of full, slow, sync, flip (default full,slow,sync)"
+	const diskFaultsHelp = "kinds of fault for {nemesis} disk: any of full, slow, sync, flip (default full,slow,sync)"
 
 	return Fault{
 		Name:     FaultDisk,
 		Duration: &o.Duration,
 		Colours:  [2]string{"#7a4a1d", "#c69764"},
 		Settings: setting.List{
-			namesSetting("disk-harms", harmsHelp, &o.Harms, DiskHarms()),
+			namesSetting("disk-harms", diskFaultsHelp, &o.Harms, DiskHarms()),
 			{
 				Name:    "disk-slowdown",
 				Field:   &o.Slowdown,
@@ -73,15 +73,15 @@ func (o *DiskOptions) fault() Fault {
 		New:           o.newInjector,
 		Vary: func(rng *rand.Rand) {
 			some(rng, &o.Targets, Targets())
-			some(rng, &o.Harms, diskHarmsUsual())
+			some(rng, &o.Harms, defaultDiskFaults())
 		},
 	}
 }
 
 func (o *DiskOptions) newInjector(c Cluster) (Injector, error) {
-	harms := o.Harms
-	if len(harms) == 0 {
-		harms = diskHarmsUsual()
+	kinds := o.Harms
+	if len(kinds) == 0 {
+		kinds = defaultDiskFaults()
 	}
 
 	err := requirePorts[Killable](c, FaultDisk)
@@ -89,6 +89,6 @@ func (o *DiskOptions) newInjector(c Cluster) (Injector, error) {
 		err = requirePorts[DiskFaulty](c, FaultDisk)
 	}
 
-	harm := func(node string) json.RawMessage { return c.BreakDisk(node, one(c.Rand(), harms), int(o.Slowdown)) }
-	return newNodeFault(c, "start-disk", "stop-disk", o.Targets, harm, c.RepairDisks), err
+	breakDisk := func(node string) json.RawMessage { return c.BreakDisk(node, one(c.Rand(), kinds), int(o.Slowdown)) }
+	return newNodeFault(c, "start-disk", "stop-disk", o.Targets, breakDisk, c.RepairDisks), err
 }

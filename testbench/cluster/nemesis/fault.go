@@ -77,7 +77,7 @@ type Cluster interface {
 	Kill(node string) json.RawMessage
 	Pause(node string) json.RawMessage
 	Skew(node string, ahead time.Duration) json.RawMessage
-	BreakDisk(node, harm string, slowdown int) json.RawMessage
+	BreakDisk(node, fault string, slowdown int) json.RawMessage
 	// Restart, Resume, SetClocks and RepairDisks end the corresponding fault on
 	// all nodes. They call done, immediately or later, with the new state of
 	// each node that changed.

@@ -9,7 +9,7 @@ import (
 
 // transmit queues a message between servers on its link, and dispatches it when its last byte has left. The message is
 // not in the receiver's queue before then, where it would block the messages from other links.
-func (n *Network) transmit(m *Message, to *endpoint, fate Fate) {
+func (n *Network) transmit(m *Message, to *endpoint, outcome Fate) {
 	if to.busyUntil == nil {
 		to.busyUntil = make(map[string]time.Duration)
 	}
@@ -27,6 +27,6 @@ func (n *Network) transmit(m *Message, to *endpoint, fate Fate) {
 			n.lose(m, trace.LostWithNode)
 			return
 		}
-		n.dispatch(m, to, fate, end)
+		n.dispatch(m, to, outcome, end)
 	})
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Fate describes what faults do to a message.
+// Fate is the delivery outcome of a message: whether faults lose, delay or duplicate it.
 type Fate struct {
 	Lost  bool
 	Late  time.Duration // extra latency
@@ -26,15 +26,15 @@ func (f *Fate) add(by Fate) {
 // None reports whether no fault affects the message.
 func (f Fate) None() bool { return f == Fate{} }
 
-// order is a fate that an action has assigned to a future message on a link.
+// order is a delivery outcome that an action has assigned to a future message on a link.
 type order struct {
 	src, dest string
 	after     int // number of messages on the link to skip first
-	fate      Fate
+	outcome   Fate
 	applied   func()
 }
 
-// SetFate sets the fate of a future message from src to dest. which selects the
+// SetFate sets the delivery outcome of a future message from src to dest. which selects the
 // message: 1 is the next one, 2 the one after it, and so on.
 func (n *Network) SetFate(src, dest string, which int, f Fate) {
 	n.SetFateFunc(src, dest, which, f, func() {})
@@ -42,10 +42,10 @@ func (n *Network) SetFate(src, dest string, which int, f Fate) {
 
 // SetFateFunc is like [Network.SetFate], and calls applied when that message is sent.
 func (n *Network) SetFateFunc(src, dest string, which int, f Fate, applied func()) {
-	n.orders = append(n.orders, order{src: src, dest: dest, after: which - 1, fate: f, applied: applied})
+	n.orders = append(n.orders, order{src: src, dest: dest, after: which - 1, outcome: f, applied: applied})
 }
 
-// addOrdered adds to f the fates that actions have assigned to m, and removes
+// addOrdered adds to f the delivery outcomes that actions have assigned to m, and removes
 // those orders.
 func (n *Network) addOrdered(f *Fate, m *Message) {
 	left := n.orders[:0]
@@ -55,7 +55,7 @@ func (n *Network) addOrdered(f *Fate, m *Message) {
 		case o.after > 0:
 			o.after--
 		default:
-			f.add(o.fate)
+			f.add(o.outcome)
 			o.applied()
 			continue
 		}
@@ -71,8 +71,8 @@ type moment struct {
 	times uint64
 }
 
-// apart derives the fate of a message from only the seed, the link and the
-// time, so that no message affects the fate of another.
+// apart derives the delivery outcome of a message from only the seed, the link and the
+// time, so that no message affects the outcome of another.
 type apart struct {
 	source *rand.PCG
 	seed   uint64
@@ -115,7 +115,7 @@ func spread(x uint64) uint64 {
 	return x ^ x>>31
 }
 
-// SetApart makes the fates of future messages independent of each other,
+// SetApart makes the delivery outcomes of future messages independent of each other,
 // deriving each from seed.
 func (n *Network) SetApart(seed uint64) {
 	source := rand.NewPCG(seed, seed)

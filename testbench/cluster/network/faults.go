@@ -21,7 +21,7 @@ func (n *Network) Faults() Faults { return n.faults }
 // SetFaults sets the faults that apply to future messages.
 func (n *Network) SetFaults(f Faults) { n.faults = f }
 
-// travel draws the fate of a message between servers, and sets the time at which it is due.
+// travel draws the delivery outcome of a message between servers, and sets the time at which it is due.
 func (n *Network) travel(m *Message, to *endpoint) Fate {
 	now := n.clock.Now()
 	var which uint64
@@ -34,7 +34,7 @@ func (n *Network) travel(m *Message, to *endpoint) Fate {
 
 	usual := n.config.Latency.draw(n.rng)
 	m.jitter = n.config.Latency.drawJitter(n.rng) // It is drawn first, so that it does not depend on the faults.
-	f := n.drawFate(m, usual)
+	f := n.drawOutcome(m, usual)
 	n.addOrdered(&f, m)
 	f.Lost = f.Lost && !n.Spares()
 	m.Due += usual + f.Late
@@ -45,8 +45,8 @@ func (n *Network) travel(m *Message, to *endpoint) Fate {
 	return f
 }
 
-// drawFate draws the fate of a message. usual is its latency without faults.
-func (n *Network) drawFate(m *Message, usual time.Duration) Fate {
+// drawOutcome draws the delivery outcome of a message. usual is its latency without faults.
+func (n *Network) drawOutcome(m *Message, usual time.Duration) Fate {
 	f := Fate{Late: n.slowed(usual) - usual + n.heldUp(m)}
 	if n.chance(n.config.Loss) || n.chance(n.faults.Loss) {
 		return Fate{Lost: true}

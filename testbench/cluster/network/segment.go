@@ -21,7 +21,7 @@ const packetJitter = 200 * time.Microsecond
 func (n *Network) Carry(src, dest string, shown []byte, after time.Duration, arrive func()) time.Duration {
 	now := n.clock.Now()
 	m := &Message{ID: -1, Src: src, Dest: dest, Body: shown, Due: now, Packet: true}
-	fate := n.travel(m, n.endpoints[dest])
+	outcome := n.travel(m, n.endpoints[dest])
 	if shown != nil {
 		m.ID = n.newID()
 		n.stats.Packets++
@@ -36,7 +36,7 @@ func (n *Network) Carry(src, dest string, shown []byte, after time.Duration, arr
 			n.lose(m, why)
 		}
 	}
-	if fate.Lost {
+	if outcome.Lost {
 		lose(trace.LostOnTheWay)
 		return m.Due
 	}
@@ -53,8 +53,8 @@ func (n *Network) Carry(src, dest string, shown []byte, after time.Duration, arr
 	}
 
 	n.clock.At(m.Due, deliver)
-	if fate.Twice {
-		n.clock.At(m.Due+fate.Again, deliver)
+	if outcome.Twice {
+		n.clock.At(m.Due+outcome.Again, deliver)
 	}
 	return m.Due
 }

@@ -145,7 +145,7 @@ type engine struct {
 	loop      *loop
 	console   *console
 	recording *stored.Recording
-	conductor *testbench.Conductor
+	runner    *testbench.Conductor
 	processes []*process // all processes of the run, including killed ones
 	starter   child.Starter
 	starting  int // number of restarts in progress
@@ -166,10 +166,10 @@ func (e *engine) run(bin string) (testbench.Run, error) {
 		return testbench.Run{}, err
 	}
 
-	e.watch = watchInterrupts(e.config, e.processes, func() { e.loop.events <- e.conductor.Interrupt })
-	e.conductor.Start()
+	e.watch = watchInterrupts(e.config, e.processes, func() { e.loop.events <- e.runner.Interrupt })
+	e.runner.Start()
 	if !e.config.Quiet {
-		e.repeat(e.console.statusInterval(), func() { e.console.update(e.conductor.Status()) })
+		e.repeat(e.console.statusInterval(), func() { e.console.update(e.runner.Status()) })
 	}
 	e.repeat(time.Second, e.recording.Flush)
 	e.loop.run()
@@ -206,7 +206,7 @@ const lingerTime = 50 * time.Millisecond
 // linger handles the nodes' events for [lingerTime], and returns the run as measured at its end.
 func (e *engine) linger() (measured testbench.Run) {
 	if e.options.OpenLoop { // The nodes' backlog would be added to their CPU time.
-		return e.conductor.Run()
+		return e.runner.Run()
 	}
 
 	end := e.loop.Now()
@@ -218,7 +218,7 @@ func (e *engine) linger() (measured testbench.Run) {
 		case event := <-e.loop.urgent:
 			e.loop.call(event, end)
 		case <-deadline:
-			e.loop.call(func() { measured = e.conductor.Run() }, end)
+			e.loop.call(func() { measured = e.runner.Run() }, end)
 			return measured
 		}
 	}
@@ -246,7 +246,7 @@ func (e *engine) prepare(bin string) error {
 	}
 
 	var err error
-	e.conductor, err = testbench.New(options, testbench.Environment{
+	e.runner, err = testbench.New(options, testbench.Environment{
 		Clock:    e.loop,
 		Rand:     rand.New(rand.NewPCG(e.options.Seed, 0)),
 		Nodes:    nodes,
@@ -290,12 +290,12 @@ func (e *engine) connect(p *process) {
 		}
 		what := fmt.Sprintf("has read nothing from stdin for %v, with %d lines waiting",
 			since.Round(10*time.Millisecond), waiting)
-		e.conductor.Warn(p.id, "stalled stdin", what, "a node that keeps reading stdin while it handles requests")
+		e.runner.Warn(p.id, "stalled stdin", what, "a node that keeps reading stdin while it handles requests")
 	}
 	p.input.dropped = func() {
 		what := fmt.Sprintf("is not reading stdin: messages to it are dropped, "+
 			"because more than %d MiB are already waiting", waitingBytesMax>>20)
-		e.conductor.Warn(p.id, "stalled stdin", what, "a node that keeps reading stdin while it handles requests")
+		e.runner.Warn(p.id, "stalled stdin", what, "a node that keeps reading stdin while it handles requests")
 	}
 
 	copied := make(chan struct{}, 2) // receives one value each for stdout and stderr
@@ -304,7 +304,7 @@ func (e *engine) connect(p *process) {
 		select {
 		case <-p.exited:
 		case <-time.After(exitGrace):
-			e.post(p, func() { e.conductor.ClosedOutput(p.id) })
+			e.post(p, func() { e.runner.ClosedOutput(p.id) })
 		}
 		copied <- struct{}{}
 	}()
@@ -331,7 +331,7 @@ const progressLimit = 10 * time.Second
 // if a child of the process has inherited it. On a busy machine, the last output can take a while to arrive.
 const exitGrace = 2 * time.Second
 
-// await waits for a process to exit and for the rest of its output, and then notifies the conductor.
+// await waits for a process to exit and for the rest of its output, and then notifies the runner.
 func (e *engine) await(p *process, copied <-chan struct{}) {
 	status, lost := p.program.Wait()
 	close(p.exited)
@@ -346,10 +346,10 @@ func (e *engine) await(p *process, copied <-chan struct{}) {
 	lastLines := p.log.last.Lines(math.MaxInt)
 	e.post(p, func() {
 		if lost != nil {
-			e.conductor.Lost(p.id, lost)
+			e.runner.Lost(p.id, lost)
 			return
 		}
-		e.conductor.Exited(p.id, status, lastLines)
+		e.runner.Exited(p.id, status, lastLines)
 	})
 }
 

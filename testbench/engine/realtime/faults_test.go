@@ -23,13 +23,13 @@ func withFaults(workload string, faults ...string) testbench.Options {
 	return o
 }
 
-// countFates counts the effects that the nemesis had on nodes, by kind.
-func countFates(h history.History) map[string]int {
+// countStates counts the effects that the nemesis had on nodes, by kind.
+func countStates(h history.History) map[string]int {
 	count := map[string]int{}
 	for _, op := range h {
 		if op.Process == history.Nemesis {
-			for _, fate := range []string{"killed", "started", "paused", "resumed"} {
-				count[fate] += strings.Count(string(op.Value), `:"`+fate+`"`)
+			for _, state := range []string{"killed", "started", "paused", "resumed"} {
+				count[state] += strings.Count(string(op.Value), `:"`+state+`"`)
 			}
 		}
 	}
@@ -42,7 +42,7 @@ func TestKilledNodesRestartAndServeAgain(t *testing.T) {
 	options := withFaults("g-set", "kill")
 	options.ClientTimeout = 5 * time.Second
 	out := measure(t, options)
-	count := countFates(out.History)
+	count := countStates(out.History)
 	if count["killed"] < 3 || count["killed"] != count["started"] {
 		t.Errorf("the nemesis did %v", count)
 	}
@@ -64,7 +64,7 @@ func TestPausedNodesResumeWithTheirState(t *testing.T) {
 	// With these settings the last fault pauses no node, so no client is left waiting at the end.
 	options.TimeLimit, options.NemesisInterval, options.ClientTimeout, options.Recovery = 1300*time.Millisecond, 100*time.Millisecond, 5*time.Second, recovery
 	out := measure(t, options)
-	if count := countFates(out.History); count["paused"] < 3 || count["paused"] != count["resumed"] {
+	if count := countStates(out.History); count["paused"] < 3 || count["paused"] != count["resumed"] {
 		t.Errorf("the nemesis did %v", count)
 	}
 	if out.Results.Valid != checker.Valid || len(out.Results.Problems) != 0 {

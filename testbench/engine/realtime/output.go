@@ -24,7 +24,7 @@ const (
 	largePipesMax  = 16
 )
 
-// output splits what a process prints into lines, and passes them to the conductor. The loop owns it.
+// output splits what a process prints into lines, and passes them to the runner. The loop owns it.
 type output struct {
 	engine  *engine
 	id      string
@@ -80,7 +80,7 @@ func (o *output) take(text []byte, last bool) {
 		return
 	}
 
-	c := o.engine.conductor
+	c := o.engine.runner
 	before := len(o.printed.Rest)
 	lines := 0
 	o.tooLong = o.printed.Each(text, func(line []byte) {

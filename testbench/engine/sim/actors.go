@@ -93,13 +93,13 @@ func (d *actorDisk) Unsynced() bool          { return d.files.Unsynced() }
 func (d *actorDisk) Replace(with *crashmodel.Disk) { d.files.Replace(with) }
 
 // BreakDisk injects a disk fault and reports whether it did so. It returns false if the node does not use its disk.
-func (d *actorDisk) BreakDisk(harm string, slowdown int) bool {
+func (d *actorDisk) BreakDisk(fault string, slowdown int) bool {
 	if !d.files.Used() {
 		return false
 	}
 
 	f := &d.files.Faults
-	switch harm {
+	switch fault {
 	case nemesis.DiskFull:
 		f.Full = true
 		f.Late = d.rng.IntN(2) == 0

@@ -20,7 +20,7 @@ func (n *host) PollExit() {
 	}
 }
 
-// checkErr reports to the conductor if the process has exited with an error. A node that is built from actors gets the
+// checkErr reports to the runner if the process has exited with an error. A node that is built from actors gets the
 // status and the reason that its real process would have.
 func (n *host) checkErr() {
 	if n.ended || n.process == nil {
@@ -74,7 +74,7 @@ func (s *Session) planOvertime(r *actor.Record) {
 
 // GoroutinePaused notes that the simulator has paused one of the node's goroutines for the given time.
 func (n *host) GoroutinePaused(span time.Duration) {
-	n.run.conductor.Delayed(n.id, span, false)
+	n.run.runner.Delayed(n.id, span, false)
 
 	o := &n.run.overtime
 	now := n.run.Now()
@@ -95,13 +95,13 @@ func (s *Session) stepOvertime() bool {
 
 	s.pollExits()
 	// A failed run needs no overtime, and open operations must not complete in it.
-	if now := s.conductor.Status(); now.Problems > 0 || now.Invoked > now.OK+now.Failed+now.Unknown {
+	if now := s.runner.Status(); now.Problems > 0 || now.Invoked > now.OK+now.Failed+now.Unknown {
 		return false
 	}
 
 	o.steps++
 	if o.before == nil {
-		o.before = new(s.conductor.Run())
+		o.before = new(s.runner.Run())
 	}
 	completed := !o.before.Interrupted && o.before.Err == nil && o.before.Storm.Text == ""
 	return completed && at <= o.before.Elapsed+exitDelayMax && s.simulator.Step()
@@ -113,10 +113,10 @@ func (s *Session) pollExits() {
 	}
 }
 
-// runWithExits returns the conductor's result, including the exits that no later message has revealed.
+// runWithExits returns the runner's result, including the exits that no later message has revealed.
 func (s *Session) runWithExits() testbench.Run {
 	s.pollExits()
-	run := s.conductor.Run()
+	run := s.runner.Run()
 	if before := s.overtime.before; before != nil {
 		exits := slices.DeleteFunc(run.Problems, func(p checker.Problem) bool { return p.Kind != checker.Exit })
 		run = *before

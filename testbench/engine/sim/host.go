@@ -17,7 +17,7 @@ import (
 	"eddy/testbench/cluster/network"
 )
 
-// host connects the conductor to the process of one node. It reports when the process exits, and applies the
+// host connects the runner to the process of one node. It reports when the process exits, and applies the
 // nemesis's faults to it.
 type host struct {
 	run     *Session
@@ -54,20 +54,20 @@ func (n *host) begin() {
 			n.written = fold(n.written, uint64(crc32.ChecksumIEEE(line)))
 		}
 		n.run.config.logs.countMessage(n.id)
-		n.run.conductor.FromNode(n.id, line)
+		n.run.runner.FromNode(n.id, line)
 	})
-	if p, ok := n.process.(sharing); ok && n.run.conductor.SharesLists() > 0 {
-		p.ShareLists(n.run.conductor.SharesLists(), func(l node.Line) {
+	if p, ok := n.process.(sharing); ok && n.run.runner.SharesLists() > 0 {
+		p.ShareLists(n.run.runner.SharesLists(), func(l node.Line) {
 			n.run.printed += int64(len(l.Data) - len("\n") + len(l.List))
 			n.run.config.logs.countMessage(n.id)
-			n.run.conductor.FromNodeSharing(n.id, bytes.TrimSuffix(l.Data, []byte("\n")), l.List)
+			n.run.runner.FromNodeSharing(n.id, bytes.TrimSuffix(l.Data, []byte("\n")), l.List)
 		})
 	}
 
 	if p, ok := n.process.(*node.Simulated); ok {
 		observers := nodestate.ObserversOf(p)
 		observers.Event = func(r *actor.Record) {
-			n.run.mishaps.Add(n.id, n.run.Now(), r)
+			n.run.actorEvents.Add(n.id, n.run.Now(), r)
 			n.run.planOvertime(r)
 		}
 		observers.Logged = func() { n.run.logged = true }
@@ -215,9 +215,9 @@ func (n *host) SetClock(ahead time.Duration) {
 }
 
 // BreakDisk injects a disk fault if the node has a disk that supports it, and reports whether it did so.
-func (n *host) BreakDisk(harm string, slowdown int) bool {
+func (n *host) BreakDisk(fault string, slowdown int) bool {
 	d, ok := n.disk().(testbench.DiskFaulty)
-	return ok && d.BreakDisk(harm, slowdown)
+	return ok && d.BreakDisk(fault, slowdown)
 }
 
 // RepairDisk ends the disk fault. It must be called only after [host.BreakDisk] has returned true.
@@ -233,10 +233,10 @@ func (n *host) close() {
 
 func (n *host) Exited(status string, lastStderr []string) {
 	n.ended = true
-	n.run.conductor.Exited(n.id, status, lastStderr)
+	n.run.runner.Exited(n.id, status, lastStderr)
 }
 
-func (n *host) Warn(kind, what, expected string) { n.run.conductor.Warn(n.id, kind, what, expected) }
+func (n *host) Warn(kind, what, expected string) { n.run.runner.Warn(n.id, kind, what, expected) }
 
 func (n *host) LineTooLong(start []byte, limit int) {
 	n.Limited(fmt.Sprintf("%d MiB for a line of output", limit>>20),
@@ -246,34 +246,34 @@ func (n *host) LineTooLong(start []byte, limit int) {
 
 // Limited stops the run because the node has reached a limit of the simulator.
 func (n *host) Limited(limit, detail, advice string) {
-	n.run.conductor.Limited(n.id, limit, detail, advice)
+	n.run.runner.Limited(n.id, limit, detail, advice)
 }
 
 // Lost fails the run because the engine cannot run the node.
-func (n *host) Lost(err error) { n.run.conductor.Lost(n.id, err) }
+func (n *host) Lost(err error) { n.run.runner.Lost(n.id, err) }
 
 // MaxWork returns the factor for the limits on the node's work.
 func (n *host) MaxWork() int { return n.run.maxWork }
 
 // TimedOut reports whether a client's request has timed out since the node last replied to one.
-func (n *host) TimedOut() bool { return n.run.conductor.TimedOut(n.id) }
+func (n *host) TimedOut() bool { return n.run.runner.TimedOut(n.id) }
 
 // ClientWaits reports whether any client is waiting for a reply.
-func (n *host) ClientWaits() bool { return n.run.conductor.ClientWaits() }
+func (n *host) ClientWaits() bool { return n.run.runner.ClientWaits() }
 
 // RoundTrip returns how long jitter may make a round trip that would otherwise take no time.
 func (n *host) RoundTrip() time.Duration { return n.run.roundTrip }
 
 // Polled notes that the node's next step is delayed, because the node seems to poll.
-func (n *host) Polled(delay time.Duration) { n.run.conductor.Delayed(n.id, delay, true) }
+func (n *host) Polled(delay time.Duration) { n.run.runner.Delayed(n.id, delay, true) }
 
 // Spun accounts for a loop of the node that the engine had to interrupt.
-func (n *host) Spun() { n.run.conductor.Spun(n.id) }
+func (n *host) Spun() { n.run.runner.Spun(n.id) }
 
 // Computed accounts for statements that the node has executed, one of them at the given place.
 func (n *host) Computed(place string, statements int) {
 	n.run.attendDue = true
-	n.run.conductor.Computed(n.id, place, statements)
+	n.run.runner.Computed(n.id, place, statements)
 }
 
 // Logs notes that a program is about to write to its log. It has printed messages that have not been sent yet, and its
@@ -288,11 +288,11 @@ func (n *host) Logs(unsent int, ahead time.Duration) {
 func (n *host) Carry(src, dest string, shown []byte, after time.Duration, arrive func()) time.Duration {
 	logs := n.run.config.logs
 	if logs == nil {
-		return n.run.conductor.Carry(src, dest, shown, after, arrive)
+		return n.run.runner.Carry(src, dest, shown, after, arrive)
 	}
 
 	logs.countMessage(src)
-	return n.run.conductor.Carry(src, dest, shown, after, func() {
+	return n.run.runner.Carry(src, dest, shown, after, func() {
 		logs.countMessage(dest)
 		arrive()
 	})

@@ -26,7 +26,7 @@ type logBudget struct {
 
 // Logged accounts for bytes that the node wrote to its standard error. It stops the run if its logs exceed their limit.
 func (n *host) Logged(bytes int) {
-	n.run.conductor.Logged(bytes)
+	n.run.runner.Logged(bytes)
 	n.logBytes += int64(bytes)
 
 	budget := &n.run.logBudget
@@ -35,8 +35,8 @@ func (n *host) Logged(bytes int) {
 		return
 	}
 
-	forOperations := int64(n.run.conductor.Status().Invoked) * logBytesPerOperation
-	forMessages := n.run.conductor.MessageBytes() * logBytesPerMessageByte
+	forOperations := int64(n.run.runner.Status().Invoked) * logBytesPerOperation
+	forMessages := n.run.runner.MessageBytes() * logBytesPerMessageByte
 	budget.allowed = float64(n.run.maxWork) * float64(logReserve+forOperations+forMessages)
 	if float64(budget.used) > budget.allowed {
 		n.stopForLogs()

@@ -18,7 +18,7 @@ import (
 	"eddy/internal/text/loggap"
 	"eddy/internal/text/logtimes"
 	"eddy/internal/text/overload"
-	"eddy/testbench/internal/mishap"
+	"eddy/testbench/internal/actorevents"
 	"eddy/testbench/stored"
 	"eddy/workload/report"
 )
@@ -34,8 +34,8 @@ type Logs struct {
 	now    func() time.Duration          // the simulator's clock; nil until a run begins
 	byID   map[string]*nodeLog
 	all    []*nodeLog // in the order in which the nodes started
-	waits  mishap.Waits
-	warned mishap.Warnings
+	waits  actorevents.Waits
+	warned actorevents.Warnings
 
 	// A handler takes no time, so only the number of earlier messages shows where in an instant a line was written.
 	instant  time.Duration    // the time of the last message

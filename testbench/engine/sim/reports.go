@@ -58,7 +58,7 @@ func (n *host) reportedEvent(e *hosted.Event) {
 	case actor.RecordPanic:
 		record.Err = &actor.PanicError{Value: e.Text, Place: e.Place}
 	}
-	n.run.mishaps.Add(n.id, n.run.Now(), &record)
+	n.run.actorEvents.Add(n.id, n.run.Now(), &record)
 }
 
 // addTo adds the actors of the process, and the effects of the overrides on them, to those of the run.

@@ -62,7 +62,7 @@ func (s *Session) openRequests() (first openRequest, count int) {
 			continue
 		}
 		for _, r := range process.OpenRequests() {
-			if !s.conductor.Overdue(r.Arrived) {
+			if !s.runner.Overdue(r.Arrived) {
 				break
 			}
 			count++

@@ -1,5 +1,5 @@
 // Package sim is the engine that runs a test as a deterministic simulation, in one process and in virtual time. The
-// conductor and the nodes share one Simulator. The seed determines every latency, every operation and the order in
+// runner and the nodes share one Simulator. The seed determines every latency, every operation and the order in
 // which actors run.
 //
 // The phases of a run are the same as in the other engines. The caller provides the nodes ([Start]). Nothing depends on
@@ -26,8 +26,8 @@
 // An exhaustive search varies the order of messages. It does not vary the operations, which the seed determines, or
 // packets on sockets. Time passes in it only while all actors are idle.
 //
-// eddy cause finds the moment at which a failure became inevitable. That is an estimate from 8 to 16 futures per step,
-// in which the actors' own random choices, such as election timeouts, stay the same.
+// eddy cause finds the moment at which a failure became inevitable. That is an estimate from 8 to 16 forked runs per
+// step, in which the actors' own random choices, such as election timeouts, stay the same.
 package sim
 
 import (
@@ -147,7 +147,8 @@ func Run(options testbench.Options, config Config) testbench.Outcome {
 	return testbench.Judge(options, run, config.Meta)
 }
 
-// conduct steps the simulator until the run is over, and adds the mishaps of the actors to config.Meta.
+// conduct steps the simulator until the run is over, and adds the actors' panics, restarts and other runtime events to
+// config.Meta.
 func conduct(options testbench.Options, config *Config) (testbench.Run, error) {
 	if config.hold != nil { // Holding once for the whole run keeps other runs from interrupting it.
 		release, err := config.hold()
@@ -168,12 +169,12 @@ func conduct(options testbench.Options, config *Config) (testbench.Run, error) {
 		return testbench.Run{}, err
 	}
 	run, err := s.Run()
-	config.Meta.Actors = s.mishaps.Lines()
+	config.Meta.Actors = s.actorEvents.Lines()
 	config.Meta.Logged = s.logged
 	return run, err
 }
 
-// clock adapts a simulator to the conductor's [testbench.Clock] interface.
+// clock adapts a simulator to the runner's [testbench.Clock] interface.
 type clock struct{ simulator *actor.Simulator }
 
 func (c clock) Now() time.Duration           { return c.simulator.Elapsed() }

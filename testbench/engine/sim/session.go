@@ -13,29 +13,29 @@ import (
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/actorkit/stdlog"
 	"eddy/testbench"
-	"eddy/testbench/internal/mishap"
+	"eddy/testbench/internal/actorevents"
 	"eddy/workload/checker"
 )
 
 // Session is a run that the caller advances step by step and may inspect between steps. It gives the same result as
 // [Run].
 type Session struct {
-	config    Config
-	simulator *actor.Simulator
-	nodes     []*host
-	conductor *testbench.Conductor
-	seen      overrides.Seen // filled only if the actors have overrides
-	mishaps   mishap.Log
-	over      bool
-	overtime  overtime
-	unchecked bool // the rules for actors are not checked
-	skews     int
-	powerCuts []testbench.PowerCut
-	seed      uint64
-	roundTrip time.Duration // see [host.RoundTrip]
-	setupLag  time.Duration // see [host.SetupLag]
-	load      actorLoad
-	turns     map[string]uint64 // number of steps that each node has taken in an ordered run
+	config      Config
+	simulator   *actor.Simulator
+	nodes       []*host
+	runner      *testbench.Conductor
+	seen        overrides.Seen // filled only if the actors have overrides
+	actorEvents actorevents.Log
+	over        bool
+	overtime    overtime
+	unchecked   bool // the rules for actors are not checked
+	skews       int
+	powerCuts   []testbench.PowerCut
+	seed        uint64
+	roundTrip   time.Duration // see [host.RoundTrip]
+	setupLag    time.Duration // see [host.SetupLag]
+	load        actorLoad
+	turns       map[string]uint64 // number of steps that each node has taken in an ordered run
 
 	logSink stdlog.Sink // nil unless the nodes share this process
 	logged  bool        // a node has written a line with package log
@@ -142,7 +142,7 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 	}
 
 	var err error
-	s.conductor, err = testbench.New(options, testbench.Environment{
+	s.runner, err = testbench.New(options, testbench.Environment{
 		Clock:         clock{s.simulator},
 		Rand:          s.simulator.Rand(),
 		Nodes:         ports,
@@ -165,14 +165,14 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 	for _, b := range options.Branches {
 		s.simulator.At(b.At, func() { s.branch(b.Seed) })
 	}
-	s.conductor.Start()
+	s.runner.Start()
 	return s, nil
 }
 
 // branch makes the rest of the run draw its random numbers from another seed.
 func (s *Session) branch(seed uint64) {
 	s.simulator.Reseed(seed)
-	s.conductor.Reseed(seed)
+	s.runner.Reseed(seed)
 	if s.staller != nil {
 		s.seed = seed
 		s.staller.Reseed(seed)
@@ -223,7 +223,7 @@ func (s *Session) step() bool {
 		s.reseedAtNewTime()
 	}
 	if s.config.Choose != nil && s.quiet() {
-		if choices, open := s.conductor.Choices(); len(choices) > 0 {
+		if choices, open := s.runner.Choices(); len(choices) > 0 {
 			return s.choose(choices, open)
 		}
 		s.simulator.Reseed(s.seed ^ uint64(s.simulator.Elapsed()))
@@ -247,7 +247,7 @@ func (s *Session) stepAmongActors() bool {
 		return false
 	}
 
-	choices, open := s.conductor.ChoicesWith(s.actorSteps)
+	choices, open := s.runner.ChoicesWith(s.actorSteps)
 	chosen := open && len(choices) > 0
 	if !chosen && !s.unchosen {
 		s.config.Steps.Barrier()
@@ -274,13 +274,13 @@ func (s *Session) choose(choices []testbench.Choice, open bool) bool {
 		i = s.config.Choose(choices)
 	}
 	if i < 0 {
-		s.conductor.Interrupt()
+		s.runner.Interrupt()
 		return false
 	}
 
 	d := choices[i]
 	if d.Step == testbench.StepActor {
-		s.conductor.Choose(d)
+		s.runner.Choose(d)
 		s.control.Take(i)
 		return !s.over
 	}
@@ -290,7 +290,7 @@ func (s *Session) choose(choices []testbench.Choice, open bool) bool {
 	h := fnv.New64a()
 	fmt.Fprint(h, d.Dest, s.turns[d.Dest])
 	s.simulator.Reseed(s.seed ^ h.Sum64())
-	s.conductor.Choose(d)
+	s.runner.Choose(d)
 	return !s.over
 }
 
@@ -298,19 +298,19 @@ func (s *Session) choose(choices []testbench.Choice, open bool) bool {
 func (s *Session) continues() bool {
 	s.steps++
 	if s.steps%attendEvery == 0 {
-		s.conductor.Stepped(attendEvery)
+		s.runner.Stepped(attendEvery)
 		s.attendDue = true
 	}
 	if s.attendDue && s.config.Attend != nil {
 		s.attendDue = false
-		s.config.Attend(s.conductor)
+		s.config.Attend(s.runner)
 	}
 
 	if most := s.config.PrintedMax; most > 0 && s.printed > most && !s.over {
-		s.conductor.Interrupt()
+		s.runner.Interrupt()
 	}
 	// Probes retry requests, which an invariant may not expect.
-	if s.config.Always != nil && s.broken == nil && !s.conductor.Probing() {
+	if s.config.Always != nil && s.broken == nil && !s.runner.Probing() {
 		s.invariant, s.broken = s.config.Always()
 	}
 	return !s.over && s.broken == nil
@@ -350,14 +350,14 @@ func (s *Session) Nodes() []string {
 // Now returns the virtual time since the start of the run.
 func (s *Session) Now() time.Duration { return s.simulator.Elapsed() }
 
-// Conductor returns the run's conductor.
-func (s *Session) Conductor() *testbench.Conductor { return s.conductor }
+// Conductor returns the session's test runner.
+func (s *Session) Conductor() *testbench.Conductor { return s.runner }
 
 // Ahead returns how far a node's wall clock is ahead of the simulator's.
 func (s *Session) Ahead(node int) time.Duration { return s.nodes[node].ahead }
 
 // Changes returns a counter that increases whenever a node's state, a partition or a clock changes.
-func (s *Session) Changes() int { return s.conductor.Changes() + s.skews }
+func (s *Session) Changes() int { return s.runner.Changes() + s.skews }
 
 // Stats returns the counters and views of a node's actors. If the node is not built from actors, ok is false.
 func (s *Session) Stats(node int) (all []actor.Stats, ok bool) {
@@ -411,7 +411,7 @@ func (s *Session) result() testbench.Run {
 		all, _ := s.Stats(i)
 		for _, a := range append(all, n.reports.stats()...) {
 			run.Actors.Add(n.id, a)
-			s.mishaps.AddStats(n.id, a)
+			s.actorEvents.AddStats(n.id, a)
 		}
 	}
 	run.Actors.Hottest = s.load.hottest

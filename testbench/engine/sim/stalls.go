@@ -11,11 +11,11 @@ import (
 
 // stall makes the session's simulator stall its actors according to plan.
 func (s *Session) stall(plan stalls.Plan) {
-	s.staller = stalls.NewStaller(plan, s.seed, s.conductor.LongestStall())
+	s.staller = stalls.NewStaller(plan, s.seed, s.runner.LongestStall())
 	s.control.Stall(func(node, path string) time.Duration {
-		d := s.staller.Delay(s.simulator.Elapsed(), node, path, s.conductor.StallsFor())
+		d := s.staller.Delay(s.simulator.Elapsed(), node, path, s.runner.StallsFor())
 		if d > 0 {
-			s.conductor.Stalled(d)
+			s.runner.Stalled(d)
 		}
 		return d
 	})

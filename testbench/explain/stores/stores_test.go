@@ -131,8 +131,8 @@ func TestAWriteIsBasedOnAnOldValueOnlyIfItsNodeHasReadNoNewerOne(t *testing.T) {
 
 func TestRejectedAddIsNotBlamedIfAnotherNodeMayHaveWrittenIt(t *testing.T) {
 	for _, c := range []struct {
-		name, fate, later string
-		blamed, sized     bool
+		name, delivery, later string
+		blamed, sized         bool
 	}{
 		{"forwarded", `4 recv 3 n0 n1`, `100 lost 5 n0 n1 loss`, false, false},
 		{"lost", `4 lost 3 n0 n1 loss`, `100 lost 5 n0 n1 loss`, true, true},
@@ -142,7 +142,7 @@ func TestRejectedAddIsNotBlamedIfAnotherNodeMayHaveWrittenIt(t *testing.T) {
 			`0 send 0 c1 n0 {"type":"add","delta":2,"msg_id":1}`,
 			`1 send 1 n0 lin-kv {"type":"cas","key":"x","from":0,"to":2,"msg_id":1}`,
 			`2 send 2 lin-kv n0 {"type":"error","code":22,"in_reply_to":1}`,
-			`3 send 3 n0 n1 {"type":"add","delta":2}`, c.fate,
+			`3 send 3 n0 n1 {"type":"add","delta":2}`, c.delivery,
 			`5 send 4 n0 c1 {"type":"add_ok","in_reply_to":1}`,
 			`99 send 5 n0 n1 {"type":"add","delta":2}`, c.later))
 		if err != nil || (len(claims) > 0) != c.blamed {

@@ -5,11 +5,11 @@
 // [TraceValue] collects everything that the files of a run record about one value, and [Explain] uses the result to
 // find out why a node does not have the value.
 //
-// The package selects and words facts, but does not derive them. The outcome of a request, the fate of a message, the
-// nodes that are missing a value, and the faults that affected a node or a link all come from package model.
-// A fault that a listing shows between its lines only happened at that time; one that a conclusion names has affected
-// the nodes or the messages concerned. A reason for a missing value is a claim, which must pass the check of package
-// internal/claim.
+// The package selects and words facts, but does not derive them. The outcome of a request, the delivery outcome of a
+// message, the nodes that are missing a value, and the faults that affected a node or a link all come from package
+// model. A fault that a listing shows between its lines only happened at that time; one that a conclusion names has
+// affected the nodes or the messages concerned. A reason for a missing value is a claim, which must pass the check of
+// package internal/claim.
 //
 // # Conclusions
 //

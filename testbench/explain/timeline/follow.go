@@ -732,10 +732,10 @@ func (s *Timeline) addLosses(m *model.Run) error {
 // losses describes the messages that the network lost and the replies that came too late, by their names.
 type losses map[string]string
 
-// tooLate is the fate of a reply that its client no longer waited for.
+// tooLate is the delivery outcome of a reply that its client no longer waited for.
 const tooLate = "too late"
 
-// afterExit is the only fate that the receiver's step has too.
+// afterExit is the only delivery outcome that the receiver's step has too.
 var afterExit = trace.LossWords(exits.Loss)
 
 // isDelivery reports whether a message enters a node in the step.

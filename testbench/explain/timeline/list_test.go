@@ -26,10 +26,10 @@ func TestListingMarksAMessageOfWhichNoCopyArrived(t *testing.T) {
 		lost   = `{"time":5,"type":"lost","id":1,"src":"n1","dest":"n2","why":"partition"}` + "\n"
 		recv   = `{"time":5,"type":"recv","id":1,"src":"n1","dest":"n2"}` + "\n"
 	)
-	for fates, want := range map[string]bool{"": false, lost: true, recv: false, lost + recv: false, recv + lost: false} {
-		got := listing(t, tracetest.Told(t, map[string]string{"n1": record}, sent+fates), trace.Filter{Node: "n1"})
+	for deliveries, want := range map[string]bool{"": false, lost: true, recv: false, lost + recv: false, recv + lost: false} {
+		got := listing(t, tracetest.Told(t, map[string]string{"n1": record}, sent+deliveries), trace.Filter{Node: "n1"})
 		if !strings.Contains(got, "n1/1 gossip to n2") || strings.Contains(got, "LOST IN A PARTITION") != want {
-			t.Errorf("after\n%sthe listing is\n%s", fates, got)
+			t.Errorf("after\n%sthe listing is\n%s", deliveries, got)
 		}
 	}
 }

@@ -26,9 +26,9 @@ func TestMessagesThatWereLostOnTheWayToAMissingItemAreListed(t *testing.T) {
 			"n3": init,
 		}
 		var journal strings.Builder
-		send := func(at, id int, src, dest, body, fate string) {
+		send := func(at, id int, src, dest, body, delivery string) {
 			fmt.Fprintf(&journal, `{"time":%d,"type":"send","id":%d,"src":%q,"dest":%q,"body":{%s}}`+"\n", at, id, src, dest, body)
-			fmt.Fprintf(&journal, `{"time":%d,%s,"id":%d,"src":%q,"dest":%q}`+"\n", at+1, fate, id, src, dest)
+			fmt.Fprintf(&journal, `{"time":%d,%s,"id":%d,"src":%q,"dest":%q}`+"\n", at+1, delivery, id, src, dest)
 		}
 		const arrives, lost = `"type":"recv"`, `"type":"lost","why":"partition"`
 		batch := func(name string) string { return `"type":"batch","data":"AAEC","eddy":"` + name + `@5"` }

@@ -225,7 +225,7 @@ func (v *ValueTrace) Claims(k *claim.Checker, node string) iter.Seq2[claim.Claim
 			return
 		}
 
-		// If the value never left its first node, the fate of that node matters more than an exit of this one.
+		// If the value never left its first node, what happened to that node matters more than an exit of this one.
 		exit, hasExited := v.exitClaim(k.Recording, node)
 		if hasExited && len(v.Transfers) > 0 && !yield(exit, nil) {
 			return

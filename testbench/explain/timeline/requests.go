@@ -47,8 +47,8 @@ func (s *Timeline) concludeMessage(m *model.Run) error {
 		s.conclude("%s left %s at %s, and reached %s at %s.",
 			name, first.Node, report.Seconds(first.At), last.Node, report.Seconds(last.At))
 	case first.Actor == trace.Stdout:
-		fate := strings.TrimSuffix(": "+first.Fate, ": ")
-		s.conclude("%s left %s for %s at %s%s.", name, first.Node, first.Peer, report.Seconds(first.At), fate)
+		reason := strings.TrimSuffix(": "+first.Fate, ": ")
+		s.conclude("%s left %s for %s at %s%s.", name, first.Node, first.Peer, report.Seconds(first.At), reason)
 	default:
 		s.conclude("%s reached %s %s at %s.", name, last.Node, last.Actor, report.Seconds(last.At))
 	}

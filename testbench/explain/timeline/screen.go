@@ -124,7 +124,7 @@ func (s *Timeline) condensed() (lines []*entry, complete bool) {
 // messages on a link, and the equal facts of the nodes that are not on the value's path.
 func (s *Timeline) linesAt(level int, steps []Step) (lines []*entry) {
 	isBrief := level >= essentialSteps
-	repeated := make(map[Step]*entry) // the first of the messages on one link that had the same fate
+	repeated := make(map[Step]*entry) // the first of the messages on one link that had the same delivery outcome
 	for i := range steps {
 		step := &steps[i]
 		if !s.keeps(level, step) {

@@ -88,7 +88,7 @@ func (d *drawing) message(line *trace.Message) error {
 		return nil
 	}
 
-	fate := d.model.FateOf(line.ID)
+	delivery := d.model.DeliveryOf(line.ID)
 	h := picture.Hop{
 		Message: line.Name(),
 		From:    outer(line.Src, trace.Stdout),
@@ -96,12 +96,12 @@ func (d *drawing) message(line *trace.Message) error {
 		Sent:    line.At,
 	}
 	switch {
-	case fate.Late:
+	case delivery.Late:
 		markLost(&h, "too late: the client had timed out")
-	case fate.Delivered:
-		h.Got = fate.Ended
-	case fate.Lost != "":
-		markLost(&h, trace.LossWords(fate.Lost))
+	case delivery.Delivered:
+		h.Got = delivery.Ended
+	case delivery.Lost != "":
+		markLost(&h, trace.LossWords(delivery.Lost))
 	case d.model.Manifest.Prefix:
 		markLost(&h, "still in flight when the trace ended")
 	default:

@@ -93,10 +93,10 @@ func concerned(r checker.Results) []json.RawMessage {
 	return values
 }
 
-// futuresShade is the kind of shade that marks failing futures in a diagram.
-const futuresShade = "futures"
+// forksShade is the kind of shade that marks failing forked runs in a diagram.
+const forksShade = "futures"
 
-// MarkFutures annotates a run's diagram with the number of futures that fail at
+// MarkFutures annotates a run's diagram with the number of forked runs that fail at
 // each time, and with the time from which all of them fail. It does nothing if
 // `eddy cause` has not examined the run.
 func MarkFutures(page *picture.Page, dir string, part Span) error {
@@ -120,7 +120,7 @@ func MarkFutures(page *picture.Page, dir string, part Span) error {
 		from = max(from, part.From)
 		to = min(to, until)
 		if from < to {
-			page.Shade(picture.Shade{Kind: futuresShade, From: from, To: to, Label: fmt.Sprintf(format, args...)})
+			page.Shade(picture.Shade{Kind: forksShade, From: from, To: to, Label: fmt.Sprintf(format, args...)})
 		}
 	}
 

@@ -76,13 +76,13 @@ func wrongFrom(r checker.Results) time.Duration {
 	return first
 }
 
-// Cause reports the moment from which every future of a failed run fails. Text
+// Cause reports the moment from which every fork of a failed run fails. Text
 // is empty while the search is in progress; repeating the request continues the
 // search.
 type Cause struct {
 	At      int64  `json:"at"` // the earliest such moment found so far, or 0
 	Text    string `json:"text"`
-	Futures int    `json:"futures"` // number of futures tried so far
+	Futures int    `json:"futures"` // number of forked runs tried so far
 }
 
 // causeSearch is a search for the cause of a run's failure. It may span several
@@ -93,7 +93,7 @@ type causeSearch struct {
 	stop func()
 }
 
-// cause finds the moment from which every future of a failed run fails, as
+// cause finds the moment from which every fork of a failed run fails, as
 // `eddy cause` does.
 func (b *Bench) cause(r *Request) (any, error) {
 	made, err := b.run(r)
@@ -131,30 +131,30 @@ func (b *Bench) cause(r *Request) (any, error) {
 }
 
 // searchCause starts the search. The search yields its progress after each
-// future, and finally the moment that it found.
+// fork, and finally the moment that it found.
 func (r *recordedRun) searchCause() causeSearch {
-	futures, failure := sim.FuturesOf(&r.outcome, func() sim.Config { return r.simulation.Config(nil) })
+	forks, failure := sim.FuturesOf(&r.outcome, func() sim.Config { return r.simulation.Config(nil) })
 	next, stop := iter.Pull(func(yield func(Cause) bool) {
-		known := Cause{At: int64(futures.CertainFrom())}
+		known := Cause{At: int64(forks.CertainFrom())}
 		stopped := false
-		tryFutures := func(at time.Duration, n int, tell func(bool) bool) {
+		tryForks := func(at time.Duration, n int, onResult func(bool) bool) {
 			if stopped {
 				return
 			}
 
 			all := true
-			futures.From(at, n, func(fails bool) bool {
+			forks.From(at, n, func(fails bool) bool {
 				known.Futures++
 				all = all && fails
 				stopped = stopped || !yield(known)
-				return tell(fails) && !stopped
+				return onResult(fails) && !stopped
 			})
 			if all && (known.At == 0 || int64(at) < known.At) {
 				known.At = int64(at)
 			}
 		}
 
-		found := explain.FindInevitable(sim.LastMoment(r.outcome.History), true, tryFutures)
+		found := explain.FindInevitable(sim.LastMoment(r.outcome.History), true, tryForks)
 		if !stopped {
 			yield(Cause{At: int64(found.From.At), Text: failure + ". " + found.String(), Futures: known.Futures})
 		}

@@ -61,8 +61,8 @@ func (d *Drive) FailSync(f *crashmodel.File, s crashmodel.Span) []crashmodel.Spa
 }
 
 // BreakDisk implements [nemesis.DiskFaulty]. Flipped bits are not simulated.
-func (d *Drive) BreakDisk(harm string, slowdown int) bool {
-	switch harm {
+func (d *Drive) BreakDisk(fault string, slowdown int) bool {
+	switch fault {
 	case nemesis.DiskFull:
 		d.full = true
 	case nemesis.DiskSlow:

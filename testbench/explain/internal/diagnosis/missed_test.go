@@ -18,9 +18,9 @@ import (
 )
 
 // twoUpdates returns a run in which n0 and n1 both read key 9 as null and then
-// write it. fate is the journal line that delivers or loses the message with
+// write it. delivery is the journal line that delivers or loses the message with
 // which n0 replicates its write.
-func twoUpdates(t *testing.T, fate string) *testbench.Outcome {
+func twoUpdates(t *testing.T, delivery string) *testbench.Outcome {
 	t.Helper()
 	op := func(index int, at time.Duration, kind history.Type, process int, value string) history.Op {
 		return history.Op{Index: index, Time: at * time.Millisecond, Type: kind, Process: process, F: "txn", Value: json.RawMessage(value)}
@@ -37,7 +37,7 @@ func twoUpdates(t *testing.T, fate string) *testbench.Outcome {
 		`1 send 0 c2 n0 {"type":"txn","txn":[["r",9,null],["w",9,5]],"msg_id":1}`, `1 recv 0 c2 n0`,
 		`2 send 1 n0 c2 {"type":"txn_ok","txn":[["r",9,null],["w",9,5]],"in_reply_to":1}`,
 		`3 send 2 n0 n1 {"type":"replicate","writes":{"9":[5,1]}}`, `4 send 3 c3 n1 {"type":"txn","txn":[["r",9,null],["w",9,6]],"msg_id":1}`, `4 recv 3 c3 n1`,
-		fate, `6 send 4 n1 c3 {"type":"txn_ok","txn":[["r",9,null],["w",9,6]],"in_reply_to":1}`)
+		delivery, `6 send 4 n1 c3 {"type":"txn_ok","txn":[["r",9,null],["w",9,6]],"in_reply_to":1}`)
 	out.Meta.NodeOf = func(process int) string { return []string{"n0", "n1"}[process] }
 	return out
 }

@@ -130,8 +130,8 @@ func describeUnserved(all []*model.Operation, total int, example *model.Operatio
 
 // mayExplain is false if a fault has not affected the node of an operation, or if another fault has lost its request.
 func mayExplain(m *model.Run, fault int, op *model.Operation) bool {
-	if q := op.LastRequest; q != nil && q.ID != "" && m.FateOf(q.Number).Fault >= 0 {
-		return m.FateOf(q.Number).Fault == fault
+	if q := op.LastRequest; q != nil && q.ID != "" && m.DeliveryOf(q.Number).Fault >= 0 {
+		return m.DeliveryOf(q.Number).Fault == fault
 	}
 	return op.Node == "" || m.Affected(fault, op.Node, op.Ended)
 }

@@ -74,9 +74,9 @@ func forgetfulLog(n *node) func(*message) {
 	}
 }
 
-// twiceTold sends each value to its peers twice. The second message has a
+// sentTwice sends each value to its peers twice. The second message has a
 // different type and encodes the value with form.
-func twiceTold(form func(value int) any) program {
+func sentTwice(form func(value int) any) program {
 	return func(n *node) func(*message) {
 		values := []int{}
 		return func(m *message) {
@@ -104,8 +104,8 @@ func twiceTold(form func(value int) any) program {
 }
 
 func TestExplanationsFollowTheMessages(t *testing.T) {
-	inList := twiceTold(func(v int) any { return []int{v} })
-	alone := twiceTold(func(v int) any { return v })
+	inList := sentTwice(func(v int) any { return []int{v} })
+	alone := sentTwice(func(v int) any { return v })
 	for name, c := range map[string]struct {
 		scenario
 		want want

@@ -18,13 +18,13 @@ import (
 // and applies a retransmitted add again.
 func replicatedTotal(n *node) func(*message) {
 	var total int64
-	var tell func(peer string, delta int64)
-	tell = func(peer string, delta int64) {
+	var forward func(peer string, delta int64)
+	forward = func(peer string, delta int64) {
 		acked := false
 		n.call(peer, object{"type": "copy", "delta": delta}, func(*message) { acked = true })
 		n.after(200*time.Millisecond, func() {
 			if !acked {
-				tell(peer, delta)
+				forward(peer, delta)
 			}
 		})
 	}
@@ -37,7 +37,7 @@ func replicatedTotal(n *node) func(*message) {
 		n.write(n.id, total, nil, func() {})
 		for _, peer := range n.peers() {
 			if m.Type == "add" {
-				tell(peer, m.Delta)
+				forward(peer, m.Delta)
 			}
 		}
 		n.reply(m, object{})

@@ -9,8 +9,8 @@ import (
 	"eddy/trace"
 )
 
-// harm records the links and the nodes whose messages each fault has affected.
-type harm struct {
+// impact records the links and the nodes whose messages each fault has affected.
+type impact struct {
 	all  faults.List
 	hits []map[link]time.Duration // for each fault, the time of the first hit on each link; see hit
 
@@ -24,11 +24,11 @@ type link struct{ src, dest string }
 // and its nemesis records a change only after it has made it.
 const margin = time.Second
 
-func newHarm(all faults.List) harm {
-	return harm{all: all, hits: make([]map[link]time.Duration, len(all))}
+func newImpact(all faults.List) impact {
+	return impact{all: all, hits: make([]map[link]time.Duration, len(all))}
 }
 
-func (h *harm) advance(now time.Duration) {
+func (h *impact) advance(now time.Duration) {
 	for ; h.next < len(h.all) && h.all[h.next].From-margin <= now; h.next++ {
 		h.near = append(h.near, h.next)
 	}
@@ -47,7 +47,7 @@ func distance(f *faults.Fault, at time.Duration) time.Duration {
 }
 
 // hit records that a fault has affected a message. A link with only one end stands for all links of that node.
-func (h *harm) hit(fault int, m *trace.Message) {
+func (h *impact) hit(fault int, m *trace.Message) {
 	if h.hits[fault] == nil {
 		h.hits[fault] = make(map[link]time.Duration)
 	}
@@ -59,7 +59,7 @@ func (h *harm) hit(fault int, m *trace.Message) {
 }
 
 // sent records a message to a paused node, or one that was sent during a fault which delays all messages.
-func (h *harm) sent(m *trace.Message) {
+func (h *impact) sent(m *trace.Message) {
 	if wire.IsClient(m.Src) || wire.IsClient(m.Dest) {
 		return
 	}
@@ -75,7 +75,7 @@ func (h *harm) sent(m *trace.Message) {
 }
 
 // repeated records the delivery of a second copy.
-func (h *harm) repeated(m *trace.Message) {
+func (h *impact) repeated(m *trace.Message) {
 	for _, i := range h.near {
 		if h.all[i].Kind == faults.Duplicate {
 			h.hit(i, m)
@@ -84,7 +84,7 @@ func (h *harm) repeated(m *trace.Message) {
 }
 
 // lost records a loss, and returns the nearest fault that explains it, or -1.
-func (h *harm) lost(m *trace.Message) int {
+func (h *impact) lost(m *trace.Message) int {
 	best := -1
 	for _, i := range h.near {
 		f := &h.all[i]
@@ -124,7 +124,7 @@ func isKill(f *faults.Fault) bool { return f.Kind == faults.Kill || f.Kind == fa
 // it is enough that a hit is possible.
 func (m *Run) hasHit(fault int, l link, until time.Duration, possible bool) bool {
 	f := &m.Faults[fault]
-	first, hit := m.readJournal().harm.hits[fault][l]
+	first, hit := m.readJournal().impact.hits[fault][l]
 	if hit && first <= until {
 		return true
 	}
@@ -177,7 +177,7 @@ func (m *Run) Harmless(fault int) bool {
 	if f.Idle || namesNodes(f) {
 		return f.Idle
 	}
-	return f.Until > f.From && m.showsHits(f) && len(m.readJournal().harm.hits[fault]) == 0
+	return f.Until > f.From && m.showsHits(f) && len(m.readJournal().impact.hits[fault]) == 0
 }
 
 // LostInPartition returns a value for [eddy/workload/checker.Options.LostInPartition]. It calls open when it is

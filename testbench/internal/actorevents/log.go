@@ -1,10 +1,10 @@
-// Package mishap collects what the runtime knows for certain about the actors of a run: their panics, their restarts,
-// the messages that their full mailboxes rejected, input that waited for them, and its other warnings. A report states
-// these facts before anything that it infers.
+// Package actorevents collects what the runtime knows for certain about the actors of a run: their panics, their
+// restarts, the messages that their full mailboxes rejected, input that waited for them, and its other warnings. A
+// report states these facts before anything that it infers.
 //
 // The simulator passes the events to a [Log] as they happen. For real processes, [InRun] reads them from the nodes'
 // logs. The package may import package trace and its dependencies.
-package mishap
+package actorevents
 
 import (
 	"cmp"

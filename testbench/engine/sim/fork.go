@@ -14,30 +14,30 @@ import (
 	"eddy/workload/history"
 )
 
-// Futures explores alternative continuations, or futures, of a failed run. A future is identical to the original
-// run up to a given time, and then continues with different random numbers. Futures skips runs whose results it
-// already knows, and stops a run as soon as it is certain to fail.
+// Futures explores the forks of a failed run, which the output of eddy cause calls futures. A fork is identical to the
+// original run up to a given time, and then continues with different random numbers. Futures skips runs whose results
+// it already knows, and stops a run as soon as it is certain to fail.
 type Futures struct {
 	options testbench.Options
 	config  func() Config
 	same    func(*testbench.Outcome) bool
-	events  []time.Duration // times of the run's events; all branch points between two events give the same futures
-	known   map[future]bool // whether each future that has been run failed
+	events  []time.Duration // times of the run's events; all branch points between two events give the same forks
+	known   map[fork]bool   // whether each fork that has been run failed
 
 	lasting  *workload.Workload // the workload, if a prefix of the history can prove the failure; otherwise nil
 	provenAt time.Duration      // when the original run's failure became certain
 }
 
-// future identifies the nth future that branches off at a given time.
-type future struct {
+// fork identifies the nth fork that branches off at a given time.
+type fork struct {
 	at  time.Duration
 	nth int
 }
 
-// FuturesOf returns the futures of the failed run first, and a description of its failure. The function config must
+// FuturesOf returns the forks of the failed run first, and a description of its failure. The function config must
 // return a new configuration on each call.
 func FuturesOf(first *testbench.Outcome, config func() Config) (f *Futures, said string) {
-	f = &Futures{options: first.Options, config: config, known: make(map[future]bool)}
+	f = &Futures{options: first.Options, config: config, known: make(map[fork]bool)}
 	f.same, said = SameFailure(first)
 
 	w, err := f.options.Workloads.Named(f.options.Workload)
@@ -58,32 +58,32 @@ func FuturesOf(first *testbench.Outcome, config func() Config) (f *Futures, said
 	return f, said
 }
 
-// CertainFrom returns a time after which every future fails, or 0 if no such time is known.
+// CertainFrom returns a time after which every fork fails, or 0 if no such time is known.
 func (f *Futures) CertainFrom() time.Duration { return f.provenAt }
 
-// From evaluates up to n futures that branch off at the given time. For each one, it calls tell with whether the
-// future fails in the same way as the original run. It stops early if tell returns false.
-func (f *Futures) From(at time.Duration, n int, tell func(fails bool) (goOn bool)) {
+// From evaluates up to n forks that branch off at the given time. For each one, it calls yield with whether the
+// fork fails in the same way as the original run. It stops early if yield returns false.
+func (f *Futures) From(at time.Duration, n int, yield func(fails bool) (goOn bool)) {
 	at = f.nextEvent(at)
 
 	var open []int
 	for nth := range n {
-		fails, known := f.known[future{at, nth}]
+		fails, known := f.known[fork{at, nth}]
 		if !known && f.lasting != nil && at > f.provenAt {
 			fails = true
 			known = true
 		}
 		if !known {
 			open = append(open, nth)
-		} else if !tell(fails) {
+		} else if !yield(fails) {
 			return
 		}
 	}
 
 	run := func(i int) bool { return f.fails(at, open[i]) }
 	pool.Do(len(open), runtime.GOMAXPROCS(0), run, func(i int, fails bool) bool {
-		f.known[future{at, open[i]}] = fails
-		return tell(fails)
+		f.known[fork{at, open[i]}] = fails
+		return yield(fails)
 	})
 }
 
@@ -112,21 +112,21 @@ func (f *Futures) nextEvent(at time.Duration) time.Duration {
 	return at
 }
 
-// futureSeed is the seed of the first future.
-const futureSeed = 1
+// forkSeed is the seed of the first fork.
+const forkSeed = 1
 
-// fails runs the nth future that branches off at the given time, and reports whether it fails like the original run.
+// fails runs the nth fork that branches off at the given time, and reports whether it fails like the original run.
 func (f *Futures) fails(at time.Duration, nth int) bool {
 	o := f.options
 	c := f.config()
 	earlier := slices.DeleteFunc(slices.Clone(o.Branches), func(b testbench.Branch) bool { return b.At >= at })
-	o.Branches = append(earlier, testbench.Branch{At: at, Seed: futureSeed + uint64(nth)})
+	o.Branches = append(earlier, testbench.Branch{At: at, Seed: forkSeed + uint64(nth)})
 	if f.lasting == nil {
 		out := Run(o, c)
 		return f.same(&out)
 	}
 
-	w := &watch{futures: f, from: at}
+	w := &watch{forks: f, from: at}
 	c.Recorder = w
 	c.Always = w.end
 	out := Run(o, c)
@@ -146,7 +146,7 @@ func (f *Futures) failed(h history.History) bool {
 // watch is a recorder that stops a run as soon as its failure is certain.
 type watch struct {
 	testbench.Discard
-	futures *Futures
+	forks   *Futures
 	from    time.Duration
 	history history.History
 	due     int // length of the history at which the next check is due
@@ -159,7 +159,7 @@ func (w *watch) Op(op history.Op) {
 		return
 	}
 
-	w.failed = w.futures.failed(w.history)
+	w.failed = w.forks.failed(w.history)
 	w.due = len(w.history) + max(4, len(w.history)/8) // This keeps the total cost to a few times the last check's.
 }
 

@@ -81,7 +81,7 @@ func (n *forgetful) Pause()                 {}
 func (n *forgetful) Resume()                {}
 func (n *forgetful) SetClock(time.Duration) {}
 
-// Futures that are stopped early or skipped must give the same result as running them in full.
+// Forks that are stopped early or skipped must give the same result as running them in full.
 func TestAFutureFailsAsItsWholeRunDoes(t *testing.T) {
 	o := testbench.Defaults(workload.Workloads{linkv.New()})
 	o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit = 1, "2n", 10, 8*time.Second
@@ -113,7 +113,7 @@ func TestAFutureFailsAsItsWholeRunDoes(t *testing.T) {
 				whole := 0
 				for nth := range uint64(2) {
 					branched := o
-					branched.Branches = []testbench.Branch{{At: at + later, Seed: futureSeed + nth}}
+					branched.Branches = []testbench.Branch{{At: at + later, Seed: forkSeed + nth}}
 					if out := Run(branched, config()); Failure(&out) != "" {
 						whole++
 					}

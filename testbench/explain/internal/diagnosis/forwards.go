@@ -15,9 +15,9 @@ import (
 	"eddy/workload/report"
 )
 
-// told records what happened to the messages that informed one node of other
+// forwards records what happened to the messages that informed one node of other
 // nodes' adds, with one add per message.
-type told struct {
+type forwards struct {
 	count       int
 	lost        []string // descriptions of the lost messages
 	firstLoss   claim.Event
@@ -30,7 +30,7 @@ type told struct {
 }
 
 // neverArrived returns the number of messages of which no copy arrived, and the total of their adds.
-func (t *told) neverArrived() (count int, sum int64) {
+func (t *forwards) neverArrived() (count int, sum int64) {
 	for _, value := range t.undelivered {
 		if value != 0 {
 			count++
@@ -40,8 +40,8 @@ func (t *told) neverArrived() (count int, sum int64) {
 	return count, sum
 }
 
-// telling is a message that informs another node of one add.
-type telling struct {
+// forwardedAdd is a message that informs another node of one add.
+type forwardedAdd struct {
 	name, content string // content is the message without its msg_id
 	whole         string // the sender and the whole message
 	value         int64
@@ -53,7 +53,7 @@ type telling struct {
 func (d *diagnosis) forwardedAdds() []claim.Claim {
 	reader := d.NodeOf(d.witness.Known.Process)
 	sum := d.Symptom.Sum.Acknowledged.Int64()
-	nodes := d.readTellings()
+	nodes := d.readForwards()
 	if nodes[reader] == nil || !d.Covers(claim.Forever) {
 		return nil
 	}
@@ -90,7 +90,7 @@ func (d *diagnosis) forwardedAdds() []claim.Claim {
 
 // lostForwards claims that the reader is missing the adds whose messages to it were lost. sentOnce is true if no
 // message was retransmitted; otherwise the claim counts only the messages of which every copy was lost.
-func (d *diagnosis) lostForwards(nodes map[string]*told, reader string, sentOnce bool) claim.Claim {
+func (d *diagnosis) lostForwards(nodes map[string]*forwards, reader string, sentOnce bool) claim.Claim {
 	t := nodes[reader]
 	count, missing := t.neverArrived()
 	if sentOnce {
@@ -110,7 +110,8 @@ func (d *diagnosis) lostForwards(nodes map[string]*told, reader string, sentOnce
 		text = fmt.Sprintf("a message to %s was lost and never retransmitted: %s", reader, t.lost[0])
 	}
 
-	// A run without the fault passes only if the messages to the other nodes arrive too.
+	// The claim is tested by a rerun without the fault that it blames; see [claim.Rerun]. That rerun passes only if the
+	// messages to the other nodes arrive too, so the claim blames the earliest loss to any node.
 	fault := t.firstLoss
 	for _, node := range d.out.Options.Nodes() {
 		if other := nodes[node]; len(other.lost) > 0 && other.firstLoss.At < fault.At {
@@ -129,7 +130,7 @@ func (d *diagnosis) lostForwards(nodes map[string]*told, reader string, sentOnce
 }
 
 // repeatedForwards claims that the reader counted the adds twice whose messages were retransmitted to it.
-func (t *told) repeatedForwards(reader string) claim.Claim {
+func (t *forwards) repeatedForwards(reader string) claim.Claim {
 	text := fmt.Sprintf("judging by its final sum, %s counted %s", reader, t.repeated[0])
 	if len(t.repeated) > 1 {
 		text += fmt.Sprintf(". In total, %s received %d retransmissions of adds after its reply had been lost",
@@ -138,20 +139,20 @@ func (t *told) repeatedForwards(reader string) claim.Claim {
 	return claim.Claim{Mechanism: claim.Miscounted, Text: text, Effect: claim.OnSum(big.NewInt(t.repeatedSum))}
 }
 
-// readTellings collects, for each node, the messages that informed it of other nodes' adds.
-func (d *diagnosis) readTellings() map[string]*told {
-	nodes := make(map[string]*told)
+// readForwards collects, for each node, the messages that informed it of other nodes' adds.
+func (d *diagnosis) readForwards() map[string]*forwards {
+	nodes := make(map[string]*forwards)
 	for _, node := range d.out.Options.Nodes() {
-		nodes[node] = &told{undelivered: make(map[string]int64)}
+		nodes[node] = &forwards{undelivered: make(map[string]int64)}
 	}
 
-	asked := make(map[string]*operation) // the first add of each value, keyed by node and value
+	requested := make(map[string]*operation) // the first add of each value, keyed by node and value
 	for _, op := range slices.Backward(d.ops) {
 		if op.f != "add" {
 			continue
 		}
 
-		asked[op.node+" "+string(op.value)] = op
+		requested[op.node+" "+string(op.value)] = op
 		for node, t := range nodes {
 			if node != op.node && string(op.value) != "0" {
 				t.adds++
@@ -159,22 +160,22 @@ func (d *diagnosis) readTellings() map[string]*told {
 		}
 	}
 
-	tellings := make(map[int64]telling)   // keyed by network ID
-	replies := make(map[int64]string)     // the request that each reply answers, keyed by network ID
-	arrived := make(map[string]telling)   // keyed by request
-	unanswered := make(map[string]string) // messages whose reply was lost, keyed by receiver and content
+	sent := make(map[int64]forwardedAdd)     // keyed by network ID
+	replies := make(map[int64]string)        // the request that each reply answers, keyed by network ID
+	arrived := make(map[string]forwardedAdd) // keyed by request
+	unanswered := make(map[string]string)    // messages whose reply was lost, keyed by receiver and content
 	for m := range d.Messages(0, claim.Forever) {
-		t := tellings[m.ID]
+		t := sent[m.ID]
 		receiver := nodes[m.Dest]
 		switch {
 		case !wire.IsNode(m.Src) || receiver == nil || m.Src == m.Dest:
 		case m.Kind == trace.MessageSent && len(jsontext.NonNull(m.Body, "in_reply_to")) > 0:
 			replies[m.ID] = m.Dest + " " + m.Src + string(jsontext.NonNull(m.Body, "in_reply_to"))
 		case m.Kind == trace.MessageSent:
-			t = tellingOf(m, asked)
+			t = forwardedAddOf(m, requested)
 			if t.value != 0 {
 				receiver.addSent(t)
-				tellings[m.ID] = t
+				sent[m.ID] = t
 				arrived[m.Src+" "+m.Dest+string(jsontext.NonNull(m.Body, "msg_id"))] = t
 			}
 		case m.Kind == trace.MessageLost && t.value != 0:
@@ -195,7 +196,7 @@ func (d *diagnosis) readTellings() map[string]*told {
 }
 
 // addSent records that a message with an add was sent to the node.
-func (t *told) addSent(add telling) {
+func (t *forwards) addSent(add forwardedAdd) {
 	if _, known := t.undelivered[add.whole]; !known {
 		t.undelivered[add.whole] = add.value
 	}
@@ -203,7 +204,7 @@ func (t *told) addSent(add telling) {
 }
 
 // addLost records that a message with an add was lost on its way to the node.
-func (t *told) addLost(add telling, loss *trace.Message) {
+func (t *forwards) addLost(add forwardedAdd, loss *trace.Message) {
 	if len(t.lost) == 0 {
 		t.firstLoss = claim.Event{Kind: claim.Lost, At: loss.At, Src: loss.Src, Dest: loss.Dest, Name: add.name}
 	}
@@ -212,19 +213,20 @@ func (t *told) addLost(add telling, loss *trace.Message) {
 }
 
 // addRepeated records that the node received an add again, after its reply to the message named first was lost.
-func (t *told) addRepeated(add telling, first string) {
+func (t *forwards) addRepeated(add forwardedAdd, first string) {
 	text := fmt.Sprintf("an add of %d twice: its reply to %s was lost, and it was retransmitted in %s",
 		add.value, first, add.name)
 	t.repeated = append(t.repeated, text)
 	t.repeatedSum += add.value
 }
 
-// tellingOf returns the telling for a node's message. Its value is 0 if the
+// forwardedAddOf returns the add that a node's message forwards. Its value is 0 if the
 // message does not mention an add.
-func tellingOf(m *trace.Message, asked map[string]*operation) telling {
-	t := telling{name: m.Name(), content: m.Src + withoutID(m.Body), whole: m.Src + " " + string(m.Body)}
+func forwardedAddOf(m *trace.Message, requested map[string]*operation) forwardedAdd {
+	t := forwardedAdd{name: m.Name(), content: m.Src + withoutID(m.Body), whole: m.Src + " " + string(m.Body)}
 	for part := jsontext.In(m.Body); part.Next(); {
-		if a, is := asked[m.Src+" "+string(part.Value)]; is && a.began <= m.At && !trace.IsProtocolField(part.Name) {
+		a, is := requested[m.Src+" "+string(part.Value)]
+		if is && a.began <= m.At && !trace.IsProtocolField(part.Name) {
 			t.value, _ = strconv.ParseInt(string(a.value), 10, 64)
 		}
 	}
