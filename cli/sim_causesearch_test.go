@@ -85,7 +85,7 @@ func TestViewsOfALargeRunKnowOfItsTracedPrefix(t *testing.T) {
 	}
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --follow "+requests[open].ID, renamed), "still open when the trace ended")
 	for _, q := range slices.Backward(requests) {
-		if q.Type == "send" && q.Answered() { // Its polls come after the end of the prefix.
+		if q.Type == "send" && q.HasReply() { // Its polls come after the end of the prefix.
 			eddytest.ExpectNone(t, eddytest.Output(t, "trace --follow "+q.ID, renamed), "never|No poll")
 			break
 		}

@@ -70,11 +70,11 @@ func anyKeyIsEven(m map[int]bool) bool {
 func TestAFailureThatCannotBeReproducedIsExplainedFromAnotherRun(t *testing.T) {
 	c := mistaken(func(seen map[int]bool, _ int) (bool, bool) { return anyKeyIsEven(seen), true })
 	r := record(t, func(tb testing.TB) { Run(tb, c) })
-	told := r.told.String()
-	if !r.failed || !strings.Contains(told, "values lost\nnot deterministic: seed 1 gave two different runs. They first differ at") ||
-		!strings.Contains(told, "actor set of n0") || strings.Contains(told, "\nVALID") ||
-		!strings.Contains(told, "from another run") || !strings.Contains(told, "went wrong first") {
-		t.Error(told)
+	output := r.output.String()
+	if !r.failed || !strings.Contains(output, "values lost\nnot deterministic: seed 1 gave two different runs. They first differ at") ||
+		!strings.Contains(output, "actor set of n0") || strings.Contains(output, "\nVALID") ||
+		!strings.Contains(output, "from another run") || !strings.Contains(output, "went wrong first") {
+		t.Error(output)
 	}
 }
 
@@ -96,8 +96,8 @@ func TestFindingsFailATestOnlyWithStrictActors(t *testing.T) {
 	for want, c := range map[string]Cluster{"actor set received broadcast c": unanswered, "not deterministic: seed 1": changing} {
 		for _, c.StrictActors = range []bool{false, true} {
 			r := record(t, func(tb testing.TB) { Run(tb, c) })
-			if r.failed != c.StrictActors || !strings.Contains(r.told.String(), want) {
-				t.Errorf("StrictActors %v: failed %v, expected %q in\n%s", c.StrictActors, r.failed, want, &r.told)
+			if r.failed != c.StrictActors || !strings.Contains(r.output.String(), want) {
+				t.Errorf("StrictActors %v: failed %v, expected %q in\n%s", c.StrictActors, r.failed, want, &r.output)
 			}
 		}
 	}

@@ -17,16 +17,16 @@ import (
 // recorder is a testing.TB that records failures and messages instead of reporting them.
 type recorder struct {
 	testing.TB
-	told   strings.Builder
+	output strings.Builder
 	failed bool
 }
 
 func (r *recorder) Errorf(format string, args ...any) {
 	r.failed = true
-	fmt.Fprintf(&r.told, format+"\n", args...)
+	fmt.Fprintf(&r.output, format+"\n", args...)
 }
-func (r *recorder) Logf(format string, args ...any) { fmt.Fprintf(&r.told, format+"\n", args...) }
-func (r *recorder) Log(args ...any)                 { fmt.Fprintln(&r.told, args...) }
+func (r *recorder) Logf(format string, args ...any) { fmt.Fprintf(&r.output, format+"\n", args...) }
+func (r *recorder) Log(args ...any)                 { fmt.Fprintln(&r.output, args...) }
 func (r *recorder) Error(args ...any)               { r.Errorf("%s", fmt.Sprint(args...)) }
 func (r *recorder) Fatal(args ...any)               { r.Errorf("%v", args...); panic(r) }
 
@@ -55,8 +55,8 @@ func flooding(ack gossip.Ack) Cluster {
 
 func TestAServiceThatLosesNothingPasses(t *testing.T) {
 	r := record(t, func(tb testing.TB) { Run(tb, flooding(gossip.AckEach)) })
-	if r.failed || !strings.Contains(r.told.String(), "seeds: ") {
-		t.Error(r.told.String())
+	if r.failed || !strings.Contains(r.output.String(), "seeds: ") {
+		t.Error(r.output.String())
 	}
 }
 
@@ -66,8 +66,8 @@ func TestSeedOffsetSkipsSeeds(t *testing.T) {
 	for _, r := range []*recorder{
 		record(t, func(tb testing.TB) { Run(tb, c) }), record(t, func(tb testing.TB) { Finds(tb, c, "values lost") }),
 	} {
-		if !strings.Contains(r.told.String(), "seed 70") {
-			t.Errorf("expected a failure of a seed above 7000:\n%s", &r.told)
+		if !strings.Contains(r.output.String(), "seed 70") {
+			t.Errorf("expected a failure of a seed above 7000:\n%s", &r.output)
 		}
 	}
 }
@@ -75,7 +75,7 @@ func TestSeedOffsetSkipsSeeds(t *testing.T) {
 func TestAFailureIsShrunkReportedAndCanBeReplayed(t *testing.T) {
 	c := flooding(gossip.AckNone)
 	r := record(t, func(tb testing.TB) { Run(tb, c) })
-	text := r.told.String()
+	text := r.output.String()
 	for _, want := range []string{"lost", "INVALID", "What went wrong first", "never retransmitted it to n", "replay: go test -run '^TestAFailureIsShrunkReportedAndCanBeReplayed$' -eddy.seed=", "files "} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the failure does not say %q:\n%s", want, text)
@@ -91,10 +91,10 @@ func TestAFailureIsShrunkReportedAndCanBeReplayed(t *testing.T) {
 		t.Error("it was not shrunk")
 	}
 	again := record(t, func(tb testing.TB) { c.replay(tb, c.options(seed), smaller) })
-	if !again.failed || !strings.Contains(again.told.String(), "INVALID") {
-		t.Errorf("the replay: %s", again.told.String())
+	if !again.failed || !strings.Contains(again.output.String(), "INVALID") {
+		t.Errorf("the replay: %s", again.output.String())
 	}
-	_, dir, _ := strings.Cut(again.told.String(), "files ")
+	_, dir, _ := strings.Cut(again.output.String(), "files ")
 	dir, _, _ = strings.Cut(strings.TrimSpace(dir), "\n")
 	if _, err := os.Stat(dir + "/messages.jsonl"); err != nil {
 		t.Errorf("the files of the run: %v", err)
@@ -115,7 +115,7 @@ func TestAnInvariantIsCheckedAfterEveryStep(t *testing.T) {
 		return service
 	}, 1
 	r := record(t, func(tb testing.TB) { Run(tb, c) })
-	if text := r.told.String(); !strings.Contains(text, "invariant there are few steps is broken") || !strings.Contains(text, "there were more than 1000") {
+	if text := r.output.String(); !strings.Contains(text, "invariant there are few steps is broken") || !strings.Contains(text, "there were more than 1000") {
 		t.Error(text)
 	}
 }
@@ -129,8 +129,8 @@ func TestAStateThatNoSeedReachesFailsTheTest(t *testing.T) {
 			return service
 		}, 2
 		r := record(t, func(tb testing.TB) { Run(tb, c) })
-		if r.failed == reach || !reach && !strings.Contains(r.told.String(), `reached "the moon is full"`) {
-			t.Errorf("reached %v: %s", reach, r.told.String())
+		if r.failed == reach || !reach && !strings.Contains(r.output.String(), `reached "the moon is full"`) {
+			t.Errorf("reached %v: %s", reach, r.output.String())
 		}
 	}
 }
@@ -149,16 +149,16 @@ func TestAClusterThatMakesNoSenseIsRefused(t *testing.T) {
 		cluster := flooding(gossip.AckEach)
 		c.change(&cluster)
 		r := record(t, func(tb testing.TB) { Run(tb, cluster) })
-		if !r.failed || !strings.Contains(r.told.String(), c.want) {
-			t.Errorf("%s: %s; want %s", c.name, r.told.String(), c.want)
+		if !r.failed || !strings.Contains(r.output.String(), c.want) {
+			t.Errorf("%s: %s; want %s", c.name, r.output.String(), c.want)
 		}
 	}
 }
 
 func TestFindsSaysWhatElseFailed(t *testing.T) {
 	r := record(t, func(tb testing.TB) { Finds(tb, flooding(gossip.AckNone), "not linearizable") })
-	if !r.failed || !strings.Contains(r.told.String(), `none of 20 seeds failed with "not linearizable"; failures of other kinds: map[`) {
-		t.Error(r.told.String())
+	if !r.failed || !strings.Contains(r.output.String(), `none of 20 seeds failed with "not linearizable"; failures of other kinds: map[`) {
+		t.Error(r.output.String())
 	}
 }
 
@@ -166,8 +166,8 @@ func TestFindsSaysThatAllWereValid(t *testing.T) {
 	c := flooding(gossip.AckEach)
 	c.Seeds = 2
 	r := record(t, func(tb testing.TB) { Finds(tb, c, "lost values") })
-	if !r.failed || !strings.Contains(r.told.String(), `none of 2 seeds failed with "lost values"; all were valid`) {
-		t.Error(r.told.String())
+	if !r.failed || !strings.Contains(r.output.String(), `none of 2 seeds failed with "lost values"; all were valid`) {
+		t.Error(r.output.String())
 	}
 }
 
@@ -175,8 +175,8 @@ func TestASmallerRunNeedsItsSeed(t *testing.T) {
 	*smallerFlag = "nodes=2"
 	defer func() { *smallerFlag = "" }()
 	r := record(t, func(tb testing.TB) { Run(tb, flooding(gossip.AckEach)) })
-	if !r.failed || !strings.Contains(r.told.String(), "requires -eddy.seed") {
-		t.Error(r.told.String())
+	if !r.failed || !strings.Contains(r.output.String(), "requires -eddy.seed") {
+		t.Error(r.output.String())
 	}
 }
 

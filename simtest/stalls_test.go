@@ -111,7 +111,7 @@ func staging(overwrites, invariant bool) Cluster {
 func failsWith(t *testing.T, c Cluster, run func(testing.TB, Cluster), patterns ...string) {
 	t.Helper()
 	r := record(t, func(tb testing.TB) { run(tb, c) })
-	text := r.told.String()
+	text := r.output.String()
 	for _, pattern := range patterns {
 		if !regexp.MustCompile(pattern).MatchString(strings.Join(strings.Fields(text), " ")) {
 			t.Errorf("the failure does not match %q:\n%s", pattern, text)
@@ -124,8 +124,8 @@ func failsWith(t *testing.T, c Cluster, run func(testing.TB, Cluster), patterns 
 	defer func() { *seedFlag, *smallerFlag = 0, "" }()
 	_, _ = fmt.Sscan(flags[1], seedFlag)
 	*smallerFlag = flags[2]
-	if again := record(t, func(tb testing.TB) { run(tb, c) }); !again.failed || !strings.Contains(again.told.String(), "INVALID") {
-		t.Errorf("the replay: %s", again.told.String())
+	if again := record(t, func(tb testing.TB) { run(tb, c) }); !again.failed || !strings.Contains(again.output.String(), "INVALID") {
+		t.Errorf("the replay: %s", again.output.String())
 	}
 }
 
@@ -142,8 +142,8 @@ func TestASweepWithoutStallsSaysThatNoRequestWaited(t *testing.T) {
 	} {
 		c := staging(true, false)
 		change(&c)
-		if r := record(t, func(tb testing.TB) { Run(tb, c) }); r.failed || !strings.Contains(r.told.String(), "no request ever waited") {
-			t.Errorf("%s: %s", name, r.told.String())
+		if r := record(t, func(tb testing.TB) { Run(tb, c) }); r.failed || !strings.Contains(r.output.String(), "no request ever waited") {
+			t.Errorf("%s: %s", name, r.output.String())
 		}
 		if c.Stalls = StallsOn; !record(t, func(tb testing.TB) { Run(tb, c) }).failed {
 			t.Errorf("%s: StallsOn has no effect", name)

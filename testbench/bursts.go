@@ -41,12 +41,12 @@ func (o *Options) checkStalls() error {
 	plan, err := stalls.Parse(o.Stalls, o.Seed)
 	switch {
 	case err != nil:
-		return setting.Refuse("stalls", o.Stalls, "%v", err)
+		return setting.Reject("stalls", o.Stalls, "%v", err)
 	case o.Bin != "" && o.Stalls != "" && o.Stalls != stalls.Off:
 		return setting.Errorf("{stalls} cannot be used with {bin}: the simulator cannot control the actors inside " +
 			"an external program. Use {pauses}, or that program's own sim command")
 	case o.Ordered() && len(plan.Listed) > 0:
-		return setting.Refuse("stalls", o.Stalls, "no stalls at given times in an ordered run")
+		return setting.Reject("stalls", o.Stalls, "no stalls at given times in an ordered run")
 	}
 	return nil
 }

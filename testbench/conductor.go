@@ -86,17 +86,17 @@ type Conductor struct {
 	random    randomSources
 	ended     func()
 
-	network *network.Network
-	cluster *cluster.Cluster
-	entries entries
-	traffic traffic
-	work    workBound
-	threads *threads
-	workers workers
-	nemesis *nemesis.Nemesis
-	hands   action.Hands
-	asked   []action.Action // actions that became due before the main phase
-	ordered ordered
+	network      *network.Network
+	cluster      *cluster.Cluster
+	entries      entries
+	traffic      traffic
+	work         workBound
+	threads      *threads
+	workers      workers
+	nemesis      *nemesis.Nemesis
+	hands        action.Hands
+	earlyActions []action.Action // actions that became due before the main phase
+	ordered      ordered
 
 	phase       phase
 	main        mainPhase

@@ -13,7 +13,7 @@ import (
 
 func TestFloodWithoutFaultsIsValid(t *testing.T) {
 	o := floodOptions()
-	out := simulate(t, o, nil).judge(t, o)
+	out := simulate(t, o, nil).check(t, o)
 	if out.Results.Valid != checker.Valid || len(out.Meta.Warnings) != 0 || out.ExitStatus() != 0 {
 		t.Fatalf("verdict %v, warnings %v, status %d", out.Results.Valid, out.Meta.Warnings, out.ExitStatus())
 	}
@@ -23,7 +23,7 @@ func TestDroppedValueInvalidatesRun(t *testing.T) {
 	o := floodOptions()
 	out := simulate(t, o, func(n *fakeNode, src string, b body) bool {
 		return b.Type == "flood" && string(b.Message) == "42"
-	}).judge(t, o)
+	}).check(t, o)
 	set := setFull(t, out)
 	if out.Results.Valid != checker.Invalid || len(set.Lost) != 1 || string(set.Lost[0]) != "42" || out.ExitStatus() != 1 {
 		t.Fatalf("verdict %v, lost %s, status %d", out.Results.Valid, set.Lost, out.ExitStatus())
@@ -204,7 +204,7 @@ func TestStableLatenciesAgreeWithARecordingOfMaelstrom(t *testing.T) {
 			n.reply(src, b, `"type":"flood_ok"`)
 		}
 		return false
-	}).judge(t, o)
+	}).check(t, o)
 	got := setFull(t, out).StableLatencies
 	for _, c := range []struct {
 		name           string
@@ -225,9 +225,9 @@ func TestStableLatenciesAgreeWithARecordingOfMaelstrom(t *testing.T) {
 func TestWaitingBehindMessagesHidesPartOfAHop(t *testing.T) {
 	o := floodOptions()
 	o.Topology, o.TimeLimit = "grid", 3*time.Second
-	inTurn := setFull(t, simulate(t, o, nil).judge(t, o)).StableLatencies
+	inTurn := setFull(t, simulate(t, o, nil).check(t, o)).StableLatencies
 	o.IdealDelivery = true
-	ideal := setFull(t, simulate(t, o, nil).judge(t, o)).StableLatencies
+	ideal := setFull(t, simulate(t, o, nil).check(t, o)).StableLatencies
 	if hidden := ideal.MedianMs - inTurn.MedianMs; hidden < 20 || hidden > 120 {
 		t.Errorf("medians %d ms and, with ideal delivery, %d ms", inTurn.MedianMs, ideal.MedianMs)
 	}
@@ -236,7 +236,7 @@ func TestWaitingBehindMessagesHidesPartOfAHop(t *testing.T) {
 func TestInterruptEndsTheRunWithWhatIsKnown(t *testing.T) {
 	o := floodOptions()
 	s := simulateWith(t, o, nil, func(c *Conductor, clock *virtualClock) { clock.At(7*time.Second, c.Interrupt) })
-	out := s.judge(t, o)
+	out := s.check(t, o)
 	last := s.History[len(s.History)-1].Time
 	if !out.Interrupted || out.ExitStatus() != ExitCouldNot || last > 7*time.Second || last < 6*time.Second {
 		t.Errorf("interrupted %v, status %d, last operation at %v", out.Interrupted, out.ExitStatus(), last)

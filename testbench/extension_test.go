@@ -27,15 +27,15 @@ func expectOnlyAFinding(t *testing.T, o Options, serve func(*fakeNode, string, b
 			}
 			return serve(n, src, b)
 		})
-		if r := run.judge(t, o).Results; r.Valid != checker.Valid || !strings.Contains(strings.Join(r.StrictFindings, " "), text) {
+		if r := run.check(t, o).Results; r.Valid != checker.Valid || !strings.Contains(strings.Join(r.StrictFindings, " "), text) {
 			t.Errorf("%s: verdict %v, problems %+v, findings %q", text, r.Valid, r.Problems, r.StrictFindings)
 		}
-		if r := run.judge(t, o).Results; text == "exited during the run" && (len(r.LaterProblems) != 1 || r.LaterProblems[0].Kind != checker.Exit) {
+		if r := run.check(t, o).Results; text == "exited during the run" && (len(r.LaterProblems) != 1 || r.LaterProblems[0].Kind != checker.Exit) {
 			t.Errorf("the results keep the exit as %+v", r.LaterProblems)
 		}
 		strict := o
 		strict.Strict = true
-		if r := run.judge(t, strict).Results; r.Valid != checker.Invalid || len(r.Problems) == 0 || r.LaterProblems != nil {
+		if r := run.check(t, strict).Results; r.Valid != checker.Invalid || len(r.Problems) == 0 || r.LaterProblems != nil {
 			t.Errorf("%s, with Strict: verdict %v, problems %+v", text, r.Valid, r.Problems)
 		}
 	}
@@ -84,7 +84,7 @@ func TestExitInTheRecoveryOfTransactionsIsAFindingUnlessItFollowsTheLastOperatio
 	for delay, want := range map[time.Duration]checker.Verdict{100 * time.Millisecond: checker.Invalid, 5 * time.Second: checker.Valid} {
 		r := simulateWith(t, o, serveRegisters(), func(c *Conductor, clock *virtualClock) {
 			clock.At(o.TimeLimit+delay, func() { c.Exited("n0", "exit status 2", nil) })
-		}).judge(t, o).Results
+		}).check(t, o).Results
 		if found := strings.Contains(strings.Join(r.StrictFindings, " "), "n0 exited"); r.Valid != want || found != (want == checker.Valid) {
 			t.Errorf("after %v: verdict %v, findings %q", delay, r.Valid, r.StrictFindings)
 		}
@@ -96,7 +96,7 @@ func TestExitJustAfterTheLastOperationDecidesTheVerdict(t *testing.T) {
 	run := simulateWith(t, o, idsUnless(failsOnN1AfterAWhile), func(c *Conductor, clock *virtualClock) {
 		clock.At(o.TimeLimit+100*time.Millisecond, func() { c.Exited("n1", "exit status 2", nil) })
 	})
-	if r := run.judge(t, o).Results; !run.probed || r.Valid != checker.Invalid || len(r.Problems) != 1 || r.Problems[0].Kind != checker.Exit {
+	if r := run.check(t, o).Results; !run.probed || r.Valid != checker.Invalid || len(r.Problems) != 1 || r.Problems[0].Kind != checker.Exit {
 		t.Errorf("verdict %v, problems %+v", r.Valid, r.Problems)
 	}
 }

@@ -127,12 +127,12 @@ func (t faultTarget) Request(node, request, about string, done func(reply string
 		return fmt.Appendf(nil, `{"type":%q,"node":%q,"msg_id":%d}`, request, about, msgID)
 	}
 
-	cl.Request(node, body, membershipTimeout, func(r workload.Reply, answered bool) {
-		if answered {
+	cl.Request(node, body, membershipTimeout, func(r workload.Reply, gotReply bool) {
+		if gotReply {
 			cl.Close() // After a timeout the client stays open, because a late reply would otherwise be a violation.
 		}
 		switch {
-		case !answered:
+		case !gotReply:
 			done(nemesis.NoReply)
 		case r.Type == "error":
 			done(workload.ParseError(r).Name())

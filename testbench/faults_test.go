@@ -118,16 +118,16 @@ func TestEveryFaultDoesSomethingAndStandsInTheHistory(t *testing.T) {
 func TestKilledNodesGetInitAgainAndNoTopology(t *testing.T) {
 	o := faultyOptions("kill")
 	o.Faults.Kill.Duration = 300 * time.Millisecond
-	told := map[string][]string{}
+	warnings := map[string][]string{}
 	s := simulate(t, o, func(n *fakeNode, src string, b body) bool {
-		told[n.id] = append(told[n.id], b.Type)
+		warnings[n.id] = append(warnings[n.id], b.Type)
 		return false
 	})
 	restarts := 0
 	for _, n := range s.nodes {
 		restarts += n.restarts
 		inits, topologies := 0, 0
-		for _, kind := range told[n.id] {
+		for _, kind := range warnings[n.id] {
 			inits += strings.Count(kind, "init")
 			topologies += strings.Count(kind, "topology")
 		}
@@ -238,7 +238,7 @@ func (plainNode) Deliver(*network.Message, time.Duration) {}
 // Flooding without acknowledgements loses the values that the network drops, which shows that the fault has an effect.
 func TestFloodWithoutAcknowledgementDoesNotSurviveLoss(t *testing.T) {
 	o := faultyOptions("loss")
-	if out := simulate(t, o, nil).judge(t, o); out.Results.Valid != checker.Invalid {
+	if out := simulate(t, o, nil).check(t, o); out.Results.Valid != checker.Invalid {
 		t.Errorf("the run is %v", out.Results.Valid)
 	}
 }

@@ -42,9 +42,9 @@ func TestReplyThatAnswersNoRequestIsToldWithItsLineOncePerKind(t *testing.T) {
 			if len(starting(out.Warnings, "n0 ")) != 1 {
 				t.Fatalf("warnings %q", out.Warnings)
 			}
-			told := starting(out.Warnings, "n0 ")[0]
-			if !strings.Contains(told, c.want) || !strings.Contains(told, "times, first at") || !strings.Contains(told, `Line: {"src":"n0"`) {
-				t.Errorf("%s", told)
+			warning := starting(out.Warnings, "n0 ")[0]
+			if !strings.Contains(warning, c.want) || !strings.Contains(warning, "times, first at") || !strings.Contains(warning, `Line: {"src":"n0"`) {
+				t.Errorf("%s", warning)
 			}
 			if len(out.Problems) != 0 {
 				t.Errorf("Maelstrom passes over such replies, yet they are problems: %+v", out.Problems)
@@ -76,10 +76,10 @@ func TestSecondReplyIsToldWhicheverNodeSendsIt(t *testing.T) {
 		}
 		return true
 	})
-	told := strings.Join(out.Warnings, "\n")
+	warnings := strings.Join(out.Warnings, "\n")
 	for _, want := range []string{" sent a duplicate reply to request 1 from c", "; the client used the first reply (27 times, first at 0.000 s); n0 did the same"} {
-		if !strings.Contains(told, want) {
-			t.Errorf("%q is missing in %s", want, told)
+		if !strings.Contains(warnings, want) {
+			t.Errorf("%q is missing in %s", want, warnings)
 		}
 	}
 	if isAbout(out.Tolerated, cluster.AboutForeignReply) {
@@ -115,7 +115,7 @@ func TestSecondReplyToInitIsCalledOne(t *testing.T) {
 			n.send("c1", `"type":"init_ok","in_reply_to":1`)
 		}
 		return false
-	}).judge(t, o)
+	}).check(t, o)
 	if len(out.Results.Problems) != 1 || out.Results.Valid != checker.Invalid {
 		t.Fatalf("verdict %v, problems %+v", out.Results.Valid, out.Results.Problems)
 	}
@@ -134,7 +134,7 @@ func TestSecondReplyToTopologyIsOnlyAWarning(t *testing.T) {
 		}
 		return b.Type == "topology"
 	})
-	if out := run.judge(t, o); out.Results.Valid != checker.Valid || !strings.Contains(strings.Join(run.Warnings, "\n"), "duplicate reply") {
+	if out := run.check(t, o); out.Results.Valid != checker.Valid || !strings.Contains(strings.Join(run.Warnings, "\n"), "duplicate reply") {
 		t.Errorf("verdict %v, problems %+v, warnings %q", out.Results.Valid, out.Results.Problems, run.Warnings)
 	}
 }
@@ -147,7 +147,7 @@ func TestErrorsThatNodesAnswerAreCountedWithTheirText(t *testing.T) {
 		}
 		n.reply(src, b, `"type":"error","code":11,"text":"busy"`)
 		return true
-	}).judge(t, o)
+	}).check(t, o)
 	if len(out.Meta.Errors) != 1 || !strings.HasPrefix(out.Meta.Errors[0], "error 11 (temporarily-unavailable) ") || !strings.HasSuffix(out.Meta.Errors[0], `"busy"`) ||
 		!strings.Contains(out.Meta.Errors[0], "times from n1, first at ") {
 		t.Errorf("%q", out.Meta.Errors)
@@ -183,7 +183,7 @@ func TestMsgIDOfTwoMessagesIsToldAndOfCopiesIsNot(t *testing.T) {
 		}).Warnings
 	}
 	different := reuse(func(i int) string { return fmt.Sprintf(`"type":"x","msg_id":1,"value":%d`, i) })
-	if told := starting(different, "n1 used msg_id 1 for two different messages"); len(told) != 1 {
+	if warnings := starting(different, "n1 used msg_id 1 for two different messages"); len(warnings) != 1 {
 		t.Errorf("warnings %q", different)
 	}
 	if none := reuse(func(i int) string { return fmt.Sprintf(`"type":"x","msg_id":null,"value":%d`, i) }); len(none) != 0 {
@@ -221,9 +221,9 @@ func TestReplyThatAnotherClientWaitsForMayHaveGoneToTheWrongClient(t *testing.T)
 		n.send(first, fmt.Sprintf(`"type":"echo_ok","in_reply_to":%d`, last))
 		return true
 	})
-	told := strings.Join(out.Warnings, "\n")
-	if !strings.Contains(told, fmt.Sprintf("; %s is waiting for a reply to its own request %d, so this reply may have the wrong dest", wronged, last)) {
-		t.Errorf("%q %s", wronged, told)
+	warnings := strings.Join(out.Warnings, "\n")
+	if !strings.Contains(warnings, fmt.Sprintf("; %s is waiting for a reply to its own request %d, so this reply may have the wrong dest", wronged, last)) {
+		t.Errorf("%q %s", wronged, warnings)
 	}
 }
 
@@ -244,7 +244,7 @@ func TestAMessageToANodeThatMayNotRunYetIsAWarning(t *testing.T) {
 		}
 		return b.Type == "hello"
 	})
-	if told := starting(out.Warnings, "n0 "); len(told) != 1 || !strings.Contains(told[0], "sent a message to n1 before n1 had replied to init") {
+	if warnings := starting(out.Warnings, "n0 "); len(warnings) != 1 || !strings.Contains(warnings[0], "sent a message to n1 before n1 had replied to init") {
 		t.Errorf("%q", out.Warnings)
 	}
 }

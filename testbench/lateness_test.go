@@ -29,10 +29,10 @@ func TestATargetThatABusyMachineMissesIsTold(t *testing.T) {
 }
 
 func TestATargetThatMaelstromMightMissIsTold(t *testing.T) {
-	for figure, want := range map[float64]bool{20: false, 26: true, 31: false} {
-		target := report.Target{Name: "server messages per op", Below: 30, Measure: func(checker.Results) (float64, bool) { return figure, true }}
+	for metric, want := range map[float64]bool{20: false, 26: true, 31: false} {
+		target := report.Target{Name: "server messages per op", Below: 30, Measure: func(checker.Results) (float64, bool) { return metric, true }}
 		if got := margin.Warning(checker.Results{Valid: checker.Valid}, []report.Target{target}); (got != "") != want {
-			t.Errorf("%v messages: %q", figure, got)
+			t.Errorf("%v messages: %q", metric, got)
 		}
 	}
 }

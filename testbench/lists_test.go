@@ -11,7 +11,7 @@ import (
 // of the nodes' replies are deliberately wrong.
 func TestSharedListsChangeNoMessage(t *testing.T) {
 	reads := 0
-	answer := func(n *fakeNode, src string, b body) bool {
+	serve := func(n *fakeNode, src string, b body) bool {
 		if b.Type != "read" {
 			return false
 		}
@@ -40,7 +40,7 @@ func TestSharedListsChangeNoMessage(t *testing.T) {
 	var transcripts, problems [2]string
 	for i := range 2 {
 		reads, o.ShareLists = 0, 12*i
-		s := simulate(t, o, answer)
+		s := simulate(t, o, serve)
 		transcripts[i], problems[i] = strings.Join(s.transcript, "\n"), fmt.Sprint(s.Problems, s.Tolerated, s.Warnings)
 		if s.History.HasLists() != (i == 1) {
 			t.Errorf("run %d: lists are shared: %v", i, i == 0)

@@ -29,7 +29,7 @@ func TestOpenLoopRunHasTwoFinalReadsPerNode(t *testing.T) {
 			reads[op.Process%o.NodeCount]++
 		}
 	}
-	if !slices.Equal(reads, []int{2, 2, 2}) || !slices.Equal(notified, []bool{true, false}) || s.judge(t, o).Results.Valid != checker.Valid {
+	if !slices.Equal(reads, []int{2, 2, 2}) || !slices.Equal(notified, []bool{true, false}) || s.check(t, o).Results.Valid != checker.Valid {
 		t.Errorf("final reads by node: %v; notifications: %v", reads, notified)
 	}
 }

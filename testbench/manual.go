@@ -14,7 +14,7 @@ const requestRetry = time.Millisecond
 func (c *Conductor) runAction(a action.Action) {
 	switch {
 	case c.phase < phaseMain:
-		c.asked = append(c.asked, a)
+		c.earlyActions = append(c.earlyActions, a)
 	case c.phase == phaseOver:
 	case c.phase != phaseMain:
 		c.hands.Refuse(a, "the workload had already finished")

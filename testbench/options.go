@@ -524,7 +524,7 @@ func (o *Options) Validate() error {
 	var faults []error
 	check := func(ok bool, name string, value any, allowed string, args ...any) {
 		if !ok {
-			faults = append(faults, setting.Refuse(name, value, allowed, args...))
+			faults = append(faults, setting.Reject(name, value, allowed, args...))
 		}
 	}
 

@@ -274,7 +274,7 @@ func silentFinally(h history.History, nodeOf func(process int) string) string {
 		return ""
 	}
 
-	type reads struct{ asked, answered int }
+	type reads struct{ requested, replied int }
 	var all reads
 	byNode := map[string]*reads{}
 	for _, op := range h {
@@ -289,29 +289,29 @@ func silentFinally(h history.History, nodeOf func(process int) string) string {
 		}
 		switch op.Type {
 		case history.Invoke:
-			all.asked++
-			byNode[node].asked++
+			all.requested++
+			byNode[node].requested++
 		case history.OK:
-			all.answered++
-			byNode[node].answered++
+			all.replied++
+			byNode[node].replied++
 		}
 	}
 
-	if all.answered == 0 || all.answered == all.asked {
+	if all.replied == 0 || all.replied == all.requested {
 		return ""
 	}
 
 	var none, part []string
 	for _, node := range slices.Sorted(maps.Keys(byNode)) {
 		switch r := byNode[node]; {
-		case r.answered == 0:
+		case r.replied == 0:
 			none = append(none, node)
-		case r.answered < r.asked:
-			part = append(part, fmt.Sprintf("%d of %d by %s", r.answered, r.asked, node))
+		case r.replied < r.requested:
+			part = append(part, fmt.Sprintf("%d of %d by %s", r.replied, r.requested, node))
 		}
 	}
 
-	text := fmt.Sprintf("%d of %d final reads succeeded", all.answered, all.asked)
+	text := fmt.Sprintf("%d of %d final reads succeeded", all.replied, all.requested)
 	if len(none) > 0 {
 		text += ", none by " + firstFew(none)
 	}

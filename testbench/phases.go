@@ -91,7 +91,7 @@ func (c *Conductor) startOperations() {
 	c.rate.start(now)
 	c.planMaintenance(true)
 
-	for _, a := range c.asked {
+	for _, a := range c.earlyActions {
 		c.runAction(a)
 	}
 	c.step()

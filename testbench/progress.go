@@ -58,7 +58,7 @@ var (
 
 // observe records the result of a request that was sent at the given time.
 func (p *progress) observe(
-	node, f string, request func(int64) []byte, sent time.Duration, r workload.Reply, answered bool,
+	node, f string, request func(int64) []byte, sent time.Duration, r workload.Reply, gotReply bool,
 ) {
 	if p.limit == 0 {
 		return
@@ -72,7 +72,7 @@ func (p *progress) observe(
 	}
 
 	now := max(p.clock.Now(), 1)
-	failure, served := failureOf(r, answered)
+	failure, served := failureOf(r, gotReply)
 	switch {
 	case served:
 		*s = requestStream{streamKey: s.streamKey, served: now}
@@ -88,9 +88,9 @@ func (p *progress) observe(
 }
 
 // failureOf returns the error in reply r, if any, and reports whether the request counts as served.
-func failureOf(r workload.Reply, answered bool) (failure workload.RPCError, served bool) {
-	if !answered || r.Type != "error" {
-		return failure, answered
+func failureOf(r workload.Reply, gotReply bool) (failure workload.RPCError, served bool) {
+	if !gotReply || r.Type != "error" {
+		return failure, gotReply
 	}
 	failure = workload.ParseError(r)
 	return failure, slices.Contains(servedErrors, failure.Name())
@@ -147,8 +147,8 @@ func (p *progress) probe(done func()) {
 // send sends one probe. Its client stays open, so that a late reply is not a protocol violation.
 func (p *progress) send(s *requestStream, done func()) {
 	client := p.cluster.Clients.Add()
-	client.Request(s.node, s.request, p.cluster.Silence.Timeout, func(r workload.Reply, answered bool) {
-		failure, served := failureOf(r, answered)
+	client.Request(s.node, s.request, p.cluster.Silence.Timeout, func(r workload.Reply, gotReply bool) {
+		failure, served := failureOf(r, gotReply)
 		s.failure = failure
 		if !served || p.cluster.Ending.Over {
 			return

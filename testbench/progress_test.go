@@ -49,13 +49,13 @@ func withActions(t *testing.T, o Options, text string) Options {
 func TestNodeThatOnlyRepliesWithErrorsIsAFindingAndInvalidIfStrict(t *testing.T) {
 	o := idOptions()
 	run := simulate(t, o, idsUnless(func(n *fakeNode, now time.Duration) bool { return n.id == "n1" && now > 3*time.Second }))
-	out := run.judge(t, o)
+	out := run.check(t, o)
 	if found := starting(out.Results.StrictFindings, "no request succeeded on n1 after 2."); out.Results.Valid != checker.Valid ||
 		len(found) != 1 || !strings.HasSuffix(found[0], `error 11 (temporarily-unavailable): "stuck"`) {
 		t.Errorf("verdict %v, findings %q", out.Results.Valid, out.Results.StrictFindings)
 	}
 	o.Strict = true
-	if r := run.judge(t, o).Results; r.Valid != checker.Invalid || len(r.Problems) != 1 || r.Problems[0].Kind != checker.NoProgress {
+	if r := run.check(t, o).Results; r.Valid != checker.Invalid || len(r.Problems) != 1 || r.Problems[0].Kind != checker.NoProgress {
 		t.Errorf("with Strict: verdict %v, problems %+v", r.Valid, r.Problems)
 	}
 }
@@ -115,7 +115,7 @@ func TestSilentNodesAreReportedWithTheirUnansweredRequests(t *testing.T) {
 			n.send(peer, `"type":"lock","msg_id":2`)
 		}
 		return waiting[n.id]
-	}).judge(t, o)
+	}).check(t, o)
 	text := out.Results.Problems[0].Text
 	if !strings.Contains(text, `"lock" from n0 to n1 (msg_id 2`) || !strings.Contains(text, `"lock" from n1 to n0 (msg_id 2`) || strings.Contains(text, "ping") {
 		t.Errorf("the problem is %q", text)

@@ -53,7 +53,7 @@ func TestLineAgainstTheProtocolIsAProblemAndDeafensTheNode(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			o := smallOptions()
-			out := simulate(t, o, once(func(n *fakeNode, src string, b body) { n.run.FromNode("n1", []byte(c.line)) })).judge(t, o)
+			out := simulate(t, o, once(func(n *fakeNode, src string, b body) { n.run.FromNode("n1", []byte(c.line)) })).check(t, o)
 			if out.Results.Valid != checker.Invalid || len(out.Results.Problems) != 1 {
 				t.Fatalf("verdict %v, problems %+v", out.Results.Valid, out.Results.Problems)
 			}
@@ -77,7 +77,7 @@ func TestMessageInTheNameOfAnotherNodeIsDeliveredAndTold(t *testing.T) {
 	o := smallOptions()
 	out := simulate(t, o, once(func(n *fakeNode, src string, b body) {
 		n.run.FromNode("n1", []byte(`{"src":"n2","dest":"n0","body":{"type":"gossip"}}`))
-	})).judge(t, o)
+	})).check(t, o)
 	if out.Results.Valid != checker.Valid || len(out.Meta.Warnings) != 1 || !strings.Contains(out.Meta.Warnings[0], "n1 sent a message with n2 as its src") {
 		t.Errorf("verdict %v, warnings %q", out.Results.Valid, out.Meta.Warnings)
 	}
@@ -94,7 +94,7 @@ func TestLateAnswerToAClosedClientIsAProblem(t *testing.T) {
 			return true
 		}
 		return false
-	}).judge(t, o)
+	}).check(t, o)
 	if len(out.Results.Problems) != 1 || !strings.Contains(out.Results.Problems[0].Text, "replied to client "+held+", which had already closed") {
 		t.Errorf("problems %+v", out.Results.Problems)
 	}
@@ -123,7 +123,7 @@ func TestLateAnswerToAFinalPollIsNoProblem(t *testing.T) {
 		}
 		n.run.clock.At(n.run.clock.Now()+after, func() { n.reply(src, b, fields) })
 		return true
-	}).judge(t, o)
+	}).check(t, o)
 	if len(out.Results.Problems) != 0 || !strings.Contains(strings.Join(out.Meta.Warnings, " "), "the reply is ignored, because final reads may be slow") {
 		t.Errorf("problems %+v, warnings %q", out.Results.Problems, out.Meta.Warnings)
 	}
@@ -139,7 +139,7 @@ func TestMalformedReplyIsNamedAfterItsRequest(t *testing.T) {
 			n.reply(src, b, fmt.Sprintf(`"type":"%s_ok"%s`, b.Type, fields))
 		}
 		return fields != ""
-	}).judge(t, o)
+	}).check(t, o)
 	if len(starting(out.Meta.Warnings, "n0 sent a malformed reply to list_committed_offsets,")) != 1 {
 		t.Errorf("warnings %q", out.Meta.Warnings)
 	}
@@ -157,7 +157,7 @@ func TestLateAnswerToALivingClientIsPassedOver(t *testing.T) {
 			return true
 		}
 		return false
-	}).judge(t, o)
+	}).check(t, o)
 	if out.Results.Valid != checker.Valid || out.Results.Stats.FailCount != 1 {
 		t.Errorf("verdict %v, %+v", out.Results.Valid, out.Results.Stats)
 	}
@@ -174,15 +174,15 @@ func TestMalformedReplyMakesTheOutcomeUnknownAndIsExplained(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.fields, func(t *testing.T) {
 			o := smallOptions()
-			answered := false
+			gotReply := false
 			out := simulate(t, o, func(n *fakeNode, src string, b body) bool {
-				if n.id == "n1" && b.Type == "read" && !answered {
-					answered = true
+				if n.id == "n1" && b.Type == "read" && !gotReply {
+					gotReply = true
 					n.reply(src, b, c.fields)
 					return true
 				}
 				return false
-			}).judge(t, o)
+			}).check(t, o)
 			if out.Results.Stats.InfoCount != 1 || len(out.Meta.Warnings) != 1 || !strings.Contains(out.Meta.Warnings[0], c.fault) {
 				t.Fatalf("%d unknown, warnings %q", out.Results.Stats.InfoCount, out.Meta.Warnings)
 			}
@@ -303,7 +303,7 @@ func TestExitDuringTheRunIsAProblemAndTheRunGoesOn(t *testing.T) {
 	o := smallOptions()
 	out := simulate(t, o, once(func(n *fakeNode, src string, b body) {
 		n.run.Exited("n1", "exit status 2", []string{"panic: index out of range"})
-	})).judge(t, o)
+	})).check(t, o)
 	if len(out.Results.Problems) != 1 {
 		t.Fatalf("problems %+v", out.Results.Problems)
 	}
@@ -322,7 +322,7 @@ func TestRepeatedProblemIsToldOnceWithItsCount(t *testing.T) {
 			n.run.FromNode("n1", []byte(`{"src":"n2","dest":"n0","body":{"type":"gossip"}}`))
 		}
 		return false
-	}).judge(t, o)
+	}).check(t, o)
 	if len(out.Meta.Warnings) != 1 || !strings.Contains(out.Meta.Warnings[0], " times, first at") {
 		t.Errorf("warnings %q", out.Meta.Warnings)
 	}
@@ -343,8 +343,8 @@ func TestMalformedRepliesOfOneKindAreToldOnceWhateverTheyHold(t *testing.T) {
 		}
 		return true
 	})
-	if told := starting(out.Warnings, "n1 sent a malformed reply to read"); reads < 8 || len(told) != 2 || !strings.Contains(told[0], " times, first at") {
-		t.Errorf("%d reads, %q", reads, told)
+	if warnings := starting(out.Warnings, "n1 sent a malformed reply to read"); reads < 8 || len(warnings) != 2 || !strings.Contains(warnings[0], " times, first at") {
+		t.Errorf("%d reads, %q", reads, warnings)
 	}
 }
 

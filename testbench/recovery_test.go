@@ -31,7 +31,7 @@ func afterPartition(t *testing.T, o Options, after func(node, typ string, now ti
 			n.reply(src, b, fields)
 		}
 		return true
-	}).judge(t, o)
+	}).check(t, o)
 }
 
 func saysUndecided(out Outcome) bool {

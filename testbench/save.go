@@ -113,24 +113,24 @@ func (o *Outcome) Save() error {
 	if failed := plot.Close(); err == nil {
 		err = failed
 	}
-	return errors.Join(err, o.savePictures())
+	return errors.Join(err, o.saveDiagrams())
 }
 
-// savePictures writes the diagrams that the workload's checker produced, such as one of a non-linearizable history.
-func (o *Outcome) savePictures() error {
+// saveDiagrams writes the diagrams that the workload's checker produced, such as one of a non-linearizable history.
+func (o *Outcome) saveDiagrams() error {
 	results, has := o.Results.Workload.(checker.PictureSource)
 	if !has {
 		return nil
 	}
 
 	var failed []error
-	for _, picture := range results.Pictures() {
-		file, err := os.Create(filepath.Join(o.Meta.Dir, picture.Name))
+	for _, diagram := range results.Pictures() {
+		file, err := os.Create(filepath.Join(o.Meta.Dir, diagram.Name))
 		if err == nil {
-			err = errors.Join(picture.Draw(file), file.Close())
+			err = errors.Join(diagram.Draw(file), file.Close())
 		}
 		if err != nil {
-			failed = append(failed, fmt.Errorf("draw %s: %w", picture.Name, err))
+			failed = append(failed, fmt.Errorf("draw %s: %w", diagram.Name, err))
 		}
 	}
 	return errors.Join(failed...)

@@ -25,7 +25,7 @@ func TestFullDiskLosesNoVerdict(t *testing.T) {
 	}
 	r.Sent(0, &network.Message{Src: "n1", Dest: "n2", Body: []byte(`{}`)})
 	o := floodOptions()
-	out := simulate(t, o, nil).judge(t, o)
+	out := simulate(t, o, nil).check(t, o)
 	out.Meta.Dir = dir
 	out.Keep(r)
 	if out.ExitStatus() != 0 || out.Err != nil || len(starting(out.Meta.Warnings, "Some of the run's files could not be written: messages.jsonl is incomplete: ")) != 1 {

@@ -11,20 +11,20 @@ import (
 // timestamps makes nodes request a timestamp from lin-tso on each echo, and records the replies and their
 // latencies. The run ends with the last echo, so requests sent just before that get no reply.
 type timestamps struct {
-	asked, answered int
-	roundTrip       time.Duration
-	sent            map[string]time.Duration
+	requests, replies int
+	roundTrip         time.Duration
+	sent              map[string]time.Duration
 }
 
 func (s *timestamps) on(n *fakeNode, _ string, b body) bool {
 	now := n.run.clock.Now()
 	switch b.Type {
 	case "echo":
-		s.asked++
+		s.requests++
 		s.sent[n.id] = now
 		n.send("lin-tso", `"type":"ts","msg_id":1`)
 	case "ts_ok":
-		s.answered++
+		s.replies++
 		s.roundTrip = now - s.sent[n.id]
 	}
 	return b.Type == "ts_ok"
@@ -39,11 +39,11 @@ func echoOptions() Options {
 func TestServicesHaveLatencyAndCountAsServers(t *testing.T) {
 	o, s := echoOptions(), &timestamps{sent: map[string]time.Duration{}}
 	run := simulate(t, o, s.on)
-	if s.asked < 10 || s.answered < s.asked-3 || s.roundTrip != 198*time.Millisecond {
-		t.Errorf("%d asked, %d answered, the last after %v", s.asked, s.answered, s.roundTrip)
+	if s.requests < 10 || s.replies < s.requests-3 || s.roundTrip != 198*time.Millisecond {
+		t.Errorf("%d asked, %d answered, the last after %v", s.requests, s.replies, s.roundTrip)
 	}
-	if got := run.Net.Servers; got.Sends != int64(s.asked+s.answered) {
-		t.Errorf("%+v for %d requests and %d answers", got, s.asked, s.answered)
+	if got := run.Net.Servers; got.Sends != int64(s.requests+s.replies) {
+		t.Errorf("%+v for %d requests and %d answers", got, s.requests, s.replies)
 	}
 }
 
@@ -53,8 +53,8 @@ func TestPartitionsNeverCutServicesOff(t *testing.T) {
 		o.NodeCount, o.Concurrency, o.TimeLimit, o.LatencyMs = nodes, "3", 10*time.Second, 0
 		o.Nemesis, o.NemesisInterval = []string{"partition"}, time.Second
 		run := simulate(t, o, s.on)
-		if s.asked < 20 || s.answered < s.asked-1 || run.Net.Harm.LostInPartition != 0 {
-			t.Errorf("%d nodes: %d asked, %d answered, %+v", nodes, s.asked, s.answered, run.Net.Harm)
+		if s.requests < 20 || s.replies < s.requests-1 || run.Net.Harm.LostInPartition != 0 {
+			t.Errorf("%d nodes: %d asked, %d answered, %+v", nodes, s.requests, s.replies, run.Net.Harm)
 		}
 	}
 }
@@ -62,14 +62,14 @@ func TestPartitionsNeverCutServicesOff(t *testing.T) {
 func TestWeatherBefallsServicesToo(t *testing.T) {
 	o, s := echoOptions(), &timestamps{sent: map[string]time.Duration{}}
 	o.Loss = 1
-	if simulate(t, o, s.on); s.answered != 0 {
-		t.Errorf("%d answers where every message is lost", s.answered)
+	if simulate(t, o, s.on); s.replies != 0 {
+		t.Errorf("%d answers where every message is lost", s.replies)
 	}
 	o, s = echoOptions(), &timestamps{sent: map[string]time.Duration{}}
 	o.Nemesis, o.NemesisInterval, o.LatencyMs = []string{"duplicate"}, time.Second, 0
 	o.Faults.Duplicate.Rate, o.Faults.Duplicate.Duration = 1, time.Hour
-	if simulate(t, o, s.on); s.answered < 3*s.asked {
-		t.Errorf("%d answers to %d requests though every message arrives twice", s.answered, s.asked)
+	if simulate(t, o, s.on); s.replies < 3*s.requests {
+		t.Errorf("%d answers to %d requests though every message arrives twice", s.replies, s.requests)
 	}
 }
 
@@ -80,7 +80,7 @@ func TestRequestThatAServiceDoesNotKnowIsTold(t *testing.T) {
 			n.send("lin-kv", `"type":"delete","key":1,"msg_id":1`)
 		}
 		return false
-	}).judge(t, o)
+	}).check(t, o)
 	all := strings.Join(out.Meta.Warnings, "\n")
 	if !strings.Contains(all, `sent lin-kv an unsupported request: a request of type "delete": expected read, write, cas`) {
 		t.Errorf("warnings: %s", all)

@@ -27,7 +27,7 @@ func deafAfter(requests int, nodes ...string) func(n *fakeNode, src string, b bo
 func TestNodeThatStopsAnsweringInvalidatesTheRun(t *testing.T) {
 	o := smallOptions()
 	o.TimeLimit = 20 * time.Second
-	out := simulate(t, o, deafAfter(5, "n1")).judge(t, o)
+	out := simulate(t, o, deafAfter(5, "n1")).check(t, o)
 	if out.Results.Valid != checker.Invalid || len(out.Results.Problems) != 1 {
 		t.Fatalf("verdict %v, problems %+v", out.Results.Valid, out.Results.Problems)
 	}
@@ -44,7 +44,7 @@ func TestNodeThatStopsAnsweringInvalidatesTheRun(t *testing.T) {
 func TestIgnoredTypeOfRequestIsNotCalledAStop(t *testing.T) {
 	o := smallOptions()
 	o.TimeLimit = 60 * time.Second
-	out := simulate(t, o, func(n *fakeNode, _ string, b body) bool { return b.Type == "read" }).judge(t, o)
+	out := simulate(t, o, func(n *fakeNode, _ string, b body) bool { return b.Type == "read" }).check(t, o)
 	if len(out.Results.Problems) == 0 {
 		t.Fatalf("verdict %v without a problem", out.Results.Valid)
 	}
@@ -60,7 +60,7 @@ func TestIgnoredTypeIsCountedFromItsFirstUnansweredRequest(t *testing.T) {
 		o := smallOptions()
 		o.TimeLimit = 60 * time.Second
 		var reads []time.Duration
-		var answeredLater bool
+		var repliedLater bool
 		out := simulate(t, o, func(n *fakeNode, src string, b body) bool {
 			if n.id != "n1" || src[0] != 'c' {
 				return false
@@ -68,11 +68,11 @@ func TestIgnoredTypeIsCountedFromItsFirstUnansweredRequest(t *testing.T) {
 			if b.Type == "read" {
 				reads = append(reads, n.run.clock.Now())
 			}
-			answeredLater = answeredLater || b.Type != "read" && len(reads) > served
+			repliedLater = repliedLater || b.Type != "read" && len(reads) > served
 			return b.Type == "read" && len(reads) > served
-		}).judge(t, o)
-		if len(out.Results.Problems) != 1 || !answeredLater {
-			t.Fatalf("problems %+v, later replies: %v", out.Results.Problems, answeredLater)
+		}).check(t, o)
+		if len(out.Results.Problems) != 1 || !repliedLater {
+			t.Fatalf("problems %+v, later replies: %v", out.Results.Problems, repliedLater)
 		}
 		want := fmt.Sprintf("%s of type read: from %.3f s on, %d such requests ", phrase, reads[served].Seconds(), len(reads)-served)
 		if got := out.Results.Problems[0].Text; !strings.HasPrefix(got, want) {
@@ -84,7 +84,7 @@ func TestIgnoredTypeIsCountedFromItsFirstUnansweredRequest(t *testing.T) {
 func TestMoreClientsAreNotAdvisedIfRequestsHang(t *testing.T) {
 	o := smallOptions()
 	o.TimeLimit = 8 * time.Second
-	warnings := strings.Join(simulate(t, o, deafAfter(5)).judge(t, o).Run.Warnings, " ")
+	warnings := strings.Join(simulate(t, o, deafAfter(5)).check(t, o).Run.Warnings, " ")
 	if !strings.Contains(warnings, "every client was waiting") || strings.Contains(warnings, "Increase --concurrency") {
 		t.Error(warnings)
 	}
@@ -149,7 +149,7 @@ func TestSilenceBeginsAfterTheLastReply(t *testing.T) {
 		first := !dropped // The node ignores one request early, and all of them from 3 s on.
 		dropped = true
 		return first || n.run.clock.Now() > 3*time.Second
-	}).judge(t, o)
+	}).check(t, o)
 	if len(out.Results.Problems) != 1 {
 		t.Fatalf("problems %+v", out.Results.Problems)
 	}
@@ -161,7 +161,7 @@ func TestSilenceBeginsAfterTheLastReply(t *testing.T) {
 func TestClusterThatAnswersNothingEndsTheRunEarlyAndIsInvalid(t *testing.T) {
 	o := smallOptions()
 	o.TimeLimit = 600 * time.Second
-	out := simulate(t, o, deafAfter(7)).judge(t, o)
+	out := simulate(t, o, deafAfter(7)).check(t, o)
 	if out.Results.Valid != checker.Invalid || len(out.Results.Problems) != 1 || len(out.Results.Problems[0].Others) != 2 {
 		t.Fatalf("verdict %v, problems %+v", out.Results.Valid, out.Results.Problems)
 	}
@@ -180,7 +180,7 @@ func TestARunEndsWithItsLastNode(t *testing.T) {
 			n.run.Exited(n.id, "exit status 2", []string{"panic: out of luck"})
 		}
 		return asked[n.id] >= 5
-	}).judge(t, o)
+	}).check(t, o)
 	if out.Results.Valid != checker.Invalid || out.Run.Elapsed > 3*time.Second || len(starting(out.Meta.Warnings, "The run ended early")) != 1 {
 		t.Errorf("verdict %v after %v; warnings %q", out.Results.Valid, out.Run.Elapsed, out.Meta.Warnings)
 	}
@@ -195,7 +195,7 @@ func TestSilenceDuringFaultsIsNoFinding(t *testing.T) {
 		run = n
 		return n.run.phase == phaseMain && n.id == "n1" && b.Type != "flood"
 	}
-	out := simulate(t, o, on).judge(t, o)
+	out := simulate(t, o, on).check(t, o)
 	if run == nil || len(out.Results.Problems) != 0 {
 		t.Errorf("problems %+v", out.Results.Problems)
 	}
@@ -208,7 +208,7 @@ func TestNodeThatAnswersEverySecondRequestIsNotSilent(t *testing.T) {
 	out := simulate(t, o, func(n *fakeNode, src string, b body) bool {
 		asked[n.id]++
 		return b.Type == "read" && asked[n.id]%2 == 0
-	}).judge(t, o)
+	}).check(t, o)
 	if len(out.Results.Problems) != 0 {
 		t.Errorf("problems %+v", out.Results.Problems)
 	}
@@ -289,7 +289,7 @@ func TestSilenceFailsARunOnlyIfTheNodeHadTimeToRecover(t *testing.T) {
 				n.reply(src, b, noSuchKey)
 			}
 			return true
-		}).judge(t, o)
+		}).check(t, o)
 		if silentNodes(out.Results.Problems) != c.silent || len(out.Results.LaterProblems) > 0 {
 			t.Errorf("%+v: problems %+v", c, out.Run.Problems)
 		}
@@ -308,7 +308,7 @@ func withSilence(t *testing.T, o Options, from, until time.Duration) Outcome {
 			n.reply(src, b, noSuchKey)
 		}
 		return b.Type != "init"
-	}).judge(t, o)
+	}).check(t, o)
 }
 
 func TestSilenceThatTheFinalReadsOnlyConfirmFailsTheRun(t *testing.T) {

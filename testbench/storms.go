@@ -196,10 +196,10 @@ func (c *Conductor) Spun(node string) { c.work.stop(c.work.current().Spun(c.cloc
 // TimedOut reports whether a request to a node has timed out since the node last sent anything to a client.
 func (c *Conductor) TimedOut(node string) bool { return c.cluster.ByID[node].TimedOut() }
 
-// Computed reports that a node has executed some statements, one of them at the given place. It ends the run if the
-// nodes have done too much work.
-func (c *Conductor) Computed(node, place string, statements int) {
-	c.work.stop(c.work.current().Computed(c.clock.Now(), node, place, statements))
+// Computed reports that a node has executed some statements, one of them at the given source position. It ends the run
+// if the nodes have done too much work.
+func (c *Conductor) Computed(node, position string, statements int) {
+	c.work.stop(c.work.current().Computed(c.clock.Now(), node, position, statements))
 }
 
 // Logged reports that a node has written n bytes to its log. They count towards the bound on the run's work.

@@ -24,7 +24,7 @@ func TestClusterThatSendsWithoutEndIsTold(t *testing.T) {
 	o := smallOptions()
 	o.TimeLimit = 2 * time.Second
 	run := simulate(t, o, floodAgain())
-	out := run.judge(t, o)
+	out := run.check(t, o)
 	if out.Results.Valid != checker.Valid || len(out.Results.StrictFindings) != 1 {
 		t.Fatalf("verdict %v, stricter %q", out.Results.Valid, out.Results.StrictFindings)
 	}
@@ -32,14 +32,14 @@ func TestClusterThatSendsWithoutEndIsTold(t *testing.T) {
 		t.Error(text)
 	}
 	o.Strict = true
-	out = run.judge(t, o)
+	out = run.check(t, o)
 	if out.Results.Valid != checker.Invalid || len(out.Results.Problems) != 1 || out.Results.Problems[0].Kind != "runaway" {
 		t.Errorf("with --strict: verdict %v, problems %+v", out.Results.Valid, out.Results.Problems)
 	}
 }
 
 func TestNodesThatAnswerEachOtherForEverAreToldWithoutARecovery(t *testing.T) {
-	for perSecond, told := range map[int]string{
+	for perSecond, wantWarning := range map[int]string{
 		600: `nodes send very many messages: 600 per second, and 600 per operation, mostly of type "ping"`,
 		400: "", // plausible for heartbeats
 	} {
@@ -50,7 +50,7 @@ func TestNodesThatAnswerEachOtherForEverAreToldWithoutARecovery(t *testing.T) {
 				traffic.message(time.Duration(s)*time.Second, []byte(`{"type":"ping"}`))
 			}
 		}
-		if got := traffic.finding(2, 0, 3*time.Second); got != told {
+		if got := traffic.finding(2, 0, 3*time.Second); got != wantWarning {
 			t.Errorf("%d messages per second: %q", perSecond, got)
 		}
 	}
@@ -77,7 +77,7 @@ func TestMessagesThatGrowWithTimeAreTold(t *testing.T) {
 
 func TestFloodWithoutFaultsDoesNotRunAway(t *testing.T) {
 	o := floodOptions()
-	if out := simulate(t, o, nil).judge(t, o); len(out.Results.StrictFindings) != 0 {
+	if out := simulate(t, o, nil).check(t, o); len(out.Results.StrictFindings) != 0 {
 		t.Error(out.Results.StrictFindings)
 	}
 }

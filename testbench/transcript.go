@@ -112,20 +112,20 @@ func writtenFaults(o *Options, h history.History) (groups [][]action.Action, err
 	}
 
 	open := make(map[string][]int) // for each fault, the indices of the groups that have no ending action yet
-	var asked *history.Op
+	var invocation *history.Op
 	for i := range h {
 		op := &h[i]
 		switch {
 		case op.Process != history.Nemesis:
 			continue
-		case asked == nil:
-			asked = op
+		case invocation == nil:
+			invocation = op
 			continue
 		}
 
-		at := asked.Time
-		byHand := strings.HasPrefix(string(asked.Value), `"by hand`)
-		asked = nil
+		at := invocation.Time
+		byHand := strings.HasPrefix(string(invocation.Value), `"by hand`)
+		invocation = nil
 		if byHand {
 			continue
 		}

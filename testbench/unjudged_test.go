@@ -17,7 +17,7 @@ func TestRunWithoutAnOperationIsNeverValid(t *testing.T) {
 		if workload == "broadcast" {
 			o.Concurrency = "1"
 		}
-		out := simulate(t, o, nil).judge(t, o)
+		out := simulate(t, o, nil).check(t, o)
 		if workload == "echo" && (out.Results.Valid != checker.Unknown || !strings.Contains(out.Results.Unjudged, "no operation was invoked")) || out.ExitStatus() != 1 {
 			t.Errorf("%s: verdict %v, %q", workload, out.Results.Valid, out.Results.Unjudged)
 		}
@@ -40,10 +40,10 @@ func TestFinalReadsThatNobodyAnsweredAreNeverValid(t *testing.T) {
 			run := simulate(t, o, func(n *fakeNode, src string, b body) bool {
 				return b.Type == "read" && n.run.phase == phaseFinal && strings.Contains(c.mute, n.id)
 			})
-			out = run.judge(t, o)
-			told := out.Results.Unjudged + " " + strings.Join(out.Meta.Warnings, " ")
-			if out.Results.Valid != c.valid || !strings.Contains(told, c.want) {
-				t.Errorf("verdict %v: %s", out.Results.Valid, told)
+			out = run.check(t, o)
+			warning := out.Results.Unjudged + " " + strings.Join(out.Meta.Warnings, " ")
+			if out.Results.Valid != c.valid || !strings.Contains(warning, c.want) {
+				t.Errorf("verdict %v: %s", out.Results.Valid, warning)
 			}
 		})
 	}
@@ -61,13 +61,13 @@ func TestNodesThatAnsweredOnlySomeFinalReadsAreNamed(t *testing.T) {
 	}
 	op(1, history.Invoke, "assign")
 	op(1, history.Fail, "assign")
-	if told := silentFinally(h, node); told != "" {
-		t.Errorf("all were answered: %s", told)
+	if warning := silentFinally(h, node); warning != "" {
+		t.Errorf("all were answered: %s", warning)
 	}
 	op(3, history.Invoke, "poll")
 	op(3, history.Info, "poll")
-	if told, want := silentFinally(h, node), "4 of 5 final reads succeeded, 2 of 3 by n1. The verdict does not cover the missing reads."; told != want {
-		t.Errorf("%s, want %s", told, want)
+	if warning, want := silentFinally(h, node), "4 of 5 final reads succeeded, 2 of 3 by n1. The verdict does not cover the missing reads."; warning != want {
+		t.Errorf("%s, want %s", warning, want)
 	}
 }
 
@@ -82,10 +82,10 @@ func TestPartitionsThatHarmNoMessageAreTold(t *testing.T) {
 				}
 			}
 			return false
-		}).judge(t, o)
-		told := strings.Join(out.Meta.MessageFaults, ", ")
-		if strings.Contains(told, "no message lost in") != harmless || strings.Contains(told, " lost in partitions") == harmless {
-			t.Errorf("harmless %v: %q", harmless, told)
+		}).check(t, o)
+		faults := strings.Join(out.Meta.MessageFaults, ", ")
+		if strings.Contains(faults, "no message lost in") != harmless || strings.Contains(faults, " lost in partitions") == harmless {
+			t.Errorf("harmless %v: %q", harmless, faults)
 		}
 	}
 }
@@ -93,15 +93,15 @@ func TestPartitionsThatHarmNoMessageAreTold(t *testing.T) {
 func TestNodesThatDoNotKnowMembershipAreTold(t *testing.T) {
 	for _, c := range []struct {
 		state string
-		told  bool
+		warns bool
 	}{{"not-supported", true}, {"removed", false}, {"timeout", true}, {"temporarily-unavailable", true}} {
 		h := history.History{
 			{Process: history.Nemesis, Type: history.Info, F: "remove-members", Value: json.RawMessage(`"one"`)},
 			{Process: history.Nemesis, Type: history.Info, F: "remove-members", Value: json.RawMessage(`{"n1":"` + c.state + `"}`)},
 			{Process: history.Nemesis, Type: history.Info, F: "add-members", Value: json.RawMessage(`{"n1":"not-supported"}`)},
 		}
-		if told := membersKept(h); (told != "") != c.told {
-			t.Errorf("%s: %q", c.state, told)
+		if warning := membersKept(h); (warning != "") != c.warns {
+			t.Errorf("%s: %q", c.state, warning)
 		}
 	}
 }

@@ -26,7 +26,7 @@ func TestMembershipChangesAreOfferedToEveryNode(t *testing.T) {
 				n.reply(src, b, unavailable)
 			}
 			return true
-		}).judge(t, o)
+		}).check(t, o)
 		if warned := len(starting(out.Untested, "No node confirmed a remove_member")) == 1; warned != (leader == "") {
 			t.Errorf("with the leader %q: %q", leader, out.Untested)
 		}
@@ -42,11 +42,11 @@ func TestKillsThatBlockEveryClientAreReportedUnlessTheyResetConnections(t *testi
 	o := withActions(t, idOptions(), "1s kill n0; 1.5s restart n0")
 	o.NodeCount, o.Concurrency, o.TimeLimit = 1, "2", 5*time.Second
 	// The clients wait for five seconds, but only four seconds of the time limit remain after the kill.
-	if out := simulate(t, o, idsUnless(neverFails)).judge(t, o); len(starting(out.Untested, "For 3.8")) != 1 {
+	if out := simulate(t, o, idsUnless(neverFails)).check(t, o); len(starting(out.Untested, "For 3.8")) != 1 {
 		t.Errorf("with a power cut: %q", out.Untested)
 	}
 	o.KillProcess = true
-	out := simulate(t, o, idsUnless(neverFails)).judge(t, o)
+	out := simulate(t, o, idsUnless(neverFails)).check(t, o)
 	resets := 0
 	for _, op := range out.History {
 		if op.Process != history.Nemesis && op.Type == history.Info {
@@ -70,12 +70,12 @@ func TestUnsupportedOperationsCanBeSkipped(t *testing.T) {
 		}
 		return replies[b.Type] != ""
 	}
-	out := simulate(t, o, alwaysEmpty).judge(t, o)
+	out := simulate(t, o, alwaysEmpty).check(t, o)
 	if out.Results.Valid != checker.Invalid || len(out.Untested) != 1 || !strings.HasSuffix(out.Untested[0], "add --skip-operations cas.") {
 		t.Errorf("with cas: %v, %q", out.Results.Valid, out.Untested)
 	}
 	o.SkipOperations = []string{"cas"}
-	out = simulate(t, o, alwaysEmpty).judge(t, o)
+	out = simulate(t, o, alwaysEmpty).check(t, o)
 	if stats := out.Results.Stats; out.Results.Valid != checker.Valid || len(stats.ByF) != 2 || len(starting(out.Untested, "The run does not test cas")) != 1 {
 		t.Errorf("without cas: %v, %+v, %q", out.Results.Valid, stats, out.Untested)
 	}
@@ -90,7 +90,7 @@ func TestActionsAfterTheLastOperationTakeEffect(t *testing.T) {
 	o := withActions(t, idOptions(), "8s kill n0; 9s restart n0; 11s kill n1")
 	o.Rate = 0.001
 	run := simulate(t, o, idsUnless(neverFails))
-	if out := run.judge(t, o); run.nodes[0].restarts != 1 || len(out.Untested) != 1 || !strings.Contains(out.Untested[0], "kill n1") {
+	if out := run.check(t, o); run.nodes[0].restarts != 1 || len(out.Untested) != 1 || !strings.Contains(out.Untested[0], "kill n1") {
 		t.Errorf("n0 restarted %d times; not tested: %q", run.nodes[0].restarts, out.Untested)
 	}
 }
@@ -108,7 +108,7 @@ func TestLongerRunIsSuggestedOnlyIfEveryCasGuessedWrong(t *testing.T) {
 				n.reply(src, b, `"type":"write_ok"`)
 			}
 			return b.Type != "init"
-		}).judge(t, o)
+		}).check(t, o)
 		warned := len(starting(out.Meta.Warnings, "Maelstrom requires a successful cas")) == 1
 		if out.Results.Valid != checker.Invalid || warned != suggested {
 			t.Errorf("%s: verdict %v, warnings %q", reply, out.Results.Valid, out.Meta.Warnings)

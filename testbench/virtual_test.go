@@ -198,7 +198,7 @@ func simulateWith(t *testing.T, o Options, on func(n *fakeNode, src string, b bo
 	return s
 }
 
-func (s simulation) judge(t *testing.T, o Options) Outcome {
+func (s simulation) check(t *testing.T, o Options) Outcome {
 	t.Helper()
 	out := Judge(o, s.Run, report.Meta{})
 	if out.Err != nil {

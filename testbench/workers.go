@@ -29,7 +29,7 @@ type worker struct {
 
 	request func(msgID int64) []byte              // the body of the open request
 	sent    time.Duration                         // when that request was sent
-	replied func(r workload.Reply, answered bool) // calls [workers.replied]; bound once, so that requests allocate less
+	replied func(r workload.Reply, gotReply bool) // calls [workers.replied]; bound once, so that requests allocate less
 }
 
 // workers performs the operations that the workload's generator produces.
@@ -173,19 +173,19 @@ func (ws *workers) follow(w *worker, step workload.Step) {
 	w.sent = ws.clock.Now()
 	ws.lastEvent = w.sent
 	if w.replied == nil {
-		w.replied = func(r workload.Reply, answered bool) { ws.replied(w, r, answered) }
+		w.replied = func(r workload.Reply, gotReply bool) { ws.replied(w, r, gotReply) }
 	}
 	w.client.Request(w.node, w.request, ws.cluster.Silence.Timeout, w.replied)
 }
 
 // replied continues a worker's operation after its request has got a reply, or has timed out.
-func (ws *workers) replied(w *worker, r workload.Reply, answered bool) {
-	ws.progress.observe(w.node, w.invocation.F, w.request, w.sent, r, answered)
+func (ws *workers) replied(w *worker, r workload.Reply, gotReply bool) {
+	ws.progress.observe(w.node, w.invocation.F, w.request, w.sent, r, gotReply)
 	ws.measureBlocking(w.client)
 
 	switch {
-	case answered:
-		ws.follow(w, ws.answered(w, r))
+	case gotReply:
+		ws.follow(w, ws.nextStep(w, r))
 		return
 	case w.client.WasReset():
 		ws.follow(w, asReset(w.logic.TimedOut()))
@@ -225,9 +225,9 @@ func asReset(step workload.Step) workload.Step {
 	return step
 }
 
-// answered passes a reply to the worker's client logic. If the operation read a long list, the list is stored as a
+// nextStep passes a reply to the worker's client logic. If the operation read a long list, the list is stored as a
 // [history.List].
-func (ws *workers) answered(w *worker, r workload.Reply) workload.Step {
+func (ws *workers) nextStep(w *worker, r workload.Reply) workload.Step {
 	step := w.logic.Answered(r)
 	if ws.lists == nil {
 		return step

@@ -79,7 +79,7 @@ func (r *Run) lastLine(path string, end time.Duration) (last time.Duration) {
 	_ = r.readLog(reader, &Tally{}, Visitor{Record: add, Line: add}, nil)
 
 	// A line that only repeats a message gets no time of its own.
-	if bounds, found := reader.placer.bounds(&Record{}); found {
+	if bounds, found := reader.assigner.bounds(&Record{}); found {
 		last = max(last, bounds.After.At)
 	}
 	return last
@@ -115,7 +115,7 @@ func (r *Run) unansweredRequests() []delivery {
 
 	inFlight := make(map[int64]requestKey)
 	open := make(map[requestKey]delivery)
-	answeredTypes := make(map[string]bool)
+	repliedTypes := make(map[string]bool)
 	_ = r.EachMessage(func(m *Message) error { // The views report a damaged journal.
 		key, isRequest := inFlight[m.ID]
 		delete(inFlight, m.ID)
@@ -127,7 +127,7 @@ func (r *Run) unansweredRequests() []delivery {
 			}
 		} else if replyTo := jsontext.NonNull(m.Body, "in_reply_to"); replyTo != nil {
 			key = newRequestKey(m.Dest, m.Src, string(replyTo))
-			answeredTypes[open[key].typ] = true
+			repliedTypes[open[key].typ] = true
 			delete(open, key)
 		} else if id := jsontext.NonNull(m.Body, "msg_id"); id != nil {
 			key = newRequestKey(m.Src, m.Dest, string(id))
@@ -139,7 +139,7 @@ func (r *Run) unansweredRequests() []delivery {
 
 	a.unanswered = []delivery{}
 	for _, request := range open {
-		if request.fromClient || answeredTypes[request.typ] {
+		if request.fromClient || repliedTypes[request.typ] {
 			a.unanswered = append(a.unanswered, request)
 		}
 	}

@@ -15,7 +15,7 @@
 //
 // One reader gives each line of a log its kind, node, level, text and position (logreader.go). Package
 // internal/plaintext has the rules for levels, times, stack traces and repeated messages. A line is placed
-// by the first of these sources that the run has (placer.go):
+// by the first of these sources that the run has (timeassigner.go):
 //
 //  1. The stamp or the cause that a node on Eddy's runtime has added to it.
 //  2. The simulator's note of its time, and of the number of messages that preceded it in that instant.

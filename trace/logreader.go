@@ -28,7 +28,7 @@ type logReader struct {
 
 	number     int // the number of the current line
 	classifier plaintext.Classifier
-	placer     placer
+	assigner   timeAssigner
 
 	// These buffers hold the current line without its stamp, and with one.
 	unstamped []byte
@@ -44,7 +44,7 @@ func (r *Run) newLogReader(path string, p *parser, journal *crossings) *logReade
 		node:          node,
 		began:         r.began,
 		mayBeUnmarked: !r.maelstrom,
-		placer: placer{
+		assigner: timeAssigner{
 			path:    path,
 			node:    node,
 			journal: journal,
@@ -77,7 +77,7 @@ func (l *logReader) read(line, following []byte) lineKind {
 	if kind == lineRecord && stamp == nil {
 		return kind
 	}
-	l.placer.times.Observe(line)
+	l.assigner.times.Observe(line)
 
 	switch {
 	case stamp != nil:
@@ -114,7 +114,7 @@ func (l *logReader) takeLogLine(line, following []byte) {
 	}
 
 	l.noteRepeat(e, following)
-	l.placer.placeTimed(e, isStamped)
+	l.assigner.assignTimed(e, isStamped)
 }
 
 // isStampedText reports whether a log line in JSON wraps plain text. The releases that mark stamped text also note the
@@ -126,7 +126,7 @@ func (l *logReader) isStampedText(line []byte) bool {
 	if !l.mayBeUnmarked || !logline.ResemblesStampedText(line) {
 		return false
 	}
-	_, noted := l.placer.times.Time(l.number)
+	_, noted := l.assigner.times.Time(l.number)
 	return !noted
 }
 
@@ -164,7 +164,7 @@ func (l *logReader) noteRepeat(e *Record, following []byte) {
 
 	repeated, found := l.classifier.ClassifyMessage(&e.Log, []byte(e.Kind), following)
 	if found {
-		l.placer.add(repeated)
+		l.assigner.add(repeated)
 	}
 }
 
@@ -173,10 +173,10 @@ func (l *logReader) takePlain(line, following []byte) {
 	e := &l.parser.record
 	*e = Record{Node: l.node, Log: logline.Line{Number: l.number, Text: line}}
 	if repeated, complete := l.classifier.Classify(&e.Log, following); complete {
-		l.placer.add(repeated)
+		l.assigner.add(repeated)
 	}
 
-	l.placer.placePlain(e, l.began)
+	l.assigner.assignPlain(e, l.began)
 	e.Time = l.began + int64(e.At)
 	if e.Log.IsListed() {
 		l.wrap(e)

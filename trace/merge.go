@@ -136,7 +136,7 @@ func (r *Run) journalSource(record func(e *Record) error) (each func(func(*Messa
 		}, nil
 	}
 
-	recorded, err := r.saysLearned()
+	recorded, err := r.recordsLearned()
 	if err != nil {
 		return nil, err
 	}
@@ -146,16 +146,16 @@ func (r *Run) journalSource(record func(e *Record) error) (each func(func(*Messa
 	return func(message func(*Message) error) error { return r.LearnedByMessages(message, record) }, nil
 }
 
-// saysLearned reports whether any node recorded the values that it learned. Eddy's own services do.
-func (r *Run) saysLearned() (says bool, err error) {
+// recordsLearned reports whether any node recorded the values that it learned. Eddy's own services do.
+func (r *Run) recordsLearned() (records bool, err error) {
 	_, err = r.Records(func(e *Record) error {
-		_, says = e.Learned()
-		if says {
+		_, records = e.Learned()
+		if records {
 			return errStop
 		}
 		return nil
 	})
-	return says, err
+	return records, err
 }
 
 // lineMerge holds what the cursors of a merge of log lines share.

@@ -70,8 +70,8 @@ type perfetto struct {
 	processes map[string]int // process IDs by node
 	trackOf   map[[2]string]int32
 	tracks    []track
-	events    []placed      // one for each record, in the order of the logs
-	origin    time.Duration // subtracted from all times, because Perfetto drops events before 0
+	events    []timelinePosition // one for each record, in the order of the logs
+	origin    time.Duration      // subtracted from all times, because Perfetto drops events before 0
 }
 
 // track is the thread of one actor.
@@ -80,8 +80,8 @@ type track struct {
 	free    time.Duration // the end of the last slice, during the layout
 }
 
-// placed is the position of a record in the timeline.
-type placed struct {
+// timelinePosition is the position of a record in the timeline.
+type timelinePosition struct {
 	start, took time.Duration
 	clock       uint64
 	id, cause   uint64 // hashes; 0 for none
@@ -98,7 +98,9 @@ func (p *perfetto) collect(e *Record) {
 		return hashOf(id)
 	}
 
-	event := placed{start: e.At, clock: e.Clock, id: hash(e.ID), cause: hash(e.Cause), track: p.track(e), from: -1}
+	event := timelinePosition{
+		start: e.At, clock: e.Clock, id: hash(e.ID), cause: hash(e.Cause), track: p.track(e), from: -1,
+	}
 	event.isSlice = e.Handled() || e.Crossing()
 	if e.Handled() {
 		event.took = e.Took
@@ -205,7 +207,7 @@ func (p *perfetto) write(e *Record, index int) {
 	}
 }
 
-func (p *perfetto) writeInstant(e *Record, event *placed) {
+func (p *perfetto) writeInstant(e *Record, event *timelinePosition) {
 	o := p.begin("i", cmp.Or(e.About, e.Kind), event.track)
 	o = p.timed(o, "ts", event.start-p.origin)
 	o = o.Text("s", "t").Text("cat", e.Kind)
@@ -217,7 +219,7 @@ func (p *perfetto) writeInstant(e *Record, event *placed) {
 	p.end(o, "}")
 }
 
-func (p *perfetto) writeSlice(e *Record, event *placed) {
+func (p *perfetto) writeSlice(e *Record, event *timelinePosition) {
 	o := p.begin("X", cmp.Or(e.Type, e.Kind), event.track)
 	o = p.timed(o, "ts", event.start-p.origin)
 	o = p.timed(o, "dur", event.took)
@@ -240,7 +242,7 @@ func (p *perfetto) writeSlice(e *Record, event *placed) {
 
 // writeArrow writes a flow arrow between two slices. Both ends lie strictly inside their slices, so that the order of
 // events with equal timestamps does not matter.
-func (p *perfetto) writeArrow(cause, effect *placed, id int64) {
+func (p *perfetto) writeArrow(cause, effect *timelinePosition, id int64) {
 	start := p.begin("s", "cause", cause.track)
 	start = p.timed(start, "ts", cause.start-p.origin+sliceMin/2)
 	p.end(start.Text("cat", "cause").Int("id", id), "")

@@ -102,7 +102,7 @@ func (r *Run) LogRecords(path string, each func(e *Record) error) error {
 // readLog visits one log. If records are missing from it and incomplete is not nil, it adds the path to incomplete.
 func (r *Run) readLog(reader *logReader, t *Tally, v Visitor, incomplete map[string]bool) error {
 	reader.skipsPlain = v.Line == nil
-	reader.placer.from = v.PlaceFrom
+	reader.assigner.from = v.PlaceFrom
 	ids := make(numbering)
 	e := &reader.parser.record
 

@@ -200,7 +200,7 @@ func (w *Watcher) read(path string, each func(reader *logReader, line, following
 		log = &watchedLog{reader: run.newLogReader(path, w.parser, nil)}
 		w.logs[path] = log
 	}
-	log.reader.placer.times.Refresh()
+	log.reader.assigner.times.Refresh()
 
 	start := log.offset
 	if isGzip(file) { // It does not grow, so it is read once.

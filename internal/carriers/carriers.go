@@ -65,12 +65,12 @@ type Rule struct {
 	refuted    map[string]bool    // by path, the lists that hold something other than values
 	readers    map[string]*reader // by node
 
-	origins map[string]string              // the origin of each value that has not voted yet, keyed without quotes
-	votes   map[string]int                 // by path
-	asked   map[string]time.Duration       // by client, when it sent its last request
-	told    map[[2]string]*[echoesMax]bool // by sender and receiver, the numbers that have been in a message
-	news    map[string]bool                // by list path, whether it has held a number that is not from its receiver
-	relays  relays
+	origins     map[string]string              // the origin of each value that has not voted yet, keyed without quotes
+	votes       map[string]int                 // by path
+	lastRequest map[string]time.Duration       // by client, when it sent its last request
+	sent        map[[2]string]*[echoesMax]bool // by sender and receiver, the numbers that have been in a message
+	news        map[string]bool                // by list path, whether it has held a number not from its receiver
+	relays      relays
 }
 
 // reader holds the state that is derived from the reads of one node.
@@ -113,17 +113,17 @@ type Add func(at time.Duration, src, dest string, body []byte) (arrived func())
 // pass every message of the run to its argument, in the order in which they were sent.
 func Learn(fields []string, read func(Add) error) (*Rule, error) {
 	r := &Rule{
-		fields:  fields,
-		usual:   make(map[string]bool),
-		numbers: make(map[string]int),
-		refuted: make(map[string]bool),
-		readers: make(map[string]*reader),
-		origins: make(map[string]string),
-		votes:   make(map[string]int),
-		asked:   make(map[string]time.Duration),
-		told:    make(map[[2]string]*[echoesMax]bool),
-		news:    make(map[string]bool),
-		relays:  relays{first: make(map[string]map[int][]string), ahead: make(map[string]bool)},
+		fields:      fields,
+		usual:       make(map[string]bool),
+		numbers:     make(map[string]int),
+		refuted:     make(map[string]bool),
+		readers:     make(map[string]*reader),
+		origins:     make(map[string]string),
+		votes:       make(map[string]int),
+		lastRequest: make(map[string]time.Duration),
+		sent:        make(map[[2]string]*[echoesMax]bool),
+		news:        make(map[string]bool),
+		relays:      relays{first: make(map[string]map[int][]string), ahead: make(map[string]bool)},
 	}
 	if len(fields) == 0 {
 		return r, nil
@@ -165,10 +165,10 @@ func (r *Rule) countVotes() {
 func (r *Rule) add(at time.Duration, src, dest string, body []byte) (arrived func()) {
 	switch {
 	case wire.IsClient(src):
-		r.asked[src] = at
+		r.lastRequest[src] = at
 		r.addRequest(dest, body)
 	case wire.IsClient(dest):
-		r.addReply(src, r.asked[dest], at, body)
+		r.addReply(src, r.lastRequest[dest], at, body)
 	case wire.IsNode(src) && wire.IsNode(dest) && r.isVoting():
 		return r.vote(src, dest, body)
 	}
@@ -230,8 +230,8 @@ func (r *Rule) vote(node, dest string, body []byte) (arrived func()) {
 	type ballot struct{ value, path string }
 	var ballots []ballot
 	brings := make(map[int][]string) // by the number of a value that dest is missing, its positions
-	told := r.toldBy(node, dest)
-	heard := r.toldBy(dest, node)
+	sent := r.sentOn(node, dest)
+	received := r.sentOn(dest, node)
 
 	r.walk(body, r.containers, func(path, text []byte, _ int) {
 		listed := r.kindOf(path) == Listed && len(r.refuted)+len(r.news) < pathsMax
@@ -249,9 +249,9 @@ func (r *Rule) vote(node, dest string, body []byte) (arrived func()) {
 				r.refuted[string(path)] = true
 			}
 			if n, err := strconv.Atoi(string(text)); err == nil && 0 <= n && n < echoesMax {
-				told[n] = true
+				sent[n] = true
 				if listed && !r.news[string(path)] {
-					r.news[string(path)] = !heard[n]
+					r.news[string(path)] = !received[n]
 				}
 			}
 		}
@@ -282,12 +282,12 @@ func (r *Rule) vote(node, dest string, body []byte) (arrived func()) {
 	}
 }
 
-func (r *Rule) toldBy(src, dest string) *[echoesMax]bool {
+func (r *Rule) sentOn(src, dest string) *[echoesMax]bool {
 	link := [2]string{src, dest}
-	if r.told[link] == nil {
-		r.told[link] = new([echoesMax]bool)
+	if r.sent[link] == nil {
+		r.sent[link] = new([echoesMax]bool)
 	}
-	return r.told[link]
+	return r.sent[link]
 }
 
 // Values returns the values that clients have sent, as JSON. The index of a value is its number.

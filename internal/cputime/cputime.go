@@ -11,7 +11,7 @@ import (
 
 // OfProcess returns the time that all threads have used, in user and system mode together.
 //
-// The clock is exact. The figures of getrusage advance by a tick of the kernel, which is longer than a short run takes.
+// The clock is exact. The values of getrusage advance by a tick of the kernel, which is longer than a short run takes.
 func OfProcess() time.Duration {
 	var used unix.Timespec
 	if unix.ClockGettime(unix.CLOCK_PROCESS_CPUTIME_ID, &used) != nil {

@@ -74,8 +74,8 @@ func flagText(err error) string {
 	return done + text
 }
 
-// Refuse returns the error for a wrong option. allowed is a format of [Errorf].
-func Refuse(name string, value any, allowed string, args ...any) error {
+// Reject returns the error for an invalid value of an option. allowed is a format of [Errorf].
+func Reject(name string, value any, allowed string, args ...any) error {
 	text := fmt.Sprint(value)
 	if text == "" {
 		text = `""`

@@ -27,7 +27,8 @@ type Setting struct {
 	// Min and Max limit a number or a time. Without Min it is above 0 if it has a Default, else not negative.
 	Min, Max any
 	Choices  []string // of a string, or of each in a list
-	// Refusal is what an error says after a wrong value. Empty: what the limits or the choices allow.
+	// Refusal is the reason that an error gives for rejecting a value. If it is empty, the error states what the limits
+	// or the choices allow.
 	Refusal string
 	// Common makes the setting apply to every strategy of a [Table], whichever rows name it.
 	Common bool
@@ -108,14 +109,14 @@ func (s Setting) checkChoices(given ...string) error {
 	var wrong []error
 	for _, text := range given {
 		if s.Choices != nil && !slices.Contains(s.Choices, text) {
-			wrong = append(wrong, s.refuse(cmp.Or(text, `""`), "unknown value"+suggest.Among(text, s.Choices)))
+			wrong = append(wrong, s.reject(cmp.Or(text, `""`), "unknown value"+suggest.Among(text, s.Choices)))
 		}
 	}
 	return errors.Join(wrong...)
 }
 
-// refuse returns the error for a value. Its reason is the Refusal of the setting, or else why.
-func (s Setting) refuse(value any, why string) error {
+// reject returns the error for a value. Its reason is the Refusal of the setting, or else why.
+func (s Setting) reject(value any, why string) error {
 	return Errorf("{"+s.Name+"} %v: "+cmp.Or(s.Refusal, why), value)
 }
 
@@ -149,7 +150,7 @@ func (s Setting) checkLimits(expected string) error {
 	if s.Default != nil {
 		expected += "; the default is " + s.defaultText()
 	}
-	return s.refuse(field, "expected "+expected)
+	return s.reject(field, "expected "+expected)
 }
 
 // allows reports whether n is within the limits of the setting.

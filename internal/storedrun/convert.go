@@ -35,7 +35,7 @@ type conversion struct {
 }
 
 // Convert writes Eddy's files for a test in Maelstrom's store to [Run.Target], with the results of an outcome of
-// [Run.Judge]. It adds any warning about the files to the outcome. A later call writes only the results again.
+// [Run.Check]. It adds any warning about the files to the outcome. A later call writes only the results again.
 func (r *Run) Convert(out *testbench.Outcome) error {
 	c := r.record()
 	if c.link == "" {

@@ -1,4 +1,4 @@
-// Package storedrun turns the files of a run into one value, a [Run], and checks it with one function, [Run.Judge]. The
+// Package storedrun turns the files of a run into one value, a [Run], and checks it with one function, [Run.Check]. The
 // commands and package maelstrom use that function whenever they compute a verdict from stored files.
 //
 // A Run has one of three sources:
@@ -10,7 +10,7 @@
 //
 // Opening a run reads only its options. Everything else is read when it is first needed, and only once:
 //
-//	history (history.go) ─────┬─▶ mistakes and exits ─▶ Judge (judge.go) ─▶ whose verdict counts (verdict.go)
+//	history (history.go) ─────┬─▶ mistakes and exits ─▶ Check (check.go) ─▶ whose verdict counts (verdict.go)
 //	journal (jepsenstore) ────┤                           ▲
 //	                          ├─▶ warnings (warnings.go) ─┘
 //	                          └─▶ Eddy's files (convert.go)
@@ -29,7 +29,7 @@
 // # Endings
 //
 // A run has one ending, which package ending decides: it is still running, could not start, was interrupted, finished,
-// or finished with a checker that threw. A report takes it from [Run.Judge], and other views from [EndingWarnings].
+// or finished with a checker that threw. A report takes it from [Run.Check], and other views from [EndingWarnings].
 //
 // A list of runs cannot afford a history or a journal for each row. It uses [stored.Store], which takes the ending and
 // Maelstrom's results from the same packages. So it has the verdict of [ListedVerdict] whenever that needs no checker.

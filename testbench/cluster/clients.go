@@ -99,7 +99,7 @@ type Client struct {
 	waiting  bool
 	deadline time.Duration
 	timer    bool // whether a call to expire is scheduled
-	done     func(r workload.Reply, answered bool)
+	done     func(r workload.Reply, gotReply bool)
 
 	doomed bool // whether the node was killed before it replied to the last request
 }
@@ -150,9 +150,9 @@ func (cl *Client) Close() {
 }
 
 // Request sends a request to a node. It calls done exactly once: with the
-// reply, or with answered set to false if the request times out.
+// reply, or with gotReply set to false if the request times out.
 func (cl *Client) Request(
-	node string, body func(msgID int64) []byte, timeout time.Duration, done func(r workload.Reply, answered bool),
+	node string, body func(msgID int64) []byte, timeout time.Duration, done func(r workload.Reply, gotReply bool),
 ) {
 	cl.lastID++
 	cl.of.sent++
@@ -211,7 +211,7 @@ func (cl *Client) expire() {
 	}
 }
 
-func (cl *Client) finish(r workload.Reply, answered bool) {
+func (cl *Client) finish(r workload.Reply, gotReply bool) {
 	cl.waiting = false
 	if cl.doomed {
 		cl.of.doomed--
@@ -220,5 +220,5 @@ func (cl *Client) finish(r workload.Reply, answered bool) {
 
 	done := cl.done
 	cl.done = nil
-	done(r, answered)
+	done(r, gotReply)
 }

@@ -102,7 +102,7 @@ type Node struct {
 
 	blamed                     bool          // whether the run cannot be completed because of this node
 	setupSilent                bool          // whether the last request for init or topology has had no reply
-	asksTopology               bool          // whether the topology request is still pending
+	topologyPending            bool          // whether the topology request is still pending
 	initClient, topologyClient string        // IDs of the clients that send init and topology
 	admitted                   string        // the client that sends init after a restart
 	initReply                  []byte        // body of the reply to init
@@ -121,7 +121,7 @@ type nodeState int
 const (
 	NodeUp       nodeState = iota
 	NodeKilled             // not restarted yet
-	nodeStarting           // restarted, but has not answered init yet
+	nodeStarting           // restarted, but has not replied to init yet
 )
 
 // output tracks the state of a node's stdout.

@@ -55,7 +55,7 @@ func (e *ending) abort(n *Node, what string) {
 }
 
 // inSetup reports whether the node has neither failed nor replied to its current setup request.
-func (n *Node) inSetup() bool { return !n.blamed && (!n.Ready || n.asksTopology) }
+func (n *Node) inSetup() bool { return !n.blamed && (!n.Ready || n.topologyPending) }
 
 // add records the failure of a node. Equal failures are merged, and the node with the lowest number represents them,
 // so that the text does not depend on the order in which the nodes started.

@@ -58,7 +58,7 @@ func (i *inspector) line(n *Node, line []byte, borrowed bool) {
 		return
 	}
 
-	parsed, lacks, err := i.parse(n, line, borrowed)
+	parsed, shortened, err := i.parse(n, line, borrowed)
 	if err != nil {
 		i.ignoreOutput(n, malformedLine(line, err.Error()))
 		return
@@ -92,7 +92,7 @@ func (i *inspector) line(n *Node, line []byte, borrowed bool) {
 	}
 
 	var unknown *network.UnknownEndpointError
-	if err := i.pass(n, parsed, lacks, line); errors.As(err, &unknown) {
+	if err := i.pass(n, parsed, shortened, line); errors.As(err, &unknown) {
 		i.undeliverable(n, line, parsed.Body, unknown)
 	}
 }
@@ -152,13 +152,15 @@ func (i *inspector) mayBeLate(client string) string {
 // parse parses a line of output. If the line is a reply to a client and
 // contains a long list, parse skips the part that the node has sent before.
 // The results do not share memory with a borrowed line.
-func (i *inspector) parse(n *Node, line []byte, borrowed bool) (m network.Parsed, lacks history.Shortened, err error) {
+func (i *inspector) parse(
+	n *Node, line []byte, borrowed bool,
+) (m network.Parsed, shortened history.Shortened, err error) {
 	if i.Lists != nil && len(line) >= i.Lists.BytesMin && n.Ready {
-		lacks = i.Lists.Shorten(n.ID, line)
-		if lacks.Bytes > 0 {
-			m, err = network.ParseLine(lacks.Text)
+		shortened = i.Lists.Shorten(n.ID, line)
+		if shortened.Bytes > 0 {
+			m, err = network.ParseLine(shortened.Text)
 			if err == nil && m.Tolerated == "" && i.cluster.Clients.open[m.Dest] != nil {
-				return m, lacks, nil
+				return m, shortened, nil
 			}
 		}
 	}
@@ -173,26 +175,26 @@ func (i *inspector) parse(n *Node, line []byte, borrowed bool) (m network.Parsed
 // LineSharing is like Line, but the list at the end of the body is left empty
 // in line, and its elements are passed separately.
 func (i *inspector) LineSharing(n *Node, line, elements []byte) {
-	lacks := i.Lists.Insert(n.ID, line, len(line)-len("]}}"), elements)
-	m, err := network.ParseLine(lacks.Text)
+	shortened := i.Lists.Insert(n.ID, line, len(line)-len("]}}"), elements)
+	m, err := network.ParseLine(shortened.Text)
 	cl := i.cluster.Clients.open[m.Dest]
 	r := workload.ParseReply(m.Body)
 
 	toOwnClient := err == nil && m.Src == n.ID && cl != nil && cl.node == n.ID
 	expected := toOwnClient && r.MsgID == nil && slices.Contains(cl.open, r.InReplyTo)
-	if lacks.Bytes == 0 || !expected || !n.Ready || n.output.ignoring {
-		i.Line(n, lacks.Whole()) // A finding would have to quote the whole line.
+	if shortened.Bytes == 0 || !expected || !n.Ready || n.output.ignoring {
+		i.Line(n, shortened.Whole()) // A finding would have to quote the whole line.
 		return
 	}
 
 	n.output.printed = true
-	if err := i.pass(n, m, lacks, nil); err != nil {
+	if err := i.pass(n, m, shortened, nil); err != nil {
 		panic("testbench: " + err.Error()) // Both endpoints are known to be in the network.
 	}
 }
 
 // pass checks a message's IDs and sends it over the network.
-func (i *inspector) pass(n *Node, m network.Parsed, lacks history.Shortened, line []byte) error {
+func (i *inspector) pass(n *Node, m network.Parsed, shortened history.Shortened, line []byte) error {
 	toClient := wire.IsClient(m.Dest)
 	starts := n.State == NodeUp && !n.Ready
 	if !toClient && !starts { // Most messages take this path and need no further parsing.
@@ -203,7 +205,7 @@ func (i *inspector) pass(n *Node, m network.Parsed, lacks history.Shortened, lin
 	}
 
 	r := workload.ParseReply(m.Body)
-	r.Lacks = lacks
+	r.Lacks = shortened
 	if toClient {
 		i.checkReply(n, m.Dest, line, &r)
 		i.cluster.creditReply(n, m.Dest, &r)
@@ -363,7 +365,7 @@ func (i *inspector) Exited(n *Node, status string, lastStderr []string) {
 		what = fmt.Sprintf("exited with %s just after replying to init", status)
 	case !n.Ready:
 		what = fmt.Sprintf("exited with %s before replying to init", status)
-	case n.asksTopology:
+	case n.topologyPending:
 		what = fmt.Sprintf("exited with %s before replying to topology", status)
 	}
 
@@ -387,7 +389,7 @@ func (i *inspector) Exited(n *Node, status string, lastStderr []string) {
 	}
 	i.cluster.Findings.Add(n, f)
 
-	if n.State == NodeUp && (!n.Ready || n.asksTopology) {
+	if n.State == NodeUp && (!n.Ready || n.topologyPending) {
 		if !n.output.printed && silent && status == "exit status 0" {
 			what += ", without any output. Check that main runs the loop that reads stdin, such as the library's Run"
 		}
@@ -410,7 +412,7 @@ func (i *inspector) LineBegun(n *Node, waiting int, start []byte) {
 	}
 
 	at := out.unfinishedAt
-	i.cluster.clock.At(at+unfinishedPatience, func() {
+	i.cluster.clock.At(at+unfinishedTimeout, func() {
 		unchanged := out.unfinished == waiting && out.unfinishedAt == at
 		if n.State == NodeUp && !n.Ready && unchanged && json.Valid(start) {
 			i.cluster.Ending.abort(n, "did not reply to init: "+out.unfinishedText())
@@ -514,9 +516,9 @@ func repeatedSetup(n *Node, line []byte, client string, body []byte) (Finding, b
 	return f, true
 }
 
-// unfinishedPatience is how long a line may remain unterminated before it is
+// unfinishedTimeout is how long a line may remain unterminated before it is
 // reported.
-const unfinishedPatience = 2 * time.Second
+const unfinishedTimeout = 2 * time.Second
 
 // UnfinishedBytesMax is the number of bytes of an unterminated line that
 // [eddy/testbench.Conductor.Unfinished] needs.
@@ -532,7 +534,7 @@ func (o *output) unfinishedText() string {
 // end of the run.
 func (i *inspector) Unfinished(n *Node) {
 	unterminated := n.output.unfinished > 0 && n.Ready && n.State == NodeUp
-	if unterminated && i.cluster.clock.Now()-n.output.unfinishedAt > unfinishedPatience {
+	if unterminated && i.cluster.clock.Now()-n.output.unfinishedAt > unfinishedTimeout {
 		what := "printed an unterminated line: " + n.output.unfinishedText()
 		i.cluster.Findings.Add(n, Finding{Kind: kindMalformedLine, Warning: true, What: what})
 	}

@@ -50,7 +50,7 @@ var concurrencyForm = lazy.Regexp(`^[0-9]+n?$`)
 // Workers returns the number of workers.
 func (l Layout) Workers() (int, error) {
 	if !concurrencyForm().MatchString(l.Concurrency) {
-		return 0, setting.Refuse("concurrency", l.Concurrency,
+		return 0, setting.Reject("concurrency", l.Concurrency,
 			"a positive integer such as 10, or a multiple of the node count such as 2n")
 	}
 
@@ -60,7 +60,7 @@ func (l Layout) Workers() (int, error) {
 		workers *= len(l.Nodes())
 	}
 	if err != nil || workers < 1 || workers > WorkersMax {
-		return 0, setting.Refuse("concurrency", l.Concurrency, "between 1 and %d clients in total", WorkersMax)
+		return 0, setting.Reject("concurrency", l.Concurrency, "between 1 and %d clients in total", WorkersMax)
 	}
 	return workers, nil
 }

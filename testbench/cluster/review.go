@@ -135,7 +135,7 @@ func (r *Review) Sent(m *network.Message) {
 		n.initClient = m.Src
 	case body.Type == "topology":
 		n.topologyClient = m.Src
-		n.asksTopology = true
+		n.topologyPending = true
 		r.requested(m, body)
 	case r.isForwarded(m, body):
 	default:
@@ -183,9 +183,9 @@ func (r *Review) replied(n *Node, m *network.Message, body workload.Reply) {
 	case !n.Ready && id == requestID{n.initClient, 1}:
 		err = c.Setup.checkSetup("init", n, body, true, workload.InitReply, "")
 		n.Ready = err == nil
-	case n.asksTopology && id == requestID{n.topologyClient, 1}:
+	case n.topologyPending && id == requestID{n.topologyClient, 1}:
 		err = c.Setup.checkSetup("topology", n, body, true, workload.TopologyReply, "")
-		n.asksTopology = false
+		n.topologyPending = false
 	}
 	if err != nil {
 		c.Ending.abort(n, err.Error())
@@ -255,7 +255,7 @@ func (r *Review) SetupTimedOut() {
 		}
 
 		var err error
-		if n.asksTopology && !n.exited {
+		if n.topologyPending && !n.exited {
 			limit := c.Setup.timeout.String()
 			err = c.Setup.checkSetup("topology", n, workload.Reply{}, false, workload.TopologyReply, limit)
 		} else if n.initClient != "" && !n.Ready && !n.Mute() {

@@ -47,7 +47,7 @@ func (s *setup) requestAll(request func(i int)) {
 	batch()
 }
 
-// SendInit sends init to every node, each from its own client, and calls next when all have answered.
+// SendInit sends init to every node, each from its own client, and calls next when all have replied.
 func (s *setup) SendInit(next func()) {
 	request := workload.InitRequests(s.names)
 	s.requestAll(func(i int) {
@@ -57,9 +57,9 @@ func (s *setup) SendInit(next func()) {
 		n.initAt = s.cluster.clock.Now()
 
 		body := func(msgID int64) []byte { return request(n.ID, msgID) }
-		cl.Request(n.ID, body, s.initTimeout, func(r workload.Reply, answered bool) {
+		cl.Request(n.ID, body, s.initTimeout, func(r workload.Reply, gotReply bool) {
 			cl.Close()
-			if err := s.checkSetup("init", n, r, answered, workload.InitReply, s.initTimeout.String()); err != nil {
+			if err := s.checkSetup("init", n, r, gotReply, workload.InitReply, s.initTimeout.String()); err != nil {
 				s.abort(n, err)
 				return
 			}
@@ -120,11 +120,11 @@ func (s *setup) SendTopology(wanted bool, next func()) {
 		n := s.cluster.Nodes[i]
 		cl := clients[i]
 		n.topologyClient = cl.id
-		n.asksTopology = true
+		n.topologyPending = true
 
-		cl.Request(n.ID, s.topologyBody, s.timeout, func(r workload.Reply, answered bool) {
-			n.asksTopology = false
-			if err := s.checkSetup("topology", n, r, answered, workload.TopologyReply, s.timeout.String()); err != nil {
+		cl.Request(n.ID, s.topologyBody, s.timeout, func(r workload.Reply, gotReply bool) {
+			n.topologyPending = false
+			if err := s.checkSetup("topology", n, r, gotReply, workload.TopologyReply, s.timeout.String()); err != nil {
 				s.abort(n, err)
 				return
 			}
@@ -172,24 +172,24 @@ func (s *setup) Err() (err, bare error) {
 // checkSetup returns an error if a node's reply to a setup request is missing
 // or wrong. The error text is a clause whose subject is the node.
 func (s *setup) checkSetup(
-	request string, n *Node, r workload.Reply, answered bool, want workload.Schema, limit string,
+	request string, n *Node, r workload.Reply, gotReply bool, want workload.Schema, limit string,
 ) error {
 	expected := fmt.Sprintf("expected %s", want)
-	n.setupSilent = !answered && !n.Mute() && n.output.unfinished == 0
+	n.setupSilent = !gotReply && !n.Mute() && n.output.unfinished == 0
 
 	switch {
-	case !answered && n.output.ignoring:
+	case !gotReply && n.output.ignoring:
 		return fmt.Errorf("sent no valid reply to %s: %s", request, s.cluster.Findings.last(n.ID))
-	case !answered && n.output.unfinished > 0:
+	case !gotReply && n.output.unfinished > 0:
 		return fmt.Errorf("did not reply to %s within %s: %s", request, limit, n.output.unfinishedText())
-	case !answered && !n.output.printed && n.runsOnEddy():
+	case !gotReply && !n.output.printed && n.runsOnEddy():
 		return fmt.Errorf("did not reply to %s within %s and printed nothing to stdout", request, limit)
-	case !answered && !n.output.printed:
+	case !gotReply && !n.output.printed:
 		return fmt.Errorf("did not reply to %s within %s and printed nothing to stdout: %s%s",
 			request, limit, expected, adviceToFlush)
-	case !answered && request == "init": // An init_ok with a wrong address would have ended the run.
+	case !gotReply && request == "init": // An init_ok with a wrong address would have ended the run.
 		return fmt.Errorf("did not reply to init within %s: %s", limit, expected)
-	case !answered:
+	case !gotReply:
 		return fmt.Errorf("did not reply to %s within %s: %s%s", request, limit, expected, adviceToAddress)
 	case r.Type == "error" && workload.ParseError(r).Name() == "crash": // The form of the reply is not the problem.
 		return fmt.Errorf("replied to %s with %w", request, workload.ParseError(r))
@@ -210,8 +210,8 @@ func (s *setup) checkSetup(
 // KindNoInit is the kind of problem in which a restarted node does not reply to init or topology.
 const KindNoInit = "init"
 
-// RestartKilled restarts all killed nodes together. It calls done with their new states when each has answered init or
-// timed out.
+// RestartKilled restarts all killed nodes together. It calls done with their new states when each has replied to init
+// or timed out.
 func (s *setup) RestartKilled(done func(map[string]json.RawMessage)) {
 	states := make(map[string]json.RawMessage)
 	open := 1
@@ -252,7 +252,7 @@ func (s *setup) Restart(n *Node, done func(state json.RawMessage)) {
 		s.cluster.restarted(n, cl.id)
 		kills := n.kills
 		body := func(msgID int64) []byte { return workload.InitRequest(n.ID, s.names, msgID) }
-		cl.Request(n.ID, body, s.initTimeout, func(r workload.Reply, answered bool) {
+		cl.Request(n.ID, body, s.initTimeout, func(r workload.Reply, gotReply bool) {
 			cl.Close()
 			if n.kills > kills { // The node was killed again before it replied.
 				done(stateKilled)
@@ -260,7 +260,7 @@ func (s *setup) Restart(n *Node, done func(state json.RawMessage)) {
 			}
 
 			s.cluster.Silence.starting(n, false)
-			if err := s.checkSetup("init", n, r, answered, workload.InitReply, s.initTimeout.String()); err != nil {
+			if err := s.checkSetup("init", n, r, gotReply, workload.InitReply, s.initTimeout.String()); err != nil {
 				n.State = NodeKilled
 				s.cluster.Network.Down(n.ID)
 				s.cluster.Changes++
@@ -288,11 +288,11 @@ func (s *setup) Restart(n *Node, done func(state json.RawMessage)) {
 func (s *setup) resendTopology(n *Node) {
 	cl := s.cluster.Clients.Add()
 	changes := s.cluster.Changes
-	cl.Request(n.ID, s.topologyBody, s.timeout, func(r workload.Reply, answered bool) {
-		mayBeLost := !answered && (s.cluster.Changes > changes || s.cluster.Silence.lossy)
+	cl.Request(n.ID, s.topologyBody, s.timeout, func(r workload.Reply, gotReply bool) {
+		mayBeLost := !gotReply && (s.cluster.Changes > changes || s.cluster.Silence.lossy)
 		disturbed := n.stopping || mayBeLost
 
-		err := s.checkSetup("topology", n, r, answered, workload.TopologyReply, s.timeout.String())
+		err := s.checkSetup("topology", n, r, gotReply, workload.TopologyReply, s.timeout.String())
 		if err != nil && !disturbed {
 			s.cluster.Findings.Add(n, Finding{
 				Kind:     KindNoInit,

@@ -132,8 +132,8 @@ func (c *Cluster) creditReply(sender *Node, client string, r *workload.Reply) {
 	if cl := c.Clients.open[client]; cl != nil && r.Answers && slices.Contains(cl.open, r.InReplyTo) {
 		n = c.ByID[cl.node]
 		cl.open = slices.DeleteFunc(cl.open, func(id int64) bool { return id == r.InReplyTo })
-		c.Unanswered.answered(cl, r.InReplyTo)
-		c.Silence.answered(n, cl, r)
+		c.Unanswered.onReply(cl, r.InReplyTo)
+		c.Silence.onReply(n, cl, r)
 	}
 	if n != nil {
 		c.Silence.replied(n)
@@ -161,10 +161,10 @@ func (s *SilenceDetector) replied(n *Node) {
 
 // typeRecord summarises how a node has treated one type of request.
 type typeRecord struct {
-	answered bool          // whether the node has ever replied to such a request
-	replied  time.Duration // when it last did
-	ignored  int           // number of the requests sent since then that have timed out
-	since    time.Duration // when the first of those was sent
+	hasReplied bool          // whether the node has ever replied to such a request
+	replied    time.Duration // when it last did
+	ignored    int           // number of the requests sent since then that have timed out
+	since      time.Duration // when the first of those was sent
 
 	resumed      time.Duration // when the node first served one after a fault; see [SilenceDetector.hasResumed]
 	excused      int           // how many have timed out since its last reply, while it could be recovering
@@ -183,15 +183,15 @@ func (n *Node) setType(typ string, r typeRecord) {
 	}
 }
 
-// answered records that one of cl's requests to n has got a reply.
-func (s *SilenceDetector) answered(n *Node, cl *Client, r *workload.Reply) {
+// onReply records that one of cl's requests to n has got a reply.
+func (s *SilenceDetector) onReply(n *Node, cl *Client, r *workload.Reply) {
 	typ, ok := strings.CutSuffix(r.Type, "_ok") // The client keeps only its last request.
-	if r.InReplyTo == cl.lastID && !(ok && n.requestTypes[typ].answered) {
+	if r.InReplyTo == cl.lastID && !(ok && n.requestTypes[typ].hasReplied) {
 		typ, _ = jsontext.Text(jsontext.Field(cl.request, "type"))
 	}
 
 	now := s.clock.Now()
-	record := typeRecord{answered: true, replied: now, resumed: n.requestTypes[typ].resumed}
+	record := typeRecord{hasReplied: true, replied: now, resumed: n.requestTypes[typ].resumed}
 	if isServed(r) && !s.hasResumed(record) {
 		record.resumed = now
 	}
@@ -217,7 +217,7 @@ func (n *Node) ignored(typ string, sent time.Duration) {
 func (n *Node) ignoredTypes() (all typeRecord, only bool) {
 	for i, typ := range n.unanswered.types {
 		r := n.requestTypes[typ]
-		stoppedWithOthers := r.answered && r.since >= n.unanswered.replied
+		stoppedWithOthers := r.hasReplied && r.since >= n.unanswered.replied
 		if r.ignored == 0 || stoppedWithOthers {
 			return typeRecord{}, false
 		}
@@ -225,7 +225,7 @@ func (n *Node) ignoredTypes() (all typeRecord, only bool) {
 		if i == 0 || r.since < all.since {
 			all.since = r.since
 		}
-		all.answered = all.answered || r.answered
+		all.hasReplied = all.hasReplied || r.hasReplied
 		all.ignored += r.ignored
 	}
 	return all, all.ignored > 0
@@ -313,7 +313,7 @@ func (s *SilenceDetector) Finding(n *Node, allSilent bool) (f Finding, found boo
 	if ignored, only := n.ignoredTypes(); only {
 		since = ignored.since
 		about = "never replied to a request of type "
-		if ignored.answered {
+		if ignored.hasReplied {
 			about = "stopped replying to requests of type "
 		}
 		types := slices.Sorted(slices.Values(u.types))

@@ -67,8 +67,8 @@ func (u *unansweredRequests) TimedOut(n *Node, cl *Client, f string) {
 	u.all[requestID{cl.id, cl.lastID}] = unansweredRequest{f: f, node: n, sent: sent}
 }
 
-// answered forgets a request that was answered after its timeout.
-func (u *unansweredRequests) answered(cl *Client, msgID int64) {
+// onReply forgets a request whose reply came after its timeout.
+func (u *unansweredRequests) onReply(cl *Client, msgID int64) {
 	delete(u.all, requestID{cl.id, msgID})
 }
 

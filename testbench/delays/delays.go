@@ -26,7 +26,7 @@ func (l *Collection) Add(late time.Duration) { l.delays().Add(late) }
 // Merge adds the delays of another collection.
 func (l *Collection) Merge(other *Collection) { l.delays().Merge(other.delays()) }
 
-// Figures summarises a collection of delays. P50 and P99 are accurate to within 6%.
+// Figures holds the metrics that summarise a collection of delays. P50 and P99 are accurate to within 6%.
 type Figures struct {
 	Count              int64
 	Sum, P50, P99, Max time.Duration

@@ -73,13 +73,13 @@ func DrawSeed() uint64 { return rand.Uint64N(1_000_000_000) }
 // log is true, [Job.Progress] receives all of that output; otherwise it receives only status updates.
 func Maelstrom(log bool) Engine {
 	program, err := maelstrom.Find()
-	says := "Running under Maelstrom, " + program + "."
+	notice := "Running under Maelstrom, " + program + "."
 	warnings, _ := prerequisites.Check(program) // Find has returned the error.
 	for _, warning := range warnings {
-		says += "\nwarning: " + warning
+		notice += "\nwarning: " + warning
 	}
 
-	return Engine{Name: NameMaelstrom, Says: says, Missing: err, Run: func(job Job) testbench.Outcome {
+	return Engine{Name: NameMaelstrom, Says: notice, Missing: err, Run: func(job Job) testbench.Outcome {
 		config := maelstrom.Config{Program: program, Meta: job.Meta, Store: job.Store, Interrupts: job.Interrupts}
 		switch {
 		case log:

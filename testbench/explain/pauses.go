@@ -107,12 +107,12 @@ func (e *Exchanges) around(p goroutines.Pause) (text string) {
 // words names a message from the point of view of the node's author. The node's
 // own request and the reply to it get the same name, such as "its read".
 func (x exchange) words() string {
-	asked := strings.TrimSuffix(x.typ, "_ok")
+	requested := strings.TrimSuffix(x.typ, "_ok")
 	switch {
 	case !x.sent && !x.isReply:
 		return fmt.Sprintf("%s from %s", x.typ, x.other)
 	case x.sent && x.isReply:
 		return fmt.Sprintf("its %s to %s", x.typ, x.other)
 	}
-	return "its " + asked
+	return "its " + requested
 }

@@ -54,10 +54,10 @@ const logBytesRead = 16 << 20
 // race summarises one report of the race detector. The report lists two accesses, each with its stack trace, separated
 // by blank lines.
 func race(text string) string {
-	var places, verbs []string
+	var positions, verbs []string
 	for access := range strings.SplitSeq(text, "\n\n") {
 		head, frames, _ := strings.Cut(access, "\n")
-		if !strings.Contains(head, " at 0x") || len(places) == 2 {
+		if !strings.Contains(head, " at 0x") || len(positions) == 2 {
 			continue
 		}
 
@@ -65,20 +65,20 @@ func race(text string) string {
 		if strings.Contains(strings.ToLower(head), "write") {
 			verb = "writes"
 		}
-		places = append(places, ownFrame(strings.Split(frames, "\n")))
+		positions = append(positions, ownFrame(strings.Split(frames, "\n")))
 		verbs = append(verbs, verb)
 	}
-	if len(places) < 2 {
+	if len(positions) < 2 {
 		return "a data race, which is described in the log"
 	}
 
 	// Normalise the order, because the detector may report a pair either way round.
-	placesReversed := verbs[1] == verbs[0] && places[1] < places[0]
-	if verbs[1] > verbs[0] || placesReversed {
-		slices.Reverse(places)
+	positionsReversed := verbs[1] == verbs[0] && positions[1] < positions[0]
+	if verbs[1] > verbs[0] || positionsReversed {
+		slices.Reverse(positions)
 		slices.Reverse(verbs)
 	}
-	return fmt.Sprintf("%s %s what %s %s", places[0], verbs[0], places[1], verbs[1])
+	return fmt.Sprintf("%s %s what %s %s", positions[0], verbs[0], positions[1], verbs[1])
 }
 
 // shortName shortens a function's name from "main.(*server).learn()" to "server.learn".
@@ -87,7 +87,7 @@ var shortName = strings.NewReplacer("main.", "", "(*", "", ")", "", "(", "")
 // ownFrame returns the position of the first stack frame outside Go's standard library, such as "main.go:28
 // (server.learn)". The lines alternate between function names and file positions.
 func ownFrame(lines []string) string {
-	place := func(i int) string {
+	positionOf := func(i int) string {
 		file, _, _ := strings.Cut(strings.TrimSpace(lines[i+1]), " ")
 		return fmt.Sprintf("%s (%s)", path.Base(file), shortName.Replace(strings.TrimSpace(lines[i])))
 	}
@@ -97,12 +97,12 @@ func ownFrame(lines []string) string {
 		first, _, _ := strings.Cut(function, "/")
 		inModule := strings.Contains(first, ".") && first != function
 		if strings.HasPrefix(function, "main.") || inModule {
-			return place(i)
+			return positionOf(i)
 		}
 	}
 
 	if len(lines) > 1 {
-		return place(0)
+		return positionOf(0)
 	}
 	return "an unnamed function"
 }

@@ -107,10 +107,10 @@ type FileRun struct {
 	Seed    uint64             `json:"seed"`
 	Verdict string             `json:"verdict"` // "valid", "vacuous" or "failed"
 	Cause   string             `json:"cause,omitempty"`
-	Reason  string             `json:"reason,omitempty"` // what went wrong first, without names and numbers
-	Missed  []string           `json:"missed,omitempty"` // the challenge's targets that the run missed
-	Figures map[string]float64 `json:"figures,omitempty"`
-	Command string             `json:"command"` // the command that reproduces this run
+	Reason  string             `json:"reason,omitempty"`  // what went wrong first, without names and numbers
+	Missed  []string           `json:"missed,omitempty"`  // the challenge's targets that the run missed
+	Figures map[string]float64 `json:"figures,omitempty"` // the metrics, by name
+	Command string             `json:"command"`           // the command that reproduces this run
 }
 
 const failedRun = "failed"

@@ -34,7 +34,7 @@ type Verdict struct {
 	Actors      []string         `json:"actors,omitempty"`   // see [report.Meta]
 	Status      int              `json:"status,omitempty"`
 	Busiest     string           `json:"busiest,omitempty"` // set if any mailbox overflowed; see [sweep.Run]
-	Figures     sweep.Sample     `json:"figures"`
+	Figures     sweep.Sample     `json:"figures"`           // the metrics of the run
 	Extra       sweep.Extra      `json:"extra,omitempty"`
 	Types       map[string]int64 `json:"types,omitempty"` // see [testbench.Run]
 	Interrupted bool             `json:"-"`
@@ -229,27 +229,27 @@ func (r Runs) one(run int) Verdict {
 
 	out := sim.Run(s.Options, c)
 	if r.Bounded && out.Interrupted {
-		out = judgePrefix(out)
+		out = checkPrefix(out)
 	}
 	v := Judge(s.Options.Seed, &out)
 	v.seen = seen
 	return v
 }
 
-// judgePrefix checks the partial history of an interrupted run. If the history is invalid no matter how the run would
+// checkPrefix checks the partial history of an interrupted run. If the history is invalid no matter how the run would
 // have continued, it returns an outcome with that verdict. Otherwise it returns out unchanged.
-func judgePrefix(out testbench.Outcome) testbench.Outcome {
+func checkPrefix(out testbench.Outcome) testbench.Outcome {
 	if w, err := out.Options.Workloads.Named(out.Options.Workload); err != nil || !w.Checker.Lasting {
 		return out
 	}
 
 	prefix := out.Run
 	prefix.Interrupted = false
-	judged := testbench.Judge(out.Options, prefix, out.Meta)
-	if judged.Err != nil || judged.Results.Workload.Verdict() != checker.Invalid {
+	checked := testbench.Judge(out.Options, prefix, out.Meta)
+	if checked.Err != nil || checked.Results.Workload.Verdict() != checker.Invalid {
 		return out
 	}
-	return judged
+	return checked
 }
 
 // These are the limits of a bounded run. Both are several times what a soak test run needs. looksMax limits the calls

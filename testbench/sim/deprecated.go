@@ -116,7 +116,7 @@ func Record(
 // SameFailure has moved.
 //
 // Deprecated: Use [sim.SameFailure].
-func SameFailure(first *testbench.Outcome) (same func(*testbench.Outcome) bool, said string) {
+func SameFailure(first *testbench.Outcome) (same func(*testbench.Outcome) bool, description string) {
 	return sim.SameFailure(first)
 }
 

@@ -37,6 +37,8 @@ type Entry struct {
 	Verdict string // valid, invalid, unknown, interrupted, running, or why there are no results
 	Reason  string // explains the verdict in a few words, or how a run without one has ended
 	Cause   string // a sentence that describes what went wrong first, or why the run could not run; empty if unknown
+
+	// Figures holds the metrics of the run, by name.
 	Figures map[string]float64
 
 	Reached time.Duration // time of the last recorded operation of a run that is [Running]
@@ -54,7 +56,7 @@ func (s *Store) At(dir string) Entry {
 	run, results, err := s.read(dir)
 	switch {
 	case err == nil:
-		run.judged(results)
+		run.setResults(results)
 	case errors.Is(err, os.ErrNotExist):
 		run.describeEnding(ending.Of(dir))
 	default:
@@ -149,7 +151,7 @@ func (s *Store) read(dir string) (run Entry, results checker.Results, err error)
 	return run, results, err
 }
 
-func (r *Entry) judged(results checker.Results) {
+func (r *Entry) setResults(results checker.Results) {
 	r.Judged = true
 	r.Verdict = results.Valid.String()
 	r.Reason = report.Reasons(results)
@@ -157,10 +159,11 @@ func (r *Entry) judged(results checker.Results) {
 	if results.Interrupted {
 		r.Verdict = "interrupted"
 	}
-	r.Figures = figuresOf(results)
+	r.Figures = metricsOf(results)
 }
 
-// Mishaps returns the value of [report.Meta.Actors] for the run in dir, from the logs of its nodes.
+// Mishaps describes the runtime events of the actors of the run in dir, such as panics, restarts and rejected messages.
+// It reads them from the logs of the nodes. The result is the value of [report.Meta.Actors].
 func Mishaps(dir string) []string { return actorevents.InRun(dir) }
 
 // Report writes the report of a run, in the form in which it was printed when the run finished.

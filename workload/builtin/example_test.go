@@ -27,8 +27,8 @@ func ExampleWorkloads() {
 		fmt.Println(err)
 		return
 	}
-	judged := results.Workload.(*set.Results)
-	lost, _ := json.Marshal(judged.Lost)
+	setResults := results.Workload.(*set.Results)
+	lost, _ := json.Marshal(setResults.Lost)
 	fmt.Println(results.Valid, string(lost))
 	fmt.Println("missed by operation", results.Witnesses[0].LastMissed.Index)
 	// Output:

@@ -153,7 +153,7 @@ func (r *madeRun) complete(worker int, observer any) {
 			step = c.client.TimedOut()
 			break
 		}
-		step = c.client.Answered(workload.ParseReply(r.service.answer(r.w.Name, request, r.now)))
+		step = c.client.Answered(workload.ParseReply(r.service.reply(r.w.Name, request, r.now)))
 	}
 	done := step.Done
 	r.write(worker, history.Op{Type: done.Type, Value: done.Value, Error: done.Error, Extra: done.Extra})
@@ -189,7 +189,7 @@ type request struct {
 	Lock                                    string
 }
 
-func (m *memory) answer(name string, body []byte, now time.Duration) []byte {
+func (m *memory) reply(name string, body []byte, now time.Duration) []byte {
 	if m.registers == nil {
 		m.registers, m.logs, m.committed = map[string][]byte{}, map[string][][]byte{}, map[string]int{}
 		m.tokens, m.until = map[string]int{}, map[string]time.Duration{}
@@ -199,7 +199,7 @@ func (m *memory) answer(name string, body []byte, now time.Duration) []byte {
 		panic(err)
 	}
 	reply := fmt.Appendf(nil, `{"type":"%s_ok","in_reply_to":1`, q.Type)
-	refused := func(code int) []byte { return fmt.Appendf(nil, `{"type":"error","in_reply_to":1,"code":%d}`, code) }
+	rejected := func(code int) []byte { return fmt.Appendf(nil, `{"type":"error","in_reply_to":1,"code":%d}`, code) }
 	field := func(name string, value []byte) { reply = append(fmt.Appendf(reply, `,%q:`, name), value...) }
 	key := string(q.Key)
 	switch q.Type {
@@ -223,7 +223,7 @@ func (m *memory) answer(name string, body []byte, now time.Duration) []byte {
 		case name != "lin-kv":
 			field("value", strconv.AppendInt(nil, int64(m.sum), 10))
 		case m.registers[key] == nil:
-			return refused(20)
+			return rejected(20)
 		default:
 			field("value", m.registers[key])
 		}
@@ -231,9 +231,9 @@ func (m *memory) answer(name string, body []byte, now time.Duration) []byte {
 		m.registers[key] = q.Value
 	case "cas":
 		if m.registers[key] == nil {
-			return refused(20)
+			return rejected(20)
 		} else if !bytes.Equal(m.registers[key], q.From) {
-			return refused(22)
+			return rejected(22)
 		}
 		m.registers[key] = q.To
 	case "send":
@@ -281,14 +281,14 @@ func (m *memory) answer(name string, body []byte, now time.Duration) []byte {
 		field("txn", text)
 	case "acquire":
 		if now < m.until[q.Lock] {
-			return refused(22)
+			return rejected(22)
 		}
 		m.tokens[q.Lock]++
 		m.until[q.Lock] = now + 2*time.Second
 		field("token", strconv.AppendInt(nil, int64(m.tokens[q.Lock]), 10))
 	case "renew", "release":
 		if now >= m.until[q.Lock] || m.tokens[q.Lock] != q.Token {
-			return refused(22)
+			return rejected(22)
 		}
 		if m.until[q.Lock] = now + 2*time.Second; q.Type == "release" {
 			m.until[q.Lock] = 0

@@ -50,7 +50,7 @@ func compareTrees(t *testing.T, path string, theirs, mine json.RawMessage) {
 		return // the cycles shown depend on the search; package txn compares their types
 	}
 	if !bytes.HasPrefix(theirs, []byte("{")) || !bytes.HasPrefix(mine, []byte("{")) {
-		if canonicalFigure(path, theirs) != canonicalFigure(path, mine) {
+		if canonicalMetric(path, theirs) != canonicalMetric(path, mine) {
 			t.Errorf("%s is %.300s, Maelstrom's is %.300s", path, mine, theirs)
 		}
 		return
@@ -72,9 +72,9 @@ func compareTrees(t *testing.T, path string, theirs, mine json.RawMessage) {
 	}
 }
 
-// canonicalFigure returns the canonical form of a metric, for comparison. Clojure prints the ok fraction and the lag
+// canonicalMetric returns the canonical form of a metric, for comparison. Clojure prints the ok fraction and the lag
 // as floats, such as 1.0 where Eddy writes 1, so both are converted to floats.
-func canonicalFigure(path string, raw json.RawMessage) string {
+func canonicalMetric(path string, raw json.RawMessage) string {
 	if strings.HasSuffix(path, "ok-fraction") || strings.HasSuffix(path, "worst-realtime-lag lag") {
 		raw = json.RawMessage(string(raw) + "e0")
 	}

@@ -103,9 +103,9 @@ func TestWhatMaelstromPassesOverIsToldAndDecidesOnlyStrictly(t *testing.T) {
 	} {
 		for _, strict := range []bool{false, true} {
 			r := checked(t, "txn-rw-register", checker.Options{ConsistencyModels: []string{c.model}, Strict: strict}, c.lines...)
-			told := strings.Join(r.StrictFindings, "; ")
-			if strict && (r.Valid != checker.Invalid || told != "") || !strict && (r.Valid != checker.Valid || !strings.HasPrefix(told, c.want)) {
-				t.Errorf("%s, strict %v: %v, told %q; want %q", c.name, strict, r.Valid, told, c.want)
+			findings := strings.Join(r.StrictFindings, "; ")
+			if strict && (r.Valid != checker.Invalid || findings != "") || !strict && (r.Valid != checker.Valid || !strings.HasPrefix(findings, c.want)) {
+				t.Errorf("%s, strict %v: %v, told %q; want %q", c.name, strict, r.Valid, findings, c.want)
 			}
 		}
 	}

@@ -83,9 +83,9 @@ func TestRightRepliesEndOperationsOK(t *testing.T) {
 func TestGSetTakesEveryErrorForAnUnknownOutcome(t *testing.T) {
 	w := named(t, "g-set")
 	for _, f := range []string{"add", "read"} {
-		refused := w.Complete(workload.Invocation{F: f}, workload.ParseReply([]byte(`{"type":"error","in_reply_to":1,"code":11,"text":"no"}`)))
+		rejected := w.Complete(workload.Invocation{F: f}, workload.ParseReply([]byte(`{"type":"error","in_reply_to":1,"code":11,"text":"no"}`)))
 		late := w.TimedOut(workload.Invocation{F: f})
-		for _, done := range []workload.Completion{refused, late} {
+		for _, done := range []workload.Completion{rejected, late} {
 			if done.Type != history.Info || !strings.HasPrefix(string(done.Error), `"indeterminate: `) {
 				t.Errorf("%s ended %v with %s", f, done.Type, done.Error)
 			}

@@ -97,7 +97,7 @@ func (c *Checker) Results(workload string, h history.History, options Options) (
 		return Results{}, fmt.Errorf("the history is inconsistent: %w", oneLine(err))
 	}
 
-	r := c.figures(h, pairs, options)
+	r := c.metrics(h, pairs, options)
 	outcome, witnesses, err := c.runCheck(workload, h, pairs, options)
 	if err != nil {
 		return Results{}, err
@@ -154,9 +154,9 @@ type symptomReporter interface {
 	Symptoms(h history.History) []string
 }
 
-// figures computes the metrics that all workloads share: statistics, availability, latencies, rejections and message
+// metrics computes the metrics that all workloads share: statistics, availability, latencies, rejections and message
 // counts.
-func (c *Checker) figures(h history.History, pairs history.Pairing, options Options) Results {
+func (c *Checker) metrics(h history.History, pairs history.Pairing, options Options) Results {
 	r := Results{
 		Latencies: latenciesOf(h, pairs),
 		Problems:  options.Problems,
@@ -219,7 +219,7 @@ func (r *Results) MarkVacuous(h history.History) {
 
 // vacuous returns the reason why a history proves nothing, or "" if there is none.
 func vacuous(h history.History) string {
-	var invoked, finals, answered int
+	var invoked, finals, replied int
 	for _, op := range h {
 		switch {
 		case op.Process == history.Nemesis:
@@ -230,14 +230,14 @@ func vacuous(h history.History) string {
 				finals++
 			}
 		case op.Type == history.OK && op.Final && isRead[op.F]:
-			answered++
+			replied++
 		}
 	}
 
 	switch {
 	case invoked == 0:
 		return conclusion.Draw("no operation was invoked", conclusion.ProvesNothing)
-	case finals > 0 && answered == 0:
+	case finals > 0 && replied == 0:
 		return conclusion.Draw("no final read succeeded", conclusion.FinalStateUnknown)
 	}
 	return ""

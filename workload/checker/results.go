@@ -273,13 +273,13 @@ func (u *Unparsed) MarshalJSON() ([]byte, error) { return u.JSON, nil }
 
 // UnmarshalJSON stores a copy of data and parses only its verdict.
 func (u *Unparsed) UnmarshalJSON(data []byte) error {
-	var judged struct {
+	var verdict struct {
 		Valid Verdict `json:"valid?"`
 	}
-	if err := json.Unmarshal(data, &judged); err != nil {
+	if err := json.Unmarshal(data, &verdict); err != nil {
 		return err
 	}
-	u.Valid = judged.Valid
+	u.Valid = verdict.Valid
 	u.JSON = append(json.RawMessage(nil), data...)
 	return nil
 }

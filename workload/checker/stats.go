@@ -165,9 +165,9 @@ func checkNet(h history.History, stats *NetStats) *Net {
 	}
 
 	net := &Net{
-		All:         figuresOf(stats.All).perOp(ops),
-		Clients:     figuresOf(stats.Clients),
-		Servers:     figuresOf(stats.Servers).perOp(ops),
+		All:         metricsOf(stats.All).perOp(ops),
+		Clients:     metricsOf(stats.Clients),
+		Servers:     metricsOf(stats.Servers).perOp(ops),
 		Packets:     stats.Packets,
 		ServerBytes: stats.ServerBytes,
 		Valid:       Valid,
@@ -178,7 +178,7 @@ func checkNet(h history.History, stats *NetStats) *Net {
 	return net
 }
 
-func figuresOf(c NetCounts) NetFigures {
+func metricsOf(c NetCounts) NetFigures {
 	return NetFigures{SendCount: c.Sends, RecvCount: c.Receives, MsgCount: c.Messages}
 }
 

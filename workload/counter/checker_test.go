@@ -43,14 +43,14 @@ func counted(t *testing.T, lines ...string) history.History {
 	return h
 }
 
-func judge(name string, h history.History, o checker.Options) (checker.Results, error) {
+func runChecker(name string, h history.History, o checker.Options) (checker.Results, error) {
 	w := named(name)
 	return w.Check(h, o)
 }
 
-func judgeCounter(t *testing.T, lines ...string) (*Results, checker.Results) {
+func checkCounter(t *testing.T, lines ...string) (*Results, checker.Results) {
 	t.Helper()
-	r, err := judge("pn-counter", counted(t, lines...), checker.Options{})
+	r, err := runChecker("pn-counter", counted(t, lines...), checker.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -82,7 +82,7 @@ func TestFinalReadsMustShowASumOfWhatWasAdded(t *testing.T) {
 		{"one off where a double would not tell", []string{"0 ok add 9007199254740992", "1 ok add 1", "0 ok read 9007199254740992!"}, checker.Invalid, "[[9007199254740993,9007199254740993]]"},
 		{"beyond 64 bits", []string{"0 ok add 9223372036854775807", "1 ok add 9223372036854775807", "0 ok read 18446744073709551614!"}, checker.Valid, "[[18446744073709551614,18446744073709551614]]"},
 	} {
-		got, _ := judgeCounter(t, c.lines...)
+		got, _ := checkCounter(t, c.lines...)
 		acceptable, err := json.Marshal(got.Acceptable)
 		if err != nil {
 			t.Fatal(err)
@@ -141,13 +141,13 @@ func TestTooManySumsAreRefusedAndNotGuessed(t *testing.T) {
 	for i := range 40 {
 		lines = append(lines, fmt.Sprintf("%d info add %d", i+1, int64(1)<<(i+10)))
 	}
-	if _, err := judge("g-counter", counted(t, lines...), checker.Options{}); err == nil || !strings.Contains(err.Error(), "40 adds have an unknown outcome") {
+	if _, err := runChecker("g-counter", counted(t, lines...), checker.Options{}); err == nil || !strings.Contains(err.Error(), "40 adds have an unknown outcome") {
 		t.Error(err)
 	}
 }
 
 func TestWrongSumIsProvedByTheReadAndTheAdds(t *testing.T) {
-	_, r := judgeCounter(t, "0 ok add 4", "1 ok add 3", "0 ok add 2", "2 info add 9", "0 ok read 6!", "1 ok read 6!")
+	_, r := checkCounter(t, "0 ok add 4", "1 ok add 3", "0 ok add 2", "2 info add 9", "0 ok read 6!", "1 ok read 6!")
 	var kinds []string
 	for _, w := range r.Witnesses {
 		kinds = append(kinds, w.Kind)
@@ -155,7 +155,7 @@ func TestWrongSumIsProvedByTheReadAndTheAdds(t *testing.T) {
 	if got := strings.Join(kinds, " "); got != "wrong-sum wrong-sum adds adds add-in-doubt" {
 		t.Fatal(got)
 	}
-	if _, r := judgeCounter(t, "0 ok add -4", "1 ok read 0!"); r.Witnesses[0].Note != "4 more than the -4 acknowledged, which equals the total that process 0 added" {
+	if _, r := checkCounter(t, "0 ok add -4", "1 ok read 0!"); r.Witnesses[0].Note != "4 more than the -4 acknowledged, which equals the total that process 0 added" {
 		t.Errorf("%+v", r.Witnesses[0])
 	}
 	first, second, adds := r.Witnesses[0], r.Witnesses[1], r.Witnesses[2]
@@ -171,7 +171,7 @@ func TestWrongSumIsProvedByTheReadAndTheAdds(t *testing.T) {
 	if doubt := r.Witnesses[4]; string(doubt.Value) != "9" || doubt.Known.Process != 2 {
 		t.Errorf("%+v", doubt)
 	}
-	if _, r := judgeCounter(t, "0 ok add 4", "0 ok read 4!"); r.Witnesses != nil {
+	if _, r := checkCounter(t, "0 ok add 4", "0 ok read 4!"); r.Witnesses != nil {
 		t.Errorf("a valid run has witnesses: %+v", r.Witnesses)
 	}
 }
@@ -183,7 +183,7 @@ func TestCountersWithoutIntegersAreRefused(t *testing.T) {
 		"0 ok read 1.5!":  "operation 1: the value of read is 1.5: expected an integer",
 		`0 ok add "x"`:    `operation 1: the value of add is "x": expected an integer`,
 	} {
-		if _, err := judge("g-counter", counted(t, line), checker.Options{}); err == nil || !strings.HasPrefix(err.Error(), want) {
+		if _, err := runChecker("g-counter", counted(t, line), checker.Options{}); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", line, err, want)
 		}
 	}
@@ -191,7 +191,7 @@ func TestCountersWithoutIntegersAreRefused(t *testing.T) {
 
 func TestSmallDifferenceIsNotAttributedToOneOfManyProcesses(t *testing.T) {
 	for read, attributed := range map[int]bool{107: false, 10: true} {
-		_, r := judgeCounter(t, "0 ok add 1", "1 ok add 2", "2 ok add 3", "3 ok add 4", "4 ok add 100", fmt.Sprintf("0 ok read %d!", read))
+		_, r := checkCounter(t, "0 ok add 1", "1 ok add 2", "2 ok add 3", "3 ok add 4", "4 ok add 100", fmt.Sprintf("0 ok read %d!", read))
 		if note := r.Witnesses[0].Note; strings.Contains(note, "equals the total") != attributed {
 			t.Error(note)
 		}

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// unplaced is the temporary process number of an operation that names no process. The function place replaces it.
-const unplaced = -2
+// noProcess is the temporary process number of an operation that names no process. [assignProcesses] replaces it.
+const noProcess = -2
 
 // parts records which optional fields an operation has.
 type parts struct {
@@ -19,17 +19,17 @@ type parts struct {
 
 // assumptions fills in the missing fields of a history, and records what it assumed.
 type assumptions struct {
-	count     int  // number of operations so far
-	last      int  // index of the last operation
-	unindexed bool // no operation has an index
-	untimed   bool // no operation has a time
-	unsorted  bool // the operations are not in the order of their indices
-	unplaced  bool // no client operation names its process
-	clients   int
-	unnamed   int  // number of operations that have no f field
-	skipped   int  // number of log lines that are not operations
-	only      bool // the history has only completions
-	shifted   bool // the times did not count from the start of the run, and were shifted
+	count       int  // number of operations so far
+	last        int  // index of the last operation
+	unindexed   bool // no operation has an index
+	untimed     bool // no operation has a time
+	unsorted    bool // the operations are not in the order of their indices
+	noProcesses bool // no client operation names its process
+	clients     int
+	unnamed     int  // number of operations that have no f field
+	skipped     int  // number of log lines that are not operations
+	only        bool // the history has only completions
+	shifted     bool // the times did not count from the start of the run, and were shifted
 }
 
 // complete fills in the missing fields that do not depend on later operations.
@@ -38,8 +38,8 @@ func (a *assumptions) complete(op *Op, has parts) error {
 		a.clients++
 		switch {
 		case a.clients == 1:
-			a.unplaced = !has.process
-		case a.unplaced == has.process:
+			a.noProcesses = !has.process
+		case a.noProcesses == has.process:
 			return fmt.Errorf("some operations have a process and others do not: set it on all operations or on none")
 		}
 	}
@@ -113,8 +113,8 @@ func (a *assumptions) whole(h History, name string) (History, []string, error) {
 
 	isInvocation := func(op Op) bool { return op.Process != Nemesis && op.Type == Invoke }
 	a.only = a.clients > 0 && !slices.ContainsFunc(h, isInvocation)
-	if a.unplaced {
-		if err := place(h, a.only); err != nil {
+	if a.noProcesses {
+		if err := assignProcesses(h, a.only); err != nil {
 			return h, nil, fmt.Errorf("%s: %w", name, err)
 		}
 	}
@@ -156,10 +156,10 @@ func (a *assumptions) sentences() []string {
 			"because their values are lists of reads and writes.", a.unnamed))
 	}
 
-	if a.unplaced && !a.only {
+	if a.noProcesses && !a.only {
 		all = append(all, "The operations have no processes: each invocation is assumed to have its own process, "+
 			"and each completion is matched to the only pending invocation that is consistent with it.")
-	} else if a.unplaced {
+	} else if a.noProcesses {
 		all = append(all, "The operations have no processes: each is assumed to have its own process.")
 	}
 	if a.only {
@@ -169,8 +169,9 @@ func (a *assumptions) sentences() []string {
 	return all
 }
 
-// place assigns a process to every client operation. The argument only is true if the history has no invocations.
-func place(h History, only bool) error {
+// assignProcesses assigns a process to every client operation. The argument only is true if the history has no
+// invocations.
+func assignProcesses(h History, only bool) error {
 	clients := 0
 	var open []int // positions of the invocations that have not completed yet
 	for i := range h {

@@ -192,7 +192,7 @@ var opFields = []string{
 // parseOp parses an operation from a valid JSON object, and reports in has which optional fields were present. Key,
 // Value, Error and Extra alias the line.
 func parseOp(line []byte, known names) (op Op, has parts, err error) {
-	op.Process = unplaced
+	op.Process = noProcess
 	var seen uint16 // bit i is set once opFields[i] has been seen
 	for field := jsontext.In(line); err == nil && field.Next(); {
 		raw := field.Value

@@ -91,8 +91,8 @@ func TestNewClientHasNoKeys(t *testing.T) {
 // A request that did not definitely fail has an unknown outcome, except for an assign, which changes nothing.
 func TestOutcomesOfUnansweredAndRefusedRequests(t *testing.T) {
 	for _, c := range []struct {
-		f, value         string
-		timeout, refused history.Type
+		f, value          string
+		timeout, rejected history.Type
 	}{
 		{"send", `[["send","a",1]]`, history.Info, history.Fail},
 		{"poll", `[["poll"]]`, history.Info, history.Fail},
@@ -104,7 +104,7 @@ func TestOutcomesOfUnansweredAndRefusedRequests(t *testing.T) {
 			t.Errorf("%s: %+v", c.f, done)
 		}
 		client.Invoke(opOf(c.f, c.value))
-		if done := client.Answered(workload.ParseReply([]byte(`{"type":"error","code":11,"text":"no","in_reply_to":1}`))).Done; done.Type != c.refused || string(done.Error) != `["temporarily-unavailable","no"]` {
+		if done := client.Answered(workload.ParseReply([]byte(`{"type":"error","code":11,"text":"no","in_reply_to":1}`))).Done; done.Type != c.rejected || string(done.Error) != `["temporarily-unavailable","no"]` {
 			t.Errorf("%s: %+v", c.f, done)
 		}
 	}

@@ -142,7 +142,7 @@ func (k *Results) setLags(found *analysis.Analysis) {
 // setAnomalies records the anomalies that were found, and lists those that make the run invalid.
 func (k *Results) setAnomalies(h history.History, found *analysis.Analysis) {
 	for kind, cases := range found.Cases {
-		k.Anomalies[kind] = Anomaly{Count: len(cases), Errs: jepsenCases(h, kind, telling(kind, cases))}
+		k.Anomalies[kind] = Anomaly{Count: len(cases), Errs: jepsenCases(h, kind, selectCases(kind, cases))}
 		k.ErrorTypes = append(k.ErrorTypes, kind)
 	}
 	if len(found.Unseen) > 0 {
@@ -183,9 +183,9 @@ func unseenOf(found *analysis.Analysis) *Unseen {
 	return u
 }
 
-// telling selects the same cases of an anomaly as Jepsen lists: the largest jumps, or the cases with the fewest
+// selectCases selects the same cases of an anomaly as Jepsen lists: the largest jumps, or the cases with the fewest
 // messages. Unlike Jepsen, it does not list all lost writes, because each case includes its operations.
-func telling(kind string, cases []analysis.Case) []analysis.Case {
+func selectCases(kind string, cases []analysis.Case) []analysis.Case {
 	const listMax, jumpsMax = 32, 8
 
 	cases = slices.Clone(cases)

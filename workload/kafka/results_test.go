@@ -53,14 +53,14 @@ func TestCasesThatMaelstromListsAreFound(t *testing.T) {
 
 func checked(t *testing.T, o checker.Options, lines ...string) checker.Results {
 	t.Helper()
-	r, err := judge(workloadtest.RunOf(t, lines...), o)
+	r, err := runChecker(workloadtest.RunOf(t, lines...), o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return r
 }
 
-func judge(h history.History, o checker.Options) (checker.Results, error) {
+func runChecker(h history.History, o checker.Options) (checker.Results, error) {
 	w := New()
 	return w.Check(h, o)
 }
@@ -324,7 +324,7 @@ func TestCommittedOffsetMustNotGoBackOnANode(t *testing.T) {
 		{"after a kill", run(2, true, `{"a":4}`), false},
 	} {
 		for _, strict := range []bool{false, true} {
-			r, err := judge(c.h, checker.Options{NodeOf: nodeOf, Strict: strict})
+			r, err := runChecker(c.h, checker.Options{NodeOf: nodeOf, Strict: strict})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -351,7 +351,7 @@ func TestOperationsThatAreNoSendsAndPollsAreRefused(t *testing.T) {
 		`0 0 ok assign 7`:                        "expected a list of keys",
 	} {
 		f := strings.Fields(line)[3]
-		_, err := judge(workloadtest.RunOf(t, "0 0 invoke "+f+" -", line), checker.Options{})
+		_, err := runChecker(workloadtest.RunOf(t, "0 0 invoke "+f+" -", line), checker.Options{})
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", line, err)
 		}
@@ -404,7 +404,7 @@ func longRun(sends int) history.History {
 }
 
 func TestLongRunWithoutAnomaliesIsValid(t *testing.T) {
-	r, err := judge(longRun(2000), checker.Options{})
+	r, err := runChecker(longRun(2000), checker.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -418,7 +418,7 @@ func BenchmarkKafka100kOperations(b *testing.B) {
 	h := longRun(50_000)
 	b.ResetTimer()
 	for b.Loop() {
-		if _, err := judge(h, checker.Options{}); err != nil {
+		if _, err := runChecker(h, checker.Options{}); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -26,7 +26,7 @@ type Results struct {
 	// random values are expected to fail.
 	AnsweredFraction *float32 `json:"answered-fraction,omitempty"`
 
-	pictures       []checker.Picture
+	diagrams       []checker.Picture
 	strictFindings []string
 	single         bool // the history has no keys
 }
@@ -74,10 +74,10 @@ func (l *Results) StrictFindings() []string { return l.strictFindings }
 
 // Pictures returns Porcupine's diagrams of the keys that are not linearizable, which show the longest partial
 // linearizations.
-func (l *Results) Pictures() []checker.Picture { return l.pictures }
+func (l *Results) Pictures() []checker.Picture { return l.diagrams }
 
-// picturesMax limits the number of diagrams.
-const picturesMax = 4
+// diagramsMax limits the number of diagrams.
+const diagramsMax = 4
 
 func check(
 	h history.History, pairs history.Pairing, options checker.Options,
@@ -111,7 +111,7 @@ func check(
 		finding := fmt.Sprintf("%s vanished: %s", report.Plural(c.vanished, "key", "keys"), c.firstVanished)
 		c.results.strictFindings = []string{finding}
 	}
-	c.results.AnsweredFraction = answeredFraction(h)
+	c.results.AnsweredFraction = repliedFraction(h)
 	return c.results, c.witnesses, nil
 }
 
@@ -153,9 +153,9 @@ func (c *keyChecker) explainFailure(key string, index int, r *register) Lineariz
 	if len(c.witnesses) < checker.WitnessesMax {
 		c.witnesses = append(c.witnesses, r.witness(key, culprit))
 	}
-	if len(c.results.pictures) < picturesMax {
-		picture := checker.Picture{Name: pictureName(key, index), Draw: explained.draw}
-		c.results.pictures = append(c.results.pictures, picture)
+	if len(c.results.diagrams) < diagramsMax {
+		diagram := checker.Picture{Name: diagramName(key, index), Draw: explained.draw}
+		c.results.diagrams = append(c.results.diagrams, diagram)
 	}
 	return result
 }
@@ -213,13 +213,13 @@ func registersOf(h history.History, pairs history.Pairing) (map[string]*register
 		if end, completed := pairs.Of(i); completed {
 			if h[end].Type == history.Fail {
 				if errorName(&h[end]) == noKey {
-					d.answer = &h[end]
+					d.completion = &h[end]
 					d.returned = end
 					r.missed = append(r.missed, d)
 				}
 				continue
 			}
-			d.answer = &h[end]
+			d.completion = &h[end]
 			if h[end].Type == history.OK {
 				d.unknown = false
 				d.returned = end
@@ -407,12 +407,12 @@ func (r *register) previousOK(culprit action) *Completed {
 
 func completedOf(d action) *Completed {
 	return &Completed{
-		Process: d.answer.Process,
-		Type:    d.answer.Type.String(),
+		Process: d.completion.Process,
+		Type:    d.completion.Type.String(),
 		F:       d.f,
 		Value:   json.RawMessage(history.Canonical(d.outcome)),
-		Index:   d.answer.Index,
-		Time:    int64(d.answer.Time),
+		Index:   d.completion.Index,
+		Time:    int64(d.completion.Time),
 	}
 }
 
@@ -445,12 +445,12 @@ func eventOfAction(d *action, then string) checker.Event {
 	e.Did = d.String()
 	e.Then = then
 	if d.returned != endless {
-		e.Answered = d.answer.Time
+		e.Answered = d.completion.Time
 	}
 	return e
 }
 
-func pictureName(key string, number int) string {
+func diagramName(key string, number int) string {
 	plain := !strings.ContainsFunc(key, func(r rune) bool { return !isAlphanumeric(r) })
 	if !plain || len(key) > 40 {
 		return fmt.Sprintf("linearizability-%d.html", number)
@@ -468,8 +468,8 @@ func isAlphanumeric(r rune) bool {
 
 const noKey = `"key-does-not-exist"`
 
-// refusals are the errors that report a failed precondition.
-var refusals = map[string]bool{noKey: true, `"precondition-failed"`: true}
+// preconditionErrors are the errors that report a failed precondition.
+var preconditionErrors = map[string]bool{noKey: true, `"precondition-failed"`: true}
 
 // errorName returns the name of an operation's error as a quoted JSON string. The name is the error's first element.
 func errorName(op *history.Op) (name string) {
@@ -484,18 +484,18 @@ func errorName(op *history.Op) (name string) {
 // did so only because of a precondition.
 func (r *Results) TooFew() bool { return r.AnsweredFraction != nil && *r.AnsweredFraction == 1 }
 
-func answeredFraction(h history.History) *float32 {
-	var invoked, answered int
+func repliedFraction(h history.History) *float32 {
+	var invoked, replied int
 	for _, op := range h {
 		switch {
 		case op.Process == history.Nemesis:
 		case op.Type == history.Invoke:
 			invoked++
 		case op.Type == history.OK:
-			answered++
+			replied++
 		case op.Type == history.Fail:
-			if refusals[errorName(&op)] {
-				answered++
+			if preconditionErrors[errorName(&op)] {
+				replied++
 			}
 		}
 	}
@@ -503,6 +503,6 @@ func answeredFraction(h history.History) *float32 {
 	if invoked == 0 {
 		return nil
 	}
-	fraction := float32(float64(answered) / float64(invoked))
+	fraction := float32(float64(replied) / float64(invoked))
 	return &fraction
 }

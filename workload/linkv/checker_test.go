@@ -15,14 +15,14 @@ import (
 
 func checked(t *testing.T, o checker.Options, lines ...string) checker.Results {
 	t.Helper()
-	r, err := judge(workloadtest.RunOf(t, lines...), o)
+	r, err := runChecker(workloadtest.RunOf(t, lines...), o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return r
 }
 
-func judge(h history.History, o checker.Options) (checker.Results, error) {
+func runChecker(h history.History, o checker.Options) (checker.Results, error) {
 	w := New()
 	return w.Check(h, o)
 }
@@ -84,12 +84,12 @@ func TestOperationsThatProveItAreNamed(t *testing.T) {
 	if op := l.Results["0"].Linearizable.Op; op == nil || op.Index != 5 || l.Results["0"].Linearizable.PreviousOK.Index != 3 {
 		t.Fatalf("%+v", l.Results["0"])
 	}
-	var told []string
+	var texts []string
 	for _, e := range r.Witnesses[0].Events {
-		told = append(told, fmt.Sprintf("%s [%d] %s", e.Did, e.Index, e.Then))
+		texts = append(texts, fmt.Sprintf("%s [%d] %s", e.Did, e.Index, e.Then))
 	}
-	if want := "write 1 [0] 1; cas 1 to 2 [2] 2; read 1 [4] "; strings.Join(told, "; ") != want {
-		t.Errorf("told %q, want %q", told, want)
+	if want := "write 1 [0] 1; cas 1 to 2 [2] 2; read 1 [4] "; strings.Join(texts, "; ") != want {
+		t.Errorf("told %q, want %q", texts, want)
 	}
 	var page bytes.Buffer
 	if err := l.Pictures()[0].Draw(&page); err != nil || !strings.Contains(page.String(), "cas 1 to 2") || l.Pictures()[0].Name != "linearizability-key-0.html" {
@@ -141,7 +141,7 @@ func TestAnsweredFractionCountsRefusalsForWhatAKeyHolds(t *testing.T) {
 	}
 	h[1].Error = nil
 	h[0].F, h[1].F, h[0].Value, h[1].Value = "write", "write", json.RawMessage(`[1,1]`), json.RawMessage(`[1,1]`)
-	r, err := judge(h, checker.Options{})
+	r, err := runChecker(h, checker.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -153,7 +153,7 @@ func TestAnsweredFractionCountsRefusalsForWhatAKeyHolds(t *testing.T) {
 func TestHistoriesWithoutKeysAreRefused(t *testing.T) {
 	for value, want := range map[string]string{`7`: "expected a key and a value", `[1]`: "expected a key and a value", `[0,3]`: "expected two values"} {
 		h := history.History{{Type: history.Invoke, F: "cas", Value: json.RawMessage(value)}}
-		if _, err := judge(h, checker.Options{}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := runChecker(h, checker.Options{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", value, err, want)
 		}
 	}
@@ -178,20 +178,20 @@ func TestKeysMayHaveAFieldOfTheirOwn(t *testing.T) {
 {:process 1, :type :invoke, :f :cas, :key "a", :value [1 2]}
 {:process 1, :type :ok, :f :cas, :key "a", :value [1 2]}
 `
-	judged := func(text string) (checker.Results, error) {
+	checkText := func(text string) (checker.Results, error) {
 		h, err := history.Read(strings.NewReader(text), "h")
 		if err != nil {
 			t.Fatal(err)
 		}
-		return judge(h, checker.Options{})
+		return runChecker(h, checker.Options{})
 	}
-	if r, err := judged(twoKeys); err != nil || r.Valid != checker.Valid || len(r.Workload.(*Results).Results) != 2 {
+	if r, err := checkText(twoKeys); err != nil || r.Valid != checker.Valid || len(r.Workload.(*Results).Results) != 2 {
 		t.Errorf("%+v, %v", r.Workload, err)
 	}
-	if r, err := judged(strings.Replace(twoKeys, `:key "a", :value 1}`+"\n{:process 1, :type :invoke, :f :cas", `:key "a", :value 2}`+"\n{:process 1, :type :invoke, :f :cas", 1)); err != nil || r.Valid != checker.Invalid {
+	if r, err := checkText(strings.Replace(twoKeys, `:key "a", :value 1}`+"\n{:process 1, :type :invoke, :f :cas", `:key "a", :value 2}`+"\n{:process 1, :type :invoke, :f :cas", 1)); err != nil || r.Valid != checker.Invalid {
 		t.Errorf("a read of another key's value: %+v, %v", r.Workload, err)
 	}
-	if _, err := judged(strings.Replace(twoKeys, `:f :read, :key "a", :value nil`, `:f :read, :value nil`, 1)); err == nil || !strings.Contains(err.Error(), "operation 4: the read has no key, but other operations do") {
+	if _, err := checkText(strings.Replace(twoKeys, `:f :read, :key "a", :value nil`, `:f :read, :value nil`, 1)); err == nil || !strings.Contains(err.Error(), "operation 4: the read has no key, but other operations do") {
 		t.Errorf("a key that is missing: %v", err)
 	}
 }
@@ -210,17 +210,17 @@ func TestAKeyThatVanishesIsAFinding(t *testing.T) {
 	} {
 		h := workloadtest.RunOf(t, "0 0 invoke write [0,1]", "1 0 ok write [0,1]", "2 1 invoke "+c.second, "3 1 fail "+c.second)
 		h[3].Error = json.RawMessage(c.error)
-		r, err := judge(h, checker.Options{})
+		r, err := runChecker(h, checker.Options{})
 		if err != nil || r.Workload.Verdict() != checker.Valid || (len(r.StrictFindings) == 1) != c.vanishes {
 			t.Errorf("%s: %v, findings %q, %v", name, r.Workload.Verdict(), r.StrictFindings, err)
 		}
-		if r, err = judge(h, checker.Options{Strict: true}); err != nil || (r.Workload.Verdict() == checker.Invalid) != c.vanishes || (len(r.Witnesses) == 1) != c.vanishes || len(r.StrictFindings) > 0 {
+		if r, err = runChecker(h, checker.Options{Strict: true}); err != nil || (r.Workload.Verdict() == checker.Invalid) != c.vanishes || (len(r.Witnesses) == 1) != c.vanishes || len(r.StrictFindings) > 0 {
 			t.Errorf("%s, strict: %v, witnesses %+v, findings %q, %v", name, r.Workload.Verdict(), r.Witnesses, r.StrictFindings, err)
 		}
 	}
 	early := workloadtest.RunOf(t, "0 1 invoke read [0,null]", "1 0 invoke write [0,1]", "2 0 ok write [0,1]", "3 1 fail read [0,null]")
 	early[3].Error = json.RawMessage(missing)
-	if r, err := judge(early, checker.Options{Strict: true}); err != nil || r.Workload.Verdict() != checker.Valid {
+	if r, err := runChecker(early, checker.Options{Strict: true}); err != nil || r.Workload.Verdict() != checker.Valid {
 		t.Errorf("a read that began before: %v, %v", r.Workload.Verdict(), err)
 	}
 }

@@ -17,14 +17,14 @@ import (
 // action is an operation on a register, from its invocation to its completion. If its outcome is unknown, it may take
 // effect at any time after its invocation, or never.
 type action struct {
-	op       *history.Op // the invocation
-	outcome  json.RawMessage
-	f        string
-	from, to int // value IDs; from is set only for a cas, and to is 0 for a read of null
-	unknown  bool
-	called   int // position of the invocation in the history
-	returned int // position of the completion, or endless
-	answer   *history.Op
+	op         *history.Op // the invocation
+	outcome    json.RawMessage
+	f          string
+	from, to   int // value IDs; from is set only for a cas, and to is 0 for a read of null
+	unknown    bool
+	called     int // position of the invocation in the history
+	returned   int // position of the completion, or endless
+	completion *history.Op
 }
 
 // endless is the completion position of an operation with an unknown outcome. It is later than every real position.

@@ -26,12 +26,12 @@ func TestOpenWritesCostNoSearchOfTheirSubsets(t *testing.T) {
 		add(history.Invoke, writes, "read", "[0,null]")
 		add(history.OK, writes, "read", fmt.Sprintf("[0,%d]", i*7%writes))
 	}
-	if r, err := judge(h, checker.Options{SearchBytes: 8 << 20}); err != nil || r.Valid != checker.Valid {
+	if r, err := runChecker(h, checker.Options{SearchBytes: 8 << 20}); err != nil || r.Valid != checker.Valid {
 		t.Errorf("%v, %v", r.Valid, err)
 	}
 	add(history.Invoke, writes, "read", "[0,null]")
 	add(history.OK, writes, "read", "[0,0]") // this value was already read and then overwritten
-	if r, err := judge(h, checker.Options{SearchBytes: 8 << 20}); err != nil || r.Valid != checker.Invalid {
+	if r, err := runChecker(h, checker.Options{SearchBytes: 8 << 20}); err != nil || r.Valid != checker.Invalid {
 		t.Errorf("with an impossible read: %v, %v", r.Valid, err)
 	}
 }

@@ -87,10 +87,10 @@ func check(
 	c.leases(h)
 	for _, name := range slices.Sorted(maps.Keys(c.locks)) {
 		if l := c.locks[name]; len(l.grants) > 0 || l.final != nil {
-			c.judgeOrder(l)
-			c.judgeOverlap(l)
-			c.judgeUses(l)
-			c.judgeLiveness(l)
+			c.checkOrder(l)
+			c.checkOverlap(l)
+			c.checkUses(l)
+			c.checkLiveness(l)
 		}
 	}
 
@@ -180,14 +180,14 @@ func (c *collection) leases(h history.History) {
 	}
 }
 
-func byAnswer(a, b *grant) int     { return cmp.Compare(a.done.Time, b.done.Time) }
+func byCompletion(a, b *grant) int { return cmp.Compare(a.done.Time, b.done.Time) }
 func byInvocation(a, b *grant) int { return cmp.Compare(a.invoked.Time, b.invoked.Time) }
 
 // highest returns a function that finds, among the grants completed before a given time, the one with the highest
 // token, or nil.
 func (l *lock) highest() func(before time.Duration) *grant {
-	answered := slices.SortedStableFunc(slices.Values(l.grants), byAnswer)
-	top := slices.Clone(answered)
+	completed := slices.SortedStableFunc(slices.Values(l.grants), byCompletion)
+	top := slices.Clone(completed)
 	for i := 1; i < len(top); i++ {
 		if top[i].token <= top[i-1].token {
 			top[i] = top[i-1]
@@ -195,7 +195,7 @@ func (l *lock) highest() func(before time.Duration) *grant {
 	}
 
 	return func(before time.Duration) *grant {
-		n, _ := slices.BinarySearchFunc(answered, before, func(g *grant, at time.Duration) int {
+		n, _ := slices.BinarySearchFunc(completed, before, func(g *grant, at time.Duration) int {
 			return cmp.Compare(g.done.Time, at)
 		})
 		if n == 0 {
@@ -205,9 +205,9 @@ func (l *lock) highest() func(before time.Duration) *grant {
 	}
 }
 
-// judgeOrder finds tokens that were granted twice or out of order. A grant is out of order if a higher token had been
+// checkOrder finds tokens that were granted twice or out of order. A grant is out of order if a higher token had been
 // granted before its acquire was invoked.
-func (c *collection) judgeOrder(l *lock) {
+func (c *collection) checkOrder(l *lock) {
 	first := map[int64]*grant{}
 	for _, g := range l.grants {
 		if before := first[g.token]; before != nil {
@@ -229,10 +229,10 @@ func (c *collection) judgeOrder(l *lock) {
 	}
 }
 
-// judgeOverlap finds overlapping leases.
-func (c *collection) judgeOverlap(l *lock) {
+// checkOverlap finds overlapping leases.
+func (c *collection) checkOverlap(l *lock) {
 	var longest *grant // among the earlier grants, the one that ends last
-	for _, g := range slices.SortedStableFunc(slices.Values(l.grants), byAnswer) {
+	for _, g := range slices.SortedStableFunc(slices.Values(l.grants), byCompletion) {
 		if g.until <= g.done.Time {
 			continue // the lease expired before the reply arrived
 		}
@@ -248,8 +248,8 @@ func (c *collection) judgeOverlap(l *lock) {
 	}
 }
 
-// judgeUses finds renews and releases that succeeded although a later token had been granted before their invocation.
-func (c *collection) judgeUses(l *lock) {
+// checkUses finds renews and releases that succeeded although a later token had been granted before their invocation.
+func (c *collection) checkUses(l *lock) {
 	highest := l.highest()
 	for _, u := range l.uses {
 		if h := highest(u.invoked.Time); h == nil || h.token <= u.token {
@@ -268,8 +268,8 @@ func (c *collection) judgeUses(l *lock) {
 	}
 }
 
-// judgeLiveness reports the lock as stuck if all of its final acquires failed.
-func (c *collection) judgeLiveness(l *lock) {
+// checkLiveness reports the lock as stuck if all of its final acquires failed.
+func (c *collection) checkLiveness(l *lock) {
 	if l.final != nil && !l.usable {
 		c.results.Stuck = append(c.results.Stuck, l.name)
 		c.witness(kindStuck, l, fmt.Sprintf("lock %s could not be acquired after recovery", l.name), l.final)

@@ -8,8 +8,8 @@ import (
 	"eddy/workload/workloadtest"
 )
 
-// judge checks a history given as lines of "ms process type f lock token", where a token of 0 means none.
-func judge(t *testing.T, lines ...string) (*Results, checker.Results) {
+// runChecker checks a history given as lines of "ms process type f lock token", where a token of 0 means none.
+func runChecker(t *testing.T, lines ...string) (*Results, checker.Results) {
 	t.Helper()
 	for i, line := range lines {
 		f := strings.Fields(line)
@@ -78,7 +78,7 @@ func TestEachAnomalyOfLocksIsFound(t *testing.T) {
 			"9500 1 invoke acquire a 0 final", "9510 1 ok acquire a 2 final",
 		}, ""},
 	} {
-		lock, r := judge(t, c.lines...)
+		lock, r := runChecker(t, c.lines...)
 		if c.want != "" && lock.Reason() != c.want || (lock.Valid == checker.Valid) != (c.want == "") || (len(r.Witnesses) == 0) != (c.want == "") {
 			t.Errorf("%s: %v, %q, %d witnesses; want %q", c.name, lock.Valid, lock.Reason(), len(r.Witnesses), c.want)
 		}

@@ -34,8 +34,8 @@ type Cuts struct {
 
 // epoch is a period during which the set of cut links does not change.
 type epoch struct {
-	from  time.Duration
-	hears [][]bool // hears[src][dest] reports whether messages arrive; nil if there is no partition
+	from     time.Duration
+	delivers [][]bool // hears[src][dest] reports whether messages arrive; nil if there is no partition
 }
 
 type start struct{ node, epoch int }
@@ -84,7 +84,7 @@ func Of(h history.History) *Cuts {
 	}
 	for i, deaf := range all {
 		if deaf != nil {
-			c.epochs[i+1].hears = c.links(deaf)
+			c.epochs[i+1].delivers = c.links(deaf)
 		}
 	}
 	return c
@@ -104,16 +104,16 @@ func (c *Cuts) addNodes(deaf map[string][]string) {
 // links returns a matrix, indexed by source and destination, of the links that deliver messages. The argument deaf
 // lists, for each node, the senders that it is cut off from.
 func (c *Cuts) links(deaf map[string][]string) [][]bool {
-	hears := make([][]bool, len(c.nodes))
-	for src := range hears {
-		hears[src] = slices.Repeat([]bool{true}, len(c.nodes))
+	delivers := make([][]bool, len(c.nodes))
+	for src := range delivers {
+		delivers[src] = slices.Repeat([]bool{true}, len(c.nodes))
 	}
 	for dest, from := range deaf {
 		for _, src := range from {
-			hears[c.nodes[src]][c.nodes[dest]] = false
+			delivers[c.nodes[src]][c.nodes[dest]] = false
 		}
 	}
-	return hears
+	return delivers
 }
 
 // Everywhere returns the earliest time at which information that node has at time from could have reached every node.
@@ -145,12 +145,12 @@ func (c *Cuts) spread(node, from int) end {
 	reached := []int{node}
 
 	for e := from; e < len(c.epochs); e++ {
-		if c.epochs[e].hears == nil {
+		if c.epochs[e].delivers == nil {
 			return end{epoch: e}
 		}
 		for i := 0; i < len(reached); i++ {
-			for dest, hears := range c.epochs[e].hears[reached[i]] {
-				if hears && !has[dest] {
+			for dest, delivers := range c.epochs[e].delivers[reached[i]] {
+				if delivers && !has[dest] {
 					has[dest] = true
 					reached = append(reached, dest)
 				}

@@ -89,7 +89,7 @@ type Target struct {
 	Name    string  // name of the metric, such as "server messages per op"
 	Below   float64 // exclusive upper bound
 	Unit    string  // unit of the metric, such as "ms"; may be empty
-	Measure func(checker.Results) (figure float64, measured bool)
+	Measure func(checker.Results) (metric float64, measured bool)
 	// SetBy names who has set the target, if it is not an official one. AddedTo names the official challenge, such as
 	// "Fly.io's challenge", if there is one that can be solved without meeting the target.
 	SetBy, AddedTo string
@@ -108,15 +108,15 @@ const allowedFactorMax = 10
 
 // Met reports whether the metric was measured, and is below the bound or within the allowance.
 func (t Target) Met(r checker.Results) bool {
-	figure, measured := t.Measure(r)
+	metric, measured := t.Measure(r)
 	if !measured {
 		return false
 	}
-	if figure < t.Below {
+	if metric < t.Below {
 		return true
 	}
 
-	hasAllowance := t.Allowance > 0 && t.total != nil && figure < allowedFactorMax*t.Below
+	hasAllowance := t.Allowance > 0 && t.total != nil && metric < allowedFactorMax*t.Below
 	return hasAllowance && t.total(r) <= t.Allowance
 }
 

@@ -38,7 +38,7 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	invariants, rules, failures, protocol := splitProblems(r.Problems)
 	p.problems("The run was stopped", invariants)
 	p.problems("Violations of the rules for actors", rules)
-	p.figures(r, meta)
+	p.metrics(r, meta)
 	p.errorsAndFaults(meta)
 	if !meta.Interrupted && !r.Stopped && len(invariants) == 0 {
 		p.targets(r, meta)
@@ -293,7 +293,7 @@ func (p *Page) actors(sentences []string) {
 	}
 }
 
-func (p *Page) figures(r checker.Results, meta Meta) {
+func (p *Page) metrics(r checker.Results, meta Meta) {
 	p.section()
 	if len(meta.Strategy) > 0 {
 		p.Row("strategy", strings.Join(meta.Strategy, " "))

@@ -17,7 +17,7 @@ func BenchmarkSetFull(b *testing.B) {
 	h := bigRun(100_000, 2_000)
 	b.ReportAllocs()
 	for b.Loop() {
-		r, err := judge("broadcast", h, checker.Options{})
+		r, err := runChecker("broadcast", h, checker.Options{})
 		if err != nil || r.Valid != checker.Valid {
 			b.Fatal(r.Valid, err)
 		}

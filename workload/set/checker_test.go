@@ -11,14 +11,14 @@ import (
 	"eddy/workload/workloadtest"
 )
 
-func judge(addF string, h history.History, o checker.Options) (checker.Results, error) {
+func runChecker(addF string, h history.History, o checker.Options) (checker.Results, error) {
 	j := Checker(addF)
 	return j.Results("a set", h, o)
 }
 
 func checked(t *testing.T, options checker.Options, lines ...string) checker.Results {
 	t.Helper()
-	r, err := judge("add", workloadtest.RunOf(t, lines...), options)
+	r, err := runChecker("add", workloadtest.RunOf(t, lines...), options)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -280,7 +280,7 @@ func TestRepeatedReadsWarnAndDoNotInvalidate(t *testing.T) {
 }
 
 func TestBroadcastIsAnAddByAnotherName(t *testing.T) {
-	r, err := judge("broadcast", workloadtest.RunOf(t, "0 0 invoke broadcast 1", "10 0 ok broadcast 1", "50 0 invoke read -", "51 0 ok read []",
+	r, err := runChecker("broadcast", workloadtest.RunOf(t, "0 0 invoke broadcast 1", "10 0 ok broadcast 1", "50 0 invoke read -", "51 0 ok read []",
 		"60 0 invoke read -", "61 0 ok read [1]"), checker.Options{})
 	if err != nil {
 		t.Fatal(err)

@@ -31,10 +31,10 @@ const partialShown = 5
 func (f *setFold) partial(
 	h history.History, pairs history.Pairing, o checker.Options, s *Results,
 ) (*Partial, []checker.Witness) {
-	finals, showing, lastShown := f.countFinalReads(h)
+	finals := f.countFinalReads(h)
 	var missing []int32
 	for _, e := range s.Elements {
-		if n := showing[e.id]; n > 0 && n < finals && e.Outcome == Stable {
+		if n := finals.returning[e.id]; n > 0 && n < finals.count && e.Outcome == Stable {
 			missing = append(missing, e.id)
 		}
 	}
@@ -42,7 +42,7 @@ func (f *setFold) partial(
 		return nil, nil
 	}
 
-	p := &Partial{Count: len(missing), Finals: finals, strict: o.Strict}
+	p := &Partial{Count: len(missing), Finals: finals.count, strict: o.Strict}
 	for _, id := range missing[:min(partialShown, len(missing))] {
 		p.Some = append(p.Some, f.values.Value(id))
 	}
@@ -59,33 +59,38 @@ func (f *setFold) partial(
 		Value:      f.values.Value(first),
 		Invoked:    checker.EventOf(h[f.added[first]]),
 		Known:      checker.EventOf(h[f.known[first]]),
-		LastSeen:   invocationOf(h, pairs, int(lastShown[first])),
+		LastSeen:   invocationOf(h, pairs, int(finals.lastReturning[first])),
 		LastMissed: p.Misses,
 	}}
 }
 
-// countFinalReads returns the number of final reads. For each value, it also returns how many of them returned the
-// value, and the position of the last one that did.
-func (f *setFold) countFinalReads(h history.History) (finals int, showing []int, lastShown []int32) {
-	showing = make([]int, len(f.added))
-	lastShown = make([]int32, len(f.added))
+// finalReads summarises the successful final reads of a history. Its slices are indexed by the ID of a value.
+type finalReads struct {
+	count         int
+	returning     []int   // the number of final reads that returned the value
+	lastReturning []int32 // the position in the history of the last one that did
+}
+
+// countFinalReads counts the final reads, and those among them that returned each value.
+func (f *setFold) countFinalReads(h history.History) finalReads {
+	finals := finalReads{returning: make([]int, len(f.added)), lastReturning: make([]int32, len(f.added))}
 	counted := make([]int, len(f.added)) // for each value, the number of the last final read that counted it
 
 	for i, op := range h {
 		if !isFinalRead(&op) {
 			continue
 		}
-		finals++
+		finals.count++
 		history.EachElement(op.Whole(), func(raw json.RawMessage) bool {
-			if id := f.values.ID(raw); counted[id] < finals {
-				counted[id] = finals
-				lastShown[id] = int32(i)
-				showing[id]++
+			if id := f.values.ID(raw); counted[id] < finals.count {
+				counted[id] = finals.count
+				finals.lastReturning[id] = int32(i)
+				finals.returning[id]++
 			}
 			return true
 		})
 	}
-	return finals, showing, lastShown
+	return finals
 }
 
 func isFinalRead(op *history.Op) bool {

@@ -19,19 +19,19 @@ func TestValuesThatSomeFinalReadsMissAreAFinding(t *testing.T) {
 		h[i].Final = h[i].F == "read"
 	}
 	options := checker.Options{NodeOf: func(process int) string { return []string{"n0", "n1"}[process] }}
-	r, err := judge("add", h, options)
+	r, err := runChecker("add", h, options)
 	const want = "1 value is not on every node after recovery: 2; n1 is missing 2"
 	if err != nil || r.Valid != checker.Valid || len(r.StrictFindings) != 1 || r.StrictFindings[0] != want {
 		t.Errorf("%v, %q, %v", r.Valid, r.StrictFindings, err)
 	}
 	options.Strict = true
-	r, err = judge("add", h, options)
+	r, err = runChecker("add", h, options)
 	w := r.FirstLost()
 	if err != nil || r.Valid != checker.Invalid || len(r.StrictFindings) > 0 || r.Workload.Reason() != want || w == nil || string(w.Value) != "2" || w.LastMissed.Index != 4 {
 		t.Errorf("strict: %v, %q, %+v, %v", r.Valid, r.Workload.Reason(), w, err)
 	}
 	h[5].Value = json.RawMessage("[2,1]")
-	if r, _ = judge("add", h, options); r.Valid != checker.Valid {
+	if r, _ = runChecker("add", h, options); r.Valid != checker.Valid {
 		t.Errorf("reads that agree: %v", r.Valid)
 	}
 }

@@ -52,7 +52,7 @@ func (f *setFold) forgive(addF string, h history.History, nodeOf func(process in
 	s.Lost = lost
 	s.LostCount = len(lost)
 	s.ForgottenCount = len(s.Forgotten)
-	s.judge()
+	s.setVerdict()
 }
 
 // holders returns the nodes that had each lost value.

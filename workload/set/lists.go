@@ -80,28 +80,28 @@ func (l *lists) followed(completion int32, list history.List) bool {
 
 // fold records the effect of the reads on each value, as [setFold.completeRead] does for a single read.
 func (l *lists) fold(f *setFold) {
-	places := make([]int32, len(f.added)) // position of each value in the current list
+	positions := make([]int32, len(f.added)) // position of each value in the current list
 	var ids []int32
 	for _, g := range l.runs {
-		for id := range places {
-			places[id] = math.MaxInt32
+		for id := range positions {
+			positions[id] = math.MaxInt32
 		}
 		ids = l.elements(ids[:0], g.list)
-		for place, id := range ids {
-			if places[id] == math.MaxInt32 {
-				places[id] = int32(place)
+		for position, id := range ids {
+			if positions[id] == math.MaxInt32 {
+				positions[id] = int32(position)
 			}
 		}
-		f.countRepeated(ids, places)
-		g.fold(f, places)
+		f.countRepeated(ids, positions)
+		g.fold(f, positions)
 	}
 }
 
 // countRepeated records the values that occur more than once in a list.
-func (f *setFold) countRepeated(ids, places []int32) {
+func (f *setFold) countRepeated(ids, positions []int32) {
 	var times map[int32]int32
-	for place, id := range ids {
-		if places[id] == int32(place) {
+	for position, id := range ids {
+		if positions[id] == int32(position) {
 			continue
 		}
 		if times == nil {
@@ -112,9 +112,9 @@ func (f *setFold) countRepeated(ids, places []int32) {
 	}
 }
 
-// fold records the effect of the growth's reads on each value. The argument places holds the position of each value in
-// the last list, or math.MaxInt32 if the list does not contain it.
-func (g *growth) fold(f *setFold, places []int32) {
+// fold records the effect of the growth's reads on each value. The argument positions holds the position of each value
+// in the last list, or math.MaxInt32 if the list does not contain it.
+func (g *growth) fold(f *setFold, positions []int32) {
 	reads := g.reads
 	latest := make([]int32, len(reads)) // latest[i] is the read with the latest invocation in reads[:i+1]
 	for i := range reads {
@@ -130,9 +130,9 @@ func (g *growth) fold(f *setFold, places []int32) {
 		after[i] = max(after[i+1], r.invocation)
 	}
 
-	for id, place := range places {
+	for id, position := range positions {
 		// with is the index of the first read that returned the value.
-		with := sort.Search(len(reads), func(i int) bool { return reads[i].length > place })
+		with := sort.Search(len(reads), func(i int) bool { return reads[i].length > position })
 		if with < len(reads) {
 			f.firstSeen[id] = earlier(f.firstSeen[id], reads[with].completion)
 		}

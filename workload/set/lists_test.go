@@ -31,11 +31,11 @@ func TestSharedListsChangeNoResult(t *testing.T) {
 		}
 		node := func(process int) string { return "n" + strconv.Itoa(process%3) }
 		for _, o := range []checker.Options{{}, {NodeOf: node, Strict: true}, {NodeOf: node, KillsForget: node}} {
-			want, err := judge("add", whole, o)
+			want, err := runChecker("add", whole, o)
 			if err != nil {
 				t.Fatal(err)
 			}
-			got, err := judge("add", sharing, o)
+			got, err := runChecker("add", sharing, o)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -17,7 +17,7 @@ import (
 func TestAnalysisAgreesWithTheDefinition(t *testing.T) {
 	for seed := range uint64(500) {
 		h := randomRun(rand.New(rand.NewPCG(seed, 0)))
-		r, err := judge("add", h, checker.Options{})
+		r, err := runChecker("add", h, checker.Options{})
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}

@@ -161,12 +161,12 @@ func (f *setFold) result(h history.History) *Results {
 	s.StableLatencies = checker.QuantilesOf(stableMs)
 	s.LostLatencies = checker.QuantilesOf(lostMs)
 	s.WorstStale = append(s.WorstStale, f.worstStale(h, stale)...)
-	s.judge()
+	s.setVerdict()
 	return s
 }
 
-// judge sets the verdict from the numbers of lost and stable values.
-func (s *Results) judge() {
+// setVerdict sets the verdict from the numbers of lost and stable values.
+func (s *Results) setVerdict() {
 	switch {
 	case s.LostCount > 0:
 		s.Valid = checker.Invalid

@@ -3,7 +3,7 @@ package txn
 import "testing"
 
 func TestReplyMustRepeatTheWritesThatWereAskedFor(t *testing.T) {
-	const asked = `[["r",1,null],["w",9,4]]`
+	const requested = `[["r",1,null],["w",9,4]]`
 	for _, c := range []struct{ replied, want string }{
 		{`[["r",1,7],["w",9,4]]`, ""},
 		{`[ ["r", "1", null], ["w", "9", 4] ]`, ""},
@@ -14,7 +14,7 @@ func TestReplyMustRepeatTheWritesThatWereAskedFor(t *testing.T) {
 		{`[["r",1,7]]`, "the request has 2 operations, but the reply has 1"},
 		{`[]`, "the request has 2 operations, but the reply has 0"},
 	} {
-		if got := alters([]byte(asked), []byte(c.replied)); got != c.want {
+		if got := alters([]byte(requested), []byte(c.replied)); got != c.want {
 			t.Errorf("%s: %q, want %q", c.replied, got, c.want)
 		}
 	}
@@ -22,12 +22,12 @@ func TestReplyMustRepeatTheWritesThatWereAskedFor(t *testing.T) {
 
 // A node may list a transaction's reads before its writes in the reply.
 func TestReplyInAnotherOrderIsAcceptedWithARemark(t *testing.T) {
-	const asked = `[["w",9,4],["r",1,null]]`
+	const requested = `[["w",9,4],["r",1,null]]`
 	const want = `replied to a transaction with its operations in a different order: operation 1 is ["w", 9, 4] in the request, but ["r", 1, 7] in the reply`
-	if got := remarks([]byte(asked), []byte(`[["r",1,7],["w",9,4]]`)); got != want {
+	if got := remarks([]byte(requested), []byte(`[["r",1,7],["w",9,4]]`)); got != want {
 		t.Error(got)
 	}
-	if got := remarks([]byte(asked), []byte(`[["w",9,4],["r",1,7]]`)); got != "" {
+	if got := remarks([]byte(requested), []byte(`[["w",9,4],["r",1,7]]`)); got != "" {
 		t.Error(got)
 	}
 }

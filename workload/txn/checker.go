@@ -17,9 +17,9 @@ type Results struct {
 	Anomalies    json.RawMessage `json:"anomalies,omitzero"`     // up to checker.WitnessesMax findings per type
 
 	// Not lists the weakest consistency models that the anomalies violate, and AlsoNot lists the stronger ones.
-	Not     []string `json:"not,omitempty"`
-	AlsoNot []string `json:"also-not,omitempty"`
-	asked   []string // the requested models
+	Not       []string `json:"not,omitempty"`
+	AlsoNot   []string `json:"also-not,omitempty"`
+	requested []string // the requested models
 
 	// Diverged lists, in sorted order, the keys for which the final reads returned different values on different
 	// nodes. Maelstrom does not check this.
@@ -119,7 +119,7 @@ func (t *Results) setAnomalies(found *analysis.Analysis, models []string) (err e
 	t.AnomalyTypes = types
 	t.Not = found.Not
 	t.AlsoNot = found.AlsoNot
-	t.asked = models
+	t.requested = models
 	t.Anomalies, err = json.Marshal(byType(found))
 	return err
 }

@@ -147,12 +147,12 @@ func isListTxn(value []byte) bool     { return isTxn(value, "append", workload.I
 
 // alters describes how a reply fails to echo the requested operations, which it may list in any order. The values of
 // reads are ignored, and keys may be returned as strings.
-func alters(asked, replied json.RawMessage) string {
+func alters(requested, replied json.RawMessage) string {
 	if how := shortWrite(replied); how != "" {
 		return how
 	}
 
-	want := operations(asked)
+	want := operations(requested)
 	got := operations(replied)
 	if len(want) != len(got) {
 		return fmt.Sprintf("the request has %s, but the reply has %d",
@@ -200,8 +200,8 @@ func isShortWrite(raw []byte) bool {
 
 // remarks describes a reply that echoes the requested operations in a different order, or their keys as strings. Elle
 // uses the order in the reply.
-func remarks(asked, replied json.RawMessage) string {
-	want := operations(asked)
+func remarks(requested, replied json.RawMessage) string {
+	want := operations(requested)
 	got := operations(replied)
 
 	for i := range min(len(want), len(got)) {

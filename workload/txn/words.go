@@ -57,7 +57,7 @@ func (t *Results) describeAnomalies() string {
 	}
 	text += ": violates " + strings.Join(t.Not, ", ")
 
-	stronger := slices.DeleteFunc(slices.Clone(t.asked), func(model string) bool {
+	stronger := slices.DeleteFunc(slices.Clone(t.requested), func(model string) bool {
 		return !slices.Contains(t.AlsoNot, model)
 	})
 	if len(stronger) > 0 {

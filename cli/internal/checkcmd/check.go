@@ -138,7 +138,7 @@ func Judge(run *storedrun.Run) testbench.Outcome {
 	lift := limitMemory(run.HistoryFile)
 	defer lift()
 
-	out := run.Judge(storedrun.EddysVerdict)
+	out := run.Check(storedrun.EddysVerdict)
 	follow := rundir.AddCause(run, &out)
 	if out.Meta.Dir == "" {
 		return out

@@ -162,7 +162,7 @@ func (c *causeCommand) fromFiles(dir string, o testbench.Options, why error) err
 	defer run.Close()
 
 	run.Options = o
-	out := run.Judge(storedrun.EddysVerdict)
+	out := run.Check(storedrun.EddysVerdict)
 	if out.Err != nil {
 		return out.Err
 	}

@@ -109,7 +109,7 @@ var (
 // Convert writes Eddy's files for a run in Maelstrom's store. They are in the outcome's directory, unless the error
 // says why there are none.
 func Convert(run *storedrun.Run, view View) (testbench.Outcome, error) {
-	out := run.Judge(view.rule)
+	out := run.Check(view.rule)
 	if view.hasCause {
 		AddCause(run, &out)
 	}
@@ -189,7 +189,7 @@ func Results(p *program.Program, path, files string) *checker.Results {
 	}
 	defer run.Close()
 
-	out := run.Judge(Report.rule)
+	out := run.Check(Report.rule)
 	if out.Err != nil {
 		return &results
 	}

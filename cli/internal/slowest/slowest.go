@@ -142,7 +142,7 @@ func findRequests(m *model.Run, n int, f trace.Filter) (*Report, error) {
 	for _, q := range all {
 		switch {
 		case q.ID == "" || q.AfterTest || !f.Lets(&trace.Record{At: q.Sent, Node: q.Node, Type: q.Type}):
-		case q.Answered():
+		case q.HasReply():
 			report.Answered++
 			replied = append(replied, q)
 		case q.Late():

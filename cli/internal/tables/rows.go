@@ -38,7 +38,7 @@ var requestColumns = []column[request]{
 	{"type", func(r request) any { return r.Type }},
 	{"outcome", func(r request) any { return string(r.Outcome) }},
 	{"error", func(r request) any { return r.Error }},
-	{"code", func(r request) any { return when(r.Answered(), r.Code) }},
+	{"code", func(r request) any { return when(r.HasReply(), r.Code) }},
 	{"late", func(r request) any { return r.Late() }},
 	{"final", func(r request) any { return r.Op != nil && r.Op.Final }},
 	{"op", func(r request) any {
@@ -61,7 +61,7 @@ func eachRequest(m *model.Run, each func(request) error) error {
 	fields := append([]string{"value", "to", "delta", "msg", "echo", "token"}, m.Files.Values...)
 	duringTest := func(q *model.Request, _ []byte) bool { return !q.AfterTest }
 	return m.Exchanges(duringTest, func(x *model.Exchange) error {
-		if !x.Answered() {
+		if !x.HasReply() {
 			x.Reply = nil
 			x.Shortened = false
 		}

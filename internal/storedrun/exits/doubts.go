@@ -104,11 +104,11 @@ func (d *Doubts) Sent(id int64, at time.Duration, src, dest, name string, body [
 	})
 
 	if replyTo := jsontext.NonNull(body, "in_reply_to"); replyTo != nil {
-		answered := request{dest, src, string(replyTo)}
-		for _, value := range d.requests[answered] {
+		original := request{dest, src, string(replyTo)}
+		for _, value := range d.requests[original] {
 			d.kept[holding{src, value}] = true
 		}
-		delete(d.requests, answered)
+		delete(d.requests, original)
 	} else {
 		c.msgID = string(jsontext.NonNull(body, "msg_id"))
 	}

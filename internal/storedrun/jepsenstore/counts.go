@@ -14,12 +14,12 @@ func (c *messageCounts) add(e *journalEvent) {
 		class = &c.clients
 	}
 
-	for _, figures := range []*checker.NetFigures{&c.all, class} {
+	for _, metrics := range []*checker.NetFigures{&c.all, class} {
 		if e.received {
-			figures.RecvCount++
+			metrics.RecvCount++
 		} else {
-			figures.SendCount++
-			figures.MsgCount++
+			metrics.SendCount++
+			metrics.MsgCount++
 		}
 	}
 }
@@ -39,8 +39,8 @@ func (c *messageCounts) results(h history.History) *checker.Net {
 
 	net := &checker.Net{All: c.all, Clients: c.clients, Servers: c.servers, Valid: checker.Valid}
 	if ops > 0 {
-		for _, figures := range []*checker.NetFigures{&net.All, &net.Servers} {
-			figures.MsgsPerOp = new(float32(float64(figures.MsgCount) / float64(ops)))
+		for _, metrics := range []*checker.NetFigures{&net.All, &net.Servers} {
+			metrics.MsgsPerOp = new(float32(float64(metrics.MsgCount) / float64(ops)))
 		}
 	}
 	return net

@@ -39,9 +39,9 @@ type series struct {
 
 // step is a message between actors.
 type step struct {
-	number   int64
-	cause    id   // the zero value if there is none, or if the message is a timer
-	isAnswer bool // the actor rpc has sent it
+	number  int64
+	cause   id   // the zero value if there is none, or if the message is a timer
+	isReply bool // the actor rpc has sent it
 }
 
 // request identifies a request of a node by its msg_id.
@@ -113,7 +113,7 @@ func (c *Causes) add(e *trace.Record) {
 // addStep records a message between actors, given the record of its handler.
 func (c *Causes) addStep(e *trace.Record) {
 	own := c.idOf(e.ID)
-	next := step{number: own.number, isAnswer: e.From == RPC}
+	next := step{number: own.number, isReply: e.From == RPC}
 	// Each tick of a periodic timer causes the next one. The timers of rpc belong to a single call.
 	if e.Kind != trace.Tick || e.Actor == RPC {
 		next.cause = c.idOf(e.Cause)
@@ -147,7 +147,7 @@ func (c *Causes) causeOf(i id) (cause id, isInternal bool) {
 	}
 
 	cause = s.steps[at].cause
-	for n := 0; s.steps[at].isAnswer && n < chainMax; n++ { // A call may consist of several requests.
+	for n := 0; s.steps[at].isReply && n < chainMax; n++ { // A call may consist of several requests.
 		reply := c.replies[c.requests[cause]]
 		if reply.series == nil {
 			break

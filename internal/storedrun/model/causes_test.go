@@ -49,7 +49,7 @@ func TestChainsEndAtTheNetworkOrATimerInAnyOrderOfActors(t *testing.T) {
 		}
 		for message, want := range map[string]string{
 			"c1/1": "c1/1", "n0:2.1": "c1/1", "n0:2.2": "", "n0:1.2": "",
-			"n0:3.2": "n1/9", // The reply has caused the answer, although the record names the call.
+			"n0:3.2": "n1/9", // The reply has caused the call's result, although the record names the call.
 			"n0:2.4": "c1/1", // The reply came after the timeout.
 			"n0:3.3": "", "n0:9.9": "", "": "",
 		} {

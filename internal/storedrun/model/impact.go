@@ -188,7 +188,7 @@ func LostInPartition(open func() *Run) func(node string, from, until time.Durati
 		if m == nil {
 			m = open()
 		}
-		isAsked := func(f faults.Fault) bool { return f.Kind == faults.Partition && f.From == from }
-		return m.Files.Messages != "" && slices.ContainsFunc(m.Affecting(node, from, until), isAsked)
+		isThatPartition := func(f faults.Fault) bool { return f.Kind == faults.Partition && f.From == from }
+		return m.Files.Messages != "" && slices.ContainsFunc(m.Affecting(node, from, until), isThatPartition)
 	}
 }

@@ -17,7 +17,7 @@ type Items struct {
 	forgets []bool // for each node, whether a second arrival shows that it had lost an item
 	durable bool   // whether the nodes restore their items from a journal
 
-	ends []time.Duration // for each item, the end of its last gap; nil until it is needed
+	lastGapEnds []time.Duration // for each item, the end of its last gap; nil until it is needed
 }
 
 // Item is one of [Items].
@@ -26,7 +26,7 @@ type Item struct {
 	Born     time.Duration // when the first node got it
 	Arrivals []Arrival     // sorted by node, and then by time
 	Missing  []int32       // the indices of the nodes that do not have it in the end, in order
-	// Unsure holds those of Missing that are not [Lacking]. None of them has a final read.
+	// Unsure holds those of Missing that are not [KnownMissing]. None of them has a final read.
 	Unsure map[int32]Absence
 	// Void is set for a value that no node has in the end, and whose request was not acknowledged. No node is required
 	// to have it.
@@ -38,14 +38,14 @@ type Absence uint8
 
 // These are the kinds of absence, starting with the most certain.
 const (
-	Lacking Absence = iota // the node does not have it
-	InDoubt                // it was delivered, but the node may have failed before it had kept it
-	Pending                // the run did not finish, and the node was still up
+	KnownMissing Absence = iota // the node does not have it
+	InDoubt                     // it was delivered, but the node may have failed before it had kept it
+	Pending                     // the run did not finish, and the node was still up
 )
 
 // String returns the words with which all views introduce the nodes, as in "value 7 is missing on n2".
 func (a Absence) String() string {
-	return [...]string{Lacking: "missing on", InDoubt: "not known to be on", Pending: "not yet on"}[a]
+	return [...]string{KnownMissing: "missing on", InDoubt: "not known to be on", Pending: "not yet on"}[a]
 }
 
 // Arrival is a moment at which a node got an item. A node that has lost its memory gets it again.
@@ -227,15 +227,15 @@ type Recovery struct {
 // CaughtUp returns the recovery from the state at a moment, such as the end of a fault. It ignores the nodes that are
 // down when the run ends.
 func (s *Items) CaughtUp(from time.Duration) Recovery {
-	if s.ends == nil { // The end of each item's last gap lets most items be skipped.
-		s.findEnds()
+	if s.lastGapEnds == nil { // The end of each item's last gap lets most items be skipped.
+		s.findLastGapEnds()
 	}
 
 	r := Recovery{At: from}
 	without := make([]bool, len(s.Nodes))
 	var gaps []Gap
 	for i := 0; i < len(s.All) && s.All[i].Born <= from; i++ {
-		if s.ends[i] <= from || s.All[i].Void {
+		if s.lastGapEnds[i] <= from || s.All[i].Void {
 			continue
 		}
 
@@ -245,7 +245,7 @@ func (s *Items) CaughtUp(from time.Duration) Recovery {
 			if gap.From > from || s.downInTheEnd(gap.Node) {
 				continue
 			}
-			if gap.Until == Forever && s.All[i].Unsure[gap.Node] != Lacking {
+			if gap.Until == Forever && s.All[i].Unsure[gap.Node] != KnownMissing {
 				gap.Until = Unseen
 			}
 			r.At = max(r.At, gap.Until)
@@ -267,14 +267,14 @@ func (s *Items) CaughtUp(from time.Duration) Recovery {
 	return r
 }
 
-// findEnds computes s.ends.
-func (s *Items) findEnds() {
-	s.ends = make([]time.Duration, len(s.All))
+// findLastGapEnds records, for each item, the time at which its last gap on any node ends.
+func (s *Items) findLastGapEnds() {
+	s.lastGapEnds = make([]time.Duration, len(s.All))
 	var gaps []Gap
 	for i := range s.All {
 		gaps = s.Gaps(gaps[:0], &s.All[i])
 		for _, gap := range gaps {
-			s.ends[i] = max(s.ends[i], gap.Until)
+			s.lastGapEnds[i] = max(s.lastGapEnds[i], gap.Until)
 		}
 	}
 }

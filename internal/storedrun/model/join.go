@@ -113,7 +113,7 @@ func (j *joiner) mayBegin(op *Operation, q *Request) bool {
 // find returns the index of the operation to which a request belongs, or -1. previous is the preceding request of the
 // same client if that belongs to operations[0].
 func (j *joiner) find(operations []*Operation, q, previous *Request) int {
-	continues := previous != nil && previous.Answered() && q.Sent <= operations[0].Ended
+	continues := previous != nil && previous.HasReply() && q.Sent <= operations[0].Ended
 	if continues {
 		// In virtual time, an operation can end and the next one begin at the very instant of a request.
 		isWithin := q.Sent < operations[0].Ended && !j.isName[q.Type]
@@ -202,9 +202,9 @@ func (j *joiner) misfit(operations []*Operation, requests []*Request) time.Durat
 		previous = q
 
 		switch op := operations[0]; {
-		case q.Answered() && op.Ended != Forever && op.Ended+skew >= q.Received:
+		case q.HasReply() && op.Ended != Forever && op.Ended+skew >= q.Received:
 			sum += (op.Ended - q.Received).Abs()
-		case q.Answered() || op.Outcome == OK:
+		case q.HasReply() || op.Outcome == OK:
 			sum += impossible
 		}
 	}

@@ -23,7 +23,7 @@
 //     although the network's journal has such deliveries. [Run.Exits] lists the exits.
 //   - A node gets a value when it records that it has learned it or, without such records, when a message carries it
 //     there. Package carriers has the rule for messages. Whether a node has a value in the end is decided by its final
-//     read, which is also what the checker sees. Only a node without a final read is judged by what it got. A
+//     read, which is also what the checker sees. Only a node without a final read is checked by what it got. A
 //     node does not get a value from a message that it may have failed to handle; see [exits.Doubts].
 //   - Whatever an actor does has at most one origin: the message from the network with which its chain of [Causes]
 //     began. The sender of that message is where a fact came from.

@@ -43,11 +43,11 @@ type Request struct {
 	isError bool // whether the reply is an error
 }
 
-// Answered reports whether the client received a reply in time.
-func (q *Request) Answered() bool { return q.Received != Forever }
+// HasReply reports whether the client received a reply in time.
+func (q *Request) HasReply() bool { return q.Received != Forever }
 
 // Late reports whether there is a reply that the client did not see.
-func (q *Request) Late() bool { return q.Replied != Forever && !q.Answered() }
+func (q *Request) Late() bool { return q.Replied != Forever && !q.HasReply() }
 
 // Overlaps reports whether two requests were open at the same time.
 func (q *Request) Overlaps(other *Request) bool { return !q.precedes(other) && !other.precedes(q) }
@@ -224,7 +224,7 @@ func (q *Request) conclude() {
 
 	// The history has more information than the messages. For example, a read has no effect even if it times out.
 	q.Outcome = op.Outcome
-	if !q.isError || !q.Answered() || op.Outcome == OK {
+	if !q.isError || !q.HasReply() || op.Outcome == OK {
 		q.Error = op.Error
 	}
 	op.Error = q.Error
@@ -233,7 +233,7 @@ func (q *Request) conclude() {
 		q.Began = min(q.Sent, op.Began)
 	}
 	switch {
-	case !q.Answered():
+	case !q.HasReply():
 		q.Ended = op.Ended
 	case op.FirstRequest == q && op.Completion != nil:
 		q.Ended = max(q.Ended, op.Ended) // The clocks of Maelstrom's history and journal differ slightly.
@@ -244,9 +244,9 @@ func (q *Request) conclude() {
 func (q *Request) outcomeInJournal() (outcome Outcome, errorName string) {
 	e := workload.RPCError{Code: []byte(q.Code)}
 	switch {
-	case !q.Answered() && q.AfterTest:
+	case !q.HasReply() && q.AfterTest:
 		return Unknown, Unfinished
-	case !q.Answered():
+	case !q.HasReply():
 		return Unknown, Timeout
 	case q.isError && e.Definite():
 		return Failed, e.Name()

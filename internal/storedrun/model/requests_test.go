@@ -62,7 +62,8 @@ func TestRequestHasTheOutcomeThatItsClientSaw(t *testing.T) {
 	if err != nil || !slices.Equal(got, want) {
 		t.Fatalf("%q, %v", got, err)
 	}
-	if m.RequestOf(3) != requests[1] || m.RequestOf(5) != requests[1] || m.RequestOf(2) != nil || !m.DeliveryOf(5).Late {
+	if m.RequestOf(3) != requests[1] || m.RequestOf(5) != requests[1] || m.RequestOf(2) != nil ||
+		!m.DeliveryOf(5).Late {
 		t.Error("the messages do not lead to their requests")
 	}
 }

@@ -9,12 +9,12 @@ import (
 	"eddy/workload/report"
 )
 
-// saysTimeout does not match the description of a malformed or altered reply, which may quote any text.
-var saysTimeout = lazy.Regexp(`(?i)^("net-|\[|"indeterminate: (no reply|error)).*(timed?[ -]?out|deadline)`)
+// timeoutText does not match the description of a malformed or altered reply, which may quote any text.
+var timeoutText = lazy.Regexp(`(?i)^("net-|\[|"indeterminate: (no reply|error)).*(timed?[ -]?out|deadline)`)
 
 // TimedOut reports whether a completion says that its client gave up, or that its node reported a timeout.
 func TimedOut(op *history.Op) bool {
-	return len(op.Error) > 0 && (saysTimeout().Match(op.Error) || ErrorName(op.Error) == Timeout)
+	return len(op.Error) > 0 && (timeoutText().Match(op.Error) || ErrorName(op.Error) == Timeout)
 }
 
 // WaitForTimeouts looks at the time before the final phase in which all the given clients were waiting. If they spent

@@ -25,7 +25,7 @@ import (
 )
 
 // Ask sends a request to a bench and decodes the reply. It fails the test if the request is rejected.
-func Ask[A any](t *testing.T, b *play.Bench, r play.Request) (answer A) {
+func Ask[A any](t *testing.T, b *play.Bench, r play.Request) (reply A) {
 	t.Helper()
 	request, err := json.Marshal(r)
 	if err != nil {
@@ -35,10 +35,10 @@ func Ask[A any](t *testing.T, b *play.Bench, r play.Request) (answer A) {
 	if bytes.HasPrefix(text, []byte(`{"error"`)) {
 		t.Fatalf("%s: %s", request, text)
 	}
-	if err := json.Unmarshal(text, &answer); err != nil {
+	if err := json.Unmarshal(text, &reply); err != nil {
 		t.Fatalf("%s: %v in %.200s", request, err, text)
 	}
-	return answer
+	return reply
 }
 
 // StoreOf creates a new store with one run for each of the given workloads.

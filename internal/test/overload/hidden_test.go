@@ -27,17 +27,17 @@ type hiddenQueue struct {
 
 func TestNodesKeepAStoreServingWhoseQueueTheyCannotSee(t *testing.T) {
 	const s = time.Second
-	retries, patient := node.Call{Retry: node.DefaultRetry}, node.Call{Within: 5 * s}
+	retries, longTimeout := node.Call{Retry: node.DefaultRetry}, node.Call{Within: 5 * s}
 	for _, q := range []hiddenQueue{
 		{name: "one node", nodes: 1, rate: 300, from: 10 * s, goodput: 90},
 		{name: "ten times the capacity", nodes: 2, rate: 1000, from: 15 * s, goodput: 90},
 		{name: "eight nodes", nodes: 8, rate: 200, from: 15 * s, goodput: 80},
-		{name: "eight nodes with long calls", nodes: 8, rate: 200, call: patient, from: 15 * s, goodput: 80},
+		{name: "eight nodes with long calls", nodes: 8, rate: 200, call: longTimeout, from: 15 * s, goodput: 80},
 		{name: "eight nodes that retry", nodes: 8, rate: 130, call: retries, from: 15 * s, goodput: 50},
 		{name: "half of the requests are immediate", nodes: 1, rate: 200, immediate: 1, from: 5 * s, goodput: 90},
-		{name: "the same with long calls", nodes: 1, rate: 200, call: patient, immediate: 1, goodput: 90},
+		{name: "the same with long calls", nodes: 1, rate: 200, call: longTimeout, immediate: 1, goodput: 90},
 		{name: "a long stall", nodes: 1, rate: 200, stall: 40 * s, from: 75 * s, goodput: 90},
-		{name: "a long stall with long calls", nodes: 1, rate: 200, call: patient, stall: 40 * s, from: 65 * s, goodput: 90},
+		{name: "a long stall with long calls", nodes: 1, rate: 200, call: longTimeout, stall: 40 * s, from: 65 * s, goodput: 90},
 	} {
 		t.Run(q.name, func(t *testing.T) {
 			end := q.from + 40*s

@@ -20,8 +20,8 @@ import (
 const (
 	// pairLength is how long the clients of a pair work. Faults begin in the first third of that time.
 	pairLength = 66 * time.Second
-	// maxHarm is how long admission may make a node worse that is not overloaded.
-	maxHarm = 30 * time.Second
+	// maxDegradation is how long admission may make a node worse that is not overloaded.
+	maxDegradation = 30 * time.Second
 	// noTimeout is the value of [node.Options.ClientTimeout] with which a node rejects nothing.
 	noTimeout = -1
 )
@@ -55,16 +55,16 @@ func TestAdmissionDoesNoLastingHarmToIdleNodes(t *testing.T) {
 			} else {
 				p = runProgram(t, seed, r)
 			}
-			with, without, harm := p.with.summary(0, pairLength), p.without.summary(0, pairLength), p.harm()
-			t.Logf("%s: %v with admission, %v without, %d limited, harm for %v", p.about, with, without, p.with.limited, harm)
+			with, without, degraded := p.with.summary(0, pairLength), p.without.summary(0, pairLength), p.degradation()
+			t.Logf("%s: %v with admission, %v without, %d limited, harm for %v", p.about, with, without, p.with.limited, degraded)
 			switch {
-			case harm <= maxHarm:
+			case degraded <= maxDegradation:
 			case p.limit != "":
 				t.Logf("accepted: %s", p.limit)
 			default:
-				t.Errorf("admission makes the node worse for %v", harm)
+				t.Errorf("admission makes the node worse for %v", degraded)
 			}
-			if pairs, longest = pairs+1, max(longest, harm); 100*min(with.served, without.served) >= 98*max(with.served, without.served) {
+			if pairs, longest = pairs+1, max(longest, degraded); 100*min(with.served, without.served) >= 98*max(with.served, without.served) {
 				alike++
 			}
 		})
@@ -72,8 +72,9 @@ func TestAdmissionDoesNoLastingHarmToIdleNodes(t *testing.T) {
 	t.Logf("%d of %d pairs serve within 2 %% of each other. The longest harm lasts for %v.", alike, pairs, longest)
 }
 
-// harm returns the total time in which admission lets the nodes serve clearly fewer requests, or as many much more slowly.
-func (p pair) harm() (total time.Duration) {
+// degradation returns the total time in which admission lets the nodes serve clearly fewer requests, or as many much
+// more slowly.
+func (p pair) degradation() (total time.Duration) {
 	const span = 3 * time.Second
 	for from := time.Duration(0); from < pairLength; from += span {
 		if from+span > p.luckyFrom && from < p.luckyTo {
@@ -138,8 +139,8 @@ func runProgram(t *testing.T, seed uint64, r *rand.Rand) pair {
 		n.MayWait(p.waits)
 		p.serve(n)
 	})}
-	if _, share := declared.with.offered(0, pairLength); declared.with.limited > 0 || declared.harm() > 0 {
-		t.Errorf("after MayWait, %d requests are limited, %.0f %% are served, and the harm lasts for %v", declared.with.limited, 100*share, declared.harm())
+	if _, share := declared.with.offered(0, pairLength); declared.with.limited > 0 || declared.degradation() > 0 {
+		t.Errorf("after MayWait, %d requests are limited, %.0f %% are served, and the harm lasts for %v", declared.with.limited, 100*share, declared.degradation())
 	}
 	return result
 }

@@ -27,10 +27,10 @@ func TestEveryChallengeIsMetInVirtualTime(t *testing.T) {
 				t.Errorf("challenge %s, seed %d: %+v", number, seed, outcome.Results)
 			}
 			for _, target := range c.Targets {
-				figure, _ := target.Measure(outcome.Results)
-				t.Logf("challenge %s, seed %d: %s %.4g", number, seed, target.Name, figure)
+				metric, _ := target.Measure(outcome.Results)
+				t.Logf("challenge %s, seed %d: %s %.4g", number, seed, target.Name, metric)
 				if !target.Met(outcome.Results) {
-					t.Errorf("challenge %s, seed %d: %s is %.4g, not below %g", number, seed, target.Name, figure, target.Below)
+					t.Errorf("challenge %s, seed %d: %s is %.4g, not below %g", number, seed, target.Name, metric, target.Below)
 				}
 			}
 		}
@@ -116,7 +116,7 @@ func TestOneStarCostsLittle(t *testing.T) {
 			t.Errorf("%s: missed", target.Name)
 		}
 	}
-	if figure := *outcome.Results.Net.Servers.MsgsPerOp; figure > 3 {
-		t.Errorf("%.2f server messages per op, want at most 3", float64(figure))
+	if metric := *outcome.Results.Net.Servers.MsgsPerOp; metric > 3 {
+		t.Errorf("%.2f server messages per op, want at most 3", float64(metric))
 	}
 }

@@ -234,11 +234,11 @@ func TestJournalsAreReplacedWithoutLoss(t *testing.T) {
 	}
 }
 
-// A flipped bit never results in a wrong value. A node that detects one refuses to start, and reports the position of
+// A flipped bit never results in a wrong value. A node that detects one does not start, and reports the position of
 // the damage.
 func TestFlippedBitsOnDisksEndNodesAndChangeNoValue(t *testing.T) {
 	t.Parallel()
-	refused := 0
+	rejected := 0
 	for _, s := range testscale.Cases(durable, 6) {
 		for seed := range testscale.Sweep(1, 1, 3, 16) {
 			o := eddytest.FaultyOptions(s.Workload, seed, "kill", "disk")
@@ -249,12 +249,12 @@ func TestFlippedBitsOnDisksEndNodesAndChangeNoValue(t *testing.T) {
 			}
 			for _, p := range out.Results.Problems {
 				if strings.Contains(p.Text, "the simulated disk is") {
-					refused++
+					rejected++
 				}
 			}
 		}
 	}
-	if refused == 0 {
+	if rejected == 0 {
 		t.Error("no node refused to start")
 	}
 }

@@ -24,7 +24,7 @@ func registers(seed uint64, nodes int, rate float64, faults ...string) testbench
 	return o
 }
 
-func judged(t *testing.T, o testbench.Options, strategy string) (*linkv.Results, testbench.Outcome) {
+func checked(t *testing.T, o testbench.Options, strategy string) (*linkv.Results, testbench.Outcome) {
 	t.Helper()
 	s := eddytest.Simulation(t, o, strategy)
 	out := s.Run()
@@ -46,12 +46,12 @@ func TestLinKVAnswersEverythingWithoutFaultsAndMostUnderPartitions(t *testing.T)
 	for _, nodes := range []int{3, 5} {
 		for _, rate := range []float64{30, 300} {
 			t.Run(fmt.Sprintf("%d nodes at %v", nodes, rate), func(t *testing.T) {
-				if l, _ := judged(t, registers(1, nodes, rate), ""); *l.AnsweredFraction != 1 {
+				if l, _ := checked(t, registers(1, nodes, rate), ""); *l.AnsweredFraction != 1 {
 					t.Errorf("answered %v of all operations, want all", *l.AnsweredFraction)
 				}
 				// This relies on a disk. Without one, the partition at the start of the test prevents the cluster from
 				// forming until it heals.
-				if l, _ := judged(t, registers(1, nodes, rate, "partition"), ""); *l.AnsweredFraction < 0.7 {
+				if l, _ := checked(t, registers(1, nodes, rate, "partition"), ""); *l.AnsweredFraction < 0.7 {
 					t.Errorf("answered %v of all operations under partitions, want 0.7", *l.AnsweredFraction)
 				}
 			})
@@ -66,7 +66,7 @@ func TestKillsOfAMinorityWithoutADiskLoseNothing(t *testing.T) {
 	for i := range testscale.Seeds(1, 1, 12) {
 		o := registers(179882163+i, 3, 50, "kill")
 		o.NemesisInterval, o.Faults.Kill.Targets = 3*time.Second, []string{"one", "minority"}
-		judged(t, o, "")
+		checked(t, o, "")
 		o = appends(646872750+i, 5, "kill")
 		o.Faults.Kill.Targets = []string{"one", "minority-third", "minority"}
 		serializable(t, o, "--strategy raft")
@@ -79,7 +79,7 @@ func TestBatchingKeepsServerMessagesBelowFourAnOperation(t *testing.T) {
 	for _, reads := range []string{"index", "lease", "log"} {
 		o := registers(1, 5, 300)
 		o.TimeLimit = 3 * time.Second
-		if _, out := judged(t, o, "--read "+reads); *out.Results.Net.Servers.MsgsPerOp >= 4 {
+		if _, out := checked(t, o, "--read "+reads); *out.Results.Net.Servers.MsgsPerOp >= 4 {
 			t.Errorf("--read %s: %v server messages an operation, want fewer than 4", reads, *out.Results.Net.Servers.MsgsPerOp)
 		}
 	}
@@ -99,7 +99,7 @@ func TestLinKVIsLinearizableWhileMembersComeAndGo(t *testing.T) {
 		} {
 			o := registers(seed, c.nodes, 50, c.faults...)
 			o.NemesisInterval = 3 * time.Second
-			judged(t, o, c.strategy)
+			checked(t, o, c.strategy)
 		}
 	}
 }
@@ -110,7 +110,7 @@ func TestARestartedReplicaKnowsTheMembersOfTheLastChange(t *testing.T) {
 	t.Parallel()
 	o := registers(187, 5, 50, "membership", "partition", "loss", "duplicate", "reorder", "pause", "kill")
 	o.NemesisInterval, o.TimeLimit = 3*time.Second, 20*time.Second
-	if _, out := judged(t, o, "--data simulated"); out.Results.Net.Servers.MsgCount > 20_000 {
+	if _, out := checked(t, o, "--data simulated"); out.Results.Net.Servers.MsgCount > 20_000 {
 		t.Errorf("%d messages", out.Results.Net.Servers.MsgCount)
 	}
 }

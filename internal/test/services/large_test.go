@@ -35,8 +35,8 @@ func TestAClusterOfHundredsTakesFewMessagesByDefault(t *testing.T) {
 		if outcome.Results.Valid != checker.Valid || set.StableCount != set.AttemptCount || set.AttemptCount < 200 {
 			t.Errorf("seed %d: %v, %d of %d values everywhere", seed, outcome.Results.Valid, set.StableCount, set.AttemptCount)
 		}
-		if figure := *outcome.Results.Net.Servers.MsgsPerOp; figure > 11 {
-			t.Errorf("seed %d: %.2f server messages per op, want at most 11", seed, float64(figure))
+		if metric := *outcome.Results.Net.Servers.MsgsPerOp; metric > 11 {
+			t.Errorf("seed %d: %.2f server messages per op, want at most 11", seed, float64(metric))
 		}
 		if longest := set.StableLatencies.MaxMs; longest > 900 {
 			t.Errorf("seed %d: %d ms until the last value is everywhere, want at most three hops and two intervals, 100 and 500 ms", seed, longest)

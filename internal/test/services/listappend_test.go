@@ -99,8 +99,8 @@ func TestEveryNodeCommits(t *testing.T) {
 	if f := out.Results.Availability.OKFraction; f != 1 {
 		t.Errorf("ok fraction %v", f)
 	}
-	if figure := float64(*out.Results.Net.Servers.MsgsPerOp); figure > 4 {
-		t.Errorf("%.2f server messages an operation, want at most 4", figure)
+	if metric := float64(*out.Results.Net.Servers.MsgsPerOp); metric > 4 {
+		t.Errorf("%.2f server messages an operation, want at most 4", metric)
 	}
 }
 

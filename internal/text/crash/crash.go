@@ -118,7 +118,7 @@ func Excerpt(stderr []string, most int) []string {
 	if cause := rootCause(stderr[at+most:]); cause != "" {
 		lines[most-1] = cause
 	} else if i := firstOwnCall(stderr[at+1:]); i >= most-1 && most > 2 {
-		copy(lines[most-2:], stderr[at+i:at+i+2]) // Go names the function in the line before its place.
+		copy(lines[most-2:], stderr[at+i:at+i+2]) // Go names the function in the line before its position.
 	}
 	return lines
 }
@@ -176,9 +176,10 @@ func Unstamp(stderr []string) []string {
 // FailureEvent is the message with which Eddy's runtime logs the error that terminates a node.
 const FailureEvent = "the node failed"
 
-// NodeFailure returns the line that stands for that log entry in a report. place is the FILE:LINE of a panic, or empty.
-func NodeFailure(reason, place string) string {
-	return FailureEvent + ": " + strings.ReplaceAll(panicsite.Insert(reason, place), "\n", "; ")
+// NodeFailure returns the line that stands for that log entry in a report. position is the FILE:LINE of a panic, or
+// empty.
+func NodeFailure(reason, position string) string {
+	return FailureEvent + ": " + strings.ReplaceAll(panicsite.Insert(reason, position), "\n", "; ")
 }
 
 // causedBy begins a line in which Java names the cause of an error. The last such cause happened first.
@@ -206,7 +207,7 @@ var (
 	// opening matches the first line of a runtime's report. The lines after it name the position in the source.
 	opening = lazy.Regexp(`^(panic: |fatal error: |SIG[A-Z]+: |thread .* panicked at |Exception in thread |` +
 		`Unhandled exception|\*\* \(|terminate called |` + FailureEvent + `: )`)
-	// ruby names the place first: later.rb:3:in 'load': settings.yml is missing (RuntimeError).
+	// ruby names the position first: later.rb:3:in 'load': settings.yml is missing (RuntimeError).
 	ruby = lazy.Regexp("^\\S.*:\\d+:in [`'].*': ")
 	// caret is the line below the source that JavaScript quotes: the error follows it.
 	caret = lazy.Regexp(`^\s*\^+$`)
@@ -214,8 +215,9 @@ var (
 	call = lazy.Regexp(`^\s+(at|from) `)
 	// causeNumber matches the start of a line in Rust's list of causes, which is numbered if there are several.
 	causeNumber = lazy.Regexp(`^\s+(\d+: )?`)
-	// place is where a call stands in the source. A script may have no extension, but its path then has a directory.
-	place = lazy.Regexp(`([^\s("']+\.[a-z]+|[^\s("']*/[^\s("':]+)(?::|", line )(\d+)`)
+	// sourcePosition matches the file and the line of a call. A script may have no extension, but its path then has a
+	// directory.
+	sourcePosition = lazy.Regexp(`([^\s("']+\.[a-z]+|[^\s("']*/[^\s("':]+)(?::|", line )(\d+)`)
 	// library matches the files of a runtime or a library, except Go's standard library.
 	library = lazy.Regexp(`/pkg/mod/|@v\d|^node:|/node_modules/|/rustc/|/\.cargo/|^<internal:|/lib/ruby/|` +
 		`/gems/|^java\.|/(site|dist)-packages/|/lib/python[\d.]+/|^\./(csu|nptl|misc)/`)
@@ -301,7 +303,7 @@ func reported(lines []string, at int) string {
 	if cause := rootCause(after); cause != "" {
 		why += ", caused by " + strings.TrimPrefix(cause, causedBy)
 	}
-	if place().MatchString(why) {
+	if sourcePosition().MatchString(why) {
 		return why
 	}
 
@@ -310,16 +312,16 @@ func reported(lines []string, at int) string {
 		slices.Reverse(after)
 	}
 	if i := firstOwnCall(after); i >= 0 {
-		found := place().FindStringSubmatch(after[i])
+		found := sourcePosition().FindStringSubmatch(after[i])
 		return why + ", at " + path.Base(found[1]) + ":" + found[2]
 	}
 	return why
 }
 
-// firstOwnCall returns the index of the first line of a trace that names a place outside the libraries, or -1.
+// firstOwnCall returns the index of the first line of a trace that names a position outside the libraries, or -1.
 func firstOwnCall(lines []string) int {
 	for i, line := range lines {
-		found := place().FindStringSubmatch(line)
+		found := sourcePosition().FindStringSubmatch(line)
 		if found == nil || library().MatchString(found[1]) {
 			continue
 		}

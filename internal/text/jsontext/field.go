@@ -64,7 +64,8 @@ func Text(value []byte) (string, bool) {
 	return Unquote(value), true
 }
 
-// Abbreviate returns a text for people. It cuts one of more than limit bytes and adds its length.
+// Abbreviate returns text as valid UTF-8, for use in a message to the user. If text is longer than limit bytes, it is
+// truncated to that many, and its full length is appended.
 func Abbreviate(text []byte, limit int) string {
 	if len(text) <= limit {
 		return string(bytes.ToValidUTF8(text, []byte("\uFFFD")))

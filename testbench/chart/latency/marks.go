@@ -118,7 +118,7 @@ func (d *drawing) operations() {
 	scale := d.latencyScale()
 	var dots []dot
 	for _, p := range d.points {
-		dots = append(dots, dot{x: d.x(p.at), y: scale.place(p), group: p.kind*outcomes + int(p.outcome), weight: 1})
+		dots = append(dots, dot{x: d.x(p.at), y: scale.yOf(p), group: p.kind*outcomes + int(p.outcome), weight: 1})
 	}
 
 	dots = thin(dots)

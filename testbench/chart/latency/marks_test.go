@@ -175,12 +175,12 @@ func TestLatenciesOfNoneStandInABandOfTheirOwn(t *testing.T) {
 	if s.footLabel() != "0 ms" || s.above.Low != 20 || s.above.High != 200 {
 		t.Errorf("%q at the foot, and %v to %v ms above", s.footLabel(), s.above.Low, s.above.High)
 	}
-	a, b := s.place(d.points[0]), s.place(d.points[1])
+	a, b := s.yOf(d.points[0]), s.yOf(d.points[1])
 	if a == b || a < s.foot.top || b < s.foot.top || b > d.main.bottom() {
 		t.Errorf("reads and broadcasts of 0 ms stand at %v and %v, the band is %v", a, b, s.foot)
 	}
-	if above := s.place(slow); above > s.foot.top || s.place(slower) >= above {
-		t.Errorf("40 ms stand at %v, 90 ms at %v", above, s.place(slower))
+	if above := s.yOf(slow); above > s.foot.top || s.yOf(slower) >= above {
+		t.Errorf("40 ms stand at %v, 90 ms at %v", above, s.yOf(slower))
 	}
 
 	none := d

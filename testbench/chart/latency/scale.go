@@ -73,7 +73,7 @@ func (d *drawing) allAtFoot() bool {
 	return len(d.points) > 0 && !slices.ContainsFunc(d.points, reachesFloor)
 }
 
-func (s latencyScale) place(p point) float64 {
+func (s latencyScale) yOf(p point) float64 {
 	if took := ms(p.took); s.foot.height == 0 || took >= latencyFloorMs {
 		return s.above.At(took)
 	}

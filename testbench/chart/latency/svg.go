@@ -109,12 +109,12 @@ func newDrawing(h history.History, r checker.Results, meta report.Meta) (*drawin
 	d.points = pointsOf(h, pairs, d.kinds, d.end)
 	d.faulty, d.moments = faultsOf(h, d.end)
 	d.chart = chartOf(h, r, meta.Check)
-	d.placePanels()
+	d.layOutPanels()
 	return d, nil
 }
 
-// placePanels sets the fault rows, and the positions and heights of the panels.
-func (d *drawing) placePanels() {
+// layOutPanels sets the fault rows, and the positions and heights of the panels.
+func (d *drawing) layOutPanels() {
 	d.main = panel{mainTopPx, mainPx}
 	if d.allAtFoot() {
 		d.main.height = max(2*footMinPx, 2*footLinePx*float64(len(d.kinds)))
@@ -160,7 +160,7 @@ func (d *drawing) header(r checker.Results, meta report.Meta) {
 
 	d.page.Printf("<text class=\"title\" x=\"%s\" y=\"36\">%s: <tspan class=\"%s\">%s</tspan></text>\n",
 		chart.Px(leftPx), chart.Escaped(title), verdictClass(r.Valid), r.Valid)
-	d.page.Text("", leftPx, 60, clipTo(report.Reasons(r)+". "+keyFigures(r), headerRunesMax))
+	d.page.Text("", leftPx, 60, clipTo(report.Reasons(r)+". "+keyMetrics(r), headerRunesMax))
 	if len(meta.Flags) > 0 {
 		d.page.Text("faint", leftPx, 80, clipTo(strings.Join(redact.Args(meta.Flags), " "), headerRunesMax))
 	}
@@ -186,7 +186,7 @@ func verdictClass(v checker.Verdict) string {
 	return "bad"
 }
 
-func keyFigures(r checker.Results) string {
+func keyMetrics(r checker.Results) string {
 	operations := report.Plural(r.Stats.Count, "operation", "operations")
 	text := fmt.Sprintf("%s, %s ok", operations, report.Percent(r.Availability.OKFraction))
 	if r.Net != nil && r.Net.Servers.MsgsPerOp != nil {

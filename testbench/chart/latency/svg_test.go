@@ -20,7 +20,7 @@ import (
 	"eddy/workload/set"
 )
 
-func picture(t *testing.T, h history.History, r checker.Results, meta report.Meta) string {
+func render(t *testing.T, h history.History, r checker.Results, meta report.Meta) string {
 	t.Helper()
 	var svg strings.Builder
 	if err := latency.SVG(&svg, h, r, meta); err != nil {
@@ -119,7 +119,7 @@ func TestEveryPartitionHasItsShade(t *testing.T) {
 		{"g-set", "valid", 2}, {"unique-ids", "valid", 1}, {"echo", "valid", 0},
 	} {
 		h, r := recorded(t, c.workload, c.name)
-		svg := picture(t, h, r, report.Meta{Workload: c.workload})
+		svg := render(t, h, r, report.Meta{Workload: c.workload})
 		all := elementsIn(t, svg)
 		shades, bars, names := count(all, "rect.shade f-partition"), count(all, "rect.bar f-partition"), strings.Count(svg, ">partition</text>")
 		if shades != c.shades || bars != c.shades || names != min(c.shades, 1) {
@@ -131,7 +131,7 @@ func TestEveryPartitionHasItsShade(t *testing.T) {
 func TestEveryOperationAndValueHasAMark(t *testing.T) {
 	h, r := recorded(t, "broadcast", "lost")
 	set := r.Workload.(*set.Results)
-	all := elementsIn(t, picture(t, h, r, report.Meta{Workload: "broadcast"}))
+	all := elementsIn(t, render(t, h, r, report.Meta{Workload: "broadcast"}))
 	if got, want := count(all, "circle"), r.Stats.Count+set.StableCount+legendCircles; got != want {
 		t.Errorf("%d dots, want %d", got, want)
 	}
@@ -156,7 +156,7 @@ func TestOutcomesHaveShapesAndKindsColours(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	all := elementsIn(t, picture(t, h, r, report.Meta{Workload: "g-set"}))
+	all := elementsIn(t, render(t, h, r, report.Meta{Workload: "g-set"}))
 	for _, group := range []string{"g.k0 ok", "g.k1 fail", "g.k1 info", "g.k0 info"} {
 		if count(all, group) != 1 {
 			t.Errorf("no group of marks %s in %v", group, all)
@@ -164,18 +164,18 @@ func TestOutcomesHaveShapesAndKindsColours(t *testing.T) {
 	}
 }
 
-// judgedAs returns a function that checks a history of the given workload.
-func judgedAs(workload string) func(history.History) (checker.Results, error) {
+// checkedAs returns a function that checks a history of the given workload.
+func checkedAs(workload string) func(history.History) (checker.Results, error) {
 	return func(h history.History) (checker.Results, error) {
 		return builtin.Workloads().Check(workload, h, checker.Options{})
 	}
 }
 
 func TestPictureOfResultsThatWereReadShowsValuesToo(t *testing.T) {
-	h, judged := recorded(t, "g-set", "invalid")
-	read := decode(t, "g-set", judged)
-	meta := report.Meta{Workload: "g-set", Check: judgedAs("g-set")}
-	if a, b := picture(t, h, judged, meta), picture(t, h, read, meta); a != b {
+	h, results := recorded(t, "g-set", "invalid")
+	read := decode(t, "g-set", results)
+	meta := report.Meta{Workload: "g-set", Check: checkedAs("g-set")}
+	if a, b := render(t, h, results, meta), render(t, h, read, meta); a != b {
 		t.Error("the picture depends on whether the results were worked out or read")
 	}
 }
@@ -206,7 +206,7 @@ func TestAHundredThousandOperationsMakeAModestFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	svg := picture(t, h, r, report.Meta{Workload: "unique-ids"})
+	svg := render(t, h, r, report.Meta{Workload: "unique-ids"})
 	all := elementsIn(t, svg)
 	if marks := count(all, "circle") - legendCircles; marks > 5000 || marks < 5000/4 {
 		t.Errorf("%d marks, want at most %d and not much fewer", marks, 5000)
@@ -214,7 +214,7 @@ func TestAHundredThousandOperationsMakeAModestFile(t *testing.T) {
 	if len(svg) > 1<<20 {
 		t.Errorf("the file has %d bytes", len(svg))
 	}
-	if picture(t, h, r, report.Meta{Workload: "unique-ids"}) != svg {
+	if render(t, h, r, report.Meta{Workload: "unique-ids"}) != svg {
 		t.Error("the same run gave two pictures")
 	}
 }
@@ -230,7 +230,7 @@ func TestOddRunsAreDrawnToo(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		elementsIn(t, picture(t, h, r, report.Meta{Workload: "<unique> & \x00ids", Flags: []string{strings.Repeat("--flag ", 100)}}))
+		elementsIn(t, render(t, h, r, report.Meta{Workload: "<unique> & \x00ids", Flags: []string{strings.Repeat("--flag ", 100)}}))
 	}
 	impossible := history.History{{Type: history.OK, F: "generate"}}
 	if err := latency.SVG(io.Discard, impossible, checker.Results{}, report.Meta{}); err == nil || !strings.HasPrefix(err.Error(), "draw latencies: operation 0") {
@@ -247,8 +247,8 @@ func (brokenWriter) Write([]byte) (int, error) { return 0, io.ErrClosedPipe }
 
 func TestLagOfEachPollIsDrawn(t *testing.T) {
 	h, r := recorded(t, "kafka", "inconsistent-offsets")
-	meta := report.Meta{Workload: "kafka", Check: judgedAs("kafka")}
-	svg := picture(t, h, r, meta)
+	meta := report.Meta{Workload: "kafka", Check: checkedAs("kafka")}
+	svg := render(t, h, r, meta)
 	if n := count(elementsIn(t, svg), "rect.panel"); n != 3 {
 		t.Errorf("%d panels, want 3", n)
 	}
@@ -258,7 +258,7 @@ func TestLagOfEachPollIsDrawn(t *testing.T) {
 	// Decoded results do not include the individual lags, so they must be
 	// recomputed.
 	read := decode(t, "kafka", r)
-	if again := picture(t, h, read, meta); again != svg {
+	if again := render(t, h, read, meta); again != svg {
 		t.Error("results that were read are drawn otherwise")
 	}
 }

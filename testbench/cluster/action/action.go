@@ -36,7 +36,7 @@ type Action struct {
 	// late and twice, it selects a future message, where 1 is the next.
 	Message int64
 	For     time.Duration // duration for delay, late, twice, skew, idle and roll
-	Harm    string        // for disk: one of [nemesis.DiskHarms]
+	Harm    string        // for disk: the kind of fault, one of [nemesis.DiskHarms]
 	F       string        // for ask: the name of the operation, whose argument is in Value
 	Value   json.RawMessage
 	Number  float64 // argument of rate and latency, the slowdown for disk, or the backup for restore (1 is the last)

@@ -29,7 +29,7 @@ type Hands struct {
 // the reason.
 func (m *Hands) Do(a Action) (reason string) { return a.kind().inject(m, a) }
 
-// Refuse records the reason why an action had no effect.
+// Refuse rejects an action: it records the reason why the action had no effect.
 func (m *Hands) Refuse(a Action, reason string) {
 	m.Ineffective = append(m.Ineffective, fmt.Sprintf("The action %q had no effect: %s.", a, reason))
 }

@@ -446,7 +446,7 @@ var (
 			if a.Number == 0 {
 				return ""
 			}
-			return figure(a.Number)
+			return formatNumber(a.Number)
 		},
 		parse: func(a *Action, word string) (err error) {
 			a.Number, err = strconv.ParseFloat(word, 64)
@@ -522,7 +522,7 @@ func timeArg(least time.Duration) argument {
 func numberArg(name string, allowed func(x float64) bool) argument {
 	return argument{
 		name: name,
-		text: func(a *Action) string { return figure(a.Number) },
+		text: func(a *Action) string { return formatNumber(a.Number) },
 		parse: func(a *Action, word string) (err error) {
 			a.Number, err = strconv.ParseFloat(word, 64)
 			inRange := a.Number <= cluster.LatencyMsMax // This is false for NaN.
@@ -534,4 +534,4 @@ func numberArg(name string, allowed func(x float64) bool) argument {
 	}
 }
 
-func figure(x float64) string { return strconv.FormatFloat(x, 'g', -1, 64) }
+func formatNumber(x float64) string { return strconv.FormatFloat(x, 'g', -1, 64) }

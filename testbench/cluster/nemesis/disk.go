@@ -42,7 +42,7 @@ type DiskFaulty interface {
 // DiskOptions are the options of [FaultDisk].
 type DiskOptions struct {
 	Targets  []string // if empty, all of [Targets] are used
-	Harms    []string // if empty, full, slow and sync are used
+	Harms    []string // the kinds of fault; if empty, full, slow and sync are used
 	Slowdown float64  // factor by which a slow disk slows down syncs
 	Duration time.Duration
 }

@@ -196,24 +196,24 @@ func TestEachFaultHasItsOwnSchedule(t *testing.T) {
 	}
 }
 
-// asked is a fake cluster whose replies come from the answers function.
+// asked is a fake cluster whose replies come from the replies function.
 type asked struct {
 	Cluster
 	nodes   []string
 	rng     *rand.Rand
-	answers func(node, request, about string) string
+	replies func(node, request, about string) string
 }
 
 func (a asked) Nodes() []string  { return a.nodes }
 func (a asked) Rand() *rand.Rand { return a.rng }
 func (a asked) Request(node, request, about string, done func(string)) {
-	done(a.answers(node, request, about))
+	done(a.replies(node, request, about))
 }
 
 func TestMembershipAsksMembersAndRemembersWhoIsOut(t *testing.T) {
 	out := map[string]bool{}
 	c := asked{nodes: cluster(5), rng: rand.New(rand.NewPCG(1, 1))}
-	c.answers = func(node, request, about string) string {
+	c.replies = func(node, request, about string) string {
 		if out[node] && len(out) < 5 {
 			t.Errorf("%s of %s is asked of %s, which is no member", request, about, node)
 		}
@@ -257,7 +257,7 @@ func TestMembershipFinallyUndoesARemovalThatTookEffectLate(t *testing.T) {
 	pending, out := "", map[string]bool{}
 	c := waiting{asked: asked{nodes: cluster(3), rng: rand.New(rand.NewPCG(1, 1))}}
 	c.expire = func() { out[pending], pending = true, "" }
-	c.answers = func(_, request, about string) string {
+	c.replies = func(_, request, about string) string {
 		if request == removeMember {
 			pending = about
 			return NoReply
@@ -279,7 +279,7 @@ func TestMembershipFinallyUndoesARemovalThatTookEffectLate(t *testing.T) {
 
 func TestMembershipGivesUpOnAServiceThatKnowsNoSuchRequest(t *testing.T) {
 	times := 0
-	c := asked{nodes: cluster(3), rng: rand.New(rand.NewPCG(1, 1)), answers: func(string, string, string) string { times++; return NotSupported }}
+	c := asked{nodes: cluster(3), rng: rand.New(rand.NewPCG(1, 1)), replies: func(string, string, string) string { times++; return NotSupported }}
 	o := NodeOptions{Targets: []string{TargetOne}}
 	f := membershipFault(&o)
 	p, err := f.New(c)

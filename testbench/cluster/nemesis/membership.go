@@ -158,7 +158,7 @@ func (m *membership) change(request, node string, attempts int, done func(result
 
 	first := members[m.rng.IntN(len(members))]
 	others := slices.DeleteFunc(slices.Clone(m.nodes), func(n string) bool { return n == first })
-	m.ask(append([]string{first}, others...), request, node, func(reply string) {
+	m.requestInTurn(append([]string{first}, others...), request, node, func(reply string) {
 		switch {
 		case reply == request+"_ok" && request == addMember:
 			m.removed = slices.DeleteFunc(m.removed, func(n string) bool { return n == node })
@@ -173,9 +173,9 @@ func (m *membership) change(request, node string, attempts int, done func(result
 	})
 }
 
-// ask sends a request to one node after another for as long as they reject it, and calls done with the last reply. It
-// stops if a node does not reply, because that request may still take effect.
-func (m *membership) ask(nodes []string, request, about string, done func(reply string)) {
+// requestInTurn sends a request to one node after another for as long as they reject it, and calls done with the last
+// reply. It stops if a node does not reply, because that request may still take effect.
+func (m *membership) requestInTurn(nodes []string, request, about string, done func(reply string)) {
 	m.cluster.Request(nodes[0], request, about, func(reply string) {
 		unknown := reply == NoReply || reply == "timeout" || reply == "crash"
 		if request == removeMember && unknown && !slices.Contains(m.unsettled, about) {
@@ -186,6 +186,6 @@ func (m *membership) ask(nodes []string, request, about string, done func(reply 
 			done(reply)
 			return
 		}
-		m.ask(nodes[1:], request, about, done)
+		m.requestInTurn(nodes[1:], request, about, done)
 	})
 }

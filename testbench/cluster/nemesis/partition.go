@@ -151,13 +151,13 @@ func (p *partition) cuts(shape string) func(dest, src int) bool {
 	n := len(p.nodes)
 	order := p.rng.Perm(n)
 	if shape == MajoritiesRing {
-		var heard links
+		var reachable links
 		if n <= 5 {
-			heard = perfectRing(order)
+			reachable = perfectRing(order)
 		} else {
-			heard = stochasticRing(n, p.rng)
+			reachable = stochasticRing(n, p.rng)
 		}
-		return func(dest, src int) bool { return !heard[dest][src] }
+		return func(dest, src int) bool { return !reachable[dest][src] }
 	}
 
 	side := make([]bool, n)

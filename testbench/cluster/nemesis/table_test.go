@@ -36,17 +36,17 @@ func TestSettingsRefuseWhatMakesNoSense(t *testing.T) {
 	o.Loss.Rate, o.Duplicate.Rate, o.Reorder.Delay, o.Latency.Factor = 0, 1.5, 0, 1
 	o.Kill.Targets, o.Skew.Max, o.Pause.Duration = []string{"one", "nobody"}, 0, -time.Second
 	o.Partition.Shapes = []string{"ring"}
-	var refused []string
+	var rejected []string
 	for _, f := range o.All() {
 		for _, s := range f.Settings {
 			if s.Check() != nil {
-				refused = append(refused, s.Name)
+				rejected = append(rejected, s.Name)
 			}
 		}
 	}
 	want := []string{"partition-shapes", "loss-rate", "duplicate-rate", "reorder-delay", "latency-factor", "kill-targets", "pause-duration", "skew-max"}
-	if !slices.Equal(refused, want) {
-		t.Errorf("refused %v, want %v", refused, want)
+	if !slices.Equal(rejected, want) {
+		t.Errorf("refused %v, want %v", rejected, want)
 	}
 }
 

@@ -198,7 +198,7 @@ func (o *Output) Each(text []byte, f func(line []byte)) (tooLong bool) {
 
 // cut is like [bytes.Cut] for the first carriage return or line feed, and notes whether it was a carriage return.
 func (o *Output) cut(text []byte) (line, more []byte, ended bool) {
-	const step = 4096 // Searching all of text for a byte that it lacks would take quadratic time.
+	const step = 4096 // Searching all of text for a byte that it does not contain would take quadratic time.
 	for from := 0; from < len(text); from += step {
 		part := text[from:min(from+step, len(text))]
 		end := bytes.IndexByte(part, '\n')

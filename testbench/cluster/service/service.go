@@ -12,7 +12,7 @@ import (
 	"eddy/workload/history"
 )
 
-// Service answers the requests of nodes. It is not safe for concurrent use.
+// Service replies to the requests of nodes. It is not safe for concurrent use.
 type Service interface {
 	// Handle executes a request from the node src and returns the body of the
 	// reply. body must be a valid JSON object. An error means that the service

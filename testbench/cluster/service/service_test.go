@@ -245,19 +245,19 @@ func TestSeqKVGoesBackForAClientMoreThan32StatesBehind(t *testing.T) {
 }
 
 func TestSeqKVRefusesACompareAndSetOnAPastState(t *testing.T) {
-	refused := 0
+	rejected := 0
 	for seed := range uint64(50) {
 		s := open(t, "seq-kv", seed)
 		s.write("n0", "1", "1")
 		s.write("n0", "1", "2")
 		if got := s.ask("n1", `{"type":"cas","key":1,"from":2,"to":3}`); strings.Contains(got, "current value 1 is not 2") || strings.Contains(got, `"code":20`) {
-			refused++
+			rejected++
 		} else if s.read("n1", "1") != "3" {
 			t.Fatal("a compare and set that took place is not seen by its client")
 		}
 	}
-	if refused == 0 || refused == 50 {
-		t.Errorf("refused in %d of 50 runs", refused)
+	if rejected == 0 || rejected == 50 {
+		t.Errorf("refused in %d of 50 runs", rejected)
 	}
 }
 

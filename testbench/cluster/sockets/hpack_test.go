@@ -19,7 +19,7 @@ func TestHeadersAreDecodedAsInTheirRFC(t *testing.T) {
 			"4883640effc1c0bf", "[:status 302] [:status 307]"},
 	} {
 		h := newHeaders()
-		var said []string
+		var description []string
 		for _, text := range strings.Fields(c.blocks) {
 			block, err := hex.DecodeString(text)
 			if err != nil {
@@ -33,12 +33,12 @@ func TestHeadersAreDecodedAsInTheirRFC(t *testing.T) {
 					fields = append(fields, "cache")
 				}
 			})
-			said = append(said, fmt.Sprint(fields))
+			description = append(description, fmt.Sprint(fields))
 			for cut := range block { // A truncated block must not cause a panic.
 				newHeaders().decode(block[:cut], func(string, string) {})
 			}
 		}
-		if got := strings.Join(said, " "); got != c.want {
+		if got := strings.Join(description, " "); got != c.want {
 			t.Errorf("%s\nwant %s", got, c.want)
 		}
 	}

@@ -32,7 +32,7 @@ const (
 	eventFailed
 	eventIncoming
 	eventDatagram
-	eventRoom
+	eventFreed
 )
 
 // eventHeadBytes is the size of an event's header: the socket's id, the kind of event and the size of its content.
@@ -181,7 +181,7 @@ func (m *Machine) Do(b []byte) {
 		s.connection.finish()
 	case opFull:
 		s.connection.blocked = true
-		s.connection.reportRoom()
+		s.connection.reportFreed()
 	case opRead:
 		if n := int(binary.LittleEndian.Uint32(b)); s.datagram {
 			s.charged -= datagramCharge(n)

@@ -37,11 +37,11 @@ func TestPacketsAreNamedAfterTheMessagesInThem(t *testing.T) {
 		{[]string{"\x01\x88\xa4Addr\xc0", "\xa0\x86\xa4Addr\xc0", "\x09\x88\xa4Addr"}, "[RequestVote] [response] []"},
 	} {
 		var n names
-		var said []string
+		var description []string
 		for _, w := range c.writes {
-			said = append(said, fmt.Sprint(n.of([]byte(w))))
+			description = append(description, fmt.Sprint(n.of([]byte(w))))
 		}
-		if got := strings.Join(said, " "); got != c.want {
+		if got := strings.Join(description, " "); got != c.want {
 			t.Errorf("%q: %s, want %s", c.writes, got, c.want)
 		}
 	}
@@ -52,17 +52,17 @@ func TestPacketsAreNamedAfterTheMessagesInThem(t *testing.T) {
 type tapped struct {
 	net.Conn
 	sent, received names
-	said           chan []string
+	description    chan []string
 }
 
 func (c *tapped) Write(b []byte) (int, error) {
-	c.said <- c.sent.of(b)
+	c.description <- c.sent.of(b)
 	return c.Conn.Write(b)
 }
 
 func (c *tapped) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
-	c.said <- c.received.of(b[:n])
+	c.description <- c.received.of(b[:n])
 	return n, err
 }
 
@@ -75,12 +75,12 @@ func TestHeadersOfHTTP2AreRead(t *testing.T) {
 	server.Config.Protocols = protocols
 	server.Start()
 	defer server.Close()
-	said := make(chan []string, 1000)
+	description := make(chan []string, 1000)
 	client := &http.Client{Timeout: time.Minute, Transport: &http.Transport{
 		Protocols: protocols,
 		DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
 			c, err := (&net.Dialer{}).DialContext(ctx, network, address)
-			return &tapped{Conn: c, said: said}, err
+			return &tapped{Conn: c, description: description}, err
 		},
 	}}
 	for range 3 {
@@ -91,11 +91,11 @@ func TestHeadersOfHTTP2AreRead(t *testing.T) {
 		reply.Body.Close()
 	}
 	var all []string
-	for len(said) > 0 {
-		all = append(all, <-said...)
+	for len(description) > 0 {
+		all = append(all, <-description...)
 	}
-	request, answer := []string{"POST /shop.Orders/Place"}, []string{"HTTP 200", "grpc-status 14"}
-	if want := slices.Concat(request, answer, request, answer, request, answer); !slices.Equal(all, want) {
+	request, reply := []string{"POST /shop.Orders/Place"}, []string{"HTTP 200", "grpc-status 14"}
+	if want := slices.Concat(request, reply, request, reply, request, reply); !slices.Equal(all, want) {
 		t.Errorf("%q, want %q", all, want)
 	}
 }

@@ -24,12 +24,12 @@ type receiver struct {
 // window returns how many bytes the receive buffer holds. Linux reserves half of SO_RCVBUF for its bookkeeping.
 func (c *connection) window() int { return cmp.Or(c.options.receiveBuffer/2, initialWindow+c.growth) }
 
-// room returns how many more bytes fit into the receive buffer.
-func (c *connection) room() int { return max(0, c.window()-c.unread) }
+// freeSpace returns how many more bytes fit into the receive buffer.
+func (c *connection) freeSpace() int { return max(0, c.window()-c.unread) }
 
 // advertise returns the end of the window for an outgoing packet. It never moves backwards.
 func (c *connection) advertise() uint64 {
-	c.advertised = max(c.advertised, c.expected+uint64(c.room()))
+	c.advertised = max(c.advertised, c.expected+uint64(c.freeSpace()))
 	return c.advertised
 }
 
@@ -40,7 +40,7 @@ func (c *connection) read(n int) {
 	c.growth = min(c.growth+n, windowMax-initialWindow)
 
 	known := int(max(c.advertised, c.expected) - c.expected)
-	if c.state == open && !c.peerFinished && c.room() >= max(2*known, known+c.window()/4) {
+	if c.state == open && !c.peerFinished && c.freeSpace() >= max(2*known, known+c.window()/4) {
 		c.transmit(packet{})
 	}
 }

@@ -25,7 +25,7 @@ type sender struct {
 	names      names
 
 	freed   int  // acknowledged bytes that have not been reported to the program
-	blocked bool // the program waits for room in its send buffer
+	blocked bool // the program waits for free space in its send buffer
 
 	retries      int           // timeouts since the last progress
 	stalledSince time.Duration // when the first of them occurred
@@ -216,7 +216,7 @@ func (c *connection) receiveAck(p packet) {
 		if c.sent > 0 {
 			c.startRetryTimer()
 		}
-		c.reportRoom()
+		c.reportFreed()
 	case c.sent == 0 && widened:
 		c.retries = 0
 	case c.sent > 0 && p.segment == nil && !widened:
@@ -231,16 +231,16 @@ func (c *connection) receiveAck(p packet) {
 	}
 }
 
-// reportRoom notifies the program of how many bytes have left its send buffer.
+// reportFreed notifies the program of how many bytes have left its send buffer.
 // Each event costs the program a step, so unless the program is blocked,
-// reportRoom waits until a quarter of the buffer has been freed.
-func (c *connection) reportRoom() {
+// reportFreed waits until a quarter of the buffer has been freed.
+func (c *connection) reportFreed() {
 	canWait := !c.blocked && c.freed < c.options.sendBuffer/4
 	if c.freed == 0 || c.socket == nil || canWait {
 		return
 	}
 
-	c.notify(eventRoom, uint32Bytes(uint32(c.freed)))
+	c.notify(eventFreed, uint32Bytes(uint32(c.freed)))
 	c.freed = 0
 	c.blocked = false
 }

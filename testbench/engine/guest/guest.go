@@ -56,8 +56,8 @@ type Program interface {
 
 // Holds is implemented by programs that a debugger can attach to.
 type Holds interface {
-	// Hold calls say with the command that attaches a debugger, and returns when the debugger resumes the program.
-	Hold(say func(command string))
+	// Hold calls notify with the command that attaches a debugger, and returns when the debugger resumes the program.
+	Hold(notify func(command string))
 }
 
 // Wait describes what a program is waiting for: input, a deadline, or whichever of the two comes first.
@@ -95,12 +95,12 @@ type Guest struct {
 	spinning int // see Spinning
 	retries  retries
 
-	printed  [][]byte // lines printed during the current step
-	output   network.Output
-	overlong bool // the program has printed a line that is too long
-	errors   report.Tail
-	refusals []refusal
-	inspect  func([]actor.State) // see Inspect
+	printed    [][]byte // lines printed during the current step
+	output     network.Output
+	overlong   bool // the program has printed a line that is too long
+	errors     report.Tail
+	rejections []rejection
+	inspect    func([]actor.State) // see Inspect
 
 	stampBytes int           // bytes of the next standard error output that belong to the trace; see hosted.ReportStamp
 	clock      time.Duration // the program's time at that output; see hosted.ClockReport
@@ -196,11 +196,11 @@ func (g *Guest) Pauses() (how string, listed []goroutines.Pause) {
 }
 
 // Paused records the start of a goroutine pause.
-func (g *Guest) Paused(place string, visit int, span time.Duration) {
+func (g *Guest) Paused(position string, visit int, span time.Duration) {
 	g.cluster.pauses = append(g.cluster.pauses, goroutines.Pause{
 		Node:        g.id,
 		Incarnation: g.incarnation,
-		Place:       place,
+		Place:       position,
 		Visit:       visit,
 		For:         span,
 		At:          g.Simulator.Elapsed(),
@@ -217,11 +217,11 @@ func (g *Guest) Spun() {
 	}
 }
 
-// Computed counts statements that the program has executed towards the bound on the run's work. place is the position
-// of one of them.
-func (g *Guest) Computed(place string, statements int) {
+// Computed counts statements that the program has executed towards the bound on the run's work. position is the source
+// position of one of them.
+func (g *Guest) Computed(position string, statements int) {
 	if bench, ok := g.bench.(interface{ Computed(string, int) }); ok {
-		bench.Computed(place, statements)
+		bench.Computed(position, statements)
 	}
 }
 
@@ -351,7 +351,7 @@ func (g *Guest) end() {
 	}
 
 	failure := g.program.Failure()
-	refused, reason := g.fatalRefusal()
+	unsupported, reason := g.fatalRejection()
 	bench, stops := g.bench.(stopper)
 	var reached *limit.Error
 	switch {
@@ -359,8 +359,8 @@ func (g *Guest) end() {
 		bench.Limited(reached.Limit, g.Input.Handling(), reached.Advice)
 	case stops && errors.Is(failure, limit.ErrNoStart):
 		bench.Lost(failure)
-	case stops && refused != "":
-		bench.Limited("supported system calls", "; it needs "+refused+" ("+reason+")",
+	case stops && unsupported != "":
+		bench.Limited("supported system calls", "; it needs "+unsupported+" ("+reason+")",
 			"To run it as a real process, use eddy test.")
 	default:
 		g.bench.Exited(failure.Error(), g.LastStderr())

@@ -17,7 +17,7 @@ type (
 
 func (idleExecutable) Home([]string) Home       { return idleHome{} }
 func (idleHome) Start(*Guest, [32]byte) Program { return idle{} }
-func (idle) Hold(say func(string))              { say("attach") }
+func (idle) Hold(notify func(string))           { notify("attach") }
 
 func TestHoldWaitsUntilItsNodeHasStarted(t *testing.T) {
 	const start = 20 * time.Millisecond

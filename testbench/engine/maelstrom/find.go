@@ -58,14 +58,14 @@ func resolveLauncher(program string) string {
 // one of the usual places. Find does not choose that release, because Eddy should not execute a file merely because
 // it is in the current directory.
 func notFound() error {
-	places := []string{filepath.Join("maelstrom", "maelstrom"), "maelstrom"}
+	candidates := []string{filepath.Join("maelstrom", "maelstrom"), "maelstrom"}
 	if home, err := os.UserHomeDir(); err == nil {
-		places = append(places, filepath.Join(home, places[0]))
+		candidates = append(candidates, filepath.Join(home, candidates[0]))
 	}
 
 	remedy := "docs/install.md explains how to install it"
-	for _, place := range places {
-		path, _ := filepath.Abs(place) // If this fails, so does Stat.
+	for _, candidate := range candidates {
+		path, _ := filepath.Abs(candidate) // If this fails, so does Stat.
 		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && !isEddy(path) {
 			dir := shellWord(filepath.Dir(path))
 			remedy = fmt.Sprintf("to use the unpacked release, run: export %s=%s", Variable, dir)

@@ -16,7 +16,7 @@ func Import(from, to string, options testbench.Options, meta report.Meta) testbe
 	test := storedrun.OfTest(from, options, meta)
 	test.Target = to
 
-	out := test.Judge(storedrun.MaelstromsVerdict)
+	out := test.Check(storedrun.MaelstromsVerdict)
 	test.Keep(&out)
 	return out
 }
@@ -33,7 +33,7 @@ func Check(dir string, run testbench.Run, options testbench.Options, meta report
 
 	test.UseHistory(run.History)
 	test.Interrupted = run.Interrupted
-	return test.Judge(storedrun.EddysVerdict)
+	return test.Check(storedrun.EddysVerdict)
 }
 
 // Convert writes the files that Eddy's commands read, for an outcome of [Check], to a new directory. That becomes the

@@ -181,9 +181,9 @@ func TestUnpackedReleaseIsNamedWithTheSettingThatSelectsIt(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, place := range []string{"my project/maelstrom", "my project", "home/maelstrom"} {
+	for _, location := range []string{"my project/maelstrom", "my project", "home/maelstrom"} {
 		root := t.TempDir()
-		release := writeFile(t, filepath.Join(root, place, "maelstrom"), "#!/bin/sh\n")
+		release := writeFile(t, filepath.Join(root, location, "maelstrom"), "#!/bin/sh\n")
 		game := writeFile(t, filepath.Join(root, "games", "maelstrom"), "#!/bin/sh\n")
 		t.Chdir(filepath.Dir(writeFile(t, filepath.Join(root, "my project", "node"), "")))
 		t.Setenv("HOME", filepath.Join(root, "home"))
@@ -194,12 +194,12 @@ func TestUnpackedReleaseIsNamedWithTheSettingThatSelectsIt(t *testing.T) {
 		value, _ := exec.Command(shell, "-c", command+`; printf %s "$MAELSTROM"`).Output()
 		t.Setenv(Variable, string(value))
 		if found, _ := Find(); found != release {
-			t.Errorf("%s: the advice %q leads to %q", place, err, found)
+			t.Errorf("%s: the advice %q leads to %q", location, err, found)
 		}
 		t.Setenv(Variable, "")
-		t.Setenv("PATH", filepath.Dir(game)+":"+filepath.Join("..", place))
+		t.Setenv("PATH", filepath.Dir(game)+":"+filepath.Join("..", location))
 		if found, err := Find(); found != release {
-			t.Errorf("%s: a relative directory on the PATH leads to %q, %v", place, found, err)
+			t.Errorf("%s: a relative directory on the PATH leads to %q, %v", location, found, err)
 		}
 	}
 }

@@ -119,7 +119,7 @@ func readTest(out *testbench.Outcome, bin string, ended ending) error {
 		return noResults(out, test, ended)
 	}
 
-	*out = test.Judge(storedrun.WorseVerdict)
+	*out = test.Check(storedrun.WorseVerdict)
 	test.Keep(out)
 	return out.Err
 }

@@ -11,8 +11,8 @@ import (
 
 // Hold implements [guest.Holds]. It blocks the program, and with it the whole cluster, until a debugger has
 // attached to the program and then either resumed it or detached.
-func (p *process) Hold(say func(command string)) {
-	say(fmt.Sprintf("dlv attach %d", p.pid))
+func (p *process) Hold(notify func(command string)) {
+	notify(fmt.Sprintf("dlv attach %d", p.pid))
 
 	const every = 20 * time.Millisecond
 	wait := func(until func(traced, stopped bool) bool) {
@@ -21,7 +21,7 @@ func (p *process) Hold(say func(command string)) {
 		}
 	}
 
-	wait(func(traced, _ bool) bool { return !traced && p.pid != 0 && processorTime(p.pid) > 0 })
+	wait(func(traced, _ bool) bool { return !traced && p.pid != 0 && cpuTime(p.pid) > 0 })
 	wait(func(traced, stopped bool) bool { return traced && stopped })
 }
 

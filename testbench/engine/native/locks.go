@@ -17,11 +17,11 @@ import (
 
 // heldLock is a mutex for which goroutines wait at the end of a run.
 type heldLock struct {
-	since   time.Duration // when it was taken
-	place   string        // the program's statement that took it, or "" if that is not known
-	holder  uint64        // the number of the goroutine that took it, or 0 if that has ended
-	reads   bool          // whether it is a read lock
-	waiters []uint64
+	since    time.Duration // when it was taken
+	position string        // the program's statement that took it, or "" if that is not known
+	holder   uint64        // the number of the goroutine that took it, or 0 if that has ended
+	reads    bool          // whether it is a read lock
+	waiters  []uint64
 }
 
 // heldLocks maps the address of a mutex to what is known about it.
@@ -35,10 +35,10 @@ func (all heldLocks) add(content []byte, program *Program) {
 
 	if all[mutex] == nil {
 		all[mutex] = &heldLock{
-			holder: field(1),
-			since:  time.Duration(field(3)) - hosted.ClockOrigin,
-			place:  program.place(uint32(field(4))),
-			reads:  field(5) != 0,
+			holder:   field(1),
+			since:    time.Duration(field(3)) - hosted.ClockOrigin,
+			position: program.positionOf(uint32(field(4))),
+			reads:    field(5) != 0,
 		}
 	}
 	all[mutex].waiters = append(all[mutex].waiters, waiter)
@@ -55,7 +55,7 @@ const (
 func (all heldLocks) describe(now time.Duration, stacks []goroutine.Stack, module string) (lines []string) {
 	var locks []*heldLock
 	for _, l := range all {
-		if l.place != "" && now-l.since >= heldMin {
+		if l.position != "" && now-l.since >= heldMin {
 			locks = append(locks, l)
 		}
 	}
@@ -70,7 +70,7 @@ func (all heldLocks) describe(now time.Duration, stacks []goroutine.Stack, modul
 		}
 		subject := report.Plural(len(l.waiters), "goroutine waits", "goroutines wait")
 		lines = append(lines, fmt.Sprintf("%s for a lock that has been held since %s, when it was %s at %s%s",
-			subject, report.Seconds(l.since), taken, l.place, l.byWhom(stacks, module)))
+			subject, report.Seconds(l.since), taken, l.position, l.byWhom(stacks, module)))
 	}
 	return lines
 }
@@ -85,13 +85,13 @@ func (l *heldLock) byWhom(stacks []goroutine.Stack, module string) string {
 		return ""
 	}
 
-	place, found := points.PlaceOf(stacks[i], module)
+	site, found := points.WaitSiteOf(stacks[i], module)
 	switch {
 	case !found:
 		return ""
 	case slices.Contains(l.waiters, l.holder):
-		return " by a goroutine that now tries to take it again at " + place.Position
+		return " by a goroutine that now tries to take it again at " + site.Position
 	default:
-		return " by a goroutine that now waits at " + place.String()
+		return " by a goroutine that now waits at " + site.String()
 	}
 }

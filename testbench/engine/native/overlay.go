@@ -113,7 +113,7 @@ var edits = []edit{
 
 	// Goroutines may pause at points where they can interact with other goroutines; see overlay/runtime/pauses.go.
 	{"runtime/runtime2.go", "\tparentGoid ",
-		"\thostPlace  uint32\n\thostBusy   uint32\n\thostLow    bool\n\thostQuiet  bool\n" +
+		"\thostSite   uint32\n\thostBusy   uint32\n\thostLow    bool\n\thostQuiet  bool\n" +
 			"\thostSlept  int64\n\thostMutex  uintptr\n\tparentGoid "},
 	{"runtime/proc.go", "\tnewg.goid = pp.goidcache\n", "\tnewg.goid = pp.goidcache\n\thostBorn(callergp, newg)\n"},
 	prefix("runtime/chan.go", "func chansend(c *hchan, ep unsafe.Pointer, block bool, callerpc uintptr) bool {\n",

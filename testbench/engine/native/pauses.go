@@ -15,12 +15,12 @@ import (
 // syncSuffix distinguishes the pause point before a file sync from the statement that performs the sync.
 const syncSuffix = " sync"
 
-// place returns the name of the pause point with the given number.
-func (p *Program) place(number uint32) string {
-	if number >= points.PlacesMax {
-		return p.source.Places[number-points.PlacesMax] + syncSuffix
+// positionOf returns the source position of the pause point with the given number.
+func (p *Program) positionOf(number uint32) string {
+	if number >= points.SitesMax {
+		return p.source.Sites[number-points.SitesMax] + syncSuffix
 	}
-	return p.source.Places[number]
+	return p.source.Sites[number]
 }
 
 // pauses returns the encoded pause settings, which the program's runtime reads after its seed.
@@ -33,21 +33,21 @@ func (p *Program) pauses(node *guest.Guest) []byte {
 	}
 
 	type planned struct {
-		place, visit int
-		span         time.Duration
+		site, visit int
+		span        time.Duration
 	}
 	var all []planned
 	for _, pause := range listed {
 		statement, syncs := strings.CutSuffix(pause.Place, syncSuffix)
-		if place := slices.Index(p.source.Places, statement); place >= 0 {
+		if site := slices.Index(p.source.Sites, statement); site >= 0 {
 			if syncs {
-				place += points.PlacesMax
+				site += points.SitesMax
 			}
-			all = append(all, planned{place, pause.Visit, pause.For})
+			all = append(all, planned{site, pause.Visit, pause.For})
 		}
 	}
 	slices.SortFunc(all, func(a, b planned) int {
-		return cmp.Or(cmp.Compare(a.place, b.place), cmp.Compare(a.visit, b.visit))
+		return cmp.Or(cmp.Compare(a.site, b.site), cmp.Compare(a.visit, b.visit))
 	})
 
 	var actors uint32
@@ -61,7 +61,7 @@ func (p *Program) pauses(node *guest.Guest) []byte {
 		b = binary.LittleEndian.AppendUint32(b, n)
 	}
 	for _, each := range all {
-		b = binary.LittleEndian.AppendUint32(b, uint32(each.place))
+		b = binary.LittleEndian.AppendUint32(b, uint32(each.site))
 		b = binary.LittleEndian.AppendUint32(b, uint32(each.visit))
 		b = binary.LittleEndian.AppendUint64(b, uint64(each.span))
 	}

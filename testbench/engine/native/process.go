@@ -334,7 +334,7 @@ type longStep struct {
 // look checks on a long step. It preempts a goroutine that is starving the others, and stops the program at the
 // limits of a step.
 func (p *process) look(l *longStep) {
-	used := processorTime(p.pid)
+	used := cpuTime(p.pid)
 	now := time.Now()
 	if traced, _ := tracing(p.pid); traced { // The process is being debugged.
 		*l = longStep{}
@@ -367,8 +367,8 @@ func (p *process) look(l *longStep) {
 	}
 }
 
-// processorTime returns the CPU time that a process has used, or 0 if it has exited.
-func processorTime(pid int) time.Duration {
+// cpuTime returns the CPU time that a process has used, or 0 if it has exited.
+func cpuTime(pid int) time.Duration {
 	const scheduled = 2 // the kind of clock, as in clock_getcpuclockid(3)
 	var used unix.Timespec
 	_ = unix.ClockGettime(int32(^pid<<3|scheduled), &used)
@@ -417,23 +417,23 @@ func (p *process) take() (waits guest.Wait, idle bool) {
 		case recordFileData:
 			p.home.mirror.apply(content)
 		case recordPaused:
-			place := binary.LittleEndian.Uint32(content)
+			site := binary.LittleEndian.Uint32(content)
 			visit := binary.LittleEndian.Uint32(content[4:])
 			pause := time.Duration(binary.LittleEndian.Uint64(content[8:]))
-			p.node.Paused(p.home.program.place(place), int(visit), pause)
+			p.node.Paused(p.home.program.positionOf(site), int(visit), pause)
 			p.heldUntil = max(p.heldUntil, p.node.Simulator.Elapsed()+pause)
 		case recordSpun:
-			// After earlier spins, the loop is the same, even if this step interrupted a goroutine without a place.
+			// After earlier spins, the loop is the same, even if this step interrupted a goroutine without a site.
 			if p.spins == 0 {
 				p.spinsAt = ""
 			}
-			if place := p.home.program.place(binary.LittleEndian.Uint32(content)); place != "" {
-				p.spinsAt = ", at " + place
+			if position := p.home.program.positionOf(binary.LittleEndian.Uint32(content)); position != "" {
+				p.spinsAt = ", at " + position
 			}
 		case recordComputed:
-			place := binary.LittleEndian.Uint32(content)
+			site := binary.LittleEndian.Uint32(content)
 			statements := binary.LittleEndian.Uint32(content[4:])
-			p.node.Computed(p.home.program.place(place), int(statements))
+			p.node.Computed(p.home.program.positionOf(site), int(statements))
 		case recordIdle:
 			idle = true
 			waits.Input = content[8]&waitReads != 0

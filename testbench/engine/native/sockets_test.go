@@ -35,15 +35,15 @@ func use(t *testing.T, what, actions string) string {
 	if o.Actions, err = action.Parse(actions); err != nil {
 		t.Fatal(err)
 	}
-	var said strings.Builder
-	out := sim.Run(o, guest.NewCluster(o.Nodes(), []guest.Executable{p}, guest.Config{Args: []string{what}, Log: func(_ string, text []byte) { said.Write(text) }}).Config())
+	var description strings.Builder
+	out := sim.Run(o, guest.NewCluster(o.Nodes(), []guest.Executable{p}, guest.Config{Args: []string{what}, Log: func(_ string, text []byte) { description.Write(text) }}).Config())
 	if out.Err != nil {
 		t.Errorf("%s: %v", what, out.Err)
 	}
 	for _, p := range out.Results.Problems {
 		t.Errorf("%s: %s", what, p.Text)
 	}
-	return strings.TrimSpace(said.String())
+	return strings.TrimSpace(description.String())
 }
 
 func TestSocketsBetweenNodes(t *testing.T) {
@@ -86,8 +86,8 @@ func TestSocketsBetweenNodes(t *testing.T) {
 		{"peer ends, its machine does not", "1s kill n1", "read tcp 10.0.0.1:PORT->10.0.0.2:80: read: connection reset by peer"},
 	} {
 		t.Run(c.what, func(t *testing.T) {
-			if said := port.ReplaceAllString(use(t, c.what, c.actions), ":PORT"); said != c.want {
-				t.Errorf("the program printed %q, want %q", said, c.want)
+			if description := port.ReplaceAllString(use(t, c.what, c.actions), ":PORT"); description != c.want {
+				t.Errorf("the program printed %q, want %q", description, c.want)
 			}
 		})
 	}

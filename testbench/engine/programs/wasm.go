@@ -85,7 +85,7 @@ func (b builder) wasmInstead(path string, how Build, reason error) (guest.Execut
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w.\nIt cannot run as WebAssembly either: %w", path, reason, err)
 	}
-	b.say(fmt.Sprintf("%s runs as WebAssembly, which is slower: %v.", path, reason))
+	b.notify(fmt.Sprintf("%s runs as WebAssembly, which is slower: %v.", path, reason))
 	return program, nil
 }
 

@@ -29,17 +29,18 @@ func TestOnlyProgramsWithoutSocketsFallBackToWebAssembly(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		said := ""
-		b := builder{cache: t.TempDir(), say: func(text string) { said = text }, modules: make(chan moduleRequest),
-			closed: make(chan struct{})}
+		notice := ""
+		b := builder{cache: t.TempDir(), notify: func(text string) { notice = text },
+			modules: make(chan moduleRequest),
+			closed:  make(chan struct{})}
 		go b.serveModules()
 		_, err := b.wasmInstead(dir, Build{}, native.ErrUnsupported)
 		close(b.closed)
 		switch {
-		case accepted && (err != nil || strings.Contains(said, "runs as WebAssembly") != (runtime.GOOS == "linux")):
-			t.Errorf("%s: error %v, notice %q", statement, err, said)
-		case !accepted && (err == nil || !strings.Contains(err.Error(), "listens on sockets") || said != ""):
-			t.Errorf("%s: error %v, notice %q", statement, err, said)
+		case accepted && (err != nil || strings.Contains(notice, "runs as WebAssembly") != (runtime.GOOS == "linux")):
+			t.Errorf("%s: error %v, notice %q", statement, err, notice)
+		case !accepted && (err == nil || !strings.Contains(err.Error(), "listens on sockets") || notice != ""):
+			t.Errorf("%s: error %v, notice %q", statement, err, notice)
 		}
 	}
 }

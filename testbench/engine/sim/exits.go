@@ -36,11 +36,11 @@ func (n *host) checkErr() {
 		return
 	}
 
-	place := ""
+	position := ""
 	if panicked, ok := errors.AsType[*actor.PanicError](err); ok {
-		place = panicked.Place
+		position = panicked.Place
 	}
-	n.Exited("exit status 1", []string{crash.NodeFailure(err.Error(), place)})
+	n.Exited("exit status 1", []string{crash.NodeFailure(err.Error(), position)})
 }
 
 // overtime is the time after the end of a run in which a node may still exit because of its last request. A failure may

@@ -176,7 +176,7 @@ func misses(h history.History, value json.RawMessage) bool {
 // SameFailure returns a function that reports whether an outcome fails in the same way as first, and a description
 // of that failure. If first lost a value, the same value must be missing at the end. Otherwise both outcomes must
 // have the same [Failure].
-func SameFailure(first *testbench.Outcome) (same func(*testbench.Outcome) bool, said string) {
+func SameFailure(first *testbench.Outcome) (same func(*testbench.Outcome) bool, description string) {
 	failure := Failure(first)
 	w := first.Results.FirstLost()
 	if w == nil || !misses(first.History, w.Value) {

@@ -10,16 +10,16 @@ import (
 
 func TestFewOperationsThatNodesWereRightToRefuseProveNothing(t *testing.T) {
 	for _, c := range []struct {
-		refused  int
-		answered float32
+		rejected int
+		replied  float32
 		want     bool
 	}{{50, 1, true}, {51, 1, false}, {50, 0.99, false}} {
 		out := testbench.Outcome{Results: checker.Results{
-			Valid: checker.Invalid, Workload: &linkv.Results{Valid: checker.Valid, AnsweredFraction: &c.answered},
-			Stats: checker.Stats{Counts: checker.Counts{Valid: checker.Invalid}, ByF: map[string]checker.Counts{"cas": {Valid: checker.Invalid, Count: c.refused}}},
+			Valid: checker.Invalid, Workload: &linkv.Results{Valid: checker.Valid, AnsweredFraction: &c.replied},
+			Stats: checker.Stats{Counts: checker.Counts{Valid: checker.Invalid}, ByF: map[string]checker.Counts{"cas": {Valid: checker.Invalid, Count: c.rejected}}},
 		}}
 		if Vacuous(&out) != c.want {
-			t.Errorf("%d refused, %v answered: vacuous is %v", c.refused, c.answered, !c.want)
+			t.Errorf("%d refused, %v answered: vacuous is %v", c.rejected, c.replied, !c.want)
 		}
 	}
 }

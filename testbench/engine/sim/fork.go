@@ -36,26 +36,26 @@ type fork struct {
 
 // FuturesOf returns the forks of the failed run first, and a description of its failure. The function config must
 // return a new configuration on each call.
-func FuturesOf(first *testbench.Outcome, config func() Config) (f *Futures, said string) {
+func FuturesOf(first *testbench.Outcome, config func() Config) (f *Futures, description string) {
 	f = &Futures{options: first.Options, config: config, known: make(map[fork]bool)}
-	f.same, said = SameFailure(first)
+	f.same, description = SameFailure(first)
 
 	w, err := f.options.Workloads.Named(f.options.Workload)
 	if err != nil || !w.Checker.Lasting {
-		return f, said
+		return f, description
 	}
 	if first.Results.Workload == nil || Failure(first) != first.Results.Workload.FailureKind() {
-		return f, said
+		return f, description
 	}
 
 	f.lasting = w
 	n := sort.Search(len(first.History)+1, func(n int) bool { return f.failed(first.History[:n]) })
 	if n > len(first.History) {
 		f.lasting = nil // The history alone does not prove the failure.
-		return f, said
+		return f, description
 	}
 	f.provenAt = first.History[n-1].Time
-	return f, said
+	return f, description
 }
 
 // CertainFrom returns a time after which every fork fails, or 0 if no such time is known.

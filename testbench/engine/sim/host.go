@@ -270,10 +270,10 @@ func (n *host) Polled(delay time.Duration) { n.run.runner.Delayed(n.id, delay, t
 // Spun accounts for a loop of the node that the engine had to interrupt.
 func (n *host) Spun() { n.run.runner.Spun(n.id) }
 
-// Computed accounts for statements that the node has executed, one of them at the given place.
-func (n *host) Computed(place string, statements int) {
+// Computed accounts for statements that the node has executed, one of them at the given source position.
+func (n *host) Computed(position string, statements int) {
 	n.run.attendDue = true
-	n.run.runner.Computed(n.id, place, statements)
+	n.run.runner.Computed(n.id, position, statements)
 }
 
 // Logs notes that a program is about to write to its log. It has printed messages that have not been sent yet, and its

@@ -140,16 +140,16 @@ func Run(options testbench.Options, config Config) testbench.Outcome {
 	config.Meta.Workload = options.Workload
 	config.Meta.Engine = enginename.Simulator
 
-	run, err := conduct(options, &config)
+	run, err := simulate(options, &config)
 	if err != nil {
 		return testbench.Outcome{Options: options, Meta: config.Meta, Err: err}
 	}
 	return testbench.Judge(options, run, config.Meta)
 }
 
-// conduct steps the simulator until the run is over, and adds the actors' panics, restarts and other runtime events to
+// simulate steps the simulator until the run is over, and adds the actors' panics, restarts and other runtime events to
 // config.Meta.
-func conduct(options testbench.Options, config *Config) (testbench.Run, error) {
+func simulate(options testbench.Options, config *Config) (testbench.Run, error) {
 	if config.hold != nil { // Holding once for the whole run keeps other runs from interrupting it.
 		release, err := config.hold()
 		defer release()
@@ -184,14 +184,14 @@ func (c clock) At(t time.Duration, f func()) { c.simulator.At(t, f) }
 // reduces their running time by a sixth. Large clusters keep the default, because they need the memory.
 const (
 	gcPercent      = 400
-	gcRoomyNodes   = 1000
+	gcNodesMax     = 1000
 	gcPercentOfEnv = "GOGC" // if set, this variable takes precedence
 )
 
 // CollectLess reduces the frequency of garbage collection for the whole process, unless the cluster is large or
 // GOGC is set.
 func CollectLess(o *testbench.Options) {
-	if _, chosen := os.LookupEnv(gcPercentOfEnv); !chosen && len(o.Nodes()) <= gcRoomyNodes {
+	if _, chosen := os.LookupEnv(gcPercentOfEnv); !chosen && len(o.Nodes()) <= gcNodesMax {
 		debug.SetGCPercent(gcPercent)
 	}
 }

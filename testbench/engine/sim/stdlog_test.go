@@ -21,11 +21,11 @@ import (
 	"eddy/workload/report"
 )
 
-// logPlaces lists the places at which [logging] calls its function, with their actors.
-var logPlaces = map[string]string{"service": "", "task": "handlers", "actor": "owner", "work": "owner/work/"}
+// logCallers lists the contexts in which [logging] calls its function, with their actors.
+var logCallers = map[string]string{"service": "", "task": "handlers", "actor": "owner", "work": "owner/work/"}
 
 // logging returns an echo service that calls write in each kind of code that a node has.
-func logging(write func(id, place string)) node.Service {
+func logging(write func(id, caller string)) node.Service {
 	return func(n *node.Node) error {
 		write(n.ID(), "service")
 		owner := actor.Spawn(n, "owner", func(*actor.Context[bool]) actor.Actor[bool] {
@@ -61,9 +61,9 @@ func TestLinesOfPackageLogReachTheirNodesInParallelRuns(t *testing.T) {
 			t.Run(mode+"/"+string(trace), func(t *testing.T) {
 				t.Parallel()
 				written, found := 0, 0
-				s := echoes(logging(func(id, place string) {
-					log.Println("INFO", t.Name(), id, place)
-					slog.Warn(t.Name() + " " + id + " " + place)
+				s := echoes(logging(func(id, caller string) {
+					log.Println("INFO", t.Name(), id, caller)
+					slog.Warn(t.Name() + " " + id + " " + caller)
 					written += 2
 				}))
 				change(&s.Options)
@@ -80,9 +80,9 @@ func TestLinesOfPackageLogReachTheirNodesInParallelRuns(t *testing.T) {
 					if line.Eddy != logline.PlainMark {
 						t.Errorf("%s has no mark", text)
 					}
-					place, isOwn := strings.CutPrefix(line.Event, strings.ToUpper(line.Level)+" "+t.Name()+" "+id+" ")
-					hasCause := trace == node.TraceFull && (place == "task" || place == "actor")
-					if !isOwn || line.Node != id || !strings.HasPrefix(line.Actor, logPlaces[place]) ||
+					caller, isOwn := strings.CutPrefix(line.Event, strings.ToUpper(line.Level)+" "+t.Name()+" "+id+" ")
+					hasCause := trace == node.TraceFull && (caller == "task" || caller == "actor")
+					if !isOwn || line.Node != id || !strings.HasPrefix(line.Actor, logCallers[caller]) ||
 						hasCause != (line.Cause != "") || time.Unix(0, line.Time).UTC().Year() != 2025 {
 						t.Errorf("%s logged %s", id, text)
 					}
@@ -97,11 +97,11 @@ func TestLinesOfPackageLogReachTheirNodesInParallelRuns(t *testing.T) {
 
 func TestLogFatalTerminatesOnlyItsNode(t *testing.T) {
 	for mode, change := range simulatorModes {
-		for fatal := range logPlaces {
+		for fatal := range logCallers {
 			t.Run(mode+"/"+fatal, func(t *testing.T) {
-				s := echoes(logging(func(id, place string) {
+				s := echoes(logging(func(id, caller string) {
 					log.Print("still running")
-					if id == "n1" && place == fatal {
+					if id == "n1" && caller == fatal {
 						log.Fatalf("gave %s", "up")
 					}
 				}))
@@ -126,7 +126,7 @@ func TestOutputThatTheProgramHasSetKeepsItsLines(t *testing.T) {
 	var own strings.Builder
 	defer log.SetOutput(log.Writer())
 	log.SetOutput(&own)
-	out := echoes(logging(func(_, place string) { log.Print(place) })).Run()
+	out := echoes(logging(func(_, caller string) { log.Print(caller) })).Run()
 	if out.Meta.Logged || !strings.Contains(own.String(), "task") {
 		t.Errorf("Logged is %v, and the program's output has %q", out.Meta.Logged, &own)
 	}

@@ -24,7 +24,7 @@ func (d drawn) Next(*rand.Rand) workload.Invocation { return d() }
 
 // A faulty workload ends the run, rather than the whole program, with an error that names the workload and its mistake.
 func TestAWorkloadThatIsWrongIsNamed(t *testing.T) {
-	judge := func(check func() (checker.WorkloadResults, error)) func(*workload.Workload) {
+	withChecker := func(check func() (checker.WorkloadResults, error)) func(*workload.Workload) {
 		return func(w *workload.Workload) {
 			w.Checker.Check = func(history.History, history.Pairing, checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
 				results, err := check()
@@ -39,8 +39,8 @@ func TestAWorkloadThatIsWrongIsNamed(t *testing.T) {
 		change func(*workload.Workload)
 		want   string
 	}{
-		"a checker that panics":         {judge(func() (checker.WorkloadResults, error) { panic("no such key") }), "the checker of workload ticket panicked: no such key at "},
-		"a checker without results":     {judge(func() (checker.WorkloadResults, error) { return nil, nil }), "the checker of workload ticket returned neither results nor an error"},
+		"a checker that panics":         {withChecker(func() (checker.WorkloadResults, error) { panic("no such key") }), "the checker of workload ticket panicked: no such key at "},
+		"a checker without results":     {withChecker(func() (checker.WorkloadResults, error) { return nil, nil }), "the checker of workload ticket returned neither results nor an error"},
 		"a generator that panics":       {generate(func() workload.Invocation { panic("no more") }), "the generator of workload ticket panicked: no more at "},
 		"no generator":                  {func(w *workload.Workload) { w.NewGenerator = workload.Always(nil) }, "NewGenerator of workload ticket returned nil"},
 		"an operation that there isn't": {generate(func() workload.Invocation { return workload.Invocation{F: "tke"} }), `the generator of workload ticket produced the operation "tke", which is not in Checker.Fs: take`},

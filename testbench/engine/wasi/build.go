@@ -125,7 +125,7 @@ func appendSection(code []byte, name string, content []byte) []byte {
 	return slices.Concat(code, []byte{sectionCustom}, uleb(uint64(len(head)+len(content))), head, content)
 }
 
-// sourceOf describes a module, which must be well formed. It has no places unless [Host.build] has built it.
+// sourceOf describes a module, which must be well formed. It has no sites unless [Host.build] has built it.
 func sourceOf(code []byte) (source points.Program) {
 	if text, found := customSection(code, sourceSection); !found || json.Unmarshal(text, &source) != nil {
 		return points.Program{NoActors: "it is a prebuilt WebAssembly module, which hides its actors; " +

@@ -40,7 +40,7 @@ func isBelow(dir, other *file) bool {
 }
 
 // create creates a file or directory at the given location, which must not already exist.
-func (d *disk) create(at place, mode fs.FileMode, now time.Duration) *file {
+func (d *disk) create(at resolvedPath, mode fs.FileMode, now time.Duration) *file {
 	if at.in.Len() >= diskNamesMax {
 		panic(errDiskNames)
 	}
@@ -104,27 +104,28 @@ func (d *disk) countBytes() {
 	}
 }
 
-// place is the result of resolving a path: the file (nil if it does not exist), its parent directory, and its name.
-type place struct {
+// resolvedPath is the result of resolving a path: the file (nil if it does not exist), its parent directory, and its
+// name.
+type resolvedPath struct {
 	file, in *file
 	name     string
 }
 
 // find resolves a path relative to dir. The parent of the root is the root, as in a chroot.
-func (d *disk) find(dir *file, path string) place {
+func (d *disk) find(dir *file, path string) resolvedPath {
 	at := dir
 	if strings.HasPrefix(path, "/") {
 		at = d.root
 	}
 	parts := slices.DeleteFunc(strings.Split(path, "/"), func(part string) bool { return part == "" || part == "." })
 	if len(parts) == 0 {
-		return place{at, at, "."}
+		return resolvedPath{at, at, "."}
 	}
 
 	last := len(parts) - 1
 	if at == d.root && last > 0 && parts[0] == "tmp" && at.Lookup("tmp") == nil {
 		// Programs expect /tmp to exist. It appears at its first use, because the root is also their working directory.
-		d.create(place{in: at, name: "tmp"}, fs.ModeDir|0o700, at.Modified)
+		d.create(resolvedPath{in: at, name: "tmp"}, fs.ModeDir|0o700, at.Modified)
 		at.Sync()
 	}
 
@@ -137,7 +138,7 @@ func (d *disk) find(dir *file, path string) place {
 	if len(parts[last]) > 255 {
 		panic(errNameTooLong)
 	}
-	return place{lookup(at, parts[last]), at, parts[last]}
+	return resolvedPath{lookup(at, parts[last]), at, parts[last]}
 }
 
 // lookup returns the entry with the given name in dir, or nil if there is none.
@@ -151,14 +152,14 @@ func lookup(dir *file, name string) *file {
 	return dir.Lookup(name)
 }
 
-func (d *disk) remove(at place, now time.Duration) {
+func (d *disk) remove(at resolvedPath, now time.Duration) {
 	d.bytes -= at.file.Size()
 	at.in.Remove(at.name)
 	at.in.Modified = now
 }
 
 // rename moves a file, replacing any existing file at the destination.
-func (d *disk) rename(from, to place, now time.Duration) {
+func (d *disk) rename(from, to resolvedPath, now time.Duration) {
 	if to.file != nil {
 		d.bytes -= to.file.Size()
 	}

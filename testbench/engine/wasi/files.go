@@ -281,16 +281,16 @@ func (c call) prestatName() {
 	c.put(c.arg(1), []byte(rootName))
 }
 
-// place resolves a path given in the call's arguments. dir is the index of the argument that holds the base
+// resolve resolves a path given in the call's arguments. dir is the index of the argument that holds the base
 // directory, and text is the index of the two arguments that hold the path's address and length.
-func (c call) place(dir, text int) place {
+func (c call) resolve(dir, text int) resolvedPath {
 	path := string(c.read(c.arg(text), c.arg(text+1)))
 	return c.files.disk.find(c.files.dir(c.arg(dir)).file, path)
 }
 
-// existing is like place, but fails with errNoEntry if the path does not exist.
-func (c call) existing(dir, text int) place {
-	p := c.place(dir, text)
+// existing is like resolve, but fails with errNoEntry if the path does not exist.
+func (c call) existing(dir, text int) resolvedPath {
+	p := c.resolve(dir, text)
 	if p.file == nil {
 		panic(errNoEntry)
 	}
@@ -306,7 +306,7 @@ const (
 )
 
 func (c call) pathOpen() {
-	p := c.place(0, 2)
+	p := c.resolve(0, 2)
 	how := c.arg(4)
 	switch {
 	case p.file == nil && how&openCreate == 0:
@@ -326,7 +326,7 @@ func (c call) pathOpen() {
 func (c call) pathFileStat() { c.putFileStat(c.arg(4), &openFile{file: c.existing(0, 2).file}) }
 
 func (c call) pathCreateDirectory() {
-	p := c.place(0, 1)
+	p := c.resolve(0, 1)
 	if p.file != nil {
 		panic(errExists)
 	}
@@ -355,8 +355,8 @@ func (c call) remove(directory bool) {
 }
 
 func (c call) pathRename() {
-	from := c.place(0, 1)
-	to := c.place(3, 4)
+	from := c.resolve(0, 1)
+	to := c.resolve(3, 4)
 	moved := from.file
 	replaced := to.file
 

@@ -29,7 +29,7 @@ import (
 )
 
 const (
-	// After usualPauses at one place, further pauses there become ever less likely. A loop would otherwise get
+	// After usualPauses at one site, further pauses there become ever less likely. A loop would otherwise get
 	// thousands.
 	usualPauses = 32
 	streakMax   = 20
@@ -64,7 +64,7 @@ type pauses struct {
 	plan   uint64         // weight at which the next pause is due
 	spinAt uint64         // weight at which a goroutine counts as spinning
 	streak int            // pauses drawn since the program was last idle; each doubles the gap to the next
-	counts map[uint32]int // number of pauses so far, by place
+	counts map[uint32]int // number of pauses so far, by site
 
 	heldUntil time.Duration // when the last paused or spinning goroutine continues
 	periods   []period      // the disjoint periods in which a goroutine was paused, oldest first
@@ -114,18 +114,18 @@ func (p *pauses) planAfter(passed uint64) {
 }
 
 // point tells the program for how long the calling goroutine pauses, and when to ask again. Its arguments are the
-// place, the number of the visit, and the address of the variable state.
+// site, the number of the visit, and the address of the variable state.
 func (c call) point() {
 	p := &c.instance.pauses
-	places := c.instance.program.source.Places
-	place := c.arg(0)
+	sites := c.instance.program.source.Sites
+	site := c.arg(0)
 	visit := int(c.arg(1))
 	passed, valid := c.memory.ReadUint64Le(c.arg(2) + statePassed)
 
 	pause := time.Duration(0)
 	unlisted := uint32(math.MaxUint32)
 	next := uint64(math.MaxInt64)
-	if p.enabled && valid && int(place) < len(places) {
+	if p.enabled && valid && int(site) < len(sites) {
 		if p.memory == nil {
 			p.memory = c.memory
 			p.state = c.arg(2)
@@ -133,20 +133,20 @@ func (c call) point() {
 		}
 
 		for _, each := range p.listed {
-			if each.Place == places[place] && each.Visit == visit {
+			if each.Place == sites[site] && each.Visit == visit {
 				pause = each.For
-			} else if each.Place == places[place] && each.Visit > visit {
+			} else if each.Place == sites[site] && each.Visit > visit {
 				unlisted = min(unlisted, uint32(each.Visit-1))
 			}
 		}
 		if passed >= p.plan {
-			pause = p.draw(place, visit)
+			pause = p.draw(site, visit)
 			p.streak = min(p.streak+1, streakMax)
 			p.planAfter(passed)
 		}
 
 		if pause > 0 {
-			c.instance.node.Paused(places[place], visit, pause)
+			c.instance.node.Paused(sites[site], visit, pause)
 			p.note(c.time(), pause)
 		} else if passed >= p.spinAt {
 			pause = spinTime
@@ -164,12 +164,13 @@ func (c call) point() {
 	c.put32(c.arg(2)+stateUnlisted, unlisted)
 }
 
-// draw returns the length of a random pause at a place, or 0 if the pause is skipped.
-func (p *pauses) draw(place uint32, visit int) time.Duration {
-	if p.random.IntN(p.counts[place]+1) > usualPauses {
+// draw returns a random length for the pause that is due on the given visit to a site, which is the number of a source
+// line with pause points. It returns 0 if it skips the pause, because that line has already had many.
+func (p *pauses) draw(site uint32, visit int) time.Duration {
+	if p.random.IntN(p.counts[site]+1) > usualPauses {
 		return 0
 	}
-	p.counts[place]++
+	p.counts[site]++
 
 	most := p.frequency.Short
 	if visit == 1 {

@@ -25,9 +25,9 @@ type absentValues struct {
 // groupAbsences lists the absent values of each node. Nodes with equal lists share a group, so that the count of a
 // group is the total for each of its nodes. If there are too many groups, the last one combines the rest.
 func groupAbsences(values *model.Items) (all []absentValues) {
-	for _, absence := range []model.Absence{model.Lacking, model.InDoubt, model.Pending} {
+	for _, absence := range []model.Absence{model.KnownMissing, model.InDoubt, model.Pending} {
 		groupsMax := 1
-		if absence == model.Lacking {
+		if absence == model.KnownMissing {
 			groupsMax = standOut
 		}
 

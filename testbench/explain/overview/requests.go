@@ -41,7 +41,7 @@ type requestCounter struct {
 	groups   map[[2]string]*requestGroup // by destination and type
 	pending  map[requestID]pendingRequest
 	timedOut map[requestID]bool
-	answered []requestID // the pending requests whose replies have been sent, in that order
+	replied  []requestID // the pending requests whose replies have been sent, in that order
 }
 
 type requestGroup struct {
@@ -120,9 +120,9 @@ func errorCode(body []byte) string {
 // addRequest counts a message as a request or a retransmission, unless it has no msg_id. It first forgets the requests
 // whose replies have arrived.
 func (c *requestCounter) addRequest(src, dest string, body []byte, at time.Duration) {
-	for ; len(c.answered) > 0 && c.pending[c.answered[0]].replied <= at; c.answered = c.answered[1:] {
-		if c.pending[c.answered[0]].replied != 0 {
-			delete(c.pending, c.answered[0])
+	for ; len(c.replied) > 0 && c.pending[c.replied[0]].replied <= at; c.replied = c.replied[1:] {
+		if c.pending[c.replied[0]].replied != 0 {
+			delete(c.pending, c.replied[0])
 		}
 	}
 
@@ -166,7 +166,7 @@ func (c *requestCounter) addReply(r reply, at time.Duration) {
 	// The request stays, because it may be retransmitted while the reply is in flight.
 	request.replied = max(at, 1)
 	c.pending[r.to] = request
-	c.answered = append(c.answered, r.to)
+	c.replied = append(c.replied, r.to)
 
 	g := request.group
 	g.Unanswered--

@@ -18,13 +18,13 @@ import (
 // add is a message to a node with a "delta" field. Nodes keep the sum of all
 // deltas in a store.
 type add struct {
-	node     string
-	delta    *big.Int
-	fromNode bool // whether another node sent it, rather than a client
-	at       time.Duration
-	answered bool          // whether it was acknowledged
-	until    time.Duration // when the client got a reply, or [claim.Forever]
-	written  bool          // whether a write has been attributed to it
+	node         string
+	delta        *big.Int
+	fromNode     bool // whether another node sent it, rather than a client
+	at           time.Duration
+	acknowledged bool          // whether its reply was add_ok
+	until        time.Duration // when the client got a reply, or [claim.Forever]
+	written      bool          // whether a write has been attributed to it
 }
 
 // open reports whether the add was waiting for its reply at the given time.
@@ -66,7 +66,7 @@ func addsOf(r *trace.Run, withNodes bool) (all []*add, err error) {
 			}
 		case open[request] != nil:
 			typ, _ := jsontext.Text(jsontext.Field(m.Body, "type"))
-			open[request].answered = typ == "add_ok"
+			open[request].acknowledged = typ == "add_ok"
 			open[request].until = m.At
 		}
 		return nil
@@ -174,7 +174,7 @@ func newLedger(adds []*add) *ledger {
 	}
 
 	for _, a := range adds {
-		if a.answered {
+		if a.acknowledged {
 			l.acknowledged[amountOf{a.node, a.delta.String()}]++
 		}
 	}
@@ -224,7 +224,7 @@ func (l *ledger) record(a *Access) {
 
 // isDropped reports whether an add was acknowledged, had its cas rejected, and was never written by its node.
 func (l *ledger) isDropped(a *add) bool {
-	if l.rejected[a] == nil || !a.answered {
+	if l.rejected[a] == nil || !a.acknowledged {
 		return false
 	}
 

@@ -63,7 +63,7 @@ func (b *balance) record(at time.Duration, format string, args ...any) {
 // changed only by cas, whose amount is certain. It is intended for package explain, which checks the claims.
 func Unbalanced(r *trace.Run) ([]claim.Claim, error) {
 	adds, err := addsOf(r, false)
-	if err != nil || r.Sampled > 0 || slices.ContainsFunc(adds, func(a *add) bool { return !a.answered }) {
+	if err != nil || r.Sampled > 0 || slices.ContainsFunc(adds, func(a *add) bool { return !a.acknowledged }) {
 		return nil, err
 	}
 

@@ -19,7 +19,7 @@ func Excess(r *trace.Run) (text string, err error) {
 		return "", err
 	}
 
-	asked := new(big.Int)
+	requested := new(big.Int)
 	err = Replay(r, func(a *Access) {
 		before, change, whole := a.change()
 		if text != "" || !a.Wrote || !whole {
@@ -28,15 +28,15 @@ func Excess(r *trace.Run) (text string, err error) {
 
 		for ; len(adds) > 0 && adds[0].at <= a.At; adds = adds[1:] {
 			if adds[0].delta.Sign() > 0 {
-				asked.Add(asked, adds[0].delta)
+				requested.Add(requested, adds[0].delta)
 			}
 		}
 
-		after := change.Add(change, before)
-		if after.Cmp(asked) > 0 {
+		after := new(big.Int).Add(before, change)
+		if after.Cmp(requested) > 0 {
 			text = fmt.Sprintf("%s changed key %s of %s from %s to %s at %s,"+
 				" although clients had added only %s in total by then",
-				a.Node, clip(a.Key), a.Store, before, a.Value, report.Seconds(a.At), asked)
+				a.Node, clip(a.Key), a.Store, before, a.Value, report.Seconds(a.At), requested)
 		}
 	})
 	return text, err

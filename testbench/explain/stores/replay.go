@@ -24,7 +24,7 @@ type Version struct {
 	Since time.Duration
 }
 
-// Access is a request that a store has answered.
+// Access is a request that a store has replied to.
 type Access struct {
 	At     time.Duration // time of the reply
 	Node   string

@@ -13,10 +13,10 @@ import (
 	"eddy/trace/tracetest"
 )
 
-// asked returns a run in which nodes read and write key x of lin-kv. Each line
+// requested returns a run in which nodes read and write key x of lin-kv. Each line
 // has the form "node request reply". A request without a reply stays open until
 // a line of the form "node - reply".
-func asked(t *testing.T, lines ...string) *trace.Run { return askedOf(t, "lin-kv", lines...) }
+func requested(t *testing.T, lines ...string) *trace.Run { return askedOf(t, "lin-kv", lines...) }
 
 // askedOf is like asked for the given store.
 func askedOf(t *testing.T, store string, lines ...string) *trace.Run {
@@ -77,7 +77,7 @@ func TestAWriteOverWhatItsNodeHadNotReadLosesAnUpdate(t *testing.T) {
 		"never read":          {[]string{"n1 write=2 write_ok", "n0 write=3 write_ok"}, ""},
 		"written from memory": {[]string{"n0 write=1", "n0 write=2", "n0 write=3", "n0 - write_ok 1", "n0 - write_ok 2", "n0 - write_ok 3"}, ""},
 	} {
-		lost, err := stores.LostUpdates(asked(t, c.lines...), time.Hour)
+		lost, err := stores.LostUpdates(requested(t, c.lines...), time.Hour)
 		switch {
 		case err != nil:
 			t.Error(err)
@@ -93,26 +93,26 @@ func TestAWriteOverWhatItsNodeHadNotReadLosesAnUpdate(t *testing.T) {
 }
 
 func TestTheWriteThatAddsMoreThanWasAskedForIsFound(t *testing.T) {
-	twice, err := stores.Excess(asked(t, "n0 add=2", "n0 cas=0>2 cas_ok", "n1 add=3", "n1 cas=2>8 cas_ok"))
+	twice, err := stores.Excess(requested(t, "n0 add=2", "n0 cas=0>2 cas_ok", "n1 add=3", "n1 cas=2>8 cas_ok"))
 	if want := `n1 changed key "x" of lin-kv from 2 to 8 at 0.005 s, although clients had added only 5 in total by then`; err != nil || twice != want {
 		t.Errorf("%s, %v", twice, err)
 	}
-	if right, err := stores.Excess(asked(t, "n0 add=2", "n1 add=3", "n0 write=2 write_ok", "n1 cas=2>5 cas_ok")); err != nil || right != "" {
+	if right, err := stores.Excess(requested(t, "n0 add=2", "n1 add=3", "n0 write=2 write_ok", "n1 cas=2>5 cas_ok")); err != nil || right != "" {
 		t.Errorf("%s, %v", right, err)
 	}
 }
 
 func TestAnAddThatTheStoreRefusedAndNobodyRepeatedIsNamed(t *testing.T) {
-	refused := []string{"n0 add=2", "n1 add=3", "n0 added", "n1 added", "n1 cas=0>3 cas_ok", "n0 cas=0>2 error"}
-	text, err := stores.Dropped(asked(t, refused...))
+	rejected := []string{"n0 add=2", "n1 add=3", "n0 added", "n1 added", "n1 cas=0>3 cas_ok", "n0 cas=0>2 error"}
+	text, err := stores.Dropped(requested(t, rejected...))
 	if want := `n0 acknowledged the add of 2 that a client sent at 0.000 s, but lin-kv rejected its cas of key "x" from 0 to 2 at 0.007 s. In the whole run, n0 acknowledged 1 add of 2, and itself made no write of that amount`; err != nil || text != want {
 		t.Errorf("%s, %v", text, err)
 	}
-	if text, err := stores.Dropped(asked(t, append(refused, "n0 cas=3>5 cas_ok")...)); err != nil || text != "" {
+	if text, err := stores.Dropped(requested(t, append(rejected, "n0 cas=3>5 cas_ok")...)); err != nil || text != "" {
 		t.Errorf("repeated: %s, %v", text, err)
 	}
-	retries := append(refused, "n0 add=2", "n0 added", "n0 cas=0>2 error", "n0 cas=3>5 cas_ok")
-	if text, err := stores.Dropped(asked(t, retries...)); err != nil || text != "" {
+	retries := append(rejected, "n0 add=2", "n0 added", "n0 cas=0>2 error", "n0 cas=3>5 cas_ok")
+	if text, err := stores.Dropped(requested(t, retries...)); err != nil || text != "" {
 		t.Errorf("retries in the background, of which one succeeds: %s, %v", text, err)
 	}
 }
@@ -123,7 +123,7 @@ func TestAWriteIsBasedOnAnOldValueOnlyIfItsNodeHasReadNoNewerOne(t *testing.T) {
 		1: {"n0 write=9 write_ok"},
 		0: {"n0 read read_ok=7", "n0 write=9 write_ok"}, // This may add 2 for a peer.
 	} {
-		if claims, err := stores.SumClaims(asked(t, append(start, rest...)...)); err != nil || len(claims) != lost {
+		if claims, err := stores.SumClaims(requested(t, append(start, rest...)...)); err != nil || len(claims) != lost {
 			t.Errorf("after %q: %+v, %v", rest, claims, err)
 		}
 	}
@@ -177,7 +177,7 @@ func TestReadAfterAWriteToAPastStateIsNotCalledStale(t *testing.T) {
 }
 
 func TestTheLargerOfTwoCausesComesFirst(t *testing.T) {
-	claims, err := stores.SumClaims(asked(t, "n1 read error", "n0 add=2", "n0 cas=0>2 cas_ok", "n0 added",
+	claims, err := stores.SumClaims(requested(t, "n1 read error", "n0 add=2", "n0 cas=0>2 cas_ok", "n0 added",
 		"n0 add=1", "n0 cas=2>3 cas_ok", "n0 added", "n1 write=0 write_ok", "n0 add=9", "n0 cas=3>12 error", "n0 added"))
 	if err != nil || len(claims) != 2 || claims[0].Mechanism != claim.RejectedCAS {
 		t.Errorf("%v, %v", claims, err)

@@ -17,7 +17,7 @@ import (
 	"eddy/trace"
 )
 
-// actorTrail follows a value through the actors of the nodes. The value reaches an actor with a message that
+// valueFlow follows a value through the actors of the nodes. The value reaches an actor with a message that
 //
 //   - comes from the network with the value, or has the value and descends from such a message;
 //   - descends from a client's request with the value, whatever its body is;
@@ -25,8 +25,8 @@ import (
 //   - makes the actor send the value to another node.
 //
 // A trace does not show how an actor changes its state. So if the value is missing somewhere, the conclusion shows the
-// actor at which its trail ends, and the messages that this actor handled next; see [visit.addLater].
-type actorTrail struct {
+// actor at which it stopped, and the messages that this actor handled next; see [visit.addLater].
+type valueFlow struct {
 	*ValueTrace
 	missing  []Cause              // the causes for which an actor may be to blame
 	carriers map[string]bool      // the messages that brought the value to a node; true for the requests of clients
@@ -66,8 +66,8 @@ const (
 	nextExamined  = 2000
 )
 
-func newActorTrail(v *ValueTrace, missing []Cause) *actorTrail {
-	a := &actorTrail{
+func newValueFlow(v *ValueTrace, missing []Cause) *valueFlow {
+	a := &valueFlow{
 		ValueTrace: v,
 		carriers:   make(map[string]bool),
 		sends:      make(map[string]*Transfer),
@@ -114,19 +114,19 @@ func newActorTrail(v *ValueTrace, missing []Cause) *actorTrail {
 
 // add takes the next record, and reports whether the value first reaches an actor with it. isWanted is true if the
 // record's message is known to have the value, and isLearned is true if the record is the fact about the value.
-func (a *actorTrail) add(e *trace.Record, isWanted, isLearned bool) (isFirst bool) {
+func (a *valueFlow) add(e *trace.Record, isWanted, isLearned bool) (isFirst bool) {
 	if e.Crossing() || e.Actor == model.RPC {
 		return false
 	}
 
 	v := a.byActor[[2]string{e.Node, e.Actor}]
-	isAnswer := e.From == model.RPC && a.calls[string(e.Cause)]
+	isReply := e.From == model.RPC && a.calls[string(e.Cause)]
 	isDelivery := e.Handled() || e.Kind == trace.Drop
 	switch {
 	case v != nil && isLearned:
 		v.learned = true
-	case v != nil && isAnswer:
-		v.later.addAnswer(e)
+	case v != nil && isReply:
+		v.later.addReply(e)
 	case isDelivery && (isWanted || a.sends[string(e.ID)] != nil || a.brings(e)):
 		isFirst = v == nil
 		if isFirst {
@@ -155,7 +155,7 @@ func (a *actorTrail) add(e *trace.Record, isWanted, isLearned bool) (isFirst boo
 
 // brings reports whether a message between actors has the value. It ignores the messages to request handlers,
 // because other actors send them nothing but replies.
-func (a *actorTrail) brings(e *trace.Record) bool {
+func (a *valueFlow) brings(e *trace.Record) bool {
 	if e.Actor == actorpath.Handlers {
 		return false
 	}
@@ -230,8 +230,8 @@ func generalKind(e *trace.Record) string {
 
 func (l *later) isFull() bool { return len(l.shown)-l.inRound >= nextShown }
 
-// addAnswer keeps the reply to a call that sent the value. If the selection is full, it replaces the last record.
-func (l *later) addAnswer(e *trace.Record) {
+// addReply keeps the reply to a call that sent the value. If the selection is full, it replaces the last record.
+func (l *later) addReply(e *trace.Record) {
 	l.seen++
 	if l.isFull() {
 		l.shown = l.shown[:len(l.shown)-1]
@@ -249,7 +249,7 @@ const (
 )
 
 // rank returns the rank of an actor as a suspect for a cause.
-func (a *actorTrail) rank(v *visit, c *Cause) int {
+func (a *valueFlow) rank(v *visit, c *Cause) int {
 	switch {
 	case v.last.Event == trace.Drop, v.last.Node == c.Node && v.learned, v.sent != nil && v.sent.Dest == c.Dest:
 		return rankAtLoss
@@ -263,8 +263,8 @@ func (a *actorTrail) rank(v *visit, c *Cause) int {
 	return rankUnrelated
 }
 
-// suspects returns the actors at which the trail ends, on the last node that the value reached on its way to c.Node.
-func (a *actorTrail) suspects(c *Cause) []*visit {
+// suspects returns the actors at which the value stopped, on the last node that the value reached on its way to c.Node.
+func (a *valueFlow) suspects(c *Cause) []*visit {
 	all := slices.Clone(a.visits)
 	for _, node := range []string{c.Node, c.Dest, c.Src} {
 		if slices.ContainsFunc(all, func(v *visit) bool { return v.last.Node == node }) {
@@ -277,8 +277,8 @@ func (a *actorTrail) suspects(c *Cause) []*visit {
 	return slices.DeleteFunc(slices.Clone(all), func(v *visit) bool { return a.rank(v, c) > a.rank(all[0], c) })
 }
 
-// conclude adds the actors at which the trail of a missing value ends to the conclusion.
-func (a *actorTrail) conclude(s *Timeline) {
+// conclude adds the actors at which a missing value stopped to the conclusion.
+func (a *valueFlow) conclude(s *Timeline) {
 	var shown []*visit
 	for i := range a.missing {
 		for _, v := range a.suspects(&a.missing[i]) {
@@ -297,7 +297,7 @@ func (a *actorTrail) conclude(s *Timeline) {
 }
 
 // concludeVisit adds an actor's last message with the value, and those that may have made it forget the value.
-func (a *actorTrail) concludeVisit(s *Timeline, v *visit) {
+func (a *valueFlow) concludeVisit(s *Timeline, v *visit) {
 	selection := "later ones"
 	if a.lastRead[v.last.Node] > v.last.At {
 		selection = "those since the last read that returned it"

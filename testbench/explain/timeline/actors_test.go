@@ -13,7 +13,7 @@ import (
 // trailAfter returns the bodies that are shown, and the conclusion, for an actor that has sent a value on a tick. It then
 // handles an acknowledgement for each number, and a tick for each 0.
 func trailAfter(numbers ...int) (bodies []string, conclusion string) {
-	a := newActorTrail(&ValueTrace{Value: "77"}, []Cause{{Kind: NotRepeated}})
+	a := newValueFlow(&ValueTrace{Value: "77"}, []Cause{{Kind: NotRepeated}})
 	a.sends["n0:1.0"] = &Transfer{}
 
 	for i, n := range append([]int{0}, numbers...) {

@@ -21,7 +21,7 @@ func (v *ValueTrace) arrivals() (all []spread.Arrival, by []*Transfer) {
 	last := make(map[string]time.Duration)
 	unsure := v.unsure()
 	for i, a := range v.Learned {
-		if i > 0 && unsure[a.Node] != model.Lacking {
+		if i > 0 && unsure[a.Node] != model.KnownMissing {
 			continue
 		}
 
@@ -168,7 +168,7 @@ func (s *Timeline) addHop(v *ValueTrace, d *delay, from, to spread.Arrival, t *T
 func (s *Timeline) concludeDelay(v *ValueTrace, d *delay) error {
 	isMissing := func(node string) bool {
 		_, got := v.LearnedBy(node)
-		return !got || v.unsure()[node] != model.Lacking
+		return !got || v.unsure()[node] != model.KnownMissing
 	}
 	which := "the last node"
 	if slices.ContainsFunc(v.Nodes, isMissing) {

@@ -271,7 +271,7 @@ func firstPolls(m *model.Run, send *model.Exchange, key string, msg []byte) (pol
 	polls.offset = string(jsontext.Field(send.Reply, "offset"))
 	acknowledged := polls.offset != ""
 	pollsKey := func(q *model.Request, body []byte) bool {
-		return q.Answered() && q.Replied >= send.Sent && jsontext.Field(jsontext.Field(body, "offsets"), key) != nil
+		return q.HasReply() && q.Replied >= send.Sent && jsontext.Field(jsontext.Field(body, "offsets"), key) != nil
 	}
 
 	err = m.Exchanges(pollsKey, func(x *model.Exchange) error {

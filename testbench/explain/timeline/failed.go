@@ -35,7 +35,7 @@ func (d *ValueTrace) concludeErrors(s *Timeline) {
 }
 
 // causedByRequests returns a function that reports whether a message descends from a client's request with the value.
-// A handler that logs after a call does so because of the call's answer, which need not have the value.
+// A handler that logs after a call does so because of the call's result, which need not have the value.
 func (d *ValueTrace) causedByRequests() (func(id string) bool, error) {
 	var families []*family
 	for _, request := range d.Requests[:min(len(d.Requests), requestsFollowed)] {

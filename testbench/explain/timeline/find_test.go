@@ -7,7 +7,7 @@ import (
 func TestValueIsFoundInAnyFieldOfAnothersMessage(t *testing.T) {
 	for _, c := range []struct {
 		body, value string
-		place       int
+		position    int
 		found       bool
 	}{
 		{`{"type":"sync","messages":[3,1]}`, "1", 1, true},
@@ -18,8 +18,9 @@ func TestValueIsFoundInAnyFieldOfAnothersMessage(t *testing.T) {
 		{`{"type":"1"}`, `"1"`, 0, false},
 		{`{"type":"sync","messages":[`, "1", 0, false},
 	} {
-		if place, found := findAnywhere([]byte(c.body), []byte(c.value)); place != c.place || found != c.found {
-			t.Errorf("%s in %s: place %d, found %v; want %d, %v", c.value, c.body, place, found, c.place, c.found)
+		position, found := findAnywhere([]byte(c.body), []byte(c.value))
+		if position != c.position || found != c.found {
+			t.Errorf("%s in %s: place %d, found %v; want %d, %v", c.value, c.body, position, found, c.position, c.found)
 		}
 	}
 }

@@ -254,11 +254,11 @@ func (d *ValueTrace) timeline() (*Timeline, error) {
 		s.ambiguous = true
 		s.conclude("These steps have a number equal to %s, which may mean different things."+
 			" To see what became of a request, follow its ID.", report.Clip(d.Value))
-		return s, d.addSteps(s, newActorTrail(d, nil))
+		return s, d.addSteps(s, newValueFlow(d, nil))
 	}
 
 	d.concludeErrors(s)
-	actors := newActorTrail(d, s.Missing)
+	actors := newValueFlow(d, s.Missing)
 	if err := d.addSteps(s, actors); err != nil {
 		return nil, err
 	}
@@ -344,14 +344,14 @@ func (d *ValueTrace) messageIDs() map[string]*Transfer {
 	return ids
 }
 
-// trailMax is for how long the records are read after the last one about a value that all nodes have. Until then, the
-// value may still reach further actors.
-const trailMax = 10 * time.Second
+// followUpMax is for how long the records are read after the last one about a value that all nodes have. Until then,
+// the value may still reach further actors.
+const followUpMax = 10 * time.Second
 
 var errEnough = errors.New("enough records have been read")
 
 // addSteps adds the records and the log lines about the value.
-func (d *ValueTrace) addSteps(s *Timeline, actors *actorTrail) error {
+func (d *ValueTrace) addSteps(s *Timeline, actors *valueFlow) error {
 	r := d.model.Files
 	ids := d.messageIDs()
 	until := d.lastRecord
@@ -376,7 +376,7 @@ func (d *ValueTrace) addSteps(s *Timeline, actors *actorTrail) error {
 	}
 
 	err := r.Merged(func(e *trace.Record) error {
-		if len(s.Missing) == 0 && !d.unlearned && e.At > until+trailMax {
+		if len(s.Missing) == 0 && !d.unlearned && e.At > until+followUpMax {
 			return errEnough
 		}
 
@@ -640,8 +640,8 @@ type family struct {
 	relations []trace.Relation // the causes of all messages in the run, sorted by ID
 }
 
-// familyOf returns the family of a message. The records name a call as the cause of its answer, so the family of a
-// request or a reply includes the effects of its call, and that of an answer includes the reply.
+// familyOf returns the family of a message. The records name a call as the cause of its result, so the family of a
+// request or a reply includes the effects of its call, and the family of a call's result includes the reply.
 func familyOf(m *model.Run, id string) (*family, error) {
 	f := &family{seed: maphash.MakeSeed()}
 	causes, err := m.Causes()

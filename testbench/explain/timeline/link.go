@@ -323,7 +323,7 @@ func (l *link) mentionReached(node string) bool {
 	})
 }
 
-// readLater reports whether a node answered a read that began after it had received the value.
+// readLater reports whether a node replied to a read that began after it had received the value.
 func (l *link) readLater(had Arrival) bool {
 	isLater := func(r claim.Read) bool { return r.Began >= had.At+claim.Slack }
 	return l.checker.Reads != nil && slices.ContainsFunc(l.checker.Reads(had.Node), isLater)

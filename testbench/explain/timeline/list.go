@@ -84,15 +84,15 @@ func (l *listing) prepareFaults() (found bool) {
 
 	// If the filter asks for faults, it selects them like records. Otherwise they are the context of the records, so
 	// all kinds are shown, and a long run of them is folded.
-	asked := (f.Type+f.Event+f.Actor != "" || searches(f)) && slices.ContainsFunc(pending, selects)
-	isContext := !l.raw && !asked && !searches(f)
+	requested := (f.Type+f.Event+f.Actor != "" || searches(f)) && slices.ContainsFunc(pending, selects)
+	isContext := !l.raw && !requested && !searches(f)
 	if !isContext {
 		pending = slices.DeleteFunc(pending, func(e faults.Event) bool { return !selects(e) })
 	}
 	l.faults = faultLines{pending: pending, folds: isContext, write: l.writeFault}
 
 	if !l.raw && !searches(f) && len(pending) > 0 {
-		described, _ := effects.Of(m, asked) // A damaged journal must not hide the nodes' records.
+		described, _ := effects.Of(m, requested) // A damaged journal must not hide the nodes' records.
 		l.faults.effects = func(f *faults.Fault) []string {
 			for i := range described {
 				if f == &m.Faults[i] {
@@ -105,7 +105,7 @@ func (l *listing) prepareFaults() (found bool) {
 
 	// An interval that contains a fault is not empty, even if it has no records.
 	inInterval := func(e faults.Event) bool { return selects(e) && e.At >= f.From }
-	return asked || (f.Between && slices.ContainsFunc(pending, inInterval))
+	return requested || (f.Between && slices.ContainsFunc(pending, inInterval))
 }
 
 func (l *listing) writeFault(e faults.Event) {
@@ -202,8 +202,8 @@ func (l *listing) addUntimed(e *trace.Record) {
 	}
 
 	// A filter by event that lets a log line pass has asked for it.
-	asked := l.filter.Event != "" || searches(l.filter)
-	if !asked || l.filter.Between {
+	requested := l.filter.Event != "" || searches(l.filter)
+	if !requested || l.filter.Between {
 		l.hidden++
 		return
 	}

@@ -69,7 +69,7 @@ func Explain(r *trace.Run, v *ValueTrace, node string) (Cause, error) {
 
 // explain implements [Explain].
 func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
-	if v.unsure()[node] == model.Lacking {
+	if v.unsure()[node] == model.KnownMissing {
 		return v.checkedCause(r, node)
 	}
 	if doubt, found := v.doubts.Of(node, v.Value); found {

@@ -113,11 +113,11 @@ func outcomeWords(m *model.Run, x *model.Exchange) string {
 	switch {
 	case x.Outcome == model.OK:
 		return "succeeded " + after + "."
-	case x.Answered() && x.Error == model.Malformed:
+	case x.HasReply() && x.Error == model.Malformed:
 		return fmt.Sprintf("got a reply %s that the client did not accept, so %s.", after, result)
-	case x.Answered() && x.Outcome == model.Failed:
+	case x.HasReply() && x.Outcome == model.Failed:
 		return fmt.Sprintf("failed %s with %s%s", after, replyWords(x), text)
-	case x.Answered():
+	case x.HasReply():
 		return fmt.Sprintf("has an unknown outcome. It ended %s with %s%s", after, replyWords(x), text)
 	case x.Error == model.Unfinished && m.Manifest.Prefix:
 		return "was still open when the trace ended."

@@ -262,8 +262,8 @@ func (l *entry) request() string {
 		suffix += "  " + strings.ToUpper(tooLate)
 	}
 
-	if room := excerptRunesMax - len(suffix); utf8.RuneCountInString(text) > room {
-		text = fmt.Sprintf("%.*s…", room-1, text)
+	if available := excerptRunesMax - len(suffix); utf8.RuneCountInString(text) > available {
+		text = fmt.Sprintf("%.*s…", available-1, text)
 	}
 	return text + suffix
 }

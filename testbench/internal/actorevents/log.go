@@ -32,7 +32,7 @@ type Log struct {
 type key struct {
 	kind       actor.RecordKind
 	node, path string
-	place      string // source position of a panic
+	position   string // source position of a panic
 }
 
 // tally counts the events of one kind at one actor.
@@ -48,10 +48,10 @@ type tally struct {
 
 // These constants limit the memory of a log and the length of its lines.
 const (
-	talliesMax   = 1 << 16
-	placesShown  = 5
-	actorsShown  = 6
-	textRunesMax = 160
+	talliesMax     = 1 << 16
+	positionsShown = 5
+	actorsShown    = 6
+	textRunesMax   = 160
 )
 
 func (l *Log) tally(k key) *tally {
@@ -86,7 +86,7 @@ func (l *Log) Add(node string, at time.Duration, r *actor.Record) {
 	switch r.Kind {
 	case actor.RecordPanic:
 		if panicked, ok := errors.AsType[*actor.PanicError](r.Err); ok {
-			k.place = panicsite.Short(panicked.Place)
+			k.position = panicsite.Short(panicked.Place)
 			t := l.tallyAt(k, at)
 			t.text = cmp.Or(t.text, fmt.Sprint(panicked.Value))
 			t.count++
@@ -166,30 +166,30 @@ func InRun(dir string) []string {
 	return slices.Concat(waits.Lines(), l.Lines(), warnings.Lines())
 }
 
-// Lines returns a sentence for each place at which actors panicked, one for the restarts, and one for the rejected
-// messages. It returns nil if none of these happened.
+// Lines returns a sentence for each source position at which actors panicked, one for the restarts, and one for the
+// rejected messages. It returns nil if none of these happened.
 func (l *Log) Lines() (lines []string) {
-	talliesOf := func(kind actor.RecordKind, place string) []*tally {
-		isOther := func(t *tally) bool { return t.kind != kind || t.place != place }
+	talliesOf := func(kind actor.RecordKind, position string) []*tally {
+		isOther := func(t *tally) bool { return t.kind != kind || t.position != position }
 		return slices.DeleteFunc(slices.Clone(l.tallies), isOther)
 	}
 
-	var places []string
+	var positions []string
 	for _, t := range l.tallies {
-		if t.kind != actor.RecordPanic || slices.Contains(places, t.place) {
+		if t.kind != actor.RecordPanic || slices.Contains(positions, t.position) {
 			continue
 		}
-		places = append(places, t.place)
-		if len(places) > placesShown {
+		positions = append(positions, t.position)
+		if len(positions) > positionsShown {
 			lines = append(lines, "Actors also panicked at other places; see the nodes' logs.")
 			break
 		}
 
 		where := ""
-		if t.place != "" {
-			where = " at " + t.place
+		if t.position != "" {
+			where = " at " + t.position
 		}
-		all := talliesOf(t.kind, t.place)
+		all := talliesOf(t.kind, t.position)
 		lines = append(lines, fmt.Sprintf("%s%s (%s): %s.",
 			total(all, "panic", "panics"), where, report.ClipRunes(t.text, textRunesMax), byActor(all)))
 	}

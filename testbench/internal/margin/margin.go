@@ -44,12 +44,12 @@ func Warning(results checker.Results, targets []report.Target) string {
 			continue
 		}
 
-		figure, _ := t.Measure(results)
+		metric, _ := t.Measure(results)
 		isMessages := t.Name == report.ServerMessagesPerOp(0).Name
 		stricter := t
 		stricter.Below *= 1 - fewerShareMax
 		switch {
-		case figure >= t.Below:
+		case metric >= t.Below:
 			sentences = append(sentences, fmt.Sprintf(
 				"The target for the %s is met only by its allowance: a run with few operations may have %s in total.",
 				t.Name, report.Grouped(t.Allowance)))

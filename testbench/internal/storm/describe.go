@@ -142,7 +142,7 @@ func (t *tally) describe(c *content) string {
 	text := fmt.Sprintf("%s sent the same %s to %s at least %s times %s",
 		c.src, c.name(), c.dest, report.Grouped(c.count), c.span)
 	switch {
-	case c.replies == 0 && c.asks && 2*c.timed > c.count:
+	case c.replies == 0 && c.isRequest && 2*c.timed > c.count:
 		text += t.missingReplies(c)
 	case c.replies == 0 && !c.isReply:
 		text += t.unlinkedReplies(c)

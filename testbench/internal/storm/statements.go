@@ -11,7 +11,7 @@ import (
 
 // profile holds the samples of the statements that the nodes have executed in a phase.
 type profile struct {
-	byNode, byPlace map[string]int
+	byNode, byPosition map[string]int
 
 	second    time.Duration // the start of the virtual second of the last sample
 	current   float64       // number of statements in that second so far
@@ -37,13 +37,13 @@ func (p *profile) growing(allowed float64) bool {
 	return p.overspent >= overspentMin && p.rising(allowed) && p.rises+1 >= risesMin
 }
 
-func (p *profile) add(now time.Duration, node, place string, n int, allowed float64) {
+func (p *profile) add(now time.Duration, node, position string, n int, allowed float64) {
 	if p.byNode == nil {
 		p.byNode = map[string]int{}
-		p.byPlace = map[string]int{}
+		p.byPosition = map[string]int{}
 	}
 	p.byNode[node] += n
-	p.byPlace[place] += n
+	p.byPosition[position] += n
 
 	if second := now.Truncate(time.Second); second != p.second {
 		p.overspent++
@@ -60,9 +60,9 @@ func (p *profile) add(now time.Duration, node, place string, n int, allowed floa
 	p.current += float64(n)
 }
 
-// Computed accounts for n statements of a node's program, one of which was at the given place. The place is empty if
-// it is unknown. Computed returns nil if the run may continue.
-func (d *Detector) Computed(now time.Duration, node, place string, n int) *Storm {
+// Computed accounts for n statements of a node's program, one of which was at the given source position, which is empty
+// if it is unknown. Computed returns nil if the run may continue.
+func (d *Detector) Computed(now time.Duration, node, position string, n int) *Storm {
 	d.advance(now)
 
 	// This bypasses spend, because statements are no reason to examine the messages.
@@ -70,7 +70,7 @@ func (d *Detector) Computed(now time.Duration, node, place string, n int) *Storm
 	d.excess[statements] += float64(n)
 	p := &d.profile
 	allowed := d.config.Factor * statementsPerSecond
-	p.add(now, node, place, n, allowed)
+	p.add(now, node, position, n, allowed)
 
 	expected := d.excess[statements]
 	growing := p.growing(allowed) && d.used[statements] >= usedMin*d.reserve[statements]
@@ -88,9 +88,9 @@ func (d *Detector) Computed(now time.Duration, node, place string, n int) *Storm
 		s.Text += fmt.Sprintf(". The rate had kept rising, to %s million since %s",
 			millions(p.current), report.Seconds(p.second))
 	}
-	if hot := largest(p.byPlace); hot != "" {
+	if hot := largest(p.byPosition); hot != "" {
 		s.Text += fmt.Sprintf(". The busiest line was %s, with %.0f %% of the sampled statements", hot,
-			100*float64(p.byPlace[hot])/d.used[statements])
+			100*float64(p.byPosition[hot])/d.used[statements])
 	}
 	return s
 }

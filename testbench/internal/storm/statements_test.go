@@ -14,11 +14,11 @@ func compute(length time.Duration, factor float64, millionsIn func(second int) i
 		n := millionsIn(second)
 		for i := range n {
 			now = time.Duration(second)*time.Second + time.Duration(i)*time.Second/time.Duration(n)
-			node, place := "n1", "main.go:2"
+			node, position := "n1", "main.go:2"
 			if i%4 == 0 {
-				node, place = "n0", "main.go:1"
+				node, position = "n0", "main.go:1"
 			}
-			if s := d.Computed(now, node, place, 1e6); s != nil {
+			if s := d.Computed(now, node, position, 1e6); s != nil {
 				return s
 			}
 		}

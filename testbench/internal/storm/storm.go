@@ -153,11 +153,11 @@ type Detector struct {
 func New(c Config) *Detector {
 	n := float64(c.Nodes)
 	scale := c.Factor * max(1, c.Speed)
-	greetings := 4 * n * n // At the start, or after a fault, every node may contact every other node.
+	handshakes := 4 * n * n // At the start, or after a fault, every node may contact every other node.
 	return &Detector{config: c, reserve: work{
-		messages:   scale * (reserveMessages + greetings),
+		messages:   scale * (reserveMessages + handshakes),
 		extraBytes: c.Factor * reserveBytes,
-		steps:      scale * (reserveSteps + stepsPerMessage*greetings),
+		steps:      scale * (reserveSteps + stepsPerMessage*handshakes),
 		spins:      c.Factor * (reserveSpins + spinsPerNode*n),
 		statements: c.Factor * reserveStatements,
 	}}

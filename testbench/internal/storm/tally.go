@@ -106,9 +106,9 @@ type content struct {
 	span  span
 	body  uint64 // hash of the message without its link
 
-	interval time.Duration // between the last two copies
-	timed    int           // number of copies that came at the same interval as the previous one
-	asks     bool          // whether the message has a msg_id
+	interval  time.Duration // between the last two copies
+	timed     int           // number of copies that came at the same interval as the previous one
+	isRequest bool          // whether the message has a msg_id
 
 	highestID  int64 // the highest msg_id of a copy
 	renumbered int   // number of copies with a higher msg_id than any before
@@ -184,7 +184,7 @@ func (t *tally) add(now time.Duration, m *network.Message) {
 		return
 	}
 
-	if c := t.answered(requestKey{m.Dest, m.Src, string(inReplyTo)}); c != nil {
+	if c := t.repliedTo(requestKey{m.Dest, m.Src, string(inReplyTo)}); c != nil {
 		t.addReply(c, key.typ, m.Body)
 		return
 	}
@@ -194,8 +194,8 @@ func (t *tally) add(now time.Duration, m *network.Message) {
 	c := t.addContent(h.Sum64(), key, m.Body)
 	c.body = body
 	c.isReply = isReply
-	c.asks = msgID != nil
-	if c.asks {
+	c.isRequest = msgID != nil
+	if c.isRequest {
 		if id, err := strconv.ParseInt(string(msgID), 10, 64); err == nil && id > c.highestID {
 			c.highestID = id
 			c.renumbered++
@@ -227,8 +227,8 @@ func (t *tally) await(request requestKey, c *content) {
 	t.open++
 }
 
-// answered removes the oldest awaited request with a key and returns its content, or nil if there is none.
-func (t *tally) answered(request requestKey) *content {
+// repliedTo removes the oldest awaited request with a key and returns its content, or nil if there is none.
+func (t *tally) repliedTo(request requestKey) *content {
 	queue := t.awaited[request]
 	if len(queue) == 0 {
 		return nil

@@ -50,7 +50,7 @@ func limitRate(o *testbench.Options, share float64) {
 // delayedLess shortens the delay of reordered messages from the default of half a second, so that they are overtaken by
 // messages sent shortly after them.
 func delayedLess(o testbench.Options) testbench.Options {
-	faults, usual := asked(&o)
+	faults, usual := requestedFaults(&o)
 	for i, f := range faults {
 		if atDefault(f.Delay, usual[i].Delay) {
 			*f.Delay = 100 * time.Millisecond
@@ -76,7 +76,7 @@ func short(o testbench.Options, units, intervals time.Duration, rate float64) te
 	limitRate(&o, rate)
 	limitNodes(&o, mixedNodes)
 
-	faults, usual := asked(&o)
+	faults, usual := requestedFaults(&o)
 	for i, f := range faults {
 		if atDefault(f.Rate, usual[i].Rate) {
 			*f.Rate = strongRate

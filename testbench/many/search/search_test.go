@@ -64,17 +64,17 @@ func TestPlansAreValidAndDependOnTheSeedAlone(t *testing.T) {
 }
 
 func TestSwarmStaysWithinWhatWasAskedFor(t *testing.T) {
-	asked := wanted()
-	asked.Nemesis = []string{nemesis.FaultPartition, nemesis.FaultLoss, nemesis.FaultKill}
-	asked.Faults.Loss.Rate, asked.Faults.Kill.Targets = 0.33, []string{nemesis.TargetOne}
+	requestedFaults := wanted()
+	requestedFaults.Nemesis = []string{nemesis.FaultPartition, nemesis.FaultLoss, nemesis.FaultKill}
+	requestedFaults.Faults.Loss.Rate, requestedFaults.Faults.Kill.Targets = 0.33, []string{nemesis.TargetOne}
 	with, nodes := map[string]int{}, map[int]int{}
-	s := named(t, Swarm, asked)
+	s := named(t, Swarm, requestedFaults)
 	const runs = 300
 	for i := range runs {
 		o := s.Plan(i)
 		for _, fault := range o.Nemesis {
 			with[fault]++
-			if !slices.Contains(asked.Nemesis, fault) {
+			if !slices.Contains(requestedFaults.Nemesis, fault) {
 				t.Errorf("run %d has %s, which was not asked for", i, fault)
 			}
 		}
@@ -82,13 +82,13 @@ func TestSwarmStaysWithinWhatWasAskedFor(t *testing.T) {
 		switch {
 		case len(o.Nemesis) == 0:
 			t.Errorf("run %d has no fault", i)
-		case len(o.Nodes()) > 7 || o.TimeLimit > asked.TimeLimit:
+		case len(o.Nodes()) > 7 || o.TimeLimit > requestedFaults.TimeLimit:
 			t.Errorf("run %d has %d nodes and takes %v", i, len(o.Nodes()), o.TimeLimit)
-		case o.Faults.Loss.Rate != 0.33 || !slices.Equal(o.Faults.Kill.Targets, asked.Faults.Kill.Targets):
+		case o.Faults.Loss.Rate != 0.33 || !slices.Equal(o.Faults.Kill.Targets, requestedFaults.Faults.Kill.Targets):
 			t.Errorf("run %d changes what was chosen: %+v", i, o.Faults)
 		}
 	}
-	for _, fault := range asked.Nemesis {
+	for _, fault := range requestedFaults.Nemesis {
 		if n := with[fault]; n < runs/3 || n > runs*5/6 {
 			t.Errorf("%d of %d runs have %s, want about every other", n, runs, fault)
 		}
@@ -99,20 +99,20 @@ func TestSwarmStaysWithinWhatWasAskedFor(t *testing.T) {
 }
 
 func TestMixedStaysWithinTheOptionsAndMakesSomeSeedsAsGiven(t *testing.T) {
-	asked := wanted()
-	asked.Faults.Loss.Rate = 0.33
-	s := named(t, Mixed, asked)
+	requestedFaults := wanted()
+	requestedFaults.Faults.Loss.Rate = 0.33
+	s := named(t, Mixed, requestedFaults)
 	given, ordered := 0, 0
 	const runs = 50
 	for i := range runs {
 		o := s.Plan(i)
-		if len(o.Nodes()) > len(asked.Nodes()) || o.TimeLimit > asked.TimeLimit || o.Rate > asked.Rate || o.NemesisInterval > asked.NemesisInterval || o.Faults.Loss.Rate != 0.33 {
+		if len(o.Nodes()) > len(requestedFaults.Nodes()) || o.TimeLimit > requestedFaults.TimeLimit || o.Rate > requestedFaults.Rate || o.NemesisInterval > requestedFaults.NemesisInterval || o.Faults.Loss.Rate != 0.33 {
 			t.Errorf("run %d exceeds the options: %+v", i, o)
 		}
 		if o.Ordered() {
 			ordered++
 		}
-		if o.Seed -= uint64(i); same(o, asked) {
+		if o.Seed -= uint64(i); same(o, requestedFaults) {
 			given++
 		}
 	}

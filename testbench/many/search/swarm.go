@@ -64,7 +64,7 @@ func scaled(rng *rand.Rand, d time.Duration, from, to float64) time.Duration {
 }
 
 func faultOptions(o *testbench.Options, rng *rand.Rand) {
-	faults, usual := asked(o)
+	faults, usual := requestedFaults(o)
 	for i, f := range faults {
 		if atDefault(f.Rate, usual[i].Rate) {
 			*f.Rate = one(rng, []float64{0.02, 0.05, 0.1, 0.2, 0.4, 0.7})
@@ -81,8 +81,9 @@ func faultOptions(o *testbench.Options, rng *rand.Rand) {
 	}
 }
 
-// asked returns the faults that o requests, bound to the options in o, and the same faults with their default options.
-func asked(o *testbench.Options) (faults, usual []nemesis.Fault) {
+// requestedFaults returns the faults that o requests, bound to the options in o, and the same faults with their default
+// options.
+func requestedFaults(o *testbench.Options) (faults, usual []nemesis.Fault) {
 	d := nemesis.Defaults()
 	return o.Faults.Named(o.Nemesis), d.Named(o.Nemesis)
 }

@@ -32,7 +32,7 @@ func onProcesses(rng *rand.Rand, noise float64, flag string, values []string, tr
 		}
 		var runs []Run
 		for seed := range uint64(5) {
-			run := Run{Seed: seed + 1, Figures: figured()}
+			run := Run{Seed: seed + 1, Figures: sampleWith()}
 			for _, f := range slices.Sorted(maps.Keys(truth)) {
 				if run.setValue(f, truth[f]); f != DeepestMailbox && f != RefusedMessages {
 					run.setValue(f, truth[f]*math.Exp(noise*rng.NormFloat64()))
@@ -196,9 +196,9 @@ func TestDroppedMessagesAreNotCalledRejected(t *testing.T) {
 
 func TestAWinnerThatMayMissABoundComesWithTheRunsThatMissedIt(t *testing.T) {
 	s := Sweep{Axes: []Axis{{Flag: "interval"}}, Rows: []Row{
-		sampled([]string{"400ms"}, figured(1, 180), figured(1, 195), figured(1, 210)),
-		sampled([]string{"390ms"}, figured(2, 175), figured(2, 190), figured(2, 205)),
-		sampled([]string{"300ms"}, figured(3, 140), figured(3, 141), figured(3, 142)),
+		sampled([]string{"400ms"}, sampleWith(1, 180), sampleWith(1, 195), sampleWith(1, 210)),
+		sampled([]string{"390ms"}, sampleWith(2, 175), sampleWith(2, 190), sampleWith(2, 205)),
+		sampled([]string{"300ms"}, sampleWith(3, 140), sampleWith(3, 141), sampleWith(3, 142)),
 	}}
 	s.Goal, _ = ParseGoal("messages-per-op, median < 200ms")
 	expectText(t, s.Headline(), "Too few runs to confirm the lead of interval=400ms over interval=390ms (median latency: 195 ms and 190 ms).",
@@ -211,8 +211,8 @@ func TestAWinnerThatMayMissABoundComesWithTheRunsThatMissedIt(t *testing.T) {
 
 func TestATargetOnTheObjectiveIsShownToo(t *testing.T) {
 	s := Sweep{Axes: []Axis{{Flag: "interval"}}, Goal: Targets{MessagesPerOp: 2.5, MedianMs: 200}.Goal(), Rows: []Row{
-		sampled([]string{"400ms"}, figured(2, 100), figured(2.1, 100), figured(2.6, 100)),
-		sampled([]string{"300ms"}, figured(9, 100), figured(9, 100), figured(9, 100)),
+		sampled([]string{"400ms"}, sampleWith(2, 100), sampleWith(2.1, 100), sampleWith(2.6, 100)),
+		sampled([]string{"300ms"}, sampleWith(9, 100), sampleWith(9, 100), sampleWith(9, 100)),
 	}}
 	expectText(t, s.Table(), "< 2.5", "2.23 missed 1/3", "9 missed", "With interval=400ms, 1 of 3 runs missed messages-per-op < 2.5.")
 }

@@ -119,7 +119,7 @@ func (r *ranking) hasAcceptable(rows []int) bool {
 // order them.
 func (r *ranking) haveSameResults(rows []int) bool {
 	first := &r.Rows[rows[0]]
-	metrics := slices.Concat(r.metrics(), r.Goal.figures(), []Figure{goodput})
+	metrics := slices.Concat(r.metrics(), r.Goal.metrics(), []Figure{goodput})
 	for _, i := range rows[1:] {
 		row := &r.Rows[i]
 		differs := func(f Figure) bool {
@@ -156,8 +156,8 @@ func (r *ranking) decoyAmong(behind []int, first int) (row int, lead Figure) {
 // looksWorse reports whether the table shows a row as worse than another in a metric, by an amount that is not a tie.
 // Rounding can hide such a difference between small values.
 func (s Sweep) looksWorse(c comparison) bool {
-	isVisible := c.figure.format(s.Rows[c.row].mean(c.figure)) != c.figure.format(s.Rows[c.other].mean(c.figure))
-	return isVisible && s.worseBy(c) >= s.threshold(c.figure)
+	isVisible := c.metric.format(s.Rows[c.row].mean(c.metric)) != c.metric.format(s.Rows[c.other].mean(c.metric))
+	return isVisible && s.worseBy(c) >= s.threshold(c.metric)
 }
 
 // Next says what is worth running after the sweep. rows holds the best row of each condition, unless the settings had

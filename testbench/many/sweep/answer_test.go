@@ -95,7 +95,7 @@ func TestSearchFindsTheBestValueForEachCondition(t *testing.T) {
 			latency := milliseconds(trial.Rows[i].Values[0])
 			interval := milliseconds(trial.Rows[i].Values[1])
 			for seed := first; seed < first+count; seed++ {
-				trial.Add(i, Run{Seed: uint64(seed), Figures: figured(1000/interval, latency+interval)})
+				trial.Add(i, Run{Seed: uint64(seed), Figures: sampleWith(1000/interval, latency+interval)})
 			}
 		}
 		return true

@@ -13,7 +13,7 @@ import (
 )
 
 // benchUnits gives each metric's unit in Go's benchmark format, and the factor that converts the metric to that unit.
-var benchUnits = [figures]struct {
+var benchUnits = [metricCount]struct {
 	unit   string
 	factor float64
 }{
@@ -85,7 +85,7 @@ func (s Sweep) WriteBenchstat(w io.Writer, workload string) error {
 // writeBenchLine writes the metrics of a run as one iteration of the named benchmark.
 func writeBenchLine(text *bytes.Buffer, name string, run *Run) {
 	fmt.Fprint(text, name, " 1")
-	for f := range figures {
+	for f := range metricCount {
 		if value := run.value(f); !math.IsNaN(value) {
 			fmt.Fprintf(text, " %.6g %s", value*benchUnits[f].factor, benchUnits[f].unit)
 		}

@@ -261,9 +261,9 @@ func (r *Row) interval(f Figure) (low, high float64) {
 // is no limit.
 func (d *drawing) bound(f Figure) (limit float64, label string) {
 	bounds := slices.Clone(d.Goal.Bounds)
-	for figure, target := range d.targets {
+	for metric, target := range d.targets {
 		if target != 0 {
-			bounds = append(bounds, Bound{Figure: Figure(figure), Limit: target})
+			bounds = append(bounds, Bound{Figure: Figure(metric), Limit: target})
 		}
 	}
 	if n := slices.IndexFunc(bounds, func(b Bound) bool { return b.Figure == f }); n >= 0 {

@@ -39,7 +39,7 @@ func TestLegendNamesSeriesAndLongValues(t *testing.T) {
 	const long = "--strategy seq-kv --write behind --read owners --interval 100ms"
 	s := Sweep{Axes: []Axis{{Flag: Configurations, Values: []string{"(default)", long, "--a"}}, {Flag: "topology", Values: []string{"star", "line"}}}}
 	for i, values := range Points(s.Axes) {
-		s.Rows = append(s.Rows, sampled(values, figured(float64(i+1), 100, 200)))
+		s.Rows = append(s.Rows, sampled(values, sampleWith(float64(i+1), 100, 200)))
 	}
 	_, texts := textsOf(t, s)
 	for _, want := range []string{"topology=star", "topology=line", "B", "B: " + long} {

@@ -13,7 +13,7 @@ func rejecting(counts ...[]float64) Sweep {
 	for i, row := range counts {
 		var samples []Sample
 		for _, n := range row {
-			sample := figured(2, 20, 50)
+			sample := sampleWith(2, 20, 50)
 			sample[RefusedMessages], sample[DeepestMailbox] = n, 40
 			samples = append(samples, sample)
 		}
@@ -202,7 +202,7 @@ func TestAMissedTargetPrecedesTheRecommendationOfALooserGoal(t *testing.T) {
 
 func TestARowThatMeetsAChallengeInEveryRunComesFirst(t *testing.T) {
 	s := Sweep{Axes: []Axis{{Flag: "interval"}}, Goal: Targets{MessagesPerOp: 30, MaxMs: 600}.Goal(), Rows: []Row{
-		sampled([]string{"2s"}, figured(2, 1, 590), figured(2, 1, 595), figured(2, 1, 605)),
+		sampled([]string{"2s"}, sampleWith(2, 1, 590), sampleWith(2, 1, 595), sampleWith(2, 1, 605)),
 		withMaxima("1s", 3, 580, 581, 582),
 	}}
 	const want = "Use interval=1s. It meets the targets in every run, but it sends 3 messages per op instead of 2, " +
@@ -220,6 +220,6 @@ func TestARowThatMeetsAChallengeInEveryRunComesFirst(t *testing.T) {
 	s.Rows[1] = withMaxima("1s", 40, 580, 581, 582) // It always misses the other target.
 	expectText(t, s.Headline(), "the lead of interval=2s over", "1 of 3 runs missed")
 
-	s.Rows[1] = sampled([]string{"1s"}, figured(2, 1, 588), figured(2, 1, 601), figured(2, 1, 601))
+	s.Rows[1] = sampled([]string{"1s"}, sampleWith(2, 1, 588), sampleWith(2, 1, 601), sampleWith(2, 1, 601))
 	expectText(t, s.Table(), "With interval=1s, 2 of 3 runs missed max < 600ms.", "597 missed 2/3", "597 missed 1/3")
 }

@@ -109,8 +109,8 @@ func (s Sweep) changesSince(earlier Sweep, width int) (c changes) {
 	var unmeasured []string
 	sameModel := s.model() == earlier.model()
 	for _, m := range s.revisions(both, sameModel) {
-		if m.figure != s.Goal.Objective && !earlier.has(m.figure) { // The table needs at least one metric.
-			unmeasured = append(unmeasured, m.figure.noun())
+		if m.metric != s.Goal.Objective && !earlier.has(m.metric) { // The table needs at least one metric.
+			unmeasured = append(unmeasured, m.metric.noun())
 		} else {
 			metrics = append(metrics, m)
 		}
@@ -128,7 +128,7 @@ func (s Sweep) changesSince(earlier Sweep, width int) (c changes) {
 		}
 	}
 	for _, m := range metrics {
-		nouns[m.trend] = append(nouns[m.trend], m.figure.noun())
+		nouns[m.trend] = append(nouns[m.trend], m.metric.noun())
 	}
 
 	c.summary = []string{"Nothing was compared, because no configuration is in both benchmarks."}
@@ -268,17 +268,17 @@ const (
 
 // revision is the change in one metric, with the most important trend of any row.
 type revision struct {
-	figure Figure
+	metric Figure
 	trend  trend
 	column
 }
 
 // revisions compares pairs of rows in every metric, and returns the metrics in the order of their trends.
 func (s Sweep) revisions(both [][2]*Row, sameModel bool) (all []revision) {
-	figures := s.important()
+	metrics := s.important()
 	changes := make(map[Figure][]contrast)
 	var chances []float64
-	for _, f := range figures {
+	for _, f := range metrics {
 		for _, rows := range both {
 			c := change(rows[0], rows[1], f)
 			changes[f] = append(changes[f], c)
@@ -289,7 +289,7 @@ func (s Sweep) revisions(both [][2]*Row, sameModel bool) (all []revision) {
 	}
 
 	limit := holm(chances, chance)
-	for _, f := range figures {
+	for _, f := range metrics {
 		r := revision{f, flat, column{heading: f.heading(), left: true}}
 		for i, rows := range both {
 			cell, t := changed(f, rows[0], rows[1], changes[f][i], limit, sameModel)
@@ -320,7 +320,7 @@ func (s Sweep) revisionTables(both [][2]*Row, metrics []revision) (tables [][]co
 		case fits && omitted == nil:
 			columns = append(columns, m.column)
 		case m.trend == flat:
-			omitted = append(omitted, m.figure.noun())
+			omitted = append(omitted, m.metric.noun())
 		default:
 			tables = append(tables, columns)
 			columns = append(slices.Clone(columns[:len(s.Axes)]), m.column)

@@ -50,10 +50,10 @@ const (
 	modelColumn   = "model"
 )
 
-// runColumns names the columns that describe a row's runs. They follow the first figuresBeforeRuns metrics.
+// runColumns names the columns that describe a row's runs. They follow the first metricsBeforeRuns metrics.
 var runColumns = []string{"runs", "invalid", "note"}
 
-const figuresBeforeRuns = 3
+const metricsBeforeRuns = 3
 
 // textColumns names the columns that are neither numbers nor varied flags.
 var textColumns = append([]string{"note", hottestColumn, boundsColumn, goalColumn, modelColumn}, setupColumns...)
@@ -63,9 +63,9 @@ func (s Sweep) header() (names []string) {
 	for _, axis := range s.Axes {
 		names = append(names, axis.Flag)
 	}
-	for f := range figures {
+	for f := range metricCount {
 		switch f {
-		case figuresBeforeRuns:
+		case metricsBeforeRuns:
 			names = append(names, runColumns...)
 		case indexed:
 			names = append(names, formatColumn, hottestColumn, busyColumn)
@@ -80,9 +80,9 @@ func (s Sweep) header() (names []string) {
 // record returns the cells of a row.
 func (s Sweep) record(r *Row) []string {
 	cells := slices.Clone(r.Values)
-	for f := range figures {
+	for f := range metricCount {
 		switch f {
-		case figuresBeforeRuns:
+		case metricsBeforeRuns:
 			cells = append(cells, strconv.Itoa(r.Runs), strconv.Itoa(r.Failed), r.Failure+r.Skipped)
 		case indexed:
 			hottest, share := r.hottest()
@@ -105,10 +105,10 @@ func columnsOf(metrics []Figure) string {
 	return strings.Join(names, " ")
 }
 
-// figuresIn is the inverse of [columnsOf]. It ignores unknown names.
-func figuresIn(columns string) []Figure {
+// metricsIn is the inverse of [columnsOf]. It ignores unknown names.
+func metricsIn(columns string) []Figure {
 	names := strings.Fields(columns)
-	return slices.DeleteFunc(allFigures(), func(f Figure) bool { return !slices.Contains(names, about[f].column) })
+	return slices.DeleteFunc(allMetrics(), func(f Figure) bool { return !slices.Contains(names, about[f].column) })
 }
 
 // WriteCSV writes the sweep as CSV, preceded by a comment line that holds its command.
@@ -273,7 +273,7 @@ func (s Sweep) seedsRecord(has optionalColumns, values []string, run *Run) []str
 		record = append(record, run.Hottest, cell(run.BusyShare, 1, 1), run.Imbalance)
 	}
 
-	for f := rateReached; f < figures; f++ {
+	for f := rateReached; f < metricCount; f++ {
 		record = append(record, cell(run.value(f), 1, 1))
 	}
 	if s.Doubt != "" {
@@ -340,10 +340,10 @@ func parseRun(cells map[string]string) (Run, error) {
 		Defaults:       cells[defaultsColumn],
 		Hottest:        cells[hottestColumn],
 		Imbalance:      cells[imbalanceColumn],
-		GeneratorLimit: slices.Contains(figuresIn(cells[boundsColumn]), PerSecond),
+		GeneratorLimit: slices.Contains(metricsIn(cells[boundsColumn]), PerSecond),
 	}
 	if run.Hottest != "" {
-		run.BusyShare, err = figure(busyColumn, cells[busyColumn])
+		run.BusyShare, err = parseMetric(busyColumn, cells[busyColumn])
 		if err != nil {
 			return Run{}, err
 		}
@@ -352,7 +352,7 @@ func parseRun(cells map[string]string) (Run, error) {
 	for f, a := range about {
 		x := math.NaN()
 		if text := cells[a.column]; text != "" {
-			x, err = figure(a.column, text)
+			x, err = parseMetric(a.column, text)
 			if err != nil {
 				return Run{}, err
 			}
@@ -365,7 +365,7 @@ func parseRun(cells map[string]string) (Run, error) {
 // summarises reports whether a row that was read from a file can be the summary of the runs. Releases have stored
 // different kinds of mean, and a spreadsheet may have rounded them, so each only has to be near the runs' range.
 func (r *Row) summarises(runs []Run) bool {
-	for f := range figures {
+	for f := range metricCount {
 		values := (&Row{Seeds: runs}).measured(f)
 		if len(values) == 0 || r.estimate(f).N <= 0 {
 			continue
@@ -439,17 +439,18 @@ func (s *Sweep) estimateServed() {
 		return
 	}
 
-	asked := make(map[string]float64)
+	requested := make(map[string]float64)
 	for i, r := range s.Rows {
 		if r.estimate(rateReached).N > 0 {
 			conditions := s.conditions(i)
-			asked[conditions] = slices.Max(append(r.measured(rateReached), r.mean(rateReached), asked[conditions]))
+			rates := append(r.measured(rateReached), r.mean(rateReached), requested[conditions])
+			requested[conditions] = slices.Max(rates)
 		}
 	}
 
 	for i := range s.Rows {
 		r := &s.Rows[i]
-		rate := asked[s.conditions(i)]
+		rate := requested[s.conditions(i)]
 		for n, run := range r.Seeds {
 			r.Seeds[n].setValue(served, shareServed(run.value(unserved), run.value(rateReached), rate))
 		}
@@ -563,7 +564,7 @@ func namesKafka(arg string) bool {
 
 func parseRow(values []string, cells map[string]string) (row Row, err error) {
 	bounds, marked := cells[boundsColumn]
-	row = Row{Values: values, Failure: cells["note"], lowerBounds: figuresIn(bounds), earlier: !marked}
+	row = Row{Values: values, Failure: cells["note"], lowerBounds: metricsIn(bounds), earlier: !marked}
 	row.Setup = parseSetup(cells)
 
 	for i, to := range []*int{&row.Runs, &row.Failed} {
@@ -582,14 +583,14 @@ func parseRow(values []string, cells map[string]string) (row Row, err error) {
 		e := Estimate{Mean: math.NaN(), Half: math.NaN()}
 		if mean := cells[a.column]; mean != "" {
 			e.N = 1
-			e.Mean, err = figure(a.column, mean)
+			e.Mean, err = parseMetric(a.column, mean)
 			if err != nil {
 				return row, err
 			}
 		}
 		if half := cells[a.column+intervalSuffix]; half != "" {
 			e.N = row.Runs - row.Failed
-			e.Half, err = figure(a.column+intervalSuffix, half)
+			e.Half, err = parseMetric(a.column+intervalSuffix, half)
 			if err != nil {
 				return row, err
 			}
@@ -599,8 +600,8 @@ func parseRow(values []string, cells map[string]string) (row Row, err error) {
 	return row, nil
 }
 
-// figure parses a cell that holds a metric. It rejects NaN and infinities, which a valid file never contains.
-func figure(column, text string) (float64, error) {
+// parseMetric parses a cell that holds a metric. It rejects NaN and infinities, which a valid file never contains.
+func parseMetric(column, text string) (float64, error) {
 	x, err := strconv.ParseFloat(text, 64)
 	if err != nil || math.IsNaN(x) || math.IsInf(x, 0) {
 		return 0, fmt.Errorf("%s is %q: expected a number", column, text)

@@ -29,13 +29,13 @@ func generated(rng *rand.Rand) Sweep {
 	}
 	seeds, noise, outliers, processes := 1+rng.IntN(6), pick(0, 0.002, 0.05, 0.4), pick(0, 0, 0.1), rng.IntN(2) == 0
 	effects := make(map[Figure]float64) // A metric with the effect 0 ties.
-	for _, f := range allFigures() {
+	for _, f := range allMetrics() {
 		effects[f] = pick(0, 0, 0.1, 0.7, 2)
 	}
 	rejections, losses, zeros := pick(0, 1), pick(0, 0, 1), pick(0, 0, 0.2)
 	for _, values := range Points(s.Axes) {
 		truth := metrics{RefusedMessages: rejections * pick(0, 4, 500, 560), unserved: losses * pick(0, 4, 30)}
-		for _, f := range allFigures() {
+		for _, f := range allMetrics() {
 			if x := usualMetrics[f]; x > 0 && (processes || f != PerSecond && f != CPUPerThousand && f != PeakMiB) {
 				if truth[f] = x * math.Exp(effects[f]*rng.NormFloat64()); rng.Float64() < zeros {
 					truth[f] = 0
@@ -44,8 +44,8 @@ func generated(rng *rand.Rand) Sweep {
 		}
 		var runs []Run
 		for seed := range seeds {
-			run := Run{Seed: uint64(seed + 1), Figures: figured()}
-			for _, f := range allFigures() {
+			run := Run{Seed: uint64(seed + 1), Figures: sampleWith()}
+			for _, f := range allMetrics() {
 				if x, measured := truth[f]; measured {
 					if rng.Float64() < outliers {
 						x *= pick(0, 100)
@@ -85,10 +85,10 @@ func factor(r, other *Row, f Figure) float64 {
 	return x
 }
 
-// figuresOfTable returns the metrics that have a column in a terminal.
-func figuresOfTable(r *ranking) []Figure {
+// metricsOfTable returns the metrics that have a column in a terminal.
+func metricsOfTable(r *ranking) []Figure {
 	columns := r.table(tableWidth, false).columns
-	return slices.DeleteFunc(allFigures(), func(f Figure) bool {
+	return slices.DeleteFunc(allMetrics(), func(f Figure) bool {
 		return !slices.ContainsFunc(columns, func(c column) bool {
 			return c.heading == f.heading() || strings.HasPrefix(c.heading, strings.TrimSuffix(f.heading(), f.unit())+"\n<")
 		})
@@ -98,7 +98,7 @@ func figuresOfTable(r *ranking) []Figure {
 func TestTheFirstRowNeverLosesEveryColumn(t *testing.T) {
 	forEachGenerated(t, func(s Sweep, _ *rand.Rand) string {
 		r := s.rank()
-		first, shown := &s.Rows[r.order[0]], figuresOfTable(r)
+		first, shown := &s.Rows[r.order[0]], metricsOfTable(r)
 		for _, i := range r.order[1:] {
 			other := &s.Rows[i]
 			if first.Failed > 0 && other.Failed == 0 {
@@ -136,7 +136,7 @@ func TestTheOrderOfTheCommandLineChangesNoRank(t *testing.T) {
 func TestRanksFollowTheOrderAndTheMetricThatDecidedIsAColumn(t *testing.T) {
 	forEachGenerated(t, func(s Sweep, _ *rand.Rand) string {
 		r := s.rank()
-		shown := figuresOfTable(r)
+		shown := metricsOfTable(r)
 		for n := 1; n < len(r.order); n++ {
 			above, below := &s.Rows[r.order[n-1]], &s.Rows[r.order[n]]
 			a, b := r.standings[r.order[n-1]], r.standings[r.order[n]]
@@ -170,9 +170,9 @@ func falseClaim(s Sweep, seen map[string]int) string {
 		}
 	}
 	winner := &s.Rows[r.order[0]]
-	worseThan := func(others []*Row, limit float64, figures ...Figure) bool {
+	worseThan := func(others []*Row, limit float64, metrics ...Figure) bool {
 		return slices.ContainsFunc(others, func(other *Row) bool {
-			return slices.ContainsFunc(figures, func(f Figure) bool { return factor(winner, other, f) > limit })
+			return slices.ContainsFunc(metrics, func(f Figure) bool { return factor(winner, other, f) > limit })
 		})
 	}
 	claims := func(part string) bool {

@@ -102,7 +102,7 @@ func (g *Goal) addPart(part string) error {
 		return err
 	}
 
-	f, err := figureNamed(part)
+	f, err := metricNamed(part)
 	if err != nil {
 		return err
 	}
@@ -132,7 +132,7 @@ func parseBound(text string, at int) (b Bound, always bool, err error) {
 		return b, true, nil
 	}
 
-	b.Figure, err = figureNamed(name)
+	b.Figure, err = metricNamed(name)
 	if err != nil {
 		return b, false, err
 	}
@@ -171,8 +171,8 @@ func (f Figure) parseValue(text string) (float64, error) {
 	return 0, fmt.Errorf("%q is not a valid value for %s: %s", text, about[f].short, expected)
 }
 
-// figureNamed returns the metric that has the given name in goals, tables or files.
-func figureNamed(text string) (Figure, error) {
+// metricNamed returns the metric that has the given name in goals, tables or files.
+func metricNamed(text string) (Figure, error) {
 	hyphenate := strings.NewReplacer(" ", "-", "_", "-")
 	name := strings.ToLower(hyphenate.Replace(text))
 	if name == "staleness" { // A bound on staleness usually applies to every read.
@@ -190,7 +190,7 @@ func figureNamed(text string) (Figure, error) {
 		}
 	}
 
-	names := shortNames(allFigures())
+	names := shortNames(allMetrics())
 	hint := ""
 	if near := suggest.Nearest(name, names); near != "" {
 		hint = "; did you mean " + near + "?"
@@ -243,7 +243,7 @@ func (g Goal) OnRun(r Run) (Goal, error) {
 		if has(f) {
 			return f, nil
 		}
-		measured := slices.DeleteFunc(allFigures(), func(f Figure) bool { return !has(f) })
+		measured := slices.DeleteFunc(allMetrics(), func(f Figure) bool { return !has(f) })
 		return f, fmt.Errorf("--goal: these runs do not measure %s; they measure %s",
 			about[f].short, strings.Join(shortNames(measured), ", "))
 	}
@@ -267,9 +267,9 @@ func (g Goal) OnRun(r Run) (Goal, error) {
 // beyondPartitions maps each stable latency to the corresponding excess latency.
 var beyondPartitions = map[Figure]Figure{MedianMs: ExcessMedianMs, MaxMs: ExcessMaxMs}
 
-// room returns the margin by which a row meets the bound. The mean of the result is positive if the row meets the
+// margin returns the margin by which a row meets the bound. The mean of the result is positive if the row meets the
 // bound, and negative if it misses it.
-func (b Bound) room(r *Row) contrast {
+func (b Bound) margin(r *Row) contrast {
 	e := r.estimate(b.Figure)
 	if e.N == 0 {
 		return contrast{}
@@ -277,34 +277,34 @@ func (b Bound) room(r *Row) contrast {
 
 	limit, _ := b.log(b.Limit)
 	mean, _ := b.log(e.Mean)
-	room := contrast{n: e.N, mean: limit - mean, err: varies}
-	if math.Abs(room.mean) <= negligible && !(e.Half > 0) {
+	margin := contrast{n: e.N, mean: limit - mean, err: varies}
+	if math.Abs(margin.mean) <= negligible && !(e.Half > 0) {
 		return contrast{n: e.N}
 	}
 
 	if e.N > 1 { // The error is scaled like the margin, which gives the t test of the mean itself.
 		step := about[b.Figure].step
 		scale := 1 / (e.Mean + step)
-		if room.mean != 0 {
-			scale = room.mean / (b.Limit - e.Mean)
+		if margin.mean != 0 {
+			scale = margin.mean / (b.Limit - e.Mean)
 		}
-		room.err = scale * max(e.err(), step/2/math.Sqrt(float64(e.N)))
+		margin.err = scale * max(e.err(), step/2/math.Sqrt(float64(e.N)))
 	}
 
 	if b.Above {
-		room.mean = -room.mean
+		margin.mean = -margin.mean
 	}
-	return room
+	return margin
 }
 
 // beyond returns the amount by which the row's mean misses the bound, or 0 if it meets the bound.
 func (b Bound) beyond(r *Row) float64 {
-	room := b.room(r)
+	margin := b.margin(r)
 	switch {
-	case room.n == 0:
+	case margin.n == 0:
 		return math.Inf(1)
-	case math.Abs(room.mean) > negligible:
-		return max(0, -room.mean)
+	case math.Abs(margin.mean) > negligible:
+		return max(0, -margin.mean)
 	case b.Equal:
 		return 0
 	}
@@ -340,14 +340,14 @@ func (g Goal) isMetBy(r *Row) bool {
 // surely returns 1 if the row's mean meets the bound with confidence, -1 if it misses the bound with
 // confidence, and 0 if the result is not significant.
 func (b Bound) surely(r *Row) int {
-	room := b.room(r)
+	margin := b.margin(r)
 	switch {
-	case room.same() && b.Equal:
+	case margin.same() && b.Equal:
 		return 1
-	case room.same() || room.n == 0:
+	case margin.same() || margin.n == 0:
 		return -1
-	case room.chance() <= chance:
-		return cmp.Compare(room.mean, 0)
+	case margin.chance() <= chance:
+		return cmp.Compare(margin.mean, 0)
 	}
 	return 0
 }
@@ -399,8 +399,8 @@ func (g Goal) failsChallenge(r *Row) bool {
 
 func (g Goal) allBounds() []Bound { return slices.Concat(g.Bounds, g.Shown) }
 
-// figures returns the objective, followed by the metrics that have bounds.
-func (g Goal) figures() []Figure {
+// metrics returns the objective, followed by the metrics that have bounds.
+func (g Goal) metrics() []Figure {
 	all := []Figure{g.Objective}
 	for _, b := range g.allBounds() {
 		all = append(all, b.Figure)

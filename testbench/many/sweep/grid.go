@@ -107,17 +107,17 @@ type Row struct {
 	Values  []string // one value for each axis
 	Skipped string   // why the point was not run; empty if it was
 	Runs    int
-	Failed  int      // number of invalid runs
-	Failure string   // the failure of the first invalid run
-	Found   []uint64 // seeds of valid runs with a finding that Maelstrom does not check
-	Finding string   // the finding of the first such run
-	Figures [indexed]Estimate
-	Seeds   []Run         // all runs, if they are known
-	Setup   setting.Setup // what the row ran with, if that is known
+	Failed  int               // number of invalid runs
+	Failure string            // the failure of the first invalid run
+	Found   []uint64          // seeds of valid runs with a finding that Maelstrom does not check
+	Finding string            // the finding of the first such run
+	Figures [indexed]Estimate // the estimate of each metric
+	Seeds   []Run             // all runs, if they are known
+	Setup   setting.Setup     // what the row ran with, if that is known
 
-	extra       [figures - indexed]Estimate // continues Figures
-	lowerBounds []Figure                    // the metrics whose true values may be higher
-	earlier     bool                        // the row was read from a file of an earlier release; see [Row.possible]
+	extra       [metricCount - indexed]Estimate // continues Figures
+	lowerBounds []Figure                        // the metrics whose true values may be higher
+	earlier     bool                            // the row is from a file of an earlier release; see [Row.possible]
 	of          map[uint64]*Run
 }
 
@@ -146,7 +146,7 @@ func (r *Row) estimate(f Figure) *Estimate {
 // Run holds the results of one run at a point of the grid.
 type Run struct {
 	Seed    uint64
-	Figures Sample
+	Figures Sample // the metrics of the run
 	Extra   Extra
 	Failure string           // empty for a valid run
 	Finding string           // a problem in a valid run that Maelstrom does not check for
@@ -239,7 +239,7 @@ func Collect(values []string, runs []Run) Row {
 	if mostKeptRate { // A few slow runs do not describe the configuration.
 		row.lowerBounds = slices.DeleteFunc(row.lowerBounds, func(f Figure) bool { return slices.Contains(atLoad, f) })
 	}
-	for _, f := range allFigures() {
+	for _, f := range allMetrics() {
 		*row.estimate(f) = estimated(row.measured(f))
 	}
 	return row

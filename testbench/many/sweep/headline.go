@@ -27,19 +27,19 @@ func (s Sweep) caution() string {
 }
 
 // summary returns the headline without the caution and the command that may surround it, and a record of its content.
-func (r *ranking) summary() (text string, all said) {
+func (r *ranking) summary() (text string, all reported) {
 	if text := r.unranked(); text != "" || len(r.order) < 2 {
 		return text, all
 	}
 	if !r.compares() {
-		w := writer{ranking: r, names: r.namesIn(r.order), said: &all}
+		w := writer{ranking: r, names: r.namesIn(r.order), reported: &all}
 		const text = "Only the conditions vary, so no row is recommended. The table shows how the results change."
 		return joined(text, w.failedConditions()), all
 	}
 
 	var lines []string
 	for _, a := range r.answers() {
-		w := writer{ranking: r, answer: a, names: r.namesIn(a.rows), said: &all}
+		w := writer{ranking: r, answer: a, names: r.namesIn(a.rows), reported: &all}
 		line := joined(w.sentences()...)
 		if len(r.groups) > 1 {
 			line = r.conditionName(a.first()) + ": " + line
@@ -51,8 +51,8 @@ func (r *ranking) summary() (text string, all said) {
 	return strings.Join(lines, "\n"), all
 }
 
-// said records the content of a headline, so that the table can show its metrics, and the notes do not repeat it.
-type said struct {
+// reported records the content of a headline, so that the table can show its metrics, and the notes do not repeat it.
+type reported struct {
 	quoted []Figure
 	misses []int // the rows whose runs that missed a bound it has counted
 	narrow []int // the rows whose narrow latencies it has listed
@@ -65,7 +65,7 @@ type writer struct {
 	*ranking
 	answer
 	names rowNames
-	*said
+	*reported
 }
 
 // sentences returns the answer, followed by any reservations. Some of them may be empty.
@@ -196,7 +196,7 @@ func (w *writer) lead() string {
 // runnerUpName returns the name of the runner-up, and the reason if it has lost by something other than a metric.
 func (w *writer) runnerUpName() string {
 	name := w.rivalName(w.runnerUp)
-	switch why, _ := w.reason(w.runnerUp, w.first()); why.figure {
+	switch why, _ := w.reason(w.runnerUp, w.first()); why.metric {
 	case byFlaws, byRuns:
 		return name + ", where " + w.defect(why)
 	case byBounds:
@@ -212,11 +212,11 @@ func (w *writer) advantage() string {
 
 	var text string
 	switch {
-	case why.figure == byFlaws && w.Rows[w.runnerUp].Failed > 0:
+	case why.metric == byFlaws && w.Rows[w.runnerUp].Failed > 0:
 		text = "it is valid in every run"
-	case why.figure == byFlaws:
+	case why.metric == byFlaws:
 		text = "it has no finding"
-	case why.figure == byRuns:
+	case why.metric == byRuns:
 		text = "it meets the targets in every run"
 	default:
 		text = w.fact(gain.reversed())
@@ -267,16 +267,16 @@ func (w *writer) defect(why comparison) string {
 	r := &w.Rows[why.row]
 	runs := report.Plural(r.Runs, "run", "runs")
 	switch {
-	case why.figure == byFlaws && r.Failed == 1:
+	case why.metric == byFlaws && r.Failed == 1:
 		return "1 of " + runs + " was invalid"
-	case why.figure == byFlaws && r.Failed > 1:
+	case why.metric == byFlaws && r.Failed > 1:
 		return fmt.Sprintf("%d of %s were invalid", r.Failed, runs)
-	case why.figure == byFlaws:
+	case why.metric == byFlaws:
 		return fmt.Sprintf("%d of %s had a finding", len(r.Found), runs)
-	case why.figure == byRuns && w.Goal.misses(r) != nil:
+	case why.metric == byRuns && w.Goal.misses(r) != nil:
 		w.misses = append(w.misses, why.row)
 		return english.And(w.Goal.misses(r))
-	case why.figure == byRuns, why.figure == byBounds: // A sweep that was read without its seeds has only means.
+	case why.metric == byRuns, why.metric == byBounds: // A sweep that was read without its seeds has only means.
 		return "it misses " + w.missedBounds(why.row)
 	}
 
@@ -288,7 +288,7 @@ func (w *writer) defect(why comparison) string {
 func (w *writer) failure() string {
 	name := w.name(w.first())
 	if r := &w.Rows[w.first()]; r.Failed > 0 {
-		invalid := w.defect(comparison{row: w.first(), figure: byFlaws})
+		invalid := w.defect(comparison{row: w.first(), metric: byFlaws})
 		return fmt.Sprintf("With the best, %s, %s: %s.", name, invalid, strings.TrimSuffix(report.OneLine(r.Failure), "."))
 	}
 	return fmt.Sprintf("The best, %s, misses %s.", name, w.missedBounds(w.first()))
@@ -305,7 +305,7 @@ func (w *writer) failedConditions() string {
 	row := failed[0]
 	failure := "the cluster misses " + w.missedBounds(row)
 	if w.Rows[row].Failed > 0 {
-		failure = w.defect(comparison{row: row, figure: byFlaws})
+		failure = w.defect(comparison{row: row, metric: byFlaws})
 	}
 
 	text := fmt.Sprintf("With %s, %s.", w.name(row), failure)
@@ -464,7 +464,7 @@ func (w *writer) quote(row int, f Figure) string {
 
 // fact compares two rows in a metric, as in "it uses 60 MiB of memory instead of 30 MiB".
 func (w *writer) fact(c comparison) string {
-	return c.figure.clause(w.quote(c.row, c.figure)) + " instead of " + w.quote(c.other, c.figure)
+	return c.metric.clause(w.quote(c.row, c.metric)) + " instead of " + w.quote(c.other, c.metric)
 }
 
 // missedBounds lists the bounds that the means of a row miss, with those means.
@@ -491,7 +491,7 @@ func (w *writer) findings() string {
 	if len(w.Rows[w.first()].Found) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("With %s, %s.", w.name(w.first()), w.defect(comparison{row: w.first(), figure: byFlaws}))
+	return fmt.Sprintf("With %s, %s.", w.name(w.first()), w.defect(comparison{row: w.first(), metric: byFlaws}))
 }
 
 // missedRuns returns a reservation if single runs of the first row have missed a bound that its mean meets.

@@ -129,7 +129,7 @@ func (n rowNames) full(row int) string {
 
 // wording gives each metric the noun that is used in sentences, and its column heading, which includes the unit. A
 // metric that has no entry falls back to its name.
-var wording = [figures]struct{ noun, heading string }{
+var wording = [metricCount]struct{ noun, heading string }{
 	MessagesPerOp:      {"number of messages per op", "msgs/op"},
 	MedianMs:           {"median latency", "median\nlatency ms"},
 	MaxMs:              {"maximum latency", "max\nlatency ms"},
@@ -175,7 +175,7 @@ func (f Figure) subject() string {
 }
 
 // predicates says what a configuration does, for the metrics whose nouns make clumsy subjects.
-var predicates = [figures]string{
+var predicates = [metricCount]string{
 	MessagesPerOp:      "sends %s messages per op",
 	bytesPerOp:         "sends %s bytes per op",
 	PeakMiB:            "uses %s of memory",

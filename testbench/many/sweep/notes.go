@@ -99,7 +99,7 @@ func (s Sweep) overflowNotes(r *Row) (notes []note) {
 		notes = append(notes, note{text: text})
 	}
 
-	run := r.refusing()
+	run := r.mostRejecting()
 	if run == nil || r.overloaded() { // The actor's count cannot be compared with the rejections at the edge.
 		return notes
 	}
@@ -112,8 +112,8 @@ func (s Sweep) overflowNotes(r *Row) (notes []note) {
 	return notes
 }
 
-// refusing returns the run whose mailboxes rejected the most messages, or nil if none did.
-func (r *Row) refusing() (most *Run) {
+// mostRejecting returns the run whose mailboxes rejected the most messages, or nil if none did.
+func (r *Row) mostRejecting() (most *Run) {
 	for i := range r.Seeds {
 		run := &r.Seeds[i]
 		rejected := run.Figures[RefusedMessages]
@@ -153,7 +153,7 @@ func (s Sweep) queueLegend(order []int) string {
 const nameWidthMax = 28
 
 // newNotes returns the notes about a row, except for those that the headline includes.
-func (s Sweep) newNotes(row int, headline said) []note {
+func (s Sweep) newNotes(row int, headline reported) []note {
 	return slices.DeleteFunc(s.notesOn(&s.Rows[row]), func(n note) bool {
 		repeatsMisses := n.ofMisses && slices.Contains(headline.misses, row)
 		repeatsMargin := n.ofMargin && slices.Contains(headline.narrow, row)

@@ -72,7 +72,7 @@ func TestTheGoodputIsShownStoredAndExplained(t *testing.T) {
 }
 
 func TestEveryMetricHasAUnitForBenchstat(t *testing.T) {
-	for f := range figures {
+	for f := range metricCount {
 		if benchUnits[f].unit == "" || benchUnits[f].factor == 0 {
 			t.Errorf("%v has none", f)
 		}

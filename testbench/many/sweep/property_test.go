@@ -155,7 +155,7 @@ func isCondition(axis sweep.Axis) bool {
 
 // usual has the value around which each metric is drawn.
 var usual = []struct {
-	figure        sweep.Figure
+	metric        sweep.Figure
 	value         float64
 	onlyProcesses bool
 }{
@@ -219,7 +219,7 @@ func drawBenchmark(rng *rand.Rand) benchmark {
 
 	strongest := pick(rng, 0.01, 0.7, 0.7, 2)
 	for _, metric := range usual {
-		b.effects[metric.figure] = min(strongest, pick(rng, 0, 0, 0.1, 0.3, 0.7, 2))
+		b.effects[metric.metric] = min(strongest, pick(rng, 0, 0, 0.1, 0.3, 0.7, 2))
 	}
 
 	count := 1 + rng.IntN(3)
@@ -319,12 +319,12 @@ func (b benchmark) trueRun(rng *rand.Rand) (run sweep.Run) {
 		run.Figures[f] = math.NaN()
 	}
 	for _, metric := range usual {
-		value := metric.value * math.Exp(b.effects[metric.figure]*rng.NormFloat64())
+		value := metric.value * math.Exp(b.effects[metric.metric]*rng.NormFloat64())
 		if rng.Float64() < b.zeros {
 			value = 0
 		}
 		if b.processes || !metric.onlyProcesses {
-			run.Figures[metric.figure] = value
+			run.Figures[metric.metric] = value
 		}
 	}
 
@@ -355,7 +355,7 @@ func (b benchmark) disturbed(run sweep.Run, rng *rand.Rand) sweep.Run {
 	}
 
 	for _, metric := range usual {
-		run.Figures[metric.figure] *= factor()
+		run.Figures[metric.metric] *= factor()
 	}
 	run.Figures[sweep.RefusedMessages] = math.Round(run.Figures[sweep.RefusedMessages] * factor())
 
@@ -424,17 +424,17 @@ type metric struct {
 	noun      string
 	predicate string // a pattern for "it sends 2 messages per op", without the subject; empty if the noun is used
 	inGoals   string
-	figure    sweep.Figure // set if inGoals is
+	metric    sweep.Figure // set if inGoals is
 	rises     bool         // higher values are better
 }
 
 var metrics = []metric{
 	{
 		heading: "msgs/op", noun: "number of messages per op", predicate: `sends # messages? per op`,
-		inGoals: "messages-per-op", figure: sweep.MessagesPerOp,
+		inGoals: "messages-per-op", metric: sweep.MessagesPerOp,
 	},
-	{heading: "median latency", noun: "median latency", inGoals: "median", figure: sweep.MedianMs},
-	{heading: "max latency", noun: "maximum latency", inGoals: "max", figure: sweep.MaxMs},
+	{heading: "median latency", noun: "median latency", inGoals: "median", metric: sweep.MedianMs},
+	{heading: "max latency", noun: "maximum latency", inGoals: "max", metric: sweep.MaxMs},
 	{heading: "median request", noun: "median request latency"},
 	{heading: "p99 request", noun: "p99 request latency"},
 	{heading: "ops/s", noun: "throughput", rises: true},
@@ -1081,7 +1081,7 @@ func (c claim) checkRange() {
 
 // checkMissedRuns checks a count of runs against the runs themselves, because a cell need not show it.
 func (c claim) checkMissedRuns() {
-	f := metricCalled(c.match[3]).figure
+	f := metricCalled(c.match[3]).metric
 	want := fmt.Sprint(c.owner.missedRuns(f, number(c.match[4])), " of ", len(c.owner.validValues(f)))
 	if got := c.match[1] + " of " + c.match[2]; got != want {
 		c.fail(ruleQuotes, "the headline has %q, but for %q it is %s", c.match[0], c.owner.Values, want)
@@ -1114,7 +1114,7 @@ func (c claim) checkMargin() {
 		return
 	}
 
-	met := slices.DeleteFunc(c.owner.validValues(m.figure), func(x float64) bool { return x >= limit })
+	met := slices.DeleteFunc(c.owner.validValues(m.metric), func(x float64) bool { return x >= limit })
 	if highest := slices.Max(append(met, 0)); math.Abs(quoted-highest) > 0.5 {
 		c.fail(ruleQuotes, "the headline has %q, but for %q it is %v", c.match[0], c.owner.Values, highest)
 	}

@@ -24,10 +24,10 @@ const (
 // comparison represents the claim that a row is worse than another by a criterion.
 type comparison struct {
 	row, other int
-	figure     Figure
+	metric     Figure
 }
 
-func (c comparison) reversed() comparison { return comparison{c.other, c.row, c.figure} }
+func (c comparison) reversed() comparison { return comparison{c.other, c.row, c.metric} }
 
 // ranking is the only order of a sweep's rows. The table, the headline, the charts and the search all read it. The
 // package comment describes the rule.
@@ -42,7 +42,7 @@ type ranking struct {
 	protocol map[int]string         // for each row, its flags other than actor settings
 	guesses  bool                   // see [Sweep.guess]
 	chances  map[comparison]float64 // the p-values, with the lower index first
-	limit    [figures]float64       // for each metric, the highest p-value of a significant difference
+	limit    [metricCount]float64   // for each metric, the highest p-value of a significant difference
 
 	unexercised      map[int]bool    // the rows of groups whose settings cannot have had an effect
 	unexercisedPairs map[[2]int]bool // a cache for [ranking.areUnexercised]
@@ -93,7 +93,7 @@ func (s Sweep) ranked(guesses bool) *ranking {
 		order := r.sorted(group)
 		r.groups = append(r.groups, order)
 		r.order = append(r.order, order...)
-		r.place(order)
+		r.assignRanks(order)
 		r.star(order)
 	}
 	return r
@@ -120,7 +120,7 @@ func (s Sweep) criteria() [][]Figure {
 	tiers := [][]Figure{{byFlaws}, {byBounds}, {byRuns}, {served}, {byGoal}}
 	// A request that is not served causes few messages and has no latency, so it improves most metrics. A goal comes
 	// first only if it accounts for such requests itself.
-	if s.Goal.Objective == PerSecond || slices.ContainsFunc(s.Goal.figures(), Figure.countsLosses) {
+	if s.Goal.Objective == PerSecond || slices.ContainsFunc(s.Goal.metrics(), Figure.countsLosses) {
 		tiers[3], tiers[4] = tiers[4], tiers[3]
 	}
 
@@ -170,7 +170,7 @@ func (s Sweep) score(row int, f Figure) float64 {
 
 // worseBy returns the factor by which a row is worse than another, or NaN if that is unknown.
 func (s Sweep) worseBy(c comparison) float64 {
-	return math.Exp(s.score(c.row, c.figure) - s.score(c.other, c.figure))
+	return math.Exp(s.score(c.row, c.metric) - s.score(c.other, c.metric))
 }
 
 // failsMore reports whether a row fails at least twice the share of its requests that another does.
@@ -213,17 +213,17 @@ func (r *ranking) test(groups [][]int, level float64, family ...Figure) {
 
 // clear reports whether a row is worse than another in a metric by an amount that is significant and not a tie.
 func (r *ranking) clear(c comparison) bool {
-	least := r.threshold(c.figure)
-	if c.figure == served && r.failsMore(c.row, c.other) {
+	least := r.threshold(c.metric)
+	if c.metric == served && r.failsMore(c.row, c.other) {
 		least = alike
 	}
 	if !(r.worseBy(c) >= least) || r.areUnexercised(c.row, c.other) {
 		return false
 	}
 
-	p, tested := r.chances[comparison{min(c.row, c.other), max(c.row, c.other), c.figure}]
-	isSignificant := tested && p <= r.limit[c.figure]
-	isGuessed := r.guesses && c.figure == r.Goal.Objective
+	p, tested := r.chances[comparison{min(c.row, c.other), max(c.row, c.other), c.metric}]
+	isSignificant := tested && p <= r.limit[c.metric]
+	isGuessed := r.guesses && c.metric == r.Goal.Objective
 	return isSignificant || isGuessed
 }
 
@@ -231,17 +231,17 @@ func (r *ranking) clear(c comparison) bool {
 // to the two rows.
 func (r *ranking) metric(c comparison) (_ comparison, ok bool) {
 	switch {
-	case c.figure == byGoal && r.hasGoal([]int{c.row, c.other}):
-		c.figure = r.Goal.Objective
-	case c.figure == byBounds && r.Goal.beyond(&r.Rows[c.row]) > 0:
-		c.figure = r.Goal.missed(&r.Rows[c.row]).Figure
+	case c.metric == byGoal && r.hasGoal([]int{c.row, c.other}):
+		c.metric = r.Goal.Objective
+	case c.metric == byBounds && r.Goal.beyond(&r.Rows[c.row]) > 0:
+		c.metric = r.Goal.missed(&r.Rows[c.row]).Figure
 	}
-	return c, c.figure >= 0
+	return c, c.metric >= 0
 }
 
 // counts reports whether a difference puts a row behind another.
 func (r *ranking) counts(c comparison) bool {
-	if !(r.score(c.row, c.figure) > r.score(c.other, c.figure)) {
+	if !(r.score(c.row, c.metric) > r.score(c.other, c.metric)) {
 		return false
 	}
 
@@ -249,13 +249,13 @@ func (r *ranking) counts(c comparison) bool {
 	other := &r.Rows[c.other]
 	m, ok := r.metric(c)
 	switch {
-	case c.figure == byRuns:
+	case c.metric == byRuns:
 		return !r.areUnexercised(c.row, c.other)
 	case !ok:
-		return c.figure == byFlaws // One run proves that a configuration can go wrong.
-	case row.estimate(m.figure).N == 0:
+		return c.metric == byFlaws // One run proves that a configuration can go wrong.
+	case row.estimate(m.metric).N == 0:
 		return true
-	case c.figure == byBounds:
+	case c.metric == byBounds:
 		bound := r.Goal.missed(row)
 		if r.score(c.row, bound.Figure) < r.score(c.other, bound.Figure) {
 			m = m.reversed() // The bound is on the good side of the metric.
@@ -265,7 +265,7 @@ func (r *ranking) counts(c comparison) bool {
 		}
 		areOnOppositeSides := r.Goal.beyond(other) == 0 && bound.surely(row) < 0 && bound.surely(other) > 0
 		return areOnOppositeSides && !r.areUnexercised(c.row, c.other)
-	case other.fellShort() && slices.Contains(atLoad, m.figure):
+	case other.fellShort() && slices.Contains(atLoad, m.metric):
 		return false
 	default:
 		return r.clear(m) && !r.vetoed(c)
@@ -311,17 +311,17 @@ func (r *ranking) mayBeFarBetter(row, other int, f Figure) bool {
 func (r *ranking) before(c comparison) (all []Figure) {
 	loss := func(f Figure) float64 { return r.Rows[c.row].mean(f) - r.Rows[c.other].mean(f) }
 	for _, tier := range r.tiers[3:] {
-		isLastTier := slices.Contains(tier, c.figure)
+		isLastTier := slices.Contains(tier, c.metric)
 		for _, f := range tier {
 			m, ok := r.metric(comparison{c.row, c.other, f})
-			hadLighterLoad := r.Rows[c.row].fellShort() && slices.Contains(atLoad, m.figure)
+			hadLighterLoad := r.Rows[c.row].fellShort() && slices.Contains(atLoad, m.metric)
 			if !ok || hadLighterLoad {
 				continue
 			}
 
-			gainsMore := isLastTier && len(tier) > 1 && -loss(f) > loss(c.figure)
+			gainsMore := isLastTier && len(tier) > 1 && -loss(f) > loss(c.metric)
 			if !isLastTier || gainsMore {
-				all = append(all, m.figure)
+				all = append(all, m.metric)
 			}
 		}
 		if isLastTier {
@@ -350,7 +350,7 @@ func (r *ranking) reason(row, other int) (c comparison, behind bool) {
 func (r *ranking) deciding(row, other int) (f Figure, ok bool) {
 	c, behind := r.reason(row, other)
 	c, ok = r.metric(c)
-	return c.figure, behind && ok
+	return c.metric, behind && ok
 }
 
 func (r *ranking) ties(row, other int) bool {
@@ -370,7 +370,7 @@ func (r *ranking) inOrder(rows []int) (all []Figure) {
 // sorted orders the rows by repeatedly taking the best of those that remain. These are the rows that are left when each
 // criterion in turn has removed those that it puts behind another one.
 func (r *ranking) sorted(rows []int) (order []int) {
-	place := func(i int) float64 {
+	sortKey := func(i int) float64 {
 		if r.isDefault(i) {
 			return -1
 		}
@@ -386,7 +386,7 @@ func (r *ranking) sorted(rows []int) (order []int) {
 			})
 		}
 
-		slices.SortStableFunc(best, func(i, j int) int { return cmp.Compare(place(i), place(j)) })
+		slices.SortStableFunc(best, func(i, j int) int { return cmp.Compare(sortKey(i), sortKey(j)) })
 		order = append(order, best...)
 		rows = slices.DeleteFunc(rows, func(i int) bool { return slices.Contains(best, i) })
 	}

@@ -24,7 +24,7 @@ func worlds(rng *rand.Rand, seeds int, noise float64, base ...float64) Sweep {
 		var samples []Sample
 		for _, cost := range costs {
 			x := math.Exp(cost + noise*rng.NormFloat64())
-			samples = append(samples, figured(b*x, math.Round(100*x/b), 200))
+			samples = append(samples, sampleWith(b*x, math.Round(100*x/b), 200))
 		}
 		s.Rows = append(s.Rows, sampled([]string{value}, samples...))
 	}
@@ -42,9 +42,9 @@ func ranks(s Sweep) string {
 	return fmt.Sprint(all)
 }
 
-// misjudged returns the fraction of sweeps that contain a wrong rank, and the fraction of truly different pairs that
+// errorRates returns the fraction of sweeps that contain a wrong rank, and the fraction of truly different pairs that
 // the ranks separate.
-func misjudged(tries, seeds int, noise float64, objective Figure, base ...float64) (wrong, power float64) {
+func errorRates(tries, seeds int, noise float64, objective Figure, base ...float64) (wrong, power float64) {
 	rng := random()
 	different := 0.0
 	for range tries {
@@ -90,7 +90,7 @@ func TestAtMostOneSweepInTwentyHasAWrongRank(t *testing.T) {
 		{16, 0.03, MessagesPerOp, []float64{1, 1.05}, 0.95},
 	} {
 		tries := 1000 / len(c.base)
-		wrong, power := misjudged(tries, c.seeds, c.noise, c.objective, c.base...)
+		wrong, power := errorRates(tries, c.seeds, c.noise, c.objective, c.base...)
 		if allowed := chance + 2.5*math.Sqrt(chance*(1-chance)/float64(tries)); wrong > allowed || power < c.power {
 			t.Errorf("%d seeds of %v with noise %v: %.1f %% of the sweeps have a wrong rank, and %.0f %% of the differences are found", c.seeds, c.base, c.noise, 100*wrong, 100*power)
 		}
@@ -169,7 +169,7 @@ func TestAGoalPrefersWhatKeepsItsBounds(t *testing.T) {
 
 func TestOfConfigurationsWithTheSameObjectiveTheOneWithFewerMessagesIsNamed(t *testing.T) {
 	s := Sweep{Goal: Goal{Objective: MedianMs, Chosen: true}, Axes: []Axis{{Flag: "interval"}}, Rows: []Row{
-		sampled([]string{"1s"}, figured(2, 0, 9)), sampled([]string{"2s"}, figured(0, 0, 9)),
+		sampled([]string{"1s"}, sampleWith(2, 0, 9)), sampled([]string{"2s"}, sampleWith(0, 0, 9)),
 	}}
 	if text := s.Headline(); !strings.HasPrefix(text, "Use interval=2s. It sends 0 messages per op instead of 2, compared with interval=1s.") {
 		t.Error(text)
@@ -233,7 +233,7 @@ func TestAGoalOfAnotherWorkloadListsItsFigures(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := figured(3)
+	s := sampleWith(3)
 	s[RequestMedianMs] = 4
 	if _, err := g.On(s); err == nil || !strings.Contains(err.Error(), "they measure messages-per-op, request-median") {
 		t.Errorf("the error is %v", err)

@@ -41,7 +41,7 @@ const (
 	unserved           // percentage of the requests that were not served; see [history.Op.Served]
 	rateReached        // operations that were started per second, by clients that wait for their replies
 	served             // percentage of the requests that the load asked for that were started and served
-	figures
+	metricCount
 )
 
 // indexed is the number of metrics that index the exported arrays, such as [Sample]. The length of an array is part of
@@ -49,7 +49,7 @@ const (
 const indexed = HandlerUs + 1
 
 // about describes each metric.
-var about = [figures]struct {
+var about = [metricCount]struct {
 	name    string // key in the JSON of sweeps; also the default label
 	short   string // name in goals
 	heading string // column heading in tables
@@ -153,11 +153,11 @@ var about = [figures]struct {
 }
 
 // Figures returns the metrics of a [Sample]. Goals, tables and files also have those of [Extra].
-func Figures() []Figure { return allFigures()[:indexed] }
+func Figures() []Figure { return allMetrics()[:indexed] }
 
-func allFigures() []Figure {
+func allMetrics() []Figure {
 	var all []Figure
-	for f := range figures {
+	for f := range metricCount {
 		all = append(all, f)
 	}
 	return all
@@ -214,9 +214,9 @@ func rateOf(o *testbench.Outcome) (rate float64, fellShort bool) {
 
 // shareServed returns the metric served. A request that a waiting client could not even send is not served either.
 // reached is NaN if the clients do not wait.
-func shareServed(unservedPercent, reached, asked float64) float64 {
-	if reached < asked {
-		return (100 - unservedPercent) * reached / asked
+func shareServed(unservedPercent, reached, requested float64) float64 {
+	if reached < requested {
+		return (100 - unservedPercent) * reached / requested
 	}
 	return 100 - unservedPercent
 }

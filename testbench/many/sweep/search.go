@@ -294,7 +294,7 @@ func (g Goal) saves(a, b *Row) bool {
 // objective can improve in this direction.
 func (g Goal) trades(a, b *Row) bool {
 	return g.saves(a, b) && slices.ContainsFunc(g.Bounds, func(bound Bound) bool {
-		return bound.room(a).mean < bound.room(b).mean-math.Log(alike)
+		return bound.margin(a).mean < bound.margin(b).mean-math.Log(alike)
 	})
 }
 

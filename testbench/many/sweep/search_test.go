@@ -35,7 +35,7 @@ func simulated(t *testing.T, first uint64, goal string, runsMax int) *Trial {
 				if s.Rows[i].Values[0] == "bad" {
 					messages *= 1.5
 				}
-				s.Add(i, Run{Seed: seed, Figures: figured(messages, interval+20*world+own, 2*interval)})
+				s.Add(i, Run{Seed: seed, Figures: sampleWith(messages, interval+20*world+own, 2*interval)})
 			}
 		}
 		return true

@@ -39,7 +39,7 @@ func (r *ranking) required() []Figure {
 	if r.differs(stalenessMaxMs) {
 		quoted = append(quoted, stalenessMaxMs)
 	}
-	return distinct(slices.Concat(goal, r.Goal.figures()[1:], load, deciding, quoted))
+	return distinct(slices.Concat(goal, r.Goal.metrics()[1:], load, deciding, quoted))
 }
 
 // shown returns the metrics to show, most important first. After the required metrics come the usual ones, and those in
@@ -93,7 +93,7 @@ func (s Sweep) usual() []Figure {
 
 // important returns the measured metrics, most important first. It has the two parts of the metric served in its place.
 func (s Sweep) important() []Figure {
-	all := distinct(slices.Concat(s.Goal.figures(), []Figure{goodput, rateReached}, s.usual(), s.measured()))
+	all := distinct(slices.Concat(s.Goal.metrics(), []Figure{goodput, rateReached}, s.usual(), s.measured()))
 	if !s.loses(unserved) { // A column of zeros should not displace the others.
 		all = append(slices.DeleteFunc(all, func(f Figure) bool { return f == unserved }), unserved)
 	}
@@ -108,7 +108,7 @@ func (s Sweep) redundant(f Figure) bool {
 	if f == rateReached || followsRate {
 		return !slices.ContainsFunc(s.Rows, func(r Row) bool { return r.fellShort() })
 	}
-	if slices.Contains(s.Goal.figures(), f) {
+	if slices.Contains(s.Goal.metrics(), f) {
 		return false
 	}
 
@@ -131,7 +131,7 @@ func distinct(all []Figure) (once []Figure) {
 
 // measured returns the metrics that at least one row has measured.
 func (s Sweep) measured() []Figure {
-	return slices.DeleteFunc(allFigures(), func(f Figure) bool { return !s.has(f) })
+	return slices.DeleteFunc(allMetrics(), func(f Figure) bool { return !s.has(f) })
 }
 
 func (s Sweep) has(f Figure) bool {

@@ -31,8 +31,8 @@ func (s Sweep) Standings() (all []Standing, seeds int) {
 	return r.standings, seeds
 }
 
-// place sets the ranks of a group, whose rows are in order.
-func (r *ranking) place(order []int) {
+// assignRanks sets the ranks of a group, whose rows are in order.
+func (r *ranking) assignRanks(order []int) {
 	open := make(map[int]int) // for each row, the number of rows that more seeds may place before or after it
 	for n, i := range order {
 		r.standings[i].First = 1
@@ -77,7 +77,7 @@ func (r *ranking) doubt(row, earlier int) (_ Figure, doubted bool) {
 	for _, b := range r.Goal.Bounds {
 		mayMiss := r.Goal.beyond(better) == 0 && r.Goal.beyond(worse) == 0 && behind && b.surely(better) == 0
 		mayMeet := b.beyond(worse) > 0 && b.surely(worse) == 0 && !r.clear(comparison{row, earlier, r.Goal.Objective})
-		mayCatchUp := mayMeet && why.figure != byRuns // More seeds cannot undo a run that has missed a target.
+		mayCatchUp := mayMeet && why.metric != byRuns // More seeds cannot undo a run that has missed a target.
 		if mayMiss || mayCatchUp {
 			return b.Figure, true
 		}

@@ -22,7 +22,7 @@ func (m machine) sweep(rng *rand.Rand, runs int, factors ...metrics) Sweep {
 	for i, value := range s.Axes[0].Values {
 		var all []Run
 		for seed := range uint64(runs) {
-			run, slowdown := Run{Seed: seed + 1, Figures: figured(), Defaults: linkMailbox + "=256"}, 1.0
+			run, slowdown := Run{Seed: seed + 1, Figures: sampleWith(), Defaults: linkMailbox + "=256"}, 1.0
 			if rng.Float64() < m.slow {
 				slowdown = 2 + 8*rng.Float64()
 			}
@@ -124,7 +124,7 @@ func TestRuleFindsTwofoldDifferenceDespiteFewOrSlowRuns(t *testing.T) {
 	for _, c := range []struct {
 		machine
 		runs   int
-		figure Figure
+		metric Figure
 		want   float64 // the least percentage of the trials
 	}{
 		{machine{true, 0.03, 0}, 1, MessagesPerOp, 95},
@@ -137,7 +137,7 @@ func TestRuleFindsTwofoldDifferenceDespiteFewOrSlowRuns(t *testing.T) {
 		{machine{false, 0.15, 0.15}, 8, RequestP99Ms, 70},
 	} {
 		share := percentage(func(rng *rand.Rand) bool {
-			s := c.sweep(rng, c.runs, nil, metrics{c.figure: 2})
+			s := c.sweep(rng, c.runs, nil, metrics{c.metric: 2})
 			a := s.rank().answers()[0]
 			return a.leads && s.Rows[a.first()].Values[0] == "64"
 		})

@@ -30,8 +30,8 @@ func sampled(values []string, samples ...Sample) Row {
 	return Collect(values, runsOf(samples, make([]string, len(samples))))
 }
 
-// figured returns a sample in which the first metrics have the given values, and the rest were not measured.
-func figured(first ...float64) (s Sample) {
+// sampleWith returns a sample in which the first metrics have the given values, and the rest were not measured.
+func sampleWith(first ...float64) (s Sample) {
 	for f := range s {
 		s[f] = math.NaN()
 	}
@@ -44,11 +44,11 @@ func example() Sweep {
 		Command: []string{"broadcast", "--vary", "interval=50ms,100ms,1s,2s", "it's"},
 		Axes:    []Axis{{Flag: "interval", Values: []string{"50ms", "100ms", "1s", "2s", "3s"}}},
 		Rows: []Row{
-			sampled([]string{"50ms"}, figured(4, 100, 200), figured(4.5, 110, 190), figured(4.2, 105, 180)),
-			sampled([]string{"100ms"}, figured(2, 150, 300), figured(2.1, 151, 310), figured(2.2, 155, 290)),
-			sampled([]string{"1s"}, figured(3, 400, 900), figured(3, 410, 910), figured(3, 405, 905)),
+			sampled([]string{"50ms"}, sampleWith(4, 100, 200), sampleWith(4.5, 110, 190), sampleWith(4.2, 105, 180)),
+			sampled([]string{"100ms"}, sampleWith(2, 150, 300), sampleWith(2.1, 151, 310), sampleWith(2.2, 155, 290)),
+			sampled([]string{"1s"}, sampleWith(3, 400, 900), sampleWith(3, 410, 910), sampleWith(3, 405, 905)),
 			{Values: []string{"2s"}, Skipped: `too long, "says" <the> check & more`},
-			Collect([]string{"3s"}, runsOf([]Sample{figured(1, 10, 20), figured(1, 12, 20)}, []string{"", "values lost"})),
+			Collect([]string{"3s"}, runsOf([]Sample{sampleWith(1, 10, 20), sampleWith(1, 12, 20)}, []string{"", "values lost"})),
 		},
 	}
 }
@@ -195,7 +195,7 @@ func TestOnlyChangesBeyondNoiseCount(t *testing.T) {
 func TestComparisonTellsAxesOfTheSameNameApart(t *testing.T) {
 	s := Sweep{Axes: []Axis{{Flag: "topology", Values: []string{"line", "grid"}}, {Flag: "topology", Values: []string{"line", "grid"}}}}
 	for i, values := range Points(s.Axes) {
-		s.Rows = append(s.Rows, sampled(values, figured(float64(i), 100, 200), figured(float64(i), 100, 200)))
+		s.Rows = append(s.Rows, sampled(values, sampleWith(float64(i), 100, 200), sampleWith(float64(i), 100, 200)))
 	}
 	points := make(map[string][]string)
 	for _, row := range s.Rows {
@@ -209,8 +209,9 @@ func TestComparisonTellsAxesOfTheSameNameApart(t *testing.T) {
 func TestComparisonFindsPointsByTheirFlags(t *testing.T) {
 	earlier, now := example(), example()
 	now.Rows = now.Rows[1:]
-	now.Rows[0] = sampled([]string{"100ms"}, figured(1, 150, 300), figured(1.1, 151, 310), figured(1.2, 155, 290))
-	now.Rows = append(now.Rows, sampled([]string{"9s"}, figured(1, 1, 1)))
+	now.Rows[0] = sampled([]string{"100ms"},
+		sampleWith(1, 150, 300), sampleWith(1.1, 151, 310), sampleWith(1.2, 155, 290))
+	now.Rows = append(now.Rows, sampled([]string{"9s"}, sampleWith(1, 1, 1)))
 	text := now.Against(earlier)
 	for _, want := range []string{"2.10 → 1.10 better", "same", "1 of 2 invalid: values lost (seed 2)", "Only in the later benchmark: interval=9s.", "Only in the earlier benchmark: interval=50ms."} {
 		if !strings.Contains(text, want) {
@@ -220,11 +221,11 @@ func TestComparisonFindsPointsByTheirFlags(t *testing.T) {
 }
 
 func TestChartIsSoundXMLAndTellsEveryPoint(t *testing.T) {
-	var picture bytes.Buffer
-	if err := example().SVG(&picture, `eddy bench <"&'>`, Targets{30, 400, 600}); err != nil {
+	var svg bytes.Buffer
+	if err := example().SVG(&svg, `eddy bench <"&'>`, Targets{30, 400, 600}); err != nil {
 		t.Fatal(err)
 	}
-	decoder := xml.NewDecoder(bytes.NewReader(picture.Bytes()))
+	decoder := xml.NewDecoder(bytes.NewReader(svg.Bytes()))
 	for {
 		if _, err := decoder.Token(); errors.Is(err, io.EOF) {
 			break
@@ -233,11 +234,11 @@ func TestChartIsSoundXMLAndTellsEveryPoint(t *testing.T) {
 		}
 	}
 	for _, want := range []string{"interval=50ms", "interval=3s", "1 of 2 invalid", "bound: &lt; 30", "bound: &lt; 400ms"} {
-		if !strings.Contains(picture.String(), want) {
+		if !strings.Contains(svg.String(), want) {
 			t.Errorf("the chart does not tell %q", want)
 		}
 	}
-	if strings.Contains(picture.String(), "NaN") || strings.Contains(picture.String(), "Inf") {
+	if strings.Contains(svg.String(), "NaN") || strings.Contains(svg.String(), "Inf") {
 		t.Error("the chart has places that are no numbers")
 	}
 	var page bytes.Buffer
@@ -248,9 +249,9 @@ func TestChartIsSoundXMLAndTellsEveryPoint(t *testing.T) {
 
 func TestChartOfNothingMeasuredSaysSo(t *testing.T) {
 	s := Sweep{Rows: []Row{{Figures: [indexed]Estimate{{Mean: math.NaN()}}}}}
-	var picture bytes.Buffer
-	if err := s.SVG(&picture, "", Targets{}); err != nil || !strings.Contains(picture.String(), "nothing measured") {
-		t.Errorf("%v: %s", err, picture.String())
+	var svg bytes.Buffer
+	if err := s.SVG(&svg, "", Targets{}); err != nil || !strings.Contains(svg.String(), "nothing measured") {
+		t.Errorf("%v: %s", err, svg.String())
 	}
 }
 
@@ -263,7 +264,7 @@ func runsOf(samples []Sample, failures []string) []Run {
 }
 
 func TestATableNamesTheSeedsOfFindings(t *testing.T) {
-	runs := runsOf([]Sample{figured(1, 10), figured(1, 12)}, []string{"", ""})
+	runs := runsOf([]Sample{sampleWith(1, 10), sampleWith(1, 12)}, []string{"", ""})
 	runs[1].Finding = "1 value is not on every node"
 	text := Sweep{Rows: []Row{Collect(nil, runs)}}.Table()
 	if text = strings.Join(strings.Fields(text), " "); !strings.Contains(text, "1 of 2 with a finding, first seed 2: 1 value is not on every node") {

@@ -124,7 +124,7 @@ func (r *ranking) table(width int, all bool) table {
 	trial := table{order: t.order, columns: slices.Clone(t.columns)}
 	for n, f := range shown {
 		wider := trial
-		r.addFigure(&wider, f)
+		r.addMetric(&wider, f)
 		if n == 0 && ranked {
 			ratioFits := hasGoal && r.ratioFits(trial, f, width)
 			if ratioFits || r.Baseline != r.made()[0] {
@@ -146,12 +146,12 @@ func (r *ranking) table(width int, all bool) table {
 
 	// The metrics were chosen by their importance, but related ones belong next to each other.
 	load := []Figure{goodput, served, rateReached, unserved}
-	byRelation := distinct(slices.Concat(shown[:1], r.Goal.figures()[1:], load, r.metrics(), allFigures()))
+	byRelation := distinct(slices.Concat(shown[:1], r.Goal.metrics()[1:], load, r.metrics(), allMetrics()))
 	_, headline := r.summary()
 	var noisy []string
 	for _, f := range byRelation {
 		if slices.Contains(fitting, f) {
-			r.addFigure(&t, f)
+			r.addMetric(&t, f)
 		} else if f != shown[0] {
 			continue
 		}
@@ -182,7 +182,7 @@ func (r *ranking) table(width int, all bool) table {
 func (r *ranking) ratioFits(t table, f Figure, width int) bool {
 	t.columns = slices.Clone(t.columns)
 	for _, required := range r.required() {
-		r.addFigure(&t, required)
+		r.addMetric(&t, required)
 	}
 	r.addRatio(&t, f)
 	return least(t.columns) <= width
@@ -211,8 +211,8 @@ func (r *ranking) addRatio(t *table, f Figure) {
 	})
 }
 
-// addFigure appends the column for a metric. For each bound on the metric, the cells say whether the row meets it.
-func (s Sweep) addFigure(t *table, f Figure) {
+// addMetric appends the column for a metric. For each bound on the metric, the cells say whether the row meets it.
+func (s Sweep) addMetric(t *table, f Figure) {
 	heading := f.heading()
 	bounds := slices.DeleteFunc(s.Goal.allBounds(), func(b Bound) bool { return b.Figure != f })
 	for _, b := range bounds {
@@ -305,18 +305,18 @@ func (s Sweep) busiest(order []int, always bool) column {
 // explain sets the legend of a table. shown lists its metrics, and noisy names the columns in which no two rows
 // clearly differ.
 func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted []string) {
-	var ranks, figures, headings string
+	var ranks, metrics, headings string
 	for n, c := range t.columns {
 		if n == 0 && ranked {
 			ranks = strings.Join(c.cells, "\n")
 		} else if !c.left {
-			figures += strings.Join(c.cells, "\n") + "\n"
+			metrics += strings.Join(c.cells, "\n") + "\n"
 			headings += c.heading
 		}
 	}
 
 	ratio := "ratio: " + strings.ReplaceAll(shown[0].heading(), "\n", " ") + " relative to the baseline"
-	if strings.Contains(figures, "±") {
+	if strings.Contains(metrics, "±") {
 		ratio += ", ± its 95 % confidence interval"
 	}
 
@@ -349,9 +349,9 @@ func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted 
 		{true, r.method()},
 		{len(partial) > 0,
 			"Some runs could not measure the " + english.And(partial) + ", and are left out of those means."},
-		{strings.Contains(figures, markRange), "in brackets: the lowest and the highest result of a run"},
-		{missedInRuns().MatchString(figures), "missed N/M: the mean meets the target, but N of M runs missed it"},
-		{strings.Contains(figures, markAtLeast), markAtLeast + ": a lower bound; the true value may be higher"},
+		{strings.Contains(metrics, markRange), "in brackets: the lowest and the highest result of a run"},
+		{missedInRuns().MatchString(metrics), "missed N/M: the mean meets the target, but N of M runs missed it"},
+		{strings.Contains(metrics, markAtLeast), markAtLeast + ": a lower bound; the true value may be higher"},
 		{ranked && len(r.groups) > 1, "Rows are compared only with those that have the same conditions."},
 		{strings.Contains(ranks, markRange), openRanks},
 		{strings.Contains(ranks, markStar), markStar + ": one of the best trade-offs between messages and delays"},
@@ -369,7 +369,7 @@ func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted 
 			"failed: got any error, such as a missing key; request latencies leave these out"},
 		{strings.Contains(headings, goodput.heading()),
 			"2× load: requests served in time while twice the capacity was offered"},
-		{strings.Contains(figures, markUnsure), "maybe: a lower bound cannot confirm the bound in the heading"},
+		{strings.Contains(metrics, markUnsure), "maybe: a lower bound cannot confirm the bound in the heading"},
 		{hasNarrowNote && headline.narrow == nil, narrowLegend()},
 		{len(noisy) > 0, "The differences in " + english.And(noisy) + " are small or may be noise."},
 		{len(omitted) > 0 && len(t.order) > 1, "Also in --csv and --html: " + strings.Join(omitted, ", ")},

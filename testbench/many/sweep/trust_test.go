@@ -35,7 +35,7 @@ func drawn(rng *rand.Rand, runs int, f Figure, sources ...source) Sweep {
 	for i, draw := range sources {
 		samples := make([]Sample, runs)
 		for n := range samples {
-			samples[n] = figured()
+			samples[n] = sampleWith()
 			for _, other := range Figures() {
 				if x, measured := usualMetrics[other]; measured {
 					samples[n][other] = steady(x, 0.15)(rng)
@@ -96,7 +96,7 @@ func TestRuleFindsTwofoldDifference(t *testing.T) {
 	for _, c := range []struct {
 		name          string
 		runs          int
-		figure        Figure
+		metric        Figure
 		worse, better source
 	}{
 		{"rejections", 5, RefusedMessages, steady(280, 0.15), steady(140, 0.15)},
@@ -104,7 +104,7 @@ func TestRuleFindsTwofoldDifference(t *testing.T) {
 		{"rejections that vary by 30 %, 15 runs", 15, RefusedMessages, steady(280, 0.3), steady(140, 0.3)},
 		{"rejections with bursts, 25 runs", 25, RefusedMessages, spiky(280), spiky(140)},
 	} {
-		share := winners(func(rng *rand.Rand) Sweep { return drawn(rng, c.runs, c.figure, c.worse, c.better) })["16"]
+		share := winners(func(rng *rand.Rand) Sweep { return drawn(rng, c.runs, c.metric, c.worse, c.better) })["16"]
 		if t.Logf("%s: found in %.1f %% of %d trials", c.name, share, *trials); share < 90 {
 			t.Errorf("%s: want at least 90 %%", c.name)
 		}

@@ -76,10 +76,10 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	}
 
 	hasMetrics := !o.Run.Storm.Early // The requests that were open at an early stop would count as failed.
-	for _, figure := range figuresShown {
-		value, known := figure.Measure(o.Results)
+	for _, metric := range metricsShown {
+		value, known := metric.Measure(o.Results)
 		if known && hasMetrics && o.Err == nil {
-			setFigure(row.Measured, figure, value)
+			setMetric(row.Measured, metric, value)
 		}
 	}
 
@@ -87,7 +87,7 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	row.Solved = solved && o.Err == nil
 	row.Untested = o.Untested
 	for _, t := range c.Targets {
-		setFigure(row.Targets, t, t.Below)
+		setMetric(row.Targets, t, t.Below)
 		switch {
 		case !hasMetrics:
 			row.Met = false
@@ -186,8 +186,8 @@ func (r *Row) words(official string, err error) string {
 	return "valid, but missed"
 }
 
-// figuresShown are the metrics that --json reports for every run.
-var figuresShown = []report.Target{
+// metricsShown are the metrics that --json reports for every run.
+var metricsShown = []report.Target{
 	report.ServerMessagesPerOp(0), report.MedianStableLatency(0), report.MaxStableLatency(0), report.NotOK(0),
 	{
 		Name:    "ok fraction",
@@ -199,10 +199,10 @@ var figuresShown = []report.Target{
 // --json reports both.
 var oldKeys = map[string]string{"server-messages-per-op": "server-messages-an-op"}
 
-func setFigure(figures map[string]float64, t report.Target, value float64) {
+func setMetric(metrics map[string]float64, t report.Target, value float64) {
 	key := strings.ReplaceAll(strings.TrimSpace(t.Name+" "+t.Unit), " ", "-")
-	figures[key] = value
+	metrics[key] = value
 	if old := oldKeys[key]; old != "" {
-		figures[old] = value
+		metrics[old] = value
 	}
 }

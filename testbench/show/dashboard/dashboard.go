@@ -129,9 +129,9 @@ func when(run stored.Entry) string {
 	return began.Format("2 Jan 15:04:05")
 }
 
-// figure formats one of a run's metrics as its report does. It returns "" if
+// formatMetric formats one of a run's metrics as its report does. It returns "" if
 // the run does not have that metric.
-func figure(run stored.Entry, name string) string {
+func formatMetric(run stored.Entry, name string) string {
 	value, known := run.Figures[name]
 	if !known {
 		return ""
@@ -161,15 +161,15 @@ func (d *dashboard) named(name string) (stored.Entry, error) {
 }
 
 // ofRun returns a handler that looks up the run named in the request's URL and
-// passes it to answer.
-func (d *dashboard) ofRun(answer func(http.ResponseWriter, *http.Request, stored.Entry)) http.HandlerFunc {
+// passes it to handle.
+func (d *dashboard) ofRun(handle func(http.ResponseWriter, *http.Request, stored.Entry)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		run, err := d.named(r.PathValue("workload") + "/" + r.PathValue("time"))
 		if err != nil {
 			d.fail(w, http.StatusNotFound, err)
 			return
 		}
-		answer(w, r, run)
+		handle(w, r, run)
 	}
 }
 
@@ -236,7 +236,7 @@ func parsePages(quote func([]string) string) *template.Template {
 		"engine":  enginename.Display,
 		"line":    func(text string) string { return report.ClipRunes(text, lineRunes) },
 		"elide":   elide.Paragraph,
-		"figure":  figure,
+		"figure":  formatMetric,
 		"seconds": func(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) },
 	}).ParseFS(pageFiles, "pages.html"))
 }

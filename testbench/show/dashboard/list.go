@@ -59,7 +59,7 @@ func (d *dashboard) list(w http.ResponseWriter, r *http.Request) {
 	d.show(w, http.StatusOK, "list", p)
 }
 
-func (d *dashboard) listed(asked url.Values) (p listPage, err error) {
+func (d *dashboard) listed(query url.Values) (p listPage, err error) {
 	store := <-d.store
 	defer func() { d.store <- store }()
 
@@ -74,7 +74,7 @@ func (d *dashboard) listed(asked url.Values) (p listPage, err error) {
 	}
 	if len(names) > 0 {
 		slices.Reverse(names)
-		p.choose(store, names, asked)
+		p.choose(store, names, query)
 	}
 	return p, err
 }
@@ -95,9 +95,9 @@ func listAddress(workload string, failed bool, before string) string {
 
 // choose selects the runs to show on the page. names lists all runs, latest
 // first.
-func (p *listPage) choose(store *stored.Store, names []string, asked url.Values) {
-	workload := asked.Get("workload")
-	failed := asked.Get("failed") != ""
+func (p *listPage) choose(store *stored.Store, names []string, query url.Values) {
+	workload := query.Get("workload")
+	failed := query.Get("failed") != ""
 
 	all := []string{""}
 	for _, name := range names {
@@ -110,7 +110,7 @@ func (p *listPage) choose(store *stored.Store, names []string, asked url.Values)
 	}
 	p.Failed = filter{Name: "failed only", Address: listAddress(workload, !failed, ""), On: failed}
 
-	if before := slices.Index(names, asked.Get("before")); before >= 0 {
+	if before := slices.Index(names, query.Get("before")); before >= 0 {
 		p.Newer = listAddress(workload, failed, "")
 		names = names[before+1:]
 	}

@@ -16,7 +16,7 @@ type runPage struct {
 	Latencies string // path of the latency plot, relative to the store
 	Report    string
 	Logs      []file
-	Pictures  []file
+	Pictures  []file // diagrams
 	Files     []file
 }
 

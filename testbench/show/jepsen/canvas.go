@@ -17,19 +17,19 @@ import (
 // canvas is a raster image to draw on. Shapes are collected until the next call
 // to fill, which paints them.
 type canvas struct {
-	picture *image.RGBA
-	shapes  *vector.Rasterizer
+	pixels *image.RGBA
+	shapes *vector.Rasterizer
 }
 
 func newCanvas(width, height int) *canvas {
 	c := &canvas{image.NewRGBA(image.Rect(0, 0, width, height)), vector.NewRasterizer(width, height)}
-	draw.Draw(c.picture, c.picture.Bounds(), image.White, image.Point{}, draw.Src)
+	draw.Draw(c.pixels, c.pixels.Bounds(), image.White, image.Point{}, draw.Src)
 	return c
 }
 
 func (c *canvas) fill(colour color.Color) {
-	c.shapes.Draw(c.picture, c.picture.Bounds(), image.NewUniform(colour), image.Point{})
-	c.shapes.Reset(c.picture.Rect.Dx(), c.picture.Rect.Dy())
+	c.shapes.Draw(c.pixels, c.pixels.Bounds(), image.NewUniform(colour), image.Point{})
+	c.shapes.Reset(c.pixels.Rect.Dx(), c.pixels.Rect.Dy())
 }
 
 // point is a position in pixels, measured from the top left.
@@ -73,7 +73,7 @@ const glyphPx = 8
 // the x coordinate at which it ends.
 func (c *canvas) text(text string, at point, colour color.Color) (end float64) {
 	d := font.Drawer{
-		Dst:  c.picture,
+		Dst:  c.pixels,
 		Src:  image.NewUniform(colour),
 		Face: inconsolata.Regular8x16,
 		Dot:  fixed.P(int(at.x), int(at.y)),
@@ -82,4 +82,4 @@ func (c *canvas) text(text string, at point, colour color.Color) (end float64) {
 	return float64(d.Dot.X.Ceil())
 }
 
-func (c *canvas) write(w io.Writer) error { return png.Encode(w, c.picture) }
+func (c *canvas) write(w io.Writer) error { return png.Encode(w, c.pixels) }

@@ -224,7 +224,7 @@ func (p *plots) latencyScale() chart.Scale {
 // legend shows the labels of lines, followed by note.
 func (p *plots) draw(w io.Writer, unit string, scale chart.Scale, all []series, lines []*line, note string) error {
 	c := newCanvas(widthPx, heightPx)
-	place := func(seconds, height float64) point {
+	pointAt := func(seconds, height float64) point {
 		return point{leftPx + seconds/p.end*(rightPx-leftPx), bottomPx - height*(bottomPx-topPx)}
 	}
 
@@ -233,20 +233,20 @@ func (p *plots) draw(w io.Writer, unit string, scale chart.Scale, all []series, 
 		if i+1 < len(p.faulty) {
 			to = p.faulty[i+1]
 		}
-		c.rectangle(place(p.faulty[i], 1), place(to, 0))
+		c.rectangle(pointAt(p.faulty[i], 1), pointAt(to, 0))
 	}
 	c.fill(rgb("#e8e8e8"))
 
 	for _, v := range scale.Ticks {
-		at := place(0, scale.At(v))
+		at := pointAt(0, scale.At(v))
 		label := chart.Number(v)
-		c.line([]point{at, place(p.end, scale.At(v))}, 1)
+		c.line([]point{at, pointAt(p.end, scale.At(v))}, 1)
 		c.text(label, point{at.x - 6 - float64(glyphPx*len(label)), at.y + 5}, color.Black)
 	}
 	for _, v := range chart.LinearScale(p.end, 10, 0, 1).Ticks {
 		if label := chart.Number(v); v <= p.end {
-			c.line([]point{place(v, 0), place(v, 1)}, 1)
-			c.text(label, point{place(v, 0).x - float64(glyphPx*len(label))/2, bottomPx + 18}, color.Black)
+			c.line([]point{pointAt(v, 0), pointAt(v, 1)}, 1)
+			c.text(label, point{pointAt(v, 0).x - float64(glyphPx*len(label))/2, bottomPx + 18}, color.Black)
 		}
 	}
 	c.fill(rgb("#dddddd"))
@@ -254,7 +254,7 @@ func (p *plots) draw(w io.Writer, unit string, scale chart.Scale, all []series, 
 	for _, s := range all {
 		var points []point
 		for i, at := range s.seconds {
-			points = append(points, place(at, s.values[i]))
+			points = append(points, pointAt(at, s.values[i]))
 			c.dot(points[i], s.dot)
 		}
 		if s.width > 0 && len(points) > 0 {

@@ -23,12 +23,12 @@ func TestAnOperationIsADotAtItsTimeAndLatency(t *testing.T) {
 	if err := p.latencies(&file); err != nil {
 		t.Fatal(err)
 	}
-	picture, err := png.Decode(&file)
+	pixels, err := png.Decode(&file)
 	if err != nil {
 		t.Fatal(err)
 	}
 	y := bottomPx - int(p.latencyScale().At(1)*(bottomPx-topPx))
-	if got, want := picture.At((leftPx+rightPx)/2, y), p.lines[0].colour; got != want {
+	if got, want := pixels.At((leftPx+rightPx)/2, y), p.lines[0].colour; got != want {
 		t.Errorf("colour %v, want %v", got, want)
 	}
 }

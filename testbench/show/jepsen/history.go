@@ -180,7 +180,7 @@ func (l *log) end() {
 	}
 }
 
-func (l *log) say(at time.Duration, text string) {
+func (l *log) add(at time.Duration, text string) {
 	l.entry(at, "test runner", "core")
 	l.line = append(l.line, text...)
 	l.end()
@@ -189,9 +189,9 @@ func (l *log) say(at time.Duration, text string) {
 func writeLog(w io.Writer, out *testbench.Outcome, results []byte) error {
 	l, last := logRun(w, out)
 	for _, text := range []string{"Run complete, writing", "Analyzing...", "Analysis complete"} {
-		l.say(last, text)
+		l.add(last, text)
 	}
-	l.say(last, string(results)+"\n\n\n"+LastLine(out.Results.Valid))
+	l.add(last, string(results)+"\n\n\n"+LastLine(out.Results.Valid))
 	return l.err
 }
 
@@ -199,14 +199,14 @@ func writeLog(w io.Writer, out *testbench.Outcome, results []byte) error {
 // checked.
 func writeFailedLog(w io.Writer, out *testbench.Outcome, failure string) error {
 	l, last := logRun(w, out)
-	l.say(last, "Test crashed!\n"+failure)
+	l.add(last, "Test crashed!\n"+failure)
 	return l.err
 }
 
 // logRun logs the command line and the operations, and returns the time of the last one.
 func logRun(w io.Writer, out *testbench.Outcome) (*log, time.Duration) {
 	l := &log{to: w, started: out.Run.Started}
-	l.say(0, jepsenlog.CommandMessage(redact.Args(out.Meta.Flags)))
+	l.add(0, jepsenlog.CommandMessage(redact.Args(out.Meta.Flags)))
 
 	workers := out.Options.Workers()
 	var last time.Duration

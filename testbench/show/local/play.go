@@ -31,9 +31,9 @@ func NewPage(bench *play.Bench) *Page {
 	return p
 }
 
-// closePatience is how long Close waits for a request in progress. Giving up is
+// closeTimeout is how long Close waits for a request in progress. Giving up is
 // safe, because the nodes also stop when Eddy exits.
-const closePatience = time.Second
+const closeTimeout = time.Second
 
 // Close stops the page's nodes. A later request starts them again.
 func (p *Page) Close() {
@@ -41,15 +41,15 @@ func (p *Page) Close() {
 	case bench := <-p.bench:
 		bench.Close()
 		p.bench <- bench
-	case <-time.After(closePatience): // The request restarts the idle timer when it finishes.
+	case <-time.After(closeTimeout): // The request restarts the idle timer when it finishes.
 	}
 }
 
 // RequestBytesMax is the maximum size of a request body.
 const RequestBytesMax = 1 << 20
 
-// askPatience is how long a request may wait for earlier requests to finish.
-const askPatience = 10 * time.Minute
+// queueTimeout is how long a request may wait for earlier requests to finish.
+const queueTimeout = 10 * time.Minute
 
 // playPolicy is the page's Content-Security-Policy. It restricts the page to
 // its own origin and forbids embedding it in a frame.
@@ -61,7 +61,7 @@ func (p *Page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Security-Policy", playPolicy)
 	switch name := strings.TrimPrefix(r.URL.Path, "/"); {
 	case name == "ask" && r.Method == http.MethodPost:
-		p.answer(w, r)
+		p.handle(w, r)
 	case name == "ask":
 		http.Error(w, "requests must use POST", http.StatusMethodNotAllowed)
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
@@ -78,7 +78,7 @@ func (p *Page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (p *Page) answer(w http.ResponseWriter, r *http.Request) {
+func (p *Page) handle(w http.ResponseWriter, r *http.Request) {
 	request, err := io.ReadAll(http.MaxBytesReader(w, r.Body, RequestBytesMax))
 	if err != nil {
 		http.Error(w, "cannot read the request: "+err.Error(), http.StatusBadRequest)
@@ -94,7 +94,7 @@ func (p *Page) answer(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = w.Write(bench.Answer(request))
 	case <-r.Context().Done():
-	case <-time.After(askPatience):
+	case <-time.After(queueTimeout):
 		http.Error(w, "eddy is busy with earlier requests: wait, or restart it", http.StatusServiceUnavailable)
 	}
 }

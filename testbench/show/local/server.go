@@ -84,7 +84,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Cross-Origin-Opener-Policy", "same-origin")
 	h.Set("Cache-Control", "no-store")
 
-	if why := s.refuses(r); why != "" {
+	if why := s.rejectionReason(r); why != "" {
 		http.Error(w, why, http.StatusForbidden)
 		return
 	}
@@ -100,11 +100,11 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	http.StripPrefix("/"+s.token, s.pages).ServeHTTP(w, r)
 }
 
-// refuses returns the reason for rejecting a request, or "" if the request is
+// rejectionReason returns the reason for rejecting a request, or "" if the request is
 // allowed. The host must be a loopback name, which prevents DNS rebinding. The
 // Origin header, which browsers add to requests from other pages, must match
 // this server.
-func (s *Server) refuses(r *http.Request) string {
+func (s *Server) rejectionReason(r *http.Request) string {
 	token, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/")
 	origin := r.Header.Get("Origin")
 	site := r.Header.Get("Sec-Fetch-Site")

@@ -22,7 +22,7 @@ type Lesson struct {
 // Played is the run that a lesson's check examines.
 type Played struct {
 	Actions []action.Action
-	Film    *Film
+	Film    *Film // the timeline of the run
 	Verdict *Verdict
 
 	simulation sim.Simulation
@@ -91,7 +91,7 @@ func (b *Bench) task(id string, made *recordedRun, v *Verdict) (*Task, error) {
 
 		done, missing := l.Met(&Played{
 			Actions:    made.simulation.Options.Actions,
-			Film:       &made.film,
+			Film:       &made.timeline,
 			Verdict:    v,
 			simulation: made.simulation,
 		})

@@ -32,18 +32,18 @@ func (b *Bench) message(r *Request) (any, error) {
 }
 
 func (r *recordedRun) message(id int64) (any, error) {
-	i, found := slices.BinarySearchFunc(r.film.Messages, id, func(m MessageRow, id int64) int {
+	i, found := slices.BinarySearchFunc(r.timeline.Messages, id, func(m MessageRow, id int64) int {
 		return int(m[colID] - id)
 	})
 	if !found {
 		return nil, fmt.Errorf("this run has no message %d: choose one in the diagram", id)
 	}
 
-	m := r.film.Messages[i]
+	m := r.timeline.Messages[i]
 	view := MessageView{
 		ID:      m[colID],
-		Src:     r.film.name(m[colSrc]),
-		Dest:    r.film.name(m[colDest]),
+		Src:     r.timeline.name(m[colSrc]),
+		Dest:    r.timeline.name(m[colDest]),
 		Body:    r.bodies[m[colID]],
 		Sent:    m[colSent],
 		Arrives: m[colArrives],
@@ -51,24 +51,25 @@ func (r *recordedRun) message(id int64) (any, error) {
 		Effects: []int64{},
 	}
 	if m[colLost] >= 0 {
-		view.Lost = r.film.Lost[m[colLost]]
+		view.Lost = r.timeline.Lost[m[colLost]]
 	}
 
 	if err := r.findCauses(); err != nil {
 		return nil, err
 	}
-	for cause, known := r.cause[id]; known && len(view.Causes) < len(r.film.Messages); cause, known = r.cause[cause] {
+	causesMax := len(r.timeline.Messages)
+	for cause, known := r.cause[id]; known && len(view.Causes) < causesMax; cause, known = r.cause[cause] {
 		view.Causes = append(view.Causes, cause)
 	}
 	view.Effects = append(view.Effects, r.effects[id][:min(effectsMax, len(r.effects[id]))]...)
 	return view, nil
 }
 
-func (f *Film) name(place int64) string {
-	if n := int64(len(f.Nodes)); place >= n {
-		return f.Ends[place-n]
+func (f *Film) name(endpoint int64) string {
+	if n := int64(len(f.Nodes)); endpoint >= n {
+		return f.Ends[endpoint-n]
 	}
-	return f.Nodes[place]
+	return f.Nodes[endpoint]
 }
 
 // findCauses finds the network message that caused each other one, by following

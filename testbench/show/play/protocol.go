@@ -161,9 +161,9 @@ func (o Operation) MarshalJSON() ([]byte, error) {
 type Verdict struct {
 	Valid   string   `json:"valid"` // true, false or unknown
 	Reasons []string `json:"reasons"`
-	Lost    []string `json:"lost"`  // the values involved in the failure
-	First   string   `json:"first"` // what went wrong first
-	Figures Figures  `json:"figures"`
+	Lost    []string `json:"lost"`           // the values involved in the failure
+	First   string   `json:"first"`          // what went wrong first
+	Figures Figures  `json:"figures"`        // the metrics of the run
 	Task    *Task    `json:"task,omitempty"` // progress on the lesson that the request names, if any
 }
 

@@ -51,9 +51,9 @@ func OpenStored(name, dir string, o testbench.Options, results checker.Results) 
 	run.outcome.History = h
 	run.outcome.Results = results
 	c := newRecorder(run)
-	run.film.Idle = []string{}
+	run.timeline.Idle = []string{}
 	if files.Messages == "" {
-		run.film.Idle = append(run.film.Idle,
+		run.timeline.Idle = append(run.timeline.Idle,
 			"This run has no messages.jsonl: only its operations, faults and logs are shown.")
 	}
 
@@ -62,8 +62,8 @@ func OpenStored(name, dir string, o testbench.Options, results checker.Results) 
 		end = m.At
 		at := max(0, m.At) // Maelstrom sets nodes up before the run begins.
 		sent := &network.Message{ID: m.ID, Src: m.Src, Dest: m.Dest, Body: bytes.Clone(m.Body)}
-		switch _, known := c.underWay[m.ID]; {
-		case m.Kind == trace.MessageSent && len(run.film.Messages) >= runMessagesMax:
+		switch _, known := c.inFlight[m.ID]; {
+		case m.Kind == trace.MessageSent && len(run.timeline.Messages) >= runMessagesMax:
 			return fmt.Errorf("%s has more than %d messages, too many to play back", dir, runMessagesMax)
 		case m.Kind == trace.MessageSent:
 			c.Sent(at, sent)
@@ -110,23 +110,23 @@ func (c *recorder) addFaults(h history.History) {
 			change = -1
 		}
 
-		for from, node := range c.film.Nodes {
+		for from, node := range c.timeline.Nodes {
 			if states[e.Fault.Kind] != "" && e.Fault.Touches(node) {
-				c.film.States = append(c.film.States, State{At: int64(e.At), Node: from, State: state})
+				c.timeline.States = append(c.timeline.States, State{At: int64(e.At), Node: from, State: state})
 			}
 			if e.Fault.Kind != faults.Partition {
 				continue
 			}
 
-			for to, peer := range c.film.Nodes {
+			for to, peer := range c.timeline.Nodes {
 				link := [2]int{from, to}
-				omitted := cuts[link] == 0 && (e.Ends || len(c.film.Cuts) >= cutsMax)
+				omitted := cuts[link] == 0 && (e.Ends || len(c.timeline.Cuts) >= cutsMax)
 				if omitted || !e.Fault.Cuts(node, peer) {
 					continue
 				}
 				cuts[link] += change
 				isCut := min(cuts[link], 1)
-				c.film.Cuts = append(c.film.Cuts, [4]int64{int64(e.At), int64(from), int64(to), int64(isCut)})
+				c.timeline.Cuts = append(c.timeline.Cuts, [4]int64{int64(e.At), int64(from), int64(to), int64(isCut)})
 			}
 		}
 	}
@@ -148,7 +148,7 @@ func (b *Bench) stored(r *Request) (any, error) {
 	case r.Do == DoMessage:
 		return s.run.message(r.ID)
 	case r.Do == DoVerdict && r.At == nil && r.Lesson == "":
-		return s.run.film.Verdict, nil
+		return s.run.timeline.Verdict, nil
 	case r.Do == DoLook && r.At != nil:
 		return s.look(r.Node, *r.At)
 	}
@@ -158,13 +158,13 @@ func (b *Bench) stored(r *Request) (any, error) {
 // look returns what the run's files show about a node at the given time: its
 // state and its log.
 func (s *Stored) look(node string, at int64) (any, error) {
-	i := slices.Index(s.run.film.Nodes, node)
+	i := slices.Index(s.run.timeline.Nodes, node)
 	if i < 0 {
-		return nil, fmt.Errorf("unknown node %q%s", node, suggest.Among(node, s.run.film.Nodes))
+		return nil, fmt.Errorf("unknown node %q%s", node, suggest.Among(node, s.run.timeline.Nodes))
 	}
 
 	view := NodeView{At: at, State: cluster.NodeRunning, Actors: []ActorView{}, Program: true}
-	for _, state := range s.run.film.States {
+	for _, state := range s.run.timeline.States {
 		if state.Node == i && state.At <= at {
 			view.State = state.State
 		}
@@ -180,7 +180,7 @@ func (s *Stored) look(node string, at int64) (any, error) {
 	}
 
 	if s.log == nil || s.log.node != node {
-		s.log = readLog(s.run.trace, node, s.run.film.End)
+		s.log = readLog(s.run.trace, node, s.run.timeline.End)
 	}
 	view.Log = s.log.upTo(at)
 	view.LogNote = s.log.note

@@ -21,7 +21,7 @@ const tracedMessagesMax = 300_000
 // traced repeats the run with a full trace and returns the trace, or nil if the
 // run is too long.
 func (r *recordedRun) traced() (*trace.Run, error) {
-	if r.trace != nil || len(r.film.Messages) > tracedMessagesMax {
+	if r.trace != nil || len(r.timeline.Messages) > tracedMessagesMax {
 		return r.trace, nil
 	}
 
@@ -29,7 +29,7 @@ func (r *recordedRun) traced() (*trace.Run, error) {
 	logs := sim.LogsTo(func(id string, lines []byte) {
 		files[path.Join(stored.LogDir, id+".log")].Write(lines)
 	}, zapcore.ErrorLevel)
-	for _, id := range r.film.Nodes { // Create a log even for nodes that write nothing.
+	for _, id := range r.timeline.Nodes { // Create a log even for nodes that write nothing.
 		files[path.Join(stored.LogDir, id+".log")] = &bytes.Buffer{}
 	}
 	recording, err := stored.NewRecordingTo(files.Create, 0)

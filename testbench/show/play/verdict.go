@@ -70,7 +70,7 @@ func (b *Bench) verdict(r *Request) (any, error) {
 		return nil, err
 	}
 
-	v := made.film.Verdict
+	v := made.timeline.Verdict
 	if r.Lesson != "" {
 		v.Task, err = b.task(r.Lesson, made, &v)
 		if err != nil {

@@ -45,7 +45,7 @@ func (c *Classifier) Classify(line *logline.Line, following []byte) (repeated Re
 		if !line.Repeats {
 			line.Level, line.Message = LevelOf(text)
 		}
-		return q.Repeat, q.places
+		return q.Repeat, q.showsTransfer
 	}
 
 	switch {
@@ -63,7 +63,7 @@ func (c *Classifier) Classify(line *logline.Line, following []byte) (repeated Re
 // the line repeats a message, given the line's own message with its escapes.
 func (c *Classifier) ClassifyMessage(line *logline.Line, message, following []byte) (r Repeat, found bool) {
 	q, found := c.quotationOf(line, message, following)
-	return q.Repeat, found && q.places
+	return q.Repeat, found && q.showsTransfer
 }
 
 // quotationOf returns the message that a line quotes, and sets [logline.Line.Repeats] if the line says nothing else.

@@ -20,8 +20,8 @@ type Repeat struct {
 // quotation describes a line that has a logger's header, a verb, and a whole message with its addresses.
 type quotation struct {
 	Repeat
-	places bool // the line shows that the message has been received or sent
-	adds   bool // the line has more to say, before the verb or after the message
+	showsTransfer bool // the line shows that the message has been received or sent
+	adds          bool // the line has more to say, before the verb or after the message
 
 	// Fields may be the logger's or the line's own; see [loggerFields].
 	fields []byte // the fields that follow the message in the text
@@ -57,7 +57,7 @@ func (c *Classifier) quotationIn(text []byte) (q quotation, found bool) {
 	q.fields = bytes.TrimSpace(rest)
 	hasRemark := len(q.fields) > 0 && !beginsFields(rest)
 	q.adds = lead.adds || hasRemark
-	q.places = !hasRemark || q.Direction == Received // A remark may say that the message could not be sent.
+	q.showsTransfer = !hasRemark || q.Direction == Received // A remark may say that the message could not be sent.
 	return q, found
 }
 

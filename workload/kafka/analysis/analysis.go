@@ -94,7 +94,7 @@ type Analysis struct {
 // Analyze finds the anomalies in a history. The function nodeOf returns the node of a process; if it is nil,
 // [CommitWentBack] is not checked. Analyze returns an error if an operation is malformed.
 func Analyze(h history.History, pairs history.Pairing, nodeOf func(process int) string) (*Analysis, error) {
-	r := &reader{logs: map[string]*log{}, last: &log{}, known: map[uint32]answer{}}
+	r := &reader{logs: map[string]*log{}, last: &log{}, known: map[uint32]parsedPoll{}}
 	if err := r.read(h, pairs); err != nil {
 		return nil, err
 	}
@@ -177,11 +177,11 @@ func (a *analyzer) gatherSend(op int32, ns int64) {
 	l.facts[m.value].writer = op
 	l.facts[m.value].sent = o.ended
 
-	if o.placed {
+	if o.hasOffset {
 		l.tail.reaches(m.offset, ns)
 	}
-	if o.placed && o.ended == history.OK {
-		l.place(m.offset, m.value)
+	if o.hasOffset && o.ended == history.OK {
+		l.put(m.offset, m.value)
 	}
 }
 
@@ -193,7 +193,7 @@ func (a *analyzer) gatherPoll(op int32, ns int64) {
 			l.tail.reaches(highest(polled), ns)
 		}
 		for _, m := range polled {
-			l.place(m.offset, m.value)
+			l.put(m.offset, m.value)
 			if f := &l.facts[m.value]; f.reader == none && o.ended == history.OK {
 				f.reader = op
 			}

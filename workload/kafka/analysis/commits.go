@@ -57,11 +57,11 @@ func (a *analyzer) commits(nodeOf func(process int) string) {
 		return
 	}
 
-	type place struct {
+	type nodeLog struct {
 		node string
 		log  *log
 	}
-	commits := map[place][]commit{} // increasing offsets since the node's last start
+	commits := map[nodeLog][]commit{} // increasing offsets since the node's last start
 	kills := killsOf(a.history)
 	for i := range a.ops {
 		o := &a.ops[i]
@@ -77,7 +77,7 @@ func (a *analyzer) commits(nodeOf func(process int) string) {
 		}
 
 		raise := func(l *log, offset int64) {
-			at := place{node, l}
+			at := nodeLog{node, l}
 			known := commits[at]
 			if n := len(known); n > 0 && int(a.ops[known[n-1].op].at) < started {
 				known = nil
@@ -96,7 +96,7 @@ func (a *analyzer) commits(nodeOf func(process int) string) {
 			continue
 		}
 		for _, c := range o.assigned {
-			if earlier, found := a.higherCommit(commits[place{node, c.log}], c.offset, started, invoked); found {
+			if earlier, found := a.higherCommit(commits[nodeLog{node, c.log}], c.offset, started, invoked); found {
 				a.add(CommitWentBack, Case{
 					Key:     c.log.key,
 					Offsets: []int64{earlier.offset, c.offset},

@@ -152,7 +152,7 @@ func (d *definitions) key(key string, ops []plain) {
 		offsets = append(offsets, offset)
 	}
 	sort.Ints(offsets)
-	place, firstAt, lastAt, times := map[int]int{}, map[int]int{}, map[int]int{}, map[int]int{}
+	position, firstAt, lastAt, times := map[int]int{}, map[int]int{}, map[int]int{}, map[int]int{}
 	for i, offset := range offsets {
 		lowest := 1 << 30
 		for message := range at[offset] {
@@ -163,7 +163,7 @@ func (d *definitions) key(key string, ops []plain) {
 			lastAt[message] = i
 			times[message]++
 		}
-		place[lowest] = i
+		position[lowest] = i
 		if len(at[offset]) > 1 {
 			d.count[InconsistentOffsets]++
 		}
@@ -193,8 +193,8 @@ func (d *definitions) key(key string, ops []plain) {
 		}
 	}
 	delta := func(from, to int) int {
-		i, known := place[from]
-		j, both := place[to]
+		i, known := position[from]
+		j, both := position[to]
 		if known && both {
 			return j - i
 		}

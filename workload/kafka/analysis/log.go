@@ -64,9 +64,9 @@ func (l *log) list(ids []int32) []json.RawMessage {
 	return all
 }
 
-// place records that a message has an offset. Until order is called, a message's index is the slot in which it was last
+// put records that a message has an offset. Until order is called, a message's index is the slot in which it was last
 // placed.
-func (l *log) place(offset int64, value int32) {
+func (l *log) put(offset int64, value int32) {
 	f := &l.facts[value]
 	if f.index != none && l.slots[f.index].offset == offset {
 		return // the common case: another process has already polled it

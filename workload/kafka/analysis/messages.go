@@ -48,7 +48,7 @@ func (a *analyzer) showing(l *log, offset int64, values []int32) []int {
 	var all []int
 	for _, v := range values {
 		i := slices.IndexFunc(a.ops, func(o operation) bool {
-			return (o.f == "poll" || o.placed) && slices.Contains(o.messages, message{offset, l.number, v})
+			return (o.f == "poll" || o.hasOffset) && slices.Contains(o.messages, message{offset, l.number, v})
 		})
 		if i >= 0 && !slices.Contains(all, int(a.ops[i].at)) {
 			all = append(all, int(a.ops[i].at))

@@ -14,11 +14,11 @@ import (
 
 // operation is the parsed form of a completion, or of a send that never completed.
 type operation struct {
-	at     int32 // position in the history
-	ended  history.Type
-	placed bool // whether the offset of a send is known
-	listed bool // whether an assign listed committed offsets
-	f      string
+	at        int32 // position in the history
+	ended     history.Type
+	hasOffset bool // whether the offset of a send is known
+	listed    bool // whether an assign listed committed offsets
+	f         string
 
 	messages []message // the message of a send, or the messages that a poll returned, grouped by key
 	repeated bool      // an earlier successful poll returned the same messages
@@ -68,12 +68,12 @@ type reader struct {
 	ops  []operation
 	poll []message // messages of the poll being parsed
 
-	known map[uint32]answer // parsed poll results, by the checksum of their text
+	known map[uint32]parsedPoll // parsed poll results, by the checksum of their text
 }
 
-// answer caches the parsed result of a successful poll. The final polls of all processes read the same logs from the
-// start, so many results are identical.
-type answer struct {
+// parsedPoll caches the parsed result of a successful poll. The final polls of all processes read the same logs from
+// the start, so many results are identical.
+type parsedPoll struct {
 	text     []byte
 	messages []message
 }
@@ -147,7 +147,7 @@ func (r *reader) send(o *operation, op history.Op) string {
 				return sendForm
 			}
 			sent.offset = offset
-			o.placed = true
+			o.hasOffset = true
 		}
 		text = pair[1]
 	} else if op.Type == history.OK {
@@ -185,7 +185,7 @@ func (r *reader) readPoll(o *operation, op history.Op) string {
 	}
 	o.messages = slices.Clone(r.poll)
 	if op.Type == history.OK {
-		r.known[sum] = answer{op.Value, o.messages}
+		r.known[sum] = parsedPoll{op.Value, o.messages}
 	}
 	return ""
 }

@@ -98,8 +98,8 @@ func (a *analysis) shownBy(t, version int32) bool {
 // furtherEdges returns the dependencies that only beyondElle uses.
 func (a *analysis) furtherEdges(models []string) (more edgeList) {
 	writes := a.writesInOrder()
-	realtimeAsked := asksFor(models, inRealtime)
-	processAsked := asksForProcess(models)
+	realtimeRequested := asksFor(models, inRealtime)
+	processRequested := asksForProcess(models)
 
 	for t := range a.txns {
 		reader := &a.txns[t]
@@ -121,10 +121,10 @@ func (a *analysis) furtherEdges(models []string) (more edgeList) {
 			}
 
 			later := a.writesAfter(writer, writes[m.key])
-			if realtimeAsked {
+			if realtimeRequested {
 				a.addRealtimeOverwrites(&more, int32(t), m.value, later)
 			}
-			if processAsked {
+			if processRequested {
 				a.addProcessOverwrite(&more, int32(t), m.value, later)
 			}
 		}

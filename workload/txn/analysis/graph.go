@@ -255,19 +255,19 @@ func (l edgeList) within(sets [][]int32, n int) []*graph {
 		return nil
 	}
 
-	type place struct{ set, index int32 }
-	places := make([]place, n)
+	type position struct{ set, index int32 }
+	positions := make([]position, n)
 	for i, set := range sets {
 		for j, v := range set {
-			places[v] = place{int32(i + 1), int32(j)}
+			positions[v] = position{int32(i + 1), int32(j)}
 		}
 	}
 
 	edges := make([][]edge, len(sets))
 	for _, part := range l {
 		for _, e := range part {
-			from := places[e.from]
-			to := places[e.to]
+			from := positions[e.from]
+			to := positions[e.to]
 			if from.set == to.set && from.set > 0 {
 				e.from = from.index
 				e.to = to.index

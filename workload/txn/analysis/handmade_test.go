@@ -151,18 +151,18 @@ func TestAnomaliesOfLists(t *testing.T) {
 func TestCircleIsToldStepByStep(t *testing.T) {
 	a := analyse(t, runOf(t, `0 1 ok 0 [["w",1,5]]`, `2 3 ok 1 [["r",2,null],["w",1,6],["w",2,7]]`, `4 9 ok 2 [["r",1,5],["r",2,7],["w",3,1]]`, `12 13 ok 0 [["r",3,null]]`), Registers)
 	f := a.Findings[0]
-	told := f.Kind
+	text := f.Kind
 	for i, x := range f.Transactions {
-		told += fmt.Sprintf("\nT%d = [%d] %s", i+1, x.Index, x.Value)
+		text += fmt.Sprintf("\nT%d = [%d] %s", i+1, x.Index, x.Value)
 	}
-	told += "\n" + strings.Join(f.Because, "\n")
+	text += "\n" + strings.Join(f.Because, "\n")
 	want := `G-single-item-realtime
 T1 = [7] [["r",3,null]]
 T2 = [5] [["r",1,5],["r",2,7],["w",3,1]]
 T1 before T2: T1 read key 3 as unwritten, and T2 wrote 1, which that read did not see
 T2 before T1: T2 ended at 0.009 s, before T1 began at 0.012 s`
-	if told != want {
-		t.Errorf("reason:\n%s\nwant:\n%s", told, want)
+	if text != want {
+		t.Errorf("reason:\n%s\nwant:\n%s", text, want)
 	}
 	if out, err := json.Marshal(f); err != nil || !strings.Contains(string(out), `"steps":[{"type":"rw","key":3,"value":null,"value'":1,`) {
 		t.Errorf("%s, %v", out, err)
@@ -231,11 +231,11 @@ func TestModelsForbidWhatTheyAreKnownToForbid(t *testing.T) {
 func TestTwoModelsFindWhatEachOfThemFinds(t *testing.T) {
 	h := runOf(t, `0 1 ok 0 [["w",1,1]]`, `2 3 ok 1 [["r",1,1],["w",1,2]]`, `4 5 ok 1 [["r",1,1]]`)
 	for _, models := range [][]string{{"strong-session-serializable"}, {"strong-session-serializable", "strong-read-uncommitted"}, {"strong-read-uncommitted", "strong-session-serializable"}} {
-		if a := judge(t, h, Registers, false, models...); !slices.Equal(a.Forbidden, []string{"G-single-item-process"}) {
+		if a := check(t, h, Registers, false, models...); !slices.Equal(a.Forbidden, []string{"G-single-item-process"}) {
 			t.Errorf("%v: %v", models, a.Forbidden)
 		}
 	}
-	if a := judge(t, h, Registers, false, "strong-read-uncommitted"); len(a.Forbidden) > 0 {
+	if a := check(t, h, Registers, false, "strong-read-uncommitted"); len(a.Forbidden) > 0 {
 		t.Errorf("%v", a.Forbidden)
 	}
 }

@@ -36,13 +36,13 @@ func largeHistory(data Data, transactions, workers, nodes int) history.History {
 			done++
 			continue
 		}
-		var asked, answered []string
+		var requested, replied []string
 		for range 1 + rng.IntN(4) {
 			key := first + rng.IntN(10)
 			state := states[w%nodes]
 			if rng.IntN(2) == 0 {
-				asked = append(asked, fmt.Sprintf(`["r",%d,null]`, key))
-				answered = append(answered, fmt.Sprintf(`["r",%d,%s]`, key, shown(data, state[key])))
+				requested = append(requested, fmt.Sprintf(`["r",%d,null]`, key))
+				replied = append(replied, fmt.Sprintf(`["r",%d,%s]`, key, shown(data, state[key])))
 				continue
 			}
 			written[key]++
@@ -55,11 +55,11 @@ func largeHistory(data Data, transactions, workers, nodes int) history.History {
 				state[key] = append(slices.Clip(state[key]), written[key])
 			}
 			mop := fmt.Sprintf(`[%q,%d,%d]`, data.writeName(), key, written[key])
-			asked, answered = append(asked, mop), append(answered, mop)
+			requested, replied = append(requested, mop), append(replied, mop)
 		}
-		op.Type, op.Value = history.Invoke, json.RawMessage("["+strings.Join(asked, ",")+"]")
+		op.Type, op.Value = history.Invoke, json.RawMessage("["+strings.Join(requested, ",")+"]")
 		h = append(h, op)
-		open[w] = &pending{value: "[" + strings.Join(answered, ",") + "]"}
+		open[w] = &pending{value: "[" + strings.Join(replied, ",") + "]"}
 	}
 	return h
 }
@@ -87,14 +87,14 @@ func TestSerialHistoryIsValidAndSplitOneIsNot(t *testing.T) {
 }
 
 func TestSameHistoryGivesSameAnswer(t *testing.T) {
-	told := func() string {
+	describe := func() string {
 		var all []string
 		for _, f := range analyse(t, largeHistory(Registers, 1000, 10, 2), Registers).Findings {
 			all = append(all, f.Kind+string(f.data))
 		}
 		return strings.Join(all, "\n")
 	}
-	if first, second := told(), told(); first != second {
+	if first, second := describe(), describe(); first != second {
 		t.Error("two answers to one question")
 	}
 }

@@ -209,7 +209,7 @@ func (a *analysis) incompatibleOrders(reads [][]listRead) {
 // listOrders holds the observed order of the elements of each key.
 type listOrders struct {
 	elements [][]int32 // the elements of each key, in order
-	place    []int32   // each version's index in elements, or none
+	indexOf  []int32   // each version's index in elements, or none
 }
 
 // listOrders derives the order of each key's elements from the longest list that was read. If a key was never read but
@@ -224,7 +224,7 @@ func (a *analysis) listOrders(reads [][]listRead) *listOrders {
 
 	o := &listOrders{
 		elements: make([][]int32, len(a.names.Texts)),
-		place:    slices.Repeat([]int32{none}, len(a.versions)),
+		indexOf:  slices.Repeat([]int32{none}, len(a.versions)),
 	}
 	for key, all := range reads {
 		longest := appends[key]
@@ -234,8 +234,8 @@ func (a *analysis) listOrders(reads [][]listRead) *listOrders {
 			continue
 		}
 		for _, v := range longest {
-			if o.place[v] == none {
-				o.place[v] = int32(len(o.elements[key]))
+			if o.indexOf[v] == none {
+				o.indexOf[v] = int32(len(o.elements[key]))
 				o.elements[key] = append(o.elements[key], v)
 			}
 		}
@@ -308,7 +308,7 @@ func (a *analysis) listEdges(orders *listOrders) {
 		if writer == none || !a.txns[writer].happened() {
 			continue
 		}
-		if seen[v] == inOtherRead && orders.place[v] != none {
+		if seen[v] == inOtherRead && orders.indexOf[v] != none {
 			seen[v] = inLongestRead
 		}
 
@@ -329,8 +329,8 @@ func (a *analysis) listEdges(orders *listOrders) {
 // before returns the element of a key that immediately precedes v, or initial if none is known.
 func (o *listOrders) before(key, v int32) int32 {
 	elements := o.elements[key]
-	if place := o.place[v]; place != none {
-		elements = elements[:place]
+	if index := o.indexOf[v]; index != none {
+		elements = elements[:index]
 	}
 	if len(elements) == 0 {
 		return initial

@@ -16,7 +16,7 @@ type recorded struct {
 	AlsoNot []string `json:"also-not"`
 }
 
-func judgeRecording(t *testing.T, name string, data Data, strict bool, models ...string) (recorded, *Analysis) {
+func checkRecording(t *testing.T, name string, data Data, strict bool, models ...string) (recorded, *Analysis) {
 	t.Helper()
 	dir := "../../workloadtest/testdata/recordings/" + name
 	h, err := history.ReadFile(dir + "/history.edn.gz")
@@ -33,16 +33,16 @@ func judgeRecording(t *testing.T, name string, data Data, strict bool, models ..
 	if err := json.Unmarshal(raw, &theirs); err != nil {
 		t.Fatal(err)
 	}
-	return theirs.Workload, judge(t, h, data, strict, models...)
+	return theirs.Workload, check(t, h, data, strict, models...)
 }
 
 // analyse runs a strict check, which also finds the anomalies that Elle does not report.
 func analyse(t *testing.T, h history.History, data Data, models ...string) *Analysis {
 	t.Helper()
-	return judge(t, h, data, true, models...)
+	return check(t, h, data, true, models...)
 }
 
-func judge(t *testing.T, h history.History, data Data, strict bool, models ...string) *Analysis {
+func check(t *testing.T, h history.History, data Data, strict bool, models ...string) *Analysis {
 	t.Helper()
 	pairs, err := h.Pair()
 	if err != nil {
@@ -69,11 +69,11 @@ func TestAnomaliesAreThoseElleFound(t *testing.T) {
 		{"txn-rw-register/invalid", Registers, nil},
 		{"txn-list-append/valid", Lists, nil},
 	} {
-		theirs, ours := judgeRecording(t, c.name, c.data, false, c.models...)
+		theirs, ours := checkRecording(t, c.name, c.data, false, c.models...)
 		if theirs.Valid != (len(ours.Forbidden) == 0) || !slices.Equal(ours.Forbidden, theirs.Types) {
 			t.Errorf("%s: found %v, Elle %v", c.name, ours.Forbidden, theirs.Types)
 		}
-		if _, strictly := judgeRecording(t, c.name, c.data, true, c.models...); theirs.Valid != (len(strictly.Forbidden) == 0) {
+		if _, strictly := checkRecording(t, c.name, c.data, true, c.models...); theirs.Valid != (len(strictly.Forbidden) == 0) {
 			t.Errorf("%s: strictly found %v", c.name, strictly.Forbidden)
 		}
 		if !theirs.Valid && (!slices.Equal(ours.Not, theirs.Not) || !slices.Equal(ours.AlsoNot, theirs.AlsoNot)) {
@@ -86,7 +86,7 @@ func TestAnomaliesAreThoseElleFound(t *testing.T) {
 // Every anomaly that it reported is found too, under the same name or as a worse one, and the same models are ruled
 // out.
 func TestWhereElleGaveUpNothingItFoundIsMissing(t *testing.T) {
-	theirs, ours := judgeRecording(t, "txn-list-append/invalid", Lists, true)
+	theirs, ours := checkRecording(t, "txn-list-append/invalid", Lists, true)
 	found := implied(ours.Forbidden...)
 	for _, name := range theirs.Types {
 		if name != "cycle-search-timeout" && !found[name] {

@@ -20,12 +20,12 @@ const (
 	plainWeight = 1
 )
 
-// PlacesMax is the maximum number of lines that can have pause points. In a larger program, the later files have none.
-const PlacesMax = 1 << 20
+// SitesMax is the maximum number of lines that can have pause points. In a larger program, the later files have none.
+const SitesMax = 1 << 20
 
 // inserter inserts a call to HostPoint before each statement of a file. Each call is on the same line as its statement.
 type inserter struct {
-	places []string // see [Program.Places]
+	sites []string // see [Program.Sites]
 	// support is the import path of the package that implements the calls in WebAssembly. It is empty for the native
 	// engine, where the runtime does.
 	support      string
@@ -44,27 +44,27 @@ type insertion struct {
 func (p *inserter) insert(name string, text []byte) []byte {
 	files := token.NewFileSet()
 	file, err := parser.ParseFile(files, name, text, parser.ParseComments|parser.SkipObjectResolution)
-	if err != nil || ast.IsGenerated(file) || len(p.places)+bytes.Count(text, []byte("\n")) > PlacesMax {
+	if err != nil || ast.IsGenerated(file) || len(p.sites)+bytes.Count(text, []byte("\n")) > SitesMax {
 		return nil
 	}
 
 	var all []insertion
-	numbers := make(map[int]int) // place numbers, by line
+	numbers := make(map[int]int) // site numbers, by line
 	offset := func(at token.Pos) int { return files.PositionFor(at, false).Offset }
 	lineOf := func(at token.Pos) int { return files.PositionFor(at, false).Line }
 	source := func(e ast.Expr) string { return string(text[offset(e.Pos()):offset(e.End())]) }
 	add := func(at token.Pos, text string) { all = append(all, insertion{at: offset(at), text: text}) }
 
-	place := func(at token.Pos) int {
+	site := func(at token.Pos) int {
 		line := lineOf(at)
 		if numbers[line] == 0 {
-			numbers[line] = len(p.places)
-			p.places = append(p.places, fmt.Sprintf("%s:%d", name, line))
+			numbers[line] = len(p.sites)
+			p.sites = append(p.sites, fmt.Sprintf("%s:%d", name, line))
 		}
 		return numbers[line]
 	}
 	point := func(at token.Pos, weight int) {
-		add(at, fmt.Sprintf("eddyruntime.HostPoint(%d, %d); ", place(at), weight))
+		add(at, fmt.Sprintf("eddyruntime.HostPoint(%d, %d); ", site(at), weight))
 	}
 
 	polls := make(map[ast.Stmt]bool) // statements that get no pause point, because they only poll
@@ -77,7 +77,7 @@ func (p *inserter) insert(name string, text []byte) []byte {
 			target, hold := writtenBy(s, source)
 			if p.support != "" && isRepeatable(target) && lineOf(target.Pos()) == lineOf(target.End()) {
 				format := "; if eddyruntime.HostDue(%d, %d) { " + hold + " }"
-				add(s.End(), fmt.Sprintf(format, place(s.Pos()), writeWeight, source(target)))
+				add(s.End(), fmt.Sprintf(format, site(s.Pos()), writeWeight, source(target)))
 			}
 		}
 	}

@@ -10,7 +10,7 @@ func TestOnlyALoopThatMerelyWaitsGetsAHigherWeight(t *testing.T) {
 	for loop, waits := range map[string]bool{
 		"for !done {}": true, "for !done { continue }": true, "for i := 0; i < 9; i++ {}": false, "for i < 9 { i++ }": false,
 	} {
-		p := inserter{places: []string{""}}
+		p := inserter{sites: []string{""}}
 		text := string(p.insert("main.go", []byte("package main\nfunc main() {\n"+loop+"\n}")))
 		if _, body, _ := strings.Cut(text, "for "); strings.Contains(body, fmt.Sprintf(", %d);", callWeight)) != waits {
 			t.Errorf("%s became %s", loop, text)
@@ -28,7 +28,7 @@ func TestOnlyALoopThatMerelyPollsHasNoPausePoints(t *testing.T) {
 		"for i := 0; i < 9; i++ { runtime.Gosched() }":            false,
 		"for { select { default: runtime.Gosched(); work() } }":   false,
 	} {
-		p := inserter{places: []string{""}}
+		p := inserter{sites: []string{""}}
 		text := string(p.insert("main.go", []byte("package main\nfunc main() {\n"+loop+"\n}")))
 		_, body, _ := strings.Cut(text, "for ")
 		if strings.Contains(body, "HostPoint") == polls || strings.Count(body, "Gosched") != 1 {
@@ -45,7 +45,7 @@ func TestOnlyWritesWithoutEffectsAreEvaluatedAgain(t *testing.T) {
 		"l = append(k, v)": "", "l := append(l, v)": "", "n = 1": "", "f().n++": "",
 	} {
 		for _, support := range []string{"", "node/eddypoints"} {
-			p := inserter{places: []string{""}, support: support}
+			p := inserter{sites: []string{""}, support: support}
 			text := string(p.insert("main.go", []byte("package main\nfunc main() {\n"+statement+"\n}")))
 			_, got, _ := strings.Cut(strings.TrimSuffix(strings.TrimSuffix(text, " }\n}"), ")"), "HostHold(")
 			if support == "" && got != "" || support != "" && got != want {

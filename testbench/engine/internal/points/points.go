@@ -23,9 +23,9 @@ import (
 
 // Program describes a program that has pause points.
 type Program struct {
-	// Places holds positions such as "main.go:31", indexed by the number that is passed to HostPoint. Place 0 stands
-	// for code that runs before main.
-	Places       []string
+	// Sites holds the source position of each site, which is a line that has pause points, such as "main.go:31". It is
+	// indexed by the number that is passed to HostPoint. Site 0 stands for code that runs before main.
+	Sites        []string `json:"Places"` // this key is stored in WebAssembly modules that have been built
 	Module       string   // path of the module that contains package main
 	Dependencies []string // the modules that the user's code imports, and that have no pause points
 	// NoActors explains why the simulator can neither trace nor configure actors in the program, with a clause such as
@@ -60,14 +60,14 @@ func Insert(list []byte, o Options) (p Program, changed map[string][]byte, err e
 		return p, nil, err
 	}
 
-	p = Program{Places: []string{""}, NoActors: noActors(all, o.WASM)}
+	p = Program{Sites: []string{""}, NoActors: noActors(all, o.WASM)}
 	changed = make(map[string][]byte)
 	if len(all) == 0 || all[len(all)-1].Module == nil {
 		return p, changed, nil
 	}
 
 	main := all[len(all)-1]
-	in := inserter{places: p.Places}
+	in := inserter{sites: p.Sites}
 	if o.WASM {
 		in.support = main.ImportPath + "/" + supportName
 	}
@@ -113,11 +113,11 @@ func Insert(list []byte, o Options) (p Program, changed map[string][]byte, err e
 		}
 	}
 
-	p.Places = in.places
+	p.Sites = in.sites
 	p.Module = main.Module.Path
 	p.Dependencies = slices.Sorted(slices.Values(deps.others))
 	if o.WASM {
-		addSupport(changed, main, len(p.Places))
+		addSupport(changed, main, len(p.Sites))
 		p.NeedsSupport = in.needsSupport
 	}
 	return p, changed, deps.redirect(main.Module, changed)
@@ -149,7 +149,8 @@ func importsOfUser(all []goPackage) map[string]bool {
 	return imported
 }
 
-// noActors returns the value of [Program.NoActors].
+// noActors returns the reason why the simulator can neither trace nor configure actors in a program that consists of
+// the given packages, or "" if it can; see [Program.NoActors].
 func noActors(all []goPackage, wasm bool) string {
 	reports := func(pkg goPackage) bool {
 		return pkg.ImportPath == modpath.Hosted && (!wasm || slices.Contains(pkg.GoFiles, "wasi.go"))

@@ -18,8 +18,8 @@ const supportName = "eddypoints"
 //go:embed eddypoints
 var support embed.FS
 
-// addSupport adds the support package for a program with the given number of places, and makes package main import it.
-func addSupport(files map[string][]byte, main goPackage, places int) {
+// addSupport adds the support package for a program with the given number of sites, and makes package main import it.
+func addSupport(files map[string][]byte, main goPackage, sites int) {
 	// Embedded files are always readable, so there are no errors.
 	_ = fs.WalkDir(support, supportName, func(path string, entry fs.DirEntry, _ error) error {
 		if !entry.IsDir() {
@@ -29,7 +29,7 @@ func addSupport(files map[string][]byte, main goPackage, places int) {
 	})
 
 	sizeFile := filepath.Join(main.Dir, supportName, "size.go")
-	files[sizeFile] = fmt.Appendf(nil, "package %s\n\nconst placeCount = %d\n", supportName, places)
+	files[sizeFile] = fmt.Appendf(nil, "package %s\n\nconst siteCount = %d\n", supportName, sites)
 
 	importFile := filepath.Join(main.Dir, supportName+"_import.go")
 	files[importFile] = fmt.Appendf(nil, "package main\n\nimport _ %q\n", main.ImportPath+"/"+supportName)
@@ -47,8 +47,8 @@ type eddyPoints struct{}
 
 var eddyruntime eddyPoints
 
-func (eddyPoints) HostPoint(place uint32, weight int64)    { eddyPoint(place, weight) }
-func (eddyPoints) HostDue(place uint32, weight int64) bool { return eddyDue(place, weight) }
+func (eddyPoints) HostPoint(site uint32, weight int64)    { eddyPoint(site, weight) }
+func (eddyPoints) HostDue(site uint32, weight int64) bool { return eddyDue(site, weight) }
 func (eddyPoints) HostHold(written interface{})            { eddyHold(written) }
 func (eddyPoints) HostPolls()                              { eddyPolls() }
 func (eddyPoints) Gosched()                                { eddyYield() }

@@ -233,7 +233,7 @@ func (d *diagnosis) facts(remark string) string {
 		x.alone = x.alone && shared // This matters only if a node cannot know the latest value on its own.
 		text += " " + x.String()
 		if x.hangs() {
-			text += d.lastStep(&x) + d.waitingPlaces(x.node, d.out.Run.Hang.Stack)
+			text += d.lastStep(&x) + d.describeWaitSites(x.node, d.out.Run.Hang.Stack)
 		}
 	}
 	return text
@@ -282,7 +282,7 @@ func capitalized(text string) string {
 		func(word string) string { return strings.ToUpper(word[:1]) + word[1:] })
 }
 
-// answered returns the completion of an operation as an event.
-func (d *diagnosis) answered(node string, at time.Duration) claim.Event {
+// completion returns the completion of an operation as an event.
+func (d *diagnosis) completion(node string, at time.Duration) claim.Event {
 	return claim.Event{Kind: claim.Operation, At: at, Src: node}
 }

@@ -59,42 +59,42 @@ func (d *diagnosis) describeProblem(p *checker.Problem) string {
 	text := strings.TrimSpace(p.Node + " " + p.Text)
 	switch {
 	case p.Kind == cluster.KindSilence:
-		text += d.waitingPlaces(p.Node, p.Stack)
+		text += d.describeWaitSites(p.Node, p.Stack)
 	case p.Node == "" && len(p.Stack) > 0: // The problem names no node, so use the first one in the stack.
 		node, _, _ := strings.Cut(p.Stack[0], ": ")
-		text += d.waitingPlaces(node, p.Stack)
+		text += d.describeWaitSites(node, p.Stack)
 	case claim.Mutes(*p) && p.Line != "":
 		text += " The line was `" + jsontext.Abbreviate([]byte(p.Line), bodyBytesMax) + "`."
 	}
 	return text
 }
 
-// placesShown is the number of places at which goroutines wait that an explanation lists.
-const placesShown = 4
+// waitSitesShown is the number of source lines at which goroutines wait that an explanation lists.
+const waitSitesShown = 4
 
-// placesOf returns the descriptions of the source lines at which the goroutines of a node wait. Each line of stack
+// waitSitesOf returns the descriptions of the source lines at which the goroutines of a node wait. Each line of stack
 // begins with the name of a node.
 //
 // Not every such goroutine is stuck. A lock's holder is named if it took the lock at least a second before the end.
-func placesOf(node string, stack []string) (places []string) {
+func waitSitesOf(node string, stack []string) (sites []string) {
 	for _, line := range stack {
-		if place, own := strings.CutPrefix(line, node+": "); own && len(places) < placesShown {
-			places = append(places, place)
+		if site, own := strings.CutPrefix(line, node+": "); own && len(sites) < waitSitesShown {
+			sites = append(sites, site)
 		}
 	}
-	return places
+	return sites
 }
 
-// waitingPlaces returns a sentence with the result of [placesOf], or "" if the engine has not reported any. It leaves
-// out the deadlock with which the explanation begins.
-func (d *diagnosis) waitingPlaces(node string, stack []string) string {
-	places := slices.DeleteFunc(placesOf(node, stack), func(place string) bool {
-		return node == d.deadlock.node && slices.Contains(d.deadlock.places, place)
+// describeWaitSites returns a sentence with the result of [waitSitesOf], or "" if the engine has not reported any. It
+// leaves out the deadlock with which the explanation begins.
+func (d *diagnosis) describeWaitSites(node string, stack []string) string {
+	sites := slices.DeleteFunc(waitSitesOf(node, stack), func(site string) bool {
+		return node == d.deadlock.node && slices.Contains(d.deadlock.sites, site)
 	})
-	if len(places) == 0 {
+	if len(sites) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" On %s at the end of the run, %s.", node, strings.Join(places, "; "))
+	return fmt.Sprintf(" On %s at the end of the run, %s.", node, strings.Join(sites, "; "))
 }
 
 // knownValue returns the start of a sentence about a lost value. It names the

@@ -161,7 +161,7 @@ func (d *diagnosis) readForwards() map[string]*forwards {
 	}
 
 	sent := make(map[int64]forwardedAdd)     // keyed by network ID
-	replies := make(map[int64]string)        // the request that each reply answers, keyed by network ID
+	replies := make(map[int64]string)        // the request of each reply, keyed by network ID
 	arrived := make(map[string]forwardedAdd) // keyed by request
 	unanswered := make(map[string]string)    // messages whose reply was lost, keyed by receiver and content
 	for m := range d.Messages(0, claim.Forever) {

@@ -141,7 +141,7 @@ func (d *diagnosis) lastExchange(
 		case m.Kind == trace.MessageLost && m.ID == last.ID && m.Src == node:
 			outcome = " It was " + trace.LossWords(m.Why) + "."
 		case m.Kind == trace.MessageSent && m.Src == last.Dest && m.Dest == node && reply == "":
-			if id := jsontext.NonNull(last.Body, "msg_id"); id != nil && answers(m.Body, string(id)) {
+			if id := jsontext.NonNull(last.Body, "msg_id"); id != nil && isReplyTo(m.Body, string(id)) {
 				reply = jsontext.Abbreviate(m.Body, bodyBytesMax)
 				replyID = m.ID
 			}

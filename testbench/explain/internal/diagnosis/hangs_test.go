@@ -29,8 +29,8 @@ func TestErrorInTheLogOfASilentNodeIsQuoted(t *testing.T) {
 	if err := os.Mkdir(logs, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	for node, place := range map[string]string{"n0": "src/lib.rs:87:18", "n1": "src/other.rs:1:1"} {
-		log := "started\n\nthread 'reader' panicked at " + place + ":\nbad input\nstill running\n"
+	for node, position := range map[string]string{"n0": "src/lib.rs:87:18", "n1": "src/other.rs:1:1"} {
+		log := "started\n\nthread 'reader' panicked at " + position + ":\nbad input\nstill running\n"
 		if err := os.WriteFile(filepath.Join(logs, node+".log"), []byte(log), 0o644); err != nil {
 			t.Fatal(err)
 		}
@@ -86,19 +86,19 @@ func TestUnansweredRequestIsShownWithWhatItsNodeDidUntilItEnded(t *testing.T) {
 func TestRetriesAreFutileOnlyIfNoneSucceeds(t *testing.T) {
 	const futileRetriesMin = 100
 	var messages []string
-	answer := func(i int, reply string) {
+	addExchange := func(i int, reply string) {
 		messages = append(messages, fmt.Sprintf(`%d send %[1]d n0 lin-kv {"type":"cas","key":"k","msg_id":%[1]d}`, 100+i),
 			fmt.Sprintf(`%d send 1%[1]d lin-kv n0 {%s,"in_reply_to":%[1]d}`, 100+i, reply))
 	}
 	for i := range futileRetriesMin {
-		answer(i, `"type":"error","code":22`)
+		addExchange(i, `"type":"error","code":22`)
 	}
 	h, _ := echoed("")
 	h[0].Time, h[1].Time = time.Second, 2*time.Second
 	failed := checker.Results{Stats: checker.CheckStats(h, nil)}
 	out := outcomeOf(t, failed, h, messages...)
 	explained(t, out).hasOrder("futile retries, *").states("n0", `"k"`, "lin-kv", "100", "0.100 s", "0.199 s", "22")
-	answer(futileRetriesMin, `"type":"cas_ok"`)
+	addExchange(futileRetriesMin, `"type":"cas_ok"`)
 	explained(t, outcomeOf(t, failed, h, messages...)).hasOrder("*")
 }
 

@@ -106,7 +106,7 @@ func (e *Explanation) addIncidents() {
 	} else if text != "" {
 		before = append(before, text)
 	}
-	e.Text = d.withoutRepeatedPlaces(strings.Join(append(before, after...), inAddition))
+	e.Text = d.withoutRepeatedWaitSites(strings.Join(append(before, after...), inAddition))
 
 	if opening != nil {
 		e.open(opening, isAlone && isCause)
@@ -121,13 +121,13 @@ func (e *Explanation) addIncidents() {
 	}
 }
 
-// withoutRepeatedPlaces keeps only the first sentence about the source lines at which a node's goroutines wait. Both a
-// silence and an unanswered request may add that sentence to a text.
-func (d *diagnosis) withoutRepeatedPlaces(text string) string {
+// withoutRepeatedWaitSites keeps only the first sentence about the source lines at which a node's goroutines wait. Both
+// a silence and an unanswered request may add that sentence to a text.
+func (d *diagnosis) withoutRepeatedWaitSites(text string) string {
 	for _, node := range d.out.Run.Hang.Nodes {
-		if places := d.waitingPlaces(node, d.out.Run.Hang.Stack); places != "" && strings.Count(text, places) > 1 {
-			head, tail, _ := strings.Cut(text, places)
-			text = head + places + strings.ReplaceAll(tail, places, "")
+		if sites := d.describeWaitSites(node, d.out.Run.Hang.Stack); sites != "" && strings.Count(text, sites) > 1 {
+			head, tail, _ := strings.Cut(text, sites)
+			text = head + sites + strings.ReplaceAll(tail, sites, "")
 		}
 	}
 	return text
@@ -276,7 +276,7 @@ func (d *diagnosis) unansweredIncident() Incident {
 	own := d.about(run.Unanswered+".", d.firstUnanswered())
 	text := own.facts("")
 	if len(own.requests) == 0 { // The description of a request would already include these source lines.
-		text += d.waitingPlaces(run.Hang.Nodes[0], run.Hang.Stack)
+		text += d.describeWaitSites(run.Hang.Nodes[0], run.Hang.Stack)
 	}
 	return Incident{Kind: "unanswered", At: claim.Forever, always: true, text: text, core: run.Unanswered}
 }

@@ -128,7 +128,7 @@ func (d *diagnosis) lostValue() (all []claim.Claim) {
 		cameTooLate := stop != nil &&
 			(c.Mechanism == claim.Late || slices.Equal(c.Events, []claim.Event{stop.Event()}))
 		if cameTooLate && !d.readFinally(node) {
-			// The delay shows as a loss only because the node answered no later read.
+			// The delay shows as a loss only because the node replied to no later read.
 			c.Mechanism = claim.NodeStopped
 			c.Events = nil
 			c.Text = fmt.Sprintf("%s, and answered no final read."+

@@ -78,7 +78,7 @@ type miscount struct {
 	seen   *sightings
 	counts map[int]int64 // total of the marks in each read, keyed by history index
 	add    add
-	node   string // the node that answered the read
+	node   string // the node that replied to the read
 }
 
 // counted claims that the sum includes the add the given number of times. Its text only names the add.
@@ -86,7 +86,7 @@ func (c *miscount) counted(times int64) claim.Claim {
 	a := c.add
 	return claim.Claim{
 		Mechanism: claim.Miscounted,
-		Events:    []claim.Event{c.answered(a.node, a.end)},
+		Events:    []claim.Event{c.completion(a.node, a.end)},
 		Effect:    claim.OnSum(big.NewInt((times - 1) * a.delta)),
 		Request:   c.requestName(a.operation),
 		Text:      fmt.Sprintf("an add of %d, which %s acknowledged at %s,", a.delta, a.node, report.Seconds(a.end)),
@@ -136,7 +136,7 @@ func (c *miscount) whyMissing() *claim.Claim {
 }
 
 // staysMissing repeats the marked run without the faults of a period, and reports whether the add is still missing from
-// the node's last read. ok is false if the node answers no read in that run.
+// the node's last read. ok is false if the node replies to no read in that run.
 func (c *miscount) staysMissing(from, until time.Duration) (persists, ok bool) {
 	m := c.seen.marking
 	o, _ := m.options(map[int]int64{c.add.nth: m.mark()})

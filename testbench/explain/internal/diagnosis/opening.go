@@ -81,10 +81,10 @@ type deadlock struct {
 	node   string
 	since  time.Duration // when the node began to leave requests unanswered
 	silent bool          // it has stopped replying for good
-	places []string
+	sites  []string
 }
 
-// heldLock is a part of the place that an engine reports for a lock that has long been held.
+// heldLock is a part of the wait site that an engine reports for a lock that has long been held.
 const heldLock = " for a lock that has been held since "
 
 // blockedStates are the states in which an idle goroutine does not wait.
@@ -99,15 +99,15 @@ func (d *diagnosis) findDeadlock() deadlock {
 
 	var all []deadlock
 	add := func(candidate deadlock, stack []string) {
-		isInnocent := func(place string) bool { return !candidate.isStuckAt(place) }
-		candidate.places = slices.DeleteFunc(placesOf(candidate.node, stack), isInnocent)
-		if len(candidate.places) == 0 {
+		isInnocent := func(site string) bool { return !candidate.isStuckAt(site) }
+		candidate.sites = slices.DeleteFunc(waitSitesOf(candidate.node, stack), isInnocent)
+		if len(candidate.sites) == 0 {
 			return
 		}
 
 		// The locks come first. Unless the holder of one is known, any of the waiting goroutines may be to blame.
-		if strings.Contains(candidate.places[0], heldLock) {
-			candidate.places = candidate.places[:1]
+		if strings.Contains(candidate.sites[0], heldLock) {
+			candidate.sites = candidate.sites[:1]
 		}
 		all = append(all, candidate)
 	}
@@ -131,20 +131,20 @@ func (d *diagnosis) findDeadlock() deadlock {
 	return slices.MinFunc(all, func(a, b deadlock) int { return cmp.Compare(a.since, b.since) })
 }
 
-// isStuckAt reports whether the node's goroutines at a place are stuck. In a node that still replies to some requests,
-// they may only be queueing, unless their lock has long been held.
-func (l deadlock) isStuckAt(place string) bool {
-	isBlocked := slices.ContainsFunc(blockedStates, func(state string) bool { return strings.Contains(place, state) })
-	return strings.Contains(place, heldLock) || (l.silent && isBlocked)
+// isStuckAt reports whether the node's goroutines at a wait site are stuck. In a node that still replies to some
+// requests, they may only be queueing, unless their lock has long been held.
+func (l deadlock) isStuckAt(site string) bool {
+	isBlocked := slices.ContainsFunc(blockedStates, func(state string) bool { return strings.Contains(site, state) })
+	return strings.Contains(site, heldLock) || (l.silent && isBlocked)
 }
 
 // String describes the deadlock in a sentence.
 func (l deadlock) String() string {
 	verb := "hangs"
-	if l.silent && strings.Contains(l.places[0], heldLock) {
+	if l.silent && strings.Contains(l.sites[0], heldLock) {
 		verb = "is deadlocked"
 	}
-	return fmt.Sprintf("%s %s: at the end of the run, %s.", l.node, verb, strings.Join(l.places, "; "))
+	return fmt.Sprintf("%s %s: at the end of the run, %s.", l.node, verb, strings.Join(l.sites, "; "))
 }
 
 // isStuckInDeadlock reports whether the cause is that a lost value was not passed on by the deadlocked node, which

@@ -26,7 +26,7 @@ func (d *diagnosis) passedOnError() []claim.Claim {
 
 	same := make(map[string]bool) // names of the messages that delivered the same error to the node
 	for m := range d.Messages(x.sent, x.replied) {
-		isToNode := m.Dest == x.node || m.Dest == x.answeredBy
+		isToNode := m.Dest == x.node || m.Dest == x.repliedBy
 		if m.Kind == trace.MessageSent && isToNode && errorCode(m.Body) == x.errorCode {
 			same[m.Name()] = true
 		}

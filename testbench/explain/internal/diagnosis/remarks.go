@@ -108,7 +108,7 @@ func (d *diagnosis) separateDisks() string {
 
 // exitedNode proposes a node's exit as the cause of a failure that consists
 // only of missing replies: messages that the node acknowledged but that no poll
-// returned, or final reads that it did not answer.
+// returned, or final reads that it did not reply to.
 func (d *diagnosis) exitedNode() []claim.Claim {
 	if kind := d.witness.Kind; kind != analysis.Unseen && kind != checker.Unreadable {
 		return nil
@@ -169,7 +169,7 @@ func (d *diagnosis) staleReply() claim.Claim {
 func (d *diagnosis) staleDuring(x *request) []*stores.Access {
 	stale, _ := stores.StaleReplies(d.Run)
 	return slices.DeleteFunc(stale, func(a *stores.Access) bool {
-		isOnNode := a.Node == x.node || a.Node == x.answeredBy
+		isOnNode := a.Node == x.node || a.Node == x.repliedBy
 		isAfterReply := x.reply != "" && a.At > x.replied
 		return !isOnNode || a.At < x.sent || isAfterReply
 	})
@@ -209,7 +209,7 @@ func (d *diagnosis) missedWrites() (all []claim.Claim) {
 			all = append(all, claim.Claim{
 				Mechanism: claim.Late,
 				Holder:    true,
-				Events:    []claim.Event{d.answered(reader, began), delivery},
+				Events:    []claim.Event{d.completion(reader, began), delivery},
 				Text: fmt.Sprintf("%s, too late for the transaction that %s began at %s",
 					reached, reader, report.Seconds(began, arrived.At)),
 			})
@@ -244,7 +244,7 @@ func (d *diagnosis) absentWrite(v *timeline.ValueTrace, write, reader string, be
 		all = append(all, claim.Claim{
 			Mechanism: claim.Late,
 			Holder:    true,
-			Events:    []claim.Event{d.answered(reader, began)},
+			Events:    []claim.Event{d.completion(reader, began)},
 			Text: fmt.Sprintf("%s had not reached %s when a transaction began there at %s",
 				write, reader, report.Seconds(began)),
 		})

@@ -81,7 +81,7 @@ func (c *miscount) describeDeliveries(first, last delivery) string {
 		c.words(first), report.Seconds(first.at, last.at), c.words(last), report.Seconds(last.at, first.at))
 
 	isReplyToFirst := func(r delivery) bool {
-		return r.src == first.dest && r.dest == first.src && r.answeredTo == first.request
+		return r.src == first.dest && r.dest == first.src && r.inReplyTo == first.request
 	}
 	if slices.ContainsFunc(c.seen.lost, isReplyToFirst) {
 		text += "; its reply to the first message was lost"

@@ -34,7 +34,7 @@ type request struct {
 
 	errorCode  string // empty unless the reply is an error
 	overloaded bool   // the reply rejects the request because the node is overloaded, so no actor has seen it
-	answeredBy string // the node that replied, if it is not the one that received the request
+	repliedBy  string // the node that replied, if it is not the one that received the request
 	unlinked   string // the next message to the client, if it has no in_reply_to
 }
 
@@ -42,7 +42,7 @@ type request struct {
 func (x request) hangs() bool { return x.reply == "" && x.lost == "" && x.unlinked == "" }
 
 // replier returns the sender of the reply.
-func (x request) replier() string { return cmp.Or(x.answeredBy, x.node) }
+func (x request) replier() string { return cmp.Or(x.repliedBy, x.node) }
 
 // bodyBytesMax is the length to which quoted message bodies are truncated.
 const bodyBytesMax = 160
@@ -69,8 +69,8 @@ func (x request) String() string {
 	}
 
 	who := " and"
-	if x.answeredBy != "" {
-		who = ", and " + x.answeredBy
+	if x.repliedBy != "" {
+		who = ", and " + x.repliedBy
 	}
 	text += fmt.Sprintf("%s replied %s at %s", who, x.reply, report.Seconds(x.replied, x.sent))
 	if x.alone {
@@ -167,7 +167,7 @@ func (d *diagnosis) requestsOf(all ...operation) (found []request) {
 			case m.Src == c.node && !wire.IsClient(m.Dest):
 				c.alone = c.alone && c.reply != ""
 			case wire.IsClient(m.Dest):
-				c.answer(m.Message)
+				c.recordReply(m.Message)
 			}
 		}
 		return nil
@@ -185,8 +185,8 @@ func (d *diagnosis) requestsOf(all ...operation) (found []request) {
 	return found
 }
 
-// answer records m as the reply to the request, if it is one.
-func (c *candidate) answer(m *trace.Message) {
+// recordReply records m as the reply to the request, if it is one.
+func (c *candidate) recordReply(m *trace.Message) {
 	if c.reply != "" || m.Dest != c.client {
 		return
 	}
@@ -198,7 +198,7 @@ func (c *candidate) answer(m *trace.Message) {
 		}
 	}
 	c.addressed = true
-	if !answers(m.Body, c.msgID) {
+	if !isReplyTo(m.Body, c.msgID) {
 		return
 	}
 
@@ -206,7 +206,7 @@ func (c *candidate) answer(m *trace.Message) {
 		c.id = c.msgID
 	}
 	if m.Src != c.node {
-		c.answeredBy = m.Src
+		c.repliedBy = m.Src
 		c.alone = false
 	}
 	c.errorCode = errorCode(m.Body)
@@ -215,9 +215,9 @@ func (c *candidate) answer(m *trace.Message) {
 	c.replied = m.At
 }
 
-// answers reports whether body is a reply to the request with the given msg_id,
+// isReplyTo reports whether body is a reply to the request with the given msg_id,
 // even if its in_reply_to is a string or a float.
-func answers(body []byte, id string) bool {
+func isReplyTo(body []byte, id string) bool {
 	to := strings.Trim(string(jsontext.NonNull(body, "in_reply_to")), `"`)
 	whole, _, _ := strings.Cut(to, ".")
 	return whole == id

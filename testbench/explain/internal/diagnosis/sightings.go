@@ -48,24 +48,24 @@ type sightings struct {
 
 // delivery is a message that a node received, or that was lost.
 type delivery struct {
-	at, sent            time.Duration
-	id                  int64
-	src, dest, typ      string
-	request, answeredTo string // msg_id and in_reply_to
-	times               int64  // how many times the message includes the add
+	at, sent           time.Duration
+	id                 int64
+	src, dest, typ     string
+	request, inReplyTo string // msg_id and in_reply_to
+	times              int64  // how many times the message includes the add
 }
 
 func (s *sightings) delivery(at time.Duration, m *network.Message) delivery {
 	return delivery{
-		at:         at,
-		sent:       s.sent[m.ID],
-		id:         m.ID,
-		src:        m.Src,
-		dest:       m.Dest,
-		typ:        workload.ParseReply(m.Body).Type,
-		request:    string(jsontext.NonNull(m.Body, "msg_id")),
-		answeredTo: string(jsontext.NonNull(m.Body, "in_reply_to")),
-		times:      s.marking.times(m.Body),
+		at:        at,
+		sent:      s.sent[m.ID],
+		id:        m.ID,
+		src:       m.Src,
+		dest:      m.Dest,
+		typ:       workload.ParseReply(m.Body).Type,
+		request:   string(jsontext.NonNull(m.Body, "msg_id")),
+		inReplyTo: string(jsontext.NonNull(m.Body, "in_reply_to")),
+		times:     s.marking.times(m.Body),
 	}
 }
 
@@ -95,7 +95,7 @@ func (s *sightings) Received(at time.Duration, m *network.Message) {
 }
 
 func (s *sightings) Lost(at time.Duration, m *network.Message, why string) {
-	if d := s.delivery(at, m); d.answeredTo != "" {
+	if d := s.delivery(at, m); d.inReplyTo != "" {
 		s.lost = append(s.lost, d)
 	}
 	s.Recorder.Lost(at, m, why)

@@ -34,10 +34,12 @@ func Of(m *model.Run, whole bool) ([][]string, error) {
 	lost := make([]map[string]int, len(lines))
 	values := new(model.Items)
 	if whole {
-		err := countLosses(m, lost)
-		if err == nil {
-			values, err = m.Values()
+		var err error
+		lost, err = lossesByLink(m, len(lines))
+		if err != nil {
+			return lines, err
 		}
+		values, err = m.Values()
 		if err != nil {
 			return lines, err
 		}
@@ -55,9 +57,10 @@ func Of(m *model.Run, whole bool) ([][]string, error) {
 	return lines, nil
 }
 
-// countLosses fills lost with the number of messages that each of the first faults lost on each link.
-func countLosses(m *model.Run, lost []map[string]int) error {
-	return m.Messages(func(message *model.Message) error {
+// lossesByLink returns, for each of the first n faults, the number of messages that it lost on each link.
+func lossesByLink(m *model.Run, n int) ([]map[string]int, error) {
+	lost := make([]map[string]int, n)
+	err := m.Messages(func(message *model.Message) error {
 		if i := message.Fault; i >= 0 && i < len(lost) {
 			if lost[i] == nil {
 				lost[i] = make(map[string]int)
@@ -66,6 +69,7 @@ func countLosses(m *model.Run, lost []map[string]int) error {
 		}
 		return nil
 	})
+	return lost, err
 }
 
 // unserved describes the operations that overlap a fault and got no result, if the fault may explain any of them.

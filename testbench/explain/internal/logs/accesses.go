@@ -67,8 +67,8 @@ func clip(value string) string {
 	return strings.ToValidUTF8(value[:head]+"…"+value[len(value)-tail:], "")
 }
 
-// place names the store and the key of an access. Its result also serves to compare the keys of two accesses.
-func place(a *stores.Access) string { return fmt.Sprintf("key %s of %s", clip(a.Key), a.Store) }
+// describeKey names the store and the key of an access. Its result also serves to compare the keys of two accesses.
+func describeKey(a *stores.Access) string { return fmt.Sprintf("key %s of %s", clip(a.Key), a.Store) }
 
 // describeAccesses lists accesses in chronological order.
 func describeAccesses(all []*stores.Access) string {
@@ -79,8 +79,8 @@ func describeAccesses(all []*stores.Access) string {
 
 	var parts []string
 	for i, a := range all {
-		where := place(a)
-		if i > 0 && place(all[i-1]) == where {
+		where := describeKey(a)
+		if i > 0 && describeKey(all[i-1]) == where {
 			where = "it"
 		}
 
@@ -118,7 +118,7 @@ func (t *traffic) overwrite(a *stores.Access, send *request) claim.Claim {
 		Detail:    "overwrite",
 		Events:    []claim.Event{a.Event()},
 		Text: fmt.Sprintf(" %s overwrote %s %s with %s in %s at %s",
-			a.Node, whose, clip(a.Held.Value), clip(a.Value), place(a), report.Seconds(a.At)),
+			a.Node, whose, clip(a.Held.Value), clip(a.Value), describeKey(a), report.Seconds(a.At)),
 	}
 	if a.Uncertain() {
 		c.Text = " " + describeAccesses([]*stores.Access{a})

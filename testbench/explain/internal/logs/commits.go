@@ -78,7 +78,7 @@ func (all readers) advance(p *poll) *poll {
 func skippedByClient(rejected, later *poll) *finding {
 	text := fmt.Sprintf("%s, and returned %s. But the commit_offsets that the client then sent %s."+
 		" A poll counts only if its commit succeeds, yet the client moves on, so the checker sees a skip: %s.",
-		rejected.asked(), rejected.returned(rejected.from), rejected.commit.failure(), later.asked())
+		rejected.requested(), rejected.returned(rejected.from), rejected.commit.failure(), later.requested())
 	return &finding{kind: FailedCommit, reply: rejected.request, evident: true, text: text}
 }
 

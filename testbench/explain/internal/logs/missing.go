@@ -32,7 +32,7 @@ type storage struct {
 func (t *traffic) storageOf(send, p *request) (s storage) {
 	t.replay(send.sent, max(send.replied, p.replied), func(a *stores.Access) {
 		if !s.consulted && s.stored != nil && (a.Type == "read" || a.Failed) {
-			s.consulted = place(a) == place(s.stored)
+			s.consulted = describeKey(a) == describeKey(s.stored)
 		}
 
 		if a.Type == "read" {
@@ -55,7 +55,7 @@ func (t *traffic) storageOf(send, p *request) (s storage) {
 				s.stored = a
 				s.readsBefore = len(s.reads)
 			}
-		case place(a) != place(s.stored) || a.At > p.replied:
+		case describeKey(a) != describeKey(s.stored) || a.At > p.replied:
 		case holds(a.Key, a.Value, send):
 			s.removed = nil
 		case s.removed == nil:
@@ -74,7 +74,7 @@ func (t *traffic) whyMissing(send *request, p *poll) []claim.Claim {
 	return t.notStored(&s, send, p)
 }
 
-// neitherCommunicated is a sentence about two nodes that each answered a request on their own.
+// neitherCommunicated is a sentence about two nodes that each replied to a request on their own.
 const neitherCommunicated = " Neither node sent a message to another node or to a store" +
 	" between its request and its reply."
 
@@ -126,11 +126,11 @@ func (t *traffic) storedAfterPoll(s *storage, send *request, p *poll) (all []cla
 
 		if len(s.reads) == 0 {
 			text := fmt.Sprintf(" %s stored it in %s only at %s, after the poll's reply.",
-				w.Node, place(w), report.Seconds(w.At, p.replied))
+				w.Node, describeKey(w), report.Seconds(w.At, p.replied))
 			all = []claim.Claim{{Mechanism: claim.Late, Detail: "stored late", Text: text}}
 		}
 		for _, read := range s.reads {
-			if place(read) == place(w) {
+			if describeKey(read) == describeKey(w) {
 				all = []claim.Claim{readTooEarly(read, w, send)}
 			}
 		}
@@ -140,7 +140,7 @@ func (t *traffic) storedAfterPoll(s *storage, send *request, p *poll) (all []cla
 
 // readTooEarly describes a read of a key that came before the write of a send's message to it.
 func readTooEarly(read, w *stores.Access, send *request) claim.Claim {
-	text := fmt.Sprintf(" %s stored it in %s only at %s, after %s had read that key at %s.", w.Node, place(w),
+	text := fmt.Sprintf(" %s stored it in %s only at %s, after %s had read that key at %s.", w.Node, describeKey(w),
 		report.Seconds(w.At, read.At), read.Node, report.Seconds(read.At, w.At))
 	if send.replied < w.At && send.replied <= read.At { // Otherwise the poll was free to miss the message.
 		text += " The send was acknowledged before that write."
@@ -155,7 +155,7 @@ func readTooEarly(read, w *stores.Access, send *request) claim.Claim {
 // was harmless. The other causes compare the write with the polled node's reads of that key during the poll.
 func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.Claim {
 	w := s.stored
-	stored := fmt.Sprintf(" %s stored it in %s at %s", w.Node, place(w), report.Seconds(w.At))
+	stored := fmt.Sprintf(" %s stored it in %s at %s", w.Node, describeKey(w), report.Seconds(w.At))
 	read := readOfPoll(s.reads, w, send, p)
 
 	switch {
@@ -184,7 +184,7 @@ func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.C
 	c := claim.Claim{Mechanism: claim.WrongReply, Detail: "not read", Text: text}
 	if w.At > p.sent {
 		text = fmt.Sprintf(" %s stored it in %s only at %s, after the poll had begun.",
-			w.Node, place(w), report.Seconds(w.At, p.sent))
+			w.Node, describeKey(w), report.Seconds(w.At, p.sent))
 		c = claim.Claim{Mechanism: claim.Late, Detail: "stored late", Text: text}
 	}
 	return append(t.KillBetween(p.node, send.replied, p.sent), c)
@@ -207,7 +207,7 @@ func readOfPoll(reads []*stores.Access, w *stores.Access, send *request, p *poll
 	}
 
 	for _, a := range reads {
-		if place(a) == place(w) && (read == nil || rank(a) >= rank(read)) {
+		if describeKey(a) == describeKey(w) && (read == nil || rank(a) >= rank(read)) {
 			read = a
 		}
 	}

@@ -87,7 +87,7 @@ func (t *traffic) changedBetween(first, second *request, used keySet) []claim.Cl
 			return
 		}
 
-		last := writes[place(a)]
+		last := writes[describeKey(a)]
 		takesOffset := a.Type == "cas" && a.Wrote && counts(a.Key, a.Value, second)
 		consults := a.Type == "read" || takesOffset
 		if consults && second.made(a) && last != nil {
@@ -98,7 +98,7 @@ func (t *traffic) changedBetween(first, second *request, used keySet) []claim.Cl
 
 		changesValue := a.Wrote && a.Held != nil && a.Value != a.Held.Value
 		if changesValue && a.At > first.sent && (last == nil || lowers(a) || !lowers(last)) {
-			writes[place(a)] = a
+			writes[describeKey(a)] = a
 		}
 	})
 
@@ -152,7 +152,7 @@ func lastOfEach(all []*stores.Access, first, second *request) []*stores.Access {
 	}
 
 	written := slices.DeleteFunc(slices.Clone(all), func(a *stores.Access) bool {
-		writesSameKey := func(b *stores.Access) bool { return b.Type != "read" && place(b) == place(a) }
+		writesSameKey := func(b *stores.Access) bool { return b.Type != "read" && describeKey(b) == describeKey(a) }
 		return !slices.ContainsFunc(all, writesSameKey)
 	})
 	if len(written) > 0 {
@@ -179,10 +179,10 @@ func lastOfEach(all []*stores.Access, first, second *request) []*stores.Access {
 func staleRead(send *request, accesses []*stores.Access, used keySet) []claim.Claim {
 	checked := make(map[string]bool)
 	for _, a := range slices.Backward(accesses) {
-		if !send.made(a) || checked[place(a)] || a.Type == "write" {
+		if !send.made(a) || checked[describeKey(a)] || a.Type == "write" {
 			continue
 		}
-		checked[place(a)] = true
+		checked[describeKey(a)] = true
 
 		if a.Stale() && roleOf(a.Key, send) >= ofKey && used.mayHave(a) {
 			text := " " + a.StaleText() + "."
@@ -222,7 +222,7 @@ func overwrites(w *stores.Access, send, other *request, earlier []*stores.Access
 	overwrote := w.Held.Node == other.node && other.open(w.Held.Since) && reflects(w.Key, w.Held.Value, other)
 	for _, a := range slices.Backward(earlier) {
 		switch {
-		case place(a) != place(w):
+		case describeKey(a) != describeKey(w):
 		case a.Type == "read" && send.made(a):
 			return overwrote && a.Replaced() != w.Held.Value
 		case !overwrote:
@@ -253,17 +253,17 @@ func (t *traffic) removedFromLog(first, second *request) []claim.Claim {
 	return []claim.Claim{c}
 }
 
-// keySet holds store keys, as [place] names them. If it is empty, the keys are not known.
+// keySet holds store keys, as [describeKey] names them. If it is empty, the keys are not known.
 type keySet map[string]bool
 
-func (s keySet) mayHave(a *stores.Access) bool { return len(s) == 0 || s[place(a)] }
+func (s keySet) mayHave(a *stores.Access) bool { return len(s) == 0 || s[describeKey(a)] }
 
 // keysWritten returns the keys that were written for a send.
 func keysWritten(send *request, accesses []*stores.Access) keySet {
 	keys := make(keySet)
 	for _, a := range accesses {
 		if a.Type != "read" && send.open(a.At) && reflects(a.Key, a.Value, send) {
-			keys[place(a)] = true
+			keys[describeKey(a)] = true
 		}
 	}
 	return keys

@@ -54,7 +54,7 @@ func rejectedOffset(first, second *request, accesses []*stores.Access) []claim.C
 		}
 
 		writes := slices.DeleteFunc(slices.Clone(accesses), func(b *stores.Access) bool {
-			return !b.Wrote || place(b) != place(a)
+			return !b.Wrote || describeKey(b) != describeKey(a)
 		})
 		ignored := func(send *request) bool {
 			return send.made(a) && (len(writes) == 1 || !slices.ContainsFunc(writes, send.made))

@@ -132,7 +132,7 @@ func (t *traffic) checkEntries(p *poll) *finding {
 			return t.abortedEntry(p, e, send)
 		case isUnsorted && t.found(analysis.InternalNonmonotonicPoll, analysis.InconsistentOffsets):
 			text := fmt.Sprintf("%s, and returned offset %d after offset %d. The offsets in a reply must increase.",
-				p.asked(), e.offset, p.entries[i-1].offset)
+				p.requested(), e.offset, p.entries[i-1].offset)
 			return &finding{kind: "unsorted", text: text, reply: p.request, evident: true}
 		case contradicts(l, p, e) &&
 			t.found(analysis.InconsistentOffsets, analysis.Duplicate, analysis.Unsent, analysis.FutureRead):
@@ -140,7 +140,7 @@ func (t *traffic) checkEntries(p *poll) *finding {
 		case hasMoved && t.found(analysis.Duplicate):
 			return t.wrongEntry(p, e)
 		case e.offset < p.from && t.found(analysis.NonmonotonicPoll):
-			text := fmt.Sprintf("%s, but returned the earlier offset %d.", p.asked(), e.offset)
+			text := fmt.Sprintf("%s, but returned the earlier offset %d.", p.requested(), e.offset)
 			return &finding{kind: "too early", text: text, reply: p.request, evident: true}
 		case send != nil:
 			send.polled = true
@@ -199,8 +199,8 @@ func contradicts(l *log, p *poll, e entry) bool {
 	return send == nil || send.sent > p.replied || l.byOffset[e.offset] != nil
 }
 
-// asked returns a clause that describes the request of a poll.
-func (p *poll) asked() string {
+// requested returns a clause that describes the request of a poll.
+func (p *poll) requested() string {
 	return fmt.Sprintf("%s was polled for key %s from offset %d at %s", p.node, p.key, p.from, report.Seconds(p.sent))
 }
 
@@ -241,7 +241,7 @@ func (r *request) acknowledged() string {
 
 // skipped describes a poll that omitted the entry of a send, although it returned a later one.
 func (t *traffic) skipped(p *poll, send *request) *finding {
-	text := fmt.Sprintf("%s, and returned %s, but not %d. %s.", p.asked(), p.returned(send.offset), send.offset,
+	text := fmt.Sprintf("%s, and returned %s, but not %d. %s.", p.requested(), p.returned(send.offset), send.offset,
 		send.acknowledged())
 	return &finding{
 		kind:    "skipped",
@@ -266,7 +266,7 @@ func (t *traffic) neverPolled() *finding {
 
 	send := t.requests[i]
 	p := send.missedBy
-	text := fmt.Sprintf("%s, but no poll returned it. %s, and returned %s.", send.acknowledged(), p.asked(),
+	text := fmt.Sprintf("%s, but no poll returned it. %s, and returned %s.", send.acknowledged(), p.requested(),
 		p.returned(send.offset))
 	f := &finding{kind: "never polled", text: text, reply: p.request, send: send}
 	if !t.anyPolled && t.probed == claim.Forever {
@@ -289,13 +289,13 @@ func (t *traffic) neverPolled() *finding {
 func (t *traffic) abortedEntry(p *poll, e entry, send *request) *finding {
 	text := fmt.Sprintf("%s, and returned message %s at offset %d,"+
 		" although %s answered its send with a definite error at %s.",
-		p.asked(), e.message, e.offset, send.node, report.Seconds(send.replied))
+		p.requested(), e.message, e.offset, send.node, report.Seconds(send.replied))
 
-	placed := *send
-	placed.offset = e.offset
-	if w := t.storageOf(&placed, p.request).stored; w != nil && send.open(w.At) {
+	atOffset := *send
+	atOffset.offset = e.offset
+	if w := t.storageOf(&atOffset, p.request).stored; w != nil && send.open(w.At) {
 		text += fmt.Sprintf(" While that send was open, %s had stored the message in %s at %s.",
-			w.Node, place(w), report.Seconds(w.At))
+			w.Node, describeKey(w), report.Seconds(w.At))
 	}
 	return &finding{kind: "aborted", text: text, reply: p.request, evident: true}
 }
@@ -314,7 +314,7 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 	}
 
 	f := &finding{kind: "wrong entry", reply: p.request, send: send, evident: true}
-	f.text = fmt.Sprintf("%s, and returned message %s at offset %d", p.asked(), report.Clip(e.message), e.offset)
+	f.text = fmt.Sprintf("%s, and returned message %s at offset %d", p.requested(), report.Clip(e.message), e.offset)
 	switch {
 	case send == nil || send.sent > p.replied:
 		f.send = nil

@@ -46,9 +46,10 @@ func (t *traffic) stayed(send *request, p *poll) bool {
 		if m.Kind != trace.MessageSent || !wire.IsNode(m.Src) || !wire.IsNode(m.Dest) {
 			continue
 		}
-		asksSender := m.Src == p.node && m.Dest == send.node && p.open(m.At) // The sender's reply is then the mistake.
+		// If the polled node queries the sender, the sender's reply is the mistake.
+		queriesSender := m.Src == p.node && m.Dest == send.node && p.open(m.At)
 		mayCarry := m.Src == send.node && bodyMayHold(m.Body, send)
-		if asksSender || mayCarry {
+		if queriesSender || mayCarry {
 			return false
 		}
 	}

@@ -143,7 +143,7 @@ func TestSimpleFactsAreStated(t *testing.T) {
 
 // collecting returns a counter in which each node stores its own total. For a read, it asks the given nodes for their
 // stored totals, and returns what result makes of their sum.
-func collecting(asked []string, result func(sum int64) int64) program {
+func collecting(requested []string, result func(sum int64) int64) program {
 	return func(n *node) func(*message) {
 		var own int64
 		n.every(100*time.Millisecond, func() { n.write(n.id, own, nil, func() {}) })
@@ -155,8 +155,8 @@ func collecting(asked []string, result func(sum int64) int64) program {
 			case "total":
 				n.read(n.id, func(r *message) { n.reply(m, object{"value": decode[int64](r.Value)}) })
 			case "read":
-				sum, left := int64(0), len(asked)
-				for _, peer := range asked {
+				sum, left := int64(0), len(requested)
+				for _, peer := range requested {
 					n.call(peer, object{"type": "total"}, func(r *message) {
 						sum += decode[int64](r.Value)
 						if left--; left == 0 {

@@ -22,7 +22,7 @@ const (
 	newWeight = 8
 )
 
-var places [placeCount]struct {
+var sites [siteCount]struct {
 	visits   uint32
 	unlisted uint32 // the last visit before the next listed pause; 0 until the simulator has been asked
 }
@@ -46,11 +46,11 @@ func shareQuiet(quiet unsafe.Pointer) uint32
 func init() { shareQuiet(unsafe.Pointer(&quiet)) }
 
 //go:wasmimport eddy point
-func ask(place, visit uint32, state unsafe.Pointer) uint32
+func ask(site, visit uint32, state unsafe.Pointer) uint32
 
 //go:linkname point eddypoints.point
-func point(place uint32, weight int64) {
-	if due(place, weight) {
+func point(site uint32, weight int64) {
+	if due(site, weight) {
 		time.Sleep(state.pause)
 	}
 }
@@ -58,12 +58,12 @@ func point(place uint32, weight int64) {
 // due passes a point, and reports whether the goroutine must pause there.
 //
 //go:linkname due eddypoints.due
-func due(place uint32, weight int64) bool {
+func due(site uint32, weight int64) bool {
 	if quiet {
 		return false
 	}
 
-	p := &places[place]
+	p := &sites[site]
 	p.visits++
 	if p.visits <= newVisits {
 		weight *= newWeight
@@ -75,7 +75,7 @@ func due(place uint32, weight int64) bool {
 		return false
 	}
 
-	ask(place, p.visits, unsafe.Pointer(&state))
+	ask(site, p.visits, unsafe.Pointer(&state))
 	p.unlisted = state.unlisted
 	return state.pause > 0
 }

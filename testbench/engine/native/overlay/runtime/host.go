@@ -24,8 +24,8 @@ const (
 	hostRecordIdle   = 3 // the time of the next timer (eight bytes, 0 for none) and flags (one byte; see hostWaitReads)
 	hostRecordWarn   = 4 // something that the simulator does not support or control
 
-	hostRecordSpun     = 11 // the place of a goroutine that has been found spinning (four bytes)
-	hostRecordComputed = 12 // the place of a sampled statement, and how many statements it stands for (four bytes each)
+	hostRecordSpun     = 11 // the site of a goroutine that has been found spinning (four bytes)
+	hostRecordComputed = 12 // the site of a sampled statement, and how many statements it stands for (four bytes each)
 )
 
 const hostRecordHead = 5
@@ -333,7 +333,7 @@ func syscall_hostSend(kind byte, p unsafe.Pointer, n int) {
 // A spinning goroutine is normally detected by the number of pause points that it passes, which does not depend on
 // the machine. The simulator's signals handle loops that have no pause points, such as those in dependencies.
 var (
-	hostSpinner uint32 // place of the goroutine that was last found spinning
+	hostSpinner uint32 // site of the goroutine that was last found spinning
 	hostSpins   bool   // a signal has interrupted a goroutine that keeps the step from finishing
 	hostLoops   bool   // a goroutine has passed too many pause points
 	hostSignals int    // number of signals since a pause point was last passed
@@ -358,7 +358,7 @@ func hostPreempts(gp *g) bool {
 	if gp != nil && gp == gp.m.curg && hostSignals >= hostSignalsMax {
 		hostSignals = 0
 		hostSpins = true
-		hostSpinner = gp.hostPlace
+		hostSpinner = gp.hostSite
 		gp.preempt = true
 		gp.stackguard0 = stackPreempt
 	}

@@ -14,7 +14,7 @@ type hostLockWait struct {
 	waiter, holder uint64 // goroutine numbers; holder is 0 if that goroutine has ended
 	mutex          uint64
 	since          int64 // when the holder took the mutex
-	place          uint64
+	site           uint64
 	reads          uint64 // 1 if the holder took a read lock
 }
 
@@ -25,7 +25,7 @@ type hostLock struct {
 	holder guintptr
 	goid   uint64 // the holder's number; the runtime reuses the g of a goroutine that has ended
 	since  int64
-	place  uint32
+	site   uint32
 	reads  uint32 // number of read locks; 0 for a plain mutex
 }
 
@@ -50,7 +50,7 @@ func sync_hostLocked(mutex uintptr) {
 	gp := getg()
 	gp.hostMutex = 0
 	if entry := hostLockEntry(mutex); entry.mutex == 0 || (entry.mutex == mutex && entry.reads == 0) {
-		*entry = hostLock{mutex: mutex, goid: gp.goid, since: faketime, place: gp.hostPlace}
+		*entry = hostLock{mutex: mutex, goid: gp.goid, since: faketime, site: gp.hostSite}
 		entry.holder.set(gp)
 	}
 }
@@ -77,7 +77,7 @@ func sync_hostReadLocked(mutex uintptr) {
 	gp := getg()
 	switch entry := hostReaderEntry(mutex, gp); {
 	case entry.mutex == 0:
-		*entry = hostLock{mutex: mutex, goid: gp.goid, since: faketime, place: gp.hostPlace, reads: 1}
+		*entry = hostLock{mutex: mutex, goid: gp.goid, since: faketime, site: gp.hostSite, reads: 1}
 		entry.holder.set(gp)
 	case entry.mutex == mutex && entry.goid == gp.goid && entry.reads > 0:
 		entry.reads++
@@ -137,7 +137,7 @@ func hostReportLocks() {
 			waiter: gp.goid,
 			mutex:  uint64(entry.mutex),
 			since:  entry.since,
-			place:  uint64(entry.place),
+			site:   uint64(entry.site),
 			reads:  uint64(min(entry.reads, 1)),
 		}
 		if holder := entry.holder.ptr(); holder.goid == entry.goid && readgstatus(holder) != _Gdead {

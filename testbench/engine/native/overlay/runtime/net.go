@@ -34,7 +34,7 @@ const (
 	hostEventFailed
 	hostEventIncoming
 	hostEventDatagram
-	hostEventRoom
+	hostEventFreed
 )
 
 // These variables describe the simulated host.
@@ -146,7 +146,7 @@ func (s *hostSocket) handle(event byte, b []byte) {
 			s.shutWrite = true
 			s.aborted = true
 		}
-	case hostEventRoom:
+	case hostEventFreed:
 		s.queued -= int(hostUint32(b))
 		s.awaitRoom()
 		changed = hostPollOut

@@ -12,7 +12,7 @@ package runtime
 
 import "unsafe"
 
-// hostRecordPaused reports a pause. It holds the place and visit number (four bytes each) and the duration (eight
+// hostRecordPaused reports a pause. It holds the site and visit number (four bytes each) and the duration (eight
 // bytes).
 const hostRecordPaused = 10
 
@@ -28,12 +28,12 @@ var hostPauses struct {
 }
 
 type hostPause struct {
-	place, visit uint32
-	time         int64
+	site, visit uint32
+	time        int64
 }
 
 const (
-	hostPlaces = 1 << 20
+	hostSites = 1 << 20
 
 	// A goroutine is considered to be spinning if this much weight is passed without all goroutines blocking. A
 	// loop of plain statements takes 100 ms or more to reach it.
@@ -45,8 +45,8 @@ const (
 	hostNewVisits = 4
 	hostNewWeight = 8
 
-	// After this many pauses at one place, further pauses there become ever less likely. Each pause costs a step of the
-	// simulator, and a place in a loop would otherwise get thousands of them.
+	// After this many pauses at one site, further pauses there become ever less likely. Each pause costs a step of the
+	// simulator, and a site in a loop would otherwise get thousands of them.
 	hostUsualPauses = 32
 )
 
@@ -54,16 +54,16 @@ const (
 const hostProcessors = 4
 
 var (
-	hostPassed int64                  // total weight of all points passed so far
-	hostNext   int64                  // the smaller of hostPlan and hostSpinAt
-	hostPlan   int64                  // value of hostPassed at which the next pause is due
-	hostSpinAt int64                  // value of hostPassed at which a goroutine counts as spinning
-	hostRandom uint64                 // state of the random generator that is used only for pauses
-	hostUntil  int64                  // time at which the last pause ends
-	hostStreak uint8                  // pauses drawn since the program was last idle; each doubles the gap to the next
-	hostPaused [2 * hostPlaces]uint16 // number of pauses so far, by place
-	hostVisits [2 * hostPlaces]uint32 // number of visits to each statement, followed by those to its sync
-	hostListed uintptr                // address of an array of hostPause, sorted by place and visit
+	hostPassed int64                 // total weight of all points passed so far
+	hostNext   int64                 // the smaller of hostPlan and hostSpinAt
+	hostPlan   int64                 // value of hostPassed at which the next pause is due
+	hostSpinAt int64                 // value of hostPassed at which a goroutine counts as spinning
+	hostRandom uint64                // state of the random generator that is used only for pauses
+	hostUntil  int64                 // time at which the last pause ends
+	hostStreak uint8                 // pauses drawn since the program was last idle; each doubles the gap to the next
+	hostPaused [2 * hostSites]uint16 // number of pauses so far, by site
+	hostVisits [2 * hostSites]uint32 // number of visits to each statement, followed by those to its sync
+	hostListed uintptr               // address of an array of hostPause, sorted by site and visit
 )
 
 // hostReceivePauses reads the pause settings. It is called once, after the seed has been read.
@@ -123,9 +123,9 @@ func hostRested() {
 	hostNext = min(hostPlan, hostSpinAt)
 }
 
-// hostBorn initialises a new goroutine's place to where it was created, and chooses its priority.
+// hostBorn initialises a new goroutine's site to where it was created, and chooses its priority.
 func hostBorn(parent, gp *g) {
-	gp.hostPlace = parent.hostPlace
+	gp.hostSite = parent.hostSite
 	gp.hostLow = false
 	gp.hostBusy = 0
 	gp.hostQuiet = false
@@ -135,16 +135,16 @@ func hostBorn(parent, gp *g) {
 	}
 }
 
-// HostPoint is called before each statement of the program's own packages.
+// HostPoint is called before each statement of the program's own packages. site numbers the statement's line.
 //
 //go:noinline
-func HostPoint(place uint32, weight int64) {
+func HostPoint(site uint32, weight int64) {
 	gp := getg()
 	if gp.hostQuiet {
 		return
 	}
 
-	gp.hostPlace = place
+	gp.hostSite = site
 	hostComputes(1)
 	hostStatements++
 	if hostStatements%hostAllocEvery == 0 {
@@ -201,13 +201,13 @@ func slices_hostComputes(statements int) { hostComputes(statements) }
 
 func hostSample() {
 	for ; hostUnsampled <= 0; hostUnsampled += hostSampleEvery {
-		sample := [2]uint32{getg().hostPlace, hostSampleEvery}
+		sample := [2]uint32{getg().hostSite, hostSampleEvery}
 		hostSend(hostRecordComputed, noescape(unsafe.Pointer(&sample)), int32(unsafe.Sizeof(sample)))
 	}
 }
 
 func hostPass(gp *g, weight int64) {
-	visits := &hostVisits[gp.hostPlace%(2*hostPlaces)]
+	visits := &hostVisits[gp.hostSite%(2*hostSites)]
 	*visits++
 	if *visits <= hostNewVisits {
 		weight *= hostNewWeight // Code that runs only once, such as initialisation, has few chances to pause.
@@ -226,14 +226,14 @@ func hostMeets(weight int64) {
 	}
 }
 
-// hostSyncs is the pause point before a file sync. It has its own place, so that it does not add to the visit count
+// hostSyncs is the pause point before a file sync. It has its own site, so that it does not add to the visit count
 // of the calling statement. Stored lists of pauses depend on those counts.
 func hostSyncs() {
 	gp := getg()
-	place := gp.hostPlace
-	gp.hostPlace = place%hostPlaces + hostPlaces
+	site := gp.hostSite
+	gp.hostSite = site%hostSites + hostSites
 	hostMeets(hostSyncWeight)
-	gp.hostPlace = place
+	gp.hostSite = site
 }
 
 //go:linkname sync_hostMeets internal/sync.hostMeets
@@ -261,17 +261,17 @@ func hostConsider(gp *g) {
 	}
 
 	h := &hostPauses
-	place := gp.hostPlace
+	site := gp.hostSite
 	if hostPassed >= hostSpinAt {
 		hostSpinAt = hostPassed + hostSpinWeight/64 // Detect any other spinning goroutines sooner.
 		hostNext = min(hostPlan, hostSpinAt)
 		hostLoops = true
-		hostSpinner = place
+		hostSpinner = site
 		hostHold(hostSpinTime)
 		return
 	}
 
-	pause := hostPause{place: place, visit: hostVisits[place%(2*hostPlaces)]}
+	pause := hostPause{site: site, visit: hostVisits[site%(2*hostSites)]}
 	switch {
 	case h.listed > 0:
 		pause.time = hostFind(pause)
@@ -279,7 +279,7 @@ func hostConsider(gp *g) {
 		gp.hostLow = false
 		pause.time = hostDraw(h.long)
 	case hostPassed >= hostPlan:
-		pause.time = hostDrawPause(place)
+		pause.time = hostDrawPause(site)
 		hostStreak = min(hostStreak+1, 20)
 		hostUntil = faketime + pause.time
 		hostPlanPause()
@@ -291,19 +291,19 @@ func hostConsider(gp *g) {
 	hostSend(hostRecordPaused, unsafe.Pointer(&pause), int32(unsafe.Sizeof(pause)))
 	hostNotePause(pause.time)
 	hostHold(pause.time)
-	gp.hostPlace = place
+	gp.hostSite = site
 }
 
-// hostDrawPause returns the length of a random pause at a place, or 0 if the pause is skipped.
-func hostDrawPause(place uint32) int64 {
-	earlier := &hostPaused[place%(2*hostPlaces)]
+// hostDrawPause returns the length of a random pause at a site, or 0 if the pause is skipped.
+func hostDrawPause(site uint32) int64 {
+	earlier := &hostPaused[site%(2*hostSites)]
 	if hostDraw(uint32(*earlier)) > hostUsualPauses {
 		return 0
 	}
 	*earlier = min(*earlier, 1<<15) + 1
 
 	most := hostPauses.short
-	if hostVisits[place%(2*hostPlaces)] == 1 {
+	if hostVisits[site%(2*hostSites)] == 1 {
 		most *= 8 // The code may never run again, so the pause should last until the next message arrives.
 	}
 	for most < hostPauses.long/2 && hostDraw(2) == 1 {
@@ -320,9 +320,9 @@ func hostFind(p hostPause) int64 {
 		middle := (low + high) / 2
 		at := (*hostPause)(unsafe.Pointer(hostListed + uintptr(middle)*unsafe.Sizeof(p)))
 		switch {
-		case at.place == p.place && at.visit == p.visit:
+		case at.site == p.site && at.visit == p.visit:
 			return at.time
-		case at.place < p.place || (at.place == p.place && at.visit < p.visit):
+		case at.site < p.site || (at.site == p.site && at.visit < p.visit):
 			low = middle + 1
 		default:
 			high = middle

@@ -12,9 +12,11 @@ import (
 	"eddy/trace"
 )
 
-// statesMax is the number of different values beyond which a topic's facts are events rather than states.
+// statesMax is the largest number of distinct values that a topic may have and still be drawn as bands, with one band
+// for each period in a state. A topic with more values is taken to report events.
 const statesMax = 30
 
+// isState reports whether the values of the topic name the states of a node, as opposed to single events.
 func (t *topic) isState() bool {
 	if t.name == "committed" || t.name == "commit" { // These name a position or a chunk, however few there are.
 		return false

@@ -17,7 +17,7 @@ import (
 func withMaxima(value string, messages float64, maxima ...float64) Row {
 	var samples []Sample
 	for _, most := range maxima {
-		samples = append(samples, figured(messages, 10, most))
+		samples = append(samples, sampleWith(messages, 10, most))
 	}
 	return sampled([]string{value}, samples...)
 }
@@ -76,13 +76,13 @@ func TestATiePassesToTheLatencyThatDiffersMost(t *testing.T) {
 
 func TestALargeDifferenceThatClientsSeeIsNotPassedOverAsNoise(t *testing.T) {
 	for _, c := range []struct {
-		figure Figure
+		metric Figure
 		goal   bool
 	}{{unserved, true}, {unserved, false}, {MaxMs, false}} {
 		s := rejecting([]float64{0, 0, 0, 0, 0}, []float64{90, 90, 90, 90, 90})
 		for i, values := range [][]float64{{5, 40, 12, 2, 26}, {4, 6, 1, 1.9, 13}} {
 			for n, x := range values {
-				if s.Rows[i].Seeds[n].setValue(c.figure, x); c.figure == unserved {
+				if s.Rows[i].Seeds[n].setValue(c.metric, x); c.metric == unserved {
 					s.Rows[i].Seeds[n].setValue(served, 100-x)
 				}
 			}

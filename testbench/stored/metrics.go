@@ -27,13 +27,13 @@ const (
 // stalenessIsLowerBound is a key of [Entry.Figures] if the true staleness may be higher than the measured one.
 const stalenessIsLowerBound = "staleness is a lower bound"
 
-// figureNames lists the metrics in the order in which a comparison shows them.
-var figureNames = []string{
+// metricNames lists the metrics in the order in which a comparison shows them.
+var metricNames = []string{
 	Operations, OKFraction, MessagesPerOp, StableMedianMs, StableMaxMs, StalenessMedianMs, StalenessMaxMs,
 	RequestMedianMs, RequestP99Ms, PerSecond,
 }
 
-func figuresOf(r checker.Results) map[string]float64 {
+func metricsOf(r checker.Results) map[string]float64 {
 	values := map[string]float64{
 		Operations: float64(r.Stats.Count),
 		OKFraction: math.Round(float64(r.Availability.OKFraction)*10000) / 10000,
@@ -91,7 +91,7 @@ type Change struct{ Name, Before, After, Percent string }
 // Compare returns a [Change] for each metric that at least one of the two runs has.
 func Compare(a, b *Entry) []Change {
 	var all []Change
-	for _, name := range figureNames {
+	for _, name := range metricNames {
 		before, inA := a.Figures[name]
 		after, inB := b.Figures[name]
 		if !inA && !inB {

@@ -42,11 +42,11 @@ func (b *Bench) Close() {
 // Answer handles a JSON request and returns the JSON reply. If the request
 // fails, the reply is a [Failed].
 func (b *Bench) Answer(request []byte) []byte {
-	answer, err := b.answer(request)
+	reply, err := b.handle(request)
 	if err != nil {
-		answer = Failed{Error: sentence(err)}
+		reply = Failed{Error: sentence(err)}
 	}
-	text, err := json.Marshal(answer)
+	text, err := json.Marshal(reply)
 	if err != nil {
 		text, _ = json.Marshal(Failed{Error: sentence(err)})
 	}
@@ -62,7 +62,7 @@ func sentence(err error) string {
 	return text
 }
 
-func (b *Bench) answer(text []byte) (any, error) {
+func (b *Bench) handle(text []byte) (any, error) {
 	var r Request
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
@@ -85,7 +85,7 @@ func (b *Bench) answer(text []byte) (any, error) {
 	}
 
 	handlers := map[string]func(*Bench, *Request) (any, error){
-		DoFilm:    (*Bench).film,
+		DoFilm:    (*Bench).timeline,
 		DoVerdict: (*Bench).verdict,
 		DoLook:    (*Bench).look,
 		DoMessage: (*Bench).message,

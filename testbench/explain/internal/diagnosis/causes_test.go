@@ -373,7 +373,7 @@ func TestMessageToTheClientNamesItsSenderIfThatIsAnotherNode(t *testing.T) {
 		out := outcomeOf(t, checker.Results{Stats: checker.CheckStats(h, nil)}, h, messages...)
 		r := explained(t, out)
 		if linked {
-			r.states("n1", reply, "0.002 s").expect("sender", r.d.requests[0].answeredBy, "n1")
+			r.states("n1", reply, "0.002 s").expect("sender", r.d.requests[0].repliedBy, "n1")
 		} else {
 			r.states(reply, "n1").expect("reply", r.d.requests[0].reply, "")
 		}

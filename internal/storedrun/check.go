@@ -14,9 +14,9 @@ import (
 	"eddy/workload/checker"
 )
 
-// Judge checks the run with its options, as every engine checks a run that has just ended. If there is no verdict, for
+// Check checks the run with its options, as every engine checks a run that has just ended. If there is no verdict, for
 // example because Maelstrom has aborted the run, the outcome's Err field holds the reason.
-func (r *Run) Judge(rule Rule) testbench.Outcome {
+func (r *Run) Check(rule Rule) testbench.Outcome {
 	out := testbench.Outcome{Options: r.Options, Meta: r.Meta}
 	out.Meta.Workload = r.Options.Workload
 	h := r.readHistory()

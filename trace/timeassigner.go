@@ -11,11 +11,11 @@ import (
 	"eddy/trace/internal/position"
 )
 
-// placer gives the lines of one log their times, and their ranks among the node's messages. It has four sources, any of
-// which may be missing: the time in the line, the time that the test bench has noted, the messages that the log
+// timeAssigner gives the lines of one log their times, and their ranks among the node's messages. It has four sources,
+// any of which may be missing: the time in the line, the time that the test bench has noted, the messages that the log
 // repeats, and the stamped lines. Only the simulator's notes are exact. With processes, the test bench reads the log
 // and the output from separate pipes, so the last two sources correct its times.
-type placer struct {
+type timeAssigner struct {
 	path    string
 	node    string
 	times   *logtimes.Reader
@@ -61,7 +61,7 @@ func (s statedTime) fits(b position.Bounds) bool {
 const shiftMax = time.Second
 
 // add takes a message that the log repeats.
-func (p *placer) add(r plaintext.Repeat) {
+func (p *timeAssigner) add(r plaintext.Repeat) {
 	p.seen[r.Direction] = true
 	if p.journal != nil {
 		p.tracker.Add(r)
@@ -69,7 +69,7 @@ func (p *placer) add(r plaintext.Repeat) {
 }
 
 // written returns what the test bench has noted about a line, on the clock of the run's records.
-func (p *placer) written(e *Record) (when logtimes.Written, known bool) {
+func (p *timeAssigner) written(e *Record) (when logtimes.Written, known bool) {
 	when, known = p.times.Time(e.Log.Number)
 	if p.traced && when.Ahead > 0 {
 		when = logtimes.Written{At: when.At + when.Ahead, Rank: 1}
@@ -77,8 +77,8 @@ func (p *placer) written(e *Record) (when logtimes.Written, known bool) {
 	return when, known
 }
 
-// placePlain places a line of plain text, in a run that began at the given time.
-func (p *placer) placePlain(e *Record, began int64) {
+// assignPlain sets the time and the rank of a line of plain text, in a run that began at the given time.
+func (p *timeAssigner) assignPlain(e *Record, began int64) {
 	written, known := p.written(e)
 	e.At = written.At
 	e.Log.Rank = written.Rank
@@ -117,9 +117,9 @@ func (p *placer) placePlain(e *Record, began int64) {
 	}
 }
 
-// placeTimed places a line that has a time of its own. A stamp, and the log of a traced node, use the clock of the
-// node's records, so such a line stays where it is.
-func (p *placer) placeTimed(e *Record, isStamped bool) {
+// assignTimed sets the time and the rank of a line that states a time of its own. A stamp, and the log of a traced
+// node, use the clock of the node's records, so such a line stays where it is.
+func (p *timeAssigner) assignTimed(e *Record, isStamped bool) {
 	stated := e.At
 	written, known := p.written(e)
 	isOfRuntime := p.traced && bytes.Contains(e.Raw, []byte(`,"event":`))
@@ -175,7 +175,7 @@ func moveBetween(e *Record, b position.Bounds) {
 
 // moveBetweenStamps keeps a line between the stamped lines around it. A line without a time gets one only within a
 // handler, because otherwise any number of messages may lie between the two.
-func (p *placer) moveBetweenStamps(e *Record) {
+func (p *timeAssigner) moveBetweenStamps(e *Record) {
 	if p.journal == nil || !p.traced || e.Log.Level < p.from {
 		return
 	}
@@ -198,7 +198,7 @@ func (p *placer) moveBetweenStamps(e *Record) {
 }
 
 // bounds returns the messages between which the current line was written.
-func (p *placer) bounds(e *Record) (b position.Bounds, found bool) {
+func (p *timeAssigner) bounds(e *Record) (b position.Bounds, found bool) {
 	if p.journal == nil || e.Log.Level < p.from {
 		return b, false
 	}
@@ -213,7 +213,7 @@ func (p *placer) bounds(e *Record) (b position.Bounds, found bool) {
 
 // repeatsDirection reports whether the log repeats the messages of a direction. It looks ahead, because a program may
 // log a line before its first message.
-func (p *placer) repeatsDirection(d plaintext.Direction) bool {
+func (p *timeAssigner) repeatsDirection(d plaintext.Direction) bool {
 	if p.seen[d] {
 		return true
 	}
@@ -229,7 +229,7 @@ const repeatLinesMax = 1000
 // repeatedDirections returns, for each direction, whether the start of a log repeats such a message.
 func (r *Run) repeatedDirections(path string) *[2]bool {
 	reader := (&Run{}).newLogReader(path, newParser(), nil)
-	repeats := &reader.placer.seen
+	repeats := &reader.assigner.seen
 	_ = r.eachLogLine(path, func(line, following []byte, _ bool) error { // The caller reports an unreadable log.
 		reader.read(line, following)
 		if *repeats == [2]bool{true, true} || reader.number == repeatLinesMax {

@@ -39,7 +39,7 @@ const cutsMax = 20_000
 type recordedRun struct {
 	simulation sim.Simulation
 	outcome    testbench.Outcome
-	film       Film
+	timeline   Film
 	bodies     map[int64][]byte
 	failure    Cause             // progress of the search for the failure's cause
 	trace      *trace.Run        // nil until first needed
@@ -100,7 +100,7 @@ func CheckSize(o *testbench.Options) error {
 	return nil
 }
 
-func (b *Bench) film(r *Request) (any, error) {
+func (b *Bench) timeline(r *Request) (any, error) {
 	made, err := b.run(r)
 	if err != nil {
 		return nil, err
@@ -109,22 +109,22 @@ func (b *Bench) film(r *Request) (any, error) {
 }
 
 func (made *recordedRun) part(r *Request) Film {
-	film := made.film
-	to := cmp.Or(r.To, film.End)
+	timeline := made.timeline
+	to := cmp.Or(r.To, timeline.End)
 
 	some := []MessageRow{}
-	for _, m := range film.Messages {
+	for _, m := range timeline.Messages {
 		arrivedEarlier := m[colArrives] >= 0 && m[colArrives] < r.From
 		switch {
 		case arrivedEarlier || m[colSent] > to:
 		case len(some) < messagesMax:
 			some = append(some, m)
 		default:
-			film.Left++
+			timeline.Left++
 		}
 	}
-	film.Messages = some
-	return film
+	timeline.Messages = some
+	return timeline
 }
 
 func record(s sim.Simulation) (*recordedRun, error) {
@@ -142,7 +142,7 @@ func record(s sim.Simulation) (*recordedRun, error) {
 	recorder.watch(session)
 	for session.Step() {
 		recorder.watch(session)
-		if len(made.film.Messages) > runMessagesMax {
+		if len(made.timeline.Messages) > runMessagesMax {
 			return nil, setting.Errorf("the run has more than %d messages by %v: "+
 				"choose a lower {rate}, {node-count} or {time-limit}",
 				runMessagesMax, session.Now().Truncate(time.Millisecond))
@@ -161,8 +161,8 @@ func record(s sim.Simulation) (*recordedRun, error) {
 	recorder.finish(run)
 	made.explain()
 	made.conclude()
-	made.film.Idle = append([]string{}, run.Ineffective...)
-	made.film.Command = s.Command()
+	made.timeline.Idle = append([]string{}, run.Ineffective...)
+	made.timeline.Command = s.Command()
 	return made, nil
 }
 
@@ -170,20 +170,20 @@ func record(s sim.Simulation) (*recordedRun, error) {
 // is the time of the operation that proves a failure or, failing that, of the
 // first lost message between nodes, or else of the first one with any latency.
 func (made *recordedRun) conclude() {
-	film := &made.film
-	film.Verdict = verdictOf(&made.outcome)
+	timeline := &made.timeline
+	timeline.Verdict = verdictOf(&made.outcome)
 	if made.outcome.Results.Valid == checker.Invalid {
-		film.Opens = int64(wrongFrom(made.outcome.Results))
+		timeline.Opens = int64(wrongFrom(made.outcome.Results))
 	}
 
 	for _, lost := range []bool{true, false} {
-		nodes := int64(len(film.Nodes))
-		i := slices.IndexFunc(film.Messages, func(m MessageRow) bool {
+		nodes := int64(len(timeline.Nodes))
+		i := slices.IndexFunc(timeline.Messages, func(m MessageRow) bool {
 			betweenNodes := m[colSrc] < nodes && m[colDest] < nodes
 			return betweenNodes && m[colArrives] != m[colSent] && (m[colLost] >= 0 || !lost)
 		})
-		if film.Opens == 0 && i >= 0 {
-			film.Opens = film.Messages[i][colSent]
+		if timeline.Opens == 0 && i >= 0 {
+			timeline.Opens = timeline.Messages[i][colSent]
 		}
 	}
 }
@@ -195,11 +195,11 @@ type recorder struct {
 	testbench.Discard // ignores operations, which are read from the history after the run
 
 	run      *recordedRun
-	film     *Film
-	places   map[string]int64
+	timeline *Film
+	indices  map[string]int64
 	types    map[string]int64
 	why      map[string]int64
-	underWay map[int64]int // maps a message's ID to its row
+	inFlight map[int64]int // maps a message's ID to its row
 	changes  int           // the session's change count at the last call to watch
 	states   []string
 	ahead    []time.Duration
@@ -209,15 +209,15 @@ type recorder struct {
 func newRecorder(made *recordedRun) *recorder {
 	c := &recorder{
 		run:      made,
-		film:     &made.film,
-		places:   make(map[string]int64),
+		timeline: &made.timeline,
+		indices:  make(map[string]int64),
 		types:    make(map[string]int64),
 		why:      make(map[string]int64),
-		underWay: make(map[int64]int),
+		inFlight: make(map[int64]int),
 		changes:  -1,
 		cut:      make(map[[2]int]bool),
 	}
-	*c.film = Film{
+	*c.timeline = Film{
 		Nodes:    made.simulation.Options.Nodes(),
 		Ends:     []string{},
 		Types:    []string{},
@@ -228,11 +228,11 @@ func newRecorder(made *recordedRun) *recorder {
 		Ops:      []Operation{},
 	}
 
-	for i, id := range c.film.Nodes {
-		c.places[id] = int64(i)
+	for i, id := range c.timeline.Nodes {
+		c.indices[id] = int64(i)
 		c.states = append(c.states, cluster.NodeRunning)
 	}
-	c.ahead = make([]time.Duration, len(c.film.Nodes))
+	c.ahead = make([]time.Duration, len(c.timeline.Nodes))
 	return c
 }
 
@@ -248,22 +248,22 @@ func index(positions map[string]int64, list *[]string, before int, name string) 
 	return i
 }
 
-func (c *recorder) place(id string) int64 {
-	return index(c.places, &c.film.Ends, len(c.film.Nodes), id)
+func (c *recorder) indexOf(id string) int64 {
+	return index(c.indices, &c.timeline.Ends, len(c.timeline.Nodes), id)
 }
 
 func (c *recorder) Sent(at time.Duration, m *network.Message) {
-	c.underWay[m.ID] = len(c.film.Messages)
+	c.inFlight[m.ID] = len(c.timeline.Messages)
 	c.run.bodies[m.ID] = m.Body
 
 	typ := workload.ParseReply(m.Body).Type
-	c.film.Messages = append(c.film.Messages, MessageRow{
+	c.timeline.Messages = append(c.timeline.Messages, MessageRow{
 		colID:      m.ID,
-		colSrc:     c.place(m.Src),
-		colDest:    c.place(m.Dest),
+		colSrc:     c.indexOf(m.Src),
+		colDest:    c.indexOf(m.Dest),
 		colSent:    int64(at),
 		colArrives: -1,
-		colType:    index(c.types, &c.film.Types, 0, typ),
+		colType:    index(c.types, &c.timeline.Types, 0, typ),
 		colLost:    -1,
 	})
 }
@@ -271,20 +271,20 @@ func (c *recorder) Sent(at time.Duration, m *network.Message) {
 func (c *recorder) Received(at time.Duration, m *network.Message) { c.arrived(at, m, -1) }
 
 func (c *recorder) Lost(at time.Duration, m *network.Message, why string) {
-	c.arrived(at, m, index(c.why, &c.film.Lost, 0, why))
+	c.arrived(at, m, index(c.why, &c.timeline.Lost, 0, why))
 }
 
 // arrived completes the row of a message. A copy that arrives later gets its own row.
 func (c *recorder) arrived(at time.Duration, m *network.Message, lost int64) {
-	row := c.underWay[m.ID]
-	if c.film.Messages[row][colArrives] >= 0 {
-		copied := c.film.Messages[row]
-		row = len(c.film.Messages)
-		c.film.Messages = append(c.film.Messages, copied)
+	row := c.inFlight[m.ID]
+	if c.timeline.Messages[row][colArrives] >= 0 {
+		copied := c.timeline.Messages[row]
+		row = len(c.timeline.Messages)
+		c.timeline.Messages = append(c.timeline.Messages, copied)
 	}
 
-	c.film.Messages[row][colArrives] = int64(at)
-	c.film.Messages[row][colLost] = lost
+	c.timeline.Messages[row][colArrives] = int64(at)
+	c.timeline.Messages[row][colLost] = lost
 }
 
 // watch records any changes that the last step made to nodes, clocks and links.
@@ -298,11 +298,11 @@ func (c *recorder) watch(s *sim.Session) {
 	for i := range c.states {
 		if now := s.Conductor().NodeState(i); now != c.states[i] {
 			c.states[i] = now
-			c.film.States = append(c.film.States, State{At: at, Node: i, State: now})
+			c.timeline.States = append(c.timeline.States, State{At: at, Node: i, State: now})
 		}
 		if ahead := s.Ahead(i); ahead != c.ahead[i] {
 			c.ahead[i] = ahead
-			c.film.States = append(c.film.States, State{At: at, Node: i, State: "skewed", Extra: int64(ahead)})
+			c.timeline.States = append(c.timeline.States, State{At: at, Node: i, State: "skewed", Extra: int64(ahead)})
 		}
 	}
 
@@ -317,7 +317,7 @@ func (c *recorder) watchLinks(s *sim.Session, at int64) {
 		for to := range c.states {
 			link := [2]int{from, to}
 			now := from != to && s.Conductor().IsCut(from, to)
-			if now == c.cut[link] || len(c.film.Cuts) >= cutsMax {
+			if now == c.cut[link] || len(c.timeline.Cuts) >= cutsMax {
 				continue
 			}
 
@@ -328,15 +328,15 @@ func (c *recorder) watchLinks(s *sim.Session, at int64) {
 			} else {
 				delete(c.cut, link)
 			}
-			c.film.Cuts = append(c.film.Cuts, [4]int64{at, int64(from), int64(to), state})
+			c.timeline.Cuts = append(c.timeline.Cuts, [4]int64{at, int64(from), int64(to), state})
 		}
 	}
 }
 
 // finish adds the run's operations once the run is over.
 func (c *recorder) finish(run testbench.Run) {
-	c.film.End = int64(run.Elapsed)
-	slices.SortStableFunc(c.film.Messages, func(a, b MessageRow) int { return cmp.Compare(a[colID], b[colID]) })
+	c.timeline.End = int64(run.Elapsed)
+	slices.SortStableFunc(c.timeline.Messages, func(a, b MessageRow) int { return cmp.Compare(a[colID], b[colID]) })
 
 	pairs, err := run.History.Pair()
 	nodeOf := c.run.simulation.Options.NodeOf()
@@ -347,7 +347,7 @@ func (c *recorder) finish(run testbench.Run) {
 
 		shown := Operation{
 			Process: op.Process,
-			Node:    int(c.places[nodeOf(op.Process)]),
+			Node:    int(c.indices[nodeOf(op.Process)]),
 			F:       op.F,
 			Value:   jsontext.Abbreviate(op.Value, valueMax),
 			Invoked: int64(op.Time),
@@ -364,6 +364,6 @@ func (c *recorder) finish(run testbench.Run) {
 				}
 			}
 		}
-		c.film.Ops = append(c.film.Ops, shown)
+		c.timeline.Ops = append(c.timeline.Ops, shown)
 	}
 }
