@@ -82,8 +82,8 @@ func (t faultTarget) Pause(node string) json.RawMessage { return t.run.cluster.P
 func (t faultTarget) Skew(node string, ahead time.Duration) json.RawMessage {
 	return t.run.cluster.Skew(node, ahead)
 }
-func (t faultTarget) BreakDisk(node, harm string, slowdown int) json.RawMessage {
-	return t.run.cluster.BreakDisk(node, harm, slowdown)
+func (t faultTarget) BreakDisk(node, fault string, slowdown int) json.RawMessage {
+	return t.run.cluster.BreakDisk(node, fault, slowdown)
 }
 
 func (t faultTarget) Restart(done func(map[string]json.RawMessage)) {
@@ -127,12 +127,12 @@ func (t faultTarget) Request(node, request, about string, done func(reply string
 		return fmt.Appendf(nil, `{"type":%q,"node":%q,"msg_id":%d}`, request, about, msgID)
 	}
 
-	cl.Request(node, body, membershipTimeout, func(r workload.Reply, answered bool) {
-		if answered {
+	cl.Request(node, body, membershipTimeout, func(r workload.Reply, gotReply bool) {
+		if gotReply {
 			cl.Close() // After a timeout the client stays open, because a late reply would otherwise be a violation.
 		}
 		switch {
-		case !answered:
+		case !gotReply:
 			done(nemesis.NoReply)
 		case r.Type == "error":
 			done(workload.ParseError(r).Name())

@@ -102,7 +102,7 @@ type Node struct {
 
 	blamed                     bool          // whether the run cannot be completed because of this node
 	setupSilent                bool          // whether the last request for init or topology has had no reply
-	asksTopology               bool          // whether the topology request is still pending
+	topologyPending            bool          // whether the topology request is still pending
 	initClient, topologyClient string        // IDs of the clients that send init and topology
 	admitted                   string        // the client that sends init after a restart
 	initReply                  []byte        // body of the reply to init
@@ -121,7 +121,7 @@ type nodeState int
 const (
 	NodeUp       nodeState = iota
 	NodeKilled             // not restarted yet
-	nodeStarting           // restarted, but has not answered init yet
+	nodeStarting           // restarted, but has not replied to init yet
 )
 
 // output tracks the state of a node's stdout.
@@ -279,14 +279,14 @@ func (c *Cluster) Skew(id string, ahead time.Duration) (state json.RawMessage) {
 
 // BreakDisk injects a fault into a node's disk. It returns nil if the node has
 // no disk that supports faults.
-func (c *Cluster) BreakDisk(id, harm string, slowdown int) (state json.RawMessage) {
+func (c *Cluster) BreakDisk(id, fault string, slowdown int) (state json.RawMessage) {
 	n := c.ByID[id]
 	port, can := n.Port.(nemesis.DiskFaulty)
-	if !can || !port.BreakDisk(harm, slowdown) {
+	if !can || !port.BreakDisk(fault, slowdown) {
 		return nil
 	}
 	n.Harmed = true
-	return json.RawMessage(strconv.Quote(harm))
+	return json.RawMessage(strconv.Quote(fault))
 }
 
 // RepairDisks repairs the disks of the given nodes. It kills the nodes that

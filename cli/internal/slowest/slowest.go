@@ -142,7 +142,7 @@ func findRequests(m *model.Run, n int, f trace.Filter) (*Report, error) {
 	for _, q := range all {
 		switch {
 		case q.ID == "" || q.AfterTest || !f.Lets(&trace.Record{At: q.Sent, Node: q.Node, Type: q.Type}):
-		case q.Answered():
+		case q.HasReply():
 			report.Answered++
 			replied = append(replied, q)
 		case q.Late():
@@ -191,7 +191,7 @@ func newRequest(m *model.Run, q *model.Request) *Request {
 		Outcome:   q.Outcome,
 		Late:      q.Late(),
 		Rejected:  q.Rejected,
-		delivered: m.FateOf(q.Number).Ended,
+		delivered: m.DeliveryOf(q.Number).Ended,
 		replied:   q.Replied,
 		of:        q,
 	}

@@ -69,7 +69,7 @@ func Explain(r *trace.Run, v *ValueTrace, node string) (Cause, error) {
 
 // explain implements [Explain].
 func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
-	if v.unsure()[node] == model.Lacking {
+	if v.unsure()[node] == model.KnownMissing {
 		return v.checkedCause(r, node)
 	}
 	if doubt, found := v.doubts.Of(node, v.Value); found {
@@ -225,7 +225,7 @@ func (v *ValueTrace) Claims(k *claim.Checker, node string) iter.Seq2[claim.Claim
 			return
 		}
 
-		// If the value never left its first node, the fate of that node matters more than an exit of this one.
+		// If the value never left its first node, what happened to that node matters more than an exit of this one.
 		exit, hasExited := v.exitClaim(k.Recording, node)
 		if hasExited && len(v.Transfers) > 0 && !yield(exit, nil) {
 			return

@@ -124,7 +124,7 @@ func (s *Timeline) condensed() (lines []*entry, complete bool) {
 // messages on a link, and the equal facts of the nodes that are not on the value's path.
 func (s *Timeline) linesAt(level int, steps []Step) (lines []*entry) {
 	isBrief := level >= essentialSteps
-	repeated := make(map[Step]*entry) // the first of the messages on one link that had the same fate
+	repeated := make(map[Step]*entry) // the first of the messages on one link that had the same delivery outcome
 	for i := range steps {
 		step := &steps[i]
 		if !s.keeps(level, step) {
@@ -262,8 +262,8 @@ func (l *entry) request() string {
 		suffix += "  " + strings.ToUpper(tooLate)
 	}
 
-	if room := excerptRunesMax - len(suffix); utf8.RuneCountInString(text) > room {
-		text = fmt.Sprintf("%.*s…", room-1, text)
+	if available := excerptRunesMax - len(suffix); utf8.RuneCountInString(text) > available {
+		text = fmt.Sprintf("%.*s…", available-1, text)
 	}
 	return text + suffix
 }
