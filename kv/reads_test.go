@@ -184,7 +184,8 @@ func TestReadIndexRequestsBackOffAndFollowRoundTrips(t *testing.T) {
 	} {
 		requested, result := readOnce(q, i*1000, c.roundTrip)
 		if !slices.Equal(requested, c.want) || string(result.Value) != c.value {
-			t.Errorf("%s: requests at %v and the result %+v, want %v and the value %q", c.name, requested, result, c.want, c.value)
+			t.Errorf("%s: requests at %v and the result %+v, want %v and the value %q",
+				c.name, requested, result, c.want, c.value)
 		}
 	}
 }

@@ -106,7 +106,7 @@ func TestOutcomesOfUnansweredAndRefusedRequests(t *testing.T) {
 		}
 		client.Invoke(opOf(c.f, c.value))
 		if done := client.Answered(workload.ParseReply([]byte(`{"type":"error","code":11,"text":"no","in_reply_to":1}`))).Done; done.Type != c.rejected || string(done.Error) != `["temporarily-unavailable","no"]` {
-			t.Errorf("%s: got %+v, want %v with the error temporarily-unavailable and its text", c.f, done, c.refused)
+			t.Errorf("%s: got %+v, want %v with the error temporarily-unavailable and its text", c.f, done, c.rejected)
 		}
 	}
 }

@@ -139,7 +139,8 @@ func TestAFilmIsTheRunOfTheCommandLine(t *testing.T) {
 		}
 	}
 	if invoked != len(timeline.Ops) || timeline.End != int64(out.Run.Elapsed) {
-		t.Errorf("%d operations up to %d, where the run has %d up to %d", len(timeline.Ops), timeline.End, invoked, out.Run.Elapsed)
+		t.Errorf("%d operations up to %d, where the run has %d up to %d",
+			len(timeline.Ops), timeline.End, invoked, out.Run.Elapsed)
 	}
 	for _, want := range []string{"[5000000000 4 down 0]", "[5500000000 4 starting 0]", "[6000000000 1 paused 0]", "[7000000000 1 running 0]", "[7000000000 2 skewed -3000000000]"} {
 		if !slices.ContainsFunc(timeline.States, func(s []any) bool {
