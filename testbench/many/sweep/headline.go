@@ -74,7 +74,7 @@ func (w *writer) sentences() []string {
 	case noneAcceptable:
 		return []string{"No row is acceptable.", w.failure()}
 	case noEffect:
-		return []string{w.missed(), w.missedRuns(), w.lackOfEffect(), w.wayToEffect()}
+		return []string{w.missed(), w.missedRuns(), w.evidenceOfNoEffect(), w.wayToEffect()}
 	case tooFewRuns:
 		if w.leads {
 			return []string{
@@ -388,8 +388,8 @@ func (w *writer) values() string {
 	return "their means are equal"
 }
 
-// lackOfEffect gives the evidence that the runs have not exercised the settings.
-func (w *writer) lackOfEffect() string {
+// evidenceOfNoEffect returns the evidence that the runs have not exercised the settings.
+func (w *writer) evidenceOfNoEffect() string {
 	const conclusion = ", so these runs never exercised the setting."
 	if w.haveSameResults(w.rows) {
 		return "No effect: all rows had the same results with every seed" + conclusion
