@@ -28,7 +28,8 @@ const (
 func (n *Node) AnswerWithin(client time.Duration) { n.replyTimeout = client - replyMargin }
 
 // Deadline returns the time by which an actor should reply to the request or fail it, on the clock of
-// [actor.Context.Elapsed]. The node sets it when it reads the request, so the waits at the edge and in mailboxes count.
+// [actor.Context.Elapsed]. The node sets it when it reads the request, so the waits for admission and in mailboxes
+// count.
 //
 // The deadline is 200 ms before the timeout of [Node.AnswerWithin]. For a client's request, it is 200 ms before
 // [Options.ClientTimeout] if that is shorter. A request gets at least half of that timeout. An actor that keeps a
@@ -61,7 +62,7 @@ func limitsOf(n *Node, clientTimeout time.Duration) timeLimits {
 	return limits
 }
 
-// deadlineOf returns the deadline of a message that has left the edge.
+// deadlineOf returns the deadline of a message that has left the admitter.
 func (in *ingress) deadlineOf(d *delivery) time.Duration {
 	now := d.at
 	if in.node.recorded { // A replay must get the same deadline.

@@ -39,7 +39,7 @@ func TestDeadlineCountsFromTheReadingOfTheRequest(t *testing.T) {
 				keep(n, func(q node.Request[node.None, node.None]) { deadlines <- q.Deadline() })
 			})
 			sent := r.now()
-			for range 80 { // A client's next request waits behind these at the edge.
+			for range 80 { // A client's next request waits behind these in the admitter.
 				r.request(c.src, "work")
 			}
 			r.request(c.src, "wait")

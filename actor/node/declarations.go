@@ -6,7 +6,7 @@ import (
 )
 
 // declarations holds what a service declares about its node's input. Apart from the routes, only the service writes it,
-// while it runs. The ingress and the edge read it when the service has returned. The copies of a Node share it.
+// while it runs. The ingress and the admitter read it when the service has returned. The copies of a Node share it.
 type declarations struct {
 	routes declaredRoutes
 
@@ -23,7 +23,7 @@ func (n *Node) RejectOverload() { n.declared.rejectsOverload = true }
 
 // MayWait declares that requests of the given types wait on purpose, like a long poll, a barrier or the acquisition of
 // a lock. The node then never takes their latency or their timeouts for overload, and does not limit how many are in
-// progress. They still wait at the edge, and may be rejected, while the node's own actors have a backlog. An orderly
+// progress. They still wait for admission, and may be rejected, while the node's own actors have a backlog. An orderly
 // stop waits for them only until they are 250 ms old, and fails those that remain.
 //
 // Only a [Service] may call it, before or after it declares the routes. The service fails if a type gets no route.

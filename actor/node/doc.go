@@ -39,7 +39,7 @@
 //
 // # Overload
 //
-// The edge is the set of queues between the input and the mailboxes. A message waits there while the actors have a
+// Admission control keeps queues between the input and the mailboxes. A message waits there while the actors have a
 // backlog. The node goes on reading, and serves replies first, then peers, and then clients. If it knows that its
 // clients have timeouts ([Node.RejectOverload]), it replies with error 11 to a request that it cannot serve by its
 // [Request.Deadline]; see also [Node.MayWait]. Otherwise it slows down its input. docs/decisions/admission.md has the
@@ -48,8 +48,8 @@
 // # Lines of packages log and slog
 //
 // On every engine, a traced node stamps the lines of packages log and log/slog: each becomes a JSON line with its time
-// and node, and in a full trace with its actor and cause. A line that is a JSON object keeps its fields. The node writes
-// the line before the call returns, so an exit or a kill loses none. These lines stay as they are:
+// and node, and in a full trace with its actor and cause. A line that is a JSON object keeps its fields. The node
+// writes the line before the call returns, so an exit or a kill loses none. These lines stay as they are:
 //
 //   - those of an untraced process, and those before [Run];
 //   - those of a logger, an output or a slog handler that the program creates;
@@ -70,7 +70,7 @@
 // long.
 //
 // However the node exits, even because an actor has failed, a request to which no actor has replied gets error 13, and
-// a client's request that still waits for init or at the edge gets error 11. A peer that calls with a [Retry] tries
+// a client's request that still waits for init or for admission gets error 11. A peer that calls with a [Retry] tries
 // again after this error 13, but not after one with another cause.
 //
 // The remaining sections are for those who change this package.
@@ -79,31 +79,31 @@
 //
 // References run in one direction, from left to right. The actors have only the Node.
 //
-//	stdin -> driver -> edge -> ingress -> Node
-//	                              |- the actor of the request's route -> the actor stdout -> stdout
-//	                              `- the actor rpc, if the message is a reply
+//	stdin -> driver -> admitter -> ingress -> Node
+//	                                  |- the actor of the request's route -> the actor stdout -> stdout
+//	                                  `- the actor rpc, if the message is a reply
 //
 // [Run] builds these parts, starts a goroutine for the input, and waits for a reason to exit. The first message, init,
 // calls the service (ingress.startService), which declares the routes. A client's request then takes these steps:
 //
 //  1. The input's goroutine reads a line and decodes its envelope (liveInput.readAll and receive).
-//  2. The edge offers the message to the rules of admission (edge.receive and offer). Usually it goes on immediately
-//     (edge.release). Otherwise it waits at the edge, until edge.serve releases or rejects it.
+//  2. The admitter offers the message to its admission.Controller (admitter.receive and offer). Usually it goes on
+//     immediately (admitter.release). Otherwise it waits in the admitter, until admitter.serve releases or rejects it.
 //  3. The ingress records the message if the node is being recorded, and looks up its route (ingress.take, deliver and
 //     dispatch).
 //  4. It decodes the fields, lists the request in the ledger (ingress.routeRequest), and puts it into the actor's
 //     mailbox (typedRoute.send). The input's goroutine goes on to the next line.
 //  5. The actor calls [Request.Reply]. That encodes the reply in the actor's goroutine, and sends the line to the actor
 //     stdout (origin.finish and send).
-//  6. That actor reports to the edge that the request is no longer in progress, and buffers the line (writer.Receive).
-//     When its mailbox is empty, it reports the request to the ledger, and writes (writer.flush).
+//  6. That actor reports to the admitter that the request is no longer in progress, and buffers the line
+//     (writer.Receive). When its mailbox is empty, it reports the request to the ledger, and writes (writer.flush).
 //
 // Read the files in this order:
 //
 //	run.go           builds a live node; options.go has its options
 //	input.go         the driver of a live node
-//	slot.go          how its goroutines pass the edge to each other
-//	edge.go          connects the node to internal/admission; queues.go measures its queues for those rules
+//	slot.go          how its goroutines pass the admitter to each other
+//	admitter.go      connects the node to internal/admission; queues.go measures its queues for that package
 //	ingress.go       routes messages; initialise.go handles init
 //	handle.go        the type route, and Handle, which declares one; route.go has its shorthand Route
 //	routetable.go    the routes of a node, and how Handle passes one to them
@@ -112,49 +112,49 @@
 //	node.go          what the actors share
 //	request.go       a request as an actor sees it; reply.go sends its reply
 //	writer.go        the actor stdout
-//	signals.go       how actors report to the edge and the ledger
+//	signals.go       how actors report to the admitter and the ledger
 //
 // # The path of an exit
 //
 // The goroutine that has called Run takes the node through these phases (liveExit.await in exit_live.go). An orderly
 // stop begins with the first, the end of the input with the second, and the failure of an actor with the third.
 //
-//  1. The hand-over closes the edge to new requests, and polls the service until its peers have its data
+//  1. The hand-over closes the admitter to new requests, and polls the service until its peers have its data
 //     (orderlyStop.step in exit_handover.go). The node must go on reading its peers' replies, so each step borrows the
-//     edge. The last step keeps it, which ends the reading.
+//     admitter. The last step keeps it, which ends the reading.
 //  2. The drain polls the actors until they are idle (drainer.step in exit_drain.go).
 //  3. The actors stop (liveExit.stopActors).
-//  4. The ledger sends an error for each request that is still open (edge.failRemaining in exit_substitute.go). From
-//     the first phase on, it also does so for a client that would otherwise time out.
+//  4. The ledger sends an error for each request that is still open (admitter.failRemaining in exit_substitute.go).
+//     From the first phase on, it also does so for a client that would otherwise time out.
 //  5. The actor stdout flushes its lines, and stops.
 //
 // # State
 //
 // Each entry names a piece of state, the type that holds it, its owner, and how other goroutines reach it.
 //
-//	waiting     the messages that wait at the edge, and the number of requests in progress
-//	            edge, with admission.Edge
-//	            the goroutine that has received the edge from the edgeSlot
+//	waiting     the messages that wait in the admitter, and the number of requests in progress
+//	            admitter, with admission.Controller
+//	            the goroutine that has received the admitter from the admitterSlot
 //	            inputSignals
 //
 //	open        the requests that have reached an actor, and have no reply yet
 //	            ledger, in the ingress
-//	            the owner of the edge
-//	            answeredRequests
+//	            the owner of the admitter
+//	            repliedRequests
 //
 //	start       whether init has arrived, the time limits, and which peers disagree about the cluster
 //	            ingress
-//	            the owner of the edge
+//	            the owner of the admitter
 //	            they do not
 //
 //	settings    what the service has declared apart from its routes, the node's ID and its logger
 //	            Node, with declarations
-//	            the owner of the edge, while it handles init
+//	            the owner of the admitter, while it handles init
 //	            actors read them
 //
 //	routes      the actors to which each type of message leads
 //	            routeTable, in the ingress
-//	            the owner of the edge
+//	            the owner of the admitter
 //	            declaredRoutes, through which Handle passes a new one
 //
 //	calls       this node's own requests, with their timeouts and retries
@@ -172,22 +172,22 @@
 //	            the goroutine that runs that phase
 //	            Node.statuses, for the service's replies to polls
 //
-// The input's goroutine owns the edge while it runs. Before it blocks, it sends the edge to the edgeSlot and drops its
-// reference. A timer that checks the ledger, or a phase of the exit, can then receive the edge from there. The
-// drain passes it on to the later phases through a second channel, liveExit.drained.
+// The input's goroutine owns the admitter while it runs. Before it blocks, it sends the admitter to the admitterSlot
+// and drops its reference. A timer that checks the ledger, or a phase of the exit, can then receive the admitter from
+// there. The drain passes it on to the later phases through a second channel, liveExit.drained.
 //
 // # Other drivers, and the remaining files
 //
-// A simulation has one goroutine, so its driver keeps the edge. That driver is also the Node's replyListener, and
-// passes each reply directly to the edge, whereas a live node's listener has only channels. A replay has no edge and no
-// ledger: it passes the recorded inputs directly to an ingress.
+// A simulation has one goroutine, so its driver keeps the admitter. That driver is also the Node's replyListener, and
+// passes each reply directly to the admitter, whereas a live node's listener has only channels. A replay has no
+// admitter and no ledger: it passes the recorded inputs directly to an ingress.
 //
 //	sim.go           a simulated node; siminput.go is its driver, and exit_sim.go its exit
 //	observed.go      what it records for the test bench; simlog.go takes the lines of packages log and slog
 //	record.go        records a live node; replay.go replays it
 //	rpc.go           calls to other nodes; table.go is the actor rpc, and kv.go has the key-value services
 //	deadline.go      the time that a request has
-//	overload.go      tells users why the input waits
+//	overload.go      explains to users why the input waits
 //	agreement.go     compares the cluster's settings with those of peers
 //	settings.go      the service's other settings; overflow.go has the policies of mailboxes as a setting
 //	overrides.go     applies --actor to the node's actors
@@ -200,13 +200,13 @@
 //
 // # Terms
 //
-//	driver       reads the input and feeds the edge: liveInput or simInput
-//	edge         decides when a message may enter the actors
-//	delivery     a message that has left the edge; actor.Delivery, the result of a send, is unrelated
+//	driver       reads the input and feeds the admitter: liveInput or simInput
+//	admitter     does admission control: it decides when a message may enter the actors
+//	delivery     a message that has left the admitter; actor.Delivery, the result of a send, is unrelated
 //	ingress      decides where a message goes, and rejects those that cannot go anywhere
 //	route        leads the messages of one type to an actor or a group of shards
-//	lane         the edge's view of the way to one of those actors, an admission.Route
-//	ticket       identifies a request in progress to the rules of admission
+//	lane         the admitter's view of the way to one of those actors, an admission.Route
+//	ticket       identifies a request in progress to the admission.Controller
 //	ledger       lists the open requests; an entryID identifies one of them
 //	origin       what is needed to reply to a request
 //	tie          connects a stored request with the actor that has called Request.Keep

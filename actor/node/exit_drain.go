@@ -74,8 +74,8 @@ func newDrainer(output *actor.System, now, timeout time.Duration, cause drainCau
 type awaitFunc func(in *ingress, f func())
 
 // step polls the actors once, and reports whether they can stop.
-func (d *drainer) step(e *edge, await awaitFunc) (done bool) {
-	in := e.in
+func (d *drainer) step(a *admitter, await awaitFunc) (done bool) {
+	in := a.in
 	in.failOverdue()
 	if in.node.now() >= d.deadline {
 		return true

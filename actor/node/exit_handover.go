@@ -34,14 +34,14 @@ func newOrderlyStop(now, timeout time.Duration) *orderlyStop {
 }
 
 // step advances the stop, and reports whether the node can stop reading its input.
-func (s *orderlyStop) step(e *edge) (done bool) {
-	in := e.in
-	e.rules.Close()
-	e.queues.wake()
-	e.rejectPreInit()
+func (s *orderlyStop) step(a *admitter) (done bool) {
+	in := a.in
+	a.controller.Close()
+	a.queues.wake()
+	a.rejectPreInit()
 	in.failOverdue()
 
-	_, working := e.rules.Open(in.node.now())
+	_, working := a.controller.Open(in.node.now())
 	isBusy := working > 0 || s.hasYoungWaiter(in)
 	isLate := in.node.now() >= s.deadline
 	if in.handOver == nil {

@@ -10,16 +10,16 @@ import (
 	"eddy/actor/internal/kernel"
 )
 
-// liveExit takes a live node through its exit. It never keeps the edge in a field: each phase receives it from a
+// liveExit takes a live node through its exit. It never keeps the admitter in a field: each phase receives it from a
 // channel or as an argument.
 type liveExit struct {
 	node    *Node
 	output  *actor.System // the system of the stdout actor
-	slot    edgeSlot
+	slot    admitterSlot
 	signals *inputSignals
 	timeout time.Duration // for each phase; see Options.DrainFor
 
-	drained chan *edge // receives the edge when the drain has ended
+	drained chan *admitter // receives the admitter when the drain has ended
 }
 
 // await waits for a reason to exit, and then takes the node through the phases that the reason allows. read receives
@@ -46,9 +46,9 @@ func (x *liveExit) stopInOrder(unconfirmed stopResult, read <-chan error) (stopR
 	inputEnded := make(chan struct{})
 	go func() {
 		defer close(results)
-		if e, result := x.handOver(inputEnded); e != nil {
+		if a, result := x.handOver(inputEnded); a != nil {
 			results <- result
-			x.drain(e, afterStop)
+			x.drain(a, afterStop)
 		}
 	}()
 
@@ -80,40 +80,40 @@ func (x *liveExit) stopInOrder(unconfirmed stopResult, read <-chan error) (stopR
 	}
 }
 
-// handOver takes the steps of an orderly stop. The node must go on reading meanwhile, so it borrows the edge for each
-// step. It keeps the edge after the last one, and returns it. The edge is nil if the node has exited.
-func (x *liveExit) handOver(inputEnded <-chan struct{}) (*edge, stopResult) {
+// handOver takes the steps of an orderly stop. The node must go on reading meanwhile, so it borrows the admitter for
+// each step. It keeps the admitter after the last one, and returns it. The admitter is nil if the node has exited.
+func (x *liveExit) handOver(inputEnded <-chan struct{}) (*admitter, stopResult) {
 	stop := newOrderlyStop(x.node.now(), x.timeout)
 	for {
-		e := x.slot.take()
-		if e == nil {
+		a := x.slot.take()
+		if a == nil {
 			return nil, stopResult{}
 		}
 
-		x.signals.passReplies(e)
-		done := stop.step(e)
+		x.signals.passReplies(a)
+		done := stop.step(a)
 		x.node.tracer.FlushInput()
 
 		isAlone := isClosed(inputEnded) && stop.status != nil // Without input, no peer can confirm anything.
 		if done || isAlone {
-			e.serve()
-			return e, stop.result(e.in)
+			a.serve()
+			return a, stop.result(a.in)
 		}
 
-		x.slot.idle <- e // The next step checks the ledger.
+		x.slot.idle <- a // The next step checks the ledger.
 		time.Sleep(stopInterval)
 	}
 }
 
-// drain takes ownership of the edge, runs a [drainer], and then leaves the edge to [liveExit.stopActors].
-func (x *liveExit) drain(e *edge, cause drainCause) {
+// drain takes ownership of the admitter, runs a [drainer], and then leaves the admitter to [liveExit.stopActors].
+func (x *liveExit) drain(a *admitter, cause drainCause) {
 	d := newDrainer(x.output, x.node.now(), x.timeout, cause)
 	interval := 10 * time.Microsecond
-	for !d.step(e, awaitActors) {
+	for !d.step(a, awaitActors) {
 		time.Sleep(interval)
 		interval = min(2*interval, maxDrainPollInterval)
 	}
-	x.drained <- e
+	x.drained <- a
 }
 
 // awaitActors calls f, which a slow actor may block, and meanwhile fails the requests that become overdue. f runs in
@@ -143,9 +143,9 @@ func (x *liveExit) stopActors() error {
 	stop := func() { err = x.node.Stop(x.timeout) }
 
 	select {
-	case e := <-x.drained:
-		awaitActors(e.in, stop)
-		x.drained <- e
+	case a := <-x.drained:
+		awaitActors(a.in, stop)
+		x.drained <- a
 	default: // An actor has failed, or the drain is stuck.
 		stop()
 	}
@@ -155,16 +155,16 @@ func (x *liveExit) stopActors() error {
 }
 
 // failOpenRequests fails the requests that remain when the actors have stopped. It gives up if it is blocked by the
-// output, or the owner of the edge is.
+// output, or the owner of the admitter is.
 func (x *liveExit) failOpenRequests() {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		select {
-		case e := <-x.slot.idle:
-			e.failRemaining()
-		case e := <-x.drained:
-			e.failRemaining()
+		case a := <-x.slot.idle:
+			a.failRemaining()
+		case a := <-x.drained:
+			a.failRemaining()
 		case <-x.slot.exited:
 		}
 	}()

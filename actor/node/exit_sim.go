@@ -13,15 +13,15 @@ func (s *Simulated) Stop(exited func()) {
 		return
 	}
 
-	e := s.input.edge
+	a := s.input.admitter
 	stop := newOrderlyStop(s.node.now(), s.options.DrainFor)
-	handOver := func() bool { return stop.step(e) }
+	handOver := func() bool { return stop.step(a) }
 	failOpen := func() bool {
-		e.failRemaining()
+		a.failRemaining()
 		return true
 	}
 	report := func() bool {
-		stop.result(e.in).report(s.options.Stopped, s.simulator.Now())
+		stop.result(a.in).report(s.options.Stopped, s.simulator.Now())
 		return true
 	}
 
@@ -38,7 +38,7 @@ func (s *Simulated) afterActors() {
 	s.simulator.At(s.simulator.Elapsed(), func() {
 		s.host.Enter(func() {
 			if !s.killed {
-				s.input.edge.failRemaining()
+				s.input.admitter.failRemaining()
 			}
 		})
 	})
@@ -69,11 +69,11 @@ func (s *Simulated) drainPhase() func() (done bool) {
 	var d *drainer
 	return func() bool {
 		if d == nil {
-			s.input.edge.serve()
+			s.input.admitter.serve()
 			s.inputClosed = true
 			d = newDrainer(s.output, s.node.now(), s.options.DrainFor, afterStop)
 		}
-		return d.step(s.input.edge, func(_ *ingress, f func()) { f() })
+		return d.step(s.input.admitter, func(_ *ingress, f func()) { f() })
 	}
 }
 

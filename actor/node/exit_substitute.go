@@ -27,12 +27,12 @@ func (in *ingress) failOverdue() {
 }
 
 // failRemaining is called when the actors have terminated. It rejects the messages that still wait for init or at the
-// edge, which have had no effect, and fails all open requests.
-func (e *edge) failRemaining() {
-	e.rejectPreInit()
-	e.rules.Close()
-	e.serve()
-	e.in.ledger.fail(func(*ledgerEntry) bool { return true })
+// admitter, which have had no effect, and fails all open requests.
+func (a *admitter) failRemaining() {
+	a.rejectPreInit()
+	a.controller.Close()
+	a.serve()
+	a.in.ledger.fail(func(*ledgerEntry) bool { return true })
 }
 
 // fail fails the open requests that match. It only logs those whose senders have timed out.

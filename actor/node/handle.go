@@ -39,7 +39,7 @@ func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request
 //	logs := actor.SpawnShards(n, "log", newLog, actor.Shards(4))
 //	node.HandleByKey(n, "send", logs, func(b sendBody) string { return b.Key }, wrap)
 //
-// Each shard has its own queue at the edge of an overloaded node, so a busy shard does not hold up other senders'
+// Each shard has its own admission queue in an overloaded node, so a busy shard does not hold up other senders'
 // requests for the others. To find that queue, the node decodes a request and calls key once more before it admits the
 // request. The result of key must therefore depend only on its argument. A panic in key fails only that request.
 func HandleByKey[Q, R, M any](n *Node, typ string, to actor.Group[M], key func(Q) string, wrap func(Request[Q, R]) M) {
@@ -160,7 +160,7 @@ func (r *typedRoute[Q, R, M]) send(shard int, body any, o origin, t tie) {
 	r.to[shard].SendFrom(r.wrap(request), admitted{o.source})
 }
 
-// admitted is the origin of a message that the edge has admitted; see [kernel.Admitted].
+// admitted is the origin of a message that has passed admission control; see [kernel.Admitted].
 type admitted struct{ *actor.Source }
 
 func (a admitted) Admitted() any { return a.Source }

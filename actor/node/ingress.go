@@ -20,7 +20,7 @@ import (
 	"eddy/internal/text/tracemark"
 )
 
-// ingress routes the messages that have left the edge to actors. It belongs to the edge, or to a replay.
+// ingress routes the messages that have left the admitter to actors. It belongs to the admitter, or to a replay.
 type ingress struct {
 	node          *Node
 	ledger        *ledger // nil in a replay
@@ -63,7 +63,7 @@ func newIngress(n *Node, l *ledger, service Service, reader *Reader, clientTimeo
 	}
 }
 
-// take handles a message that has left the edge, and records it if the node is being recorded.
+// take handles a message that has left the admitter, and records it if the node is being recorded.
 func (in *ingress) take(d *delivery) {
 	if in.recorder != nil {
 		in.recorder.BeginInput(d.encode())
@@ -72,11 +72,11 @@ func (in *ingress) take(d *delivery) {
 	in.deliver(d)
 }
 
-// deliver handles a message from the edge or from a recording. If the node must exit, it sets fatalErr.
+// deliver handles a message from the admitter or from a recording. If the node must exit, it sets fatalErr.
 func (in *ingress) deliver(d *delivery) {
 	switch {
 	case d.rejection != "":
-		in.rejectAtEdge(d)
+		in.rejectUnadmitted(d)
 	case isInit(d.Message):
 		in.fatalErr = in.initialise(*d.Message)
 	default:
@@ -112,7 +112,7 @@ func (in *ingress) dispatch(d *delivery) {
 		n.log.Warn("refused a request", zap.String("src", nodelog.Truncate(m.Src)), zap.String("type", m.Type),
 			nodelog.Error(err), nodelog.Stack(err))
 		n.reportReply(d.ticket, true)
-		n.answered.report([]entryID{d.entry})
+		n.replied.report([]entryID{d.entry})
 		in.reject(*m, toProtocolError(err))
 	}
 }
@@ -201,8 +201,8 @@ func (in *ingress) originOf(r *route, d *delivery) origin {
 	}
 }
 
-// rejectAtEdge replies with error 11 to a message that the edge has rejected.
-func (in *ingress) rejectAtEdge(d *delivery) {
+// rejectUnadmitted replies with error 11 to a message that the admitter has rejected.
+func (in *ingress) rejectUnadmitted(d *delivery) {
 	if !in.initialised {
 		in.reject(*d.Message, Errorf(maelstrom.TemporarilyUnavailable, "%s", d.rejection))
 		return

@@ -168,8 +168,8 @@ func (in *ingress) runService() error {
 func callRecovering(path string, f func() error) (err error) {
 	defer func() {
 		if value := recover(); value != nil {
-			place := strings.TrimPrefix(panicsite.Here(), " at ")
-			err = &actor.PanicError{Path: path, Value: value, Stack: debug.Stack(), Place: place}
+			site := strings.TrimPrefix(panicsite.Here(), " at ")
+			err = &actor.PanicError{Path: path, Value: value, Stack: debug.Stack(), Place: site}
 		}
 	}()
 	return f()

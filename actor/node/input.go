@@ -15,11 +15,11 @@ import (
 	"eddy/actor/node/internal/tracing"
 )
 
-// liveInput is the goroutine that reads the input of a live node and drives its edge.
+// liveInput is the goroutine that reads the input of a live node and drives its admitter.
 type liveInput struct {
-	edge    *edge // nil while the goroutine has lent it
-	slot    edgeSlot
-	signals *inputSignals
+	admitter *admitter // nil while the goroutine has lent it
+	slot     admitterSlot
+	signals  *inputSignals
 
 	src    io.Reader
 	reads  chan readResult // the result of a read by another goroutine; see [liveInput.read]
@@ -34,22 +34,24 @@ type readResult struct {
 	err error
 }
 
-// maxPause is the longest pause while messages are waiting. An actor that terminates does not wake the edge.
+// maxPause is the longest pause while messages are waiting. An actor that terminates does not wake the admitter.
 const maxPause = 100 * time.Millisecond
 
-// readInput takes ownership of the edge, and passes lines to it until the input ends or the node exits. It then leaves
-// the edge in the slot.
-func readInput(e *edge, slot edgeSlot, signals *inputSignals, o Options, instruments *metrics.Instruments) error {
+// readInput takes ownership of the admitter, and passes lines to it until the input ends or the node exits. It then
+// leaves the admitter in the slot.
+func readInput(
+	a *admitter, slot admitterSlot, signals *inputSignals, o Options, instruments *metrics.Instruments,
+) error {
 	l := &liveInput{
-		edge:    e,
-		slot:    slot,
-		signals: signals,
-		src:     o.In,
-		reads:   make(chan readResult, 1),
-		timer:   time.NewTimer(admission.Never),
-		tracer:  e.in.node.tracer,
-		busy:    instruments.Reader,
-		meter:   instruments.Input,
+		admitter: a,
+		slot:     slot,
+		signals:  signals,
+		src:      o.In,
+		reads:    make(chan readResult, 1),
+		timer:    time.NewTimer(admission.Never),
+		tracer:   a.in.node.tracer,
+		busy:     instruments.Reader,
+		meter:    instruments.Input,
 	}
 	defer l.timer.Stop()
 
@@ -72,7 +74,7 @@ func (l *liveInput) readAll(lineMax int) error {
 		switch {
 		case err == nil:
 			l.receive(line)
-			if err := l.edge.in.fatalErr; err != nil {
+			if err := l.admitter.in.fatalErr; err != nil {
 				return err
 			}
 
@@ -85,37 +87,37 @@ func (l *liveInput) readAll(lineMax int) error {
 			if !isTooLong {
 				return fmt.Errorf("node: read standard input: %w", err)
 			}
-			l.edge.in.takeInput(encodeTooLong(tooLong))
+			l.admitter.in.takeInput(encodeTooLong(tooLong))
 		}
 	}
 }
 
-// receive passes a line to the edge, and waits while that is full.
+// receive passes a line to the admitter, and waits while that is full.
 func (l *liveInput) receive(line []byte) {
-	m, err := l.edge.in.reader.decoder.Decode(line)
+	m, err := l.admitter.in.reader.decoder.Decode(line)
 	if err != nil {
-		l.edge.in.takeInput(line) // The ingress rejects it.
+		l.admitter.in.takeInput(line) // The ingress rejects it.
 		return
 	}
 
-	hasReplies := l.signals.passReplies(l.edge)
+	hasReplies := l.signals.passReplies(l.admitter)
 	wasWoken := l.signals.takeWakeUp()
-	mustServe := l.edge.receive(&m, line)
+	mustServe := l.admitter.receive(&m, line)
 
 	hasChanged := hasReplies || wasWoken
-	if mustServe || (hasChanged && l.edge.rules.Len() > 0) {
-		l.serveWhile(func() bool { return l.edge.rules.IsFull() })
+	if mustServe || (hasChanged && l.admitter.controller.Len() > 0) {
+		l.serveWhile(func() bool { return l.admitter.controller.IsFull() })
 	}
 }
 
-// finish is called at the end of the input. It returns when no message waits at the edge.
+// finish is called at the end of the input. It returns when no message waits in the admitter.
 func (l *liveInput) finish() {
-	if queued := len(l.edge.preInit.messages); queued > 0 {
+	if queued := len(l.admitter.preInit.messages); queued > 0 {
 		const message = "the input ended before init: the first message must be init"
-		l.edge.in.node.log.Warn(message, zap.Int("unanswered", queued))
-		l.edge.rejectPreInit()
+		l.admitter.in.node.log.Warn(message, zap.Int("unanswered", queued))
+		l.admitter.rejectPreInit()
 	}
-	l.serveWhile(func() bool { return l.edge.rules.Len() > 0 })
+	l.serveWhile(func() bool { return l.admitter.controller.Len() > 0 })
 }
 
 // Read implements [io.Reader].
@@ -127,14 +129,14 @@ func (l *liveInput) Read(p []byte) (n int, err error) {
 
 // read reads the input. While messages are waiting, another goroutine does that, so that this one can serve them.
 func (l *liveInput) read(p []byte) (n int, err error) {
-	if l.edge.rules.Len() == 0 {
+	if l.admitter.controller.Len() == 0 {
 		l.pause()
 		defer l.resume()
 		return l.src.Read(p)
 	}
 
 	go readOnce(l.src, p, l.reads, l.signals)
-	l.serveWhile(func() bool { return len(l.reads) == 0 && l.edge.rules.Len() > 0 })
+	l.serveWhile(func() bool { return len(l.reads) == 0 && l.admitter.controller.Len() > 0 })
 
 	l.pause()
 	defer l.resume()
@@ -163,9 +165,9 @@ func readOnce(src io.Reader, p []byte, result chan<- readResult, signals *inputS
 
 // serveWhile serves the waiting messages once, and then for as long as the condition holds and the node runs.
 func (l *liveInput) serveWhile(condition func() bool) {
-	now := l.edge.in.node.now
+	now := l.admitter.in.node.now
 	for {
-		retry := l.edge.serve()
+		retry := l.admitter.serve()
 		if !condition() || l.slot.hasExited() {
 			return
 		}
@@ -182,27 +184,27 @@ func (l *liveInput) serveWhile(condition func() bool) {
 		l.resume()
 
 		if reply != (admission.Reply{}) {
-			l.edge.rules.Replied(reply)
+			l.admitter.controller.Replied(reply)
 		}
-		l.signals.passReplies(l.edge)
+		l.signals.passReplies(l.admitter)
 	}
 }
 
-// pause lends the edge. It must be called before the goroutine blocks.
+// pause lends the admitter. It must be called before the goroutine blocks.
 func (l *liveInput) pause() {
-	e := l.edge
+	a := l.admitter
 	l.tracer.FlushInput()
-	l.meter.Publish(&e.report.Input, e.rules.Len(), e.rules.Bytes())
+	l.meter.Publish(&a.report.Input, a.controller.Len(), a.controller.Bytes())
 	l.busy.Pause()
 
-	l.edge = nil
-	l.slot.lend(e)
+	l.admitter = nil
+	l.slot.lend(a)
 }
 
-// resume takes the edge back. If an orderly stop has kept it, the goroutine exits together with the node.
+// resume takes the admitter back. If an orderly stop has kept it, the goroutine exits together with the node.
 func (l *liveInput) resume() {
-	l.edge = l.slot.take()
-	if l.edge == nil {
+	l.admitter = l.slot.take()
+	if l.admitter == nil {
 		runtime.Goexit()
 	}
 	l.busy.Resume()

@@ -14,7 +14,7 @@ import (
 
 // ledger lists the requests that the node has passed to its actors, so that the log can name those that never get a
 // reply, and the node can fail those that remain when it exits (exit_substitute.go). It belongs to the ingress, and
-// learns of replies from [Node.answered].
+// learns of replies from [Node.replied].
 type ledger struct {
 	node *Node
 	send func(Line) // sends a line to the stdout actor, and never blocks
@@ -23,12 +23,12 @@ type ledger struct {
 	free    []int32       // the indexes of the entries that are not in use
 	checked time.Duration // the time of the last call of check
 	serial  uint32        // identifies the latest request
-	logged  int           // the number of requests that have not been answered
+	logged  int           // the number of requests whose senders have timed out without a reply
 }
 
 // ledgerEntry is a request that waits for its reply.
 type ledgerEntry struct {
-	tie       kernel.Tie // remains for the next request, unless this one may still be answered
+	tie       kernel.Tie // remains for the next request, unless this one may still get a reply
 	serial    uint32     // 0 if the entry is not in use
 	from, typ string
 	msgID     int64
@@ -45,8 +45,8 @@ type entryID struct {
 const (
 	// ledgerInterval is the shortest time between two searches for requests without a reply.
 	ledgerInterval = 250 * time.Millisecond
-	// maxLoggedUnanswered is the number of such requests after which the log names only the 32nd, the 64th and so on.
-	maxLoggedUnanswered = 16
+	// maxLoggedWithoutReply is the number of such requests after which the log names only the 32nd, the 64th and so on.
+	maxLoggedWithoutReply = 16
 	// maxIdleEntries is the largest number of entries that an empty ledger retains.
 	maxIdleEntries = 1024
 )
@@ -65,7 +65,7 @@ func (l *ledger) add(o *origin, typ, receiver string) (entryID, kernel.Tie) {
 
 	index := l.allocate()
 	e := &l.entries[index]
-	if l.node.recorded { // Late use of an answered request must have the same effect in the replay.
+	if l.node.recorded { // Use of a request after its reply must have the same effect in the replay.
 		e.tie = kernel.Tie{}
 	}
 
@@ -100,8 +100,8 @@ func (l *ledger) allocate() int32 {
 // collect removes the requests that have been reported.
 func (l *ledger) collect() {
 	select {
-	case answered := <-l.node.answered:
-		for _, id := range answered {
+	case replied := <-l.node.replied:
+		for _, id := range replied {
 			l.remove(id)
 		}
 	default:
@@ -175,7 +175,7 @@ func (l *ledger) abandon(id entryID) {
 func (l *ledger) log(e *ledgerEntry) {
 	l.logged++
 	isPowerOfTwo := bits.OnesCount(uint(l.logged)) == 1
-	if l.logged > maxLoggedUnanswered && !isPowerOfTwo {
+	if l.logged > maxLoggedWithoutReply && !isPowerOfTwo {
 		return
 	}
 

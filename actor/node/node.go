@@ -73,9 +73,9 @@ type Node struct {
 	anyWarning   warningToken // see warnOfRawAny; nil once the service has called DecodeAny
 	replyWarning warningToken // see warnOfDiscardedReply
 
-	// These fields carry reports from the actors to the owner of the edge; see signals.go.
+	// These fields carry reports from the actors to the owner of the admitter; see signals.go.
 	listener replyListener // nil in a replay
-	answered answeredRequests
+	replied  repliedRequests
 	statuses chan *handover.Status // the service's replies to an orderly stop
 
 	replyTimeout time.Duration // replies to client requests older than this are dropped
@@ -120,9 +120,9 @@ func (n *Node) ID() string { return n.id }
 func (n *Node) IDs() []string { return n.nodes.ids }
 
 // Place returns the index of id in [Node.IDs], and reports whether id is a node of the cluster.
-func (n *Node) Place(id string) (place int, ok bool) {
-	place, ok = n.nodes.positions[id]
-	return place, ok
+func (n *Node) Place(id string) (index int, ok bool) {
+	index, ok = n.nodes.positions[id]
+	return index, ok
 }
 
 // Disk returns the node's disk, or nil if it has none.

@@ -11,9 +11,9 @@ import (
 	"eddy/internal/text/overload"
 )
 
-// This file tells users why the input of a node waits: in a warning, in the metrics, and in each rejection.
+// This file explains to users why the input of a node waits: in a warning, in the metrics, and in each rejection.
 
-// overloadReport holds what the edge tells users.
+// overloadReport holds the admitter's metrics, and the state of its warnings.
 type overloadReport struct {
 	metrics.Input                           // since they were last published
 	rejected      int                       // since the node started
@@ -29,12 +29,12 @@ const (
 	maxRejectionTexts = 256
 )
 
-// explain returns the cause that users are told.
-func (e *edge) explain(cause admission.Cause) overload.Cause {
-	suspect := e.queues.suspect
+// explain returns the cause that is shown to users.
+func (a *admitter) explain(cause admission.Cause) overload.Cause {
+	suspect := a.queues.suspect
 	switch {
-	case e.queues.isOutputBlocked():
-		return overload.Cause{Actor: e.queues.stdout.Owner().Path()}
+	case a.queues.isOutputBlocked():
+		return overload.Cause{Actor: a.queues.stdout.Owner().Path()}
 	case cause.Type == "":
 		return overload.Cause{Actor: cause.Actor}
 	case suspect != nil && 2*suspect.Length() >= cause.Open:
@@ -44,13 +44,13 @@ func (e *edge) explain(cause admission.Cause) overload.Cause {
 }
 
 // noteRejection counts the rejection of the current message, and returns the text of its error.
-func (e *edge) noteRejection(reason admission.Cause, now time.Duration) string {
-	cause := e.explain(reason)
-	r := &e.report
+func (a *admitter) noteRejection(reason admission.Cause, now time.Duration) string {
+	cause := a.explain(reason)
+	r := &a.report
 	r.rejected++
 	r.Rejected++
 	r.Cause = cause
-	e.warn(cause, now-e.current.Read, now)
+	a.warn(cause, now-a.current.Read, now)
 
 	if r.texts[cause] == "" {
 		if r.texts == nil || len(r.texts) >= maxRejectionTexts {
@@ -62,20 +62,20 @@ func (e *edge) noteRejection(reason admission.Cause, now time.Duration) string {
 }
 
 // noteWait warns if a message has been waiting for long. Otherwise it returns the time at which that will be so.
-func (e *edge) noteWait(now time.Duration) (retry time.Duration) {
-	read, reason := e.rules.Oldest()
-	e.report.Cause = e.explain(reason)
-	if long := kernel.Later(read, e.in.limits.timeout/4); now < long {
+func (a *admitter) noteWait(now time.Duration) (retry time.Duration) {
+	read, reason := a.controller.Oldest()
+	a.report.Cause = a.explain(reason)
+	if long := kernel.Later(read, a.in.limits.timeout/4); now < long {
 		return long
 	}
 
-	e.warn(e.report.Cause, now-read, now)
+	a.warn(a.report.Cause, now-read, now)
 	return admission.Never
 }
 
 // warn logs a warning of overload, unless one with the same type of request was logged recently.
-func (e *edge) warn(cause overload.Cause, waited, now time.Duration) {
-	r := &e.report
+func (a *admitter) warn(cause overload.Cause, waited, now time.Duration) {
+	r := &a.report
 	if now < r.warnsFrom[cause.Type] {
 		return
 	}
@@ -85,6 +85,6 @@ func (e *edge) warn(cause overload.Cause, waited, now time.Duration) {
 	}
 	r.warnsFrom[cause.Type] = now + warningInterval
 
-	e.in.node.log.Warn(overload.Event, zap.Stringer("reason", cause), zap.String("remedy", cause.Remedy()),
-		zap.Int("waiting", e.rules.Len()), zap.Int64("waited_ns", int64(waited)), zap.Int("rejected", r.rejected))
+	a.in.node.log.Warn(overload.Event, zap.Stringer("reason", cause), zap.String("remedy", cause.Remedy()),
+		zap.Int("waiting", a.controller.Len()), zap.Int64("waited_ns", int64(waited)), zap.Int("rejected", r.rejected))
 }

@@ -9,14 +9,14 @@ import (
 	"eddy/actor/node/internal/admission"
 )
 
-// queueReader measures the queues inside a node for the rules of its edge. It implements [admission.Node], and belongs
-// to the edge.
+// queueReader measures the queues inside a node for its admission controller. It implements [admission.Node], and
+// belongs to the admitter.
 type queueReader struct {
-	rules   *admission.Edge
-	sys     *kernel.System
-	stdout  kernel.Gauge
-	wake    func() // see [newEdge]
-	rejects bool   // the node knows that its clients have timeouts
+	controller *admission.Controller
+	sys        *kernel.System
+	stdout     kernel.Gauge
+	wake       func() // see [newAdmitter]
+	rejects    bool   // the node knows that its clients have timeouts
 
 	suspect   kernel.Gauge  // see findSuspect
 	looksFrom time.Duration // when to look for it again
@@ -27,8 +27,8 @@ type queueReader struct {
 	backlogs []admission.Backlog
 }
 
-// withEdge is the option for the system of a node that receives input.
-func withEdge(s *actor.System) { kernel.SystemOf(s).ListLongMailboxes() }
+// withAdmission is the option for the system of a node that receives input.
+func withAdmission(s *actor.System) { kernel.SystemOf(s).ListLongMailboxes() }
 
 // Mailbox implements [admission.Node].
 func (q *queueReader) Mailbox(queue any) *admission.Backlog {
@@ -45,7 +45,7 @@ func (q *queueReader) Mailbox(queue any) *admission.Backlog {
 	return b
 }
 
-// isLimited reports whether the capacity of an actor's mailbox is a limit for the edge. Replies are not subject to
+// isLimited reports whether the capacity of an actor's mailbox is a limit for the admitter. Replies are not subject to
 // gates, so the capacity of the request table is one despite its policy.
 func isLimited(a *kernel.Actor, path string) bool {
 	return a.Overflow() != kernel.Grow || path == rpcPath
@@ -61,7 +61,7 @@ func (q *queueReader) Watch(b *admission.Backlog) {
 // Shared implements [admission.Node].
 func (q *queueReader) Shared(now time.Duration) []admission.Backlog {
 	q.gauges = q.sys.Congested(q.gauges[:0])
-	if q.rejects && q.stdout.Length() >= admission.MinRoom {
+	if q.rejects && q.stdout.Length() >= admission.MinQueueLimit {
 		q.gauges = append(q.gauges, q.stdout)
 	}
 
@@ -90,7 +90,7 @@ func (q *queueReader) watchShared(g, suspect kernel.Gauge) admission.Backlog {
 		IsSuspect: g == suspect && g.Length() <= capacity,
 	}
 	if b.IsOutput {
-		b.Capacity = max(capacity/2, admission.MinRoom)
+		b.Capacity = max(capacity/2, admission.MinQueueLimit)
 	}
 
 	g.Watch(q.wake)
@@ -99,13 +99,13 @@ func (q *queueReader) watchShared(g, suspect kernel.Gauge) admission.Backlog {
 	return b
 }
 
-// lookInterval is how often an edge with slow requests looks for their mailbox.
+// lookInterval is how often an admitter with slow requests looks for their mailbox.
 const lookInterval = 50 * time.Millisecond
 
 // findSuspect returns the mailbox in which slow requests seem to be waiting, or nil. That is one whose length is about
 // the number of requests in progress. It remains the suspect for as long as requests are slow.
 func (q *queueReader) findSuspect(now time.Duration) kernel.Gauge {
-	if !q.rules.IsSlow(now) {
+	if !q.controller.IsSlow(now) {
 		q.suspect = nil
 		return nil
 	}
@@ -115,8 +115,8 @@ func (q *queueReader) findSuspect(now time.Duration) kernel.Gauge {
 	q.looksFrom = now + lookInterval
 
 	g := q.sys.Longest()
-	_, open := q.rules.Open(now)
-	if g == nil || q.rules.IsRoute(g.Owner()) {
+	_, open := q.controller.Open(now)
+	if g == nil || q.controller.IsRoute(g.Owner()) {
 		return q.suspect
 	}
 

@@ -153,8 +153,8 @@ const (
 	inputEnded   = "\ne"
 	inputPoll    = "\np" // an orderly stop polls the service
 	inputTooLong = "\nl" // followed by the line's length (8 bytes), the limit (8 bytes) and a prefix of the line
-	// inputWaited is a line that has waited at the edge. It is followed by the fields waited and aged of its delivery
-	// and the length of the rejection, as varints, and then by the rejection and the line.
+	// inputWaited is a line that has waited in the admitter. It is followed by the fields waited and aged of its
+	// delivery and the length of the rejection, as varints, and then by the rejection and the line.
 	inputWaited = "\nw"
 )
 
@@ -219,7 +219,8 @@ func decodeTooLong(data []byte) *lines.TooLongError {
 	}
 }
 
-// takeInput is like [ingress.take] for an input that has not passed the edge: an event, or a line that is no message.
+// takeInput is like [ingress.take] for an input that has not passed the admitter: an event, or a line that is no
+// message.
 func (in *ingress) takeInput(data []byte) {
 	if in.recorder != nil {
 		in.recorder.BeginInput(data)

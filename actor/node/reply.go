@@ -24,7 +24,7 @@ type origin struct {
 	wantsReply bool             // the sender waits for a reply
 	arrived    time.Duration    // the time from which the sender's timeout is counted
 	deadline   time.Duration    // see Request.Deadline
-	ticket     admission.Ticket // zero unless the edge counts the request
+	ticket     admission.Ticket // zero unless the admitter counts the request
 	entry      entryID          // zero unless the ledger lists the request
 	source     *actor.Source    // cause of the reply, for the trace; nil if the node is not traced
 }
@@ -94,7 +94,7 @@ func (o *origin) send(to output, typ string, fields any, failed bool, now time.D
 
 	if wire.IsClient(o.from) && now-o.arrived > n.replyTimeout {
 		n.dropReply(o.from, reply, zap.Int64("in_reply_to", o.id))
-		n.answered.report([]entryID{o.entry})
+		n.replied.report([]entryID{o.entry})
 		if n.recorded { // Record the dropped reply too, because a replay compares all replies.
 			line, _ := bodies.AppendMessage(n.anyForm, nil, &header, fields)
 			n.Output(line)
@@ -141,14 +141,14 @@ func (n *Node) dropReply(client string, reply clientReply, request zap.Field) {
 	n.reportReply(reply.ticket, true)
 }
 
-// reportReply tells the edge that a request is no longer in progress.
+// reportReply reports to the admitter that a request is no longer in progress.
 func (n *Node) reportReply(t admission.Ticket, failed bool) {
 	if t != (admission.Ticket{}) {
-		n.tellEdge(admission.Reply{Ticket: t, At: n.now(), Failed: failed})
+		n.notifyAdmitter(admission.Reply{Ticket: t, At: n.now(), Failed: failed})
 	}
 }
 
-func (n *Node) tellEdge(r admission.Reply) {
+func (n *Node) notifyAdmitter(r admission.Reply) {
 	if n.listener != nil {
 		n.listener.replied(r)
 	}

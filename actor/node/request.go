@@ -47,9 +47,9 @@ func (r Request[Q, R]) Fail(cause error) { r.origin.fail(r.tie, toProtocolError(
 // request to reply later. If the incarnation ends before the reply, the sender immediately gets error 13, which leaves
 // open whether the request has taken effect. [actor.Stopper.Stopped] can still reply.
 //
-// The runtime remembers the request until any copy of it is answered, so answer every kept request, and do not keep an
-// answered one. If another actor calls Keep later, the request is tied to that actor instead, and [actor.Ref.Forward]
-// unties it. Keep panics if c is a Node or a System.
+// The runtime remembers the request until any copy of it gets a reply, so reply to every kept request, and do not keep
+// one after its reply. If another actor calls Keep later, the request is tied to that actor instead, and
+// [actor.Ref.Forward] unties it. Keep panics if c is a Node or a System.
 func (r Request[Q, R]) Keep(c actor.Scope) { keptRequest{r.origin, r.tie}.keep(c) }
 
 // keptRequest is the part of a kept request that is needed to fail it.

@@ -44,26 +44,26 @@ func Run(service Service, o Options) error {
 
 	exited := make(chan struct{})
 	exit := &liveExit{
-		slot:    newEdgeSlot(exited),
+		slot:    newAdmitterSlot(exited),
 		signals: newInputSignals(),
 		timeout: o.DrainFor,
-		drained: make(chan *edge, 1),
+		drained: make(chan *admitter, 1),
 	}
 
-	var e *edge
+	var a *admitter
 	endRecording := o.start(instruments, func(on actor.Executor) {
-		e, exit.output = newLive(on, service, o, instruments, exit.signals)
+		a, exit.output = newLive(on, service, o, instruments, exit.signals)
 	})
 	defer endRecording()
 
-	exit.node = e.in.node
+	exit.node = a.in.node
 	endStamping := o.stampLog(exit.node, instruments.NodeID)
 	defer endStamping()
 
-	// From here on, this goroutine gets the edge only from the slot.
+	// From here on, this goroutine gets the admitter only from the slot.
 	read := make(chan error, 1)
 	defer close(exited)
-	go func() { read <- readInput(e, exit.slot, exit.signals, o, instruments) }()
+	go func() { read <- readInput(a, exit.slot, exit.signals, o, instruments) }()
 
 	stopped, err := exit.await(o, read)
 	if err != nil {
@@ -72,14 +72,14 @@ func Run(service Service, o Options) error {
 	return err
 }
 
-// newLive creates a live node, and returns its edge. The stdout actor runs in a separate system that stops last, so
+// newLive creates a live node, and returns its admitter. The stdout actor runs in a separate system that stops last, so
 // that services can still reply while they stop. That system is not recorded for replay.
 func newLive(
 	on actor.Executor, service Service, o Options, instruments *metrics.Instruments, signals *inputSignals,
-) (e *edge, output *actor.System) {
+) (a *admitter, output *actor.System) {
 	observer := actor.WithObserver(nodelog.Observer{Log: o.Log, NodeID: instruments.NodeID})
 	tracer := newTracer(o.Trace, o.Actors)
-	sys := actor.NewSystem("node", on, observer, withEdge, overridesOption(o.Actors, instruments.Effects, false),
+	sys := actor.NewSystem("node", on, observer, withAdmission, overridesOption(o.Actors, instruments.Effects, false),
 		tracer.SystemOption(), instruments.SystemOption(), actor.WithWatchdog(watchdogTimeout))
 	output = actor.NewSystem("output", actor.Live(), observer, overridesOption(o.Actors, instruments.Effects, true),
 		instruments.SystemOption())
@@ -88,7 +88,7 @@ func newLive(
 	began := sys.Began()
 	n.now = func() time.Duration { return time.Since(began) }
 	n.listener = signals
-	n.answered = make(answeredRequests, 1)
+	n.replied = make(repliedRequests, 1)
 
 	n.disk = o.Disk
 	n.recorded = o.Record.Dir != ""
@@ -104,7 +104,7 @@ func newLive(
 
 	in := newIngress(n, newLedger(n, stdout), service, o.Reader, o.ClientTimeout)
 	in.instruments = instruments
-	return newEdge(in, signals.wake), output
+	return newAdmitter(in, signals.wake), output
 }
 
 // watchdogTimeout is how long an actor may be unresponsive before the node logs its stack.

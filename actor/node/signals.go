@@ -2,15 +2,16 @@ package node
 
 import "eddy/actor/node/internal/admission"
 
-// This file has all the ways in which actors reach the owner of the edge. Any goroutine may use them, and none blocks.
+// This file has all the ways in which actors reach the owner of the admitter. Any goroutine may use them, and none
+// blocks.
 
-// replyListener is told when a request is no longer in progress, or a late reply has arrived. It is an [*inputSignals]
-// in a live node, and a [*simInput] in a simulated one, where everything runs on one goroutine.
+// replyListener is notified when a request is no longer in progress, or a late reply has arrived. It is an
+// [*inputSignals] in a live node, and a [*simInput] in a simulated one, where everything runs on one goroutine.
 type replyListener interface{ replied(admission.Reply) }
 
 // inputSignals carries events to the goroutine that reads the input of a live node.
 type inputSignals struct {
-	woken       chan struct{} // holds a token if a queue that the edge watches has become shorter
+	woken       chan struct{} // holds a token if a queue that the admitter watches has become shorter
 	replies     chan admission.Reply
 	lostReplies chan struct{} // holds a token if replies was full
 }
@@ -26,7 +27,7 @@ func newInputSignals() *inputSignals {
 	}
 }
 
-// wake makes the input's goroutine serve the edge soon.
+// wake makes the input's goroutine serve the admitter soon.
 func (s *inputSignals) wake() { raise(s.woken) }
 
 // replied implements [replyListener].
@@ -55,13 +56,13 @@ func (s *inputSignals) takeWakeUp() bool {
 	return true
 }
 
-// passReplies tells the edge about the replies that the actors have sent, and reports whether there were any. It never
-// waits for one: while the input's goroutine has lent the edge, it may receive a reply too.
-func (s *inputSignals) passReplies(e *edge) (passed bool) {
+// passReplies tells the admitter about the replies that the actors have sent, and reports whether there were any. It
+// never waits for one: while the input's goroutine has lent the admitter, it may receive a reply too.
+func (s *inputSignals) passReplies(a *admitter) (passed bool) {
 	for range len(s.replies) {
 		select {
 		case r := <-s.replies:
-			e.rules.Replied(r)
+			a.controller.Replied(r)
 			passed = true
 		default:
 		}
@@ -69,22 +70,22 @@ func (s *inputSignals) passReplies(e *edge) (passed bool) {
 
 	if len(s.lostReplies) > 0 {
 		<-s.lostReplies
-		e.rules.ForgetRequests()
+		a.controller.ForgetRequests()
 	}
 	return passed
 }
 
-// answeredRequests carries the requests that have had their replies to the [ledger]. It is nil in a replay.
-type answeredRequests chan []entryID
+// repliedRequests carries the requests that have had their replies to the [ledger]. It is nil in a replay.
+type repliedRequests chan []entryID
 
 // report takes ownership of the slice. If the ledger has not collected the last report, it combines the two.
-func (a answeredRequests) report(answered []entryID) {
+func (a repliedRequests) report(replied []entryID) {
 	for a != nil {
 		select {
-		case a <- answered:
+		case a <- replied:
 			return
 		case earlier := <-a:
-			answered = append(earlier, answered...)
+			replied = append(earlier, replied...)
 		}
 	}
 }

@@ -8,11 +8,11 @@ import (
 	"eddy/actor/node/internal/admission"
 )
 
-// During an orderly stop, one goroutine passes replies to the edge while the input's goroutine waits for one too.
+// During an orderly stop, one goroutine passes replies to the admitter while the input's goroutine waits for one too.
 func TestPassingRepliesDoesNotWaitForOneThatAnotherGoroutineHasTaken(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(4))
 	signals := newInputSignals()
-	e := &edge{rules: admission.New(nil)}
+	a := &admitter{controller: admission.New(nil)}
 
 	done := make(chan struct{})
 	go func() {
@@ -21,7 +21,7 @@ func TestPassingRepliesDoesNotWaitForOneThatAnotherGoroutineHasTaken(t *testing.
 			for range replyCapacity {
 				signals.replied(admission.Reply{})
 			}
-			signals.passReplies(e)
+			signals.passReplies(a)
 		}
 	}()
 

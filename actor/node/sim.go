@@ -73,14 +73,14 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 
 	effects := nodestate.ObserversOf(s).Effects
 	s.sys = actor.NewSystem(name, s.host,
-		observer, withEdge, tracer.SystemOption(), overridesOption(o.Actors, effects, false))
+		observer, withAdmission, tracer.SystemOption(), overridesOption(o.Actors, effects, false))
 	s.output = actor.NewSystem(name+"/output", s.host, observer, overridesOption(o.Actors, effects, true))
 	stdout := spawnSimulatedWriter(s, tracer)
 
 	n := newNode(s.sys, log, tracer, s.options.LineMax)
 	n.output = stdout
 	n.listener = &s.input
-	n.answered = make(answeredRequests, 1)
+	n.replied = make(repliedRequests, 1)
 	n.disk = s.options.Disk
 	n.observations = newObservations()
 	n.control = schedule.Of(w)
@@ -88,7 +88,7 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 
 	in := newIngress(n, newLedger(n, stdout), service, s.options.Reader, s.options.ClientTimeout)
 	s.input = simInput{simulator: w, host: s.host, exited: s.exited, timerAt: admission.Never}
-	s.input.edge = newEdge(in, s.input.wake)
+	s.input.admitter = newAdmitter(in, s.input.wake)
 
 	kernel.SystemOf(s.sys).BeforeDone(s.afterActors)
 	kernel.SystemOf(s.sys).Executor().(loggingHost).OnLog(s.logStandard)
@@ -116,7 +116,7 @@ func spawnSimulatedWriter(s *Simulated, tracer *tracing.Tracer) actor.Ref[Line] 
 	var filter replyFilter
 
 	write := func(_ *actor.Context[Line], l Line) {
-		s.input.edge.in.ledger.remove(l.reply.entry)
+		s.input.admitter.in.ledger.remove(l.reply.entry)
 		if !filter.passes(&l.reply) || !s.node.mayWrite(l.Dest, l.reply, s.simulator.Elapsed()) {
 			return
 		}
@@ -177,7 +177,7 @@ func (s *Simulated) read(line []byte) {
 		return
 	}
 
-	in := s.input.edge.in
+	in := s.input.admitter.in
 	line = bytes.TrimSuffix(line, []byte{'\n'})
 	if len(line) > s.options.LineMax {
 		in.rejectLongLine(&lines.TooLongError{Prefix: line, Length: len(line), Limit: s.options.LineMax})

@@ -8,22 +8,22 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// simInput drives the edge of a simulated node. It is the counterpart of [liveInput]. A simulation has only one
-// goroutine, so the edge never changes its owner.
+// simInput drives the admitter of a simulated node. It is the counterpart of [liveInput]. A simulation has only one
+// goroutine, so the admitter never changes its owner.
 type simInput struct {
-	edge      *edge
+	admitter  *admitter
 	simulator *actor.Simulator
 	host      *actor.Host
 	exited    func() bool // reports whether the node no longer reads its input
 
-	pipe    []wire.Message // messages that the node has not read, because its edge is full
-	isWoken bool           // an event at the current time will serve the edge
+	pipe    []wire.Message // messages that the node has not read, because its admitter is full
+	isWoken bool           // an event at the current time will serve the admitter
 	timerAt time.Duration  // when a later event will do so, or admission.Never
 }
 
-// wake makes an event at the current time serve the edge.
+// wake makes an event at the current time serve the admitter.
 func (s *simInput) wake() {
-	if s.edge.rules.Len() > 0 && !s.isWoken {
+	if s.admitter.controller.Len() > 0 && !s.isWoken {
 		s.isWoken = true
 		s.serveAt(s.simulator.Elapsed(), func() { s.isWoken = false })
 	}
@@ -31,11 +31,11 @@ func (s *simInput) wake() {
 
 // replied implements [replyListener].
 func (s *simInput) replied(r admission.Reply) {
-	s.edge.rules.Replied(r)
+	s.admitter.controller.Replied(r)
 	s.wake()
 }
 
-// serveAt schedules an event that calls begin and then serves the edge.
+// serveAt schedules an event that calls begin and then serves the admitter.
 func (s *simInput) serveAt(at time.Duration, begin func()) {
 	s.simulator.At(at, func() {
 		s.host.Enter(func() {
@@ -47,34 +47,34 @@ func (s *simInput) serveAt(at time.Duration, begin func()) {
 	})
 }
 
-// receive passes a message to the edge, or leaves it in the pipe. It returns an error if the node must exit.
+// receive passes a message to the admitter, or leaves it in the pipe. It returns an error if the node must exit.
 func (s *simInput) receive(m wire.Message) error {
-	e := s.edge
-	e.in.ledger.check()
+	a := s.admitter
+	a.in.ledger.check()
 
-	if len(s.pipe) > 0 || e.rules.IsFull() {
+	if len(s.pipe) > 0 || a.controller.IsFull() {
 		s.pipe = append(s.pipe, m)
 		return nil
 	}
 
-	mustServe := e.receive(&m, nil)
+	mustServe := a.receive(&m, nil)
 	if mustServe {
 		s.serve()
 	}
-	return e.in.fatalErr
+	return a.in.fatalErr
 }
 
-// serve serves the edge, and refills it from the pipe.
+// serve serves the admitter, and refills it from the pipe.
 func (s *simInput) serve() {
-	e := s.edge
-	retry := e.serve()
-	for len(s.pipe) > 0 && !e.rules.IsFull() {
+	a := s.admitter
+	retry := a.serve()
+	for len(s.pipe) > 0 && !a.controller.IsFull() {
 		m := s.pipe[0]
 		s.pipe[0] = wire.Message{}
 		s.pipe = s.pipe[1:]
 
-		e.receive(&m, nil)
-		retry = e.serve()
+		a.receive(&m, nil)
+		retry = a.serve()
 	}
 
 	if retry < s.timerAt {

@@ -23,14 +23,14 @@ type rpcMessage struct {
 	kind   rpcKind
 	number int64        // msg_id; unused by rpcCall and rpcInputEnd
 	call   *pendingCall // set for rpcCall
-	answer *rpcReply    // set for rpcAnswer
+	answer *rpcReply    // set for rpcReplied
 }
 
 type rpcKind uint8
 
 const (
 	rpcCall     rpcKind = iota // begin a call
-	rpcAnswer                  // a reply arrived
+	rpcReplied                 // a reply arrived
 	rpcRetry                   // timer: retransmit the request
 	rpcDeadline                // timer: the call has timed out
 	rpcInputEnd                // no more replies can arrive
@@ -46,21 +46,21 @@ type rpcReply struct {
 type rpcTable interface {
 	call(x *pendingCall, by actor.Asker[wire.Raw])
 	deliverReply(number int64, r *rpcReply, source *actor.Source)
-	endInput() (told bool)
+	endInput() (delivered bool)
 }
 
 // rpcTableRef implements rpcTable by sending messages to the actor.
 type rpcTableRef struct{ to actor.Ref[rpcMessage] }
 
 func (r rpcTableRef) call(call *pendingCall, by actor.Asker[wire.Raw]) {
-	actor.AskBy(by, r.to, kernel.Later(call.within, requestTableGrace), func(answer actor.Reply[wire.Raw]) rpcMessage {
-		call.answer = answer
+	actor.AskBy(by, r.to, kernel.Later(call.within, requestTableGrace), func(reply actor.Reply[wire.Raw]) rpcMessage {
+		call.answer = reply
 		return rpcMessage{kind: rpcCall, call: call}
 	})
 }
 
 func (r rpcTableRef) deliverReply(msgID int64, reply *rpcReply, source *actor.Source) {
-	r.to.SendFrom(rpcMessage{kind: rpcAnswer, number: msgID, answer: reply}, admitted{source})
+	r.to.SendFrom(rpcMessage{kind: rpcReplied, number: msgID, answer: reply}, admitted{source})
 }
 
 func (r rpcTableRef) endInput() (delivered bool) {
@@ -80,7 +80,7 @@ type requestTable struct {
 // rpcPath is the path of the request table.
 const rpcPath = "rpc"
 
-// rpcCapacity is the number of queued calls and replies above which further replies wait at the edge of the node.
+// rpcCapacity is the number of queued calls and replies above which further replies wait in the admitter.
 const rpcCapacity = 1024
 
 // spawnRPC spawns the request table. A late reply must never match a request of a later incarnation. Therefore msg_ids
@@ -105,7 +105,7 @@ func (t *requestTable) Receive(c *actor.Context[rpcMessage], m rpcMessage) {
 	switch m.kind {
 	case rpcCall:
 		t.startCall(c, m.call)
-	case rpcAnswer:
+	case rpcReplied:
 		t.handleReply(c, m.number, m.answer)
 	case rpcRetry:
 		call := t.outstanding[m.number]
@@ -174,7 +174,7 @@ func (t *requestTable) handleReply(c *actor.Context[rpcMessage], msgID int64, r 
 	call := t.outstanding[msgID]
 	if call == nil || call.dest != r.from {
 		t.countLate(msgID, r)
-		t.node.tellEdge(admission.Reply{At: t.node.now()})
+		t.node.notifyAdmitter(admission.Reply{At: t.node.now()})
 		return
 	}
 	if r.typ == "error" && call.retry.First > 0 && isSubstitute(r.body) {
@@ -233,7 +233,7 @@ func (m rpcMessage) Describe(d *describe.Description) {
 	case rpcCall:
 		last := m.call.steps[len(m.call.steps)-1]
 		d.Add("call {dest}: {type} {body}", m.call.dest, last.typ, wire.Raw("{"+string(last.fields)+"}"))
-	case rpcAnswer:
+	case rpcReplied:
 		d.Add("{src} replies to request {in_reply_to}: {body}", m.answer.from, m.number, m.answer.body)
 	case rpcRetry:
 		d.Add("request {msg_id} has no reply yet", m.number)

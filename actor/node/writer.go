@@ -75,7 +75,7 @@ func (w *writer) Stopped() { w.flush() }
 func (w *writer) flush() {
 	w.sends.Flush()
 	if len(w.answered) > 0 {
-		w.node.answered.report(slices.Clip(w.answered))
+		w.node.replied.report(slices.Clip(w.answered))
 		w.answered = w.answered[len(w.answered):]
 	}
 

@@ -19,9 +19,9 @@ func AllowFor(n nodestate.Node, latency time.Duration) {
 // MinMargin is the shortest result of [Margin].
 const MinMargin = 150 * time.Millisecond
 
-// Margin returns how long before its client's timeout a request has its deadline. Before the node can read a request, it
-// may wait behind a peer's message that is in flight, so the margin grows with the latency. It lies between a tenth and
-// a fifth of the timeout.
+// Margin returns how long before its client's timeout a request has its deadline. Before the node can read a request,
+// it may wait behind a peer's message that is in flight, so the margin grows with the latency. It lies between a tenth
+// and a fifth of the timeout.
 func Margin(timeout, latency time.Duration) time.Duration {
 	return max(timeout/10+min(2*latency, timeout/10), MinMargin)
 }
@@ -52,7 +52,8 @@ func (a *Alarm) Stop() {
 	*a = Alarm{}
 }
 
-// resolution is how early a request may fail, so that an actor with many requests does not look at all of them for each.
+// resolution is how early a request may fail, so that an actor with many requests does not look at all of them for
+// each.
 const resolution = 10 * time.Millisecond
 
 // Rang clears the alarm, and returns the time up to which deadlines count as passed.
@@ -67,8 +68,9 @@ type Request interface{ Deadline() time.Duration }
 // Never is the deadline that [Expire] returns if no request remains. [Set] ignores it.
 const Never = time.Duration(math.MaxInt64)
 
-// Expire removes the requests that are due from a list, and calls fail for each, which must not use the list. It returns
-// the earliest deadline that remains. Requests need not be ordered by deadline, since they overtake each other at the edge.
+// Expire removes the requests that are due from a list, and calls fail for each, which must not use the list. It
+// returns the earliest deadline that remains. Requests need not be ordered by deadline, since they overtake each other
+// while they wait for admission.
 func Expire[R Request](list *[]R, due time.Duration, fail func(R)) (next time.Duration) {
 	next = Never
 	*list = slices.DeleteFunc(*list, func(r R) bool {

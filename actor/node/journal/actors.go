@@ -12,7 +12,7 @@ import (
 // is an interface because otherwise each package that uses a [Journal] would compile the methods of their Refs again.
 type actors interface {
 	write(owner actor.Scope, w write, then func(error))
-	change(owner actor.Scope, c change, then func(snapshotBytes int64, err error))
+	applyChange(owner actor.Scope, c change, then func(snapshotBytes int64, err error))
 	// scan returns a function that reads the next piece of a segment.
 	scan(owner actor.Scope, segment uint32) (next func(then func(piece, error)))
 	fetch(by actor.Asker[[][]byte], at []Position)
@@ -45,7 +45,7 @@ func (r refs) write(owner actor.Scope, w write, then func(error)) {
 		func(a actor.Answer[written]) { then(a.Err) })
 }
 
-func (r refs) change(owner actor.Scope, c change, then func(int64, error)) {
+func (r refs) applyChange(owner actor.Scope, c change, then func(int64, error)) {
 	actor.AskFor(owner, r.keeper, diskTimeout,
 		func(done actor.Reply[int64]) changeRequest { return changeRequest{c, done} },
 		func(a actor.Answer[int64]) { then(a.Value, a.Err) })

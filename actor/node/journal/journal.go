@@ -249,8 +249,8 @@ func (j *journal) begin(owner actor.Scope) {
 		j.rotate(owner, snapshotDue)
 	}
 
-	if next, ok := j.table.change(j.core.size, snapshotDue); ok {
-		j.change(owner, next)
+	if next, ok := j.table.nextChange(j.core.size, snapshotDue); ok {
+		j.beginChange(owner, next)
 	}
 
 	if w, ok := j.core.next(); ok {
@@ -269,14 +269,14 @@ func (j *journal) rotate(owner actor.Scope, snapshotDue bool) {
 	j.core.size = int64(len(j.header.segment(j.table.active)))
 
 	if snapshotDue {
-		j.change(owner, j.table.snapshot(j.state()))
+		j.beginChange(owner, j.table.snapshot(j.state()))
 	}
 }
 
-func (j *journal) change(owner actor.Scope, next change) {
-	j.actors.change(owner, next, func(size int64, err error) {
+func (j *journal) beginChange(owner actor.Scope, next change) {
+	j.actors.applyChange(owner, next, func(size int64, err error) {
 		j.handle(owner, func() {
-			j.table.changed(next, size, j.core.size, err)
+			j.table.finishChange(next, size, j.core.size, err)
 			if next.snapshot != 0 {
 				j.floor = j.table.size(j.core.size)
 			}

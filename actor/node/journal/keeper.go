@@ -64,7 +64,7 @@ type keeper struct {
 }
 
 func (k *keeper) Receive(_ *actor.Context[changeRequest], j changeRequest) {
-	size, err := k.change(j.change)
+	size, err := k.apply(j.change)
 	if err != nil {
 		logcore.Runtime(k.node.Log()).Error("the segments of the journal cannot be changed: " + err.Error())
 		j.done.Fail(err)
@@ -73,7 +73,7 @@ func (k *keeper) Receive(_ *actor.Context[changeRequest], j changeRequest) {
 	j.done.Send(size)
 }
 
-func (k *keeper) change(c change) (size int64, err error) {
+func (k *keeper) apply(c change) (size int64, err error) {
 	if c.create != 0 {
 		if err := k.volume.Create(suffixOf(c.create), k.header.segment(c.create)); err != nil {
 			return 0, err

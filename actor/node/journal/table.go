@@ -39,11 +39,11 @@ type change struct {
 	drop     []uint32
 }
 
-// change returns the next change, unless none is needed or one is in progress. size is the length of the active
-// segment. If turns is set, that segment is about to be sealed regardless of its length.
-func (t *table) change(size int64, turns bool) (change, bool) {
+// nextChange returns the next change, unless none is needed or one is in progress. size is the length of the active
+// segment. If rotateSoon is set, that segment is about to be sealed regardless of its length.
+func (t *table) nextChange(size int64, rotateSoon bool) (change, bool) {
 	c := change{drop: t.unwanted}
-	if t.next == 0 && (turns || size >= t.limit/2) {
+	if t.next == 0 && (rotateSoon || size >= t.limit/2) {
 		c.create = t.active + 2
 	}
 	isEmpty := c.create == 0 && len(c.drop) == 0
@@ -84,8 +84,8 @@ func (t *table) list(c change) (all []uint32) {
 	return all
 }
 
-// changed handles the result of a change. bytes is the length of the snapshot.
-func (t *table) changed(c change, bytes, size int64, err error) {
+// finishChange handles the result of a change. bytes is the length of the snapshot.
+func (t *table) finishChange(c change, bytes, size int64, err error) {
 	t.busy = false
 	t.later = 0
 	if err != nil {

@@ -240,7 +240,7 @@ func (c *Cluster) arrive(m *Message) {
 			c.t.Errorf("%s: %v", m.Dest, err)
 			return
 		}
-		c.answer(m, reply)
+		c.replyTo(m, reply)
 	} else if to := c.Nodes[m.Dest]; to != nil {
 		to.Feed(m.Data)
 	} else if !slices.Contains(c.IDs, m.Dest) {
@@ -269,16 +269,16 @@ func (c *Cluster) serve(store Store, m *Message) {
 		body = `"type":"error","code":20,"text":"no such key"`
 	}
 
-	c.answer(m, fmt.Appendf(nil, `{%s,"in_reply_to":%d}`, body, m.Int("msg_id")))
+	c.replyTo(m, fmt.Appendf(nil, `{%s,"in_reply_to":%d}`, body, m.Int("msg_id")))
 }
 
-func (c *Cluster) answer(m *Message, body []byte) {
+func (c *Cluster) replyTo(m *Message, body []byte) {
 	line := fmt.Appendf(nil, `{"src":%q,"dest":%q,"body":%s}`, m.Dest, m.Src, body)
-	answer := &Message{Data: line}
-	if err := json.Unmarshal(line, answer); err != nil {
+	reply := &Message{Data: line}
+	if err := json.Unmarshal(line, reply); err != nil {
 		c.t.Fatalf("%s: %v", line, err)
 	}
-	c.send(answer)
+	c.send(reply)
 }
 
 // Ask sends a client request to node id and returns the request's number. fields are the JSON members of its body, such

@@ -38,16 +38,16 @@ type shape struct {
 type field struct {
 	name     string
 	index    int
-	as       placement
+	as       decoding
 	expected string
 	required bool
 }
 
-// placement selects how a value is decoded into a field.
-type placement uint8
+// decoding selects how a value is decoded into a field.
+type decoding uint8
 
 const (
-	byLibrary placement = iota
+	byLibrary decoding = iota
 	asRaw
 	asRaws
 	asIntegers
@@ -148,7 +148,7 @@ func shapeOf(t reflect.Type) (shape, error) {
 		s.fields = append(s.fields, field{
 			name:     name,
 			index:    i,
-			as:       placementOf(f.Type),
+			as:       decodingOf(f.Type),
 			expected: expectedFor(f.Type),
 			required: required,
 		})
@@ -193,8 +193,8 @@ var (
 	integersType = reflect.TypeFor[map[string]int64]()
 )
 
-// placementOf returns how a value is decoded into a field of type t.
-func placementOf(t reflect.Type) placement {
+// decodingOf returns how a value is decoded into a field of type t.
+func decodingOf(t reflect.Type) decoding {
 	switch {
 	case t == rawType:
 		return asRaw

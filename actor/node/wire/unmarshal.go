@@ -22,7 +22,7 @@ func (s *shape) unmarshal(body []byte, v reflect.Value) error {
 	i, f := eachMember(body, i, func(key []byte, start int) (int, fault) {
 		end, f := skipValue(body, start, 1)
 		if n := s.find(key); f == noFault && n >= 0 {
-			err := s.fields[n].place(body[start:end], v, s.form)
+			err := s.fields[n].decode(body[start:end], v, s.form)
 			if fieldErr == nil {
 				fieldErr = err
 			}
@@ -76,8 +76,8 @@ func (s *shape) missing(seen uint64) error {
 	return nil
 }
 
-// place decodes a value that has already been validated into its field of the struct.
-func (f *field) place(value []byte, into reflect.Value, form AnyForm) error {
+// decode decodes a value that has already been validated into its field of the struct.
+func (f *field) decode(value []byte, into reflect.Value, form AnyForm) error {
 	v := into.Field(f.index)
 	if string(value) == "null" && f.as != asRaw && v.Kind() != reflect.Interface {
 		v.SetZero()
@@ -92,9 +92,9 @@ func (f *field) place(value []byte, into reflect.Value, form AnyForm) error {
 		v.SetBytes(bytes.Clone(value))
 		return nil
 	case asRaws:
-		return f.placeRaws(value, v)
+		return f.decodeRaws(value, v)
 	case asString:
-		return f.placeString(value, v)
+		return f.decodeString(value, v)
 	case asInt:
 		if n, ok := parseInteger(value); ok && !v.OverflowInt(n) {
 			v.SetInt(n)
@@ -123,7 +123,7 @@ func (f *field) place(value []byte, into reflect.Value, form AnyForm) error {
 	return fieldError(f.name, value, f.expected)
 }
 
-func (f *field) placeString(value []byte, v reflect.Value) error {
+func (f *field) decodeString(value []byte, v reflect.Value) error {
 	if value[0] != '"' {
 		return fieldError(f.name, value, f.expected)
 	}
@@ -136,8 +136,8 @@ func (f *field) placeString(value []byte, v reflect.Value) error {
 	return nil
 }
 
-// placeRaws splits an array into its elements, which share one copy of the array's text.
-func (f *field) placeRaws(value []byte, v reflect.Value) error {
+// decodeRaws splits an array into its elements, which share one copy of the array's text.
+func (f *field) decodeRaws(value []byte, v reflect.Value) error {
 	if value[0] != '[' {
 		return fieldError(f.name, value, f.expected)
 	}

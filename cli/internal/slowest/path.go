@@ -105,7 +105,7 @@ func (w *walk) follow(e *event) {
 	}
 }
 
-// admitted takes the time in which a message waited at the edge of a node, given its record of stdin.
+// admitted takes the time in which a message waited for admission to a node, given its record of stdin.
 func (w *walk) admitted(e *event) {
 	if e.pausedWaiting > 0 {
 		w.take(Pause, e.at-e.pausedWaiting, e.node+" stdin")

@@ -36,7 +36,7 @@ const (
 	Network     Part = "network"      // in flight between clients, nodes and services
 	HeadOfLine  Part = "head-of-line" // see package headofline
 	Pipe        Part = "pipe"         // between the network and a node's process, in either direction
-	Admission   Part = "admission"    // queued at the edge of a busy node, until it was admitted or rejected
+	Admission   Part = "admission"    // queued at the input of a busy node, until it was admitted or rejected
 	Mailbox     Part = "mailbox"      // queued for an actor
 	Handler     Part = "handler"
 	Timer       Part = "timer" // waiting for a timer or a timeout

@@ -8,7 +8,7 @@
 //   - Two timeouts after the overload, the nodes serve nearly all requests again.
 //
 // The test also reports the goodput: the requests that are served in time, as a share of the capacity. Continuous
-// integration runs a sample. After a change to the edge of a node or to a service, run more:
+// integration runs a sample. After a change to a node's admission control or to a service, run more:
 //
 //	go test -tags check ./internal/test/overload -v -timeout 0 -run Drawn -runs 500
 //	go test -tags check ./internal/test/overload -v -run Drawn -seed 17

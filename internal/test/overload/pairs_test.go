@@ -40,7 +40,7 @@ func TestAdmissionDoesNoLastingHarmToIdleNodes(t *testing.T) {
 	pairs, alike, longest := 0, 0, time.Duration(0)
 	all := seeds(10, 16, 36, 500)
 	// The first six have found limits that lasted: on barriers, locks and a slow store. In the last, requests for a
-	// lock wait at the edge, so that their deadlines come early.
+	// lock wait for admission, so that their deadlines come early.
 	for _, seed := range []uint64{15, 20, 33, 67, 248, 433, 1250188} {
 		if *onlySeed == 0 && !slices.Contains(all, seed) {
 			all = append(all, seed)

@@ -100,7 +100,7 @@ func (s Sweep) overflowNotes(r *Row) (notes []note) {
 	}
 
 	run := r.refusing()
-	if run == nil || r.overloaded() { // The actor's count cannot be compared with the rejections at the edge.
+	if run == nil || r.overloaded() { // The actor's count cannot be compared with admission control's rejections.
 		return notes
 	}
 

@@ -16,7 +16,7 @@ func (longMailbox) Mailbox(queue any) *Backlog {
 
 func TestSharedQueueRemainsTheCauseWhileItShortensAMailbox(t *testing.T) {
 	const now = time.Minute
-	for heldAt, want := range map[time.Duration]string{now: "worker", now - initialPatience: "handlers"} {
+	for heldAt, want := range map[time.Duration]string{now: "worker", now - initialWait: "handlers"} {
 		e := New(longMailbox{})
 		r := e.AddRoute("put", "handlers")
 		e.Start(5*time.Second, 4*time.Second, true)

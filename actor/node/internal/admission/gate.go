@@ -19,14 +19,14 @@ type Backlog struct {
 }
 
 const (
-	// peerRoom is how much longer a queue may be for a peer's message than for a client's.
-	peerRoom = 32
+	// peerHeadroom is how much longer a queue may be for a peer's message than for a client's.
+	peerHeadroom = 32
 
-	initialPatience = 100 * time.Millisecond
-	// workPatience is how long queued work must make no progress before it is taken to be waiting for input.
-	workPatience = time.Second
-	// growthPatience is how long a backlog must grow without input before further growth is expected.
-	growthPatience = 1500 * time.Millisecond
+	initialWait = 100 * time.Millisecond
+	// stalledWorkWait is how long queued work must make no progress before it is taken to be waiting for input.
+	stalledWorkWait = time.Second
+	// growthWait is how long a backlog must grow without input before further growth is expected.
+	growthWait = 1500 * time.Millisecond
 	// trialTolerance is how much a backlog may fluctuate during a trial.
 	trialTolerance = 2
 	// minPacePeriod is the shortest period of a pace.
@@ -49,7 +49,7 @@ func (g *gates) passes(from int, b *Backlog, limit int, c clock) (ok bool, retry
 		return g.clients.passes(b, limit, c)
 	}
 
-	ok, retry = g.peers.passes(b, max(limit, g.clients.trial.ceiling+peerRoom), c)
+	ok, retry = g.peers.passes(b, max(limit, g.clients.trial.ceiling+peerHeadroom), c)
 	if g.peers.isClosed() {
 		g.heldPeersAt = c.now
 	}
@@ -59,8 +59,8 @@ func (g *gates) passes(from int, b *Backlog, limit int, c clock) (ok bool, retry
 // gate holds up messages while one queue is long.
 //
 // The queue may be long because of background work, which holding up the input does not reduce. So a gate that has been
-// closed for its patience opens on trial, and stays open for as long as the backlog does not grow. Each trial doubles
-// the patience, so a backlog that the input does cause soon gets the time to drain.
+// closed for a whole wait opens on trial, and stays open for as long as the backlog does not grow. Each trial doubles
+// the wait, so a backlog that the input does cause soon gets the time to drain.
 type gate struct {
 	direct      bool // admitted messages enter the queue immediately, so the gate needs no pace
 	hasDeadline bool // they must also get through it well within their timeout
@@ -70,7 +70,7 @@ type gate struct {
 	closedAt time.Duration // when the current wait began
 	peak     int           // the largest length during that wait
 	midway   Backlog       // the reading with which the state measuring began
-	patience time.Duration // zero means initialPatience
+	wait     time.Duration // how long the gate stays closed before a trial; zero means initialWait
 
 	trial        trial
 	overshoot    overshoot
@@ -103,29 +103,29 @@ type trial struct {
 // overshoot describes the waits in which a queue has grown far beyond its limit. Such a queue either gets the effects
 // of the input late, or has periodic background work. In the second case, its peak does not rise.
 type overshoot struct {
-	peak      int  // the largest length in the last such wait
-	isRising  bool // a peak has exceeded the previous one, so the gate reopens with a pace
-	repeats   int  // how often in a row the peak has not risen
-	tolerated int  // replaces the limit while the peaks seem to come from background work
-	doubts    int  // how many repeats that takes; it rises whenever the queue exceeds such a limit
+	peak       int  // the largest length in the last such wait
+	isRising   bool // a peak has exceeded the previous one, so the gate reopens with a pace
+	repeats    int  // how often in a row the peak has not risen
+	tolerated  int  // replaces the limit while the peaks seem to come from background work
+	minRepeats int  // how many repeats that takes; it rises whenever the queue exceeds such a limit
 }
 
 // passes reports whether a message may enter, given the length at which the gate normally closes. If not, it returns
 // when to ask again even if the queue has not changed.
 func (g *gate) passes(b *Backlog, limit int, c clock) (ok bool, retry time.Duration) {
-	isAtRest := !g.isClosed() && g.trial.ceiling == 0 && g.pace.quota == 0 && g.patience == 0
+	isAtRest := !g.isClosed() && g.trial.ceiling == 0 && g.pace.quota == 0 && g.wait == 0
 	if isAtRest && b.Length < limit {
 		return true, 0
 	}
 
 	hasFlowedFreely := c.now-g.heldAt > c.timeout/2 && !g.isClosed()
 	if hasFlowedFreely && b.Length <= max(limit, g.trial.began/2) {
-		g.patience = 0 // The input is not what has filled the queue.
+		g.wait = 0 // The input is not what has filled the queue.
 	}
 	if o := &g.overshoot; o.tolerated > 0 && b.Length >= o.tolerated {
 		o.tolerated = 0
 		o.repeats = 0
-		o.doubts = 2*o.doubts + 1
+		o.minRepeats = 2*o.minRepeats + 1
 	}
 	limit = max(limit, g.overshoot.tolerated)
 	g.followTrial(b.Length, limit)
@@ -158,7 +158,7 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 	g.peak = max(g.peak, b.Length)
 
 	if t := &g.trial; t.persistent && b.Length <= t.began+trialTolerance { // The trial has already accepted this much.
-		if end := g.closedAt + initialPatience; c.now < end {
+		if end := g.closedAt + initialWait; c.now < end {
 			return false, end
 		}
 		g.state = flowing
@@ -166,21 +166,21 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 		return true, 0
 	}
 
-	patience := max(g.patience, initialPatience)
+	wait := max(g.wait, initialWait)
 	if g.state == settling {
-		if middle := g.closedAt + patience/2; c.now < middle {
+		if middle := g.closedAt + wait/2; c.now < middle {
 			return false, middle
 		}
 		g.state = measuring
 		g.midway = *b
 	}
-	if end := g.closedAt + patience; c.now < end {
+	if end := g.closedAt + wait; c.now < end {
 		return false, end
 	}
 
 	taken := b.Taken - g.midway.Taken
 	refilled := taken + b.Length - g.midway.Length
-	isTooSlow := time.Duration(b.Length)*patience/2 > time.Duration(taken)*c.timeout/8
+	isTooSlow := time.Duration(b.Length)*wait/2 > time.Duration(taken)*c.timeout/8
 	wouldBeLate := (b.IsOutput || g.hasDeadline) && isTooSlow
 	holdsOnlyInput := g.direct && refilled <= 0
 	if wouldBeLate || holdsOnlyInput { // A message would only wait in this queue instead.
@@ -188,14 +188,14 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 		if taken == 0 {
 			return false, Never // The next entry that leaves the queue continues the wait.
 		}
-		return false, c.now + patience/2
+		return false, c.now + wait/2
 	}
 
-	if b.IsWork && taken == 0 && patience >= workPatience {
+	if b.IsWork && taken == 0 && wait >= stalledWorkWait {
 		refilled = b.Length
 	}
 	g.noteOvershoot(limit)
-	g.beginTrial(b, refilled, patience, c)
+	g.beginTrial(b, refilled, wait, c)
 	return true, 0
 }
 
@@ -204,23 +204,23 @@ func (g *gate) restartWait(now time.Duration) {
 	g.closedAt = now
 }
 
-// beginTrial opens a gate whose patience has run out. refilled is the number of entries that have arrived by
+// beginTrial opens a gate whose wait is over. refilled is the number of entries that have arrived by
 // themselves.
-func (g *gate) beginTrial(b *Backlog, refilled int, patience time.Duration, c clock) {
+func (g *gate) beginTrial(b *Backlog, refilled int, wait time.Duration, c clock) {
 	slack := 1 + max(min(refilled, b.Length/2), trialTolerance)
-	if patience >= growthPatience { // The backlog may be growing by itself. Check that again after several such waits.
+	if wait >= growthWait { // The backlog may be growing by itself. Check that again after several such waits.
 		slack = max(slack, 16*(b.Length-g.midway.Length))
 	}
 	g.state = flowing
 	g.trial = trial{began: b.Length, ceiling: b.Length + slack, slack: slack, persistent: refilled > 0}
 
-	g.patience = 2 * patience
+	g.wait = 2 * wait
 	if g.trial.persistent { // A backlog that keeps growing by itself must not make requests miss their timeouts.
-		g.patience = min(g.patience, max(c.timeout/2, growthPatience))
+		g.wait = min(g.wait, max(c.timeout/2, growthWait))
 	}
 
 	if !g.direct {
-		g.pace = pace{began: c.now, period: patience / 4, quota: int64(slack / 2), admitted: c.admitted}
+		g.pace = pace{began: c.now, period: wait / 4, quota: int64(slack / 2), admitted: c.admitted}
 	}
 }
 
@@ -242,7 +242,7 @@ func (g *gate) followTrial(length, limit int) {
 
 // noteOvershoot is called at the end of a wait.
 func (g *gate) noteOvershoot(limit int) {
-	if g.direct || g.peak <= max(limit, g.trial.ceiling)+2*MinRoom {
+	if g.direct || g.peak <= max(limit, g.trial.ceiling)+2*MinQueueLimit {
 		return
 	}
 
@@ -251,7 +251,7 @@ func (g *gate) noteOvershoot(limit int) {
 	if g.peak > o.peak*5/4 {
 		o.repeats = 0
 		o.isRising = o.isRising || o.peak > 0
-	} else if o.repeats > o.doubts && g.peak > o.peak*3/4 {
+	} else if o.repeats > o.minRepeats && g.peak > o.peak*3/4 {
 		o.tolerated = max(g.peak, o.peak) * 5 / 4
 	}
 	o.peak = g.peak

@@ -67,9 +67,9 @@ func TestGateTransitions(t *testing.T) {
 }
 
 func TestGateLeavesSpaceForWorkThatAwaitsInputAndForGrowth(t *testing.T) {
-	replay(t, &gate{patience: second}, Backlog{IsWork: true},
+	replay(t, &gate{wait: second}, Backlog{IsWork: true},
 		reading{0, 40, 0, settling}, reading{second, 40, 0, flowing}, reading{2 * second, 60, 0, flowing})
-	replay(t, &gate{patience: 2 * second}, Backlog{}, reading{0, 40, 0, settling}, reading{second, 50, 0, measuring},
+	replay(t, &gate{wait: 2 * second}, Backlog{}, reading{0, 40, 0, settling}, reading{second, 50, 0, measuring},
 		reading{2 * second, 60, 0, flowing}, reading{12 * second, 160, 0, flowing})
 }
 

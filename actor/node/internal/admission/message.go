@@ -7,16 +7,16 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// Message is a message at the edge.
+// Message is a message in the controller.
 type Message struct {
 	wire.Message
 	Line  []byte        // the line that contains the message; may be nil
 	Route *Route        // nil if the node has no route for it
 	Read  time.Duration // when the node read it
 
-	// The edge sets these fields.
+	// The controller sets these fields.
 	Since  time.Duration // the time from which its sender's timeout is counted
-	Ticket Ticket        // must be passed to [Edge.Replied] unless it is zero
+	Ticket Ticket        // must be passed to [Controller.Replied] unless it is zero
 	serial uint64        // the position of the message in the input
 }
 
@@ -68,7 +68,7 @@ type lane struct {
 	bytes   int
 	guests  int // the number of messages of other types, which follow earlier ones from their senders
 
-	servedAt  uint64 // the value of Edge.serial when a waiting message was last admitted
+	servedAt  uint64 // the value of Controller.serial when a waiting message was last admitted
 	cause     Cause  // what has most recently held up the first message
 	rejecting bool   // a request has been rejected since the lane was last empty
 }

@@ -3,28 +3,28 @@ package admission
 import "time"
 
 const (
-	// MinRoom is the length that a queue may have unless its actor is very slow. With shorter queues, services that
-	// handle their messages in batches would lose throughput.
-	MinRoom = 32
-	// minSlowRoom is the length that any queue may have.
-	minSlowRoom = 2
-	// roomPeriod is how much work a queue may hold if that is more than MinRoom messages.
-	roomPeriod = 10 * time.Millisecond
+	// MinQueueLimit is the length that a queue may have unless its actor is very slow. With shorter queues, services
+	// that handle their messages in batches would lose throughput.
+	MinQueueLimit = 32
+	// minSlowQueueLimit is the length that any queue may have.
+	minSlowQueueLimit = 2
+	// throughputPeriod is how much work a queue may hold if that is more than MinQueueLimit messages.
+	throughputPeriod = 10 * time.Millisecond
 )
 
 // meter measures how fast a queue takes the messages that are admitted to it.
 type meter struct {
-	room         int      // the number of messages that the queue takes in a roomPeriod
-	rate         tally    // begins when room is computed
+	throughput   int      // the number of messages that the queue takes in a throughputPeriod
+	rate         tally    // begins when throughput is computed
 	recent       [2]tally // begin an eighth of the timeout apart, the older one first
 	recentLength [2]int   // the length of the queue at those times
 }
 
-// shortLimit returns a limit for the queue that keeps its delay short. It is below MinRoom until the queue has shown
-// that it takes that many messages in a quarter of the timeout.
+// shortLimit returns a limit for the queue that keeps its delay short. It is below MinQueueLimit until the queue has
+// shown that it takes that many messages in a quarter of the timeout.
 func (m *meter) shortLimit(b *Backlog, c clock) int {
-	if c.now-m.rate.began >= roomPeriod {
-		m.room = int(m.rate.per(roomPeriod, c))
+	if c.now-m.rate.began >= throughputPeriod {
+		m.throughput = int(m.rate.per(throughputPeriod, c))
 		m.rate = c.tally()
 	}
 
@@ -38,7 +38,7 @@ func (m *meter) shortLimit(b *Backlog, c clock) int {
 	}
 
 	taken := int(min(c.admitted-m.recent[0].admitted, 1<<30)) + m.recentLength[0] - b.Length
-	return min(max(m.room, min(taken+minSlowRoom, MinRoom)), b.Capacity)
+	return min(max(m.throughput, min(taken+minSlowQueueLimit, MinQueueLimit)), b.Capacity)
 }
 
 // tally is the beginning of a span of time in which admitted messages are counted.

@@ -48,7 +48,7 @@ type epochResult struct {
 	counts
 	sample      sample // the fastest of the slow successes; zero if there is none
 	isInOrder   bool   // few of the requests in progress are much older than the sample
-	isRejecting bool   // the edge is rejecting requests of this type
+	isRejecting bool   // the controller is rejecting requests of this type
 }
 
 // sample is a successful request.
@@ -72,7 +72,7 @@ type progress struct {
 }
 
 // passes reports whether the window lets another request start. If not, it returns when to ask again even if no reply
-// has come. isRejecting is set if the edge is rejecting such requests, and byGate if a gate has caused that.
+// has come. isRejecting is set if the controller is rejecting such requests, and byGate if a gate has caused that.
 func (p *progress) passes(c clock, isRejecting, byGate bool) (ok bool, retry time.Duration) {
 	p.advance(c)
 	if isRejecting && (byGate || p.window.hasLimit()) { // The rejections of a past limit must not start the next one.

@@ -221,7 +221,7 @@ func TestEventThatCompletesLongPollsIsNoProofForALimit(t *testing.T) {
 		polls := func(now time.Duration) time.Duration { return (now + period).Truncate(period) }
 		for w.now < 100*second {
 			w.current.late++ // This reply belongs to an unrelated call.
-			if w.run(200*ms, polls); w.window.proofs > 0 {
+			if w.run(200*ms, polls); w.window.helpfulRounds > 0 {
 				t.Fatalf("with an event every %v, the limit counts as helpful at %v", period, w.now)
 			}
 		}

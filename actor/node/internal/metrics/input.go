@@ -60,7 +60,7 @@ func (m *ReaderMeter) take() (busy time.Duration) {
 	return busy
 }
 
-// Input is the part of a line of metrics that describes the edge. docs/log-formats.md lists the fields.
+// Input is the part of a line of metrics that describes the admitter. docs/log-formats.md lists the fields.
 type Input struct {
 	Waiting      int            `json:"waiting,omitempty"`
 	WaitingBytes int            `json:"waiting_bytes,omitempty"`
@@ -70,11 +70,11 @@ type Input struct {
 	Cause        overload.Cause `json:"-"`
 }
 
-// InputMeter passes the metrics of the edge to the goroutine that logs them. The channel holds the values that have not
-// been logged.
+// InputMeter passes the metrics of the admitter to the goroutine that logs them. The channel holds the values that have
+// not been logged.
 type InputMeter chan Input
 
-// Publish adds latest, which is what has happened at the edge since the previous call, and resets it. The other
+// Publish adds latest, which is what has happened in the admitter since the previous call, and resets it. The other
 // arguments describe the messages that are waiting. It does nothing on a nil meter.
 func (m InputMeter) Publish(latest *Input, waiting, waitingBytes int) {
 	if m == nil || (*latest == (Input{}) && waiting == 0) {

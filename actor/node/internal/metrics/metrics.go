@@ -71,14 +71,14 @@ func New(o Options) *Instruments {
 			groups = zap.Strings("groups", patterns)
 		}
 
-		edge := zap.Skip()
+		inputField := zap.Skip()
 		input = inst.Input.next(input)
 		if input != (Input{}) {
-			edge = zap.Reflect("input", input)
+			inputField = zap.Reflect("input", input)
 		}
 
 		log.Info("metrics", zap.String("node", id), zap.Int64("interval_ns", int64(interval)),
-			zap.Int64("reader_busy_ns", int64(inst.Reader.take())), edge, zap.Reflect("actors", actors),
+			zap.Int64("reader_busy_ns", int64(inst.Reader.take())), inputField, zap.Reflect("actors", actors),
 			applied, defaults, groups)
 	})
 	return inst

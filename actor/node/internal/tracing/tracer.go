@@ -171,7 +171,7 @@ func (t *Tracer) SetCluster(ids []string, indexes map[string]int) {
 // that count tenths of a second, so tags repeat after two days.
 const incarnationTags = 36 * 36 * 36 * 36
 
-// RecordReceive records a message that leaves the edge, and sets its origin for the receiving actor.
+// RecordReceive records a message that leaves the admitter, and sets its origin for the receiving actor.
 func (t *Tracer) RecordReceive(m *wire.Message, at, waited time.Duration) {
 	hosted.Unobserved(func() { t.recordReceive(m, at, waited) })
 }

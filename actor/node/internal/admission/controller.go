@@ -9,14 +9,14 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// Node gives an [Edge] readings of the queues inside a node.
+// Node gives a [Controller] readings of the queues inside a node.
 type Node interface {
-	// Mailbox returns a reading of a queue that was passed to [Edge.AddRoute], except for the field Taken. The edge
-	// does not keep the result.
+	// Mailbox returns a reading of a queue that was passed to [Controller.AddRoute], except for the field Taken. The
+	// controller does not keep the result.
 	Mailbox(queue any) *Backlog
 	// Watch completes that reading if the queue may hold up a message.
 	Watch(*Backlog)
-	// Shared returns the long queues to which any message may lead. The edge does not keep the slice.
+	// Shared returns the long queues to which any message may lead. The controller does not keep the slice.
 	Shared(now time.Duration) []Backlog
 }
 
@@ -35,24 +35,24 @@ const (
 	Wait Decision = iota
 	Admit
 	Reject
-	Behind // like Wait, but the message follows another one, so that the edge has nothing new to decide
-	Closed // like Reject, but because of [Edge.Close]
+	Behind // like Wait, but the message follows another one, so that the controller has nothing new to decide
+	Closed // like Reject, but because of [Controller.Close]
 )
 
-// Never is the result of [Edge.Retry] if only a change in the node's queues can admit a message.
+// Never is the result of [Controller.Retry] if only a change in the node's queues can admit a message.
 const Never = time.Duration(math.MaxInt64)
 
 const (
 	// MaxBytes limits the memory of the waiting messages, separately for clients and for all other senders. A single
 	// message may be larger.
 	MaxBytes = 32 << 20
-	// maxSlowedBytes replaces MaxBytes at an edge that does not reject. It reads ahead only to find replies and peers'
-	// messages.
+	// maxSlowedBytes replaces MaxBytes in a controller that does not reject. It reads ahead only to find replies and
+	// peers' messages.
 	maxSlowedBytes = 1 << 20
 )
 
-// Edge holds the messages that a node has read, until its actors have room for them.
-type Edge struct {
+// Controller holds the messages that a node has read, until its actors have capacity for them.
+type Controller struct {
 	node    Node
 	timeout time.Duration // how long the node has for a client's request
 	budget  time.Duration // see clock
@@ -64,13 +64,13 @@ type Edge struct {
 	shared    sharedQueues
 
 	replies, peers lane
-	clients        []*lane // one for each route if the edge rejects, and one for all other messages
+	clients        []*lane // one for each route if the controller rejects, and one for all other messages
 	turns          []*lane // the result of clientsInTurn
 	senders        map[string]sender
 	length         int           // number of waiting messages
 	slowAt         time.Duration // when requests last were limited, rejected or about to time out, or 0
 	sharedHeldAt   time.Duration // when a shared queue last held up a message, or 0
-	heardAt        time.Duration // when a reply or a peer's message was last read, or 0
+	peerReadAt     time.Duration // when a reply or a peer's message was last read, or 0
 	stalledAt      time.Duration // since when the node has not been reading its clients' requests as they come, or 0
 	clientBytes    int
 	standing       bool // a gate has caused a rejection since no client was last waiting
@@ -80,7 +80,7 @@ type Edge struct {
 	retry          time.Duration
 }
 
-// The indexes of Edge.admitted.
+// The indexes of Controller.admitted.
 const (
 	fromClient = 0
 	fromPeer   = 1
@@ -105,12 +105,12 @@ type Route struct {
 type mailbox struct {
 	queue    any
 	gates    gates
-	admitted [2]int64 // see Edge.admitted
+	admitted [2]int64 // see Controller.admitted
 }
 
-// New returns an edge without routes.
-func New(node Node) *Edge {
-	return &Edge{
+// New returns a controller without routes.
+func New(node Node) *Controller {
+	return &Controller{
 		node:      node,
 		mailboxes: make(map[any]*mailbox),
 		clients:   []*lane{{}},
@@ -120,54 +120,54 @@ func New(node Node) *Edge {
 }
 
 // AddRoute returns a new route to a queue. It may also be called after Start.
-func (e *Edge) AddRoute(typ string, queue any) *Route {
-	if e.mailboxes[queue] == nil {
-		e.mailboxes[queue] = &mailbox{
+func (ctl *Controller) AddRoute(typ string, queue any) *Route {
+	if ctl.mailboxes[queue] == nil {
+		ctl.mailboxes[queue] = &mailbox{
 			queue: queue,
 			gates: gates{clients: gate{direct: true}, peers: gate{direct: true}},
 		}
 	}
 
-	r := &Route{typ: typ, index: len(e.routes), mailbox: e.mailboxes[queue], lane: e.clients[0]}
-	e.routes = append(e.routes, r)
-	if e.rejects {
-		e.giveOwnLane(r)
+	r := &Route{typ: typ, index: len(ctl.routes), mailbox: ctl.mailboxes[queue], lane: ctl.clients[0]}
+	ctl.routes = append(ctl.routes, r)
+	if ctl.rejects {
+		ctl.giveOwnLane(r)
 	}
 	return r
 }
 
 // giveOwnLane prepares a route of a node that rejects requests.
-func (e *Edge) giveOwnLane(r *Route) {
+func (ctl *Controller) giveOwnLane(r *Route) {
 	r.mailbox.gates.clients.hasDeadline = true
 	r.lane = &lane{}
-	e.clients = append(e.clients, r.lane)
+	ctl.clients = append(ctl.clients, r.lane)
 }
 
 // Exempt removes the window of a route.
 func (r *Route) Exempt() { r.window.state = exempt }
 
 // IsRoute reports whether clients' messages have been admitted to a queue.
-func (e *Edge) IsRoute(queue any) bool {
-	return e.mailboxes[queue] != nil && e.mailboxes[queue].admitted[fromClient] > 0
+func (ctl *Controller) IsRoute(queue any) bool {
+	return ctl.mailboxes[queue] != nil && ctl.mailboxes[queue].admitted[fromClient] > 0
 }
 
 // Start must be called once, before the first message. timeout is how long the node has for a client's request, and
 // budget is the part of it before the request's deadline. rejects says whether the node knows that its clients have
 // such a timeout.
-func (e *Edge) Start(timeout, budget time.Duration, rejects bool) {
+func (ctl *Controller) Start(timeout, budget time.Duration, rejects bool) {
 	const longest = 24 * time.Hour // keeps the arithmetic on times from overflowing
-	e.timeout = min(max(timeout, time.Millisecond), longest)
-	e.budget = min(budget, e.timeout)
-	e.rejects = rejects
+	ctl.timeout = min(max(timeout, time.Millisecond), longest)
+	ctl.budget = min(budget, ctl.timeout)
+	ctl.rejects = rejects
 
 	if rejects {
-		for _, r := range e.routes {
-			e.giveOwnLane(r)
+		for _, r := range ctl.routes {
+			ctl.giveOwnLane(r)
 		}
 	}
 }
 
-// clock holds what gates and windows need to know about the edge at one moment.
+// clock holds what gates and windows need to know about the controller at one moment.
 type clock struct {
 	now      time.Duration
 	timeout  time.Duration // how long the node has for a request
@@ -176,32 +176,32 @@ type clock struct {
 	isAlone  bool          // no peer or store has sent a message within the timeout
 }
 
-func (e *Edge) clock(now time.Duration, admitted int64) clock {
+func (ctl *Controller) clock(now time.Duration, admitted int64) clock {
 	return clock{
 		now:      now,
-		timeout:  e.timeout,
+		timeout:  ctl.timeout,
 		admitted: admitted,
-		budget:   e.budget,
-		isAlone:  e.heardAt == 0 || now-e.heardAt >= e.timeout,
+		budget:   ctl.budget,
+		isAlone:  ctl.peerReadAt == 0 || now-ctl.peerReadAt >= ctl.timeout,
 	}
 }
 
-// Close makes the edge reject all requests of clients, including those that are waiting.
-func (e *Edge) Close() { e.closed = true }
+// Close makes the controller reject all requests of clients, including those that are waiting.
+func (ctl *Controller) Close() { ctl.closed = true }
 
 // Len returns the number of waiting messages.
-func (e *Edge) Len() int { return e.length }
+func (ctl *Controller) Len() int { return ctl.length }
 
 // Bytes returns the size of the waiting messages.
-func (e *Edge) Bytes() int { return e.clientBytes + e.replies.bytes + e.peers.bytes }
+func (ctl *Controller) Bytes() int { return ctl.clientBytes + ctl.replies.bytes + ctl.peers.bytes }
 
 // IsFull reports whether the node must stop reading. It is valid after Next has returned Wait.
-func (e *Edge) IsFull() bool {
-	return max(e.clientBytes, e.replies.bytes+e.peers.bytes) > e.maxBytes()
+func (ctl *Controller) IsFull() bool {
+	return max(ctl.clientBytes, ctl.replies.bytes+ctl.peers.bytes) > ctl.maxBytes()
 }
 
-func (e *Edge) maxBytes() int {
-	if e.rejects {
+func (ctl *Controller) maxBytes() int {
+	if ctl.rejects {
 		return MaxBytes
 	}
 	return maxSlowedBytes
@@ -209,10 +209,10 @@ func (e *Edge) maxBytes() int {
 
 // Retry returns when to call Next at the latest, after it has returned Wait. Next must also be called when an entry
 // leaves a watched or shared queue, after a reply, and after Offer has returned [Wait].
-func (e *Edge) Retry() time.Duration { return e.retry }
+func (ctl *Controller) Retry() time.Duration { return ctl.retry }
 
 // Oldest returns when the node read the message that has waited longest, and what holds it up. There must be one.
-func (e *Edge) Oldest() (read time.Duration, cause Cause) {
+func (ctl *Controller) Oldest() (read time.Duration, cause Cause) {
 	read = Never
 	consider := func(l *lane) {
 		if !l.isEmpty() && l.first().Read < read {
@@ -221,132 +221,132 @@ func (e *Edge) Oldest() (read time.Duration, cause Cause) {
 		}
 	}
 
-	consider(&e.replies)
-	consider(&e.peers)
-	for _, l := range e.clients {
+	consider(&ctl.replies)
+	consider(&ctl.peers)
+	for _, l := range ctl.clients {
 		consider(l)
 	}
 	return read, cause
 }
 
-// Offer passes a message to the edge, and returns [Admit], [Closed], [Wait] or [Behind]. If the message has to wait,
-// the edge keeps a copy.
-func (e *Edge) Offer(m *Message, now time.Duration) Decision {
-	l := e.laneOf(m)
-	if !e.isForClients(l) {
-		e.heardAt = now
-	} else if e.closed && m.HasMsgID {
+// Offer passes a message to the controller, and returns [Admit], [Closed], [Wait] or [Behind]. If the message has to
+// wait, the controller keeps a copy.
+func (ctl *Controller) Offer(m *Message, now time.Duration) Decision {
+	l := ctl.laneOf(m)
+	if !ctl.isForClients(l) {
+		ctl.peerReadAt = now
+	} else if ctl.closed && m.HasMsgID {
 		return Closed
-	} else if e.stalledAt > 0 {
-		m.Read = e.stalledAt // It may have been in the pipe since then.
+	} else if ctl.stalledAt > 0 {
+		m.Read = ctl.stalledAt // It may have been in the pipe since then.
 	}
 	m.Since = m.Read
 
-	isFirst := e.length == 0 || (l.isEmpty() && !e.isForClients(l))
-	if isFirst && m.Read == now && e.passes(l, m, now) {
-		e.admit(l, m, now)
+	isFirst := ctl.length == 0 || (l.isEmpty() && !ctl.isForClients(l))
+	if isFirst && m.Read == now && ctl.passes(l, m, now) {
+		ctl.admit(l, m, now)
 		return Admit
 	}
 
 	isBehind := !l.isEmpty()
 	hadGuests := l.guests > 0
 	if l.cause == (Cause{}) && m.Route != nil {
-		l.cause.Actor = e.node.Mailbox(m.Route.mailbox.queue).Actor
+		l.cause.Actor = ctl.node.Mailbox(m.Route.mailbox.queue).Actor
 	}
 
-	e.serial++
-	m.serial = e.serial
+	ctl.serial++
+	m.serial = ctl.serial
 	l.waiting.push(m)
-	e.count(l, m, 1)
+	ctl.count(l, m, 1)
 
 	hasGuests := l.guests > 0
-	if isBehind && now < e.retry && !e.IsFull() && hadGuests == hasGuests {
+	if isBehind && now < ctl.retry && !ctl.IsFull() && hadGuests == hasGuests {
 		return Behind
 	}
 	return Wait
 }
 
 // laneOf returns the lane for a new message.
-func (e *Edge) laneOf(m *Message) *lane {
-	if len(e.senders) > 0 {
-		if s, isWaiting := e.senders[m.Src]; isWaiting && (s.lane == &e.peers || !m.HasInReplyTo) {
+func (ctl *Controller) laneOf(m *Message) *lane {
+	if len(ctl.senders) > 0 {
+		if s, isWaiting := ctl.senders[m.Src]; isWaiting && (s.lane == &ctl.peers || !m.HasInReplyTo) {
 			return s.lane
 		}
 	}
 
 	switch {
 	case m.HasInReplyTo:
-		return &e.replies
+		return &ctl.replies
 	case !wire.IsClient(m.Src):
-		return &e.peers
+		return &ctl.peers
 	case m.Route == nil:
-		return e.clients[0]
+		return ctl.clients[0]
 	}
 	return m.Route.lane
 }
 
-func (e *Edge) isForClients(l *lane) bool { return l != &e.replies && l != &e.peers }
+func (ctl *Controller) isForClients(l *lane) bool { return l != &ctl.replies && l != &ctl.peers }
 
 // count counts a message that enters a lane (1) or leaves it (-1).
-func (e *Edge) count(l *lane, m *Message, change int) {
-	e.length += change
+func (ctl *Controller) count(l *lane, m *Message, change int) {
+	ctl.length += change
 	l.bytes += change * m.size()
-	if e.isForClients(l) {
-		e.clientBytes += change * m.size()
+	if ctl.isForClients(l) {
+		ctl.clientBytes += change * m.size()
 		if m.Route != nil && m.Route.lane != l {
 			l.guests += change
 		}
 	}
 
-	tracksSender := l == &e.peers || (e.rejects && l != &e.replies)
+	tracksSender := l == &ctl.peers || (ctl.rejects && l != &ctl.replies)
 	if tracksSender {
-		if waiting := e.senders[m.Src].waiting + change; waiting > 0 {
-			e.senders[m.Src] = sender{l, waiting}
+		if waiting := ctl.senders[m.Src].waiting + change; waiting > 0 {
+			ctl.senders[m.Src] = sender{l, waiting}
 		} else {
-			delete(e.senders, m.Src)
+			delete(ctl.senders, m.Src)
 		}
 	}
 
-	if e.clientBytes < MaxBytes/2 {
-		e.stalledAt = 0
+	if ctl.clientBytes < MaxBytes/2 {
+		ctl.stalledAt = 0
 	}
 	if l.isEmpty() {
 		l.rejecting = false
 	}
-	if e.clientBytes <= 0 {
-		e.standing = false
+	if ctl.clientBytes <= 0 {
+		ctl.standing = false
 	}
 }
 
 // Next moves a waiting message to m if it is admitted or rejected now. For a rejection, it also returns the cause.
-func (e *Edge) Next(m *Message, now time.Duration) (Decision, Cause) {
-	e.retry = Never
-	if e.length == 0 {
+func (ctl *Controller) Next(m *Message, now time.Duration) (Decision, Cause) {
+	ctl.retry = Never
+	if ctl.length == 0 {
 		return Wait, Cause{}
 	}
 
-	if e.takeFrom(&e.replies, m, now) || e.takeFrom(&e.peers, m, now) {
+	if ctl.takeFrom(&ctl.replies, m, now) || ctl.takeFrom(&ctl.peers, m, now) {
 		return Admit, Cause{}
 	}
 
-	if l := e.expired(now); l != nil {
+	if l := ctl.expired(now); l != nil {
 		l.rejecting = true
-		e.standing = e.standing || l.cause.Type == ""
-		e.slowAt = now
+		ctl.standing = ctl.standing || l.cause.Type == ""
+		ctl.slowAt = now
 
 		l.waiting.pop(m)
-		e.count(l, m, -1)
-		if e.closed {
+		ctl.count(l, m, -1)
+		if ctl.closed {
 			return Closed, Cause{}
 		}
 		return Reject, l.cause
 	}
 
-	for _, l := range e.clientsInTurn(now) {
-		turn := e.lastTurn(l) // This depends on the first message, which takeFrom removes.
-		if e.takeFrom(l, m, now) {
-			e.serial++
-			*turn = e.serial
+	for _, l := range ctl.clientsInTurn(now) {
+		turn := ctl.lastTurn(l) // This depends on the first message, which takeFrom removes.
+		if ctl.takeFrom(l, m, now) {
+			ctl.serial++
+			*turn = ctl.serial
 			return Admit, Cause{}
 		}
 	}
@@ -357,16 +357,16 @@ func (e *Edge) Next(m *Message, now time.Duration) (Decision, Cause) {
 // Under overload, each type of request that finishes quickly gets its own turn instead, so that a frequent type does
 // not shut it out. The slow types share one turn, in the order of their expiry, because a rare one could otherwise take
 // all of the node's time.
-func (e *Edge) clientsInTurn(now time.Duration) []*lane {
-	lanes := e.turns[:0]
-	takeTurns := e.standing
-	for _, l := range e.clients {
+func (ctl *Controller) clientsInTurn(now time.Duration) []*lane {
+	lanes := ctl.turns[:0]
+	takeTurns := ctl.standing
+	for _, l := range ctl.clients {
 		if !l.isEmpty() {
 			lanes = append(lanes, l)
-			takeTurns = takeTurns || now-l.first().Read > e.timeout/4
+			takeTurns = takeTurns || now-l.first().Read > ctl.timeout/4
 		}
 	}
-	e.turns = lanes
+	ctl.turns = lanes
 
 	slices.SortFunc(lanes, func(a, b *lane) int {
 		x, y := a.first(), b.first()
@@ -375,8 +375,8 @@ func (e *Edge) clientsInTurn(now time.Duration) []*lane {
 			return byArrival
 		}
 
-		byTurn := cmp.Compare(*e.lastTurn(a), *e.lastTurn(b))
-		byExpiry := cmp.Compare(e.expiry(a, x), e.expiry(b, y))
+		byTurn := cmp.Compare(*ctl.lastTurn(a), *ctl.lastTurn(b))
+		byExpiry := cmp.Compare(ctl.expiry(a, x), ctl.expiry(b, y))
 		return cmp.Or(byTurn, byExpiry, byArrival)
 	})
 	return lanes
@@ -391,54 +391,54 @@ const (
 )
 
 // lastTurn returns the variable that records when a lane last had its turn. The lane must not be empty.
-func (e *Edge) lastTurn(l *lane) *uint64 {
-	if r := l.first().Route; r != nil && r.expectedLatency(e.timeout) > e.timeout/slowDivisor {
-		return &e.slowServedAt
+func (ctl *Controller) lastTurn(l *lane) *uint64 {
+	if r := l.first().Route; r != nil && r.expectedLatency(ctl.timeout) > ctl.timeout/slowDivisor {
+		return &ctl.slowServedAt
 	}
 	return &l.servedAt
 }
 
 // takeFrom moves the first message of a lane to m if it can be admitted.
-func (e *Edge) takeFrom(l *lane, m *Message, now time.Duration) bool {
-	if l.isEmpty() || !e.passes(l, l.first(), now) {
+func (ctl *Controller) takeFrom(l *lane, m *Message, now time.Duration) bool {
+	if l.isEmpty() || !ctl.passes(l, l.first(), now) {
 		return false
 	}
 
 	l.front().pop(m)
-	e.count(l, m, -1)
-	e.admit(l, m, now)
+	ctl.count(l, m, -1)
+	ctl.admit(l, m, now)
 
-	if !e.isForClients(l) || !m.HasMsgID {
+	if !ctl.isForClients(l) || !m.HasMsgID {
 		m.Since = now // No client is waiting for it.
 	}
-	if !e.rejects && !l.isEmpty() {
+	if !ctl.rejects && !l.isEmpty() {
 		l.first().Since = now // A request must not time out only because the node has read ahead.
 	}
 	return true
 }
 
 // expired returns a lane whose first waiting message must be rejected, or nil.
-func (e *Edge) expired(now time.Duration) *lane {
-	if !e.rejects && !e.closed {
+func (ctl *Controller) expired(now time.Duration) *lane {
+	if !ctl.rejects && !ctl.closed {
 		return nil
 	}
 
 	var largest *lane
 	switch {
-	case e.clientBytes <= MaxBytes:
-	case e.standing || !e.clock(now, 0).isAlone:
-		largest = slices.MaxFunc(e.clients, func(a, b *lane) int { return a.bytes - b.bytes })
-	case e.stalledAt == 0: // Nothing has to overtake the rest of a large burst, so it can wait in the pipe.
-		e.stalledAt = max(now, 1)
+	case ctl.clientBytes <= MaxBytes:
+	case ctl.standing || !ctl.clock(now, 0).isAlone:
+		largest = slices.MaxFunc(ctl.clients, func(a, b *lane) int { return a.bytes - b.bytes })
+	case ctl.stalledAt == 0: // Nothing has to overtake the rest of a large burst, so it can wait in the pipe.
+		ctl.stalledAt = max(now, 1)
 	}
 
-	for _, l := range e.clients {
+	for _, l := range ctl.clients {
 		for l.waiting.length > 0 {
 			m := l.waiting.first()
-			expiry := e.expiry(l, m)
+			expiry := ctl.expiry(l, m)
 			mustFreeMemory := l == largest && l.waiting.length+l.overdue.length > 1
-			if !e.closed && now <= expiry && !mustFreeMemory {
-				e.retry = min(e.retry, expiry+1)
+			if !ctl.closed && now <= expiry && !mustFreeMemory {
+				ctl.retry = min(ctl.retry, expiry+1)
 				break
 			}
 
@@ -456,39 +456,39 @@ func (e *Edge) expired(now time.Duration) *lane {
 
 // expiry returns until when a client's request may wait. A burst may use the whole timeout, but a standing queue only
 // adds latency.
-func (e *Edge) expiry(l *lane, m *Message) time.Duration {
-	wait := e.budget
+func (ctl *Controller) expiry(l *lane, m *Message) time.Duration {
+	wait := ctl.budget
 	if m.Route != nil {
-		latency := m.Route.expectedLatency(e.timeout)
+		latency := m.Route.expectedLatency(ctl.timeout)
 		wait -= latency + latency/marginDivisor
 	}
 
 	// Behind a tight limit, all requests could otherwise keep being admitted just before their deadlines, and fail.
 	hasTightLimit := m.Route != nil && m.Route.window.state > cautious
-	if e.standing || l.rejecting || hasTightLimit {
-		wait = min(wait, e.timeout/standingWaitDivisor)
+	if ctl.standing || l.rejecting || hasTightLimit {
+		wait = min(wait, ctl.timeout/standingWaitDivisor)
 	}
-	return m.Read + max(wait, e.timeout/minWaitDivisor)
+	return m.Read + max(wait, ctl.timeout/minWaitDivisor)
 }
 
 // passes reports whether the first message of a lane may enter. If not, it notes the cause and the time of the retry.
-func (e *Edge) passes(l *lane, m *Message, now time.Duration) bool {
+func (ctl *Controller) passes(l *lane, m *Message, now time.Duration) bool {
 	r := m.Route
 	if r == nil {
 		return true
 	}
 	hold := func(cause Cause, retry time.Duration) bool {
 		l.cause = cause
-		e.retry = min(e.retry, retry)
+		ctl.retry = min(ctl.retry, retry)
 		return false
 	}
 
-	b := e.node.Mailbox(r.mailbox.queue)
-	from := e.classOf(l)
-	c := e.clock(now, r.mailbox.admitted[from])
-	limit := e.limitOf(r.mailbox, b, from, c)
+	b := ctl.node.Mailbox(r.mailbox.queue)
+	from := ctl.classOf(l)
+	c := ctl.clock(now, r.mailbox.admitted[from])
+	limit := ctl.limitOf(r.mailbox, b, from, c)
 	if b.Full || b.Length >= limit {
-		e.node.Watch(b)
+		ctl.node.Watch(b)
 	}
 
 	if b.Full {
@@ -499,22 +499,22 @@ func (e *Edge) passes(l *lane, m *Message, now time.Duration) bool {
 	}
 
 	if ok, retry := r.mailbox.gates.passes(from, b, limit, c); !ok {
-		sharedLowersLimit := e.rejects && from == fromClient && e.isHeldByShared(now)
+		sharedLowersLimit := ctl.rejects && from == fromClient && ctl.isHeldByShared(now)
 		if sharedLowersLimit && l.cause.Actor != "" {
 			return hold(l.cause, retry) // The limit is low only because of the shared queue.
 		}
 		return hold(Cause{Actor: b.Actor}, retry)
 	}
 
-	if q, retry := e.closedQueue(from, r, now); q != nil {
-		e.sharedHeldAt = now
+	if q, retry := ctl.closedQueue(from, r, now); q != nil {
+		ctl.sharedHeldAt = now
 		return hold(Cause{Actor: q.Actor}, retry)
 	}
 
 	// If the requests in progress wait for no peer or store, they may wait for a guest, such as the release of a lock.
-	if e.hasTicket(from, m) && (l.guests == 0 || !c.isAlone) {
-		if ok, retry := r.passes(c, l.rejecting, e.standing); !ok {
-			e.slowAt = now
+	if ctl.hasTicket(from, m) && (l.guests == 0 || !c.isAlone) {
+		if ok, retry := r.passes(c, l.rejecting, ctl.standing); !ok {
+			ctl.slowAt = now
 			return hold(Cause{Type: r.typ, Open: r.open}, retry)
 		}
 	}
@@ -522,32 +522,32 @@ func (e *Edge) passes(l *lane, m *Message, now time.Duration) bool {
 }
 
 // isHeldByShared reports whether a shared queue has recently held up a message.
-func (e *Edge) isHeldByShared(now time.Duration) bool {
-	return e.sharedHeldAt > 0 && now-e.sharedHeldAt < initialPatience
+func (ctl *Controller) isHeldByShared(now time.Duration) bool {
+	return ctl.sharedHeldAt > 0 && now-ctl.sharedHeldAt < initialWait
 }
 
-func (e *Edge) classOf(l *lane) int {
-	if !e.isForClients(l) {
+func (ctl *Controller) classOf(l *lane) int {
+	if !ctl.isForClients(l) {
 		return fromPeer
 	}
 	return fromClient
 }
 
-func (e *Edge) hasTicket(from int, m *Message) bool {
-	return e.rejects && from == fromClient && m.HasMsgID
+func (ctl *Controller) hasTicket(from int, m *Message) bool {
+	return ctl.rejects && from == fromClient && m.HasMsgID
 }
 
 // limitOf returns the length at which the mailbox of a route holds up a message.
-func (e *Edge) limitOf(box *mailbox, b *Backlog, from int, c clock) int {
+func (ctl *Controller) limitOf(box *mailbox, b *Backlog, from int, c clock) int {
 	switch {
-	case from == fromPeer && e.rejects: // Half of a large mailbox remains for the messages of other actors.
-		return max(b.Capacity/2, box.gates.meter.room+peerRoom, MinRoom+peerRoom)
+	case from == fromPeer && ctl.rejects: // Half of a large mailbox remains for the messages of other actors.
+		return max(b.Capacity/2, box.gates.meter.throughput+peerHeadroom, MinQueueLimit+peerHeadroom)
 	case from == fromPeer:
-		return b.Capacity + peerRoom
-	case e.rejects:
+		return b.Capacity + peerHeadroom
+	case ctl.rejects:
 		limit := box.gates.meter.shortLimit(b, c)
-		if e.isHeldByShared(c.now) { // What waits here will add to that backlog.
-			limit = min(limit, max(box.gates.meter.room, 2*minSlowRoom))
+		if ctl.isHeldByShared(c.now) { // What waits here will add to that backlog.
+			limit = min(limit, max(box.gates.meter.throughput, 2*minSlowQueueLimit))
 		}
 		return limit
 	}
@@ -555,52 +555,54 @@ func (e *Edge) limitOf(box *mailbox, b *Backlog, from int, c clock) int {
 }
 
 // admit counts a message that passes has just allowed.
-func (e *Edge) admit(l *lane, m *Message, now time.Duration) {
+func (ctl *Controller) admit(l *lane, m *Message, now time.Duration) {
 	r := m.Route
 	if r == nil || m.HasInReplyTo {
 		return
 	}
 
-	from := e.classOf(l)
-	e.admitted[from]++
+	from := ctl.classOf(l)
+	ctl.admitted[from]++
 	r.mailbox.admitted[from]++
-	if e.hasTicket(from, m) {
-		m.Ticket = r.admit(r.index, m.Since, e.clock(now, 0))
+	if ctl.hasTicket(from, m) {
+		m.Ticket = r.admit(r.index, m.Since, ctl.clock(now, 0))
 	}
 }
 
-// Replied tells the edge about a reply.
-func (e *Edge) Replied(reply Reply) {
-	c := e.clock(reply.At, 0)
+// Replied reports a reply to the controller.
+func (ctl *Controller) Replied(reply Reply) {
+	c := ctl.clock(reply.At, 0)
 	t := reply.Ticket
 	if t == (Ticket{}) {
-		for _, r := range e.routes {
+		for _, r := range ctl.routes {
 			r.advance(c)
 			r.current.late++
 		}
 		return
 	}
 
-	r := e.routes[t.route-1]
+	r := ctl.routes[t.route-1]
 	latency := reply.At - t.admitted
 	// If the request has waited in a queue, the next one will take longer in proportion to those in progress.
 	next := latency / time.Duration(t.open) * time.Duration(r.open)
-	tookLong := r.window.state != exempt && latency > e.timeout/4
-	if tookLong && (max(latency, next) >= e.budget || e.IsSlow(reply.At)) {
-		e.slowAt = reply.At
+	tookLong := r.window.state != exempt && latency > ctl.timeout/4
+	if tookLong && (max(latency, next) >= ctl.budget || ctl.IsSlow(reply.At)) {
+		ctl.slowAt = reply.At
 	}
 
 	r.replied(reply, c)
 }
 
 // IsSlow reports whether requests have recently been limited, rejected or about to time out.
-func (e *Edge) IsSlow(now time.Duration) bool { return e.slowAt > 0 && now-e.slowAt < e.timeout }
+func (ctl *Controller) IsSlow(now time.Duration) bool {
+	return ctl.slowAt > 0 && now-ctl.slowAt < ctl.timeout
+}
 
 // Open returns the number of clients' requests that are in progress and have not timed out, and how many of those do
 // not wait on purpose.
-func (e *Edge) Open(now time.Duration) (all, working int) {
-	for _, r := range e.routes {
-		r.advance(e.clock(now, 0))
+func (ctl *Controller) Open(now time.Duration) (all, working int) {
+	for _, r := range ctl.routes {
+		r.advance(ctl.clock(now, 0))
 		if now > r.expires {
 			continue
 		}
@@ -614,8 +616,8 @@ func (e *Edge) Open(now time.Duration) (all, working int) {
 }
 
 // ForgetRequests must be called if some replies could not be passed to Replied.
-func (e *Edge) ForgetRequests() {
-	for _, r := range e.routes {
+func (ctl *Controller) ForgetRequests() {
+	for _, r := range ctl.routes {
 		r.open = 0
 		r.cohorts = [epochs]int{}
 	}

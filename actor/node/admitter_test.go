@@ -70,7 +70,7 @@ func TestNodeWhoseClientsHaveNoTimeoutsRejectsNothing(t *testing.T) {
 		r.start(node.Options{}, func(n *node.Node) {
 			r.routeToSlowActor(n, "a", ms, func(n int) { order = append(order, n) }, "even", "odd")
 		})
-		const requests = 20_000 // more than the edge reads ahead
+		const requests = 20_000 // more than the admitter reads ahead
 		for i := range requests {
 			r.request("", []string{"even", "odd"}[i%2])
 		}

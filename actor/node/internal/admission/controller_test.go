@@ -16,16 +16,16 @@ func (n fakeNode) Mailbox(queue any) *Backlog   { return n[queue.(string)] }
 func (fakeNode) Watch(*Backlog)                 {}
 func (fakeNode) Shared(time.Duration) []Backlog { return nil }
 
-// fixture is an edge with a route to a full mailbox, and one for replies.
+// fixture is a controller with a route to a full mailbox, and one for replies.
 type fixture struct {
-	*Edge
+	*Controller
 	box           *Backlog
 	work, replies *Route
 }
 
 func newFixture(rejects bool) *fixture {
 	node := fakeNode{"a": {Actor: "a", Length: 2, Capacity: 1, Full: true}, "rpc": {Actor: "rpc", Capacity: 1}}
-	f := &fixture{Edge: New(node), box: node["a"]}
+	f := &fixture{Controller: New(node), box: node["a"]}
 	f.work, f.replies = f.AddRoute("work", "a"), f.AddRoute("", "rpc")
 	f.Start(5*time.Second, 4900*time.Millisecond, rejects)
 	return f
@@ -55,7 +55,7 @@ func (f *fixture) serve(now time.Duration) (decisions []string) {
 }
 
 func TestLateRouteDoesNotHoldUpAnotherLateRoute(t *testing.T) {
-	f := &fixture{Edge: New(fakeNode{
+	f := &fixture{Controller: New(fakeNode{
 		"full": {Actor: "full", Length: 2, Capacity: 1, Full: true},
 		"idle": {Actor: "idle", Capacity: 1},
 	})}
@@ -90,7 +90,7 @@ func (n *outputNode) Shared(time.Duration) []Backlog {
 // Bursts of rejections of rising size look like an input whose effects reach the output late.
 func TestEmptyOutputHoldsUpNoRequest(t *testing.T) {
 	node := &outputNode{fakeNode: fakeNode{"a": {Actor: "a", Capacity: 64}}}
-	f := &fixture{Edge: New(node)}
+	f := &fixture{Controller: New(node)}
 	f.work = f.AddRoute("work", "a")
 	f.Start(5*second, 4900*ms, true)
 	for i, burst := range []int{200, 400, 800} {
@@ -203,7 +203,7 @@ func TestPaceDoublesInEachPeriod(t *testing.T) {
 func TestOnlyQuickTypesOfRequestGetTheirOwnTurn(t *testing.T) {
 	for latency, want := range map[time.Duration]int{time.Millisecond: 1, time.Second: 5} {
 		box := &Backlog{Actor: "a", Capacity: 100}
-		f := &fixture{Edge: New(fakeNode{"a": box}), box: box}
+		f := &fixture{Controller: New(fakeNode{"a": box}), box: box}
 		frequent, rare := f.AddRoute("frequent", "a"), f.AddRoute("rare", "a")
 		f.Start(5*time.Second, 4900*time.Millisecond, true)
 		offer := func(r *Route, now time.Duration) *Message {
