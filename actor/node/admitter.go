@@ -58,15 +58,18 @@ func newAdmitter(in *ingress, wake func()) *admitter {
 func (a *admitter) receive(m *wire.Message, line []byte) (mustServe bool) {
 	now := a.in.node.now()
 	if isInit(m) {
+		// Init overtakes the messages that wait for it. Starting the service offers them, so some may be waiting now.
 		a.receiveInit(m, line, now)
 		return a.controller.Len() > 0
 	}
 
 	if a.in.initialised {
+		// The other decisions leave nothing for serve to do; see [admission.Behind].
 		a.current = admission.Message{Message: *m, Line: line, Read: now}
 		return a.offer(now) == admission.Wait
 	}
 
+	// There are no routes before the service has started, so the message waits for init.
 	queued := a.preInit.add(admission.Message{Message: *m, Line: line, Read: now}, a.in.node.log)
 	if !queued {
 		a.in.take(&delivery{Message: new(*m), line: line, at: now, rejection: a.preInit.rejection()})
@@ -81,7 +84,7 @@ func (a *admitter) receiveInit(m *wire.Message, line []byte, now time.Duration) 
 
 	if a.in.initialised && !wasInitialised {
 		a.start()
-	} else if a.in.fatalErr != nil {
+	} else if a.in.fatalErr != nil { // The service has failed. After a merely invalid init, a valid one may follow.
 		a.rejectPreInit()
 	}
 }
@@ -92,12 +95,14 @@ func (a *admitter) start() {
 	a.replies = a.controller.AddRoute("", a.in.requestTable)
 	a.addLanes()
 
+	// The option overrides the service's declaration in both directions; see [Options.ClientTimeout].
 	a.queues.rejects = declared.rejectsOverload
 	if timeout := a.in.clientTimeout; timeout != 0 {
 		a.queues.rejects = timeout > 0
 	}
 	a.controller.Start(a.in.limits.timeout, a.in.limits.clientBudget, a.queues.rejects)
 
+	// These messages keep the time at which they were read, so their senders' timeouts do not begin anew.
 	for _, m := range a.preInit.messages {
 		a.current = m
 		a.offer(a.in.node.now())
@@ -108,6 +113,7 @@ func (a *admitter) start() {
 
 // addLanes registers with the controller the mailboxes of the routes that have no lanes yet.
 func (a *admitter) addLanes() {
+	// Each shard gets a lane of its own, so that a busy shard does not hold up the requests for the others.
 	for _, r := range a.in.routes.inOrder[len(a.lanes):] {
 		var lanes []*admission.Route
 		for _, receiver := range r.receivers {
@@ -138,6 +144,7 @@ func (a *admitter) offer(now time.Duration) admission.Decision {
 	m.Route = a.laneOf(&m.Message)
 
 	decision := a.controller.Offer(m, now)
+	// After any other decision, the controller has kept a copy of the message, which serve will release.
 	switch decision {
 	case admission.Admit:
 		a.release(now, "")
@@ -157,12 +164,13 @@ func (a *admitter) laneOf(m *wire.Message) *admission.Route {
 	if r == nil {
 		return nil
 	}
-	if r.index >= len(a.lanes) { // An actor has declared the route.
+	// An actor has declared the route after the service had returned, so the controller does not know it yet.
+	if r.index >= len(a.lanes) {
 		a.addLanes()
 	}
 
 	lanes := a.lanes[r.index]
-	if len(lanes) == 1 {
+	if len(lanes) == 1 { // Finding the shard would decode the body, which only a group of shards needs.
 		return lanes[0]
 	}
 	return lanes[r.guessShard(a.in.unmarked(m))]
@@ -188,6 +196,7 @@ func (a *admitter) serve() (retry time.Duration) {
 		case admission.Closed:
 			a.release(now, handover.Rejection)
 		default:
+			// Nothing more can leave now. The driver must also return in time to warn of a long wait.
 			return min(a.controller.Retry(), a.noteWait(now))
 		}
 	}

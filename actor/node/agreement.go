@@ -27,6 +27,12 @@ const (
 	maxDisagreements = 1024
 )
 
+// The values of [disagreementBody.Inquiry].
+const (
+	asInquiry = true
+	asReply   = false
+)
+
 // addFingerprint adds the fingerprint to an encoded message if its destination is a peer.
 func (n *Node) addFingerprint(line []byte, dest string) []byte {
 	if n.state().Fingerprint == "" {
@@ -60,10 +66,12 @@ type disagreementBody struct {
 // agrees compares the fingerprint in m with this node's, and reports whether the service may handle m.
 func (in *ingress) agrees(m *wire.Message) bool {
 	own := in.node.state()
+	// addFingerprint appends the field, so the body of an agreeing peer usually needs no decoding.
 	if own.Fingerprint == "" || m.Src == "" || bytes.HasSuffix(m.Body, own.Suffix) {
 		return true
 	}
 	if _, isPeer := in.node.Place(m.Src); !isPeer && wire.IsClient(m.Src) {
+		// Clients send no fingerprint. Any other sender may be a node with another list, which this node's list omits.
 		return true
 	}
 	if m.Type == disagreementType {
@@ -77,11 +85,13 @@ func (in *ingress) agrees(m *wire.Message) bool {
 		return true
 	}
 
+	// Until the details have shown that the peer is compatible, its messages are ignored, unless the service accepts
+	// any peer. Even then, the node asks for the details, so that it can log the difference.
 	d := in.disagreementWith(m.Src, fingerprint)
 	safe := d.compatible || own.Terms.Compatible == nil
 	isSettled := safe && d.logged
 	if d.messages%inquiryInterval == 0 && !isSettled {
-		in.sendDetails(m.Src, true)
+		in.sendDetails(m.Src, asInquiry)
 	}
 	d.messages++
 	return safe
@@ -120,7 +130,8 @@ func (in *ingress) receiveDetails(m *wire.Message) {
 	}
 
 	if theirs.Inquiry {
-		in.sendDetails(m.Src, false)
+		// The reply is no inquiry, so the exchange ends with it.
+		in.sendDetails(m.Src, asReply)
 	}
 
 	d := in.disagreementWith(m.Src, theirs.Fingerprint)

@@ -92,8 +92,10 @@ func (in *ingress) dispatch(d *delivery) {
 		n.tracer.RecordReceive(m, d.at, d.waited)
 	}
 
+	// Only the tracer may see the mark. If it reached a handler, tracing could change a run's verdict.
 	m.Body = in.unmarked(m)
 	if !in.agrees(m) {
+		// The sender has another strategy or list of nodes, or the message is about such a disagreement.
 		return
 	}
 
@@ -111,7 +113,9 @@ func (in *ingress) dispatch(d *delivery) {
 	if err := in.routeRequest(r, d); err != nil {
 		n.log.Warn("refused a request", zap.String("src", nodelog.Truncate(m.Src)), zap.String("type", m.Type),
 			nodelog.Error(err), nodelog.Stack(err))
-		n.reportReply(d.ticket, true)
+		// The controller, and possibly the ledger, already count the request. The reply of reject carries neither its
+		// ticket nor its entry, so the stdout actor will not report it to them.
+		n.reportReply(d.ticket, asFailure)
 		n.replied.report([]entryID{d.entry})
 		in.reject(*m, toProtocolError(err))
 	}
@@ -125,6 +129,7 @@ func (in *ingress) unmarked(m *wire.Message) []byte {
 		return m.Body
 	}
 	if _, isPeer := in.node.Place(m.Src); !isPeer && wire.IsClient(m.Src) {
+		// Only nodes add marks, so a client's field with that name is its own data.
 		return m.Body
 	}
 	return mark.Cut(m.Body)
@@ -148,9 +153,12 @@ func (in *ingress) routeRequest(r *route, d *delivery) (err error) {
 	o := in.originOf(r, d)
 	in.node.observations.addRequest(d.Message, r.paths[shard], o.arrived)
 
+	// The entry must exist before the actor can reply. The poll of an orderly stop gets none, because its reply does
+	// not leave the node.
 	var t tie
 	if o.wantsReply && r.typ != handover.Type {
 		o.entry, t = in.ledger.add(&o, r.typ, r.paths[shard])
+		// If send panics, dispatch needs the entry to remove it.
 		d.entry = o.entry
 	}
 
@@ -204,6 +212,7 @@ func (in *ingress) originOf(r *route, d *delivery) origin {
 // rejectUnadmitted replies with error 11 to a message that the admitter has rejected.
 func (in *ingress) rejectUnadmitted(d *delivery) {
 	if !in.initialised {
+		// The node has no ID yet, or its service has failed. Only reject can reply in that state.
 		in.reject(*d.Message, Errorf(maelstrom.TemporarilyUnavailable, "%s", d.rejection))
 		return
 	}
@@ -213,8 +222,9 @@ func (in *ingress) rejectUnadmitted(d *delivery) {
 		n.tracer.RecordReceive(d.Message, d.at, d.waited)
 	}
 
+	// Unlike reject, an origin drops the reply if the client has already timed out, which it may have after its wait.
 	o := origin{node: n, from: d.Src, id: d.MsgID, arrived: d.at - d.aged, source: n.tracer.Source()}
-	o.send(rejectionOutput{n}, "error", in.rejectionBody(d.rejection), true, d.at)
+	o.send(rejectionOutput{n}, "error", in.rejectionBody(d.rejection), asFailure, d.at)
 }
 
 // rejectionBody returns the encoded fields of a rejection.
@@ -224,6 +234,7 @@ func (in *ingress) rejectionBody(rejection string) any {
 	}
 
 	if in.rejectionBodies == nil || len(in.rejectionBodies) >= maxRejectionTexts {
+		// The texts name actors and types of request, so their number has no other bound.
 		in.rejectionBodies = make(map[string]any)
 	}
 
@@ -247,6 +258,7 @@ func (in *ingress) rejectUnknownType(m wire.Message) {
 	typ := nodelog.Truncate(m.Type)
 	in.reject(m, Errorf(maelstrom.NotSupported, "this node does not support messages of type %q", typ))
 
+	// The sender chooses the types, so both the log and the map need a bound.
 	if !in.loggedUnknown[typ] && len(in.loggedUnknown) < maxLoggedUnknownTypes {
 		in.loggedUnknown[typ] = true
 		in.node.log.Warn("unknown type of message", zap.String("type", typ), zap.String("src", nodelog.Truncate(m.Src)))
@@ -273,7 +285,7 @@ func (in *ingress) reject(m wire.Message, err *Error) {
 	if self == "" {
 		self = m.Dest
 	}
-	if !wantsReply(&m) || m.HasInReplyTo || self == "" {
+	if !wantsReply(&m) || m.HasInReplyTo || self == "" { // Without an ID, the reply would have no src.
 		return
 	}
 

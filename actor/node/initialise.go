@@ -80,6 +80,8 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 	// The service may hold the reply, and an actor may send it before the service has returned.
 	n.initReply = in.initOrigin(m)
 	if n.initReply.wantsReply {
+		// The ledger lists init, so that an exit fails it if the service holds the reply. It must not expire there,
+		// because init has a longer timeout than other requests.
 		n.initReply.arrived = kernel.Never
 		n.initReply.entry, _ = in.ledger.add(n.initReply, "init", "")
 	}
@@ -91,6 +93,7 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 		return err
 	}
 
+	// The service may call DecodeAny after it has declared a route, so the routes get that setting only now.
 	in.routes.update()
 	for _, r := range in.routes.inOrder {
 		r.typed.decodeAnyAs(n.anyForm)
@@ -104,6 +107,7 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 	n.state().Started = true
 
 	if !n.initHeld {
+		// The reply of acknowledgeInit carries no entry, so the stdout actor will not report it to the ledger.
 		in.ledger.remove(entry)
 		in.acknowledgeInit(m)
 	}
@@ -125,6 +129,7 @@ func (in *ingress) prepareNode(init *wire.Message, id string, nodes *roster) {
 	}
 
 	table := spawnRPC(n)
+	// The service may make calls as soon as it runs. The admitter needs the mailbox as the route of replies.
 	n.rpc = rpcTableRef{table}
 	in.requestTable = kernel.ActorOf(table)
 
@@ -208,6 +213,7 @@ const (
 
 // add queues a message, and reports whether there was space for it.
 func (q *preInitQueue) add(m admission.Message, log *zap.Logger) bool {
+	// The first body always fits, because Options.LineMax may allow one that is larger than the limit.
 	bodyFits := q.bytes == 0 || q.bytes+len(m.Body) <= maxPreInitBytes
 	if bodyFits && len(q.messages) < maxPreInitMessages {
 		q.messages = append(q.messages, m)
@@ -215,7 +221,7 @@ func (q *preInitQueue) add(m admission.Message, log *zap.Logger) bool {
 		return true
 	}
 
-	if !q.overflowLogged {
+	if !q.overflowLogged { // Every further message overflows too, and would flood the log.
 		q.overflowLogged = true
 		log.Warn("refused messages: too many wait for init",
 			zap.Int("waiting", len(q.messages)), zap.Int("bytes", q.bytes))

@@ -17,7 +17,7 @@ import (
 
 // liveInput is the goroutine that reads the input of a live node and drives its admitter.
 type liveInput struct {
-	admitter *admitter // nil while the goroutine has lent it
+	admitter *admitter // nil while the goroutine blocks, and has left it in the slot
 	slot     admitterSlot
 	signals  *inputSignals
 
@@ -37,8 +37,11 @@ type readResult struct {
 // maxPause is the longest pause while messages are waiting. An actor that terminates does not wake the admitter.
 const maxPause = 100 * time.Millisecond
 
-// readInput takes ownership of the admitter, and passes lines to it until the input ends or the node exits. It then
-// leaves the admitter in the slot.
+// readInput is the body of the input's goroutine. It passes lines to the admitter until the input ends or the node
+// exits.
+//
+// Only one goroutine at a time may use the admitter. readInput owns it at first. Whenever it blocks, and when it
+// returns, it puts the admitter into slot, from which the node's exit and the check of the ledger take it.
 func readInput(
 	a *admitter, slot admitterSlot, signals *inputSignals, o Options, instruments *metrics.Instruments,
 ) error {
@@ -55,6 +58,8 @@ func readInput(
 	}
 	defer l.timer.Stop()
 
+	// Even after a panic, the exit needs the admitter to drain the actors and to fail the open requests. Once Run has
+	// returned, nobody would take it.
 	err := callRecovering("stdin", func() error { return l.readAll(o.LineMax) })
 	if !slot.hasExited() {
 		l.pause()
@@ -68,13 +73,14 @@ func (l *liveInput) readAll(lineMax int) error {
 	for {
 		line, err := reader.Next()
 		if l.slot.hasExited() {
+			// A read cannot be interrupted, so it may return after Run. Its result is dropped.
 			return nil
 		}
 
 		switch {
 		case err == nil:
 			l.receive(line)
-			if err := l.admitter.in.fatalErr; err != nil {
+			if err := l.admitter.in.fatalErr; err != nil { // The line was init, and the service has failed to start.
 				return err
 			}
 
@@ -87,6 +93,7 @@ func (l *liveInput) readAll(lineMax int) error {
 			if !isTooLong {
 				return fmt.Errorf("node: read standard input: %w", err)
 			}
+			// No input terminates the node. The ingress rejects the line, in a form that a recording can store.
 			l.admitter.in.takeInput(encodeTooLong(tooLong))
 		}
 	}
@@ -96,14 +103,18 @@ func (l *liveInput) readAll(lineMax int) error {
 func (l *liveInput) receive(line []byte) {
 	m, err := l.admitter.in.reader.decoder.Decode(line)
 	if err != nil {
-		l.admitter.in.takeInput(line) // The ingress rejects it.
+		// A malformed line enters no mailbox, so it needs no admission. The ingress records and rejects it.
+		l.admitter.in.takeInput(line)
 		return
 	}
 
+	// The replies come first, so that the controller does not count finished requests against the new one.
 	hasReplies := l.signals.passReplies(l.admitter)
 	wasWoken := l.signals.takeWakeUp()
 	mustServe := l.admitter.receive(&m, line)
 
+	// A reply or a shorter queue may release an earlier message, even if the new one only queues up behind it. While
+	// the admitter is full, the node reads no further, which slows down the input.
 	hasChanged := hasReplies || wasWoken
 	if mustServe || (hasChanged && l.admitter.controller.Len() > 0) {
 		l.serveWhile(func() bool { return l.admitter.controller.IsFull() })
@@ -113,6 +124,7 @@ func (l *liveInput) receive(line []byte) {
 // finish is called at the end of the input. It returns when no message waits in the admitter.
 func (l *liveInput) finish() {
 	if queued := len(l.admitter.preInit.messages); queued > 0 {
+		// Init can no longer arrive, so these messages would never get a reply.
 		const message = "the input ended before init: the first message must be init"
 		l.admitter.in.node.log.Warn(message, zap.Int("unanswered", queued))
 		l.admitter.rejectPreInit()
@@ -130,6 +142,7 @@ func (l *liveInput) Read(p []byte) (n int, err error) {
 // read reads the input. While messages are waiting, another goroutine does that, so that this one can serve them.
 func (l *liveInput) read(p []byte) (n int, err error) {
 	if l.admitter.controller.Len() == 0 {
+		// This is the usual case. There is nothing to serve, so this goroutine can block in the read itself.
 		l.pause()
 		defer l.resume()
 		return l.src.Read(p)
@@ -138,6 +151,7 @@ func (l *liveInput) read(p []byte) (n int, err error) {
 	go readOnce(l.src, p, l.reads, l.signals)
 	l.serveWhile(func() bool { return len(l.reads) == 0 && l.admitter.controller.Len() > 0 })
 
+	// The read may still be in progress if serveWhile has run out of waiting messages.
 	l.pause()
 	defer l.resume()
 	select {
@@ -151,6 +165,7 @@ func (l *liveInput) read(p []byte) (n int, err error) {
 // readOnce reads into p, and wakes the goroutine that waits for the result.
 func readOnce(src io.Reader, p []byte, result chan<- readResult, signals *inputSignals) {
 	var r readResult
+	// The recovery in readInput does not cover this goroutine.
 	panicked := callRecovering("stdin", func() error {
 		r.n, r.err = src.Read(p)
 		return nil
@@ -159,6 +174,7 @@ func readOnce(src io.Reader, p []byte, result chan<- readResult, signals *inputS
 		r.err = panicked
 	}
 
+	// The result must be there before the wake-up, or serveWhile could find none and block again.
 	result <- r
 	signals.wake()
 }
@@ -172,6 +188,7 @@ func (l *liveInput) serveWhile(condition func() bool) {
 			return
 		}
 
+		// A message can be released when a watched queue gets shorter, a request is finished, or the retry is due.
 		l.pause()
 		l.timer.Reset(min(retry-now(), maxPause))
 		var reply admission.Reply
@@ -183,6 +200,7 @@ func (l *liveInput) serveWhile(condition func() bool) {
 		}
 		l.resume()
 
+		// The reply can be passed on only now that this goroutine owns the admitter again.
 		if reply != (admission.Reply{}) {
 			l.admitter.controller.Replied(reply)
 		}
@@ -190,7 +208,8 @@ func (l *liveInput) serveWhile(condition func() bool) {
 	}
 }
 
-// pause lends the admitter. It must be called before the goroutine blocks.
+// pause puts the admitter into the slot, so that other goroutines can use it. It must be called before the goroutine
+// blocks. That may last indefinitely, so it first publishes the trace records and the metrics.
 func (l *liveInput) pause() {
 	a := l.admitter
 	l.tracer.FlushInput()
@@ -201,7 +220,8 @@ func (l *liveInput) pause() {
 	l.slot.lend(a)
 }
 
-// resume takes the admitter back. If an orderly stop has kept it, the goroutine exits together with the node.
+// resume takes the admitter back. If an orderly stop has kept it, the goroutine exits together with the node, because
+// none of its callers can continue without the admitter.
 func (l *liveInput) resume() {
 	l.admitter = l.slot.take()
 	if l.admitter == nil {

@@ -43,7 +43,7 @@ func Instrument() actor.SystemOption {
 
 		o := instrumentOptions(s.Name(), os.Stderr)
 		instruments := newInstruments(o)
-		overridesOption(o.Actors, instruments.Effects, false)(s)
+		overridesOption(o.Actors, instruments.Effects, forServiceSystem)(s)
 		instruments.SystemOption()(s)
 		instruments.SetNode(s.Name())
 		instruments.CloseWith(s)

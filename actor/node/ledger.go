@@ -69,7 +69,7 @@ func (l *ledger) add(o *origin, typ, receiver string) (entryID, kernel.Tie) {
 		e.tie = kernel.Tie{}
 	}
 
-	l.serial = max(l.serial+1, 1)
+	l.serial = max(l.serial+1, 1) // It may wrap around, and 0 marks an unused entry.
 	*e = ledgerEntry{
 		tie:      kernel.NextTie(e.tie),
 		serial:   l.serial,
@@ -84,6 +84,7 @@ func (l *ledger) add(o *origin, typ, receiver string) (entryID, kernel.Tie) {
 
 // allocate returns the index of an entry that is not in use.
 func (l *ledger) allocate() int32 {
+	// Replies are collected only when their entries are needed, so that most requests use no channel here.
 	if len(l.free) == 0 {
 		l.collect()
 	}
@@ -149,6 +150,7 @@ func (l *ledger) expire(before time.Duration) {
 		l.abandon(id)
 	}
 
+	// A burst must not leave its memory behind.
 	if l.isEmpty() && len(l.entries) > maxIdleEntries {
 		l.entries = nil
 		l.free = nil
@@ -168,7 +170,7 @@ func (l *ledger) open(yield func(entryID, *ledgerEntry) bool) {
 
 // abandon removes an open request that an actor may still hold.
 func (l *ledger) abandon(id entryID) {
-	l.entries[id.position-1].tie = kernel.Tie{}
+	l.entries[id.position-1].tie = kernel.Tie{} // The next request must not share the tie with it.
 	l.remove(id)
 }
 

@@ -34,10 +34,13 @@ func (a *admitter) explain(cause admission.Cause) overload.Cause {
 	suspect := a.queues.suspect
 	switch {
 	case a.queues.isOutputBlocked():
+		// Every actor that replies then waits for the output, so its own backlog is only a symptom.
 		return overload.Cause{Actor: a.queues.stdout.Owner().Path()}
 	case cause.Type == "":
+		// A gate has measured this actor's backlog.
 		return overload.Cause{Actor: cause.Actor}
 	case suspect != nil && 2*suspect.Length() >= cause.Open:
+		// A window knows only the type of request, but half of those in progress could be in this actor's mailbox.
 		return overload.Cause{Actor: suspect.Owner().Path()}
 	}
 	return overload.Cause{Type: cause.Type}
@@ -52,6 +55,7 @@ func (a *admitter) noteRejection(reason admission.Cause, now time.Duration) stri
 	r.Cause = cause
 	a.warn(cause, now-a.current.Read, now)
 
+	// The text is cached, because an overloaded node can keep serving only if a rejection is cheap.
 	if r.texts[cause] == "" {
 		if r.texts == nil || len(r.texts) >= maxRejectionTexts {
 			r.texts = make(map[overload.Cause]string)

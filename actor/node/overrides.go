@@ -21,6 +21,12 @@ func actorsFromEnv() []string {
 	return strings.FieldsFunc(os.Getenv(ActorsVariable), func(c rune) bool { return string(c) == overrides.Separator })
 }
 
+// The values of the argument forOutput of [overridesOption].
+const (
+	forOutputSystem  = true
+	forServiceSystem = false
+)
+
 // overridesOption returns a system option that applies specs, the already validated [Options.Actors]. If forOutput is
 // true, the option is for the stdout actor's system, and skips the pattern **, which applies only to the service's
 // actors.

@@ -34,12 +34,14 @@ func withAdmission(s *actor.System) { kernel.SystemOf(s).ListLongMailboxes() }
 func (q *queueReader) Mailbox(queue any) *admission.Backlog {
 	a := queue.(*kernel.Actor)
 	b := &q.mailbox
-	if b.Queue != queue {
+	if b.Queue != queue { // The reading is reused, and these fields do not change for one actor.
 		b.Queue = queue
 		b.Actor = a.Path()
 		b.Capacity = a.Capacity()
 	}
 
+	// The length includes signals, which do not count towards the capacity, so only Messages can confirm a full
+	// mailbox.
 	b.Length = a.Queue().Length()
 	b.Full = b.Length > b.Capacity && isLimited(a, b.Actor) && a.Queue().Messages() > b.Capacity
 	return b
@@ -62,9 +64,12 @@ func (q *queueReader) Watch(b *admission.Backlog) {
 func (q *queueReader) Shared(now time.Duration) []admission.Backlog {
 	q.gauges = q.sys.Congested(q.gauges[:0])
 	if q.rejects && q.stdout.Length() >= admission.MinQueueLimit {
+		// The stdout actor has a system of its own, which Congested does not cover. A request must not be admitted if
+		// its reply would wait there for too long.
 		q.gauges = append(q.gauges, q.stdout)
 	}
 
+	// Congested also omits a mailbox that is within its capacity, although requests may time out in it.
 	suspect := q.findSuspect(now)
 	if suspect != nil && !slices.Contains(q.gauges, suspect) {
 		q.gauges = append(q.gauges, suspect)
@@ -81,6 +86,7 @@ func (q *queueReader) Shared(now time.Duration) []admission.Backlog {
 func (q *queueReader) watchShared(g, suspect kernel.Gauge) admission.Backlog {
 	capacity := g.Owner().Capacity()
 	_, isWork := g.(*kernel.JobQueue)
+	// A gate closes when the length reaches Capacity, and a shared queue holds up the input only beyond its own.
 	b := admission.Backlog{
 		Queue:     g,
 		Actor:     g.Owner().Path(),
@@ -89,10 +95,11 @@ func (q *queueReader) watchShared(g, suspect kernel.Gauge) admission.Backlog {
 		IsWork:    isWork,
 		IsSuspect: g == suspect && g.Length() <= capacity,
 	}
-	if b.IsOutput {
+	if b.IsOutput { // Actors block on a full output, so its gate must close before that.
 		b.Capacity = max(capacity/2, admission.MinQueueLimit)
 	}
 
+	// The watch comes first, so that an entry that leaves after the reading wakes the driver.
 	g.Watch(q.wake)
 	b.Length = g.Length()
 	b.Taken = g.Taken()
@@ -116,7 +123,7 @@ func (q *queueReader) findSuspect(now time.Duration) kernel.Gauge {
 
 	g := q.sys.Longest()
 	_, open := q.controller.Open(now)
-	if g == nil || q.controller.IsRoute(g.Owner()) {
+	if g == nil || q.controller.IsRoute(g.Owner()) { // The mailbox of a route already has its own gate.
 		return q.suspect
 	}
 

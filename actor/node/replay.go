@@ -48,7 +48,7 @@ func runReplay(request replay.Request, service Service) (replay.Result, error) {
 		return replayTraced(request, service)
 	}
 
-	r, err := newReplayedNode(request, service, TraceOptions{}, false)
+	r, err := newReplayedNode(request, service, TraceOptions{}, keepIDs)
 	if err != nil {
 		return replay.Result{}, err
 	}
@@ -80,7 +80,7 @@ func replayTraced(request replay.Request, service Service) (replay.Result, error
 
 	out := bufio.NewWriter(file)
 	write := func(lines []byte) { _, _ = out.Write(lines) } // Flush returns the error.
-	r, err := newReplayedNode(request, service, TraceOptions{Mode: TraceFull, To: write}, true)
+	r, err := newReplayedNode(request, service, TraceOptions{Mode: TraceFull, To: write}, renumberIDs)
 	if err != nil {
 		return replay.Result{}, err
 	}
@@ -100,7 +100,7 @@ func replayAround(request replay.Request, service Service) (replay.Result, error
 		}
 	}
 
-	first, err := newReplayedNode(request, service, TraceOptions{Mode: TraceFull, To: search}, false)
+	first, err := newReplayedNode(request, service, TraceOptions{Mode: TraceFull, To: search}, keepIDs)
 	if err != nil {
 		return replay.Result{}, err
 	}
@@ -109,7 +109,7 @@ func replayAround(request replay.Request, service Service) (replay.Result, error
 		return first.result, first.err
 	}
 
-	r, err := newReplayedNode(request, service, TraceOptions{}, false)
+	r, err := newReplayedNode(request, service, TraceOptions{}, keepIDs)
 	if err != nil {
 		return replay.Result{}, err
 	}
@@ -131,6 +131,12 @@ type replayedNode struct {
 	hung   bool // a handler has not returned, so the actors' state must not be accessed
 }
 
+// The values of the argument renumber of [newReplayedNode].
+const (
+	renumberIDs = true
+	keepIDs     = false
+)
+
 // newReplayedNode opens a recording. If renumber is set, the trace ignores the ids that the recorded messages carry.
 func newReplayedNode(
 	request replay.Request, service Service, trace TraceOptions, renumber bool,
@@ -150,8 +156,8 @@ func newReplayedNode(
 		if tracer != nil {
 			tracer.DeriveIDs(renumber)
 		}
-		r.sys = actor.NewSystem("node", on, actor.WithObserver(nil), overridesOption(note.Actors, nil, false),
-			tracer.SystemOption())
+		r.sys = actor.NewSystem("node", on, actor.WithObserver(nil),
+			overridesOption(note.Actors, nil, forServiceSystem), tracer.SystemOption())
 
 		n := newNode(r.sys, zap.NewNop(), tracer, note.LineMax)
 		n.output = replayedOutput{tracer.NewOutput(), r.replay.Elapsed}

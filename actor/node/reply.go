@@ -29,19 +29,26 @@ type origin struct {
 	source     *actor.Source    // cause of the reply, for the trace; nil if the node is not traced
 }
 
+// The values of the argument failed of [origin.finish], which becomes [admission.Reply.Failed].
+const (
+	asFailure = true
+	asSuccess = false
+)
+
 func (o *origin) fail(t tie, err *Error) {
+	// Overload can cause only these errors. For admission, any other one shows that the request was served.
 	isSymptom := err.Code == maelstrom.Timeout ||
 		err.Code == maelstrom.TemporarilyUnavailable ||
 		err.Code == maelstrom.Crash
 	o.finish(t, "error", errorBody(err), isSymptom)
 }
 
-func (o *origin) reply(typ string, fields any) { o.finish(tie{}, typ, fields, false) }
+func (o *origin) reply(typ string, fields any) { o.finish(tie{}, typ, fields, asSuccess) }
 
 // finish sends a reply, unless the sender expects none. failed says whether it is an error that overload can cause.
 func (o *origin) finish(t tie, typ string, fields any, failed bool) {
 	if !o.wantsReply {
-		if typ == o.typ {
+		if typ == o.typ { // An error is not the reply that the program may be expecting.
 			o.warnOfDiscardedReply()
 		}
 		return
@@ -56,11 +63,13 @@ func (o *origin) finish(t tie, typ string, fields any, failed bool) {
 
 	kernel.Untie(t)
 	if o.typ == handover.Type+"_ok" {
+		// The poll of an orderly stop comes from the node itself, so its reply is not written.
 		n.reportStatus(fields)
 		return
 	}
 	n.observations.removeRequest(o.from, o.id)
 
+	// Only a client can time out, so a reply to a peer saves the reading of the clock.
 	var now time.Duration
 	if wire.IsClient(o.from) {
 		now = n.now()
@@ -93,6 +102,8 @@ func (o *origin) send(to output, typ string, fields any, failed bool, now time.D
 	header := wire.Header{Src: n.id, Dest: o.from, Type: typ, InReplyTo: o.id, HasInReplyTo: true}
 
 	if wire.IsClient(o.from) && now-o.arrived > n.replyTimeout {
+		// Maelstrom stops reading from a node that writes to a client that has timed out. The line never reaches the
+		// stdout actor, so the request is reported to the admitter and the ledger here.
 		n.dropReply(o.from, reply, zap.Int64("in_reply_to", o.id))
 		n.replied.report([]entryID{o.entry})
 		if n.recorded { // Record the dropped reply too, because a replay compares all replies.
@@ -102,6 +113,7 @@ func (o *origin) send(to output, typ string, fields any, failed bool, now time.D
 		return
 	}
 
+	// The client may still time out while the line waits for the stdout actor. Init has a longer timeout.
 	if wire.IsClient(o.from) && typ != "init_ok" {
 		reply.expires = n.replyExpiry(o.arrived)
 	}
@@ -138,7 +150,7 @@ func (n *Node) mayWrite(dest string, reply clientReply, now time.Duration) bool 
 
 func (n *Node) dropReply(client string, reply clientReply, request zap.Field) {
 	n.log.Warn("reply dropped: the client has stopped waiting", zap.String("dest", nodelog.Truncate(client)), request)
-	n.reportReply(reply.ticket, true)
+	n.reportReply(reply.ticket, asFailure)
 }
 
 // reportReply reports to the admitter that a request is no longer in progress.

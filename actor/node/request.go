@@ -32,11 +32,11 @@ func (r Request[Q, R]) WantsReply() bool { return r.origin.wantsReply }
 //
 // The body may be one that has been received, as a map or a wire.Raw. Its own type, msg_id and in_reply_to are left
 // out, except that a body of type error is sent as an error.
-func (r Request[Q, R]) Reply(body R) { r.origin.finish(r.tie, r.origin.typ, body, false) }
+func (r Request[Q, R]) Reply(body R) { r.origin.finish(r.tie, r.origin.typ, body, asSuccess) }
 
 // ReplyWith sends a reply whose fields are already encoded.
 func (r Request[Q, R]) ReplyWith(fields wire.Appender) {
-	r.origin.finish(r.tie, r.origin.typ, fields, false)
+	r.origin.finish(r.tie, r.origin.typ, fields, asSuccess)
 }
 
 // Fail replies with an error. An [*Error] keeps its code. [actor.ErrFull] and [actor.ErrStopped] become temporarily

@@ -79,10 +79,11 @@ func newLive(
 ) (a *admitter, output *actor.System) {
 	observer := actor.WithObserver(nodelog.Observer{Log: o.Log, NodeID: instruments.NodeID})
 	tracer := newTracer(o.Trace, o.Actors)
-	sys := actor.NewSystem("node", on, observer, withAdmission, overridesOption(o.Actors, instruments.Effects, false),
+	sys := actor.NewSystem("node", on, observer, withAdmission,
+		overridesOption(o.Actors, instruments.Effects, forServiceSystem),
 		tracer.SystemOption(), instruments.SystemOption(), actor.WithWatchdog(watchdogTimeout))
-	output = actor.NewSystem("output", actor.Live(), observer, overridesOption(o.Actors, instruments.Effects, true),
-		instruments.SystemOption())
+	output = actor.NewSystem("output", actor.Live(), observer,
+		overridesOption(o.Actors, instruments.Effects, forOutputSystem), instruments.SystemOption())
 
 	n := newNode(sys, o.Log, tracer, o.LineMax)
 	began := sys.Began()

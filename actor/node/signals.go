@@ -56,8 +56,9 @@ func (s *inputSignals) takeWakeUp() bool {
 	return true
 }
 
-// passReplies tells the admitter about the replies that the actors have sent, and reports whether there were any. It
-// never waits for one: while the input's goroutine has lent the admitter, it may receive a reply too.
+// passReplies passes the replies that the actors have reported to the admission controller, and reports whether there
+// were any. It never blocks. The caller must own the admitter: it is the input's goroutine, or an orderly stop that has
+// taken the admitter from the slot.
 func (s *inputSignals) passReplies(a *admitter) (passed bool) {
 	for range len(s.replies) {
 		select {
@@ -65,9 +66,14 @@ func (s *inputSignals) passReplies(a *admitter) (passed bool) {
 			a.controller.Replied(r)
 			passed = true
 		default:
+			// The channel has a second receiver. While an orderly stop runs this loop, the input's goroutine waits for
+			// a reply in serveWhile, and may take one of those that len has counted. Waiting for it would block the
+			// stop.
 		}
 	}
 
+	// The requests whose replies were lost would count as in progress until their timeouts, and fill the windows. It is
+	// not known which they are, so the controller forgets all. Only the admitter's owner takes this token.
 	if len(s.lostReplies) > 0 {
 		<-s.lostReplies
 		a.controller.ForgetRequests()
@@ -80,6 +86,7 @@ type repliedRequests chan []entryID
 
 // report takes ownership of the slice. If the ledger has not collected the last report, it combines the two.
 func (a repliedRequests) report(replied []entryID) {
+	// The channel has one slot, so one of the cases is always ready, and the reporting actor never blocks.
 	for a != nil {
 		select {
 		case a <- replied:

@@ -73,8 +73,8 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 
 	effects := nodestate.ObserversOf(s).Effects
 	s.sys = actor.NewSystem(name, s.host,
-		observer, withAdmission, tracer.SystemOption(), overridesOption(o.Actors, effects, false))
-	s.output = actor.NewSystem(name+"/output", s.host, observer, overridesOption(o.Actors, effects, true))
+		observer, withAdmission, tracer.SystemOption(), overridesOption(o.Actors, effects, forServiceSystem))
+	s.output = actor.NewSystem(name+"/output", s.host, observer, overridesOption(o.Actors, effects, forOutputSystem))
 	stdout := spawnSimulatedWriter(s, tracer)
 
 	n := newNode(s.sys, log, tracer, s.options.LineMax)

@@ -52,6 +52,7 @@ func (s *simInput) receive(m wire.Message) error {
 	a := s.admitter
 	a.in.ledger.check()
 
+	// A live node would not be reading now. A message must not overtake those that are already in the pipe.
 	if len(s.pipe) > 0 || a.controller.IsFull() {
 		s.pipe = append(s.pipe, m)
 		return nil
@@ -77,6 +78,8 @@ func (s *simInput) serve() {
 		retry = a.serve()
 	}
 
+	// An event that is already scheduled for an earlier time will compute the retry again. One that this event
+	// supersedes still runs, and must not clear the time of its successor.
 	if retry < s.timerAt {
 		s.timerAt = retry
 		s.serveAt(retry, func() {

@@ -22,7 +22,7 @@ func (s admitterSlot) hasExited() bool { return isClosed(s.exited) }
 func (s admitterSlot) take() *admitter {
 	select {
 	case a := <-s.idle:
-		if s.hasExited() {
+		if s.hasExited() { // If both cases are ready, select may choose either.
 			return nil
 		}
 		return a

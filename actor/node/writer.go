@@ -38,21 +38,26 @@ func spawnWriter(s actor.Scope, to io.Writer, n *Node) actor.Ref[Line] {
 }
 
 func (w *writer) Receive(_ *actor.Context[Line], line Line) {
+	// The request is finished for the ledger, even if its reply is dropped below.
 	if line.reply.entry != (entryID{}) {
+		// Each flush hands over only the used part of this chunk, so that most flushes need no allocation.
 		if cap(w.answered) == 0 {
 			w.answered = make([]entryID, 0, answeredChunk)
 		}
 		w.answered = append(w.answered, line.reply.entry)
 	}
 
+	// A request must not get both its reply and the substitute of an exiting node. A client may also have timed out
+	// while the line waited in the mailbox, and Maelstrom stops reading from a node that writes to such a client.
 	if !w.filter.passes(&line.reply) || !w.node.mayWrite(line.Dest, line.reply, w.flushedAt) {
 		return
 	}
-	if line.departure != nil {
+	if line.departure != nil { // The node is traced. Only a line that is really written gets a record.
 		line.Data = w.sends.RecordSend(line.Dest, line.Data, line.departure, w.node.now)
 	}
 
 	if line.List != nil {
+		// Data ends with an empty list, whose elements are still in the service's memory; see minWriterListBytes.
 		at := len(line.Data) - len("]}}\n")
 		w.buffer = append(w.buffer, line.Data[:at]...)
 		w.buffer = append(w.buffer, line.List...)
@@ -60,6 +65,7 @@ func (w *writer) Receive(_ *actor.Context[Line], line Line) {
 	}
 	w.buffer = append(w.buffer, line.Data...)
 
+	// Under load, the mailbox may never be empty, so Idle alone would not bound the buffer.
 	if len(w.buffer) >= flushThresholdBytes {
 		w.flush()
 	}
@@ -75,6 +81,7 @@ func (w *writer) Stopped() { w.flush() }
 func (w *writer) flush() {
 	w.sends.Flush()
 	if len(w.answered) > 0 {
+		// report may append to the slice, and must not overwrite the rest of the chunk, which the writer keeps.
 		w.node.replied.report(slices.Clip(w.answered))
 		w.answered = w.answered[len(w.answered):]
 	}
@@ -83,7 +90,7 @@ func (w *writer) flush() {
 		return
 	}
 	if _, err := w.w.Write(w.buffer); err != nil {
-		w.buffer = nil
+		w.buffer = nil // Stopped still runs after the panic, and must not write these lines again.
 		panic(&writeError{err})
 	}
 	w.flushedAt = w.node.now()

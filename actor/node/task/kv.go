@@ -57,6 +57,8 @@ func Freshen(t *Task, kv node.KV) error {
 // duplicate, a copy of the request can conflict with the original, so change must recognise a value that already
 // contains its effect.
 func Update[V any](t *Task, kv node.KV, key any, change func(old V) (V, error)) (V, error) {
+	const createIfMissing = true
+
 	var zero V
 	for {
 		stored := read(t, kv, key)
@@ -71,7 +73,7 @@ func Update[V any](t *Task, kv node.KV, key any, change func(old V) (V, error)) 
 		}
 
 		// The comparison uses the stored JSON, because old may have been modified, or may encode differently.
-		err = CompareAndSet(t, kv, key, stored.Value, value, true)
+		err = CompareAndSet(t, kv, key, stored.Value, value, createIfMissing)
 		if err == nil {
 			return value, nil
 		}

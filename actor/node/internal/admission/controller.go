@@ -232,6 +232,8 @@ func (ctl *Controller) Oldest() (read time.Duration, cause Cause) {
 // Offer passes a message to the controller, and returns [Admit], [Closed], [Wait] or [Behind]. If the message has to
 // wait, the controller keeps a copy.
 func (ctl *Controller) Offer(m *Message, now time.Duration) Decision {
+	// Replies and peers' messages are never rejected, even after Close, and neither is a message without a msg_id,
+	// whose sender could not be notified.
 	l := ctl.laneOf(m)
 	if !ctl.isForClients(l) {
 		ctl.peerReadAt = now
@@ -242,6 +244,9 @@ func (ctl *Controller) Offer(m *Message, now time.Duration) Decision {
 	}
 	m.Since = m.Read
 
+	// The usual message passes without being queued. Replies and peers' messages may overtake waiting clients, but not
+	// their own lane. A message that has already waited, for init or in the pipe, may have expired, so it is left to
+	// Next.
 	isFirst := ctl.length == 0 || (l.isEmpty() && !ctl.isForClients(l))
 	if isFirst && m.Read == now && ctl.passes(l, m, now) {
 		ctl.admit(l, m, now)
@@ -251,6 +256,7 @@ func (ctl *Controller) Offer(m *Message, now time.Duration) Decision {
 	isBehind := !l.isEmpty()
 	hadGuests := l.guests > 0
 	if l.cause == (Cause{}) && m.Route != nil {
+		// The message may be rejected before passes has examined it, and the error must name a cause.
 		l.cause.Actor = ctl.node.Mailbox(m.Route.mailbox.queue).Actor
 	}
 
@@ -259,6 +265,9 @@ func (ctl *Controller) Offer(m *Message, now time.Duration) Decision {
 	l.waiting.push(m)
 	ctl.count(l, m, 1)
 
+	// Only the first message of a lane is examined, so a later one saves the caller a call of Next. That does not hold
+	// if a retry is due, if memory must be freed, or if this is the lane's first guest, which may lift the window; see
+	// passes.
 	hasGuests := l.guests > 0
 	if isBehind && now < ctl.retry && !ctl.IsFull() && hadGuests == hasGuests {
 		return Behind
@@ -268,6 +277,8 @@ func (ctl *Controller) Offer(m *Message, now time.Duration) Decision {
 
 // laneOf returns the lane for a new message.
 func (ctl *Controller) laneOf(m *Message) *lane {
+	// A message follows the waiting ones of its sender, whatever its type, so that they keep their order. A peer's
+	// reply does so too.
 	if len(ctl.senders) > 0 {
 		if s, isWaiting := ctl.senders[m.Src]; isWaiting && (s.lane == &ctl.peers || !m.HasInReplyTo) {
 			return s.lane
@@ -293,11 +304,13 @@ func (ctl *Controller) count(l *lane, m *Message, change int) {
 	l.bytes += change * m.size()
 	if ctl.isForClients(l) {
 		ctl.clientBytes += change * m.size()
+		// laneOf has put such a message behind an earlier one of its sender.
 		if m.Route != nil && m.Route.lane != l {
 			l.guests += change
 		}
 	}
 
+	// In a controller that does not reject, all clients share one lane, which already keeps their order.
 	tracksSender := l == &ctl.peers || (ctl.rejects && l != &ctl.replies)
 	if tracksSender {
 		if waiting := ctl.senders[m.Src].waiting + change; waiting > 0 {
@@ -307,9 +320,11 @@ func (ctl *Controller) count(l *lane, m *Message, change int) {
 		}
 	}
 
+	// With half of the memory free, the node is taken to have caught up with its pipe.
 	if ctl.clientBytes < MaxBytes/2 {
 		ctl.stalledAt = 0
 	}
+	// The shorter waits that follow a rejection last until the queue has emptied; see expiry.
 	if l.isEmpty() {
 		l.rejecting = false
 	}
@@ -325,12 +340,16 @@ func (ctl *Controller) Next(m *Message, now time.Duration) (Decision, Cause) {
 		return Wait, Cause{}
 	}
 
+	// Replies and peers' messages go first. If they waited behind the requests of clients, an overloaded node could not
+	// finish even the requests that it has admitted.
 	if ctl.takeFrom(&ctl.replies, m, now) || ctl.takeFrom(&ctl.peers, m, now) {
 		return Admit, Cause{}
 	}
 
+	// Rejections precede admissions, so that the actors spend no time on a request that would miss its deadline.
 	if l := ctl.expired(now); l != nil {
 		l.rejecting = true
+		// A cause without a type is a gate, which has measured a queue. A window only infers one.
 		ctl.standing = ctl.standing || l.cause.Type == ""
 		ctl.slowAt = now
 
@@ -342,6 +361,7 @@ func (ctl *Controller) Next(m *Message, now time.Duration) (Decision, Cause) {
 		return Reject, l.cause
 	}
 
+	// A lane whose first message is held up does not hold up the other lanes.
 	for _, l := range ctl.clientsInTurn(now) {
 		turn := ctl.lastTurn(l) // This depends on the first message, which takeFrom removes.
 		if ctl.takeFrom(l, m, now) {
@@ -363,6 +383,7 @@ func (ctl *Controller) clientsInTurn(now time.Duration) []*lane {
 	for _, l := range ctl.clients {
 		if !l.isEmpty() {
 			lanes = append(lanes, l)
+			// A long wait shows an overload before there has been a rejection.
 			takeTurns = takeTurns || now-l.first().Read > ctl.timeout/4
 		}
 	}
@@ -420,24 +441,29 @@ func (ctl *Controller) takeFrom(l *lane, m *Message, now time.Duration) bool {
 // expired returns a lane whose first waiting message must be rejected, or nil.
 func (ctl *Controller) expired(now time.Duration) *lane {
 	if !ctl.rejects && !ctl.closed {
+		// The clients have no known timeouts, so their requests may wait for any time.
 		return nil
 	}
 
+	// When the clients' messages exceed their memory, the node must either reject some or stop reading.
 	var largest *lane
 	switch {
 	case ctl.clientBytes <= MaxBytes:
 	case ctl.standing || !ctl.clock(now, 0).isAlone:
+		// The overload is no mere burst, or the node must go on reading to get the messages of its peers and stores.
 		largest = slices.MaxFunc(ctl.clients, func(a, b *lane) int { return a.bytes - b.bytes })
 	case ctl.stalledAt == 0: // Nothing has to overtake the rest of a large burst, so it can wait in the pipe.
-		ctl.stalledAt = max(now, 1)
+		ctl.stalledAt = max(now, 1) // Zero would mean that the node has not stalled.
 	}
 
 	for _, l := range ctl.clients {
 		for l.waiting.length > 0 {
 			m := l.waiting.first()
 			expiry := ctl.expiry(l, m)
+			// A lane's only message stays, because one that is larger than MaxBytes could otherwise never be served.
 			mustFreeMemory := l == largest && l.waiting.length+l.overdue.length > 1
 			if !ctl.closed && now <= expiry && !mustFreeMemory {
+				// The rest of the lane is examined when this message has left it.
 				ctl.retry = min(ctl.retry, expiry+1)
 				break
 			}
@@ -445,7 +471,9 @@ func (ctl *Controller) expired(now time.Duration) *lane {
 			if m.HasMsgID && m.Route != nil {
 				return l
 			}
-			// This message cannot be rejected, so it waits until it is admitted.
+			// This message cannot be rejected: its sender expects no reply, or it has no route and gets error 10 from
+			// the ingress. It waits until it is admitted, in another queue, so that the requests behind it can still
+			// expire.
 			var kept Message
 			l.waiting.pop(&kept)
 			l.overdue.push(&kept)
@@ -457,6 +485,7 @@ func (ctl *Controller) expired(now time.Duration) *lane {
 // expiry returns until when a client's request may wait. A burst may use the whole timeout, but a standing queue only
 // adds latency.
 func (ctl *Controller) expiry(l *lane, m *Message) time.Duration {
+	// The request must leave early enough to be served by its deadline.
 	wait := ctl.budget
 	if m.Route != nil {
 		latency := m.Route.expectedLatency(ctl.timeout)
@@ -474,7 +503,7 @@ func (ctl *Controller) expiry(l *lane, m *Message) time.Duration {
 // passes reports whether the first message of a lane may enter. If not, it notes the cause and the time of the retry.
 func (ctl *Controller) passes(l *lane, m *Message, now time.Duration) bool {
 	r := m.Route
-	if r == nil {
+	if r == nil { // The message enters no queue, because the node will reject its type.
 		return true
 	}
 	hold := func(cause Cause, retry time.Duration) bool {
@@ -488,16 +517,20 @@ func (ctl *Controller) passes(l *lane, m *Message, now time.Duration) bool {
 	c := ctl.clock(now, r.mailbox.admitted[from])
 	limit := ctl.limitOf(r.mailbox, b, from, c)
 	if b.Full || b.Length >= limit {
+		// The message may have to wait, so the driver must be woken when the mailbox gets shorter.
 		ctl.node.Watch(b)
 	}
 
 	if b.Full {
+		// No trial applies to a full mailbox, so only the watch can end this wait.
 		return hold(Cause{Actor: b.Actor}, Never)
 	}
 	if m.HasInReplyTo {
+		// Replies are not subject to gates, because an actor with a backlog may be waiting for one.
 		return true
 	}
 
+	// A message must pass the gate of its own mailbox, the gates of the shared queues, and the window of its type.
 	if ok, retry := r.mailbox.gates.passes(from, b, limit, c); !ok {
 		sharedLowersLimit := ctl.rejects && from == fromClient && ctl.isHeldByShared(now)
 		if sharedLowersLimit && l.cause.Actor != "" {
@@ -543,8 +576,10 @@ func (ctl *Controller) limitOf(box *mailbox, b *Backlog, from int, c clock) int 
 	case from == fromPeer && ctl.rejects: // Half of a large mailbox remains for the messages of other actors.
 		return max(b.Capacity/2, box.gates.meter.throughput+peerHeadroom, MinQueueLimit+peerHeadroom)
 	case from == fromPeer:
+		// Clients stop at the capacity, so a peer's message can still enter when they have filled the mailbox.
 		return b.Capacity + peerHeadroom
 	case ctl.rejects:
+		// A request can be rejected only while it waits here, so the mailbox is kept short.
 		limit := box.gates.meter.shortLimit(b, c)
 		if ctl.isHeldByShared(c.now) { // What waits here will add to that backlog.
 			limit = min(limit, max(box.gates.meter.throughput, 2*minSlowQueueLimit))
@@ -558,6 +593,7 @@ func (ctl *Controller) limitOf(box *mailbox, b *Backlog, from int, c clock) int 
 func (ctl *Controller) admit(l *lane, m *Message, now time.Duration) {
 	r := m.Route
 	if r == nil || m.HasInReplyTo {
+		// Gates and windows do not apply to these messages, so they must not count them.
 		return
 	}
 
@@ -574,6 +610,8 @@ func (ctl *Controller) Replied(reply Reply) {
 	c := ctl.clock(reply.At, 0)
 	t := reply.Ticket
 	if t == (Ticket{}) {
+		// This is a late reply from a peer or a store. The node no longer knows which type of request has caused the
+		// call, so every window counts it.
 		for _, r := range ctl.routes {
 			r.advance(c)
 			r.current.late++
@@ -585,6 +623,9 @@ func (ctl *Controller) Replied(reply Reply) {
 	latency := reply.At - t.admitted
 	// If the request has waited in a queue, the next one will take longer in proportion to those in progress.
 	next := latency / time.Duration(t.open) * time.Duration(r.open)
+	// While requests count as slow, the node looks for the mailbox in which they wait; see IsSlow. A deliberate wait
+	// says nothing about queues. A long latency starts that state only if it threatens a deadline, and otherwise merely
+	// prolongs it.
 	tookLong := r.window.state != exempt && latency > ctl.timeout/4
 	if tookLong && (max(latency, next) >= ctl.budget || ctl.IsSlow(reply.At)) {
 		ctl.slowAt = reply.At
@@ -603,6 +644,7 @@ func (ctl *Controller) IsSlow(now time.Duration) bool {
 func (ctl *Controller) Open(now time.Duration) (all, working int) {
 	for _, r := range ctl.routes {
 		r.advance(ctl.clock(now, 0))
+		// The cohorts time out by their admission, but a client's timeout has begun earlier, when the request was read.
 		if now > r.expires {
 			continue
 		}

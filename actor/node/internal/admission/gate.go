@@ -49,6 +49,7 @@ func (g *gates) passes(from int, b *Backlog, limit int, c clock) (ok bool, retry
 		return g.clients.passes(b, limit, c)
 	}
 
+	// A backlog that the clients' gate tolerates on trial must not hold up peers, which take precedence.
 	ok, retry = g.peers.passes(b, max(limit, g.clients.trial.ceiling+peerHeadroom), c)
 	if g.peers.isClosed() {
 		g.heldPeersAt = c.now
@@ -113,6 +114,7 @@ type overshoot struct {
 // passes reports whether a message may enter, given the length at which the gate normally closes. If not, it returns
 // when to ask again even if the queue has not changed.
 func (g *gate) passes(b *Backlog, limit int, c clock) (ok bool, retry time.Duration) {
+	// This is the usual case: the queue is short, and no earlier backlog has left any state to update.
 	isAtRest := !g.isClosed() && g.trial.ceiling == 0 && g.pace.quota == 0 && g.wait == 0
 	if isAtRest && b.Length < limit {
 		return true, 0
@@ -123,6 +125,8 @@ func (g *gate) passes(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 		g.wait = 0 // The input is not what has filled the queue.
 	}
 	if o := &g.overshoot; o.tolerated > 0 && b.Length >= o.tolerated {
+		// The queue has outgrown the peaks that were taken for background work, so that conclusion was wrong. It needs
+		// more evidence the next time.
 		o.tolerated = 0
 		o.repeats = 0
 		o.minRepeats = 2*o.minRepeats + 1
@@ -139,6 +143,7 @@ func (g *gate) passes(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 
 // decide moves the gate through its states, and returns the results of passes.
 func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Duration) {
+	// The queue is short, or a trial tolerates it. Only a pace can then hold up the message.
 	if b.Length < max(limit, g.trial.ceiling) {
 		if g.isClosed() {
 			g.reopen(limit, c)
@@ -146,6 +151,7 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 		return g.pace.allows(c.now, c.admitted)
 	}
 
+	// The queue is long, so a wait begins unless one is in progress.
 	if !g.isClosed() {
 		g.peak = 0
 		g.restartWait(c.now)
@@ -157,7 +163,9 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 	}
 	g.peak = max(g.peak, b.Length)
 
-	if t := &g.trial; t.persistent && b.Length <= t.began+trialTolerance { // The trial has already accepted this much.
+	if t := &g.trial; t.persistent && b.Length <= t.began+trialTolerance {
+		// The ceiling has followed the backlog down, and background work has refilled it. The trial has already
+		// accepted this much, so the shortest wait suffices.
 		if end := g.closedAt + initialWait; c.now < end {
 			return false, end
 		}
@@ -166,6 +174,7 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 		return true, 0
 	}
 
+	// Earlier input may still reach the queue in the first half of the wait, so only the second half is measured.
 	wait := max(g.wait, initialWait)
 	if g.state == settling {
 		if middle := g.closedAt + wait/2; c.now < middle {
@@ -178,12 +187,16 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 		return false, end
 	}
 
+	// The wait is over, and the queue is still long. refilled counts the entries that have arrived although the input
+	// was held up. The queue is too slow if, at the measured rate, it needs more than an eighth of the timeout for its
+	// entries.
 	taken := b.Taken - g.midway.Taken
 	refilled := taken + b.Length - g.midway.Length
 	isTooSlow := time.Duration(b.Length)*wait/2 > time.Duration(taken)*c.timeout/8
 	wouldBeLate := (b.IsOutput || g.hasDeadline) && isTooSlow
 	holdsOnlyInput := g.direct && refilled <= 0
-	if wouldBeLate || holdsOnlyInput { // A message would only wait in this queue instead.
+	if wouldBeLate || holdsOnlyInput {
+		// There is no trial, because a message would only wait in this queue instead.
 		g.restartWait(c.now)
 		if taken == 0 {
 			return false, Never // The next entry that leaves the queue continues the wait.
@@ -192,6 +205,8 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 	}
 
 	if b.IsWork && taken == 0 && wait >= stalledWorkWait {
+		// The work seems to wait for further input, so it cannot drain while the gate is closed. Counting it as
+		// refilled makes the trial persistent, with enough slack for that input.
 		refilled = b.Length
 	}
 	g.noteOvershoot(limit)
@@ -207,6 +222,7 @@ func (g *gate) restartWait(now time.Duration) {
 // beginTrial opens a gate whose wait is over. refilled is the number of entries that have arrived by
 // themselves.
 func (g *gate) beginTrial(b *Backlog, refilled int, wait time.Duration, c clock) {
+	// The slack lets background work go on at the measured rate without closing the gate.
 	slack := 1 + max(min(refilled, b.Length/2), trialTolerance)
 	if wait >= growthWait { // The backlog may be growing by itself. Check that again after several such waits.
 		slack = max(slack, 16*(b.Length-g.midway.Length))
@@ -219,6 +235,8 @@ func (g *gate) beginTrial(b *Backlog, refilled int, wait time.Duration, c clock)
 		g.wait = min(g.wait, max(c.timeout/2, growthWait))
 	}
 
+	// The effects of the input reach this queue late. Without a pace, all waiting messages would enter before the trial
+	// could see them.
 	if !g.direct {
 		g.pace = pace{began: c.now, period: wait / 4, quota: int64(slack / 2), admitted: c.admitted}
 	}
@@ -228,11 +246,12 @@ func (g *gate) beginTrial(b *Backlog, refilled int, wait time.Duration, c clock)
 func (g *gate) followTrial(length, limit int) {
 	t := &g.trial
 	switch {
-	case t.ceiling == 0:
-	case length >= t.ceiling && !t.persistent:
+	case t.ceiling == 0: // There is no trial.
+	case length >= t.ceiling && !t.persistent: // The queue grew only once the input flowed, so the input is the cause.
 		g.trial = trial{}
 		g.pace = pace{}
 	default:
+		// The ceiling follows the backlog down, so that the input cannot take over the space that the backlog frees.
 		t.ceiling = min(t.ceiling, length+t.slack)
 		if length < limit {
 			g.trial = trial{}
@@ -240,18 +259,22 @@ func (g *gate) followTrial(length, limit int) {
 	}
 }
 
-// noteOvershoot is called at the end of a wait.
+// noteOvershoot is called at the end of a wait. It compares the peak of the queue with the previous one; see
+// [overshoot].
 func (g *gate) noteOvershoot(limit int) {
 	if g.direct || g.peak <= max(limit, g.trial.ceiling)+2*MinQueueLimit {
+		// No input can reach the queue late, or the queue has stayed near its limit.
 		return
 	}
 
 	o := &g.overshoot
 	o.repeats++
 	if g.peak > o.peak*5/4 {
+		// A clearly higher peak points to late effects of the input. The first peak has none to be compared with.
 		o.repeats = 0
 		o.isRising = o.isRising || o.peak > 0
 	} else if o.repeats > o.minRepeats && g.peak > o.peak*3/4 {
+		// Peaks of about the same height point to periodic background work, for which the input need not wait.
 		o.tolerated = max(g.peak, o.peak) * 5 / 4
 	}
 	o.peak = g.peak
@@ -262,6 +285,7 @@ func (g *gate) noteOvershoot(limit int) {
 func (g *gate) reopen(limit int, c clock) {
 	g.state = flowing
 	if g.direct {
+		// The gate sees each admitted message immediately, so it closes in time without a pace.
 		return
 	}
 
@@ -269,10 +293,14 @@ func (g *gate) reopen(limit int, c clock) {
 	g.lag = max(g.lag, min(c.now-g.closedAt, c.timeout/4), minPacePeriod)
 	g.noteOvershoot(limit)
 	if g.overshoot.isRising && g.older.valid {
+		// The pace begins slightly above the recent rate, and with at least one message, since a quota of 0 means no
+		// pace.
 		quota := g.older.per(g.lag, c)*9/8 + 1
 		g.pace = pace{began: c.now, period: g.lag, quota: quota, admitted: c.admitted}
 	}
 
+	// The tallies move on only after two lags, so that a pace keeps its rate across brief waits. The estimate of the
+	// lag decays here, because a wait can only raise it.
 	if !g.newer.valid || c.now-g.newer.began >= 2*g.lag {
 		g.older = cmp.Or(g.newer, c.tally())
 		g.newer = c.tally()

@@ -40,6 +40,7 @@ func (q *fifo) first() *Message { return &q.ring[q.head] }
 
 func (q *fifo) push(m *Message) {
 	if q.length == len(q.ring) {
+		// The ring doubles, and its messages move to the front in their order.
 		q.ring = slices.Concat(q.ring[q.head:], q.ring[:q.head], make([]Message, max(q.length, minRing)))
 		q.ring = q.ring[:max(2*q.length, minRing)]
 		q.head = 0
@@ -52,7 +53,7 @@ func (q *fifo) push(m *Message) {
 // pop moves the first message to m.
 func (q *fifo) pop(m *Message) {
 	*m = q.ring[q.head]
-	q.ring[q.head] = Message{}
+	q.ring[q.head] = Message{} // The ring must not retain the message's line.
 	q.head = (q.head + 1) & (len(q.ring) - 1)
 	q.length--
 

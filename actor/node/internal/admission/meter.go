@@ -23,11 +23,14 @@ type meter struct {
 // shortLimit returns a limit for the queue that keeps its delay short. It is below MinQueueLimit until the queue has
 // shown that it takes that many messages in a quarter of the timeout.
 func (m *meter) shortLimit(b *Backlog, c clock) int {
+	// A fast actor may have more than MinQueueLimit messages queued, as long as it takes them in one period.
 	if c.now-m.rate.began >= throughputPeriod {
 		m.throughput = int(m.rate.per(throughputPeriod, c))
 		m.rate = c.tally()
 	}
 
+	// With two tallies, the older one always covers the recent past, even just after they have moved on. After a pause,
+	// both are out of date.
 	span := c.timeout / 8
 	if c.now-m.recent[1].began >= 2*span {
 		m.recent = [2]tally{c.tally(), c.tally()}
@@ -37,6 +40,8 @@ func (m *meter) shortLimit(b *Backlog, c clock) int {
 		m.recentLength = [2]int{m.recentLength[1], b.Length}
 	}
 
+	// Whatever was in the queue or has been admitted since, and is no longer there, has been taken. The bound keeps the
+	// count within an int of 32 bits.
 	taken := int(min(c.admitted-m.recent[0].admitted, 1<<30)) + m.recentLength[0] - b.Length
 	return min(max(m.throughput, min(taken+minSlowQueueLimit, MinQueueLimit)), b.Capacity)
 }

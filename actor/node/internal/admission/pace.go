@@ -32,6 +32,8 @@ func (p *pace) allows(now time.Duration, admitted int64) (ok bool, retry time.Du
 		return true, 0
 	}
 
+	// current is the quota of this period. As the quotas double, those of all earlier periods add up to
+	// current-p.quota. This period adds a portion for each step that has begun, rounded up.
 	step := p.period / paceSteps
 	steps := int64((now - p.began) / step)
 	current := p.quota << (steps / paceSteps)

@@ -96,7 +96,8 @@ func (p *progress) admit(route int, read time.Duration, c clock) Ticket {
 func (p *progress) replied(r Reply, c clock) {
 	p.advance(c)
 	epoch := int64(r.Ticket.admitted / c.epoch())
-	if p.epoch-epoch >= epochs || p.cohorts[epoch%epochs] == 0 { // The request has already been counted.
+	if p.epoch-epoch >= epochs || p.cohorts[epoch%epochs] == 0 {
+		// The request has already been counted as timed out, or the controller has forgotten it.
 		return
 	}
 	p.open--
@@ -111,15 +112,18 @@ func (p *progress) replied(r Reply, c clock) {
 	e := &p.current
 	isQuick := latency < c.epoch()/2
 	switch {
-	case isQuick && r.Failed:
+	case isQuick && r.Failed: // It has neither succeeded nor waited, so it says nothing about a queue.
 	case isQuick:
 		e.quick++
 	case r.Failed:
 		e.misses++
 	default:
+		// The sample is the fastest of the slow successes. A quick one has not passed through a long queue, and may
+		// belong to a request that needs none.
 		if e.slow == 0 || latency < e.sample.latency {
 			e.sample = sample{latency, int(r.Ticket.open)}
 		}
+		// One queue serves its requests in order, so overtaking is evidence against it; see [counts.needsNoQueue].
 		p.newest = max(p.newest, r.Ticket.admitted)
 		if r.Ticket.admitted < p.newest {
 			e.overtaken++
@@ -136,7 +140,8 @@ func (p *progress) advance(c clock) {
 	for time.Duration(p.epoch+1)*length <= now {
 		c.now = time.Duration(p.epoch+1) * length
 
-		// Count the requests in progress that are much older than the sample.
+		// Count the requests in progress that are much older than the sample. One queue would have served those first,
+		// so they must be waiting for something else.
 		sampleEpoch := int64((c.now - p.current.sample.latency) / length)
 		older := 0
 		for i := max(p.epoch-epochs+1, 0); i < sampleEpoch-2; i++ {
@@ -147,6 +152,7 @@ func (p *progress) advance(c clock) {
 
 		p.epoch++
 		if p.open == 0 && !p.window.hasLimit() {
+			// Nothing can time out or expire in the remaining epochs, so an idle route skips them.
 			p.epoch = int64(now / length)
 		}
 

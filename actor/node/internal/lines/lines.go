@@ -42,10 +42,11 @@ func (e *TooLongError) Error() string {
 // Next returns the next line without its line feed. After a *TooLongError, it continues with the next line. The
 // last line needs no line feed.
 func (r *Reader) Next() ([]byte, error) {
-	searched := 0
+	searched := 0 // A long line takes many reads, and is searched only once.
 	for {
 		pending := r.block[r.consumed:]
 		if i := bytes.IndexByte(pending[searched:], '\n'); i >= 0 {
+			// The capacity ends with the line, so that an append to it cannot overwrite the next one.
 			line := pending[: searched+i : searched+i]
 			r.consumed += searched + i + 1
 			return r.checkLength(line)
@@ -56,6 +57,7 @@ func (r *Reader) Next() ([]byte, error) {
 			return r.lastLine(pending)
 		}
 		if len(pending) > r.limit {
+			// The limit applies before the end of the line is known, so that it bounds the memory.
 			return nil, r.skipLine(pending)
 		}
 		r.fill(pending)
@@ -83,6 +85,7 @@ func (r *Reader) checkLength(line []byte) ([]byte, error) {
 // fill reads more input. If the block is full, it copies the unfinished line to a new, possibly larger block.
 func (r *Reader) fill(pending []byte) {
 	if len(r.block) == cap(r.block) {
+		// Earlier lines still alias the old block, so it cannot be reused. Doubling bounds the copying of a long line.
 		size := BlockBytes
 		for size < 2*len(pending) {
 			size *= 2
@@ -91,6 +94,7 @@ func (r *Reader) fill(pending []byte) {
 		r.consumed = 0
 	}
 
+	// An io.Reader may return neither data nor an error.
 	for range maxEmptyReads {
 		n, err := r.src.Read(r.block[len(r.block):cap(r.block)])
 		r.block = r.block[:len(r.block)+n]
@@ -110,7 +114,7 @@ func (r *Reader) skipLine(pending []byte) error {
 		Limit:  r.limit,
 	}
 
-	r.block = make([]byte, 0, BlockBytes)
+	r.block = make([]byte, 0, BlockBytes) // Earlier lines may still alias the old block.
 	r.consumed = 0
 	for {
 		r.block = r.block[:0] // Reuse is safe: no line was returned from this block.
@@ -124,7 +128,7 @@ func (r *Reader) skipLine(pending []byte) error {
 		}
 
 		tooLong.Length += len(r.block)
-		if r.err != nil {
+		if r.err != nil { // The input has ended within the line. The next call of Next returns that error.
 			r.consumed = len(r.block)
 			return tooLong
 		}

@@ -16,6 +16,8 @@ import (
 
 // recordWriter encodes the trace records of one goroutine as JSON lines, and passes them to [Options.To] in
 // batches. docs/decisions/traces.md explains why it does not use a JSON library.
+//
+// Package zaplog (actor/zaplog) has a second encoder of [actor.Record], for a zap logger. A new field belongs in both.
 type recordWriter struct {
 	tracer    *Tracer
 	actorJSON []byte         // the actor's path, as a JSON string
