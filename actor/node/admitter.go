@@ -64,7 +64,7 @@ func (a *admitter) receive(m *wire.Message, line []byte) (mustServe bool) {
 	}
 
 	if a.in.initialised {
-		// The other decisions leave nothing for serve to do; see [admission.Behind].
+		// Only Wait gives serve something new to decide; see [admission.Behind].
 		a.current = admission.Message{Message: *m, Line: line, Read: now}
 		return a.offer(now) == admission.Wait
 	}
@@ -143,8 +143,8 @@ func (a *admitter) offer(now time.Duration) admission.Decision {
 	m := &a.current
 	m.Route = a.laneOf(&m.Message)
 
+	// If the message has to wait, the controller keeps a copy, which serve releases later.
 	decision := a.controller.Offer(m, now)
-	// After any other decision, the controller has kept a copy of the message, which serve will release.
 	switch decision {
 	case admission.Admit:
 		a.release(now, "")
@@ -164,8 +164,8 @@ func (a *admitter) laneOf(m *wire.Message) *admission.Route {
 	if r == nil {
 		return nil
 	}
-	// An actor has declared the route after the service had returned, so the controller does not know it yet.
 	if r.index >= len(a.lanes) {
+		// An actor has declared the route after the service had returned, so the controller does not know it yet.
 		a.addLanes()
 	}
 

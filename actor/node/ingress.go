@@ -212,7 +212,7 @@ func (in *ingress) originOf(r *route, d *delivery) origin {
 // rejectUnadmitted replies with error 11 to a message that the admitter has rejected.
 func (in *ingress) rejectUnadmitted(d *delivery) {
 	if !in.initialised {
-		// The node has no ID yet, or its service has failed. Only reject can reply in that state.
+		// The node may have no ID yet, and only reject can reply without one.
 		in.reject(*d.Message, Errorf(maelstrom.TemporarilyUnavailable, "%s", d.rejection))
 		return
 	}

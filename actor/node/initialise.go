@@ -93,7 +93,7 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 		return err
 	}
 
-	// The service may call DecodeAny after it has declared a route, so the routes get that setting only now.
+	// The service has returned, so its choice of [Node.DecodeAny] is final, and the routes can take it over.
 	in.routes.update()
 	for _, r := range in.routes.inOrder {
 		r.typed.decodeAnyAs(n.anyForm)

@@ -164,8 +164,8 @@ func (l *liveInput) read(p []byte) (n int, err error) {
 
 // readOnce reads into p, and wakes the goroutine that waits for the result.
 func readOnce(src io.Reader, p []byte, result chan<- readResult, signals *inputSignals) {
-	var r readResult
 	// The recovery in readInput does not cover this goroutine.
+	var r readResult
 	panicked := callRecovering("stdin", func() error {
 		r.n, r.err = src.Read(p)
 		return nil

@@ -67,8 +67,8 @@ func (s *inputSignals) passReplies(a *admitter) (passed bool) {
 			passed = true
 		default:
 			// The channel has a second receiver. While an orderly stop runs this loop, the input's goroutine waits for
-			// a reply in serveWhile, and may take one of those that len has counted. Waiting for it would block the
-			// stop.
+			// a reply in serveWhile, and may take one of those that len has counted. Waiting for that one would block
+			// the stop.
 		}
 	}
 

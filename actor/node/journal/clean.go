@@ -51,6 +51,7 @@ func (j *journal) cleanBy(
 ) {
 	read(func(next piece, failed error) {
 		j.handle(owner, func() {
+			// The owner learns a new position only once the copy is durable. Until then, the old one remains valid.
 			before := j.core.rejected
 			for _, r := range next.records {
 				if !alive(r.at, r.record) {
@@ -64,9 +65,12 @@ func (j *journal) cleanBy(
 			}
 			rejected := j.core.rejected > before // The function alive has appended a record to a full queue.
 
+			// Waiting for the copies keeps the segment until they are durable. It also bounds the queue, because copies
+			// are exempt from its limit.
 			j.core.drained(func(err error) {
 				switch {
 				case rejected || cmp.Or(failed, err) != nil:
+					// Something that the segment holds may have no durable copy or summary, so the segment stays.
 					j.cleaning = false
 				case next.last:
 					j.cleaning = false

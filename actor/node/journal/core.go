@@ -46,20 +46,24 @@ type write struct {
 	size    int64  // length of the segment before the write
 }
 
+// add queues a record for a later write. If it rejects the record, it calls then immediately.
 func (s *core) add(record []byte, then then) {
 	s.added++
 	var err error
 	switch {
 	case s.failed != nil:
+		// The contents of the disk are unknown. This record is certainly not written, so it gets the definite error 11.
 		err = node.Errorf(maelstrom.TemporarilyUnavailable,
 			"%s failed (%v): writes are rejected until the node restarts", s.name, s.failed)
 	case len(s.waiting) >= s.waitingMax:
+		// The owner never blocks on the disk, so only a rejection can bound the queue.
 		err = node.Errorf(maelstrom.TemporarilyUnavailable,
 			"%d records are already waiting to be written", len(s.waiting))
 	default:
 		s.waiting = append(s.waiting, entry{record: record, then: then, number: s.added})
 	}
 
+	// The callback may call after, so the state must be complete before it runs.
 	s.lastErr = err
 	if err != nil {
 		s.rejected++
@@ -74,13 +78,14 @@ func (s *core) again(record []byte, then then) {
 
 // after calls then once no record that was added so far is pending, with the error of the last one.
 func (s *core) after(then func(error)) {
+	// The copies that cleaning makes are not the owner's records, so their results must not be reported to it.
 	e := s.lastPending(func(e *entry) bool { return e.number != 0 })
 	switch known := s.lastErr; {
-	case e == nil:
+	case e == nil: // Nothing is pending, so the result is already known.
 		then(cmp.Or(s.failed, known))
-	case e.number == s.added:
+	case e.number == s.added: // The last record is pending, and its callback runs after all others.
 		e.chain(then)
-	default: // The last record was rejected.
+	default: // The last record was rejected, but earlier ones are pending.
 		e.chain(func(error) { then(known) })
 	}
 }
@@ -118,12 +123,14 @@ func (e *entry) chain(then func(error)) {
 
 // next returns the next write, unless there is none or one is in progress.
 func (s *core) next() (write, bool) {
+	// A batch is written only after the previous one has been synced, so that only the last one can be torn.
 	if s.busy || s.failed != nil || len(s.waiting) == 0 {
 		return write{}, false
 	}
 	s.busy = true
 	s.writing, s.waiting = s.batch()
 
+	// The positions follow the layout that AppendBatch produces.
 	var records [][]byte
 	at := s.size + headBytes
 	for i, e := range s.writing {
@@ -142,7 +149,7 @@ func (s *core) batch() (next, rest []entry) {
 	bytes := 0
 	for i, e := range s.waiting {
 		bytes += len(e.record)
-		if bytes > limits.JournalBatchBytes.Get() && i > 0 {
+		if bytes > limits.JournalBatchBytes.Get() && i > 0 { // A larger record is written alone.
 			return s.waiting[:i:i], s.waiting[i:]
 		}
 	}
@@ -160,9 +167,11 @@ func (s *core) done(err error) {
 	case err == nil:
 		s.size = s.end
 	case errors.Is(err, node.ErrDiskFull):
+		// The writer has truncated the partial write, so the failure is definite, and later records may succeed.
 		writtenErr = node.Errorf(maelstrom.TemporarilyUnavailable, "%v: nothing was written. Free some disk space", err)
 		queuedErr = writtenErr
 	default:
+		// The batch may have reached the disk, so its records get the indefinite error 13. The queued ones have not.
 		s.failed = err
 		writtenErr = node.Errorf(maelstrom.Crash, "%v: the pending write may or may not survive a restart", err)
 		queuedErr = node.Errorf(maelstrom.TemporarilyUnavailable, "%v: nothing was written", err)
@@ -173,6 +182,8 @@ func (s *core) done(err error) {
 		s.waiting = nil
 	}
 
+	// Each entry leaves writing before its callback runs. A callback may call after or drained, which must find exactly
+	// the entries whose callbacks are still to come.
 	for i := 0; len(s.writing) > 0; i++ {
 		e := s.writing[0]
 		s.writing = s.writing[1:]
@@ -182,7 +193,7 @@ func (s *core) done(err error) {
 			result = queuedErr
 		}
 
-		if e.number != 0 && e.number == s.added {
+		if e.number != 0 && e.number == s.added { // The method after reports this until another record is added.
 			s.lastErr = result
 		}
 		e.then(e.at, result)

@@ -34,7 +34,9 @@ func (e *Earlier) read(dir, id string) (records [][]byte, err error) {
 		path := filepath.Join(dir, entry.Name())
 		switch {
 		case !own || !strings.HasPrefix(suffix, ".") || !entry.Type().IsRegular():
+			// The file is not this node's. The dot keeps n1 from claiming the files of n10.
 		case strings.HasPrefix(suffix, disk.Suffix):
+			// The journal's own files are expected, but it has replayed no record, so no segment may hold any.
 			isSegment := segmentOf(strings.TrimPrefix(suffix, disk.Suffix)) > 0
 			if info, err := entry.Info(); err == nil && isSegment && info.Size() > headerMax {
 				return nil, fmt.Errorf("the node has no journal, but %s is a segment of one: "+
@@ -46,7 +48,7 @@ func (e *Earlier) read(dir, id string) (records [][]byte, err error) {
 			if err != nil {
 				return nil, fmt.Errorf("the data of an earlier eddy in %s cannot be read: %w", path, err)
 			}
-		default:
+		default: // Another service or version may have stored the node's data here.
 			if err := foreign(path); err != nil {
 				return nil, err
 			}
@@ -67,12 +69,14 @@ func foreign(path string) error {
 	}
 	defer f.Close()
 
+	// The beginning suffices to recognise text. A shorter file is no error.
 	begin := make([]byte, 512)
 	n, err := io.ReadFull(f, begin)
 	if err != nil && !errors.Is(err, io.ErrUnexpectedEOF) && !errors.Is(err, io.EOF) {
 		return err
 	}
 
+	// The read may have stopped within a character, so the last bytes need not be valid UTF-8.
 	begin = begin[:n]
 	text := !bytes.ContainsRune(begin, 0) && utf8.Valid(begin[:max(0, n-utf8.UTFMax)])
 	if text && !bytes.HasPrefix(begin, []byte("eddy ")) {

@@ -66,16 +66,18 @@ type recordReader struct {
 
 func (r *recordReader) Receive(_ *actor.Context[reading], m reading) { m.read(r) }
 
+// file returns the open file of a segment, which stays open for later reads.
 func (r *recordReader) file(segment uint32) (*disk.File, error) {
 	if f := r.open[segment]; f != nil {
 		return f, nil
 	}
 
+	// A journal may have more segments than a process may open. close also creates the map for the first file.
 	if len(r.open) >= limits.JournalOpenFiles.Get() || r.open == nil {
 		r.close()
 	}
 	f, err := r.volume.Beside(suffixOf(segment))
-	if errors.Is(err, fs.ErrNotExist) {
+	if errors.Is(err, fs.ErrNotExist) { // The segment was deleted after the caller had looked up the position.
 		return nil, ErrGone
 	}
 	if err == nil {
@@ -108,6 +110,7 @@ func (f fetching) read(r *recordReader) {
 // read.
 const guessBytes = 4 << 10
 
+// record reads the record whose length prefix is at the given position.
 func (r *recordReader) record(at Position) ([]byte, error) {
 	f, err := r.file(at.Segment())
 	if err != nil {
@@ -116,19 +119,20 @@ func (r *recordReader) record(at Position) ([]byte, error) {
 
 	begin := make([]byte, guessBytes)
 	n, err := f.ReadAt(begin, at.offset())
-	if err != nil && !errors.Is(err, io.EOF) {
+	if err != nil && !errors.Is(err, io.EOF) { // The guess may reach beyond the end of the segment.
 		return nil, err
 	}
 	if n == 0 {
 		return nil, ErrGone // A segment is truncated before it is removed.
 	}
 
+	// No checksum has verified the prefix, so it may be damaged. No segment has offsets of more than offsetBits.
 	size, length := binary.Uvarint(begin[:n])
 	if length <= 0 || size >= 1<<offsetBits {
 		return nil, fmt.Errorf("%s has no record at byte %d", f.Name(), at.offset())
 	}
 
-	if uint64(n-length) >= size {
+	if uint64(n-length) >= size { // The first read has covered the whole record.
 		return begin[length : length+int(size) : length+int(size)], nil
 	}
 	record := make([]byte, size)
@@ -164,6 +168,7 @@ func (s scanning) read(r *recordReader) {
 	s.done.Send(p)
 }
 
+// next reads the next piece of the segment. Pieces are bounded, so that a segment need not fit into memory.
 func (s *scan) next(r *recordReader) (p piece, err error) {
 	// The file is opened for each piece, because the owner may abandon the scan after any of them.
 	f, err := r.volume.Beside(suffixOf(s.segment))
@@ -173,6 +178,7 @@ func (s *scan) next(r *recordReader) (p piece, err error) {
 	defer f.Close()
 
 	if s.reader == nil {
+		// This is the first piece. Load has already checked whose segment this is, so no header is required.
 		s.reader, err = readSegment(f, s.segment, Header{}, Options{})
 		if err != nil {
 			return p, err
@@ -183,9 +189,11 @@ func (s *scan) next(r *recordReader) (p piece, err error) {
 	for bytes := 0; bytes < limits.JournalPieceBytes.Get(); {
 		at, record, err := s.reader.read()
 		if err != nil {
-			p.last = errors.Is(err, io.EOF)
+			p.last = errors.Is(err, io.EOF) // After any other error, the segment must not be taken for cleaned.
 			return p, ignoreEOF(err)
 		}
+		// The next read may overwrite the record, so the piece gets a copy. Even an empty record counts towards the
+		// bound.
 		p.records = append(p.records, placedRecord{positionOf(s.segment, at), append([]byte(nil), record...)})
 		bytes += len(record) + 1
 	}

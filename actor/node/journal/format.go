@@ -79,12 +79,14 @@ func parseListing(file string, all []byte) (l listing, size int, err error) {
 	}
 	line := string(all[:end])
 
+	// The version precedes the checksum, so that a file of a later version is not reported as damaged.
 	var v int
 	if _, err := fmt.Sscanf(line[len(magic):], "%d ", &v); err == nil && v > versionList {
 		return l, 0, fmt.Errorf("%s is a journal of version %d, but this eddy reads versions up to %d: "+
 			"use the version of eddy that wrote it", file, v, versionList)
 	}
 
+	// The checksum is the last word of the line, and covers everything before it.
 	text := line
 	sum := ""
 	if i := strings.LastIndexByte(line, ' '); i >= 0 {
@@ -129,7 +131,7 @@ func damaged(file string, at int64, what string) error {
 // AppendBatch appends a batch of records to dst. at is the batch's offset in the file, which its checksum covers.
 func AppendBatch(dst []byte, at int64, records [][]byte) []byte {
 	begin := len(dst)
-	dst = append(dst, make([]byte, headBytes)...)
+	dst = append(dst, make([]byte, headBytes)...) // The head depends on the body, so it is filled in last.
 	for _, r := range records {
 		dst = binary.AppendUvarint(dst, uint64(len(r)))
 		dst = append(dst, r...)

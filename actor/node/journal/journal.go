@@ -72,7 +72,7 @@ func (p Position) offset() int64 { return int64(p & (1<<offsetBits - 1)) }
 // an error, and creates no file. The example shows how a group of shards uses one journal.
 func Load[M any](n *node.Node, o Options, replay func(at Position, record []byte) error) (*Journal[M], error) {
 	j, err := load(n, o, replay)
-	if j == nil {
+	if j == nil { // A nil Journal, not one around a nil journal, stands for a service without a disk.
 		return nil, err
 	}
 	return &Journal[M]{j}, nil
@@ -82,6 +82,7 @@ func load(n *node.Node, o Options, replay func(at Position, record []byte) error
 	if o.Dir == "" {
 		return nil, nil
 	}
+	// This check precedes the opening of the disk, so that a second call creates no file.
 	if first := nodestate.Of(n).Journal; first != "" {
 		return nil, fmt.Errorf("a node can have only one journal, and %s has already loaded %s: "+
 			"let one actor own that journal and write for the others, as the example of journal.Load shows for shards",
@@ -117,7 +118,7 @@ func load(n *node.Node, o Options, replay func(at Position, record []byte) error
 		return nil
 	}
 	size, err := opening.open(&j.table)
-	if err != nil {
+	if err != nil { // No actor owns the disk yet, so it must be closed here, which unlocks it.
 		return nil, errors.Join(err, d.Close())
 	}
 
@@ -144,7 +145,7 @@ func (o Options) volume(n *node.Node) (volume, error) {
 	if d, many := first.(volume); many {
 		return d, nil
 	}
-	return disk.Bundle(first)
+	return disk.Bundle(first) // A disk with only one file keeps all segments in that file.
 }
 
 // Restarts returns the restart option with which to spawn the actor that owns j. It allows restarts after a panic only
@@ -227,6 +228,7 @@ func (j *Journal[M]) OnWrite(do func(c *actor.Context[M])) {
 // handle runs result, which processes the result of a disk operation, and then starts the next operations.
 func (j *journal) handle(owner actor.Scope, result func()) {
 	if j.deliver != nil {
+		// The owner uses the deprecated [Replay]. It gets the result as a message, and [Journal.Written] continues.
 		j.deliver(owner, result)
 		return
 	}
@@ -241,14 +243,21 @@ func (j *journal) handle(owner actor.Scope, result func()) {
 // begin starts the next write and the next change to the segments, unless one is already in progress.
 func (j *journal) begin(owner actor.Scope) {
 	if j.core.failed != nil {
+		// The contents of the disk are unknown, so no file is changed until the node restarts.
 		return
 	}
 
+	// Waiting until the journal has doubled keeps the cost of snapshots proportional to the appended bytes. A snapshot
+	// is a change of the segments, so it must wait for one that is in progress.
 	snapshotDue := j.state != nil && !j.table.busy && j.table.size(j.core.size) > max(j.snapshotMin, 2*j.floor)
+
+	// Segments rotate only between writes, when the callbacks of all written records have run. The owner's state then
+	// matches the sealed segments exactly, so a snapshot of it can replace them.
 	if !j.core.busy && (snapshotDue || j.core.size >= j.table.limit) {
 		j.rotate(owner, snapshotDue)
 	}
 
+	// If the next segment was not ready for the rotation, this creates it. Its result leads to another call of begin.
 	if next, ok := j.table.nextChange(j.core.size, snapshotDue); ok {
 		j.beginChange(owner, next)
 	}
@@ -266,18 +275,21 @@ func (j *journal) rotate(owner actor.Scope, snapshotDue bool) {
 		return
 	}
 	j.core.segment = j.table.active
-	j.core.size = int64(len(j.header.segment(j.table.active)))
+	j.core.size = int64(len(j.header.segment(j.table.active))) // The new segment has only its header.
 
 	if snapshotDue {
 		j.beginChange(owner, j.table.snapshot(j.state()))
 	}
 }
 
+// beginChange passes a change to the keeper, and its result to the table.
 func (j *journal) beginChange(owner actor.Scope, next change) {
 	j.actors.applyChange(owner, next, func(size int64, err error) {
 		j.handle(owner, func() {
 			j.table.finishChange(next, size, j.core.size, err)
 			if next.snapshot != 0 {
+				// This holds after a failure too, so that the snapshot is not tried again until the journal has
+				// doubled.
 				j.floor = j.table.size(j.core.size)
 			}
 		})

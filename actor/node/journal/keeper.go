@@ -73,6 +73,8 @@ func (k *keeper) Receive(_ *actor.Context[changeRequest], j changeRequest) {
 	j.done.Send(size)
 }
 
+// apply changes the files, and returns the length of the snapshot, if any. A kill may interrupt it at any step. So a
+// new segment is durable before the list names it, and an old one is removed only when the list no longer does.
 func (k *keeper) apply(c change) (size int64, err error) {
 	if c.create != 0 {
 		if err := k.volume.Create(suffixOf(c.create), k.header.segment(c.create)); err != nil {
@@ -86,13 +88,16 @@ func (k *keeper) apply(c change) (size int64, err error) {
 			return 0, err
 		}
 	} else {
-		for _, n := range c.drop { // A full disk may have no space for the new list.
+		// A full disk may have no space for the new list, so the dropped segments free theirs first. That is safe only
+		// without a snapshot: the records that a snapshot replaces are needed until the list names it.
+		for _, n := range c.drop {
 			if err := empty(k.volume, n); err != nil {
 				return 0, err
 			}
 		}
 	}
 
+	// Replace is atomic, so the next start finds either the old list or the new one.
 	if err := k.volume.Replace(listing{k.header, c.list, storedNodes(k.node)}.line()); err != nil {
 		return 0, err
 	}
@@ -107,7 +112,7 @@ func (k *keeper) removeUnlisted(list []uint32) {
 	suffixes, _ := k.volume.Suffixes()
 	for _, suffix := range suffixes {
 		n := segmentOf(suffix)
-		if n == 0 || slices.Contains(list, n) {
+		if n == 0 || slices.Contains(list, n) { // A file that is no segment is left alone.
 			continue
 		}
 		if err := k.volume.Remove(suffix); err != nil {
@@ -132,6 +137,7 @@ func (k *keeper) freeSpace(suffix string) {
 func (k *keeper) writeSnapshot(segment uint32, records [][]byte) (size int64, err error) {
 	suffix := suffixOf(segment)
 	batches := pieces(records, limits.JournalBatchBytes.Get())
+	// fill encodes the next batches for one write. Encoding all at once would take as much memory again as the state.
 	fill := func(buffer []byte) []byte {
 		for len(batches) > 0 && len(buffer) < limits.SnapshotWriteBytes.Get() {
 			buffer = AppendBatch(buffer, size+int64(len(buffer)), batches[0])
@@ -143,16 +149,18 @@ func (k *keeper) writeSnapshot(segment uint32, records [][]byte) (size int64, er
 
 	buffer := fill(k.header.segment(segment))
 	err = k.volume.Create(suffix, buffer)
-	if err != nil || len(batches) == 0 {
+	if err != nil || len(batches) == 0 { // A short snapshot fits into the first write.
 		return size, err
 	}
 
+	// The segment is not listed yet, so a partial one does no harm. After a failure, it is removed to free its space.
 	f, err := k.volume.Beside(suffix)
 	if err != nil {
 		return 0, errors.Join(err, k.volume.Remove(suffix))
 	}
 	for err == nil && len(batches) > 0 {
 		buffer = fill(buffer[:0])
+		// Syncing each piece keeps one long sync from delaying those of the writer.
 		err = f.Append(buffer)
 		if err == nil {
 			err = f.Sync()

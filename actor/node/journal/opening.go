@@ -17,7 +17,7 @@ func suffixOf(segment uint32) string { return "." + strconv.FormatUint(uint64(se
 // segmentOf is the inverse of suffixOf. It returns 0 if the suffix does not belong to a segment.
 func segmentOf(suffix string) uint32 {
 	n, err := strconv.ParseUint(strings.TrimPrefix(suffix, "."), 10, 32)
-	if err != nil || suffixOf(uint32(n)) != suffix {
+	if err != nil || suffixOf(uint32(n)) != suffix { // A suffix such as .01 is not the journal's.
 		return 0
 	}
 	return uint32(n)
@@ -55,6 +55,8 @@ func (o *opening) open(t *table) (size int64, err error) {
 		return 0, err
 	}
 
+	// A segment is listed before it gets records, so the last one may have only its header. newest is the reader of the
+	// segment that holds the last batch, which may therefore be an earlier one.
 	t.active = list[len(list)-1]
 	newest := new(reader)
 	var end int64
@@ -63,14 +65,17 @@ func (o *opening) open(t *table) (size int64, err error) {
 		if err != nil {
 			return 0, err
 		}
-		if n == t.active && r.size == 0 { // It had its header before it was listed, and it is never deleted.
+		if n == t.active && r.size == 0 {
+			// This is no deletion, but a bad copy: the active segment had its header before it was listed, and it is
+			// never deleted.
 			return 0, fmt.Errorf("%s is empty, but it is the newest segment of a journal. "+
 				"Restore all files of the node as they were when it stopped", r.file)
 		}
 		if r.last > 0 && newest.at < newest.size {
+			// Only the last batch of the whole journal can be torn, so this is corruption.
 			return 0, newest.damage("it is incomplete, but later batches exist")
 		}
-		if r.at < r.size || r.last > 0 {
+		if r.at < r.size || r.last > 0 { // The segment has a torn batch or a complete one.
 			newest = r
 		}
 
@@ -80,14 +85,17 @@ func (o *opening) open(t *table) (size int64, err error) {
 			t.drop(n) // A kill interrupted the deletion before the new list was written.
 		}
 	}
-	t.sealed = t.sealed[:len(t.sealed)-1]
+	t.sealed = t.sealed[:len(t.sealed)-1] // The last one is the active segment.
 
+	// A torn batch is truncated only now that all segments are verified, because Load must not modify a file that it
+	// rejects.
 	if newest.file != "" {
 		if err := o.settle(newest); err != nil {
 			return 0, err
 		}
 	}
 	if !o.any && o.real {
+		// The imported data become records, so they are imported only once. A simulated disk has no earlier data.
 		end, err = o.earlier(t.active, end)
 		if err != nil {
 			return 0, err
@@ -95,6 +103,8 @@ func (o *opening) open(t *table) (size int64, err error) {
 	}
 
 	if o.outdated {
+		// The list must name the format and the nodes of the records that follow, so that a version that cannot read
+		// them rejects the journal.
 		return end, o.volume.Replace(listing{o.header, list, o.nodes}.line())
 	}
 	return end, nil
@@ -111,7 +121,7 @@ func (o *opening) settle(r *reader) error {
 	if r.at < r.size {
 		err = f.Truncate(r.at)
 	}
-	if err == nil {
+	if err == nil { // A sync alone is not enough after a failed one; see [disk.File.Renew].
 		err = f.Renew(max(r.last, r.begin))
 	}
 	return errors.Join(err, f.Close())
@@ -158,7 +168,7 @@ func (o *opening) replayRecord(at Position, record []byte) error {
 // segment's header against want.
 func readSegment(f *disk.File, n uint32, want Header, o Options) (*reader, error) {
 	r := &reader{file: f.Name(), suffix: suffixOf(n), from: f, size: f.Size(), bug: o.Bug}
-	if r.size == 0 {
+	if r.size == 0 { // The keeper has truncated the segment to delete it.
 		return r, nil
 	}
 
@@ -170,7 +180,7 @@ func readSegment(f *disk.File, n uint32, want Header, o Options) (*reader, error
 	isThisSegment := l.Segment == n || (l.Segment == 0 && n == 1) // A single-file journal has become segment 1.
 	switch {
 	case err != nil:
-	case l.Segments != nil || !isThisSegment:
+	case l.Segments != nil || !isThisSegment: // Files have been mixed up, so the order of the records would be wrong.
 		err = fmt.Errorf("%s is not segment %d of a journal. "+
 			"Restore all files of the node as they were when it stopped", r.file, n)
 	case want != Header{}:
@@ -186,7 +196,7 @@ func readSegment(f *disk.File, n uint32, want Header, o Options) (*reader, error
 // by making that file the first segment.
 func (o *opening) list() (list []uint32, err error) {
 	size := o.volume.Size()
-	if size > 0 {
+	if size > 0 { // The first file is either the list of segments, or a whole journal in the older format.
 		begin := make([]byte, min(size, windowBytes))
 		if _, err := o.volume.ReadAt(begin, 0); err != nil {
 			return nil, err
@@ -204,6 +214,8 @@ func (o *opening) list() (list []uint32, err error) {
 		}
 	}
 
+	// The journal is new, or is a single file. Segment 1 must be durable before the list names it. The link keeps the
+	// records of the single file when the list replaces it, and a kill before that only makes this start over.
 	list = []uint32{1}
 	if err := o.removeUnlisted(nil); err != nil {
 		return nil, err
@@ -250,6 +262,8 @@ func (o *opening) removeUnlisted(list []uint32) error {
 			return err
 		}
 
+		// An older segment has been dropped, or is a snapshot that was never listed. A newer one with only its header
+		// was created just before a kill. None of them holds a record that the journal needs.
 		newer := len(list) == 0 || n > list[len(list)-1]
 		// An interrupted migration may have left a link to the single file.
 		linked := len(list) == 0 && n == 1 && o.volume.Size() > 0
@@ -270,6 +284,7 @@ func (o *opening) removeUnlisted(list []uint32) error {
 // earlier imports the data of an earlier version into the active segment, and replays it. It returns the segment's new
 // length.
 func (o *opening) earlier(active uint32, size int64) (int64, error) {
+	// The earlier files are not on the node's disk, so a recording must store what was read from them.
 	records, err := actor.External(o.scope, func() ([][]byte, error) {
 		return o.options.Earlier.read(o.options.Dir, o.header.Node)
 	})
@@ -281,12 +296,15 @@ func (o *opening) earlier(active uint32, size int64) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
+	// One batch makes the import atomic. If a kill tears it, the journal still has no records, so the next start
+	// repeats the import.
 	batch := AppendBatch(nil, size, records)
 	err = f.Append(batch)
 	if err == nil {
 		err = f.Sync()
 	}
 
+	// The owner sees the records only once they are durable, at the positions that AppendBatch has given them.
 	at := size + headBytes
 	for _, r := range records {
 		if err == nil {

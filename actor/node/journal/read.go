@@ -48,7 +48,7 @@ func Read(file string, all []byte) (Contents, error) {
 		}
 
 		segment, err := Parse(path, data)
-		c.Batches = append(c.Batches, segment.Batches...)
+		c.Batches = append(c.Batches, segment.Batches...) // The batches before any damage are returned too.
 		if err != nil {
 			return c, err
 		}
@@ -80,7 +80,7 @@ func readBatches(file string, all []byte, at int, bug Bug) (batches []Batch, end
 		for r.more() {
 			_, record, err := r.nextRecord()
 			if err != nil {
-				r.at = r.last
+				r.at = r.last // A batch counts only as a whole, so the valid part ends before it.
 				return batches, int(r.at), err
 			}
 			b.Records = append(b.Records, record)
@@ -114,6 +114,7 @@ const windowBytes = 1 << 20
 // bytes returns n bytes at an offset. They are valid until the next call.
 func (r *reader) bytes(at, n int64) ([]byte, error) {
 	if at < r.windowAt || at+n > r.windowAt+int64(len(r.window)) {
+		// Reading ahead lets many small records share one read. A larger record needs a larger window.
 		size := min(max(n, windowBytes), r.size-at)
 		if int64(cap(r.window)) < size {
 			r.window = make([]byte, size)
@@ -130,7 +131,7 @@ func (r *reader) bytes(at, n int64) ([]byte, error) {
 // next verifies the next batch, whose records nextRecord then returns. It returns io.EOF at the end of the file, and
 // also if the remaining bytes are a torn batch.
 func (r *reader) next() error {
-	if r.size-r.at < headBytes {
+	if r.size-r.at < headBytes { // The file ends here, or within a torn head.
 		return io.EOF
 	}
 
@@ -142,6 +143,9 @@ func (r *reader) next() error {
 	sum := binary.LittleEndian.Uint32(head[9:])
 	want := headSum(head, r.at)
 	if sum != want && r.bug != NoChecksum {
+		// The batch is torn only if a sector of its head was never written, and no other batch follows. Its length
+		// cannot be trusted, so that takes a search. A failed read must not pass for a torn batch, which Load would
+		// truncate.
 		rest, err := r.bytes(r.at, r.size-r.at)
 		switch {
 		case err != nil:
@@ -155,14 +159,14 @@ func (r *reader) next() error {
 	size := int64(binary.LittleEndian.Uint32(head[1:]))
 	body := r.at + headBytes
 	next := body + size
-	if next > r.size {
+	if next > r.size { // The length is verified, so the file ends within a torn batch.
 		return io.EOF
 	}
-	if size == 0 {
+	if size == 0 { // Every body has at least its mark.
 		return r.damage("its length is 0")
 	}
 
-	// Verify the body. Reading it invalidates head.
+	// Verify the body, in parts, because it may be larger than the window. Reading it invalidates head.
 	want = binary.LittleEndian.Uint32(head[5:])
 	sum = 0
 	for at := body; at < next; at += windowBytes {
@@ -173,6 +177,8 @@ func (r *reader) next() error {
 		sum = crc32.Update(sum, crc32.MakeTable(crc32.Castagnoli), part)
 	}
 	if sum != want && r.bug != NoChecksum {
+		// Only the last batch can be torn, and only if one of its sectors was never written. Any other mismatch is
+		// damage to records that may have been acknowledged.
 		if next == r.size {
 			if whole, err := r.bytes(r.at, next-r.at); err != nil || torn(whole, r.at) {
 				return cmp.Or(err, io.EOF)
@@ -206,7 +212,7 @@ func (r *reader) more() bool { return r.batches > 0 && r.record < r.at-1 }
 // next call.
 func (r *reader) nextRecord() (at int64, record []byte, err error) {
 	at = r.record
-	end := r.at - 1
+	end := r.at - 1 // The mark follows the last record.
 	r.records++
 
 	length, err := r.bytes(at, min(binary.MaxVarintLen64, end-at))
@@ -215,6 +221,7 @@ func (r *reader) nextRecord() (at int64, record []byte, err error) {
 	}
 	size, n := binary.Uvarint(length)
 	if n <= 0 || uint64(end-at)-uint64(n) < size {
+		// The record would extend beyond its batch, which therefore no longer counts as read.
 		r.batches--
 		what := fmt.Sprintf("batch %d: record %d has an invalid length", r.batches+1, r.records)
 		return 0, nil, damaged(r.file, r.last, what)

@@ -30,6 +30,9 @@ type table struct {
 	later    int64    // after a failure, the length of the active segment at which to retry
 }
 
+// neverRetry is a value of table.later that no segment reaches.
+const neverRetry = 1 << 62
+
 // change describes an update of the segment files. Its parts are applied in the order of the fields.
 type change struct {
 	create   uint32   // the empty segment to create; 0 for none
@@ -39,20 +42,26 @@ type change struct {
 	drop     []uint32
 }
 
-// nextChange returns the next change, unless none is needed or one is in progress. size is the length of the active
-// segment. If rotateSoon is set, that segment is about to be sealed regardless of its length.
+// nextChange returns the next change of the files, unless none is needed or one is in progress. The caller must apply
+// it, and then call finishChange. size is the length of the active segment. If rotateSoon is set, that segment is about
+// to be sealed regardless of its length, because a snapshot is due.
 func (t *table) nextChange(size int64, rotateSoon bool) (change, bool) {
 	c := change{drop: t.unwanted}
 	if t.next == 0 && (rotateSoon || size >= t.limit/2) {
+		// Creating a segment takes several syncs, during which the active one keeps growing. So that begins at half of
+		// the limit, and the segment is normally ready when it is needed. The number in between is left for a snapshot.
 		c.create = t.active + 2
 	}
+
+	// Each change replaces the whole list of segments, so two of them must not overlap.
 	isEmpty := c.create == 0 && len(c.drop) == 0
-	if t.busy || size < t.later || isEmpty {
+	awaitsRetry := size < t.later
+	if t.busy || awaitsRetry || isEmpty {
 		return change{}, false
 	}
 
 	t.busy = true
-	t.unwanted = nil
+	t.unwanted = nil // If the change fails, finishChange puts them back.
 	c.list = t.list(c)
 	return c, true
 }
@@ -61,6 +70,8 @@ func (t *table) nextChange(size int64, rotateSoon bool) (change, bool) {
 // in progress and that the active segment has no records yet.
 func (t *table) snapshot(records [][]byte) change {
 	t.busy = true
+	// With this number, the snapshot is replayed before the records that are appended while it is being written. The
+	// segments that it replaces remain sealed until it is durable.
 	c := change{snapshot: t.active - 1, records: records, drop: t.unwanted}
 	t.unwanted = nil
 	for _, s := range t.sealed {
@@ -70,6 +81,7 @@ func (t *table) snapshot(records [][]byte) change {
 	return c
 }
 
+// list returns the segments that exist after a change, in the order of their replay.
 func (t *table) list(c change) (all []uint32) {
 	for _, s := range t.sealed {
 		if !slices.Contains(c.drop, s.Segment) {
@@ -84,16 +96,20 @@ func (t *table) list(c change) (all []uint32) {
 	return all
 }
 
-// finishChange handles the result of a change. bytes is the length of the snapshot.
+// finishChange handles the result of a change. bytes is the length of the snapshot, and size that of the active
+// segment.
 func (t *table) finishChange(c change, bytes, size int64, err error) {
 	t.busy = false
 	t.later = 0
 	if err != nil {
+		// An immediate retry would find the disk still full. If the active segment grows, there may be space again.
 		t.later = size + t.limit/4
 		if !errors.Is(err, node.ErrDiskFull) {
 			// The list on the disk is now unknown, so make no more changes until the node restarts.
-			t.later = 1 << 62
+			t.later = neverRetry
 		}
+
+		// The segments that a failed snapshot was to replace are still sealed, and their records are still needed.
 		for _, n := range c.drop {
 			if !t.isSealed(n) {
 				t.unwanted = append(t.unwanted, n)
@@ -106,7 +122,7 @@ func (t *table) finishChange(c change, bytes, size int64, err error) {
 		t.next = c.create
 	}
 	t.sealed = slices.DeleteFunc(t.sealed, func(s Sealed) bool { return slices.Contains(c.drop, s.Segment) })
-	if c.snapshot != 0 {
+	if c.snapshot != 0 { // The snapshot precedes any segment that is still sealed.
 		t.sealed = slices.Insert(t.sealed, 0, Sealed{c.snapshot, bytes})
 	}
 }
@@ -125,7 +141,7 @@ func (t *table) rotate(size int64) bool {
 
 // drop schedules a sealed segment for deletion in the next change.
 func (t *table) drop(segment uint32) {
-	if t.isSealed(segment) {
+	if t.isSealed(segment) { // It leaves sealed immediately, so that it is not cleaned or dropped twice.
 		t.sealed = slices.DeleteFunc(t.sealed, func(s Sealed) bool { return s.Segment == segment })
 		t.unwanted = append(t.unwanted, segment)
 	}

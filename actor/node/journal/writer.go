@@ -38,6 +38,7 @@ type timed interface {
 }
 
 func (w *writer) Receive(c *actor.Context[job], j job) {
+	// On a simulated disk, each job arrives twice: first for the append, and then, from a timer, for the sync.
 	if !j.synced {
 		if err := w.append(j); err != nil {
 			w.fail(j, err)
@@ -45,9 +46,10 @@ func (w *writer) Receive(c *actor.Context[job], j job) {
 		}
 		if w.bug == AckBeforeSync {
 			j.done.Send(written{})
-			j.done = actor.Reply[written]{}
+			j.done = actor.Reply[written]{} // The sync must not reply again.
 		}
 		if d, simulated := w.volume.(timed); simulated {
+			// Virtual time passes only between messages. A kill in that time finds the batch written but not durable.
 			j.synced = true
 			c.After(d.Latency(w.latency, c.Rand()), j)
 			return
@@ -62,7 +64,7 @@ func (w *writer) Receive(c *actor.Context[job], j job) {
 }
 
 func (w *writer) append(j job) error {
-	if j.segment != w.segment {
+	if j.segment != w.segment { // This is the first write since the start, or since the owner has rotated the segments.
 		if err := w.rotate(j.segment); err != nil {
 			return err
 		}
@@ -90,6 +92,7 @@ func (w *writer) rotate(segment uint32) error {
 // undo truncates the partial write that a full disk has left. If that fails, the error is permanent.
 func (w *writer) undo(j job, err error) error {
 	if undone := w.file.Truncate(j.size); undone != nil {
+		// The errors are not wrapped, because the core would take ErrDiskFull to mean that nothing was written.
 		return fmt.Errorf("%v; cannot truncate the partial write: %v", err, undone)
 	}
 	return err
