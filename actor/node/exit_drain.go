@@ -80,6 +80,8 @@ func (d *drainer) step(a *admitter, await awaitFunc) (done bool) {
 	if in.node.now() >= d.deadline {
 		return true
 	}
+
+	// No reply can arrive any more, so the request table must fail its calls, or their callers would never be idle.
 	if !in.endDelivered {
 		in.takeInput([]byte(inputEnded))
 	}
@@ -93,13 +95,16 @@ func (d *drainer) step(a *admitter, await awaitFunc) (done bool) {
 	isUnchanged := len(p.changed) == 0 && len(p.actors) == len(before.actors)
 	switch {
 	case isQuiet && isUnchanged:
+		// One poll does not see all actors at the same moment, so a message could pass between two of them unseen.
 		return true
 	case isWorking || p.wokenAt <= before.wokenAt || d.maySendBatches(in):
+		// Something other than timers keeps the actors busy, or their output may still matter.
 		d.ticking = 0
 	case isQuiet:
 		d.ticking += min(p.at-before.at, maxDrainPollInterval)
 	}
 
+	// Waiting for a request in progress is the purpose of the drain, and needs no warning.
 	if p.at >= d.warnAt && !isWorking {
 		d.warn(in.node.log, p)
 	}
@@ -119,6 +124,7 @@ func (d *drainer) openRequests(in *ingress) (isWorking bool, excused map[string]
 	return false, excused
 }
 
+// poll examines all actors once, and compares them with the previous poll.
 func (d *drainer) poll(in *ingress, await awaitFunc, excused map[string]bool) (p drainPoll) {
 	sys := kernel.SystemOf(in.node.System)
 	await(in, func() { p.actors, p.busy = sys.Censuses() })
@@ -132,6 +138,7 @@ func (d *drainer) poll(in *ingress, await awaitFunc, excused map[string]bool) (p
 			p.busy = append(p.busy, now.Path)
 		}
 
+		// If actors have come or gone, the indexes shift, and the later actors merely count as changed once.
 		isSameActor := i < len(before) && before[i].Stats.Path == now.Path
 		if !isSameActor || before[i].Stats.Received != now.Received {
 			p.changed = append(p.changed, now.Path)

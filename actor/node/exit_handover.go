@@ -36,6 +36,7 @@ func newOrderlyStop(now, timeout time.Duration) *orderlyStop {
 // step advances the stop, and reports whether the node can stop reading its input.
 func (s *orderlyStop) step(a *admitter) (done bool) {
 	in := a.in
+	// The driver must be woken to reject the requests that are already waiting.
 	a.controller.Close()
 	a.queues.wake()
 	a.rejectPreInit()
@@ -44,7 +45,7 @@ func (s *orderlyStop) step(a *admitter) (done bool) {
 	_, working := a.controller.Open(in.node.now())
 	isBusy := working > 0 || s.hasYoungWaiter(in)
 	isLate := in.node.now() >= s.deadline
-	if in.handOver == nil {
+	if in.handOver == nil { // The service cannot be polled, so the stop waits only for the requests in progress.
 		return !isBusy || isLate
 	}
 
@@ -54,7 +55,7 @@ func (s *orderlyStop) step(a *admitter) (done bool) {
 		return true
 	}
 
-	if !s.isPolling {
+	if !s.isPolling { // Only one poll is in flight, so that wasBusy belongs to the next reply.
 		s.isPolling = true
 		s.wasBusy = isBusy
 		in.takeInput([]byte(inputPoll))
@@ -121,7 +122,7 @@ type stopResult struct {
 	text  string // a complete sentence
 }
 
-// unconfirmedText is the result of a stop whose time was up before the service could tell what remains.
+// unconfirmedText is the result of a stop whose time was up before the service could report what remains.
 const unconfirmedText = "It could not finish its work in time, " +
 	"so acknowledged data may remain only on this node: keep its disk."
 

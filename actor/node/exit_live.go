@@ -60,16 +60,16 @@ func (x *liveExit) stopInOrder(unconfirmed stopResult, read <-chan error) (stopR
 	for {
 		select {
 		case r, more := <-results:
-			if !more {
+			if !more { // The drain has ended, or the node has exited.
 				return result, nil
 			}
 			result = r
-			stuck.Reset(stuckAfter)
+			stuck.Reset(stuckAfter) // The hand-over has ended, and the drain has a timeout of its own.
 		case err := <-read:
 			if err != nil {
 				return result, err
 			}
-			close(inputEnded)
+			close(inputEnded) // The hand-over need not wait for peers that the node can no longer hear from.
 		case <-stuck.C:
 			return result, nil
 		case <-x.node.Done():
@@ -160,6 +160,8 @@ func (x *liveExit) failOpenRequests() {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
+
+		// A drain leaves the admitter in drained. After the failure of an actor, there may have been none.
 		select {
 		case a := <-x.slot.idle:
 			a.failRemaining()

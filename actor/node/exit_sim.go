@@ -9,7 +9,7 @@ import (
 // when it resumes. Stop may be called wherever Feed may.
 func (s *Simulated) Stop(exited func()) {
 	s.onExit = append(s.onExit, exited)
-	if len(s.onExit) > 1 {
+	if len(s.onExit) > 1 { // A stop is already in progress.
 		return
 	}
 
@@ -25,6 +25,7 @@ func (s *Simulated) Stop(exited func()) {
 		return true
 	}
 
+	// These are the phases of [liveExit.await]. The output stops last, so that it still writes the errors of failOpen.
 	phases := []func() bool{handOver, s.drainPhase(), s.stopPhase(s.sys), failOpen, s.stopPhase(s.output), report}
 	s.simulator.At(s.simulator.Elapsed(), func() { s.runPhases(phases) })
 }
@@ -50,6 +51,7 @@ func (s *Simulated) runPhases(phases []func() (done bool)) {
 		hasFailed := s.killed || s.Err() != nil
 		for !hasFailed && len(phases) > 0 {
 			if !phases[0]() {
+				// A simulation cannot sleep, so a later event repeats the phase.
 				s.simulator.At(s.simulator.Elapsed()+stopInterval, func() { s.runPhases(phases) })
 				return
 			}

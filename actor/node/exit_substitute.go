@@ -26,8 +26,8 @@ func (in *ingress) failOverdue() {
 	in.ledger.fail(func(e *ledgerEntry) bool { return e.arrived <= overdue && wire.IsClient(e.from) })
 }
 
-// failRemaining is called when the actors have terminated. It rejects the messages that still wait for init or at the
-// admitter, which have had no effect, and fails all open requests.
+// failRemaining is called when the actors have terminated. It rejects the messages that still wait for init or for
+// admission, which have had no effect, and fails all open requests.
 func (a *admitter) failRemaining() {
 	a.rejectPreInit()
 	a.controller.Close()
@@ -52,7 +52,7 @@ func (l *ledger) fail(match func(*ledgerEntry) bool) {
 // substitute returns the error reply to a request.
 func (e *ledgerEntry) substitute(n *Node, id entryID) Line {
 	err := Errorf(maelstrom.Crash, "the node exited before its service was ready")
-	if e.receiver != "" {
+	if e.receiver != "" { // Only init has no receiver.
 		const format = "the node exited before actor %s had replied, so the request may or may not have taken effect"
 		err = Errorf(maelstrom.Crash, format, e.receiver)
 	}
@@ -84,7 +84,7 @@ type replyFilter struct {
 // passes reports whether a line with the given reply may be written.
 func (f *replyFilter) passes(reply *clientReply) bool {
 	id := reply.entry
-	if id == (entryID{}) {
+	if id == (entryID{}) { // The ledger does not list a request for this line, so it has no substitute.
 		return true
 	}
 
@@ -101,7 +101,7 @@ func (f *replyFilter) passes(reply *clientReply) bool {
 		return f.substituted == nil || !f.substituted[id]
 	}
 
-	if *latest == id.serial {
+	if *latest == id.serial { // The real reply has come first.
 		return false
 	}
 	if f.substituted == nil {

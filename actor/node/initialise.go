@@ -38,7 +38,7 @@ func (in *ingress) parseInit(m wire.Message) (id string, nodes *roster, err erro
 		return "", nil, err
 	}
 
-	if body.NodeID == "" {
+	if body.NodeID == "" { // The node takes an empty ID to mean that it has not received init.
 		return "", nil, fmt.Errorf("node_id is empty")
 	}
 	if _, listed := nodes.positions[body.NodeID]; !listed {
@@ -52,7 +52,7 @@ func (in *ingress) parseInit(m wire.Message) (id string, nodes *roster, err erro
 func (in *ingress) initialise(m wire.Message) error {
 	id, nodes, err := in.parseInit(m)
 	switch {
-	case err != nil:
+	case err != nil: // No input terminates the node, so this is no error for the caller.
 		in.rejectInit(m, err)
 	case !in.initialised:
 		return in.startService(m, id, nodes)
@@ -60,6 +60,7 @@ func (in *ingress) initialise(m wire.Message) error {
 		in.node.log.Warn("received the same init again")
 		in.acknowledgeInit(m)
 	default:
+		// The running actors depend on the node's ID and its list of nodes, so neither can change.
 		err := fmt.Errorf("this node is already initialised as %s of %d nodes", in.node.id, len(in.node.nodes.ids))
 		in.rejectInit(m, err)
 	}
@@ -150,6 +151,7 @@ func (in *ingress) runService() error {
 		return in.service(n)
 	})
 	if begin := n.state().BeginTrace; begin != nil {
+		// The service has not announced its settings, so the trace is still holding back its records.
 		begin()
 	}
 
@@ -161,6 +163,7 @@ func (in *ingress) runService() error {
 		return nil
 	}
 
+	// A panic's value seldom says where it happened, so the error names the line.
 	where := ""
 	if panicked, ok := errors.AsType[*actor.PanicError](err); ok && panicked.Place != "" {
 		where = " at " + panicsite.Short(panicked.Place)

@@ -187,7 +187,7 @@ func decodeWaited(data []byte) (d delivery, ok bool) {
 	}
 
 	rejectionBytes := fields[2]
-	if rejectionBytes < 0 || rejectionBytes > int64(len(data)) {
+	if rejectionBytes < 0 || rejectionBytes > int64(len(data)) { // The recording may be damaged.
 		return d, false
 	}
 	return delivery{

@@ -27,7 +27,7 @@ func serveReplay(value string, service Service) error {
 	}
 
 	result, err := runReplay(request, service)
-	if err != nil {
+	if err != nil { // The command that has started this process reads the outcome from the result's file.
 		result.Error = err.Error()
 		result.OtherBuild = errors.Is(err, actor.ErrOtherBuild)
 	}
@@ -113,6 +113,7 @@ func replayAround(request replay.Request, service Service) (replay.Result, error
 	if err != nil {
 		return replay.Result{}, err
 	}
+	// The first replay has stopped just after the step that handles the message.
 	for _, steps := range []int{first.result.Steps - 1, first.result.Steps} {
 		r.run(func(actor.Step) bool { return r.result.Steps < steps })
 		r.result.States = append(r.result.States, r.states())

@@ -34,6 +34,7 @@ func parseRoster(text wire.Raw) (*roster, error) {
 	var list struct {
 		IDs []string `json:"node_ids" wire:"required"`
 	}
+	// Decoding the list as a field makes an error name it.
 	if err := wire.Unmarshal(slices.Concat([]byte(`{"node_ids":`), text, []byte{'}'}), &list); err != nil {
 		return nil, err
 	}

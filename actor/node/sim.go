@@ -178,6 +178,7 @@ func (s *Simulated) read(line []byte) {
 	}
 
 	in := s.input.admitter.in
+	// The line does not pass through a lines.Reader, so this applies the same limit as in a live node.
 	line = bytes.TrimSuffix(line, []byte{'\n'})
 	if len(line) > s.options.LineMax {
 		in.rejectLongLine(&lines.TooLongError{Prefix: line, Length: len(line), Limit: s.options.LineMax})

@@ -108,6 +108,7 @@ func (t *requestTable) Receive(c *actor.Context[rpcMessage], m rpcMessage) {
 	case rpcReplied:
 		t.handleReply(c, m.number, m.answer)
 	case rpcRetry:
+		// The call is still outstanding, here and in the next case, because remove cancels both of its timers.
 		call := t.outstanding[m.number]
 		c.Trace(actor.RecordRetry, actor.Fact{About: actor.FactSent, Peer: call.dest, Last: m.number})
 		t.send(c, m.number, call)
@@ -116,6 +117,7 @@ func (t *requestTable) Receive(c *actor.Context[rpcMessage], m rpcMessage) {
 		t.remove(m.number).answer.Fail(actor.ErrTimeout)
 	case rpcInputEnd:
 		t.inputEnded = true
+		// The calls fail in a fixed order, so that a simulation and a replay are deterministic.
 		for _, msgID := range slices.Sorted(maps.Keys(t.outstanding)) {
 			t.remove(msgID).answer.Fail(nodestate.ErrInputEnded)
 		}
@@ -173,6 +175,7 @@ func (t *requestTable) remove(msgID int64) *pendingCall {
 func (t *requestTable) handleReply(c *actor.Context[rpcMessage], msgID int64, r *rpcReply) {
 	call := t.outstanding[msgID]
 	if call == nil || call.dest != r.from {
+		// Admission control takes a stream of late replies as a sign of a backlog in a peer or a store.
 		t.countLate(msgID, r)
 		t.node.notifyAdmitter(admission.Reply{At: t.node.now()})
 		return

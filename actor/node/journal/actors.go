@@ -24,8 +24,10 @@ type refs struct {
 	reader actor.Ref[reading]
 }
 
+// spawnActors passes the disk to the journal's actors. The last of them to terminate closes it.
 func spawnActors(n *node.Node, o Options, d volume, h Header) refs {
-	users := newUsers(d, 3)
+	const actorCount = 3
+	users := newUsers(d, actorCount)
 	return refs{
 		writer: actor.Spawn(n, "journal", func(*actor.Context[job]) actor.Actor[job] {
 			latency := cmp.Or(o.SyncLatency, syncLatencyDefault)

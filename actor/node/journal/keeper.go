@@ -160,7 +160,7 @@ func (k *keeper) writeSnapshot(segment uint32, records [][]byte) (size int64, er
 	}
 	for err == nil && len(batches) > 0 {
 		buffer = fill(buffer[:0])
-		// Syncing each piece keeps one long sync from delaying those of the writer.
+		// Like Create, this syncs each piece, so that no sync delays those of other files for long.
 		err = f.Append(buffer)
 		if err == nil {
 			err = f.Sync()

@@ -145,7 +145,7 @@ func (o *opening) segment(n uint32) (*reader, error) {
 			err = o.replayRecord(positionOf(n, at), record)
 		}
 	}
-	return r, ignoreEOF(err)
+	return r, ignoreEOF(err) // A torn batch also ends with io.EOF. Only open can decide whether it is the last one.
 }
 
 // replayRecord replays a record. With the bug SkipLast, it replays the previous record instead.

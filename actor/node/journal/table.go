@@ -48,8 +48,9 @@ type change struct {
 func (t *table) nextChange(size int64, rotateSoon bool) (change, bool) {
 	c := change{drop: t.unwanted}
 	if t.next == 0 && (rotateSoon || size >= t.limit/2) {
-		// Creating a segment takes several syncs, during which the active one keeps growing. So that begins at half of
-		// the limit, and the segment is normally ready when it is needed. The number in between is left for a snapshot.
+		// Creating and listing a segment takes several syncs, during which the active one keeps growing. So the work
+		// begins at half of the limit, and the segment is normally ready when it is needed. The even number in between
+		// is left for a snapshot.
 		c.create = t.active + 2
 	}
 
@@ -96,8 +97,8 @@ func (t *table) list(c change) (all []uint32) {
 	return all
 }
 
-// finishChange handles the result of a change. bytes is the length of the snapshot, and size that of the active
-// segment.
+// finishChange handles the result of a change. bytes is the length of the snapshot, and size is the length of the
+// active segment.
 func (t *table) finishChange(c change, bytes, size int64, err error) {
 	t.busy = false
 	t.later = 0

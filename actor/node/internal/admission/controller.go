@@ -122,6 +122,7 @@ func New(node Node) *Controller {
 // AddRoute returns a new route to a queue. It may also be called after Start.
 func (ctl *Controller) AddRoute(typ string, queue any) *Route {
 	if ctl.mailboxes[queue] == nil {
+		// All routes to one mailbox share its gates, so that many types of request cannot fill it together.
 		ctl.mailboxes[queue] = &mailbox{
 			queue: queue,
 			gates: gates{clients: gate{direct: true}, peers: gate{direct: true}},
@@ -130,7 +131,7 @@ func (ctl *Controller) AddRoute(typ string, queue any) *Route {
 
 	r := &Route{typ: typ, index: len(ctl.routes), mailbox: ctl.mailboxes[queue], lane: ctl.clients[0]}
 	ctl.routes = append(ctl.routes, r)
-	if ctl.rejects {
+	if ctl.rejects { // Start has done this for the routes before it.
 		ctl.giveOwnLane(r)
 	}
 	return r
@@ -215,7 +216,7 @@ func (ctl *Controller) Retry() time.Duration { return ctl.retry }
 func (ctl *Controller) Oldest() (read time.Duration, cause Cause) {
 	read = Never
 	consider := func(l *lane) {
-		if !l.isEmpty() && l.first().Read < read {
+		if !l.isEmpty() && l.first().Read < read { // A lane is in the order of arrival.
 			read = l.first().Read
 			cause = l.cause
 		}
