@@ -9,22 +9,23 @@ import (
 // when it resumes. Stop may be called wherever Feed may.
 func (s *Simulated) Stop(exited func()) {
 	s.onExit = append(s.onExit, exited)
-	if len(s.onExit) > 1 {
+	if len(s.onExit) > 1 { // A stop is already in progress.
 		return
 	}
 
-	e := s.input.edge
+	a := s.input.admitter
 	stop := newOrderlyStop(s.node.now(), s.options.DrainFor)
-	handOver := func() bool { return stop.step(e) }
+	handOver := func() bool { return stop.step(a) }
 	failOpen := func() bool {
-		e.failRemaining()
+		a.failRemaining()
 		return true
 	}
 	report := func() bool {
-		stop.result(e.in).report(s.options.Stopped, s.simulator.Now())
+		stop.result(a.in).report(s.options.Stopped, s.simulator.Now())
 		return true
 	}
 
+	// These are the phases of [liveExit.await]. The output stops last, so that it still writes the errors of failOpen.
 	phases := []func() bool{handOver, s.drainPhase(), s.stopPhase(s.sys), failOpen, s.stopPhase(s.output), report}
 	s.simulator.At(s.simulator.Elapsed(), func() { s.runPhases(phases) })
 }
@@ -38,7 +39,7 @@ func (s *Simulated) afterActors() {
 	s.simulator.At(s.simulator.Elapsed(), func() {
 		s.host.Enter(func() {
 			if !s.killed {
-				s.input.edge.failRemaining()
+				s.input.admitter.failRemaining()
 			}
 		})
 	})
@@ -50,6 +51,7 @@ func (s *Simulated) runPhases(phases []func() (done bool)) {
 		hasFailed := s.killed || s.Err() != nil
 		for !hasFailed && len(phases) > 0 {
 			if !phases[0]() {
+				// A simulation cannot sleep, so a later event repeats the phase.
 				s.simulator.At(s.simulator.Elapsed()+stopInterval, func() { s.runPhases(phases) })
 				return
 			}
@@ -69,11 +71,11 @@ func (s *Simulated) drainPhase() func() (done bool) {
 	var d *drainer
 	return func() bool {
 		if d == nil {
-			s.input.edge.serve()
+			s.input.admitter.serve()
 			s.inputClosed = true
 			d = newDrainer(s.output, s.node.now(), s.options.DrainFor, afterStop)
 		}
-		return d.step(s.input.edge, func(_ *ingress, f func()) { f() })
+		return d.step(s.input.admitter, func(_ *ingress, f func()) { f() })
 	}
 }
 

@@ -38,7 +38,7 @@ func (in *ingress) parseInit(m wire.Message) (id string, nodes *roster, err erro
 		return "", nil, err
 	}
 
-	if body.NodeID == "" {
+	if body.NodeID == "" { // The node takes an empty ID to mean that it has not received init.
 		return "", nil, fmt.Errorf("node_id is empty")
 	}
 	if _, listed := nodes.positions[body.NodeID]; !listed {
@@ -52,7 +52,7 @@ func (in *ingress) parseInit(m wire.Message) (id string, nodes *roster, err erro
 func (in *ingress) initialise(m wire.Message) error {
 	id, nodes, err := in.parseInit(m)
 	switch {
-	case err != nil:
+	case err != nil: // No input terminates the node, so this is no error for the caller.
 		in.rejectInit(m, err)
 	case !in.initialised:
 		return in.startService(m, id, nodes)
@@ -60,6 +60,7 @@ func (in *ingress) initialise(m wire.Message) error {
 		in.node.log.Warn("received the same init again")
 		in.acknowledgeInit(m)
 	default:
+		// The running actors depend on the node's ID and its list of nodes, so neither can change.
 		err := fmt.Errorf("this node is already initialised as %s of %d nodes", in.node.id, len(in.node.nodes.ids))
 		in.rejectInit(m, err)
 	}
@@ -80,6 +81,8 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 	// The service may hold the reply, and an actor may send it before the service has returned.
 	n.initReply = in.initOrigin(m)
 	if n.initReply.wantsReply {
+		// The ledger lists init, so that an exit fails it if the service holds the reply. It must not expire there,
+		// because init has a longer timeout than other requests.
 		n.initReply.arrived = kernel.Never
 		n.initReply.entry, _ = in.ledger.add(n.initReply, "init", "")
 	}
@@ -91,6 +94,7 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 		return err
 	}
 
+	// The service has returned, so its choice of [Node.DecodeAny] is final, and the routes can take it over.
 	in.routes.update()
 	for _, r := range in.routes.inOrder {
 		r.typed.decodeAnyAs(n.anyForm)
@@ -104,6 +108,7 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 	n.state().Started = true
 
 	if !n.initHeld {
+		// The reply of acknowledgeInit carries no entry, so the stdout actor will not report it to the ledger.
 		in.ledger.remove(entry)
 		in.acknowledgeInit(m)
 	}
@@ -125,6 +130,7 @@ func (in *ingress) prepareNode(init *wire.Message, id string, nodes *roster) {
 	}
 
 	table := spawnRPC(n)
+	// The service may make calls as soon as it runs. The admitter needs the mailbox as the route of replies.
 	n.rpc = rpcTableRef{table}
 	in.requestTable = kernel.ActorOf(table)
 
@@ -145,6 +151,7 @@ func (in *ingress) runService() error {
 		return in.service(n)
 	})
 	if begin := n.state().BeginTrace; begin != nil {
+		// The service has not announced its settings, so the trace is still holding back its records.
 		begin()
 	}
 
@@ -156,6 +163,7 @@ func (in *ingress) runService() error {
 		return nil
 	}
 
+	// A panic's value seldom says where it happened, so the error names the line.
 	where := ""
 	if panicked, ok := errors.AsType[*actor.PanicError](err); ok && panicked.Place != "" {
 		where = " at " + panicsite.Short(panicked.Place)
@@ -168,8 +176,8 @@ func (in *ingress) runService() error {
 func callRecovering(path string, f func() error) (err error) {
 	defer func() {
 		if value := recover(); value != nil {
-			place := strings.TrimPrefix(panicsite.Here(), " at ")
-			err = &actor.PanicError{Path: path, Value: value, Stack: debug.Stack(), Place: place}
+			site := strings.TrimPrefix(panicsite.Here(), " at ")
+			err = &actor.PanicError{Path: path, Value: value, Stack: debug.Stack(), Place: site}
 		}
 	}()
 	return f()
@@ -208,6 +216,7 @@ const (
 
 // add queues a message, and reports whether there was space for it.
 func (q *preInitQueue) add(m admission.Message, log *zap.Logger) bool {
+	// The first body always fits, because Options.LineMax may allow one that is larger than the limit.
 	bodyFits := q.bytes == 0 || q.bytes+len(m.Body) <= maxPreInitBytes
 	if bodyFits && len(q.messages) < maxPreInitMessages {
 		q.messages = append(q.messages, m)
@@ -215,7 +224,7 @@ func (q *preInitQueue) add(m admission.Message, log *zap.Logger) bool {
 		return true
 	}
 
-	if !q.overflowLogged {
+	if !q.overflowLogged { // Every further message overflows too, and would flood the log.
 		q.overflowLogged = true
 		log.Warn("refused messages: too many wait for init",
 			zap.Int("waiting", len(q.messages)), zap.Int("bytes", q.bytes))

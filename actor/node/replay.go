@@ -27,7 +27,7 @@ func serveReplay(value string, service Service) error {
 	}
 
 	result, err := runReplay(request, service)
-	if err != nil {
+	if err != nil { // The command that has started this process reads the outcome from the result's file.
 		result.Error = err.Error()
 		result.OtherBuild = errors.Is(err, actor.ErrOtherBuild)
 	}
@@ -48,7 +48,7 @@ func runReplay(request replay.Request, service Service) (replay.Result, error) {
 		return replayTraced(request, service)
 	}
 
-	r, err := newReplayedNode(request, service, TraceOptions{}, false)
+	r, err := newReplayedNode(request, service, TraceOptions{}, keepIDs)
 	if err != nil {
 		return replay.Result{}, err
 	}
@@ -80,7 +80,7 @@ func replayTraced(request replay.Request, service Service) (replay.Result, error
 
 	out := bufio.NewWriter(file)
 	write := func(lines []byte) { _, _ = out.Write(lines) } // Flush returns the error.
-	r, err := newReplayedNode(request, service, TraceOptions{Mode: TraceFull, To: write}, true)
+	r, err := newReplayedNode(request, service, TraceOptions{Mode: TraceFull, To: write}, renumberIDs)
 	if err != nil {
 		return replay.Result{}, err
 	}
@@ -100,7 +100,7 @@ func replayAround(request replay.Request, service Service) (replay.Result, error
 		}
 	}
 
-	first, err := newReplayedNode(request, service, TraceOptions{Mode: TraceFull, To: search}, false)
+	first, err := newReplayedNode(request, service, TraceOptions{Mode: TraceFull, To: search}, keepIDs)
 	if err != nil {
 		return replay.Result{}, err
 	}
@@ -109,10 +109,11 @@ func replayAround(request replay.Request, service Service) (replay.Result, error
 		return first.result, first.err
 	}
 
-	r, err := newReplayedNode(request, service, TraceOptions{}, false)
+	r, err := newReplayedNode(request, service, TraceOptions{}, keepIDs)
 	if err != nil {
 		return replay.Result{}, err
 	}
+	// The first replay has stopped just after the step that handles the message.
 	for _, steps := range []int{first.result.Steps - 1, first.result.Steps} {
 		r.run(func(actor.Step) bool { return r.result.Steps < steps })
 		r.result.States = append(r.result.States, r.states())
@@ -130,6 +131,12 @@ type replayedNode struct {
 	err    error
 	hung   bool // a handler has not returned, so the actors' state must not be accessed
 }
+
+// The values of the argument renumber of [newReplayedNode].
+const (
+	renumberIDs = true
+	keepIDs     = false
+)
 
 // newReplayedNode opens a recording. If renumber is set, the trace ignores the ids that the recorded messages carry.
 func newReplayedNode(
@@ -150,8 +157,8 @@ func newReplayedNode(
 		if tracer != nil {
 			tracer.DeriveIDs(renumber)
 		}
-		r.sys = actor.NewSystem("node", on, actor.WithObserver(nil), overridesOption(note.Actors, nil, false),
-			tracer.SystemOption())
+		r.sys = actor.NewSystem("node", on, actor.WithObserver(nil),
+			overridesOption(note.Actors, nil, forServiceSystem), tracer.SystemOption())
 
 		n := newNode(r.sys, zap.NewNop(), tracer, note.LineMax)
 		n.output = replayedOutput{tracer.NewOutput(), r.replay.Elapsed}

@@ -32,11 +32,11 @@ func (r Request[Q, R]) WantsReply() bool { return r.origin.wantsReply }
 //
 // The body may be one that has been received, as a map or a wire.Raw. Its own type, msg_id and in_reply_to are left
 // out, except that a body of type error is sent as an error.
-func (r Request[Q, R]) Reply(body R) { r.origin.finish(r.tie, r.origin.typ, body, false) }
+func (r Request[Q, R]) Reply(body R) { r.origin.finish(r.tie, r.origin.typ, body, asSuccess) }
 
 // ReplyWith sends a reply whose fields are already encoded.
 func (r Request[Q, R]) ReplyWith(fields wire.Appender) {
-	r.origin.finish(r.tie, r.origin.typ, fields, false)
+	r.origin.finish(r.tie, r.origin.typ, fields, asSuccess)
 }
 
 // Fail replies with an error. An [*Error] keeps its code. [actor.ErrFull] and [actor.ErrStopped] become temporarily
@@ -47,9 +47,9 @@ func (r Request[Q, R]) Fail(cause error) { r.origin.fail(r.tie, toProtocolError(
 // request to reply later. If the incarnation ends before the reply, the sender immediately gets error 13, which leaves
 // open whether the request has taken effect. [actor.Stopper.Stopped] can still reply.
 //
-// The runtime remembers the request until any copy of it is answered, so answer every kept request, and do not keep an
-// answered one. If another actor calls Keep later, the request is tied to that actor instead, and [actor.Ref.Forward]
-// unties it. Keep panics if c is a Node or a System.
+// The runtime remembers the request until any copy of it gets a reply, so reply to every kept request, and do not keep
+// one after its reply. If another actor calls Keep later, the request is tied to that actor instead, and
+// [actor.Ref.Forward] unties it. Keep panics if c is a Node or a System.
 func (r Request[Q, R]) Keep(c actor.Scope) { keptRequest{r.origin, r.tie}.keep(c) }
 
 // keptRequest is the part of a kept request that is needed to fail it.

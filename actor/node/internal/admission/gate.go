@@ -19,14 +19,14 @@ type Backlog struct {
 }
 
 const (
-	// peerRoom is how much longer a queue may be for a peer's message than for a client's.
-	peerRoom = 32
+	// peerHeadroom is how much longer a queue may be for a peer's message than for a client's.
+	peerHeadroom = 32
 
-	initialPatience = 100 * time.Millisecond
-	// workPatience is how long queued work must make no progress before it is taken to be waiting for input.
-	workPatience = time.Second
-	// growthPatience is how long a backlog must grow without input before further growth is expected.
-	growthPatience = 1500 * time.Millisecond
+	initialWait = 100 * time.Millisecond
+	// stalledWorkWait is how long queued work must make no progress before it is taken to be waiting for input.
+	stalledWorkWait = time.Second
+	// growthWait is how long a backlog must grow without input before further growth is expected.
+	growthWait = 1500 * time.Millisecond
 	// trialTolerance is how much a backlog may fluctuate during a trial.
 	trialTolerance = 2
 	// minPacePeriod is the shortest period of a pace.
@@ -49,7 +49,8 @@ func (g *gates) passes(from int, b *Backlog, limit int, c clock) (ok bool, retry
 		return g.clients.passes(b, limit, c)
 	}
 
-	ok, retry = g.peers.passes(b, max(limit, g.clients.trial.ceiling+peerRoom), c)
+	// A backlog that the clients' gate tolerates on trial must not hold up peers, which take precedence.
+	ok, retry = g.peers.passes(b, max(limit, g.clients.trial.ceiling+peerHeadroom), c)
 	if g.peers.isClosed() {
 		g.heldPeersAt = c.now
 	}
@@ -59,8 +60,8 @@ func (g *gates) passes(from int, b *Backlog, limit int, c clock) (ok bool, retry
 // gate holds up messages while one queue is long.
 //
 // The queue may be long because of background work, which holding up the input does not reduce. So a gate that has been
-// closed for its patience opens on trial, and stays open for as long as the backlog does not grow. Each trial doubles
-// the patience, so a backlog that the input does cause soon gets the time to drain.
+// closed for a whole wait opens on trial, and stays open for as long as the backlog does not grow. Each trial doubles
+// the wait, so a backlog that the input does cause soon gets the time to drain.
 type gate struct {
 	direct      bool // admitted messages enter the queue immediately, so the gate needs no pace
 	hasDeadline bool // they must also get through it well within their timeout
@@ -70,7 +71,7 @@ type gate struct {
 	closedAt time.Duration // when the current wait began
 	peak     int           // the largest length during that wait
 	midway   Backlog       // the reading with which the state measuring began
-	patience time.Duration // zero means initialPatience
+	wait     time.Duration // how long the gate stays closed before a trial; zero means initialWait
 
 	trial        trial
 	overshoot    overshoot
@@ -103,29 +104,32 @@ type trial struct {
 // overshoot describes the waits in which a queue has grown far beyond its limit. Such a queue either gets the effects
 // of the input late, or has periodic background work. In the second case, its peak does not rise.
 type overshoot struct {
-	peak      int  // the largest length in the last such wait
-	isRising  bool // a peak has exceeded the previous one, so the gate reopens with a pace
-	repeats   int  // how often in a row the peak has not risen
-	tolerated int  // replaces the limit while the peaks seem to come from background work
-	doubts    int  // how many repeats that takes; it rises whenever the queue exceeds such a limit
+	peak       int  // the largest length in the last such wait
+	isRising   bool // a peak has exceeded the previous one, so the gate reopens with a pace
+	repeats    int  // how often in a row the peak has not risen
+	tolerated  int  // replaces the limit while the peaks seem to come from background work
+	minRepeats int  // how many repeats that takes; it rises whenever the queue exceeds such a limit
 }
 
 // passes reports whether a message may enter, given the length at which the gate normally closes. If not, it returns
 // when to ask again even if the queue has not changed.
 func (g *gate) passes(b *Backlog, limit int, c clock) (ok bool, retry time.Duration) {
-	isAtRest := !g.isClosed() && g.trial.ceiling == 0 && g.pace.quota == 0 && g.patience == 0
+	// This is the usual case: the queue is short, and no earlier backlog has left any state to update.
+	isAtRest := !g.isClosed() && g.trial.ceiling == 0 && g.pace.quota == 0 && g.wait == 0
 	if isAtRest && b.Length < limit {
 		return true, 0
 	}
 
 	hasFlowedFreely := c.now-g.heldAt > c.timeout/2 && !g.isClosed()
 	if hasFlowedFreely && b.Length <= max(limit, g.trial.began/2) {
-		g.patience = 0 // The input is not what has filled the queue.
+		g.wait = 0 // The input is not what has filled the queue.
 	}
 	if o := &g.overshoot; o.tolerated > 0 && b.Length >= o.tolerated {
+		// The queue has outgrown the peaks that were taken for background work, so that conclusion was wrong. It needs
+		// more evidence the next time.
 		o.tolerated = 0
 		o.repeats = 0
-		o.doubts = 2*o.doubts + 1
+		o.minRepeats = 2*o.minRepeats + 1
 	}
 	limit = max(limit, g.overshoot.tolerated)
 	g.followTrial(b.Length, limit)
@@ -139,6 +143,7 @@ func (g *gate) passes(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 
 // decide moves the gate through its states, and returns the results of passes.
 func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Duration) {
+	// The queue is short, or a trial tolerates it. Only a pace can then hold up the message.
 	if b.Length < max(limit, g.trial.ceiling) {
 		if g.isClosed() {
 			g.reopen(limit, c)
@@ -146,6 +151,7 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 		return g.pace.allows(c.now, c.admitted)
 	}
 
+	// The queue is long, so a wait begins unless one is in progress.
 	if !g.isClosed() {
 		g.peak = 0
 		g.restartWait(c.now)
@@ -157,8 +163,10 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 	}
 	g.peak = max(g.peak, b.Length)
 
-	if t := &g.trial; t.persistent && b.Length <= t.began+trialTolerance { // The trial has already accepted this much.
-		if end := g.closedAt + initialPatience; c.now < end {
+	if t := &g.trial; t.persistent && b.Length <= t.began+trialTolerance {
+		// The ceiling has followed the backlog down, and background work has refilled it. The trial has already
+		// accepted this much, so the shortest wait suffices.
+		if end := g.closedAt + initialWait; c.now < end {
 			return false, end
 		}
 		g.state = flowing
@@ -166,36 +174,43 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 		return true, 0
 	}
 
-	patience := max(g.patience, initialPatience)
+	// Earlier input may still reach the queue in the first half of the wait, so only the second half is measured.
+	wait := max(g.wait, initialWait)
 	if g.state == settling {
-		if middle := g.closedAt + patience/2; c.now < middle {
+		if middle := g.closedAt + wait/2; c.now < middle {
 			return false, middle
 		}
 		g.state = measuring
 		g.midway = *b
 	}
-	if end := g.closedAt + patience; c.now < end {
+	if end := g.closedAt + wait; c.now < end {
 		return false, end
 	}
 
+	// The wait is over, and the queue is still long. refilled counts the entries that have arrived although the input
+	// was held up. The queue is too slow if, at the measured rate, it needs more than an eighth of the timeout for its
+	// entries.
 	taken := b.Taken - g.midway.Taken
 	refilled := taken + b.Length - g.midway.Length
-	isTooSlow := time.Duration(b.Length)*patience/2 > time.Duration(taken)*c.timeout/8
+	isTooSlow := time.Duration(b.Length)*wait/2 > time.Duration(taken)*c.timeout/8
 	wouldBeLate := (b.IsOutput || g.hasDeadline) && isTooSlow
 	holdsOnlyInput := g.direct && refilled <= 0
-	if wouldBeLate || holdsOnlyInput { // A message would only wait in this queue instead.
+	if wouldBeLate || holdsOnlyInput {
+		// There is no trial, because a message would only wait in this queue instead.
 		g.restartWait(c.now)
 		if taken == 0 {
 			return false, Never // The next entry that leaves the queue continues the wait.
 		}
-		return false, c.now + patience/2
+		return false, c.now + wait/2
 	}
 
-	if b.IsWork && taken == 0 && patience >= workPatience {
+	if b.IsWork && taken == 0 && wait >= stalledWorkWait {
+		// The work seems to wait for further input, so it cannot drain while the gate is closed. Counting it as
+		// refilled makes the trial persistent, with enough slack for that input.
 		refilled = b.Length
 	}
 	g.noteOvershoot(limit)
-	g.beginTrial(b, refilled, patience, c)
+	g.beginTrial(b, refilled, wait, c)
 	return true, 0
 }
 
@@ -204,23 +219,26 @@ func (g *gate) restartWait(now time.Duration) {
 	g.closedAt = now
 }
 
-// beginTrial opens a gate whose patience has run out. refilled is the number of entries that have arrived by
+// beginTrial opens a gate whose wait is over. refilled is the number of entries that have arrived by
 // themselves.
-func (g *gate) beginTrial(b *Backlog, refilled int, patience time.Duration, c clock) {
+func (g *gate) beginTrial(b *Backlog, refilled int, wait time.Duration, c clock) {
+	// The slack lets background work go on at the measured rate without closing the gate.
 	slack := 1 + max(min(refilled, b.Length/2), trialTolerance)
-	if patience >= growthPatience { // The backlog may be growing by itself. Check that again after several such waits.
+	if wait >= growthWait { // The backlog may be growing by itself. Check that again after several such waits.
 		slack = max(slack, 16*(b.Length-g.midway.Length))
 	}
 	g.state = flowing
 	g.trial = trial{began: b.Length, ceiling: b.Length + slack, slack: slack, persistent: refilled > 0}
 
-	g.patience = 2 * patience
+	g.wait = 2 * wait
 	if g.trial.persistent { // A backlog that keeps growing by itself must not make requests miss their timeouts.
-		g.patience = min(g.patience, max(c.timeout/2, growthPatience))
+		g.wait = min(g.wait, max(c.timeout/2, growthWait))
 	}
 
+	// The effects of the input reach this queue late. Without a pace, all waiting messages would enter before the trial
+	// could see them.
 	if !g.direct {
-		g.pace = pace{began: c.now, period: patience / 4, quota: int64(slack / 2), admitted: c.admitted}
+		g.pace = pace{began: c.now, period: wait / 4, quota: int64(slack / 2), admitted: c.admitted}
 	}
 }
 
@@ -228,11 +246,12 @@ func (g *gate) beginTrial(b *Backlog, refilled int, patience time.Duration, c cl
 func (g *gate) followTrial(length, limit int) {
 	t := &g.trial
 	switch {
-	case t.ceiling == 0:
-	case length >= t.ceiling && !t.persistent:
+	case t.ceiling == 0: // There is no trial.
+	case length >= t.ceiling && !t.persistent: // The queue grew only once the input flowed, so the input is the cause.
 		g.trial = trial{}
 		g.pace = pace{}
 	default:
+		// The ceiling follows the backlog down, so that the input cannot take over the space that the backlog frees.
 		t.ceiling = min(t.ceiling, length+t.slack)
 		if length < limit {
 			g.trial = trial{}
@@ -240,18 +259,22 @@ func (g *gate) followTrial(length, limit int) {
 	}
 }
 
-// noteOvershoot is called at the end of a wait.
+// noteOvershoot is called at the end of a wait. It compares the peak of the queue with the previous one; see
+// [overshoot].
 func (g *gate) noteOvershoot(limit int) {
-	if g.direct || g.peak <= max(limit, g.trial.ceiling)+2*MinRoom {
+	if g.direct || g.peak <= max(limit, g.trial.ceiling)+2*MinQueueLimit {
+		// No input can reach the queue late, or the queue has stayed near its limit.
 		return
 	}
 
 	o := &g.overshoot
 	o.repeats++
 	if g.peak > o.peak*5/4 {
+		// A clearly higher peak points to late effects of the input. The first peak has none to be compared with.
 		o.repeats = 0
 		o.isRising = o.isRising || o.peak > 0
-	} else if o.repeats > o.doubts && g.peak > o.peak*3/4 {
+	} else if o.repeats > o.minRepeats && g.peak > o.peak*3/4 {
+		// Peaks of about the same height point to periodic background work, for which the input need not wait.
 		o.tolerated = max(g.peak, o.peak) * 5 / 4
 	}
 	o.peak = g.peak
@@ -262,6 +285,7 @@ func (g *gate) noteOvershoot(limit int) {
 func (g *gate) reopen(limit int, c clock) {
 	g.state = flowing
 	if g.direct {
+		// The gate sees each admitted message immediately, so it closes in time without a pace.
 		return
 	}
 
@@ -269,10 +293,14 @@ func (g *gate) reopen(limit int, c clock) {
 	g.lag = max(g.lag, min(c.now-g.closedAt, c.timeout/4), minPacePeriod)
 	g.noteOvershoot(limit)
 	if g.overshoot.isRising && g.older.valid {
+		// The pace begins slightly above the recent rate, and with at least one message, since a quota of 0 means no
+		// pace.
 		quota := g.older.per(g.lag, c)*9/8 + 1
 		g.pace = pace{began: c.now, period: g.lag, quota: quota, admitted: c.admitted}
 	}
 
+	// The tallies move on only after two lags, so that a pace keeps its rate across brief waits. The estimate of the
+	// lag decays here, because a wait can only raise it.
 	if !g.newer.valid || c.now-g.newer.began >= 2*g.lag {
 		g.older = cmp.Or(g.newer, c.tally())
 		g.newer = c.tally()
