@@ -23,10 +23,14 @@ const benchRequests = 200_000
 
 // echoInput returns the input that Maelstrom's echo workload sends from ten clients.
 func echoInput() []byte {
+	const clients, payloads = 10, 128
+	const echoFormat = `{"id":%d,"src":"c%d","dest":"n1","body":{"echo":"Please echo %d","type":"echo","msg_id":%d}}`
+
 	var in bytes.Buffer
-	fmt.Fprintln(&in, `{"id":0,"src":"c0","dest":"n1","body":{"type":"init","node_id":"n1","node_ids":["n1"],"msg_id":1}}`)
+	fmt.Fprintln(&in,
+		`{"id":0,"src":"c0","dest":"n1","body":{"type":"init","node_id":"n1","node_ids":["n1"],"msg_id":1}}`)
 	for i := range benchRequests {
-		fmt.Fprintf(&in, `{"id":%d,"src":"c%d","dest":"n1","body":{"echo":"Please echo %d","type":"echo","msg_id":%d}}`+"\n", i+1, i%10, i%128, i/10+1)
+		fmt.Fprintf(&in, echoFormat+"\n", i+1, i%clients, i%payloads, i/clients+1)
 	}
 	return in.Bytes()
 }
@@ -60,7 +64,8 @@ func echoingSequentially(n *node.Node) error {
 // runLibrary runs an echo service on the Node of Maelstrom's Go library, as that library's demo does.
 func runLibrary(in io.Reader, out io.Writer) error {
 	n := maelstrom.NewNode()
-	n.Stdin, n.Stdout = in, out
+	n.Stdin = in
+	n.Stdout = out
 	n.Handle("echo", func(msg maelstrom.Message) error {
 		var body map[string]any
 		if err := json.Unmarshal(msg.Body, &body); err != nil {
@@ -90,10 +95,12 @@ func compareWithLibrary(b *testing.B, service node.Service) {
 		return node.Run(service, node.Options{In: in, Out: out})
 	}}
 	theirs := measured{run: runLibrary}
+
 	for b.Loop() {
 		ours.turn(b, in)
 		theirs.turn(b, in)
 	}
+
 	ours.report(b, "eddy")
 	theirs.report(b, "library")
 	b.ReportMetric(theirs.took.Seconds()/ours.took.Seconds(), "times-as-fast")
@@ -112,17 +119,20 @@ func (m *measured) turn(b *testing.B, in []byte) {
 	runtime.GC()
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
+
 	start := time.Now()
 	var lines lineCount
 	if err := m.run(bytes.NewReader(in), &lines); err != nil {
 		b.Fatal(err)
 	}
 	m.took += time.Since(start)
+
 	runtime.ReadMemStats(&after)
 	m.turns++
 	m.allocated += after.TotalAlloc - before.TotalAlloc
+
 	if lines != benchRequests+1 {
-		b.Fatalf("%d lines of output", lines)
+		b.Fatalf("got %d lines of output, want %d", lines, benchRequests+1)
 	}
 }
 
@@ -153,6 +163,7 @@ func BenchmarkEchoNodeTraced(b *testing.B) {
 		{"full", node.TraceOptions{Mode: node.TraceFull}, 3, 0},
 		{"sampled", node.TraceOptions{Mode: node.TraceFull, Sample: 100}, 0, 0},
 	}
+
 	all := make([]measured, len(modes))
 	for i, m := range modes {
 		all[i].run = func(in io.Reader, out io.Writer) error {
@@ -163,19 +174,23 @@ func BenchmarkEchoNodeTraced(b *testing.B) {
 			if m.name == "recorded" {
 				o.Record.Dir = b.TempDir()
 			}
+
 			err := node.Run(echoing, o)
 			end()
+
 			if int(recorded) < m.records*benchRequests {
 				b.Errorf("%s: only %d records of %d requests: some were lost", m.name, recorded, benchRequests)
 			}
 			return err
 		}
 	}
+
 	for b.Loop() {
 		for i := range all {
 			all[i].turn(b, in)
 		}
 	}
+
 	for i, m := range modes {
 		all[i].report(b, m.name)
 		b.ReportMetric(all[i].took.Seconds()/all[0].took.Seconds(), m.name+"-times-off")

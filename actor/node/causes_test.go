@@ -55,6 +55,7 @@ func (e *emitter) Receive(c *actor.Context[any], m any) {
 		timer.Reply(node.None{})
 		return
 	}
+
 	switch o := m.(order); o.Body.Place {
 	case "timer":
 		c.After(time.Millisecond, &o)
@@ -136,12 +137,14 @@ func converse(t *testing.T, service node.Service, o node.Options, places []strin
 	t.Helper()
 	in, input := io.Pipe()
 	output, out := io.Pipe()
-	o.In, o.Out = in, out
+	o.In = in
+	o.Out = out
 	result := make(chan error, 1)
 	go func() {
 		defer out.Close()
 		result <- node.Run(service, o)
 	}()
+
 	lines := bufio.NewScanner(output)
 	for _, line := range orderLines(places) {
 		fmt.Fprintln(input, line)
@@ -149,6 +152,7 @@ func converse(t *testing.T, service node.Service, o node.Options, places []strin
 			continue
 		}
 	}
+
 	input.Close()
 	_, _ = io.Copy(io.Discard, output)
 	if err := <-result; err != nil {
@@ -161,13 +165,17 @@ var executors = map[string]func(t *testing.T, service node.Service, sample int, 
 	"live": func(t *testing.T, service node.Service, sample int, places ...string) evidence {
 		core, log := observer.New(zap.WarnLevel)
 		trace := make(gathered, 1000)
-		converse(t, service, node.Options{Log: zap.New(core), Trace: trace.options(node.TraceFull, sample)}, places)
+		o := node.Options{Log: zap.New(core), Trace: trace.options(node.TraceFull, sample)}
+		converse(t, service, o, places)
 		return evidence{recordsOf(t, trace.all()), log}
 	},
 	"simulated": func(t *testing.T, service node.Service, sample int, places ...string) evidence {
 		core, log := observer.New(zap.WarnLevel)
-		trace, simulator := make(gathered, 1000), actor.NewSimulator(1)
-		n := node.Simulate(simulator, "n1", service, func(node.Line) {}, node.Options{Log: zap.New(core), Trace: trace.options(node.TraceFull, sample)})
+		trace := make(gathered, 1000)
+		o := node.Options{Log: zap.New(core), Trace: trace.options(node.TraceFull, sample)}
+		simulator := actor.NewSimulator(1)
+		n := node.Simulate(simulator, "n1", service, func(node.Line) {}, o)
+
 		for _, line := range orderLines(places) {
 			n.Feed([]byte(line))
 			simulator.Run(time.Second)
@@ -179,18 +187,25 @@ var executors = map[string]func(t *testing.T, service node.Service, sample int, 
 		converse(t, service, node.Options{Log: zap.NewNop(), Record: node.RecordOptions{Dir: dir}}, places)
 		files, _ := filepath.Glob(filepath.Join(dir, "*"+replay.Suffix))
 		if len(files) != 1 {
-			t.Fatalf("recordings: %v", files)
+			t.Fatalf("got the recordings %v, want one", files)
 		}
+
 		r := replay.Request{File: files[0], Result: filepath.Join(dir, "result"), Trace: filepath.Join(dir, "trace")}
 		text, _ := json.Marshal(r)
 		t.Setenv(replay.Variable, string(text))
 		if err := node.Run(service, node.Options{}); err != nil {
 			t.Fatal(err)
 		}
+
 		var result replay.Result
-		if text, _ = os.ReadFile(r.Result); json.Unmarshal(text, &result) != nil || !result.Finished || result.Ended != "" {
-			t.Fatalf("the replay is incomplete: %s", text)
+		text, _ = os.ReadFile(r.Result)
+		if err := json.Unmarshal(text, &result); err != nil {
+			t.Fatalf("the result of the replay is %q, want JSON: %v", text, err)
 		}
+		if !result.Finished || result.Ended != "" {
+			t.Fatalf("the result of the replay is %s, want a complete replay", text)
+		}
+
 		trace, _ := os.ReadFile(r.Trace)
 		return evidence{records: recordsOf(t, trace)}
 	},
@@ -241,18 +256,25 @@ func (e evidence) expect(t *testing.T, l string, want origin) {
 }
 
 func TestPlainSendsAndLogLinesHaveSenderAndCause(t *testing.T) {
+	options := map[string]actor.Option{"own goroutine": actor.OwnGoroutine(), "on demand": actor.OnDemand()}
 	for executor, run := range executors {
-		for goroutine, option := range map[string]actor.Option{"own goroutine": actor.OwnGoroutine(), "on demand": actor.OnDemand()} {
+		for goroutine, option := range options {
 			t.Run(executor+"/"+goroutine, func(t *testing.T) {
-				e := run(t, emitterService(option), 1, "handler", "timer", "idle", "panic", "restarted", "stopped")
+				e := run(t, emitterService(option), sampleAll,
+					"handler", "timer", "idle", "panic", "restarted", "stopped")
 				e.expect(t, "handler", origin{"emitter", "c1/2"})
 				e.expect(t, "restarted", origin{"emitter", "c1/6"})
 				e.expect(t, "stopping", origin{"emitter", "c1/7"})
+
 				ticks := where(e.records, "tick", "emitter")
-				if len(ticks) != 1 || ticks[0].ID == "" || ticks[0].Cause != "c1/3" {
-					t.Fatalf("ticks: %+v", ticks)
+				if len(ticks) != 1 {
+					t.Fatalf("got the ticks %+v, want one", ticks)
+				}
+				if ticks[0].ID == "" || ticks[0].Cause != "c1/3" {
+					t.Fatalf("got the tick %+v, want one with an ID and the cause c1/3", ticks[0])
 				}
 				e.expect(t, "timer", origin{"emitter", ticks[0].ID})
+
 				// The actor handles no message in these places, so there is a sender but no cause.
 				for _, l := range []string{"constructor-0", "idle", "constructor-1", "stopped"} {
 					e.expect(t, l, origin{actor: "emitter"})
@@ -264,7 +286,7 @@ func TestPlainSendsAndLogLinesHaveSenderAndCause(t *testing.T) {
 
 // After runtime.Goexit, the constructor runs in a new goroutine before that has handled any message.
 func TestConstructorAfterGoexitIsTheSender(t *testing.T) {
-	e := executors["live"](t, emitterService(), 1, "goexit", "restarted")
+	e := executors["live"](t, emitterService(), sampleAll, "goexit", "restarted")
 	e.expect(t, "constructor-1", origin{actor: "emitter"})
 	e.expect(t, "restarted", origin{"emitter", "c1/3"})
 }
@@ -273,8 +295,12 @@ func TestConstructorAfterGoexitIsTheSender(t *testing.T) {
 func TestPlainSendsAreSampledWithTheirCause(t *testing.T) {
 	for _, executor := range []string{"live", "simulated"} {
 		t.Run(executor, func(t *testing.T) {
-			e := executors[executor](t, emitterService(), 3, slices.Repeat([]string{"handler"}, 6)...)
-			first, second, skipped := origin{"emitter", "c1/4"}, origin{"emitter", "c1/7"}, origin{actor: "emitter"}
+			const sample = 3
+			e := executors[executor](t, emitterService(), sample, slices.Repeat([]string{"handler"}, 2*sample)...)
+
+			first := origin{"emitter", "c1/4"}
+			second := origin{"emitter", "c1/7"}
+			skipped := origin{actor: "emitter"}
 			e.expectRecords(t, "handler", first, second) // Init is the first of the sampled requests.
 			e.expectLog(t, "handler", skipped, skipped, first, skipped, skipped, second)
 		})
@@ -285,7 +311,7 @@ func TestPlainSendsAreSampledWithTheirCause(t *testing.T) {
 func TestGoroutineOfAHandlerIsNoSender(t *testing.T) {
 	for _, executor := range []string{"live", "simulated"} {
 		t.Run(executor, func(t *testing.T) {
-			e := executors[executor](t, emitterService(), 1, "goroutine", "handler")
+			e := executors[executor](t, emitterService(), sampleAll, "goroutine", "handler")
 			e.expect(t, "goroutine", origin{})
 			e.expect(t, "handler", origin{"emitter", "c1/3"})
 		})
@@ -303,12 +329,13 @@ func TestChildThatUsesItsParentsCopyOfTheNodeIsTheSender(t *testing.T) {
 		node.Handle(n, "order", parent, func(o order) order { return o })
 		return nil
 	}
+
 	for executor, run := range executors {
 		t.Run(executor, func(t *testing.T) {
-			e := run(t, service, 1, "handler")
+			e := run(t, service, sampleAll, "handler")
 			handled := where(e.records, "receive", "parent/child")
 			if len(handled) != 1 || handled[0].Cause != "c1/2" {
-				t.Fatalf("the child handled %+v", handled)
+				t.Fatalf("the child handled %+v, want one message with the cause c1/2", handled)
 			}
 			e.expect(t, "handler", origin{"parent/child", handled[0].ID})
 		})

@@ -23,9 +23,13 @@ func begin(w *actor.Simulator, name string, service node.Service, o node.Options
 	s := &singleNode{simulator: w}
 	s.Simulated = node.Simulate(w, name, service, func(l node.Line) {
 		var m said
-		if err := json.Unmarshal(l.Data, &m); err != nil || m.Dest != l.Dest || !bytes.HasSuffix(l.Data, []byte("\n")) {
-			panic(fmt.Sprintf("%q for %q is no line (%v)", l.Data, l.Dest, err))
+		if err := json.Unmarshal(l.Data, &m); err != nil {
+			panic(fmt.Sprintf("%q is not a message: %v", l.Data, err))
 		}
+		if m.Dest != l.Dest || !bytes.HasSuffix(l.Data, []byte("\n")) {
+			panic(fmt.Sprintf("got %q, want a whole line for %q", l.Data, l.Dest))
+		}
+
 		s.said = append(s.said, m)
 		s.at = append(s.at, w.Elapsed())
 	}, o)

@@ -38,16 +38,19 @@ func TestDeadlineCountsFromTheReadingOfTheRequest(t *testing.T) {
 				r.routeToSlowActor(n, "a", 10*ms, func(int) {}, "work")
 				keep(n, func(q node.Request[node.None, node.None]) { deadlines <- q.Deadline() })
 			})
+
 			sent := r.now()
 			for range 80 { // A client's next request waits behind these at the edge.
 				r.request(c.src, "work")
 			}
 			r.request(c.src, "wait")
-			if r.run(2 * time.Second); len(deadlines) == 0 {
+			r.run(2 * time.Second)
+
+			if len(deadlines) == 0 {
 				r.t.Fatalf("%+v: the request has not arrived", c)
 			}
 			if got := <-deadlines - sent; got != c.want {
-				r.t.Errorf("%+v: the deadline is after %v", c, got)
+				r.t.Errorf("%+v: the deadline is after %v, want %v", c, got, c.want)
 			}
 		})
 	}
@@ -59,9 +62,11 @@ func TestStopWaitsForARequestOnlyUntilItsTimeout(t *testing.T) {
 			r.start(impatient, func(n *node.Node) { keep(n, func(node.Request[node.None, node.None]) {}) })
 			r.request("", "wait")
 			r.run(age)
+
 			r.stop()
-			if r.expectExit(wait, wait+200*ms, "does not report"); wait > 0 {
-				r.expectOneReply("wait", 13)
+			r.expectExit(wait, wait+200*ms, "does not report")
+			if wait > 0 {
+				r.expectOneReply("wait", codeCrash)
 			}
 		})
 	}
@@ -75,41 +80,58 @@ func TestWarningAboutAWindowNamesMayWaitWhichRemovesIt(t *testing.T) {
 			handle(n, "put", func(t *task.Task, i int) error { t.Sleep(time.Duration(i) * 20 * ms); return nil })
 		})
 		r.load("put", 100, 8*time.Second)
+
 		warnings := r.logs.FilterMessage("overloaded").All()
-		if declared != nil && len(warnings)+len(r.causes("put")) > 0 {
-			t.Errorf("a declared type has the warnings %v and the rejections %q", warnings, r.causes("put"))
+		if declared != nil {
+			if len(warnings)+len(r.causes("put")) > 0 {
+				t.Errorf("a declared type has the warnings %v and the rejections %q, want neither",
+					warnings, r.causes("put"))
+			}
+			continue
 		}
-		if declared == nil && (len(warnings) == 0 || !strings.Contains(warnings[0].ContextMap()["remedy"].(string), `n.MayWait("put")`)) {
-			t.Errorf("the warnings are %v", warnings)
+
+		const remedy = `n.MayWait("put")`
+		if len(warnings) == 0 || !strings.Contains(warnings[0].ContextMap()["remedy"].(string), remedy) {
+			t.Errorf("the warnings are %v, want the remedy %s in the first", warnings, remedy)
 		}
 	}
 }
 
 func TestEachLimitedTypeGetsItsOwnWarning(t *testing.T) {
-	r, types := &rig{t: t}, []string{"put", "get"}
+	r := &rig{t: t}
+	types := []string{"put", "get"}
 	r.start(impatient, func(n *node.Node) {
 		for _, typ := range types {
 			handle(n, typ, func(t *task.Task, i int) error { t.Sleep(time.Duration(i) * 10 * ms); return nil })
 		}
 	})
+
 	r.every(10*ms, 5*time.Second, func() {
 		for _, typ := range types {
 			r.request("", typ)
 		}
 	})
+
 	for _, typ := range types {
+		if len(r.causes(typ)) == 0 {
+			t.Errorf("no request of type %s was rejected, want some", typ)
+		}
 		remedy := zap.String("remedy", texts.Cause{Type: typ}.Remedy())
-		if warnings := r.logs.FilterField(remedy).Len(); len(r.causes(typ)) == 0 || warnings != 1 {
-			t.Errorf("%s has %d warnings, and the rejections %q", typ, warnings, r.causes(typ))
+		if warnings := r.logs.FilterField(remedy).Len(); warnings != 1 {
+			t.Errorf("%s has %d warnings, want 1", typ, warnings)
 		}
 	}
 }
 
 func TestMayWaitRejectsATypeWithoutARoute(t *testing.T) {
-	w := actor.NewSimulator(1)
-	n := node.Simulate(w, "n0", func(n *node.Node) error { n.MayWait("pol"); return nil }, func(node.Line) {}, impatient)
-	n.Feed([]byte(`{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}`))
-	if w.Run(time.Second); n.Err() == nil || !strings.Contains(n.Err().Error(), `"pol", which has no route`) {
-		t.Errorf("the error is %v", n.Err())
+	service := func(n *node.Node) error {
+		n.MayWait("pol")
+		return nil
 	}
+	w := actor.NewSimulator(1)
+	n := node.Simulate(w, "n0", service, func(node.Line) {}, impatient)
+
+	n.Feed([]byte(`{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}`))
+	w.Run(time.Second)
+	wantErrorText(t, n.Err(), `"pol", which has no route`)
 }

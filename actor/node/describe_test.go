@@ -27,16 +27,21 @@ func TestRequestsDescribeThemselvesAndKeepTheirFields(t *testing.T) {
 		}))
 		return nil
 	}
+
 	log := make(gathered, 1000)
 	long := `"word","padding":[` + strings.Repeat("1,", 999) + "1]"
-	got := run(t, service, node.Options{Trace: log.options(node.TraceFull, 1)}, initLine+"\n"+echo(2, long)+"\n"+echo(3, `""`)+"\n")
+	input := afterInit(echo(2, long), echo(3, `""`))
+	got := run(t, service, node.Options{Trace: log.options(node.TraceFull, sampleAll)}, input)
 	if got.err != nil {
 		t.Fatal(got.err)
 	}
-	described, panicked, replies := 0, 0, 0
+
+	var described, panicked, replies int
 	for _, r := range recordsOf(t, log.all()) {
+		body := string(r.Body)
+		hasFields := strings.Contains(body, `cho":"word"`) && strings.Contains(body, `adding":[1,1,`)
 		switch {
-		case r.Text == "initial w" && strings.Contains(string(r.Body), `cho":"word"`) && strings.Contains(string(r.Body), `adding":[1,1,`):
+		case r.Text == "initial w" && hasFields:
 			described++
 		case strings.Contains(r.Text, "View panicked"):
 			panicked++
@@ -44,7 +49,14 @@ func TestRequestsDescribeThemselvesAndKeepTheirFields(t *testing.T) {
 			replies++
 		}
 	}
-	if described != 2 || panicked != 2 || replies != 2 {
-		t.Errorf("%d records are described, %d show the panic, and %d are replies; want 2 of each", described, panicked, replies)
+
+	if described != 2 {
+		t.Errorf("%d records are described, want 2", described)
+	}
+	if panicked != 2 {
+		t.Errorf("%d records show the panic, want 2", panicked)
+	}
+	if replies != 2 {
+		t.Errorf("%d records are replies, want 2", replies)
 	}
 }

@@ -40,12 +40,16 @@ func chain(length int, takes time.Duration) node.Service {
 						w.answer.Value = w.request.Body.Echo
 						c.After(takes, w)
 					default:
-						actor.Ask(c, behind, time.Minute, func(r actor.Reply[wire.Raw]) work { return work{request: w.request, reply: r} },
-							func(a actor.Answer[wire.Raw]) work { return work{request: w.request, reply: w.reply, answer: a} })
+						toRequest := func(r actor.Reply[wire.Raw]) work { return work{request: w.request, reply: r} }
+						toResult := func(a actor.Answer[wire.Raw]) work {
+							return work{request: w.request, reply: w.reply, answer: a}
+						}
+						actor.Ask(c, behind, time.Minute, toRequest, toResult)
 					}
 				})
 			}, actor.Capacity(256))
 		}
+
 		node.Handle(n, "echo", next, func(r echoRequest) work { return work{request: r} })
 		return nil
 	}
@@ -64,15 +68,16 @@ func TestEOFDrainsPendingMessages(t *testing.T) {
 		for i := range requests {
 			input.WriteString(echo(i+2, `1`) + "\n")
 		}
+
 		got := run(t, service, node.Options{}, input.String())
 		if got.err != nil {
-			t.Errorf("%s: the node ended with %v", name, got.err)
+			t.Errorf("%s: the node exited with %v, want no error", name, got.err)
 		}
 		for i := range requests {
 			wantEcho(t, got.out, "c1", i+2, `1`)
 		}
 		if w := got.warnings(); len(w) > 0 {
-			t.Errorf("%s: logged %q", name, w)
+			t.Errorf("%s: logged %q, want nothing", name, w)
 		}
 	}
 }
@@ -84,7 +89,7 @@ func TestBusyActorDoesNotBlockExitAtEOF(t *testing.T) {
 			return actor.Func[int](func(c *actor.Context[int], _ int) { c.Self().Send(1) })
 		}).Send(1)
 		return echoService(n)
-	}, node.Options{DrainFor: 2 * time.Second}, initLine+"\n"+echo(2, `1`)+"\n")
+	}, node.Options{DrainFor: 2 * time.Second}, afterInit(echo(2, `1`)))
 	wantEcho(t, got.out, "c1", 2, `1`) // Run has also returned.
 }
 
@@ -95,9 +100,13 @@ func TestCallAfterEOFIsSentAndFails(t *testing.T) {
 				switch m := m.(type) {
 				case noneRequest:
 					c.After(20*time.Millisecond, func() { // By then the input has ended.
-						node.Write(c, n.SeqKV(), "k", 1, node.KVOptions{Within: time.Hour}, func(err error) any { return func() { m.Fail(err) } })
+						node.Write(c, n.SeqKV(), "k", 1, node.KVOptions{Within: time.Hour}, func(err error) any {
+							return func() { m.Fail(err) }
+						})
 					})
-					actor.Ask(c, c.Self(), time.Hour, func(r actor.Reply[int]) any { return r }, func(actor.Answer[int]) any { return nil })
+					actor.Ask(c, c.Self(), time.Hour,
+						func(r actor.Reply[int]) any { return r },
+						func(actor.Answer[int]) any { return nil })
 				case actor.Reply[int]:
 					c.After(60*time.Millisecond, func() { m.Send(1) })
 				case func():
@@ -107,9 +116,10 @@ func TestCallAfterEOFIsSentAndFails(t *testing.T) {
 		})
 		node.Handle(n, "late", to, func(r noneRequest) any { return r })
 		return nil
-	}, node.Options{}, initLine+"\n"+request(2, "late", "")+"\n")
-	wantError(t, got.out, "c1", 2, 0)
+	}, node.Options{}, afterInit(request(2, "late", "")))
+
+	wantError(t, got.out, "c1", 2, codeTimeout)
 	if len(got.out) != 3 || got.out[1].Dest != "seq-kv" {
-		t.Errorf("the node said %v", got.out)
+		t.Errorf("the node wrote %v, want init_ok, a call to seq-kv and the error", got.out)
 	}
 }

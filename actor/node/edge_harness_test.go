@@ -21,6 +21,15 @@ import (
 	"eddy/actor/node/task"
 )
 
+const (
+	// clientTimeout is how long Maelstrom's clients wait for a reply.
+	clientTimeout = 5 * time.Second
+	// latestReply is the last moment at which a reply still reaches its client in time.
+	latestReply = clientTimeout - 100*ms
+	// requestDeadline is the time after which a handler is terminated.
+	requestDeadline = clientTimeout - 200*ms
+)
+
 // rig drives one node in virtual time: a simulated one, or a live one under package synctest.
 type rig struct {
 	t    *testing.T
@@ -51,8 +60,11 @@ type exchange struct {
 }
 
 func (x *exchange) isServed() bool {
-	return x.replyType == x.typ+"_ok" && x.replied-x.sent <= 5*time.Second
+	return x.replyType == x.typ+"_ok" && x.replied-x.sent <= clientTimeout
 }
+
+// anyExchange is a condition that every exchange satisfies.
+func anyExchange(*exchange) bool { return true }
 
 // onBothNodes runs a test with a simulated and a live node. The test must call start. The short form, which the gate
 // repeats under the race detector, has only the live node.
@@ -68,32 +80,45 @@ func onBothNodes(t *testing.T, test func(r *rig)) {
 
 func (r *rig) start(o node.Options, service func(n *node.Node)) {
 	core, logs := observer.New(zap.WarnLevel)
-	r.logs, o.Log = logs, zap.New(core)
+	r.logs = logs
+	o.Log = zap.New(core)
 	serve := func(n *node.Node) error {
 		n.DefaultOverflow(actor.Grow)
 		service(n)
 		return nil
 	}
+
 	if r.isLive {
 		r.startLive(serve, o)
 	} else {
-		w := actor.NewSimulator(1)
-		n := node.Simulate(w, "n0", serve, func(l node.Line) { r.receive(l.Data) }, o)
-		r.now, r.run, r.feed = w.Elapsed, w.Run, func(line string) { n.Feed([]byte(line)) }
-		r.after = func(d time.Duration, f func()) { w.At(w.Elapsed()+d, f) }
-		r.exited = make(chan struct{})
-		r.stop = func() { n.Stop(func() { close(r.exited) }) }
-		r.t.Cleanup(func() {
-			n.Kill()
-			w.Run(time.Minute)
-		})
+		r.startSimulated(serve, o)
 	}
+
 	r.feed(`{"src":"c0","dest":"n0","body":{"type":"init","msg_id":-1,"node_id":"n0","node_ids":["n0","n1"]}}`)
 	r.run(time.Second)
 }
 
+func (r *rig) startSimulated(service node.Service, o node.Options) {
+	w := actor.NewSimulator(1)
+	n := node.Simulate(w, "n0", service, func(l node.Line) { r.receive(l.Data) }, o)
+
+	r.now = w.Elapsed
+	r.run = w.Run
+	r.feed = func(line string) { n.Feed([]byte(line)) }
+	r.after = func(d time.Duration, f func()) { w.At(w.Elapsed()+d, f) }
+	r.exited = make(chan struct{})
+	r.stop = func() { n.Stop(func() { close(r.exited) }) }
+
+	r.t.Cleanup(func() {
+		n.Kill()
+		w.Run(time.Minute)
+	})
+}
+
 func (r *rig) startLive(service node.Service, o node.Options) {
-	began, lines, done := time.Now(), make(chan string, 1<<18), make(chan struct{})
+	began := time.Now()
+	lines := make(chan string, 1<<18)
+	done := make(chan struct{})
 	r.now = func() time.Duration { return time.Since(began) }
 	r.run = func(d time.Duration) {
 		time.Sleep(d)
@@ -101,11 +126,16 @@ func (r *rig) startLive(service node.Service, o node.Options) {
 	}
 	r.feed = func(line string) { lines <- line }
 	r.after = func(d time.Duration, f func()) { time.AfterFunc(d, f) }
+
 	in, toNode := io.Pipe()
 	fromNode, out := io.Pipe()
 	stop := make(chan struct{})
-	o.In, o.Out, o.Stop = in, out, stop
-	r.stop, r.exited = func() { close(stop) }, done
+	o.In = in
+	o.Out = out
+	o.Stop = stop
+	r.stop = func() { close(stop) }
+	r.exited = done
+
 	go func() {
 		for {
 			select {
@@ -126,6 +156,7 @@ func (r *rig) startLive(service node.Service, o node.Options) {
 		_ = out.Close()
 		close(done)
 	}()
+
 	r.t.Cleanup(func() {
 		_ = toNode.Close()
 		<-done
@@ -147,6 +178,7 @@ func (r *rig) receive(line []byte) {
 	if err := json.Unmarshal(line, &m); err != nil {
 		r.t.Errorf("%v: %s", err, line)
 	}
+
 	if m.Dest == "lin-kv" {
 		reply := fmt.Sprintf(`{"src":"lin-kv","dest":"n0","body":{"type":"write_ok","in_reply_to":%d}}`, m.Body.ID)
 		r.after(r.storeDelay, func() { r.feed(reply) })
@@ -155,7 +187,10 @@ func (r *rig) receive(line []byte) {
 		defer r.mu.Unlock()
 		x := r.exchanges[m.Body.InReplyTo]
 		x.replies++
-		x.replied, x.replyType, x.code, x.text = r.now(), m.Body.Type, m.Body.Code, m.Body.Text
+		x.replied = r.now()
+		x.replyType = m.Body.Type
+		x.code = m.Body.Code
+		x.text = m.Body.Text
 	}
 }
 
@@ -165,6 +200,7 @@ func (r *rig) request(src, typ string) {
 	id := len(r.exchanges)
 	r.exchanges = append(r.exchanges, &exchange{typ: typ, sent: r.now()})
 	r.mu.Unlock()
+
 	if src == "" {
 		src = fmt.Sprint("c", id+1)
 	}
@@ -197,27 +233,35 @@ func (r *rig) where(typ string, condition func(*exchange) bool) (found []exchang
 // expectAllServed lets the node finish, and checks that it has served each request of a type within a time.
 func (r *rig) expectAllServed(typ string, within time.Duration) {
 	r.t.Helper()
-	r.run(6 * time.Second)
-	all := r.where(typ, func(*exchange) bool { return true })
+	r.run(clientTimeout + time.Second)
+
+	all := r.where(typ, anyExchange)
+	if len(all) == 0 {
+		r.t.Errorf("no request of type %s was sent", typ)
+	}
 	bad := r.where(typ, func(x *exchange) bool { return !x.isServed() || x.replied-x.sent > within })
-	if len(all) == 0 || len(bad) > 0 {
-		r.t.Errorf("%d of %d requests of type %s were not served within %v, first %+v", len(bad), len(all), typ, within, bad[:min(len(bad), 1)])
+	if len(bad) > 0 {
+		r.t.Errorf("%d of %d requests of type %s were not served within %v, first %+v",
+			len(bad), len(all), typ, within, bad[0])
 	}
 }
 
 // expectGoodput checks how many requests of a type were served per second during the last five seconds.
 func (r *rig) expectGoodput(typ string, least float64) {
 	r.t.Helper()
-	from := r.now() - 5*time.Second
-	if got := float64(len(r.where(typ, func(x *exchange) bool { return x.isServed() && x.replied >= from }))) / 5; got < least {
-		r.t.Errorf("%.1f requests of type %s are served per second, want %v", got, typ, least)
+	const period = 5 * time.Second
+	from := r.now() - period
+	served := r.where(typ, func(x *exchange) bool { return x.isServed() && x.replied >= from })
+	if got := float64(len(served)) / period.Seconds(); got < least {
+		r.t.Errorf("%.1f requests of type %s are served per second, want at least %v", got, typ, least)
 	}
 }
 
 // causes returns the distinct texts of the errors 11.
 func (r *rig) causes(typ string) (texts []string) {
-	for _, x := range r.where(typ, func(x *exchange) bool { return x.code == 11 }) {
-		texts = append(texts, strings.TrimSuffix(strings.TrimPrefix(x.text, "the node is overloaded: "), "; retry later"))
+	for _, x := range r.where(typ, func(x *exchange) bool { return x.code == codeUnavailable }) {
+		cause := strings.TrimPrefix(x.text, "the node is overloaded: ")
+		texts = append(texts, strings.TrimSuffix(cause, "; retry later"))
 	}
 	slices.Sort(texts)
 	return slices.Compact(texts)

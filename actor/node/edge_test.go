@@ -16,7 +16,7 @@ import (
 )
 
 // impatient holds the options of a node whose clients have timeouts.
-var impatient = node.Options{ClientTimeout: 5 * time.Second}
+var impatient = node.Options{ClientTimeout: clientTimeout}
 
 // inBothModes runs a test with nodes that reject requests, and with nodes that slow down their input.
 func inBothModes(t *testing.T, test func(r *rig, o node.Options)) {
@@ -44,20 +44,30 @@ func TestOverloadedNodeServesAtItsCapacityAndRejectsTheRestInTime(t *testing.T) 
 						return task.Write(t, n.LinKV(), "key", 1)
 					})
 				})
+
 				r.load("put", c.rate, 20*time.Second)
 				r.expectGoodput("put", 0.9/c.takes.Seconds())
-				r.run(6 * time.Second)
+				r.run(clientTimeout + time.Second)
 
-				rejected := r.where("put", func(x *exchange) bool { return x.code == 11 && x.replied-x.sent < 4900*ms })
+				rejected := r.where("put", func(x *exchange) bool {
+					return x.code == codeUnavailable && x.replied-x.sent < latestReply
+				})
 				if all := len(r.exchanges); int(started.Load()) != all-len(rejected) {
-					r.t.Errorf("of %d requests, %d were started and %d were rejected in time", all, started.Load(), len(rejected))
+					r.t.Errorf("of %d requests, %d were started and %d were rejected in time, want no others",
+						all, started.Load(), len(rejected))
 				}
-				if causes := r.causes("put"); c.takes < 500*ms && !slices.Equal(causes, []string{"its actor worker is busy"}) {
-					r.t.Errorf("the rejections name these causes: %q", causes)
+
+				wantCauses := []string{"its actor worker is busy"}
+				if causes := r.causes("put"); c.takes < 500*ms && !slices.Equal(causes, wantCauses) {
+					r.t.Errorf("the rejections name the causes %q, want %q", causes, wantCauses)
 				}
+
 				warnings := r.logs.FilterMessage("overloaded").All()
-				if len(warnings) < 3 || len(warnings) > 5 || warnings[0].ContextMap()["remedy"] == "" {
-					r.t.Errorf("the warnings in 26 s are %v", warnings)
+				if len(warnings) < 3 || len(warnings) > 5 {
+					r.t.Fatalf("the warnings in 26 s are %v, want 3 to 5", warnings)
+				}
+				if warnings[0].ContextMap()["remedy"] == "" {
+					r.t.Errorf("the first warning is %v, want one with a remedy", warnings[0])
 				}
 			})
 		})
@@ -70,14 +80,19 @@ func TestNodeWhoseClientsHaveNoTimeoutsRejectsNothing(t *testing.T) {
 		r.start(node.Options{}, func(n *node.Node) {
 			r.routeToSlowActor(n, "a", ms, func(n int) { order = append(order, n) }, "even", "odd")
 		})
+
 		const requests = 20_000 // more than the edge reads ahead
 		for i := range requests {
 			r.request("", []string{"even", "odd"}[i%2])
 		}
 		r.run(time.Minute)
+
 		replied := r.where("odd", func(x *exchange) bool { return x.replyType == "odd_ok" })
-		if len(replied) != requests/2 || !slices.IsSorted(order) {
-			r.t.Errorf("%d of %d requests have succeeded; in order: %v", len(replied), requests/2, slices.IsSorted(order))
+		if len(replied) != requests/2 {
+			r.t.Errorf("%d requests have succeeded, want %d", len(replied), requests/2)
+		}
+		if !slices.IsSorted(order) {
+			r.t.Error("the actor got the requests out of order")
 		}
 		if r.logs.FilterMessage("overloaded").Len() == 0 {
 			r.t.Error("there is no warning that the input has waited")
@@ -91,6 +106,7 @@ func TestPeersAndOtherActorsDoNotWaitBehindClients(t *testing.T) {
 			r.routeToSlowActor(n, "a", 10*ms, func(int) {}, "work", "heartbeat")
 			handle(n, "ping", func(*task.Task, int) error { return nil })
 		})
+
 		r.every(100*ms, 10*time.Second, func() {
 			for range 50 {
 				r.request("", "work")
@@ -98,6 +114,7 @@ func TestPeersAndOtherActorsDoNotWaitBehindClients(t *testing.T) {
 			r.request("n1", "heartbeat")
 			r.request("", "ping")
 		})
+
 		r.expectAllServed("heartbeat", 400*ms)
 		r.expectAllServed("ping", 10*ms)
 	})
@@ -106,12 +123,13 @@ func TestPeersAndOtherActorsDoNotWaitBehindClients(t *testing.T) {
 func TestFrequentRequestsDoNotShutOutRareOnes(t *testing.T) {
 	onBothNodes(t, func(r *rig) {
 		r.start(impatient, func(n *node.Node) {
-			// The worker must not finish at the instant of an arrival, because Go's scheduler would then choose the order
-			// of the two events. In rare orders, one ping at the onset of the overload takes 1.6 s.
+			// The worker must not finish at the instant of an arrival, because Go's scheduler would then choose the
+			// order of the two events. In rare orders, one ping at the onset of the overload takes 1.6 s.
 			worker := r.slow(n, "worker", 20*ms-time.Microsecond)
 			handle(n, "put", func(t *task.Task, _ int) error { return visit(t, worker) })
 			handle(n, "ping", func(*task.Task, int) error { return nil })
 		})
+
 		r.every(0, 15*time.Second, func() {
 			r.load("put", 250, 300*ms)
 			r.request("", "ping")
@@ -129,30 +147,42 @@ func TestManyTypesDoNotFillALargeMailbox(t *testing.T) {
 				handle(n, fmt.Sprint("put", i), func(t *task.Task, _ int) error { return visit(t, worker) })
 			}
 		})
+
 		r.every(15*ms, 20*time.Second, func() { r.request("", fmt.Sprint("put", len(r.exchanges)%types)) })
-		served, servedTypes, from := 0, 0, r.now()-5*time.Second
+
+		var served, servedTypes int
+		from := r.now() - 5*time.Second
 		for i := range types {
 			recent := r.where(fmt.Sprint("put", i), func(x *exchange) bool { return x.isServed() && x.replied >= from })
-			served, servedTypes = served+len(recent), servedTypes+min(len(recent), 1)
+			served += len(recent)
+			servedTypes += min(len(recent), 1)
 		}
-		if served < 90 || servedTypes < types/2 { // The worker has time for 100, whose types are a matter of chance.
-			r.t.Errorf("in the last 5 s, %d requests of %d types were served", served, servedTypes)
+
+		// The worker has time for 100 requests, whose types are a matter of chance.
+		if served < 90 {
+			r.t.Errorf("in the last 5 s, %d requests were served, want at least 90", served)
+		}
+		if servedTypes < types/2 {
+			r.t.Errorf("in the last 5 s, requests of %d types were served, want at least %d", servedTypes, types/2)
 		}
 	})
 }
 
 func TestNodeThatIsToldOfNoTimeoutRejectsNothing(t *testing.T) {
+	const requests = 8000
 	r := &rig{t: t}
 	r.start(node.Options{ClientTimeout: -1}, func(n *node.Node) {
 		n.RejectOverload()
 		r.routeToSlowActor(n, "a", ms, func(int) {}, "put")
 	})
-	for range 8000 {
+
+	for range requests {
 		r.request("c1", "put")
 	}
 	r.run(time.Minute)
-	if served := r.where("put", func(x *exchange) bool { return x.replyType == "put_ok" }); len(served) != 8000 {
-		t.Errorf("%d of 8000 requests have succeeded", len(served))
+
+	if served := r.where("put", func(x *exchange) bool { return x.replyType == "put_ok" }); len(served) != requests {
+		t.Errorf("%d requests have succeeded, want %d", len(served), requests)
 	}
 }
 
@@ -163,10 +193,12 @@ func TestEachSenderKeepsItsOrderAndNoMessageWithoutAnIDIsLost(t *testing.T) {
 		r.start(impatient, func(n *node.Node) {
 			r.routeToSlowActor(n, "a", 10*ms, func(n int) { seen = append(seen, n) }, "x", "y", "note")
 		})
+
 		const firstNote = 1 << 20
 		var sent [senders][]int
 		for i := range senders * rounds {
-			src, number := fmt.Sprint("c", 1+i%senders), len(r.exchanges)
+			src := fmt.Sprint("c", 1+i%senders)
+			number := len(r.exchanges)
 			if i%5 == 0 {
 				number = firstNote + i
 				r.feed(fmt.Sprintf(`{"src":%q,"dest":"n0","body":{"type":"note","n":%d}}`, src, number))
@@ -177,11 +209,19 @@ func TestEachSenderKeepsItsOrderAndNoMessageWithoutAnIDIsLost(t *testing.T) {
 			r.run(2 * ms)
 		}
 		r.run(time.Minute)
+
 		for _, numbers := range sent {
-			want := slices.DeleteFunc(slices.Clone(numbers), func(n int) bool { return n < firstNote && r.exchanges[n].code == 11 })
+			want := slices.DeleteFunc(slices.Clone(numbers), func(n int) bool {
+				return n < firstNote && r.exchanges[n].code == codeUnavailable
+			})
+			if len(want) == len(numbers) {
+				r.t.Errorf("none of %d messages was rejected, want an overload", len(numbers))
+			}
+
 			got := slices.DeleteFunc(slices.Clone(seen), func(n int) bool { return !slices.Contains(numbers, n) })
-			if !slices.Equal(got, want) || len(want) == len(numbers) {
-				r.t.Errorf("of %d messages, %d were not rejected, and the actor has seen %d, or in another order", len(numbers), len(want), len(got))
+			if !slices.Equal(got, want) {
+				r.t.Errorf("the actor got %d messages, want the %d that were not rejected, in their order",
+					len(got), len(want))
 			}
 		}
 	})
@@ -213,7 +253,8 @@ func TestWhatIsServedInTimeIsNotRejected(t *testing.T) {
 		},
 		"handlers that wait for up to 4.5 s": {
 			func(t *task.Task, n int, _ actor.Ref[func()]) error {
-				t.Sleep(time.Duration(n*n*7919%4500) * ms)
+				const prime = 7919 // scatters the waits
+				t.Sleep(time.Duration(n*n*prime%4500) * ms)
 				return nil
 			},
 			func(r *rig) {
@@ -245,8 +286,9 @@ func TestWhatIsServedInTimeIsNotRejected(t *testing.T) {
 					worker := r.slow(n, "worker", 10*ms)
 					handle(n, "put", func(t *task.Task, n int) error { return c.handler(t, n, worker) })
 				})
+
 				c.offer(r)
-				r.expectAllServed("put", 5*time.Second)
+				r.expectAllServed("put", clientTimeout)
 			})
 		})
 	}
@@ -277,20 +319,28 @@ func TestRequestsThatQueueElsewhereAreLimited(t *testing.T) {
 				return nil
 			})
 		})
+
 		r.load("put", 300, 15*time.Second)
 		r.expectGoodput("put", 95)
-		if causes := r.causes("put"); !slices.Equal(causes, []string{"its requests of type put are taking too long"}) {
-			r.t.Errorf("the rejections name these causes: %q", causes)
+		wantCauses := []string{"its requests of type put are taking too long"}
+		if causes := r.causes("put"); !slices.Equal(causes, wantCauses) {
+			r.t.Errorf("the rejections name the causes %q, want %q", causes, wantCauses)
 		}
+
 		r.load("put", 50, 5*time.Second)
-		if timeouts := r.where("put", func(x *exchange) bool { return x.replyType == "error" && x.code == 0 }); len(timeouts) > 0 {
+		timeouts := r.where("put", func(x *exchange) bool { return x.replyType == "error" && x.code == codeTimeout })
+		if len(timeouts) > 0 {
 			r.t.Errorf("%d requests have timed out instead of being rejected", len(timeouts))
 		}
+
 		calm := r.now()
 		r.load("put", 90, 10*time.Second)
 		r.run(time.Second)
-		if slow := r.where("put", func(x *exchange) bool { return x.sent >= calm && (!x.isServed() || x.replied-x.sent > 20*ms) }); len(slow) > 0 {
-			r.t.Errorf("%d requests are slow after the overload, first %+v", len(slow), slow[0])
+		slow := r.where("put", func(x *exchange) bool {
+			return x.sent >= calm && (!x.isServed() || x.replied-x.sent > 20*ms)
+		})
+		if len(slow) > 0 {
+			r.t.Errorf("%d requests are slow after the overload, want none; first %+v", len(slow), slow[0])
 		}
 	})
 }
@@ -302,32 +352,41 @@ func TestTimeAtTheEdgeCountsTowardsTheDeadline(t *testing.T) {
 			handle(n, "put", func(t *task.Task, _ int) error { return visit(t, worker) })
 			handle(n, "hang", func(t *task.Task, _ int) error { t.Sleep(time.Hour); return nil })
 		})
+
 		r.every(ms, 300*ms, func() { r.request("c1", "put") })
 		r.request("c1", "hang")
 		r.run(time.Minute)
-		if x := r.where("hang", func(*exchange) bool { return true })[0]; x.replyType != "error" || x.code != 0 || x.replied-x.sent != 4800*ms {
-			r.t.Errorf("got %+v, want a timeout after 4.8 s", x)
+
+		x := r.where("hang", anyExchange)[0]
+		if x.replyType != "error" || x.code != codeTimeout {
+			r.t.Errorf("got %+v, want a timeout", x)
+		}
+		if took := x.replied - x.sent; took != requestDeadline {
+			r.t.Errorf("the reply came after %v, want %v", took, requestDeadline)
 		}
 	})
 }
 
 func TestBacklogThatTheInputDoesNotCauseDoesNotLimitIt(t *testing.T) {
+	const backgroundEnd = 22 * time.Second // The background work outlasts the load of pings.
+
 	// produce sends a number of messages at an interval.
 	produce := func(n *node.Node, to actor.Ref[func()], count int, interval time.Duration) {
 		task.Spawn(n, "producer", func(t *task.Task) {
-			for ; t.Elapsed() < 22*time.Second; t.Sleep(interval) {
+			for ; t.Elapsed() < backgroundEnd; t.Sleep(interval) {
 				for range count {
 					to.Send(func() {})
 				}
 			}
 		})
 	}
+
 	for name, background := range map[string]func(r *rig, n *node.Node){
 		"calls in flight": func(r *rig, n *node.Node) {
 			index := r.slow(n, "index", 5*ms)
 			task.Spawn(n, "scan", func(t *task.Task) {
 				_, _ = task.Each(t, make([]int, 200), func(int) (int, error) {
-					for t.Elapsed() < 22*time.Second && visit(t, index) == nil {
+					for t.Elapsed() < backgroundEnd && visit(t, index) == nil {
 					}
 					return 0, nil
 				})
@@ -357,11 +416,13 @@ func TestBacklogThatTheInputDoesNotCauseDoesNotLimitIt(t *testing.T) {
 					background(r, n)
 					handle(n, "ping", func(*task.Task, int) error { return nil })
 				})
+
 				r.load("ping", 100, 20*time.Second)
 				// A gate may wait for half of the timeout, and then lets the input resume gradually.
 				r.expectAllServed("ping", 4*time.Second)
-				if slow := r.where("ping", func(x *exchange) bool { return x.replied-x.sent > 500*ms }); len(slow) > 600 {
-					r.t.Errorf("%d of 2000 pings were delayed", len(slow))
+				slow := r.where("ping", func(x *exchange) bool { return x.replied-x.sent > 500*ms })
+				if len(slow) > 600 {
+					r.t.Errorf("%d of 2000 pings were delayed, want at most 600", len(slow))
 				}
 			})
 		})
@@ -371,7 +432,8 @@ func TestBacklogThatTheInputDoesNotCauseDoesNotLimitIt(t *testing.T) {
 func TestHandlersThatPollGetTheRequestThatReleasesThem(t *testing.T) {
 	inBothModes(t, func(r *rig, o node.Options) {
 		r.start(o, func(n *node.Node) {
-			flag, isSet := r.slow(n, "flag", ms), false
+			flag := r.slow(n, "flag", ms)
+			isSet := false
 			handle(n, "wait", func(t *task.Task, _ int) error {
 				for !isSet && visit(t, flag) == nil {
 				}
@@ -379,9 +441,10 @@ func TestHandlersThatPollGetTheRequestThatReleasesThem(t *testing.T) {
 			})
 			handle(n, "set", func(*task.Task, int) error { isSet = true; return nil })
 		})
+
 		r.load("wait", 1000, 200*ms)
 		r.request("", "set")
-		r.expectAllServed("wait", 5*time.Second)
+		r.expectAllServed("wait", clientTimeout)
 	})
 }
 
@@ -393,6 +456,7 @@ func TestBacklogBehindAWaitStaysFlat(t *testing.T) {
 	}{{20 * ms, 1, ""}, {20 * ms, 1, "n1"}, {500 * ms, 1, ""}, {0, 100, ""}}, 1) {
 		t.Run(fmt.Sprint(c), func(t *testing.T) {
 			inBothModes(t, func(r *rig, o node.Options) {
+
 				var queued, most, handled atomic.Int64
 				r.start(o, func(n *node.Node) {
 					slow := r.slow(n, "slow", 5*ms)
@@ -400,20 +464,32 @@ func TestBacklogBehindAWaitStaysFlat(t *testing.T) {
 						t.Sleep(c.wait)
 						for range c.fanOut {
 							most.Store(max(most.Load(), queued.Add(1)))
-							slow.Send(func() { queued.Add(-1); handled.Add(1) })
+							slow.Send(func() {
+								queued.Add(-1)
+								handled.Add(1)
+							})
 						}
 						return nil
 					})
 				})
-				offer := func() {
-					r.every(2500*time.Microsecond*time.Duration(c.fanOut), 30*time.Second, func() { r.request(c.src, "put") })
-				}
+
+				// The actor handles 200 messages per second, and is offered twice as many.
+				const seconds = 30
+				interval := 2500 * time.Microsecond * time.Duration(c.fanOut)
+				offer := func() { r.every(interval, seconds*time.Second, func() { r.request(c.src, "put") }) }
+
 				offer()
-				early := most.Swap(0)
+				if early := most.Swap(0); early > 2000 {
+					r.t.Errorf("the backlog reached %d at first, want at most 2000", early)
+				}
+
 				before := handled.Load()
 				offer()
-				if late, rate := most.Load(), (handled.Load()-before)/30; late > 1000 || early > 2000 || rate < 150 {
-					r.t.Errorf("the backlog reached %d and later %d, and the actor handles %d of 200 messages per second", early, late, rate)
+				if late := most.Load(); late > 1000 {
+					r.t.Errorf("the backlog reached %d later, want at most 1000", late)
+				}
+				if rate := (handled.Load() - before) / seconds; rate < 150 {
+					r.t.Errorf("the actor handles %d messages per second, want at least 150", rate)
 				}
 			})
 		})
@@ -433,12 +509,17 @@ func TestSlowOutputCausesNoLateReply(t *testing.T) {
 			return nil
 		})
 	})
+
 	r.load("ping", 1000, 10*time.Second)
 	r.expectGoodput("ping", 95)
 	r.run(10 * time.Second)
-	if lost := r.where("ping", func(x *exchange) bool { return !x.isServed() && !strings.Contains(x.text, "stdout is busy") }); len(lost) > 0 {
+	lost := r.where("ping", func(x *exchange) bool {
+		return !x.isServed() && !strings.Contains(x.text, "stdout is busy")
+	})
+	if len(lost) > 0 {
 		t.Errorf("%d requests were neither served nor rejected because of stdout, first %+v", len(lost), lost[0])
 	}
+
 	r.request("", "flood")
 	r.run(time.Minute)
 	if replies := r.where("flood", func(x *exchange) bool { return x.replyType != "" }); len(replies) > 0 {
@@ -453,16 +534,19 @@ func TestMailboxWithinItsCapacityDelaysOnlyItsUsers(t *testing.T) {
 		handle(n, "report", func(t *task.Task, _ int) error { return visit(t, worker) })
 		handle(n, "ping", func(*task.Task, int) error { return nil })
 	})
+
 	r.every(0, 30*time.Second, func() {
 		r.request("", "report")
 		r.load("ping", 50, 100*ms)
 	})
+
 	r.expectGoodput("report", 4.5)
 	r.expectAllServed("ping", ms)
 }
 
 func TestLongWaitsDoNotShortenTheTimeOfABurst(t *testing.T) {
-	r, o := &rig{t: t}, impatient
+	r := &rig{t: t}
+	o := impatient
 	o.Actors = []string{"handlers:service-time=1ms"}
 	r.start(o, func(n *node.Node) {
 		handle(n, "get", func(t *task.Task, i int) error {
@@ -472,9 +556,10 @@ func TestLongWaitsDoNotShortenTheTimeOfABurst(t *testing.T) {
 			return nil
 		})
 	})
+
 	r.load("get", 20, 6*time.Second)
 	for range 2000 {
 		r.request("", "get")
 	}
-	r.expectAllServed("get", 5*time.Second)
+	r.expectAllServed("get", clientTimeout)
 }

@@ -18,11 +18,13 @@ func ExampleTraceOptions() {
 	logger := zap.New(core)
 
 	options := node.Options{Log: logger, Trace: node.TraceOptions{Mode: node.TraceFull, ToLog: true}}
-	options.In = strings.NewReader(`{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}`)
+	options.In = strings.NewReader(
+		`{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}`)
 	options.Out = io.Discard
 	if err := node.Run(func(*node.Node) error { return nil }, options); err != nil {
 		fmt.Println(err)
 	}
+
 	for _, e := range entries.FilterFieldKey("body").FilterMessage("send").All() {
 		fmt.Println(e.Message, e.ContextMap()["type"], "to", e.ContextMap()["dest"])
 	}
@@ -45,15 +47,18 @@ func ExampleNode_RecordDecision() {
 		}), func(r request) request { return r })
 		return nil
 	}
+
 	const input = `{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1","n2","n3"]}}
 {"src":"n2","dest":"n1","body":{"type":"announce","leader":"n2"}}
 {"src":"n2","dest":"n1","body":{"type":"announce","leader":"n2"}}
 {"src":"n3","dest":"n1","body":{"type":"announce","leader":"n3"}}
 `
 	core, entries := observer.New(zap.InfoLevel)
-	if err := node.Run(serve, node.Options{In: strings.NewReader(input), Out: io.Discard, Log: zap.New(core)}); err != nil {
+	options := node.Options{In: strings.NewReader(input), Out: io.Discard, Log: zap.New(core)}
+	if err := node.Run(serve, options); err != nil {
 		fmt.Println(err)
 	}
+
 	for _, e := range entries.FilterMessage("decision").All() {
 		fields := e.ContextMap()
 		fmt.Println(fields["about"], "changed from", fields["old"], "to", fields["new"])

@@ -50,8 +50,10 @@ func ExampleNode_For() {
 		})
 		return nil
 	}
+
+	log := zap.NewExample(zap.IncreaseLevel(zap.WarnLevel))
 	simulator := actor.NewSimulator(1)
-	n := node.Simulate(simulator, "n1", service, func(node.Line) {}, node.Options{Log: zap.NewExample(zap.IncreaseLevel(zap.WarnLevel))})
+	n := node.Simulate(simulator, "n1", service, func(node.Line) {}, node.Options{Log: log})
 	n.Feed([]byte(`{"src":"c0","dest":"n1","body":{"type":"init","node_id":"n1","node_ids":["n1"]}}`))
 	simulator.Run(0)
 	// Output:
@@ -76,7 +78,8 @@ func ExampleSimulate() {
 				case tick:
 					c.After(time.Second, tick{})
 					if n.ID() == "n1" {
-						node.RPC(c, n, node.Call{Dest: "n2", Type: "ping"}, func(a actor.Answer[node.None]) any { return pong{a.Err} })
+						ping := node.Call{Dest: "n2", Type: "ping"}
+						node.RPC(c, n, ping, func(a actor.Answer[node.None]) any { return pong{a.Err} })
 					}
 				case pong:
 					fmt.Println(c.Elapsed(), "answered:", m.err == nil)
@@ -95,8 +98,10 @@ func ExampleSimulate() {
 				w.At(w.Elapsed()+100*time.Millisecond, func() { to.Feed(l.Data) })
 			}
 		}, node.Options{})
-		nodes[name].Feed(fmt.Appendf(nil, `{"src":"c0","dest":%q,"body":{"type":"init","node_id":%q,"node_ids":["n1","n2"]}}`, name, name))
+		const initFormat = `{"src":"c0","dest":%q,"body":{"type":"init","node_id":%q,"node_ids":["n1","n2"]}}`
+		nodes[name].Feed(fmt.Appendf(nil, initFormat, name, name))
 	}
+
 	w.Run(2500 * time.Millisecond)
 	nodes["n2"].Kill()
 	w.Run(2 * time.Second)
@@ -118,11 +123,17 @@ func ExampleHandleByKey() {
 			r.Reply(map[string]any{"shard": c.Path(), "visits": visits[r.Body.Page]})
 		})
 	}
-	play(func(n *node.Node) error {
+	service := func(n *node.Node) error {
 		counters := actor.SpawnShards(n, "counter", newCounter, actor.Shards(4))
-		node.HandleByKey(n, "visit", counters, func(v visit) string { return v.Page }, func(r request) request { return r })
+		key := func(v visit) string { return v.Page }
+		node.HandleByKey(n, "visit", counters, key, func(r request) request { return r })
 		return nil
-	}, `{"type":"visit","msg_id":1,"page":"apple"}`, `{"type":"visit","msg_id":1,"page":"pear"}`, `{"type":"visit","msg_id":1,"page":"apple"}`)
+	}
+
+	play(service,
+		`{"type":"visit","msg_id":1,"page":"apple"}`,
+		`{"type":"visit","msg_id":1,"page":"pear"}`,
+		`{"type":"visit","msg_id":1,"page":"apple"}`)
 	// Output:
 	// {"src":"n1","dest":"c1","body":{"type":"visit_ok","in_reply_to":1,"shard":"counter/3","visits":1}}
 	// {"src":"n1","dest":"c1","body":{"type":"visit_ok","in_reply_to":1,"shard":"counter/0","visits":1}}

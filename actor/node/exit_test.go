@@ -16,23 +16,38 @@ import (
 	"eddy/actor/node/task"
 )
 
-// expectOneReply checks the reply to the only request of a type. A code of 0 stands for success.
+// succeeded is the code that expectOneReply takes for a reply that is not an error.
+const succeeded = 0
+
+// lostPeerRequest is a request from a peer to which holderService never replies.
+const lostPeerRequest = `{"src":"n2","dest":"n1","body":{"type":"lose","msg_id":7}}`
+
+// expectOneReply checks the reply to the only request of a type.
 func (r *rig) expectOneReply(typ string, code int) {
 	r.t.Helper()
-	all := r.where(typ, func(*exchange) bool { return true })
-	if x := all[0]; x.replies != 1 || x.code != code || x.isServed() != (code == 0) || x.replied-x.sent > 4900*ms {
-		r.t.Errorf("want one reply with code %d in time, got %+v", code, x)
+	x := r.where(typ, anyExchange)[0]
+	if x.replies != 1 {
+		r.t.Errorf("%s got %d replies, want 1", typ, x.replies)
+	}
+	if x.code != code || x.isServed() != (code == succeeded) {
+		r.t.Errorf("%s got %+v, want the code %d", typ, x, code)
+	}
+	if took := x.replied - x.sent; took > latestReply {
+		r.t.Errorf("%s got its reply after %v, want at most %v", typ, took, latestReply)
 	}
 }
 
 // stopAfter feeds lines to a simulated node that has handled its init, stops it, and returns its output.
 func stopAfter(sim *actor.Simulator, service node.Service, o node.Options, lines []string) []said {
-	n, exited := begin(sim, "n1", service, o), false
+	n := begin(sim, "n1", service, o)
 	n.Feed([]byte(initLine))
 	sim.Run(time.Second)
+
 	for _, line := range lines {
 		n.Feed([]byte(line))
 	}
+
+	exited := false
 	n.Stop(func() { exited = true })
 	sim.RunWhile(func() bool { return !exited })
 	return n.said
@@ -47,10 +62,11 @@ func TestExitFailsTheRequestsThatRemain(t *testing.T) {
 		"lose keep forward lose": "13 ok ok 13",
 	} {
 		lines := requestLines(types)
-		live := run(t, holderService, node.Options{}, initLine+"\n"+strings.Join(lines, "\n")+"\n")
+		live := run(t, holderService, node.Options{}, afterInit(lines...))
 		if got := outcomes(t, live.out, len(lines)); got != want {
 			t.Errorf("%s, live: the outcomes are %s, want %s", types, got, want)
 		}
+
 		actor.Explore(t, actor.Bounds{Runs: 300}, func(sim *actor.Simulator) error {
 			if got := outcomes(t, stopAfter(sim, holderService, node.Options{}, lines), len(lines)); got != want {
 				return fmt.Errorf("%s: the outcomes are %s, want %s", types, got, want)
@@ -76,23 +92,31 @@ func TestReplyThatRacesWithTheExitIsTheOnlyOne(t *testing.T) {
 			}), func(r noneRequest) any { return r })
 			return nil
 		}
+
 		actor.Explore(t, actor.Bounds{Runs: 200}, func(sim *actor.Simulator) error {
 			got := outcomes(t, stopAfter(sim, service, node.Options{ClientTimeout: time.Second}, requestLines("x")), 1)
-			if seen[got] = true; got == "none" {
+			seen[got] = true
+			if got == "none" {
 				return errors.New("the node has exited without a reply")
 			}
 			return nil
 		})
 	}
+
 	if !seen["ok"] || !seen["13"] {
-		t.Errorf("the outcomes are only %v, so there was no race", seen)
+		t.Errorf("the outcomes are only %v, want a race between ok and 13", seen)
 	}
 }
 
 func TestExitFailsTheRequestsOfPeers(t *testing.T) {
-	got := run(t, holderService, node.Options{}, initLine+"\n"+`{"src":"n2","dest":"n1","body":{"type":"lose","msg_id":7}}`+"\n")
-	if wantError(t, got.out, "n2", 7, 13); !bytes.Contains(got.raw, []byte("before actor holder had replied")) || len(got.warnings()) > 0 {
-		t.Errorf("the node wrote %s and logged %q", got.raw, got.warnings())
+	got := run(t, holderService, node.Options{}, afterInit(lostPeerRequest))
+
+	wantError(t, got.out, "n2", 7, codeCrash)
+	if want := "before actor holder had replied"; !bytes.Contains(got.raw, []byte(want)) {
+		t.Errorf("the node wrote %s, want an error with %q", got.raw, want)
+	}
+	if w := got.warnings(); len(w) > 0 {
+		t.Errorf("logged %q, want nothing", w)
 	}
 }
 
@@ -100,34 +124,40 @@ func TestFailedNodeFailsItsOpenRequests(t *testing.T) {
 	onBothNodes(t, func(r *rig) {
 		r.start(node.Options{}, func(n *node.Node) {
 			keep(n, func(noneRequest) {})
-			node.Handle(n, "panic", actor.Spawn(n, "fragile", func(*actor.Context[noneRequest]) actor.Actor[noneRequest] {
+			fragile := actor.Spawn(n, "fragile", func(*actor.Context[noneRequest]) actor.Actor[noneRequest] {
 				return actor.Func[noneRequest](func(*actor.Context[noneRequest], noneRequest) { panic("a bug") })
-			}, actor.Restarts(0, 0)), func(q noneRequest) noneRequest { return q })
+			}, actor.Restarts(0, 0))
+			node.Handle(n, "panic", fragile, func(q noneRequest) noneRequest { return q })
 		})
+
 		r.request("", "wait")
 		r.request("", "panic")
 		r.run(time.Second)
-		r.expectOneReply("wait", 13)
-		r.expectOneReply("panic", 13)
+
+		r.expectOneReply("wait", codeCrash)
+		r.expectOneReply("panic", codeCrash)
 	})
 }
 
 func TestFailedNodeRejectsTheRequestsThatWaitAtItsEdge(t *testing.T) {
 	inBothModes(t, func(r *rig, o node.Options) {
 		r.start(o, func(n *node.Node) {
-			node.Handle(n, "work", actor.Spawn(n, "fragile", func(*actor.Context[noneRequest]) actor.Actor[noneRequest] {
+			fragile := actor.Spawn(n, "fragile", func(*actor.Context[noneRequest]) actor.Actor[noneRequest] {
 				return actor.Func[noneRequest](func(*actor.Context[noneRequest], noneRequest) {
 					if r.isLive {
 						time.Sleep(10 * ms)
 					}
 					panic("a bug")
 				})
-			}, actor.Restarts(0, 0), actor.Capacity(4), actor.ServiceTime(10*ms)), func(q noneRequest) noneRequest { return q })
+			}, actor.Restarts(0, 0), actor.Capacity(4), actor.ServiceTime(10*ms))
+			node.Handle(n, "work", fragile, func(q noneRequest) noneRequest { return q })
 		})
+
 		for range 200 {
 			r.request("", "work")
 		}
 		r.run(time.Second)
+
 		if wrong := r.where("work", func(x *exchange) bool { return x.replies != 1 }); len(wrong) > 0 {
 			r.t.Errorf("%d requests do not have one reply, first %+v", len(wrong), wrong[0])
 		}
@@ -135,14 +165,15 @@ func TestFailedNodeRejectsTheRequestsThatWaitAtItsEdge(t *testing.T) {
 }
 
 func TestExitFailsTheRequestsOfAStuckActorInTime(t *testing.T) {
-	for _, drainFor := range []time.Duration{5 * time.Second, 3 * time.Second} { // The latter is over before the timeout.
+	// The second drain is over before the client's timeout.
+	for _, drainFor := range []time.Duration{5 * time.Second, 3 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {
 			got := run(t, func(n *node.Node) error {
 				keep(n, func(noneRequest) { time.Sleep(time.Minute) })
 				return nil
-			}, node.Options{DrainFor: drainFor}, initLine+"\n"+strings.Join(requestLines("wait wait"), "\n")+"\n")
+			}, node.Options{DrainFor: drainFor}, afterInit(requestLines("wait wait")...))
 			if outcome := outcomes(t, got.out, 2); outcome != "13 13" {
-				t.Errorf("drain for %v: the outcomes are %s", drainFor, outcome)
+				t.Errorf("drain for %v: the outcomes are %s, want 13 13", drainFor, outcome)
 			}
 			time.Sleep(time.Hour)
 		})
@@ -154,22 +185,30 @@ func TestHeldInitGetsOneReply(t *testing.T) {
 		got := run(t, func(n *node.Node) error {
 			n.HoldInit()
 			return failure
-		}, node.Options{}, initLine+"\n")
-		wantError(t, got.out, "c0", 1, 13)
+		}, node.Options{}, afterInit())
+		wantError(t, got.out, "c0", 1, codeCrash)
 	}
 }
 
 func TestRequestsThatWaitForInitAreRejectedAtTheExit(t *testing.T) {
-	wantError(t, run(t, echoService, node.Options{}, echo(2, "1")+"\n").out, "c1", 2, 11)
+	got := run(t, echoService, node.Options{}, joinLines(echo(2, "1")))
+	wantError(t, got.out, "c1", 2, codeUnavailable)
+
 	failing := func(*node.Node) error { return errors.New("a bad setting") }
-	wantError(t, run(t, failing, node.Options{}, echo(2, "1")+"\n"+initLine+"\n").out, "c1", 2, 11)
+	got = run(t, failing, node.Options{}, joinLines(echo(2, "1"), initLine))
+	wantError(t, got.out, "c1", 2, codeUnavailable)
 
 	sim := actor.NewSimulator(1)
 	n := begin(sim, "n1", echoService, node.Options{})
 	n.Feed([]byte(echo(2, "1")))
 	n.Stop(func() {})
 	sim.Run(time.Second)
-	wantError(t, n.said, "c1", 2, 11)
+	wantError(t, n.said, "c1", 2, codeUnavailable)
+}
+
+// writeToStore returns a handler that writes the number of its request to lin-kv.
+func writeToStore(n *node.Node) func(*task.Task, int) error {
+	return func(t *task.Task, value int) error { return task.Write(t, n.LinKV(), "k", value) }
 }
 
 func TestStopDoesNotWaitForRequestsThatWaitOnPurpose(t *testing.T) {
@@ -191,15 +230,17 @@ func TestStopDoesNotWaitForRequestsThatWaitOnPurpose(t *testing.T) {
 				r.start(impatient, func(n *node.Node) {
 					n.MayWait("wait")
 					route(n)
-					handle(n, "write", func(t *task.Task, value int) error { return task.Write(t, n.LinKV(), "k", value) })
+					handle(n, "write", writeToStore(n))
 				})
+
 				r.request("", "wait")
 				r.request("", "write")
 				r.run(ms)
+
 				r.stop()
 				r.expectExit(290*ms, 400*ms, "does not report")
-				r.expectOneReply("wait", 13)
-				r.expectOneReply("write", 0)
+				r.expectOneReply("wait", codeCrash)
+				r.expectOneReply("write", succeeded)
 			})
 		})
 	}
@@ -212,18 +253,20 @@ func TestStopFailsARequestBeforeItsClientTimesOut(t *testing.T) {
 		var held noneRequest
 		r.start(impatient, func(n *node.Node) {
 			keep(n, func(q noneRequest) { held = q })
-			handle(n, "write", func(t *task.Task, value int) error { return task.Write(t, n.LinKV(), "k", value) })
+			handle(n, "write", writeToStore(n))
 		})
+
 		r.request("", "wait")
 		r.run(4500 * ms)
 		r.request("", "write")
 		r.run(ms)
+
 		r.stop()
 		r.run(380 * ms)
 		held.Reply(node.None{}) // The client is still waiting, but it has had its reply.
 		r.expectExit(400*ms, 500*ms, "does not report")
-		r.expectOneReply("wait", 13)
-		r.expectOneReply("write", 0)
+		r.expectOneReply("wait", codeCrash)
+		r.expectOneReply("write", succeeded)
 	})
 }
 
@@ -236,6 +279,7 @@ func spawnTicking(n *node.Node, every time.Duration, f func()) {
 
 func TestPeriodicTimersDoNotDelayTheExit(t *testing.T) {
 	ignore := func(*actor.Context[int]) actor.Actor[int] { return actor.Func[int](func(*actor.Context[int], int) {}) }
+
 	for name, service := range map[string]func(n *node.Node){
 		"a ticker": func(n *node.Node) { spawnTicking(n, ms, func() {}) },
 		"ticks that are passed on": func(n *node.Node) {
@@ -283,6 +327,7 @@ func TestExitWaitsForWhatTicksStillSend(t *testing.T) {
 		})
 		return nil
 	}, node.Options{}, requestLines("fill"))
+
 	sent := 0
 	for _, s := range got {
 		if s.typ() == "batch" {
@@ -290,23 +335,27 @@ func TestExitWaitsForWhatTicksStillSend(t *testing.T) {
 		}
 	}
 	if sent != batches {
-		t.Errorf("%d of %d batches have left", sent, batches)
+		t.Errorf("%d batches were sent, want %d", sent, batches)
 	}
 }
 
 func TestExitWaitsForARequestThatTicksAdvance(t *testing.T) {
+	const stepsToReply = 500
 	got := stopAfter(actor.NewSimulator(1), func(n *node.Node) error {
-		held, steps := make(chan noneRequest, 1), 0
+		held := make(chan noneRequest, 1)
+		steps := 0
 		keep(n, func(q noneRequest) { held <- q })
 		spawnTicking(n, ms, func() {
-			if steps += len(held); steps == 500 && len(held) > 0 {
+			steps += len(held)
+			if steps == stepsToReply && len(held) > 0 {
 				(<-held).Reply(node.None{})
 			}
 		})
 		return nil
 	}, node.Options{}, requestLines("wait"))
+
 	if outcome := outcomes(t, got, 1); outcome != "ok" {
-		t.Errorf("the outcome is %s", outcome)
+		t.Errorf("the outcome is %s, want ok", outcome)
 	}
 }
 
@@ -317,9 +366,10 @@ func TestLogNamesTheActorsThatDelayTheExit(t *testing.T) {
 		spawnTicking(n, ms, func() { n.Send("n2", "heartbeat", nil) })
 		return nil
 	}, node.Options{Log: log, DrainFor: 2 * time.Second}, nil)
+
 	warnings := logs.FilterMessage("the exit is waiting for busy actors").All()
 	if len(warnings) != 1 || fmt.Sprint(warnings[0].ContextMap()["actors"]) != "[ticked ticker]" {
-		t.Errorf("the log has %v", logs.All())
+		t.Errorf("the log has %v, want one warning about the actors ticked and ticker", logs.All())
 	}
 }
 
@@ -329,13 +379,14 @@ func TestStopFinishesARequestThatMayWaitButHasOnlyBegun(t *testing.T) {
 			r.storeDelay = 200 * ms
 			r.start(impatient, func(n *node.Node) {
 				n.MayWait("take")
-				handle(n, "take", func(t *task.Task, value int) error { return task.Write(t, n.LinKV(), "k", value) })
+				handle(n, "take", writeToStore(n))
 			})
+
 			r.request(src, "take")
 			r.run(5 * ms)
 			r.stop()
 			r.expectExit(190*ms, 240*ms, "does not report")
-			r.expectOneReply("take", 0)
+			r.expectOneReply("take", succeeded)
 		})
 	}
 }
@@ -347,12 +398,14 @@ func TestRequestsThatMayWaitDelayAStopByAQuarterOfASecondAtMost(t *testing.T) {
 				n.MayWait("wait")
 				keep(n, func(noneRequest) {})
 			})
+
 			r.request("", "wait")
 			r.run(age)
 			r.stop()
 			r.expectExit(max(delay-10*ms, 0), delay+40*ms, "does not report")
 		})
 	}
+
 	onBothNodes(t, func(r *rig) { // A peer's requests keep arriving.
 		r.start(impatient, func(n *node.Node) {
 			n.MayWait("wait")
@@ -368,7 +421,7 @@ func TestRequestsThatMayWaitDelayAStopByAQuarterOfASecondAtMost(t *testing.T) {
 
 // The caller gets the reply that a real node writes at its exit.
 func TestRetryOutlastsTheExitOfItsDestination(t *testing.T) {
-	exit := run(t, holderService, node.Options{}, initLine+"\n"+`{"src":"n2","dest":"n1","body":{"type":"lose","msg_id":7}}`+"\n")
+	exit := run(t, holderService, node.Options{}, afterInit(lostPeerRequest))
 	_, fields, _ := strings.Cut(string(exit.raw), `"in_reply_to":7`)
 	fields = `,"type":"error"` + strings.TrimSuffix(fields, "}}\n")
 	retried := node.Call{Dest: "n2", Type: "echo", Within: time.Minute, Retry: node.Retry{First: 100 * ms}}
@@ -386,7 +439,8 @@ func TestRetryOutlastsTheExitOfItsDestination(t *testing.T) {
 	}{{call, fields}, {retried, `,"type":"error","code":13,"text":"the node exited before actor a had replied"`}} {
 		p = newProbe(1, node.Options{})
 		p.call("a", c.call)
-		if p.answer(0, "n2", c.reply); len(p.calls) != 1 || !node.HasCode(p.calls[0].err, 13) {
+		p.answer(0, "n2", c.reply)
+		if len(p.calls) != 1 || !node.HasCode(p.calls[0].err, codeCrash) {
 			t.Errorf("the reply %s to a call with %+v gave %v, want error 13", c.reply, c.call.Retry, p.calls)
 		}
 	}

@@ -48,16 +48,13 @@ func TestNoReplyAfterClientTimeout(t *testing.T) {
 		n.Feed([]byte(waitLine("c1", id, ms)))
 	}
 	w.Run(time.Hour)
-	if answerTo(t, n.said, "c1", 1) == nil {
-		t.Error("a client that still waits is not answered")
-	}
+
+	wantAnyReply(t, n.said, "c1", 1)
 	for id := 2; id <= 4; id++ {
-		if a := answerTo(t, n.said, "c1", id); a != nil {
-			t.Errorf("a client that has given up was answered %v", a)
-		}
+		wantNoReply(t, n.said, "c1", id)
 	}
 	if seen.Len() != 3 {
-		t.Errorf("3 answers were withheld, logged %v", seen.All())
+		t.Errorf("logged %v, want one line for each of the 3 dropped replies", seen.All())
 	}
 }
 
@@ -67,8 +64,9 @@ func TestReplyTimeoutAppliesOnlyToClients(t *testing.T) {
 		n.Feed([]byte(waitLine(src, i, 60_000)))
 	}
 	w.Run(time.Hour)
+
 	if len(n.said) != 5 {
-		t.Errorf("of 4 who are no clients some were not answered: %v", n.said)
+		t.Errorf("the node wrote %v, want init_ok and 4 replies", n.said)
 	}
 }
 
@@ -77,12 +75,13 @@ func TestAnswerWithinSetsClientTimeout(t *testing.T) {
 		n.AnswerWithin(time.Second) // as for lin-kv
 		return slow(n)
 	}, node.Options{})
+
 	n.Feed([]byte(waitLine("c1", 2, 850)))
 	n.Feed([]byte(waitLine("c1", 3, 1000)))
 	w.Run(time.Hour)
-	if answerTo(t, n.said, "c1", 2) == nil || answerTo(t, n.said, "c1", 3) != nil {
-		t.Errorf("the node said %v", n.said)
-	}
+
+	wantAnyReply(t, n.said, "c1", 2)
+	wantNoReply(t, n.said, "c1", 3)
 }
 
 func TestClientTimeoutIncludesWaitForInit(t *testing.T) {
@@ -93,9 +92,9 @@ func TestClientTimeoutIncludesWaitForInit(t *testing.T) {
 	w.Run(4500 * time.Millisecond)
 	n.Feed([]byte(initLine))
 	w.Run(time.Hour)
-	if answerTo(t, n.said, "c1", 2) != nil || answerTo(t, n.said, "c1", 3) == nil {
-		t.Errorf("the node said %v", n.said)
-	}
+
+	wantNoReply(t, n.said, "c1", 2)
+	wantAnyReply(t, n.said, "c1", 3)
 }
 
 func TestNoErrorReplyAfterClientTimeout(t *testing.T) {
@@ -104,7 +103,7 @@ func TestNoErrorReplyAfterClientTimeout(t *testing.T) {
 			return actor.Func[any](func(c *actor.Context[any], m any) {
 				switch m := m.(type) {
 				case noneRequest:
-					c.After(6*time.Second, func() { m.Fail(node.Errorf(20, "too late")) })
+					c.After(6*time.Second, func() { m.Fail(node.Errorf(codeKeyMissing, "too late")) })
 				case func():
 					m()
 				}
@@ -113,10 +112,12 @@ func TestNoErrorReplyAfterClientTimeout(t *testing.T) {
 		node.Handle(n, "fail", to, func(r noneRequest) any { return r })
 		return nil
 	}, node.Options{})
+
 	n.Feed([]byte(request(2, "fail", "")))
 	w.Run(time.Hour)
+
 	if len(n.said) != 1 {
-		t.Errorf("the node said %v", n.said)
+		t.Errorf("the node wrote %v, want only init_ok", n.said)
 	}
 }
 
@@ -129,17 +130,20 @@ func (p *pieces) Write(b []byte) (int, error) {
 }
 
 func TestLinesAreNeverSplitAcrossWrites(t *testing.T) {
+	const varied = 2000 // number of requests of varying length
 	var input strings.Builder
 	input.WriteString(initLine + "\n")
-	for i := range 2000 {
+	for i := range varied {
 		input.WriteString(echo(i+2, `"`+strings.Repeat("x", i*i%5000)+`"`) + "\n")
 	}
 	input.WriteString(echo(5000, `"`+strings.Repeat("x", 3<<20)+`"`) + "\n") // larger than the output buffer
 	input.WriteString(echo(5001, `1`) + "\n")
+
 	out := &pieces{}
 	if err := node.Run(echoService, node.Options{In: strings.NewReader(input.String()), Out: out}); err != nil {
 		t.Fatal(err)
 	}
+
 	lines := 0
 	for _, w := range out.writes {
 		if len(w) == 0 || w[len(w)-1] != '\n' {
@@ -147,8 +151,8 @@ func TestLinesAreNeverSplitAcrossWrites(t *testing.T) {
 		}
 		lines += len(read(t, w))
 	}
-	if lines != 2003 {
-		t.Errorf("%d lines written, expected 2003", lines)
+	if want := 1 + varied + 2; lines != want {
+		t.Errorf("the node wrote %d lines, want %d", lines, want)
 	}
 }
 
@@ -157,34 +161,36 @@ func TestInitSucceedsWithoutPeers(t *testing.T) {
 	n := begin(w, "n1", func(n *node.Node) error {
 		actor.Spawn(n, "eager", func(c *actor.Context[any]) actor.Actor[any] {
 			for _, peer := range n.IDs() {
-				node.RPC(c, n, node.Call{Dest: peer, Type: "hello", Retry: node.DefaultRetry, Within: time.Hour}, func(a actor.Answer[node.None]) any { return a })
+				hello := node.Call{Dest: peer, Type: "hello", Retry: node.DefaultRetry, Within: time.Hour}
+				node.RPC(c, n, hello, func(a actor.Answer[node.None]) any { return a })
 			}
 			return actor.Func[any](func(*actor.Context[any], any) {})
 		})
 		return nil
 	}, node.Options{})
+
 	n.Feed([]byte(initLine))
 	w.Run(0)
-	if a := answerTo(t, n.said, "c0", 1); a == nil || a.typ() != "init_ok" {
-		t.Errorf("at once the node said %v", n.said)
-	}
+	wantReplyType(t, n.said, "c0", 1, "init_ok")
 }
 
 func TestLogIsWrittenBeforeClose(t *testing.T) {
 	from, to := io.Pipe()
 	log, end := node.NewLog(to, zapcore.WarnLevel)
 	log.Warn("here I am")
+
 	// The read returns only if the log is written before it is closed.
 	line := make([]byte, 4096)
 	n, err := from.Read(line)
 	if err != nil || !strings.Contains(string(line[:n]), `"event":"here I am"`) {
-		t.Errorf("the log wrote %q (%v)", line[:n], err)
+		t.Errorf("the log wrote %q (%v), want the event that was logged", line[:n], err)
 	}
 	end()
 }
 
 func TestBlockedLogDropsAndCountsLines(t *testing.T) {
-	block, entered := make(chan struct{}), make(chan struct{}, 1)
+	block := make(chan struct{})
+	entered := make(chan struct{}, 1)
 	var written bytes.Buffer
 	log, end := node.NewLog(writerFunc(func(p []byte) (int, error) {
 		select {
@@ -194,6 +200,7 @@ func TestBlockedLogDropsAndCountsLines(t *testing.T) {
 		}
 		return written.Write(p)
 	}), zapcore.InfoLevel)
+
 	log.Info("first")
 	<-entered
 	const burst = 10_000
@@ -202,25 +209,34 @@ func TestBlockedLogDropsAndCountsLines(t *testing.T) {
 	}
 	close(block)
 	end()
+
+	lost := burst - strings.Count(written.String(), `"more"`)
+	if lost == 0 {
+		t.Errorf("none of %d lines was lost, want some", burst)
+	}
 	lines := strings.Split(strings.TrimSpace(written.String()), "\n")
 	last := lines[len(lines)-1]
-	if lost := burst - strings.Count(written.String(), `"more"`); !strings.Contains(last, `"event":"lost lines of this log","count":`+fmt.Sprint(lost)) || lost == 0 {
-		t.Errorf("%d lines were lost, the last one says %s", lost, last)
+	if want := `"event":"lost lines of this log","count":` + fmt.Sprint(lost); !strings.Contains(last, want) {
+		t.Errorf("the last line is %s, want one with %s", last, want)
 	}
 }
 
 func TestGapIsMarkedBeforeTheLogEnds(t *testing.T) {
-	block, marked := make(chan struct{}), make(chan struct{}, 2)
+	block := make(chan struct{})
+	marked := make(chan struct{}, 2)
 	log, end := node.NewLog(writerFunc(func(p []byte) (int, error) {
-		if <-block; bytes.Contains(p, []byte("lost lines of this log")) {
+		<-block
+		if bytes.Contains(p, []byte("lost lines of this log")) {
 			marked <- struct{}{}
 		}
 		return len(p), nil
 	}), zapcore.InfoLevel)
 	defer end()
+
 	for range 20_000 {
 		log.Info("more")
 	}
+
 	close(block)
 	select {
 	case <-marked:
@@ -245,24 +261,31 @@ func TestKillStopsOutputAndClearsState(t *testing.T) {
 		node.Handle(n, "number", to, func(r numberRequest) numberRequest { return r })
 		return nil
 	}
+
 	w, first := alone(1, counting, node.Options{})
 	first.Feed([]byte(request(2, "number", `,"n":5`)))
 	w.Run(time.Second)
+
 	first.Feed([]byte(request(3, "number", `,"n":5`)))
 	first.Kill()
 	first.Feed([]byte(request(4, "number", `,"n":5`)))
+
 	second := begin(w, "n1", counting, node.Options{})
 	second.Feed([]byte(initLine))
 	second.Feed([]byte(request(5, "number", `,"n":1`)))
 	w.Run(time.Hour)
-	if a := answerTo(t, first.said, "c1", 2); a == nil || a.text("n") != "5" || len(first.said) != 2 {
-		t.Errorf("the first incarnation said %v", first.said)
+
+	if a := answerTo(t, first.said, "c1", 2); a == nil || a.text("n") != "5" {
+		t.Errorf("the first incarnation replied %v, want the sum 5", a)
+	}
+	if len(first.said) != 2 {
+		t.Errorf("the first incarnation wrote %v, want only init_ok and one reply", first.said)
 	}
 	if a := answerTo(t, second.said, "c1", 5); a == nil || a.text("n") != "1" {
-		t.Errorf("the second incarnation said %v", second.said)
+		t.Errorf("the second incarnation replied %v, want the sum 1", a)
 	}
 	if first.Err() != nil || second.Err() != nil {
-		t.Errorf("a kill is no error of the node: %v, %v", first.Err(), second.Err())
+		t.Errorf("the incarnations have the errors %v and %v, want none after a kill", first.Err(), second.Err())
 	}
 }
 
@@ -273,14 +296,15 @@ func TestNoReplyToClientAfterLongPause(t *testing.T) {
 	w.Run(500 * time.Millisecond)
 	n.Pause()
 	w.Run(10 * time.Second)
+
 	if len(n.said) != 1 {
-		t.Errorf("a paused node said %v", n.said)
+		t.Errorf("a paused node wrote %v, want only init_ok", n.said)
 	}
+
 	n.Resume()
 	w.Run(time.Second)
-	if answerTo(t, n.said, "c1", 2) != nil || answerTo(t, n.said, "n2", 3) == nil {
-		t.Errorf("after its pause the node said %v", n.said)
-	}
+	wantNoReply(t, n.said, "c1", 2)
+	wantAnyReply(t, n.said, "n2", 3)
 }
 
 func TestValuesAreAnyJSON(t *testing.T) {
@@ -297,8 +321,10 @@ func TestValuesAreAnyJSON(t *testing.T) {
 
 // anyJSON holds compact JSON values of every kind.
 var anyJSON = []string{
-	`null`, `true`, `false`, `0`, `-0`, `1.5`, `1e3`, `12345678901234567890`, `""`, `"\u0000"`, `"😀 \ud83d\ude00 \n \" \\"`, `"a\/b"`,
-	`[]`, `{}`, `[1,"1",[null,[]],{"a":{"":[]}}]`, `{"b":1,"a":2,"type":"x","msg_id":9}`, `"` + strings.Repeat("x", 1000) + `"`,
+	`null`, `true`, `false`, `0`, `-0`, `1.5`, `1e3`, `12345678901234567890`, `""`,
+	`"\u0000"`, `"😀 \ud83d\ude00 \n \" \\"`, `"a\/b"`,
+	`[]`, `{}`, `[1,"1",[null,[]],{"a":{"":[]}}]`, `{"b":1,"a":2,"type":"x","msg_id":9}`,
+	`"` + strings.Repeat("x", 1000) + `"`,
 }
 
 func TestReplyHasOnlyDocumentedFields(t *testing.T) {
@@ -314,9 +340,10 @@ func TestReplyHasOnlyDocumentedFields(t *testing.T) {
 			src = "c0"
 		}
 		if a := answerTo(t, got.out, src, id); a == nil || !slices.Equal(a.fields(), want) {
-			t.Errorf("request %d was answered %v, expected the fields %v", id, a, want)
+			t.Errorf("request %d got the reply %v, want the fields %v", id, a, want)
 		}
 	}
+
 	for line := range bytes.Lines(got.raw) {
 		if !bytes.HasPrefix(line, []byte(`{"src":"n1","dest":"c`)) {
 			t.Errorf("%s has more than src, dest and body", line)

@@ -29,6 +29,7 @@ func everything(n *node.Node) error {
 		request callRequest
 		answer  actor.Answer[wire.Raw]
 	}
+
 	to := actor.Spawn(n, "everything", func(*actor.Context[any]) actor.Actor[any] {
 		return actor.Func[any](func(c *actor.Context[any], m any) {
 			switch m := m.(type) {
@@ -46,11 +47,13 @@ func everything(n *node.Node) error {
 					node.ReadFresh(c, n.SeqKV(), m.Body.Args, node.KVOptions{Retry: node.DefaultRetry}, end)
 				default:
 					if m.Body.Dest == "" {
-						m.Fail(node.Errorf(12, "call: dest is empty"))
+						m.Fail(node.Errorf(codeMalformed, "call: dest is empty"))
 						return
 					}
-					node.RPC(c, n, node.Call{Dest: m.Body.Dest, Type: m.Body.Type, Fields: node.None{}, Retry: node.DefaultRetry},
-						func(a actor.Answer[wire.Raw]) any { return end(a) })
+					call := node.Call{
+						Dest: m.Body.Dest, Type: m.Body.Type, Fields: node.None{}, Retry: node.DefaultRetry,
+					}
+					node.RPC(c, n, call, func(a actor.Answer[wire.Raw]) any { return end(a) })
 				}
 			case ended:
 				if m.answer.Err != nil {
@@ -61,6 +64,7 @@ func everything(n *node.Node) error {
 			}
 		})
 	})
+
 	node.Handle(n, "echo", to, func(r echoRequest) any { return r })
 	node.Handle(n, "number", to, func(r numberRequest) any { return r })
 	node.Handle(n, "call", to, func(r callRequest) any { return r })
@@ -70,16 +74,30 @@ func everything(n *node.Node) error {
 // malformedLines holds lines that are known to break node implementations.
 var malformedLines = []string{
 	``, ` `, "\r", `{`, `}`, `[]`, `null`, `"`, `{}`, `{"src":"c1"}`, "\xff\xfe", "\x00", "\xef\xbb\xbf{}",
-	initLine, strings.Replace(initLine, `"n1","n2"`, `"n2","n1"`, 1), strings.Replace(initLine, `"node_id"`, `"node"`, 1),
-	strings.Replace(initLine, `"c0"`, `""`, 1), echo(2, `1`), echo(2, `1`), echo(2, `tru`), echo(-1, `1`), echo(0, `{"a":[{"b":null}]}`), echo(9223372036854775807, `1e400`), echo(3, `1`+strings.Repeat("0", 400)),
-	echo(4, `"\ud800"`), echo(5, `"`+strings.Repeat("x", 5000)+`"`), echo(6, strings.Repeat("[", 500)+strings.Repeat("]", 500)), `{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":12`,
-	request(7, "number", `,"n":9007199254740993`), request(8, "number", `,"n":1.5`), request(9, "txn", ``), request(10, "error", `,"code":0`), request(11, "init_ok", ``),
-	request(12, "call", `,"as":"read","args":{"k":[1]}`), request(13, "call", `,"as":"fresh","args":null`), request(14, "call", `,"dest":"n2","as":"ping"`), request(15, "call", `,"dest":"","as":""`),
-	`{"src":"lin-kv","dest":"n1","body":{"type":"read_ok","in_reply_to":1,"value":5}}`, `{"src":"seq-kv","dest":"n1","body":{"type":"write_ok","in_reply_to":1}}`,
-	`{"src":"n2","dest":"n1","body":{"type":"error","in_reply_to":1,"code":0}}`, `{"src":"n2","dest":"n1","body":{"type":"error","in_reply_to":1,"code":"x"}}`,
-	`{"src":"n1","dest":"n1","body":{"type":"echo","msg_id":1,"in_reply_to":1,"echo":1}}`, `{"src":"c1","dest":"n1","body":{"type":"init","in_reply_to":1}}`,
-	`{"src":"c1","src":"c2","dest":"n1","body":{"type":"echo","type":"txn","msg_id":1,"msg_id":2,"echo":1}}`, `{"\u0073rc":"c1","dest":"n1","body":{"\u0074ype":"echo","msg_id":1,"echo":1}}`,
-	`{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":1.0,"echo":1}}`, `{"src":"","dest":"","body":{"type":"","msg_id":1}}`, `{"src":"c\u0000\n","dest":"n1","body":{"type":"echo","msg_id":1,"echo":1}}`,
+	initLine,
+	strings.Replace(initLine, `"n1","n2"`, `"n2","n1"`, 1),
+	strings.Replace(initLine, `"node_id"`, `"node"`, 1),
+	strings.Replace(initLine, `"c0"`, `""`, 1),
+	echo(2, `1`), echo(2, `1`), echo(2, `tru`), echo(-1, `1`), echo(0, `{"a":[{"b":null}]}`),
+	echo(9223372036854775807, `1e400`), echo(3, `1`+strings.Repeat("0", 400)),
+	echo(4, `"\ud800"`), echo(5, `"`+strings.Repeat("x", 5000)+`"`),
+	echo(6, strings.Repeat("[", 500)+strings.Repeat("]", 500)),
+	`{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":12`,
+	request(7, "number", `,"n":9007199254740993`), request(8, "number", `,"n":1.5`),
+	request(9, "txn", ``), request(10, "error", `,"code":0`), request(11, "init_ok", ``),
+	request(12, "call", `,"as":"read","args":{"k":[1]}`), request(13, "call", `,"as":"fresh","args":null`),
+	request(14, "call", `,"dest":"n2","as":"ping"`), request(15, "call", `,"dest":"","as":""`),
+	`{"src":"lin-kv","dest":"n1","body":{"type":"read_ok","in_reply_to":1,"value":5}}`,
+	`{"src":"seq-kv","dest":"n1","body":{"type":"write_ok","in_reply_to":1}}`,
+	`{"src":"n2","dest":"n1","body":{"type":"error","in_reply_to":1,"code":0}}`,
+	`{"src":"n2","dest":"n1","body":{"type":"error","in_reply_to":1,"code":"x"}}`,
+	`{"src":"n1","dest":"n1","body":{"type":"echo","msg_id":1,"in_reply_to":1,"echo":1}}`,
+	`{"src":"c1","dest":"n1","body":{"type":"init","in_reply_to":1}}`,
+	`{"src":"c1","src":"c2","dest":"n1","body":{"type":"echo","type":"txn","msg_id":1,"msg_id":2,"echo":1}}`,
+	`{"\u0073rc":"c1","dest":"n1","body":{"\u0074ype":"echo","msg_id":1,"echo":1}}`,
+	`{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":1.0,"echo":1}}`,
+	`{"src":"","dest":"","body":{"type":"","msg_id":1}}`,
+	`{"src":"c\u0000\n","dest":"n1","body":{"type":"echo","msg_id":1,"echo":1}}`,
 }
 
 const fuzzLineMax = 4096
@@ -102,17 +120,21 @@ func FuzzStdin(f *testing.F) {
 	for _, line := range malformedLines {
 		f.Add([]byte(line), true)
 	}
-	core := zapcore.NewCore(zapcore.NewJSONEncoder(zap.NewProductionEncoderConfig()), zapcore.AddSync(io.Discard), zapcore.DebugLevel)
-	log := zap.New(core)
+
+	encoder := zapcore.NewJSONEncoder(zap.NewProductionEncoderConfig())
+	log := zap.New(zapcore.NewCore(encoder, zapcore.AddSync(io.Discard), zapcore.DebugLevel))
 	f.Fuzz(func(t *testing.T, data []byte, initFirst bool) {
 		before := runtime.NumGoroutine()
 		if initFirst {
 			data = append([]byte(initLine+"\n"), data...)
 		}
+
 		var out bytes.Buffer
-		if err := node.Run(everything, node.Options{In: bytes.NewReader(data), Out: &out, LineMax: fuzzLineMax, Log: log}); err != nil {
-			t.Fatalf("the node ended with %v", err)
+		o := node.Options{In: bytes.NewReader(data), Out: &out, LineMax: fuzzLineMax, Log: log}
+		if err := node.Run(everything, o); err != nil {
+			t.Fatalf("the node exited with %v, want no error", err)
 		}
+
 		judge(t, data, out.Bytes(), initFirst)
 		noneLeft(t, before)
 	})
@@ -122,7 +144,8 @@ func FuzzStdin(f *testing.F) {
 // that names its sender and msg_id. Replies may be missing if there was no init, or if a line exceeds 64 KiB, of which
 // the node keeps only the beginning.
 func judge(t *testing.T, in, out []byte, owing bool) {
-	asked, answered := map[asker]int{}, map[asker]int{}
+	asked := map[asker]int{}
+	answered := map[asker]int{}
 	var d wire.Decoder
 	for line := range bytes.SplitSeq(in, []byte{'\n'}) {
 		if m, _ := d.Decode(line); m.HasMsgID && !m.HasInReplyTo && m.Src != "" {
@@ -130,6 +153,7 @@ func judge(t *testing.T, in, out []byte, owing bool) {
 		}
 		owing = owing && len(line) < 64<<10
 	}
+
 	for _, s := range read(t, out) {
 		if s.typ() == "" && s.text("type") != `""` {
 			t.Fatalf("%v has no type", s)
@@ -138,17 +162,20 @@ func judge(t *testing.T, in, out []byte, owing bool) {
 		if !answers {
 			continue
 		}
+
 		who := asker{src: s.Dest}
 		if err := json.Unmarshal(reply, &who.id); err != nil {
 			t.Fatalf("%v: %v", s, err)
 		}
-		if answered[who]++; answered[who] > asked[who] {
-			t.Fatalf("%v answers what nobody asked", s)
+		answered[who]++
+		if answered[who] > asked[who] {
+			t.Fatalf("%v is reply number %d to its request, want at most %d", s, answered[who], asked[who])
 		}
 	}
+
 	for who, times := range asked {
 		if owing && answered[who] < times {
-			t.Fatalf("%q asked %d times under %d and was answered %d times", who.src, times, who.id, answered[who])
+			t.Fatalf("msg_id %d of %q got %d replies, want %d", who.id, who.src, answered[who], times)
 		}
 	}
 }

@@ -21,6 +21,26 @@ import (
 
 const initLine = `{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1","n2","n3"]}}`
 
+// Maelstrom's error codes.
+const (
+	codeTimeout            = 0
+	codeNotSupported       = 10
+	codeUnavailable        = 11
+	codeMalformed          = 12
+	codeCrash              = 13
+	codeKeyMissing         = 20
+	codePreconditionFailed = 22
+)
+
+// The values of the argument create of a compare-and-set.
+const (
+	createIfMissing = true
+	mustExist       = false
+)
+
+// sampleAll is the value of TraceOptions.Sample that traces every request.
+const sampleAll = 1
+
 // echoBody holds any JSON.
 type echoBody struct {
 	Echo wire.Raw `json:"echo" wire:"required"`
@@ -71,13 +91,14 @@ func read(t testing.TB, out []byte) []said {
 	if len(out) > 0 && out[len(out)-1] != '\n' {
 		t.Fatalf("the output ends inside a line: %q", tail(out))
 	}
+
 	for line := range bytes.Lines(out) {
 		var s said
 		if err := json.Unmarshal(line, &s); err != nil {
-			t.Fatalf("%q is no message: %v", line, err)
+			t.Fatalf("%q is not a message: %v", line, err)
 		}
 		if s.Src == "" || s.Dest == "" || s.Body == nil {
-			t.Fatalf("%q lacks src, dest or body", line)
+			t.Fatalf("got %q, want a message with src, dest and body", line)
 		}
 		all = append(all, s)
 	}
@@ -113,7 +134,7 @@ func answerTo(t testing.TB, all []said, src string, id int) *said {
 	for i, s := range all {
 		if s.Dest == src && s.text("in_reply_to") == fmt.Sprint(id) {
 			if found != nil {
-				t.Fatalf("request %d of %s was answered twice: %v and %v", id, src, *found, s)
+				t.Fatalf("request %d of %s has two replies: %v and %v", id, src, *found, s)
 			}
 			found = &all[i]
 		}
@@ -126,7 +147,7 @@ func wantError(t testing.TB, all []said, src string, id, code int) {
 	t.Helper()
 	a := answerTo(t, all, src, id)
 	if a == nil || a.typ() != "error" || a.text("code") != fmt.Sprint(code) {
-		t.Errorf("request %d of %s was answered %v, expected error %d", id, src, a, code)
+		t.Errorf("request %d of %s got the reply %v, want error %d", id, src, a, code)
 	}
 }
 
@@ -135,9 +156,47 @@ func wantEcho(t testing.TB, all []said, src string, id int, value string) {
 	t.Helper()
 	a := answerTo(t, all, src, id)
 	if a == nil || a.typ() != "echo_ok" || a.text("echo") != value {
-		t.Errorf("request %d of %s was answered %v, expected the echo of %s", id, src, a, value)
+		t.Errorf("request %d of %s got the reply %v, want the echo of %s", id, src, a, value)
 	}
 }
+
+// wantReplyType fails the test unless a request has a reply of the given type.
+func wantReplyType(t testing.TB, all []said, src string, id int, typ string) {
+	t.Helper()
+	if reply := answerTo(t, all, src, id); reply == nil || reply.typ() != typ {
+		t.Errorf("request %d of %s got the reply %v, want %s", id, src, reply, typ)
+	}
+}
+
+// wantAnyReply fails the test unless a request has a reply.
+func wantAnyReply(t testing.TB, all []said, src string, id int) {
+	t.Helper()
+	if answerTo(t, all, src, id) == nil {
+		t.Errorf("request %d of %s got no reply, want one in %v", id, src, all)
+	}
+}
+
+// wantNoReply fails the test if a request has a reply.
+func wantNoReply(t testing.TB, all []said, src string, id int) {
+	t.Helper()
+	if reply := answerTo(t, all, src, id); reply != nil {
+		t.Errorf("request %d of %s got the reply %v, want none", id, src, reply)
+	}
+}
+
+// wantErrorText fails the test unless err is an error that contains the given text.
+func wantErrorText(t testing.TB, err error, text string) {
+	t.Helper()
+	if err == nil || !strings.Contains(err.Error(), text) {
+		t.Errorf("got the error %v, want one with %q", err, text)
+	}
+}
+
+// afterInit returns an input that consists of init and the lines.
+func afterInit(lines ...string) string { return joinLines(append([]string{initLine}, lines...)...) }
+
+// joinLines returns the lines as one input, with a line feed after each.
+func joinLines(lines ...string) string { return strings.Join(lines, "\n") + "\n" }
 
 // request returns the line for a request from client c1.
 func request(id int, typ, fields string) string {
@@ -149,14 +208,17 @@ func echo(id int, value string) string { return request(id, "echo", `,"echo":`+v
 // noneLeft waits until the number of goroutines has dropped to before, and fails the test if it does not.
 func noneLeft(t testing.TB, before int) {
 	t.Helper()
-	for range 3000 {
+	const interval, timeout = 10 * time.Millisecond, 30 * time.Second
+	for range timeout / interval {
 		if runtime.NumGoroutine() <= before {
 			return
 		}
-		time.Sleep(10 * time.Millisecond)
+		time.Sleep(interval)
 	}
+
 	stacks := make([]byte, 1<<20)
-	t.Fatalf("%d goroutines, %d before:\n%s", runtime.NumGoroutine(), before, stacks[:runtime.Stack(stacks, true)])
+	stacks = stacks[:runtime.Stack(stacks, true)]
+	t.Fatalf("%d goroutines are running, want at most %d:\n%s", runtime.NumGoroutine(), before, stacks)
 }
 
 // logged returns a logger whose entries the test can inspect.
@@ -178,7 +240,10 @@ func run(t testing.TB, service node.Service, o node.Options, input string) outco
 	t.Helper()
 	var out bytes.Buffer
 	log, seen := logged(zapcore.DebugLevel)
-	o.In, o.Out, o.Log = strings.NewReader(input), &out, log
+	o.In = strings.NewReader(input)
+	o.Out = &out
+	o.Log = log
+
 	err := node.Run(service, o)
 	return outcome{read(t, out.Bytes()), out.Bytes(), err, seen}
 }
@@ -186,9 +251,9 @@ func run(t testing.TB, service node.Service, o node.Options, input string) outco
 // runLines runs the echoService on an init followed by lines, and fails the test if the node exits with an error.
 func runLines(t testing.TB, lines ...string) outcome {
 	t.Helper()
-	got := run(t, echoService, node.Options{}, initLine+"\n"+strings.Join(lines, "\n")+"\n")
+	got := run(t, echoService, node.Options{}, afterInit(lines...))
 	if got.err != nil {
-		t.Fatalf("the node ended with %v", got.err)
+		t.Fatalf("the node exited with %v, want no error", got.err)
 	}
 	return got
 }

@@ -20,6 +20,7 @@ func runInstrumented(t *testing.T, name string) (rejected int, log string) {
 		t.Fatal(err)
 	}
 	defer file.Close()
+
 	stderr := os.Stderr
 	os.Stderr = file
 	sys := actor.NewSystem(name, actor.Live(), node.Instrument())
@@ -35,10 +36,12 @@ func runInstrumented(t *testing.T, name string) (rejected int, log string) {
 		}
 	}
 	close(sent)
+
 	err = sys.Stop(time.Minute)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	text, err := os.ReadFile(file.Name())
 	if err != nil {
 		t.Fatal(err)
@@ -51,6 +54,7 @@ func TestInstrumentObeysTheEnvironment(t *testing.T) {
 	t.Setenv(node.MetricsVariable, "1h")
 	t.Setenv(node.TraceVariable, "full")
 	rejected, log := runInstrumented(t, "n1")
+
 	if rejected == 0 {
 		t.Error("a mailbox of one message has accepted the whole burst")
 	}
@@ -63,8 +67,11 @@ func TestInstrumentObeysTheEnvironment(t *testing.T) {
 
 func TestInstrumentIsSilentByDefault(t *testing.T) {
 	rejected, log := runInstrumented(t, "n1")
-	if rejected > 0 || log != "" {
-		t.Errorf("%d messages were rejected, and the log is %q", rejected, log)
+	if rejected > 0 {
+		t.Errorf("%d messages were rejected, want none", rejected)
+	}
+	if log != "" {
+		t.Errorf("the log is %q, want an empty one", log)
 	}
 }
 
@@ -72,6 +79,7 @@ func TestInstrumentLogsMistakes(t *testing.T) {
 	t.Setenv(node.ActorsVariable, "set:mailbox=1;set:mailbox=none")
 	t.Setenv(node.MetricsVariable, "1h")
 	rejected, log := runInstrumented(t, "broadcast")
+
 	if rejected > 0 || strings.Contains(log, `"overrides"`) {
 		t.Errorf("malformed overrides were applied:\n%s", log)
 	}

@@ -1,7 +1,6 @@
 package node_test
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -22,10 +21,12 @@ func holderService(n *node.Node) error {
 			return actor.Func[request](func(c *actor.Context[request], r request) { receive(c, r, &held) })
 		}, actor.Restarts(1000, time.Second))
 	}
+
 	second := spawn("second", func(c *actor.Context[request], r request, _ *[]request) {
 		r.Keep(c)
 		r.Reply(node.None{})
 	})
+
 	holder := spawn("holder", func(c *actor.Context[request], r request, held *[]request) {
 		switch r.MessageType() {
 		case "keep":
@@ -54,16 +55,20 @@ func holderService(n *node.Node) error {
 		}
 		r.Reply(node.None{})
 	})
+
 	for _, typ := range strings.Fields("keep lose keep-and-panic forward-and-panic answer forward stop") {
 		node.Handle(n, typ, holder, func(r request) request { return r })
 	}
 	return nil
 }
 
-// requestLines returns requests of the given types, with the msg_ids 10, 11 and so on.
+// firstMsgID is the msg_id of the first request from requestLines.
+const firstMsgID = 10
+
+// requestLines returns requests of the given types, with consecutive msg_ids.
 func requestLines(types string) (lines []string) {
 	for i, typ := range strings.Fields(types) {
-		lines = append(lines, request(10+i, typ, ""))
+		lines = append(lines, request(firstMsgID+i, typ, ""))
 	}
 	return lines
 }
@@ -72,7 +77,7 @@ func requestLines(types string) (lines []string) {
 func outcomes(t testing.TB, all []said, count int) string {
 	var words []string
 	for i := range count {
-		switch reply := answerTo(t, all, "c1", 10+i); {
+		switch reply := answerTo(t, all, "c1", firstMsgID+i); {
 		case reply == nil:
 			words = append(words, "none")
 		case reply.typ() == "error":
@@ -94,10 +99,11 @@ func TestKeptRequestGetsOneReply(t *testing.T) {
 		"keep":                            "13", // The node stops.
 	} {
 		lines := requestLines(types)
-		live := run(t, holderService, node.Options{}, initLine+"\n"+strings.Join(lines, "\n")+"\n")
+		live := run(t, holderService, node.Options{}, afterInit(lines...))
 		if got := outcomes(t, live.out, len(lines)); got != want {
 			t.Errorf("%s, live: the outcomes are %s, want %s", types, got, want)
 		}
+
 		actor.Explore(t, actor.Bounds{Runs: 200}, func(sim *actor.Simulator) error {
 			if got := outcomes(t, stopAfter(sim, holderService, node.Options{}, lines), len(lines)); got != want {
 				return fmt.Errorf("%s: the outcomes are %s, want %s", types, got, want)
@@ -110,9 +116,9 @@ func TestKeptRequestGetsOneReply(t *testing.T) {
 // The race detector checks this test: the runtime fails each request while the second actor keeps it.
 func TestRequestMayBeKeptWhileItsRouterPanics(t *testing.T) {
 	lines := requestLines(strings.Repeat("forward-and-panic ", 50))
-	got := run(t, holderService, node.Options{}, initLine+"\n"+strings.Join(lines, "\n")+"\n")
+	got := run(t, holderService, node.Options{}, afterInit(lines...))
 	if crashes := strings.Count(string(got.raw), `"code":13`); crashes != len(lines) {
-		t.Errorf("%d of %d requests have failed", crashes, len(lines))
+		t.Errorf("%d requests have failed, want %d", crashes, len(lines))
 	}
 }
 
@@ -134,11 +140,12 @@ func TestSecondReplyDoesNotUntieALaterRequest(t *testing.T) {
 		node.Handle(n, "x", to, func(r noneRequest) noneRequest { return r })
 		return nil
 	}, node.Options{})
+
 	for _, line := range requestLines("x x") {
 		n.Feed([]byte(line))
 		sim.Run(time.Millisecond)
 	}
-	wantError(t, n.said, "c1", 11, 13)
+	wantError(t, n.said, "c1", firstMsgID+1, codeCrash)
 }
 
 func TestLogNamesARequestWithoutAReply(t *testing.T) {
@@ -146,15 +153,18 @@ func TestLogNamesARequestWithoutAReply(t *testing.T) {
 	for _, stops := range []bool{false, true} {
 		onBothNodes(t, func(r *rig) {
 			r.start(node.Options{}, func(n *node.Node) { _ = holderService(n) })
+
 			r.request("c1", "answer")
 			r.request("c2", "lose")
 			r.request("n1", "lose")
 			r.request("c3", "keep")
 			r.run(4 * time.Second)
 			r.request("c1", "answer")
-			if r.run(time.Millisecond); r.logs.FilterMessage(event).Len() > 0 {
+			r.run(time.Millisecond)
+			if r.logs.FilterMessage(event).Len() > 0 {
 				r.t.Errorf("the client is still waiting, but the log has %v", r.logs.All())
 			}
+
 			switch {
 			case stops: // The stop would fail a request whose client was still waiting.
 				r.run(time.Second)
@@ -165,9 +175,13 @@ func TestLogNamesARequestWithoutAReply(t *testing.T) {
 			default: // A simulated node checks only when it gets input.
 				r.every(time.Second, 4*time.Second, func() { r.request("c1", "answer") })
 			}
+
 			logged := r.logs.FilterMessage(event)
-			if logged.Len() != 1 || logged.FilterField(zap.String("src", "c2")).FilterField(zap.Int64("msg_id", 1)).FilterField(zap.String("routed_to", "holder")).Len() != 1 {
-				r.t.Errorf("the log has %v", r.logs.All())
+			named := logged.FilterField(zap.String("src", "c2")).
+				FilterField(zap.Int64("msg_id", 1)).
+				FilterField(zap.String("routed_to", "holder"))
+			if logged.Len() != 1 || named.Len() != 1 {
+				r.t.Errorf("the log has %v, want one warning, about request 1 from c2 to holder", r.logs.All())
 			}
 		})
 	}
@@ -190,26 +204,35 @@ func TestSimulatorReportsANodeRequestThatIsForwardedTwice(t *testing.T) {
 		node.Handle(n, "x", router, func(r noneRequest) noneRequest { return r })
 		return nil
 	}, node.Options{})
+
 	n.Feed([]byte(initLine))
 	n.Feed([]byte(`{"src":"c1","dest":"n1","body":{"type":"x"}}`)) // Nobody waits for a reply to this one.
-	if sim.Run(time.Second); len(sim.Violations()) > 0 {
-		t.Fatal(sim.Violations())
+	sim.Run(time.Second)
+	if len(sim.Violations()) > 0 {
+		t.Fatalf("the violations are %v, want none", sim.Violations())
 	}
+
 	n.Feed([]byte(request(2, "x", "")))
-	if sim.Run(time.Second); !strings.Contains(fmt.Sprint(sim.Violations()), "router forwarded a request to replica/0, and then again to replica/1") {
-		t.Errorf("the violations are %v", sim.Violations())
+	sim.Run(time.Second)
+	const want = "router forwarded a request to replica/0, and then again to replica/1"
+	if got := fmt.Sprint(sim.Violations()); !strings.Contains(got, want) {
+		t.Errorf("the violations are %s, want %q", got, want)
 	}
 }
 
 // A router holds a request until an account has terminated. The account may be its child, or belong to another parent.
 func TestStopWaitsForAnActorThatIsTerminating(t *testing.T) {
 	type ended struct{}
-	newAccount := func(*actor.Context[any]) actor.Actor[any] { return actor.Func[any](func(*actor.Context[any], any) {}) }
+	newAccount := func(*actor.Context[any]) actor.Actor[any] {
+		return actor.Func[any](func(*actor.Context[any], any) {})
+	}
+
 	for _, isChild := range []bool{true, false} {
 		service := func(n *node.Node) error {
 			account := actor.Spawn(n, "account", newAccount)
 			router := actor.Spawn(n, "router", func(c *actor.Context[any]) actor.Actor[any] {
-				account, held := account, noneRequest{}
+				var held noneRequest
+				account := account
 				if isChild {
 					account = actor.Spawn(c, "account", newAccount)
 				}
@@ -226,15 +249,11 @@ func TestStopWaitsForAnActorThatIsTerminating(t *testing.T) {
 			node.Handle(n, "deposit", router, func(r noneRequest) any { return r })
 			return nil
 		}
+
 		actor.Explore(t, actor.Bounds{Runs: 5000}, func(sim *actor.Simulator) error {
-			n, exited := begin(sim, "n1", service, node.Options{}), false
-			n.Feed([]byte(initLine))
-			sim.Run(time.Second)
-			n.Feed([]byte(request(10, "deposit", "")))
-			n.Stop(func() { exited = true })
-			sim.RunWhile(func() bool { return !exited })
-			if outcomes(t, n.said, 1) != "ok" {
-				return errors.New("the node has exited without a reply")
+			output := stopAfter(sim, service, node.Options{}, requestLines("deposit"))
+			if got := outcomes(t, output, 1); got != "ok" {
+				return fmt.Errorf("the outcome is %s, want ok", got)
 			}
 			return nil
 		})

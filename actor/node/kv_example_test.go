@@ -15,7 +15,8 @@ import (
 // prints the replies. A map and a counter stand in for Maelstrom's services.
 func play(service node.Service, requests ...string) {
 	simulator := actor.NewSimulator(1)
-	store, stamps := map[string]string{}, 0
+	store := map[string]string{}
+	stamps := 0
 	var n1 *node.Simulated
 	n1 = node.Simulate(simulator, "n1", service, func(l node.Line) {
 		var asked struct {
@@ -35,6 +36,7 @@ func play(service node.Service, requests ...string) {
 		reply := func(text string) {
 			n1.Feed(fmt.Appendf(nil, `{"src":%q,"dest":"n1","body":{"in_reply_to":%d,%s}}`, l.Dest, body.MsgID, text))
 		}
+
 		value, known := store[string(body.Key)]
 		switch {
 		case strings.HasPrefix(l.Dest, "c"):
@@ -58,6 +60,7 @@ func play(service node.Service, requests ...string) {
 			reply(`"type":"cas_ok"`)
 		}
 	}, node.Options{})
+
 	n1.Feed([]byte(`{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}`))
 	for _, body := range requests {
 		n1.Feed(fmt.Appendf(nil, `{"src":"c1","dest":"n1","body":%s}`, body))
@@ -102,15 +105,18 @@ func ExampleHandle() {
 		A int64 `json:"a" wire:"required"`
 		B int64 `json:"b" wire:"required"`
 	}
+	type request = node.Request[sum, numbered]
+
 	service := func(n *node.Node) error {
-		to := actor.Spawn(n, "adder", func(*actor.Context[node.Request[sum, numbered]]) actor.Actor[node.Request[sum, numbered]] {
-			return actor.Func[node.Request[sum, numbered]](func(_ *actor.Context[node.Request[sum, numbered]], r node.Request[sum, numbered]) {
+		to := actor.Spawn(n, "adder", func(*actor.Context[request]) actor.Actor[request] {
+			return actor.Func[request](func(_ *actor.Context[request], r request) {
 				r.Reply(numbered{r.Body.A + r.Body.B})
 			})
 		})
-		node.Handle(n, "sum", to, func(r node.Request[sum, numbered]) node.Request[sum, numbered] { return r })
+		node.Handle(n, "sum", to, func(r request) request { return r })
 		return nil
 	}
+
 	play(service, `{"type":"sum","msg_id":1,"a":40,"b":2}`, `{"type":"sum","msg_id":2,"a":40}`)
 	// Output:
 	// {"src":"n1","dest":"c1","body":{"type":"sum_ok","in_reply_to":1,"number":42}}
@@ -120,7 +126,9 @@ func ExampleHandle() {
 // RPC sends a request to another node or a service. Here the service is lww-kv, and the key does not exist.
 func ExampleRPC() {
 	play(does("forward", func(c *actor.Context[message], n *node.Node, r empty) {
-		call := node.Call{Dest: "lww-kv", Type: "read", Fields: map[string]string{"key": "x"}, Within: 500 * time.Millisecond}
+		call := node.Call{
+			Dest: "lww-kv", Type: "read", Fields: map[string]string{"key": "x"}, Within: 500 * time.Millisecond,
+		}
 		node.RPC(c, n, call, func(a actor.Answer[node.None]) message {
 			return then(func() { r.Fail(a.Err) })
 		})
@@ -180,7 +188,8 @@ func ExampleFreshen() {
 // The first request creates the key, and the second finds a value that it does not expect.
 func ExampleCompareAndSet() {
 	play(does("lead", func(c *actor.Context[message], n *node.Node, r empty) {
-		node.CompareAndSet(c, n.LinKV(), "leader", "nobody", n.ID(), true, node.KVOptions{}, func(err error) message {
+		const create = true
+		node.CompareAndSet(c, n.LinKV(), "leader", "nobody", n.ID(), create, node.KVOptions{}, func(err error) message {
 			return then(func() {
 				if err != nil {
 					r.Fail(err)

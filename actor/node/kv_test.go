@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -52,12 +51,15 @@ func (s *store) requests() *[]*nodetest.Message {
 	return &all
 }
 
-// each makes a call in the actor of the first probe and waits for its end.
-func (s *store) each(t testing.TB, call func(c *actor.Context[any], n *node.Node, end func(value any, err error) any)) (string, error) {
+// kvCall makes a call from an actor. The call's outcome must become a message through end.
+type kvCall func(c *actor.Context[any], n *node.Node, end func(value any, err error) any)
+
+// each makes a call in the actor of the first probe and waits for its outcome.
+func (s *store) each(t testing.TB, call kvCall) (string, error) {
 	return s.on(t, s.probes[0], call)
 }
 
-func (s *store) on(t testing.TB, p *probe, call func(c *actor.Context[any], n *node.Node, end func(value any, err error) any)) (string, error) {
+func (s *store) on(t testing.TB, p *probe, call kvCall) (string, error) {
 	t.Helper()
 	before := len(p.calls)
 	p.do(func(c *actor.Context[any]) {
@@ -66,9 +68,10 @@ func (s *store) on(t testing.TB, p *probe, call func(c *actor.Context[any], n *n
 			return outcomeOf{value: string(text), err: err}
 		})
 	})
+
 	s.Simulator.RunWhile(func() bool { return len(p.calls) == before })
 	if len(p.calls) != before+1 {
-		t.Fatalf("the call did not end")
+		t.Fatalf("the call has %d outcomes, want 1", len(p.calls)-before)
 	}
 	return p.calls[before].value, p.calls[before].err
 }
@@ -88,13 +91,17 @@ func (s *store) read(t testing.TB, p *probe, kv func(*node.Node) node.KV, key an
 
 func (s *store) readFresh(t testing.TB, p *probe, kv func(*node.Node) node.KV, key any) (string, error) {
 	return s.on(t, p, func(c *actor.Context[any], n *node.Node, end func(any, error) any) {
-		node.ReadFresh(c, kv(n), key, node.KVOptions{}, func(a actor.Answer[wire.Raw]) any { return end(a.Value, a.Err) })
+		node.ReadFresh(c, kv(n), key, node.KVOptions{}, func(a actor.Answer[wire.Raw]) any {
+			return end(a.Value, a.Err)
+		})
 	})
 }
 
 func (s *store) cas(t testing.TB, kv func(*node.Node) node.KV, key, from, to any, create bool) error {
 	_, err := s.each(t, func(c *actor.Context[any], n *node.Node, end func(any, error) any) {
-		node.CompareAndSet(c, kv(n), key, from, to, create, node.KVOptions{}, func(err error) any { return end(nil, err) })
+		node.CompareAndSet(c, kv(n), key, from, to, create, node.KVOptions{}, func(err error) any {
+			return end(nil, err)
+		})
 	})
 	return err
 }
@@ -102,7 +109,7 @@ func (s *store) cas(t testing.TB, kv func(*node.Node) node.KV, key, from, to any
 // canonical is the form in which two equal values are equal.
 func canonical(value string) string { return string(jsontext.AppendCanonical(nil, []byte(value))) }
 
-// code is an error's, -1 for one without.
+// code returns the code of an error, or -1 if it has none.
 func code(err error) int {
 	var coded *node.Error
 	if errors.As(err, &coded) {
@@ -112,18 +119,23 @@ func code(err error) int {
 }
 
 func TestAllServicesAcceptAnyJSON(t *testing.T) {
-	for name, kv := range map[string]func(*node.Node) node.KV{"lin-kv": (*node.Node).LinKV, "seq-kv": (*node.Node).SeqKV} {
+	for name, kv := range map[string]func(*node.Node) node.KV{
+		"lin-kv": (*node.Node).LinKV,
+		"seq-kv": (*node.Node).SeqKV,
+	} {
 		s := newStore(t, 1, 1)
 		for i, key := range anyJSON {
 			value := anyJSON[(i+5)%len(anyJSON)]
 			if err := s.write(t, s.probes[0], kv, wire.Raw(key), wire.Raw(value)); err != nil {
 				t.Fatalf("%s: write %s to %s: %v", name, value, key, err)
 			}
+
 			got, err := s.read(t, s.probes[0], kv, wire.Raw(key))
 			if err != nil || canonical(got) != canonical(value) {
-				t.Errorf("%s: %s was written to %s, and %s read (%v)", name, value, key, got, err)
+				t.Errorf("%s: read %s (%v) from %s, want %s", name, got, err, key, value)
 			}
-			if err := s.cas(t, kv, wire.Raw(key), wire.Raw(value), wire.Raw(key), false); err != nil {
+
+			if err := s.cas(t, kv, wire.Raw(key), wire.Raw(value), wire.Raw(key), mustExist); err != nil {
 				t.Errorf("%s: compare and set of %s from %s: %v", name, key, value, err)
 			}
 		}
@@ -136,20 +148,25 @@ func TestKeysMayBeGoValues(t *testing.T) {
 		B string `json:"b"`
 	}
 	s := newStore(t, 1, 1)
-	for _, key := range []any{1, "1", nil, true, 1.5, []int{1, 2}, pair{1, "x"}, map[string]any{"k": []any{nil}}, int64(1) << 60} {
+	keys := []any{1, "1", nil, true, 1.5, []int{1, 2}, pair{1, "x"}, map[string]any{"k": []any{nil}}, int64(1) << 60}
+	for _, key := range keys {
 		if err := s.write(t, s.probes[0], (*node.Node).LinKV, key, key); err != nil {
 			t.Fatal(err)
 		}
 		want, _ := json.Marshal(key)
-		if got, err := s.read(t, s.probes[0], (*node.Node).LinKV, key); err != nil || canonical(got) != canonical(string(want)) {
-			t.Errorf("%v was written under itself, and %s read (%v)", key, got, err)
+		got, err := s.read(t, s.probes[0], (*node.Node).LinKV, key)
+		if err != nil || canonical(got) != canonical(string(want)) {
+			t.Errorf("read %s (%v) from %v, want %s", got, err, key, want)
 		}
 	}
+
 	got, err := s.each(t, func(c *actor.Context[any], n *node.Node, end func(any, error) any) {
-		node.Read(c, n.LinKV(), pair{1, "x"}, node.KVOptions{}, func(a actor.Answer[pair]) any { return end(a.Value, a.Err) })
+		node.Read(c, n.LinKV(), pair{1, "x"}, node.KVOptions{}, func(a actor.Answer[pair]) any {
+			return end(a.Value, a.Err)
+		})
 	})
-	if err != nil || got != `{"a":1,"b":"x"}` {
-		t.Errorf("a struct came back as %s (%v)", got, err)
+	if want := `{"a":1,"b":"x"}`; err != nil || got != want {
+		t.Errorf("read the struct %s (%v), want %s", got, err, want)
 	}
 }
 
@@ -161,27 +178,29 @@ func TestReadIntoWrongTypeIsAnError(t *testing.T) {
 	})
 	var field *wire.FieldError
 	if !errors.As(err, &field) {
-		t.Errorf("a text read as a number gives %v", err)
+		t.Errorf("a text read as a number gives %v, want a *wire.FieldError", err)
 	}
 }
 
 func TestServiceErrorsKeepCodes(t *testing.T) {
 	for _, kv := range []func(*node.Node) node.KV{(*node.Node).LinKV, (*node.Node).SeqKV} {
 		s := newStore(t, 1, 1)
-		if _, err := s.read(t, s.probes[0], kv, "k"); code(err) != 20 {
-			t.Errorf("read of no key: %v", err)
+		if _, err := s.read(t, s.probes[0], kv, "k"); code(err) != codeKeyMissing {
+			t.Errorf("read of a missing key: got %v, want error %d", err, codeKeyMissing)
 		}
-		if err := s.cas(t, kv, "k", 0, 1, false); code(err) != 20 {
-			t.Errorf("compare and set of no key: %v", err)
+		if err := s.cas(t, kv, "k", 0, 1, mustExist); code(err) != codeKeyMissing {
+			t.Errorf("compare-and-set of a missing key: got %v, want error %d", err, codeKeyMissing)
 		}
-		if err := s.cas(t, kv, "k", 0, 1, true); err != nil {
-			t.Errorf("compare and set that creates: %v", err)
+
+		if err := s.cas(t, kv, "k", 0, 1, createIfMissing); err != nil {
+			t.Errorf("compare-and-set that creates the key: got %v, want no error", err)
 		}
-		if err := s.cas(t, kv, "k", 0, 2, true); code(err) != 22 {
-			t.Errorf("compare and set from another value: %v", err)
+		if err := s.cas(t, kv, "k", 0, 2, createIfMissing); code(err) != codePreconditionFailed {
+			t.Errorf("compare-and-set from another value: got %v, want error %d", err, codePreconditionFailed)
 		}
-		if err := s.cas(t, kv, "k", 1, 2, false); err != nil {
-			t.Errorf("compare and set: %v", err)
+
+		if err := s.cas(t, kv, "k", 1, 2, mustExist); err != nil {
+			t.Errorf("compare-and-set from the current value: got %v, want no error", err)
 		}
 		if got, err := s.readFresh(t, s.probes[0], kv, "k"); got != "2" || err != nil {
 			t.Errorf("read %s (%v), expected 2", got, err)
@@ -192,21 +211,27 @@ func TestServiceErrorsKeepCodes(t *testing.T) {
 func TestLWWKVRejectsCreate(t *testing.T) {
 	s := newStore(t, 1, 1)
 	asked := s.requests()
-	if err := s.cas(t, (*node.Node).LWWKV, "k", 0, 1, true); code(err) != 10 {
-		t.Errorf("ended with %v", err)
+	if err := s.cas(t, (*node.Node).LWWKV, "k", 0, 1, createIfMissing); code(err) != codeNotSupported {
+		t.Errorf("got %v, want error %d", err, codeNotSupported)
 	}
 	if len(*asked) > 0 {
-		t.Errorf("though refused, it was asked: %s", (*asked)[0].Data)
+		t.Errorf("the node sent %s, want no request", (*asked)[0].Data)
 	}
 }
 
 func TestCreateFieldIsSentOnlyWhenSet(t *testing.T) {
 	s := newStore(t, 1, 1)
 	asked := s.requests()
-	_ = s.cas(t, (*node.Node).LinKV, "k", 0, 1, false)
-	_ = s.cas(t, (*node.Node).LinKV, "k", 0, 1, true)
-	if all := *asked; !slices.Equal(slices.Sorted(maps.Keys(all[0].Body)), []string{"from", "key", "msg_id", "to", "type"}) || all[1].Text("create_if_not_exists") != "true" {
-		t.Errorf("asked %s and %s", all[0].Data, all[1].Data)
+	_ = s.cas(t, (*node.Node).LinKV, "k", 0, 1, mustExist)
+	_ = s.cas(t, (*node.Node).LinKV, "k", 0, 1, createIfMissing)
+
+	all := *asked
+	want := []string{"from", "key", "msg_id", "to", "type"}
+	if got := slices.Sorted(maps.Keys(all[0].Body)); !slices.Equal(got, want) {
+		t.Errorf("the first request has the fields %q, want %q", got, want)
+	}
+	if all[1].Text("create_if_not_exists") != "true" {
+		t.Errorf("the second request is %s, want create_if_not_exists to be true", all[1].Data)
 	}
 }
 
@@ -226,17 +251,23 @@ func staleness(t *testing.T, seed uint64, read func(s *store, p *probe) (string,
 }
 
 func TestReadFreshIsNeverStale(t *testing.T) {
-	plain := 0
-	for seed := range uint64(200) {
-		if staleness(t, seed, func(s *store, p *probe) (string, error) { return s.read(t, p, (*node.Node).SeqKV, "x") }) > 0 {
-			plain++
+	const seeds, minStaleSeeds = 200, 150
+	read := func(s *store, p *probe) (string, error) { return s.read(t, p, (*node.Node).SeqKV, "x") }
+	readFresh := func(s *store, p *probe) (string, error) { return s.readFresh(t, p, (*node.Node).SeqKV, "x") }
+
+	staleSeeds := 0
+	for seed := range uint64(seeds) {
+		if staleness(t, seed, read) > 0 {
+			staleSeeds++
 		}
-		if n := staleness(t, seed, func(s *store, p *probe) (string, error) { return s.readFresh(t, p, (*node.Node).SeqKV, "x") }); n > 0 {
-			t.Errorf("seed %d: %d of 10 fresh reads are not", seed, n)
+		if n := staleness(t, seed, readFresh); n > 0 {
+			t.Errorf("seed %d: %d of 10 fresh reads are stale, want none", seed, n)
 		}
 	}
-	if plain < 150 {
-		t.Errorf("only in %d of 200 seeds a plain read is from the past: the double is too kind", plain)
+
+	// The test proves nothing unless the fake seq-kv returns stale values.
+	if staleSeeds < minStaleSeeds {
+		t.Errorf("a plain read is stale in %d of %d seeds, want at least %d", staleSeeds, seeds, minStaleSeeds)
 	}
 }
 
@@ -246,17 +277,22 @@ func TestReadFreshIsAWriteThenARead(t *testing.T) {
 	for range 3 {
 		_, _ = s.readFresh(t, s.probes[0], (*node.Node).SeqKV, "x")
 	}
+
 	values := map[string]bool{}
 	for i, m := range *asked {
 		if i%2 == 0 {
 			values[m.Text("value")] = true
 		}
 		if want := []string{"write", "read"}[i%2]; m.Type() != want || m.Dest != "seq-kv" {
-			t.Errorf("message %d is %s", i, m.Data)
+			t.Errorf("message %d is %s, want a %s to seq-kv", i, m.Data, want)
 		}
 	}
-	if len(*asked) != 6 || len(values) != 3 {
-		t.Errorf("3 fresh reads wrote the values %v in %d messages", values, len(*asked))
+
+	if len(*asked) != 6 {
+		t.Errorf("3 fresh reads sent %d messages, want 6", len(*asked))
+	}
+	if len(values) != 3 {
+		t.Errorf("3 fresh reads wrote the values %v, want 3 different ones", values)
 	}
 }
 
@@ -269,26 +305,37 @@ func TestReadFreshReportsWriteErrorAndTimeout(t *testing.T) {
 			})
 		})
 	}
-	fresh("refused")
+
+	fresh("rejected")
 	p.answer(0, "seq-kv", `,"type":"error","code":11,"text":"not now"`)
+
 	fresh("half")
 	p.simulator.Run(300 * ms)
 	p.answer(1, "seq-kv", `,"type":"write_ok"`)
 	p.simulator.Run(time.Hour)
-	p.want(t, outcomeOf{"refused", "0", node.Errorf(11, "not now"), 0}, outcomeOf{"half", "0", actor.ErrTimeout, 500 * ms})
+
+	p.want(t,
+		outcomeOf{"rejected", "0", node.Errorf(codeUnavailable, "not now"), 0},
+		outcomeOf{"half", "0", actor.ErrTimeout, 500 * ms})
 	if len(p.said) != 3 {
-		t.Errorf("the node said %v", p.said)
+		t.Errorf("the node wrote %v, want two writes and one read", p.said)
 	}
 }
 
 func TestRetriedCallSurvivesPartition(t *testing.T) {
+	const healsAt = 3 * time.Second
 	s := newStore(t, 1, 1)
-	s.Cut = func(_, dest string) bool { return dest == "lin-kv" && s.Simulator.Elapsed() < 3*time.Second }
+	s.Cut = func(_, dest string) bool { return dest == "lin-kv" && s.Simulator.Elapsed() < healsAt }
+
 	_, err := s.each(t, func(c *actor.Context[any], n *node.Node, end func(any, error) any) {
-		node.Write(c, n.LinKV(), "x", 1, node.KVOptions{Within: 20 * time.Second, Retry: node.DefaultRetry}, func(err error) any { return end(nil, err) })
+		o := node.KVOptions{Within: 20 * time.Second, Retry: node.DefaultRetry}
+		node.Write(c, n.LinKV(), "x", 1, o, func(err error) any { return end(nil, err) })
 	})
-	if err != nil || s.Simulator.Elapsed() < 3*time.Second {
-		t.Errorf("at %v the write ended with %v", s.Simulator.Elapsed(), err)
+	if err != nil {
+		t.Errorf("the write failed with %v, want no error", err)
+	}
+	if at := s.Simulator.Elapsed(); at < healsAt {
+		t.Errorf("the write finished at %v, want %v or later", at, healsAt)
 	}
 }
 
@@ -299,10 +346,11 @@ func TestTimestampsIncreaseAcrossNodes(t *testing.T) {
 		text, err := s.on(t, s.probes[i%3], func(c *actor.Context[any], n *node.Node, end func(any, error) any) {
 			node.Timestamp(c, n, node.KVOptions{}, func(a actor.Answer[int64]) any { return end(a.Value, a.Err) })
 		})
+
 		var ts int64
 		_ = json.Unmarshal([]byte(text), &ts)
 		if err != nil || ts <= last {
-			t.Fatalf("timestamp %s after %d (%v)", text, last, err)
+			t.Fatalf("got the timestamp %s (%v), want one above %d", text, err, last)
 		}
 		last = ts
 	}
@@ -310,21 +358,22 @@ func TestTimestampsIncreaseAcrossNodes(t *testing.T) {
 
 // TestLWWReadsMayMissAnAcknowledgedWrite shows what a reader must expect, and checks that the fake behaves that way.
 func TestLWWReadsMayMissAnAcknowledgedWrite(t *testing.T) {
-	missed, seen := 0, 0
+	var missed, seen int
 	for seed := range uint64(50) {
 		s := newStore(t, seed, 1)
 		_ = s.write(t, s.probes[0], (*node.Node).LWWKV, "x", 1)
 		switch got, err := s.read(t, s.probes[0], (*node.Node).LWWKV, "x"); {
-		case code(err) == 20:
+		case code(err) == codeKeyMissing:
 			missed++
 		case err == nil && got == "1":
 			seen++
 		default:
-			t.Errorf("seed %d: read %s (%v)", seed, got, err)
+			t.Errorf("seed %d: read %s (%v), want 1 or a missing key", seed, got, err)
 		}
 	}
+
 	if missed == 0 || seen == 0 {
-		t.Errorf("the write was missed %d times and seen %d times", missed, seen)
+		t.Errorf("the write was missed %d times and seen %d times, want both to happen", missed, seen)
 	}
 }
 
@@ -332,7 +381,12 @@ func TestUnreachableServiceTimesOut(t *testing.T) {
 	s := newStore(t, 1, 1)
 	s.Cut = func(_, dest string) bool { return dest == "lin-kv" }
 	_, err := s.read(t, s.probes[0], (*node.Node).LinKV, "x")
-	if !errors.Is(err, actor.ErrTimeout) || s.Simulator.Elapsed() != node.WithinDefault || !strings.Contains(err.Error(), "deadline") {
-		t.Errorf("at %v the read ended with %v", s.Simulator.Elapsed(), err)
+
+	if !errors.Is(err, actor.ErrTimeout) {
+		t.Errorf("the read failed with %v, want ErrTimeout", err)
+	}
+	wantErrorText(t, err, "deadline")
+	if at := s.Simulator.Elapsed(); at != node.WithinDefault {
+		t.Errorf("the read failed at %v, want %v", at, node.WithinDefault)
 	}
 }

@@ -20,7 +20,9 @@ type job = node.Request[node.None, node.None]
 
 // jobLines returns an init and n requests of the type job. They come from a node, so that no reply is too late.
 func jobLines(n int) []string {
-	lines := []string{`{"src":"c1","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0","n1"]}}`}
+	lines := []string{
+		`{"src":"c1","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0","n1"]}}`,
+	}
 	for i := range n {
 		lines = append(lines, fmt.Sprintf(`{"src":"n1","dest":"n0","body":{"type":"job","msg_id":%d}}`, i+1))
 	}
@@ -37,8 +39,11 @@ func runJobs(t *testing.T, service node.Service, n int) {
 		var out strings.Builder
 		in := strings.NewReader(strings.Join(jobLines(n), "\n"))
 		err := node.Run(service, node.Options{In: in, Out: &out, Log: zap.NewNop(), DrainFor: math.MaxInt64})
-		if got := strings.Count(out.String(), "job_ok"); got != n || err != nil {
-			t.Errorf("%d of %d replies, and the error %v", got, n, err)
+		if err != nil {
+			t.Errorf("the node exited with %v, want no error", err)
+		}
+		if got := strings.Count(out.String(), "job_ok"); got != n {
+			t.Errorf("got %d replies, want %d", got, n)
 		}
 	})
 }
@@ -77,11 +82,16 @@ func TestInputWaitsForQueuedWork(t *testing.T) {
 				if !j.WantsReply() {
 					return
 				}
+
 				queued++
 				if queued == 8*actor.DefaultCapacity {
 					t.Error("the node reads more than it can serve")
 				}
-				actor.Do(c, func(context.Context) (int, error) { time.Sleep(work); return 0, nil }, func(actor.Answer[int]) job {
+				sleep := func(context.Context) (int, error) {
+					time.Sleep(work)
+					return 0, nil
+				}
+				actor.Do(c, sleep, func(actor.Answer[int]) job {
 					queued--
 					j.Reply(node.None{})
 					return job{}
@@ -93,22 +103,30 @@ func TestInputWaitsForQueuedWork(t *testing.T) {
 }
 
 func TestInputGetsPastWorkThatWaitsForIt(t *testing.T) {
+	const jobs = 500
 	runJobs(t, func(n *node.Node) error {
 		n.DefaultOverflow(actor.Grow)
-		seen, last := 0, make(chan struct{})
+		seen := 0
+		last := make(chan struct{})
 		node.Handle(n, "job", spawnStage(n, "a", func(c *actor.Context[job], j job) {
 			if !j.WantsReply() {
 				return
 			}
 			j.Reply(node.None{})
-			actor.Do(c, func(context.Context) (int, error) { <-last; return 0, nil }, func(actor.Answer[int]) job { return job{} })
+
+			waitForLast := func(context.Context) (int, error) {
+				<-last
+				return 0, nil
+			}
+			actor.Do(c, waitForLast, func(actor.Answer[int]) job { return job{} })
+
 			seen++
-			if seen == 500 {
+			if seen == jobs {
 				close(last)
 			}
 		}), func(j job) job { return j })
 		return nil
-	}, 500)
+	}, jobs)
 }
 
 // overload sends more jobs than a service can take, live and simulated, and checks that all get replies. The service
@@ -116,7 +134,8 @@ func TestInputGetsPastWorkThatWaitsForIt(t *testing.T) {
 func overload(t *testing.T, service func(time.Duration) node.Service, jobs int) {
 	runJobs(t, service(time.Millisecond), jobs)
 
-	simulator, replies := actor.NewSimulator(1), 0
+	simulator := actor.NewSimulator(1)
+	replies := 0
 	simulated := node.Simulate(simulator, "n0", service(0), func(node.Line) { replies++ }, node.Options{})
 	for _, line := range jobLines(jobs) {
 		simulated.Feed([]byte(line))
@@ -124,7 +143,7 @@ func overload(t *testing.T, service func(time.Duration) node.Service, jobs int) 
 	}
 	simulator.Run(time.Minute)
 	if replies != 1+jobs {
-		t.Errorf("the simulated node has sent %d of %d replies", replies, 1+jobs)
+		t.Errorf("the simulated node has sent %d replies, want %d", replies, 1+jobs)
 	}
 }
 
@@ -137,7 +156,11 @@ func TestDrainWaitsForSlowWork(t *testing.T) {
 				return
 			}
 			started = true
-			actor.Do(c, func(context.Context) (int, error) { time.Sleep(time.Minute); return 0, nil }, func(actor.Answer[int]) job { return j })
+			sleep := func(context.Context) (int, error) {
+				time.Sleep(time.Minute)
+				return 0, nil
+			}
+			actor.Do(c, sleep, func(actor.Answer[int]) job { return j })
 		}), func(j job) job { return j })
 		return nil
 	}, 1)
@@ -146,32 +169,41 @@ func TestDrainWaitsForSlowWork(t *testing.T) {
 func TestCallWithTheLongestTimeoutWaitsForItsReply(t *testing.T) {
 	type outcome = actor.Answer[node.None]
 	var outcomes []outcome
-	simulator, sent := actor.NewSimulator(1), 0
+	sent := 0
+	simulator := actor.NewSimulator(1)
 	simulated := node.Simulate(simulator, "n0", func(n *node.Node) error {
 		actor.Spawn(n, "a", func(c *actor.Context[outcome]) actor.Actor[outcome] {
-			call := node.Call{Dest: "n1", Type: "job", Within: math.MaxInt64, Retry: node.Retry{First: time.Second, Factor: 1e30}}
+			retry := node.Retry{First: time.Second, Factor: 1e30}
+			call := node.Call{Dest: "n1", Type: "job", Within: math.MaxInt64, Retry: retry}
 			node.RPC(c, n, call, func(o outcome) outcome { return o })
 			return actor.Func[outcome](func(_ *actor.Context[outcome], o outcome) { outcomes = append(outcomes, o) })
 		}, actor.ServiceTime(time.Millisecond))
 		return nil
 	}, func(node.Line) { sent++ }, node.Options{})
+
 	simulated.Feed([]byte(jobLines(0)[0]))
 	simulator.Run(time.Hour)
 	simulated.Feed([]byte(`{"src":"n1","dest":"n0","body":{"type":"job_ok","in_reply_to":1}}`))
 	simulator.Run(time.Second)
-	if len(outcomes) != 1 || outcomes[0].Err != nil || sent != 3 {
-		t.Errorf("the outcomes are %v, after %d lines", outcomes, sent)
+
+	if len(outcomes) != 1 || outcomes[0].Err != nil {
+		t.Errorf("the outcomes are %v, want one success", outcomes)
+	}
+	if sent != 3 {
+		t.Errorf("the node wrote %d lines, want init_ok, the call and one retry", sent)
 	}
 }
 
 func TestRepliesDoNotWaitForABacklog(t *testing.T) {
 	type outcome = actor.Answer[node.None]
-	simulator, replies := actor.NewSimulator(1), 0
+	const calls = 100
+	replies := 0
+	simulator := actor.NewSimulator(1)
 	simulated := node.Simulate(simulator, "n0", func(n *node.Node) error {
 		n.DefaultOverflow(actor.Grow)
 		slow := spawnStage(n, "slow", func(*actor.Context[job], job) {}, actor.ServiceTime(time.Second))
 		actor.Spawn(n, "a", func(c *actor.Context[outcome]) actor.Actor[outcome] {
-			for range 100 {
+			for range calls {
 				slow.Send(job{})
 				node.RPC(c, n, node.Call{Dest: "n1", Type: "job"}, func(o outcome) outcome { return o })
 			}
@@ -183,13 +215,15 @@ func TestRepliesDoNotWaitForABacklog(t *testing.T) {
 		})
 		return nil
 	}, func(node.Line) {}, node.Options{})
+
 	simulated.Feed([]byte(jobLines(0)[0]))
 	simulator.Run(time.Millisecond)
-	for i := range 100 {
+	for i := range calls {
 		simulated.Feed(fmt.Appendf(nil, `{"src":"n1","dest":"n0","body":{"type":"job_ok","in_reply_to":%d}}`, i+1))
 	}
 	simulator.Run(time.Hour)
-	if replies != 100 {
-		t.Errorf("%d of 100 calls have succeeded", replies)
+
+	if replies != calls {
+		t.Errorf("%d calls have succeeded, want %d", replies, calls)
 	}
 }

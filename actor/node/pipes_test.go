@@ -42,8 +42,13 @@ func (g *growingList) Receive(_ *actor.Context[growRequest], r growRequest) {
 // growService calls onRoute on the reader's goroutine, for each request.
 func growService(onRoute func()) node.Service {
 	return func(n *node.Node) error {
-		to := actor.Spawn(n, "list", func(*actor.Context[growRequest]) actor.Actor[growRequest] { return &growingList{} })
-		node.Handle(n, "grow", to, func(r growRequest) growRequest { onRoute(); return r })
+		to := actor.Spawn(n, "list", func(*actor.Context[growRequest]) actor.Actor[growRequest] {
+			return &growingList{}
+		})
+		node.Handle(n, "grow", to, func(r growRequest) growRequest {
+			onRoute()
+			return r
+		})
 		return nil
 	}
 }
@@ -58,16 +63,19 @@ func TestWriterOutputsListsAsTheyWereAtTheReply(t *testing.T) {
 	for id := 1; id <= requests; id++ {
 		in += growLine(id)
 	}
+
 	var out bytes.Buffer
 	if err := node.Run(growService(func() {}), node.Options{In: strings.NewReader(in), Out: &out}); err != nil {
 		t.Fatal(err)
 	}
+
 	lines := strings.Split(out.String(), "\n")
 	if len(lines) != requests+2 {
-		t.Fatalf("got %d lines", len(lines))
+		t.Fatalf("got %d lines, want %d", len(lines), requests+2)
 	}
 	for id := 1; id <= requests; id++ {
-		want := fmt.Sprintf(`{"src":"n0","dest":"c1","body":{"type":"grow_ok","in_reply_to":%d,"all":[1234%s]}}`, id, strings.Repeat(",1234", id-1))
+		want := fmt.Sprintf(`{"src":"n0","dest":"c1","body":{"type":"grow_ok","in_reply_to":%d,"all":[1234%s]}}`,
+			id, strings.Repeat(",1234", id-1))
 		if lines[id] != want {
 			t.Fatalf("got %s, want %s", lines[id], want)
 		}
@@ -86,6 +94,7 @@ func TestMetricsHaveTheBusyTimeOfTheReader(t *testing.T) {
 				time.Sleep(10 * time.Millisecond)
 			}
 		}()
+
 		var busy time.Duration
 		logged := func(line []byte) {
 			var m struct {
@@ -96,7 +105,11 @@ func TestMetricsHaveTheBusyTimeOfTheReader(t *testing.T) {
 			}
 			busy += m.Busy
 		}
-		o := node.Options{In: from, Out: io.Discard, Log: zap.NewNop(), Metrics: 100 * time.Millisecond, Trace: node.TraceOptions{To: logged}}
+
+		o := node.Options{
+			In: from, Out: io.Discard, Log: zap.NewNop(),
+			Metrics: 100 * time.Millisecond, Trace: node.TraceOptions{To: logged},
+		}
 		if err := node.Run(growService(func() { time.Sleep(3 * time.Millisecond) }), o); err != nil {
 			t.Fatal(err)
 		}

@@ -62,12 +62,16 @@ func TestFactsHaveFieldsThatCanBeCompared(t *testing.T) {
 		{"sum", "18446744073709551616", `,"number":18446744073709551616`},
 		{"+entry", "59 771", `,"key":"59","offset":771`}, {"committed", `a "b" 0`, `,"key":"a \"b\"","offset":0`},
 		{"+entry", " 3", `,"key":"","offset":3`},
-		{"learned", "7", ""}, {"depth", "007", ""}, {"depth", "1 2", ""}, {"depth", "-", ""}, {"depth", "NaN", ""}, {"depth", `1,"level":2`, ""},
+		{"learned", "7", ""}, {"depth", "007", ""}, {"depth", "1 2", ""}, {"depth", "-", ""},
+		{"depth", "NaN", ""}, {"depth", `1,"level":2`, ""},
 		{"depth", "1\n", ""}, {"committed", "n1-7", ""}, {"committed", "k 1.5", ""},
 	} {
-		log := simulateTeller(stating(actor.Fact{About: c.about, Value: c.value}), node.Options{Trace: node.TraceOptions{Mode: node.TraceFull}})
+		service := stating(actor.Fact{About: c.about, Value: c.value})
+		log := simulateTeller(service, node.Options{Trace: node.TraceOptions{Mode: node.TraceFull}})
+
 		value, _ := json.Marshal(c.value)
-		if want := fmt.Sprintf(`"about":%q,"value":%s%s}`+"\n", c.about, value, c.fields); !strings.Contains(log, want) {
+		want := fmt.Sprintf(`"about":%q,"value":%s%s}`+"\n", c.about, value, c.fields)
+		if !strings.Contains(log, want) {
 			t.Errorf("no record ends with %s in\n%s", want, log)
 		}
 	}
@@ -76,22 +80,32 @@ func TestFactsHaveFieldsThatCanBeCompared(t *testing.T) {
 func TestLiveTraceBeginsWithTheSettingsAlthoughActorsAreRunning(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		records := make(gathered, 100)
-		o := node.Options{Trace: records.options(node.TraceFull, 1), LineMax: 999, Actors: []string{"teller:mailbox=8"}}
+		o := node.Options{
+			Trace: records.options(node.TraceFull, sampleAll), LineMax: 999, Actors: []string{"teller:mailbox=8"},
+		}
 		run(t, func(n *node.Node) error {
 			defer synctest.Wait() // The actors flush their first records.
 			return stating()(n)
 		}, o, tellerInput)
+
 		first, rest, _ := strings.Cut(string(records.all()), "\n")
 		want := `"event":"start","node":"n1","service":"eddy/actor/node_test.` + t.Name() + `.func1.1","settings":` +
-			`{"actor":["teller:mailbox=8"],"line-max":999,"trace":"full","trace-body":256,"trace-sample":1},"runtime":true}`
-		if !strings.HasSuffix(first, want) || !strings.Contains(rest, `"type":"init"`) || !strings.Contains(rest, "constructed") {
-			t.Errorf("the log should begin with %s:\n%s\n%s", want, first, rest)
+			`{"actor":["teller:mailbox=8"],"line-max":999,"trace":"full","trace-body":256,"trace-sample":1},` +
+			`"runtime":true}`
+		if !strings.HasSuffix(first, want) {
+			t.Errorf("the first record is\n%s\nwant one that ends with\n%s", first, want)
+		}
+		for _, want := range []string{`"type":"init"`, "constructed"} {
+			if !strings.Contains(rest, want) {
+				t.Errorf("the other records are\n%s\nwant one with %s", rest, want)
+			}
 		}
 	})
 }
 
 func TestTraceGoesThroughTheGivenLoggerOnRequest(t *testing.T) {
-	service, toLog := stating(actor.Fact{About: "depth", Value: "17"}), node.TraceOptions{Mode: node.TraceFull, ToLog: true}
+	service := stating(actor.Fact{About: "depth", Value: "17"})
+	toLog := node.TraceOptions{Mode: node.TraceFull, ToLog: true}
 	for _, c := range []struct {
 		level zapcore.Level
 		trace node.TraceOptions
@@ -102,13 +116,18 @@ func TestTraceGoesThroughTheGivenLoggerOnRequest(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			core, seen := observer.New(c.level)
-			log := zap.New(zapcore.NewSamplerWithOptions(core, time.Hour, 1, 0)).Named("mine").With(zap.String("zone", "a"))
-			if err := node.Run(service, node.Options{In: strings.NewReader(tellerInput), Out: io.Discard, Log: log, Trace: c.trace}); err != nil {
+			sampler := zapcore.NewSamplerWithOptions(core, time.Hour, 1, 0)
+			log := zap.New(sampler).Named("mine").With(zap.String("zone", "a"))
+			o := node.Options{In: strings.NewReader(tellerInput), Out: io.Discard, Log: log, Trace: c.trace}
+			if err := node.Run(service, o); err != nil {
 				t.Fatal(err)
 			}
-			facts := seen.FilterLoggerName("mine").FilterMessage("state").FilterField(zap.String("zone", "a")).FilterField(zap.Int64("number", 17))
+
+			facts := seen.FilterLoggerName("mine").FilterMessage("state").
+				FilterField(zap.String("zone", "a")).FilterField(zap.Int64("number", 17))
 			if facts.Len() != c.want {
-				t.Errorf("at level %v with ToLog %v, the logger got %v", c.level, c.trace.ToLog, seen.All())
+				t.Errorf("at level %v with ToLog %v, the logger got the fact %d times, want %d: %v",
+					c.level, c.trace.ToLog, facts.Len(), c.want, seen.All())
 			}
 		})
 	}
@@ -121,6 +140,7 @@ func TestTraceThroughALoggerIsReadAsTheDefaultOne(t *testing.T) {
 		if err := os.WriteFile(path, []byte(log), 0o600); err != nil {
 			t.Fatal(err)
 		}
+
 		r, err := trace.Open(path)
 		if err == nil {
 			_, err = r.Records(func(e *trace.Record) error {
@@ -134,23 +154,34 @@ func TestTraceThroughALoggerIsReadAsTheDefaultOne(t *testing.T) {
 		}
 		return records
 	}
+
 	want := read(simulateTeller(service, node.Options{Trace: node.TraceOptions{Mode: node.TraceFull}}))
+
+	if len(want) < 8 {
+		t.Errorf("the default trace has the records %v, want at least 8", want)
+	}
 	for name, newLog := range map[string]func(io.Writer) (*zap.Logger, func()){
 		"Eddy's": func(w io.Writer) (*zap.Logger, func()) { return node.NewLog(w, zap.InfoLevel) },
 		"zap's": func(w io.Writer) (*zap.Logger, func()) {
-			return zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(zap.NewProductionEncoderConfig()), zapcore.AddSync(w), zap.InfoLevel)), func() {}
+			encoder := zapcore.NewJSONEncoder(zap.NewProductionEncoderConfig())
+			return zap.New(zapcore.NewCore(encoder, zapcore.AddSync(w), zap.InfoLevel)), func() {}
 		},
 	} {
 		var out bytes.Buffer
 		synctest.Test(t, func(t *testing.T) {
 			log, end := newLog(&out)
 			defer end()
-			if bypassed := simulateTeller(service, node.Options{Log: log, Trace: node.TraceOptions{Mode: node.TraceFull, ToLog: true}}); bypassed != "" {
-				t.Errorf("To has received %s", bypassed)
+			o := node.Options{Log: log, Trace: node.TraceOptions{Mode: node.TraceFull, ToLog: true}}
+			if bypassed := simulateTeller(service, o); bypassed != "" {
+				t.Errorf("To has received %s, want nothing", bypassed)
 			}
 		})
+
 		text := out.String()
-		if got := read(text); len(want) < 8 || !slices.Equal(got, want) || strings.Count(text, `"time":`) != strings.Count(text, "\n") {
+		if strings.Count(text, `"time":`) != strings.Count(text, "\n") {
+			t.Errorf("%s logger wrote\n%swant one time in each line", name, text)
+		}
+		if got := read(text); !slices.Equal(got, want) {
 			t.Errorf("%s logger wrote\n%swhich is read as\n%v\nwant\n%v", name, text, got, want)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"testing/iotest"
@@ -18,9 +19,10 @@ import (
 )
 
 func TestTruncatedLastLineGetsError12(t *testing.T) {
-	got := runLines(t, echo(2, `1`), strings.TrimSuffix(`{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":3,"echo":"half a l`, "\n"))
+	const truncated = `{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":3,"echo":"half a l`
+	got := runLines(t, echo(2, `1`), truncated)
 	wantEcho(t, got.out, "c1", 2, `1`)
-	wantError(t, got.out, "c1", 3, 12)
+	wantError(t, got.out, "c1", 3, codeMalformed)
 	if w := got.warnings(); len(w) != 1 {
 		t.Errorf("logged %q, expected one line", w)
 	}
@@ -41,7 +43,7 @@ func TestLinesMayBeSplitAcrossReads(t *testing.T) {
 	} {
 		var out bytes.Buffer
 		if err := node.Run(echoService, node.Options{In: from, Out: &out}); err != nil {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: Run returned %v, want no error", name, err)
 		}
 		wantEcho(t, read(t, out.Bytes()), "c1", 2, `"é"`)
 		wantEcho(t, read(t, out.Bytes()), "c1", 3, `1`)
@@ -55,7 +57,8 @@ type stutteringReader struct {
 }
 
 func (h *stutteringReader) Read(p []byte) (int, error) {
-	if h.reads++; h.reads%2 == 0 {
+	h.reads++
+	if h.reads%2 == 0 {
 		return 0, nil
 	}
 	return h.from.Read(p[:1])
@@ -65,16 +68,20 @@ func TestLineLimitAppliesToDataReturnedWithEOF(t *testing.T) {
 	var out bytes.Buffer
 	log, _ := logged(zapcore.ErrorLevel)
 	long := initLine + "\n" + echo(2, `"`+strings.Repeat("x", 200)+`"`)
-	if err := node.Run(echoService, node.Options{In: iotest.DataErrReader(strings.NewReader(long)), Out: &out, LineMax: 150, Log: log}); err != nil {
+	o := node.Options{In: iotest.DataErrReader(strings.NewReader(long)), Out: &out, LineMax: 150, Log: log}
+	if err := node.Run(echoService, o); err != nil {
 		t.Fatal(err)
 	}
-	wantError(t, read(t, out.Bytes()), "c1", 2, 12)
+	wantError(t, read(t, out.Bytes()), "c1", 2, codeMalformed)
 }
 
 func TestReplyOfTypeInitDoesNotInitialise(t *testing.T) {
-	got := run(t, echoService, node.Options{}, strings.Replace(initLine, `"msg_id":1`, `"in_reply_to":1`, 1)+"\n"+echo(2, `1`)+"\n")
-	if wantError(t, got.out, "c1", 2, 11); len(got.out) != 1 {
-		t.Errorf("the node said %v", got.out)
+	initAsReply := strings.Replace(initLine, `"msg_id":1`, `"in_reply_to":1`, 1)
+	got := run(t, echoService, node.Options{}, joinLines(initAsReply, echo(2, `1`)))
+
+	wantError(t, got.out, "c1", 2, codeUnavailable)
+	if len(got.out) != 1 {
+		t.Errorf("the node wrote %v, want only the error", got.out)
 	}
 }
 
@@ -84,7 +91,7 @@ func TestReadErrorIsReturnedAfterInputIsDrained(t *testing.T) {
 	from := io.MultiReader(strings.NewReader(initLine+"\n"+echo(2, `1`)+"\n"), iotest.ErrReader(broken))
 	log, _ := logged(zapcore.WarnLevel)
 	if err := node.Run(echoService, node.Options{In: from, Out: &out, Log: log}); !errors.Is(err, broken) {
-		t.Errorf("Run returned %v", err)
+		t.Errorf("Run returned %v, want %v", err, broken)
 	}
 	wantEcho(t, read(t, out.Bytes()), "c1", 2, `1`)
 }
@@ -95,9 +102,9 @@ func TestReadErrorBeforeInitRejectsTheQueuedRequests(t *testing.T) {
 	from := io.MultiReader(strings.NewReader(echo(2, `1`)+"\n"), iotest.ErrReader(broken))
 	log, _ := logged(zapcore.WarnLevel)
 	if err := node.Run(echoService, node.Options{In: from, Out: &out, Log: log}); !errors.Is(err, broken) {
-		t.Errorf("Run returned %v", err)
+		t.Errorf("Run returned %v, want %v", err, broken)
 	}
-	wantError(t, read(t, out.Bytes()), "c1", 2, 11)
+	wantError(t, read(t, out.Bytes()), "c1", 2, codeUnavailable)
 }
 
 // stalledReader is a reader that returns neither data nor an error.
@@ -107,15 +114,17 @@ func (stalledReader) Read([]byte) (int, error) { return 0, nil }
 
 func TestReaderWithoutProgressIsAnError(t *testing.T) {
 	log, _ := logged(zapcore.WarnLevel)
-	if err := node.Run(echoService, node.Options{In: stalledReader{}, Out: io.Discard, Log: log}); !errors.Is(err, io.ErrNoProgress) {
-		t.Errorf("Run returned %v", err)
+	err := node.Run(echoService, node.Options{In: stalledReader{}, Out: io.Discard, Log: log})
+	if !errors.Is(err, io.ErrNoProgress) {
+		t.Errorf("Run returned %v, want %v", err, io.ErrNoProgress)
 	}
 }
 
 func TestInvalidUTF8GetsError12(t *testing.T) {
-	got := runLines(t, echo(2, "\"\xff\xfe\""), echo(3, "\"\xc3\""), echo(4, `"\ud800"`), request(5, "\xff", ""), echo(6, `1`))
-	wantError(t, got.out, "c1", 2, 12)
-	wantError(t, got.out, "c1", 3, 12)
+	got := runLines(t,
+		echo(2, "\"\xff\xfe\""), echo(3, "\"\xc3\""), echo(4, `"\ud800"`), request(5, "\xff", ""), echo(6, `1`))
+	wantError(t, got.out, "c1", 2, codeMalformed)
+	wantError(t, got.out, "c1", 3, codeMalformed)
 	wantEcho(t, got.out, "c1", 4, `"\ud800"`) // JSON's grammar allows this, so it is kept.
 	wantEcho(t, got.out, "c1", 6, `1`)
 	if w := got.warnings(); len(w) != 3 {
@@ -126,13 +135,20 @@ func TestInvalidUTF8GetsError12(t *testing.T) {
 func TestHandlerPanicGetsError13AndNodeContinues(t *testing.T) {
 	got := runLines(t, echo(2, `1`), request(3, "panic", ""), echo(4, `2`), request(5, "panic", ""), echo(6, `3`))
 	wantEcho(t, got.out, "c1", 2, `1`)
-	wantError(t, got.out, "c1", 3, 13)
+	wantError(t, got.out, "c1", 3, codeCrash)
 	wantEcho(t, got.out, "c1", 4, `2`)
-	wantError(t, got.out, "c1", 5, 13)
+	wantError(t, got.out, "c1", 5, codeCrash)
 	wantEcho(t, got.out, "c1", 6, `3`)
+
 	w := got.warnings()
-	if len(w) != 4 || !strings.Contains(w[0], "told to") || !strings.Contains(w[0], "harness_test.go") || !strings.HasPrefix(w[1], "warn restart") {
-		t.Errorf("logged %q, expected one line for each panic, with the stack, and one for each restart", w)
+	if len(w) != 4 {
+		t.Fatalf("logged %q, want one line for each panic, and one for each restart", w)
+	}
+	if !strings.Contains(w[0], "told to") || !strings.Contains(w[0], "harness_test.go") {
+		t.Errorf("the first line is %q, want the panic's value and its stack", w[0])
+	}
+	if !strings.HasPrefix(w[1], "warn restart") {
+		t.Errorf("the second line is %q, want a warning about the restart", w[1])
 	}
 }
 
@@ -151,24 +167,29 @@ func TestPanicInRouteGetsError13(t *testing.T) {
 		V panickyField `json:"v"`
 	}
 	type panickyRequest = node.Request[body, node.None]
-	got := run(t, func(n *node.Node) error {
+	service := func(n *node.Node) error {
 		to := actor.Spawn(n, "picky", func(*actor.Context[any]) actor.Actor[any] {
 			return actor.Func[any](func(_ *actor.Context[any], m any) { m.(panickyRequest).Reply(node.None{}) })
 		})
 		node.Handle(n, "decode", to, func(r panickyRequest) any { return r })
 		node.Handle(n, "wrap", to, func(r panickyRequest) any { panic("no wrapping") })
 		return nil
-	}, node.Options{}, initLine+"\n"+request(2, "decode", `,"v":"panic"`)+"\n"+request(3, "wrap", "")+"\n"+request(4, "decode", `,"v":1`)+"\n")
-	wantError(t, got.out, "c1", 2, 13)
-	wantError(t, got.out, "c1", 3, 13)
-	if a := answerTo(t, got.out, "c1", 4); a == nil || a.typ() != "decode_ok" || got.err != nil {
-		t.Errorf("the node said %v and ended with %v", got.out, got.err)
+	}
+
+	got := run(t, service, node.Options{}, afterInit(
+		request(2, "decode", `,"v":"panic"`), request(3, "wrap", ""), request(4, "decode", `,"v":1`)))
+	wantError(t, got.out, "c1", 2, codeCrash)
+	wantError(t, got.out, "c1", 3, codeCrash)
+	wantReplyType(t, got.out, "c1", 4, "decode_ok")
+	if got.err != nil {
+		t.Errorf("the node exited with %v, want no error", got.err)
 	}
 }
 
 func TestAnyPanicValueGetsError13(t *testing.T) {
 	for _, value := range []any{
-		node.Errorf(20, "no such key"), actor.ErrStopped, actor.ErrFull, fmt.Errorf("wrapped: %w", actor.ErrTimeout), 7,
+		node.Errorf(codeKeyMissing, "no such key"), actor.ErrStopped, actor.ErrFull,
+		fmt.Errorf("wrapped: %w", actor.ErrTimeout), 7,
 	} {
 		got := run(t, func(n *node.Node) error {
 			to := actor.Spawn(n, "doomed", func(*actor.Context[noneRequest]) actor.Actor[noneRequest] {
@@ -177,14 +198,17 @@ func TestAnyPanicValueGetsError13(t *testing.T) {
 			node.Handle(n, "panic", to, func(r noneRequest) noneRequest { return r })
 			return nil
 		}, node.Options{}, initLine+"\n"+request(2, "panic", ""))
-		wantError(t, got.out, "c1", 2, 13)
+		wantError(t, got.out, "c1", 2, codeCrash)
 	}
 }
 
 func TestErrorsKeepTheirCodes(t *testing.T) {
 	for code, cause := range map[int]error{
-		0: fmt.Errorf("asked in vain: %w", actor.ErrTimeout), 11: actor.ErrFull, 13: errors.New("whatever"),
-		20: fmt.Errorf("read: %w", node.Errorf(20, "no such key")), 1234: node.Errorf(1234, "my own"),
+		codeTimeout:     fmt.Errorf("asked in vain: %w", actor.ErrTimeout),
+		codeUnavailable: actor.ErrFull,
+		codeCrash:       errors.New("whatever"),
+		codeKeyMissing:  fmt.Errorf("read: %w", node.Errorf(codeKeyMissing, "no such key")),
+		1234:            node.Errorf(1234, "my own"),
 	} {
 		got := run(t, func(n *node.Node) error {
 			to := actor.Spawn(n, "failing", func(*actor.Context[noneRequest]) actor.Actor[noneRequest] {
@@ -198,10 +222,11 @@ func TestErrorsKeepTheirCodes(t *testing.T) {
 }
 
 func TestDefiniteClassifiesErrorCodes(t *testing.T) {
-	definite := map[int]bool{1: true, 10: true, 11: true, 12: true, 14: true, 20: true, 21: true, 22: true, 30: true, 40: true}
+	definite := []int{1, 10, 11, 12, 14, 20, 21, 22, 30, 40}
 	for code := range 1100 {
-		if node.Definite(code) != definite[code] {
-			t.Errorf("Definite(%d) is %v", code, node.Definite(code))
+		want := slices.Contains(definite, code)
+		if got := node.Definite(code); got != want {
+			t.Errorf("Definite(%d) is %v, want %v", code, got, want)
 		}
 	}
 }
@@ -216,37 +241,39 @@ func TestExhaustedRestartBudgetFailsRun(t *testing.T) {
 			_, _ = fmt.Fprintln(feed, request(2+i, "panic", ""))
 		}
 	}()
+
 	err := node.Run(echoService, node.Options{In: in, Out: &out, Log: log})
 	_ = feed.Close()
+
 	var budget *actor.BudgetError
-	if !errors.As(err, &budget) || budget.Path != "parrot" || !strings.Contains(err.Error(), "told to") {
-		t.Errorf("Run returned %v, expected what failed and why", err)
+	if !errors.As(err, &budget) || budget.Path != "parrot" {
+		t.Errorf("Run returned %v, want a *BudgetError of the actor parrot", err)
 	}
+	wantErrorText(t, err, "told to")
 	for id := 2; id < 6; id++ {
-		wantError(t, read(t, out.Bytes()), "c1", id, 13)
+		wantError(t, read(t, out.Bytes()), "c1", id, codeCrash)
 	}
 	if last := seen.All()[seen.Len()-1]; last.Message != "the node failed" || last.Level != zapcore.ErrorLevel {
-		t.Errorf("the last line of the log is %v", last)
+		t.Errorf("the last line of the log is %v, want the error that the node failed", last)
 	}
 }
 
 func TestServiceErrorFailsInitAndRun(t *testing.T) {
 	unable := errors.New("no such topology: ring")
-	got := run(t, func(*node.Node) error { return unable }, node.Options{}, initLine+"\n"+echo(2, `1`)+"\n")
-	if !errors.Is(got.err, unable) || !strings.Contains(got.err.Error(), "n1") {
-		t.Errorf("Run returned %v", got.err)
+	got := run(t, func(*node.Node) error { return unable }, node.Options{}, afterInit(echo(2, `1`)))
+	if !errors.Is(got.err, unable) {
+		t.Errorf("Run returned %v, want %v", got.err, unable)
 	}
-	wantError(t, got.out, "c0", 1, 13)
+	wantErrorText(t, got.err, "n1")
+	wantError(t, got.out, "c0", 1, codeCrash)
 }
 
 func TestServicePanicFailsInitAndRun(t *testing.T) {
-	got := run(t, func(*node.Node) error { panic("a mistake") }, node.Options{}, initLine+"\n")
-	if got.err == nil || !strings.Contains(got.err.Error(), "a mistake") {
-		t.Errorf("Run returned %v", got.err)
-	}
-	wantError(t, got.out, "c0", 1, 13)
+	got := run(t, func(*node.Node) error { panic("a mistake") }, node.Options{}, afterInit())
+	wantErrorText(t, got.err, "a mistake")
+	wantError(t, got.out, "c0", 1, codeCrash)
 	if w := fmt.Sprint(got.warnings()); !strings.Contains(w, "robust_test.go") {
-		t.Errorf("the log does not say where: %s", w)
+		t.Errorf("logged %s, want the position of the panic", w)
 	}
 }
 
@@ -257,10 +284,15 @@ func TestInvalidRoutesAreRejected(t *testing.T) {
 		})
 	}
 	same := func(r noneRequest) noneRequest { return r }
+
 	for want, service := range map[string]func(n *node.Node){
-		"this type already has a route": func(n *node.Node) { to := spawn(n); node.Handle(n, "x", to, same); node.Handle(n, "x", to, same) },
-		"task.Spawn, and n.HoldInit":    func(n *node.Node) { node.Handle(n, "init", spawn(n), same) },
-		"the Ref is zero":               func(n *node.Node) { node.Handle(n, "x", actor.Ref[noneRequest]{}, same) },
+		"this type already has a route": func(n *node.Node) {
+			to := spawn(n)
+			node.Handle(n, "x", to, same)
+			node.Handle(n, "x", to, same)
+		},
+		"task.Spawn, and n.HoldInit": func(n *node.Node) { node.Handle(n, "init", spawn(n), same) },
+		"the Ref is zero":            func(n *node.Node) { node.Handle(n, "x", actor.Ref[noneRequest]{}, same) },
 		"has no Refuse method": func(n *node.Node) {
 			type message struct{ request noneRequest } // does not embed it
 			to := actor.Spawn(n, "a", func(*actor.Context[message]) actor.Actor[message] {
@@ -280,10 +312,8 @@ func TestInvalidRoutesAreRejected(t *testing.T) {
 			node.Handle(n, "x", to, func(m r) r { return m })
 		},
 	} {
-		got := run(t, func(n *node.Node) error { service(n); return nil }, node.Options{}, initLine+"\n")
-		if got.err == nil || !strings.Contains(got.err.Error(), want) {
-			t.Errorf("Run returned %v, expected %q", got.err, want)
-		}
+		got := run(t, func(n *node.Node) error { service(n); return nil }, node.Options{}, afterInit())
+		wantErrorText(t, got.err, want)
 	}
 }
 
@@ -291,7 +321,8 @@ func TestInvalidRoutesAreRejected(t *testing.T) {
 type closing struct{ left int }
 
 func (c *closing) Write(p []byte) (int, error) {
-	if c.left--; c.left < 0 {
+	c.left--
+	if c.left < 0 {
 		return 0, io.ErrClosedPipe
 	}
 	return len(p), nil
@@ -307,11 +338,13 @@ func TestClosedOutputFailsRun(t *testing.T) {
 			_, err = fmt.Fprintln(feed, echo(i, `1`))
 		}
 	}()
+
 	log, _ := logged(zapcore.WarnLevel)
 	err := node.Run(echoService, node.Options{In: in, Out: &closing{left: 3}, Log: log})
 	if !errors.Is(err, io.ErrClosedPipe) {
-		t.Errorf("Run returned %v", err)
+		t.Errorf("Run returned %v, want %v", err, io.ErrClosedPipe)
 	}
+
 	_ = in.Close()
 	<-fed
 }
@@ -320,6 +353,7 @@ func TestReaderExitsAfterRunReturns(t *testing.T) {
 	goroutines := runtime.NumGoroutine()
 	in, feed := io.Pipe()
 	log, seen := logged(zapcore.DebugLevel)
+
 	// The node fails on a message after init. During init, the reader would have a reply of its own to write.
 	go func() { _, _ = fmt.Fprintln(feed, initLine+"\n"+request(2, "die", "")) }()
 	err := node.Run(func(n *node.Node) error {
@@ -330,13 +364,14 @@ func TestReaderExitsAfterRunReturns(t *testing.T) {
 		return nil
 	}, node.Options{In: in, Out: io.Discard, Log: log})
 	if err == nil {
-		t.Error("the node lives")
+		t.Error("Run returned no error, want the failure of the actor")
 	}
+
 	before := seen.Len()
 	_, _ = fmt.Fprintln(feed, "no JSON") // This unblocks the reader.
 	noneLeft(t, goroutines)
 	if seen.Len() != before {
-		t.Errorf("after its end the node logged %v", seen.All()[before:])
+		t.Errorf("after its exit the node logged %v, want nothing", seen.All()[before:])
 	}
 }
 
@@ -351,7 +386,5 @@ func TestRunNamesActorThatHangsAtExit(t *testing.T) {
 		node.Handle(n, "hang", to, func(r noneRequest) noneRequest { return r })
 		return nil
 	}, node.Options{DrainFor: 50 * time.Millisecond}, initLine+"\n"+request(2, "hang", ""))
-	if got.err == nil || !strings.Contains(got.err.Error(), "stuck") {
-		t.Errorf("Run returned %v", got.err)
-	}
+	wantErrorText(t, got.err, "stuck")
 }

@@ -68,21 +68,24 @@ func ExampleRoute() {
 type unhandled struct{ node.Request[step, node.None] }
 
 func TestRouteWithWrongMessageTypeFailsInit(t *testing.T) {
+	const (
+		missingMethod = "node: route x to tally: interface conversion: " +
+			"node_test.unhandled is not node_test.tallyMessage: missing method handle"
+		otherType = "node: route x to numbers: interface conversion: interface {} is node_test.unhandled, not int"
+	)
 	for want, route := range map[string]func(*node.Node){
-		"node: route x to tally: interface conversion: node_test.unhandled is not node_test.tallyMessage: missing method handle": func(n *node.Node) {
+		missingMethod: func(n *node.Node) {
 			node.Route[unhandled](n, "x", actor.Spawn(n, "tally", newTally))
 		},
-		"node: route x to numbers: interface conversion: interface {} is node_test.unhandled, not int": func(n *node.Node) {
+		otherType: func(n *node.Node) {
 			node.Route[unhandled](n, "x", actor.Spawn(n, "numbers", func(*actor.Context[int]) actor.Actor[int] {
 				return actor.Func[int](func(*actor.Context[int], int) {})
 			}))
 		},
 	} {
-		got := run(t, func(n *node.Node) error { route(n); return nil }, node.Options{}, initLine+"\n")
-		if got.err == nil || !strings.Contains(got.err.Error(), want) {
-			t.Errorf("Run returned %v, expected %q", got.err, want)
-		}
-		wantError(t, got.out, "c0", 1, 13)
+		got := run(t, func(n *node.Node) error { route(n); return nil }, node.Options{}, afterInit())
+		wantErrorText(t, got.err, want)
+		wantError(t, got.out, "c0", 1, codeCrash)
 	}
 }
 
@@ -90,9 +93,7 @@ func TestRouteRejectsMissingFields(t *testing.T) {
 	got := run(t, func(n *node.Node) error {
 		node.Route[increase](n, "increase", actor.Spawn(n, "tally", newTally))
 		return nil
-	}, node.Options{}, initLine+"\n"+request(2, "increase", "")+"\n"+request(3, "increase", `,"by":1`)+"\n")
-	wantError(t, got.out, "c1", 2, 12)
-	if a := answerTo(t, got.out, "c1", 3); a == nil || a.typ() != "increase_ok" {
-		t.Errorf("the next request got %v", a)
-	}
+	}, node.Options{}, afterInit(request(2, "increase", ""), request(3, "increase", `,"by":1`)))
+	wantError(t, got.out, "c1", 2, codeMalformed)
+	wantReplyType(t, got.out, "c1", 3, "increase_ok")
 }

@@ -30,8 +30,9 @@ func TestLateRouteGetsBackPressure(t *testing.T) {
 		r.load("work", 30, 20*time.Second)
 
 		r.expectGoodput("work", 9)
-		if causes := r.causes("work"); !slices.Contains(causes, "its actor worker is busy") {
-			r.t.Errorf("the rejections name these causes: %q", causes)
+		const want = "its actor worker is busy"
+		if causes := r.causes("work"); !slices.Contains(causes, want) {
+			r.t.Errorf("the rejections name the causes %q, want %q", causes, want)
 		}
 	})
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -54,7 +53,10 @@ func newProbe(seed uint64, o node.Options) *probe {
 	p.singleNode = begin(w, "n1", p.service, o)
 	p.Feed([]byte(initLine))
 	w.Run(0)
-	p.said, p.at = nil, nil
+
+	// Discard the reply to init.
+	p.said = nil
+	p.at = nil
 	return p
 }
 
@@ -83,10 +85,11 @@ func (p *probe) answer(i int, from, body string) {
 func (p *probe) want(t *testing.T, outcomes ...outcomeOf) {
 	t.Helper()
 	same := slices.EqualFunc(p.calls, outcomes, func(a, b outcomeOf) bool {
-		return a.name == b.name && a.value == b.value && a.at == b.at && (errors.Is(a.err, b.err) || fmt.Sprint(a.err) == fmt.Sprint(b.err))
+		sameError := errors.Is(a.err, b.err) || fmt.Sprint(a.err) == fmt.Sprint(b.err)
+		return a.name == b.name && a.value == b.value && a.at == b.at && sameError
 	})
 	if !same {
-		t.Errorf("the calls ended so:\n%v\nexpected\n%v", p.calls, outcomes)
+		t.Errorf("the outcomes of the calls are\n%v\nwant\n%v", p.calls, outcomes)
 	}
 }
 
@@ -97,15 +100,23 @@ var call = node.Call{Dest: "n2", Type: "echo", Fields: map[string]any{"echo": 7}
 func TestCallIsSentOnceAndGetsItsReply(t *testing.T) {
 	p := newProbe(1, node.Options{})
 	p.call("a", call)
-	if len(p.said) != 1 || p.said[0].Dest != "n2" || !slices.Equal(p.said[0].fields(), []string{"echo", "msg_id", "type"}) || p.said[0].text("echo") != "7" {
-		t.Fatalf("the node said %v", p.said)
+	if len(p.said) != 1 {
+		t.Fatalf("the node wrote %v, want one request", p.said)
 	}
+	sent := p.said[0]
+	if want := []string{"echo", "msg_id", "type"}; !slices.Equal(sent.fields(), want) {
+		t.Fatalf("the request has the fields %q, want %q", sent.fields(), want)
+	}
+	if sent.Dest != "n2" || sent.text("echo") != "7" {
+		t.Fatalf("the request is %v, want an echo of 7 to n2", sent)
+	}
+
 	p.simulator.Run(100 * ms)
 	p.answer(0, "n2", `,"type":"echo_ok","echo":[1,"a"]`)
 	p.simulator.Run(time.Hour)
 	p.want(t, outcomeOf{"a", `[1,"a"]`, nil, 100 * ms})
 	if len(p.said) != 1 {
-		t.Errorf("the node said %v", p.said)
+		t.Errorf("the node wrote %v, want only the request", p.said)
 	}
 }
 
@@ -119,13 +130,14 @@ func TestErrorReplyFailsCallEvenWithCodeZero(t *testing.T) {
 }
 
 func TestMalformedErrorReplyBecomesError13(t *testing.T) {
-	for _, body := range []string{``, `,"text":"why"`, `,"code":"20"`, `,"code":null`, `,"code":1.5`, `,"code":20,"text":7`} {
+	for _, body := range []string{
+		``, `,"text":"why"`, `,"code":"20"`, `,"code":null`, `,"code":1.5`, `,"code":20,"text":7`,
+	} {
 		p := newProbe(1, node.Options{})
 		p.call("a", call)
 		p.answer(0, "n2", `,"type":"error"`+body)
-		var coded *node.Error
-		if len(p.calls) != 1 || !errors.As(p.calls[0].err, &coded) || coded.Code != 13 {
-			t.Errorf("an error with %s: the call ended as %v", body, p.calls)
+		if len(p.calls) != 1 || code(p.calls[0].err) != codeCrash {
+			t.Errorf("an error with %s: the outcomes are %v, want one error %d", body, p.calls, codeCrash)
 		}
 	}
 }
@@ -134,19 +146,25 @@ func TestUndecodableReplyIsAnError(t *testing.T) {
 	p := newProbe(1, node.Options{})
 	p.call("a", call)
 	p.answer(0, "n2", `,"type":"echo_ok"`)
-	if len(p.calls) != 1 || p.calls[0].err == nil || !strings.Contains(p.calls[0].err.Error(), `"echo" is missing`) {
-		t.Errorf("the call ended as %v", p.calls)
+
+	if len(p.calls) != 1 {
+		t.Fatalf("the outcomes are %v, want one", p.calls)
 	}
+	wantErrorText(t, p.calls[0].err, `"echo" is missing`)
 }
 
 func TestCallFailsAtItsDeadline(t *testing.T) {
+	short := call
+	short.Within = 20 * ms
+	byDefault := call
+	byDefault.Within = 0
+
 	p := newProbe(1, node.Options{})
 	p.call("a", call)
-	short, unsaid := call, call
-	short.Within, unsaid.Within = 20*ms, 0
 	p.call("b", short)
-	p.call("c", unsaid)
+	p.call("c", byDefault)
 	p.simulator.Run(time.Hour)
+
 	p.want(t, outcomeOf{"b", "", actor.ErrTimeout, 20 * ms}, outcomeOf{"a", "", actor.ErrTimeout, 300 * ms},
 		outcomeOf{"c", "", actor.ErrTimeout, node.WithinDefault})
 }
@@ -159,33 +177,37 @@ func TestLateRepliesAreDroppedAndCounted(t *testing.T) {
 	for range 5 {
 		p.answer(0, "n2", `,"type":"echo_ok","echo":1`)
 	}
+
 	p.call("b", call)
 	p.answer(1, "n2", `,"type":"echo_ok","echo":2`)
 	p.answer(1, "n2", `,"type":"echo_ok","echo":3`) // a duplicate reply
 	p.want(t, outcomeOf{"a", "", actor.ErrTimeout, 300 * ms}, outcomeOf{"b", "2", nil, time.Second})
+
 	counts := ""
 	for _, e := range seen.All() {
 		counts += fmt.Sprint(e.ContextMap()["count"], " ")
 	}
 	if counts != "1 2 4 " {
-		t.Errorf("6 late answers were logged at the counts %s", counts)
+		t.Errorf("6 late replies were logged at the counts %q, want 1, 2 and 4", counts)
 	}
 }
 
 func TestTimedOutCallsLeakNothing(t *testing.T) {
 	p := newProbe(1, node.Options{})
-	patient := call
-	patient.Retry = node.DefaultRetry
-	for range 1000 {
-		p.call("a", patient)
+	const calls = 1000
+	retried := call
+	retried.Retry = node.DefaultRetry
+	for range calls {
+		p.call("a", retried)
 	}
 	p.simulator.Run(time.Hour)
-	if len(p.calls) != 1000 {
-		t.Errorf("%d of 1000 calls ended", len(p.calls))
+
+	if len(p.calls) != calls {
+		t.Errorf("%d calls have an outcome, want %d", len(p.calls), calls)
 	}
 	for _, s := range p.Stats() {
 		if s.Asking != 0 || s.Waiting != 0 {
-			t.Errorf("%s still has %d requests open and %d messages waiting", s.Path, s.Asking, s.Waiting)
+			t.Errorf("%s still has %d requests open and %d messages waiting, want none", s.Path, s.Asking, s.Waiting)
 		}
 	}
 	if p.simulator.Step() {
@@ -217,11 +239,15 @@ func TestRetriesBackOffAndKeepTheirMsgID(t *testing.T) {
 		retry node.Retry
 		tries []int64
 	}{
-		"never":                    {node.Retry{}, []int64{0}},
-		"doubling":                 {node.Retry{First: 100 * ms, Factor: 2}, []int64{0, 100, 300, 700, 1500}},
-		"doubling unless told":     {node.Retry{First: 100 * ms}, []int64{0, 100, 300, 700, 1500}},
-		"steady":                   {node.Retry{First: 300 * ms, Factor: 1}, []int64{0, 300, 600, 900, 1200, 1500, 1800}},
-		"bounded":                  {node.Retry{First: 100 * ms, Factor: 3, Max: 400 * ms}, []int64{0, 100, 400, 800, 1200, 1600}},
+		"never":                {node.Retry{}, []int64{0}},
+		"doubling":             {node.Retry{First: 100 * ms, Factor: 2}, []int64{0, 100, 300, 700, 1500}},
+		"doubling unless told": {node.Retry{First: 100 * ms}, []int64{0, 100, 300, 700, 1500}},
+		"steady": {
+			node.Retry{First: 300 * ms, Factor: 1}, []int64{0, 300, 600, 900, 1200, 1500, 1800},
+		},
+		"bounded": {
+			node.Retry{First: 100 * ms, Factor: 3, Max: 400 * ms}, []int64{0, 100, 400, 800, 1200, 1600},
+		},
 		"bounded from the first":   {node.Retry{First: 900 * ms, Max: 600 * ms}, []int64{0, 600, 1200, 1800}},
 		"a factor that is none":    {node.Retry{First: 100 * ms, Factor: math.NaN()}, []int64{0, 100, 300, 700, 1500}},
 		"a factor beyond all time": {node.Retry{First: 100 * ms, Factor: math.Inf(1)}, []int64{0, 100}},
@@ -229,6 +255,7 @@ func TestRetriesBackOffAndKeepTheirMsgID(t *testing.T) {
 		p := newProbe(1, node.Options{})
 		p.call("a", node.Call{Dest: "n2", Type: "echo", Within: 2 * time.Second, Retry: c.retry})
 		p.simulator.Run(time.Hour)
+
 		if !slices.Equal(p.tries(), c.tries) {
 			t.Errorf("%s: tried at %v ms, expected %v", name, p.tries(), c.tries)
 		}
@@ -248,30 +275,35 @@ func TestRetriesStopAfterReply(t *testing.T) {
 	p.answer(1, "n2", `,"type":"echo_ok","echo":1`)
 	p.simulator.Run(time.Hour)
 	p.want(t, outcomeOf{"a", "1", nil, 350 * ms})
-	if !slices.Equal(p.tries(), []int64{0, 100, 300}) {
-		t.Errorf("tried at %v ms", p.tries())
+	if want := []int64{0, 100, 300}; !slices.Equal(p.tries(), want) {
+		t.Errorf("tried at %v ms, want %v", p.tries(), want)
 	}
 }
 
 func TestJitterStaysWithinItsFraction(t *testing.T) {
+	const seeds = 30
 	tries := func(seed uint64, jitter float64) []int64 {
 		p := newProbe(seed, node.Options{})
-		p.call("a", node.Call{Dest: "n2", Type: "echo", Within: time.Minute, Retry: node.Retry{First: time.Second, Factor: 1, Jitter: jitter}})
+		retry := node.Retry{First: time.Second, Factor: 1, Jitter: jitter}
+		p.call("a", node.Call{Dest: "n2", Type: "echo", Within: time.Minute, Retry: retry})
 		p.simulator.Run(time.Hour)
 		return p.tries()
 	}
+
 	runs := map[string]bool{}
-	for seed := range uint64(30) {
+	for seed := range uint64(seeds) {
 		first := tries(seed, 0.2)
 		if !slices.Equal(first, tries(seed, 0.2)) {
 			t.Errorf("seed %d gives two different runs", seed)
 		}
 		runs[fmt.Sprint(first)] = true
+
 		for i := 1; i < len(first); i++ {
 			if wait := first[i] - first[i-1]; wait < 799 || wait > 1201 {
 				t.Errorf("seed %d: a wait of %d ms, expected 800 to 1200", seed, wait)
 			}
 		}
+
 		wild := tries(seed, 50) // A jitter above 1 counts as 1.
 		for i := 1; i < len(wild); i++ {
 			if wait := wild[i] - wild[i-1]; wait > 2001 {
@@ -279,8 +311,9 @@ func TestJitterStaysWithinItsFraction(t *testing.T) {
 			}
 		}
 	}
-	if len(runs) != 30 {
-		t.Errorf("30 seeds gave %d different runs", len(runs))
+
+	if len(runs) != seeds {
+		t.Errorf("got %d different runs, want %d, one for each seed", len(runs), seeds)
 	}
 }
 
@@ -288,16 +321,18 @@ func TestRPCEncodesFieldsImmediately(t *testing.T) {
 	p := newProbe(1, node.Options{})
 	fields := map[string]any{"echo": 1}
 	p.do(func(c *actor.Context[any]) {
-		node.RPC(c, p.node, node.Call{Dest: "n2", Type: "echo", Fields: fields, Retry: node.Retry{First: 100 * ms}}, func(a actor.Answer[echoBody]) any { return a })
+		retried := node.Call{Dest: "n2", Type: "echo", Fields: fields, Retry: node.Retry{First: 100 * ms}}
+		node.RPC(c, p.node, retried, func(a actor.Answer[echoBody]) any { return a })
 		fields["echo"] = 2
 	})
 	p.simulator.Run(time.Hour)
+
 	if len(p.said) < 3 {
-		t.Fatalf("%d tries", len(p.said))
+		t.Fatalf("got %d tries, want at least 3", len(p.said))
 	}
 	for _, s := range p.said {
 		if s.text("echo") != "1" {
-			t.Errorf("a try says %v", s)
+			t.Errorf("a try is %v, want an echo of 1", s)
 		}
 	}
 }
@@ -317,6 +352,7 @@ func TestInvalidCallFailsOnlyItsCaller(t *testing.T) {
 			}, actor.EndsAlone())
 		})
 	}
+
 	p.answer(0, "n2", `,"type":"echo_ok","echo":1`)
 	p.want(t, outcomeOf{"a", "1", nil, 0})
 	for _, s := range p.Stats() {
@@ -335,9 +371,11 @@ func TestMsgIDsAreNotReusedAfterKillWithClockSkew(t *testing.T) {
 		p.SetClock(ahead)
 		p.Feed([]byte(initLine))
 		w.Run(10 * ms)
+
 		for range 10 {
 			p.call("a", call)
 		}
+
 		for _, s := range p.said[1:] {
 			if id := s.text("msg_id"); used[id] {
 				t.Errorf("msg_id %s was used by an earlier incarnation", id)
@@ -347,7 +385,8 @@ func TestMsgIDsAreNotReusedAfterKillWithClockSkew(t *testing.T) {
 		}
 		p.Kill()
 	}
+
 	if len(used) != 50 {
-		t.Errorf("%d different ids of 50 calls", len(used))
+		t.Errorf("the calls have %d different IDs, want 50", len(used))
 	}
 }

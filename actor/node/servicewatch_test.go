@@ -24,9 +24,12 @@ func TestLiveNodeLogsThePositionOfAServiceThatHasNotReturned(t *testing.T) {
 	}
 
 	err := node.Run(waitForLog, node.Options{In: strings.NewReader(initLine + "\n"), Out: io.Discard, Log: log})
+	if err != nil {
+		t.Fatalf("the node exited with %v, want no error", err)
+	}
 	entries := seen.FilterMessage("the service has not returned").All()
-	if err != nil || len(entries) != 1 {
-		t.Fatalf("the node returned %v, and logged %v", err, seen.All())
+	if len(entries) != 1 {
+		t.Fatalf("logged %v, want one warning that the service has not returned", seen.All())
 	}
 
 	text, _ := entries[0].ContextMap()["error"].(string)

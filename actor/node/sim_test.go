@@ -28,22 +28,34 @@ func counting(n *node.Node) error {
 		from    int64
 		err     error
 	}
+
 	to := actor.Spawn(n, "counter", func(*actor.Context[any]) actor.Actor[any] {
 		read := func(c *actor.Context[any], r addRequest) {
-			node.Read(c, n.LinKV(), "sum", node.KVOptions{Retry: node.DefaultRetry}, func(a actor.Answer[int64]) any { return attempt{r, a.Value, a.Err} })
+			node.Read(c, n.LinKV(), "sum", node.KVOptions{Retry: node.DefaultRetry}, func(a actor.Answer[int64]) any {
+				return attempt{r, a.Value, a.Err}
+			})
 		}
+		notifyPeers := func(c *actor.Context[any], body addBody) {
+			for _, peer := range n.IDs() {
+				call := node.Call{Dest: peer, Type: "told", Fields: body, Retry: node.DefaultRetry, Within: time.Minute}
+				node.RPC(c, n, call, func(actor.Answer[node.None]) any { return nil })
+			}
+		}
+
 		return actor.Func[any](func(c *actor.Context[any], m any) {
 			switch m := m.(type) {
 			case addRequest:
 				read(c, m)
 			case attempt:
-				if m.err != nil && code(m.err) != 20 {
+				if m.err != nil && code(m.err) != codeKeyMissing {
 					m.request.Fail(m.err)
 					return
 				}
-				node.CompareAndSet(c, n.LinKV(), "sum", m.from, m.from+m.request.Body.Delta, true, node.KVOptions{}, func(err error) any {
+
+				sum := m.from + m.request.Body.Delta
+				node.CompareAndSet(c, n.LinKV(), "sum", m.from, sum, createIfMissing, node.KVOptions{}, func(err error) any {
 					return func(c *actor.Context[any]) {
-						if code(err) == 22 {
+						if code(err) == codePreconditionFailed {
 							// Another add won the race.
 							c.After(time.Duration(c.Rand().IntN(1000))*time.Millisecond, m.request)
 							return
@@ -52,10 +64,8 @@ func counting(n *node.Node) error {
 							m.request.Fail(err)
 							return
 						}
-						m.request.Reply(numberBody{m.from + m.request.Body.Delta})
-						for _, peer := range n.IDs() {
-							node.RPC(c, n, node.Call{Dest: peer, Type: "told", Fields: m.request.Body, Retry: node.DefaultRetry, Within: time.Minute}, func(a actor.Answer[node.None]) any { return nil })
-						}
+						m.request.Reply(numberBody{sum})
+						notifyPeers(c, m.request.Body)
 					}
 				})
 			case func(*actor.Context[any]):
@@ -64,6 +74,7 @@ func counting(n *node.Node) error {
 		})
 	})
 	node.Handle(n, "add", to, func(r addRequest) any { return r })
+
 	heard := actor.Spawn(n, "heard", func(*actor.Context[addRequest]) actor.Actor[addRequest] {
 		sum := int64(0)
 		return actor.Func[addRequest](func(_ *actor.Context[addRequest], r addRequest) {
@@ -74,6 +85,9 @@ func counting(n *node.Node) error {
 	node.Handle(n, "told", heard, func(r addRequest) addRequest { return r })
 	return nil
 }
+
+// countedAdds is the number of requests of countTogether. Their deltas are 0, 1, 2 and so on.
+const countedAdds = 30
 
 // countTogether runs three counting nodes on a network with latency. It returns a log of all messages with their times,
 // and the replies.
@@ -87,8 +101,9 @@ func countTogether(t testing.TB, seed uint64) (journal []byte, replies []*nodete
 		c.OnMessage(m)
 		replies = append(replies, m)
 	}
+
 	c.StartAll()
-	for i := range 30 {
+	for i := range countedAdds {
 		c.Simulator.At(time.Duration(i)*100*ms, func() { c.Ask(c.IDs[i%3], fmt.Sprintf(`"type":"add","delta":%d`, i)) })
 	}
 	c.Run(time.Minute)
@@ -104,7 +119,7 @@ func TestSimulatedClusterIsDeterministic(t *testing.T) {
 			t.Fatalf("seed %d gives two different runs", seed)
 		}
 		if n := bytes.Count(first, []byte("\n")); n < 300 {
-			t.Fatalf("seed %d: only %d lines: the cluster hardly ran", seed, n)
+			t.Fatalf("seed %d: the cluster sent %d messages, want at least 300", seed, n)
 		}
 		if other, same := runs[string(first)]; same {
 			t.Errorf("seeds %d and %d give the same run", seed, other)
@@ -116,15 +131,20 @@ func TestSimulatedClusterIsDeterministic(t *testing.T) {
 func TestClusterComputesCorrectSumForEverySeed(t *testing.T) {
 	for seed := range uint64(30) {
 		_, replies := countTogether(t, seed)
-		best, answers := int64(0), 0
+		var best int64
+		answers := 0
 		for _, m := range replies {
 			if m.Type() == "add_ok" {
 				answers++
 				best = max(best, m.Int("n"))
 			}
 		}
-		if want := int64(30 * 29 / 2); best != want || answers != 30 {
-			t.Errorf("seed %d: %d of 30 adds answered, the sum is %d, not %d", seed, answers, best, want)
+
+		if answers != countedAdds {
+			t.Errorf("seed %d: %d adds have succeeded, want %d", seed, answers, countedAdds)
+		}
+		if want := int64(countedAdds * (countedAdds - 1) / 2); best != want {
+			t.Errorf("seed %d: the sum is %d, want %d", seed, best, want)
 		}
 	}
 }
@@ -138,43 +158,48 @@ func TestFeedPreservesOrder(t *testing.T) {
 	if len(n.said) != 0 {
 		t.Error("Feed ran the node")
 	}
+
 	w.Run(0)
 	for i, s := range n.said[1:] {
 		if s.text("n") != fmt.Sprint(i) {
-			t.Fatalf("answer %d is %v", i, s)
+			t.Fatalf("got the reply %v, want the number %d", s, i)
 		}
 	}
 	if len(n.said) != lines+1 {
-		t.Errorf("%d answers to %d requests", len(n.said)-1, lines)
+		t.Errorf("got %d replies, want %d", len(n.said)-1, lines)
 	}
 }
 
 func TestOutputMayFeedAnotherNodeDirectly(t *testing.T) {
+	const maxHops = 100_000
 	w := actor.NewSimulator(1)
 	hops := 0
 	relay := func(n *node.Node) error {
 		to := actor.Spawn(n, "relay", func(*actor.Context[numberRequest]) actor.Actor[numberRequest] {
 			return actor.Func[numberRequest](func(_ *actor.Context[numberRequest], r numberRequest) {
 				hops++
-				n.Send(n.IDs()[(hops)%2], "number", numberBody{r.Body.N + 1})
+				n.Send(n.IDs()[hops%2], "number", numberBody{r.Body.N + 1})
 			})
 		}, actor.Capacity(1))
 		node.Handle(n, "number", to, func(r numberRequest) numberRequest { return r })
 		return nil
 	}
+
 	nodes := map[string]*node.Simulated{}
 	for _, name := range []string{"n1", "n2"} {
 		nodes[name] = node.Simulate(w, name, relay, func(l node.Line) {
-			if to := nodes[l.Dest]; to != nil && hops < 100_000 {
+			if to := nodes[l.Dest]; to != nil && hops < maxHops {
 				to.Feed(l.Data)
 			}
 		}, node.Options{})
-		nodes[name].Feed(fmt.Appendf(nil, `{"src":"c0","dest":%q,"body":{"type":"init","node_id":%q,"node_ids":["n1","n2"]}}`, name, name))
+		const initFormat = `{"src":"c0","dest":%q,"body":{"type":"init","node_id":%q,"node_ids":["n1","n2"]}}`
+		nodes[name].Feed(fmt.Appendf(nil, initFormat, name, name))
 	}
+
 	nodes["n1"].Feed([]byte(`{"src":"c0","dest":"n1","body":{"type":"number","n":1}}`))
 	w.Run(0)
-	if hops != 100_000 {
-		t.Errorf("%d hops", hops)
+	if hops != maxHops {
+		t.Errorf("the message made %d hops, want %d", hops, maxHops)
 	}
 }
 
@@ -186,7 +211,7 @@ func TestSimulatedNodeEnforcesLineLimit(t *testing.T) {
 			n.Feed([]byte(line + ending))
 			w.Run(0)
 			if a := answerTo(t, n.said, "c1", 2); a == nil || a.text("code") != code {
-				t.Errorf("limit %d, a line of %d: answered %v", limit, len(line), a)
+				t.Errorf("limit %d, a line of %d: got the reply %v, want the code %q", limit, len(line), a, code)
 			}
 		}
 	}
@@ -198,12 +223,13 @@ func TestErrReportsWhySimulatedNodeExited(t *testing.T) {
 	w.Run(time.Minute)
 	refuses.Feed([]byte(echo(2, `1`)))
 	w.Run(time.Minute)
+
 	if !errors.Is(refuses.Err(), unable) {
-		t.Errorf("Err is %v", refuses.Err())
+		t.Errorf("Err is %v, want %v", refuses.Err(), unable)
 	}
-	wantError(t, refuses.said, "c0", 1, 13)
+	wantError(t, refuses.said, "c0", 1, codeCrash)
 	if len(refuses.said) != 1 {
-		t.Errorf("after its end the node said %v", refuses.said)
+		t.Errorf("the node wrote %v, want only the error for init", refuses.said)
 	}
 
 	w, fails := alone(1, echoService, node.Options{})
@@ -212,16 +238,18 @@ func TestErrReportsWhySimulatedNodeExited(t *testing.T) {
 		w.Run(ms)
 	}
 	w.Run(time.Minute)
+
 	var budget *actor.BudgetError
 	if !errors.As(fails.Err(), &budget) {
-		t.Errorf("Err is %v", fails.Err())
+		t.Errorf("Err is %v, want a *BudgetError", fails.Err())
 	}
 	if len(fails.said) != 5 {
-		t.Errorf("4 panics ended the node, and it said %v", fails.said)
+		t.Errorf("the node wrote %v, want init_ok and the errors for 4 panics", fails.said)
 	}
+
 	fails.Kill()
 	if !errors.As(fails.Err(), &budget) {
-		t.Errorf("after a kill Err is %v", fails.Err())
+		t.Errorf("after a kill Err is %v, want a *BudgetError", fails.Err())
 	}
 }
 
@@ -229,13 +257,15 @@ func TestKillIsIdempotentFromAnyContext(t *testing.T) {
 	log, seen := logged(zapcore.DebugLevel)
 	w := actor.NewSimulator(1)
 	var n *node.Simulated
-	lines, before := 0, 0
+	var lines, before int
 	n = node.Simulate(w, "n1", slow, func(node.Line) {
-		if lines++; lines == 2 {
+		lines++
+		if lines == 2 {
 			n.Kill()
 			before = seen.Len()
 		}
 	}, node.Options{Log: log})
+
 	n.Feed([]byte(initLine))
 	for i := range 5 {
 		n.Feed([]byte(waitLine("c1", i+2, 100)))
@@ -243,11 +273,12 @@ func TestKillIsIdempotentFromAnyContext(t *testing.T) {
 	w.Run(200 * ms)
 	w.At(300*ms, n.Kill)
 	w.Run(time.Hour)
+
 	if lines != 2 {
-		t.Errorf("killed at its second line, the node said %d", lines)
+		t.Errorf("the node wrote %d lines, want only the 2 before the kill", lines)
 	}
 	if seen.Len() != before {
-		t.Errorf("the dead node logged %v", seen.All()[before:])
+		t.Errorf("the dead node logged %v, want nothing", seen.All()[before:])
 	}
 	if w.Step() {
 		t.Error("an hour after the kill there is something to do")
@@ -296,9 +327,14 @@ func TestFeedMessageIsEquivalentToFeed(t *testing.T) {
 		w.Run(time.Second)
 		return out.String()
 	}
+
 	line := run(func(n *node.Simulated, m parsedMessage) { n.Feed(m.Line()) })
 	parsed := run(func(n *node.Simulated, m parsedMessage) { n.FeedMessage(m) })
-	if parsed != line || strings.Count(line, "\n") != 10 {
+
+	if replies := strings.Count(line, "\n"); replies != 10 {
+		t.Errorf("got %d replies, want 10:\n%s", replies, line)
+	}
+	if parsed != line {
 		t.Errorf("a parsed message gives\n%s\nits line gives\n%s", parsed, line)
 	}
 }

@@ -89,7 +89,8 @@ func (marked) Write(p []byte) (int, error) { return fmt.Fprintf(os.Stderr, "own:
 
 var loggingPrograms = map[string]func(){
 	"everywhere": func() {
-		stop, stopped := make(chan struct{}), make(chan struct{})
+		stop := make(chan struct{})
+		stopped := make(chan struct{})
 		go func() { // The race detector compares this goroutine with all phases of the node.
 			defer close(stopped)
 			for range 2000 {
@@ -201,7 +202,7 @@ func expectLines(t *testing.T, program string, mode node.TraceMode, patterns ...
 	stderr, status := stderrOf(t, program, mode)
 	shown := regexp.MustCompile(`(?m)^.*noise.*\n`).ReplaceAllString(stderr, "")
 	if status != 0 {
-		t.Fatalf("%s: exit status %d\n%s", program, status, shown)
+		t.Fatalf("%s: exit status %d, want 0\n%s", program, status, shown)
 	}
 	for _, pattern := range patterns {
 		if !regexp.MustCompile(`(?m)^` + pattern + `$`).MatchString(stderr) {
@@ -250,7 +251,8 @@ func TestTracedProcessStampsItsLogLines(t *testing.T) {
 			}
 		}
 		if received == 0 || logged < received || sent < logged {
-			t.Errorf("%s: the request has the time %d, the line %d, and the reply %d", mode, received, logged, sent)
+			t.Errorf("%s: the request has the time %d, the line %d, and the reply %d, want them in this order",
+				mode, received, logged, sent)
 		}
 	}
 }
@@ -260,10 +262,10 @@ func TestNoStampedLineIsLostWhenTheProcessDies(t *testing.T) {
 	for _, end := range []string{"os.Exit", "log.Fatal", "panic", "kill"} {
 		stderr, status := stderrOf(t, end, node.TraceFull)
 		if status == 0 {
-			t.Errorf("%s: the program has succeeded", end)
+			t.Errorf("%s: the program has succeeded, want a failure", end)
 		}
 		if got := strings.Count(stderr, `"event":"burst"`+ofHandler); got != burstLines {
-			t.Errorf("%s: the log has %d of %d lines", end, got, burstLines)
+			t.Errorf("%s: the log has %d lines, want %d", end, got, burstLines)
 		}
 		if end == "log.Fatal" && !regexp.MustCompile(stampedText("fatal", "the end", ofHandler)).MatchString(stderr) {
 			t.Error("the fatal line is missing")

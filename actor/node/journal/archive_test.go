@@ -87,7 +87,9 @@ func (a *archive) Receive(c *actor.Context[archiveMessage], m archiveMessage) {
 		for _, n := range numbers {
 			at = append(at, a.at[n])
 		}
-		journal.Fetch(c, a.Records(), at, func(records [][]byte, err error) archiveMessage { return fetched{m, numbers, records, err} })
+		journal.Fetch(c, a.Records(), at, func(records [][]byte, err error) archiveMessage {
+			return fetched{m, numbers, records, err}
+		})
 	case fetched:
 		for i, r := range m.records {
 			var have item
@@ -95,6 +97,7 @@ func (a *archive) Receive(c *actor.Context[archiveMessage], m archiveMessage) {
 				m.err = cmp.Or(m.err, fmt.Errorf("for %d the journal has %q", m.all[i], r))
 			}
 		}
+
 		if m.err != nil {
 			m.Fail(m.err)
 			return
@@ -125,27 +128,33 @@ func (a *archive) clean(c *actor.Context[archiveMessage]) {
 	if a.snaps {
 		return
 	}
+
+	const maxLiveRecords = 3
 	living := map[uint32]int{}
 	for _, at := range a.at {
 		living[at.Segment()]++
 	}
+
 	for _, s := range a.Sealed() {
-		if living[s.Segment] > 3 {
+		if living[s.Segment] > maxLiveRecords {
 			continue
 		}
-		said := false
+
+		wroteBound := false
 		a.Clean(c, s.Segment, func(at journal.Position, record []byte) bool {
-			if !said && a.below > 0 { // The bound must outlive the segment.
-				said = true
+			if !wroteBound && a.below > 0 { // The bound must outlive the segment.
+				wroteBound = true
 				summary, _ := json.Marshal(item{Below: a.below})
 				a.Append(c, summary, func(error) {})
 			}
+
 			var i item
 			_ = json.Unmarshal(record, &i)
 			return i.N > 0 && a.at[i.N] == at
 		}, func(from, to journal.Position, record []byte) {
 			var i item
-			if _ = json.Unmarshal(record, &i); a.at[i.N] == from {
+			_ = json.Unmarshal(record, &i)
+			if a.at[i.N] == from {
 				a.at[i.N] = to
 			}
 		})
@@ -163,9 +172,16 @@ func keys(m map[int]journal.Position) func(func(int) bool) {
 	}
 }
 
+// The ways in which an archive reclaims space.
+const (
+	byCleaning  = false
+	bySnapshots = true
+)
+
 // archives returns a service with an archive that either cleans segments or takes snapshots.
 func archives(o journal.Options, snaps bool) node.Service {
-	o.Dir, o.Holds = cmp.Or(o.Dir, "simulated"), "lists"
+	o.Dir = cmp.Or(o.Dir, "simulated")
+	o.Holds = "lists"
 	return func(n *node.Node) error {
 		a := &archive{at: map[int]journal.Position{}, snaps: snaps}
 		j, err := journal.Replay(n, o, func(at journal.Position, record []byte) error {
@@ -175,6 +191,7 @@ func archives(o journal.Options, snaps bool) node.Service {
 			return err
 		}
 		a.Journal = j
+
 		if snaps {
 			j.SnapshotBy(func() (records [][]byte) {
 				for _, n := range slices.Sorted(keys(a.at)) {
@@ -184,7 +201,9 @@ func archives(o journal.Options, snaps bool) node.Service {
 				return records
 			})
 		}
-		to := actor.Spawn(n, "archive", func(*actor.Context[archiveMessage]) actor.Actor[archiveMessage] { return a }, actor.Restarts(0, 0))
+
+		to := actor.Spawn(n, "archive", func(*actor.Context[archiveMessage]) actor.Actor[archiveMessage] { return a },
+			actor.Restarts(0, 0))
 		node.Handle(n, "add", to, func(r adding) archiveMessage { return r })
 		node.Handle(n, "forget", to, func(r forgetting) archiveMessage { return r })
 		node.Handle(n, "read", to, func(r reading) archiveMessage { return r })
@@ -207,12 +226,13 @@ func (l *lab) lostFrom(t *testing.T, below int) (acknowledged int, lost []int) {
 	t.Helper()
 	m := l.Call("n1", `"type":"read"`)
 	if m == nil || m.Type() != "read_ok" {
-		t.Fatalf("read: %+v, %v", m, l.Nodes["n1"].Err())
+		t.Fatalf("got the reply %+v, want read_ok; the node's error is %v", m, l.Nodes["n1"].Err())
 	}
 	var body struct{ All []int }
 	if err := m.Decode(&body); err != nil {
 		t.Fatal(err)
 	}
+
 	for id, n := range l.sent {
 		if r := l.Reply(id); r != nil && r.Type() == "add_ok" {
 			acknowledged++
@@ -226,7 +246,7 @@ func (l *lab) lostFrom(t *testing.T, below int) (acknowledged int, lost []int) {
 
 func TestCleanedJournalSurvivesKillsAndStaysSmall(t *testing.T) {
 	for seed := range testscale.Seeds(20, 20, 60) {
-		l := newArchive(t, seed, journal.Options{SegmentBytes: 300}, false)
+		l := newArchive(t, seed, journal.Options{SegmentBytes: 300}, byCleaning)
 		rng := rand.New(rand.NewPCG(seed, 7))
 		for range 12 {
 			for range rng.IntN(30) {
@@ -242,51 +262,75 @@ func TestCleanedJournalSurvivesKillsAndStaysSmall(t *testing.T) {
 			l.Run(time.Duration(rng.IntN(4000)) * time.Microsecond)
 			l.forget(l.next - 10)
 		}
+
 		for range 30 {
 			l.add()
 			l.Run(10 * time.Millisecond)
 		}
 		l.forget(l.next - 9)
 		l.Run(time.Second)
-		if acknowledged, lost := l.lostFrom(t, l.next-9); len(lost) > 0 || acknowledged < 50 {
-			t.Fatalf("seed %d: lost %v of %d", seed, lost, acknowledged)
+
+		acknowledged, lost := l.lostFrom(t, l.next-9)
+		if len(lost) > 0 {
+			t.Fatalf("seed %d: lost %v of %d acknowledged numbers, want none", seed, lost, acknowledged)
+		}
+		if acknowledged < 50 {
+			t.Fatalf("seed %d: %d numbers were acknowledged, want at least 50", seed, acknowledged)
 		}
 		if size := l.Disks["n1"].Size(); size > 3000 {
-			t.Errorf("seed %d: ten numbers take %d bytes", seed, size)
+			t.Errorf("seed %d: ten numbers take %d bytes, want at most 3000", seed, size)
 		}
 	}
 }
 
 func TestCleaningSurvivesDiskFailureAtAnyStep(t *testing.T) {
-	failures := failAtEachStep(t, 60, 3, func(seed uint64) *lab { return newArchive(t, seed, journal.Options{SegmentBytes: 200}, false) }, func(l *lab) {
-		for range 12 {
-			l.add()
-			l.add()
-			l.Run(10 * time.Millisecond)
-			l.forget(l.next - 6)
-		}
-	}, func(l *lab) (int, []int) { return l.lostFrom(t, l.next-5) }, syscall.ENOSPC, syscall.EIO)
+	failures := failAtEachStep(t, failureSweep{
+		steps:  60,
+		rounds: 3,
+		errs:   []error{syscall.ENOSPC, syscall.EIO},
+		open:   func(seed uint64) *lab { return newArchive(t, seed, journal.Options{SegmentBytes: 200}, byCleaning) },
+		use: func(l *lab) {
+			for range 12 {
+				l.add()
+				l.add()
+				l.Run(10 * time.Millisecond)
+				l.forget(l.next - 6)
+			}
+		},
+		lost: func(l *lab) (int, []int) { return l.lostFrom(t, l.next-5) },
+	})
 	if failures < 200 {
-		t.Errorf("only %d operations failed", failures)
+		t.Errorf("%d operations failed, want at least 200", failures)
 	}
 }
 
 // A snapshot replaces all earlier segments. Records that are appended while it is written come after it.
 func TestSnapshotsSurviveDiskFailureAtAnyStep(t *testing.T) {
 	snapshots := 0
-	failures := failAtEachStep(t, 50, 4, func(seed uint64) *lab { return newArchive(t, seed, journal.Options{SnapshotBytes: 400}, true) }, func(l *lab) {
-		for range 30 {
-			l.add()
-			l.Run(time.Duration(l.Simulator.Rand().IntN(3000)) * time.Microsecond)
-		}
-	}, func(l *lab) (int, []int) {
-		if suffixes, _ := l.Disks["n1"].Open().Suffixes(); suffixes[0] != ".1" {
-			snapshots++ // it replaced the first segment
-		}
-		return l.lostFrom(t, 0)
-	}, syscall.ENOSPC, syscall.EIO)
-	if failures < 200 || snapshots < 80 {
-		t.Errorf("%d operations failed, and snapshots replaced segments in %d of 100 runs", failures, snapshots)
+	failures := failAtEachStep(t, failureSweep{
+		steps:  50,
+		rounds: 4,
+		errs:   []error{syscall.ENOSPC, syscall.EIO},
+		open:   func(seed uint64) *lab { return newArchive(t, seed, journal.Options{SnapshotBytes: 400}, bySnapshots) },
+		use: func(l *lab) {
+			for range 30 {
+				l.add()
+				l.Run(time.Duration(l.Simulator.Rand().IntN(3000)) * time.Microsecond)
+			}
+		},
+		lost: func(l *lab) (int, []int) {
+			if suffixes, _ := l.Disks["n1"].Open().Suffixes(); suffixes[0] != ".1" {
+				snapshots++ // it replaced the first segment
+			}
+			return l.lostFrom(t, 0)
+		},
+	})
+
+	if failures < 200 {
+		t.Errorf("%d operations failed, want at least 200", failures)
+	}
+	if snapshots < 80 {
+		t.Errorf("snapshots replaced segments in %d of 100 runs, want at least 80", snapshots)
 	}
 }
 
@@ -301,11 +345,14 @@ func TestJournalInOneFileBecomesTheFirstSegment(t *testing.T) {
 		t.Fatal(err)
 	}
 	old, _ := os.ReadFile(first)
+
 	for range 2 {
-		if output, err := inDirectory(t, journal.Options{Dir: dir}, `"type":"read"`); err != nil || !strings.Contains(output, `"all":[7]`) {
-			t.Errorf("%s, %v", output, err)
+		output, err := inDirectory(t, journal.Options{Dir: dir}, `"type":"read"`)
+		if want := `"all":[7]`; err != nil || !strings.Contains(output, want) {
+			t.Errorf("got %s, %v, want %s", output, err, want)
 		}
 	}
+
 	if now, _ := os.ReadFile(first + ".1"); string(now) != string(old) {
 		t.Errorf("the segment has %q, the file had %q", now, old)
 	}

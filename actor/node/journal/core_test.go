@@ -45,6 +45,7 @@ func (s *script) write() {
 		s.say("nothing to write")
 		return
 	}
+
 	what := "append"
 	batches, _, err := readBatches("", append(make([]byte, w.size), w.data...), int(w.size), "")
 	if err != nil || len(batches) != 1 {
@@ -59,7 +60,8 @@ func (s *script) write() {
 
 func (s *script) expect(t *testing.T, want ...string) {
 	t.Helper()
-	if got, want := strings.Join(s.said, "; "), strings.Join(want, "; "); got != want {
+	got := strings.Join(s.said, "; ")
+	if want := strings.Join(want, "; "); got != want {
 		t.Errorf("got:  %s\nwant: %s", got, want)
 	}
 	s.said = nil
@@ -98,7 +100,9 @@ func TestAfterWaitsForEarlierRecords(t *testing.T) {
 	s.expect(t, "a durable", "after: <nil>", "append b")
 	s.did(errors.New("input/output error"))
 	after()
-	s.expect(t, "b refused with 13", `after: RPCError(Crash, "input/output error: the pending write may or may not survive a restart")`, "after: input/output error")
+	s.expect(t, "b refused with 13",
+		`after: RPCError(Crash, "input/output error: the pending write may or may not survive a restart")`,
+		"after: input/output error")
 }
 
 func TestFullDiskFailsQueuedRecordsButNotLaterOnes(t *testing.T) {

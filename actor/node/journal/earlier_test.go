@@ -31,37 +31,50 @@ func inDirectory(t *testing.T, o journal.Options, requests ...string) (output st
 }
 
 func TestEarlierDataIsImportedOnceAndKept(t *testing.T) {
-	dir, reads := t.TempDir(), 0
+	dir := t.TempDir()
 	file := filepath.Join(dir, "n1.db")
 	if err := os.WriteFile(file, []byte("\x00old"), 0o644); err != nil {
 		t.Fatal(err)
 	}
+
+	reads := 0
 	o := journal.Options{Dir: dir, Earlier: &journal.Earlier{Suffix: ".db", Read: func(path string) ([][]byte, error) {
 		reads++
 		if path != file {
-			t.Errorf("asked to read %s", path)
+			t.Errorf("Read got the path %s, want %s", path, file)
 		}
 		return [][]byte{[]byte("[7]"), []byte("[8]")}, nil
 	}}}
+
 	for _, want := range []string{`"all":[7,8,1]`, `"all":[7,8,1,2]`} {
 		n := string(want[len(want)-2])
-		if output, err := inDirectory(t, o, `"type":"add","n":`+n, `"type":"read"`); err != nil || !strings.Contains(output, want) {
-			t.Errorf("%v, %s, want %s", err, output, want)
+		output, err := inDirectory(t, o, `"type":"add","n":`+n, `"type":"read"`)
+		if err != nil || !strings.Contains(output, want) {
+			t.Errorf("got %s, %v, want %s", output, err, want)
 		}
 	}
-	if all, err := os.ReadFile(file); reads != 1 || string(all) != "\x00old" {
-		t.Errorf("read %d times; the file has %q, %v", reads, all, err)
+
+	if reads != 1 {
+		t.Errorf("the file was read %d times, want once", reads)
+	}
+	if all, err := os.ReadFile(file); string(all) != "\x00old" {
+		t.Errorf("the file has %q, %v, want its old contents", all, err)
 	}
 }
 
 func TestUnreadableEarlierDataPreventsStart(t *testing.T) {
-	broken := &journal.Earlier{Suffix: ".db", Read: func(string) ([][]byte, error) { return nil, errors.New("it is of version 3") }}
+	broken := &journal.Earlier{Suffix: ".db", Read: func(string) ([][]byte, error) {
+		return nil, errors.New("it is of version 3")
+	}}
+
 	for _, c := range []struct {
 		name, content string
 		earlier       *journal.Earlier
 		want          string // with DIR for the directory; empty if the node starts
 	}{
-		{"n1.db", "\x00\x01", nil, "the node has no journal yet, and DIR/n1.db may hold its data, which this service cannot read: start the service and the eddy that wrote it. If the node is to start without data, move the file to another directory"},
+		{"n1.db", "\x00\x01", nil, "the node has no journal yet, and DIR/n1.db may hold its data, " +
+			"which this service cannot read: start the service and the eddy that wrote it. " +
+			"If the node is to start without data, move the file to another directory"},
 		{"n1.log2", "eddy log 2\n", nil, "the node has no journal yet, and DIR/n1.log2 may hold its data"},
 		{"n1.db", "\x00\x01", broken, "the data of an earlier eddy in DIR/n1.db cannot be read: it is of version 3"},
 		{"n1.log", "a line for people: \u00e9\n", nil, ""},
@@ -73,10 +86,17 @@ func TestUnreadableEarlierDataPreventsStart(t *testing.T) {
 		if err := os.WriteFile(file, []byte(c.content), 0o644); err != nil {
 			t.Fatal(err)
 		}
+
+		want := strings.Replace(c.want, "DIR/", dir+string(filepath.Separator), 1)
 		for range 2 { // A failed start must leave nothing behind that affects the next.
 			_, err := inDirectory(t, journal.Options{Dir: dir, Earlier: c.earlier})
-			if c.want == "" && err != nil || c.want != "" && (err == nil || !strings.Contains(err.Error(), strings.Replace(c.want, "DIR/", dir+string(filepath.Separator), 1))) {
-				t.Errorf("beside %s: %v, want %s", c.name, err, c.want)
+			switch {
+			case want == "":
+				if err != nil {
+					t.Errorf("with %s: got %v, want no error", c.name, err)
+				}
+			case err == nil || !strings.Contains(err.Error(), want):
+				t.Errorf("with %s: got %v, want %s", c.name, err, want)
 			}
 		}
 	}

@@ -47,6 +47,7 @@ func serveVisits(n *node.Node, dir string) error {
 	if err != nil {
 		return err
 	}
+
 	store := actor.Spawn(n, "store", func(*actor.Context[request]) actor.Actor[request] {
 		return actor.Func[request](func(c *actor.Context[request], r request) {
 			j.Append(c, []byte(r.Body.Page), func(err error) {
@@ -70,6 +71,7 @@ func ExampleLoad_shards() {
 		panic(err)
 	}
 	defer os.RemoveAll(dir)
+
 	const input = `{"src":"c1","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}
 {"src":"c1","dest":"n1","body":{"type":"visit","msg_id":2,"page":"/home"}}
 `

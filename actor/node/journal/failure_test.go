@@ -22,7 +22,7 @@ import (
 // task is a message that the owner of a journal executes.
 type task func(*actor.Context[task])
 
-// owner is a node whose journal has 40 records in several segments.
+// owner is a node whose journal has ownerRecords records in several segments.
 type owner struct {
 	*nodetest.Cluster
 	t        *testing.T
@@ -32,7 +32,10 @@ type owner struct {
 	replayed int // number of records at the last start
 }
 
-const ownerRecord = "a record of some length"
+const (
+	ownerRecord  = "a record of some length"
+	ownerRecords = 40
+)
 
 func newOwner(t *testing.T, dir string) *owner {
 	o := &owner{t: t}
@@ -45,11 +48,13 @@ func newOwner(t *testing.T, dir string) *owner {
 		})
 		return err
 	})
-	o.IDs, o.Options.Log = []string{"n0"}, zap.NewNop()
+
+	o.IDs = []string{"n0"}
+	o.Options.Log = zap.NewNop()
 	o.Disks["n0"] = &disk.Simulated{LikeWindows: true}
 	o.StartAll()
 	o.Run(time.Millisecond)
-	o.appendRecords(40)
+	o.appendRecords(ownerRecords)
 	return o
 }
 
@@ -115,10 +120,14 @@ func removed([]byte) []byte { return nil }
 
 func TestMixedUpFilesStopTheStart(t *testing.T) {
 	for want, harm := range map[string]func(o *owner){
-		"is missing":          func(o *owner) { o.rewrite(o.second(), removed) },
-		"is not segment":      func(o *owner) { o.rewrite(o.second(), func([]byte) []byte { return o.contents(".1") }) },
-		"later batches exist": func(o *owner) { o.rewrite(o.second(), func(data []byte) []byte { return data[:len(data)-3] }) },
-		"is empty":            func(o *owner) { o.rewrite(o.newest(), func([]byte) []byte { return []byte{} }) },
+		"is missing": func(o *owner) { o.rewrite(o.second(), removed) },
+		"is not segment": func(o *owner) {
+			o.rewrite(o.second(), func([]byte) []byte { return o.contents(".1") })
+		},
+		"later batches exist": func(o *owner) {
+			o.rewrite(o.second(), func(data []byte) []byte { return data[:len(data)-3] })
+		},
+		"is empty": func(o *owner) { o.rewrite(o.newest(), func([]byte) []byte { return []byte{} }) },
 		"does not list it": func(o *owner) {
 			old := o.contents("")
 			for range 30 {
@@ -143,8 +152,9 @@ func TestFetchAndCleanOfDamagedSegment(t *testing.T) {
 		o := newOwner(t, "simulated")
 		o.rewrite(".1", harm)
 		if err := o.fetch(o.at[0]); err == nil || errors.Is(err, journal.ErrGone) != (name == "removed") {
-			t.Errorf("%s: Fetch returned %v", name, err)
+			t.Errorf("%s: Fetch returned %v, want an error, and ErrGone only for a removed segment", name, err)
 		}
+
 		o.do(func(c *actor.Context[task]) {
 			o.journal.Clean(c, 1, func(journal.Position, []byte) bool { return false }, nil)
 		})
@@ -159,6 +169,7 @@ func TestFetchFromCleanedSegmentThatIsOpen(t *testing.T) {
 	if err := o.fetch(o.at[0]); err != nil {
 		t.Fatal(err)
 	}
+
 	o.do(func(c *actor.Context[task]) {
 		o.journal.Clean(c, 1, func(journal.Position, []byte) bool { return false }, nil)
 	})
@@ -175,6 +186,7 @@ func TestFailedStepOfLongSnapshotLosesNothing(t *testing.T) {
 		o := newOwner(t, "simulated")
 		durable := len(o.at)
 		o.journal.SnapshotBy(func() [][]byte { return slices.Repeat([][]byte{[]byte(ownerRecord)}, durable) })
+
 		o.Disks["n0"].Faults = disk.Faults{Step: step, Err: syscall.ENOSPC}
 		o.do(func(c *actor.Context[task]) {
 			o.journal.AppendBy(c, func() []byte { return []byte(ownerRecord) }, func(error) {})
@@ -184,15 +196,24 @@ func TestFailedStepOfLongSnapshotLosesNothing(t *testing.T) {
 				}
 			})
 		})
+
 		o.Disks["n0"].Faults = disk.Faults{}
-		if err := o.restart(); err != nil || o.replayed < durable || o.replayed > len(o.at)+1 {
-			t.Errorf("step %d: %d of %d records are left, with the error %v", step, o.replayed, durable, err)
+		if err := o.restart(); err != nil {
+			t.Errorf("step %d: the restart failed with %v, want no error", step, err)
+		}
+		if appended := len(o.at) + 1; o.replayed < durable || o.replayed > appended {
+			t.Errorf("step %d: %d records are left, want %d to %d", step, o.replayed, durable, appended)
 		}
 	}
 }
 
 func TestNilJournalSucceedsAndHoldsNothing(t *testing.T) {
-	o, calls := newOwner(t, ""), 0
+	o := newOwner(t, "")
+	if len(o.at) != ownerRecords {
+		t.Errorf("%d appends succeeded, want %d", len(o.at), ownerRecords)
+	}
+
+	calls := 0
 	count := func(err error) {
 		if err == nil {
 			calls++
@@ -202,7 +223,17 @@ func TestNilJournalSucceedsAndHoldsNothing(t *testing.T) {
 		o.journal.AppendBy(c, nil, count)
 		o.journal.After(count)
 	})
-	if len(o.at) != 40 || calls != 2 || o.journal.Failed() != nil || o.journal.Sealed() != nil || o.fetch(1) == nil {
-		t.Errorf("%d appends and %d other calls succeeded, want 40 and 2, and no records", len(o.at), calls)
+	if calls != 2 {
+		t.Errorf("%d other calls succeeded, want 2", calls)
+	}
+
+	if err := o.journal.Failed(); err != nil {
+		t.Errorf("Failed returned %v, want nil", err)
+	}
+	if sealed := o.journal.Sealed(); sealed != nil {
+		t.Errorf("Sealed returned %v, want nil", sealed)
+	}
+	if o.fetch(1) == nil {
+		t.Error("Fetch succeeded, want an error")
 	}
 }

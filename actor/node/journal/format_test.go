@@ -40,10 +40,8 @@ func TestTruncatedFileKeepsCompleteBatches(t *testing.T) {
 	for cut := ends[0]; cut <= len(all); cut++ {
 		batches, end, err := read(all[:cut])
 		want := 0
-		for ends[want+1] <= cut {
-			if want++; want == len(ends)-1 {
-				break
-			}
+		for want+1 < len(ends) && ends[want+1] <= cut {
+			want++
 		}
 		if err != nil || len(batches) != want || end != ends[want] {
 			t.Fatalf("cut at %d: %d batches to %d, %v; want %d to %d", cut, len(batches), end, err, want, ends[want])
@@ -58,6 +56,7 @@ func TestEveryFlippedBitIsReportedWithItsOffset(t *testing.T) {
 			all[i] ^= 1 << bit
 			_, _, err := read(all)
 			all[i] ^= 1 << bit
+
 			at := 0
 			for _, end := range ends {
 				if end <= i {
@@ -65,9 +64,10 @@ func TestEveryFlippedBitIsReportedWithItsOffset(t *testing.T) {
 				}
 			}
 			if err == nil {
-				t.Fatalf("bit %d of byte %d: not found", bit, i)
+				t.Fatalf("bit %d of byte %d: got no error, want a report of the damage", bit, i)
 			}
-			if want := fmt.Sprintf("FILE is damaged at byte %d: ", at); i >= len(magic)+2 && !strings.HasPrefix(err.Error(), want) {
+			want := fmt.Sprintf("FILE is damaged at byte %d: ", at)
+			if i >= len(magic)+2 && !strings.HasPrefix(err.Error(), want) {
 				t.Fatalf("bit %d of byte %d: %v, want %q", bit, i, err, want)
 			}
 		}
@@ -79,15 +79,18 @@ func TestLastBatchWithUnwrittenSectorsIsDiscarded(t *testing.T) {
 	for before := range 2 * sectorBytes {
 		whole, ends := image(before, 1300)
 		for sector := 0; sector < len(whole); sector += sectorBytes {
-			from, to := max(sector, ends[1]), min(sector+sectorBytes, len(whole))
+			from := max(sector, ends[1])
+			to := min(sector+sectorBytes, len(whole))
 			if from >= to {
 				continue
 			}
+
 			all := bytes.Clone(whole)
 			clear(all[from:to])
 			batches, end, err := read(all)
 			if err != nil || len(batches) != 1 || end != ends[1] {
-				t.Fatalf("first batch of %d, zeros at %d to %d: %d batches, %v", before, from, to, len(batches), err)
+				t.Fatalf("first batch of %d, zeros at %d to %d: %d batches to %d, %v; want 1 to %d",
+					before, from, to, len(batches), end, err, ends[1])
 			}
 		}
 	}
@@ -99,7 +102,7 @@ func TestZerosBeforeLastBatchAreCorruption(t *testing.T) {
 		all := bytes.Clone(whole)
 		clear(all[from:min(from+sectorBytes, ends[2])])
 		if _, _, err := read(all); err == nil || !strings.Contains(err.Error(), "is damaged at byte") {
-			t.Fatalf("zeros from %d: %v", from, err)
+			t.Fatalf("zeros from %d: got %v, want a report of the damage", from, err)
 		}
 	}
 }
@@ -114,10 +117,14 @@ func TestForeignDataIsRejectedWithClearError(t *testing.T) {
 	}{
 		{line("n2", "lists", 2), "FILE holds the data of node n2, and this is n1: use the directory of n1"},
 		{line("n1", "sets", 2), "FILE holds the data of sets, and this is lists: start that, or use another directory"},
-		{line("n1", "lists", 3), "FILE has records of lists in format 3, but this eddy reads format 2: use the version of eddy that wrote them"},
-		{line("n1", "lists", 1), "FILE has records of lists in format 1, but this eddy reads format 2: use the version of eddy that wrote them"},
-		{[]byte("eddy journal 3 {\n"), "FILE is a journal of version 3, but this eddy reads versions up to 2: use the version of eddy that wrote it"},
-		{[]byte("something else\n"), `FILE is not an eddy journal: it does not begin with "eddy journal ". Name another file or directory`},
+		{line("n1", "lists", 3), "FILE has records of lists in format 3, but this eddy reads format 2: " +
+			"use the version of eddy that wrote them"},
+		{line("n1", "lists", 1), "FILE has records of lists in format 1, but this eddy reads format 2: " +
+			"use the version of eddy that wrote them"},
+		{[]byte("eddy journal 3 {\n"), "FILE is a journal of version 3, but this eddy reads versions up to 2: " +
+			"use the version of eddy that wrote it"},
+		{[]byte("something else\n"), `FILE is not an eddy journal: it does not begin with "eddy journal ". ` +
+			`Name another file or directory`},
 		{line("n1", "lists", 2)[:30], "FILE is damaged at byte 0: its first line is not terminated."},
 	} {
 		if _, _, err := read(c.all); err == nil || !strings.HasPrefix(err.Error(), c.want) {
@@ -135,7 +142,7 @@ func FuzzReadNeverPanics(f *testing.F) {
 			all[at] ^= change
 		}
 		if _, end, err := read(all); err == nil && end > len(all) {
-			t.Errorf("the end is %d of %d", end, len(all))
+			t.Errorf("the end is %d, want at most %d", end, len(all))
 		}
 	})
 }

@@ -22,7 +22,9 @@ import (
 
 // list returns a service that stores the numbers that it receives, in order.
 func list(o journal.Options) node.Service {
-	o.Dir, o.Holds = cmp.Or(o.Dir, "simulated"), "lists"
+	o.Dir = cmp.Or(o.Dir, "simulated")
+	o.Holds = "lists"
+
 	type (
 		message any
 		adding  = node.Request[struct {
@@ -32,6 +34,7 @@ func list(o journal.Options) node.Service {
 			All []int `json:"all"`
 		}]
 	)
+
 	return func(n *node.Node) error {
 		var all []int
 		j, err := journal.Replay(n, o, func(_ journal.Position, record []byte) error {
@@ -43,11 +46,13 @@ func list(o journal.Options) node.Service {
 		if err != nil {
 			return err
 		}
+
 		encoded := func(some []int) []byte {
 			text, _ := json.Marshal(some)
 			return text
 		}
 		j.SnapshotBy(func() [][]byte { return [][]byte{encoded(all)} })
+
 		to := actor.Spawn(n, "list", func(*actor.Context[message]) actor.Actor[message] {
 			return actor.Func[message](func(c *actor.Context[message], m message) {
 				switch m := m.(type) {
@@ -133,9 +138,11 @@ func storm(t *testing.T, seed uint64, o journal.Options) (acknowledged int, lost
 			l.add()
 			l.Run(time.Duration(rng.IntN(500)) * time.Microsecond)
 		}
+
 		l.Disks["n1"].Faults.SyncFails = rng.IntN(8) == 0
 		l.Run(time.Duration(rng.IntN(2000)) * time.Microsecond)
 		l.Disks["n1"].Faults.SyncFails = false
+
 		if rng.IntN(2) == 0 {
 			l.add()
 			l.Run(time.Duration(rng.IntN(2000)) * time.Microsecond)
@@ -147,44 +154,62 @@ func storm(t *testing.T, seed uint64, o journal.Options) (acknowledged int, lost
 }
 
 func TestAcknowledgedRecordsSurviveKillsAndFailedSyncs(t *testing.T) {
-	total, seeds := 0, testscale.Seeds(30, 30, 100)
+	total := 0
+	seeds := testscale.Seeds(30, 30, 100)
 	for seed := range seeds {
 		acknowledged, lost := storm(t, seed, journal.Options{SnapshotBytes: 200})
 		if len(lost) > 0 {
-			t.Errorf("seed %d: lost %v of %d acknowledged", seed, lost, acknowledged)
+			t.Errorf("seed %d: lost %v of %d acknowledged, want none", seed, lost, acknowledged)
 		}
 		total += acknowledged
 	}
-	if total < 50*int(seeds) {
-		t.Errorf("only %d records were acknowledged", total)
+	if least := 50 * int(seeds); total < least {
+		t.Errorf("%d records were acknowledged, want at least %d", total, least)
 	}
 }
 
+// failureSweep describes the runs of failAtEachStep. There is one run for each error and each step.
+type failureSweep struct {
+	steps  int // number of disk operations that fail in turn
+	rounds int // number of failures in each run
+	errs   []error
+
+	open func(seed uint64) *lab
+	use  func(*lab)                                // adds numbers while the failure is armed
+	lost func(*lab) (acknowledged int, lost []int) // reports which numbers are missing at the end
+}
+
 // failAtEachStep makes a disk fail at each of its operations in turn, several times per run, with a restart after each
-// failure. The function use adds numbers while the failure is armed, and lost reports which of them are missing at the
-// end. failAtEachStep returns the number of disk operations that failed.
-func failAtEachStep(t *testing.T, steps, rounds int, open func(seed uint64) *lab, use func(*lab), lost func(*lab) (acknowledged int, lost []int), errs ...error) (failures int) {
+// failure. It returns the number of disk operations that failed.
+func failAtEachStep(t *testing.T, sweep failureSweep) (failures int) {
 	t.Helper()
-	for _, err := range errs {
-		for step := 1; step <= steps; step++ {
-			l := open(uint64(step))
-			for range rounds {
+	for _, fault := range sweep.errs {
+		for step := 1; step <= sweep.steps; step++ {
+			l := sweep.open(uint64(step))
+			for range sweep.rounds {
 				l.add()
 				l.Run(10 * time.Millisecond)
-				l.Disks["n1"].Faults = disk.Faults{Step: step, Err: err}
-				use(l)
+
+				l.Disks["n1"].Faults = disk.Faults{Step: step, Err: fault}
+				sweep.use(l)
 				if l.Disks["n1"].Faults.Step == 0 {
 					failures++
 				}
+
 				l.Disks["n1"].Faults = disk.Faults{}
 				l.restart()
 				l.Run(10 * time.Millisecond)
 				if err := l.Nodes["n1"].Err(); err != nil {
-					t.Fatalf("%v at step %d: %v", err, step, err)
+					t.Fatalf("%v at step %d: the restart failed with %v, want no error", fault, step, err)
 				}
 			}
-			if acknowledged, lost := lost(l); len(lost) > 0 || acknowledged < rounds {
-				t.Fatalf("%v at step %d: lost %v of %d acknowledged", err, step, lost, acknowledged)
+
+			acknowledged, lost := sweep.lost(l)
+			if len(lost) > 0 {
+				t.Fatalf("%v at step %d: lost %v of %d acknowledged, want none", fault, step, lost, acknowledged)
+			}
+			if acknowledged < sweep.rounds {
+				t.Fatalf("%v at step %d: %d acknowledged, want at least %d", fault, step, acknowledged, sweep.rounds)
 			}
 		}
 	}
@@ -194,15 +219,22 @@ func failAtEachStep(t *testing.T, steps, rounds int, open func(seed uint64) *lab
 // A sync that fails for lack of space leaves the file in an unknown state, like any other failed sync. A node that
 // continued with its old offsets would write a journal that it rejects at its next start.
 func TestAcknowledgedRecordsSurviveDiskFailureAtAnyStep(t *testing.T) {
-	failures := failAtEachStep(t, 40, 4, func(seed uint64) *lab { return newLab(t, seed, journal.Options{SnapshotBytes: 150}) }, func(l *lab) {
-		for range 8 {
-			l.add()
-			l.add()
-			l.Run(10 * time.Millisecond)
-		}
-	}, (*lab).lost, syscall.ENOSPC, syscall.EDQUOT, syscall.EIO)
+	failures := failAtEachStep(t, failureSweep{
+		steps:  40,
+		rounds: 4,
+		errs:   []error{syscall.ENOSPC, syscall.EDQUOT, syscall.EIO},
+		open:   func(seed uint64) *lab { return newLab(t, seed, journal.Options{SnapshotBytes: 150}) },
+		use: func(l *lab) {
+			for range 8 {
+				l.add()
+				l.add()
+				l.Run(10 * time.Millisecond)
+			}
+		},
+		lost: (*lab).lost,
+	})
 	if failures < 100 {
-		t.Errorf("only %d operations failed", failures)
+		t.Errorf("%d operations failed, want at least 100", failures)
 	}
 }
 
@@ -229,11 +261,13 @@ func TestChecksumsAreNeededToDetectFlippedBit(t *testing.T) {
 				l.add()
 				l.Run(5 * time.Millisecond)
 			}
+
 			want := l.all()
 			l.Kill("n1")
 			l.Disks["n1"].Flip(rand.New(rand.NewPCG(seed, 1)))
 			l.Start("n1")
 			l.Run(time.Second)
+
 			err := l.Nodes["n1"].Err()
 			switch {
 			case bug == "" && err == nil:
@@ -243,6 +277,7 @@ func TestChecksumsAreNeededToDetectFlippedBit(t *testing.T) {
 			}
 		}
 	}
+
 	if wrong == 0 {
 		t.Error("without checksums no flipped bit changed the list in 300 seeds")
 	}
@@ -252,33 +287,46 @@ func TestFullDiskRejectsAddsAndServesReads(t *testing.T) {
 	l := newLab(t, 1, journal.Options{})
 	first := l.add()
 	l.Run(time.Second)
+
 	l.Disks["n1"].Faults.Full = true
 	var refused []int64
 	for range 5 {
 		refused = append(refused, l.add())
 	}
 	l.Run(time.Second)
+
+	const wantText = "the simulated disk.1: the disk is full: nothing was written. Free some disk space"
 	for _, id := range refused {
-		if m := l.Reply(id); m == nil || m.Text("code") != "11" || !strings.Contains(m.Text("text"), "the simulated disk.1: the disk is full: nothing was written. Free some disk space") {
-			t.Errorf("an add on a full disk: %v", m)
+		m := l.Reply(id)
+		if m == nil {
+			t.Error("an add on a full disk got no reply, want error 11")
+			continue
+		}
+		if m.Text("code") != "11" || !strings.Contains(m.Text("text"), wantText) {
+			t.Errorf("an add on a full disk got %s, want error 11 with %q", m.Data, wantText)
 		}
 	}
-	if got := l.all(); !slices.Equal(got, []int{1}) || l.Reply(first).Type() != "add_ok" {
-		t.Errorf("the list is %v", got)
+	if got := l.all(); !slices.Equal(got, []int{1}) {
+		t.Errorf("the list is %v, want [1]", got)
 	}
+	if got := l.Reply(first).Type(); got != "add_ok" {
+		t.Errorf("the first add got %s, want add_ok", got)
+	}
+
 	l.Disks["n1"].Faults.Full = false
 	l.add()
 	l.Run(time.Second)
 	l.restart()
 	l.Run(time.Second)
 	if got := l.all(); !slices.Equal(got, []int{1, 7}) {
-		t.Errorf("with room again, and after a kill, the list is %v", got)
+		t.Errorf("with free space again, and after a kill, the list is %v, want [1 7]", got)
 	}
 }
 
 func TestFailedSyncRejectsRecordsUntilRestart(t *testing.T) {
 	l := newLab(t, 1, journal.Options{})
 	l.Run(time.Second)
+
 	l.Disks["n1"].Faults.SyncFails = true
 	first := l.add()
 	l.Run(time.Second)
@@ -286,22 +334,32 @@ func TestFailedSyncRejectsRecordsUntilRestart(t *testing.T) {
 	second := l.add()
 	l.Run(time.Second)
 	if got := l.Reply(first).Text("code") + " " + l.Reply(second).Text("code"); got != "13 11" {
-		t.Errorf("adds around a failed sync were answered with %s, want 13 11", got)
+		t.Errorf("adds around a failed sync got the errors %s, want 13 11", got)
 	}
+
 	l.restart()
 	if m := l.Must("n1", `"type":"add","n":3`); m == nil {
-		t.Error("no add after a restart")
+		t.Error("an add after a restart got no reply, want add_ok")
 	}
 }
 
 func TestGroupCommitSharesSyncs(t *testing.T) {
+	const records = 1000
 	l := newLab(t, 1, journal.Options{SyncLatency: 10 * time.Millisecond})
-	for range 1000 {
+	for range records {
 		l.add()
 		l.Run(time.Millisecond)
 	}
 	l.Run(time.Second)
+
 	acknowledged, lost := l.lost()
+	if acknowledged != records {
+		t.Errorf("%d records were acknowledged, want %d", acknowledged, records)
+	}
+	if len(lost) > 0 {
+		t.Errorf("lost %v, want none", lost)
+	}
+
 	segment, err := l.Disks["n1"].Open().Beside(".1")
 	if err != nil {
 		t.Fatal(err)
@@ -314,21 +372,26 @@ func TestGroupCommitSharesSyncs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if n := len(kept.Batches); acknowledged != 1000 || len(lost) > 0 || n > 250 || n < 50 {
-		t.Errorf("%d batches for %d records, %d lost", n, acknowledged, len(lost))
+	if n := len(kept.Batches); n < 50 || n > 250 {
+		t.Errorf("%d records were written in %d batches, want 50 to 250", records, n)
 	}
 }
 
 func TestSnapshotsBoundJournalSize(t *testing.T) {
+	const bytesPerRecord = 10
 	l := newLab(t, 1, journal.Options{SnapshotBytes: 500})
 	longest := 0
 	for i := range 300 {
 		l.add()
 		l.Run(10 * time.Millisecond)
-		longest = max(longest, l.Disks["n1"].Size()-10*i)
+		longest = max(longest, l.Disks["n1"].Size()-bytesPerRecord*i)
 	}
-	if _, lost := l.lost(); len(lost) > 0 || longest > 1000 {
-		t.Errorf("lost %v; up to %d bytes more than ten for each record", lost, longest)
+
+	if _, lost := l.lost(); len(lost) > 0 {
+		t.Errorf("lost %v, want none", lost)
+	}
+	if longest > 1000 {
+		t.Errorf("the journal had %d bytes more than %d for each record, want at most 1000", longest, bytesPerRecord)
 	}
 }
 
@@ -341,7 +404,7 @@ func TestCompactedJournalKeepsItsRecords(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		total := 0
+
 		sum := func(records [][]byte) (sum int) {
 			for _, r := range records {
 				one, _ := strconv.Atoi(string(r))
@@ -349,8 +412,11 @@ func TestCompactedJournalKeepsItsRecords(t *testing.T) {
 			}
 			return sum
 		}
-		total = sum(records)
-		j.CompactBy(func(records [][]byte) [][]byte { return [][]byte{strconv.AppendInt(nil, int64(sum(records)), 10)} })
+		total := sum(records)
+		j.CompactBy(func(records [][]byte) [][]byte {
+			return [][]byte{strconv.AppendInt(nil, int64(sum(records)), 10)}
+		})
+
 		to := actor.Spawn(n, "sum", func(*actor.Context[message]) actor.Actor[message] {
 			return actor.Func[message](func(c *actor.Context[message], m message) {
 				switch m := m.(type) {
@@ -367,16 +433,18 @@ func TestCompactedJournalKeepsItsRecords(t *testing.T) {
 		node.Handle(n, "add", to, func(m node.Request[node.None, struct{ Sum int }]) message { return m })
 		return nil
 	}
+
 	l := nodetest.New(t, 1, service, 1)
 	for i := range 200 {
 		if sum := l.Must("n0", `"type":"add"`).Int("Sum"); sum != int64(i+1) {
-			t.Fatalf("after %d adds the sum is %d", i+1, sum)
+			t.Fatalf("the sum is %d, want %d", sum, i+1)
 		}
 		if i%50 == 0 {
 			l.Restart("n0")
 		}
 	}
+
 	if size := l.Disks["n0"].Size(); size > 1500 {
-		t.Errorf("the journal has %d bytes", size)
+		t.Errorf("the journal has %d bytes, want at most 1500", size)
 	}
 }

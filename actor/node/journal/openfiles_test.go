@@ -31,17 +31,19 @@ func TestSnapshotEmptiesOpenSegmentAndRemovesItOnceClosed(t *testing.T) {
 	if err := o.fetch(o.at[0]); err != nil {
 		t.Fatal(err)
 	}
+
 	o.journal.SnapshotBy(func() [][]byte { return [][]byte{[]byte(ownerRecord)} })
 	o.appendRecords(2)
 	if !o.exists(".1") {
 		t.Fatal("the disk allowed the removal of an open segment")
 	}
 	if size := len(o.contents(".1")); size > 0 {
-		t.Errorf("the replaced segment still has %d bytes", size)
+		t.Errorf("the replaced segment still has %d bytes, want 0", size)
 	}
 	if err := o.fetch(o.at[0]); !errors.Is(err, journal.ErrGone) {
 		t.Errorf("got %v, want ErrGone", err)
 	}
+
 	if err := o.fetch(o.at[len(o.at)-1]); err != nil { // This closes the first segment.
 		t.Fatal(err)
 	}
@@ -57,10 +59,11 @@ func TestAbandonedCleaningLeavesNoFileOpen(t *testing.T) {
 	for _, full := range []bool{true, false} {
 		o.Disks["n0"].Faults.Full = full
 		o.do(func(c *actor.Context[task]) {
-			o.journal.Clean(c, 1, func(journal.Position, []byte) bool { return true }, func(_, _ journal.Position, _ []byte) {})
+			keepAll := func(journal.Position, []byte) bool { return true }
+			o.journal.Clean(c, 1, keepAll, func(_, _ journal.Position, _ []byte) {})
 		})
 		if exists := o.exists(".1"); exists != full {
-			t.Errorf("the disk is full: %v; the segment exists after cleaning: %v", full, exists)
+			t.Errorf("the disk is full: %v; the segment exists after cleaning: %v, want %v", full, exists, full)
 		}
 	}
 }

@@ -19,7 +19,8 @@ type failingFile struct {
 }
 
 func (f *failingFile) ReadAt(p []byte, at int64) (int, error) {
-	if f.reads++; f.reads == f.failing {
+	f.reads++
+	if f.reads == f.failing {
 		return 0, errUnreadable
 	}
 	return f.ReaderAt.ReadAt(p, at)
@@ -33,6 +34,7 @@ func TestEveryFailedReadIsReported(t *testing.T) {
 		if flipped >= 0 {
 			data[flipped] ^= 1
 		}
+
 		for failing := 1; ; failing++ {
 			f := &failingFile{ReaderAt: bytes.NewReader(data), failing: failing}
 			r := &reader{file: "file", from: f, size: int64(len(data))}
@@ -40,11 +42,12 @@ func TestEveryFailedReadIsReported(t *testing.T) {
 			for err == nil {
 				_, _, err = r.read()
 			}
+
 			if f.reads < failing {
 				break
 			}
 			if !errors.Is(err, errUnreadable) {
-				t.Errorf("byte %d is flipped and read %d fails: got %v", flipped, failing, err)
+				t.Errorf("byte %d is flipped and read %d fails: got %v, want %v", flipped, failing, err, errUnreadable)
 			}
 		}
 	}
@@ -53,7 +56,9 @@ func TestEveryFailedReadIsReported(t *testing.T) {
 func TestFirstLineWithValidChecksumMustBeJSON(t *testing.T) {
 	text := fmt.Sprintf("%s%d {", magic, versionList)
 	line := fmt.Appendf(nil, "%s %08x\n", text, crc32.Checksum([]byte(text), crc32.MakeTable(crc32.Castagnoli)))
-	if _, err := Parse("file", line); err == nil || !strings.Contains(err.Error(), "the first line cannot be read") {
-		t.Errorf("got %v", err)
+
+	const want = "the first line cannot be read"
+	if _, err := Parse("file", line); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want an error with %q", err, want)
 	}
 }

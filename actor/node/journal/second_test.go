@@ -24,13 +24,21 @@ func TestSecondJournalIsRejectedBeforeItCreatesFiles(t *testing.T) {
 		}
 		return nil
 	}
-	in := strings.NewReader(`{"src":"c0","dest":"n1","body":{"type":"init","node_id":"n1","node_ids":["n1"],"msg_id":1}}`)
-	if err := node.Run(serve, node.Options{In: in, Out: io.Discard, Log: zap.NewNop()}); err != nil || errs[0] != nil {
-		t.Fatalf("Run returned %v, and the calls of Load %v", err, errs)
+
+	in := strings.NewReader(
+		`{"src":"c0","dest":"n1","body":{"type":"init","node_id":"n1","node_ids":["n1"],"msg_id":1}}`)
+	if err := node.Run(serve, node.Options{In: in, Out: io.Discard, Log: zap.NewNop()}); err != nil {
+		t.Fatalf("Run returned %v, want no error", err)
+	}
+
+	if errs[0] != nil {
+		t.Fatalf("the first Load returned %v, want no error", errs[0])
 	}
 	for _, err := range errs[1:] {
-		if err == nil || !strings.Contains(err.Error(), "only one journal") || !strings.Contains(err.Error(), "first") {
-			t.Errorf("a later Load returned %v", err)
+		for _, want := range []string{"only one journal", "first"} {
+			if err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("a later Load returned %v, want an error with %q", err, want)
+			}
 		}
 	}
 	if _, err := os.Stat(filepath.Join(dir, "second")); !os.IsNotExist(err) {

@@ -21,35 +21,45 @@ func TestTableSerialisesAndRetriesChanges(t *testing.T) {
 		}
 		return c
 	}
+
 	next(49, "nothing")
 	c := next(50, "create 3, drop [], list [1 3]")
 	next(99, "nothing") // Only one change is in progress at a time.
 	if s.rotate(120) {
 		t.Error("turned to a segment that is not ready")
 	}
+
 	s.changed(c, 0, 120, fmt.Errorf("DISK: %w", node.ErrDiskFull))
 	next(130, "nothing") // A failed change is not retried immediately.
 	c = next(145, "create 3, drop [], list [1 3]")
 	s.changed(c, 0, 145, nil)
-	if !s.rotate(150) || s.active != 3 {
-		t.Errorf("the active segment is %d", s.active)
+
+	if !s.rotate(150) {
+		t.Error("did not turn to a segment that is ready")
 	}
+	if s.active != 3 {
+		t.Errorf("the active segment is %d, want 3", s.active)
+	}
+
 	s.drop(1)
 	s.drop(1)
 	c = next(20, "create 0, drop [1], list [3]")
 	s.drop(1) // while it is being dropped
 	next(20, "nothing")
+
 	s.changed(c, 0, 20, fmt.Errorf("DISK: %w", node.ErrDiskFull))
 	c = next(60, "create 5, drop [1], list [3 5]")
 	s.changed(c, 0, 60, nil)
 	next(60, "nothing")
+
 	s.rotate(70)
 	c = s.snapshot([][]byte{[]byte("state")})
 	if got := fmt.Sprint(c.snapshot, c.drop, c.list); got != "4 [3] [4 5]" {
-		t.Errorf("the snapshot, what it replaces, and the list: %s", got)
+		t.Errorf("the snapshot, what it replaces, and the list are %s, want 4 [3] [4 5]", got)
 	}
+
 	s.changed(c, 30, 10, nil)
 	if got := fmt.Sprint(s.sealed, s.size(10)); got != "[{4 30}] 40" {
-		t.Errorf("after the snapshot: %s", got)
+		t.Errorf("after the snapshot, the sealed segments and the size are %s, want [{4 30}] 40", got)
 	}
 }

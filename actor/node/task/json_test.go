@@ -40,6 +40,7 @@ func TestAnyHasTheChosenFormWhereverTheNodeDecodes(t *testing.T) {
 						}
 					})
 				})
+
 				task.Handle(n, "work", func(t *task.Task, q struct {
 					Txn [][]any `json:"txn"`
 				}) (node.None, error) {
@@ -53,15 +54,25 @@ func TestAnyHasTheChosenFormWhereverTheNodeDecodes(t *testing.T) {
 				})
 				return nil
 			})
+
 			cluster.Must("n0", `"type":"work","txn":[[6]]`)
 			cluster.Run(time.Second)
+
 			for i, value := range got {
-				if _, isRaw := value.(wire.Raw); isRaw != (c.want == raw) || !isRaw && value != 6.0 {
+				_, isRaw := value.(wire.Raw)
+				hasForm := value == 6.0
+				if c.want == raw {
+					hasForm = isRaw
+				}
+				if !hasForm {
 					t.Errorf("value %d is %#v, want a %s", i, value, c.want)
 				}
 			}
-			if len(got) != 5 || strings.Count(log.String(), "hold raw JSON") != c.warnings {
-				t.Errorf("%d values, and the log:\n%s", len(got), log)
+			if len(got) != 5 {
+				t.Errorf("got %d values, want 5", len(got))
+			}
+			if warnings := strings.Count(log.String(), "hold raw JSON"); warnings != c.warnings {
+				t.Errorf("got %d warnings, want %d:\n%s", warnings, c.warnings, log)
 			}
 		})
 	}
@@ -82,13 +93,18 @@ type withoutDecodedAny struct {
 func TestWarningOfRawJSONNeedsADecodedAny(t *testing.T) {
 	c, log := startLogged(t, func(n *node.Node) error {
 		task.Handle(n, "plain", func(*task.Task, withoutDecodedAny) (node.None, error) { return node.None{}, nil })
-		task.Handle(n, "read", func(t *task.Task, _ node.None) (object, error) { return task.ReadOr(t, n.LinKV(), "k", object{}) })
+		task.Handle(n, "read", func(t *task.Task, _ node.None) (object, error) {
+			return task.ReadOr(t, n.LinKV(), "k", object{})
+		})
 		return nil
 	})
 	c.Stores["lin-kv"]["k"] = `{"a":1}`
-	if c.Must("n0", `"type":"plain"`); log.Len() > 0 {
-		t.Errorf("the log has %s", log)
+
+	c.Must("n0", `"type":"plain"`)
+	if log.Len() > 0 {
+		t.Errorf("the log has %s, want nothing", log)
 	}
+
 	c.Must("n0", `"type":"read"`)
 	wantMatches(t, log.String(), `hold raw JSON.*UseRecommended.*map\[string\]interface`)
 }
@@ -118,16 +134,23 @@ func TestReceivedBodyCanBeForwardedAndReturned(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			const value = `"v":[{"type":"x"},9007199254740993]`
-			wantReply(t, start(t, service).Call("n0", `"type":"work",`+value), `"body":{"type":"work_ok","in_reply_to":1,`+value+`}}`)
+			reply := start(t, service).Call("n0", `"type":"work",`+value)
+			wantReply(t, reply, `"body":{"type":"work_ok","in_reply_to":1,`+value+`}}`)
 		})
 	}
 }
 
 func TestHandlerMayEditTheHeaderOfItsMap(t *testing.T) {
 	for want, edit := range map[string]func(object){
-		`{"type":"work_ok","in_reply_to":1,"id":"work 1"}`: func(b object) { b["id"], b["type"] = fmt.Sprint(b["type"], " ", b["msg_id"]), "work_ok" },
-		`{"type":"work_ok","in_reply_to":1}`:               func(b object) { delete(b, "type") },
-		`{"type":"error","in_reply_to":1,"code":20}`:       func(b object) { b["type"], b["code"] = "error", 20 },
+		`{"type":"work_ok","in_reply_to":1,"id":"work 1"}`: func(b object) {
+			b["id"] = fmt.Sprint(b["type"], " ", b["msg_id"])
+			b["type"] = "work_ok"
+		},
+		`{"type":"work_ok","in_reply_to":1}`: func(b object) { delete(b, "type") },
+		`{"type":"error","in_reply_to":1,"code":20}`: func(b object) {
+			b["type"] = "error"
+			b["code"] = 20
+		},
 	} {
 		c := start(t, func(n *node.Node) error {
 			n.UseRecommended()

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
@@ -14,7 +16,7 @@ import (
 func increment(t *task.Task, _ actor.Ref[add], n int) (int, error) {
 	list, err := task.Update(t, t.Node().LinKV(), "k", func(list []int) ([]int, error) {
 		if n < 0 {
-			return nil, node.Errorf(14, "negative")
+			return nil, node.Errorf(maelstrom.Abort, "negative")
 		}
 		if list == nil {
 			list = []int{0}
@@ -33,9 +35,10 @@ func TestUpdateRetriesAfterConflicts(t *testing.T) {
 	for id := int64(1); id <= 20; id++ {
 		wantReply(t, c.Await(id), `"n":1`)
 	}
+
 	wantReply(t, c.Call("n0", `"type":"work","n":-1`), `"code":14`)
 	if got := c.Stores["lin-kv"]["k"]; got != "[20]" {
-		t.Errorf("the key holds %s", got)
+		t.Errorf("the key holds %s, want [20]", got)
 	}
 }
 
@@ -47,9 +50,10 @@ func TestUpdateDoesNotRetryAfterTimeout(t *testing.T) {
 		}
 		return nil
 	}
+
 	wantReply(t, c.Call("n0", `"type":"work","n":1`), `"code":0`)
 	if got := c.Stores["lin-kv"]["k"]; got != "[1]" {
-		t.Errorf("the key holds %s", got)
+		t.Errorf("the key holds %s, want [1]", got)
 	}
 }
 
@@ -60,20 +64,26 @@ func TestUpdateKeepsAValueOfAnotherType(t *testing.T) {
 }
 
 func TestStoreOperationsReturnValuesAndCodes(t *testing.T) {
+	const createIfMissing, mustExist = true, false
 	c := start(t, serving(func(h *task.Task, _ actor.Ref[add], _ int) (int, error) {
 		kv := h.Node().LinKV()
-		if _, err := task.Read[int](h, kv, 1); !node.HasCode(err, 20) {
-			t.Errorf("Read of a missing key: %v", err)
+		if _, err := task.Read[int](h, kv, 1); !node.HasCode(err, maelstrom.KeyDoesNotExist) {
+			t.Errorf("Read of a missing key: got %v, want error %d", err, maelstrom.KeyDoesNotExist)
 		}
+
 		fallback, _ := task.ReadOr(h, kv, 1, 7)
 		_ = task.Write(h, kv, 1, fallback)
-		if err := task.CompareAndSet(h, kv, 1, 6, 0, true); !node.HasCode(err, 22) {
-			t.Errorf("CompareAndSet of another value: %v", err)
+		err := task.CompareAndSet(h, kv, 1, 6, 0, createIfMissing)
+		if !node.HasCode(err, maelstrom.PreconditionFailed) {
+			t.Errorf("CompareAndSet of another value: got %v, want error %d", err, maelstrom.PreconditionFailed)
 		}
-		if err := task.CompareAndSet(h, h.Node().LWWKV(), 1, 6, 0, true); !node.HasCode(err, 10) {
-			t.Errorf("CompareAndSet on lww-kv: %v", err)
+
+		err = task.CompareAndSet(h, h.Node().LWWKV(), 1, 6, 0, createIfMissing)
+		if !node.HasCode(err, maelstrom.NotSupported) {
+			t.Errorf("CompareAndSet on lww-kv: got %v, want error %d", err, maelstrom.NotSupported)
 		}
-		_ = task.CompareAndSet(h, kv, 1, 7, 8, false)
+
+		_ = task.CompareAndSet(h, kv, 1, 7, 8, mustExist)
 		return task.ReadOr(h, kv, 1, 0)
 	}))
 	wantReply(t, c.Call("n0", `"type":"work"`), `"n":8`)

@@ -21,28 +21,33 @@ func TestPollingLetsVirtualTimePass(t *testing.T) {
 		"peer": func(t *task.Task, _ actor.Ref[add], _ int) {
 			_, _ = task.RPC[number](t, node.Call{Dest: "n1", Type: "add"})
 		},
-		"steps": func(t *task.Task, sum actor.Ref[add], _ int) { inSteps(t, 3, func(int) { _, _ = callAdd(t, sum, 0) }) },
+		"steps": func(t *task.Task, sum actor.Ref[add], _ int) {
+			inSteps(t, 3, func(int) { _, _ = callAdd(t, sum, 0) })
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if testing.Short() && name != "actor" {
 				t.Skip("one loop is enough for the short form")
 			}
+
 			maxAttempts := 10_000
 			if name == "counted" {
 				maxAttempts = 60_000
 			}
 			c := start(t, serving(func(t *task.Task, sum actor.Ref[add], _ int) (int, error) {
 				for attempt := range maxAttempts {
-					if poll(t, sum, attempt); t.Elapsed() > 300*time.Millisecond {
+					poll(t, sum, attempt)
+					if t.Elapsed() > 300*time.Millisecond {
 						return 0, nil
 					}
 				}
 				return 0, node.Errorf(1000, "the clock is at %v", t.Elapsed())
 			}))
 			c.Latency = func() time.Duration { return 0 }
+
 			wantReply(t, c.Call("n0", `"type":"work"`), "work_ok")
 			if at := c.Simulator.Elapsed(); at > 310*time.Millisecond {
-				t.Errorf("the loop ended at %v", at)
+				t.Errorf("the loop ended at %v, want at most 310ms", at)
 			}
 		})
 	}
@@ -79,9 +84,10 @@ func TestCallsThatMakeProgressTakeNoTime(t *testing.T) {
 		return 0, nil
 	}))
 	c.Latency = func() time.Duration { return 0 }
+
 	wantReply(t, c.Call("n0", `"type":"work"`), "work_ok")
 	if at := c.Simulator.Elapsed(); at != 0 {
-		t.Errorf("the calls took %v", at)
+		t.Errorf("the calls took %v, want no time", at)
 	}
 }
 
@@ -94,7 +100,7 @@ func TestFiniteLoopOfIdenticalCallsEndsInTime(t *testing.T) {
 	}))
 	wantReply(t, c.Call("n0", `"type":"work"`), "work_ok")
 	if at := c.Simulator.Elapsed(); at > 50*time.Millisecond {
-		t.Errorf("the calls took %v", at)
+		t.Errorf("the calls took %v, want at most 50ms", at)
 	}
 }
 
@@ -108,7 +114,9 @@ func TestStrandsThatPollShareTheirCalls(t *testing.T) {
 		})
 		return 0, nil
 	}))
-	if wantReply(t, c.Call("n0", `"type":"work"`), "work_ok"); calls > 20_000 {
-		t.Errorf("the steps made %d calls", calls)
+
+	wantReply(t, c.Call("n0", `"type":"work"`), "work_ok")
+	if calls > 20_000 {
+		t.Errorf("the steps made %d calls, want at most 20000", calls)
 	}
 }

@@ -13,7 +13,11 @@ func TestDiscardedReplyWithAHandlerIsLoggedOnce(t *testing.T) {
 	for _, c := range []struct {
 		handles, sendsBack bool
 		warnings           int
-	}{{true, false, 1}, {false, false, 0}, {true, true, 0}} {
+	}{
+		{handles: true, warnings: 1},
+		{handles: false, warnings: 0},
+		{handles: true, sendsBack: true, warnings: 0},
+	} {
 		cluster, log := startLogged(t, func(n *node.Node) error {
 			task.Handle(n, "work", func(t *task.Task, _ node.None) (node.None, error) {
 				n.Send("n0", "share", nil)
@@ -32,9 +36,10 @@ func TestDiscardedReplyWithAHandlerIsLoggedOnce(t *testing.T) {
 			}
 			return nil
 		})
+
 		cluster.Must("n0", `"type":"work"`)
-		if strings.Count(log.String(), "share_ok has a handler, but is discarded") != c.warnings {
-			t.Errorf("%+v: the log has %s", c, log)
+		if got := strings.Count(log.String(), "share_ok has a handler, but is discarded"); got != c.warnings {
+			t.Errorf("%+v: got %d warnings, want %d:\n%s", c, got, c.warnings, log)
 		}
 	}
 }

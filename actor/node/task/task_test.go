@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
@@ -85,10 +87,12 @@ func start(t *testing.T, service node.Service) *nodetest.Cluster {
 func checkLeaks(t *testing.T) {
 	before := runtime.NumGoroutine()
 	t.Cleanup(func() {
-		for deadline := time.Now().Add(20 * time.Second); runtime.NumGoroutine() > before; time.Sleep(time.Millisecond) {
+		deadline := time.Now().Add(20 * time.Second)
+		for runtime.NumGoroutine() > before {
 			if time.Now().After(deadline) {
 				t.Fatalf("%d goroutines before the test, and %d after it", before, runtime.NumGoroutine())
 			}
+			time.Sleep(time.Millisecond)
 		}
 	})
 }
@@ -142,16 +146,20 @@ func TestPanicFailsOnlyItsOwnRequest(t *testing.T) {
 	inSteps := func(t *task.Task, step func(ms int)) {
 		_, _ = task.Each(t, []int{900, 5, 900}, func(ms int) (int, error) { step(ms); return 0, nil })
 	}
+
 	for name, f := range map[string]func(*task.Task){
 		"immediately":    func(*task.Task) { panic("x") },
-		"definite error": func(*task.Task) { panic(node.Errorf(11, "x")) },
+		"definite error": func(*task.Task) { panic(node.Errorf(maelstrom.TemporarilyUnavailable, "x")) },
 		"after a wait":   func(t *task.Task) { t.Sleep(1); panic("x") },
 		"Goexit":         func(t *task.Task) { t.Sleep(1); runtime.Goexit() },
 		"deferred wait":  func(t *task.Task) { defer t.Sleep(1); panic("x") },
 		"bad call":       func(t *task.Task) { _, _ = task.RPC[number](t, node.Call{}) },
 		"decoder":        func(t *task.Task) { _, _ = task.RPC[undecodable](t, node.Call{Dest: "n1", Type: "add"}) },
 		"foreign Task":   func(*task.Task) { kept.Sleep(1) },
-		"starting step":  func(t *task.Task) { inSteps(t, func(ms int) { t.Sleep(time.Duration(1e12 / (int64(ms) - 5))) }) },
+		"starting step": func(t *task.Task) {
+			// The second step divides by zero.
+			inSteps(t, func(ms int) { t.Sleep(time.Duration(1e12 / (int64(ms) - 5))) })
+		},
 		"nested step": func(t *task.Task) {
 			inSteps(t, func(int) { inSteps(t, func(ms int) { t.Sleep(time.Duration(ms)); panic("x") }) })
 		},
@@ -164,6 +172,7 @@ func TestPanicFailsOnlyItsOwnRequest(t *testing.T) {
 				kept = t
 				return sleep(t, sum, ms)
 			}))
+
 			other := c.Ask("n0", `"type":"work","n":2000`)
 			for range 2 * actor.DefaultRestarts {
 				wantReply(t, c.Call("n0", `"type":"work"`), `"code":13`)
@@ -207,10 +216,12 @@ func TestDeadlineTerminatesHandlerAndRunsDeferredFunctions(t *testing.T) {
 					}
 				})(n)
 			})
+
 			wantReply(t, c.Call("n0", `"type":"work"`), `"code":0`)
 			if at := c.Simulator.Elapsed(); at != 1800*time.Millisecond {
-				t.Errorf("the handler was terminated at %v", at)
+				t.Errorf("the handler was terminated at %v, want 1.8s", at)
 			}
+
 			c.Run(time.Minute)
 			wantReply(t, c.Call("n0", `"type":"add"`), `"n":11`)
 			c.Healthy()
@@ -233,18 +244,20 @@ func TestTimeoutAppliesToCallsAndIsInheritedBySteps(t *testing.T) {
 	}))
 	wantReply(t, c.Call("n0", `"type":"work"`), `"code":0`)
 	if at := c.Simulator.Elapsed(); at != 9*time.Millisecond {
-		t.Errorf("three timeouts took %v", at)
+		t.Errorf("three timeouts took %v, want 9ms", at)
 	}
 }
 
 func TestRequestsBeyondTheLimitGetError11(t *testing.T) {
+	const limit = 10_000
 	c := start(t, serving(sleep))
-	for range 10_000 {
+	for range limit {
 		c.Ask("n0", `"type":"work","n":1000`)
 	}
+
 	wantReply(t, c.Call("n0", `"type":"work"`), `"code":11`)
 	wantReply(t, c.Call("n0", `"type":"add"`), "add_ok")
-	wantReply(t, c.Await(10_000), "work_ok")
+	wantReply(t, c.Await(limit), "work_ok")
 	wantReply(t, c.Call("n0", `"type":"work"`), "work_ok")
 }
 
@@ -264,7 +277,8 @@ func TestEachRunsStepsConcurrently(t *testing.T) {
 					return i, nil
 				}
 				_, local := callAdd(t, sum, 1)
-				_, remote := task.RPC[number](t, node.Call{Dest: "n1", Type: "sleep", Fields: number{980}, Within: time.Minute})
+				call := node.Call{Dest: "n1", Type: "sleep", Fields: number{980}, Within: time.Minute}
+				_, remote := task.RPC[number](t, call)
 				return i, errors.Join(local, remote)
 			})
 			if !slices.Equal(got, indexes(count)) {
@@ -272,6 +286,7 @@ func TestEachRunsStepsConcurrently(t *testing.T) {
 			}
 			return 0, err
 		}))
+
 		wantReply(t, c.Call("n0", `"type":"work"`), "work_ok")
 		if took := c.Simulator.Elapsed(); took != want {
 			t.Errorf("%d steps took %v, want %v", count, took, want)
@@ -298,12 +313,18 @@ func TestRetransmissionsEndWithTheirHandler(t *testing.T) {
 		return 0, err
 	}))
 	c.Cut = func(_, dest string) bool { return dest == "n1" }
+
 	wantReply(t, c.Call("n0", `"type":"work"`), `"code":0`)
 	c.Run(time.Second)
 	sent := c.Sent
+
+	if sent < 2 {
+		t.Errorf("%d messages were sent during the handler, want at least 2", sent)
+	}
+
 	c.Run(time.Minute)
-	if sent < 2 || c.Sent != sent {
-		t.Errorf("%d messages were sent during the handler, and %d after it", sent, c.Sent-sent)
+	if c.Sent != sent {
+		t.Errorf("%d messages were sent after the handler, want none", c.Sent-sent)
 	}
 }
 

@@ -23,8 +23,10 @@ func startLogged(t *testing.T, service node.Service) (*nodetest.Cluster, *bytes.
 	checkLeaks(t)
 	var log bytes.Buffer
 	c := nodetest.Empty(t, 1, service)
-	c.Options.Log = zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(zap.NewProductionEncoderConfig()), zapcore.AddSync(&log), zap.WarnLevel))
-	c.IDs, c.Stores["lin-kv"] = []string{"n0"}, nodetest.Store{}
+	encoder := zapcore.NewJSONEncoder(zap.NewProductionEncoderConfig())
+	c.Options.Log = zap.New(zapcore.NewCore(encoder, zapcore.AddSync(&log), zap.WarnLevel))
+	c.IDs = []string{"n0"}
+	c.Stores["lin-kv"] = nodetest.Store{}
 	c.StartAll()
 	return c, &log
 }
@@ -73,7 +75,7 @@ func TestCallsOfDeferredFunctionsWorkAfterATermination(t *testing.T) {
 		},
 		"panic of a step": func(t *task.Task, release func(*task.Task)) {
 			defer release(t)
-			inSteps(t, 2, func(i int) { t.Sleep(time.Duration(1 / (1 - i))) })
+			inSteps(t, 2, func(i int) { t.Sleep(time.Duration(1 / (1 - i))) }) // The second step divides by zero.
 		},
 		"panic shortly before the deadline": func(t *task.Task, release func(*task.Task)) {
 			defer release(t)
@@ -92,8 +94,13 @@ func TestCallsOfDeferredFunctionsWorkAfterATermination(t *testing.T) {
 				c, log := startLogged(t, doing(func(t *task.Task) { handler(t, release) }))
 				wantReply(t, c.Call("n0", `"type":"work"`), `"type":"error"`)
 				c.Run(time.Minute)
-				if got := fmt.Sprint(c.Stores["lin-kv"]); got != `map[0:"free" 1:"free"]` || strings.Contains(log.String(), "short") {
-					t.Errorf("the store has %s, and the log:\n%s", got, log)
+
+				const want = `map[0:"free" 1:"free"]`
+				if got := fmt.Sprint(c.Stores["lin-kv"]); got != want {
+					t.Errorf("the store has %s, want %s; the log:\n%s", got, want, log)
+				}
+				if strings.Contains(log.String(), "short") {
+					t.Errorf("want no deferred function to be cut short, but the log has:\n%s", log)
 				}
 				c.Healthy()
 			})
@@ -106,15 +113,19 @@ func TestStepsUnwindBeforeTheirCaller(t *testing.T) {
 	c, _ := startLogged(t, doing(func(t *task.Task) {
 		defer func() { order = append(order, "caller") }()
 		inSteps(t, 2, func(i int) {
-			defer func() { t.Sleep(time.Duration(2-i) * time.Second); order = append(order, fmt.Sprint(i)) }()
+			defer func() {
+				t.Sleep(time.Duration(2-i) * time.Second)
+				order = append(order, fmt.Sprint(i))
+			}()
 			t.Sleep(time.Hour)
 		})
 		order = append(order, "Each has returned")
 	}))
+
 	wantReply(t, c.Call("n0", `"type":"work"`), `"code":0`)
 	c.Run(time.Minute)
 	if got := strings.Join(order, " "); got != "1 0 caller" {
-		t.Errorf("the order is %q", got)
+		t.Errorf("the order is %q, want %q", got, "1 0 caller")
 	}
 }
 
@@ -147,12 +158,19 @@ func TestDeferredFunctionIsCutShortWithAWarning(t *testing.T) {
 				defer f(t)
 				t.Sleep(time.Hour)
 			}))
+
 			wantReply(t, c.Call("n0", `"type":"work"`), `"code":0`)
 			c.Run(time.Minute)
-			if got := fmt.Sprint(ended, c.Stores["lin-kv"]); got != `9.8s map[0:"sent" 1:"sent"]` {
-				t.Errorf("the end of the task and the store are %s", got)
+
+			if want := 9800 * time.Millisecond; ended != want {
+				t.Errorf("the task finished at %v, want %v", ended, want)
 			}
-			wantMatches(t, log.String(), `^[^\n]*terminated a task.*\n.*cut a deferred function short.*termination_test.go:\d+.*a sleep of 1s.*\n$`)
+			const want = `map[0:"sent" 1:"sent"]`
+			if got := fmt.Sprint(c.Stores["lin-kv"]); got != want {
+				t.Errorf("the store has %s, want %s", got, want)
+			}
+			wantMatches(t, log.String(),
+				`^[^\n]*terminated a task.*\n.*cut a deferred function short.*termination_test.go:\d+.*a sleep of 1s.*\n$`)
 		})
 	}
 }
@@ -163,6 +181,7 @@ func TestTerminationDoesNotHideAPanic(t *testing.T) {
 			_, _ = task.RPC[node.None](t, node.Call{Dest: "n0", Type: "abort", Within: time.Hour})
 		}
 	}
+
 	for name, wait := range map[string]func(*task.Task){
 		"calls": partitioned,
 		"sleep": func(t *task.Task) { t.Sleep(time.Hour) },
@@ -203,11 +222,18 @@ func panicHere() { panic("x") }
 func TestStopOfTheNodeDoesNotHideAPanic(t *testing.T) {
 	checkLeaks(t)
 	var log bytes.Buffer
-	core := zapcore.NewCore(zapcore.NewJSONEncoder(zap.NewProductionEncoderConfig()), zapcore.Lock(zapcore.AddSync(&log)), zap.WarnLevel)
-	_ = node.Run(func(n *node.Node) error {
+	encoder := zapcore.NewJSONEncoder(zap.NewProductionEncoderConfig())
+	logger := zap.New(zapcore.NewCore(encoder, zapcore.Lock(zapcore.AddSync(&log)), zap.WarnLevel))
+	service := func(n *node.Node) error {
 		n.AnswerWithin(time.Hour)
-		return doing(func(t *task.Task) { defer t.Sleep(time.Hour); panic("the real bug") })(n)
-	}, node.Options{In: strings.NewReader(initLine + line("work", 1, 0)), Out: new(bytes.Buffer), DrainFor: time.Second, Log: zap.New(core)})
+		return doing(func(t *task.Task) {
+			defer t.Sleep(time.Hour)
+			panic("the real bug")
+		})(n)
+	}
+
+	in := strings.NewReader(initLine + line("work", 1, 0))
+	_ = node.Run(service, node.Options{In: in, Out: new(bytes.Buffer), DrainFor: time.Second, Log: logger})
 	wantMatches(t, log.String(), "the real bug", "cut a deferred function short.*the node stopped")
 }
 
@@ -215,7 +241,8 @@ func TestBackgroundTaskRestartsAfterItsDeferredFunctions(t *testing.T) {
 	var starts []time.Duration
 	c, _ := startLogged(t, func(n *node.Node) error {
 		task.Spawn(n, "background", func(t *task.Task) {
-			if starts = append(starts, t.Elapsed()); len(starts) == 1 {
+			starts = append(starts, t.Elapsed())
+			if len(starts) == 1 {
 				defer t.Sleep(time.Second)
 				inSteps(t, 1, func(int) { panic("x") })
 			}
@@ -224,7 +251,7 @@ func TestBackgroundTaskRestartsAfterItsDeferredFunctions(t *testing.T) {
 	})
 	c.Run(time.Minute)
 	if got := fmt.Sprint(starts); got != "[0s 1s]" {
-		t.Errorf("the task started at %s", got)
+		t.Errorf("the task started at %s, want [0s 1s]", got)
 	}
 }
 
@@ -249,7 +276,8 @@ func TestPanicOfADeferredFunctionKeepsThePositionOfAnEarlierOne(t *testing.T) {
 // This is the remedy in the package's documentation.
 func TestReleaseThatIsDeferredTwiceOutlastsTheDeadline(t *testing.T) {
 	for work, wantAttempts := range map[time.Duration]int{time.Second: 1, 4750 * time.Millisecond: 2, time.Hour: 1} {
-		attempts, released := 0, false
+		attempts := 0
+		released := false
 		c, _ := startLogged(t, doing(func(t *task.Task) {
 			release := func() {
 				if !released {
@@ -263,10 +291,16 @@ func TestReleaseThatIsDeferredTwiceOutlastsTheDeadline(t *testing.T) {
 			defer release()
 			t.Sleep(work)
 		}))
+
 		c.Call("n0", `"type":"work"`)
 		c.Run(time.Minute)
-		if got := fmt.Sprint(c.Stores["lin-kv"]); got != `map[0:"free"]` || attempts != wantAttempts {
-			t.Errorf("after %v of work and %d attempts, the store has %s", work, attempts, got)
+
+		const want = `map[0:"free"]`
+		if got := fmt.Sprint(c.Stores["lin-kv"]); got != want {
+			t.Errorf("after %v of work, the store has %s, want %s", work, got, want)
+		}
+		if attempts != wantAttempts {
+			t.Errorf("after %v of work, the release took %d attempts, want %d", work, attempts, wantAttempts)
 		}
 	}
 }

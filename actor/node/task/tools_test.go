@@ -30,6 +30,9 @@ import (
 
 const initLine = `{"src":"c0","dest":"n0","body":{"type":"init","msg_id":0,"node_id":"n0","node_ids":["n0"]}}` + "\n"
 
+// hourMs is an hour in the unit of the handler sleep.
+const hourMs = 3_600_000
+
 func line(typ string, id, n int) string {
 	return fmt.Sprintf(`{"src":"c1","dest":"n0","body":{"type":%q,"msg_id":%d,"n":%d}}`+"\n", typ, id, n)
 }
@@ -59,16 +62,18 @@ func TestEndOfInputWaitsForHandlersAndStopTerminatesThem(t *testing.T) {
 		sleepMs int
 		drain   time.Duration
 		want    string
-	}{{50, time.Minute, "work_ok"}, {3_600_000, time.Second, `"code":13,"text":"the node stopped`}} {
+	}{{50, time.Minute, "work_ok"}, {hourMs, time.Second, `"code":13,"text":"the node stopped`}} {
 		service := func(n *node.Node) error {
 			n.AnswerWithin(time.Hour)
 			task.Spawn(n, "background", func(t *task.Task) { t.Sleep(time.Hour) })
 			return serving(sleep)(n)
 		}
+
 		var out bytes.Buffer
-		err := node.Run(service, node.Options{In: strings.NewReader(initLine + line("work", 1, c.sleepMs)), Out: &out, DrainFor: c.drain, Log: zap.NewNop()})
+		in := strings.NewReader(initLine + line("work", 1, c.sleepMs))
+		err := node.Run(service, node.Options{In: in, Out: &out, DrainFor: c.drain, Log: zap.NewNop()})
 		if err != nil && c.want == "work_ok" {
-			t.Error(err)
+			t.Errorf("the node exited with %v, want no error", err)
 		}
 		wantMatches(t, out.String(), c.want)
 	}
@@ -80,9 +85,11 @@ func runLogged(t *testing.T, service node.Service, lines string) (output, log st
 	var out, logged bytes.Buffer
 	encoder := zapcore.NewJSONEncoder(zap.NewProductionEncoderConfig())
 	logger := zap.New(zapcore.NewCore(encoder, zapcore.Lock(zapcore.AddSync(&logged)), zap.WarnLevel))
-	err := node.Run(service, node.Options{In: strings.NewReader(initLine + lines), Out: &out, DrainFor: time.Minute, Log: logger})
+
+	in := strings.NewReader(initLine + lines)
+	err := node.Run(service, node.Options{In: in, Out: &out, DrainFor: time.Minute, Log: logger})
 	if err != nil {
-		t.Error(err)
+		t.Errorf("the node exited with %v, want no error", err)
 	}
 	return out.String(), logged.String()
 }
@@ -100,12 +107,15 @@ func TestRetryLoopEndsAfterTheInput(t *testing.T) {
 	wantMatches(t, out, `"code":13,"text":"1000 calls in a row`)
 	wantMatches(t, log, `terminated a task.*the input has ended.*task/tools_test.go:\d+.*write 1 from lin-kv`)
 	if writes := strings.Count(out, `"type":"write"`); writes > 1100 {
-		t.Errorf("the handler has sent %d requests", writes)
+		t.Errorf("the handler has sent %d requests, want at most 1100", writes)
 	}
 }
 
 func TestRetryLoopEndsIfItsActorHasStopped(t *testing.T) {
-	for pause, want := range map[time.Duration]string{0: `"code":13,"text":"1000 calls in a row`, time.Millisecond: `"code":0`} {
+	for pause, want := range map[time.Duration]string{
+		0:                `"code":13,"text":"1000 calls in a row`,
+		time.Millisecond: `"code":0`,
+	} {
 		c := start(t, serving(func(t *task.Task, sum actor.Ref[add], _ int) (int, error) {
 			sum.Stop()
 			for {
@@ -122,7 +132,7 @@ func TestDeadlineIsLoggedWithTheLineOfTheWait(t *testing.T) {
 	_, log := runLogged(t, func(n *node.Node) error {
 		n.AnswerWithin(300 * time.Millisecond)
 		return serving(sleep)(n)
-	}, line("work", 1, 3_600_000)+line("work", 2, 3_600_000)+line("work", 3, 3_600_000))
+	}, line("work", 1, hourMs)+line("work", 2, hourMs)+line("work", 3, hourMs))
 	wantMatches(t, log, `terminated a task.*"type":"work".*task/task_test.go:\d+.*a sleep of 1h`)
 	if lines := strings.Count(log, "terminated a task"); lines != 2 {
 		t.Errorf("three terminations were logged in %d lines, want 2:\n%s", lines, log)
@@ -177,6 +187,7 @@ func TestLiveRunsReplayIdentically(t *testing.T) {
 		})
 		return all[0] + all[1] + all[2], err
 	})
+
 	for run := range testscale.Seeds(5, 20, 100) {
 		r, w, err := os.Pipe()
 		if err != nil {
@@ -186,13 +197,21 @@ func TestLiveRunsReplayIdentically(t *testing.T) {
 		for i := 1; i <= requests; i++ {
 			fmt.Fprint(w, line("work", i, i))
 		}
-		dir, network := t.TempDir(), &loopback{input: w, missing: 1 + requests}
-		err = node.Run(service, node.Options{In: r, Out: network, Log: zap.NewNop(), Record: node.RecordOptions{Dir: dir}})
+
+		dir := t.TempDir()
+		network := &loopback{input: w, missing: 1 + requests}
+		o := node.Options{In: r, Out: network, Log: zap.NewNop(), Record: node.RecordOptions{Dir: dir}}
+		err = node.Run(service, o)
 		if err := errors.Join(err, r.Close()); err != nil {
 			t.Fatal(err)
 		}
-		if got := replayIn(t, dir, service); !got.Finished || got.Error+got.Difference+got.Ended != "" || got.Outputs != network.lines {
-			t.Fatalf("run %d wrote %d lines, and its replay gave %+v", run, network.lines, got)
+
+		got := replayIn(t, dir, service)
+		if !got.Finished || got.Error+got.Difference+got.Ended != "" {
+			t.Fatalf("run %d: the replay gave %+v, want it to finish without a difference", run, got)
+		}
+		if got.Outputs != network.lines {
+			t.Fatalf("run %d: the replay wrote %d lines, want %d", run, got.Outputs, network.lines)
 		}
 	}
 }
@@ -216,7 +235,8 @@ func TestSweepWithKillsAndStallsLeaksNoGoroutine(t *testing.T) {
 	checkLeaks(t)
 	type body = map[string]int
 	service := func(n *node.Node) error {
-		sum, kv := spawnAdder(n), n.SeqKV()
+		sum := spawnAdder(n)
+		kv := n.SeqKV()
 		task.Spawn(n, "background", func(t *task.Task) { t.Sleep(time.Hour) })
 		task.Handle(n, "add", func(t *task.Task, q struct {
 			Delta int `json:"delta"`
@@ -233,6 +253,7 @@ func TestSweepWithKillsAndStallsLeaksNoGoroutine(t *testing.T) {
 		})
 		return nil
 	}
+
 	simtest.Run(t, simtest.Cluster{
 		Service: service, Workload: counter.G(), Nodes: 3, TimeLimit: 3 * time.Second, StrictActors: true,
 		Faults: []string{"kill", "pause"}, FaultInterval: 500 * time.Millisecond,
@@ -259,18 +280,20 @@ func TestExploreFindsBothOrdersOfTwoHandlers(t *testing.T) {
 		sum.Send(add{n: 1})
 		return old, err
 	}
+
 	seen := map[bool]int{}
 	actor.Explore(t, actor.Bounds{Runs: 500}, func(sim *actor.Simulator) error {
-		out := simulate(sim, readThenAdd, node.Options{}, line("work", 1, 0), line("work", 2, 0), line("sleep", 3, 4000))
+		out := simulate(sim, readThenAdd, node.Options{},
+			line("work", 1, 0), line("work", 2, 0), line("sleep", 3, 4000))
 		sim.Run(time.Second)
 		seen[strings.Contains(out.String(), `"n":1`)]++
 		if strings.Count(out.String(), "work_ok") != 2 {
-			return fmt.Errorf("the output is %s", out)
+			return fmt.Errorf("the output is %s, want two replies of type work_ok", out)
 		}
 		return nil
 	})
 	if len(seen) != 2 {
-		t.Errorf("the orders in which the second handler saw the first one's addition, or did not: %v", seen)
+		t.Errorf("the runs by whether a handler saw the other's addition are %v, want both kinds", seen)
 	}
 }
 
@@ -304,9 +327,11 @@ func TestTraceNamesRequestsAndFindsTheCausesOfSendsAndLogs(t *testing.T) {
 		t.Sleep(1)
 		panic("x")
 	}, node.Options{Log: log, Trace: node.TraceOptions{Mode: node.TraceFull, To: to}}, line("work", 1, 0))
+
 	sim.Run(time.Second)
 	end()
-	wantMatches(t, records.String(), `"actor":"handlers".*"type":"work"`, `"type":"work.resume"`, `"actor":"adder".*"cause":"c1/1"`,
+	wantMatches(t, records.String(),
+		`"actor":"handlers".*"type":"work"`, `"type":"work.resume"`, `"actor":"adder".*"cause":"c1/1"`,
 		`"hello".*"src":"c1".*"cause":"c1/1"`, `"panic".*"type":"work".*tools_test.go`)
 }
 
@@ -335,7 +360,9 @@ func TestSimulatorNamesTheLineAtWhichAHandlerBlocks(t *testing.T) {
 	}, node.Options{}, line("work", 1, 0))
 	err := sim.Guard(func() { sim.Run(time.Second) })
 	wantMatches(t, fmt.Sprint(err), `has not returned from work .*chan receive at .*tools_test.go:\d+`)
-	wantMatches(t, err.(*actor.BlockedError).Stack, `\n.*/actor/node/task\.`) // The test bench chooses its advice by this.
+
+	// The test bench chooses its advice by this.
+	wantMatches(t, err.(*actor.BlockedError).Stack, `\n.*/actor/node/task\.`)
 }
 
 func TestLongSleepOfATaskIsReported(t *testing.T) {
@@ -361,11 +388,13 @@ func TestBlockingCallInAHandlerIsReportedWithAdviceForTasks(t *testing.T) {
 		}
 		return 0, nil
 	}
+
 	sim := actor.NewSimulator(1)
 	defer schedule.Of(sim).Close()
 	sim.CheckRules()
 	simulate(sim, blocking, node.Options{}, line("work", 1, 0))
 	sim.Run(time.Second)
+
 	_, log := runLogged(t, serving(blocking), line("work", 1, 0))
 	for _, report := range []string{fmt.Sprint(sim.Violations()), log} {
 		wantMatches(t, report, `calls actor.Call at .*tools_test.go:\d+.*Use task.Call`)

@@ -14,7 +14,8 @@ func TestFastPathsDoNotAllocate(t *testing.T) {
 	var d Decoder
 	lines := [][]byte{
 		[]byte(`{"id":184,"src":"c12","dest":"n3","body":{"echo":"Please echo 93","type":"echo","msg_id":1187}}`),
-		[]byte(`{"id":185,"src":"n1","dest":"n3","body":{"type":"gossip","messages":[1,2.5,"a\u0061",{"b":null}],"in_reply_to":4}}`),
+		[]byte(`{"id":185,"src":"n1","dest":"n3","body":{"type":"gossip",` +
+			`"messages":[1,2.5,"a\u0061",{"b":null}],"in_reply_to":4}}`),
 		[]byte(`{"id":186,"src":"\u006e9","dest":"n3","body":{"type":"r\u0065ad","msg_id":1}}`),
 	}
 	wantAllocs(t, "Decode of known names", 0, func() {
@@ -44,7 +45,9 @@ func TestFastPathsDoNotAllocate(t *testing.T) {
 		}
 	})
 
-	integer, text, object := []byte(`12345`), []byte(`"żółw 17"`), []byte(`{"a":1.5}`)
+	integer := []byte(`12345`)
+	text := []byte(`"żółw 17"`)
+	object := []byte(`{"a":1.5}`)
 	wantAllocs(t, "Canonical of a plain value", 0, func() {
 		for _, value := range [][]byte{integer, text} {
 			if _, err := Canonical(value); err != nil {
@@ -70,12 +73,14 @@ func TestShapeAllocatesOnlyForRetainedValues(t *testing.T) {
 		t.Fatal(err)
 	}
 	var into set
+
 	numbers := []byte(`{"type":"add","msg_id":3,"delta":-5,"live":true,"other":[1,2]}`)
 	wantAllocs(t, "a struct of numbers", 0, func() {
 		if err := shape.Unmarshal(numbers, &into); err != nil {
 			t.Fatal(err)
 		}
 	})
+
 	withRaw := []byte(`{"type":"add","msg_id":3,"delta":-5,"value":{"a":1}}`)
 	wantAllocs(t, "a struct with one Raw", 1, func() {
 		if err := shape.Unmarshal(withRaw, &into); err != nil {

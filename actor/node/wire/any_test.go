@@ -28,30 +28,48 @@ func inEveryField(value string) []byte {
 func TestStandardFormEqualsThatOfEncodingJSON(t *testing.T) {
 	shape := MustShapeOf[anyFields]().With(AnyStandard)
 	for _, value := range []string{
-		`null`, `true`, `false`, `"r\u00e9\n"`, `0`, `-7`, `1.5`, `1e30`, `9007199254740992`, `-9007199254740992`, `[]`, `{}`,
+		`null`, `true`, `false`, `"r\u00e9\n"`, `0`, `-7`, `1.5`, `1e30`,
+		`9007199254740992`, `-9007199254740992`, `[]`, `{}`,
 		`["r", 1, null]`, `{"a": {"b": [1]}, "c": 2, "a": {"d": []}}`,
 	} {
 		var got, unshaped, want anyFields
 		body := inEveryField(value)
-		if err := errors.Join(shape.Unmarshal(body, &got), AnyStandard.Unmarshal(body, &unshaped), json.Unmarshal(body, &want)); err != nil {
-			t.Fatal(value, err)
+		if err := json.Unmarshal(body, &want); err != nil {
+			t.Fatalf("%s: encoding/json returned %v, want no error", value, err)
 		}
-		if !reflect.DeepEqual(got, want) || !reflect.DeepEqual(unshaped, want) {
-			t.Errorf("%s: got %#v and %#v, want %#v", value, got, unshaped, want)
+
+		if err := shape.Unmarshal(body, &got); err != nil {
+			t.Fatalf("%s: with a shape, got %v, want no error", value, err)
+		}
+		if !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: with a shape, got %#v, want %#v", value, got, want)
+		}
+
+		if err := AnyStandard.Unmarshal(body, &unshaped); err != nil {
+			t.Fatalf("%s: without a shape, got %v, want no error", value, err)
+		}
+		if !reflect.DeepEqual(unshaped, want) {
+			t.Errorf("%s: without a shape, got %#v, want %#v", value, unshaped, want)
 		}
 	}
 }
 
 func TestStandardFormNeverRoundsAnInteger(t *testing.T) {
-	for _, number := range []string{`9007199254740993`, `-9007199254740993`, `1152921504606846976`, `123456789012345678901234567890`, `1e999`} {
+	for _, number := range []string{
+		`9007199254740993`, `-9007199254740993`, `1152921504606846976`, `123456789012345678901234567890`, `1e999`,
+	} {
 		var got anyFields
 		if err := AnyStandard.Unmarshal(inEveryField(`[`+number+`]`), &got); err != nil {
 			t.Fatal(err)
 		}
+
 		for _, value := range []any{got.Plain, got.Named, got.List[0][0], got.Map["k"], got.Nested.Plain} {
+			if want := []any{json.Number(number)}; !reflect.DeepEqual(value, want) {
+				t.Errorf("%s: decoded as %#v, want %#v", number, value, want)
+			}
 			encoded, err := Encode(map[string]any{"v": value})
-			if !reflect.DeepEqual(value, []any{json.Number(number)}) || string(encoded) != `"v":[`+number+`]` {
-				t.Errorf("%s: decoded as %#v, and encoded as %s, %v", number, value, encoded, err)
+			if want := `"v":[` + number + `]`; string(encoded) != want {
+				t.Errorf("%s: encoded as %s, %v, want %s", number, encoded, err, want)
 			}
 		}
 	}
@@ -61,8 +79,9 @@ func TestStandardFormRejectsAnUnpairedSurrogate(t *testing.T) {
 	for _, value := range []string{`["\ud800"]`, `{"\ud800":1}`} {
 		var got anyFields
 		var rejected *FieldError
-		if err := AnyStandard.Unmarshal(inEveryField(value), &got); !errors.As(err, &rejected) || rejected.Expected != wholeString {
-			t.Errorf("%s: error %v", value, err)
+		err := AnyStandard.Unmarshal(inEveryField(value), &got)
+		if !errors.As(err, &rejected) || rejected.Expected != wholeString {
+			t.Errorf("%s: got %v, want a *FieldError that expects %s", value, err, wholeString)
 		}
 	}
 }

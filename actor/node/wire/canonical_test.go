@@ -57,7 +57,10 @@ var equalValues = [][]string{
 	{`[2,1]`},
 	{`[1,2.0]`, `[1,2e0]`},
 	{`[[]]`}, {`[{}]`}, {`[null]`},
-	{`{"a":1,"b":2}`, `{"b":2,"a":1}`, ` { "\u0062" : 2 , "a" : 1 } `, `{"a":0,"b":2,"a":1}`, `{"b":2,"a":{"x":[]},"a":1}`},
+	{
+		`{"a":1,"b":2}`, `{"b":2,"a":1}`, ` { "\u0062" : 2 , "a" : 1 } `, `{"a":0,"b":2,"a":1}`,
+		`{"b":2,"a":{"x":[]},"a":1}`,
+	},
 	{`{"a":1,"b":2,"c":3}`, `{"c":3,"b":2,"a":1}`, `{"b":2,"c":3,"a":1}`},
 	{`{"a":1}`, `{"\u0061":1}`, `{"a":2,"\u0061":1}`},
 	{`{"a":1.0}`},
@@ -72,7 +75,7 @@ func TestEqualValuesAndOnlyTheyShareACanonicalForm(t *testing.T) {
 		for _, value := range values {
 			form, err := Canonical([]byte(value))
 			if err != nil {
-				t.Errorf("Canonical(%s): %v", value, err)
+				t.Errorf("Canonical(%s) = %v, want no error", value, err)
 				continue
 			}
 			if other, known := classOf[string(form)]; known && other != class {
@@ -82,7 +85,7 @@ func TestEqualValuesAndOnlyTheyShareACanonicalForm(t *testing.T) {
 		}
 	}
 	if len(classOf) != len(equalValues) {
-		t.Errorf("%d classes have %d forms", len(equalValues), len(classOf))
+		t.Errorf("got %d forms, want %d, one for each class", len(classOf), len(equalValues))
 	}
 }
 
@@ -97,7 +100,7 @@ func TestCanonicalForms(t *testing.T) {
 			t.Errorf("Canonical(%s) = %s, %v, want %s", value, got, err, want)
 		}
 		if again, err := Canonical(got); err != nil || string(again) != want {
-			t.Errorf("Canonical(%s) = %s, %v", got, again, err)
+			t.Errorf("Canonical(%s) = %s, %v, want %s", got, again, err, want)
 		}
 	}
 }
@@ -105,8 +108,13 @@ func TestCanonicalForms(t *testing.T) {
 func TestPlainValueIsItsOwnCanonicalForm(t *testing.T) {
 	for _, value := range []string{`0`, `7`, `-12`, `12345678901234567890`, `"abc"`, `"żółw"`, `""`} {
 		in := []byte(value)
-		if got, err := Canonical(in); err != nil || &got[0] != &in[0] || len(got) != len(in) {
-			t.Errorf("Canonical(%s) is a copy: %s, %v", value, got, err)
+		got, err := Canonical(in)
+		if err != nil {
+			t.Errorf("Canonical(%s) = %v, want no error", value, err)
+			continue
+		}
+		if &got[0] != &in[0] || len(got) != len(in) {
+			t.Errorf("Canonical(%s) = %s, want the same slice", value, got)
 		}
 	}
 }
@@ -118,31 +126,33 @@ func TestAppendCanonicalPreservesDst(t *testing.T) {
 	}
 	for _, value := range []string{`[1`, `[1,x]`} {
 		if got, err := AppendCanonical([]byte("before"), []byte(value)); err == nil || string(got) != "before" {
-			t.Errorf("AppendCanonical(%s) = %s, %v", value, got, err)
+			t.Errorf("AppendCanonical(%s) = %s, %v, want an error and an unchanged dst", value, got, err)
 		}
 	}
 }
 
 func TestCanonicalRejectsInvalidJSON(t *testing.T) {
 	for _, value := range []string{
-		``, ` `, `01`, `-`, `--1`, `+1`, `1.`, `1e`, `"a`, `"`, `"a"b`, `"\x"`, "\"\n\"", "\"\xff\"", `tru`, `[1,]`, `{"a"}`, `{"a":1,}`, `1 2`, `-01`, `00`,
+		``, ` `, `01`, `-`, `--1`, `+1`, `1.`, `1e`, `"a`, `"`, `"a"b`, `"\x"`, "\"\n\"", "\"\xff\"",
+		`tru`, `[1,]`, `{"a"}`, `{"a":1,}`, `1 2`, `-01`, `00`,
 		strings.Repeat("[", MaxDepth+1) + strings.Repeat("]", MaxDepth+1),
 	} {
 		var syntax *SyntaxError
 		if form, err := Canonical([]byte(value)); !errors.As(err, &syntax) {
-			t.Errorf("Canonical(%.20s) = %.20s, %v", value, form, err)
+			t.Errorf("Canonical(%.20s) = %.20s, %v, want a *SyntaxError", value, form, err)
 		}
 	}
 }
 
 func TestDeepObjectsInTheWrongOrderAreSorted(t *testing.T) {
-	value, want := "1", "1"
+	value := "1"
+	want := "1"
 	for range MaxDepth {
 		value = `{"z":2,"a":` + value + `}`
 		want = `{"a":` + want + `,"z":2}`
 	}
 	if got, err := Canonical([]byte(value)); err != nil || string(got) != want {
-		t.Errorf("got %.100s, %v", got, err)
+		t.Errorf("got %.100s, %v, want %.100s", got, err, want)
 	}
 }
 

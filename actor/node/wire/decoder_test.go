@@ -12,7 +12,7 @@ func decode(t *testing.T, line string) Message {
 	var d Decoder
 	m, err := d.Decode([]byte(line))
 	if err != nil {
-		t.Fatalf("Decode(%s): %v", line, err)
+		t.Fatalf("Decode(%s) = %v, want no error", line, err)
 	}
 	return m
 }
@@ -43,17 +43,19 @@ func TestBodyAliasesTheLine(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	line[len(line)-4] = 'y'
 	if string(m.Body) != `{"type":"y"}` {
-		t.Errorf("body is a copy: %s", m.Body)
+		t.Errorf("the body is %s, want it to change with the line", m.Body)
 	}
 	if m.Type != "x" {
-		t.Errorf("type changed with the line: %s", m.Type)
+		t.Errorf("the type is %s after the line has changed, want x", m.Type)
 	}
 }
 
 func TestAcceptedLines(t *testing.T) {
 	rest := `,"dest":"b","body":{"type":"x"}}`
+
 	for name, line := range map[string]string{
 		"with its line feed":           `{"src":"a"` + rest + "\n",
 		"with CR LF":                   `{"src":"a"` + rest + "\r\n",
@@ -70,12 +72,16 @@ func TestAcceptedLines(t *testing.T) {
 		"the last type of two":         `{"src":"a","dest":"b","body":{"type":3,"type":"x"}}`,
 		"escapes in a key of the body": `{"src":"a","dest":"b","body":{"t\u0079pe":"x"}}`,
 		"half a surrogate in a value":  `{"src":"a","dest":"b","body":{"type":"x","v":"\ud800"}}`,
-		"four hundred digits":          `{"src":"a","dest":"b","body":{"type":"x","v":` + strings.Repeat("9", 400) + `}}`,
+		"four hundred digits": `{"src":"a","dest":"b","body":{"type":"x","v":` +
+			strings.Repeat("9", 400) + `}}`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := decode(t, line)
-			if m.Src != "a" || m.Dest != "b" || m.Type != "x" || m.HasMsgID || m.HasInReplyTo {
-				t.Errorf("got %+v", m)
+			if m.Src != "a" || m.Dest != "b" || m.Type != "x" {
+				t.Errorf("got %+v, want a message of type x from a to b", m)
+			}
+			if m.HasMsgID || m.HasInReplyTo {
+				t.Errorf("got %+v, want no IDs", m)
 			}
 		})
 	}
@@ -89,7 +95,7 @@ func TestWholeInt64RangeIsExact(t *testing.T) {
 		}
 	}
 	if m := decode(t, `{"src":"a","dest":"b","body":{"type":"x","msg_id":-0}}`); m.MsgID != 0 || !m.HasMsgID {
-		t.Errorf("-0 is %d", m.MsgID)
+		t.Errorf("got %+v for the msg_id -0, want the msg_id 0", m)
 	}
 }
 
@@ -118,12 +124,15 @@ func TestInvalidFieldIsNamedAndOthersAreDecoded(t *testing.T) {
 	} {
 		var d Decoder
 		m, err := d.Decode([]byte(c.line))
+
 		var field *FieldError
 		if !errors.As(err, &field) || err.Error() != c.want {
 			t.Errorf("Decode(%s):\n got %v\nwant %s", c.line, err, c.want)
 		}
-		if field != nil && field.Field != "dest" && field.Field != "src" && m.Dest != "b" {
-			t.Errorf("Decode(%s) forgot dest: %+v", c.line, m)
+
+		hasAddresses := field != nil && field.Field != "dest" && field.Field != "src"
+		if hasAddresses && m.Dest != "b" {
+			t.Errorf("Decode(%s) = %+v, want the dest b", c.line, m)
 		}
 	}
 }
@@ -140,8 +149,14 @@ func TestDecodeReturnsSenderDespiteError(t *testing.T) {
 	} {
 		var d Decoder
 		m, err := d.Decode([]byte(line))
-		if err == nil || m.Src != "c1" || !m.HasMsgID || m.MsgID != 7 {
-			t.Errorf("Decode(%s) = %+v, %v", line, m, err)
+		if err == nil {
+			t.Errorf("Decode(%s) succeeded, want an error", line)
+		}
+		if m.Src != "c1" {
+			t.Errorf("Decode(%s) = %+v, want the src c1", line, m)
+		}
+		if !m.HasMsgID || m.MsgID != 7 {
+			t.Errorf("Decode(%s) = %+v, want the msg_id 7", line, m)
 		}
 	}
 }
@@ -149,8 +164,14 @@ func TestDecodeReturnsSenderDespiteError(t *testing.T) {
 func TestInvalidLineHasNoBody(t *testing.T) {
 	var d Decoder
 	m, err := d.Decode([]byte(`{"src":"a","dest":"b","body":{"type":"x"}} trailing`))
-	if err == nil || m.Body != nil || m.Type != "x" {
-		t.Errorf("got %+v, %v", m, err)
+	if err == nil {
+		t.Error("Decode succeeded, want an error")
+	}
+	if m.Body != nil {
+		t.Errorf("got the body %s, want none", m.Body)
+	}
+	if m.Type != "x" {
+		t.Errorf("got the type %q, want x", m.Type)
 	}
 }
 
@@ -159,17 +180,21 @@ func TestNamesAreBounded(t *testing.T) {
 	for i := range 3 * MaxNames {
 		line := fmt.Appendf(nil, `{"src":"c%d","dest":"n1","body":{"type":"x"}}`, i)
 		m, err := d.Decode(line)
-		if err != nil || m.Src != fmt.Sprint("c", i) || m.Dest != "n1" || m.Type != "x" {
-			t.Fatalf("line %d: %+v, %v", i, m, err)
+		if err != nil {
+			t.Fatalf("line %d: got %v, want no error", i, err)
+		}
+		if m.Src != fmt.Sprint("c", i) || m.Dest != "n1" || m.Type != "x" {
+			t.Fatalf("got %+v, want a message of type x from c%d to n1", m, i)
 		}
 		if len(d.names) > MaxNames {
-			t.Fatalf("%d names are remembered after line %d", len(d.names), i)
+			t.Fatalf("%d names are remembered after line %d, want at most %d", len(d.names), i, MaxNames)
 		}
 	}
+
 	long := strings.Repeat("n", MaxNameBytes+1)
 	m, err := d.Decode([]byte(`{"src":"` + long + `","dest":"n1","body":{"type":"x"}}`))
 	if err != nil || m.Src != long {
-		t.Fatalf("long name: %v", err)
+		t.Fatalf("got the src %q, %v, want %q", m.Src, err, long)
 	}
 	if _, kept := d.names[long]; kept {
 		t.Error("a name over the limit is remembered")
@@ -187,9 +212,10 @@ func TestSpellingsOfNamesAreNotConfused(t *testing.T) {
 			t.Errorf("src %s is %q, want %q (%v)", c.spelling, m.Src, c.want, err)
 		}
 	}
+
 	// A key that means "type" only after resolving its escapes twice is not "type".
 	_, err := d.Decode([]byte(`{"src":"a","dest":"b","body":{"\\u0074ype":"x"}}`))
 	if err == nil || !strings.Contains(err.Error(), `"type" is missing`) {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want an error about the missing type", err)
 	}
 }

@@ -25,6 +25,7 @@ func TestEncodedFieldsProduceTheSameMessage(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		encoded, err := wire.Encode(fields)
 		if err != nil {
 			t.Fatalf("%T: %v", fields, err)
@@ -44,7 +45,7 @@ func TestFieldsThatCannotBeSentCannotBeEncoded(t *testing.T) {
 		"two lines":        appended("\"a\":\n1"),
 	} {
 		if encoded, err := wire.Encode(fields); err == nil {
-			t.Errorf("%s became %s", name, encoded)
+			t.Errorf("%s became %s, want an error", name, encoded)
 		}
 	}
 }
@@ -56,15 +57,22 @@ func TestTruncatedNumberIsNotUsedAsID(t *testing.T) {
 	} {
 		var d wire.Decoder
 		m, err := d.Decode([]byte(line))
-		if err == nil || m.HasMsgID || m.HasInReplyTo {
-			t.Errorf("%s: ids %d and %d were taken from half a number (%v)", line, m.MsgID, m.InReplyTo, err)
+		if err == nil {
+			t.Errorf("%s: Decode succeeded, want an error", line)
+		}
+		if m.HasMsgID || m.HasInReplyTo {
+			t.Errorf("%s: got the IDs %d and %d, want none from half a number", line, m.MsgID, m.InReplyTo)
 		}
 		if m.Src != "c1" || m.Type != "echo" {
-			t.Errorf("%s: what could be read was lost: %+v", line, m)
+			t.Errorf("%s: got %+v, want the src c1 and the type echo", line, m)
 		}
+
 		m, err = d.Decode([]byte(line + ` `))
-		if err == nil || !m.HasMsgID && !m.HasInReplyTo {
-			t.Errorf("%s: a number that has ended is one: %+v (%v)", line, m, err)
+		if err == nil {
+			t.Errorf("%s: with a space at the end, Decode succeeded, want an error", line)
+		}
+		if !m.HasMsgID && !m.HasInReplyTo {
+			t.Errorf("%s: with a space at the end, got %+v, want an ID", line, m)
 		}
 	}
 }

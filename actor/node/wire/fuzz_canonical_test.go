@@ -23,21 +23,26 @@ func FuzzCanonical(f *testing.F) {
 	for _, class := range equalValues {
 		f.Add([]byte(class[0]), []byte(class[len(class)-1]))
 	}
+
 	f.Fuzz(func(t *testing.T, a, b []byte) {
 		formA, errA := Canonical(a)
 		formB, errB := Canonical(b)
 		checkForm(t, a, formA, errA)
 		checkForm(t, b, formB, errB)
+
 		if errA != nil || errB != nil || loneSurrogate.Match(a) || loneSurrogate.Match(b) {
 			return
 		}
-		valueA, valueB := standardValue(t, a), standardValue(t, b)
+
+		valueA := standardValue(t, a)
+		valueB := standardValue(t, b)
 		if hugeExponent.Match(a) || hugeExponent.Match(b) {
 			return
 		}
 		if equal := equalByMeaning(valueA, valueB); equal != bytes.Equal(formA, formB) {
-			t.Errorf("equal is %v, and the forms are %s and %s", equal, formA, formB)
+			t.Errorf("the forms are %s and %s; want them to be equal: %v", formA, formB, equal)
 		}
+
 		respelled, err := stdjson.MarshalIndent(valueA, " ", "\t")
 		if err != nil {
 			t.Fatal(err)
@@ -52,15 +57,16 @@ func checkForm(t *testing.T, value, form []byte, err error) {
 	if err != nil {
 		var syntax *SyntaxError
 		if validForStandard(value) || !errors.As(err, &syntax) {
-			t.Fatalf("Canonical(%s): %v", value, err)
+			t.Fatalf("Canonical(%s) = %v, want a *SyntaxError, and only for invalid JSON", value, err)
 		}
 		return
 	}
+
 	if !validForStandard(value) || !validForStandard(form) {
-		t.Fatalf("Canonical(%q) = %q", value, form)
+		t.Fatalf("Canonical(%q) = %q, want valid JSON on both sides", value, form)
 	}
 	if again, err := Canonical(form); err != nil || !bytes.Equal(again, form) {
-		t.Fatalf("the form of %s is %s, and its form %s (%v)", value, form, again, err)
+		t.Fatalf("the form of %s is %s, and its form %s (%v), want no change", value, form, again, err)
 	}
 }
 
@@ -83,6 +89,7 @@ func equalByMeaning(a, b any) bool {
 	case stdjson.Number:
 		b, ok := b.(stdjson.Number)
 		return ok && equalNumbers(string(a), string(b))
+
 	case []any:
 		b, ok := b.([]any)
 		if !ok || len(a) != len(b) {
@@ -94,6 +101,7 @@ func equalByMeaning(a, b any) bool {
 			}
 		}
 		return true
+
 	case map[string]any:
 		b, ok := b.(map[string]any)
 		if !ok || len(a) != len(b) {
@@ -106,6 +114,7 @@ func equalByMeaning(a, b any) bool {
 			}
 		}
 		return true
+
 	default: // string, bool, nil
 		switch b.(type) {
 		case []any, map[string]any:

@@ -15,9 +15,11 @@ import (
 
 // seedValues holds valid and invalid JSON values that are known to be tricky.
 var seedValues = []string{
-	`0`, `-0`, `1.0`, `1e400`, `-1.50E+3`, `12345678901234567890123`, `01`, `1.`, `"a"`, `"\u0061\/\n"`, `"é\ud83d\ude00"`,
+	`0`, `-0`, `1.0`, `1e400`, `-1.50E+3`, `12345678901234567890123`, `01`, `1.`,
+	`"a"`, `"\u0061\/\n"`, `"é\ud83d\ude00"`,
 	`"\ud800"`, `"\udc00\ud800"`, "\"\xff\"", "\"\xed\xa0\x80\"", "\"a\nb\"", `[]`, `[1,2,1234567,12345678,0,00]`, `{}`,
-	`{"a":1,"b":{"c":[null,true,false]},"a":2}`, ` { "b" : 1 , "a" : [ ] } `, `{"type":"x","msg_id":1}`, `nul`, `[[[[]]]]`, `{"":{"":""}}`,
+	`{"a":1,"b":{"c":[null,true,false]},"a":2}`, ` { "b" : 1 , "a" : [ ] } `, `{"type":"x","msg_id":1}`,
+	`nul`, `[[[[]]]]`, `{"":{"":""}}`,
 }
 
 // validForStandard reports whether encoding/json accepts data, and data also meets this package's further conditions:
@@ -28,7 +30,7 @@ func validForStandard(data []byte) bool {
 
 // nesting returns the maximum nesting depth of valid JSON.
 func nesting(data []byte) int {
-	depth, deepest := 0, 0
+	var depth, deepest int
 	tokens := stdjson.NewDecoder(bytes.NewReader(data))
 	for {
 		token, err := tokens.Token()
@@ -54,13 +56,14 @@ func FuzzDecode(f *testing.F) {
 		f.Add([]byte(`{"body":` + value + `,"dest":"b","src":"c1"}`))
 	}
 	f.Add([]byte(`{"s\u0072c":"a","dest":"b","body":{"\u0074ype":"x","msg_id":9,"msg_id":null}}`))
+
 	var d Decoder
 	f.Fuzz(func(t *testing.T, line []byte) {
 		m, err := d.Decode(line)
 		var syntax *SyntaxError
 		valid := validForStandard(line) && bytes.TrimLeft(line, " \t\r\n")[0] == '{'
-		if refused := errors.As(err, &syntax); refused == valid {
-			t.Fatalf("Decode = %v, and sound is %v for encoding/json", err, valid)
+		if rejected := errors.As(err, &syntax); rejected == valid {
+			t.Fatalf("Decode = %v, want a *SyntaxError only for an invalid line; valid: %v", err, valid)
 		}
 		if valid {
 			compareWithStandard(t, line, m, err)
@@ -71,12 +74,14 @@ func FuzzDecode(f *testing.F) {
 // compareWithStandard decodes a valid line with encoding/json into maps, which keep the last value of a duplicate key,
 // and compares each part.
 func compareWithStandard(t *testing.T, line []byte, m Message, err error) {
-	parts, header := map[string]stdjson.RawMessage{}, map[string]stdjson.RawMessage{}
+	parts := map[string]stdjson.RawMessage{}
 	if stdjson.Unmarshal(line, &parts) != nil {
-		t.Fatal("encoding/json refuses what it calls valid")
+		t.Fatal("encoding/json rejects what it calls valid")
 	}
+	header := map[string]stdjson.RawMessage{}
 	isObject := stdjson.Unmarshal(parts["body"], &header) == nil && header != nil && string(parts["body"]) != "null"
 	valid := isObject
+
 	for _, part := range []struct {
 		value stdjson.RawMessage
 		got   string
@@ -90,6 +95,7 @@ func compareWithStandard(t *testing.T, line []byte, m Message, err error) {
 			t.Errorf("got %q, want %q", part.got, want)
 		}
 	}
+
 	for _, id := range []struct {
 		value stdjson.RawMessage
 		got   int64
@@ -101,8 +107,9 @@ func compareWithStandard(t *testing.T, line []byte, m Message, err error) {
 			t.Errorf("got %d %v, want %d %v", id.got, id.has, want, has)
 		}
 	}
+
 	if valid != (err == nil) {
-		t.Errorf("Decode = %v, and the parts are sound is %v", err, valid)
+		t.Errorf("Decode = %v, want an error only for invalid parts; valid: %v", err, valid)
 	}
 	if isObject && !bytes.Equal(m.Body, parts["body"]) {
 		t.Errorf("body is %s, want %s", m.Body, parts["body"])
@@ -135,7 +142,9 @@ func FuzzUnmarshal(f *testing.F) {
 			f.Add([]byte(`{"` + name + `":` + value + `}`))
 		}
 	}
-	f.Add([]byte(`{"r\u0061w":1,"raws":[1, "a" ,[2,3]],"name":"x","live":true,"small":-128,"big":1,"huge":18446744073709551615,"ints":[1],"tree":{"a":1}}`))
+	f.Add([]byte(`{"r\u0061w":1,"raws":[1, "a" ,[2,3]],"name":"x","live":true,` +
+		`"small":-128,"big":1,"huge":18446744073709551615,"ints":[1],"tree":{"a":1}}`))
+
 	type target struct {
 		Raw   Raw            `json:"raw"`
 		Raws  []Raw          `json:"raws"`
@@ -151,20 +160,22 @@ func FuzzUnmarshal(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
+
 	f.Fuzz(func(t *testing.T, body []byte) {
 		var got, want target
 		gotErr := shape.Unmarshal(body, &got)
 		var syntax *SyntaxError
 		if valid := validForStandard(body); valid == errors.As(gotErr, &syntax) {
-			t.Fatalf("Unmarshal = %v, and sound is %v for encoding/json", gotErr, valid)
+			t.Fatalf("Unmarshal = %v, want a *SyntaxError only for an invalid body; valid: %v", gotErr, valid)
 		}
+
 		if loneSurrogate.Match(body) || syntax != nil || string(bytes.TrimSpace(body)) == "null" {
 			// The library rejects unpaired surrogates, and decodes null as an empty struct.
 			return
 		}
 		wantErr := json.Unmarshal(body, &want, jsontext.AllowDuplicateNames(true))
 		if (gotErr == nil) != (wantErr == nil) {
-			t.Fatalf("Unmarshal = %v, and for the library %v", gotErr, wantErr)
+			t.Fatalf("Unmarshal = %v, want an error only if the library has one: %v", gotErr, wantErr)
 		}
 		if gotErr == nil && !reflect.DeepEqual(got, want) {
 			t.Errorf("got %+v, want %+v", got, want)
@@ -180,29 +191,39 @@ func FuzzAppendMessage(f *testing.F) {
 		f.Add("n1", "c1", "\xed\xa7\xa4", int64(n), int64(-n), []byte(`{}`)) // half a surrogate pair
 		f.Add("\xff", "\n", `"\`, int64(1<<62), int64(0), []byte(` { "v" : `+value+` , "w":1}`))
 	}
+
 	f.Fuzz(func(t *testing.T, src, dest, typ string, msgID, inReplyTo int64, fields []byte) {
 		if fields == nil {
 			return
 		}
-		h := Header{Src: src, Dest: dest, Type: typ, MsgID: msgID, HasMsgID: msgID%2 == 0, InReplyTo: inReplyTo, HasInReplyTo: inReplyTo%3 == 0}
+		h := Header{
+			Src: src, Dest: dest, Type: typ,
+			MsgID: msgID, HasMsgID: msgID%2 == 0, InReplyTo: inReplyTo, HasInReplyTo: inReplyTo%3 == 0,
+		}
 		line, err := AppendMessage(nil, h, Raw(fields))
+
 		object := map[string]stdjson.RawMessage{}
-		valid := validForStandard(fields) && stdjson.Unmarshal(fields, &object) == nil && object != nil && nesting(fields) < MaxDepth
-		if _, reserved := firstOf(object, "type", "msg_id", "in_reply_to"); err != nil {
-			if valid && !reserved {
-				t.Fatalf("AppendMessage refuses sound fields: %v", err)
+		isObject := validForStandard(fields) && stdjson.Unmarshal(fields, &object) == nil && object != nil
+		_, reserved := firstOf(object, "type", "msg_id", "in_reply_to")
+		valid := isObject && nesting(fields) < MaxDepth && !reserved
+		if err != nil {
+			if valid {
+				t.Fatalf("AppendMessage = %v, want no error for valid fields", err)
 			}
 			return
-		} else if !valid || reserved {
-			t.Fatalf("AppendMessage accepts %s", fields)
 		}
+		if !valid {
+			t.Fatalf("AppendMessage accepts %s, want an error", fields)
+		}
+
 		if bytes.ContainsAny(line, "\n\r") {
-			t.Fatalf("more than one line: %q", line)
+			t.Fatalf("got %q, want one line", line)
 		}
+
 		var d Decoder
 		m, err := d.Decode(line)
 		if err != nil {
-			t.Fatalf("Decode(%s): %v", line, err)
+			t.Fatalf("Decode(%s) = %v, want no error", line, err)
 		}
 		if got := (Header{m.Src, m.Dest, m.Type, m.MsgID, m.InReplyTo, m.HasMsgID, m.HasInReplyTo}); got != h.inUTF8() {
 			t.Errorf("got %+v, want %+v", got, h)
@@ -213,7 +234,9 @@ func FuzzAppendMessage(f *testing.F) {
 
 // inUTF8 returns the header as it is encoded: with absent IDs set to zero, and with U+FFFD for invalid UTF-8.
 func (h Header) inUTF8() Header {
-	h.Src, h.Dest, h.Type = string([]rune(h.Src)), string([]rune(h.Dest)), string([]rune(h.Type))
+	h.Src = string([]rune(h.Src))
+	h.Dest = string([]rune(h.Dest))
+	h.Type = string([]rune(h.Type))
 	if !h.HasMsgID {
 		h.MsgID = 0
 	}

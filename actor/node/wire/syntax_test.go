@@ -17,6 +17,7 @@ const (
 
 func TestInvalidLineGetsSyntaxError(t *testing.T) {
 	const message = "a message, which is a JSON object and starts with '{'"
+
 	for _, c := range []struct {
 		line     string
 		found    string
@@ -48,6 +49,7 @@ func TestInvalidValueGetsSyntaxError(t *testing.T) {
 		escape = `one of " \ / b f n r t u after the backslash`
 		hex    = `four hexadecimal digits after \u`
 	)
+
 	for _, c := range []struct {
 		value    string
 		found    string
@@ -79,7 +81,8 @@ func TestInvalidValueGetsSyntaxError(t *testing.T) {
 		{`"\U0041"`, "'U'", 2, escape},
 		{`"\u12g4"`, "'g'", 5, hex},
 		{`"\u12"`, `'"'`, 5, hex},
-		{"\"a\tb\"", "the character U+0009", 2, `it to be escaped: a string cannot contain control characters (a line feed is written \n)`},
+		{"\"a\tb\"", "the character U+0009", 2,
+			`it to be escaped: a string cannot contain control characters (a line feed is written \n)`},
 		{"\"\xff\"", "the byte 0xff", 1, "UTF-8 text"},
 		{"\"\xc3\"", "the byte 0xc3", 1, "UTF-8 text"},
 		{"\"\xc0\x80\"", "the byte 0xc0", 1, "UTF-8 text"},
@@ -102,12 +105,13 @@ func checkRejected(t *testing.T, line, found string, at int, expected string) {
 		t.Errorf("Decode(%s) = %v, want a *SyntaxError", line, err)
 		return
 	}
+
 	want := fmt.Sprintf("found %s at byte %d, expected %s, near `%s`", found, at, expected, syntax.Near)
 	if err.Error() != want {
 		t.Errorf("Decode(%s):\n got %v\nwant %s", line, err, want)
 	}
 	if syntax.Offset != int64(at) || syntax.Found != found || syntax.Expected != expected {
-		t.Errorf("Decode(%s) = %#v", line, syntax)
+		t.Errorf("Decode(%s) = %#v, want the fields %d, %q and %q", line, syntax, at, found, expected)
 	}
 }
 
@@ -137,8 +141,9 @@ func TestNestingHasALimit(t *testing.T) {
 	} {
 		var d Decoder
 		_, err := d.Decode([]byte(line))
-		if err == nil || !strings.Contains(err.Error(), "expected at most 1000 levels of nested arrays and objects") {
-			t.Errorf("got %v", err)
+		const want = "expected at most 1000 levels of nested arrays and objects"
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want an error with %q", err, want)
 		}
 	}
 }
@@ -150,7 +155,7 @@ func TestEveryPrefixOfALineIsRejected(t *testing.T) {
 		var d Decoder
 		var syntax *SyntaxError
 		if _, err := d.Decode([]byte(line[:n])); !errors.As(err, &syntax) {
-			t.Errorf("Decode(%s) = %v", line[:n], err)
+			t.Errorf("Decode(%s) = %v, want a *SyntaxError", line[:n], err)
 		}
 	}
 }

@@ -32,15 +32,18 @@ type request struct {
 
 func TestBodyFillsTheStruct(t *testing.T) {
 	next := 4
-	body := `{"type":"x","unknown":[1,{"value":2}],"value": {"a": 1.50} ,"values":[1, "\u0061",[ ],{"b":-0}],"name":"\u017c\u00f3\ud83d\ude00\n",
+	body := `{"type":"x","unknown":[1,{"value":2}],"value": {"a": 1.50} ,"values":[1, "\u0061",[ ],{"b":-0}],` +
+		`"name":"\u017c\u00f3\ud83d\ude00\n",
 		"live":true,"small":-128,"big":9007199254740993,"huge":18446744073709551615,"ints":[1,-9223372036854775808],
-		"tree":{"n1":[2,3]},"rate":2.5,"next":4,"any":{"k":[9007199254740993]},"number":1e400,"Plain":"p","-":"no","hidden":"no"}`
+		"tree":{"n1":[2,3]},"rate":2.5,"next":4,"any":{"k":[9007199254740993]},"number":1e400,` +
+		`"Plain":"p","-":"no","hidden":"no"}`
 	want := request{
 		Value: Raw(`{"a": 1.50}`), Values: []Raw{Raw("1"), Raw(`"\u0061"`), Raw("[ ]"), Raw(`{"b":-0}`)},
 		Name: "żó😀\n", Live: true, Small: -128, Big: 9007199254740993, Huge: 1<<64 - 1,
 		Ints: []int64{1, -1 << 63}, Tree: map[string][]int32{"n1": {2, 3}}, Rate: 2.5, Next: &next,
 		Any: Raw(`{"k":[9007199254740993]}`), Number: "1e400", Plain: "p",
 	}
+
 	var got request
 	if err := Unmarshal([]byte(body), &got); err != nil {
 		t.Fatal(err)
@@ -68,41 +71,55 @@ func TestUnmarshalDoesNotAliasTheLine(t *testing.T) {
 	if err := Unmarshal(body, &got); err != nil {
 		t.Fatal(err)
 	}
+
 	for i := range body {
 		body[i] = 'x'
 	}
 	if string(got.Value) != `"aaa"` || string(got.Values[0]) != `"bbb"` || got.Name != "ccc" {
-		t.Errorf("values changed with the line: %+v", got)
+		t.Errorf("got %+v after the line has changed, want aaa, bbb and ccc", got)
 	}
 	got.Values[0] = append(got.Values[0], '!')
 }
 
 func TestLastDuplicateFieldWins(t *testing.T) {
 	var got request
-	if err := Unmarshal([]byte(`{"value":1,"value":2,"name":"a","n\u0061me":"b","values":[1,2],"values":[3]}`), &got); err != nil {
+	body := `{"value":1,"value":2,"name":"a","n\u0061me":"b","values":[1,2],"values":[3]}`
+	if err := Unmarshal([]byte(body), &got); err != nil {
 		t.Fatal(err)
 	}
-	if string(got.Value) != "2" || got.Name != "b" || len(got.Values) != 1 {
-		t.Errorf("got %+v", got)
+
+	if string(got.Value) != "2" {
+		t.Errorf("the value is %s, want 2", got.Value)
+	}
+	if got.Name != "b" {
+		t.Errorf("the name is %q, want b", got.Name)
+	}
+	if len(got.Values) != 1 {
+		t.Errorf("the values are %s, want one", got.Values)
 	}
 }
 
 func TestNullMeansAbsentExceptForRaw(t *testing.T) {
 	var got request
-	err := Unmarshal([]byte(`{"value":null,"values":null,"name":null,"live":null,"small":null,"ints":null,"next":null,"number":null,"tree":null}`), &got)
-	if err != nil || !reflect.DeepEqual(got, request{Value: Raw("null")}) {
-		t.Errorf("got %+v, %v", got, err)
+	body := `{"value":null,"values":null,"name":null,"live":null,"small":null,"ints":null,"next":null,` +
+		`"number":null,"tree":null}`
+	err := Unmarshal([]byte(body), &got)
+	if want := (request{Value: Raw("null")}); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, %v, want %+v", got, err, want)
 	}
+
 	got = request{}
 	if err := Unmarshal([]byte(`{"value":1,"any":null}`), &got); err != nil || string(got.Any.(Raw)) != "null" {
-		t.Errorf("got %+v, %v", got, err)
+		t.Errorf("got %+v, %v, want a raw null in Any", got, err)
 	}
 }
 
 func TestFieldErrorNamesFieldFoundAndExpected(t *testing.T) {
 	const i64 = "expected an integer that fits in 64 bits, without a fraction or an exponent"
+	const i32 = "expected an integer that fits in 32 bits, without a fraction or an exponent"
 	const i8 = "expected an integer that fits in 8 bits, without a fraction or an exponent"
 	const u64 = "expected a non-negative integer that fits in 64 bits, without a fraction or an exponent"
+
 	for _, c := range []struct{ body, want string }{
 		{`{}`, `field "value" is missing, expected a JSON value`},
 		{`[]`, `the value is an array, expected an object`},
@@ -121,8 +138,9 @@ func TestFieldErrorNamesFieldFoundAndExpected(t *testing.T) {
 		{`{"ints":7}`, `field "ints" is the number 7, expected an array`},
 		{`{"ints":[1,"2"]}`, `field "ints.1" is a string, ` + i64},
 		{`{"ints":[1,2.0]}`, `field "ints.1" is the number 2.0, ` + i64},
-		{`{"tree":{"n1":[1,[]]}}`, `field "tree.n1.1" is an array, expected an integer that fits in 32 bits, without a fraction or an exponent`},
-		{`{"tree":{"\ud800":[]}}`, `field "tree" is a string with an unpaired surrogate, expected a string without unpaired surrogates`},
+		{`{"tree":{"n1":[1,[]]}}`, `field "tree.n1.1" is an array, ` + i32},
+		{`{"tree":{"\ud800":[]}}`,
+			`field "tree" is a string with an unpaired surrogate, expected a string without unpaired surrogates`},
 		{`{"rate":"fast"}`, `field "rate" is the string "fast", expected a number`},
 		{`{"next":1.5}`, `field "next" is the number 1.5, ` + i64},
 		{`{"number":"5"}`, `field "number" is the string "5", expected a number`},
@@ -141,27 +159,31 @@ func TestRequiredFieldMayNotBeNull(t *testing.T) {
 		Delta int64 `json:"delta" wire:"required"`
 		Node  *int  `json:"node" wire:"required"`
 	}
+	const i64 = "expected an integer that fits in 64 bits, without a fraction or an exponent"
 	for body, want := range map[string]string{
-		`{"node":1}`:              `field "delta" is missing, expected an integer that fits in 64 bits, without a fraction or an exponent`,
-		`{"delta":null,"node":1}`: `field "delta" is null, expected an integer that fits in 64 bits, without a fraction or an exponent`,
-		`{"delta":1,"node":null}`: `field "node" is null, expected an integer that fits in 64 bits, without a fraction or an exponent`,
-		`{"delta":1}`:             `field "node" is missing, expected an integer that fits in 64 bits, without a fraction or an exponent`,
+		`{"node":1}`:              `field "delta" is missing, ` + i64,
+		`{"delta":null,"node":1}`: `field "delta" is null, ` + i64,
+		`{"delta":1,"node":null}`: `field "node" is null, ` + i64,
+		`{"delta":1}`:             `field "node" is missing, ` + i64,
 	} {
 		if err := Unmarshal([]byte(body), new(add)); err == nil || err.Error() != want {
 			t.Errorf("Unmarshal(%s):\n got %v\nwant %s", body, err, want)
 		}
 	}
+
 	var got add
 	if err := Unmarshal([]byte(`{"delta":0,"node":0}`), &got); err != nil {
-		t.Error(err)
+		t.Errorf("got %v for zeros, want no error", err)
 	}
 }
 
 func TestInvalidBodyIsASyntaxError(t *testing.T) {
-	for _, body := range []string{``, `{`, `{"value":1`, `{"value":01}`, `{"value":1} x`, `{"unknown":"` + "\xff" + `"}`, `[1,]`, `{"name":5,}`} {
+	for _, body := range []string{
+		``, `{`, `{"value":1`, `{"value":01}`, `{"value":1} x`, `{"unknown":"` + "\xff" + `"}`, `[1,]`, `{"name":5,}`,
+	} {
 		var syntax *SyntaxError
 		if err := Unmarshal([]byte(body), new(request)); !errors.As(err, &syntax) {
-			t.Errorf("Unmarshal(%s) = %v", body, err)
+			t.Errorf("Unmarshal(%s) = %v, want a *SyntaxError", body, err)
 		}
 	}
 }
@@ -199,19 +221,24 @@ func TestOtherTypesAreDecodedByTheLibrary(t *testing.T) {
 		{`-5`, new(int), -5},
 	} {
 		if err := Unmarshal([]byte(c.body), c.into); err != nil {
-			t.Errorf("Unmarshal(%s): %v", c.body, err)
+			t.Errorf("Unmarshal(%s) = %v, want no error", c.body, err)
 		}
 		if got := reflect.ValueOf(c.into).Elem().Interface(); !reflect.DeepEqual(got, c.want) {
 			t.Errorf("Unmarshal(%s) = %v, want %v", c.body, got, c.want)
 		}
 	}
+
 	err := Unmarshal([]byte(`"a"`), new(int))
-	if err == nil || !strings.HasPrefix(err.Error(), `the value is the string "a", expected an integer`) {
-		t.Errorf("got %v", err)
+	want := `the value is the string "a", expected an integer`
+	if err == nil || !strings.HasPrefix(err.Error(), want) {
+		t.Errorf("got %v, want an error that begins with %s", err, want)
 	}
+
 	var when struct{ At time.Time }
-	if err := Unmarshal([]byte(`{"At":"noon"}`), &when); err == nil || !strings.HasPrefix(err.Error(), `field "At" is the string "noon", expected a value for time.Time (parsing time`) {
-		t.Errorf("got %v", err)
+	err = Unmarshal([]byte(`{"At":"noon"}`), &when)
+	want = `field "At" is the string "noon", expected a value for time.Time (parsing time`
+	if err == nil || !strings.HasPrefix(err.Error(), want) {
+		t.Errorf("got %v, want an error that begins with %s", err, want)
 	}
 }
 
@@ -230,6 +257,7 @@ func TestInvalidShapeIsRejected(t *testing.T) {
 		B int `wire:"required"`
 	}
 	_ = private{}.a
+
 	for _, c := range []struct {
 		into any
 		want string
@@ -237,7 +265,8 @@ func TestInvalidShapeIsRejected(t *testing.T) {
 		{new(typo), `field A of wire.typo has the tag wire:"requird", expected wire:"required" or none`},
 		{new(never), `field A of wire.never is required but never decoded, expected an exported field with a name`},
 		{new(private), `field a of wire.private is required but never decoded, expected an exported field with a name`},
-		{new(both), `cannot decode wire.both: a struct with required fields must not have embedded fields, json options other than omitempty and omitzero, or more than 64 fields`},
+		{new(both), `cannot decode wire.both: a struct with required fields must not have embedded fields, ` +
+			`json options other than omitempty and omitzero, or more than 64 fields`},
 		{typo{}, `a body must be decoded into a pointer, not into wire.typo`},
 		{(*typo)(nil), `a body cannot be decoded into a nil pointer`},
 		{nil, `a body must be decoded into a pointer, not into <nil>`},
@@ -246,8 +275,9 @@ func TestInvalidShapeIsRejected(t *testing.T) {
 			t.Errorf("\n got %v\nwant %s", err, c.want)
 		}
 	}
+
 	if _, err := ShapeOf[typo](); err == nil {
-		t.Error("a shape with a typo")
+		t.Error("ShapeOf accepted a tag with a typo, want an error")
 	}
 }
 
@@ -259,9 +289,13 @@ func ExampleShape() {
 	if err != nil {
 		panic(err)
 	}
+
 	var request broadcast
-	fmt.Println(shape.Unmarshal([]byte(`{"type":"broadcast","msg_id":1,"message":{"any": [1]}}`), &request), string(request.Message))
-	fmt.Println(shape.Unmarshal([]byte(`{"type":"broadcast","msg_id":2}`), &request))
+	err = shape.Unmarshal([]byte(`{"type":"broadcast","msg_id":1,"message":{"any": [1]}}`), &request)
+	fmt.Println(err, string(request.Message))
+
+	err = shape.Unmarshal([]byte(`{"type":"broadcast","msg_id":2}`), &request)
+	fmt.Println(err)
 	// Output:
 	// <nil> {"any": [1]}
 	// field "message" is missing, expected a JSON value
@@ -270,13 +304,15 @@ func ExampleShape() {
 func TestMapOfIntegersIsDecodedAsByTheLibrary(t *testing.T) {
 	type byLibrary map[string]int64
 	for _, value := range []string{
-		`{}`, `{ "a" : 1 , "b:":-2 }`, `{"a":1,"a":2}`, `{"\u00e9\n":-0}`, `{"a":9223372036854775807}`, `{"a":9223372036854775808}`,
+		`{}`, `{ "a" : 1 , "b:":-2 }`, `{"a":1,"a":2}`, `{"\u00e9\n":-0}`,
+		`{"a":9223372036854775807}`, `{"a":9223372036854775808}`,
 		`{"a":null}`, `{"a":1.0}`, `{"a":1e2}`, `{"a":"1"}`, `{"a":{}}`, `{"\ud800":1}`, `[]`, `[1]`, `7`, `null`,
 	} {
 		var got struct{ M map[string]int64 }
 		var want struct{ M byLibrary }
 		body := []byte(`{"M":` + value + `}`)
-		gotErr, wantErr := Unmarshal(body, &got), Unmarshal(body, &want)
+		gotErr := Unmarshal(body, &got)
+		wantErr := Unmarshal(body, &want)
 		if fmt.Sprint(gotErr) != fmt.Sprint(wantErr) || !reflect.DeepEqual(byLibrary(got.M), want.M) {
 			t.Errorf("%s: got %v and %v, want %v and %v", value, got.M, gotErr, want.M, wantErr)
 		}
