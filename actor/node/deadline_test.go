@@ -40,7 +40,7 @@ func TestDeadlineCountsFromTheReadingOfTheRequest(t *testing.T) {
 			})
 
 			sent := r.now()
-			for range 80 { // A client's next request waits behind these at the edge.
+			for range 80 { // A client's next request waits behind these in the admitter.
 				r.request(c.src, "work")
 			}
 			r.request(c.src, "wait")

@@ -15,11 +15,11 @@ import (
 	"eddy/actor/node/internal/tracing"
 )
 
-// liveInput is the goroutine that reads the input of a live node and drives its edge.
+// liveInput is the goroutine that reads the input of a live node and drives its admitter.
 type liveInput struct {
-	edge    *edge // nil while the goroutine has lent it
-	slot    edgeSlot
-	signals *inputSignals
+	admitter *admitter // nil while the goroutine blocks, and has left it in the slot
+	slot     admitterSlot
+	signals  *inputSignals
 
 	src    io.Reader
 	reads  chan readResult // the result of a read by another goroutine; see [liveInput.read]
@@ -34,25 +34,32 @@ type readResult struct {
 	err error
 }
 
-// maxPause is the longest pause while messages are waiting. An actor that terminates does not wake the edge.
+// maxPause is the longest pause while messages are waiting. An actor that terminates does not wake the admitter.
 const maxPause = 100 * time.Millisecond
 
-// readInput takes ownership of the edge, and passes lines to it until the input ends or the node exits. It then leaves
-// the edge in the slot.
-func readInput(e *edge, slot edgeSlot, signals *inputSignals, o Options, instruments *metrics.Instruments) error {
+// readInput is the body of the input's goroutine. It passes lines to the admitter until the input ends or the node
+// exits.
+//
+// Only one goroutine at a time may use the admitter. readInput owns it at first. Whenever it blocks, and when it
+// returns, it puts the admitter into slot, from which the node's exit and the check of the ledger take it.
+func readInput(
+	a *admitter, slot admitterSlot, signals *inputSignals, o Options, instruments *metrics.Instruments,
+) error {
 	l := &liveInput{
-		edge:    e,
-		slot:    slot,
-		signals: signals,
-		src:     o.In,
-		reads:   make(chan readResult, 1),
-		timer:   time.NewTimer(admission.Never),
-		tracer:  e.in.node.tracer,
-		busy:    instruments.Reader,
-		meter:   instruments.Input,
+		admitter: a,
+		slot:     slot,
+		signals:  signals,
+		src:      o.In,
+		reads:    make(chan readResult, 1),
+		timer:    time.NewTimer(admission.Never),
+		tracer:   a.in.node.tracer,
+		busy:     instruments.Reader,
+		meter:    instruments.Input,
 	}
 	defer l.timer.Stop()
 
+	// Even after a panic, the exit needs the admitter to drain the actors and to fail the open requests. Once Run has
+	// returned, nobody would take it.
 	err := callRecovering("stdin", func() error { return l.readAll(o.LineMax) })
 	if !slot.hasExited() {
 		l.pause()
@@ -66,13 +73,14 @@ func (l *liveInput) readAll(lineMax int) error {
 	for {
 		line, err := reader.Next()
 		if l.slot.hasExited() {
+			// A read cannot be interrupted, so it may return after Run. Its result is dropped.
 			return nil
 		}
 
 		switch {
 		case err == nil:
 			l.receive(line)
-			if err := l.edge.in.fatalErr; err != nil {
+			if err := l.admitter.in.fatalErr; err != nil { // The line was init, and the service has failed to start.
 				return err
 			}
 
@@ -85,37 +93,43 @@ func (l *liveInput) readAll(lineMax int) error {
 			if !isTooLong {
 				return fmt.Errorf("node: read standard input: %w", err)
 			}
-			l.edge.in.takeInput(encodeTooLong(tooLong))
+			// No input terminates the node. The ingress rejects the line, in a form that a recording can store.
+			l.admitter.in.takeInput(encodeTooLong(tooLong))
 		}
 	}
 }
 
-// receive passes a line to the edge, and waits while that is full.
+// receive passes a line to the admitter, and waits while that is full.
 func (l *liveInput) receive(line []byte) {
-	m, err := l.edge.in.reader.decoder.Decode(line)
+	m, err := l.admitter.in.reader.decoder.Decode(line)
 	if err != nil {
-		l.edge.in.takeInput(line) // The ingress rejects it.
+		// A malformed line enters no mailbox, so it needs no admission. The ingress records and rejects it.
+		l.admitter.in.takeInput(line)
 		return
 	}
 
-	hasReplies := l.signals.passReplies(l.edge)
+	// The replies come first, so that the controller does not count finished requests against the new one.
+	hasReplies := l.signals.passReplies(l.admitter)
 	wasWoken := l.signals.takeWakeUp()
-	mustServe := l.edge.receive(&m, line)
+	mustServe := l.admitter.receive(&m, line)
 
+	// A reply or a shorter queue may release an earlier message, even if the new one only queues up behind it. While
+	// the admitter is full, the node reads no further, which slows down the input.
 	hasChanged := hasReplies || wasWoken
-	if mustServe || (hasChanged && l.edge.rules.Len() > 0) {
-		l.serveWhile(func() bool { return l.edge.rules.IsFull() })
+	if mustServe || (hasChanged && l.admitter.controller.Len() > 0) {
+		l.serveWhile(func() bool { return l.admitter.controller.IsFull() })
 	}
 }
 
-// finish is called at the end of the input. It returns when no message waits at the edge.
+// finish is called at the end of the input. It returns when no message waits in the admitter.
 func (l *liveInput) finish() {
-	if queued := len(l.edge.preInit.messages); queued > 0 {
+	if queued := len(l.admitter.preInit.messages); queued > 0 {
+		// Init can no longer arrive, so these messages would never get a reply.
 		const message = "the input ended before init: the first message must be init"
-		l.edge.in.node.log.Warn(message, zap.Int("unanswered", queued))
-		l.edge.rejectPreInit()
+		l.admitter.in.node.log.Warn(message, zap.Int("unanswered", queued))
+		l.admitter.rejectPreInit()
 	}
-	l.serveWhile(func() bool { return l.edge.rules.Len() > 0 })
+	l.serveWhile(func() bool { return l.admitter.controller.Len() > 0 })
 }
 
 // Read implements [io.Reader].
@@ -127,15 +141,17 @@ func (l *liveInput) Read(p []byte) (n int, err error) {
 
 // read reads the input. While messages are waiting, another goroutine does that, so that this one can serve them.
 func (l *liveInput) read(p []byte) (n int, err error) {
-	if l.edge.rules.Len() == 0 {
+	if l.admitter.controller.Len() == 0 {
+		// This is the usual case. There is nothing to serve, so this goroutine can block in the read itself.
 		l.pause()
 		defer l.resume()
 		return l.src.Read(p)
 	}
 
 	go readOnce(l.src, p, l.reads, l.signals)
-	l.serveWhile(func() bool { return len(l.reads) == 0 && l.edge.rules.Len() > 0 })
+	l.serveWhile(func() bool { return len(l.reads) == 0 && l.admitter.controller.Len() > 0 })
 
+	// The read may still be in progress if serveWhile has run out of waiting messages.
 	l.pause()
 	defer l.resume()
 	select {
@@ -149,6 +165,7 @@ func (l *liveInput) read(p []byte) (n int, err error) {
 // readOnce reads into p, and wakes the goroutine that waits for the result.
 func readOnce(src io.Reader, p []byte, result chan<- readResult, signals *inputSignals) {
 	var r readResult
+	// The recovery in readInput does not cover this goroutine.
 	panicked := callRecovering("stdin", func() error {
 		r.n, r.err = src.Read(p)
 		return nil
@@ -157,19 +174,21 @@ func readOnce(src io.Reader, p []byte, result chan<- readResult, signals *inputS
 		r.err = panicked
 	}
 
+	// The result must be there before the wake-up, or serveWhile could find none and block again.
 	result <- r
 	signals.wake()
 }
 
 // serveWhile serves the waiting messages once, and then for as long as the condition holds and the node runs.
 func (l *liveInput) serveWhile(condition func() bool) {
-	now := l.edge.in.node.now
+	now := l.admitter.in.node.now
 	for {
-		retry := l.edge.serve()
+		retry := l.admitter.serve()
 		if !condition() || l.slot.hasExited() {
 			return
 		}
 
+		// A message can be released when a watched queue gets shorter, a request is finished, or the retry is due.
 		l.pause()
 		l.timer.Reset(min(retry-now(), maxPause))
 		var reply admission.Reply
@@ -181,28 +200,31 @@ func (l *liveInput) serveWhile(condition func() bool) {
 		}
 		l.resume()
 
+		// The reply can be passed on only now that this goroutine owns the admitter again.
 		if reply != (admission.Reply{}) {
-			l.edge.rules.Replied(reply)
+			l.admitter.controller.Replied(reply)
 		}
-		l.signals.passReplies(l.edge)
+		l.signals.passReplies(l.admitter)
 	}
 }
 
-// pause lends the edge. It must be called before the goroutine blocks.
+// pause puts the admitter into the slot, so that other goroutines can use it. It must be called before the goroutine
+// blocks. That may last indefinitely, so it first publishes the trace records and the metrics.
 func (l *liveInput) pause() {
-	e := l.edge
+	a := l.admitter
 	l.tracer.FlushInput()
-	l.meter.Publish(&e.report.Input, e.rules.Len(), e.rules.Bytes())
+	l.meter.Publish(&a.report.Input, a.controller.Len(), a.controller.Bytes())
 	l.busy.Pause()
 
-	l.edge = nil
-	l.slot.lend(e)
+	l.admitter = nil
+	l.slot.lend(a)
 }
 
-// resume takes the edge back. If an orderly stop has kept it, the goroutine exits together with the node.
+// resume takes the admitter back. If an orderly stop has kept it, the goroutine exits together with the node, because
+// none of its callers can continue without the admitter.
 func (l *liveInput) resume() {
-	l.edge = l.slot.take()
-	if l.edge == nil {
+	l.admitter = l.slot.take()
+	if l.admitter == nil {
 		runtime.Goexit()
 	}
 	l.busy.Resume()

@@ -14,7 +14,7 @@ import (
 
 // ledger lists the requests that the node has passed to its actors, so that the log can name those that never get a
 // reply, and the node can fail those that remain when it exits (exit_substitute.go). It belongs to the ingress, and
-// learns of replies from [Node.answered].
+// learns of replies from [Node.replied].
 type ledger struct {
 	node *Node
 	send func(Line) // sends a line to the stdout actor, and never blocks
@@ -23,12 +23,12 @@ type ledger struct {
 	free    []int32       // the indexes of the entries that are not in use
 	checked time.Duration // the time of the last call of check
 	serial  uint32        // identifies the latest request
-	logged  int           // the number of requests that have not been answered
+	logged  int           // the number of requests whose senders have timed out without a reply
 }
 
 // ledgerEntry is a request that waits for its reply.
 type ledgerEntry struct {
-	tie       kernel.Tie // remains for the next request, unless this one may still be answered
+	tie       kernel.Tie // remains for the next request, unless this one may still get a reply
 	serial    uint32     // 0 if the entry is not in use
 	from, typ string
 	msgID     int64
@@ -45,8 +45,8 @@ type entryID struct {
 const (
 	// ledgerInterval is the shortest time between two searches for requests without a reply.
 	ledgerInterval = 250 * time.Millisecond
-	// maxLoggedUnanswered is the number of such requests after which the log names only the 32nd, the 64th and so on.
-	maxLoggedUnanswered = 16
+	// maxLoggedWithoutReply is the number of such requests after which the log names only the 32nd, the 64th and so on.
+	maxLoggedWithoutReply = 16
 	// maxIdleEntries is the largest number of entries that an empty ledger retains.
 	maxIdleEntries = 1024
 )
@@ -65,11 +65,11 @@ func (l *ledger) add(o *origin, typ, receiver string) (entryID, kernel.Tie) {
 
 	index := l.allocate()
 	e := &l.entries[index]
-	if l.node.recorded { // Late use of an answered request must have the same effect in the replay.
+	if l.node.recorded { // Use of a request after its reply must have the same effect in the replay.
 		e.tie = kernel.Tie{}
 	}
 
-	l.serial = max(l.serial+1, 1)
+	l.serial = max(l.serial+1, 1) // It may wrap around, and 0 marks an unused entry.
 	*e = ledgerEntry{
 		tie:      kernel.NextTie(e.tie),
 		serial:   l.serial,
@@ -84,6 +84,7 @@ func (l *ledger) add(o *origin, typ, receiver string) (entryID, kernel.Tie) {
 
 // allocate returns the index of an entry that is not in use.
 func (l *ledger) allocate() int32 {
+	// Replies are collected only when their entries are needed, so that most requests use no channel here.
 	if len(l.free) == 0 {
 		l.collect()
 	}
@@ -100,8 +101,8 @@ func (l *ledger) allocate() int32 {
 // collect removes the requests that have been reported.
 func (l *ledger) collect() {
 	select {
-	case answered := <-l.node.answered:
-		for _, id := range answered {
+	case replied := <-l.node.replied:
+		for _, id := range replied {
 			l.remove(id)
 		}
 	default:
@@ -149,6 +150,7 @@ func (l *ledger) expire(before time.Duration) {
 		l.abandon(id)
 	}
 
+	// A burst must not leave its memory behind.
 	if l.isEmpty() && len(l.entries) > maxIdleEntries {
 		l.entries = nil
 		l.free = nil
@@ -168,14 +170,14 @@ func (l *ledger) open(yield func(entryID, *ledgerEntry) bool) {
 
 // abandon removes an open request that an actor may still hold.
 func (l *ledger) abandon(id entryID) {
-	l.entries[id.position-1].tie = kernel.Tie{}
+	l.entries[id.position-1].tie = kernel.Tie{} // The next request must not share the tie with it.
 	l.remove(id)
 }
 
 func (l *ledger) log(e *ledgerEntry) {
 	l.logged++
 	isPowerOfTwo := bits.OnesCount(uint(l.logged)) == 1
-	if l.logged > maxLoggedUnanswered && !isPowerOfTwo {
+	if l.logged > maxLoggedWithoutReply && !isPowerOfTwo {
 		return
 	}
 

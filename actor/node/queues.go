@@ -9,14 +9,14 @@ import (
 	"eddy/actor/node/internal/admission"
 )
 
-// queueReader measures the queues inside a node for the rules of its edge. It implements [admission.Node], and belongs
-// to the edge.
+// queueReader measures the queues inside a node for its admission controller. It implements [admission.Node], and
+// belongs to the admitter.
 type queueReader struct {
-	rules   *admission.Edge
-	sys     *kernel.System
-	stdout  kernel.Gauge
-	wake    func() // see [newEdge]
-	rejects bool   // the node knows that its clients have timeouts
+	controller *admission.Controller
+	sys        *kernel.System
+	stdout     kernel.Gauge
+	wake       func() // see [newAdmitter]
+	rejects    bool   // the node knows that its clients have timeouts
 
 	suspect   kernel.Gauge  // see findSuspect
 	looksFrom time.Duration // when to look for it again
@@ -27,25 +27,27 @@ type queueReader struct {
 	backlogs []admission.Backlog
 }
 
-// withEdge is the option for the system of a node that receives input.
-func withEdge(s *actor.System) { kernel.SystemOf(s).ListLongMailboxes() }
+// withAdmission is the option for the system of a node that receives input.
+func withAdmission(s *actor.System) { kernel.SystemOf(s).ListLongMailboxes() }
 
 // Mailbox implements [admission.Node].
 func (q *queueReader) Mailbox(queue any) *admission.Backlog {
 	a := queue.(*kernel.Actor)
 	b := &q.mailbox
-	if b.Queue != queue {
+	if b.Queue != queue { // The reading is reused, and these fields do not change for one actor.
 		b.Queue = queue
 		b.Actor = a.Path()
 		b.Capacity = a.Capacity()
 	}
 
+	// The length includes signals, which do not count towards the capacity, so only Messages can confirm a full
+	// mailbox.
 	b.Length = a.Queue().Length()
 	b.Full = b.Length > b.Capacity && isLimited(a, b.Actor) && a.Queue().Messages() > b.Capacity
 	return b
 }
 
-// isLimited reports whether the capacity of an actor's mailbox is a limit for the edge. Replies are not subject to
+// isLimited reports whether the capacity of an actor's mailbox is a limit for the admitter. Replies are not subject to
 // gates, so the capacity of the request table is one despite its policy.
 func isLimited(a *kernel.Actor, path string) bool {
 	return a.Overflow() != kernel.Grow || path == rpcPath
@@ -61,10 +63,13 @@ func (q *queueReader) Watch(b *admission.Backlog) {
 // Shared implements [admission.Node].
 func (q *queueReader) Shared(now time.Duration) []admission.Backlog {
 	q.gauges = q.sys.Congested(q.gauges[:0])
-	if q.rejects && q.stdout.Length() >= admission.MinRoom {
+	if q.rejects && q.stdout.Length() >= admission.MinQueueLimit {
+		// The stdout actor has a system of its own, which Congested does not cover. A request must not be admitted if
+		// its reply would wait there for too long.
 		q.gauges = append(q.gauges, q.stdout)
 	}
 
+	// Congested also omits a mailbox that is within its capacity, although requests may time out in it.
 	suspect := q.findSuspect(now)
 	if suspect != nil && !slices.Contains(q.gauges, suspect) {
 		q.gauges = append(q.gauges, suspect)
@@ -81,6 +86,7 @@ func (q *queueReader) Shared(now time.Duration) []admission.Backlog {
 func (q *queueReader) watchShared(g, suspect kernel.Gauge) admission.Backlog {
 	capacity := g.Owner().Capacity()
 	_, isWork := g.(*kernel.JobQueue)
+	// A gate closes when the length reaches Capacity, and a shared queue holds up the input only beyond its own.
 	b := admission.Backlog{
 		Queue:     g,
 		Actor:     g.Owner().Path(),
@@ -89,23 +95,24 @@ func (q *queueReader) watchShared(g, suspect kernel.Gauge) admission.Backlog {
 		IsWork:    isWork,
 		IsSuspect: g == suspect && g.Length() <= capacity,
 	}
-	if b.IsOutput {
-		b.Capacity = max(capacity/2, admission.MinRoom)
+	if b.IsOutput { // Actors block on a full output, so its gate must close before that.
+		b.Capacity = max(capacity/2, admission.MinQueueLimit)
 	}
 
+	// The watch comes first, so that an entry that leaves after the reading wakes the driver.
 	g.Watch(q.wake)
 	b.Length = g.Length()
 	b.Taken = g.Taken()
 	return b
 }
 
-// lookInterval is how often an edge with slow requests looks for their mailbox.
+// lookInterval is how often an admitter with slow requests looks for their mailbox.
 const lookInterval = 50 * time.Millisecond
 
 // findSuspect returns the mailbox in which slow requests seem to be waiting, or nil. That is one whose length is about
 // the number of requests in progress. It remains the suspect for as long as requests are slow.
 func (q *queueReader) findSuspect(now time.Duration) kernel.Gauge {
-	if !q.rules.IsSlow(now) {
+	if !q.controller.IsSlow(now) {
 		q.suspect = nil
 		return nil
 	}
@@ -115,8 +122,8 @@ func (q *queueReader) findSuspect(now time.Duration) kernel.Gauge {
 	q.looksFrom = now + lookInterval
 
 	g := q.sys.Longest()
-	_, open := q.rules.Open(now)
-	if g == nil || q.rules.IsRoute(g.Owner()) {
+	_, open := q.controller.Open(now)
+	if g == nil || q.controller.IsRoute(g.Owner()) { // The mailbox of a route already has its own gate.
 		return q.suspect
 	}
 

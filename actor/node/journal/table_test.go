@@ -11,9 +11,10 @@ func TestTableSerialisesAndRetriesChanges(t *testing.T) {
 	s := table{limit: 100, active: 1}
 	next := func(size int64, want string) (c change) {
 		t.Helper()
-		c, any := s.change(size, false)
+		const rotateSoon = false
+		c, found := s.nextChange(size, rotateSoon)
 		got := "nothing"
-		if any {
+		if found {
 			got = fmt.Sprintf("create %d, drop %v, list %v", c.create, c.drop, c.list)
 		}
 		if got != want {
@@ -29,10 +30,10 @@ func TestTableSerialisesAndRetriesChanges(t *testing.T) {
 		t.Error("turned to a segment that is not ready")
 	}
 
-	s.changed(c, 0, 120, fmt.Errorf("DISK: %w", node.ErrDiskFull))
+	s.finishChange(c, 0, 120, fmt.Errorf("DISK: %w", node.ErrDiskFull))
 	next(130, "nothing") // A failed change is not retried immediately.
 	c = next(145, "create 3, drop [], list [1 3]")
-	s.changed(c, 0, 145, nil)
+	s.finishChange(c, 0, 145, nil)
 
 	if !s.rotate(150) {
 		t.Error("did not turn to a segment that is ready")
@@ -47,9 +48,9 @@ func TestTableSerialisesAndRetriesChanges(t *testing.T) {
 	s.drop(1) // while it is being dropped
 	next(20, "nothing")
 
-	s.changed(c, 0, 20, fmt.Errorf("DISK: %w", node.ErrDiskFull))
+	s.finishChange(c, 0, 20, fmt.Errorf("DISK: %w", node.ErrDiskFull))
 	c = next(60, "create 5, drop [1], list [3 5]")
-	s.changed(c, 0, 60, nil)
+	s.finishChange(c, 0, 60, nil)
 	next(60, "nothing")
 
 	s.rotate(70)
@@ -58,7 +59,7 @@ func TestTableSerialisesAndRetriesChanges(t *testing.T) {
 		t.Errorf("the snapshot, what it replaces, and the list are %s, want 4 [3] [4 5]", got)
 	}
 
-	s.changed(c, 30, 10, nil)
+	s.finishChange(c, 30, 10, nil)
 	if got := fmt.Sprint(s.sealed, s.size(10)); got != "[{4 30}] 40" {
 		t.Errorf("after the snapshot, the sealed segments and the size are %s, want [{4 30}] 40", got)
 	}

@@ -7,16 +7,16 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// Message is a message at the edge.
+// Message is a message in the controller.
 type Message struct {
 	wire.Message
 	Line  []byte        // the line that contains the message; may be nil
 	Route *Route        // nil if the node has no route for it
 	Read  time.Duration // when the node read it
 
-	// The edge sets these fields.
+	// The controller sets these fields.
 	Since  time.Duration // the time from which its sender's timeout is counted
-	Ticket Ticket        // must be passed to [Edge.Replied] unless it is zero
+	Ticket Ticket        // must be passed to [Controller.Replied] unless it is zero
 	serial uint64        // the position of the message in the input
 }
 
@@ -40,6 +40,7 @@ func (q *fifo) first() *Message { return &q.ring[q.head] }
 
 func (q *fifo) push(m *Message) {
 	if q.length == len(q.ring) {
+		// The ring doubles, and its messages move to the front in their order.
 		q.ring = slices.Concat(q.ring[q.head:], q.ring[:q.head], make([]Message, max(q.length, minRing)))
 		q.ring = q.ring[:max(2*q.length, minRing)]
 		q.head = 0
@@ -52,7 +53,7 @@ func (q *fifo) push(m *Message) {
 // pop moves the first message to m.
 func (q *fifo) pop(m *Message) {
 	*m = q.ring[q.head]
-	q.ring[q.head] = Message{}
+	q.ring[q.head] = Message{} // The ring must not retain the message's line.
 	q.head = (q.head + 1) & (len(q.ring) - 1)
 	q.length--
 
@@ -68,7 +69,7 @@ type lane struct {
 	bytes   int
 	guests  int // the number of messages of other types, which follow earlier ones from their senders
 
-	servedAt  uint64 // the value of Edge.serial when a waiting message was last admitted
+	servedAt  uint64 // the value of Controller.serial when a waiting message was last admitted
 	cause     Cause  // what has most recently held up the first message
 	rejecting bool   // a request has been rejected since the lane was last empty
 }
