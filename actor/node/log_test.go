@@ -37,12 +37,15 @@ func greeter(n *Node) error {
 func greet(mode TraceMode, level zapcore.Level) (log, trace string) {
 	var lines, records strings.Builder
 	config := zap.NewProductionEncoderConfig()
-	config.TimeKey, config.MessageKey = "", "event"
+	config.TimeKey = ""
+	config.MessageKey = "event"
+
 	simulator := actor.NewSimulator(1)
 	n := Simulate(simulator, "n1", greeter, func(Line) {}, Options{
 		Log:   zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(config), zapcore.AddSync(&lines), level)),
 		Trace: TraceOptions{Mode: mode, To: func(lines []byte) { records.Write(lines) }},
 	})
+
 	n.Feed([]byte(`{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}`))
 	n.Feed([]byte(`{"src":"c1","dest":"n1","body":{"type":"greet","msg_id":2}}`))
 	simulator.Run(time.Second)
@@ -53,6 +56,7 @@ func greet(mode TraceMode, level zapcore.Level) (log, trace string) {
 func TestLogLinesNameActorAndTracedMessage(t *testing.T) {
 	for _, mode := range []TraceMode{TraceOff, TraceFull} {
 		log, trace := greet(mode, zapcore.WarnLevel)
+
 		cause := ""
 		if mode == TraceFull {
 			handled := regexp.MustCompile(`"actor":"greeter","type":"[^"]*","id":"([^"]+)"`).FindStringSubmatch(trace)
@@ -61,6 +65,7 @@ func TestLogLinesNameActorAndTracedMessage(t *testing.T) {
 			}
 			cause = `,"cause":"` + handled[1] + `"`
 		}
+
 		want := `{"level":"warn","event":"greeted","node":"n1","actor":"greeter"` + cause + `,"by":"c1"}` + "\n"
 		if log != want {
 			t.Errorf("%s: logged %swant %s", mode, log, want)
@@ -72,7 +77,7 @@ func TestLogLinesDoNotChangeTheTrace(t *testing.T) {
 	_, logged := greet(TraceFull, zapcore.WarnLevel)
 	_, silent := greet(TraceFull, zapcore.ErrorLevel)
 	if logged != silent || logged == "" {
-		t.Errorf("with a log line:\n%swithout:\n%s", logged, silent)
+		t.Errorf("the trace with a log line is\n%swant the same trace as without, and not an empty one:\n%s", logged, silent)
 	}
 }
 
@@ -83,11 +88,19 @@ func TestLogIsFlushedBeforeFatalExit(t *testing.T) {
 		log.Warn("before")
 		log.Fatal("the last line")
 	}
+
 	process := exec.Command(os.Args[0], "-test.run=^TestLogIsFlushedBeforeFatalExit$")
 	process.Env = append(os.Environ(), "EDDY_TEST_FATAL=1")
 	output, err := process.CombinedOutput()
-	if lines := strings.Count(string(output), "\n"); err == nil || lines != 2 || !strings.Contains(string(output), "the last line") {
-		t.Errorf("%v, %d lines: %s", err, lines, output)
+
+	if err == nil {
+		t.Errorf("the process has succeeded, want a failure:\n%s", output)
+	}
+	if lines := strings.Count(string(output), "\n"); lines != 2 {
+		t.Errorf("the process wrote %d lines, want 2:\n%s", lines, output)
+	}
+	if !strings.Contains(string(output), "the last line") {
+		t.Errorf("the fatal line is missing from\n%s", output)
 	}
 }
 
@@ -103,14 +116,17 @@ func TestWarningsNameTheNodeAndTheRejectedMessage(t *testing.T) {
 		}, actor.Capacity(1))
 		return nil
 	}
+
 	input := []string{
 		`{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}`,
 		`{"src":"c1","dest":"n1","body":{"type":"unheard-of","msg_id":2}}`,
 	}
+
 	for engine, run := range map[string]func(*zap.Logger){
 		"live": func(log *zap.Logger) {
-			if err := Run(service, Options{Log: log, In: strings.NewReader(strings.Join(input, "\n")), Out: io.Discard}); err != nil {
-				t.Error(err)
+			in := strings.NewReader(strings.Join(input, "\n"))
+			if err := Run(service, Options{Log: log, In: in, Out: io.Discard}); err != nil {
+				t.Errorf("Run returned %v, want no error", err)
 			}
 		},
 		"simulated": func(log *zap.Logger) {
@@ -122,12 +138,17 @@ func TestWarningsNameTheNodeAndTheRejectedMessage(t *testing.T) {
 			simulator.Run(time.Second)
 		},
 	} {
+
 		var lines strings.Builder
 		run(nodelog.NewJSON(zapcore.Lock(zapcore.AddSync(&lines)), zapcore.WarnLevel))
 		log := lines.String()
-		if strings.Count(log, "\n") != 3 || strings.Count(log, `"node":"n1"`) != 3 ||
-			!strings.Contains(log, `"event":"rejected","node":"n1","actor":"store","type":"node.tick"`) {
-			t.Errorf("%s:\n%s", engine, log)
+
+		if strings.Count(log, "\n") != 3 || strings.Count(log, `"node":"n1"`) != 3 {
+			t.Errorf("%s: logged\n%swant 3 lines that each name the node once", engine, log)
+		}
+		const want = `"event":"rejected","node":"n1","actor":"store","type":"node.tick"`
+		if !strings.Contains(log, want) {
+			t.Errorf("%s: logged\n%swant a line with %s", engine, log, want)
 		}
 	}
 }
@@ -136,7 +157,12 @@ func TestNamingTheActorKeepsHooksLevelsAndSampling(t *testing.T) {
 	all, lines := observer.New(zap.InfoLevel)
 	errorsOnly, errorLines := observer.New(zap.ErrorLevel)
 	hooks := 0
-	core := zapcore.RegisterHooks(zapcore.NewTee(all, errorsOnly), func(zapcore.Entry) error { hooks++; return nil })
+	core := zapcore.RegisterHooks(zapcore.NewTee(all, errorsOnly), func(zapcore.Entry) error {
+		hooks++
+		return nil
+	})
+
+	const sampled = 5 // number of equal lines that the sampler lets through
 	w := actor.NewSimulator(1)
 	s := Simulate(w, "n0", func(n *Node) error {
 		actor.Spawn(n, "talker", func(c *actor.Context[int]) actor.Actor[int] {
@@ -146,11 +172,19 @@ func TestNamingTheActorKeepsHooksLevelsAndSampling(t *testing.T) {
 			return actor.Func[int](func(*actor.Context[int], int) {})
 		})
 		return nil
-	}, func(Line) {}, Options{Log: zap.New(zapcore.NewSamplerWithOptions(core, time.Hour, 5, 0))})
+	}, func(Line) {}, Options{Log: zap.New(zapcore.NewSamplerWithOptions(core, time.Hour, sampled, 0))})
+
 	s.Feed([]byte(`{"src":"c1","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}`))
 	w.Run(time.Second)
+
 	named := lines.FilterMessage("hello").FilterField(zap.String("actor", "talker")).FilterField(zap.Int("own", 1))
-	if named.Len() != 5 || hooks != lines.Len() || errorLines.Len() != 0 {
-		t.Errorf("%d calls of the hook, %d error lines, and the log %v", hooks, errorLines.Len(), lines.All())
+	if named.Len() != sampled {
+		t.Errorf("%d lines name the actor, want %d: %v", named.Len(), sampled, lines.All())
+	}
+	if hooks != lines.Len() {
+		t.Errorf("the hook was called %d times, want %d", hooks, lines.Len())
+	}
+	if errorLines.Len() != 0 {
+		t.Errorf("the core for errors got %v, want nothing", errorLines.All())
 	}
 }

@@ -33,6 +33,7 @@ func TestOverloadedNodeReportsItsQueueAndReplays(t *testing.T) {
 			return nil
 		}
 	}
+
 	input := `{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}` + "\n"
 	for i := range requests {
 		input += fmt.Sprintf(`{"src":"c%d","dest":"n0","body":{"type":"work","msg_id":1}}`+"\n", i+1)
@@ -43,25 +44,37 @@ func TestOverloadedNodeReportsItsQueueAndReplays(t *testing.T) {
 
 	var mu sync.Mutex
 	var metrics bytes.Buffer
-	release, dir := make(chan struct{}), t.TempDir()
+	release := make(chan struct{})
 	releaseOnce := sync.OnceFunc(func() { close(release) })
 	collect := func(line []byte) {
 		mu.Lock()
 		defer mu.Unlock()
-		if metrics.Write(line); fewAreWaiting.Match(line) {
+		metrics.Write(line)
+		if fewAreWaiting.Match(line) {
 			releaseOnce()
 		}
 	}
+
 	var output bytes.Buffer
+	dir := t.TempDir()
 	t.Setenv(overload.TimeoutVariable, "300ms")
 	err := Run(serving(release), Options{
 		In: strings.NewReader(input), Out: &output, Log: zap.NewNop(), DrainFor: time.Minute,
 		Record: RecordOptions{Dir: dir}, Metrics: 10 * time.Millisecond, Trace: TraceOptions{To: collect},
 	})
-	rejected, served := strings.Count(output.String(), "its actor a is busy"), strings.Count(output.String(), "work_ok")
-	if err != nil || served == 0 || rejected == 0 || served+rejected != requests {
-		t.Fatalf("%d requests were served and %d rejected; the error is %v", served, rejected, err)
+	if err != nil {
+		t.Fatalf("Run returned %v, want no error", err)
 	}
+
+	rejected := strings.Count(output.String(), "its actor a is busy")
+	served := strings.Count(output.String(), "work_ok")
+	if served == 0 || rejected == 0 {
+		t.Fatalf("%d requests were served and %d rejected, want some of each", served, rejected)
+	}
+	if served+rejected != requests {
+		t.Fatalf("%d requests were served and %d rejected, want %d in all", served, rejected, requests)
+	}
+
 	counted := 0
 	for line := range strings.Lines(metrics.String()) {
 		_, fields, _ := strings.Cut(line, `"input":`)
@@ -72,19 +85,38 @@ func TestOverloadedNodeReportsItsQueueAndReplays(t *testing.T) {
 			counted += n
 		}
 	}
-	if counted != rejected || !strings.Contains(metrics.String(), `"reason":"its actor a is busy"`) {
-		t.Errorf("the metrics count %d of %d rejections:\n%.2000s", counted, rejected, &metrics)
+	if counted != rejected {
+		t.Errorf("the metrics count %d rejections, want %d:\n%.2000s", counted, rejected, &metrics)
+	}
+	if want := `"reason":"its actor a is busy"`; !strings.Contains(metrics.String(), want) {
+		t.Errorf("%s is missing from the metrics:\n%.2000s", want, &metrics)
 	}
 
 	files, _ := filepath.Glob(filepath.Join(dir, "*"))
 	trace := filepath.Join(t.TempDir(), "trace")
-	result, err := runReplay(replay.Request{File: files[0], Trace: trace}, serving(release))
-	if err != nil || !result.Finished || result.Difference != "" || result.Outputs != 1+requests {
-		t.Fatalf("the replay has the result %+v, and the error %v", result, err)
+	result := mustReplay(t, replay.Request{File: files[0], Trace: trace}, serving(release), 1+requests)
+	if !result.Finished {
+		t.Fatalf("the replay has the result %+v, want it to finish", result)
 	}
 	if waited := countLines(t, trace, `"actor":"stdin"`, `"waited_ns"`); waited <= rejected {
-		t.Errorf("the replayed trace has %d messages that have waited, but %d were rejected", waited, rejected)
+		t.Errorf("the replayed trace has %d messages that have waited, want more than the %d rejected ones", waited, rejected)
 	}
+}
+
+// mustReplay replays a recording, and checks that it reproduces the given number of output lines.
+func mustReplay(t *testing.T, request replay.Request, service Service, outputs int) replay.Result {
+	t.Helper()
+	result, err := runReplay(request, service)
+	if err != nil {
+		t.Fatalf("the replay failed with %v, want no error; its result is %+v", err, result)
+	}
+	if result.Difference != "" {
+		t.Fatalf("the replay has the difference %q, want none", result.Difference)
+	}
+	if result.Outputs != outputs {
+		t.Fatalf("the replay has %d outputs, want %d", result.Outputs, outputs)
+	}
+	return result
 }
 
 // countLines returns the number of lines in a file that contain both texts.
@@ -108,19 +140,23 @@ func TestReplayGetsTheSameDeadlines(t *testing.T) {
 	service := func(n *Node) error {
 		type request = Request[None, reply]
 		Handle(n, "work", actor.Spawn(n, "a", func(*actor.Context[request]) actor.Actor[request] {
-			return actor.Func[request](func(_ *actor.Context[request], r request) { r.Reply(reply{int64(r.Deadline())}) })
+			return actor.Func[request](func(_ *actor.Context[request], r request) {
+				r.Reply(reply{int64(r.Deadline())})
+			})
 		}), func(r request) request { return r })
 		return nil
 	}
+
+	const requests = 20
 	input := `{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}` + "\n" +
-		strings.Repeat(`{"src":"c1","dest":"n0","body":{"type":"work","msg_id":1}}`+"\n", 20)
+		strings.Repeat(`{"src":"c1","dest":"n0","body":{"type":"work","msg_id":1}}`+"\n", requests)
 	o := Options{In: strings.NewReader(input), Out: new(bytes.Buffer), Log: zap.NewNop(), DrainFor: time.Minute}
-	o.ClientTimeout, o.Record.Dir = 4*time.Second, t.TempDir()
+	o.ClientTimeout = 4 * time.Second
+	o.Record.Dir = t.TempDir()
 	if err := Run(service, o); err != nil {
 		t.Fatal(err)
 	}
+
 	files, _ := filepath.Glob(filepath.Join(o.Record.Dir, "*"))
-	if result, err := runReplay(replay.Request{File: files[0]}, service); err != nil || result.Difference != "" || result.Outputs != 21 {
-		t.Errorf("the replay has the result %+v, and the error %v", result, err)
-	}
+	mustReplay(t, replay.Request{File: files[0]}, service, 1+requests)
 }

@@ -53,7 +53,8 @@ func counting(n *node.Node) error {
 				}
 
 				sum := m.from + m.request.Body.Delta
-				node.CompareAndSet(c, n.LinKV(), "sum", m.from, sum, createIfMissing, node.KVOptions{}, func(err error) any {
+				var o node.KVOptions
+				node.CompareAndSet(c, n.LinKV(), "sum", m.from, sum, createIfMissing, o, func(err error) any {
 					return func(c *actor.Context[any]) {
 						if code(err) == codePreconditionFailed {
 							// Another add won the race.

@@ -15,6 +15,7 @@ import (
 )
 
 func TestOrderlyStopReplays(t *testing.T) {
+	const pollsUntilIdle = 3
 	serving := func(stop chan<- struct{}) Service {
 		return func(n *Node) error {
 			defer close(stop)
@@ -24,27 +25,32 @@ func TestOrderlyStopReplays(t *testing.T) {
 				return actor.Func[poll](func(_ *actor.Context[poll], p poll) {
 					polls++
 					n.Send("n1", "data", nil)
-					p.Reply(handover.Status{Busy: polls < 3})
+					p.Reply(handover.Status{Busy: polls < pollsUntilIdle})
 				})
 			}), func(p poll) poll { return p })
 			return nil
 		}
 	}
-	const first = `{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0","n1"]}}` + "\n"
+
+	const first = `{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0","n1"]}}
+`
 	silent, input := io.Pipe()
 	defer input.Close()
-	stop, dir := make(chan struct{}), t.TempDir()
+	stop := make(chan struct{})
+	dir := t.TempDir()
 	err := Run(serving(stop), Options{
 		In: io.MultiReader(strings.NewReader(first), silent), Out: io.Discard, Log: zap.NewNop(), DrainFor: time.Minute,
-		Stop: stop, Record: RecordOptions{Dir: dir}, Metrics: time.Millisecond, Trace: TraceOptions{Mode: TraceFull, To: func([]byte) {}},
+		Stop: stop, Record: RecordOptions{Dir: dir}, Metrics: time.Millisecond,
+		Trace: TraceOptions{Mode: TraceFull, To: func([]byte) {}},
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	files, _ := filepath.Glob(filepath.Join(dir, "*"))
-	result, err := runReplay(replay.Request{File: files[0]}, serving(make(chan struct{})))
-	if err != nil || !result.Finished || result.Difference != "" || result.Outputs != 1+3 {
-		t.Errorf("the replay has the result %+v, and the error %v", result, err)
+	result := mustReplay(t, replay.Request{File: files[0]}, serving(make(chan struct{})), 1+pollsUntilIdle)
+	if !result.Finished {
+		t.Errorf("the replay has the result %+v, want it to finish", result)
 	}
 }
 
@@ -56,6 +62,7 @@ func TestReplayLeavesOutTheErrorsOfAnExit(t *testing.T) {
 		}), func(r request) request { return r })
 		return nil
 	}
+
 	const input = `{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}
 {"src":"c1","dest":"n0","body":{"type":"lose","msg_id":2}}
 `
@@ -65,12 +72,17 @@ func TestReplayLeavesOutTheErrorsOfAnExit(t *testing.T) {
 		In: strings.NewReader(input), Out: &out, Log: zap.NewNop(),
 		Record: RecordOptions{Dir: dir}, Trace: TraceOptions{Mode: TraceFull, To: func([]byte) {}},
 	})
-	if err != nil || !strings.Contains(out.String(), `"in_reply_to":2,"code":13`) {
-		t.Fatalf("the node wrote %s and returned %v", &out, err)
+	if err != nil {
+		t.Fatalf("Run returned %v, want no error", err)
 	}
+	if !strings.Contains(out.String(), `"in_reply_to":2,"code":13`) {
+		t.Fatalf("the node wrote %s, want error 13 for request 2", &out)
+	}
+
 	files, _ := filepath.Glob(filepath.Join(dir, "*"))
-	result, err := runReplay(replay.Request{File: files[0]}, losing)
-	if err != nil || !result.Finished || result.Difference != "" || result.Ended != "" || result.Outputs != 1 {
-		t.Errorf("the replay has the result %+v, and the error %v", result, err)
+	const outputs = 1 // only init_ok
+	result := mustReplay(t, replay.Request{File: files[0]}, losing, outputs)
+	if !result.Finished || result.Ended != "" {
+		t.Errorf("the replay has the result %+v, want it to reach the end of the recording", result)
 	}
 }

@@ -16,23 +16,33 @@ func TestTraceOptionsFromEnvironment(t *testing.T) {
 		{"full,-1", TraceOptions{}},
 	} {
 		t.Setenv(TraceVariable, c.value)
-		if got := traceOptionsFromEnv(); got.Mode != c.want.Mode || got.BodyMax != c.want.BodyMax || got.Sample != c.want.Sample {
-			t.Errorf("%q asks for %+v, want %+v", c.value, got, c.want)
+		got := traceOptionsFromEnv()
+		if got.Mode != c.want.Mode || got.BodyMax != c.want.BodyMax || got.Sample != c.want.Sample {
+			t.Errorf("%q gives %+v, want %+v", c.value, got, c.want)
 		}
-		if o := (Options{}); c.want.On() {
-			filled, end := o.withDefaults()
-			if end(); filled.Trace.Mode != c.want.Mode || filled.Trace.To == nil || filled.Log == nil {
-				t.Errorf("%q: a node gets %+v", c.value, filled.Trace)
-			}
+		if !c.want.On() {
+			continue
 		}
-	}
-	t.Setenv(TraceVariable, "full")
-	if filled, end := (Options{Trace: TraceOptions{Mode: TraceOff}}).withDefaults(); filled.Trace.On() {
-		t.Error("a node that says off is traced")
-	} else {
+
+		filled, end := Options{}.withDefaults()
 		end()
+		if filled.Trace.Mode != c.want.Mode {
+			t.Errorf("%q: a node gets the mode %q, want %q", c.value, filled.Trace.Mode, c.want.Mode)
+		}
+		if filled.Trace.To == nil || filled.Log == nil {
+			t.Errorf("%q: a node gets %+v, want a destination for its records and a log", c.value, filled)
+		}
 	}
-	if got := (TraceOptions{Mode: TraceFull, BodyMax: 7, Sample: 2}).Variable(); got != "EDDY_TRACE=full,7,2" {
-		t.Error(got)
+
+	t.Setenv(TraceVariable, "full")
+	filled, end := Options{Trace: TraceOptions{Mode: TraceOff}}.withDefaults()
+	end()
+	if filled.Trace.On() {
+		t.Errorf("a node with TraceOff gets the mode %q, want no trace", filled.Trace.Mode)
+	}
+
+	const want = "EDDY_TRACE=full,7,2"
+	if got := (TraceOptions{Mode: TraceFull, BodyMax: 7, Sample: 2}).Variable(); got != want {
+		t.Errorf("Variable returned %q, want %q", got, want)
 	}
 }

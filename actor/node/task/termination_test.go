@@ -169,8 +169,9 @@ func TestDeferredFunctionIsCutShortWithAWarning(t *testing.T) {
 			if got := fmt.Sprint(c.Stores["lin-kv"]); got != want {
 				t.Errorf("the store has %s, want %s", got, want)
 			}
-			wantMatches(t, log.String(),
-				`^[^\n]*terminated a task.*\n.*cut a deferred function short.*termination_test.go:\d+.*a sleep of 1s.*\n$`)
+			const terminated = `^[^\n]*terminated a task.*\n`
+			const cutShort = `.*cut a deferred function short.*termination_test.go:\d+.*a sleep of 1s.*\n$`
+			wantMatches(t, log.String(), terminated+cutShort)
 		})
 	}
 }

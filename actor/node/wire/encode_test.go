@@ -91,7 +91,8 @@ func TestAppendMessageEncodesHeader(t *testing.T) {
 				`>","msg_id":-9223372036854775808,"in_reply_to":9223372036854775807}}`,
 		},
 	} {
-		if got, err := AppendMessage(nil, c.header, nil); err != nil || string(got) != c.want {
+		got, err := AppendMessage(nil, c.header, nil)
+		if err != nil || string(got) != c.want {
 			t.Errorf("\n got %s, %v\nwant %s", got, err, c.want)
 		}
 	}
@@ -99,6 +100,7 @@ func TestAppendMessageEncodesHeader(t *testing.T) {
 
 func TestAppendMessageRejectsInvalidFieldsAndPreservesDst(t *testing.T) {
 	start := "message of type \"ok\" cannot be encoded: "
+
 	for _, c := range []struct {
 		fields any
 		want   string

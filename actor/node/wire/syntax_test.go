@@ -120,7 +120,8 @@ func TestSyntaxErrorQuotesContextOnOneLine(t *testing.T) {
 		{`{"src":}`, `{"src":}`},
 		{inBody(`tru`), `...,"body":{"type":"x","v":tru}}`},
 		{inBody("\"\xff\n\""), `..."body":{"type":"x","v":"\xff\x0a"}}`},
-		{inBody(`"żółw żółw żółw żółw` + "\x01" + `żółw żółw żółw żółw"`), `... żółw żółw żółw\x01żółw żółw żółw...`},
+		{inBody(`"żółw żółw żółw żółw` + "\x01" + `żółw żółw żółw żółw"`),
+			`... żółw żółw żółw\x01żółw żółw żółw...`},
 	} {
 		var d Decoder
 		_, err := d.Decode([]byte(c.line))

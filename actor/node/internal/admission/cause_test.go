@@ -19,8 +19,10 @@ func TestSharedQueueRemainsTheCauseWhileItShortensAMailbox(t *testing.T) {
 	for heldAt, want := range map[time.Duration]string{now: "worker", now - initialWait: "handlers"} {
 		e := New(longMailbox{})
 		r := e.AddRoute("put", "handlers")
-		e.Start(5*time.Second, 4*time.Second, true)
-		e.sharedHeldAt, r.lane.cause = heldAt, Cause{Actor: "worker"}
+		e.Start(5*time.Second, 4*time.Second, rejecting)
+		e.sharedHeldAt = heldAt
+		r.lane.cause = Cause{Actor: "worker"}
+
 		if passed := e.passes(r.lane, &Message{Route: r}, now); passed || r.lane.cause.Actor != want {
 			t.Errorf("passed: %v, with the cause %+v; want the message to wait for %s", passed, r.lane.cause, want)
 		}

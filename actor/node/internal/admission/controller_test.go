@@ -9,6 +9,9 @@ import (
 	"eddy/actor/node/wire"
 )
 
+// rejecting is the last argument of Start for a node whose clients have timeouts.
+const rejecting = true
+
 // fakeNode has mailboxes, identified by name, whose state the test sets.
 type fakeNode map[string]*Backlog
 
@@ -26,7 +29,8 @@ type fixture struct {
 func newFixture(rejects bool) *fixture {
 	node := fakeNode{"a": {Actor: "a", Length: 2, Capacity: 1, Full: true}, "rpc": {Actor: "rpc", Capacity: 1}}
 	f := &fixture{Controller: New(node), box: node["a"]}
-	f.work, f.replies = f.AddRoute("work", "a"), f.AddRoute("", "rpc")
+	f.work = f.AddRoute("work", "a")
+	f.replies = f.AddRoute("", "rpc")
 	f.Start(5*time.Second, 4900*time.Millisecond, rejects)
 	return f
 }
@@ -59,7 +63,7 @@ func TestLateRouteDoesNotHoldUpAnotherLateRoute(t *testing.T) {
 		"full": {Actor: "full", Length: 2, Capacity: 1, Full: true},
 		"idle": {Actor: "idle", Capacity: 1},
 	})}
-	f.Start(5*time.Second, 4900*time.Millisecond, true)
+	f.Start(5*time.Second, 4900*time.Millisecond, rejecting)
 	blocked := f.AddRoute("write", "full")
 	free := f.AddRoute("read", "idle")
 
@@ -67,6 +71,7 @@ func TestLateRouteDoesNotHoldUpAnotherLateRoute(t *testing.T) {
 	if got := f.offer(wire.Message{Src: "c1", Type: "write", HasMsgID: true}); got != nil {
 		t.Fatalf("the decisions for a full mailbox are %q, want none", got)
 	}
+
 	f.work = free
 	got := f.offer(wire.Message{Src: "c2", Type: "read", HasMsgID: true})
 	if want := []string{"admit read"}; !slices.Equal(got, want) {
@@ -92,19 +97,24 @@ func TestEmptyOutputHoldsUpNoRequest(t *testing.T) {
 	node := &outputNode{fakeNode: fakeNode{"a": {Actor: "a", Capacity: 64}}}
 	f := &fixture{Controller: New(node)}
 	f.work = f.AddRoute("work", "a")
-	f.Start(5*second, 4900*ms, true)
+	f.Start(5*second, 4900*ms, rejecting)
+
+	const requests = 100
 	for i, burst := range []int{200, 400, 800} {
 		now := time.Duration(i+1) * 200 * ms
 		node.length = burst
-		for range 100 {
+		for range requests {
 			f.Offer(&Message{Message: wire.Message{Src: "c1", HasMsgID: true}, Route: f.work, Read: now}, now)
 		}
-		if f.serve(now); f.Len() != 100 {
-			t.Fatalf("%d of 100 requests wait behind an output of %d lines", f.Len(), burst)
+		f.serve(now)
+		if f.Len() != requests {
+			t.Fatalf("%d requests wait behind an output of %d lines, want %d", f.Len(), burst, requests)
 		}
+
 		node.length = 0
-		if f.serve(now + 10*ms); f.Len() > 0 {
-			t.Fatalf("after a burst of %d lines, %d requests wait for an empty output", burst, f.Len())
+		f.serve(now + 10*ms)
+		if f.Len() > 0 {
+			t.Fatalf("after a burst of %d lines, %d requests wait for an empty output, want none", burst, f.Len())
 		}
 	}
 }
@@ -114,48 +124,78 @@ func TestQueuesAreBoundedInBytes(t *testing.T) {
 	for _, c := range []struct {
 		src            string
 		rejects, hasID bool
-	}{{"c1", true, true}, {"c1", true, false}, {"n1", true, true}, {"c1", false, true}} {
-		f, rejected, offered := newFixture(c.rejects), 0, 0
-		f.Offer(&Message{Message: wire.Message{Src: "n2", HasInReplyTo: true}, Read: 1}, 1) // The node must keep reading.
+	}{
+		{src: "c1", rejects: true, hasID: true},
+		{src: "c1", rejects: true},
+		{src: "n1", rejects: true, hasID: true},
+		{src: "c1", hasID: true},
+	} {
+		// The node must keep reading.
+		f := newFixture(c.rejects)
+		f.Offer(&Message{Message: wire.Message{Src: "n2", HasInReplyTo: true}, Read: 1}, 1)
+
+		var offered, rejected int
 		for ; offered < 1000 && !f.IsFull(); offered++ {
 			rejected += len(f.offer(wire.Message{Src: c.src, HasMsgID: c.hasID, Body: body}))
 		}
+
+		if limit := MaxBytes + 2*len(body); f.Bytes() > limit {
+			t.Errorf("%+v: %d bytes are waiting, want at most %d", c, f.Bytes(), limit)
+		}
+		if f.Len()+rejected != offered {
+			t.Errorf("%+v: %d messages were rejected and %d wait, want %d in all", c, rejected, f.Len(), offered)
+		}
+
 		mayReject := c.src == "c1" && c.rejects && c.hasID
-		if f.Bytes() > MaxBytes+2*len(body) || f.IsFull() == mayReject || (rejected > 0) != mayReject || f.Len()+rejected != offered {
-			t.Errorf("%+v: of %d messages, %d were rejected, and %d wait with %d bytes", c, offered, rejected, f.Len(), f.Bytes())
+		if f.IsFull() == mayReject {
+			t.Errorf("%+v: IsFull is %v, want %v", c, f.IsFull(), !mayReject)
+		}
+		if (rejected > 0) != mayReject {
+			t.Errorf("%+v: %d messages were rejected; want rejections: %v", c, rejected, mayReject)
 		}
 	}
 }
 
 func TestLargeBurstWaitsInThePipeUntilItsTimeout(t *testing.T) {
-	f, body := newFixture(true), make([]byte, 1<<20)
+	f := newFixture(rejecting)
+	body := make([]byte, 1<<20)
 	offer := func(now time.Duration) {
 		f.Offer(&Message{Message: wire.Message{Src: "c1", HasMsgID: true, Body: body}, Route: f.work, Read: now}, now)
 	}
+
 	for !f.IsFull() {
-		if offer(time.Second); f.serve(time.Second) != nil {
+		offer(time.Second)
+		if f.serve(time.Second) != nil {
 			t.Fatal("a request of the burst is rejected immediately")
 		}
 	}
 	offer(4 * time.Second) // This one has been in the pipe.
-	if waiting, rejected := f.Len(), len(f.serve(6*time.Second)); rejected != waiting {
-		t.Errorf("%d of %d requests are rejected at the timeout", rejected, waiting)
+
+	waiting := f.Len()
+	if rejected := len(f.serve(6 * time.Second)); rejected != waiting {
+		t.Errorf("%d requests are rejected at the timeout, want %d", rejected, waiting)
 	}
 }
 
 func TestMessageLargerThanTheQueueWaitsAlone(t *testing.T) {
-	f := newFixture(true)
-	if got := f.offer(wire.Message{Src: "c1", Type: "large", HasMsgID: true, Body: make([]byte, MaxBytes+1)}); got != nil || !f.IsFull() {
-		t.Fatalf("got %v, and the edge is full: %v", got, f.IsFull())
+	f := newFixture(rejecting)
+	large := wire.Message{Src: "c1", Type: "large", HasMsgID: true, Body: make([]byte, MaxBytes+1)}
+	if got := f.offer(large); got != nil {
+		t.Fatalf("the decisions for a full mailbox are %q, want none", got)
 	}
+	if !f.IsFull() {
+		t.Fatal("IsFull is false, want true")
+	}
+
 	*f.box = Backlog{Capacity: 1}
-	if got := f.serve(0); !slices.Equal(got, []string{"admit large"}) {
-		t.Errorf("got %v", got)
+	want := []string{"admit large"}
+	if got := f.serve(0); !slices.Equal(got, want) {
+		t.Errorf("the decisions for an idle mailbox are %q, want %q", got, want)
 	}
 }
 
 func TestRepliesGoFirstUnlessTheirSenderHasWaitingMessages(t *testing.T) {
-	f := newFixture(true)
+	f := newFixture(rejecting)
 	var got []string
 	for _, m := range []wire.Message{
 		{Src: "c1", Type: "request", HasMsgID: true},
@@ -165,6 +205,7 @@ func TestRepliesGoFirstUnlessTheirSenderHasWaitingMessages(t *testing.T) {
 	} {
 		got = append(got, f.offer(m)...)
 	}
+
 	*f.box = Backlog{Capacity: 1}
 	got = append(got, f.serve(time.Second)...)
 	if want := []string{"admit first", "admit gossip", "admit second", "admit request"}; !slices.Equal(got, want) {
@@ -173,17 +214,33 @@ func TestRepliesGoFirstUnlessTheirSenderHasWaitingMessages(t *testing.T) {
 }
 
 func TestRequestIsRejectedAtTheTimeOfTheRetry(t *testing.T) {
-	f := newFixture(true)
+	f := newFixture(rejecting)
 	f.offer(wire.Message{Src: "c1", Type: "request", HasMsgID: true})
 	f.offer(wire.Message{Src: "c1", Type: "note"})
+
 	at := f.Retry()
-	if got := fmt.Sprint(f.serve(at-1), f.serve(at), f.Len(), f.Retry() == Never); at > 5*time.Second || got != "[] [reject request] 1 true" {
-		t.Errorf("the retry is at %v, and the results are %s", at, got)
+	if at > 5*time.Second {
+		t.Errorf("the retry is at %v, want 5s at the latest", at)
+	}
+	if got := f.serve(at - 1); len(got) > 0 {
+		t.Errorf("the decisions before the retry are %q, want none", got)
+	}
+	want := []string{"reject request"}
+	if got := f.serve(at); !slices.Equal(got, want) {
+		t.Errorf("the decisions at the retry are %q, want %q", got, want)
+	}
+
+	if f.Len() != 1 {
+		t.Errorf("%d messages wait, want only the note", f.Len())
+	}
+	if next := f.Retry(); next != Never {
+		t.Errorf("the next retry is at %v, want Never", next)
 	}
 }
 
 func TestPaceDoublesInEachPeriod(t *testing.T) {
-	p, admitted := pace{period: 160 * time.Millisecond, quota: 5}, int64(0)
+	p := pace{period: 160 * time.Millisecond, quota: 5}
+	var admitted int64
 	var got []int64
 	for now := time.Duration(0); len(got) < 4; {
 		ok, retry := p.allows(now, admitted)
@@ -191,10 +248,12 @@ func TestPaceDoublesInEachPeriod(t *testing.T) {
 			admitted++
 			continue
 		}
-		if now = retry; now%p.period == 0 {
+		now = retry
+		if now%p.period == 0 {
 			got = append(got, admitted)
 		}
 	}
+
 	if want := []int64{5, 15, 35, 75}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
@@ -204,24 +263,29 @@ func TestOnlyQuickTypesOfRequestGetTheirOwnTurn(t *testing.T) {
 	for latency, want := range map[time.Duration]int{time.Millisecond: 1, time.Second: 5} {
 		box := &Backlog{Actor: "a", Capacity: 100}
 		f := &fixture{Controller: New(fakeNode{"a": box}), box: box}
-		frequent, rare := f.AddRoute("frequent", "a"), f.AddRoute("rare", "a")
-		f.Start(5*time.Second, 4900*time.Millisecond, true)
+		frequent := f.AddRoute("frequent", "a")
+		rare := f.AddRoute("rare", "a")
+		f.Start(5*time.Second, 4900*time.Millisecond, rejecting)
 		offer := func(r *Route, now time.Duration) *Message {
 			client := fmt.Sprint("c", f.Len())
 			m := &Message{Message: wire.Message{Src: client, Type: r.typ, HasMsgID: true}, Route: r, Read: now}
 			f.Offer(m, now)
 			return m
 		}
+
 		for _, m := range []*Message{offer(frequent, 0), offer(rare, 0)} {
 			f.Replied(Reply{Ticket: m.Ticket, At: latency})
 		}
+
 		box.Full = true
 		for _, r := range []*Route{frequent, frequent, frequent, frequent, frequent, rare} {
 			offer(r, time.Second)
 		}
+
 		box.Full = false
 		if got := f.serve(3 * time.Second); slices.Index(got, "admit rare") != want {
-			t.Errorf("with a latency of %v, the decisions are %q; want the rare request at index %d", latency, got, want)
+			t.Errorf("with a latency of %v, the decisions are %q; want the rare request at index %d",
+				latency, got, want)
 		}
 	}
 }

@@ -17,16 +17,27 @@ type reading struct {
 func replay(t *testing.T, g *gate, b Backlog, readings ...reading) {
 	t.Helper()
 	for _, r := range readings {
-		b.Length, b.Taken = r.length, r.taken
+		b.Length = r.length
+		b.Taken = r.taken
 		ok, retry := g.passes(&b, gateLimit, clock{now: r.at, timeout: 5 * second})
-		if g.state != r.want || ok != (r.want == flowing) || !ok && retry <= r.at {
-			t.Fatalf("%+v: the state is %v, the message passes: %v, and the retry is at %v", r, g.state, ok, retry)
+
+		if g.state != r.want {
+			t.Fatalf("%+v: the state is %v, want %v", r, g.state, r.want)
+		}
+		if want := r.want == flowing; ok != want {
+			t.Fatalf("%+v: the message passes: %v, want %v", r, ok, want)
+		}
+		if !ok && retry <= r.at {
+			t.Fatalf("%+v: the retry is at %v, want a later time", r, retry)
 		}
 	}
 }
 
 func TestGateTransitions(t *testing.T) {
-	closing := []reading{{0, 9, 0, flowing}, {0, 40, 0, settling}, {49 * ms, 40, 0, settling}, {50 * ms, 40, 0, measuring}}
+	closing := []reading{
+		{0, 9, 0, flowing}, {0, 40, 0, settling}, {49 * ms, 40, 0, settling}, {50 * ms, 40, 0, measuring},
+	}
+
 	for name, c := range map[string]struct {
 		gate     gate
 		backlog  Backlog
@@ -37,17 +48,24 @@ func TestGateTransitions(t *testing.T) {
 			readings: []reading{{100 * ms, 40, 0, flowing}, {time.Minute, 42, 0, flowing}},
 		},
 		"it waits twice as long if the input adds to the backlog": {
-			readings: []reading{{100 * ms, 40, 0, flowing}, {200 * ms, 43, 0, settling}, {399 * ms, 43, 0, measuring}, {400 * ms, 43, 0, flowing}},
+			readings: []reading{
+				{100 * ms, 40, 0, flowing}, {200 * ms, 43, 0, settling},
+				{399 * ms, 43, 0, measuring}, {400 * ms, 43, 0, flowing},
+			},
 		},
 		"a trial follows the backlog down": {
 			readings: []reading{{100 * ms, 40, 0, flowing}, {200 * ms, 20, 20, flowing}, {300 * ms, 23, 20, settling}},
 		},
 		"a backlog that refills itself may return to its length": {
-			readings: []reading{{100 * ms, 40, 5, flowing}, {200 * ms, 20, 25, flowing}, {300 * ms, 40, 25, settling}, {400 * ms, 40, 30, flowing}},
+			readings: []reading{
+				{100 * ms, 40, 5, flowing}, {200 * ms, 20, 25, flowing},
+				{300 * ms, 40, 25, settling}, {400 * ms, 40, 30, flowing},
+			},
 		},
 		"it forgets its patience after a calm time": {
 			readings: []reading{
-				{100 * ms, 40, 0, flowing}, {9 * second, 0, 40, flowing}, {9 * second, 40, 40, settling}, {9100 * ms, 40, 40, flowing},
+				{100 * ms, 40, 0, flowing}, {9 * second, 0, 40, flowing},
+				{9 * second, 40, 40, settling}, {9100 * ms, 40, 40, flowing},
 			},
 		},
 		"a route's mailbox gets no trial unless others fill it": {
@@ -57,7 +75,9 @@ func TestGateTransitions(t *testing.T) {
 		"nor if a request would wait too long in it": {
 			gate: gate{direct: true, hasDeadline: true}, readings: []reading{{100 * ms, 40, 1, settling}},
 		},
-		"a slow output gets no trial": {backlog: Backlog{IsOutput: true}, readings: []reading{{100 * ms, 40, 1, settling}}},
+		"a slow output gets no trial": {
+			backlog: Backlog{IsOutput: true}, readings: []reading{{100 * ms, 40, 1, settling}},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			replay(t, &c.gate, c.backlog, closing...)
@@ -82,19 +102,24 @@ func TestGateToleratesEqualPeaksAndPacesRisingOnes(t *testing.T) {
 		}
 		return g
 	}
+
 	replay(t, after(200, 200), Backlog{}, reading{3 * second, 200, 0, flowing}, reading{4 * second, 300, 0, settling})
-	if after(200, 200).pace.isActive(1050*ms) || !after(200, 400).pace.isActive(1050*ms) {
-		t.Error("want a pace after rising peaks only")
+	if after(200, 200).pace.isActive(1050 * ms) {
+		t.Error("the input is paced after equal peaks, want no pace")
+	}
+	if !after(200, 400).pace.isActive(1050 * ms) {
+		t.Error("the input is not paced after rising peaks, want a pace")
 	}
 }
 
 func TestWhatPeersAddIsNotBackgroundWork(t *testing.T) {
 	var g gates
 	for now := time.Duration(0); now < 120*ms; now += 10 * ms {
-		b, c := &Backlog{Length: 100}, clock{now: now, timeout: 5 * second}
+		b := &Backlog{Length: 100}
+		c := clock{now: now, timeout: 5 * second}
 		g.passes(fromPeer, b, gateLimit, c)
 		if ok, _ := g.passes(fromClient, b, gateLimit, c); ok {
-			t.Fatalf("a client's message passes at %v", now)
+			t.Fatalf("a client's message passes at %v, want it to wait", now)
 		}
 	}
 }

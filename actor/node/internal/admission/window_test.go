@@ -8,6 +8,9 @@ import (
 
 const ms, second = time.Millisecond, time.Second
 
+// requestBudget is the time that a request has until its deadline.
+const requestBudget = 4800 * ms
+
 // server returns when a request that starts now is finished. It returns Never if the request is lost.
 type server func(now time.Duration) time.Duration
 
@@ -47,24 +50,42 @@ type windowRig struct {
 }
 
 func newWindowRig(callTimeout time.Duration) *windowRig {
-	return &windowRig{clock: clock{timeout: 4900 * ms, budget: 4800 * ms}, callTimeout: callTimeout, replies: map[time.Duration][]Reply{}}
+	return &windowRig{
+		clock:       clock{timeout: 4900 * ms, budget: requestBudget},
+		callTimeout: callTimeout,
+		replies:     map[time.Duration][]Reply{},
+	}
+}
+
+// offer offers one request to the window, and passes it to the server if it is admitted.
+func (w *windowRig) offer(s server) {
+	ok, _ := w.passes(w.clock, w.isRejecting, false)
+	w.isRejecting = !ok
+	if !ok {
+		w.rejected++
+		return
+	}
+
+	schedule := func(r Reply) { w.replies[r.At] = append(w.replies[r.At], r) }
+	ticket := w.admit(0, w.now, w.clock)
+	at := s(w.now)
+	if at-w.now <= w.callTimeout {
+		w.served++
+		schedule(Reply{Ticket: ticket, At: at})
+	} else {
+		schedule(Reply{Ticket: ticket, At: w.now + w.callTimeout, Failed: true})
+		schedule(Reply{At: at})
+	}
 }
 
 func (w *windowRig) run(length time.Duration, s server) {
-	w.states, w.served, w.rejected = nil, 0, 0
-	schedule := func(r Reply) { w.replies[r.At] = append(w.replies[r.At], r) }
+	w.states = nil
+	w.served = 0
+	w.rejected = 0
+
 	for end := w.now + length; w.now < end; w.now += ms {
 		if w.now%(4*ms) == 0 {
-			ok, _ := w.passes(w.clock, w.isRejecting, false)
-			if w.isRejecting = !ok; !ok {
-				w.rejected++
-			} else if t, at := w.admit(0, w.now, w.clock), s(w.now); at-w.now <= w.callTimeout {
-				w.served++
-				schedule(Reply{Ticket: t, At: at})
-			} else {
-				schedule(Reply{Ticket: t, At: w.now + w.callTimeout, Failed: true})
-				schedule(Reply{At: at})
-			}
+			w.offer(s)
 		}
 		for _, r := range w.replies[w.now] {
 			if r.Ticket == (Ticket{}) {
@@ -78,42 +99,61 @@ func (w *windowRig) run(length time.Duration, s server) {
 }
 
 func TestWindowKeepsAQueueShortUntilTheOverloadEnds(t *testing.T) {
-	for _, callTimeout := range []time.Duration{second, 4800 * ms} {
-		w, q := newWindowRig(callTimeout), queue(10*ms)
+	for _, callTimeout := range []time.Duration{second, requestBudget} {
+		w := newWindowRig(callTimeout)
+		q := queue(10 * ms)
 		w.run(20*second, q)
 		if want := []windowState{unlimited, cautious, strict, probing, strict}; !slices.Equal(w.states, want) {
 			t.Errorf("calls of %v: the states are %v, want %v", callTimeout, w.states, want)
 		}
-		if w.run(60*second, q); w.served < 5900 || w.open > 100 || slices.Contains(w.states, unlimited) {
-			t.Errorf("calls of %v: %d of 6000 are served, %d are open, and the states are %v", callTimeout, w.served, w.open, w.states)
+
+		w.run(60*second, q)
+		if w.served < 5900 {
+			t.Errorf("calls of %v: %d of 6000 are served, want at least 5900", callTimeout, w.served)
 		}
+		if w.open > 100 {
+			t.Errorf("calls of %v: %d are open, want at most 100", callTimeout, w.open)
+		}
+		if slices.Contains(w.states, unlimited) {
+			t.Errorf("calls of %v: the states are %v, want a limit throughout", callTimeout, w.states)
+		}
+
 		w.run(2*second, delay(ms))
-		if w.run(10*second, delay(ms)); w.rejected > 0 || w.window.state != unlimited {
-			t.Errorf("calls of %v: after the overload, %d are rejected, and the states are %v", callTimeout, w.rejected, w.states)
+		w.run(10*second, delay(ms))
+		if w.rejected > 0 {
+			t.Errorf("calls of %v: after the overload, %d are rejected, want none", callTimeout, w.rejected)
+		}
+		if w.window.state != unlimited {
+			t.Errorf("calls of %v: after the overload, the state is %v, want unlimited", callTimeout, w.window.state)
 		}
 	}
 }
 
 func TestWindowSetsNoLimitWithoutSignsOfAQueue(t *testing.T) {
+	paused := func(now time.Duration) time.Duration { return max(now, 20*second) }
+	longPolls := func(now time.Duration) time.Duration { return (now + 7*second).Truncate(7 * second) }
+
 	for name, c := range map[string]struct {
 		server  server
 		isAlone bool
 	}{
 		"a dead peer":                        {server: dead},
-		"a paused peer":                      {server: func(now time.Duration) time.Duration { return max(now, 20*second) }},
+		"a paused peer":                      {server: paused},
 		"a slow peer and a fast one":         {server: inTurn(delay(6*second), delay(ms))},
-		"long polls":                         {server: func(now time.Duration) time.Duration { return (now + 7*second).Truncate(7 * second) }},
+		"long polls":                         {server: longPolls},
 		"a queue that few requests need":     {server: inTurn(queue(40*ms), delay(0), delay(0), delay(0))},
-		"a contended lock and free ones":     {inTurn(queue(20*ms), delay(0)), true},
-		"locks whose queues differ in speed": {inTurn(queue(16*ms), queue(20*ms)), true},
+		"a contended lock and free ones":     {server: inTurn(queue(20*ms), delay(0)), isAlone: true},
+		"locks whose queues differ in speed": {server: inTurn(queue(16*ms), queue(20*ms)), isAlone: true},
 	} {
-		w := newWindowRig(4800 * ms)
+		w := newWindowRig(requestBudget)
 		w.isAlone = c.isAlone
-		if w.run(9*second, c.server); !c.isAlone { // Those queues would later get only late replies.
+		w.run(9*second, c.server)
+		if !c.isAlone { // Those queues would later get only late replies.
 			w.run(30*second, c.server)
 		}
+
 		if len(w.states) > 1 || w.window.hasLimit() {
-			t.Errorf("%s: the states are %v", name, w.states)
+			t.Errorf("%s: the states are %v, want one state without a limit", name, w.states)
 		}
 	}
 }
@@ -131,22 +171,28 @@ func TestLimitEndsIfItNoLongerHelps(t *testing.T) {
 		"a dead store":                    {dead, 65 * second},
 	} {
 		for overload := 20 * second; overload < 40*second; overload += 3 * second {
-			w := newWindowRig(4800 * ms)
+			w := newWindowRig(requestBudget)
 			w.run(overload, queue(10*ms))
 			w.run(c.within, c.server)
-			if w.run(30*second, c.server); w.rejected > 0 {
-				t.Errorf("%s after %v: %d requests are rejected, and the states are %v", name, overload, w.rejected, w.states)
+
+			w.run(30*second, c.server)
+			if w.rejected > 0 {
+				t.Errorf("%s after %v: %d requests are rejected, want none; the states are %v",
+					name, overload, w.rejected, w.states)
 			}
 		}
 	}
 }
 
 func TestWindowLetsABacklogDrain(t *testing.T) {
-	w, q := newWindowRig(second), queue(10*ms)
+	w := newWindowRig(second)
+	q := queue(10 * ms)
 	w.run(20*second, func(now time.Duration) time.Duration { return q(max(now, 20*second)) })
 	w.run(60*second, q)
-	if w.run(10*second, q); w.served < 950 {
-		t.Errorf("after a backlog of 50 s, %d of 1000 requests are served", w.served)
+
+	w.run(10*second, q)
+	if w.served < 950 {
+		t.Errorf("after a backlog of 50 s, %d of 1000 requests are served, want at least 950", w.served)
 	}
 }
 
@@ -158,31 +204,44 @@ func TestLimitsBehindASlowStoreEndWithItsSlowness(t *testing.T) {
 		w.window.state = state
 		w.run(30*second, delay(2*second))
 		w.run(time.Minute, delay(2*second))
-		if (w.rejected == 0) != (state == exempt) || state != exempt && !slices.Contains(w.states, unlimited) {
-			t.Errorf("from the state %v, %d requests are rejected, and the states are %v", state, w.rejected, w.states)
+		if wantRejections := state != exempt; (w.rejected > 0) != wantRejections {
+			t.Errorf("from the state %v, %d requests are rejected; want some: %v", state, w.rejected, wantRejections)
 		}
+		if state != exempt && !slices.Contains(w.states, unlimited) {
+			t.Errorf("from the state %v, the states are %v, want unlimited among them", state, w.states)
+		}
+
 		w.run(10*second, delay(ms))
-		if w.run(time.Minute, delay(ms)); w.rejected > 0 {
-			t.Errorf("from the state %v, %d requests to a fast store are rejected", state, w.rejected)
+		w.run(time.Minute, delay(ms))
+		if w.rejected > 0 {
+			t.Errorf("from the state %v, %d requests to a fast store are rejected, want none", state, w.rejected)
 		}
 	}
 }
 
 func TestSpellOfSlownessDoesNotPreventTheNextLimit(t *testing.T) {
-	w, q := newWindowRig(second), queue(10*ms)
+	w := newWindowRig(second)
+	q := queue(10 * ms)
 	w.run(20*second, delay(2*second))
 	w.run(20*second, delay(ms))
 	w.run(time.Minute, q)
-	if w.run(time.Minute, q); w.served < 5900 {
-		t.Errorf("%d of 6000 are served, and the states are %v", w.served, w.states)
+
+	w.run(time.Minute, q)
+	if w.served < 5900 {
+		t.Errorf("%d of 6000 are served, want at least 5900; the states are %v", w.served, w.states)
 	}
 }
 
 func TestExemptWindowNeverHasALimit(t *testing.T) {
 	w := newWindowRig(second)
 	w.window.state = exempt
-	if w.run(time.Minute, queue(10*ms)); w.rejected > 0 || len(w.states) > 1 {
-		t.Errorf("%d requests are rejected, and the states are %v", w.rejected, w.states)
+
+	w.run(time.Minute, queue(10*ms))
+	if w.rejected > 0 {
+		t.Errorf("%d requests are rejected, want none", w.rejected)
+	}
+	if len(w.states) > 1 {
+		t.Errorf("the states are %v, want only exempt", w.states)
 	}
 }
 
@@ -191,8 +250,10 @@ func TestLimitEndsWithASpellOfSlowness(t *testing.T) {
 	w.run(10*second, delay(600*ms))
 	w.run(8*second, delay(1500*ms))
 	w.run(2*second, delay(600*ms))
-	if w.run(10*second, delay(600*ms)); w.rejected > 0 {
-		t.Errorf("%d requests are rejected, and the states are %v", w.rejected, w.states)
+
+	w.run(10*second, delay(600*ms))
+	if w.rejected > 0 {
+		t.Errorf("%d requests are rejected, want none; the states are %v", w.rejected, w.states)
 	}
 }
 
@@ -209,19 +270,23 @@ func TestWindowFindsQueuesWithoutLateRepliesOrWithoutAClimb(t *testing.T) {
 	} {
 		w := newWindowRig(callTimeout)
 		w.run(20*second, s)
-		if w.run(time.Minute, s); w.served < 3000 {
-			t.Errorf("calls of %v: %d of 6000 are served, and the states are %v", callTimeout, w.served, w.states)
+
+		w.run(time.Minute, s)
+		if w.served < 3000 {
+			t.Errorf("calls of %v: %d of 6000 are served, want at least 3000; the states are %v",
+				callTimeout, w.served, w.states)
 		}
 	}
 }
 
 func TestEventThatCompletesLongPollsIsNoProofForALimit(t *testing.T) {
 	for period := 13 * second; period < 40*second; period += 2 * second {
-		w := newWindowRig(4800 * ms)
+		w := newWindowRig(requestBudget)
 		polls := func(now time.Duration) time.Duration { return (now + period).Truncate(period) }
 		for w.now < 100*second {
 			w.current.late++ // This reply belongs to an unrelated call.
-			if w.run(200*ms, polls); w.window.helpfulRounds > 0 {
+			w.run(200*ms, polls)
+			if w.window.helpfulRounds > 0 {
 				t.Fatalf("with an event every %v, the limit counts as helpful at %v", period, w.now)
 			}
 		}
