@@ -176,7 +176,7 @@ func (r *rig) receive(line []byte) {
 		}
 	}
 	if err := json.Unmarshal(line, &m); err != nil {
-		r.t.Errorf("%v: %s", err, line)
+		r.t.Errorf("the node wrote %s, want a message: %v", line, err)
 	}
 
 	if m.Dest == "lin-kv" {
@@ -231,7 +231,7 @@ func (r *rig) where(typ string, condition func(*exchange) bool) (found []exchang
 }
 
 // expectAllServed lets the node finish, and checks that it has served each request of a type within a time.
-func (r *rig) expectAllServed(typ string, within time.Duration) {
+func (r *rig) expectAllServed(typ string, timeout time.Duration) {
 	r.t.Helper()
 	r.run(clientTimeout + time.Second)
 
@@ -239,10 +239,10 @@ func (r *rig) expectAllServed(typ string, within time.Duration) {
 	if len(all) == 0 {
 		r.t.Errorf("no request of type %s was sent", typ)
 	}
-	bad := r.where(typ, func(x *exchange) bool { return !x.isServed() || x.replied-x.sent > within })
+	bad := r.where(typ, func(x *exchange) bool { return !x.isServed() || x.replied-x.sent > timeout })
 	if len(bad) > 0 {
 		r.t.Errorf("%d of %d requests of type %s were not served within %v, first %+v",
-			len(bad), len(all), typ, within, bad[0])
+			len(bad), len(all), typ, timeout, bad[0])
 	}
 }
 

@@ -15,12 +15,12 @@ import (
 	"eddy/internal/test/testscale"
 )
 
-// impatient holds the options of a node whose clients have timeouts.
-var impatient = node.Options{ClientTimeout: clientTimeout}
+// withTimeouts holds the options of a node whose clients have timeouts.
+var withTimeouts = node.Options{ClientTimeout: clientTimeout}
 
 // inBothModes runs a test with nodes that reject requests, and with nodes that slow down their input.
 func inBothModes(t *testing.T, test func(r *rig, o node.Options)) {
-	t.Run("rejecting", func(t *testing.T) { onBothNodes(t, func(r *rig) { test(r, impatient) }) })
+	t.Run("rejecting", func(t *testing.T) { onBothNodes(t, func(r *rig) { test(r, withTimeouts) }) })
 	t.Run("slowing", func(t *testing.T) { onBothNodes(t, func(r *rig) { test(r, node.Options{}) }) })
 }
 
@@ -102,7 +102,7 @@ func TestNodeWhoseClientsHaveNoTimeoutsRejectsNothing(t *testing.T) {
 
 func TestPeersAndOtherActorsDoNotWaitBehindClients(t *testing.T) {
 	onBothNodes(t, func(r *rig) {
-		r.start(impatient, func(n *node.Node) {
+		r.start(withTimeouts, func(n *node.Node) {
 			r.routeToSlowActor(n, "a", 10*ms, func(int) {}, "work", "heartbeat")
 			handle(n, "ping", func(*task.Task, int) error { return nil })
 		})
@@ -122,7 +122,7 @@ func TestPeersAndOtherActorsDoNotWaitBehindClients(t *testing.T) {
 
 func TestFrequentRequestsDoNotShutOutRareOnes(t *testing.T) {
 	onBothNodes(t, func(r *rig) {
-		r.start(impatient, func(n *node.Node) {
+		r.start(withTimeouts, func(n *node.Node) {
 			// The worker must not finish at the instant of an arrival, because Go's scheduler would then choose the
 			// order of the two events. In rare orders, one ping at the onset of the overload takes 1.6 s.
 			worker := r.slow(n, "worker", 20*ms-time.Microsecond)
@@ -141,7 +141,7 @@ func TestFrequentRequestsDoNotShutOutRareOnes(t *testing.T) {
 func TestManyTypesDoNotFillALargeMailbox(t *testing.T) {
 	onBothNodes(t, func(r *rig) {
 		const types = 50
-		r.start(impatient, func(n *node.Node) {
+		r.start(withTimeouts, func(n *node.Node) {
 			worker := r.slow(n, "worker", 50*ms, actor.Capacity(1000))
 			for i := range types {
 				handle(n, fmt.Sprint("put", i), func(t *task.Task, _ int) error { return visit(t, worker) })
@@ -190,7 +190,7 @@ func TestEachSenderKeepsItsOrderAndNoMessageWithoutAnIDIsLost(t *testing.T) {
 	onBothNodes(t, func(r *rig) {
 		const senders, rounds = 3, 1000
 		var seen []int
-		r.start(impatient, func(n *node.Node) {
+		r.start(withTimeouts, func(n *node.Node) {
 			r.routeToSlowActor(n, "a", 10*ms, func(n int) { seen = append(seen, n) }, "x", "y", "note")
 		})
 
@@ -282,7 +282,7 @@ func TestWhatIsServedInTimeIsNotRejected(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			onBothNodes(t, func(r *rig) {
 				r.storeDelay = 400 * ms
-				r.start(impatient, func(n *node.Node) {
+				r.start(withTimeouts, func(n *node.Node) {
 					worker := r.slow(n, "worker", 10*ms)
 					handle(n, "put", func(t *task.Task, n int) error { return c.handler(t, n, worker) })
 				})
@@ -296,7 +296,7 @@ func TestWhatIsServedInTimeIsNotRejected(t *testing.T) {
 
 func TestRequestsThatTimeOutDoNotShutOutOthersOfTheirType(t *testing.T) {
 	onBothNodes(t, func(r *rig) {
-		r.start(impatient, func(n *node.Node) {
+		r.start(withTimeouts, func(n *node.Node) {
 			handle(n, "put", func(t *task.Task, n int) error {
 				if n%3 == 0 { // These need a peer that is unreachable.
 					t.Sleep(time.Minute)
@@ -311,7 +311,7 @@ func TestRequestsThatTimeOutDoNotShutOutOthersOfTheirType(t *testing.T) {
 
 func TestRequestsThatQueueElsewhereAreLimited(t *testing.T) {
 	onBothNodes(t, func(r *rig) {
-		r.start(impatient, func(n *node.Node) {
+		r.start(withTimeouts, func(n *node.Node) {
 			var free time.Duration // when a server that the node cannot see will have handled its queue
 			handle(n, "put", func(t *task.Task, _ int) error {
 				free = max(free, t.Elapsed()) + 10*ms
@@ -347,7 +347,7 @@ func TestRequestsThatQueueElsewhereAreLimited(t *testing.T) {
 
 func TestTimeAtTheEdgeCountsTowardsTheDeadline(t *testing.T) {
 	onBothNodes(t, func(r *rig) {
-		r.start(impatient, func(n *node.Node) {
+		r.start(withTimeouts, func(n *node.Node) {
 			worker := r.slow(n, "worker", 10*ms, actor.Capacity(1))
 			handle(n, "put", func(t *task.Task, _ int) error { return visit(t, worker) })
 			handle(n, "hang", func(t *task.Task, _ int) error { t.Sleep(time.Hour); return nil })
@@ -498,7 +498,7 @@ func TestBacklogBehindAWaitStaysFlat(t *testing.T) {
 
 func TestSlowOutputCausesNoLateReply(t *testing.T) {
 	r := &rig{t: t}
-	o := impatient
+	o := withTimeouts
 	o.Actors = []string{"stdout:service-time=10ms"}
 	r.start(o, func(n *node.Node) {
 		handle(n, "ping", func(*task.Task, int) error { return nil })
@@ -529,7 +529,7 @@ func TestSlowOutputCausesNoLateReply(t *testing.T) {
 
 func TestMailboxWithinItsCapacityDelaysOnlyItsUsers(t *testing.T) {
 	r := &rig{t: t}
-	r.start(impatient, func(n *node.Node) {
+	r.start(withTimeouts, func(n *node.Node) {
 		worker := r.slow(n, "worker", 200*ms)
 		handle(n, "report", func(t *task.Task, _ int) error { return visit(t, worker) })
 		handle(n, "ping", func(*task.Task, int) error { return nil })
@@ -546,7 +546,7 @@ func TestMailboxWithinItsCapacityDelaysOnlyItsUsers(t *testing.T) {
 
 func TestLongWaitsDoNotShortenTheTimeOfABurst(t *testing.T) {
 	r := &rig{t: t}
-	o := impatient
+	o := withTimeouts
 	o.Actors = []string{"handlers:service-time=1ms"}
 	r.start(o, func(n *node.Node) {
 		handle(n, "get", func(t *task.Task, i int) error {

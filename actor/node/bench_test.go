@@ -168,7 +168,7 @@ func BenchmarkEchoNodeTraced(b *testing.B) {
 	for i, m := range modes {
 		all[i].run = func(in io.Reader, out io.Writer) error {
 			var recorded lineCount
-			log, records, end := node.NewTracedLog(&recorded, zapcore.WarnLevel)
+			log, records, flush := node.NewTracedLog(&recorded, zapcore.WarnLevel)
 			m.trace.To = records
 			o := node.Options{In: in, Out: out, Log: log, Trace: m.trace, Metrics: m.metrics}
 			if m.name == "recorded" {
@@ -176,7 +176,7 @@ func BenchmarkEchoNodeTraced(b *testing.B) {
 			}
 
 			err := node.Run(echoing, o)
-			end()
+			flush()
 
 			if int(recorded) < m.records*benchRequests {
 				b.Errorf("%s: only %d records of %d requests: some were lost", m.name, recorded, benchRequests)

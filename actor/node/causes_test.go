@@ -31,7 +31,7 @@ func (l label) MessageType() string { return string(l) }
 
 // order is a request that tells an emitter where in its code to emit.
 type order = node.Request[struct {
-	Place string `json:"place"`
+	Position string `json:"position"`
 }, node.None]
 
 // emitter is an actor that sends a message to an actor, sends one to a peer and writes a log line, all with one label.
@@ -56,7 +56,7 @@ func (e *emitter) Receive(c *actor.Context[any], m any) {
 		return
 	}
 
-	switch o := m.(order); o.Body.Place {
+	switch o := m.(order); o.Body.Position {
 	case "timer":
 		c.After(time.Millisecond, &o)
 	case "idle":
@@ -78,7 +78,7 @@ func (e *emitter) Receive(c *actor.Context[any], m any) {
 		<-done
 		o.Reply(node.None{})
 	default:
-		e.emit(o.Body.Place)
+		e.emit(o.Body.Position)
 		o.Reply(node.None{})
 	}
 }
@@ -123,17 +123,17 @@ type evidence struct {
 	log     *observer.ObservedLogs // nil for a replay, which writes no log
 }
 
-// orderLines returns init, followed by one order for each place. The first order has the ID c1/2.
-func orderLines(places []string) []string {
+// orderLines returns init, followed by one order for each position. The first order has the ID c1/2.
+func orderLines(positions []string) []string {
 	lines := []string{initLine}
-	for i, place := range places {
-		lines = append(lines, request(2+i, "order", fmt.Sprintf(`,"place":%q`, place)))
+	for i, position := range positions {
+		lines = append(lines, request(2+i, "order", fmt.Sprintf(`,"position":%q`, position)))
 	}
 	return lines
 }
 
 // converse runs a live node, and sends it each order after the reply to the previous one.
-func converse(t *testing.T, service node.Service, o node.Options, places []string) {
+func converse(t *testing.T, service node.Service, o node.Options, positions []string) {
 	t.Helper()
 	in, input := io.Pipe()
 	output, out := io.Pipe()
@@ -146,7 +146,7 @@ func converse(t *testing.T, service node.Service, o node.Options, places []strin
 	}()
 
 	lines := bufio.NewScanner(output)
-	for _, line := range orderLines(places) {
+	for _, line := range orderLines(positions) {
 		fmt.Fprintln(input, line)
 		for lines.Scan() && !strings.Contains(lines.Text(), "in_reply_to") {
 			continue
@@ -161,30 +161,30 @@ func converse(t *testing.T, service node.Service, o node.Options, places []strin
 }
 
 // executors has a function for each way to get the full trace of a service that handles orders.
-var executors = map[string]func(t *testing.T, service node.Service, sample int, places ...string) evidence{
-	"live": func(t *testing.T, service node.Service, sample int, places ...string) evidence {
+var executors = map[string]func(t *testing.T, service node.Service, sample int, positions ...string) evidence{
+	"live": func(t *testing.T, service node.Service, sample int, positions ...string) evidence {
 		core, log := observer.New(zap.WarnLevel)
 		trace := make(gathered, 1000)
 		o := node.Options{Log: zap.New(core), Trace: trace.options(node.TraceFull, sample)}
-		converse(t, service, o, places)
+		converse(t, service, o, positions)
 		return evidence{recordsOf(t, trace.all()), log}
 	},
-	"simulated": func(t *testing.T, service node.Service, sample int, places ...string) evidence {
+	"simulated": func(t *testing.T, service node.Service, sample int, positions ...string) evidence {
 		core, log := observer.New(zap.WarnLevel)
 		trace := make(gathered, 1000)
 		o := node.Options{Log: zap.New(core), Trace: trace.options(node.TraceFull, sample)}
 		simulator := actor.NewSimulator(1)
 		n := node.Simulate(simulator, "n1", service, func(node.Line) {}, o)
 
-		for _, line := range orderLines(places) {
+		for _, line := range orderLines(positions) {
 			n.Feed([]byte(line))
 			simulator.Run(time.Second)
 		}
 		return evidence{recordsOf(t, trace.all()), log}
 	},
-	"replayed": func(t *testing.T, service node.Service, _ int, places ...string) evidence {
+	"replayed": func(t *testing.T, service node.Service, _ int, positions ...string) evidence {
 		dir := t.TempDir()
-		converse(t, service, node.Options{Log: zap.NewNop(), Record: node.RecordOptions{Dir: dir}}, places)
+		converse(t, service, node.Options{Log: zap.NewNop(), Record: node.RecordOptions{Dir: dir}}, positions)
 		files, _ := filepath.Glob(filepath.Join(dir, "*"+replay.Suffix))
 		if len(files) != 1 {
 			t.Fatalf("got the recordings %v, want one", files)
@@ -275,7 +275,7 @@ func TestPlainSendsAndLogLinesHaveSenderAndCause(t *testing.T) {
 				}
 				e.expect(t, "timer", origin{"emitter", ticks[0].ID})
 
-				// The actor handles no message in these places, so there is a sender but no cause.
+				// The actor handles no message at these positions, so there is a sender but no cause.
 				for _, l := range []string{"constructor-0", "idle", "constructor-1", "stopped"} {
 					e.expect(t, l, origin{actor: "emitter"})
 				}

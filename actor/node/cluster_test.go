@@ -14,7 +14,7 @@ import (
 type singleNode struct {
 	*node.Simulated
 	simulator *actor.Simulator
-	said      []said
+	output    []outputLine
 	at        []time.Duration // virtual time of each output line
 }
 
@@ -22,7 +22,7 @@ type singleNode struct {
 func begin(w *actor.Simulator, name string, service node.Service, o node.Options) *singleNode {
 	s := &singleNode{simulator: w}
 	s.Simulated = node.Simulate(w, name, service, func(l node.Line) {
-		var m said
+		var m outputLine
 		if err := json.Unmarshal(l.Data, &m); err != nil {
 			panic(fmt.Sprintf("%q is not a message: %v", l.Data, err))
 		}
@@ -30,7 +30,7 @@ func begin(w *actor.Simulator, name string, service node.Service, o node.Options
 			panic(fmt.Sprintf("got %q, want a whole line for %q", l.Data, l.Dest))
 		}
 
-		s.said = append(s.said, m)
+		s.output = append(s.output, m)
 		s.at = append(s.at, w.Elapsed())
 	}, o)
 	return s

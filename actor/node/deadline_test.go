@@ -23,8 +23,8 @@ func keep(n *node.Node, f func(node.Request[node.None, node.None])) {
 
 func TestDeadlineCountsFromTheReadingOfTheRequest(t *testing.T) {
 	for _, c := range []struct {
-		src                   string
-		timeout, within, want time.Duration
+		src                         string
+		timeout, replyTimeout, want time.Duration
 	}{
 		{"c1", 5 * time.Second, 5 * time.Second, 4800 * ms},
 		{"c1", 5 * time.Second, 2 * time.Second, 1800 * ms},
@@ -34,7 +34,7 @@ func TestDeadlineCountsFromTheReadingOfTheRequest(t *testing.T) {
 		onBothNodes(t, func(r *rig) {
 			deadlines := make(chan time.Duration, 1)
 			r.start(node.Options{ClientTimeout: c.timeout}, func(n *node.Node) {
-				n.AnswerWithin(c.within)
+				n.AnswerWithin(c.replyTimeout)
 				r.routeToSlowActor(n, "a", 10*ms, func(int) {}, "work")
 				keep(n, func(q node.Request[node.None, node.None]) { deadlines <- q.Deadline() })
 			})
@@ -59,7 +59,7 @@ func TestDeadlineCountsFromTheReadingOfTheRequest(t *testing.T) {
 func TestStopWaitsForARequestOnlyUntilItsTimeout(t *testing.T) {
 	for age, wait := range map[time.Duration]time.Duration{3 * time.Second: 1800 * ms, time.Minute: 0} {
 		onBothNodes(t, func(r *rig) {
-			r.start(impatient, func(n *node.Node) { keep(n, func(node.Request[node.None, node.None]) {}) })
+			r.start(withTimeouts, func(n *node.Node) { keep(n, func(node.Request[node.None, node.None]) {}) })
 			r.request("", "wait")
 			r.run(age)
 
@@ -75,7 +75,7 @@ func TestStopWaitsForARequestOnlyUntilItsTimeout(t *testing.T) {
 func TestWarningAboutAWindowNamesMayWaitWhichRemovesIt(t *testing.T) {
 	for _, declared := range [][]string{nil, {"put"}} {
 		r := &rig{t: t}
-		r.start(impatient, func(n *node.Node) {
+		r.start(withTimeouts, func(n *node.Node) {
 			n.MayWait(declared...)
 			handle(n, "put", func(t *task.Task, i int) error { t.Sleep(time.Duration(i) * 20 * ms); return nil })
 		})
@@ -100,7 +100,7 @@ func TestWarningAboutAWindowNamesMayWaitWhichRemovesIt(t *testing.T) {
 func TestEachLimitedTypeGetsItsOwnWarning(t *testing.T) {
 	r := &rig{t: t}
 	types := []string{"put", "get"}
-	r.start(impatient, func(n *node.Node) {
+	r.start(withTimeouts, func(n *node.Node) {
 		for _, typ := range types {
 			handle(n, typ, func(t *task.Task, i int) error { t.Sleep(time.Duration(i) * 10 * ms); return nil })
 		}
@@ -129,7 +129,7 @@ func TestMayWaitRejectsATypeWithoutARoute(t *testing.T) {
 		return nil
 	}
 	w := actor.NewSimulator(1)
-	n := node.Simulate(w, "n0", service, func(node.Line) {}, impatient)
+	n := node.Simulate(w, "n0", service, func(node.Line) {}, withTimeouts)
 
 	n.Feed([]byte(`{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}`))
 	w.Run(time.Second)

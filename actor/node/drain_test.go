@@ -15,7 +15,7 @@ import (
 type work struct {
 	request echoRequest
 	reply   actor.Reply[wire.Raw]
-	answer  actor.Answer[wire.Raw]
+	result  actor.Answer[wire.Raw]
 }
 
 // Refuse fails the client's request.
@@ -30,19 +30,19 @@ func chain(length int, takes time.Duration) node.Service {
 			next = actor.Spawn(n, fmt.Sprint("link-", i), func(*actor.Context[work]) actor.Actor[work] {
 				return actor.Func[work](func(c *actor.Context[work], w work) {
 					switch {
-					case w.answer.Err != nil:
-						w.request.Fail(w.answer.Err)
-					case w.answer.Value != nil && w.reply == (actor.Reply[wire.Raw]{}):
-						w.request.Reply(echoBody{w.answer.Value})
-					case w.answer.Value != nil:
-						w.reply.Send(w.answer.Value)
+					case w.result.Err != nil:
+						w.request.Fail(w.result.Err)
+					case w.result.Value != nil && w.reply == (actor.Reply[wire.Raw]{}):
+						w.request.Reply(echoBody{w.result.Value})
+					case w.result.Value != nil:
+						w.reply.Send(w.result.Value)
 					case behind.IsZero():
-						w.answer.Value = w.request.Body.Echo
+						w.result.Value = w.request.Body.Echo
 						c.After(takes, w)
 					default:
 						toRequest := func(r actor.Reply[wire.Raw]) work { return work{request: w.request, reply: r} }
 						toResult := func(a actor.Answer[wire.Raw]) work {
-							return work{request: w.request, reply: w.reply, answer: a}
+							return work{request: w.request, reply: w.reply, result: a}
 						}
 						actor.Ask(c, behind, time.Minute, toRequest, toResult)
 					}

@@ -38,7 +38,7 @@ func (r *rig) expectOneReply(typ string, code int) {
 }
 
 // stopAfter feeds lines to a simulated node that has handled its init, stops it, and returns its output.
-func stopAfter(sim *actor.Simulator, service node.Service, o node.Options, lines []string) []said {
+func stopAfter(sim *actor.Simulator, service node.Service, o node.Options, lines []string) []outputLine {
 	n := begin(sim, "n1", service, o)
 	n.Feed([]byte(initLine))
 	sim.Run(time.Second)
@@ -50,7 +50,7 @@ func stopAfter(sim *actor.Simulator, service node.Service, o node.Options, lines
 	exited := false
 	n.Stop(func() { exited = true })
 	sim.RunWhile(func() bool { return !exited })
-	return n.said
+	return n.output
 }
 
 func TestExitFailsTheRequestsThatRemain(t *testing.T) {
@@ -203,7 +203,7 @@ func TestRequestsThatWaitForInitAreRejectedAtTheExit(t *testing.T) {
 	n.Feed([]byte(echo(2, "1")))
 	n.Stop(func() {})
 	sim.Run(time.Second)
-	wantError(t, n.said, "c1", 2, codeUnavailable)
+	wantError(t, n.output, "c1", 2, codeUnavailable)
 }
 
 // writeToStore returns a handler that writes the number of its request to lin-kv.
@@ -227,7 +227,7 @@ func TestStopDoesNotWaitForRequestsThatWaitOnPurpose(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			onBothNodes(t, func(r *rig) {
 				r.storeDelay = 300 * ms
-				r.start(impatient, func(n *node.Node) {
+				r.start(withTimeouts, func(n *node.Node) {
 					n.MayWait("wait")
 					route(n)
 					handle(n, "write", writeToStore(n))
@@ -251,7 +251,7 @@ func TestStopFailsARequestBeforeItsClientTimesOut(t *testing.T) {
 	onBothNodes(t, func(r *rig) {
 		r.storeDelay = 800 * ms
 		var held noneRequest
-		r.start(impatient, func(n *node.Node) {
+		r.start(withTimeouts, func(n *node.Node) {
 			keep(n, func(q noneRequest) { held = q })
 			handle(n, "write", writeToStore(n))
 		})
@@ -377,7 +377,7 @@ func TestStopFinishesARequestThatMayWaitButHasOnlyBegun(t *testing.T) {
 	for _, src := range []string{"", "n1"} {
 		onBothNodes(t, func(r *rig) {
 			r.storeDelay = 200 * ms
-			r.start(impatient, func(n *node.Node) {
+			r.start(withTimeouts, func(n *node.Node) {
 				n.MayWait("take")
 				handle(n, "take", writeToStore(n))
 			})
@@ -394,7 +394,7 @@ func TestStopFinishesARequestThatMayWaitButHasOnlyBegun(t *testing.T) {
 func TestRequestsThatMayWaitDelayAStopByAQuarterOfASecondAtMost(t *testing.T) {
 	for age, delay := range map[time.Duration]time.Duration{0: 250 * ms, 200 * ms: 50 * ms, time.Second: 0} {
 		onBothNodes(t, func(r *rig) {
-			r.start(impatient, func(n *node.Node) {
+			r.start(withTimeouts, func(n *node.Node) {
 				n.MayWait("wait")
 				keep(n, func(noneRequest) {})
 			})
@@ -407,7 +407,7 @@ func TestRequestsThatMayWaitDelayAStopByAQuarterOfASecondAtMost(t *testing.T) {
 	}
 
 	onBothNodes(t, func(r *rig) { // A peer's requests keep arriving.
-		r.start(impatient, func(n *node.Node) {
+		r.start(withTimeouts, func(n *node.Node) {
 			n.MayWait("wait")
 			keep(n, func(noneRequest) {})
 		})
@@ -428,9 +428,9 @@ func TestRetryOutlastsTheExitOfItsDestination(t *testing.T) {
 
 	p := newProbe(1, node.Options{})
 	p.call("a", retried)
-	p.answer(0, "n2", fields)
+	p.feedReply(0, "n2", fields)
 	p.simulator.Run(150 * ms)
-	p.answer(1, "n2", `,"type":"echo_ok","echo":1`)
+	p.feedReply(1, "n2", `,"type":"echo_ok","echo":1`)
 	p.want(t, outcomeOf{"a", "1", nil, 150 * ms})
 
 	for _, c := range []struct {
@@ -439,7 +439,7 @@ func TestRetryOutlastsTheExitOfItsDestination(t *testing.T) {
 	}{{call, fields}, {retried, `,"type":"error","code":13,"text":"the node exited before actor a had replied"`}} {
 		p = newProbe(1, node.Options{})
 		p.call("a", c.call)
-		p.answer(0, "n2", c.reply)
+		p.feedReply(0, "n2", c.reply)
 		if len(p.calls) != 1 || !node.HasCode(p.calls[0].err, codeCrash) {
 			t.Errorf("the reply %s to a call with %+v gave %v, want error 13", c.reply, c.call.Retry, p.calls)
 		}

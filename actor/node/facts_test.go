@@ -49,9 +49,9 @@ func TestNoReplyAfterClientTimeout(t *testing.T) {
 	}
 	w.Run(time.Hour)
 
-	wantAnyReply(t, n.said, "c1", 1)
+	wantAnyReply(t, n.output, "c1", 1)
 	for id := 2; id <= 4; id++ {
-		wantNoReply(t, n.said, "c1", id)
+		wantNoReply(t, n.output, "c1", id)
 	}
 	if seen.Len() != 3 {
 		t.Errorf("logged %v, want one line for each of the 3 dropped replies", seen.All())
@@ -65,8 +65,8 @@ func TestReplyTimeoutAppliesOnlyToClients(t *testing.T) {
 	}
 	w.Run(time.Hour)
 
-	if len(n.said) != 5 {
-		t.Errorf("the node wrote %v, want init_ok and 4 replies", n.said)
+	if len(n.output) != 5 {
+		t.Errorf("the node wrote %v, want init_ok and 4 replies", n.output)
 	}
 }
 
@@ -80,8 +80,8 @@ func TestAnswerWithinSetsClientTimeout(t *testing.T) {
 	n.Feed([]byte(waitLine("c1", 3, 1000)))
 	w.Run(time.Hour)
 
-	wantAnyReply(t, n.said, "c1", 2)
-	wantNoReply(t, n.said, "c1", 3)
+	wantAnyReply(t, n.output, "c1", 2)
+	wantNoReply(t, n.output, "c1", 3)
 }
 
 func TestClientTimeoutIncludesWaitForInit(t *testing.T) {
@@ -93,8 +93,8 @@ func TestClientTimeoutIncludesWaitForInit(t *testing.T) {
 	n.Feed([]byte(initLine))
 	w.Run(time.Hour)
 
-	wantNoReply(t, n.said, "c1", 2)
-	wantAnyReply(t, n.said, "c1", 3)
+	wantNoReply(t, n.output, "c1", 2)
+	wantAnyReply(t, n.output, "c1", 3)
 }
 
 func TestNoErrorReplyAfterClientTimeout(t *testing.T) {
@@ -116,8 +116,8 @@ func TestNoErrorReplyAfterClientTimeout(t *testing.T) {
 	n.Feed([]byte(request(2, "fail", "")))
 	w.Run(time.Hour)
 
-	if len(n.said) != 1 {
-		t.Errorf("the node wrote %v, want only init_ok", n.said)
+	if len(n.output) != 1 {
+		t.Errorf("the node wrote %v, want only init_ok", n.output)
 	}
 }
 
@@ -171,12 +171,12 @@ func TestInitSucceedsWithoutPeers(t *testing.T) {
 
 	n.Feed([]byte(initLine))
 	w.Run(0)
-	wantReplyType(t, n.said, "c0", 1, "init_ok")
+	wantReplyType(t, n.output, "c0", 1, "init_ok")
 }
 
 func TestLogIsWrittenBeforeClose(t *testing.T) {
 	from, to := io.Pipe()
-	log, end := node.NewLog(to, zapcore.WarnLevel)
+	log, flush := node.NewLog(to, zapcore.WarnLevel)
 	log.Warn("here I am")
 
 	// The read returns only if the log is written before it is closed.
@@ -185,14 +185,14 @@ func TestLogIsWrittenBeforeClose(t *testing.T) {
 	if err != nil || !strings.Contains(string(line[:n]), `"event":"here I am"`) {
 		t.Errorf("the log wrote %q (%v), want the event that was logged", line[:n], err)
 	}
-	end()
+	flush()
 }
 
 func TestBlockedLogDropsAndCountsLines(t *testing.T) {
 	block := make(chan struct{})
 	entered := make(chan struct{}, 1)
 	var written bytes.Buffer
-	log, end := node.NewLog(writerFunc(func(p []byte) (int, error) {
+	log, flush := node.NewLog(writerFunc(func(p []byte) (int, error) {
 		select {
 		case entered <- struct{}{}:
 			<-block
@@ -208,7 +208,7 @@ func TestBlockedLogDropsAndCountsLines(t *testing.T) {
 		log.Info("more")
 	}
 	close(block)
-	end()
+	flush()
 
 	lost := burst - strings.Count(written.String(), `"more"`)
 	if lost == 0 {
@@ -224,14 +224,14 @@ func TestBlockedLogDropsAndCountsLines(t *testing.T) {
 func TestGapIsMarkedBeforeTheLogEnds(t *testing.T) {
 	block := make(chan struct{})
 	marked := make(chan struct{}, 2)
-	log, end := node.NewLog(writerFunc(func(p []byte) (int, error) {
+	log, flush := node.NewLog(writerFunc(func(p []byte) (int, error) {
 		<-block
 		if bytes.Contains(p, []byte("lost lines of this log")) {
 			marked <- struct{}{}
 		}
 		return len(p), nil
 	}), zapcore.InfoLevel)
-	defer end()
+	defer flush()
 
 	for range 20_000 {
 		log.Info("more")
@@ -275,13 +275,13 @@ func TestKillStopsOutputAndClearsState(t *testing.T) {
 	second.Feed([]byte(request(5, "number", `,"n":1`)))
 	w.Run(time.Hour)
 
-	if a := answerTo(t, first.said, "c1", 2); a == nil || a.text("n") != "5" {
+	if a := replyTo(t, first.output, "c1", 2); a == nil || a.text("n") != "5" {
 		t.Errorf("the first incarnation replied %v, want the sum 5", a)
 	}
-	if len(first.said) != 2 {
-		t.Errorf("the first incarnation wrote %v, want only init_ok and one reply", first.said)
+	if len(first.output) != 2 {
+		t.Errorf("the first incarnation wrote %v, want only init_ok and one reply", first.output)
 	}
-	if a := answerTo(t, second.said, "c1", 5); a == nil || a.text("n") != "1" {
+	if a := replyTo(t, second.output, "c1", 5); a == nil || a.text("n") != "1" {
 		t.Errorf("the second incarnation replied %v, want the sum 1", a)
 	}
 	if first.Err() != nil || second.Err() != nil {
@@ -297,14 +297,14 @@ func TestNoReplyToClientAfterLongPause(t *testing.T) {
 	n.Pause()
 	w.Run(10 * time.Second)
 
-	if len(n.said) != 1 {
-		t.Errorf("a paused node wrote %v, want only init_ok", n.said)
+	if len(n.output) != 1 {
+		t.Errorf("a paused node wrote %v, want only init_ok", n.output)
 	}
 
 	n.Resume()
 	w.Run(time.Second)
-	wantNoReply(t, n.said, "c1", 2)
-	wantAnyReply(t, n.said, "n2", 3)
+	wantNoReply(t, n.output, "c1", 2)
+	wantAnyReply(t, n.output, "n2", 3)
 }
 
 func TestValuesAreAnyJSON(t *testing.T) {
@@ -339,7 +339,7 @@ func TestReplyHasOnlyDocumentedFields(t *testing.T) {
 		if id == 1 {
 			src = "c0"
 		}
-		if a := answerTo(t, got.out, src, id); a == nil || !slices.Equal(a.fields(), want) {
+		if a := replyTo(t, got.out, src, id); a == nil || !slices.Equal(a.fields(), want) {
 			t.Errorf("request %d got the reply %v, want the fields %v", id, a, want)
 		}
 	}

@@ -25,9 +25,9 @@ func everything(n *node.Node) error {
 		Args wire.Raw `json:"args"`
 	}
 	type callRequest = node.Request[callBody, echoBody]
-	type ended struct {
+	type callResult struct {
 		request callRequest
-		answer  actor.Answer[wire.Raw]
+		result  actor.Answer[wire.Raw]
 	}
 
 	to := actor.Spawn(n, "everything", func(*actor.Context[any]) actor.Actor[any] {
@@ -39,12 +39,12 @@ func everything(n *node.Node) error {
 			case numberRequest:
 				m.Reply(m.Body)
 			case callRequest:
-				end := func(a actor.Answer[wire.Raw]) any { return ended{m, a} }
+				wrap := func(a actor.Answer[wire.Raw]) any { return callResult{m, a} }
 				switch m.Body.Type {
 				case "read":
-					node.Read(c, n.LinKV(), m.Body.Args, node.KVOptions{}, end)
+					node.Read(c, n.LinKV(), m.Body.Args, node.KVOptions{}, wrap)
 				case "fresh":
-					node.ReadFresh(c, n.SeqKV(), m.Body.Args, node.KVOptions{Retry: node.DefaultRetry}, end)
+					node.ReadFresh(c, n.SeqKV(), m.Body.Args, node.KVOptions{Retry: node.DefaultRetry}, wrap)
 				default:
 					if m.Body.Dest == "" {
 						m.Fail(node.Errorf(codeMalformed, "call: dest is empty"))
@@ -53,13 +53,13 @@ func everything(n *node.Node) error {
 					call := node.Call{
 						Dest: m.Body.Dest, Type: m.Body.Type, Fields: node.None{}, Retry: node.DefaultRetry,
 					}
-					node.RPC(c, n, call, func(a actor.Answer[wire.Raw]) any { return end(a) })
+					node.RPC(c, n, call, func(a actor.Answer[wire.Raw]) any { return wrap(a) })
 				}
-			case ended:
-				if m.answer.Err != nil {
-					m.request.Fail(m.answer.Err)
+			case callResult:
+				if m.result.Err != nil {
+					m.request.Fail(m.result.Err)
 				} else {
-					m.request.Reply(echoBody{m.answer.Value})
+					m.request.Reply(echoBody{m.result.Value})
 				}
 			}
 		})
@@ -102,8 +102,8 @@ var malformedLines = []string{
 
 const fuzzLineMax = 4096
 
-// asker identifies a request by its sender and msg_id.
-type asker struct {
+// requestKey identifies a request by its sender and msg_id.
+type requestKey struct {
 	src string
 	id  int64
 }
@@ -135,47 +135,47 @@ func FuzzStdin(f *testing.F) {
 			t.Fatalf("the node exited with %v, want no error", err)
 		}
 
-		judge(t, data, out.Bytes(), initFirst)
+		checkReplies(t, data, out.Bytes(), initFirst)
 		noneLeft(t, before)
 	})
 }
 
-// judge compares a node's output with its input. Each request must have exactly one reply, and so must a malformed line
-// that names its sender and msg_id. Replies may be missing if there was no init, or if a line exceeds 64 KiB, of which
-// the node keeps only the beginning.
-func judge(t *testing.T, in, out []byte, owing bool) {
-	asked := map[asker]int{}
-	answered := map[asker]int{}
+// checkReplies compares a node's output with its input. Each request must have exactly one reply, and so must a
+// malformed line that names its sender and msg_id. Replies may be missing if there was no init, or if a line exceeds
+// 64 KiB, of which the node keeps only the beginning.
+func checkReplies(t *testing.T, in, out []byte, mustReply bool) {
+	requests := map[requestKey]int{}
+	replies := map[requestKey]int{}
 	var d wire.Decoder
 	for line := range bytes.SplitSeq(in, []byte{'\n'}) {
 		if m, _ := d.Decode(line); m.HasMsgID && !m.HasInReplyTo && m.Src != "" {
-			asked[asker{m.Src, m.MsgID}]++
+			requests[requestKey{m.Src, m.MsgID}]++
 		}
-		owing = owing && len(line) < 64<<10
+		mustReply = mustReply && len(line) < 64<<10
 	}
 
 	for _, s := range read(t, out) {
 		if s.typ() == "" && s.text("type") != `""` {
 			t.Fatalf("%v has no type", s)
 		}
-		reply, answers := s.Body["in_reply_to"]
-		if !answers {
+		reply, isReply := s.Body["in_reply_to"]
+		if !isReply {
 			continue
 		}
 
-		who := asker{src: s.Dest}
-		if err := json.Unmarshal(reply, &who.id); err != nil {
-			t.Fatalf("%v: %v", s, err)
+		key := requestKey{src: s.Dest}
+		if err := json.Unmarshal(reply, &key.id); err != nil {
+			t.Fatalf("got %v, want an integer in in_reply_to: %v", s, err)
 		}
-		answered[who]++
-		if answered[who] > asked[who] {
-			t.Fatalf("%v is reply number %d to its request, want at most %d", s, answered[who], asked[who])
+		replies[key]++
+		if replies[key] > requests[key] {
+			t.Fatalf("%v is reply number %d to its request, want at most %d", s, replies[key], requests[key])
 		}
 	}
 
-	for who, times := range asked {
-		if owing && answered[who] < times {
-			t.Fatalf("msg_id %d of %q got %d replies, want %d", who.id, who.src, answered[who], times)
+	for key, times := range requests {
+		if mustReply && replies[key] < times {
+			t.Fatalf("msg_id %d of %q got %d replies, want %d", key.id, key.src, replies[key], times)
 		}
 	}
 }

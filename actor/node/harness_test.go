@@ -77,23 +77,23 @@ func echoService(n *node.Node) error {
 	return nil
 }
 
-// said is one line that a node wrote.
-type said struct {
+// outputLine is one line that a node wrote.
+type outputLine struct {
 	Src  string                     `json:"src"`
 	Dest string                     `json:"dest"`
 	Body map[string]json.RawMessage `json:"body"`
 }
 
 // read parses the lines that a node wrote. Each must be a complete message.
-func read(t testing.TB, out []byte) []said {
+func read(t testing.TB, out []byte) []outputLine {
 	t.Helper()
-	var all []said
+	var all []outputLine
 	if len(out) > 0 && out[len(out)-1] != '\n' {
 		t.Fatalf("the output ends inside a line: %q", tail(out))
 	}
 
 	for line := range bytes.Lines(out) {
-		var s said
+		var s outputLine
 		if err := json.Unmarshal(line, &s); err != nil {
 			t.Fatalf("%q is not a message: %v", line, err)
 		}
@@ -107,18 +107,18 @@ func read(t testing.TB, out []byte) []said {
 
 func tail(b []byte) []byte { return b[max(len(b)-200, 0):] }
 
-func (s said) String() string {
+func (s outputLine) String() string {
 	body, _ := json.Marshal(s.Body)
 	return s.Src + "->" + s.Dest + " " + string(body)
 }
 
 // text returns the raw JSON of a body field, or "" if the field is missing.
-func (s said) text(field string) string { return string(s.Body[field]) }
+func (s outputLine) text(field string) string { return string(s.Body[field]) }
 
-func (s said) typ() string { return strings.Trim(s.text("type"), `"`) }
+func (s outputLine) typ() string { return strings.Trim(s.text("type"), `"`) }
 
 // fields returns the sorted names of the body's fields.
-func (s said) fields() []string {
+func (s outputLine) fields() []string {
 	var names []string
 	for name := range s.Body {
 		names = append(names, name)
@@ -127,10 +127,10 @@ func (s said) fields() []string {
 	return names
 }
 
-// answerTo returns the reply to a request, or nil if there is none. It fails the test if there are two.
-func answerTo(t testing.TB, all []said, src string, id int) *said {
+// replyTo returns the reply to a request, or nil if there is none. It fails the test if there are two.
+func replyTo(t testing.TB, all []outputLine, src string, id int) *outputLine {
 	t.Helper()
-	var found *said
+	var found *outputLine
 	for i, s := range all {
 		if s.Dest == src && s.text("in_reply_to") == fmt.Sprint(id) {
 			if found != nil {
@@ -143,43 +143,43 @@ func answerTo(t testing.TB, all []said, src string, id int) *said {
 }
 
 // wantError fails the test unless the reply to a request is an error with the given code.
-func wantError(t testing.TB, all []said, src string, id, code int) {
+func wantError(t testing.TB, all []outputLine, src string, id, code int) {
 	t.Helper()
-	a := answerTo(t, all, src, id)
+	a := replyTo(t, all, src, id)
 	if a == nil || a.typ() != "error" || a.text("code") != fmt.Sprint(code) {
 		t.Errorf("request %d of %s got the reply %v, want error %d", id, src, a, code)
 	}
 }
 
 // wantEcho fails the test unless the reply to an echo request holds the given value.
-func wantEcho(t testing.TB, all []said, src string, id int, value string) {
+func wantEcho(t testing.TB, all []outputLine, src string, id int, value string) {
 	t.Helper()
-	a := answerTo(t, all, src, id)
+	a := replyTo(t, all, src, id)
 	if a == nil || a.typ() != "echo_ok" || a.text("echo") != value {
 		t.Errorf("request %d of %s got the reply %v, want the echo of %s", id, src, a, value)
 	}
 }
 
 // wantReplyType fails the test unless a request has a reply of the given type.
-func wantReplyType(t testing.TB, all []said, src string, id int, typ string) {
+func wantReplyType(t testing.TB, all []outputLine, src string, id int, typ string) {
 	t.Helper()
-	if reply := answerTo(t, all, src, id); reply == nil || reply.typ() != typ {
+	if reply := replyTo(t, all, src, id); reply == nil || reply.typ() != typ {
 		t.Errorf("request %d of %s got the reply %v, want %s", id, src, reply, typ)
 	}
 }
 
 // wantAnyReply fails the test unless a request has a reply.
-func wantAnyReply(t testing.TB, all []said, src string, id int) {
+func wantAnyReply(t testing.TB, all []outputLine, src string, id int) {
 	t.Helper()
-	if answerTo(t, all, src, id) == nil {
+	if replyTo(t, all, src, id) == nil {
 		t.Errorf("request %d of %s got no reply, want one in %v", id, src, all)
 	}
 }
 
 // wantNoReply fails the test if a request has a reply.
-func wantNoReply(t testing.TB, all []said, src string, id int) {
+func wantNoReply(t testing.TB, all []outputLine, src string, id int) {
 	t.Helper()
-	if reply := answerTo(t, all, src, id); reply != nil {
+	if reply := replyTo(t, all, src, id); reply != nil {
 		t.Errorf("request %d of %s got the reply %v, want none", id, src, reply)
 	}
 }
@@ -229,7 +229,7 @@ func logged(level zapcore.Level) (*zap.Logger, *observer.ObservedLogs) {
 
 // outcome is the result of running a whole node.
 type outcome struct {
-	out []said
+	out []outputLine
 	raw []byte
 	err error
 	log *observer.ObservedLogs

@@ -74,10 +74,10 @@ func requestLines(types string) (lines []string) {
 }
 
 // outcomes returns "ok", the code of the error, or "none" for each of those requests.
-func outcomes(t testing.TB, all []said, count int) string {
+func outcomes(t testing.TB, all []outputLine, count int) string {
 	var words []string
 	for i := range count {
-		switch reply := answerTo(t, all, "c1", firstMsgID+i); {
+		switch reply := replyTo(t, all, "c1", firstMsgID+i); {
 		case reply == nil:
 			words = append(words, "none")
 		case reply.typ() == "error":
@@ -145,7 +145,7 @@ func TestSecondReplyDoesNotUntieALaterRequest(t *testing.T) {
 		n.Feed([]byte(line))
 		sim.Run(time.Millisecond)
 	}
-	wantError(t, n.said, "c1", firstMsgID+1, codeCrash)
+	wantError(t, n.output, "c1", firstMsgID+1, codeCrash)
 }
 
 func TestLogNamesARequestWithoutAReply(t *testing.T) {
@@ -222,7 +222,7 @@ func TestSimulatorReportsANodeRequestThatIsForwardedTwice(t *testing.T) {
 
 // A router holds a request until an account has terminated. The account may be its child, or belong to another parent.
 func TestStopWaitsForAnActorThatIsTerminating(t *testing.T) {
-	type ended struct{}
+	type terminated struct{}
 	newAccount := func(*actor.Context[any]) actor.Actor[any] {
 		return actor.Func[any](func(*actor.Context[any], any) {})
 	}
@@ -236,7 +236,7 @@ func TestStopWaitsForAnActorThatIsTerminating(t *testing.T) {
 				if isChild {
 					account = actor.Spawn(c, "account", newAccount)
 				}
-				actor.Watch(c, account, func(actor.Ended) any { return ended{} })
+				actor.Watch(c, account, func(actor.Ended) any { return terminated{} })
 				return actor.Func[any](func(_ *actor.Context[any], m any) {
 					if r, isRequest := m.(noneRequest); isRequest {
 						held = r

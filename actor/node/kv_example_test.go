@@ -19,7 +19,7 @@ func play(service node.Service, requests ...string) {
 	stamps := 0
 	var n1 *node.Simulated
 	n1 = node.Simulate(simulator, "n1", service, func(l node.Line) {
-		var asked struct {
+		var sent struct {
 			Body struct {
 				Type           string
 				MsgID          int64 `json:"msg_id"`
@@ -29,10 +29,10 @@ func play(service node.Service, requests ...string) {
 				CreateIfAbsent bool `json:"create_if_not_exists"`
 			}
 		}
-		if err := json.Unmarshal(l.Data, &asked); err != nil {
+		if err := json.Unmarshal(l.Data, &sent); err != nil {
 			panic(err)
 		}
-		body := asked.Body
+		body := sent.Body
 		reply := func(text string) {
 			n1.Feed(fmt.Appendf(nil, `{"src":%q,"dest":"n1","body":{"in_reply_to":%d,%s}}`, l.Dest, body.MsgID, text))
 		}

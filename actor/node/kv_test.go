@@ -52,7 +52,7 @@ func (s *store) requests() *[]*nodetest.Message {
 }
 
 // kvCall makes a call from an actor. The call's outcome must become a message through end.
-type kvCall func(c *actor.Context[any], n *node.Node, end func(value any, err error) any)
+type kvCall func(c *actor.Context[any], n *node.Node, wrap func(value any, err error) any)
 
 // each makes a call in the actor of the first probe and waits for its outcome.
 func (s *store) each(t testing.TB, call kvCall) (string, error) {
@@ -77,30 +77,30 @@ func (s *store) on(t testing.TB, p *probe, call kvCall) (string, error) {
 }
 
 func (s *store) write(t testing.TB, p *probe, kv func(*node.Node) node.KV, key, value any) error {
-	_, err := s.on(t, p, func(c *actor.Context[any], n *node.Node, end func(any, error) any) {
-		node.Write(c, kv(n), key, value, node.KVOptions{}, func(err error) any { return end(nil, err) })
+	_, err := s.on(t, p, func(c *actor.Context[any], n *node.Node, wrap func(any, error) any) {
+		node.Write(c, kv(n), key, value, node.KVOptions{}, func(err error) any { return wrap(nil, err) })
 	})
 	return err
 }
 
 func (s *store) read(t testing.TB, p *probe, kv func(*node.Node) node.KV, key any) (string, error) {
-	return s.on(t, p, func(c *actor.Context[any], n *node.Node, end func(any, error) any) {
-		node.Read(c, kv(n), key, node.KVOptions{}, func(a actor.Answer[wire.Raw]) any { return end(a.Value, a.Err) })
+	return s.on(t, p, func(c *actor.Context[any], n *node.Node, wrap func(any, error) any) {
+		node.Read(c, kv(n), key, node.KVOptions{}, func(a actor.Answer[wire.Raw]) any { return wrap(a.Value, a.Err) })
 	})
 }
 
 func (s *store) readFresh(t testing.TB, p *probe, kv func(*node.Node) node.KV, key any) (string, error) {
-	return s.on(t, p, func(c *actor.Context[any], n *node.Node, end func(any, error) any) {
+	return s.on(t, p, func(c *actor.Context[any], n *node.Node, wrap func(any, error) any) {
 		node.ReadFresh(c, kv(n), key, node.KVOptions{}, func(a actor.Answer[wire.Raw]) any {
-			return end(a.Value, a.Err)
+			return wrap(a.Value, a.Err)
 		})
 	})
 }
 
 func (s *store) cas(t testing.TB, kv func(*node.Node) node.KV, key, from, to any, create bool) error {
-	_, err := s.each(t, func(c *actor.Context[any], n *node.Node, end func(any, error) any) {
+	_, err := s.each(t, func(c *actor.Context[any], n *node.Node, wrap func(any, error) any) {
 		node.CompareAndSet(c, kv(n), key, from, to, create, node.KVOptions{}, func(err error) any {
-			return end(nil, err)
+			return wrap(nil, err)
 		})
 	})
 	return err
@@ -127,7 +127,7 @@ func TestAllServicesAcceptAnyJSON(t *testing.T) {
 		for i, key := range anyJSON {
 			value := anyJSON[(i+5)%len(anyJSON)]
 			if err := s.write(t, s.probes[0], kv, wire.Raw(key), wire.Raw(value)); err != nil {
-				t.Fatalf("%s: write %s to %s: %v", name, value, key, err)
+				t.Fatalf("%s: write %s to %s: got %v, want no error", name, value, key, err)
 			}
 
 			got, err := s.read(t, s.probes[0], kv, wire.Raw(key))
@@ -136,7 +136,7 @@ func TestAllServicesAcceptAnyJSON(t *testing.T) {
 			}
 
 			if err := s.cas(t, kv, wire.Raw(key), wire.Raw(value), wire.Raw(key), mustExist); err != nil {
-				t.Errorf("%s: compare and set of %s from %s: %v", name, key, value, err)
+				t.Errorf("%s: compare and set of %s from %s: got %v, want no error", name, key, value, err)
 			}
 		}
 	}
@@ -160,9 +160,9 @@ func TestKeysMayBeGoValues(t *testing.T) {
 		}
 	}
 
-	got, err := s.each(t, func(c *actor.Context[any], n *node.Node, end func(any, error) any) {
+	got, err := s.each(t, func(c *actor.Context[any], n *node.Node, wrap func(any, error) any) {
 		node.Read(c, n.LinKV(), pair{1, "x"}, node.KVOptions{}, func(a actor.Answer[pair]) any {
-			return end(a.Value, a.Err)
+			return wrap(a.Value, a.Err)
 		})
 	})
 	if want := `{"a":1,"b":"x"}`; err != nil || got != want {
@@ -173,8 +173,8 @@ func TestKeysMayBeGoValues(t *testing.T) {
 func TestReadIntoWrongTypeIsAnError(t *testing.T) {
 	s := newStore(t, 1, 1)
 	_ = s.write(t, s.probes[0], (*node.Node).LinKV, "k", "text")
-	_, err := s.each(t, func(c *actor.Context[any], n *node.Node, end func(any, error) any) {
-		node.Read(c, n.LinKV(), "k", node.KVOptions{}, func(a actor.Answer[int]) any { return end(a.Value, a.Err) })
+	_, err := s.each(t, func(c *actor.Context[any], n *node.Node, wrap func(any, error) any) {
+		node.Read(c, n.LinKV(), "k", node.KVOptions{}, func(a actor.Answer[int]) any { return wrap(a.Value, a.Err) })
 	})
 	var field *wire.FieldError
 	if !errors.As(err, &field) {
@@ -210,22 +210,22 @@ func TestServiceErrorsKeepCodes(t *testing.T) {
 
 func TestLWWKVRejectsCreate(t *testing.T) {
 	s := newStore(t, 1, 1)
-	asked := s.requests()
+	sent := s.requests()
 	if err := s.cas(t, (*node.Node).LWWKV, "k", 0, 1, createIfMissing); code(err) != codeNotSupported {
 		t.Errorf("got %v, want error %d", err, codeNotSupported)
 	}
-	if len(*asked) > 0 {
-		t.Errorf("the node sent %s, want no request", (*asked)[0].Data)
+	if len(*sent) > 0 {
+		t.Errorf("the node sent %s, want no request", (*sent)[0].Data)
 	}
 }
 
 func TestCreateFieldIsSentOnlyWhenSet(t *testing.T) {
 	s := newStore(t, 1, 1)
-	asked := s.requests()
+	sent := s.requests()
 	_ = s.cas(t, (*node.Node).LinKV, "k", 0, 1, mustExist)
 	_ = s.cas(t, (*node.Node).LinKV, "k", 0, 1, createIfMissing)
 
-	all := *asked
+	all := *sent
 	want := []string{"from", "key", "msg_id", "to", "type"}
 	if got := slices.Sorted(maps.Keys(all[0].Body)); !slices.Equal(got, want) {
 		t.Errorf("the first request has the fields %q, want %q", got, want)
@@ -273,13 +273,13 @@ func TestReadFreshIsNeverStale(t *testing.T) {
 
 func TestReadFreshIsAWriteThenARead(t *testing.T) {
 	s := newStore(t, 1, 1)
-	asked := s.requests()
+	sent := s.requests()
 	for range 3 {
 		_, _ = s.readFresh(t, s.probes[0], (*node.Node).SeqKV, "x")
 	}
 
 	values := map[string]bool{}
-	for i, m := range *asked {
+	for i, m := range *sent {
 		if i%2 == 0 {
 			values[m.Text("value")] = true
 		}
@@ -288,8 +288,8 @@ func TestReadFreshIsAWriteThenARead(t *testing.T) {
 		}
 	}
 
-	if len(*asked) != 6 {
-		t.Errorf("3 fresh reads sent %d messages, want 6", len(*asked))
+	if len(*sent) != 6 {
+		t.Errorf("3 fresh reads sent %d messages, want 6", len(*sent))
 	}
 	if len(values) != 3 {
 		t.Errorf("3 fresh reads wrote the values %v, want 3 different ones", values)
@@ -307,18 +307,18 @@ func TestReadFreshReportsWriteErrorAndTimeout(t *testing.T) {
 	}
 
 	fresh("rejected")
-	p.answer(0, "seq-kv", `,"type":"error","code":11,"text":"not now"`)
+	p.feedReply(0, "seq-kv", `,"type":"error","code":11,"text":"not now"`)
 
 	fresh("half")
 	p.simulator.Run(300 * ms)
-	p.answer(1, "seq-kv", `,"type":"write_ok"`)
+	p.feedReply(1, "seq-kv", `,"type":"write_ok"`)
 	p.simulator.Run(time.Hour)
 
 	p.want(t,
 		outcomeOf{"rejected", "0", node.Errorf(codeUnavailable, "not now"), 0},
 		outcomeOf{"half", "0", actor.ErrTimeout, 500 * ms})
-	if len(p.said) != 3 {
-		t.Errorf("the node wrote %v, want two writes and one read", p.said)
+	if len(p.output) != 3 {
+		t.Errorf("the node wrote %v, want two writes and one read", p.output)
 	}
 }
 
@@ -327,9 +327,9 @@ func TestRetriedCallSurvivesPartition(t *testing.T) {
 	s := newStore(t, 1, 1)
 	s.Cut = func(_, dest string) bool { return dest == "lin-kv" && s.Simulator.Elapsed() < healsAt }
 
-	_, err := s.each(t, func(c *actor.Context[any], n *node.Node, end func(any, error) any) {
+	_, err := s.each(t, func(c *actor.Context[any], n *node.Node, wrap func(any, error) any) {
 		o := node.KVOptions{Within: 20 * time.Second, Retry: node.DefaultRetry}
-		node.Write(c, n.LinKV(), "x", 1, o, func(err error) any { return end(nil, err) })
+		node.Write(c, n.LinKV(), "x", 1, o, func(err error) any { return wrap(nil, err) })
 	})
 	if err != nil {
 		t.Errorf("the write failed with %v, want no error", err)
@@ -343,8 +343,8 @@ func TestTimestampsIncreaseAcrossNodes(t *testing.T) {
 	s := newStore(t, 1, 3)
 	last := int64(-1)
 	for i := range 60 {
-		text, err := s.on(t, s.probes[i%3], func(c *actor.Context[any], n *node.Node, end func(any, error) any) {
-			node.Timestamp(c, n, node.KVOptions{}, func(a actor.Answer[int64]) any { return end(a.Value, a.Err) })
+		text, err := s.on(t, s.probes[i%3], func(c *actor.Context[any], n *node.Node, wrap func(any, error) any) {
+			node.Timestamp(c, n, node.KVOptions{}, func(a actor.Answer[int64]) any { return wrap(a.Value, a.Err) })
 		})
 
 		var ts int64

@@ -56,14 +56,14 @@ func TestOnlyTheOversizedLineIsRejected(t *testing.T) {
 		}
 		wantEcho(t, got.out, "c1", 3, `1`)
 
-		refused := 0
+		rejected := 0
 		for _, s := range got.out {
 			if s.typ() == "error" && s.text("code") == "12" && s.text("in_reply_to") == "2" && s.Dest == "c1" {
-				refused++
+				rejected++
 			}
 		}
-		if refused != 2 {
-			t.Errorf("%s: error 12 was sent for %d lines, want 2: %v", name, refused, got.out)
+		if rejected != 2 {
+			t.Errorf("%s: error 12 was sent for %d lines, want 2: %v", name, rejected, got.out)
 		}
 
 		if w := got.warnings(); len(w) != 2 || !strings.Contains(w[0], "exceeds the limit of 131072") {
@@ -108,7 +108,7 @@ func TestUnknownTypeGetsError10(t *testing.T) {
 	got := runLines(t, request(2, "txn", `,"txn":[]`), echo(3, `1`))
 	wantError(t, got.out, "c1", 2, codeNotSupported)
 	wantEcho(t, got.out, "c1", 3, `1`)
-	if text := answerTo(t, got.out, "c1", 2).text("text"); !strings.Contains(text, "txn") {
+	if text := replyTo(t, got.out, "c1", 2).text("text"); !strings.Contains(text, "txn") {
 		t.Errorf("the error %s does not name the type", text)
 	}
 }
@@ -176,7 +176,7 @@ func TestMsgIDZeroIsValid(t *testing.T) {
 func TestIntegersOver2To53AreNotRounded(t *testing.T) {
 	for i, n := range []string{"9007199254740993", "-9007199254740993", "9223372036854775807", "-9223372036854775808"} {
 		got := runLines(t, request(2+i, "number", `,"n":`+n), echo(20+i, `{"deep":[`+n+`]}`))
-		if a := answerTo(t, got.out, "c1", 2+i); a == nil || a.text("n") != n {
+		if a := replyTo(t, got.out, "c1", 2+i); a == nil || a.text("n") != n {
 			t.Errorf("got the reply %v, want the number %s", a, n)
 		}
 		wantEcho(t, got.out, "c1", 20+i, `{"deep":[`+n+`]}`)
@@ -218,7 +218,7 @@ func TestMessagesArriveInSenderOrder(t *testing.T) {
 	next := map[string]int{}
 	for _, s := range got.out[1:] {
 		if s.text("n") != fmt.Sprint(next[s.Dest]) {
-			t.Fatalf("%s: message %s came where %d was due", s.Dest, s.text("n"), next[s.Dest])
+			t.Fatalf("%s got the number %s, want %d", s.Dest, s.text("n"), next[s.Dest])
 		}
 		next[s.Dest]++
 	}
@@ -249,7 +249,7 @@ func TestMessagesBeforeInitAreQueued(t *testing.T) {
 	}
 }
 
-func position(all []said, id int) int {
+func position(all []outputLine, id int) int {
 	for i, s := range all {
 		if s.text("in_reply_to") == fmt.Sprint(id) {
 			return i
@@ -267,22 +267,22 @@ func TestPreInitQueueIsBounded(t *testing.T) {
 	input.WriteString(strings.Replace(initLine, `"msg_id":1`, `"msg_id":9999`, 1) + "\n")
 	got := run(t, echoService, node.Options{}, input.String())
 
-	var echoed, refused int
+	var echoed, rejected int
 
 	for _, s := range got.out {
 		switch {
 		case s.typ() == "echo_ok":
 			echoed++
 		case s.typ() == "error" && s.text("code") == "11" && s.Src == "n1":
-			refused++
+			rejected++
 		}
 	}
 
 	if echoed != queueCapacity {
 		t.Errorf("%d requests were served, want %d", echoed, queueCapacity)
 	}
-	if want := requests - queueCapacity; refused != want {
-		t.Errorf("%d requests were rejected with error 11, want %d", refused, want)
+	if want := requests - queueCapacity; rejected != want {
+		t.Errorf("%d requests were rejected with error 11, want %d", rejected, want)
 	}
 	if w := got.warnings(); len(w) != 1 {
 		t.Errorf("logged %q, want one line", w)
@@ -306,7 +306,7 @@ func TestDifferentSecondInitIsRejected(t *testing.T) {
 	wantError(t, got.out, "c0", 2, codeMalformed)
 	wantError(t, got.out, "c0", 3, codeMalformed)
 	wantEcho(t, got.out, "c1", 4, `1`)
-	if a := answerTo(t, got.out, "c1", 4); a.Src != "n1" {
+	if a := replyTo(t, got.out, "c1", 4); a.Src != "n1" {
 		t.Errorf("the node became %s, want n1", a.Src)
 	}
 }
@@ -357,7 +357,7 @@ func proxy(n *node.Node) error {
 	type getRequest = node.Request[getBody, getOK]
 	type got struct {
 		request getRequest
-		answer  actor.Answer[any]
+		result  actor.Answer[any]
 	}
 
 	to := actor.Spawn(n, "proxy", func(*actor.Context[any]) actor.Actor[any] {
@@ -368,11 +368,11 @@ func proxy(n *node.Node) error {
 					return got{m, a}
 				})
 			case got:
-				if m.answer.Err != nil {
-					m.request.Fail(m.answer.Err)
+				if m.result.Err != nil {
+					m.request.Fail(m.result.Err)
 					return
 				}
-				m.request.Reply(getOK{m.answer.Value})
+				m.request.Reply(getOK{m.result.Value})
 			}
 		})
 	})

@@ -76,8 +76,11 @@ func TestLogLinesNameActorAndTracedMessage(t *testing.T) {
 func TestLogLinesDoNotChangeTheTrace(t *testing.T) {
 	_, logged := greet(TraceFull, zapcore.WarnLevel)
 	_, silent := greet(TraceFull, zapcore.ErrorLevel)
-	if logged != silent || logged == "" {
-		t.Errorf("the trace with a log line is\n%swant the same trace as without, and not an empty one:\n%s", logged, silent)
+	if silent == "" {
+		t.Error("the trace is empty, want records")
+	}
+	if logged != silent {
+		t.Errorf("the trace with a log line is\n%swant the same as without:\n%s", logged, silent)
 	}
 }
 

@@ -99,7 +99,7 @@ func TestOverloadedNodeReportsItsQueueAndReplays(t *testing.T) {
 		t.Fatalf("the replay has the result %+v, want it to finish", result)
 	}
 	if waited := countLines(t, trace, `"actor":"stdin"`, `"waited_ns"`); waited <= rejected {
-		t.Errorf("the replayed trace has %d messages that have waited, want more than the %d rejected ones", waited, rejected)
+		t.Errorf("%d messages have waited in the replayed trace, want more than the %d rejected", waited, rejected)
 	}
 }
 

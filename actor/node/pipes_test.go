@@ -101,7 +101,7 @@ func TestMetricsHaveTheBusyTimeOfTheReader(t *testing.T) {
 				Busy time.Duration `json:"reader_busy_ns"`
 			}
 			if err := json.Unmarshal(line, &m); err != nil {
-				t.Error(err)
+				t.Errorf("got the record %s, want JSON: %v", line, err)
 			}
 			busy += m.Busy
 		}

@@ -22,8 +22,8 @@ import (
 	"eddy/trace"
 )
 
-// stating returns a service that records the given facts for each echo request, and one in its constructor.
-func stating(facts ...actor.Fact) node.Service {
+// factService returns a service that records the given facts for each echo request, and one in its constructor.
+func factService(facts ...actor.Fact) node.Service {
 	return func(n *node.Node) error {
 		type request = node.Request[node.None, node.None]
 		to := actor.Spawn(n, "teller", func(c *actor.Context[request]) actor.Actor[request] {
@@ -40,16 +40,16 @@ func stating(facts ...actor.Fact) node.Service {
 	}
 }
 
-const tellerInput = `{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}
+const factInput = `{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}
 {"src":"c1","dest":"n1","body":{"type":"echo","msg_id":2}}
 `
 
-// simulateTeller feeds tellerInput to a simulated node, and returns the lines that TraceOptions.To has received.
-func simulateTeller(service node.Service, o node.Options) (log string) {
+// simulateFacts feeds factInput to a simulated node, and returns the lines that TraceOptions.To has received.
+func simulateFacts(service node.Service, o node.Options) (log string) {
 	w := actor.NewSimulator(1)
 	o.Trace.To = func(lines []byte) { log += string(lines) }
 	s := node.Simulate(w, "n1", service, func(node.Line) {}, o)
-	for line := range strings.Lines(tellerInput) {
+	for line := range strings.Lines(factInput) {
 		s.Feed([]byte(line))
 	}
 	w.Run(time.Second)
@@ -66,8 +66,8 @@ func TestFactsHaveFieldsThatCanBeCompared(t *testing.T) {
 		{"depth", "NaN", ""}, {"depth", `1,"level":2`, ""},
 		{"depth", "1\n", ""}, {"committed", "n1-7", ""}, {"committed", "k 1.5", ""},
 	} {
-		service := stating(actor.Fact{About: c.about, Value: c.value})
-		log := simulateTeller(service, node.Options{Trace: node.TraceOptions{Mode: node.TraceFull}})
+		service := factService(actor.Fact{About: c.about, Value: c.value})
+		log := simulateFacts(service, node.Options{Trace: node.TraceOptions{Mode: node.TraceFull}})
 
 		value, _ := json.Marshal(c.value)
 		want := fmt.Sprintf(`"about":%q,"value":%s%s}`+"\n", c.about, value, c.fields)
@@ -85,8 +85,8 @@ func TestLiveTraceBeginsWithTheSettingsAlthoughActorsAreRunning(t *testing.T) {
 		}
 		run(t, func(n *node.Node) error {
 			defer synctest.Wait() // The actors flush their first records.
-			return stating()(n)
-		}, o, tellerInput)
+			return factService()(n)
+		}, o, factInput)
 
 		first, rest, _ := strings.Cut(string(records.all()), "\n")
 		want := `"event":"start","node":"n1","service":"eddy/actor/node_test.` + t.Name() + `.func1.1","settings":` +
@@ -104,7 +104,7 @@ func TestLiveTraceBeginsWithTheSettingsAlthoughActorsAreRunning(t *testing.T) {
 }
 
 func TestTraceGoesThroughTheGivenLoggerOnRequest(t *testing.T) {
-	service := stating(actor.Fact{About: "depth", Value: "17"})
+	service := factService(actor.Fact{About: "depth", Value: "17"})
 	toLog := node.TraceOptions{Mode: node.TraceFull, ToLog: true}
 	for _, c := range []struct {
 		level zapcore.Level
@@ -118,7 +118,7 @@ func TestTraceGoesThroughTheGivenLoggerOnRequest(t *testing.T) {
 			core, seen := observer.New(c.level)
 			sampler := zapcore.NewSamplerWithOptions(core, time.Hour, 1, 0)
 			log := zap.New(sampler).Named("mine").With(zap.String("zone", "a"))
-			o := node.Options{In: strings.NewReader(tellerInput), Out: io.Discard, Log: log, Trace: c.trace}
+			o := node.Options{In: strings.NewReader(factInput), Out: io.Discard, Log: log, Trace: c.trace}
 			if err := node.Run(service, o); err != nil {
 				t.Fatal(err)
 			}
@@ -134,7 +134,7 @@ func TestTraceGoesThroughTheGivenLoggerOnRequest(t *testing.T) {
 }
 
 func TestTraceThroughALoggerIsReadAsTheDefaultOne(t *testing.T) {
-	service := stating(actor.Fact{About: "+entry", Value: "k 3"})
+	service := factService(actor.Fact{About: "+entry", Value: "k 3"})
 	read := func(log string) (records []string) {
 		path := filepath.Join(t.TempDir(), "n1.log")
 		if err := os.WriteFile(path, []byte(log), 0o600); err != nil {
@@ -155,7 +155,7 @@ func TestTraceThroughALoggerIsReadAsTheDefaultOne(t *testing.T) {
 		return records
 	}
 
-	want := read(simulateTeller(service, node.Options{Trace: node.TraceOptions{Mode: node.TraceFull}}))
+	want := read(simulateFacts(service, node.Options{Trace: node.TraceOptions{Mode: node.TraceFull}}))
 
 	if len(want) < 8 {
 		t.Errorf("the default trace has the records %v, want at least 8", want)
@@ -169,10 +169,10 @@ func TestTraceThroughALoggerIsReadAsTheDefaultOne(t *testing.T) {
 	} {
 		var out bytes.Buffer
 		synctest.Test(t, func(t *testing.T) {
-			log, end := newLog(&out)
-			defer end()
+			log, flush := newLog(&out)
+			defer flush()
 			o := node.Options{Log: log, Trace: node.TraceOptions{Mode: node.TraceFull, ToLog: true}}
-			if bypassed := simulateTeller(service, o); bypassed != "" {
+			if bypassed := simulateFacts(service, o); bypassed != "" {
 				t.Errorf("To has received %s, want nothing", bypassed)
 			}
 		})

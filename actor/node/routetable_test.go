@@ -20,7 +20,7 @@ func declareLater(n *node.Node, name string, f func()) {
 
 func TestLateRouteGetsBackPressure(t *testing.T) {
 	onBothNodes(t, func(r *rig) {
-		r.start(impatient, func(n *node.Node) {
+		r.start(withTimeouts, func(n *node.Node) {
 			ready := n.HoldInit()
 			declareLater(n, "setup", func() {
 				r.routeToSlowActor(n, "worker", 100*ms, func(int) {}, "work")

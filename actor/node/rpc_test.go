@@ -55,7 +55,7 @@ func newProbe(seed uint64, o node.Options) *probe {
 	w.Run(0)
 
 	// Discard the reply to init.
-	p.said = nil
+	p.output = nil
 	p.at = nil
 	return p
 }
@@ -75,9 +75,10 @@ func (p *probe) call(name string, call node.Call) {
 	})
 }
 
-// answer feeds the node a reply to the i-th line that it wrote.
-func (p *probe) answer(i int, from, body string) {
-	p.Feed(fmt.Appendf(nil, `{"src":%q,"dest":"n1","body":{"in_reply_to":%s%s}}`, from, p.said[i].text("msg_id"), body))
+// feedReply feeds the node a reply to the i-th line that it wrote.
+func (p *probe) feedReply(i int, from, body string) {
+	id := p.output[i].text("msg_id")
+	p.Feed(fmt.Appendf(nil, `{"src":%q,"dest":"n1","body":{"in_reply_to":%s%s}}`, from, id, body))
 	p.simulator.Run(0)
 }
 
@@ -100,10 +101,10 @@ var call = node.Call{Dest: "n2", Type: "echo", Fields: map[string]any{"echo": 7}
 func TestCallIsSentOnceAndGetsItsReply(t *testing.T) {
 	p := newProbe(1, node.Options{})
 	p.call("a", call)
-	if len(p.said) != 1 {
-		t.Fatalf("the node wrote %v, want one request", p.said)
+	if len(p.output) != 1 {
+		t.Fatalf("the node wrote %v, want one request", p.output)
 	}
-	sent := p.said[0]
+	sent := p.output[0]
 	if want := []string{"echo", "msg_id", "type"}; !slices.Equal(sent.fields(), want) {
 		t.Fatalf("the request has the fields %q, want %q", sent.fields(), want)
 	}
@@ -112,11 +113,11 @@ func TestCallIsSentOnceAndGetsItsReply(t *testing.T) {
 	}
 
 	p.simulator.Run(100 * ms)
-	p.answer(0, "n2", `,"type":"echo_ok","echo":[1,"a"]`)
+	p.feedReply(0, "n2", `,"type":"echo_ok","echo":[1,"a"]`)
 	p.simulator.Run(time.Hour)
 	p.want(t, outcomeOf{"a", `[1,"a"]`, nil, 100 * ms})
-	if len(p.said) != 1 {
-		t.Errorf("the node wrote %v, want only the request", p.said)
+	if len(p.output) != 1 {
+		t.Errorf("the node wrote %v, want only the request", p.output)
 	}
 }
 
@@ -124,7 +125,7 @@ func TestErrorReplyFailsCallEvenWithCodeZero(t *testing.T) {
 	for _, code := range []int{0, 1, 10, 11, 12, 13, 14, 20, 21, 22, 30, 1000, -1} {
 		p := newProbe(1, node.Options{})
 		p.call("a", call)
-		p.answer(0, "n2", fmt.Sprintf(`,"type":"error","code":%d,"text":"why"`, code))
+		p.feedReply(0, "n2", fmt.Sprintf(`,"type":"error","code":%d,"text":"why"`, code))
 		p.want(t, outcomeOf{"a", "", node.Errorf(code, "why"), 0})
 	}
 }
@@ -135,7 +136,7 @@ func TestMalformedErrorReplyBecomesError13(t *testing.T) {
 	} {
 		p := newProbe(1, node.Options{})
 		p.call("a", call)
-		p.answer(0, "n2", `,"type":"error"`+body)
+		p.feedReply(0, "n2", `,"type":"error"`+body)
 		if len(p.calls) != 1 || code(p.calls[0].err) != codeCrash {
 			t.Errorf("an error with %s: the outcomes are %v, want one error %d", body, p.calls, codeCrash)
 		}
@@ -145,7 +146,7 @@ func TestMalformedErrorReplyBecomesError13(t *testing.T) {
 func TestUndecodableReplyIsAnError(t *testing.T) {
 	p := newProbe(1, node.Options{})
 	p.call("a", call)
-	p.answer(0, "n2", `,"type":"echo_ok"`)
+	p.feedReply(0, "n2", `,"type":"echo_ok"`)
 
 	if len(p.calls) != 1 {
 		t.Fatalf("the outcomes are %v, want one", p.calls)
@@ -175,12 +176,12 @@ func TestLateRepliesAreDroppedAndCounted(t *testing.T) {
 	p.call("a", call)
 	p.simulator.Run(time.Second)
 	for range 5 {
-		p.answer(0, "n2", `,"type":"echo_ok","echo":1`)
+		p.feedReply(0, "n2", `,"type":"echo_ok","echo":1`)
 	}
 
 	p.call("b", call)
-	p.answer(1, "n2", `,"type":"echo_ok","echo":2`)
-	p.answer(1, "n2", `,"type":"echo_ok","echo":3`) // a duplicate reply
+	p.feedReply(1, "n2", `,"type":"echo_ok","echo":2`)
+	p.feedReply(1, "n2", `,"type":"echo_ok","echo":3`) // a duplicate reply
 	p.want(t, outcomeOf{"a", "", actor.ErrTimeout, 300 * ms}, outcomeOf{"b", "2", nil, time.Second})
 
 	counts := ""
@@ -218,10 +219,10 @@ func TestTimedOutCallsLeakNothing(t *testing.T) {
 func TestReplyFromWrongNodeIsIgnored(t *testing.T) {
 	p := newProbe(1, node.Options{})
 	p.call("a", call)
-	p.answer(0, "n3", `,"type":"echo_ok","echo":"wrong"`)
-	p.answer(0, "c1", `,"type":"error","code":20`)
+	p.feedReply(0, "n3", `,"type":"echo_ok","echo":"wrong"`)
+	p.feedReply(0, "c1", `,"type":"error","code":20`)
 	p.want(t)
-	p.answer(0, "n2", `,"type":"echo_ok","echo":"right"`)
+	p.feedReply(0, "n2", `,"type":"echo_ok","echo":"right"`)
 	p.want(t, outcomeOf{"a", `"right"`, nil, 0})
 }
 
@@ -259,9 +260,9 @@ func TestRetriesBackOffAndKeepTheirMsgID(t *testing.T) {
 		if !slices.Equal(p.tries(), c.tries) {
 			t.Errorf("%s: tried at %v ms, expected %v", name, p.tries(), c.tries)
 		}
-		for _, s := range p.said {
-			if s.String() != p.said[0].String() {
-				t.Errorf("%s: the tries differ: %v and %v", name, p.said[0], s)
+		for _, s := range p.output {
+			if s.String() != p.output[0].String() {
+				t.Errorf("%s: the tries differ: %v and %v", name, p.output[0], s)
 			}
 		}
 		p.want(t, outcomeOf{"a", "", actor.ErrTimeout, 2 * time.Second})
@@ -272,7 +273,7 @@ func TestRetriesStopAfterReply(t *testing.T) {
 	p := newProbe(1, node.Options{})
 	p.call("a", node.Call{Dest: "n2", Type: "echo", Within: time.Minute, Retry: node.Retry{First: 100 * ms}})
 	p.simulator.Run(350 * ms)
-	p.answer(1, "n2", `,"type":"echo_ok","echo":1`)
+	p.feedReply(1, "n2", `,"type":"echo_ok","echo":1`)
 	p.simulator.Run(time.Hour)
 	p.want(t, outcomeOf{"a", "1", nil, 350 * ms})
 	if want := []int64{0, 100, 300}; !slices.Equal(p.tries(), want) {
@@ -327,10 +328,10 @@ func TestRPCEncodesFieldsImmediately(t *testing.T) {
 	})
 	p.simulator.Run(time.Hour)
 
-	if len(p.said) < 3 {
-		t.Fatalf("got %d tries, want at least 3", len(p.said))
+	if len(p.output) < 3 {
+		t.Fatalf("got %d tries, want at least 3", len(p.output))
 	}
-	for _, s := range p.said {
+	for _, s := range p.output {
 		if s.text("echo") != "1" {
 			t.Errorf("a try is %v, want an echo of 1", s)
 		}
@@ -347,17 +348,17 @@ func TestInvalidCallFailsOnlyItsCaller(t *testing.T) {
 		p.do(func(c *actor.Context[any]) {
 			actor.Spawn(c, name, func(c *actor.Context[any]) actor.Actor[any] {
 				node.RPC(c, p.node, bad, func(a actor.Answer[echoBody]) any { return a })
-				t.Errorf("%s: the call was made", name)
+				t.Errorf("%s: the call was made, want a panic", name)
 				return nil
 			}, actor.EndsAlone())
 		})
 	}
 
-	p.answer(0, "n2", `,"type":"echo_ok","echo":1`)
+	p.feedReply(0, "n2", `,"type":"echo_ok","echo":1`)
 	p.want(t, outcomeOf{"a", "1", nil, 0})
 	for _, s := range p.Stats() {
 		if s.Restarts != 0 {
-			t.Errorf("%s was restarted", s.Path)
+			t.Errorf("%s was restarted %d times, want no restart", s.Path, s.Restarts)
 		}
 	}
 }
@@ -376,7 +377,7 @@ func TestMsgIDsAreNotReusedAfterKillWithClockSkew(t *testing.T) {
 			p.call("a", call)
 		}
 
-		for _, s := range p.said[1:] {
+		for _, s := range p.output[1:] {
 			if id := s.text("msg_id"); used[id] {
 				t.Errorf("msg_id %s was used by an earlier incarnation", id)
 			} else {

@@ -49,7 +49,7 @@ func TestRequestGoesToTheOwnerOfItsKey(t *testing.T) {
 			t.Errorf("%d shards: the bad requests have the outcomes %s, want 13 12 12", shards, failures)
 		}
 		for i := range 4 {
-			if by := answerTo(t, got.out, "c1", 20+i).text("by"); by != fmt.Sprintf(`"log/%c"`, want[i]) {
+			if by := replyTo(t, got.out, "c1", 20+i).text("by"); by != fmt.Sprintf(`"log/%c"`, want[i]) {
 				t.Errorf("%d shards: the key %d went to %s, want log/%c", shards, i, by, want[i])
 			}
 		}
@@ -74,7 +74,7 @@ func TestOverloadedShardDoesNotHoldUpTheOthers(t *testing.T) {
 	sim.Run(10 * time.Second)
 
 	var prompt, rejected int
-	for i, reply := range n.said {
+	for i, reply := range n.output {
 		if at, isOther := sent[reply.Dest]; isOther && reply.typ() == "get_ok" && n.at[i]-at < 100*time.Millisecond {
 			prompt++
 		} else if strings.Contains(reply.text("text"), "log/1") {

@@ -76,14 +76,14 @@ func counting(n *node.Node) error {
 	})
 	node.Handle(n, "add", to, func(r addRequest) any { return r })
 
-	heard := actor.Spawn(n, "heard", func(*actor.Context[addRequest]) actor.Actor[addRequest] {
+	receiver := actor.Spawn(n, "heard", func(*actor.Context[addRequest]) actor.Actor[addRequest] {
 		sum := int64(0)
 		return actor.Func[addRequest](func(_ *actor.Context[addRequest], r addRequest) {
 			sum += r.Body.Delta
 			r.Reply(numberBody{sum})
 		})
 	})
-	node.Handle(n, "told", heard, func(r addRequest) addRequest { return r })
+	node.Handle(n, "told", receiver, func(r addRequest) addRequest { return r })
 	return nil
 }
 
@@ -133,16 +133,16 @@ func TestClusterComputesCorrectSumForEverySeed(t *testing.T) {
 	for seed := range uint64(30) {
 		_, replies := countTogether(t, seed)
 		var best int64
-		answers := 0
+		succeededAdds := 0
 		for _, m := range replies {
 			if m.Type() == "add_ok" {
-				answers++
+				succeededAdds++
 				best = max(best, m.Int("n"))
 			}
 		}
 
-		if answers != countedAdds {
-			t.Errorf("seed %d: %d adds have succeeded, want %d", seed, answers, countedAdds)
+		if succeededAdds != countedAdds {
+			t.Errorf("seed %d: %d adds have succeeded, want %d", seed, succeededAdds, countedAdds)
 		}
 		if want := int64(countedAdds * (countedAdds - 1) / 2); best != want {
 			t.Errorf("seed %d: the sum is %d, want %d", seed, best, want)
@@ -156,18 +156,18 @@ func TestFeedPreservesOrder(t *testing.T) {
 	for i := range lines {
 		n.Feed([]byte(request(i, "number", fmt.Sprintf(`,"n":%d`, i))))
 	}
-	if len(n.said) != 0 {
+	if len(n.output) != 0 {
 		t.Error("Feed ran the node")
 	}
 
 	w.Run(0)
-	for i, s := range n.said[1:] {
+	for i, s := range n.output[1:] {
 		if s.text("n") != fmt.Sprint(i) {
 			t.Fatalf("got the reply %v, want the number %d", s, i)
 		}
 	}
-	if len(n.said) != lines+1 {
-		t.Errorf("got %d replies, want %d", len(n.said)-1, lines)
+	if len(n.output) != lines+1 {
+		t.Errorf("got %d replies, want %d", len(n.output)-1, lines)
 	}
 }
 
@@ -211,7 +211,7 @@ func TestSimulatedNodeEnforcesLineLimit(t *testing.T) {
 			w, n := alone(1, echoService, node.Options{LineMax: limit})
 			n.Feed([]byte(line + ending))
 			w.Run(0)
-			if a := answerTo(t, n.said, "c1", 2); a == nil || a.text("code") != code {
+			if a := replyTo(t, n.output, "c1", 2); a == nil || a.text("code") != code {
 				t.Errorf("limit %d, a line of %d: got the reply %v, want the code %q", limit, len(line), a, code)
 			}
 		}
@@ -220,17 +220,17 @@ func TestSimulatedNodeEnforcesLineLimit(t *testing.T) {
 
 func TestErrReportsWhySimulatedNodeExited(t *testing.T) {
 	unable := errors.New("unable")
-	w, refuses := alone(1, func(*node.Node) error { return unable }, node.Options{})
+	w, failsInit := alone(1, func(*node.Node) error { return unable }, node.Options{})
 	w.Run(time.Minute)
-	refuses.Feed([]byte(echo(2, `1`)))
+	failsInit.Feed([]byte(echo(2, `1`)))
 	w.Run(time.Minute)
 
-	if !errors.Is(refuses.Err(), unable) {
-		t.Errorf("Err is %v, want %v", refuses.Err(), unable)
+	if !errors.Is(failsInit.Err(), unable) {
+		t.Errorf("Err is %v, want %v", failsInit.Err(), unable)
 	}
-	wantError(t, refuses.said, "c0", 1, codeCrash)
-	if len(refuses.said) != 1 {
-		t.Errorf("the node wrote %v, want only the error for init", refuses.said)
+	wantError(t, failsInit.output, "c0", 1, codeCrash)
+	if len(failsInit.output) != 1 {
+		t.Errorf("the node wrote %v, want only the error for init", failsInit.output)
 	}
 
 	w, fails := alone(1, echoService, node.Options{})
@@ -244,8 +244,8 @@ func TestErrReportsWhySimulatedNodeExited(t *testing.T) {
 	if !errors.As(fails.Err(), &budget) {
 		t.Errorf("Err is %v, want a *BudgetError", fails.Err())
 	}
-	if len(fails.said) != 5 {
-		t.Errorf("the node wrote %v, want init_ok and the errors for 4 panics", fails.said)
+	if len(fails.output) != 5 {
+		t.Errorf("the node wrote %v, want init_ok and the errors for 4 panics", fails.output)
 	}
 
 	fails.Kill()
@@ -336,6 +336,6 @@ func TestFeedMessageIsEquivalentToFeed(t *testing.T) {
 		t.Errorf("got %d replies, want 10:\n%s", replies, line)
 	}
 	if parsed != line {
-		t.Errorf("a parsed message gives\n%s\nits line gives\n%s", parsed, line)
+		t.Errorf("a parsed message gives\n%s\nwant the same as for its line:\n%s", parsed, line)
 	}
 }

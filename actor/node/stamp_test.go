@@ -69,18 +69,18 @@ func (r *firstRead) Read(p []byte) (int, error) {
 const burstLines = 5000
 
 // burstThen returns a program that logs a burst of lines, and then calls end.
-func burstThen(end func()) func() {
+func burstThen(exit func()) func() {
 	return func() {
 		mustRun(working(func() {
 			for range burstLines {
 				log.Print("burst")
 			}
-			end()
+			exit()
 		}), node.Options{})
 	}
 }
 
-func sayHello() { log.Print("hello") }
+func logHello() { log.Print("hello") }
 
 // marked is a program's own output for package log.
 type marked struct{}
@@ -135,33 +135,33 @@ var loggingPrograms = map[string]func(){
 		select {}
 	}),
 
-	"plain": func() { mustRun(working(sayHello), node.Options{}) },
+	"plain": func() { mustRun(working(logHello), node.Options{}) },
 	"own output": func() {
 		log.SetOutput(marked{})
-		mustRun(working(sayHello), node.Options{})
+		mustRun(working(logHello), node.Options{})
 	},
 	"own output later": func() {
 		mustRun(working(func() { log.SetOutput(marked{}) }), node.Options{})
-		sayHello()
+		logHello()
 	},
 	"own handler": func() {
 		slog.SetDefault(slog.New(slog.NewTextHandler(marked{}, nil)))
-		mustRun(working(sayHello), node.Options{})
+		mustRun(working(logHello), node.Options{})
 	},
-	"pipes": func() { mustRun(working(sayHello), piped()) },
+	"pipes": func() { mustRun(working(logHello), piped()) },
 	"declared pipes": func() {
 		o := piped()
 		o.In = nodestate.ProcessInput{Reader: o.In}
-		mustRun(working(sayHello), o)
+		mustRun(working(logHello), o)
 	},
 	"two nodes": func() {
-		mustRun(func(*node.Node) error { return node.Run(working(sayHello), piped()) }, node.Options{})
+		mustRun(func(*node.Node) error { return node.Run(working(logHello), piped()) }, node.Options{})
 	},
 	"untraced successor": func() {
 		mustRun(working(func() {}), node.Options{})
 		o := piped()
 		o.Trace.Mode = node.TraceOff
-		mustRun(working(sayHello), o)
+		mustRun(working(logHello), o)
 	},
 
 	"instrumented": func() {
@@ -169,7 +169,7 @@ var loggingPrograms = map[string]func(){
 		actor.Spawn(sys, "set", func(*actor.Context[int]) actor.Actor[int] {
 			return actor.Func[int](func(*actor.Context[int], int) { log.Print("in an actor") })
 		}).Send(1)
-		sayHello()
+		logHello()
 		if err := sys.Stop(time.Minute); err != nil {
 			panic(err)
 		}
@@ -259,15 +259,15 @@ func TestTracedProcessStampsItsLogLines(t *testing.T) {
 
 func TestNoStampedLineIsLostWhenTheProcessDies(t *testing.T) {
 	t.Parallel()
-	for _, end := range []string{"os.Exit", "log.Fatal", "panic", "kill"} {
-		stderr, status := stderrOf(t, end, node.TraceFull)
+	for _, exit := range []string{"os.Exit", "log.Fatal", "panic", "kill"} {
+		stderr, status := stderrOf(t, exit, node.TraceFull)
 		if status == 0 {
-			t.Errorf("%s: the program has succeeded, want a failure", end)
+			t.Errorf("%s: the program has succeeded, want a failure", exit)
 		}
 		if got := strings.Count(stderr, `"event":"burst"`+ofHandler); got != burstLines {
-			t.Errorf("%s: the log has %d lines, want %d", end, got, burstLines)
+			t.Errorf("%s: the log has %d lines, want %d", exit, got, burstLines)
 		}
-		if end == "log.Fatal" && !regexp.MustCompile(stampedText("fatal", "the end", ofHandler)).MatchString(stderr) {
+		if exit == "log.Fatal" && !regexp.MustCompile(stampedText("fatal", "the end", ofHandler)).MatchString(stderr) {
 			t.Error("the fatal line is missing")
 		}
 	}

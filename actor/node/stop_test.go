@@ -104,7 +104,7 @@ func TestLastLineSaysWhatRemains(t *testing.T) {
 func TestStopFinishesRequestsThatWaitForAStore(t *testing.T) {
 	onBothNodes(t, func(r *rig) {
 		r.storeDelay = 500 * time.Millisecond
-		r.start(impatient, func(n *node.Node) {
+		r.start(withTimeouts, func(n *node.Node) {
 			handle(n, "write", writeToStore(n))
 		})
 
@@ -143,7 +143,7 @@ func TestStopPollsAgainAfterTheLastRequest(t *testing.T) {
 	onBothNodes(t, func(r *rig) {
 		r.storeDelay = 500500 * time.Microsecond // The request finishes between two steps of the stop.
 		written := make(chan struct{}, 1)
-		r.start(impatient, func(n *node.Node) {
+		r.start(withTimeouts, func(n *node.Node) {
 			handle(n, "write", func(t *task.Task, value int) error {
 				err := task.Write(t, n.LinKV(), "k", value)
 				written <- struct{}{}

@@ -47,7 +47,7 @@ func recordsOf(t *testing.T, log []byte) []parsedRecord {
 		in := json.NewDecoder(bytes.NewReader(line))
 		in.DisallowUnknownFields()
 		if err := in.Decode(&r); err != nil {
-			t.Fatalf("%s: %v", line, err)
+			t.Fatalf("got %s, want a record with documented fields: %v", line, err)
 		}
 		all = append(all, r)
 	}
@@ -120,12 +120,12 @@ func TestLiveTraceLinksOutputToRequests(t *testing.T) {
 			for _, r := range read {
 				known[r.ID] = r
 			}
-			answers := map[string]bool{}
+			replied := map[string]bool{}
 			for _, s := range sent {
 				cause, traced := known[s.Cause]
 				switch {
 				case s.Dest == "c1":
-					answers[s.Cause] = true
+					replied[s.Cause] = true
 					fallthrough
 				case mode == node.TraceFull:
 					if !traced || cause.Clock >= s.Clock {
@@ -133,8 +133,8 @@ func TestLiveTraceLinksOutputToRequests(t *testing.T) {
 					}
 				}
 			}
-			if len(answers) != requests {
-				t.Errorf("%d requests are the cause of a reply, want %d", len(answers), requests)
+			if len(replied) != requests {
+				t.Errorf("%d requests are the cause of a reply, want %d", len(replied), requests)
 			}
 
 			wantHandled := 0

@@ -24,8 +24,8 @@ func TestTraceOptionsFromEnvironment(t *testing.T) {
 			continue
 		}
 
-		filled, end := Options{}.withDefaults()
-		end()
+		filled, cleanup := Options{}.withDefaults()
+		cleanup()
 		if filled.Trace.Mode != c.want.Mode {
 			t.Errorf("%q: a node gets the mode %q, want %q", c.value, filled.Trace.Mode, c.want.Mode)
 		}
@@ -35,8 +35,8 @@ func TestTraceOptionsFromEnvironment(t *testing.T) {
 	}
 
 	t.Setenv(TraceVariable, "full")
-	filled, end := Options{Trace: TraceOptions{Mode: TraceOff}}.withDefaults()
-	end()
+	filled, cleanup := Options{Trace: TraceOptions{Mode: TraceOff}}.withDefaults()
+	cleanup()
 	if filled.Trace.On() {
 		t.Errorf("a node with TraceOff gets the mode %q, want no trace", filled.Trace.Mode)
 	}

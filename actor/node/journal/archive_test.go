@@ -354,6 +354,6 @@ func TestJournalInOneFileBecomesTheFirstSegment(t *testing.T) {
 	}
 
 	if now, _ := os.ReadFile(first + ".1"); string(now) != string(old) {
-		t.Errorf("the segment has %q, the file had %q", now, old)
+		t.Errorf("the segment has %q, want the contents of the file, %q", now, old)
 	}
 }

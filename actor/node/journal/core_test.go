@@ -12,7 +12,7 @@ import (
 // script drives a core and keeps a transcript of its outputs.
 type script struct {
 	*core
-	said []string
+	transcript []string
 }
 
 func newScript() *script { return &script{core: &core{name: "DISK", size: 1, waitingMax: 3}} }
@@ -23,48 +23,48 @@ func (s *script) append(records ...string) {
 			var coded *node.Error
 			switch {
 			case err == nil:
-				s.say(r + " durable")
+				s.note(r + " durable")
 			case errors.As(err, &coded):
-				s.say(fmt.Sprintf("%s refused with %d", r, coded.Code))
+				s.note(fmt.Sprintf("%s rejected with %d", r, coded.Code))
 			default:
-				s.say(r + " refused: " + err.Error())
+				s.note(r + " rejected: " + err.Error())
 			}
 		})
 	}
 }
 
-// did completes the write in progress.
-func (s *script) did(err error) { s.done(err) }
+// finishWrite completes the write in progress.
+func (s *script) finishWrite(err error) { s.done(err) }
 
-func (s *script) say(what string) { s.said = append(s.said, what) }
+func (s *script) note(what string) { s.transcript = append(s.transcript, what) }
 
 // write starts the next write, and notes its contents.
 func (s *script) write() {
 	w, any := s.next()
 	if !any {
-		s.say("nothing to write")
+		s.note("nothing to write")
 		return
 	}
 
 	what := "append"
 	batches, _, err := readBatches("", append(make([]byte, w.size), w.data...), int(w.size), "")
 	if err != nil || len(batches) != 1 {
-		s.say(fmt.Sprint("no batch: ", err))
+		s.note(fmt.Sprint("no batch: ", err))
 		return
 	}
 	for _, r := range batches[0].Records {
 		what += " " + string(r)
 	}
-	s.say(what)
+	s.note(what)
 }
 
 func (s *script) expect(t *testing.T, want ...string) {
 	t.Helper()
-	got := strings.Join(s.said, "; ")
+	got := strings.Join(s.transcript, "; ")
 	if want := strings.Join(want, "; "); got != want {
 		t.Errorf("got:  %s\nwant: %s", got, want)
 	}
-	s.said = nil
+	s.transcript = nil
 }
 
 func TestRecordsAppendedDuringWriteAreBatched(t *testing.T) {
@@ -75,10 +75,10 @@ func TestRecordsAppendedDuringWriteAreBatched(t *testing.T) {
 	s.append("b", "c")
 	s.write()
 	s.expect(t, "nothing to write", "append a", "nothing to write")
-	s.did(nil)
+	s.finishWrite(nil)
 	s.write()
 	s.expect(t, "a durable", "append b c")
-	s.did(nil)
+	s.finishWrite(nil)
 	s.write()
 	s.expect(t, "b durable", "c durable", "nothing to write")
 }
@@ -86,7 +86,7 @@ func TestRecordsAppendedDuringWriteAreBatched(t *testing.T) {
 func TestAfterWaitsForEarlierRecords(t *testing.T) {
 	s := newScript()
 	after := func() {
-		s.after(func(err error) { s.say(fmt.Sprint("after: ", err)) })
+		s.after(func(err error) { s.note(fmt.Sprint("after: ", err)) })
 	}
 	after()
 	s.append("a")
@@ -95,12 +95,12 @@ func TestAfterWaitsForEarlierRecords(t *testing.T) {
 	s.append("b")
 	after()
 	s.expect(t, "after: <nil>", "append a")
-	s.did(nil)
+	s.finishWrite(nil)
 	s.write()
 	s.expect(t, "a durable", "after: <nil>", "append b")
-	s.did(errors.New("input/output error"))
+	s.finishWrite(errors.New("input/output error"))
 	after()
-	s.expect(t, "b refused with 13",
+	s.expect(t, "b rejected with 13",
 		`after: RPCError(Crash, "input/output error: the pending write may or may not survive a restart")`,
 		"after: input/output error")
 }
@@ -110,12 +110,12 @@ func TestFullDiskFailsQueuedRecordsButNotLaterOnes(t *testing.T) {
 	s.append("a")
 	s.write()
 	s.append("b")
-	s.did(fmt.Errorf("DISK: %w", node.ErrDiskFull))
+	s.finishWrite(fmt.Errorf("DISK: %w", node.ErrDiskFull))
 	s.write()
-	s.expect(t, "append a", "a refused with 11", "b refused with 11", "nothing to write")
+	s.expect(t, "append a", "a rejected with 11", "b rejected with 11", "nothing to write")
 	s.append("c")
 	s.write()
-	s.did(nil)
+	s.finishWrite(nil)
 	s.expect(t, "append c", "c durable")
 }
 
@@ -124,10 +124,10 @@ func TestFailedSyncIsPermanent(t *testing.T) {
 	s.append("a")
 	s.write()
 	s.append("b")
-	s.did(errors.New("input/output error"))
+	s.finishWrite(errors.New("input/output error"))
 	s.append("c")
 	s.write()
-	s.expect(t, "append a", "a refused with 13", "b refused with 11", "c refused with 11", "nothing to write")
+	s.expect(t, "append a", "a rejected with 13", "b rejected with 11", "c rejected with 11", "nothing to write")
 }
 
 func TestRecordsBeyondQueueLimitAreRejected(t *testing.T) {
@@ -135,11 +135,11 @@ func TestRecordsBeyondQueueLimitAreRejected(t *testing.T) {
 	s.append("a")
 	s.write()
 	s.append("b", "c", "d", "e")
-	s.expect(t, "append a", "e refused with 11")
+	s.expect(t, "append a", "e rejected with 11")
 }
 
 func (s *script) afterAll() {
-	s.after(func(err error) { s.say(fmt.Sprint("after: ", err == nil)) })
+	s.after(func(err error) { s.note(fmt.Sprint("after: ", err == nil)) })
 }
 
 func TestAfterReportsRejectedRecord(t *testing.T) {
@@ -147,14 +147,14 @@ func TestAfterReportsRejectedRecord(t *testing.T) {
 	s.append("a", "b", "c", "d")
 	s.afterAll()
 	s.write()
-	s.expect(t, "d refused with 11", "append a b c")
-	s.did(nil)
+	s.expect(t, "d rejected with 11", "append a b c")
+	s.finishWrite(nil)
 	s.afterAll()
 	s.expect(t, "a durable", "b durable", "c durable", "after: false", "after: false")
 	s.append("e")
 	s.afterAll()
 	s.write()
-	s.did(nil)
+	s.finishWrite(nil)
 	s.afterAll()
 	s.expect(t, "append e", "e durable", "after: true", "after: true")
 }
@@ -164,9 +164,9 @@ func TestAfterReportsRecordThatFailedEarlier(t *testing.T) {
 	s.add([]byte("a"), func(Position, error) { s.afterAll() })
 	s.append("b")
 	s.write()
-	s.did(node.ErrDiskFull)
+	s.finishWrite(node.ErrDiskFull)
 	s.afterAll()
-	s.expect(t, "append a b", "b refused with 11", "after: false", "after: false")
+	s.expect(t, "append a b", "b rejected with 11", "after: false", "after: false")
 }
 
 func TestAfterIgnoresCopies(t *testing.T) {
@@ -175,9 +175,9 @@ func TestAfterIgnoresCopies(t *testing.T) {
 	s.write()
 	s.again([]byte("copy"), func(Position, error) {})
 	s.afterAll()
-	s.did(nil)
+	s.finishWrite(nil)
 	s.write()
-	s.did(node.ErrDiskFull)
+	s.finishWrite(node.ErrDiskFull)
 	s.afterAll()
 	s.expect(t, "append a", "a durable", "after: true", "append copy", "after: true")
 }

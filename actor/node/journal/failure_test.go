@@ -119,7 +119,7 @@ func (o *owner) newest() string {
 func removed([]byte) []byte { return nil }
 
 func TestMixedUpFilesStopTheStart(t *testing.T) {
-	for want, harm := range map[string]func(o *owner){
+	for want, damage := range map[string]func(o *owner){
 		"is missing": func(o *owner) { o.rewrite(o.second(), removed) },
 		"is not segment": func(o *owner) {
 			o.rewrite(o.second(), func([]byte) []byte { return o.contents(".1") })
@@ -137,7 +137,7 @@ func TestMixedUpFilesStopTheStart(t *testing.T) {
 		},
 	} {
 		o := newOwner(t, "simulated")
-		harm(o)
+		damage(o)
 		if err := o.restart(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want an error with %q", err, want)
 		}
@@ -145,12 +145,12 @@ func TestMixedUpFilesStopTheStart(t *testing.T) {
 }
 
 func TestFetchAndCleanOfDamagedSegment(t *testing.T) {
-	for name, harm := range map[string]func([]byte) []byte{
+	for name, damage := range map[string]func([]byte) []byte{
 		"removed":     removed,
 		"overwritten": func(data []byte) []byte { return slices.Repeat([]byte{0xff}, len(data)) },
 	} {
 		o := newOwner(t, "simulated")
-		o.rewrite(".1", harm)
+		o.rewrite(".1", damage)
 		if err := o.fetch(o.at[0]); err == nil || errors.Is(err, journal.ErrGone) != (name == "removed") {
 			t.Errorf("%s: Fetch returned %v, want an error, and ErrGone only for a removed segment", name, err)
 		}

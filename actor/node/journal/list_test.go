@@ -289,14 +289,14 @@ func TestFullDiskRejectsAddsAndServesReads(t *testing.T) {
 	l.Run(time.Second)
 
 	l.Disks["n1"].Faults.Full = true
-	var refused []int64
+	var rejected []int64
 	for range 5 {
-		refused = append(refused, l.add())
+		rejected = append(rejected, l.add())
 	}
 	l.Run(time.Second)
 
 	const wantText = "the simulated disk.1: the disk is full: nothing was written. Free some disk space"
-	for _, id := range refused {
+	for _, id := range rejected {
 		m := l.Reply(id)
 		if m == nil {
 			t.Error("an add on a full disk got no reply, want error 11")

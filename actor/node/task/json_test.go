@@ -33,8 +33,8 @@ func TestAnyHasTheChosenFormWhereverTheNodeDecodes(t *testing.T) {
 				c.choose(n)
 				reader := actor.Spawn(n, "reader", func(*actor.Context[any]) actor.Actor[any] {
 					return actor.Func[any](func(c *actor.Context[any], m any) {
-						if answer, ok := m.(actor.Answer[any]); ok {
-							got = append(got, answer.Value)
+						if result, ok := m.(actor.Answer[any]); ok {
+							got = append(got, result.Value)
 						} else {
 							node.Read(c, n.LinKV(), "k", node.KVOptions{}, func(a actor.Answer[any]) any { return a })
 						}

@@ -90,7 +90,7 @@ func checkLeaks(t *testing.T) {
 		deadline := time.Now().Add(20 * time.Second)
 		for runtime.NumGoroutine() > before {
 			if time.Now().After(deadline) {
-				t.Fatalf("%d goroutines before the test, and %d after it", before, runtime.NumGoroutine())
+				t.Fatalf("%d goroutines remain after the test, want at most %d", runtime.NumGoroutine(), before)
 			}
 			time.Sleep(time.Millisecond)
 		}

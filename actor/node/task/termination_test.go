@@ -151,9 +151,9 @@ var endless = map[string]func(*task.Task){
 func TestDeferredFunctionIsCutShortWithAWarning(t *testing.T) {
 	for name, f := range endless {
 		t.Run(name, func(t *testing.T) {
-			var ended time.Duration
+			var finished time.Duration
 			c, log := startLogged(t, doing(func(t *task.Task) {
-				defer func() { ended = t.Elapsed() }()
+				defer func() { finished = t.Elapsed() }()
 				defer inSteps(t, 2, func(i int) { _ = task.Write(t, t.Node().LinKV(), i, "sent") })
 				defer f(t)
 				t.Sleep(time.Hour)
@@ -162,8 +162,8 @@ func TestDeferredFunctionIsCutShortWithAWarning(t *testing.T) {
 			wantReply(t, c.Call("n0", `"type":"work"`), `"code":0`)
 			c.Run(time.Minute)
 
-			if want := 9800 * time.Millisecond; ended != want {
-				t.Errorf("the task finished at %v, want %v", ended, want)
+			if want := 9800 * time.Millisecond; finished != want {
+				t.Errorf("the task finished at %v, want %v", finished, want)
 			}
 			const want = `map[0:"sent" 1:"sent"]`
 			if got := fmt.Sprint(c.Stores["lin-kv"]); got != want {

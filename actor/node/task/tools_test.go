@@ -319,7 +319,7 @@ func TestExhaustiveSearchOrdersTheSendsOfHandlers(t *testing.T) {
 
 func TestTraceNamesRequestsAndFindsTheCausesOfSendsAndLogs(t *testing.T) {
 	var records bytes.Buffer
-	log, to, end := node.NewTracedLog(&records, zap.InfoLevel)
+	log, to, flush := node.NewTracedLog(&records, zap.InfoLevel)
 	sim := actor.NewSimulator(1)
 	simulate(sim, func(t *task.Task, sum actor.Ref[add], _ int) (int, error) {
 		sum.Send(add{n: 1})
@@ -329,7 +329,7 @@ func TestTraceNamesRequestsAndFindsTheCausesOfSendsAndLogs(t *testing.T) {
 	}, node.Options{Log: log, Trace: node.TraceOptions{Mode: node.TraceFull, To: to}}, line("work", 1, 0))
 
 	sim.Run(time.Second)
-	end()
+	flush()
 	wantMatches(t, records.String(),
 		`"actor":"handlers".*"type":"work"`, `"type":"work.resume"`, `"actor":"adder".*"cause":"c1/1"`,
 		`"hello".*"src":"c1".*"cause":"c1/1"`, `"panic".*"type":"work".*tools_test.go`)

@@ -28,7 +28,7 @@ func TestEncodedFieldsProduceTheSameMessage(t *testing.T) {
 
 		encoded, err := wire.Encode(fields)
 		if err != nil {
-			t.Fatalf("%T: %v", fields, err)
+			t.Fatalf("%T: got %v, want no error", fields, err)
 		}
 		twice, err := wire.AppendMessage(nil, h, encoded)
 		if err != nil || string(twice) != string(plain) {

@@ -160,8 +160,8 @@ func TestWindowSetsNoLimitWithoutSignsOfAQueue(t *testing.T) {
 
 func TestLimitEndsIfItNoLongerHelps(t *testing.T) {
 	for name, c := range map[string]struct {
-		server server
-		within time.Duration
+		server  server
+		timeout time.Duration
 	}{
 		"a latency just above the budget": {delay(800 * ms), 30 * second},
 		"a long latency":                  {delay(3 * second), 20 * second},
@@ -173,7 +173,7 @@ func TestLimitEndsIfItNoLongerHelps(t *testing.T) {
 		for overload := 20 * second; overload < 40*second; overload += 3 * second {
 			w := newWindowRig(requestBudget)
 			w.run(overload, queue(10*ms))
-			w.run(c.within, c.server)
+			w.run(c.timeout, c.server)
 
 			w.run(30*second, c.server)
 			if w.rejected > 0 {
