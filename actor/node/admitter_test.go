@@ -456,7 +456,6 @@ func TestBacklogBehindAWaitStaysFlat(t *testing.T) {
 	}{{20 * ms, 1, ""}, {20 * ms, 1, "n1"}, {500 * ms, 1, ""}, {0, 100, ""}}, 1) {
 		t.Run(fmt.Sprint(c), func(t *testing.T) {
 			inBothModes(t, func(r *rig, o node.Options) {
-
 				var queued, most, handled atomic.Int64
 				r.start(o, func(n *node.Node) {
 					slow := r.slow(n, "slow", 5*ms)

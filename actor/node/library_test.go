@@ -402,7 +402,6 @@ func TestMalformedJSONGetsError12IfSenderIsKnown(t *testing.T) {
 		{`{]`, false}, {`{`, false}, {`null`, false}, {`[]`, false}, {`"`, false},
 		{`nonsense`, false}, {"", false}, {"\x00", false},
 	} {
-
 		got := runLines(t, c.line, echo(3, `1`))
 		wantEcho(t, got.out, "c1", 3, `1`)
 		if c.getsError {

@@ -141,7 +141,6 @@ func TestWarningsNameTheNodeAndTheRejectedMessage(t *testing.T) {
 			simulator.Run(time.Second)
 		},
 	} {
-
 		var lines strings.Builder
 		run(nodelog.NewJSON(zapcore.Lock(zapcore.AddSync(&lines)), zapcore.WarnLevel))
 		log := lines.String()

@@ -242,7 +242,6 @@ func TestTraceIDsPropagateBetweenNodes(t *testing.T) {
 	if handled[0].Clock <= received.Clock {
 		t.Errorf("n2 handled the message at the clock %d, want more than %d", handled[0].Clock, received.Clock)
 	}
-
 }
 
 func TestTraceSamplingAgreesAcrossNodes(t *testing.T) {
