@@ -14,7 +14,7 @@ import (
 type singleNode struct {
 	*node.Simulated
 	simulator *actor.Simulator
-	said      []said
+	output    []outputLine
 	at        []time.Duration // virtual time of each output line
 }
 
@@ -22,11 +22,15 @@ type singleNode struct {
 func begin(w *actor.Simulator, name string, service node.Service, o node.Options) *singleNode {
 	s := &singleNode{simulator: w}
 	s.Simulated = node.Simulate(w, name, service, func(l node.Line) {
-		var m said
-		if err := json.Unmarshal(l.Data, &m); err != nil || m.Dest != l.Dest || !bytes.HasSuffix(l.Data, []byte("\n")) {
-			panic(fmt.Sprintf("%q for %q is no line (%v)", l.Data, l.Dest, err))
+		var m outputLine
+		if err := json.Unmarshal(l.Data, &m); err != nil {
+			panic(fmt.Sprintf("%q is not a message: %v", l.Data, err))
 		}
-		s.said = append(s.said, m)
+		if m.Dest != l.Dest || !bytes.HasSuffix(l.Data, []byte("\n")) {
+			panic(fmt.Sprintf("got %q, want a whole line for %q", l.Data, l.Dest))
+		}
+
+		s.output = append(s.output, m)
 		s.at = append(s.at, w.Elapsed())
 	}, o)
 	return s

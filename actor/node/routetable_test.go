@@ -20,7 +20,7 @@ func declareLater(n *node.Node, name string, f func()) {
 
 func TestLateRouteGetsBackPressure(t *testing.T) {
 	onBothNodes(t, func(r *rig) {
-		r.start(impatient, func(n *node.Node) {
+		r.start(withTimeouts, func(n *node.Node) {
 			ready := n.HoldInit()
 			declareLater(n, "setup", func() {
 				r.routeToSlowActor(n, "worker", 100*ms, func(int) {}, "work")
@@ -30,8 +30,9 @@ func TestLateRouteGetsBackPressure(t *testing.T) {
 		r.load("work", 30, 20*time.Second)
 
 		r.expectGoodput("work", 9)
-		if causes := r.causes("work"); !slices.Contains(causes, "its actor worker is busy") {
-			r.t.Errorf("the rejections name these causes: %q", causes)
+		const want = "its actor worker is busy"
+		if causes := r.causes("work"); !slices.Contains(causes, want) {
+			r.t.Errorf("the rejections name the causes %q, want %q", causes, want)
 		}
 	})
 }

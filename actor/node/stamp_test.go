@@ -69,18 +69,18 @@ func (r *firstRead) Read(p []byte) (int, error) {
 const burstLines = 5000
 
 // burstThen returns a program that logs a burst of lines, and then calls end.
-func burstThen(end func()) func() {
+func burstThen(exit func()) func() {
 	return func() {
 		mustRun(working(func() {
 			for range burstLines {
 				log.Print("burst")
 			}
-			end()
+			exit()
 		}), node.Options{})
 	}
 }
 
-func sayHello() { log.Print("hello") }
+func logHello() { log.Print("hello") }
 
 // marked is a program's own output for package log.
 type marked struct{}
@@ -89,7 +89,8 @@ func (marked) Write(p []byte) (int, error) { return fmt.Fprintf(os.Stderr, "own:
 
 var loggingPrograms = map[string]func(){
 	"everywhere": func() {
-		stop, stopped := make(chan struct{}), make(chan struct{})
+		stop := make(chan struct{})
+		stopped := make(chan struct{})
 		go func() { // The race detector compares this goroutine with all phases of the node.
 			defer close(stopped)
 			for range 2000 {
@@ -134,33 +135,33 @@ var loggingPrograms = map[string]func(){
 		select {}
 	}),
 
-	"plain": func() { mustRun(working(sayHello), node.Options{}) },
+	"plain": func() { mustRun(working(logHello), node.Options{}) },
 	"own output": func() {
 		log.SetOutput(marked{})
-		mustRun(working(sayHello), node.Options{})
+		mustRun(working(logHello), node.Options{})
 	},
 	"own output later": func() {
 		mustRun(working(func() { log.SetOutput(marked{}) }), node.Options{})
-		sayHello()
+		logHello()
 	},
 	"own handler": func() {
 		slog.SetDefault(slog.New(slog.NewTextHandler(marked{}, nil)))
-		mustRun(working(sayHello), node.Options{})
+		mustRun(working(logHello), node.Options{})
 	},
-	"pipes": func() { mustRun(working(sayHello), piped()) },
+	"pipes": func() { mustRun(working(logHello), piped()) },
 	"declared pipes": func() {
 		o := piped()
 		o.In = nodestate.ProcessInput{Reader: o.In}
-		mustRun(working(sayHello), o)
+		mustRun(working(logHello), o)
 	},
 	"two nodes": func() {
-		mustRun(func(*node.Node) error { return node.Run(working(sayHello), piped()) }, node.Options{})
+		mustRun(func(*node.Node) error { return node.Run(working(logHello), piped()) }, node.Options{})
 	},
 	"untraced successor": func() {
 		mustRun(working(func() {}), node.Options{})
 		o := piped()
 		o.Trace.Mode = node.TraceOff
-		mustRun(working(sayHello), o)
+		mustRun(working(logHello), o)
 	},
 
 	"instrumented": func() {
@@ -168,7 +169,7 @@ var loggingPrograms = map[string]func(){
 		actor.Spawn(sys, "set", func(*actor.Context[int]) actor.Actor[int] {
 			return actor.Func[int](func(*actor.Context[int], int) { log.Print("in an actor") })
 		}).Send(1)
-		sayHello()
+		logHello()
 		if err := sys.Stop(time.Minute); err != nil {
 			panic(err)
 		}
@@ -201,7 +202,7 @@ func expectLines(t *testing.T, program string, mode node.TraceMode, patterns ...
 	stderr, status := stderrOf(t, program, mode)
 	shown := regexp.MustCompile(`(?m)^.*noise.*\n`).ReplaceAllString(stderr, "")
 	if status != 0 {
-		t.Fatalf("%s: exit status %d\n%s", program, status, shown)
+		t.Fatalf("%s: exit status %d, want 0\n%s", program, status, shown)
 	}
 	for _, pattern := range patterns {
 		if !regexp.MustCompile(`(?m)^` + pattern + `$`).MatchString(stderr) {
@@ -250,22 +251,23 @@ func TestTracedProcessStampsItsLogLines(t *testing.T) {
 			}
 		}
 		if received == 0 || logged < received || sent < logged {
-			t.Errorf("%s: the request has the time %d, the line %d, and the reply %d", mode, received, logged, sent)
+			t.Errorf("%s: the request has the time %d, the line %d, and the reply %d, want them in this order",
+				mode, received, logged, sent)
 		}
 	}
 }
 
 func TestNoStampedLineIsLostWhenTheProcessDies(t *testing.T) {
 	t.Parallel()
-	for _, end := range []string{"os.Exit", "log.Fatal", "panic", "kill"} {
-		stderr, status := stderrOf(t, end, node.TraceFull)
+	for _, exit := range []string{"os.Exit", "log.Fatal", "panic", "kill"} {
+		stderr, status := stderrOf(t, exit, node.TraceFull)
 		if status == 0 {
-			t.Errorf("%s: the program has succeeded", end)
+			t.Errorf("%s: the program has succeeded, want a failure", exit)
 		}
 		if got := strings.Count(stderr, `"event":"burst"`+ofHandler); got != burstLines {
-			t.Errorf("%s: the log has %d of %d lines", end, got, burstLines)
+			t.Errorf("%s: the log has %d lines, want %d", exit, got, burstLines)
 		}
-		if end == "log.Fatal" && !regexp.MustCompile(stampedText("fatal", "the end", ofHandler)).MatchString(stderr) {
+		if exit == "log.Fatal" && !regexp.MustCompile(stampedText("fatal", "the end", ofHandler)).MatchString(stderr) {
 			t.Error("the fatal line is missing")
 		}
 	}
