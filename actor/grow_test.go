@@ -91,7 +91,7 @@ func TestLargeDropOldestMailboxKeepsTheNewest(t *testing.T) {
 		do(t, ref, func(*actor.Context[step]) {
 			for i := range 10_000 {
 				if i == 3500 {
-					// A live mailbox takes one more message until the goroutine with its spillway's marker has run.
+					// A live mailbox takes one more message until the goroutine with its overflow queue's marker has run.
 					on.work(time.Millisecond)
 				}
 				ref.Send(func(*actor.Context[step]) {

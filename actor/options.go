@@ -61,11 +61,11 @@ func OnDemand() Option {
 // Restarts sets the restart budget. An actor that panics restarts: its constructor runs again, and its mailbox is kept.
 // After more than limit restarts within the window, the failure escalates: the actor terminates and its parent fails,
 // and so on up to the root, which stops the system. With Restarts(0, 0) the first panic escalates.
-func Restarts(limit int, within time.Duration) Option {
+func Restarts(limit int, window time.Duration) Option {
 	limit = min(max(limit, 0), math.MaxInt32)
 	return func(o options) options {
 		o.MaxRestarts = int32(limit)
-		o.RestartWindow = within
+		o.RestartWindow = window
 		return o
 	}
 }

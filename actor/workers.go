@@ -41,7 +41,7 @@ func (w *workerPool) add(j job) {
 	}
 
 	j.pool = w
-	j.cause = trailOf(w.owner).cause()
+	j.cause = tracerOf(w.owner).cause()
 	if w.owner.HasHooks() {
 		j.queuedAt = w.owner.System().Executor().Elapsed()
 	}
@@ -218,7 +218,7 @@ func (s *workerState) Receive(c *Context[job], j job) {
 	}
 
 	// In a trace, the worker has been busy while its timer ran.
-	if tr := trailOf(c.owner()); tr != nil && s.delayed != nil {
+	if tr := tracerOf(c.owner()); tr != nil && s.delayed != nil {
 		tr.record.At -= j.takes
 	}
 	s.delayed = nil

@@ -21,25 +21,25 @@ func (h *History) Check() []Violation {
 		x.checkStopResult(l)
 	}
 
-	for _, f := range x.items {
-		x.checkOutcome(f)
-		switch f.kind {
+	for _, it := range x.items {
+		x.checkOutcome(it)
+		switch it.kind {
 		case send:
-			x.checkSend(f)
+			x.checkSend(it)
 		case ask, call:
-			x.checkRequest(f)
+			x.checkRequest(it)
 		case watch:
-			x.checkWatch(f)
-			x.checkUnwatch(f)
+			x.checkWatch(it)
+			x.checkUnwatch(it)
 		case hop:
-			x.checkHop(f)
+			x.checkHop(it)
 		case await:
-			x.checkAwait(f)
+			x.checkAwait(it)
 		case work:
-			x.checkWork(f)
-			x.checkWorkIsNotLost(f)
+			x.checkWork(it)
+			x.checkWorkIsNotLost(it)
 		case spawn, respawn:
-			if i := f.first(returned); i != absent && x.events[i].err != nil {
+			if i := it.first(returned); i != absent && x.events[i].err != nil {
 				x.report(endedIsFinal, "Spawn panics although the name is free", i)
 			}
 		}

@@ -52,13 +52,13 @@ func (x *index) countMessages(l *life, quiet int) (received, rejected span) {
 		}
 	}
 
-	for _, f := range l.inbox {
-		d, _ := x.delivery(f)
-		isUnhandled := f.first(invoked) < l.stats && f.first(handled) > l.stats
-		isLeftWithSender := f.tries && d == actor.Stopped
+	for _, it := range l.inbox {
+		d, _ := x.delivery(it)
+		isUnhandled := it.first(invoked) < l.stats && it.first(handled) > l.stats
+		isLeftWithSender := it.tries && d == actor.Stopped
 		if isUnhandled && !isLeftWithSender {
 			rejected.most++
-			if (d != actor.Accepted && f.first(returned) < quiet) || f.first(refused) < quiet {
+			if (d != actor.Accepted && it.first(returned) < quiet) || it.first(refused) < quiet {
 				rejected.least++
 			}
 		}
@@ -72,20 +72,20 @@ func (x *index) countRequests(l *life, quiet int) (late span, asking int) {
 	// Only an actor that is running counts late replies.
 	wasRunning := len(l.incarnations) > 0 && min(l.ended(0), x.mayStopAt(l)) > l.stats
 
-	for _, f := range x.items {
-		if f.kind != ask || f.from != l.spec {
+	for _, it := range x.items {
+		if it.kind != ask || it.from != l.spec {
 			continue
 		}
 
-		at := f.first(resolved)
-		if f.first(handled) != absent || at == absent || x.events[at].err == actor.ErrTimeout {
-			late.most += 2 + len(f.route) // two replies and a panic on each hop, all after the timeout
+		at := it.first(resolved)
+		if it.first(handled) != absent || at == absent || x.events[at].err == actor.ErrTimeout {
+			late.most += 2 + len(it.route) // two replies and a panic on each hop, all after the timeout
 		}
-		hasLateReply := f.first(repeated) < quiet || (at < f.first(replying) && f.first(replied) < quiet)
+		hasLateReply := it.first(repeated) < quiet || (at < it.first(replying) && it.first(replied) < quiet)
 		if wasRunning && !x.hasServiceTime(l) && at < quiet && hasLateReply {
 			late.least++
 		}
-		if f.delay != forever && f.first(invoked) < l.stats && min(at, x.callerEnded(f)) > quiet {
+		if it.delay != forever && it.first(invoked) < l.stats && min(at, x.callerEnded(it)) > quiet {
 			asking++
 		}
 	}

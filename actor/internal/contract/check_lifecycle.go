@@ -98,7 +98,7 @@ func (x *index) checkBackoff(l *life, failed, next *incarnation, quick int) {
 		x.report(supervision, "an actor restarts before its backoff has passed", delay, from, next.constructed)
 	}
 
-	isOwnWait := func(f *fate) bool { return f.from == l.spec && f.waits }
+	isOwnWait := func(it *indexedItem) bool { return it.from == l.spec && it.waits }
 	waitsForOthers := x.restartMayAwaitOthers(l) || slices.ContainsFunc(x.items, isOwnWait)
 	if !x.punctual || x.hasServiceTime(l) || waitsForOthers {
 		return
@@ -204,8 +204,8 @@ func (x *index) checkDeadlines(l *life) {
 
 // checkStop checks that an actor terminates only for a reason, after its children, and after Stopped.
 func (x *index) checkStop(l *life) {
-	for _, f := range l.stops {
-		if i := f.first(returned); i != absent && !x.events[i].ok && l.terminated > i && !x.neverStarts(l) {
+	for _, it := range l.stops {
+		if i := it.first(returned); i != absent && !x.events[i].ok && l.terminated > i && !x.neverStarts(l) {
 			x.report(stopping, "Ref.Stop returns false for an actor that is alive", i)
 		}
 	}

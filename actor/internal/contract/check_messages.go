@@ -11,11 +11,11 @@ import (
 // This file checks the order and delivery of messages, and the capacities of mailboxes.
 
 // checkHop checks that a request which is passed on is never refused, and is handled only if it was accepted.
-func (x *index) checkHop(f *fate) {
-	d, _ := x.delivery(f)
-	if f.first(refused) != absent || (d != actor.Accepted && f.first(handled) != absent) {
+func (x *index) checkHop(it *indexedItem) {
+	d, _ := x.delivery(it)
+	if it.first(refused) != absent || (d != actor.Accepted && it.first(handled) != absent) {
 		x.report(noSilentLoss, "a forwarded request is refused, or handled although it was not accepted",
-			f.first(returned))
+			it.first(returned))
 	}
 }
 
@@ -54,14 +54,14 @@ func (x *index) checkOrder(l *life) {
 	var all []arrival
 	for _, i := range l.steps {
 		e := x.events[i]
-		switch f := x.fates[e.item]; {
+		switch it := x.byItem[e.item]; {
 		case e.kind == handled:
-			all = append(all, arrival{f.first(invoked), f.sent(), i})
+			all = append(all, arrival{it.first(invoked), it.sent(), i})
 		case e.kind != resolved:
-		case f.kind == ask && (e.err == nil || e.err == errDeclined) && f.first(replying) != absent:
-			all = append(all, arrival{f.first(replying), f.first(replied), i})
-		case f.kind == watch && f.to != nil && x.lives[f.to].terminated != absent:
-			all = append(all, arrival{x.lives[f.to].terminated, i, i})
+		case it.kind == ask && (e.err == nil || e.err == errDeclined) && it.first(replying) != absent:
+			all = append(all, arrival{it.first(replying), it.first(replied), i})
+		case it.kind == watch && it.to != nil && x.lives[it.to].terminated != absent:
+			all = append(all, arrival{x.lives[it.to].terminated, i, i})
 		}
 	}
 
@@ -78,82 +78,82 @@ func (x *index) checkOrder(l *life) {
 }
 
 // checkSend checks that what happened to a message agrees with the result of its send.
-func (x *index) checkSend(f *fate) {
-	refusals := f.positions[refused]
+func (x *index) checkSend(it *indexedItem) {
+	refusals := it.positions[refused]
 	if len(refusals) > 1 {
 		x.report(noSilentLoss, "a message is refused twice", refusals[0], refusals[1])
 	}
 
-	d, known := x.delivery(f)
-	handledAt := f.first(handled)
-	refusedAt := f.first(refused)
+	d, known := x.delivery(it)
+	handledAt := it.first(handled)
+	refusedAt := it.first(refused)
 	var cause error
 	if refusedAt != absent {
 		cause = x.events[refusedAt].err
 	}
-	panicked := f.left != absent && !x.events[f.left].ok
+	panicked := it.left != absent && !x.events[it.left].ok
 
 	switch {
 	case !known:
-	case f.to == nil:
+	case it.to == nil:
 		if d != actor.Stopped {
-			x.report(noSilentLoss, "a send to the zero Ref does not return Stopped", f.first(returned))
+			x.report(noSilentLoss, "a send to the zero Ref does not return Stopped", it.first(returned))
 		}
-		if f.forwards != (cause == actor.ErrStopped) {
-			x.report(noSilentLoss, "a message to the zero Ref is not refused exactly by Forward", f.first(returned))
+		if it.forwards != (cause == actor.ErrStopped) {
+			x.report(noSilentLoss, "a message to the zero Ref is not refused exactly by Forward", it.first(returned))
 		}
 	case d != actor.Accepted && handledAt != absent:
-		x.report(noSilentLoss, "a message is handled although it was not accepted", f.first(returned), handledAt)
+		x.report(noSilentLoss, "a message is handled although it was not accepted", it.first(returned), handledAt)
 	case d == actor.Rejected || d == actor.Dropped:
-		if f.forwards && cause != actor.ErrFull {
-			x.report(noSilentLoss, "Forward does not refuse a message for a full mailbox", f.first(returned))
-		} else if !f.forwards && refusedAt != absent {
+		if it.forwards && cause != actor.ErrFull {
+			x.report(noSilentLoss, "Forward does not refuse a message for a full mailbox", it.first(returned))
+		} else if !it.forwards && refusedAt != absent {
 			x.report(noSilentLoss, "a message is refused although it was left with its sender", refusedAt)
 		}
-		mustAccept := f.waits || f.to.overflow == actor.DropOldest || f.to.overflow == actor.Grow
-		if mustAccept || (d == actor.Rejected) != (f.to.overflow == actor.Reject) {
-			x.report(backPressure, "the result of a send does not match the policy", f.first(returned))
+		mustAccept := it.waits || it.to.overflow == actor.DropOldest || it.to.overflow == actor.Grow
+		if mustAccept || (d == actor.Rejected) != (it.to.overflow == actor.Reject) {
+			x.report(backPressure, "the result of a send does not match the policy", it.first(returned))
 		}
-		x.checkWasFull(f, f.first(returned))
+		x.checkWasFull(it, it.first(returned))
 	case d == actor.Stopped:
-		if f.tries && refusedAt != absent {
+		if it.tries && refusedAt != absent {
 			x.report(noSilentLoss, "a message is refused although it was left with its sender", refusedAt)
-		} else if !f.tries && !errors.Is(cause, actor.ErrStopped) {
-			x.report(noSilentLoss, "a message to a terminated actor is not refused", f.first(returned))
+		} else if !it.tries && !errors.Is(cause, actor.ErrStopped) {
+			x.report(noSilentLoss, "a message to a terminated actor is not refused", it.first(returned))
 		}
-		if to := x.lives[f.to]; to.terminated > f.first(returned) && !x.neverStarts(to) {
-			x.report(noSilentLoss, "a send returns Stopped before the actor has terminated", f.first(returned))
+		if to := x.lives[it.to]; to.terminated > it.first(returned) && !x.neverStarts(to) {
+			x.report(noSilentLoss, "a send returns Stopped before the actor has terminated", it.first(returned))
 		}
 	case panicked:
-		if x.lives[f.to].terminated < x.systemStopped && !errors.As(cause, new(*actor.PanicError)) {
-			x.report(noSilentLoss, "a message is not refused when its handler fails", f.left)
+		if x.lives[it.to].terminated < x.systemStopped && !errors.As(cause, new(*actor.PanicError)) {
+			x.report(noSilentLoss, "a message is not refused when its handler fails", it.left)
 		}
 	case handledAt != absent && refusedAt != absent:
 		x.report(noSilentLoss, "a message is both handled and refused", handledAt, refusedAt)
 	case cause != nil:
-		x.checkRefusal(f, refusedAt, cause)
+		x.checkRefusal(it, refusedAt, cause)
 	}
 }
 
 // checkRefusal checks that the runtime had a reason not to handle a message or a request.
-func (x *index) checkRefusal(f *fate, at int, cause error) {
-	to := x.lives[f.to]
+func (x *index) checkRefusal(it *indexedItem, at int, cause error) {
+	to := x.lives[it.to]
 	switch {
 	case errors.Is(cause, actor.ErrFull):
-		losesNothing := f.to.isSink() || f.to.overflow == actor.Grow
-		if losesNothing || (f.kind == send && f.to.overflow != actor.DropOldest) {
+		losesNothing := it.to.isSink() || it.to.overflow == actor.Grow
+		if losesNothing || (it.kind == send && it.to.overflow != actor.DropOldest) {
 			x.report(backPressure, "an accepted message is thrown away", at)
 		}
-		x.checkWasFull(f, at)
-		if f.to.overflow == actor.DropOldest {
-			x.checkWasOldest(f, at)
+		x.checkWasFull(it, at)
+		if it.to.overflow == actor.DropOldest {
+			x.checkWasOldest(it, at)
 		}
 	case !errors.Is(cause, actor.ErrStopped):
 		x.report(noSilentLoss, "a message is refused with an unknown cause", at)
 	case min(x.mayStopAt(to), to.escalated) > at && !x.neverStarts(to):
 		x.report(noSilentLoss, "an actor that is not stopping refuses a message", at)
-	case f.sent() < x.mayStopAt(to) && !x.mayBeOverdue(to, at) && x.neverFailed(to):
-		x.report(stopping, "a message that was sent before the stop is not handled", f.sent(), x.mayStopAt(to), at)
+	case it.sent() < x.mayStopAt(to) && !x.mayBeOverdue(to, at) && x.neverFailed(to):
+		x.report(stopping, "a message that was sent before the stop is not handled", it.sent(), x.mayStopAt(to), at)
 	}
 }
 
@@ -168,12 +168,12 @@ func (x *index) neverFailed(l *life) bool {
 
 // checkWasFull checks that the mailbox can have been full when a message was rejected or dropped, at or before the
 // position at.
-func (x *index) checkWasFull(f *fate, at int) {
-	to := x.lives[f.to]
-	since := f.first(invoked)
+func (x *index) checkWasFull(it *indexedItem, at int) {
+	to := x.lives[it.to]
+	since := it.first(invoked)
 	for _, other := range to.inbox {
-		if to.overflow == actor.DropOldest && other.first(returned) > f.first(invoked) {
-			since = min(since, other.first(invoked)) // This send may have found the mailbox full, and evicted f later.
+		if to.overflow == actor.DropOldest && other.first(returned) > it.first(invoked) {
+			since = min(since, other.first(invoked)) // This send may have found the mailbox full, and evicted the item later.
 		}
 	}
 
@@ -182,7 +182,7 @@ func (x *index) checkWasFull(f *fate, at int) {
 		d, _ := x.delivery(other)
 		mayHaveEntered := (d == actor.Accepted || d == actor.Stopped) && other.first(invoked) < at
 		hadLeft := min(other.first(handled), other.first(refused)) <= since
-		if other != f && mayHaveEntered && !hadLeft {
+		if other != it && mayHaveEntered && !hadLeft {
 			others++
 		}
 	}
@@ -193,10 +193,10 @@ func (x *index) checkWasFull(f *fate, at int) {
 
 // checkWasOldest checks that no older message was waiting when a message was dropped. A live actor may have taken
 // one message whose handler has not begun yet, and no history can tell that message from one that is still queued.
-func (x *index) checkWasOldest(f *fate, at int) {
+func (x *index) checkWasOldest(it *indexedItem, at int) {
 	var older []any
-	for _, other := range x.lives[f.to].inbox {
-		if h := other.first(handled); other.sent() < f.first(invoked) && h > at && h != absent {
+	for _, other := range x.lives[it.to].inbox {
+		if h := other.first(handled); other.sent() < it.first(invoked) && h > at && h != absent {
 			older = append(older, h)
 		}
 	}
@@ -217,19 +217,19 @@ func (x *index) checkCapacity(l *life) {
 		return
 	}
 
-	for _, f := range l.inbox {
-		if d, known := x.delivery(f); !known || d != actor.Accepted || x.cannotWait(f) {
+	for _, it := range l.inbox {
+		if d, known := x.delivery(it); !known || d != actor.Accepted || x.cannotWait(it) {
 			continue
 		}
-		now := f.first(returned)
+		now := it.first(returned)
 
 		// These messages were sent one after the other, so the last one has found all others in the mailbox.
-		var last *fate
+		var last *indexedItem
 		waiting := 0
 		for _, other := range l.inbox {
 			h := other.first(handled)
 			isQueued := other.sent() <= now && h > now && h != absent
-			if isQueued && !x.overlapsAnother(l, other) && !x.mayHaveLostPatience(l, other) && !x.cannotWait(other) {
+			if isQueued && !x.overlapsAnother(l, other) && !x.mayHaveTimedOut(l, other) && !x.cannotWait(other) {
 				last = other
 				waiting++
 			}
@@ -238,7 +238,7 @@ func (x *index) checkCapacity(l *life) {
 		limit := max(l.capacity, 1)
 		if !x.sequential && waiting > limit {
 			limit += 2 + x.signalsInTransit(l, last)
-			hasWaited := func(other *fate) bool { return other.waits && other.first(invoked) < now }
+			hasWaited := func(other *indexedItem) bool { return other.waits && other.first(invoked) < now }
 			if slices.ContainsFunc(l.inbox, hasWaited) {
 				limit += reservedSlots
 			}
@@ -252,7 +252,7 @@ func (x *index) checkCapacity(l *life) {
 // signalsInTransit returns how many signals may have been counted by a live mailbox, but not queued in it, during a
 // send. Each goroutine can hold one, and it makes the mailbox seem shorter by one message. If the history does not show
 // when a signal was queued, it counts for as long as it can have been in transit.
-func (x *index) signalsInTransit(l *life, send *fate) int {
+func (x *index) signalsInTransit(l *life, send *indexedItem) int {
 	n := 0
 	count := func(from, until int) {
 		if from < send.sent() && until > send.first(invoked) {
@@ -261,25 +261,25 @@ func (x *index) signalsInTransit(l *life, send *fate) int {
 	}
 
 	firstCall := absent
-	for _, f := range x.items {
-		if f.to == l.spec && (f.kind == stop || f.kind == watch || f.kind == await) {
-			count(f.first(invoked), f.first(returned))
+	for _, it := range x.items {
+		if it.to == l.spec && (it.kind == stop || it.kind == watch || it.kind == await) {
+			count(it.first(invoked), it.first(returned))
 		}
-		if f.from != l.spec {
+		if it.from != l.spec {
 			continue
 		}
-		firstCall = min(firstCall, f.first(invoked))
-		switch to := x.lives[f.to]; {
-		case f.kind == ask && f.first(repeated) != absent:
-			count(f.first(replying), f.first(repeated))
-		case f.kind == ask && f.first(replying) != absent:
-			count(f.first(replying), f.first(replied))
-		case f.kind == ask: // The runtime may fail the request at any time.
-			count(f.first(invoked), f.first(resolved))
-		case f.kind == work:
-			count(f.first(worked), f.first(resolved))
-		case f.kind == watch && to != nil:
-			count(to.terminated, f.first(resolved))
+		firstCall = min(firstCall, it.first(invoked))
+		switch to := x.lives[it.to]; {
+		case it.kind == ask && it.first(repeated) != absent:
+			count(it.first(replying), it.first(repeated))
+		case it.kind == ask && it.first(replying) != absent:
+			count(it.first(replying), it.first(replied))
+		case it.kind == ask: // The runtime may fail the request at any time.
+			count(it.first(invoked), it.first(resolved))
+		case it.kind == work:
+			count(it.first(worked), it.first(resolved))
+		case it.kind == watch && to != nil:
+			count(to.terminated, it.first(resolved))
 		}
 	}
 	count(firstCall, absent) // the actor's own goroutine, or its timer's
@@ -292,29 +292,29 @@ func (x *index) signalsInTransit(l *life, send *fate) int {
 }
 
 // cannotWait reports whether a sender may have exceeded the capacity, because it would have had to wait inside a step.
-func (x *index) cannotWait(f *fate) bool {
-	return x.sequential && f.waits && (f.from != nil || f.inWork)
+func (x *index) cannotWait(it *indexedItem) bool {
+	return x.sequential && it.waits && (it.from != nil || it.inWork)
 }
 
-// mayHaveLostPatience reports whether a sender has waited for so long that a restart can have let its message in.
-func (x *index) mayHaveLostPatience(l *life, f *fate) bool {
-	if !f.waits || x.sequential || len(l.incarnations) == 0 || l.incarnations[0].restarted >= f.sent() {
+// mayHaveTimedOut reports whether a sender has waited for so long that a restart can have let its message in.
+func (x *index) mayHaveTimedOut(l *life, it *indexedItem) bool {
+	if !it.waits || x.sequential || len(l.incarnations) == 0 || l.incarnations[0].restarted >= it.sent() {
 		return false
 	}
-	return x.restartMayAwaitOthers(l) && x.time(f.sent())-x.time(f.first(invoked)) >= time.Millisecond
+	return x.restartMayAwaitOthers(l) && x.time(it.sent())-x.time(it.first(invoked)) >= time.Millisecond
 }
 
 // restartMayAwaitOthers reports whether a restart of an actor may have to wait for siblings, children or workers.
 func (x *index) restartMayAwaitOthers(l *life) bool {
-	isOwnWork := func(f *fate) bool { return f.from == l.spec && f.kind == work }
+	isOwnWork := func(it *indexedItem) bool { return it.from == l.spec && it.kind == work }
 	return l.oneForAll || len(l.children) > 0 || slices.ContainsFunc(x.items, isOwnWork)
 }
 
 // overlapsAnother reports whether a send was concurrent with another send to the same actor.
-func (x *index) overlapsAnother(l *life, f *fate) bool {
-	from := f.first(invoked)
-	until := f.sent()
-	return slices.ContainsFunc(l.inbox, func(other *fate) bool {
-		return other != f && other.first(invoked) < until && other.sent() > from
+func (x *index) overlapsAnother(l *life, it *indexedItem) bool {
+	from := it.first(invoked)
+	until := it.sent()
+	return slices.ContainsFunc(l.inbox, func(other *indexedItem) bool {
+		return other != it && other.first(invoked) < until && other.sent() > from
 	})
 }

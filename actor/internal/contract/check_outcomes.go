@@ -10,60 +10,60 @@ import (
 // This file checks the outcomes of requests, watches and calls of Await.
 
 // checkOutcome checks that an item has at most one outcome, which reaches the incarnation that created it.
-func (x *index) checkOutcome(f *fate) {
+func (x *index) checkOutcome(it *indexedItem) {
 	for _, kind := range []eventKind{handled, resolved, working} {
-		if all := f.positions[kind]; len(all) > 1 {
+		if all := it.positions[kind]; len(all) > 1 {
 			x.report(noSilentLoss, "something is delivered twice", all[0], all[1])
 		}
 	}
 
-	i := f.first(resolved)
-	if i != absent && (x.events[i].actor != f.from || x.events[i].incarnation != f.incarnation) {
-		x.report(supervision, "an outcome reaches a later incarnation", f.first(invoked), i)
+	i := it.first(resolved)
+	if i != absent && (x.events[i].actor != it.from || x.events[i].incarnation != it.incarnation) {
+		x.report(supervision, "an outcome reaches a later incarnation", it.first(invoked), i)
 	}
 }
 
 // checkRequest checks that the outcome of a request is true.
-func (x *index) checkRequest(f *fate) {
-	at := f.outcome()
+func (x *index) checkRequest(it *indexedItem) {
+	at := it.outcome()
 	if at == absent {
 		return
 	}
 
-	last := f.lastHop()
+	last := it.lastHop()
 	e := x.events[at]
 	to := x.lives[last.to]
 	keeperEnds := absent // the first position at which the incarnation that has kept the request may have ended
-	if i := f.first(kept); i != absent {
+	if i := it.first(kept); i != absent {
 		keeperEnds = min(to.ended(x.events[i].incarnation), x.mayStopAt(to), x.childFailed(to))
 	}
 
 	switch {
-	case f.to == nil:
+	case it.to == nil:
 		if !errors.Is(e.err, actor.ErrStopped) && !errors.Is(e.err, actor.ErrTimeout) {
 			x.report(requestsEnd, "a request to the zero Ref does not fail", at)
 		}
 	case e.err == nil || e.err == errDeclined:
-		isWrong := (e.err == nil) == (f.seed%8 == 0) || (e.err == nil && e.value != f.seed)
-		if f.first(replying) > at || isWrong {
+		isWrong := (e.err == nil) == (it.seed%8 == 0) || (e.err == nil && e.value != it.seed)
+		if it.first(replying) > at || isWrong {
 			x.report(requestsEnd, "a request gets a reply that was not sent", at)
 		}
 	case e.err == actor.ErrTimeout:
-		if e.at-x.time(f.first(invoked)) < f.delay {
-			x.report(requestsEnd, "a request times out early", f.first(invoked), at)
+		if e.at-x.time(it.first(invoked)) < it.delay {
+			x.report(requestsEnd, "a request times out early", it.first(invoked), at)
 		}
-		if f.kind == ask {
-			x.checkPunctual(f, at)
-			x.checkNoTimelyReply(f, at)
+		if it.kind == ask {
+			x.checkPunctual(it, at)
+			x.checkNoTimelyReply(it, at)
 		}
-	case f.kind == call && e.err == actor.ErrStopped && x.systemStops < at:
-	case errors.As(e.err, new(*actor.PanicError)) && last != f && x.panicked(f) < at:
+	case it.kind == call && e.err == actor.ErrStopped && x.systemStops < at:
+	case errors.As(e.err, new(*actor.PanicError)) && last != it && x.panicked(it) < at:
 	case keeperEnds < at:
-		if f.first(replied) < keeperEnds {
-			x.report(requestsEnd, "a kept request fails although it was answered", f.first(replied), at)
+		if it.first(replied) < keeperEnds {
+			x.report(requestsEnd, "a kept request fails although it was answered", it.first(replied), at)
 		}
 	case errors.As(e.err, new(*actor.PanicError)):
-		if x.panicked(f) > at {
+		if x.panicked(it) > at {
 			x.report(requestsEnd, "a request fails with a panic that did not happen", at)
 		}
 	case last.first(handled) != absent || last.first(invoked) > at:
@@ -89,16 +89,16 @@ func (x *index) childFailed(l *life) int {
 
 // checkWatch checks that Ended is reported only for an actor that has terminated, and that the actor accepts nothing
 // afterwards.
-func (x *index) checkWatch(f *fate) {
-	at := f.first(resolved)
+func (x *index) checkWatch(it *indexedItem) {
+	at := it.first(resolved)
 	if at == absent {
 		return
 	}
 
 	e := x.events[at]
-	to := x.lives[f.to]
+	to := x.lives[it.to]
 	switch {
-	case e.value != f.seed:
+	case e.value != it.seed:
 		x.report(endedIsFinal, "Ended has the wrong path", at)
 	case to == nil || x.neverStarts(to):
 		if e.err != actor.ErrStopped {
@@ -108,9 +108,9 @@ func (x *index) checkWatch(f *fate) {
 		x.report(endedIsFinal, "Ended is reported before the termination", at)
 	case e.err != actor.ErrStopped && (e.err == nil) != (x.events[to.terminated].err == nil):
 		x.report(endedIsFinal, "Ended has the wrong error", to.terminated, at)
-	case e.err == actor.ErrStopped && (f.withSpawn || f.first(returned) < x.lastStep(to)):
+	case e.err == actor.ErrStopped && (it.withSpawn || it.first(returned) < x.lastStep(to)):
 		x.report(endedIsFinal, "Ended has ErrStopped for an actor that was alive or had just been spawned",
-			f.first(returned), at)
+			it.first(returned), at)
 	default:
 		x.checkAcceptsNothing(to, at)
 	}
@@ -126,37 +126,37 @@ func (x *index) checkAcceptsNothing(l *life, at int) {
 }
 
 // checkUnwatch checks that Unwatch finds a pending watch, which then reports nothing.
-func (x *index) checkUnwatch(f *fate) {
-	at := f.first(cancelled)
-	fired := f.first(resolved)
+func (x *index) checkUnwatch(it *indexedItem) {
+	at := it.first(cancelled)
+	fired := it.first(resolved)
 	if at >= fired {
 		return
 	}
 
-	wasNotFound := !x.events[at].ok && x.callerEnded(f) > at
+	wasNotFound := !x.events[at].ok && x.callerEnded(it) > at
 	if fired != absent || wasNotFound {
 		x.report(endedIsFinal, "Unwatch does not cancel a watch", at, fired)
 	}
 }
 
 // checkAwait checks that Await returns the reason of a termination that has happened, or else times out.
-func (x *index) checkAwait(f *fate) {
-	at := f.first(returned)
+func (x *index) checkAwait(it *indexedItem) {
+	at := it.first(returned)
 	if at == absent {
 		return
 	}
 
 	e := x.events[at]
-	to := x.lives[f.to]
+	to := x.lives[it.to]
 	switch {
 	case to == nil:
 		if e.err != actor.ErrStopped {
 			x.report(endedIsFinal, "Await has the wrong error", at)
 		}
 	case e.err == actor.ErrTimeout:
-		isEarly := e.at-x.time(f.first(invoked)) < f.delay && to.abandoned > at
-		if isEarly || x.mustFindTerminated(f, to) {
-			x.report(endedIsFinal, "Await times out early, or after the termination", f.first(invoked), at)
+		isEarly := e.at-x.time(it.first(invoked)) < it.delay && to.abandoned > at
+		if isEarly || x.mustFindTerminated(it, to) {
+			x.report(endedIsFinal, "Await times out early, or after the termination", it.first(invoked), at)
 		}
 	case to.terminated > at:
 		x.report(endedIsFinal, "Await returns before the termination", at)
@@ -169,8 +169,8 @@ func (x *index) checkAwait(f *fate) {
 
 // mustFindTerminated reports whether an actor has terminated in time for a call of Await. A live actor records its
 // termination before it closes its mailbox, so there the record alone proves nothing.
-func (x *index) mustFindTerminated(f *fate, l *life) bool {
-	at := f.first(returned)
+func (x *index) mustFindTerminated(it *indexedItem, l *life) bool {
+	at := it.first(returned)
 	switch {
 	case l.terminated > at:
 		return false
@@ -180,18 +180,18 @@ func (x *index) mustFindTerminated(f *fate, l *life) bool {
 		return true
 	}
 
-	return slices.ContainsFunc(x.items, func(other *fate) bool {
-		return other.to == l.spec && x.sawTermination(other) < f.first(invoked)
+	return slices.ContainsFunc(x.items, func(other *indexedItem) bool {
+		return other.to == l.spec && x.sawTermination(other) < it.first(invoked)
 	})
 }
 
 // sawTermination returns the position at which a watch, a call of Await or a send has found its target terminated.
-func (x *index) sawTermination(f *fate) int {
-	at := f.first(returned)
-	switch d, known := x.delivery(f); {
-	case f.kind == watch:
-		return f.first(resolved)
-	case f.kind == await && at != absent && x.events[at].err != actor.ErrTimeout:
+func (x *index) sawTermination(it *indexedItem) int {
+	at := it.first(returned)
+	switch d, known := x.delivery(it); {
+	case it.kind == watch:
+		return it.first(resolved)
+	case it.kind == await && at != absent && x.events[at].err != actor.ErrTimeout:
 		return at
 	case known && d == actor.Stopped:
 		return at

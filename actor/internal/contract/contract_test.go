@@ -35,7 +35,7 @@ func TestRecorded(t *testing.T) { check(t, runIn(contract.Recorded), testscale.S
 func TestPunctualLive(t *testing.T) {
 	check(t, func(seed uint64) (history *contract.History, err error) {
 		synctest.Test(t, func(*testing.T) {
-			history, err = contract.Run(seed, contract.Options{Mode: contract.Live, Patience: *patience, VirtualTime: true})
+			history, err = contract.Run(seed, contract.Options{Mode: contract.Live, Timeout: *patience, VirtualTime: true})
 			time.Sleep(time.Second) // Abandoned actors may still be running.
 		})
 		return history, err
@@ -47,7 +47,7 @@ type runner func(seed uint64) (*contract.History, error)
 
 func runIn(mode contract.Mode) runner {
 	return func(seed uint64) (*contract.History, error) {
-		return contract.Run(seed, contract.Options{Mode: mode, Patience: *patience, Memory: seed%5 == 0})
+		return contract.Run(seed, contract.Options{Mode: mode, Timeout: *patience, Memory: seed%5 == 0})
 	}
 }
 

@@ -14,8 +14,8 @@ const absent = math.MaxInt
 // index organises the events of a history by item and by actor. Events are named by their positions in the history.
 type index struct {
 	*History
-	items  []*fate
-	fates  map[*item]*fate
+	items  []*indexedItem
+	byItem map[*item]*indexedItem
 	actors []*life
 	lives  map[*spec]*life
 
@@ -23,21 +23,21 @@ type index struct {
 	violations                 []Violation
 }
 
-// fate holds the events of one item.
-type fate struct {
+// indexedItem holds the events of one item.
+type indexedItem struct {
 	*item
 	positions map[eventKind][]int
-	left      int     // the end of the step that handled the item
-	route     []*fate // the item itself, followed by the hops that have passed it on
+	left      int            // the end of the step that handled the item
+	route     []*indexedItem // the item itself, followed by the hops that have passed it on
 }
 
 // lastHop returns the item that has carried a request to its final receiver.
-func (f *fate) lastHop() *fate { return f.route[len(f.route)-1] }
+func (it *indexedItem) lastHop() *indexedItem { return it.route[len(it.route)-1] }
 
 // panicked returns the first position at which a handler of a request has panicked, on any hop.
-func (x *index) panicked(f *fate) int {
+func (x *index) panicked(it *indexedItem) int {
 	at := absent
-	for _, h := range f.route {
+	for _, h := range it.route {
 		if h.left != absent && !x.events[h.left].ok {
 			at = min(at, h.left)
 		}
@@ -46,8 +46,8 @@ func (x *index) panicked(f *fate) int {
 }
 
 // first returns the position of the item's first event of a kind.
-func (f *fate) first(kind eventKind) int {
-	if all := f.positions[kind]; len(all) > 0 {
+func (it *indexedItem) first(kind eventKind) int {
+	if all := it.positions[kind]; len(all) > 0 {
 		return all[0]
 	}
 	return absent
@@ -56,11 +56,11 @@ func (f *fate) first(kind eventKind) int {
 // life holds the events of one actor.
 type life struct {
 	*spec
-	spawn        *fate
+	spawn        *indexedItem
 	incarnations []*incarnation
-	steps        []int   // the beginnings and ends of all steps
-	inbox        []*fate // the messages and requests that were sent to the actor
-	stops        []*fate // the requests to stop it
+	steps        []int          // the beginnings and ends of all steps
+	inbox        []*indexedItem // the messages and requests that were sent to the actor
+	stops        []*indexedItem // the requests to stop it
 	children     []*life
 	lostWork     bool // the observer has been told that work or its result was discarded
 	stats        int  // the counted event
@@ -91,7 +91,7 @@ func (l *life) isDown() bool {
 func (h *History) index() *index {
 	x := &index{
 		History:       h,
-		fates:         make(map[*item]*fate),
+		byItem:        make(map[*item]*indexedItem),
 		lives:         make(map[*spec]*life),
 		systemStops:   absent,
 		systemStopped: absent,
@@ -126,44 +126,44 @@ func (h *History) index() *index {
 }
 
 func (x *index) addItemEvent(i int, e *event) {
-	f := x.fates[e.item]
-	if f == nil {
-		f = &fate{item: e.item, positions: make(map[eventKind][]int), left: absent}
-		x.fates[e.item] = f
-		x.items = append(x.items, f)
+	it := x.byItem[e.item]
+	if it == nil {
+		it = &indexedItem{item: e.item, positions: make(map[eventKind][]int), left: absent}
+		x.byItem[e.item] = it
+		x.items = append(x.items, it)
 
-		f.route = []*fate{f}
-		if request := x.fates[f.request]; request != nil {
-			request.route = append(request.route, f)
+		it.route = []*indexedItem{it}
+		if request := x.byItem[it.request]; request != nil {
+			request.route = append(request.route, it)
 		}
 
-		switch to := x.lives[f.to]; {
-		case f.kind == spawn || f.kind == respawn:
+		switch to := x.lives[it.to]; {
+		case it.kind == spawn || it.kind == respawn:
 			l := &life{
-				spec:       f.to,
-				spawn:      f,
+				spec:       it.to,
+				spawn:      it,
 				stats:      absent,
 				stopped:    absent,
 				terminated: absent,
 				escalated:  absent,
 				abandoned:  absent,
 			}
-			x.lives[f.to] = l
+			x.lives[it.to] = l
 			x.actors = append(x.actors, l)
 			if parent := x.lives[l.parent]; parent != nil {
 				parent.children = append(parent.children, l)
 			}
 		case to == nil:
-		case f.kind == stop:
-			to.stops = append(to.stops, f)
-		case f.kind != watch && f.kind != await:
-			to.inbox = append(to.inbox, f)
+		case it.kind == stop:
+			to.stops = append(to.stops, it)
+		case it.kind != watch && it.kind != await:
+			to.inbox = append(to.inbox, it)
 		}
 	}
 
-	f.positions[e.kind] = append(f.positions[e.kind], i)
-	if e.kind == left && f.left == absent && e.actor == f.to && f.first(handled) < i {
-		f.left = i
+	it.positions[e.kind] = append(it.positions[e.kind], i)
+	if e.kind == left && it.left == absent && e.actor == it.to && it.first(handled) < i {
+		it.left = i
 	}
 }
 
@@ -229,38 +229,38 @@ func (x *index) report(g Guarantee, rule string, evidence ...any) {
 }
 
 // delivery returns the result of a send, and whether the send has returned.
-func (x *index) delivery(f *fate) (d actor.Delivery, known bool) {
-	if i := f.first(returned); (f.kind == send || f.kind == hop) && i != absent {
+func (x *index) delivery(it *indexedItem) (d actor.Delivery, known bool) {
+	if i := it.first(returned); (it.kind == send || it.kind == hop) && i != absent {
 		return x.events[i].delivery, true
 	}
 	return 0, false
 }
 
 // outcome returns the position of the outcome of a request.
-func (f *fate) outcome() int {
-	if f.kind == call {
-		return f.first(returned)
+func (it *indexedItem) outcome() int {
+	if it.kind == call {
+		return it.first(returned)
 	}
-	return f.first(resolved)
+	return it.first(resolved)
 }
 
 // sent returns a position by which a message or a request had certainly entered the mailbox, if it ever did.
-func (f *fate) sent() int { return min(f.first(returned), f.first(handled)) }
+func (it *indexedItem) sent() int { return min(it.first(returned), it.first(handled)) }
 
 // callerEnded returns a position by which the incarnation that created an item has certainly ended.
-func (x *index) callerEnded(f *fate) int {
-	if f.from == nil {
+func (x *index) callerEnded(it *indexedItem) int {
+	if it.from == nil {
 		return absent
 	}
-	return x.lives[f.from].ended(f.incarnation)
+	return x.lives[it.from].ended(it.incarnation)
 }
 
 // mayStopAt returns the first position at which an actor may have been told to stop: directly, by the system, or
 // because an ancestor's incarnation was ending.
 func (x *index) mayStopAt(l *life) int {
 	at := x.systemStops
-	for _, f := range l.stops {
-		at = min(at, f.first(invoked))
+	for _, it := range l.stops {
+		at = min(at, it.first(invoked))
 	}
 	if parent := x.lives[l.parent]; parent != nil {
 		at = min(at, x.mayStopAt(parent), parent.ended(l.spawn.incarnation))

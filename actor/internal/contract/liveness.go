@@ -8,8 +8,8 @@ import (
 // wait is a violation.
 func (h *History) outstanding() []Violation {
 	x := h.index()
-	for _, f := range x.items {
-		x.itemOutstanding(f)
+	for _, it := range x.items {
+		x.itemOutstanding(it)
 	}
 	for _, l := range x.actors {
 		x.actorOutstanding(l)
@@ -17,39 +17,39 @@ func (h *History) outstanding() []Violation {
 	return x.violations
 }
 
-func (x *index) itemOutstanding(f *fate) {
-	to := x.lives[f.lastHop().to]
+func (x *index) itemOutstanding(it *indexedItem) {
+	to := x.lives[it.lastHop().to]
 	down := to != nil && to.isDown()
-	hasTerminated := f.kind == watch && (to == nil || to.terminated != absent || x.neverStarts(to))
+	hasTerminated := it.kind == watch && (to == nil || to.terminated != absent || x.neverStarts(to))
 
 	switch {
-	case f.first(returned) == absent:
-		x.report(progress, "a call of the runtime does not return", f.first(invoked))
-	case f.kind == send:
-		if d, _ := x.delivery(f); d == actor.Accepted && !down && min(f.first(handled), f.first(refused)) == absent {
-			x.report(noSilentLoss, "an accepted message is neither handled nor refused", f.first(returned))
+	case it.first(returned) == absent:
+		x.report(progress, "a call of the runtime does not return", it.first(invoked))
+	case it.kind == send:
+		if d, _ := x.delivery(it); d == actor.Accepted && !down && min(it.first(handled), it.first(refused)) == absent {
+			x.report(noSilentLoss, "an accepted message is neither handled nor refused", it.first(returned))
 		}
-	case f.kind == hop: // Its request accounts for it.
-	case f.first(working) != absent && f.first(worked) == absent:
-		x.report(progress, "work does not return", f.first(working))
-	case f.first(resolved) != absent || x.callerEnded(f) != absent:
-	case f.kind == timer && f.delay != forever && f.first(cancelled) == absent:
-		x.report(progress, "a timer does not fire", f.first(invoked))
-	case f.kind == work:
-		x.report(requestsEnd, "work has no result", f.first(invoked))
-	case hasTerminated && f.first(cancelled) == absent:
-		x.report(endedIsFinal, "a watch does not report the termination", f.first(invoked))
-	case f.kind != ask:
-	case f.delay != forever:
-		x.report(requestsEnd, "a request does not time out", f.first(invoked))
-	case f.lastHop().first(handled) == absent && !down:
-		x.report(requestsEnd, "a request is neither handled nor failed", f.first(invoked))
-	case f.first(replied) != absent:
-		x.report(requestsEnd, "a reply does not arrive", f.first(replied))
-	case x.panicked(f) != absent:
-		x.report(requestsEnd, "a request does not fail when its handler does", x.panicked(f))
-	case f.first(kept) != absent && to.ended(x.events[f.first(kept)].incarnation) != absent:
-		x.report(requestsEnd, "a kept request does not fail when the incarnation ends", f.first(kept))
+	case it.kind == hop: // Its request accounts for it.
+	case it.first(working) != absent && it.first(worked) == absent:
+		x.report(progress, "work does not return", it.first(working))
+	case it.first(resolved) != absent || x.callerEnded(it) != absent:
+	case it.kind == timer && it.delay != forever && it.first(cancelled) == absent:
+		x.report(progress, "a timer does not fire", it.first(invoked))
+	case it.kind == work:
+		x.report(requestsEnd, "work has no result", it.first(invoked))
+	case hasTerminated && it.first(cancelled) == absent:
+		x.report(endedIsFinal, "a watch does not report the termination", it.first(invoked))
+	case it.kind != ask:
+	case it.delay != forever:
+		x.report(requestsEnd, "a request does not time out", it.first(invoked))
+	case it.lastHop().first(handled) == absent && !down:
+		x.report(requestsEnd, "a request is neither handled nor failed", it.first(invoked))
+	case it.first(replied) != absent:
+		x.report(requestsEnd, "a reply does not arrive", it.first(replied))
+	case x.panicked(it) != absent:
+		x.report(requestsEnd, "a request does not fail when its handler does", x.panicked(it))
+	case it.first(kept) != absent && to.ended(x.events[it.first(kept)].incarnation) != absent:
+		x.report(requestsEnd, "a kept request does not fail when the incarnation ends", it.first(kept))
 	}
 }
 

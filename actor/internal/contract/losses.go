@@ -46,25 +46,25 @@ func (x *index) checkStopResult(l *life) {
 			x.report(stopping, "a termination hides a panic", i, l.terminated)
 		}
 	}
-	for _, f := range l.inbox {
-		if at := f.first(refused); at != absent && x.events[at].err == actor.ErrStopped && f.sent() < x.mayStopAt(l) {
+	for _, it := range l.inbox {
+		if at := it.first(refused); at != absent && x.events[at].err == actor.ErrStopped && it.sent() < x.mayStopAt(l) {
 			x.report(stopping, "a termination hides that a message was not handled", at, l.terminated)
 		}
 	}
 }
 
 // checkWorkIsNotLost checks that work without a result is reported, and that an ordinary stop calls all queued work.
-func (x *index) checkWorkIsNotLost(f *fate) {
-	l := x.lives[f.from]
-	if f.first(resolved) != absent || l.terminated == absent || x.hurried {
+func (x *index) checkWorkIsNotLost(it *indexedItem) {
+	l := x.lives[it.from]
+	if it.first(resolved) != absent || l.terminated == absent || x.hurried {
 		return
 	}
 
 	if !l.lostWork {
-		x.report(noSilentLoss, "work is discarded without a report", f.first(invoked))
+		x.report(noSilentLoss, "work is discarded without a report", it.first(invoked))
 	}
-	if f.first(invoked) < l.stopped && x.neverFailed(l) && f.first(worked) > l.terminated {
-		x.report(stopping, "a stop does not finish the queued work", f.first(invoked), l.terminated)
+	if it.first(invoked) < l.stopped && x.neverFailed(l) && it.first(worked) > l.terminated {
+		x.report(stopping, "a stop does not finish the queued work", it.first(invoked), l.terminated)
 	}
 }
 
@@ -82,12 +82,12 @@ func (x *index) checkThrottle(l *life) {
 		limit += 2
 	}
 
-	for _, f := range x.items {
-		if !x.wasThrottled(f) {
+	for _, it := range x.items {
+		if !x.wasThrottled(it) {
 			continue
 		}
 		// A live parent releases the senders before it records that it has abandoned the actor.
-		sent := f.sent()
+		sent := it.sent()
 		mayBeAbandoned := !x.sequential && x.mayBeOverdue(l, sent)
 		if l.abandoned < sent || mayBeAbandoned {
 			continue
@@ -95,22 +95,22 @@ func (x *index) checkThrottle(l *life) {
 
 		waiting := 0
 		for _, other := range l.inbox {
-			if h := other.first(handled); other.sent() < f.first(invoked) && h > sent && h != absent {
+			if h := other.first(handled); other.sent() < it.first(invoked) && h > sent && h != absent {
 				waiting++
 			}
 		}
 		if waiting > limit {
-			x.report(backPressure, "SendWait or Call does not wait for a backlog", l.path, f.first(invoked), sent)
+			x.report(backPressure, "SendWait or Call does not wait for a backlog", l.path, it.first(invoked), sent)
 		}
 	}
 }
 
 // wasThrottled reports whether an item has entered a mailbox, and had to wait for the system's backlog first. For a
 // send to a sink, the history does not show whether the program has called SendWait.
-func (x *index) wasThrottled(f *fate) bool {
-	if f.kind == call {
-		return f.first(handled) != absent
+func (x *index) wasThrottled(it *indexedItem) bool {
+	if it.kind == call {
+		return it.first(handled) != absent
 	}
-	d, known := x.delivery(f)
-	return known && d == actor.Accepted && f.waits && !f.to.isSink() && !x.cannotWait(f)
+	d, known := x.delivery(it)
+	return known && d == actor.Accepted && it.waits && !it.to.isSink() && !x.cannotWait(it)
 }

@@ -295,7 +295,7 @@ func (d *doer) act() {
 	case n < 77:
 		d.watch(d.target(), false)
 	case n < 82:
-		d.answerDeferred()
+		d.replyToDeferred()
 	case n < 88:
 		d.useContext()
 		d.run.world.stall(briefly)
@@ -477,21 +477,21 @@ func (d *doer) serve(request message) {
 	case n < 6 && !m.spec.isSink():
 		d.delegate(request)
 	case n < 7:
-		d.answer(request)
+		d.reply(request)
 		request.reply.Send(0)
 		d.log(event{kind: repeated, item: request.item})
 	case n < 10 && request.item.from != nil && !m.spec.isSink(): // A message and a reply must keep their order.
 		for _, requester := range d.peers {
 			if requester.spec == request.item.from {
 				d.send(requester, maxDepth)
-				d.answer(request)
+				d.reply(request)
 				d.send(requester, maxDepth)
 				return
 			}
 		}
 		fallthrough
 	default:
-		d.answer(request)
+		d.reply(request)
 	}
 }
 
@@ -520,8 +520,8 @@ func (d *doer) forward(request message) {
 	}
 }
 
-// answer replies to a request with the request's seed, or with an error.
-func (d *doer) answer(request message) {
+// reply completes a request with the request's seed, or with an error.
+func (d *doer) reply(request message) {
 	d.log(event{kind: replying, item: request.item})
 	if request.item.seed%8 == 0 {
 		request.reply.Fail(errDeclined)
@@ -531,11 +531,11 @@ func (d *doer) answer(request message) {
 	d.log(event{kind: replied, item: request.item})
 }
 
-func (d *doer) answerDeferred() {
+func (d *doer) replyToDeferred() {
 	if m := d.member; len(m.deferred) > 0 {
 		request := m.deferred[0]
 		m.deferred = m.deferred[1:]
-		d.answer(request)
+		d.reply(request)
 	}
 }
 
@@ -546,7 +546,7 @@ func (d *doer) delegate(request message) {
 	actor.Spawn(r.sys, name, func(c *actor.Context[struct{}]) actor.Actor[struct{}] {
 		c.After(shortTime/4, struct{}{})
 		return actor.Func[struct{}](func(c *actor.Context[struct{}], _ struct{}) {
-			(&doer{run: r}).answer(request)
+			(&doer{run: r}).reply(request)
 			c.Stop()
 		})
 	})

@@ -27,8 +27,8 @@ const (
 // Options configure a run.
 type Options struct {
 	Mode Mode
-	// Patience is how long the run waits for something that must happen. It is virtual time in a simulation.
-	Patience time.Duration
+	// Timeout is how long the run waits for something that must happen. It is virtual time in a simulation.
+	Timeout time.Duration
 	// VirtualTime declares that a live run is in a bubble of package testing/synctest, where time passes only while all
 	// goroutines wait. The run then also checks that deadlines do not expire late.
 	VirtualTime bool
@@ -306,14 +306,14 @@ func (r *run) await(missing func() []Violation) bool {
 		if len(overdue) == 0 {
 			return true
 		}
-		if waited > r.Patience {
+		if waited > r.Timeout {
 			r.history.overdue = append(r.history.overdue, overdue...)
 			return false
 		}
 
 		r.world.sleep(pause)
 		waited += pause
-		pause = min(2*pause, r.Patience/16)
+		pause = min(2*pause, r.Timeout/16)
 	}
 }
 

@@ -24,9 +24,9 @@ type Actor struct {
 	isWorker      bool // see [Options]
 	isShard       bool // see [Options]
 	isIdler       bool // the incarnation is an Idler
-	mayOvertake   bool // the current entry has come from the channel while others are in the spillway
-	knowsAnnex    bool // the actor has called mailbox.ensureAnnex, so that it may read the field
-	spills        bool // the next entry may be in the [spillway]
+	mayOvertake   bool // the current entry has come from the channel while others are in the overflow queue
+	hasSeenLazy   bool // the actor has called mailbox.ensureLazyPart, so that it may read the field
+	usesOverflow  bool // the next entry may be in the [overflowQueue]
 }
 
 // init initialises an actor that has not started yet.

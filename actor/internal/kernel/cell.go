@@ -12,7 +12,7 @@ import "reflect"
 
 // Cell is an actor whose messages have the type M. C is the type of the context that its handlers are given.
 type Cell[M, C any] struct {
-	channel     chan envelope[M] // see [liveQueue]; nil unless the actor is live
+	channel     chan typedEnvelope[M] // see [liveQueue]; nil unless the actor is live
 	actor       Actor
 	context     C
 	constructor Constructor[M, C]
@@ -37,9 +37,9 @@ func (c *Cell[M, C]) Init(context C, constructor Constructor[M, C], sys *System,
 // Actor returns the part of the actor that does not depend on its message type.
 func (c *Cell[M, C]) Actor() *Actor { return &c.actor }
 
-// envelope is the typed form of a [Parcel]. Messages and signals travel in one channel, because a receive from one
+// typedEnvelope is the typed form of an [Envelope]. Messages and signals travel in one channel, because a receive from one
 // channel costs a third as much as a select over three.
-type envelope[M any] struct {
+type typedEnvelope[M any] struct {
 	msg M
 	sig *Signal // nil for a plain message
 }
@@ -56,20 +56,20 @@ type typed interface {
 	handlerContext() any
 	receive(message any)
 
-	// These are the operations on the channel of a live actor. poll and offer never block. wait blocks until the parcel
+	// These are the operations on the channel of a live actor. poll and offer never block. wait blocks until the envelope
 	// is in the channel, or a receive from mailbox.done or interrupt succeeds.
 	makeChannel(slots int)
 	len() int
-	poll() (p Parcel, found bool)
-	offer(Parcel) bool
-	wait(p Parcel, interrupt <-chan *Signal) (sent bool)
-	pump() (Parcel, source)
+	poll() (e Envelope, found bool)
+	offer(Envelope) bool
+	wait(e Envelope, interrupt <-chan *Signal) (sent bool)
+	pump() (Envelope, source)
 }
 
 // Send sends a message. sig is the signal of a request, or nil, from is the sending actor if it is known, and call is
 // set for a [Call].
 //
-// If the channel of a live actor has space and nothing waits in its spillway, every rule of [Actor.Admit] agrees that
+// If the channel of a live actor has space and nothing waits in its overflow queue, every rule of [Actor.Admit] agrees that
 // the message goes into the channel, so Send does only that.
 func (c *Cell[M, C]) Send(m M, sig *Signal, from *Actor, call *Caller) Delivery {
 	a := &c.actor
@@ -80,13 +80,13 @@ func (c *Cell[M, C]) Send(m M, sig *Signal, from *Actor, call *Caller) Delivery 
 	hasSpace := len(c.channel) < int(a.box.capacity) && len(a.box.held) == 0
 	if hasSpace && (call == nil || len(a.id.sys.congested.size) == 0) {
 		select {
-		case c.channel <- envelope[M]{m, sig}: // An actor that is not live has a nil channel, which is never ready.
+		case c.channel <- typedEnvelope[M]{m, sig}: // An actor that is not live has a nil channel, which is never ready.
 			a.afterSend()
 			return Accepted
 		default:
 		}
 	}
-	return a.id.sys.exec.Send(a, Parcel{m, sig}, Sender{Caller: call})
+	return a.id.sys.exec.Send(a, Envelope{m, sig}, Sender{Caller: call})
 }
 
 // SendWait is Send for a sender that waits for space, or has already done so (see [Admitted]). It may use the channel's
@@ -99,7 +99,7 @@ func (c *Cell[M, C]) SendWait(m M, sig *Signal, admitted bool) Delivery {
 
 	if len(a.box.held) == 0 && (admitted || len(a.id.sys.congested.size) == 0) {
 		select { // A blocking select takes three times as long.
-		case c.channel <- envelope[M]{m, sig}:
+		case c.channel <- typedEnvelope[M]{m, sig}:
 			a.afterSend()
 			return Accepted
 		default:
@@ -107,21 +107,21 @@ func (c *Cell[M, C]) SendWait(m M, sig *Signal, admitted bool) Delivery {
 
 		// If the channel can hold the whole capacity, the mailbox is full, and the sender can wait on the channel.
 		mayBlock := !admitted && cap(c.channel) >= int(a.box.capacity)
-		if mayBlock && put(c, envelope[M]{m, sig}, nil) {
+		if mayBlock && put(c, typedEnvelope[M]{m, sig}, nil) {
 			return Accepted
 		}
 	}
-	return a.id.sys.exec.Send(a, Parcel{m, sig}, Sender{Blocks: true, Admitted: admitted})
+	return a.id.sys.exec.Send(a, Envelope{m, sig}, Sender{Blocks: true, Admitted: admitted})
 }
 
 // pump is the typed form of repeated calls of [Actor.handle], for the messages in the channel of a running actor. It
 // returns any other entry to [Actor.run]. It also returns when the actor must settle, and when it has been parked, in
 // which case another goroutine may already own it.
-func (c *Cell[M, C]) pump() (Parcel, source) {
+func (c *Cell[M, C]) pump() (Envelope, source) {
 	a := &c.actor
 	q := liveQueue{a}
 	handling := false
-	var env envelope[M]
+	var env typedEnvelope[M]
 	defer func() {
 		if handling { // After a panic, pump returns zero values, which mean that there is no entry.
 			a.failStep(recover(), pack(&env))
@@ -129,11 +129,11 @@ func (c *Cell[M, C]) pump() (Parcel, source) {
 	}()
 
 	for {
-		if a.spills {
-			p, found := a.box.annex.spillway.next()
+		if a.usesOverflow {
+			e, found := a.box.lazy.overflowQueue.next()
 			if found {
 				q.took()
-				return p, fromSpillway
+				return e, fromOverflow
 			}
 		}
 
@@ -145,14 +145,14 @@ func (c *Cell[M, C]) pump() (Parcel, source) {
 			}
 			a.park()
 			if len(c.channel) == 0 || !a.reclaim() {
-				return Parcel{}, fromParking
+				return Envelope{}, fromParking
 			}
 		}
 
 		// Messages are handled in bursts, because reading the channel's length for each would slow the senders down.
 		env = <-c.channel
 		for burst := q.burst(len(c.channel)); ; burst-- {
-			if a.box.hasAnnex() {
+			if a.box.hasLazyPart() {
 				q.took()
 			}
 			if !env.sig.IsMessage() || a.phase != Running {
@@ -175,13 +175,13 @@ func (c *Cell[M, C]) pump() (Parcel, source) {
 		}
 
 		if a.stopRequested || a.isIdler {
-			return Parcel{}, fromNowhere
+			return Envelope{}, fromNowhere
 		}
-		env = envelope[M]{} // An idle actor must not retain its last message.
+		env = typedEnvelope[M]{} // An idle actor must not retain its last message.
 	}
 }
 
-func handleObserved[M, C any](c *Cell[M, C], env *envelope[M]) {
+func handleObserved[M, C any](c *Cell[M, C], env *typedEnvelope[M]) {
 	c.actor.hooks.begin(env.sig)
 	c.handle(env.msg)
 	c.actor.hooks.end(false)
@@ -209,18 +209,18 @@ func (c *Cell[M, C]) HandleDerived(m M) {
 	returned = true
 }
 
-// pack converts an envelope to a parcel.
-func pack[M any](env *envelope[M]) Parcel {
+// pack converts a typed envelope to an [Envelope].
+func pack[M any](env *typedEnvelope[M]) Envelope {
 	if env.sig.IsMessage() {
-		return Parcel{env.msg, env.sig}
+		return Envelope{env.msg, env.sig}
 	}
-	return Parcel{Signal: env.sig}
+	return Envelope{Signal: env.sig}
 }
 
-// unpack converts a parcel to an envelope.
-func unpack[M any](p Parcel) envelope[M] {
-	m, _ := p.Message.(M) // A signal has no message, and a message may be nil.
-	return envelope[M]{m, p.Signal}
+// unpack converts an [Envelope] to a typed envelope.
+func unpack[M any](e Envelope) typedEnvelope[M] {
+	m, _ := e.Message.(M) // A signal has no message, and a message may be nil.
+	return typedEnvelope[M]{m, e.Signal}
 }
 
 func (c *Cell[M, C]) construct() any {
@@ -238,7 +238,7 @@ func (c *Cell[M, C]) release() any {
 func (c *Cell[M, C]) handlerContext() any       { return c.context }
 func (c *Cell[M, C]) incarnation() any          { return c.receiver }
 func (c *Cell[M, C]) messageType() reflect.Type { return reflect.TypeFor[M]() }
-func (c *Cell[M, C]) makeChannel(slots int)     { c.channel = make(chan envelope[M], slots) }
+func (c *Cell[M, C]) makeChannel(slots int)     { c.channel = make(chan typedEnvelope[M], slots) }
 func (c *Cell[M, C]) len() int                  { return len(c.channel) }
 
 func (c *Cell[M, C]) receive(message any) {
@@ -246,30 +246,30 @@ func (c *Cell[M, C]) receive(message any) {
 	c.handle(m)
 }
 
-func (c *Cell[M, C]) poll() (p Parcel, found bool) {
+func (c *Cell[M, C]) poll() (e Envelope, found bool) {
 	select {
 	case env := <-c.channel:
 		return pack(&env), true
 	default:
-		return p, false
+		return e, false
 	}
 }
 
-func (c *Cell[M, C]) offer(p Parcel) bool {
+func (c *Cell[M, C]) offer(e Envelope) bool {
 	select {
-	case c.channel <- unpack[M](p):
+	case c.channel <- unpack[M](e):
 		return true
 	default:
 		return false
 	}
 }
 
-func (c *Cell[M, C]) wait(p Parcel, interrupt <-chan *Signal) bool {
-	return put(c, unpack[M](p), interrupt)
+func (c *Cell[M, C]) wait(e Envelope, interrupt <-chan *Signal) bool {
+	return put(c, unpack[M](e), interrupt)
 }
 
 // put is the typed form of wait.
-func put[M, C any](c *Cell[M, C], env envelope[M], interrupt <-chan *Signal) (sent bool) {
+func put[M, C any](c *Cell[M, C], env typedEnvelope[M], interrupt <-chan *Signal) (sent bool) {
 	select {
 	case c.channel <- env:
 		c.actor.afterSend()

@@ -60,7 +60,7 @@ func TestDescheduledSenderHidesNoMailbox(t *testing.T) {
 		c := newIdleMailbox(sys)
 		defer c.actor.box.queue.Close()
 
-		s := liveQueue{&c.actor}.spillway()
+		s := liveQueue{&c.actor}.overflowQueue()
 		sys.congested.size.increment()
 		s.listed.set()
 		send(c, 3)
@@ -75,7 +75,7 @@ func TestDescheduledSenderHidesNoMailbox(t *testing.T) {
 	})
 }
 
-// A sender has seen an unused spillway, and puts its message into the channel only after others have used it.
+// A sender has seen an unused overflow queue, and puts its message into the channel only after others have used it.
 func TestLateMessageInTheChannelListsTheMailbox(t *testing.T) {
 	sys := NewSystem("s", NewLive(), nil)
 	c := newIdleMailbox(sys)
@@ -83,7 +83,7 @@ func TestLateMessageInTheChannelListsTheMailbox(t *testing.T) {
 
 	c.actor.box.held.increment()
 	c.actor.box.held.increment()
-	c.offer(Parcel{Message: 0})
+	c.offer(Envelope{Message: 0})
 	c.actor.afterSend()
 
 	if got := congestedActors(sys); len(got) != 1 {
@@ -138,7 +138,7 @@ func TestMailboxIsListedOnlyOutsideItsActorsBackoff(t *testing.T) {
 		sys := NewSystem("s", NewLive(), nil)
 		c := newIdleMailbox(sys)
 		defer c.actor.box.queue.Close()
-		s := liveQueue{&c.actor}.spillway()
+		s := liveQueue{&c.actor}.overflowQueue()
 		send(c, 3)
 
 		s.backsOff.set()

@@ -34,7 +34,7 @@ func (a *Actor) MessageName(m any) string {
 func HandlerName(a *Actor, signal string, message any) string {
 	switch message.(type) {
 	case Callback:
-		return cmp.Or(signal, answerName) // A timeout has no signal.
+		return cmp.Or(signal, replyName) // A timeout has no signal.
 	case messageTyper:
 	default:
 		// If all messages of the actor have the same name, that of the signal says more.
@@ -73,18 +73,18 @@ type Step struct {
 
 // StepInProgress holds the data needed to build a [Step] on demand; see Describe. Most steps are never described.
 type StepInProgress struct {
-	Actor  *Actor
-	Parcel Parcel // the message or signal being handled
-	At     time.Duration
+	Actor    *Actor
+	Envelope Envelope // the message or signal being handled
+	At       time.Duration
 }
 
 // Describe returns the description of the step. Any goroutine may call it.
 func (s StepInProgress) Describe() Step {
 	a := s.Actor
 	step := Step{At: s.At, System: a.id.sys.name, Path: a.id.path}
-	switch sig := s.Parcel.Signal; {
+	switch sig := s.Envelope.Signal; {
 	case sig.IsMessage():
-		step.Message = a.MessageName(s.Parcel.Message)
+		step.Message = a.MessageName(s.Envelope.Message)
 	case sig == WakeSignal:
 		step.Message = "timer"
 	default:
@@ -93,19 +93,19 @@ func (s StepInProgress) Describe() Step {
 	return step
 }
 
-// Contents returns the message in a parcel, or the value of the reply in it. It is nil for other signals.
-func (p Parcel) Contents() any {
-	if p.Signal != nil {
-		if reply, ok := p.Signal.action.(interface{ value() any }); ok {
+// Contents returns the message in an envelope, or the value of the reply in it. It is nil for other signals.
+func (e Envelope) Contents() any {
+	if e.Signal != nil {
+		if reply, ok := e.Signal.action.(interface{ value() any }); ok {
 			return reply.value()
 		}
 	}
-	return p.Message
+	return e.Message
 }
 
-// Brief returns the message or the reply in a parcel as truncated JSON. It is empty if there is nothing to show.
-func (p Parcel) Brief() string {
-	contents := p.Contents()
+// Brief returns the message or the reply in an envelope as truncated JSON. It is empty if there is nothing to show.
+func (e Envelope) Brief() string {
+	contents := e.Contents()
 	if contents == nil {
 		return ""
 	}

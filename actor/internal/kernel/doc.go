@@ -22,5 +22,5 @@
 //  4. phase.go, lifecycle.go, family.go, restart.go and cleanup.go: stopping, children and supervision.
 //  5. timer.go, tick.go, ask.go, forward.go, call.go, watch.go and await.go: the ways to wait for something.
 //  6. executor.go, live.go and live_queue.go: goroutines, and a mailbox made of channels.
-//  7. spillway.go, throttle.go, congested.go and gauge.go: what does not fit into a channel, and back-pressure.
+//  7. overflow_queue.go, throttle.go, congested.go and gauge.go: what does not fit into a channel, and back-pressure.
 package kernel

@@ -8,9 +8,9 @@ package kernel
 func Forward(to *Actor, message any, hop *Signal) Delivery {
 	d := forward(to, message, hop, Sender{})
 	if to == nil {
-		refuse(Parcel{message, hop}, ErrStopped)
+		notifySender(Envelope{message, hop}, ErrStopped)
 	} else if d == Rejected || d == Dropped {
-		refuse(Parcel{message, hop}, ErrFull)
+		notifySender(Envelope{message, hop}, ErrFull)
 	}
 	return d
 }
@@ -28,7 +28,7 @@ func forward(to *Actor, message any, hop *Signal, s Sender) Delivery {
 
 	d := Stopped
 	if to != nil {
-		d = to.id.sys.exec.Send(to, Parcel{message, to.hooks.sending(hop, nil)}, s)
+		d = to.id.sys.exec.Send(to, Envelope{message, to.hooks.sending(hop, nil)}, s)
 	}
 
 	isPassedOn := d == Accepted || !s.Tries

@@ -117,7 +117,7 @@ func (q *JobQueue) Length() int   { return q.owner.Capacity() + len(q.excess) }
 func (q *JobQueue) Watch(wake func()) { q.owner.box.queue.Watch(wake) }
 
 func (q liveQueue) Owner() *Actor { return q.Actor }
-func (q liveQueue) Taken() int    { return len(q.spillway().taken) }
+func (q liveQueue) Taken() int    { return len(q.overflowQueue().taken) }
 
 func (q liveQueue) Length() int {
 	if n := q.Len(); len(q.box.held) == 0 || !q.HasEnded() {
@@ -127,39 +127,39 @@ func (q liveQueue) Length() int {
 }
 
 func (q liveQueue) Watch(wake func()) {
-	if s := q.spillway(); len(s.watcher) == 0 {
+	if o := q.overflowQueue(); len(o.watcher) == 0 {
 		select {
-		case s.watcher <- wake:
+		case o.watcher <- wake:
 		default:
 		}
 	}
 }
 
 func (q liveQueue) Congested(to []Gauge) []Gauge {
-	congested, _ := q.id.sys.congested.read(make([]*spillway, 0, 8), nil)
-	for _, s := range congested {
-		if !s.backsOff.isSet() && !s.awaitsOthers.isSet() {
-			to = append(to, s.queue)
+	congested, _ := q.id.sys.congested.read(make([]*overflowQueue, 0, 8), nil)
+	for _, o := range congested {
+		if !o.backsOff.isSet() && !o.awaitsOthers.isSet() {
+			to = append(to, o.queue)
 		}
 	}
 	return to
 }
 
-// took is called by a live actor with an annex after it has taken an entry. It wakes those who wait for the mailbox to
+// took is called by a live actor with a lazy part after it has taken an entry. It wakes those who wait for the mailbox to
 // become shorter.
 func (q liveQueue) took() {
-	if !q.knowsAnnex {
-		q.box.ensureAnnex()
-		q.knowsAnnex = true
+	if !q.hasSeenLazy {
+		q.box.ensureLazyPart()
+		q.hasSeenLazy = true
 	}
 
-	s := q.box.annex.spillway
-	if len(s.watcher) > 0 {
-		s.taken.increment()
-		wake := <-s.watcher
+	o := q.box.lazy.overflowQueue
+	if len(o.watcher) > 0 {
+		o.taken.increment()
+		wake := <-o.watcher
 		wake()
 	}
-	if !s.relieved.isSet() && !s.isCongested() {
-		s.relieved.set()
+	if !o.relieved.isSet() && !o.isCongested() {
+		o.relieved.set()
 	}
 }

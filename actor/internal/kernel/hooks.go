@@ -85,7 +85,7 @@ type Tracer interface {
 	Cause() any
 	BeginDue(cause any, isRequest bool)
 	// Dropped is called, by any goroutine, with each message that the actor will never handle.
-	Dropped(p Parcel, reason string)
+	Dropped(e Envelope, reason string)
 }
 
 // HandlerTimer times a sample of an actor's handlers.
@@ -99,9 +99,9 @@ type HandlerTimer interface {
 
 // hooks holds the hooks of one actor. It is nil if nothing observes the actor, and all its methods accept that.
 type hooks struct {
-	all   []Hook
-	trail Tracer       // may be nil
-	types HandlerTimer // may be nil
+	all        []Hook
+	tracerHook Tracer       // may be nil
+	types      HandlerTimer // may be nil
 }
 
 // addHooks gives a new actor the hooks that its system's options call for.
@@ -112,7 +112,7 @@ func (a *Actor) addHooks(o Options) {
 	if newTracer := a.id.sys.newTracer; newTracer != nil {
 		tracer := newTracer(a)
 		a.AddHook(tracer)
-		a.hooks.trail = tracer
+		a.hooks.tracerHook = tracer
 	}
 	for _, option := range a.id.sys.hooks {
 		option.install(a, o)
@@ -217,20 +217,20 @@ func (h *hooks) tracer() Tracer {
 	if h == nil {
 		return nil
 	}
-	return h.trail
+	return h.tracerHook
 }
 
 // wantMessages reports whether receive must be called before the next handler. Passing it the message allocates.
 func (h *hooks) wantMessages() bool {
-	return h != nil && (h.trail != nil || (h.types != nil && h.types.IsDue()))
+	return h != nil && (h.tracerHook != nil || (h.types != nil && h.types.IsDue()))
 }
 
 func (h *hooks) receive(message any) {
 	if h.types != nil && h.types.IsDue() {
 		h.types.Start(message) // This comes first, because the time in a record also includes rendering the message.
 	}
-	if h.trail != nil {
-		h.trail.Receive(message)
+	if h.tracerHook != nil {
+		h.tracerHook.Receive(message)
 	}
 }
 
@@ -239,26 +239,26 @@ func (h *hooks) cause() any {
 	if h.tracer() == nil {
 		return nil
 	}
-	return h.trail.Cause()
+	return h.tracerHook.Cause()
 }
 
 // beginDue is called before a deadline expires, and end afterwards.
 func (h *hooks) beginDue(d *deadline) {
 	if h.tracer() != nil {
 		_, isRequest := d.owner.(pendingRequest)
-		h.trail.BeginDue(d.cause, isRequest)
+		h.tracerHook.BeginDue(d.cause, isRequest)
 	}
 }
 
 // dropped is called, by any goroutine, with each message that the actor will never handle.
-func (h *hooks) dropped(p Parcel, reason string) {
+func (h *hooks) dropped(e Envelope, reason string) {
 	if h.tracer() != nil {
-		h.trail.Dropped(p, reason)
+		h.tracerHook.Dropped(e, reason)
 	}
 }
 
 func (h *hooks) activate() {
 	if h.tracer() != nil {
-		h.trail.Activate()
+		h.tracerHook.Activate()
 	}
 }

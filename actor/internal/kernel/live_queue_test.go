@@ -15,7 +15,7 @@ func (c *busyChannel) len() int {
 	}
 	c.signals--
 
-	c.queue.Put(Parcel{Signal: PokeSignal})
+	c.queue.Put(Envelope{Signal: PokeSignal})
 	length := c.typed.len()
 	p, _ := c.typed.poll()
 	c.queue.left(p)
@@ -33,10 +33,10 @@ func TestPassingSignalsDoNotFillAMailbox(t *testing.T) {
 		a := c.Actor()
 		a.typed = &busyChannel{typed: c, queue: liveQueue{a}, signals: signals}
 
-		if got := a.Admit(Parcel{Message: 1}, Sender{}); got != Accepted {
+		if got := a.Admit(Envelope{Message: 1}, Sender{}); got != Accepted {
 			t.Errorf("an empty mailbox rejects a message while %d signals pass through it", signals)
 		}
-		if got := a.Admit(Parcel{Message: 2}, Sender{}); got != Rejected {
+		if got := a.Admit(Envelope{Message: 2}, Sender{}); got != Rejected {
 			t.Errorf("a full mailbox accepts a message after %d signals have passed through it", signals)
 		}
 	}

@@ -8,11 +8,11 @@ import (
 // This file reports the messages that an actor will never handle.
 
 // RejectFull counts a message that a full mailbox leaves with its sender, and returns the result of the send.
-func (a *Actor) RejectFull(p Parcel) Delivery {
-	if p.Signal.IsTick() { // Its sender delivers it as a signal instead.
+func (a *Actor) RejectFull(e Envelope) Delivery {
+	if e.Signal.IsTick() { // Its sender delivers it as a signal instead.
 		return Rejected
 	}
-	a.countRejected(p, "the mailbox is full", a.warnFull(p))
+	a.countRejected(e, "the mailbox is full", a.warnFull(e))
 	if a.box.overflow == Reject || a.box.overflow == Grow {
 		return Rejected
 	}
@@ -21,33 +21,33 @@ func (a *Actor) RejectFull(p Parcel) Delivery {
 
 // Discard disposes of an entry that the actor will never handle. The cause is [ErrFull] if the entry was evicted, and
 // otherwise [ErrStopped].
-func (a *Actor) Discard(p Parcel, cause error) {
+func (a *Actor) Discard(e Envelope, cause error) {
 	switch {
-	case !p.Signal.IsMessage():
-		if action, ok := p.Signal.action.(undeliverable); ok {
+	case !e.Signal.IsMessage():
+		if action, ok := e.Signal.action.(undeliverable); ok {
 			action.undelivered(a)
 		}
 		return
 	case cause == ErrFull:
-		a.countRejected(p, "the mailbox is full, and this was the oldest message", "")
+		a.countRejected(e, "the mailbox is full, and this was the oldest message", "")
 	default:
-		a.countRejected(p, "the actor has stopped", a.warnStopped(p))
+		a.countRejected(e, "the actor has stopped", a.warnStopped(e))
 	}
-	refuse(p, cause)
+	notifySender(e, cause)
 }
 
 // DiscardAll discards entries of an actor that has terminated.
-func (a *Actor) DiscardAll(all []Parcel) {
-	for _, p := range all {
-		a.id.sys.exec.Discard(a, p, ErrStopped)
+func (a *Actor) DiscardAll(all []Envelope) {
+	for _, e := range all {
+		a.id.sys.exec.Discard(a, e, ErrStopped)
 	}
 }
 
-// refuse notifies the sender that a message will never be handled, if the message is a request or actor.Refusable.
-func refuse(p Parcel, cause error) {
-	if request := p.Signal.Request(); request != nil {
+// notifySender notifies the sender that a message will never be handled, if the message is a request or actor.Refusable.
+func notifySender(e Envelope, cause error) {
+	if request := e.Signal.Request(); request != nil {
 		request.fail(cause)
-	} else if m, ok := p.Message.(refusable); ok {
+	} else if m, ok := e.Message.(refusable); ok {
 		defer func() { _ = recover() }() // A panic in Refuse must not affect other messages.
 		m.Refuse(cause)
 	}
@@ -56,8 +56,8 @@ func refuse(p Parcel, cause error) {
 // countRejected counts a rejected message. It reports the 1st, 2nd, 4th, 8th rejection and so on, so that an overloaded
 // mailbox does not flood the log, and any that comes with a warning. When senders are rejected concurrently, a report
 // may be skipped or repeated; the count itself is exact.
-func (a *Actor) countRejected(p Parcel, reason, warning string) {
-	rejections := a.box.ensureAnnex().rejections
+func (a *Actor) countRejected(e Envelope, reason, warning string) {
+	rejections := a.box.ensureLazyPart().rejections
 	rejections.increment()
 
 	if n := len(rejections); bits.OnesCount(uint(n)) == 1 || warning != "" {
@@ -65,29 +65,29 @@ func (a *Actor) countRejected(p Parcel, reason, warning string) {
 		if a.HasEnded() {
 			kind = EventDeadLetter
 		}
-		name := a.SafeMessageName(p.Message)
+		name := a.SafeMessageName(e.Message)
 		a.id.sys.Report(&Event{Kind: kind, Path: a.id.path, Type: name, Count: n, Text: warning})
 	}
-	a.hooks.dropped(p, reason)
+	a.hooks.dropped(e, reason)
 }
 
 // Rejections returns the number of messages that were rejected or dropped. Any goroutine may call it.
 func (a *Actor) Rejections() int {
-	if !a.box.hasAnnex() {
+	if !a.box.hasLazyPart() {
 		return 0
 	}
-	return len(a.box.ensureAnnex().rejections)
+	return len(a.box.ensureLazyPart().rejections)
 }
 
 // warnFull returns a warning for the first rejection by a full mailbox that the program may not expect, and otherwise
 // "". The sender of a request is told by its outcome.
-func (a *Actor) warnFull(p Parcel) string {
-	switch warned := a.box.ensureAnnex().warned; {
+func (a *Actor) warnFull(e Envelope) string {
+	switch warned := a.box.ensureLazyPart().warned; {
 	case a.box.overflow == Grow && warned.set():
 		return fmt.Sprintf("its mailbox has grown to the limit of %d messages, and rejects further ones. "+
 			"Look for a loop that keeps sending. A producer that is faster than this actor should wait for its "+
 			"replies, or use SendWait from outside the actors", a.box.limit)
-	case !a.box.chosen && p.Signal.Request() == nil && warned.set():
+	case !a.box.chosen && e.Signal.Request() == nil && warned.set():
 		return fmt.Sprintf("its mailbox is full at a capacity of %d. "+
 			"To lose no messages, call DefaultOverflow(actor.Grow) on the system or the node. "+
 			"If senders handle rejections, spawn the actor with actor.WhenFull(actor.Reject)", a.box.capacity)
@@ -101,12 +101,12 @@ const maxStopWarnings = 8
 
 // warnStopped returns a warning for the first message that the actor's stop discards without notifying anyone, and
 // otherwise "".
-func (a *Actor) warnStopped(p Parcel) string {
-	_, isRefusable := p.Message.(refusable)
-	if isRefusable || p.Signal.Request() != nil || p.Signal.IsTick() {
+func (a *Actor) warnStopped(e Envelope) string {
+	_, isRefusable := e.Message.(refusable)
+	if isRefusable || e.Signal.Request() != nil || e.Signal.IsTick() {
 		return ""
 	}
-	isFirst := a.box.ensureAnnex().warnedOfStop.set()
+	isFirst := a.box.ensureLazyPart().warnedOfStop.set()
 	if !isFirst {
 		return ""
 	}

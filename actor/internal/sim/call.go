@@ -39,7 +39,7 @@ func (sim *Simulator) EndCall(c *kernel.Caller) {
 
 func (c *call) Deliver(sig *kernel.Signal) {
 	c.simulator.ordering.operate()
-	effect{caller: c.caller, parcel: kernel.Parcel{Signal: sig}}.send(c.simulator)
+	effect{caller: c.caller, envelope: kernel.Envelope{Signal: sig}}.send(c.simulator)
 }
 
 // checkExpiry reports whether a caller, which may be nil, must give up. A simulation does not start goroutines to

@@ -63,8 +63,8 @@ func (s *story) sent(e effect) {
 	}
 
 	line := &s.lines[len(s.lines)-1]
-	if sig := e.parcel.Signal; sig.IsMessage() {
-		line.sends = append(line.sends, "sends "+e.to.actor.MessageName(e.parcel.Message)+" to "+to)
+	if sig := e.envelope.Signal; sig.IsMessage() {
+		line.sends = append(line.sends, "sends "+e.to.actor.MessageName(e.envelope.Message)+" to "+to)
 	} else if sig.IsReply() {
 		line.sends = append(line.sends, "replies to "+to)
 	}
@@ -137,7 +137,7 @@ func (c choice) describe(withContents bool) string {
 // describeNext returns what the actor does in its next step.
 func (q *queue) describeNext(withContents bool) string {
 	a := q.actor
-	var p kernel.Parcel
+	var e kernel.Envelope
 	switch {
 	case q.stepping:
 		return "continues its handler"
@@ -146,25 +146,25 @@ func (q *queue) describeNext(withContents bool) string {
 	case a.Phase() == kernel.Restarting:
 		return "continues its restart"
 	case q.Kept.Len() > 0:
-		p = q.Kept.All()[0]
+		e = q.Kept.All()[0]
 	case q.Entries.Len() > 0:
-		p = q.Entries.All()[0]
+		e = q.Entries.All()[0]
 	default:
 		return "finds its mailbox empty"
 	}
 
-	contents := func(p kernel.Parcel) string {
+	contents := func(e kernel.Envelope) string {
 		if !withContents {
 			return ""
 		}
-		return strings.TrimSuffix(" "+p.Brief(), " ")
+		return strings.TrimSuffix(" "+e.Brief(), " ")
 	}
 	switch {
-	case a.IsWorker() && (p.Signal.IsMessage() || p.Signal == kernel.WakeSignal):
+	case a.IsWorker() && (e.Signal.IsMessage() || e.Signal == kernel.WakeSignal):
 		return "does its work"
-	case p.Signal.IsMessage():
-		return "handles " + a.MessageName(p.Message) + contents(p)
-	case p.Signal == kernel.WakeSignal:
+	case e.Signal.IsMessage():
+		return "handles " + a.MessageName(e.Message) + contents(e)
+	case e.Signal == kernel.WakeSignal:
 		switch timer, isDue := q.dueTimer(); {
 		case !isDue:
 			return noTimerDue
@@ -172,21 +172,21 @@ func (q *queue) describeNext(withContents bool) string {
 			return "handles the timer " + a.MessageName(timer.Message) + contents(timer)
 		}
 		return "handles the timeout of a request"
-	case p.Signal.IsLateReply():
+	case e.Signal.IsLateReply():
 		return "discards a late reply"
-	case p.Signal.IsReply():
-		return "handles the reply" + contents(p)
+	case e.Signal.IsReply():
+		return "handles the reply" + contents(e)
 	}
-	return p.Signal.Effect()
+	return e.Signal.Effect()
 }
 
 const noTimerDue = "finds no timer due"
 
 // dueTimer returns the message of the actor's first timer that is due. The message is nil for the timeout of a request.
-func (q *queue) dueTimer() (timer kernel.Parcel, isDue bool) {
+func (q *queue) dueTimer() (timer kernel.Envelope, isDue bool) {
 	for at, message := range q.actor.Deadlines {
 		if at <= q.simulator.time {
-			return kernel.Parcel{Message: message}, true
+			return kernel.Envelope{Message: message}, true
 		}
 	}
 	return timer, false

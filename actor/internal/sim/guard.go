@@ -33,7 +33,7 @@ func (sim *Simulator) Guard(run func()) *kernel.Blocked {
 		if s.Actor.IsWorker() { // Work started by Do is allowed to block, even though it stalls the simulation.
 			return false
 		}
-		if s.Parcel.Signal == serviceSignal {
+		if s.Envelope.Signal == serviceSignal {
 			// A service may wait while another goroutine computes, for example in a sync.Once that all runs share.
 			return stall.Elapsed >= computingMax
 		}
@@ -97,7 +97,7 @@ func (h *Host) GuardService(of *kernel.System) (returned func()) {
 		return func() {}
 	}
 
-	sim.beginGuarded(kernel.StepInProgress{Actor: of.Root(), Parcel: kernel.Parcel{Signal: serviceSignal}, At: sim.time})
+	sim.beginGuarded(kernel.StepInProgress{Actor: of.Root(), Envelope: kernel.Envelope{Signal: serviceSignal}, At: sim.time})
 	sim.inService = true
 	return func() {
 		sim.inService = false
@@ -108,12 +108,12 @@ func (h *Host) GuardService(of *kernel.System) (returned func()) {
 // describeBlocked describes a step whose handler has not returned, given the handler's stack.
 func describeBlocked(s kernel.StepInProgress, stack goroutine.Stack) *kernel.Blocked {
 	e := kernel.BlockedIn(s.Describe(), stack)
-	if s.Parcel.Signal == serviceSignal {
+	if s.Envelope.Signal == serviceSignal {
 		e.Path = ""
 		e.Stack, _, _ = strings.Cut(e.Stack, "\n"+modpath.Node+".(*ingress).") // The node's own frames follow the service.
 	}
-	if !stack.Computing() && s.Parcel.Message != nil { // A running handler could be modifying the message.
-		e.Contents = s.Parcel.Brief()
+	if !stack.Computing() && s.Envelope.Message != nil { // A running handler could be modifying the message.
+		e.Contents = s.Envelope.Brief()
 	}
 	return e
 }

@@ -18,7 +18,7 @@ type Host struct {
 	paused         bool
 	deferredActors []*queue // actors that became runnable during the pause
 	deferredCalls  []func() // functions that were passed to Enter while the host was paused or its input was blocked
-	blockedOn      int      // the number of mailboxes and laps for which the host's input waits
+	blockedOn      int      // the number of mailboxes and barriers for which the host's input waits
 }
 
 // NewHost returns a running host.

@@ -54,9 +54,9 @@ type invariants struct {
 	checking  *invariant   // the one whose check is running
 	postponed bool         // that check has met a suspended handler, at whose end it will run again
 	broken    *Broken
-	inspected *kernel.Step  // the steps before which the actor's fields are saved; may be nil
-	before    []inspect.Row // those fields
-	timer     kernel.Parcel // the first timer that was due then
+	inspected *kernel.Step    // the steps before which the actor's fields are saved; may be nil
+	before    []inspect.Row   // those fields
+	timer     kernel.Envelope // the first timer that was due then
 }
 
 // address identifies an actor across restarts of its system.
@@ -316,9 +316,9 @@ func (all *invariants) run(inv *invariant) (err error) {
 }
 
 func (all *invariants) describe(inv *invariant, err error, s kernel.StepInProgress) *Broken {
-	e := &Broken{Name: inv.name, Err: err, Step: s.Describe(), Contents: s.Parcel.Brief()}
+	e := &Broken{Name: inv.name, Err: err, Step: s.Describe(), Contents: s.Envelope.Brief()}
 	if all.inspects(s) {
-		if s.Parcel.Signal == kernel.WakeSignal && all.timer.Message != nil {
+		if s.Envelope.Signal == kernel.WakeSignal && all.timer.Message != nil {
 			e.Contents = strings.TrimSpace(s.Actor.MessageName(all.timer.Message) + " " + all.timer.Brief())
 		}
 

@@ -383,30 +383,30 @@ func (q *queue) resumeSend() {
 	}
 }
 
-// arrived notes that the current step has put p into the mailbox.
-func (q *queue) arrived(p kernel.Parcel) {
+// arrived notes that the current step has put env into the mailbox.
+func (q *queue) arrived(env kernel.Envelope) {
 	entry := q.simulator.ordering.now()
-	entry.signal = p.Signal
-	entry.notice = p.Signal.IsNotice()
+	entry.signal = env.Signal
+	entry.notice = env.Signal.IsNotice()
 	if entry.notice {
-		entry.hidden = q.noticeArrived(p.Signal)
+		entry.hidden = q.noticeArrived(env.Signal)
 	} else {
 		q.touch(aspectTail)
 	}
 
-	if p.Signal.IsMessage() {
+	if env.Signal.IsMessage() {
 		q.touchLength()
 	}
 	q.ordered.arrivals = append(q.ordered.arrivals, entry)
 }
 
-// left notes that the current step has taken p out of the mailbox. Entries with the same signal leave in order.
-func (q *queue) left(p kernel.Parcel) {
+// left notes that the current step has taken env out of the mailbox. Entries with the same signal leave in order.
+func (q *queue) left(env kernel.Envelope) {
 	a := q.ordered
-	if p.Signal.IsMessage() {
+	if env.Signal.IsMessage() {
 		q.touchLength()
 	}
-	i := slices.IndexFunc(a.arrivals, func(e arrival) bool { return e.signal == p.Signal })
+	i := slices.IndexFunc(a.arrivals, func(e arrival) bool { return e.signal == env.Signal })
 	copy(a.arrivals[1:], a.arrivals[:i])
 	a.arrivals = a.arrivals[1:]
 }

@@ -21,10 +21,10 @@ type outbox struct {
 
 // effect is a send that is held back.
 type effect struct {
-	to     *queue // nil for the reply to an actor.Call
-	caller *kernel.Caller
-	parcel kernel.Parcel
-	then   []func() // what the step did after this send and before the next, such as setting a timer
+	to       *queue // nil for the reply to an actor.Call
+	caller   *kernel.Caller
+	envelope kernel.Envelope
+	then     []func() // what the step did after this send and before the next, such as setting a timer
 }
 
 // maxEffects bounds an outbox, because each send looks through it.
@@ -65,10 +65,10 @@ func (e effect) apply(sim *Simulator) {
 	}
 
 	if e.to != nil {
-		e.to.enqueue(e.parcel)
+		e.to.enqueue(e.envelope)
 	} else {
 		sim.ordering.touchCaller()
-		e.caller.Receive(e.parcel.Signal)
+		e.caller.Receive(e.envelope.Signal)
 	}
 
 	for _, f := range e.then {
@@ -102,7 +102,7 @@ func (out *outbox) flush(sim *Simulator) {
 // count returns the number of held entries for q, or of messages only.
 func (out *outbox) count(q *queue, onlyMessages bool) (n int) {
 	for i := range out.effects {
-		if e := &out.effects[i]; e.to == q && (!onlyMessages || e.parcel.Signal.IsMessage()) {
+		if e := &out.effects[i]; e.to == q && (!onlyMessages || e.envelope.Signal.IsMessage()) {
 			n++
 		}
 	}

@@ -55,7 +55,7 @@ func (q *queue) Len() int        { return q.Kept.Len() + q.Entries.Len() }
 func (q *queue) PassedOver() int { return q.Kept.Len() }
 func (q *queue) Messages() int   { return q.queued }
 
-func (q *queue) Put(p kernel.Parcel) bool {
+func (q *queue) Put(e kernel.Envelope) bool {
 	q.read(aspectLife)
 	if q.actor.HasEnded() {
 		return false
@@ -63,35 +63,35 @@ func (q *queue) Put(p kernel.Parcel) bool {
 
 	sim := q.simulator
 	if sim.checksMemory() {
-		sim.checkSend(q.actor, p)
+		sim.checkSend(q.actor, e)
 	}
 	if sim.steps != nil && sim.running != nil {
-		sim.steps.addSend(q.actor, p.Contents())
+		sim.steps.addSend(q.actor, e.Contents())
 	}
-	isFromOutside := sim.running == nil && p.Signal.IsMessage()
+	isFromOutside := sim.running == nil && e.Signal.IsMessage()
 	if isFromOutside && q.queued > 0 && q.actor.Phase() != kernel.Starting && q.actor.Overflow() != kernel.Wait {
 		sim.waited = true
 	}
 
-	effect{to: q, parcel: p}.send(sim)
+	effect{to: q, envelope: e}.send(sim)
 	return true
 }
 
 // enqueue appends an entry whose send takes effect. If it was held back, the actor may have terminated since.
-func (q *queue) enqueue(p kernel.Parcel) {
+func (q *queue) enqueue(e kernel.Envelope) {
 	q.read(aspectLife)
 	if q.actor.Phase() == kernel.Terminated && q.actor.HasEnded() {
-		q.actor.Discard(p, kernel.ErrStopped)
+		q.actor.Discard(e, kernel.ErrStopped)
 		return
 	}
 
-	if p.Signal.IsMessage() {
+	if e.Signal.IsMessage() {
 		q.queued++
 		q.listIfCongested()
 	}
-	q.Entries.Push(p)
+	q.Entries.Push(e)
 	if q.ordered != nil {
-		q.arrived(p)
+		q.arrived(e)
 	}
 
 	q.makeReady()
@@ -107,19 +107,19 @@ func (q *queue) launch() {
 	}
 }
 
-func (q *queue) Evict() (p kernel.Parcel, found bool) {
+func (q *queue) Evict() (e kernel.Envelope, found bool) {
 	q.touch(aspectState)
 	q.touch(aspectTail)
-	p, found = q.Backlog.Evict()
+	e, found = q.Backlog.Evict()
 	if found {
-		q.removed(p)
+		q.removed(e)
 	}
-	return p, found
+	return e, found
 }
 
 // removed counts an entry that has left the queue.
-func (q *queue) removed(p kernel.Parcel) {
-	if p.Signal.IsMessage() {
+func (q *queue) removed(e kernel.Envelope) {
+	if e.Signal.IsMessage() {
 		q.queued--
 		q.taken++
 		q.releaseInput()
@@ -129,7 +129,7 @@ func (q *queue) removed(p kernel.Parcel) {
 		q.holder.Took()
 	}
 	if q.ordered != nil {
-		q.left(p)
+		q.left(e)
 	}
 }
 
@@ -153,14 +153,14 @@ func (q *queue) Close() {
 // step, it does so immediately, which models back-pressure without advancing virtual time. Where waiting is impossible,
 // the mailbox takes the message beyond its capacity, so that nothing is lost. The input of a [Host] can wait, so it
 // does not cut a service time short.
-func (q *queue) Wait(p kernel.Parcel, s kernel.Sender) (queued bool) {
+func (q *queue) Wait(e kernel.Envelope, s kernel.Sender) (queued bool) {
 	sim := q.simulator
 	if o := sim.ordering; o.inHandler() || o.inTest() {
 		mayRetry := o.awaitSpace(q, s)
 		if mayRetry {
 			return false
 		}
-		return q.Put(p)
+		return q.Put(e)
 	}
 
 	sim.ordering.touchAll()
@@ -169,12 +169,12 @@ func (q *queue) Wait(p kernel.Parcel, s kernel.Sender) (queued bool) {
 	case checkExpiry(s.Caller):
 	case q.stepping:
 		sim.reportDeadlock(q.actor)
-		return q.Put(p)
+		return q.Put(e)
 	case q.pausedHost() != nil:
-		return q.Put(p)
+		return q.Put(e)
 	case s.Blocks && isHostInput && q.timePerMessage() > 0:
 		q.blockInput(sim.entering, func() bool { return q.queued <= q.actor.Capacity() })
-		return q.Put(p)
+		return q.Put(e)
 	case !q.outbox.isEmpty():
 		q.outbox.flush(sim)
 	case q.hasWork():
@@ -183,11 +183,11 @@ func (q *queue) Wait(p kernel.Parcel, s kernel.Sender) (queued bool) {
 			q.makeReady()
 		}
 	case sim.inEvent || sim.running != nil: // The receiver is restarting, and time must not pass inside a step.
-		return q.Put(p)
+		return q.Put(e)
 	default:
 		stepped := sim.Step()
 		if !stepped {
-			return q.Put(p)
+			return q.Put(e)
 		}
 	}
 	return false
@@ -260,17 +260,17 @@ func (q *queue) step(splits bool) {
 		sim.rules.memory.Before(holderOf(a))
 	}
 
-	s := kernel.StepInProgress{Actor: a, Parcel: kernel.Parcel{Signal: kernel.StartSignal}, At: sim.time}
+	s := kernel.StepInProgress{Actor: a, Envelope: kernel.Envelope{Signal: kernel.StartSignal}, At: sim.time}
 	if a.Phase() == kernel.Finishing {
-		s.Parcel.Signal = finishSignal
+		s.Envelope.Signal = finishSignal
 	} else if a.Phase() != kernel.Starting {
 		a.NoteDepth(q.Len())
 		var found bool
-		s.Parcel, found = q.Pop(a.Phase() == kernel.Restarting)
+		s.Envelope, found = q.Pop(a.Phase() == kernel.Restarting)
 		if !found {
 			return
 		}
-		q.removed(s.Parcel)
+		q.removed(s.Envelope)
 	}
 
 	sim.observe(s)
@@ -289,10 +289,10 @@ func (q *queue) step(splits bool) {
 	}
 
 	if a.Phase() != kernel.Finishing {
-		a.Step(s.Parcel)
+		a.Step(s.Envelope)
 	}
 	// Others must not see that the actor has terminated before its sends have taken effect.
-	if a.Phase() == kernel.Finishing && (s.Parcel.Signal == finishSignal || q.outbox.isEmpty()) {
+	if a.Phase() == kernel.Finishing && (s.Envelope.Signal == finishSignal || q.outbox.isEmpty()) {
 		a.Finish()
 	}
 	a.Pause()
@@ -344,15 +344,15 @@ func (sim *Simulator) observe(s kernel.StepInProgress) {
 	a := s.Actor
 	kind := "spawn"
 	var typ, text string
-	if s.Parcel.Signal.IsMessage() {
+	if s.Envelope.Signal.IsMessage() {
 		kind = "receive"
 		typ = a.TypeName()
-		if m, ok := s.Parcel.Message.(fmt.Stringer); ok {
+		if m, ok := s.Envelope.Message.(fmt.Stringer); ok {
 			text = m.String()
 		}
-	} else if s.Parcel.Signal != kernel.StartSignal {
+	} else if s.Envelope.Signal != kernel.StartSignal {
 		kind = "signal"
-		typ = s.Parcel.Signal.Name()
+		typ = s.Envelope.Signal.Name()
 	}
 	if text != "" {
 		text = " " + text

@@ -120,8 +120,8 @@ func (sim *Simulator) reportGoroutine(callers goroutine.Callers) {
 	sim.rules.report(Violation{Rule: ruleGoroutine, Position: position, Text: text})
 }
 
-// checkSend passes a parcel that has entered a mailbox to the ownership checker.
-func (sim *Simulator) checkSend(to *kernel.Actor, p kernel.Parcel) {
+// checkSend passes an envelope that has entered a mailbox to the ownership checker.
+func (sim *Simulator) checkSend(to *kernel.Actor, e kernel.Envelope) {
 	if sim.guard != nil && !sim.guard.IsCurrent() && sim.working == 0 && sim.rules.coroutines.Get() == nil {
 		sim.reportGoroutine(goroutine.Here())
 		return
@@ -132,7 +132,7 @@ func (sim *Simulator) checkSend(to *kernel.Actor, p kernel.Parcel) {
 	if from := sim.acting(); from != nil && (from.System() == to.System() || to.Overflow() != kernel.Wait) {
 		sender = holderOf(from)
 	}
-	sim.rules.memory.Sent(sender, holderOf(to), p.Contents())
+	sim.rules.memory.Sent(sender, holderOf(to), e.Contents())
 }
 
 // UsingContext reports a violation if an actor is using the Context of another one. Any actor may spawn under the root

@@ -256,9 +256,9 @@ func (sim *Simulator) addSystem(s *kernel.System) {
 	}
 }
 
-func (sim *Simulator) Send(to *kernel.Actor, p kernel.Parcel, s kernel.Sender) kernel.Delivery {
+func (sim *Simulator) Send(to *kernel.Actor, e kernel.Envelope, s kernel.Sender) kernel.Delivery {
 	if sim.isStray() || isStrayCall(s.Caller) {
-		return sim.sendForStray(to, p)
+		return sim.sendForStray(to, e)
 	}
 	if s.Blocks && to.Overflow() != kernel.Wait {
 		sim.checkBlocking(describeSendWait)
@@ -270,12 +270,12 @@ func (sim *Simulator) Send(to *kernel.Actor, p kernel.Parcel, s kernel.Sender) k
 	sim.ordering.operate()
 	s.Admitted = s.Admitted && sim.ordering == nil // In a search, an edge sees no backlog; see queue.Length.
 	q := queueOf(to)
-	if p.Signal.IsMessage() && (sim.ordering != nil || sim.stallFor != nil) {
-		q.admitting(p.Signal.IsTick())
+	if e.Signal.IsMessage() && (sim.ordering != nil || sim.stallFor != nil) {
+		q.admitting(e.Signal.IsTick())
 		sim.sender().makeExact(q)
 	}
 
-	return to.Admit(p, s)
+	return to.Admit(e, s)
 }
 
 // Backlog counts the entries that the actor has sent to itself, even if they are held back.

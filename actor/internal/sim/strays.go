@@ -42,8 +42,8 @@ func (sim *Simulator) isStray() bool {
 }
 
 // sendForStray passes a send to the simulator's goroutine.
-func (sim *Simulator) sendForStray(to *kernel.Actor, p kernel.Parcel) kernel.Delivery {
-	if !sim.relaySend(func() { sim.Send(to, p, kernel.Sender{}) }) {
+func (sim *Simulator) sendForStray(to *kernel.Actor, e kernel.Envelope) kernel.Delivery {
+	if !sim.relaySend(func() { sim.Send(to, e, kernel.Sender{}) }) {
 		return kernel.Stopped
 	}
 	return kernel.Accepted

@@ -21,8 +21,8 @@ func (q *queue) listIfCongested() {
 	}
 }
 
-// startLap returns a function that reports whether a sender to receiver has waited long enough for q.
-func (q *queue) startLap(receiver *queue) (isOver func() bool) {
+// startBarrier returns a function that reports whether a sender to receiver has waited long enough for q.
+func (q *queue) startBarrier(receiver *queue) (isOver func() bool) {
 	end := q.taken + uint64(q.queued)
 	over := false
 	return func() bool {
@@ -43,26 +43,26 @@ func (q *queue) Throttle(caller *kernel.Caller) (expired bool) {
 	}
 
 	sim.ordering.touchAll()
-	var laps []func() bool
+	var barriers []func() bool
 	for _, other := range congested {
 		other.throttling()
-		isOver := other.startLap(q)
+		isOver := other.startBarrier(q)
 		switch {
 		case isOver():
 		case sim.entering != nil && sim.ordering == nil:
 			other.blockInput(sim.entering, isOver)
 		case !sim.inEvent:
-			laps = append(laps, isOver)
+			barriers = append(barriers, isOver)
 		}
 	}
 
-	for _, isOver := range laps {
+	for _, isOver := range barriers {
 		if !isOver() {
 			sim.runUntil(func() bool { return isOver() || checkExpiry(caller) })
 			q.resumeSend()
 		}
 	}
-	return len(laps) > 0 && checkExpiry(caller)
+	return len(barriers) > 0 && checkExpiry(caller)
 }
 
 func (q *queue) Owner() *kernel.Actor { return q.actor }

@@ -27,10 +27,10 @@ type sources struct {
 // sourcesOf derives the directories from a stack, which may come from another program. start is the index of the call
 // that began the panic.
 func sourcesOf(stack []frame, start int) sources {
-	s := sources{standard: path.Dir(path.Dir(stack[start].place)) + "/"} // That call is in GOROOT/src/runtime.
+	s := sources{standard: path.Dir(path.Dir(stack[start].position)) + "/"} // That call is in GOROOT/src/runtime.
 	for _, f := range stack {
 		dir, inModule := strings.CutPrefix(modpath.PackageOf(f.function), modpath.Module+"/")
-		if root, found := strings.CutSuffix(path.Dir(f.place), "/"+dir); inModule && found {
+		if root, found := strings.CutSuffix(path.Dir(f.position), "/"+dir); inModule && found {
 			s.eddy = root + "/"
 			break
 		}
@@ -39,15 +39,15 @@ func sourcesOf(stack []frame, start int) sources {
 }
 
 func (s sources) owner(f frame) owner {
-	within, inEddy := strings.CutPrefix(f.place, s.eddy)
+	relative, inEddy := strings.CutPrefix(f.position, s.eddy)
 	switch {
 	case strings.HasPrefix(f.function, "runtime."), strings.HasPrefix(f.function, "go.uber.org/zap"):
 		return library
 	case inEddy && s.eddy != "":
-		return ownerInModule(within)
-	case strings.HasPrefix(f.place, s.standard):
+		return ownerInModule(relative)
+	case strings.HasPrefix(f.position, s.standard):
 		return library
-	case s.standard == "./" && !strings.HasPrefix(f.function, "main.") && isBelow(f.place, standardDirs):
+	case s.standard == "./" && !strings.HasPrefix(f.function, "main.") && isBelow(f.position, standardDirs):
 		return library
 	}
 	return program
@@ -55,13 +55,13 @@ func (s sources) owner(f frame) owner {
 
 // ownerInModule returns the owner of a position that is relative to Eddy's directory. A user's project may be in that
 // directory too.
-func ownerInModule(place string) owner {
+func ownerInModule(position string) owner {
 	switch {
-	case strings.Contains(place, "_test.go:"), strings.Contains(place, "/testdata/"):
+	case strings.Contains(position, "_test.go:"), strings.Contains(position, "/testdata/"):
 		return program
-	case isBelow(place, "actor internal/actorkit internal/text"):
+	case isBelow(position, "actor internal/actorkit internal/text"):
 		return eddyRuntime
-	case isBelow(place, otherDirs):
+	case isBelow(position, otherDirs):
 		return eddyOther
 	}
 	return program
@@ -77,6 +77,6 @@ const standardDirs = "archive bufio bytes cmp compress container context crypto 
 	"runtime slices sort strconv strings sync syscall testing text time unicode unique vendor weak"
 
 // isBelow reports whether a relative position is in one of the directories, which are separated by spaces.
-func isBelow(place, dirs string) bool {
-	return slices.ContainsFunc(strings.Fields(dirs), func(dir string) bool { return strings.HasPrefix(place, dir+"/") })
+func isBelow(position, dirs string) bool {
+	return slices.ContainsFunc(strings.Fields(dirs), func(dir string) bool { return strings.HasPrefix(position, dir+"/") })
 }

@@ -27,8 +27,8 @@ func Here() string {
 		f, more = frames.Next()
 		stack = append(stack, frame{f.Function, fmt.Sprintf("%s:%d", f.File, f.Line)})
 	}
-	if place := find(stack); place != "" {
-		return " at " + place
+	if position := find(stack); position != "" {
+		return " at " + position
 	}
 	return ""
 }
@@ -43,17 +43,17 @@ func InLogLine(line []byte) string {
 	var stack []frame
 	lines := strings.Split(text, "\n")
 	for i := 1; i < len(lines); i++ { // Each frame has a line for its function, and an indented one for its position.
-		if place, indented := strings.CutPrefix(lines[i], "\t"); indented {
+		if position, indented := strings.CutPrefix(lines[i], "\t"); indented {
 			function := lines[i-1][:max(0, strings.LastIndexByte(lines[i-1], '('))]
-			place, _, _ = strings.Cut(place, " +0x")
-			stack = append(stack, frame{function, place})
+			position, _, _ = strings.Cut(position, " +0x")
+			stack = append(stack, frame{function, position})
 		}
 	}
 	return find(stack)
 }
 
 // frame is a call on a stack.
-type frame struct{ function, place string }
+type frame struct{ function, position string }
 
 // find returns the position of the innermost call that led to a panic and is outside Eddy and the standard library. If
 // there is none, it prefers Eddy's services to its runtime. It ignores the callers of the function that recovers, such
@@ -67,11 +67,11 @@ func find(stack []frame) string {
 	}
 
 	dirs := sourcesOf(stack, start)
-	place := ""
+	position := ""
 	highest := library
 	for _, f := range stack[start+1:] {
 		if o := dirs.owner(f); o > highest {
-			place = f.place
+			position = f.position
 			highest = o
 		}
 		if start > 0 && strings.HasPrefix(stack[start-1].function, f.function+".") { // f has deferred that closure.
@@ -80,17 +80,17 @@ func find(stack []frame) string {
 	}
 
 	if highest == eddyRuntime || highest == eddyOther { // [Short] must recognise it, wherever the node was built.
-		return moduleDir() + "/" + strings.TrimPrefix(place, dirs.eddy)
+		return moduleDir() + "/" + strings.TrimPrefix(position, dirs.eddy)
 	}
-	return place
+	return position
 }
 
 // Short removes the directory from a FILE:LINE, so that a report does not depend on where the program was built. A file
 // of Eddy keeps its directory within the module, because a user's project may have a file of the same name.
-func Short(place string) string {
-	_, file := path.Split(place)
-	if within, ok := strings.CutPrefix(place, moduleDir()+"/"); ok && ownerInModule(within) != program {
-		return path.Join(modpath.Module, within)
+func Short(position string) string {
+	_, file := path.Split(position)
+	if relative, ok := strings.CutPrefix(position, moduleDir()+"/"); ok && ownerInModule(relative) != program {
+		return path.Join(modpath.Module, relative)
 	}
 	return file
 }
@@ -102,10 +102,10 @@ func moduleDir() string {
 }
 
 // Insert adds a FILE:LINE to the text of an actor.PanicError, unless the text has one already.
-func Insert(text, place string) string {
+func Insert(text, position string) string {
 	before, after, found := strings.Cut(text, " panicked: ")
-	if !found || place == "" || strings.Contains(before, " panicked at ") {
+	if !found || position == "" || strings.Contains(before, " panicked at ") {
 		return text
 	}
-	return before + " panicked at " + Short(place) + ": " + after
+	return before + " panicked at " + Short(position) + ": " + after
 }

@@ -41,13 +41,13 @@ func TestOnlyAPlaceInEddyKeepsItsDirectory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for place, want := range map[string]string{
+	for position, want := range map[string]string{
 		"/home/me/actor/node/node.go:7":                      "node.go:7",
 		filepath.ToSlash(dir) + "/actor/node/node.go:7":      modpath.Module + "/actor/node/node.go:7",
 		filepath.ToSlash(dir) + "/actor/node/node_test.go:7": "node_test.go:7",
 	} {
-		if got := Short(place); got != want {
-			t.Errorf("%s: got %s, want %s", place, got, want)
+		if got := Short(position); got != want {
+			t.Errorf("%s: got %s, want %s", position, got, want)
 		}
 	}
 }

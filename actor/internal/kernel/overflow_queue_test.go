@@ -5,32 +5,32 @@ import (
 	"testing"
 )
 
-// messageChannel is the part of a typed channel that a spillway uses.
+// messageChannel is the part of a typed channel that an overflow queue uses.
 type messageChannel struct {
 	typed
-	entries chan Parcel
+	entries chan Envelope
 }
 
 func (c messageChannel) len() int { return len(c.entries) }
 
-func (c messageChannel) offer(p Parcel) bool {
+func (c messageChannel) offer(p Envelope) bool {
 	c.entries <- p
 	return true
 }
 
-// A sender has seen an unused spillway, and puts its message into the channel only after the marker. Its next message
-// goes to the spillway, and must not overtake the first.
+// A sender has seen an unused overflow queue, and puts its message into the channel only after the marker. Its next message
+// goes to the overflow queue, and must not overtake the first.
 func TestSpillwayDoesNotOvertakeOneMessageBehindTheMarker(t *testing.T) {
-	channel := messageChannel{entries: make(chan Parcel, 8)}
+	channel := messageChannel{entries: make(chan Envelope, 8)}
 	a := &Actor{typed: channel}
 	a.id.sys = &System{}
 	a.box.held = newCounter()
 	q := liveQueue{a}
-	s := newSpillway(q)
-	s.intake <- Parcel{Message: "second"}
+	s := newOverflowQueue(q)
+	s.intake <- Envelope{Message: "second"}
 	a.box.held.increment()
 	s.atMarker = true
-	channel.offer(Parcel{Message: "first"})
+	channel.offer(Envelope{Message: "first"})
 
 	b := <-s.store
 	s.takeBatch(b)

@@ -16,8 +16,8 @@ import (
 	"eddy/internal/actorkit/panicsite"
 )
 
-// trail is the hook that records the messages of one traced actor. The methods that [Context] calls accept a nil trail.
-type trail struct {
+// tracer is the hook that records the messages of one traced actor. The methods that [Context] calls accept a nil tracer.
+type tracer struct {
 	kernel.NoHook
 	actor     *kernel.Actor
 	tracing   *Tracing
@@ -48,9 +48,9 @@ type tag struct {
 	replySource *Source   // for [Ref.SendFrom]: where the receiver stores the origin of its reply
 }
 
-// trailOf returns the trail of an actor, or nil if it is not traced.
-func trailOf(a *kernel.Actor) *trail {
-	tr, _ := a.Tracer().(*trail)
+// tracerOf returns the tracer of an actor, or nil if it is not traced.
+func tracerOf(a *kernel.Actor) *tracer {
+	tr, _ := a.Tracer().(*tracer)
 	return tr
 }
 
@@ -62,10 +62,10 @@ func tagOf(n *kernel.Note) (t *tag) {
 	return t
 }
 
-func newTrail(a *kernel.Actor, tracing *Tracing) *trail {
+func newTracer(a *kernel.Actor, tracing *Tracing) *tracer {
 	to := tracing.tracer.Trail(a.Path())
 	bodies, _ := to.(BodyTrail)
-	return &trail{
+	return &tracer{
 		actor:   a,
 		context: a.Context().(active.Actor),
 		tracing: tracing,
@@ -74,7 +74,7 @@ func newTrail(a *kernel.Actor, tracing *Tracing) *trail {
 	}
 }
 
-func (tr *trail) now() time.Duration {
+func (tr *tracer) now() time.Duration {
 	executor := tr.actor.System().Executor()
 	if hosted.Active {
 		return hosted.Peek(executor.Elapsed)
@@ -83,22 +83,22 @@ func (tr *trail) now() time.Duration {
 }
 
 // Sending tags messages, and the signals that become messages.
-func (tr *trail) Sending(sig *kernel.Signal, from *kernel.Actor) *kernel.Signal {
+func (tr *tracer) Sending(sig *kernel.Signal, from *kernel.Actor) *kernel.Signal {
 	var source *Source
 	switch {
 	case sig.Note() != nil:
 		return sig
 	case sig.IsMessage():
 		if from != nil {
-			return tr.tagged(sig, tag{source: trailOf(from).source()})
+			return tr.tagged(sig, tag{source: tracerOf(from).source()})
 		}
 		if sender, known := tr.tracing.active.Current().(Scope); known {
-			return tr.tagged(sig, tag{source: trailOf(sender.owner()).source()})
+			return tr.tagged(sig, tag{source: tracerOf(sender.owner()).source()})
 		}
 	case !kernel.IsForHandler(sig):
 		return sig
 	case sig.Ticker() != nil:
-		return tr.tagged(sig, tag{source: trailOf(sig.Ticker()).source()})
+		return tr.tagged(sig, tag{source: tracerOf(sig.Ticker()).source()})
 	case sig.Request() != nil:
 		source, _ = sig.Request().Cause.(*Source)
 	default:
@@ -115,13 +115,13 @@ func (tr *trail) Sending(sig *kernel.Signal, from *kernel.Actor) *kernel.Signal 
 	}
 	// The cause of a reply is the step that received the request, but the reply may be sent in a later step.
 	if sender, known := tr.tracing.active.Current().(Scope); known {
-		t.source.Clock = max(t.source.Clock, trailOf(sender.owner()).current().Clock)
+		t.source.Clock = max(t.source.Clock, tracerOf(sender.owner()).current().Clock)
 	}
 	return tr.tagged(sig, t)
 }
 
-func (tr *trail) tagged(sig *kernel.Signal, t tag) *kernel.Signal {
-	both := &struct { // The trail is the first hook, so the entry has no note yet.
+func (tr *tracer) tagged(sig *kernel.Signal, t tag) *kernel.Signal {
+	both := &struct { // The tracer is the first hook, so the entry has no note yet.
 		kernel.Note
 		own tag
 	}{own: t}
@@ -133,7 +133,7 @@ func (tr *trail) tagged(sig *kernel.Signal, t tag) *kernel.Signal {
 }
 
 // entering returns the signal for a message from [Ref.SendFrom].
-func (tr *trail) entering(from interface{ origin() *Source }) *kernel.Signal {
+func (tr *tracer) entering(from interface{ origin() *Source }) *kernel.Signal {
 	if tr == nil {
 		return nil
 	}
@@ -157,7 +157,7 @@ func (tr *trail) entering(from interface{ origin() *Source }) *kernel.Signal {
 }
 
 // Activate makes the actor the sender of whatever the calling goroutine sends, until Idle is called.
-func (tr *trail) Activate() {
+func (tr *tracer) Activate() {
 	if !tr.awake {
 		tr.outer = tr.tracing.active.Swap(&tr.context)
 		tr.awake = true
@@ -165,14 +165,14 @@ func (tr *trail) Activate() {
 }
 
 // Join implements [kernel.Joiner].
-func (tr *trail) Join() (leave func()) {
+func (tr *tracer) Join() (leave func()) {
 	tr.tracing.active.Swap(&tr.context)
 	return func() { tr.tracing.active.Swap(nil) }
 }
 
 // Begin opens the record of a signal. The record of a message waits for Receive, because the actor may reject the
 // message instead.
-func (tr *trail) Begin(sig *kernel.Signal) {
+func (tr *tracer) Begin(sig *kernel.Signal) {
 	tr.Activate()
 	switch n := sig.Note(); {
 	case tagOf(n) == nil:
@@ -184,7 +184,7 @@ func (tr *trail) Begin(sig *kernel.Signal) {
 }
 
 // Receive is called with each message before its handler.
-func (tr *trail) Receive(message any) {
+func (tr *tracer) Receive(message any) {
 	switch n := tr.next; {
 	case n != nil:
 		tr.open(tagOf(n), RecordReceive, "", n.SentAt)
@@ -205,7 +205,7 @@ func (tr *trail) Receive(message any) {
 	}
 
 	tr.record.Type = kernel.HandlerName(tr.actor, tr.record.Type, message)
-	if _, isCallback := message.(kernel.Callback); !isCallback && tr.bodies != nil { // See [trail.answered].
+	if _, isCallback := message.(kernel.Callback); !isCallback && tr.bodies != nil { // See [tracer.recordOutcome].
 		tr.bodies.Body(message)
 	}
 	if hook := tr.hostingHook(); hook != nil {
@@ -214,7 +214,7 @@ func (tr *trail) Receive(message any) {
 }
 
 // hostingHook returns nil unless the simulator runs the actor's program as a process.
-func (tr *trail) hostingHook() *hosting.Hook {
+func (tr *tracer) hostingHook() *hosting.Hook {
 	if !hosted.Active {
 		return nil
 	}
@@ -223,7 +223,7 @@ func (tr *trail) hostingHook() *hosting.Hook {
 
 // retime gives the record of the handler that has just returned its times in the simulator: with the service time, and
 // without the pauses. A Trail that wants the pauses gets them before the record.
-func (tr *trail) retime(hook *hosting.Hook) {
+func (tr *tracer) retime(hook *hosting.Hook) {
 	r := &tr.record
 	now := tr.now()
 	t := hook.Times(now - r.At + r.Waited)
@@ -239,9 +239,9 @@ func (tr *trail) retime(hook *hosting.Hook) {
 	}
 }
 
-// answered is called with the outcome of [AskFor], which does not become a message. The value is recorded only if it
+// recordOutcome is called with the outcome of [AskFor], which does not become a message. The value is recorded only if it
 // describes itself, because there is no field on which a tag could hide shared memory.
-func (tr *trail) answered(value any, err error) {
+func (tr *tracer) recordOutcome(value any, err error) {
 	switch {
 	case tr.tag == nil || tr.bodies == nil:
 	case err != nil:
@@ -256,7 +256,7 @@ func (tr *trail) answered(value any, err error) {
 // open begins the record of a message, which is the cause of everything the actor does until End is called. Its type is
 // the name of the signal, if any, until Receive gets the message. sentAt is [kernel.Never] for a message that was not
 // in the mailbox.
-func (tr *trail) open(t *tag, kind RecordKind, signal string, sentAt time.Duration) {
+func (tr *tracer) open(t *tag, kind RecordKind, signal string, sentAt time.Duration) {
 	tr.assignID(t)
 	tr.tag = t
 	tr.clock = max(tr.clock, t.source.Clock) + 1
@@ -289,7 +289,7 @@ func (tr *trail) open(t *tag, kind RecordKind, signal string, sentAt time.Durati
 }
 
 // assignID assigns an ID to a message, unless it has one or is not traced.
-func (tr *trail) assignID(t *tag) {
+func (tr *tracer) assignID(t *tag) {
 	if t.id.Of != "" || t.source.Skipped {
 		return
 	}
@@ -310,12 +310,12 @@ func (tr *trail) assignID(t *tag) {
 }
 
 // sampleRoot decides whether to trace a message without a cause.
-func (tr *trail) sampleRoot() bool {
+func (tr *tracer) sampleRoot() bool {
 	tr.rootCount++
 	return (tr.rootCount-1)%tr.tracing.sampleInterval == 0
 }
 
-func (tr *trail) End(failed bool) {
+func (tr *tracer) End(failed bool) {
 	t := tr.tag
 	tr.next = nil
 	tr.due = nil
@@ -346,10 +346,10 @@ func (tr *trail) End(failed bool) {
 	}
 }
 
-// maxIdleEffects is the number of records for which a trail keeps memory between two messages.
+// maxIdleEffects is the number of records for which a tracer keeps memory between two messages.
 const maxIdleEffects = 256
 
-func (tr *trail) Idle() {
+func (tr *tracer) Idle() {
 	if tr.awake {
 		tr.tracing.active.Swap(tr.outer)
 		tr.outer = nil
@@ -358,12 +358,12 @@ func (tr *trail) Idle() {
 	tr.out.Flush()
 }
 
-func (tr *trail) Event(e kernel.Event) { tr.add(recordOf(e)) }
+func (tr *tracer) Event(e kernel.Event) { tr.add(recordOf(e)) }
 
-func (tr *trail) Cause() any { return tr.cause() }
+func (tr *tracer) Cause() any { return tr.cause() }
 
 // cause returns the step that the actor is taking, as the cause of a deadline or of work. It is nil without a trace.
-func (tr *trail) cause() *Source {
+func (tr *tracer) cause() *Source {
 	if tr == nil {
 		return nil
 	}
@@ -371,7 +371,7 @@ func (tr *trail) cause() *Source {
 	return &cause
 }
 
-func (tr *trail) BeginDue(cause any, isRequest bool) {
+func (tr *tracer) BeginDue(cause any, isRequest bool) {
 	tr.due = cause.(*Source)
 	tr.dueKind = RecordTick
 	if isRequest {
@@ -380,7 +380,7 @@ func (tr *trail) BeginDue(cause any, isRequest bool) {
 }
 
 // add records something other than a message, such as a restart or a [Fact].
-func (tr *trail) add(r Record) {
+func (tr *tracer) add(r Record) {
 	if tr.enabled() {
 		tr.write(r)
 	}
@@ -388,7 +388,7 @@ func (tr *trail) add(r Record) {
 
 // write is like add, but ignores sampling. The record of a message is complete only when its handler returns, so the
 // records of that handler wait for it. They also get a later clock.
-func (tr *trail) write(r Record) {
+func (tr *tracer) write(r Record) {
 	if tr.clock > 0 && tr.clock == tr.record.Clock {
 		tr.clock++
 	}
@@ -413,7 +413,7 @@ func (tr *trail) write(r Record) {
 }
 
 // trace implements [Context.Trace].
-func (tr *trail) trace(kind RecordKind, what any) {
+func (tr *tracer) trace(kind RecordKind, what any) {
 	if d, ok := what.(describe.Decision); ok && tr != nil {
 		change := Fact{About: d.About, Peer: d.Peer, Value: d.Old + describe.Arrow + d.New}
 		tr.write(Record{Kind: kind, Type: describe.DecisionType, Fact: change})
@@ -443,9 +443,9 @@ func (tr *trail) trace(kind RecordKind, what any) {
 }
 
 // Dropped records a message that will never be handled. Any goroutine may call it, so it uses a separate Trail.
-func (tr *trail) Dropped(p kernel.Parcel, reason string) {
+func (tr *tracer) Dropped(e kernel.Envelope, reason string) {
 	a := tr.actor
-	lost := tagOf(p.Signal.Note())
+	lost := tagOf(e.Signal.Note())
 	known := lost.id.Of != "" || lost.source.ID.Of != ""
 	isUnsampled := lost.source.Skipped || (!known && tr.tracing.sampleInterval > 1)
 	if a.Overflow() == kernel.Wait || isUnsampled {
@@ -454,7 +454,7 @@ func (tr *trail) Dropped(p kernel.Parcel, reason string) {
 
 	to := tr.tracing.tracer.Trail(a.Path())
 	if bodies, ok := to.(BodyTrail); ok {
-		bodies.Body(p.Message)
+		bodies.Body(e.Message)
 	}
 
 	depth := 0
@@ -465,7 +465,7 @@ func (tr *trail) Dropped(p kernel.Parcel, reason string) {
 		At:    tr.now(),
 		Kind:  RecordDrop,
 		Path:  a.Path(),
-		Type:  a.MessageName(p.Message),
+		Type:  a.MessageName(e.Message),
 		ID:    lost.id,
 		Cause: lost.source.ID,
 		From:  lost.source.From,
@@ -477,10 +477,10 @@ func (tr *trail) Dropped(p kernel.Parcel, reason string) {
 }
 
 // enabled reports whether the current message is traced.
-func (tr *trail) enabled() bool { return tr != nil && (tr.tag == nil || !tr.tag.source.Skipped) }
+func (tr *tracer) enabled() bool { return tr != nil && (tr.tag == nil || !tr.tag.source.Skipped) }
 
 // current returns the message that is being handled, as the Source for the messages that it causes.
-func (tr *trail) current() Source {
+func (tr *tracer) current() Source {
 	switch {
 	case tr == nil:
 		return Source{}
@@ -491,7 +491,7 @@ func (tr *trail) current() Source {
 }
 
 // source returns the cause of a message that is sent now.
-func (tr *trail) source() Source {
+func (tr *tracer) source() Source {
 	if tr != nil {
 		tr.clock++
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// spillway holds the entries of one live mailbox that are not in its typed channel. They take this path:
+// overflowQueue holds the entries of one live mailbox that are not in its typed channel. They take this path:
 //
 //	sender -> intake (a channel) -> batches -> front -> handler
 //
@@ -16,11 +16,11 @@ import (
 // neither that goroutine nor the actor holds them, and no user code runs while they are held.
 //
 // The oldest entries are those in front, followed by the typed channel, the batches and the intake. A sender may have
-// seen an unused spillway, and put its message into the typed channel only after the marker. What it sends next must
+// seen an unused overflow queue, and put its message into the typed channel only after the marker. What it sends next must
 // not overtake that message, so the actor takes a batch only if it finds the typed channel empty.
-type spillway struct {
+type overflowQueue struct {
 	queue  liveQueue
-	intake chan Parcel
+	intake chan Envelope
 	store  chan *batches
 	marked flag // a marker is in the typed channel, or the actor has reached it
 
@@ -28,9 +28,9 @@ type spillway struct {
 	awaitsOthers flag // the actor's restart is waiting for other actors
 	backsOff     flag // the actor's restart is waiting for its backoff
 
-	listed   flag     // the spillway is in System.congested, or has been announced there
-	lap      chan lap // holds the most recent lap, or nil, while no sender is looking at it
-	relieved flag     // wakes one sender that waits for the end of a congestion
+	listed   flag         // the overflow queue is in System.congested, or has been announced there
+	barrier  chan barrier // holds the most recent barrier, or nil, while no sender is looking at it
+	relieved flag         // wakes one sender that waits for the end of a congestion
 
 	watcher chan func() // see [Gauge.Watch]
 	taken   counter     // number of calls of a watcher
@@ -47,47 +47,47 @@ const batchSize = 128
 
 // batches is a queue whose memory follows its length.
 type batches struct {
-	all   []Parcels // oldest first
-	spare Parcels   // an empty batch for reuse
+	all   []EnvelopeQueue // oldest first
+	spare EnvelopeQueue   // an empty batch for reuse
 }
 
-func newSpillway(q liveQueue) *spillway {
-	s := &spillway{
+func newOverflowQueue(q liveQueue) *overflowQueue {
+	o := &overflowQueue{
 		queue:        q,
-		intake:       make(chan Parcel, batchSize),
+		intake:       make(chan Envelope, batchSize),
 		store:        make(chan *batches, 1),
 		marked:       newFlag(),
 		progress:     newFlag(),
 		awaitsOthers: newFlag(),
 		backsOff:     newFlag(),
 		listed:       newFlag(),
-		lap:          make(chan lap, 1),
+		barrier:      make(chan barrier, 1),
 		relieved:     newFlag(),
 		watcher:      make(chan func(), 1),
 		taken:        newCounter(),
 	}
-	s.store <- &batches{}
-	s.lap <- nil
-	return s
+	o.store <- &batches{}
+	o.barrier <- nil
+	return o
 }
 
-func (q liveQueue) spillway() *spillway { return q.box.ensureAnnex().spillway }
+func (q liveQueue) overflowQueue() *overflowQueue { return q.box.ensureLazyPart().overflowQueue }
 
 // collect moves the entries of an intake to the end of the queue.
-func (b *batches) collect(intake <-chan Parcel) {
+func (b *batches) collect(intake <-chan Envelope) {
 	for n := len(intake); n > 0; n-- {
 		if len(b.all) == 0 || b.all[len(b.all)-1].Len() >= batchSize {
-			b.all = append(b.all, Parcels{items: slices.Grow(b.spare.items[:0], n)})
-			b.spare = Parcels{}
+			b.all = append(b.all, EnvelopeQueue{items: slices.Grow(b.spare.items[:0], n)})
+			b.spare = EnvelopeQueue{}
 		}
 		b.all[len(b.all)-1].Push(<-intake)
 	}
 }
 
 // shift removes the first batch.
-func (b *batches) shift() Parcels {
+func (b *batches) shift() EnvelopeQueue {
 	first := b.all[0]
-	b.all[0] = Parcels{}
+	b.all[0] = EnvelopeQueue{}
 	if len(b.all) == 1 && cap(b.all) == 1 {
 		b.all = b.all[:0]
 	} else if len(b.all) == 1 {
@@ -99,241 +99,241 @@ func (b *batches) shift() Parcels {
 }
 
 // push appends an entry. If the actor terminates meanwhile, push discards the entry.
-func (s *spillway) push(p Parcel) {
-	q := s.queue
-	q.entering(p)
+func (o *overflowQueue) push(e Envelope) {
+	q := o.queue
+	q.entering(e)
 	q.box.held.increment()
 	select {
-	case s.intake <- p:
+	case o.intake <- e:
 	default:
-		s.pushToFull(p)
+		o.pushToFull(e)
 	}
 
 	if q.HasEnded() {
-		s.discardBatches()
+		o.discardBatches()
 		return
 	}
 
-	s.mark()
-	if q.box.overflow == Grow && p.Signal.IsMessage() {
-		s.listIfCongested()
+	o.mark()
+	if q.box.overflow == Grow && e.Signal.IsMessage() {
+		o.listIfCongested()
 		if len(q.box.held) == yieldAt {
-			s.yield()
+			o.yield()
 		}
 	}
 }
 
 const (
-	yieldAt      = 2 // the number of entries in a spillway at which a sender yields
+	yieldAt      = 2 // the number of entries in an overflow queue at which a sender yields
 	maxYields    = 64
 	maxYieldTime = 20 * time.Microsecond
 )
 
-// yield lets other goroutines run for a moment, so that an actor that is as fast as its sender can empty the spillway.
+// yield lets other goroutines run for a moment, so that an actor that is as fast as its sender can empty the overflow queue.
 // Otherwise a stream of messages would stay on this path, which costs several times as much as the typed channel.
-func (s *spillway) yield() {
+func (o *overflowQueue) yield() {
 	began := time.Now()
-	for i := 0; i < maxYields && len(s.queue.box.held) > 0 && time.Since(began) < maxYieldTime; i++ {
+	for i := 0; i < maxYields && len(o.queue.box.held) > 0 && time.Since(began) < maxYieldTime; i++ {
 		runtime.Gosched()
 	}
 }
 
-// pushToFull puts p into an intake that is full, and starts the goroutine that makes space if nobody else does so.
-func (s *spillway) pushToFull(p Parcel) {
+// pushToFull puts e into an intake that is full, and starts the goroutine that makes space if nobody else does so.
+func (o *overflowQueue) pushToFull(e Envelope) {
 	for {
 		select {
-		case s.intake <- p:
+		case o.intake <- e:
 			return
-		case b := <-s.store:
+		case b := <-o.store:
 			go func() {
-				b.collect(s.intake)
-				s.store <- b
+				b.collect(o.intake)
+				o.store <- b
 			}()
 		}
 	}
 }
 
 // mark makes sure that the actor will look at the intake.
-func (s *spillway) mark() {
-	if s.marked.set() {
-		s.queue.mark()
+func (o *overflowQueue) mark() {
+	if o.marked.set() {
+		o.queue.mark()
 	}
 }
 
 // borrowFront lets the actor use s.front until it passes the result to giveBack.
-func (s *spillway) borrowFront() *batches {
-	if s.queue.box.overflow != DropOldest {
+func (o *overflowQueue) borrowFront() *batches {
+	if o.queue.box.overflow != DropOldest {
 		return nil
 	}
-	return <-s.store
+	return <-o.store
 }
 
-func (s *spillway) giveBack(b *batches) {
+func (o *overflowQueue) giveBack(b *batches) {
 	if b != nil {
-		s.store <- b
+		o.store <- b
 	}
 }
 
 // keep sets aside a message that a restarting actor has taken from its typed channel.
-func (s *spillway) keep(p Parcel) {
-	b := s.borrowFront()
-	defer s.giveBack(b)
+func (o *overflowQueue) keep(e Envelope) {
+	b := o.borrowFront()
+	defer o.giveBack(b)
 
-	s.queue.box.held.increment()
-	s.front.Kept.Push(p)
+	o.queue.box.held.increment()
+	o.front.Kept.Push(e)
 }
 
 // passedOver returns the number of messages that are set aside.
-func (s *spillway) passedOver() int {
-	b := s.borrowFront()
-	defer s.giveBack(b)
+func (o *overflowQueue) passedOver() int {
+	b := o.borrowFront()
+	defer o.giveBack(b)
 
-	return s.front.Kept.Len()
+	return o.front.Kept.Len()
 }
 
 // next returns the actor's next entry, unless that must come from the typed channel.
-func (s *spillway) next() (p Parcel, found bool) {
-	q := s.queue
+func (o *overflowQueue) next() (e Envelope, found bool) {
+	q := o.queue
 	restarting := q.phase == Restarting
-	wasAtMarker := s.atMarker
-	if restarting || s.restarting {
-		s.publishRestart()
+	wasAtMarker := o.atMarker
+	if restarting || o.restarting {
+		o.publishRestart()
 	}
 
-	b := s.borrowFront()
-	p, found = s.front.Pop(restarting)
-	for !found && s.atMarker {
+	b := o.borrowFront()
+	e, found = o.front.Pop(restarting)
+	for !found && o.atMarker {
 		if b == nil {
-			b = <-s.store
+			b = <-o.store
 		}
-		s.takeBatch(b)
-		p, found = s.front.Pop(restarting)
+		o.takeBatch(b)
+		e, found = o.front.Pop(restarting)
 	}
 	if found {
-		s.removed(p)
+		o.removed(e)
 	}
-	q.spills = restarting || s.atMarker || s.front.Kept.Len()+s.front.Entries.Len() > 0
-	s.giveBack(b)
+	q.usesOverflow = restarting || o.atMarker || o.front.Kept.Len()+o.front.Entries.Len() > 0
+	o.giveBack(b)
 
 	if !found && wasAtMarker { // The marker has counted as an entry, so the actor must notice if nothing follows it.
-		return Parcel{Signal: PokeSignal}, true
+		return Envelope{Signal: PokeSignal}, true
 	}
-	return p, found
+	return e, found
 }
 
 // takeBatch moves the next batch to the front if its turn has come.
-func (s *spillway) takeBatch(b *batches) {
-	q := s.queue
+func (o *overflowQueue) takeBatch(b *batches) {
+	q := o.queue
 	q.NoteDepth(q.Len())
-	b.collect(s.intake)
+	b.collect(o.intake)
 	if q.typed.len() > 0 {
-		s.atMarker = false
+		o.atMarker = false
 		q.mark()
 		return
 	}
 
 	if len(b.all) > 0 {
-		b.spare = s.front.Entries
-		s.front.Entries = b.shift()
+		b.spare = o.front.Entries
+		o.front.Entries = b.shift()
 	}
 
 	if len(b.all) == 0 {
-		s.atMarker = false
-		s.marked.clear()
-		if len(s.intake) > 0 {
-			s.mark()
+		o.atMarker = false
+		o.marked.clear()
+		if len(o.intake) > 0 {
+			o.mark()
 		}
 	}
 }
 
-// removed counts an entry that has left the spillway.
-func (s *spillway) removed(p Parcel) {
-	s.queue.box.held.decrement()
-	s.queue.left(p)
-	s.progress.set()
+// removed counts an entry that has left the overflow queue.
+func (o *overflowQueue) removed(e Envelope) {
+	o.queue.box.held.decrement()
+	o.queue.left(e)
+	o.progress.set()
 }
 
 // publishRestart tells senders what the actor's restart is waiting for, if anything.
-func (s *spillway) publishRestart() {
-	s.restarting = s.queue.phase == Restarting
-	awaitsOthers := s.queue.restartAwaitsOthers()
-	backsOff := s.restarting && !awaitsOthers
-	if awaitsOthers != s.awaitsOthers.isSet() || backsOff != s.backsOff.isSet() {
-		s.awaitsOthers.setTo(awaitsOthers)
-		s.backsOff.setTo(backsOff)
-		if s.queue.box.overflow == Grow {
-			s.listIfCongested()
+func (o *overflowQueue) publishRestart() {
+	o.restarting = o.queue.phase == Restarting
+	awaitsOthers := o.queue.restartAwaitsOthers()
+	backsOff := o.restarting && !awaitsOthers
+	if awaitsOthers != o.awaitsOthers.isSet() || backsOff != o.backsOff.isSet() {
+		o.awaitsOthers.setTo(awaitsOthers)
+		o.backsOff.setTo(backsOff)
+		if o.queue.box.overflow == Grow {
+			o.listIfCongested()
 		}
-		s.progress.set()
+		o.progress.set()
 	}
 }
 
 // await blocks a sender until ready returns true, the actor terminates, or it receives from interrupt. The actor wakes
 // one sender, and each sender that can continue wakes the next.
-func (s *spillway) await(interrupt <-chan *Signal, ready func() bool) {
-	for !s.queue.HasEnded() && !ready() {
+func (o *overflowQueue) await(interrupt <-chan *Signal, ready func() bool) {
+	for !o.queue.HasEnded() && !ready() {
 		select {
-		case <-s.progress:
+		case <-o.progress:
 		case <-interrupt:
 			return
 		}
 	}
-	s.progress.set()
+	o.progress.set()
 }
 
 // evict removes the oldest message of a mailbox that is still full. That message may be in the typed channel.
-func (s *spillway) evict() (p Parcel, found bool) {
-	q := s.queue
-	b := <-s.store
-	defer s.giveBack(b)
+func (o *overflowQueue) evict() (e Envelope, found bool) {
+	q := o.queue
+	b := <-o.store
+	defer o.giveBack(b)
 	if q.HasEnded() || q.Messages() < q.Capacity() {
-		return p, false
+		return e, false
 	}
 
 	// Look in the order of age: the front, the typed channel, and then the batches.
-	b.collect(s.intake)
-	p, found = s.front.Evict()
+	b.collect(o.intake)
+	e, found = o.front.Evict()
 	if !found {
-		p, found := q.evictFromChannel()
+		e, found := q.evictFromChannel()
 		if found {
-			return p, true
+			return e, true
 		}
 	}
 	for i := 0; !found && i < len(b.all); i++ {
-		p, found = b.all[i].Evict()
+		e, found = b.all[i].Evict()
 		if found && b.all[i].Len() == 0 {
 			b.all = slices.Delete(b.all, i, i+1)
 		}
 	}
 
 	if found {
-		s.removed(p)
+		o.removed(e)
 	}
-	return p, found
+	return e, found
 }
 
 // close discards all entries of an actor that has terminated, including those in its typed channel.
-func (s *spillway) close() {
-	b := s.borrowFront()
-	front := s.front
-	s.front = Backlog{}
-	s.giveBack(b)
-	s.progress.set()
+func (o *overflowQueue) close() {
+	b := o.borrowFront()
+	front := o.front
+	o.front = Backlog{}
+	o.giveBack(b)
+	o.progress.set()
 
-	q := s.queue
+	q := o.queue
 	q.DiscardAll(front.Kept.All())
 	q.DiscardAll(front.Entries.All())
 	q.seal()
-	s.discardBatches()
+	o.discardBatches()
 }
 
 // discardBatches discards the batches and the intake of an actor that has terminated.
-func (s *spillway) discardBatches() {
-	b := <-s.store
-	b.collect(s.intake)
-	s.store <- &batches{}
+func (o *overflowQueue) discardBatches() {
+	b := <-o.store
+	b.collect(o.intake)
+	o.store <- &batches{}
 
 	for _, batch := range b.all {
-		s.queue.DiscardAll(batch.All())
+		o.queue.DiscardAll(batch.All())
 	}
 }
