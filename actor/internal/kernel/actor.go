@@ -38,10 +38,12 @@ func (a *Actor) init(c typed, sys *System, path string, o Options) {
 	a.isWorker = o.Worker
 	a.isShard = o.Shard
 
+	// The tracer must be the first hook, so the hooks come before Prepare, in which an executor may add its own.
 	a.box.init(o)
 	a.addHooks(o)
 	a.box.queue = sys.exec.Prepare(a, o)
 	if a.box.done == nil {
+		// Prepare has made this channel only for an actor.OnDemand actor, which needs a slot to park in.
 		a.box.done = make(chan *Actor)
 	}
 }
@@ -100,10 +102,10 @@ func (a *Actor) Restarts() int32 { return a.restarts }
 // Received returns the number of messages that the actor has handled.
 func (a *Actor) Received() uint64 { return a.received }
 
-// Callback takes the place of the message for the hooks, if a callback handles the outcome of a request.
+// Callback is passed to the hooks instead of a message, if a callback handles the outcome of a request.
 type Callback struct{}
 
-// CountReceived counts an outcome that the actor handles without a message, and tells the hooks.
+// CountReceived counts an outcome that the actor handles without a message, and notifies the hooks.
 func (a *Actor) CountReceived() {
 	a.received++
 	if a.hooks.wantMessages() {

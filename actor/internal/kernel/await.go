@@ -21,7 +21,7 @@ func (a *Actor) Await(timeout time.Duration) error {
 	return reason
 }
 
-// childAwaited tells a parent that Await has returned the failure of a child. A watch that finds the child's mailbox
+// childAwaited notifies a parent that Await has returned the failure of a child. A watch that finds the child's mailbox
 // closed fires before the child has notified its parent. Without this signal, a stop that begins after Await could
 // overtake that notice, and report the failure as its own.
 type childAwaited struct{ child *core }
@@ -40,16 +40,21 @@ func (a *Actor) awaitNotice(timeout time.Duration) (ended bool, reason error) {
 	c := exec.BeginCall(context.Background(), a.id.sys, timeout)
 	defer exec.EndCall(c)
 
+	// The termination completes a request, so that the wait has the timeout and the wake-ups of any other call.
 	w := &watch{target: a, call: &Request[struct{}]{}}
 	c.begin(a, &w.call.head, w.call)
 	a.Deliver(&Signal{action: w})
 
 	outcome := exec.Await(c)
 	if outcome == nil {
+		// The call has expired. The actor would otherwise hold the watch for as long as it lives.
 		w.cancel()
 		return false, ErrTimeout
 	}
-	if a.phase == Starting { // It was spawned under a parent that was terminating.
+
+	// The watch has fired, so the phase no longer changes. An actor that has terminated without starting was spawned
+	// under a parent that was terminating.
+	if a.phase == Starting {
 		return true, ErrStopped
 	}
 	return true, w.call.err

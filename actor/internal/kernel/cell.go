@@ -37,8 +37,8 @@ func (c *Cell[M, C]) Init(context C, constructor Constructor[M, C], sys *System,
 // Actor returns the part of the actor that does not depend on its message type.
 func (c *Cell[M, C]) Actor() *Actor { return &c.actor }
 
-// typedEnvelope is the typed form of an [Envelope]. Messages and signals travel in one channel, because a receive from one
-// channel costs a third as much as a select over three.
+// typedEnvelope is the typed form of an [Envelope]. Messages and signals travel in one channel, because a receive from
+// one channel costs a third as much as a select over three.
 type typedEnvelope[M any] struct {
 	msg M
 	sig *Signal // nil for a plain message
@@ -56,8 +56,8 @@ type typed interface {
 	handlerContext() any
 	receive(message any)
 
-	// These are the operations on the channel of a live actor. poll and offer never block. wait blocks until the envelope
-	// is in the channel, or a receive from mailbox.done or interrupt succeeds.
+	// These are the operations on the channel of a live actor. poll and offer never block. wait blocks until the
+	// envelope is in the channel, or a receive from mailbox.done or interrupt succeeds.
 	makeChannel(slots int)
 	len() int
 	poll() (e Envelope, found bool)
@@ -69,21 +69,25 @@ type typed interface {
 // Send sends a message. sig is the signal of a request, or nil, from is the sending actor if it is known, and call is
 // set for a [Call].
 //
-// If the channel of a live actor has space and nothing waits in its overflow queue, every rule of [Actor.Admit] agrees that
-// the message goes into the channel, so Send does only that.
+// If the channel of a live actor has space and nothing waits in its overflow queue, every rule of [Actor.Admit] agrees
+// that the message goes into the channel, so Send does only that.
 func (c *Cell[M, C]) Send(m M, sig *Signal, from *Actor, call *Caller) Delivery {
 	a := &c.actor
 	if a.hooks != nil {
 		sig = a.hooks.sending(sig, from)
 	}
 
+	// The channel's slots beyond the capacity are reserved for signals. A call also needs the general path while any
+	// mailbox is congested, because it must be throttled.
 	hasSpace := len(c.channel) < int(a.box.capacity) && len(a.box.held) == 0
 	if hasSpace && (call == nil || len(a.id.sys.congested.size) == 0) {
 		select {
-		case c.channel <- typedEnvelope[M]{m, sig}: // An actor that is not live has a nil channel, which is never ready.
+		case c.channel <- typedEnvelope[M]{m, sig}:
 			a.afterSend()
 			return Accepted
 		default:
+			// Other senders have taken the space, the channel is smaller than the capacity, or the actor is not live.
+			// In the last case, its channel is nil, and so is never ready.
 		}
 	}
 	return a.id.sys.exec.Send(a, Envelope{m, sig}, Sender{Caller: call})
@@ -97,6 +101,8 @@ func (c *Cell[M, C]) SendWait(m M, sig *Signal, admitted bool) Delivery {
 		sig = a.hooks.sending(sig, nil)
 	}
 
+	// The channel is a shortcut only if the message would not overtake the overflow queue, and the sender need not be
+	// throttled.
 	if len(a.box.held) == 0 && (admitted || len(a.id.sys.congested.size) == 0) {
 		select { // A blocking select takes three times as long.
 		case c.channel <- typedEnvelope[M]{m, sig}:
@@ -105,7 +111,9 @@ func (c *Cell[M, C]) SendWait(m M, sig *Signal, admitted bool) Delivery {
 		default:
 		}
 
-		// If the channel can hold the whole capacity, the mailbox is full, and the sender can wait on the channel.
+		// If the channel can hold the whole capacity, the mailbox is full, and the sender can wait on the channel. An
+		// admitted message must not wait a second time. put fails if the actor has terminated or was parked, and
+		// [Actor.Admit] handles both.
 		mayBlock := !admitted && cap(c.channel) >= int(a.box.capacity)
 		if mayBlock && put(c, typedEnvelope[M]{m, sig}, nil) {
 			return Accepted
@@ -130,6 +138,7 @@ func (c *Cell[M, C]) pump() (Envelope, source) {
 
 	for {
 		if a.usesOverflow {
+			// The front of the overflow queue is older than anything in the channel, so it comes first.
 			e, found := a.box.lazy.overflowQueue.next()
 			if found {
 				q.took()
@@ -137,12 +146,15 @@ func (c *Cell[M, C]) pump() (Envelope, source) {
 			}
 		}
 
-		// Before the actor waits, it tells its hooks, and gives up its goroutine if it runs on demand.
+		// Before the actor waits, it notifies its hooks, and gives up its goroutine if it runs on demand.
 		for (a.box.onDemand || a.hooks != nil) && len(c.channel) == 0 {
 			a.hooks.idle()
 			if !a.box.onDemand {
 				break
 			}
+
+			// A sender that came just before park has found no actor to wake, so the channel is checked again; see
+			// ondemand.go. If reclaim fails, another goroutine runs the actor already.
 			a.park()
 			if len(c.channel) == 0 || !a.reclaim() {
 				return Envelope{}, fromParking
@@ -153,9 +165,11 @@ func (c *Cell[M, C]) pump() (Envelope, source) {
 		env = <-c.channel
 		for burst := q.burst(len(c.channel)); ; burst-- {
 			if a.box.hasLazyPart() {
+				// Whoever waits for this mailbox to become shorter has created its lazy part.
 				q.took()
 			}
 			if !env.sig.IsMessage() || a.phase != Running {
+				// The rules for signals, and for messages during a stop or a restart, are in Actor.
 				return pack(&env), fromChannel
 			}
 
@@ -168,6 +182,7 @@ func (c *Cell[M, C]) pump() (Envelope, source) {
 			}
 			handling = false
 
+			// A stop that the handler has requested must begin before the next message.
 			if burst == 0 || a.stopRequested {
 				break
 			}
@@ -175,6 +190,7 @@ func (c *Cell[M, C]) pump() (Envelope, source) {
 		}
 
 		if a.stopRequested || a.isIdler {
+			// [Actor.settle] begins the stop, or calls Idle if the mailbox is now empty.
 			return Envelope{}, fromNowhere
 		}
 		env = typedEnvelope[M]{} // An idle actor must not retain its last message.
@@ -184,7 +200,7 @@ func (c *Cell[M, C]) pump() (Envelope, source) {
 func handleObserved[M, C any](c *Cell[M, C], env *typedEnvelope[M]) {
 	c.actor.hooks.begin(env.sig)
 	c.handle(env.msg)
-	c.actor.hooks.end(false)
+	c.actor.hooks.end(handlerReturned)
 }
 
 // handle counts m and passes it to the current incarnation.

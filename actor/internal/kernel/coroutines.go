@@ -18,6 +18,7 @@ func (a *Actor) Enter() (leave func()) {
 		}
 	}
 
+	// The simulator recognises an actor's goroutine through its queue, and traces and recordings through their hooks.
 	join(a.box.queue)
 	for _, hook := range a.hooks.list() {
 		join(hook)

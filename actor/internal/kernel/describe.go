@@ -117,6 +117,7 @@ func (e Envelope) Brief() string {
 func (s *Signal) Effect() string {
 	switch action := s.action.(type) {
 	case interface{ Effect() string }:
+		// An action can describe itself, which is the only way for one from another package.
 		return action.Effect()
 	case *requestFailure:
 		return "handles the failure of a request: " + action.err.Error()

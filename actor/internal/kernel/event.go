@@ -54,6 +54,7 @@ func (s *System) Report(e *Event) {
 func (s *System) printFailure(e *Event) {
 	name := s.name
 	if e.Path != "" {
+		// Only the root has no path, and it goes by the name of its system.
 		name += "/" + e.Path
 	}
 
@@ -62,9 +63,11 @@ func (s *System) printFailure(e *Event) {
 	case EventPanic:
 		line = fmt.Sprintf("actor %s panicked at %s: %v", name, e.Panic.Place, e.Panic.Value)
 	case EventBlocked, EventBlockingCall, EventOverrideRejected:
+		// These errors are worded as complete messages.
 		line = e.Err.Error()
 	case EventRejected, EventDeadLetter:
 		if e.Text == "" {
+			// Only a loss that the program may not expect has a warning; see [Actor.warnFull] and [Actor.warnStopped].
 			return
 		}
 		line = fmt.Sprintf("actor %s has not handled %s: %s", name, e.Type, e.Text)
@@ -75,9 +78,11 @@ func (s *System) printFailure(e *Event) {
 	case EventEscalate:
 		line = fmt.Sprintf("actor %s stops: %v", name, e.Err)
 		if e.Path == "" {
+			// The root has no parent to fail, so its failure terminates the system.
 			line = fmt.Sprintf("system %s stops, with all its actors", name)
 		}
 	default:
+		// The other events are neither failures nor warnings.
 		return
 	}
 

@@ -3,8 +3,9 @@ package kernel
 // A request that is passed on gets a new [RequestHead] for each hop, through which that hop's receiver fails it. The
 // previous head cannot be reused, because the forwarding handler may still panic while the next receiver is running.
 
-// Forward sends a message to an actor, which may be nil, and refuses it if it is not accepted. hop is the signal from
-// [Request.NextHop] or [ForeignHop], or nil for a plain message.
+// Forward sends a message to an actor, which may be nil. If the message is not accepted, Forward fails the request, or
+// calls the message's Refuse method. hop is the signal from [Request.NextHop] or [ForeignHop], or nil for a plain
+// message.
 func Forward(to *Actor, message any, hop *Signal) Delivery {
 	d := forward(to, message, hop, Sender{})
 	if to == nil {
@@ -20,21 +21,27 @@ func TryForward(to *Actor, message any, hop *Signal) Delivery {
 	return forward(to, message, hop, Sender{Tries: true})
 }
 
+// forward does the send for [Forward] and [TryForward], and releases the request's keeper.
 func forward(to *Actor, message any, hop *Signal, s Sender) Delivery {
 	var kept *keeping
 	if hop != nil {
 		kept = hop.request.keeping
 	}
 
+	// A nil receiver is the zero Ref, which behaves like an actor that has terminated.
 	d := Stopped
 	if to != nil {
 		d = to.id.sys.exec.Send(to, Envelope{message, to.hooks.sending(hop, nil)}, s)
 	}
 
+	// Forward gives the request up whatever the result, and TryForward only if it is accepted. The keeper is then
+	// released, or its end would fail a request that the next actor may apply.
 	isPassedOn := d == Accepted || !s.Tries
 	if kept != nil && isPassedOn {
 		kept.passOn()
 	}
+
+	// The simulator reports a request that is forwarded twice, for which it needs the request's identity.
 	if to != nil && hop != nil && to.id.sys.auditor != nil {
 		if id := hop.request.identity(); id != nil {
 			to.id.sys.auditor.Forwarded(id, to, isPassedOn)

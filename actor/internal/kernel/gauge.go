@@ -1,10 +1,10 @@
 package kernel
 
-// This file lets the edge of a node see the backlog of a system. The edge does its own waiting, so that it can go on
-// reading its input.
+// This file lets the admission control of a node see the backlog of a system. The node does its own waiting, so that it
+// can go on reading its input.
 
-// Admitted is implemented by the origin of a message for which an edge has already waited. Such a message enters its
-// mailbox immediately.
+// Admitted is implemented by the origin of a message for which a node's admission control has already waited. Such a
+// message enters its mailbox immediately.
 type Admitted interface{ Admitted() (source any) }
 
 // Gauge measures a mailbox or a [JobQueue]. Any goroutine may use it, and a recording does not store the results.
@@ -32,6 +32,9 @@ const (
 // are restarting or abandoned.
 func (sys *System) Congested(to []Gauge) []Gauge {
 	to = sys.root.box.queue.Congested(to)
+
+	// A channel can be read only by taking its entries out. A queue that is still congested goes back in at the end, so
+	// the loop is bounded by the initial length.
 	for range len(sys.jobQueues) {
 		select {
 		case q := <-sys.jobQueues:
@@ -41,6 +44,7 @@ func (sys *System) Congested(to []Gauge) []Gauge {
 				to = append(to, q)
 			}
 		default:
+			// A concurrent caller has taken the entry.
 		}
 	}
 	return to
@@ -145,20 +149,26 @@ func (q liveQueue) Congested(to []Gauge) []Gauge {
 	return to
 }
 
-// took is called by a live actor with a lazy part after it has taken an entry. It wakes those who wait for the mailbox to
-// become shorter.
+// took is called by a live actor with a lazy part after it has taken an entry. It wakes those who wait for the mailbox
+// to become shorter.
 func (q liveQueue) took() {
 	if !q.hasSeenLazy {
+		// The length of a channel does not order the reading of box.lazy, but the receive in ensureLazyPart does. Once
+		// is enough, because the field never changes.
 		q.box.ensureLazyPart()
 		q.hasSeenLazy = true
 	}
 
 	o := q.box.lazy.overflowQueue
 	if len(o.watcher) > 0 {
+		// Only the actor receives from this channel, so it does not block. The count comes first, so that whoever is
+		// woken sees the progress.
 		o.taken.increment()
 		wake := <-o.watcher
 		wake()
 	}
+
+	// Throttled senders need not wait for their barrier once the congestion is over.
 	if !o.relieved.isSet() && !o.isCongested() {
 		o.relieved.set()
 	}

@@ -188,6 +188,12 @@ func (h *hooks) begin(sig *Signal) {
 	}
 }
 
+// The arguments of [hooks.end].
+const (
+	handlerReturned = false
+	handlerFailed   = true
+)
+
 func (h *hooks) end(failed bool) {
 	if h != nil && h.types != nil {
 		h.types.Stop() // before the other hooks, whose time is not the handler's

@@ -43,7 +43,7 @@ func (a *Actor) DiscardAll(all []Envelope) {
 	}
 }
 
-// notifySender notifies the sender that a message will never be handled, if the message is a request or actor.Refusable.
+// notifySender reports that a message will never be handled, if it is a request or an actor.Refusable.
 func notifySender(e Envelope, cause error) {
 	if request := e.Signal.Request(); request != nil {
 		request.fail(cause)
@@ -80,7 +80,7 @@ func (a *Actor) Rejections() int {
 }
 
 // warnFull returns a warning for the first rejection by a full mailbox that the program may not expect, and otherwise
-// "". The sender of a request is told by its outcome.
+// "". The sender of a request learns of it from the outcome.
 func (a *Actor) warnFull(e Envelope) string {
 	switch warned := a.box.ensureLazyPart().warned; {
 	case a.box.overflow == Grow && warned.set():
@@ -104,6 +104,7 @@ const maxStopWarnings = 8
 func (a *Actor) warnStopped(e Envelope) string {
 	_, isRefusable := e.Message.(refusable)
 	if isRefusable || e.Signal.Request() != nil || e.Signal.IsTick() {
+		// The first two are reported to their senders, and a ticker may skip ticks anyway.
 		return ""
 	}
 	isFirst := a.box.ensureLazyPart().warnedOfStop.set()

@@ -19,7 +19,8 @@ func (s *Signal) IsNotice() bool {
 	return false
 }
 
-// Interest says how far the behaviour of an actor depends on notices; see [Signal.IsNotice].
+// Interest is the degree to which an actor's behaviour depends on notices, which are the signals about the ordinary
+// termination of its children; see [Signal.IsNotice]. The lower it is, the fewer orders actor.Explore must try.
 type Interest uint8
 
 const (
@@ -28,18 +29,24 @@ const (
 	DistinguishesNotices                 // they matter like any other entry
 )
 
-// Interest returns the actor's interest in notices in its current state.
+// Interest reports whether the actor, in its current state, could behave differently if the notices of its children
+// arrived at other positions in its mailbox, or in another order.
 func (a *Actor) Interest() Interest {
 	f := a.family
 	stops := a.phase > Running
 	switch {
 	case f == nil:
+		// An actor without children gets no notices.
 		return IgnoresNotices
 	case len(f.stopping) > 0 || f.roundOrder != nil:
+		// A stop in reverse order and a restart round both wait for particular children.
 		return DistinguishesNotices
-	case stops && a.order != nil && a.clock() >= a.order.deadline: // It abandons the children that are left.
+	case stops && a.order != nil && a.clock() >= a.order.deadline:
+		// The actor abandons and reports exactly those children whose notices it has not taken yet.
 		return DistinguishesNotices
 	case stops || a.isIdler:
+		// A stop or a restart continues after the last notice, whichever child sends it. Idle is called whenever the
+		// mailbox is empty, which a notice affects like any other entry.
 		return CountsNotices
 	}
 	return IgnoresNotices

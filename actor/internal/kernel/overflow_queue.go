@@ -16,8 +16,8 @@ import (
 // neither that goroutine nor the actor holds them, and no user code runs while they are held.
 //
 // The oldest entries are those in front, followed by the typed channel, the batches and the intake. A sender may have
-// seen an unused overflow queue, and put its message into the typed channel only after the marker. What it sends next must
-// not overtake that message, so the actor takes a batch only if it finds the typed channel empty.
+// seen an unused overflow queue, and put its message into the typed channel only after the marker. What it sends next
+// must not overtake that message, so the actor takes a batch only if it finds the typed channel empty.
 type overflowQueue struct {
 	queue  liveQueue
 	intake chan Envelope
@@ -66,6 +66,8 @@ func newOverflowQueue(q liveQueue) *overflowQueue {
 		watcher:      make(chan func(), 1),
 		taken:        newCounter(),
 	}
+
+	// These two channels act as locks, which are free while they hold their value.
 	o.store <- &batches{}
 	o.barrier <- nil
 	return o
@@ -101,6 +103,9 @@ func (b *batches) shift() EnvelopeQueue {
 // push appends an entry. If the actor terminates meanwhile, push discards the entry.
 func (o *overflowQueue) push(e Envelope) {
 	q := o.queue
+
+	// The entry is counted before it enters, so that later sends follow it here, and the actor never takes an entry
+	// that is not counted.
 	q.entering(e)
 	q.box.held.increment()
 	select {
@@ -109,6 +114,8 @@ func (o *overflowQueue) push(e Envelope) {
 		o.pushToFull(e)
 	}
 
+	// This check must follow the send. An actor that has terminated may have emptied the intake just before, and then
+	// nobody else would report the entry.
 	if q.HasEnded() {
 		o.discardBatches()
 		return
@@ -116,6 +123,8 @@ func (o *overflowQueue) push(e Envelope) {
 
 	o.mark()
 	if q.box.overflow == Grow && e.Signal.IsMessage() {
+		// No other policy lets messages congest a mailbox. The sender yields only when the queue begins to fill, so a
+		// long backlog does not slow down every send.
 		o.listIfCongested()
 		if len(q.box.held) == yieldAt {
 			o.yield()
@@ -129,8 +138,9 @@ const (
 	maxYieldTime = 20 * time.Microsecond
 )
 
-// yield lets other goroutines run for a moment, so that an actor that is as fast as its sender can empty the overflow queue.
-// Otherwise a stream of messages would stay on this path, which costs several times as much as the typed channel.
+// yield lets other goroutines run for a moment, so that an actor that is as fast as its sender can empty the overflow
+// queue. Otherwise a stream of messages would stay on this path, which costs several times as much as the typed
+// channel.
 func (o *overflowQueue) yield() {
 	began := time.Now()
 	for i := 0; i < maxYields && len(o.queue.box.held) > 0 && time.Since(began) < maxYieldTime; i++ {
@@ -160,7 +170,7 @@ func (o *overflowQueue) mark() {
 	}
 }
 
-// borrowFront lets the actor use s.front until it passes the result to giveBack.
+// borrowFront lets the actor use o.front until it passes the result to giveBack.
 func (o *overflowQueue) borrowFront() *batches {
 	if o.queue.box.overflow != DropOldest {
 		return nil
@@ -197,13 +207,17 @@ func (o *overflowQueue) next() (e Envelope, found bool) {
 	restarting := q.phase == Restarting
 	wasAtMarker := o.atMarker
 	if restarting || o.restarting {
+		// The second condition publishes the end of a restart.
 		o.publishRestart()
 	}
 
 	b := o.borrowFront()
 	e, found = o.front.Pop(restarting)
+
+	// One batch may not be enough, because a restarting actor passes over messages.
 	for !found && o.atMarker {
 		if b == nil {
+			// borrowFront takes the batches only with DropOldest, but takeBatch always needs them.
 			b = <-o.store
 		}
 		o.takeBatch(b)
@@ -212,10 +226,15 @@ func (o *overflowQueue) next() (e Envelope, found bool) {
 	if found {
 		o.removed(e)
 	}
+
+	// The actor returns here while anything precedes the typed channel, and after each step of a restart, which it must
+	// publish.
 	q.usesOverflow = restarting || o.atMarker || o.front.Kept.Len()+o.front.Entries.Len() > 0
 	o.giveBack(b)
 
-	if !found && wasAtMarker { // The marker has counted as an entry, so the actor must notice if nothing follows it.
+	// The marker has counted in the length of the mailbox, so a drain or Idle may be waiting for one more step. A poke
+	// provides that step.
+	if !found && wasAtMarker {
 		return Envelope{Signal: PokeSignal}, true
 	}
 	return e, found
@@ -224,7 +243,12 @@ func (o *overflowQueue) next() (e Envelope, found bool) {
 // takeBatch moves the next batch to the front if its turn has come.
 func (o *overflowQueue) takeBatch(b *batches) {
 	q := o.queue
+
+	// The typed loop measures only the channel, so the depth of the whole mailbox is noted here.
 	q.NoteDepth(q.Len())
+
+	// The channel is checked after collecting, so that it shows every message that was sent before a collected entry.
+	// Such messages come first, and a new marker behind them brings the actor back.
 	b.collect(o.intake)
 	if q.typed.len() > 0 {
 		o.atMarker = false
@@ -232,6 +256,7 @@ func (o *overflowQueue) takeBatch(b *batches) {
 		return
 	}
 
+	// The entries in front are used up, so their memory can serve a later batch.
 	if len(b.all) > 0 {
 		b.spare = o.front.Entries
 		o.front.Entries = b.shift()
@@ -239,6 +264,9 @@ func (o *overflowQueue) takeBatch(b *batches) {
 
 	if len(b.all) == 0 {
 		o.atMarker = false
+
+		// A sender that has found the flag still set has sent no marker, so the intake is checked after the flag is
+		// cleared.
 		o.marked.clear()
 		if len(o.intake) > 0 {
 			o.mark()
@@ -253,7 +281,7 @@ func (o *overflowQueue) removed(e Envelope) {
 	o.progress.set()
 }
 
-// publishRestart tells senders what the actor's restart is waiting for, if anything.
+// publishRestart lets senders see what the actor's restart is waiting for, if anything.
 func (o *overflowQueue) publishRestart() {
 	o.restarting = o.queue.phase == Restarting
 	awaitsOthers := o.queue.restartAwaitsOthers()
@@ -287,6 +315,7 @@ func (o *overflowQueue) evict() (e Envelope, found bool) {
 	b := <-o.store
 	defer o.giveBack(b)
 	if q.HasEnded() || q.Messages() < q.Capacity() {
+		// The actor may have terminated or made space while the sender waited for the batches.
 		return e, false
 	}
 
@@ -296,11 +325,16 @@ func (o *overflowQueue) evict() (e Envelope, found bool) {
 	if !found {
 		e, found := q.evictFromChannel()
 		if found {
+			// An entry of the channel is not counted in mailbox.held, so removed must not be called.
 			return e, true
 		}
 	}
+
+	// A batch may hold only signals, which are never evicted.
 	for i := 0; !found && i < len(b.all); i++ {
 		e, found = b.all[i].Evict()
+
+		// The actor may take no batch for a long time, so empty ones must not accumulate.
 		if found && b.all[i].Len() == 0 {
 			b.all = slices.Delete(b.all, i, i+1)
 		}

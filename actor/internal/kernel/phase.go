@@ -16,7 +16,7 @@ package kernel
 //	ending      the children are gone                                    finishing
 //	finishing   actor.Stopper.Stopped has run                            terminated
 //
-// An actor that is told to stop and has no messages, children or timers goes from running directly to finishing.
+// An actor that is ordered to stop and has no messages, children or timers goes from running directly to finishing.
 // Children are gone when they have terminated, or were abandoned at the deadline of the stop.
 //
 // These invariants hold between any two messages:

@@ -53,6 +53,9 @@ type Blocked struct {
 func BlockedIn(step Step, stack goroutine.Stack) *Blocked {
 	var lines []string // the frames of the handler and its callees
 	inside := false
+
+	// The innermost frame comes first. Frames of the actor runtime before the program's first frame show where the
+	// handler waits. The first one after it has called the handler, so the rest does not concern the user.
 	for _, f := range stack.Frames() {
 		if inside && modpath.IsRuntime(modpath.PackageOf(f.Function)) {
 			break

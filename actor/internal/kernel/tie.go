@@ -1,9 +1,9 @@
 package kernel
 
 // A Tie lets an actor keep a request that the runtime has not made, such as a node's. Such a request is a value that
-// any number of goroutines may copy and answer, so the copies share a channel that holds the current [keeping].
+// any number of goroutines may copy and reply to, so the copies share a channel that holds the current [keeping].
 //
-// Making a channel for each request would slow a node down by a tenth, so the channel of an answered request is used
+// Making a channel for each request would slow a node down by a tenth, so the channel of a finished request is used
 // again. A copy of that request may still exist, and its lower serial number keeps it from affecting the new one.
 //
 // The zero Tie belongs to a request that needs no reply.
@@ -15,7 +15,7 @@ type Tie struct {
 // tie is promoted to the request that embeds the Tie, which lets this package find it.
 func (t Tie) tie() Tie { return t }
 
-// NextTie returns the Tie of a new request. previous is the Tie of an answered request, or the zero Tie.
+// NextTie returns the Tie of a new request. previous is the Tie of a finished request, or the zero Tie.
 func NextTie(previous Tie) Tie {
 	if previous.kept == nil {
 		return Tie{kept: make(chan *keeping, 1)}
@@ -60,7 +60,7 @@ func (t Tie) take() *keeping {
 func (t Tie) put(k *keeping) {
 	select {
 	case t.kept <- k:
-	default: // The request has been answered, and a later one has been kept.
+	default: // The request has got its reply, and a later one has been kept.
 		k.passOn()
 	}
 }
