@@ -16,7 +16,8 @@ import (
 	"eddy/internal/actorkit/panicsite"
 )
 
-// tracer is the hook that records the messages of one traced actor. The methods that [Context] calls accept a nil tracer.
+// tracer is the hook that records the messages of one traced actor. The methods that [Context] calls accept a nil
+// tracer.
 type tracer struct {
 	kernel.NoHook
 	actor     *kernel.Actor
@@ -239,8 +240,8 @@ func (tr *tracer) retime(hook *hosting.Hook) {
 	}
 }
 
-// recordOutcome is called with the outcome of [AskFor], which does not become a message. The value is recorded only if it
-// describes itself, because there is no field on which a tag could hide shared memory.
+// recordOutcome is called with the outcome of [AskFor], which does not become a message. The value is recorded only if
+// it describes itself, because there is no field on which a tag could hide shared memory.
 func (tr *tracer) recordOutcome(value any, err error) {
 	switch {
 	case tr.tag == nil || tr.bodies == nil:

@@ -100,6 +100,8 @@ func (t *trail) Body(message any) {
 	t.body = t.bodies.Append(nil, message, bodyMax)
 }
 
+// Record logs r as one entry. A node has a second, faster encoder for the same fields, in
+// actor/node/internal/tracing/records.go, so a new field of a record must be added to both.
 func (t *trail) Record(r *actor.Record) {
 	at := t.began.Add(r.At)
 	text := r.Text

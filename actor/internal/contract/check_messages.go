@@ -173,7 +173,8 @@ func (x *index) checkWasFull(it *indexedItem, at int) {
 	since := it.first(invoked)
 	for _, other := range to.inbox {
 		if to.overflow == actor.DropOldest && other.first(returned) > it.first(invoked) {
-			since = min(since, other.first(invoked)) // This send may have found the mailbox full, and evicted the item later.
+			// This send may have found the mailbox full, and evicted the item later.
+			since = min(since, other.first(invoked))
 		}
 	}
 
@@ -296,7 +297,7 @@ func (x *index) cannotWait(it *indexedItem) bool {
 	return x.sequential && it.waits && (it.from != nil || it.inWork)
 }
 
-// mayHaveTimedOut reports whether a sender has waited for so long that a restart can have let its message in.
+// mayHaveTimedOut reports whether a sender has waited so long that a restart can have let its message in.
 func (x *index) mayHaveTimedOut(l *life, it *indexedItem) bool {
 	if !it.waits || x.sequential || len(l.incarnations) == 0 || l.incarnations[0].restarted >= it.sent() {
 		return false

@@ -111,7 +111,7 @@ const (
 	stopped     eventKind = "stopped"
 	cleaned     eventKind = "cleaned" // a cleanup runs; value is its number
 	left        eventKind = "left"
-	refused     eventKind = "refused"
+	refused     eventKind = "refused" // the runtime has called the Refuse method of a message
 	working     eventKind = "working"
 	worked      eventKind = "worked"
 

@@ -23,7 +23,7 @@ type index struct {
 	violations                 []Violation
 }
 
-// indexedItem holds the events of one item.
+// indexedItem is an item together with the positions of its events.
 type indexedItem struct {
 	*item
 	positions map[eventKind][]int

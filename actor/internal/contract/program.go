@@ -293,7 +293,7 @@ func (d *doer) act() {
 	case n < 69:
 		d.unwatch()
 	case n < 77:
-		d.watch(d.target(), false)
+		d.watch(d.target(), anyTarget)
 	case n < 82:
 		d.replyToDeferred()
 	case n < 88:
@@ -576,6 +576,12 @@ func (d *doer) cancelTimer() {
 	}
 }
 
+// The last argument of [doer.watch] says whether the same step has spawned the target.
+const (
+	anyTarget   = false
+	justSpawned = true
+)
+
 func (d *doer) watch(target peer, withSpawn bool) {
 	m := d.member
 	it := d.invoke(item{kind: watch, to: target.spec, withSpawn: withSpawn})
@@ -596,7 +602,7 @@ func (d *doer) watch(target peer, withSpawn bool) {
 func (d *doer) unwatch() {
 	m := d.member
 	if len(m.watches) == 0 {
-		d.watch(d.target(), false)
+		d.watch(d.target(), anyTarget)
 	}
 
 	target := pick(d.random, m.watches...).target
@@ -664,7 +670,7 @@ func (d *doer) spawnChild() {
 			child := d.peers[len(d.peers)-1]
 			d.stop(child)
 			d.run.world.stall(briefly)
-			d.watch(child, true)
+			d.watch(child, justSpawned)
 		}
 	}
 }

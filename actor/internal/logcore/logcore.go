@@ -127,7 +127,8 @@ func (c core) complete(e zapcore.Entry, fields []zap.Field) (zapcore.Entry, []za
 	}
 
 	if logline.IsAmbiguous(e.Message) {
-		head = append(head, mark(false))
+		const fromRuntime = false
+		head = append(head, mark(fromRuntime))
 	}
 	if c.nested == nil {
 		fields = c.role.rename(fields)

@@ -144,7 +144,8 @@ func (p *probe) Event(r kernel.Event) {
 			p.wake()
 		}
 		p.meter.count()
-		u.sample = p.meter.take(false)
+		const requested = false
+		u.sample = p.meter.take(requested)
 	}
 	p.send(u)
 }

@@ -91,7 +91,7 @@ func (c *control) Steps() []schedule.Step {
 			ID:     o.offer(next).ID,
 			System: a.System().Name(),
 			Path:   a.Path(),
-			What:   next.describe(false),
+			What:   next.describe(omitContents),
 		})
 	}
 	return c.steps

@@ -190,7 +190,8 @@ func (e *explorer) replay(text string) {
 	}
 
 	if r.err != nil {
-		e.report(order, false)
+		const isSimplest = false
+		e.report(order, isSimplest)
 		return
 	}
 

@@ -109,7 +109,9 @@ func (e *explorer) search() bool {
 		gaps = append(gaps, gap)
 	}
 	if len(gaps) == 0 {
-		e.result.NotCovered = races.gap() // No sample can close this gap.
+		// The systematic search has tried every order, so samples would only repeat some of them. What may be left are
+		// races between the timers of one actor, which no choice of steps covers; see explore_timers.go.
+		e.result.NotCovered = races.gap()
 		return true
 	}
 

@@ -26,7 +26,7 @@ func (s *story) add(o *ordering, c choice, deviates bool) {
 		return
 	}
 
-	line := storyLine{text: c.describe(true), deviates: deviates}
+	line := storyLine{text: c.describe(showContents), deviates: deviates}
 	continues := c.kind == testOperates || (c.kind == actorSteps && c.actor.stepping)
 	wasTest := s.latest.kind == testContinues || s.latest.kind == testOperates || len(s.lines) == 0
 	isUninterrupted := s.latest == c || (c.kind == testOperates && wasTest)
@@ -118,6 +118,12 @@ func nameOf(a *kernel.Actor) string {
 	}
 	return a.Path()
 }
+
+// The arguments of [choice.describe].
+const (
+	omitContents = false
+	showContents = true
+)
 
 // describe returns what a step does. For an actor's step, that is a predicate without its subject.
 func (c choice) describe(withContents bool) string {

@@ -97,7 +97,8 @@ func (h *Host) GuardService(of *kernel.System) (returned func()) {
 		return func() {}
 	}
 
-	sim.beginGuarded(kernel.StepInProgress{Actor: of.Root(), Envelope: kernel.Envelope{Signal: serviceSignal}, At: sim.time})
+	service := kernel.Envelope{Signal: serviceSignal}
+	sim.beginGuarded(kernel.StepInProgress{Actor: of.Root(), Envelope: service, At: sim.time})
 	sim.inService = true
 	return func() {
 		sim.inService = false

@@ -379,7 +379,8 @@ func (q *queue) throttling() {
 func (q *queue) resumeSend() {
 	if q.ordered != nil {
 		q.simulator.ordering.acted = true
-		q.admitting(false)
+		const isTick = false
+		q.admitting(isTick)
 	}
 }
 

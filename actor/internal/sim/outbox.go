@@ -111,7 +111,8 @@ func (out *outbox) count(q *queue, onlyMessages bool) (n int) {
 
 // makeExact flushes the outbox if its messages could fill q, so that the overflow policy sees all of them.
 func (out *outbox) makeExact(q *queue) {
-	if !out.isEmpty() && (len(out.effects) >= maxEffects || q.queued+out.count(q, true) >= q.actor.Capacity()) {
+	const onlyMessages = true
+	if !out.isEmpty() && (len(out.effects) >= maxEffects || q.queued+out.count(q, onlyMessages) >= q.actor.Capacity()) {
 		out.flush(q.simulator)
 	}
 }

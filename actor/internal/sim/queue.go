@@ -178,7 +178,7 @@ func (q *queue) Wait(e kernel.Envelope, s kernel.Sender) (queued bool) {
 	case !q.outbox.isEmpty():
 		q.outbox.flush(sim)
 	case q.hasWork():
-		q.step(false)
+		q.step(wholeStep)
 		if q.hasWork() {
 			q.makeReady()
 		}
@@ -229,7 +229,7 @@ func (q *queue) advance() {
 		return
 	}
 
-	q.step(true)
+	q.step(splitStep)
 	if q.outbox.isEmpty() {
 		q.endTurn()
 		return
@@ -246,6 +246,12 @@ func (q *queue) endTurn() {
 		q.makeReady()
 	}
 }
+
+// The arguments of [queue.step].
+const (
+	wholeStep = false
+	splitStep = true
+)
 
 // step starts the actor, makes it handle its next entry, or terminates it. If splits is set, sends may be held back.
 func (q *queue) step(splits bool) {

@@ -39,7 +39,7 @@ func (pool *coroutines) get() *coroutine {
 
 		co.yield = yield
 		for {
-			co.actor.step(false)
+			co.actor.step(wholeStep)
 			co.actor = nil
 			if !yield(struct{}{}) {
 				return

@@ -12,7 +12,7 @@ func (q *queue) isCongested() bool {
 	return q.actor.Overflow() == kernel.Grow && q.queued > q.actor.Capacity() && !q.actor.IsAbandoned()
 }
 
-// listIfCongested makes a congested mailbox known to the edge.
+// listIfCongested makes a congested mailbox known to the senders outside the actors.
 func (q *queue) listIfCongested() {
 	if !q.listed && q.isCongested() {
 		root := rootOf(q.actor.System())
@@ -67,7 +67,7 @@ func (q *queue) Throttle(caller *kernel.Caller) (expired bool) {
 
 func (q *queue) Owner() *kernel.Actor { return q.actor }
 
-// Length hides the backlog if a search chooses the steps, because the search does not follow what an edge reads.
+// Length hides the backlog if a search chooses the steps, because the search does not see a node read it.
 func (q *queue) Length() int {
 	if q.ordered != nil {
 		return 0

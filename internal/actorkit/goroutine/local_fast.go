@@ -43,7 +43,7 @@ func initEntries[T any](all []entry[T]) {
 //
 //go:norace
 func (l Local[T]) Get() *T {
-	if e := l.find(false); e != nil {
+	if e := l.find(lookUpOnly); e != nil {
 		return e.value
 	}
 	return nil
@@ -53,11 +53,17 @@ func (l Local[T]) Get() *T {
 //
 //go:norace
 func (l Local[T]) Swap(p *T) (previous *T) {
-	e := l.find(true)
+	e := l.find(addIfMissing)
 	previous = e.value
 	e.value = p
 	return previous
 }
+
+// The arguments of [Local.find].
+const (
+	lookUpOnly   = false
+	addIfMissing = true
+)
 
 // find returns the entry of the calling goroutine. If there is none, it adds one or returns nil.
 func (l Local[T]) find(add bool) *entry[T] {

@@ -78,5 +78,6 @@ const standardDirs = "archive bufio bytes cmp compress container context crypto 
 
 // isBelow reports whether a relative position is in one of the directories, which are separated by spaces.
 func isBelow(position, dirs string) bool {
-	return slices.ContainsFunc(strings.Fields(dirs), func(dir string) bool { return strings.HasPrefix(position, dir+"/") })
+	contains := func(dir string) bool { return strings.HasPrefix(position, dir+"/") }
+	return slices.ContainsFunc(strings.Fields(dirs), contains)
 }
