@@ -132,7 +132,7 @@ func (p *peerShards) startRound(c *actor.Context[storeMessage]) {
 	p.err = nil
 
 	if p.counter.config.Read == FromOwners {
-		p.askOwners(c)
+		p.requestFromOwners(c)
 	} else {
 		p.readAfterWrite(c)
 	}
@@ -201,9 +201,10 @@ func (p *peerShards) readStore(c *actor.Context[storeMessage]) {
 	}
 }
 
-// askOwners requests the shards from the nodes themselves. If a node does not reply in time, its shard is read from
-// the store, and it is skipped for a while, so that neither a partition nor its loss blocks reads or hides its adds.
-func (p *peerShards) askOwners(c *actor.Context[storeMessage]) {
+// requestFromOwners requests the shards from the nodes themselves. If a node does not reply in time, its shard is read
+// from the store, and it is skipped for a while, so that neither a partition nor its loss blocks reads or hides its
+// adds.
+func (p *peerShards) requestFromOwners(c *actor.Context[storeMessage]) {
 	for index := range p.peers {
 		if c.Elapsed() < p.skipUntil[index] {
 			p.outstanding--

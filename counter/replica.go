@@ -125,7 +125,7 @@ func (r *replica) setOwn(state shard) { r.merge(r.own, state) }
 // startHandshake announces this node to its neighbours, which reply with their shards.
 func (r *replica) startHandshake() {
 	for _, peer := range r.linkedPeers() {
-		r.historyOf(peer).greets = true
+		r.historyOf(peer).hasHandshake = true
 		r.host.sendToLink(peer, handshake{r.snapshot(peer)})
 	}
 }
@@ -223,7 +223,7 @@ func (r *replica) merge(o owner, state shard) (position int, covers bool) {
 func (r *replica) position(peer int) snapshot {
 	s := snapshot{lastChange: r.lastChange, stopChange: r.stopChange, neighbour: r.isNeighbour(peer)}
 	if h := r.histories[peer]; h != nil {
-		s.greets = h.greets
+		s.hasHandshake = h.hasHandshake
 		s.checks = h.checks
 		s.recent = h.recent
 	}

@@ -16,9 +16,9 @@ import (
 
 // linkHistory summarizes the commands that a link has been sent. Each snapshot repeats it.
 type linkHistory struct {
-	greets   bool // one of them was a handshake
-	checks   int
-	messages int
+	hasHandshake bool // one of them was a handshake
+	checks       int
+	messages     int
 	// recent holds the neighbour's latest message, and any earlier one with a ping, a pong or an acknowledgement that
 	// no later one replaces. If the command for every pong were lost, the node would suspect a healthy peer forever.
 	// The messages are in the order of their arrival, and the slice is never modified.
@@ -88,7 +88,7 @@ func (m resync) apply(l *crdtLink) {
 	if l.checks != m.state.checks {
 		check(m).apply(l)
 	}
-	if m.state.greets {
+	if m.state.hasHandshake {
 		handshake(m).apply(l)
 	}
 }

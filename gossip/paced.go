@@ -91,7 +91,7 @@ func (s *pacedStar) logLen() int      { return s.coordinator.Len() }
 func (s *pacedStar) ensureStarted() { s.handshake(false) }
 
 func (s *pacedStar) handshake(topology bool) {
-	s.coordinator.Greet(topology)
+	s.coordinator.Start(topology)
 	if topology {
 		s.c.After(announceAfter, timerAnnounce{})
 	}
@@ -189,4 +189,4 @@ func (s *pacedStar) SetTimer(t star.Timer, after time.Duration) {
 	s.timers[t] = s.c.After(after, starTimer{t})
 }
 
-func (s *pacedStar) Tell(peer int, command star.Command) { s.links.Send(peer, command) }
+func (s *pacedStar) SendToLink(peer int, command star.Command) { s.links.Send(peer, command) }

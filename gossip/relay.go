@@ -133,7 +133,7 @@ func (r *relayer) announce() {
 
 	r.greeting = true
 	for _, p := range r.peers {
-		r.tell(p, relay.Handshake{Log: r.set.Log})
+		r.sendToLink(p, relay.Handshake{Log: r.set.Log})
 	}
 }
 
@@ -151,7 +151,7 @@ func (r *relayer) receive(m message) {
 		}
 	case summaryMessage:
 		if p := r.sender(m.From); p != nil {
-			r.tell(p, relay.ReceivedSummary{Log: r.set.Log, Keys: r.store.sketchKeys(), Summary: m.Body})
+			r.sendToLink(p, relay.ReceivedSummary{Log: r.set.Log, Keys: r.store.sketchKeys(), Summary: m.Body})
 		}
 	case topologyRequest:
 		r.applyTopology(m)
@@ -176,14 +176,14 @@ func (r *relayer) offerAll(origin set.Origin) {
 		case p.index == origin.Link: // this link gets the log with the peer's message
 		case !p.role.Carries(r.rules, origin):
 		default:
-			r.tell(p, command)
+			r.sendToLink(p, command)
 		}
 	}
 }
 
-// tell sends a command to the link to a peer, and makes sure that the link gets the next two ticks: one to send what is
-// queued, and one to notice that it is idle. Apart from ticks, every command must go through tell.
-func (r *relayer) tell(p *peer, command relay.Command) {
+// sendToLink sends a command to the link to a peer, and makes sure that the link gets the next two ticks: one to send
+// what is queued, and one to notice that it is idle. Apart from ticks, every command must go through sendToLink.
+func (r *relayer) sendToLink(p *peer, command relay.Command) {
 	p.pendingTicks = 2
 	if p.role.Interval > 0 {
 		r.tickerOf(p).Next(p.role.Interval)

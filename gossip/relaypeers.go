@@ -118,7 +118,7 @@ func (r *relayer) openLink(index int) (string, link.Constructor[relay.Command, r
 
 func (r *relayer) resyncLink(index, _ int) {
 	p := r.peers[index]
-	r.tell(p, relay.Resync{
+	r.sendToLink(p, relay.Resync{
 		Log: r.set.Log, Role: p.role, Greet: r.greeting, PeerRestarts: p.restarts, AuditUpTo: p.auditUpTo,
 	})
 }

@@ -33,7 +33,7 @@ func (r *relayer) receiveFrame(from string, frame link.Frame) {
 		if err != nil {
 			frame.Items = nil
 		}
-		r.tell(p, relay.ReceivedFrame{Log: r.set.Log, Frame: frame})
+		r.sendToLink(p, relay.ReceivedFrame{Log: r.set.Log, Frame: frame})
 
 		restarted := p.detector.Frame(&frame, r.rules)
 		r.noteContact(p, restarted)
@@ -53,7 +53,7 @@ func (r *relayer) receiveBatch(from string, b relay.Body) {
 		if err != nil && !m.Empty {
 			m.ID = 0
 		}
-		r.tell(p, m)
+		r.sendToLink(p, m)
 
 		restarted := p.detector.Batch(&b)
 		r.noteContact(p, restarted)

@@ -33,7 +33,7 @@ func TestNodeWithoutTopologyStartsAHandshake(t *testing.T) {
 			if topology {
 				c.Ask("n1", `"type":"topology","topology":{}`)
 			}
-			c.Run(greetAfter(len(c.IDs)) - time.Millisecond)
+			c.Run(handshakeDelay(len(c.IDs)) - time.Millisecond)
 			if c.Sent > 0 {
 				t.Errorf("%s, topology %v: it spoke before the others need be there", config.Dissemination, topology)
 			}

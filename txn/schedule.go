@@ -63,7 +63,7 @@ func (s *store) sendDue(c *actor.Context[message]) {
 // flush sends the messages that are due for a peer, and reports whether there were any.
 func (s *store) flush(c *actor.Context[message], p *peer, now time.Duration) (sent bool) {
 	if s.departure.ledger.Begun() && p.link.Queued() > 0 {
-		p.link.Greet() // The peer acknowledges a hello immediately.
+		p.link.StartHandshake() // The peer acknowledges a hello immediately.
 	}
 
 	p.link.FlushTraced(now, peerTracer{c, p}, func(o link.Outgoing) {

@@ -126,7 +126,7 @@ func (s *store) greet(c *actor.Context[message]) {
 
 	s.greeted = true
 	for _, p := range s.peers {
-		p.link.Greet()
+		p.link.StartHandshake()
 	}
 	s.flushSoon(c)
 }

@@ -88,7 +88,7 @@ func (n *Node) Recall(p Part) { n.coordinator.Recall(star.Part(p)) }
 // do nothing. topology reports whether that message is Maelstrom's topology, which shows that the whole cluster has
 // just started. Otherwise the node may have been restarted, and asks its peers which values they have.
 func (n *Node) Greet(now time.Duration, topology bool) {
-	n.step(now, func() { n.coordinator.Greet(topology) })
+	n.step(now, func() { n.coordinator.Start(topology) })
 }
 
 // Own assigns a unique ID to a client's value, and returns a Part to pass to [Node.Add].
@@ -146,7 +146,7 @@ func (n *Node) View(ids []string) []string {
 		if l == nil {
 			continue
 		}
-		if acked, heard := l.Acknowledged(); heard {
+		if acked, contacted := l.Acknowledged(); contacted {
 			lines = append(lines, fmt.Sprintf("%s has %d of %d", ids[peer], acked, n.Len()))
 		}
 	}
@@ -165,7 +165,7 @@ func (c coordinatorHost) SetTimer(t star.Timer, after time.Duration) {
 	c.n.emit(func(h Host) { h.SetTimer(Timer{coordinator: t}, after, false) })
 }
 
-func (c coordinatorHost) Tell(peer int, command star.Command) {
+func (c coordinatorHost) SendToLink(peer int, command star.Command) {
 	n := c.n
 	if n.links[peer] == nil {
 		n.links[peer] = star.NewLink(linkEnv{n, peer}, n.coordinator.LinkConfig(peer), 0)

@@ -79,7 +79,7 @@ func (s *cumulative) full() bool {
 
 // peerRestarted keeps the values, because the endpoint discards them once the new incarnation has proven itself.
 func (s *cumulative) peerRestarted() {
-	s.endpoint.Greet()
+	s.endpoint.StartHandshake()
 	s.endpoint.Schedule()
 }
 
@@ -132,7 +132,7 @@ func (s *cumulative) send(o link.Outgoing, interval time.Duration) {
 func (s *cumulative) handshake() {
 	if !s.contacted {
 		s.greeting = true
-		s.endpoint.Greet()
+		s.endpoint.StartHandshake()
 		s.endpoint.Schedule()
 	}
 }

@@ -157,7 +157,7 @@ func (m Resync) apply(l *Link) {
 }
 
 func (m ReceivedFrame) apply(l *Link) {
-	l.heard()
+	l.noteContact()
 
 	r := l.sender.(*cumulative).receive(&m.Frame)
 	if r.Present {
@@ -170,7 +170,7 @@ func (m ReceivedFrame) apply(l *Link) {
 }
 
 func (m ReceivedBatch) apply(l *Link) {
-	l.heard()
+	l.noteContact()
 
 	helloAcked := l.sender.(*each).receive(m)
 	if m.SenderID != 0 || helloAcked {
@@ -184,7 +184,7 @@ func (m ReceivedBatch) apply(l *Link) {
 }
 
 func (m ReceivedSummary) apply(l *Link) {
-	l.heard()
+	l.noteContact()
 	l.challenging = false
 	l.comparison.receive(m, l.carries)
 	Offer{m.Log}.apply(l)
@@ -277,8 +277,8 @@ func (l *Link) flushIfDue() {
 	l.sender.flush(0)
 }
 
-// heard records that a message from the peer has arrived.
-func (l *Link) heard() {
+// noteContact records that a message from the peer has arrived.
+func (l *Link) noteContact() {
 	l.waiting = false
 	if l.silent {
 		l.silent = false

@@ -26,9 +26,9 @@ const IncarnationMax = 1 << 40
 // Host is the environment of a [Coordinator]. Peers are identified by their index in the cluster's node list.
 type Host interface {
 	Now() time.Duration
-	// Tell sends a command to the link to a peer. If there is no such link yet, the host first creates one with
+	// SendToLink sends a command to the link to a peer. If there is no such link yet, the host first creates one with
 	// [Coordinator.LinkConfig]. If the link misses a command or restarts, the host calls [Coordinator.Resync].
-	Tell(peer int, command Command)
+	SendToLink(peer int, command Command)
 	// SetTimer calls [Coordinator.Expire] after a delay. It replaces a pending timer of the same kind.
 	SetTimer(t Timer, after time.Duration)
 	// Learned is called for each value that is new to the set.
@@ -57,7 +57,7 @@ type Coordinator struct {
 	history     history
 	recalled    int             // number of items that were restored from the journal
 	members     map[int]*member // peers by index; absent until a peer has sent or been sent a message
-	started     bool            // Greet has been called
+	started     bool            // Start has been called
 	newCluster  bool            // the whole cluster has just started, so no node has any values
 	windows     windows
 	router      *route.Router
@@ -185,7 +185,7 @@ func (c *Coordinator) passToLink(from int, b *Body) role {
 	r := received{numbered{&body, m.messages}, c.snapshot(from)}
 	m.keep(r.numbered)
 
-	c.host.Tell(from, r)
+	c.host.SendToLink(from, r)
 	return r.role
 }
 
@@ -217,14 +217,14 @@ func (c *Coordinator) Report(peer int, r Report) {
 	case peerSilent:
 		c.router.Silent(peer)
 		if !c.router.IsChild(peer) && peer != c.router.Parent() {
-			c.host.Tell(peer, update{c.snapshot(peer)}) // the link can stop trying
+			c.host.SendToLink(peer, update{c.snapshot(peer)}) // the link can stop trying
 		}
 	}
 }
 
 // Resync makes up for the commands that the link to a peer has missed, or for the state that it has lost.
 func (c *Coordinator) Resync(peer int) {
-	c.host.Tell(peer, flush{acks: true, snapshot: c.snapshot(peer)})
+	c.host.SendToLink(peer, flush{acks: true, snapshot: c.snapshot(peer)})
 }
 
 // Expire handles the expiry of timer t.
@@ -241,7 +241,7 @@ func (c *Coordinator) Expire(t Timer) {
 
 func (c *Coordinator) offerToHub() {
 	if hub := c.router.Parent(); hub != c.self {
-		c.host.Tell(hub, update{c.snapshot(hub)})
+		c.host.SendToLink(hub, update{c.snapshot(hub)})
 	}
 }
 

@@ -120,7 +120,7 @@ func (l *Link) sendPingAndPong() {
 
 // Acknowledged returns the position in the history up to which the peer has acknowledged everything, and whether the
 // peer has sent any message.
-func (l *Link) Acknowledged() (position int, heardFrom bool) {
+func (l *Link) Acknowledged() (position int, contacted bool) {
 	return l.progress.acked, l.progress.incarnation != 0
 }
 

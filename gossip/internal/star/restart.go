@@ -16,11 +16,11 @@ func (c *Coordinator) Recall(p Part) {
 	c.recalled = c.Len()
 }
 
-// Greet starts the protocol. It must be called before the node handles its first message; later calls
+// Start starts the protocol. It must be called before the node handles its first message; later calls
 // do nothing. topology reports whether that message is Maelstrom's topology, which all nodes get when the cluster
 // starts, but a restarted node does not. A restarted node exchanges version vectors with its peers. It cannot do so at
 // init, because in a new cluster the peers may not be running yet.
-func (c *Coordinator) Greet(topology bool) {
+func (c *Coordinator) Start(topology bool) {
 	if c.started {
 		return
 	}
@@ -32,7 +32,7 @@ func (c *Coordinator) Greet(topology bool) {
 	}
 }
 
-// Announce starts the exchange that [Coordinator.Greet] skips in a new cluster, unless it has exchanged values.
+// Announce starts the exchange that [Coordinator.Start] skips in a new cluster, unless it has exchanged values.
 func (c *Coordinator) Announce() {
 	if c.newCluster && (len(c.members) == 0 || c.Len() == 0) {
 		c.checkNeighbours()
@@ -49,7 +49,7 @@ func (c *Coordinator) checkNeighbours() {
 
 func (c *Coordinator) check(peer int) {
 	c.member(peer).checks++
-	c.host.Tell(peer, check{c.snapshot(peer)})
+	c.host.SendToLink(peer, check{c.snapshot(peer)})
 }
 
 // Disown undoes [Coordinator.Own] for a value that could not be saved. It releases the ID of that value and all later

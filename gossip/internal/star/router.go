@@ -14,7 +14,7 @@ func (h routerHost) Now() time.Duration { return h.c.host.Now() }
 func (h routerHost) SetTimer(t route.Timer, after time.Duration) { h.c.host.SetTimer(Timer(t), after) }
 
 func (h routerHost) Send(peer int) {
-	h.c.host.Tell(peer, routing{h.c.snapshot(peer)})
+	h.c.host.SendToLink(peer, routing{h.c.snapshot(peer)})
 }
 
 func (h routerHost) Check(peer int) { h.c.check(peer) }
@@ -22,7 +22,7 @@ func (h routerHost) Check(peer int) { h.c.check(peer) }
 func (h routerHost) Changed(previous int) {
 	if previous != h.c.router.Parent() {
 		h.c.offerToHub()
-		h.c.host.Tell(previous, update{h.c.snapshot(previous)})
+		h.c.host.SendToLink(previous, update{h.c.snapshot(previous)})
 	}
 	h.c.wakeWindows()
 }

@@ -86,7 +86,7 @@ func TestCoordinatorTranscripts(t *testing.T) {
 			switch in.Verb {
 			case "start":
 				h.c = NewCoordinator(h, testConfig, route.Layout{Nodes: in.Int(1)}, in.Int(0), 1)
-				h.c.Greet(true)
+				h.c.Start(true)
 			case "add":
 				v, err := set.ValueOf(wire.Raw(in.Rest))
 				if err != nil {
@@ -116,7 +116,7 @@ func (h *scriptHost) SetTimer(t Timer, after time.Duration) {
 	h.After(t, after, func() { h.c.Expire(t) })
 }
 
-func (h *scriptHost) Tell(peer int, command Command) {
+func (h *scriptHost) SendToLink(peer int, command Command) {
 	name := strings.TrimPrefix(fmt.Sprintf("%T", command), "star.")
 	s := command.(interface{ state() snapshot }).state()
 	h.Printf("link n%d: %s (history %d, hub n%d)", peer, name, len(s.items), s.advert.Parent)

@@ -109,7 +109,7 @@ func (c *Coordinator) wakeWindows() {
 	wasStopped := c.windows.start()
 	if wasStopped {
 		c.closeWindow(0)
-		c.tellLeaves(flush{})
+		c.flushLeaves(flush{})
 	}
 }
 
@@ -124,7 +124,7 @@ func (c *Coordinator) followHub(length time.Duration) {
 		c.windows.length = min(length, c.windows.max)
 	}
 	c.closeWindow(followSlack)
-	c.tellLeaves(flush{acks: true})
+	c.flushLeaves(flush{acks: true})
 }
 
 // expireWindow handles the batch timer. The timer is early if followHub has closed a window since it was set.
@@ -138,7 +138,7 @@ func (c *Coordinator) expireWindow() {
 		c.windows.adapt(c.leafLeads())
 	}
 	c.closeWindow(0)
-	c.tellLeaves(flush{acks: true})
+	c.flushLeaves(flush{acks: true})
 }
 
 // leafLeads returns the leaves' lead times (see [pacer.lead]) in ascending order, or nil while fewer than half of them
@@ -186,13 +186,13 @@ func (c *Coordinator) forwardIfLate(b *Body) {
 func (c *Coordinator) forwardLateValues() {
 	c.windows.gathering = false
 	c.windows.forwarded = c.host.Now()
-	c.tellLeaves(flush{})
+	c.flushLeaves(flush{})
 }
 
-func (c *Coordinator) tellLeaves(f flush) {
+func (c *Coordinator) flushLeaves(f flush) {
 	c.windows.released = c.Len()
 	for _, leaf := range c.router.Children() {
 		f.snapshot = c.snapshot(leaf)
-		c.host.Tell(leaf, f)
+		c.host.SendToLink(leaf, f)
 	}
 }

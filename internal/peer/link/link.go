@@ -193,8 +193,9 @@ func (l *Link) Unsent() (items [][]byte) {
 // Reached returns the highest mark passed to [Link.Push] whose item the peer has acknowledged.
 func (l *Link) Reached() int64 { return l.reached }
 
-// Greet starts the handshake: the link announces this node's incarnation to the peer until the peer confirms it.
-func (l *Link) Greet() { l.helloPending = true }
+// StartHandshake starts the handshake: the link announces this node's incarnation to the peer until the peer confirms
+// it.
+func (l *Link) StartHandshake() { l.helloPending = true }
 
 // Announce makes the link send a message within AckDelay, so that the peer receives a new [Frame.Note]. The message is
 // not retransmitted.
@@ -281,7 +282,7 @@ func (l *Link) receive(now time.Duration, m *Frame, r *Received) {
 		r.Known = true
 	}
 	if m.Hello != 0 {
-		l.answerHello(now, m)
+		l.replyToHello(now, m)
 	}
 
 	switch {
@@ -411,9 +412,9 @@ func (l *Link) scheduleAck(now time.Duration, immediately bool) {
 	}
 }
 
-// answerHello schedules the reply to a frame that requests one. A node that was paused reads hundreds of identical
+// replyToHello schedules the reply to a frame that requests one. A node that was paused reads hundreds of identical
 // probes in a burst. The first maxRepeats get an immediate reply, and the others share one at the end of repeatPeriod.
-func (l *Link) answerHello(now time.Duration, m *Frame) {
+func (l *Link) replyToHello(now time.Duration, m *Frame) {
 	if m.First+int64(len(m.Items))-1 > l.receivedUpTo {
 		l.scheduleAck(now, true)
 		return

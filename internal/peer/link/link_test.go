@@ -89,7 +89,7 @@ func run(t *testing.T, seed uint64, kills bool) [2]*side {
 		for i := range sides {
 			if kills && !calm && random.IntN(60) == 0 {
 				sides[i] = start()
-				sides[i].Greet()
+				sides[i].StartHandshake()
 			}
 			if !calm && random.IntN(3) == 0 {
 				sides[i].count++
@@ -338,8 +338,8 @@ func TestBacklogOfProbesGetsFewReplies(t *testing.T) {
 // meet completes the handshake between two links.
 func meet(t *testing.T, now time.Duration, a, b *Link) {
 	t.Helper()
-	a.Greet()
-	b.Greet()
+	a.StartHandshake()
+	b.StartHandshake()
 	for range 4 {
 		for _, o := range a.Due(now) {
 			b.Receive(now, read(t, o))
@@ -386,7 +386,7 @@ func TestChallengeEchoAcceptsSuccessor(t *testing.T) {
 	before := read(t, a.Due(now)[0])
 
 	c := newLink(3)
-	c.Greet()
+	c.StartHandshake()
 	c.Push([]byte(`"of 3"`), 0)
 	if h := a.Receive(now, read(t, c.Due(now)[0])); h.Present || len(h.Items) != 0 {
 		t.Fatalf("an incarnation that may be over was heard: %+v", h)
@@ -416,7 +416,7 @@ func TestDuplicateChallengeEchoIsIgnored(t *testing.T) {
 	meet(t, 0, a, b)
 	c, d := newLink(3), newLink(4)
 	replace := func(now time.Duration, next *Link) *Frame {
-		next.Greet()
+		next.StartHandshake()
 		a.Receive(now, read(t, next.Due(now)[0]))
 		out := a.Due(now)
 		next.Receive(now, read(t, out[len(out)-1]))

@@ -200,7 +200,7 @@ func (r *Router) Receive(from int, h Header) {
 	case replied:
 		r.considerOffer(p)
 	default:
-		r.court(p)
+		r.probeBetterPath(p)
 	}
 
 	if h.Probe != 0 {
@@ -213,11 +213,11 @@ func (r *Router) Receive(from int, h Header) {
 func (r *Router) receiveProbe(p *peer, probe int64) {
 	p.probe = probe
 	p.probeAt = r.host.Now()
-	answered := r.answer(p)
+	replied := r.replyToProbe(p)
 
 	switch parent := r.peer(r.advert.Parent); {
 	case r.IsRoot() || p == parent:
-	case !answered && (r.couldAdopt(p) || !r.recent(parent.heardAt)):
+	case !replied && (r.couldAdopt(p) || !r.recent(parent.heardAt)):
 		r.host.Check(parent.index)
 	case len(p.path) == 1 && p.path.root() != 0:
 		r.doubtedAt = r.host.Now()
@@ -322,7 +322,7 @@ func (r *Router) follow(parent *peer, h Header) {
 		r.inherit(parent, h.Missing)
 	}
 	r.publish(parent.index, r.pathThrough(parent))
-	r.answerWaiting()
+	r.replyToWaitingProbes()
 }
 
 func (r *Router) pathThrough(parent *peer) Path {

@@ -24,7 +24,7 @@ func (r *Router) search() {
 	r.searchUntil = r.host.Now() + r.roundInterval()
 	r.inherited = nil
 	r.publish(r.layout.Home(r.self), Path{int64(r.self)})
-	r.answerWaiting()
+	r.replyToWaitingProbes()
 
 	r.unprobed = r.searchOrder()
 	r.probe(r.peer(r.layout.Home(r.self)))
@@ -128,9 +128,9 @@ func (r *Router) hasFreshPath() bool {
 	return r.IsRoot() || r.recent(r.peer(r.advert.Parent).confirmedAt)
 }
 
-// answer replies to a peer's probe if this node would be a better parent for it, and has recently confirmed its own
-// path. It reports whether it has replied.
-func (r *Router) answer(p *peer) bool {
+// replyToProbe replies to a peer's probe if this node would be a better parent for it, and has recently confirmed its
+// own path. It reports whether it has replied.
+func (r *Router) replyToProbe(p *peer) bool {
 	if !r.couldAdopt(p) || !r.hasFreshPath() {
 		r.probesWaiting = true
 		return false
@@ -143,22 +143,22 @@ func (r *Router) answer(p *peer) bool {
 	return true
 }
 
-// answerWaiting replies to the recent probes for which this node had no fresh or better path when they arrived.
-func (r *Router) answerWaiting() {
+// replyToWaitingProbes replies to the recent probes for which this node had no fresh or better path when they arrived.
+func (r *Router) replyToWaitingProbes() {
 	if !r.probesWaiting {
 		return
 	}
 	r.probesWaiting = false
 	for _, node := range slices.Sorted(maps.Keys(r.peers)) {
 		if p := r.peers[node]; p.probe != 0 && r.host.Now()-p.probeAt <= r.roundInterval() {
-			r.answer(p)
+			r.replyToProbe(p)
 		}
 	}
 }
 
-// court handles a message that shows a better path but is not a reply, so the peer may not hear this node. A node that
-// is searching probes the peer immediately, unless it has just probed an equally good one.
-func (r *Router) court(p *peer) {
+// probeBetterPath handles a message that shows a better path but is not a reply, so the peer may not hear this node. A
+// node that is searching probes the peer immediately, unless it has just probed an equally good one.
+func (r *Router) probeBetterPath(p *peer) {
 	switch last := r.courted; {
 	case !r.searching() || p.path.root() == r.advert.Path.root():
 		r.heard = p

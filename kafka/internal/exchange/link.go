@@ -134,7 +134,7 @@ func (b batch) apply(l *peerLink) {
 	needsHandshake := b.greet && !l.known
 	needsAckNow := b.hurry && l.endpoint.Queued() > 0
 	if needsHandshake || needsAckNow {
-		l.endpoint.Greet()
+		l.endpoint.StartHandshake()
 	}
 	l.endpoint.Flush(l.send)
 

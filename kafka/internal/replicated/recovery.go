@@ -60,7 +60,7 @@ func (r *replication) startHandshake() (first bool) {
 	r.recovery.started = true
 	for _, p := range r.progress {
 		r.requestTransfer(p)
-		r.links.Greet(p.peer)
+		r.links.ScheduleHandshake(p.peer)
 	}
 	return true
 }

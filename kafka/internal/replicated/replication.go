@@ -41,7 +41,7 @@ type replication struct {
 type peerLinks interface {
 	Push(to int, item []byte, mark int64)
 	Pushed(to int) int64
-	Greet(to int)
+	ScheduleHandshake(to int)
 	FlushSoon()
 	Backlog(to int) (items, bytes int)
 }

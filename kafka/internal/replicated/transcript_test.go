@@ -80,7 +80,7 @@ type scriptLinks struct {
 func (l *scriptLinks) Push(to int, item []byte, mark int64) {
 	l.Printf("link n%d: %s, mark %d", to+1, item, mark)
 }
-func (l *scriptLinks) Greet(to int)                   { l.Printf("link n%d: greet", to+1) }
+func (l *scriptLinks) ScheduleHandshake(to int)       { l.Printf("link n%d: greet", to+1) }
 func (l *scriptLinks) Pushed(int) int64               { return 0 }
 func (l *scriptLinks) FlushSoon()                     {}
 func (l *scriptLinks) Backlog(int) (items, bytes int) { return l.unacked, 0 }

@@ -22,12 +22,13 @@ import (
 
 // Config tunes a [Strategy]. The fields have the meanings of those in kafka.Config.
 type Config struct {
-	Fallback          bool // forward messages to the owners of their keys; otherwise the strategy is cas
-	Patience, Refresh time.Duration
-	ChunkBytes        int
-	Poll              msglog.Budget // the limits of a whole poll
-	Retention         int
-	BlindAppend       bool // enables the deliberate bug of that name
+	Fallback     bool          // forward messages to the owners of their keys; otherwise the strategy is cas
+	OwnerTimeout time.Duration // kafka.Config.Patience
+	Refresh      time.Duration
+	ChunkBytes   int
+	Poll         msglog.Budget // the limits of a whole poll
+	Retention    int
+	BlindAppend  bool // enables the deliberate bug of that name
 }
 
 // Strategy implements the broker's interface strategy for cas and fallback.
@@ -82,13 +83,13 @@ func (s *Strategy) Send(c *mailbox.Context, m mailbox.Send) {
 	w := s.forwarder.NewWrite(key, m.Body.Msg)
 
 	to := s.owners.Owner(key)
-	if to == exchange.ThisNode || !s.config.Fallback || s.peers.Unresponsive(to, s.config.Patience) {
+	if to == exchange.ThisNode || !s.config.Fallback || s.peers.Unresponsive(to, s.config.OwnerTimeout) {
 		s.logBypass(to, true)
 		s.append(c, key, w, mailbox.TimeLeft(c, m), m.Finish)
 		return
 	}
 
-	timeout := min(s.config.Patience, mailbox.TimeLeft(c, m))
+	timeout := min(s.config.OwnerTimeout, mailbox.TimeLeft(c, m))
 	s.forwarder.Send(c, to, key, w, timeout, func(offset wire.Appender, err error) {
 		s.logBypass(to, err != nil)
 		if err != nil {
