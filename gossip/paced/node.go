@@ -162,7 +162,8 @@ func (c coordinatorHost) Now() time.Duration   { return c.n.now }
 func (c coordinatorHost) Learned(value []byte) { c.n.emit(func(h Host) { h.Learned(value) }) }
 
 func (c coordinatorHost) SetTimer(t star.Timer, after time.Duration) {
-	c.n.emit(func(h Host) { h.SetTimer(Timer{coordinator: t}, after, false) })
+	const vary = false // only the retransmissions of links have jitter
+	c.n.emit(func(h Host) { h.SetTimer(Timer{coordinator: t}, after, vary) })
 }
 
 func (c coordinatorHost) SendToLink(peer int, command star.Command) {

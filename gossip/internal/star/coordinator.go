@@ -88,9 +88,11 @@ func (c *Coordinator) LinkConfig(peer int) LinkConfig {
 	// themselves.
 	if saved := config.AckDelay - config.Window; saved > 0 && c.layout.IsHub(c.self) && c.layout.IsHub(peer) {
 		config.AckDelay = config.Window
-		config.Retry = max(config.Retry-saved, config.Window)
+		config.Retry = max(config.Retry-saved, config.Window) // Retry includes AckDelay
 	}
 
+	// In a new cluster, the usual neighbours start empty and can skip the handshake. Once the tree has changed, any
+	// peer may have got values by another route.
 	return LinkConfig{
 		Config:      config,
 		self:        c.self,
@@ -154,9 +156,11 @@ func (c *Coordinator) Receive(from int, b *Body) {
 	}
 	isCurrent := c.observeIncarnation(from, b)
 	if !isCurrent {
-		return
+		return // the positions, the times and the advert do not apply to the current incarnation
 	}
 
+	// The order matters. The link may acknowledge only values that are in the set, and its snapshot must have the role
+	// that results from the advert in this message.
 	fresh := c.learn(Part{From: from, IDs: b.IDs, Values: b.Values})
 	c.member(from).inbound.receive(b)
 	c.passToRouter(from, b)
@@ -191,6 +195,7 @@ func (c *Coordinator) passToLink(from int, b *Body) role {
 
 // spread schedules the batches that a message causes. fresh reports whether it had new values.
 func (c *Coordinator) spread(from int, sender role, b *Body, fresh bool) {
+	// Only a leaf times its batches for this node's windows, so only its batches have a lead, or can be late.
 	if sender == peerIsLeaf {
 		c.member(from).lead = fromMicros(b.Lead)
 		if fresh {
@@ -200,8 +205,11 @@ func (c *Coordinator) spread(from int, sender role, b *Body, fresh bool) {
 
 	switch {
 	case fresh && sender == peerIsHub && !c.router.IsRoot():
+		// Closing the window now keeps it aligned with the hub's; see [windows]. A root still treats its home as its
+		// hub, in case messages pass in one direction, but keeps its own schedule.
 		c.followHub(fromMicros(b.Window))
 	case fresh:
+		// New values go to all neighbours in the tree. Each link skips those that came from its peer.
 		c.wakeWindows()
 		c.offerToHub()
 	case b.Epoch != 0 && sender == peerIsLeaf:
@@ -255,7 +263,7 @@ func (c *Coordinator) member(index int) *member {
 func (c *Coordinator) snapshot(peer int) snapshot {
 	m := c.member(peer)
 	s := snapshot{
-		items:   slices.Clip(c.history.items),
+		items:   slices.Clip(c.history.items), // the link reads this prefix while the history grows
 		inbound: m.inbound,
 		recent:  m.recent,
 		checks:  m.checks,
@@ -264,6 +272,7 @@ func (c *Coordinator) snapshot(peer int) snapshot {
 		signals: c.router.Signals(peer),
 	}
 
+	// The link sends values only to a neighbour in the tree. Any other peer keeps the role peerIsNeither.
 	switch {
 	case peer == c.router.Parent():
 		s.role = peerIsHub
@@ -271,6 +280,7 @@ func (c *Coordinator) snapshot(peer int) snapshot {
 		s.role = peerIsLeaf
 	}
 
+	// A stopped batch timer has no schedule that a leaf could follow.
 	if c.windows.running {
 		s.closes = c.windows.closed + c.windows.length
 		s.window = c.windows.length

@@ -63,11 +63,12 @@ func (l *Link) LogDecisions(d *describe.Decisions, peer string) {
 	p := &l.progress
 	switch {
 	case l.snapshot.role == peerIsNeither:
-		d.Abandon(peer)
+		d.Abandon(peer) // a peer outside the tree gets its values from other nodes
 	case !p.synced:
 		l.catchUpTo = len(l.snapshot.items)
 		d.CatchUp(peer, "comparing")
 	default:
+		// The peer never acknowledges skipped values at the end of the history, so acked need not reach catchUpTo.
 		for i := p.acked; i < l.catchUpTo; i++ {
 			if p.needs(i, &l.snapshot.items[i]) {
 				d.CatchUp(peer, "sending")

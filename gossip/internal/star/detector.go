@@ -53,8 +53,8 @@ func (d *detector) hasSparePing(allowed int) bool {
 	return d.pinging() && d.extraPings < allowed && d.missedPings == 0 && !d.silent()
 }
 
-// countTimeout records a timeout, and reports whether the coordinator must be told that the peer is silent. measured
-// says whether the timeout comes from measured round trips.
+// countTimeout records a timeout, and reports whether the link must report the peer as silent. measured is true
+// if the timeout comes from measured round trips.
 func (d *detector) countTimeout(measured bool) (suspect bool) {
 	if d.pinging() {
 		d.missedPings++
@@ -70,7 +70,7 @@ func (d *detector) countTimeout(measured bool) (suspect bool) {
 func (d *detector) suspects(measured bool) bool {
 	switch {
 	case d.ackedLately:
-		return false
+		return false // a new acknowledgement shows that messages pass in both directions
 	case !d.heardLately:
 		return true
 	case measured:

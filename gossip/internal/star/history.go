@@ -26,13 +26,16 @@ type item struct {
 func (h *history) learn(p Part) (fresh [][]byte) {
 	for i, id := range idsOf(p.IDs) {
 		if h.versions.covers(id) {
-			continue
+			continue // a retransmission, or a copy that came by another route
 		}
 		v, err := p.value(i)
 		if err != nil {
 			continue // cannot happen: the sender has parsed the value too
 		}
 
+		// The item must not refer to v.Text, which would keep the whole input line in memory. The set copies a new
+		// value, so the item can share that copy. It does not copy a value that it already has under another ID, and
+		// Last then returns an unrelated one.
 		isNew := h.values.Learn(v, set.Origin{})
 		raw := h.values.Last()
 		if isNew {
@@ -41,6 +44,8 @@ func (h *history) learn(p Part) (fresh [][]byte) {
 			raw = slices.Clone(v.Text)
 		}
 
+		// Even a known value gets an item, because its ID must spread. Otherwise the version vectors would keep a gap
+		// there, and could not list any later value of that incarnation.
 		h.versions.addRange(id.incarnation, id.seq, id.seq)
 		h.items = append(h.items, item{id, raw, int32(p.From)})
 	}
@@ -54,6 +59,7 @@ func (h *history) parts(first, maxBytes int) (parts []Part) {
 		from := items[first].from
 		p := Part{From: int(from)}
 		end := first
+		// A part has a single sender, so it also ends where the sender changes.
 		for bytes := 0; end < len(items) && items[end].from == from && bytes < maxBytes; end++ {
 			bytes += len(items[end].raw)
 			p.Values = append(p.Values, items[end].raw)

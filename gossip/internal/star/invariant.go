@@ -14,7 +14,7 @@ func (l *Link) WatchAcks() func() (incarnation int64, values iter.Seq[[]byte]) {
 		p := &l.progress
 		if p.epoch != epoch {
 			epoch = p.epoch
-			checked = 0
+			checked = 0 // a new epoch starts again from position 0
 		}
 
 		fresh := l.snapshot.items[checked:p.acked]

@@ -152,6 +152,7 @@ func (l *Link) observe(s snapshot) {
 	p.lostBefore = s.inbound.lostBefore
 
 	if !l.started {
+		// The first role is not a change of role, which would force a handshake even in a new cluster.
 		l.started = true
 		before.role = s.role
 		if n := len(s.recent); n > 0 { // an earlier link may have handled these long ago
@@ -159,20 +160,25 @@ func (l *Link) observe(s snapshot) {
 		}
 	}
 
+	// lostBefore reveals a replacement that the incarnation does not: the link may have missed the commands between an
+	// incarnation's retirement and its return; see [member.reconsider].
 	replaced := p.incarnation != s.inbound.incarnation || before.inbound.lostBefore != p.lostBefore
 	if p.incarnation != 0 && replaced {
 		l.peerRestarted()
-		before.inbound = inbound{}
+		before.inbound = inbound{} // the old positions do not apply to the new incarnation
 	}
 	p.incarnation = s.inbound.incarnation
 
 	if s.role != before.role {
+		// The timeouts, the hub's schedule and the restriction to own values all belong to the old role. The peer has
+		// had other neighbours, so a new handshake must find out which values it has.
 		l.stopAwaiting()
 		timerSendAll{}.apply(l)
 		l.pacer = pacer{}
 		p.synced = false
 	}
 
+	// Comparing parts rather than upTo also acknowledges a duplicate, whose sender has missed the acknowledgement.
 	if s.inbound.parts != before.inbound.parts {
 		l.scheduleAck(before.inbound)
 	}
@@ -189,11 +195,15 @@ func (l *Link) scheduleAck(before inbound) {
 		l.trace(actor.RecordState, actor.FactHas, 0, in.upTo)
 	}
 
+	// The next batch usually carries the acknowledgement, so the timer waits for at least a window. Further values do
+	// not restart it, or a steady stream would postpone it forever.
 	if !l.owesAck {
 		l.owesAck = true
 		l.env.SetTimer(timerAck{}, max(l.config.AckDelay, l.config.Window))
 	}
 
+	// A peer outside the tree does not retransmit, and a silent one would probably not get the report. The timer gives
+	// reordered messages time to close the gap.
 	reportsGaps := l.snapshot.role != peerIsNeither && !l.detector.silent()
 	if reportsGaps && in.hasGap() && !l.gapPending {
 		l.gapPending = true
@@ -211,24 +221,31 @@ func (l *Link) receive(m numbered) {
 	b := m.body
 	p := &l.progress
 	l.messages = m.number
+	// A peer that sends while the link waits for it gets more pings before it is reported; see [detector.suspects].
 	l.detector.heardLately = l.detector.awaiting
 
 	if b.pingsLink() {
+		// The pong leaves with the next message, at the latest at the end of [Link.Handle].
 		l.next.Pong = b.Ping
 		l.next.WantsVersions = max(l.next.WantsVersions, b.WantsVersions)
 	}
 	p.versions.merge(b.Versions)
+	// An acknowledgement or a pong for an earlier incarnation refers to another history and another clock.
 	if b.AckIncarnation == l.config.incarnation {
 		l.receiveAck(b)
 	}
 
 	switch {
 	case l.snapshot.role == peerIsNeither:
+		// This peer gets no values, so there is nothing to resume.
 	case l.detector.silent():
+		// A pong would have ended the silence in receiveAck. If the peer has pinged, the reply can carry a ping without
+		// an extra message.
 		if l.next.Pong != 0 {
 			l.ping() // only a pong proves that the peer can hear this node again
 		}
 	case b.WantsVersions != 0 && !p.synced:
+		// The peer's version vector completes the handshake, so the link can send what the peer is missing.
 		p.synced = true
 		p.known = true
 		if p.flight.mayBeQueued(fromMicros(b.Pong)) {
@@ -237,6 +254,7 @@ func (l *Link) receive(m numbered) {
 			l.catchUp()
 		}
 	case l.snapshot.role == peerIsLeaf && l.pending():
+		// A leaf gets its values when a window closes, and the batch timer may have stopped.
 		l.env.Report(leafBehind)
 	}
 }
@@ -249,7 +267,7 @@ func (l *Link) receiveTimes(b *Body) {
 		return
 	}
 
-	if b.Window > 0 {
+	if b.Window > 0 { // a hub whose batch timer has stopped reports no window
 		l.pacer.observeHub(l.env.Now(), fromMicros(b.SentAt), fromMicros(b.Closes), fromMicros(b.Window))
 	}
 	if b.ArrivedOf > 0 {
@@ -259,7 +277,7 @@ func (l *Link) receiveTimes(b *Body) {
 
 func (f flush) apply(l *Link) {
 	if l.snapshot.role != peerIsLeaf {
-		return
+		return // [Coordinator.Resync] sends a flush to any link, but only a leaf gets batches
 	}
 	// A silent leaf probably receives nothing, so it gets a batch only in every third window.
 	if l.detector.silent() && l.env.Now()-l.sentAt < l.config.Window*5/2 {
@@ -268,6 +286,8 @@ func (f flush) apply(l *Link) {
 
 	l.sendPending()
 
+	// If a batch has just left, it has carried the acknowledgement and the advert. Otherwise they go alone, because the
+	// leaf expects its acknowledgement at the end of the window, and needs the advert to repair the tree.
 	ackIsDue := f.acks && l.owesAck
 	if !l.detector.silent() && (ackIsDue || l.snapshot.advert.Differs(l.advertised)) {
 		l.send(Outgoing{})
@@ -328,6 +348,7 @@ func (l *Link) scheduleBatch() {
 
 	wait := l.pacer.wait(l.env.Now())
 	if l.detector.silent() {
+		// A silent hub reports no schedule, and without one the pacer would send every value immediately.
 		wait = l.sentAt + l.config.Window - l.env.Now()
 	}
 
@@ -344,18 +365,20 @@ func (l *Link) scheduleBatch() {
 func (l *Link) sendPending() {
 	for more := l.pending(); more; {
 		m := l.progress.next(l.snapshot.items, l.config.BatchBytes, l.config.MessageBytes)
+		// Only the first transmission of a value is traced here; [Link.retransmit] traces the others.
 		if before := l.progress.sentMax; l.progress.sent > before {
 			l.progress.sentMax = l.progress.sent
 			l.trace(actor.RecordState, actor.FactSent, max(int64(before), m.First)+1, m.To)
 		}
 		l.sentAt = l.env.Now()
+		// A silent peer acknowledges nothing, so its messages would fill the send window for good.
 		if !l.detector.silent() {
 			l.progress.flight.add(l.sentAt, &m)
 		}
 
 		more = l.pending()
 		if more {
-			l.transmit(m)
+			l.transmit(m) // unlike send, this leaves the ping and the pong for the last message
 			continue
 		}
 
@@ -392,6 +415,7 @@ func (l *Link) transmit(m Outgoing) {
 	m.Path = advert.Path
 	l.advertised = *advert
 
+	// Every message carries the acknowledgement, so a delayed one no longer has to be sent by itself.
 	in := &l.snapshot.inbound
 	m.AckIncarnation = in.incarnation
 	m.AckEpoch = in.epoch
@@ -403,10 +427,12 @@ func (l *Link) transmit(m Outgoing) {
 
 	switch l.snapshot.role {
 	case peerIsHub:
+		// The hub chooses the length of its windows from Lead, and recognizes a late batch by Closes.
 		m.SentAt = route.Stamp(now)
 		m.Lead = l.pacer.lead().Microseconds()
 		m.Closes = l.pacer.aim(now).Microseconds()
 	case peerIsLeaf:
+		// The leaf's pacer needs these times. It takes each arrival as a new sample, so each is reported only once.
 		m.SentAt = route.Stamp(now)
 		m.Missing = advert.Missing
 		m.Closes = l.snapshot.closes.Microseconds()

@@ -96,24 +96,30 @@ func (m *member) observe(now time.Duration, incarnation int64, historyLen int) (
 	isRetired := i >= 0 && !m.retired[i].alive
 	switch {
 	case incarnation == 0 || isRetired:
-		return false, false
+		return false, false // the message names no sender, or is a late one from a replaced incarnation
 	case incarnation == m.inbound.incarnation || m.inbound.incarnation == 0:
+		// The first incarnation that this node sees replaces none, so nothing has to be discarded.
 		m.inbound.incarnation = incarnation
 		return true, false
 	}
 
+	// Incarnations have no order, so an unknown one is assumed to be the successor. A retiree gets here only if
+	// [member.reconsider] has found it alive.
 	next := inbound{incarnation: incarnation}
 	if i >= 0 {
 		next = m.retired[i].inbound // the peer does not retransmit what this node has acknowledged
 		m.retired = slices.Delete(m.retired, i, i+1)
 	}
-	next.lostBefore = historyLen
+	next.lostBefore = historyLen // the peer may have lost even the values that came from it
 
+	// The replaced incarnation is remembered so that its late messages do not count as another restart. The oldest
+	// retiree is the least likely to have any in flight.
 	if len(m.retired) == maxRetirees {
 		m.retired = slices.Delete(m.retired, 0, 1)
 	}
 	m.retired = append(m.retired, retiree{inbound: m.inbound, since: now})
 
+	// The lead and the recent pings and pongs came from the replaced incarnation.
 	m.inbound = next
 	m.lead = 0
 	m.recent = nil
@@ -123,14 +129,19 @@ func (m *member) observe(now time.Duration, incarnation int64, historyLen int) (
 // receive records the part of the peer's history that a message covers, if any.
 func (in *inbound) receive(b *Body) {
 	if b.Epoch == 0 || b.Epoch < in.epoch {
+		// The message has no values, or its positions are from before the peer started again from 0.
 		return
 	}
 	if b.Epoch > in.epoch {
+		// The peer has started again from position 0, and may now include values that it skipped before.
 		in.epoch = b.Epoch
 		in.upTo = 0
 		in.highest = 0
 	}
 
+	// The acknowledgement is cumulative, so upTo advances only over a part that leaves no gap before it. A part after a
+	// gap raises only highest. That keeps upTo <= highest, and their difference makes the link report the gap. The
+	// values of such a part are in the set, but the peer sends them again when it fills the gap.
 	if b.First <= in.upTo {
 		in.upTo = max(in.upTo, b.To)
 	}

@@ -94,6 +94,7 @@ func (p *pacer) ackWait(now, window time.Duration) time.Duration {
 
 	wait := p.untilClose(now) + p.allowance()
 	if wait < p.allowance()/2 {
+		// With less than half of its safety margin left, the batch may miss this window and wait for the next.
 		wait += p.window
 	}
 	return min(wait, p.window*3/2)

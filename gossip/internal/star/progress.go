@@ -114,10 +114,11 @@ func (p *progress) next(items []item, maxBytes, maxEncoded int) Outgoing {
 	for ; p.sent < len(items); p.sent++ {
 		it := &items[p.sent]
 		if !p.needs(p.sent, it) {
-			continue
+			continue // the range from First to To still covers it, so the peer sees no gap
 		}
-		bytes += len(it.raw) + 1
+		bytes += len(it.raw) + 1 // with its comma
 		encoded := bytes + maxIDBytes*(len(m.items)+1)
+		// The first value is taken whatever its size, or a long one would block the link forever.
 		if (bytes > maxBytes || encoded > maxEncoded) && len(m.items) > 0 {
 			break
 		}

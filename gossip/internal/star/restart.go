@@ -60,6 +60,7 @@ func (c *Coordinator) Disown(p Part) { c.lastSeq = min(c.lastSeq, firstRun(p.IDs
 // incarnation number, so that [Coordinator.Disown] never releases them.
 func (c *Coordinator) Adopt(values []set.Value) {
 	p := Part{From: c.self}
+	// A new ID for a known value would only send it through the whole cluster again.
 	for _, v := range values {
 		if !c.Values().Knows(v) {
 			p.Values = append(p.Values, v.Text)
@@ -67,9 +68,8 @@ func (c *Coordinator) Adopt(values []set.Value) {
 	}
 
 	if count := int64(len(p.Values)); count > 0 {
-		p.IDs = appendRun(nil, idRun{
-			node: int64(c.self), incarnation: c.incarnation%IncarnationMax + 1, first: c.lastAdopted + 1, count: count,
-		})
+		adopter := c.incarnation%IncarnationMax + 1 // the next number, within the valid range
+		p.IDs = appendRun(nil, idRun{node: int64(c.self), incarnation: adopter, first: c.lastAdopted + 1, count: count})
 		c.lastAdopted += count
 		c.Add(p)
 	}
@@ -100,6 +100,7 @@ func (l *Link) peerRestarted() {
 		l.env.SetTimer(timerSendAll{}, settleWindows*l.config.Window+l.retryTimeout())
 	}
 
+	// The pending pongs and acknowledgements, in both directions, concern the old incarnation.
 	l.stopAwaiting()
 	l.pacer = pacer{} // the new process has a different clock
 	l.owesAck = false
@@ -107,6 +108,8 @@ func (l *Link) peerRestarted() {
 
 func (timerSendAll) apply(l *Link) {
 	if p := &l.progress; p.ownOnly {
+		// The link has moved past the withheld values, so only a new epoch reaches them. The handshake lets it skip
+		// those that the hub has got from other leaves.
 		p.ownOnly = false
 		p.synced = false
 		p.startEpoch()

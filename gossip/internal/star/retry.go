@@ -19,11 +19,15 @@ func (timerRetry) apply(l *Link) {
 	l.detector.awaiting = false
 	switch {
 	case !l.expectsReply():
+		// Nothing is outstanding any more, or the deliberate bug SkipRetries is enabled.
 	case l.timeoutHasGrown():
+		// By the current estimate the reply is not overdue, and a timeout would cause a false suspicion.
 		l.await(l.retryTimeout() - l.detector.awaitedWith)
 	case l.pongMayStillCome():
+		// Attempts are at most route.MaxRetryInterval apart, but only an overdue pong counts against the peer.
 		l.ping()
 	case l.detector.hasSparePing(l.snapshot.timing.Retries):
+		// In a lossy network, one missing pong is too little evidence that the peer has failed.
 		l.detector.extraPings++
 		l.ping()
 	default:
@@ -57,7 +61,8 @@ func (l *Link) countTimeout() {
 	}
 
 	if l.detector.silent() && !wasSilent {
-		// Send only what is new if the peer may have any part of the history, or if there is a backlog.
+		// A silent peer is sent each pending value once, without a send window. So send only what is new if the peer
+		// may have any part of the history, or if there is a backlog. The next handshake recovers the skipped values.
 		if !l.progress.known || l.progress.flight.full() {
 			l.progress.skipTo(len(l.snapshot.items))
 		}
@@ -71,6 +76,7 @@ func (l *Link) retransmitOrPing() {
 	if l.progress.synced && l.progress.unacked() && l.progress.flight.bytes <= limits.BlindBytes.Get() {
 		l.retransmit()
 	}
+	// A retransmission includes a ping and sets timerRetry. If there was none, the ping goes alone.
 	if !l.detector.awaiting {
 		l.ping()
 	}
@@ -91,12 +97,14 @@ func (l *Link) retryTimeout() time.Duration {
 func (l *Link) ping() {
 	l.next.Ping = route.Stamp(l.env.Now())
 	if !l.detector.pinging() {
-		l.detector.pingedAt = l.next.Ping
+		l.detector.pingedAt = l.next.Ping // only the oldest is kept, so that the pong for any of them ends the wait
 	}
 	if !l.progress.synced {
 		l.next.WantsVersions = 1
 	}
 
+	// A silent peer gets one ping per round of the router. Until then the timeout doubles with each missed ping, in
+	// case round trips have become longer.
 	if l.detector.silent() {
 		l.await(l.snapshot.timing.Round)
 	} else {
@@ -143,22 +151,28 @@ func (l *Link) receiveAck(b *Body) {
 		l.trace(actor.RecordState, actor.FactAcked, 0, int64(p.acked))
 	}
 
+	// A pong counts only if it is for one of the outstanding pings. While there are any, an acknowledgement alone does
+	// not end the wait, because the link needs the pong to find out what was lost.
 	ponged := l.detector.pinging() && l.detector.pingedAt <= b.Pong && b.Pong <= route.Stamp(now)
 	if ponged || (advanced && !l.detector.pinging()) {
 		l.stopAwaiting()
 		if p.synced {
-			l.awaitAck()
+			l.awaitAck() // for the values that remain; without a handshake, [Link.Handle] pings instead
 		}
 	}
 
 	if !p.synced || l.snapshot.role == peerIsNeither {
+		// Nothing is retransmitted before the handshake has shown what the peer has, or to a peer outside the tree.
 		return
 	}
 
 	// Values are lost if a later ping has arrived without them. While more are being sent, allow for reordering.
 	overtaken := ponged && p.unacked() &&
 		(route.Stamp(l.sentAt) < b.Pong || p.flight.sentBefore(fromMicros(b.Pong)-l.retryTimeout()))
-	if !overtaken && b.Gap != 0 && p.flight.mayBeQueued(0) { // The gap's values may be in flight.
+	const noPing = 0 // no ping has overtaken the values, so only their size counts
+	if !overtaken && b.Gap != 0 && p.flight.mayBeQueued(noPing) {
+		// The gap's values may be waiting on a slow link, which a large retransmission would make slower still. A ping
+		// waits behind them, so its pong shows whether they are lost.
 		if !l.detector.pinging() {
 			l.ping()
 		}
@@ -170,6 +184,7 @@ func (l *Link) receiveAck(b *Body) {
 	case lost && !l.config.SkipRetries:
 		l.retransmit()
 	case wasFull:
+		// Values that the send window has held back have missed their batch, so they do not wait for another.
 		l.sendPending()
 	}
 }

@@ -31,7 +31,7 @@ func validRuns(runs []int64, values, nodes int) bool {
 	for ; len(runs) > 0; runs = runs[runLen:] {
 		r := firstRun(runs)
 		validNode := 0 <= r.node && r.node < int64(nodes)
-		validCount := 1 <= r.count && r.count <= int64(values)
+		validCount := 1 <= r.count && r.count <= int64(values) // the upper bound keeps the sum from overflowing
 		if !validNode || !validCount || r.first < 1 {
 			return false
 		}

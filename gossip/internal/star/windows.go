@@ -172,12 +172,14 @@ func (c *Coordinator) closeWindow(slack time.Duration) {
 func (c *Coordinator) forwardIfLate(b *Body) {
 	w := &c.windows
 	// Leaves that catch up with a new root are late too. They join one by one, so the extra batches are spaced out.
+	// Such a batch has a ping (see [Link.catchUp]), and a root other than node 0 exists only after a failure.
 	catchesUp := b.Ping != 0 && c.self != 0 && c.router.IsRoot()
 	switch {
 	case catchesUp && w.late(w.closed):
 		w.gathering = true
 		c.host.SetTimer(timerForward, max(w.gatherTime(), w.forwarded+w.length*2/3-c.host.Now()))
 	case w.late(fromMicros(b.Closes)):
+		// These values would otherwise wait for almost a whole window. Other late batches can share the extra one.
 		w.gathering = true
 		c.host.SetTimer(timerForward, w.gatherTime())
 	}

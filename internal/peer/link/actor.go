@@ -77,7 +77,7 @@ func newLinkActor[C, R any](
 	c *actor.Context[envelope[C, R]], n *node.Node, peer string, newMachine Constructor[C, R], ownerRestarts int,
 ) *linkActor[C, R] {
 	a := &linkActor[C, R]{c: c, node: n, peer: peer, timers: make(map[any]actor.Timer)}
-	a.next.missed = c.Restarts() > 0
+	a.next.missed = c.Restarts() > 0 // the new machine has seen none of the earlier commands
 	// The link of a restarted owner has the path of its predecessor, and therefore the same random numbers.
 	incarnation := func() int64 { return 1 + (c.Rand().Int64N(IncarnationMax)+int64(ownerRestarts)<<32)%IncarnationMax }
 	a.machine = newMachine(a, Start{Incarnation: incarnation, Restarts: c.Restarts()})
@@ -90,6 +90,8 @@ func newLinkActor[C, R any](
 
 func (a *linkActor[C, R]) Receive(c *actor.Context[envelope[C, R]], e envelope[C, R]) {
 	a.now = c.Elapsed()
+	// A mailbox may drop a command that it has already accepted, so the owner numbers its messages, and a jump reveals
+	// the loss. Timers come from this actor, and have no number.
 	if e.kind != kindTimer && e.after != a.commands {
 		a.commands = e.after
 		a.next.missed = true
@@ -105,16 +107,18 @@ func (a *linkActor[C, R]) Receive(c *actor.Context[envelope[C, R]], e envelope[C
 	case kindWatch:
 		a.watcher = e.reply
 		a.watched = true
-		a.watcher.Keep(c)
+		a.watcher.Keep(c) // the reply is sent in a later step, when there is something to report
 	}
 
 	if a.decisions != nil {
 		a.machine.(Decider).LogDecisions(a.decisions, a.peer)
 	}
+	// A command can change the number of items in flight without tracing a fact, as when a link takes items back.
 	if counter, counts := a.machine.(FlightCounter); counts && c.Traced() {
 		a.flight.EndStep(c, a.peer, counter)
 	}
 
+	// Without an open request, the reports accumulate until the owner's next one. Each request gets one reply.
 	if a.watched && (a.next.missed || len(a.next.reports) > 0) {
 		a.next.peer = a.peer
 		a.next.restarts = c.Restarts()

@@ -31,7 +31,7 @@ func (l *Link) retransmit(now time.Duration) {
 	l.tries++
 	l.sent = l.acked
 	l.probing = l.tries > l.config.Tries
-	l.gapEnd = 0
+	l.gapEnd = 0 // retransmitting from acked makes the repair of gaps unnecessary
 	l.repair = repair{}
 
 	switch l.config.Bug {

@@ -52,6 +52,8 @@ func (e *Endpoint[C, R]) Schedule() {
 
 	switch {
 	case wanted && (!e.timerSet || at != max(e.timerAt, now)):
+		// This runs after every frame, so the timer is replaced only if its time changes. One that is already due is
+		// about to fire, and counts as set for now.
 		e.timerAt = at
 		e.env.SetTimer(e.timer, at-now)
 	case !wanted && e.timerSet:
@@ -92,6 +94,8 @@ func (l *Link) ReceiveTraced(now time.Duration, m *Frame, t Tracer) Received {
 	received := l.receivedUpTo
 
 	r := l.Receive(now, m)
+	// Sequence numbers start again with a new incarnation or epoch, so the values from before the frame would hide the
+	// progress that it has brought.
 	if l.peer.current != current || l.peerEpoch != peerEpoch {
 		received = 0
 	}

@@ -46,11 +46,13 @@ func (i *incarnations) classify(m *Frame) (senderStatus, []Frame) {
 	case m.From == i.current:
 		return senderCurrent, nil
 	case i.current == 0:
+		// There is no incarnation whose state a late frame could destroy, so the first needs no challenge.
 		i.current = m.From
 		return senderFirst, nil
 	}
 
 	index := i.find(m.From)
+	// Every incarnation of this node numbers its challenges from 1, so an echo counts only if it names this one.
 	if index < 0 || m.To != i.local || m.Echo != i.candidates[index].challenge {
 		return senderUnproven, nil
 	}
@@ -65,6 +67,8 @@ func (i *incarnations) classify(m *Frame) (senderStatus, []Frame) {
 func (i *incarnations) challenge(m *Frame) int64 {
 	index := i.find(m.From)
 	if index < 0 {
+		// A candidate keeps its number, so that a slow echo still matches. One that is dead never echoes, so the oldest
+		// gives way. If it is alive after all, its next frame gets a new challenge.
 		if len(i.candidates) == maxChallenged {
 			i.candidates = slices.Delete(i.candidates, 0, 1)
 		}
@@ -73,6 +77,7 @@ func (i *incarnations) challenge(m *Frame) int64 {
 		index = len(i.candidates) - 1
 	}
 
+	// Buffering only saves a retransmission, so a frame without items or beyond the limit can be dropped.
 	if c := &i.candidates[index]; len(c.buffered) < limits.BufferedFrames.Get() && len(m.Items) > 0 {
 		c.buffered = append(c.buffered, *m)
 	}

@@ -29,6 +29,7 @@ func (a *linkActor[C, R]) declareInvariant() {
 	if !ok {
 		return
 	}
+	// The peer runs the same service, so its actors have the same paths, with this node's ID in the link's name.
 	owner := strings.TrimSuffix(a.c.Path(), "/link/"+a.peer)
 	actor.Invariant(a.c, "the peer has what a link counts as acknowledged", checked.Invariant(Peer{
 		ID: a.peer,
@@ -46,7 +47,7 @@ func (a *linkActor[C, R]) declareInvariant() {
 }
 
 // Invariant returns a check that l counts only those items as acknowledged that the peer's link has received. peer
-// returns that link, or nil. A link that has been replaced since its acknowledgement had the items, and is not asked.
+// returns that link, or nil. A link that has been replaced since its acknowledgement had the items, and is not checked.
 // If has is not nil, it is called for each item that has become acknowledged since the previous check, as far as the
 // link had queued it by then.
 func (l *Link) Invariant(id string, peer func() *Link, has func(item []byte) error) func() error {
@@ -55,6 +56,8 @@ func (l *Link) Invariant(id string, peer func() *Link, has func(item []byte) err
 	return func() error {
 		var fresh []item
 		isNew := l.acked > 0 && (l.epoch != epoch || l.acked != acked)
+		// The link has already removed the acknowledged items, so they come from the queue of the previous check. That
+		// queue is unrelated if the epoch has changed.
 		if isNew && l.epoch == epoch {
 			fresh = queue[:min(int(l.acked-acked), len(queue))]
 		}
@@ -62,7 +65,7 @@ func (l *Link) Invariant(id string, peer func() *Link, has func(item []byte) err
 		acked = l.acked
 		queue = l.queue
 		if !isNew {
-			return nil
+			return nil // not calling peer saves a check after each of the peer's steps; see [Peer]
 		}
 
 		if l.peer.current == 0 {
@@ -71,12 +74,12 @@ func (l *Link) Invariant(id string, peer func() *Link, has func(item []byte) err
 		}
 		other := peer()
 		if other == nil || !l.isConnectedTo(other) {
-			return nil
+			return nil // the link that sent the acknowledgement is gone, and its successor need not have the items
 		}
 
 		received := other.receivedUpTo
 		if other.peerEpoch != l.epoch {
-			received = 0
+			received = 0 // its count is for the items of another epoch
 		}
 		if received < l.acked {
 			return fmt.Errorf(

@@ -133,6 +133,7 @@ func (l *Link) Push(data []byte, mark int64) {
 		l.overflowed = true
 		l.helloPending = true // the peer's reply will show that it is reachable again
 	}
+	// After an overflow, the item can be dropped: [Received].Lost will make the caller push all that the peer needs.
 	if !l.overflowed {
 		l.enqueue(item{data: data, mark: mark})
 	}
@@ -193,13 +194,12 @@ func (l *Link) Unsent() (items [][]byte) {
 // Reached returns the highest mark passed to [Link.Push] whose item the peer has acknowledged.
 func (l *Link) Reached() int64 { return l.reached }
 
-// StartHandshake starts the handshake: the link announces this node's incarnation to the peer until the peer confirms
-// it.
+// StartHandshake makes the link announce this node's incarnation to the peer until the peer confirms it.
 func (l *Link) StartHandshake() { l.helloPending = true }
 
 // Announce makes the link send a message within AckDelay, so that the peer receives a new [Frame.Note]. The message is
 // not retransmitted.
-func (l *Link) Announce(now time.Duration) { l.scheduleAck(now, false) }
+func (l *Link) Announce(now time.Duration) { l.scheduleAck(now, ackAfterDelay) }
 
 // Hurry requests an immediate acknowledgement of the last item in the queue, for a caller whose window is full.
 func (l *Link) Hurry() { l.awaited = l.acked + int64(len(l.queue)) }
@@ -220,24 +220,27 @@ type Received struct {
 // Receive handles a message from the peer.
 func (l *Link) Receive(now time.Duration, m *Frame) (r Received) {
 	if m.From == 0 {
-		return r
+		return r // 0 stands for no incarnation, so the frame is malformed
 	}
 
 	status, buffered := l.peer.classify(m)
 	l.exchangeChallenges(m, status)
 	if status == senderUnproven {
-		return r
+		return r // the frame may be a late one from a predecessor; it is buffered until the sender echoes
 	}
 
 	if status == senderSuccessor {
+		// The queued items continue a sequence whose beginning the successor has never seen. Lost also covers an
+		// overflow that has not been reported yet.
 		l.startEpoch()
 		l.overflowed = false
 		r.Lost = true
-		l.scheduleAck(now, true) // Acknowledge the peer's response to the challenge.
+		l.scheduleAck(now, ackImmediately) // Acknowledge the peer's response to the challenge.
 	}
 
 	peerIsStarting := m.Hello != 0 && m.To == 0
-	if peerIsStarting && status == senderFirst { // The items that were sent earlier are lost.
+	if peerIsStarting && status == senderFirst {
+		// The items that were sent earlier are lost, so they are retransmitted without waiting for the timeout.
 		l.sent = l.acked
 		l.probing = false
 		l.tries = 0
@@ -247,8 +250,9 @@ func (l *Link) Receive(now time.Duration, m *Frame) (r Received) {
 	}
 
 	if status != senderCurrent {
-		l.startPeerEpoch(0)
+		l.startPeerEpoch(0) // each incarnation counts its epochs from 1
 	}
+	// The frames that waited for the echo arrived before m. Handling them saves their retransmission.
 	for i := range buffered {
 		l.receive(now, &buffered[i], &r)
 	}
@@ -263,10 +267,12 @@ func (l *Link) exchangeChallenges(m *Frame, status senderStatus) {
 	if status == senderUnproven {
 		challenge = l.peer.challenge(m)
 	}
+	// An echo proves that the challenged incarnation is alive, so a challenge to a predecessor gets none.
 	if m.To == l.peer.local {
 		echo = m.Challenge
 	}
 
+	// A reply beyond the limit is dropped like a lost message, and the peer's next attempt causes another.
 	if (challenge != 0 || echo != 0) && len(l.replies) < maxReplies {
 		reply := Outgoing{from: l.peer.local, epoch: l.epoch, to: m.From, challenge: challenge, echo: echo}
 		l.replies = append(l.replies, reply)
@@ -277,6 +283,7 @@ func (l *Link) exchangeChallenges(m *Frame, status senderStatus) {
 func (l *Link) receive(now time.Duration, m *Frame, r *Received) {
 	r.Present = true
 	addressed := m.To == l.peer.local
+	// A challenge names this incarnation before the peer has accepted it, so it does not complete the handshake.
 	if addressed && m.Challenge == 0 {
 		l.helloPending = false
 		r.Known = true
@@ -287,29 +294,33 @@ func (l *Link) receive(now time.Duration, m *Frame, r *Received) {
 
 	switch {
 	case m.To != 0 && !addressed:
-		l.scheduleAck(now, false) // The frame is for an earlier incarnation, so announce this one.
+		l.scheduleAck(now, ackAfterDelay) // The frame is for an earlier incarnation, so announce this one.
 		return
 	case m.Epoch < l.peerEpoch:
-		return
+		return // the frame was delayed, and its sequence numbers do not apply to the current epoch
 	case m.Epoch > l.peerEpoch:
-		l.startPeerEpoch(m.Epoch)
+		l.startPeerEpoch(m.Epoch) // the peer numbers its items from 1 in each epoch
 	}
 
-	if addressed && m.Echo < 0 {
+	if addressed && m.Echo < 0 { // pings are negative, unlike the challenges to new incarnations
 		l.receiveEcho(now, m.Echo)
 	}
 	if addressed && l.overflowed {
+		// The peer is reachable again, so now is the time for the caller to push what it is missing.
 		l.overflowed = false
 		r.Lost = true
 	}
-	if addressed && m.Of == l.epoch {
+	if addressed && m.Of == l.epoch { // an acknowledgement for another epoch counts other items
 		l.handleAck(now, m.Ack)
 		l.handleGap(now, m)
 	}
 
 	if len(m.Items) > 0 {
-		l.scheduleAck(now, false)
+		// Duplicates are acknowledged too, because the earlier acknowledgement may have been lost.
+		l.scheduleAck(now, ackAfterDelay)
 		r.Items = append(r.Items, l.reassemble(m)...)
+
+		// A gap is reported only if it outlasts reordering. Further frames do not postpone the report.
 		if len(l.outOfOrder) == 0 {
 			l.gapPending = false
 		} else if !l.gapPending {
@@ -321,11 +332,15 @@ func (l *Link) receive(now time.Duration, m *Frame, r *Received) {
 
 // handleGap schedules the retransmission of the items that m reports as missing. Each gap is retransmitted only once.
 func (l *Link) handleGap(now time.Duration, m *Frame) {
+	// A report is outdated if a later acknowledgement has arrived, or if a timeout has set sent back. The peer may also
+	// repeat it before the retransmission reaches it.
 	reportsCurrentGap := m.Ack == l.acked && m.Gap > l.acked+1 && m.Gap <= l.sent
 	if !reportsCurrentGap || l.lastGapAck == l.acked {
 		return
 	}
 
+	// An unresponsive peer gets only one message of items at a time. And retransmitting items that are merely queued
+	// would make a slow link slower.
 	probesWithItems := l.probing && l.acked >= l.pings.upTo // rather than with pings
 	if probesWithItems || !l.mayRetransmit() || l.gapMayBeQueued() {
 		return
@@ -340,7 +355,7 @@ func (l *Link) handleGap(now time.Duration, m *Frame) {
 	if isOverdue {
 		l.gapEnd = max(l.gapEnd, l.blindEnd(l.repair.upTo))
 	}
-	if isOverdue || !isRepairing {
+	if isOverdue || !isRepairing { // only these restart the deadline; see [repair]
 		l.repair = repair{upTo: l.sent, deadline: now + l.retryDelay()}
 	}
 
@@ -374,6 +389,8 @@ func (l *Link) startEpoch() {
 // contiguous.
 func (l *Link) reassemble(m *Frame) (fresh []wire.Raw) {
 	if m.First > l.receivedUpTo+1 && l.config.Bug != AcksOverGaps {
+		// The frame follows a gap, and waits until that is filled. A duplicate is dropped, and so is a frame that
+		// exceeds the limit. Its items stay unacknowledged, so the peer retransmits them.
 		at, found := slices.BinarySearchFunc(l.outOfOrder, m.First,
 			func(e Frame, first int64) int { return cmp.Compare(e.First, first) })
 		if !found && l.outOfOrderItems+len(m.Items) <= l.config.QueueMax {
@@ -384,6 +401,7 @@ func (l *Link) reassemble(m *Frame) (fresh []wire.Raw) {
 	}
 
 	fresh = l.appendFresh(fresh, m)
+	// A retransmission may divide the items differently, so a buffered frame can overlap those that have arrived.
 	for len(l.outOfOrder) > 0 && l.outOfOrder[0].First <= l.receivedUpTo+1 {
 		fresh = l.appendFresh(fresh, &l.outOfOrder[0])
 		l.outOfOrderItems -= len(l.outOfOrder[0].Items)
@@ -401,6 +419,12 @@ func (l *Link) appendFresh(fresh []wire.Raw, m *Frame) []wire.Raw {
 	return fresh
 }
 
+// The values of the last argument of [Link.scheduleAck].
+const (
+	ackImmediately = true
+	ackAfterDelay  = false
+)
+
 // scheduleAck schedules an acknowledgement, immediately or after AckDelay.
 func (l *Link) scheduleAck(now time.Duration, immediately bool) {
 	if !l.ackPending {
@@ -416,7 +440,8 @@ func (l *Link) scheduleAck(now time.Duration, immediately bool) {
 // probes in a burst. The first maxRepeats get an immediate reply, and the others share one at the end of repeatPeriod.
 func (l *Link) replyToHello(now time.Duration, m *Frame) {
 	if m.First+int64(len(m.Items))-1 > l.receivedUpTo {
-		l.scheduleAck(now, true)
+		// A frame with new items is not a repeated probe, and its sender may be waiting with a full window.
+		l.scheduleAck(now, ackImmediately)
 		return
 	}
 
@@ -426,7 +451,7 @@ func (l *Link) replyToHello(now time.Duration, m *Frame) {
 	}
 	l.repeats++
 	l.scheduleAck(now, l.repeats <= maxRepeats)
-	l.ackAt = min(l.ackAt, l.repeatsUntil)
+	l.ackAt = min(l.ackAt, l.repeatsUntil) // AckDelay may be much longer than the period
 }
 
 // handleAck removes the items up to the given number from the queue. It ignores a stale or impossible acknowledgement.
@@ -439,26 +464,29 @@ func (l *Link) handleAck(now time.Duration, upTo int64) {
 	for _, i := range l.queue[:n] {
 		l.reached = max(l.reached, i.mark)
 	}
-	l.measure(now, upTo)
+	l.measure(now, upTo) // before tries is reset, which shows whether there was a retransmission
 
 	l.queue = l.queue[n:]
 	if len(l.queue) == 0 {
-		l.queue = nil
+		l.queue = nil // an empty slice would keep the acknowledged items in memory
 	}
 
+	// Progress shows that the peer responds, so the backoff ends, and the remaining items get a new timeout.
 	l.acked = upTo
 	l.probing = false
 	l.tries = 0
-	l.sent = max(l.sent, upTo)
+	l.sent = max(l.sent, upTo) // a timeout may have set sent back while the acknowledgement was in flight
 	l.retryAt = now + l.retryDelay()
 }
 
 // Due returns the messages to send now.
 func (l *Link) Due(now time.Duration) []Outgoing {
+	// The timeout comes first, because it may set sent back, and the loops below then retransmit.
 	if l.sent > l.acked && now >= l.retryAt && l.mayRetransmit() {
 		l.expire(now)
 	}
 
+	// A reported gap goes before new items, because the peer can deliver nothing that follows it.
 	var out []Outgoing
 	bytes := 0
 	for from := l.acked; from < l.gapEnd && bytes < limits.BurstBytes.Get(); {
@@ -473,10 +501,11 @@ func (l *Link) Due(now time.Duration) []Outgoing {
 
 	for l.canSend() && bytes < limits.BurstBytes.Get() {
 		if l.sent == l.acked {
-			l.retryAt = now + l.retryDelay()
+			l.retryAt = now + l.retryDelay() // the timeout runs for the oldest item, so later ones do not restart it
 		}
 		o := l.newOutgoing(l.sent, l.acked+int64(len(l.queue)))
 		l.sent += int64(len(o.items))
+		// The acknowledgement of a retransmitted item could be for either copy, so it gives no round trip.
 		if l.timed == 0 && !o.retransmission {
 			l.timed = l.sent
 			l.timedAt = now
@@ -492,6 +521,8 @@ func (l *Link) Due(now time.Duration) []Outgoing {
 		l.handleAck(now, l.sent)
 	}
 
+	// Every message carries the acknowledgement and a pending hello. They need a message of their own only if no items
+	// are being sent.
 	ackDue := l.ackPending && now >= l.ackAt
 	helloDue := l.helloPending && now >= l.helloAt
 	gapDue := l.gapPending && now >= l.gapAt // A gap is reported again only if more frames arrive.
@@ -500,13 +531,15 @@ func (l *Link) Due(now time.Duration) []Outgoing {
 	}
 	if len(out) > 0 {
 		l.ackPending = false
-		l.helloAt = now + max(l.config.Retry, l.RoundTrip())
+		l.helloAt = now + max(l.config.Retry, l.RoundTrip()) // the reply cannot come before a round trip
 	}
 	if gapDue {
 		l.gapPending = false
-		out[0].gap = l.outOfOrder[0].First
+		out[0].gap = l.outOfOrder[0].First // gapPending implies that a frame is buffered
 	}
 
+	// Challenges and echoes carry no acknowledgement, so they do not count above. They go last, because an echo must
+	// follow the acknowledgement that its ping has requested, and a ping must follow the items.
 	out = append(out, l.replies...)
 	l.replies = nil
 	return out
@@ -544,10 +577,10 @@ func (l *Link) newOutgoing(from, to int64) Outgoing {
 	o := Outgoing{from: l.peer.local, epoch: l.epoch, to: l.peer.current, of: l.peerEpoch, ack: l.receivedUpTo}
 	isProbe := l.probing && from < to
 	if l.helloPending || isProbe {
-		o.hello = 1
+		o.hello = 1 // a probe needs an immediate reply, because the rest of the queue waits for it
 	}
 	if from == to {
-		return o
+		return o // only an acknowledgement, a hello or a gap report
 	}
 
 	o.first = from + 1
@@ -555,10 +588,11 @@ func (l *Link) newOutgoing(from, to int64) Outgoing {
 	bytes := 0
 	limit := l.config.Bytes
 	if l.probing && l.config.ProbeBytes > 0 {
-		limit = min(limit, l.config.ProbeBytes)
+		limit = min(limit, l.config.ProbeBytes) // a probe is repeated for as long as the peer is silent
 	}
 	for i, it := range o.items {
-		bytes += len(it.data) + 1
+		bytes += len(it.data) + 1 // with its comma
+		// The first item is taken whatever its size, or a long one would block the link forever.
 		if bytes > limit && i > 0 {
 			o.items = o.items[:i]
 			break
@@ -569,6 +603,7 @@ func (l *Link) newOutgoing(from, to int64) Outgoing {
 	o.retransmission = o.first <= l.highestSent
 	l.highestSent = max(l.highestSent, last)
 	if o.retransmission {
+		// The next acknowledgement may be for either copy, so the measurement is abandoned (Karn's rule).
 		l.timed = 0
 		l.pings.resentUpTo = last
 	}
@@ -584,6 +619,8 @@ func (l *Link) Next(now time.Duration) (at time.Duration, wanted bool) {
 		}
 	}
 
+	// Each condition matches one on which Due sends. If one were missing, its message would wait for an unrelated
+	// event. Items can remain after a call of Due, because it limits the size of a burst.
 	if l.canSend() || l.gapEnd > 0 || len(l.replies) > 0 {
 		consider(now)
 	}

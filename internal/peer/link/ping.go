@@ -29,6 +29,12 @@ func (p *pings) forget() {
 // maxUnmeasured is the number of consecutive retransmissions, each acknowledged, that suggest too short a timeout.
 const maxUnmeasured = 2
 
+// The values of the last argument of [Link.ping].
+const (
+	withAck    = true
+	withoutAck = false
+)
+
 // ping queues a ping. If wantsAck is set, the peer sends its acknowledgement before the echo.
 func (l *Link) ping(now time.Duration, wantsAck bool) {
 	o := Outgoing{from: l.peer.local, epoch: l.epoch, to: l.peer.current, challenge: -1 - now.Microseconds()}
@@ -43,17 +49,22 @@ func (l *Link) expire(now time.Duration) {
 	p := &l.pings
 	isCheap := l.flightBytes() <= int64(limits.BlindBytes.Get())
 	knownLost := l.acked < p.lostUpTo
+	// A ping is echoed only by the incarnation that it names, so it is of no use before the peer's first message.
 	if isCheap || knownLost || l.peer.current == 0 {
 		p.forget()
 		l.retransmit(now)
 		return
 	}
 
+	// The items may only be waiting on a slow link, so a ping goes instead. While the items before an earlier ping are
+	// unacknowledged, that ping's time is kept, so that its echo counts however late it is.
 	if l.acked >= p.upTo {
-		p.at = now.Truncate(time.Microsecond)
+		p.at = now.Truncate(time.Microsecond) // the precision of the echo with which it is compared
 		p.upTo = l.sent
 	}
-	l.ping(now, true)
+	l.ping(now, withAck)
+
+	// The ping counts as an attempt, so that the timeout backs off and a silent peer is noticed.
 	l.tries++
 	l.probing = l.tries > l.config.Tries
 	l.retryAt = now + l.retryDelay()
@@ -68,30 +79,38 @@ func (l *Link) gapMayBeQueued() bool {
 func (l *Link) receiveEcho(now time.Duration, echo int64) {
 	micros := -1 - echo
 	if micros > now.Microseconds() {
-		return
+		return // this link cannot have sent a ping with a time in the future
 	}
 
 	p := &l.pings
 	sentAt := time.Duration(micros) * time.Microsecond
 	l.roundTrips.Add(now, now-sentAt)
+
+	// The ping followed the items up to upTo, so those that are still unacknowledged are lost. Only the first such echo
+	// sets the timer, or further ones would keep postponing the retransmission.
 	if sentAt >= p.at && l.acked < p.upTo && p.lostUpTo != p.upTo {
 		p.lostUpTo = p.upTo
 		l.retryAt = now + gapTimeout // The echo may have overtaken the acknowledgement.
 	}
 }
 
-// measure takes a round trip from an acknowledgement of new items, or sends a ping if there has been none for too long.
+// measure updates the estimate of the round-trip time when the peer has acknowledged the items up to upTo. If
+// retransmissions keep preventing a measurement, it sends a ping to get one.
 func (l *Link) measure(now time.Duration, upTo int64) {
 	switch {
 	case l.timed != 0 && l.timed <= upTo:
+		// The timed item was sent only once, so the sample is unambiguous. The estimate excludes AckDelay, which
+		// retryDelay adds again.
 		l.roundTrips.Add(now, now-l.timedAt-l.config.AckDelay)
 		l.timed = 0
 		l.pings.unmeasured = 0
 	case l.tries > 0:
+		// The acknowledgement follows a retry, so it gives no sample. If the timeout is shorter than the round trip,
+		// that is true of all of them, and the estimate would never grow. The echo of a ping is unambiguous.
 		l.pings.unmeasured++
 		if l.pings.unmeasured == maxUnmeasured {
 			l.pings.unmeasured = 0
-			l.ping(now, false)
+			l.ping(now, withoutAck)
 		}
 	}
 }

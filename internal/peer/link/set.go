@@ -85,6 +85,7 @@ func (s *Set[M, C, R]) Send(key int, command C) {
 	// A request for reports that did not fit into the mailbox has priority, so that reports cannot pile up in the link.
 	yields := h.blocked && !h.watching
 	if yields || h.ref.Send(envelope[C, R]{kind: kindCommand, command: command, after: h.sent}) != actor.Accepted {
+		// The command is not queued. After retryDelay, [Set.Retry] has the owner make up for it.
 		h.stale = true
 		s.block(h)
 		return
@@ -120,10 +121,13 @@ func (s *Set[M, C, R]) watch(h *handle[C, R]) {
 	}, func(a actor.Answer[status[R]]) {
 		switch {
 		case errors.Is(a.Err, actor.ErrStopped):
-		case a.Err != nil: // the mailbox was full, or the link has panicked
+			// No further report can come. watching stays set, so that the request is not repeated.
+		case a.Err != nil:
+			// The mailbox was full, or the link has panicked. An immediate retry would probably fail too.
 			h.watching = false
 			s.block(h)
 		default:
+			// The next request goes first, because the commands that the reports cause could fill the mailbox.
 			h.watching = false
 			s.watch(h)
 			s.deliver(h, a.Value)

@@ -51,6 +51,12 @@ func (r *Router) logMove(before, after Path) {
 	}
 }
 
+// The values of the last argument of [Router.logSilence].
+const (
+	peerIsSilent = true
+	peerReplies  = false
+)
+
 func (r *Router) logSilence(node int, silent bool) {
 	if d := r.decisions; d != nil {
 		d.Suspect(d.Nodes[node], silent)

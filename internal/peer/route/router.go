@@ -183,7 +183,7 @@ func (r *Router) Receive(from int, h Header) {
 	replied := h.Pong != 0
 	if replied || h.Confirms {
 		p.confirmedAt = now
-		r.logSilence(from, false)
+		r.logSilence(from, peerReplies)
 	}
 	if replied && p == r.suspect && p.path.admits(r.self) {
 		r.suspect = nil
@@ -227,7 +227,7 @@ func (r *Router) receiveProbe(p *peer, probe int64) {
 
 // Silent handles a link's report that its peer does not reply.
 func (r *Router) Silent(node int) {
-	r.logSilence(node, true)
+	r.logSilence(node, peerIsSilent)
 	p := r.peer(node)
 	switch {
 	case node == r.advert.Parent && !r.IsRoot():
