@@ -82,6 +82,7 @@ const hub = 0 // index of the hub of a star
 func (c *Config) Settings() setting.List {
 	strategy := strategyTable.Setting(&c.Strategy, CRDT)
 	strategy.Resolve = func(int) { *c, _ = c.withDefaults() }
+	strategy = setting.WithConvergence(strategy, c.convergence)
 
 	return append(setting.List{
 		strategy,

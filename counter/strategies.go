@@ -14,6 +14,8 @@ type row struct {
 	interval   time.Duration // the default of --interval
 	start      func(n *node.Node, c Config) error
 	compatible func(a, b []string) bool // see [peers.Terms]
+	// convergence estimates how long an add can take to show in the reads of every node.
+	convergence func(c *Config, in setting.Cluster) time.Duration
 }
 
 var strategyTable = setting.Table[row]{
@@ -30,7 +32,8 @@ var strategyTable = setting.Table[row]{
 			Survives: setting.NetworkFaults | setting.DiskLoss | setting.NodeLoss,
 		},
 		interval: 1500 * time.Millisecond, start: startCRDT,
-		compatible: peers.SamePrefix, // The router's messages name nodes by their indexes.
+		compatible:  peers.SamePrefix, // The router's messages name nodes by their indexes.
+		convergence: crdtConvergence,
 	},
 	{
 		Strategy: setting.Strategy{
@@ -42,7 +45,33 @@ var strategyTable = setting.Table[row]{
 			Survives: setting.NetworkFaults | setting.DiskLoss | setting.NodeLoss,
 		},
 		interval: time.Second, start: startStore,
+		convergence: storeConvergence,
 	},
 }
 
 func (c *Config) row() row { return strategyTable.Row(string(c.Strategy)) }
+
+// convergence returns the estimate of the selected strategy, if its row has one; see [setting.Convergence].
+func (c *Config) convergence(in setting.Cluster) (needed time.Duration, known bool) {
+	if estimate := c.row().convergence; estimate != nil {
+		return estimate(c, in), true
+	}
+	return 0, false
+}
+
+// crdtConvergence allows an interval and a latency for each hop.
+func crdtConvergence(c *Config, in setting.Cluster) time.Duration {
+	hop := c.Interval + in.Latency
+	if c.Topology == Star && in.Nodes > 2 {
+		return 2 * hop // from one leaf through the hub to another
+	}
+	return hop
+}
+
+// storeConvergence allows for the cache of the reader, and for the delay of a write if the reader depends on it.
+func storeConvergence(c *Config, _ setting.Cluster) time.Duration {
+	if c.Write == Behind && c.Read == FromStore {
+		return c.Interval + c.MaxAge
+	}
+	return c.MaxAge
+}

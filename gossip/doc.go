@@ -61,6 +61,7 @@
 //	handover.go        hands the set to other nodes during an orderly stop
 //	strategies.go      what a strategy implements, and the table of all strategies
 //	topology.go        the table of topologies
+//	convergence.go     how long a value can take to reach every node, from the rows of both tables
 //
 //	pushpull.go        push-pull, the shortest strategy: which peers it chooses, and when
 //	pushpull_link.go   its messages and its actor gossip/link/n7, which a new strategy can reuse

@@ -23,6 +23,13 @@ func routePushPull(n *node.Node, _ Config, to actor.Ref[message]) {
 	routeExchanges(n, pushPullType, to)
 }
 
+// pushPullConvergence estimates how long a value can take to reach every node. The number of nodes that have it roughly
+// triples in each round, unless the topology needs more hops.
+func pushPullConvergence(c *Config, in network) time.Duration {
+	rounds := max(in.diameter, levels(in.nodes, 3))
+	return time.Duration(rounds) * (c.Interval + in.latency)
+}
+
 // pushPull chooses the peers. It runs in the store.
 type pushPull struct {
 	store      *store `eddy:"-"`

@@ -1,6 +1,8 @@
 package gossip
 
 import (
+	"time"
+
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/setting"
@@ -24,6 +26,8 @@ type row struct {
 	defaults Config // only Topology, Ack and Interval are used
 	create   func(s *store) strategy
 	routes   func(n *node.Node, c Config, to actor.Ref[message]) // routes the messages of peers to the store
+	// convergence estimates how long a value can take to reach every node; see convergence.go.
+	convergence func(c *Config, in network) time.Duration
 
 	check        func(c *Config) error // optionally rejects further combinations of settings
 	handlesGiven bool                  // the strategy handles topologyRequest, and so supports --topology given
@@ -43,6 +47,8 @@ var strategyTable = setting.Table[row]{
 		},
 		defaults: Config{Topology: "mesh", Interval: pushPullInterval},
 		create:   newPushPull, routes: routePushPull,
+
+		convergence: pushPullConvergence,
 	},
 	{
 		Strategy: setting.Strategy{
@@ -53,6 +59,8 @@ var strategyTable = setting.Table[row]{
 		},
 		defaults: Config{Topology: "grid", Ack: AckEach},
 		create:   newRelayer, routes: routeRelay, handlesGiven: true,
+
+		convergence: hopByHopConvergence,
 	},
 	{
 		Strategy: setting.Strategy{
@@ -63,6 +71,8 @@ var strategyTable = setting.Table[row]{
 		},
 		defaults: Config{Topology: "mesh", Ack: AckEach},
 		create:   newRelayer, routes: routeRelay, check: checkOrigin,
+
+		convergence: directConvergence,
 	},
 	{
 		Strategy: setting.Strategy{
@@ -73,6 +83,8 @@ var strategyTable = setting.Table[row]{
 		},
 		defaults: Config{Topology: "line", Ack: AckEach},
 		create:   newRelayer, routes: routeRelay, check: checkDetour, handlesGiven: true,
+
+		convergence: directConvergence,
 	},
 	{
 		Strategy: setting.Strategy{
@@ -83,6 +95,8 @@ var strategyTable = setting.Table[row]{
 		},
 		defaults: Config{Topology: "star", Ack: AckCumulative, Interval: defaultInterval},
 		create:   newRelayer, routes: routeRelay, check: checkBatch, handlesGiven: true,
+
+		convergence: hopByHopConvergence,
 	},
 	{
 		Strategy: setting.Strategy{
@@ -96,5 +110,7 @@ var strategyTable = setting.Table[row]{
 		},
 		defaults: Config{Topology: "star", Ack: AckCumulative, Interval: defaultWindow},
 		create:   newPacedStar, routes: routePaced, check: checkPaced, ownsSet: true,
+
+		convergence: hopByHopConvergence,
 	},
 }

@@ -24,16 +24,33 @@ type topologyRow struct {
 	// links returns the neighbours of node i among n nodes, in any order. Duplicates, i itself and indexes outside the
 	// cluster are ignored. Links must be mutual, and must connect all nodes.
 	links func(i, n, width int) []int
+	// diameter estimates the number of hops between the most distant of n nodes; see convergence.go. The result may
+	// exceed n-1.
+	diameter func(n, width int) int
+	leafless bool // every node has several neighbours, except in the smallest clusters
 }
 
 var topologyTable = []topologyRow{
-	{"given", func(_, _, _ int) []int { return nil }},
-	{"line", func(i, _, _ int) []int { return []int{i - 1, i + 1} }},
-	{"grid", gridLinks},
-	{"tree:k", treeLinks},
-	{"star", func(i, n, _ int) []int { return clusterLinks(i, n, n) }},
-	{"clusters:k", clusterLinks},
-	{"mesh", func(_, n, _ int) []int { return indexes(0, n, 1) }},
+	{
+		name:     "given",
+		links:    func(_, _, _ int) []int { return nil },
+		diameter: hops(1), // for Maelstrom's topology total; its others have equivalents in this table
+	},
+	{
+		name:     "line",
+		links:    func(i, _, _ int) []int { return []int{i - 1, i + 1} },
+		diameter: func(n, _ int) int { return n - 1 },
+	},
+	{name: "grid", links: gridLinks, diameter: gridDiameter, leafless: true},
+	{name: "tree:k", links: treeLinks, diameter: treeDiameter},
+	{name: "star", links: func(i, n, _ int) []int { return clusterLinks(i, n, n) }, diameter: hops(2)},
+	{name: "clusters:k", links: clusterLinks, diameter: hops(3)},
+	{name: "mesh", links: func(_, n, _ int) []int { return indexes(0, n, 1) }, diameter: hops(1), leafless: true},
+}
+
+// hops returns a diameter that does not depend on the size of the cluster.
+func hops(count int) func(n, width int) int {
+	return func(_, _ int) int { return count }
 }
 
 func topologyNames() (names []string) {
@@ -87,18 +104,27 @@ func indexes(first, end, step int) (all []int) {
 	return all
 }
 
-// gridLinks lays out the nodes like Maelstrom's own grid, whose side is the square root of n, rounded up.
+// gridSide returns the side of Maelstrom's own grid, which is the square root of n, rounded up.
+func gridSide(n int) int { return int(math.Ceil(math.Sqrt(float64(n)))) }
+
+// gridLinks lays out the nodes like Maelstrom's own grid.
 func gridLinks(i, n, _ int) []int {
-	side := int(math.Ceil(math.Sqrt(float64(n))))
+	side := gridSide(n)
 	rowStart := i - i%side
 	return []int{i - side, max(i-1, rowStart), min(i+1, rowStart+side-1), i + side}
 }
+
+// gridDiameter is the distance between opposite corners.
+func gridDiameter(n, _ int) int { return 2 * (gridSide(n) - 1) }
 
 // treeLinks links a node to its children and to its parent.
 func treeLinks(i, n, width int) []int {
 	firstChild := i*width + 1
 	return append(indexes(firstChild, min(firstChild+width, n), 1), (i-1)/width)
 }
+
+// treeDiameter estimates the distance from a leaf up to the root, and down to another leaf.
+func treeDiameter(n, width int) int { return 2 * max(1, levels(n, max(2, width))-1) }
 
 // clusterLinks forms groups of width nodes. The first node of a group is its hub, and is linked to the group and to
 // every other hub.

@@ -58,17 +58,35 @@ func (c Config) link() link.Config {
 
 const defaultInterval = 50 * time.Millisecond
 
-var strategyTable = setting.Table[setting.Strategy]{
-	{Name: string(Transactions)},
-	{Name: string(Writes), Ignores: "batch-bytes"},
-	{Name: string(Local), Ignores: "batch-bytes queue-max"},
+// row describes a strategy.
+type row struct {
+	setting.Strategy
+	// convergence estimates how long a write can take to reach every node that it is sent to.
+	convergence func(c *Config, in setting.Cluster) time.Duration
+}
+
+var strategyTable = setting.Table[row]{
+	{setting.Strategy{Name: string(Transactions)}, oneHop},
+	{setting.Strategy{Name: string(Writes), Ignores: "batch-bytes"}, oneHop},
+	{setting.Strategy{Name: string(Local), Ignores: "batch-bytes queue-max"}, noHop},
+}
+
+func oneHop(c *Config, in setting.Cluster) time.Duration { return c.Interval + in.Latency }
+func noHop(*Config, setting.Cluster) time.Duration       { return 0 }
+
+// convergence returns the estimate of the selected strategy, if its row has one; see [setting.Convergence].
+func (c *Config) convergence(in setting.Cluster) (needed time.Duration, known bool) {
+	if estimate := strategyTable.Row(string(c.Strategy)).convergence; estimate != nil {
+		return estimate(c, in), true
+	}
+	return 0, false
 }
 
 // Settings describes the fields of c as settings, from which flags are derived. A setting whose default depends on
 // other settings is listed after them.
 func (c *Config) Settings() setting.List {
 	list := setting.List{
-		strategyTable.Setting(&c.Strategy, Transactions),
+		setting.WithConvergence(strategyTable.Setting(&c.Strategy, Transactions), c.convergence),
 		{Name: "interval", Field: &c.Interval, Default: defaultInterval, Help: "interval between messages to a node"},
 		{
 			Name:    "ack-delay",

@@ -56,7 +56,7 @@ func GSet() service.Service {
 
 var gossipSearch = []string{"strategy=flood,origin,batch,paced", "topology=line,grid,tree:4,star", "interval=50ms..1s"}
 
-var resolveGossip = resolver(func() configuration { return new(gossip.Config) }, gossipConvergence)
+var resolveGossip = resolver(func() configuration { return new(gossip.Config) })
 
 func gossipFlags(
 	build func(gossip.Config) node.Service, check func(gossip.Config) error,

@@ -37,7 +37,7 @@ func PNCounter() service.Service {
 	}
 }
 
-var resolveCounter = resolver(func() configuration { return new(counter.Config) }, counterConvergence)
+var resolveCounter = resolver(func() configuration { return new(counter.Config) })
 
 func counterHelp() string { return helpWithStrategies("counter", new(counter.Config)) }
 

@@ -27,7 +27,7 @@ func Kafka() service.Service {
 		Hunt:     kafkaHunt,
 		Search:   []string{"strategy=leaderless,owner,cas,fallback", "window=5ms..500ms"},
 		Best:     map[string]service.Strategy{"5a": {Flags: []string{"--strategy", "local"}}},
-		Resolve:  resolver(func() configuration { return new(kafkaConfig) }, nil),
+		Resolve:  resolver(func() configuration { return new(kafkaConfig) }),
 	}
 }
 

@@ -13,8 +13,8 @@ import (
 // principal lists the settings that characterise a protocol. The others are minor unless a flag sets them.
 var principal = strings.Fields("strategy topology ack acks read write latency interval window batch refresh")
 
-// resolver returns the Resolve function of a service. converge is nil if the final reads do not depend on the recovery.
-func resolver(newConfig func() configuration, converge convergence) func([]string, setting.Cluster) setting.Setup {
+// resolver returns the Resolve function of a service.
+func resolver(newConfig func() configuration) func([]string, setting.Cluster) setting.Setup {
 	return func(args []string, in setting.Cluster) (setup setting.Setup) {
 		config := newConfig()
 		flags := pflag.NewFlagSet("resolve", pflag.ContinueOnError)
@@ -35,10 +35,8 @@ func resolver(newConfig func() configuration, converge convergence) func([]strin
 			}
 		}
 
-		if converge != nil && in.Nodes > 1 {
-			if needed := converge(config, in); needed > in.Recovery {
-				setup.RecoveryNeeded = needed
-			}
+		if needed, known := setting.Convergence(config.Settings(), in); known && needed > in.Recovery {
+			setup.RecoveryNeeded = needed
 		}
 		return setup
 	}

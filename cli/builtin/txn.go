@@ -18,7 +18,7 @@ func TxnRWRegister() service.Service {
 		Bugs:     txnBugs,
 		Hunt:     txnHunt,
 		Search:   []string{"strategy=transactions,writes", "interval=10ms..1s"},
-		Resolve:  resolver(func() configuration { return new(txn.Config) }, txnConvergence),
+		Resolve:  resolver(func() configuration { return new(txn.Config) }),
 	}
 }
 
@@ -36,7 +36,7 @@ func TxnListAppend() service.Service {
 		Bugs:     listAppendBugs,
 		Hunt:     listAppendHunt,
 		Search:   append([]string{"strategy=raft,chunks"}, raftSearch...),
-		Resolve:  resolver(func() configuration { return new(serial.Config) }, nil),
+		Resolve:  resolver(func() configuration { return new(serial.Config) }),
 	}
 }
 

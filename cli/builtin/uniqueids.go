@@ -13,7 +13,7 @@ func UniqueIDs() service.Service {
 		Short:    "Generates IDs that are unique across the cluster",
 		Long:     help("unique-ids"),
 		Flags:    uniqueIDFlags,
-		Resolve:  resolver(func() configuration { return new(uniqueids.Config) }, nil),
+		Resolve:  resolver(func() configuration { return new(uniqueids.Config) }),
 		Bugs:     uniqueIDBugs,
 		Hunt:     uniqueIDHunt,
 		Search:   []string{"strategy=counter,snowflake"},

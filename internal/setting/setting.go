@@ -10,6 +10,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"time"
 
 	"eddy/internal/text/suggest"
 )
@@ -37,6 +38,8 @@ type Setting struct {
 	// Resolve fills in the whole configuration for a cluster of the given size. The first setting of a [List] has it if
 	// [List.Fill] is not enough.
 	Resolve func(nodes int)
+
+	convergence func(Cluster) (time.Duration, bool) // see [WithConvergence]
 }
 
 // Words describes a default that the program sets instead of [List.Fill].
