@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"go.uber.org/zap"
+
 	"eddy/actor"
 	"eddy/actor/node/wire"
 	"eddy/gossip/internal/star"
@@ -174,6 +176,9 @@ func (c coordinatorHost) SendToLink(peer int, command star.Command) {
 	n.internal = append(n.internal, func() { n.links[peer].Handle(command) })
 }
 
+// noLog discards the log lines of links, because a [Host] has no log.
+var noLog = zap.NewNop()
+
 // linkEnv is the environment of one of a Node's links.
 type linkEnv struct {
 	n    *Node
@@ -181,6 +186,8 @@ type linkEnv struct {
 }
 
 func (e linkEnv) Now() time.Duration { return e.n.now }
+
+func (linkEnv) Log() *zap.Logger { return noLog }
 
 func (e linkEnv) Send(_ string, body wire.Appender) {
 	m := body.(star.Outgoing)

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"go.uber.org/zap"
+
 	"eddy/actor"
 	"eddy/actor/node/wire"
 	"eddy/gossip/set"
@@ -96,6 +98,7 @@ func (quietEnv) SetTimer(Command, time.Duration)                  {}
 func (quietEnv) SetJitteredTimer(Command, time.Duration, float64) {}
 func (quietEnv) StopTimer(Command)                                {}
 func (quietEnv) Trace(actor.RecordKind, actor.Fact)               {}
+func (quietEnv) Log() *zap.Logger                                 { return zap.NewNop() }
 
 func TestLinkHoldsBoundedBytesForAnAbsentPeer(t *testing.T) {
 	const size = 100_000

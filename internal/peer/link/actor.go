@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"time"
 
+	"go.uber.org/zap"
+
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
@@ -63,6 +65,7 @@ type linkActor[C, R any] struct {
 
 	decisions *describe.Decisions `eddy:"-"` // nil unless the machine is a Decider
 	flight    FlightTrace         `eddy:"-"`
+	log       *zap.Logger         `eddy:"-"` // nil until the machine first calls Log
 }
 
 // Start holds the arguments of a [Machine]'s constructor that change when the link actor restarts.
@@ -151,6 +154,14 @@ func (a *linkActor[C, R]) StopTimer(timer C) {
 }
 
 func (a *linkActor[C, R]) Report(report R) { a.next.reports = append(a.next.reports, report) }
+
+// Log creates the logger on first use, because a hub may have hundreds of links, and most never log.
+func (a *linkActor[C, R]) Log() *zap.Logger {
+	if a.log == nil {
+		a.log = a.node.For(a.c).Log() // a.node may name the owner instead
+	}
+	return a.log
+}
 
 func (a *linkActor[C, R]) Trace(kind actor.RecordKind, fact actor.Fact) {
 	if !a.c.Traced() {

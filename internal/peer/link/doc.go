@@ -7,6 +7,9 @@
 // commands, and passes their reports to the owner. gossip, counter and kafka all use this one actor, each with a
 // machine for its wire format.
 //
+// A machine logs with zap as its owner does, through [Env.Log], as in env.Log().Debug("retransmitting"). The line names
+// the link actor. Transcripts discard it.
+//
 // Commands wait only in the link's mailbox, so its capacity and overflow policy have their ordinary effect, and any
 // command may be lost. A link that panics restarts without its state. One rule covers both cases: the owner keeps
 // everything that must not be lost, and [Spec.Resync] tells it to send the link its current state again.

@@ -3,6 +3,8 @@ package link
 import (
 	"time"
 
+	"go.uber.org/zap"
+
 	"eddy/actor"
 	"eddy/actor/node/wire"
 )
@@ -35,6 +37,8 @@ type Env[C, R any] interface {
 	// Report sends a report to the link's owner. Reports arrive exactly once and in order, except that a panic of the
 	// machine loses the last ones.
 	Report(report R)
+	// Log returns the node's logger, whose lines name the link actor and therefore the peer.
+	Log() *zap.Logger
 }
 
 // Tracer writes trace records about the state of one link. It sets [actor.Fact.Peer].

@@ -3,6 +3,8 @@ package transcript
 import (
 	"time"
 
+	"go.uber.org/zap"
+
 	"eddy/actor"
 	"eddy/actor/node/wire"
 )
@@ -52,6 +54,9 @@ func (e *Env[C, R]) Report(report R) {
 
 // Trace does nothing.
 func (*Env[C, R]) Trace(actor.RecordKind, actor.Fact) {}
+
+// Log returns a logger that discards its lines.
+func (*Env[C, R]) Log() *zap.Logger { return zap.NewNop() }
 
 // Decode returns the JSON object in a text as a T. It fails the test if the object does not fit.
 func Decode[T any](in Input, text string) (body T) {
