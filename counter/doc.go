@@ -32,7 +32,7 @@
 //
 // If a message is lost, the next one makes up for it, because each has the latest state of all unacknowledged shards.
 // If the acknowledgement is overdue, the link sends those shards again, with a ping. If that gets no reply either, it
-// tells counter, which looks for another route. A duplicate changes nothing.
+// notifies counter, which looks for another route. A duplicate changes nothing.
 //
 // These files contain that path:
 //

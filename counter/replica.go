@@ -130,7 +130,7 @@ func (r *replica) startHandshake() {
 	}
 }
 
-// tick tells all links that the gossip interval has ended.
+// tick notifies all links that the gossip interval has ended.
 func (r *replica) tick() {
 	for _, peer := range r.linkedPeers() {
 		r.host.sendToLink(peer, batchDue{r.snapshot(peer)})

@@ -23,7 +23,7 @@
 //     sends all values that the hub is missing (Link.sendPending).
 //  3. On the hub, gossip adds them to its set, and passes the rest of the message to gossip/link/n7
 //     (Coordinator.Receive).
-//  4. The ticker ends the window, and gossip tells all links (Coordinator.expireWindow). Each sends its leaf the values
+//  4. The ticker ends the window, and gossip wakes all links (Coordinator.expireWindow). Each sends its leaf the values
 //     that the leaf is missing, with the acknowledgement of the leaf's own batch (flush.apply).
 //  5. On each leaf, gossip adds the values (Coordinator.Receive). The link acknowledges them with its next batch, or
 //     alone after --ack-delay (Link.scheduleAck).
@@ -33,7 +33,7 @@
 // If a message is lost, the set still has its values, and the sender's link has not seen them acknowledged. A leaf's
 // link retransmits them soon after the hub's acknowledgement was due, and the hub's link after --retry. Either does so
 // earlier if a later message makes the receiver report a gap. The link adds a ping, and if that gets no pong either, it
-// tells gossip, which looks for another route. After three retries, the link stops retransmitting, but keeps pinging
+// notifies gossip, which looks for another route. After three retries, the link stops retransmitting, but keeps pinging
 // and sends each new value once. When the peer replies again, the two compare what they have, and send what is missing.
 //
 // These files contain that path:

@@ -23,7 +23,7 @@
 //     (Peers.Flush).
 //  3. The link numbers the items, sends them, and keeps them until they are acknowledged (batch.apply).
 //  4. On n1, the broker passes the message to kafka/link/n0 (Peers.Receive), which reports the new items back, once and
-//     in order (receivedFrame.apply). The broker adds the entry to its log (Strategy.applyItem), and answers with a
+//     in order (receivedFrame.apply). The broker adds the entry to its log (Strategy.applyItem), and replies with a
 //     promise of its own in its next window.
 //  5. A poll on any node returns the entries up to the smallest promise of all nodes, so it never skips one
 //     (leaderlessAssigner.pollBound).

@@ -14,7 +14,7 @@ type Command interface {
 
 // The commands from the store. Each carries a snapshot of the store's log.
 type (
-	// Offer tells the link that the log has new values.
+	// Offer notifies the link that the log has new values.
 	Offer struct {
 		Log set.Log `eddy:"-"`
 	}

@@ -53,16 +53,16 @@ type (
 		numbered
 		snapshot
 	}
-	// update tells a link that there are new values for the hub, or that the link's role has changed.
+	// update notifies a link that there are new values for the hub, or that the link's role has changed.
 	update struct{ snapshot }
-	// flush tells the link to a leaf to send its batch.
+	// flush makes the link to a leaf send its batch.
 	flush struct {
 		acks bool // send a pending acknowledgement even if there are no values
 		snapshot
 	}
 	// check makes the link exchange version vectors with the peer, and report if there is no reply.
 	check struct{ snapshot }
-	// routing tells a link that the router has a new probe or pong to send.
+	// routing notifies a link that the router has a new probe or pong to send.
 	routing struct{ snapshot }
 )
 

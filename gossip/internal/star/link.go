@@ -183,7 +183,7 @@ func (l *Link) observe(s snapshot) {
 		l.scheduleAck(before.inbound)
 	}
 	if before.role == peerIsHub && s.role == peerIsNeither {
-		l.send(Outgoing{}) // the advert tells the old hub to stop
+		l.send(Outgoing{}) // the advert makes the old hub stop sending
 	}
 }
 

@@ -21,7 +21,7 @@ type windows struct {
 	idle      int           // consecutive windows with nothing to send
 	closed    time.Duration // when the last window closed
 	due       time.Duration // when the timer closes the current window
-	released  int           // length of the history when the links were last told to send
+	released  int           // length of the history when the links were last flushed
 	forwarded time.Duration // when late values were last forwarded
 	gathering bool          // a batch just missed the last window, and timerForward is set
 }

@@ -47,8 +47,8 @@
 // timeouts.
 //
 // The argument assumes independent delays and accurate estimates. It leaves out the few checks of a node that has moved
-// and returns home, for which usual distributions leave ample room: far fewer than 1/8 of their pongs are late. When
-// the estimates are too low, as at the start or when the network slows down, every node may search. That costs a
+// and returns home, for which usual distributions leave an ample margin: far fewer than 1/8 of their pongs are late.
+// When the estimates are too low, as at the start or when the network slows down, every node may search. That costs a
 // bounded number of probes per node, and ends itself, because each late pong is a sample that raises the timeout.
 //
 // A longer timeout does not help against lost messages. If a ping or its pong is lost with the probability p, a check

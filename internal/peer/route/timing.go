@@ -14,7 +14,7 @@ const (
 	maxFreshWindow = 500 * time.Millisecond
 )
 
-// Timing tells a link how long to wait for its peer.
+// Timing determines how long a link waits for its peer.
 type Timing struct {
 	Timeout time.Duration // time after which the reply to a ping is overdue
 	Round   time.Duration // time between attempts to reach a peer that is considered unreachable

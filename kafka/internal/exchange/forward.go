@@ -20,7 +20,7 @@ const (
 	// ItemAppend asks the receiver to append Value to the log of Key, and to call [Forwarder.Reply].
 	ItemAppend     = "append"
 	itemAppended   = "appended" // the message was appended at Offset
-	itemIndefinite = "unsure"   // the message may or may not have been appended; Value says why
+	itemIndefinite = "unsure"   // the message may or may not have been appended; Value is the reason
 )
 
 // ownerStopping is the Offset of an itemIndefinite whose sender has rejected the message because it is stopping.

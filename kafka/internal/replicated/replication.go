@@ -57,7 +57,7 @@ type progress struct {
 
 	known    bool  // the peer has sent a frame to this incarnation
 	clock    int64 // the highest clock in such a frame
-	replied  bool  // the peer has told this incarnation which entries it has
+	replied  bool  // the peer has reported to this incarnation which entries it has
 	caughtUp bool  // the peer has completed a transfer to this incarnation
 	received int64 // the peer's last promise: all its entries at or below this offset have arrived
 	hasRun   bool  // the peer's current incarnation may not be its first
