@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"go.uber.org/zap"
+
 	"eddy/actor"
 	"eddy/actor/node/wire"
 	"eddy/gossip/internal/star"
@@ -88,7 +90,7 @@ func (n *Node) Recall(p Part) { n.coordinator.Recall(star.Part(p)) }
 // do nothing. topology reports whether that message is Maelstrom's topology, which shows that the whole cluster has
 // just started. Otherwise the node may have been restarted, and asks its peers which values they have.
 func (n *Node) Greet(now time.Duration, topology bool) {
-	n.step(now, func() { n.coordinator.Greet(topology) })
+	n.step(now, func() { n.coordinator.Start(topology) })
 }
 
 // Own assigns a unique ID to a client's value, and returns a Part to pass to [Node.Add].
@@ -146,7 +148,7 @@ func (n *Node) View(ids []string) []string {
 		if l == nil {
 			continue
 		}
-		if acked, heard := l.Acknowledged(); heard {
+		if acked, contacted := l.Acknowledged(); contacted {
 			lines = append(lines, fmt.Sprintf("%s has %d of %d", ids[peer], acked, n.Len()))
 		}
 	}
@@ -162,16 +164,20 @@ func (c coordinatorHost) Now() time.Duration   { return c.n.now }
 func (c coordinatorHost) Learned(value []byte) { c.n.emit(func(h Host) { h.Learned(value) }) }
 
 func (c coordinatorHost) SetTimer(t star.Timer, after time.Duration) {
-	c.n.emit(func(h Host) { h.SetTimer(Timer{coordinator: t}, after, false) })
+	const vary = false // only the retransmissions of links have jitter
+	c.n.emit(func(h Host) { h.SetTimer(Timer{coordinator: t}, after, vary) })
 }
 
-func (c coordinatorHost) Tell(peer int, command star.Command) {
+func (c coordinatorHost) SendToLink(peer int, command star.Command) {
 	n := c.n
 	if n.links[peer] == nil {
 		n.links[peer] = star.NewLink(linkEnv{n, peer}, n.coordinator.LinkConfig(peer), 0)
 	}
 	n.internal = append(n.internal, func() { n.links[peer].Handle(command) })
 }
+
+// noLog discards the log lines of links, because a [Host] has no log.
+var noLog = zap.NewNop()
 
 // linkEnv is the environment of one of a Node's links.
 type linkEnv struct {
@@ -180,6 +186,8 @@ type linkEnv struct {
 }
 
 func (e linkEnv) Now() time.Duration { return e.n.now }
+
+func (linkEnv) Log() *zap.Logger { return noLog }
 
 func (e linkEnv) Send(_ string, body wire.Appender) {
 	m := body.(star.Outgoing)

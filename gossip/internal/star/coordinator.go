@@ -26,9 +26,9 @@ const IncarnationMax = 1 << 40
 // Host is the environment of a [Coordinator]. Peers are identified by their index in the cluster's node list.
 type Host interface {
 	Now() time.Duration
-	// Tell sends a command to the link to a peer. If there is no such link yet, the host first creates one with
+	// SendToLink sends a command to the link to a peer. If there is no such link yet, the host first creates one with
 	// [Coordinator.LinkConfig]. If the link misses a command or restarts, the host calls [Coordinator.Resync].
-	Tell(peer int, command Command)
+	SendToLink(peer int, command Command)
 	// SetTimer calls [Coordinator.Expire] after a delay. It replaces a pending timer of the same kind.
 	SetTimer(t Timer, after time.Duration)
 	// Learned is called for each value that is new to the set.
@@ -57,7 +57,7 @@ type Coordinator struct {
 	history     history
 	recalled    int             // number of items that were restored from the journal
 	members     map[int]*member // peers by index; absent until a peer has sent or been sent a message
-	started     bool            // Greet has been called
+	started     bool            // Start has been called
 	newCluster  bool            // the whole cluster has just started, so no node has any values
 	windows     windows
 	router      *route.Router
@@ -88,9 +88,11 @@ func (c *Coordinator) LinkConfig(peer int) LinkConfig {
 	// themselves.
 	if saved := config.AckDelay - config.Window; saved > 0 && c.layout.IsHub(c.self) && c.layout.IsHub(peer) {
 		config.AckDelay = config.Window
-		config.Retry = max(config.Retry-saved, config.Window)
+		config.Retry = max(config.Retry-saved, config.Window) // Retry includes AckDelay
 	}
 
+	// In a new cluster, the usual neighbours start empty and can skip the handshake. Once the tree has changed, any
+	// peer may have got values by another route.
 	return LinkConfig{
 		Config:      config,
 		self:        c.self,
@@ -154,9 +156,11 @@ func (c *Coordinator) Receive(from int, b *Body) {
 	}
 	isCurrent := c.observeIncarnation(from, b)
 	if !isCurrent {
-		return
+		return // the positions, the times and the advert do not apply to the current incarnation
 	}
 
+	// The order matters. The link may acknowledge only values that are in the set, and its snapshot must have the role
+	// that results from the advert in this message.
 	fresh := c.learn(Part{From: from, IDs: b.IDs, Values: b.Values})
 	c.member(from).inbound.receive(b)
 	c.passToRouter(from, b)
@@ -185,12 +189,13 @@ func (c *Coordinator) passToLink(from int, b *Body) role {
 	r := received{numbered{&body, m.messages}, c.snapshot(from)}
 	m.keep(r.numbered)
 
-	c.host.Tell(from, r)
+	c.host.SendToLink(from, r)
 	return r.role
 }
 
 // spread schedules the batches that a message causes. fresh reports whether it had new values.
 func (c *Coordinator) spread(from int, sender role, b *Body, fresh bool) {
+	// Only a leaf times its batches for this node's windows, so only its batches have a lead, or can be late.
 	if sender == peerIsLeaf {
 		c.member(from).lead = fromMicros(b.Lead)
 		if fresh {
@@ -200,8 +205,11 @@ func (c *Coordinator) spread(from int, sender role, b *Body, fresh bool) {
 
 	switch {
 	case fresh && sender == peerIsHub && !c.router.IsRoot():
+		// Closing the window now keeps it aligned with the hub's; see [windows]. A root still treats its home as its
+		// hub, in case messages pass in one direction, but keeps its own schedule.
 		c.followHub(fromMicros(b.Window))
 	case fresh:
+		// New values go to all neighbours in the tree. Each link skips those that came from its peer.
 		c.wakeWindows()
 		c.offerToHub()
 	case b.Epoch != 0 && sender == peerIsLeaf:
@@ -217,14 +225,14 @@ func (c *Coordinator) Report(peer int, r Report) {
 	case peerSilent:
 		c.router.Silent(peer)
 		if !c.router.IsChild(peer) && peer != c.router.Parent() {
-			c.host.Tell(peer, update{c.snapshot(peer)}) // the link can stop trying
+			c.host.SendToLink(peer, update{c.snapshot(peer)}) // the link can stop trying
 		}
 	}
 }
 
 // Resync makes up for the commands that the link to a peer has missed, or for the state that it has lost.
 func (c *Coordinator) Resync(peer int) {
-	c.host.Tell(peer, flush{acks: true, snapshot: c.snapshot(peer)})
+	c.host.SendToLink(peer, flush{acks: true, snapshot: c.snapshot(peer)})
 }
 
 // Expire handles the expiry of timer t.
@@ -241,7 +249,7 @@ func (c *Coordinator) Expire(t Timer) {
 
 func (c *Coordinator) offerToHub() {
 	if hub := c.router.Parent(); hub != c.self {
-		c.host.Tell(hub, update{c.snapshot(hub)})
+		c.host.SendToLink(hub, update{c.snapshot(hub)})
 	}
 }
 
@@ -255,7 +263,7 @@ func (c *Coordinator) member(index int) *member {
 func (c *Coordinator) snapshot(peer int) snapshot {
 	m := c.member(peer)
 	s := snapshot{
-		items:   slices.Clip(c.history.items),
+		items:   slices.Clip(c.history.items), // the link reads this prefix while the history grows
 		inbound: m.inbound,
 		recent:  m.recent,
 		checks:  m.checks,
@@ -264,6 +272,7 @@ func (c *Coordinator) snapshot(peer int) snapshot {
 		signals: c.router.Signals(peer),
 	}
 
+	// The link sends values only to a neighbour in the tree. Any other peer keeps the role peerIsNeither.
 	switch {
 	case peer == c.router.Parent():
 		s.role = peerIsHub
@@ -271,6 +280,7 @@ func (c *Coordinator) snapshot(peer int) snapshot {
 		s.role = peerIsLeaf
 	}
 
+	// A stopped batch timer has no schedule that a leaf could follow.
 	if c.windows.running {
 		s.closes = c.windows.closed + c.windows.length
 		s.window = c.windows.length

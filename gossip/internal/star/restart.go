@@ -16,11 +16,11 @@ func (c *Coordinator) Recall(p Part) {
 	c.recalled = c.Len()
 }
 
-// Greet starts the protocol. It must be called before the node handles its first message; later calls
+// Start starts the protocol. It must be called before the node handles its first message; later calls
 // do nothing. topology reports whether that message is Maelstrom's topology, which all nodes get when the cluster
 // starts, but a restarted node does not. A restarted node exchanges version vectors with its peers. It cannot do so at
 // init, because in a new cluster the peers may not be running yet.
-func (c *Coordinator) Greet(topology bool) {
+func (c *Coordinator) Start(topology bool) {
 	if c.started {
 		return
 	}
@@ -32,7 +32,7 @@ func (c *Coordinator) Greet(topology bool) {
 	}
 }
 
-// Announce starts the exchange that [Coordinator.Greet] skips in a new cluster, unless it has exchanged values.
+// Announce starts the exchange that [Coordinator.Start] skips in a new cluster, unless it has exchanged values.
 func (c *Coordinator) Announce() {
 	if c.newCluster && (len(c.members) == 0 || c.Len() == 0) {
 		c.checkNeighbours()
@@ -49,7 +49,7 @@ func (c *Coordinator) checkNeighbours() {
 
 func (c *Coordinator) check(peer int) {
 	c.member(peer).checks++
-	c.host.Tell(peer, check{c.snapshot(peer)})
+	c.host.SendToLink(peer, check{c.snapshot(peer)})
 }
 
 // Disown undoes [Coordinator.Own] for a value that could not be saved. It releases the ID of that value and all later
@@ -60,6 +60,7 @@ func (c *Coordinator) Disown(p Part) { c.lastSeq = min(c.lastSeq, firstRun(p.IDs
 // incarnation number, so that [Coordinator.Disown] never releases them.
 func (c *Coordinator) Adopt(values []set.Value) {
 	p := Part{From: c.self}
+	// A new ID for a known value would only send it through the whole cluster again.
 	for _, v := range values {
 		if !c.Values().Knows(v) {
 			p.Values = append(p.Values, v.Text)
@@ -67,9 +68,8 @@ func (c *Coordinator) Adopt(values []set.Value) {
 	}
 
 	if count := int64(len(p.Values)); count > 0 {
-		p.IDs = appendRun(nil, idRun{
-			node: int64(c.self), incarnation: c.incarnation%IncarnationMax + 1, first: c.lastAdopted + 1, count: count,
-		})
+		adopter := c.incarnation%IncarnationMax + 1 // the next number, within the valid range
+		p.IDs = appendRun(nil, idRun{node: int64(c.self), incarnation: adopter, first: c.lastAdopted + 1, count: count})
 		c.lastAdopted += count
 		c.Add(p)
 	}
@@ -100,6 +100,7 @@ func (l *Link) peerRestarted() {
 		l.env.SetTimer(timerSendAll{}, settleWindows*l.config.Window+l.retryTimeout())
 	}
 
+	// The pending pongs and acknowledgements, in both directions, concern the old incarnation.
 	l.stopAwaiting()
 	l.pacer = pacer{} // the new process has a different clock
 	l.owesAck = false
@@ -107,6 +108,8 @@ func (l *Link) peerRestarted() {
 
 func (timerSendAll) apply(l *Link) {
 	if p := &l.progress; p.ownOnly {
+		// The link has moved past the withheld values, so only a new epoch reaches them. The handshake lets it skip
+		// those that the hub has got from other leaves.
 		p.ownOnly = false
 		p.synced = false
 		p.startEpoch()

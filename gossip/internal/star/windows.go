@@ -21,7 +21,7 @@ type windows struct {
 	idle      int           // consecutive windows with nothing to send
 	closed    time.Duration // when the last window closed
 	due       time.Duration // when the timer closes the current window
-	released  int           // length of the history when the links were last told to send
+	released  int           // length of the history when the links were last flushed
 	forwarded time.Duration // when late values were last forwarded
 	gathering bool          // a batch just missed the last window, and timerForward is set
 }
@@ -109,7 +109,7 @@ func (c *Coordinator) wakeWindows() {
 	wasStopped := c.windows.start()
 	if wasStopped {
 		c.closeWindow(0)
-		c.tellLeaves(flush{})
+		c.flushLeaves(flush{})
 	}
 }
 
@@ -124,7 +124,7 @@ func (c *Coordinator) followHub(length time.Duration) {
 		c.windows.length = min(length, c.windows.max)
 	}
 	c.closeWindow(followSlack)
-	c.tellLeaves(flush{acks: true})
+	c.flushLeaves(flush{acks: true})
 }
 
 // expireWindow handles the batch timer. The timer is early if followHub has closed a window since it was set.
@@ -138,7 +138,7 @@ func (c *Coordinator) expireWindow() {
 		c.windows.adapt(c.leafLeads())
 	}
 	c.closeWindow(0)
-	c.tellLeaves(flush{acks: true})
+	c.flushLeaves(flush{acks: true})
 }
 
 // leafLeads returns the leaves' lead times (see [pacer.lead]) in ascending order, or nil while fewer than half of them
@@ -172,12 +172,14 @@ func (c *Coordinator) closeWindow(slack time.Duration) {
 func (c *Coordinator) forwardIfLate(b *Body) {
 	w := &c.windows
 	// Leaves that catch up with a new root are late too. They join one by one, so the extra batches are spaced out.
+	// Such a batch has a ping (see [Link.catchUp]), and a root other than node 0 exists only after a failure.
 	catchesUp := b.Ping != 0 && c.self != 0 && c.router.IsRoot()
 	switch {
 	case catchesUp && w.late(w.closed):
 		w.gathering = true
 		c.host.SetTimer(timerForward, max(w.gatherTime(), w.forwarded+w.length*2/3-c.host.Now()))
 	case w.late(fromMicros(b.Closes)):
+		// These values would otherwise wait for almost a whole window. Other late batches can share the extra one.
 		w.gathering = true
 		c.host.SetTimer(timerForward, w.gatherTime())
 	}
@@ -186,13 +188,13 @@ func (c *Coordinator) forwardIfLate(b *Body) {
 func (c *Coordinator) forwardLateValues() {
 	c.windows.gathering = false
 	c.windows.forwarded = c.host.Now()
-	c.tellLeaves(flush{})
+	c.flushLeaves(flush{})
 }
 
-func (c *Coordinator) tellLeaves(f flush) {
+func (c *Coordinator) flushLeaves(f flush) {
 	c.windows.released = c.Len()
 	for _, leaf := range c.router.Children() {
 		f.snapshot = c.snapshot(leaf)
-		c.host.Tell(leaf, f)
+		c.host.SendToLink(leaf, f)
 	}
 }
