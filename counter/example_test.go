@@ -15,7 +15,8 @@ func Example() {
 	service := counter.GCounter(counter.Config{})
 
 	simulator := actor.NewSimulator(1)
-	nodes, partitioned := map[string]*node.Simulated{}, false
+	nodes := map[string]*node.Simulated{}
+	partitioned := false
 	network := func(line node.Line) {
 		if line.Dest == "c1" {
 			fmt.Printf("%s", line.Data)

@@ -31,21 +31,26 @@ func TestNetworkFaultsAndPausesLoseNoAdds(t *testing.T) {
 		"seq-kv, behind, owners": {Strategy: counter.Store, Write: counter.Behind, Read: counter.FromOwners},
 		"seq-kv, behind, no age": {Strategy: counter.Store, Write: counter.Behind, AgeGiven: true},
 	} {
+
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			seeds := int(testscale.Size(1, 2, 15, 100))
 			var starved atomic.Int64
 			for _, signed := range []bool{false, true} {
-				service, judged := counter.GCounter(c), workload.G()
+				service := counter.GCounter(c)
+				load := workload.G()
 				if signed {
-					service, judged = counter.PNCounter(c), workload.PN()
+					service = counter.PNCounter(c)
+					load = workload.PN()
 				}
+
 				simtest.Run(t, simtest.Cluster{
 					StrictActors: true,
-					Service:      service, Workload: judged, Faults: nonCrashFaults,
+					Service:      service, Workload: load, Faults: nonCrashFaults,
 					Options: func(o *testbench.Options) {
 						testruns.Vary(o)
-						if c.Read == counter.FromOwners { // Reads block the clients during most faults, which leaves few adds.
+						// Reads block the clients during most faults, which leaves few adds.
+						if c.Read == counter.FromOwners {
 							o.TimeLimit *= 2
 						}
 					},
@@ -58,9 +63,12 @@ func TestNetworkFaultsAndPausesLoseNoAdds(t *testing.T) {
 					},
 				})
 			}
+
 			// A seed's faults may block its few clients for most of the run, so only the sweep must be meaningful.
-			if runs := int64(2 * seeds); starved.Load() > runs/20 {
-				t.Errorf("in %d of %d runs, fewer than %d adds succeeded", starved.Load(), runs, minAdds)
+			runs := int64(2 * seeds)
+			if maxStarved := runs / 20; starved.Load() > maxStarved {
+				t.Errorf("fewer than %d adds succeeded in %d of %d runs, want at most %d such runs",
+					minAdds, starved.Load(), runs, maxStarved)
 			}
 		})
 	}
@@ -75,15 +83,17 @@ func TestKillsLoseNoAddsWithWriteThrough(t *testing.T) {
 			simtest.Run(t, simtest.Cluster{
 				StrictActors: true,
 				Service:      counter.PNCounter(counter.Config{Strategy: counter.Store, Read: read}),
-				Workload:     workload.PN(), Faults: append([]string{"kill"}, nonCrashFaults...), Options: testruns.Vary,
-				Seeds: int(testscale.Size(1, 8, 25, 100)), SeedOffset: testscale.Offset(),
+				Workload:     workload.PN(), Options: testruns.Vary,
+				Faults: append([]string{"kill"}, nonCrashFaults...),
+				Seeds:  int(testscale.Size(1, 8, 25, 100)), SeedOffset: testscale.Offset(),
 				Also: func(out *testbench.Outcome) error {
 					lost.Add(out.Run.Net.Harm.LostWithNode)
 					return nil
 				},
 			})
+
 			if lost.Load() == 0 {
-				t.Error("no message was lost with a killed node")
+				t.Error("no message was lost with a killed node, want at least one")
 			}
 		})
 	}

@@ -46,7 +46,8 @@ func TestNetworkFaultsAndPausesLoseNoValues(t *testing.T) {
 			}
 			simtest.Run(t, cluster)
 			if c.Topology != "given" { // Maelstrom sends a g-set no topology
-				cluster.Service, cluster.Workload = gossip.GSet(c), gset.New()
+				cluster.Service = gossip.GSet(c)
+				cluster.Workload = gset.New()
 				simtest.Run(t, cluster)
 			}
 		})
@@ -56,8 +57,13 @@ func TestNetworkFaultsAndPausesLoseNoValues(t *testing.T) {
 // everywhere requires every value on every node. The number of values depends on the seed's pauses: the client of a
 // paused node waits, and both of two nodes may be paused for most of the time.
 func everywhere(out *testbench.Outcome) error {
-	if s := out.Results.Workload.(*set.Results); s.StableCount != s.AttemptCount || s.AttemptCount < 10 {
-		return fmt.Errorf("%d of %d values are known to be everywhere", s.StableCount, s.AttemptCount)
+	const minValues = 10
+	s := out.Results.Workload.(*set.Results)
+	if s.StableCount != s.AttemptCount {
+		return fmt.Errorf("%d values are known to be everywhere, want all %d", s.StableCount, s.AttemptCount)
+	}
+	if s.AttemptCount < minValues {
+		return fmt.Errorf("the clients sent %d values, want at least %d", s.AttemptCount, minValues)
 	}
 	return nil
 }
@@ -72,11 +78,14 @@ func TestOverflowingMailboxesLoseNoValues(t *testing.T) {
 			t.Run(name+", "+string(overflow), func(t *testing.T) {
 				t.Parallel()
 				c := config
-				c.Mailbox, c.Overflow = 1, overflow
+				c.Mailbox = 1
+				c.Overflow = overflow
+
 				simtest.Run(t, simtest.Cluster{
 					StrictActors: true,
-					Service:      gossip.Broadcast(c), Workload: broadcast.New(), Faults: []string{"partition", "loss", "duplicate"},
-					Seeds: int(testscale.Size(1, 1, 5, 15)), SeedOffset: testscale.Offset(),
+					Service:      gossip.Broadcast(c), Workload: broadcast.New(),
+					Faults: []string{"partition", "loss", "duplicate"},
+					Seeds:  int(testscale.Size(1, 1, 5, 15)), SeedOffset: testscale.Offset(),
 					Options: func(o *testbench.Options) {
 						testruns.Vary(o)
 						o.ServiceTime = 2 * time.Millisecond
