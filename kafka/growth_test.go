@@ -30,7 +30,10 @@ func startStored(b *testing.B, eddy, data string) *storedNode {
 	if err != nil {
 		b.Fatal(err)
 	}
-	n.in, n.out, n.process.Stderr = in, bufio.NewReader(out), os.Stderr
+	n.in = in
+	n.out = bufio.NewReader(out)
+	n.process.Stderr = os.Stderr
+
 	if err := n.process.Start(); err != nil {
 		b.Fatal(err)
 	}
@@ -38,7 +41,7 @@ func startStored(b *testing.B, eddy, data string) *storedNode {
 	return n
 }
 
-// ask sends all requests together and waits for all replies.
+// call sends all requests together and waits for all replies.
 func (n *storedNode) ask(b *testing.B, lines string, replies int) time.Duration {
 	b.Helper()
 	start := time.Now()
@@ -46,8 +49,12 @@ func (n *storedNode) ask(b *testing.B, lines string, replies int) time.Duration 
 		b.Fatal(err)
 	}
 	for range replies {
-		if line, err := n.out.ReadString('\n'); err != nil || !strings.Contains(line, `_ok"`) {
-			b.Fatalf("%s %v", line, err)
+		line, err := n.out.ReadString('\n')
+		if err != nil {
+			b.Fatalf("got %q and the error %v, want a reply", line, err)
+		}
+		if !strings.Contains(line, `_ok"`) {
+			b.Fatalf("got %s, want a successful reply", line)
 		}
 	}
 	return time.Since(start)
@@ -68,9 +75,11 @@ func (n *storedNode) stop(b *testing.B) {
 func BenchmarkStored(b *testing.B) {
 	eddy := filepath.Join(b.TempDir(), "eddy")
 	if out, err := exec.Command("go", "build", "-o", eddy, "eddy/cmd/eddy").CombinedOutput(); err != nil {
-		b.Fatalf("%v\n%s", err, out)
+		b.Fatalf("cannot build eddy: %v\n%s", err, out)
 	}
-	const entry, batchSize = 10_000, 16
+
+	const entry, batchSize, keys = 10_000, 16, 100
+	const send = `{"src":"c1","dest":"n1","body":{"type":"send","key":"%d","msg":"%s","msg_id":%d}}` + "\n"
 	value := strings.Repeat("x", entry)
 	for _, megabytes := range []int{100, 1000} {
 		b.Run(fmt.Sprint(megabytes, "MB"), func(b *testing.B) {
@@ -82,17 +91,19 @@ func BenchmarkStored(b *testing.B) {
 				for i := range megabytes * 1_000_000 / entry / batchSize {
 					var lines strings.Builder
 					for j := range batchSize {
-						fmt.Fprintf(&lines, `{"src":"c1","dest":"n1","body":{"type":"send","key":"%d","msg":"%s","msg_id":%d}}`+"\n", (i*batchSize+j)%100, value, j+2)
+						fmt.Fprintf(&lines, send, (i*batchSize+j)%keys, value, j+2)
 					}
 					longest = max(longest, n.ask(b, lines.String(), batchSize))
 				}
 				n.stop(b)
+
 				start := time.Now()
 				n = startStored(b, eddy, data)
 				restart = max(restart, time.Since(start))
 				resident = max(resident, readPeakRSS(b, n.process))
 				n.stop(b)
 			}
+
 			b.ReportMetric(longest.Seconds()*1000, "ms-for-16-sends")
 			b.ReportMetric(restart.Seconds(), "s-to-restart")
 			b.ReportMetric(resident/(1<<20), "MiB-after-restart")

@@ -45,19 +45,24 @@ func (n *network) rollBack(to backups) {
 func (n *network) expectForeign(id string) {
 	n.t.Helper()
 	for _, fields := range []string{pollFields("a", 0), commitFields("a", 99999), listFields, sendFields("a", "0")} {
-		if r := n.call(id, fields); r.Code != 11 || !strings.Contains(r.Text, "another history") {
-			n.t.Fatalf("%s to %s: got %+v, want error 11 about its history", fields, id, r)
+		r := n.call(id, fields)
+		if r.Code != unavailable {
+			n.t.Fatalf("%s to %s: got %+v, want error %d", fields, id, r, unavailable)
+		}
+		if want := "another history"; !strings.Contains(r.Text, want) {
+			n.t.Fatalf("%s to %s: got the error %q, want one with %q", fields, id, r.Text, want)
 		}
 	}
+
 	if n.warnings.FilterLevelExact(zap.ErrorLevel).FilterMessageSnippet("rejecting requests").Len() == 0 {
-		n.t.Errorf("the nodes logged %v", n.warnings.All())
+		n.t.Errorf("the nodes logged %v, want an error about rejecting requests", n.warnings.All())
 	}
 }
 
 func (n *network) expectNoErrors() {
 	n.t.Helper()
 	for _, line := range n.warnings.FilterLevelExact(zap.ErrorLevel).All() {
-		n.t.Error(line.Message, line.ContextMap())
+		n.t.Errorf("a node logged %q with %v, want no errors", line.Message, line.ContextMap())
 	}
 }
 
@@ -81,7 +86,8 @@ func withJournals(t *testing.T, name string, nodes int, test func(n *network)) {
 
 // startOtherCluster empties all nodes, and returns backups of their former cluster.
 func (n *network) startOtherCluster() backups {
-	former, empty := n.backUpAll(), backups{}
+	former := n.backUpAll()
+	empty := backups{}
 	for _, id := range n.IDs {
 		empty[id] = crashmodel.New()
 	}
@@ -94,7 +100,10 @@ func TestNodeFromAnAbandonedHistoryRejectsRequests(t *testing.T) {
 		"entries":       func(n *network) { n.sendToAllKeys("n0", "2") },
 		"own commit":    func(n *network) { n.call("n2", commitFields("a", 7)) },
 		"peer's commit": func(n *network) { n.call("n0", commitFields("a", 7)) },
-		"restart":       func(n *network) { n.rollBack(n.backUpAll()); n.sendToAllKeys("n0", "2") },
+		"restart": func(n *network) {
+			n.rollBack(n.backUpAll())
+			n.sendToAllKeys("n0", "2")
+		},
 		"without n1": func(n *network) {
 			n.Kill("n1")
 			n.Restart("n0")
@@ -115,25 +124,34 @@ func TestNodeFromAnAbandonedHistoryRejectsRequests(t *testing.T) {
 				monday := n.backUpAll()
 				abandoned(n)
 				tuesday := n.backUpAll()
+
 				n.rollBack(monday)
 				want = append(want, n.sendToAllKeys("n1", "3")...)
 				n.expectNoErrors()
+
 				if together {
 					n.rollBack(backups{"n0": n.backUp("n0"), "n1": n.backUp("n1"), "n2": tuesday["n2"]})
 				} else {
 					n.restore("n2", tuesday["n2"])
 				}
 				n.expectForeign("n2")
+
 				n.Restart("n0")
 				meanwhile := n.sendToAllKeys("n0", "4")
 				if len(meanwhile) == 0 {
-					n.t.Error("n0 accepts no sends")
+					n.t.Error("n0 accepted no sends, want some")
 				}
+
 				n.restore("n2", crashmodel.New())
 				n.Run(3 * time.Second)
 				n.expectExactly(slices.Concat(want, meanwhile, n.sendToAllKeys("n2", "5")))
-				if got := n.call("n0", listFields); got.Code != 0 || len(got.Offsets) > 0 {
-					n.t.Errorf("got %+v, want no committed offsets", got)
+
+				got := n.call("n0", listFields)
+				if got.Code != 0 {
+					n.t.Errorf("got %+v, want a list of committed offsets", got)
+				}
+				if len(got.Offsets) > 0 {
+					n.t.Errorf("committed offsets = %v, want none", got.Offsets)
 				}
 			})
 		}
@@ -145,6 +163,7 @@ func TestRunningNodePrevailsOverTwoFromAnotherCluster(t *testing.T) {
 		n.sendToAllKeys("n1", "1")
 		other := n.startOtherCluster()
 		want := n.sendToAllKeys("n1", "2")
+
 		n.restore("n1", other["n1"])
 		n.restore("n2", other["n2"])
 		for _, id := range n.Others("n0") {
@@ -162,18 +181,20 @@ func TestNoNodeServesWhileNoHistoryHasAMajority(t *testing.T) {
 			n.sendToAllKeys("n1", "1")
 			other := n.startOtherCluster()
 			want := n.sendToAllKeys("n1", "2")
+
 			n.rollBack(backups{"n0": n.backUp("n0"), "n1": other["n1"], "n2": crashmodel.New()})
 			for _, id := range n.IDs {
 				n.expectForeign(id)
 			}
+
 			n.restore("n1", crashmodel.New())
 			n.expectExactly(want)
 		})
 	}
 }
 
-// The node with the newest backup starts after the others have begun to serve. It conflicts with them only if both sides
-// have writes.
+// The node with the newest backup starts after the others have begun to serve. It conflicts with them only if both
+// sides have writes.
 func TestClusterStartsFromBackupsOfDifferentAges(t *testing.T) {
 	for _, writes := range []string{"before", "after", "before and after"} {
 		withJournals(t, writes, 3, func(n *network) {
@@ -181,6 +202,7 @@ func TestClusterStartsFromBackupsOfDifferentAges(t *testing.T) {
 			older := n.backUpAll()
 			n.rollBack(older)
 			n.rollBack(n.backUpAll())
+
 			var before, after []string
 			if writes != "after" {
 				before = n.sendToAllKeys("n0", "2")
@@ -189,6 +211,7 @@ func TestClusterStartsFromBackupsOfDifferentAges(t *testing.T) {
 			if writes != "before" {
 				after = n.sendToAllKeys("n0", "3")
 			}
+
 			n.Start("n2")
 			if before != nil && after != nil {
 				n.expectForeign("n2")
@@ -208,10 +231,12 @@ func TestCleaningKeepsTheHistory(t *testing.T) {
 		n.Run(time.Second)
 		n.call("n0", commitFields("a", 1))
 		early := n.backUpAll()
+
 		for i := range int64(150) {
 			n.call("n1", commitFields("a", 2+i))
 			n.Run(100 * ms)
 		}
+
 		n.rollBack(n.backUpAll())
 		n.restore("n1", early["n1"])
 		n.expectEverywhere(n.sendToAllKeys("n1", "1"))
@@ -226,6 +251,7 @@ func TestManyRestartsOfOneNodeCauseNoConflict(t *testing.T) {
 	n := newNetwork(t, 1, 3, config)
 	n.sendToAllKeys("n2", "0")
 	n.Restart("n1") // The history that n1 then announces includes a seal of n2.
+
 	for range history.MaxSealed + 10 {
 		n.Run(time.Second)
 		n.Restart("n2")
@@ -236,15 +262,19 @@ func TestManyRestartsOfOneNodeCauseNoConflict(t *testing.T) {
 
 // Nodes are killed in the middle of their handshakes and writes, while messages are lost.
 func TestKillsCauseNoConflict(t *testing.T) {
+	const steps = 150
 	for seed := range testscale.Seeds(2, 4, 8) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			n := newNetwork(t, seed, 2+int(seed/2%4), withDisk([]Strategy{Leaderless, Owner}[seed%2]))
 			random := n.Simulator.Rand()
 			n.Cut = func(_, _ string) bool { return random.IntN(10) == 0 }
+
 			var want []string
 			var earlier backups
-			for i := range int64(150) {
-				switch id, key := n.IDs[random.IntN(len(n.IDs))], testKeys[random.IntN(len(testKeys))]; random.IntN(7) {
+			for i := range int64(steps) {
+				id := n.IDs[random.IntN(len(n.IDs))]
+				key := testKeys[random.IntN(len(testKeys))]
+				switch random.IntN(7) {
 				case 0:
 					n.Restart(id)
 				case 1, 2:
@@ -256,12 +286,15 @@ func TestKillsCauseNoConflict(t *testing.T) {
 						}
 					})
 				}
-				if n.Run(ms << random.IntN(11)); i == 75 {
+				n.Run(ms << random.IntN(11)) // from 1 ms to about 1 s
+				if i == steps/2 {
 					earlier = n.backUpAll()
 				}
 			}
+
 			n.Cut = nil
 			n.expectEverywhere(want)
+
 			n.restore("n0", earlier["n0"])
 			n.expectEverywhere(want)
 			n.expectNoErrors()

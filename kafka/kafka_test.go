@@ -3,11 +3,14 @@ package kafka
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
+
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 )
 
 // configs returns the configurations that must meet every guarantee.
@@ -37,9 +40,10 @@ func TestLogsConverge(t *testing.T) {
 		}
 		slices.SortFunc(want, func(a, b string) int { return cmp.Compare(offsetIn(a), offsetIn(b)) })
 		n.Run(5 * time.Second)
+
 		for _, on := range n.IDs {
 			if got := n.pollAll(on, "b/"); !slices.Equal(got, want) {
-				t.Errorf("%s: on %s\n%s\nwant\n%s", name, on, strings.Join(got, "\n"), strings.Join(want, "\n"))
+				t.Errorf("%s: %s has\n%s\nwant\n%s", name, on, strings.Join(got, "\n"), strings.Join(want, "\n"))
 			}
 		}
 	}
@@ -60,6 +64,7 @@ func TestIdleClusterSendsNothing(t *testing.T) {
 			n.call(n.IDs[i%3], `"type":"commit_offsets","offsets":{"a":1}`)
 		}
 		n.Run(10 * time.Second)
+
 		before := n.Sent
 		n.Run(time.Hour)
 		if n.Sent != before {
@@ -76,10 +81,12 @@ func TestCommitsReplicateMonotonically(t *testing.T) {
 			n.call(n.IDs[i%3], fmt.Sprintf(`"type":"commit_offsets","offsets":{"a":%d,"b":%d}`, offset, i))
 		}
 		n.Run(2 * time.Second)
+
+		want := map[string]int64{"a": 9, "b": 3}
 		for _, on := range n.IDs {
 			got := n.call(on, `"type":"list_committed_offsets","keys":["a","b","c","a"]`).Offsets
-			if len(got) != 2 || got["a"] != 9 || got["b"] != 3 {
-				t.Errorf("%s: unexpected committed offsets on %s: %v", name, on, got)
+			if !maps.Equal(got, want) {
+				t.Errorf("%s: committed offsets on %s = %v, want %v", name, on, got, want)
 			}
 		}
 	}
@@ -94,6 +101,7 @@ func TestInvalidRequestErrors(t *testing.T) {
 			nodes = 1
 		}
 		n := newNetwork(t, 1, nodes, config)
+
 		for fields, reason := range map[string]string{
 			`"type":"send","key":"a"`:                                "msg",
 			`"type":"send","msg":1`:                                  "key",
@@ -112,12 +120,20 @@ func TestInvalidRequestErrors(t *testing.T) {
 			`"type":"poll","offsets":{"a":123456789012345678901234}`: "offsets",
 		} {
 			s := n.call("n0", fields)
-			if s.Type != "error" || s.Code != 12 || !strings.Contains(s.Text, reason) {
-				t.Errorf("%s: request %s: unexpected reply %s %d %q", name, fields, s.Type, s.Code, s.Text)
+			if s.Type != "error" {
+				t.Errorf("%s: request %s got %s, want an error", name, fields, s.Type)
+				continue
+			}
+			if s.Code != maelstrom.MalformedRequest {
+				t.Errorf("%s: request %s got error %d, want %d", name, fields, s.Code, maelstrom.MalformedRequest)
+			}
+			if !strings.Contains(s.Text, reason) {
+				t.Errorf("%s: request %s got the error %q, want one with %q", name, fields, s.Text, reason)
 			}
 		}
+
 		if s := n.call("n0", `"type":"poll","offsets":{}`); s.Type != "poll_ok" {
-			t.Errorf("%s: unexpected reply to an empty poll: %+v", name, s)
+			t.Errorf("%s: an empty poll got %+v, want poll_ok", name, s)
 		}
 	}
 }
@@ -130,7 +146,10 @@ func TestLocalRejectsMultipleNodes(t *testing.T) {
 }
 
 func TestSendAcceptsAnyJSON(t *testing.T) {
-	values := []string{`null`, `"é\n\"\u0000"`, `123456789012345678901234567890`, `1.50e-7`, `[[],{"a":{"b":[true,null]}}]`, `" a  b "`, `""`, `-0.0`}
+	values := []string{
+		`null`, `"é\n\"\u0000"`, `123456789012345678901234567890`, `1.50e-7`, `[[],{"a":{"b":[true,null]}}]`,
+		`" a  b "`, `""`, `-0.0`,
+	}
 	configs := configs()
 	configs["local"] = Config{Strategy: Local}
 	for name, config := range configs {
@@ -139,34 +158,48 @@ func TestSendAcceptsAnyJSON(t *testing.T) {
 			nodes = 1
 		}
 		n := newNetwork(t, 1, nodes, config)
+
 		for i, v := range values {
 			n.send(n.IDs[i%nodes], "k", v)
 		}
 		n.send("n0", "k", "[ 1,\t{ \"x\" : 2 } ]")
 		n.Run(3 * time.Second)
-		got := n.pollAll(n.IDs[nodes-1], "k")
+
+		var got []string
+		for _, entry := range n.pollAll(n.IDs[nodes-1], "k") {
+			_, value, _ := strings.Cut(entry, ":")
+			got = append(got, value)
+		}
 		for _, v := range append(values, `[1,{"x":2}]`) {
-			if !slices.ContainsFunc(got, func(e string) bool { _, value, _ := strings.Cut(e, ":"); return value == v }) {
-				t.Errorf("%s: %s is not among %v", name, v, got)
+			if !slices.Contains(got, v) {
+				t.Errorf("%s: a poll returned %v, want %s among them", name, got, v)
 			}
 		}
 	}
 }
 
 func TestPollRespectsLimits(t *testing.T) {
-	n := newNetwork(t, 1, 1, Config{Strategy: Local, PollCount: 10, PollBytes: 1000})
-	for i := range 100 {
+	const pollCount, pollBytes, sends, longBytes = 10, 1000, 100, 400
+	n := newNetwork(t, 1, 1, Config{Strategy: Local, PollCount: pollCount, PollBytes: pollBytes})
+	for i := range sends {
 		n.send("n0", []string{"a", "b"}[i%2], `"0123456789"`)
-		n.send("n0", "long", `"`+strings.Repeat("x", 400)+`"`)
+		n.send("n0", "long", `"`+strings.Repeat("x", longBytes)+`"`)
 	}
+
 	s := n.call("n0", `"type":"poll","offsets":{"a":3,"b":0}`)
-	if a, b := entries(s, "a"), entries(s, "b"); len(a) != 5 || len(b) != 5 || !strings.HasPrefix(a[0], "3:") {
-		t.Errorf("poll of two keys limited to 10 entries returned %v and %v", a, b)
+	for _, key := range []string{"a", "b"} {
+		if got := entries(s, key); len(got) != pollCount/2 {
+			t.Fatalf("a poll of two keys returned %v for %s, want %d entries", got, key, pollCount/2)
+		}
 	}
-	if got := entries(n.call("n0", pollFields("long", 0)), "long"); len(got) != 2 {
-		t.Errorf("poll limited to 1000 bytes returned %d entries of 400 bytes", len(got))
+	if first := entries(s, "a")[0]; !strings.HasPrefix(first, "3:") {
+		t.Errorf("the poll of a begins with %s, want offset 3", first)
 	}
-	if got := n.pollAll("n0", "long"); len(got) != 100 {
-		t.Errorf("successive polls returned %d entries, want 100", len(got))
+
+	if got := entries(n.call("n0", pollFields("long", 0)), "long"); len(got) != pollBytes/longBytes {
+		t.Errorf("a poll returned %d entries of %d bytes, want %d", len(got), longBytes, pollBytes/longBytes)
+	}
+	if got := n.pollAll("n0", "long"); len(got) != sends {
+		t.Errorf("successive polls returned %d entries, want %d", len(got), sends)
 	}
 }

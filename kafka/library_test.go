@@ -29,13 +29,21 @@ const (
 
 // sends returns the input for a node: an init message, followed by a repeated block of send requests.
 func sends(total int) io.Reader {
-	const inBlock = 10_000
+	const (
+		inBlock   = 10_000
+		clients   = 10
+		keyStride = 7919 // a prime, so that the sends visit every key
+		init      = `{"id":0,"src":"c0","dest":"n1","body":{"type":"init","node_id":"n1","node_ids":["n1"],"msg_id":1}}`
+		send      = `{"id":%d,"src":"c%d","dest":"n1","body":{"type":"send","key":"%d","msg":"%s","msg_id":%d}}`
+	)
+
 	var block bytes.Buffer
 	value := strings.Repeat("x", valueBytes-2) // with its quotes
 	for i := range inBlock {
-		fmt.Fprintf(&block, `{"id":%d,"src":"c%d","dest":"n1","body":{"type":"send","key":"%d","msg":"%s","msg_id":%d}}`+"\n", i+1, i%10+1, i*7919%pipedKeys, value, i/10+1)
+		fmt.Fprintf(&block, send+"\n", i+1, i%clients+1, i*keyStride%pipedKeys, value, i/clients+1)
 	}
-	readers := []io.Reader{strings.NewReader(`{"id":0,"src":"c0","dest":"n1","body":{"type":"init","node_id":"n1","node_ids":["n1"],"msg_id":1}}` + "\n")}
+
+	readers := []io.Reader{strings.NewReader(init + "\n")}
 	for range total / inBlock {
 		readers = append(readers, bytes.NewReader(block.Bytes()))
 	}
@@ -53,7 +61,9 @@ func (n *lineCounter) Write(p []byte) (int, error) {
 // libraryKafka is the same service on the Go library's Node: logs in a map behind a mutex.
 func libraryKafka(in io.Reader, out io.Writer) error {
 	n := maelstrom.NewNode()
-	n.Stdin, n.Stdout = in, out
+	n.Stdin = in
+	n.Stdout = out
+
 	var mutex sync.Mutex
 	logs := make(map[string][]json.RawMessage)
 	n.Handle("send", func(msg maelstrom.Message) error {
@@ -64,6 +74,7 @@ func libraryKafka(in io.Reader, out io.Writer) error {
 		if err := json.Unmarshal(msg.Body, &body); err != nil {
 			return err
 		}
+
 		mutex.Lock()
 		offset := len(logs[body.Key])
 		logs[body.Key] = append(logs[body.Key], body.Msg)
@@ -111,6 +122,7 @@ func timeSends(b *testing.B, run func(io.Reader, io.Writer) error) time.Duration
 		_, _ = io.Copy(pipe, sends(pipedSends))
 		_ = pipe.Close()
 	}()
+
 	var lines lineCounter
 	start := time.Now()
 	if err := run(in, &lines); err != nil {
@@ -118,8 +130,9 @@ func timeSends(b *testing.B, run func(io.Reader, io.Writer) error) time.Duration
 	}
 	took := time.Since(start)
 	_ = in.Close()
+
 	if lines != pipedSends+1 {
-		b.Fatalf("%d lines of output", lines)
+		b.Fatalf("got %d lines of output, want %d", lines, pipedSends+1)
 	}
 	return took
 }
@@ -131,13 +144,14 @@ func timeSends(b *testing.B, run func(io.Reader, io.Writer) error) time.Duration
 func BenchmarkMemory(b *testing.B) {
 	eddy := filepath.Join(b.TempDir(), "eddy")
 	if out, err := exec.Command("go", "build", "-o", eddy, "eddy/cmd/eddy").CombinedOutput(); err != nil {
-		b.Fatalf("%v\n%s", err, out)
+		b.Fatalf("cannot build eddy: %v\n%s", err, out)
 	}
 	for _, strategy := range []Strategy{Local, Leaderless} {
 		b.Run(string(strategy), func(b *testing.B) {
 			largest := 0.0
 			for b.Loop() {
-				largest = max(largest, peakRSS(b, exec.Command(eddy, "serve", "kafka", "--strategy", string(strategy))))
+				process := exec.Command(eddy, "serve", "kafka", "--strategy", string(strategy))
+				largest = max(largest, peakRSS(b, process))
 			}
 			b.ReportMetric(largest/(1<<20), "MiB")
 			b.ReportMetric(largest/(pipedSends*valueBytes), "times-the-payload")
@@ -161,13 +175,15 @@ func peakRSS(b *testing.B, node *exec.Cmd) float64 {
 	if err := node.Start(); err != nil {
 		b.Fatal(err)
 	}
+
 	go func() { _, _ = io.Copy(in, sends(pipedSends)) }()
 	lines := bufio.NewScanner(out)
 	for range pipedSends + 1 {
 		if !lines.Scan() {
-			b.Fatalf("the output ended: %v", lines.Err())
+			b.Fatalf("the output stopped with the error %v, want a reply to each request", lines.Err())
 		}
 	}
+
 	resident := readPeakRSS(b, node)
 	_ = in.Close()
 	if err := node.Wait(); err != nil {

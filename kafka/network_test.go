@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	"go.uber.org/zap"
 	"go.uber.org/zap/zaptest/observer"
 
@@ -14,6 +15,9 @@ import (
 )
 
 const ms = time.Millisecond
+
+// unavailable is the error code of a request that was rejected and has had no effect.
+const unavailable = maelstrom.TemporarilyUnavailable
 
 // reply is a reply to a client.
 type reply struct {
@@ -44,6 +48,7 @@ func newNetwork(t testing.TB, seed uint64, nodes int, config Config) *network {
 	}
 	n.Stores["lin-kv"] = nodetest.Store{}
 	n.Latency = func() time.Duration { return time.Duration(n.Simulator.Rand().Int64N(int64(20 * ms))) }
+
 	for i := range nodes {
 		n.IDs = append(n.IDs, fmt.Sprint("n", i))
 	}
@@ -55,12 +60,12 @@ func newNetwork(t testing.TB, seed uint64, nodes int, config Config) *network {
 func (n *network) decode(m *nodetest.Message) (r reply) {
 	n.t.Helper()
 	if err := m.Decode(&r); err != nil {
-		n.t.Fatalf("%s: %v", m.Data, err)
+		n.t.Fatalf("cannot decode the reply %s: %v", m.Data, err)
 	}
 	return r
 }
 
-// ask sends a client's request and calls done with the reply.
+// callAsync sends a client's request and calls done with the reply.
 func (n *network) ask(to, fields string, done func(reply)) {
 	n.replies[n.Ask(to, fields)] = done
 }
@@ -87,7 +92,7 @@ func (n *network) send(to, key, value string) int64 {
 	n.t.Helper()
 	s := n.call(to, sendFields(key, value))
 	if s.Type != "send_ok" {
-		n.t.Fatalf("%s to %s: %+v", sendFields(key, value), to, s)
+		n.t.Fatalf("%s to %s: got %+v, want send_ok", sendFields(key, value), to, s)
 	}
 	return s.Offset
 }

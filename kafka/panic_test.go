@@ -12,7 +12,6 @@ import (
 	"eddy/internal/test/testscale"
 	"eddy/kafka/internal/mailbox"
 	"eddy/simtest"
-	"eddy/testbench"
 	workload "eddy/workload/kafka"
 )
 
@@ -47,12 +46,15 @@ func (s *saboteur) Receive(c *mailbox.Context, m mailbox.Message) {
 // sabotaged returns the service, with a sabotage of the first broker after the given time.
 func sabotaged(config Config, after time.Duration, act sabotage) node.Service {
 	return func(n *node.Node) error {
-		return serve(n, config, func(c *mailbox.Context, n *node.Node, config Config, start startState) actor.Actor[mailbox.Message] {
+		newSaboteur := func(
+			c *mailbox.Context, n *node.Node, config Config, start startState,
+		) actor.Actor[mailbox.Message] {
 			if c.Restarts() == 0 {
 				c.After(after, act)
 			}
 			return &saboteur{broker: newBroker(c, n, config, start).(*broker)}
-		})
+		}
+		return serve(n, config, newSaboteur)
 	}
 }
 
@@ -71,7 +73,7 @@ func TestPanicsOfLinksLoseNoEntries(t *testing.T) {
 				Workload: workload.New(), Nodes: 3, Rate: 100,
 				Faults: []string{"loss", "duplicate", "reorder"},
 				Seeds:  int(testscale.Size(1, 1, 5, 15)), SeedOffset: testscale.Offset(),
-				Options: func(o *testbench.Options) { o.Concurrency, o.Operations.KeyCount = "2n", 4 },
+				Options: contendForFewKeys,
 			})
 		})
 	}
@@ -83,25 +85,31 @@ func TestBrokerStartsEmptyAfterAPanic(t *testing.T) {
 	c.Must("n0", `"type":"send","key":"a","msg":1`)
 	c.Must("n0", `"type":"commit_offsets","offsets":{"a":0}`)
 	c.Run(2 * time.Second)
-	entries := c.Must("n0", `"type":"poll","offsets":{"a":0}`).Text("msgs")
-	if committed := c.Must("n0", `"type":"list_committed_offsets","keys":["a"]`).Text("offsets"); entries+committed != "{}{}" {
-		t.Errorf("the new broker has the entries %s and the committed offsets %s", entries, committed)
+
+	if got := c.Must("n0", `"type":"poll","offsets":{"a":0}`).Text("msgs"); got != "{}" {
+		t.Errorf("the new broker has the entries %s, want none", got)
+	}
+	if got := c.Must("n0", `"type":"list_committed_offsets","keys":["a"]`).Text("offsets"); got != "{}" {
+		t.Errorf("the new broker has the committed offsets %s, want none", got)
 	}
 }
 
 func TestBrokerGetsItsLogsBackAfterAPanic(t *testing.T) {
+	const sendsPerRound = 15
 	n := newNetwork(t, 1, 3, Config{})
 	n.Service = sabotaged(Config{}, 5*time.Second, sabotage{broker: true})
 	n.Restart("n1")
+
 	for _, pause := range []time.Duration{6 * time.Second, 3 * time.Second} {
-		for i := range 15 {
+		for i := range sendsPerRound {
 			n.send(n.IDs[i%3], "a", fmt.Sprint(int(pause.Seconds())*100+i))
 		}
 		n.Run(pause)
 	}
+
 	for _, id := range n.IDs {
-		if got := n.pollAll(id, "a"); len(got) != 30 {
-			t.Errorf("%s has %d of 30 entries: %v", id, len(got), got)
+		if got := n.pollAll(id, "a"); len(got) != 2*sendsPerRound {
+			t.Errorf("%s has %d entries, want %d: %v", id, len(got), 2*sendsPerRound, got)
 		}
 	}
 }
@@ -116,6 +124,7 @@ func TestBrokerReportsAMessageThatItCannotHandle(t *testing.T) {
 		n.Service = func(n *node.Node) error { return serve(n, Config{Strategy: strategy}, confused) }
 		n.Restart("n0")
 		n.Run(1500 * ms)
+
 		var logged string
 		for _, line := range n.warnings.All() {
 			logged += fmt.Sprintln(line.Message, line.ContextMap())

@@ -5,36 +5,45 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 )
 
 // No entry is lost when one node at a time loses its memory, and no offset is assigned twice.
 func TestRestartPreservesEntriesAndOffsets(t *testing.T) {
+	const firstSends, rounds, sendsPerRound = 60, 3, 30
+	const sends = firstSends + rounds*sendsPerRound
 	for name, config := range configs() {
 		n := newNetwork(t, 3, 3, config)
 		offsets := map[int64]int{}
-		for i := range 60 {
+		for i := range firstSends {
 			offsets[n.send(n.IDs[i%3], "a", fmt.Sprint(i))]++
 		}
 		n.call("n0", `"type":"commit_offsets","offsets":{"a":7}`)
 		n.Run(3 * time.Second)
-		for round := range 3 {
+
+		for round := range rounds {
 			n.Restart(n.IDs[round])
 			n.Run(10 * ms)
-			for i := range 30 {
+			for i := range sendsPerRound {
 				offsets[n.send(n.IDs[(round+i)%3], "a", fmt.Sprint(1000*(round+1)+i))]++
 			}
 			n.Run(5 * time.Second)
 		}
+
 		want := n.pollAll("n0", "a")
-		if len(want) != 150 || len(offsets) != 150 {
-			t.Errorf("%s: found %d of 150 messages, at %d offsets", name, len(want), len(offsets))
+		if len(want) != sends {
+			t.Errorf("%s: n0 has %d entries, want %d", name, len(want), sends)
+		}
+		if len(offsets) != sends {
+			t.Errorf("%s: the sends got %d different offsets, want %d", name, len(offsets), sends)
 		}
 		for _, on := range n.IDs {
 			if got := n.pollAll(on, "a"); !slices.Equal(got, want) {
-				t.Errorf("%s: %s has %v\nand n0 %v", name, on, got, want)
+				t.Errorf("%s: %s has %v\nwant the entries of n0: %v", name, on, got, want)
 			}
 			if got := n.call(on, `"type":"list_committed_offsets","keys":["a"]`).Offsets["a"]; got != 7 {
-				t.Errorf("%s: unexpected committed offset on %s: %d", name, on, got)
+				t.Errorf("%s: committed offset on %s = %d, want 7", name, on, got)
 			}
 		}
 	}
@@ -42,16 +51,18 @@ func TestRestartPreservesEntriesAndOffsets(t *testing.T) {
 
 // Polls skip no entries while the logs are being transferred to a restarted node.
 func TestPollAfterRestartSkipsNothing(t *testing.T) {
+	const sendsBefore, sendsAfter = 300, 100
 	for name, config := range configs() {
 		config.ChunkBytes = 0 // reading many small chunks would exceed a client's timeout
 		n := newNetwork(t, 5, 3, config)
-		for i := range 300 {
+		for i := range sendsBefore {
 			n.send(n.IDs[i%3], "a", fmt.Sprintf(`"%d-%01000d"`, i, 0))
 		}
 		n.Run(3 * time.Second)
+
 		n.Restart("n1")
 		var seen []string
-		for i := range 100 {
+		for i := range sendsAfter {
 			n.send(n.IDs[i%3], "a", fmt.Sprint(i))
 			next := int64(0)
 			if len(seen) > 0 {
@@ -60,39 +71,51 @@ func TestPollAfterRestartSkipsNothing(t *testing.T) {
 			seen = append(seen, entries(n.call("n1", pollFields("a", next)), "a")...)
 		}
 		n.Run(5 * time.Second)
+
 		whole := n.pollAll("n0", "a")
-		if len(whole) != 400 || len(seen) > len(whole) || !slices.Equal(seen, whole[:len(seen)]) {
-			t.Errorf("%s: %d entries, of which polls showed %d with gaps", name, len(whole), len(seen))
+		if len(whole) != sendsBefore+sendsAfter {
+			t.Errorf("%s: n0 has %d entries, want %d", name, len(whole), sendsBefore+sendsAfter)
+		}
+		if len(seen) > len(whole) || !slices.Equal(seen, whole[:len(seen)]) {
+			t.Errorf("%s: polls showed %d entries, want a prefix of the log without gaps", name, len(seen))
 		}
 	}
 }
 
 // With --acks all a send waits for every node, but times out before its client does.
 func TestAcksAllWaitsForPeers(t *testing.T) {
+	const minWait, maxWait = 4 * time.Second, 4900 * ms
 	n := newNetwork(t, 1, 3, Config{Strategy: Leaderless, Acks: AcksAll})
 	n.send("n0", "a", "1")
+
 	cut := true
 	n.Cut = func(src, dest string) bool { return cut && (src == "n2" || dest == "n2") }
 	start := n.Simulator.Elapsed()
-	if s := n.call("n0", sendFields("a", "2")); s.Type != "error" || s.Code != 0 {
-		t.Errorf("unexpected reply to a send during a partition: %+v", s)
+	s := n.call("n0", sendFields("a", "2"))
+	if s.Type != "error" {
+		t.Errorf("a send during a partition got %+v, want an error", s)
 	}
-	if took := n.Simulator.Elapsed() - start; took < 4*time.Second || took > 4900*ms {
-		t.Errorf("the reply took %v", took)
+	if s.Code != maelstrom.Timeout {
+		t.Errorf("a send during a partition got error %d, want %d", s.Code, maelstrom.Timeout)
 	}
+	if took := n.Simulator.Elapsed() - start; took < minWait || took > maxWait {
+		t.Errorf("the reply took %v, want %v to %v", took, minWait, maxWait)
+	}
+
 	answered := false
 	n.ask("n0", sendFields("a", "3"), func(s reply) { answered = s.Type == "send_ok" })
 	n.Run(2 * time.Second)
 	if answered {
 		t.Error("send was acknowledged before every node had the entry")
 	}
+
 	cut = false
 	n.Run(2 * time.Second)
 	if !answered {
 		t.Error("send was not acknowledged after every node became reachable")
 	}
 	if got := n.pollAll("n2", "a"); len(got) != 3 {
-		t.Errorf("n2 has %v", got)
+		t.Errorf("n2 has %v, want three entries", got)
 	}
 }
 
@@ -101,11 +124,13 @@ func TestKillLosesUnreplicatedEntries(t *testing.T) {
 	n := newNetwork(t, 1, 2, Config{Strategy: Leaderless, Window: time.Second, Retry: 5 * time.Second})
 	n.send("n0", "a", "1")
 	n.Run(10 * time.Second)
+
 	n.send("n0", "a", "2")
 	n.send("n0", "a", "3")
 	n.Restart("n0")
 	n.Run(10 * time.Second)
+
 	if got := n.pollAll("n1", "a"); len(got) == 3 {
-		t.Errorf("no entry was lost, so the test is ineffective: %v", got)
+		t.Errorf("n1 has all entries, want the kill to lose some: %v", got)
 	}
 }

@@ -16,13 +16,19 @@ import (
 // withoutHistory returns the disk of n2 with its records in format 1.
 func withoutHistory(n *network, config Config) *crashmodel.Disk {
 	o := config.Journal
-	o.Holds, o.OldestFormat, o.Format = "kafka --strategy "+string(config.Strategy), 1, 2
+	o.Holds = "kafka --strategy " + string(config.Strategy)
+	o.OldestFormat = 1
+	o.Format = 2
+
 	var records [][]byte
 	c := nodetest.New(n.t, 1, func(host *node.Node) error {
 		j, err := journal.Load[any](host, o, func(_ journal.Position, text []byte) error {
 			var fields map[string]any
-			if err := json.Unmarshal(text, &fields); err != nil || fields["t"] == "history" || fields["t"] == "stamp" {
+			if err := json.Unmarshal(text, &fields); err != nil {
 				return err
+			}
+			if fields["t"] == "history" || fields["t"] == "stamp" {
+				return nil
 			}
 			delete(fields, "w")
 			delete(fields, "id")
@@ -41,6 +47,8 @@ func withoutHistory(n *network, config Config) *crashmodel.Disk {
 		return err
 	}, len(n.IDs))
 	c.Run(time.Second)
+
+	// The first start reads the records from a backup, and the second writes them to an empty disk.
 	for _, disk := range []*crashmodel.Disk{n.backUpAll()["n2"], crashmodel.New()} {
 		c.Kill("n2")
 		c.Disks["n2"].Replace(disk)
@@ -48,6 +56,7 @@ func withoutHistory(n *network, config Config) *crashmodel.Disk {
 		c.Run(time.Second)
 		o.Format = 1
 	}
+
 	converted := crashmodel.New()
 	converted.CopyFrom(c.Disks["n2"].Files())
 	return converted
@@ -62,10 +71,13 @@ func TestJournalWithoutHistoryIsComparedWithThePeers(t *testing.T) {
 					config.Retention = 1
 				}
 				n := newNetwork(t, 1, 3, config)
+
 				n.sendToAllKeys("n0", "1")
 				monday := n.backUpAll()
 				n.sendToAllKeys("n2", "2")
-				old, want := withoutHistory(n, config), 4 // n2 logs both peers, and each of them logs n2.
+				old := withoutHistory(n, config)
+
+				want := 4 // n2 logs both peers, and each of them logs n2.
 				switch origin {
 				case "other cluster":
 					n.startOtherCluster()
@@ -77,9 +89,12 @@ func TestJournalWithoutHistoryIsComparedWithThePeers(t *testing.T) {
 				n.sendToAllKeys("n0", "3")
 				n.call("n0", commitFields("a", n.send("n0", "a", "4")))
 				n.Run(time.Second)
+
 				n.restore("n2", old)
 				n.Run(5 * time.Second)
-				if got := n.warnings.FilterMessageSnippet("directory of n2 was written by an earlier").Len(); got != want {
+
+				got := n.warnings.FilterMessageSnippet("directory of n2 was written by an earlier").Len()
+				if got != want {
 					t.Errorf("got %d errors about the directory, want %d: %v", got, want, n.warnings.All())
 				}
 				if want > 0 {

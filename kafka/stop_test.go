@@ -13,14 +13,19 @@ import (
 // stop stops a node in an orderly way, and checks its last line and the virtual time that it takes.
 func (n *network) stop(id, want string, limit time.Duration) {
 	n.t.Helper()
-	began, exited := n.Simulator.Elapsed(), false
+	began := n.Simulator.Elapsed()
+	exited := false
 	n.Nodes[id].Stop(func() { exited = true })
 	n.Simulator.RunWhile(func() bool { return !exited })
 	delete(n.Nodes, id)
+
 	lines := n.warnings.FilterMessage("the node stopped").All()
 	text := lines[len(lines)-1].ContextMap()["text"].(string)
-	if took := n.Simulator.Elapsed() - began; !strings.Contains(text, want) || took > limit {
-		n.t.Errorf("%s stopped after %v with %q, want %q within %v", id, took, text, want, limit)
+	if !strings.Contains(text, want) {
+		n.t.Errorf("%s stopped with %q, want %q", id, text, want)
+	}
+	if took := n.Simulator.Elapsed() - began; took > limit {
+		n.t.Errorf("%s stopped after %v, want at most %v", id, took, limit)
 	}
 }
 
@@ -32,32 +37,39 @@ func TestStopUnderLoadLosesNothing(t *testing.T) {
 		t.Run(fmt.Sprint(config.Strategy, config.Acks, config.Journal.Dir, " ", config.Window), func(t *testing.T) {
 			n := newNetwork(t, 1, 3, config)
 			n.Run(20 * time.Second)
+
 			var want []string
 			rejected := map[string]bool{}
 			for i := range 300 {
 				n.Simulator.At(n.Simulator.Elapsed()+time.Duration(i)*3*ms, func() {
-					id, key, value := n.IDs[i%3], testKeys[i%len(testKeys)], fmt.Sprint(i)
+					id := n.IDs[i%3]
 					if n.Nodes[id] == nil {
 						return
 					}
+					key := testKeys[i%len(testKeys)]
+					value := fmt.Sprint(i)
 					n.ask(id, sendFields(key, value), func(r reply) {
-						if rejected[value] = r.Code == 11; r.Type == "send_ok" {
+						rejected[value] = r.Code == unavailable
+						if r.Type == "send_ok" {
 							want = append(want, fmt.Sprintf("%s/%d:%s", key, r.Offset, value))
 						}
 					})
 				})
 			}
+
 			n.Run(150 * ms)
 			n.call("n2", commitFields("a", 7))
 			n.stop("n2", "Nothing remains", 500*ms)
 			n.Run(6 * time.Second)
+
 			n.Disks["n2"].Replace(crashmodel.New())
 			n.Start("n2")
 			n.Run(10 * time.Second)
+
 			n.expectEverywhere(want)
 			for _, e := range n.contents("n2") {
 				if _, value, _ := strings.Cut(e, ":"); rejected[value] {
-					t.Errorf("%s was rejected and appended", e)
+					t.Errorf("%s is in the log, want it absent because its send was rejected", e)
 				}
 			}
 			if got := n.call("n2", listFields).Offsets["a"]; got != 7 {
@@ -74,6 +86,7 @@ func TestStopNeedsOnlyOnePeer(t *testing.T) {
 		n.call("n2", commitFields("a", 6))
 		n.call("n2", commitFields("a", 7))
 		n.stop("n2", "Nothing remains", 600*ms)
+
 		n.Start("n1")
 		n.expectEverywhere(want)
 		if got := n.call("n1", listFields).Offsets["a"]; got != 7 {
@@ -105,9 +118,11 @@ func TestStopReportsWhatRemains(t *testing.T) {
 	n.send("n2", "a", "2")
 	n.call("n2", commitFields("a", 7))
 	n.stop("n2", "confirmed the data of 8 keys", time.Minute)
+
 	n.Start("n2")
 	n.Run(ms)
 	n.stop("n2", "confirmed the data of 8 keys", time.Minute)
+
 	n.Cut = nil
 	n.Start("n2")
 	n.Run(ms)

@@ -32,7 +32,9 @@ func strictWorkload(refresh time.Duration) workload.Workload {
 		NewClient:    func(w *workload.Workload) workload.Client { return &client{workload: w} },
 		Final:        workload.Once(workload.Invocation{F: "poll", Value: []byte("0"), Final: true}),
 		Checker: checker.Checker{Fs: fs, MayFail: []string{fs[0], fs[2], fs[3]},
-			Check: func(h history.History, pairs history.Pairing, _ checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
+			Check: func(
+				h history.History, pairs history.Pairing, _ checker.Options,
+			) (checker.WorkloadResults, []checker.Witness, error) {
 				ops, err := operationsOf(h, pairs)
 				return violation{violationIn(ops, refresh)}, nil, err
 			}},
@@ -47,7 +49,8 @@ type generator struct {
 
 func (g *generator) Next(rng *rand.Rand) workload.Invocation {
 	g.last++
-	return workload.Invocation{F: g.fs[max(rng.IntN(6)-2, 0)], Value: strconv.AppendInt(nil, g.last, 10)}
+	f := g.fs[max(rng.IntN(6)-2, 0)] // Half of the operations are sends.
+	return workload.Invocation{F: f, Value: strconv.AppendInt(nil, g.last, 10)}
 }
 
 type client struct {
@@ -63,7 +66,9 @@ var requestFields = map[string]string{
 func (c *client) Invoke(inv workload.Invocation) workload.Step {
 	c.current = inv
 	fields := strings.ReplaceAll(requestFields[inv.F], "N", string(inv.Value))
-	return workload.Step{Request: func(id int64) []byte { return fmt.Appendf(nil, `{"type":%q,"msg_id":%d,%s}`, inv.F, id, fields) }}
+	return workload.Step{Request: func(id int64) []byte {
+		return fmt.Appendf(nil, `{"type":%q,"msg_id":%d,%s}`, inv.F, id, fields)
+	}}
 }
 
 func (c *client) Answered(r workload.Reply) workload.Step {
@@ -93,10 +98,14 @@ const never = time.Duration(math.MaxInt64)
 
 func operationsOf(h history.History, pairs history.Pairing) (ops []operation, err error) {
 	for i, invoked := range h {
-		at, completed := pairs.Of(i)
-		if invoked.Type != history.Invoke || invoked.Process == history.Nemesis || completed && h[at].Type == history.Fail {
+		if invoked.Type != history.Invoke || invoked.Process == history.Nemesis {
 			continue
 		}
+		at, completed := pairs.Of(i)
+		if completed && h[at].Type == history.Fail {
+			continue
+		}
+
 		o := operation{f: invoked.F, call: invoked.Time, done: never, offset: noCommit}
 		err = json.Unmarshal(invoked.Value, &o.argument)
 		if completed && h[at].Type == history.OK {
@@ -128,11 +137,13 @@ type step struct {
 // violationIn describes a violation of the guarantees, or returns "". It needs no search, because the offsets reveal
 // the only possible order.
 func violationIn(ops []operation, refresh time.Duration) string {
-	writes, messages := map[int64]operation{}, map[int64]int64{}
-	var lengths, commits []step
+	writes := map[int64]operation{}
 	for _, o := range ops {
 		writes[o.argument] = o
 	}
+
+	messages := map[int64]int64{}
+	var lengths, commits []step
 	for _, o := range ops {
 		seen := o.entries
 		switch {
@@ -149,6 +160,7 @@ func violationIn(ops []operation, refresh time.Duration) string {
 		default:
 			commits = append(commits, step{o, o.offset, o.offset})
 		}
+
 		for i, e := range seen {
 			if o.f == "poll" && e[0] != int64(i) {
 				return fmt.Sprintf("a poll has a gap at offset %d", i)
@@ -159,6 +171,7 @@ func violationIn(ops []operation, refresh time.Duration) string {
 			messages[e[0]] = e[1]
 		}
 	}
+
 	for offset := range int64(len(messages)) {
 		message, found := messages[offset]
 		if !found {
@@ -170,11 +183,13 @@ func violationIn(ops []operation, refresh time.Duration) string {
 		lengths = append(lengths, step{writes[message], offset, offset + 1})
 		delete(writes, message)
 	}
+
 	for _, steps := range [][]step{lengths, commits} {
 		for _, first := range steps {
 			for _, second := range steps {
 				if first.done < second.call && first.after > second.before {
-					return fmt.Sprintf("the %s at %v misses the %s that was done at %v", second.f, second.call, first.f, first.done)
+					return fmt.Sprintf("the %s at %v misses the %s that was done at %v",
+						second.f, second.call, first.f, first.done)
 				}
 			}
 		}

@@ -11,7 +11,9 @@ import (
 func TestInvalidSnapshotIsRejected(t *testing.T) {
 	m := newMachine(Config{})
 	m.logOf("k").append([]byte("1"))
-	valid, invalid := m.Snapshot(), []byte{stateful.Mark, 'x'}
+	valid := m.Snapshot()
+	invalid := []byte{stateful.Mark, 'x'}
+
 	for want, blocks := range map[string]stateful.Blocks{
 		"the header of a log": {invalid},
 		"expected an offset":  {valid[0], invalid},
@@ -25,7 +27,7 @@ func TestInvalidSnapshotIsRejected(t *testing.T) {
 func TestUnknownCommandStopsTheReplica(t *testing.T) {
 	defer func() {
 		if got := fmt.Sprint(recover()); !strings.Contains(got, `unknown command "erase"`) {
-			t.Errorf("got the panic %s", got)
+			t.Errorf("got the panic %s, want one about the unknown command", got)
 		}
 	}()
 	newMachine(Config{}).Execute(nil, []byte("erase {}"))

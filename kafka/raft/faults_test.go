@@ -20,7 +20,9 @@ const networkFaults = "partition loss duplicate reorder latency pause skew"
 
 // stressed returns a configuration in which every lagging node needs a snapshot of several chunks.
 func stressed(data string, read kv.Reads) kv.Config {
-	return kv.Config{Data: data, Read: read, SnapshotEvery: 10, SnapshotBehind: 1, BatchBytes: 300, ClientTimeout: time.Second}
+	return kv.Config{
+		Data: data, Read: read, SnapshotEvery: 10, SnapshotBehind: 1, BatchBytes: 300, ClientTimeout: time.Second,
+	}
 }
 
 func faultyCluster(config Config, nodes int, faults string) simtest.Cluster {
@@ -34,12 +36,13 @@ func faultyCluster(config Config, nodes int, faults string) simtest.Cluster {
 }
 
 func TestLogIsLinearizableAndDenseUnderFaults(t *testing.T) {
+	durable := func(read kv.Reads) Config { return Config{Raft: stressed("simulated", read)} }
 	for name, c := range map[string]simtest.Cluster{
 		"memory":      faultyCluster(Config{Refresh: 200 * time.Millisecond}, 3, networkFaults),
 		"rolling":     faultyCluster(Config{Raft: stressed("", kv.ReadLog)}, 3, "roll loss duplicate reorder"),
-		"kills":       faultyCluster(Config{Raft: stressed("simulated", kv.ReadIndex)}, 3, networkFaults+" kill disk"),
-		"members":     faultyCluster(Config{Raft: stressed("simulated", kv.ReadLease)}, 5, "membership partition loss kill"),
-		"maintenance": faultyCluster(Config{Raft: stressed("simulated", kv.ReadIndex)}, 3, "replace restore roll retire partition loss"),
+		"kills":       faultyCluster(durable(kv.ReadIndex), 3, networkFaults+" kill disk"),
+		"members":     faultyCluster(durable(kv.ReadLease), 5, "membership partition loss kill"),
+		"maintenance": faultyCluster(durable(kv.ReadIndex), 3, "replace restore roll retire partition loss"),
 	} {
 		t.Run(name, func(t *testing.T) { simtest.Run(t, c) })
 	}
@@ -50,7 +53,9 @@ func TestLogIsLinearizableAndDenseUnderFaults(t *testing.T) {
 func TestMaelstromWorkloadIsValidUnderFaults(t *testing.T) {
 	config := Config{Raft: stressed("simulated", kv.ReadIndex)}
 	c := faultyCluster(config, 3, networkFaults+" kill disk membership")
-	c.Workload, c.TimeLimit, c.FaultInterval = kafka.New(), 30*time.Second, 4*time.Second
+	c.Workload = kafka.New()
+	c.TimeLimit = 30 * time.Second
+	c.FaultInterval = 4 * time.Second
 	simtest.Run(t, c)
 }
 
@@ -59,7 +64,11 @@ func TestAllNodesServeAfterALateRemoval(t *testing.T) {
 	simtest.Run(t, simtest.Cluster{
 		Service: Service(Config{Raft: kv.Config{Data: "simulated"}}), Workload: kafka.New(), Seeds: 1,
 		Faults: []string{"membership", "kill", "partition"}, TimeLimit: 15 * time.Second,
-		Options: func(o *testbench.Options) { o.Seed, o.Concurrency, o.LatencyDist = 14, "2n", network.Constant },
+		Options: func(o *testbench.Options) {
+			o.Seed = 14
+			o.Concurrency = "2n"
+			o.LatencyDist = network.Constant
+		},
 	})
 }
 
@@ -67,7 +76,8 @@ func TestSeedsFindDuplicatesAndStaleReads(t *testing.T) {
 	for _, bug := range []kv.Bug{kv.CASTwice, kv.StaleLocalRead} {
 		t.Run(string(bug), func(t *testing.T) {
 			c := faultyCluster(Config{Raft: kv.Config{Bug: bug}}, 3, "loss duplicate")
-			c.Seeds, c.SeedOffset = 30, 0
+			c.Seeds = 30
+			c.SeedOffset = 0
 			simtest.Finds(t, c, violation{}.FailureKind())
 		})
 	}

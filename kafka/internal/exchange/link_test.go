@@ -24,6 +24,7 @@ func TestLinkTranscripts(t *testing.T) {
 			return fmt.Sprintf("items %s, lost %v, settled %d, stalled %v", r.Items, r.Lost, r.settled, r.stalled)
 		}
 		l = newPeerLink(env, 1, 0, limits.KafkaBatchBytes.Get(), 100*time.Millisecond, 600*time.Millisecond)
+
 		return func(in transcript.Input) {
 			switch in.Verb {
 			case "batch":

@@ -20,7 +20,8 @@ func transmit(t *testing.T, h History) History {
 }
 
 func TestBackupIsRecognizedUpToTheLimit(t *testing.T) {
-	own, peer := History{}, History{}
+	own := History{}
+	peer := History{}
 	var backup History
 	for incarnation := int64(1); incarnation <= MaxSealed+10; incarnation++ {
 		own.Add("n0", incarnation)
@@ -29,14 +30,18 @@ func TestBackupIsRecognizedUpToTheLimit(t *testing.T) {
 		if incarnation == 1 {
 			backup = transmit(t, own)
 		}
+
 		if own.Conflicts(peer) {
-			t.Fatalf("incarnation %d conflicts with its peer", incarnation)
+			t.Fatalf("incarnation %d conflicts with its peer, want no conflict", incarnation)
 		}
 		peer.Merge(own)
-		if got, want := peer.Conflicts(backup), incarnation > MaxSealed+2; got != want {
+
+		want := incarnation > MaxSealed+2
+		if got := peer.Conflicts(backup); got != want {
 			t.Fatalf("incarnation %d: conflict with the backup = %v, want %v", incarnation, got, want)
 		}
 	}
+
 	if rows := len(transmit(t, peer)["n0"].rows()); rows != MaxSealed+2 {
 		t.Errorf("the history has %d incarnations, want %d", rows, MaxSealed+2)
 	}

@@ -16,19 +16,28 @@ func TestItemEncodingRoundTrips(t *testing.T) {
 		{Type: itemPromise, Offset: 5},
 	} {
 		data := s.Encode()
-		got, err := exchange.DecodeItem(data)
-		if err != nil || !json.Valid(data) {
-			t.Fatalf("%s: %v", data, err)
+		if !json.Valid(data) {
+			t.Fatalf("got the encoding %s, want valid JSON", data)
 		}
-		head, err := decodeItemHeader(data)
+		got, err := exchange.DecodeItem(data)
+		if err != nil {
+			t.Fatalf("cannot decode %s: %v", data, err)
+		}
+
 		want := got
 		want.Value = nil
-		if err != nil || fmt.Sprint(head) != fmt.Sprint(want) {
-			t.Errorf("decodeItemHeader(%s) = %v, %v", data, head, err)
+		head, err := decodeItemHeader(data)
+		if err != nil {
+			t.Errorf("cannot decode the header of %s: %v", data, err)
 		}
-		got.Value, s.Value = wire.Compact(got.Value), wire.Compact(s.Value)
+		if fmt.Sprint(head) != fmt.Sprint(want) {
+			t.Errorf("decodeItemHeader(%s) = %v, want %v", data, head, want)
+		}
+
+		got.Value = wire.Compact(got.Value)
+		s.Value = wire.Compact(s.Value)
 		if fmt.Sprint(got) != fmt.Sprint(s) {
-			t.Errorf("%s was decoded as %v", data, got)
+			t.Errorf("%s was decoded as %v, want %v", data, got, s)
 		}
 	}
 }

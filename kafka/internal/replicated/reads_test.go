@@ -15,8 +15,12 @@ func TestReadIsRepeatedIfCleaningHasMovedItsEntries(t *testing.T) {
 		log: l, bound: 10, limit: msglog.Budget{Count: 10, Bytes: 100},
 		done: func(entries []msglog.Entry, _ error) { got = entries },
 	}}}
+
 	r.finishRead(nil, fetched{id: 1, err: journal.ErrGone})
-	if len(got) != 1 || string(got[0].Value) != "7" {
-		t.Errorf("the read returned %v, want the entry", got)
+	if len(got) != 1 {
+		t.Fatalf("the read returned %v, want one entry", got)
+	}
+	if string(got[0].Value) != "7" {
+		t.Errorf("the read returned the value %q, want 7", got[0].Value)
 	}
 }

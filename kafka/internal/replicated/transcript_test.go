@@ -22,24 +22,31 @@ import (
 //	view                   shows whether offsets may be assigned, and how far polls may read
 func TestReplicationTranscripts(t *testing.T) {
 	transcript.Check(t, "testdata/replication*.txt", func(_ *testing.T, s *transcript.Script) func(transcript.Input) {
-		links, o, all := &scriptLinks{Script: s}, newOffsets(false), make(logs)
+		const durable, clockKnown = false, true
+		links := &scriptLinks{Script: s}
+		o := newOffsets(durable)
+		all := make(logs)
 		a := leaderlessAssigner{offsets: o, nodes: 3}
 		r := newReplication(Config{Strategy: Leaderless}, links, "n0", []string{"n1", "n2"}, o, a)
+
 		insert := func(key string, offset int64) {
 			all.getOrCreate(key).Put(msglog.MemoryEntry(offset, []byte("0")))
 			o.extend(key, offset)
 		}
 		transfer := func(peer int) {
 			for next, ok := r.nextPart(peer); ok; next, ok = r.nextPart(peer) {
-				r.sendPart(peer, next, 0, all.getOrCreate(next.key).Read(next.from, math.MaxInt64, msglog.Budget{Count: 2, Bytes: limits.KafkaPartBytes.Get()}))
+				budget := msglog.Budget{Count: 2, Bytes: limits.KafkaPartBytes.Get()}
+				entries := all.getOrCreate(next.key).Read(next.from, math.MaxInt64, budget)
+				r.sendPart(peer, next, 0, entries)
 			}
 		}
+
 		return func(in transcript.Input) {
 			switch in.Verb {
 			case "greet":
 				r.startHandshake()
 			case "frame":
-				r.receiveHeader(in.Int(0)-1, int64(in.Int(1)), true, strings.HasSuffix(in.Rest, " lost"))
+				r.receiveHeader(in.Int(0)-1, int64(in.Int(1)), clockKnown, strings.HasSuffix(in.Rest, " lost"))
 				r.finishFrame()
 				transfer(in.Int(0) - 1)
 			case "item":

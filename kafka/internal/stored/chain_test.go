@@ -10,18 +10,21 @@ import (
 
 // Writers that also trim the log, some of them far behind, append each message once.
 func TestCompetingWritersAppendOnce(t *testing.T) {
-	random := rand.New(rand.NewPCG(4, 4))
-	store, begins := map[int64]string{}, ""
 	const bytesMax, keep, messages = 200, 10, 150
-	writers := make([]*chain, 4)
-	var queues [4][]exchange.Write
+	const writerCount, slowWriter = 4, 3
+	random := rand.New(rand.NewPCG(4, 4))
+	writers := make([]*chain, writerCount)
+	var queues [writerCount][]exchange.Write
 	for i := range writers {
 		writers[i] = newChain()
 		for n := range messages {
-			queues[i] = append(queues[i], exchange.Write{By: fmt.Sprint("w", i), Seq: int64(n + 1), Value: fmt.Appendf(nil, `"%d-%d"`, i, n)})
+			w := exchange.Write{By: fmt.Sprint("w", i), Seq: int64(n + 1), Value: fmt.Appendf(nil, `"%d-%d"`, i, n)}
+			queues[i] = append(queues[i], w)
 		}
 	}
-	appended := map[string]int{}
+
+	store := map[int64]string{}
+	begins := ""
 	catchUp := func(k *chain) {
 		for {
 			if store[k.chunk] == tombstone {
@@ -42,9 +45,11 @@ func TestCompetingWritersAppendOnce(t *testing.T) {
 			}
 		}
 	}
+
+	appended := map[string]int{}
 	for range 40_000 {
-		i := random.IntN(4)
-		if i == 3 && random.IntN(20) > 0 {
+		i := random.IntN(writerCount)
+		if i == slowWriter && random.IntN(20) > 0 {
 			continue // this writer rarely runs, so it falls behind
 		}
 		k := writers[i]
@@ -55,6 +60,7 @@ func TestCompetingWritersAppendOnce(t *testing.T) {
 			catchUp(k)
 			continue
 		}
+
 		text, taken := k.textWithWrites(queues[i][:min(len(queues[i]), 1+random.IntN(5))], bytesMax)
 		store[k.chunk] = text
 		for _, w := range queues[i][:taken] {
@@ -63,6 +69,7 @@ func TestCompetingWritersAppendOnce(t *testing.T) {
 		if random.IntN(2) == 0 {
 			catchUp(k) // otherwise the reply was lost, and it will retry
 		}
+
 		k.committed = max(k.committed, k.next-1-random.Int64N(20))
 		if s, later := k.trim(keep); later && begins == k.start.text {
 			begins = s.text
@@ -78,21 +85,23 @@ func TestCompetingWritersAppendOnce(t *testing.T) {
 			k.setStart(s)
 		}
 	}
+
 	for i := range queues {
 		for _, w := range queues[i] {
 			if appended[string(w.Value)] == 0 {
-				t.Errorf("%s was never appended", w.Value)
+				t.Errorf("%s was never appended, want once", w.Value)
 			}
 		}
 	}
-	if len(appended) != 4*messages {
-		t.Errorf("%d of %d messages were appended", len(appended), 4*messages)
+	if len(appended) != writerCount*messages {
+		t.Errorf("%d messages were appended, want %d", len(appended), writerCount*messages)
 	}
 	for value, n := range appended {
 		if n != 1 {
-			t.Errorf("%s was appended %d times", value, n)
+			t.Errorf("%s was appended %d times, want once", value, n)
 		}
 	}
+
 	kept := 0
 	for _, text := range store {
 		if text != tombstone {
@@ -100,14 +109,14 @@ func TestCompetingWritersAppendOnce(t *testing.T) {
 		}
 	}
 	if kept*4 > len(store) {
-		t.Errorf("%d of %d chunks are kept", kept, len(store))
+		t.Errorf("%d of %d chunks are kept, want at most a quarter", kept, len(store))
 	}
 }
 
 func TestChainRejectsInvalidChunk(t *testing.T) {
 	for _, text := range []string{"x", "{}", `{"by":1}` + "\n", "\n", `{"by":"a","seq":1,"at":0,"vals":[1]}`} {
 		if _, err := newChain().update(text, func(string, int64, int64) {}); err == nil && text != "{}\n" {
-			t.Errorf("invalid chunk %q was accepted", text)
+			t.Errorf("invalid chunk %q was accepted, want an error", text)
 		}
 	}
 }
@@ -117,7 +126,11 @@ func TestChainRemembersOnlyTheLatestIncarnations(t *testing.T) {
 	for i := range maxIncarnations + 1 {
 		c.markSeen(fmt.Sprint(i), 1, 2)
 	}
-	if c.has("0", 1) || !c.has("1", 1) {
-		t.Errorf("the chain remembers %d incarnations, want the last %d", len(c.seen), maxIncarnations)
+
+	if c.has("0", 1) {
+		t.Errorf("the chain remembers the oldest incarnation, want only the last %d", maxIncarnations)
+	}
+	if !c.has("1", 1) {
+		t.Errorf("the chain has forgotten the second incarnation, want the last %d", maxIncarnations)
 	}
 }
