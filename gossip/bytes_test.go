@@ -19,7 +19,8 @@ func TestReturningNodeIsSentLittleMoreThanItIsMissing(t *testing.T) {
 	for _, strategy := range []Dissemination{Paced, Batch} {
 		t.Run(string(strategy), func(t *testing.T) {
 			t.Parallel()
-			c := nodetest.New(t, 1, Broadcast(Config{Dissemination: strategy, Journal: journal.Options{Dir: "simulated"}}), 5)
+			config := Config{Dissemination: strategy, Journal: journal.Options{Dir: "simulated"}}
+			c := nodetest.New(t, 1, Broadcast(config), 5)
 			next := 1_000_000
 			add := func(count int, to []string, every time.Duration) (bytes int) {
 				for i := range count {
@@ -31,7 +32,9 @@ func TestReturningNodeIsSentLittleMoreThanItIsMissing(t *testing.T) {
 				c.Run(5 * time.Second)
 				return bytes
 			}
+
 			add(size, c.IDs, time.Millisecond)
+
 			for _, away := range []string{"n3", "n0"} {
 				for _, fault := range []string{"partition", "restart"} {
 					if fault == "restart" {
@@ -39,8 +42,11 @@ func TestReturningNodeIsSentLittleMoreThanItIsMissing(t *testing.T) {
 					} else {
 						c.Cut = func(src, dest string) bool { return src == away || dest == away }
 					}
-					missing, sent := add(missed, c.Others(away), 5*time.Millisecond), 0
-					c.Cut, c.OnMessage = nil, func(m *nodetest.Message) {
+					missing := add(missed, c.Others(away), 5*time.Millisecond)
+
+					sent := 0
+					c.Cut = nil
+					c.OnMessage = func(m *nodetest.Message) {
 						if m.Dest == away {
 							sent += len(m.Data)
 						}
@@ -50,9 +56,11 @@ func TestReturningNodeIsSentLittleMoreThanItIsMissing(t *testing.T) {
 					}
 					c.Run(20 * time.Second)
 					c.OnMessage = nil
+
 					ratio := float64(sent) / float64(missing)
-					if t.Logf("%s after a %s: %.2f times the missing bytes", away, fault, ratio); ratio < 1 || ratio > 2 {
-						t.Error("want from 1 to 2 times")
+					t.Logf("%s after a %s: %.2f times the missing bytes", away, fault, ratio)
+					if ratio < 1 || ratio > 2 {
+						t.Errorf("%s after a %s was sent %.2f times the missing bytes, want 1 to 2", away, fault, ratio)
 					}
 				}
 			}
@@ -74,8 +82,10 @@ func TestBacklogCrossesASlowLinkAboutOnce(t *testing.T) {
 			k.ask(0, fmt.Sprintf(`"type":"broadcast","message":"%0*d"`, size, i))
 		}
 		k.simulator.Run(15 * time.Second)
+
 		var busyUntil time.Duration
-		sent, delivered := 0, make(map[string]bool)
+		sent := 0
+		delivered := make(map[string]bool)
 		k.delay = func(m sentPaced) time.Duration {
 			if m.to != 2 {
 				return 0
@@ -88,10 +98,14 @@ func TestBacklogCrossesASlowLinkAboutOnce(t *testing.T) {
 			return busyUntil - m.at
 		}
 		k.simulator.Run(10*time.Second + 2*values*size*time.Second/bytesPerSecond)
+
 		ratio := float64(sent) / (values * size)
 		t.Logf("%d bytes per second: %.2f times the missing bytes", bytesPerSecond, ratio)
-		if ratio > 2 || len(delivered) != values {
-			t.Errorf("%d values were sent, want %d in at most twice their bytes", len(delivered), values)
+		if ratio > 2 {
+			t.Errorf("%.2f times the missing bytes were sent, want at most 2", ratio)
+		}
+		if len(delivered) != values {
+			t.Errorf("%d values were sent, want %d", len(delivered), values)
 		}
 	}
 }
@@ -99,6 +113,7 @@ func TestBacklogCrossesASlowLinkAboutOnce(t *testing.T) {
 // The load exceeds the bandwidth for a while, so that round trips become much longer than the longest timeout.
 func TestSmallMessagesDoNotKeepASlowLinkFull(t *testing.T) {
 	const values = 200
+	const slowLink, fastLink = 500, 1e6 // bytes per second
 	sent := func(bytesPerSecond time.Duration) (bytes int) {
 		c := nodetest.New(t, 1, Broadcast(Config{Dissemination: Detour}), 2)
 		busyUntil := make(map[string]time.Duration)
@@ -111,6 +126,7 @@ func TestSmallMessagesDoNotKeepASlowLinkFull(t *testing.T) {
 			busyUntil[m.Src] = max(busyUntil[m.Src], now) + time.Duration(len(m.Data))*time.Second/bytesPerSecond
 			return []time.Duration{busyUntil[m.Src] - now}
 		}
+
 		for i := range values {
 			c.Ask("n0", fmt.Sprintf(`"type":"broadcast","message":%d`, i))
 			c.Run(50 * time.Millisecond)
@@ -119,7 +135,10 @@ func TestSmallMessagesDoNotKeepASlowLinkFull(t *testing.T) {
 		expectValues(t, c, values)
 		return bytes
 	}
-	if slow, fast := sent(500), sent(1e6); slow > 3*fast {
-		t.Errorf("%d bytes cross a slow link, and %d a fast one", slow, fast)
+
+	slow := sent(slowLink)
+	fast := sent(fastLink)
+	if slow > 3*fast {
+		t.Errorf("%d bytes cross a slow link, want at most 3 times the %d of a fast one", slow, fast)
 	}
 }

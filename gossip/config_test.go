@@ -54,9 +54,10 @@ func TestInvalidConfigErrorNamesTheFlags(t *testing.T) {
 	} {
 		err := c.config.Check()
 		if err == nil {
-			t.Errorf("%+v is accepted", c.config)
+			t.Errorf("%+v is accepted, want an error", c.config)
 			continue
 		}
+
 		for _, name := range c.names {
 			if !strings.Contains(err.Error(), name) {
 				t.Errorf("%+v: the error does not name %q: %v", c.config, name, err)
@@ -72,29 +73,38 @@ func TestEveryStrategyHasValidDefaults(t *testing.T) {
 		if r.Accepts("interval") && r.defaults.Interval <= 0 {
 			t.Errorf("%q accepts an interval, but has no default for it", dissemination)
 		}
+
 		for _, ack := range []Ack{"", AckNone, AckEach, AckCumulative} {
-			if ack == AckNone && (dissemination == Batch || dissemination == "") || (dissemination == Paced || !r.Accepts("ack")) && ack != "" {
+			needsAcks := dissemination == Batch || dissemination == ""
+			if needsAcks && ack == AckNone {
 				continue
 			}
+			hasFixedAck := dissemination == Paced || !r.Accepts("ack")
+			if hasFixedAck && ack != "" {
+				continue
+			}
+
 			c, err := Config{Dissemination: dissemination, Ack: ack}.withDefaults()
 			if err != nil {
-				t.Errorf("%q with %q: %v", dissemination, ack, err)
+				t.Errorf("%q with %q: got the error %v, want none", dissemination, ack, err)
 			}
 			if again, err := c.withDefaults(); err == nil && again != c {
 				t.Errorf("%q with %q: filling in twice changes %+v to %+v", dissemination, ack, c, again)
 			}
 			if c.Ack == AckCumulative && c.Retry <= c.AckDelay {
-				t.Errorf("%q with %q: retries after %v, before the acknowledgement's %v", dissemination, ack, c.Retry, c.AckDelay)
+				t.Errorf("%q with %q: retries after %v, want more than the acknowledgement's delay of %v",
+					dissemination, ack, c.Retry, c.AckDelay)
 			}
 		}
 	}
 }
 
 func TestGSetRejectsTopologyGiven(t *testing.T) {
-	if err := CheckGSet(Config{Topology: "given", Dissemination: Flood}); err == nil || !strings.Contains(err.Error(), "topology given") {
-		t.Errorf("topology given: %v", err)
+	err := CheckGSet(Config{Topology: "given", Dissemination: Flood})
+	if want := "topology given"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got the error %v, want one with %q", err, want)
 	}
 	if err := CheckGSet(Config{Dissemination: Batch}); err != nil {
-		t.Error(err)
+		t.Errorf("the default topology gives the error %v, want none", err)
 	}
 }

@@ -7,10 +7,17 @@ func TestDeprecatedBugFieldsStillWork(t *testing.T) {
 		config Config
 		want   Bug
 	}{
-		{Default(), ""}, {Config{SkipRetries: true}, SkipRetries}, {Config{Fault: GivesUp}, GivesUp}, {Config{Bug: AcksOverGaps}, AcksOverGaps},
+		{Default(), ""},
+		{Config{SkipRetries: true}, SkipRetries},
+		{Config{Fault: GivesUp}, GivesUp},
+		{Config{Bug: AcksOverGaps}, AcksOverGaps},
 	} {
-		if filled, err := c.config.withDefaults(); err != nil || filled.Bug != c.want {
-			t.Errorf("%+v has the bug %q, %v; want %q", c.config, filled.Bug, err, c.want)
+		filled, err := c.config.withDefaults()
+		if err != nil {
+			t.Errorf("%+v gives the error %v, want none", c.config, err)
+		}
+		if filled.Bug != c.want {
+			t.Errorf("%+v has the bug %q, want %q", c.config, filled.Bug, c.want)
 		}
 	}
 }

@@ -44,7 +44,8 @@ func (c *stoppable) startEmpty(ids ...string) {
 // stop stops nodes concurrently. They must exit within a timeout, with last lines that contain a text.
 func (c *stoppable) stop(timeout time.Duration, text string, ids ...string) {
 	c.t.Helper()
-	running, began := len(ids), c.Simulator.Elapsed()
+	running := len(ids)
+	began := c.Simulator.Elapsed()
 	c.lastLines = nil
 	for _, id := range ids {
 		c.Nodes[id].Stop(func() {
@@ -53,8 +54,12 @@ func (c *stoppable) stop(timeout time.Duration, text string, ids ...string) {
 		})
 	}
 	c.Simulator.RunWhile(func() bool { return running > 0 })
-	if took := c.Simulator.Elapsed() - began; took > timeout || strings.Count(fmt.Sprint(c.lastLines), text) != len(ids) {
-		c.t.Errorf("%v stopped after %v with %q, want %q within %v", ids, took, c.lastLines, text, timeout)
+
+	if took := c.Simulator.Elapsed() - began; took > timeout {
+		c.t.Errorf("%v stopped after %v, want at most %v", ids, took, timeout)
+	}
+	if strings.Count(fmt.Sprint(c.lastLines), text) != len(ids) {
+		c.t.Errorf("%v stopped with %q, want %q from each", ids, c.lastLines, text)
 	}
 }
 
@@ -69,19 +74,21 @@ func (c *stoppable) expectEverywhere(count int) {
 	c.Run(20 * time.Second)
 	for _, id := range c.IDs {
 		if has := len(valuesOf(c.t, c.Cluster, id)); has != count {
-			c.t.Errorf("%s has %d of %d values", id, has, count)
+			c.t.Errorf("%s has %d values, want %d", id, has, count)
 		}
 	}
 }
 
 func TestNodesCanBeReplacedWithoutAnyPause(t *testing.T) {
 	forEachStoppable(t, func(c *stoppable) {
-		for i, id := range []string{"n4", "n3", "n2", "n1", "n0", "n1"} {
-			c.add(id, 20*i+1, 20*i+20)
+		const perNode = 20
+		replaced := []string{"n4", "n3", "n2", "n1", "n0", "n1"}
+		for i, id := range replaced {
+			c.add(id, perNode*i+1, perNode*(i+1))
 			c.stop(500*time.Millisecond, "Nothing remains", id)
 			c.startEmpty(id)
 		}
-		c.expectEverywhere(120)
+		c.expectEverywhere(perNode * len(replaced))
 	})
 }
 
@@ -90,6 +97,7 @@ func TestStoppingNodeFindsItsOnlyReachablePeer(t *testing.T) {
 		c.Cut = func(src, dest string) bool { return src+dest != "n3n1" && src+dest != "n1n3" }
 		c.add("n3", 1, 20)
 		c.stop(time.Second, "Nothing remains", "n3")
+
 		c.Cut = nil
 		c.startEmpty("n3")
 		c.expectEverywhere(20)
@@ -100,6 +108,7 @@ func TestStoppingNodeDoesNotTrustAcknowledgementsOfLostPeers(t *testing.T) {
 	forEachStoppable(t, func(c *stoppable) {
 		c.add("n1", 1, 20)
 		c.Run(10 * time.Second)
+
 		for _, id := range c.Others("n1") {
 			c.Kill(id)
 		}
@@ -109,12 +118,15 @@ func TestStoppingNodeDoesNotTrustAcknowledgementsOfLostPeers(t *testing.T) {
 
 func TestNodesThatStopTogetherPassOnEachOthersValues(t *testing.T) {
 	forEachStoppable(t, func(c *stoppable) {
-		for i, id := range c.IDs[:3] {
-			c.add(id, 20*i+1, 20*i+20)
+		const perNode = 20
+		stopping := c.IDs[:3]
+		for i, id := range stopping {
+			c.add(id, perNode*i+1, perNode*(i+1))
 		}
-		c.stop(time.Second, "Nothing remains", c.IDs[:3]...)
-		c.startEmpty(c.IDs[:3]...)
-		c.expectEverywhere(60)
+		c.stop(time.Second, "Nothing remains", stopping...)
+		c.startEmpty(stopping...)
+		c.expectEverywhere(perNode * len(stopping))
+
 		want := "no peer has confirmed"
 		if c.hasDisks {
 			want = "Nothing remains"
@@ -125,29 +137,35 @@ func TestNodesThatStopTogetherPassOnEachOthersValues(t *testing.T) {
 
 func TestHandOverUnderLoadAndLossSendsOnlyTheDifference(t *testing.T) {
 	forEachStoppable(t, func(c *stoppable) {
-		const old, size = 100, 1000
+		const old, size, lostMessages = 100, 1000, 2
 		for i := range old {
 			c.Must("n0", fmt.Sprintf(`"type":"broadcast","message":"%0*d"`, size, i))
 		}
 		c.Run(10 * time.Second)
+
 		for i := range 300 {
 			c.Simulator.At(c.Simulator.Elapsed()+time.Duration(i)*10*time.Millisecond, func() {
-				c.Ask("n0", fmt.Sprintf(`"type":"broadcast","message":%d`, 100+i))
+				c.Ask("n0", fmt.Sprintf(`"type":"broadcast","message":%d`, old+i))
 			})
 		}
-		sent, messages := 0, 0
+
+		var sent, messages int
 		c.Route = func(m *nodetest.Message) []time.Duration {
-			if m.Type() == relay.HandOverValuesType || m.Type() == relay.HandOverSummaryType {
-				if sent, messages = sent+len(m.Data), messages+1; messages <= 2 {
-					return []time.Duration{}
-				}
+			if m.Type() != relay.HandOverValuesType && m.Type() != relay.HandOverSummaryType {
+				return nil
+			}
+			sent += len(m.Data)
+			messages++
+			if messages <= lostMessages {
+				return []time.Duration{}
 			}
 			return nil
 		}
+
 		c.add("n1", 1, 20)
 		c.stop(1500*time.Millisecond, "Nothing remains", "n1")
 		if sent > old*size/4 {
-			c.t.Errorf("the hand-over took %d bytes, for a set of %d bytes", sent, old*size)
+			c.t.Errorf("the hand-over took %d bytes, want at most a quarter of the set's %d", sent, old*size)
 		}
 	})
 }

@@ -29,11 +29,13 @@ func delayOne(t *testing.T, longer time.Duration) lateBatch {
 		out.came = m.at + hop + longer
 		return longer
 	}
-	k.give(0, 8*time.Second, 35*time.Millisecond, 0, 1, 2, 3, 4, 5, 6)
+
+	k.give(0, 8*time.Second, 35*time.Millisecond, allSeven...)
 	k.simulator.Run(11 * time.Second)
 	if len(held) == 0 {
-		t.Fatal("no batch was held back")
+		t.Fatal("no batch was held back, want one")
 	}
+
 	for _, value := range held {
 		for i := range k.nodes {
 			var n int
@@ -47,6 +49,7 @@ func delayOne(t *testing.T, longer time.Duration) lateBatch {
 			}
 		}
 	}
+
 	for _, m := range k.sent {
 		if m.from == 0 && m.at < 7*time.Second && m.body.Pong == 0 {
 			out.sent++
@@ -57,14 +60,19 @@ func delayOne(t *testing.T, longer time.Duration) lateBatch {
 
 func TestLateBatchDoesNotWaitForNextWindow(t *testing.T) {
 	const allowance, gather = 12 * time.Millisecond, 15 * time.Millisecond // copied from package star
+	const leaves = 6
 	inTime := delayOne(t, 0)
 	for late := 5 * time.Millisecond; late < defaultWindow/2; late += 55 * time.Millisecond {
 		b := delayOne(t, allowance+late)
-		if most := gather + hop + readEvery; b.dropped > 0 || b.shown-b.came > most {
-			t.Errorf("late by about %v: its values showed %v after it came, want at most %v; %d never", late, b.shown-b.came, most, b.dropped)
+		if b.dropped > 0 {
+			t.Errorf("late by about %v: %d of its values never became visible, want none", late, b.dropped)
 		}
-		if more := b.sent - inTime.sent; more > 6 {
-			t.Errorf("late by about %v: it cost %d more messages, want at most one a leaf", late, more)
+		if most := gather + hop + readEvery; b.shown-b.came > most {
+			t.Errorf("late by about %v: its values became visible %v after it arrived, want at most %v",
+				late, b.shown-b.came, most)
+		}
+		if more := b.sent - inTime.sent; more > leaves {
+			t.Errorf("late by about %v: it cost %d more messages, want at most one for each leaf", late, more)
 		}
 	}
 }

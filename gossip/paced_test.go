@@ -50,6 +50,9 @@ const (
 	readEvery = 100 * time.Millisecond
 )
 
+// allSeven lists the nodes of a cluster of seven.
+var allSeven = []int{0, 1, 2, 3, 4, 5, 6}
+
 func newStarCluster(t *testing.T, seed uint64, n int) *starCluster {
 	t.Helper()
 	return newStarClusterOf(t, seed, n, Config{Dissemination: Paced})
@@ -61,15 +64,18 @@ func newStarClusterOf(t *testing.T, seed uint64, n int, config Config) *starClus
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	k := &starCluster{simulator: actor.NewSimulator(seed), config: filled}
 	for i := range n {
 		k.ids = append(k.ids, fmt.Sprintf("n%d", i))
 		k.shown = append(k.shown, make(map[int]time.Duration))
 		k.received = append(k.received, make(map[int]time.Duration))
 	}
+
 	quoted := `"` + strings.Join(k.ids, `","`) + `"`
 	for i, id := range k.ids {
-		k.nodes = append(k.nodes, node.Simulate(k.simulator, id, Broadcast(config), func(l node.Line) { k.carry(t, i, l) }, node.Options{}))
+		output := func(l node.Line) { k.carry(t, i, l) }
+		k.nodes = append(k.nodes, node.Simulate(k.simulator, id, Broadcast(config), output, node.Options{}))
 		k.ask(i, fmt.Sprintf(`"type":"init","node_id":"%s","node_ids":[%s]`, id, quoted))
 		k.ask(i, `"type":"topology","topology":{}`)
 		k.simulator.At(readEvery, func() { k.keepReading(i) })
@@ -77,7 +83,7 @@ func newStarClusterOf(t *testing.T, seed uint64, n int, config Config) *starClus
 	return k
 }
 
-// ask sends a client request to a node.
+// request sends a client request to a node.
 func (k *starCluster) ask(to int, body string) {
 	k.msgID++
 	k.nodes[to].Feed(fmt.Appendf(nil, `{"src":"c1","dest":"%s","body":{%s,"msg_id":%d}}`, k.ids[to], body, k.msgID))
@@ -93,10 +99,12 @@ func (k *starCluster) keepReading(i int) {
 
 // give periodically adds a new value through each of the given nodes in turn.
 func (k *starCluster) give(from, until, every time.Duration, to ...int) {
-	for at, i := from, 0; at < until; at, i = at+every, i+1 {
-		g := givenValue{value: len(k.given), to: to[i%len(to)], at: at}
+	turn := 0
+	for at := from; at < until; at += every {
+		g := givenValue{value: len(k.given), to: to[turn%len(to)], at: at}
 		k.given = append(k.given, g)
 		k.simulator.At(at, func() { k.ask(g.to, fmt.Sprintf(`"type":"broadcast","message":%d`, g.value)) })
+		turn++
 	}
 }
 
@@ -111,9 +119,10 @@ func (k *starCluster) carry(t *testing.T, from int, l node.Line) {
 	}
 	// The frames of other strategies use the same names for fields of other types.
 	if err := json.Unmarshal(l.Data, &m); err != nil && k.config.Dissemination == Paced {
-		t.Errorf("n%d says %s: %v", from, l.Data, err)
+		t.Errorf("cannot decode the output of n%d, %s: %v", from, l.Data, err)
 		return
 	}
+
 	now := k.simulator.Elapsed()
 	to := slices.Index(k.ids, l.Dest)
 	if to < 0 {
@@ -124,11 +133,13 @@ func (k *starCluster) carry(t *testing.T, from int, l node.Line) {
 		}
 		return
 	}
+
 	body := m.Body.Body
 	for _, v := range m.Body.Values {
 		body.Values = append(body.Values, wire.Raw(v))
 	}
 	k.sent = append(k.sent, sentPaced{now, from, to, body, len(l.Data)})
+
 	if k.cut == nil || !k.cut(from, to) {
 		line := slices.Clone(l.Data)
 		takes := hop
@@ -189,24 +200,37 @@ func TestSideWithoutHubFailsOverDuringAPartition(t *testing.T) {
 	for _, lasts := range testscale.Cases([]time.Duration{15 * time.Second, 45 * time.Second}, 1) {
 		for _, givers := range [][]int{side, {5}, {3}, {6, 4}} {
 			k := newStarCluster(t, 1, 7)
-			from, until := 5*time.Second, 5*time.Second+lasts
+			from := 5 * time.Second
+			until := from + lasts
 			k.divide(3, from, until)
 			k.give(time.Second, until, 310*time.Millisecond, givers...)
 			k.simulator.Run(until + 20*time.Second)
+
 			longest, missing := k.slowest(from, until-failover, side...)
 			t.Logf("%v of partition, values given to %v: %v", lasts, givers, longest)
-			if missing > 0 || longest > failover {
-				t.Errorf("%v of partition, values given to %v: %v on their side at the longest, want at most %v; %d never", lasts, givers, longest, failover, missing)
+			if missing > 0 {
+				t.Errorf("%v of partition, values given to %v: %d are missing on their side, want none",
+					lasts, givers, missing)
 			}
-			if longest < 2*k.config.Interval {
-				t.Errorf("%v at the longest: there was no fail-over to wait for", longest)
+			if longest > failover {
+				t.Errorf("%v of partition, values given to %v: one took %v on their side, want at most %v",
+					lasts, givers, longest, failover)
 			}
+			if least := 2 * k.config.Interval; longest < least {
+				t.Errorf("the slowest value took %v, want at least %v for a failover", longest, least)
+			}
+
 			settled, _ := k.slowest(from+failover, until-failover, side...)
 			if ordinary := 2*k.config.Interval + 2*hop + readEvery; settled > ordinary {
 				t.Errorf("once there is a hub values take %v, want at most %v", settled, ordinary)
 			}
-			if longest, missing := k.slowest(0, until, 0, 1, 2, 3, 4, 5, 6); missing > 0 || longest == 0 {
-				t.Errorf("after the partition %d values are missing somewhere", missing)
+
+			longest, missing = k.slowest(0, until, allSeven...)
+			if missing > 0 {
+				t.Errorf("after the partition %d values are missing somewhere, want none", missing)
+			}
+			if longest == 0 {
+				t.Error("the slowest value took no time, want some")
 			}
 		}
 	}
@@ -214,15 +238,21 @@ func TestSideWithoutHubFailsOverDuringAPartition(t *testing.T) {
 
 func TestLeavesReplaceAHubThatCannotReceive(t *testing.T) {
 	k := newStarCluster(t, 1, 5)
+	leaves := []int{1, 2, 3, 4}
 	k.simulator.At(5*time.Second, func() { k.cut = func(from, to int) bool { return to == 0 } }) // it can still send
-	k.give(time.Second, 30*time.Second, 150*time.Millisecond, 1, 2, 3, 4)
+	k.give(time.Second, 30*time.Second, 150*time.Millisecond, leaves...)
 	k.simulator.Run(40 * time.Second)
-	if longest, missing := k.slowest(5*time.Second, 30*time.Second, 1, 2, 3, 4); missing > 0 || longest > failover {
-		t.Errorf("%v at the longest, want at most %v; %d never", longest, failover, missing)
+
+	longest, missing := k.slowest(5*time.Second, 30*time.Second, leaves...)
+	if missing > 0 {
+		t.Errorf("%d values are missing on a leaf, want none", missing)
+	}
+	if longest > failover {
+		t.Errorf("a value took %v, want at most %v", longest, failover)
 	}
 }
 
-// twice lists the values that were sent to a node again, from a time on.
+// retransmissions lists the values that were retransmitted to a node, from a time on.
 func (k *starCluster) twice(from time.Duration) []string {
 	var out []string
 	seen := make(map[string]bool)
@@ -239,83 +269,109 @@ func (k *starCluster) twice(from time.Duration) []string {
 }
 
 func TestNoRetransmissionsInSteadyState(t *testing.T) {
-	k := newStarCluster(t, 1, 7)
-	everyone := []int{0, 1, 2, 3, 4, 5, 6}
-	k.give(0, 40*time.Second, 70*time.Millisecond, everyone...)
+	const leaves = 6
+	const loadUntil = 40 * time.Second
+	const steady = 22 * time.Second // all nodes have returned to the first hub by then
+	k := newStarCluster(t, 1, leaves+1)
+	k.give(0, loadUntil, 70*time.Millisecond, allSeven...)
 	k.divide(3, 5*time.Second, 15*time.Second)
 	k.simulator.Run(50 * time.Second)
-	steady := 22 * time.Second // all nodes have returned to the first hub by then
+
 	if before := k.twice(0); len(before) == 0 {
-		t.Error("the partition made nothing be sent twice: it was no test")
+		t.Error("the partition caused no retransmissions, want some")
 	}
 	if again := k.twice(steady); len(again) > 0 {
-		t.Errorf("sent twice after %v: %v", steady, again)
+		t.Errorf("got retransmissions after %v, want none: %v", steady, again)
 	}
-	windows := int((40*time.Second - steady) / k.config.Interval)
-	if n := k.sentSince(steady) - k.sentSince(40*time.Second); n > 2*6*(windows+1) {
-		t.Errorf("%d messages in %d windows, want at most one each way a node and window", n, windows)
+
+	windows := int((loadUntil - steady) / k.config.Interval)
+	if n := k.sentSince(steady) - k.sentSince(loadUntil); n > 2*leaves*(windows+1) {
+		t.Errorf("%d messages in %d windows, want at most one each way for each leaf and window", n, windows)
 	}
+
 	for _, m := range k.sent {
-		if m.at >= steady && (m.body.Ping != 0 || m.body.Hub != 0) {
-			t.Errorf("%v: n%d still asks n%d, or has not come back: %+v", m.at, m.from, m.to, m.body)
+		if m.at < steady {
+			continue
+		}
+		if m.body.Ping != 0 {
+			t.Errorf("%v: n%d still pings n%d, want no pings: %+v", m.at, m.from, m.to, m.body)
+		}
+		if m.body.Hub != 0 {
+			t.Errorf("%v: n%d names the hub %d to n%d, want the first hub: %+v", m.at, m.from, m.body.Hub, m.to, m.body)
 		}
 	}
-	if _, missing := k.slowest(0, 40*time.Second, everyone...); missing > 0 {
-		t.Errorf("%d values are missing somewhere", missing)
+
+	if _, missing := k.slowest(0, loadUntil, allSeven...); missing > 0 {
+		t.Errorf("%d values are missing somewhere, want none", missing)
 	}
 }
 
 func TestNoRetransmissionsWithoutFaults(t *testing.T) {
 	k := newStarCluster(t, 1, 7)
-	k.give(0, 20*time.Second, 70*time.Millisecond, 0, 1, 2, 3, 4, 5, 6)
+	k.give(0, 20*time.Second, 70*time.Millisecond, allSeven...)
 	k.simulator.Run(40 * time.Second)
 	if again := k.twice(0); len(again) > 0 {
-		t.Errorf("sent twice: %v", again)
+		t.Errorf("got retransmissions, want none: %v", again)
 	}
 }
 
 func TestHealedPartitionSendsOnlyMissingValues(t *testing.T) {
-	k := newStarCluster(t, 1, 7)
-	k.give(0, time.Second, 100*time.Millisecond, 0, 1, 2, 3, 4, 5, 6)
-	k.divide(3, 5*time.Second, 25*time.Second)
-	k.give(8*time.Second, 18*time.Second, 100*time.Millisecond, 0, 1, 2, 3, 4, 5, 6)
+	const hubSide, otherSide = 3, 4 // numbers of nodes
+	const loadFrom, healed = 8 * time.Second, 25 * time.Second
+	k := newStarCluster(t, 1, hubSide+otherSide)
+	k.give(0, time.Second, 100*time.Millisecond, allSeven...)
+	k.divide(hubSide, 5*time.Second, healed)
+	k.give(loadFrom, 18*time.Second, 100*time.Millisecond, allSeven...)
 	k.simulator.Run(40 * time.Second)
-	lacked, sent := 0, 0
+
+	missed := 0 // A value counts once for each node across the partition.
 	for _, g := range k.given {
-		if g.at >= 8*time.Second {
-			if lacked += 3; g.to < 3 { // once for each of the 3 or 4 nodes on the other side
-				lacked++
-			}
+		if g.at < loadFrom {
+			continue
+		}
+		if g.to < hubSide {
+			missed += otherSide
+		} else {
+			missed += hubSide
 		}
 	}
+
+	sent := 0
 	for _, m := range k.sent {
-		if m.at >= 25*time.Second {
+		if m.at >= healed {
 			sent += len(m.body.Values)
 		}
 	}
-	if sent < lacked || sent > lacked*5/4 {
-		t.Errorf("%d values lacked on the other side's nodes, %d were sent", lacked, sent)
+
+	if most := missed * 5 / 4; sent < missed || sent > most {
+		t.Errorf("%d values were sent after the partition, want %d to %d", sent, missed, most)
 	}
-	if _, missing := k.slowest(0, 40*time.Second, 0, 1, 2, 3, 4, 5, 6); missing > 0 {
-		t.Errorf("%d values are missing somewhere", missing)
+	if _, missing := k.slowest(0, 40*time.Second, allSeven...); missing > 0 {
+		t.Errorf("%d values are missing somewhere, want none", missing)
 	}
 }
 
 func TestIdlePacedStarSendsNothing(t *testing.T) {
-	k := newStarCluster(t, 1, 7)
+	const links = 6
+	k := newStarCluster(t, 1, links+1)
 	k.simulator.Run(30 * time.Second)
 	// The empty nodes cannot know that the cluster is new, so each link has one ping and one pong in either direction.
-	if all, late := len(k.sent), k.sentSince(announceAfter+time.Second); all != 6*4 || late > 0 {
-		t.Errorf("%d messages before there is any value, and %d of them after the handshake", all, late)
+	if got := len(k.sent); got != 4*links {
+		t.Errorf("%d messages before there is any value, want %d", got, 4*links)
 	}
-	k.give(30*time.Second, 40*time.Second, 100*time.Millisecond, 0, 1, 2, 3, 4, 5, 6)
+	if late := k.sentSince(announceAfter + time.Second); late > 0 {
+		t.Errorf("%d messages after the handshake, want none", late)
+	}
+
+	k.give(30*time.Second, 40*time.Second, 100*time.Millisecond, allSeven...)
 	k.simulator.Run(20 * time.Second)
 	quiet := k.simulator.Elapsed()
 	k.divide(3, quiet+10*time.Second, quiet+20*time.Second) // no node notices
 	k.simulator.Run(40 * time.Second)
 	if n := k.sentSince(quiet); n > 0 {
-		t.Errorf("%d messages in an idle cluster", n)
+		t.Errorf("%d messages in an idle cluster, want none", n)
 	}
+
 	from := k.simulator.Elapsed()
 	k.divide(3, from, from+15*time.Second)
 	k.give(from, from+5*time.Second, 100*time.Millisecond, 4)
@@ -323,9 +379,9 @@ func TestIdlePacedStarSendsNothing(t *testing.T) {
 	quiet = k.simulator.Elapsed()
 	k.simulator.Run(60 * time.Second)
 	if n := k.sentSince(quiet); n > 0 {
-		t.Errorf("%d messages in an idle cluster that was divided before", n)
+		t.Errorf("%d messages in an idle cluster that was divided before, want none", n)
 	}
-	if _, missing := k.slowest(0, quiet, 0, 1, 2, 3, 4, 5, 6); missing > 0 {
-		t.Errorf("%d values are missing somewhere", missing)
+	if _, missing := k.slowest(0, quiet, allSeven...); missing > 0 {
+		t.Errorf("%d values are missing somewhere, want none", missing)
 	}
 }

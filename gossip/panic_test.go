@@ -52,15 +52,19 @@ func (s saboteur) Receive(c *actor.Context[message], m message) {
 }
 
 // sabotaged returns a cluster of five nodes. The first store of each calls plan to schedule its sabotage.
-func sabotaged(t *testing.T, seed uint64, config Config, plan func(c *actor.Context[message], id string)) *nodetest.Cluster {
-	return nodetest.New(t, seed, func(n *node.Node) error {
-		return serve(n, config, "broadcast", "messages", func(c *actor.Context[message], n *node.Node, config Config, saved savedState, field string) actor.Actor[message] {
-			if c.Restarts() == 0 {
-				plan(c, n.ID())
-			}
-			return saboteur{newStore(c, n, config, saved, field).(*store), len(n.IDs())}
-		})
-	}, 5)
+func sabotaged(
+	t *testing.T, seed uint64, config Config, plan func(c *actor.Context[message], id string),
+) *nodetest.Cluster {
+	newSaboteur := func(
+		c *actor.Context[message], n *node.Node, config Config, saved savedState, field string,
+	) actor.Actor[message] {
+		if c.Restarts() == 0 {
+			plan(c, n.ID())
+		}
+		return saboteur{newStore(c, n, config, saved, field).(*store), len(n.IDs())}
+	}
+	service := func(n *node.Node) error { return serve(n, config, "broadcast", "messages", newSaboteur) }
+	return nodetest.New(t, seed, service, 5)
 }
 
 // addValues adds the values from first to last through all nodes in turn, one every 50 ms.
@@ -71,13 +75,23 @@ func addValues(c *nodetest.Cluster, first, last int) {
 	}
 }
 
+// countValues returns the number of values in a node's reply to a read.
+func countValues(t *testing.T, c *nodetest.Cluster, id string) int {
+	t.Helper()
+	messages := c.Must(id, `"type":"read"`).Body["messages"]
+	var all []json.RawMessage
+	if err := json.Unmarshal(messages, &all); err != nil {
+		t.Errorf("%s returned %s, want a JSON array: %v", id, messages, err)
+	}
+	return len(all)
+}
+
 // expectValues checks that every node has the given number of values.
 func expectValues(t *testing.T, c *nodetest.Cluster, want int) {
 	t.Helper()
 	for _, id := range c.IDs {
-		var all []json.RawMessage
-		if err := json.Unmarshal(c.Must(id, `"type":"read"`).Body["messages"], &all); err != nil || len(all) != want {
-			t.Errorf("%s has %d values, want %d (%v)", id, len(all), want, err)
+		if got := countValues(t, c, id); got != want {
+			t.Errorf("%s has %d values, want %d", id, got, want)
 		}
 	}
 }
@@ -97,6 +111,7 @@ func restarts(c *nodetest.Cluster) (stores, links int) {
 }
 
 func TestPanicsOfLinksLoseNoValues(t *testing.T) {
+	const values, minRestarts = 200, 10
 	for name, config := range map[string]Config{
 		"batch": {}, "flood": {Dissemination: Flood}, "paced": {Dissemination: Paced},
 		"paced, clusters": {Dissemination: Paced, Topology: "clusters:2", Mailbox: 1},
@@ -105,11 +120,16 @@ func TestPanicsOfLinksLoseNoValues(t *testing.T) {
 			t.Run(fmt.Sprint(name, ", seed ", seed), func(t *testing.T) {
 				c := sabotaged(t, seed, config, func(c *actor.Context[message], _ string) { c.After(0, sabotage{}) })
 				c.Cut = func(_, _ string) bool { return c.Simulator.Rand().IntN(10) == 0 }
-				addValues(c, 1, 200)
+				addValues(c, 1, values)
 				c.Run(20 * time.Second)
-				expectValues(t, c, 200)
-				if stores, links := restarts(c); stores > 0 || links < 10 {
-					t.Errorf("stores have restarted %d times and links %d times, want only links", stores, links)
+
+				expectValues(t, c, values)
+				stores, links := restarts(c)
+				if stores > 0 {
+					t.Errorf("stores have restarted %d times, want never", stores)
+				}
+				if links < minRestarts {
+					t.Errorf("links have restarted %d times, want at least %d", links, minRestarts)
 				}
 			})
 		}
@@ -125,10 +145,12 @@ func TestStoreGetsItsValuesBackAfterAPanic(t *testing.T) {
 					c.After(8*time.Second, sabotage{store: true})
 				}
 			})
+
 			addValues(c, 1, 50)
 			c.Run(6 * time.Second)
 			addValues(c, 51, 100)
 			c.Run(10 * time.Second)
+
 			expectValues(t, c, 100)
 			if stores, _ := restarts(c); stores != 1 {
 				t.Errorf("stores have restarted %d times, want once", stores)

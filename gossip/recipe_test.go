@@ -18,6 +18,7 @@ func TestRecipeForANewStrategyWithAFlagPassesTheTests(t *testing.T) {
 	if _, err := os.Stat("mine.go"); err == nil {
 		t.Skip("this clone has followed the recipe, so the other tests cover it")
 	}
+
 	read := func(path string) string {
 		text, err := os.ReadFile(path)
 		if err != nil {
@@ -36,6 +37,7 @@ func TestRecipeForANewStrategyWithAFlagPassesTheTests(t *testing.T) {
 		found := find(text, pattern)
 		return strings.Replace(text, found, found+addition, 1)
 	}
+
 	// The flag gets another name than on the page, which the clone may have used for a strategy of its own.
 	rename := strings.NewReplacer("pushPull", "mine", "PushPull", "Mine", "push-pull", "mine").Replace
 	entry := strings.NewReplacer("fanout", "recipe", "Fanout", "Recipe").
@@ -46,7 +48,7 @@ func TestRecipeForANewStrategyWithAFlagPassesTheTests(t *testing.T) {
 	config := insertAfter(read("config.go"), `type Config struct \{\n`, "Recipe int\n")
 	strategy := rename(read("pushpull.go"))
 
-	dir, replaced := t.TempDir(), make(map[string]string)
+	dir := t.TempDir()
 	write := func(name, text string) string {
 		path := filepath.Join(dir, name)
 		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
@@ -54,15 +56,22 @@ func TestRecipeForANewStrategyWithAFlagPassesTheTests(t *testing.T) {
 		}
 		return path
 	}
-	replaced["mine.go"] = write("mine.go", strings.Replace(strategy, find(strategy, `min\(mineFanout`), "min(p.store.config.Recipe", 1))
+	strategy = strings.Replace(strategy, find(strategy, `min\(mineFanout`), "min(p.store.config.Recipe", 1)
+	replaced := make(map[string]string)
+	replaced["mine.go"] = write("mine.go", strategy)
 	replaced["strategies.go"] = write("strategies.go", insertAfter(table, rowPattern, row))
 	replaced["config.go"] = write("config.go", insertAfter(config, `setting.List\{\n\t\tstrategy,\n`, entry))
 	overlay, err := json.Marshal(map[string]any{"Replace": replaced})
 	if err != nil {
 		t.Fatal(err)
 	}
-	out, err := exec.Command("go", "test", "-short", "-v", "-vet=off", "-overlay", write("overlay.json", string(overlay)), ".").CombinedOutput()
-	if err != nil || !strings.Contains(string(out), "/mine") {
-		t.Errorf("the tests must pass, and cover the new strategy: %v\n%s", err, out)
+	overlayPath := write("overlay.json", string(overlay))
+
+	out, err := exec.Command("go", "test", "-short", "-v", "-vet=off", "-overlay", overlayPath, ".").CombinedOutput()
+	if err != nil {
+		t.Fatalf("the tests fail with %v, want them to pass:\n%s", err, out)
+	}
+	if !strings.Contains(string(out), "/mine") {
+		t.Errorf("no subtest is named mine, want the tests to cover the new strategy:\n%s", out)
 	}
 }

@@ -38,11 +38,14 @@ func (k *starCluster) slowestDelivery(t *testing.T, on []int) (longest time.Dura
 			continue
 		}
 		for _, i := range on {
-			if at, arrived := k.received[i][g.value]; arrived && i != g.to {
-				longest = max(longest, at-g.at)
-			} else if i != g.to {
+			if i == g.to {
+				continue
+			}
+			at, arrived := k.received[i][g.value]
+			if !arrived {
 				t.Fatalf("the value %d, added through n%d at %v, has not reached n%d", g.value, g.to, g.at, i)
 			}
+			longest = max(longest, at-g.at)
 		}
 	}
 	return longest
@@ -74,7 +77,9 @@ func TestValuesSpreadSoonAfterTheHubFails(t *testing.T) {
 				k.simulator.Run(15 * time.Second)
 				worst = max(worst, k.slowestDelivery(t, running))
 			}
-			if t.Logf("%s at %v values per second: %v", fault, rate, worst); worst > failover {
+
+			t.Logf("%s at %v values per second: %v", fault, rate, worst)
+			if worst > failover {
 				t.Errorf("a value took %v, want at most %v", worst, failover)
 			}
 		}
@@ -88,10 +93,12 @@ func TestValuesSpreadSoonAfterTheHubFailsAgain(t *testing.T) {
 	k.unread = true
 	running := nodesExcept(9, 0)
 	k.giveRandomly(1, 0, 45*time.Second, 10, running)
+
 	k.simulator.At(3*time.Second, k.nodes[0].Pause)
 	k.simulator.At(33*time.Second, k.nodes[0].Resume)
 	k.simulator.At(40*time.Second, k.nodes[0].Kill)
 	k.simulator.Run(2 * time.Minute)
+
 	if longest := k.slowestDelivery(t, running); longest > failover {
 		t.Errorf("a value took %v, want at most %v", longest, failover)
 	}
@@ -104,11 +111,15 @@ func TestValuesTakeAnyPathThatExists(t *testing.T) {
 	for seed := range scale(4, 12, 300) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		n := 3 + rng.IntN(7)
-		order, intact := rng.Perm(n), make(map[[2]int]bool)
+		order := rng.Perm(n)
+		intact := make(map[[2]int]bool)
 		for i := 1; i < n; i++ {
-			a, b := order[i], order[max(0, i-1-rng.IntN(2))]
-			intact[[2]int{a, b}], intact[[2]int{b, a}] = true, true
+			child := order[i]
+			parent := order[max(0, i-1-rng.IntN(2))]
+			intact[[2]int{child, parent}] = true
+			intact[[2]int{parent, child}] = true
 		}
+
 		k := newStarCluster(t, seed, n)
 		k.unread = true
 		k.giveRandomly(seed, 0, time.Duration(seed%2)*time.Second, 20, order)
@@ -120,15 +131,18 @@ func TestValuesTakeAnyPathThatExists(t *testing.T) {
 		k.cut = nil
 		k.simulator.Run(30 * time.Second)
 		healed := k.simulator.Elapsed()
-		if k.simulator.Run(time.Minute); k.sentSince(healed) > 0 {
-			t.Errorf("seed %d: the healed cluster is not silent: %+v", seed, k.sent[len(k.sent)-1])
+		k.simulator.Run(time.Minute)
+		if sent := k.sentSince(healed); sent > 0 {
+			t.Errorf("seed %d: the healed cluster has sent %d messages, want none; the last is %+v",
+				seed, sent, k.sent[len(k.sent)-1])
 		}
 	}
 }
 
 // killClusterHub runs a cluster of the given size for 20 s, and kills a hub after 5 s.
 func killClusterHub(t *testing.T, seed uint64, n, hub int, config Config) (k *starCluster, running []int) {
-	k, running = newStarClusterOf(t, seed, n, config), nodesExcept(n, hub)
+	k = newStarClusterOf(t, seed, n, config)
+	running = nodesExcept(n, hub)
 	k.unread = true
 	k.giveRandomly(seed, 0, 20*time.Second, 50, running)
 	k.simulator.At(5*time.Second, k.nodes[hub].Kill)
@@ -136,16 +150,24 @@ func killClusterHub(t *testing.T, seed uint64, n, hub int, config Config) (k *st
 	return k, running
 }
 
+// largeFailover is the longest time that a value may take while a large cluster replaces a hub.
+const largeFailover = 5 * time.Second
+
 func TestLeavesOfAKilledClusterHubAreAdopted(t *testing.T) {
 	t.Parallel()
-	n, seeds := int(scale(36, 100, 1000)), scale(1, 2, 3)
-	topology := fmt.Sprintf("clusters:%d", clusterWidth(n))
+	const maxRatio = 1.25
+	n := int(scale(36, 100, 1000))
 	width := clusterWidth(n)
-	for seed := range seeds {
+	topology := fmt.Sprintf("clusters:%d", width)
+
+	for seed := range scale(1, 2, 3) {
 		hub := []int{2, 0, 5}[seed] * width
 		k, running := killClusterHub(t, seed, n, hub, Config{Dissemination: Paced, Topology: topology})
-		batch, _ := killClusterHub(t, seed, n, hub, Config{Topology: topology, Interval: largeInterval, HubInterval: hubInterval})
-		peers, most := make([]map[int]bool, n), 0
+		batchConfig := Config{Topology: topology, Interval: largeInterval, HubInterval: hubInterval}
+		batch, _ := killClusterHub(t, seed, n, hub, batchConfig)
+
+		peers := make([]map[int]bool, n)
+		most := 0
 		for _, m := range k.sent {
 			for _, pair := range [][2]int{{m.from, m.to}, {m.to, m.from}} {
 				if peers[pair[0]] == nil {
@@ -155,10 +177,18 @@ func TestLeavesOfAKilledClusterHubAreAdopted(t *testing.T) {
 				most = max(most, len(peers[pair[0]]))
 			}
 		}
-		longest, ratio := k.slowestDelivery(t, running), float64(len(k.sent))/float64(len(batch.sent))
+
+		longest := k.slowestDelivery(t, running)
+		ratio := float64(len(k.sent)) / float64(len(batch.sent))
 		t.Logf("n%d of %d killed: %v, %.2f times the messages of batch, at most %d peers", hub, n, longest, ratio, most)
-		if longest > 5*time.Second || ratio > 1.25 || most > 3*width+1 {
-			t.Errorf("want at most 5s, 1.25 times the messages and %d peers", 3*width+1)
+		if longest > largeFailover {
+			t.Errorf("a value took %v, want at most %v", longest, largeFailover)
+		}
+		if ratio > maxRatio {
+			t.Errorf("the nodes sent %.2f times the messages of batch, want at most %v", ratio, maxRatio)
+		}
+		if maxPeers := 3*width + 1; most > maxPeers {
+			t.Errorf("a node has %d peers, want at most %d", most, maxPeers)
 		}
 	}
 }
@@ -172,7 +202,9 @@ func TestIdleLeavesOfKilledClusterHubsAreWoken(t *testing.T) {
 		}
 		k.give(2*time.Second, 3*time.Second, time.Second, 13)
 		k.simulator.Run(20 * time.Second)
-		t.Logf("%v killed: %v", killed, k.slowestDelivery(t, nodesExcept(16, killed...)))
+
+		longest := k.slowestDelivery(t, nodesExcept(16, killed...))
+		t.Logf("%v killed: %v", killed, longest)
 	}
 }
 
@@ -181,17 +213,18 @@ func TestALargeStarReplacesItsHub(t *testing.T) {
 	t.Parallel()
 	n := int(scale(64, 100, 256))
 	for _, killed := range [][]int{{0}, {0, 1, 2, 3, 4, 5}} {
-		k, running := newStarCluster(t, 1, n), nodesExcept(n, killed...)
+		k := newStarCluster(t, 1, n)
 		k.unread = true
 		for _, i := range killed {
 			k.simulator.At(2*time.Second, k.nodes[i].Kill)
 		}
 		k.give(0, 4*time.Second, 3*time.Second, n/2)
 		k.simulator.Run(10 * time.Second)
-		longest := k.slowestDelivery(t, running)
+
+		longest := k.slowestDelivery(t, nodesExcept(n, killed...))
 		t.Logf("%v of %d killed: %v", killed, n, longest)
-		if longest > 5*time.Second {
-			t.Error("want at most 5s")
+		if longest > largeFailover {
+			t.Errorf("a value took %v, want at most %v", longest, largeFailover)
 		}
 	}
 }

@@ -17,8 +17,9 @@ func TestRepeatedTopologyLosesNoValues(t *testing.T) {
 		c.Ask("n0", request)
 	}
 	if got := c.Must("n0", `"type":"read"`).Text("messages"); got != "[42]" {
-		t.Errorf("the node has %s", got)
+		t.Errorf("the node has %s, want [42]", got)
 	}
+
 	c.Run(time.Second)
 	c.Healthy()
 }
@@ -33,13 +34,17 @@ func TestNodeWithoutTopologyStartsAHandshake(t *testing.T) {
 			if topology {
 				c.Ask("n1", `"type":"topology","topology":{}`)
 			}
+
 			c.Run(handshakeDelay(len(c.IDs)) - time.Millisecond)
 			if c.Sent > 0 {
-				t.Errorf("%s, topology %v: it spoke before the others need be there", config.Dissemination, topology)
+				t.Errorf("%s, topology %v: the node sent %d messages before the delay, want none",
+					config.Dissemination, topology, c.Sent)
 			}
+
 			c.Run(2 * time.Millisecond)
-			if spoke := c.Sent > 0; spoke == topology {
-				t.Errorf("%s, topology %v: it introduced itself: %v", config.Dissemination, topology, spoke)
+			if started := c.Sent > 0; started == topology {
+				t.Errorf("%s, topology %v: started a handshake = %v, want %v",
+					config.Dissemination, topology, started, !topology)
 			}
 		}
 	}
@@ -54,20 +59,27 @@ func TestIdleStarHasNoLinkOrTickerActivity(t *testing.T) {
 		c.StartAll()
 		c.Must("n1", `"type":"broadcast","message":7`)
 		c.Run(time.Minute)
+
 		var spawned []string
 		for line := range strings.Lines(trace.String()) {
-			if f := strings.Fields(line); len(f) > 3 && f[3] == "spawn" && strings.HasPrefix(f[2], "gossip/") {
+			f := strings.Fields(line)
+			isSpawn := len(f) > 3 && f[3] == "spawn"
+			if isSpawn && strings.HasPrefix(f[2], "gossip/") {
 				spawned = append(spawned, f[1]+" "+f[2])
 			}
 		}
 		slices.Sort(spawned)
-		want := []string{"n0 gossip/link/n1", "n0 gossip/link/n2", "n0 gossip/ticker", "n1 gossip/link/n0", "n2 gossip/link/n0"}
+		want := []string{
+			"n0 gossip/link/n1", "n0 gossip/link/n2", "n0 gossip/ticker", "n1 gossip/link/n0", "n2 gossip/link/n0",
+		}
 		if !slices.Equal(spawned, want) {
 			t.Errorf("%q: the store's children are %q, want %q", config.Dissemination, spawned, want)
 		}
+
 		trace.Reset()
-		if c.Run(time.Minute); trace.Len() > 0 {
-			t.Errorf("%q: the actors of an idle cluster are active:\n%.500s", config.Dissemination, trace.String())
+		c.Run(time.Minute)
+		if trace.Len() > 0 {
+			t.Errorf("%q: an idle cluster has a trace, want none:\n%.500s", config.Dissemination, trace.String())
 		}
 	}
 }

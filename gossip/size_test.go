@@ -24,8 +24,15 @@ func TestDefaultTopologyDependsOnClusterSize(t *testing.T) {
 		{Config{Dissemination: Paced}, 10_000, "clusters:100", defaultWindow},
 	} {
 		got, err := c.given.withSizeDefaults(c.nodes).withDefaults()
-		if err != nil || got.Topology != c.topology || got.Interval != c.interval {
-			t.Errorf("%+v among %d nodes: %s every %v, %v; want %s every %v", c.given, c.nodes, got.Topology, got.Interval, err, c.topology, c.interval)
+		if err != nil {
+			t.Errorf("%+v among %d nodes: got the error %v, want none", c.given, c.nodes, err)
+		}
+
+		if got.Topology != c.topology {
+			t.Errorf("%+v among %d nodes: topology = %s, want %s", c.given, c.nodes, got.Topology, c.topology)
+		}
+		if got.Interval != c.interval {
+			t.Errorf("%+v among %d nodes: interval = %v, want %v", c.given, c.nodes, got.Interval, c.interval)
 		}
 	}
 }
@@ -36,6 +43,7 @@ func TestLargeClusterHasBoundedDegree(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		most := 0
 		for i := range nodes {
 			most = max(most, len(topology.neighbours(i, nodes)))

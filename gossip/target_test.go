@@ -16,12 +16,14 @@ func TestWindowRecoversAfterLatencyFault(t *testing.T) {
 		}
 		return 0
 	}
+
 	var everyone []int
 	for i := range k.nodes {
 		everyone = append(everyone, i*7%len(k.nodes))
 	}
 	k.give(0, 30*time.Second, 20*time.Millisecond, everyone...)
 	k.simulator.Run(30 * time.Second)
+
 	windowAt := func(at time.Duration) (window time.Duration) {
 		for _, m := range k.sent {
 			if m.from == 0 && m.at <= at && m.body.Window != 0 {
@@ -32,7 +34,7 @@ func TestWindowRecoversAfterLatencyFault(t *testing.T) {
 	}
 	before := windowAt(from)
 	if during := windowAt(until); during >= before {
-		t.Errorf("during the fault the window is %v, before %v: it does not follow the latencies", during, before)
+		t.Errorf("during the fault the window is %v, want less than the %v before it", during, before)
 	}
 	if after := windowAt(until + 10*before); after < before*99/100 {
 		t.Errorf("ten windows after the fault the window is %v, want %v as before", after, before)

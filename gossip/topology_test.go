@@ -28,6 +28,7 @@ func TestTopologiesHaveTheExpectedNeighbours(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var got [][]int
 		for i := range c.n {
 			got = append(got, topology.neighbours(i, c.n))
@@ -47,13 +48,16 @@ func TestEveryTopologyIsConnectedAndMutual(t *testing.T) {
 			}
 		}
 	}
+
 	for _, spec := range slices.Compact(specs) {
 		topology, err := parseTopology(spec)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for n := 1; n <= 40; n++ {
-			reached, todo := map[int]bool{0: true}, []int{0}
+			reached := map[int]bool{0: true}
+			todo := []int{0}
 			for len(todo) > 0 {
 				i := todo[0]
 				todo = todo[1:]
@@ -68,7 +72,7 @@ func TestEveryTopologyIsConnectedAndMutual(t *testing.T) {
 				}
 			}
 			if len(reached) != n {
-				t.Errorf("%s of %d: only %d are reached", spec, n, len(reached))
+				t.Errorf("%s of %d: %d nodes are reached, want all", spec, n, len(reached))
 			}
 		}
 	}

@@ -34,17 +34,23 @@ var update = flag.Bool("update", false, "write what the cluster does into testda
 //	restart n1      kills n1 and starts it without its memory
 func TestPacedStarTranscripts(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txt")
-	if err != nil || len(files) == 0 {
-		t.Fatal("no transcripts", err)
+	if err != nil {
+		t.Fatal(err)
 	}
+	if len(files) == 0 {
+		t.Fatal("testdata has no transcripts, want some")
+	}
+
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var s story
 		for line := range strings.Lines(string(text)) {
-			if line = strings.TrimRight(line, "\n"); strings.HasPrefix(line, "  ") {
+			line = strings.TrimRight(line, "\n")
+			if strings.HasPrefix(line, "  ") {
 				continue
 			}
 			fmt.Fprintln(&s.told, line)
@@ -52,13 +58,13 @@ func TestPacedStarTranscripts(t *testing.T) {
 				s.do(t, command[0], command[1:])
 			}
 		}
+
 		if *update {
-			err = os.WriteFile(file, []byte(s.told.String()), 0o644)
-		} else if s.told.String() != string(text) {
-			err = fmt.Errorf("%s: the nodes now do\n%s", file, s.told.String())
-		}
-		if err != nil {
-			t.Error(err)
+			if err := os.WriteFile(file, []byte(s.told.String()), 0o644); err != nil {
+				t.Error(err)
+			}
+		} else if got := s.told.String(); got != string(text) {
+			t.Errorf("got this transcript, want the one in %s:\n%s", file, got)
 		}
 	}
 }
@@ -91,6 +97,12 @@ type (
 
 func (t storyTimer) String() string { return fmt.Sprintf("%s %T %d", t.coordinator, t.link, t.peer) }
 
+// These are the arguments of [Node.Greet].
+const (
+	afterTopology   = true
+	withoutTopology = false
+)
+
 func (s *story) do(t *testing.T, command string, args []string) {
 	t.Helper()
 	places := func() (out []int) {
@@ -103,6 +115,7 @@ func (s *story) do(t *testing.T, command string, args []string) {
 		}
 		return out
 	}
+
 	switch command {
 	case "start":
 		var nodes int
@@ -110,14 +123,14 @@ func (s *story) do(t *testing.T, command string, args []string) {
 		s.timers = make(map[storyTimer]time.Duration)
 		for place := range nodes {
 			s.nodes = append(s.nodes, New(storyConfig, place, nodes, int64(100+place)))
-			s.nodes[place].Greet(s.now, true)
+			s.nodes[place].Greet(s.now, afterTopology)
 		}
 	case "add":
 		values := args[1:]
 		args = args[:1]
 		n := s.nodes[places()[0]]
 		for _, value := range values {
-			n.Greet(s.now, false)
+			n.Greet(s.now, withoutTopology)
 			v, err := set.ValueOf(wire.Raw(value))
 			if err != nil {
 				t.Fatal(err)
@@ -134,7 +147,8 @@ func (s *story) do(t *testing.T, command string, args []string) {
 	case "cut":
 		s.cut = places()
 	case "heal":
-		s.cut, s.severed = nil, nil
+		s.cut = nil
+		s.severed = nil
 	case "sever":
 		s.severed = places()
 	case "lose":
@@ -148,7 +162,7 @@ func (s *story) do(t *testing.T, command string, args []string) {
 			}
 		}
 		s.nodes[place] = New(storyConfig, place, len(s.nodes), 1000*s.restarts+int64(place))
-		s.nodes[place].Greet(s.now, false)
+		s.nodes[place].Greet(s.now, withoutTopology)
 		s.perform(s.nodes[place])
 	default:
 		t.Fatalf("unknown command %s", command)
@@ -158,7 +172,8 @@ func (s *story) do(t *testing.T, command string, args []string) {
 const hop = 100 * time.Millisecond
 
 var storyConfig = Config{
-	Window: 400 * time.Millisecond, AckDelay: 1600 * time.Millisecond, Retry: 2100 * time.Millisecond, BatchBytes: 64 << 10,
+	Window: 400 * time.Millisecond, AckDelay: 1600 * time.Millisecond, Retry: 2100 * time.Millisecond,
+	BatchBytes: 64 << 10,
 }
 
 // run handles timers and messages in the order of their times.
@@ -171,13 +186,20 @@ func (s *story) run(until time.Duration) {
 			}
 		}
 		slices.SortFunc(due, func(a, b storyTimer) int {
-			return cmp.Or(cmp.Compare(s.timers[a], s.timers[b]), cmp.Compare(a.node, b.node), cmp.Compare(a.String(), b.String()))
+			return cmp.Or(
+				cmp.Compare(s.timers[a], s.timers[b]),
+				cmp.Compare(a.node, b.node),
+				cmp.Compare(a.String(), b.String()),
+			)
 		})
-		switch arrives := len(s.flying) > 0 && s.flying[0].at <= until; {
+
+		arrives := len(s.flying) > 0 && s.flying[0].at <= until
+		switch {
 		case arrives && (len(due) == 0 || s.flying[0].at <= s.timers[due[0]]):
 			m := s.flying[0]
-			s.flying, s.now = s.flying[1:], m.at
-			s.nodes[m.to].Greet(s.now, false)
+			s.flying = s.flying[1:]
+			s.now = m.at
+			s.nodes[m.to].Greet(s.now, withoutTopology)
 			s.nodes[m.to].Receive(s.now, m.from, &m.body)
 			s.perform(s.nodes[m.to])
 		case len(due) > 0:
@@ -209,13 +231,17 @@ func (s *story) Learned(value []byte) {
 func (s *story) Report(actor.RecordKind, string, int, int64, int64) {}
 
 func (s *story) Send(to int, m Outgoing) {
-	from, lost := slices.Index(s.nodes, s.acting), ""
+	from := slices.Index(s.nodes, s.acting)
+	crossesCut := slices.Contains(s.cut, from) != slices.Contains(s.cut, to)
+	severed := slices.Contains(s.severed, from) && slices.Contains(s.severed, to)
+	lost := ""
 	if s.lose == [2]int{from, to} && from != to {
-		s.lose, lost = [2]int{}, "  (lost)"
-	} else if slices.Contains(s.cut, from) != slices.Contains(s.cut, to) ||
-		slices.Contains(s.severed, from) && slices.Contains(s.severed, to) {
+		s.lose = [2]int{}
+		lost = "  (lost)"
+	} else if crossesCut || severed {
 		lost = "  (cut off)"
 	}
+
 	var body Body
 	if err := wire.Unmarshal(append(m.AppendFields([]byte("{")), '}'), &body); err != nil {
 		panic(err)

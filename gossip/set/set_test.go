@@ -30,39 +30,44 @@ func TestValuesAreComparedByCanonicalForm(t *testing.T) {
 		{`123456789012345678901234567890`, true}, {`123456789012345678901234567891`, true},
 	} {
 		if fresh := v.Learn(valueOf(c.value), Origin{Link: FromClient}); fresh != c.fresh {
-			t.Errorf("%s: fresh %v", c.value, fresh)
+			t.Errorf("Learn(%s) = %v, want %v", c.value, fresh, c.fresh)
 		}
 	}
+
 	var all []json.RawMessage
 	if err := json.Unmarshal([]byte("["+string(v.encoded)+"]"), &all); err != nil {
-		t.Fatalf("encoded as %s: %v", v.encoded, err)
+		t.Fatalf("the set is encoded as %s, want valid JSON: %v", v.encoded, err)
 	}
 	if len(all) != v.Len() {
-		t.Errorf("%d values in the log, %d encoded: %s", v.Len(), len(all), v.encoded)
+		t.Errorf("%d values are encoded, want the %d of the log: %s", len(all), v.Len(), v.encoded)
 	}
 }
 
 func TestSnapshotIsImmutable(t *testing.T) {
+	const before, after = 1000, 100_000
 	var v Set
-	for i := range 1000 {
+	for i := range before {
 		v.Learn(valueOf(strconv.Itoa(i)), Origin{Link: FromClient})
 	}
-	encoded, log := string(v.encoded), v.Log
+	encoded := string(v.encoded)
+	log := v.Log
 	snapshot := v.encoded
-	for i := range 100_000 {
-		v.Learn(valueOf(strconv.Itoa(1000+i)), Origin{Link: FromClient})
+
+	for i := range after {
+		v.Learn(valueOf(strconv.Itoa(before+i)), Origin{Link: FromClient})
 	}
+
 	if string(snapshot) != encoded {
-		t.Error("the encoding changed under its reader")
+		t.Error("the encoding changed under its reader, want it unchanged")
 	}
 	for i := range log.Len() {
 		if value := log.At(i); string(value) != strconv.Itoa(i) {
-			t.Fatalf("value %d of the log is now %s", i, value)
+			t.Fatalf("value %d of the log is now %s, want %d", i, value, i)
 		}
 	}
 }
 
-// filled returns a set with n values of up to seven digits.
+// filledValues returns a set with n values of up to seven digits.
 func filledValues(n int) *Set {
 	var v Set
 	for i := range n {
@@ -81,6 +86,7 @@ func BenchmarkRead(b *testing.B) {
 			ints[i] = i
 		}
 		header := wire.Header{Src: "n1", Dest: "c1", Type: "read_ok", InReplyTo: 1, HasInReplyTo: true}
+
 		b.Run(fmt.Sprintf("values=%d/answer", n), func(b *testing.B) {
 			b.SetBytes(int64(len(v.encoded)))
 			for b.Loop() {
@@ -89,12 +95,14 @@ func BenchmarkRead(b *testing.B) {
 				}
 			}
 		})
+
 		b.Run(fmt.Sprintf("values=%d/copy", n), func(b *testing.B) {
 			b.SetBytes(int64(len(v.encoded)))
 			for b.Loop() {
 				_ = append([]byte(nil), v.encoded...)
 			}
 		})
+
 		b.Run(fmt.Sprintf("values=%d/encode", n), func(b *testing.B) {
 			for b.Loop() {
 				if _, err := wire.AppendMessage(nil, header, map[string][]int{"messages": ints}); err != nil {
@@ -116,8 +124,11 @@ func BenchmarkBroadcast(b *testing.B) {
 			for range b.N {
 				for range batch {
 					value, err := ValueOf(strconv.AppendInt(nil, int64(next), 10))
-					if err != nil || !v.Learn(value, Origin{Link: FromClient}) {
+					if err != nil {
 						b.Fatal(err)
+					}
+					if !v.Learn(value, Origin{Link: FromClient}) {
+						b.Fatalf("%d is reported as known, want new", next)
 					}
 					next++
 				}
@@ -133,9 +144,13 @@ func TestLogRecordsTheOriginOfEachValue(t *testing.T) {
 	for i, from := range all {
 		v.Learn(valueOf(strconv.Itoa(i)), from)
 	}
+
 	for i, from := range all {
-		if got := v.Origin(i); got != from || string(v.At(i)) != strconv.Itoa(i) {
-			t.Errorf("value %d is %s from %+v, expected %+v", i, v.At(i), got, from)
+		if got := v.Origin(i); got != from {
+			t.Errorf("value %d has the origin %+v, want %+v", i, got, from)
+		}
+		if got := string(v.At(i)); got != strconv.Itoa(i) {
+			t.Errorf("value %d is %s, want %d", i, got, i)
 		}
 	}
 }

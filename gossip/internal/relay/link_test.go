@@ -15,6 +15,9 @@ import (
 	"eddy/internal/test/transcript"
 )
 
+// firstStart is the argument of [NewLink] for a link that has not been restarted.
+const firstStart = false
+
 // The test plays the store of a node whose incarnation is 1. The links of nodes add comparesBase to theirs.
 //
 //	start batch cumulative   the strategy and the kind of acknowledgement; "disk" as a third word adds a journal
@@ -34,6 +37,7 @@ func TestLinkTranscripts(t *testing.T) {
 				values.Learn(v, set.Origin{Link: origin})
 			}
 		}
+
 		return func(in transcript.Input) {
 			switch in.Verb {
 			case "start":
@@ -42,7 +46,8 @@ func TestLinkTranscripts(t *testing.T) {
 					MessageBytes: 1 << 20, Role: Role{Neighbour: true},
 				}
 				if in.Word(0) == "batch" {
-					config.Rules.Batches, config.Role.Interval = true, 250*time.Millisecond
+					config.Rules.Batches = true
+					config.Role.Interval = 250 * time.Millisecond
 				}
 				if config.Ack == AckCumulative {
 					config.AckDelay = max(3*config.Role.Interval, 250*time.Millisecond)
@@ -52,8 +57,9 @@ func TestLinkTranscripts(t *testing.T) {
 				if strings.HasSuffix(in.Rest, " disk") {
 					config.Durable = true
 				}
+
 				env := transcript.NewEnv[Command, Report](s, func(c Command) { l.Handle(c) })
-				l = NewLink(env, config, 1-comparesBase, false)
+				l = NewLink(env, config, 1-comparesBase, firstStart)
 			case "add":
 				learn(set.FromClient, wire.Raw(in.Rest))
 				l.Handle(Offer{values.Log})
@@ -104,22 +110,26 @@ func TestLinkHoldsBoundedBytesForAnAbsentPeer(t *testing.T) {
 		v, _ := set.ValueOf(fmt.Appendf(nil, `"%0*d"`, size, i))
 		values.Learn(v, set.Origin{Link: set.FromClient})
 	}
+
 	for ack, limit := range map[Ack]int{AckEach: limits.EachBytes.Get(), AckCumulative: limits.CumulativeBytes.Get()} {
-		config := &Config{Ack: ack, Retry: time.Second, RetryMax: time.Second, BatchBytes: 1, Role: Role{Neighbour: true}}
-		l := NewLink(quietEnv{}, config, 1, false)
+		config := &Config{
+			Ack: ack, Retry: time.Second, RetryMax: time.Second, BatchBytes: 1, Role: Role{Neighbour: true},
+		}
+		l := NewLink(quietEnv{}, config, 1, firstStart)
 		l.Handle(Offer{values.Log})
 		l.Handle(Offer{values.Log})
 		held := l.selected
 		if held != limit/size+1 {
 			t.Errorf("--ack %s: the link holds %d values of %d bytes, want about %d bytes", ack, held, size, limit)
 		}
+
 		if ack == AckEach {
 			l.Handle(ReceivedBatch{Log: values.Log, Acked: comparesBase + 2})
 		} else {
 			l.Handle(ReceivedFrame{values.Log, link.Frame{From: 9, Epoch: 1, To: comparesBase + 1, Of: 1, Ack: 1}})
 		}
 		if l.selected != held+1 {
-			t.Errorf("--ack %s: one acknowledgement has made space for %d values", ack, l.selected-held)
+			t.Errorf("--ack %s: one acknowledgement has made space for %d values, want 1", ack, l.selected-held)
 		}
 	}
 }

@@ -13,7 +13,8 @@ import (
 )
 
 var testConfig = Config{
-	Window: 400 * time.Millisecond, AckDelay: 1600 * time.Millisecond, Retry: 2100 * time.Millisecond, BatchBytes: 64 << 10,
+	Window: 400 * time.Millisecond, AckDelay: 1600 * time.Millisecond, Retry: 2100 * time.Millisecond,
+	BatchBytes: 64 << 10,
 }
 
 // The test plays the coordinator of a new cluster whose hub is n0. This node's incarnation is 1.
@@ -32,23 +33,30 @@ func TestLinkTranscripts(t *testing.T) {
 		node := snapshot{timing: route.Timing{Timeout: route.MinTimeout, Round: 2 * time.Second}}
 		var peer member
 		env := transcript.NewEnv[Command, Report](s, func(c Command) { l.Handle(c) })
+
 		return func(in transcript.Input) {
 			switch in.Verb {
 			case "start":
-				l = NewLink(env, LinkConfig{Config: testConfig, self: in.Int(0), peer: in.Int(1), incarnation: 1, peerEmpty: true}, 0)
-				node.role, node.advert.Path = peerIsLeaf, route.Path{0}
+				l = NewLink(env, LinkConfig{
+					Config: testConfig, self: in.Int(0), peer: in.Int(1), incarnation: 1, peerEmpty: true,
+				}, 0)
+				node.role = peerIsLeaf
+				node.advert.Path = route.Path{0}
 				if in.Int(0) != 0 {
-					node.role, node.advert.Path = peerIsHub, route.Path{0, int64(in.Int(0))}
+					node.role = peerIsHub
+					node.advert.Path = route.Path{0, int64(in.Int(0))}
 				}
 			case "add":
 				self := int32(l.config.self)
 				id := valueID{incarnation{self, 1}, int64(len(node.items) + 1)}
-				if node.items = append(node.items, item{id, []byte(in.Rest), self}); node.role == peerIsHub {
+				node.items = append(node.items, item{id, []byte(in.Rest), self})
+				if node.role == peerIsHub {
 					l.Handle(update{node})
 				}
 			case "close":
-				node.closes, node.window = s.Now()+testConfig.Window, testConfig.Window
-				l.Handle(flush{true, node})
+				node.closes = s.Now() + testConfig.Window
+				node.window = testConfig.Window
+				l.Handle(flush{acks: true, snapshot: node})
 			case "probe":
 				node.checks++
 				l.Handle(check{node})
@@ -57,7 +65,7 @@ func TestLinkTranscripts(t *testing.T) {
 				l.Handle(update{node})
 			case "panic":
 				l = NewLink(env, l.config, 1)
-				l.Handle(flush{true, node})
+				l.Handle(flush{acks: true, snapshot: node})
 			case "receive":
 				body := transcript.Decode[Body](in, in.Rest)
 				peer.observe(s.Now(), body.Incarnation, len(node.items))
@@ -82,11 +90,13 @@ func TestLinkTranscripts(t *testing.T) {
 func TestCoordinatorTranscripts(t *testing.T) {
 	transcript.Check(t, "testdata/coordinator-*.txt", func(t *testing.T, s *transcript.Script) func(transcript.Input) {
 		h := &scriptHost{Script: s}
+
 		return func(in transcript.Input) {
 			switch in.Verb {
 			case "start":
 				h.c = NewCoordinator(h, testConfig, route.Layout{Nodes: in.Int(1)}, in.Int(0), 1)
-				h.c.Start(true)
+				const afterTopology = true
+				h.c.Start(afterTopology)
 			case "add":
 				v, err := set.ValueOf(wire.Raw(in.Rest))
 				if err != nil {

@@ -16,7 +16,7 @@ func TestWindowsAdaptToLatencyTarget(t *testing.T) {
 		{[]time.Duration{110 * ms, 110 * ms, 110 * ms}, 450 * ms},
 		{[]time.Duration{110 * ms, 110 * ms, 150 * ms}, 450 * ms}, // one leaf uses up the margin
 		{[]time.Duration{110 * ms, 110 * ms, 200 * ms}, 400 * ms}, // or more
-		{[]time.Duration{110 * ms, 260 * ms, 260 * ms}, 300 * ms}, // narrows at once
+		{[]time.Duration{110 * ms, 260 * ms, 260 * ms}, 300 * ms}, // narrows immediately
 		{[]time.Duration{900 * ms}, 200 * ms},                     // out of reach: a third of the target
 		{[]time.Duration{110 * ms}, 300 * ms},                     // widens by half
 		{[]time.Duration{110 * ms}, 450 * ms},
