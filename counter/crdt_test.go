@@ -13,20 +13,24 @@ import (
 // In a star of three nodes, each interval has two messages to the hub and two from it. These carry all acknowledgements
 // except the last.
 func TestGossipMessageCount(t *testing.T) {
+	const seconds, addsPerSecond, messagesPerInterval = 60, 10, 4
 	l := newLab(t, GCounter(Config{Interval: time.Second}), "n0", "n1", "n2")
 	l.expectReads("0")
-	before, seconds := l.Sent, 60
-	for range seconds * 10 {
+
+	before := l.Sent
+	for range seconds * addsPerSecond {
 		for _, id := range l.IDs {
 			l.add(id, 1)
 		}
-		l.Run(100 * ms)
+		l.Run(time.Second / addsPerSecond)
 	}
 	l.Run(10 * time.Second)
-	if got := l.Sent - before; got > 4*(seconds+3) {
-		t.Errorf("%d messages in %d intervals", got, seconds)
+
+	const maxMessages = messagesPerInterval * (seconds + 3)
+	if got := l.Sent - before; got > maxMessages {
+		t.Errorf("%d messages in %d intervals, want at most %d", got, seconds, maxMessages)
 	}
-	l.expectReads("1800")
+	l.expectReads(fmt.Sprint(seconds * addsPerSecond * len(l.IDs)))
 }
 
 // Each incarnation has its own shard. If they shared one, the other nodes' larger state of it would hide the new
@@ -36,6 +40,7 @@ func TestAddsAfterRestartAreCounted(t *testing.T) {
 		l := newLab(t, PNCounter(Config{}), "n0", "n1", "n2")
 		l.expect("add_ok", l.add(id, 50), l.add("n2", 1))
 		l.Run(10 * time.Second)
+
 		l.Restart(id)
 		l.expect("add_ok", l.add(id, 3))
 		l.Run(10 * time.Second)
@@ -49,6 +54,7 @@ func TestLateAddReachesRestartedNode(t *testing.T) {
 	l := newLab(t, PNCounter(Config{}), "n0", "n1")
 	l.expect("add_ok", l.add("n0", 1))
 	l.Run(10 * time.Second)
+
 	l.Route = func(m *nodetest.Message) []time.Duration {
 		if m.Src == "n1" {
 			return []time.Duration{20 * time.Second}
@@ -59,6 +65,7 @@ func TestLateAddReachesRestartedNode(t *testing.T) {
 	l.Route = nil
 	l.Restart("n1")
 	l.expectReads("1")
+
 	lost := false
 	l.Route = drop(func(m *nodetest.Message) bool { // the first reply to the late message
 		first := !lost && m.Src == "n0"
@@ -83,6 +90,7 @@ func TestShardsBeyond64BitsAreExact(t *testing.T) {
 		l.Run(10 * time.Second)
 		l.expectReads(fmt.Sprint(3 * (round + 1)))
 	}
+
 	l.Restart("n2")
 	l.expectReads("9")
 }
@@ -92,11 +100,12 @@ func TestFirstReadWaitsForNeighbours(t *testing.T) {
 	l := newLab(t, PNCounter(Config{Topology: Mesh}), "n0", "n1", "n2")
 	l.expect("add_ok", l.add("n1", 50))
 	l.Run(10 * time.Second)
+
 	l.Restart("n1")
 	n := l.read("n1")
 	l.Run(100 * ms)
 	if got := l.describeReply(n); got != "50" {
-		t.Errorf("the first read returned %s", got)
+		t.Errorf("the first read returned %s, want 50", got)
 	}
 }
 
@@ -106,18 +115,24 @@ func TestFirstReadStopsWaitingAfterTimeout(t *testing.T) {
 	n := l.read("n1")
 	l.Run(200 * ms)
 	if got := l.describeReply(n); got != "nothing" {
-		t.Errorf("got reply %s before the timeout", got)
+		t.Errorf("got reply %s before the timeout, want none", got)
 	}
+
 	l.Run(200 * ms)
 	if got := l.describeReply(n); got != "0" {
-		t.Errorf("unexpected reply %s", got)
+		t.Errorf("got reply %s after the timeout, want 0", got)
 	}
+}
+
+// feedState delivers a counter_state message with the given JSON members.
+func (l *lab) feedState(src, dest, fields string) {
+	l.Nodes[dest].Feed(fmt.Appendf(nil, `{"src":%q,"dest":%q,"body":{"type":"counter_state",%s}}`, src, dest, fields))
 }
 
 func TestInvalidStateIsIgnored(t *testing.T) {
 	l := newLab(t, PNCounter(Config{}), "n0", "n1", "n2")
-	l.Nodes["n1"].Feed([]byte(`{"src":"n2","dest":"n1","body":{"type":"counter_state","from":1,"state":{"x":[5,0]}}}`))
-	l.Nodes["n1"].Feed([]byte(`{"src":"n0","dest":"n1","body":{"type":"counter_state","from":1,"state":{"n0-0000000000000001":[-5,0]}}}`))
+	l.feedState("n2", "n1", `"from":1,"state":{"x":[5,0]}`)
+	l.feedState("n0", "n1", `"from":1,"state":{"n0-0000000000000001":[-5,0]}`)
 	l.Run(time.Second)
 	l.expectReads("0")
 }
@@ -125,7 +140,7 @@ func TestInvalidStateIsIgnored(t *testing.T) {
 func TestMessageFromUnknownNodeIsIgnored(t *testing.T) {
 	l := newLab(t, PNCounter(Config{}), "n0", "n1", "n2")
 	for _, src := range []string{"n9", "c5"} {
-		l.Nodes["n1"].Feed([]byte(`{"src":"` + src + `","dest":"n1","body":{"type":"counter_state","from":7,"state":{"n0-0000000000000001":[5,0]}}}`))
+		l.feedState(src, "n1", `"from":7,"state":{"n0-0000000000000001":[5,0]}`)
 	}
 	l.expectReads("0")
 }
@@ -143,14 +158,16 @@ func TestLinkRecoversFromFalseAck(t *testing.T) {
 			}
 			l.expectReads("0")
 			l.Run(10 * time.Second)
+
 			l.add("n0", 5)
-			l.Nodes["n0"].Feed(fmt.Appendf(nil, `{"src":"n1","dest":"n0","body":{"type":"counter_state","from":%d,"to":%d,"ack":99}}`, from, incarnation))
+			l.feedState("n1", "n0", fmt.Sprintf(`"from":%d,"to":%d,"ack":99`, from, incarnation))
 			l.Run(time.Minute)
 			l.add("n2", later)
 			l.Run(time.Minute)
+
 			l.expectReads(fmt.Sprint(5 + later))
 			if t.Failed() {
-				t.Fatalf("from %d, %d added later", from, later)
+				t.Fatalf("the reads are wrong with an acknowledgement from %d, and %d added later", from, later)
 			}
 		}
 	}
@@ -160,6 +177,6 @@ func TestLinkRecoversFromFalseAck(t *testing.T) {
 func TestOversizedShardIsRejected(t *testing.T) {
 	var s shard
 	if err := s.UnmarshalJSON([]byte("[" + strings.Repeat("9", 10000) + ",0]")); err == nil {
-		t.Error("accepted a sum of 10,000 digits")
+		t.Error("accepted a sum of 10,000 digits, want an error")
 	}
 }

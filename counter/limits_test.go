@@ -19,13 +19,15 @@ func TestReadsBeyondWaitingMaxAreRejected(t *testing.T) {
 			if warm {
 				l.expectReads("0")
 			}
+
 			l.Cut = func(string, string) bool { return true }
 			var last int64
 			for range 6 {
 				last = l.read("n0")
 			}
-			if l.Run(time.Millisecond); l.describeReply(last) != "error 11" {
-				t.Errorf("%s, warm %v: the sixth read got %s, want error 11", name, warm, l.describeReply(last))
+			l.Run(time.Millisecond)
+			if got := l.describeReply(last); got != "error 11" {
+				t.Errorf("%s, warm %v: the sixth read got %s, want error 11", name, warm, got)
 			}
 		}
 	}
@@ -34,11 +36,13 @@ func TestReadsBeyondWaitingMaxAreRejected(t *testing.T) {
 // The request table rejects most of the fetches of a read. Those shards must not be left out of the sum.
 func TestFullRequestTableCausesNoPartialSum(t *testing.T) {
 	l := &lab{nodetest.Empty(t, 1, PNCounter(Config{Strategy: Store})), t}
-	l.Stores["seq-kv"], l.Options.Actors = nodetest.Store{}, []string{"rpc:mailbox=1,overflow=reject"}
+	l.Stores["seq-kv"] = nodetest.Store{}
+	l.Options.Actors = []string{"rpc:mailbox=1,overflow=reject"}
 	for i := range 8 {
 		l.IDs = append(l.IDs, fmt.Sprint("n", i))
 	}
 	l.StartAll()
+
 	for _, id := range l.IDs {
 		l.expect("add_ok", l.add(id, 1))
 	}
@@ -48,10 +52,12 @@ func TestFullRequestTableCausesNoPartialSum(t *testing.T) {
 func TestNodeRecoversFromAnOutageOfTheStoreAtItsStart(t *testing.T) {
 	l := newLab(t, PNCounter(Config{Strategy: Store}), "n0", "n1")
 	l.expect("add_ok", l.add("n0", 5))
+
 	l.Cut = func(string, string) bool { return true }
 	l.Restart("n0")
 	l.read("n0")
 	l.Run(3 * storeTimeout)
+
 	l.Cut = nil
 	l.Run(storeTimeout)
 	l.expect("add_ok", l.add("n0", 1))

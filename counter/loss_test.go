@@ -45,14 +45,19 @@ func TestCostOfARestartDoesNotGrowWithEarlierOnes(t *testing.T) {
 		l.OnMessage = nil
 		return bytes
 	}
+
 	l.addShards(60)
 	early := cost()
 	l.addShards(240)
 	size := l.Disks["n0"].Size()
 	late := cost()
+
 	t.Logf("restarting each node costs %d bytes with 60 shards, and %d with 300; a journal has %d", early, late, size)
-	if late > early*5/4 || l.Disks["n0"].Size() > size {
-		t.Errorf("the cost has grown, or the journal has, to %d bytes", l.Disks["n0"].Size())
+	if most := early * 5 / 4; late > most {
+		t.Errorf("the restarts cost %d bytes, want at most %d", late, most)
+	}
+	if got := l.Disks["n0"].Size(); got > size {
+		t.Errorf("the journal has %d bytes after the restarts, want at most %d", got, size)
 	}
 	l.expectReads("300")
 }
@@ -63,26 +68,29 @@ func TestManyShardsSurviveLossesInShortLines(t *testing.T) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			config := Config{Journal: onDisk, Topology: []string{Star, Mesh}[seed%2]}
 			service := func(n *node.Node) error {
-				nodestate.Of(n).LineMax = lineMax // The input keeps its limit, so that the test sees a line that is too long.
+				// The input keeps its limit, so that the test sees a line that is too long.
+				nodestate.Of(n).LineMax = lineMax
 				return GCounter(config)(n)
 			}
 			l := &lab{nodetest.New(t, seed, service, 4), t}
 			rng := l.Simulator.Rand()
 			l.OnMessage = func(m *nodetest.Message) {
 				if len(m.Data) > lineMax {
-					t.Errorf("a line has %d bytes: %.200s", len(m.Data), m.Data)
+					t.Errorf("a line has %d bytes, want at most %d: %.200s", len(m.Data), lineMax, m.Data)
 				}
 			}
+
 			l.Cut = func(_, _ string) bool { return rng.IntN(8) == 0 }
 			l.Latency = func() time.Duration { return 2 * time.Second >> rng.IntN(12) }
 			l.addShards(40)
-			backup := crashmodel.New()
-			backup.CopyFrom(l.Disks["n0"].Files())
+			backup := l.backUp("n0")
 			l.addShards(40)
 			l.replace("n0", backup)
 			l.replace("n1", crashmodel.New())
 			l.addShards(4)
-			l.Cut, l.Latency = nil, nil
+
+			l.Cut = nil
+			l.Latency = nil
 			l.Run(10 * time.Second)
 			l.expectReads("84")
 
@@ -93,11 +101,12 @@ func TestManyShardsSurviveLossesInShortLines(t *testing.T) {
 			slices.Reverse(l.IDs)
 			l.StartAll()
 			l.Run(20 * time.Second)
+
 			sent := l.Sent
 			l.Run(time.Minute)
 			l.expectReads("84")
 			if l.Sent > sent {
-				t.Errorf("the idle cluster has sent %d messages", l.Sent-sent)
+				t.Errorf("the idle cluster has sent %d messages, want none", l.Sent-sent)
 			}
 		})
 	}
@@ -121,6 +130,7 @@ func TestJournalOfFormatOneOpensWhole(t *testing.T) {
 		return err
 	}, "n0", "n1")
 	l.Run(time.Second)
+
 	l.Service = PNCounter(Config{Journal: onDisk})
 	l.addShards(4)
 	l.expectReads("18")
@@ -137,6 +147,7 @@ func TestLateWriteFromALostDiskIsAdopted(t *testing.T) {
 	}
 	l.add("n0", 100)
 	l.Run(1100 * ms)
+
 	l.Route = nil
 	l.replace("n0", crashmodel.New())
 	l.expect("add_ok", l.add("n0", 1))

@@ -32,16 +32,20 @@ func sabotaged(t *testing.T, seed uint64, config Config, plan func(c *actor.Cont
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &lab{nodetest.New(t, seed, func(n *node.Node) error {
-		node.Route[stateMessage](n, stateType, spawn(n, config, &saved[crdtMessage]{},
-			func(c *actor.Context[crdtMessage], n *node.Node, config Config, s *saved[crdtMessage]) actor.Actor[crdtMessage] {
-				if c.Restarts() == 0 {
-					plan(c, n.ID())
-				}
-				return newCRDTCounter(c, n, config, s)
-			}))
+
+	newCounter := func(
+		c *actor.Context[crdtMessage], n *node.Node, config Config, s *saved[crdtMessage],
+	) actor.Actor[crdtMessage] {
+		if c.Restarts() == 0 {
+			plan(c, n.ID())
+		}
+		return newCRDTCounter(c, n, config, s)
+	}
+	service := func(n *node.Node) error {
+		node.Route[stateMessage](n, stateType, spawn(n, config, &saved[crdtMessage]{}, newCounter))
 		return nil
-	}, 4), t}
+	}
+	return &lab{nodetest.New(t, seed, service, 4), t}
 }
 
 // addOnes adds 1 the given number of times, through all nodes in turn, once every 100 ms.
@@ -67,6 +71,7 @@ func (l *lab) restarts() (counters, links int) {
 }
 
 func TestPanicsOfLinksLoseNoAdds(t *testing.T) {
+	const minRestarts = 10
 	for _, topology := range []string{Star, Mesh} {
 		for seed := range testscale.Sweep(1, 3, 10, 20) {
 			t.Run(fmt.Sprint(topology, ", seed ", seed), func(t *testing.T) {
@@ -76,9 +81,14 @@ func TestPanicsOfLinksLoseNoAdds(t *testing.T) {
 				l.Cut = func(_, _ string) bool { return l.Simulator.Rand().IntN(10) == 0 }
 				l.addOnes(100)
 				l.Run(30 * time.Second)
+
 				l.expectReads("100")
-				if counters, links := l.restarts(); counters > 0 || links < 10 {
-					t.Errorf("counters have restarted %d times and links %d times, want only links", counters, links)
+				counters, links := l.restarts()
+				if counters > 0 {
+					t.Errorf("counters have restarted %d times, want never", counters)
+				}
+				if links < minRestarts {
+					t.Errorf("links have restarted %d times, want at least %d", links, minRestarts)
 				}
 			})
 		}
@@ -92,10 +102,12 @@ func TestCounterGetsItsShardsBackAfterAPanic(t *testing.T) {
 				c.After(8*time.Second, sabotage{counter: true})
 			}
 		})
+
 		l.addOnes(20)
 		l.Run(7 * time.Second)
 		l.addOnes(20)
 		l.Run(10 * time.Second)
+
 		l.expectReads("40")
 		if counters, _ := l.restarts(); counters != 1 {
 			t.Errorf("counters have restarted %d times, want once", counters)

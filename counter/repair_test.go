@@ -34,18 +34,21 @@ func slowestAdd(t *testing.T, seed uint64, nodes, adds int) (longest time.Durati
 	l.Latency = func() time.Duration { return 100 * ms }
 	l.Run(5*time.Second + time.Duration(rng.Int64N(int64(1500*ms))))
 	l.Cut = ringOfMajorities(rng, l.IDs)
+
+	allAdds := int64(1)<<adds - 1
 	var addedAt []time.Duration
-	for everywhere := int64(0); everywhere != 1<<adds-1; {
+	for everywhere := int64(0); everywhere != allAdds; {
 		now := l.Simulator.Elapsed()
 		if now > time.Minute {
-			t.Fatalf("seed %d: only the adds %b are on all nodes", seed, everywhere)
+			t.Fatalf("seed %d: the adds %b are on all nodes, want %b", seed, everywhere, allAdds)
 		}
 		if len(addedAt) < adds {
 			l.add(l.IDs[rng.IntN(nodes)], int64(1)<<len(addedAt))
 			addedAt = append(addedAt, now)
 		}
+
 		before := everywhere
-		everywhere = 1<<adds - 1
+		everywhere = allAdds
 		for _, id := range l.IDs {
 			sum, _ := strconv.ParseInt(l.Must(id, `"type":"read"`).Text("value"), 10, 64)
 			everywhere &= sum
@@ -57,11 +60,13 @@ func slowestAdd(t *testing.T, seed uint64, nodes, adds int) (longest time.Durati
 		}
 		l.Run(poll)
 	}
+
 	l.Cut = nil
 	l.Run(time.Minute)
 	sent := l.Sent
-	if l.Run(time.Minute); l.Sent > sent {
-		t.Errorf("seed %d: the healed cluster has sent %d messages in an idle minute", seed, l.Sent-sent)
+	l.Run(time.Minute)
+	if l.Sent > sent {
+		t.Errorf("seed %d: the healed cluster has sent %d messages in an idle minute, want none", seed, l.Sent-sent)
 	}
 	return longest
 }
@@ -77,8 +82,10 @@ func TestAddsSpreadInARingOfMajorities(t *testing.T) {
 				for seed := range testscale.Size(1, 2, 5, 20) {
 					worst = max(worst, slowestAdd(t, seed, nodes, adds))
 				}
-				if t.Logf("the slowest add took %v", worst); worst > limit {
-					t.Errorf("want at most %v", limit)
+
+				t.Logf("the slowest add took %v", worst)
+				if worst > limit {
+					t.Errorf("an add took %v, want at most %v", worst, limit)
 				}
 			})
 		}
@@ -93,12 +100,15 @@ func sentDuringAdds(t *testing.T, nodes int, period time.Duration, cut func(src,
 	l.Run(5 * time.Second)
 	l.Cut = func(src, dest string) bool { return cut(slices.Index(l.IDs, src), slices.Index(l.IDs, dest)) }
 	addFor := func(d time.Duration) {
-		for end := l.Simulator.Elapsed() + d; l.Simulator.Elapsed() < end; l.Run(period) {
+		end := l.Simulator.Elapsed() + d
+		for l.Simulator.Elapsed() < end {
 			for _, id := range l.IDs {
 				l.add(id, 1)
 			}
+			l.Run(period)
 		}
 	}
+
 	addFor(15 * time.Second)
 	before := l.Sent
 	addFor(30 * time.Second)
@@ -108,15 +118,17 @@ func sentDuringAdds(t *testing.T, nodes int, period time.Duration, cut func(src,
 // In a line, nearly all nodes relay. Their own adds must wait for the end of the interval all the same.
 func TestRelaysDoNotSendMoreAtAHigherRequestRate(t *testing.T) {
 	line := func(src, dest int) bool { return max(src-dest, dest-src) > 1 }
-	slow, fast := sentDuringAdds(t, 6, time.Second, line), sentDuringAdds(t, 6, 50*ms, line)
+	slow := sentDuringAdds(t, 6, time.Second, line)
+	fast := sentDuringAdds(t, 6, 50*ms, line)
 	if fast > slow*11/10 {
-		t.Errorf("%d messages with 1 add per second and node, but %d with 20", slow, fast)
+		t.Errorf("%d messages with 20 adds per second and node, want at most 10 %% more than the %d with 1", fast, slow)
 	}
 }
 
 func TestAnUnreachableNodeCostsNoMoreThanAReachableOne(t *testing.T) {
 	whole := sentDuringAdds(t, 2, time.Second, func(int, int) bool { return false })
-	if split := sentDuringAdds(t, 2, time.Second, func(int, int) bool { return true }); split > whole {
-		t.Errorf("%d messages without faults, but %d in a partition", whole, split)
+	split := sentDuringAdds(t, 2, time.Second, func(int, int) bool { return true })
+	if split > whole {
+		t.Errorf("%d messages in a partition, want at most the %d without faults", split, whole)
 	}
 }

@@ -1,7 +1,6 @@
 package counter
 
 import (
-	"fmt"
 	"testing"
 	"time"
 
@@ -20,20 +19,24 @@ func TestRestartNeedsOneExchange(t *testing.T) {
 		c.Service = GCounter(config)
 		c.IDs = []string{"n0", "n1", "n2"}
 		c.StartAll()
+
 		for i := range 30 {
 			c.Must(c.IDs[i%3], `"type":"add","delta":1`)
 		}
 		c.Run(20 * time.Second)
+
 		c.Kill("n2")
 		before := c.Sent
 		c.Start("n2")
 		c.Run(20 * time.Second)
 		if sent := c.Sent - before; sent != 3 {
-			t.Errorf("journal=%v: %d messages after the restart, want a hello, the reply and its acknowledgement", data, sent)
+			t.Errorf("journal=%v: %d messages after the restart, want a hello, the reply and its acknowledgement",
+				data, sent)
 		}
+
 		for _, id := range c.IDs {
-			if sum := fmt.Sprint(c.Must(id, `"type":"read"`).Int("value")); sum != "30" {
-				t.Errorf("journal=%v: %s reads %s, want 30", data, id, sum)
+			if sum := c.Must(id, `"type":"read"`).Int("value"); sum != 30 {
+				t.Errorf("journal=%v: %s reads %d, want 30", data, id, sum)
 			}
 		}
 	}
@@ -42,6 +45,7 @@ func TestRestartNeedsOneExchange(t *testing.T) {
 func TestCopiesAreWrittenOnceTheDiskHasSpace(t *testing.T) {
 	c := nodetest.New(t, 1, GCounter(Config{Journal: journal.Options{Dir: "simulated"}}), 2)
 	c.Run(time.Second)
+
 	c.Disks["n1"].Faults.Full = true
 	for range 3 {
 		c.Must("n0", `"type":"add","delta":1`)
@@ -49,6 +53,7 @@ func TestCopiesAreWrittenOnceTheDiskHasSpace(t *testing.T) {
 	}
 	c.Disks["n1"].Faults.Full = false
 	c.Run(2 * time.Second)
+
 	c.Kill("n0")
 	c.Restart("n1")
 	if sum := c.Must("n1", `"type":"read"`).Int("value"); sum != 3 {

@@ -43,6 +43,7 @@ func playReplica(s *transcript.Script, nodes testRoster, send sendFunc) func(tra
 	h := &scriptHost{script: s, send: send}
 	r := newReplica(h, nodes, Config{Interval: time.Second}, owner{0, 1}, 1)
 	h.r = r
+
 	var own shard
 	return func(in transcript.Input) {
 		switch in.Verb {
@@ -77,7 +78,8 @@ func TestReplicaTranscripts(t *testing.T) {
 			case batchDue:
 				state = c.state
 			case received:
-				state, text = c.state, fmt.Sprintf("%s, covering %+v", text, c.covered)
+				state = c.state
+				text = fmt.Sprintf("%s, covering %+v", text, c.covered)
 			}
 			s.Printf("link n%d: %s (%d shards, change %d)", neighbour, text, len(state.shards), state.lastChange)
 		})
