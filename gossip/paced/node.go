@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"go.uber.org/zap"
+
 	"eddy/actor"
 	"eddy/actor/node/wire"
 	"eddy/gossip/internal/star"
@@ -162,7 +164,8 @@ func (c coordinatorHost) Now() time.Duration   { return c.n.now }
 func (c coordinatorHost) Learned(value []byte) { c.n.emit(func(h Host) { h.Learned(value) }) }
 
 func (c coordinatorHost) SetTimer(t star.Timer, after time.Duration) {
-	c.n.emit(func(h Host) { h.SetTimer(Timer{coordinator: t}, after, false) })
+	const vary = false // only the retransmissions of links have jitter
+	c.n.emit(func(h Host) { h.SetTimer(Timer{coordinator: t}, after, vary) })
 }
 
 func (c coordinatorHost) SendToLink(peer int, command star.Command) {
@@ -173,6 +176,9 @@ func (c coordinatorHost) SendToLink(peer int, command star.Command) {
 	n.internal = append(n.internal, func() { n.links[peer].Handle(command) })
 }
 
+// noLog discards the log lines of links, because a [Host] has no log.
+var noLog = zap.NewNop()
+
 // linkEnv is the environment of one of a Node's links.
 type linkEnv struct {
 	n    *Node
@@ -180,6 +186,8 @@ type linkEnv struct {
 }
 
 func (e linkEnv) Now() time.Duration { return e.n.now }
+
+func (linkEnv) Log() *zap.Logger { return noLog }
 
 func (e linkEnv) Send(_ string, body wire.Appender) {
 	m := body.(star.Outgoing)
