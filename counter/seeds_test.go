@@ -31,7 +31,6 @@ func TestNetworkFaultsAndPausesLoseNoAdds(t *testing.T) {
 		"seq-kv, behind, owners": {Strategy: counter.Store, Write: counter.Behind, Read: counter.FromOwners},
 		"seq-kv, behind, no age": {Strategy: counter.Store, Write: counter.Behind, AgeGiven: true},
 	} {
-
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			seeds := int(testscale.Size(1, 2, 15, 100))

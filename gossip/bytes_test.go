@@ -79,7 +79,7 @@ func TestBacklogCrossesASlowLinkAboutOnce(t *testing.T) {
 		k.divide(2, 4*time.Second, 20*time.Second)
 		k.simulator.Run(5 * time.Second)
 		for i := range values {
-			k.ask(0, fmt.Sprintf(`"type":"broadcast","message":"%0*d"`, size, i))
+			k.request(0, fmt.Sprintf(`"type":"broadcast","message":"%0*d"`, size, i))
 		}
 		k.simulator.Run(15 * time.Second)
 

@@ -76,15 +76,15 @@ func newStarClusterOf(t *testing.T, seed uint64, n int, config Config) *starClus
 	for i, id := range k.ids {
 		output := func(l node.Line) { k.carry(t, i, l) }
 		k.nodes = append(k.nodes, node.Simulate(k.simulator, id, Broadcast(config), output, node.Options{}))
-		k.ask(i, fmt.Sprintf(`"type":"init","node_id":"%s","node_ids":[%s]`, id, quoted))
-		k.ask(i, `"type":"topology","topology":{}`)
+		k.request(i, fmt.Sprintf(`"type":"init","node_id":"%s","node_ids":[%s]`, id, quoted))
+		k.request(i, `"type":"topology","topology":{}`)
 		k.simulator.At(readEvery, func() { k.keepReading(i) })
 	}
 	return k
 }
 
 // request sends a client request to a node.
-func (k *starCluster) ask(to int, body string) {
+func (k *starCluster) request(to int, body string) {
 	k.msgID++
 	k.nodes[to].Feed(fmt.Appendf(nil, `{"src":"c1","dest":"%s","body":{%s,"msg_id":%d}}`, k.ids[to], body, k.msgID))
 }
@@ -93,7 +93,7 @@ func (k *starCluster) keepReading(i int) {
 	if k.unread {
 		return
 	}
-	k.ask(i, `"type":"read"`)
+	k.request(i, `"type":"read"`)
 	k.simulator.At(k.simulator.Elapsed()+readEvery, func() { k.keepReading(i) })
 }
 
@@ -103,7 +103,7 @@ func (k *starCluster) give(from, until, every time.Duration, to ...int) {
 	for at := from; at < until; at += every {
 		g := givenValue{value: len(k.given), to: to[turn%len(to)], at: at}
 		k.given = append(k.given, g)
-		k.simulator.At(at, func() { k.ask(g.to, fmt.Sprintf(`"type":"broadcast","message":%d`, g.value)) })
+		k.simulator.At(at, func() { k.request(g.to, fmt.Sprintf(`"type":"broadcast","message":%d`, g.value)) })
 		turn++
 	}
 }
@@ -253,7 +253,7 @@ func TestLeavesReplaceAHubThatCannotReceive(t *testing.T) {
 }
 
 // retransmissions lists the values that were retransmitted to a node, from a time on.
-func (k *starCluster) twice(from time.Duration) []string {
+func (k *starCluster) retransmissions(from time.Duration) []string {
 	var out []string
 	seen := make(map[string]bool)
 	for _, m := range k.sent {
@@ -277,11 +277,11 @@ func TestNoRetransmissionsInSteadyState(t *testing.T) {
 	k.divide(3, 5*time.Second, 15*time.Second)
 	k.simulator.Run(50 * time.Second)
 
-	if before := k.twice(0); len(before) == 0 {
+	if before := k.retransmissions(0); len(before) == 0 {
 		t.Error("the partition caused no retransmissions, want some")
 	}
-	if again := k.twice(steady); len(again) > 0 {
-		t.Errorf("got retransmissions after %v, want none: %v", steady, again)
+	if resent := k.retransmissions(steady); len(resent) > 0 {
+		t.Errorf("got retransmissions after %v, want none: %v", steady, resent)
 	}
 
 	windows := int((loadUntil - steady) / k.config.Interval)
@@ -297,7 +297,7 @@ func TestNoRetransmissionsInSteadyState(t *testing.T) {
 			t.Errorf("%v: n%d still pings n%d, want no pings: %+v", m.at, m.from, m.to, m.body)
 		}
 		if m.body.Hub != 0 {
-			t.Errorf("%v: n%d names the hub %d to n%d, want the first hub: %+v", m.at, m.from, m.body.Hub, m.to, m.body)
+			t.Errorf("%v: n%d reports its parent n%d to n%d, want n0: %+v", m.at, m.from, m.body.Hub, m.to, m.body)
 		}
 	}
 
@@ -310,8 +310,8 @@ func TestNoRetransmissionsWithoutFaults(t *testing.T) {
 	k := newStarCluster(t, 1, 7)
 	k.give(0, 20*time.Second, 70*time.Millisecond, allSeven...)
 	k.simulator.Run(40 * time.Second)
-	if again := k.twice(0); len(again) > 0 {
-		t.Errorf("got retransmissions, want none: %v", again)
+	if resent := k.retransmissions(0); len(resent) > 0 {
+		t.Errorf("got retransmissions, want none: %v", resent)
 	}
 }
 

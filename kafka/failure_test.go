@@ -241,7 +241,7 @@ func TestFallbackNeverRejectsWhatTheOwnerHasAppended(t *testing.T) {
 	for i := range 3 {
 		for _, key := range testKeys {
 			value := fmt.Sprintf(`"%s%d"`, key, i)
-			n.ask("n0", sendFields(key, value), func(r reply) { rejected[value] = r.Code == unavailable })
+			n.callAsync("n0", sendFields(key, value), func(r reply) { rejected[value] = r.Code == unavailable })
 		}
 		n.Run(200 * ms)
 	}

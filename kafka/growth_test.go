@@ -37,12 +37,12 @@ func startStored(b *testing.B, eddy, data string) *storedNode {
 	if err := n.process.Start(); err != nil {
 		b.Fatal(err)
 	}
-	n.ask(b, `{"src":"c1","dest":"n1","body":{"type":"init","node_id":"n1","node_ids":["n1"],"msg_id":1}}`+"\n", 1)
+	n.call(b, `{"src":"c1","dest":"n1","body":{"type":"init","node_id":"n1","node_ids":["n1"],"msg_id":1}}`+"\n", 1)
 	return n
 }
 
 // call sends all requests together and waits for all replies.
-func (n *storedNode) ask(b *testing.B, lines string, replies int) time.Duration {
+func (n *storedNode) call(b *testing.B, lines string, replies int) time.Duration {
 	b.Helper()
 	start := time.Now()
 	if _, err := io.WriteString(n.in, lines); err != nil {
@@ -93,7 +93,7 @@ func BenchmarkStored(b *testing.B) {
 					for j := range batchSize {
 						fmt.Fprintf(&lines, send, (i*batchSize+j)%keys, value, j+2)
 					}
-					longest = max(longest, n.ask(b, lines.String(), batchSize))
+					longest = max(longest, n.call(b, lines.String(), batchSize))
 				}
 				n.stop(b)
 

@@ -280,7 +280,7 @@ func TestKillsCauseNoConflict(t *testing.T) {
 				case 1, 2:
 					n.Ask(id, commitFields(key, i))
 				default:
-					n.ask(id, sendFields(key, fmt.Sprint(i)), func(r reply) {
+					n.callAsync(id, sendFields(key, fmt.Sprint(i)), func(r reply) {
 						if r.Type == "send_ok" {
 							want = append(want, fmt.Sprintf("%s/%d:%d", key, r.Offset, i))
 						}

@@ -66,7 +66,7 @@ func (n *network) decode(m *nodetest.Message) (r reply) {
 }
 
 // callAsync sends a client's request and calls done with the reply.
-func (n *network) ask(to, fields string, done func(reply)) {
+func (n *network) callAsync(to, fields string, done func(reply)) {
 	n.replies[n.Ask(to, fields)] = done
 }
 

@@ -101,7 +101,7 @@ func TestLossOfADiskDuringPartitions(t *testing.T) {
 					key := testKeys[random.IntN(len(testKeys))]
 					id := n.IDs[random.IntN(len(n.IDs))]
 					sent++
-					n.ask(id, sendFields(key, fmt.Sprint(sent)), func(r reply) {
+					n.callAsync(id, sendFields(key, fmt.Sprint(sent)), func(r reply) {
 						at := fmt.Sprint(key, "/", r.Offset)
 						if r.Type == "send_ok" && assigned[at] {
 							t.Errorf("%s was assigned twice, want once", at)

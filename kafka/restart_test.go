@@ -102,17 +102,17 @@ func TestAcksAllWaitsForPeers(t *testing.T) {
 		t.Errorf("the reply took %v, want %v to %v", took, minWait, maxWait)
 	}
 
-	answered := false
-	n.ask("n0", sendFields("a", "3"), func(s reply) { answered = s.Type == "send_ok" })
+	acknowledged := false
+	n.callAsync("n0", sendFields("a", "3"), func(s reply) { acknowledged = s.Type == "send_ok" })
 	n.Run(2 * time.Second)
-	if answered {
-		t.Error("send was acknowledged before every node had the entry")
+	if acknowledged {
+		t.Error("the send was acknowledged during the partition, want it to wait for every node")
 	}
 
 	cut = false
 	n.Run(2 * time.Second)
-	if !answered {
-		t.Error("send was not acknowledged after every node became reachable")
+	if !acknowledged {
+		t.Error("the send is not acknowledged after the partition, want send_ok")
 	}
 	if got := n.pollAll("n2", "a"); len(got) != 3 {
 		t.Errorf("n2 has %v, want three entries", got)

@@ -48,7 +48,7 @@ func TestStopUnderLoadLosesNothing(t *testing.T) {
 					}
 					key := testKeys[i%len(testKeys)]
 					value := fmt.Sprint(i)
-					n.ask(id, sendFields(key, value), func(r reply) {
+					n.callAsync(id, sendFields(key, value), func(r reply) {
 						rejected[value] = r.Code == unavailable
 						if r.Type == "send_ok" {
 							want = append(want, fmt.Sprintf("%s/%d:%s", key, r.Offset, value))

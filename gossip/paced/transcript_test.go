@@ -18,8 +18,8 @@ import (
 
 var update = flag.Bool("update", false, "write what the cluster does into testdata/*.txt")
 
-// Each file in testdata is a story: commands, and indented below each what the nodes sent. Read them to see the
-// protocol at work. After a change of behaviour run
+// Each file in testdata is a transcript: commands, and indented below each the messages that the nodes sent. Read them
+// to see the protocol at work. After a change of behaviour run
 //
 //	go test ./gossip/paced -run Transcripts -update
 //
@@ -47,55 +47,55 @@ func TestPacedStarTranscripts(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		var s story
+		var c cluster
 		for line := range strings.Lines(string(text)) {
 			line = strings.TrimRight(line, "\n")
 			if strings.HasPrefix(line, "  ") {
 				continue
 			}
-			fmt.Fprintln(&s.told, line)
+			fmt.Fprintln(&c.transcript, line)
 			if command := strings.Fields(line); len(command) > 0 && command[0] != "#" {
-				s.do(t, command[0], command[1:])
+				c.do(t, command[0], command[1:])
 			}
 		}
 
 		if *update {
-			if err := os.WriteFile(file, []byte(s.told.String()), 0o644); err != nil {
+			if err := os.WriteFile(file, []byte(c.transcript.String()), 0o644); err != nil {
 				t.Error(err)
 			}
-		} else if got := s.told.String(); got != string(text) {
+		} else if got := c.transcript.String(); got != string(text) {
 			t.Errorf("got this transcript, want the one in %s:\n%s", file, got)
 		}
 	}
 }
 
-// story is a cluster of Nodes without actors.
-type story struct {
-	told     strings.Builder
-	now      time.Duration
-	nodes    []*Node
-	restarts int64
-	timers   map[storyTimer]time.Duration
-	acting   *Node // the node whose effects are being carried out
-	flying   []storyMessage
-	cut      []int
-	severed  []int
-	lose     [2]int // sender and receiver of the next message to lose; equal for none
+// cluster is a cluster of Nodes without actors.
+type cluster struct {
+	transcript strings.Builder
+	now        time.Duration
+	nodes      []*Node
+	restarts   int64
+	timers     map[nodeTimer]time.Duration
+	acting     *Node // the node whose effects are being carried out
+	inFlight   []delivery
+	cut        []int
+	severed    []int
+	lose       [2]int // sender and receiver of the next message to lose; equal for none
 }
 
 type (
-	storyTimer struct {
+	nodeTimer struct {
 		node int
 		Timer
 	}
-	storyMessage struct {
+	delivery struct {
 		at       time.Duration
 		from, to int
 		body     Body
 	}
 )
 
-func (t storyTimer) String() string { return fmt.Sprintf("%s %T %d", t.coordinator, t.link, t.peer) }
+func (t nodeTimer) String() string { return fmt.Sprintf("%s %T %d", t.coordinator, t.link, t.peer) }
 
 // These are the arguments of [Node.Greet].
 const (
@@ -103,15 +103,15 @@ const (
 	withoutTopology = false
 )
 
-func (s *story) do(t *testing.T, command string, args []string) {
+func (c *cluster) do(t *testing.T, command string, args []string) {
 	t.Helper()
-	places := func() (out []int) {
+	indices := func() (out []int) {
 		for _, arg := range args {
-			var place int
-			if _, err := fmt.Sscanf(arg, "n%d", &place); err != nil {
-				t.Fatalf("%s %v: %v", command, args, err)
+			var index int
+			if _, err := fmt.Sscanf(arg, "n%d", &index); err != nil {
+				t.Fatalf("%s %v: want node IDs: %v", command, args, err)
 			}
-			out = append(out, place)
+			out = append(out, index)
 		}
 		return out
 	}
@@ -120,50 +120,50 @@ func (s *story) do(t *testing.T, command string, args []string) {
 	case "start":
 		var nodes int
 		_, _ = fmt.Sscan(args[0], &nodes)
-		s.timers = make(map[storyTimer]time.Duration)
-		for place := range nodes {
-			s.nodes = append(s.nodes, New(storyConfig, place, nodes, int64(100+place)))
-			s.nodes[place].Greet(s.now, afterTopology)
+		c.timers = make(map[nodeTimer]time.Duration)
+		for index := range nodes {
+			c.nodes = append(c.nodes, New(testConfig, index, nodes, int64(100+index)))
+			c.nodes[index].Greet(c.now, afterTopology)
 		}
 	case "add":
 		values := args[1:]
 		args = args[:1]
-		n := s.nodes[places()[0]]
+		n := c.nodes[indices()[0]]
 		for _, value := range values {
-			n.Greet(s.now, withoutTopology)
+			n.Greet(c.now, withoutTopology)
 			v, err := set.ValueOf(wire.Raw(value))
 			if err != nil {
 				t.Fatal(err)
 			}
-			n.Add(s.now, n.Own(v))
-			s.perform(n)
+			n.Add(c.now, n.Own(v))
+			c.perform(n)
 		}
 	case "run":
 		d, err := time.ParseDuration(args[0])
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.run(s.now + d)
+		c.run(c.now + d)
 	case "cut":
-		s.cut = places()
+		c.cut = indices()
 	case "heal":
-		s.cut = nil
-		s.severed = nil
+		c.cut = nil
+		c.severed = nil
 	case "sever":
-		s.severed = places()
+		c.severed = indices()
 	case "lose":
-		s.lose = [2]int(places())
+		c.lose = [2]int(indices())
 	case "restart":
-		s.restarts++
-		place := places()[0]
-		for at := range s.timers {
-			if at.node == place {
-				delete(s.timers, at)
+		c.restarts++
+		index := indices()[0]
+		for at := range c.timers {
+			if at.node == index {
+				delete(c.timers, at)
 			}
 		}
-		s.nodes[place] = New(storyConfig, place, len(s.nodes), 1000*s.restarts+int64(place))
-		s.nodes[place].Greet(s.now, withoutTopology)
-		s.perform(s.nodes[place])
+		c.nodes[index] = New(testConfig, index, len(c.nodes), 1000*c.restarts+int64(index))
+		c.nodes[index].Greet(c.now, withoutTopology)
+		c.perform(c.nodes[index])
 	default:
 		t.Fatalf("unknown command %s", command)
 	}
@@ -171,72 +171,73 @@ func (s *story) do(t *testing.T, command string, args []string) {
 
 const hop = 100 * time.Millisecond
 
-var storyConfig = Config{
+var testConfig = Config{
 	Window: 400 * time.Millisecond, AckDelay: 1600 * time.Millisecond, Retry: 2100 * time.Millisecond,
 	BatchBytes: 64 << 10,
 }
 
 // run handles timers and messages in the order of their times.
-func (s *story) run(until time.Duration) {
+func (c *cluster) run(until time.Duration) {
 	for {
-		var due []storyTimer
-		for t, at := range s.timers {
+		var due []nodeTimer
+		for t, at := range c.timers {
 			if at <= until {
 				due = append(due, t)
 			}
 		}
-		slices.SortFunc(due, func(a, b storyTimer) int {
+		slices.SortFunc(due, func(a, b nodeTimer) int {
 			return cmp.Or(
-				cmp.Compare(s.timers[a], s.timers[b]),
+				cmp.Compare(c.timers[a], c.timers[b]),
 				cmp.Compare(a.node, b.node),
 				cmp.Compare(a.String(), b.String()),
 			)
 		})
 
-		arrives := len(s.flying) > 0 && s.flying[0].at <= until
+		arrives := len(c.inFlight) > 0 && c.inFlight[0].at <= until
 		switch {
-		case arrives && (len(due) == 0 || s.flying[0].at <= s.timers[due[0]]):
-			m := s.flying[0]
-			s.flying = s.flying[1:]
-			s.now = m.at
-			s.nodes[m.to].Greet(s.now, withoutTopology)
-			s.nodes[m.to].Receive(s.now, m.from, &m.body)
-			s.perform(s.nodes[m.to])
+		case arrives && (len(due) == 0 || c.inFlight[0].at <= c.timers[due[0]]):
+			m := c.inFlight[0]
+			c.inFlight = c.inFlight[1:]
+			c.now = m.at
+			c.nodes[m.to].Greet(c.now, withoutTopology)
+			c.nodes[m.to].Receive(c.now, m.from, &m.body)
+			c.perform(c.nodes[m.to])
 		case len(due) > 0:
-			s.now = s.timers[due[0]]
-			delete(s.timers, due[0])
-			n := s.nodes[due[0].node]
-			n.Expire(s.now, due[0].Timer)
-			s.perform(n)
+			c.now = c.timers[due[0]]
+			delete(c.timers, due[0])
+			n := c.nodes[due[0].node]
+			n.Expire(c.now, due[0].Timer)
+			c.perform(n)
 		default:
-			s.now = until
+			c.now = until
 			return
 		}
 	}
 }
 
-func (s *story) perform(n *Node) {
-	s.acting = n
-	n.Perform(s)
+func (c *cluster) perform(n *Node) {
+	c.acting = n
+	n.Perform(c)
 }
 
-func (s *story) SetTimer(t Timer, after time.Duration, _ bool) {
-	s.timers[storyTimer{slices.Index(s.nodes, s.acting), t}] = s.now + after
+func (c *cluster) SetTimer(t Timer, after time.Duration, _ bool) {
+	c.timers[nodeTimer{slices.Index(c.nodes, c.acting), t}] = c.now + after
 }
 
-func (s *story) Learned(value []byte) {
-	fmt.Fprintf(&s.told, "  %5d ms  n%d learns %s\n", s.now.Milliseconds(), slices.Index(s.nodes, s.acting), value)
+func (c *cluster) Learned(value []byte) {
+	acting := slices.Index(c.nodes, c.acting)
+	fmt.Fprintf(&c.transcript, "  %5d ms  n%d learns %s\n", c.now.Milliseconds(), acting, value)
 }
 
-func (s *story) Report(actor.RecordKind, string, int, int64, int64) {}
+func (c *cluster) Report(actor.RecordKind, string, int, int64, int64) {}
 
-func (s *story) Send(to int, m Outgoing) {
-	from := slices.Index(s.nodes, s.acting)
-	crossesCut := slices.Contains(s.cut, from) != slices.Contains(s.cut, to)
-	severed := slices.Contains(s.severed, from) && slices.Contains(s.severed, to)
+func (c *cluster) Send(to int, m Outgoing) {
+	from := slices.Index(c.nodes, c.acting)
+	crossesCut := slices.Contains(c.cut, from) != slices.Contains(c.cut, to)
+	severed := slices.Contains(c.severed, from) && slices.Contains(c.severed, to)
 	lost := ""
-	if s.lose == [2]int{from, to} && from != to {
-		s.lose = [2]int{}
+	if c.lose == [2]int{from, to} && from != to {
+		c.lose = [2]int{}
 		lost = "  (lost)"
 	} else if crossesCut || severed {
 		lost = "  (cut off)"
@@ -246,28 +247,28 @@ func (s *story) Send(to int, m Outgoing) {
 	if err := wire.Unmarshal(append(m.AppendFields([]byte("{")), '}'), &body); err != nil {
 		panic(err)
 	}
-	fmt.Fprintf(&s.told, "  %5d ms  n%d -> n%d:%s%s\n", s.now.Milliseconds(), from, to, tell(&body), lost)
+	fmt.Fprintf(&c.transcript, "  %5d ms  n%d -> n%d:%s%s\n", c.now.Milliseconds(), from, to, describe(&body), lost)
 	if lost == "" {
-		s.flying = append(s.flying, storyMessage{s.now + hop, from, to, body})
+		c.inFlight = append(c.inFlight, delivery{c.now + hop, from, to, body})
 	}
 }
 
-// tell describes a message in words.
-func tell(b *Body) (text string) {
-	say := func(is bool, format string, args ...any) {
-		if is {
+// describe describes a message in words.
+func describe(b *Body) (text string) {
+	addIf := func(present bool, format string, args ...any) {
+		if present {
 			text += " " + fmt.Sprintf(format, args...)
 		}
 	}
-	say(len(b.Values) > 0, "values %s", b.Values)
-	say(b.Epoch != 0, "to %d", b.To)
-	say(b.Ack != 0, "ack %d", b.Ack)
-	say(b.Gap != 0, "gap")
-	say(b.Ping != 0 && b.HubSilent == 0, "ping")
-	say(b.HubSilent != 0, "probe")
-	say(b.Pong != 0, "pong")
-	say(b.WantsVersions != 0, "versions %d", b.Versions)
-	say(b.Moves != 0, "path %d", b.Path)
-	say(len(b.Missing) > 0, "missing %d", b.Missing)
+	addIf(len(b.Values) > 0, "values %s", b.Values)
+	addIf(b.Epoch != 0, "to %d", b.To)
+	addIf(b.Ack != 0, "ack %d", b.Ack)
+	addIf(b.Gap != 0, "gap")
+	addIf(b.Ping != 0 && b.HubSilent == 0, "ping")
+	addIf(b.HubSilent != 0, "probe")
+	addIf(b.Pong != 0, "pong")
+	addIf(b.WantsVersions != 0, "versions %d", b.Versions)
+	addIf(b.Moves != 0, "path %d", b.Path)
+	addIf(len(b.Missing) > 0, "missing %d", b.Missing)
 	return text
 }
