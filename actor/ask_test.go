@@ -12,22 +12,22 @@ import (
 )
 
 // outcomes collects the outcomes of a requester's requests, as text.
-type outcomes struct{ told []string }
+type outcomes struct{ texts []string }
 
 func (o *outcomes) add(a actor.Answer[string]) {
 	if a.Err != nil {
-		o.told = append(o.told, a.Err.Error())
+		o.texts = append(o.texts, a.Err.Error())
 	} else {
-		o.told = append(o.told, a.Value)
+		o.texts = append(o.texts, a.Value)
 	}
 }
 
-// askIn spawns an actor that sends one request to each target, with timeout d.
-func askIn(s actor.Scope, d time.Duration, what string, to ...actor.Ref[ask]) *outcomes {
+// spawnRequester spawns an actor that sends one request to each target, with timeout d.
+func spawnRequester(s actor.Scope, d time.Duration, what string, to ...actor.Ref[query]) *outcomes {
 	o := &outcomes{}
 	actor.Spawn(s, fmt.Sprintf("asker-%s", what), func(c *actor.Context[actor.Answer[string]]) actor.Actor[actor.Answer[string]] {
 		for _, target := range to {
-			actor.Ask(c, target, d, func(r actor.Reply[string]) ask { return ask{what, r} },
+			actor.Ask(c, target, d, func(r actor.Reply[string]) query { return query{what, r} },
 				func(a actor.Answer[string]) actor.Answer[string] { return a })
 		}
 		return actor.Func[actor.Answer[string]](func(_ *actor.Context[actor.Answer[string]], a actor.Answer[string]) { o.add(a) })
@@ -38,7 +38,7 @@ func askIn(s actor.Scope, d time.Duration, what string, to ...actor.Ref[ask]) *o
 // lateReplier keeps each Reply, and replies twice when it receives "answer".
 type lateReplier struct{ kept []actor.Reply[string] }
 
-func (s *lateReplier) Receive(_ *actor.Context[ask], m ask) {
+func (s *lateReplier) Receive(_ *actor.Context[query], m query) {
 	if m.what != "answer" {
 		s.kept = append(s.kept, m.reply)
 		return
@@ -62,12 +62,12 @@ func late(sys *actor.System, path string) uint64 {
 func TestDuplicateReplyIsCountedAsLate(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
-	target := actor.Spawn(sys, "sphinx", func(*actor.Context[ask]) actor.Actor[ask] { return &lateReplier{} })
-	o := askIn(sys, time.Minute, "early", target)
+	target := actor.Spawn(sys, "sphinx", func(*actor.Context[query]) actor.Actor[query] { return &lateReplier{} })
+	o := spawnRequester(sys, time.Minute, "early", target)
 	w.Run(time.Second)
-	say(t, target, "answer")
+	mustCall(t, target, "answer")
 	w.Run(time.Second)
-	if got := strings.Join(o.told, "; "); got != "at last" {
+	if got := strings.Join(o.texts, "; "); got != "at last" {
 		t.Errorf("told %q", got)
 	}
 	if n := late(sys, "asker-early"); n != 1 {
@@ -78,20 +78,20 @@ func TestDuplicateReplyIsCountedAsLate(t *testing.T) {
 func TestReplyAfterTimeoutIsCountedAsLate(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
-	target := actor.Spawn(sys, "sphinx", func(*actor.Context[ask]) actor.Actor[ask] { return &lateReplier{} })
-	o := askIn(sys, time.Second, "q", target, target)
+	target := actor.Spawn(sys, "sphinx", func(*actor.Context[query]) actor.Actor[query] { return &lateReplier{} })
+	o := spawnRequester(sys, time.Second, "q", target, target)
 	w.Run(999 * time.Millisecond)
-	if len(o.told) != 0 {
-		t.Errorf("told %q before the deadline", o.told)
+	if len(o.texts) != 0 {
+		t.Errorf("told %q before the deadline", o.texts)
 	}
 	w.Run(time.Millisecond)
-	if len(o.told) != 2 || o.told[0] != actor.ErrTimeout.Error() {
-		t.Errorf("told %q at the deadline", o.told)
+	if len(o.texts) != 2 || o.texts[0] != actor.ErrTimeout.Error() {
+		t.Errorf("told %q at the deadline", o.texts)
 	}
-	say(t, target, "answer")
+	mustCall(t, target, "answer")
 	w.Run(time.Second)
-	if len(o.told) != 2 {
-		t.Errorf("told %q after the deadline", o.told)
+	if len(o.texts) != 2 {
+		t.Errorf("told %q after the deadline", o.texts)
 	}
 	for _, s := range sys.Stats() {
 		if s.Path == "asker-q" && (s.Late != 4 || s.Asking != 0) {
@@ -104,11 +104,11 @@ func TestReplyIsDeliveredToFullMailbox(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
-		target := actor.Spawn(sys, "target", func(*actor.Context[ask]) actor.Actor[ask] { return &echoActor{} }, actor.Capacity(256))
+		target := actor.Spawn(sys, "target", func(*actor.Context[query]) actor.Actor[query] { return &echoActor{} }, actor.Capacity(256))
 		done := make(chan int, 1)
 		actor.Spawn(sys, "asker", func(c *actor.Context[actor.Answer[string]]) actor.Actor[actor.Answer[string]] {
 			for range 100 { // a hundred replies for a mailbox with capacity 1
-				actor.Ask(c, target, testTimeout, func(r actor.Reply[string]) ask { return ask{"x", r} },
+				actor.Ask(c, target, testTimeout, func(r actor.Reply[string]) query { return query{"x", r} },
 					func(a actor.Answer[string]) actor.Answer[string] { return a })
 			}
 			got := 0
@@ -131,10 +131,10 @@ func TestRequestCanBeForwarded(t *testing.T) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
 		back := spawnEchoActor(sys, "back")
-		front := actor.Spawn(sys, "front", func(*actor.Context[ask]) actor.Actor[ask] {
-			return actor.Func[ask](func(_ *actor.Context[ask], m ask) { back.Send(m) })
+		front := actor.Spawn(sys, "front", func(*actor.Context[query]) actor.Actor[query] {
+			return actor.Func[query](func(_ *actor.Context[query], m query) { back.Send(m) })
 		})
-		if got := say(t, front, "hello"); got != "heard hello" {
+		if got := mustCall(t, front, "hello"); got != "heard hello" {
 			t.Errorf("answered %q", got)
 		}
 	})
@@ -145,21 +145,21 @@ func TestAskSelf(t *testing.T) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
 		type message struct {
-			question actor.Reply[int]
-			answer   actor.Answer[int]
-			kind     string
+			request actor.Reply[int]
+			reply   actor.Answer[int]
+			kind    string
 		}
 		done := make(chan actor.Answer[int], 1)
 		ref := actor.Spawn(sys, "narcissus", func(*actor.Context[message]) actor.Actor[message] {
 			return actor.Func[message](func(c *actor.Context[message], m message) {
 				switch m.kind {
 				case "begin":
-					actor.Ask(c, c.Self(), testTimeout, func(r actor.Reply[int]) message { return message{kind: "question", question: r} },
-						func(a actor.Answer[int]) message { return message{kind: "answer", answer: a} })
+					actor.Ask(c, c.Self(), testTimeout, func(r actor.Reply[int]) message { return message{kind: "question", request: r} },
+						func(a actor.Answer[int]) message { return message{kind: "answer", reply: a} })
 				case "question":
-					m.question.Send(42)
+					m.request.Send(42)
 				case "answer":
-					done <- m.answer
+					done <- m.reply
 				}
 			})
 		})
@@ -174,41 +174,41 @@ func TestAskSelf(t *testing.T) {
 func TestRestartDiscardsPendingReplies(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
-	target := actor.Spawn(sys, "sphinx", func(*actor.Context[ask]) actor.Actor[ask] { return &lateReplier{} })
-	heard := 0
+	target := actor.Spawn(sys, "sphinx", func(*actor.Context[query]) actor.Actor[query] { return &lateReplier{} })
+	replies := 0
 	ref := actor.Spawn(sys, "asker", func(c *actor.Context[string]) actor.Actor[string] {
 		if c.Restarts() == 0 {
-			actor.Ask(c, target, time.Minute, func(r actor.Reply[string]) ask { return ask{"q", r} },
+			actor.Ask(c, target, time.Minute, func(r actor.Reply[string]) query { return query{"q", r} },
 				func(actor.Answer[string]) string { return "answer" })
 		}
 		return actor.Func[string](func(_ *actor.Context[string], m string) {
 			if m == "panic" {
 				panic(m)
 			}
-			heard++
+			replies++
 		})
 	})
 	ref.Send("panic")
 	w.Run(time.Second)
-	say(t, target, "answer")
+	mustCall(t, target, "answer")
 	w.Run(2 * time.Minute)
-	if heard != 0 {
-		t.Errorf("the second incarnation heard %d answers to the first", heard)
+	if replies != 0 {
+		t.Errorf("the second incarnation heard %d answers to the first", replies)
 	}
 }
 
 func TestDroppedRequestFailsWithErrFull(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
-	target := actor.Spawn(sys, "busy", func(*actor.Context[ask]) actor.Actor[ask] { return &echoActor{} },
+	target := actor.Spawn(sys, "busy", func(*actor.Context[query]) actor.Actor[query] { return &echoActor{} },
 		actor.Capacity(1), actor.WhenFull(actor.DropOldest))
-	o := askIn(sys, time.Minute, "q", target, target, target)
+	o := spawnRequester(sys, time.Minute, "q", target, target, target)
 	w.Run(time.Second)
-	if got := strings.Join(o.told, "; "); strings.Count(got, actor.ErrFull.Error()) != 2 || !strings.Contains(got, "heard q") {
+	if got := strings.Join(o.texts, "; "); strings.Count(got, actor.ErrFull.Error()) != 2 || !strings.Contains(got, "heard q") {
 		t.Errorf("told %q", got)
 	}
-	var none actor.Ref[ask]
-	if err := sayErr(none, "hello"); !errors.Is(err, actor.ErrStopped) {
+	var none actor.Ref[query]
+	if err := callError(none, "hello"); !errors.Is(err, actor.ErrStopped) {
 		t.Errorf("calling nobody: %v", err)
 	}
 }
@@ -246,8 +246,8 @@ func TestCallContextReturnsOnCancel(t *testing.T) {
 		defer stop(t, sys)
 		ctx, cancel := context.WithCancelCause(t.Context())
 		tired := errors.New("tired")
-		ref := actor.Spawn(sys, "silent", func(*actor.Context[ask]) actor.Actor[ask] {
-			return actor.Func[ask](func(_ *actor.Context[ask], m ask) {
+		ref := actor.Spawn(sys, "silent", func(*actor.Context[query]) actor.Actor[query] {
+			return actor.Func[query](func(_ *actor.Context[query], m query) {
 				if m.what == "answer" {
 					m.reply.Send("here")
 				} else {
@@ -256,10 +256,10 @@ func TestCallContextReturnsOnCancel(t *testing.T) {
 			})
 		})
 		call := func(what string) (string, error) {
-			return actor.CallContext(ctx, ref, func(r actor.Reply[string]) ask { return ask{what, r} })
+			return actor.CallContext(ctx, ref, func(r actor.Reply[string]) query { return query{what, r} })
 		}
-		if answer, err := call("answer"); answer != "here" || err != nil {
-			t.Errorf("%q, %v", answer, err)
+		if reply, err := call("answer"); reply != "here" || err != nil {
+			t.Errorf("%q, %v", reply, err)
 		}
 		for range 2 { // The context is cancelled during the first call, and before the second.
 			if _, err := call("be silent"); !errors.Is(err, tired) {
@@ -289,15 +289,15 @@ func TestTimelyReplyIsDeliveredDespiteAnEarlierTimer(t *testing.T) {
 	for _, cancelled := range []bool{false, true} { // The wake-up of a cancelled timer still arrives.
 		w := actor.NewSimulator(1)
 		sys := actor.NewSystem("n1", w)
-		target := actor.Spawn(sys, "sphinx", func(*actor.Context[ask]) actor.Actor[ask] { return &lateReplier{} })
+		target := actor.Spawn(sys, "sphinx", func(*actor.Context[query]) actor.Actor[query] { return &lateReplier{} })
 		_, handled := backlogged(sys, func(c *actor.Context[string]) {
-			actor.Ask(c, target, 800*time.Millisecond, func(r actor.Reply[string]) ask { return ask{"question", r} },
+			actor.Ask(c, target, 800*time.Millisecond, func(r actor.Reply[string]) query { return query{"question", r} },
 				func(a actor.Answer[string]) string { return fmt.Sprint(a.Value, a.Err) })
 			if timer := c.After(30*time.Millisecond, "job"); cancelled {
 				timer.Cancel()
 			}
 		})
-		w.At(200*time.Millisecond, func() { target.Send(ask{what: "answer"}) })
+		w.At(200*time.Millisecond, func() { target.Send(query{what: "answer"}) })
 		w.Run(time.Minute)
 		if got := strings.Join(*handled, "; "); got != "at last<nil>" {
 			t.Errorf("cancelled %v: the actor has handled %q", cancelled, got)

@@ -101,13 +101,13 @@ type request struct {
 	reply actor.Reply[int]
 }
 
-type asker struct {
+type requester struct {
 	left   int
 	target actor.Ref[request]
 	done   chan struct{}
 }
 
-func (a *asker) Receive(c *actor.Context[actor.Answer[int]], _ actor.Answer[int]) {
+func (a *requester) Receive(c *actor.Context[actor.Answer[int]], _ actor.Answer[int]) {
 	if a.left--; a.left < 0 {
 		close(a.done)
 		return
@@ -115,7 +115,7 @@ func (a *asker) Receive(c *actor.Context[actor.Answer[int]], _ actor.Answer[int]
 	n := a.left
 	actor.Ask(c, a.target, time.Second,
 		func(r actor.Reply[int]) request { return request{n, r} },
-		func(answer actor.Answer[int]) actor.Answer[int] { return answer })
+		func(reply actor.Answer[int]) actor.Answer[int] { return reply })
 }
 
 func BenchmarkAskActor(b *testing.B) {
@@ -126,7 +126,7 @@ func BenchmarkAskActor(b *testing.B) {
 	}, actor.Capacity(benchCapacity))
 	done := make(chan struct{})
 	ref := actor.Spawn(sys, "asker", func(*actor.Context[actor.Answer[int]]) actor.Actor[actor.Answer[int]] {
-		return &asker{left: b.N, target: target, done: done}
+		return &requester{left: b.N, target: target, done: done}
 	}, actor.Capacity(benchCapacity))
 	b.ResetTimer()
 	ref.Send(actor.Answer[int]{})
@@ -188,14 +188,14 @@ func BenchmarkPingPongActor(b *testing.B) {
 func BenchmarkSpawnStopRaw(b *testing.B) {
 	b.ReportAllocs()
 	for range b.N {
-		ch, ended := make(chan int, 16), make(chan struct{})
+		ch, exited := make(chan int, 16), make(chan struct{})
 		go func() {
 			for range ch {
 			}
-			close(ended)
+			close(exited)
 		}()
 		close(ch)
-		<-ended
+		<-exited
 	}
 }
 

@@ -45,15 +45,15 @@ func TestTraceParsesFactsFromStrings(t *testing.T) {
 		"has no leader":     {Text: "has no leader"},
 		"sum 42":            {Text: "sum 42"},
 	} {
-		book := newTraceLog()
+		tracer := newTraceLog()
 		world := actor.NewWorld(1)
-		sys := actor.NewSystem("n1", world, actor.WithTracing(actor.NewTracing(world, book, 1)))
+		sys := actor.NewSystem("n1", world, actor.WithTracing(actor.NewTracing(world, tracer, 1)))
 		to := actor.Spawn(sys, "set", func(*actor.Context[int]) actor.Actor[int] {
 			return actor.Func[int](func(c *actor.Context[int], _ int) { c.Trace(actor.EventState, words) })
 		})
 		to.Send(1)
 		world.Run(time.Second)
-		records := of(book.all(), actor.EventState, "set")
+		records := of(tracer.all(), actor.EventState, "set")
 		if len(records) != 1 || records[0].Fact != want.Fact || records[0].Text != want.Text {
 			t.Errorf("%q is recorded as %+v", words, records)
 		}
@@ -62,9 +62,9 @@ func TestTraceParsesFactsFromStrings(t *testing.T) {
 
 // In the first release, the zero Source meant a message that is not traced.
 func TestSendFromTakesASourceByValue(t *testing.T) {
-	book := newTraceLog()
+	tracer := newTraceLog()
 	simulator := actor.NewSimulator(1)
-	sys := actor.NewSystem("n1", simulator, actor.WithTracing(actor.NewTracing(book, 1)))
+	sys := actor.NewSystem("n1", simulator, actor.WithTracing(actor.NewTracing(tracer, 1)))
 	to := actor.Spawn(sys, "set", func(*actor.Context[int]) actor.Actor[int] {
 		return actor.Func[int](func(*actor.Context[int], int) {})
 	})
@@ -72,7 +72,7 @@ func TestSendFromTakesASourceByValue(t *testing.T) {
 	to.SendFrom(1, actor.Source{ID: id})
 	to.SendFrom(1, actor.Source{})
 	simulator.Run(time.Second)
-	if got := of(book.all(), actor.RecordReceive, "set"); len(got) != 1 || got[0].ID != id {
+	if got := of(tracer.all(), actor.RecordReceive, "set"); len(got) != 1 || got[0].ID != id {
 		t.Errorf("recorded %+v, want only %v", got, id)
 	}
 }

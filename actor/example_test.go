@@ -125,7 +125,7 @@ func ExampleDo() {
 
 // An actor sends requests to other actors. Each outcome arrives as a message: a reply, a rejection or a timeout.
 func ExampleAsk() {
-	type told struct {
+	type outcome struct {
 		who string
 		actor.Answer[int]
 	}
@@ -136,16 +136,16 @@ func ExampleAsk() {
 		return actor.Func[message](func(*actor.Context[message], message) {}) // never replies
 	})
 	kitchen.Send(set{21})
-	actor.Spawn(sys, "asker", func(c *actor.Context[told]) actor.Actor[told] {
+	actor.Spawn(sys, "asker", func(c *actor.Context[outcome]) actor.Actor[outcome] {
 		for _, room := range []struct {
 			name string
 			ref  actor.Ref[message]
 		}{{"kitchen", kitchen}, {"attic", attic}} {
 			actor.Ask(c, room.ref, time.Second,
 				func(r actor.Reply[int]) message { return current{r} },
-				func(a actor.Answer[int]) told { return told{room.name, a} })
+				func(a actor.Answer[int]) outcome { return outcome{room.name, a} })
 		}
-		return actor.Func[told](func(c *actor.Context[told], m told) { fmt.Println(c.Elapsed(), m.who, m.Value, m.Err) })
+		return actor.Func[outcome](func(c *actor.Context[outcome], m outcome) { fmt.Println(c.Elapsed(), m.who, m.Value, m.Err) })
 	})
 	simulator.Run(time.Minute)
 	// Output:

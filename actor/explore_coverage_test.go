@@ -259,16 +259,16 @@ func TestExploreLetsATimerOvertakeAShorterTimeout(t *testing.T) {
 	mustContain(t, failure(t, actor.Bounds{}, func(sim *actor.Simulator) (last error) {
 		sys := actor.NewSystem("s", sim)
 		silent := spawnHandler(sys, "silent", func(*actor.Context[actor.Reply[int]], actor.Reply[int]) {})
-		ask := errors.New("ask")
+		sendRequest := errors.New("ask")
 		actor.Spawn(sys, "client", func(c *actor.Context[error]) actor.Actor[error] {
 			c.After(time.Second, nil)
 			return actor.Func[error](func(c *actor.Context[error], m error) {
 				last = m
-				if m == ask {
+				if m == sendRequest {
 					actor.Ask(c, silent, 990*time.Millisecond, func(r actor.Reply[int]) actor.Reply[int] { return r }, func(a actor.Answer[int]) error { return a.Err })
 				}
 			})
-		}).Send(ask)
+		}).Send(sendRequest)
 		sim.Run(time.Minute)
 		return last
 	}), actor.ErrTimeout.Error(), "time passes until 10.000001ms", "at 1 of its steps")

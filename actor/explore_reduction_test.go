@@ -74,7 +74,7 @@ func (a *drawnActor) Receive(c *actor.Context[note], m note) {
 			a.remember(to.Send(next))
 		case 2:
 			actor.Ask(c, to, soon, func(r actor.Reply[string]) note { next.reply = r; return next },
-				func(answer actor.Answer[string]) note { return note{text: fmt.Sprint(answer.Value, answer.Err != nil)} })
+				func(reply actor.Answer[string]) note { return note{text: fmt.Sprint(reply.Value, reply.Err != nil)} })
 		case 3:
 			a.timer = c.After(soon, next)
 		case 4:
@@ -220,7 +220,7 @@ func runDrawn(sim *actor.Simulator, seed uint64, large bool) string {
 		}, opts...))
 	}
 	var outcome strings.Builder
-	look := func() {
+	printHistories := func() {
 		for _, h := range p.histories {
 			fmt.Fprintln(&outcome, *h)
 		}
@@ -233,7 +233,7 @@ func runDrawn(sim *actor.Simulator, seed uint64, large bool) string {
 	case 0:
 		_, err := actor.Call(p.refs[1], 50*time.Millisecond, func(r actor.Reply[string]) note { second.reply = r; return second })
 		fmt.Fprintln(&outcome, errors.Is(err, actor.ErrTimeout), err != nil)
-		if look(); random.IntN(2) == 0 {
+		if printHistories(); random.IntN(2) == 0 {
 			return outcome.String()
 		}
 	case 1:
@@ -248,7 +248,7 @@ func runDrawn(sim *actor.Simulator, seed uint64, large bool) string {
 	if large && random.IntN(4) == 0 {
 		fmt.Fprintln(&outcome, sys.Stop(time.Second))
 	}
-	look()
+	printHistories()
 	return outcome.String()
 }
 

@@ -80,21 +80,21 @@ func TestSendersToOneActorGiveEveryPermutationOnce(t *testing.T) {
 }
 
 func TestIndependentPairsGiveOneOrder(t *testing.T) {
-	type question struct{ reply actor.Reply[int] }
+	type request struct{ reply actor.Reply[int] }
 	result := actor.Explore(t, actor.Bounds{}, func(sim *actor.Simulator) error {
 		sys := actor.NewSystem("s", sim)
-		answers := make([]int, 12)
-		for i := range answers {
-			server := spawnHandler(sys, fmt.Sprint("server", i), func(_ *actor.Context[question], q question) { q.reply.Send(i + 1) })
+		replies := make([]int, 12)
+		for i := range replies {
+			server := spawnHandler(sys, fmt.Sprint("server", i), func(_ *actor.Context[request], q request) { q.reply.Send(i + 1) })
 			spawnHandler(sys, fmt.Sprint("client", i), func(c *actor.Context[int], n int) {
-				if answers[i] = n; n == 0 {
-					actor.Ask(c, server, time.Second, func(r actor.Reply[int]) question { return question{r} }, func(a actor.Answer[int]) int { return a.Value })
+				if replies[i] = n; n == 0 {
+					actor.Ask(c, server, time.Second, func(r actor.Reply[int]) request { return request{r} }, func(a actor.Answer[int]) int { return a.Value })
 				}
 			}).Send(0)
 		}
 		sim.Run(time.Minute)
-		if slices.Contains(answers, 0) {
-			return fmt.Errorf("answers: %v", answers)
+		if slices.Contains(replies, 0) {
+			return fmt.Errorf("answers: %v", replies)
 		}
 		return nil
 	})
@@ -137,7 +137,7 @@ func TestAFailureListsItsStepsAndCanBeReplayed(t *testing.T) {
 }
 
 func TestATimeoutOvertakesAReplyOnlyWithinTheDelay(t *testing.T) {
-	asking := func(timeout time.Duration) func(*actor.Simulator) error {
+	withTimeout := func(timeout time.Duration) func(*actor.Simulator) error {
 		return func(sim *actor.Simulator) (err error) {
 			sys := actor.NewSystem("s", sim)
 			server := spawnHandler(sys, "server", func(_ *actor.Context[actor.Reply[int]], r actor.Reply[int]) { r.Send(1) })
@@ -149,10 +149,10 @@ func TestATimeoutOvertakesAReplyOnlyWithinTheDelay(t *testing.T) {
 			return err
 		}
 	}
-	mustContain(t, failure(t, actor.Bounds{}, asking(100*time.Millisecond)), "time passes until 100ms", "client handles the timeout of a request")
-	mustContain(t, failure(t, actor.Bounds{Delay: time.Second}, asking(time.Second)), actor.ErrTimeout.Error())
-	actor.Explore(t, actor.Bounds{}, asking(101*time.Millisecond))
-	actor.Explore(t, actor.Bounds{Delay: -1}, asking(time.Nanosecond))
+	mustContain(t, failure(t, actor.Bounds{}, withTimeout(100*time.Millisecond)), "time passes until 100ms", "client handles the timeout of a request")
+	mustContain(t, failure(t, actor.Bounds{Delay: time.Second}, withTimeout(time.Second)), actor.ErrTimeout.Error())
+	actor.Explore(t, actor.Bounds{}, withTimeout(101*time.Millisecond))
+	actor.Explore(t, actor.Bounds{Delay: -1}, withTimeout(time.Nanosecond))
 }
 
 // Each of these programs has two outcomes on a live system.

@@ -129,17 +129,17 @@ func TestBlockedSendersDoNotDisplaceMessagesFromADrain(t *testing.T) {
 	})
 }
 
-type countedMessage struct{ ended *atomic.Int64 }
+type countedMessage struct{ disposed *atomic.Int64 }
 
-func (m countedMessage) Refuse(error) { m.ended.Add(1) }
+func (m countedMessage) Refuse(error) { m.disposed.Add(1) }
 
 func TestBacklogIsHandledOrRefusedAtATermination(t *testing.T) {
 	for round := range 50 {
 		synctest.Test(t, func(t *testing.T) {
 			sys := newGrowingSystem(actor.Live())
-			var ended atomic.Int64
+			var disposed atomic.Int64
 			ref := spawnWith(sys, "a", func(c *actor.Context[countedMessage], _ countedMessage) {
-				if ended.Add(1) > int64(20*round) {
+				if disposed.Add(1) > int64(20*round) {
 					c.Stop()
 				}
 			})
@@ -147,14 +147,14 @@ func TestBacklogIsHandledOrRefusedAtATermination(t *testing.T) {
 			for _, send := range []func(countedMessage) actor.Delivery{ref.Send, ref.Send, ref.SendWait} {
 				senders.Go(func() {
 					for range 1000 {
-						send(countedMessage{&ended})
+						send(countedMessage{&disposed})
 					}
 				})
 			}
 			senders.Wait()
 			stop(t, sys)
-			if ended.Load() != 3000 {
-				t.Fatalf("%d of 3000 messages were handled or refused", ended.Load())
+			if disposed.Load() != 3000 {
+				t.Fatalf("%d of 3000 messages were handled or refused", disposed.Load())
 			}
 		})
 	}
@@ -250,14 +250,14 @@ func TestMemoryFollowsTheQueuedMessages(t *testing.T) {
 
 func TestOnlyUnexpectedRejectionsWarnAndOnlyOnce(t *testing.T) {
 	for name, c := range map[string]struct {
-		options []actor.Option
-		asks    bool
-		want    string
+		options  []actor.Option
+		requests bool
+		want     string
 	}{
 		"default":  {want: "actor s/a has not handled actor_test.step: its mailbox is full at a capacity of 64. To lose no messages, call DefaultOverflow(actor.Grow)"},
 		"runaway":  {options: []actor.Option{actor.WhenFull(actor.Grow), actor.GrowLimit(500)}, want: "the limit of 500 messages"},
 		"chosen":   {options: []actor.Option{actor.WhenFull(actor.Reject)}},
-		"requests": {asks: true},
+		"requests": {requests: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inVirtualTime(t, func(t *testing.T, on virtualTime) {
@@ -266,7 +266,7 @@ func TestOnlyUnexpectedRejectionsWarnAndOnlyOnce(t *testing.T) {
 				ref := actor.Spawn(sys, "a", newStepper, c.options...)
 				do(t, ref, func(self *actor.Context[step]) {
 					for range 1000 {
-						if c.asks {
+						if c.requests {
 							actor.AskFor(self, ref, time.Second, func(actor.Reply[int]) step { return doNothing }, func(actor.Answer[int]) {})
 						} else {
 							ref.Send(doNothing)

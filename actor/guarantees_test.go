@@ -232,7 +232,7 @@ func TestReverseStopContinuesAfterHungChild(t *testing.T) {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("s", simulator, actor.WithStopInReverse())
 	stopped := make(chan string, 1)
-	actor.Spawn(sys, "store", func(*actor.Context[ask]) actor.Actor[ask] { return &echoActor{stopped: stopped} })
+	actor.Spawn(sys, "store", func(*actor.Context[query]) actor.Actor[query] { return &echoActor{stopped: stopped} })
 	actor.Spawn(sys, "writer", newStepper, actor.ServiceTime(time.Hour))
 	var hung *actor.HungError
 	if err := sys.Stop(time.Second); !errors.As(err, &hung) || !slices.Equal(hung.Paths, []string{"writer"}) || len(stopped) != 1 {
@@ -403,7 +403,7 @@ func ExampleStopInReverse() {
 	sys := actor.NewSystem("shop", actor.NewSimulator(1))
 	actor.Spawn(sys, "orders", func(c *actor.Context[int]) actor.Actor[int] {
 		for _, name := range []string{"database", "cache", "server"} {
-			actor.Spawn(c, name, func(*actor.Context[ask]) actor.Actor[ask] {
+			actor.Spawn(c, name, func(*actor.Context[query]) actor.Actor[query] {
 				return &echoActor{onStop: func() { fmt.Println(name, "has stopped") }}
 			})
 		}

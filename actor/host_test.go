@@ -36,10 +36,10 @@ func (d *messageLog) expect(t *testing.T, want ...string) {
 func TestPausedHostHandlesNothingUntilResumed(t *testing.T) {
 	w, d := actor.NewSimulator(1), &messageLog{}
 	m := w.NewHost()
-	paused, beside := d.on(m, "paused", 20*ms, 90*ms), d.on(w, "beside", 20*ms)
+	paused, running := d.on(m, "paused", 20*ms, 90*ms), d.on(w, "beside", 20*ms)
 	w.Run(10 * ms)
 	m.Pause()
-	w.At(30*ms, func() { paused.Send("first"); beside.Send("meanwhile") })
+	w.At(30*ms, func() { paused.Send("first"); running.Send("meanwhile") })
 	w.At(40*ms, func() { paused.Send("second") })
 	w.At(70*ms, m.Resume)
 	w.Run(50 * ms)
@@ -73,13 +73,13 @@ func TestSetClockShiftsOnlyTheHostsWallClock(t *testing.T) {
 	w := actor.NewSimulator(1)
 	m := w.NewHost()
 	var seen []string
-	ask := actor.Spawn(actor.NewSystem("n1", m), "clock", func(*actor.Context[int]) actor.Actor[int] {
+	clock := actor.Spawn(actor.NewSystem("n1", m), "clock", func(*actor.Context[int]) actor.Actor[int] {
 		return actor.Func[int](func(c *actor.Context[int], _ int) {
 			seen = append(seen, fmt.Sprint(c.Now().Sub(w.Now()), " ", c.Elapsed()))
 		})
 	})
 	for at, ahead := range map[time.Duration]time.Duration{0: 0, 10 * ms: time.Hour, 20 * ms: -time.Minute} {
-		w.At(at, func() { m.SetClock(ahead); ask.Send(0) })
+		w.At(at, func() { m.SetClock(ahead); clock.Send(0) })
 	}
 	w.Run(30 * ms)
 	if want := []string{"0s 0s", "1h0m0s 10ms", "-1m0s 20ms"}; !slices.Equal(seen, want) {

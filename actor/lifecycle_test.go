@@ -13,15 +13,15 @@ import (
 )
 
 // onBoth runs a test live and in the simulator, which must behave the same.
-func onBoth(t *testing.T, claim func(t *testing.T, on actor.Executor)) {
-	t.Run("live", func(t *testing.T) { claim(t, actor.Live()) })
+func onBoth(t *testing.T, test func(t *testing.T, on actor.Executor)) {
+	t.Run("live", func(t *testing.T) { test(t, actor.Live()) })
 	for _, seed := range []uint64{1, 2, 3} {
-		t.Run(fmt.Sprintf("simulator-%d", seed), func(t *testing.T) { claim(t, actor.NewSimulator(seed)) })
+		t.Run(fmt.Sprintf("simulator-%d", seed), func(t *testing.T) { test(t, actor.NewSimulator(seed)) })
 	}
 }
 
-// ask is the message of the test actors below.
-type ask struct {
+// query is the message of the test actors below.
+type query struct {
 	what  string
 	reply actor.Reply[string]
 }
@@ -35,28 +35,28 @@ func settle(on actor.Executor) {
 
 const testTimeout = 30 * time.Second // generous, for a busy machine
 
-func say(t *testing.T, to actor.Ref[ask], what string) string {
+func mustCall(t *testing.T, to actor.Ref[query], what string) string {
 	t.Helper()
-	answer, err := actor.Call(to, testTimeout, func(r actor.Reply[string]) ask { return ask{what, r} })
+	reply, err := actor.Call(to, testTimeout, func(r actor.Reply[string]) query { return query{what, r} })
 	if err != nil {
 		t.Fatalf("%s to %s: %v", what, to.Path(), err)
 	}
-	return answer
+	return reply
 }
 
-func sayErr(to actor.Ref[ask], what string) error {
-	_, err := actor.Call(to, testTimeout, func(r actor.Reply[string]) ask { return ask{what, r} })
+func callError(to actor.Ref[query], what string) error {
+	_, err := actor.Call(to, testTimeout, func(r actor.Reply[string]) query { return query{what, r} })
 	return err
 }
 
 // echoActor records the messages that it receives and replies to them. Some messages are commands.
 type echoActor struct {
-	heard   []string
-	stopped chan<- string
-	onStop  func()
+	received []string
+	stopped  chan<- string
+	onStop   func()
 }
 
-func (p *echoActor) Receive(c *actor.Context[ask], m ask) {
+func (p *echoActor) Receive(c *actor.Context[query], m query) {
 	switch m.what {
 	case "panic":
 		panic("told to")
@@ -65,13 +65,13 @@ func (p *echoActor) Receive(c *actor.Context[ask], m ask) {
 		m.reply.Send("stopping")
 		return
 	case "heard":
-		m.reply.Send(strings.Join(p.heard, ","))
+		m.reply.Send(strings.Join(p.received, ","))
 		return
 	case "restarts":
 		m.reply.Send(fmt.Sprint(c.Restarts()))
 		return
 	}
-	p.heard = append(p.heard, m.what)
+	p.received = append(p.received, m.what)
 	m.reply.Send("heard " + m.what)
 }
 
@@ -80,12 +80,12 @@ func (p *echoActor) Stopped() {
 		p.onStop()
 	}
 	if p.stopped != nil {
-		p.stopped <- strings.Join(p.heard, ",")
+		p.stopped <- strings.Join(p.received, ",")
 	}
 }
 
-func spawnEchoActor(s actor.Scope, name string, opts ...actor.Option) actor.Ref[ask] {
-	return actor.Spawn(s, name, func(*actor.Context[ask]) actor.Actor[ask] { return &echoActor{} }, opts...)
+func spawnEchoActor(s actor.Scope, name string, opts ...actor.Option) actor.Ref[query] {
+	return actor.Spawn(s, name, func(*actor.Context[query]) actor.Actor[query] { return &echoActor{} }, opts...)
 }
 
 func stop(t *testing.T, sys *actor.System) {
@@ -103,12 +103,12 @@ func TestMessagesBeforeStartAreHandled(t *testing.T) {
 		if _, simulated := on.(*actor.Simulator); simulated {
 			close(release) // A Simulator starts nothing until it is stepped.
 		}
-		ref := actor.Spawn(sys, "late", func(*actor.Context[ask]) actor.Actor[ask] {
+		ref := actor.Spawn(sys, "late", func(*actor.Context[query]) actor.Actor[query] {
 			<-release
 			return &echoActor{}
 		})
 		for i := range 10 {
-			if d := ref.Send(ask{what: fmt.Sprint(i)}); d != actor.Accepted {
+			if d := ref.Send(query{what: fmt.Sprint(i)}); d != actor.Accepted {
 				t.Fatalf("message %d before the start: %v", i, d)
 			}
 		}
@@ -117,59 +117,59 @@ func TestMessagesBeforeStartAreHandled(t *testing.T) {
 		default:
 			close(release)
 		}
-		if got := say(t, ref, "heard"); got != "0,1,2,3,4,5,6,7,8,9" {
+		if got := mustCall(t, ref, "heard"); got != "0,1,2,3,4,5,6,7,8,9" {
 			t.Errorf("heard %q", got)
 		}
 	})
 }
 
-// refusable is a message that reports its rejection on a channel.
-type refusable struct {
-	n       int
-	refused chan<- error
+// rejectable is a message that reports its rejection on a channel.
+type rejectable struct {
+	n          int
+	rejections chan<- error
 }
 
-func (r refusable) Refuse(cause error) { r.refused <- cause }
+func (r rejectable) Refuse(cause error) { r.rejections <- cause }
 
 func TestStopLosesNoMessageSilently(t *testing.T) {
 	for round := range 200 {
 		sys := actor.NewSystem("n1", actor.Live())
 		const senders, each = 4, 50
-		refused := make(chan error, senders*each)
+		rejections := make(chan error, senders*each)
 		handled := 0
-		ref := actor.Spawn(sys, "sponge", func(*actor.Context[refusable]) actor.Actor[refusable] {
-			return actor.Func[refusable](func(*actor.Context[refusable], refusable) { handled++ })
+		ref := actor.Spawn(sys, "sponge", func(*actor.Context[rejectable]) actor.Actor[rejectable] {
+			return actor.Func[rejectable](func(*actor.Context[rejectable], rejectable) { handled++ })
 		}, actor.Capacity(8))
-		answered := make(chan int, senders)
+		counts := make(chan int, senders)
 		for range senders {
 			go func() {
-				turnedAway := 0
+				rejected := 0
 				for i := range each {
-					if d := ref.Send(refusable{n: i, refused: refused}); d == actor.Rejected {
-						turnedAway++
+					if d := ref.Send(rejectable{n: i, rejections: rejections}); d == actor.Rejected {
+						rejected++
 					}
 				}
-				answered <- turnedAway
+				counts <- rejected
 			}()
 		}
 		ref.Stop()
-		turnedAway := 0
+		rejected := 0
 		for range senders {
-			turnedAway += <-answered
+			rejected += <-counts
 		}
 		stop(t, sys)
 		// If the mailbox was full, a goroutine delivers the stop signal. If the actor has terminated in the meantime,
 		// that goroutine helps to empty the mailbox, and may still be rejecting a message when the stop returns.
-		told := 0
-		for late := time.After(testTimeout); handled+turnedAway+told < senders*each; told++ {
+		notified := 0
+		for late := time.After(testTimeout); handled+rejected+notified < senders*each; notified++ {
 			select {
-			case <-refused:
+			case <-rejections:
 			case <-late:
-				t.Fatalf("round %d: %d handled + %d rejected + %d refused = %d of %d", round, handled, turnedAway, told, handled+turnedAway+told, senders*each)
+				t.Fatalf("round %d: %d handled + %d rejected + %d refused = %d of %d", round, handled, rejected, notified, handled+rejected+notified, senders*each)
 			}
 		}
-		if len(refused) > 0 {
-			t.Fatalf("round %d: %d refusals too many", round, len(refused))
+		if len(rejections) > 0 {
+			t.Fatalf("round %d: %d refusals too many", round, len(rejections))
 		}
 	}
 }
@@ -177,17 +177,17 @@ func TestStopLosesNoMessageSilently(t *testing.T) {
 func TestStopDrainsQueueAndRejectsNewMessages(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
-		ended := make(chan string, 1)
+		stopped := make(chan string, 1)
 		gate := make(chan struct{})
 		if _, simulated := on.(*actor.Simulator); simulated {
 			close(gate)
 		}
-		ref := actor.Spawn(sys, "p", func(*actor.Context[ask]) actor.Actor[ask] {
+		ref := actor.Spawn(sys, "p", func(*actor.Context[query]) actor.Actor[query] {
 			<-gate
-			return &echoActor{stopped: ended}
+			return &echoActor{stopped: stopped}
 		})
-		ref.Send(ask{what: "a"})
-		ref.Send(ask{what: "b"})
+		ref.Send(query{what: "a"})
+		ref.Send(query{what: "b"})
 		ref.Stop()
 		select {
 		case <-gate:
@@ -195,13 +195,13 @@ func TestStopDrainsQueueAndRejectsNewMessages(t *testing.T) {
 			close(gate)
 		}
 		stop(t, sys)
-		if got := <-ended; got != "a,b" {
+		if got := <-stopped; got != "a,b" {
 			t.Errorf("handled %q before the end, want a,b", got)
 		}
-		if err := sayErr(ref, "c"); !errors.Is(err, actor.ErrStopped) {
+		if err := callError(ref, "c"); !errors.Is(err, actor.ErrStopped) {
 			t.Errorf("an ask after the end is answered %v", err)
 		}
-		if d := ref.Send(ask{what: "d"}); d != actor.Stopped {
+		if d := ref.Send(query{what: "d"}); d != actor.Stopped {
 			t.Errorf("a message after the end: %v", d)
 		}
 	})
@@ -213,19 +213,19 @@ func TestAskToTerminatedActorFailsImmediately(t *testing.T) {
 		defer stop(t, sys)
 		dead := spawnEchoActor(sys, "dead")
 		dead.Stop()
-		say(t, spawnEchoActor(sys, "other"), "hello")
-		for dead.Send(ask{what: "?"}) != actor.Stopped {
-			say(t, spawnEchoActor(sys, fmt.Sprint("again", time.Now().UnixNano())), "wait")
+		mustCall(t, spawnEchoActor(sys, "other"), "hello")
+		for dead.Send(query{what: "?"}) != actor.Stopped {
+			mustCall(t, spawnEchoActor(sys, fmt.Sprint("again", time.Now().UnixNano())), "wait")
 		}
 		got := make(chan error, 2)
 		actor.Spawn(sys, "asker", func(c *actor.Context[error]) actor.Actor[error] {
-			for _, to := range []actor.Ref[ask]{dead, {}} {
-				actor.Ask(c, to, time.Hour, func(r actor.Reply[string]) ask { return ask{"hello", r} },
+			for _, to := range []actor.Ref[query]{dead, {}} {
+				actor.Ask(c, to, time.Hour, func(r actor.Reply[string]) query { return query{"hello", r} },
 					func(a actor.Answer[string]) error { return a.Err })
 			}
 			return actor.Func[error](func(_ *actor.Context[error], err error) { got <- err })
 		})
-		say(t, spawnEchoActor(sys, "time-passes"), "x")
+		mustCall(t, spawnEchoActor(sys, "time-passes"), "x")
 		for range 2 {
 			settle(on)
 			if err := <-got; !errors.Is(err, actor.ErrStopped) {
@@ -240,15 +240,15 @@ func TestPanicRestartsActorAndKeepsMailbox(t *testing.T) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
 		ref := spawnEchoActor(sys, "p")
-		say(t, ref, "one")
+		mustCall(t, ref, "one")
 		var panicked *actor.PanicError
-		if err := sayErr(ref, "panic"); !errors.As(err, &panicked) || panicked.Path != "p" || panicked.Value != "told to" {
+		if err := callError(ref, "panic"); !errors.As(err, &panicked) || panicked.Path != "p" || panicked.Value != "told to" {
 			t.Errorf("the request that was being handled is answered %v", err)
 		}
-		if got := say(t, ref, "heard"); got != "" {
+		if got := mustCall(t, ref, "heard"); got != "" {
 			t.Errorf("state %q survived the restart", got)
 		}
-		if got := say(t, ref, "restarts"); got != "1" {
+		if got := mustCall(t, ref, "restarts"); got != "1" {
 			t.Errorf("%s restarts", got)
 		}
 	})
@@ -258,29 +258,29 @@ func TestExhaustedBudgetRestartsOnlyTheParent(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
-		children := make(chan actor.Ref[ask], 10)
-		branch := actor.Spawn(sys, "branch", func(c *actor.Context[ask]) actor.Actor[ask] {
+		children := make(chan actor.Ref[query], 10)
+		branch := actor.Spawn(sys, "branch", func(c *actor.Context[query]) actor.Actor[query] {
 			children <- spawnEchoActor(c, "leaf", actor.Restarts(2, time.Minute))
 			return &echoActor{}
 		})
 		other := spawnEchoActor(sys, "other")
-		say(t, branch, "before")
+		mustCall(t, branch, "before")
 		leaf := <-children
 		for range 3 {
-			_ = sayErr(leaf, "panic")
+			_ = callError(leaf, "panic")
 		}
 		settle(on)
 		renewed := <-children
-		if err := sayErr(leaf, "hello"); !errors.Is(err, actor.ErrStopped) {
+		if err := callError(leaf, "hello"); !errors.Is(err, actor.ErrStopped) {
 			t.Errorf("the leaf beyond its budget answers %v", err)
 		}
-		if got := say(t, renewed, "hello"); got != "heard hello" {
+		if got := mustCall(t, renewed, "hello"); got != "heard hello" {
 			t.Errorf("the renewed leaf: %q", got)
 		}
-		if got := say(t, branch, "heard"); got != "" {
+		if got := mustCall(t, branch, "heard"); got != "" {
 			t.Errorf("the branch kept its state: %q", got)
 		}
-		if got := say(t, other, "hello"); got != "heard hello" {
+		if got := mustCall(t, other, "hello"); got != "heard hello" {
 			t.Errorf("the neighbour: %q", got)
 		}
 		if err := sys.Err(); err != nil {
@@ -293,8 +293,8 @@ func TestExhaustedTopLevelBudgetTerminatesSystem(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		ref := spawnEchoActor(sys, "top", actor.Restarts(1, time.Minute))
-		_ = sayErr(ref, "panic")
-		_ = sayErr(ref, "panic")
+		_ = callError(ref, "panic")
+		_ = callError(ref, "panic")
 		err := sys.Stop(testTimeout)
 		var budget *actor.BudgetError
 		if !errors.As(err, &budget) || budget.Path != "top" {
@@ -309,8 +309,8 @@ func TestStopReturnsEarlierFailure(t *testing.T) {
 		for range 100 {
 			sys := actor.NewSystem("n1", on)
 			ref := spawnEchoActor(sys, "top", actor.Restarts(1, time.Minute))
-			ref.Send(ask{what: "panic"})
-			ref.Send(ask{what: "panic"})
+			ref.Send(query{what: "panic"})
+			ref.Send(query{what: "panic"})
 			err := sys.Stop(testTimeout)
 			if budget := (*actor.BudgetError)(nil); !errors.As(err, &budget) {
 				t.Fatalf("the system ended with %v", err)
@@ -325,10 +325,10 @@ func TestBudgetIsCountedWithinItsWindow(t *testing.T) {
 	defer stop(t, sys)
 	ref := spawnEchoActor(sys, "p", actor.Restarts(1, 10*time.Second))
 	for range 5 {
-		_ = sayErr(ref, "panic")
+		_ = callError(ref, "panic")
 		w.Run(11 * time.Second)
 	}
-	if got := say(t, ref, "restarts"); got != "5" {
+	if got := mustCall(t, ref, "restarts"); got != "5" {
 		t.Errorf("%s restarts, want 5 spread over five windows", got)
 	}
 }
@@ -336,26 +336,26 @@ func TestBudgetIsCountedWithinItsWindow(t *testing.T) {
 func TestStopIsDeliveredOnce(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
-		ended := make(chan string, 10)
-		child := make(chan actor.Ref[ask], 1)
-		parent := actor.Spawn(sys, "parent", func(c *actor.Context[ask]) actor.Actor[ask] {
-			child <- actor.Spawn(c, "child", func(*actor.Context[ask]) actor.Actor[ask] { return &echoActor{stopped: ended} })
+		stopped := make(chan string, 10)
+		child := make(chan actor.Ref[query], 1)
+		parent := actor.Spawn(sys, "parent", func(c *actor.Context[query]) actor.Actor[query] {
+			child <- actor.Spawn(c, "child", func(*actor.Context[query]) actor.Actor[query] { return &echoActor{stopped: stopped} })
 			return &echoActor{}
 		})
-		say(t, parent, "hello")
+		mustCall(t, parent, "hello")
 		ref := <-child
-		ref.Send(ask{what: "stop yourself"}) // The child stops itself,
-		parent.Stop()                        // its parent stops it,
-		ref.Stop()                           // and so does the test.
+		ref.Send(query{what: "stop yourself"}) // The child stops itself,
+		parent.Stop()                          // its parent stops it,
+		ref.Stop()                             // and so does the test.
 		ref.Stop()
 		stop(t, sys)
-		if len(ended) != 1 {
-			t.Errorf("stopped %d times", len(ended))
+		if len(stopped) != 1 {
+			t.Errorf("stopped %d times", len(stopped))
 		}
 		if ref.Stop() {
 			t.Error("stopping an actor that is not there claims that there was one")
 		}
-		if (actor.Ref[ask]{}).Stop() {
+		if (actor.Ref[query]{}).Stop() {
 			t.Error("stopping nobody claims that there was somebody")
 		}
 	})
@@ -365,7 +365,7 @@ func TestPanicInStoppedStillTerminatesActor(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		watched := make(chan actor.Ended, 1)
-		ref := actor.Spawn(sys, "p", func(*actor.Context[ask]) actor.Actor[ask] {
+		ref := actor.Spawn(sys, "p", func(*actor.Context[query]) actor.Actor[query] {
 			return &echoActor{onStop: func() { panic("last words") }}
 		})
 		watching := make(chan struct{})
@@ -376,7 +376,7 @@ func TestPanicInStoppedStillTerminatesActor(t *testing.T) {
 		})
 		settle(on)
 		<-watching
-		ref.Send(ask{what: "stop yourself"})
+		ref.Send(query{what: "stop yourself"})
 		settle(on)
 		e := <-watched
 		var panicked *actor.PanicError
@@ -420,15 +420,15 @@ func TestStopTimesOutAndNamesHungChild(t *testing.T) {
 	release := make(chan struct{})
 	defer close(release)
 	hanging := make(chan struct{})
-	parent := actor.Spawn(sys, "parent", func(c *actor.Context[ask]) actor.Actor[ask] {
-		actor.Spawn(c, "fine", func(*actor.Context[ask]) actor.Actor[ask] { return &echoActor{} })
+	parent := actor.Spawn(sys, "parent", func(c *actor.Context[query]) actor.Actor[query] {
+		actor.Spawn(c, "fine", func(*actor.Context[query]) actor.Actor[query] { return &echoActor{} })
 		hung := actor.Spawn(c, "hung", func(*actor.Context[int]) actor.Actor[int] {
 			return actor.Func[int](func(*actor.Context[int], int) { close(hanging); <-release })
 		})
 		hung.Send(1)
 		return &echoActor{}
 	})
-	say(t, parent, "hello")
+	mustCall(t, parent, "hello")
 	<-hanging
 	err := sys.Stop(5 * time.Second) // The parent has nine tenths of this time, and still reports the hung child.
 	var hung *actor.HungError
@@ -441,12 +441,12 @@ func TestConstructorPanicCountsAgainstBudget(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		tries := 0
-		actor.Spawn(sys, "stillborn", func(*actor.Context[ask]) actor.Actor[ask] {
+		actor.Spawn(sys, "stillborn", func(*actor.Context[query]) actor.Actor[query] {
 			tries++
 			panic("no luck")
 		}, actor.Restarts(3, time.Minute), actor.EndsAlone())
 		other := spawnEchoActor(sys, "other")
-		say(t, other, "hello")
+		mustCall(t, other, "hello")
 		stop(t, sys)
 		if tries != 4 {
 			t.Errorf("constructed %d times, want once and three restarts", tries)
@@ -458,15 +458,15 @@ func TestMessagesSentDuringRestartAreKept(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
-		ref := actor.Spawn(sys, "p", func(c *actor.Context[ask]) actor.Actor[ask] {
+		ref := actor.Spawn(sys, "p", func(c *actor.Context[query]) actor.Actor[query] {
 			spawnEchoActor(c, "child") // The restart waits for this child to terminate.
 			return &echoActor{}
 		})
-		ref.Send(ask{what: "panic"})
+		ref.Send(query{what: "panic"})
 		for i := range 20 {
-			ref.Send(ask{what: fmt.Sprint(i)})
+			ref.Send(query{what: fmt.Sprint(i)})
 		}
-		if got := say(t, ref, "heard"); got != "0,1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19" {
+		if got := mustCall(t, ref, "heard"); got != "0,1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19" {
 			t.Errorf("after the restart: %q", got)
 		}
 	})

@@ -18,18 +18,18 @@ func TestEachCallHasItsOwnDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := actor.NewSystem("s", actor.Live())
 		type request struct {
-			answers bool
-			reply   actor.Reply[int]
+			wantsReply bool
+			reply      actor.Reply[int]
 		}
 		ref := actor.Spawn(sys, "a", func(*actor.Context[request]) actor.Actor[request] {
 			return actor.Func[request](func(_ *actor.Context[request], r request) {
-				if r.answers {
+				if r.wantsReply {
 					r.reply.Send(1)
 				}
 			})
 		})
-		call := func(within time.Duration, answers bool) error {
-			_, err := actor.Call(ref, within, func(reply actor.Reply[int]) request { return request{answers, reply} })
+		call := func(timeout time.Duration, wantsReply bool) error {
+			_, err := actor.Call(ref, timeout, func(reply actor.Reply[int]) request { return request{wantsReply, reply} })
 			return err
 		}
 		const timeout = time.Minute

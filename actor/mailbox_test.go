@@ -11,9 +11,9 @@ import (
 
 // gated is an actor that blocks on its first message until a gate opens, so that its mailbox can be filled.
 type gated struct {
-	entered chan struct{}
-	gate    chan struct{}
-	heard   []int
+	entered  chan struct{}
+	gate     chan struct{}
+	received []int
 }
 
 func (g *gated) Receive(_ *actor.Context[numbered], m numbered) {
@@ -21,24 +21,24 @@ func (g *gated) Receive(_ *actor.Context[numbered], m numbered) {
 		close(g.entered)
 		<-g.gate
 	}
-	g.heard = append(g.heard, m.n)
-	m.reply.Send(fmt.Sprint(g.heard))
+	g.received = append(g.received, m.n)
+	m.reply.Send(fmt.Sprint(g.received))
 }
 
 type numbered struct {
-	n       int
-	reply   actor.Reply[string]
-	refused chan<- error
+	n          int
+	reply      actor.Reply[string]
+	rejections chan<- error
 }
 
 func (m numbered) Refuse(cause error) {
-	if m.refused != nil {
-		m.refused <- cause
+	if m.rejections != nil {
+		m.rejections <- cause
 	}
 }
 
 // fillGated sends 0 to block the actor, and then sends 1 to 5 to its mailbox, which has capacity 3.
-func fillGated(t *testing.T, policy actor.Overflow, refused chan<- error) (deliveries string, ref actor.Ref[numbered], g *gated, sys *actor.System) {
+func fillGated(t *testing.T, policy actor.Overflow, rejections chan<- error) (deliveries string, ref actor.Ref[numbered], g *gated, sys *actor.System) {
 	t.Helper()
 	sys = actor.NewSystem("n1", actor.Live())
 	g = &gated{entered: make(chan struct{}), gate: make(chan struct{})}
@@ -48,7 +48,7 @@ func fillGated(t *testing.T, policy actor.Overflow, refused chan<- error) (deliv
 	<-g.entered
 	var all []string
 	for n := 1; n <= 5; n++ {
-		all = append(all, ref.Send(numbered{n: n, refused: refused}).String())
+		all = append(all, ref.Send(numbered{n: n, rejections: rejections}).String())
 	}
 	return strings.Join(all, " "), ref, g, sys
 }
@@ -66,15 +66,15 @@ func TestFullMailboxAppliesOverflowPolicy(t *testing.T) {
 	for _, c := range []struct {
 		policy     actor.Overflow
 		deliveries string
-		heard      string
-		refusals   int
+		received   string
+		notified   int
 	}{
 		{actor.Reject, "accepted accepted accepted rejected rejected", "[0 1 2 3]", 0},
 		{actor.DropNewest, "accepted accepted accepted dropped dropped", "[0 1 2 3]", 0},
 		{actor.DropOldest, "accepted accepted accepted accepted accepted", "[0 3 4 5]", 2},
 	} {
-		refused := make(chan error, 5)
-		deliveries, _, g, sys := fillGated(t, c.policy, refused)
+		rejections := make(chan error, 5)
+		deliveries, _, g, sys := fillGated(t, c.policy, rejections)
 		if deliveries != c.deliveries {
 			t.Errorf("policy %d: %s, want %s", c.policy, deliveries, c.deliveries)
 		}
@@ -83,11 +83,11 @@ func TestFullMailboxAppliesOverflowPolicy(t *testing.T) {
 			t.Errorf("policy %d: %d rejections counted, want 2", c.policy, n)
 		}
 		stop(t, sys)
-		if heard := fmt.Sprint(g.heard); heard != c.heard {
-			t.Errorf("policy %d: heard %s, want %s", c.policy, heard, c.heard)
+		if received := fmt.Sprint(g.received); received != c.received {
+			t.Errorf("policy %d: heard %s, want %s", c.policy, received, c.received)
 		}
-		if len(refused) != c.refusals {
-			t.Errorf("policy %d: %d messages were told that they are refused, want %d", c.policy, len(refused), c.refusals)
+		if len(rejections) != c.notified {
+			t.Errorf("policy %d: %d messages were told that they are refused, want %d", c.policy, len(rejections), c.notified)
 		}
 	}
 }
@@ -96,12 +96,12 @@ func TestWaitPolicyBlocksSenders(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
-		var heard []int
+		var received []int
 		sink := actor.Spawn(sys, "sink", func(*actor.Context[int]) actor.Actor[int] {
-			return actor.Func[int](func(_ *actor.Context[int], n int) { heard = append(heard, n) })
+			return actor.Func[int](func(_ *actor.Context[int], n int) { received = append(received, n) })
 		}, actor.Capacity(2), actor.WhenFull(actor.Wait))
-		source := actor.Spawn(sys, "source", func(*actor.Context[ask]) actor.Actor[ask] {
-			return actor.Func[ask](func(_ *actor.Context[ask], m ask) {
+		source := actor.Spawn(sys, "source", func(*actor.Context[query]) actor.Actor[query] {
+			return actor.Func[query](func(_ *actor.Context[query], m query) {
 				for n := range 100 {
 					if d := sink.Send(n); d != actor.Accepted {
 						t.Errorf("message %d: %v", n, d)
@@ -110,10 +110,10 @@ func TestWaitPolicyBlocksSenders(t *testing.T) {
 				m.reply.Send("sent")
 			})
 		})
-		say(t, source, "go")
+		mustCall(t, source, "go")
 		stop(t, sys)
-		if len(heard) != 100 || heard[99] != 99 {
-			t.Errorf("the sink heard %v", heard)
+		if len(received) != 100 || received[99] != 99 {
+			t.Errorf("the sink heard %v", received)
 		}
 	})
 }
@@ -121,9 +121,9 @@ func TestWaitPolicyBlocksSenders(t *testing.T) {
 func TestSendWaitBlocksOnFullMailbox(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
-		heard := 0
+		received := 0
 		ref := actor.Spawn(sys, "slow", func(*actor.Context[int]) actor.Actor[int] {
-			return actor.Func[int](func(*actor.Context[int], int) { heard++ })
+			return actor.Func[int](func(*actor.Context[int], int) { received++ })
 		}, actor.Capacity(1))
 		for n := range 1000 {
 			if d := ref.SendWait(n); d != actor.Accepted {
@@ -131,8 +131,8 @@ func TestSendWaitBlocksOnFullMailbox(t *testing.T) {
 			}
 		}
 		stop(t, sys)
-		if heard != 1000 {
-			t.Errorf("heard %d of 1000", heard)
+		if received != 1000 {
+			t.Errorf("heard %d of 1000", received)
 		}
 	})
 }
@@ -142,7 +142,7 @@ func TestStopWithFullMailbox(t *testing.T) {
 	ref.Stop()
 	close(g.gate)
 	stop(t, sys)
-	if got := fmt.Sprint(g.heard); got != "[0 1 2 3]" {
+	if got := fmt.Sprint(g.received); got != "[0 1 2 3]" {
 		t.Errorf("heard %s before the end", got)
 	}
 }
@@ -151,15 +151,15 @@ func TestStatsCountMessagesAndRestarts(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
-		parent := actor.Spawn(sys, "parent", func(c *actor.Context[ask]) actor.Actor[ask] {
+		parent := actor.Spawn(sys, "parent", func(c *actor.Context[query]) actor.Actor[query] {
 			spawnEchoActor(c, "link/n7")
 			return &echoActor{}
 		})
 		for range 3 {
-			say(t, parent, "hello")
+			mustCall(t, parent, "hello")
 		}
-		_ = sayErr(parent, "panic")
-		say(t, parent, "hello")
+		_ = callError(parent, "panic")
+		mustCall(t, parent, "hello")
 		var paths []string
 		for _, s := range sys.Stats() {
 			paths = append(paths, s.Path)
@@ -192,7 +192,7 @@ func TestSpawnInTerminatedSystemReturnsStoppedRef(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		stop(t, sys)
-		if d := spawnEchoActor(sys, "late").Send(ask{what: "hello"}); d != actor.Stopped {
+		if d := spawnEchoActor(sys, "late").Send(query{what: "hello"}); d != actor.Stopped {
 			t.Errorf("a message to it is %v", d)
 		}
 	})

@@ -37,9 +37,9 @@ func metered(t *testing.T, path string, length time.Duration, program func(*acto
 			}
 		})
 		sys := actor.NewSystem("s", actor.Live(), actor.WithMetering(metering), metering.CloseWith)
-		end := time.After(length)
+		deadline := time.After(length)
 		program(sys)
-		<-end
+		<-deadline
 		if err := sys.Stop(time.Minute); err != nil {
 			t.Error(err)
 		}

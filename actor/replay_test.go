@@ -159,14 +159,14 @@ func replayAll(file []byte, program actor.Program) (*actor.Replay, error) {
 
 func TestRandomLiveRunsReplayIdentically(t *testing.T) {
 	for seed := range testscale.Sweep(10, 30, 50, 300) {
-		recorded, again := &mesh{seed: seed}, &mesh{seed: seed}
-		replay, err := replayAll(recordMesh(t, recorded), again.program)
+		recorded, replayed := &mesh{seed: seed}, &mesh{seed: seed}
+		replay, err := replayAll(recordMesh(t, recorded), replayed.program)
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		if replay.Ended() != nil || again.outputs.Load() < 20 || replay.Outputs() < int(again.outputs.Load())-10 || again.works.Load() > 0 {
+		if replay.Ended() != nil || replayed.outputs.Load() < 20 || replay.Outputs() < int(replayed.outputs.Load())-10 || replayed.works.Load() > 0 {
 			t.Fatalf("seed %d: %d handlers, %d outputs compared, work repeated %d times, end: %v",
-				seed, again.outputs.Load(), replay.Outputs(), again.works.Load(), replay.Ended())
+				seed, replayed.outputs.Load(), replay.Outputs(), replayed.works.Load(), replay.Ended())
 		}
 	}
 }

@@ -12,17 +12,17 @@ import (
 func TestBackoffGrowsWithEachFailure(t *testing.T) {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", simulator)
-	var began, heard []time.Duration
+	var began, received []time.Duration
 	ref := actor.Spawn(sys, "flaky", func(c *actor.Context[string]) actor.Actor[string] {
 		began = append(began, c.Elapsed())
 		if len(began) < 5 {
 			panic("no connection")
 		}
-		return actor.Func[string](func(c *actor.Context[string], _ string) { heard = append(heard, c.Elapsed()) })
+		return actor.Func[string](func(c *actor.Context[string], _ string) { received = append(received, c.Elapsed()) })
 	}, actor.Restarts(10, time.Hour), actor.Backoff(time.Second, 3*time.Second))
 	ref.Send("kept")
 	simulator.Run(time.Minute)
-	if got := fmt.Sprint(began, heard); got != "[0s 1s 3s 6s 9s] [9s]" {
+	if got := fmt.Sprint(began, received); got != "[0s 1s 3s 6s 9s] [9s]" {
 		t.Errorf("incarnations and messages at %s", got)
 	}
 }
@@ -31,7 +31,7 @@ func TestStopInterruptsBackoff(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		ref := spawnEchoActor(sys, "parrot", actor.Backoff(time.Hour, time.Hour))
-		_ = sayErr(ref, "panic")
+		_ = callError(ref, "panic")
 		stop(t, sys)
 	})
 }
@@ -41,20 +41,20 @@ func TestOneForAllRestartsOnlyParticipatingSiblings(t *testing.T) {
 		sys := actor.NewSystem("n1", on, actor.WithObserver(nil))
 		connection, reader := spawnEchoActor(sys, "connection", actor.OneForAll()), spawnEchoActor(sys, "reader", actor.OneForAll())
 		log := spawnEchoActor(sys, "log")
-		for _, ref := range []actor.Ref[ask]{connection, reader, log} {
-			say(t, ref, "before")
+		for _, ref := range []actor.Ref[query]{connection, reader, log} {
+			mustCall(t, ref, "before")
 		}
-		if err := sayErr(connection, "panic"); !errors.As(err, new(*actor.PanicError)) {
+		if err := callError(connection, "panic"); !errors.As(err, new(*actor.PanicError)) {
 			t.Errorf("the request that panicked is answered %v", err)
 		}
-		if got := say(t, connection, "heard") + say(t, reader, "heard") + say(t, log, "heard"); got != "before" {
+		if got := mustCall(t, connection, "heard") + mustCall(t, reader, "heard") + mustCall(t, log, "heard"); got != "before" {
 			t.Errorf("after the restart, the three remember %q; only the log should remember anything", got)
 		}
 		reader.Stop()
-		if err := sayErr(connection, "panic"); !errors.As(err, new(*actor.PanicError)) {
+		if err := callError(connection, "panic"); !errors.As(err, new(*actor.PanicError)) {
 			t.Errorf("the request that panicked is answered %v", err)
 		}
-		if got := say(t, connection, "restarts"); got != "2" {
+		if got := mustCall(t, connection, "restarts"); got != "2" {
 			t.Errorf("restarts %s, want 2: a sibling that has ended does not count", got)
 		}
 		stop(t, sys)

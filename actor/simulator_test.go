@@ -17,10 +17,10 @@ func runtimeGoexit() { runtime.Goexit() }
 // latency.
 type token struct {
 	from, to string
-	trail    string
+	route    string
 }
 
-func (k token) String() string { return k.from + "->" + k.to + ":" + k.trail }
+func (k token) String() string { return k.from + "->" + k.to + ":" + k.route }
 
 // network delivers tokens with random latencies from the simulator.
 type network struct {
@@ -41,7 +41,7 @@ func startNode(n *network, name string, hops int) *actor.System {
 	out := actor.Spawn(sys, "out", func(*actor.Context[token]) actor.Actor[token] {
 		return actor.Func[token](func(_ *actor.Context[token], k token) { n.send(k) })
 	}, actor.WhenFull(actor.Wait), actor.Capacity(2))
-	jobRunner := actor.Spawn(sys, "clerk", func(*actor.Context[ask]) actor.Actor[ask] { return &echoActor{} }, actor.Capacity(3))
+	jobRunner := actor.Spawn(sys, "clerk", func(*actor.Context[query]) actor.Actor[query] { return &echoActor{} }, actor.Capacity(3))
 	type stamped struct {
 		k token
 		a string
@@ -51,13 +51,13 @@ func startNode(n *network, name string, hops int) *actor.System {
 		return actor.Func[stamped](func(c *actor.Context[stamped], m stamped) {
 			seen++
 			if m.a == "" {
-				actor.Ask(c, jobRunner, 20*time.Millisecond, func(r actor.Reply[string]) ask { return ask{m.k.trail, r} },
+				actor.Ask(c, jobRunner, 20*time.Millisecond, func(r actor.Reply[string]) query { return query{m.k.route, r} },
 					func(a actor.Answer[string]) stamped { return stamped{m.k, fmt.Sprint("a", a.Err)} })
 				return
 			}
-			if len(m.k.trail) < hops {
+			if len(m.k.route) < hops {
 				to := n.names[c.Rand().IntN(len(n.names))]
-				out.Send(token{from: name, to: to, trail: m.k.trail + fmt.Sprintf("%s%d.", name, seen%10)})
+				out.Send(token{from: name, to: to, route: m.k.route + fmt.Sprintf("%s%d.", name, seen%10)})
 			}
 		})
 	}, actor.Capacity(4), actor.WhenFull(actor.DropOldest))
@@ -68,7 +68,7 @@ func startNode(n *network, name string, hops int) *actor.System {
 				if c.Rand().IntN(40) == 0 {
 					panic("unlucky")
 				}
-				k.trail += fmt.Sprint("w", i)
+				k.route += fmt.Sprint("w", i)
 				logger.Send(stamped{k: k})
 			})
 		}, actor.Restarts(1000, time.Hour))
@@ -80,7 +80,7 @@ func startNode(n *network, name string, hops int) *actor.System {
 			}
 		})
 	})
-	actor.SpawnTicker(sys, "ticker", 7*time.Millisecond, token{from: name, to: name, trail: "t"}, workers[0])
+	actor.SpawnTicker(sys, "ticker", 7*time.Millisecond, token{from: name, to: name, route: "t"}, workers[0])
 	return sys
 }
 
@@ -92,7 +92,7 @@ func runTraced(seed uint64) []byte {
 	for _, name := range n.names {
 		startNode(n, name, 24)
 	}
-	n.nodes["n1"].Send(token{to: "n1", trail: "x"})
+	n.nodes["n1"].Send(token{to: "n1", route: "x"})
 	w.Run(120 * time.Millisecond)
 	return trace.Bytes()
 }

@@ -98,23 +98,23 @@ func TestAllPanicsAreRecorded(t *testing.T) {
 func TestOpenRequestsAreCounted(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
-	silent := actor.Spawn(sys, "silent", func(*actor.Context[ask]) actor.Actor[ask] {
-		return actor.Func[ask](func(*actor.Context[ask], ask) {})
+	silent := actor.Spawn(sys, "silent", func(*actor.Context[query]) actor.Actor[query] {
+		return actor.Func[query](func(*actor.Context[query], query) {})
 	})
 	actor.Spawn(sys, "asker", func(c *actor.Context[int]) actor.Actor[int] {
 		return actor.Func[int](func(c *actor.Context[int], m int) {
 			if m == 1 {
-				actor.Ask(c, silent, time.Second, func(r actor.Reply[string]) ask { return ask{reply: r} }, func(actor.Answer[string]) int { return 0 })
+				actor.Ask(c, silent, time.Second, func(r actor.Reply[string]) query { return query{reply: r} }, func(actor.Answer[string]) int { return 0 })
 			}
 		})
 	}).Send(1)
-	asking := func() int { return sys.Stats()[0].Asking }
+	openRequests := func() int { return sys.Stats()[0].Asking }
 	w.Run(time.Millisecond)
-	if n := asking(); n != 1 {
+	if n := openRequests(); n != 1 {
 		t.Errorf("%d requests open, not 1", n)
 	}
 	w.Run(time.Second)
-	if n := asking(); n != 0 {
+	if n := openRequests(); n != 0 {
 		t.Errorf("%d requests open after the deadline", n)
 	}
 }

@@ -19,20 +19,20 @@ type traceLog struct {
 	records chan actor.Record
 }
 
-type page struct {
-	book   *traceLog
+type traceBuffer struct {
+	log    *traceLog
 	unsent []actor.Record
 }
 
 func newTraceLog() *traceLog { return &traceLog{records: make(chan actor.Record, 1<<16)} }
 
-func (b *traceLog) Trail(string) actor.Trail { return &page{book: b} }
+func (b *traceLog) Trail(string) actor.Trail { return &traceBuffer{log: b} }
 
-func (p *page) Record(r *actor.Record) { p.unsent = append(p.unsent, *r) }
+func (p *traceBuffer) Record(r *actor.Record) { p.unsent = append(p.unsent, *r) }
 
-func (p *page) Flush() {
+func (p *traceBuffer) Flush() {
 	for _, r := range p.unsent {
-		p.book.records <- r
+		p.log.records <- r
 	}
 	p.unsent = p.unsent[:0]
 }
@@ -55,24 +55,24 @@ func of(all []actor.Record, kind actor.RecordKind, path string) []actor.Record {
 // records.
 func traced(t *testing.T, live bool, every int) (*actor.System, func() []actor.Record) {
 	t.Helper()
-	book := newTraceLog()
+	log := newTraceLog()
 	var on actor.Executor
-	rest := func() { time.Sleep(time.Millisecond) }
+	letRun := func() { time.Sleep(time.Millisecond) }
 	if live {
 		on = actor.Live()
 	} else {
 		simulator := actor.NewSimulator(1)
-		on, rest = simulator, func() { simulator.Run(time.Second) }
+		on, letRun = simulator, func() { simulator.Run(time.Second) }
 	}
-	tracing := actor.TraceTo(book, every)
+	tracing := actor.TraceTo(log, every)
 	tracing.Name("n1:")
 	sys := actor.NewSystem("n1", on, actor.WithTracing(tracing))
 	return sys, func() []actor.Record {
-		rest()
+		letRun()
 		if err := sys.Stop(testTimeout); err != nil {
 			t.Error(err)
 		}
-		return book.all()
+		return log.all()
 	}
 }
 
@@ -116,14 +116,14 @@ func chain(sys *actor.System) actor.Ref[hopMessage] {
 
 func TestTraceLinksMessagesToTheirCauses(t *testing.T) {
 	bothWays(t, func(t *testing.T, live bool) {
-		sys, end := traced(t, live, 1)
+		sys, finish := traced(t, live, 1)
 		first := chain(sys)
 		for i := range 100 {
 			first.SendFrom(hopMessage{}, &actor.Source{ID: actor.MessageID{Of: "c1/", N: int64(i)}, Clock: uint64(i)})
 		}
 		first.Send(hopMessage{})
 		await(t, sys, live, 3*101)
-		all := end()
+		all := finish()
 		byID := make(map[string]actor.Record)
 		for _, r := range all {
 			if r.Kind == actor.RecordReceive {
@@ -155,46 +155,46 @@ func TestTraceLinksMessagesToTheirCauses(t *testing.T) {
 
 func TestTraceRecordsRequestReplyAndTimeout(t *testing.T) {
 	bothWays(t, func(t *testing.T, live bool) {
-		type answered = actor.Answer[string]
-		sys, end := traced(t, live, 1)
-		deaf := actor.Spawn(sys, "deaf", func(*actor.Context[ask]) actor.Actor[ask] {
-			return actor.Func[ask](func(*actor.Context[ask], ask) {})
+		type outcome = actor.Answer[string]
+		sys, finish := traced(t, live, 1)
+		deaf := actor.Spawn(sys, "deaf", func(*actor.Context[query]) actor.Actor[query] {
+			return actor.Func[query](func(*actor.Context[query], query) {})
 		})
-		jobRunner := actor.Spawn(sys, "clerk", func(*actor.Context[ask]) actor.Actor[ask] {
-			return actor.Func[ask](func(_ *actor.Context[ask], a ask) { a.reply.Send("so") })
+		jobRunner := actor.Spawn(sys, "clerk", func(*actor.Context[query]) actor.Actor[query] {
+			return actor.Func[query](func(_ *actor.Context[query], a query) { a.reply.Send("so") })
 		})
 		got := make(chan error, 2)
-		asker := actor.Spawn(sys, "asker", func(*actor.Context[answered]) actor.Actor[answered] {
-			return actor.Func[answered](func(c *actor.Context[answered], a answered) {
+		client := actor.Spawn(sys, "asker", func(*actor.Context[outcome]) actor.Actor[outcome] {
+			return actor.Func[outcome](func(c *actor.Context[outcome], a outcome) {
 				if a.Value == "begin" {
-					put := func(to actor.Ref[ask], within time.Duration) {
-						actor.Ask(c, to, within, func(r actor.Reply[string]) ask { return ask{"what", r} }, func(a answered) answered { return a })
+					send := func(to actor.Ref[query], timeout time.Duration) {
+						actor.Ask(c, to, timeout, func(r actor.Reply[string]) query { return query{"what", r} }, func(a outcome) outcome { return a })
 					}
-					put(jobRunner, time.Minute)
-					put(deaf, 2*time.Millisecond)
+					send(jobRunner, time.Minute)
+					send(deaf, 2*time.Millisecond)
 					return
 				}
 				got <- a.Err
 			})
 		})
-		asker.SendFrom(answered{Value: "begin"}, &actor.Source{ID: actor.MessageID{Of: "c1/", N: 1}})
+		client.SendFrom(outcome{Value: "begin"}, &actor.Source{ID: actor.MessageID{Of: "c1/", N: 1}})
 		if live {
 			<-got
 			<-got
 		}
-		all := end()
-		question := of(all, actor.RecordReceive, "clerk")
-		if len(question) != 1 || question[0].Cause.String() != "c1/1" || question[0].From != "asker" {
-			t.Fatalf("the clerk handled %+v", question)
+		all := finish()
+		requests := of(all, actor.RecordReceive, "clerk")
+		if len(requests) != 1 || requests[0].Cause.String() != "c1/1" || requests[0].From != "asker" {
+			t.Fatalf("the clerk handled %+v", requests)
 		}
-		var answer []actor.Record
+		var replies []actor.Record
 		for _, r := range of(all, actor.RecordReceive, "asker") {
 			if r.From == "clerk" {
-				answer = append(answer, r)
+				replies = append(replies, r)
 			}
 		}
-		if len(answer) != 1 || answer[0].Cause != question[0].ID {
-			t.Errorf("the answer is %+v, of the question %+v", answer, question[0])
+		if len(replies) != 1 || replies[0].Cause != requests[0].ID {
+			t.Errorf("the answer is %+v, of the question %+v", replies, requests[0])
 		}
 		if waited := of(all, actor.RecordTimeout, "asker"); len(waited) != 1 || waited[0].Cause.String() != "c1/1" {
 			t.Errorf("timeouts: %+v", waited)
@@ -203,7 +203,7 @@ func TestTraceRecordsRequestReplyAndTimeout(t *testing.T) {
 }
 
 func TestTraceLinksTimerToItsCause(t *testing.T) {
-	sys, end := traced(t, false, 1)
+	sys, finish := traced(t, false, 1)
 	to := actor.Spawn(sys, "sleeper", func(*actor.Context[string]) actor.Actor[string] {
 		return actor.Func[string](func(c *actor.Context[string], m string) {
 			if m == "sleep" {
@@ -213,19 +213,19 @@ func TestTraceLinksTimerToItsCause(t *testing.T) {
 		})
 	})
 	to.SendFrom("sleep", &actor.Source{ID: actor.MessageID{Of: "c1/", N: 7}})
-	all := end()
-	ticks, said := of(all, actor.RecordTick, "sleeper"), of(all, actor.RecordState, "sleeper")
+	all := finish()
+	ticks, facts := of(all, actor.RecordTick, "sleeper"), of(all, actor.RecordState, "sleeper")
 	if len(ticks) != 1 || ticks[0].Cause.String() != "c1/7" || ticks[0].At != time.Millisecond {
 		t.Fatalf("ticks: %+v", ticks)
 	}
-	if len(said) != 2 || said[0].Cause.String() != "c1/7" || said[1].Cause != ticks[0].ID || said[1].Fact != (actor.Fact{About: "now", Value: "wake"}) {
-		t.Errorf("said: %+v", said)
+	if len(facts) != 2 || facts[0].Cause.String() != "c1/7" || facts[1].Cause != ticks[0].ID || facts[1].Fact != (actor.Fact{About: "now", Value: "wake"}) {
+		t.Errorf("said: %+v", facts)
 	}
 }
 
 func TestTraceRecordsDropsAndPanics(t *testing.T) {
 	bothWays(t, func(t *testing.T, live bool) {
-		sys, end := traced(t, live, 1)
+		sys, finish := traced(t, live, 1)
 		sent := make(chan struct{})
 		full := actor.Spawn(sys, "full", func(*actor.Context[int]) actor.Actor[int] {
 			return actor.Func[int](func(_ *actor.Context[int], n int) {
@@ -252,7 +252,7 @@ func TestTraceRecordsDropsAndPanics(t *testing.T) {
 			<-sent
 		}
 		await(t, sys, live, 3)
-		all := end()
+		all := finish()
 		drops := of(all, actor.RecordDrop, "full")
 		if len(drops) != 2 && !(live && len(drops) == 1) { // Live, 13 may be taken before 2 is sent.
 			t.Fatalf("drops: %+v", drops)
@@ -271,13 +271,13 @@ func TestTraceRecordsDropsAndPanics(t *testing.T) {
 
 func TestSampledTraceKeepsWholeChains(t *testing.T) {
 	bothWays(t, func(t *testing.T, live bool) {
-		sys, end := traced(t, live, 10)
+		sys, finish := traced(t, live, 10)
 		first := chain(sys)
 		for range 60 {
 			first.Send(hopMessage{})
 		}
 		await(t, sys, live, 3*60)
-		all := end()
+		all := finish()
 		for _, path := range []string{"a", "b", "c"} {
 			if n := len(of(all, actor.RecordReceive, path)); n != 6 {
 				t.Errorf("%s has %d records of 60 letters", path, n)
@@ -316,7 +316,7 @@ func TestTracingDoesNotChangeSimulatedRun(t *testing.T) {
 }
 
 func TestTracedHandlersRunConcurrently(t *testing.T) {
-	sys, end := traced(t, true, 1)
+	sys, finish := traced(t, true, 1)
 	met := make(chan bool)
 	for _, name := range []string{"one", "other"} {
 		actor.Spawn(sys, name, func(*actor.Context[int]) actor.Actor[int] {
@@ -329,11 +329,11 @@ func TestTracedHandlersRunConcurrently(t *testing.T) {
 		}).Send(1)
 	}
 	await(t, sys, true, 2)
-	end()
+	finish()
 }
 
 func TestTraceIDsAreUniqueAcrossActors(t *testing.T) {
-	sys, end := traced(t, true, 1)
+	sys, finish := traced(t, true, 1)
 	var refs []actor.Ref[int]
 	ready := make(chan bool)
 	for i := range 8 {
@@ -352,7 +352,7 @@ func TestTraceIDsAreUniqueAcrossActors(t *testing.T) {
 	refs[0].Send(3)
 	await(t, sys, true, 1+8+64+512)
 	ids, effects := make(map[string]bool), 0
-	for _, r := range end() {
+	for _, r := range finish() {
 		if r.Kind == actor.RecordReceive {
 			ids[r.ID.String()] = true
 			if r.Cause.Of != "" {
@@ -366,13 +366,13 @@ func TestTraceIDsAreUniqueAcrossActors(t *testing.T) {
 }
 
 func TestTracedSystemRecordsSpawnAndStop(t *testing.T) {
-	sys, end := traced(t, true, 1)
+	sys, finish := traced(t, true, 1)
 	got := make(chan error, 1)
-	asker := actor.Spawn(sys, "asker", func(c *actor.Context[actor.Answer[string]]) actor.Actor[actor.Answer[string]] {
+	client := actor.Spawn(sys, "asker", func(c *actor.Context[actor.Answer[string]]) actor.Actor[actor.Answer[string]] {
 		return actor.Func[actor.Answer[string]](func(c *actor.Context[actor.Answer[string]], a actor.Answer[string]) {
 			if a.Value == "begin" {
-				gone := actor.Spawn(c, "gone", func(*actor.Context[ask]) actor.Actor[ask] {
-					return actor.Func[ask](func(*actor.Context[ask], ask) {})
+				gone := actor.Spawn(c, "gone", func(*actor.Context[query]) actor.Actor[query] {
+					return actor.Func[query](func(*actor.Context[query], query) {})
 				})
 				gone.Stop()
 				actor.Watch(c, gone, func(actor.Ended) actor.Answer[string] { return actor.Answer[string]{Value: "ended"} })
@@ -383,7 +383,7 @@ func TestTracedSystemRecordsSpawnAndStop(t *testing.T) {
 			}
 		})
 	})
-	asker.Send(actor.Answer[string]{Value: "begin"})
+	client.Send(actor.Answer[string]{Value: "begin"})
 	select {
 	case err := <-got:
 		if err != nil {
@@ -392,7 +392,7 @@ func TestTracedSystemRecordsSpawnAndStop(t *testing.T) {
 	case <-time.After(testTimeout):
 		t.Error("the end of a child is not heard of")
 	}
-	all := end()
+	all := finish()
 	if len(of(all, actor.RecordStop, "asker/gone")) != 1 || len(of(all, actor.RecordSpawn, "asker")) != 1 {
 		t.Errorf("no record of the actors' births and ends in %v", all)
 	}
@@ -410,7 +410,7 @@ func TestUntracedRequestCostsOneAllocation(t *testing.T) {
 	const requests = 10_000
 	done := make(chan struct{})
 	ref := actor.Spawn(sys, "asker", func(*actor.Context[actor.Answer[int]]) actor.Actor[actor.Answer[int]] {
-		return &asker{left: requests, target: target, done: done}
+		return &requester{left: requests, target: target, done: done}
 	})
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
@@ -436,12 +436,12 @@ func (w lastWords) Receive(c *actor.Context[int], _ int) {
 
 // If a stall holds back a send of the last handler, a simulation calls Stopped in a step of its own.
 func TestTraceNamesSenderInStoppedAfterStall(t *testing.T) {
-	sys, end := traced(t, false, 1)
+	sys, finish := traced(t, false, 1)
 	schedule.Of(sys.Executor()).Stall(func(string, string) time.Duration { return time.Millisecond })
 	sink := spawnFunc(sys, "sink", func(*actor.Context[int], int) {})
 	actor.Spawn(sys, "speaker", func(*actor.Context[int]) actor.Actor[int] { return lastWords{sink} }).Send(0)
 	var senders []string
-	for _, r := range of(end(), actor.RecordReceive, "sink") {
+	for _, r := range of(finish(), actor.RecordReceive, "sink") {
 		senders = append(senders, r.From)
 	}
 	if !slices.Equal(senders, []string{"speaker", "speaker", "speaker"}) {

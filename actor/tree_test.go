@@ -68,9 +68,9 @@ func TestHungErrorNamesOnlyTheBusyDescendant(t *testing.T) {
 		return actor.Func[int](func(*actor.Context[int], int) { close(hanging); <-release })
 	}))
 	<-hanging
-	within := 2 * time.Second
+	timeout := 2 * time.Second
 	began := sys.Elapsed()
-	err := sys.Stop(within)
+	err := sys.Stop(timeout)
 	waited := sys.Elapsed() - began
 	var hung *actor.HungError
 	if !errors.As(err, &hung) {
@@ -79,8 +79,8 @@ func TestHungErrorNamesOnlyTheBusyDescendant(t *testing.T) {
 	if want := strings.Repeat("c/", levels-1) + "c"; !slices.Equal(hung.Paths, []string{want}) {
 		t.Errorf("%d paths are named, the first %d long, want the last level alone, %d long", len(hung.Paths), len(hung.Paths[0]), len(want))
 	}
-	if hung.Within > waited || hung.Within < within*9/10 {
-		t.Errorf("the error tells of %v; the stop was bounded by %v and took %v", hung.Within, within, waited)
+	if hung.Within > waited || hung.Within < timeout*9/10 {
+		t.Errorf("the error tells of %v; the stop was bounded by %v and took %v", hung.Within, timeout, waited)
 	}
 }
 
@@ -115,26 +115,26 @@ func TestStoppedDeliveryIsNeverHandled(t *testing.T) {
 					return actor.Func[int](func(_ *actor.Context[int], n int) { handled[n] = true })
 				}, actor.WhenFull(policy), actor.Capacity(4))
 				const senders = 3
-				refused := make(chan int, senders)
+				rejections := make(chan int, senders)
 				for s := range senders {
 					go func() {
 						for n := s; ; n += senders {
 							if a.Send(n) == actor.Stopped {
-								refused <- n
+								rejections <- n
 								return
 							}
 						}
 					}()
 				}
 				a.Stop()
-				var answered []int
+				var rejected []int
 				for range senders {
-					answered = append(answered, <-refused)
+					rejected = append(rejected, <-rejections)
 				}
 				if err := sys.Stop(time.Minute); err != nil {
 					t.Fatal(err)
 				}
-				for _, n := range answered {
+				for _, n := range rejected {
 					if handled[n] {
 						t.Fatalf("message %d was answered Stopped and handled", n)
 					}
