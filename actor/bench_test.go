@@ -11,7 +11,10 @@ import (
 
 // Each benchmark has a Raw counterpart that uses a plain channel of the same capacity. Compare them within one run.
 
-const benchCapacity = 256
+const (
+	benchCapacity = 256
+	smallCapacity = 16 // for mailboxes that hold at most one message at a time
+)
 
 type counter struct {
 	n, want int
@@ -19,7 +22,8 @@ type counter struct {
 }
 
 func (a *counter) Receive(_ *actor.Context[int], _ int) {
-	if a.n++; a.n == a.want {
+	a.n++
+	if a.n == a.want {
 		close(a.done)
 	}
 }
@@ -32,12 +36,14 @@ func benchmarkSendRaw(b *testing.B, senders int) {
 	go func() {
 		n := 0
 		for range ch {
-			if n++; n == each*senders {
+			n++
+			if n == each*senders {
 				close(done)
 				return
 			}
 		}
 	}()
+
 	b.ResetTimer()
 	for range senders {
 		go func() {
@@ -57,6 +63,7 @@ func benchmarkSendActor(b *testing.B, senders int) {
 	ref := actor.Spawn(sys, "counter", func(*actor.Context[int]) actor.Actor[int] {
 		return &counter{want: each * senders, done: done}
 	}, actor.Capacity(benchCapacity))
+
 	b.ResetTimer()
 	for range senders {
 		go func() {
@@ -88,6 +95,7 @@ func BenchmarkAskRaw(b *testing.B) {
 			r.reply <- r.n
 		}
 	}()
+
 	for i := range b.N {
 		r := rawRequest{n: i, reply: make(chan int, 1)}
 		requests <- r
@@ -108,10 +116,12 @@ type requester struct {
 }
 
 func (a *requester) Receive(c *actor.Context[actor.Answer[int]], _ actor.Answer[int]) {
-	if a.left--; a.left < 0 {
+	a.left--
+	if a.left < 0 {
 		close(a.done)
 		return
 	}
+
 	n := a.left
 	actor.Ask(c, a.target, time.Second,
 		func(r actor.Reply[int]) request { return request{n, r} },
@@ -128,6 +138,7 @@ func BenchmarkAskActor(b *testing.B) {
 	ref := actor.Spawn(sys, "asker", func(*actor.Context[actor.Answer[int]]) actor.Actor[actor.Answer[int]] {
 		return &requester{left: b.N, target: target, done: done}
 	}, actor.Capacity(benchCapacity))
+
 	b.ResetTimer()
 	ref.Send(actor.Answer[int]{})
 	<-done
@@ -137,12 +148,14 @@ func BenchmarkAskActor(b *testing.B) {
 
 func BenchmarkPingPongRaw(b *testing.B) {
 	b.ReportAllocs()
-	ping, pong := make(chan int, 16), make(chan int, 16)
+	ping := make(chan int, smallCapacity)
+	pong := make(chan int, smallCapacity)
 	go func() {
 		for n := range ping {
 			pong <- n
 		}
 	}()
+
 	b.ResetTimer()
 	for i := range b.N {
 		ping <- i
@@ -158,7 +171,8 @@ type pinger struct {
 }
 
 func (p *pinger) Receive(_ *actor.Context[int], n int) {
-	if p.left--; p.left < 0 {
+	p.left--
+	if p.left < 0 {
 		close(p.done)
 		return
 	}
@@ -173,11 +187,12 @@ func BenchmarkPingPongActor(b *testing.B) {
 	ponger := actor.Spawn(sys, "pong", func(*actor.Context[int]) actor.Actor[int] {
 		to := <-back
 		return actor.Func[int](func(_ *actor.Context[int], n int) { to.Send(n) })
-	}, actor.Capacity(16))
+	}, actor.Capacity(smallCapacity))
 	ref := actor.Spawn(sys, "ping", func(*actor.Context[int]) actor.Actor[int] {
 		return &pinger{left: b.N, peer: ponger, done: done}
-	}, actor.Capacity(16))
+	}, actor.Capacity(smallCapacity))
 	back <- ref
+
 	b.ResetTimer()
 	ref.Send(1)
 	<-done
@@ -188,7 +203,8 @@ func BenchmarkPingPongActor(b *testing.B) {
 func BenchmarkSpawnStopRaw(b *testing.B) {
 	b.ReportAllocs()
 	for range b.N {
-		ch, exited := make(chan int, 16), make(chan struct{})
+		ch := make(chan int, smallCapacity)
+		exited := make(chan struct{})
 		go func() {
 			for range ch {
 			}
@@ -205,13 +221,15 @@ type spawner struct {
 }
 
 func (s *spawner) Receive(c *actor.Context[struct{}], _ struct{}) {
-	if s.left--; s.left < 0 {
+	s.left--
+	if s.left < 0 {
 		close(s.done)
 		return
 	}
+
 	child := actor.Spawn(c, "child", func(*actor.Context[int]) actor.Actor[int] {
 		return actor.Func[int](func(*actor.Context[int], int) {})
-	}, actor.Capacity(16))
+	}, actor.Capacity(smallCapacity))
 	actor.Watch(c, child, func(actor.Ended) struct{} { return struct{}{} })
 	child.Stop()
 }
@@ -223,6 +241,7 @@ func BenchmarkSpawnStopActor(b *testing.B) {
 	ref := actor.Spawn(sys, "spawner", func(*actor.Context[struct{}]) actor.Actor[struct{}] {
 		return &spawner{left: b.N, done: done}
 	})
+
 	b.ResetTimer()
 	ref.Send(struct{}{})
 	<-done
@@ -241,7 +260,7 @@ func BenchmarkIdleActor(b *testing.B) {
 		before := memoryInUse()
 		channels := make([]chan int, n)
 		for i := range channels {
-			channels[i] = make(chan int, 16)
+			channels[i] = make(chan int, smallCapacity)
 			go func() {
 				for range channels[i] {
 				}
@@ -263,10 +282,11 @@ func idleActors(n int, opts ...actor.Option) float64 {
 			for i := range n {
 				actor.Spawn(c, strconv.Itoa(from+i), func(*actor.Context[int]) actor.Actor[int] {
 					return actor.Func[int](func(*actor.Context[int], int) {})
-				}, append([]actor.Option{actor.Capacity(16)}, opts...)...)
+				}, append([]actor.Option{actor.Capacity(smallCapacity)}, opts...)...)
 			}
 		})
 	})
+
 	before := memoryInUse()
 	parent.Send(0)
 	for len(sys.Stats()) < n+1 {

@@ -23,14 +23,29 @@ func TestRecorderReceivesEvents(t *testing.T) {
 	to := actor.Spawn(sys, "reader", func(*actor.Context[int]) actor.Actor[int] {
 		return actor.Func[int](func(*actor.Context[int], int) { panic(failure) })
 	})
+
 	to.Send(1)
 	world.Run(time.Second)
+
 	got := log.kinds[actor.EventPanic]
-	if got.Path != "reader" || got.System != "n1" || got.Message != "int" || !errors.Is(got.Err, failure) {
-		t.Errorf("the panic is recorded as %+v", got)
+	if got.Path != "reader" {
+		t.Errorf("the panic has the path %q, want reader", got.Path)
 	}
-	if log.kinds[actor.EventRestart].Count != 1 || sys.Life() != 0 {
-		t.Errorf("restart %+v, life %d", log.kinds[actor.EventRestart], sys.Life())
+	if got.System != "n1" {
+		t.Errorf("the panic has the system %q, want n1", got.System)
+	}
+	if got.Message != "int" {
+		t.Errorf("the panic has the message %q, want int", got.Message)
+	}
+	if !errors.Is(got.Err, failure) {
+		t.Errorf("the panic has the error %v, want %v", got.Err, failure)
+	}
+
+	if count := log.kinds[actor.EventRestart].Count; count != 1 {
+		t.Errorf("the restart has the count %d, want 1", count)
+	}
+	if life := sys.Life(); life != 0 {
+		t.Errorf("Life returned %d, want 0", life)
 	}
 }
 
@@ -51,12 +66,21 @@ func TestTraceParsesFactsFromStrings(t *testing.T) {
 		to := actor.Spawn(sys, "set", func(*actor.Context[int]) actor.Actor[int] {
 			return actor.Func[int](func(c *actor.Context[int], _ int) { c.Trace(actor.EventState, words) })
 		})
+
 		to.Send(1)
 		world.Run(time.Second)
+
 		records := of(tracer.all(), actor.EventState, "set")
-		if len(records) != 1 || records[0].Fact != want.Fact || records[0].Text != want.Text {
-			t.Errorf("%q is recorded as %+v", words, records)
+		if len(records) != 1 {
+			t.Fatalf("%q is recorded as %+v, want one record", words, records)
 		}
+		if got := records[0].Fact; got != want.Fact {
+			t.Errorf("%q has the fact %+v, want %+v", words, got, want.Fact)
+		}
+		if got := records[0].Text; got != want.Text {
+			t.Errorf("%q has the text %q, want %q", words, got, want.Text)
+		}
+
 	}
 }
 
@@ -68,10 +92,12 @@ func TestSendFromTakesASourceByValue(t *testing.T) {
 	to := actor.Spawn(sys, "set", func(*actor.Context[int]) actor.Actor[int] {
 		return actor.Func[int](func(*actor.Context[int], int) {})
 	})
+
 	id := actor.MessageID{Of: "c1/", N: 7}
 	to.SendFrom(1, actor.Source{ID: id})
 	to.SendFrom(1, actor.Source{})
 	simulator.Run(time.Second)
+
 	if got := of(tracer.all(), actor.RecordReceive, "set"); len(got) != 1 || got[0].ID != id {
 		t.Errorf("recorded %+v, want only %v", got, id)
 	}
@@ -87,8 +113,9 @@ func TestUntracedFactDoesNotAllocate(t *testing.T) {
 		})
 		return actor.Func[int](func(*actor.Context[int], int) {})
 	})
+
 	simulator.Run(time.Second)
 	if allocations != 0 {
-		t.Errorf("%v allocations", allocations)
+		t.Errorf("tracing a fact takes %v allocations, want 0", allocations)
 	}
 }

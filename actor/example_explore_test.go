@@ -8,7 +8,7 @@ import (
 	"eddy/actor"
 )
 
-// A booking asks for a seat, and is told whether it has got one.
+// A booking requests a seat. The reply reports whether it has got one.
 type booking struct{ reply actor.Reply[bool] }
 
 // hall owns the seats.
@@ -79,7 +79,8 @@ func ExampleExplore() {
 		hall := actor.Spawn(sys, "hall", newHall)
 		spawnGuest(sys, "ann", hall)
 		spawnGuest(sys, "bob", hall)
-		if sim.Run(time.Minute); !seated(sys, "ann") {
+		sim.Run(time.Minute)
+		if !seated(sys, "ann") {
 			return fmt.Errorf("ann has no seat")
 		}
 		return nil
@@ -101,7 +102,8 @@ func ExampleExplore() {
 func ExampleInvariant() {
 	sim := actor.NewSimulator(1)
 	sim.CheckInvariants(func(broken *actor.InvariantError) { fmt.Println(broken) })
-	ref := actor.Spawn(actor.NewSystem("house", sim), "thermostat", func(c *actor.Context[message]) actor.Actor[message] {
+	sys := actor.NewSystem("house", sim)
+	ref := actor.Spawn(sys, "thermostat", func(c *actor.Context[message]) actor.Actor[message] {
 		t := &thermostat{degrees: 20}
 		actor.Invariant(c, "no frost", func() error {
 			if t.degrees <= 0 {

@@ -129,6 +129,7 @@ func ExampleAsk() {
 		who string
 		actor.Answer[int]
 	}
+
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("house", simulator)
 	kitchen := actor.Spawn(sys, "kitchen", newThermostat)
@@ -136,6 +137,7 @@ func ExampleAsk() {
 		return actor.Func[message](func(*actor.Context[message], message) {}) // never replies
 	})
 	kitchen.Send(set{21})
+
 	actor.Spawn(sys, "asker", func(c *actor.Context[outcome]) actor.Actor[outcome] {
 		for _, room := range []struct {
 			name string
@@ -145,7 +147,9 @@ func ExampleAsk() {
 				func(r actor.Reply[int]) message { return current{r} },
 				func(a actor.Answer[int]) outcome { return outcome{room.name, a} })
 		}
-		return actor.Func[outcome](func(c *actor.Context[outcome], m outcome) { fmt.Println(c.Elapsed(), m.who, m.Value, m.Err) })
+		return actor.Func[outcome](func(c *actor.Context[outcome], m outcome) {
+			fmt.Println(c.Elapsed(), m.who, m.Value, m.Err)
+		})
 	})
 	simulator.Run(time.Minute)
 	// Output:
@@ -163,7 +167,8 @@ func ExampleAskBy() {
 	kitchen := actor.Spawn(sys, "kitchen", newThermostat)
 	kitchen.Send(set{21})
 	actor.Spawn(sys, "display", func(c *actor.Context[string]) actor.Actor[string] {
-		temperature(actor.ToMessage(c, func(a actor.Answer[int]) string { return fmt.Sprint(a.Value, " degrees") }), kitchen)
+		describe := func(a actor.Answer[int]) string { return fmt.Sprint(a.Value, " degrees") }
+		temperature(actor.ToMessage(c, describe), kitchen)
 		return actor.Func[string](func(_ *actor.Context[string], text string) { fmt.Println(text) })
 	})
 	simulator.Run(time.Minute)
@@ -219,7 +224,9 @@ func ExampleWatch() {
 	ref := actor.Spawn(sys, "thermostat", newThermostat)
 	actor.Spawn(sys, "watcher", func(c *actor.Context[actor.Ended]) actor.Actor[actor.Ended] {
 		actor.Watch(c, ref, func(e actor.Ended) actor.Ended { return e })
-		return actor.Func[actor.Ended](func(_ *actor.Context[actor.Ended], e actor.Ended) { fmt.Println(e.Path, "ended:", e.Err) })
+		return actor.Func[actor.Ended](func(_ *actor.Context[actor.Ended], e actor.Ended) {
+			fmt.Println(e.Path, "ended:", e.Err)
+		})
 	})
 	simulator.Run(0)
 	ref.Stop()
@@ -311,7 +318,10 @@ func ExampleNewSimulator() {
 		simulator.Run(0)
 		return drawn
 	}
-	once, again, other := draw(7), draw(7), draw(8)
+
+	once := draw(7)
+	again := draw(7)
+	other := draw(8)
 	fmt.Println(once == again, once == other)
 	// Output: true false
 }
@@ -473,7 +483,9 @@ func ExampleRef_Send() {
 func ExampleReply_Fail() {
 	sys := actor.NewSystem("house", actor.Live())
 	ref := actor.Spawn(sys, "broken", func(*actor.Context[message]) actor.Actor[message] {
-		return actor.Func[message](func(_ *actor.Context[message], m message) { m.(current).reply.Fail(errors.New("no sensor")) })
+		return actor.Func[message](func(_ *actor.Context[message], m message) {
+			m.(current).reply.Fail(errors.New("no sensor"))
+		})
 	})
 	_, err := actor.Call(ref, time.Second, func(r actor.Reply[int]) message { return current{r} })
 	fmt.Println(err, sys.Stop(time.Second))
@@ -503,7 +515,8 @@ func ExampleContext_Cleanup() {
 func ExampleUnwatch() {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("house", simulator)
-	attic, cellar := actor.Spawn(sys, "attic", newThermostat), actor.Spawn(sys, "cellar", newThermostat)
+	attic := actor.Spawn(sys, "attic", newThermostat)
+	cellar := actor.Spawn(sys, "cellar", newThermostat)
 	actor.Spawn(sys, "monitor", func(c *actor.Context[string]) actor.Actor[string] {
 		for _, room := range []actor.Ref[message]{attic, cellar} {
 			actor.Watch(c, room, func(e actor.Ended) string { return e.Path })

@@ -41,6 +41,7 @@ func gather(sys *actor.System, n int) {
 }
 
 func TestExploreDoesNotMultiplyUnobservableTerminations(t *testing.T) {
+	const extraRunsMax = 10 // runs that find no new order, such as those that check determinism
 	for _, test := range []struct {
 		name   string
 		orders int
@@ -59,7 +60,7 @@ func TestExploreDoesNotMultiplyUnobservableTerminations(t *testing.T) {
 				spawnHandler(sys, fmt.Sprint("a", i), stopSelf).Stop()
 			}
 		}},
-		{"children report and stop", 120, func(sys *actor.System) { gather(sys, 5) }},
+		{"children report and stop", 5 * 4 * 3 * 2, func(sys *actor.System) { gather(sys, 5) }},
 		{"a parent restarts", 1, func(sys *actor.System) {
 			actor.Spawn(sys, "parent", func(c *actor.Context[int]) actor.Actor[int] {
 				spawnTree(c, 9)
@@ -70,7 +71,8 @@ func TestExploreDoesNotMultiplyUnobservableTerminations(t *testing.T) {
 			actor.Spawn(sys, "parent", func(c *actor.Context[int]) actor.Actor[int] {
 				for i := range 6 {
 					work := func(context.Context) (int, error) { return 0, nil }
-					actor.Do(c, work, func(actor.Answer[int]) int { return 0 }, actor.Takes(time.Duration(i)*time.Second))
+					takes := actor.Takes(time.Duration(i) * time.Second)
+					actor.Do(c, work, func(actor.Answer[int]) int { return 0 }, takes)
 				}
 				return actor.Func[int](func(*actor.Context[int], int) {})
 			}, actor.Workers(6))
@@ -82,8 +84,15 @@ func TestExploreDoesNotMultiplyUnobservableTerminations(t *testing.T) {
 			sim.Run(time.Minute)
 			return sys.Stop(5 * time.Second)
 		})
-		if result.Orders != test.orders || result.Runs > test.orders+10 || result.NotCovered != "" {
-			t.Errorf("%s: %+v, expected %d orders", test.name, result, test.orders)
+
+		if result.Orders != test.orders {
+			t.Errorf("%s: got %d orders, want %d", test.name, result.Orders, test.orders)
+		}
+		if limit := test.orders + extraRunsMax; result.Runs > limit {
+			t.Errorf("%s: got %d runs, want at most %d", test.name, result.Runs, limit)
+		}
+		if result.NotCovered != "" {
+			t.Errorf("%s: NotCovered is %q, want a complete search", test.name, result.NotCovered)
 		}
 	}
 }
@@ -97,13 +106,19 @@ func TestExploreHasOneOrderForAStopThatFollowsMessagesImmediately(t *testing.T) 
 		}
 		return sys.Stop(5 * time.Second)
 	})
-	if result.Orders != 1 || result.NotCovered != "" {
-		t.Errorf("got %+v", result)
+
+	if result.Orders != 1 {
+		t.Errorf("got %d orders, want 1", result.Orders)
+	}
+	if result.NotCovered != "" {
+		t.Errorf("NotCovered is %q, want a complete search", result.NotCovered)
 	}
 }
 
 // outcomesOf explores a program, and returns its distinct results in ascending order.
-func outcomesOf(t *testing.T, bounds actor.Bounds, program func(*actor.Simulator, *actor.System) any) (outcomes []string, notCovered string) {
+func outcomesOf(
+	t *testing.T, bounds actor.Bounds, program func(*actor.Simulator, *actor.System) any,
+) (outcomes []string, notCovered string) {
 	t.Helper()
 	seen := make(map[string]bool)
 	result := actor.Explore(t, bounds, func(sim *actor.Simulator) error {
@@ -128,13 +143,17 @@ func TestExploreVariesObservableTerminations(t *testing.T) {
 			sim.Run(time.Second)
 			return last
 		},
+
 		"two actors fail during a stop": func(sim *actor.Simulator, sys *actor.System) any {
 			for _, name := range []string{"ann", "bob"} {
-				spawnHandler(sys, name, func(c *actor.Context[int], _ int) { c.Cleanup(func() { panic(name) }) }).Send(0)
+				spawnHandler(sys, name, func(c *actor.Context[int], _ int) {
+					c.Cleanup(func() { panic(name) })
+				}).Send(0)
 			}
 			sim.Run(time.Second)
 			return sys.Stop(time.Second)
 		},
+
 		"a name is used again": func(sim *actor.Simulator, sys *actor.System) (taken any) {
 			spawnHandler(sys, "parent", func(c *actor.Context[int], left int) {
 				defer func() { taken = recover() }()
@@ -148,31 +167,38 @@ func TestExploreVariesObservableTerminations(t *testing.T) {
 		},
 	} {
 		outcomes, notCovered := outcomesOf(t, actor.Bounds{}, program)
-		if len(outcomes) != 2 || notCovered != "" {
-			t.Errorf("%s: the outcomes are %q, and not covered is %q", name, outcomes, notCovered)
+		if len(outcomes) != 2 {
+			t.Errorf("%s: the outcomes are %q, want two", name, outcomes)
+		}
+		if notCovered != "" {
+			t.Errorf("%s: NotCovered is %q, want a complete search", name, notCovered)
 		}
 	}
 }
 
 func TestExploreFindsAnEarlyDeviationInALargeSearch(t *testing.T) {
-	runs, firstFailure := 0, 0
+	const runsMax = 1200 // The ten senders alone have millions of orders.
+	var runs, firstFailure int
 	report := failure(t, actor.Bounds{}, func(sim *actor.Simulator) error {
 		runs++
 		err := overtaking(sim)
+
 		sys := actor.NewSystem("crowd", sim)
 		sink := collector(sys, "sink", new([]int))
 		for i := range 10 {
 			forwarder(sys, fmt.Sprint("sender", i), sink).Send(i)
 		}
 		sim.Run(time.Second)
+
 		if err != nil && firstFailure == 0 {
 			firstFailure = runs
 		}
 		return err
 	})
+
 	mustContain(t, report, "at 1 of its steps", "none with fewer deviations fails")
-	if firstFailure > 1200 {
-		t.Errorf("the first failure was in run %d", firstFailure)
+	if firstFailure > runsMax {
+		t.Errorf("the first failure was in run %d, want at most %d", firstFailure, runsMax)
 	}
 }
 
@@ -218,6 +244,7 @@ func TestExploreSwapsTheTimersOfOneActorOrSaysThatItHasNot(t *testing.T) {
 		sim.Run(time.Minute)
 		return fired
 	}
+
 	oneStep := func(sim *actor.Simulator, sys *actor.System) any {
 		fired := ""
 		actor.Spawn(sys, "session", func(c *actor.Context[string]) actor.Actor[string] {
@@ -228,6 +255,7 @@ func TestExploreSwapsTheTimersOfOneActorOrSaysThatItHasNot(t *testing.T) {
 		sim.Run(time.Minute)
 		return fired
 	}
+
 	for _, test := range []struct {
 		name          string
 		delay         time.Duration
@@ -242,15 +270,20 @@ func TestExploreSwapsTheTimersOfOneActorOrSaysThatItHasNot(t *testing.T) {
 		{"longer", 0, timersInTurn(0, 1000*ms, 1005*ms), "ab", ""},
 		{"three timers", 0, timersInTurn(0, 1000*ms, 990*ms, 980*ms), "abc acb bac bca cab cba", ""},
 		{"set much later", 0, timersInTurn(500*ms, 1000*ms, 495*ms), "ab ba", ""},
-		{"the first would have to wait", 0, timersInTurn(500*ms, 1000*ms, 505*ms), "ab", "session sets a timer of 1s and later one of 505ms"},
+		{
+			"the first would have to wait", 0, timersInTurn(500*ms, 1000*ms, 505*ms),
+			"ab", "session sets a timer of 1s and later one of 505ms",
+		},
 		{"equal", 0, timersInTurn(0, 1000*ms, 1000*ms), "ab", ""},
 		{"equal, and a message follows", 0, followed, "abm", "session sets two timers of 1s"},
 		{"set in one step", 0, oneStep, "ba", "session sets a timer of 1s and later one of 995ms"},
 	} {
 		outcomes, notCovered := outcomesOf(t, actor.Bounds{Delay: test.delay}, test.program)
-		gap, _, _ := strings.Cut(notCovered, ",")
-		if strings.Join(outcomes, " ") != test.outcomes || gap != test.gap {
-			t.Errorf("%s: got %v and %q, expected %s and %q", test.name, outcomes, notCovered, test.outcomes, test.gap)
+		if got := strings.Join(outcomes, " "); got != test.outcomes {
+			t.Errorf("%s: the outcomes are %q, want %q", test.name, got, test.outcomes)
+		}
+		if gap, _, _ := strings.Cut(notCovered, ","); gap != test.gap {
+			t.Errorf("%s: NotCovered is %q, want %q as its first clause", test.name, notCovered, test.gap)
 		}
 	}
 }
@@ -265,7 +298,7 @@ func TestExploreLetsATimerOvertakeAShorterTimeout(t *testing.T) {
 			return actor.Func[error](func(c *actor.Context[error], m error) {
 				last = m
 				if m == sendRequest {
-					actor.Ask(c, silent, 990*time.Millisecond, func(r actor.Reply[int]) actor.Reply[int] { return r }, func(a actor.Answer[int]) error { return a.Err })
+					actor.Ask(c, silent, 990*time.Millisecond, identity, func(a actor.Answer[int]) error { return a.Err })
 				}
 			})
 		}).Send(sendRequest)
@@ -282,10 +315,13 @@ func TestExploreLetsAnotherMailboxThrottleACall(t *testing.T) {
 			sink.Send(2)
 		})
 		arrived := false
-		server := spawnHandler(sys, "server", func(*actor.Context[actor.Reply[int]], actor.Reply[int]) { arrived = true })
+		server := spawnHandler(sys, "server", func(*actor.Context[actor.Reply[int]], actor.Reply[int]) {
+			arrived = true
+		})
 		sim.Run(0)
+
 		source.Send(0)
-		_, _ = actor.Call(server, 50*time.Millisecond, func(r actor.Reply[int]) actor.Reply[int] { return r })
+		_, _ = actor.Call(server, 50*time.Millisecond, identity)
 		sim.Run(time.Second)
 		return arrived
 	})

@@ -13,6 +13,9 @@ import (
 	"eddy/internal/test/testscale"
 )
 
+// determinismRuns is the number of runs with which Explore checks that a program is deterministic.
+const determinismRuns = 4
+
 // tester collects what Explore reports.
 type tester struct {
 	errors, logs []string
@@ -32,7 +35,7 @@ func failure(t *testing.T, bounds actor.Bounds, test func(*actor.Simulator) erro
 	var inner tester
 	actor.Explore(&inner, bounds, test)
 	if len(inner.errors) != 1 {
-		t.Fatalf("Explore reported %d errors, expected 1: %q; it logged %q", len(inner.errors), inner.errors, inner.logs)
+		t.Fatalf("Explore reported %d errors, want 1: %q; it logged %q", len(inner.errors), inner.errors, inner.logs)
 	}
 	return inner.errors[0]
 }
@@ -45,6 +48,9 @@ func mustContain(t *testing.T, text string, parts ...string) {
 		}
 	}
 }
+
+// identity returns v. It is the argument of Ask, Call or Watch if the reply or the outcome is itself the message.
+func identity[T any](v T) T { return v }
 
 func spawnHandler[M any](s actor.Scope, name string, f func(*actor.Context[M], M), opts ...actor.Option) actor.Ref[M] {
 	return actor.Spawn(s, name, func(*actor.Context[M]) actor.Actor[M] { return actor.Func[M](f) }, opts...)
@@ -60,7 +66,9 @@ func forwarder(s actor.Scope, name string, to actor.Ref[int]) actor.Ref[int] {
 }
 
 func TestSendersToOneActorGiveEveryPermutationOnce(t *testing.T) {
-	for n, want := 1, 1; n <= 6; n, want = n+1, want*(n+1) {
+	permutations := 1
+	for n := 1; n <= 6; n++ {
+		permutations *= n
 		seen := make(map[string]bool)
 		result := actor.Explore(t, actor.Bounds{}, func(sim *actor.Simulator) error {
 			sys := actor.NewSystem("s", sim)
@@ -73,8 +81,18 @@ func TestSendersToOneActorGiveEveryPermutationOnce(t *testing.T) {
 			seen[fmt.Sprint(got)] = true
 			return nil
 		})
-		if result.Orders != want || len(seen) != want || result.NotCovered != "" || result.Runs > want+4 {
-			t.Errorf("%d senders: %+v with %d permutations, expected %d", n, result, len(seen), want)
+
+		if result.Orders != permutations {
+			t.Errorf("%d senders give %d orders, want %d", n, result.Orders, permutations)
+		}
+		if len(seen) != permutations {
+			t.Errorf("%d senders give %d permutations, want %d", n, len(seen), permutations)
+		}
+		if result.NotCovered != "" {
+			t.Errorf("%d senders: NotCovered is %q, want a complete search", n, result.NotCovered)
+		}
+		if limit := permutations + determinismRuns; result.Runs > limit {
+			t.Errorf("%d senders take %d runs, want at most %d", n, result.Runs, limit)
 		}
 	}
 }
@@ -85,21 +103,31 @@ func TestIndependentPairsGiveOneOrder(t *testing.T) {
 		sys := actor.NewSystem("s", sim)
 		replies := make([]int, 12)
 		for i := range replies {
-			server := spawnHandler(sys, fmt.Sprint("server", i), func(_ *actor.Context[request], q request) { q.reply.Send(i + 1) })
+			server := spawnHandler(sys, fmt.Sprint("server", i), func(_ *actor.Context[request], q request) {
+				q.reply.Send(i + 1)
+			})
 			spawnHandler(sys, fmt.Sprint("client", i), func(c *actor.Context[int], n int) {
-				if replies[i] = n; n == 0 {
-					actor.Ask(c, server, time.Second, func(r actor.Reply[int]) request { return request{r} }, func(a actor.Answer[int]) int { return a.Value })
+				replies[i] = n
+				if n == 0 {
+					actor.Ask(c, server, time.Second,
+						func(r actor.Reply[int]) request { return request{r} },
+						func(a actor.Answer[int]) int { return a.Value })
 				}
 			}).Send(0)
 		}
+
 		sim.Run(time.Minute)
 		if slices.Contains(replies, 0) {
-			return fmt.Errorf("answers: %v", replies)
+			return fmt.Errorf("the replies are %v, want one for each client", replies)
 		}
 		return nil
 	})
-	if result.Orders != 1 || result.Runs != 5 {
-		t.Errorf("%+v, expected one order after the four runs that check determinism", result)
+
+	if result.Orders != 1 {
+		t.Errorf("got %d orders, want 1", result.Orders)
+	}
+	if want := determinismRuns + 1; result.Runs != want {
+		t.Errorf("got %d runs, want %d", result.Runs, want)
 	}
 }
 
@@ -113,9 +141,10 @@ func overtaking(sim *actor.Simulator) error {
 		relay.Send(2)
 		sink.Send(1)
 	}).Send("go")
+
 	sim.Run(time.Second)
 	if !slices.Equal(got, []int{1, 2}) {
-		return fmt.Errorf("the sink got %v", got)
+		return fmt.Errorf("the sink got %v, want [1 2]", got)
 	}
 	return nil
 }
@@ -124,34 +153,49 @@ func TestAFailureListsItsStepsAndCanBeReplayed(t *testing.T) {
 	report := failure(t, actor.Bounds{}, overtaking)
 	t.Log(report)
 	mustContain(t, report, "the sink got [2 1]", "at 1 of its steps", "none with fewer deviations fails",
-		`source handles string "go"; sends int to relay`, ". relay handles int 2; sends int to sink", "source continues its handler; sends int to sink",
+		`source handles string "go"; sends int to relay`,
+		". relay handles int 2; sends int to sink",
+		"source continues its handler; sends int to sink",
 		` go test -run '^TestSomething$/^a case$'`)
+
 	t.Setenv("EDDY_ORDER", regexp.MustCompile(`EDDY_ORDER=(\S+)`).FindStringSubmatch(report)[1])
 	mustContain(t, failure(t, actor.Bounds{}, overtaking), "the sink got [2 1]")
+
 	t.Setenv("EDDY_ORDER", "default")
-	if result := actor.Explore(t, actor.Bounds{}, overtaking); result.Runs != 1 || result.NotCovered == "" {
-		t.Errorf("the replay of a passing order gives %+v", result)
+	result := actor.Explore(t, actor.Bounds{}, overtaking)
+	if result.Runs != 1 {
+		t.Errorf("the replay of a passing order takes %d runs, want 1", result.Runs)
 	}
+	if result.NotCovered == "" {
+		t.Error("the replay of a passing order claims to be complete, want a text in NotCovered")
+	}
+
 	t.Setenv("EDDY_ORDER", "3;1")
 	mustContain(t, failure(t, actor.Bounds{}, overtaking), `"3;1" is not an order`)
 }
 
 func TestATimeoutOvertakesAReplyOnlyWithinTheDelay(t *testing.T) {
+	const defaultDelay = 100 * time.Millisecond // of Bounds.Delay
 	withTimeout := func(timeout time.Duration) func(*actor.Simulator) error {
 		return func(sim *actor.Simulator) (err error) {
 			sys := actor.NewSystem("s", sim)
-			server := spawnHandler(sys, "server", func(_ *actor.Context[actor.Reply[int]], r actor.Reply[int]) { r.Send(1) })
+			server := spawnHandler(sys, "server", func(_ *actor.Context[actor.Reply[int]], r actor.Reply[int]) {
+				r.Send(1)
+			})
 			actor.Spawn(sys, "client", func(c *actor.Context[error]) actor.Actor[error] {
-				actor.Ask(c, server, timeout, func(r actor.Reply[int]) actor.Reply[int] { return r }, func(a actor.Answer[int]) error { return a.Err })
+				actor.Ask(c, server, timeout, identity, func(a actor.Answer[int]) error { return a.Err })
 				return actor.Func[error](func(_ *actor.Context[error], e error) { err = e })
 			})
 			sim.Run(time.Minute)
 			return err
 		}
 	}
-	mustContain(t, failure(t, actor.Bounds{}, withTimeout(100*time.Millisecond)), "time passes until 100ms", "client handles the timeout of a request")
+
+	mustContain(t, failure(t, actor.Bounds{}, withTimeout(defaultDelay)),
+		"time passes until 100ms", "client handles the timeout of a request")
 	mustContain(t, failure(t, actor.Bounds{Delay: time.Second}, withTimeout(time.Second)), actor.ErrTimeout.Error())
-	actor.Explore(t, actor.Bounds{}, withTimeout(101*time.Millisecond))
+
+	actor.Explore(t, actor.Bounds{}, withTimeout(defaultDelay+time.Millisecond))
 	actor.Explore(t, actor.Bounds{Delay: -1}, withTimeout(time.Nanosecond))
 }
 
@@ -162,24 +206,33 @@ func TestExploreReachesTheOutcomesOfADescheduledSender(t *testing.T) {
 			var got []int
 			sink := collector(sys, "sink", &got)
 			spawnHandler(sys, "parent", func(c *actor.Context[int], _ int) {
-				actor.Spawn(c, "child", func(*actor.Context[int]) actor.Actor[int] { sink.Send(1); return &account{} })
+				actor.Spawn(c, "child", func(*actor.Context[int]) actor.Actor[int] {
+					sink.Send(1)
+					return &account{}
+				})
 				sink.Send(2)
 			}).Send(0)
 			sim.Run(time.Second)
 			return got
 		},
+
 		"an actor terminates between two sends": func(sim *actor.Simulator, sys *actor.System) any {
 			ref := spawnHandler(sys, "a", func(c *actor.Context[int], _ int) { c.Stop() })
 			ref.Send(1)
 			defer sim.Run(time.Second)
 			return ref.Send(2)
 		},
+
 		"a mailbox empties between two sends": func(sim *actor.Simulator, sys *actor.System) (second any) {
 			sink := collector(sys, "sink", new([]int), actor.Capacity(1))
-			spawnHandler(sys, "a", func(*actor.Context[int], int) { sink.Send(1); second = sink.Send(2) }).Send(0)
+			spawnHandler(sys, "a", func(*actor.Context[int], int) {
+				sink.Send(1)
+				second = sink.Send(2)
+			}).Send(0)
 			sim.Run(time.Second)
 			return second
 		},
+
 		"a blocked sender is overtaken": func(sim *actor.Simulator, sys *actor.System) any {
 			var got []int
 			sink := collector(sys, "sink", &got, actor.Capacity(1), actor.WhenFull(actor.Wait))
@@ -189,9 +242,12 @@ func TestExploreReachesTheOutcomesOfADescheduledSender(t *testing.T) {
 			sim.Run(time.Second)
 			return got
 		},
+
 		"an event lets a deadline pass": func(sim *actor.Simulator, sys *actor.System) (late any) {
 			sim.At(2*time.Millisecond, func() {})
-			spawnHandler(sys, "a", func(c *actor.Context[time.Duration], by time.Duration) { late = c.Elapsed() > by }).Send(time.Millisecond)
+			spawnHandler(sys, "a", func(c *actor.Context[time.Duration], deadline time.Duration) {
+				late = c.Elapsed() > deadline
+			}).Send(time.Millisecond)
 			sim.Run(time.Second)
 			return late
 		},
@@ -202,7 +258,7 @@ func TestExploreReachesTheOutcomesOfADescheduledSender(t *testing.T) {
 			return nil
 		})
 		if len(outcomes) != 2 {
-			t.Errorf("%s: the outcomes are %v", name, outcomes)
+			t.Errorf("%s: the outcomes are %v, want two", name, outcomes)
 		}
 	}
 }
@@ -223,10 +279,12 @@ func TestExploreReportsADeadlockAndATestThatRunsNothing(t *testing.T) {
 		sim.Run(time.Second)
 		return nil
 	}), "deadlock: a", "waits for space in the mailbox of")
+
 	stacks := make([]byte, 1<<20)
 	if strings.Contains(string(stacks[:runtime.Stack(stacks, true)]), "actor.(*coroutines)") {
-		t.Error("a coroutine is left")
+		t.Error("a coroutine has outlived the search")
 	}
+
 	mustContain(t, failure(t, actor.Bounds{}, func(sim *actor.Simulator) error {
 		collector(actor.NewSystem("s", sim), "a", new([]int)).Send(1)
 		return nil
@@ -243,28 +301,39 @@ func TestExploreSaysWhatItHasNotCovered(t *testing.T) {
 		sim.Run(time.Second)
 		return nil
 	}
+
 	var inner tester
-	mustContain(t, actor.Explore(&inner, actor.Bounds{Runs: 50}, crowd).NotCovered, "Bounds.Runs (50)", "race was for sink", "6 random orders")
-	mustContain(t, actor.Explore(&inner, actor.Bounds{Steps: 5, Runs: 1000}, crowd).NotCovered, "only the first 5 (Bounds.Steps)")
-	if len(inner.errors) > 0 || len(inner.logs) != 2 || !strings.Contains(inner.logs[0], "not complete") {
-		t.Errorf("errors %q, logs %q", inner.errors, inner.logs)
+	result := actor.Explore(&inner, actor.Bounds{Runs: 50}, crowd)
+	mustContain(t, result.NotCovered, "Bounds.Runs (50)", "race was for sink", "6 random orders")
+	result = actor.Explore(&inner, actor.Bounds{Steps: 5, Runs: 1000}, crowd)
+	mustContain(t, result.NotCovered, "only the first 5 (Bounds.Steps)")
+	if len(inner.errors) > 0 {
+		t.Errorf("Explore reported %q, want no errors", inner.errors)
 	}
+	if len(inner.logs) != 2 {
+		t.Fatalf("Explore logged %q, want one entry for each search", inner.logs)
+	}
+	mustContain(t, inner.logs[0], "not complete")
+
 	for runs, covered := range map[int]bool{50: false, 5000: true} {
 		text := actor.Explore(&inner, actor.Bounds{Steps: 1, Runs: runs}, crowd).NotCovered
-		if strings.Contains(text, "at up to 1 of its steps") != covered {
-			t.Errorf("with %d runs: %s", runs, text)
+		const claim = "at up to 1 of its steps"
+		if got := strings.Contains(text, claim); got != covered {
+			t.Errorf("with %d runs, %q contains %q: %t, want %t", runs, text, claim, got, covered)
 		}
 	}
+
 	mustContain(t, failure(t, actor.Bounds{Runs: -1}, crowd), "expected positive numbers")
 }
 
 func TestExploreReportsAProgramThatIsNotDeterministic(t *testing.T) {
-	for name, from := range map[string]int{"in the first runs": 2, "during the search": 7} {
+	for name, from := range map[string]int{"in the first runs": 2, "during the search": determinismRuns + 3} {
 		calls := 0
 		report := failure(t, actor.Bounds{}, func(sim *actor.Simulator) error {
 			sys := actor.NewSystem("s", sim)
 			sink := collector(sys, "sink", new([]int))
-			if calls++; calls >= from {
+			calls++
+			if calls >= from {
 				collector(sys, "extra", new([]int))
 			}
 			for i := range 3 {
@@ -273,8 +342,8 @@ func TestExploreReportsAProgramThatIsNotDeterministic(t *testing.T) {
 			sim.Run(time.Second)
 			return nil
 		})
-		if !strings.Contains(report, "not deterministic") {
-			t.Errorf("%s: %s", name, report)
+		if want := "not deterministic"; !strings.Contains(report, want) {
+			t.Errorf("%s: the report is %q, want it to contain %q", name, report, want)
 		}
 	}
 }
@@ -282,14 +351,18 @@ func TestExploreReportsAProgramThatIsNotDeterministic(t *testing.T) {
 func TestExploreReportsPanics(t *testing.T) {
 	panicking := func(opts ...actor.SystemOption) func(*actor.Simulator) error {
 		return func(sim *actor.Simulator) error {
-			spawnHandler(actor.NewSystem("s", sim, opts...), "a", func(*actor.Context[int], int) { panic("broken") }).Send(1)
+			sys := actor.NewSystem("s", sim, opts...)
+			spawnHandler(sys, "a", func(*actor.Context[int], int) { panic("broken") }).Send(1)
 			sim.Run(time.Second)
 			return nil
 		}
 	}
+
 	mustContain(t, failure(t, actor.Bounds{}, panicking()), "actor a panicked at", "broken", "the default order")
 	actor.Explore(t, actor.Bounds{}, panicking(actor.WithObserver(nil)))
-	mustContain(t, failure(t, actor.Bounds{}, func(*actor.Simulator) error { panic("in the test") }), "the test panicked: in the test", "explore_test.go")
+
+	report := failure(t, actor.Bounds{}, func(*actor.Simulator) error { panic("in the test") })
+	mustContain(t, report, "the test panicked: in the test", "explore_test.go")
 }
 
 func TestExploreReportsEndlessRuns(t *testing.T) {
@@ -309,42 +382,54 @@ func TestATestThatFailsItselfGetsItsOrder(t *testing.T) {
 			defer close(done)
 			actor.Explore(&inner, actor.Bounds{}, func(sim *actor.Simulator) error {
 				if err := overtaking(sim); err != nil {
-					if inner.Errorf("%v", err); fatal {
+					inner.Errorf("%v", err)
+					if fatal {
 						runtime.Goexit()
 					}
 				}
 				return nil
 			})
 		}()
-		if <-done; len(inner.errors) != 1 || len(inner.logs) != 1 || !strings.Contains(inner.logs[0], "EDDY_ORDER=") {
-			t.Errorf("errors %q, logs %q", inner.errors, inner.logs)
+		<-done
+
+		if len(inner.errors) != 1 {
+			t.Errorf("fatal %t: the errors are %q, want only the test's own", fatal, inner.errors)
 		}
+		if len(inner.logs) != 1 {
+			t.Fatalf("fatal %t: Explore logged %q, want one entry", fatal, inner.logs)
+		}
+		mustContain(t, inner.logs[0], "EDDY_ORDER=")
 	}
 }
 
 // BenchmarkExplore searches a program of three actors and ten messages. With -cpu 1, its rate is that per CPU second.
 func BenchmarkExplore(b *testing.B) {
+	const each = 4 // messages from each of the two senders
 	program := func(sim *actor.Simulator) error {
 		sys := actor.NewSystem("s", sim)
 		var got []int
 		sink := collector(sys, "sink", &got)
 		for _, name := range []string{"left", "right"} {
 			spawnHandler(sys, name, func(_ *actor.Context[int], first int) {
-				for i := range 4 {
+				for i := range each {
 					sink.Send(first + i)
 				}
 			}).Send(len(name) * 10)
 		}
-		if sim.Run(time.Second); len(got) != 8 {
-			return fmt.Errorf("the sink got %v", got)
+
+		sim.Run(time.Second)
+		if len(got) != 2*each {
+			return fmt.Errorf("the sink got %v, want %d messages", got, 2*each)
 		}
 		return nil
 	}
+
 	orders := 0
 	for b.Loop() {
 		var inner tester
-		if orders += actor.Explore(&inner, actor.Bounds{}, program).Orders; inner.Failed() {
-			b.Fatal(inner.errors)
+		orders += actor.Explore(&inner, actor.Bounds{}, program).Orders
+		if inner.Failed() {
+			b.Fatalf("Explore reported %q, want no errors", inner.errors)
 		}
 	}
 	b.ReportMetric(float64(orders)/b.Elapsed().Seconds(), "orders/s")

@@ -3,7 +3,6 @@ package actor_test
 import (
 	"errors"
 	"fmt"
-	"strings"
 	"testing"
 	"time"
 
@@ -18,7 +17,7 @@ func spawnRouter(s actor.Scope, name string, to actor.Ref[routed]) actor.Ref[rou
 }
 
 func callRouted(to actor.Ref[routed]) error {
-	_, err := actor.Call(to, testTimeout, func(r routed) routed { return r })
+	_, err := actor.Call(to, testTimeout, identity)
 	return err
 }
 
@@ -30,15 +29,17 @@ func TestForwardedRequestFailsWithItsFinalReceiver(t *testing.T) {
 			actor.Capacity(1), actor.Backoff(time.Hour, time.Hour))
 		front := spawnRouter(sys, "front", spawnRouter(sys, "middle", worker))
 		expectPanicError(t, callRouted(front), "bad job")
+
 		worker.Send(routed{})
 		on.run(time.Second)
 		if err := callRouted(front); err != actor.ErrFull {
-			t.Errorf("with a full mailbox: %v", err)
+			t.Errorf("with a full mailbox, the call returned %v, want %v", err, actor.ErrFull)
 		}
+
 		worker.Stop()
 		expectPanicError(t, worker.Await(time.Second), "bad job")
 		if err := callRouted(front); err != actor.ErrStopped {
-			t.Errorf("after the termination: %v", err)
+			t.Errorf("after the termination, the call returned %v, want %v", err, actor.ErrStopped)
 		}
 	})
 }
@@ -46,20 +47,27 @@ func TestForwardedRequestFailsWithItsFinalReceiver(t *testing.T) {
 func TestTraceFollowsForwardedRequestAndItsReply(t *testing.T) {
 	bothWays(t, func(t *testing.T, live bool) {
 		sys, records := traced(t, live, 1)
-		router := spawnRouter(sys, "router", spawnWith(sys, "worker", func(_ *actor.Context[routed], r routed) { r.Send(1) }))
+		worker := spawnWith(sys, "worker", func(_ *actor.Context[routed], r routed) { r.Send(1) })
+		router := spawnRouter(sys, "router", worker)
 		client := actor.Spawn(sys, "client", newStepper)
 		client.Send(func(c *actor.Context[step]) {
-			actor.AskFor(c, router, testTimeout, func(r routed) routed { return r }, func(actor.Answer[int]) { c.Stop() })
+			actor.AskFor(c, router, testTimeout, identity, func(actor.Answer[int]) { c.Stop() })
 		})
 		if err := client.Await(testTimeout); err != nil {
-			t.Fatal(err)
+			t.Fatalf("Await returned %v, want nil", err)
 		}
+
 		all := records()
 		received := func(path string, i int) actor.Record { return of(all, actor.RecordReceive, path)[i] }
-		steps := []actor.Record{received("client", 0), received("router", 0), received("worker", 0), received("client", 1)}
+		steps := []actor.Record{
+			received("client", 0), received("router", 0), received("worker", 0), received("client", 1),
+		}
 		for i, r := range steps[1:] {
-			if r.Cause != steps[i].ID || r.From != steps[i].Path {
-				t.Errorf("%+v is not caused by %+v", r, steps[i])
+			if r.Cause != steps[i].ID {
+				t.Errorf("the cause of %+v is %v, want %v", r, r.Cause, steps[i].ID)
+			}
+			if r.From != steps[i].Path {
+				t.Errorf("the sender of %+v is %q, want %q", r, r.From, steps[i].Path)
 			}
 		}
 	})
@@ -70,10 +78,11 @@ func TestAwaitReturnsFailureOfConstructor(t *testing.T) {
 		sys := actor.NewSystem("s", on.Executor, actor.WithObserver(nil))
 		ref := actor.Spawn(sys, "broken", func(*actor.Context[int]) actor.Actor[int] { panic("no port") })
 		expectPanicError(t, ref.Await(time.Second), "no port")
+
 		on.run(time.Second) // The failure terminates the system.
 		expectPanicError(t, ref.Await(0), "no port")
 		if err := actor.Spawn(sys, "late", newStepper).Await(time.Second); err != actor.ErrStopped {
-			t.Errorf("for an actor that never started: %v", err)
+			t.Errorf("for an actor that never started, Await returned %v, want %v", err, actor.ErrStopped)
 		}
 	})
 }
@@ -88,10 +97,11 @@ func TestNameIsFreeAfterAwait(t *testing.T) {
 		}
 		return errors.Join(err, sys.Stop(time.Second))
 	}
+
 	actor.Explore(t, actor.Bounds{}, func(sim *actor.Simulator) error { return reuse(sim, 2) })
 	inVirtualTime(t, func(t *testing.T, on virtualTime) {
 		if err := reuse(on.Executor, 200); err != nil {
-			t.Error(err)
+			t.Errorf("reusing the name failed with %v, want no error", err)
 		}
 	})
 }
@@ -123,6 +133,8 @@ func TestAwaitInHandlerIsReported(t *testing.T) {
 }
 
 func TestCancelledWatchesAndFailedHopsAreReleased(t *testing.T) {
+	const calls = 10_000
+	const bytesPerCallMax = 50
 	sys := actor.NewSystem("s", actor.NewSimulator(1))
 	defer stop(t, sys)
 	target := actor.Spawn(sys, "target", newStepper)
@@ -130,21 +142,28 @@ func TestCancelledWatchesAndFailedHopsAreReleased(t *testing.T) {
 		for range 2 {
 			actor.Watch(c, target, func(actor.Ended) routed { return r })
 		}
-		if !actor.Unwatch(c, target) || actor.Unwatch(c, target) {
-			t.Fatal("Unwatch does not report whether a watch was pending")
+		if !actor.Unwatch(c, target) {
+			t.Fatal("Unwatch of a pending watch returned false, want true")
+		}
+		if actor.Unwatch(c, target) {
+			t.Fatal("the second Unwatch returned true, want false")
 		}
 		r.Keep(c)
 		actor.Ref[routed]{}.Forward(r, r)
 	})
+
 	grown := heapGrowth(func() {
-		for range 10_000 {
-			if failure, timeout := callRouted(router), target.Await(time.Second); failure != actor.ErrStopped || timeout != actor.ErrTimeout {
-				t.Fatal(failure, timeout)
+		for range calls {
+			if err := callRouted(router); err != actor.ErrStopped {
+				t.Fatalf("the call returned %v, want %v", err, actor.ErrStopped)
+			}
+			if err := target.Await(time.Second); err != actor.ErrTimeout {
+				t.Fatalf("Await returned %v, want %v", err, actor.ErrTimeout)
 			}
 		}
 	})
-	if grown > 500_000 {
-		t.Errorf("the heap has grown by %d bytes", grown)
+	if grown > calls*bytesPerCallMax {
+		t.Errorf("the heap has grown by %d bytes, want at most %d", grown, calls*bytesPerCallMax)
 	}
 }
 
@@ -162,6 +181,7 @@ func TestForwardEndsKeep(t *testing.T) {
 			held = r
 			c.After(time.Millisecond, routed{})
 		})
+
 		for i, want := range []error{nil, actor.ErrStopped} {
 			to := []actor.Ref[routed]{slow, {}}[i] // A request that is not accepted stays with its keeper.
 			keeper := spawnWith(sys, fmt.Sprint("keeper", i), func(c *actor.Context[routed], r routed) {
@@ -182,12 +202,28 @@ func TestSimulatorReportsARequestThatIsForwardedTwice(t *testing.T) {
 		route    func(j job, a, b, stopped actor.Ref[job])
 		reported bool
 	}{
-		"Forward":              {func(j job, a, b, _ actor.Ref[job]) { a.Forward(j, j.reply); b.Forward(j, j.reply) }, true},
-		"TryForward":           {func(j job, a, b, _ actor.Ref[job]) { a.TryForward(j, j.reply); b.TryForward(j, j.reply) }, true},
-		"after a failure":      {func(j job, a, _, stopped actor.Ref[job]) { stopped.Forward(j, j.reply); a.Forward(j, j.reply) }, true},
-		"after a refused try":  {func(j job, a, _, stopped actor.Ref[job]) { stopped.TryForward(j, j.reply); a.Forward(j, j.reply) }, false},
-		"without the requests": {func(j job, a, b, _ actor.Ref[job]) { a.Forward(j, nil); b.Forward(job{}, nil) }, false},
+		"Forward": {reported: true, route: func(j job, a, b, _ actor.Ref[job]) {
+			a.Forward(j, j.reply)
+			b.Forward(j, j.reply)
+		}},
+		"TryForward": {reported: true, route: func(j job, a, b, _ actor.Ref[job]) {
+			a.TryForward(j, j.reply)
+			b.TryForward(j, j.reply)
+		}},
+		"after a failure": {reported: true, route: func(j job, a, _, stopped actor.Ref[job]) {
+			stopped.Forward(j, j.reply)
+			a.Forward(j, j.reply)
+		}},
+		"after a rejected try": {reported: false, route: func(j job, a, _, stopped actor.Ref[job]) {
+			stopped.TryForward(j, j.reply)
+			a.Forward(j, j.reply)
+		}},
+		"without the requests": {reported: false, route: func(j job, a, b, _ actor.Ref[job]) {
+			a.Forward(j, nil)
+			b.Forward(job{}, nil)
+		}},
 	} {
+
 		sim := actor.NewSimulator(1)
 		sim.CheckRules()
 		sys := actor.NewSystem("s", sim, actor.WithObserver(nil))
@@ -196,17 +232,26 @@ func TestSimulatorReportsARequestThatIsForwardedTwice(t *testing.T) {
 				return actor.Func[job](func(_ *actor.Context[job], j job) { handle(j) })
 			})
 		}
+
 		reply := func(j job) { j.reply.Send(1) }
-		a, b, stopped := spawn("a", reply), spawn("b", reply), spawn("stopped", reply)
+		a := spawn("a", reply)
+		b := spawn("b", reply)
+		stopped := spawn("stopped", reply)
 		stopped.Stop()
 		sim.Run(time.Second)
+
 		router := spawn("router", func(j job) { c.route(j, a, b, stopped) })
 		for range 3 {
 			_, _ = actor.Call(router, time.Second, func(r actor.Reply[int]) job { return job{r} })
 		}
+
 		found := sim.Violations()
-		if c.reported != (len(found) == 1) || c.reported && !(strings.Contains(found[0].Text, "AskFor") && strings.Contains(found[0].Position, "forward_test.go")) {
-			t.Errorf("%s: %v", name, found)
+		if reported := len(found) == 1; reported != c.reported {
+			t.Fatalf("%s: the violations are %v, want one violation: %t", name, found, c.reported)
+		}
+		if c.reported {
+			mustContain(t, found[0].Text, "AskFor")
+			mustContain(t, found[0].Position, "forward_test.go")
 		}
 	}
 }

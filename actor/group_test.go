@@ -27,6 +27,7 @@ func TestOwnersAreFixed(t *testing.T) {
 			t.Errorf("the owners among %d shards are %s, want %s", n, got, want)
 		}
 	}
+
 	if !actor.Group[int](nil).Owner("a").IsZero() {
 		t.Error("an empty group has an owner")
 	}
@@ -34,6 +35,7 @@ func TestOwnersAreFixed(t *testing.T) {
 
 func TestRegularKeysAreSpreadEvenly(t *testing.T) {
 	const keys = 20_000
+	const percentMin, percentMax = 85, 115 // of an even share of the keys
 	sys := actor.NewSystem("s", actor.NewSimulator(1))
 	for _, n := range []int{2, 3, 4, 10, 16} {
 		group := actor.SpawnShards(sys, fmt.Sprint(n), newIdleShard, actor.Shards(n))
@@ -42,8 +44,14 @@ func TestRegularKeysAreSpreadEvenly(t *testing.T) {
 			for i := range keys {
 				counts[slices.Index(group, group.Owner(fmt.Sprintf(format, i)))]++
 			}
-			if slices.Min(counts)*n < keys*85/100 || slices.Max(counts)*n > keys*115/100 {
-				t.Errorf("keys of the form %s: %v", format, counts)
+
+			if slices.Min(counts)*n < keys*percentMin/100 {
+				t.Errorf("keys of the form %s: the shards have %v, want at least %d%% of an even share",
+					format, counts, percentMin)
+			}
+			if slices.Max(counts)*n > keys*percentMax/100 {
+				t.Errorf("keys of the form %s: the shards have %v, want at most %d%% of an even share",
+					format, counts, percentMax)
 			}
 		}
 	}
@@ -54,6 +62,7 @@ func TestShardsKeepTheOrderOfAKeyAndRestartAlone(t *testing.T) {
 		key string
 		n   int
 	}
+
 	actor.Explore(t, actor.Bounds{}, func(sim *actor.Simulator) error {
 		sys := actor.NewSystem("s", sim, actor.WithObserver(nil))
 		handled := map[string]*[]int{"s/0": new([]int), "s/1": new([]int)}
@@ -65,41 +74,55 @@ func TestShardsKeepTheOrderOfAKeyAndRestartAlone(t *testing.T) {
 				*handled[c.Path()] = append(*handled[c.Path()], w.n)
 			})
 		}, actor.Shards(2))
+
 		for _, w := range []write{{"a", 1}, {"b", 2}, {"a", 0}, {"b", 3}, {"a", 4}} {
 			group.Owner(w.key).Send(w)
 		}
 		sim.Run(time.Second)
+
 		stats := sys.Stats()
 		got := fmt.Sprint(*handled["s/0"], *handled["s/1"], stats[0].Restarts, stats[1].Restarts)
-		if got != "[1 4] [2 3] 1 0" {
-			return fmt.Errorf("the messages and restarts are %s", got)
+		if want := "[1 4] [2 3] 1 0"; got != want {
+			return fmt.Errorf("the messages and restarts are %s, want %s", got, want)
 		}
 		return nil
 	})
 }
 
 func TestOverridesSetTheNumberOfShards(t *testing.T) {
-	two, fixed := actor.Shards(2), actor.Fixed(actor.Shards(2), "the files are named after the shards")
+	two := actor.Shards(2)
+	fixed := actor.Fixed(actor.Shards(2), "the files are named after the shards")
 	for _, c := range []struct {
 		pattern  string
 		option   actor.Option
 		want     int
 		rejected string
 	}{
-		{"p/log", two, 5, ""}, {"p/l*", two, 5, ""}, {"**", two, 5, ""}, {"p/log/*", two, 2, ""}, {"log", two, 2, ""},
-		{"p/log", actor.Capacity(3), 5, ""}, {"**", fixed, 2, ""},
+		{"p/log", two, 5, ""},
+		{"p/l*", two, 5, ""},
+		{"**", two, 5, ""},
+		{"p/log/*", two, 2, ""},
+		{"log", two, 2, ""},
+		{"p/log", actor.Capacity(3), 5, ""},
+		{"**", fixed, 2, ""},
 		{"p/log", fixed, 2, "the number of shards of p/log is fixed: the files are named after the shards"},
 	} {
-		sim, rejected := actor.NewSimulator(1), rejectedOverrides{}
+		sim := actor.NewSimulator(1)
+		var rejected rejectedOverrides
 		sys := actor.NewSystem("s", sim, actor.WithOverride(c.pattern, actor.Shards(5)), actor.WithObserver(&rejected))
+
 		var group actor.Group[int]
 		actor.Spawn(sys, "p", func(parent *actor.Context[int]) actor.Actor[int] {
 			group = actor.SpawnShards(parent, "log", newIdleShard, c.option)
 			return newIdleShard(parent)
 		})
 		sim.Run(time.Second)
-		if len(group) != c.want || strings.Join(rejected, "") != c.rejected {
-			t.Errorf("%s: %d shards, want %d; rejected: %q", c.pattern, len(group), c.want, rejected)
+
+		if len(group) != c.want {
+			t.Errorf("%s: got %d shards, want %d", c.pattern, len(group), c.want)
+		}
+		if got := strings.Join(rejected, ""); got != c.rejected {
+			t.Errorf("%s: the rejection is %q, want %q", c.pattern, got, c.rejected)
 		}
 	}
 }
@@ -113,10 +136,12 @@ func (r *rejectedOverrides) Record(e *actor.Record) {
 }
 
 func TestOverrideOfAGroupAppliesToEachShard(t *testing.T) {
-	sys := actor.NewSystem("s", actor.NewSimulator(1), actor.WithOverride("log", actor.Capacity(1), actor.WhenFull(actor.DropNewest)))
+	override := actor.WithOverride("log", actor.Capacity(1), actor.WhenFull(actor.DropNewest))
+	sys := actor.NewSystem("s", actor.NewSimulator(1), override)
 	for _, shard := range actor.SpawnShards(sys, "log", newIdleShard, actor.Shards(3)) {
-		if got := []actor.Delivery{shard.Send(1), shard.Send(2)}; !slices.Equal(got, []actor.Delivery{actor.Accepted, actor.Dropped}) {
-			t.Errorf("%s: %v", shard.Path(), got)
+		got := []actor.Delivery{shard.Send(1), shard.Send(2)}
+		if want := []actor.Delivery{actor.Accepted, actor.Dropped}; !slices.Equal(got, want) {
+			t.Errorf("%s: the sends returned %v, want %v", shard.Path(), got, want)
 		}
 	}
 }

@@ -24,7 +24,11 @@ type virtualTime struct {
 func inVirtualTime(t *testing.T, test func(*testing.T, virtualTime)) {
 	t.Run("live", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
-			test(t, virtualTime{actor.Live(), func(d time.Duration) { time.Sleep(d); synctest.Wait() }, time.Sleep})
+			run := func(d time.Duration) {
+				time.Sleep(d)
+				synctest.Wait()
+			}
+			test(t, virtualTime{actor.Live(), run, time.Sleep})
 		})
 	})
 	t.Run("simulated", func(t *testing.T) {
@@ -47,6 +51,7 @@ func doNothing(*actor.Context[step]) {}
 
 func TestLargeBurstsKeepTheirOrderAcrossRestarts(t *testing.T) {
 	const senders, each = 4, 10_000
+	type message struct{ sender, index int }
 	for name, options := range map[string][]actor.Option{
 		"grow":        nil,
 		"on demand":   {actor.OnDemand(), actor.Capacity(1)},
@@ -58,25 +63,27 @@ func TestLargeBurstsKeepTheirOrderAcrossRestarts(t *testing.T) {
 			inVirtualTime(t, func(t *testing.T, on virtualTime) {
 				sys := newGrowingSystem(on.Executor, actor.WithObserver(nil))
 				var next [senders]int
-				sink := spawnWith(sys, "sink", func(_ *actor.Context[[2]int], m [2]int) {
-					if m[1] == next[m[0]] {
-						next[m[0]]++
+				sink := spawnWith(sys, "sink", func(_ *actor.Context[message], m message) {
+					if m.index == next[m.sender] {
+						next[m.sender]++
 					}
-					if m[1] == each/2 {
+					if m.index == each/2 {
 						panic("on purpose")
 					}
 				}, append(options, actor.Restarts(senders, time.Hour), actor.Backoff(time.Second, time.Second))...)
+
 				for sender := range senders {
 					actor.Spawn(sys, fmt.Sprint(sender), newStepper).Send(func(*actor.Context[step]) {
 						for i := range each {
-							sink.Send([2]int{sender, i})
+							sink.Send(message{sender, i})
 						}
 					})
 				}
 				on.run(time.Minute)
 				stop(t, sys)
+
 				if next != [senders]int{each, each, each, each} {
-					t.Errorf("%v of %d messages have arrived in order", next, each)
+					t.Errorf("%v messages of each sender have arrived in order, want %d", next, each)
 				}
 			})
 		})
@@ -84,13 +91,15 @@ func TestLargeBurstsKeepTheirOrderAcrossRestarts(t *testing.T) {
 }
 
 func TestLargeDropOldestMailboxKeepsTheNewest(t *testing.T) {
+	const messages, capacity = 10_000, 3000
 	inVirtualTime(t, func(t *testing.T, on virtualTime) {
 		sys := newGrowingSystem(on.Executor)
-		next := 7000
-		ref := actor.Spawn(sys, "a", newStepper, actor.Capacity(3000), actor.WhenFull(actor.DropOldest))
+		next := messages - capacity
+		ref := actor.Spawn(sys, "a", newStepper, actor.Capacity(capacity), actor.WhenFull(actor.DropOldest))
+
 		do(t, ref, func(*actor.Context[step]) {
-			for i := range 10_000 {
-				if i == 3500 {
+			for i := range messages {
+				if i == capacity+500 {
 					// A live mailbox takes one more message until the goroutine with its spillway's marker has run.
 					on.work(time.Millisecond)
 				}
@@ -102,22 +111,25 @@ func TestLargeDropOldestMailboxKeepsTheNewest(t *testing.T) {
 				})
 			}
 		})
+
 		stop(t, sys)
-		if next != 10_000 {
-			t.Errorf("the last message was %d", next-1)
+		if next != messages {
+			t.Errorf("the last message was %d, want %d", next-1, messages-1)
 		}
 	})
 }
 
 func TestBlockedSendersDoNotDisplaceMessagesFromADrain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		sys, handled := newGrowingSystem(actor.Live(), actor.WithObserver(nil)), false
+		sys := newGrowingSystem(actor.Live(), actor.WithObserver(nil))
+		handled := false
 		ref := actor.Spawn(sys, "a", newStepper, actor.Capacity(1))
 		ref.Send(func(c *actor.Context[step]) {
 			time.Sleep(time.Second)
 			ref.Send(func(*actor.Context[step]) { handled = true })
 			c.Stop()
 		})
+
 		for range 10 {
 			go ref.SendWait(doNothing)
 		}
@@ -134,6 +146,7 @@ type countedMessage struct{ disposed *atomic.Int64 }
 func (m countedMessage) Refuse(error) { m.disposed.Add(1) }
 
 func TestBacklogIsHandledOrRefusedAtATermination(t *testing.T) {
+	const each = 1000 // messages from each sender
 	for round := range 50 {
 		synctest.Test(t, func(t *testing.T) {
 			sys := newGrowingSystem(actor.Live())
@@ -143,24 +156,28 @@ func TestBacklogIsHandledOrRefusedAtATermination(t *testing.T) {
 					c.Stop()
 				}
 			})
+
+			sends := []func(countedMessage) actor.Delivery{ref.Send, ref.Send, ref.SendWait}
 			var senders sync.WaitGroup
-			for _, send := range []func(countedMessage) actor.Delivery{ref.Send, ref.Send, ref.SendWait} {
+			for _, send := range sends {
 				senders.Go(func() {
-					for range 1000 {
+					for range each {
 						send(countedMessage{&disposed})
 					}
 				})
 			}
 			senders.Wait()
 			stop(t, sys)
-			if disposed.Load() != 3000 {
-				t.Fatalf("%d of 3000 messages were handled or refused", disposed.Load())
+
+			if got, want := disposed.Load(), int64(len(sends)*each); got != want {
+				t.Fatalf("%d messages were handled or rejected, want %d", got, want)
 			}
 		})
 	}
 }
 
 func TestEdgeWaitsForASlowActorTwoHopsAway(t *testing.T) {
+	const queuedMax = 8 * actor.DefaultCapacity
 	for name, send := range map[string]func(*testing.T, actor.Ref[step], step){
 		"SendWait": func(_ *testing.T, to actor.Ref[step], m step) { to.SendWait(m) },
 		"Call":     do,
@@ -176,10 +193,11 @@ func TestEdgeWaitsForASlowActorTwoHopsAway(t *testing.T) {
 				}, actor.ServiceTime(time.Millisecond))
 				middle := spawnWith(sys, "middle", func(_ *actor.Context[int], m int) { slow.Send(m) })
 				front := actor.Spawn(sys, "front", newStepper)
+
 				for sent := range int64(5000) {
 					send(t, front, func(*actor.Context[step]) { middle.Send(0) })
-					if queued := sent - handled.Load(); queued > 8*actor.DefaultCapacity {
-						t.Fatalf("%d messages are queued", queued)
+					if queued := sent - handled.Load(); queued > queuedMax {
+						t.Fatalf("%d messages are queued, want at most %d", queued, queuedMax)
 					}
 				}
 				on.run(time.Second)
@@ -192,13 +210,15 @@ func TestEdgeGetsPastABacklogThatSustainsItself(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := newGrowingSystem(on)
 		defer stop(t, sys)
-		ref, released := actor.Spawn(sys, "a", newStepper), false
+		ref := actor.Spawn(sys, "a", newStepper)
+		released := false
 		var retry step
 		retry = func(*actor.Context[step]) {
 			if !released {
 				ref.Send(retry)
 			}
 		}
+
 		for range 1000 {
 			ref.Send(retry)
 		}
@@ -216,24 +236,29 @@ func TestBacklogInABackoffDelaysOnlyItsOwnSenders(t *testing.T) {
 		for range 200 {
 			down.Send(doNothing)
 		}
+
 		do(t, actor.Spawn(sys, "other", newStepper), doNothing)
-		if _, err := actor.Call(down, time.Second, func(actor.Reply[int]) step { return nil }); err != actor.ErrTimeout {
-			t.Errorf("a call returns %v", err)
+		_, err := actor.Call(down, time.Second, func(actor.Reply[int]) step { return nil })
+		if err != actor.ErrTimeout {
+			t.Errorf("a call returned %v, want %v", err, actor.ErrTimeout)
 		}
+
 		down.SendWait(doNothing)
 		if sys.Elapsed() != time.Hour {
-			t.Errorf("SendWait returns after %v", sys.Elapsed())
+			t.Errorf("SendWait returned after %v, want the backoff of an hour", sys.Elapsed())
 		}
 	})
 }
 
 func TestMemoryFollowsTheQueuedMessages(t *testing.T) {
+	const bytesMax = 1 << 20
 	inVirtualTime(t, func(t *testing.T, on virtualTime) {
 		sys := newGrowingSystem(on.Executor)
 		defer stop(t, sys)
 		grown := heapGrowth(func() {
 			for _, policy := range []actor.Overflow{actor.Grow, actor.Reject} {
-				ref := actor.Spawn(sys, fmt.Sprint(policy), newStepper, actor.WhenFull(policy), actor.Capacity(1_000_000))
+				options := []actor.Option{actor.WhenFull(policy), actor.Capacity(1_000_000)}
+				ref := actor.Spawn(sys, fmt.Sprint(policy), newStepper, options...)
 				do(t, ref, func(*actor.Context[step]) {
 					for range 100_000 {
 						ref.Send(doNothing)
@@ -242,39 +267,55 @@ func TestMemoryFollowsTheQueuedMessages(t *testing.T) {
 			}
 			on.run(time.Second)
 		})
-		if grown > 1<<20 {
-			t.Errorf("two empty mailboxes take %d bytes", grown)
+		if grown > bytesMax {
+			t.Errorf("two empty mailboxes take %d bytes, want at most %d", grown, bytesMax)
 		}
 	})
 }
 
 func TestOnlyUnexpectedRejectionsWarnAndOnlyOnce(t *testing.T) {
+	const messages, growLimit = 1000, 500
 	for name, c := range map[string]struct {
 		options  []actor.Option
 		requests bool
-		want     string
+		want     string // part of the warning, or empty for no warning
 	}{
-		"default":  {want: "actor s/a has not handled actor_test.step: its mailbox is full at a capacity of 64. To lose no messages, call DefaultOverflow(actor.Grow)"},
-		"runaway":  {options: []actor.Option{actor.WhenFull(actor.Grow), actor.GrowLimit(500)}, want: "the limit of 500 messages"},
+		"default": {
+			want: "actor s/a has not handled actor_test.step: its mailbox is full at a capacity of 64. " +
+				"To lose no messages, call DefaultOverflow(actor.Grow)",
+		},
+		"runaway": {
+			options: []actor.Option{actor.WhenFull(actor.Grow), actor.GrowLimit(growLimit)},
+			want:    "the limit of 500 messages",
+		},
 		"chosen":   {options: []actor.Option{actor.WhenFull(actor.Reject)}},
 		"requests": {requests: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inVirtualTime(t, func(t *testing.T, on virtualTime) {
-				stderr, sys := captureStderr(t), actor.NewSystem("s", on.Executor)
+				stderr := captureStderr(t)
+				sys := actor.NewSystem("s", on.Executor)
 				defer stop(t, sys)
 				ref := actor.Spawn(sys, "a", newStepper, c.options...)
+
 				do(t, ref, func(self *actor.Context[step]) {
-					for range 1000 {
+					for range messages {
 						if c.requests {
-							actor.AskFor(self, ref, time.Second, func(actor.Reply[int]) step { return doNothing }, func(actor.Answer[int]) {})
+							build := func(actor.Reply[int]) step { return doNothing }
+							actor.AskFor(self, ref, time.Second, build, func(actor.Answer[int]) {})
 						} else {
 							ref.Send(doNothing)
 						}
 					}
 				})
-				if got := stderr(); !strings.Contains(got, c.want) || strings.Count(got, "\n") != min(len(c.want), 1) || sys.Stats()[0].Rejected < 500 {
-					t.Errorf("standard error has %q, and the counters are %+v", got, sys.Stats())
+
+				got := stderr()
+				mustContain(t, got, c.want)
+				if lines := min(len(c.want), 1); strings.Count(got, "\n") != lines {
+					t.Errorf("standard error has %q, want %d lines", got, lines)
+				}
+				if rejected := sys.Stats()[0].Rejected; rejected < messages-growLimit {
+					t.Errorf("%d messages were rejected, want at least %d", rejected, messages-growLimit)
 				}
 			})
 		})
@@ -287,16 +328,18 @@ func TestEdgeDoesNotWaitForAnAbandonedActor(t *testing.T) {
 		defer stop(t, sys)
 		parent := actor.Spawn(sys, "parent", newStepper)
 		parent.Send(func(c *actor.Context[step]) {
-			hung := spawnWith(c, "hung", func(*actor.Context[int], int) { on.work(time.Minute) }, actor.ServiceTime(time.Minute))
+			hang := func(*actor.Context[int], int) { on.work(time.Minute) }
+			hung := spawnWith(c, "hung", hang, actor.ServiceTime(time.Minute))
 			for i := range 100 {
 				hung.Send(i)
 			}
 			panic("on purpose")
 		})
 		on.run(time.Second)
+
 		do(t, parent, doNothing)
 		if sys.Elapsed() > actor.DefaultStopWithin {
-			t.Errorf("the call has returned after %v", sys.Elapsed())
+			t.Errorf("the call returned after %v, want at most %v", sys.Elapsed(), actor.DefaultStopWithin)
 		}
 		on.run(2 * time.Hour)
 	})

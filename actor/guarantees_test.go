@@ -28,10 +28,14 @@ func newStepper(*actor.Context[step]) actor.Actor[step] {
 // do runs f in an actor, and waits for it.
 func do(t *testing.T, ref actor.Ref[step], f step) {
 	t.Helper()
-	if _, err := actor.Call(ref, testTimeout, func(r actor.Reply[bool]) step {
-		return func(c *actor.Context[step]) { f(c); r.Send(true) }
-	}); err != nil {
-		t.Fatal(err)
+	_, err := actor.Call(ref, testTimeout, func(r actor.Reply[bool]) step {
+		return func(c *actor.Context[step]) {
+			f(c)
+			r.Send(true)
+		}
+	})
+	if err != nil {
+		t.Fatalf("the call to %s returned %v, want a reply", ref.Path(), err)
 	}
 }
 
@@ -42,19 +46,29 @@ func TestManyRepliesKeepTheirOrder(t *testing.T) {
 			sys := actor.NewSystem("s", on)
 			defer stop(t, sys)
 			server := actor.Spawn(sys, "server", newStepper, actor.Capacity(requests+1))
+			client := actor.Spawn(sys, "client", newStepper, actor.Capacity(1), actor.WhenFull(policy))
+
 			result := make(chan []int, 1)
-			actor.Spawn(sys, "client", newStepper, actor.Capacity(1), actor.WhenFull(policy)).Send(func(c *actor.Context[step]) {
+			client.Send(func(c *actor.Context[step]) {
 				var got []int
+				collect := func(a actor.Answer[int]) step {
+					return func(*actor.Context[step]) { got = append(got, a.Value) }
+				}
 				actor.Watch(c, server, func(actor.Ended) step { return func(*actor.Context[step]) { result <- got } })
 				for i := range requests {
-					actor.Ask(c, server, testTimeout, func(r actor.Reply[int]) step { return func(*actor.Context[step]) { r.Send(i) } },
-						func(a actor.Answer[int]) step { return func(*actor.Context[step]) { got = append(got, a.Value) } })
+					build := func(r actor.Reply[int]) step { return func(*actor.Context[step]) { r.Send(i) } }
+					actor.Ask(c, server, testTimeout, build, collect)
 				}
 				server.Stop()
 			})
 			settle(on)
-			if got := <-result; len(got) != requests || !slices.IsSorted(got) {
-				t.Errorf("%d of %d replies came before Ended; sorted: %v", len(got), requests, slices.IsSorted(got))
+
+			got := <-result
+			if len(got) != requests {
+				t.Errorf("%d replies came before Ended, want %d", len(got), requests)
+			}
+			if !slices.IsSorted(got) {
+				t.Error("the replies are not in the order of their requests")
 			}
 		})
 	}
@@ -64,10 +78,15 @@ func TestTimerThatIsAlwaysDueDoesNotStarveMailbox(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("s", on)
 		defer stop(t, sys)
-		ref, ticks := actor.Spawn(sys, "poller", newStepper), 0
+		ref := actor.Spawn(sys, "poller", newStepper)
+		ticks := 0
 		var tick step
-		tick = func(c *actor.Context[step]) { ticks++; c.After(0, tick) }
+		tick = func(c *actor.Context[step]) {
+			ticks++
+			c.After(0, tick)
+		}
 		ref.Send(tick)
+
 		for seen := 0; seen < 3; {
 			if simulator, ok := on.(*actor.Simulator); ok {
 				simulator.Step()
@@ -78,16 +97,20 @@ func TestTimerThatIsAlwaysDueDoesNotStarveMailbox(t *testing.T) {
 }
 
 func TestSendWaitBlocksDuringRestart(t *testing.T) {
+	const messages = 1000
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("s", on, actor.WithObserver(nil))
 		ref := actor.Spawn(sys, "consumer", newStepper, actor.Backoff(20*time.Millisecond, time.Minute))
 		ref.Send(func(*actor.Context[step]) { panic("once") })
+
 		handled := 0
-		for range 1000 {
+		for range messages {
 			ref.SendWait(func(*actor.Context[step]) { handled++ })
 		}
-		if stop(t, sys); handled != 1000 {
-			t.Errorf("%d of 1000 messages were handled", handled)
+
+		stop(t, sys)
+		if handled != messages {
+			t.Errorf("%d messages were handled, want %d", handled, messages)
 		}
 	})
 }
@@ -96,14 +119,20 @@ func TestRestartDoesNotWaitForSendersThatWaitForIt(t *testing.T) {
 	fail := func(*actor.Context[step]) { panic("once") }
 	for name, start := range map[string]func(sys *actor.System, flood func(actor.Ref[step])) actor.Ref[step]{
 		"a sibling": func(sys *actor.System, flood func(actor.Ref[step])) actor.Ref[step] {
-			sink := actor.Spawn(sys, "sink", newStepper, actor.Capacity(1), actor.WhenFull(actor.Wait), actor.OneForAll())
+			sink := actor.Spawn(sys, "sink", newStepper,
+				actor.Capacity(1), actor.WhenFull(actor.Wait), actor.OneForAll())
 			actor.Spawn(sys, "sibling", newStepper, actor.OneForAll()).Send(func(*actor.Context[step]) { flood(sink) })
 			return sink
 		},
+
 		"its own work": func(sys *actor.System, flood func(actor.Ref[step])) actor.Ref[step] {
 			ref := actor.Spawn(sys, "reader", newStepper, actor.Capacity(1), actor.StopWithin(time.Hour))
 			ref.Send(func(c *actor.Context[step]) {
-				actor.Do(c, func(context.Context) (int, error) { flood(ref); return 0, nil }, func(actor.Answer[int]) step { return nil })
+				work := func(context.Context) (int, error) {
+					flood(ref)
+					return 0, nil
+				}
+				actor.Do(c, work, func(actor.Answer[int]) step { return nil })
 			})
 			return ref
 		},
@@ -112,6 +141,7 @@ func TestRestartDoesNotWaitForSendersThatWaitForIt(t *testing.T) {
 			onBoth(t, func(t *testing.T, on actor.Executor) {
 				sys := actor.NewSystem("s", on, actor.WithObserver(nil))
 				defer stop(t, sys)
+
 				handled := make(chan int, 50)
 				start(sys, func(to actor.Ref[step]) {
 					to.SendWait(fail)
@@ -120,11 +150,12 @@ func TestRestartDoesNotWaitForSendersThatWaitForIt(t *testing.T) {
 					}
 				})
 				settle(on)
+
 				for want := range cap(handled) {
 					select {
 					case got := <-handled:
 						if got != want {
-							t.Fatalf("message %d came in place of %d", got, want)
+							t.Fatalf("got message %d, want %d", got, want)
 						}
 					case <-time.After(testTimeout):
 						t.Fatal("the restart does not complete")
@@ -137,16 +168,24 @@ func TestRestartDoesNotWaitForSendersThatWaitForIt(t *testing.T) {
 
 // A goroutine that keeps waking another one is never durably blocked, so the fake clock would not advance.
 func TestBlockedSenderLetsParkedActorSleep(t *testing.T) {
+	const messages, backoff = 20, time.Hour
 	synctest.Test(t, func(t *testing.T) {
 		sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(nil))
-		ref := actor.Spawn(sys, "consumer", newStepper, actor.OnDemand(), actor.Capacity(1), actor.Backoff(time.Hour, time.Hour))
+		ref := actor.Spawn(sys, "consumer", newStepper,
+			actor.OnDemand(), actor.Capacity(1), actor.Backoff(backoff, backoff))
 		ref.Send(func(*actor.Context[step]) { panic("once") })
+
 		handled := 0
-		for range 20 {
+		for range messages {
 			ref.SendWait(func(*actor.Context[step]) { handled++ })
 		}
-		if stop(t, sys); handled != 20 || sys.Elapsed() != time.Hour {
-			t.Errorf("%d of 20 messages were handled after %v", handled, sys.Elapsed())
+		stop(t, sys)
+
+		if handled != messages {
+			t.Errorf("%d messages were handled, want %d", handled, messages)
+		}
+		if sys.Elapsed() != backoff {
+			t.Errorf("the messages took %v, want %v", sys.Elapsed(), backoff)
 		}
 	})
 }
@@ -154,14 +193,17 @@ func TestBlockedSenderLetsParkedActorSleep(t *testing.T) {
 func TestSimulatedHandlerDoesNotWaitForBackoff(t *testing.T) {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("s", simulator, actor.WithObserver(nil))
-	sink := actor.Spawn(sys, "sink", func(*actor.Context[step]) actor.Actor[step] { panic("down") }, actor.WhenFull(actor.Wait), actor.Backoff(time.Minute, time.Minute))
+	sink := actor.Spawn(sys, "sink", func(*actor.Context[step]) actor.Actor[step] { panic("down") },
+		actor.WhenFull(actor.Wait), actor.Backoff(time.Minute, time.Minute))
 	actor.Spawn(sys, "source", newStepper).Send(func(*actor.Context[step]) {
 		for range 100 {
 			sink.Send(nil)
 		}
 	})
-	if simulator.Run(time.Second); simulator.Elapsed() != time.Second {
-		t.Errorf("a run of one second took %v", simulator.Elapsed())
+
+	simulator.Run(time.Second)
+	if simulator.Elapsed() != time.Second {
+		t.Errorf("the run took %v, want 1s", simulator.Elapsed())
 	}
 }
 
@@ -174,24 +216,43 @@ func TestHugeCapacityTakesNoHugeMemory(t *testing.T) {
 }
 
 func TestBackoffGrowsToItsMaximumAndStartsAgainAfterRecovery(t *testing.T) {
+	const (
+		backoffMin   = 2 * time.Second
+		backoffMax   = time.Minute
+		failedStarts = 7                // enough to reach backoffMax, and to stay there once
+		uptime       = 11 * time.Second // of the only incarnation that starts; long enough to count as a recovery
+	)
 	simulator := actor.NewSimulator(1)
+	sys := actor.NewSystem("s", simulator, actor.WithObserver(nil))
+
 	var began []time.Duration
-	actor.Spawn(actor.NewSystem("s", simulator, actor.WithObserver(nil)), "client", func(c *actor.Context[step]) actor.Actor[step] {
-		if began = append(began, c.Elapsed()); c.Restarts() != 7 {
+	actor.Spawn(sys, "client", func(c *actor.Context[step]) actor.Actor[step] {
+		began = append(began, c.Elapsed())
+		if c.Restarts() != failedStarts {
 			panic("the database is down")
 		}
-		c.After(11*time.Second, func(*actor.Context[step]) { panic("down again") })
+		c.After(uptime, func(*actor.Context[step]) { panic("down again") })
 		return newStepper(c)
-	}, actor.Backoff(2*time.Second, time.Minute))
+	}, actor.Backoff(backoffMin, backoffMax))
 	simulator.Run(200 * time.Second)
-	if got := fmt.Sprint(began); got != "[0s 2s 6s 14s 30s 1m2s 2m2s 3m2s 3m15s 3m19s]" {
-		t.Errorf("incarnations began at %s", got)
+
+	want := []time.Duration{0}
+	for _, gap := range []time.Duration{
+		backoffMin, 2 * backoffMin, 4 * backoffMin, 8 * backoffMin, 16 * backoffMin, // The backoff doubles,
+		backoffMax, backoffMax, // stays at its maximum,
+		uptime + backoffMin, 2 * backoffMin, // and starts again after the recovery.
+	} {
+		want = append(want, want[len(want)-1]+gap)
+	}
+	if !slices.Equal(began, want) {
+		t.Errorf("the incarnations began at %v, want %v", began, want)
 	}
 }
 
 func TestStopTakesEffectWhenItsHandlerReturns(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
-		sys, handled := actor.NewSystem("s", on), make(chan string, 2)
+		sys := actor.NewSystem("s", on)
+		handled := make(chan string, 2)
 		ref := actor.Spawn(sys, "a", newStepper)
 		do(t, ref, func(*actor.Context[step]) { // A live actor takes these two messages in one burst.
 			ref.Send(func(c *actor.Context[step]) { c.Stop() })
@@ -200,8 +261,10 @@ func TestStopTakesEffectWhenItsHandlerReturns(t *testing.T) {
 				ref.Send(func(*actor.Context[step]) { handled <- "sent after the stop" })
 			})
 		})
-		if err := sys.Stop(testTimeout); err != nil || len(handled) != 1 {
-			t.Errorf("%d messages were handled after Stop, expected 1 (%v)", len(handled), err)
+
+		stop(t, sys)
+		if len(handled) != 1 {
+			t.Errorf("%d messages were handled after Stop, want 1", len(handled))
 		}
 	})
 }
@@ -209,7 +272,8 @@ func TestStopTakesEffectWhenItsHandlerReturns(t *testing.T) {
 func TestActorThatNeverStartsCanBeStopped(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("s", on, actor.WithObserver(nil))
-		actor.Spawn(sys, "broken", func(*actor.Context[step]) actor.Actor[step] { panic("always") }, actor.Restarts(math.MaxInt, time.Hour))
+		actor.Spawn(sys, "broken", func(*actor.Context[step]) actor.Actor[step] { panic("always") },
+			actor.Restarts(math.MaxInt, time.Hour))
 		stop(t, sys)
 	})
 }
@@ -217,11 +281,14 @@ func TestActorThatNeverStartsCanBeStopped(t *testing.T) {
 func TestCallTimesOutWhileItWaitsForSpace(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("s", on, actor.WithObserver(nil))
-		ref := actor.Spawn(sys, "sink", newStepper, actor.Capacity(1), actor.WhenFull(actor.Wait), actor.Backoff(time.Hour, time.Hour))
+		ref := actor.Spawn(sys, "sink", newStepper,
+			actor.Capacity(1), actor.WhenFull(actor.Wait), actor.Backoff(time.Hour, time.Hour))
 		ref.Send(func(*actor.Context[step]) { panic("down") })
+
 		for range 10 {
-			if _, err := actor.Call(ref, time.Millisecond, func(actor.Reply[int]) step { return nil }); err != actor.ErrTimeout {
-				t.Fatal(err)
+			_, err := actor.Call(ref, time.Millisecond, func(actor.Reply[int]) step { return nil })
+			if err != actor.ErrTimeout {
+				t.Fatalf("the call returned %v, want %v", err, actor.ErrTimeout)
 			}
 		}
 		expectPanicError(t, sys.Stop(testTimeout), "down")
@@ -234,12 +301,25 @@ func TestReverseStopContinuesAfterHungChild(t *testing.T) {
 	stopped := make(chan string, 1)
 	actor.Spawn(sys, "store", func(*actor.Context[query]) actor.Actor[query] { return &echoActor{stopped: stopped} })
 	actor.Spawn(sys, "writer", newStepper, actor.ServiceTime(time.Hour))
-	var hung *actor.HungError
-	if err := sys.Stop(time.Second); !errors.As(err, &hung) || !slices.Equal(hung.Paths, []string{"writer"}) || len(stopped) != 1 {
-		t.Errorf("the stop returned %v, and Stopped of the store ran %d times", err, len(stopped))
+
+	expectHung(t, sys.Stop(time.Second), "writer")
+	if len(stopped) != 1 {
+		t.Errorf("Stopped of the store ran %d times, want once", len(stopped))
 	}
 	if simulator.Elapsed() > time.Second {
-		t.Errorf("the stop took %v", simulator.Elapsed())
+		t.Errorf("the stop took %v, want at most its timeout of 1s", simulator.Elapsed())
+	}
+}
+
+// expectHung checks that err is a HungError that names only the given actor.
+func expectHung(t *testing.T, err error, path string) {
+	t.Helper()
+	hung, ok := errors.AsType[*actor.HungError](err)
+	if !ok {
+		t.Fatalf("Stop returned %v, want a HungError", err)
+	}
+	if !slices.Equal(hung.Paths, []string{path}) {
+		t.Errorf("the hung actors are %q, want only %q", hung.Paths, path)
 	}
 }
 
@@ -256,6 +336,7 @@ func heapGrowth(f func()) int64 {
 
 func TestLongLivedActorsDoNotAccumulateMemory(t *testing.T) {
 	const rounds = 10_000
+	const bytesPerRoundMax = 20
 	for name, round := range map[string]func(sys *actor.System, server actor.Ref[step]){
 		"watchers that terminate": func(sys *actor.System, server actor.Ref[step]) {
 			actor.Spawn(sys, "watcher", newStepper).Send(func(c *actor.Context[step]) {
@@ -263,6 +344,7 @@ func TestLongLivedActorsDoNotAccumulateMemory(t *testing.T) {
 				c.Stop()
 			})
 		},
+
 		"watched actors that terminate": func(_ *actor.System, server actor.Ref[step]) {
 			server.Send(func(c *actor.Context[step]) {
 				child := actor.Spawn(c, "child", newStepper)
@@ -270,22 +352,28 @@ func TestLongLivedActorsDoNotAccumulateMemory(t *testing.T) {
 				child.Stop()
 			})
 		},
-		"kept requests that are answered": func(_ *actor.System, server actor.Ref[step]) {
+
+		"kept requests that get a reply": func(_ *actor.System, server actor.Ref[step]) {
 			_, _ = actor.Call(server, time.Hour, func(r actor.Reply[int]) step {
-				return func(c *actor.Context[step]) { r.Keep(c); r.Send(1) }
+				return func(c *actor.Context[step]) {
+					r.Keep(c)
+					r.Send(1)
+				}
 			})
 		},
 	} {
 		simulator := actor.NewSimulator(1)
 		sys := actor.NewSystem("s", simulator)
 		server := actor.Spawn(sys, "server", newStepper)
-		if grown := heapGrowth(func() {
+
+		grown := heapGrowth(func() {
 			for range rounds {
 				round(sys, server)
 				simulator.Run(0)
 			}
-		}); grown > 20*rounds {
-			t.Errorf("%s: %d bytes remain for each", name, grown/rounds)
+		})
+		if grown > bytesPerRoundMax*rounds {
+			t.Errorf("%s: %d bytes remain for each, want at most %d", name, grown/rounds, bytesPerRoundMax)
 		}
 		stop(t, sys)
 	}
@@ -296,9 +384,10 @@ func TestSimulatorReportsDeadlockOfWaitMailboxes(t *testing.T) {
 	simulator.CheckRules()
 	startDeadlock(actor.NewSystem("s", simulator), func() {})
 	simulator.Run(time.Second)
-	if found := simulator.Violations(); len(found) != 1 || !strings.Contains(found[0].Text, "deadlock") || !strings.Contains(found[0].Position, "guarantees_test.go:") {
-		t.Error(found)
-	}
+
+	found := onlyViolation(t, simulator.Violations())
+	mustContain(t, found.Text, "deadlock")
+	mustContain(t, found.Position, "guarantees_test.go:")
 }
 
 // startDeadlock makes two actors with the policy Wait fill each other's mailboxes, after each has called ready.
@@ -317,15 +406,18 @@ func startDeadlock(sys *actor.System, ready func()) {
 
 // The two actors never recover, so their goroutines outlive the test.
 func TestWatchdogReportsDeadlockOfWaitMailboxes(t *testing.T) {
-	records, both := make(recordChannel, 1000), make(chan struct{})
+	records := newRecordChannel()
+	both := make(chan struct{})
 	sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(records), actor.WithWatchdog(30*time.Millisecond))
 	defer sys.BeginStop(0)
+
 	startDeadlock(sys, func() {
 		select {
 		case both <- struct{}{}:
 		case <-both:
 		}
 	})
+
 	for !strings.Contains(records.await(t, actor.RecordBlocked, "b").Err.Error(), "deadlock") {
 	}
 }
@@ -336,38 +428,52 @@ type mailer struct{ release chan struct{} }
 func (m mailer) sendWaitingMail() { <-m.release }
 
 func TestWatchdogBlamesSinkButNotItsSender(t *testing.T) {
-	records, m := make(recordChannel, 1000), mailer{make(chan struct{})}
-	sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(records), actor.WithWatchdog(300*time.Millisecond))
+	const threshold = 300 * time.Millisecond
+	records := newRecordChannel()
+	m := mailer{make(chan struct{})}
+	sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(records), actor.WithWatchdog(threshold))
 	defer stop(t, sys)
+
 	sink := actor.Spawn(sys, "sink", newStepper, actor.WhenFull(actor.Wait))
 	actor.Spawn(sys, "sender", newStepper).Send(func(*actor.Context[step]) {
 		for range 1000 {
 			sink.Send(func(*actor.Context[step]) { m.sendWaitingMail() })
 		}
 	})
+
 	first := <-records
-	time.Sleep(300 * time.Millisecond)
-	if first.Path != "sink" || len(records) > 0 {
-		t.Errorf("the watchdog reported %q, and %d more", first.Path, len(records))
+	time.Sleep(threshold)
+	if first.Path != "sink" {
+		t.Errorf("the watchdog reported %q, want sink", first.Path)
+	}
+	if len(records) > 0 {
+		t.Errorf("the watchdog made %d more reports, want none", len(records))
 	}
 	close(m.release)
 }
 
 func TestWatchdogDoesNotReportBacklog(t *testing.T) {
 	t.Parallel()
-	records := make(recordChannel, 1000)
-	sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(records), actor.WithWatchdog(600*time.Millisecond))
-	ref, slow := actor.Spawn(sys, "busy", newStepper), func(*actor.Context[step]) { time.Sleep(20 * time.Millisecond) }
+	// Each handler stays far below the threshold, but each backlog as a whole exceeds it.
+	const threshold, handlerTime, backlog = 600 * time.Millisecond, 20 * time.Millisecond, 50
+	records := newRecordChannel()
+	sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(records), actor.WithWatchdog(threshold))
+	ref := actor.Spawn(sys, "busy", newStepper)
+	slow := func(*actor.Context[step]) { time.Sleep(handlerTime) }
+
 	do(t, ref, func(c *actor.Context[step]) {
-		for range 50 {
+		for range backlog {
 			c.After(0, slow) // One round of timers.
 		}
 	})
-	for range 50 {
+
+	for range backlog {
 		ref.Send(slow)
 	}
-	if stop(t, sys); len(records) > 0 {
-		t.Error((<-records).Err)
+
+	stop(t, sys)
+	if len(records) > 0 {
+		t.Errorf("the watchdog reported %v, want no report", (<-records).Err)
 	}
 }
 
@@ -377,11 +483,12 @@ func ExampleReply_Keep() {
 		var waiting []actor.Reply[string]
 		return actor.Func[actor.Reply[string]](func(c *actor.Context[actor.Reply[string]], r actor.Reply[string]) {
 			r.Keep(c)
-			waiting = append(waiting, r) // to be answered later
+			waiting = append(waiting, r) // to reply later
 			c.Stop()
 		})
 	})
-	_, err := actor.CallContext(context.Background(), clerk, func(r actor.Reply[string]) actor.Reply[string] { return r })
+	request := func(r actor.Reply[string]) actor.Reply[string] { return r }
+	_, err := actor.CallContext(context.Background(), clerk, request)
 	fmt.Println(err)
 	// Output: actor: the actor has stopped
 }

@@ -34,16 +34,23 @@ func (d *messageLog) expect(t *testing.T, want ...string) {
 }
 
 func TestPausedHostHandlesNothingUntilResumed(t *testing.T) {
-	w, d := actor.NewSimulator(1), &messageLog{}
+	w := actor.NewSimulator(1)
+	d := &messageLog{}
 	m := w.NewHost()
-	paused, running := d.on(m, "paused", 20*ms, 90*ms), d.on(w, "beside", 20*ms)
+	paused := d.on(m, "paused", 20*ms, 90*ms)
+	running := d.on(w, "running", 20*ms)
 	w.Run(10 * ms)
+
 	m.Pause()
-	w.At(30*ms, func() { paused.Send("first"); running.Send("meanwhile") })
+	w.At(30*ms, func() {
+		paused.Send("first")
+		running.Send("meanwhile")
+	})
 	w.At(40*ms, func() { paused.Send("second") })
 	w.At(70*ms, m.Resume)
 	w.Run(50 * ms)
-	d.expect(t, "20ms beside timer 20ms", "30ms beside meanwhile")
+	d.expect(t, "20ms running timer 20ms", "30ms running meanwhile")
+
 	d.entries = nil
 	w.Run(50 * ms)
 	d.expect(t, "70ms paused timer 20ms", "70ms paused first", "70ms paused second", "90ms paused timer 90ms")
@@ -53,19 +60,27 @@ func TestPausedHostQueuesEnterCallsInOrder(t *testing.T) {
 	m := actor.NewSimulator(1).NewHost()
 	var entered []int
 	enter := func(n int) { m.Enter(func() { entered = append(entered, n) }) }
+
 	enter(1)
 	m.Pause()
 	enter(2)
 	m.Pause()
 	enter(3)
-	if !m.Paused() || !slices.Equal(entered, []int{1}) {
-		t.Fatalf("entered during the pause: %v", entered)
+	if !m.Paused() {
+		t.Fatal("Paused returned false after Pause, want true")
 	}
+	if want := []int{1}; !slices.Equal(entered, want) {
+		t.Fatalf("during the pause, the calls %v have run, want %v", entered, want)
+	}
+
 	m.Resume()
 	m.Resume()
 	enter(4)
-	if m.Paused() || !slices.Equal(entered, []int{1, 2, 3, 4}) {
-		t.Errorf("entered: %v", entered)
+	if m.Paused() {
+		t.Error("Paused returned true after Resume, want false")
+	}
+	if want := []int{1, 2, 3, 4}; !slices.Equal(entered, want) {
+		t.Errorf("after the pause, the calls %v have run, want %v", entered, want)
 	}
 }
 
@@ -78,8 +93,12 @@ func TestSetClockShiftsOnlyTheHostsWallClock(t *testing.T) {
 			seen = append(seen, fmt.Sprint(c.Now().Sub(w.Now()), " ", c.Elapsed()))
 		})
 	})
+
 	for at, ahead := range map[time.Duration]time.Duration{0: 0, 10 * ms: time.Hour, 20 * ms: -time.Minute} {
-		w.At(at, func() { m.SetClock(ahead); clock.Send(0) })
+		w.At(at, func() {
+			m.SetClock(ahead)
+			clock.Send(0)
+		})
 	}
 	w.Run(30 * ms)
 	if want := []string{"0s 0s", "1h0m0s 10ms", "-1m0s 20ms"}; !slices.Equal(seen, want) {
@@ -89,12 +108,15 @@ func TestSetClockShiftsOnlyTheHostsWallClock(t *testing.T) {
 
 // A pause changes the timing of a run, but the run is still deterministic.
 func TestPausesAreDeterministic(t *testing.T) {
+	const hosts, messages = 4, 20
+	timers := []time.Duration{7 * ms, 31 * ms}
 	run := func(seed uint64) []string {
-		w, d := actor.NewSimulator(seed), &messageLog{}
-		for i := range 4 {
+		w := actor.NewSimulator(seed)
+		d := &messageLog{}
+		for i := range hosts {
 			m := w.NewHost()
-			ref := d.on(m, fmt.Sprint("n", i), 7*ms, 31*ms)
-			for k := range 20 {
+			ref := d.on(m, fmt.Sprint("n", i), timers...)
+			for k := range messages {
 				w.At(time.Duration(w.Rand().IntN(100))*ms, func() { ref.Send(fmt.Sprint(k)) })
 			}
 			w.At(time.Duration(w.Rand().IntN(50))*ms, m.Pause)
@@ -103,13 +125,14 @@ func TestPausesAreDeterministic(t *testing.T) {
 		w.Run(time.Second)
 		return d.entries
 	}
+
 	for seed := range uint64(20) {
 		first := run(seed)
-		if len(first) != 4*22 {
-			t.Fatalf("seed %d: %d of %d messages and timers were handled", seed, len(first), 4*22)
+		if want := hosts * (messages + len(timers)); len(first) != want {
+			t.Fatalf("seed %d: %d messages and timers were handled, want %d", seed, len(first), want)
 		}
-		if !slices.Equal(first, run(seed)) {
-			t.Fatalf("seed %d gave two runs", seed)
+		if second := run(seed); !slices.Equal(first, second) {
+			t.Fatalf("seed %d: the second run handled %q, want %q", seed, second, first)
 		}
 	}
 }
@@ -117,7 +140,8 @@ func TestPausesAreDeterministic(t *testing.T) {
 func TestInputOfAHostWaitsForAnActorWithAServiceTime(t *testing.T) {
 	// Each actor starts at its first service time, so slow handles its messages from 20ms on.
 	start := func(capacity int) (*actor.Simulator, *actor.Host, actor.Ref[string], *messageLog) {
-		sim, d := actor.NewSimulator(1), &messageLog{}
+		sim := actor.NewSimulator(1)
+		d := &messageLog{}
 		host := sim.NewHost()
 		slow := actor.Spawn(actor.NewSystem("slow", host), "slow", func(*actor.Context[string]) actor.Actor[string] {
 			return actor.Func[string](func(c *actor.Context[string], text string) {
@@ -125,6 +149,7 @@ func TestInputOfAHostWaitsForAnActorWithAServiceTime(t *testing.T) {
 			})
 		}, actor.Capacity(capacity), actor.ServiceTime(10*ms))
 		quick := d.on(host, "quick")
+
 		sim.At(10*ms, func() {
 			for _, text := range []string{"a", "b", "c"} {
 				host.Enter(func() { slow.SendWait(text) })
@@ -133,6 +158,7 @@ func TestInputOfAHostWaitsForAnActorWithAServiceTime(t *testing.T) {
 		})
 		return sim, host, slow, d
 	}
+
 	t.Run("space", func(t *testing.T) {
 		sim, _, _, d := start(3)
 		sim.Run(time.Second)
@@ -155,7 +181,7 @@ func TestInputOfAHostWaitsForAnActorWithAServiceTime(t *testing.T) {
 		sim.At(5*ms, func() { slow.Stop() })
 		sim.Run(time.Second)
 		if !slices.ContainsFunc(d.entries, func(entry string) bool { return strings.HasSuffix(entry, "quick d") }) {
-			t.Errorf("the input is still blocked after %q", d.entries)
+			t.Errorf("handled %q, want the input to reach quick too", d.entries)
 		}
 	})
 }

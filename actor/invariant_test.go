@@ -45,20 +45,28 @@ func watchInvariants(sim *actor.Simulator) *[]*actor.InvariantError {
 
 func TestAnInvariantFailsAtTheStepOfTheActorThatItReads(t *testing.T) {
 	sim := actor.NewSimulator(1)
-	broken, checks := watchInvariants(sim), 0
+	broken := watchInvariants(sim)
+	checks := 0
 	office := actor.NewSystem("office", sim)
 	spawnAuditor(office, &checks)
 	other := actor.Spawn(office, "other", newAccount)
 	sim.Run(time.Second)
+
 	for range 2 { // The account does not exist at first, and is later replaced together with its system.
 		a := actor.Spawn(actor.NewSystem("bank", sim), "accounts/a", newAccount)
 		a.Send(5)
 		sim.Run(time.Second)
+
 		before := checks
 		other.Send(-1)
-		if sim.Run(0); checks != before || len(*broken) > 0 {
-			t.Fatalf("a step of an unrelated actor caused %d checks; broken: %v", checks-before, *broken)
+		sim.Run(0)
+		if checks != before {
+			t.Fatalf("a step of an unrelated actor caused %d checks, want 0", checks-before)
 		}
+		if len(*broken) > 0 {
+			t.Fatalf("the broken invariants are %v, want none", *broken)
+		}
+
 		if sim.Elapsed() > 2*time.Second {
 			a.Send(-7)
 			a.Send(-1)
@@ -66,29 +74,39 @@ func TestAnInvariantFailsAtTheStepOfTheActorThatItReads(t *testing.T) {
 		}
 	}
 	sim.Run(time.Second)
-	want := `invariant "no overdraft" is broken at 3.000 s, after accounts/a of bank has handled int -7: the balance is -2`
-	if len(*broken) != 1 || (*broken)[0].Error() != want {
-		t.Errorf("got %v, want only %s", *broken, want)
+
+	want := `invariant "no overdraft" is broken at 3.000 s, ` +
+		`after accounts/a of bank has handled int -7: the balance is -2`
+	if len(*broken) != 1 {
+		t.Fatalf("got %v, want only %s", *broken, want)
+	}
+	if got := (*broken)[0].Error(); got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }
 
 func TestAnInvariantEndsWithItsIncarnation(t *testing.T) {
 	sim := actor.NewSimulator(1)
-	broken, checks := watchInvariants(sim), 0
+	broken := watchInvariants(sim)
+	checks := 0
 	auditor := spawnAuditor(actor.NewSystem("office", sim, actor.WithObserver(nil)), &checks)
 	a := actor.Spawn(actor.NewSystem("bank", sim), "accounts/a", newAccount)
 	auditor.Send(0)
 	sim.Run(time.Second)
+
 	checks = 0
 	a.Send(1)
-	if sim.Run(time.Second); checks != 1 {
-		t.Errorf("%d checks for one step after a restart", checks)
+	sim.Run(time.Second)
+	if checks != 1 {
+		t.Errorf("one step after a restart caused %d checks, want 1", checks)
 	}
+
 	auditor.Stop()
 	sim.Run(time.Second)
 	a.Send(-5)
-	if sim.Run(time.Second); len(*broken) > 0 {
-		t.Errorf("the invariant of a stopped actor is still checked: %v", *broken)
+	sim.Run(time.Second)
+	if len(*broken) > 0 {
+		t.Errorf("after the auditor has stopped, the broken invariants are %v, want none", *broken)
 	}
 }
 
@@ -101,21 +119,27 @@ func TestABrokenInvariantPanicsUnlessItIsHandledOrIgnored(t *testing.T) {
 		sim.Run(time.Second)
 		return nil
 	}
+
 	cause := errors.New("it does not hold")
 	if err, _ := run(actor.NewSimulator(1), func() error { return cause }).(error); !errors.Is(err, cause) {
-		t.Errorf("Run panicked with %v", err)
+		t.Errorf("Run panicked with %v, want %v", err, cause)
 	}
-	if text := fmt.Sprint(run(actor.NewSimulator(1), func() error { panic("oops") })); !strings.Contains(text, "its check panicked: oops at ") {
-		t.Error(text)
-	}
+
+	value := run(actor.NewSimulator(1), func() error { panic("oops") })
+	mustContain(t, fmt.Sprint(value), "its check panicked: oops at ")
+
 	sending := actor.NewSimulator(1)
 	other := actor.Spawn(actor.NewSystem("other", sending), "a", newAccount)
-	if text := fmt.Sprint(run(sending, func() error { other.Send(1); return nil })); !strings.Contains(text, "may only read") {
-		t.Error(text)
-	}
+	value = run(sending, func() error {
+		other.Send(1)
+		return nil
+	})
+	mustContain(t, fmt.Sprint(value), "may only read")
+
 	sim := actor.NewSimulator(1)
-	if sim.CheckInvariants(nil); run(sim, func() error { return cause }) != nil {
-		t.Error("an ignored invariant was checked")
+	sim.CheckInvariants(nil)
+	if value := run(sim, func() error { return cause }); value != nil {
+		t.Errorf("with ignored invariants, Run panicked with %v, want no panic", value)
 	}
 }
 
@@ -131,14 +155,21 @@ func TestStatesCanBeReadOnlyBetweenSimulatedSteps(t *testing.T) {
 	sim := actor.NewSimulator(1)
 	sys := actor.NewSystem("bank", sim, actor.WithObserver(nil))
 	actor.Spawn(sys, "a", newAccount).Send(3)
-	peeker := spawnHandler(sys, "peeker", func(c *actor.Context[actor.Reply[int]], _ actor.Reply[int]) { actor.StateOf[*account](c, "bank", "a") })
-	_, err := actor.Call(peeker, time.Second, func(r actor.Reply[int]) actor.Reply[int] { return r })
-	if sim.Run(0); err == nil || !strings.Contains(err.Error(), "Use Ask instead") {
-		t.Errorf("a handler's call of StateOf gave %v", err)
+	peeker := spawnHandler(sys, "peeker", func(c *actor.Context[actor.Reply[int]], _ actor.Reply[int]) {
+		actor.StateOf[*account](c, "bank", "a")
+	})
+	_, err := actor.Call(peeker, time.Second, identity)
+	sim.Run(0)
+	mustContain(t, fmt.Sprint(err), "Use Ask instead")
+
+	a, found := actor.StateOf[*account](sys, "bank", "a")
+	if !found {
+		t.Fatal("the state of the account was not found")
 	}
-	if a, found := actor.StateOf[*account](sys, "bank", "a"); !found || a.balance != 3 {
-		t.Errorf("got %v, %v", a, found)
+	if a.balance != 3 {
+		t.Errorf("the balance is %d, want 3", a.balance)
 	}
+
 	if _, found := actor.StateOf[*account](sys, "bank", "peeker"); found {
 		t.Error("a state of another type was found")
 	}
@@ -150,16 +181,21 @@ func TestStatesCanBeReadOnlyBetweenSimulatedSteps(t *testing.T) {
 func TestExploreChecksNoInvariantInTheMiddleOfAHandler(t *testing.T) {
 	actor.Explore(t, actor.Bounds{}, func(sim *actor.Simulator) error {
 		sys := actor.NewSystem("bank", sim)
-		sink, state := collector(sys, "sink", new([]int)), &account{}
+		sink := collector(sys, "sink", new([]int))
+		state := &account{}
 		even := func() error {
 			if state.balance%2 != 0 {
 				return errors.New("a half of a transfer is visible")
 			}
 			return nil
 		}
+
 		actor.Invariant(sys, "of the system", even)
 		teller := actor.Spawn(sys, "teller", func(c *actor.Context[actor.Reply[int]]) actor.Actor[actor.Reply[int]] {
-			actor.Invariant(c, "of the actor", func() error { actor.StateOf[any](c, "bank", "sink"); return even() })
+			actor.Invariant(c, "of the actor", func() error {
+				actor.StateOf[any](c, "bank", "sink")
+				return even()
+			})
 			return actor.Func[actor.Reply[int]](func(_ *actor.Context[actor.Reply[int]], r actor.Reply[int]) {
 				state.balance++
 				r.Send(1)
@@ -168,7 +204,8 @@ func TestExploreChecksNoInvariantInTheMiddleOfAHandler(t *testing.T) {
 				state.balance++
 			})
 		})
-		_, _ = actor.Call(teller, time.Second, func(r actor.Reply[int]) actor.Reply[int] { return r })
+
+		_, _ = actor.Call(teller, time.Second, identity)
 		actor.StateOf[any](sys, "bank", "teller")
 		return even()
 	})
@@ -178,25 +215,33 @@ func TestExploreChecksNoInvariantInTheMiddleOfAHandler(t *testing.T) {
 func TestExploreFindsTheOrderThatBreaksAnInvariant(t *testing.T) {
 	report := failure(t, actor.Bounds{}, func(sim *actor.Simulator) error {
 		sys := actor.NewSystem("bank", sim)
-		first, second := actor.Spawn(sys, "first", newAccount), actor.Spawn(sys, "second", newAccount)
+		first := actor.Spawn(sys, "first", newAccount)
+		second := actor.Spawn(sys, "second", newAccount)
 		actor.Spawn(sys, "auditor", func(c *actor.Context[int]) actor.Actor[int] {
 			actor.Invariant(c, "first leads", func() error {
 				a, _ := actor.StateOf[*account](c, "bank", "first")
-				if b, _ := actor.StateOf[*account](c, "bank", "second"); a != nil && b != nil && b.balance > a.balance {
+				b, _ := actor.StateOf[*account](c, "bank", "second")
+				if a != nil && b != nil && b.balance > a.balance {
 					return errors.New("second is ahead")
 				}
 				return nil
 			})
 			return &account{}
 		})
+
 		sim.Run(0)
 		first.Send(1)
 		second.Send(1)
 		sim.Run(time.Second)
 		return nil
 	})
-	mustContain(t, report, `invariant "first leads" is broken`, "after second of bank has handled int 1", "balance: 0 → 1")
-	if lines := strings.Split(report, "\n"); !slices.ContainsFunc(lines[len(lines)-2:], func(l string) bool { return strings.HasSuffix(l, "second handles int 1") }) {
-		t.Errorf("the list does not end at the wrong step:\n%s", report)
+
+	mustContain(t, report,
+		`invariant "first leads" is broken`, "after second of bank has handled int 1", "balance: 0 → 1")
+
+	const lastStep = "second handles int 1"
+	lines := strings.Split(report, "\n")
+	if !slices.ContainsFunc(lines[len(lines)-2:], func(l string) bool { return strings.HasSuffix(l, lastStep) }) {
+		t.Errorf("want the list of steps to end with %q:\n%s", lastStep, report)
 	}
 }

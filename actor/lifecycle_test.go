@@ -3,7 +3,6 @@ package actor_test
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -39,7 +38,7 @@ func mustCall(t *testing.T, to actor.Ref[query], what string) string {
 	t.Helper()
 	reply, err := actor.Call(to, testTimeout, func(r actor.Reply[string]) query { return query{what, r} })
 	if err != nil {
-		t.Fatalf("%s to %s: %v", what, to.Path(), err)
+		t.Fatalf("the request %q to %s failed with %v, want a reply", what, to.Path(), err)
 	}
 	return reply
 }
@@ -91,7 +90,7 @@ func spawnEchoActor(s actor.Scope, name string, opts ...actor.Option) actor.Ref[
 func stop(t *testing.T, sys *actor.System) {
 	t.Helper()
 	if err := sys.Stop(testTimeout); err != nil {
-		t.Errorf("stop: %v", err)
+		t.Errorf("Stop returned %v, want nil", err)
 	}
 }
 
@@ -99,6 +98,7 @@ func TestMessagesBeforeStartAreHandled(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
+
 		release := make(chan struct{})
 		if _, simulated := on.(*actor.Simulator); simulated {
 			close(release) // A Simulator starts nothing until it is stepped.
@@ -107,18 +107,21 @@ func TestMessagesBeforeStartAreHandled(t *testing.T) {
 			<-release
 			return &echoActor{}
 		})
+
 		for i := range 10 {
 			if d := ref.Send(query{what: fmt.Sprint(i)}); d != actor.Accepted {
-				t.Fatalf("message %d before the start: %v", i, d)
+				t.Fatalf("message %d before the start is %v, want accepted", i, d)
 			}
 		}
+
 		select {
 		case <-release:
 		default:
 			close(release)
 		}
-		if got := mustCall(t, ref, "heard"); got != "0,1,2,3,4,5,6,7,8,9" {
-			t.Errorf("heard %q", got)
+
+		if got, want := mustCall(t, ref, "heard"), "0,1,2,3,4,5,6,7,8,9"; got != want {
+			t.Errorf("the actor received %q, want %q", got, want)
 		}
 	})
 }
@@ -140,6 +143,7 @@ func TestStopLosesNoMessageSilently(t *testing.T) {
 		ref := actor.Spawn(sys, "sponge", func(*actor.Context[rejectable]) actor.Actor[rejectable] {
 			return actor.Func[rejectable](func(*actor.Context[rejectable], rejectable) { handled++ })
 		}, actor.Capacity(8))
+
 		counts := make(chan int, senders)
 		for range senders {
 			go func() {
@@ -152,12 +156,14 @@ func TestStopLosesNoMessageSilently(t *testing.T) {
 				counts <- rejected
 			}()
 		}
+
 		ref.Stop()
 		rejected := 0
 		for range senders {
 			rejected += <-counts
 		}
 		stop(t, sys)
+
 		// If the mailbox was full, a goroutine delivers the stop signal. If the actor has terminated in the meantime,
 		// that goroutine helps to empty the mailbox, and may still be rejecting a message when the stop returns.
 		notified := 0
@@ -165,11 +171,12 @@ func TestStopLosesNoMessageSilently(t *testing.T) {
 			select {
 			case <-rejections:
 			case <-late:
-				t.Fatalf("round %d: %d handled + %d rejected + %d refused = %d of %d", round, handled, rejected, notified, handled+rejected+notified, senders*each)
+				t.Fatalf("round %d: %d handled + %d rejected + %d notified = %d, want %d",
+					round, handled, rejected, notified, handled+rejected+notified, senders*each)
 			}
 		}
 		if len(rejections) > 0 {
-			t.Fatalf("round %d: %d refusals too many", round, len(rejections))
+			t.Fatalf("round %d: %d more messages were notified of a rejection, want 0", round, len(rejections))
 		}
 	}
 }
@@ -186,23 +193,26 @@ func TestStopDrainsQueueAndRejectsNewMessages(t *testing.T) {
 			<-gate
 			return &echoActor{stopped: stopped}
 		})
+
 		ref.Send(query{what: "a"})
 		ref.Send(query{what: "b"})
 		ref.Stop()
+
 		select {
 		case <-gate:
 		default:
 			close(gate)
 		}
 		stop(t, sys)
+
 		if got := <-stopped; got != "a,b" {
-			t.Errorf("handled %q before the end, want a,b", got)
+			t.Errorf("the actor handled %q before it terminated, want a,b", got)
 		}
 		if err := callError(ref, "c"); !errors.Is(err, actor.ErrStopped) {
-			t.Errorf("an ask after the end is answered %v", err)
+			t.Errorf("a request after the termination failed with %v, want %v", err, actor.ErrStopped)
 		}
 		if d := ref.Send(query{what: "d"}); d != actor.Stopped {
-			t.Errorf("a message after the end: %v", d)
+			t.Errorf("a message after the termination is %v, want stopped", d)
 		}
 	})
 }
@@ -217,6 +227,7 @@ func TestAskToTerminatedActorFailsImmediately(t *testing.T) {
 		for dead.Send(query{what: "?"}) != actor.Stopped {
 			mustCall(t, spawnEchoActor(sys, fmt.Sprint("again", time.Now().UnixNano())), "wait")
 		}
+
 		got := make(chan error, 2)
 		actor.Spawn(sys, "asker", func(c *actor.Context[error]) actor.Actor[error] {
 			for _, to := range []actor.Ref[query]{dead, {}} {
@@ -225,11 +236,12 @@ func TestAskToTerminatedActorFailsImmediately(t *testing.T) {
 			}
 			return actor.Func[error](func(_ *actor.Context[error], err error) { got <- err })
 		})
+
 		mustCall(t, spawnEchoActor(sys, "time-passes"), "x")
 		for range 2 {
 			settle(on)
 			if err := <-got; !errors.Is(err, actor.ErrStopped) {
-				t.Errorf("asking the dead: %v", err)
+				t.Errorf("a request to a terminated actor failed with %v, want %v", err, actor.ErrStopped)
 			}
 		}
 	})
@@ -241,50 +253,56 @@ func TestPanicRestartsActorAndKeepsMailbox(t *testing.T) {
 		defer stop(t, sys)
 		ref := spawnEchoActor(sys, "p")
 		mustCall(t, ref, "one")
-		var panicked *actor.PanicError
-		if err := callError(ref, "panic"); !errors.As(err, &panicked) || panicked.Path != "p" || panicked.Value != "told to" {
-			t.Errorf("the request that was being handled is answered %v", err)
+
+		err := callError(ref, "panic")
+		expectPanicError(t, err, "told to")
+		if panicked, ok := errors.AsType[*actor.PanicError](err); ok && panicked.Path != "p" {
+			t.Errorf("the panic has the path %q, want p", panicked.Path)
 		}
+
 		if got := mustCall(t, ref, "heard"); got != "" {
-			t.Errorf("state %q survived the restart", got)
+			t.Errorf("the state after the restart is %q, want none", got)
 		}
 		if got := mustCall(t, ref, "restarts"); got != "1" {
-			t.Errorf("%s restarts", got)
+			t.Errorf("got %s restarts, want 1", got)
 		}
 	})
 }
 
 func TestExhaustedBudgetRestartsOnlyTheParent(t *testing.T) {
+	const budget = 2
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
 		children := make(chan actor.Ref[query], 10)
 		branch := actor.Spawn(sys, "branch", func(c *actor.Context[query]) actor.Actor[query] {
-			children <- spawnEchoActor(c, "leaf", actor.Restarts(2, time.Minute))
+			children <- spawnEchoActor(c, "leaf", actor.Restarts(budget, time.Minute))
 			return &echoActor{}
 		})
 		other := spawnEchoActor(sys, "other")
 		mustCall(t, branch, "before")
 		leaf := <-children
-		for range 3 {
+
+		for range budget + 1 {
 			_ = callError(leaf, "panic")
 		}
 		settle(on)
 		renewed := <-children
+
 		if err := callError(leaf, "hello"); !errors.Is(err, actor.ErrStopped) {
-			t.Errorf("the leaf beyond its budget answers %v", err)
+			t.Errorf("a request to the leaf beyond its budget failed with %v, want %v", err, actor.ErrStopped)
 		}
 		if got := mustCall(t, renewed, "hello"); got != "heard hello" {
-			t.Errorf("the renewed leaf: %q", got)
+			t.Errorf("the new leaf replied %q, want %q", got, "heard hello")
 		}
 		if got := mustCall(t, branch, "heard"); got != "" {
-			t.Errorf("the branch kept its state: %q", got)
+			t.Errorf("the state of the branch is %q, want none after its restart", got)
 		}
 		if got := mustCall(t, other, "hello"); got != "heard hello" {
-			t.Errorf("the neighbour: %q", got)
+			t.Errorf("the sibling of the branch replied %q, want %q", got, "heard hello")
 		}
 		if err := sys.Err(); err != nil {
-			t.Errorf("the system ended: %v", err)
+			t.Errorf("the system terminated with %v, want it to keep running", err)
 		}
 	})
 }
@@ -295,10 +313,14 @@ func TestExhaustedTopLevelBudgetTerminatesSystem(t *testing.T) {
 		ref := spawnEchoActor(sys, "top", actor.Restarts(1, time.Minute))
 		_ = callError(ref, "panic")
 		_ = callError(ref, "panic")
+
 		err := sys.Stop(testTimeout)
-		var budget *actor.BudgetError
-		if !errors.As(err, &budget) || budget.Path != "top" {
-			t.Errorf("the system ended with %v", err)
+		budget, ok := errors.AsType[*actor.BudgetError](err)
+		if !ok {
+			t.Fatalf("Stop returned %v, want a BudgetError", err)
+		}
+		if budget.Path != "top" {
+			t.Errorf("the error has the path %q, want top", budget.Path)
 		}
 	})
 }
@@ -312,21 +334,23 @@ func TestStopReturnsEarlierFailure(t *testing.T) {
 			ref.Send(query{what: "panic"})
 			ref.Send(query{what: "panic"})
 			err := sys.Stop(testTimeout)
-			if budget := (*actor.BudgetError)(nil); !errors.As(err, &budget) {
-				t.Fatalf("the system ended with %v", err)
+			if _, ok := errors.AsType[*actor.BudgetError](err); !ok {
+				t.Fatalf("Stop returned %v, want a BudgetError", err)
 			}
 		}
 	})
 }
 
 func TestBudgetIsCountedWithinItsWindow(t *testing.T) {
+	const window = 10 * time.Second
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
 	defer stop(t, sys)
-	ref := spawnEchoActor(sys, "p", actor.Restarts(1, 10*time.Second))
+	ref := spawnEchoActor(sys, "p", actor.Restarts(1, window))
+
 	for range 5 {
 		_ = callError(ref, "panic")
-		w.Run(11 * time.Second)
+		w.Run(window + time.Second)
 	}
 	if got := mustCall(t, ref, "restarts"); got != "5" {
 		t.Errorf("%s restarts, want 5 spread over five windows", got)
@@ -339,24 +363,28 @@ func TestStopIsDeliveredOnce(t *testing.T) {
 		stopped := make(chan string, 10)
 		child := make(chan actor.Ref[query], 1)
 		parent := actor.Spawn(sys, "parent", func(c *actor.Context[query]) actor.Actor[query] {
-			child <- actor.Spawn(c, "child", func(*actor.Context[query]) actor.Actor[query] { return &echoActor{stopped: stopped} })
+			child <- actor.Spawn(c, "child", func(*actor.Context[query]) actor.Actor[query] {
+				return &echoActor{stopped: stopped}
+			})
 			return &echoActor{}
 		})
 		mustCall(t, parent, "hello")
 		ref := <-child
+
 		ref.Send(query{what: "stop yourself"}) // The child stops itself,
 		parent.Stop()                          // its parent stops it,
 		ref.Stop()                             // and so does the test.
 		ref.Stop()
 		stop(t, sys)
+
 		if len(stopped) != 1 {
-			t.Errorf("stopped %d times", len(stopped))
+			t.Errorf("Stopped ran %d times, want once", len(stopped))
 		}
 		if ref.Stop() {
-			t.Error("stopping an actor that is not there claims that there was one")
+			t.Error("Stop of a terminated actor returned true, want false")
 		}
 		if (actor.Ref[query]{}).Stop() {
-			t.Error("stopping nobody claims that there was somebody")
+			t.Error("Stop of the zero Ref returned true, want false")
 		}
 	})
 }
@@ -368,6 +396,7 @@ func TestPanicInStoppedStillTerminatesActor(t *testing.T) {
 		ref := actor.Spawn(sys, "p", func(*actor.Context[query]) actor.Actor[query] {
 			return &echoActor{onStop: func() { panic("last words") }}
 		})
+
 		watching := make(chan struct{})
 		actor.Spawn(sys, "watcher", func(c *actor.Context[actor.Ended]) actor.Actor[actor.Ended] {
 			actor.Watch(c, ref, func(e actor.Ended) actor.Ended { return e })
@@ -376,12 +405,13 @@ func TestPanicInStoppedStillTerminatesActor(t *testing.T) {
 		})
 		settle(on)
 		<-watching
+
 		ref.Send(query{what: "stop yourself"})
 		settle(on)
 		e := <-watched
 		var panicked *actor.PanicError
 		if !errors.As(e.Err, &panicked) {
-			t.Errorf("ended with %v", e.Err)
+			t.Errorf("the actor terminated with %v, want a PanicError", e.Err)
 		}
 		stop(t, sys)
 	})
@@ -400,15 +430,21 @@ func TestWatchOfTerminatedActorNotifiesImmediately(t *testing.T) {
 			})
 			settle(on)
 		}
+
 		spawn("before")
 		first.Stop()
 		settle(on)
 		if e := <-ended; e.Path != "first" {
-			t.Errorf("told of the end of %q", e.Path)
+			t.Errorf("the early watcher was notified of %q, want first", e.Path)
 		}
+
 		spawn("after")
-		if e := <-ended; e.Path != "first" || !errors.Is(e.Err, actor.ErrStopped) && e.Err != nil {
-			t.Errorf("a late watcher is told %+v", e)
+		e := <-ended
+		if e.Path != "first" {
+			t.Errorf("the late watcher was notified of %q, want first", e.Path)
+		}
+		if e.Err != nil && !errors.Is(e.Err, actor.ErrStopped) {
+			t.Errorf("the late watcher got the error %v, want nil or %v", e.Err, actor.ErrStopped)
 		}
 	})
 }
@@ -423,18 +459,20 @@ func TestStopTimesOutAndNamesHungChild(t *testing.T) {
 	parent := actor.Spawn(sys, "parent", func(c *actor.Context[query]) actor.Actor[query] {
 		actor.Spawn(c, "fine", func(*actor.Context[query]) actor.Actor[query] { return &echoActor{} })
 		hung := actor.Spawn(c, "hung", func(*actor.Context[int]) actor.Actor[int] {
-			return actor.Func[int](func(*actor.Context[int], int) { close(hanging); <-release })
+			return actor.Func[int](func(*actor.Context[int], int) {
+				close(hanging)
+				<-release
+			})
 		})
 		hung.Send(1)
 		return &echoActor{}
 	})
+
 	mustCall(t, parent, "hello")
 	<-hanging
+
 	err := sys.Stop(5 * time.Second) // The parent has nine tenths of this time, and still reports the hung child.
-	var hung *actor.HungError
-	if !errors.As(err, &hung) || !slices.Equal(hung.Paths, []string{"parent/hung"}) {
-		t.Errorf("stop: %v", err)
-	}
+	expectHung(t, err, "parent/hung")
 }
 
 func TestConstructorPanicCountsAgainstBudget(t *testing.T) {
@@ -462,12 +500,14 @@ func TestMessagesSentDuringRestartAreKept(t *testing.T) {
 			spawnEchoActor(c, "child") // The restart waits for this child to terminate.
 			return &echoActor{}
 		})
+
 		ref.Send(query{what: "panic"})
 		for i := range 20 {
 			ref.Send(query{what: fmt.Sprint(i)})
 		}
-		if got := mustCall(t, ref, "heard"); got != "0,1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19" {
-			t.Errorf("after the restart: %q", got)
+		const want = "0,1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19"
+		if got := mustCall(t, ref, "heard"); got != want {
+			t.Errorf("after the restart, the actor received %q, want %q", got, want)
 		}
 	})
 }

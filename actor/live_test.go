@@ -29,24 +29,31 @@ func TestEachCallHasItsOwnDeadline(t *testing.T) {
 			})
 		})
 		call := func(timeout time.Duration, wantsReply bool) error {
-			_, err := actor.Call(ref, timeout, func(reply actor.Reply[int]) request { return request{wantsReply, reply} })
+			_, err := actor.Call(ref, timeout, func(r actor.Reply[int]) request { return request{wantsReply, r} })
 			return err
 		}
+
 		const timeout = time.Minute
+		const withReply, withoutReply = true, false
 		for _, earlier := range []time.Duration{time.Second, timeout, time.Hour} {
 			for _, pause := range []time.Duration{0, 2 * time.Second} {
-				if err := call(earlier, true); err != nil {
-					t.Fatal(err)
+				if err := call(earlier, withReply); err != nil {
+					t.Fatalf("a call with a timeout of %v returned %v, want a reply", earlier, err)
 				}
 				time.Sleep(pause)
+
 				began := time.Now()
-				if err := call(timeout, false); !errors.Is(err, actor.ErrTimeout) || time.Since(began) != timeout {
-					t.Errorf("%v after a call within %v: got %v after %v", pause, earlier, err, time.Since(began))
+				if err := call(timeout, withoutReply); !errors.Is(err, actor.ErrTimeout) {
+					t.Errorf("%v after a call with a timeout of %v: got %v, want a timeout", pause, earlier, err)
+				}
+				if took := time.Since(began); took != timeout {
+					t.Errorf("%v after a call with a timeout of %v: took %v, want %v", pause, earlier, took, timeout)
 				}
 			}
 		}
+
 		if err := sys.Stop(time.Second); err != nil {
-			t.Fatal(err)
+			t.Fatalf("Stop returned %v, want nil", err)
 		}
 	})
 }
@@ -64,8 +71,12 @@ func TestActorThatIsSpawnedDuringAStopDoesNotOutliveItsSystem(t *testing.T) {
 		sys.BeginStop(testTimeout)
 		late := spawnIdle(sys, "late")
 		<-sys.Done()
-		if delivery := late.Send(1); delivery != actor.Stopped || sys.Err() != nil {
-			t.Fatalf("after the stop, a message is %v, and the system's error is %v", delivery, sys.Err())
+
+		if delivery := late.Send(1); delivery != actor.Stopped {
+			t.Fatalf("after the stop, a message is %v, want stopped", delivery)
+		}
+		if err := sys.Err(); err != nil {
+			t.Fatalf("the system's error is %v, want nil", err)
 		}
 	}
 }
@@ -83,8 +94,12 @@ func TestOnlyOneConcurrentSpawnGetsAName(t *testing.T) {
 			})
 		}
 		spawners.Wait()
-		if err := sys.Stop(testTimeout); err != nil || spawned.Load() != 1 {
-			t.Fatalf("%d actors got the name; Stop returned %v", spawned.Load(), err)
+
+		if err := sys.Stop(testTimeout); err != nil {
+			t.Fatalf("Stop returned %v, want nil", err)
+		}
+		if n := spawned.Load(); n != 1 {
+			t.Fatalf("%d actors got the name, want 1", n)
 		}
 	}
 }
@@ -101,19 +116,23 @@ func TestMetricsDoNotWakeAnIdleActor(t *testing.T) {
 		metering := actor.MeterTo(time.Second, func(_ time.Duration, all []actor.Metrics) {
 			handled = append(handled, all[0].Handled)
 		})
-		sys, idled := actor.NewSystem("s", actor.Live(), actor.WithMetering(metering)), new(atomic.Int32)
+		sys := actor.NewSystem("s", actor.Live(), actor.WithMetering(metering))
+		idled := new(atomic.Int32)
 		ref := actor.Spawn(sys, "a", func(*actor.Context[int]) actor.Actor[int] { return sleeper{idled} })
+
 		time.Sleep(1500 * time.Millisecond)
 		ref.Send(1)
 		time.Sleep(3 * time.Second)
 		if n := idled.Load(); n != 2 {
 			t.Errorf("the actor became idle %d times, expected once after its start and once after the message", n)
 		}
+
 		if err := sys.Stop(time.Second); err != nil {
-			t.Fatal(err)
+			t.Fatalf("Stop returned %v, want nil", err)
 		}
-		if metering.Close(); !slices.Equal(handled, []int64{0, 1, 0, 0, 0}) {
-			t.Errorf("the intervals have %v messages, expected one in the second", handled)
+		metering.Close()
+		if want := []int64{0, 1, 0, 0, 0}; !slices.Equal(handled, want) {
+			t.Errorf("the intervals have %v messages, want %v", handled, want)
 		}
 	})
 }
@@ -132,9 +151,7 @@ func TestTracesWorkInsideAndOutsideABubble(t *testing.T) {
 		for i := range 200 {
 			spawnIdle(sys, strconv.Itoa(i)).Send(1)
 		}
-		if err := sys.Stop(testTimeout); err != nil {
-			t.Error(err)
-		}
+		stop(t, sys)
 	}
 	synctest.Test(t, run)
 	run(t)

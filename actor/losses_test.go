@@ -22,17 +22,20 @@ func expectPanicError(t *testing.T, err error, value string) {
 func ignoreResult(actor.Answer[int]) step { return doNothing }
 
 func TestOverloadDoesNotStarveTicks(t *testing.T) {
+	const interval, wantTicks = 100 * time.Millisecond, 10
 	for _, policy := range []actor.Overflow{actor.Reject, actor.DropNewest, actor.DropOldest, actor.Grow} {
 		inVirtualTime(t, func(t *testing.T, on virtualTime) {
-			sys, ticks := actor.NewSystem("s", on.Executor), 0
+			sys := actor.NewSystem("s", on.Executor)
+			ticks := 0
 			ref := spawnWith(sys, "a", func(_ *actor.Context[bool], isTick bool) {
 				on.work(time.Millisecond)
 				if isTick {
 					ticks++
 				}
 			}, actor.WhenFull(policy), actor.Capacity(8), actor.ServiceTime(time.Millisecond))
-			actor.SpawnTicker(sys, "ticker", 100*time.Millisecond+time.Microsecond, true, ref)
-			for sys.Elapsed() < 1050*time.Millisecond {
+			actor.SpawnTicker(sys, "ticker", interval+time.Microsecond, true, ref)
+
+			for sys.Elapsed() < wantTicks*interval+interval/2 {
 				if policy == actor.Grow {
 					ref.SendWait(false)
 				} else {
@@ -40,9 +43,10 @@ func TestOverloadDoesNotStarveTicks(t *testing.T) {
 				}
 				on.run(100 * time.Microsecond)
 			}
+
 			stop(t, sys)
-			if ticks != 10 {
-				t.Errorf("with the policy %d, %d of 10 ticks have arrived", policy, ticks)
+			if ticks != wantTicks {
+				t.Errorf("with the policy %d, %d ticks have arrived, want %d", policy, ticks, wantTicks)
 			}
 		})
 	}
@@ -52,21 +56,30 @@ func TestTicksDoNotPileUpInAGrowingMailbox(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, on virtualTime) {
 		sys := newGrowingSystem(on.Executor)
 		defer stop(t, sys)
-		ref := spawnWith(sys, "a", func(*actor.Context[int], int) { on.work(10 * time.Millisecond) }, actor.ServiceTime(10*time.Millisecond))
+		const serviceTime = 10 * time.Millisecond
+		handle := func(*actor.Context[int], int) { on.work(serviceTime) }
+		ref := spawnWith(sys, "a", handle, actor.ServiceTime(serviceTime))
 		actor.SpawnTicker(sys, "ticker", time.Millisecond, 0, ref)
 		on.run(5 * time.Second)
-		if s := sys.Stats()[0]; s.Path != "a" || s.Deepest > actor.DefaultCapacity+4 {
-			t.Errorf("the counters are %+v", s)
+
+		s := sys.Stats()[0]
+		if s.Path != "a" {
+			t.Fatalf("the first actor is %q, want a", s.Path)
+		}
+		if limit := actor.DefaultCapacity + 4; s.Deepest > limit {
+			t.Errorf("the mailbox has held %d messages, want at most %d", s.Deepest, limit)
 		}
 	})
 }
 
 func TestStopCallsQueuedWork(t *testing.T) {
+	const jobs = 50
 	inVirtualTime(t, func(t *testing.T, on virtualTime) {
-		stderr, sys := captureStderr(t), actor.NewSystem("s", on.Executor)
+		stderr := captureStderr(t)
+		sys := actor.NewSystem("s", on.Executor)
 		var calls atomic.Int64
 		do(t, actor.Spawn(sys, "a", newStepper), func(c *actor.Context[step]) {
-			for range 50 {
+			for range jobs {
 				actor.Do(c, func(ctx context.Context) (int, error) {
 					<-ctx.Done()
 					calls.Add(1)
@@ -75,8 +88,15 @@ func TestStopCallsQueuedWork(t *testing.T) {
 			}
 		})
 		stop(t, sys)
-		if calls.Load() != 50 || sys.Elapsed() > 0 || strings.Count(stderr(), "context canceled") != 1 {
-			t.Errorf("%d of 50 calls in %v; standard error has %q", calls.Load(), sys.Elapsed(), stderr())
+
+		if calls.Load() != jobs {
+			t.Errorf("%d functions were called, want %d", calls.Load(), jobs)
+		}
+		if sys.Elapsed() > 0 {
+			t.Errorf("the stop took %v, want no time", sys.Elapsed())
+		}
+		if want := "context canceled"; strings.Count(stderr(), want) != 1 {
+			t.Errorf("standard error has %q, want %q once", stderr(), want)
 		}
 	})
 }
@@ -93,14 +113,19 @@ func TestLossesAreReportedWithoutAnObserver(t *testing.T) {
 		"do the work directly": func(c *actor.Context[step]) { c.Cleanup(func() { actor.Do(c, work, ignoreResult) }) },
 		"a/child has not handled actor_test.step: it has stopped": func(c *actor.Context[step]) {
 			child := actor.Spawn(c, "child", newStepper)
-			c.Cleanup(func() { child.Send(doNothing); child.Send(doNothing) })
+			c.Cleanup(func() {
+				child.Send(doNothing)
+				child.Send(doNothing)
+			})
 		},
 	} {
 		inVirtualTime(t, func(t *testing.T, on virtualTime) {
-			stderr, sys := captureStderr(t), actor.NewSystem("s", on.Executor)
+			stderr := captureStderr(t)
+			sys := actor.NewSystem("s", on.Executor)
 			actor.Spawn(sys, "a", newStepper).Send(m)
 			on.run(time.Second)
 			stop(t, sys)
+
 			if strings.Count(stderr(), want) != 1 {
 				t.Errorf("expected %q once, but standard error has %q", want, stderr())
 			}
@@ -112,7 +137,9 @@ func TestStopReturnsAPanicFromDeepInTheTree(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, on virtualTime) {
 		sys := actor.NewSystem("s", on.Executor, actor.WithObserver(nil))
 		do(t, actor.Spawn(sys, "a", newStepper), func(c *actor.Context[step]) {
-			actor.Spawn(c, "b", newStepper).Send(func(c *actor.Context[step]) { c.Cleanup(func() { panic("no flush") }) })
+			actor.Spawn(c, "b", newStepper).Send(func(c *actor.Context[step]) {
+				c.Cleanup(func() { panic("no flush") })
+			})
 		})
 		expectPanicError(t, sys.Stop(time.Second), "no flush")
 	})
@@ -130,17 +157,19 @@ func TestCleanupRunsBeforeTheBackoff(t *testing.T) {
 			}
 			return newStepper(c)
 		}, actor.Backoff(time.Second, time.Second))
+
 		on.run(2 * time.Second)
 		stop(t, sys)
-		if got := strings.Join(log, ", "); got != "open at 0s, close at 0s, open at 1s, close at 2s" {
-			t.Error(got)
+		if got, want := strings.Join(log, ", "), "open at 0s, close at 0s, open at 1s, close at 2s"; got != want {
+			t.Errorf("the log is %q, want %q", got, want)
 		}
 	})
 }
 
 func TestStopReportsEachKindOfFailureOfQueuedWork(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, on virtualTime) {
-		stderr, sys := captureStderr(t), actor.NewSystem("s", on.Executor)
+		stderr := captureStderr(t)
+		sys := actor.NewSystem("s", on.Executor)
 		do(t, actor.Spawn(sys, "a", newStepper, actor.Workers(2)), func(c *actor.Context[step]) {
 			for i := range 10 {
 				actor.Do(c, func(ctx context.Context) (int, error) {
@@ -157,10 +186,9 @@ func TestStopReportsEachKindOfFailureOfQueuedWork(t *testing.T) {
 				}, ignoreResult, actor.Takes(time.Hour))
 			}
 		})
+
 		expectPanicError(t, sys.Stop(time.Second), "torn page")
-		if !strings.Contains(stderr(), "disk full") {
-			t.Errorf("standard error has %q", stderr())
-		}
+		mustContain(t, stderr(), "disk full")
 		on.run(time.Hour)
 	})
 }

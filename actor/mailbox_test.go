@@ -38,7 +38,9 @@ func (m numbered) Refuse(cause error) {
 }
 
 // fillGated sends 0 to block the actor, and then sends 1 to 5 to its mailbox, which has capacity 3.
-func fillGated(t *testing.T, policy actor.Overflow, rejections chan<- error) (deliveries string, ref actor.Ref[numbered], g *gated, sys *actor.System) {
+func fillGated(
+	t *testing.T, policy actor.Overflow, rejections chan<- error,
+) (deliveries string, ref actor.Ref[numbered], g *gated, sys *actor.System) {
 	t.Helper()
 	sys = actor.NewSystem("n1", actor.Live())
 	g = &gated{entered: make(chan struct{}), gate: make(chan struct{})}
@@ -46,6 +48,7 @@ func fillGated(t *testing.T, policy actor.Overflow, rejections chan<- error) (de
 		actor.Capacity(3), actor.WhenFull(policy))
 	ref.Send(numbered{n: 0})
 	<-g.entered
+
 	var all []string
 	for n := 1; n <= 5; n++ {
 		all = append(all, ref.Send(numbered{n: n, rejections: rejections}).String())
@@ -78,21 +81,24 @@ func TestFullMailboxAppliesOverflowPolicy(t *testing.T) {
 		if deliveries != c.deliveries {
 			t.Errorf("policy %d: %s, want %s", c.policy, deliveries, c.deliveries)
 		}
+
 		close(g.gate)
 		if n := rejectedBy(sys, "gated"); n != 2 {
 			t.Errorf("policy %d: %d rejections counted, want 2", c.policy, n)
 		}
+
 		stop(t, sys)
 		if received := fmt.Sprint(g.received); received != c.received {
-			t.Errorf("policy %d: heard %s, want %s", c.policy, received, c.received)
+			t.Errorf("policy %d: the actor received %s, want %s", c.policy, received, c.received)
 		}
 		if len(rejections) != c.notified {
-			t.Errorf("policy %d: %d messages were told that they are refused, want %d", c.policy, len(rejections), c.notified)
+			t.Errorf("policy %d: Refuse was called for %d messages, want %d", c.policy, len(rejections), c.notified)
 		}
 	}
 }
 
 func TestWaitPolicyBlocksSenders(t *testing.T) {
+	const messages = 100
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		defer stop(t, sys)
@@ -102,37 +108,44 @@ func TestWaitPolicyBlocksSenders(t *testing.T) {
 		}, actor.Capacity(2), actor.WhenFull(actor.Wait))
 		source := actor.Spawn(sys, "source", func(*actor.Context[query]) actor.Actor[query] {
 			return actor.Func[query](func(_ *actor.Context[query], m query) {
-				for n := range 100 {
+				for n := range messages {
 					if d := sink.Send(n); d != actor.Accepted {
-						t.Errorf("message %d: %v", n, d)
+						t.Errorf("message %d is %v, want accepted", n, d)
 					}
 				}
 				m.reply.Send("sent")
 			})
 		})
+
 		mustCall(t, source, "go")
 		stop(t, sys)
-		if len(received) != 100 || received[99] != 99 {
-			t.Errorf("the sink heard %v", received)
+		if len(received) != messages {
+			t.Fatalf("the sink received %v, want %d messages", received, messages)
+		}
+		if last := received[messages-1]; last != messages-1 {
+			t.Errorf("the last message is %d, want %d", last, messages-1)
 		}
 	})
 }
 
 func TestSendWaitBlocksOnFullMailbox(t *testing.T) {
+	const messages = 1000
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on)
 		received := 0
 		ref := actor.Spawn(sys, "slow", func(*actor.Context[int]) actor.Actor[int] {
 			return actor.Func[int](func(*actor.Context[int], int) { received++ })
 		}, actor.Capacity(1))
-		for n := range 1000 {
+
+		for n := range messages {
 			if d := ref.SendWait(n); d != actor.Accepted {
-				t.Fatalf("message %d: %v", n, d)
+				t.Fatalf("message %d is %v, want accepted", n, d)
 			}
 		}
+
 		stop(t, sys)
-		if received != 1000 {
-			t.Errorf("heard %d of 1000", received)
+		if received != messages {
+			t.Errorf("the actor received %d messages, want %d", received, messages)
 		}
 	})
 }
@@ -142,8 +155,8 @@ func TestStopWithFullMailbox(t *testing.T) {
 	ref.Stop()
 	close(g.gate)
 	stop(t, sys)
-	if got := fmt.Sprint(g.received); got != "[0 1 2 3]" {
-		t.Errorf("heard %s before the end", got)
+	if got, want := fmt.Sprint(g.received), "[0 1 2 3]"; got != want {
+		t.Errorf("the actor received %s before it terminated, want %s", got, want)
 	}
 }
 
@@ -155,20 +168,31 @@ func TestStatsCountMessagesAndRestarts(t *testing.T) {
 			spawnEchoActor(c, "link/n7")
 			return &echoActor{}
 		})
+
 		for range 3 {
 			mustCall(t, parent, "hello")
 		}
 		_ = callError(parent, "panic")
 		mustCall(t, parent, "hello")
+
 		var paths []string
 		for _, s := range sys.Stats() {
 			paths = append(paths, s.Path)
-			if s.Path == "parent" && (s.Received != 5 || s.Restarts != 1 || s.Deepest < 1) {
-				t.Errorf("%+v", s)
+			if s.Path != "parent" {
+				continue
+			}
+			if s.Received != 5 {
+				t.Errorf("Received is %d, want 5", s.Received)
+			}
+			if s.Restarts != 1 {
+				t.Errorf("Restarts is %d, want 1", s.Restarts)
+			}
+			if s.Deepest < 1 {
+				t.Errorf("Deepest is %d, want at least 1", s.Deepest)
 			}
 		}
-		if got := strings.Join(paths, " "); got != "parent parent/link/n7" {
-			t.Errorf("actors: %s", got)
+		if got, want := strings.Join(paths, " "), "parent parent/link/n7"; got != want {
+			t.Errorf("the actors are %q, want %q", got, want)
 		}
 	})
 }
@@ -193,7 +217,7 @@ func TestSpawnInTerminatedSystemReturnsStoppedRef(t *testing.T) {
 		sys := actor.NewSystem("n1", on)
 		stop(t, sys)
 		if d := spawnEchoActor(sys, "late").Send(query{what: "hello"}); d != actor.Stopped {
-			t.Errorf("a message to it is %v", d)
+			t.Errorf("a message to the new actor is %v, want stopped", d)
 		}
 	})
 }
@@ -206,12 +230,13 @@ func TestTickerTicksOnceOnRequest(t *testing.T) {
 		return actor.Func[string](func(c *actor.Context[string], _ string) { at = append(at, c.Elapsed()) })
 	})
 	ticker := actor.SpawnTicker(sys, "ticker", 100*time.Millisecond, "tick", ref)
+
 	for _, delay := range []time.Duration{300 * time.Millisecond, 0, -time.Second} {
 		ticker.Send(actor.Pace{Every: delay, Once: true})
 		w.Run(time.Second)
 	}
-	if got := fmt.Sprint(at); got != "[300ms 1s 2s]" {
-		t.Errorf("ticks at %s", got)
+	if got, want := fmt.Sprint(at), "[300ms 1s 2s]"; got != want {
+		t.Errorf("the ticks came at %s, want %s", got, want)
 	}
 }
 
@@ -223,12 +248,14 @@ func TestTickerIntervalCanChange(t *testing.T) {
 		return actor.Func[string](func(c *actor.Context[string], _ string) { at = append(at, c.Elapsed()) })
 	})
 	ticker := actor.SpawnTicker(sys, "ticker", 100*time.Millisecond, "tick", ref)
+
 	w.Run(250 * time.Millisecond)
 	ticker.Send(actor.Pace{Every: 40 * time.Millisecond})
 	w.Run(100 * time.Millisecond)
 	ticker.Send(actor.Pace{})
 	w.Run(time.Hour)
-	if got := fmt.Sprint(at); got != "[100ms 200ms 290ms 330ms]" {
-		t.Errorf("ticks at %s", got)
+
+	if got, want := fmt.Sprint(at), "[100ms 200ms 290ms 330ms]"; got != want {
+		t.Errorf("the ticks came at %s, want %s", got, want)
 	}
 }

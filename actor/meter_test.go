@@ -37,11 +37,12 @@ func metered(t *testing.T, path string, length time.Duration, program func(*acto
 			}
 		})
 		sys := actor.NewSystem("s", actor.Live(), actor.WithMetering(metering), metering.CloseWith)
+
 		deadline := time.After(length)
 		program(sys)
 		<-deadline
 		if err := sys.Stop(time.Minute); err != nil {
-			t.Error(err)
+			t.Errorf("Stop returned %v, want nil", err)
 		}
 	})
 	return all
@@ -61,23 +62,32 @@ func TestMetricsCreditARunningHandlerToEachInterval(t *testing.T) {
 		time.Sleep(700 * time.Millisecond)
 		ref.Send(nap{"long", 2500 * time.Millisecond})
 	})
+
 	if got, want := busyAndHandled(all), "[400ms 1][1s 0][1s 0][200ms 1]"; got != want {
 		t.Errorf("busy and handled are %s, want %s", got, want)
 	}
 }
 
 func TestMetricsShowTheTimeOfWorkersAndTheWaitForThem(t *testing.T) {
+	const jobs, jobTime = 4, 400 * time.Millisecond
 	all := metered(t, "pool/work/1", 1700*time.Millisecond, func(sys *actor.System) {
 		actor.Spawn(sys, "pool", func(c *actor.Context[int]) actor.Actor[int] {
-			for range 4 {
-				work := func(context.Context) (int, error) { time.Sleep(400 * time.Millisecond); return 0, nil }
+			for range jobs {
+				work := func(context.Context) (int, error) {
+					time.Sleep(jobTime)
+					return 0, nil
+				}
 				actor.Do(c, work, func(actor.Answer[int]) int { return 0 })
 			}
 			return actor.Func[int](func(*actor.Context[int], int) {})
 		}, actor.Workers(1))
 	})
-	if got, want := busyAndHandled(all), "[1s 2][600ms 2]"; got != want || all[1].WaitMax != 1200*time.Millisecond {
-		t.Errorf("busy and handled are %s, want %s and a wait of 1.2 s: %+v", got, want, all)
+
+	if got, want := busyAndHandled(all), "[1s 2][600ms 2]"; got != want {
+		t.Fatalf("busy and handled are %s, want %s", got, want)
+	}
+	if want := (jobs - 1) * jobTime; all[1].WaitMax != want {
+		t.Errorf("the longest wait is %v, want %v", all[1].WaitMax, want)
 	}
 }
 
@@ -90,30 +100,52 @@ func TestMetricsDivideHandlerTimeByMessageType(t *testing.T) {
 			ref.Send(nap{"slow", 30 * time.Millisecond})
 		}
 	})
+
 	want := []actor.TypeMetrics{
-		{Type: "slow", Handled: 10, Busy: 300 * time.Millisecond}, {Type: "fast", Handled: 20, Busy: 20 * time.Millisecond},
+		{Type: "slow", Handled: 10, Busy: 300 * time.Millisecond},
+		{Type: "fast", Handled: 20, Busy: 20 * time.Millisecond},
 	}
-	if len(all) != 1 || all[0].Types == nil || !slices.Equal(*all[0].Types, want) {
-		t.Errorf("got %+v, want the types %v", all, want)
+	if len(all) != 1 {
+		t.Fatalf("got %+v, want one interval", all)
+	}
+	if all[0].Types == nil {
+		t.Fatalf("got no types, want %v", want)
+	}
+	if got := *all[0].Types; !slices.Equal(got, want) {
+		t.Errorf("the types are %v, want %v", got, want)
 	}
 }
 
 func TestSampledHandlerTimesAreCloseAndTypesAreBounded(t *testing.T) {
-	const pairs = 20_000
+	const (
+		pairs     = 20_000
+		slowTime  = 10 * time.Microsecond
+		rareTypes = 1000 // Each has one message.
+		typesMax  = 33
+	)
 	all := metered(t, "a", 900*time.Millisecond, func(sys *actor.System) {
 		ref := actor.Spawn(sys, "a", napper)
 		for range pairs {
-			ref.SendWait(nap{"slow", 10 * time.Microsecond})
+			ref.SendWait(nap{"slow", slowTime})
 			ref.SendWait(nap{"fast", 0})
 		}
-		for i := range 1000 {
+		for i := range rareTypes {
 			ref.SendWait(nap{fmt.Sprint(i), 0})
 		}
 	})
+
 	types := *all[0].Types
-	if share := float64(types[0].Busy) / float64(pairs*10*time.Microsecond); types[0].Type != "slow" || share < 0.8 ||
-		share > 1.2 || len(types) > 33 || all[0].Handled != 2*pairs+1000 {
-		t.Errorf("%d messages, with the types %v", all[0].Handled, types)
+	if types[0].Type != "slow" {
+		t.Errorf("the types are %v, want slow first", types)
+	}
+	if share := float64(types[0].Busy) / float64(pairs*slowTime); share < 0.8 || share > 1.2 {
+		t.Errorf("the first type was busy for %v, want %v ± 20%%", types[0].Busy, pairs*slowTime)
+	}
+	if len(types) > typesMax {
+		t.Errorf("got %d types, want at most %d", len(types), typesMax)
+	}
+	if want := int64(2*pairs + rareTypes); all[0].Handled != want {
+		t.Errorf("Handled is %d, want %d", all[0].Handled, want)
 	}
 }
 
@@ -123,8 +155,15 @@ func TestMeteringSurvivesAPanicInMessageType(t *testing.T) {
 			return actor.Func[*nap](func(*actor.Context[*nap], *nap) {})
 		}).Send(nil)
 	})
-	if len(all) != 1 || all[0].Handled != 1 || all[0].Restarts != 0 {
-		t.Errorf("got %+v", all)
+
+	if len(all) != 1 {
+		t.Fatalf("got %+v, want one interval", all)
+	}
+	if all[0].Handled != 1 {
+		t.Errorf("Handled is %d, want 1", all[0].Handled)
+	}
+	if all[0].Restarts != 0 {
+		t.Errorf("Restarts is %d, want 0", all[0].Restarts)
 	}
 }
 
@@ -141,9 +180,11 @@ func (w *workRecords) Record(r *actor.Record) {
 }
 
 func TestTraceShowsTheWaitTheDurationAndTheCauseOfWork(t *testing.T) {
-	sim, records := actor.NewSimulator(1), new(workRecords)
+	sim := actor.NewSimulator(1)
+	records := new(workRecords)
+	sys := actor.NewSystem("s", sim, actor.WithTracing(actor.TraceTo(records, 1)))
 	var calls []actor.MessageID
-	ref := actor.Spawn(actor.NewSystem("s", sim, actor.WithTracing(actor.TraceTo(records, 1))), "pool", func(*actor.Context[bool]) actor.Actor[bool] {
+	ref := actor.Spawn(sys, "pool", func(*actor.Context[bool]) actor.Actor[bool] {
 		return actor.Func[bool](func(c *actor.Context[bool], starts bool) {
 			if starts {
 				calls = append(calls, c.Message())
@@ -152,20 +193,31 @@ func TestTraceShowsTheWaitTheDurationAndTheCauseOfWork(t *testing.T) {
 			}
 		})
 	}, actor.Workers(1))
+
 	for range 3 {
 		ref.Send(true)
 	}
 	sim.Run(time.Minute)
+
 	var waits []time.Duration
 	var causes []actor.MessageID
 	var took time.Duration
 	for _, r := range *records {
-		if took += r.Took; r.Kind == actor.RecordReceive {
-			waits, causes = append(waits, r.Waited), append(causes, r.Cause)
+		took += r.Took
+		if r.Kind == actor.RecordReceive {
+			waits = append(waits, r.Waited)
+			causes = append(causes, r.Cause)
 		}
 	}
-	if !slices.Equal(waits, []time.Duration{0, time.Second, 2 * time.Second}) || took != 3*time.Second || !slices.Equal(causes, calls) {
-		t.Errorf("the jobs waited %v, took %v, and have the causes %v instead of %v", waits, took, causes, calls)
+
+	if want := []time.Duration{0, time.Second, 2 * time.Second}; !slices.Equal(waits, want) {
+		t.Errorf("the jobs waited %v, want %v", waits, want)
+	}
+	if took != 3*time.Second {
+		t.Errorf("the jobs took %v, want 3s", took)
+	}
+	if !slices.Equal(causes, calls) {
+		t.Errorf("the jobs have the causes %v, want %v", causes, calls)
 	}
 }
 
@@ -182,17 +234,23 @@ func ExampleMetering_CloseWith() {
 }
 
 func TestRareSlowHandlerIsNotBlamedOnTheSampledTypes(t *testing.T) {
+	const rareTime = 100 * time.Millisecond
 	all := metered(t, "a", 900*time.Millisecond, func(sys *actor.System) {
 		ref := actor.Spawn(sys, "a", napper)
 		for range 4 {
 			for range 10_000 {
 				ref.SendWait(nap{"fast", time.Microsecond})
 			}
-			ref.SendWait(nap{"rare", 100 * time.Millisecond})
+			ref.SendWait(nap{"rare", rareTime})
 		}
 		ref.SendWait(nap{"fast", time.Microsecond})
 	})
-	if types := *all[0].Types; types[0].Type != "rare" && types[0].Type != "(not timed)" || types[0].Busy < 100*time.Millisecond {
-		t.Errorf("the types are %v", types)
+
+	types := *all[0].Types
+	if types[0].Type != "rare" && types[0].Type != "(not timed)" {
+		t.Errorf("the types are %v, want rare or (not timed) first", types)
+	}
+	if types[0].Busy < rareTime {
+		t.Errorf("the first type was busy for %v, want at least %v", types[0].Busy, rareTime)
 	}
 }

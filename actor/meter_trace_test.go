@@ -46,7 +46,7 @@ func spawnWithEveryInput[M any](sys *actor.System, m M) {
 	build := func(r request) request { return r }
 	wrap := func(actor.Answer[int]) M { return m }
 	ref := actor.Spawn(sys, "a", func(c *actor.Context[M]) actor.Actor[M] {
-		// Each function gets a reply, a refusal, and a timeout that is followed by a late reply.
+		// Each function gets a reply, a rejection, and a timeout that is followed by a late reply.
 		for _, to := range []actor.Ref[request]{quick, gone, slow} {
 			actor.Ask(c, to, 10*time.Millisecond, build, wrap)
 			actor.AskFor(c, to, 10*time.Millisecond, build, func(actor.Answer[int]) {})
@@ -132,7 +132,7 @@ func meteredWith(t *testing.T, tracing *actor.Tracing, program func(*actor.Syste
 		program(sys)
 		time.Sleep(time.Second)
 		if err := sys.Stop(time.Minute); err != nil {
-			t.Error(err)
+			t.Errorf("Stop returned %v, want nil", err)
 		}
 	})
 	return found

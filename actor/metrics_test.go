@@ -61,7 +61,8 @@ func ExampleWithProfileLabels() {
 // meteredSystem returns a system and a function that waits until the sums of an actor's reported metrics satisfy a
 // condition.
 func meteredSystem(t *testing.T) (*actor.System, func(path string, done func(sum actor.Metrics) bool) actor.Metrics) {
-	reports, over := make(chan []actor.Metrics), make(chan struct{})
+	reports := make(chan []actor.Metrics)
+	over := make(chan struct{})
 	metering := actor.MeterTo(20*time.Millisecond, func(_ time.Duration, actors []actor.Metrics) {
 		select {
 		case reports <- actors:
@@ -74,6 +75,7 @@ func meteredSystem(t *testing.T) (*actor.System, func(path string, done func(sum
 		_ = sys.Stop(time.Minute)
 		metering.Close()
 	})
+
 	var sum actor.Metrics
 	return sys, func(path string, done func(actor.Metrics) bool) actor.Metrics {
 		t.Helper()
@@ -82,13 +84,16 @@ func meteredSystem(t *testing.T) (*actor.System, func(path string, done func(sum
 			case actors := <-reports:
 				for _, m := range actors {
 					if m.Path == path {
-						m.Handled, m.Busy, m.Rejected, m.Restarts = m.Handled+sum.Handled, m.Busy+sum.Busy, m.Rejected+sum.Rejected, m.Restarts+sum.Restarts
+						m.Handled += sum.Handled
+						m.Busy += sum.Busy
+						m.Rejected += sum.Rejected
+						m.Restarts += sum.Restarts
 						m.WaitMax = max(m.WaitMax, sum.WaitMax)
 						sum = m
 					}
 				}
 			case <-timeout:
-				t.Fatalf("the metrics stay at %+v", sum)
+				t.Fatalf("the metrics stay at %+v, which does not satisfy the condition", sum)
 			}
 		}
 		return sum
@@ -99,7 +104,8 @@ func TestMetricsReportStuckActor(t *testing.T) {
 	for name, options := range map[string][]actor.Option{"goroutine": nil, "on demand": {actor.OnDemand()}} {
 		t.Run(name, func(t *testing.T) {
 			sys, await := meteredSystem(t)
-			entered, release := make(chan struct{}), make(chan struct{})
+			entered := make(chan struct{})
+			release := make(chan struct{})
 			ref := actor.Spawn(sys, "slow", func(*actor.Context[string]) actor.Actor[string] {
 				return actor.Func[string](func(_ *actor.Context[string], m string) {
 					switch m {
@@ -111,20 +117,29 @@ func TestMetricsReportStuckActor(t *testing.T) {
 					}
 				})
 			}, append(options, actor.Capacity(3))...)
+
 			ref.SendWait("block")
 			<-entered
+
 			for _, m := range []string{"a", "b", "panic", "rejected", "rejected"} {
 				ref.Send(m)
 			}
 			sent := time.Now()
 			await("slow", func(m actor.Metrics) bool { return m.Stuck > 0 && m.Depth == 3 && m.Rejected == 2 })
 			blocked := time.Since(sent)
+
 			close(release)
 			sum := await("slow", func(m actor.Metrics) bool {
 				return m.Handled == 4 && m.Restarts == 1 && m.Stuck == 0 && m.Depth == 0
 			})
-			if sum.Busy < blocked || sum.WaitMax < blocked || sum.Rejected != 2 {
-				t.Errorf("after being blocked for %v: %+v", blocked, sum)
+			if sum.Busy < blocked {
+				t.Errorf("Busy is %v, want at least %v", sum.Busy, blocked)
+			}
+			if sum.WaitMax < blocked {
+				t.Errorf("WaitMax is %v, want at least %v", sum.WaitMax, blocked)
+			}
+			if sum.Rejected != 2 {
+				t.Errorf("Rejected is %d, want 2", sum.Rejected)
 			}
 		})
 	}
@@ -133,20 +148,30 @@ func TestMetricsReportStuckActor(t *testing.T) {
 func TestMetricsCountAllMessagesUnderLoad(t *testing.T) {
 	const messages = 100_000
 	sys, await := meteredSystem(t)
-	next, wrong := 0, make(chan int, 1)
+	next := 0
+	wrong := make(chan int, 1)
 	ref := actor.Spawn(sys, "sink", func(*actor.Context[int]) actor.Actor[int] {
 		return actor.Func[int](func(_ *actor.Context[int], m int) {
-			if next++; m != next-1 && len(wrong) == 0 {
+			if m != next && len(wrong) == 0 {
 				wrong <- m
 			}
+			next++
 		})
 	})
+
 	for i := range messages {
 		ref.SendWait(i)
 	}
-	if sum := await("sink", func(m actor.Metrics) bool { return m.Handled >= messages }); sum.Handled != messages ||
-		sum.WaitMax == 0 || len(wrong) > 0 {
-		t.Errorf("%+v, %d out of order", sum, len(wrong))
+
+	sum := await("sink", func(m actor.Metrics) bool { return m.Handled >= messages })
+	if sum.Handled != messages {
+		t.Errorf("Handled is %d, want %d", sum.Handled, messages)
+	}
+	if sum.WaitMax == 0 {
+		t.Error("WaitMax is 0, want a positive wait")
+	}
+	if len(wrong) > 0 {
+		t.Errorf("message %d arrived out of order", <-wrong)
 	}
 }
 
@@ -156,6 +181,7 @@ func TestHandlersHaveProfileLabelsAndRegions(t *testing.T) {
 		t.Skip("the execution tracer is in use:", err)
 	}
 	sys := actor.NewSystem("n1", actor.Live(), actor.WithProfileLabels(func() string { return "n7" }))
+
 	for name, options := range map[string][]actor.Option{"labelled": nil, "labelled-on-demand": {actor.OnDemand()}} {
 		profiles := make(chan string)
 		actor.Spawn(sys, name, func(*actor.Context[int]) actor.Actor[int] {
@@ -169,6 +195,7 @@ func TestHandlersHaveProfileLabelsAndRegions(t *testing.T) {
 			t.Errorf("no goroutine has the labels %s", want)
 		}
 	}
+
 	_ = sys.Stop(time.Minute)
 	runtimetrace.Stop()
 	if !bytes.Contains(execution.Bytes(), []byte("labelled-on-demand")) {

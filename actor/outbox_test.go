@@ -11,14 +11,15 @@ import (
 	"eddy/internal/actorkit/schedule"
 )
 
-// idleCounter counts the calls of Idle that come while its own message is on the way.
+// idleCounter counts the calls of Idle that come while its own message is in flight.
 type idleCounter struct {
 	to             actor.Ref[int]
 	pending, early *int
 }
 
 func (a idleCounter) Receive(c *actor.Context[int], n int) {
-	if *a.pending = n; n > 0 {
+	*a.pending = n
+	if n > 0 {
 		a.to.Send(0)
 		c.Self().Send(0)
 	}
@@ -40,6 +41,7 @@ var heldPrograms = map[string]func(*actor.Simulator) error{
 			watch(source)
 		})
 	},
+
 	"a child's message follows what its parent has sent before": func(sim *actor.Simulator) error {
 		return inOrder(sim, 3, func(sys *actor.System, sink actor.Ref[int], _ func(actor.Ref[int])) {
 			spawnHandler(sys, "parent", func(c *actor.Context[int], _ int) {
@@ -52,16 +54,19 @@ var heldPrograms = map[string]func(*actor.Simulator) error{
 			}).Send(0)
 		})
 	},
+
 	"a timer follows what its actor has sent itself before": func(sim *actor.Simulator) error {
 		return inOrder(sim, 3, func(sys *actor.System, sink actor.Ref[int], _ func(actor.Ref[int])) {
 			spawnHandler(sys, "a", func(c *actor.Context[int], n int) {
-				if sink.Send(n); n == 1 {
+				sink.Send(n)
+				if n == 1 {
 					c.Self().Send(2)
 					c.After(0, 3)
 				}
 			}).Send(1)
 		})
 	},
+
 	"the reply to a Call follows what was sent before": func(sim *actor.Simulator) error {
 		return inOrder(sim, 3, func(sys *actor.System, sink actor.Ref[int], _ func(actor.Ref[int])) {
 			server := spawnHandler(sys, "server", func(_ *actor.Context[actor.Reply[int]], r actor.Reply[int]) {
@@ -69,10 +74,11 @@ var heldPrograms = map[string]func(*actor.Simulator) error{
 				sink.Send(2)
 				r.Send(3)
 			})
-			n, _ := actor.Call(server, time.Minute, func(r actor.Reply[int]) actor.Reply[int] { return r })
+			n, _ := actor.Call(server, time.Minute, identity)
 			sink.Send(n)
 		})
 	},
+
 	"held messages count against the capacity": func(sim *actor.Simulator) (err error) {
 		var results []actor.Delivery
 		spawnHandler(actor.NewSystem("s", sim), "a", func(c *actor.Context[int], n int) {
@@ -80,25 +86,33 @@ var heldPrograms = map[string]func(*actor.Simulator) error{
 				results = append(results, c.Self().Send(0))
 			}
 		}, actor.Capacity(2)).Send(3)
-		if sim.Run(time.Minute); !slices.Equal(results, []actor.Delivery{actor.Accepted, actor.Accepted, actor.Rejected}) {
-			return fmt.Errorf("the sends returned %v", results)
+		sim.Run(time.Minute)
+		if want := []actor.Delivery{actor.Accepted, actor.Accepted, actor.Rejected}; !slices.Equal(results, want) {
+			return fmt.Errorf("the sends returned %v, want %v", results, want)
 		}
 		return nil
 	},
+
 	"an actor with a message on its way to itself is not idle": func(sim *actor.Simulator) error {
-		sys, pending, early := actor.NewSystem("s", sim), 0, 0
+		sys := actor.NewSystem("s", sim)
+		var pending, early int
 		to := collector(sys, "sink", new([]int))
-		actor.Spawn(sys, "a", func(*actor.Context[int]) actor.Actor[int] { return idleCounter{to, &pending, &early} }).Send(1)
-		if sim.Run(time.Minute); early > 0 {
-			return fmt.Errorf("%d early calls of Idle", early)
+		actor.Spawn(sys, "a", func(*actor.Context[int]) actor.Actor[int] {
+			return idleCounter{to, &pending, &early}
+		}).Send(1)
+		sim.Run(time.Minute)
+		if early > 0 {
+			return fmt.Errorf("got %d early calls of Idle, want 0", early)
 		}
 		return nil
 	},
 }
 
-// inOrder runs a program that must send the numbers from 1 to last to a sink. After watch, the end of that actor counts
-// as the last number.
-func inOrder(sim *actor.Simulator, last int, program func(sys *actor.System, sink actor.Ref[int], watch func(actor.Ref[int]))) error {
+// inOrder runs a program that must send the numbers from 1 to last to a sink. After watch, the termination of that
+// actor counts as the last number.
+func inOrder(
+	sim *actor.Simulator, last int, program func(sys *actor.System, sink actor.Ref[int], watch func(actor.Ref[int])),
+) error {
 	sys := actor.NewSystem("s", sim)
 	var got []int
 	var watched actor.Ref[int]
@@ -109,16 +123,26 @@ func inOrder(sim *actor.Simulator, last int, program func(sys *actor.System, sin
 			actor.Watch(c, watched, func(actor.Ended) int { return last })
 		}
 	})
-	program(sys, sink, func(target actor.Ref[int]) { watched = target; sink.Send(0) })
-	if sim.Run(time.Minute); len(got) != last || !slices.IsSorted(got) {
-		return fmt.Errorf("the sink got %v", got)
+
+	program(sys, sink, func(target actor.Ref[int]) {
+		watched = target
+		sink.Send(0)
+	})
+	sim.Run(time.Minute)
+
+	if len(got) != last {
+		return fmt.Errorf("the sink got %v, want %d numbers", got, last)
+	}
+	if !slices.IsSorted(got) {
+		return fmt.Errorf("the sink got %v, want ascending numbers", got)
 	}
 	return nil
 }
 
 // stalling returns a simulator that stalls actors at half of all opportunities.
 func stalling(seed uint64) *actor.Simulator {
-	sim, random := actor.NewSimulator(seed), rand.New(rand.NewPCG(seed, 0))
+	sim := actor.NewSimulator(seed)
+	random := rand.New(rand.NewPCG(seed, 0))
 	schedule.Of(sim).Stall(func(_, _ string) time.Duration { return time.Duration(random.IntN(2) * random.IntN(1000)) })
 	return sim
 }
@@ -137,8 +161,9 @@ func TestHeldSendsKeepTheGuarantees(t *testing.T) {
 }
 
 func TestOnlyAStallLetsOthersRunBetweenTwoSends(t *testing.T) {
+	const seeds = 100
 	failures := 0
-	for seed := range uint64(100) {
+	for seed := range uint64(seeds) {
 		if err := overtaking(actor.NewSimulator(seed)); err != nil {
 			t.Fatalf("seed %d without stalls: %v", seed, err)
 		}
@@ -146,7 +171,7 @@ func TestOnlyAStallLetsOthersRunBetweenTwoSends(t *testing.T) {
 			failures++
 		}
 	}
-	if failures == 0 || failures == 100 {
-		t.Errorf("a message was overtaken with %d of 100 seeds", failures)
+	if failures == 0 || failures == seeds {
+		t.Errorf("a message was overtaken with %d of %d seeds, want some but not all", failures, seeds)
 	}
 }

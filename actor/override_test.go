@@ -21,6 +21,7 @@ func ExampleWithOverride() {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", simulator, actor.WithObserver(printRejections{}),
 		actor.WithOverride("link/*", actor.Capacity(1)), actor.WithOverride("link/n2", actor.ServiceTime(time.Second)))
+
 	report := func(*actor.Context[int]) actor.Actor[int] {
 		return actor.Func[int](func(c *actor.Context[int], n int) {
 			if n == 1 {
@@ -28,6 +29,7 @@ func ExampleWithOverride() {
 			}
 		})
 	}
+
 	for _, ref := range []actor.Ref[int]{
 		actor.Spawn(sys, "link/n2", report),
 		actor.Spawn(sys, "link/n3", report, actor.Fixed(actor.Capacity(2), "it gets messages in pairs")),

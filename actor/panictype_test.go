@@ -33,13 +33,15 @@ func (p *panicTypes) Record(r *actor.Record) {
 }
 
 func TestPanicRecordNamesTheMessage(t *testing.T) {
-	simulator, got := actor.NewSimulator(1), panicTypes{}
+	simulator := actor.NewSimulator(1)
+	var got panicTypes
 	bell := actor.Spawn(actor.NewSystem("house", simulator, actor.WithObserver(&got)), "bell",
 		func(*actor.Context[bellMessage]) actor.Actor[bellMessage] {
 			return actor.Func[bellMessage](func(c *actor.Context[bellMessage], m bellMessage) {
 				m.(bellStart).do(c) // panics for every other message
 			})
 		}, actor.Restarts(10, time.Hour))
+
 	for _, m := range []bellMessage{
 		bellRing{},
 		bellStart{func(c *actor.Context[bellMessage]) { c.After(time.Millisecond, bellTimer{}) }},
@@ -51,8 +53,9 @@ func TestPanicRecordNamesTheMessage(t *testing.T) {
 		bell.Send(m)
 		simulator.Run(time.Second)
 	}
-	if want := (panicTypes{"actor_test.bellRing", "actor_test.bellTimer", "actor_test.bellResult"}); !slices.Equal(got,
-		want) {
+
+	want := panicTypes{"actor_test.bellRing", "actor_test.bellTimer", "actor_test.bellResult"}
+	if !slices.Equal(got, want) {
 		t.Errorf("the panics name %v, want %v", got, want)
 	}
 }

@@ -18,9 +18,11 @@ func TestFailuresAreReportedWithoutAnObserver(t *testing.T) {
 	bad := actor.Spawn(sys, "orders", func(*actor.Context[int]) actor.Actor[int] {
 		return actor.Func[int](func(*actor.Context[int], int) { panic("no stock") })
 	}, actor.Restarts(1, time.Minute))
+
 	bad.Send(1)
 	bad.Send(2)
 	simulator.Run(time.Second)
+
 	got := regexp.MustCompile(`at .+record_test\.go:\d+`).ReplaceAllString(stderr(), "at LINE")
 	want := []string{
 		"actor shop/orders panicked at LINE: no stock",

@@ -44,10 +44,16 @@ type mesh struct {
 func (m *mesh) program(on actor.Executor) func([]byte) {
 	shape := rand.New(rand.NewPCG(m.seed, 1))
 	m.sys = actor.NewSystem("mesh", on, actor.WithObserver(nil))
-	refs, ready := make([]actor.Ref[hop], 5), make(chan struct{})
+	refs := make([]actor.Ref[hop], 5)
+	ready := make(chan struct{})
 	defer close(ready)
+
 	for i := range refs {
-		options := []actor.Option{actor.Capacity(1 + shape.IntN(4)), actor.WhenFull(actor.Overflow(shape.IntN(3))), actor.Restarts(1000, time.Second)}
+		options := []actor.Option{
+			actor.Capacity(1 + shape.IntN(4)),
+			actor.WhenFull(actor.Overflow(shape.IntN(3))),
+			actor.Restarts(1000, time.Second),
+		}
 		if shape.IntN(3) == 0 {
 			options = append(options, actor.OnDemand())
 		}
@@ -60,15 +66,19 @@ func (m *mesh) program(on actor.Executor) func([]byte) {
 			})
 		}, options...)
 	}
+
 	return func(data []byte) {
 		if string(data) == "call" {
-			n, err := actor.Call(refs[0], 5*time.Millisecond, func(r actor.Reply[int]) hop { return hop{reply: r, sys: m.sys} })
+			n, err := actor.Call(refs[0], 5*time.Millisecond, m.request)
 			m.sys.Output(fmt.Append(nil, n, err))
 			return
 		}
 		refs[len(data)%len(refs)].SendWait(hop{left: 12, note: string(data), sys: m.sys})
 	}
 }
+
+// request returns a message that only gets a reply.
+func (m *mesh) request(r actor.Reply[int]) hop { return hop{reply: r, sys: m.sys} }
 
 func (m *mesh) handle(c *actor.Context[hop], h hop, refs []actor.Ref[hop], count int) {
 	if h.note == "special" {
@@ -80,16 +90,22 @@ func (m *mesh) handle(c *actor.Context[hop], h hop, refs []actor.Ref[hop], count
 	if h.left == 0 {
 		return
 	}
-	next, to := hop{left: h.left - 1, sys: m.sys}, refs[c.Rand().IntN(len(refs))]
-	noted := func(a ...any) hop { next.note = fmt.Sprint(a...); return next }
+
+	next := hop{left: h.left - 1, sys: m.sys}
+	to := refs[c.Rand().IntN(len(refs))]
+	noted := func(a ...any) hop {
+		next.note = fmt.Sprint(a...)
+		return next
+	}
+
 	switch c.Rand().IntN(12) {
 	case 0, 1, 2:
 		m.sys.Output([]byte(to.Send(next).String() + to.Send(hop{sys: m.sys}).String()))
 	case 3, 4:
 		m.sys.Output([]byte(to.SendBy(c, next).String()))
 	case 5, 6:
-		actor.Ask(c, to, time.Duration(c.Rand().IntN(200))*time.Microsecond, func(r actor.Reply[int]) hop { return hop{reply: r, sys: m.sys} },
-			func(a actor.Answer[int]) hop { return noted(a.Value, a.Err) })
+		timeout := time.Duration(c.Rand().IntN(200)) * time.Microsecond
+		actor.Ask(c, to, timeout, m.request, func(a actor.Answer[int]) hop { return noted(a.Value, a.Err) })
 	case 7:
 		c.After(time.Duration(c.Rand().IntN(300))*time.Microsecond, next)
 	case 8:
@@ -104,10 +120,14 @@ func (m *mesh) handle(c *actor.Context[hop], h hop, refs []actor.Ref[hop], count
 		panic("on purpose")
 	default:
 		child := actor.Spawn(c, "child"+strconv.Itoa(count), func(*actor.Context[hop]) actor.Actor[hop] {
-			return actor.Func[hop](func(c *actor.Context[hop], h hop) { to.Send(h); c.Stop() })
+			return actor.Func[hop](func(c *actor.Context[hop], h hop) {
+				to.Send(h)
+				c.Stop()
+			})
 		})
 		actor.Watch(c, child, func(e actor.Ended) hop { return hop{note: fmt.Sprint(e), sys: m.sys} })
-		m.sys.Output(fmt.Append(nil, child.Send(next), child.Send(hop{sys: m.sys}), child.Stop(), child.Send(hop{sys: m.sys})))
+		results := []any{child.Send(next), child.Send(hop{sys: m.sys}), child.Stop(), child.Send(hop{sys: m.sys})}
+		m.sys.Output(fmt.Append(nil, results...))
 	}
 }
 
@@ -115,6 +135,7 @@ func (m *mesh) handle(c *actor.Context[hop], h hop, refs []actor.Ref[hop], count
 func recordMesh(t *testing.T, m *mesh, last ...string) []byte {
 	var file bytes.Buffer
 	recording := actor.StartRecording(&file, m.program, actor.RecordingOptions{})
+
 	var feeders sync.WaitGroup
 	for feeder := range 3 {
 		feeders.Go(func() {
@@ -124,14 +145,16 @@ func recordMesh(t *testing.T, m *mesh, last ...string) []byte {
 		})
 	}
 	feeders.Wait()
+
 	recording.Input([]byte("call"))
 	for _, input := range last {
 		settleMesh(m)
 		recording.Input([]byte(input))
 	}
 	settleMesh(m)
+
 	if err := recording.Close(); err != nil {
-		t.Fatal(err)
+		t.Fatalf("Close returned %v, want nil", err)
 	}
 	if err := m.sys.Stop(testTimeout); err != nil { // A timer may still cause a panic.
 		expectPanicError(t, err, "on purpose")
@@ -158,15 +181,30 @@ func replayAll(file []byte, program actor.Program) (*actor.Replay, error) {
 }
 
 func TestRandomLiveRunsReplayIdentically(t *testing.T) {
+	const (
+		handlersMin   = 20
+		uncomparedMax = 10 // The recording may end before the output of a handler.
+	)
 	for seed := range testscale.Sweep(10, 30, 50, 300) {
-		recorded, replayed := &mesh{seed: seed}, &mesh{seed: seed}
+		recorded := &mesh{seed: seed}
+		replayed := &mesh{seed: seed}
 		replay, err := replayAll(recordMesh(t, recorded), replayed.program)
 		if err != nil {
-			t.Fatalf("seed %d: %v", seed, err)
+			t.Fatalf("seed %d: the replay failed with %v, want no error", seed, err)
 		}
-		if replay.Ended() != nil || replayed.outputs.Load() < 20 || replay.Outputs() < int(replayed.outputs.Load())-10 || replayed.works.Load() > 0 {
-			t.Fatalf("seed %d: %d handlers, %d outputs compared, work repeated %d times, end: %v",
-				seed, replayed.outputs.Load(), replay.Outputs(), replayed.works.Load(), replay.Ended())
+
+		if err := replay.Ended(); err != nil {
+			t.Fatalf("seed %d: the recording ended with %v, want an orderly end", seed, err)
+		}
+		handlers := int(replayed.outputs.Load())
+		if handlers < handlersMin {
+			t.Fatalf("seed %d: %d handlers ran, want at least %d", seed, handlers, handlersMin)
+		}
+		if want := handlers - uncomparedMax; replay.Outputs() < want {
+			t.Fatalf("seed %d: %d outputs were compared, want at least %d", seed, replay.Outputs(), want)
+		}
+		if works := replayed.works.Load(); works > 0 {
+			t.Fatalf("seed %d: the replay ran the work of Do %d times, want 0", seed, works)
 		}
 	}
 }
@@ -174,11 +212,16 @@ func TestRandomLiveRunsReplayIdentically(t *testing.T) {
 func TestReplayReportsFirstDivergingMessage(t *testing.T) {
 	file := recordMesh(t, &mesh{seed: 1, special: "before"}, "special")
 	_, err := replayAll(file, (&mesh{seed: 1, special: "after"}).program)
-	var diverged *actor.DivergedError
-	if !errors.As(err, &diverged) || diverged.Path != "a2" || !strings.Contains(diverged.Contents, `"note":"special"`) ||
-		!strings.Contains(diverged.Got, "after") {
-		t.Error(err)
+
+	diverged, ok := errors.AsType[*actor.DivergedError](err)
+	if !ok {
+		t.Fatalf("the replay returned %v, want a DivergedError", err)
 	}
+	if diverged.Path != "a2" {
+		t.Errorf("the replay diverged in %q, want a2", diverged.Path)
+	}
+	mustContain(t, diverged.Contents, `"note":"special"`)
+	mustContain(t, diverged.Got, "after")
 }
 
 func TestReplayAcceptsTruncationAndRejectsCorruption(t *testing.T) {
@@ -186,10 +229,14 @@ func TestReplayAcceptsTruncationAndRejectsCorruption(t *testing.T) {
 	header := bytes.Index(file, []byte(`"modules"`)) + 400
 	for size := header; size < len(file); size += len(file)/7 + 1 {
 		replay, err := replayAll(file[:size], (&mesh{seed: 2}).program)
-		if err != nil || !errors.Is(replay.Ended(), io.ErrUnexpectedEOF) {
-			t.Errorf("the first %d of %d bytes: %v", size, len(file), err)
+		if err != nil {
+			t.Fatalf("the replay of the first %d of %d bytes failed with %v, want no error", size, len(file), err)
+		}
+		if err := replay.Ended(); !errors.Is(err, io.ErrUnexpectedEOF) {
+			t.Errorf("the first %d of %d bytes end with %v, want %v", size, len(file), err, io.ErrUnexpectedEOF)
 		}
 	}
+
 	for at := 0; at < len(file); at += 1 + at/8 {
 		damaged := bytes.Clone(file)
 		damaged[at] ^= 0x10
@@ -209,18 +256,20 @@ func TestRecordingClosedMidStepReplays(t *testing.T) {
 		for i := range 30 {
 			recording.Input(make([]byte, i))
 		}
+
 		if err := recording.Close(); err != nil {
-			t.Fatal(err)
+			t.Fatalf("seed %d: Close returned %v, want nil", seed, err)
 		}
 		if err := m.sys.Stop(testTimeout); err != nil { // The actors are still busy, and some of their messages panic.
 			expectPanicError(t, err, "on purpose")
 		}
+
 		replay, err := replayAll(file.Bytes(), (&mesh{seed: seed}).program)
 		if err != nil {
-			t.Fatalf("seed %d: %v", seed, err)
+			t.Fatalf("seed %d: the replay failed with %v, want no error", seed, err)
 		}
 		if err := replay.Ended(); err != nil {
-			t.Fatalf("seed %d: the recording has no orderly end: %v", seed, err)
+			t.Fatalf("seed %d: the recording ended with %v, want an orderly end", seed, err)
 		}
 		outputs += replay.Outputs()
 	}
@@ -248,7 +297,8 @@ func TestRecordingReportsWhyItEndedEarly(t *testing.T) {
 			sys = actor.NewSystem("s", on)
 			ref = actor.Spawn(sys, "a", func(*actor.Context[string]) actor.Actor[string] {
 				return actor.Func[string](func(c *actor.Context[string], m string) {
-					switch done := func(actor.Answer[chan int]) string { return "done" }; m {
+					done := func(actor.Answer[chan int]) string { return "done" }
+					switch m {
 					case "pure":
 						actor.Do(c, makeChannel, done, actor.Pure())
 					case "impure":
@@ -260,18 +310,36 @@ func TestRecordingReportsWhyItEndedEarly(t *testing.T) {
 			})
 			return func(data []byte) { ref.Send(string(data)) }
 		}
+
 		var file bytes.Buffer
 		recording := actor.StartRecording(&file, program, actor.RecordingOptions{BytesMax: c.bytesMax})
 		recording.Input([]byte(c.input))
-		if <-handled; c.outside {
+		<-handled
+		if c.outside {
 			ref.Send("from the test")
 		}
 		closed := recording.Close()
 		_ = sys.Stop(testTimeout)
-		replay, err := replayAll(file.Bytes(), program)
-		if err != nil || (closed == nil) != (want == "") || fmt.Sprint(closed) != fmt.Sprint(replay.Ended()) || !strings.Contains(fmt.Sprint(closed), want) {
-			t.Errorf("expected %q: Close returned %v, the replay %v", want, closed, err)
+
+		if want == "" && closed != nil {
+			t.Errorf("Close returned %v, want nil", closed)
 		}
+		if !strings.Contains(fmt.Sprint(closed), want) {
+			t.Errorf("Close returned %v, want an error with %q", closed, want)
+		}
+		expectReplayEnd(t, file.Bytes(), program, closed)
+	}
+}
+
+// expectReplayEnd checks that a recording replays, and that it ends with closed, the result of its Close.
+func expectReplayEnd(t *testing.T, file []byte, program actor.Program, closed error) {
+	t.Helper()
+	replay, err := replayAll(file, program)
+	if err != nil {
+		t.Fatalf("the replay failed with %v, want it to end with %v", err, closed)
+	}
+	if got := replay.Ended(); fmt.Sprint(got) != fmt.Sprint(closed) {
+		t.Errorf("the replay ends with %v, want %v", got, closed)
 	}
 }
 
@@ -309,7 +377,9 @@ func TestStalledRecordingDoesNotBlockActors(t *testing.T) {
 				})
 				return func(data []byte) { first.Send(len(data)) }
 			}
-			disk, finished := &stalled{release: make(chan struct{})}, make(chan *actor.Recording, 1)
+
+			disk := &stalled{release: make(chan struct{})}
+			finished := make(chan *actor.Recording, 1)
 			limited := recording.WithLimits(disk, c.limits)
 			go func() {
 				rec := actor.StartRecording(limited, program, actor.RecordingOptions{})
@@ -319,41 +389,44 @@ func TestStalledRecordingDoesNotBlockActors(t *testing.T) {
 				}
 				finished <- rec
 			}()
+
 			var rec *actor.Recording
 			select {
 			case rec = <-finished:
 			case <-time.After(testTimeout):
 				t.Fatal("the actors are blocked while the disk is stalled")
 			}
+
 			// The encoder may still be behind, so the disk stays stalled until the encoder has given up.
 			select {
 			case <-limited.Stopped():
 			case <-time.After(testTimeout):
 				t.Fatal("the recording has not ended while the disk is stalled")
 			}
+
 			close(disk.release)
 			closed := rec.Close()
 			if err := sys.Stop(testTimeout); err != nil {
-				t.Fatal(err)
+				t.Fatalf("Stop returned %v, want nil", err)
 			}
+
 			if closed == nil || !strings.Contains(closed.Error(), c.want) {
 				t.Fatalf("Close returned %v, expected %q", closed, c.want)
 			}
-			if replay, err := replayAll(disk.Bytes(), program); err != nil {
-				t.Error(err)
-			} else if fmt.Sprint(replay.Ended()) != closed.Error() {
-				t.Errorf("the replay ends with %v, but Close returned %v", replay.Ended(), closed)
-			}
+			expectReplayEnd(t, disk.Bytes(), program, closed)
 		})
 	}
 }
 
 func TestEndedMayCloseTheRecording(t *testing.T) {
-	started, closed := make(chan *actor.Recording, 1), make(chan error, 1)
+	const bytesMax = 1024
+	started := make(chan *actor.Recording, 1)
+	closed := make(chan error, 1)
 	rec := actor.StartRecording(io.Discard, func(actor.Executor) func([]byte) { return func([]byte) {} },
-		actor.RecordingOptions{BytesMax: 1024, Ended: func(error) { closed <- (<-started).Close() }})
+		actor.RecordingOptions{BytesMax: bytesMax, Ended: func(error) { closed <- (<-started).Close() }})
 	started <- rec
-	rec.Input(make([]byte, 4096))
+
+	rec.Input(make([]byte, 4*bytesMax))
 	select {
 	case err := <-closed:
 		if err == nil || !strings.Contains(err.Error(), "size limit") {
@@ -407,14 +480,14 @@ func TestReplayStopsBeforeAStepThatCalledGoexit(t *testing.T) {
 		})
 		return func([]byte) { ref.Send(1) }
 	}
+
 	var file bytes.Buffer
 	recording := actor.StartRecording(&file, program, actor.RecordingOptions{})
 	recording.Input(nil)
 	<-restarted
 	closed := recording.Close()
 	_ = sys.Stop(testTimeout)
-	replay, err := replayAll(file.Bytes(), program)
-	if err != nil || !strings.Contains(fmt.Sprint(closed), "Goexit") || fmt.Sprint(replay.Ended()) != closed.Error() {
-		t.Errorf("Close returned %v, and the replay %v", closed, err)
-	}
+
+	mustContain(t, fmt.Sprint(closed), "Goexit")
+	expectReplayEnd(t, file.Bytes(), program, closed)
 }

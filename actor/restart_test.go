@@ -20,10 +20,15 @@ func TestBackoffGrowsWithEachFailure(t *testing.T) {
 		}
 		return actor.Func[string](func(c *actor.Context[string], _ string) { received = append(received, c.Elapsed()) })
 	}, actor.Restarts(10, time.Hour), actor.Backoff(time.Second, 3*time.Second))
+
 	ref.Send("kept")
 	simulator.Run(time.Minute)
-	if got := fmt.Sprint(began, received); got != "[0s 1s 3s 6s 9s] [9s]" {
-		t.Errorf("incarnations and messages at %s", got)
+
+	if got, want := fmt.Sprint(began), "[0s 1s 3s 6s 9s]"; got != want {
+		t.Errorf("the incarnations began at %s, want %s", got, want)
+	}
+	if got, want := fmt.Sprint(received), "[9s]"; got != want {
+		t.Errorf("the message was received at %s, want %s", got, want)
 	}
 }
 
@@ -39,23 +44,27 @@ func TestStopInterruptsBackoff(t *testing.T) {
 func TestOneForAllRestartsOnlyParticipatingSiblings(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on, actor.WithObserver(nil))
-		connection, reader := spawnEchoActor(sys, "connection", actor.OneForAll()), spawnEchoActor(sys, "reader", actor.OneForAll())
+		connection := spawnEchoActor(sys, "connection", actor.OneForAll())
+		reader := spawnEchoActor(sys, "reader", actor.OneForAll())
 		log := spawnEchoActor(sys, "log")
 		for _, ref := range []actor.Ref[query]{connection, reader, log} {
 			mustCall(t, ref, "before")
 		}
+
 		if err := callError(connection, "panic"); !errors.As(err, new(*actor.PanicError)) {
-			t.Errorf("the request that panicked is answered %v", err)
+			t.Errorf("the request that panicked failed with %v, want a PanicError", err)
 		}
-		if got := mustCall(t, connection, "heard") + mustCall(t, reader, "heard") + mustCall(t, log, "heard"); got != "before" {
+		got := mustCall(t, connection, "heard") + mustCall(t, reader, "heard") + mustCall(t, log, "heard")
+		if got != "before" {
 			t.Errorf("after the restart, the three remember %q; only the log should remember anything", got)
 		}
+
 		reader.Stop()
 		if err := callError(connection, "panic"); !errors.As(err, new(*actor.PanicError)) {
-			t.Errorf("the request that panicked is answered %v", err)
+			t.Errorf("the request that panicked failed with %v, want a PanicError", err)
 		}
 		if got := mustCall(t, connection, "restarts"); got != "2" {
-			t.Errorf("restarts %s, want 2: a sibling that has ended does not count", got)
+			t.Errorf("got %s restarts, want 2: a sibling that has terminated does not count", got)
 		}
 		stop(t, sys)
 	})
@@ -73,9 +82,10 @@ type ball struct {
 func TestOneForAllIncarnationsNeverOverlap(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("n1", on, actor.WithObserver(nil))
-		const players = 3
+		const players, failuresEach = 3, 20
 		refs := make(chan [players]actor.Ref[ball], 1)
 		out := make(chan int, players)
+
 		construct := func(c *actor.Context[ball]) actor.Actor[ball] {
 			team := <-refs
 			refs <- team
@@ -97,6 +107,7 @@ func TestOneForAllIncarnationsNeverOverlap(t *testing.T) {
 				}
 			})
 		}
+
 		var team [players]actor.Ref[ball]
 		for i := range team {
 			options := []actor.Option{actor.OneForAll(), actor.Restarts(1000, time.Hour), actor.Capacity(1000)}
@@ -106,10 +117,12 @@ func TestOneForAllIncarnationsNeverOverlap(t *testing.T) {
 			team[i] = actor.Spawn(sys, fmt.Sprint("p", i), construct, options...)
 		}
 		refs <- team
-		for i := range 60 {
+
+		for i := range players * failuresEach {
 			team[i%players].SendWait(ball{panics: true})
 			team[i%2].SendWait(ball{left: 3})
 		}
+
 		var restarts [players]int
 		for range 2 { // A failed player replies after all have restarted, so round two sees no restart.
 			for _, ref := range team {
@@ -120,8 +133,12 @@ func TestOneForAllIncarnationsNeverOverlap(t *testing.T) {
 				restarts[i] = <-out
 			}
 		}
-		if restarts[0] < 20 || restarts[1] != restarts[0] || restarts[2] != restarts[0] {
-			t.Errorf("restarts %v, want the same number for all, and at least one for each failure of a player", restarts)
+
+		if restarts[0] < failuresEach {
+			t.Errorf("got %d restarts, want at least %d, one for each failure of a player", restarts[0], failuresEach)
+		}
+		if restarts[1] != restarts[0] || restarts[2] != restarts[0] {
+			t.Errorf("the restarts are %v, want the same number for all", restarts)
 		}
 		stop(t, sys)
 	})

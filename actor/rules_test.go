@@ -32,17 +32,22 @@ func (p *scriptedActor) Receive(c *actor.Context[shipment], m shipment) {
 }
 
 // exchange runs a sender for three steps, a second apart, and returns the violations.
-func exchange(t *testing.T, sender func(p *scriptedActor, send func(shipment)), receiver func(p *scriptedActor, m shipment)) []actor.Violation {
+func exchange(
+	t *testing.T, sender func(p *scriptedActor, send func(shipment)), receiver func(p *scriptedActor, m shipment),
+) []actor.Violation {
 	simulator := actor.NewSimulator(1)
 	simulator.CheckRules()
 	sys := actor.NewSystem("n1", simulator)
 	spawn := func(name string, script func(*scriptedActor, *actor.Context[shipment], shipment)) actor.Ref[shipment] {
-		return actor.Spawn(sys, name, func(*actor.Context[shipment]) actor.Actor[shipment] { return &scriptedActor{script: script} })
+		return actor.Spawn(sys, name, func(*actor.Context[shipment]) actor.Actor[shipment] {
+			return &scriptedActor{script: script}
+		})
 	}
 	to := spawn("receiver", func(p *scriptedActor, _ *actor.Context[shipment], m shipment) { receiver(p, m) })
 	from := spawn("sender", func(p *scriptedActor, c *actor.Context[shipment], _ shipment) {
 		sender(p, func(m shipment) { to.SendBy(c, m) })
 	})
+
 	err := simulator.Guard(func() {
 		for range 3 {
 			from.Send(shipment{})
@@ -50,9 +55,18 @@ func exchange(t *testing.T, sender func(p *scriptedActor, send func(shipment)), 
 		}
 	})
 	if err != nil {
-		t.Fatal(err)
+		t.Fatalf("Guard returned %v, want nil", err)
 	}
 	return simulator.Violations()
+}
+
+// onlyViolation checks that there is exactly one violation, and returns it.
+func onlyViolation(t *testing.T, found []actor.Violation) actor.Violation {
+	t.Helper()
+	if len(found) != 1 {
+		t.Fatalf("the violations are %v, want one", found)
+	}
+	return found[0]
 }
 
 func keepShipment(p *scriptedActor, m shipment) { p.held = m }
@@ -61,35 +75,58 @@ func TestSharedMemoryIsReported(t *testing.T) {
 	for name, c := range map[string]struct {
 		sender   func(*scriptedActor, func(shipment))
 		receiver func(*scriptedActor, shipment)
-		want     string
+		want     string // part of the violation's text, with @ for its position
 	}{
-		"the sender modifies a map later": {func(p *scriptedActor, send func(shipment)) {
-			if p.step == 0 {
-				p.held.counts = map[string]int{"a": 0}
+		"the sender modifies a map later": {
+			sender: func(p *scriptedActor, send func(shipment)) {
+				if p.step == 0 {
+					p.held.counts = map[string]int{"a": 0}
+					send(p.held)
+					return
+				}
+				p.held.counts["a"]++
+			},
+			receiver: keepShipment,
+			want: "map actor_test.shipment.counts to receiver at @. " +
+				"Then sender modified the map while receiver still held it",
+		},
+
+		"a buffer is reused": {
+			sender: func(_ *scriptedActor, send func(shipment)) {
+				buffer := []int{1}
+				send(shipment{list: buffer})
+				buffer[0] = 2
+			},
+			receiver: func(*scriptedActor, shipment) {},
+			want: "slice actor_test.shipment.list to receiver at @. " +
+				"Then sender modified the slice while the message was still in",
+		},
+
+		"the receiver modifies a pointer's target": {
+			sender: func(p *scriptedActor, send func(shipment)) {
+				p.held.nested = &struct{ n int }{}
 				send(p.held)
-				return
-			}
-			p.held.counts["a"]++
-		}, keepShipment, "map actor_test.shipment.counts to receiver at @. Then sender modified the map while receiver still held it"},
-		"a buffer is reused": {func(_ *scriptedActor, send func(shipment)) {
-			buffer := []int{1}
-			send(shipment{list: buffer})
-			buffer[0] = 2
-		}, func(*scriptedActor, shipment) {}, "slice actor_test.shipment.list to receiver at @. Then sender modified the slice while the message was still in"},
-		"the receiver modifies a pointer's target": {func(p *scriptedActor, send func(shipment)) {
-			p.held.nested = &struct{ n int }{}
-			send(p.held)
-		}, func(_ *scriptedActor, m shipment) { m.nested.n++ }, "pointer actor_test.shipment.nested to receiver at @. Then receiver modified"},
-		"the receiver appends to a prefix": {func(p *scriptedActor, send func(shipment)) {
-			p.held.list = []int{1, 2, 3}
-			send(shipment{list: p.held.list[:1]})
-		}, func(_ *scriptedActor, m shipment) { _ = append(m.list, 9) }, "at @. Then receiver overwrote an element beyond the length"},
+			},
+			receiver: func(_ *scriptedActor, m shipment) { m.nested.n++ },
+			want:     "pointer actor_test.shipment.nested to receiver at @. Then receiver modified",
+		},
+
+		"the receiver appends to a prefix": {
+			sender: func(p *scriptedActor, send func(shipment)) {
+				p.held.list = []int{1, 2, 3}
+				send(shipment{list: p.held.list[:1]})
+			},
+			receiver: func(_ *scriptedActor, m shipment) { _ = append(m.list, 9) },
+			want:     "at @. Then receiver overwrote an element beyond the length",
+		},
 	} {
 		found := exchange(t, c.sender, c.receiver)
-		if len(found) != 1 || !strings.Contains(found[0].Position, "rules_test.go:") ||
-			!strings.Contains(found[0].Text, strings.Replace(c.want, "@", found[0].Position, 1)) {
-			t.Errorf("%s: %v", name, found)
+		if len(found) != 1 {
+			t.Errorf("%s: the violations are %v, want one", name, found)
+			continue
 		}
+		mustContain(t, found[0].Position, "rules_test.go:")
+		mustContain(t, found[0].Text, strings.Replace(c.want, "@", found[0].Position, 1))
 	}
 }
 
@@ -99,13 +136,20 @@ func TestCorrectSharingIsNotReported(t *testing.T) {
 		sender   func(*scriptedActor, func(shipment))
 		receiver func(*scriptedActor, shipment)
 	}{
-		"handing over": {func(_ *scriptedActor, send func(shipment)) { send(shipment{counts: map[string]int{}}) },
-			func(p *scriptedActor, m shipment) { m.counts["a"]++; p.held = m }},
+		"handing over": {func(_ *scriptedActor, send func(shipment)) {
+			send(shipment{counts: map[string]int{}})
+		}, func(p *scriptedActor, m shipment) {
+			m.counts["a"]++
+			p.held = m
+		}},
 		"an append-only log": {func(p *scriptedActor, send func(shipment)) {
 			p.held.list = append(slices.Grow(p.held.list, 8), p.step+1)
 			send(p.held)
 		}, keepShipment},
-		"settings": {func(p *scriptedActor, send func(shipment)) { p.held.counts = settings; send(p.held) }, keepShipment},
+		"settings": {func(p *scriptedActor, send func(shipment)) {
+			p.held.counts = settings
+			send(p.held)
+		}, keepShipment},
 		"a copy": {func(p *scriptedActor, send func(shipment)) {
 			p.held.counts = map[string]int{}
 			send(shipment{counts: maps.Clone(p.held.counts)})
@@ -113,7 +157,7 @@ func TestCorrectSharingIsNotReported(t *testing.T) {
 		}, keepShipment},
 	} {
 		if found := exchange(t, c.sender, c.receiver); len(found) > 0 {
-			t.Errorf("%s: %v", name, found)
+			t.Errorf("%s: the violations are %v, want none", name, found)
 		}
 	}
 }
@@ -131,14 +175,17 @@ func TestCallIsReportedInHandlersOnly(t *testing.T) {
 	simulator.CheckRules()
 	sys := actor.NewSystem("n1", simulator)
 	sum := actor.Spawn(sys, "sum", newSum)
-	if _, err := callSum(sum); err != nil || len(simulator.Violations()) > 0 {
-		t.Fatal(err, simulator.Violations())
+
+	if _, err := callSum(sum); err != nil {
+		t.Fatalf("the call returned %v, want a reply", err)
 	}
+	if found := simulator.Violations(); len(found) > 0 {
+		t.Fatalf("after a call from outside, the violations are %v, want none", found)
+	}
+
 	spawnFunc(sys, "caller", func(*actor.Context[int], int) { _, _ = callSum(sum) }).Send(1)
 	simulator.Run(time.Second)
-	if found := simulator.Violations(); len(found) != 1 || !strings.Contains(found[0].Text, "a handler of caller calls actor.Call at ") {
-		t.Error(found)
-	}
+	mustContain(t, onlyViolation(t, simulator.Violations()).Text, "a handler of caller calls actor.Call at ")
 }
 
 func TestInputDuringACallIsNotBlamedOnTheWaitingHandler(t *testing.T) {
@@ -152,23 +199,35 @@ func TestInputDuringACallIsNotBlamedOnTheWaitingHandler(t *testing.T) {
 			_, _ = actor.Call(c.Self(), time.Second, func(actor.Reply[int]) int { return 0 })
 		}
 	}).Send(1)
+
 	simulator.At(time.Millisecond, func() { relay.SendWait(1) })
 	simulator.Run(2 * time.Second)
+
 	found := simulator.Violations()
-	if len(found) != 2 || !strings.Contains(found[0].Text, "caller calls actor.Call") || !strings.Contains(found[1].Text, "relay calls SendWait") {
-		t.Error(found)
+	if len(found) != 2 {
+		t.Fatalf("the violations are %v, want two", found)
 	}
+	mustContain(t, found[0].Text, "caller calls actor.Call")
+	mustContain(t, found[1].Text, "relay calls SendWait")
 }
 
 func TestOnlyTheContextOfAnotherActorIsReported(t *testing.T) {
 	type ctx = *actor.Context[int]
 	idle := func(ctx) actor.Actor[int] { return actor.Func[int](func(ctx, int) {}) }
 	inChild := func(c ctx, f func(own ctx)) {
-		actor.Spawn(c, "child", func(own ctx) actor.Actor[int] { f(own); return idle(own) })
+		actor.Spawn(c, "child", func(own ctx) actor.Actor[int] {
+			f(own)
+			return idle(own)
+		})
 	}
 	inWorker := func(c ctx, f func()) {
-		actor.Do(c, func(context.Context) (int, error) { f(); return 0, nil }, func(actor.Answer[int]) int { return 0 })
+		work := func(context.Context) (int, error) {
+			f()
+			return 0, nil
+		}
+		actor.Do(c, work, func(actor.Answer[int]) int { return 0 })
 	}
+
 	for want, start := range map[string]func(c ctx){
 		"the constructor of parent/child used the Context of parent to set a timer": func(c ctx) {
 			inChild(c, func(ctx) { c.After(time.Second, 0) })
@@ -200,13 +259,27 @@ func TestOnlyTheContextOfAnotherActorIsReported(t *testing.T) {
 			}
 		}).Send(1)
 		simulator.Run(time.Minute)
+
 		found := simulator.Violations()
-		reported := len(found) == 1 && strings.HasPrefix(found[0].Text, want) && strings.Contains(found[0].Position, "rules_test.go:")
-		if want == "" && len(found) > 0 || want != "" && !reported {
-			t.Errorf("got %v, want %q", found, want)
+		if want == "" {
+			if len(found) > 0 {
+				t.Errorf("the violations are %v, want none", found)
+			}
+			continue
 		}
+		if len(found) != 1 {
+			t.Errorf("the violations are %v, want only %q", found, want)
+			continue
+		}
+		if !strings.HasPrefix(found[0].Text, want) {
+			t.Errorf("got %q, want the prefix %q", found[0].Text, want)
+		}
+		mustContain(t, found[0].Position, "rules_test.go:")
 	}
 }
+
+// longSleep is the shortest sleep that the guard reports.
+const longSleep = 50 * time.Millisecond
 
 // violationsOfSleeps lets a guarded handler sleep once for each duration, and returns the violations.
 func violationsOfSleeps(t *testing.T, sleeps []time.Duration) []actor.Violation {
@@ -224,7 +297,7 @@ func violationsOfSleeps(t *testing.T, sleeps []time.Duration) []actor.Violation 
 		}
 	})
 	if err != nil {
-		t.Fatal(err)
+		t.Fatalf("Guard returned %v, want nil", err)
 	}
 	return simulator.Violations()
 }
@@ -232,7 +305,7 @@ func violationsOfSleeps(t *testing.T, sleeps []time.Duration) []actor.Violation 
 // The guard sees most of these sleeps, as it sees one of a microsecond on a busy machine.
 func TestShortSleepsAreNeverReported(t *testing.T) {
 	t.Parallel()
-	found := violationsOfSleeps(t, slices.Repeat([]time.Duration{49 * time.Millisecond}, 5))
+	found := violationsOfSleeps(t, slices.Repeat([]time.Duration{longSleep - time.Millisecond}, 5))
 	if len(found) > 0 {
 		t.Errorf("got %v, want no violations", found)
 	}
@@ -242,7 +315,7 @@ func TestLongSleepsAreReportedOnce(t *testing.T) {
 	t.Parallel()
 	short := slices.Repeat([]time.Duration{30 * time.Millisecond}, 3)
 	for name, sleeps := range map[string][]time.Duration{
-		"the shortest long sleeps":      slices.Repeat([]time.Duration{50 * time.Millisecond}, 10),
+		"the shortest long sleeps":      slices.Repeat([]time.Duration{longSleep}, 10),
 		"a long sleep after short ones": append(short, 400*time.Millisecond),
 	} {
 		found := violationsOfSleeps(t, sleeps)
@@ -257,28 +330,36 @@ func TestLongSleepsAreReportedOnce(t *testing.T) {
 
 func TestGuardReturnsWhenAHandlerBlocks(t *testing.T) {
 	t.Parallel()
-	simulator, never := actor.NewSimulator(1), make(chan int)
+	simulator := actor.NewSimulator(1)
+	never := make(chan int)
 	spawnFunc(actor.NewSystem("n3", simulator), "set", func(*actor.Context[int], int) { <-never }).Send(7)
-	var blocked *actor.BlockedError
-	if err := simulator.Guard(func() { simulator.Run(time.Second) }); !errors.As(err, &blocked) {
-		t.Fatal(err)
+
+	err := simulator.Guard(func() { simulator.Run(time.Second) })
+	blocked, ok := errors.AsType[*actor.BlockedError](err)
+	if !ok {
+		t.Fatalf("Guard returned %v, want a BlockedError", err)
 	}
-	if !strings.HasPrefix(blocked.Error(), "actor set of n3 has not returned from int 7 (chan receive at ") || !strings.Contains(blocked.Stack, "rules_test.go:") {
-		t.Error(blocked, blocked.Stack)
+	const want = "actor set of n3 has not returned from int 7 (chan receive at "
+	if !strings.HasPrefix(blocked.Error(), want) {
+		t.Errorf("got %q, want the prefix %q", blocked, want)
 	}
+	mustContain(t, blocked.Stack, "rules_test.go:")
 }
 
 func TestGuardPropagatesPanics(t *testing.T) {
+	const want = "outside any actor"
 	defer func() {
-		if value := recover(); value != "outside any actor" {
-			t.Error(value)
+		if value := recover(); value != want {
+			t.Errorf("Guard panicked with %v, want %q", value, want)
 		}
 	}()
-	_ = actor.NewSimulator(1).Guard(func() { panic("outside any actor") })
+	_ = actor.NewSimulator(1).Guard(func() { panic(want) })
 }
 
 // recordChannel is an observer that passes the watchdog's records on.
 type recordChannel chan actor.Record
+
+func newRecordChannel() recordChannel { return make(recordChannel, 1000) }
 
 func (c recordChannel) Record(r *actor.Record) {
 	if strings.Contains(string(r.Kind), "block") {
@@ -301,23 +382,34 @@ func (c recordChannel) await(t *testing.T, kind actor.RecordKind, path string) a
 }
 
 func TestWatchdogReportsBlockAndRecovery(t *testing.T) {
-	records, release, entered := make(recordChannel, 1000), make(chan int), make(chan int)
+	records := newRecordChannel()
+	release := make(chan int)
+	entered := make(chan int)
 	sys := actor.NewSystem("n1", actor.Live(), actor.WithObserver(records), actor.WithWatchdog(300*time.Millisecond))
 	defer sys.Stop(testTimeout)
-	ref := spawnFunc(sys, "set", func(*actor.Context[int], int) { close(entered); <-release })
+
+	ref := spawnFunc(sys, "set", func(*actor.Context[int], int) {
+		close(entered)
+		<-release
+	})
 	ref.Send(1)
 	<-entered
-	var blocked *actor.BlockedError
-	if r := records.await(t, actor.RecordBlocked, "set"); !errors.As(r.Err, &blocked) || !strings.Contains(blocked.Position, "rules_test.go:") {
-		t.Error(r.Err)
+
+	r := records.await(t, actor.RecordBlocked, "set")
+	if blocked, ok := errors.AsType[*actor.BlockedError](r.Err); ok {
+		mustContain(t, blocked.Position, "rules_test.go:")
+	} else {
+		t.Errorf("the record has the error %v, want a BlockedError", r.Err)
 	}
+
 	close(release)
 	records.await(t, actor.RecordUnblocked, "set")
 }
 
 func TestWatchdogReportsCallOnlyInHandlers(t *testing.T) {
 	for _, inHandler := range []bool{true, false} {
-		records, done := make(recordChannel, 1000), make(chan int, 1)
+		records := newRecordChannel()
+		done := make(chan int, 1)
 		sys := actor.NewSystem("n1", actor.Live(), actor.WithObserver(records), actor.WithWatchdog(time.Hour))
 		sum := actor.Spawn(sys, "sum", newSum)
 		spawnFunc(sys, "caller", func(c *actor.Context[int], m int) {
@@ -328,15 +420,15 @@ func TestWatchdogReportsCallOnlyInHandlers(t *testing.T) {
 				_, _ = callSum(sum)
 				done <- 0
 			default:
-				actor.Do(c, func(context.Context) (int, error) { return callSum(sum) }, func(actor.Answer[int]) int { return 0 })
+				work := func(context.Context) (int, error) { return callSum(sum) }
+				actor.Do(c, work, func(actor.Answer[int]) int { return 0 })
 			}
 		}).Send(1)
 		<-done
+
 		if reported := len(records) > 0; reported != inHandler {
-			t.Errorf("in a handler: %v, reported: %v", inHandler, reported)
+			t.Errorf("in a handler: %t; the call was reported: %t, want %t", inHandler, reported, inHandler)
 		}
-		if err := sys.Stop(testTimeout); err != nil {
-			t.Error(err)
-		}
+		stop(t, sys)
 	}
 }

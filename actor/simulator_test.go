@@ -13,7 +13,7 @@ import (
 
 func runtimeGoexit() { runtime.Goexit() }
 
-// token travels between the nodes of a small network. Its trail of visited actors depends on every interleaving and
+// token travels between the nodes of a small network. Its route of visited actors depends on every interleaving and
 // latency.
 type token struct {
 	from, to string
@@ -41,7 +41,8 @@ func startNode(n *network, name string, hops int) *actor.System {
 	out := actor.Spawn(sys, "out", func(*actor.Context[token]) actor.Actor[token] {
 		return actor.Func[token](func(_ *actor.Context[token], k token) { n.send(k) })
 	}, actor.WhenFull(actor.Wait), actor.Capacity(2))
-	jobRunner := actor.Spawn(sys, "clerk", func(*actor.Context[query]) actor.Actor[query] { return &echoActor{} }, actor.Capacity(3))
+	jobRunner := spawnEchoActor(sys, "clerk", actor.Capacity(3))
+
 	type stamped struct {
 		k token
 		a string
@@ -51,7 +52,8 @@ func startNode(n *network, name string, hops int) *actor.System {
 		return actor.Func[stamped](func(c *actor.Context[stamped], m stamped) {
 			seen++
 			if m.a == "" {
-				actor.Ask(c, jobRunner, 20*time.Millisecond, func(r actor.Reply[string]) query { return query{m.k.route, r} },
+				actor.Ask(c, jobRunner, 20*time.Millisecond,
+					func(r actor.Reply[string]) query { return query{m.k.route, r} },
 					func(a actor.Answer[string]) stamped { return stamped{m.k, fmt.Sprint("a", a.Err)} })
 				return
 			}
@@ -61,6 +63,7 @@ func startNode(n *network, name string, hops int) *actor.System {
 			}
 		})
 	}, actor.Capacity(4), actor.WhenFull(actor.DropOldest))
+
 	workers := make([]actor.Ref[token], 3)
 	for i := range workers {
 		workers[i] = actor.Spawn(sys, fmt.Sprintf("worker-%d", i), func(*actor.Context[token]) actor.Actor[token] {
@@ -73,6 +76,7 @@ func startNode(n *network, name string, hops int) *actor.System {
 			})
 		}, actor.Restarts(1000, time.Hour))
 	}
+
 	n.nodes[name] = actor.Spawn(sys, "router", func(*actor.Context[token]) actor.Actor[token] {
 		return actor.Func[token](func(_ *actor.Context[token], k token) {
 			for _, w := range workers {
@@ -98,14 +102,16 @@ func runTraced(seed uint64) []byte {
 }
 
 func TestSimulationIsDeterministic(t *testing.T) {
+	const linesMin = 1000 // With fewer, the cluster has hardly run.
 	seen := map[string]uint64{}
 	for seed := range testscale.Sweep(10, 10, 10, 100) {
-		first, second := runTraced(seed), runTraced(seed)
+		first := runTraced(seed)
+		second := runTraced(seed)
 		if !bytes.Equal(first, second) {
 			t.Fatalf("seed %d: two runs differ: %s", seed, firstDifference(first, second))
 		}
-		if bytes.Count(first, []byte("\n")) < 1000 {
-			t.Fatalf("seed %d: only %d lines: the cluster hardly ran", seed, bytes.Count(first, []byte("\n")))
+		if lines := bytes.Count(first, []byte("\n")); lines < linesMin {
+			t.Fatalf("seed %d: the trace has %d lines, want at least %d", seed, lines, linesMin)
 		}
 		if other, ok := seen[string(first)]; ok {
 			t.Fatalf("seeds %d and %d give the same interleaving", seed, other)
@@ -124,7 +130,8 @@ func TestTraceDoesNotDependOnGOMAXPROCS(t *testing.T) {
 }
 
 func firstDifference(a, b []byte) string {
-	as, bs := bytes.Split(a, []byte("\n")), bytes.Split(b, []byte("\n"))
+	as := bytes.Split(a, []byte("\n"))
+	bs := bytes.Split(b, []byte("\n"))
 	for i := range min(len(as), len(bs)) {
 		if !bytes.Equal(as[i], bs[i]) {
 			return fmt.Sprintf("line %d: %q and %q", i+1, as[i], bs[i])
@@ -147,6 +154,7 @@ func TestSeedsCoverAllSchedulingOrders(t *testing.T) {
 		w.Run(time.Second)
 		orders[order] = true
 	}
+
 	if len(orders) != 6 {
 		t.Errorf("%d of the 6 orders of three actors occur in 50 seeds: %v", len(orders), orders)
 	}
@@ -162,31 +170,34 @@ func TestVirtualTimeJumpsToTheNextEvent(t *testing.T) {
 		c.After(2*time.Hour, 3).Cancel()
 		return actor.Func[int](func(c *actor.Context[int], _ int) { at = append(at, c.Elapsed()) })
 	})
+
 	w.Run(24 * time.Hour)
-	if fmt.Sprint(at) != "[1m0s 1h0m0s]" {
-		t.Errorf("woken at %v", at)
+	if got, want := fmt.Sprint(at), "[1m0s 1h0m0s]"; got != want {
+		t.Errorf("the timers fired at %s, want %s", got, want)
 	}
 	if w.Elapsed() != 24*time.Hour {
-		t.Errorf("the simulator is at %v", w.Elapsed())
+		t.Errorf("the simulator is at %v, want 24h", w.Elapsed())
 	}
 }
 
 // An event can overtake an actor's queued message only if Late is set, and only within that delay.
 func TestEventsOvertakeLateActors(t *testing.T) {
-	const late = time.Millisecond
+	const late, seeds = time.Millisecond, 100
 	run := func(late time.Duration) (overtaken int) {
-		for seed := range uint64(100) {
+		for seed := range uint64(seeds) {
 			s := actor.NewSimulator(seed)
 			s.Late(late)
 			left := 10
 			ref := actor.Spawn(actor.NewSystem("a", s), "loop", func(*actor.Context[int]) actor.Actor[int] {
 				return actor.Func[int](func(c *actor.Context[int], n int) {
-					if left = n; n > 0 {
+					left = n
+					if n > 0 {
 						c.Self().Send(n - 1)
 					}
 				})
 			})
 			ref.Send(left)
+
 			for _, at := range []time.Duration{time.Millisecond, 3 * time.Millisecond} {
 				s.At(at, func() {
 					if left > 0 {
@@ -201,10 +212,11 @@ func TestEventsOvertakeLateActors(t *testing.T) {
 		}
 		return overtaken
 	}
+
 	if n := run(0); n > 0 {
-		t.Errorf("%d of 200 events came before a message that waited", n)
+		t.Errorf("without Late, %d events came before a message that waited, want 0", n)
 	}
-	if n := run(late); n < 50 {
-		t.Errorf("%d of 100 events came before a message that waited", n)
+	if n := run(late); n < seeds/2 {
+		t.Errorf("with Late, %d events came before a message that waited, want at least %d", n, seeds/2)
 	}
 }

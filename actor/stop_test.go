@@ -17,9 +17,10 @@ func TestStopWithZeroTimeoutReturnsAtTimeZero(t *testing.T) {
 		}).Send(1)
 		return actor.Func[int](func(*actor.Context[int], int) {})
 	})
+
 	_ = sys.Stop(0)
 	if w.Elapsed() != 0 {
-		t.Errorf("a stop within 0 took %v", w.Elapsed())
+		t.Errorf("a stop with a timeout of 0 took %v, want no time", w.Elapsed())
 	}
 }
 
@@ -32,6 +33,7 @@ func TestBeginStopDoesNotWait(t *testing.T) {
 		t.Error("the simulator was run by BeginStop")
 	default:
 	}
+
 	w.Run(0)
 	select {
 	case <-sys.Done():
@@ -52,10 +54,14 @@ func TestRandDiffersBetweenIncarnations(t *testing.T) {
 		_ = sys.Stop(time.Second)
 		return drawn
 	}
-	incarnations := func() []uint64 { w := actor.NewSimulator(7); return []uint64{draw(w), draw(w)} }
+	incarnations := func() []uint64 {
+		w := actor.NewSimulator(7)
+		return []uint64{draw(w), draw(w)}
+	}
+
 	first := incarnations()
 	if first[0] == first[1] {
-		t.Errorf("both incarnations drew %d", first[0])
+		t.Errorf("both incarnations drew %d, want different numbers", first[0])
 	}
 	if again := incarnations(); !slices.Equal(first, again) {
 		t.Errorf("the same seed drew %v, then %v", first, again)
@@ -79,10 +85,12 @@ func TestAllPanicsAreRecorded(t *testing.T) {
 	} {
 		recorded := &kinds{}
 		w := actor.NewSimulator(1)
-		to := actor.Spawn(actor.NewSystem("n1", w, actor.WithObserver(recorded)), "unlucky", construct, actor.EndsAlone(), actor.Restarts(1, time.Hour))
+		sys := actor.NewSystem("n1", w, actor.WithObserver(recorded))
+		to := actor.Spawn(sys, "unlucky", construct, actor.EndsAlone(), actor.Restarts(1, time.Hour))
 		w.Run(time.Second)
 		to.Send(1)
 		w.Run(time.Second)
+
 		panics := 0
 		for _, kind := range recorded.seen {
 			if kind == actor.RecordPanic {
@@ -90,7 +98,7 @@ func TestAllPanicsAreRecorded(t *testing.T) {
 			}
 		}
 		if panics != 2 {
-			t.Errorf("%s: %d panics recorded of 2: %v", name, panics, recorded.seen)
+			t.Errorf("%s: %d panics were recorded, want 2: %v", name, panics, recorded.seen)
 		}
 	}
 }
@@ -104,17 +112,21 @@ func TestOpenRequestsAreCounted(t *testing.T) {
 	actor.Spawn(sys, "asker", func(c *actor.Context[int]) actor.Actor[int] {
 		return actor.Func[int](func(c *actor.Context[int], m int) {
 			if m == 1 {
-				actor.Ask(c, silent, time.Second, func(r actor.Reply[string]) query { return query{reply: r} }, func(actor.Answer[string]) int { return 0 })
+				actor.Ask(c, silent, time.Second,
+					func(r actor.Reply[string]) query { return query{reply: r} },
+					func(actor.Answer[string]) int { return 0 })
 			}
 		})
 	}).Send(1)
 	openRequests := func() int { return sys.Stats()[0].Asking }
+
 	w.Run(time.Millisecond)
 	if n := openRequests(); n != 1 {
-		t.Errorf("%d requests open, not 1", n)
+		t.Errorf("%d requests are open, want 1", n)
 	}
+
 	w.Run(time.Second)
 	if n := openRequests(); n != 0 {
-		t.Errorf("%d requests open after the deadline", n)
+		t.Errorf("%d requests are open after the deadline, want 0", n)
 	}
 }

@@ -51,6 +51,21 @@ func of(all []actor.Record, kind actor.RecordKind, path string) []actor.Record {
 	return slices.DeleteFunc(slices.Clone(all), func(r actor.Record) bool { return r.Kind != kind || r.Path != path })
 }
 
+// only checks that there is exactly one record, and returns it.
+func only(t *testing.T, records []actor.Record) actor.Record {
+	t.Helper()
+	if len(records) != 1 {
+		t.Fatalf("got the records %+v, want one", records)
+	}
+	return records[0]
+}
+
+// The values of the parameter live of traced and await.
+const (
+	onSimulator = false
+	onLive      = true
+)
+
 // traced returns a traced system, live or simulated, and a function that lets it become idle, stops it and returns the
 // records.
 func traced(t *testing.T, live bool, every int) (*actor.System, func() []actor.Record) {
@@ -62,25 +77,24 @@ func traced(t *testing.T, live bool, every int) (*actor.System, func() []actor.R
 		on = actor.Live()
 	} else {
 		simulator := actor.NewSimulator(1)
-		on, letRun = simulator, func() { simulator.Run(time.Second) }
+		on = simulator
+		letRun = func() { simulator.Run(time.Second) }
 	}
+
 	tracing := actor.TraceTo(log, every)
 	tracing.Name("n1:")
 	sys := actor.NewSystem("n1", on, actor.WithTracing(tracing))
 	return sys, func() []actor.Record {
 		letRun()
-		if err := sys.Stop(testTimeout); err != nil {
-			t.Error(err)
-		}
+		stop(t, sys)
 		return log.all()
 	}
 }
 
 // bothWays runs a test on both executors.
 func bothWays(t *testing.T, f func(t *testing.T, live bool)) {
-	for _, live := range []bool{false, true} {
-		t.Run(map[bool]string{false: "simulated", true: "live"}[live], func(t *testing.T) { f(t, live) })
-	}
+	t.Run("simulated", func(t *testing.T) { f(t, onSimulator) })
+	t.Run("live", func(t *testing.T) { f(t, onLive) })
 }
 
 // await waits until the actors of a live system have handled the given number of messages.
@@ -108,22 +122,26 @@ func chain(sys *actor.System) actor.Ref[hopMessage] {
 	for _, name := range []string{"c", "b", "a"} {
 		to := next
 		next = actor.Spawn(sys, name, func(*actor.Context[hopMessage]) actor.Actor[hopMessage] {
-			return actor.Func[hopMessage](func(c *actor.Context[hopMessage], l hopMessage) { to.Send(hopMessage{l.hops + 1}) })
+			return actor.Func[hopMessage](func(_ *actor.Context[hopMessage], m hopMessage) {
+				to.Send(hopMessage{m.hops + 1})
+			})
 		}, actor.Capacity(256))
 	}
 	return next
 }
 
 func TestTraceLinksMessagesToTheirCauses(t *testing.T) {
+	const fromClient = 100 // One more message has no source.
 	bothWays(t, func(t *testing.T, live bool) {
 		sys, finish := traced(t, live, 1)
 		first := chain(sys)
-		for i := range 100 {
+		for i := range fromClient {
 			first.SendFrom(hopMessage{}, &actor.Source{ID: actor.MessageID{Of: "c1/", N: int64(i)}, Clock: uint64(i)})
 		}
 		first.Send(hopMessage{})
-		await(t, sys, live, 3*101)
+		await(t, sys, live, 3*(fromClient+1))
 		all := finish()
+
 		byID := make(map[string]actor.Record)
 		for _, r := range all {
 			if r.Kind == actor.RecordReceive {
@@ -131,24 +149,38 @@ func TestTraceLinksMessagesToTheirCauses(t *testing.T) {
 			}
 		}
 		handled := of(all, actor.RecordReceive, "c")
-		if len(handled) != 101 {
-			t.Fatalf("c handled %d letters", len(handled))
+		if len(handled) != fromClient+1 {
+			t.Fatalf("c handled %d messages, want %d", len(handled), fromClient+1)
 		}
-		fromClient := 0
-		for _, r := range handled {
-			b, a := byID[r.Cause.String()], byID[byID[r.Cause.String()].Cause.String()]
-			if r.From != "b" || b.Path != "b" || b.From != "a" || a.Path != "a" || a.From != "" || r.Type != "actor_test.hopMessage" {
-				t.Fatalf("%+v came of %+v, which came of %+v", r, b, a)
+
+		begunByClient := 0
+		for _, c := range handled {
+			b := byID[c.Cause.String()]
+			a := byID[b.Cause.String()]
+			if got, want := []string{a.Path, b.Path}, []string{"a", "b"}; !slices.Equal(got, want) {
+				t.Fatalf("the causes of %+v were handled by %q, want %q", c, got, want)
 			}
-			if !(a.Clock < b.Clock && b.Clock < r.Clock) || r.Depth < 1 || r.Waited < 0 {
-				t.Fatalf("clocks %d, %d, %d, depth %d, waited %v", a.Clock, b.Clock, r.Clock, r.Depth, r.Waited)
+			if got, want := []string{a.From, b.From, c.From}, []string{"", "a", "b"}; !slices.Equal(got, want) {
+				t.Fatalf("the chain of %+v has the senders %q, want %q", c, got, want)
+			}
+			if want := "actor_test.hopMessage"; c.Type != want {
+				t.Fatalf("the type is %q, want %q", c.Type, want)
+			}
+			if a.Clock >= b.Clock || b.Clock >= c.Clock {
+				t.Fatalf("the clocks are %d, %d and %d, want them to increase", a.Clock, b.Clock, c.Clock)
+			}
+			if c.Depth < 1 {
+				t.Fatalf("the depth is %d, want at least 1", c.Depth)
+			}
+			if c.Waited < 0 {
+				t.Fatalf("the message waited %v, want at least 0", c.Waited)
 			}
 			if a.ID.Of == "c1/" {
-				fromClient++
+				begunByClient++
 			}
 		}
-		if fromClient != 100 {
-			t.Errorf("%d of 100 chains begin with the client's message", fromClient)
+		if begunByClient != fromClient {
+			t.Errorf("%d chains begin with the client's message, want %d", begunByClient, fromClient)
 		}
 	})
 }
@@ -168,7 +200,8 @@ func TestTraceRecordsRequestReplyAndTimeout(t *testing.T) {
 			return actor.Func[outcome](func(c *actor.Context[outcome], a outcome) {
 				if a.Value == "begin" {
 					send := func(to actor.Ref[query], timeout time.Duration) {
-						actor.Ask(c, to, timeout, func(r actor.Reply[string]) query { return query{"what", r} }, func(a outcome) outcome { return a })
+						build := func(r actor.Reply[string]) query { return query{"what", r} }
+						actor.Ask(c, to, timeout, build, identity)
 					}
 					send(jobRunner, time.Minute)
 					send(deaf, 2*time.Millisecond)
@@ -177,33 +210,41 @@ func TestTraceRecordsRequestReplyAndTimeout(t *testing.T) {
 				got <- a.Err
 			})
 		})
+
 		client.SendFrom(outcome{Value: "begin"}, &actor.Source{ID: actor.MessageID{Of: "c1/", N: 1}})
 		if live {
 			<-got
 			<-got
 		}
 		all := finish()
-		requests := of(all, actor.RecordReceive, "clerk")
-		if len(requests) != 1 || requests[0].Cause.String() != "c1/1" || requests[0].From != "asker" {
-			t.Fatalf("the clerk handled %+v", requests)
+
+		request := only(t, of(all, actor.RecordReceive, "clerk"))
+		if got := request.Cause.String(); got != "c1/1" {
+			t.Fatalf("the cause of the request is %s, want c1/1", got)
 		}
+		if request.From != "asker" {
+			t.Fatalf("the sender of the request is %q, want asker", request.From)
+		}
+
 		var replies []actor.Record
 		for _, r := range of(all, actor.RecordReceive, "asker") {
 			if r.From == "clerk" {
 				replies = append(replies, r)
 			}
 		}
-		if len(replies) != 1 || replies[0].Cause != requests[0].ID {
-			t.Errorf("the answer is %+v, of the question %+v", replies, requests[0])
+		if got := only(t, replies).Cause; got != request.ID {
+			t.Errorf("the cause of the reply is %v, want the request, %v", got, request.ID)
 		}
-		if waited := of(all, actor.RecordTimeout, "asker"); len(waited) != 1 || waited[0].Cause.String() != "c1/1" {
-			t.Errorf("timeouts: %+v", waited)
+
+		timeout := only(t, of(all, actor.RecordTimeout, "asker"))
+		if got := timeout.Cause.String(); got != "c1/1" {
+			t.Errorf("the cause of the timeout is %s, want c1/1", got)
 		}
 	})
 }
 
 func TestTraceLinksTimerToItsCause(t *testing.T) {
-	sys, finish := traced(t, false, 1)
+	sys, finish := traced(t, onSimulator, 1)
 	to := actor.Spawn(sys, "sleeper", func(*actor.Context[string]) actor.Actor[string] {
 		return actor.Func[string](func(c *actor.Context[string], m string) {
 			if m == "sleep" {
@@ -212,24 +253,41 @@ func TestTraceLinksTimerToItsCause(t *testing.T) {
 			c.Trace(actor.RecordState, actor.Fact{About: "now", Value: m})
 		})
 	})
+
 	to.SendFrom("sleep", &actor.Source{ID: actor.MessageID{Of: "c1/", N: 7}})
 	all := finish()
-	ticks, facts := of(all, actor.RecordTick, "sleeper"), of(all, actor.RecordState, "sleeper")
-	if len(ticks) != 1 || ticks[0].Cause.String() != "c1/7" || ticks[0].At != time.Millisecond {
-		t.Fatalf("ticks: %+v", ticks)
+
+	tick := only(t, of(all, actor.RecordTick, "sleeper"))
+	if got := tick.Cause.String(); got != "c1/7" {
+		t.Fatalf("the cause of the tick is %s, want c1/7", got)
 	}
-	if len(facts) != 2 || facts[0].Cause.String() != "c1/7" || facts[1].Cause != ticks[0].ID || facts[1].Fact != (actor.Fact{About: "now", Value: "wake"}) {
-		t.Errorf("said: %+v", facts)
+	if tick.At != time.Millisecond {
+		t.Fatalf("the tick is at %v, want 1ms", tick.At)
+	}
+
+	facts := of(all, actor.RecordState, "sleeper")
+	if len(facts) != 2 {
+		t.Fatalf("the facts are %+v, want two", facts)
+	}
+	if got := facts[0].Cause.String(); got != "c1/7" {
+		t.Errorf("the cause of the first fact is %s, want c1/7", got)
+	}
+	if facts[1].Cause != tick.ID {
+		t.Errorf("the cause of the second fact is %v, want the tick, %v", facts[1].Cause, tick.ID)
+	}
+	if want := (actor.Fact{About: "now", Value: "wake"}); facts[1].Fact != want {
+		t.Errorf("the second fact is %+v, want %+v", facts[1].Fact, want)
 	}
 }
 
 func TestTraceRecordsDropsAndPanics(t *testing.T) {
+	const poison = 13 // the message that makes the actor panic
 	bothWays(t, func(t *testing.T, live bool) {
 		sys, finish := traced(t, live, 1)
 		sent := make(chan struct{})
 		full := actor.Spawn(sys, "full", func(*actor.Context[int]) actor.Actor[int] {
 			return actor.Func[int](func(_ *actor.Context[int], n int) {
-				if n == 13 {
+				if n == poison {
 					<-sent
 					panic("thirteen")
 				}
@@ -237,13 +295,14 @@ func TestTraceRecordsDropsAndPanics(t *testing.T) {
 		}, actor.Capacity(1))
 		from := actor.Spawn(sys, "from", func(*actor.Context[int]) actor.Actor[int] {
 			return actor.Func[int](func(c *actor.Context[int], _ int) {
-				full.SendBy(c, 13)
+				full.SendBy(c, poison)
 				full.SendBy(c, 2)
 				full.SendBy(c, 3)
 				close(sent)
 			})
 		})
-		if live { // Wait until the actor has started, so that its mailbox has space for 13.
+
+		if live { // Wait until the actor has started, so that its mailbox has space for the poison.
 			full.Send(0)
 			await(t, sys, live, 1)
 		}
@@ -253,46 +312,53 @@ func TestTraceRecordsDropsAndPanics(t *testing.T) {
 		}
 		await(t, sys, live, 3)
 		all := finish()
+
 		drops := of(all, actor.RecordDrop, "full")
-		if len(drops) != 2 && !(live && len(drops) == 1) { // Live, 13 may be taken before 2 is sent.
-			t.Fatalf("drops: %+v", drops)
+		takenEarly := live && len(drops) == 1 // A live actor may take the poison before the next message is sent.
+		if len(drops) != 2 && !takenEarly {
+			t.Fatalf("the drops are %+v, want two", drops)
 		}
 		for _, d := range drops {
-			if d.From != "from" || d.Text != "the mailbox is full" || d.Cause != of(all, actor.RecordReceive, "from")[0].ID {
-				t.Errorf("dropped: %+v", d)
+			if d.From != "from" {
+				t.Errorf("the sender of a dropped message is %q, want from", d.From)
+			}
+			if want := "the mailbox is full"; d.Text != want {
+				t.Errorf("the text of a drop is %q, want %q", d.Text, want)
+			}
+			if want := of(all, actor.RecordReceive, "from")[0].ID; d.Cause != want {
+				t.Errorf("the cause of a drop is %v, want %v", d.Cause, want)
 			}
 		}
-		failed := of(all, "panic", "full")
-		if len(failed) != 1 || !strings.Contains(failed[0].Text, "thirteen") || len(of(all, "restart", "full")) != 1 {
-			t.Errorf("failed: %+v", failed)
+
+		mustContain(t, only(t, of(all, "panic", "full")).Text, "thirteen")
+		if restarts := of(all, "restart", "full"); len(restarts) != 1 {
+			t.Errorf("the restarts are %+v, want one", restarts)
 		}
 	})
 }
 
 func TestSampledTraceKeepsWholeChains(t *testing.T) {
+	const messages, every = 60, 10
 	bothWays(t, func(t *testing.T, live bool) {
-		sys, finish := traced(t, live, 10)
+		sys, finish := traced(t, live, every)
 		first := chain(sys)
-		for range 60 {
+		for range messages {
 			first.Send(hopMessage{})
 		}
-		await(t, sys, live, 3*60)
+		await(t, sys, live, 3*messages)
+
 		all := finish()
 		for _, path := range []string{"a", "b", "c"} {
-			if n := len(of(all, actor.RecordReceive, path)); n != 6 {
-				t.Errorf("%s has %d records of 60 letters", path, n)
+			if n := len(of(all, actor.RecordReceive, path)); n != messages/every {
+				t.Errorf("%s has %d records of %d messages, want %d", path, n, messages, messages/every)
 			}
 		}
 	})
 }
 
 func TestTracingDoesNotChangeSimulatedRun(t *testing.T) {
-	run := func(trace bool) string {
+	run := func(options ...actor.SystemOption) string {
 		w := actor.NewSimulator(7)
-		var options []actor.SystemOption
-		if trace {
-			options = append(options, actor.WithTracing(actor.TraceTo(newTraceLog(), 1)))
-		}
 		sys := actor.NewSystem("n1", w, options...)
 		var order []string
 		for _, name := range []string{"x", "y", "z"} {
@@ -310,13 +376,16 @@ func TestTracingDoesNotChangeSimulatedRun(t *testing.T) {
 		w.Run(time.Second)
 		return strings.Join(order, " ")
 	}
-	if plain, traced := run(false), run(true); plain != traced {
+
+	plain := run()
+	traced := run(actor.WithTracing(actor.TraceTo(newTraceLog(), 1)))
+	if plain != traced {
 		t.Errorf("without a trace:\n%s\nwith one:\n%s", plain, traced)
 	}
 }
 
 func TestTracedHandlersRunConcurrently(t *testing.T) {
-	sys, finish := traced(t, true, 1)
+	sys, finish := traced(t, onLive, 1)
 	met := make(chan bool)
 	for _, name := range []string{"one", "other"} {
 		actor.Spawn(sys, name, func(*actor.Context[int]) actor.Actor[int] {
@@ -328,15 +397,18 @@ func TestTracedHandlersRunConcurrently(t *testing.T) {
 			})
 		}).Send(1)
 	}
-	await(t, sys, true, 2)
+	await(t, sys, onLive, 2)
 	finish()
 }
 
 func TestTraceIDsAreUniqueAcrossActors(t *testing.T) {
-	sys, finish := traced(t, true, 1)
+	// The first message has three generations of effects, in which each handler sends to all workers.
+	const workers = 8
+	const wantEffects = workers + workers*workers + workers*workers*workers
+	sys, finish := traced(t, onLive, 1)
 	var refs []actor.Ref[int]
 	ready := make(chan bool)
-	for i := range 8 {
+	for i := range workers {
 		refs = append(refs, actor.Spawn(sys, fmt.Sprint("worker/", i), func(*actor.Context[int]) actor.Actor[int] {
 			<-ready // Wait until refs is complete.
 			return actor.Func[int](func(c *actor.Context[int], n int) {
@@ -350,8 +422,10 @@ func TestTraceIDsAreUniqueAcrossActors(t *testing.T) {
 	}
 	close(ready)
 	refs[0].Send(3)
-	await(t, sys, true, 1+8+64+512)
-	ids, effects := make(map[string]bool), 0
+
+	await(t, sys, onLive, 1+wantEffects)
+	ids := make(map[string]bool)
+	effects := 0
 	for _, r := range finish() {
 		if r.Kind == actor.RecordReceive {
 			ids[r.ID.String()] = true
@@ -360,22 +434,26 @@ func TestTraceIDsAreUniqueAcrossActors(t *testing.T) {
 			}
 		}
 	}
-	if len(ids) != 1+8+64+512 || effects != 8+64+512 {
-		t.Errorf("%d messages have a record, %d of them a cause", len(ids), effects)
+	if len(ids) != 1+wantEffects {
+		t.Errorf("the records have %d distinct IDs, want %d", len(ids), 1+wantEffects)
+	}
+	if effects != wantEffects {
+		t.Errorf("%d records have a cause, want %d", effects, wantEffects)
 	}
 }
 
 func TestTracedSystemRecordsSpawnAndStop(t *testing.T) {
-	sys, finish := traced(t, true, 1)
+	type outcome = actor.Answer[string]
+	sys, finish := traced(t, onLive, 1)
 	got := make(chan error, 1)
-	client := actor.Spawn(sys, "asker", func(c *actor.Context[actor.Answer[string]]) actor.Actor[actor.Answer[string]] {
-		return actor.Func[actor.Answer[string]](func(c *actor.Context[actor.Answer[string]], a actor.Answer[string]) {
+	client := actor.Spawn(sys, "asker", func(c *actor.Context[outcome]) actor.Actor[outcome] {
+		return actor.Func[outcome](func(c *actor.Context[outcome], a outcome) {
 			if a.Value == "begin" {
 				gone := actor.Spawn(c, "gone", func(*actor.Context[query]) actor.Actor[query] {
 					return actor.Func[query](func(*actor.Context[query], query) {})
 				})
 				gone.Stop()
-				actor.Watch(c, gone, func(actor.Ended) actor.Answer[string] { return actor.Answer[string]{Value: "ended"} })
+				actor.Watch(c, gone, func(actor.Ended) outcome { return outcome{Value: "ended"} })
 				return
 			}
 			if a.Value == "ended" {
@@ -383,21 +461,26 @@ func TestTracedSystemRecordsSpawnAndStop(t *testing.T) {
 			}
 		})
 	})
-	client.Send(actor.Answer[string]{Value: "begin"})
+
+	client.Send(outcome{Value: "begin"})
 	select {
 	case err := <-got:
 		if err != nil {
-			t.Error(err)
+			t.Errorf("the watcher reported %v, want nil", err)
 		}
 	case <-time.After(testTimeout):
-		t.Error("the end of a child is not heard of")
+		t.Error("the watcher was not notified that its child has terminated")
 	}
+
 	all := finish()
-	if len(of(all, actor.RecordStop, "asker/gone")) != 1 || len(of(all, actor.RecordSpawn, "asker")) != 1 {
-		t.Errorf("no record of the actors' births and ends in %v", all)
+	if stops := of(all, actor.RecordStop, "asker/gone"); len(stops) != 1 {
+		t.Errorf("the child has %d stop records, want 1, in %v", len(stops), all)
+	}
+	if spawns := of(all, actor.RecordSpawn, "asker"); len(spawns) != 1 {
+		t.Errorf("the parent has %d spawn records, want 1, in %v", len(spawns), all)
 	}
 	if errors.Is(sys.Err(), actor.ErrStopped) {
-		t.Error(sys.Err())
+		t.Errorf("the system's error is %v, want anything but ErrStopped", sys.Err())
 	}
 }
 
@@ -407,18 +490,19 @@ func TestUntracedRequestCostsOneAllocation(t *testing.T) {
 	target := actor.Spawn(sys, "target", func(*actor.Context[request]) actor.Actor[request] {
 		return actor.Func[request](func(_ *actor.Context[request], r request) { r.reply.Send(r.n) })
 	})
-	const requests = 10_000
+	const requests, allocationsMax = 10_000, 1.2
 	done := make(chan struct{})
 	ref := actor.Spawn(sys, "asker", func(*actor.Context[actor.Answer[int]]) actor.Actor[actor.Answer[int]] {
 		return &requester{left: requests, target: target, done: done}
 	})
+
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	ref.Send(actor.Answer[int]{})
 	<-done
 	runtime.ReadMemStats(&after)
-	if each := float64(after.Mallocs-before.Mallocs) / requests; each > 1.2 {
-		t.Errorf("a request costs %.2f allocations", each)
+	if each := float64(after.Mallocs-before.Mallocs) / requests; each > allocationsMax {
+		t.Errorf("a request costs %.2f allocations, want at most %v", each, allocationsMax)
 	}
 	_ = sys.Stop(time.Second)
 }
@@ -436,7 +520,7 @@ func (w lastWords) Receive(c *actor.Context[int], _ int) {
 
 // If a stall holds back a send of the last handler, a simulation calls Stopped in a step of its own.
 func TestTraceNamesSenderInStoppedAfterStall(t *testing.T) {
-	sys, finish := traced(t, false, 1)
+	sys, finish := traced(t, onSimulator, 1)
 	schedule.Of(sys.Executor()).Stall(func(string, string) time.Duration { return time.Millisecond })
 	sink := spawnFunc(sys, "sink", func(*actor.Context[int], int) {})
 	actor.Spawn(sys, "speaker", func(*actor.Context[int]) actor.Actor[int] { return lastWords{sink} }).Send(0)
@@ -444,7 +528,7 @@ func TestTraceNamesSenderInStoppedAfterStall(t *testing.T) {
 	for _, r := range of(finish(), actor.RecordReceive, "sink") {
 		senders = append(senders, r.From)
 	}
-	if !slices.Equal(senders, []string{"speaker", "speaker", "speaker"}) {
-		t.Errorf("the senders are %q", senders)
+	if want := []string{"speaker", "speaker", "speaker"}; !slices.Equal(senders, want) {
+		t.Errorf("the senders are %q, want %q", senders, want)
 	}
 }

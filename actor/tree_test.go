@@ -46,11 +46,11 @@ func TestDeepAndWideIdleTreesStopCleanly(t *testing.T) {
 			onBoth(t, func(t *testing.T, on actor.Executor) {
 				sys := actor.NewSystem("n1", on)
 				grown := actor.Spawn(sys, "r", tree)
-				if grown.Send(1) != actor.Accepted {
-					t.Fatal("the tree does not take a message")
+				if d := grown.Send(1); d != actor.Accepted {
+					t.Fatalf("a message to the tree is %v, want accepted", d)
 				}
 				if err := sys.Stop(time.Minute); err != nil {
-					t.Errorf("%.200v", err)
+					t.Errorf("Stop returned %.200v, want nil", err)
 				}
 			})
 		})
@@ -60,27 +60,38 @@ func TestDeepAndWideIdleTreesStopCleanly(t *testing.T) {
 func TestHungErrorNamesOnlyTheBusyDescendant(t *testing.T) {
 	t.Parallel()
 	sys := actor.NewSystem("n1", actor.Live())
-	hanging, release := make(chan struct{}), make(chan struct{})
+	hanging := make(chan struct{})
+	release := make(chan struct{})
 	defer close(release)
+
 	levels := 200
 	actor.Spawn(sys, "c", actorChain(levels, func(c *actor.Context[int]) actor.Actor[int] {
 		c.Self().Send(1)
-		return actor.Func[int](func(*actor.Context[int], int) { close(hanging); <-release })
+		return actor.Func[int](func(*actor.Context[int], int) {
+			close(hanging)
+			<-release
+		})
 	}))
 	<-hanging
+
 	timeout := 2 * time.Second
 	began := sys.Elapsed()
 	err := sys.Stop(timeout)
 	waited := sys.Elapsed() - began
+
 	var hung *actor.HungError
 	if !errors.As(err, &hung) {
-		t.Fatalf("stop: %v", err)
+		t.Fatalf("Stop returned %v, want a HungError", err)
 	}
 	if want := strings.Repeat("c/", levels-1) + "c"; !slices.Equal(hung.Paths, []string{want}) {
-		t.Errorf("%d paths are named, the first %d long, want the last level alone, %d long", len(hung.Paths), len(hung.Paths[0]), len(want))
+		t.Errorf("%d paths are named, the first %d long, want the last level alone, %d long",
+			len(hung.Paths), len(hung.Paths[0]), len(want))
 	}
-	if hung.Within > waited || hung.Within < timeout*9/10 {
-		t.Errorf("the error tells of %v; the stop was bounded by %v and took %v", hung.Within, timeout, waited)
+	if hung.Within > waited {
+		t.Errorf("the error reports a wait of %v, want at most the %v that the stop took", hung.Within, waited)
+	}
+	if least := timeout * 9 / 10; hung.Within < least {
+		t.Errorf("the error reports a wait of %v, want at least %v", hung.Within, least)
 	}
 }
 
@@ -94,19 +105,25 @@ func TestSecondStopShortensDeadlineOfTree(t *testing.T) {
 			c.Self().Send(1)
 		})
 	}))
+
 	sys.BeginStop(time.Hour)
 	w.Run(0)
 	if err := sys.Stop(time.Second); err != nil {
-		t.Errorf("stop: %v", err)
+		t.Errorf("Stop returned %v, want nil", err)
 	}
 	if w.Elapsed() > time.Second {
-		t.Errorf("the second stop, within 1s, took %v", w.Elapsed())
+		t.Errorf("the second stop took %v, want at most its timeout of 1s", w.Elapsed())
 	}
 }
 
 func TestStoppedDeliveryIsNeverHandled(t *testing.T) {
 	rounds := testscale.Seeds(10, 10, 100)
-	for policy, name := range map[actor.Overflow]string{actor.Reject: "reject", actor.DropNewest: "drop newest", actor.DropOldest: "drop oldest", actor.Wait: "wait"} {
+	for policy, name := range map[actor.Overflow]string{
+		actor.Reject:     "reject",
+		actor.DropNewest: "drop newest",
+		actor.DropOldest: "drop oldest",
+		actor.Wait:       "wait",
+	} {
 		t.Run(name, func(t *testing.T) {
 			for range rounds {
 				handled := make(map[int]bool) // belongs to the actor until the system has stopped
@@ -114,6 +131,7 @@ func TestStoppedDeliveryIsNeverHandled(t *testing.T) {
 				a := actor.Spawn(sys, "a", func(*actor.Context[int]) actor.Actor[int] {
 					return actor.Func[int](func(_ *actor.Context[int], n int) { handled[n] = true })
 				}, actor.WhenFull(policy), actor.Capacity(4))
+
 				const senders = 3
 				rejections := make(chan int, senders)
 				for s := range senders {
@@ -126,17 +144,19 @@ func TestStoppedDeliveryIsNeverHandled(t *testing.T) {
 						}
 					}()
 				}
+
 				a.Stop()
 				var rejected []int
 				for range senders {
 					rejected = append(rejected, <-rejections)
 				}
 				if err := sys.Stop(time.Minute); err != nil {
-					t.Fatal(err)
+					t.Fatalf("Stop returned %v, want nil", err)
 				}
+
 				for _, n := range rejected {
 					if handled[n] {
-						t.Fatalf("message %d was answered Stopped and handled", n)
+						t.Fatalf("message %d was handled, although its Send returned Stopped", n)
 					}
 				}
 			}

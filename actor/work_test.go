@@ -33,7 +33,8 @@ type (
 func (k *jobRunner) Receive(c *actor.Context[jobRunnerMessage], m jobRunnerMessage) { m.handle(k, c) }
 
 func (m assign) handle(_ *jobRunner, c *actor.Context[jobRunnerMessage]) {
-	actor.Do(c, m.work, func(a actor.Answer[int]) jobRunnerMessage { return outcome{a} }, actor.Takes(100*time.Millisecond))
+	wrap := func(a actor.Answer[int]) jobRunnerMessage { return outcome{a} }
+	actor.Do(c, m.work, wrap, actor.Takes(100*time.Millisecond))
 }
 
 func (m outcome) handle(k *jobRunner, c *actor.Context[jobRunnerMessage]) {
@@ -41,7 +42,8 @@ func (m outcome) handle(k *jobRunner, c *actor.Context[jobRunnerMessage]) {
 	if m.Err != nil {
 		text = m.Err.Error()
 	}
-	if k.outcomes = append(k.outcomes, text); len(k.outcomes) == k.want {
+	k.outcomes = append(k.outcomes, text)
+	if len(k.outcomes) == k.want {
 		k.done <- k.outcomes
 	}
 }
@@ -54,15 +56,20 @@ func TestWorkReturnsItsResultErrorOrPanic(t *testing.T) {
 		ref := actor.Spawn(sys, "clerk", func(*actor.Context[jobRunnerMessage]) actor.Actor[jobRunnerMessage] {
 			return &jobRunner{want: 3, done: done}
 		})
+
 		ref.Send(assign{func(context.Context) (int, error) { return 42, nil }})
 		ref.Send(assign{func(context.Context) (int, error) { return 0, errors.New("no such file") }})
 		ref.Send(assign{func(context.Context) (int, error) { panic("torn page") }})
 		settle(on)
+
 		got := <-done
 		slices.Sort(got)
-		if want := "42; actor clerk/work/"; !strings.HasPrefix(strings.Join(got, "; "), want) ||
-			!strings.HasSuffix(strings.Join(got, "; "), " panicked: torn page; no such file") {
-			t.Errorf("outcomes: %q", got)
+		text := strings.Join(got, "; ")
+		if want := "42; actor clerk/work/"; !strings.HasPrefix(text, want) {
+			t.Errorf("the outcomes are %q, want the prefix %q", text, want)
+		}
+		if want := " panicked: torn page; no such file"; !strings.HasSuffix(text, want) {
+			t.Errorf("the outcomes are %q, want the suffix %q", text, want)
 		}
 	})
 }
@@ -74,19 +81,23 @@ func TestWorkersLimitsConcurrency(t *testing.T) {
 	ref := actor.Spawn(sys, "clerk", func(*actor.Context[jobRunnerMessage]) actor.Actor[jobRunnerMessage] {
 		return &jobRunner{want: 6, done: done}
 	}, actor.Workers(2))
+
 	for range 6 {
 		ref.Send(assign{func(context.Context) (int, error) { return int(simulator.Elapsed() / time.Millisecond), nil }})
 	}
 	simulator.Run(time.Second)
-	if got := fmt.Sprint(<-done); got != "[100 100 200 200 300 300]" {
-		t.Errorf("two at a time, each 100 ms, end at %s", got)
+	if got, want := fmt.Sprint(<-done), "[100 100 200 200 300 300]"; got != want {
+		t.Errorf("two workers finish jobs of 100 ms at %s, want %s", got, want)
 	}
 }
 
 func TestStopCancelsWork(t *testing.T) {
 	sys := actor.NewSystem("n1", actor.Live())
-	began, cancelled := make(chan struct{}), make(chan error, 1)
-	ref := actor.Spawn(sys, "clerk", func(*actor.Context[jobRunnerMessage]) actor.Actor[jobRunnerMessage] { return &jobRunner{} })
+	began := make(chan struct{})
+	cancelled := make(chan error, 1)
+	ref := actor.Spawn(sys, "clerk", func(*actor.Context[jobRunnerMessage]) actor.Actor[jobRunnerMessage] {
+		return &jobRunner{}
+	})
 	ref.Send(assign{func(ctx context.Context) (int, error) {
 		close(began)
 		<-ctx.Done()
@@ -94,13 +105,14 @@ func TestStopCancelsWork(t *testing.T) {
 		return 0, ctx.Err()
 	}})
 	<-began
+
 	stop(t, sys)
 	select {
 	case err := <-cancelled:
 		if !errors.Is(err, context.Canceled) {
-			t.Error(err)
+			t.Errorf("the context of the work has the error %v, want %v", err, context.Canceled)
 		}
 	default:
-		t.Error("the system has ended, and the work goes on")
+		t.Error("the system has stopped, but the work is still running")
 	}
 }
