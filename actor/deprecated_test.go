@@ -98,8 +98,8 @@ func TestSendFromTakesASourceByValue(t *testing.T) {
 	to.SendFrom(1, actor.Source{})
 	simulator.Run(time.Second)
 
-	if got := of(tracer.all(), actor.RecordReceive, "set"); len(got) != 1 || got[0].ID != id {
-		t.Errorf("recorded %+v, want only %v", got, id)
+	if got := only(t, of(tracer.all(), actor.RecordReceive, "set")).ID; got != id {
+		t.Errorf("the record has the ID %v, want %v", got, id)
 	}
 }
 

@@ -79,6 +79,7 @@ func ExampleExplore() {
 		hall := actor.Spawn(sys, "hall", newHall)
 		spawnGuest(sys, "ann", hall)
 		spawnGuest(sys, "bob", hall)
+
 		sim.Run(time.Minute)
 		if !seated(sys, "ann") {
 			return fmt.Errorf("ann has no seat")

@@ -298,7 +298,8 @@ func TestExploreLetsATimerOvertakeAShorterTimeout(t *testing.T) {
 			return actor.Func[error](func(c *actor.Context[error], m error) {
 				last = m
 				if m == sendRequest {
-					actor.Ask(c, silent, 990*time.Millisecond, identity, func(a actor.Answer[int]) error { return a.Err })
+					wrap := func(a actor.Answer[int]) error { return a.Err }
+					actor.Ask(c, silent, 990*time.Millisecond, identity, wrap)
 				}
 			})
 		}).Send(sendRequest)

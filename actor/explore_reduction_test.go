@@ -51,7 +51,7 @@ func (a *drawnActor) remember(what ...any) { *a.history = append(*a.history, fmt
 
 func (a *drawnActor) Stopped() { a.remember("stopped") }
 
-// The kinds of actions. A drawn program stores their numbers, so their order determines the program of a seed.
+// The kinds of actions. They are drawn by number, so their order determines the program of a seed.
 const (
 	actionSend    = iota
 	actionSendToo // makes a send twice as likely as another action
@@ -149,7 +149,7 @@ func (a *drawnActor) Receive(c *actor.Context[note], m note) {
 	}
 }
 
-// The kinds of children. Those from childPanicsInCleanup+1 to kindsOfChildren just stop.
+// The kinds of children. A kind without a name only stops.
 const (
 	childReusesName = iota
 	childPanicsAlone

@@ -175,7 +175,7 @@ func TestAFailureListsItsStepsAndCanBeReplayed(t *testing.T) {
 }
 
 func TestATimeoutOvertakesAReplyOnlyWithinTheDelay(t *testing.T) {
-	const defaultDelay = 100 * time.Millisecond // of Bounds.Delay
+	const defaultDelay = 100 * time.Millisecond // the default of Bounds.Delay
 	withTimeout := func(timeout time.Duration) func(*actor.Simulator) error {
 		return func(sim *actor.Simulator) (err error) {
 			sys := actor.NewSystem("s", sim)

@@ -35,7 +35,7 @@ func TestOwnersAreFixed(t *testing.T) {
 
 func TestRegularKeysAreSpreadEvenly(t *testing.T) {
 	const keys = 20_000
-	const percentMin, percentMax = 85, 115 // of an even share of the keys
+	const percentMin, percentMax = 85, 115 // a shard's keys, relative to an even share
 	sys := actor.NewSystem("s", actor.NewSimulator(1))
 	for _, n := range []int{2, 3, 4, 10, 16} {
 		group := actor.SpawnShards(sys, fmt.Sprint(n), newIdleShard, actor.Shards(n))

@@ -219,8 +219,8 @@ func TestBackoffGrowsToItsMaximumAndStartsAgainAfterRecovery(t *testing.T) {
 	const (
 		backoffMin   = 2 * time.Second
 		backoffMax   = time.Minute
-		failedStarts = 7                // enough to reach backoffMax, and to stay there once
-		uptime       = 11 * time.Second // of the only incarnation that starts; long enough to count as a recovery
+		failedStarts = 7                                        // enough for two delays of backoffMax
+		uptime       = actor.DefaultRestartWindow + time.Second // long enough to count as a recovery
 	)
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("s", simulator, actor.WithObserver(nil))

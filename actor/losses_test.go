@@ -14,8 +14,13 @@ import (
 
 func expectPanicError(t *testing.T, err error, value string) {
 	t.Helper()
-	if p, ok := errors.AsType[*actor.PanicError](err); !ok || p.Value != value {
-		t.Errorf("got %v instead of the panic %q", err, value)
+	p, ok := errors.AsType[*actor.PanicError](err)
+	if !ok {
+		t.Errorf("got %v, want a PanicError with the value %q", err, value)
+		return
+	}
+	if p.Value != value {
+		t.Errorf("the panic has the value %v, want %q", p.Value, value)
 	}
 }
 

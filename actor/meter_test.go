@@ -120,8 +120,8 @@ func TestSampledHandlerTimesAreCloseAndTypesAreBounded(t *testing.T) {
 	const (
 		pairs     = 20_000
 		slowTime  = 10 * time.Microsecond
-		rareTypes = 1000 // Each has one message.
-		typesMax  = 33
+		rareTypes = 1000   // Each has one message.
+		typesMax  = 32 + 1 // The meter counts all further types in one entry.
 	)
 	all := metered(t, "a", 900*time.Millisecond, func(sys *actor.System) {
 		ref := actor.Spawn(sys, "a", napper)

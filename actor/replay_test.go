@@ -183,7 +183,7 @@ func replayAll(file []byte, program actor.Program) (*actor.Replay, error) {
 func TestRandomLiveRunsReplayIdentically(t *testing.T) {
 	const (
 		handlersMin   = 20
-		uncomparedMax = 10 // The recording may end before the output of a handler.
+		uncomparedMax = 10 // handlers whose output may be missing from the recording
 	)
 	for seed := range testscale.Sweep(10, 30, 50, 300) {
 		recorded := &mesh{seed: seed}

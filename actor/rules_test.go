@@ -142,14 +142,17 @@ func TestCorrectSharingIsNotReported(t *testing.T) {
 			m.counts["a"]++
 			p.held = m
 		}},
+
 		"an append-only log": {func(p *scriptedActor, send func(shipment)) {
 			p.held.list = append(slices.Grow(p.held.list, 8), p.step+1)
 			send(p.held)
 		}, keepShipment},
+
 		"settings": {func(p *scriptedActor, send func(shipment)) {
 			p.held.counts = settings
 			send(p.held)
 		}, keepShipment},
+
 		"a copy": {func(p *scriptedActor, send func(shipment)) {
 			p.held.counts = map[string]int{}
 			send(shipment{counts: maps.Clone(p.held.counts)})

@@ -89,7 +89,9 @@ func TestBacklogIsBoundedWithConcurrentSenders(t *testing.T) {
 }
 
 // checkBacklog overloads a pipeline, and checks the number of jobs that are in it after each send.
-func checkBacklog(t *testing.T, widths []int, senders, capacity int, enter func(actor.Ref[job], int), o []actor.Option) {
+func checkBacklog(
+	t *testing.T, widths []int, senders, capacity int, enter func(actor.Ref[job], int), options []actor.Option,
+) {
 	bound := 0
 	for _, width := range widths {
 		bound += width * (capacity + senders + 2)
@@ -101,7 +103,7 @@ func checkBacklog(t *testing.T, widths []int, senders, capacity int, enter func(
 		finished.Add(1)
 		for began := time.Now(); time.Since(began) < time.Microsecond; {
 		}
-	}, o...)
+	}, options...)
 
 	jobs := int(testscale.Size(4000, 20_000, 40_000, 400_000))
 	var group sync.WaitGroup
@@ -118,19 +120,19 @@ func checkBacklog(t *testing.T, widths []int, senders, capacity int, enter func(
 	}
 	group.Wait()
 
-	for deadline := time.Now().Add(*patience); finished.Load() < admitted.Load(); time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(*timeout); finished.Load() < admitted.Load(); time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatalf("%d of %d jobs have finished", finished.Load(), admitted.Load())
 		}
 	}
-	if err := sys.Stop(*patience); err != nil {
-		t.Error(err)
+	if err := sys.Stop(*timeout); err != nil {
+		t.Errorf("Stop returned %v, want nil", err)
 	}
 }
 
 // Many mailboxes exceed their capacities at the same time, and the last one is the slowest.
 func TestSenderWaitsForAnyNumberOfMailboxes(t *testing.T) {
-	const mailboxes, backlog = 600, 10
+	const mailboxes, backlog, leftMax = 600, 10, 3
 	synctest.Test(t, func(t *testing.T) {
 		sys := actor.NewSystem("s", actor.Live())
 		defer sys.Stop(time.Hour)
@@ -153,13 +155,13 @@ func TestSenderWaitsForAnyNumberOfMailboxes(t *testing.T) {
 		}
 		spawnPipeline(sys, []int{1}, func() {})[0].SendWait(job{})
 
-		if left := backlog - handled.Load(); left > 3 {
-			t.Errorf("SendWait has returned while the last actor had %d messages left", left)
+		if left := backlog - handled.Load(); left > leftMax {
+			t.Errorf("SendWait has returned while the last actor had %d messages left, want at most %d", left, leftMax)
 		}
 	})
 }
 
-// Senders wait in several places: for a lap, or for space in the receiver's channel.
+// Senders wait in several places: for a barrier, or for space in the receiver's channel.
 func TestStopsReleaseAllWaitingSenders(t *testing.T) {
 	stopFirst := func(_ *actor.System, first actor.Ref[job]) { first.Stop() }
 	stopSystem := func(sys *actor.System, _ actor.Ref[job]) { _ = sys.Stop(time.Second) }
@@ -196,7 +198,7 @@ func TestStopsReleaseAllWaitingSenders(t *testing.T) {
 					time.Sleep(time.Minute)
 
 					if n := waiting.Load(); n > 0 {
-						t.Errorf("%d senders are still waiting", n)
+						t.Errorf("%d senders are still waiting, want 0", n)
 					}
 					_ = sys.Stop(time.Second)
 					time.Sleep(10_000 * time.Hour) // An abandoned actor runs on until it reaches its stop.
@@ -206,8 +208,8 @@ func TestStopsReleaseAllWaitingSenders(t *testing.T) {
 	}
 }
 
-// The end of the system releases a Call to an actor that hangs. SendWait has no result for an actor that is still alive,
-// so it must go on waiting: a loop that feeds the actor would otherwise fill the memory.
+// The end of the system releases a Call to an actor that hangs. SendWait has no result for an actor that is still
+// alive, so it must go on waiting: a loop that feeds the actor would otherwise fill the memory.
 func TestSendersToAnAbandonedActorAfterTheSystemHasStopped(t *testing.T) {
 	const capacity = 2
 	synctest.Test(t, func(t *testing.T) {
@@ -239,7 +241,7 @@ func TestSendersToAnAbandonedActorAfterTheSystemHasStopped(t *testing.T) {
 		}
 		synctest.Wait()
 		if n := accepted.Load() - before; n > 0 {
-			t.Errorf("SendWait has queued %d more messages", n)
+			t.Errorf("SendWait has queued %d more messages, want 0", n)
 		}
 	})
 }
@@ -282,7 +284,7 @@ func TestRestartThatAwaitsAChildDoesNotDelayItsSenders(t *testing.T) {
 			t.Errorf("the new incarnation has handled %d messages, want %d", n, messages)
 		}
 		if err := sys.Stop(time.Second); err != nil {
-			t.Error(err)
+			t.Errorf("Stop returned %v, want nil", err)
 		}
 	})
 }

@@ -14,12 +14,14 @@ import (
 // runs the live executor in virtual time, and compares it with the simulator.
 func TestSendersWaitOnlyWhileAMailboxExceedsItsCapacity(t *testing.T) {
 	const step = 10 * time.Millisecond
+
 	// waits returns how long three senders in a row have waited, each after a backlog of excess messages.
 	waits := func(on actor.Executor, capacity, excess int, options ...actor.Option) (waited []time.Duration) {
 		_, isSimulated := on.(*actor.Simulator)
 		sys := actor.NewSystem("s", on)
 		defer sys.Stop(time.Hour)
 		sys.DefaultOverflow(actor.Grow)
+
 		type request = actor.Reply[int]
 		slow := actor.Spawn(sys, "slow", func(*actor.Context[int]) actor.Actor[int] {
 			return actor.Func[int](func(*actor.Context[int], int) {
@@ -31,37 +33,43 @@ func TestSendersWaitOnlyWhileAMailboxExceedsItsCapacity(t *testing.T) {
 		idle := actor.Spawn(sys, "idle", func(*actor.Context[request]) actor.Actor[request] {
 			return actor.Func[request](func(_ *actor.Context[request], r request) { r.Send(0) })
 		})
-		for round, count := 0, capacity+excess; round < 3; round, count = round+1, excess {
+
+		count := capacity + excess
+		for round := range 3 {
 			for range count {
 				slow.Send(0)
 			}
+			count = excess // The mailbox is still filled to its capacity in the later rounds.
+
 			began := sys.Elapsed()
 			if round == 1 {
 				idle.SendWait(request{})
 			} else if _, err := actor.Call(idle, time.Hour, func(r request) request { return r }); err != nil {
-				t.Error(err)
+				t.Errorf("the call returned %v, want a reply", err)
 			}
 			waited = append(waited, sys.Elapsed()-began)
 		}
 		return waited
 	}
-	for _, c := range [][2]int{{8, 6}, {64, 6}, {64, 500}, {1000, 10}, {3000, 200}} {
-		capacity, excess := c[0], c[1]
+
+	for _, c := range []struct{ capacity, excess int }{{8, 6}, {64, 6}, {64, 500}, {1000, 10}, {3000, 200}} {
 		compare := func(mode string, waited []time.Duration) {
 			for _, got := range waited {
 				// A live mailbox also counts the few signals with which the runtime manages it.
-				if want := time.Duration(excess) * step; (got - want).Abs() > 3*step {
-					t.Errorf("%s, %d messages above a capacity of %d: senders wait for %v, want about %v", mode, excess, capacity, waited, want)
+				if want := time.Duration(c.excess) * step; (got - want).Abs() > 3*step {
+					t.Errorf("%s, %d messages above a capacity of %d: senders wait for %v, want about %v",
+						mode, c.excess, c.capacity, waited, want)
 					return
 				}
 			}
 		}
-		compare("simulated", waits(actor.NewSimulator(1), capacity, excess))
+
+		compare("simulated", waits(actor.NewSimulator(1), c.capacity, c.excess))
 		synctest.Test(t, func(*testing.T) {
-			compare("live", waits(actor.Live(), capacity, excess))
-			compare("on demand", waits(actor.Live(), capacity, excess, actor.OnDemand()))
+			compare("live", waits(actor.Live(), c.capacity, c.excess))
+			compare("on demand", waits(actor.Live(), c.capacity, c.excess, actor.OnDemand()))
 			recording := actor.StartRecording(io.Discard, func(on actor.Executor) func([]byte) {
-				compare("recorded", waits(on, capacity, excess))
+				compare("recorded", waits(on, c.capacity, c.excess))
 				return nil
 			}, actor.RecordingOptions{})
 			_ = recording.Close()
@@ -106,7 +114,7 @@ func TestConcurrentSendersWaitForAtMostTwoLaps(t *testing.T) {
 			go func() {
 				began := time.Now()
 				if _, err := actor.Call(idle, time.Hour, func(r request) request { return r }); err != nil {
-					t.Error(err)
+					t.Errorf("the call returned %v, want a reply", err)
 				}
 				waits <- time.Since(began)
 			}()

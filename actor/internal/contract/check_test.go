@@ -79,7 +79,7 @@ func TestCapacityAllowsAMessageForEachReplyInTransit(t *testing.T) {
 		s.queue(client, c.messages, finishReplies)
 
 		if got := s.exceedsCapacity(client); got != c.wantViolation {
-			t.Errorf("%+v: the check finds a violation: %v", c, got)
+			t.Errorf("%+v: the check finds a violation: %t, want %t", c, got, c.wantViolation)
 		}
 	}
 }

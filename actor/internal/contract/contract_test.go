@@ -20,7 +20,7 @@ var (
 	programs = flag.Uint64("programs", 0, "run this many programs in each mode")
 	seed     = flag.Uint64("seed", 0, "run only the program with this seed, and print its history")
 	all      = flag.Bool("all", false, "continue after a violation, and count the programs that break each rule")
-	patience = flag.Duration("patience", 20*time.Second, "how long to wait for something that must happen")
+	timeout  = flag.Duration("patience", 20*time.Second, "how long to wait for something that must happen")
 )
 
 // The sample of the gate must include seed 314, in which an abandoned actor has a backlog.
@@ -35,7 +35,8 @@ func TestRecorded(t *testing.T) { check(t, runIn(contract.Recorded), testscale.S
 func TestPunctualLive(t *testing.T) {
 	check(t, func(seed uint64) (history *contract.History, err error) {
 		synctest.Test(t, func(*testing.T) {
-			history, err = contract.Run(seed, contract.Options{Mode: contract.Live, Timeout: *patience, VirtualTime: true})
+			options := contract.Options{Mode: contract.Live, Timeout: *timeout, VirtualTime: true}
+			history, err = contract.Run(seed, options)
 			time.Sleep(time.Second) // Abandoned actors may still be running.
 		})
 		return history, err
@@ -47,20 +48,25 @@ type runner func(seed uint64) (*contract.History, error)
 
 func runIn(mode contract.Mode) runner {
 	return func(seed uint64) (*contract.History, error) {
-		return contract.Run(seed, contract.Options{Mode: mode, Timeout: *patience, Memory: seed%5 == 0})
+		return contract.Run(seed, contract.Options{Mode: mode, Timeout: *timeout, Memory: seed%5 == 0})
 	}
 }
 
 // check runs n programs, and checks their histories.
 func check(t *testing.T, run runner, n uint64) {
-	first, goroutines := 1+testscale.Offset(), runtime.NumGoroutine()
+	const eventsPerProgramMin = 300 // With fewer, the programs do too little to test anything.
+	goroutines := runtime.NumGoroutine()
+	first := 1 + testscale.Offset()
 	if *programs > 0 {
 		n = *programs
 	}
 	if *seed > 0 {
-		first, n = *seed, 1
+		first = *seed
+		n = 1
 	}
-	events, broken := 0, make(map[string]int)
+
+	events := 0
+	broken := make(map[string]int)
 	for s := first; s < first+n; s++ {
 		history, err := run(s)
 		violations := history.Check()
@@ -71,6 +77,7 @@ func check(t *testing.T, run runner, n uint64) {
 			t.Log(history)
 		}
 		events += history.Len()
+
 		reported := make(map[string]bool)
 		for _, v := range violations {
 			if !reported[v.Rule] && broken[v.Rule] == 0 {
@@ -86,13 +93,16 @@ func check(t *testing.T, run runner, n uint64) {
 			return
 		}
 	}
+
 	for _, rule := range slices.Sorted(maps.Keys(broken)) {
 		t.Logf("%5d of %d programs: %s", broken[rule], n, rule)
 	}
-	if t.Logf("%d programs with %d events", n, events); *seed == 0 && events < 300*int(n) {
-		t.Error("the programs do too little to test anything")
+	t.Logf("%d programs with %d events", n, events)
+	if want := eventsPerProgramMin * int(n); *seed == 0 && events < want {
+		t.Errorf("the programs have %d events, want at least %d", events, want)
 	}
-	for deadline := time.Now().Add(*patience); runtime.NumGoroutine() > goroutines; time.Sleep(time.Millisecond) {
+
+	for deadline := time.Now().Add(*timeout); runtime.NumGoroutine() > goroutines; time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
 			var profile strings.Builder
 			_ = pprof.Lookup("goroutine").WriteTo(&profile, 1)

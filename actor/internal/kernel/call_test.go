@@ -10,10 +10,16 @@ func TestFailureDoesNotOvertakeTheReplyToACall(t *testing.T) {
 		"failures of an earlier call": func(_ *Caller, earlier *RequestHead) { earlier.fail(ErrAnswered) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			c, earlier := NewCaller(nil, nil), &Request[int]{}
+			c := NewCaller(nil, nil)
+			earlier := &Request[int]{}
 			earlier.head.init(c, earlier)
-			stop, stopped := make(chan struct{}), make(chan struct{})
-			defer func() { close(stop); <-stopped }()
+
+			stop := make(chan struct{})
+			stopped := make(chan struct{})
+			defer func() {
+				close(stop)
+				<-stopped
+			}()
 			go func() {
 				defer close(stopped)
 				for {
@@ -25,20 +31,24 @@ func TestFailureDoesNotOvertakeTheReplyToACall(t *testing.T) {
 					}
 				}
 			}()
+
 			for i := range 100_000 {
 				req := &Request[int]{}
 				req.head.init(c, req)
 				c.seq++
 				req.head.gen = c.seq
+
 				req.Complete(i, nil)
 				req.Complete(-1, nil)
-				if i%2 == 1 {
+				expires := i%2 == 1
+				if expires {
 					c.Expire()
 				}
+
 				if outcome := new(Live).Await(c); outcome != &req.head.reply {
-					t.Fatalf("call %d was answered, but its outcome is %+v", i, outcome)
+					t.Fatalf("the outcome of call %d is %+v, want its first reply", i, outcome)
 				}
-				if i%2 == 1 {
+				if expires {
 					<-c.expired
 				}
 			}

@@ -103,7 +103,7 @@ func TestListWithoutAReaderForgetsTerminatedActors(t *testing.T) {
 		}
 
 		if n := len(sys.congested.size); n > 8 {
-			t.Errorf("the list has %d entries, although only one mailbox was congested at a time", n)
+			t.Errorf("the list has %d entries, want at most 8: only one mailbox was congested at a time", n)
 		}
 	})
 }
@@ -123,8 +123,11 @@ func TestCallTimesOutWhileItWaitsForTheList(t *testing.T) {
 		began := time.Now()
 		_, err := Call(context.Background(), c, timeout, func(*Request[int]) int { return 0 })
 
-		if took := time.Since(began); err != ErrTimeout || took != timeout {
-			t.Errorf("Call has returned %v after %v, want ErrTimeout after %v", err, took, timeout)
+		if took := time.Since(began); took != timeout {
+			t.Errorf("Call has returned after %v, want %v", took, timeout)
+		}
+		if err != ErrTimeout {
+			t.Errorf("Call has returned %v, want ErrTimeout", err)
 		}
 		if n := c.actor.box.queue.Len(); n > 4 {
 			t.Errorf("the mailbox has %d entries, want only the 3 messages and the marker", n)

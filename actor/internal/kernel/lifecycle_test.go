@@ -43,16 +43,22 @@ func (o *other) Deliver(sig *Signal) {
 
 func (s *stage) actor(name string) *core {
 	id := identity{sys: &System{exec: s, observer: s.observe, owner: s}, path: name}
-	return &core{id: id, inbox: &other{s, id}, limits: &Limits{MaxRestarts: DefaultRestarts, RestartWindow: DefaultRestartWindow, StopTimeout: DefaultStopWithin}, phase: Running}
+	limits := &Limits{MaxRestarts: DefaultRestarts, RestartWindow: DefaultRestartWindow, StopTimeout: DefaultStopWithin}
+	return &core{id: id, inbox: &other{s, id}, limits: limits, phase: Running}
 }
 
 // newStage returns a stage with a running actor, and that actor's children a and b.
 func newStage() (s *stage, a, b *core) {
 	s = &stage{}
-	s.it, a, b = s.actor("it"), s.actor("a"), s.actor("b")
+	s.it = s.actor("it")
 	s.it.parent = s.actor("parent")
-	a.parent, b.parent = s.actor(""), s.actor("") // so that their paths are only their names
-	_, _ = s.it.adopt(a), s.it.adopt(b)
+
+	a = s.actor("a")
+	b = s.actor("b")
+	for _, child := range []*core{a, b} {
+		child.parent = s.actor("") // so that the child's path is only its name
+		_ = s.it.adopt(child)
+	}
 	return s, a, b
 }
 
@@ -75,20 +81,24 @@ func (s *stage) wakes() {
 
 func (s *stage) expect(t *testing.T, want string) {
 	t.Helper()
-	if got := s.transcript.String(); got != strings.TrimPrefix(want, "\n") {
-		t.Errorf("the transcript is\n%s", got)
+	want = strings.TrimPrefix(want, "\n")
+	if got := s.transcript.String(); got != want {
+		t.Errorf("the transcript is\n%s\nwant\n%s", got, want)
 	}
 }
 
 func TestStopDrainsQueueThenAbandonsHungChildren(t *testing.T) {
+	const queuedAtStop = true
 	s, a, b := newStage()
 	order := newStopOrder(0, time.Second)
+
 	s.at(0, "stop within 1s, a message waits", func() { s.it.stop(order, 1) })
-	s.at(time.Millisecond, "the message is handled", func() { s.it.countDrained(true, 0) })
+	s.at(time.Millisecond, "the message is handled", func() { s.it.countDrained(queuedAtStop, 0) })
 	s.at(2*time.Millisecond, "b only waits for its own children", func() { b.spared = true })
 	s.at(900*time.Millisecond, "wake", s.wakes)
 	s.at(900*time.Millisecond, "a ends after all", func() { s.it.childEnded(a) })
 	s.at(time.Second, "wake", s.wakes)
+
 	s.expect(t, `
 0s stop within 1s, a message waits
     wake at 900ms
@@ -120,6 +130,7 @@ func TestRestartWaitsForChildrenAndRespectsBudget(t *testing.T) {
 	s.at(0, "b ends", func() { s.it.childEnded(b) })
 	s.it.phase = Running
 	s.at(time.Second, "fail", func() { s.it.fail(errors.New("second")) })
+
 	s.expect(t, `
 0s fail
     record restart it
@@ -144,6 +155,7 @@ func TestStopDuringRestartTerminatesActor(t *testing.T) {
 	s.at(0, "stop within 1s", func() { s.it.stop(order, 0) })
 	s.at(0, "a ends", func() { s.it.childEnded(a) })
 	s.at(0, "b ends", func() { s.it.childEnded(b) })
+
 	s.expect(t, `
 0s fail
     record restart it
@@ -170,9 +182,15 @@ func TestRoundEndsWhenItsChildrenAreAbandoned(t *testing.T) {
 	s.it.handleRound(&roundSignal{child: a})
 	s.it.fail(errors.New("first"))
 	s.at(time.Minute, "wake", s.wakes)
+
 	next := s.actor("next")
-	next.parent, next.limits.restart, s.it.phase = a.parent, &restartState{oneForAll: true}, Running
-	if err := s.it.adopt(next); err != nil || strings.Contains(s.transcript.String(), "to next") {
-		t.Errorf("adopt returns %v, and the transcript is\n%s", err, &s.transcript)
+	next.parent = a.parent
+	next.limits.restart = &restartState{oneForAll: true}
+	s.it.phase = Running
+	if err := s.it.adopt(next); err != nil {
+		t.Errorf("adopt returned %v, want nil", err)
+	}
+	if strings.Contains(s.transcript.String(), "to next") {
+		t.Errorf("the transcript is\n%s\nwant no signal to the new child", &s.transcript)
 	}
 }

@@ -18,8 +18,8 @@ func (c messageChannel) offer(p Envelope) bool {
 	return true
 }
 
-// A sender has seen an unused overflow queue, and puts its message into the channel only after the marker. Its next message
-// goes to the overflow queue, and must not overtake the first.
+// A sender has seen an unused overflow queue, and puts its message into the channel only after the marker. Its next
+// message goes to the overflow queue, and must not overtake the first.
 func TestSpillwayDoesNotOvertakeOneMessageBehindTheMarker(t *testing.T) {
 	channel := messageChannel{entries: make(chan Envelope, 8)}
 	a := &Actor{typed: channel}
@@ -27,6 +27,7 @@ func TestSpillwayDoesNotOvertakeOneMessageBehindTheMarker(t *testing.T) {
 	a.box.held = newCounter()
 	q := liveQueue{a}
 	s := newOverflowQueue(q)
+
 	s.intake <- Envelope{Message: "second"}
 	a.box.held.increment()
 	s.atMarker = true
@@ -34,11 +35,17 @@ func TestSpillwayDoesNotOvertakeOneMessageBehindTheMarker(t *testing.T) {
 
 	b := <-s.store
 	s.takeBatch(b)
+
+	const restarting = false
 	var order []any
-	for p, found := s.front.Pop(false); found; p, found = s.front.Pop(false) {
+	for p, found := s.front.Pop(restarting); found; p, found = s.front.Pop(restarting) {
 		order = append(order, p.Message)
 	}
-	if order = append(order, (<-channel.entries).Message); !slices.Equal(order, []any{"first"}) || (<-channel.entries).Signal != markerSignal {
-		t.Errorf("the actor gets %v, want the first message and then another marker", order)
+	order = append(order, (<-channel.entries).Message)
+	if want := []any{"first"}; !slices.Equal(order, want) {
+		t.Fatalf("the actor gets %v, want %v", order, want)
+	}
+	if next := <-channel.entries; next.Signal != markerSignal {
+		t.Errorf("the next entry is %+v, want another marker", next)
 	}
 }

@@ -13,9 +13,12 @@ func TestProgramCannotReplaceTheFieldsOfALine(t *testing.T) {
 	encoder := zapcore.NewJSONEncoder(zapcore.EncoderConfig{MessageKey: "event"})
 	base := zap.New(Shared(zapcore.NewCore(encoder, zapcore.AddSync(&out), zap.WarnLevel)))
 	own := Program(WithOrigin(Runtime(base), func() []zap.Field { return []zap.Field{zap.String("actor", "a")} }))
-	node, list := zap.Int("node", 9), []int{1}
+
+	node := zap.Int("node", 9)
+	list := []int{1}
 	nested := own.With(zap.Namespace("time"), zap.Ints("list", list))
-	list[0] = 2
+	list[0] = 2 // The logger must have kept the old value.
+
 	for _, c := range []struct {
 		log     *zap.Logger
 		message string
@@ -35,8 +38,12 @@ func TestProgramCannotReplaceTheFieldsOfALine(t *testing.T) {
 		fields := []zap.Field{c.field}
 		c.log.Info("below the level")
 		c.log.Warn(c.message, fields...)
-		if want := `{"event":"` + c.message + `",` + c.want + "}\n"; out.String() != want || fields[0].Key != c.field.Key {
-			t.Errorf("got %swant %sThe caller's key is now %q.", &out, want, fields[0].Key)
+
+		if want := `{"event":"` + c.message + `",` + c.want + "}\n"; out.String() != want {
+			t.Errorf("got %swant %s", &out, want)
+		}
+		if fields[0].Key != c.field.Key {
+			t.Errorf("the caller's field now has the key %q, want %q", fields[0].Key, c.field.Key)
 		}
 	}
 }
