@@ -23,14 +23,29 @@ func TestRecorderReceivesEvents(t *testing.T) {
 	to := actor.Spawn(sys, "reader", func(*actor.Context[int]) actor.Actor[int] {
 		return actor.Func[int](func(*actor.Context[int], int) { panic(failure) })
 	})
+
 	to.Send(1)
 	world.Run(time.Second)
+
 	got := log.kinds[actor.EventPanic]
-	if got.Path != "reader" || got.System != "n1" || got.Message != "int" || !errors.Is(got.Err, failure) {
-		t.Errorf("the panic is recorded as %+v", got)
+	if got.Path != "reader" {
+		t.Errorf("the panic has the path %q, want reader", got.Path)
 	}
-	if log.kinds[actor.EventRestart].Count != 1 || sys.Life() != 0 {
-		t.Errorf("restart %+v, life %d", log.kinds[actor.EventRestart], sys.Life())
+	if got.System != "n1" {
+		t.Errorf("the panic has the system %q, want n1", got.System)
+	}
+	if got.Message != "int" {
+		t.Errorf("the panic has the message %q, want int", got.Message)
+	}
+	if !errors.Is(got.Err, failure) {
+		t.Errorf("the panic has the error %v, want %v", got.Err, failure)
+	}
+
+	if count := log.kinds[actor.EventRestart].Count; count != 1 {
+		t.Errorf("the restart has the count %d, want 1", count)
+	}
+	if life := sys.Life(); life != 0 {
+		t.Errorf("Life returned %d, want 0", life)
 	}
 }
 
@@ -45,35 +60,46 @@ func TestTraceParsesFactsFromStrings(t *testing.T) {
 		"has no leader":     {Text: "has no leader"},
 		"sum 42":            {Text: "sum 42"},
 	} {
-		book := newTraceLog()
+		tracer := newTraceLog()
 		world := actor.NewWorld(1)
-		sys := actor.NewSystem("n1", world, actor.WithTracing(actor.NewTracing(world, book, 1)))
+		sys := actor.NewSystem("n1", world, actor.WithTracing(actor.NewTracing(world, tracer, 1)))
 		to := actor.Spawn(sys, "set", func(*actor.Context[int]) actor.Actor[int] {
 			return actor.Func[int](func(c *actor.Context[int], _ int) { c.Trace(actor.EventState, words) })
 		})
+
 		to.Send(1)
 		world.Run(time.Second)
-		records := of(book.all(), actor.EventState, "set")
-		if len(records) != 1 || records[0].Fact != want.Fact || records[0].Text != want.Text {
-			t.Errorf("%q is recorded as %+v", words, records)
+
+		records := of(tracer.all(), actor.EventState, "set")
+		if len(records) != 1 {
+			t.Fatalf("%q is recorded as %+v, want one record", words, records)
 		}
+		if got := records[0].Fact; got != want.Fact {
+			t.Errorf("%q has the fact %+v, want %+v", words, got, want.Fact)
+		}
+		if got := records[0].Text; got != want.Text {
+			t.Errorf("%q has the text %q, want %q", words, got, want.Text)
+		}
+
 	}
 }
 
 // In the first release, the zero Source meant a message that is not traced.
 func TestSendFromTakesASourceByValue(t *testing.T) {
-	book := newTraceLog()
+	tracer := newTraceLog()
 	simulator := actor.NewSimulator(1)
-	sys := actor.NewSystem("n1", simulator, actor.WithTracing(actor.NewTracing(book, 1)))
+	sys := actor.NewSystem("n1", simulator, actor.WithTracing(actor.NewTracing(tracer, 1)))
 	to := actor.Spawn(sys, "set", func(*actor.Context[int]) actor.Actor[int] {
 		return actor.Func[int](func(*actor.Context[int], int) {})
 	})
+
 	id := actor.MessageID{Of: "c1/", N: 7}
 	to.SendFrom(1, actor.Source{ID: id})
 	to.SendFrom(1, actor.Source{})
 	simulator.Run(time.Second)
-	if got := of(book.all(), actor.RecordReceive, "set"); len(got) != 1 || got[0].ID != id {
-		t.Errorf("recorded %+v, want only %v", got, id)
+
+	if got := only(t, of(tracer.all(), actor.RecordReceive, "set")).ID; got != id {
+		t.Errorf("the record has the ID %v, want %v", got, id)
 	}
 }
 
@@ -87,8 +113,9 @@ func TestUntracedFactDoesNotAllocate(t *testing.T) {
 		})
 		return actor.Func[int](func(*actor.Context[int], int) {})
 	})
+
 	simulator.Run(time.Second)
 	if allocations != 0 {
-		t.Errorf("%v allocations", allocations)
+		t.Errorf("tracing a fact takes %v allocations, want 0", allocations)
 	}
 }
