@@ -177,7 +177,7 @@ func TestCatchingUpIsClaimedOnlyIfTheNodesDid(t *testing.T) {
 	// The first request is lost with its node. The later add lifts the sums beyond the total at the restart.
 	store := t.TempDir()
 	for _, c := range []struct{ workload, asks, want string }{
-		{"broadcast", "1.5s ask n2 broadcast 7; 1.6s ask n0 broadcast 8", `1 value from before its end is missing on n0..n2 in the end`},
+		{"broadcast", "1.5s ask n2 broadcast 7; 1.6s ask n0 broadcast 8", `1 value added before the fault ended is missing on n0..n2 in the end`},
 		{"g-counter", "1.5s ask n2 add 5; 5s ask n0 add 100", `4 messages were lost`},
 	} {
 		eddytest.Output(t, "sim "+c.workload+" --node-count 3 --rate 0 --time-limit 6 --latency 20 --seed 1 --stalls off --trace full --store "+store,
@@ -194,7 +194,7 @@ func TestCatchingUpIsClaimedOnlyIfTheNodesDid(t *testing.T) {
 func TestValueCountsForAFaultOnlyIfANodeHadItByTheEnd(t *testing.T) {
 	t.Parallel()
 	_, dir := eddytest.ScriptedRun(t, "broadcast --rate 0 --trace full", "0.5s pause n2; 1s cut n0 n1; 1.5s ask n2 broadcast 7; 2s heal; 4s resume n2")
-	eddytest.ExpectNone(t, eddytest.Output(t, "trace --type partition", dir), "before its end")
+	eddytest.ExpectNone(t, eddytest.Output(t, "trace --type partition", dir), "the fault ended")
 }
 
 func TestSlowRestartHasABeginningAndAnEnd(t *testing.T) {

@@ -171,10 +171,11 @@ func recovery(values *model.Items, f *faults.Fault) []string {
 		if len(r.Without) > 1 && r.Missing > 1 {
 			where = "some of " + where
 		}
-		subject := report.Plural(r.Missing, "value from before its end is", "values from before its end are")
+		subject := report.Plural(r.Missing, "value added before the fault ended is",
+			"values added before the fault ended are")
 		return []string{subject + " missing on " + where + " in the end"}
 	case r.At > f.Until && r.At != model.Unseen:
-		return []string{"the last value from before its end arrived " + report.Seconds(r.At-f.Until) + " later"}
+		return []string{"the nodes caught up " + report.Seconds(r.At-f.Until) + " after the fault ended"}
 	}
 	return nil
 }
