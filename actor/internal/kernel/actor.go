@@ -42,8 +42,9 @@ func (a *Actor) init(c typed, sys *System, path string, o Options) {
 	a.box.init(o)
 	a.addHooks(o)
 	a.box.queue = sys.exec.Prepare(a, o)
+
+	// A live actor.OnDemand actor has this channel from Prepare, with a slot to park in. The others need no slot.
 	if a.box.done == nil {
-		// Prepare has made this channel only for an actor.OnDemand actor, which needs a slot to park in.
 		a.box.done = make(chan *Actor)
 	}
 }

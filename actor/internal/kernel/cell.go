@@ -165,7 +165,7 @@ func (c *Cell[M, C]) pump() (Envelope, source) {
 		env = <-c.channel
 		for burst := q.burst(len(c.channel)); ; burst-- {
 			if a.box.hasLazyPart() {
-				// Whoever waits for this mailbox to become shorter has created its lazy part.
+				// Whoever needs a wake-up from took has created the lazy part.
 				q.took()
 			}
 			if !env.sig.IsMessage() || a.phase != Running {

@@ -82,7 +82,6 @@ func (s *System) printFailure(e *Event) {
 			line = fmt.Sprintf("system %s stops, with all its actors", name)
 		}
 	default:
-		// The other events are neither failures nor warnings.
 		return
 	}
 

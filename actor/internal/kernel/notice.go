@@ -42,7 +42,7 @@ func (a *Actor) Interest() Interest {
 		// A stop in reverse order and a restart round both wait for particular children.
 		return DistinguishesNotices
 	case stops && a.order != nil && a.clock() >= a.order.deadline:
-		// The actor abandons and reports exactly those children whose notices it has not taken yet.
+		// Which children the actor abandons and reports depends on whose notices it has taken.
 		return DistinguishesNotices
 	case stops || a.isIdler:
 		// A stop or a restart continues after the last notice, whichever child sends it. Idle is called whenever the

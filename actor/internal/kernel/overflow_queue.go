@@ -123,9 +123,11 @@ func (o *overflowQueue) push(e Envelope) {
 
 	o.mark()
 	if q.box.overflow == Grow && e.Signal.IsMessage() {
-		// No other policy lets messages congest a mailbox. The sender yields only when the queue begins to fill, so a
-		// long backlog does not slow down every send.
+		// No other policy lets messages congest a mailbox.
 		o.listIfCongested()
+
+		// Yielding lets a fast actor empty this queue, so that its senders can return to the cheaper typed channel. The
+		// sender yields only when the queue begins to fill, so a long backlog does not slow down every send.
 		if len(q.box.held) == yieldAt {
 			o.yield()
 		}
@@ -330,7 +332,7 @@ func (o *overflowQueue) evict() (e Envelope, found bool) {
 		}
 	}
 
-	// A batch may hold only signals, which are never evicted.
+	// Signals are never evicted, so the search passes over any batch that holds nothing else.
 	for i := 0; !found && i < len(b.all); i++ {
 		e, found = b.all[i].Evict()
 

@@ -68,7 +68,7 @@ func (l *Link) LogDecisions(d *describe.Decisions, peer string) {
 		l.catchUpTo = len(l.snapshot.items)
 		d.CatchUp(peer, "comparing")
 	default:
-		// The peer never acknowledges skipped values at the end of the history, so acked need not reach catchUpTo.
+		// The link sends no message for skipped values alone, so acked need not reach catchUpTo.
 		for i := p.acked; i < l.catchUpTo; i++ {
 			if p.needs(i, &l.snapshot.items[i]) {
 				d.CatchUp(peer, "sending")

@@ -170,15 +170,15 @@ func (l *Link) observe(s snapshot) {
 	p.incarnation = s.inbound.incarnation
 
 	if s.role != before.role {
-		// The timeouts, the hub's schedule and the restriction to own values all belong to the old role. The peer has
-		// had other neighbours, so a new handshake must find out which values it has.
+		// The timeouts, the hub's schedule and the restriction to own values all belong to the old role. The peer may
+		// have had other neighbours, so a new handshake must find out which values it has.
 		l.stopAwaiting()
 		timerSendAll{}.apply(l)
 		l.pacer = pacer{}
 		p.synced = false
 	}
 
-	// Comparing parts rather than upTo also acknowledges a duplicate, whose sender has missed the acknowledgement.
+	// Comparing parts rather than upTo also acknowledges a duplicate, whose sender may have missed the acknowledgement.
 	if s.inbound.parts != before.inbound.parts {
 		l.scheduleAck(before.inbound)
 	}
@@ -279,7 +279,8 @@ func (f flush) apply(l *Link) {
 	if l.snapshot.role != peerIsLeaf {
 		return // [Coordinator.Resync] sends a flush to any link, but only a leaf gets batches
 	}
-	// A silent leaf probably receives nothing, so it gets a batch only in every third window.
+	// A silent leaf probably receives nothing, so its batches are spaced out: to every third window if the windows have
+	// their full length, and to fewer of them if they are shorter.
 	if l.detector.silent() && l.env.Now()-l.sentAt < l.config.Window*5/2 {
 		return
 	}
@@ -348,7 +349,7 @@ func (l *Link) scheduleBatch() {
 
 	wait := l.pacer.wait(l.env.Now())
 	if l.detector.silent() {
-		// A silent hub reports no schedule, and without one the pacer would send every value immediately.
+		// A silent hub may report no schedule, and without one the pacer would send every value immediately.
 		wait = l.sentAt + l.config.Window - l.env.Now()
 	}
 
@@ -365,13 +366,14 @@ func (l *Link) scheduleBatch() {
 func (l *Link) sendPending() {
 	for more := l.pending(); more; {
 		m := l.progress.next(l.snapshot.items, l.config.BatchBytes, l.config.MessageBytes)
-		// Only the first transmission of a value is traced here; [Link.retransmit] traces the others.
+		// Only positions that are new in this epoch are traced here. [Link.retransmit] traces a retransmission, but the
+		// values that the catch-up after a handshake sends again are not traced as sent.
 		if before := l.progress.sentMax; l.progress.sent > before {
 			l.progress.sentMax = l.progress.sent
 			l.trace(actor.RecordState, actor.FactSent, max(int64(before), m.First)+1, m.To)
 		}
 		l.sentAt = l.env.Now()
-		// A silent peer acknowledges nothing, so its messages would fill the send window for good.
+		// The send window does not apply to a silent peer, which may never acknowledge these messages.
 		if !l.detector.silent() {
 			l.progress.flight.add(l.sentAt, &m)
 		}
@@ -433,6 +435,7 @@ func (l *Link) transmit(m Outgoing) {
 		m.Closes = l.pacer.aim(now).Microseconds()
 	case peerIsLeaf:
 		// The leaf's pacer needs these times. It takes each arrival as a new sample, so each is reported only once.
+		// An arrival travels only with the times of an open window, although the pacer would also accept it alone.
 		m.SentAt = route.Stamp(now)
 		m.Missing = advert.Missing
 		m.Closes = l.snapshot.closes.Microseconds()

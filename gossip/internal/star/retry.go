@@ -21,7 +21,7 @@ func (timerRetry) apply(l *Link) {
 	case !l.expectsReply():
 		// Nothing is outstanding any more, or the deliberate bug SkipRetries is enabled.
 	case l.timeoutHasGrown():
-		// By the current estimate the reply is not overdue, and a timeout would cause a false suspicion.
+		// By the current estimate the reply is not overdue, and a timeout could cause a false suspicion.
 		l.await(l.retryTimeout() - l.detector.awaitedWith)
 	case l.pongMayStillCome():
 		// Attempts are at most route.MaxRetryInterval apart, but only an overdue pong counts against the peer.
@@ -103,8 +103,8 @@ func (l *Link) ping() {
 		l.next.WantsVersions = 1
 	}
 
-	// A silent peer gets one ping per round of the router. Until then the timeout doubles with each missed ping, in
-	// case round trips have become longer.
+	// A silent peer is pinged again after one round of the router. For any other, the timeout doubles with each missed
+	// ping, in case round trips have become longer.
 	if l.detector.silent() {
 		l.await(l.snapshot.timing.Round)
 	} else {

@@ -172,7 +172,7 @@ func (c *Coordinator) closeWindow(slack time.Duration) {
 func (c *Coordinator) forwardIfLate(b *Body) {
 	w := &c.windows
 	// Leaves that catch up with a new root are late too. They join one by one, so the extra batches are spaced out.
-	// Such a batch has a ping (see [Link.catchUp]), and a root other than node 0 exists only after a failure.
+	// Such a batch has a ping (see [Link.catchUp]), and a root other than node 0 exists only after a suspected failure.
 	catchesUp := b.Ping != 0 && c.self != 0 && c.router.IsRoot()
 	switch {
 	case catchesUp && w.late(w.closed):

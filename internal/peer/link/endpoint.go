@@ -53,7 +53,7 @@ func (e *Endpoint[C, R]) Schedule() {
 	switch {
 	case wanted && (!e.timerSet || at != max(e.timerAt, now)):
 		// This runs after every frame, so the timer is replaced only if its time changes. One that is already due is
-		// about to fire, and counts as set for now.
+		// about to fire, and counts as set for the current time.
 		e.timerAt = at
 		e.env.SetTimer(e.timer, at-now)
 	case !wanted && e.timerSet:

@@ -226,7 +226,7 @@ func (l *Link) Receive(now time.Duration, m *Frame) (r Received) {
 	status, buffered := l.peer.classify(m)
 	l.exchangeChallenges(m, status)
 	if status == senderUnproven {
-		return r // the frame may be a late one from a predecessor; it is buffered until the sender echoes
+		return r // the frame may be a late one from a predecessor, so it counts only after the sender has echoed
 	}
 
 	if status == senderSuccessor {

@@ -123,7 +123,7 @@ func (s *Set[M, C, R]) watch(h *handle[C, R]) {
 		case errors.Is(a.Err, actor.ErrStopped):
 			// No further report can come. watching stays set, so that the request is not repeated.
 		case a.Err != nil:
-			// The mailbox was full, or the link has panicked. An immediate retry would probably fail too.
+			// The mailbox was full, or the link has panicked. [Set.Retry] repeats the request after retryDelay.
 			h.watching = false
 			s.block(h)
 		default:
