@@ -185,7 +185,7 @@ func TestCatchingUpIsClaimedOnlyIfTheNodesDid(t *testing.T) {
 		dir := filepath.Join(store, "latest")
 		out := eddytest.Output(t, "trace --type fault", dir)
 		eddytest.ExpectMatches(t, out, c.want)
-		eddytest.ExpectNone(t, out, "s later")
+		eddytest.ExpectNone(t, out, "caught up")
 		eddytest.ExpectMatches(t, eddytest.Output(t, "trace --follow "+firstID(t, "--node n2 --actor stdin --between 1.4s..1.7s --type add,broadcast", dir), dir),
 			`before 2\.000 s n2 killed`)
 	}
