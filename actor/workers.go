@@ -82,7 +82,7 @@ func (w *workerPool) End(deadline time.Duration) {
 	}
 }
 
-// updateGauge lets the edge of a node see a long queue.
+// updateGauge lets a node's admission control see a long queue.
 func (w *workerPool) updateGauge() {
 	if w.gauge == nil && w.owner.Overflow() == kernel.Grow && len(w.queue) > w.owner.Capacity() {
 		w.gauge = kernel.NewJobQueue(w.owner)

@@ -71,7 +71,7 @@ func (in *ingress) agrees(m *wire.Message) bool {
 		return true
 	}
 	if _, isPeer := in.node.Place(m.Src); !isPeer && wire.IsClient(m.Src) {
-		// Clients send no fingerprint. Any other sender may be a node with another list, which this node's list omits.
+		// Clients send no fingerprint. Any other sender may be a node that is missing from this node's list.
 		return true
 	}
 	if m.Type == disagreementType {

@@ -81,7 +81,8 @@ func (d *drainer) step(a *admitter, await awaitFunc) (done bool) {
 		return true
 	}
 
-	// No reply can arrive any more, so the request table must fail its calls, or their callers would never be idle.
+	// No reply can arrive any more, so the request table fails its calls. Their callers would otherwise count as busy
+	// until the calls time out.
 	if !in.endDelivered {
 		in.takeInput([]byte(inputEnded))
 	}

@@ -234,7 +234,7 @@ func (in *ingress) rejectionBody(rejection string) any {
 	}
 
 	if in.rejectionBodies == nil || len(in.rejectionBodies) >= maxRejectionTexts {
-		// The texts name actors and types of request, so their number has no other bound.
+		// The texts name actors, which a service may keep spawning, so the cache needs a bound.
 		in.rejectionBodies = make(map[string]any)
 	}
 

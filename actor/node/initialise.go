@@ -224,7 +224,7 @@ func (q *preInitQueue) add(m admission.Message, log *zap.Logger) bool {
 		return true
 	}
 
-	if !q.overflowLogged { // Every further message overflows too, and would flood the log.
+	if !q.overflowLogged { // A warning for each rejected message could flood the log.
 		q.overflowLogged = true
 		log.Warn("refused messages: too many wait for init",
 			zap.Int("waiting", len(q.messages)), zap.Int("bytes", q.bytes))

@@ -124,7 +124,7 @@ func (l *liveInput) receive(line []byte) {
 // finish is called at the end of the input. It returns when no message waits in the admitter.
 func (l *liveInput) finish() {
 	if queued := len(l.admitter.preInit.messages); queued > 0 {
-		// Init can no longer arrive, so these messages would never get a reply.
+		// Init can no longer arrive, so these messages can never be served.
 		const message = "the input ended before init: the first message must be init"
 		l.admitter.in.node.log.Warn(message, zap.Int("unanswered", queued))
 		l.admitter.rejectPreInit()

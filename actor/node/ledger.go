@@ -23,7 +23,7 @@ type ledger struct {
 	free    []int32       // the indexes of the entries that are not in use
 	checked time.Duration // the time of the last call of check
 	serial  uint32        // identifies the latest request
-	logged  int           // the number of requests whose senders have timed out without a reply
+	logged  int           // the number of clients' requests that have timed out without a reply
 }
 
 // ledgerEntry is a request that waits for its reply.
@@ -84,7 +84,7 @@ func (l *ledger) add(o *origin, typ, receiver string) (entryID, kernel.Tie) {
 
 // allocate returns the index of an entry that is not in use.
 func (l *ledger) allocate() int32 {
-	// Replies are collected only when their entries are needed, so that most requests use no channel here.
+	// The entries of requests that have had their replies are reused before the ledger grows.
 	if len(l.free) == 0 {
 		l.collect()
 	}

@@ -86,7 +86,8 @@ func (q *queueReader) Shared(now time.Duration) []admission.Backlog {
 func (q *queueReader) watchShared(g, suspect kernel.Gauge) admission.Backlog {
 	capacity := g.Owner().Capacity()
 	_, isWork := g.(*kernel.JobQueue)
-	// A gate closes when the length reaches Capacity, and a shared queue holds up the input only beyond its own.
+	// A shared queue holds up the input only beyond its capacity, but a gate closes as soon as the length reaches
+	// Backlog.Capacity.
 	b := admission.Backlog{
 		Queue:     g,
 		Actor:     g.Owner().Path(),
@@ -110,12 +111,15 @@ func (q *queueReader) watchShared(g, suspect kernel.Gauge) admission.Backlog {
 const lookInterval = 50 * time.Millisecond
 
 // findSuspect returns the mailbox in which slow requests seem to be waiting, or nil. That is one whose length is about
-// the number of requests in progress. It remains the suspect for as long as requests are slow.
+// the number of requests in progress. It remains the suspect until requests are no longer slow, or a longer such
+// mailbox replaces it.
 func (q *queueReader) findSuspect(now time.Duration) kernel.Gauge {
 	if !q.controller.IsSlow(now) {
 		q.suspect = nil
 		return nil
 	}
+	// This runs for each message that reaches the shared gates, and Longest knows only the mailboxes that have been
+	// found long since its previous call. Without the interval, it would have few of them to compare.
 	if now < q.looksFrom {
 		return q.suspect
 	}

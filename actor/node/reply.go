@@ -69,7 +69,7 @@ func (o *origin) finish(t tie, typ string, fields any, failed bool) {
 	}
 	n.observations.removeRequest(o.from, o.id)
 
-	// Only a client can time out, so a reply to a peer saves the reading of the clock.
+	// Only a reply to a client is dropped for being late, so a reply to a peer need not read the clock.
 	var now time.Duration
 	if wire.IsClient(o.from) {
 		now = n.now()

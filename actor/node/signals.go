@@ -66,9 +66,9 @@ func (s *inputSignals) passReplies(a *admitter) (passed bool) {
 			a.controller.Replied(r)
 			passed = true
 		default:
-			// The channel has a second receiver. While an orderly stop runs this loop, the input's goroutine waits for
-			// a reply in serveWhile, and may take one of those that len has counted. Waiting for that one would block
-			// the stop.
+			// The channel has a second receiver. While an orderly stop runs this loop, the input's goroutine may be
+			// waiting for a reply in serveWhile, and take one of those that len has counted. Waiting for that one could
+			// block the stop.
 		}
 	}
 

@@ -175,7 +175,8 @@ func (t *requestTable) remove(msgID int64) *pendingCall {
 func (t *requestTable) handleReply(c *actor.Context[rpcMessage], msgID int64, r *rpcReply) {
 	call := t.outstanding[msgID]
 	if call == nil || call.dest != r.from {
-		// Admission control takes a stream of late replies as a sign of a backlog in a peer or a store.
+		// Only the destination can complete a call, so a reply from another sender counts as late; see [RPC]. Admission
+		// control takes a stream of late replies as a sign of a backlog in a peer or a store.
 		t.countLate(msgID, r)
 		t.node.notifyAdmitter(admission.Reply{At: t.node.now()})
 		return

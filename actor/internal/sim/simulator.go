@@ -268,7 +268,8 @@ func (sim *Simulator) Send(to *kernel.Actor, e kernel.Envelope, s kernel.Sender)
 	}
 
 	sim.ordering.operate()
-	s.Admitted = s.Admitted && sim.ordering == nil // In a search, an edge sees no backlog; see queue.Length.
+	// In a search, admission control sees no backlog; see queue.Length.
+	s.Admitted = s.Admitted && sim.ordering == nil
 	q := queueOf(to)
 	if e.Signal.IsMessage() && (sim.ordering != nil || sim.stallFor != nil) {
 		q.admitting(e.Signal.IsTick())

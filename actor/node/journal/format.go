@@ -79,7 +79,7 @@ func parseListing(file string, all []byte) (l listing, size int, err error) {
 	}
 	line := string(all[:end])
 
-	// The version precedes the checksum, so that a file of a later version is not reported as damaged.
+	// The version is checked before the checksum, so that a file of a later version is not reported as damaged.
 	var v int
 	if _, err := fmt.Sscanf(line[len(magic):], "%d ", &v); err == nil && v > versionList {
 		return l, 0, fmt.Errorf("%s is a journal of version %d, but this eddy reads versions up to %d: "+

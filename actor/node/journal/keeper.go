@@ -112,7 +112,7 @@ func (k *keeper) removeUnlisted(list []uint32) {
 	suffixes, _ := k.volume.Suffixes()
 	for _, suffix := range suffixes {
 		n := segmentOf(suffix)
-		if n == 0 || slices.Contains(list, n) { // A file that is no segment is left alone.
+		if n == 0 || slices.Contains(list, n) {
 			continue
 		}
 		if err := k.volume.Remove(suffix); err != nil {

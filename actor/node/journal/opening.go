@@ -168,7 +168,7 @@ func (o *opening) replayRecord(at Position, record []byte) error {
 // segment's header against want.
 func readSegment(f *disk.File, n uint32, want Header, o Options) (*reader, error) {
 	r := &reader{file: f.Name(), suffix: suffixOf(n), from: f, size: f.Size(), bug: o.Bug}
-	if r.size == 0 { // The keeper has truncated the segment to delete it.
+	if r.size == 0 { // The keeper truncates a segment to delete it, so an empty one needs no header.
 		return r, nil
 	}
 

@@ -103,7 +103,8 @@ func (t *table) finishChange(c change, bytes, size int64, err error) {
 	t.busy = false
 	t.later = 0
 	if err != nil {
-		// An immediate retry would find the disk still full. If the active segment grows, there may be space again.
+		// An immediate retry would probably find the disk still full. If the active segment grows, there may be space
+		// again.
 		t.later = size + t.limit/4
 		if !errors.Is(err, node.ErrDiskFull) {
 			// The list on the disk is now unknown, so make no more changes until the node restarts.

@@ -122,7 +122,7 @@ func New(node Node) *Controller {
 // AddRoute returns a new route to a queue. It may also be called after Start.
 func (ctl *Controller) AddRoute(typ string, queue any) *Route {
 	if ctl.mailboxes[queue] == nil {
-		// All routes to one mailbox share its gates, so that many types of request cannot fill it together.
+		// A gate's state describes a queue, so all routes to one mailbox share its gates.
 		ctl.mailboxes[queue] = &mailbox{
 			queue: queue,
 			gates: gates{clients: gate{direct: true}, peers: gate{direct: true}},
@@ -523,7 +523,8 @@ func (ctl *Controller) passes(l *lane, m *Message, now time.Duration) bool {
 	}
 
 	if b.Full {
-		// No trial applies to a full mailbox, so only the watch can end this wait.
+		// No trial applies to a full mailbox, so there is no time at which to retry. The watch reports when there may
+		// be space.
 		return hold(Cause{Actor: b.Actor}, Never)
 	}
 	if m.HasInReplyTo {

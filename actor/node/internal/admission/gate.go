@@ -151,7 +151,6 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 		return g.pace.allows(c.now, c.admitted)
 	}
 
-	// The queue is long, so a wait begins unless one is in progress.
 	if !g.isClosed() {
 		g.peak = 0
 		g.restartWait(c.now)
@@ -164,8 +163,8 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 	g.peak = max(g.peak, b.Length)
 
 	if t := &g.trial; t.persistent && b.Length <= t.began+trialTolerance {
-		// The ceiling has followed the backlog down, and background work has refilled it. The trial has already
-		// accepted this much, so the shortest wait suffices.
+		// The backlog has reached a ceiling that was lowered during the trial. The trial has already accepted this
+		// much, so the shortest wait suffices.
 		if end := g.closedAt + initialWait; c.now < end {
 			return false, end
 		}
@@ -206,7 +205,7 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 
 	if b.IsWork && taken == 0 && wait >= stalledWorkWait {
 		// The work seems to wait for further input, so it cannot drain while the gate is closed. Counting it as
-		// refilled makes the trial persistent, with enough slack for that input.
+		// refilled makes the trial persistent, and gives it a slack of half the backlog for that input.
 		refilled = b.Length
 	}
 	g.noteOvershoot(limit)
@@ -222,7 +221,7 @@ func (g *gate) restartWait(now time.Duration) {
 // beginTrial opens a gate whose wait is over. refilled is the number of entries that have arrived by
 // themselves.
 func (g *gate) beginTrial(b *Backlog, refilled int, wait time.Duration, c clock) {
-	// The slack lets background work go on at the measured rate without closing the gate.
+	// The slack allows for as much background work as was measured, up to half of the backlog.
 	slack := 1 + max(min(refilled, b.Length/2), trialTolerance)
 	if wait >= growthWait { // The backlog may be growing by itself. Check that again after several such waits.
 		slack = max(slack, 16*(b.Length-g.midway.Length))
