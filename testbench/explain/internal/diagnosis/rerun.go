@@ -117,7 +117,8 @@ func (d *diagnosis) neededKill() []claim.Claim {
 		nodes = append(nodes, together.Src)
 	}
 	remark := fmt.Sprintf(" The kill of %s at %s causes this:"+
-		" if the faults end just before that kill, the failure disappears.", english.And(nodes), report.Seconds(kill.At))
+		" if the faults end just before that kill, the failure disappears.",
+		english.And(nodes), report.Seconds(kill.At))
 
 	return []claim.Claim{{
 		Mechanism: claim.Kill,
