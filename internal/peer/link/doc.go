@@ -8,7 +8,7 @@
 // machine for its wire format.
 //
 // A machine logs with zap as its owner does, through [Env.Log], as in env.Log().Debug("retransmitting"). The line names
-// the link actor. Transcripts discard it.
+// the link actor, and appears if the node's --log-level includes it. Transcripts discard it.
 //
 // Commands wait only in the link's mailbox, so its capacity and overflow policy have their ordinary effect, and any
 // command may be lost. A link that panics restarts without its state. One rule covers both cases: the owner keeps
