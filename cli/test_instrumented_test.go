@@ -36,7 +36,8 @@ func TestToolsWorkWithMaelstromsLibrary(t *testing.T) {
 	for name, steps := range map[string][]step{
 		"traced run with lost messages": {
 			{"test" + flags + example + " --p-loss 0.1 --trace full --actor 'link/*:mailbox=1'", 0, "none lost"},
-			{"trace", 0, "link/* main.acknowledged"},
+			{"trace", 0, "actor and message type"},
+			{"trace --json", 0, `"type": "main.acknowledged"`}, // The table has only the types that took longest.
 			{"trace --node n1 --type gossip", 0, "gossip from n0"},
 			{"trace --follow 0", 0, "value 0 is on 3 of 3 nodes"},
 			{"top", 0, "ticker"},

@@ -41,7 +41,7 @@ func TestFollowingALostValueShowsTheFaultyActorWithTheDecisiveMessage(t *testing
 		}
 		dir := chainRun(t, mistake, flags)
 		results, err := stored.Results(dir, eddy.Workloads)
-		value := regexp.MustCompile(`The value (\d+)`).FindStringSubmatch(results.Cause)
+		value := regexp.MustCompile(`[Tt]he value (\d+)`).FindStringSubmatch(results.Cause) // A panic comes first.
 		if value == nil {
 			t.Fatalf("%s: got the cause %q, %v, want it to name a value", mistake, results.Cause, err)
 		}

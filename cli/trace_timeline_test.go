@@ -153,7 +153,7 @@ func TestSampledTraceShowsNoRestartAndNoMissingValues(t *testing.T) {
 		eddytest.ExpectNone(t, out, "restart")
 	}
 	_, whole := eddytest.ScriptedRun(t, "broadcast --time-limit 8 --trace full", "2s cut n0 n1,n2; 5s heal")
-	if got, want := eddytest.Output(t, "trace --type fault", dir), eddytest.Output(t, "trace --type fault", whole); got != want || !strings.Contains(got, "s later") {
+	if got, want := eddytest.Output(t, "trace --type fault", dir), eddytest.Output(t, "trace --type fault", whole); got != want || !strings.Contains(got, "caught up") {
 		t.Errorf("the sampled trace has\n%s\nand the whole one\n%s", got, want)
 	}
 }
