@@ -66,7 +66,7 @@ func TestOverloadedNodeServesAtItsCapacityAndRejectsTheRestInTime(t *testing.T) 
 				if len(warnings) < 3 || len(warnings) > 5 {
 					r.t.Fatalf("the warnings in 26 s are %v, want 3 to 5", warnings)
 				}
-				if warnings[0].ContextMap()["remedy"] == "" {
+				if remedy, _ := warnings[0].ContextMap()["remedy"].(string); remedy == "" {
 					r.t.Errorf("the first warning is %v, want one with a remedy", warnings[0])
 				}
 			})

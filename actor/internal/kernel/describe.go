@@ -37,7 +37,7 @@ func HandlerName(a *Actor, signal string, message any) string {
 		return cmp.Or(signal, replyName) // A timeout has no signal.
 	case messageTyper:
 	default:
-		// If all messages of the actor have the same name, that of the signal says more.
+		// If all messages of the actor have the same name, the signal's name is more informative.
 		if signal != "" && a.MessageType().Kind() != reflect.Interface {
 			return signal
 		}

@@ -81,7 +81,7 @@ type Stall struct {
 const (
 	sampleInterval = 5 * time.Millisecond // interval between samples of the current step
 
-	// Reading a stack stops the world. So that of a slow step is read every earlyInterval only at first, which shows
+	// Reading a stack stops the world. So a slow step's stack is read every earlyInterval only at first, which shows
 	// every sleep of [LongSleep], and then every lateInterval.
 	earlyInterval = 20 * time.Millisecond
 	lateInterval  = 500 * time.Millisecond

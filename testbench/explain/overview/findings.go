@@ -33,7 +33,8 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 
 // isFaulty reports whether the run's report has found anything wrong.
 func (s *Summary) isFaulty() bool {
-	return s.Results != nil && s.Results.Valid != checker.Valid || s.hasReportedCause()
+	hasFailed := s.Results != nil && s.Results.Valid != checker.Valid
+	return hasFailed || s.hasReportedCause()
 }
 
 func (s *Summary) hasReportedCause() bool { return s.Results != nil && s.Results.Cause != "" }

@@ -124,7 +124,8 @@ func (r *ranking) haveSameResults(rows []int) bool {
 		row := &r.Rows[i]
 		differs := func(f Figure) bool {
 			c := change(first, row, f)
-			return row.estimate(f).N != first.estimate(f).N || c.n > 0 && !c.same()
+			valuesDiffer := c.n > 0 && !c.same()
+			return row.estimate(f).N != first.estimate(f).N || valuesDiffer
 		}
 		if row.flaws() != first.flaws() || slices.ContainsFunc(metrics, differs) {
 			return false
@@ -170,7 +171,8 @@ func (s Sweep) Next() (rows []int, seeds int) {
 	}
 
 	for _, a := range r.answers() {
-		isArbitrary := a.kind == noEffect || a.kind == tooFewRuns && !a.leads && !s.Goal.Chosen
+		isUndecided := a.kind == tooFewRuns && !a.leads && !s.Goal.Chosen
+		isArbitrary := a.kind == noEffect || isUndecided
 		if !isArbitrary {
 			rows = append(rows, a.first())
 		}

@@ -342,7 +342,7 @@ func (w *writer) openQuestion() string {
 }
 
 // openLead names a row that is ahead of all others, and a rival and a metric in which more runs could still defeat it.
-// It quotes both rows, because the uncertain value may be that of either.
+// It quotes both rows, because the uncertain value may belong to either.
 func (w *writer) openLead() string {
 	rival := w.peers[1]
 	open, _ := w.doubt(rival, w.first())
@@ -434,9 +434,10 @@ func (w *writer) simulatorHint() string {
 	e := w.exercised(w.rows)
 	path, _ := w.Rows[w.first()].hottest()
 	handlersTakeTime := path != "" || strings.Contains(strings.Join(w.Command, " "), "service-time")
+	hasDefaultGoal := w.hasGoal(w.rows) && !w.Goal.Chosen
 
 	switch {
-	case e.processes || len(e.varied) == 0 || w.hasGoal(w.rows) && !w.Goal.Chosen:
+	case e.processes || len(e.varied) == 0 || hasDefaultGoal:
 		return ""
 	case e.varied[keyOnDemand]:
 		return "The simulator has no goroutines, so compare on-demand with --engine builtin."
