@@ -3,8 +3,8 @@
 //
 // Most programs need only these names:
 //
-//   - [NewSystem] creates a tree of actors, and [Spawn] starts an [Actor] in it. With [System.DefaultOverflow] and
-//     [Grow], their mailboxes absorb bursts.
+//   - [NewSystem] creates a tree of actors, and [Spawn] starts an [Actor] in it. [System.Stop] finishes their
+//     work, and terminates them.
 //   - [Ref] is the typed sending half of an actor's mailbox. [Ref.Send] sends a message.
 //   - [Ask] sends a request from a handler, and [Call] sends one from outside the actors. The receiver responds through
 //     a [Reply].
@@ -49,7 +49,6 @@
 //
 //	simulator := actor.NewSimulator(1) // in virtual time; actor.Live() for goroutines and the wall clock
 //	sys := actor.NewSystem("house", simulator)
-//	sys.DefaultOverflow(actor.Grow) // mailboxes absorb bursts instead of rejecting messages
 //	ref := actor.Spawn(sys, "thermostat", newThermostat)
 //	ref.Send(set{21})
 //	ask := func(r actor.Reply[int]) message { return current{r} }
@@ -97,8 +96,8 @@
 // fails, and so on up to the root, which terminates the [System] with an error.
 //
 // An actor that stops handles its queued messages, rejects new ones and stops its children, all together or one at a
-// time ([StopInReverse]). A stop has a deadline, after which it returns the paths of the actors that are still busy.
-// [Ref.Await] waits for one actor to terminate.
+// time ([StopInReverse]). A system that stops first waits until all its actors are idle. A stop has a deadline, after
+// which it returns the paths of the actors that are still busy. [Ref.Await] waits for one actor to terminate.
 //
 // # Rules
 //
@@ -107,7 +106,7 @@
 //
 //   - [Simulator.CheckRules] reports shared memory and blocking calls in a simulation.
 //   - [Simulator.Guard] returns an error, with the stack, when a simulated handler does not return.
-//   - [WithWatchdog] reports live handlers that do not return.
+//   - A watchdog reports live handlers that do not return; see [WithWatchdog].
 //
 // # Testing
 //

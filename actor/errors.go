@@ -10,10 +10,12 @@ import (
 )
 
 var (
-	// ErrTimeout means that no reply arrived before the deadline. The request may or may not have been handled.
+	// ErrTimeout means that no reply arrived before the deadline. The request may or may not have been handled. If
+	// back-pressure has held up a [Call] until then, its error wraps ErrTimeout, and names the full mailbox.
 	ErrTimeout = kernel.ErrTimeout
-	// ErrStopped means that the actor terminated before it handled the message. For a request that was passed to
-	// [Reply.Keep], or made by [Call] while the system stops, it means that there was no reply before the termination.
+	// ErrStopped means that the actor terminated before it handled the message, or that its system is stopping. For a
+	// request that was passed to [Reply.Keep], or made by [Call], it can also mean that there was no reply before the
+	// termination.
 	ErrStopped = kernel.ErrStopped
 	// ErrAnswered means that the request already has a reply.
 	ErrAnswered = kernel.ErrAnswered
@@ -53,14 +55,20 @@ func (e *BudgetError) Error() string {
 
 func (e *BudgetError) Unwrap() error { return e.Cause }
 
-// HungError reports the actors that failed to terminate before the stop timeout expired.
+// HungError reports the actors that had not finished their work, or had not terminated, when a stop timeout expired.
 type HungError struct {
 	Paths  []string
 	Within time.Duration // the stop timeout that expired
+
+	limitOf string // path of the actor whose [StopWithin] has expired; empty for the timeout of [System.Stop]
 }
 
 func (e *HungError) Error() string {
-	return fmt.Sprintf("actor: still busy %v after being asked to stop: %s", e.Within, strings.Join(e.Paths, ", "))
+	text := fmt.Sprintf("actor: still busy %v after being asked to stop: %s", e.Within, strings.Join(e.Paths, ", "))
+	if e.limitOf != "" {
+		text += fmt.Sprintf(" (the limit is the StopWithin of %s)", e.limitOf)
+	}
+	return text
 }
 
 // BlockedError describes a handler that has not returned; see [Simulator.Guard] and [WithWatchdog]. If Path is empty,
@@ -96,6 +104,6 @@ func (systemOwner) BudgetError(path string, restarts int, window time.Duration, 
 	return &BudgetError{Path: path, Restarts: restarts, Window: window, Cause: cause}
 }
 
-func (systemOwner) HungError(paths []string, timeout time.Duration) error {
-	return &HungError{Paths: paths, Within: timeout}
+func (systemOwner) HungError(paths []string, timeout time.Duration, limitOf string) error {
+	return &HungError{Paths: paths, Within: timeout, limitOf: limitOf}
 }

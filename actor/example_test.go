@@ -76,7 +76,6 @@ func newThermostat(*actor.Context[message]) actor.Actor[message] { return &therm
 func Example_first() {
 	simulator := actor.NewSimulator(1) // in virtual time; actor.Live() for goroutines and the wall clock
 	sys := actor.NewSystem("house", simulator)
-	sys.DefaultOverflow(actor.Grow) // mailboxes absorb bursts instead of rejecting messages
 	ref := actor.Spawn(sys, "thermostat", newThermostat)
 	ref.Send(set{21})
 	ask := func(r actor.Reply[int]) message { return current{r} }
@@ -326,12 +325,32 @@ func ExampleNewSimulator() {
 	// Output: true false
 }
 
-// Nothing runs this simulator, so no message is handled, and the first message fills a mailbox with capacity 1.
+// Nothing runs this simulator, so no message is handled, and the first message fills a mailbox with capacity 1. The
+// policy Reject then sheds load, whereas a mailbox would grow by default.
 func ExampleCapacity() {
 	sys := actor.NewSystem("house", actor.NewSimulator(1))
-	ref := actor.Spawn(sys, "thermostat", newThermostat, actor.Capacity(1))
+	ref := actor.Spawn(sys, "thermostat", newThermostat, actor.Capacity(1), actor.WhenFull(actor.Reject))
 	fmt.Println(ref.Send(set{20}), ref.Send(set{21}))
 	// Output: accepted rejected
+}
+
+// Back-pressure holds up a Call to any actor while some mailbox is full. A health check with Send does not wait for that.
+func ExampleRef_Send_healthCheck() {
+	sys := actor.NewSystem("server", actor.Live())
+	defer sys.Stop(time.Second)
+	health := actor.Spawn(sys, "health", func(*actor.Context[chan struct{}]) actor.Actor[chan struct{}] {
+		return actor.Func[chan struct{}](func(_ *actor.Context[chan struct{}], alive chan struct{}) { alive <- struct{}{} })
+	})
+
+	alive := make(chan struct{}, 1) // With a buffer, the actor does not block if the check has given up.
+	health.Send(alive)
+	select {
+	case <-alive:
+		fmt.Println("healthy")
+	case <-time.After(5 * time.Second):
+		fmt.Println("not responding")
+	}
+	// Output: healthy
 }
 
 func ExampleWhenFull() {

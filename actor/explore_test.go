@@ -224,7 +224,7 @@ func TestExploreReachesTheOutcomesOfADescheduledSender(t *testing.T) {
 		},
 
 		"a mailbox empties between two sends": func(sim *actor.Simulator, sys *actor.System) (second any) {
-			sink := collector(sys, "sink", new([]int), actor.Capacity(1))
+			sink := collector(sys, "sink", new([]int), actor.Capacity(1), actor.WhenFull(actor.Reject))
 			spawnHandler(sys, "a", func(*actor.Context[int], int) {
 				sink.Send(1)
 				second = sink.Send(2)

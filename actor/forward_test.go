@@ -26,7 +26,7 @@ func TestForwardedRequestFailsWithItsFinalReceiver(t *testing.T) {
 		sys := actor.NewSystem("s", on.Executor, actor.WithObserver(nil))
 		defer stop(t, sys)
 		worker := spawnWith(sys, "worker", func(*actor.Context[routed], routed) { panic("bad job") },
-			actor.Capacity(1), actor.Backoff(time.Hour, time.Hour))
+			actor.Capacity(1), actor.WhenFull(actor.Reject), actor.Backoff(time.Hour, time.Hour))
 		front := spawnRouter(sys, "front", spawnRouter(sys, "middle", worker))
 		expectPanicError(t, callRouted(front), "bad job")
 

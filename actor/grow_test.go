@@ -1,6 +1,7 @@
 package actor_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -37,12 +38,6 @@ func inVirtualTime(t *testing.T, test func(*testing.T, virtualTime)) {
 	})
 }
 
-func newGrowingSystem(on actor.Executor, options ...actor.SystemOption) *actor.System {
-	sys := actor.NewSystem("s", on, options...)
-	sys.DefaultOverflow(actor.Grow)
-	return sys
-}
-
 func spawnWith[M any](s actor.Scope, name string, f func(*actor.Context[M], M), options ...actor.Option) actor.Ref[M] {
 	return actor.Spawn(s, name, func(*actor.Context[M]) actor.Actor[M] { return actor.Func[M](f) }, options...)
 }
@@ -61,7 +56,7 @@ func TestLargeBurstsKeepTheirOrderAcrossRestarts(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			inVirtualTime(t, func(t *testing.T, on virtualTime) {
-				sys := newGrowingSystem(on.Executor, actor.WithObserver(nil))
+				sys := actor.NewSystem("s", on.Executor, actor.WithObserver(nil))
 				var next [senders]int
 				sink := spawnWith(sys, "sink", func(_ *actor.Context[message], m message) {
 					if m.index == next[m.sender] {
@@ -93,7 +88,7 @@ func TestLargeBurstsKeepTheirOrderAcrossRestarts(t *testing.T) {
 func TestLargeDropOldestMailboxKeepsTheNewest(t *testing.T) {
 	const messages, capacity = 10_000, 3000
 	inVirtualTime(t, func(t *testing.T, on virtualTime) {
-		sys := newGrowingSystem(on.Executor)
+		sys := actor.NewSystem("s", on.Executor)
 		next := messages - capacity
 		ref := actor.Spawn(sys, "a", newStepper, actor.Capacity(capacity), actor.WhenFull(actor.DropOldest))
 
@@ -122,7 +117,7 @@ func TestLargeDropOldestMailboxKeepsTheNewest(t *testing.T) {
 
 func TestBlockedSendersDoNotDisplaceMessagesFromADrain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		sys := newGrowingSystem(actor.Live(), actor.WithObserver(nil))
+		sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(nil))
 		handled := false
 		ref := actor.Spawn(sys, "a", newStepper, actor.Capacity(1))
 		ref.Send(func(c *actor.Context[step]) {
@@ -150,7 +145,7 @@ func TestBacklogIsHandledOrRefusedAtATermination(t *testing.T) {
 	const each = 1000 // messages from each sender
 	for round := range 50 {
 		synctest.Test(t, func(t *testing.T) {
-			sys := newGrowingSystem(actor.Live())
+			sys := actor.NewSystem("s", actor.Live())
 			var disposed atomic.Int64
 			ref := spawnWith(sys, "a", func(c *actor.Context[countedMessage], _ countedMessage) {
 				if disposed.Add(1) > int64(20*round) {
@@ -185,7 +180,7 @@ func TestEdgeWaitsForASlowActorTwoHopsAway(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			inVirtualTime(t, func(t *testing.T, on virtualTime) {
-				sys := newGrowingSystem(on.Executor)
+				sys := actor.NewSystem("s", on.Executor)
 				defer stop(t, sys)
 				var handled atomic.Int64
 				slow := spawnWith(sys, "slow", func(*actor.Context[int], int) {
@@ -209,7 +204,7 @@ func TestEdgeWaitsForASlowActorTwoHopsAway(t *testing.T) {
 
 func TestEdgeGetsPastABacklogThatSustainsItself(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
-		sys := newGrowingSystem(on)
+		sys := actor.NewSystem("s", on)
 		defer stop(t, sys)
 		ref := actor.Spawn(sys, "a", newStepper)
 		released := false
@@ -228,9 +223,9 @@ func TestEdgeGetsPastABacklogThatSustainsItself(t *testing.T) {
 	})
 }
 
-func TestBacklogInABackoffDelaysOnlyItsOwnSenders(t *testing.T) {
+func TestBacklogInABackoffBlocksOnlyItsOwnSenders(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, on virtualTime) {
-		sys := newGrowingSystem(on.Executor, actor.WithObserver(nil))
+		sys := actor.NewSystem("s", on.Executor, actor.WithObserver(nil))
 		defer stop(t, sys)
 		down := actor.Spawn(sys, "down", newStepper, actor.Backoff(time.Hour, time.Hour))
 		down.Send(func(*actor.Context[step]) { panic("down") })
@@ -240,7 +235,7 @@ func TestBacklogInABackoffDelaysOnlyItsOwnSenders(t *testing.T) {
 
 		do(t, actor.Spawn(sys, "other", newStepper), doNothing)
 		_, err := actor.Call(down, time.Second, func(actor.Reply[int]) step { return nil })
-		if err != actor.ErrTimeout {
+		if !errors.Is(err, actor.ErrTimeout) {
 			t.Errorf("a call returned %v, want %v", err, actor.ErrTimeout)
 		}
 
@@ -254,7 +249,7 @@ func TestBacklogInABackoffDelaysOnlyItsOwnSenders(t *testing.T) {
 func TestMemoryFollowsTheQueuedMessages(t *testing.T) {
 	const bytesMax = 1 << 20
 	inVirtualTime(t, func(t *testing.T, on virtualTime) {
-		sys := newGrowingSystem(on.Executor)
+		sys := actor.NewSystem("s", on.Executor)
 		defer stop(t, sys)
 		grown := heapGrowth(func() {
 			for _, policy := range []actor.Overflow{actor.Grow, actor.Reject} {
@@ -281,16 +276,12 @@ func TestOnlyUnexpectedRejectionsWarnAndOnlyOnce(t *testing.T) {
 		requests bool
 		want     string // part of the warning, or empty for no warning
 	}{
-		"default": {
-			want: "actor s/a has not handled actor_test.step: its mailbox is full at a capacity of 64. " +
-				"To lose no messages, call DefaultOverflow(actor.Grow)",
-		},
 		"runaway": {
-			options: []actor.Option{actor.WhenFull(actor.Grow), actor.GrowLimit(growLimit)},
+			options: []actor.Option{actor.GrowLimit(growLimit)},
 			want:    "the limit of 500 messages",
 		},
 		"chosen":   {options: []actor.Option{actor.WhenFull(actor.Reject)}},
-		"requests": {requests: true},
+		"requests": {options: []actor.Option{actor.WhenFull(actor.Reject)}, requests: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inVirtualTime(t, func(t *testing.T, on virtualTime) {
@@ -325,7 +316,7 @@ func TestOnlyUnexpectedRejectionsWarnAndOnlyOnce(t *testing.T) {
 
 func TestEdgeDoesNotWaitForAnAbandonedActor(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, on virtualTime) {
-		sys := newGrowingSystem(on.Executor, actor.WithObserver(nil))
+		sys := actor.NewSystem("s", on.Executor, actor.WithObserver(nil))
 		defer stop(t, sys)
 		parent := actor.Spawn(sys, "parent", newStepper)
 		parent.Send(func(c *actor.Context[step]) {
@@ -343,5 +334,109 @@ func TestEdgeDoesNotWaitForAnAbandonedActor(t *testing.T) {
 			t.Errorf("the call returned after %v, want at most %v", sys.Elapsed(), actor.DefaultStopWithin)
 		}
 		on.run(2 * time.Hour)
+	})
+}
+
+func TestDefaultMailboxTakesABurst(t *testing.T) {
+	const messages = 1000
+	inVirtualTime(t, func(t *testing.T, on virtualTime) {
+		sys := actor.NewSystem("s", on.Executor)
+		var got []int
+		ref := collector(sys, "a", &got)
+		for i := range messages {
+			ref.Send(i)
+		}
+
+		stop(t, sys)
+		if len(got) != messages {
+			t.Errorf("the actor has handled %d messages, want %d", len(got), messages)
+		}
+	})
+}
+
+func TestRestartSlowsDownTheSendersThatFillItsMailbox(t *testing.T) {
+	const restartTime, sendsMax = 2 * time.Second, 3000
+	for _, waitsFor := range []string{"child", "backoff"} {
+		for _, hops := range []int{0, 2} {
+			t.Run(fmt.Sprint(waitsFor, "/", hops, " hops"), func(t *testing.T) {
+				inVirtualTime(t, func(t *testing.T, on virtualTime) {
+					sys := actor.NewSystem("s", on.Executor, actor.WithObserver(nil))
+					defer stop(t, sys)
+					ref := spawnRestarting(sys, on, restartTime, waitsFor == "backoff")
+					for i := range hops {
+						next := ref
+						ref = spawnWith(sys, fmt.Sprint("hop", i), func(_ *actor.Context[step], m step) { next.Send(m) })
+					}
+
+					for sends := 0; sys.Elapsed() < restartTime; sends++ {
+						if sends > sendsMax {
+							t.Fatalf("SendWait has returned %d times in %v of the restart", sends, sys.Elapsed())
+						}
+						ref.SendWait(doNothing)
+					}
+				})
+			})
+		}
+	}
+}
+
+// spawnRestarting starts an actor whose restart takes the given time, because of a backoff or of a busy child.
+func spawnRestarting(sys *actor.System, on virtualTime, d time.Duration, backsOff bool) actor.Ref[step] {
+	var options []actor.Option
+	if backsOff {
+		options = append(options, actor.Backoff(d, d))
+	}
+
+	ref := actor.Spawn(sys, "restarting", newStepper, options...)
+	ref.Send(func(c *actor.Context[step]) {
+		if !backsOff {
+			spawnWith(c, "child", func(*actor.Context[int], int) { on.work(d) }, actor.ServiceTime(d/2)).Send(0)
+		}
+		panic("on purpose")
+	})
+	on.run(0)
+	return ref
+}
+
+func TestBackoffDelaysOtherSendersOnlyOnceForEachExcessMessage(t *testing.T) {
+	const excess = 100
+	inVirtualTime(t, func(t *testing.T, on virtualTime) {
+		sys := actor.NewSystem("s", on.Executor, actor.WithObserver(nil))
+		defer sys.BeginStop(0)
+		down := spawnRestarting(sys, on, time.Hour, true)
+		for range actor.DefaultCapacity + excess {
+			down.Send(doNothing)
+		}
+		on.run(0)
+
+		other := actor.Spawn(sys, "other", newStepper)
+		for range 10 * excess {
+			do(t, other, doNothing)
+		}
+		if want := excess * time.Millisecond; sys.Elapsed() != want {
+			t.Errorf("the calls took %v, want %v", sys.Elapsed(), want)
+		}
+	})
+}
+
+func TestTimeoutOfAThrottledCallNamesTheFullMailbox(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, on virtualTime) {
+		sys := actor.NewSystem("s", on.Executor)
+		idle := actor.Spawn(sys, "idle", newStepper)
+		slow := spawnWith(sys, "slow", func(*actor.Context[int], int) { on.work(time.Second) },
+			actor.ServiceTime(time.Second))
+		for i := range 100 {
+			slow.Send(i)
+		}
+
+		_, err := actor.Call(idle, time.Second, func(actor.Reply[int]) step { return doNothing })
+		if !errors.Is(err, actor.ErrTimeout) {
+			t.Fatalf("the call returned %v, want %v", err, actor.ErrTimeout)
+		}
+		mustContain(t, err.Error(), "the mailbox of slow is full")
+
+		if err := sys.Stop(time.Hour); err != nil {
+			t.Errorf("Stop returned %v, want nil", err)
+		}
 	})
 }

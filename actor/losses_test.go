@@ -59,7 +59,7 @@ func TestOverloadDoesNotStarveTicks(t *testing.T) {
 
 func TestTicksDoNotPileUpInAGrowingMailbox(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, on virtualTime) {
-		sys := newGrowingSystem(on.Executor)
+		sys := actor.NewSystem("s", on.Executor)
 		defer stop(t, sys)
 		const serviceTime = 10 * time.Millisecond
 		handle := func(*actor.Context[int], int) { on.work(serviceTime) }
@@ -171,11 +171,13 @@ func TestCleanupRunsBeforeTheBackoff(t *testing.T) {
 	})
 }
 
-func TestStopReportsEachKindOfFailureOfQueuedWork(t *testing.T) {
+func TestStopOfAnActorReportsEachKindOfFailureOfQueuedWork(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, on virtualTime) {
 		stderr := captureStderr(t)
 		sys := actor.NewSystem("s", on.Executor)
-		do(t, actor.Spawn(sys, "a", newStepper, actor.Workers(2)), func(c *actor.Context[step]) {
+		defer sys.BeginStop(0)
+		ref := actor.Spawn(sys, "a", newStepper, actor.Workers(2))
+		do(t, ref, func(c *actor.Context[step]) {
 			for i := range 10 {
 				actor.Do(c, func(ctx context.Context) (int, error) {
 					<-ctx.Done()
@@ -192,7 +194,8 @@ func TestStopReportsEachKindOfFailureOfQueuedWork(t *testing.T) {
 			}
 		})
 
-		expectPanicError(t, sys.Stop(time.Second), "torn page")
+		ref.Stop()
+		expectPanicError(t, ref.Await(time.Minute), "torn page")
 		mustContain(t, stderr(), "disk full")
 		on.run(time.Hour)
 	})

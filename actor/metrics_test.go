@@ -116,7 +116,7 @@ func TestMetricsReportStuckActor(t *testing.T) {
 						panic(m)
 					}
 				})
-			}, append(options, actor.Capacity(3))...)
+			}, append(options, actor.Capacity(3), actor.WhenFull(actor.Reject))...)
 
 			ref.SendWait("block")
 			<-entered

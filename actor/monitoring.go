@@ -98,16 +98,21 @@ func (m *Metering) Close() { m.inner.Close() }
 // [System.Stop] returns. Call CloseWith in a [SystemOption] of s.
 func (m *Metering) CloseWith(s *System) { m.inner.CloseWith(s.inner) }
 
-// WithWatchdog reports each actor of a live system whose handler has not returned for the given time, with a record of
-// the kind [RecordBlocked] whose Err is a [*BlockedError]. If the actor recovers, a [RecordUnblocked] follows. A
-// handler that waits for space in a mailbox with the policy [Wait] is reported only if actors wait for each other in a
-// cycle. A handler that uses [Call] is reported as [RecordBlockingCall]; only a sample of the calls is checked. Nodes
-// always have this option. It has no effect on a [Simulator]; see [Simulator.Guard].
+// defaultWatchdogTimeout is how long a handler may run before it is reported, without [WithWatchdog].
+const defaultWatchdogTimeout = 3 * time.Second
+
+// WithWatchdog sets the timeout of the watchdog, which every live system has. The default is 3 s, and math.MaxInt64
+// switches the watchdog off. The option has no effect on a [Simulator]; see [Simulator.Guard].
 //
-// The watchdog looks at every actor three times per timeout, without waking it. It reports nothing while a debugger is
-// attached on Linux, nor if the environment variable EDDY_WATCHDOG is "off".
+// The watchdog reports each actor whose handler has not returned for that time, with a record of the kind
+// [RecordBlocked] whose Err is a [*BlockedError]. If the actor recovers, a [RecordUnblocked] follows. A handler that
+// waits for space in a mailbox with the policy [Wait] is reported only if actors wait for each other in a cycle. A
+// handler that uses [Call] is reported as [RecordBlockingCall]; only a sample of the calls is checked.
+//
+// The watchdog looks at the active actors three times per timeout, and does not wake those that stay idle. It reports
+// nothing while a debugger is attached on Linux, nor if the environment variable EDDY_WATCHDOG is "off".
 func WithWatchdog(timeout time.Duration) SystemOption {
-	return func(s *System) { monitor.StartWatchdog(s.inner, timeout, s.settings.roundsFrom, newBlockedError) }
+	return func(s *System) { s.settings.watchdogTimeout = timeout }
 }
 
 // WithProfileLabels gives the goroutine of each actor the pprof labels "actor", its path, and "node", the result of

@@ -26,9 +26,9 @@ const (
 // Option configures an actor.
 type Option func(options) options
 
-// Capacity sets the number of messages that the mailbox can hold, at least 1. Replies, timers and other signals from
-// the runtime do not count. With the policy [Grow], it is the number above which back-pressure begins. A live mailbox
-// reserves memory for at most 1,024 messages, and takes the rest only while it needs it.
+// Capacity sets the number of messages at which the mailbox is full, at least 1. Replies, timers and other signals from
+// the runtime do not count. With the default policy [Grow], back-pressure begins above it; to reject further messages,
+// add [WhenFull]. A live mailbox reserves memory for at most 1,024 messages, and takes the rest only while it needs it.
 func Capacity(messages int) Option {
 	return func(o options) options {
 		o.Capacity = min(max(messages, 1), math.MaxInt32)
@@ -36,11 +36,11 @@ func Capacity(messages int) Option {
 	}
 }
 
-// WhenFull sets the overflow policy, which determines what happens to a message that is sent to a full mailbox.
+// WhenFull sets the overflow policy, which determines what happens to a message that is sent to a full mailbox. The
+// default is [Grow].
 func WhenFull(policy Overflow) Option {
 	return func(o options) options {
 		o.Overflow = kernel.Overflow(policy)
-		o.HasOverflow = true
 		return o
 	}
 }
@@ -128,10 +128,13 @@ func StopInReverse() Option {
 
 // StopWithin sets the timeout for the actor's stop, in which it must handle its queued messages and stop its children.
 // It counts from when the actor reaches the stop in its mailbox. If the parent is stopping, the parent's deadline
-// applies too.
+// applies too. Without this option, the timeout is that of [System.Stop], and five seconds for any other stop.
+//
+// During System.Stop, it also limits how long the actor and its descendants may stay busy without a break.
 func StopWithin(d time.Duration) Option {
 	return func(o options) options {
 		o.StopTimeout = d
+		o.HasStopTimeout = true
 		return o
 	}
 }

@@ -85,7 +85,7 @@ var heldPrograms = map[string]func(*actor.Simulator) error{
 			for range n {
 				results = append(results, c.Self().Send(0))
 			}
-		}, actor.Capacity(2)).Send(3)
+		}, actor.Capacity(2), actor.WhenFull(actor.Reject)).Send(3)
 		sim.Run(time.Minute)
 		if want := []actor.Delivery{actor.Accepted, actor.Accepted, actor.Rejected}; !slices.Equal(results, want) {
 			return fmt.Errorf("the sends returned %v, want %v", results, want)

@@ -20,7 +20,8 @@ func (printRejections) Record(r *actor.Record) {
 func ExampleWithOverride() {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", simulator, actor.WithObserver(printRejections{}),
-		actor.WithOverride("link/*", actor.Capacity(1)), actor.WithOverride("link/n2", actor.ServiceTime(time.Second)))
+		actor.WithOverride("link/*", actor.Capacity(1), actor.WhenFull(actor.Reject)),
+		actor.WithOverride("link/n2", actor.ServiceTime(time.Second)))
 
 	report := func(*actor.Context[int]) actor.Actor[int] {
 		return actor.Func[int](func(c *actor.Context[int], n int) {

@@ -292,7 +292,7 @@ func TestTraceRecordsDropsAndPanics(t *testing.T) {
 					panic("thirteen")
 				}
 			})
-		}, actor.Capacity(1))
+		}, actor.Capacity(1), actor.WhenFull(actor.Reject))
 		from := actor.Spawn(sys, "from", func(*actor.Context[int]) actor.Actor[int] {
 			return actor.Func[int](func(c *actor.Context[int], _ int) {
 				full.SendBy(c, poison)

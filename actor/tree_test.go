@@ -99,18 +99,14 @@ func TestSecondStopShortensDeadlineOfTree(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)
 	actor.Spawn(sys, "c", actorChain(5, func(c *actor.Context[int]) actor.Actor[int] {
-		c.Self().Send(1)
-		return actor.Func[int](func(c *actor.Context[int], _ int) { // never idle
-			c.After(time.Millisecond, 1)
-			c.Self().Send(1)
-		})
+		neverIdle := func(c *actor.Context[int], _ int) { c.Self().Send(1) }
+		spawnWith(c, "busy", neverIdle, actor.ServiceTime(time.Millisecond)).Send(1)
+		return actor.Func[int](func(*actor.Context[int], int) {})
 	}))
 
 	sys.BeginStop(time.Hour)
 	w.Run(0)
-	if err := sys.Stop(time.Second); err != nil {
-		t.Errorf("Stop returned %v, want nil", err)
-	}
+	expectHung(t, sys.Stop(time.Second), "c/c/c/c/c/busy")
 	if w.Elapsed() > time.Second {
 		t.Errorf("the second stop took %v, want at most its timeout of 1s", w.Elapsed())
 	}

@@ -17,6 +17,7 @@ type workerPool struct {
 	owner     *kernel.Actor
 	ctx       context.Context
 	cancel    context.CancelFunc
+	hasEnded  bool             // the incarnation has ended
 	idle      []worker         // workers without a job
 	workers   []*kernel.Actor  // all workers
 	discarded int              // number of results that arrived after the end of the incarnation
@@ -28,7 +29,7 @@ type workerPool struct {
 
 func newWorkerPool(owner *kernel.Actor) kernel.Work {
 	w := &workerPool{owner: owner}
-	w.ctx, w.cancel = context.WithCancel(context.Background())
+	w.ctx, w.cancel = context.WithCancel(owner.System().Serving)
 	return w
 }
 
@@ -45,6 +46,7 @@ func (w *workerPool) add(j job) {
 	if w.owner.HasHooks() {
 		j.queuedAt = w.owner.System().Executor().Elapsed()
 	}
+	j.wasQueued = len(w.idle) == 0 && len(w.workers) == w.owner.MaxWorkers()
 	w.queue = append(w.queue, j)
 	w.dispatch()
 }
@@ -52,6 +54,7 @@ func (w *workerPool) add(j job) {
 // End cancels the context of all jobs, and leaves the queued ones to the workers, which are about to be stopped.
 func (w *workerPool) End(deadline time.Duration) {
 	sim.CancellingWork(w.owner)
+	w.hasEnded = true
 	w.cancel()
 	queue := w.queue
 	w.queue = nil
@@ -92,14 +95,17 @@ func (w *workerPool) updateGauge() {
 	}
 }
 
-// discard reports a result that has arrived after the end of the incarnation, unless it is the expected end of work
-// that was running when it was cancelled. As for messages, only counts that are powers of two are reported.
+// discard reports a result that no handler gets, unless it is the expected end of work that was running when it was
+// cancelled. As for messages, only counts that are powers of two are reported.
 func (w *workerPool) discard(j *job) {
 	err := j.task.err()
-	_, panicked := err.(*PanicError)
-	cancelled := !panicked && errors.Is(err, context.Canceled)
+	panicked := j.hasPanicked()
+	cancelled := j.wasCancelled()
 	if cancelled && !j.wasQueued {
 		return
+	}
+	if !cancelled {
+		w.owner.NoteUnfinished()
 	}
 
 	w.discarded++
@@ -117,15 +123,29 @@ func (w *workerPool) discard(j *job) {
 
 	if warns {
 		w.reportLoss(w.discarded,
-			"a function that was passed to actor.Do has failed after the end of the incarnation: "+err.Error())
+			"a function that was passed to actor.Do has failed after a stop or a restart cancelled it: "+err.Error())
 	} else if bits.OnesCount(uint(w.discarded)) == 1 {
 		w.reportLoss(w.discarded, "")
 	}
 }
 
+// hasPanicked reports whether the work has panicked. A recording keeps the result, but not the type of an error.
+func (j *job) hasPanicked() bool {
+	return kernel.Decide(j.pool.owner.System().Executor(), func() bool {
+		_, panicked := j.task.err().(*PanicError)
+		return panicked
+	})
+}
+
+// wasCancelled reports whether the work has returned the cancellation of its context.
+func (j *job) wasCancelled() bool {
+	return errors.Is(j.task.err(), context.Canceled) && !j.hasPanicked()
+}
+
 // reportUncalled reports a number of jobs that will never run. Any goroutine may call it.
 func (w *workerPool) reportUncalled(n int) {
 	if n > 0 {
+		w.owner.NoteUnfinished()
 		w.reportLoss(n, fmt.Sprintf("a failure or the deadline of a stop has left %d of the functions "+
 			"that were passed to actor.Do uncalled", n))
 	}
@@ -177,7 +197,10 @@ func (w *workerPool) dispatch() {
 		worker := w.idle[last]
 		w.idle = w.idle[:last]
 
-		worker.SendBy(s, w.queue[0])
+		// The job counts as queued only if it was still waiting for its turn when its context was cancelled.
+		next := &w.queue[0]
+		next.wasQueued = next.wasQueued && w.owner.System().IsStopping()
+		worker.SendBy(s, *next)
 		w.queue[0] = job{}
 		w.queue = w.queue[1:]
 	}
@@ -204,22 +227,26 @@ func (h jobWait) Sending(sig *kernel.Signal, from *kernel.Actor) *kernel.Signal 
 
 // workerState is an actor that runs the jobs of [Do].
 type workerState struct {
-	delayed *job  // on a Simulator: the job whose virtual time is passing, or nil
-	timer   Timer // ends that time
+	delayed *job          // on a Simulator: the job whose virtual time is passing, or nil
+	timer   Timer         // ends that time
+	since   time.Duration // when that time began
 }
 
 func newWorker(*Context[job]) Actor[job] { return &workerState{} }
 
 func (s *workerState) Receive(c *Context[job], j job) {
-	if _, simulated := sim.ServiceTimeOf(c.owner()); simulated && j.takes > 0 && s.delayed == nil {
+	// Work that a stop has cancelled takes no virtual time.
+	_, simulated := sim.ServiceTimeOf(c.owner())
+	if simulated && j.takes > 0 && s.delayed == nil && !c.owner().System().IsStopping() {
 		s.timer = c.After(j.takes, j)
 		s.delayed = &j
+		s.since = c.Elapsed()
 		return
 	}
 
 	// In a trace, the worker has been busy while its timer ran.
 	if tr := tracerOf(c.owner()); tr != nil && s.delayed != nil {
-		tr.record.At -= j.takes
+		tr.record.At -= min(j.takes, c.Elapsed()-s.since)
 	}
 	s.delayed = nil
 	s.timer = Timer{}
@@ -289,12 +316,18 @@ func (*job) Effect() string { return "handles the result of Do" }
 // Apply passes the result of a finished job to the actor that started it.
 func (j *job) Apply(a *kernel.Actor) {
 	w := j.pool
-	if w.ctx.Err() != nil {
+	if w.hasEnded {
 		w.discard(j)
 		return
 	}
 
 	w.idle = append(w.idle, j.worker)
 	w.dispatch()
+
+	// A handler that starts its work again after each result would otherwise keep a stopping system busy.
+	if j.wasCancelled() && a.System().IsStopping() {
+		w.discard(j)
+		return
+	}
 	j.task.finish()
 }

@@ -140,7 +140,7 @@ func awaitActors(in *ingress, f func()) {
 // stopActors stops the node's actors, fails the requests that remain, and then flushes the output.
 func (x *liveExit) stopActors() error {
 	var err error
-	stop := func() { err = x.node.Stop(x.timeout) }
+	stop := func() { err = terminate(x.node.System, x.timeout) }
 
 	select {
 	case a := <-x.drained:
@@ -151,7 +151,14 @@ func (x *liveExit) stopActors() error {
 	}
 
 	x.failOpenRequests()
-	return errors.Join(err, x.output.Stop(x.timeout))
+	return errors.Join(err, terminate(x.output, x.timeout))
+}
+
+// terminate is [actor.System.Stop] without the wait for idle actors. A node has its own rules for that; see [drainer].
+func terminate(sys *actor.System, timeout time.Duration) error {
+	kernel.SystemOf(sys).Terminate(timeout)
+	<-sys.Done()
+	return sys.Err()
 }
 
 // failOpenRequests fails the requests that remain when the actors have stopped. It gives up if it is blocked by the

@@ -2,6 +2,7 @@ package node
 
 import (
 	"eddy/actor"
+	"eddy/actor/internal/kernel"
 )
 
 // Stop begins an orderly stop, as [Options.Stop] does for a live node. It calls exited in a later event, when the node
@@ -85,7 +86,7 @@ func (s *Simulated) stopPhase(sys *actor.System) func() (done bool) {
 	return func() bool {
 		if !hasBegun {
 			hasBegun = true
-			sys.BeginStop(s.options.DrainFor)
+			kernel.SystemOf(sys).Terminate(s.options.DrainFor)
 		}
 		return isClosed(sys.Done())
 	}

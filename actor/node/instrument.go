@@ -57,7 +57,6 @@ func Instrument() actor.SystemOption {
 		}
 
 		actor.WithObserver(nodelog.Observer{Log: o.Log, NodeID: s.Name})(s)
-		actor.WithWatchdog(watchdogTimeout)(s)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/metrics"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/internal/actorkit/overrides"
@@ -81,8 +82,10 @@ func newLive(
 	tracer := newTracer(o.Trace, o.Actors)
 	sys := actor.NewSystem("node", on, observer, withAdmission,
 		overridesOption(o.Actors, instruments.Effects, forServiceSystem),
-		tracer.SystemOption(), instruments.SystemOption(), actor.WithWatchdog(watchdogTimeout))
-	output = actor.NewSystem("output", actor.Live(), observer,
+		tracer.SystemOption(), instruments.SystemOption())
+
+	// The stdout actor blocks on purpose while the output is read slowly.
+	output = actor.NewSystem("output", actor.Live(), observer, actor.WithWatchdog(kernel.Never),
 		overridesOption(o.Actors, instruments.Effects, forOutputSystem), instruments.SystemOption())
 
 	n := newNode(sys, o.Log, tracer, o.LineMax)
@@ -107,6 +110,3 @@ func newLive(
 	in.instruments = instruments
 	return newAdmitter(in, signals.wake), output
 }
-
-// watchdogTimeout is how long an actor may be unresponsive before the node logs its stack.
-const watchdogTimeout = 3 * time.Second

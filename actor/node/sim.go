@@ -222,7 +222,7 @@ func (s *Simulated) exitOnError(err error) {
 	if err != nil && !s.killed {
 		s.node.log.Error("the node failed", nodelog.Error(err), nodelog.Stack(err))
 		s.exitErr = err
-		s.sys.BeginStop(s.options.DrainFor)
+		kernel.SystemOf(s.sys).Terminate(s.options.DrainFor)
 	}
 }
 

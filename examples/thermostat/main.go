@@ -36,7 +36,6 @@ func newThermostat(*actor.Context[message]) actor.Actor[message] { return &therm
 func main() {
 	simulator := actor.NewSimulator(1) // for the wall clock, pass actor.Live() to NewSystem instead
 	sys := actor.NewSystem("house", simulator)
-	sys.DefaultOverflow(actor.Grow) // mailboxes absorb bursts instead of rejecting messages
 	ref := actor.Spawn(sys, "thermostat", newThermostat)
 	ref.Send(set{21})
 	ask := func(r actor.Reply[int]) message { return current{r} }

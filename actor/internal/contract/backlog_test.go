@@ -136,7 +136,6 @@ func TestSenderWaitsForAnyNumberOfMailboxes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := actor.NewSystem("s", actor.Live())
 		defer sys.Stop(time.Hour)
-		sys.DefaultOverflow(actor.Grow)
 
 		var handled atomic.Int64 // by the last actor
 		for i := range mailboxes {
@@ -180,7 +179,6 @@ func TestStopsReleaseAllWaitingSenders(t *testing.T) {
 			t.Run(name+"/"+entrance, func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(nil))
-					sys.DefaultOverflow(actor.Grow)
 					first := spawnPipeline(sys, c.widths, func() { time.Sleep(c.step) }, actor.Capacity(2))[0]
 
 					var waiting atomic.Int64
@@ -214,7 +212,6 @@ func TestSendersToAnAbandonedActorAfterTheSystemHasStopped(t *testing.T) {
 	const capacity = 2
 	synctest.Test(t, func(t *testing.T) {
 		sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(nil))
-		sys.DefaultOverflow(actor.Grow)
 		release := make(chan struct{})
 		defer close(release)
 		to := spawnPipeline(sys, []int{1}, func() { <-release }, actor.Capacity(capacity))[0]
@@ -246,13 +243,12 @@ func TestSendersToAnAbandonedActorAfterTheSystemHasStopped(t *testing.T) {
 	})
 }
 
-// A restart waits for a child, whose cleanup waits for the goroutine that feeds the parent. Any delay for each
-// message would add up until the child is abandoned.
-func TestRestartThatAwaitsAChildDoesNotDelayItsSenders(t *testing.T) {
-	const capacity, messages = 8, 10_000
+// A restart waits for a child, whose cleanup waits for the goroutine that feeds the parent. That goroutine is
+// slowed down, but blocking it would be a deadlock until the child is abandoned.
+func TestRestartThatAwaitsAChildDoesNotBlockItsSenders(t *testing.T) {
+	const capacity, messages = 8, 1000
 	synctest.Test(t, func(t *testing.T) {
 		sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(nil))
-		sys.DefaultOverflow(actor.Grow)
 
 		fed := make(chan struct{})
 		newChild := func(c *actor.Context[int]) actor.Actor[int] {
@@ -278,6 +274,7 @@ func TestRestartThatAwaitsAChildDoesNotDelayItsSenders(t *testing.T) {
 				parent.SendWait(i)
 			}
 		}()
+		time.Sleep(messages * time.Millisecond)
 		synctest.Wait()
 
 		if n := handled.Load(); n != messages {

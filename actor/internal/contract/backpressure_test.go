@@ -20,7 +20,6 @@ func TestSendersWaitOnlyWhileAMailboxExceedsItsCapacity(t *testing.T) {
 		_, isSimulated := on.(*actor.Simulator)
 		sys := actor.NewSystem("s", on)
 		defer sys.Stop(time.Hour)
-		sys.DefaultOverflow(actor.Grow)
 
 		type request = actor.Reply[int]
 		slow := actor.Spawn(sys, "slow", func(*actor.Context[int]) actor.Actor[int] {
@@ -89,7 +88,6 @@ func TestConcurrentSendersWaitForAtMostTwoLaps(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := actor.NewSystem("s", actor.Live())
 		defer sys.Stop(time.Hour)
-		sys.DefaultOverflow(actor.Grow)
 
 		type request = actor.Reply[int]
 		idle := actor.Spawn(sys, "idle", func(*actor.Context[request]) actor.Actor[request] {

@@ -23,6 +23,7 @@ func (h *History) Check() []Violation {
 
 	for _, it := range x.items {
 		x.checkOutcome(it)
+		x.checkStopAdmitsNothing(it)
 		switch it.kind {
 		case send:
 			x.checkSend(it)
@@ -46,5 +47,6 @@ func (h *History) Check() []Violation {
 	}
 
 	x.checkSystemStop()
+	x.checkStopFinishesWork()
 	return slices.Concat(x.violations, h.overdue)
 }

@@ -121,7 +121,8 @@ func (x *index) checkSend(it *indexedItem) {
 		} else if !it.tries && !errors.Is(cause, actor.ErrStopped) {
 			x.report(noSilentLoss, "a message to a terminated actor is not refused", it.first(returned))
 		}
-		if to := x.lives[it.to]; to.terminated > it.first(returned) && !x.neverStarts(to) {
+		isTurnedAway := it.blocks && x.systemStops < it.first(returned)
+		if to := x.lives[it.to]; to.terminated > it.first(returned) && !x.neverStarts(to) && !isTurnedAway {
 			x.report(noSilentLoss, "a send returns Stopped before the actor has terminated", it.first(returned))
 		}
 	case panicked:

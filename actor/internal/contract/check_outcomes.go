@@ -48,7 +48,7 @@ func (x *index) checkRequest(it *indexedItem) {
 		if it.first(replying) > at || isWrong {
 			x.report(requestsEnd, "a request gets a reply that was not sent", at)
 		}
-	case e.err == actor.ErrTimeout:
+	case errors.Is(e.err, actor.ErrTimeout):
 		if e.at-x.time(it.first(invoked)) < it.delay {
 			x.report(requestsEnd, "a request times out early", it.first(invoked), at)
 		}

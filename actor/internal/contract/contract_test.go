@@ -23,7 +23,8 @@ var (
 	timeout  = flag.Duration("patience", 20*time.Second, "how long to wait for something that must happen")
 )
 
-// The sample of the gate must include seed 314, in which an abandoned actor has a backlog.
+// The sample of the gate must include seed 314, in which an abandoned actor has a backlog, and seed 425, in which the
+// stop timeout of an idle actor wakes it in each round of the system's stop.
 func TestSimulated(t *testing.T) {
 	check(t, runIn(contract.Simulated), testscale.Size(100, 150, 1000, 3000))
 }

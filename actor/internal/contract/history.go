@@ -27,6 +27,7 @@ type spec struct {
 	overflow                        actor.Overflow
 	onDemand, oneForAll, endsAlone  bool
 	reverse                         bool // the actor stops its children in reverse order
+	inheritsStop                    bool // the actor does not have the option StopWithin, and stopWithin is the default
 	idler                           bool // the actor has an Idle method
 	ticker                          bool // the actor is the receiver of a ticker, whose ticks are not in the history
 	cleanups                        int  // the number of cleanups that each incarnation registers
@@ -65,6 +66,7 @@ type item struct {
 	to          *spec
 	delay       time.Duration   // the delay of a timer, or the timeout of a request
 	waits       bool            // the sender blocks while the mailbox is full
+	blocks      bool            // the call is SendWait or SendFrom
 	forwards    bool            // the call is Forward
 	tries       bool            // the call is TryForward
 	request     *item           // for a hop: the request that it passes on
@@ -126,6 +128,7 @@ const (
 	settled       eventKind = "settled" // everything that must happen has happened
 	counted       eventKind = "counted" // System.Stats has returned the counters of an actor
 	systemStops   eventKind = "system stops"
+	stopHasBegun  eventKind = "stop has begun" // BeginStop has returned
 	systemStopped eventKind = "system stopped"
 )
 

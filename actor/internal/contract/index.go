@@ -19,8 +19,8 @@ type index struct {
 	actors []*life
 	lives  map[*spec]*life
 
-	systemStops, systemStopped int
-	violations                 []Violation
+	systemStops, stopHasBegun, systemStopped int
+	violations                               []Violation
 }
 
 // indexedItem is an item together with the positions of its events.
@@ -94,6 +94,7 @@ func (h *History) index() *index {
 		byItem:        make(map[*item]*indexedItem),
 		lives:         make(map[*spec]*life),
 		systemStops:   absent,
+		stopHasBegun:  absent,
 		systemStopped: absent,
 	}
 
@@ -112,6 +113,8 @@ func (h *History) index() *index {
 			byPath[e.item.to.path] = x.lives[e.item.to]
 		case e.kind == systemStops:
 			x.systemStops = i
+		case e.kind == stopHasBegun:
+			x.stopHasBegun = i
 		case e.kind == systemStopped:
 			x.systemStopped = i
 		case l == nil:

@@ -359,6 +359,7 @@ func (d *doer) send(to peer, minDepth int) {
 		kind:     send,
 		to:       to.spec,
 		waits:    waits || (to.spec != nil && to.isSink()),
+		blocks:   waits,
 		depth:    minDepth,
 		forwards: how == 4,
 		tries:    how == 5,
@@ -740,6 +741,13 @@ func (r *run) newSpec(random *rand.Rand, parent *spec, depth int) *spec {
 		s.serviceTime = pick(random, 0, 0, s.serviceTime, shortTime/2, 2*shortTime)
 	}
 
+	// In real time, a busy machine could exceed the default.
+	hasVirtualTime := r.history.sequential || r.history.punctual
+	if hasVirtualTime && !r.history.hurried && s.seed%3 == 0 {
+		s.inheritsStop = true
+		s.stopWithin = actor.DefaultStopWithin
+	}
+
 	s.oneForAll = random.IntN(4) == 0
 	switch n := random.IntN(20); {
 	case n < 7:
@@ -755,12 +763,15 @@ func (r *run) newSpec(random *rand.Rand, parent *spec, depth int) *spec {
 func (s *spec) options() []actor.Option {
 	options := []actor.Option{
 		actor.Capacity(s.capacity), actor.WhenFull(s.overflow), actor.Restarts(s.restarts, s.window),
-		actor.Workers(s.workers), actor.StopWithin(s.stopWithin), actor.OwnGoroutine(),
+		actor.Workers(s.workers), actor.OwnGoroutine(),
 	}
 	if s.seed%4 == 0 {
 		options[0] = actor.Fixed(options[0], "the checker relies on it")
 	}
 
+	if !s.inheritsStop {
+		options = append(options, actor.StopWithin(s.stopWithin))
+	}
 	if s.serviceTime > 0 {
 		options = append(options, actor.ServiceTime(s.serviceTime))
 	}

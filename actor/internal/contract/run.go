@@ -20,7 +20,7 @@ type Mode int
 const (
 	Simulated Mode = iota // on an actor.Simulator
 	Live                  // on actor.Live
-	Observed              // live, with tracing, metrics, profile labels and the watchdog
+	Observed              // live, with tracing, metrics, profile labels and a fast watchdog
 	Recorded              // like Observed, but also recorded and then replayed
 )
 
@@ -99,6 +99,10 @@ func Run(seed uint64, o Options) (*History, error) {
 		defer metering.Close()
 		options = append(options, actor.WithMetering(metering), actor.WithWatchdog(10*time.Millisecond),
 			actor.WithProfileLabels(func() string { return "node" }))
+	}
+
+	if o.Memory && o.Mode == Live { // The watchdog refers to a terminated actor for up to two of its rounds.
+		options = append(options, actor.WithWatchdog(10*time.Millisecond))
 	}
 
 	switch o.Mode {
@@ -209,6 +213,7 @@ func (r *run) start(on actor.Executor, options []actor.SystemOption) func([]byte
 		case inputStop:
 			r.log(event{kind: systemStops})
 			r.sys.BeginStop(pick(d.random, time.Hour, forever))
+			r.log(event{kind: stopHasBegun})
 		}
 	}
 }

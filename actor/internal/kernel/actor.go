@@ -19,11 +19,13 @@ type Actor struct {
 	received uint64     // number of messages handled
 	late     int32      // number of outcomes that arrived for requests that were no longer pending
 	maxDepth int32      // largest number of entries that the mailbox has held
+	round    int32      // the round of the watchdog for which the actor has checked in; see checkin.go
 
 	stopRequested bool // the actor has called actor.Context.Stop
 	isWorker      bool // see [Options]
 	isShard       bool // see [Options]
 	isIdler       bool // the incarnation is an Idler
+	hasIdled      bool // nothing has happened since the last call of Idle
 	mayOvertake   bool // the current entry has come from the channel while others are in the overflow queue
 	hasSeenLazy   bool // the actor has called mailbox.ensureLazyPart, so that it may read the field
 	usesOverflow  bool // the next entry may be in the [overflowQueue]
@@ -37,6 +39,10 @@ func (a *Actor) init(c typed, sys *System, path string, o Options) {
 	a.typed = c
 	a.isWorker = o.Worker
 	a.isShard = o.Shard
+
+	if sys.watchlist.round != nil {
+		a.round = notCheckedIn
+	}
 
 	// The tracer must be the first hook, so the hooks come before Prepare, in which an executor may add its own.
 	a.box.init(o)

@@ -77,10 +77,10 @@ func (c *Cell[M, C]) Send(m M, sig *Signal, from *Actor, call *Caller) Delivery 
 		sig = a.hooks.sending(sig, from)
 	}
 
-	// The channel's slots beyond the capacity are reserved for signals. A call also needs the general path while any
-	// mailbox is congested, because it must be throttled.
+	// The channel's slots beyond the capacity are reserved for signals. A call also needs the general path if it must
+	// be throttled or turned away.
 	hasSpace := len(c.channel) < int(a.box.capacity) && len(a.box.held) == 0
-	if hasSpace && (call == nil || len(a.id.sys.congested.size) == 0) {
+	if hasSpace && (call == nil || a.id.sys.admitsFreely()) {
 		select {
 		case c.channel <- typedEnvelope[M]{m, sig}:
 			a.afterSend()
@@ -102,8 +102,8 @@ func (c *Cell[M, C]) SendWait(m M, sig *Signal, admitted bool) Delivery {
 	}
 
 	// The channel is a shortcut only if the message would not overtake the overflow queue, and the sender need not be
-	// throttled.
-	if len(a.box.held) == 0 && (admitted || len(a.id.sys.congested.size) == 0) {
+	// throttled or turned away.
+	if len(a.box.held) == 0 && (admitted || a.id.sys.admitsFreely()) {
 		select { // A blocking select takes three times as long.
 		case c.channel <- typedEnvelope[M]{m, sig}:
 			a.afterSend()
@@ -119,7 +119,7 @@ func (c *Cell[M, C]) SendWait(m M, sig *Signal, admitted bool) Delivery {
 			return Accepted
 		}
 	}
-	return a.id.sys.exec.Send(a, Envelope{m, sig}, Sender{Blocks: true, Admitted: admitted})
+	return a.sendBlocking(Envelope{m, sig}, admitted)
 }
 
 // pump is the typed form of repeated calls of [Actor.handle], for the messages in the channel of a running actor. It
@@ -168,11 +168,13 @@ func (c *Cell[M, C]) pump() (Envelope, source) {
 				// Whoever needs a wake-up from took has created the lazy part.
 				q.took()
 			}
-			if !env.sig.IsMessage() || a.phase != Running {
-				// The rules for signals, and for messages during a stop or a restart, are in Actor.
+			if !env.sig.IsMessage() || env.sig.IsTick() || a.phase != Running {
+				// The rules for signals, for ticks, and for messages during a stop or a restart, are in Actor.
 				return pack(&env), fromChannel
 			}
 
+			a.checkIn()
+			a.hasIdled = false
 			handling = true
 			if a.hooks == nil {
 				a.received++

@@ -136,7 +136,7 @@ func TestCallTimesOutWhileItWaitsForTheList(t *testing.T) {
 }
 
 // Every call reads the list, so it must not grow with the actors that delay only the senders to themselves.
-func TestMailboxIsListedOnlyOutsideItsActorsBackoff(t *testing.T) {
+func TestMailboxIsListedInABackoffOnlyWhileItIsOwedAPause(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := NewSystem("s", NewLive(), nil)
 		c := newIdleMailbox(sys)
@@ -145,11 +145,20 @@ func TestMailboxIsListedOnlyOutsideItsActorsBackoff(t *testing.T) {
 		send(c, 3)
 
 		s.backsOff.set()
-		congestedActors(sys) // A reader removes the entry.
-		send(c, 1)
-		if n := len(sys.congested.size); n != 0 {
-			t.Errorf("the list has %d entries during the backoff, want none", n)
+		for s.isOwedPause() {
+			s.pauses.increment()
 		}
+		congestedActors(sys) // A reader removes the entry.
+		if n := len(sys.congested.size); n != 0 {
+			t.Errorf("the list has %d entries when all pauses are paid, want none", n)
+		}
+
+		send(c, 1)
+		if got := congestedActors(sys); len(got) != 1 {
+			t.Errorf("%d mailboxes are listed after a further message, want 1", len(got))
+		}
+		s.pauses.increment()
+		congestedActors(sys)
 
 		s.publishRestart() // The actor is not restarting, so this ends the backoff.
 		if got := congestedActors(sys); len(got) != 1 {

@@ -14,12 +14,15 @@
 // a [Tracer] sees the contents of messages. Two files exist only for a feature: notice.go for actor.Explore, and
 // coroutines.go for package task.
 //
+// checkin.go exists for the watchdog, which is always on, and so cannot afford a hook.
+//
 // Read the files in this order:
 //
 //  1. actor.go and cell.go: an actor, without and with its message type, and the path of a message to its handler.
 //  2. mailbox.go, signal.go and loss.go: the rules of delivery, which are the same on every executor.
 //  3. loop.go: one step, and what follows a panic.
-//  4. phase.go, lifecycle.go, family.go, restart.go and cleanup.go: stopping, children and supervision.
+//  4. phase.go, lifecycle.go, family.go, restart.go and cleanup.go: stopping, children and supervision. quiescence.go:
+//     how the stop of a system waits until its actors are idle.
 //  5. timer.go, tick.go, ask.go, forward.go, call.go, watch.go and await.go: the ways to wait for something.
 //  6. executor.go, live.go and live_queue.go: goroutines, and a mailbox made of channels.
 //  7. overflow_queue.go, throttle.go, congested.go and gauge.go: what does not fit into a channel, and back-pressure.

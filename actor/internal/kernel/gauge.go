@@ -29,7 +29,7 @@ const (
 )
 
 // Congested appends the mailboxes and job queues that have grown beyond their capacities, except those of actors that
-// are restarting or abandoned.
+// are abandoned or back off. A backoff may take hours, and must not hold up all input of a node.
 func (sys *System) Congested(to []Gauge) []Gauge {
 	to = sys.root.box.queue.Congested(to)
 
@@ -142,7 +142,7 @@ func (q liveQueue) Watch(wake func()) {
 func (q liveQueue) Congested(to []Gauge) []Gauge {
 	congested, _ := q.id.sys.congested.read(make([]*overflowQueue, 0, 8), nil)
 	for _, o := range congested {
-		if !o.backsOff.isSet() && !o.awaitsOthers.isSet() {
+		if !o.backsOff.isSet() {
 			to = append(to, o.queue)
 		}
 	}

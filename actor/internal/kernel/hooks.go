@@ -5,9 +5,8 @@ import (
 	"time"
 )
 
-// Hook observes one actor. Tracing, metrics, the watchdog, profile labels and recording are hooks, and this is the only
-// place where the runtime calls them. A hook never changes what the actor sees, except that package hosting
-// lets virtual time pass.
+// Hook observes one actor. Tracing, metrics, profile labels and recording are hooks, and this is the only place where the
+// runtime calls them. A hook never changes what the actor sees, except that package hosting lets virtual time pass.
 //
 // Except for Sending, its methods run in the actor's goroutine.
 type Hook interface {

@@ -26,6 +26,7 @@ func TestPassingSignalsDoNotFillAMailbox(t *testing.T) {
 	for signals := 1; signals <= 8; signals++ {
 		o := DefaultOptions()
 		o.Capacity = 1
+		o.Overflow = Reject
 		sys := NewSystem("s", NewLive(), nil)
 		sys.Observe(nil)
 		c := &Cell[int, struct{}]{}

@@ -12,7 +12,7 @@ func (a *Actor) RejectFull(e Envelope) Delivery {
 	if e.Signal.IsTick() { // Its sender delivers it as a signal instead.
 		return Rejected
 	}
-	a.countRejected(e, "the mailbox is full", a.warnFull(e))
+	a.countRejected(e, "the mailbox is full", a.warnFull())
 	if a.box.overflow == Reject || a.box.overflow == Grow {
 		return Rejected
 	}
@@ -31,9 +31,21 @@ func (a *Actor) Discard(e Envelope, cause error) {
 	case cause == ErrFull:
 		a.countRejected(e, "the mailbox is full, and this was the oldest message", "")
 	default:
-		a.countRejected(e, "the actor has stopped", a.warnStopped(e))
+		const warning = "it has stopped. If an actor sends to a sibling from its Stopped method, " +
+			"see actor.WithStopInReverse and actor.StopInReverse"
+		a.countRejected(e, "the actor has stopped", a.warnStopped(e, warning))
+		if !e.Signal.IsTick() {
+			a.NoteUnfinished()
+		}
 	}
 	notifySender(e, cause)
+}
+
+// rejectInput disposes of a message that a stopping system has turned away.
+func (a *Actor) rejectInput(e Envelope) {
+	const warning = "its system is stopping, so SendWait has returned Stopped"
+	a.countRejected(e, "the system is stopping", a.warnStopped(e, warning))
+	notifySender(e, ErrStopped)
 }
 
 // DiscardAll discards entries of an actor that has terminated.
@@ -79,29 +91,23 @@ func (a *Actor) Rejections() int {
 	return len(a.box.ensureLazyPart().rejections)
 }
 
-// warnFull returns a warning for the first rejection by a full mailbox that the program may not expect, and otherwise
-// "". The sender of a request learns of it from the outcome.
-func (a *Actor) warnFull(e Envelope) string {
-	switch warned := a.box.ensureLazyPart().warned; {
-	case a.box.overflow == Grow && warned.set():
-		return fmt.Sprintf("its mailbox has grown to the limit of %d messages, and rejects further ones. "+
-			"Look for a loop that keeps sending. A producer that is faster than this actor should wait for its "+
-			"replies, or use SendWait from outside the actors", a.box.limit)
-	case !a.box.chosen && e.Signal.Request() == nil && warned.set():
-		return fmt.Sprintf("its mailbox is full at a capacity of %d. "+
-			"To lose no messages, call DefaultOverflow(actor.Grow) on the system or the node. "+
-			"If senders handle rejections, spawn the actor with actor.WhenFull(actor.Reject)", a.box.capacity)
+// warnFull returns a warning for the first rejection by a mailbox with the policy [Grow], and otherwise "". With any
+// other policy, the program has asked for rejections.
+func (a *Actor) warnFull() string {
+	if a.box.overflow != Grow || !a.box.ensureLazyPart().warned.set() {
+		return ""
 	}
-	return ""
+	return fmt.Sprintf("its mailbox has grown to the limit of %d messages, and rejects further ones. "+
+		"Look for a loop that keeps sending. A producer that is faster than this actor should wait for its "+
+		"replies, or use SendWait from outside the actors", a.box.limit)
 }
 
 // maxStopWarnings is the number of actors for which a system warns of discarded messages while it runs, and again while
 // it stops.
 const maxStopWarnings = 8
 
-// warnStopped returns a warning for the first message that the actor's stop discards without notifying anyone, and
-// otherwise "".
-func (a *Actor) warnStopped(e Envelope) string {
+// warnStopped returns warning for the first message that a stop discards without notifying anyone, and otherwise "".
+func (a *Actor) warnStopped(e Envelope, warning string) string {
 	_, isRefusable := e.Message.(refusable)
 	if isRefusable || e.Signal.Request() != nil || e.Signal.IsTick() {
 		// The first two are reported to their senders, and a ticker may skip ticks anyway.
@@ -114,8 +120,7 @@ func (a *Actor) warnStopped(e Envelope) string {
 
 	select {
 	case a.id.sys.stopWarnings <- struct{}{}:
-		return "it has stopped. If it was stopped together with its sender, " +
-			"see actor.WithStopInReverse and actor.StopInReverse"
+		return warning
 	default:
 		return ""
 	}

@@ -24,9 +24,10 @@ type overflowQueue struct {
 	store  chan *batches
 	marked flag // a marker is in the typed channel, or the actor has reached it
 
-	progress     flag // wakes one sender that waits; see await
-	awaitsOthers flag // the actor's restart is waiting for other actors
-	backsOff     flag // the actor's restart is waiting for its backoff
+	progress     flag    // wakes one sender that waits; see await
+	awaitsOthers flag    // the actor's restart is waiting for other actors
+	backsOff     flag    // the actor's restart is waiting for its backoff
+	pauses       counter // number of times that the restart has made a sender pause; see throttle.go
 
 	listed   flag         // the overflow queue is in System.congested, or has been announced there
 	barrier  chan barrier // holds the most recent barrier, or nil, while no sender is looking at it
@@ -60,6 +61,7 @@ func newOverflowQueue(q liveQueue) *overflowQueue {
 		progress:     newFlag(),
 		awaitsOthers: newFlag(),
 		backsOff:     newFlag(),
+		pauses:       newCounter(),
 		listed:       newFlag(),
 		barrier:      make(chan barrier, 1),
 		relieved:     newFlag(),
@@ -291,6 +293,9 @@ func (o *overflowQueue) publishRestart() {
 	if awaitsOthers != o.awaitsOthers.isSet() || backsOff != o.backsOff.isSet() {
 		o.awaitsOthers.setTo(awaitsOthers)
 		o.backsOff.setTo(backsOff)
+		for !o.restarting && len(o.pauses) > 0 {
+			o.pauses.decrement()
+		}
 		if o.queue.box.overflow == Grow {
 			o.listIfCongested()
 		}

@@ -21,13 +21,42 @@ func FindActor(stack goroutine.Stack) (running, waitsFor string) {
 	return stack.Receiver(functionName((*Actor).run)), stack.Receiver(functionName((*Actor).backPressure))
 }
 
-// CallsHandlers reports whether a frame belongs to one of the methods from which the kernel calls the code of an actor
-// that has hooks.
+// CallsHandlers reports whether a frame belongs to one of the methods from which the kernel calls the code of an actor.
 func CallsHandlers(f goroutine.Frame) bool {
-	// A Cell has a method with the same name as Actor.handle.
-	isHandle := strings.HasPrefix(f.Function, modpath.Kernel+".") &&
-		path.Ext(f.Function) == path.Ext(functionName((*Actor).handle))
-	return isHandle || f.Function == functionName((*Actor).protect)
+	if !strings.HasPrefix(f.Function, modpath.Kernel+".") {
+		return false
+	}
+
+	// The name of a Cell's method includes type arguments, so only its last element is compared.
+	method := path.Ext(f.Function)
+	return method == ".pump" || method == ".handle" || method == ".protect"
+}
+
+// RunWork calls the work of actor.Do, which isInActor then recognises.
+//
+//go:noinline
+func RunWork(work func()) { work() }
+
+// isInActor reports whether the calling goroutine runs code of an actor, or the work of actor.Do. It reads the whole
+// stack, so it is only for rare paths.
+func isInActor() bool {
+	callers := make([]uintptr, 64)
+	n := runtime.Callers(0, callers)
+	for n == len(callers) {
+		callers = make([]uintptr, 2*n)
+		n = runtime.Callers(0, callers)
+	}
+
+	runWork := functionName(RunWork)
+	frames := runtime.CallersFrames(callers[:n])
+	for more := true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		if f.Function == runWork || CallsHandlers(goroutine.Frame{Function: f.Function}) {
+			return true
+		}
+	}
+	return false
 }
 
 // DescribeCall returns the name of the function in which a handler with the given frames waits as a [Caller], and the

@@ -40,7 +40,7 @@ func (*urgentTick) Effect() string { return "handles a tick" }
 
 func (t *urgentTick) Apply(a *Actor) {
 	t.ticker.Deliver(&Signal{action: tickTaken{t.ticks}})
-	if a.handlesMessages() {
+	if a.handlesMessages() && !a.id.sys.IsStopping() {
 		t.handle()
 	}
 }

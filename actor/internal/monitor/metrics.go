@@ -56,8 +56,7 @@ func (m *Metering) Start() time.Time { return m.start }
 // Measure adds the actors of a system, if it is live.
 func (m *Metering) Measure(s *kernel.System) {
 	s.ObserveLive("metrics", func(a *kernel.Actor) {
-		p := m.monitor.newProbe(a)
-		p.meter = newMeter(a, m.interval)
+		p := m.monitor.newProbe(a, newMeter(a, m.interval))
 		a.AddHook(p)
 		a.TimeHandlers(&p.meter.types)
 	})

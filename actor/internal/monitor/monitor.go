@@ -8,7 +8,7 @@ import (
 )
 
 // monitor follows live actors from a goroutine of its own, and finds out in rounds which of them are stuck in a
-// handler. A [Metering] and the watchdog each have one.
+// handler. A [Metering] has one.
 type monitor struct {
 	updates chan update
 	closed  <-chan struct{} // closed when the monitor takes no more updates
@@ -18,7 +18,7 @@ type monitor struct {
 // update registers an actor with a monitor, carries its counts, or reports its termination.
 type update struct {
 	from   *probe
-	sample *sample // nil without metrics, and when an actor registers
+	sample *sample // nil when an actor registers
 	final  bool
 }
 
@@ -42,12 +42,11 @@ type probe struct {
 	actor   *kernel.Actor
 	monitor *monitor
 	sensor  *goroutine.Sensor[progress]
-	meter   *meter // nil for the watchdog
+	meter   *meter
 	awake   bool
 
 	// These fields belong to the monitor.
 	stuckSince time.Time // when the monitor first saw the current handler
-	reported   bool      // the watchdog has reported the actor as blocked
 	rejected   int       // the number of rejections that the Metering has reported
 	restarts   int32     // the number of restarts that the Metering has reported
 	depth      int       // the number of queued messages in the last round
@@ -56,12 +55,12 @@ type probe struct {
 	running    bool      // the actor was awake in the last round, and known.busy covers the time up to that round
 }
 
-func (m *monitor) newProbe(a *kernel.Actor) *probe {
-	return &probe{actor: a, monitor: m, sensor: goroutine.NewSensor[progress]()}
+func (m *monitor) newProbe(a *kernel.Actor, meter *meter) *probe {
+	return &probe{actor: a, monitor: m, sensor: goroutine.NewSensor[progress](), meter: meter}
 }
 
 func (p *probe) Sending(sig *kernel.Signal, _ *kernel.Actor) *kernel.Signal {
-	if p.meter != nil && sig.IsMessage() {
+	if sig.IsMessage() {
 		return p.meter.stamp(sig)
 	}
 	return sig
@@ -74,19 +73,13 @@ func (p *probe) Begin(sig *kernel.Signal) {
 	if !p.awake {
 		p.wake()
 	}
-	if p.meter != nil {
-		p.meter.begin(sig)
-	}
+	p.meter.begin(sig)
 }
 
 // wake begins a period in which the actor is awake. Such a period starts before the actor takes its sample back, and
 // ends after it has left it again. So the collector always finds the actor awake or its sample at rest.
 func (p *probe) wake() {
 	p.awake = true
-	if p.meter == nil {
-		p.sensor.Begin(progress{})
-		return
-	}
 	p.meter.busyUntil = p.meter.now()
 	p.sensor.Begin(p.meter.progress)
 	p.meter.wake()
@@ -98,18 +91,14 @@ func (p *probe) End(bool) {
 	}
 
 	watched := p.sensor.IsWatched()
-	var current progress
-	if p.meter != nil {
-		isDue := p.meter.end(watched)
-		if isDue {
-			p.send(update{sample: p.meter.take(watched)})
-		}
-		current = p.meter.progress
+	isDue := p.meter.end(watched)
+	if isDue {
+		p.send(update{sample: p.meter.take(watched)})
 	}
 
 	if watched {
 		p.sensor.End()
-		p.sensor.Begin(current)
+		p.sensor.Begin(p.meter.progress)
 	}
 }
 
@@ -118,7 +107,7 @@ func (p *probe) Idle() {
 		return
 	}
 	p.awake = false
-	if p.meter == nil || p.actor.Phase() == kernel.Terminated {
+	if p.actor.Phase() == kernel.Terminated {
 		p.sensor.End()
 		return
 	}
@@ -138,16 +127,12 @@ func (p *probe) Event(r kernel.Event) {
 		return
 	}
 
-	u := update{final: true}
-	if p.meter != nil {
-		if !p.awake {
-			p.wake()
-		}
-		p.meter.count()
-		const requested = false
-		u.sample = p.meter.take(requested)
+	if !p.awake {
+		p.wake()
 	}
-	p.send(u)
+	p.meter.count()
+	const requested = false
+	p.send(update{sample: p.meter.take(requested), final: true})
 }
 
 func (p *probe) send(u update) {

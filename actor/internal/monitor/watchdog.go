@@ -10,26 +10,31 @@ import (
 	"eddy/internal/actorkit/goroutine"
 )
 
-// watchdog reports the handlers of one system that do not return.
+// watchdog reports the handlers of one system that do not return. The kernel's checkin.go describes how it learns of
+// them. It counts its own rounds instead of reading the clock, so a process that was suspended does not look stuck.
 type watchdog struct {
 	system   *kernel.System
-	monitor  *monitor
-	newError func(*kernel.Blocked) error // creates the error of an event
+	list     *kernel.Watchlist
+	watched  map[*kernel.Actor]watchState // the actors that have checked in, and have not checked out since
+	newError func(*kernel.Blocked) error  // creates the error of an event
 }
 
-// StartWatchdog gives a system a watchdog, if it is live. For origin, see watchdog.run.
+// watchState describes an actor since its last check-in.
+type watchState struct {
+	rounds   int  // the number of rounds since then
+	pinged   bool // it has a ping in its mailbox
+	reported bool // it has been reported as blocked
+}
+
+// StartWatchdog gives a system that has not started yet a watchdog, if it is live and the timeout can expire. For
+// origin, see watchdog.run.
 func StartWatchdog(s *kernel.System, timeout time.Duration, origin time.Time, newError func(*kernel.Blocked) error) {
-	if !kernel.IsLive(s.Executor()) {
+	if !kernel.IsLive(s.Executor()) || timeout == kernel.Never {
 		return
 	}
 
-	w := &watchdog{s, newMonitor(s.Done()), newError}
+	w := &watchdog{s, s.NewWatchlist(), make(map[*kernel.Actor]watchState), newError}
 	s.SampleCalls(checkCall)
-	s.ObserveLive("watchdog", func(a *kernel.Actor) {
-		if !a.IsWorker() { // Work started by Do is allowed to block.
-			a.AddHook(w.monitor.newProbe(a))
-		}
-	})
 	go w.run(origin, max(timeout, time.Millisecond)/roundsPerTimeout)
 }
 
@@ -46,61 +51,126 @@ func (w *watchdog) run(origin time.Time, interval time.Duration) {
 		return interval
 	}
 
-	timer := time.NewTimer(untilRound())
+	// There is no timer while all actors are idle, so that Go can still detect a program in which all goroutines wait.
+	var due <-chan time.Time
 	for {
 		select {
-		case <-w.monitor.closed:
+		case <-w.system.Done():
 			return
-		case u := <-w.monitor.updates:
-			w.monitor.apply(u)
-			if u.final && u.from.reported {
-				w.system.Report(&kernel.Event{Kind: kernel.EventUnblocked, Path: u.from.actor.Path()})
-			}
-		case <-timer.C:
+		case c := <-w.list.CheckIns:
+			w.checkIn(c)
+		case <-due:
+			due = nil
 			w.round()
-			timer.Reset(untilRound())
+		}
+
+		if due == nil && len(w.watched) > 0 {
+			due = time.After(untilRound())
 		}
 	}
 }
 
-// round reports the actors that have become blocked or have recovered.
-func (w *watchdog) round() {
-	s := w.system
-	var suspects []*probe
-	for p := range w.monitor.probes {
-		_, rounds := p.sensor.Sample()
-		if rounds > roundsPerTimeout && !p.reported {
-			suspects = append(suspects, p)
-		} else if rounds <= 1 && p.reported {
-			p.reported = false
-			s.Report(&kernel.Event{Kind: kernel.EventUnblocked, Path: p.actor.Path()})
-		}
+func (w *watchdog) checkIn(c kernel.CheckIn) {
+	before := w.forget(c.Actor)
+	if !c.IsIdle {
+		w.watch(c.Actor, watchState{pinged: before.pinged})
 	}
-	if len(suspects) == 0 || goroutine.Debugged() {
-		return
+	for _, child := range c.Children {
+		w.watch(child, watchState{})
 	}
+}
 
-	slices.SortFunc(suspects, func(a, b *probe) int { return strings.Compare(a.actor.Path(), b.actor.Path()) })
-	stacks := readActorStacks()
-	for _, p := range suspects {
-		address := fmt.Sprintf("%p", p.actor)
-		found, ok := stacks[address]
-		waitsForProgress := found.waitsFor != "" && !stacks.isInCycle(address) // That is back-pressure, not a deadlock.
-		if !p.sensor.IsStuck() || waitsForProgress {
+// watch begins to watch an actor, unless it is watched already, or runs the work of actor.Do, which may block.
+func (w *watchdog) watch(a *kernel.Actor, state watchState) {
+	if _, isWatched := w.watched[a]; !isWatched && !a.IsWorker() {
+		w.watched[a] = state
+	}
+}
+
+// forget is called when an actor has shown that it is not blocked. It returns the actor's state so far.
+func (w *watchdog) forget(a *kernel.Actor) watchState {
+	state := w.watched[a]
+	delete(w.watched, a)
+	if state.reported {
+		w.system.Report(&kernel.Event{Kind: kernel.EventUnblocked, Path: a.Path()})
+	}
+	return state
+}
+
+// takeCheckIns takes the check-ins that are queued, and the list of new actors.
+func (w *watchdog) takeCheckIns() {
+	for range len(w.list.CheckIns) {
+		w.checkIn(<-w.list.CheckIns)
+	}
+	for range len(w.list.Spawned) {
+		w.watch(<-w.list.Spawned, watchState{})
+	}
+}
+
+// round pings the actors that have fallen silent, and reports those that stay so.
+func (w *watchdog) round() {
+	w.takeCheckIns()
+	w.list.NextRound()
+
+	var suspects []*kernel.Actor
+	for a, state := range w.watched {
+		// The first round ends the interval of the check-in, so the second is the first to find an actor silent.
+		state.rounds++
+		isSilent := state.rounds > 1
+		if isSilent && a.HasEnded() {
+			w.forget(a)
 			continue
 		}
 
-		step := kernel.Step{At: s.Executor().Elapsed(), System: s.Name(), Path: p.actor.Path(), Message: "its handler"}
+		if isSilent && !state.pinged {
+			state.pinged = true
+			a.Ping()
+		}
+		if state.rounds > roundsPerTimeout && !state.reported {
+			suspects = append(suspects, a)
+		}
+		w.watched[a] = state
+	}
+
+	if len(suspects) > 0 && !goroutine.Debugged() {
+		w.report(suspects)
+	}
+}
+
+// report reports the suspects that are stuck for a reason of their own.
+func (w *watchdog) report(suspects []*kernel.Actor) {
+	s := w.system
+	slices.SortFunc(suspects, func(a, b *kernel.Actor) int { return strings.Compare(a.Path(), b.Path()) })
+	stacks := readActorStacks()
+	w.takeCheckIns() // The stack of an actor that has just continued shows another handler.
+
+	for _, a := range suspects {
+		address := fmt.Sprintf("%p", a)
+		found, ok := stacks[address]
+		waitsForProgress := found.waitsFor != "" && !stacks.isInCycle(address) // That is back-pressure, not a deadlock.
+		state := w.watched[a]
+		if state.rounds <= roundsPerTimeout || waitsForProgress {
+			continue
+		}
+
+		step := kernel.Step{At: s.Executor().Elapsed(), System: s.Name(), Path: a.Path(), Message: "its handler"}
 		blocked := &kernel.Blocked{Step: step, State: "stack not found"}
 		if ok {
 			blocked = kernel.BlockedIn(step, found.Stack)
+		}
+
+		// On an overloaded machine, an idle actor may not have had its turn to take the ping.
+		isStarved := ok && found.Computing() && blocked.Position == ""
+		if isStarved || a.HasEnded() {
+			continue
 		}
 		if found.waitsFor != "" {
 			blocked.State = "deadlock of full mailboxes with the policy Wait"
 		}
 
-		p.reported = true
-		s.Report(&kernel.Event{Kind: kernel.EventBlocked, Path: p.actor.Path(), Err: w.newError(blocked)})
+		state.reported = true
+		w.watched[a] = state
+		s.Report(&kernel.Event{Kind: kernel.EventBlocked, Path: a.Path(), Err: w.newError(blocked)})
 	}
 }
 

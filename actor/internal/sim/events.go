@@ -54,8 +54,9 @@ func (s *simWaker) Cancel() bool {
 
 // event is a function call that is scheduled for a virtual time.
 type event struct {
-	run   func()
-	token *cancelToken // nil if the event cannot be cancelled
+	run     func()
+	isCheck bool         // see [ordering.holdUntilIdle]
+	token   *cancelToken // nil if the event cannot be cancelled
 }
 
 // cancelToken lets the owner of an event cancel it.

@@ -149,6 +149,11 @@ func (r *exploredRun) stepOnce() bool {
 func (r *exploredRun) step(until time.Duration, resumable func() bool) bool {
 	o := r.ordering
 	o.list()
+	if len(o.choices) == 0 && len(o.held) > 0 && (resumable == nil || !resumable()) {
+		r.releaseHeld()
+		return true
+	}
+
 	idle := len(o.choices) == 0
 	since := o.waitingSince()
 	if resumable != nil && resumable() {

@@ -33,12 +33,14 @@ func (s *story) add(o *ordering, c choice, deviates bool) {
 	switch {
 	case continues && !deviates && isUninterrupted:
 		return
+	case c.kind == eventRuns && o.events[0].isCheck:
+		line.dull = true
 	case c.kind == timePasses:
 		at, _ := o.nextTime()
 		line.text = fmt.Sprintf("time passes until %v", at)
 	case c.actor != nil:
 		a := c.actor.actor
-		isRoutine := !continues && (a.Parent() == nil || a.Phase() == kernel.Starting)
+		isRoutine := !continues && (a.Parent() == nil || a.Phase() == kernel.Starting || c.actor.isCheckNext())
 		line.dull = c.kind == timerExpires || line.text == noTimerDue || isRoutine
 		line.text = nameOf(a) + " " + line.text
 	}

@@ -22,6 +22,7 @@ type ordering struct {
 	search  *orders.Search // nil if the order is not part of a search
 	timers  []*queue       // actors whose timer is due
 	events  []event        // other events that are due
+	held    []event        // see holdUntilIdle
 	choices []choice
 	systems int // number of systems so far
 	replied int // the depth of the step that has ended the test's actor.Call, or 0
@@ -79,6 +80,7 @@ const (
 	aspectTimer                  // its scheduled wake-up
 	aspectWork                   // the context of its calls of actor.Do
 	aspectFamily                 // for a root: its children, which other actors and the test add to
+	aspectStop                   // for a root: how far the stop of its system has come
 	aspectInvariant              // for a root: whatever the invariants of its system read
 )
 
@@ -302,6 +304,7 @@ func (o *ordering) touchOutside() {
 		o.search.Write(o.outsideID, aspectState)
 		if a := o.sim.running; a != nil && a.IsWorker() {
 			queueOf(a.Parent()).read(aspectWork)
+			o.sim.ReadingStop(a.System())
 		}
 	}
 }

@@ -18,6 +18,7 @@ type queue struct {
 	hasServiceTime bool
 	busy           time.Duration    // the sum of the service times so far
 	taken          uint64           // number of messages that have left the backlog
+	pauses         int              // number of times that the current restart has made a sender pause
 	listed         bool             // the actor is in the list congested of its root
 	ready          bool             // the actor is scheduled to take a step
 	stepping       bool             // the actor is taking a step, in which other actors' steps may be nested
@@ -199,7 +200,7 @@ func (q *queue) timePerMessage() time.Duration {
 	if q.hasServiceTime {
 		d = q.serviceTime
 	}
-	if d > 0 && q.IsNextFree() {
+	if d > 0 && q.IsNextFree(q.actor.System()) {
 		return 0
 	}
 	return d
@@ -333,6 +334,8 @@ func (q *queue) endStep(s kernel.StepInProgress, outer *kernel.Actor) {
 	}
 	if q.actor.Phase() == kernel.Restarting {
 		q.releaseInput()
+	} else {
+		q.pauses = 0
 	}
 
 	sim.invariants.endStep(q, s, outer != nil)

@@ -45,6 +45,7 @@ type Simulator struct {
 	closers      []*closer                               // see [queue.OnClose]
 	logSink      stdlog.Sink                             // nil unless the test bench captures package log
 	strays       *strays                                 // nil if logSink is
+	stops        stops                                   // see stop.go
 	closed       bool                                    // the test bench has ended the run
 	waited       bool                                    // a message from outside has been queued behind another one
 	hasSlowActor bool                                    // an actor with its own service time has been spawned
@@ -119,7 +120,7 @@ func (sim *Simulator) Step() bool {
 		return sim.ordering.exploring != nil && sim.ordering.exploring.stepOnce()
 	}
 
-	if len(sim.ready) > 0 && !sim.eventRunsFirst() {
+	if len(sim.ready) > 0 && !sim.eventRunsFirst() && !sim.stopNeedsTime() {
 		sim.stepActor()
 	} else if at, found := sim.events.next(); found {
 		sim.time = at
@@ -265,6 +266,11 @@ func (sim *Simulator) Send(to *kernel.Actor, e kernel.Envelope, s kernel.Sender)
 	}
 	if sim.invariants != nil && sim.invariants.checking != nil {
 		panic("it has sent a message, but may only read")
+	}
+
+	if sim.explored() != nil && e.Signal.IsIdleCheck() {
+		sim.ordering.holdUntilIdle(to, e)
+		return kernel.Accepted
 	}
 
 	sim.ordering.operate()

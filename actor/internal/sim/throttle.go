@@ -26,10 +26,21 @@ func (q *queue) startBarrier(receiver *queue) (isOver func() bool) {
 	end := q.taken + uint64(q.queued)
 	over := false
 	return func() bool {
-		isExempt := q.actor.Phase() == kernel.Restarting && (q != receiver || !q.actor.BacksOff())
-		over = over || q.taken >= end || !q.isCongested() || isExempt
+		over = over || q.taken >= end || !q.isCongested() || q.onlySlowsDown(receiver)
 		return over
 	}
+}
+
+// onlySlowsDown reports whether q is restarting, and a sender to receiver cannot wait for the end of that.
+func (q *queue) onlySlowsDown(receiver *queue) bool {
+	return q.actor.Phase() == kernel.Restarting && (q != receiver || !q.actor.BacksOff())
+}
+
+// pause runs the simulation for a sender that a restart slows down.
+func (sim *Simulator) pause(caller *kernel.Caller) {
+	isOver := false
+	sim.At(kernel.Later(sim.time, kernel.RestartPause), func() { isOver = true })
+	sim.runUntil(func() bool { return isOver || checkExpiry(caller) })
 }
 
 // Throttle runs the simulation for a sender that drives it. The input of a host passes this message, and waits before
@@ -43,26 +54,47 @@ func (q *queue) Throttle(caller *kernel.Caller) (expired bool) {
 	}
 
 	sim.ordering.touchAll()
-	var barriers []func() bool
+	type barrier struct {
+		of     *queue
+		isOver func() bool
+	}
+	var barriers []barrier
 	for _, other := range congested {
 		other.throttling()
 		isOver := other.startBarrier(q)
 		switch {
-		case isOver():
 		case sim.entering != nil && sim.ordering == nil:
-			other.blockInput(sim.entering, isOver)
+			if !isOver() {
+				other.blockInput(sim.entering, isOver)
+			}
 		case !sim.inEvent:
-			barriers = append(barriers, isOver)
+			barriers = append(barriers, barrier{other, isOver})
 		}
 	}
 
-	for _, isOver := range barriers {
-		if !isOver() {
-			sim.runUntil(func() bool { return isOver() || checkExpiry(caller) })
+	var restarting *queue
+	for _, b := range barriers {
+		caller.HeldUpBy(b.of.actor)
+		if !b.isOver() {
+			sim.runUntil(func() bool { return b.isOver() || checkExpiry(caller) })
 			q.resumeSend()
 		}
+		if checkExpiry(caller) {
+			return true
+		}
+		if b.of.onlySlowsDown(q) && b.of.queued-b.of.actor.Capacity() > b.of.pauses {
+			b.of.pauses++
+			restarting = b.of
+		}
 	}
-	return len(barriers) > 0 && checkExpiry(caller)
+
+	if restarting == nil {
+		return false
+	}
+	caller.HeldUpBy(restarting.actor)
+	sim.pause(caller)
+	q.resumeSend()
+	return checkExpiry(caller)
 }
 
 func (q *queue) Owner() *kernel.Actor { return q.actor }
@@ -92,7 +124,7 @@ func (q *queue) Congested(to []kernel.Gauge) []kernel.Gauge {
 		return to
 	}
 	for _, other := range q.congestedQueues() {
-		if other.actor.Phase() != kernel.Restarting {
+		if other.actor.Phase() != kernel.Restarting || !other.actor.BacksOff() {
 			to = append(to, other)
 		}
 	}

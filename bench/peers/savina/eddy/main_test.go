@@ -11,7 +11,7 @@ import (
 func TestProgramsAreCorrectLive(t *testing.T) {
 	for _, b := range suite.All {
 		t.Run(b.Name, func(t *testing.T) {
-			sys := newSystem(b.Name, actor.Live())
+			sys := actor.NewSystem(b.Name, actor.Live())
 			_, err := b.Measure(func() int { return <-start(sys, b.Name) })
 			if err != nil {
 				t.Error(err)
@@ -25,7 +25,7 @@ func TestProgramsAreCorrectSimulated(t *testing.T) {
 	for _, b := range suite.All {
 		t.Run(b.Name, func(t *testing.T) {
 			simulator := actor.NewSimulator(1)
-			sys := newSystem(b.Name, simulator)
+			sys := actor.NewSystem(b.Name, simulator)
 			result := start(sys, b.Name)
 			simulator.Run(time.Second)
 			select {
