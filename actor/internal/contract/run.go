@@ -101,7 +101,7 @@ func Run(seed uint64, o Options) (*History, error) {
 			actor.WithProfileLabels(func() string { return "node" }))
 	}
 
-	if o.Memory && o.Mode == Live { // The watchdog refers to a terminated actor for up to two of its rounds.
+	if o.Memory && o.Mode == Live { // The watchdog refers to a terminated actor until its next round.
 		options = append(options, actor.WithWatchdog(10*time.Millisecond))
 	}
 

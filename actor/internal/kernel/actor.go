@@ -17,13 +17,9 @@ type Actor struct {
 
 	random   *rand.Rand // nil until the actor calls actor.Context.Rand
 	received uint64     // number of messages handled
-	late     int32      // number of outcomes that arrived for requests that were no longer pending
-	maxDepth int32      // largest number of entries that the mailbox has held
-	round    int32      // the round of the watchdog for which the actor has checked in; see checkin.go
+	round    int16      // the round of the watchdog for which the actor has checked in; see checkin.go
 
 	stopRequested bool // the actor has called actor.Context.Stop
-	isWorker      bool // see [Options]
-	isShard       bool // see [Options]
 	isIdler       bool // the incarnation is an Idler
 	hasIdled      bool // nothing has happened since the last call of Idle
 	mayOvertake   bool // the current entry has come from the channel while others are in the overflow queue
@@ -37,8 +33,6 @@ func (a *Actor) init(c typed, sys *System, path string, o Options) {
 	a.inbox = a
 	a.limits = o.Limits.shared()
 	a.typed = c
-	a.isWorker = o.Worker
-	a.isShard = o.Shard
 
 	if sys.watchlist.round != nil {
 		a.round = notCheckedIn
@@ -93,7 +87,7 @@ func (a *Actor) Capacity() int { return int(a.box.capacity) }
 func (a *Actor) Overflow() Overflow { return a.box.overflow }
 
 // IsWorker reports whether the actor runs blocking work for its parent.
-func (a *Actor) IsWorker() bool { return a.isWorker }
+func (a *Actor) IsWorker() bool { return a.box.isWorker }
 
 // MaxWorkers returns the number of workers that the actor may have.
 func (a *Actor) MaxWorkers() int { return int(a.limits.MaxWorkers) }

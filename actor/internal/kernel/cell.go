@@ -77,9 +77,9 @@ func (c *Cell[M, C]) Send(m M, sig *Signal, from *Actor, call *Caller) Delivery 
 		sig = a.hooks.sending(sig, from)
 	}
 
-	// The channel's slots beyond the capacity are reserved for signals. A call also needs the general path if it must
-	// be throttled or turned away.
-	hasSpace := len(c.channel) < int(a.box.capacity) && len(a.box.held) == 0
+	// The channel's slots beyond the capacity are reserved for signals, and with the policy Grow there are none. A call
+	// also needs the general path if it must be throttled or turned away.
+	hasSpace := (a.box.overflow == Grow || len(c.channel) < int(a.box.capacity)) && len(a.box.held) == 0
 	if hasSpace && (call == nil || a.id.sys.admitsFreely()) {
 		select {
 		case c.channel <- typedEnvelope[M]{m, sig}:
@@ -163,7 +163,8 @@ func (c *Cell[M, C]) pump() (Envelope, source) {
 
 		// Messages are handled in bursts, because reading the channel's length for each would slow the senders down.
 		env = <-c.channel
-		for burst := q.burst(len(c.channel)); ; burst-- {
+		length := len(c.channel)
+		for burst := q.burst(length); ; burst-- {
 			if a.box.hasLazyPart() {
 				// Whoever needs a wake-up from took has created the lazy part.
 				q.took()
@@ -173,7 +174,11 @@ func (c *Cell[M, C]) pump() (Envelope, source) {
 				return pack(&env), fromChannel
 			}
 
-			a.checkIn()
+			// Without a backlog, the actor's response to a ping shows the watchdog that it is making progress.
+			if length > 0 || a.round == notCheckedIn {
+				a.checkIn()
+			}
+
 			a.hasIdled = false
 			handling = true
 			if a.hooks == nil {

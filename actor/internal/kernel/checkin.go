@@ -1,11 +1,13 @@
 package kernel
 
+import "math"
+
 // This file is the actors' side of the watchdog. Every live system has one, so it must cost nearly nothing for each
 // message and each spawn, and nothing for an idle actor.
 //
-// The watchdog counts its rounds. An actor checks in before its first handler of a round, so one that keeps working
-// keeps checking in. An actor that falls silent is either idle or stuck, and the watchdog sends it a ping to tell which.
-// An idle actor responds by checking out, and is not watched until its next handler.
+// An actor checks in before its first handler, and the watchdog sends it a ping in its next round. The actor responds
+// by checking out, and is not watched until its next handler. A ping may wait behind a backlog, so the watchdog counts
+// its rounds, and an actor with a backlog checks in again in each. An actor that does neither is stuck.
 //
 // A new actor need not check in for the round in which it was spawned. It is put on a list, which the watchdog empties
 // in its next round. If that list is full, the parent names its children with its own next check-in.
@@ -43,16 +45,19 @@ func (s *System) NewWatchlist() *Watchlist {
 // NextRound makes all actors check in again.
 func (w *Watchlist) NextRound() { w.round.increment() }
 
+// currentRound returns a number that differs from those of the recent rounds, and from notCheckedIn.
+func (w *Watchlist) currentRound() int16 { return int16(len(w.round) & math.MaxInt16) }
+
 // checkIn is called before code of the actor runs. Without a watchdog, both numbers are always 0.
 func (a *Actor) checkIn() {
-	if int32(len(a.id.sys.watchlist.round)) != a.round {
+	if a.id.sys.watchlist.currentRound() != a.round {
 		a.sendCheckIn(false)
 	}
 }
 
 func (a *Actor) sendCheckIn(isIdle bool) {
 	sys := a.id.sys
-	a.round = int32(len(sys.watchlist.round))
+	a.round = sys.watchlist.currentRound()
 	if isIdle {
 		a.round = notCheckedIn
 	}

@@ -132,7 +132,7 @@ func (a *Actor) beginQuery(order stopOrder) {
 	a.queryChildren()
 
 	// The timer of a simulated worker stands for the duration of its work, which the stop has cancelled.
-	if a.isWorker && a.timers != nil {
+	if a.box.isWorker && a.timers != nil {
 		a.expireTimers(Never)
 	}
 }

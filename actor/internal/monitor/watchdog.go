@@ -107,22 +107,20 @@ func (w *watchdog) takeCheckIns() {
 	}
 }
 
-// round pings the actors that have fallen silent, and reports those that stay so.
+// round pings the actors that have checked in, and reports those that have been silent for too long.
 func (w *watchdog) round() {
 	w.takeCheckIns()
 	w.list.NextRound()
 
 	var suspects []*kernel.Actor
 	for a, state := range w.watched {
-		// The first round ends the interval of the check-in, so the second is the first to find an actor silent.
-		state.rounds++
-		isSilent := state.rounds > 1
-		if isSilent && a.HasEnded() {
+		if a.HasEnded() {
 			w.forget(a)
 			continue
 		}
 
-		if isSilent && !state.pinged {
+		state.rounds++
+		if !state.pinged {
 			state.pinged = true
 			a.Ping()
 		}
