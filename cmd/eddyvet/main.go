@@ -1,6 +1,6 @@
 // Command eddyvet reports code that breaks the rules of actors: a handler never blocks, it sees time and randomness
 // only through its Context, and every piece of state has one owner. It also checks the sequential handlers of package
-// task, which own only their local variables, and the uses of decoded values of type any.
+// task, which own only their local variables.
 //
 //	go build -C cmd/eddyvet -o "$PWD/eddyvet" .
 //	go vet -vettool "$PWD/eddyvet" ./...
@@ -63,7 +63,6 @@ import (
 	"eddy/cmd/eddyvet/internal/blocking"
 	"eddy/cmd/eddyvet/internal/capture"
 	"eddy/cmd/eddyvet/internal/clock"
-	"eddy/cmd/eddyvet/internal/decoded"
 	"eddy/cmd/eddyvet/internal/globals"
 	"eddy/cmd/eddyvet/internal/ignore"
 	"eddy/cmd/eddyvet/internal/locals"
@@ -72,8 +71,8 @@ import (
 )
 
 var rules = []*analysis.Analyzer{
-	alias.Analyzer, blocking.Analyzer, capture.Analyzer, clock.Analyzer, decoded.Analyzer, globals.Analyzer,
-	locals.Analyzer, maporder.Analyzer, stdout.Analyzer,
+	alias.Analyzer, blocking.Analyzer, capture.Analyzer, clock.Analyzer, globals.Analyzer, locals.Analyzer,
+	maporder.Analyzer, stdout.Analyzer,
 }
 
 func main() {

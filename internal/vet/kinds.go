@@ -40,7 +40,6 @@ var kinds = []kind{
 	{name: "locals", reason: oneStep, isSuspect: true},
 	{name: "capture", reason: oneStep, isSuspect: true},
 	{name: "alias", reason: oneStep, isSuspect: true},
-	{name: "decoded"},
 	{name: "maporder", isSuspect: true},
 	{name: "random", isSuspect: true},
 	{name: "ids", isSuspect: true, onlyInProcess: true},
