@@ -108,14 +108,14 @@ func TestEachKindOfWarningOfTheRuntimeIsReportedOnce(t *testing.T) {
 	s.Actors.Service = func(n *node.Node) error {
 		n.Log().Warn("the program's own warning")
 		tasks.Handle(n, "topology", func(*tasks.Task, node.None) (node.None, error) { return node.None{}, nil })
-		tasks.Handle(n, "broadcast", func(*tasks.Task, struct{ Message int }) (node.None, error) { return node.None{}, nil })
+		tasks.Handle(n, "broadcast", func(*tasks.Task, struct{ Message bool }) (node.None, error) { return node.None{}, nil })
 		return nil
 	}
 	out := s.Record(t.TempDir(), nil)
 	for _, lines := range [][]string{out.Meta.Actors, stored.Mishaps(out.Meta.Dir), s.Show(nil).Meta.Actors} {
 		const warned = "The runtime warned on n0 and 2 other nodes: "
 		eddytest.ExpectMatches(t, strings.Join(lines, " "),
-			`^`+warned+`a field stays empty[^.]*field: Message, tag: json:"message"\)\. `+warned+`unknown type of message \(type: read[^.]*\.$`)
+			`^`+warned+`refused a request [^.]*type: broadcast[^.]*\)\. `+warned+`unknown type of message \(type: read[^.]*\.$`)
 	}
 }
 

@@ -541,7 +541,7 @@ func (b *bridge) replyError(inbox string, msgID wire.Raw, code int, text string)
 // bodyHeader holds the fields of a body that the bridge reads.
 type bodyHeader struct {
 	Type  string   `json:"type" wire:"required"`
-	MsgID wire.Raw `json:"msg_id"`
+	MsgID wire.Raw `json:"-"`
 }
 
 // parseBody checks that a text is one JSON object, and puts it on one line.
@@ -549,6 +549,19 @@ func parseBody(text []byte) (body []byte, header bodyHeader, err error) {
 	if err := wire.Unmarshal(text, &header); err != nil {
 		return nil, header, err
 	}
+
+	// Unmarshal also accepts a key in another case, but that is not a part of the header.
+	hasType := false
+	jsontext.EachField(text, func(name string, value []byte) {
+		hasType = hasType || name == "type"
+		if name == "msg_id" {
+			header.MsgID = bytes.Clone(value)
+		}
+	})
+	if !hasType {
+		return nil, header, &wire.FieldError{Field: "type", Expected: "a string"}
+	}
+
 	if bytes.ContainsAny(text, "\r\n") {
 		text, err = wire.AppendCompact(nil, text)
 	}

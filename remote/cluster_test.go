@@ -158,6 +158,7 @@ func TestAnyNATSClientSpeaksWithANode(t *testing.T) {
 		`{"type":"read"}`: `{"type":"read_ok","messages":[]}`,
 		"{\n \"msg_id\": \"mine\",\n \"type\": \"read\"\n}": `{"type":"read_ok","messages":[],"in_reply_to":"mine"}`,
 		`{"type":"nonsense","msg_id":7}`:                    `{"type":"error","code":10,"text":"this node does not support messages of type \"nonsense\"","in_reply_to":7}`,
+		`{"type":"read","Type":"init","MSG_ID":7}`:          `{"type":"read_ok","messages":[]}`,
 		`{"type":"broadcast"}`:                              `{"type":"error","code":12,"text":"broadcast: field \"message\" is missing, expected a JSON value"}`,
 	} {
 		m := must(nc.Request("eddy.demo.n1", []byte(body), timeout))(t)

@@ -21,13 +21,12 @@ import (
 //
 // A [Service] usually calls it. An actor may do so later, for example while the reply to init is held (see
 // [Node.HoldInit]). Until then, messages of that type get error 10. Such a late route has the same back-pressure, but
-// [Node.MayWait] and the service's way of decoding fields of type any do not apply to it, and a trace shows its
-// messages as JSON instead of their descriptions.
+// [Node.MayWait] does not apply to it, and a trace shows its messages as JSON instead of their descriptions.
 func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request[Q, R]) M) {
 	shape, err := wire.ShapeOf[Q]()
 	checkRoute(typ, err, to.IsZero(), reflect.TypeFor[M]())
 
-	typed := &typedRoute[Q, R, M]{shape: shape, to: []actor.Ref[M]{to}, wrap: wrap}
+	typed := &typedRoute[Q, R, M]{shape: shape.With(n.anyForm), to: []actor.Ref[M]{to}, wrap: wrap}
 	r := newRoute(typ, reflect.TypeFor[Q](), typed)
 	r.addReceiver(to, to.Path())
 	n.declared.routes.add(r)
@@ -49,7 +48,8 @@ func HandleByKey[Q, R, M any](n *Node, typ string, to actor.Group[M], key func(Q
 		panic("node: route " + typ + ": the function that returns the key is nil")
 	}
 
-	r := newRoute(typ, reflect.TypeFor[Q](), &typedRoute[Q, R, M]{shape: shape, to: to, key: key, wrap: wrap})
+	typed := &typedRoute[Q, R, M]{shape: shape.With(n.anyForm), to: to, key: key, wrap: wrap}
+	r := newRoute(typ, reflect.TypeFor[Q](), typed)
 	for _, shard := range to {
 		r.addReceiver(shard, shard.Path())
 	}

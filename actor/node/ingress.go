@@ -13,7 +13,6 @@ import (
 	"eddy/actor/node/internal/lines"
 	"eddy/actor/node/internal/metrics"
 	"eddy/actor/node/internal/nodelog"
-	"eddy/actor/node/internal/spelling"
 	"eddy/actor/node/wire"
 	"eddy/internal/peer/handover"
 	"eddy/internal/text/jsontext"
@@ -37,7 +36,6 @@ type ingress struct {
 	handOver     *route // leads the polls of an orderly stop to the service; nil if it has no such route
 	initialised  bool
 
-	checkedRoutes   []bool                   // by index, whether the first request has been checked for mistakes
 	loggedUnknown   map[string]bool          // message types without a route that have been logged
 	disagreements   map[string]*disagreement // by peer
 	rejectionBodies map[string]any           // by text, encoded once because a rejection must be cheap
@@ -168,8 +166,6 @@ func (in *ingress) routeRequest(r *route, d *delivery) (err error) {
 
 // decode decodes the fields of a request.
 func (in *ingress) decode(r *route, d *delivery) (body any, err error) {
-	in.checkFirstRequest(r, d)
-
 	body = r.typed.newBody()
 	if _, isNone := body.(*None); isNone { // None has no fields to decode.
 		return body, nil
@@ -178,20 +174,6 @@ func (in *ingress) decode(r *route, d *delivery) (body any, err error) {
 		return nil, Errorf(maelstrom.MalformedRequest, "%s: %v", r.typ, err)
 	}
 	return body, nil
-}
-
-// checkFirstRequest warns of common mistakes in the type of a route's fields, once.
-func (in *ingress) checkFirstRequest(r *route, d *delivery) {
-	for len(in.checkedRoutes) <= r.index {
-		in.checkedRoutes = append(in.checkedRoutes, false)
-	}
-	if in.checkedRoutes[r.index] {
-		return
-	}
-
-	in.checkedRoutes[r.index] = true
-	in.node.warnOfRawAny(r.body)
-	spelling.Warn(in.node.log, r.typ, r.body, d.Body)
 }
 
 // originOf returns what is needed to reply to a request.

@@ -134,7 +134,6 @@ func (in *ingress) prepareNode(init *wire.Message, id string, nodes *roster) {
 	n.rpc = rpcTableRef{table}
 	in.requestTable = kernel.ActorOf(table)
 
-	n.anyWarning = newWarningToken()
 	n.replyWarning = newWarningToken()
 	if in.instruments != nil {
 		in.instruments.SetNode(id)

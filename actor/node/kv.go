@@ -7,6 +7,7 @@ import (
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 
 	"eddy/actor"
+	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/nodestate"
 )
 
@@ -58,19 +59,28 @@ type casFields struct {
 	Create bool `json:"create_if_not_exists,omitzero"`
 }
 
-// readReply is the body of the reply to a read.
-type readReply[V any] struct {
-	Value V `json:"value" wire:"required"`
+// readReply is the body of the reply to a read. The value is decoded in a second step, because null is a valid value
+// for a V of any type, whereas a required field of that type would reject it.
+type readReply struct {
+	Value wire.Raw `json:"value" wire:"required"`
 }
 
 // Read reads the value of a key.
 func Read[M, V any](c *actor.Context[M], kv KV, key any, o KVOptions, wrap func(actor.Answer[V]) M) {
-	sendRequest(c, kv.node, kv.newCall(o, kv.node.newStep("read", readFields{key})), wrapValue(wrap))
+	sendRequest(c, kv.node, kv.newCall(o, newStep("read", readFields{key})), wrapValue(kv, wrap))
 }
 
-// wrapValue returns a function that extracts the value from the reply to a read and passes it to wrap.
-func wrapValue[M, V any](wrap func(actor.Answer[V]) M) func(actor.Answer[readReply[V]]) M {
-	return func(a actor.Answer[readReply[V]]) M { return wrap(actor.Answer[V]{Value: a.Value.Value, Err: a.Err}) }
+// wrapValue returns a function that decodes the value in the reply to a read and passes it to wrap.
+func wrapValue[M, V any](kv KV, wrap func(actor.Answer[V]) M) func(actor.Answer[readReply]) M {
+	return func(reply actor.Answer[readReply]) M {
+		answer := actor.Answer[V]{Err: reply.Err}
+		if raw, isRaw := any(&answer.Value).(*wire.Raw); isRaw {
+			*raw = reply.Value.Value
+		} else if answer.Err == nil {
+			answer.Err = kv.node.Unmarshal(reply.Value.Value, &answer.Value)
+		}
+		return wrap(answer)
+	}
 }
 
 // ReadFresh reads the current value of a key, even from seq-kv, where a plain [Read] may return a stale value. It first
@@ -78,8 +88,8 @@ func wrapValue[M, V any](wrap func(actor.Answer[V]) M) func(actor.Answer[readRep
 // Maelstrom's doc/services.md and src/maelstrom/service.clj). KVOptions.Within is the timeout for both steps together.
 func ReadFresh[M, V any](c *actor.Context[M], kv KV, key any, o KVOptions, wrap func(actor.Answer[V]) M) {
 	write := freshWrite(c, kv)
-	read := kv.node.newStep("read", readFields{key})
-	sendRequest(c, kv.node, kv.newCall(o, write, read), wrapValue(wrap))
+	read := newStep("read", readFields{key})
+	sendRequest(c, kv.node, kv.newCall(o, write, read), wrapValue(kv, wrap))
 }
 
 // Freshen is a read barrier for seq-kv: later calls to [Read] see a state that is at least as recent as the barrier. It
@@ -91,12 +101,12 @@ func Freshen[M any](c *actor.Context[M], kv KV, o KVOptions, wrap func(error) M)
 // freshWrite returns a write of a unique value to this node's own key; see [ReadFresh].
 func freshWrite[M any](c *actor.Context[M], kv KV) step {
 	unique := fmt.Sprintf("%d-%016x", c.Now().UnixNano(), c.Rand().Uint64())
-	return kv.node.newStep("write", writeFields{Key: "eddy-fresh-" + kv.node.id, Value: unique})
+	return newStep("write", writeFields{Key: "eddy-fresh-" + kv.node.id, Value: unique})
 }
 
 // Write sets the value of a key.
 func Write[M any](c *actor.Context[M], kv KV, key, value any, o KVOptions, wrap func(error) M) {
-	sendRequest(c, kv.node, kv.newCall(o, kv.node.newStep("write", writeFields{key, value})), wrapError(wrap))
+	sendRequest(c, kv.node, kv.newCall(o, newStep("write", writeFields{key, value})), wrapError(wrap))
 }
 
 // CompareAndSet changes the value of a key from one value to another. If create is true and the key does not exist, the
@@ -107,7 +117,7 @@ func CompareAndSet[M any](c *actor.Context[M], kv KV, key, from, to any, create 
 		c.After(0, wrap(Errorf(maelstrom.NotSupported, "lww-kv ignores create_if_not_exists")))
 		return
 	}
-	sendRequest(c, kv.node, kv.newCall(o, kv.node.newStep("cas", casFields{key, from, to, create})), wrapError(wrap))
+	sendRequest(c, kv.node, kv.newCall(o, newStep("cas", casFields{key, from, to, create})), wrapError(wrap))
 }
 
 // wrapError returns a function that passes only the error of an empty reply to wrap.
@@ -121,7 +131,7 @@ func Timestamp[M any](c *actor.Context[M], n *Node, o KVOptions, wrap func(actor
 		TS int64 `json:"ts" wire:"required"`
 	}
 	tso := KV{n, nodestate.NewStore(timestampService)}
-	sendRequest(c, n, tso.newCall(o, n.newStep("ts", nil)), func(a actor.Answer[ts]) M {
+	sendRequest(c, n, tso.newCall(o, newStep("ts", nil)), func(a actor.Answer[ts]) M {
 		return wrap(actor.Answer[int64]{Value: a.Value.TS, Err: a.Err})
 	})
 }

@@ -70,7 +70,6 @@ type Node struct {
 	control      schedule.Control // nil unless the node is simulated
 
 	anyForm      wire.AnyForm // see DecodeAny
-	anyWarning   warningToken // see warnOfRawAny; nil once the service has called DecodeAny
 	replyWarning warningToken // see warnOfDiscardedReply
 
 	// These fields carry reports from the actors to the owner of the admitter; see signals.go.
@@ -94,6 +93,7 @@ func newNode(sys *actor.System, log *zap.Logger, tracer *tracing.Tracer, lineMax
 		shared:       nodestate.Share(state),
 		rpc:          rpcTableRef{},
 		declared:     &declarations{routes: newDeclaredRoutes()},
+		anyForm:      wire.AnyStandard,
 		tracer:       tracer,
 		now:          sys.Elapsed,
 		statuses:     make(chan *handover.Status, 1),
@@ -216,7 +216,7 @@ func (n *Node) encode(h wire.Header, fields any, from *actor.Source) Line {
 		}
 	}
 
-	line, err := bodies.AppendMessage(n.anyForm, make([]byte, 0, initialLineCapacity), &h, fields)
+	line, err := bodies.AppendMessage(make([]byte, 0, initialLineCapacity), &h, fields)
 	if err != nil {
 		panic("node: encode " + h.Type + " to " + h.Dest + ": " + err.Error())
 	}

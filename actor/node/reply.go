@@ -107,7 +107,7 @@ func (o *origin) send(to output, typ string, fields any, failed bool, now time.D
 		n.dropReply(o.from, reply, zap.Int64("in_reply_to", o.id))
 		n.replied.report([]entryID{o.entry})
 		if n.recorded { // Record the dropped reply too, because a replay compares all replies.
-			line, _ := bodies.AppendMessage(n.anyForm, nil, &header, fields)
+			line, _ := bodies.AppendMessage(nil, &header, fields)
 			n.Output(line)
 		}
 		return

@@ -300,10 +300,9 @@ func TestInvalidRoutesAreRejected(t *testing.T) {
 			})
 			node.Handle(n, "x", to, func(r noneRequest) message { return message{r} })
 		},
-		"cannot decode node_test.body": func(n *node.Node) {
+		"node_test.body has the tag wire": func(n *node.Node) {
 			type body struct {
-				Embedded struct{} `json:",inline"`
-				Field    int      `json:"field" wire:"required"`
+				Field int `json:"field" wire:"requird"`
 			}
 			type r = node.Request[body, node.None]
 			to := actor.Spawn(n, "a", func(*actor.Context[r]) actor.Actor[r] {

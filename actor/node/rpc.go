@@ -45,7 +45,7 @@ var DefaultRetry = Retry{First: 500 * time.Millisecond, Factor: 2, Max: 4 * time
 //
 // RPC encodes the fields immediately. It panics if they cannot be encoded or the call has no destination.
 func RPC[M, A any](c *actor.Context[M], n *Node, call Call, wrap func(actor.Answer[A]) M) {
-	sendRequest(c, n, newPendingCall(call, n.newStep(call.Type, call.Fields)), wrap)
+	sendRequest(c, n, newPendingCall(call, newStep(call.Type, call.Fields)), wrap)
 }
 
 // sendRequest passes a call to the request table, which enforces its timeout.
@@ -99,8 +99,8 @@ func newPendingCall(call Call, steps ...step) *pendingCall {
 }
 
 // newStep encodes one message of a call. It panics if the fields cannot be encoded.
-func (n *Node) newStep(typ string, fields any) step {
-	encoded, err := bodies.Encode(n.anyForm, fields)
+func newStep(typ string, fields any) step {
+	encoded, err := bodies.Encode(fields)
 	if err != nil {
 		panic("node: encode call of type " + typ + ": " + err.Error())
 	}

@@ -21,6 +21,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/actor/node/wire"
 	"eddy/internal/disk"
 	"eddy/testbench/cluster/service"
 )
@@ -99,11 +100,13 @@ func (m *Message) Int(field string) int64 {
 	return n
 }
 
-// Decode decodes the message's body into body.
+// Decode decodes the message's body into body, as [wire.Unmarshal] does.
 func (m *Message) Decode(body any) error {
-	return json.Unmarshal(m.Data, &struct {
-		Body any `json:"body"`
-	}{body})
+	text, _, err := wire.Member(m.Data, "body")
+	if err != nil {
+		return err
+	}
+	return wire.Unmarshal(text, body)
 }
 
 // New starts a cluster of size nodes, named n0, n1 and so on, that run the given service.

@@ -1,7 +1,10 @@
 package task_test
 
 import (
+	"errors"
 	"fmt"
+	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -17,15 +20,12 @@ import (
 type object = map[string]any
 
 func TestAnyHasTheChosenFormWhereverTheNodeDecodes(t *testing.T) {
-	const raw, standard = "json.RawMessage", "float64"
 	for name, c := range map[string]struct {
-		choose   func(*node.Node)
-		want     string
-		warnings int
+		choose func(*node.Node)
+		want   any
 	}{
-		"neither":     {func(*node.Node) {}, raw, 1},
-		"raw":         {func(n *node.Node) { n.DecodeAny(wire.AnyRaw) }, raw, 0},
-		"recommended": {(*node.Node).UseRecommended, standard, 0},
+		"default": {func(*node.Node) {}, 6.0},
+		"raw":     {func(n *node.Node) { n.DecodeAny(wire.AnyRaw) }, wire.Raw("6")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got []any
@@ -58,55 +58,76 @@ func TestAnyHasTheChosenFormWhereverTheNodeDecodes(t *testing.T) {
 			cluster.Must("n0", `"type":"work","txn":[[6]]`)
 			cluster.Run(time.Second)
 
-			for i, value := range got {
-				_, isRaw := value.(wire.Raw)
-				hasForm := value == 6.0
-				if c.want == raw {
-					hasForm = isRaw
-				}
-				if !hasForm {
-					t.Errorf("value %d is %#v, want a %s", i, value, c.want)
-				}
+			if want := slices.Repeat([]any{c.want}, 5); !reflect.DeepEqual(got, want) {
+				t.Errorf("got %#v, want %#v", got, want)
 			}
-			if len(got) != 5 {
-				t.Errorf("got %d values, want 5", len(got))
-			}
-			if warnings := strings.Count(log.String(), "hold raw JSON"); warnings != c.warnings {
-				t.Errorf("got %d warnings, want %d:\n%s", warnings, c.warnings, log)
+			if log.Len() > 0 {
+				t.Errorf("the log has %s, want nothing", log)
 			}
 		})
 	}
 }
 
-// selfDecoding has a field of type any that the node does not decode.
-type selfDecoding struct{ Value any }
-
-func (*selfDecoding) UnmarshalJSON([]byte) error { return nil }
-
-type withoutDecodedAny struct {
-	Skipped any                 `json:"-"`
-	Own     selfDecoding        `json:"own"`
-	Raw     wire.Raw            `json:"raw"`
-	More    []withoutDecodedAny `json:"more"`
+// lease has no tags, a field whose name is reserved in another case, and types that need options of the JSON library.
+type lease struct {
+	Type  int
+	TTL   time.Duration
+	Hash  [2]byte
+	Notes map[string]any
 }
 
-func TestWarningOfRawJSONNeedsADecodedAny(t *testing.T) {
-	c, log := startLogged(t, func(n *node.Node) error {
-		task.Handle(n, "plain", func(*task.Task, withoutDecodedAny) (node.None, error) { return node.None{}, nil })
-		task.Handle(n, "read", func(t *task.Task, _ node.None) (object, error) {
-			return task.ReadOr(t, n.LinKV(), "k", object{})
+func TestValueMeansTheSameOnEveryPath(t *testing.T) {
+	want := lease{Type: 3, TTL: time.Second, Hash: [2]byte{1, 2}, Notes: object{"by": "a", "none": nil}}
+	var got []lease
+	c := start(t, func(n *node.Node) error {
+		task.Handle(n, "echo", func(_ *task.Task, l lease) (lease, error) { return l, nil })
+		task.Handle(n, "work", func(t *task.Task, request lease) (lease, error) {
+			reply, rpcErr := task.RPC[lease](t, node.Call{Dest: "n1", Type: "echo", Fields: request})
+			writeErr := task.Write(t, n.LinKV(), "k", request)
+			stored, readErr := task.Read[lease](t, n.LinKV(), "k")
+			got = append(got, request, reply, stored)
+			return request, errors.Join(rpcErr, writeErr, readErr)
 		})
 		return nil
 	})
-	c.Stores["lin-kv"]["k"] = `{"a":1}`
 
-	c.Must("n0", `"type":"plain"`)
-	if log.Len() > 0 {
-		t.Errorf("the log has %s, want nothing", log)
+	var reply lease
+	const request = `"Type":3,"type":"work","ttl":1000000000,"hash":[1,2],"notes":{"by":"a","none":null}`
+	if err := c.Must("n0", request).Decode(&reply); err != nil {
+		t.Fatal(err)
 	}
+	if got = append(got, reply); !reflect.DeepEqual(got, slices.Repeat([]lease{want}, 4)) {
+		t.Errorf("got %+v, want %+v four times", got, want)
+	}
+}
 
-	c.Must("n0", `"type":"read"`)
-	wantMatches(t, log.String(), `hold raw JSON.*UseRecommended.*map\[string\]interface`)
+func TestStoredNullIsTheZeroValue(t *testing.T) {
+	var errs []error
+	c := start(t, func(n *node.Node) error {
+		reader := actor.Spawn(n, "reader", func(*actor.Context[any]) actor.Actor[any] {
+			return actor.Func[any](func(c *actor.Context[any], m any) {
+				if result, ok := m.(actor.Answer[*lease]); ok {
+					errs = append(errs, result.Err)
+				} else {
+					node.Read(c, n.LinKV(), "k", node.KVOptions{}, func(a actor.Answer[*lease]) any { return a })
+				}
+			})
+		})
+		task.Handle(n, "work", func(t *task.Task, _ node.None) (node.None, error) {
+			writeErr := task.Write(t, n.LinKV(), "k", (*lease)(nil))
+			_, readErr := task.Read[lease](t, n.LinKV(), "k")
+			errs = append(errs, writeErr, readErr)
+			reader.Send(nil)
+			return node.None{}, nil
+		})
+		return nil
+	})
+
+	c.Must("n0", `"type":"work"`)
+	c.Run(time.Second)
+	if !slices.Equal(errs, []error{nil, nil, nil}) {
+		t.Errorf("the write and the two reads returned %v, want no errors", errs)
+	}
 }
 
 // forwarding returns a service that passes the type work on to n1, which returns its request. B is the type of both.
@@ -153,7 +174,6 @@ func TestHandlerMayEditTheHeaderOfItsMap(t *testing.T) {
 		},
 	} {
 		c := start(t, func(n *node.Node) error {
-			n.UseRecommended()
 			task.Handle(n, "work", func(_ *task.Task, body object) (object, error) { edit(body); return body, nil })
 			return nil
 		})
@@ -175,25 +195,24 @@ func TestReplyMayEmbedTheBodyOfMaelstromsLibrary(t *testing.T) {
 	wantReply(t, c.Call("n0", `"type":"work","echo":0`), `"body":{"type":"work_ok","in_reply_to":1,"echo":0}}`)
 }
 
-func TestOmitemptyFollowsTheChosenForm(t *testing.T) {
+func TestOmitemptyOmitsWhatItDoesInEncodingJSON(t *testing.T) {
 	type optional struct {
 		N int     `json:"n,omitempty"`
 		B bool    `json:"b,omitempty"`
 		P *string `json:"p,omitempty"`
 	}
-	for form, want := range map[wire.AnyForm]string{wire.AnyRaw: `"n":0,"b":false`, wire.AnyStandard: `"p":""`} {
-		c, _ := startLogged(t, func(n *node.Node) error {
-			n.DecodeAny(form)
-			task.Handle(n, "work", func(t *task.Task, _ node.None) (optional, error) {
-				value := optional{P: new(string)}
-				return value, task.Write(t, n.LinKV(), "k", value)
-			})
-			return nil
+	c := start(t, func(n *node.Node) error {
+		task.Handle(n, "work", func(t *task.Task, _ node.None) (optional, error) {
+			value := optional{P: new(string)}
+			return value, task.Write(t, n.LinKV(), "k", value)
 		})
-		wantReply(t, c.Call("n0", `"type":"work"`), `"in_reply_to":1,`+want+`}}`)
-		if got := fmt.Sprint(c.Stores["lin-kv"]); !strings.Contains(got, "{"+want+"}") {
-			t.Errorf("the store has %s, want %s", got, want)
-		}
+		return nil
+	})
+
+	const want = `"p":""`
+	wantReply(t, c.Call("n0", `"type":"work"`), `"in_reply_to":1,`+want+`}}`)
+	if got := fmt.Sprint(c.Stores["lin-kv"]); !strings.Contains(got, "{"+want+"}") {
+		t.Errorf("the store has %s, want %s", got, want)
 	}
 }
 

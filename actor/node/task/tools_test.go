@@ -139,15 +139,6 @@ func TestDeadlineIsLoggedWithTheLineOfTheWait(t *testing.T) {
 	}
 }
 
-func TestMissingTagIsReportedOnce(t *testing.T) {
-	type untagged struct{ N, Other int }
-	_, log := runLogged(t, func(n *node.Node) error {
-		task.Handle(n, "work", func(*task.Task, untagged) (node.None, error) { return node.None{}, nil })
-		return nil
-	}, line("work", 1, 5)+line("work", 2, 5))
-	wantMatches(t, log, `^[^\n]*case-sensitive.*"field":"N".*json:\\"n\\"[^\n]*\n$`)
-}
-
 // loopback is the network of a live node that calls itself. It ends the input after a number of replies to clients.
 type loopback struct {
 	input   *os.File

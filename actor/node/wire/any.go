@@ -3,6 +3,7 @@ package wire
 import (
 	"bytes"
 	stdjson "encoding/json"
+	"math"
 	"strconv"
 )
 
@@ -10,11 +11,12 @@ import (
 type AnyForm uint8
 
 const (
-	// AnyRaw stores a [Raw], even for null. It is the form of [Unmarshal] and of a new [Shape].
+	// AnyRaw stores a [Raw], even for null. A field of type Raw does the same in either form.
 	AnyRaw AnyForm = iota
 	// AnyStandard stores what encoding/json does: nil, a bool, a string, a float64, a []any or a map[string]any. The
 	// exceptions are an integer beyond ±2^53, which a float64 might round, and a number beyond the range of a float64.
 	// These become a [encoding/json.Number], which is encoded again with the same digits.
+	// It is the form of [Unmarshal], of a new [Shape], and of a node.
 	AnyStandard
 )
 
@@ -23,13 +25,22 @@ const maxExactInteger = 1 << 53
 
 // standardNumber returns a valid JSON number in the form [AnyStandard].
 func standardNumber(text []byte) any {
-	if !bytes.ContainsAny(text, ".eE") {
-		if n, fits := parseInteger(text); !fits || n > maxExactInteger || n < -maxExactInteger {
-			return stdjson.Number(text)
-		}
-	}
-	if f, err := strconv.ParseFloat(string(text), 64); err == nil {
+	if f, exact := exactFloat(text); exact {
 		return f
 	}
 	return stdjson.Number(text)
+}
+
+// exactFloat parses a valid JSON number. It returns false if the number is out of range, or is an integer that a
+// float64 might round.
+func exactFloat(text []byte) (f float64, exact bool) {
+	f, err := strconv.ParseFloat(string(text), 64)
+	if err != nil {
+		return 0, false
+	}
+	if math.Abs(f) < maxExactInteger || bytes.ContainsAny(text, ".eE") {
+		return f, true
+	}
+	n, _ := parseInteger(text)
+	return f, n == maxExactInteger || n == -maxExactInteger
 }

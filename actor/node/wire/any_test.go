@@ -26,7 +26,7 @@ func inEveryField(value string) []byte {
 }
 
 func TestStandardFormEqualsThatOfEncodingJSON(t *testing.T) {
-	shape := MustShapeOf[anyFields]().With(AnyStandard)
+	shape := MustShapeOf[anyFields]()
 	for _, value := range []string{
 		`null`, `true`, `false`, `"r\u00e9\n"`, `0`, `-7`, `1.5`, `1e30`,
 		`9007199254740992`, `-9007199254740992`, `[]`, `{}`,
@@ -45,7 +45,7 @@ func TestStandardFormEqualsThatOfEncodingJSON(t *testing.T) {
 			t.Errorf("%s: with a shape, got %#v, want %#v", value, got, want)
 		}
 
-		if err := AnyStandard.Unmarshal(body, &unshaped); err != nil {
+		if err := Unmarshal(body, &unshaped); err != nil {
 			t.Fatalf("%s: without a shape, got %v, want no error", value, err)
 		}
 		if !reflect.DeepEqual(unshaped, want) {
@@ -59,7 +59,7 @@ func TestStandardFormNeverRoundsAnInteger(t *testing.T) {
 		`9007199254740993`, `-9007199254740993`, `1152921504606846976`, `123456789012345678901234567890`, `1e999`,
 	} {
 		var got anyFields
-		if err := AnyStandard.Unmarshal(inEveryField(`[`+number+`]`), &got); err != nil {
+		if err := Unmarshal(inEveryField(`[`+number+`]`), &got); err != nil {
 			t.Fatal(err)
 		}
 
@@ -79,9 +79,24 @@ func TestStandardFormRejectsAnUnpairedSurrogate(t *testing.T) {
 	for _, value := range []string{`["\ud800"]`, `{"\ud800":1}`} {
 		var got anyFields
 		var rejected *FieldError
-		err := AnyStandard.Unmarshal(inEveryField(value), &got)
+		err := Unmarshal(inEveryField(value), &got)
 		if !errors.As(err, &rejected) || rejected.Expected != wholeString {
 			t.Errorf("%s: got %v, want a *FieldError that expects %s", value, err, wholeString)
+		}
+	}
+}
+
+func TestRawFormKeepsTheText(t *testing.T) {
+	for _, value := range []string{`null`, `1.0`, `{"a": 1, "a": 2}`} {
+		var got anyFields
+		if err := MustShapeOf[anyFields]().With(AnyRaw).Unmarshal(inEveryField(value), &got); err != nil {
+			t.Fatal(err)
+		}
+
+		for _, held := range []any{got.Plain, got.List[0][0], got.Map["k"], got.Nested.Plain} {
+			if !reflect.DeepEqual(held, Raw(value)) {
+				t.Errorf("%s: decoded as %#v, want a Raw", value, held)
+			}
 		}
 	}
 }

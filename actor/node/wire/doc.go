@@ -6,7 +6,7 @@
 //
 //   - [Decoder.Decode] splits a line into the fields needed for routing and the raw body.
 //   - [Shape.Unmarshal] decodes the fields of a body into a struct. [Unmarshal] does the same for types that are rarely
-//     used. [AnyForm] selects what a field of type any holds.
+//     used.
 //   - [AppendMessage] encodes a message. Its fields come from a struct, a map, raw JSON, or an [Appender]. [Encode]
 //     encodes fields once so that they can be sent many times.
 //   - [Canonical] returns the canonical form of a value, by which values are compared. [AppendCompact] removes white
@@ -15,6 +15,7 @@
 // # Guarantees
 //
 //   - Decode validates every byte of a line against RFC 8259 and as UTF-8. No input causes a panic.
+//   - A body means what it means to encoding/json. [Shape] and [AppendMessage] list the differences.
 //   - Integers are never rounded. A [Raw] keeps its bytes.
 //   - An error is one line that states what was found, what was expected, and where. Decode also returns the fields
 //     that it read before the error, so that the sender can get a reply.

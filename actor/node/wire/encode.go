@@ -34,10 +34,14 @@ type Lister interface {
 //   - a Raw that holds one JSON object;
 //   - a struct or a map that encodes as a JSON object.
 //
-// A nil slice is encoded as [], a nil map as {}, and a nil Raw inside a struct as null. Objects are validated and their
-// white space is removed; all other bytes are preserved. The fields must not include type, msg_id or in_reply_to, which
-// the header provides. As in encoding/json/v2, the tag option omitempty omits values that are empty in JSON (null, "",
-// [] and {}); use omitzero to omit 0 and false, or see [AnyForm.Marshal].
+// Objects are validated and their white space is removed; all other bytes are preserved. The fields must not include
+// type, msg_id or in_reply_to, which the header provides. A struct or a map is encoded as by encoding/json, with these
+// differences:
+//
+//   - A nil slice or map is encoded as an empty one. A nil Raw inside a struct is null.
+//   - A byte array is encoded in base64, and a slice of a named byte type as a list of numbers.
+//   - A MarshalJSON or MarshalText method with a pointer receiver is called even if the value is not addressable.
+//   - The characters of HTML are not escaped.
 //
 // On error, AppendMessage returns dst unchanged.
 func AppendMessage(dst []byte, h Header, fields any) ([]byte, error) {
@@ -82,7 +86,7 @@ func appendFields(dst []byte, fields any) ([]byte, error) {
 		}
 		return appendObject(dst, f)
 	default:
-		encoded, err := AnyRaw.Marshal(fields)
+		encoded, err := AnyStandard.Marshal(fields)
 		if err != nil {
 			return dst, err
 		}

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"fmt"
+	"reflect"
 	"unicode"
 	"unicode/utf8"
 )
@@ -149,4 +150,56 @@ func describeValue(value []byte) string {
 	default:
 		return fmt.Sprintf("%s %s", kind, near(value, nearBytes))
 	}
+}
+
+// expectedFor describes the JSON values that can be decoded into a Go type.
+func expectedFor(t reflect.Type) string {
+	switch {
+	case t == rawType:
+		return "a JSON value"
+	case t == numberType:
+		return "a number"
+	case decodesItself(t):
+		return valueFor(t, nil)
+	}
+
+	switch t.Kind() {
+	case reflect.Bool:
+		return "true or false"
+	case reflect.String:
+		return "a string"
+	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
+		return fmt.Sprintf("an integer that fits in %d bits, without a fraction or an exponent", t.Bits())
+	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64, reflect.Uintptr:
+		return fmt.Sprintf("a non-negative integer that fits in %d bits, without a fraction or an exponent", t.Bits())
+	case reflect.Float32, reflect.Float64:
+		return fmt.Sprintf("a number that fits in a float%d", t.Bits())
+	case reflect.Slice:
+		if t.Elem().Kind() == reflect.Uint8 {
+			return "bytes in base64 or in an array"
+		}
+		return "an array"
+	case reflect.Array:
+		if t.Elem().Kind() == reflect.Uint8 {
+			return counted(t.Len(), "byte") + " in base64 or in an array"
+		}
+		return "an array of " + counted(t.Len(), "element")
+	case reflect.Map, reflect.Struct:
+		return "an object"
+	case reflect.Pointer:
+		return expectedFor(t.Elem())
+	case reflect.Interface:
+		if t.NumMethod() == 0 {
+			return "a JSON value"
+		}
+	}
+	return fmt.Sprintf("null, because no other JSON value can be decoded into the Go type %s", t)
+}
+
+// counted returns a number followed by a noun in the singular or the plural.
+func counted(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
 }

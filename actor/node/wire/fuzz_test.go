@@ -169,11 +169,11 @@ func FuzzUnmarshal(f *testing.F) {
 			t.Fatalf("Unmarshal = %v, want a *SyntaxError only for an invalid body; valid: %v", gotErr, valid)
 		}
 
-		if loneSurrogate.Match(body) || syntax != nil || string(bytes.TrimSpace(body)) == "null" {
-			// The library rejects unpaired surrogates, and decodes null as an empty struct.
+		if loneSurrogate.Match(body) || syntax != nil {
+			// The library rejects unpaired surrogates.
 			return
 		}
-		wantErr := json.Unmarshal(body, &want, jsontext.AllowDuplicateNames(true))
+		wantErr := json.Unmarshal(body, &want, asEncodingJSON, jsontext.AllowDuplicateNames(true))
 		if (gotErr == nil) != (wantErr == nil) {
 			t.Fatalf("Unmarshal = %v, want an error only if the library has one: %v", gotErr, wantErr)
 		}

@@ -7,7 +7,8 @@ import (
 )
 
 // Member returns the raw value of one key of an object. It skips the other values without decoding them. If the key is
-// duplicated, the last value wins. Member returns the same errors as [Unmarshal].
+// duplicated, the last value wins. The case of the key must match. The error is a *SyntaxError, or a *FieldError if the
+// JSON value is not an object.
 func Member(object Raw, key string) (value Raw, found bool, err error) {
 	return new(Decoder).Member(object, key)
 }

@@ -6,41 +6,42 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-
-	"eddy/actor/node/internal/anyfield"
 )
 
 // Shape is a precomputed plan for decoding the fields of a body into a T. Create it once, where a route is declared,
 // and use it for every message. It is immutable, so any number of goroutines may share it.
 //
-// T is a struct whose fields are named as for encoding/json (`json:"message"`), except that names are case-sensitive.
-// This package adds three rules:
+// A body is decoded as by encoding/json, so a name also matches in another case, and unknown fields are ignored. These
+// are the differences:
 //
-//   - A field with the tag `wire:"required"` must be present. Without the tag, a field that is absent or null gets the
-//     zero value.
-//   - A required field may be null only if its type can represent null as a value, that is, if it is a Raw or an any.
-//   - Integers are decoded exactly or rejected, never rounded. A field of type any receives a Raw, unless
-//     [Shape.With] selects another [AnyForm].
-//
-// Unknown fields are ignored. If a field is duplicated, the last value wins, but all its values must be valid.
+//   - A field of T, or of a struct that T embeds, must be present if it has the tag `wire:"required"`. It may be null
+//     only if it is a Raw or an any.
+//   - An integer is never rounded in a value of type any; see [AnyStandard].
+//   - A string with an unpaired surrogate, and a list whose length differs from that of its Go array, are errors.
+//   - If two keys match one field or map entry, the last value replaces the first, but both must be valid.
+//   - If the name of a field is type, msg_id or in_reply_to in any case, a key with exactly that name hides the other
+//     spellings. So a field named Type gets the key "Type", and the message's type only if there is no such key.
+//   - A byte array is also decoded from base64.
 type Shape[T any] struct {
 	shape shape
 }
 
-// shape is the part of a Shape that does not depend on T. If T is not a plain struct, shape has no fields, and the JSON
-// library decodes the whole value.
+// shape is the part of a Shape that does not depend on T.
 type shape struct {
-	fields []field
-	plain  bool
-	form   AnyForm
+	isStruct bool // T is a struct that does not decode itself
+	plain    bool // this package decodes each field; otherwise the JSON library decodes the whole value
+	fields   []field
+	form     AnyForm
 }
 
+// field is a field of a struct, or of a struct that it embeds.
 type field struct {
-	name     string
-	index    int
-	as       decoding
-	expected string
-	required bool
+	name       string
+	typ        reflect.Type
+	index      int // its position in the struct that declares it
+	as         decoding
+	required   bool
+	likeHeader bool // its name is that of a reserved field, in any case
 }
 
 // decoding selects how a value is decoded into a field.
@@ -60,7 +61,7 @@ const (
 // ShapeOf computes the Shape of T. It returns an error if a field has invalid tags.
 func ShapeOf[T any]() (Shape[T], error) {
 	s, err := shapeOf(reflect.TypeFor[T]())
-	return Shape[T]{s}, err
+	return Shape[T]{s}.With(AnyStandard), err
 }
 
 // MustShapeOf is like ShapeOf, but panics on error. It is for initialising package variables.
@@ -74,17 +75,8 @@ func MustShapeOf[T any]() Shape[T] {
 
 // With returns a Shape that decodes values of type any in the given form.
 func (s Shape[T]) With(form AnyForm) Shape[T] {
-	s.shape.setForm(form, reflect.TypeFor[T]())
+	s.shape.form = form
 	return s
-}
-
-// setForm selects the form for decoding into a type. The standard one makes the library slower for all values, so it is
-// used only where it matters.
-func (s *shape) setForm(form AnyForm, t reflect.Type) {
-	s.form = AnyRaw
-	if form == AnyStandard && anyfield.In(t) {
-		s.form = form
-	}
 }
 
 // Unmarshal decodes a body, or any JSON value, into *into, which it first resets to the zero value.
@@ -97,7 +89,7 @@ func (s Shape[T]) Unmarshal(body []byte, into *T) error {
 
 // Unmarshal is like [Shape.Unmarshal], but computes the shape on each call, so it suits types that are rarely decoded.
 // into must be a non-nil pointer.
-func Unmarshal(body []byte, into any) error { return AnyRaw.Unmarshal(body, into) }
+func Unmarshal(body []byte, into any) error { return AnyStandard.Unmarshal(body, into) }
 
 // Unmarshal is like the function [Unmarshal], but decodes values of type any in the form f.
 func (f AnyForm) Unmarshal(body []byte, into any) error {
@@ -113,7 +105,7 @@ func (f AnyForm) Unmarshal(body []byte, into any) error {
 	if err != nil {
 		return err
 	}
-	s.setForm(f, v.Type().Elem())
+	s.form = f
 	return s.unmarshal(body, v.Elem())
 }
 
@@ -125,51 +117,96 @@ func shapeOf(t reflect.Type) (shape, error) {
 		return shape{}, nil
 	}
 
-	s := shape{plain: true}
-	tagged := false
-	for i := range t.NumField() {
-		f := t.Field(i)
-		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
-		required, err := requiredTag(t, f)
-		if err != nil {
-			return shape{}, err
+	s := shape{isStruct: true, plain: true, fields: make([]field, 0, t.NumField())}
+	// The search is breadth-first, because a field hides those of the same name that are embedded more deeply.
+	structs := append(make([]reflect.Type, 0, 4), t)
+	for i := 0; i < len(structs); i++ {
+		for n := range structs[i].NumField() {
+			embedded, err := s.addField(structs[i], n)
+			if err != nil {
+				return shape{}, err
+			}
+			if embedded != nil && !slices.Contains(structs, embedded) {
+				structs = append(structs, embedded)
+			}
 		}
-		tagged = tagged || required
-		if f.Anonymous || hasUnusualOption(options) {
-			s.plain = false
-		}
-
-		if !f.IsExported() || name == "-" {
-			continue
-		}
-		if name == "" {
-			name = f.Name
-		}
-		s.fields = append(s.fields, field{
-			name:     name,
-			index:    i,
-			as:       decodingOf(f.Type),
-			expected: expectedFor(f.Type),
-			required: required,
-		})
 	}
 
-	switch {
-	case s.plain && len(s.fields) <= maxFields:
-		return s, nil
-	case tagged:
-		return shape{}, fmt.Errorf("cannot decode %s: a struct with required fields must not have embedded fields, "+
-			"json options other than omitempty and omitzero, or more than %d fields", t, maxFields)
-	default:
-		return shape{}, nil
+	if len(s.fields) > maxFields {
+		s.plain = false
+		if slices.ContainsFunc(s.fields[maxFields:], func(f field) bool { return f.required }) {
+			return shape{}, fmt.Errorf("cannot decode %s: only its first %d fields can be required", t, maxFields)
+		}
 	}
+	return s, nil
+}
+
+// addField adds a field of the struct t, unless encoding/json ignores it. If the field is an embedded struct whose own
+// fields count instead, addField returns its type.
+func (s *shape) addField(t reflect.Type, index int) (embedded reflect.Type, err error) {
+	f := t.Field(index)
+	required, err := requiredTag(t, f)
+	tag := f.Tag.Get("json")
+	if err != nil || tag == "-" || !f.IsExported() && !f.Anonymous {
+		return nil, err
+	}
+
+	name, options, _ := strings.Cut(tag, ",")
+	if f.Anonymous || strings.ContainsAny(name, "\\'\"`") || hasUnusualOption(options) {
+		s.plain = false
+	}
+	if name == "" {
+		name = f.Name
+		if embedded := embeddedStruct(f); embedded != nil {
+			if required {
+				return nil, fmt.Errorf("field %s of %s is embedded and required, expected the tag on its own fields",
+					f.Name, t)
+			}
+			return embedded, nil
+		}
+	}
+
+	if slices.ContainsFunc(s.fields, func(earlier field) bool { return earlier.name == name }) {
+		s.plain = false // The library decides which of the two is decoded, if any.
+		return nil, nil
+	}
+	s.fields = append(s.fields, field{
+		name:       name,
+		typ:        f.Type,
+		index:      index,
+		as:         decodingOf(f.Type),
+		required:   required,
+		likeHeader: isLikeHeader(name),
+	})
+	return nil, nil
+}
+
+// embeddedStruct returns the type of the struct that a field embeds, directly or through a pointer, or nil.
+func embeddedStruct(f reflect.StructField) reflect.Type {
+	t := f.Type
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if !f.Anonymous || t.Kind() != reflect.Struct {
+		return nil
+	}
+	return t
+}
+
+// isLikeHeader reports whether a name equals that of a reserved field if case is ignored.
+func isLikeHeader(name string) bool {
+	return strings.EqualFold(name, "type") || strings.EqualFold(name, "msg_id") ||
+		strings.EqualFold(name, "in_reply_to")
 }
 
 // hasUnusualOption reports whether a json tag has an option that only the library implements.
 func hasUnusualOption(options string) bool {
-	return slices.ContainsFunc(strings.Split(options, ","), func(o string) bool {
-		return o != "" && o != "omitempty" && o != "omitzero"
-	})
+	for o := range strings.SplitSeq(options, ",") {
+		if o != "" && o != "omitempty" && o != "omitzero" {
+			return true
+		}
+	}
+	return false
 }
 
 func requiredTag(t reflect.Type, f reflect.StructField) (bool, error) {

@@ -13,20 +13,23 @@ import (
 func (s *shape) unmarshal(body []byte, v reflect.Value) error {
 	v.SetZero()
 	i := jsontext.SkipSpace(body, 0)
-	if !s.plain || i >= len(body) || body[i] != '{' {
-		return s.unmarshalWhole(body, v)
+	if !s.isStruct || i >= len(body) || body[i] != '{' {
+		return s.unmarshalOther(body, v)
 	}
 
 	var seen uint64
 	var fieldErr error // the first field error; reported only if the whole body is valid JSON
+	var hidden hiddenKeys
 	i, f := eachMember(body, i, func(key []byte, start int) (int, fault) {
 		end, f := skipValue(body, start, 1)
-		if n := s.find(key); f == noFault && n >= 0 {
-			err := s.fields[n].decode(body[start:end], v, s.form)
-			if fieldErr == nil {
-				fieldErr = err
-			}
-			seen |= 1 << n
+		n, exact := s.find(key)
+		if f != noFault || n < 0 || !exact && hidden.hides(&s.fields[n], body) {
+			return end, f
+		}
+
+		seen |= 1 << n
+		if fieldErr == nil {
+			fieldErr = s.decodeField(&s.fields[n], body[start:end], v)
 		}
 		return end, f
 	})
@@ -35,55 +38,78 @@ func (s *shape) unmarshal(body []byte, v reflect.Value) error {
 	if f != noFault {
 		return syntaxError(body, i, f)
 	}
+	if fieldErr == nil && !s.plain {
+		object := body[jsontext.SkipSpace(body, 0):]
+		fieldErr = unmarshalWithLibrary("", hidden.removeFrom(object, s), v, s.form)
+	}
 	if fieldErr != nil {
 		return fieldErr
 	}
 	return s.missing(seen)
 }
 
-// unmarshalWhole handles a body that is not an object, or a type that is not a plain struct.
-func (s *shape) unmarshalWhole(body []byte, v reflect.Value) error {
+// unmarshalOther handles a body that is not an object, or a type that is not a struct.
+func (s *shape) unmarshalOther(body []byte, v reflect.Value) error {
 	value, err := validate(body)
-	if err != nil {
+	switch {
+	case err != nil:
 		return err
+	case !s.isStruct:
+		return unmarshalWithLibrary("", value, v, s.form)
+	case string(value) == "null" && s.missing(0) == nil:
+		return nil
 	}
-	if s.plain {
-		return fieldError("", value, "an object")
-	}
-	return unmarshalWithLibrary("", value, v, s.form)
+	return fieldError("", value, "an object")
 }
 
-// find returns the index of the field with the given key, or -1.
-func (s *shape) find(key []byte) int {
+// find returns the index of the field for a key, or -1. It prefers the field that has exactly that name.
+func (s *shape) find(key []byte) (n int, exact bool) {
 	for n := range s.fields {
 		if string(key) == s.fields[n].name {
-			return n
+			return n, true
 		}
 	}
 	if plainKey, escaped := unescapeKey(key); escaped {
 		return s.find(plainKey)
 	}
-	return -1
+
+	for n := range s.fields {
+		if bytes.EqualFold(key, []byte(s.fields[n].name)) {
+			return n, false
+		}
+	}
+	return -1, false
 }
 
 // missing returns an error for the first required field whose bit is not set in seen.
 func (s *shape) missing(seen uint64) error {
 	for n := range s.fields {
 		if f := &s.fields[n]; f.required && seen&(1<<n) == 0 {
-			return fieldError(f.name, nil, f.expected)
+			return f.mismatch(nil)
 		}
 	}
 	return nil
 }
 
-// decode decodes a value that has already been validated into its field of the struct.
-func (f *field) decode(value []byte, into reflect.Value, form AnyForm) error {
-	v := into.Field(f.index)
-	if string(value) == "null" && f.as != asRaw && v.Kind() != reflect.Interface {
+// decodeField handles a value that has already been validated. It stores the value only if the struct is plain.
+func (s *shape) decodeField(f *field, value []byte, into reflect.Value) error {
+	if f.required && string(value) == "null" && f.as != asRaw && f.typ.Kind() != reflect.Interface {
+		return f.mismatch(value)
+	}
+	if !s.plain {
+		return nil
+	}
+	return f.decode(value, into.Field(f.index), s.form)
+}
+
+// mismatch returns the error for a value that does not fit the field. The value is nil if it is missing.
+func (f *field) mismatch(value []byte) error { return fieldError(f.name, value, expectedFor(f.typ)) }
+
+// decode decodes a value that has already been validated into v, which is the field.
+func (f *field) decode(value []byte, v reflect.Value, form AnyForm) error {
+	// The library gets null too, because a type that decodes itself may give it a meaning.
+	if string(value) == "null" && f.as != asRaw && f.as != byLibrary {
 		v.SetZero()
-		if f.required {
-			return fieldError(f.name, value, f.expected)
-		}
 		return nil
 	}
 
@@ -117,15 +143,14 @@ func (f *field) decode(value []byte, into reflect.Value, form AnyForm) error {
 		}
 		fallthrough // The library handles nulls, and describes errors.
 	default:
-		v.SetZero()
 		return unmarshalWithLibrary(f.name, value, v, form)
 	}
-	return fieldError(f.name, value, f.expected)
+	return f.mismatch(value)
 }
 
 func (f *field) decodeString(value []byte, v reflect.Value) error {
 	if value[0] != '"' {
-		return fieldError(f.name, value, f.expected)
+		return f.mismatch(value)
 	}
 
 	text := jsontext.Unquote(value)
@@ -139,7 +164,7 @@ func (f *field) decodeString(value []byte, v reflect.Value) error {
 // decodeRaws splits an array into its elements, which share one copy of the array's text.
 func (f *field) decodeRaws(value []byte, v reflect.Value) error {
 	if value[0] != '[' {
-		return fieldError(f.name, value, f.expected)
+		return f.mismatch(value)
 	}
 
 	text := bytes.Clone(value)

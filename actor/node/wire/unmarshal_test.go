@@ -41,7 +41,7 @@ func TestBodyFillsTheStruct(t *testing.T) {
 		Value: Raw(`{"a": 1.50}`), Values: []Raw{Raw("1"), Raw(`"\u0061"`), Raw("[ ]"), Raw(`{"b":-0}`)},
 		Name: "żó😀\n", Live: true, Small: -128, Big: 9007199254740993, Huge: 1<<64 - 1,
 		Ints: []int64{1, -1 << 63}, Tree: map[string][]int32{"n1": {2, 3}}, Rate: 2.5, Next: &next,
-		Any: Raw(`{"k":[9007199254740993]}`), Number: "1e400", Plain: "p",
+		Any: map[string]any{"k": []any{stdjson.Number("9007199254740993")}}, Number: "1e400", Plain: "p",
 	}
 
 	var got request
@@ -102,15 +102,10 @@ func TestLastDuplicateFieldWins(t *testing.T) {
 func TestNullMeansAbsentExceptForRaw(t *testing.T) {
 	var got request
 	body := `{"value":null,"values":null,"name":null,"live":null,"small":null,"ints":null,"next":null,` +
-		`"number":null,"tree":null}`
+		`"number":null,"tree":null,"any":null}`
 	err := Unmarshal([]byte(body), &got)
 	if want := (request{Value: Raw("null")}); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, %v, want %+v", got, err, want)
-	}
-
-	got = request{}
-	if err := Unmarshal([]byte(`{"value":1,"any":null}`), &got); err != nil || string(got.Any.(Raw)) != "null" {
-		t.Errorf("got %+v, %v, want a raw null in Any", got, err)
 	}
 }
 
@@ -136,14 +131,14 @@ func TestFieldErrorNamesFieldFoundAndExpected(t *testing.T) {
 		{`{"huge":18446744073709551616}`, `field "huge" is the number 18446744073709551616, ` + u64},
 		{`{"values":{}}`, `field "values" is an object, expected an array`},
 		{`{"ints":7}`, `field "ints" is the number 7, expected an array`},
-		{`{"ints":[1,"2"]}`, `field "ints.1" is a string, ` + i64},
+		{`{"ints":[1,"2"]}`, `field "ints.1" is the string "2", ` + i64},
 		{`{"ints":[1,2.0]}`, `field "ints.1" is the number 2.0, ` + i64},
 		{`{"tree":{"n1":[1,[]]}}`, `field "tree.n1.1" is an array, ` + i32},
 		{`{"tree":{"\ud800":[]}}`,
 			`field "tree" is a string with an unpaired surrogate, expected a string without unpaired surrogates`},
-		{`{"rate":"fast"}`, `field "rate" is the string "fast", expected a number`},
+		{`{"rate":"fast"}`, `field "rate" is the string "fast", expected a number that fits in a float64`},
 		{`{"next":1.5}`, `field "next" is the number 1.5, ` + i64},
-		{`{"number":"5"}`, `field "number" is the string "5", expected a number`},
+		{`{"number":"V"}`, `field "number" is the string "V", expected a number`},
 	} {
 		var got request
 		err := Unmarshal([]byte(c.body), &got)
@@ -174,6 +169,131 @@ func TestRequiredFieldMayNotBeNull(t *testing.T) {
 	var got add
 	if err := Unmarshal([]byte(`{"delta":0,"node":0}`), &got); err != nil {
 		t.Errorf("got %v for zeros, want no error", err)
+	}
+}
+
+func TestRequiredWorksInEveryStruct(t *testing.T) {
+	type delta struct {
+		Delta int `wire:"required"`
+	}
+	type embeds struct {
+		withHeader
+		delta
+	}
+	type quotes struct {
+		Delta int  `wire:"required"`
+		Live  bool `json:"live,string"`
+	}
+
+	for _, into := range []any{new(delta), new(embeds), new(quotes)} {
+		err := Unmarshal([]byte(`{"type":"add","delta":5}`), into)
+		if got := reflect.ValueOf(into).Elem().FieldByName("Delta").Int(); err != nil || got != 5 {
+			t.Errorf("%T: got %d, %v, want 5", into, got, err)
+		}
+
+		for body, want := range map[string]string{
+			`{"type":"add"}`: `field "Delta" is missing`,
+			`{"DELTA":null}`: `field "Delta" is null`,
+			`null`:           `the value is null`,
+		} {
+			if err := Unmarshal([]byte(body), into); err == nil || !strings.HasPrefix(err.Error(), want) {
+				t.Errorf("%T: %s: got %v, want an error that begins with %s", into, body, err, want)
+			}
+		}
+	}
+}
+
+func TestKeysInDifferentCasesAreEqualKeys(t *testing.T) {
+	type fields struct {
+		N int
+		M map[string]int
+	}
+	const members = `"N":1,"M":{"a":1},"n":null,"m":{"b":2}`
+	var got struct {
+		fields
+		Nested fields
+	}
+	want := fields{M: map[string]int{"b": 2}}
+
+	if err := Unmarshal([]byte(`{`+members+`,"nested":{`+members+`}}`), &got); err != nil {
+		t.Fatal(err)
+	}
+	if !reflect.DeepEqual(got.fields, want) || !reflect.DeepEqual(got.Nested, want) {
+		t.Errorf("got %+v, want %+v twice", got, want)
+	}
+}
+
+func TestHeaderIsKeptApartFromFieldsInAnotherCase(t *testing.T) {
+	type plain struct{ Type, Msg_ID int }
+	type embeds struct{ plain }
+	type header struct {
+		Type string `json:"type"`
+	}
+
+	for _, body := range []string{
+		`{"type":"vote","msg_id":1,"Type":2,"Msg_ID":3}`,
+		`{"Msg_ID":3,"Type":2,"type":"vote","msg_id":1}`,
+	} {
+		for _, want := range []any{plain{2, 3}, embeds{plain{2, 3}}, header{"vote"}} {
+			got := reflect.New(reflect.TypeOf(want))
+			if err := Unmarshal([]byte(body), got.Interface()); err != nil || got.Elem().Interface() != want {
+				t.Errorf("%s: got %+v, %v, want %+v", body, got.Elem(), err, want)
+			}
+		}
+	}
+
+	var untagged struct{ Type string }
+	if err := Unmarshal([]byte(`{"type":"vote"}`), &untagged); err != nil || untagged.Type != "vote" {
+		t.Errorf("got %q, %v, want the type of the message", untagged.Type, err)
+	}
+}
+
+// flawed has a field that only the lenient attempt of the library decodes.
+type flawed[T any] struct {
+	Slip int `json:"slip,omitEmpty"`
+	V    T   `json:"v"`
+}
+
+// errorsFor returns the errors for a value in the field "v", without and with a flaw in the struct.
+func errorsFor[T any](value string) []error {
+	body := []byte(` {"slip":1, "v": ` + value + `}`)
+	type sound struct {
+		V T `json:"v"`
+	}
+	return []error{Unmarshal(body, new(sound)), Unmarshal(body, new(flawed[T]))}
+}
+
+func TestErrorGivesTheTrueReason(t *testing.T) {
+	const i64 = "an integer that fits in 64 bits, without a fraction or an exponent"
+	const option = `, because the field's tag has the option "string"`
+	const never = "expected null, because no other JSON value can be decoded into the Go type "
+
+	type numbers = map[string]stdjson.Number
+
+	for want, errs := range map[string][]error{
+		`"v" is an array of 3 elements, expected an array of 2 elements`:         errorsFor[[2]int](`[1,2,3]`),
+		`"v.1" is an array of 1 element, expected an array of 2 elements`:        errorsFor[[][2]any](`[[1,2],[3 ]]`),
+		`"v" is an array of 0 elements, expected 2 bytes in base64 or in`:        errorsFor[[2]byte](`[]`),
+		`"v" is the string "AQID", expected 2 bytes in base64 or in`:             errorsFor[[2]byte](`"AQID"`),
+		`"v" is the string "!", expected bytes in base64 or in an array (i`:      errorsFor[[]byte](`"!"`),
+		`"v.0" is the string "1s", expected ` + i64:                              errorsFor[[]time.Duration](`["1s"]`),
+		`"v" is the number 1e39, expected a number that fits in a float32`:       errorsFor[float32](`1e39`),
+		`"v" is the number 1e999, expected a number that fits in a float64`:      errorsFor[float64](`1e999`),
+		`"v.a" is true, expected a number`:                                       errorsFor[numbers](`{"a":true}`),
+		`"v" is an object with the key "a", expected each key to be ` + i64:      errorsFor[map[int]int](`{"a":2}`),
+		`"v.n" is the number 5, expected a string that contains ` + i64 + option: errorsFor[quoted](`{"n":5}`),
+		`"v.n" is the string "a", expected a string that contains ` + i64:        errorsFor[quoted](`{"n":"a"}`),
+		`"v.0" is the string "a", ` + never + "error":                            errorsFor[[]error](`["a"]`),
+		`"v" is the number 1, ` + never + "chan int":                             errorsFor[chan int](`1`),
+		`"v.0" is the string "noon", expected a value for time.Time (parsing`:    errorsFor[[]time.Time](`["noon"]`),
+		`"v.0" is an array, expected a value for wire.itself (JSON value must`:   errorsFor[[]itself](`[[1]]`),
+		`"v.1" is a string with an unpaired surrogate`:                           errorsFor[[]string](`["","\ud800"]`),
+	} {
+		for i, err := range errs {
+			if err == nil || !strings.HasPrefix(err.Error(), "field "+want) {
+				t.Errorf("struct %d:\n got %v\nwant field %s", i, err, want)
+			}
+		}
 	}
 }
 
@@ -252,9 +372,8 @@ func TestInvalidShapeIsRejected(t *testing.T) {
 	type private struct {
 		a int `wire:"required"`
 	}
-	type both struct {
-		inner
-		B int `wire:"required"`
+	type whole struct {
+		inner `wire:"required"`
 	}
 	_ = private{}.a
 
@@ -265,8 +384,7 @@ func TestInvalidShapeIsRejected(t *testing.T) {
 		{new(typo), `field A of wire.typo has the tag wire:"requird", expected wire:"required" or none`},
 		{new(never), `field A of wire.never is required but never decoded, expected an exported field with a name`},
 		{new(private), `field a of wire.private is required but never decoded, expected an exported field with a name`},
-		{new(both), `cannot decode wire.both: a struct with required fields must not have embedded fields, ` +
-			`json options other than omitempty and omitzero, or more than 64 fields`},
+		{new(whole), `field inner of wire.whole is required but never decoded, expected an exported field with a name`},
 		{typo{}, `a body must be decoded into a pointer, not into wire.typo`},
 		{(*typo)(nil), `a body cannot be decoded into a nil pointer`},
 		{nil, `a body must be decoded into a pointer, not into <nil>`},

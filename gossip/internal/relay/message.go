@@ -70,7 +70,7 @@ func (q Query) AppendFields(dst []byte) []byte {
 // Summary is the reply to the [Query] with the same ID.
 type Summary struct {
 	ID       int64  `json:"id"`
-	Count    int    `json:"count"`              // the query's Count, or the length of the log if that is less
-	Restored int    `json:"restored,omitempty"` // length of the log when the sender started, if that was recently
+	Count    int    `json:"count"`    // the query's Count, or the length of the log if that is less
+	Restored int    `json:"restored"` // length of the log when the sender started, if that was recently
 	Sketch   string `json:"sketch"`
 }

@@ -8,10 +8,10 @@ import (
 	"eddy/internal/text/jsontext"
 )
 
-// AppendMessage is [wire.AppendMessage] in the node's form, but fields may also be a whole body, such as a map that a
-// request or a reply was decoded into; see [withoutHeader]. The type of h changes if such a body is an error reply.
-func AppendMessage(form wire.AnyForm, dst []byte, h *wire.Header, fields any) ([]byte, error) {
-	fields, err := inChosenForm(form, fields)
+// AppendMessage is [wire.AppendMessage], but fields may also be a whole body, such as a map that a request or a reply
+// was decoded into; see [withoutHeader]. The type of h changes if such a body is an error reply.
+func AppendMessage(dst []byte, h *wire.Header, fields any) ([]byte, error) {
+	fields, err := marshal(fields)
 	if err != nil {
 		return dst, fmt.Errorf("message of type %q cannot be encoded: %w", h.Type, err)
 	}
@@ -31,9 +31,9 @@ func AppendMessage(form wire.AnyForm, dst []byte, h *wire.Header, fields any) ([
 	return wire.AppendMessage(dst, *h, payload)
 }
 
-// Encode is [wire.Encode] in the node's form for the fields of a request, which may also be a whole body.
-func Encode(form wire.AnyForm, fields any) (wire.Encoded, error) {
-	fields, err := inChosenForm(form, fields)
+// Encode is [wire.Encode] for the fields of a request, which may also be a whole body.
+func Encode(fields any) (wire.Encoded, error) {
+	fields, err := marshal(fields)
 	if err != nil {
 		return nil, fmt.Errorf("fields cannot be encoded: %w", err)
 	}
@@ -47,16 +47,13 @@ func Encode(form wire.AnyForm, fields any) (wire.Encoded, error) {
 	return encoded, err
 }
 
-// inChosenForm encodes a struct or a map if the node has chosen [wire.AnyStandard]. It returns other fields unchanged.
-func inChosenForm(form wire.AnyForm, fields any) (any, error) {
+// marshal encodes a struct or a map, so that a whole body is not encoded twice. It returns other fields unchanged.
+func marshal(fields any) (any, error) {
 	switch fields.(type) {
 	case nil, wire.Appender, wire.Raw:
 		return fields, nil
 	}
-	if form != wire.AnyStandard {
-		return fields, nil
-	}
-	return form.Marshal(fields)
+	return wire.AnyStandard.Marshal(fields)
 }
 
 // withoutHeader encodes a body without its type, msg_id and in_reply_to, and returns the type as JSON, or "". ok is
@@ -65,7 +62,7 @@ func inChosenForm(form wire.AnyForm, fields any) (any, error) {
 // Only a reply or a body with a type has its header replaced. In other fields, a msg_id is a mistake: the sender
 // expects a reply that the node would not deliver.
 func withoutHeader(body any) (payload wire.Raw, typ string, ok bool) {
-	object, err := wire.AnyRaw.Marshal(body)
+	object, err := wire.AnyStandard.Marshal(body)
 	if err != nil {
 		return nil, "", false
 	}
