@@ -305,7 +305,6 @@ func (a *sharingActor) Receive(_ *actor.Context[any], m any) {
 
 func sharingNode(interval func() time.Duration) node.Service {
 	return func(n *node.Node) error {
-		n.UseRecommended()
 		set := actor.Spawn(n, "set", func(*actor.Context[any]) actor.Actor[any] {
 			return &sharingActor{node: n, interval: interval}
 		})

@@ -88,7 +88,7 @@ func newCRDTCounter(
 		departure: departure{ledger: handover.NewLedger(n.ID(), n.IDs())},
 	}
 	r.links = link.NewSet[crdtMessage](c, timerRetryLinks{}, link.Spec[linkCommand, peerSilent]{
-		Node: n, Options: []actor.Option{actor.WhenFull(actor.Reject)}, Open: r.openLink,
+		Node: n, Open: r.openLink,
 		OnReport: func(peer int, _ peerSilent) { r.replica.silent(peer) },
 		Resync:   func(peer, _ int) { r.replica.resync(peer) },
 	})

@@ -20,7 +20,7 @@ type request struct{ node.Request[body, body] }
 func Service(n *node.Node) error {
 	to := actor.Spawn(n, "echo", func(*actor.Context[request]) actor.Actor[request] {
 		return actor.Func[request](func(_ *actor.Context[request], r request) { r.Reply(r.Body) })
-	}, actor.Capacity(256))
+	}, actor.Capacity(256), actor.WhenFull(actor.Reject))
 	node.Route[request](n, "echo", to)
 	return nil
 }

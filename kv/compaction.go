@@ -165,7 +165,7 @@ func (r *replica) compactConcurrently(c *actor.Context[message]) {
 		r.hasSnapshotter = true
 		r.snapshotter = actor.Spawn(c, "snapshotter", func(*actor.Context[snapshotOrder]) actor.Actor[snapshotOrder] {
 			return snapshotter{r.config}
-		}, actor.Restarts(0, 0))
+		}, actor.WhenFull(actor.Reject), actor.Restarts(0, 0))
 	}
 
 	s.compaction.due = false

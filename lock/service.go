@@ -129,7 +129,7 @@ func Service(config Config) node.Service {
 
 		to := actor.Spawn(n, "locks", func(*actor.Context[message]) actor.Actor[message] {
 			return &locks{log: log, config: config, held: map[string]sighting{}}
-		})
+		}, actor.WhenFull(actor.Reject))
 		node.Route[acquireRequest](n, "acquire", to)
 		node.Route[renewRequest](n, "renew", to)
 		node.Route[releaseRequest](n, "release", to)

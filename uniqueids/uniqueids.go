@@ -133,7 +133,7 @@ func (c Config) serve(n *node.Node) error {
 			start = 0
 		}
 		return &counter{prefix: fmt.Sprintf("%s-%016x-", n.ID(), start)}
-	}, actor.Capacity(mailbox))
+	}, actor.Capacity(mailbox), actor.WhenFull(actor.Reject))
 	node.Route[request](n, "generate", to)
 	node.Route[handOver](n, handover.Type, to)
 	return nil

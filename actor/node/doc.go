@@ -4,7 +4,7 @@
 // Package [eddy/actor/node/task] adds sequential request handlers, which are the simplest way to write a node. A
 // service whose actors receive the requests directly needs only these names:
 //
-//   - A [Service] spawns the actors of a [Node] and declares its routes. It begins with [Node.UseRecommended].
+//   - A [Service] spawns the actors of a [Node] and declares its routes.
 //   - [Route] and [Handle] deliver messages of one type to an actor, each as a [Request] that the actor replies to.
 //     [HandleByKey] delivers them to the shard that owns their key.
 //   - [Node.Send] sends a message to another node, and [RPC] sends a request whose reply arrives as a message.
@@ -13,7 +13,6 @@
 // A minimal node looks like this:
 //
 //	node.Run(func(n *node.Node) error {
-//		n.UseRecommended()
 //		to := actor.Spawn(n, "echo", newEcho)
 //		node.Handle(n, "echo", to, func(r node.Request[body, body]) message { ... })
 //		return nil

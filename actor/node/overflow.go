@@ -13,12 +13,15 @@ const (
 	Grow       Overflow = "grow"
 )
 
-// Option returns the actor option that selects this policy.
+// Option returns the actor option that selects this policy. The zero Overflow selects the default, [actor.Grow].
 func (o Overflow) Option() actor.Option {
-	policies := map[Overflow]actor.Overflow{
-		DropNewest: actor.DropNewest,
-		DropOldest: actor.DropOldest,
-		Grow:       actor.Grow,
+	switch o {
+	case Reject:
+		return actor.WhenFull(actor.Reject)
+	case DropNewest:
+		return actor.WhenFull(actor.DropNewest)
+	case DropOldest:
+		return actor.WhenFull(actor.DropOldest)
 	}
-	return actor.WhenFull(policies[o])
+	return actor.WhenFull(actor.Grow)
 }

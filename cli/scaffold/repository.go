@@ -6,11 +6,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"os/exec"
 	"regexp"
-	"slices"
 	"strings"
 )
 
@@ -110,20 +108,10 @@ func (r *repository) fetch(module string) (mod []byte, commit string, err error)
 		err = fmt.Errorf("--eddy %s: its go.mod does not declare the module %s", r.Path, module)
 	}
 	if err == nil && !suitsStarters(os.DirFS(download.Dir)) {
-		err = fmt.Errorf("--eddy %s@%s is too old for this starter, which calls Node.UseRecommended: "+
-			"give a later commit, such as the one that this program was built from", r.Path, r.Revision)
+		err = fmt.Errorf("--eddy %s@%s %s: give a later commit, such as the one that this program was built from",
+			r.Path, r.Revision, tooOld)
 	}
 	return mod, cmp.Or(download.Origin.Hash, r.Revision), err
-}
-
-// suitsStarters reports whether Eddy's source declares Node.UseRecommended, which is the latest addition that the
-// starters need. Compiling the project would be a complete check, but takes minutes.
-func suitsStarters(source fs.FS) bool {
-	names, _ := fs.Glob(source, "actor/node/*.go")
-	return slices.ContainsFunc(names, func(name string) bool {
-		text, _ := fs.ReadFile(source, name)
-		return bytes.Contains(text, []byte("*Node) UseRecommended("))
-	})
 }
 
 // runGo runs the go command in a directory, and returns its output. The repository may be private, so the command

@@ -311,6 +311,10 @@ func (s *page) requireEddy() error {
 	if s.GoVersion == "" {
 		return fmt.Errorf("%s: the go directive is missing", filepath.Join(s.Checkout, "go.mod"))
 	}
+	if !suitsStarters(os.DirFS(s.Checkout)) {
+		return fmt.Errorf("Eddy's source in %s %s: update it with git pull, or give a later one with --eddy",
+			s.Checkout, tooOld)
+	}
 
 	vetDir := cmdline.Shell([]string{filepath.Join(s.Checkout, "cmd", "eddyvet")})
 	s.BuildVet = "go build -C " + vetDir + ` -o "$PWD/eddyvet" .`

@@ -39,7 +39,6 @@ func (m answered) handle(_ *asker, c *actor.Context[question]) {
 func Example_ask() {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", simulator)
-	sys.DefaultOverflow(actor.Grow)
 	counter := actor.Spawn(sys, "counter", newCounter)
 	counter.Send(add{42})
 	silent := actor.Spawn(sys, "silent", func(*actor.Context[message]) actor.Actor[message] {

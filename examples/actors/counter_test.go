@@ -28,7 +28,6 @@ func newCounter(*actor.Context[message]) actor.Actor[message] { return &counter{
 
 func Example_counter() {
 	sys := actor.NewSystem("n1", actor.Live())
-	sys.DefaultOverflow(actor.Grow)
 	counter := actor.Spawn(sys, "counter", newCounter)
 	counter.Send(add{40})
 	counter.Send(add{2})

@@ -11,7 +11,6 @@ import (
 // play is a system of two actors that knows nothing of its executor.
 func play(on actor.Executor) *actor.System {
 	sys := actor.NewSystem("n1", on)
-	sys.DefaultOverflow(actor.Grow)
 	counter := actor.Spawn(sys, "counter", newCounter)
 	actor.SpawnTicker[message](sys, "ticker", 10*time.Millisecond, add{1}, counter)
 	return sys

@@ -27,7 +27,6 @@ func Example_fullMailbox() {
 // The shop sends far more jobs than the capacity of the printer's mailbox. All arrive, even if the system stops early.
 func Example_burst() {
 	sys := actor.NewSystem("n1", actor.Live(), actor.WithStopInReverse())
-	sys.DefaultOverflow(actor.Grow)
 	printer := actor.Spawn(sys, "printer", func(*actor.Context[int]) actor.Actor[int] {
 		printed := 0
 		return actor.Func[int](func(_ *actor.Context[int], job int) {

@@ -33,7 +33,6 @@ func parent(c *actor.Context[actor.Ended]) actor.Actor[actor.Ended] {
 func Example_supervision() {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", simulator)
-	sys.DefaultOverflow(actor.Grow)
 	actor.Spawn(sys, "parent", parent)
 	simulator.Run(time.Second)
 	// Output:

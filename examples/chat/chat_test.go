@@ -62,7 +62,6 @@ func newGuest(name string) actor.Constructor[line] {
 func Example() {
 	simulator := actor.NewSimulator(1) // actor.Live() runs the same room
 	sys := actor.NewSystem("chat", simulator)
-	sys.DefaultOverflow(actor.Grow)
 	lobby := actor.Spawn(sys, "room", func(*actor.Context[message]) actor.Actor[message] { return &room{} })
 	ann, bob := actor.Spawn(sys, "ann", newGuest("ann")), actor.Spawn(sys, "bob", newGuest("bob"))
 	for _, m := range []message{join{"ann", ann}, join{"bob", bob}, say{"bob", "hello"}, left{"bob"}, join{"bob", bob}} {

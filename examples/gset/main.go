@@ -66,7 +66,6 @@ func (tick) handle(s *set, _ *actor.Context[message]) {
 
 // serve spawns the actor and a ticker, and declares the handlers.
 func serve(n *node.Node) error {
-	n.UseRecommended()
 	owner := actor.Spawn(n, "set", func(*actor.Context[message]) actor.Actor[message] {
 		return &set{node: n, seen: map[int64]bool{}}
 	})

@@ -64,7 +64,6 @@ func Example() {
 
 	report := make(chan string, 2)
 	sys := actor.NewSystem("jobs", actor.Live())
-	sys.DefaultOverflow(actor.Grow)
 	jobs := actor.Spawn(sys, "queue", func(*actor.Context[message]) actor.Actor[message] { return &queue{report} },
 		actor.Workers(4))
 	for _, name := range []string{"a.txt", "missing.txt"} {

@@ -130,7 +130,6 @@ func (a *account) Receive(c *actor.Context[message], m message) {
 func main() {
 	simulator := actor.NewSimulator(1) // actor.Live() runs the same actors
 	sys := actor.NewSystem("bank", simulator)
-	sys.DefaultOverflow(actor.Grow) // The bank must not reject idle, nor the ledger a statement.
 	ledger := actor.Spawn(sys, "ledger", func(*actor.Context[statement]) actor.Actor[statement] {
 		return actor.Func[statement](func(c *actor.Context[statement], s statement) { fmt.Println(c.Elapsed(), s.key, s.amounts) })
 	})

@@ -25,7 +25,6 @@ func Example() {
 // start starts a bank whose ledger calls record.
 func start(on actor.Executor, record func(statement), options ...actor.Option) (*actor.System, actor.Ref[message]) {
 	sys := actor.NewSystem("bank", on)
-	sys.DefaultOverflow(actor.Grow)
 	ledger := actor.Spawn(sys, "ledger", func(*actor.Context[statement]) actor.Actor[statement] {
 		return actor.Func[statement](func(_ *actor.Context[statement], s statement) { record(s) })
 	})

@@ -58,7 +58,6 @@ func lookup(t *task.Task, s shelf) (found, error) {
 }
 
 func serve(n *node.Node) error {
-	n.UseRecommended()
 	owner := actor.Spawn(n, "library", func(*actor.Context[count]) actor.Actor[count] {
 		return library{"Eliot": int64(100 * len(n.ID()))}
 	})

@@ -37,7 +37,6 @@ func (r requestVote) handle(v *voter) {
 }
 
 func serveVotes(n *node.Node) error {
-	n.UseRecommended()
 	owner := actor.Spawn(n, "voter", func(*actor.Context[message]) actor.Actor[message] { return &voter{} })
 	node.Route[requestVote](n, "request_vote", owner)
 	return nil

@@ -90,7 +90,6 @@ func gather(t *task.Task, shards actor.Group[message], keys []string, commits ma
 }
 
 func serve(n *node.Node) error {
-	n.UseRecommended()
 	shards := actor.SpawnShards(n, "log", newShard, actor.Shards(4))
 	node.HandleByKey(n, "send", shards, func(r record) string { return r.Key },
 		func(r node.Request[record, map[string]int]) message { return send{r} })

@@ -39,7 +39,6 @@ type tickets struct{ ahead int }
 // serve builds the node. lin-kv holds the highest number that any node has taken. A node that needs numbers raises it,
 // and then owns the numbers in between.
 func (config tickets) serve(n *node.Node) error {
-	n.UseRecommended()
 	reserved := actor.Spawn(n, "counter", func(*actor.Context[message]) actor.Actor[message] { return &counter{} })
 	ahead := int64(config.ahead)
 	task.Handle(n, "take", func(t *task.Task, _ node.None) (ticket, error) {

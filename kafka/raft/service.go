@@ -28,7 +28,7 @@ func (c Config) serve(n *node.Node) error {
 
 	to := actor.Spawn(n, "kafka", func(*actor.Context[message]) actor.Actor[message] {
 		return &broker{replica: replica, timeout: c.Raft.ClientTimeout}
-	}, actor.Capacity(mailboxCapacity))
+	}, actor.Capacity(mailboxCapacity), actor.WhenFull(actor.Reject))
 
 	node.Route[send](n, "send", to)
 	node.Route[poll](n, "poll", to)

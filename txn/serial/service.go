@@ -43,7 +43,7 @@ func serveChunks(n *node.Node, config Config) {
 
 	to := actor.Spawn(n, "transactor", func(c *actor.Context[message]) actor.Actor[message] {
 		return newTransactor(c, n, config)
-	}, actor.Capacity(mailboxCapacity))
+	}, actor.Capacity(mailboxCapacity), actor.WhenFull(actor.Reject))
 	node.Route[txnRequest](n, "txn", to)
 	node.Route[handOver](n, handover.Type, to)
 }

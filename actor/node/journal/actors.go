@@ -5,6 +5,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/limits"
 )
 
@@ -28,17 +29,24 @@ type refs struct {
 func spawnActors(n *node.Node, o Options, d volume, h Header) refs {
 	const actorCount = 3
 	users := newUsers(d, actorCount)
+
+	// The writer and the keeper get one job at a time. The reader gets as many as the program asks for.
+	whenReadsQueue := actor.Grow
+	if nodestate.Of(n).RetriesReads {
+		whenReadsQueue = actor.Reject
+	}
+
 	return refs{
 		writer: actor.Spawn(n, "journal", func(*actor.Context[job]) actor.Actor[job] {
 			latency := cmp.Or(o.SyncLatency, syncLatencyDefault)
 			return &writer{node: n, volume: d, users: users, latency: latency, bug: o.Bug}
-		}, actor.Restarts(0, 0)),
+		}, actor.Restarts(0, 0), actor.WhenFull(actor.Reject)),
 		keeper: actor.Spawn(n, "journal-segments", func(*actor.Context[changeRequest]) actor.Actor[changeRequest] {
 			return &keeper{node: n, volume: d, users: users, header: h}
-		}, actor.Restarts(0, 0)),
+		}, actor.Restarts(0, 0), actor.WhenFull(actor.Reject)),
 		reader: actor.Spawn(n, "journal-records", func(*actor.Context[reading]) actor.Actor[reading] {
 			return &recordReader{volume: d, users: users}
-		}, actor.Restarts(0, 0), actor.Capacity(limits.JournalReads.Get())),
+		}, actor.Restarts(0, 0), actor.Capacity(limits.JournalReads.Get()), actor.WhenFull(whenReadsQueue)),
 	}
 }
 

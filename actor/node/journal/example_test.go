@@ -35,7 +35,6 @@ func newShard(*actor.Context[count]) actor.Actor[count] {
 }
 
 func serveVisits(n *node.Node, dir string) error {
-	n.UseRecommended()
 	// A shard that restarted would have lost its state, so a panic terminates the node.
 	shards := actor.SpawnShards(n, "pages", newShard, actor.Restarts(0, 0))
 	j, err := journal.Load[request](n, journal.Options{Dir: dir, Holds: "visits", Format: 1},

@@ -60,7 +60,7 @@ func handlersOf(n *node.Node) actor.Ref[message] {
 	if state.Handlers == nil {
 		state.Handlers = actor.Spawn(n, actorpath.Handlers, func(c *actor.Context[message]) actor.Actor[message] {
 			return newHost(c, n)
-		}, actor.Capacity(mailboxCapacity))
+		}, actor.Capacity(mailboxCapacity), actor.WhenFull(actor.Grow))
 	}
 	return state.Handlers.(actor.Ref[message])
 }
@@ -111,11 +111,7 @@ func (r *request[Q, R]) fail(h *host, err error) {
 // replyError returns the error to reply with. Package node would report an actor's rejection as definite, but the
 // handler may have had other effects before it.
 func replyError(err error) error {
-	switch {
-	case errors.Is(err, actor.ErrFull):
-		return node.Errorf(maelstrom.Crash,
-			"%v; a service whose actors should absorb bursts calls UseRecommended or DefaultOverflow(actor.Grow)", err)
-	case errors.Is(err, actor.ErrStopped):
+	if errors.Is(err, actor.ErrFull) || errors.Is(err, actor.ErrStopped) {
 		return node.Errorf(maelstrom.Crash, "%v", err)
 	}
 	return err

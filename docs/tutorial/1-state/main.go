@@ -46,7 +46,6 @@ func (m list) handle(s *store, _ *actor.Context[message]) { m.reply.Send(values{
 
 // serve spawns the actor, and declares the handlers.
 func serve(n *node.Node) error {
-	n.UseRecommended()
 	owner := actor.Spawn(n, "store", func(*actor.Context[message]) actor.Actor[message] { return &store{} })
 	task.Handle(n, "topology", func(*task.Task, node.None) (node.None, error) { return node.None{}, nil })
 	task.Handle(n, "broadcast", func(t *task.Task, v value) (node.None, error) {

@@ -89,7 +89,6 @@ func (s *store) send(neighbour string, v int64) {
 // serve spawns the actor, and declares the handlers.
 func serve(copies int) node.Service {
 	return func(n *node.Node) error {
-		n.UseRecommended()
 		owner := actor.Spawn(n, "store", func(*actor.Context[message]) actor.Actor[message] {
 			return &store{node: n, copies: copies, seen: map[int64]bool{}}
 		})

@@ -99,7 +99,6 @@ func (s *store) send(c *actor.Context[message], neighbour string, v int64) {
 
 // serve spawns the actor, and declares the handlers.
 func serve(n *node.Node) error {
-	n.UseRecommended()
 	owner := actor.Spawn(n, "store", func(*actor.Context[message]) actor.Actor[message] {
 		return &store{node: n, seen: map[int64]bool{}}
 	})

@@ -158,7 +158,6 @@ func star(n *node.Node) []string {
 // serve spawns the store, and declares the handlers.
 func serve(interval time.Duration, useStar bool) node.Service {
 	return func(n *node.Node) error {
-		n.UseRecommended()
 		owner := actor.Spawn(n, "store", func(*actor.Context[message]) actor.Actor[message] {
 			return &store{node: n, interval: interval, seen: map[int64]bool{}}
 		})

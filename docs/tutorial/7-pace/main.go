@@ -184,7 +184,6 @@ func (s *store) untilBeat(now time.Duration) time.Duration {
 // serve spawns the actor and a ticker, and declares the handlers.
 func serve(window time.Duration) node.Service {
 	return func(n *node.Node) error {
-		n.UseRecommended()
 		owner := actor.Spawn(n, "store", func(*actor.Context[message]) actor.Actor[message] {
 			s := &store{node: n, window: window, seen: map[int64]bool{}}
 			for i, id := range n.IDs() {

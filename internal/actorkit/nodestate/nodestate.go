@@ -25,6 +25,9 @@ type State struct {
 	LineMax int
 	// Margin returns how long before its sender's timeout a request has its deadline.
 	Margin func(timeout time.Duration) time.Duration
+	// RetriesReads reports whether the service retries the reads that its journal rejects. The mailbox of the journal's
+	// reader then does not grow.
+	RetriesReads bool
 	// Log is the logger of the runtime, whose warnings appear in the report of a run.
 	Log *zap.Logger
 	// TraceDecision writes a decision to the trace. It is nil if the node is not traced.

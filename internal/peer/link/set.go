@@ -65,6 +65,10 @@ const noDeadline = math.MaxInt64
 // never fails its owner, which would lose the owner's data.
 var supervision = []actor.Option{actor.Restarts(32, 10*time.Second), actor.Backoff(5*time.Millisecond, time.Second)}
 
+// defaultMailbox applies unless [Spec.Options] choose another policy. A link recovers from a rejected command, and its
+// backlog must not hold up the node's input.
+var defaultMailbox = []actor.Option{actor.WhenFull(actor.Reject)}
+
 // NewSet returns an empty set of links that belongs to the calling actor. When that actor receives the message retry,
 // it must call [Set.Retry].
 func NewSet[M, C, R any](c *actor.Context[M], retry M, spec Spec[C, R]) *Set[M, C, R] {
@@ -104,7 +108,7 @@ func (s *Set[M, C, R]) spawn(key int) *handle[C, R] {
 	}
 
 	name := cmp.Or(s.spec.Name, "link") + "/" + peer
-	ref := actor.Spawn(s.c, name, newActor, slices.Concat(supervision, s.spec.Options)...)
+	ref := actor.Spawn(s.c, name, newActor, slices.Concat(supervision, defaultMailbox, s.spec.Options)...)
 	s.links[key] = &handle[C, R]{key: key, ref: ref}
 	return s.links[key]
 }

@@ -4,6 +4,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/durable"
 	"eddy/kafka/internal/exchange"
 	"eddy/kafka/internal/history"
@@ -69,6 +70,7 @@ func Open(n *node.Node, config Config) (*Storage, error) {
 	}
 	d.loadedWrites = make(map[int64]int64)
 	var err error
+	nodestate.Of(n).RetriesReads = true // See [replica.finishRead].
 	d.journal, err = journal.Load[mailbox.Message](n, o, func(at journal.Position, text []byte) error {
 		m, err := decodeItemHeader(text)
 		if err != nil {

@@ -34,7 +34,6 @@ type echoBody struct {
 // the body, and compares it with the stored one. see receives every body that a handler gets.
 func proxy[Body any](see func(any)) node.Service {
 	return func(n *node.Node) error {
-		n.UseRecommended()
 		later := n.IDs()[slices.Index(n.IDs(), n.ID())+1:]
 		task.Handle(n, "echo", func(t *task.Task, body Body) (reply Body, err error) {
 			see(body)

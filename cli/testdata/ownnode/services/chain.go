@@ -94,7 +94,6 @@ func (l *link) Receive(c *actor.Context[event], e event) {
 //	trims        the set forgets its oldest value when it learns the value 60
 func Chain(mistake string) node.Service {
 	return func(n *node.Node) error {
-		n.UseRecommended()
 		set, restarts := owner{mistake: mistake, held: []int{}}, 1000
 		if mistake == "crash" {
 			restarts = 0

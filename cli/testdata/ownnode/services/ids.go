@@ -53,7 +53,6 @@ func (s *clockShard) Receive(c *actor.Context[readClock], m readClock) {
 // shows the order in which they ran. Each shard calls work first.
 func clockIDs(work func()) node.Service {
 	return func(n *node.Node) error {
-		n.UseRecommended()
 		shards := actor.SpawnShards(n, "ids", func(*actor.Context[readClock]) actor.Actor[readClock] {
 			return &clockShard{node: n, work: work}
 		}, actor.Shards(3))

@@ -60,7 +60,6 @@ type (
 // echo returns a service whose shards call work with the number of requests that they have handled.
 func echo(work func(handled int), options ...actor.Option) node.Service {
 	return func(n *node.Node) error {
-		n.UseRecommended()
 		shards := actor.SpawnShards(n, "echo", func(*actor.Context[echoRequest]) actor.Actor[echoRequest] {
 			handled := 0
 			return actor.Func[echoRequest](func(_ *actor.Context[echoRequest], r echoRequest) {
@@ -139,7 +138,6 @@ func (s *shard) list(set map[int]bool) []int {
 
 func set(unruly bool) node.Service {
 	return func(n *node.Node) error {
-		n.UseRecommended()
 		shards := actor.SpawnShards(n, "set", func(*actor.Context[message]) actor.Actor[message] {
 			return &shard{node: n, unruly: unruly, held: make(map[int]bool)}
 		}, actor.Shards(3))
