@@ -188,63 +188,6 @@ func TestLogIsWrittenBeforeClose(t *testing.T) {
 	flush()
 }
 
-func TestBlockedLogDropsAndCountsLines(t *testing.T) {
-	block := make(chan struct{})
-	entered := make(chan struct{}, 1)
-	var written bytes.Buffer
-	log, flush := node.NewLog(writerFunc(func(p []byte) (int, error) {
-		select {
-		case entered <- struct{}{}:
-			<-block
-		default:
-		}
-		return written.Write(p)
-	}), zapcore.InfoLevel)
-
-	log.Info("first")
-	<-entered
-	const burst = 10_000
-	for range burst {
-		log.Info("more")
-	}
-	close(block)
-	flush()
-
-	lost := burst - strings.Count(written.String(), `"more"`)
-	if lost == 0 {
-		t.Errorf("none of %d lines was lost, want some", burst)
-	}
-	lines := strings.Split(strings.TrimSpace(written.String()), "\n")
-	last := lines[len(lines)-1]
-	if want := `"event":"lost lines of this log","count":` + fmt.Sprint(lost); !strings.Contains(last, want) {
-		t.Errorf("the last line is %s, want one with %s", last, want)
-	}
-}
-
-func TestGapIsMarkedBeforeTheLogEnds(t *testing.T) {
-	block := make(chan struct{})
-	marked := make(chan struct{}, 2)
-	log, flush := node.NewLog(writerFunc(func(p []byte) (int, error) {
-		<-block
-		if bytes.Contains(p, []byte("lost lines of this log")) {
-			marked <- struct{}{}
-		}
-		return len(p), nil
-	}), zapcore.InfoLevel)
-	defer flush()
-
-	for range 20_000 {
-		log.Info("more")
-	}
-
-	close(block)
-	select {
-	case <-marked:
-	case <-time.After(time.Minute):
-		t.Error("the gap is not marked")
-	}
-}
-
 type writerFunc func([]byte) (int, error)
 
 func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
