@@ -18,10 +18,12 @@ type admitter struct {
 	queues     *queueReader
 	preInit    preInitQueue
 	report     overloadReport
+	output     *watchedOutput // nil unless the node is live, and its options state no client timeout
 
 	// These fields are set when the service has returned.
 	lanes   [][]*admission.Route // by the index of a route, one for each of its actors
 	replies *admission.Route     // leads to the request table
+	quota   *admission.Quota     // shared by all routes; nil unless the service has set nodestate.State.OpenMax
 
 	awaitsCheck bool // a timer will check the ledger; see [admitterSlot.lend]
 
@@ -48,6 +50,7 @@ func newAdmitter(in *ingress, wake func()) *admitter {
 	queues := &queueReader{
 		sys:    kernel.SystemOf(in.node.System),
 		stdout: kernel.ActorOf(in.node.output).Queue(),
+		ledger: in.ledger,
 		wake:   wake,
 	}
 	queues.controller = admission.New(queues)
@@ -93,12 +96,19 @@ func (a *admitter) receiveInit(m *wire.Message, line []byte, now time.Duration) 
 func (a *admitter) start() {
 	declared := a.in.node.declared
 	a.replies = a.controller.AddRoute("", a.in.requestTable)
+	if limit := a.in.node.state().OpenMax; limit > 0 {
+		a.quota = &admission.Quota{Limit: limit}
+	}
 	a.addLanes()
 
 	// The option overrides the service's declaration in both directions; see [Options.ClientTimeout].
 	a.queues.rejects = declared.rejectsOverload
 	if timeout := a.in.clientTimeout; timeout != 0 {
 		a.queues.rejects = timeout > 0
+	}
+	onlyAssumesTimeout := !a.queues.rejects && a.in.node.clientsWait()
+	if onlyAssumesTimeout && a.output != nil {
+		go a.output.watch(a.in.node.noTimeout)
 	}
 	a.controller.Start(a.in.limits.timeout, a.in.limits.clientBudget, a.queues.rejects)
 
@@ -121,9 +131,16 @@ func (a *admitter) addLanes() {
 		}
 		a.lanes = append(a.lanes, lanes)
 
-		if a.in.node.declared.mayWait(r.typ) {
-			for _, lane := range lanes {
+		mayWait := a.in.node.declared.mayWait(r.typ)
+		r.quota = a.quota
+		if r.quota == nil || mayWait {
+			r.quota = &admission.Quota{Limit: admission.MaxOpen}
+		}
+		for _, lane := range lanes {
+			if mayWait {
 				lane.Exempt()
+			} else {
+				lane.LimitBy(r.quota)
 			}
 		}
 	}

@@ -83,7 +83,6 @@ func (r *rig) start(o node.Options, service func(n *node.Node)) {
 	r.logs = logs
 	o.Log = zap.New(core)
 	serve := func(n *node.Node) error {
-		n.DefaultOverflow(actor.Grow)
 		service(n)
 		return nil
 	}

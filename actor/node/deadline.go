@@ -15,11 +15,18 @@ const (
 	// deadlineMargin is how long before the sender's timeout a request has its deadline, unless the service is one of
 	// Eddy's; see package deadline.
 	deadlineMargin = 200 * time.Millisecond
+	// endlessBudget is the time that a request has if no client is waiting. It is finite, so that a program can still
+	// calculate with the deadline.
+	endlessBudget = 10 * 365 * 24 * time.Hour
 )
 
+// clientsWait reports whether the node's clients may have timeouts. That is ruled out from the start by a negative
+// [Options.ClientTimeout], and later by [watchedOutput.watch]. Any goroutine may call it.
+func (n *Node) clientsWait() bool { return !isClosed(n.noTimeout) }
+
 // AnswerWithin sets the reply timeout, which should be how long clients wait for a reply. The default is 5 s. The node
-// drops later replies, because Maelstrom stops reading from a node that writes to a closed client. Only a [Service] may
-// call it.
+// drops later replies, because Maelstrom stops reading from a node that writes to a closed client. It has no effect if no
+// client is waiting; see [Options.ClientTimeout]. Only a [Service] may call it.
 //
 // The timeout is counted from when the node reads the request; without [Node.RejectOverload], from when the requests
 // before it have reached the actors. The node cannot measure how long the request spent in the pipe, for example while
@@ -32,8 +39,8 @@ func (n *Node) AnswerWithin(client time.Duration) { n.replyTimeout = client - re
 // count.
 //
 // The deadline is 200 ms before the timeout of [Node.AnswerWithin]. For a client's request, it is 200 ms before
-// [Options.ClientTimeout] if that is shorter. A request gets at least half of that timeout. An actor that keeps a
-// request can set a timer:
+// [Options.ClientTimeout] if that is shorter. A request gets at least half of that timeout. If the input is a regular
+// file, or the client timeout is none, the deadline is ten years away. An actor that keeps a request can set a timer:
 //
 //	c.After(r.Deadline()-c.Elapsed(), expired{id})
 func (r Request[Q, R]) Deadline() time.Duration { return r.origin.deadline }
@@ -58,6 +65,9 @@ func limitsOf(n *Node, clientTimeout time.Duration) timeLimits {
 	if clientTimeout > 0 {
 		limits.timeout = min(limits.timeout, max(clientTimeout-replyMargin, clientTimeout/2))
 		limits.clientBudget = min(limits.clientBudget, budget(clientTimeout))
+	} else if clientTimeout < 0 {
+		limits.clientBudget = endlessBudget
+		limits.peerBudget = endlessBudget
 	}
 	return limits
 }

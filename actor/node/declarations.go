@@ -16,9 +16,8 @@ type declarations struct {
 
 // RejectOverload declares that the node's clients have timeouts. The node then replies with error 11 to a client's
 // request that it cannot serve in time, before the request has any effect, so that it goes on serving as many as it
-// can. Without this call, or [Options.ClientTimeout], an overloaded node slows down its input instead, which suits a
-// file. To pipe a long file into a node that makes this call, set EDDY_CLIENT_TIMEOUT=none. Only a [Service] may call
-// it.
+// can. Without this call, or [Options.ClientTimeout], an overloaded node slows down its input instead. The call has
+// no effect if the input is a regular file, or with EDDY_CLIENT_TIMEOUT=none. Only a [Service] may call it.
 func (n *Node) RejectOverload() { n.declared.rejectsOverload = true }
 
 // MayWait declares that requests of the given types wait on purpose, like a long poll, a barrier or the acquisition of

@@ -33,7 +33,8 @@
 //     with error 12, to an unknown type with error 10, and to a request whose handler panics with error 13. It logs
 //     each of these in one line.
 //   - The node never replies to a message without a msg_id, or to a client that has timed out. After such a reply,
-//     Maelstrom would ignore this node.
+//     Maelstrom would ignore this node. If no client is waiting, as when the input is a regular file, no request is
+//     late; see [Options.ClientTimeout].
 //   - It encodes each line once, keeps integers exact, and never writes partial lines.
 //
 // # Overload
@@ -67,6 +68,9 @@
 // Handing over data, draining mailboxes, stopping actors and flushing output each take up to [Options.DrainFor], which
 // is 5 s by default. An actor that sends a message every few milliseconds looks busy, and can make the drain last that
 // long.
+//
+// If no client is waiting, the exit waits for the reader of the output without a limit, and the drain goes on until
+// open requests have had no reply for three times DrainFor. Options.Stop ends both waits.
 //
 // However the node exits, even because an actor has failed, a request to which no actor has replied gets error 13, and
 // a client's request that still waits for init or for admission gets error 11. A peer that calls with a [Retry] tries
@@ -121,7 +125,8 @@
 //  1. The hand-over closes the admitter to new requests, and polls the service until its peers have its data
 //     (orderlyStop.step in exit_handover.go). The node must go on reading its peers' replies, so each step borrows the
 //     admitter. The last step keeps it, which ends the reading.
-//  2. The drain polls the actors until they are idle (drainer.step in exit_drain.go).
+//  2. The drain polls the actors until they are idle (drainer.step in exit_drain.go). If no client is waiting,
+//     patientexit.go extends this phase and the last.
 //  3. The actors stop (liveExit.stopActors).
 //  4. The ledger sends an error for each request that is still open (admitter.failRemaining in exit_substitute.go).
 //     From the first phase on, it also does so for a client that would otherwise time out.
@@ -185,7 +190,7 @@
 //	observed.go      what it records for the test bench; simlog.go takes the lines of packages log and slog
 //	record.go        records a live node; replay.go replays it
 //	rpc.go           calls to other nodes; table.go is the actor rpc, and kv.go has the key-value services
-//	deadline.go      the time that a request has
+//	deadline.go      the time that a request has; watchedoutput.go notices a reader that cannot be Maelstrom
 //	overload.go      explains to users why the input waits
 //	agreement.go     compares the cluster's settings with those of peers
 //	settings.go      the service's other settings; overflow.go has the policies of mailboxes as a setting

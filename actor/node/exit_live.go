@@ -19,6 +19,7 @@ type liveExit struct {
 	signals *inputSignals
 	timeout time.Duration // for each phase; see Options.DrainFor
 
+	patient *patientExit
 	drained chan *admitter // receives the admitter when the drain has ended
 }
 
@@ -110,6 +111,7 @@ func (x *liveExit) drain(a *admitter, cause drainCause) {
 	d := newDrainer(x.output, x.node.now(), x.timeout, cause)
 	interval := 10 * time.Microsecond
 	for !d.step(a, awaitActors) {
+		d.deadline = x.patient.drainDeadline(a.in, d.deadline)
 		time.Sleep(interval)
 		interval = min(2*interval, maxDrainPollInterval)
 	}
@@ -151,6 +153,7 @@ func (x *liveExit) stopActors() error {
 	}
 
 	x.failOpenRequests()
+	x.patient.awaitReader()
 	return errors.Join(err, terminate(x.output, x.timeout))
 }
 

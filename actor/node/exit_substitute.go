@@ -21,6 +21,10 @@ import (
 // from the beginning of the exit. It acts after a request's deadline, so that an actor's own timeout comes first. It
 // leaves the requests of peers open, because a reply to a peer is never too late.
 func (in *ingress) failOverdue() {
+	if !in.node.clientsWait() {
+		return
+	}
+
 	timeout := in.limits.timeout
 	overdue := in.node.now() - max(timeout-replyMargin/2, timeout*3/4)
 	in.ledger.fail(func(e *ledgerEntry) bool { return e.arrived <= overdue && wire.IsClient(e.from) })

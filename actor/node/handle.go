@@ -6,6 +6,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
+	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/actorpath"
 )
@@ -81,6 +82,7 @@ type route struct {
 	index     int          // its position in the routeTable
 	body      reflect.Type // the type of a request's fields
 	typed     routeSteps
+	quota     *admission.Quota // counts its requests in the ledger; set by the admitter
 
 	// These lists have an element for each shard, or only one.
 	receivers []*kernel.Actor

@@ -48,6 +48,10 @@ type ingress struct {
 const maxLoggedUnknownTypes = 64
 
 func newIngress(n *Node, l *ledger, service Service, reader *Reader, clientTimeout time.Duration) *ingress {
+	if clientTimeout < 0 {
+		close(n.noTimeout)
+	}
+
 	recorder, _ := kernel.SystemOf(n.System).Executor().(inputRecorder)
 	return &ingress{
 		node:          n,
@@ -155,7 +159,7 @@ func (in *ingress) routeRequest(r *route, d *delivery) (err error) {
 	// not leave the node.
 	var t tie
 	if o.wantsReply && r.typ != handover.Type {
-		o.entry, t = in.ledger.add(&o, r.typ, r.paths[shard])
+		o.entry, t = in.ledger.add(&o, r.typ, r.paths[shard], r.quota)
 		// If send panics, dispatch needs the entry to remove it.
 		d.entry = o.entry
 	}

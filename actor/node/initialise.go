@@ -84,7 +84,7 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 		// The ledger lists init, so that an exit fails it if the service holds the reply. It must not expire there,
 		// because init has a longer timeout than other requests.
 		n.initReply.arrived = kernel.Never
-		n.initReply.entry, _ = in.ledger.add(n.initReply, "init", "")
+		n.initReply.entry, _ = in.ledger.add(n.initReply, "init", "", nil)
 	}
 	entry := n.initReply.entry
 

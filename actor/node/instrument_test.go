@@ -29,7 +29,7 @@ func runInstrumented(t *testing.T, name string) (rejected int, log string) {
 	sent := make(chan struct{})
 	ref := actor.Spawn(sys, "set", func(*actor.Context[int]) actor.Actor[int] {
 		return actor.Func[int](func(*actor.Context[int], int) { <-sent })
-	})
+	}, actor.WhenFull(actor.Reject))
 	for i := range actor.DefaultCapacity / 2 {
 		if ref.Send(i) != actor.Accepted {
 			rejected++

@@ -8,6 +8,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
+	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
 )
@@ -24,6 +25,8 @@ type ledger struct {
 	checked time.Duration // the time of the last call of check
 	serial  uint32        // identifies the latest request
 	logged  int           // the number of clients' requests that have timed out without a reply
+
+	finished uint64 // the number of requests that have been removed
 }
 
 // ledgerEntry is a request that waits for its reply.
@@ -32,8 +35,9 @@ type ledgerEntry struct {
 	serial    uint32     // 0 if the entry is not in use
 	from, typ string
 	msgID     int64
-	receiver  string        // the path of the actor to which it was routed; empty for init
-	arrived   time.Duration // kernel.Never for init, which has a longer timeout than other requests
+	receiver  string           // the path of the actor to which it was routed; empty for init
+	arrived   time.Duration    // kernel.Never for init, which has a longer timeout than other requests
+	quota     *admission.Quota // counts the request; nil unless it is from a client
 }
 
 // entryID identifies a request in a ledger. The zero entryID identifies none.
@@ -57,8 +61,9 @@ func newLedger(n *Node, stdout actor.Ref[Line]) *ledger {
 	return &ledger{node: n, send: func(l Line) { stdout.SendFrom(l, admitted{}) }}
 }
 
-// add adds a request that waits for a reply. A nil ledger, which a replay has, only makes its tie.
-func (l *ledger) add(o *origin, typ, receiver string) (entryID, kernel.Tie) {
+// add adds a request that waits for a reply. A nil ledger, which a replay has, only makes its tie. quota is nil
+// for init, and for a route that the admitter has not seen yet.
+func (l *ledger) add(o *origin, typ, receiver string, quota *admission.Quota) (entryID, kernel.Tie) {
 	if l == nil {
 		return entryID{}, kernel.NextTie(kernel.Tie{})
 	}
@@ -78,6 +83,10 @@ func (l *ledger) add(o *origin, typ, receiver string) (entryID, kernel.Tie) {
 		msgID:    o.id,
 		receiver: receiver,
 		arrived:  o.arrived,
+	}
+	if quota != nil && wire.IsClient(o.from) {
+		e.quota = quota
+		quota.Open++
 	}
 	return entryID{index + 1, l.serial}, e.tie
 }
@@ -117,6 +126,10 @@ func (l *ledger) remove(id entryID) {
 	}
 
 	l.entries[index].serial = 0
+	if quota := l.entries[index].quota; quota != nil {
+		quota.Open--
+	}
+	l.finished++
 	l.free = append(l.free, index)
 }
 
@@ -138,13 +151,16 @@ func (l *ledger) check() {
 }
 
 // expire removes the requests that arrived before the given time, and logs those of clients. A peer may retransmit a
-// request and expect only one reply.
+// request and expect only one reply. A client's request does not expire unless clients have timeouts.
 func (l *ledger) expire(before time.Duration) {
 	for id, e := range l.open {
 		if e.arrived >= before {
 			continue
 		}
 		if wire.IsClient(e.from) {
+			if !l.node.clientsWait() {
+				continue
+			}
 			l.log(e)
 		}
 		l.abandon(id)

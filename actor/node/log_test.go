@@ -116,7 +116,7 @@ func TestWarningsNameTheNodeAndTheRejectedMessage(t *testing.T) {
 			c.Self().Send(tick{})
 			n.For(c).Log().Warn("started")
 			return actor.Func[any](func(*actor.Context[any], any) {})
-		}, actor.Capacity(1))
+		}, actor.Capacity(1), actor.WhenFull(actor.Reject))
 		return nil
 	}
 

@@ -77,7 +77,8 @@ type Node struct {
 	replied  repliedRequests
 	statuses chan *handover.Status // the service's replies to an orderly stop
 
-	replyTimeout time.Duration // replies to client requests older than this are dropped
+	replyTimeout time.Duration // replies to client requests older than this are dropped, if clients wait
+	noTimeout    chan struct{} // see clientsWait
 	initReply    *origin       // the sender of init, for HoldInit; used only while the service starts
 	initHeld     bool          // the service has called HoldInit
 }
@@ -98,6 +99,7 @@ func newNode(sys *actor.System, log *zap.Logger, tracer *tracing.Tracer, lineMax
 		now:          sys.Elapsed,
 		statuses:     make(chan *handover.Status, 1),
 		replyTimeout: clientTimeout - replyMargin,
+		noTimeout:    make(chan struct{}),
 	}
 	n.setLog(log)
 	return n

@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"io"
+	"io/fs"
 	"os"
 	"slices"
 	"time"
@@ -12,6 +13,7 @@ import (
 
 	"eddy/actor/internal/logcore"
 	"eddy/actor/node/internal/nodelog"
+	"eddy/internal/actorkit/hosted"
 	"eddy/internal/text/overload"
 )
 
@@ -34,9 +36,13 @@ type Options struct {
 	Reader   *Reader       // input decoder, which simulated nodes may share; if nil, a new one is used
 
 	// ClientTimeout is how long the node's clients wait for a reply. If it is positive, the node rejects the requests
-	// that it cannot serve in that time, or in that of [Node.AnswerWithin] if it is shorter. If it is negative, the
-	// node rejects none, even after [Node.RejectOverload]. If it is zero, a live node uses the environment variable
-	// EDDY_CLIENT_TIMEOUT, which holds a duration or the word none; `eddy test` sets it.
+	// that it cannot serve in that time, or in that of [Node.AnswerWithin] if it is shorter. If it is zero, a live
+	// node uses the environment variable EDDY_CLIENT_TIMEOUT, which holds a duration or the word none; `eddy test` sets
+	// it.
+	//
+	// A negative value, or none, means that no client is waiting. So does an In that is a regular file, whatever the
+	// value. The node then rejects no request as late and drops no reply, even after [Node.RejectOverload], and its
+	// exit waits for slow actors and for a slow reader of Out.
 	ClientTimeout time.Duration
 
 	// Actors override the options of the actors whose paths match a pattern. Each has the form of the flag --actor,
@@ -118,8 +124,22 @@ func (o Options) withEnvironment() Options {
 	if o.ClientTimeout == 0 {
 		o.ClientTimeout = clientTimeoutFromEnv(o.Log)
 	}
+	if isRegularFile(o.In) {
+		o.ClientTimeout = -1 // Nobody is waiting at the other end of a file.
+	}
 	o.Actors = slices.Concat(o.Actors, actorsFromEnv())
 	return o
+}
+
+// isRegularFile reports whether a node's input is a regular file. That of a simulated process only stands for a pipe.
+func isRegularFile(in io.Reader) bool {
+	file, canStat := in.(interface{ Stat() (fs.FileInfo, error) })
+	if !canStat || hosted.Active {
+		return false
+	}
+
+	info, err := file.Stat()
+	return err == nil && info.Mode().IsRegular()
 }
 
 // clientTimeoutFromEnv returns the value that the environment gives [Options.ClientTimeout].

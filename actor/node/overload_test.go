@@ -52,7 +52,6 @@ func TestInputWaitsForASlowActorTwoHopsAway(t *testing.T) {
 	const jobs = 4000
 	pipeline := func(work time.Duration) node.Service {
 		return func(n *node.Node) error {
-			n.DefaultOverflow(actor.Grow)
 			var queued atomic.Int64
 			slow := spawnStage(n, "slow", func(_ *actor.Context[job], j job) {
 				time.Sleep(work)
@@ -76,7 +75,6 @@ func TestInputWaitsForASlowActorTwoHopsAway(t *testing.T) {
 func TestInputWaitsForQueuedWork(t *testing.T) {
 	overload(t, func(work time.Duration) node.Service {
 		return func(n *node.Node) error {
-			n.DefaultOverflow(actor.Grow)
 			queued := 0
 			node.Handle(n, "job", spawnStage(n, "a", func(c *actor.Context[job], j job) {
 				if !j.WantsReply() {
@@ -105,7 +103,6 @@ func TestInputWaitsForQueuedWork(t *testing.T) {
 func TestInputGetsPastWorkThatWaitsForIt(t *testing.T) {
 	const jobs = 500
 	runJobs(t, func(n *node.Node) error {
-		n.DefaultOverflow(actor.Grow)
 		seen := 0
 		last := make(chan struct{})
 		node.Handle(n, "job", spawnStage(n, "a", func(c *actor.Context[job], j job) {
@@ -200,7 +197,6 @@ func TestRepliesDoNotWaitForABacklog(t *testing.T) {
 	replies := 0
 	simulator := actor.NewSimulator(1)
 	simulated := node.Simulate(simulator, "n0", func(n *node.Node) error {
-		n.DefaultOverflow(actor.Grow)
 		slow := spawnStage(n, "slow", func(*actor.Context[job], job) {}, actor.ServiceTime(time.Second))
 		actor.Spawn(n, "a", func(c *actor.Context[outcome]) actor.Actor[outcome] {
 			for range calls {

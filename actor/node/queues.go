@@ -15,6 +15,7 @@ type queueReader struct {
 	controller *admission.Controller
 	sys        *kernel.System
 	stdout     kernel.Gauge
+	ledger     *ledger
 	wake       func() // see [newAdmitter]
 	rejects    bool   // the node knows that its clients have timeouts
 
@@ -136,6 +137,12 @@ func (q *queueReader) findSuspect(now time.Duration) kernel.Gauge {
 		q.suspect = g
 	}
 	return q.suspect
+}
+
+// CollectReplies implements [admission.Node].
+func (q *queueReader) CollectReplies() (isOutputBlocked bool) {
+	q.ledger.collect()
+	return q.isOutputBlocked()
 }
 
 // isOutputBlocked reports whether the other actors are waiting for space in the mailbox of stdout.

@@ -101,7 +101,7 @@ func (o *origin) send(to output, typ string, fields any, failed bool, now time.D
 	reply := clientReply{ticket: o.ticket, entry: o.entry, failed: failed}
 	header := wire.Header{Src: n.id, Dest: o.from, Type: typ, InReplyTo: o.id, HasInReplyTo: true}
 
-	if wire.IsClient(o.from) && now-o.arrived > n.replyTimeout {
+	if wire.IsClient(o.from) && now-o.arrived > n.replyTimeout && n.clientsWait() {
 		// Maelstrom stops reading from a node that writes to a client that has timed out. The line never reaches the
 		// stdout actor, so the request is reported to the admitter and the ledger here.
 		n.dropReply(o.from, reply, zap.Int64("in_reply_to", o.id))
@@ -140,7 +140,7 @@ type clientReply struct {
 // mayWrite is called by the stdout actor for each line, and reports whether its destination is still waiting. now need
 // only reflect that actor's own delays.
 func (n *Node) mayWrite(dest string, reply clientReply, now time.Duration) bool {
-	if reply.expires > 0 && now > reply.expires {
+	if reply.expires > 0 && now > reply.expires && n.clientsWait() {
 		n.dropReply(dest, reply, zap.Skip())
 		return false
 	}

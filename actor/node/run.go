@@ -53,11 +53,12 @@ func Run(service Service, o Options) error {
 
 	var a *admitter
 	endRecording := o.start(instruments, func(on actor.Executor) {
-		a, exit.output = newLive(on, service, o, instruments, exit.signals)
+		a, exit.output = newLive(on, service, o, instruments, exit.signals, exited)
 	})
 	defer endRecording()
 
 	exit.node = a.in.node
+	exit.patient = &patientExit{node: exit.node, output: a.output, stop: o.Stop, timeout: o.DrainFor}
 	endStamping := o.stampLog(exit.node, instruments.NodeID)
 	defer endStamping()
 
@@ -77,6 +78,7 @@ func Run(service Service, o Options) error {
 // that services can still reply while they stop. That system is not recorded for replay.
 func newLive(
 	on actor.Executor, service Service, o Options, instruments *metrics.Instruments, signals *inputSignals,
+	exited <-chan struct{},
 ) (a *admitter, output *actor.System) {
 	observer := actor.WithObserver(nodelog.Observer{Log: o.Log, NodeID: instruments.NodeID})
 	tracer := newTracer(o.Trace, o.Actors)
@@ -103,10 +105,17 @@ func newLive(
 		n.minSharedListBytes = minWriterListBytes
 	}
 
+	var watched *watchedOutput
+	if o.ClientTimeout <= 0 {
+		watched = newWatchedOutput(o.Out, exited)
+		o.Out = watched
+	}
 	stdout := spawnWriter(output, instruments.WrapOutput(o.Out), n)
 	n.output = stdout
 
 	in := newIngress(n, newLedger(n, stdout), service, o.Reader, o.ClientTimeout)
 	in.instruments = instruments
-	return newAdmitter(in, signals.wake), output
+	a = newAdmitter(in, signals.wake)
+	a.output = watched
+	return a, output
 }

@@ -10,6 +10,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/internal/logcore"
 	"eddy/actor/node"
+	"eddy/actor/node/internal/admission"
 	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/actorkit/nodestate"
 )
@@ -17,7 +18,8 @@ import (
 const (
 	// maxWaiting limits the waiting handlers of each request type. Each type has its own limit, so that waiting
 	// requests cannot keep out the requests that would release them.
-	maxWaiting = 10_000
+	// A node that does not reject overload slows down its input at that number.
+	maxWaiting = admission.MaxOpen
 	// mailboxCapacity is the capacity of the actor that runs the handlers.
 	mailboxCapacity = 256
 )
@@ -35,7 +37,8 @@ const (
 //     before a client's timeout (see [node.Request.Deadline]), also for messages from other nodes.
 //   - The handler returns any other error, panics, or is waiting when the node stops: code 13. A panic is logged, and
 //     does not affect other requests.
-//   - 10,000 handlers of this type are already waiting: code 11. The handler is not called.
+//   - 10,000 handlers of this type are already waiting: code 11. The handler is not called. A node that does not
+//     reject overload slows down its input instead, for as long as some of them keep finishing.
 //
 // If the sender expects no reply, an error is logged instead.
 //

@@ -37,7 +37,6 @@ func (a *adder) Receive(_ *actor.Context[add], m add) {
 }
 
 func spawnAdder(n *node.Node) actor.Ref[add] {
-	n.DefaultOverflow(actor.Grow)
 	return actor.Spawn(n, "adder", func(*actor.Context[add]) actor.Actor[add] { return &adder{} })
 }
 
@@ -252,13 +251,26 @@ func TestRequestsBeyondTheLimitGetError11(t *testing.T) {
 	const limit = 10_000
 	c := start(t, serving(sleep))
 	for range limit {
-		c.Ask("n0", `"type":"work","n":1000`)
+		c.Ask("n0", `"type":"work","n":4000`)
 	}
 
+	wantReply(t, c.Call("n0", `"type":"add"`), "add_ok")
 	wantReply(t, c.Call("n0", `"type":"work"`), `"code":11`)
 	wantReply(t, c.Call("n0", `"type":"add"`), "add_ok")
 	wantReply(t, c.Await(limit), "work_ok")
 	wantReply(t, c.Call("n0", `"type":"work"`), "work_ok")
+}
+
+func TestInputWaitsWhileHandlersAtTheLimitKeepFinishing(t *testing.T) {
+	const requests = 25_000
+	c := start(t, serving(sleep))
+	for range requests {
+		c.Ask("n0", `"type":"work","n":1000`)
+	}
+
+	for number := int64(1); number <= requests && !t.Failed(); number++ {
+		wantReply(t, c.Await(number), "work_ok")
+	}
 }
 
 func indexes(n int) (all []int) {

@@ -25,6 +25,9 @@ type State struct {
 	LineMax int
 	// Margin returns how long before its sender's timeout a request has its deadline.
 	Margin func(timeout time.Duration) time.Duration
+	// OpenMax is the number of requests of all types that the service can have in progress, or 0 if it has no such
+	// limit. A node that does not reject overload slows down its input at that number.
+	OpenMax int
 	// RetriesReads reports whether the service retries the reads that its journal rejects. The mailbox of the journal's
 	// reader then does not grow.
 	RetriesReads bool

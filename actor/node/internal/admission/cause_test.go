@@ -10,6 +10,7 @@ type longMailbox struct{}
 
 func (longMailbox) Watch(*Backlog)                 {}
 func (longMailbox) Shared(time.Duration) []Backlog { return nil }
+func (longMailbox) CollectReplies() bool           { return false }
 func (longMailbox) Mailbox(queue any) *Backlog {
 	return &Backlog{Queue: queue, Actor: "handlers", Length: 60, Capacity: 64}
 }

@@ -18,6 +18,8 @@ type Node interface {
 	Watch(*Backlog)
 	// Shared returns the long queues to which any message may lead. The controller does not keep the slice.
 	Shared(now time.Duration) []Backlog
+	// CollectReplies brings [Quota.Open] up to date, and reports whether the output holds up further replies.
+	CollectReplies() (isOutputBlocked bool)
 }
 
 // Cause is what holds up a message: the backlog of an actor, or the window of a type of request.
@@ -59,6 +61,8 @@ type Controller struct {
 	rejects bool
 	closed  bool
 
+	hasDeadlines bool // see Start
+
 	routes    []*Route
 	mailboxes map[any]*mailbox
 	shared    sharedQueues
@@ -98,7 +102,8 @@ type Route struct {
 	typ     string
 	index   int
 	mailbox *mailbox
-	lane    *lane // for requests from clients
+	lane    *lane  // for requests from clients
+	quota   *Quota // nil if the route has none
 }
 
 // mailbox is a queue to which routes lead.
@@ -153,10 +158,11 @@ func (ctl *Controller) IsRoute(queue any) bool {
 }
 
 // Start must be called once, before the first message. timeout is how long the node has for a client's request, and
-// budget is the part of it before the request's deadline. rejects says whether the node knows that its clients have
-// such a timeout.
+// budget is the part of it before the request's deadline, or longer if requests have no deadlines. rejects says whether
+// the node knows that its clients have such a timeout.
 func (ctl *Controller) Start(timeout, budget time.Duration, rejects bool) {
 	const longest = 24 * time.Hour // keeps the arithmetic on times from overflowing
+	ctl.hasDeadlines = budget <= timeout
 	ctl.timeout = min(max(timeout, time.Millisecond), longest)
 	ctl.budget = min(budget, ctl.timeout)
 	ctl.rejects = rejects
@@ -544,6 +550,11 @@ func (ctl *Controller) passes(l *lane, m *Message, now time.Duration) bool {
 	if q, retry := ctl.closedQueue(from, r, now); q != nil {
 		ctl.sharedHeldAt = now
 		return hold(Cause{Actor: q.Actor}, retry)
+	}
+
+	hasQuota := !ctl.rejects && from == fromClient && r.quota != nil
+	if hasQuota && !ctl.passesQuota(r.quota, now) {
+		return hold(Cause{Type: r.typ, Open: r.quota.Open}, now+quotaInterval)
 	}
 
 	// If the requests in progress wait for no peer or store, they may wait for a guest, such as the release of a lock.

@@ -18,6 +18,7 @@ type fakeNode map[string]*Backlog
 func (n fakeNode) Mailbox(queue any) *Backlog   { return n[queue.(string)] }
 func (fakeNode) Watch(*Backlog)                 {}
 func (fakeNode) Shared(time.Duration) []Backlog { return nil }
+func (fakeNode) CollectReplies() bool           { return false }
 
 // fixture is a controller with a route to a full mailbox, and one for replies.
 type fixture struct {

@@ -11,8 +11,8 @@
 //     controller cannot see, such as those of a leader on another node. It learns from their replies (progress.go).
 //
 // If the node knows that its clients have timeouts, the controller keeps the actors' queues short, and rejects a
-// client's request once it can no longer be served in time. Otherwise it has no windows and rejects nothing: all
-// clients share one queue, and the node stops reading while that is full.
+// client's request once it can no longer be served in time. Otherwise it rejects nothing, and has quotas
+// (quota.go) instead of windows: all clients share one queue, and the node stops reading while that is full.
 //
 // docs/decisions/admission.md explains the states of gates and windows.
 package admission
