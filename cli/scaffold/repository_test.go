@@ -54,8 +54,11 @@ func TestOnlyAProjectThatNeedsEddyTakesARepository(t *testing.T) {
 	}
 }
 
-func TestCommitMustHaveWhatTheStartersCall(t *testing.T) {
-	old := fstest.MapFS{"actor/node/node.go": {Data: []byte("package node\n\nfunc (n *Node) ID() string { return n.id }\n")}}
+func TestCommitMustHaveTheGenerationOfTheStarters(t *testing.T) {
+	old := fstest.MapFS{
+		"actor/node/settings.go":     {Data: []byte("package node\n\nfunc (n *Node) UseRecommended() {}\n")},
+		"cli/scaffold/generation.go": {Data: []byte("package scaffold\n\nconst generation = 0\n")},
+	}
 	if isOld, isCurrent := suitsStarters(old), suitsStarters(os.DirFS("../..")); isOld || !isCurrent {
 		t.Errorf("an old commit suits the starters: %v; this one does: %v", isOld, isCurrent)
 	}

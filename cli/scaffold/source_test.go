@@ -1,6 +1,7 @@
 package scaffold
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -8,6 +9,49 @@ import (
 	"strings"
 	"testing"
 )
+
+// declareGeneration gives a checkout the generation n.
+func declareGeneration(t *testing.T, checkout string, n int) {
+	dir := filepath.Join(checkout, "cli", "scaffold")
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	text := fmt.Appendf(nil, "package scaffold\n\nconst generation = %d\n", n)
+	if err := os.WriteFile(filepath.Join(dir, "any.go"), text, 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestOnlyAGoProjectRejectsACheckoutThatIsTooOld(t *testing.T) {
+	for _, c := range []struct {
+		lang       string
+		generation int // 0 if the checkout declares none
+		isRejected bool
+	}{
+		{"go", 0, true},
+		{"go", generation + 1, false},
+		{"python", 0, false},
+	} {
+		source := here
+		source.Checkout = t.TempDir()
+		mod := "module " + source.Module + "\ngo 1.26.0\n"
+		if err := os.WriteFile(filepath.Join(source.Checkout, "go.mod"), []byte(mod), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		if c.generation > 0 {
+			declareGeneration(t, source.Checkout, c.generation)
+		}
+
+		dir := filepath.Join(t.TempDir(), "node")
+		_, err := Write(Project{Dir: dir, Lang: c.lang, Workload: "echo", Eddy: source})
+		if strings.Contains(fmt.Sprint(err), tooOld) != c.isRejected {
+			t.Errorf("%+v: got the error %v", c, err)
+		}
+		if _, err := os.Stat(dir); (err != nil) != c.isRejected {
+			t.Errorf("%+v: looking for the project gives the error %v", c, err)
+		}
+	}
+}
 
 func TestCheckoutIsRecognisedInEveryFormOfGoMod(t *testing.T) {
 	own, err := FindSource("")
@@ -23,6 +67,7 @@ func TestCheckoutIsRecognisedInEveryFormOfGoMod(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(checkout, "go.mod"), []byte(strings.ReplaceAll(text, "NAME", own.Module)), 0o644); err != nil {
 			t.Fatal(err)
 		}
+		declareGeneration(t, checkout, generation)
 		source, err := FindSource(checkout)
 		if (err == nil) != valid {
 			t.Errorf("%q: got the error %v; want it to be accepted: %v", text, err, valid)
@@ -71,6 +116,7 @@ func TestProjectFindsACheckoutWithAnyName(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(source.Checkout, "go.mod"), []byte(mod), 0o644); err != nil {
 			t.Fatal(err)
 		}
+		declareGeneration(t, source.Checkout, generation)
 
 		dir := filepath.Join(parent, "node")
 		if _, err := Write(Project{Dir: dir, Lang: "go", Workload: "echo", Eddy: source}); err != nil {
