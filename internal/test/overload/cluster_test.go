@@ -54,7 +54,6 @@ func newCluster(seed uint64, count int, timeout time.Duration, serve func(*node.
 	}
 	list, _ := json.Marshal(ids)
 	service := func(n *node.Node) error {
-		n.RejectOverload()
 		serve(n)
 		return nil
 	}

@@ -22,8 +22,9 @@ const (
 	pairLength = 66 * time.Second
 	// maxDegradation is how long admission may make a node worse that is not overloaded.
 	maxDegradation = 30 * time.Second
-	// noTimeout is the value of [node.Options.ClientTimeout] with which a node rejects nothing.
-	noTimeout = -1
+	// noTimeout is the value of [node.Options.ClientTimeout] with which a node rejects nothing, but its requests
+	// still have their deadlines.
+	noTimeout = 0
 )
 
 // pair holds two runs that differ only in whether their nodes may reject requests.
