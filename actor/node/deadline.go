@@ -25,8 +25,8 @@ const (
 func (n *Node) clientsWait() bool { return !isClosed(n.noTimeout) }
 
 // AnswerWithin sets the reply timeout, which should be how long clients wait for a reply. The default is 5 s. The node
-// drops later replies, because Maelstrom stops reading from a node that writes to a closed client. It has no effect if no
-// client is waiting; see [Options.ClientTimeout]. Only a [Service] may call it.
+// drops later replies, because Maelstrom stops reading from a node that writes to a closed client. It has no effect if
+// no client is waiting; see [Options.ClientTimeout]. Only a [Service] may call it.
 //
 // The timeout is counted from when the node reads the request; without [Node.RejectOverload], from when the requests
 // before it have reached the actors. The node cannot measure how long the request spent in the pipe, for example while

@@ -115,7 +115,7 @@ func TestEveryRequestIsServedIfNoClientIsWaiting(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					out := runBatch(t, rejectingBatchService, options(t), c.reader)
 					if got := strings.Count(out, c.typ+"_ok"); got != c.count {
-						t.Errorf("%d of %d requests were served; the output ends with %s", got, c.count, tail([]byte(out)))
+						t.Errorf("%d of %d are served; the output ends with %s", got, c.count, tail([]byte(out)))
 					}
 				})
 			})
