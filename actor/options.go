@@ -130,7 +130,8 @@ func StopInReverse() Option {
 // It counts from when the actor reaches the stop in its mailbox. If the parent is stopping, the parent's deadline
 // applies too. Without this option, the timeout is that of [System.Stop], and five seconds for any other stop.
 //
-// During System.Stop, it also limits how long the actor and its descendants may stay busy without a break.
+// System.Stop first waits for idle actors. The option then also limits how long the actor waits for its descendants and
+// its own further messages, counted from when it has handled the messages that were queued before.
 func StopWithin(d time.Duration) Option {
 	return func(o options) options {
 		o.StopTimeout = d

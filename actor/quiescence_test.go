@@ -175,6 +175,59 @@ func TestTimersDoNotFireDuringAStop(t *testing.T) {
 	})
 }
 
+func TestStopHandlesTheTimersAndTicksThatWereDueBefore(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, on virtualTime) {
+		sys := actor.NewSystem("s", on.Executor)
+		var got []string
+		note := func(what string) step { return func(*actor.Context[step]) { got = append(got, what) } }
+		ref := spawnSlow(sys, "a", on, time.Second)
+		do(t, ref, func(c *actor.Context[step]) {
+			c.After(time.Millisecond, note("first timer"))
+			c.After(2*time.Millisecond, note("second timer"))
+			actor.SpawnTicker(sys, "fast", 3*time.Millisecond, note("fast tick"), ref)
+			actor.SpawnTicker(sys, "slow", 7*time.Millisecond, note("slow tick"), ref)
+			ref.Send(doNothing)
+		})
+		on.run(10 * time.Millisecond)
+
+		if err := sys.Stop(time.Minute); err != nil {
+			t.Errorf("Stop returned %v, want nil", err)
+		}
+		slices.Sort(got)
+		if want := []string{"fast tick", "first timer", "second timer", "slow tick"}; !slices.Equal(got, want) {
+			t.Errorf("the actor has handled %q, want %q", got, want)
+		}
+	})
+}
+
+func TestStopFindsTheGapsBetweenSendsFromOutside(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		on := virtualTime{work: time.Sleep}
+		sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(nil))
+		quick := actor.Spawn(sys, "quick", newStepper)
+		go func() {
+			for quick.Send(doNothing) == actor.Accepted {
+				time.Sleep(time.Millisecond)
+			}
+		}()
+
+		// This chain of messages takes so many rounds that the pause between them grows beyond those gaps.
+		players := []actor.Ref[step]{spawnSlow(sys, "a", on, time.Millisecond), spawnSlow(sys, "b", on, time.Millisecond)}
+		var ball func(hops int) step
+		ball = func(hops int) step {
+			return func(*actor.Context[step]) {
+				if hops > 0 {
+					players[hops%2].Send(ball(hops - 1))
+				}
+			}
+		}
+		quick.Send(ball(200))
+
+		stopImmediately(t, sys, 250*time.Millisecond)
+		time.Sleep(time.Second)
+	})
+}
+
 func TestStopSkipsTheTicksThatHavePiledUp(t *testing.T) {
 	const handlerTime = 100 * time.Millisecond
 	inVirtualTime(t, func(t *testing.T, on virtualTime) {
@@ -182,8 +235,8 @@ func TestStopSkipsTheTicksThatHavePiledUp(t *testing.T) {
 		actor.SpawnTicker(sys, "ticker", time.Millisecond, doNothing, spawnSlow(sys, "slow", on, handlerTime))
 		on.run(time.Second)
 
-		// A simulated actor also takes its service time for the signals of the ticker and of the termination.
-		stopImmediately(t, sys, 3*handlerTime)
+		// The current tick and one more are handled. A simulated actor also takes its service time for two signals.
+		stopImmediately(t, sys, 4*handlerTime)
 	})
 }
 

@@ -31,14 +31,21 @@ func (a *Actor) Discard(e Envelope, cause error) {
 	case cause == ErrFull:
 		a.countRejected(e, "the mailbox is full, and this was the oldest message", "")
 	default:
-		const warning = "it has stopped. If an actor sends to a sibling from its Stopped method, " +
-			"see actor.WithStopInReverse and actor.StopInReverse"
-		a.countRejected(e, "the actor has stopped", a.warnStopped(e, warning))
+		a.countRejected(e, "the actor has stopped", a.warnStopped(e, a.id.sys.whyStopped()))
 		if !e.Signal.IsTick() {
 			a.NoteUnfinished()
 		}
 	}
 	notifySender(e, cause)
+}
+
+// whyStopped returns the warning for a message that an actor's stop discards.
+func (s *System) whyStopped() string {
+	if s.wasCutShort.isSet() {
+		return "a timeout has ended its stop while actors were still busy"
+	}
+	return "it has stopped. If an actor sends to a sibling from its Stopped method, " +
+		"see actor.WithStopInReverse and actor.StopInReverse"
 }
 
 // rejectInput disposes of a message that a stopping system has turned away.

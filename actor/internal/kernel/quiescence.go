@@ -8,8 +8,8 @@ import (
 // This file holds the first half of a system's stop, which waits until all actors are idle. The second half terminates
 // them; see lifecycle.go.
 //
-// From the beginning of the stop, no new work enters the system: timers do not fire, and senders outside the actors are
-// turned away. The root then sends a query down the tree, in rounds. An actor reports to its parent when its children
+// From the beginning of the stop, no new work enters the system: timers do not become due, and senders outside the
+// actors are turned away. The root then sends a query down the tree, in rounds. An actor reports to its parent when its children
 // have reported and its mailbox is empty. The report says whether any of these actors has been active since its
 // previous report.
 //
@@ -18,8 +18,9 @@ import (
 // query, and a handler that was running then would have begun after the previous report.
 
 const (
-	// unpausedRounds is enough rounds for work that takes one hop. After them the root pauses between rounds, so that
-	// its queries do not slow down the work for which it waits.
+	// unpausedRounds is enough rounds for work that takes one hop. After each such series the root pauses, so that its
+	// queries do not slow down the work for which it waits. It must not pause after every round, or a goroutine that
+	// calls Send now and then would cause activity in all of them.
 	unpausedRounds = 3
 	minRoundPause  = 100 * time.Microsecond
 	maxRoundPause  = 10 * time.Millisecond
@@ -40,7 +41,7 @@ type quiescence struct {
 	spawned  int    // the value of family.spawned at that report
 
 	// These fields are used only by the root.
-	rounds    int
+	rounds    int           // number of rounds since the most recent pause
 	pause     time.Duration // the most recent pause
 	nextRound time.Duration // the end of the current pause, or 0
 }
@@ -57,7 +58,11 @@ func (s *System) BeginStop(timeout time.Duration) {
 		s.auditor.BeginningStop(s, order.deadline)
 	}
 	s.renewStopWarnings()
-	s.closeInput()
+	if s.stopWasCalled.set() {
+		s.stopBegan = order.start
+		s.closeInput()
+	}
+	<-s.Serving.Done() // A concurrent call may have set the flag.
 	s.root.Deliver(&Signal{action: idleQuery{order}})
 }
 
@@ -69,6 +74,11 @@ func (s *System) Terminate(timeout time.Duration) {
 
 // IsStopping reports whether [System.BeginStop] has been called, for callers whose behaviour depends on the result.
 func (s *System) IsStopping() bool { return Decide(s.exec, s.hasClosedInput) }
+
+// hasStoppedBy reports whether [System.BeginStop] was called no later than the time at.
+func (s *System) hasStoppedBy(at time.Duration) bool {
+	return Decide(s.exec, func() bool { return s.hasClosedInput() && s.stopBegan <= at })
+}
 
 // hasClosedInput is like IsStopping, but a recording does not store the result.
 func (s *System) hasClosedInput() bool {
@@ -219,7 +229,7 @@ func (a *Actor) quiesce() {
 func (a *Actor) isBusy() bool {
 	q := a.quiescence
 	switch {
-	case q.pending > 0:
+	case q.pending > 0 || a.timers.hasDueBefore(q.order.start):
 		return true
 	case a.phase == Restarting && a.failure.restartAt >= q.order.deadline:
 		// The backoff outlasts the stop, so waiting would not help its messages. The termination reports them.
@@ -258,6 +268,7 @@ func (a *Actor) endRound(now time.Duration) {
 		q.rounds++
 		a.queryChildren()
 	default:
+		q.rounds = 0
 		q.pause = min(max(2*q.pause, minRoundPause), maxRoundPause)
 		q.nextRound = Later(now, q.pause)
 	}

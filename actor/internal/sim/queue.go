@@ -200,7 +200,7 @@ func (q *queue) timePerMessage() time.Duration {
 	if q.hasServiceTime {
 		d = q.serviceTime
 	}
-	if d > 0 && q.IsNextFree(q.actor.System()) {
+	if d > 0 && q.IsNextFree() {
 		return 0
 	}
 	return d
