@@ -200,6 +200,22 @@ func TestStopHandlesTheTimersAndTicksThatWereDueBefore(t *testing.T) {
 	})
 }
 
+// The reports of the children overflow their parent's channel, which leaves a marker in it. A parent that never finds
+// its mailbox empty keeps the virtual time from passing, so the test then hangs.
+func TestStopOfManyChildrenEnds(t *testing.T) {
+	for children := 60; children < 400; children += 5 {
+		synctest.Test(t, func(t *testing.T) {
+			sys := actor.NewSystem("s", actor.Live())
+			do(t, actor.Spawn(sys, "parent", newStepper, actor.Capacity(4)), func(c *actor.Context[step]) {
+				for i := range children {
+					actor.Spawn(c, fmt.Sprint(i), newStepper)
+				}
+			})
+			stop(t, sys)
+		})
+	}
+}
+
 func TestStopFindsTheGapsBetweenSendsFromOutside(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		on := virtualTime{work: time.Sleep}

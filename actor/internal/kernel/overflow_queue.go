@@ -252,9 +252,10 @@ func (o *overflowQueue) takeBatch(b *batches) {
 	q.NoteDepth(q.Len())
 
 	// The channel is checked after collecting, so that it shows every message that was sent before a collected entry.
-	// Such messages come first, and a new marker behind them brings the actor back.
+	// Such messages come first, and a new marker behind them brings the actor back. Without a batch, there must be no
+	// new marker: an actor that sends itself a signal while its mailbox is not empty would chase it for ever.
 	b.collect(o.intake)
-	if q.typed.len() > 0 {
+	if len(b.all) > 0 && q.typed.len() > 0 {
 		o.atMarker = false
 		q.mark()
 		return
