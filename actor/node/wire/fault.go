@@ -152,7 +152,7 @@ func describeValue(value []byte) string {
 	}
 }
 
-// expectedFor describes the JSON values that can be decoded into a Go type.
+// expectedFor describes the JSON values that can be decoded into a Go type, in which [flawOf] finds no flaw.
 func expectedFor(t reflect.Type) string {
 	switch {
 	case t == rawType:
@@ -188,12 +188,9 @@ func expectedFor(t reflect.Type) string {
 		return "an object"
 	case reflect.Pointer:
 		return expectedFor(t.Elem())
-	case reflect.Interface:
-		if t.NumMethod() == 0 {
-			return "a JSON value"
-		}
+	default:
+		return "a JSON value"
 	}
-	return fmt.Sprintf("null, because no other JSON value can be decoded into the Go type %s", t)
 }
 
 // counted returns a number followed by a noun in the singular or the plural.

@@ -5,6 +5,7 @@ import (
 	stdjson "encoding/json"
 	"errors"
 	"reflect"
+	"strings"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -38,12 +39,16 @@ type attempts struct {
 	// lenient also overlooks the flaws of a Go type that encoding/json overlooks, such as a malformed tag. The library
 	// then validates the input again, continues after an error, and returns the errors of encoding/json.
 	lenient json.Options
+	// probing accepts no more, but finds the error at which the library has lost its position; see [probeStruct].
+	probing json.Options
 }
 
 var attemptsOf = [...]attempts{
 	AnyStandard: newAttempts(readAny),
 	AnyRaw:      newAttempts(readRaw),
 }
+
+var overlookFlaws = jsonv1.ReportErrorsWithLegacySemantics(true)
 
 func newAttempts(readAny func(*jsontext.Decoder, *any) error) attempts {
 	common := json.JoinUnmarshalers(json.UnmarshalFromFunc(readNumber), json.UnmarshalFromFunc(readAny))
@@ -54,23 +59,30 @@ func newAttempts(readAny func(*jsontext.Decoder, *any) error) attempts {
 
 	anew := json.UnmarshalFromFunc(readAnew)
 	duplicates := jsontext.AllowDuplicateNames(true)
-	flaws := jsonv1.ReportErrorsWithLegacySemantics(true)
+	byMethod := json.UnmarshalFromFunc(readByMethod)
 	return attempts{
 		usual:    with(json.UnmarshalFromFunc(readExactFloat)),
 		thorough: json.JoinOptions(with(anew), duplicates),
-		lenient:  json.JoinOptions(with(anew, json.UnmarshalFromFunc(readByMethod)), duplicates, flaws),
+		lenient:  json.JoinOptions(with(anew, byMethod), duplicates, overlookFlaws),
+		probing:  json.JoinOptions(with(anew, byMethod, json.UnmarshalFromFunc(probeStruct)), duplicates, overlookFlaws),
 	}
 }
 
 // unmarshalWithLibrary decodes a value that has already been validated into v. name is the field's name, for errors.
-func unmarshalWithLibrary(name string, value []byte, v reflect.Value, form AnyForm) error {
+func unmarshalWithLibrary(name string, value []byte, v reflect.Value, form AnyForm) (err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = unexportedFieldError(name, v.Type(), cause)
+		}
+	}()
+
 	options := &attemptsOf[form]
 	attempt := func(o json.Options) error {
 		v.SetZero()
 		return json.Unmarshal(value, v.Addr().Interface(), o)
 	}
 
-	err := attempt(options.usual)
+	err = attempt(options.usual)
 	if err == nil {
 		return nil
 	}
@@ -80,10 +92,23 @@ func unmarshalWithLibrary(name string, value []byte, v reflect.Value, form AnyFo
 	if mayBeFlawOfType(err) {
 		err = attempt(options.lenient)
 	}
+	if _, isSyntax := err.(*jsonv1.SyntaxError); isSyntax {
+		err = attempt(options.probing)
+	}
 	if err != nil {
 		return libraryError(name, value, v.Type(), err)
 	}
 	return nil
+}
+
+// unexportedFieldError returns the error for a panic of the library, which tries to set an embedded field of an
+// unexported type if its tag has a name. Any other panic comes from a method of the program, and continues.
+func unexportedFieldError(name string, t reflect.Type, cause any) error {
+	text, _ := cause.(string)
+	if !strings.HasPrefix(text, "reflect") || !strings.Contains(text, "unexported field") {
+		panic(cause)
+	}
+	return &typeError{field: name, typ: t, reason: "an embedded struct cannot be set (" + text + "); export its type"}
 }
 
 // mayBeFlawOfType reports whether an error may be about the Go type instead of the JSON value. The library reports
@@ -114,8 +139,9 @@ func readNumber(d *jsontext.Decoder, n *stdjson.Number) error {
 // attempt, the library would not.
 func readByMethod(d *jsontext.Decoder, pointer any) error {
 	_, hasJSON := pointer.(json.Unmarshaler)
-	_, hasText := pointer.(encoding.TextUnmarshaler)
-	if !hasJSON && !hasText || isAtKey(d) {
+	byText, hasText := pointer.(encoding.TextUnmarshaler)
+	isKey := isAtKey(d) // As in encoding/json, UnmarshalJSON does not apply to a key.
+	if !hasText && (isKey || !hasJSON) {
 		return errors.ErrUnsupported // The library decodes it.
 	}
 
@@ -123,10 +149,34 @@ func readByMethod(d *jsontext.Decoder, pointer any) error {
 	if err != nil {
 		return err
 	}
-	if err := json.Unmarshal(value, pointer, asEncodingJSON, jsontext.AllowDuplicateNames(true)); err != nil {
+	if isKey {
+		text, _ := jsontext.AppendUnquote(nil, value) // The decoder has validated it.
+		err = byText.UnmarshalText(text)
+	} else {
+		err = json.Unmarshal(value, pointer, asEncodingJSON, jsontext.AllowDuplicateNames(true))
+	}
+	if err != nil {
 		return methodErrorAt(d.InputOffset()-1, reflect.TypeOf(pointer).Elem(), err)
 	}
 	return nil
+}
+
+// probeStruct fails at an object if the library rejects its struct altogether, as it does for the tag option "format".
+// In a lenient attempt, the library would continue inside that object, and might end with a false syntax error.
+func probeStruct(d *jsontext.Decoder, pointer any) error {
+	t := reflect.TypeOf(pointer).Elem()
+	if t.Kind() != reflect.Struct || decodesItself(t) || d.PeekKind() != '{' {
+		return errors.ErrUnsupported // The library decodes it.
+	}
+	flaw := json.Unmarshal([]byte("{}"), pointer, overlookFlaws)
+	if flaw == nil {
+		return errors.ErrUnsupported // The library decodes it.
+	}
+
+	if err := d.SkipValue(); err != nil {
+		return err
+	}
+	return methodErrorAt(d.InputOffset()-1, t, flaw)
 }
 
 // isAtKey reports whether the next token of a decoder or an encoder is the key of an object.

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"reflect"
@@ -29,20 +30,22 @@ func methodErrorAt(offset int64, t reflect.Type, err error) error {
 		return err
 	case *json.SemanticError:
 		err = e.Err
+	case *jsonv1.UnmarshalTypeError:
+		err = cmp.Or(e.Err, err)
 	}
 	return &methodError{offset, t, err}
 }
 
-// libraryError converts the error from decoding a field's value into a t to a [FieldError].
+// libraryError converts the error from decoding a field's value into a t to a [FieldError] or a [typeError].
 func libraryError(name string, value []byte, t reflect.Type, err error) error {
 	if e, ok := errors.AsType[*methodError](err); ok {
-		return locate(value, e.offset).mismatch(name, e.typ, e.cause)
+		return locate(value, e.offset).explain(name, e.typ, e.cause)
 	}
 
 	switch e := err.(type) {
 	case *json.SemanticError:
 		if e.GoType != nil {
-			return locate(value, e.ByteOffset).mismatch(name, e.GoType, e.Err)
+			return locate(value, e.ByteOffset).explain(name, e.GoType, e.Err)
 		}
 	case *jsonv1.UnmarshalTypeError:
 		cause := e.Err
@@ -51,8 +54,8 @@ func libraryError(name string, value []byte, t reflect.Type, err error) error {
 		}
 		// The offset follows the culprit's first token, unless no value can be decoded into the type.
 		for _, offset := range []int64{e.Offset - 1, e.Offset} {
-			if c := locate(value, offset); e.Type != nil && dotted("", c.pointer) == e.Field {
-				return c.mismatch(name, e.Type, cause)
+			if c := locate(value, offset); e.Type != nil && legacyPath(c.pointer) == e.Field {
+				return c.explain(name, e.Type, cause)
 			}
 		}
 	case *jsontext.SyntacticError:
@@ -66,6 +69,11 @@ func libraryError(name string, value []byte, t reflect.Type, err error) error {
 		}
 	}
 	return &FieldError{Field: name, Found: describeValue(value), Expected: valueFor(t, err)}
+}
+
+// legacyPath returns a position in the form that it has in the errors of encoding/json.
+func legacyPath(p jsontext.Pointer) string {
+	return strings.ReplaceAll(strings.TrimPrefix(string(p), "/"), "/", ".")
 }
 
 // culprit is the key or the value that has caused an error.
@@ -117,26 +125,38 @@ func (c culprit) surrogate(name string) *FieldError {
 	return &FieldError{Field: dotted(name, c.pointer), Found: found, Expected: wholeString}
 }
 
-// mismatch returns the error for a culprit inside the named field that cannot be decoded into a t. cause is the reason
+// explain returns the error for a culprit inside the named field that cannot be decoded into a t. cause is the reason
 // that the library gives, or nil.
-func (c culprit) mismatch(name string, t reflect.Type, cause error) *FieldError {
+func (c culprit) explain(name string, t reflect.Type, cause error) error {
 	if c.text == nil {
 		return c.surrogate(name)
 	}
 
+	flaw := flawOf(t, cause)
+	position := c.pointer
+	if c.isKey {
+		flaw = flawOfKey(t)
+		position = position.Parent()
+	}
+	if flaw != "" {
+		return &typeError{field: dotted(name, position), typ: t, reason: flaw}
+	}
+	return c.mismatch(name, t, cause)
+}
+
+// mismatch is the part of explain for a fault of the JSON.
+func (c culprit) mismatch(name string, t reflect.Type, cause error) *FieldError {
 	e := &FieldError{Field: dotted(name, c.pointer), Found: describeValue(c.text), Expected: expectedFor(t)}
 	isString := c.text[0] == '"'
 	switch {
 	case t == numberType && !isNumber(c.text):
 	case t != numberType && decodesItself(t):
 		e.Expected = valueFor(t, cause)
-	case c.isKey && t.Kind() == reflect.Struct:
-		e.Expected = valueFor(t, cause)
 	case c.elements >= 0 && t.Kind() == reflect.Array:
 		e.Found = "an array of " + counted(int(c.elements), "element")
 	case isQuotable(t) && !c.isKey && (isString && cause != nil || !isString && fits(c.text, t)):
 		e.Expected = "a string that contains " + e.Expected + `, because the field's tag has the option "string"`
-	case cause != nil && !isQuotable(t) && t.Kind() != reflect.Interface:
+	case cause != nil && !isQuotable(t):
 		e.Expected += fmt.Sprintf(" (%v)", cause)
 	}
 

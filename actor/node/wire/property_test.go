@@ -73,22 +73,28 @@ func TestBodyIsDecodedAsByEncodingJSON(t *testing.T) {
 		rejected, isFieldError := errors.AsType[*FieldError](err)
 
 		switch {
-		case err != nil && !isFieldError:
+		case err != nil && !isFieldError && !blamesInterface(err):
 			return false, fmt.Errorf("%s: got %v, want a *FieldError", body, err)
 		case version.Compare(runtime.Version(), "go1.27") < 0 && isDisputed(typ, body):
 			return err == nil, nil // Difference: where the versions of encoding/json disagree, that of Go 1.27 counts.
-		case err != nil && rejected.Expected == wholeString && strings.Contains(body, unpairedSurrogate):
+		case isFieldError && rejected.Expected == wholeString && strings.Contains(body, unpairedSurrogate):
 			// Difference: text that is not Unicode is an error, in some places even if it is not stored.
 			return false, nil
 		case (err == nil) != (wantErr == nil):
 			return false, fmt.Errorf("%s: got the error %v, want %v", body, err, wantErr)
-		case err != nil && contradictsItself(rejected):
+		case isFieldError && contradictsItself(rejected):
 			return false, fmt.Errorf("%s: got %q, want the reason of %q", body, err, wantErr)
 		case err == nil && !reflect.DeepEqual(got.Elem().Interface(), want.Interface()):
 			return false, fmt.Errorf("%s:\n got %#v\nwant %#v", body, got.Elem(), want)
 		}
 		return err == nil, nil
 	})
+}
+
+// blamesInterface reports whether an error is about the type error, the only drawn type that cannot be decoded.
+func blamesInterface(err error) bool {
+	e, ok := errors.AsType[*typeError](err)
+	return ok && e.typ == reflect.TypeFor[error]()
 }
 
 // contradictsItself reports whether an error expects what it has found, or calls a field missing that is not required.

@@ -81,8 +81,8 @@ func (s Shape[T]) With(form AnyForm) Shape[T] {
 
 // Unmarshal decodes a body, or any JSON value, into *into, which it first resets to the zero value.
 //
-// The error is a *SyntaxError, or a *FieldError that names the field, what was found and what was expected. After an
-// error, *into may be partly filled.
+// If the JSON is at fault, the error is a *SyntaxError, or a *FieldError that names the field, what was found and what
+// was expected. Any other error names a Go type that cannot be decoded. After an error, *into may be partly filled.
 func (s Shape[T]) Unmarshal(body []byte, into *T) error {
 	return s.shape.unmarshal(body, reflect.ValueOf(into).Elem())
 }

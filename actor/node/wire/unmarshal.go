@@ -103,7 +103,12 @@ func (s *shape) decodeField(f *field, value []byte, into reflect.Value) error {
 }
 
 // mismatch returns the error for a value that does not fit the field. The value is nil if it is missing.
-func (f *field) mismatch(value []byte) error { return fieldError(f.name, value, expectedFor(f.typ)) }
+func (f *field) mismatch(value []byte) error {
+	if flaw := flawOf(f.typ, nil); flaw != "" {
+		return &typeError{field: f.name, typ: f.typ, reason: flaw}
+	}
+	return fieldError(f.name, value, expectedFor(f.typ))
+}
 
 // decode decodes a value that has already been validated into v, which is the field.
 func (f *field) decode(value []byte, v reflect.Value, form AnyForm) error {

@@ -266,9 +266,10 @@ func errorsFor[T any](value string) []error {
 func TestErrorGivesTheTrueReason(t *testing.T) {
 	const i64 = "an integer that fits in 64 bits, without a fraction or an exponent"
 	const option = `, because the field's tag has the option "string"`
-	const never = "expected null, because no other JSON value can be decoded into the Go type "
 
 	type numbers = map[string]stdjson.Number
+	type byTime = map[time.Time]int
+	type rates = map[string]float64
 
 	for want, errs := range map[string][]error{
 		`"v" is an array of 3 elements, expected an array of 2 elements`:         errorsFor[[2]int](`[1,2,3]`),
@@ -283,8 +284,8 @@ func TestErrorGivesTheTrueReason(t *testing.T) {
 		`"v" is an object with the key "a", expected each key to be ` + i64:      errorsFor[map[int]int](`{"a":2}`),
 		`"v.n" is the number 5, expected a string that contains ` + i64 + option: errorsFor[quoted](`{"n":5}`),
 		`"v.n" is the string "a", expected a string that contains ` + i64:        errorsFor[quoted](`{"n":"a"}`),
-		`"v.0" is the string "a", ` + never + "error":                            errorsFor[[]error](`["a"]`),
-		`"v" is the number 1, ` + never + "chan int":                             errorsFor[chan int](`1`),
+		`"v.a/~b" is true, expected a number`:                                    errorsFor[rates](`{"a/~b":true}`),
+		`"v" is an object with the key "a", expected each key to be a value for`: errorsFor[byTime](`{"a":2}`),
 		`"v.0" is the string "noon", expected a value for time.Time (parsing`:    errorsFor[[]time.Time](`["noon"]`),
 		`"v.0" is an array, expected a value for wire.itself (JSON value must`:   errorsFor[[]itself](`[[1]]`),
 		`"v.1" is a string with an unpaired surrogate`:                           errorsFor[[]string](`["","\ud800"]`),
