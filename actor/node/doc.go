@@ -69,12 +69,17 @@
 // is 5 s by default. An actor that sends a message every few milliseconds looks busy, and can make the drain last that
 // long.
 //
-// If no client is waiting, the exit waits for the reader of the output without a limit, and the drain goes on until
-// open requests have had no reply for three times DrainFor. Options.Stop ends both waits.
+// If no client is waiting, the exit waits for the reader of the output without a limit. While requests are open, the
+// drain also waits for timers, and goes on until none of the requests has had a reply for three times DrainFor. The
+// time in which it waits for a running actor, or for work of [actor.Do], does not count. A handler whose sleep would
+// outlast that limit may finish it, and then has DrainFor. That happens only once between two replies, so a loop that
+// polls comes to an end. The drain never waits longer than 60 times DrainFor for a reply. If only requests of
+// [Node.MayWait] are open, it waits for DrainFor in all. Options.Stop ends these waits.
 //
 // However the node exits, even because an actor has failed, a request to which no actor has replied gets error 13, and
 // a client's request that still waits for init or for admission gets error 11. A peer that calls with a [Retry] tries
-// again after this error 13, but not after one with another cause.
+// again after this error 13, but not after one with another cause. At the end of its input, the node logs a warning if
+// clients get this error.
 //
 // The remaining sections are for those who change this package.
 //

@@ -21,11 +21,15 @@ import (
 //     which timers kept firing, no request was in progress, and the node wrote nothing. A line may be one of several
 //     batches, which cannot be told from heartbeats. Only after a hand-over are the batches known to have left.
 //   - Its time is up.
+//
+// If no client is waiting, a [patientExit] moves the deadline, and lets open requests wait for timers.
 type drainer struct {
 	output   *actor.System // the system of the stdout actor
 	cause    drainCause
 	deadline time.Duration
 	warnAt   time.Duration // when to log what the drain is waiting for
+
+	awaitsTimers bool // the drain goes on for as long as a timer is due before the deadline
 
 	previous drainPoll
 	lines    uint64        // the number of lines that the node had written when they were last counted
@@ -43,10 +47,14 @@ const (
 // drainPoll is the result of polling the actors once.
 type drainPoll struct {
 	at      time.Duration
+	took    time.Duration // how long the actors took to respond
 	actors  []*kernel.Census
 	busy    []string      // the actors because of which the poll is not quiet
 	changed []string      // the actors that differ from the previous poll
 	wokenAt time.Duration // when a timer last fired
+
+	nextTimer   time.Duration // when the next timer is due, or kernel.Never
+	sleepsUntil time.Duration // when the last sleep of a handler ends, or 0
 }
 
 const (
@@ -65,9 +73,13 @@ func newDrainer(output *actor.System, now, timeout time.Duration, cause drainCau
 		output:   output,
 		cause:    cause,
 		deadline: kernel.Later(now, timeout),
-		warnAt:   now + min(drainWarningDelay, timeout/2),
+		warnAt:   now + drainWarningDelayFor(timeout),
 		previous: drainPoll{at: now},
 	}
+}
+
+func drainWarningDelayFor(timeout time.Duration) time.Duration {
+	return min(drainWarningDelay, timeout/2)
 }
 
 // awaitFunc calls a function that waits for the actors. It is [awaitActors], except in a simulation.
@@ -95,6 +107,10 @@ func (d *drainer) step(a *admitter, await awaitFunc) (done bool) {
 	isQuiet := in.endDelivered && len(p.busy) == 0
 	isUnchanged := len(p.changed) == 0 && len(p.actors) == len(before.actors)
 	switch {
+	case d.awaitsTimers && p.nextTimer < d.deadline:
+		// An actor may be keeping a request until that timer fires.
+		d.ticking = 0
+		return false
 	case isQuiet && isUnchanged:
 		// One poll does not see all actors at the same moment, so a message could pass between two of them unseen.
 		return true
@@ -128,8 +144,11 @@ func (d *drainer) openRequests(in *ingress) (isWorking bool, excused map[string]
 // poll examines all actors once, and compares them with the previous poll.
 func (d *drainer) poll(in *ingress, await awaitFunc, excused map[string]bool) (p drainPoll) {
 	sys := kernel.SystemOf(in.node.System)
+	began := in.node.now()
 	await(in, func() { p.actors, p.busy = sys.Censuses() })
 	p.at = in.node.now()
+	p.took = p.at - began
+	p.nextTimer = kernel.Never
 
 	before := d.previous.actors
 	for i, c := range p.actors {
@@ -145,6 +164,8 @@ func (d *drainer) poll(in *ingress, await awaitFunc, excused map[string]bool) (p
 			p.changed = append(p.changed, now.Path)
 		}
 		p.wokenAt = max(p.wokenAt, c.WokenAt)
+		p.nextTimer = min(p.nextTimer, c.NextDeadline)
+		p.sleepsUntil = max(p.sleepsUntil, c.SleepsUntil)
 	}
 	return p
 }
@@ -163,12 +184,17 @@ func (d *drainer) maySendBatches(in *ingress) bool {
 	return true
 }
 
+// activeActors returns the sorted paths of the actors that are busy or have changed.
+func (p *drainPoll) activeActors() []string {
+	actors := slices.Concat(p.busy, p.changed)
+	slices.Sort(actors)
+	return slices.Compact(actors)
+}
+
 // warn logs the actors for which the drain waits, once.
 func (d *drainer) warn(log *zap.Logger, p drainPoll) {
 	d.warnAt = kernel.Never
-	actors := slices.Concat(p.busy, p.changed)
-	slices.Sort(actors)
-	actors = slices.Compact(actors)
+	actors := p.activeActors()
 
 	const remedy = "these actors have messages, wait for a reply, or keep sending on ticks; " +
 		"let them become idle, or shorten Options.DrainFor"

@@ -108,10 +108,14 @@ func (x *liveExit) handOver(inputEnded <-chan struct{}) (*admitter, stopResult) 
 
 // drain takes ownership of the admitter, runs a [drainer], and then leaves the admitter to [liveExit.stopActors].
 func (x *liveExit) drain(a *admitter, cause drainCause) {
+	if cause == afterInput || !x.node.clientsWait() {
+		close(x.node.state().Finishing)
+	}
+
 	d := newDrainer(x.output, x.node.now(), x.timeout, cause)
 	interval := 10 * time.Microsecond
 	for !d.step(a, awaitActors) {
-		d.deadline = x.patient.drainDeadline(a.in, d.deadline)
+		x.patient.extend(d, a.in)
 		time.Sleep(interval)
 		interval = min(2*interval, maxDrainPollInterval)
 	}

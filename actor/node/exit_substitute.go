@@ -1,11 +1,16 @@
 package node
 
 import (
+	"bytes"
+
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+	"go.uber.org/zap"
 
 	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/bodies"
+	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
+	"eddy/internal/text/overload"
 )
 
 // A node that exits replies with an error to each request that its actors have left open. The ledger sends that
@@ -42,7 +47,9 @@ func (a *admitter) failRemaining() {
 // fail fails the open requests that match. It only logs those whose senders have timed out.
 func (l *ledger) fail(match func(*ledgerEntry) bool) {
 	n := l.node
-	l.expire(n.now() - n.replyTimeout)
+	if n.clientsWait() {
+		l.expire(n.now() - n.replyTimeout)
+	}
 
 	for id, e := range l.open {
 		if match(e) {
@@ -76,6 +83,39 @@ func (e *ledgerEntry) substitute(n *Node, id entryID) Line {
 		line.departure = n.tracer.NewDeparture("error", nil, nil, n.traceTime())
 	}
 	return line
+}
+
+// substituteReport describes the substitutes that need a warning. It belongs to the stdout actor, because only that
+// actor knows whether a real reply has come first, such as one from an actor's Stopped method.
+type substituteReport struct {
+	count int
+	first string
+}
+
+// add counts a substitute that is being written, if it needs a warning.
+func (r *substituteReport) add(n *Node, dest string, line []byte) {
+	peerRetries := !wire.IsClient(dest) && n.clientsWait()
+	if peerRetries || !n.state().OwesReplies() {
+		return
+	}
+
+	if r.count == 0 {
+		r.first = string(bytes.TrimSpace(line))
+	}
+	r.count++
+}
+
+func (r *substituteReport) log(n *Node) {
+	if r.count == 0 {
+		return
+	}
+
+	remedy := "reply to every request; the exit waits for a timer only if it is due within three times Options.DrainFor"
+	if n.clientsWait() {
+		remedy = "keep the input open until the replies have come, or set " + overload.TimeoutVariable + "=none"
+	}
+	n.log.Warn("the exit failed requests that had no reply",
+		zap.Int("count", r.count), zap.String("first", nodelog.Truncate(r.first)), zap.String("remedy", remedy))
 }
 
 // replyFilter keeps a request from getting both its real reply and a substitute. It belongs to the stdout actor.

@@ -88,6 +88,8 @@ func newNode(sys *actor.System, log *zap.Logger, tracer *tracing.Tracer, lineMax
 	state := &nodestate.State{
 		LineMax: lineMax,
 		Margin:  func(time.Duration) time.Duration { return deadlineMargin },
+
+		Finishing: make(chan struct{}),
 	}
 	n := &Node{
 		System:       sys,

@@ -42,7 +42,7 @@ type Options struct {
 	//
 	// A negative value, or none, means that no client is waiting. So does an In that is a regular file, whatever the
 	// value. The node then rejects no request as late and drops no reply, even after [Node.RejectOverload], and its
-	// exit waits for slow actors and for a slow reader of Out.
+	// exit waits for a slow reader of Out, and for open requests within the limits in the package comment.
 	ClientTimeout time.Duration
 
 	// Actors override the options of the actors whose paths match a pattern. Each has the form of the flag --actor,

@@ -19,6 +19,8 @@ type writer struct {
 	answered  []entryID       // the requests whose replies have arrived since the last flush
 	filter    replyFilter     // drops a reply or its substitute
 	flushedAt time.Duration   // when the last write ended; only a write can delay the writer for long
+
+	substitutes substituteReport
 }
 
 const (
@@ -52,6 +54,9 @@ func (w *writer) Receive(_ *actor.Context[Line], line Line) {
 	if !w.filter.passes(&line.reply) || !w.node.mayWrite(line.Dest, line.reply, w.flushedAt) {
 		return
 	}
+	if line.reply.isSubstitute {
+		w.substitutes.add(w.node, line.Dest, line.Data)
+	}
 	if line.departure != nil { // The node is traced. Only a line that is really written gets a record.
 		line.Data = w.sends.RecordSend(line.Dest, line.Data, line.departure, w.node.now)
 	}
@@ -75,7 +80,10 @@ func (w *writer) Receive(_ *actor.Context[Line], line Line) {
 func (w *writer) Idle() { w.flush() }
 
 // Stopped flushes the remaining lines when the actor stops.
-func (w *writer) Stopped() { w.flush() }
+func (w *writer) Stopped() {
+	w.substitutes.log(w.node)
+	w.flush()
+}
 
 // flush writes the buffered lines. If the output is closed, it panics, which terminates the node.
 func (w *writer) flush() {

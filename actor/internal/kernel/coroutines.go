@@ -1,5 +1,7 @@
 package kernel
 
+import "time"
+
 // This file supports actors that run parts of their steps in coroutines, as package task does.
 
 // ActorOf returns the actor of an *actor.Context or an actor.Ref. Package actor sets it.
@@ -48,6 +50,9 @@ func (a *Actor) ReportPanic(messageType string, value any) error {
 // Sleeper is implemented by actors whose coroutines may wait for a timer while they handle a request.
 type Sleeper interface{ Sleeping() Sleeps }
 
-// Sleeps is a number of such waits. They count as outstanding requests in [Stats], so that a node waits for them at the
-// end of its input.
-type Sleeps int
+// Sleeps describes such waits. They count as outstanding requests in [Stats], so that a node waits for them at the end
+// of its input.
+type Sleeps struct {
+	Count int
+	Until time.Duration // no wait ends later than this; 0 if there is none
+}

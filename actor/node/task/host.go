@@ -3,6 +3,7 @@ package task
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"go.uber.org/zap"
 
@@ -38,7 +39,7 @@ type kind struct {
 	name, resumed string // the message types of a request and of its resumptions
 	waiting       int
 	rejected      uint
-	terminated    uint // at their deadline, or after futile calls
+	terminated    uint // at their deadline, after futile calls, or when the node gave up on them
 	cutShort      uint // tasks with a deferred function whose call could not wait
 }
 
@@ -57,7 +58,7 @@ type host struct {
 	running  *strand          `eddy:"-"` // nil while the actor itself runs
 	lastID   uint64           `eddy:"-"` // the ID of the latest strand
 	steps    int              `eddy:"-"` // the number of strands that run steps of Each
-	sleeping kernel.Sleeps    `eddy:"-"` // the number of strands of handlers that are in Sleep
+	sleeping kernel.Sleeps    `eddy:"-"` // the strands of handlers that are in Sleep
 	polling  int              `eddy:"-"` // the number of strands that [strand.pace] is delaying
 	idle     []*worker        `eddy:"-"`
 
@@ -91,6 +92,21 @@ func (h *host) Receive(_ *actor.Context[message], m message) { m.handle(h) }
 
 // Sleeping implements [kernel.Sleeper].
 func (h *host) Sleeping() kernel.Sleeps { return h.sleeping }
+
+// beginSleep notes that a strand of a handler sleeps for d. Only a node's exit uses the time, so a recording need not
+// store it.
+func (h *host) beginSleep(d time.Duration) {
+	end := kernel.Later(h.actor.System().Executor().Elapsed(), d)
+	h.sleeping.Until = max(h.sleeping.Until, end)
+	h.sleeping.Count++
+}
+
+func (h *host) endSleep() {
+	h.sleeping.Count--
+	if h.sleeping.Count == 0 {
+		h.sleeping.Until = 0
+	}
+}
 
 func (m *resumption) MessageType() string { return m.strand.task.kind.resumed }
 

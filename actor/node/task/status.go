@@ -9,6 +9,7 @@ import (
 
 	"eddy/actor/internal/logcore"
 	"eddy/internal/actorkit/goroutine"
+	"eddy/internal/actorkit/nodestate"
 )
 
 // status describes a waiting strand. Tools that show the state of actors read it by reflection.
@@ -38,31 +39,39 @@ func (s *strand) status(waitsFor string) *status {
 	}
 }
 
-// logStage logs where the calling strand was waiting when its task was terminated at its deadline or after futile
-// calls, or when the time for its deferred functions ran out. To limit the log volume, it logs only one strand of a
-// task, and only when the count for the type of request is a power of two.
-func (s *strand) logStage(describe func() string) {
+// logStage logs where the calling strand was waiting when its task was terminated, or when the time for its deferred
+// functions ran out. To limit the log volume, it logs only one strand of a task, and only when the count for the type
+// of request is a power of two.
+func (s *strand) logStage(reached stage, describe func() string) {
 	t := s.task
-	_, futile := t.cause.(*futileError)
 	text := "terminated a task"
 	count := &t.kind.terminated
 	switch {
-	case t.logged == s.stage:
+	case t.logged >= reached:
 		return
-	case s.stage == overdue:
+	case reached == overdue:
 		text = "cut a deferred function short"
 		count = &t.kind.cutShort
-	case t.cause != errDeadline && !futile:
+	case !t.needsWarning():
 		return
 	}
 
-	t.logged = s.stage
+	t.logged = reached
 	*count++
 	if bits.OnesCount(*count) == 1 {
 		t.withRequest(logcore.Runtime(t.host.log)).Warn(text, zap.Error(t.cause),
 			zap.String("at", position(goroutine.Here())), zap.String("waits_for", describe()),
 			zap.Uint("count", *count))
 	}
+}
+
+// needsWarning reports whether the cause of a task's termination is unexpected, and has no line in the log yet.
+func (t *Task) needsWarning() bool {
+	if t.cause == errStopped {
+		return t.from != "" && nodestate.Of(t.host.node).OwesReplies()
+	}
+	_, futile := t.cause.(*futileError)
+	return t.cause == errDeadline || futile
 }
 
 // positions caches the source positions of calls, because resolving one takes longer than a simulated message.

@@ -87,8 +87,8 @@ func (s *strand) sleep(d time.Duration, describe func() string) (resumed bool) {
 	defer timer.Cancel()
 
 	if s.task.deadline != never {
-		h.sleeping++
-		defer func() { h.sleeping-- }()
+		h.beginSleep(d)
+		defer h.endSleep()
 	}
 	return s.wait(describe)
 }

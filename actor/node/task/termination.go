@@ -98,8 +98,8 @@ func (s *strand) enterStage(describe func() string) {
 		return
 	}
 
-	if s.stage == terminated {
-		s.logStage(describe)
+	if wasWorking {
+		s.logStage(terminated, describe) // A task whose node stops has skipped this stage.
 	}
 	if interrupts {
 		s.beginUnwinding()
@@ -112,7 +112,7 @@ func (s *strand) enterStage(describe func() string) {
 // returns, and the call fails. If the deferred function keeps trying, the panic is reported with only its stack.
 func (s *strand) unwind(describe func() string) {
 	if s.stage == overdue {
-		s.logStage(describe)
+		s.logStage(overdue, describe)
 	}
 
 	switch panicking := isPanicking(); {

@@ -54,6 +54,21 @@ type State struct {
 	Handlers interface{ Path() string } // the Ref of the actor that runs the handlers of package task, or nil
 	Started  bool                       // the service has returned
 	Journal  string                     // the name of the journal that the service has loaded, if any
+
+	// Finishing is closed when the node begins an exit that is meant to serve all open requests: at the end of its
+	// input, or if no client is waiting. Other stops cut off waiting requests on purpose.
+	Finishing chan struct{}
+}
+
+// OwesReplies reports whether Finishing is closed, so that a request which the exit fails needs a warning. Any
+// goroutine may call it.
+func (s *State) OwesReplies() bool {
+	select {
+	case <-s.Finishing:
+		return true
+	default:
+		return false
+	}
 }
 
 // Terms describes what the nodes of a cluster must agree on, in addition to the list of nodes.
