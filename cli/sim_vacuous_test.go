@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/cli/cmdline"
+	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/searches"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
@@ -36,7 +36,7 @@ func TestVacuousSeedsAreCountedApart(t *testing.T) {
 		t.Fatalf("%d vacuous, %d failed, %d valid of %d, status %d", len(r.Vacuous), len(r.Failures), len(r.Valid), len(r.All), r.Status())
 	}
 	path := filepath.Join(t.TempDir(), "sweep.json")
-	if err := cmdline.WriteJSONFile(path, b.File(&r, nil)); err != nil {
+	if err := outfile.WriteJSON(path, b.File(&r, nil)); err != nil {
 		t.Fatal(err)
 	}
 	text, err := os.ReadFile(path)

@@ -21,6 +21,7 @@ import (
 	"eddy/cli/configurations"
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/flagargs"
+	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/cli/progress"
@@ -60,8 +61,8 @@ type Command struct {
 	budget      time.Duration
 	replay      string
 	engine      string
-	mixed       bool // the programs of --bin run in one cluster
-	replaying   bool
+	mixed       bool   // the programs of --bin run in one cluster
+	replayed    string // the file of --replay, in the command that it has started
 	remote      *workers.Sweep
 	reports     io.Writer
 
@@ -127,15 +128,16 @@ func (c *Command) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.engine, "engine", "sim", "sim, or real processes, one run at a time: builtin or maelstrom")
 	flags.IntVar(&c.seeds, "seeds", seedsPerPoint, "runs per combination")
 
-	flags.StringVar(&c.json, "json", "",
+	outfile.Var(flags, &c.json, "json", outfile.JSON,
 		"write the table to this `file`, with the columns of --csv as keys; use - for standard output")
-	flags.StringVar(&c.csv, "csv", "", "write the metrics to this `file`, and each seed's metrics to a second file; "+
-		"--replay can rerun the sweep from this file")
-	flags.StringVar(&c.html, "html", "", "write a page with a chart and the table to this `file`")
-	flags.StringVar(&c.svg, "svg", "", "write the chart to this `file`")
-	flags.StringVar(&c.markdown, "markdown", "",
+	outfile.Var(flags, &c.csv, "csv", outfile.CSV.WithFiles(csvFiles),
+		"write the metrics to this `file`, and each seed's metrics to a second file; "+
+			"--replay can rerun the sweep from this file")
+	outfile.Var(flags, &c.html, "html", outfile.HTML, "write a page with a chart and the table to this `file`")
+	outfile.Var(flags, &c.svg, "svg", outfile.SVG, "write the chart to this `file`")
+	outfile.Var(flags, &c.markdown, "markdown", outfile.Markdown,
 		"write the headline, the table, any comparison and the command to this `file`, in Markdown")
-	flags.StringVar(&c.benchstat, "benchstat", "",
+	outfile.Var(flags, &c.benchstat, "benchstat", outfile.Benchstat,
 		"write each run to this `file` in Go's benchmark format, for benchstat; raises the default of --seeds to 6")
 
 	flags.StringVar(&c.against, "against", "", "compare with the earlier sweep in this `file`, written by --csv")
@@ -159,6 +161,10 @@ func (c *Command) showFiles(flags *pflag.FlagSet, args []string) error {
 		}
 	})
 
+	if _, err := outfile.Prepare(flags, sweepFiles(args...)...); err != nil {
+		return err
+	}
+
 	var all []sweep.Sweep
 	for _, path := range args {
 		s, err := sweep.ReadFile(path)
@@ -180,7 +186,7 @@ func (c *Command) showFiles(flags *pflag.FlagSet, args []string) error {
 
 	err := c.writeMarkdown(later, all[0], against)
 	switch {
-	case err != nil || c.markdown == cmdline.ToStdout:
+	case err != nil || c.markdown == outfile.Stdout:
 	case against == "":
 		_, err = fmt.Fprint(os.Stdout, later.Table())
 	default:
@@ -195,7 +201,7 @@ func (c *Command) showFiles(flags *pflag.FlagSet, args []string) error {
 // writeMarkdown writes the file of --markdown, if there is one. Unless against is empty, it names the file of the
 // earlier sweep, with which s is compared.
 func (c *Command) writeMarkdown(s, earlier sweep.Sweep, against string) error {
-	return cmdline.WriteOutput(c.markdown, func(w io.Writer) error {
+	return outfile.Write(c.markdown, func(w io.Writer) error {
 		if against == "" {
 			return s.Markdown(w, commandOf(s))
 		}
@@ -205,9 +211,6 @@ func (c *Command) writeMarkdown(s, earlier sweep.Sweep, against string) error {
 
 // commandOf returns the command line that reproduces a sweep.
 func commandOf(s sweep.Sweep) string { return program.Command(append([]string{"bench"}, s.Command...)) }
-
-// outputs lists the flags that name output files.
-var outputs = []string{"json", "csv", "html", "svg", "markdown", "benchstat"}
 
 // addable lists the flags that may be added to --replay, because they do not change which runs a sweep performs.
 var addable = slices.Concat(outputs, []string{"against", "replay", "quiet"}, workers.SweepFlags)
@@ -234,7 +237,7 @@ func (c *Command) runReplay(cmd *cobra.Command, args []string) error {
 		command.Warn([]string{c.replay + " has another model of timing or clients, so the results may differ."})
 	}
 
-	again := (&Command{program: c.program, replaying: true}).Cobra()
+	again := (&Command{program: c.program, replayed: c.replay}).Cobra()
 	again.SilenceErrors = true
 	again.SilenceUsage = true
 	added := givenFlags(cmd.Flags(), func(name string) bool { return name != "replay" })
@@ -257,7 +260,7 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 			return fmt.Errorf("--against: %w", err)
 		}
 	}
-	if ranMixed(earlier) && !flags.Changed("mixed") && !c.replaying && len(programs.Paths(c.options.Bin)) > 1 {
+	if ranMixed(earlier) && !flags.Changed("mixed") && c.replayed == "" && len(programs.Paths(c.options.Bin)) > 1 {
 		_ = flags.Set("mixed", "true") // cannot fail, because the value is valid
 	}
 
@@ -326,6 +329,9 @@ func (c *Command) printSearchResult(stopReason string, command []string) {
 // Prepare checks the flags and builds the configurations, without running them. args are the positional arguments, and
 // given are those for the nodes.
 func (c *Command) Prepare(flags *pflag.FlagSet, args, given []string) (err error) {
+	// This comes first, because resolveFlags moves the programs of --bin into an axis.
+	inputs := append(sweepFiles(c.against, c.replayed), outfile.ProgramInputs(c.options.Bin, given)...)
+
 	if err := c.resolveFlags(flags, args, given); err != nil {
 		return err
 	}
@@ -333,7 +339,7 @@ func (c *Command) Prepare(flags *pflag.FlagSet, args, given []string) (err error
 		return err
 	}
 
-	c.reports, err = cmdline.PrepareOutputs(flags, outputs...)
+	c.reports, err = outfile.Prepare(flags, inputs...)
 	if err != nil {
 		return err
 	}
@@ -478,7 +484,7 @@ func (c *Command) recordPauses(flags *pflag.FlagSet) {
 	overridesActors := len(c.options.Overrides) > 0 || slices.ContainsFunc(c.vary, ofActors)
 	hadPauses := !c.options.WASM && c.capacity == nil && !overridesActors
 	// Those releases had no pauses in WebAssembly, which other systems and workers use.
-	keeps := hadPauses && c.replaying && runtime.GOOS == "linux" && !c.remote.Enabled()
+	keeps := hadPauses && c.replayed != "" && runtime.GOOS == "linux" && !c.remote.Enabled()
 
 	switch {
 	case c.options.Bin == "" || c.onProcesses() || flags.Changed("pauses"):
@@ -721,21 +727,17 @@ func (c *Command) writeResults(earlier sweep.Sweep, args []string, doubt string)
 	}
 
 	title := commandOf(result)
-	seeds := ""
-	if c.csv != "" && c.csv != cmdline.ToStdout {
-		seeds = sweep.SeedsFile(c.csv)
-	}
 	return status, errors.Join(
 		err,
-		cmdline.WriteOutput(c.json, result.WriteJSON),
-		cmdline.WriteOutput(c.csv, all.WriteCSV),
-		cmdline.WriteOutput(seeds, all.WriteSeeds),
-		cmdline.WriteOutput(c.benchstat, func(w io.Writer) error {
+		outfile.Write(c.json, result.WriteJSON),
+		outfile.Write(c.csv, all.WriteCSV),
+		outfile.Write(seedsFile(c.csv), all.WriteSeeds),
+		outfile.Write(c.benchstat, func(w io.Writer) error {
 			return result.WriteBenchstat(w, c.options.Workload)
 		}),
 		c.writeMarkdown(result, earlier, c.against),
-		cmdline.WriteOutput(c.html, func(w io.Writer) error { return result.HTML(w, title, targets) }),
-		cmdline.WriteOutput(c.svg, func(w io.Writer) error { return result.SVG(w, title, targets) }),
+		outfile.Write(c.html, func(w io.Writer) error { return result.HTML(w, title, targets) }),
+		outfile.Write(c.svg, func(w io.Writer) error { return result.SVG(w, title, targets) }),
 	)
 }
 

@@ -17,8 +17,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/rundir"
 	"eddy/cli/program"
 	"eddy/cli/progress"
@@ -64,7 +64,7 @@ func Command(p *program.Program) *cobra.Command {
 	flags.IntVar(&c.searchMiB, "search-memory", 1024,
 		"lin-kv: memory limit in `MiB` for checking one key; beyond it, the verdict is unknown")
 	flags.DurationVar(&c.searchTime, "search-time", 0, "lin-kv: `time` limit for checking one key; 0 means no limit")
-	flags.StringVar(&c.json, "json", "", "also write the results to this `file`; use - for standard output")
+	outfile.Var(flags, &c.json, "json", outfile.JSON, "also write the results to this `file`; use - for standard output")
 	return cmd
 }
 
@@ -76,7 +76,7 @@ func (c *checkCommand) run(flags *pflag.FlagSet, args []string) error {
 	}
 	defer run.Close()
 
-	reports, err := cmdline.PrepareOutputs(flags, "json")
+	reports, err := outfile.Prepare(flags, run.Dir, run.HistoryFile)
 	if err != nil {
 		return err
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/actor/node"
-	"eddy/cli/cmdline"
+	"eddy/cli/internal/outfile"
 	"eddy/testbench/show/drawing"
 	"eddy/trace"
 	"eddy/workload"
@@ -40,7 +40,7 @@ func WriteDiagram(to io.Writer, run *trace.Run, part drawing.Span, path string, 
 	if err != nil {
 		return fmt.Errorf("--html %s: %w", path, err)
 	}
-	if err := cmdline.WriteOutput(path, page.Write); err != nil {
+	if err := outfile.Write(path, page.Write); err != nil {
 		return err
 	}
 	fmt.Fprintf(to, "%s: %d events\n", path, page.Events())

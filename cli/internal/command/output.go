@@ -10,7 +10,7 @@ import (
 	"github.com/mattn/go-isatty"
 	"github.com/spf13/pflag"
 
-	"eddy/cli/cmdline"
+	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/cli/workers"
@@ -31,16 +31,16 @@ type Outputs struct {
 	Store   string
 	NoStore bool
 	Quiet   bool
-	Reports io.Writer // the writer returned by [cmdline.PrepareOutputs]; nil means standard output
+	Reports io.Writer // the writer returned by [outfile.Prepare]; nil means standard output
 	Source  *vet.Own  // the check of the program's source; may be nil
 }
 
 // Declare declares the flags.
 func (to *Outputs) Declare(flags *pflag.FlagSet) {
-	flags.StringVar(&to.JSON, "json", "", "also write the results to this `file`; use - for standard output")
+	outfile.Var(flags, &to.JSON, "json", outfile.JSON, "also write the results to this `file`; use - for standard output")
 	flags.StringVar(&to.Store, "store", stored.DefaultStore, "`directory` in which runs are stored")
 	flags.BoolVar(&to.NoStore, "no-store", false, "do not store the run")
-	flags.StringVar(&to.HTML, "html", "", "also write charts of state and a space-time diagram to this `file`")
+	outfile.Var(flags, &to.HTML, "html", outfile.HTML, "also write charts of state and a space-time diagram to this `file`")
 	flags.BoolVar(&to.Quiet, "quiet", false, "do not show progress")
 }
 
@@ -100,7 +100,7 @@ func (to Outputs) Qualified(verdict string) string {
 
 // Keep writes the results to the --json file, if there is one, and returns the verdict.
 func (to Outputs) Keep(verdict error, r checker.Results) error {
-	return KeepVerdict(verdict, cmdline.WriteJSONFile(to.JSON, r))
+	return KeepVerdict(verdict, outfile.WriteJSON(to.JSON, r))
 }
 
 // Job returns the engine's job description for a run with real processes.

@@ -5,7 +5,7 @@ import (
 	"io"
 	"os"
 
-	"eddy/cli/cmdline"
+	"eddy/cli/internal/outfile"
 )
 
 // A Result is the output of a command that can be printed as text or as JSON.
@@ -16,7 +16,7 @@ type Result interface {
 // Print writes a result as JSON if asJSON is set, and otherwise as text.
 func Print(to io.Writer, asJSON bool, result Result) error {
 	if asJSON {
-		return cmdline.WriteJSON(to, result)
+		return outfile.EncodeJSON(to, result)
 	}
 	return result.WriteText(to)
 }

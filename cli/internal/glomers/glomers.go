@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/vet"
 	"eddy/cli/internal/watchdog"
 	"eddy/cli/program"
@@ -69,7 +69,7 @@ func (c *glomersCommand) cobra() *cobra.Command {
 	flags.StringVar(&c.topology, "topology", "",
 		"`name` of the topology that broadcast nodes are given, such as tree4 (default: the official one, grid)")
 
-	flags.StringVar(&c.to.JSON, "json", "", "also write the results to this `file`")
+	outfile.Var(flags, &c.to.JSON, "json", outfile.JSON, "also write the results to this `file`")
 	flags.StringVar(&c.to.Store, "store", stored.DefaultStore,
 		"`directory` in which runs are stored; simulated runs are not stored")
 
@@ -108,7 +108,12 @@ func (c *glomersCommand) runArgs(cmd *cobra.Command, args []string) (err error) 
 		return err
 	}
 
-	c.to.Reports, err = cmdline.PrepareOutputs(cmd.Flags(), "json")
+	var inputs []string
+	for _, words := range c.programs {
+		inputs = append(inputs, outfile.ProgramInputs(words[0], words[1:])...)
+	}
+	slices.Sort(inputs) // An error names the same input every time.
+	c.to.Reports, err = outfile.Prepare(cmd.Flags(), inputs...)
 	if err != nil {
 		return err
 	}
@@ -254,7 +259,7 @@ func (c *glomersCommand) summarise(attempts []attempt, rows []challenges.Row) er
 
 	c.to.Source.PrintOffer(c.to.Out(), c.failsInProcess(attempts, rows))
 	fmt.Fprintln(c.to.Out(), strings.Join(summary, "\n"))
-	return cmdline.WriteJSONFile(c.to.JSON, file)
+	return outfile.WriteJSON(c.to.JSON, file)
 }
 
 // ranAndFailed reports whether a challenge could run, but was not valid or missed a target.

@@ -19,6 +19,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/newcmd"
+	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/reproduce"
 	"eddy/cli/internal/rundir"
 	"eddy/cli/internal/trust"
@@ -62,13 +63,17 @@ func Command(p *program.Program) *cobra.Command {
 	flags.Lookup("time-limit").DefValue = "20"
 
 	flags.IntVar(&c.port, "port", 0, "port to serve the page on (default: any free port)")
-	flags.StringVar(&c.export, "export", "",
+	outfile.Var(flags, &c.export, "export", outfile.Site.WithFiles(exportedFiles),
 		"write a static site to this `directory` instead of serving the page; needs Go and Eddy's source")
 	return cmd
 }
 
 // run serves or exports the page.
 func (c *playCommand) run(cmd *cobra.Command, args []string) error {
+	if _, err := outfile.Prepare(cmd.Flags()); err != nil {
+		return err
+	}
+
 	args, nodeArgs := command.SplitAtDash(cmd, args)
 	open, err := c.open(cmd.Flags(), args, nodeArgs)
 	if c.remove != nil {
@@ -332,6 +337,16 @@ func (r recordingsIn) Actors(node string, at time.Duration) (views []play.ActorV
 func start(s sim.Simulation) play.Start {
 	o := s.Options
 	return play.Start{Scene: cmdline.Scene(o, s.NodeArgs), Seed: o.Seed, Actions: action.Format(o.Actions)}
+}
+
+// exportedFiles returns the existing files that --export would replace. Their directory may still have to be created.
+func exportedFiles(dir string) (paths []string) {
+	for _, name := range append(slices.Sorted(maps.Keys(play.Site())), "eddy.wasm", "wasm_exec.js") {
+		if path := filepath.Join(dir, name); rundir.Exists(path) {
+			paths = append(paths, path)
+		}
+	}
+	return paths
 }
 
 // exportPage writes the page as a static site, which simulates in the browser.

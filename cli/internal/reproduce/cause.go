@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/rundir"
 	"eddy/cli/program"
 	"eddy/cli/progress"
@@ -37,7 +37,7 @@ func CauseCommand(p *program.Program) *cobra.Command {
 
 	flags := cmd.Flags()
 	flags.StringVar(&c.to.Store, "store", stored.DefaultStore, "`directory` in which runs are stored")
-	flags.StringVar(&c.to.JSON, "json", "", "also write the result to this `file`; use - for standard output")
+	outfile.Var(flags, &c.to.JSON, "json", outfile.JSON, "also write the result to this `file`; use - for standard output")
 	flags.BoolVar(&c.to.Quiet, "quiet", false, "do not show progress")
 	flags.StringVar(&c.bin, "bin", "", "simulate this `program` instead of the one that the run used")
 	return cmd
@@ -50,11 +50,12 @@ func (c *causeCommand) runArgs(cmd *cobra.Command, args []string) (err error) {
 		dir = args[0]
 	}
 
-	c.to.Reports, err = cmdline.PrepareOutputs(cmd.Flags(), "json")
+	dir = rundir.OrNewest(dir)
+	c.to.Reports, err = outfile.Prepare(cmd.Flags(), append(outfile.ProgramInputs(c.bin, nil), dir)...)
 	if err != nil {
 		return err
 	}
-	return c.run(rundir.OrNewest(dir))
+	return c.run(dir)
 }
 
 // run reproduces the failed run in dir, and reports when its failure became inevitable.
@@ -138,8 +139,8 @@ func (c *causeCommand) examine(dir string, s sim.Simulation, out *testbench.Outc
 		fmt.Fprintf(c.to.Out(), "\nWhat went wrong first: %s\n", report.OneLine(r.Cause))
 	}
 	return errors.Join(
-		cmdline.WriteJSONFile(filepath.Join(dir, explain.ExaminationFile), cause),
-		cmdline.WriteJSONFile(c.to.JSON, cause),
+		outfile.WriteJSON(filepath.Join(dir, explain.ExaminationFile), cause),
+		outfile.WriteJSON(c.to.JSON, cause),
 	)
 }
 

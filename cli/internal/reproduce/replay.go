@@ -21,6 +21,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/rundir"
 	"eddy/cli/internal/runner"
 	"eddy/cli/program"
@@ -136,7 +137,7 @@ func (c *replayCommand) run(to io.Writer, path string) error {
 
 	status := replayStatus(results)
 	if c.json {
-		err = cmdline.WriteJSON(to, results)
+		err = outfile.EncodeJSON(to, results)
 	} else {
 		c.writeReplays(to, run, results)
 	}

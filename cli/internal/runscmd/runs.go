@@ -18,6 +18,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/help"
+	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/rundir"
 	"eddy/cli/program"
 	"eddy/internal/storedrun"
@@ -43,7 +44,7 @@ func Command(p *program.Program, pages help.Pages) *cobra.Command {
 	cmd := &cobra.Command{Args: rejectUnknown, RunE: c.run}
 
 	cmd.PersistentFlags().StringVar(&c.store, "store", stored.DefaultStore, "`directory` in which runs are stored")
-	cmd.Flags().StringVar(&c.json, "json", "", "write the list to this `file`; use - for standard output")
+	outfile.Var(cmd.Flags(), &c.json, "json", outfile.JSON, "write the list to this `file`; use - for standard output")
 	cmd.Flags().BoolVar(&c.web, "web", false, "show the runs in the browser")
 	c.server.Declare(cmd.Flags())
 
@@ -63,7 +64,7 @@ func rejectUnknown(_ *cobra.Command, args []string) error {
 // run lists the runs, or serves their pages.
 func (c *runsCommand) run(cmd *cobra.Command, _ []string) error {
 	flags := cmd.Flags()
-	if err := cmdline.TryOutputs(flags, "json"); err != nil {
+	if _, err := outfile.Prepare(flags); err != nil {
 		return err
 	}
 	hasAddress := flags.Changed("port") || flags.Changed("host")
@@ -83,7 +84,7 @@ func (c *runsCommand) run(cmd *cobra.Command, _ []string) error {
 		return err
 	}
 	if c.json != "" {
-		return cmdline.WriteJSONFile(c.json, rowsOf(all))
+		return outfile.WriteJSON(c.json, rowsOf(all))
 	}
 	return listRuns(os.Stdout, c.store, all)
 }

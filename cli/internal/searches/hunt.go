@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/outfile"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/testbench"
@@ -48,7 +48,7 @@ func HuntCommand(p *program.Program) *cobra.Command {
 	flags.DurationVar(&c.limit, "cpu-limit", 3*time.Second, "stop a hunt after this much CPU time")
 	flags.IntVar(&c.seeds, "seeds", 0, "stop a hunt after `n` runs; 0 means no limit")
 	flags.Uint64Var(&c.seed, "seed", 1, "first seed of the first hunt")
-	flags.StringVar(&c.csv, "csv", "", "write the hunts to this `file`")
+	outfile.Var(flags, &c.csv, "csv", outfile.CSV, "write the hunts to this `file`")
 	flags.StringVar(&c.read, "read", "", "print the results in a `file` written by --csv, without running anything")
 	flags.BoolVar(&c.quiet, "quiet", false, "do not show progress")
 	return cmd
@@ -91,7 +91,7 @@ func (c *huntCommand) run(flags *pflag.FlagSet, args []string) error {
 	if err != nil {
 		return err
 	}
-	reports, err := cmdline.PrepareOutputs(flags, "csv")
+	reports, err := outfile.Prepare(flags)
 	if err != nil {
 		return err
 	}
@@ -108,7 +108,7 @@ func (c *huntCommand) run(flags *pflag.FlagSet, args []string) error {
 	if len(hunts) > 0 {
 		many.TellHunts(reports, hunts)
 	}
-	if err := cmdline.WriteOutput(c.csv, func(w io.Writer) error { return many.WriteHunts(w, hunts) }); err != nil {
+	if err := outfile.Write(c.csv, func(w io.Writer) error { return many.WriteHunts(w, hunts) }); err != nil {
 		return err
 	}
 

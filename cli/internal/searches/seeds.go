@@ -16,6 +16,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/vet"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
@@ -325,7 +326,7 @@ func (c *Search) RunSeeds(s sim.Simulation) error {
 	// Write the file before shrinking, which may take minutes.
 	file := b.File(&made, why)
 	file.Doubt = doubt
-	err = errors.Join(err, cmdline.WriteJSONFile(c.To.JSON, file))
+	err = errors.Join(err, outfile.WriteJSON(c.To.JSON, file))
 
 	canShrink := len(failures) > 0 && failures[0].Nondeterminism == "" && !c.NoShrink
 	if c.KeepGoing && (len(failures) > 1 || before != nil) {

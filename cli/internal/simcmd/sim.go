@@ -17,6 +17,7 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/searches"
 	"eddy/cli/internal/vet"
 	"eddy/cli/program"
@@ -159,7 +160,7 @@ func (c *simCommand) resolveFlags(cmd *cobra.Command, args []string, meta *repor
 			return nil, err
 		}
 	}
-	c.to.Reports, err = cmdline.PrepareOutputs(flags, "json", "html")
+	c.to.Reports, err = outfile.Prepare(flags, outfile.ProgramInputs(o.Bin, nodeArgs)...)
 	if err != nil {
 		return nil, err
 	}

@@ -133,29 +133,14 @@ func (d *Database) Copy(to io.Writer) error {
 	return err
 }
 
-// MayReplace returns an error if path is a file with other content than a database that Eddy has written, and that
-// nothing has changed since.
-func MayReplace(path string) error {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
-		return nil
+// IsUnchanged reports whether a file that begins with header is a database that Eddy has written in its only
+// transaction, so that nothing has changed it since.
+func IsUnchanged(header []byte) bool {
+	const headerBytes, changesAt, applicationAt = 100, 24, 68 // These are the size of SQLite's header, and offsets.
+	if len(header) < headerBytes {
+		return false
 	}
-	file, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer file.Close()
 
-	header, _ := io.ReadAll(io.LimitReader(file, 100))
-	if len(header) < 100 || !isUnchangedByOthers(header) {
-		return fmt.Errorf("--db %s: the file exists, and is not a database as Eddy has written it: "+
-			"choose another name, or remove it", path)
-	}
-	return nil
-}
-
-// isUnchangedByOthers reports whether a header is from a database that Eddy has written in its only transaction.
-func isUnchangedByOthers(header []byte) bool {
-	const changesAt, applicationAt = 24, 68 // These are offsets in SQLite's header.
 	application := binary.BigEndian.Uint32(header[applicationAt:])
 	changes := binary.BigEndian.Uint32(header[changesAt:])
 	return application == applicationID && changes == 1

@@ -20,6 +20,7 @@ import (
 	"eddy/cli/internal/glomers"
 	"eddy/cli/internal/help"
 	"eddy/cli/internal/liveactors"
+	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/runsize"
 	"eddy/cli/internal/watchdog"
 	"eddy/cli/program"
@@ -93,7 +94,7 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	c.to.Reports, err = cmdline.PrepareOutputs(cmd.Flags(), "json", "html")
+	c.to.Reports, err = outfile.Prepare(cmd.Flags(), outfile.ProgramInputs(p.bin, p.given)...)
 	if err != nil {
 		return err
 	}

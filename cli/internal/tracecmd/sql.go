@@ -13,8 +13,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/tables"
 	"eddy/internal/storedrun/model"
 	"eddy/testbench"
@@ -43,7 +43,7 @@ func (c *traceCommand) checkSQL(flags *pflag.FlagSet) error {
 			return fmt.Errorf("--%s does not apply to --sql or --db: select rows with a where clause instead", filter)
 		}
 	}
-	return tables.MayReplace(c.db)
+	return nil
 }
 
 // runSQL writes the database of a run, answers a query, or does both.
@@ -89,7 +89,7 @@ func (c *traceCommand) useTables(ctx context.Context, to io.Writer, run *trace.R
 	command.Warn(missingFromTables(m))
 	warnOfQuery(strings.ToLower(c.sql), run, m)
 
-	if err := cmdline.WriteOutput(c.db, db.Copy); err != nil || c.sql != "" {
+	if err := outfile.Write(c.db, db.Copy); err != nil || c.sql != "" {
 		return err
 	}
 	_, err = fmt.Fprintf(to, "requests, messages, records, logs and faults in %s\n", c.db)

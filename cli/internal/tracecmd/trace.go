@@ -19,12 +19,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/otlp"
+	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/reproduce"
 	"eddy/cli/internal/rundir"
 	"eddy/cli/internal/slowest"
+	"eddy/cli/internal/tables"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/internal/storedrun"
@@ -83,15 +84,23 @@ func (c *traceCommand) runArgs(cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	files := []string{"html", "perfetto", "db"}
-	if !otlp.IsCollector(c.otlp) {
-		files = append(files, "otlp")
+	inputs := args
+	if len(args) == 0 {
+		inputs = []string{stored.Newest(c.store)}
 	}
-	reports, err := cmdline.PrepareOutputs(flags, files...)
+	reports, err := outfile.Prepare(flags, inputs...)
 	if err != nil {
 		return err
 	}
 	return c.run(reports, args)
+}
+
+// spanFiles returns the file that --otlp writes, unless its value is the address of a collector.
+func spanFiles(value string) []string {
+	if otlp.IsCollector(value) {
+		return nil
+	}
+	return []string{value}
 }
 
 // checkValues rejects invalid values of --follow, --list and --slowest.
@@ -197,7 +206,7 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.follow, "follow", "", "follow a value, a message ID or a key through the run")
 	flags.StringVar(&c.sql, "sql", "",
 		"answer this `query` about the tables requests, messages, records, logs and faults")
-	flags.StringVar(&c.db, "db", "", "write the tables of --sql to an SQLite database in this `file`")
+	outfile.Var(flags, &c.db, "db", outfile.Only("a database", tables.IsUnchanged), "write the tables of --sql to an SQLite database in this `file`")
 	flags.IntVar(&c.slowest, "slowest", 0, "break down the latency of the `n` slowest client requests")
 
 	flags.StringVar(&c.state, "state", "",
@@ -210,12 +219,12 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 		"with --state: replay with this `program`, or Go package, instead of the recorded one")
 
 	flags.BoolVar(&c.tail, "tail", false, "print records and log lines as the nodes write them, until the run ends")
-	flags.StringVar(&c.perfetto, "perfetto", "", "write a timeline of all actors to this `file`, for ui.perfetto.dev")
+	outfile.Var(flags, &c.perfetto, "perfetto", outfile.JSON, "write a timeline of all actors to this `file`, for ui.perfetto.dev")
 	flags.BoolVar(&c.diff, "diff", false, "show how two runs differ")
 	flags.BoolVar(&c.json, "json", false, "print JSON")
-	flags.StringVar(&c.otlp, "otlp", "",
+	outfile.Var(flags, &c.otlp, "otlp", outfile.JSON.WithFiles(spanFiles),
 		"write OpenTelemetry spans to this file, or send them to a collector: http://localhost:4318")
-	flags.StringVar(&c.html, "html", "",
+	outfile.Var(flags, &c.html, "html", outfile.HTML,
 		"write charts of state and a space-time diagram to this HTML file; --between limits it to part of the run")
 	flags.StringVar(&c.store, "store", stored.DefaultStore, "directory in which runs are stored")
 	flags.IntVar(&c.list, "list", linesShown,
@@ -526,7 +535,7 @@ func (d liveDifference) WriteText(w io.Writer) error { return d.Comparison.Write
 // writePerfetto writes a timeline of the run to the file of --perfetto.
 func (c *traceCommand) writePerfetto(to io.Writer, run *trace.Run) error {
 	count := 0
-	err := cmdline.WriteOutput(c.perfetto, func(w io.Writer) (err error) {
+	err := outfile.Write(c.perfetto, func(w io.Writer) (err error) {
 		count, err = trace.WritePerfetto(w, run, c.filter)
 		return err
 	})
@@ -547,7 +556,7 @@ func (c *traceCommand) writeOTLP(to io.Writer, run *trace.Run) error {
 	}
 
 	spans := 0
-	err := cmdline.WriteOutput(c.otlp, func(w io.Writer) (err error) {
+	err := outfile.Write(c.otlp, func(w io.Writer) (err error) {
 		buffered := bufio.NewWriter(w)
 		spans, err = trace.WriteOTLP(buffered, run, c.filter)
 		return errors.Join(err, buffered.Flush())
