@@ -5,7 +5,8 @@
 //   - After the last fault and request, every node returns to its usual parent, and the cluster falls silent.
 //   - In no second do the nodes send more messages than a bound that is linear in the size of the cluster. A router's
 //     pongs have their own bound: one for each ping or probe. So do a resumed node's replies to what arrived during its
-//     pause. Strategies in which all nodes talk to each other are linear in the number of pairs.
+//     pause. The acknowledgement of a message that waited behind a slower one counts in the second in which that
+//     message was due. Strategies in which all nodes talk to each other are linear in the number of pairs.
 //
 // Each row of a strategy table also gets fixed scenarios with long faults; see claims_test.go.
 //

@@ -94,6 +94,13 @@ func TestBacklogOfAPausedNodeCausesOnlyReplies(t *testing.T) {
 	}
 }
 
+// In this run, the first message to a node of flood takes 44 s. It holds up 5,500 others, which are mostly
+// retransmissions, and the node acknowledges them all in one second.
+func TestBacklogBehindASlowMessageCausesOnlyAcknowledgements(t *testing.T) {
+	row := strategies.Row{Strategy: setting.Strategy{Name: "flood"}, Config: gossip.Config{Dissemination: gossip.Flood}}
+	check(t, drawFor(strategyOf(row), rand.New(rand.NewPCG(2900004, 0)), 2900004, true))
+}
+
 // In this run, half of a mesh of counters is paused for minutes before its first contact, and then reads all hellos.
 func TestResumedCounterDoesNotReplyToEveryHello(t *testing.T) { check(t, draw(5230932)) }
 
@@ -190,7 +197,7 @@ func check(t *testing.T, s scenario) {
 	sim.CollectLess(&o)
 	seen := &traffic{
 		recovery: o.Recovery, perSecond: make(map[time.Duration]int), lastBody: make(map[[2]string][]byte),
-		backlog: make(map[[2]string]int),
+		backlog: make(map[[2]string]int), heldUp: make(map[messageID][]time.Duration),
 	}
 	isRouted := slices.ContainsFunc(routed, func(r strategy) bool { return r.name == s.name })
 	if isRouted {
@@ -259,6 +266,8 @@ type traffic struct {
 	backlog     map[[2]string]int    // messages with an ID that reached a paused node and have no reply, likewise
 	paused      map[string]string    // by node, its state in the latest pause or resume
 
+	heldUp map[messageID][]time.Duration // due times of the unacknowledged copies that waited behind other messages
+
 	lastServerAt, lastRequestAt time.Duration
 	recovered                   bool          // the final reads have begun
 	silentFor                   time.Duration // time between the last message and the final reads
@@ -268,7 +277,7 @@ func (r *traffic) Sent(at time.Duration, m *network.Message) {
 	switch {
 	case r.recovered:
 	case !m.InvolvesClient():
-		second := at.Truncate(time.Second)
+		second := r.countsAt(at, m).Truncate(time.Second)
 		r.total++
 		if !r.isOwedPong(m) && !r.isOwedByPausedNode(m) {
 			r.perSecond[second]++
@@ -311,7 +320,43 @@ func (r *traffic) Op(op history.Op) {
 	}
 }
 
-func (r *traffic) Received(_ time.Duration, m *network.Message) {
+// messageID identifies a message and its copies.
+type messageID struct {
+	src, dest string
+	id        int64
+}
+
+// countsAt returns the time at which a message that is sent at the given time counts against the bound.
+//
+// A node receives one message at a time, so one with a long latency holds up all later ones, as a pause does. Meanwhile
+// the peers of a node with --ack each retransmit every unacknowledged message once in --retry-max, and the node then
+// acknowledges all those copies together. Their number is the rate of retransmissions times the wait, and exponential
+// latencies have no maximum, so no bound per second can hold for them. The protocol decides only how many messages
+// become due in a second, so an acknowledgement counts in the second in which its message was due.
+func (r *traffic) countsAt(at time.Duration, m *network.Message) time.Duration {
+	if len(r.heldUp) == 0 || !hasField(m, "acked") {
+		return at
+	}
+
+	var body struct{ Acked int64 }
+	_ = json.Unmarshal(m.Body, &body) // A field of another type matches no ID.
+	acknowledged := messageID{m.Dest, m.Src, body.Acked}
+	due := r.heldUp[acknowledged]
+	if len(due) == 0 {
+		return at
+	}
+	r.heldUp[acknowledged] = due[1:]
+	return due[0]
+}
+
+func (r *traffic) Received(at time.Duration, m *network.Message) {
+	if at-m.Due >= time.Second && hasField(m, "id") {
+		var body struct{ ID int64 }
+		if json.Unmarshal(m.Body, &body) == nil && body.ID != 0 {
+			held := messageID{m.Src, m.Dest, body.ID}
+			r.heldUp[held] = append(r.heldUp[held], m.Due)
+		}
+	}
 	if r.paused[m.Dest] == "paused" && hasField(m, "id") && !hasField(m, "sketch") {
 		r.backlog[[2]string{m.Src, m.Dest}]++
 	}
