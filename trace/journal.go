@@ -145,6 +145,9 @@ func (j *journal) read(r *Run) error {
 	p := newParser()
 	next := <-j.free
 	err := r.eachLine(r.Messages, func(line []byte, _ bool) error {
+		if jsontext.IsTooDeep(line) {
+			return fmt.Errorf("%s: a message is nested more than %d deep", r.Messages, jsontext.DepthMax)
+		}
 		if next.text == nil { // Growing a batch line by line would take longer than parsing it.
 			next.text = make([]byte, 0, expectedBytes)
 			next.messages = make([]Message, 0, expectedBytes/shortLineBytes)

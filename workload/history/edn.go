@@ -26,10 +26,15 @@ type ednReader struct {
 	src   []byte
 	pos   int
 	depth int
+	keys  int // number of map keys that enclose the current position
 }
 
 // ednDepthMax limits nesting to the same depth as encoding/json.
 const ednDepthMax = 10_000
+
+// ednKeysMax limits the nesting of maps within the keys of maps. Each level quotes the one inside it, which doubles the
+// number of backslashes.
+const ednKeysMax = 10
 
 // next reads the next form and appends its JSON equivalent to dst. It returns more = false at the end of the input.
 func (r *ednReader) next(dst []byte) (out []byte, more bool, err error) {
@@ -59,13 +64,33 @@ func (r *ednReader) skipBlank() error {
 				r.pos = len(r.src)
 			}
 		case c == '#' && r.peek(1) == '_':
-			r.pos += 2
-			if _, err := r.required(nil, "a form after #_"); err != nil {
+			if err := r.discard(); err != nil {
 				return err
 			}
 		default:
 			return nil
 		}
+	}
+	return nil
+}
+
+// discard skips #_ and the next form. That counts as a level of nesting, because a further #_ may precede the form.
+func (r *ednReader) discard() error {
+	if err := r.descend(); err != nil {
+		return err
+	}
+	defer func() { r.depth-- }()
+
+	r.pos += len("#_")
+	_, err := r.required(nil, "a form after #_")
+	return err
+}
+
+// descend enters a level of nesting.
+func (r *ednReader) descend() error {
+	r.depth++
+	if r.depth > ednDepthMax {
+		return fmt.Errorf("EDN values are nested more than %d deep", ednDepthMax)
 	}
 	return nil
 }
@@ -90,9 +115,8 @@ func (r *ednReader) peek(ahead int) byte {
 }
 
 func (r *ednReader) form(dst []byte) ([]byte, error) {
-	r.depth++
-	if r.depth > ednDepthMax {
-		return dst, fmt.Errorf("EDN values are nested more than %d deep", ednDepthMax)
+	if err := r.descend(); err != nil {
+		return dst, err
 	}
 	defer func() { r.depth-- }()
 
@@ -213,8 +237,14 @@ func (r *ednReader) mapForm(dst []byte, namespace string) ([]byte, error) {
 // mapKey reads a key and returns its name in the JSON object. Keys that differ in EDN only by kind, such as :a and "a",
 // stay distinct, because the later one is printed in full. The map taken holds the kinds of the earlier names.
 func (r *ednReader) mapKey(namespace string, taken map[string]byte) (string, error) {
+	if r.keys == ednKeysMax {
+		return "", fmt.Errorf("EDN maps are nested more than %d deep within the keys of maps", ednKeysMax)
+	}
+
 	start := r.pos
+	r.keys++
 	raw, err := r.form(nil)
+	r.keys--
 	if err != nil {
 		return "", err
 	}

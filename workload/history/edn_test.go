@@ -104,6 +104,9 @@ func TestBrokenEDNIsNamed(t *testing.T) {
 		{`#"`, "unterminated regular expression"},
 		{`\`, `\ is not a character`},
 		{strings.Repeat("[", ednDepthMax+1), "nested more than 10000 deep"},
+		{strings.Repeat("#_", ednDepthMax+1) + "1", "nested more than 10000 deep"},
+		{strings.Repeat("#_#tag ", ednDepthMax) + "1", "nested more than 10000 deep"},
+		{strings.Repeat("{", 20) + ":a 1" + strings.Repeat("} 1", 19) + "}", "within the keys of maps"},
 	}
 	for _, c := range cases {
 		got, _, err := ednToJSON([]byte(c.edn))

@@ -62,9 +62,28 @@ const (
 // *big.Int, []byte, []any, fields, record and encoded, as well as nil.
 type fressian struct {
 	in      *bufio.Reader
-	cache   []any
+	cache   []cachedObject
 	structs []structType
 	json    []byte // buffer for the body of a message
+
+	depth    int   // number of objects that enclose the current position
+	deepest  int   // greatest depth within the object that is being cached
+	size     int64 // number of objects and bytes in the current top-level object, with all references expanded
+	repeated int64 // the part of size that comes from references to the cache
+}
+
+// These are the limits of a top-level object. They apply to its expanded form, because a few references to the cache
+// can describe an object of any depth and size.
+const (
+	fressianDepthMax    = 30_000 // a map needs two levels, so this holds any message that encoding/json accepts
+	fressianRepeatedMax = 64 << 20
+)
+
+// cachedObject is an entry of the cache, with the depth and the size that a reference to it adds.
+type cachedObject struct {
+	value any
+	depth int
+	size  int64
 }
 
 type structType struct {
@@ -95,11 +114,32 @@ func (f *fressian) read() (object any, err error) {
 		return nil, io.EOF
 	}
 
+	f.depth = 0
+	f.size = 0
+	f.repeated = 0
 	defer damage.Return(&err)
 	return f.object(), nil
 }
 
+// reach notes that an object extends to the given depth.
+func (f *fressian) reach(depth int) {
+	if depth > fressianDepthMax {
+		panic(damage.Errorf("values are nested more than %d deep", fressianDepthMax))
+	}
+	f.deepest = max(f.deepest, depth)
+}
+
+// object reads an object, within the limits.
 func (f *fressian) object() any {
+	f.depth++
+	f.size++
+	f.reach(f.depth)
+	value := f.decode()
+	f.depth--
+	return value
+}
+
+func (f *fressian) decode() any {
 	code := f.byte()
 	switch {
 	case code < codeCached:
@@ -200,16 +240,34 @@ func (f *fressian) number() int64 {
 // remember reads an object and adds it to the cache. The object is assigned its index before any nested objects are.
 func (f *fressian) remember() any {
 	i := len(f.cache)
-	f.cache = append(f.cache, nil)
-	f.cache[i] = f.object()
-	return f.cache[i]
+	f.cache = append(f.cache, cachedObject{})
+	deepest := f.deepest
+	size := f.size
+
+	f.deepest = f.depth
+	value := f.object()
+	if i >= len(f.cache) {
+		panic(damage.Errorf("the cache is reset within a cached object"))
+	}
+
+	f.cache[i] = cachedObject{value, f.deepest - f.depth, f.size - size}
+	f.reach(deepest)
+	return value
 }
 
 func (f *fressian) cached(i int64) any {
 	if i < 0 || i >= int64(len(f.cache)) {
 		panic(damage.Errorf("cache index %d out of range", i))
 	}
-	return f.cache[i]
+
+	entry := f.cache[i]
+	f.reach(f.depth + entry.depth)
+	f.size += entry.size
+	f.repeated += entry.size
+	if f.repeated > fressianRepeatedMax {
+		panic(damage.Errorf("the cached values in one event amount to more than %d MiB", fressianRepeatedMax>>20))
+	}
+	return entry.value
 }
 
 func (f *fressian) known(i int64) any {
@@ -217,6 +275,7 @@ func (f *fressian) known(i int64) any {
 		panic(damage.Errorf("unknown struct type %d", i))
 	}
 	of := f.structs[i]
+	f.size += int64(len(of.tag))
 	if of.tag != "msg" || of.parts != 4 {
 		return record{of.tag, f.list(of.parts)}
 	}
@@ -224,6 +283,7 @@ func (f *fressian) known(i int64) any {
 	// The last part of a message is its body, which is needed only as JSON.
 	parts := append(make([]any, 0, 4), f.object(), f.object(), f.object())
 	f.json = f.appendObject(f.json[:0])
+	f.size += int64(len(f.json))
 	return record{of.tag, append(parts, encoded(bytes.Clone(f.json)))}
 }
 
@@ -250,6 +310,8 @@ func isList(code byte) bool { return code >= codeShortList && code <= codeOpenLi
 
 // appendElements reads a list and appends its elements. Those of a map are alternating keys and values.
 func (f *fressian) appendElements(to []byte, isMap bool) []byte {
+	f.depth++
+	f.reach(f.depth)
 	for i := range f.listLength(f.byte()) {
 		if f.skipEnd() {
 			break
@@ -267,6 +329,7 @@ func (f *fressian) appendElements(to []byte, isMap bool) []byte {
 			to = f.appendObject(to)
 		}
 	}
+	f.depth--
 	return to
 }
 
@@ -307,6 +370,7 @@ func (f *fressian) bytes(n int64) []byte {
 	if n < 0 || n > fressianBytesMax {
 		panic(damage.Errorf("invalid string length: %d bytes", n))
 	}
+	f.size += n
 	raw := make([]byte, n)
 	_, err := io.ReadFull(f.in, raw)
 	check(err)

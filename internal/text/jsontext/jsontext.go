@@ -5,6 +5,8 @@
 // Positions are byte offsets. For invalid JSON they are meaningless, but stay within the bounds of the text.
 package jsontext
 
+import "bytes"
+
 // SkipSpace returns the position of the first byte from i on that is not white space.
 func SkipSpace(b []byte, i int) int {
 	// Most JSON has no white space, so the first comparison usually decides.
@@ -64,6 +66,30 @@ func SkipValue(b []byte, i int) int {
 		i++
 	}
 	return i
+}
+
+// DepthMax is the deepest nesting that encoding/json accepts, and so the deepest in a message that Eddy has recorded.
+const DepthMax = 10_000
+
+// IsTooDeep reports whether the lists and objects in a text are nested more than [DepthMax] deep. A reader that does
+// not validate its input must reject such a text, because the functions that descend into values are recursive.
+func IsTooDeep(text []byte) bool {
+	if len(text) <= DepthMax || bytes.Count(text, []byte("["))+bytes.Count(text, []byte("{")) <= DepthMax {
+		return false
+	}
+
+	depth := 0
+	for i := 0; i < len(text) && depth <= DepthMax; i++ {
+		switch text[i] {
+		case '"':
+			i = SkipString(text, i) - 1
+		case '[', '{':
+			depth++
+		case ']', '}':
+			depth = max(depth-1, 0)
+		}
+	}
+	return depth > DepthMax
 }
 
 // Elements calls f with each element of a list, until f returns false. It returns false if the text is not a list, or
