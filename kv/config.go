@@ -73,6 +73,7 @@ func (c *Config) Settings() setting.List {
 			Name:    "heartbeat",
 			Field:   &c.Heartbeat,
 			Default: 5,
+			Max:     electionMax,
 			Help:    "interval between the leader's heartbeats, as a multiple of {latency}",
 		},
 		{

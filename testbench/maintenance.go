@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"eddy/internal/faults"
+	"eddy/internal/saturate"
 	"eddy/internal/setting"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/action"
@@ -75,7 +76,7 @@ func (c *Conductor) planMaintenance(first bool) {
 		if first {
 			interval = min(interval, (last-now)/2)
 		}
-		m.due = min(last, now+1+workload.Stagger(rng, interval))
+		m.due = min(last, saturate.Add(now+1, workload.Stagger(rng, interval)))
 	}
 
 	switch {
@@ -115,7 +116,7 @@ func (c *Conductor) planWindow(fault string) {
 	}
 
 	settle := func() {
-		m.waiting = c.clock.Now() + c.options.Recovery
+		m.waiting = saturate.Add(c.clock.Now(), c.options.Recovery)
 		c.traffic.suspended = true
 	}
 	for _, node := range nodes {
@@ -171,8 +172,8 @@ func (c *Conductor) stepMaintenance(now time.Duration) (more bool) {
 // closeWindow resumes the main phase.
 func (c *Conductor) closeWindow(fault string) {
 	took := c.clock.Now() - c.maintenance.due
-	c.main.cutoff += took
-	c.workers.cutoff += took
+	c.main.cutoff = saturate.Add(c.main.cutoff, took)
+	c.workers.cutoff = saturate.Add(c.workers.cutoff, took)
 	c.rate.suspended += took
 	c.nemesis.Postpone(took)
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/orders"
+	"eddy/internal/saturate"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/action"
@@ -196,7 +197,7 @@ func (c *Conductor) stepOrdered() (more bool) {
 		s.beginOffered()
 	case !s.open && s.begun > 0 && c.threads.allFree():
 		s.open = true
-		c.main.cutoff = now + c.options.TimeLimit
+		c.main.cutoff = saturate.Add(now, c.options.TimeLimit)
 		c.wakeAt(c.main.cutoff)
 	case s.open && now >= c.main.cutoff:
 		return c.leaveMain(now)

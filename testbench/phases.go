@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/saturate"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/workload"
@@ -81,7 +82,7 @@ func (c *Conductor) startOperations() {
 
 	c.phase = phaseMain
 	now := c.clock.Now()
-	c.main = mainPhase{next: -1, cutoff: now + c.options.TimeLimit, wake: -1}
+	c.main = mainPhase{next: -1, cutoff: saturate.Add(now, c.options.TimeLimit), wake: -1}
 	c.workers.cutoff = c.main.cutoff
 	if c.options.Independent() {
 		c.main.faults = now + 1 // The first operation must not depend on the faults.
@@ -182,7 +183,7 @@ func (c *Conductor) soonest(now time.Duration) (at time.Duration, next start) {
 
 // startOperation assigns the next operation to a worker and schedules the following one.
 func (c *Conductor) startOperation(now time.Duration) {
-	mean := time.Duration(float64(time.Second) / c.options.Rate)
+	mean := saturate.Nanoseconds(float64(time.Second) / c.options.Rate)
 	due := c.main.next
 	from := c.rate.begun(now, due, mean)
 	if c.options.OpenLoop && due >= 0 {
@@ -190,7 +191,8 @@ func (c *Conductor) startOperation(now time.Duration) {
 	}
 
 	intervals, sameNode := c.bursts.next(c.random.operations)
-	c.main.next = from + intervals*workload.Stagger(c.random.operations, mean)
+	interval := workload.Stagger(c.random.operations, mean)
+	c.main.next = saturate.Add(from, saturate.Times(interval, int64(intervals)))
 
 	thread, inv, err := c.workers.next()
 	if err != nil {
@@ -316,7 +318,7 @@ func (c *Conductor) stepHeal() {
 	default:
 		c.phase = phaseRecovery
 		c.traffic.quietFrom = c.clock.Now()
-		c.clock.At(c.clock.Now()+c.options.Recovery, c.startFinal)
+		c.clock.At(saturate.Add(c.clock.Now(), c.options.Recovery), c.startFinal)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/saturate"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster"
 	"eddy/workload"
@@ -135,13 +136,13 @@ func (p *progress) probe(done func()) {
 		for _, s := range p.stalled {
 			p.send(s, done)
 		}
-		if next := p.clock.Now() + gap; next < p.since+p.limit {
+		if next := p.clock.Now() + gap; next < saturate.Add(p.since, p.limit) {
 			p.clock.At(next, func() { round(min(2*gap, probeGapMax)) })
 		}
 	}
 
 	round(probeGapMin)
-	p.clock.At(p.since+p.limit, done)
+	p.clock.At(saturate.Add(p.since, p.limit), done)
 }
 
 // send sends one probe. Its client stays open, so that a late reply is not a protocol violation.
@@ -175,7 +176,7 @@ func (p *progress) stall() (stall Stall) {
 		n := p.cluster.ByID[s.node]
 		return n.Mute() || n.State != cluster.NodeUp
 	})
-	if len(stalled) == 0 || p.since == 0 || p.clock.Now() < p.since+p.limit {
+	if len(stalled) == 0 || p.since == 0 || p.clock.Now() < saturate.Add(p.since, p.limit) {
 		return stall
 	}
 

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"eddy/internal/crashmodel"
+	"eddy/internal/saturate"
 )
 
 // Simulated is the disk of a simulated node. It persists across the node's incarnations. Its faults may be changed at
@@ -93,7 +94,8 @@ func (o *Opened) Latency(mean time.Duration, rng *rand.Rand) time.Duration {
 	if mean <= 0 {
 		return 0
 	}
-	takes := time.Duration(rng.Int64N(int64(2*mean))) * time.Duration(max(o.disk.Faults.Slow, 1))
+	usual := time.Duration(rng.Int64N(int64(saturate.Times(mean, 2))))
+	takes := saturate.Times(usual, int64(max(o.disk.Faults.Slow, 1)))
 	o.disk.files.BeginSync(takes)
 	return takes
 }

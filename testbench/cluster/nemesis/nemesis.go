@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"eddy/internal/saturate"
 	"eddy/workload"
 )
 
@@ -121,10 +122,10 @@ func (n *Nemesis) Take(now time.Duration) Op {
 	}
 
 	f := &n.faults[first]
-	f.next = now + workload.Stagger(n.rng, n.interval)
+	f.next = saturate.Add(now, workload.Stagger(n.rng, n.interval))
 	op := f.Next()
 	if _, _, begins := Begins(op.F); begins && f.duration > 0 {
-		f.next = now + f.duration
+		f.next = saturate.Add(now, f.duration)
 	}
 	return op
 }
@@ -143,7 +144,7 @@ func (n *Nemesis) Apply(op Op, done func(value json.RawMessage)) {
 // Postpone delays the next operation of every fault.
 func (n *Nemesis) Postpone(by time.Duration) {
 	for i := range n.faults {
-		n.faults[i].next += by
+		n.faults[i].next = saturate.Add(n.faults[i].next, by)
 	}
 }
 

@@ -3,6 +3,8 @@ package network
 import (
 	"math/rand/v2"
 	"time"
+
+	"eddy/internal/saturate"
 )
 
 // Fate is the delivery outcome of a message: whether faults lose, delay or duplicate it.
@@ -16,7 +18,7 @@ type Fate struct {
 // add combines f with the effects of another fault.
 func (f *Fate) add(by Fate) {
 	f.Lost = f.Lost || by.Lost
-	f.Late += by.Late
+	f.Late = saturate.Add(f.Late, by.Late)
 	if by.Twice {
 		f.Twice = true
 		f.Again = by.Again

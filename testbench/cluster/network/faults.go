@@ -2,6 +2,8 @@ package network
 
 import (
 	"time"
+
+	"eddy/internal/saturate"
 )
 
 // Faults are temporary faults that affect messages between servers, in addition
@@ -37,7 +39,7 @@ func (n *Network) travel(m *Message, to *endpoint) Fate {
 	f := n.drawOutcome(m, usual)
 	n.addOrdered(&f, m)
 	f.Lost = f.Lost && !n.Spares()
-	m.Due += usual + f.Late
+	m.Due = saturate.Add(m.Due+usual, f.Late)
 
 	if n.config.OnFate != nil && !f.None() {
 		n.config.OnFate(now, m, int(which), f)

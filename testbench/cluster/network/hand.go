@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/eventqueue"
+	"eddy/internal/saturate"
 	"eddy/trace"
 )
 
@@ -26,7 +27,7 @@ func (n *Network) Drop(id int64) bool {
 func (n *Network) Delay(id int64, by time.Duration) bool {
 	e, found := n.takeOut(id)
 	for _, m := range found {
-		m.Due = max(m.Due, n.clock.Now()) + by
+		m.Due = saturate.Add(max(m.Due, n.clock.Now()), by)
 		e.push(m)
 	}
 	if e != nil {

@@ -3,6 +3,7 @@ package network
 import (
 	"time"
 
+	"eddy/internal/saturate"
 	"eddy/trace"
 )
 
@@ -54,7 +55,7 @@ func (n *Network) Carry(src, dest string, shown []byte, after time.Duration, arr
 
 	n.clock.At(m.Due, deliver)
 	if outcome.Twice {
-		n.clock.At(m.Due+outcome.Again, deliver)
+		n.clock.At(saturate.Add(m.Due, outcome.Again), deliver)
 	}
 	return m.Due
 }

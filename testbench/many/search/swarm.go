@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/saturate"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/workload"
@@ -60,7 +61,7 @@ func faultPace(o *testbench.Options, rng *rand.Rand) {
 // scaled returns a random duration between from*d and to*d, in whole milliseconds. The distribution is log-uniform.
 func scaled(rng *rand.Rand, d time.Duration, from, to float64) time.Duration {
 	factor := from * math.Exp(rng.Float64()*math.Log(to/from))
-	return max(time.Millisecond, time.Duration(float64(d)*factor).Truncate(time.Millisecond))
+	return max(time.Millisecond, saturate.Nanoseconds(float64(d)*factor).Truncate(time.Millisecond))
 }
 
 func faultOptions(o *testbench.Options, rng *rand.Rand) {
