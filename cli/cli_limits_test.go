@@ -3,6 +3,7 @@ package cli
 import (
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -105,6 +106,8 @@ func TestCommandsRejectWorkThatCannotFit(t *testing.T) {
 			" --vary-test node-count" + values: "160000 configurations",
 		"bench broadcast --time-limit 100000000 --rate 100000":            "choose a smaller run",
 		"test echo --engine builtin --time-limit 100000000 --rate 100000": "choose a smaller run",
+		"sim kafka --node-count 100000":                                   "--node-count 100000 is a large cluster",
+		"bench txn-rw-register --vary-test node-count=3,100000":           "--node-count 100000 is a large cluster",
 		"play broadcast --export none --concurrency" + huge:               "clients in total",
 		"mutate broadcast --seeds" + huge:                                 "expected at most",
 		"worker --cores" + huge:                                           "expected at most",
@@ -112,5 +115,40 @@ func TestCommandsRejectWorkThatCannotFit(t *testing.T) {
 		if out := eddytest.Stderr(t, strings.Fields(line)...); !strings.Contains(out, want) {
 			t.Errorf("%s: got %q, want an error that contains %q", line, out, want)
 		}
+	}
+}
+
+func TestTimesOfCenturiesDoNotWrapAround(t *testing.T) {
+	t.Parallel()
+	const longest = "2562047h47m16s"
+	for _, c := range []struct {
+		flags string
+		want  []string // patterns for the report
+	}{
+		{"--rate 1e-11", []string{`operations +4 ok`}}, // These are the first operation and the final reads.
+		{"--rate 1.5e-10 --stalls random,bursts=4", []string{`broadcast +[12] ok`}},
+		{"--rate 1e-9 --time-limit " + longest, []string{`operations +\d\d ok`, "broadcast: valid"}},
+		{"--recovery " + longest, []string{"broadcast: valid"}},
+		{"--nemesis partition --nemesis-interval " + longest, []string{"broadcast: valid"}},
+		{"--nemesis roll --nemesis-interval " + longest, []string{"broadcast: valid"}},
+		{"-- --data simulated --disk-latency " + longest, []string{`broadcast +0 ok`}},
+	} {
+		flags := strings.Fields("sim broadcast --seed 1 --node-count 3 --time-limit 2 --no-store --quiet " + c.flags)
+		stdout, stderr, _ := eddytest.Run(t, flags...)
+		eddytest.ExpectMatches(t, stdout+stderr, c.want...)
+		eddytest.ExpectNone(t, stdout, "panic")
+	}
+}
+
+func TestSimulationThatOutgrowsItsEstimateStopsWithAnError(t *testing.T) {
+	testscale.CheckOnly(t) // It fills a gigabyte.
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux limits the memory")
+	}
+	t.Parallel()
+	out, status := eddytest.Shell(t)("ulimit -v 3000000 && GOMAXPROCS=2 'my tools/eddy' sim broadcast " +
+		"--topology total --node-count 20000 --time-limit 1 --seed 1 --no-store --quiet")
+	if status != 2 || !strings.Contains(out, "the simulation needs more memory") || strings.Contains(out, "goroutine") {
+		t.Errorf("exit status %d:\n%.1000s", status, out)
 	}
 }

@@ -28,6 +28,8 @@ func resolver(newConfig func() configuration) func([]string, setting.Cluster) se
 			setup.Values[i].Minor = !flags.Changed(v.Name) && !slices.Contains(principal, v.Name)
 		}
 
+		setup.PairBytes = pairBytes(config, setup)
+
 		// The remaining flags are those that every node has, such as --trace.
 		for _, v := range flagargs.Values(args) {
 			if flags.Lookup(v.Name) == nil {

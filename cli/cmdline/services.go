@@ -10,6 +10,7 @@ import (
 	"eddy/cli/internal/runsize"
 	"eddy/cli/service"
 	"eddy/internal/actorkit/overrides"
+	"eddy/internal/setting"
 	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
@@ -110,7 +111,7 @@ func (all Services) Simulation(
 		return sim.Simulation{}, err
 	}
 
-	warnings, err := runsize.Check(&o, runsize.Simulator)
+	warnings, err := runsize.Check(&o, runsize.Simulator, runsize.Cluster{Pair: all.pairBytes(&o, nodeArgs)})
 	for _, i := range nodes.intervals {
 		err = cmp.Or(err, runsize.CheckTimer(&o, i.flag, i.period))
 	}
@@ -121,6 +122,15 @@ func (all Services) Simulation(
 	meta.Warnings = slices.Concat(meta.Warnings, nodes.Warnings, warnings)
 	simulation := sim.Simulation{NodeArgs: nodeArgs, Meta: meta, Written: Written(program), Actors: nodes.Actors()}
 	return simulation.With(o), nodes.CheckDisks(&o)
+}
+
+// pairBytes returns [setting.Setup.PairBytes] for valid node arguments, or 0 unless the service is Eddy's own.
+func (all Services) pairBytes(o *testbench.Options, nodeArgs []string) int {
+	served, _ := all.Named(o.Workload)
+	if !served.Builtin || served.Resolve == nil {
+		return 0
+	}
+	return served.Resolve(nodeArgs, setting.Cluster{Nodes: len(o.Nodes()), Topology: o.Topology}).PairBytes
 }
 
 // Written returns the function for the Written field of a [sim.Simulation]. It formats a run as an eddy sim command.

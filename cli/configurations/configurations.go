@@ -253,7 +253,7 @@ func (s *Set) runProcesses(c *Configuration) error {
 	if err := errors.Join(o.Validate(), cmdline.CheckProcesses(&o)); err != nil {
 		return err
 	}
-	if _, err := runsize.Check(&o, runsize.Processes); err != nil {
+	if _, err := runsize.Check(&o, runsize.Processes, runsize.Cluster{}); err != nil {
 		return err
 	}
 

@@ -45,7 +45,7 @@ func (p *Program) SimulationWith(
 	if err := o.Validate(); err != nil {
 		return sim.Simulation{}, err
 	}
-	if _, err := runsize.Check(&o, runsize.Simulator); err != nil { // This may save a long build.
+	if _, err := runsize.Check(&o, runsize.Simulator, runsize.Cluster{}); err != nil { // This may save a long build.
 		return sim.Simulation{}, err
 	}
 
@@ -60,7 +60,7 @@ func (p *Program) SimulationWith(
 			"To test power cuts instead, use --nemesis kill", nemesis.FaultDisk)
 	}
 
-	warnings, err := runsize.Check(&o, runsize.Simulator, guestBytes(loaded)...)
+	warnings, err := runsize.Check(&o, runsize.Simulator, runsize.Cluster{Programs: guestBytes(loaded)})
 	if err != nil {
 		return sim.Simulation{}, err
 	}

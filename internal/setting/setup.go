@@ -15,6 +15,8 @@ type Setup struct {
 	// shorter. Otherwise, and for a service that is not one of Eddy's own, it is 0.
 	RecoveryNeeded time.Duration
 	Command        string // the command line of the first run; empty if there is none
+	// PairBytes is the least memory that each node needs for each other node, or 0 if that is small or unknown.
+	PairBytes int
 }
 
 // Cluster holds the conditions of a test on which a [Setup] depends.

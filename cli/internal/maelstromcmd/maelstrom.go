@@ -181,7 +181,7 @@ func (c *maelstromCommand) test(args []string) error {
 	if _, err := realtime.FindProgram(t.Options.Bin); err != nil {
 		return failMaelstrom(jepsenError, err)
 	}
-	large, err := runsize.Check(&t.Options, runsize.Processes)
+	large, err := runsize.Check(&t.Options, runsize.Processes, runsize.Cluster{})
 	if err != nil {
 		return failMaelstrom(jepsenBadArguments, err)
 	}

@@ -1,10 +1,10 @@
 // Package runsize estimates the size of a run from its options, so that a run which cannot fit is rejected before it
-// starts.
+// starts. It also stops a simulation that runs out of memory despite the estimate; see watch.go.
 //
 // The estimates are lower bounds: a run that is rejected would certainly fail, and one that is accepted may still need
 // more. They assume 700 bytes per operation or fault, 300 bytes per client, and 20 KiB per node, or 256 KiB if the node
 // is a program. The sizes of an operation and a node are the peak memory of eddy sim echo at GOGC=25, rounded down.
-// A WebAssembly guest counts with the size that its module requires.
+// [Cluster] adds what the caller knows about the nodes.
 package runsize
 
 import (
@@ -18,6 +18,7 @@ import (
 
 	"eddy/internal/setting"
 	"eddy/testbench"
+	"eddy/testbench/cluster/nemesis"
 )
 
 // The least memory that the parts of a run need, in bytes.
@@ -43,6 +44,12 @@ const (
 	Processes
 )
 
+// Cluster says what is known about the memory of a run's nodes, in bytes. A size of 0 is unknown.
+type Cluster struct {
+	Programs []int // the least memory of a node, for each of the run's programs
+	Pair     int   // the least memory that each node needs for each other node
+}
+
 // part is a share of the memory of a run.
 type part struct {
 	bytes float64
@@ -50,16 +57,20 @@ type part struct {
 }
 
 // Check returns an error if a run with valid options cannot fit into the memory of this process. If the run takes a
-// large share of it, Check makes the garbage collector respect the limit, and returns a warning. programBytes has the
-// least memory of a node for each of the run's programs, or 0 where that is unknown.
-func Check(o *testbench.Options, engine Engine, programBytes ...int) (warnings []string, err error) {
-	return check(o, engine, available(), programBytes...)
+// large share of it, Check makes the garbage collector respect the limit, and returns a warning.
+//
+// After a check for the simulator, the process exits with an error shortly before it would run out of memory.
+func Check(o *testbench.Options, engine Engine, nodes Cluster) (warnings []string, err error) {
+	if engine == Simulator {
+		startWatching()
+	}
+	return check(o, engine, available(), nodes)
 }
 
-func check(o *testbench.Options, engine Engine, limit memory, programBytes ...int) (warnings []string, err error) {
+func check(o *testbench.Options, engine Engine, limit memory, nodes Cluster) (warnings []string, err error) {
 	var total float64
 	var largest part
-	for _, p := range parts(o, engine, programBytes) {
+	for _, p := range parts(o, engine, nodes) {
 		total += p.bytes
 		if p.bytes > largest.bytes {
 			largest = p
@@ -74,7 +85,7 @@ func check(o *testbench.Options, engine Engine, limit memory, programBytes ...in
 	case total*float64(runtime.GOMAXPROCS(0)) > limit.bytes/8:
 		// A sweep has a run on each core, and the heap of a simulation grows to five times its live data.
 		if debug.SetMemoryLimit(-1) == math.MaxInt64 {
-			debug.SetMemoryLimit(int64(0.8 * limit.bytes))
+			debug.SetMemoryLimit(int64(collectorShare * limit.bytes))
 		}
 		if total > limit.bytes/2 {
 			return []string{setting.Flags(setting.Errorf(needs + ".")).Error()}, nil
@@ -93,7 +104,7 @@ func check(o *testbench.Options, engine Engine, limit memory, programBytes ...in
 }
 
 // parts estimates the memory that the nodes, the clients, the operations and the faults of a run need.
-func parts(o *testbench.Options, engine Engine, programBytes []int) []part {
+func parts(o *testbench.Options, engine Engine, cluster Cluster) []part {
 	nodes := float64(len(o.Nodes()))
 	clients := float64(o.Workers())
 	seconds := o.TimeLimit.Seconds()
@@ -102,9 +113,9 @@ func parts(o *testbench.Options, engine Engine, programBytes []int) []part {
 	if engine == Processes || o.Bin != "" {
 		nodeBytes = processBytes
 	}
-	clusterBytes := nodes * nodeBytes
-	for i := 0; i < int(nodes) && len(programBytes) > 0; i++ { // Programs are assigned round-robin.
-		clusterBytes += max(0, float64(programBytes[i%len(programBytes)])-nodeBytes)
+	clusterBytes := nodes * (nodeBytes + (nodes-1)*float64(cluster.Pair))
+	for i := 0; i < int(nodes) && len(cluster.Programs) > 0; i++ { // Programs are assigned round-robin.
+		clusterBytes += max(0, float64(cluster.Programs[i%len(cluster.Programs)])-nodeBytes)
 	}
 
 	all := []part{
@@ -131,12 +142,16 @@ func parts(o *testbench.Options, engine Engine, programBytes []int) []part {
 	var faults float64
 	for _, f := range o.Faults.All() {
 		if slices.Contains(o.Nemesis, f.Name) {
-			cycle := 2 * o.NemesisInterval
+			cycle := 2 * o.NemesisInterval.Seconds()
 			if f.Duration != nil && *f.Duration > 0 {
-				cycle = o.NemesisInterval + *f.Duration
+				cycle = o.NemesisInterval.Seconds() + f.Duration.Seconds()
 			}
-			faults += 2 * seconds / cycle.Seconds()
+			faults += 2 * seconds / cycle
 		}
+	}
+	repeats := func(name string) bool { return name != nemesis.FaultRetire && slices.Contains(o.Nemesis, name) }
+	if slices.ContainsFunc(nemesis.Maintenance(), repeats) { // The time limit does not count their duration.
+		faults += seconds / o.NemesisInterval.Seconds()
 	}
 	if engine == Processes {
 		faults = min(faults, processRateMin*seconds)
@@ -156,7 +171,7 @@ func CheckTimer(o *testbench.Options, flag string, period time.Duration) error {
 		return nil
 	}
 
-	ticks := float64(len(o.Nodes())) * (o.TimeLimit + o.Recovery).Seconds() / period.Seconds()
+	ticks := float64(len(o.Nodes())) * (o.TimeLimit.Seconds() + o.Recovery.Seconds()) / period.Seconds()
 	if ticks > TicksMax {
 		return setting.Errorf("{"+flag+"} %v and {time-limit} %.10g produce %.3g timer events, but the limit is %.3g: "+
 			"choose a longer interval or a shorter run", period, o.TimeLimit.Seconds(), ticks, float64(TicksMax))
@@ -170,11 +185,14 @@ func size(bytes float64) string { return fmt.Sprintf("%.1f GiB", bytes/(1<<30)) 
 type memory struct {
 	bytes float64
 	name  string
+	used  func() float64 // returns how much of the limit the process has used; nil if the system does not enforce it
+	// countsReleased says that used includes the pages that Go has returned to the system, and can use again.
+	countsReleased bool
 }
 
 // available returns the lowest limit that the system sets. A higher GOMEMLIMIT overrides it, and "off" lifts it.
 func available() memory {
-	lowest := memory{64 << 30, "the assumed memory of this machine"}
+	lowest := memory{bytes: 64 << 30, name: "the assumed memory of this machine"}
 	for i, m := range systemLimits() {
 		if i == 0 || m.bytes < lowest.bytes {
 			lowest = m
@@ -183,7 +201,7 @@ func available() memory {
 
 	if os.Getenv("GOMEMLIMIT") != "" {
 		if chosen := float64(debug.SetMemoryLimit(-1)); chosen > lowest.bytes {
-			return memory{chosen, "GOMEMLIMIT"}
+			return memory{bytes: chosen, name: "GOMEMLIMIT"}
 		}
 	}
 	return lowest

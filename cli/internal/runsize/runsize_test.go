@@ -31,10 +31,13 @@ func TestRunsThatCannotFitAreRejectedWithTheirFlags(t *testing.T) {
 		{"many faults", Simulator, func(o *testbench.Options) {
 			o.Nemesis, o.NemesisInterval = []string{"partition"}, 1
 		}, "--nemesis-interval 1ns"},
+		{"much maintenance", Simulator, func(o *testbench.Options) {
+			o.Nemesis, o.NemesisInterval = []string{"roll"}, 1
+		}, "--nemesis-interval 1ns"},
 	} {
 		o := testbench.Defaults()
 		c.set(&o)
-		warnings, err := check(&o, c.engine, memory{1.75 * (1 << 30), "the limit"})
+		warnings, err := check(&o, c.engine, memory{bytes: 1.75 * (1 << 30), name: "the limit"}, Cluster{})
 		got := strings.Join(warnings, " ")
 		if err != nil {
 			got = setting.Flags(err).Error()
@@ -58,12 +61,13 @@ func TestTimersThatFireTooOftenAreRejected(t *testing.T) {
 
 func TestGuestsCountWithTheSizesOfTheirModules(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
-	o, limit := testbench.Defaults(), memory{3 << 30, "the limit"}
+	o, limit := testbench.Defaults(), memory{bytes: 3 << 30, name: "the limit"}
 	o.Bin, o.NodeCount = "a,b", 512
-	if _, err := check(&o, Simulator, limit, 8<<20, 8<<20); err == nil || !strings.Contains(err.Error(), "4.0 GiB") {
+	large := Cluster{Programs: []int{8 << 20, 8 << 20}}
+	if _, err := check(&o, Simulator, limit, large); err == nil || !strings.Contains(err.Error(), "4.0 GiB") {
 		t.Errorf("two large modules: %v", err)
 	}
-	if _, err := check(&o, Simulator, limit, 8<<20, 0); err != nil {
+	if _, err := check(&o, Simulator, limit, Cluster{Programs: []int{8 << 20, 0}}); err != nil {
 		t.Errorf("a large module and a native program: %v", err)
 	}
 }

@@ -172,7 +172,7 @@ func (c *testCommand) resolveNodes(flags *pflag.FlagSet, p *plan) (err error) {
 		return err
 	}
 
-	large, err := runsize.Check(o, runsize.Processes)
+	large, err := runsize.Check(o, runsize.Processes, runsize.Cluster{})
 	p.warn(large)
 	return err
 }
