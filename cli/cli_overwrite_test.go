@@ -20,7 +20,7 @@ import (
 var notOutputs = strings.Fields(`against allow-bin bin data eddy nats-ca nats-cert nats-creds nats-data nats-key
 	nats-nkey read record replay store`)
 
-// writingCommands has a short command line for each command with output flags. RUN stands for a stored run.
+// writingCommands has a short command line for each command with output flags. See [runIn].
 var writingCommands = map[string]string{
 	"bench":   "bench echo --seeds 1 --time-limit 1 --quiet",
 	"cause":   "cause RUN",
@@ -28,7 +28,7 @@ var writingCommands = map[string]string{
 	"glomers": "glomers --only 1 --quiet",
 	"hunt":    "hunt broadcast --repetitions 1 --seeds 1 --quiet",
 	"play":    "play",
-	"runs":    "runs --store RUN/..",
+	"runs":    "runs --store STORE",
 	"sim":     "sim echo --time-limit 1 --quiet",
 	"test":    "test echo --engine builtin --time-limit 1 --quiet",
 	"trace":   "trace RUN",
@@ -60,12 +60,12 @@ func outputFlags(t *testing.T) map[string][]string {
 	return all
 }
 
-// runIn runs eddy in dir, with the stored run in the place of RUN.
+// runIn runs eddy in dir, with the stored run in the place of RUN, and its store in the place of STORE.
 func runIn(t *testing.T, dir, line, run string) (stdout, stderr string, status int) {
 	t.Helper()
 	args := strings.Fields(line)
 	for i := range args {
-		args[i] = strings.Replace(args[i], "RUN", run, 1)
+		args[i] = strings.NewReplacer("RUN", run, "STORE", filepath.Dir(run)).Replace(args[i])
 	}
 	command := eddytest.Command(t, args...)
 	command.Dir = dir
@@ -135,7 +135,8 @@ func TestBenchKeepsTheFilesThatItReads(t *testing.T) {
 		t.Fatal(stderr)
 	}
 	content := func() string {
-		return eddytest.FileText(t, filepath.Join(dir, "a.csv")) + eddytest.FileText(t, filepath.Join(dir, "a-seeds.csv"))
+		return eddytest.FileText(t, filepath.Join(dir, "a.csv")) +
+			eddytest.FileText(t, filepath.Join(dir, "a-seeds.csv"))
 	}
 
 	before := content()

@@ -64,7 +64,8 @@ func Command(p *program.Program) *cobra.Command {
 	flags.IntVar(&c.searchMiB, "search-memory", 1024,
 		"lin-kv: memory limit in `MiB` for checking one key; beyond it, the verdict is unknown")
 	flags.DurationVar(&c.searchTime, "search-time", 0, "lin-kv: `time` limit for checking one key; 0 means no limit")
-	outfile.Var(flags, &c.json, "json", outfile.JSON, "also write the results to this `file`; use - for standard output")
+	outfile.Var(flags, &c.json, "json", outfile.JSON,
+		"also write the results to this `file`; use - for standard output")
 	return cmd
 }
 

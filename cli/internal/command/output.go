@@ -37,10 +37,12 @@ type Outputs struct {
 
 // Declare declares the flags.
 func (to *Outputs) Declare(flags *pflag.FlagSet) {
-	outfile.Var(flags, &to.JSON, "json", outfile.JSON, "also write the results to this `file`; use - for standard output")
+	outfile.Var(flags, &to.JSON, "json", outfile.JSON,
+		"also write the results to this `file`; use - for standard output")
 	flags.StringVar(&to.Store, "store", stored.DefaultStore, "`directory` in which runs are stored")
 	flags.BoolVar(&to.NoStore, "no-store", false, "do not store the run")
-	outfile.Var(flags, &to.HTML, "html", outfile.HTML, "also write charts of state and a space-time diagram to this `file`")
+	outfile.Var(flags, &to.HTML, "html", outfile.HTML,
+		"also write charts of state and a space-time diagram to this `file`")
 	flags.BoolVar(&to.Quiet, "quiet", false, "do not show progress")
 }
 

@@ -1,7 +1,7 @@
 // Package outfile declares, guards and writes the files that flags such as --json and --html name.
 //
-// A command declares each such flag with [Var], calls [Prepare] before it does any work, and then calls [Write]. Prepare
-// rejects an output that would overwrite an input of the command, another output, a file of a stored run, or an
+// A command declares each such flag with [Var], calls [Prepare] before it does any work, and then calls [Write].
+// Prepare rejects an output that would overwrite an input of the command, another output, a file of a stored run, or an
 // existing file that its [Format] may not replace. Files are compared by identity, so links and relative paths make no
 // difference.
 package outfile
@@ -164,7 +164,9 @@ func filesOfRun(dir string) (paths []string) {
 		return nil
 	}
 
-	names := []string{runfiles.ManifestFile, runfiles.ResultsFile, sim.RepeatFile, trace.HistoryFile, trace.MessagesFile}
+	names := []string{
+		runfiles.ManifestFile, runfiles.ResultsFile, sim.RepeatFile, trace.HistoryFile, trace.MessagesFile,
+	}
 	for _, name := range names {
 		paths = append(paths, filepath.Join(dir, name))
 	}

@@ -37,7 +37,8 @@ func CauseCommand(p *program.Program) *cobra.Command {
 
 	flags := cmd.Flags()
 	flags.StringVar(&c.to.Store, "store", stored.DefaultStore, "`directory` in which runs are stored")
-	outfile.Var(flags, &c.to.JSON, "json", outfile.JSON, "also write the result to this `file`; use - for standard output")
+	outfile.Var(flags, &c.to.JSON, "json", outfile.JSON,
+		"also write the result to this `file`; use - for standard output")
 	flags.BoolVar(&c.to.Quiet, "quiet", false, "do not show progress")
 	flags.StringVar(&c.bin, "bin", "", "simulate this `program` instead of the one that the run used")
 	return cmd

@@ -160,7 +160,7 @@ func (c *simCommand) resolveFlags(cmd *cobra.Command, args []string, meta *repor
 			return nil, err
 		}
 	}
-	c.to.Reports, err = outfile.Prepare(flags, outfile.ProgramInputs(o.Bin, nodeArgs)...)
+	c.to.Reports, err = outfile.Prepare(flags, append(outfile.ProgramInputs(o.Bin, nodeArgs), c.many.Against)...)
 	if err != nil {
 		return nil, err
 	}

@@ -206,7 +206,8 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.follow, "follow", "", "follow a value, a message ID or a key through the run")
 	flags.StringVar(&c.sql, "sql", "",
 		"answer this `query` about the tables requests, messages, records, logs and faults")
-	outfile.Var(flags, &c.db, "db", outfile.Only("a database", tables.IsUnchanged), "write the tables of --sql to an SQLite database in this `file`")
+	outfile.Var(flags, &c.db, "db", outfile.Only("a database", tables.IsUnchanged),
+		"write the tables of --sql to an SQLite database in this `file`")
 	flags.IntVar(&c.slowest, "slowest", 0, "break down the latency of the `n` slowest client requests")
 
 	flags.StringVar(&c.state, "state", "",
@@ -219,7 +220,8 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 		"with --state: replay with this `program`, or Go package, instead of the recorded one")
 
 	flags.BoolVar(&c.tail, "tail", false, "print records and log lines as the nodes write them, until the run ends")
-	outfile.Var(flags, &c.perfetto, "perfetto", outfile.JSON, "write a timeline of all actors to this `file`, for ui.perfetto.dev")
+	outfile.Var(flags, &c.perfetto, "perfetto", outfile.JSON,
+		"write a timeline of all actors to this `file`, for ui.perfetto.dev")
 	flags.BoolVar(&c.diff, "diff", false, "show how two runs differ")
 	flags.BoolVar(&c.json, "json", false, "print JSON")
 	outfile.Var(flags, &c.otlp, "otlp", outfile.JSON.WithFiles(spanFiles),
