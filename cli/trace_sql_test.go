@@ -173,7 +173,7 @@ func TestQueryChangesNothingAndAWrongOneNamesTheTables(t *testing.T) {
 		}
 	}
 	for args, want := range map[string]string{
-		"--db " + history: "is not a database", "--sql 1 --node n0": "where clause", "--sql 1 --follow 1": "cannot be combined", "--sql=": "expected a query",
+		"--db " + history: "the command reads this file", "--sql 1 --node n0": "where clause", "--sql 1 --follow 1": "cannot be combined", "--sql=": "expected a query",
 	} {
 		if _, message, status := eddytest.Run(t, strings.Fields("trace "+args+" "+dir)...); status != 2 || !strings.Contains(message, want) {
 			t.Errorf("%s: status %d, %s", args, status, message)
