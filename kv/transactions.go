@@ -12,6 +12,14 @@ import (
 
 // StateMachine executes transactions on the replicated store. Every replica executes the same transactions, so a
 // StateMachine must be deterministic: its results may depend only on its arguments, and it has no state of its own.
+//
+// For [Replicate], a StateMachine should also have this method:
+//
+//	ClientRequest(txn wire.Raw) wire.Raw
+//
+// It returns the JSON of what the client asked for: txn, without anything that the service has added, such as a time.
+// A [Transaction] with the Client and ID of an earlier one then fails with error 12 if its request is another. Without
+// the method, it counts as a duplicate.
 type StateMachine interface {
 	// Check validates a transaction and reports whether it is read-only. If it returns an error, the client receives
 	// that error and the transaction is never passed to Execute.
@@ -27,9 +35,14 @@ func Transactions(config Config, m StateMachine) node.Service {
 	if config.ClientTimeout == 0 {
 		config.ClientTimeout = txnTimeout
 	}
-	config.stateMachine = m
+	config.stateMachine = clientTransactions{m}
 	return config.serve
 }
+
+// clientTransactions is a state machine whose transactions come directly from clients.
+type clientTransactions struct{ StateMachine }
+
+func (clientTransactions) ClientRequest(txn wire.Raw) wire.Raw { return txn }
 
 const txnTimeout = 5 * time.Second
 

@@ -39,5 +39,6 @@
 // # Errors
 //
 // Error code 22 means that another client holds the lock, or that the token in a renew or release request is not the
-// current one. Code 12 means that the time-to-live is not between 1 ms and one hour, or that the token is not a number.
+// current one. Code 12 means that the time-to-live is not between 1 ms and one hour, that the token is not a number,
+// or that the client has used the msg_id for another request.
 package lock

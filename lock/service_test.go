@@ -1,6 +1,7 @@
 package lock
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -77,5 +78,27 @@ func TestALockThatNobodyAsksForCostsNoMessageToRunOut(t *testing.T) {
 	c.Run(10 * time.Second)
 	if free := c.Sent - begun; held > free+1 {
 		t.Errorf("%d messages in 10 s while a lease runs out, %d without a lock", held, free)
+	}
+}
+
+func TestUsedMsgIDServesOnlyTheSameRequest(t *testing.T) {
+	const acquire = `"type":"acquire","lock":"a","ttl_ms":1000`
+	c := cluster(t)
+	call(t, c, "n0", acquire)
+	call(t, c, "n1", acquire) // Only n1 sees the lease expire, so only its command names the lease.
+	c.Run(2 * time.Second)
+
+	for i, step := range []struct{ node, request, want string }{
+		{"n1", acquire, `"token":2`},
+		{"n2", acquire, `"token":2`},
+		{"n1", `"type":"acquire","lock":"b","ttl_ms":1000`, `"code":12`},
+		{"n1", `"type":"acquire","lock":"a","ttl_ms":2000`, `"code":12`},
+		{"n2", `"type":"release","lock":"a","token":2`, `"code":12`},
+	} {
+		c.AskAs("c7", step.node, 1000, step.request)
+		c.Run(time.Second)
+		if got := string(c.Reply(1000).Data); !strings.Contains(got, step.want) || !strings.Contains(got, step.node) {
+			t.Errorf("step %d, %s to %s: %s, want %s", i, step.request, step.node, got, step.want)
+		}
 	}
 }

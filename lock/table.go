@@ -50,6 +50,15 @@ const tokenKey = "0"
 // Check implements [kv.StateMachine]. It accepts everything, because the service creates only valid commands.
 func (table) Check(wire.Raw) (reads bool, err error) { return false, nil }
 
+// ClientRequest implements the optional method of [kv.StateMachine]. Two copies of an acquire request differ in their
+// commands if the lease has expired between them, or if they have reached different nodes.
+func (table) ClientRequest(text wire.Raw) wire.Raw {
+	var c command
+	decode(text, &c)
+	c.Expired = nil
+	return encode(c)
+}
+
 // Execute implements [kv.StateMachine]. It executes an encoded command and returns the encoded outcome.
 func (t table) Execute(values map[string]wire.Raw, text wire.Raw) wire.Raw {
 	var c command

@@ -271,3 +271,19 @@ func TestOrderlyStopFinishesAdmittedTransactions(t *testing.T) {
 		}
 	}
 }
+
+func TestRaftRejectsAnotherTransactionWithAUsedMsgID(t *testing.T) {
+	c := newCluster(t, Config{Strategy: Raft}, 3)
+	for _, step := range []struct{ node, txn, want string }{
+		{"n0", `[["append",1,5]]`, `"txn":[["append",1,5]]`},
+		{"n1", `[["append",1,6]]`, `"code":12`},
+		{"n2", `[ ["\u0061ppend", 1, 5] ]`, `"txn":[["append",1,5]]`},
+	} {
+		c.AskAs("c7", step.node, 1000, `"type":"txn","txn":`+step.txn)
+		c.Run(time.Second)
+		if got := string(c.Reply(1000).Data); !strings.Contains(got, step.want) {
+			t.Errorf("%s gets %s, want %s", step.txn, got, step.want)
+		}
+	}
+	c.expect("n0", `[["r",1,null]]`, `[["r",1,[5]]]`)
+}

@@ -12,7 +12,7 @@ import (
 )
 
 // The request IDs in a session decide whether a command is executed, so all releases must keep the same ones, and a
-// session is never removed. The results only serve the replies to duplicates, so a store may discard them.
+// session is never removed. The results and the fingerprints only serve the replies, so a store may be without them.
 
 // session holds a client's recent requests and their results, to deduplicate commands. A command can appear in the log
 // twice if its node did not know that the first proposal had succeeded.
@@ -26,6 +26,8 @@ type session struct {
 type completed struct {
 	ID     int64  `json:"id"`
 	Result Result `json:"result"`
+	// Request is the fingerprint of the request. It is 0 if that is unknown, as in the snapshot of an earlier release.
+	Request fingerprint `json:"request,omitempty" eddy:"-"`
 }
 
 // SessionMax is the number of requests remembered for each client. It exceeds the number that a client has in flight,
@@ -34,15 +36,22 @@ const SessionMax = 16
 
 func (r *Result) size() int { return len(r.Value) + len(r.Text) }
 
-// Apply executes a command from the log, unless it is a duplicate, and returns its result.
+// Apply executes a command from the log, unless its client has used its ID before, and returns its result.
 func (s *Store) Apply(c *Command, bug Bug) Result {
 	if c.Op == OpRead || c.Client == "" {
 		return s.Perform(c)
 	}
 
 	client := s.useSession(c.Client)
+	request := s.fingerprintOf(c)
 	if bug != casTwice {
 		i := slices.IndexFunc(client.last, func(done completed) bool { return done.ID == c.ID })
+		if i >= 0 && request.differsFrom(client.last[i].Request) {
+			// The error is definite: the ID stays in the session or below its floor, so no later copy is executed.
+			text := fmt.Sprintf("%s has already used msg_id %d for another request, so this one has no effect: "+
+				"use a new msg_id or client name, even after a restart", c.Client, c.ID)
+			return Failure(maelstrom.MalformedRequest, text)
+		}
 		if i >= 0 && !client.last[i].discarded() {
 			return client.last[i].Result
 		}
@@ -53,7 +62,7 @@ func (s *Store) Apply(c *Command, bug Bug) Result {
 	}
 
 	r := s.Perform(c)
-	s.remember(client, completed{c.ID, r})
+	s.remember(client, completed{c.ID, r, request})
 	return r
 }
 

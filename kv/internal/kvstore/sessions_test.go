@@ -53,3 +53,69 @@ func TestIdleSessionsLoseTheirResultsButStillRejectDuplicates(t *testing.T) {
 		t.Errorf("%d transactions were executed, want %d", machine.executed, clients*SessionMax)
 	}
 }
+
+func cas(key, from, to string) *Command {
+	return &Command{Client: "c1", ID: 1, Op: OpCAS, Key: key, From: wire.Raw(from), To: wire.Raw(to), Create: true}
+}
+
+func TestOtherRequestWithAUsedIDIsRejected(t *testing.T) {
+	first := cas("1", "2", `{"a":1,"b":"x"}`)
+	withoutCreate := *first
+	withoutCreate.Create = false
+	write := withoutCreate
+	write.Op = OpWrite
+	write.From = nil
+
+	s := New()
+	s.Apply(first, "")
+	restored, err := Restore(s.Snapshot())
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	others := []*Command{
+		cas("2", "2", string(first.To)), cas("1", "3", string(first.To)), cas("1", "2", "3"), &withoutCreate, &write,
+	}
+	for _, store := range []*Store{s, restored} {
+		before := store.Snapshot()
+		for _, other := range others {
+			if r := store.Apply(other, ""); !r.Failed || r.Code != 12 {
+				t.Errorf("%s gets %+v, want error 12", Encode(other), r)
+			}
+		}
+		if r := store.Apply(cas("1", "2", `{"b": "\u0078", "a": 1}`), ""); r.Failed {
+			t.Errorf("a duplicate in another spelling gets %+v, want the first result", r)
+		}
+		if after := store.Snapshot(); !bytes.Equal(after, before) {
+			t.Errorf("the state has changed from %s to %s, which it does not in earlier releases", before, after)
+		}
+	}
+}
+
+// The snapshots are stored data, so their fingerprints must stay valid.
+func TestSnapshotsWithAndWithoutFingerprints(t *testing.T) {
+	const format = `{"values":null,"sessions":[{"client":"c1","floor":-1,"last":[{"id":1,"result":{}%s}]}]}`
+	for field, wantCode := range map[string]int{"": 0, `,"request":6288998069876358850`: 12} {
+		s, err := Restore(fmt.Appendf(nil, format, field))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r := s.Apply(cas("1", "2", "3"), ""); r.Failed {
+			t.Errorf("with %q, a duplicate gets %+v, want the first result", field, r)
+		}
+		if r := s.Apply(cas("1", "2", "4"), ""); r.Code != wantCode || len(s.Values) > 0 {
+			t.Errorf("with %q, another request gets %+v and leaves %s, want code %d", field, r, s.Values, wantCode)
+		}
+	}
+}
+
+func TestTransactionsThatMayNotBeTheRequestAreNotCompared(t *testing.T) {
+	s := New()
+	s.StateMachine = &echo{}
+	for _, txn := range []string{`{"at":1}`, `{"at":2}`} {
+		r := s.Apply(&Command{Client: "c1", ID: 1, Op: OpTxn, To: wire.Raw(txn)}, "")
+		if string(r.Value) != `{"at":1}` {
+			t.Errorf("%s gets %+v, want the first result", txn, r)
+		}
+	}
+}
