@@ -11,8 +11,8 @@
 //   - An [Action] is a signal that runs in its receiver's goroutine, such as the result of actor.Do.
 //
 // Other interfaces serve single features. For example, an [Auditor] lets the simulator check the rules for actors, and
-// a [Tracer] sees the contents of messages. Two files exist only for a feature: notice.go for actor.Explore, and
-// coroutines.go for package task.
+// a [Tracer] sees the contents of messages. Three files exist only for a feature: notice.go for actor.Explore,
+// coroutines.go for package task, and vital.go for package journal.
 //
 // checkin.go exists for the watchdog, which is always on, and so cannot afford a hook.
 //

@@ -7,11 +7,11 @@ package kernel
 //	running     stop, with messages queued                               draining
 //	running     stop, with an empty queue                                ending
 //	running     a failure within the restart budget, or a sibling's      restarting
-//	running     a failure beyond the budget                              ending
+//	running     a failure beyond the budget, or any of a vital actor     ending
 //	draining    the queue is handled, the deadline passes, or a failure  ending
 //	restarting  the children are gone, the backoff is over, and the
 //	            siblings of actor.OneForAll are ready                    renewing
-//	restarting  stop                                                     ending
+//	restarting  stop, or a descendant turns out to be vital              ending
 //	renewing    the constructor is called                                running
 //	ending      the children are gone                                    finishing
 //	finishing   actor.Stopper.Stopped has run                            terminated
