@@ -62,6 +62,12 @@ type pendingRead struct {
 	alone       bool // no other read was in flight when it was sent
 }
 
+// hasMoved reports whether the log has other entries or positions by now.
+func (q *pendingRead) hasMoved() bool {
+	now := q.log.Read(q.from, q.bound, q.limit)
+	return !slices.EqualFunc(now, q.entries, func(a, b msglog.Entry) bool { return a.At == b.At })
+}
+
 // fetched delivers the journal records for a pendingRead.
 type fetched struct {
 	id      int64
@@ -95,7 +101,9 @@ func (r *replica) finishRead(c *mailbox.Context, m fetched) {
 		r.fetch(c, next)
 	}
 
-	if errors.Is(m.err, journal.ErrGone) { // journal compaction moved an entry during the read
+	// Journal compaction may have moved an entry during the read. Otherwise the segment is lost, and a retry would fail
+	// in the same way.
+	if errors.Is(m.err, journal.ErrGone) && q.hasMoved() {
 		r.read(c, q.log, q.from, q.bound, q.limit, q.done)
 		return
 	}

@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"errors"
 	"testing"
 
 	"eddy/actor/node/journal"
@@ -22,5 +23,20 @@ func TestReadIsRepeatedIfCleaningHasMovedItsEntries(t *testing.T) {
 	}
 	if string(got[0].Value) != "7" {
 		t.Errorf("the read returned the value %q, want 7", got[0].Value)
+	}
+}
+
+func TestReadOfALostSegmentIsNotRepeated(t *testing.T) {
+	l := new(log)
+	l.Put(msglog.Entry{Offset: 3, Size: 1, At: 1 << 40})
+	var got error
+	q := pendingRead{log: l, bound: 10, limit: msglog.Budget{Count: 10, Bytes: 100}}
+	q.entries = l.Read(q.from, q.bound, q.limit)
+	q.done = func(_ []msglog.Entry, err error) { got = err }
+
+	r := &replica{reads: map[int64]pendingRead{1: q}}
+	r.finishRead(nil, fetched{id: 1, err: journal.ErrGone})
+	if !errors.Is(got, journal.ErrGone) {
+		t.Errorf("the read returned %v, want ErrGone", got)
 	}
 }
