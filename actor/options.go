@@ -60,7 +60,8 @@ func OnDemand() Option {
 
 // Restarts sets the restart budget. An actor that panics restarts: its constructor runs again, and its mailbox is kept.
 // After more than limit restarts within the window, the failure escalates: the actor terminates and its parent fails,
-// and so on up to the root, which stops the system. With Restarts(0, 0) the first panic escalates.
+// and so on up to the root, which stops the system. With Restarts(0, 0) the first panic escalates. So it does, whatever
+// the options, in the owner of a node's journal and in that actor's ancestors.
 func Restarts(limit int, window time.Duration) Option {
 	limit = min(max(limit, 0), math.MaxInt32)
 	return func(o options) options {

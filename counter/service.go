@@ -78,7 +78,7 @@ func spawn[M any](n *node.Node, config Config, s *saved[M], strategy constructor
 			s = &saved[M]{writer: s.writer} // a restarted actor starts from zero
 		}
 		return strategy(c, n.For(c), config, s)
-	}, actor.Capacity(limits.CounterMailbox.Get()), actor.WhenFull(actor.Reject), s.journal.Restarts())
+	}, actor.Capacity(limits.CounterMailbox.Get()), actor.WhenFull(actor.Reject))
 
 	node.Route[read](n, "read", to)
 	node.Route[add](n, "add", to)

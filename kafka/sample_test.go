@@ -42,7 +42,7 @@ func withoutHistory(n *network, config Config) *crashmodel.Disk {
 					j.Append(c, text, func(error) {})
 				}
 				return actor.Func[any](func(*actor.Context[any], any) {})
-			}, j.Restarts())
+			})
 		}
 		return err
 	}, len(n.IDs))

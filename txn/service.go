@@ -48,7 +48,7 @@ func (c Config) serve(n *node.Node) error {
 			return newStore(c, n.For(c), config, nil, newReplica(index, config.Bug))
 		}
 		return newStore(c, n.For(c), config, j, loaded)
-	}, actor.Capacity(config.Mailbox), config.Overflow.Option(), j.Restarts())
+	}, actor.Capacity(config.Mailbox), config.Overflow.Option())
 
 	node.Route[txn](n, "txn", to)
 	node.Route[replicate](n, replicateType, to)

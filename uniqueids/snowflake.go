@@ -111,7 +111,7 @@ func serveSnowflakes(n *node.Node, config Config) error {
 
 	to := actor.Spawn(n, "ids", func(c *actor.Context[message]) actor.Actor[message] {
 		return newGenerator(c, index, j, until)
-	}, actor.Capacity(mailbox), actor.WhenFull(actor.Reject), j.Restarts())
+	}, actor.Capacity(mailbox), actor.WhenFull(actor.Reject))
 	node.Route[request](n, "generate", to)
 	node.Route[handOver](n, handover.Type, to)
 	return nil

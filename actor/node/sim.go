@@ -255,6 +255,7 @@ func (s *Simulated) Kill() {
 
 	s.exitErr = s.Err()
 	s.killed = true
+	s.node.state().Killed = true
 
 	s.sys.BeginStop(0)
 	s.output.BeginStop(0)

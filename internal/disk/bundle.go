@@ -37,6 +37,7 @@ type bundle struct {
 	files map[string]*bundled
 	last  *bundled // the file whose contents come last on the disk
 	begin int64    // offset of that file on the disk
+	least int64    // the length of that file in the list on the disk
 	stale bool     // some changes have not been written to the disk
 }
 
@@ -68,6 +69,7 @@ func (b *bundle) parse(all []byte) error {
 
 	for i, e := range entries {
 		if i == len(entries)-1 {
+			b.least = int64(e.Bytes)
 			e.Bytes = max(e.Bytes, len(rest))
 		}
 		if e.Bytes < 0 || e.Bytes > len(rest) {
@@ -109,6 +111,7 @@ func (b *bundle) sync() error {
 
 	b.last = b.files[names[len(names)-1]]
 	b.begin = int64(len(all) - len(b.last.bytes))
+	b.least = int64(len(b.last.bytes))
 	b.stale = false
 	return nil
 }
@@ -261,7 +264,7 @@ func (f bundleFile) Truncate(size int64) error {
 		}
 
 		f.file.bytes = f.file.bytes[:size:size]
-		if f.file == b.last && !b.stale {
+		if f.file == b.last && !b.stale && size >= b.least { // A file that is shorter needs a new list.
 			return b.disk.Truncate(b.begin + size)
 		}
 		b.stale = true

@@ -26,6 +26,22 @@ func Open(dir, id string) (*File, error) {
 	return f, nil
 }
 
+// OpenReadOnly opens the first file of a disk only for reads. It takes no lock, so a node may be using the disk.
+func OpenReadOnly(path string) (*File, error) {
+	return openFile(readOnlyDirectory{realDirectory(filepath.Dir(path))}, filepath.Base(path))
+}
+
+// readOnlyDirectory opens files only for reads, and leaves their permissions as they are.
+type readOnlyDirectory struct{ realDirectory }
+
+func (d readOnlyDirectory) open(name string) (file, error) {
+	f, err := os.Open(d.path(name))
+	if err != nil {
+		return nil, err
+	}
+	return realFile{f}, nil
+}
+
 var errLocked = errors.New("another process has it open: stop that process first")
 
 // busyTimeout is how long to wait for another process to release a file. For example, a process that was just killed

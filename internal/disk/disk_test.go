@@ -447,3 +447,21 @@ func TestOpenMakesAnInterruptedReplacementDurable(t *testing.T) {
 		}
 	}
 }
+
+func TestBundleOpensAfterItsLastFileIsTruncatedBelowItsListedLength(t *testing.T) {
+	own := new(Simulated).Open()
+	first, err := Bundle(own)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(first.Replace([]byte("abcdef")), first.Truncate(3)); err != nil {
+		t.Fatal(err)
+	}
+
+	if first, err = Bundle(own); err != nil {
+		t.Fatal(err)
+	}
+	if all, err := first.Read(); string(all) != "abc" {
+		t.Errorf("the file has %q and the error %v, want abc", all, err)
+	}
+}

@@ -15,7 +15,7 @@ type actors interface {
 	write(owner actor.Scope, w write, then func(error))
 	applyChange(owner actor.Scope, c change, then func(snapshotBytes int64, err error))
 	// scan returns a function that reads the next piece of a segment.
-	scan(owner actor.Scope, segment uint32) (next func(then func(piece, error)))
+	scan(owner actor.Scope, segment Sealed) (next func(then func(piece, error)))
 	fetch(by actor.Asker[[][]byte], at []Position)
 }
 
@@ -26,9 +26,10 @@ type refs struct {
 }
 
 // spawnActors passes the disk to the journal's actors. The last of them to terminate closes it.
-func spawnActors(n *node.Node, o Options, d volume, h Header) refs {
+func spawnActors(n *node.Node, o Options, d volume, list listFile) refs {
 	const actorCount = 3
 	users := newUsers(d, actorCount)
+	closing := closing{node: n, users: users, first: make(chan closingPart, 1)}
 
 	// The writer and the keeper get one job at a time. The reader gets as many as the program asks for.
 	whenReadsQueue := actor.Grow
@@ -39,10 +40,10 @@ func spawnActors(n *node.Node, o Options, d volume, h Header) refs {
 	return refs{
 		writer: actor.Spawn(n, "journal", func(*actor.Context[job]) actor.Actor[job] {
 			latency := cmp.Or(o.SyncLatency, syncLatencyDefault)
-			return &writer{node: n, volume: d, users: users, latency: latency, bug: o.Bug}
+			return &writer{node: n, volume: d, closing: closing, latency: latency, bug: o.Bug}
 		}, actor.Restarts(0, 0), actor.WhenFull(actor.Reject)),
 		keeper: actor.Spawn(n, "journal-segments", func(*actor.Context[changeRequest]) actor.Actor[changeRequest] {
-			return &keeper{node: n, volume: d, users: users, header: h}
+			return &keeper{node: n, volume: d, closing: closing, header: list.Header, list: &list}
 		}, actor.Restarts(0, 0), actor.WhenFull(actor.Reject)),
 		reader: actor.Spawn(n, "journal-records", func(*actor.Context[reading]) actor.Actor[reading] {
 			return &recordReader{volume: d, users: users}
@@ -61,8 +62,8 @@ func (r refs) applyChange(owner actor.Scope, c change, then func(int64, error)) 
 		func(a actor.Answer[int64]) { then(a.Value, a.Err) })
 }
 
-func (r refs) scan(owner actor.Scope, segment uint32) func(then func(piece, error)) {
-	s := &scan{segment: segment}
+func (r refs) scan(owner actor.Scope, segment Sealed) func(then func(piece, error)) {
+	s := &scan{segment: segment.Segment, size: segment.Bytes}
 	return func(then func(piece, error)) {
 		actor.AskFor(owner, r.reader, diskTimeout, func(done actor.Reply[piece]) reading { return scanning{s, done} },
 			func(a actor.Answer[piece]) { then(a.Value, a.Err) })

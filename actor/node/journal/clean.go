@@ -35,12 +35,18 @@ func (j *journal) clean(
 	owner actor.Scope, segment uint32,
 	alive func(at Position, record []byte) bool, moved func(from, to Position, record []byte),
 ) bool {
-	if j == nil || j.cleaning || j.core.failed != nil || !j.table.isSealed(segment) {
+	if j == nil {
+		return false
+	}
+	j.ownership.use(owner)
+
+	sealed, isSealed := j.table.find(segment)
+	if j.cleaning || j.core.failed != nil || !isSealed {
 		return false
 	}
 
 	j.cleaning = true
-	j.cleanBy(owner, segment, j.actors.scan(owner, segment), alive, moved)
+	j.cleanBy(owner, segment, j.actors.scan(owner, sealed), alive, moved)
 	return true
 }
 

@@ -45,6 +45,17 @@ func (j *Journal[M]) Written(c *actor.Context[M], w Written) {
 	j.bare.begin(c)
 }
 
+// Restarts returns a restart option for the actor that owns j. It allows restarts after a panic only if j is nil.
+//
+// Deprecated: omit the option. The owner of a journal is never restarted; see [Load].
+func (j *Journal[M]) Restarts() actor.Option {
+	if j == nil {
+		return actor.Restarts(actor.DefaultRestarts, actor.DefaultRestartWindow)
+	}
+	take(j.bare.ownership.unknown) // The option marks the owner, so other actors with its type of messages may restart.
+	return actor.Restarts(0, 0)
+}
+
 // CompactBy sets the compaction function, which replaces the records with fewer, equivalent ones. Compaction blocks the
 // owning actor while the journal reads all its records.
 //
@@ -61,13 +72,17 @@ func (j *journal) compactBy(compact func(records [][]byte) [][]byte) {
 
 // all returns the records of all sealed segments.
 func (j *journal) all() (records [][]byte) {
-	o := opening{volume: j.volume, header: j.header, replay: func(_ Position, record []byte) error {
+	v := verifier{volume: j.volume, header: j.header, replay: func(_ Position, record []byte) error {
 		records = append(records, bytes.Clone(record))
 		return nil
 	}}
 
 	for _, s := range j.table.sealed {
-		if _, err := o.segment(s.Segment); err != nil {
+		r, err := v.segment(s.Segment)
+		if err == nil && r.at < s.Bytes {
+			err = r.cut(s.Bytes)
+		}
+		if err != nil {
 			panic("journal: " + err.Error())
 		}
 	}

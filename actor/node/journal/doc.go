@@ -27,8 +27,11 @@
 // the journal rejects all others until the node restarts.
 //
 // At the next start, [Load] passes the records to the owner. If a kill left an incomplete batch at the end, Load
-// truncates it. Corruption anywhere else is an error that names the file and the offset. Data that belongs to another
-// node, service or format is an error too. Load never modifies a file that it rejects.
+// truncates it, and logs a warning. Corruption anywhere else is an error that names the file and the offset. A node
+// stores the length of its journal when it stops, so a journal that has become shorter since then is an error too, and
+// so is data that belongs to another node, service or format. Load never modifies a file that it rejects.
+//
+// Only a start replays the records, so the owner is never restarted: its panic terminates the node.
 //
 // A journal may have any length. It discards old records in the background, in one of two ways. An owner with a small
 // state provides a snapshot from time to time ([Journal.SnapshotBy]). An owner with a large state keeps only the
@@ -40,13 +43,16 @@
 // # Structure
 //
 //	journal.go   the methods that the owner calls
+//	owner.go     which actor the journal belongs to
 //	core.go      the state machine that batches records into writes
 //	table.go     the state machine that tracks the segment files
 //	writer.go    the actor that writes and syncs records
 //	keeper.go    the actor that creates, replaces and removes files
 //	fetch.go     the actor that reads records
 //	clean.go     deleting a segment after copying its live records
-//	opening.go   replaying all records at the start
+//	opening.go   replaying all records at the start; verify.go checks the files
+//	closing.go   storing the final lengths at a stop
 //	earlier.go   importing data from versions that had no journal
 //	format.go    the file format; read.go reads and verifies it
+//	listing.go   the format of the file that lists the segments
 package journal

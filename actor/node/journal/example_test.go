@@ -35,7 +35,8 @@ func newShard(*actor.Context[count]) actor.Actor[count] {
 }
 
 func serveVisits(n *node.Node, dir string) error {
-	// A shard that restarted would have lost its state, so a panic terminates the node.
+	// A shard that restarted would have lost its state, so a panic must terminate the node. The journal sees to that
+	// only for its owner.
 	shards := actor.SpawnShards(n, "pages", newShard, actor.Restarts(0, 0))
 	j, err := journal.Load[request](n, journal.Options{Dir: dir, Holds: "visits", Format: 1},
 		func(_ journal.Position, record []byte) error {
@@ -57,7 +58,7 @@ func serveVisits(n *node.Node, dir string) error {
 				shards.Owner(r.Body.Page).Forward(count{r.Body.Page, &r}, r)
 			})
 		})
-	}, j.Restarts())
+	})
 	node.Handle(n, "visit", store, func(r request) request { return r })
 	return nil
 }

@@ -125,6 +125,7 @@ func TestMixedUpFilesStopTheStart(t *testing.T) {
 			o.rewrite(o.second(), func([]byte) []byte { return o.contents(".1") })
 		},
 		"later batches exist": func(o *owner) {
+			o.rewrite("", withoutLengths)
 			o.rewrite(o.second(), func(data []byte) []byte { return data[:len(data)-3] })
 		},
 		"is empty": func(o *owner) { o.rewrite(o.newest(), func([]byte) []byte { return []byte{} }) },

@@ -122,18 +122,19 @@ func (r *recordReader) record(at Position) ([]byte, error) {
 	if err != nil && !errors.Is(err, io.EOF) { // The guess may reach beyond the end of the segment.
 		return nil, err
 	}
-	if n == 0 {
-		return nil, ErrGone // A segment is truncated before it is removed.
-	}
 
 	// No checksum has verified the prefix, so it may be damaged. No segment has offsets of more than offsetBits.
 	size, length := binary.Uvarint(begin[:n])
 	if length <= 0 || size >= 1<<offsetBits {
-		return nil, fmt.Errorf("%s has no record at byte %d", f.Name(), at.offset())
+		return nil, noRecord(f, at)
 	}
-
 	if uint64(n-length) >= size { // The first read has covered the whole record.
 		return begin[length : length+int(size) : length+int(size)], nil
+	}
+
+	// The length is compared with the file before it is allocated.
+	if end := at.offset() + int64(length) + int64(size); end > f.Size() && !hasByte(f, end-1) {
+		return nil, noRecord(f, at)
 	}
 	record := make([]byte, size)
 	have := copy(record, begin[length:n])
@@ -141,10 +142,26 @@ func (r *recordReader) record(at Position) ([]byte, error) {
 	return record, err
 }
 
+// noRecord returns the error for a position at which a segment has no complete record.
+func noRecord(f *disk.File, at Position) error {
+	if _, err := f.ReadAt(make([]byte, 1), 0); errors.Is(err, io.EOF) {
+		return ErrGone // A segment is emptied before it is removed.
+	}
+	return fmt.Errorf("%s is damaged: it has no record at byte %d", f.Name(), at.offset())
+}
+
+// hasByte reports whether the byte at an offset can be read. Unlike the size of f, it reflects the writes since f was
+// opened.
+func hasByte(f *disk.File, offset int64) bool {
+	_, err := f.ReadAt(make([]byte, 1), offset)
+	return err == nil
+}
+
 // scan is the state of a sequential read of a segment. Its ownership passes back and forth between the journal's owner
 // and the recordReader.
 type scan struct {
 	segment uint32
+	size    int64 // the length at which the segment was sealed
 	reader  *reader
 }
 
@@ -188,6 +205,9 @@ func (s *scan) next(r *recordReader) (p piece, err error) {
 
 	for bytes := 0; bytes < limits.JournalPieceBytes.Get(); {
 		at, record, err := s.reader.read()
+		if errors.Is(err, io.EOF) && s.reader.at < s.size {
+			return p, s.reader.cut(s.size)
+		}
 		if err != nil {
 			p.last = errors.Is(err, io.EOF) // After any other error, the segment must not be taken for cleaned.
 			return p, ignoreEOF(err)

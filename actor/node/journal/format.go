@@ -20,7 +20,7 @@ import (
 //
 // Numbers are little-endian. A batch is written only after the previous one has been synced, so only the last batch can
 // be torn: either the file ends inside it, or one of its sectors was never written and reads as zeros. Anything else is
-// corruption.
+// corruption, and so is a torn batch within the length that the [listing] has for its segment.
 //
 // The head of a batch has its own checksum, so that a flipped bit in the length is not mistaken for a torn write. The
 // marks are not zero, and no single flipped bit makes them zero, so a sector that holds only the first or the last byte
@@ -59,15 +59,8 @@ func firstLine(version int, header any) []byte {
 	return fmt.Appendf(line, " %08x\n", crc32.Checksum(line, crc32.MakeTable(crc32.Castagnoli)))
 }
 
-// listing is the manifest of a segmented journal. It is the only line of the journal's first file.
-type listing struct {
-	Header
-	Segments []uint32 `json:"segments"`        // segment numbers, in ascending order
-	Nodes    []string `json:"nodes,omitempty"` // the nodes of the cluster, if the records depend on them
-}
-
 // parseListing parses the first line of a file and also returns its length. For a file that holds records, Segments is
-// nil.
+// nil, and all may be only its beginning.
 func parseListing(file string, all []byte) (l listing, size int, err error) {
 	if !bytes.HasPrefix(all, []byte(magic)) {
 		return l, 0, fmt.Errorf("%s is not an eddy journal: it does not begin with %q. Name another file or directory",
@@ -102,7 +95,10 @@ func parseListing(file string, all []byte) (l listing, size int, err error) {
 	if err := json.Unmarshal([]byte(header), &l); err != nil {
 		return l, 0, damaged(file, 0, "the first line cannot be read: "+err.Error())
 	}
-	return l, end + 1, nil
+	if l.Segments != nil {
+		err = l.parseSynced(file, all, end+1)
+	}
+	return l, end + 1, err
 }
 
 // check returns an error for a file that belongs to another node, service or format. It accepts the formats from

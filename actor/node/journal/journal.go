@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"reflect"
 
 	"eddy/actor"
 	"eddy/actor/node"
@@ -17,12 +18,15 @@ import (
 //
 // The records are stored in files of bounded length, called segments, and are appended to the newest one. The time and
 // memory for an append do not depend on the length of the journal, and no append waits while old segments are cleaned
-// or replaced. A separate index file lists the segments. If a listed segment is missing, the node does not start.
+// or replaced. A separate index file lists the segments and their lengths. If a listed segment is missing or shorter,
+// the node does not start.
 type Journal[M any] struct{ bare *journal }
 
 // journal is the part of a [Journal] that does not depend on the owner's message type, so that it is compiled only
 // once. Its methods take the owner as an [actor.Scope].
 type journal struct {
+	ownership ownership
+
 	core    core // writes to the active segment
 	table   table
 	actors  actors
@@ -65,20 +69,26 @@ func (p Position) offset() int64 { return int64(p & (1<<offsetBits - 1)) }
 // call. If o.Dir is empty, Load returns a nil Journal.
 //
 // A [node.Service] calls Load before it spawns the owner. Load blocks on the disk, which is acceptable there because
-// the node has not replied to init yet. The owner must not be restarted after a panic, since it would lose all state
-// that was added after Load; see [Journal.Restarts].
+// the node has not replied to init yet.
+//
+// The owner is never restarted, whatever its options, since it would lose all state that was added after Load. Instead,
+// its failure terminates the node, and so does one that would restart it with its parent or a sibling. The next start
+// replays all records. The owner is the actor that first appends a record or cleans a segment. Until then, every actor
+// whose messages have type M is treated as the owner. Afterwards, such a call by another actor terminates the node.
 //
 // A node has at most one journal, so that all its records have one order and share their syncs. A second call returns
 // an error, and creates no file. The example shows how a group of shards uses one journal.
 func Load[M any](n *node.Node, o Options, replay func(at Position, record []byte) error) (*Journal[M], error) {
-	j, err := load(n, o, replay)
+	j, err := load(n, o, reflect.TypeFor[M](), replay)
 	if j == nil { // A nil Journal, not one around a nil journal, stands for a service without a disk.
 		return nil, err
 	}
 	return &Journal[M]{j}, nil
 }
 
-func load(n *node.Node, o Options, replay func(at Position, record []byte) error) (*journal, error) {
+func load(
+	n *node.Node, o Options, messages reflect.Type, replay func(at Position, record []byte) error,
+) (*journal, error) {
 	if o.Dir == "" {
 		return nil, nil
 	}
@@ -100,15 +110,7 @@ func load(n *node.Node, o Options, replay func(at Position, record []byte) error
 		snapshotMin: cmp.Or(o.SnapshotBytes, int64(limits.SnapshotBytes.Get())),
 	}
 
-	opening := opening{
-		scope:      n,
-		volume:     d,
-		header:     j.header,
-		options:    o,
-		real:       n.Disk() == nil,
-		nodes:      storedNodes(n),
-		compatible: nodestate.Of(n).Terms.Compatible,
-	}
+	opening := opening{verifier: verifier{volume: d, header: j.header, options: o}, node: n, nodes: storedNodes(n)}
 	number := 0
 	opening.replay = func(at Position, record []byte) error {
 		number++
@@ -117,13 +119,18 @@ func load(n *node.Node, o Options, replay func(at Position, record []byte) error
 		}
 		return nil
 	}
-	size, err := opening.open(&j.table)
+	if o.Bug == SkipLast {
+		opening.replay = withoutLast(opening.replay)
+	}
+	list, err := opening.open()
 	if err != nil { // No actor owns the disk yet, so it must be closed here, which unlocks it.
 		return nil, errors.Join(err, d.Close())
 	}
 
+	size := j.table.fill(list.Segments, list.Synced)
 	j.core = core{name: d.Name(), segment: j.table.active, size: size, waitingMax: limits.JournalQueue.Get()}
-	j.actors = spawnActors(n, o, d, j.header)
+	j.ownership = newOwnership(n, messages)
+	j.actors = spawnActors(n, o, d, list)
 	nodestate.Of(n).Journal = cmp.Or(d.Name(), o.Dir)
 	return j, nil
 }
@@ -146,15 +153,6 @@ func (o Options) volume(n *node.Node) (volume, error) {
 		return d, nil
 	}
 	return disk.Bundle(first) // A disk with only one file keeps all segments in that file.
-}
-
-// Restarts returns the restart option with which to spawn the actor that owns j. It allows restarts after a panic only
-// if j is nil.
-func (j *Journal[M]) Restarts() actor.Option {
-	if j == nil {
-		return actor.Restarts(actor.DefaultRestarts, actor.DefaultRestartWindow)
-	}
-	return actor.Restarts(0, 0)
 }
 
 // Append writes a record after the records of earlier calls. The callback then runs in the owner's goroutine. It
@@ -183,6 +181,7 @@ func (j *journal) append(owner actor.Scope, record []byte, then func(at Position
 		then(0, nil)
 		return
 	}
+	j.ownership.use(owner)
 	j.core.add(record, then)
 	j.begin(owner)
 }
@@ -248,8 +247,8 @@ func (j *journal) begin(owner actor.Scope) {
 	}
 
 	// Waiting until the journal has doubled keeps the cost of snapshots proportional to the appended bytes. A snapshot
-	// is a change of the segments, so it must wait for one that is in progress.
-	snapshotDue := j.state != nil && !j.table.busy && j.table.size(j.core.size) > max(j.snapshotMin, 2*j.floor)
+	// is a change of the segments, so the table must allow one.
+	snapshotDue := j.state != nil && j.table.mayChange() && j.table.size(j.core.size) > max(j.snapshotMin, 2*j.floor)
 
 	// Segments rotate only between writes, when the callbacks of all written records have run. The owner's state then
 	// matches the sealed segments exactly, so a snapshot of it can replace them.
@@ -284,6 +283,7 @@ func (j *journal) rotate(owner actor.Scope, snapshotDue bool) {
 
 // beginChange passes a change to the keeper, and its result to the table.
 func (j *journal) beginChange(owner actor.Scope, next change) {
+	next.synced = j.table.lengths(next.list, j.core.size)
 	j.actors.applyChange(owner, next, func(size int64, err error) {
 		j.handle(owner, func() {
 			j.table.finishChange(next, size, j.core.size, err)

@@ -25,30 +25,6 @@ type volume interface {
 	Suffixes() ([]string, error)
 }
 
-// users is a reference count of the actors that use a disk. The last one to terminate closes the disk, which unlocks it
-// for other processes.
-type users struct {
-	disk   volume
-	others chan struct{} // holds a token for each user except the last
-}
-
-func newUsers(d volume, count int) users {
-	u := users{d, make(chan struct{}, count-1)}
-	for range count - 1 {
-		u.others <- struct{}{}
-	}
-	return u
-}
-
-func (u users) leave() error {
-	select {
-	case <-u.others:
-		return nil
-	default:
-		return u.disk.Close()
-	}
-}
-
 // changeRequest asks the keeper to apply a change. The reply is the length of the snapshot, if the change has one.
 type changeRequest struct {
 	change
@@ -57,14 +33,21 @@ type changeRequest struct {
 
 // keeper is the actor that creates and removes segments, so that no append waits for it.
 type keeper struct {
-	node   *node.Node
-	volume volume
-	users  users
-	header Header
+	node    *node.Node
+	volume  volume
+	closing closing
+	header  Header
+	list    *listFile // nil once a failure has left the list on the disk unknown
 }
 
 func (k *keeper) Receive(_ *actor.Context[changeRequest], j changeRequest) {
-	size, err := k.apply(j.change)
+	list := k.list
+	k.list = nil // This also holds if the disk panics.
+	size, err := k.apply(j.change, list)
+	if err == nil || errors.Is(err, node.ErrDiskFull) {
+		k.list = list
+	}
+
 	if err != nil {
 		logcore.Runtime(k.node.Log()).Error("the segments of the journal cannot be changed: " + err.Error())
 		j.done.Fail(err)
@@ -75,30 +58,34 @@ func (k *keeper) Receive(_ *actor.Context[changeRequest], j changeRequest) {
 
 // apply changes the files, and returns the length of the snapshot, if any. A kill may interrupt it at any step. So a
 // new segment is durable before the list names it, and an old one is removed only when the list no longer does.
-func (k *keeper) apply(c change) (size int64, err error) {
+func (k *keeper) apply(c change, list *listFile) (size int64, err error) {
 	if c.create != 0 {
 		if err := k.volume.Create(suffixOf(c.create), k.header.segment(c.create)); err != nil {
 			return 0, err
 		}
 	}
 
+	next := listing{k.header, c.list, storedNodes(k.node), slices.Clone(c.synced)}
 	if c.snapshot != 0 {
 		size, err = k.writeSnapshot(c.snapshot, c.records)
 		if err != nil {
 			return 0, err
 		}
+		next.Synced[slices.Index(c.list, c.snapshot)] = size
 	} else {
 		// A full disk may have no space for the new list, so the dropped segments free theirs first. That is safe only
 		// without a snapshot: the records that a snapshot replaces are needed until the list names it.
 		for _, n := range c.drop {
+			if err := list.release(k.volume, n); err != nil {
+				return 0, err
+			}
 			if err := empty(k.volume, n); err != nil {
 				return 0, err
 			}
 		}
 	}
 
-	// Replace is atomic, so the next start finds either the old list or the new one.
-	if err := k.volume.Replace(listing{k.header, c.list, storedNodes(k.node)}.line()); err != nil {
+	if err := list.replace(k.volume, next); err != nil {
 		return 0, err
 	}
 	k.removeUnlisted(c.list)
@@ -197,8 +184,4 @@ func pieces(records [][]byte, bytes int) (groups [][][]byte) {
 }
 
 // Stopped releases the disk.
-func (k *keeper) Stopped() {
-	if err := k.users.leave(); err != nil {
-		logcore.Runtime(k.node.Log()).Error("the journal cannot be closed: " + err.Error())
-	}
-}
+func (k *keeper) Stopped() { k.closing.leave(closingPart{list: k.list}) }

@@ -30,7 +30,8 @@ type Contents struct {
 
 // Read parses a journal file, given its name and its entire contents. If the file is the index that lists a journal's
 // segments, Read also reads the segments from the same directory, and Batches holds the batches of all of them. If a
-// file is corrupt, Read returns the contents up to that point and an error that names the file and the offset.
+// file is corrupt or cut short, Read returns the contents up to that point and an error that names the file and the
+// offset.
 func Read(file string, all []byte) (Contents, error) {
 	c, err := Parse(file, all)
 	if _, missing := os.Stat(file); err != nil || missing != nil {
@@ -53,7 +54,11 @@ func Read(file string, all []byte) (Contents, error) {
 			return c, err
 		}
 	}
-	return c, nil
+
+	if c.Segments == nil {
+		return c, nil
+	}
+	return c, Verify(file)
 }
 
 // Parse is like [Read], but it parses only the given bytes, and does not read the segment files that they list.
@@ -62,8 +67,11 @@ func Parse(file string, all []byte) (Contents, error) {
 	if err != nil {
 		return Contents{}, err
 	}
+	if l.Segments != nil {
+		return Contents{Header: l.Header, Segments: l.Segments, End: len(all)}, nil
+	}
 	batches, end, err := readBatches(file, all, begin, "")
-	return Contents{Header: l.Header, Segments: l.Segments, Batches: batches, End: end, Torn: len(all) - end}, err
+	return Contents{Header: l.Header, Batches: batches, End: end, Torn: len(all) - end}, err
 }
 
 // readBatches returns the batches that start at offset at, and the end of the last complete one. Any bytes after that
@@ -234,6 +242,14 @@ func (r *reader) nextRecord() (at int64, record []byte, err error) {
 
 func (r *reader) damage(what string) error {
 	return damaged(r.file, r.at, fmt.Sprintf("batch %d: %s", r.batches+1, what))
+}
+
+// cut returns the error for a file whose batches end before the length that has been synced.
+func (r *reader) cut(synced int64) error {
+	if r.size < synced {
+		return damaged(r.file, r.at, fmt.Sprintf("it has only %d of the %d bytes that were synced", r.size, synced))
+	}
+	return r.damage("it is incomplete, although it was synced")
 }
 
 // ignoreEOF returns nil if err is io.EOF, and otherwise err.

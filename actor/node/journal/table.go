@@ -28,10 +28,24 @@ type table struct {
 	unwanted []uint32 // segments removed from sealed, which the next change deletes
 	busy     bool     // a change is in progress
 	later    int64    // after a failure, the length of the active segment at which to retry
+	banned   bool     // a failure has left the list on the disk unknown, so no change is made until the node restarts
 }
 
-// neverRetry is a value of table.later that no segment reaches.
-const neverRetry = 1 << 62
+// fill adds the segments that Load has found, and returns the length of the last, which becomes the active one.
+func (t *table) fill(segments []uint32, lengths []int64) (size int64) {
+	last := len(segments) - 1
+	t.active = segments[last]
+	for i, n := range segments[:last] {
+		t.sealed = append(t.sealed, Sealed{n, lengths[i]})
+		if lengths[i] == 0 {
+			t.drop(n) // A kill interrupted the deletion before the new list was written.
+		}
+	}
+	return lengths[last]
+}
+
+// mayChange reports whether a change may begin. Each replaces the whole list of segments, so two must not overlap.
+func (t *table) mayChange() bool { return !t.busy && !t.banned }
 
 // change describes an update of the segment files. Its parts are applied in the order of the fields.
 type change struct {
@@ -39,6 +53,7 @@ type change struct {
 	snapshot uint32   // the snapshot segment to create; 0 for none
 	records  [][]byte // contents of the snapshot
 	list     []uint32 // the new list of all segments
+	synced   []int64  // the durable length of each of them; 0 for one that the change creates
 	drop     []uint32
 }
 
@@ -54,10 +69,9 @@ func (t *table) nextChange(size int64, rotateSoon bool) (change, bool) {
 		c.create = t.active + 2
 	}
 
-	// Each change replaces the whole list of segments, so two of them must not overlap.
 	isEmpty := c.create == 0 && len(c.drop) == 0
 	awaitsRetry := size < t.later
-	if t.busy || awaitsRetry || isEmpty {
+	if !t.mayChange() || awaitsRetry || isEmpty {
 		return change{}, false
 	}
 
@@ -67,8 +81,8 @@ func (t *table) nextChange(size int64, rotateSoon bool) (change, bool) {
 	return c, true
 }
 
-// snapshot returns the change that replaces all sealed segments with the given records. It requires that no change is
-// in progress and that the active segment has no records yet.
+// snapshot returns the change that replaces all sealed segments with the given records. It requires that a change may
+// begin, and that the active segment has no records yet.
 func (t *table) snapshot(records [][]byte) change {
 	t.busy = true
 	// With this number, the snapshot is replayed before the records that are appended while it is being written. The
@@ -97,6 +111,20 @@ func (t *table) list(c change) (all []uint32) {
 	return all
 }
 
+// lengths returns the length of each segment in a list from the method list. size is the length of the active segment.
+func (t *table) lengths(list []uint32, size int64) []int64 {
+	known := map[uint32]int64{t.active: size}
+	for _, s := range t.sealed {
+		known[s.Segment] = s.Bytes
+	}
+
+	lengths := make([]int64, len(list))
+	for i, n := range list {
+		lengths[i] = known[n]
+	}
+	return lengths
+}
+
 // finishChange handles the result of a change. bytes is the length of the snapshot, and size is the length of the
 // active segment.
 func (t *table) finishChange(c change, bytes, size int64, err error) {
@@ -106,10 +134,7 @@ func (t *table) finishChange(c change, bytes, size int64, err error) {
 		// An immediate retry would probably find the disk still full. If the active segment grows, there may be space
 		// again.
 		t.later = size + t.limit/4
-		if !errors.Is(err, node.ErrDiskFull) {
-			// The list on the disk is now unknown, so make no more changes until the node restarts.
-			t.later = neverRetry
-		}
+		t.banned = !errors.Is(err, node.ErrDiskFull)
 
 		// The segments that a failed snapshot was to replace are still sealed, and their records are still needed.
 		for _, n := range c.drop {
@@ -150,7 +175,17 @@ func (t *table) drop(segment uint32) {
 }
 
 func (t *table) isSealed(segment uint32) bool {
-	return slices.ContainsFunc(t.sealed, func(s Sealed) bool { return s.Segment == segment })
+	_, found := t.find(segment)
+	return found
+}
+
+// find returns a sealed segment.
+func (t *table) find(segment uint32) (s Sealed, found bool) {
+	i := slices.IndexFunc(t.sealed, func(s Sealed) bool { return s.Segment == segment })
+	if i < 0 {
+		return s, false
+	}
+	return t.sealed[i], true
 }
 
 // size returns the length of all segments.

@@ -27,9 +27,13 @@ type writer struct {
 	volume  volume
 	segment uint32
 	file    *disk.File // the open file of that segment
-	users   users
+	closing closing
 	latency time.Duration
 	bug     Bug
+
+	// These are the synced lengths of the last two segments. The list has those of the earlier ones, because a rotation
+	// needs a new list.
+	previous, synced Sealed
 }
 
 // timed is a disk whose syncs take virtual time.
@@ -60,6 +64,7 @@ func (w *writer) Receive(c *actor.Context[job], j job) {
 		w.fail(j, err)
 		return
 	}
+	w.synced = Sealed{j.segment, j.size + int64(len(j.data))}
 	j.done.Send(written{})
 }
 
@@ -69,6 +74,11 @@ func (w *writer) append(j job) error {
 			return err
 		}
 	}
+	if size := w.file.Size(); size != j.size {
+		// The batch would get another offset than its checksum covers, so no start could read it.
+		return fmt.Errorf("%s has %d bytes instead of %d: another program has changed it", w.file.Name(), size, j.size)
+	}
+
 	if err := w.file.Append(j.data); err != nil {
 		return w.undo(j, err)
 	}
@@ -86,6 +96,7 @@ func (w *writer) rotate(segment uint32) error {
 	}
 	w.file = f
 	w.segment = segment
+	w.previous = w.synced
 	return err
 }
 
@@ -103,9 +114,7 @@ func (w *writer) Stopped() {
 	if w.file != nil {
 		_ = w.file.Close() // Every acknowledged record has been synced.
 	}
-	if err := w.users.leave(); err != nil {
-		logcore.Runtime(w.node.Log()).Error("the journal cannot be closed: " + err.Error())
-	}
+	w.closing.leave(closingPart{written: []Sealed{w.previous, w.synced}})
 }
 
 func (w *writer) fail(j job, err error) {

@@ -2,7 +2,6 @@ package journalcmd
 
 import (
 	"bytes"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -73,6 +72,21 @@ func TestJournalsArePrintedAndVerified(t *testing.T) {
 		}
 	}
 	write(all[:182])
+	for _, path := range []string{dir, file} {
+		const want = "is damaged at byte 141: it has only 182 of the 185 bytes that were synced"
+		if got, sound := printed(t, path, true); sound || !strings.Contains(got, want) || strings.Contains(got, "torn") {
+			t.Errorf("%s, cut after an orderly stop: sound %v:\n%s", path, sound, got)
+		}
+	}
+
+	// After a kill, the list does not have the final length.
+	list, err := os.ReadFile(filepath.Join(dir, "n1.journal"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Truncate(filepath.Join(dir, "n1.journal"), int64(bytes.IndexByte(list, '\n')+1)); err != nil {
+		t.Fatal(err)
+	}
 	if got, sound := printed(t, file, true); !sound || !strings.HasSuffix(got, ": 1 record in 1 batch, 141 bytes\n41 bytes after the last batch belong to a torn write: they will be truncated when the node next starts\n") {
 		t.Errorf("a torn end: sound %v:\n%s", sound, got)
 	}
@@ -90,8 +104,21 @@ func TestJournalsArePrintedAndVerified(t *testing.T) {
 		t.Errorf("the damaged file was changed: %v", err)
 	}
 	write(nil)
-	if got, sound := printed(t, file, false); !sound || got != file+" is empty: its node starts without data\n" {
+	if got, sound := printed(t, dir, false); sound || !strings.HasPrefix(got, file+" is empty, but it is the newest") {
+		t.Errorf("an empty segment: sound %v:\n%s", sound, got)
+	}
+	empty := filepath.Join(t.TempDir(), "n1.journal")
+	if err := os.WriteFile(empty, nil, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if got, sound := printed(t, empty, false); !sound || got != empty+" is empty: its node starts without data\n" {
 		t.Errorf("an empty file: sound %v:\n%s", sound, got)
+	}
+	if err := os.WriteFile(empty+".1", all, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if got, sound := printed(t, empty, false); sound || !strings.Contains(got, "does not list it") {
+		t.Errorf("an empty file next to a segment: sound %v:\n%s", sound, got)
 	}
 	write(all)
 	other := filepath.Join(t.TempDir(), "n7.journal")
@@ -157,7 +184,7 @@ func TestSegmentsArePrintedAsOneJournal(t *testing.T) {
 	if err := os.Remove(file + ".1"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := journals.Print(io.Discard, file, false, (&journalCommand{program: eddy}).records); err == nil || !strings.Contains(err.Error(), file+".1") {
-		t.Errorf("got the error %v, want one that names the segment %s.1", err, file)
+	if got, sound := printed(t, dir, false); sound || !strings.Contains(got, file+".1") {
+		t.Errorf("a missing segment: sound %v:\n%s", sound, got)
 	}
 }

@@ -55,6 +55,9 @@ type State struct {
 	Started  bool                       // the service has returned
 	Journal  string                     // the name of the journal that the service has loaded, if any
 
+	// Killed is set when a simulated node is killed. Its actors still stop afterwards, but must leave no trace.
+	Killed bool
+
 	// Finishing is closed when the node begins an exit that is meant to serve all open requests: at the end of its
 	// input, or if no client is waiting. Other stops cut off waiting requests on purpose.
 	Finishing chan struct{}

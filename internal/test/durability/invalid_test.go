@@ -46,6 +46,29 @@ func TestInvalidRecordStopsTheStart(t *testing.T) {
 	})
 }
 
+func TestJournalThatIsCutAfterAnOrderlyStopStopsTheStart(t *testing.T) {
+	eachRow(t, func(t *testing.T, r row, s service.Service) {
+		c := newCluster(t, 1, r, r.build(t, s))
+		c.writeEverywhere()
+		c.Nodes["n0"].Stop(func() {})
+		c.Run(time.Minute)
+		c.Kill("n0")
+
+		f, err := c.Disks["n0"].Open().Beside(".1")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := f.Truncate(f.Size() - 1); err != nil {
+			t.Fatal(err)
+		}
+		c.Start("n0")
+		c.Run(time.Millisecond)
+		if err := c.Nodes["n0"].Err(); err == nil || !strings.Contains(err.Error(), "bytes that were synced") {
+			t.Errorf("the start has the error %v, want one about the length of the segment", err)
+		}
+	})
+}
+
 // A node of another cluster may be misconfigured to send to this one.
 func TestMessagesFromOutsidersAreIgnored(t *testing.T) {
 	eachRow(t, func(t *testing.T, r row, s service.Service) {

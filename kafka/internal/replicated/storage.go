@@ -1,7 +1,6 @@
 package replicated
 
 import (
-	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/internal/actorkit/nodestate"
@@ -110,9 +109,6 @@ func (d *disk) restoreHistory(text []byte) error {
 
 // Empty reports whether the storage holds no promise, and so no evidence that the node has run before.
 func (s *Storage) Empty() bool { return len(s.restored.promises) == 0 }
-
-// Restarts returns the restart option with which to spawn the broker. It allows restarts only without a journal.
-func (s *Storage) Restarts() actor.Option { return s.disk.journal.Restarts() }
 
 // apply applies one journal record to the restored state.
 func (s *restoredState) apply(d *disk, m *item, r record) {

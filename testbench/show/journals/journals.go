@@ -3,8 +3,10 @@ package journals
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -44,12 +46,51 @@ func Files(args []string) (files []string, err error) {
 func Print(
 	out io.Writer, file string, quiet bool, record func(service string) func([]byte) string,
 ) (sound bool, err error) {
+	p := printer{out: out, quiet: quiet, record: record}
+	list := listOf(file)
+	if _, err := os.Stat(list); err == nil { // A segment may have been copied without its list.
+		p.rejection = journal.Verify(list)
+	}
+
+	sound, err = p.print(file)
+	if sound && p.rejection != nil {
+		fmt.Fprintln(out, report.Printable(p.rejection.Error()))
+		return false, nil
+	}
+	return sound, err
+}
+
+// listOf returns the file that lists a segment. For any other file, it returns that file.
+func listOf(file string) string {
+	if list := strings.TrimSuffix(file, filepath.Ext(file)); strings.HasSuffix(list, disk.Suffix) {
+		return list
+	}
+	return file
+}
+
+// printer prints the files of one journal.
+type printer struct {
+	out       io.Writer
+	quiet     bool
+	record    func(service string) func([]byte) string
+	rejection error // the error with which the node would reject the journal, or nil
+}
+
+// print prints a file and the segments that it lists. sound is false if it has reported damage in one of them.
+func (p printer) print(file string) (sound bool, err error) {
+	out := p.out
 	all, err := textfile.ReadBinary(file, textfile.JournalBytesMax)
 	if err != nil {
 		return false, err
 	}
 	if len(all) == 0 {
-		fmt.Fprintf(out, "%s is empty: its node starts without data\n", file)
+		switch {
+		case p.rejection != nil:
+		case listOf(file) == file:
+			fmt.Fprintf(out, "%s is empty: its node starts without data\n", file)
+		default:
+			fmt.Fprintf(out, "%s is empty\n", file)
+		}
 		return true, nil
 	}
 
@@ -64,8 +105,8 @@ func Print(
 			report.Plural(records, "record", "records"), report.Plural(len(held.Batches), "batch", "batches"), held.End)
 	}
 
-	if !quiet {
-		show := recordText(held.Header.Holds, record)
+	if !p.quiet {
+		show := recordText(held.Header.Holds, p.record)
 		for _, b := range held.Batches {
 			for _, r := range b.Records {
 				fmt.Fprintf(out, "%8d  %s\n", b.Offset, show(r))
@@ -77,7 +118,7 @@ func Print(
 	case damage != nil:
 		fmt.Fprintln(out, report.Printable(damage.Error()))
 		return false, nil
-	case held.Torn > 0:
+	case held.Torn > 0 && p.rejection == nil:
 		fmt.Fprintf(out, "%d bytes after the last batch belong to a torn write: "+
 			"they will be truncated when the node next starts\n", held.Torn)
 	}
@@ -89,10 +130,12 @@ func Print(
 	sound = true
 	for _, number := range held.Segments {
 		segment := fmt.Sprintf("%s.%d", file, number)
-		if info, err := os.Stat(segment); err == nil && info.Size() == 0 {
-			continue // The node was about to delete this segment.
+		info, err := os.Stat(segment)
+		isMissing := errors.Is(err, fs.ErrNotExist) && p.rejection != nil
+		if isMissing || err == nil && info.Size() == 0 {
+			continue // Either the node was about to delete this segment, or the rejection reports it.
 		}
-		whole, err := Print(out, segment, quiet, record)
+		whole, err := p.print(segment)
 		if err != nil {
 			return false, err
 		}
