@@ -50,7 +50,8 @@ func benchmarkAppend(b *testing.B, inFlight int) {
 		return err
 	}
 
-	go fmt.Fprintln(input, `{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}`)
+	const init = `{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}`
+	go func() { _, _ = fmt.Fprintln(input, init) }()
 	if err := node.Run(service, node.Options{In: in, Out: io.Discard, Log: zap.NewNop()}); err != nil {
 		b.Fatal(err)
 	}

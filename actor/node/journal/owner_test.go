@@ -79,7 +79,8 @@ var waysToRestart = map[string]struct {
 }{
 	"own panic": {func(f *family, n *node.Node) { f.spawnOwner(n) }, (*family).panicInOwner},
 	"large budget": {func(f *family, n *node.Node) {
-		f.spawnOwner(n, actor.Restarts(100, time.Second), actor.Backoff(time.Millisecond, time.Second), actor.OnDemand())
+		backoff := actor.Backoff(time.Millisecond, time.Second)
+		f.spawnOwner(n, actor.Restarts(100, time.Second), backoff, actor.OnDemand())
 	}, (*family).panicInOwner},
 	"child": {func(f *family, n *node.Node) { f.spawnOwner(n) }, (*family).panicInRelative},
 	"sibling": {func(f *family, n *node.Node) {

@@ -442,7 +442,11 @@ func (o *operator) replaceOutsider(when, id string, b *backup) {
 	o.stop(id)
 	before, after := b.disks[id].Root(), o.Disks[id].Files().Root()
 	for _, name := range before.Names() {
-		if kept := after.Lookup(name); kept == nil || !bytes.HasPrefix(contents(kept), contents(before.Lookup(name))) {
+		want := contents(before.Lookup(name))
+		if strings.HasSuffix(name, ".journal") { // After the list come the lengths of the segments, which may grow.
+			want, _, _ = bytes.Cut(want, []byte("\n"))
+		}
+		if kept := after.Lookup(name); kept == nil || !bytes.HasPrefix(contents(kept), want) {
 			o.t.Errorf("%s, %s has not kept the contents of its file %s", when, id, name)
 		}
 	}
