@@ -131,7 +131,7 @@ func (s *core) next() (write, bool) {
 	s.writing, s.waiting = s.batch()
 
 	// The positions follow the layout that AppendBatch produces.
-	var records [][]byte
+	records := make([][]byte, 0, len(s.writing))
 	at := s.size + headBytes
 	for i, e := range s.writing {
 		s.writing[i].at = positionOf(s.segment, at)
@@ -139,7 +139,9 @@ func (s *core) next() (write, bool) {
 		records = append(records, e.record)
 	}
 
-	w := write{data: AppendBatch(nil, s.size, records), segment: s.segment, size: s.size}
+	const markBytes = 1
+	buffer := make([]byte, 0, at+markBytes-s.size)
+	w := write{data: AppendBatch(buffer, s.size, records), segment: s.segment, size: s.size}
 	s.end = s.size + int64(len(w.data))
 	return w, true
 }

@@ -105,7 +105,7 @@ func (o *opening) settle(r *reader) error {
 
 	if r.at < r.size {
 		// After a kill, a copy of the file that was cut short looks the same.
-		logcore.Runtime(o.node.Log()).Warn("discarded an incomplete write at the end of the journal",
+		logcore.Runtime(o.node.Log()).Warn("discarded an incomplete write that a kill has left in the journal",
 			zap.String("file", r.file), zap.Int64("offset", r.at), zap.Int64("bytes", r.size-r.at))
 		err = f.Truncate(r.at)
 	}
