@@ -242,15 +242,15 @@ func runOnOneFile(sim *actor.Simulator, d node.Disk, appends int) (s *node.Simul
 func TestDiskWithOneFileIsWrittenAtAStopButNotAfterAKill(t *testing.T) {
 	sim := actor.NewSimulator(1)
 	d := new(disk.Simulated).Open()
-	s, _ := runOnOneFile(sim, d, 20)
-	size := d.Size()
+	s, _ := runOnOneFile(sim, d, 2)
+	before, _ := d.Read()
 	s.Kill()
 	sim.Run(time.Second)
-	if d.Size() != size {
-		t.Errorf("the disk had %d bytes at the kill, and has %d now", size, d.Size())
+	if after, err := d.Read(); err != nil || !bytes.Equal(after, before) {
+		t.Errorf("the disk has changed since the kill, or cannot be read: %v", err)
 	}
 
-	for _, want := range []int{20, 21} {
+	for _, want := range []int{2, 3} {
 		s, replayed := runOnOneFile(sim, d, 1)
 		if s.Err() != nil || replayed != want {
 			t.Fatalf("%d records and the error %v, want %d and none", replayed, s.Err(), want)
