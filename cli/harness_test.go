@@ -12,6 +12,7 @@ import (
 	"eddy/cli/service"
 	"eddy/cli/testdata/ownnode/services"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/test/testhome"
 )
 
 // eddy is the program with all built-in services.
@@ -35,7 +36,7 @@ func TestMain(m *testing.M) {
 	case name == "echo-only":
 		Main(builtin.Echo())
 	}
-	os.Exit(m.Run())
+	os.Exit(testhome.Run(m))
 }
 
 // project returns a service by its name, which may be followed by a space and a mistake.

@@ -152,7 +152,7 @@ func TestAnyNATSClientSpeaksWithANode(t *testing.T) {
 	t.Parallel()
 	s := serve(t)
 	cluster3(t, Access{URL: s.URL()}, "demo", broadcast)
-	nc := must(nats.Connect(s.URL()))(t) // its inboxes are not Eddy's
+	nc := must(client.Connect(s.URL()))(t) // its inboxes are not Eddy's
 	t.Cleanup(nc.Close)
 	for body, want := range map[string]string{
 		`{"type":"read"}`: `{"type":"read_ok","messages":[]}`,

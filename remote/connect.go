@@ -16,6 +16,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"eddy/internal/setting"
+	"eddy/internal/statedir"
 	"eddy/remote/client"
 )
 
@@ -69,7 +70,8 @@ const (
 // inboxPrefix puts reply subjects under Eddy's prefix.
 const inboxPrefix = "eddy.inbox"
 
-// Connect connects to a NATS server. Its errors suggest a remedy.
+// Connect connects to a NATS server. Without credentials, it finds the token of an embedded server, as
+// [client.Connect] does. Its errors suggest a remedy.
 func Connect(a Access) (*Conn, error) { return connectWith(a, defaultWaits) }
 
 func connectWith(a Access, w waits) (*Conn, error) {
@@ -86,7 +88,7 @@ func connectWith(a Access, w waits) (*Conn, error) {
 		return nil, err
 	}
 
-	c.nc, err = nats.Connect(a.URL, append(c.options(a.Name), credentials...)...)
+	c.nc, err = client.Connect(a.URL, append(c.options(a.Name), credentials...)...)
 	if err != nil {
 		return nil, c.explain(err)
 	}
@@ -269,13 +271,18 @@ func (c *Conn) explain(err error) error {
 		return explained
 	}
 
+	var invalid *url.Error
 	text := err.Error()
 	switch {
+	case errors.As(err, &invalid): // Its text would repeat the secrets of the URL.
+		return fmt.Errorf("%s is not a valid URL: use one such as nats://127.0.0.1:4222, "+
+			"and put secrets into EDDY_NATS_PASSWORD or EDDY_NATS_TOKEN", c.url)
 	case errors.Is(err, nats.ErrAuthorization), errors.Is(err, nats.ErrAuthExpired),
 		strings.Contains(strings.ToLower(text), "authorization violation"):
 		return setting.Errorf("%s rejects these credentials: check the password, token or file "+
-			"({nats-user} and {nats-password}, {nats-token}, {nats-creds}, or EDDY_NATS_PASSWORD and EDDY_NATS_TOKEN)",
-			c.url)
+			"({nats-user} and {nats-password}, {nats-token}, {nats-creds}, or EDDY_NATS_PASSWORD and EDDY_NATS_TOKEN). "+
+			"An embedded server that was given none accepts only commands of the same user on the same machine, "+
+			"with the same home directory and %s", c.url, statedir.Variable)
 	case errors.Is(err, nats.ErrNoServers), errors.Is(err, nats.ErrTimeout), os.IsTimeout(err),
 		strings.Contains(text, "connection refused"), strings.Contains(text, "no such host"):
 		return fmt.Errorf("cannot reach a NATS server at %s (%w): start one with nats-server -js or eddy worker",
@@ -323,9 +330,15 @@ func (c *Conn) explainTLS(err error) error {
 func WithoutSecrets(urls string) string {
 	list := strings.Split(urls, ",")
 	for i, text := range list {
-		if u, err := url.Parse(strings.TrimSpace(text)); err == nil && u.User != nil {
-			u.User = nil
-			list[i] = u.String()
+		// The URL is not parsed, because it may have no scheme, or be invalid and appear in an error.
+		at := strings.LastIndexByte(text, '@')
+		if at < 0 {
+			continue
+		}
+
+		list[i] = text[at+1:]
+		if scheme, _, found := strings.Cut(text[:at], "://"); found {
+			list[i] = strings.TrimSpace(scheme) + "://" + list[i]
 		}
 	}
 	return strings.Join(list, ",")

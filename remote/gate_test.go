@@ -87,7 +87,9 @@ func TestReplacedProcessYieldsBeforeItServes(t *testing.T) {
 			t.Parallel()
 			s := serve(t)
 			link, demo := newCable(t, s.address), connect(t, s).Client("demo")
-			conn, old, served := joinAs(t, link.url, oldFields, "n1")
+			// A client finds the token by itself only for the server's own address.
+			withToken := strings.Replace(link.url, "//", "//"+tokenOf(t, s)+"@", 1)
+			conn, old, served := joinAs(t, withToken, oldFields, "n1")
 			if link.paused.Store(true); reconnects {
 				must(0, conn.nc.ForceReconnect())(t)
 			}

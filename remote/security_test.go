@@ -284,8 +284,8 @@ func TestAnInvalidSweepIsRefused(t *testing.T) {
 
 func TestSecretsOfAURLAreNotShown(t *testing.T) {
 	t.Parallel()
-	got := WithoutSecrets("nats://eddy:secret@a:4222,nats://token@b:4222,c:4222")
-	if got != "nats://a:4222,nats://b:4222,c:4222" {
-		t.Errorf("got %q, want the three addresses without their credentials", got)
+	got := WithoutSecrets("nats://eddy:secret@a:4222,nats://token@b:4222,c:4222,token@d:4222,eddy:secret@e")
+	if got != "nats://a:4222,nats://b:4222,c:4222,d:4222,e" {
+		t.Errorf("got %q, want the addresses without their credentials", got)
 	}
 }

@@ -2,6 +2,7 @@ package remote
 
 import (
 	"bufio"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,16 +13,20 @@ import (
 	"strconv"
 	"strings"
 
+	"eddy/internal/disk"
 	"eddy/internal/setting"
+	"eddy/internal/text/shell"
 	"eddy/remote/eddy-nats/config"
+	"eddy/remote/internal/localtoken"
 )
 
 // ServerOptions configures a NATS server that this program starts.
 type ServerOptions struct {
 	Listen string // host:port; port 0 picks a free one; the default is ListenDefault
-	Data   string // directory for JetStream's data; empty for a temporary one
+	Data   string // directory for JetStream's data, in which each write is synced; empty for a temporary one
 	// Access holds the credentials that clients must present. Cert and Key are the server's own, and if CA is set,
-	// clients need a certificate.
+	// clients need a certificate. Without credentials, the server makes a random token, which [Connect] and
+	// [eddy/remote/client.Connect] find by themselves if they run as the same user.
 	Access
 }
 
@@ -51,8 +56,16 @@ func StartServer(o ServerOptions) (*Server, error) {
 		return nil, setting.Errorf("{listen} %s: other machines could use the server without credentials: "+
 			"add {nats-token}, or {nats-user} and {nats-password}, or listen on 127.0.0.1", o.Listen)
 	}
+	if o.User != "" && o.Password == "" {
+		return nil, setting.Errorf("{nats-user} %s has no password, so anyone could use the server: "+
+			"set EDDY_NATS_PASSWORD", o.User)
+	}
 	if port == 0 {
 		port = -1
+	}
+	c, err := o.serverConfig(host, port)
+	if err != nil {
+		return nil, err
 	}
 
 	program, err := serverProgram()
@@ -69,14 +82,17 @@ func StartServer(o ServerOptions) (*Server, error) {
 		if err != nil {
 			return nil, err
 		}
-		o.Data = s.temporary
+		c.Data = s.temporary
 	}
 
-	if err := s.start(exec.Command(program), o.serverConfig(host, port)); err != nil {
+	if err := s.start(exec.Command(program), c); err != nil {
 		s.clean()
 		if reason, taken := strings.CutPrefix(err.Error(), config.CannotListen); taken {
 			return nil, setting.Errorf("{listen} %s: %s; if a NATS server runs there, "+
 				"connect to it with {nats} nats://%s, or listen on another port", o.Listen, reason, o.Listen)
+		}
+		if err.Error() == config.DataInUse {
+			err = fmt.Errorf("%s: %w", o.Data, disk.ErrLocked)
 		}
 		return nil, fmt.Errorf("the NATS server cannot start: %w", err)
 	}
@@ -84,12 +100,13 @@ func StartServer(o ServerOptions) (*Server, error) {
 }
 
 // serverConfig returns the configuration for a server program that listens on the given host and port.
-func (o ServerOptions) serverConfig(host string, port int) config.Server {
-	return config.Server{
+func (o ServerOptions) serverConfig(host string, port int) (config.Server, error) {
+	c := config.Server{
 		Host:       host,
 		Port:       port,
 		PayloadMax: payloadMax,
 		Data:       o.Data,
+		Sync:       o.Data != "",
 		Token:      o.Token,
 		User:       o.User,
 		Password:   o.Password,
@@ -104,6 +121,20 @@ func (o ServerOptions) serverConfig(host string, port int) config.Server {
 		},
 		Subscribe: []string{"eddy.>", "$KV.eddy_sweeps.>"},
 	}
+
+	needsCertificate := o.Cert != "" && o.CA != ""
+	if o.Token != "" || o.User != "" || needsCertificate {
+		return c, nil
+	}
+
+	var err error
+	c.Token = rand.Text()
+	c.Name = localtoken.ServerName(c.Token)
+	c.TokenDir, err = localtoken.Dir()
+	if err != nil {
+		return c, fmt.Errorf("the NATS server cannot store its token, because %w", err)
+	}
+	return c, nil
 }
 
 // start starts the server program, which runs until its input is closed, and waits for it to print its address.
@@ -128,16 +159,22 @@ func (s *Server) start(program *exec.Cmd, c config.Server) error {
 
 	writeErr := json.NewEncoder(input).Encode(c)
 	line, err := bufio.NewReader(output).ReadString('\n')
-	address, ready := strings.CutPrefix(strings.TrimSpace(line), "at ")
+	address, ready := strings.CutPrefix(strings.TrimSpace(line), config.Listening)
 	if ready {
 		s.address = address
 		return nil
 	}
 
+	_ = input.Close() // An outdated program is running, and would never close its output.
 	rest, _ := io.ReadAll(output)
 	s.stop()
-	if line == "" {
+	switch {
+	case line == "":
 		return fmt.Errorf("%s printed no output: %w", program.Path, errors.Join(writeErr, err))
+	case program.ProcessState.Success():
+		return fmt.Errorf("%s is from another release: replace it with the one from this release's archive, "+
+			"or build it in Eddy's source with go build -o %s ./remote/%s",
+			program.Path, shell.Quote(program.Path), serverName)
 	}
 	return errors.New(strings.TrimSpace(line + string(rest)))
 }

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/test/testhome"
 	"eddy/internal/test/testscale"
 )
 
@@ -27,7 +28,7 @@ func TestMain(m *testing.M) {
 	if _, err := serverProgram(); err != nil { // builds it before tests ask for it together
 		panic(err)
 	}
-	os.Exit(m.Run())
+	os.Exit(testhome.Run(m))
 }
 
 const testBuild = "0123456789abcdef"

@@ -18,7 +18,7 @@ const Suffix = ".journal"
 func Open(dir, id string) (*File, error) {
 	f, err := open(dir, id)
 	switch {
-	case errors.Is(err, errLocked):
+	case errors.Is(err, ErrLocked):
 		return nil, fmt.Errorf("%s: %w", filepath.Join(dir, id+Suffix), err)
 	case err != nil:
 		return nil, fmt.Errorf("the data directory %s cannot be used: %w. Use a writable directory", dir, err)
@@ -42,7 +42,8 @@ func (d readOnlyDirectory) open(name string) (file, error) {
 	return realFile{f}, nil
 }
 
-var errLocked = errors.New("another process has it open: stop that process first")
+// ErrLocked reports that another process holds a lock.
+var ErrLocked = errors.New("another process has it open: stop that process first")
 
 // busyTimeout is how long to wait for another process to release a file. For example, a process that was just killed
 // may still hold the lock.
@@ -53,7 +54,7 @@ func retryWhileBusy(operation func() error) error {
 	deadline := time.Now().Add(busyTimeout)
 	for {
 		err := operation()
-		busy := errors.Is(err, errLocked) || inUse(err)
+		busy := errors.Is(err, ErrLocked) || inUse(err)
 		if !busy || time.Now().After(deadline) {
 			return err
 		}
@@ -61,16 +62,22 @@ func retryWhileBusy(operation func() error) error {
 	}
 }
 
-func open(dir, id string) (*File, error) {
-	if err := makeDirectory(dir, syncDir); err != nil {
+// Lock creates a directory if necessary, and locks the file NAME.lock in it until the result is closed. It returns
+// [ErrLocked] if another process holds that lock.
+func Lock(dir, name string) (lock *os.File, err error) {
+	if err := MakeDirectory(dir); err != nil {
 		return nil, err
 	}
 
-	var lock *os.File
-	err := retryWhileBusy(func() (err error) {
-		lock, err = lockFile(filepath.Join(dir, id+".lock"))
+	err = retryWhileBusy(func() (err error) {
+		lock, err = lockFile(filepath.Join(dir, name+".lock"))
 		return err
 	})
+	return lock, err
+}
+
+func open(dir, id string) (*File, error) {
+	lock, err := Lock(dir, id)
 	if err != nil {
 		return nil, err
 	}
@@ -97,6 +104,10 @@ func open(dir, id string) (*File, error) {
 	return f, nil
 }
 
+// MakeDirectory creates a directory and its parents, so that they survive a power cut and only this user can read them.
+// It does not change a directory that exists.
+func MakeDirectory(dir string) error { return makeDirectory(dir, syncDir) }
+
 // makeDirectory creates a directory and its parents. A directory's name is stored in its parent, so makeDirectory calls
 // sync for the parent of each directory that it creates.
 func makeDirectory(dir string, sync func(dir string) error) error {
@@ -114,7 +125,7 @@ func makeDirectory(dir string, sync func(dir string) error) error {
 		parents = append(parents, filepath.Dir(d))
 	}
 
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
 	for _, parent := range parents {

@@ -9,7 +9,7 @@ import (
 	"syscall"
 )
 
-// lockFile opens and locks a file. It returns errLocked if the file is already locked.
+// lockFile opens and locks a file. It returns ErrLocked if the file is already locked.
 func lockFile(path string) (*os.File, error) {
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
@@ -19,7 +19,7 @@ func lockFile(path string) (*os.File, error) {
 	case nil:
 		return f, nil
 	case syscall.EWOULDBLOCK:
-		return nil, errors.Join(errLocked, f.Close())
+		return nil, errors.Join(ErrLocked, f.Close())
 	default:
 		return nil, errors.Join(fmt.Errorf("lock %s: %w", path, err), f.Close())
 	}

@@ -1,9 +1,11 @@
 // Package client sends requests in Maelstrom's protocol to the nodes of a cluster that runs over NATS (eddy serve
-// --cluster). [New] returns a [Cluster], and [Cluster.Call] sends a request and waits for the reply:
+// --cluster). [Connect] connects to the NATS server, [New] returns a [Cluster], and [Cluster.Call] sends a request and
+// waits for the reply:
 //
+//	conn, err := client.Connect("nats://127.0.0.1:4222")
 //	demo := client.New(conn, "demo")
 //	var read struct{ Messages []int }
-//	err := demo.Call(ctx, "n1", map[string]any{"type": "read"}, &read)
+//	err = demo.Call(ctx, "n1", map[string]any{"type": "read"}, &read)
 //
 // Programs in other languages need only a NATS client: they send the body of a request to the subject eddy.demo.n1, and
 // receive the body of the reply.
@@ -14,11 +16,21 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	"github.com/nats-io/nats.go"
+
+	"eddy/remote/internal/localtoken"
 )
+
+// Connect is like [nats.Connect], but also finds the token of an embedded server that the same user has started on this
+// machine, even after that server restarts. It sends the token to no other server. It does not look for a token if the
+// URL or the options provide credentials or a custom dialer.
+func Connect(url string, options ...nats.Option) (*nats.Conn, error) {
+	return nats.Connect(url, append(slices.Clip(options), localtoken.Find)...)
+}
 
 // Cluster is a client of one cluster. It is safe for concurrent use.
 type Cluster struct {

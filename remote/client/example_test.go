@@ -6,14 +6,12 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/nats-io/nats.go"
-
 	"eddy/remote/client"
 )
 
 // A request to a node of eddy serve broadcast --cluster demo --id n1 --nodes n1,n2,n3.
 func Example() {
-	conn, err := nats.Connect("nats://127.0.0.1:4222")
+	conn, err := client.Connect("nats://127.0.0.1:4222")
 	if err != nil {
 		fmt.Println(err)
 		return
