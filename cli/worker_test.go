@@ -195,6 +195,8 @@ func TestWrongFlagsOfNodesOverNATSAreExplained(t *testing.T) {
 		"serve echo --cluster demo --id n1 --nodes n1 --nats nats://127.0.0.1:1":               "cannot reach a NATS server",
 		"serve echo --cluster demo --id n1 --nodes n1 --nats nats://127.0.0.1:1 --nats-data x": "configure the embedded server",
 		"serve echo --cluster demo --id n1 --nodes n1 --listen 0.0.0.0:0":                      "without credentials",
+		"serve lin-kv --cluster demo --id n1 --nodes n1 --in-memory --data x":                  "--in-memory cannot be used with --data",
+		"worker --listen 127.0.0.1:0 --nats-creds x":                                           "need --nats",
 		"serve echo --nats nats://127.0.0.1:1":                                                 "--cluster is required",
 		`call demo n1`:                                                                         "expected a cluster, a node and a body",
 		`call demo n1 {"type"`:                                                                 "the body is not JSON",

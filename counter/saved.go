@@ -45,7 +45,9 @@ func openSaved[M any](n *node.Node, config Config) (*saved[M], error) {
 
 	s := &saved[M]{others: make(map[string]shard)}
 	var err error
-	s.journal, err = journal.Load[M](n, o, s.replay)
+	if config.Strategy != Store || config.Write == Behind { // Otherwise seq-kv has every acknowledged add.
+		s.journal, err = journal.Load[M](n, o, s.replay)
+	}
 
 	retry, _ := any(timerRetrySave{}).(M) // Only CRDT writes in the background.
 	s.writer = durable.NewWriter(s.journal, retry)

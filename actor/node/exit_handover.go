@@ -134,8 +134,12 @@ func (s *orderlyStop) result(in *ingress) stopResult {
 	case in.handOver == nil:
 		return stopResult{log, zapcore.InfoLevel, "Its service does not report whether data remains only on this node."}
 	case s.status != nil && s.status.Remains != "":
-		text := "Acknowledged data may remain only on this node, because no peer has confirmed " + s.status.Remains +
-			". Do not discard its disk if you need that data."
+		text := "Acknowledged data may remain only on this node, because no peer has confirmed " + s.status.Remains
+		if in.node.state().Journal == "" {
+			text += ". The node has no journal, so any such data is lost."
+		} else {
+			text += ". Do not discard its disk if you need that data."
+		}
 		return stopResult{log, zapcore.WarnLevel, text}
 	case s.status == nil || s.status.Busy:
 		return stopResult{log, zapcore.WarnLevel, unconfirmedText}

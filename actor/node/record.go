@@ -138,7 +138,7 @@ func (f *recordingFile) Write(p []byte) (n int, err error) {
 
 // create creates the file. Like a journal, a recording holds the clients' data, so only its owner may read it.
 func (f *recordingFile) create() (err error) {
-	if err := os.MkdirAll(f.dir, 0o755); err != nil {
+	if err := os.MkdirAll(f.dir, 0o700); err != nil {
 		return err
 	}
 

@@ -72,7 +72,7 @@ func runReplay(request replay.Request, service Service) (replay.Result, error) {
 
 // replayTraced replays a whole recording, and writes a full trace to the file request.Trace.
 func replayTraced(request replay.Request, service Service) (replay.Result, error) {
-	file, err := os.Create(request.Trace)
+	file, err := os.OpenFile(request.Trace, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return replay.Result{}, err
 	}

@@ -1,7 +1,10 @@
 package workers
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -10,6 +13,8 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"eddy/internal/disk"
+	"eddy/internal/statedir"
 	"eddy/remote"
 )
 
@@ -81,11 +86,12 @@ func Dial(url, name string, given *remote.Access) (*remote.Conn, error) {
 
 // Server holds the flags that select a NATS server, which is either external or embedded in this process.
 type Server struct {
-	url    string
-	listen string
-	data   string
-	access *remote.Access
-	own    []string // names of the flags for the embedded server
+	url       string
+	listen    string
+	data      string // the embedded server's directory; if it is empty, the server is temporary or that of a worker
+	temporary bool
+	access    *remote.Access
+	own       []string // names of the flags for the embedded server
 }
 
 // Declare declares the flags. dataFlag is the name of the flag that sets the embedded server's data directory.
@@ -94,7 +100,8 @@ func (n *Server) Declare(flags *pflag.FlagSet, dataFlag string) {
 		"URL of the NATS server, or of several in a cluster, separated by commas (default: an embedded server)")
 	flags.StringVar(&n.listen, "listen", remote.ListenDefault,
 		"address of the embedded server; if other machines can reach it, it needs credentials")
-	flags.StringVar(&n.data, dataFlag, "", "directory for the data of the embedded server (default: a temporary one)")
+	flags.StringVar(&n.data, dataFlag, "",
+		"directory for the data of the embedded server (default: a lasting one, which it prints)")
 	n.access = DeclareAccess(flags)
 	n.own = []string{"listen", dataFlag}
 }
@@ -103,6 +110,9 @@ func (n *Server) check(flags *pflag.FlagSet) error {
 	if n.url != "" && slices.ContainsFunc(n.own, flags.Changed) {
 		return fmt.Errorf("--%s cannot be used with --nats: they configure the embedded server",
 			strings.Join(n.own, " and --"))
+	}
+	if n.url == "" && (n.access.Creds != "" || n.access.NKey != "") {
+		return errors.New("--nats-creds and --nats-nkey need --nats: the embedded server accepts a token or a password")
 	}
 	return nil
 }
@@ -119,17 +129,20 @@ func (n *Server) Connect(flags *pflag.FlagSet, name, others string) (conn *remot
 
 	closeServer := func() {}
 	if n.url == "" {
-		server, err := remote.StartServer(remote.ServerOptions{Listen: n.listen, Data: n.data, Access: access})
+		server, err := n.start(access)
 		if err != nil {
 			return nil, nil, err
 		}
 		closeServer = server.Close
 		access.URL = server.URL()
-		access.Cert = "" // The certificate and key belong to the server.
-		access.Key = ""
+		if access.CA == "" { // The certificate and key belong to the server, which then asks its clients for none.
+			access.Cert = ""
+			access.Key = ""
+		}
 
 		host, _, _ := net.SplitHostPort(n.listen)
-		fmt.Fprintf(os.Stdout, "NATS server at %s, on %s. %s %s.\n", server.URL(), host, others, server.URL())
+		fmt.Fprintf(os.Stdout, "NATS server at %s, on %s, with its data in %s. %s %s.\n",
+			server.URL(), host, cmp.Or(n.data, "a temporary directory"), others, server.URL())
 	}
 
 	conn, err = remote.Connect(access)
@@ -141,6 +154,36 @@ func (n *Server) Connect(flags *pflag.FlagSet, name, others string) (conn *remot
 		conn.Close()
 		closeServer()
 	}, nil
+}
+
+// start starts the embedded server, and sets n.data to the directory that it uses.
+//
+// The default directory of a worker does not depend on its address, so its sweeps can be resumed at another address.
+// While one worker uses that directory, further ones get their own, which they find again by their port.
+func (n *Server) start(access remote.Access) (*remote.Server, error) {
+	startIn := func(dir string) (*remote.Server, error) {
+		n.data = dir
+		return remote.StartServer(remote.ServerOptions{Listen: n.listen, Data: dir, Access: access})
+	}
+	if n.data != "" || n.temporary {
+		return startIn(n.data)
+	}
+
+	dir, err := statedir.Path("worker")
+	if err != nil {
+		return nil, fmt.Errorf("the NATS server has no default directory, because %w", err)
+	}
+	_, port, _ := net.SplitHostPort(n.listen)
+	ofPort := dir + "-" + port
+	if _, err := os.Stat(ofPort); err == nil && port != "0" {
+		dir = ofPort
+	}
+
+	server, err := startIn(dir)
+	for next := ofPort; errors.Is(err, disk.ErrLocked); next += "+" {
+		server, err = startIn(next)
+	}
+	return server, err
 }
 
 // Embedded is the value of --on for a server that this program starts.
@@ -159,11 +202,12 @@ func reachWorkers(
 		return conn, conn.Close, nil
 	}
 
-	server, err := remote.StartServer(remote.ServerOptions{Listen: "127.0.0.1:0"})
+	token := rand.Text() // No other process needs it, so it is not stored.
+	server, err := remote.StartServer(remote.ServerOptions{Listen: "127.0.0.1:0", Access: remote.Access{Token: token}})
 	if err != nil {
 		return nil, nil, err
 	}
-	worker, err := remote.Connect(remote.Access{URL: server.URL(), Name: "eddy embedded worker"})
+	worker, err := remote.Connect(remote.Access{URL: server.URL(), Token: token, Name: "eddy embedded worker"})
 	if err != nil {
 		server.Close()
 		return nil, nil, err
@@ -182,7 +226,7 @@ func reachWorkers(
 		server.Close()
 	}
 
-	conn, err = remote.Connect(remote.Access{URL: server.URL(), Name: name})
+	conn, err = remote.Connect(remote.Access{URL: server.URL(), Token: token, Name: name})
 	if err != nil {
 		stop()
 		return nil, nil, err

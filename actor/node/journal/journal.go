@@ -66,7 +66,7 @@ func (p Position) Segment() uint32 { return uint32(p >> offsetBits) }
 func (p Position) offset() int64 { return int64(p & (1<<offsetBits - 1)) }
 
 // Load opens a node's journal, and calls replay for each record, oldest first. The record is valid only during the
-// call. If o.Dir is empty, Load returns a nil Journal.
+// call. If the node has no directory (see [Options.Dir]), Load returns a nil Journal.
 //
 // A [node.Service] calls Load before it spawns the owner. Load blocks on the disk, which is acceptable there because
 // the node has not replied to init yet.
@@ -89,8 +89,10 @@ func Load[M any](n *node.Node, o Options, replay func(at Position, record []byte
 func load(
 	n *node.Node, o Options, messages reflect.Type, replay func(at Position, record []byte) error,
 ) (*journal, error) {
-	if o.Dir == "" {
-		return nil, nil
+	var err error
+	o.Dir, err = nodestate.Of(n).JournalDir(o.Dir)
+	if o.Dir == "" || err != nil {
+		return nil, err
 	}
 	// This check precedes the opening of the disk, so that a second call creates no file.
 	if first := nodestate.Of(n).Journal; first != "" {

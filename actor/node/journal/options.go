@@ -9,8 +9,9 @@ import (
 
 // Options configure a journal.
 type Options struct {
-	// Dir is the directory for the node's files. If it is empty, there is no journal. In the simulator each node has
-	// its own disk, and any non-empty value enables the journal.
+	// Dir is the directory for the node's files. If it is empty, there is no journal, except that a node of
+	// "serve --cluster" then uses its default directory. In the simulator each node has its own disk, and any non-empty
+	// value enables the journal.
 	Dir string
 	// Holds and Format identify the service and the version of its record format. They are written to the [Header] of
 	// each new file, and must match the Header of an existing one.
@@ -43,7 +44,7 @@ func Settings(dir *string, syncLatency *time.Duration, what string) setting.List
 			Name:  "data",
 			Field: dir,
 			Help: "`directory` for " + what +
-				" (default: use only memory). In the simulator any value gives each node a disk",
+				" (default: only memory, except in a real cluster). In the simulator any value gives each node a disk",
 		},
 		{
 			Name:    "disk-latency",

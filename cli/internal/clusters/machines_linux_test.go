@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/statedir"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 )
@@ -118,6 +119,7 @@ func (m *manualMachines) command(number int, line string) *exec.Cmd {
 	command.Dir = m.dirs[number]
 	// By default, the race detector delays each exit by a second.
 	command.Env = append(os.Environ(), "PATH="+m.path, "GORACE=atexit_sleep_ms=0")
+	command.Env = append(command.Env, statedir.Variable+"="+command.Dir) // The machines share no files.
 	return command
 }
 

@@ -22,7 +22,6 @@ import (
 	"eddy/cli/builtin"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
-	"eddy/remote"
 	"eddy/remote/client"
 )
 
@@ -186,36 +185,11 @@ func TestManualsStepsToBackUpRestoreAndReplaceANode(t *testing.T) {
 func TestRollingRestartOfProcessesWithoutDisks(t *testing.T) {
 	testscale.CheckOnly(t) // It needs a NATS server.
 	t.Parallel()
-	forEachOperated(t, "", func(o *operator) {
+	forEachOperated(t, " --in-memory", func(o *operator) {
 		for _, id := range o.ids {
 			o.maintain(id, "true")
 		}
 	})
-}
-
-func TestLastLineCountsTheEmbeddedServerAsPartOfTheNode(t *testing.T) {
-	testscale.CheckOnly(t) // It needs a NATS server.
-	t.Parallel()
-	node := exec.Command(eddytest.Executable(t), strings.Fields("serve g-counter --strategy seq-kv --cluster demo --id n1 --nodes n1 --listen 127.0.0.1:0")...)
-	var log strings.Builder
-	node.Stderr = &log
-	out, _ := node.StdoutPipe()
-	if err := node.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = node.Process.Kill() })
-	first, _ := bufio.NewReader(out).ReadString('\n')
-	conn, err := remote.Connect(remote.Access{URL: regexp.MustCompile(`nats://[\d.]+:\d+`).FindString(first)})
-	if err != nil {
-		t.Fatal(first, err)
-	}
-	defer conn.Close()
-	c := &servedCluster{t: t, client: conn.Client("demo"), processes: map[string]*exec.Cmd{"n1": node}}
-	c.await("n1", `{"type":"add","delta":1}`, "add_ok")
-	c.stop("n1")
-	if expectLastLine(t, log.String(), "--nats-data"); strings.Contains(log.String(), "Nothing remains") {
-		t.Errorf("want no \"Nothing remains\" in the log, got:\n%s", log.String())
-	}
 }
 
 func TestLossWithAReplacedSenderIsNotBlamedOnTheReceiver(t *testing.T) {

@@ -21,7 +21,10 @@ type servedCluster struct {
 	t             testing.TB
 	bin, dir, url string
 	service       string // the service and its flags; ID stands for the node's ID
+	name          string
 	ids           []string
+	host          string   // the node that starts the embedded server at url; empty if the test has started the server
+	env           []string // further environment variables of the nodes
 	client        client.Cluster
 	processes     map[string]*exec.Cmd
 }
@@ -41,26 +44,52 @@ func startServed(t testing.TB, service string) *servedCluster {
 	if err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(conn.Close)
+
+	c := newServed(t, service, []string{"n1", "n2", "n3"})
+	c.url = server.URL()
+	c.client = conn.Client(c.name)
+	for _, id := range c.ids {
+		c.start(id)
+	}
+	return c
+}
+
+// newServed returns a cluster that has no server and no processes yet.
+func newServed(t testing.TB, service string, ids []string) *servedCluster {
 	c := &servedCluster{
-		t: t, bin: eddytest.Executable(t), dir: t.TempDir(), url: server.URL(), service: service, ids: []string{"n1", "n2", "n3"},
-		client: conn.Client("demo"), processes: map[string]*exec.Cmd{},
+		t: t, bin: eddytest.Executable(t), dir: t.TempDir(), service: service, name: "demo", ids: ids,
+		processes: map[string]*exec.Cmd{},
 	}
 	t.Cleanup(func() {
 		for id := range c.processes {
 			c.kill(id)
 		}
-		conn.Close()
 		for _, id := range c.ids {
 			if t.Failed() {
 				t.Logf("the log of %s:\n%s", id, c.log(id))
 			}
 		}
 	})
-	for _, id := range c.ids {
-		c.start(id)
-	}
 	return c
 }
+
+// command returns the command that runs a node.
+func (c *servedCluster) command(id string) *exec.Cmd {
+	server := "--nats"
+	if id == c.host {
+		server = "--listen"
+	}
+
+	p := exec.Command(c.bin, append(strings.Fields("serve "+strings.ReplaceAll(c.service, "ID", id)),
+		"--cluster", c.name, "--id", id, "--nodes", strings.Join(c.ids, ","), server, c.url)...)
+	p.Dir = c.dir
+	p.Env = append(os.Environ(), c.env...)
+	return p
+}
+
+// startMark is the line in a log before the output of each process.
+const startMark = "--- start"
 
 func (c *servedCluster) start(id string) {
 	log, err := os.OpenFile(filepath.Join(c.dir, id+".log"), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
@@ -68,9 +97,13 @@ func (c *servedCluster) start(id string) {
 		c.t.Fatal(err)
 	}
 	defer log.Close()
-	p := exec.Command(c.bin, append(strings.Fields("serve "+strings.ReplaceAll(c.service, "ID", id)),
-		"--cluster", "demo", "--id", id, "--nodes", strings.Join(c.ids, ","), "--nats", c.url)...)
-	p.Dir, p.Stderr = c.dir, log
+	if _, err := log.WriteString(startMark + "\n"); err != nil {
+		c.t.Fatal(err)
+	}
+
+	p := c.command(id)
+	p.Stdout = log
+	p.Stderr = log
 	if err := p.Start(); err != nil {
 		c.t.Fatal(err)
 	}
@@ -98,10 +131,10 @@ func (c *servedCluster) stop(ids ...string) {
 	}
 }
 
-// log returns what all processes of a node have written to standard error.
+// log returns what all processes of a node have printed.
 func (c *servedCluster) log(id string) string {
 	text, err := os.ReadFile(filepath.Join(c.dir, id+".log"))
-	if err != nil {
+	if err != nil && !os.IsNotExist(err) {
 		c.t.Error(err)
 	}
 	return string(text)

@@ -375,10 +375,11 @@ func storeTraces(dir, traces string, recordings []runner.Recording, bytesMax int
 // storeTrace replaces the records in the log of a node with those in the files parts.
 func storeTrace(dir, node string, parts []string, limit *loggap.Limit) error {
 	log := filepath.Join(dir, stored.LogDir, node+".log")
-	if err := os.MkdirAll(filepath.Dir(log), 0o755); err != nil {
+	if err := os.MkdirAll(filepath.Dir(log), 0o700); err != nil {
 		return err
 	}
-	file, err := os.Create(log + ".new")
+	// Like the recording, the trace holds the clients' data, so only its owner may read it.
+	file, err := os.OpenFile(log+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
 	}

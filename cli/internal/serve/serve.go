@@ -104,6 +104,12 @@ func serveOne(s service.Service) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		if !Simulated && cluster.Given(flags) {
+			made.Service, err = cluster.KeepData(s, strategy, made.Service)
+			if err != nil {
+				return err
+			}
+		}
 		if os.Getenv(replay.Variable) != "" { // A replay reads the recording instead of the node's usual input.
 			return node.Run(made.Service, node.Options{})
 		}
@@ -222,7 +228,7 @@ func declareRecord(flags *pflag.FlagSet) func() (node.RecordOptions, error) {
 			return node.RecordOptions{}, fmt.Errorf("--record-max %d: expected a size from 1 to 4096 MiB", mebibytes)
 		}
 		if dir != "" {
-			if err := os.MkdirAll(dir, 0o755); err != nil {
+			if err := os.MkdirAll(dir, 0o700); err != nil {
 				return node.RecordOptions{}, fmt.Errorf("--record %s: %w; specify a writable directory", dir, err)
 			}
 		}

@@ -58,6 +58,10 @@ type State struct {
 	// Killed is set when a simulated node is killed. Its actors still stop afterwards, but must leave no trace.
 	Killed bool
 
+	// DefaultDir prepares and returns the directory for a journal whose options name none. It is nil if such a journal
+	// stays in memory. The command sets it for a node of a cluster, before the service runs.
+	DefaultDir func() (string, error)
+
 	// Finishing is closed when the node begins an exit that is meant to serve all open requests: at the end of its
 	// input, or if no client is waiting. Other stops cut off waiting requests on purpose.
 	Finishing chan struct{}
@@ -72,6 +76,15 @@ func (s *State) OwesReplies() bool {
 	default:
 		return false
 	}
+}
+
+// JournalDir returns the directory for the node's journal, given the one in the service's configuration. It returns ""
+// if the node has no journal.
+func (s *State) JournalDir(configured string) (string, error) {
+	if configured != "" || s.DefaultDir == nil {
+		return configured, nil
+	}
+	return s.DefaultDir()
 }
 
 // Terms describes what the nodes of a cluster must agree on, in addition to the list of nodes.

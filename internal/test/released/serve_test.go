@@ -17,6 +17,7 @@ import (
 	"eddy/cli"
 	"eddy/cli/builtin"
 	"eddy/internal/test/inputs"
+	"eddy/internal/test/testhome"
 )
 
 // eddy returns the program of the release. It lasts, like the source.
@@ -51,7 +52,7 @@ func TestMain(m *testing.M) {
 	if filepath.Base(os.Args[0]) == "eddy" {
 		cli.Main(builtin.Services()...)
 	}
-	os.Exit(m.Run())
+	os.Exit(testhome.Run(m))
 }
 
 var building sync.Mutex
