@@ -2,6 +2,7 @@ package cli
 
 import (
 	"archive/zip"
+	"fmt"
 	"io"
 	"io/fs"
 	"net/http"
@@ -19,8 +20,12 @@ import (
 	"eddy/testbench/stored"
 )
 
-// browse serves the pages of a store and returns a function that fetches one. If the path is followed by a space and
-// more text, the function posts that text.
+// pagesRoot is the beginning of every path of the server of [browse].
+const pagesRoot = "/TOKEN"
+
+// browse serves the pages of a store and returns a function that fetches one, given its path after [pagesRoot]. If the
+// path is followed by a space and more text, the function posts that text. It checks that links and redirects keep the
+// token.
 func browse(t *testing.T, store string) func(path string, headers ...string) (status int, text string) {
 	t.Helper()
 	l, err := local.Listen(0)
@@ -29,13 +34,13 @@ func browse(t *testing.T, store string) func(path string, headers ...string) (st
 	}
 	t.Cleanup(func() { l.Close() })
 	c := runscmd.Server{Program: eddy, Store: store, First: "eddy test echo", Scratch: t.TempDir()}
-	s := local.New(l, "", c.Pages())
+	s := local.New(l, pagesRoot[1:], c.Pages(pagesRoot[1:]))
 	return func(path string, headers ...string) (int, string) {
 		method, body := http.MethodGet, ""
 		if path, body, _ = strings.Cut(path, " "); body != "" {
 			method = http.MethodPost
 		}
-		r := httptest.NewRequest(method, "http://"+l.Addr().String()+path, strings.NewReader(body))
+		r := httptest.NewRequest(method, "http://"+l.Addr().String()+pagesRoot+path, strings.NewReader(body))
 		for i := 0; i < len(headers); i += 2 {
 			if r.Header.Set(headers[i], headers[i+1]); headers[i] == "Host" {
 				r.Host = headers[i+1]
@@ -46,6 +51,16 @@ func browse(t *testing.T, store string) func(path string, headers ...string) (st
 		text, err := io.ReadAll(w.Result().Body)
 		if err != nil {
 			t.Fatal(err)
+		}
+
+		to := w.Header().Get("Location")
+		if to != "" && !strings.HasPrefix(to, pagesRoot+"/") {
+			t.Errorf("%s redirects to %s, which has no token", path, to)
+		}
+		for _, link := range regexp.MustCompile(` (?:href|src|action)="(/[^"]*)"`).FindAllSubmatch(text, -1) {
+			if to == "" && !strings.HasPrefix(string(link[1]), pagesRoot+"/") {
+				t.Errorf("%s links to %s, which has no token", path, link[1])
+			}
 		}
 
 		// East of Greenwich, the name of a run has a plus sign, which a page escapes.
@@ -92,7 +107,7 @@ func TestThePagesLeadFromTheListToAllOfARun(t *testing.T) {
 	}
 	fetch := browse(t, store)
 	status, text := fetch("/")
-	want(t, "the list", status, text, names[0], names[1], `class="verdict valid"`)
+	want(t, "the list", status, text, names[0], names[1], `class="verdict valid"`, `"/TOKEN/?workload=echo"`)
 	if strings.Index(text, names[2]) > strings.Index(text, names[0]) {
 		t.Error("the earliest run comes first")
 	}
@@ -166,7 +181,7 @@ func TestRunsWithoutResultsAreShownWithWhatIsKnown(t *testing.T) {
 	fetch := browse(t, store)
 	status, text := fetch("/")
 	want(t, "the list", status, text, `running</span> <span class="faint">at 1.5 s`, "not judged", "unreadable", "read the results of", "eddy check", "&lt;script&gt;alert(1)")
-	address := regexp.MustCompile(`href="(/runs/%3[^"]*)"`).FindStringSubmatch(text)
+	address := regexp.MustCompile(`href="/TOKEN(/runs/%3[^"]*)"`).FindStringSubmatch(text)
 	if address == nil {
 		t.Fatalf("no link to the run with an odd name:\n%s", text)
 	}
@@ -208,6 +223,9 @@ func TestThePagesOfRunsShowNothingElseAndNobodyElse(t *testing.T) {
 		want    int
 	}{
 		{"/", nil, 200},
+		{"X/", nil, 403}, // another token
+		{"/files/echo", nil, 302},
+		{"/runs/echo/never", nil, 307},
 		{"/", []string{"Host", "evil.example"}, 403},
 		{"/", []string{"Origin", "https://evil.example"}, 403},
 		{"/", []string{"Sec-Fetch-Site", "cross-site"}, 403},
@@ -219,6 +237,39 @@ func TestThePagesOfRunsShowNothingElseAndNobodyElse(t *testing.T) {
 	} {
 		if status, text := fetch(c.path, c.headers...); status != c.want || strings.Contains(text, "secret") {
 			t.Errorf("%s %v: %d, expected %d:\n%s", c.path, c.headers, status, c.want, text)
+		}
+	}
+}
+
+func TestTheAddressOfThePagesHasAToken(t *testing.T) {
+	t.Parallel()
+	server := eddytest.Command(t, "runs", "--web", "--port", "0", "--store", t.TempDir())
+	out, err := server.StdoutPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := server.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer server.Wait()
+	defer server.Process.Signal(os.Interrupt)
+
+	var address string
+	if _, err := fmt.Fscan(out, &address); err != nil {
+		t.Fatal(err)
+	}
+	withoutToken := regexp.MustCompile(`^http://[^/]*/`).FindString(address)
+	for _, c := range []struct {
+		address string
+		want    int
+	}{{address, http.StatusOK}, {withoutToken, http.StatusForbidden}} {
+		reply, err := http.Get(c.address)
+		if err != nil {
+			t.Fatal(err)
+		}
+		reply.Body.Close()
+		if reply.StatusCode != c.want {
+			t.Errorf("%s has the status %d, want %d", c.address, reply.StatusCode, c.want)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package runscmd
 
 import (
+	"crypto/rand"
 	"fmt"
 	"io"
 	"net"
@@ -44,7 +45,8 @@ func (c *Server) Run() error {
 	isLocal := c.host == "localhost" || net.ParseIP(c.host).IsLoopback()
 	if !isLocal {
 		fmt.Fprintf(os.Stderr, "warning: --host %s: eddy serves this page to browsers on this machine only. "+
-			"From another machine, open a tunnel: ssh -L %d:127.0.0.1:%d THIS_MACHINE\n", c.host, c.port, c.port)
+			"From another machine, open a tunnel, and then the address below: "+
+			"ssh -L %d:127.0.0.1:%d THIS_MACHINE\n", c.host, c.port, c.port)
 	}
 
 	var err error
@@ -58,16 +60,18 @@ func (c *Server) Run() error {
 	if err != nil {
 		return err
 	}
-	server := local.New(listener, "", c.Pages())
+	token := rand.Text()
+	server := local.New(listener, token, c.Pages(token))
 	fmt.Fprintf(os.Stdout, "%s shows the runs in %s. Ctrl-C stops the server.\n", server.Address(), c.Store)
 	return server.Serve()
 }
 
-// Pages returns the handler of all pages.
-func (c *Server) Pages() http.Handler {
+// Pages returns the handler of all pages, for a server with the given token.
+func (c *Server) Pages(token string) http.Handler {
 	return dashboard.New(dashboard.Options{
 		Store:  stored.New(c.Store, c.Program.Workloads),
 		First:  c.First,
+		Root:   "/" + token,
 		Quote:  cmdline.Shell,
 		Draw:   c.draw,
 		Play:   c.play,

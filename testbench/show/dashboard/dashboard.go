@@ -26,6 +26,10 @@ type Options struct {
 	Draw  func(to io.Writer, dir string) error // writes the page with a run's message diagram
 	Play  func(dir string) (Player, error)     // opens a run in eddy play
 
+	// Root is the path that the server removes from each request, such as
+	// "/TOKEN". The links of the pages begin with it.
+	Root string
+
 	// Import converts a Maelstrom run into Eddy's files and returns their
 	// directory, whose path ends in the run's name. It returns "" if the run
 	// cannot be converted.
@@ -66,7 +70,7 @@ func New(o Options) Player {
 		imported: make(chan map[string]string, 1),
 		opened:   make(chan map[string]stored.Entry, 1),
 		plays:    make(chan []*openPlay, 1),
-		pages:    parsePages(o.Quote),
+		pages:    parsePages(o.Quote, o.Root),
 	}
 	d.store <- o.Store
 	d.plays <- nil
@@ -226,9 +230,10 @@ const pagePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; con
 // lineRunes is the length of an explanation in the list of runs.
 const lineRunes = 105
 
-func parsePages(quote func([]string) string) *template.Template {
+func parsePages(quote func([]string) string, root string) *template.Template {
 	return template.Must(template.New("").Funcs(template.FuncMap{
 		"quote":   func(arg string) string { return quote([]string{arg}) },
+		"root":    func() string { return root },
 		"path":    escaped,
 		"size":    size,
 		"when":    when,

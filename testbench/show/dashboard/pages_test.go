@@ -10,7 +10,7 @@ import (
 )
 
 func TestQuotedTextIsBoundedAndCannotReverseThePage(t *testing.T) {
-	d := &dashboard{pages: parsePages(func(args []string) string { return args[0] })}
+	d := &dashboard{pages: parsePages(func(args []string) string { return args[0] }, "")}
 	text := "n0 sent \u202e" + strings.Repeat("word ", 10_000)
 	run := stored.Entry{Name: "echo/1", Verdict: "invalid", Judged: true, Reason: text, Cause: text}
 	for page, c := range map[string]struct {

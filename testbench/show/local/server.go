@@ -3,6 +3,8 @@
 package local
 
 import (
+	"cmp"
+	"crypto/rand"
 	"crypto/subtle"
 	"errors"
 	"fmt"
@@ -16,12 +18,12 @@ import (
 	"eddy/testbench/engine/realtime"
 )
 
-// Server serves pages to browsers on this machine. It rejects cross-origin
-// requests.
+// Server serves pages to browsers on this machine that have its address, which
+// contains a token. It rejects cross-origin requests.
 type Server struct {
 	listener net.Listener
 	hosts    []string // accepted values of the Host header
-	token    string   // required first segment of each path; empty if none is required
+	token    string   // required first segment of each path
 	pages    http.Handler
 }
 
@@ -39,16 +41,16 @@ func Listen(port int) (net.Listener, error) {
 	return l, nil
 }
 
+// New returns a server whose paths begin with the token, or with a random one if
+// it is empty. The pages get each path without the token.
 func New(l net.Listener, token string, pages http.Handler) *Server {
+	token = cmp.Or(token, rand.Text())
 	_, port, _ := net.SplitHostPort(l.Addr().String())
 	return &Server{listener: l, hosts: []string{"127.0.0.1:" + port, "localhost:" + port}, token: token, pages: pages}
 }
 
 // Address returns the URL of the start page.
 func (s *Server) Address() string {
-	if s.token == "" {
-		return "http://" + s.hosts[0] + "/"
-	}
 	return "http://" + s.hosts[0] + "/" + s.token + "/"
 }
 
@@ -89,15 +91,25 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	if s.token == "" {
-		s.pages.ServeHTTP(w, r)
-		return
-	}
 	if r.URL.Path == "/"+s.token {
 		http.Redirect(w, r, "/"+s.token+"/", http.StatusMovedPermanently)
 		return
 	}
-	http.StripPrefix("/"+s.token, s.pages).ServeHTTP(w, r)
+	http.StripPrefix("/"+s.token, s.pages).ServeHTTP(redirector{w, "/" + s.token}, r)
+}
+
+// redirector restores the token in the redirects of the pages, such as the one
+// with which [http.ServeMux] adds a missing slash.
+type redirector struct {
+	http.ResponseWriter
+	prefix string
+}
+
+func (w redirector) WriteHeader(status int) {
+	if to := w.Header().Get("Location"); strings.HasPrefix(to, "/") {
+		w.Header().Set("Location", w.prefix+to)
+	}
+	w.ResponseWriter.WriteHeader(status)
 }
 
 // rejectionReason returns the reason for rejecting a request, or "" if the request is
@@ -116,7 +128,7 @@ func (s *Server) rejectionReason(r *http.Request) string {
 		return "this page is served only to this machine: open the address that eddy printed"
 	case otherOrigin || otherSite:
 		return "cross-origin requests are not allowed: open the address that eddy printed"
-	case s.token != "" && subtle.ConstantTimeCompare([]byte(token), []byte(s.token)) != 1:
+	case subtle.ConstantTimeCompare([]byte(token), []byte(s.token)) != 1:
 		return "the token in the address is missing, or belongs to an eddy process that has exited: " +
 			"open the address that eddy printed"
 	}

@@ -33,7 +33,10 @@ async function follow(): Promise<void> {
   const main = document.querySelector("main[data-live]");
   if (!main) return;
   if (!document.hidden) {
-    const page = await fetch(location.href).then((answer) => answer.text()).catch(() => undefined);
+    // A server that has restarted has another token, and forbids this address.
+    const page = await fetch(location.href)
+      .then((answer) => (answer.status === 403 ? undefined : answer.text()))
+      .catch(() => undefined);
     document.getElementById("offline")!.hidden = page !== undefined;
     const fresh = page && new DOMParser().parseFromString(page, "text/html").querySelector("main");
     const atEnd = document.getElementById("log") && scrollY + innerHeight > document.documentElement.scrollHeight - 20;
