@@ -13,26 +13,29 @@ import (
 
 type client struct{ etcd *clientv3.Client }
 
-// start starts the server of a node. Its peers are found by their names.
+// start starts the server of a node. The functions in hosts.go give the addresses.
 func start(id string, all []string) (*client, error) {
 	c := embed.NewConfig()
-	c.Name, c.Dir, c.LogLevel = id, "data", "error"
-	c.ListenPeerUrls, c.ListenClientUrls = urls("0.0.0.0:2380"), urls("0.0.0.0:2379")
-	c.AdvertisePeerUrls, c.AdvertiseClientUrls = urls(id+":2380"), urls(id+":2379")
+	c.Name, c.Dir, c.LogLevel = id, id+".etcd", "error"
+	peerPort, clientPort := portOf(id, all, 2380), portOf(id, all, 2379)
+	c.ListenPeerUrls, c.ListenClientUrls = urls(listenHost(), peerPort), urls(listenHost(), clientPort)
+	c.AdvertisePeerUrls, c.AdvertiseClientUrls = urls(hostOf(id), peerPort), urls(hostOf(id), clientPort)
 	var members []string
 	for _, peer := range all {
-		members = append(members, peer+"=http://"+peer+":2380")
+		members = append(members, peer+"=http://"+hostPort(hostOf(peer), portOf(peer, all, 2380)))
 	}
 	c.InitialCluster = strings.Join(members, ",")
 	if _, err := embed.StartEtcd(c); err != nil {
 		return nil, err
 	}
 	syscall.Sync() // etcd does not sync all the directories that it creates, so a power cut could remove its log.
-	etcd, err := clientv3.New(clientv3.Config{Endpoints: []string{"localhost:2379"}})
+	etcd, err := clientv3.New(clientv3.Config{Endpoints: []string{hostPort("127.0.0.1", clientPort)}})
 	return &client{etcd}, err
 }
 
-func urls(host string) []url.URL { return []url.URL{{Scheme: "http", Host: host}} }
+func urls(host string, port int) []url.URL {
+	return []url.URL{{Scheme: "http", Host: hostPort(host, port)}}
+}
 
 func (c *client) read(ctx context.Context, key string) (json.RawMessage, error) {
 	r, err := c.etcd.Get(ctx, key)

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"os"
 	"syscall"
@@ -15,25 +16,44 @@ import (
 	boltdb "github.com/hashicorp/raft-boltdb/v2"
 )
 
-// server is a node: raft on port 7000, and HTTP for clients on port 8000.
+// server is a node: it has one port for raft, and one for HTTP from clients.
 type server struct{ raft *raft.Raft }
 
 // client sends commands to the leader.
-type client struct{ raft *raft.Raft }
+type client struct {
+	raft *raft.Raft
+	all  []string
+}
 
-// start starts the server of a node. Its peers are found by their names.
+const (
+	raftPort = 7000
+	httpPort = 8000
+)
+
+func address(id string, all []string, port int) string {
+	return hostPort(hostOf(id), portOf(id, all, port))
+}
+
+// start starts the server of a node. The functions in hosts.go give the addresses.
 func start(id string, all []string) (*client, error) {
 	c := raft.DefaultConfig()
 	c.LocalID, c.LogLevel = raft.ServerID(id), "ERROR"
-	transport, err := raft.NewTCPTransport(id+":7000", nil, 3, 2*time.Second, os.Stderr)
+	listener, err := net.Listen("tcp", hostPort(listenHost(), portOf(id, all, httpPort)))
 	if err != nil {
 		return nil, err
 	}
-	files, err := boltdb.NewBoltStore("raft.db")
+	transport, err := raft.NewTCPTransport(address(id, all, raftPort), nil, 3, 2*time.Second, os.Stderr)
 	if err != nil {
 		return nil, err
 	}
-	snapshots, err := raft.NewFileSnapshotStore(".", 2, os.Stderr)
+	files, err := boltdb.NewBoltStore(id + ".db")
+	if err != nil {
+		return nil, err
+	}
+	if err := os.MkdirAll(id, 0o700); err != nil { // The store would let other users read its snapshots.
+		return nil, err
+	}
+	snapshots, err := raft.NewFileSnapshotStore(id, 2, os.Stderr)
 	if err != nil {
 		return nil, err
 	}
@@ -44,13 +64,14 @@ func start(id string, all []string) (*client, error) {
 	}
 	var members raft.Configuration
 	for _, peer := range all {
-		members.Servers = append(members.Servers, raft.Server{ID: raft.ServerID(peer), Address: raft.ServerAddress(peer + ":7000")})
+		at := raft.ServerAddress(address(peer, all, raftPort))
+		members.Servers = append(members.Servers, raft.Server{ID: raft.ServerID(peer), Address: at})
 	}
 	if err := r.BootstrapCluster(members).Error(); err != nil && !errors.Is(err, raft.ErrCantBootstrap) { // it has restarted
 		return nil, err
 	}
-	go http.ListenAndServe(":8000", server{r})
-	return &client{r}, nil
+	go http.Serve(listener, server{r})
+	return &client{r, all}, nil
 }
 
 func (s server) ServeHTTP(w http.ResponseWriter, q *http.Request) {
@@ -90,7 +111,8 @@ func (c *client) do(ctx context.Context, what command) (r result, err error) {
 	if err != nil {
 		return r, err
 	}
-	q, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+string(leader)+":8000/", bytes.NewReader(text))
+	url := "http://" + address(string(leader), c.all, httpPort) + "/"
+	q, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(text))
 	if err != nil {
 		return r, err
 	}

@@ -15,15 +15,15 @@ const stream = "set"
 
 type client struct{ jetstream.JetStream }
 
-// start starts the server of a node. Its peers are found by their names.
+// start starts the server of a node. The functions in hosts.go give the addresses.
 func start(id string, all []string, syncAlways bool) (*client, error) {
 	o := &server.Options{
-		ServerName: id, Host: "0.0.0.0", Port: 4222, NoSigs: true,
-		JetStream: true, StoreDir: "data", JetStreamMaxMemory: 1 << 30, JetStreamMaxStore: 1 << 30, SyncAlways: syncAlways,
-		Cluster: server.ClusterOpts{Name: "eddy", Host: "0.0.0.0", Port: 6222},
+		ServerName: id, Host: listenHost(), Port: portOf(id, all, 4222), NoSigs: true,
+		JetStream: true, StoreDir: id + ".nats", JetStreamMaxMemory: 1 << 30, JetStreamMaxStore: 1 << 30, SyncAlways: syncAlways,
+		Cluster: server.ClusterOpts{Name: "eddy", Host: listenHost(), Port: portOf(id, all, 6222)},
 	}
 	for _, peer := range all {
-		o.Routes = append(o.Routes, &url.URL{Scheme: "nats", Host: peer + ":6222"})
+		o.Routes = append(o.Routes, &url.URL{Scheme: "nats", Host: hostPort(hostOf(peer), portOf(peer, all, 6222))})
 	}
 	s, err := server.NewServer(o)
 	if err != nil {
@@ -31,7 +31,7 @@ func start(id string, all []string, syncAlways bool) (*client, error) {
 	}
 	s.ConfigureLogger()
 	go s.Start()
-	connection, err := nats.Connect("nats://localhost:4222", nats.RetryOnFailedConnect(true), nats.MaxReconnects(-1))
+	connection, err := nats.Connect(hostPort("127.0.0.1", o.Port), nats.RetryOnFailedConnect(true), nats.MaxReconnects(-1))
 	if err != nil {
 		return nil, err
 	}
