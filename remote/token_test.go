@@ -133,7 +133,8 @@ func TestLastingDirectoryIsSyncedAndHasOneServer(t *testing.T) {
 func TestServerProgramOfAnEarlierReleaseIsRejected(t *testing.T) {
 	t.Parallel()
 	earlier := exec.Command("sh", "-c", "echo at 127.0.0.1:4222; cat >/dev/null")
-	if err := new(Server).start(earlier, config.Server{}); err == nil || !strings.Contains(err.Error(), "another release") {
+	err := new(Server).start(earlier, config.Server{})
+	if err == nil || !strings.Contains(err.Error(), "another release") {
 		t.Errorf("got the error %v, want one about another release", err)
 	}
 }

@@ -54,7 +54,7 @@ func (c *Cluster) Given(flags *pflag.FlagSet) bool {
 	return slices.ContainsFunc(c.names, nodeflags.OfEddy(flags).Changed)
 }
 
-// check returns an error if a flag for the cluster is missing or invalid, or has been replaced by a flag of the service.
+// check returns an error if a flag for the cluster is missing or invalid, or if the service has taken its name.
 func (c *Cluster) check(flags, own *pflag.FlagSet, serviceName string) error {
 	for _, name := range []string{"cluster", "id", "nodes"} {
 		if flags.Lookup(name) != own.Lookup(name) {

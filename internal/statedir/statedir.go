@@ -20,7 +20,7 @@ func Path(name string) (string, error) {
 
 	home, err := os.UserHomeDir()
 	if err != nil || !filepath.IsAbs(home) {
-		return "", errors.New("this user has no home directory: set " + Variable + " to the absolute path of a directory")
+		return "", errors.New("this user has no home directory: set " + Variable + " to an absolute path")
 	}
 	return filepath.Join(home, ".local", "state", "eddy", name), nil
 }

@@ -331,7 +331,8 @@ func TestUsersServiceGetsTheDefaultDirectory(t *testing.T) {
 func TestCommandsInTheHelpOfServe(t *testing.T) {
 	testscale.CheckOnly(t) // It needs a NATS server.
 	t.Parallel()
-	commands := regexp.MustCompile(`(?m)^  eddy (.* demo .*)`).FindAllStringSubmatch(eddytest.Output(t, "serve --help"), -1)
+	help := eddytest.Output(t, "serve --help")
+	commands := regexp.MustCompile(`(?m)^  eddy (.* demo .*)`).FindAllStringSubmatch(help, -1)
 	if len(commands) != 3 {
 		t.Fatalf("found the commands %q, want three", commands)
 	}
@@ -392,16 +393,11 @@ func TestSweepResumesAfterARestartOfTheWorkerWithTheServer(t *testing.T) {
 	}
 }
 
-// homeCommand returns a shell's command line for eddy, for a user with the given home directory.
+// homeCommand returns a shell's command line for eddy, for a user whose state directory is below home.
 func homeCommand(t *testing.T, home, line string) *exec.Cmd {
-	cache, err := os.UserCacheDir()
-	if err != nil {
-		t.Fatal(err)
-	}
-
 	command := exec.CommandContext(t.Context(), "sh", "-c", `exec "$0" `+line, eddytest.Executable(t))
 	command.Dir = home
-	command.Env = append(os.Environ(), statedir.Variable+"="+filepath.Join(home, ".local/state"), "XDG_CACHE_HOME="+cache)
+	command.Env = append(os.Environ(), statedir.Variable+"="+filepath.Join(home, ".local/state"))
 	return command
 }
 

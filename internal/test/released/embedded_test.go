@@ -89,7 +89,8 @@ func TestClusterWithAnEmbeddedServerUpgradesNodeByNode(t *testing.T) {
 	}
 
 	// A client of the last release needs the token.
-	token, err := os.ReadFile(filepath.Join(os.Getenv("XDG_STATE_HOME"), "eddy/tokens", strings.Replace(address, ":", "-", 1)))
+	tokens := filepath.Join(os.Getenv("XDG_STATE_HOME"), "eddy", "tokens")
+	token, err := os.ReadFile(filepath.Join(tokens, strings.Replace(address, ":", "-", 1)))
 	if err != nil {
 		t.Fatal(err)
 	}
