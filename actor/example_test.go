@@ -339,10 +339,10 @@ func ExampleRef_Send_healthCheck() {
 	sys := actor.NewSystem("server", actor.Live())
 	defer sys.Stop(time.Second)
 	health := actor.Spawn(sys, "health", func(*actor.Context[chan struct{}]) actor.Actor[chan struct{}] {
-		return actor.Func[chan struct{}](func(_ *actor.Context[chan struct{}], alive chan struct{}) { alive <- struct{}{} })
+		return actor.Func[chan struct{}](func(_ *actor.Context[chan struct{}], alive chan struct{}) { close(alive) })
 	})
 
-	alive := make(chan struct{}, 1) // With a buffer, the actor does not block if the check has given up.
+	alive := make(chan struct{}) // The actor closes it, which does not block if the check has given up.
 	health.Send(alive)
 	select {
 	case <-alive:

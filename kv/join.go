@@ -154,8 +154,8 @@ func (j *memoryJoiner) flush(r *replica) {
 func (j *memoryJoiner) screen(r *replica, _ *actor.Context[message], nodeIndex int, m exchange.Body) bool {
 	peerHasJournal := m.Report != nil && m.Report.Starts > 0 // only a journal counts starts
 	if !j.begun && j.trouble == "" && peerHasJournal {
-		j.trouble = fmt.Sprintf("%s runs without --data, so it cannot join through %s, which has a journal: "+
-			"restart %[1]s with --data", r.node.ID(), r.node.IDs()[nodeIndex])
+		j.trouble = fmt.Sprintf("%s runs without a journal, so it cannot join through %s, which has one: "+
+			"restart %[1]s with --data, or in a cluster without --in-memory", r.node.ID(), r.node.IDs()[nodeIndex])
 		r.node.Log().Error(j.trouble)
 	}
 

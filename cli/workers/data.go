@@ -136,6 +136,7 @@ func (c *Cluster) withDefaultDir(built node.Service, dir clusterDir, prepare fun
 
 		err := built(n)
 		if err != nil && isUsed {
+			//eddyvet:ignore globals a process runs only one node of a cluster
 			c.advice = "The node has used the cluster's default directory, which --in-memory turns off. " +
 				"If its data is from an earlier trial, " + dir.howToRemove()
 		}
