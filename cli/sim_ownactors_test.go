@@ -468,3 +468,14 @@ func TestNodesThatHaveExitedAreNotSaidToHaveNoActors(t *testing.T) {
 		t.Errorf("want an exit, and no warning about actors:\n%s", report)
 	}
 }
+
+// A power cut undoes the creation of a file unless its directory has been synced.
+func TestJournalSurvivesPowerCutsAsWebAssembly(t *testing.T) {
+	testscale.CheckOnly(t) // It builds a program for the simulator.
+	t.Parallel()
+	const flags = "sim g-set --wasm --node-count 1 --rate 2 --time-limit 5 --nemesis kill --nemesis-interval 1 " +
+		"--pauses never --seed 6 --no-store --bin ./testdata/ownnode -- durable"
+	if report := eddytest.Output(t, flags); strings.Contains(report, "path_link") {
+		t.Errorf("the journal has made a call that the simulator does not implement:\n%s", report)
+	}
+}

@@ -31,6 +31,8 @@ type Cluster struct {
 
 	ofServer *clusterDir // the default directory if the embedded server keeps its data there, and otherwise nil
 	advice   string      // set while the node runs, if its service cannot start with the default directory
+
+	servesFromData bool // the embedded server has its data in the directory of --data
 }
 
 // DeclareCluster declares the flags of a [Cluster], except for those whose names the set already has.

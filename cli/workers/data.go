@@ -64,6 +64,7 @@ func (c *Cluster) KeepData(s service.Service, strategy cmdline.Strategy, built n
 		c.nats.temporary = true
 	case given != "":
 		c.nats.data = filepath.Join(given, "nats-"+c.name+"-"+name)
+		c.servesFromData = true
 	case errNoHome != nil:
 		return nil, errNoHome
 	default:
@@ -115,8 +116,18 @@ func acceptsData(strategy cmdline.Strategy, own *pflag.FlagSet) bool {
 
 	_ = data.Value.Set("any") // A string flag accepts every value.
 	nodes, err := strategy.Build()
-	isIgnored := func(warning string) bool { return strings.HasPrefix(warning, "--data ") }
-	return err == nil && !slices.ContainsFunc(nodes.Warnings, isIgnored)
+	return err == nil && !slices.ContainsFunc(nodes.Warnings, saysDataIsUnused)
+}
+
+func saysDataIsUnused(warning string) bool { return strings.HasPrefix(warning, "--data ") }
+
+// Warnings returns the warnings of the strategy that hold in this cluster. A service without a journal ignores --data,
+// but the embedded server keeps its stores there.
+func (c *Cluster) Warnings(ofStrategy []string) []string {
+	if !c.servesFromData {
+		return ofStrategy
+	}
+	return slices.DeleteFunc(slices.Clone(ofStrategy), saysDataIsUnused)
 }
 
 // withDefaultDir returns a service whose journal is in the node's part of dir, unless the service names another
@@ -127,18 +138,21 @@ func (c *Cluster) withDefaultDir(built node.Service, dir clusterDir, prepare fun
 	}
 
 	return func(n *node.Node) error {
+		own := filepath.Join(dir.path, c.id)
 		isUsed := false
 		nodestate.Of(n).DefaultDir = func() (string, error) {
 			err := prepare()
 			isUsed = err == nil
-			return filepath.Join(dir.path, c.id), err
+			return own, err
 		}
 
 		err := built(n)
 		if err != nil && isUsed {
+			// The error may be damage, so the command deletes nothing, and leaves the other nodes' copies alone.
 			//eddyvet:ignore globals a process runs only one node of a cluster
 			c.advice = "The node has used the cluster's default directory, which --in-memory turns off. " +
-				"If its data is from an earlier trial, " + dir.howToRemove()
+				"To start this node without that data, as after an earlier trial: " +
+				"mv " + shell.Quote(own) + " " + shell.Quote(own+".old")
 		}
 		return err
 	}
@@ -152,13 +166,9 @@ func (d clusterDir) checkNodes() error {
 	}
 	return fmt.Errorf("%s was made for --nodes %s, but this node has --nodes %s.\n"+
 		"To continue with its data, give the same --nodes as before.\n"+
-		"To start afresh, %s\n"+
+		"To start afresh, stop all nodes, and delete their data on each machine: rm -r %s\n"+
 		"If you have changed the list on purpose and want to keep the data, remove only %s",
-		d.path, recorded, d.nodes, d.howToRemove(), shell.Quote(filepath.Join(d.path, nodesFile)))
-}
-
-func (d clusterDir) howToRemove() string {
-	return "stop all nodes, and delete their data on each machine: rm -r " + shell.Quote(d.path)
+		d.path, recorded, d.nodes, shell.Quote(d.path), shell.Quote(filepath.Join(d.path, nodesFile)))
 }
 
 // recordedNodes returns the list of nodes in the directory, or "" if there is none.

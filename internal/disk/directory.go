@@ -166,8 +166,10 @@ func (d realDirectory) link(from, to string) error {
 	if err := os.Remove(d.path(to)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	// Windows may reject the removal of a hard link while the file is open under its other name.
-	if runtime.GOOS != "windows" && os.Link(d.path(from), d.path(to)) == nil {
+	// Windows may reject the removal of a hard link while the file is open under its other name, and the
+	// simulator has no hard links for WebAssembly.
+	canLink := runtime.GOOS != "windows" && runtime.GOOS != "wasip1"
+	if canLink && os.Link(d.path(from), d.path(to)) == nil {
 		return nil
 	}
 

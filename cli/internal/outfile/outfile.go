@@ -136,7 +136,8 @@ func (o *output) checkExisting(inputs []string, isStream bool) error {
 			return fmt.Errorf("the command reads this file (from %s): choose another name for the output", input)
 		}
 	}
-	if isStream {
+	isNewRedirection := strings.HasPrefix(o.path, "/dev/fd/") && o.info.Size() == 0
+	if isStream || isNewRedirection {
 		return nil
 	}
 

@@ -1,6 +1,7 @@
 package outfile
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -183,5 +184,18 @@ func TestRedirectedStandardOutputIsNotTruncated(t *testing.T) {
 
 	if text, _ := os.ReadFile("all.log"); prepareErr != nil || writeErr != nil || string(text) != "earlier\n1\n" {
 		t.Errorf("the log holds %q; the errors are %v and %v", text, prepareErr, writeErr)
+	}
+}
+
+func TestEmptyFileOfAnInheritedDescriptorIsAcceptedUnderAnyName(t *testing.T) {
+	t.Chdir(t.TempDir())
+	file, err := os.Create("new.log")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+
+	if err := prepare(t, fmt.Sprintf("--json /dev/fd/%d", file.Fd())); err != nil {
+		t.Error(err)
 	}
 }

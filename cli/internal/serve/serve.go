@@ -120,7 +120,7 @@ func serveOne(s service.Service) *cobra.Command {
 		}
 		log, records, closeLog := node.NewTracedLog(os.Stderr, made.LogLevel)
 		defer closeLog()
-		for _, text := range made.Warnings {
+		for _, text := range cluster.Warnings(made.Warnings) {
 			log.Warn(text)
 		}
 

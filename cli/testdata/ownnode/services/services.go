@@ -44,6 +44,7 @@ var Named = map[string]node.Service{
 	"stderr":  logging(withPrint, withText, withJSON),
 	"set":     set(false),
 	"unruly":  set(true),
+	"durable": durable,
 
 	"ids-allocating-little": clockIDs(allocate(16)),
 	"ids-allocating-much":   clockIDs(allocate(512)),
