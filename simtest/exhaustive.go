@@ -68,10 +68,10 @@ func Exhaustive(t testing.TB, c Cluster) {
 	tried := orders.Make(context.Background(), func(*many.Tried) {})
 	switch {
 	case tried.Failure != "":
-		c.checkSource(t)
+		c.logSource(t)
 		c.reportOrder(t, o, tried)
 	case tried.Diverged:
-		c.checkSource(t)
+		c.logSource(t)
 		t.Error("simtest: the nodes are not deterministic: the same choices gave two different runs. " +
 			"Run with StrictActors finds the first step that differs")
 	case !tried.Whole:

@@ -17,6 +17,7 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain"
+	"eddy/testbench/explain/again"
 	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -101,7 +102,7 @@ func (c *Cluster) nondeterministicReport(
 		return text + fmt.Sprintf("The run was not stored: %v.\n\n", err) + c.reportOf(first)
 	}
 
-	if out.Results.Valid == checker.Invalid && !sim.ExplainInvariant(&out, c.configs(o)) {
+	if needsCause(&out) && !sim.ExplainInvariant(&out, c.configs(o)) {
 		explain.Of(out.Meta.Dir, &out)
 	}
 	return text + nondeterminism.FromAnotherRun + "\n\n" + c.reportOf(&out)
@@ -130,11 +131,14 @@ func (c *Cluster) recordedReport(t testing.TB, o testbench.Options, first *testb
 		return c.nondeterministicReport(t, o, first, sim.Nondeterminism(o, c.configs(o)))
 	}
 
-	if out.Results.Valid == checker.Invalid && !sim.ExplainInvariant(&out, c.configs(o)) {
+	if needsCause(&out) && !sim.ExplainInvariant(&out, c.configs(o)) {
 		explain.OfSimulated(func() (*trace.Run, error) { return trace.Open(out.Meta.Dir) }, c.again, &out)
 	}
 	return c.reportOf(&out)
 }
+
+// needsCause reports whether a run is invalid for another reason than a panic or a data race, which name their lines.
+func needsCause(out *testbench.Outcome) bool { return again.Failed(out) && again.NeedsCause(out) }
 
 func (c *Cluster) reportOf(out *testbench.Outcome) string {
 	out.Results.Doubt = c.doubt
@@ -157,7 +161,7 @@ func (c *Cluster) replay(t testing.TB, o testbench.Options, smaller string) {
 
 	out, _ := c.run(o, "")
 	if failed := c.outcome(&out); failed != "" {
-		c.checkSource(t)
+		c.logSource(t)
 		t.Errorf("seed %d: %s\n%s", seed, failed, c.recordedReport(t, o, &out))
 		return
 	}

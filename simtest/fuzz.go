@@ -28,9 +28,7 @@ func Fuzz(f *testing.F, c Cluster) {
 
 		out, _ := c.run(o, "")
 		if failed := c.outcome(&out); failed != "" && (out.Err != nil || !sim.Vacuous(&out)) {
-			if !isFuzzWorker() {
-				c.checkSource(t)
-			}
+			c.logSource(t)
 			t.Errorf("seed %d: %s\n%s\n%s",
 				seed, failed, c.recordedReport(t, o, &out), replayCommand(t, c.options(seed), o))
 		}
@@ -38,7 +36,7 @@ func Fuzz(f *testing.F, c Cluster) {
 }
 
 // isFuzzWorker reports whether go test -fuzz has started this process. It allows one input only 10 s, which may be too
-// short for checking the source. The source is checked when the failing input is run again.
+// short for checking the source. The process that has started it checks the source.
 func isFuzzWorker() bool {
 	f := flag.Lookup("test.fuzzworker")
 	return f != nil && f.Value.String() == "true"

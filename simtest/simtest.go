@@ -17,6 +17,9 @@
 //
 //	go test -run '^TestLocksHaveOneHolder$' -eddy.seed=17 -eddy.smaller=nodes=3,time-limit=2s
 //
+// A panic in an actor or a handler fails a run. Before the first run, eddyvet checks the source, and the test fails if
+// the nodes share a variable that they write.
+//
 // # Stalls
 //
 // Half of the seeds stall single actors for a while and send requests in bursts, as happens on a real machine; see
@@ -102,7 +105,7 @@ type Cluster struct {
 	// SeedOffset is the number of seeds that [Run] and [Finds] skip, so that a repeated search can try new ones.
 	SeedOffset uint64
 	// Options, if not nil, adjusts the other options of a run, such as the number of clients. By default, runs are
-	// checked as with --strict; see docs/verdicts.md.
+	// checked as with --strict; see docs/verdicts.md. Set Lenient if actors panic on purpose.
 	Options func(*testbench.Options)
 	// Also, if not nil, is an additional validation function for runs that the workload finds valid. If it returns an
 	// error, the run fails.
@@ -250,7 +253,7 @@ func (c *Cluster) check() error {
 	if c.Program == "" {
 		// The log of a test would be lost if a node called os.Exit.
 		stdlog.Announce(stdlog.Announcement{To: os.Stderr, Advice: logAdvice})
-		return nil
+		return c.checkSharing()
 	}
 	return c.loadProgram(&o)
 }
@@ -367,7 +370,7 @@ func Run(t testing.TB, c Cluster) {
 	results := c.sweep(c.seeds())
 	failed := slices.IndexFunc(results, func(r result) bool { return r.failure != "" && !r.vacuous })
 	if failed >= 0 {
-		c.checkSource(t)
+		c.logSource(t)
 		c.reportFailure(t, results[failed])
 		return
 	}
@@ -386,7 +389,7 @@ func Run(t testing.TB, c Cluster) {
 	}
 
 	if vacuous == len(results) {
-		c.checkSource(t)
+		c.logSource(t)
 		c.reportVacuous(t, results)
 	}
 	for _, s := range results[0].checks.sometimes {
@@ -413,9 +416,8 @@ func (c *Cluster) reportFindings(t testing.TB, results []result) {
 		text := sim.Recheck(results[0].digest, o, c.configs(o))
 		switch {
 		case text != "" && o.StrictActors:
-			c.checkSource(t)
-			// Now that the source has been checked, the description can name the suspicious lines.
-			t.Errorf("%s: %s", checker.NotDeterministic, sim.Nondeterminism(o, c.configs(o)))
+			c.logSource(t)
+			t.Errorf("%s: %s", checker.NotDeterministic, text)
 		case text != "":
 			t.Logf("finding: %s: %s", checker.NotDeterministic, text)
 		}

@@ -107,6 +107,9 @@ type Options struct {
 	KillsForget bool
 	// Strict also fails runs for violations that Maelstrom does not check; see [checker.Options].
 	Strict bool
+	// Lenient gives Maelstrom's verdict: it allows panics, and reports data races and the violations that Maelstrom
+	// overlooks as findings. Together with Strict, it only allows panics.
+	Lenient bool
 	// StrictActors also fails simulated runs that violate the rules for actors; see [Run.Violations]. An explicit
 	// --strict flag sets it; the strict mode that a Gossip Glomers challenge enables does not.
 	StrictActors bool
@@ -340,8 +343,14 @@ func (o *Options) runSettings() setting.List {
 		{
 			Name:  "strict",
 			Field: &o.Strict,
-			Help: "also fail a run for violations that Maelstrom's checkers ignore (docs/verdicts.md); " +
+			Help: "also fail a run for findings, such as nodes that make no progress (docs/verdicts.md); " +
 				"a challenge enables it only without {bin}, and never for kafka",
+		},
+		{
+			Name:  "lenient",
+			Field: &o.Lenient,
+			Help: "give Maelstrom's verdict: do not fail a run for panics, data races or violations that Maelstrom " +
+				"overlooks; with {strict}, only allow panics",
 		},
 		{
 			Name:  "actor",

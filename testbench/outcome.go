@@ -64,6 +64,15 @@ func (o *Outcome) Note(p checker.Problem) {
 	r.StrictFindings = append(r.StrictFindings, p.Kind+": "+strings.TrimSuffix(p.Text, "."))
 }
 
+// NoteSharedVariable makes the verdict unknown, because the line at the given position writes a variable that the nodes
+// share. It does nothing if position is empty.
+func (o *Outcome) NoteSharedVariable(position string) {
+	if position != "" && o.Results.Valid != checker.NotJudged {
+		o.Results.SharedVariable = position
+		o.Results.Valid = checker.Unknown
+	}
+}
+
 // ExitCouldNot is the exit status of a test that could not be run or checked, or was interrupted.
 const ExitCouldNot = 2
 
@@ -124,6 +133,10 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	}
 
 	if out.Err == nil {
+		out.Results.Failures = run.Failures(&options)
+		if out.Results.Workload.Verdict() == checker.Invalid {
+			out.Results.Doubt = meta.ShortRecovery
+		}
 		out.addFindings(later)
 		out.addTimingWarnings(meta)
 	}
@@ -174,6 +187,7 @@ func (r *Run) checkerOptions(o *Options, goal checker.AvailabilityGoal, problems
 		NodeOf:            r.nodeOf(o),
 		LostInPartition:   r.LostInPartition,
 		Strict:            o.Strict,
+		Lenient:           o.Lenient,
 		Latency:           time.Duration(o.LatencyMs) * time.Millisecond,
 		Interrupted:       r.Interrupted,
 		MayOverload:       o.OpenLoop,
@@ -181,7 +195,7 @@ func (r *Run) checkerOptions(o *Options, goal checker.AvailabilityGoal, problems
 	checks.Stopped, checks.Unfinished = r.stopped(o.Strict)
 
 	if o.Strict {
-		checks.Problems = slices.Concat(checks.Problems, r.beyond())
+		checks.Problems = slices.Concat(checks.Problems, r.beyond(o))
 	}
 	if o.KillsForget {
 		checks.KillsForget = checks.NodeOf
@@ -197,7 +211,7 @@ func (r *Run) checkerOptions(o *Options, goal checker.AvailabilityGoal, problems
 // history was complete.
 func (o *Outcome) addFindings(later []string) {
 	if !o.Options.Strict { // Otherwise the checker has already received these problems.
-		for _, p := range o.Run.beyond() {
+		for _, p := range o.Run.beyond(&o.Options) {
 			text := strings.TrimSuffix(p.Text, ".")
 			if p.Kind == goroutines.DataRace {
 				text = p.Kind + ": " + text
@@ -242,7 +256,7 @@ func (o *Outcome) addTimingWarnings(meta report.Meta) {
 // from a sweep is rerun.
 func (o *Outcome) NoteOverrides(err error) {
 	var unmatched *overrides.UnmatchedError
-	if errors.As(err, &unmatched) && o.Results.Valid != checker.Valid {
+	if errors.As(err, &unmatched) && o.Results.Verdict() != checker.Valid {
 		o.Meta.Warnings = append(o.Meta.Warnings, err.Error()+".")
 		return
 	}

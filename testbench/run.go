@@ -49,6 +49,8 @@ type Run struct {
 	Runaway string
 	// Races are the data races that Go's race detector found in the nodes; see [goroutines.Races].
 	Races []string
+	// Panics has a problem for each source position at which actors or handlers panicked, unless a fault excuses that.
+	Panics []checker.Problem
 	// Pauses lists the goroutine pauses in simulated programs, in order.
 	Pauses []goroutines.Pause
 	// PowerCuts are the kills of simulated nodes that have files, in order.
@@ -131,8 +133,10 @@ func (r *Run) stopped(strict bool) (reason string, unfinished bool) {
 }
 
 // beyond returns the problems that Maelstrom does not check for. They are not attributed to any node.
-func (r *Run) beyond() (all []checker.Problem) {
-	all = goroutines.Problem(r.Races)
+func (r *Run) beyond(o *Options) (all []checker.Problem) {
+	if o.Strict || o.Lenient { // Otherwise races are among the failures.
+		all = goroutines.Problem(r.Races)
+	}
 	if r.Runaway != "" {
 		all = append(all, checker.Problem{Kind: "runaway", Text: r.Runaway + "."})
 	}
@@ -146,6 +150,17 @@ func (r *Run) beyond() (all []checker.Problem) {
 		all = append(all, checker.Problem{Kind: checker.NoProgress, Text: r.Storm.Text + "."})
 	}
 	return all
+}
+
+// Failures returns the value of [checker.Results.Failures] for a run with the given options.
+func (r *Run) Failures(o *Options) []checker.Problem {
+	switch {
+	case o.Lenient:
+		return nil
+	case o.Strict: // Races are among the problems.
+		return r.Panics
+	}
+	return slices.Concat(r.Panics, goroutines.Problem(r.Races))
 }
 
 // diagnoseUnready adds the stacks of the nodes in r.Unready, if they are known, to the error and the problems that

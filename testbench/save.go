@@ -40,6 +40,7 @@ func (o *Outcome) saveManifest(sizes map[string]int64) error {
 		Availability:      o.Options.Availability,
 		ConsistencyModels: o.Options.ConsistencyModels,
 		Strict:            o.Options.Strict,
+		Lenient:           o.Options.Lenient,
 		KillsForget:       o.Options.KillsForget,
 		LatencyMs:         o.Options.LatencyMs,
 		Interrupted:       o.Interrupted,

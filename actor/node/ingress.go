@@ -2,7 +2,6 @@ package node
 
 import (
 	"fmt"
-	"runtime/debug"
 	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
@@ -142,7 +141,10 @@ func (in *ingress) unmarked(m *wire.Message) []byte {
 func (in *ingress) routeRequest(r *route, d *delivery) (err error) {
 	defer func() {
 		if value := recover(); value != nil {
-			err = &actor.PanicError{Path: "route " + d.Type, Value: value, Stack: debug.Stack()}
+			failure := kernel.Recovered("route "+d.Type, value)
+			err = (*actor.PanicError)(failure)
+			event := kernel.Event{Kind: kernel.EventPanic, Path: failure.Path, Type: d.Type, Err: err, Panic: failure}
+			kernel.SystemOf(in.node.System).Report(&event)
 		}
 	}()
 

@@ -12,6 +12,7 @@ import (
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/setting"
 	"eddy/internal/text/suggest"
+	"eddy/internal/vet"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/workload"
@@ -121,6 +122,9 @@ func (all Services) Simulation(
 
 	meta.Warnings = slices.Concat(meta.Warnings, nodes.Warnings, warnings)
 	simulation := sim.Simulation{NodeArgs: nodeArgs, Meta: meta, Written: Written(program), Actors: nodes.Actors()}
+	if served, _ := all.Named(o.Workload); !served.Builtin {
+		simulation.Actors.SharedVariable = vet.SharedVariable
+	}
 	return simulation.With(o), nodes.CheckDisks(&o)
 }
 

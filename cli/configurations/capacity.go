@@ -207,7 +207,7 @@ func ranToEnd(out *testbench.Outcome) bool { return out.Err == nil && !out.Inter
 func isInvalid(out *testbench.Outcome) bool {
 	r := &out.Results
 	failsWorkload := r.Workload != nil && r.Workload.Verdict() == checker.Invalid
-	return failsWorkload || len(r.Problems) > 0
+	return failsWorkload || len(r.Problems)+len(r.Failures) > 0 || r.SharedVariable != ""
 }
 
 // loadOptions returns the options of an open-loop run at the given rate.

@@ -67,7 +67,7 @@ func (s *capacitySearch) measureGoodput(
 	}
 
 	out = s.run(o, interrupts)
-	failsOnlyWorkload := ranToEnd(&out) && isInvalid(&out) && len(out.Results.Problems) == 0
+	failsOnlyWorkload := ranToEnd(&out) && isInvalid(&out) && len(out.Results.Problems)+len(out.Results.Failures) == 0
 	if failsOnlyWorkload && o.Recovery < s.goal.RecoveryMax && hasFinals(out.History) {
 		o.Recovery = s.goal.RecoveryMax // The nodes may need longer to work off their backlogs.
 		out = s.run(o, interrupts)

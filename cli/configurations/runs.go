@@ -10,11 +10,11 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/flagstate"
-	"eddy/cli/internal/vet"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/text/redact"
+	"eddy/internal/vet"
 	"eddy/testbench/many"
 	"eddy/testbench/many/sweep"
 	"eddy/workload/report"
@@ -86,7 +86,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 	}()
 	r.checkFlags(all)
 
-	pool := vet.InTurns(many.Cores(0))
+	pool := many.Cores(0)
 	switch {
 	case r.On.Enabled():
 		pool = r.On.Pool(work, r.Shown.OfWorkers(r.stopped))
@@ -95,6 +95,8 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 			row, _ := work.Job(job)
 			return r.For.Rows[rows[row]].Values
 		})
+	case vet.SharedVariable() != "": // Parallel runs that share a map would end the process before any report.
+		pool = many.Cores(1)
 	}
 	if r.stopped() {
 		return false

@@ -82,7 +82,7 @@ func withOverrides(values []setting.Value, c *Configuration) []setting.Value {
 
 // notConditions lists the test's flags that only select what is checked or logged, or that are reported elsewhere.
 var notConditions = []string{
-	"actor", "bin", "seed", "strict", "strict-actors", "no-actor-checks", "store-max",
+	"actor", "bin", "seed", "strict", "lenient", "strict-actors", "no-actor-checks", "store-max",
 	"log-stderr", "log-net-send", "log-net-recv",
 }
 

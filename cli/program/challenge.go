@@ -70,10 +70,11 @@ func (p *Program) ChallengeNumbers() []string {
 }
 
 // Apply sets the flags of the challenge, except for those already set on the command line. For Eddy's own services it
-// also sets --strict, which enforces properties that Maelstrom does not check, unless the challenge is lenient. A
-// user's program gets Maelstrom's verdict on every engine.
+// also sets --strict, which enforces properties that Maelstrom does not check, unless the challenge or the command is
+// lenient. A program of --bin does not get it on any engine.
 func (c Challenge) Apply(flags *pflag.FlagSet) error {
-	strict := !c.Lenient && !flags.Changed("bin")
+	isLenient, _ := flags.GetBool("lenient")
+	strict := !c.Lenient && !isLenient && !flags.Changed("bin")
 	for _, flag := range append([]string{fmt.Sprintf("strict=%v", strict)}, c.Flags...) {
 		name, value, _ := strings.Cut(flag, "=")
 		if flags.Changed(name) {
@@ -89,7 +90,7 @@ func (c Challenge) Apply(flags *pflag.FlagSet) error {
 // neutral lists the flags that can be changed without making a challenge unofficial.
 var neutral = []string{
 	"seed", "apart", "pauses", "pause-modules", "race", "wasm", "actor", "strict", "strict-actors", "no-actor-checks",
-	"bin", "log-stderr", "log-net-send", "log-net-recv", "store-max",
+	"lenient", "bin", "log-stderr", "log-net-send", "log-net-recv", "store-max",
 }
 
 // isNeutral reports whether a challenge stays official with the flag's value.

@@ -129,6 +129,7 @@ func testCommand(o testbench.Options, nodeArgs []string, bin string) string {
 	live.Workload = o.Workload
 	live.Bin = bin
 	live.Strict = o.Strict
+	live.Lenient = o.Lenient
 	live.NodeCount = o.NodeCount
 	live.Concurrency = o.Concurrency
 	live.Rate = o.Rate

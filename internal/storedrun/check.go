@@ -10,6 +10,8 @@ import (
 	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jepsenlog"
 	"eddy/testbench"
+	"eddy/testbench/goroutines"
+	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/checker"
 )
@@ -56,6 +58,7 @@ func (r *Run) Check(rule Rule) testbench.Outcome {
 		earlier = r.readEarlierCheck()
 		earlier.addMistakes(&run, r.Options.Strict)
 	}
+	r.addLoggedFailures(&run)
 	r.orderExits(run.Problems)
 	run.Warnings = slices.Concat(r.loggedErrors(&run), run.Warnings)
 
@@ -76,6 +79,20 @@ func (r *Run) Check(rule Rule) testbench.Outcome {
 	}
 	out.Meta.Warnings = withoutRepeats(out.Meta.Warnings)
 	return out
+}
+
+// addLoggedFailures adds the panics and the data races in the nodes' logs, unless the run has them from its results.
+func (r *Run) addLoggedFailures(run *testbench.Run) {
+	if r.isSeparate {
+		return
+	}
+
+	if run.Panics == nil {
+		run.Panics = stored.Panics(r.Dir, run.History)
+	}
+	if run.Races == nil {
+		run.Races = goroutines.RacesIn(r.Dir)
+	}
 }
 
 // isRunning reports whether the run has not ended. A caller that has interrupted a test knows better than its files.

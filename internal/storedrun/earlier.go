@@ -1,6 +1,7 @@
 package storedrun
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"slices"
@@ -41,21 +42,33 @@ func (r *Run) readEarlierCheck() (c earlierCheck) {
 // addMistakes adds the problems that make the run invalid, and the reason why the test bench has stopped it.
 func (c *earlierCheck) addMistakes(run *testbench.Run, strict bool) {
 	run.Problems, _ = c.problems(strict)
+	for _, p := range slices.Concat(c.results.Failures, c.results.Problems) {
+		switch p.Kind {
+		case checker.Panic:
+			run.Panics = append(run.Panics, p)
+		case checker.DataRace:
+			run.Races = append(run.Races, strings.TrimSuffix(p.Text, "."))
+		}
+	}
+
 	run.Stored.Stopped = c.manifest.Stopped
 	run.Stored.Unfinished = c.manifest.Unfinished
 }
 
-// problems divides the run's problems into those that make it invalid, and those that are only findings.
+// problems divides the run's problems into those that make it invalid, and those that are only findings. It omits the
+// data races, which the new check classifies.
 func (c *earlierCheck) problems(strict bool) (deciding, findings []checker.Problem) {
+	isRace := func(p checker.Problem) bool { return p.Kind == checker.DataRace }
+	problems := slices.DeleteFunc(slices.Clone(c.results.Problems), isRace)
 	switch {
 	case strict:
-		return slices.Concat(c.results.Problems, c.results.LaterProblems), nil
+		return slices.Concat(problems, c.results.LaterProblems), nil
 	case !c.manifest.Strict:
-		return c.results.Problems, c.results.LaterProblems
+		return problems, c.results.LaterProblems
 	}
 
 	// Strict results do not say which problems would also count otherwise.
-	for _, p := range c.results.Problems {
+	for _, p := range problems {
 		if p.Kind == checker.Exit || p.Suspected {
 			deciding = append(deciding, p)
 		} else {
@@ -80,12 +93,17 @@ func (c *earlierCheck) addTo(out *testbench.Outcome) {
 
 	results.Net = c.results.Net
 	results.Untested = withoutRepeats(slices.Concat(c.results.Untested, results.Untested))
-	if results.Valid == checker.Valid {
+	out.NoteSharedVariable(c.results.SharedVariable)
+	if results.Verdict() == checker.Valid {
 		results.Doubt = c.doubt
 	}
 
-	// With other flags, a check may find another failure than the one that the cause explains.
-	if report.Reasons(*results) == report.Reasons(c.results) {
+	// With other flags, a check may find another failure than the one that the cause explains. The results of earlier
+	// releases have no panics.
+	asStored := *results
+	asStored.Failures = c.results.Failures
+	if report.Reasons(asStored) == report.Reasons(c.results) {
+		results.Doubt = cmp.Or(results.Doubt, c.results.Doubt)
 		results.Cause = c.results.Cause
 		out.Meta.Cause = c.results.Cause
 	}

@@ -15,7 +15,6 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/nemesis"
-	"eddy/testbench/goroutines"
 	"eddy/trace"
 	"eddy/workload"
 	"eddy/workload/checker"
@@ -33,7 +32,6 @@ const exceptionLinesMax = 20
 // addMistakes adds the nodes' mistakes to a run, from the files of a test in Maelstrom's store. It returns the message
 // counts, or nil if the journal is missing or incomplete.
 func (r *Run) addMistakes(run *testbench.Run) *checker.Net {
-	run.Races = goroutines.RacesIn(r.Dir)
 	run.Problems = r.test.InnerProblems()
 	if run.Problems != nil {
 		return nil

@@ -101,6 +101,7 @@ func (r *Run) takeManifest(made *stored.Manifest) {
 	o.Availability = made.Availability
 	o.ConsistencyModels = made.ConsistencyModels
 	o.Strict = made.Strict
+	o.Lenient = made.Lenient
 	o.KillsForget = made.KillsForget
 	o.LatencyMs = made.LatencyMs
 }

@@ -87,12 +87,19 @@ func (rule Rule) apply(out *testbench.Outcome, maelstroms *maelstromsResults, ha
 	case out.Err != nil:
 		warn(whoseVerdict+"only Maelstrom's. According to Eddy's checker, %v.", out.Err)
 		theirs.Latencies = checker.LatenciesOf(out.History)
+		theirs.Failures = out.Run.Failures(&out.Options)
 		replaceResults(out, theirs)
 	case theirs.Valid > ours.Valid, differs && rule != WorseVerdict:
 		warn(whoseVerdict+"Maelstrom's. That of Eddy's checker is %v; docs/verdicts.md lists the differences.",
 			ours.Valid)
 		theirs.Latencies = ours.Latencies
 		theirs.Problems = ours.Problems
+		theirs.Failures = ours.Failures
+		isOverlooked := ours.Valid != checker.Invalid && ours.Workload.Verdict() == checker.Invalid
+		if isOverlooked {
+			theirs.Workload = ours.Workload
+			theirs.Witnesses = ours.Witnesses
+		}
 		theirs.StrictFindings = ours.StrictFindings
 		theirs.Overloads = ours.Overloads
 		replaceResults(out, theirs)

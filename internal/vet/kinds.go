@@ -15,7 +15,7 @@ type kind struct {
 	isSuspect bool
 	// onlyInProcess is set if the code is harmless in a program of --bin, or if the simulator sees its effect there.
 	onlyInProcess bool
-	// sharesVariable is set if parallel runs would race.
+	// sharesVariable is set if parallel runs would race, and a run has no verdict.
 	sharesVariable bool
 }
 

@@ -52,9 +52,20 @@ func (r Result) sorted() []Finding {
 	return append(firsts, others...)
 }
 
-// Doubt returns a clause for the line of a verdict, or "" if no finding can change that.
+// SharedVariable returns the position of the first line that writes a variable which nodes share, or "" if none does.
+func (r Result) SharedVariable() string {
+	for _, f := range r.sorted() {
+		if f.kind().sharesVariable {
+			return f.Position()
+		}
+	}
+	return ""
+}
+
+// Doubt returns a clause for the line of a verdict, or "" if no finding can change that. It also returns "" if the nodes
+// share a variable, because there is then no verdict to doubt.
 func (r Result) Doubt() string {
-	if all := r.sorted(); len(all) > 0 && all[0].kind().isSerious() {
+	if all := r.sorted(); len(all) > 0 && all[0].kind().isSerious() && !all[0].kind().sharesVariable {
 		return "this may be wrong, because " + all[0].Position() + " breaks a rule for actors"
 	}
 	return ""

@@ -71,6 +71,9 @@ func Wait() Result {
 	return result
 }
 
+// SharedVariable waits for the check, and returns its [Result.SharedVariable].
+func SharedVariable() string { return Wait().SharedVariable() }
+
 // Dir returns the directory of the running program's main package, or "" if that cannot be found. It does not need the
 // check, but it must be called on the main goroutine.
 func Dir() string {
@@ -84,31 +87,6 @@ func Dir() string {
 
 	executable, _ := os.Executable() // It only adds a place to search.
 	return locateSelf(info, recording.MainFile(), executable).Dir
-}
-
-// InTurns wraps a function that runs simulations, so that its calls take turns during the check, and also afterwards if
-// that has found a shared variable. Parallel runs that share a map would end the process before any report.
-func InTurns[R any](run func(job int) R) func(job int) R {
-	if len(started) == 0 {
-		return run
-	}
-
-	turn := make(chan struct{}, 1)
-	free := make(chan struct{})
-	go func() {
-		if !slices.ContainsFunc(Wait().Findings, func(f Finding) bool { return f.kind().sharesVariable }) {
-			close(free)
-		}
-	}()
-
-	return func(job int) R {
-		select {
-		case turn <- struct{}{}:
-			defer func() { <-turn }()
-		case <-free:
-		}
-		return run(job)
-	}
 }
 
 // progress is the stored state of the check of one executable. It also depends on the files, because a new comment in

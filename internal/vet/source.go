@@ -4,9 +4,8 @@
 // if they keep the rules for actors. It analyses only the program's own packages, so it does not see what a downloaded
 // module does, and it skips test files.
 //
-// A sweep uses one core during the check, and if the nodes share a package-level variable; see [InTurns]. Package
-// simtest checks only after a failure, so there a shared map can end the test with Go's error about concurrent map
-// access.
+// A run has no verdict if its nodes share a variable; see [SharedVariable]. Parallel runs that share a map would also
+// end the process, so sweeps and package simtest wait for the check before their first run.
 package vet
 
 import (

@@ -108,7 +108,7 @@ func ownFrame(lines []string) string {
 }
 
 // DataRace is the [checker.Problem] kind for data races.
-const DataRace = "data race"
+const DataRace = checker.DataRace
 
 // racesShown is the maximum number of data races that a report describes.
 const racesShown = 5

@@ -33,6 +33,7 @@ type Manifest struct {
 	Availability      string    `json:"availability,omitempty"`
 	ConsistencyModels []string  `json:"consistency-models,omitempty"`
 	Strict            bool      `json:"strict,omitempty"`
+	Lenient           bool      `json:"lenient,omitempty"`
 	KillsForget       bool      `json:"kills-forget,omitempty"`
 	LatencyMs         int64     `json:"latency-ms,omitempty"`
 	Interrupted       bool      `json:"interrupted,omitempty"`

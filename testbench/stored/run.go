@@ -20,6 +20,7 @@ import (
 	"eddy/trace"
 	"eddy/workload"
 	"eddy/workload/checker"
+	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -153,7 +154,7 @@ func (s *Store) read(dir string) (run Entry, results checker.Results, err error)
 
 func (r *Entry) setResults(results checker.Results) {
 	r.Judged = true
-	r.Verdict = results.Valid.String()
+	r.Verdict = results.Verdict().String()
 	r.Reason = report.Reasons(results)
 	r.Cause = results.Cause
 	if results.Interrupted {
@@ -165,6 +166,10 @@ func (r *Entry) setResults(results checker.Results) {
 // Mishaps describes the runtime events of the actors of the run in dir, such as panics, restarts and rejected messages.
 // It reads them from the logs of the nodes. The result is the value of [report.Meta.Actors].
 func Mishaps(dir string) []string { return actorevents.InRun(dir) }
+
+// Panics returns the panics in the logs of the run in dir, whose history is h. The result is the value of the field
+// Panics of a testbench.Run.
+func Panics(dir string, h history.History) []checker.Problem { return actorevents.PanicsInRun(dir, h) }
 
 // Report writes the report of a run, in the form in which it was printed when the run finished.
 func (s *Store) Report(to io.Writer, dir string) error {

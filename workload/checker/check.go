@@ -28,9 +28,13 @@ type Options struct {
 	// only such partitions as the cause of a stale read.
 	LostInPartition func(node string, from, until time.Duration) bool
 
-	// Strict makes a run invalid for findings that Maelstrom does not check. Otherwise the verdict is Maelstrom's, and
-	// such findings are reported separately; see [StrictReporter].
+	// Strict makes a run invalid, also in [Results.Valid], for everything that Maelstrom does not check. Otherwise Valid
+	// is Maelstrom's verdict, a broken promise of the workload counts only in [Results.Verdict], and other findings are
+	// reported separately; see [StrictReporter].
 	Strict bool
+
+	// Lenient makes a broken promise that Maelstrom overlooks a finding too. Strict takes precedence.
+	Lenient bool
 
 	// Interrupted is set if the run was stopped early. Its metrics are computed, but it gets no verdict.
 	Interrupted bool
@@ -108,7 +112,7 @@ func (c *Checker) Results(workload string, h history.History, options Options) (
 		r.StrictFindings = s.StrictFindings()
 	}
 
-	r.Valid = Merge(r.Stats.Valid, r.Availability.Valid, outcome.Verdict(), VerdictOf(len(r.Problems) == 0))
+	r.Valid = Merge(r.Stats.Valid, r.Availability.Valid, maelstromsVerdict(outcome), VerdictOf(len(r.Problems) == 0))
 	r.MarkVacuous(h)
 	if options.Stopped != "" {
 		c.markStopped(&r, h, options)
@@ -139,7 +143,7 @@ func (c *Checker) markStopped(r *Results, h history.History, options Options) {
 			r.Witnesses = nil
 			r.StrictFindings = nil
 		}
-		r.Valid = Merge(r.Workload.Verdict(), VerdictOf(len(r.Problems) == 0))
+		r.Valid = Merge(maelstromsVerdict(r.Workload), VerdictOf(len(r.Problems) == 0))
 	}
 
 	r.Valid = Merge(r.Valid, Unknown)

@@ -10,8 +10,10 @@ import (
 
 // Results holds the verdict and the metrics of a run. Its JSON encoding has the keys of Maelstrom's results, except the
 // keys for plots. Eddy's own keys are omitted if empty: latencies, problems, later-problems, witnesses, overloads,
-// unjudged, stricter-than-maelstrom, untested and cause.
+// failures, shared-variable, unjudged, stricter-than-maelstrom, untested and cause.
 type Results struct {
+	// Valid is the verdict without the failures that only Eddy counts. Use [Results.Verdict] to decide whether the run
+	// has passed.
 	Valid        Verdict         `json:"valid?"`
 	Stats        Stats           `json:"stats"`
 	Availability Availability    `json:"availability"`
@@ -20,6 +22,13 @@ type Results struct {
 	Workload     WorkloadResults `json:"workload"`
 	Problems     []Problem       `json:"problems,omitempty"`
 	Witnesses    []Witness       `json:"witnesses,omitempty"`
+
+	// Failures lists the panics and the data races of the nodes. They fail the run, but do not change Valid.
+	Failures []Problem `json:"failures,omitempty"`
+
+	// SharedVariable is the position of a line that writes a variable which the simulated nodes share, such as
+	// "main.go:29". Such a run says nothing about separate nodes, so Valid is then Unknown.
+	SharedVariable string `json:"shared-variable,omitempty"`
 
 	// LaterProblems occurred after the history was complete. They are findings, and do not affect the verdict.
 	LaterProblems []Problem `json:"later-problems,omitempty"`
@@ -53,6 +62,21 @@ type Results struct {
 	MayFail []string `json:"-"` // operations that need not succeed; see [Checker]
 }
 
+// Verdict returns Eddy's verdict, which determines the headline and the exit status of every view of a run. It is
+// stricter than Valid: a run is also invalid if it has Failures, or if its history breaks the workload's promise in a
+// way that Maelstrom overlooks.
+func (r Results) Verdict() Verdict {
+	if r.Valid == NotJudged || r.Interrupted || r.SharedVariable != "" {
+		return r.Valid
+	}
+
+	isWrong := r.Workload != nil && r.Workload.Verdict() == Invalid
+	if isWrong || len(r.Failures) > 0 {
+		return Invalid
+	}
+	return r.Valid
+}
+
 // Staleness returns how far the reads of a run were behind its acknowledged writes, or nil if that was not measured. A
 // workload measures it by giving its [WorkloadResults] a method with the same name and signature.
 func (r Results) Staleness() *Quantiles {
@@ -82,6 +106,15 @@ type WorkloadResults interface {
 	// WitnessTitle returns the heading for the list of witnesses, and the total number of failures, or 0 if they are
 	// not counted.
 	WitnessTitle() (heading string, failures int)
+}
+
+// maelstromsVerdict returns the verdict that Maelstrom gives a workload's results. Results whose own verdict can be
+// stricter have a method for it.
+func maelstromsVerdict(w WorkloadResults) Verdict {
+	if stricter, ok := w.(interface{ MaelstromsVerdict() Verdict }); ok {
+		return stricter.MaelstromsVerdict()
+	}
+	return w.Verdict()
 }
 
 // StrictReporter is a [WorkloadResults] with findings that Maelstrom does not check.
@@ -140,6 +173,12 @@ type Problem struct {
 
 // Exit is the kind of [Problem] in which a node exited on its own.
 const Exit = "exit"
+
+// These are the kinds of [Results.Failures].
+const (
+	Panic    = "panic"     // an actor or a handler has panicked, whether or not its node survived
+	DataRace = "data race" // Go's race detector has reported a race
+)
 
 // AlteredReply is the kind of [Problem] in which a reply echoes operations that differ from the requested ones.
 const AlteredReply = "altered reply"

@@ -26,6 +26,9 @@ type Results struct {
 	// random values are expected to fail.
 	AnsweredFraction *float32 `json:"answered-fraction,omitempty"`
 
+	// Overlooked describes the keys that vanished, if they fail the run although Valid does not.
+	Overlooked string `json:"overlooked,omitempty"`
+
 	diagrams       []checker.Picture
 	strictFindings []string
 	single         bool // the history has no keys
@@ -66,10 +69,18 @@ type Completed struct {
 	Time    int64           `json:"time"` // nanoseconds since the start of the run
 }
 
-// Verdict returns the worst verdict of any key.
-func (l *Results) Verdict() checker.Verdict { return l.Valid }
+// Verdict returns the worst verdict of any key, which is Invalid if it vanished.
+func (l *Results) Verdict() checker.Verdict {
+	if l.Overlooked != "" {
+		return checker.Invalid
+	}
+	return l.Valid
+}
 
-// StrictFindings reports keys that vanished after they had been written.
+// MaelstromsVerdict returns the verdict without what Maelstrom overlooks, unless the check was strict.
+func (l *Results) MaelstromsVerdict() checker.Verdict { return l.Valid }
+
+// StrictFindings reports keys that vanished after they had been written, unless they determine the verdict.
 func (l *Results) StrictFindings() []string { return l.strictFindings }
 
 // Pictures returns Porcupine's diagrams of the keys that are not linearizable, which show the longest partial
@@ -109,7 +120,12 @@ func check(
 
 	if c.vanished > 0 {
 		finding := fmt.Sprintf("%s vanished: %s", report.Plural(c.vanished, "key", "keys"), c.firstVanished)
-		c.results.strictFindings = []string{finding}
+		if options.Lenient || c.results.Valid == checker.Invalid {
+			c.results.strictFindings = []string{finding}
+		} else {
+			c.results.Overlooked = finding
+			c.witnesses = c.ofVanished
+		}
 	}
 	c.results.AnsweredFraction = repliedFraction(h)
 	return c.results, c.witnesses, nil
@@ -121,8 +137,9 @@ type keyChecker struct {
 	results   *Results
 	witnesses []checker.Witness
 
-	vanished      int    // number of vanished keys, if the check is not strict
-	firstVanished string // describes the first of these keys
+	vanished      int               // number of vanished keys, if the check is not strict
+	firstVanished string            // describes the first of these keys
+	ofVanished    []checker.Witness // the witnesses of the first few
 }
 
 // check checks the operations on one key, and records the result. The argument index is the key's position among all
@@ -172,6 +189,9 @@ func (c *keyChecker) checkVanished(key string, r *register) Linearizable {
 	}
 
 	c.vanished++
+	if c.vanished <= checker.WitnessesMax {
+		c.ofVanished = append(c.ofVanished, vanishedWitness(key, seen, missed))
+	}
 	if c.vanished == 1 {
 		c.firstVanished = fmt.Sprintf("key %s: %s at %s found no such key, after %s at %s",
 			excerpt(json.RawMessage(key)), missed.f, report.Seconds(missed.op.Time), seen, report.Seconds(seen.op.Time))

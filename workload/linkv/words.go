@@ -59,8 +59,12 @@ func (l *Results) WriteWitnesses(p *report.Page, loc report.Locator, witnesses [
 	}
 }
 
-// Reason reports how many keys are not linearizable, or could not be decided.
+// Reason reports how many keys are not linearizable, have vanished, or could not be decided.
 func (l *Results) Reason() string {
+	if l.Overlooked != "" {
+		return l.Overlooked
+	}
+
 	count := map[checker.Verdict]int{}
 	for _, r := range l.Results {
 		count[r.Valid]++

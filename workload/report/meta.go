@@ -40,6 +40,10 @@ type Meta struct {
 	// Strict is set if the run was checked strictly, so that it may be invalid although Maelstrom accepts it.
 	Strict bool
 
+	// ShortRecovery is a clause that says that the final reads may begin before the nodes can have converged. It is
+	// empty unless that is known. It becomes the doubt about a wrong history.
+	ShortRecovery string
+
 	// Logged is set if nodes in the simulator's own process wrote lines with package log or slog.
 	Logged bool
 

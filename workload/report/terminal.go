@@ -46,7 +46,7 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 
 	p.strictFindings(r)
 	p.warnings(r, meta.Warnings, meta.NodeOf)
-	p.problems("Node failures", foldExits(failures))
+	p.problems("Node failures", slices.Concat(foldExits(failures), dataRaces(r.Failures)))
 	p.problems("Protocol violations", protocol)
 	if !meta.Interrupted {
 		p.witnesses(r, meta.NodeOf)
@@ -62,6 +62,11 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	}
 	p.lastLine(r, meta)
 	return p.write(w)
+}
+
+// dataRaces returns the failures other than panics, which the report lists among the events of the actors.
+func dataRaces(failures []checker.Problem) []checker.Problem {
+	return slices.DeleteFunc(slices.Clone(failures), func(p checker.Problem) bool { return p.Kind == checker.Panic })
 }
 
 // errorsAndFaults writes the rows that describe the error replies to clients and the injected faults.
@@ -89,7 +94,7 @@ func (p *Page) errorsAndFaults(meta Meta) {
 func (p *Page) strictFindings(r checker.Results) {
 	const title = "not checked by Maelstrom: "
 	effect := ""
-	if r.Valid != checker.Invalid {
+	if r.Verdict() != checker.Invalid {
 		effect = " With --strict this makes the run invalid."
 	}
 
@@ -223,7 +228,7 @@ func (p *Page) headline(r checker.Results, meta Meta) {
 
 // verdictLine writes the verdict of a finished run with its reasons.
 func (p *Page) verdictLine(r checker.Results) {
-	verdict := p.verdict(r.Valid, strings.ToUpper(r.Valid.String()))
+	verdict := p.verdict(r.Verdict(), strings.ToUpper(r.Verdict().String()))
 	p.Line(verdict + ": " + Reasons(r) + beyond(r) + p.reservation(r))
 }
 
@@ -257,7 +262,7 @@ func (p *Page) reservation(r checker.Results) string {
 // beyond returns a clause to append to a valid verdict if Eddy found something that Maelstrom does not check.
 // Otherwise it returns "".
 func beyond(r checker.Results) string {
-	if r.Valid != checker.Valid || len(r.StrictFindings) == 0 {
+	if r.Verdict() != checker.Valid || len(r.StrictFindings) == 0 {
 		return ""
 	}
 	return ", but with " + Plural(len(r.StrictFindings), "finding", "findings") + " that Maelstrom does not check"
@@ -443,7 +448,7 @@ func (p *Page) outcome(t Target, r checker.Results) (metric, outcome string) {
 // Official reports whether a run is valid and meets all targets but those that were added to an official challenge. It
 // also returns the name of that challenge, or "" if no target was added.
 func Official(r checker.Results, targets []Target) (name string, solved bool) {
-	solved = r.Valid == checker.Valid
+	solved = r.Verdict() == checker.Valid
 	for _, t := range targets {
 		name = cmp.Or(name, t.AddedTo)
 		if solved && t.AddedTo == "" {
@@ -570,16 +575,24 @@ func (p *Page) lastLine(r checker.Results, meta Meta) {
 		return
 	}
 
-	switch r.Valid {
+	switch r.Verdict() {
 	case checker.Valid:
 		p.Line(subject(meta) + ": " + p.good("valid") + beyond(r) + missedTargets(r, meta) + p.reservation(r))
 	case checker.Unknown:
 		p.Line(subject(meta) + ": " + p.Bad("unknown") + ", so the test has not passed" + p.reservation(r))
 	case checker.Invalid:
-		p.Line(subject(meta) + ": " + p.Bad("invalid") + p.reservation(r))
+		p.Line(subject(meta) + ": " + p.Bad("invalid") + overlooked(r) + p.reservation(r))
 	default:
 		p.Line(subject(meta) + ": " + p.Bad("could not run"))
 	}
+}
+
+// overlooked returns a clause to append to an invalid verdict if Maelstrom's is valid. Otherwise it returns "".
+func overlooked(r checker.Results) string {
+	if r.Valid != checker.Valid {
+		return ""
+	}
+	return ", although Maelstrom overlooks this (--lenient gives its verdict)"
 }
 
 // missedTargets returns a clause to append to a valid verdict if the run missed any targets. Otherwise it returns "".

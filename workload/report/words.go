@@ -24,7 +24,7 @@ import (
 // Reasons explains the verdict. For a valid run it returns a summary, and for any other run it lists everything that is
 // wrong, the most serious first.
 func Reasons(r checker.Results) string {
-	if r.Valid == checker.Valid {
+	if r.Verdict() == checker.Valid {
 		if r.Workload == nil {
 			return "no error found"
 		}
@@ -32,6 +32,9 @@ func Reasons(r checker.Results) string {
 	}
 	if r.Interrupted {
 		return r.Unjudged
+	}
+	if r.SharedVariable != "" {
+		return "the nodes share a variable, which " + r.SharedVariable + " writes"
 	}
 
 	all := reasonsOf(r)
@@ -52,13 +55,20 @@ func reasonsOf(r checker.Results) reasonList {
 		all.add(fmt.Sprintf("the invariant %q is broken", strings.TrimPrefix(p.Kind, checker.InvariantPrefix)))
 	}
 
+	verdict := checker.Valid
 	if r.Workload != nil {
-		verdict := r.Workload.Verdict()
-		stopped := r.Stopped || len(invariants) > 0
-		undecided := verdict != checker.Valid && !stopped
-		if verdict == checker.Invalid || undecided {
-			all.add(r.Workload.Reason())
-		}
+		verdict = r.Workload.Verdict()
+	}
+	if verdict == checker.Invalid {
+		all.add(r.Workload.Reason())
+	}
+
+	exited := exits.List(failures, nil)
+	all.addFailures(r.Failures, len(exited) > 0)
+
+	stopped := r.Stopped || len(invariants) > 0
+	if verdict != checker.Valid && verdict != checker.Invalid && !stopped {
+		all.add(r.Workload.Reason())
 	}
 	all.add(r.Unjudged)
 	all.addStatistics(r)
@@ -66,7 +76,6 @@ func reasonsOf(r checker.Results) reasonList {
 	if slices.ContainsFunc(failures, func(p checker.Problem) bool { return p.Kind == checker.NoProgress }) {
 		all.add("requests kept failing although no fault was active")
 	}
-	exited := exits.List(failures, nil)
 	if len(exited) > 0 {
 		all.add(countExits(exited, failures))
 	}
@@ -96,6 +105,21 @@ func (l *reasonList) add(reason string) {
 	sameFact := func(earlier string) bool { return conclusion.Covers(earlier, reason) }
 	if reason != "" && !slices.ContainsFunc(*l, sameFact) {
 		*l = append(*l, reason)
+	}
+}
+
+// addFailures adds the first panic and the first data race. If a node has exited, its exit names the fatal panic.
+func (l *reasonList) addFailures(failures []checker.Problem, hasExits bool) {
+	for i, p := range failures {
+		text := strings.TrimSuffix(p.Text, ".")
+		switch {
+		case i > 0 && failures[i-1].Kind == p.Kind:
+		case p.Kind == checker.DataRace:
+			first, _, _ := strings.Cut(text, "; ")
+			l.add("a data race: " + first)
+		case !hasExits:
+			l.add(text)
+		}
 	}
 }
 
@@ -134,7 +158,7 @@ func onlyStatistics(r checker.Results) bool {
 	if r.Workload == nil || r.Workload.Verdict() != checker.Valid {
 		return false
 	}
-	hasOtherReason := r.Unjudged != "" || r.Availability.Valid == checker.Invalid || len(r.Problems) > 0
+	hasOtherReason := r.Unjudged != "" || r.Availability.Valid == checker.Invalid || len(r.Problems)+len(r.Failures) > 0
 	return r.Stats.Valid == checker.Invalid && r.Stats.OKCount > 0 && !hasOtherReason
 }
 
@@ -316,7 +340,7 @@ func LastLines(text []byte, most int) []string {
 // ExitStatus returns the exit status for a command: 0 for a valid run, 1 for an invalid or unknown one, and 2 if there
 // are no results.
 func ExitStatus(r checker.Results) int {
-	switch r.Valid {
+	switch r.Verdict() {
 	case checker.Valid:
 		return 0
 	case checker.Invalid, checker.Unknown:

@@ -21,7 +21,8 @@ type Partial struct {
 	Misses *checker.Event    `json:"misses"` // a final read that did not return Some[0]
 	Node   string            `json:"node"`   // the node that served that read; empty if unknown
 	Finals int               `json:"finals"` // number of final reads
-	strict bool              // the finding determines the verdict
+
+	wasPromised bool // Some[0] was acknowledged or read before the final reads
 }
 
 // partialShown limits the length of Partial.Some.
@@ -32,17 +33,23 @@ func (f *setFold) partial(
 	h history.History, pairs history.Pairing, o checker.Options, s *Results,
 ) (*Partial, []checker.Witness) {
 	finals := f.countFinalReads(h)
-	var missing []int32
+	var promised, others []int32
 	for _, e := range s.Elements {
-		if n := finals.returning[e.id]; n > 0 && n < finals.count && e.Outcome == Stable {
-			missing = append(missing, e.id)
+		n := finals.returning[e.id]
+		switch {
+		case n == 0 || n == finals.count || e.Outcome != Stable:
+		case h[f.known[e.id]].Final: // Its add has not succeeded, and may still be taking effect.
+			others = append(others, e.id)
+		default:
+			promised = append(promised, e.id)
 		}
 	}
+	missing := slices.Concat(promised, others)
 	if len(missing) == 0 {
 		return nil, nil
 	}
 
-	p := &Partial{Count: len(missing), Finals: finals.count, strict: o.Strict}
+	p := &Partial{Count: len(missing), Finals: finals.count, wasPromised: len(promised) > 0}
 	for _, id := range missing[:min(partialShown, len(missing))] {
 		p.Some = append(p.Some, f.values.Value(id))
 	}
@@ -126,7 +133,7 @@ func (p *Partial) text() string {
 
 // StrictFindings reports values that are missing from some nodes, unless they already determined the verdict.
 func (s *Results) StrictFindings() []string {
-	if s.Partial == nil || s.Partial.strict {
+	if s.Partial == nil || s.Verdict() == checker.Invalid {
 		return nil
 	}
 	return []string{s.Partial.text()}
@@ -142,9 +149,14 @@ func (s *Results) compareFinals(
 
 	var witnesses []checker.Witness
 	s.Partial, witnesses = f.partial(h, pairs, o, s)
-	if s.Partial == nil || !o.Strict {
+	switch {
+	case s.Partial == nil:
+	case o.Strict:
+		s.Valid = checker.Invalid
+	case s.Partial.wasPromised && !o.Lenient:
+		s.Overlooked = true
+	default:
 		return nil
 	}
-	s.Valid = checker.Invalid
 	return witnesses
 }

@@ -49,6 +49,9 @@ type Results struct {
 	// Partial describes values that only some nodes have at the end of the run. It is nil if there are none.
 	Partial *Partial `json:"not-everywhere,omitempty"`
 
+	// Overlooked is set if Partial fails the run although Valid does not.
+	Overlooked bool `json:"overlooked,omitempty"`
+
 	// Error holds the error from Maelstrom's checker, if that checker failed.
 	Error json.RawMessage `json:"error,omitempty"`
 
@@ -56,8 +59,16 @@ type Results struct {
 	Elements []Element `json:"-"`
 }
 
-// Verdict returns Invalid if a value was lost or, in a strict check, if the final reads disagree.
-func (s *Results) Verdict() checker.Verdict { return s.Valid }
+// Verdict returns Invalid if a value was lost, or if a final read misses it.
+func (s *Results) Verdict() checker.Verdict {
+	if s.Overlooked {
+		return checker.Invalid
+	}
+	return s.Valid
+}
+
+// MaelstromsVerdict returns the verdict without what Maelstrom overlooks, unless the check was strict.
+func (s *Results) MaelstromsVerdict() checker.Verdict { return s.Valid }
 
 // StaleElement is a stale value, with the operation that made it known and the last read without it.
 type StaleElement struct {

@@ -35,7 +35,7 @@ func (s *Results) Reason() string {
 		return fmt.Sprintf("%s of %s values lost", report.Grouped(s.LostCount), report.Grouped(s.AttemptCount))
 	case len(s.Error) > 0:
 		return "the workload's checker failed"
-	case s.Valid == checker.Invalid && s.Partial != nil:
+	case s.Verdict() == checker.Invalid && s.Partial != nil:
 		return s.Partial.text()
 	case s.Valid == checker.Unknown && s.AttemptCount == 0:
 		return conclusion.Draw("no value was added", conclusion.ProvesNothing)

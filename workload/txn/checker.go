@@ -38,6 +38,9 @@ type Results struct {
 	// NoReads is set if no transaction with a read succeeded before the final reads. Maelstrom accepts such a run.
 	NoReads bool `json:"no-reads,omitempty"`
 
+	// Overlooked lists the forbidden anomalies that Elle does not find, if they fail the run although Valid does not.
+	Overlooked []string `json:"overlooked,omitempty"`
+
 	// unwritten describes a read of a value that no transaction wrote. It is set only if the models allow such reads.
 	unwritten string
 	// strictFindings are findings that Maelstrom does not check.
@@ -48,7 +51,15 @@ type Results struct {
 }
 
 // Verdict returns Invalid if there is a forbidden anomaly or, in a strict check, a problem with the final reads.
-func (t *Results) Verdict() checker.Verdict { return t.Valid }
+func (t *Results) Verdict() checker.Verdict {
+	if len(t.Overlooked) > 0 {
+		return checker.Invalid
+	}
+	return t.Valid
+}
+
+// MaelstromsVerdict returns the verdict without what Maelstrom overlooks, unless the check was strict.
+func (t *Results) MaelstromsVerdict() checker.Verdict { return t.Valid }
 
 // These are the names that Maelstrom reports as anomalies when a check is inconclusive.
 const (
@@ -88,13 +99,14 @@ func Check(h history.History, data analysis.Data, options checker.Options) (*Res
 	if err := t.setAnomalies(found, models); err != nil {
 		return nil, nil, err
 	}
-	t.setFindings(found, options.Strict)
+	t.setFindings(found, options)
 
 	// List first the witnesses that determine the verdict.
+	anomalies := anomalyWitnesses(found, slices.Concat(found.Forbidden, t.Overlooked))
 	if options.Strict {
-		return t, append(witnesses, anomalyWitnesses(found)...), nil
+		return t, append(witnesses, anomalies...), nil
 	}
-	return t, append(anomalyWitnesses(found), witnesses...), nil
+	return t, append(anomalies, witnesses...), nil
 }
 
 // setAnomalies records the anomalies that the models forbid, and the verdict that follows from them and from t.NoReads.
@@ -124,23 +136,26 @@ func (t *Results) setAnomalies(found *analysis.Analysis, models []string) (err e
 	return err
 }
 
-// setFindings records the findings that Maelstrom does not check. In a strict check, they determine the verdict instead
-// of being listed.
-func (t *Results) setFindings(found *analysis.Analysis, strict bool) {
+// setFindings records what Maelstrom does not check. It lists as findings whatever does not determine the verdict.
+func (t *Results) setFindings(found *analysis.Analysis, options checker.Options) {
 	if !slices.Contains(slices.Concat(found.Forbidden, found.StrictOnly), "unwritten-read") {
 		t.unwritten = reasonOf(found, "unwritten-read")
 	}
 
 	afterRecovery := t.afterRecovery()
-	if strict {
+	if options.Strict {
 		if len(afterRecovery) > 0 {
 			t.Valid = checker.Invalid
 		}
 		return
 	}
 
-	for _, kind := range found.StrictOnly {
-		t.strictFindings = append(t.strictFindings, kind+": "+reasonOf(found, kind))
+	if options.Lenient || t.Valid == checker.Invalid {
+		for _, kind := range found.StrictOnly {
+			t.strictFindings = append(t.strictFindings, kind+": "+reasonOf(found, kind))
+		}
+	} else {
+		t.Overlooked = found.StrictOnly
 	}
 	t.strictFindings = append(t.strictFindings, afterRecovery...)
 }
@@ -185,12 +200,12 @@ func byType(found *analysis.Analysis) map[string]any {
 	return all
 }
 
-// anomalyWitnesses returns the first finding of each forbidden type.
-func anomalyWitnesses(found *analysis.Analysis) []checker.Witness {
+// anomalyWitnesses returns the first finding of each of the given kinds.
+func anomalyWitnesses(found *analysis.Analysis, kinds []string) []checker.Witness {
 	var all []checker.Witness
 	listed := map[string]bool{}
 	for _, f := range found.Findings {
-		if !listed[f.Kind] && slices.Contains(found.Forbidden, f.Kind) {
+		if !listed[f.Kind] && slices.Contains(kinds, f.Kind) {
 			listed[f.Kind] = true
 			all = append(all, witnessOf(f))
 		}

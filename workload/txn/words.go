@@ -29,6 +29,10 @@ func (t *Results) TooFew() bool {
 
 // Reason names the anomalies and the models that they violate, and counts the keys that did not converge.
 func (t *Results) Reason() string {
+	if len(t.Overlooked) > 0 {
+		return strings.Join(t.Overlooked, ", ") + ", which the consistency models forbid"
+	}
+
 	var all []string
 	switch {
 	case t.NoReads && len(t.AnomalyTypes) == 0:
@@ -82,7 +86,7 @@ func (t *Results) afterRecovery() (all []string) {
 	return all
 }
 
-// StrictFindings returns the anomalies that Elle does not report, and any problems with the final reads.
+// StrictFindings returns the anomalies and the problems with the final reads that do not determine the verdict.
 func (t *Results) StrictFindings() []string { return t.strictFindings }
 
 // mopsRunesMax limits the number of runes shown for a transaction.
@@ -91,6 +95,8 @@ const mopsRunesMax = 240
 // FailureKind returns the names of the anomalies or, if there are none, the kind of problem with the final reads.
 func (t *Results) FailureKind() string {
 	switch {
+	case len(t.Overlooked) > 0:
+		return strings.Join(t.Overlooked, ", ")
 	case len(t.AnomalyTypes) > 0:
 		return strings.Join(t.AnomalyTypes, ", ")
 	case t.DivergedCount+t.Unreadable == 0:

@@ -7,11 +7,14 @@
 //	c.Cut = func(src, dest string) bool { return dest == "n2" }
 //	reply := c.Call("n0", `"type":"broadcast","message":7`)
 //
+// A panic in an actor or a handler fails the test when it ends, unless the field AllowPanics is set.
+//
 // Use it for tests that drop one specific message. It has no workload and no checker; for those, use the test bench.
 package nodetest
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"runtime/debug"
 	"slices"
@@ -22,6 +25,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/disk"
 	"eddy/testbench/cluster/service"
 )
@@ -62,12 +66,18 @@ type Cluster struct {
 	// Services holds services by name that behave like Maelstrom's, so a read may be stale. It may be nil.
 	Services map[string]service.Service
 
+	// AllowPanics is for a test that makes actors or handlers panic on purpose. It applies to the panics that happen
+	// while it is set.
+	AllowPanics bool
+
 	// Sent counts the messages between nodes, and between nodes and stores, including lost ones.
 	Sent int
 
 	t       testing.TB
 	lastID  int64
 	replies map[int64]*Message
+
+	positions []string // the source positions of the panics that fail the test
 }
 
 // Store is the contents of a key-value service. It maps keys to JSON values.
@@ -150,10 +160,26 @@ func (c *Cluster) Start(id string) {
 	options := c.Options
 	options.Disk = c.Disks[id].Open()
 	c.Nodes[id] = node.Simulate(c.Simulator, id, c.Service, func(l node.Line) { c.carry(l.Data) }, options)
+	nodestate.ObserversOf(c.Nodes[id]).Event = func(r *actor.Record) { c.observe(id, r) }
 
 	const initFormat = `{"src":"c0","dest":%q,"body":{"type":"init","msg_id":0,"node_id":%q,"node_ids":%s}}`
 	ids, _ := json.Marshal(c.IDs)
 	c.Nodes[id].Feed(fmt.Appendf(nil, initFormat, id, id, ids))
+}
+
+// observe makes the test fail at its end if an event of a node is a panic. Failing later keeps the test's own messages
+// first, and works wherever the simulator is running.
+func (c *Cluster) observe(id string, r *actor.Record) {
+	panicked, ok := errors.AsType[*actor.PanicError](r.Err)
+	if r.Kind != actor.RecordPanic || !ok || c.AllowPanics || slices.Contains(c.positions, panicked.Place) {
+		return
+	}
+
+	c.positions = append(c.positions, panicked.Place)
+	c.t.Cleanup(func() {
+		c.t.Errorf("%s: actor %s panicked at %s: %v\nIf the test causes that on purpose, set Cluster.AllowPanics.",
+			id, panicked.Path, panicked.Place, panicked.Value)
+	})
 }
 
 // Kill terminates a node as SIGKILL does. Messages to it are lost until it starts again, and its disk may lose data
@@ -330,7 +356,7 @@ func (c *Cluster) Must(id, fields string) *Message {
 	return m
 }
 
-// Healthy fails the test if a node has exited with an error or any of its actors has restarted.
+// Healthy fails the test if a node has exited with an error or any of its actors has restarted, even with AllowPanics.
 func (c *Cluster) Healthy() {
 	c.t.Helper()
 	for _, id := range c.IDs {

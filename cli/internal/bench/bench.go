@@ -35,6 +35,7 @@ import (
 	"eddy/testbench/engine/realtime"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/many/sweep"
+	"eddy/workload/checker"
 	"eddy/workload/report"
 )
 
@@ -278,8 +279,13 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 		source = vet.StartOwn(&c.options, c.quiet, withBin)
 	}
 	command.AnnounceLog(c.quiet)
+	doubt := source.PrintFindings(c.reports) // The first run would wait for the check, and seem to be slow.
+	shared := source.SharedVariable()
+	if shared != "" {
+		doubt = "no run has a verdict, because " +
+			report.Reasons(checker.Results{Valid: checker.Unknown, SharedVariable: shared})
+	}
 	stopReason, err := c.runTrial()
-	doubt := source.PrintFindings(c.reports)
 	if err != nil {
 		return err
 	}
@@ -287,6 +293,9 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 	c.trial.Command = c.arguments(args, settings, c.vary, given)
 	redacted := c.redactedArguments(args, settings, given)
 	status, err := c.writeResults(earlier, redacted, doubt)
+	if shared != "" { // Workers do not check the source.
+		status = 1
+	}
 	if offer := source.Offer(status != 0); offer != "" {
 		fmt.Fprintf(c.reports, "\n%s\n", offer)
 	}

@@ -42,6 +42,7 @@ type checkCommand struct {
 	availability string
 	models       []string
 	strict       bool
+	lenient      bool
 	searchMiB    int
 	searchTime   time.Duration
 	json         string
@@ -60,7 +61,9 @@ func Command(p *program.Program) *cobra.Command {
 		"`fraction` of operations that must succeed, such as 0.99, or total")
 	flags.StringSliceVar(&c.models, "consistency-models", nil, "transactions: `models` to check, comma-separated")
 	flags.BoolVar(&c.strict, "strict", false,
-		"also fail for violations that Maelstrom's checkers ignore (docs/verdicts.md)")
+		"also fail for findings, such as nodes that make no progress (docs/verdicts.md)")
+	flags.BoolVar(&c.lenient, "lenient", false,
+		"give Maelstrom's verdict: do not fail for panics, data races or violations that Maelstrom overlooks")
 	flags.IntVar(&c.searchMiB, "search-memory", 1024,
 		"lin-kv: memory limit in `MiB` for checking one key; beyond it, the verdict is unknown")
 	flags.DurationVar(&c.searchTime, "search-time", 0, "lin-kv: `time` limit for checking one key; 0 means no limit")
@@ -122,6 +125,10 @@ func (c *checkCommand) override(flags *pflag.FlagSet, run *storedrun.Run) {
 	}
 	if flags.Changed("availability") {
 		run.Options.Availability = c.availability
+	}
+	if flags.Changed("lenient") {
+		run.Options.Lenient = c.lenient
+		run.Options.Strict = run.Options.Strict && !c.lenient
 	}
 	if flags.Changed("strict") {
 		run.Options.Strict = c.strict

@@ -7,6 +7,7 @@ import (
 	"eddy/cli/program"
 	"eddy/internal/setting"
 	"eddy/testbench"
+	"eddy/workload/report"
 )
 
 // OwnSetup returns the settings with which the nodes run, if they are one of Eddy's own services. The options and the
@@ -25,13 +26,17 @@ func OwnSetup(p *program.Program, o *testbench.Options, nodeArgs []string) (setu
 	}), true
 }
 
-// ShortRecovery returns a warning if the final reads can come before one of Eddy's own services has converged.
-func ShortRecovery(p *program.Program, o *testbench.Options, nodeArgs []string) []string {
+// NoteShortRecovery adds a warning to meta, and a clause for the headline of a failure, if the final reads can come
+// before one of Eddy's own services has converged.
+func NoteShortRecovery(meta *report.Meta, p *program.Program, o *testbench.Options, nodeArgs []string) {
 	setup, _ := OwnSetup(p, o, nodeArgs)
 	if setup.RecoveryNeeded == 0 {
-		return nil
+		return
 	}
-	return []string{RecoveryClause(o.Recovery, setup.RecoveryNeeded) + "."}
+
+	meta.Warnings = append(meta.Warnings, RecoveryClause(o.Recovery, setup.RecoveryNeeded)+".")
+	meta.ShortRecovery = fmt.Sprintf("--recovery %v is too short for nodes that can take %v to converge",
+		o.Recovery, setup.RecoveryNeeded)
 }
 
 // RecoveryClause says that a recovery is shorter than the time that the nodes need, and recommends one with a margin.

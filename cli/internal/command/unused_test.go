@@ -170,7 +170,7 @@ var runProbes = map[string]runProbe{
 // test of its own.
 var beyondResults = []string{
 	"bin", "crash-model", "log-net-recv", "log-net-send", "log-stderr", "max-work", "no-actor-checks", "order", "pause-modules", "race",
-	"stop-early", "store-max", "strict", "strict-actors",
+	"lenient", "stop-early", "store-max", "strict", "strict-actors",
 }
 
 // With each kind of node, a flag of a run is rejected, or has a warning and no effect, or has an effect and no warning.

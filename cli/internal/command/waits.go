@@ -31,7 +31,7 @@ func (to Outputs) notice(text string) {
 func (to Outputs) AnnounceVerdict(out *testbench.Outcome) {
 	if failure := sim.Failure(out); failure != "" && again.NeedsCause(out) {
 		to.notice(fmt.Sprintf("The verdict is %v (%s). Searching for the cause.",
-			out.Results.Valid, report.OneLine(failure)))
+			out.Results.Verdict(), report.OneLine(failure)))
 	}
 }
 

@@ -119,7 +119,7 @@ func (c *glomersCommand) sharesProcess(a attempt) bool {
 // failsInProcess reports whether a user's nodes in this process were invalid in a challenge, or with a further seed.
 func (c *glomersCommand) failsInProcess(attempts []attempt, rows []challenges.Row) bool {
 	for i, row := range rows {
-		isInvalid := row.Valid == checker.Invalid && row.Status != testbench.ExitCouldNot
+		isInvalid := row.Verdict == checker.Invalid && row.Status != testbench.ExitCouldNot
 		hasFailed := isInvalid || row.FindingCommand != ""
 		if c.sharesProcess(attempts[i]) && hasFailed {
 			return true

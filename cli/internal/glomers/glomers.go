@@ -81,6 +81,8 @@ func (c *glomersCommand) cobra() *cobra.Command {
 		machine.Format(machine.Jitter)+")")
 	flags.Bool("wasm", false, "simulate the Go packages of --bin as WebAssembly, as on macOS")
 	flags.Bool("no-actor-checks", false, "do not check the rules for actors, in the simulator or in the source")
+	flags.Bool("lenient", false,
+		"give Maelstrom's verdicts: do not fail a run for panics, data races or violations that Maelstrom overlooks")
 
 	flags.BoolVar(&c.to.Quiet, "quiet", false, "do not show progress")
 	flags.BoolVar(&c.log, "log", false, "print Maelstrom's output, which is also saved in each run's maelstrom.log")
@@ -135,6 +137,9 @@ func (c *glomersCommand) passFlags(flags *pflag.FlagSet) error {
 
 	if unchecked, _ := flags.GetBool("no-actor-checks"); unchecked && c.simulated() {
 		c.passed = append(c.passed, "--no-actor-checks")
+	}
+	if lenient, _ := flags.GetBool("lenient"); lenient {
+		c.passed = append(c.passed, "--lenient")
 	}
 
 	o := testbench.Defaults(c.program.Workloads)

@@ -133,7 +133,7 @@ func (c *glomersCommand) trySlowerNetwork(
 
 func (s *trafficSample) isInvalid() bool {
 	o := &s.outcome
-	return o.Err == nil && !o.Interrupted && o.Results.Valid == checker.Invalid && !sim.Vacuous(o)
+	return o.Err == nil && !o.Interrupted && o.Results.Verdict() == checker.Invalid && !sim.Vacuous(o)
 }
 
 // compareSamples returns a finding that the short recovery cannot have caused, or nil.

@@ -155,7 +155,7 @@ func (c *maelstromCommand) analyze(args []string) error {
 		}
 		dir = filepath.Join(stored.DefaultStore, names[index])
 	}
-	return c.eddy.Execute([]string{"check", dir})
+	return c.eddy.Execute([]string{"check", "--lenient", dir})
 }
 
 // failMaelstrom prints err and returns the given Jepsen exit status. If err is nil, it returns nil.

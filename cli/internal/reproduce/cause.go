@@ -168,7 +168,7 @@ func (c *causeCommand) fromFiles(dir string, o testbench.Options, why error) err
 	if out.Err != nil {
 		return out.Err
 	}
-	if out.Results.Valid == checker.Valid {
+	if out.Results.Verdict() == checker.Valid {
 		return fmt.Errorf("%s is valid: specify a failed run", dir)
 	}
 

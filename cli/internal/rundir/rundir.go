@@ -77,7 +77,7 @@ func AddCause(run *storedrun.Run, out *testbench.Outcome) (follow string) {
 	}
 
 	// No operation is to blame for a verdict that is unknown because of an exception in a checker.
-	isUnchecked := run.Ending().Kind == ending.CheckerThrew && out.Results.Valid == checker.Unknown
+	isUnchecked := run.Ending().Kind == ending.CheckerThrew && out.Results.Verdict() == checker.Unknown
 	if !run.HasJournal() || isUnchecked || !again.NeedsCause(out) {
 		return ""
 	}
@@ -179,7 +179,7 @@ func Results(p *program.Program, path, files string) *checker.Results {
 	// Only a run that Eddy has started under Maelstrom can be missing a cause that AddCause would find.
 	made, _, _ := stored.ReadManifest(files)
 	mayFindCause := made.Engine == storedrun.Engine && !storedrun.IsForeign(path)
-	if results.Valid == checker.Valid || results.Cause != "" || !mayFindCause {
+	if results.Verdict() == checker.Valid || results.Cause != "" || !mayFindCause {
 		return &results
 	}
 

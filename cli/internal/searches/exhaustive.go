@@ -59,6 +59,10 @@ func (c *Search) SetScope(flags *pflag.FlagSet, o *testbench.Options, to command
 // Exhaust performs every possible run within the bounds, starting with the runs that have the fewest faults. It stops
 // at the first failure.
 func (c *Search) Exhaust(s sim.Simulation) error {
+	if c.rejectSharedVariable(s) != "" {
+		return command.ExitStatus(1)
+	}
+
 	o := s.Options
 	orders := many.Orders{Base: s, FaultsMax: c.FaultsMax, RunsMax: c.Seeds}
 	hasEstimate := !orders.OfActors()

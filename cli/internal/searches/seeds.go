@@ -17,7 +17,6 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/outfile"
-	"eddy/cli/internal/vet"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
 	"eddy/internal/actorkit/stalls"
@@ -282,7 +281,7 @@ func (c *Search) RunSeeds(s sim.Simulation) error {
 		return err
 	}
 	b.KeepGoing = c.KeepGoing
-	b.On = vet.InTurns(many.Cores(0))
+	b.On = many.Cores(0)
 	c.NoShrink = c.NoShrink || len(s.Violations) > 0 // Every run of such a program fails.
 
 	var before []many.Group // nil if there is no earlier sweep to compare with
@@ -291,6 +290,12 @@ func (c *Search) RunSeeds(s sim.Simulation) error {
 		if err != nil {
 			return fmt.Errorf("--against %w", err)
 		}
+	}
+
+	if reason := c.rejectSharedVariable(s); reason != "" {
+		file := b.File(new(many.Result), nil)
+		file.Doubt = reason
+		return command.KeepVerdict(command.ExitStatus(1), outfile.WriteJSON(c.To.JSON, file))
 	}
 
 	fmt.Fprintf(c.To.Out(), "Running %d seeds from %d in the simulator%s.\n", b.Count, b.First, c.Remote.Where())
@@ -341,6 +346,22 @@ func (c *Search) RunSeeds(s sim.Simulation) error {
 		status = testbench.ExitCouldNot
 	}
 	return command.KeepVerdict(command.StatusError(status), err)
+}
+
+// rejectSharedVariable waits for the check of the source. If the nodes share a variable, no run could have a verdict, so
+// it prints the report of the whole search and returns the reason. Otherwise it returns "".
+func (c *Search) rejectSharedVariable(s sim.Simulation) (reason string) {
+	position := c.To.Source.SharedVariable()
+	if position == "" {
+		return ""
+	}
+
+	out := c.To.Out()
+	c.To.Source.PrintFindings(out)
+	c.To.Source.PrintOffer(out, false)
+	reason = report.Reasons(checker.Results{Valid: checker.Unknown, SharedVariable: position})
+	fmt.Fprintf(out, "%s: unknown, because %s\n", s.Options.Workload, report.OneLine(reason))
+	return reason
 }
 
 // officially returns challenge, or "" if the user has changed the challenge's flags, which makes its targets

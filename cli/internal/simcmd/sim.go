@@ -193,7 +193,7 @@ func (c *simCommand) simulation(flags *pflag.FlagSet, nodeArgs []string, meta re
 		return made, err
 	}
 
-	made.Meta.Warnings = append(made.Meta.Warnings, command.ShortRecovery(c.program, o, nodeArgs)...)
+	command.NoteShortRecovery(&made.Meta, c.program, o, nodeArgs)
 	if !c.many.Remote.Enabled() {
 		var warnings []string
 		made.Violations, warnings = vet.Check(made)

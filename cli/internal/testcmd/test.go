@@ -182,7 +182,7 @@ func (c *testCommand) announce(p *plan) {
 	withGivenBin := c.options
 	withGivenBin.Bin = p.bin
 	p.warn(p.nodes.Warnings)
-	p.warn(command.ShortRecovery(c.program, &withGivenBin, p.nodeArgs))
+	command.NoteShortRecovery(&p.meta, c.program, &withGivenBin, p.nodeArgs)
 	command.Warn(p.meta.Warnings)
 
 	fmt.Fprintln(c.to.Out(), p.engine.Says)

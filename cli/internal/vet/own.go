@@ -11,15 +11,14 @@ import (
 	"eddy/internal/text/redact"
 	"eddy/internal/vet"
 	"eddy/testbench"
-	"eddy/testbench/many"
 	"eddy/workload/report"
 )
 
 // Own is a command's view of a user's nodes that are simulated in this process: it checks their source, and offers the
 // command that runs each on its own. A nil Own does neither.
 type Own struct {
-	withBin        func(dir string) []string
-	quiet, printed bool
+	withBin func(dir string) []string
+	printed bool
 }
 
 // SharesProcess reports whether a simulation runs a user's own nodes in this process.
@@ -35,11 +34,14 @@ func StartOwn(o *testbench.Options, quiet bool, withBin func(dir string) []strin
 		ctx, release := progress.UntilInterrupt()
 		vet.Start(ctx)
 		go func() {
+			defer release()
+			if !quiet {
+				defer announce().Stop()
+			}
 			vet.Wait()
-			release()
 		}()
 	}
-	return &Own{withBin: withBin, quiet: quiet}
+	return &Own{withBin: withBin}
 }
 
 // PrintFindings waits for the check, and prints its findings unless it has done so before. It returns a clause for the
@@ -47,9 +49,6 @@ func StartOwn(o *testbench.Options, quiet bool, withBin func(dir string) []strin
 func (c *Own) PrintFindings(to io.Writer) (doubt string) {
 	if c == nil {
 		return ""
-	}
-	if !c.quiet {
-		defer announce().Stop()
 	}
 
 	result := vet.Wait()
@@ -60,9 +59,18 @@ func (c *Own) PrintFindings(to io.Writer) (doubt string) {
 	return result.Doubt()
 }
 
-// Offer returns one line with the command that runs each node on its own, if the verdict is in doubt or invalid. The
-// latter needs no finding, because no check of the source sees everything that a process has only once. Otherwise Offer
-// returns "".
+// SharedVariable waits for the check, and returns the position of a line that writes a variable which the nodes share,
+// or "".
+func (c *Own) SharedVariable() string {
+	if c == nil {
+		return ""
+	}
+	return vet.SharedVariable()
+}
+
+// Offer returns one line with the command that runs each node on its own, if the nodes share a variable, or the verdict
+// is in doubt or invalid. The last needs no finding, because no check of the source sees everything that a process has
+// only once. Otherwise Offer returns "".
 func (c *Own) Offer(isInvalid bool) string {
 	if c == nil {
 		return ""
@@ -70,7 +78,7 @@ func (c *Own) Offer(isInvalid bool) string {
 
 	var text string
 	switch {
-	case vet.Wait().Doubt() != "": // PrintFindings has given the reason.
+	case vet.Wait().Doubt() != "" || vet.SharedVariable() != "": // PrintFindings has given the reason.
 		text = "To run each node on its own: "
 	case isInvalid:
 		text = "The nodes share one process. To run each on its own: "
@@ -98,14 +106,6 @@ func (c *Own) Suspects() string {
 		return ""
 	}
 	return vet.Wait().Suspects()
-}
-
-// InTurns wraps a pool of this machine's cores, so that it runs one job at a time while the running program is being
-// checked, and also afterwards if its nodes share a variable.
-func InTurns(cores many.Pool) many.Pool {
-	return func(jobs int, work func(int) many.Verdict, take func(int, many.Verdict) bool) error {
-		return cores(jobs, vet.InTurns(work), take)
-	}
 }
 
 // WithBin returns the arguments of sim or bench for a run in which the package in dir serves the workload with the

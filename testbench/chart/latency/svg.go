@@ -159,7 +159,7 @@ func (d *drawing) header(r checker.Results, meta report.Meta) {
 	}
 
 	d.page.Printf("<text class=\"title\" x=\"%s\" y=\"36\">%s: <tspan class=\"%s\">%s</tspan></text>\n",
-		chart.Px(leftPx), chart.Escaped(title), verdictClass(r.Valid), r.Valid)
+		chart.Px(leftPx), chart.Escaped(title), verdictClass(r.Verdict()), r.Verdict())
 	d.page.Text("", leftPx, 60, clipTo(report.Reasons(r)+". "+keyMetrics(r), headerRunesMax))
 	if len(meta.Flags) > 0 {
 		d.page.Text("faint", leftPx, 80, clipTo(strings.Join(redact.Args(meta.Flags), " "), headerRunesMax))

@@ -196,6 +196,7 @@ func (e *engine) run(bin string) (testbench.Run, error) {
 		e.load.report(measured.Load)
 	}
 	measured.Races = goroutines.RacesIn(e.dir)
+	measured.Panics = stored.Panics(e.dir, measured.History)
 	return measured, nil
 }
 

@@ -27,6 +27,9 @@ type Actors struct {
 	// Suspects, if not nil, names the lines of the source that may make a run irreproducible, or returns "". It is
 	// called only by [Nondeterminism].
 	Suspects func() string
+	// SharedVariable, if not nil, returns the value of [eddy/workload/checker.Results.SharedVariable]. It is called at
+	// the end of each run.
+	SharedVariable func() string
 	// Hold, if not nil, prepares state of the process that the nodes read, such as flags in package-level variables. A
 	// run lets its nodes execute only between Hold and release. It calls release even after an error, which ends the
 	// run.
@@ -68,16 +71,17 @@ func (a Actors) Config(meta report.Meta) Config {
 	}
 
 	return Config{
-		Meta:          meta,
-		Actors:        true,
-		Start:         start,
-		Disk:          diskOf,
-		inProcess:     true,
-		overrides:     a.Overrides,
-		clientTimeout: clientTimeout,
-		logs:          a.Logs,
-		suspects:      a.Suspects,
-		hold:          a.Hold,
+		Meta:           meta,
+		Actors:         true,
+		Start:          start,
+		Disk:           diskOf,
+		inProcess:      true,
+		overrides:      a.Overrides,
+		clientTimeout:  clientTimeout,
+		logs:           a.Logs,
+		suspects:       a.Suspects,
+		sharedVariable: a.SharedVariable,
+		hold:           a.Hold,
 	}
 }
 

@@ -31,8 +31,10 @@ func Failure(o *testbench.Outcome) string {
 	switch {
 	case o.Err != nil:
 		return CouldNotRun
-	case r.Valid == checker.Valid:
+	case r.Verdict() == checker.Valid:
 		return ""
+	case r.SharedVariable != "":
+		return "the nodes share a variable"
 	case len(r.Problems) > 0 && strings.HasPrefix(r.Problems[0].Kind, checker.InvariantPrefix):
 		return r.Problems[0].Kind + " is broken"
 	case r.Workload != nil && r.Workload.Verdict() == checker.Invalid:
@@ -45,6 +47,10 @@ func Failure(o *testbench.Outcome) string {
 		return "a node made no progress"
 	case len(r.Problems) > 0:
 		return "a node broke the protocol: " + r.Problems[0].Kind
+	case len(r.Failures) > 0 && r.Failures[0].Kind == checker.Panic:
+		return "an actor panicked"
+	case len(r.Failures) > 0:
+		return "a " + r.Failures[0].Kind
 	case r.Stats.Valid == checker.Invalid:
 		return stuck(&r)
 	case r.Availability.Valid == checker.Invalid:
@@ -56,10 +62,13 @@ func Failure(o *testbench.Outcome) string {
 }
 
 // Origin distinguishes between failures that have the same [Failure] description, so that shrinking stays with the
-// failure that it started from. The result is based on the reason for any node crash, and on whether a wrong sum is
-// too high or too low.
+// failure that it started from. The result is based on the reason for any node crash, on the position of a panic that
+// alone has failed the run, and on whether a wrong sum is too high or too low.
 func Origin(o *testbench.Outcome) string {
 	origin := ""
+	if r := &o.Results; r.Valid == checker.Valid && len(r.Failures) > 0 {
+		origin = r.Failures[0].About
+	}
 	for _, p := range o.Results.Problems {
 		if p.Kind == checker.Exit {
 			what, where, _ := strings.Cut(crash.Reason(p.Stderr), ", at ")
@@ -88,7 +97,7 @@ func dropDigit(r rune) rune {
 // time, and in runs that have few operations, such as ordered runs.
 func Vacuous(o *testbench.Outcome) bool {
 	r := o.Results
-	if o.Err != nil || o.Interrupted || r.Stopped || r.Valid == checker.Valid {
+	if o.Err != nil || o.Interrupted || r.Stopped || r.Valid == checker.Valid || r.SharedVariable != "" {
 		return false
 	}
 
@@ -100,7 +109,7 @@ func Vacuous(o *testbench.Outcome) bool {
 	}
 
 	wrong := r.Workload != nil && r.Workload.Verdict() == checker.Invalid
-	return !wrong && r.Availability.Valid != checker.Invalid && len(r.Problems) == 0
+	return !wrong && r.Availability.Valid != checker.Invalid && len(r.Problems)+len(r.Failures) == 0
 }
 
 // fewMax is the largest number of operations of one kind that is still considered too few for a verdict. In lin-kv,

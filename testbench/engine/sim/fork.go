@@ -139,6 +139,7 @@ func (f *Futures) failed(h history.History) bool {
 		NodeOf:            f.options.NodeOf(),
 		ConsistencyModels: f.options.ConsistencyModels,
 		Strict:            f.options.Strict,
+		Lenient:           f.options.Lenient,
 	})
 	return err == nil && r.Workload.Verdict() == checker.Invalid
 }

@@ -125,12 +125,13 @@ type Config struct {
 	// computes a lot. It can show progress or interrupt the run.
 	Attend func(*testbench.Conductor)
 
-	overrides     []string          // the values of --actor; each must match an actor by the end of the run
-	violations    []checker.Problem // see [Simulation.Violations]
-	suspects      func() string     // see [Actors.Suspects]
-	inProcess     bool              // the nodes are built from actors, even if Actors was cleared to skip its checks
-	logs          *Logs             // if not nil, the run tells the logs where their lines stand among the messages
-	clientTimeout *time.Duration    // if not nil, the run stores its clients' timeout there before it calls Start
+	overrides      []string          // the values of --actor; each must match an actor by the end of the run
+	violations     []checker.Problem // see [Simulation.Violations]
+	suspects       func() string     // see [Actors.Suspects]
+	sharedVariable func() string     // see [Actors.SharedVariable]
+	inProcess      bool              // the nodes are built from actors, even if Actors was cleared to skip its checks
+	logs           *Logs             // if not nil, the run tells the logs where their lines stand among the messages
+	clientTimeout  *time.Duration    // if not nil, the run stores its clients' timeout there before it calls Start
 
 	hold func() (release func(), err error) // see [Actors.Hold]
 }
@@ -144,7 +145,12 @@ func Run(options testbench.Options, config Config) testbench.Outcome {
 	if err != nil {
 		return testbench.Outcome{Options: options, Meta: config.Meta, Err: err}
 	}
-	return testbench.Judge(options, run, config.Meta)
+
+	out := testbench.Judge(options, run, config.Meta)
+	if config.sharedVariable != nil {
+		out.NoteSharedVariable(config.sharedVariable())
+	}
+	return out
 }
 
 // simulate steps the simulator until the run is over, and adds the actors' panics, restarts and other runtime events to

@@ -401,6 +401,7 @@ func (s *Session) result() testbench.Run {
 	run := s.runWithExits()
 	run.Started = s.simulator.Now().Add(-s.simulator.Elapsed())
 	run.PowerCuts = s.powerCuts
+	run.Panics = s.actorEvents.Panics(run.History)
 	s.noteStalls(&run)
 
 	if s.config.Nodes != nil {

@@ -64,20 +64,28 @@ func RunContext(ctx context.Context, simulation sim.Simulation, out *testbench.O
 
 // NeedsCause reports whether a run should be explained: it has [Failed], a node left requests unanswered although no
 // fault was active, or its verdict is unknown and most of its operations, or all of its final reads, did not succeed.
+// A panic or a data race alone needs no explanation, because the headline names its line.
 func NeedsCause(out *testbench.Outcome) bool {
 	r := &out.Results
 	unsuccessful := r.Stats.FailCount + r.Stats.InfoCount
-	switch {
-	case out.Err != nil, out.Interrupted:
+	switch verdict := verdictOfSymptoms(out); {
+	case out.Err != nil, out.Interrupted, r.SharedVariable != "":
 		return false
-	case r.Valid == checker.Valid:
+	case verdict == checker.Valid:
 		return out.Run.Unanswered != ""
-	case r.Valid == checker.Unknown:
+	case verdict == checker.Unknown:
 		mostUnsuccessful := unsuccessful > r.Stats.OKCount
 		preventedCheck := unsuccessful > 0 && r.Unjudged != ""
 		return !r.Stopped && (mostUnsuccessful || preventedCheck)
 	}
 	return Failed(out)
+}
+
+// verdictOfSymptoms returns the verdict that a run would have without its panics and data races.
+func verdictOfSymptoms(out *testbench.Outcome) checker.Verdict {
+	r := out.Results
+	r.Failures = nil
+	return r.Verdict()
 }
 
 // onlyBreaksRules reports whether a run failed only because it broke the rules
@@ -163,7 +171,7 @@ func findCause(s search, out *testbench.Outcome, follow Follow) {
 
 	// A rerun of an expensive run would do all its work again, and a valid run has no failure to reproduce.
 	wasExpensive := out.Results.Stopped && !out.Run.Storm.Early
-	if wasExpensive || out.Results.Valid == checker.Valid {
+	if wasExpensive || verdictOfSymptoms(out) == checker.Valid {
 		if out.Meta.Dir != "" {
 			out.Meta.Commands = follow(out, s.explain(out.Meta.Dir, nil, out))
 		}
@@ -272,5 +280,5 @@ func retrace(
 
 // Failed reports whether a run was checked and found invalid.
 func Failed(out *testbench.Outcome) bool {
-	return out.Err == nil && !out.Interrupted && out.Results.Valid == checker.Invalid
+	return out.Err == nil && !out.Interrupted && out.Results.Verdict() == checker.Invalid
 }

@@ -33,7 +33,7 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 
 // isFaulty reports whether the run's report has found anything wrong.
 func (s *Summary) isFaulty() bool {
-	hasFailed := s.Results != nil && s.Results.Valid != checker.Valid
+	hasFailed := s.Results != nil && s.Results.Verdict() != checker.Valid
 	return hasFailed || s.hasReportedCause()
 }
 

@@ -44,11 +44,14 @@ type tally struct {
 	count   int
 	mailbox int  // the part of count that the actor's latest mailbox rejected
 	inexact bool // count is only a lower bound
+
+	times []time.Duration // when the first panics happened, up to timesMax
 }
 
 // These constants limit the memory of a log and the length of its lines.
 const (
 	talliesMax     = 1 << 16
+	timesMax       = 1000
 	positionsShown = 5
 	actorsShown    = 6
 	textRunesMax   = 160
@@ -90,6 +93,9 @@ func (l *Log) Add(node string, at time.Duration, r *actor.Record) {
 			t := l.tallyAt(k, at)
 			t.text = cmp.Or(t.text, fmt.Sprint(panicked.Value))
 			t.count++
+			if len(t.times) < timesMax {
+				t.times = append(t.times, at)
+			}
 		}
 	case actor.RecordRestart:
 		l.tallyAt(k, at).count++
@@ -103,6 +109,19 @@ func (l *Log) Add(node string, at time.Duration, r *actor.Record) {
 		t.mailbox = max(t.mailbox, r.Count)
 		t.inexact = true
 	}
+}
+
+// addLine adds the event that a line of a node's log reports, if the runtime has written it.
+func (l *Log) addLine(e *trace.Record) {
+	if !logline.FromRuntime(e.Raw) {
+		return
+	}
+
+	r := actor.Record{Kind: actor.RecordKind(e.Kind), Path: e.Actor, Count: e.Count}
+	if value, ok := strings.CutPrefix(e.Words(), "actor "+e.Actor+" panicked: "); ok {
+		r.Err = &actor.PanicError{Value: value, Place: panicsite.InLogLine(e.Raw)}
+	}
+	l.Add(e.Node, e.At, &r)
 }
 
 // AddStats adds the counters of an actor that exists at the end of the run.
@@ -147,14 +166,7 @@ func InRun(dir string) []string {
 		if e.Kind == overload.Event {
 			waits.Add(e.Node, e.Raw)
 		}
-
-		r := actor.Record{Kind: actor.RecordKind(e.Kind), Path: e.Actor, Count: e.Count}
-		if value, ok := strings.CutPrefix(e.Words(), "actor "+e.Actor+" panicked: "); ok {
-			r.Err = &actor.PanicError{Value: value, Place: panicsite.InLogLine(e.Raw)}
-		}
-		if logline.FromRuntime(e.Raw) {
-			l.Add(e.Node, e.At, &r)
-		}
+		l.addLine(e)
 		return nil
 	})
 

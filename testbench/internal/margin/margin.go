@@ -34,7 +34,7 @@ func Targets(targets []report.Target, engine string) []report.Target {
 // Warning returns a warning about the targets that a valid run meets only by their allowance, or that it might miss
 // under Maelstrom. It returns "" if there are none.
 func Warning(results checker.Results, targets []report.Target) string {
-	if results.Valid != checker.Valid {
+	if results.Verdict() != checker.Valid {
 		return ""
 	}
 
@@ -65,7 +65,7 @@ func Warning(results checker.Results, targets []report.Target) string {
 
 // Narrow returns the latencies that are narrow, if the run was simulated, is valid and has met all targets.
 func Narrow(results checker.Results, meta report.Meta, targets []report.Target) (all []narrow.Latency) {
-	if meta.Engine != enginename.Simulator || meta.Interrupted || results.Valid != checker.Valid {
+	if meta.Engine != enginename.Simulator || meta.Interrupted || results.Verdict() != checker.Valid {
 		return nil
 	}
 	if !meetsAll(results, targets) {

@@ -21,6 +21,7 @@ type Row struct {
 	Challenge string             `json:"challenge"`
 	Workload  string             `json:"workload"`
 	Valid     checker.Verdict    `json:"valid?"`
+	Verdict   checker.Verdict    `json:"-"`       // see [checker.Results.Verdict]
 	Met       bool               `json:"met"`     // whether every target is known to be met; true if there are none
 	Targets   map[string]float64 `json:"targets"` // exclusive upper bounds
 	Measured  map[string]float64 `json:"measured"`
@@ -64,6 +65,7 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 		Challenge:    c.Number,
 		Workload:     name,
 		Valid:        o.Results.Valid,
+		Verdict:      o.Results.Verdict(),
 		Met:          o.Err == nil,
 		Targets:      map[string]float64{},
 		Measured:     map[string]float64{},
@@ -136,7 +138,7 @@ func cellsOf(c workload.Challenge, name, verdict string, o *testbench.Outcome) [
 		switch {
 		case !known || o.Err != nil || o.Results.Stopped:
 			missed = append(missed, cells{2: bound(t), 3: "-"})
-		case o.Results.Valid != checker.Valid:
+		case o.Results.Verdict() != checker.Valid:
 			others = append(others, cells{2: bound(t), 3: measurement(t, value)})
 		case !t.Met(o.Results):
 			missed = append(missed, cells{2: bound(t), 3: measurement(t, value), 4: "missed"})
@@ -152,7 +154,7 @@ func cellsOf(c workload.Challenge, name, verdict string, o *testbench.Outcome) [
 	if len(lines) == 0 && o.Err != nil {
 		lines = []cells{{2: "valid", 3: "-"}}
 	} else if len(lines) == 0 {
-		lines = []cells{{2: "valid", 3: o.Results.Valid.String()}}
+		lines = []cells{{2: "valid", 3: o.Results.Verdict().String()}}
 	}
 	lines[0] = cells{c.Number, name, lines[0][2], lines[0][3], verdict}
 	return lines
@@ -175,7 +177,7 @@ func (r *Row) words(official string, err error) string {
 	case err != nil:
 		return sim.CouldNotRun
 	case r.Failure != "":
-		return r.Valid.String() + ": " + r.Failure
+		return r.Verdict.String() + ": " + r.Failure
 	case r.Met && len(r.Untested) > 0:
 		return "met, but not fully tested"
 	case r.Met:

@@ -35,7 +35,7 @@ func causeOf(c workload.Challenge, o *testbench.Outcome) string {
 	switch {
 	case o.Err != nil:
 		return shortened(sentencesOf(o.Err))
-	case o.Results.Valid != checker.Valid:
+	case o.Results.Verdict() != checker.Valid:
 		return cmp.Or(o.Meta.Cause, report.Reasons(o.Results)+".")
 	case slices.ContainsFunc(c.Targets, missedNotOK):
 		return unsuccessful(o) + o.Meta.Cause
@@ -78,7 +78,7 @@ func unsuccessful(o *testbench.Outcome) (text string) {
 
 // missedTargets returns a sentence about the targets that a valid run has missed.
 func missedTargets(c workload.Challenge, o *testbench.Outcome) string {
-	if o.Err != nil || o.Results.Valid != checker.Valid {
+	if o.Err != nil || o.Results.Verdict() != checker.Valid {
 		return ""
 	}
 

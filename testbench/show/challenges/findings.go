@@ -24,7 +24,7 @@ const (
 // findingsOf returns the findings of a challenge's official run.
 func findingsOf(o *testbench.Outcome) (all []Finding) {
 	command := ""
-	if len(o.Meta.Next) > 1 && o.Results.Valid == checker.Valid {
+	if len(o.Meta.Next) > 1 && o.Results.Verdict() == checker.Valid {
 		command = o.Meta.Next[1].Command
 	}
 

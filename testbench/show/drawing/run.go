@@ -53,8 +53,8 @@ func VerdictOf(run *trace.Run, workloads workload.Workloads) (title string, v pi
 		v.Cause = stored.New("", workloads).At(run.Dir).Cause
 		return title, v
 	}
-	v = picture.Verdict{Word: r.Valid.String(), Reason: report.Reasons(r), Cause: r.Cause, Doubt: r.Doubt}
-	if r.Valid != checker.Invalid {
+	v = picture.Verdict{Word: r.Verdict().String(), Reason: report.Reasons(r), Cause: r.Cause, Doubt: r.Doubt}
+	if r.Verdict() != checker.Invalid {
 		return title, v
 	}
 

@@ -44,7 +44,7 @@ func (b *Bench) seek(r *Request) (any, error) {
 		if out.Err != nil {
 			return nil, out.Err
 		}
-		if out.Results.Valid == checker.Invalid {
+		if out.Results.Verdict() == checker.Invalid {
 			found.Seed = &attempt.Seed
 			found.At = int64(wrongFrom(out.Results))
 			found.Reasons = []string{report.Reasons(out.Results)}
@@ -102,7 +102,7 @@ func (b *Bench) cause(r *Request) (any, error) {
 	}
 
 	switch {
-	case made.outcome.Results.Valid != checker.Invalid:
+	case made.outcome.Results.Verdict() != checker.Invalid:
 		return nil, errors.New("this run does not fail, so there is nothing to explain: find a failing run first")
 	case sim.Vacuous(&made.outcome):
 		return nil, errors.New("this run is vacuous (it had nothing to check), and did not fail: " +

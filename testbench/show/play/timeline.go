@@ -172,7 +172,7 @@ func record(s sim.Simulation) (*recordedRun, error) {
 func (made *recordedRun) conclude() {
 	timeline := &made.timeline
 	timeline.Verdict = verdictOf(&made.outcome)
-	if made.outcome.Results.Valid == checker.Invalid {
+	if made.outcome.Results.Verdict() == checker.Invalid {
 		timeline.Opens = int64(wrongFrom(made.outcome.Results))
 	}
 

@@ -62,7 +62,7 @@ func (r *recordedRun) traced() (*trace.Run, error) {
 // does.
 func (r *recordedRun) explain() {
 	out := &r.outcome
-	if out.Results.Valid != checker.Invalid {
+	if out.Results.Verdict() != checker.Invalid {
 		return
 	}
 	run, err := r.traced()

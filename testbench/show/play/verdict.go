@@ -21,7 +21,7 @@ func word(v checker.Verdict) string {
 func verdictOf(out *testbench.Outcome) Verdict {
 	r := out.Results
 	v := Verdict{
-		Valid:   word(r.Valid),
+		Valid:   word(r.Verdict()),
 		Reasons: []string{report.Reasons(r)},
 		Lost:    []string{},
 		First:   r.Cause,

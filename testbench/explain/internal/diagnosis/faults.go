@@ -288,7 +288,7 @@ func (d *diagnosis) rerun(o testbench.Options, seeds int, budget *int) checker.V
 	for range seeds {
 		*budget--
 		switch out := d.again(o, testbench.Discard{}); {
-		case out.Err == nil && out.Results.Valid == checker.Valid:
+		case out.Err == nil && out.Results.Verdict() == checker.Valid:
 		case out.Err == nil && failedCheck(&out.Results) == failedCheck(&d.out.Results):
 			return checker.Invalid
 		default:
