@@ -249,7 +249,8 @@ func TestFlagsOfCheckApplyToARunOfMaelstrom(t *testing.T) {
 {:index 4, :time 5000000, :process 0, :type :invoke, :f :read, :final? true}
 {:index 5, :time 6000000, :process 0, :type :ok, :f :read, :value [1], :final? true}
 `})
-	expectOutput(t, []string{"check", set}, 0, "g-set on Maelstrom", "not checked by Maelstrom")
+	expectOutput(t, []string{"check", set}, 1, "INVALID: 1 value is not on every node", "although Maelstrom overlooks")
+	expectOutput(t, []string{"check", set, "--lenient"}, 0, "g-set on Maelstrom", "not checked by Maelstrom")
 	expectOutput(t, []string{"check", set, "--strict"}, 1, "g-set: invalid")
 
 	txn := loggedRecording(t, "txn-rw-register/invalid", "-w txn-rw-register --consistency-models serializable")

@@ -45,7 +45,9 @@ func sabotaged(t *testing.T, seed uint64, config Config, plan func(c *actor.Cont
 		node.Route[stateMessage](n, stateType, spawn(n, config, &saved[crdtMessage]{}, newCounter))
 		return nil
 	}
-	return &lab{nodetest.New(t, seed, service, 4), t}
+	c := nodetest.New(t, seed, service, 4)
+	c.AllowPanics = true
+	return &lab{c, t}
 }
 
 // addOnes adds 1 the given number of times, through all nodes in turn, once every 100 ms.

@@ -64,7 +64,9 @@ func sabotaged(
 		return saboteur{newStore(c, n, config, saved, field).(*store), len(n.IDs())}
 	}
 	service := func(n *node.Node) error { return serve(n, config, "broadcast", "messages", newSaboteur) }
-	return nodetest.New(t, seed, service, 5)
+	c := nodetest.New(t, seed, service, 5)
+	c.AllowPanics = true
+	return c
 }
 
 // addValues adds the values from first to last through all nodes in turn, one every 50 ms.

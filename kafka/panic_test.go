@@ -12,6 +12,7 @@ import (
 	"eddy/internal/test/testscale"
 	"eddy/kafka/internal/mailbox"
 	"eddy/simtest"
+	"eddy/testbench"
 	workload "eddy/workload/kafka"
 )
 
@@ -73,7 +74,10 @@ func TestPanicsOfLinksLoseNoEntries(t *testing.T) {
 				Workload: workload.New(), Nodes: 3, Rate: 100,
 				Faults: []string{"loss", "duplicate", "reorder"},
 				Seeds:  int(testscale.Size(1, 1, 5, 15)), SeedOffset: testscale.Offset(),
-				Options: contendForFewKeys,
+				Options: func(o *testbench.Options) {
+					contendForFewKeys(o)
+					o.Lenient = true
+				},
 			})
 		})
 	}
@@ -82,6 +86,7 @@ func TestPanicsOfLinksLoseNoEntries(t *testing.T) {
 // A broker that panics may have left its logs half updated, so its successor must not use them.
 func TestBrokerStartsEmptyAfterAPanic(t *testing.T) {
 	c := nodetest.New(t, 1, sabotaged(Config{Strategy: Local}, time.Second, sabotage{broker: true}), 1)
+	c.AllowPanics = true
 	c.Must("n0", `"type":"send","key":"a","msg":1`)
 	c.Must("n0", `"type":"commit_offsets","offsets":{"a":0}`)
 	c.Run(2 * time.Second)
@@ -97,6 +102,7 @@ func TestBrokerStartsEmptyAfterAPanic(t *testing.T) {
 func TestBrokerGetsItsLogsBackAfterAPanic(t *testing.T) {
 	const sendsPerRound = 15
 	n := newNetwork(t, 1, 3, Config{})
+	n.AllowPanics = true
 	n.Service = sabotaged(Config{}, 5*time.Second, sabotage{broker: true})
 	n.Restart("n1")
 
@@ -121,6 +127,7 @@ func TestBrokerReportsAMessageThatItCannotHandle(t *testing.T) {
 	}
 	for _, strategy := range []Strategy{Leaderless, Fallback} {
 		n := newNetwork(t, 1, 1, Config{})
+		n.AllowPanics = true
 		n.Service = func(n *node.Node) error { return serve(n, Config{Strategy: strategy}, confused) }
 		n.Restart("n0")
 		n.Run(1500 * ms)

@@ -62,8 +62,8 @@ func (r Result) SharedVariable() string {
 	return ""
 }
 
-// Doubt returns a clause for the line of a verdict, or "" if no finding can change that. It also returns "" if the nodes
-// share a variable, because there is then no verdict to doubt.
+// Doubt returns a clause for the line of a verdict, or "" if no finding can change that. It also returns "" if the
+// nodes share a variable, because there is then no verdict to doubt.
 func (r Result) Doubt() string {
 	if all := r.sorted(); len(all) > 0 && all[0].kind().isSerious() && !all[0].kind().sharesVariable {
 		return "this may be wrong, because " + all[0].Position() + " breaks a rule for actors"

@@ -102,8 +102,15 @@ func TestWhatMaelstromPassesOverIsToldAndDecidesOnlyStrictly(t *testing.T) {
 		{"a value that nobody wrote", "read-committed", unwritten, "unwritten-read: T1 read 0 from key 1, which no transaction wrote"},
 		{"another value after nil", "snapshot-isolation", afterNil, "internal: T1 read key 1 = 1 after it had itself read or written"},
 	} {
+		// Only a forbidden anomaly fails a run by default. The workload does not promise that nodes converge.
+		r := checked(t, "txn-rw-register", checker.Options{ConsistencyModels: []string{c.model}}, c.lines...)
+		if want := checker.VerdictOf(c.name == "nodes differ"); r.Verdict() != want || r.Valid != checker.Valid {
+			t.Errorf("%s: the verdicts are %v and %v, want %v and valid", c.name, r.Verdict(), r.Valid, want)
+		}
+
 		for _, strict := range []bool{false, true} {
-			r := checked(t, "txn-rw-register", checker.Options{ConsistencyModels: []string{c.model}, Strict: strict}, c.lines...)
+			options := checker.Options{ConsistencyModels: []string{c.model}, Strict: strict, Lenient: true}
+			r := checked(t, "txn-rw-register", options, c.lines...)
 			findings := strings.Join(r.StrictFindings, "; ")
 			if strict && (r.Valid != checker.Invalid || findings != "") || !strict && (r.Valid != checker.Valid || !strings.HasPrefix(findings, c.want)) {
 				t.Errorf("%s, strict %v: %v, told %q; want %q", c.name, strict, r.Valid, findings, c.want)

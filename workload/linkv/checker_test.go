@@ -211,6 +211,13 @@ func TestAKeyThatVanishesIsAFinding(t *testing.T) {
 		h := workloadtest.RunOf(t, "0 0 invoke write [0,1]", "1 0 ok write [0,1]", "2 1 invoke "+c.second, "3 1 fail "+c.second)
 		h[3].Error = json.RawMessage(c.error)
 		r, err := runChecker(h, checker.Options{})
+		if err != nil || r.Workload.Verdict() != checker.VerdictOf(!c.vanishes) || (r.Witnesses != nil) != c.vanishes {
+			t.Errorf("%s: %v, witnesses %+v, %v", name, r.Workload.Verdict(), r.Witnesses, err)
+		}
+		if got := r.Workload.(*Results).Valid; got != checker.Valid {
+			t.Errorf("%s: Maelstrom's verdict is %v, want valid", name, got)
+		}
+		r, err = runChecker(h, checker.Options{Lenient: true})
 		if err != nil || r.Workload.Verdict() != checker.Valid || (len(r.StrictFindings) == 1) != c.vanishes {
 			t.Errorf("%s: %v, findings %q, %v", name, r.Workload.Verdict(), r.StrictFindings, err)
 		}

@@ -8,4 +8,5 @@
 //
 // The output is deterministic: the same results give the same bytes. Colours are used only on a terminal, and only if
 // NO_COLOR is not set. The package never changes a verdict: a missed target is shown, but the run stays valid.
+// The verdict is [eddy/workload/checker.Results.Verdict], and [Reasons] is the headline that explains it.
 package report

@@ -35,6 +35,7 @@ func newFamily(t *testing.T, seed uint64, dir string, spawn func(*family, *node.
 	})
 
 	f.IDs = []string{"n0"}
+	f.AllowPanics = true
 	f.Options.Log = zap.NewNop()
 	f.StartAll()
 	f.Run(time.Second)

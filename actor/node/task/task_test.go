@@ -72,6 +72,7 @@ func sleep(t *task.Task, _ actor.Ref[add], ms int) (int, error) {
 func start(t *testing.T, service node.Service) *nodetest.Cluster {
 	checkLeaks(t)
 	c := nodetest.New(t, 1, service, 2)
+	c.AllowPanics = strings.Contains(t.Name(), "Panic")
 	c.Stores["lin-kv"] = nodetest.Store{}
 	t.Cleanup(func() {
 		for id := range c.Nodes {

@@ -23,6 +23,7 @@ func startLogged(t *testing.T, service node.Service) (*nodetest.Cluster, *bytes.
 	checkLeaks(t)
 	var log bytes.Buffer
 	c := nodetest.Empty(t, 1, service)
+	c.AllowPanics = true // The tests compare the logged panics.
 	encoder := zapcore.NewJSONEncoder(zap.NewProductionEncoderConfig())
 	c.Options.Log = zap.New(zapcore.NewCore(encoder, zapcore.AddSync(&log), zap.WarnLevel))
 	c.IDs = []string{"n0"}

@@ -348,8 +348,8 @@ func (c *Search) RunSeeds(s sim.Simulation) error {
 	return command.KeepVerdict(command.StatusError(status), err)
 }
 
-// rejectSharedVariable waits for the check of the source. If the nodes share a variable, no run could have a verdict, so
-// it prints the report of the whole search and returns the reason. Otherwise it returns "".
+// rejectSharedVariable waits for the check of the source. If the nodes share a variable, no run could have a verdict,
+// so it prints the report of the whole search and returns the reason. Otherwise it returns "".
 func (c *Search) rejectSharedVariable(s sim.Simulation) (reason string) {
 	position := c.To.Source.SharedVariable()
 	if position == "" {

@@ -18,7 +18,7 @@ func habits(t *testing.T, tags string) string {
 	files := map[string]string{
 		"go.mod": replacingModule, "go.work": "go 1.26.0\nuse (\n.\nEDDY\n)\n",
 	}
-	for _, name := range []string{"main.go", "main_test.go", "harmless.go", "misleading.go"} {
+	for name := range strings.FieldsSeq("main.go main_test.go harmless.go misleading.go separate.go sharing.go") {
 		text, err := os.ReadFile(filepath.Join("testdata", "habits", name))
 		if err != nil {
 			t.Fatal(err)
@@ -97,6 +97,35 @@ func TestTheOfferedCommandRunsInAShell(t *testing.T) {
 	}
 }
 
+func TestSharedVariableLeavesNoVerdict(t *testing.T) {
+	dir := habits(t, "sharing")
+	const test = "GOMAXPROCS=4 go test -vet=off -ldflags=-w -tags sharing"
+	for line, want := range map[string]string{
+		simulate:                 `UNKNOWN: the nodes share a variable, which sharing.go:14 writes`,
+		simulate + " --json -":   `"valid\?": "unknown"`,
+		simulate + " --seeds 16": `broadcast: unknown, because the nodes share a variable`,
+
+		"./node sim broadcast --search exhaustive": `broadcast: unknown, because the nodes share a variable`,
+		"./node glomers --only 3a --quiet":         `unknown: the nodes share a variable`,
+
+		"GOMAXPROCS=4 ./node bench broadcast --time-limit 1 --seeds 4 --vary latency=1,5": `no run has a verdict`,
+
+		test: `(?s)FAIL: TestFails.*verdict is unknown.*FAIL: FuzzFails.*verdict is unknown`,
+	} {
+		text, status := shell(t, dir, line)
+		for _, pattern := range []string{want, `sharing.go:14`, `//eddyvet:ignore`, `--bin \.|Cluster.Program`} {
+			if status != 1 || !regexp.MustCompile(pattern).MatchString(text) {
+				t.Errorf("%s exits with %d, want 1 and %s:\n%s", line, status, pattern, text)
+			}
+		}
+	}
+
+	const ignore = `sed 's|= true$|= true //eddyvet:ignore globals test|' sharing.go >new && mv new sharing.go && `
+	if text, status := shell(t, dir, ignore+"go build -ldflags=-w -o node -tags sharing && "+simulate); status != 0 {
+		t.Errorf("an accepted variable gives the status %d, want 0:\n%s", status, text)
+	}
+}
+
 func TestMisleadingHabitsPutTheVerdictInDoubt(t *testing.T) {
 	dir := habits(t, "misleading")
 	expect := func(line string, patterns ...string) string {
@@ -114,7 +143,7 @@ func TestMisleadingHabitsPutTheVerdictInDoubt(t *testing.T) {
 	// A check that was skipped is made once that is possible.
 	expect("touch -t 203701010000 misleading.go; "+simulate+"; touch -r main.go misleading.go", "not checked.*misleading.go is newer")
 
-	marks := expect("grep -n '// habit ' misleading.go", "global")
+	marks := expect("grep -n '// habit ' misleading.go", "sleep")
 	for _, mark := range regexp.MustCompile(`(?m)^(\d+):.* (\w+)$`).FindAllStringSubmatch(marks, -1) {
 		for command, verdict := range verdictLines {
 			// The verdict wraps if it also has a finding. Real time decides whether the goroutine of goticker sends.
@@ -122,7 +151,6 @@ func TestMisleadingHabitsPutTheVerdictInDoubt(t *testing.T) {
 			expect("HABIT="+mark[2]+" "+command, doubted, `misleading.go:`+mark[1]+`\b`, `--bin .*serve broadcast`)
 		}
 	}
-	expect("HABIT=global GOMAXPROCS=4 "+simulate+" --rate 100 --seeds 16 --no-shrink", "^broadcast: .*may be wrong") // Parallel runs would crash.
 	expect(simulate+" --seeds 2; echo status $?", "^broadcast: valid, 2 of 2 seeds.*may be wrong", "status 0")
 	expect(simulate+" --seeds 2 --json -", `"doubt": "this may be wrong`)
 	expect("./node bench broadcast --time-limit 1 --seeds 1 --vary latency=1,5 --json -", `"doubt": "this may be wrong`)
@@ -131,7 +159,7 @@ func TestMisleadingHabitsPutTheVerdictInDoubt(t *testing.T) {
 		"grep -c files report; grep -c 'To run each' report",
 		`\A *0\n[23]\n1\n\z`)
 	expect(simulate+" --strict-actors; echo status $?", "may be wrong", "status 0")
-	expect(simulate+" --stalls on -- --habit global --forget", `--quiet --seed 8 --bin \. -- serve broadcast --habit global --forget$`)
+	expect(simulate+" --stalls on -- --habit sleep --forget", `--quiet --seed 8 --bin \. -- serve broadcast --habit sleep --forget$`)
 	expect(simulate+" --no-actor-checks", "^broadcast: valid$")
 	expect("PATH= "+simulate, "may be wrong") // The result has been kept.
 	expect("TMPDIR=$PWD GOTMPDIR='"+t.TempDir()+"' go test -vet=off -tags misleading",

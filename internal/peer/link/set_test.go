@@ -49,6 +49,7 @@ func runOwner(t *testing.T, seed uint64, options []actor.Option, build func(*act
 		actor.SpawnTicker(n, "noise", time.Millisecond, noise, owner, owner)
 		return nil
 	}, 1)
+	cluster.AllowPanics = true
 	cluster.Simulator.Busy(300 * time.Microsecond)
 	cluster.Run(2 * time.Second)
 	return cluster

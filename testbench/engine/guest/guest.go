@@ -401,6 +401,9 @@ func (g *Guest) Complain(text []byte) {
 	if bench, ok := g.bench.(interface{ Logs(int, time.Duration) }); ok {
 		bench.Logs(len(g.printed), max(g.clock-g.Simulator.Elapsed(), 0))
 	}
+	if bench, ok := g.bench.(interface{ Stderr(text []byte) }); ok {
+		bench.Stderr(text)
+	}
 	if g.cluster.config.Log != nil {
 		g.cluster.config.Log(g.id, text)
 	}

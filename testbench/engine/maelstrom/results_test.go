@@ -61,9 +61,15 @@ func warns(out testbench.Outcome, text string) bool {
 
 const validResults = `{:net {:servers {:msg-count 3, :msgs-per-op 1.0}, :all {:msgs-per-op 3.0}, :valid? true}, :workload {:valid? true}, :valid? true}`
 
-func TestFindingsAreReportedAndFailAStrictRun(t *testing.T) {
+func TestViolationThatMaelstromOverlooksFailsUnlessLenient(t *testing.T) {
 	o := shortBroadcast()
 	out := finished(t, o, broadcastHistory("[]", "[7]"), validResults)
+	reasons := report.Reasons(out.Results)
+	if out.ExitStatus() != 1 || out.Results.Valid != checker.Valid || !strings.Contains(reasons, "n0 is missing 7") {
+		t.Errorf("exit status %d, %v, %v: %s", out.ExitStatus(), out.Err, out.Results.Valid, reasons)
+	}
+	o.Lenient = true
+	out = finished(t, o, broadcastHistory("[]", "[7]"), validResults)
 	if r := out.Results; out.ExitStatus() != 0 || len(r.StrictFindings) != 1 || !strings.Contains(r.StrictFindings[0], "n0 is missing 7") {
 		t.Errorf("exit status %d, %v, findings %q", out.ExitStatus(), out.Err, r.StrictFindings)
 	}
@@ -80,16 +86,43 @@ func TestFindingsAreReportedAndFailAStrictRun(t *testing.T) {
 	}
 }
 
-func TestDataRaceFailsAStrictRun(t *testing.T) {
+func TestDataRaceFailsARunUnlessLenient(t *testing.T) {
 	const race = "WARNING: DATA RACE\nWrite at 0x1 by goroutine 7:\n  main.f()\n      /src/main.go:3 +0x1\n\n" +
 		"Previous read at 0x1 by goroutine 8:\n  main.g()\n      /src/main.go:9 +0x1\n==================\n"
-	for strict, want := range map[bool]int{false: 0, true: 1} {
+	for _, c := range []struct {
+		strict, lenient bool
+		want            int
+	}{{false, false, 1}, {false, true, 0}, {true, false, 1}, {true, true, 1}} {
 		o := shortBroadcast()
 		out := finished(t, o, broadcastHistory("[7]", "[7]"), validResults)
 		writeFile(t, filepath.Join(out.Meta.Dir, "node-logs", "n0.log"), race)
-		out.Options.Strict = strict
-		if err := readTest(&out, o.Bin, ending{}); err != nil || out.ExitStatus() != want || len(out.Results.StrictFindings)+len(out.Results.Problems) != 1 {
-			t.Errorf("strict %v: exit status %d, %v, %+v", strict, out.ExitStatus(), err, out.Results)
+		out.Options.Strict = c.strict
+		out.Options.Lenient = c.lenient
+		err := readTest(&out, o.Bin, ending{})
+		r := out.Results
+		if err != nil || out.ExitStatus() != c.want || len(r.StrictFindings)+len(r.Problems)+len(r.Failures) != 1 {
+			t.Errorf("%+v: exit status %d, %v, %+v", c, out.ExitStatus(), err, r)
+		}
+	}
+}
+
+func TestLoggedPanicFailsARun(t *testing.T) {
+	const want = "actor audit on n0 panicked at main.go:17 (full)"
+	for line, fails := range map[string]bool{
+		`{"level":"error","event":"panic","runtime":true,"actor":"audit","error":"actor audit panicked: full",` +
+			`"stack":"goroutine 1:\npanic({})\n\t/go/panic.go:1\nmain.f()\n\t/src/main.go:17 +0x1\n"}`: true,
+		"actor audit panicked at /my course/main.go:17: full":                                      true,
+		`{"level":"error","event":"panic","runtime":false,"error":"actor audit panicked: a joke"}`: false,
+		"nobody has panicked: good": false,
+	} {
+		o := shortBroadcast()
+		out := finished(t, o, broadcastHistory("[7]", "[7]"), validResults)
+		writeFile(t, filepath.Join(out.Meta.Dir, "node-logs", "n0.log"), line+"\n")
+		err := readTest(&out, o.Bin, ending{})
+		got := report.Reasons(out.Results)
+		hasFailed := out.ExitStatus() == 1
+		if err != nil || hasFailed != fails || (got == want) != fails || out.Results.Valid != checker.Valid {
+			t.Errorf("%s: exit status %d, %v, %v: %s", line, out.ExitStatus(), err, out.Results.Valid, got)
 		}
 	}
 }

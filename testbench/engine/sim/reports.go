@@ -39,6 +39,9 @@ func (n *host) Reported(kind hosted.Kind, content []byte) {
 	}
 }
 
+// Stderr receives what the node's program writes to its standard error.
+func (n *host) Stderr(text []byte) { n.run.loggedPanics.AddStderr(n.id, n.run.Now(), text) }
+
 func (n *host) reportedEvent(e *hosted.Event) {
 	r := &n.reports
 	seen := &n.run.seen

@@ -37,6 +37,8 @@ type Session struct {
 	load        actorLoad
 	turns       map[string]uint64 // number of steps that each node has taken in an ordered run
 
+	loggedPanics actorevents.Log // for prebuilt modules, which report no events
+
 	logSink stdlog.Sink // nil unless the nodes share this process
 	logged  bool        // a node has written a line with package log
 
@@ -402,6 +404,9 @@ func (s *Session) result() testbench.Run {
 	run.Started = s.simulator.Now().Add(-s.simulator.Elapsed())
 	run.PowerCuts = s.powerCuts
 	run.Panics = s.actorEvents.Panics(run.History)
+	if run.Panics == nil {
+		run.Panics = s.loggedPanics.Panics(run.History)
+	}
 	s.noteStalls(&run)
 
 	if s.config.Nodes != nil {

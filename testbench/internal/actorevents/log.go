@@ -118,8 +118,10 @@ func (l *Log) addLine(e *trace.Record) {
 	}
 
 	r := actor.Record{Kind: actor.RecordKind(e.Kind), Path: e.Actor, Count: e.Count}
-	if value, ok := strings.CutPrefix(e.Words(), "actor "+e.Actor+" panicked: "); ok {
-		r.Err = &actor.PanicError{Value: value, Place: panicsite.InLogLine(e.Raw)}
+	if r.Kind == actor.RecordPanic {
+		if panicked := parsePanic(e.Words(), e.Raw); panicked != nil {
+			r.Err = panicked
+		}
 	}
 	l.Add(e.Node, e.At, &r)
 }

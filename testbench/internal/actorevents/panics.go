@@ -4,14 +4,20 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"math"
+	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/actorkit/panicsite"
 	"eddy/internal/faults"
+	"eddy/internal/lazy"
 	"eddy/internal/text/elide"
+	"eddy/internal/text/logline"
 	"eddy/internal/text/textfile"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/trace"
@@ -64,36 +70,83 @@ func (t *tally) problem(at time.Duration) checker.Problem {
 	return checker.Problem{Node: t.node, Kind: checker.Panic, Text: report.OneLine(text), First: at, About: t.position}
 }
 
+// panicText matches the runtime's description of a panic. It has the position if the line has no stack.
+var panicText = lazy.Regexp(`(?s)^actor (.*?) panicked(?: at ([^\n]+?:\d+))?: (.*)`)
+
+// panicMark is part of every line that reports a panic. Looking for it is much faster than parsing the line.
+var panicMark = []byte(" panicked")
+
+// parsePanic returns the panic that text describes, or nil. line is the line of a log that contains the text.
+func parsePanic(text string, line []byte) *actor.PanicError {
+	match := panicText().FindStringSubmatch(text)
+	if match == nil {
+		return nil
+	}
+	return &actor.PanicError{Path: match[1], Place: cmp.Or(panicsite.InLogLine(line), match[2]), Value: match[3]}
+}
+
+// AddStderr adds the panics that the runtime has reported in some whole lines of a node's standard error.
+func (l *Log) AddStderr(node string, at time.Duration, lines []byte) {
+	if !bytes.Contains(lines, panicMark) {
+		return
+	}
+
+	for line := range bytes.Lines(lines) {
+		text := string(bytes.TrimSpace(line)) // A system without an observer prints plain text.
+		if line[0] == '{' && json.Valid(line) && logline.FromRuntime(line) {
+			if fieldText(line, "event") != string(actor.RecordPanic) {
+				continue
+			}
+			text = cmp.Or(fieldText(line, "error"), fieldText(line, "text"))
+		}
+		if panicked := parsePanic(text, line); panicked != nil {
+			l.Add(node, at, &actor.Record{Kind: actor.RecordPanic, Path: panicked.Path, Err: panicked})
+		}
+	}
+}
+
 // PanicsInRun returns the [Log.Panics] of the run in dir. A log that cannot be read contributes nothing.
 func PanicsInRun(dir string, h history.History) []checker.Problem {
 	run, err := trace.Open(dir)
-	if err != nil || !slices.ContainsFunc(run.Logs, mentionsPanic) {
+	if err != nil {
 		return nil
 	}
 
-	var l Log
+	var untimed Log
+	for _, path := range run.Logs {
+		untimed.addFile(path)
+	}
+	if len(untimed.tallies) == 0 {
+		return nil
+	}
+
+	var timed Log
 	_ = run.EachLogLine(func(e *trace.Record) error {
-		l.addLine(e)
+		timed.addLine(e)
 		return nil
 	})
-	return l.Panics(h)
+	if slices.ContainsFunc(timed.tallies, func(t *tally) bool { return t.kind == actor.RecordPanic }) {
+		return timed.Panics(h)
+	}
+	return untimed.Panics(h)
 }
 
-// mentionsPanic reports whether a log may have a panic. That is much faster than parsing it.
-func mentionsPanic(path string) bool {
+// addFile adds the panics in a node's log, without their times.
+func (l *Log) addFile(path string) {
 	file, err := textfile.Open(path, math.MaxInt64-1)
 	if err != nil {
-		return false
+		return
 	}
 	defer file.Close()
 
-	lines := bufio.NewReaderSize(file, 1<<16)
+	node, _, _ := strings.Cut(filepath.Base(path), ".log")
+	lines := bufio.NewReaderSize(file, lineBytesMax)
 	for err == nil || err == bufio.ErrBufferFull {
 		var line []byte
 		line, err = lines.ReadSlice('\n')
-		if bytes.Contains(line, []byte(" panicked: ")) {
-			return true
-		}
+		l.AddStderr(node, 0, line)
 	}
-	return false
 }
+
+// lineBytesMax is the length of the longest line in which a panic is recognised. The line includes the stack.
+const lineBytesMax = 1 << 20

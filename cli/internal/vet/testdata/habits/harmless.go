@@ -7,7 +7,6 @@ import (
 	"eddy/actor/node/task"
 )
 
-func (config) shared(known, _ []int) []int         { return known }
 func (*link) backsOff() bool                       { return false }
 func (config) startTicker([]actor.Ref[event]) bool { return false }
 func (config) inHandler(*task.Task)                {}

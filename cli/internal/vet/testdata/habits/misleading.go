@@ -6,8 +6,6 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"maps"
-	"slices"
 	"time"
 
 	"eddy/actor"
@@ -15,18 +13,6 @@ import (
 )
 
 // A comment marks the line that a report must name for each habit.
-
-var everything = map[int]bool{}
-
-func (c config) shared(known, added []int) []int {
-	if c.habit != "global" {
-		return known
-	}
-	for _, v := range added {
-		everything[v] = true // habit global
-	}
-	return slices.Sorted(maps.Keys(everything))
-}
 
 func (l *link) backsOff() bool {
 	if l.habit == "timeretry" && time.Since(l.sent) < 300*time.Millisecond { // habit timeretry
