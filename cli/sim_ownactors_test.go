@@ -346,10 +346,12 @@ func TestReportSaysWhatTheActorsOfAProgramDid(t *testing.T) {
 	t.Parallel()
 	eddy := ownShell(t)
 	const run = "sim echo --bin BIN --node-count 1 --time-limit 1 --rate 20 --seed 1 --quiet "
-	text := eddy(0, run+"-- panicking")
+	text := eddy(1, run+"-- panicking")
+	eddytest.ExpectMatches(t, text, `INVALID: actor echo/0 on n0 panicked at services.go:\d+ \(the third request\)`)
 	eddytest.ExpectMatches(t, text, `What the actors did \d+ panics at services.go:\d+ \(the third request\): \d+ in echo/0 on n0 from .* \d+ restarts`)
 	eddytest.ExpectNone(t, text, `The runtime warned`)
-	eddytest.ExpectMatches(t, eddy(0, run+"--seeds 2 -- panicking"), `panicked, restarted or rejected messages in 2 of 2 seeds`)
+	eddytest.ExpectMatches(t, eddy(0, run+"--seeds 2 --lenient -- panicking"),
+		`panicked, restarted or rejected messages in 2 of 2 seeds`)
 	eddytest.ExpectMatches(t, eddy(0, "sim g-set --bin BIN --node-count 1 --time-limit 1 --recovery 1s --rate 500 --concurrency 16 --seed 1 --quiet "+
 		"--actor set:service-time=5ms,mailbox=1,overflow=reject -- set"), `What the actors did Full mailboxes rejected or dropped [\d,]+ messages: \d+ in set/`)
 }

@@ -96,7 +96,7 @@ func TestActionsAfterTheLastOperationTakeEffect(t *testing.T) {
 }
 
 func TestLongerRunIsSuggestedOnlyIfEveryCasGuessedWrong(t *testing.T) {
-	for reply, suggested := range map[string]bool{`"type":"error","code":20`: true, unavailable: false} {
+	for reply, suggested := range map[string]bool{`"type":"error","code":22`: true, unavailable: false} {
 		o := smallOptions()
 		o.Workload, o.Concurrency, o.Rate, o.TimeLimit = "lin-kv", "2n", 10, 2*time.Second
 		o.SkipOperations = []string{"read"}

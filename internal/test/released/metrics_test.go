@@ -21,6 +21,7 @@ type outcome struct {
 	// These fields are read from the results.
 	Valid          checker.Verdict `json:"valid?"`
 	StrictFindings []string        `json:"stricter-than-maelstrom"`
+	Failures       []checker.Problem
 	Net            struct {
 		Servers struct {
 			PerOperation float64 `json:"msgs-per-op"`
@@ -29,6 +30,8 @@ type outcome struct {
 	Workload struct {
 		Stable checker.Quantiles `json:"stable-latencies"`
 		Lags   checker.Quantiles `json:"realtime-lags"`
+
+		Overlooked any // nil unless the history has a violation that earlier releases report as a finding
 	}
 
 	// These fields are computed from the history.
@@ -106,7 +109,13 @@ var metrics = []metric{
 	{verdict, 1, 0, func(o, _ *outcome) float64 {
 		return float64(slices.Index([]checker.Verdict{checker.Valid, checker.Unknown, checker.Invalid}, o.Valid))
 	}},
-	{"findings of --strict", 1, 0, func(o, _ *outcome) float64 { return float64(len(o.StrictFindings)) }},
+	{"findings of --strict", 1, 0, func(o, _ *outcome) float64 {
+		findings := len(o.StrictFindings) + len(o.Failures)
+		if o.Workload.Overlooked != nil {
+			findings++
+		}
+		return float64(findings)
+	}},
 	{"failures in %", 1.1, 1, func(o, _ *outcome) float64 { return o.percent(o.operations - len(o.latencies)) }},
 	// Clients that wait start fewer operations, which the share of failures does not show.
 	{"missing successes in %", 1, 10, func(o, other *outcome) float64 {
