@@ -101,6 +101,10 @@ func (c *Checker) Results(workload string, h history.History, options Options) (
 		return Results{}, fmt.Errorf("the history is inconsistent: %w", oneLine(err))
 	}
 
+	// A problem such as an exit fails the run anyway, and may have caused what Maelstrom overlooks. That stays a
+	// finding then, so that the headline and the cause are about the problem.
+	options.Lenient = options.Lenient || len(options.Problems) > 0
+
 	r := c.metrics(h, pairs, options)
 	outcome, witnesses, err := c.runCheck(workload, h, pairs, options)
 	if err != nil {

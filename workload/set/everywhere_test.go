@@ -24,6 +24,11 @@ func TestValuesThatSomeFinalReadsMissFailTheRun(t *testing.T) {
 	if err != nil || r.Valid != checker.Valid || r.Verdict() != checker.Invalid || r.Workload.Reason() != want {
 		t.Errorf("got %v and %v, %q, %v, want valid only for Maelstrom", r.Valid, r.Verdict(), r.Workload.Reason(), err)
 	}
+	exited := options
+	exited.Problems = []checker.Problem{{Node: "n0", Kind: checker.Exit}}
+	if r, _ = runChecker("add", h, exited); r.Workload.Verdict() != checker.Valid || len(r.StrictFindings) != 1 {
+		t.Errorf("after an exit: %v, %q, want only a finding", r.Workload.Verdict(), r.StrictFindings)
+	}
 	options.Lenient = true
 	r, err = runChecker("add", h, options)
 	if err != nil || r.Verdict() != checker.Valid || len(r.StrictFindings) != 1 || r.StrictFindings[0] != want {

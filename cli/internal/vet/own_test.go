@@ -113,7 +113,7 @@ func TestSharedVariableLeavesNoVerdict(t *testing.T) {
 		test: `(?s)FAIL: TestFails.*verdict is unknown.*FAIL: FuzzFails.*verdict is unknown`,
 	} {
 		text, status := shell(t, dir, line)
-		for _, pattern := range []string{want, `sharing.go:14`, `//eddyvet:ignore`, `--bin \.|Cluster.Program`} {
+		for _, pattern := range []string{want, `sharing.go:14`, `//eddyvet:ignore`, `--bin |Cluster.Program`} {
 			if status != 1 || !regexp.MustCompile(pattern).MatchString(text) {
 				t.Errorf("%s exits with %d, want 1 and %s:\n%s", line, status, pattern, text)
 			}
