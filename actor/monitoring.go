@@ -106,8 +106,11 @@ const defaultWatchdogTimeout = 3 * time.Second
 //
 // The watchdog reports each actor whose handler has not returned for that time, with a record of the kind
 // [RecordBlocked] whose Err is a [*BlockedError]. If the actor recovers, a [RecordUnblocked] follows. A handler that
-// waits for space in a mailbox with the policy [Wait] is reported only if actors wait for each other in a cycle. A
-// handler that uses [Call] is reported as [RecordBlockingCall]; only a sample of the calls is checked.
+// waits for space in a mailbox with the policy [Wait] is reported only if actors wait for each other in a cycle.
+//
+// A handler that uses [Call] is reported as [RecordBlockingCall]; only a sample of the calls is checked. So is one that
+// sleeps or waits for a channel, if it takes over 50 ms and its actor is a third of the timeout behind with its
+// messages. Each such call is reported once. The record's Path is the actor that waits, or empty if that is unknown.
 //
 // The watchdog looks at the active actors three times per timeout, and does not wake those that stay idle. It reports
 // nothing while a debugger is attached on Linux, nor if the environment variable EDDY_WATCHDOG is "off".

@@ -25,7 +25,7 @@ const (
 
 	RecordBlocked      RecordKind = "blocked"       // an actor does not respond; see [WithWatchdog]
 	RecordUnblocked    RecordKind = "unblocked"     // the actor responds again
-	RecordBlockingCall RecordKind = "blocking-call" // a handler has used [Call]; Path is the receiver
+	RecordBlockingCall RecordKind = "blocking-call" // a handler has used [Call], or waits; see [WithWatchdog]
 
 	// These occur only in traces.
 

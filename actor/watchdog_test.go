@@ -3,6 +3,7 @@ package actor_test
 import (
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -54,6 +55,35 @@ func TestWatchdogReportsAnActorThatBlocksAfterALongRest(t *testing.T) {
 	})
 }
 
+func TestWatchdogNamesTheActorWhoseHandlerWaits(t *testing.T) {
+	waits := map[string]func(callee actor.Ref[step]){
+		"calls time.Sleep":    func(actor.Ref[step]) { time.Sleep(300 * time.Millisecond) },
+		"waits for a channel": func(actor.Ref[step]) { <-time.After(300 * time.Millisecond) },
+		"calls actor.Call": func(callee actor.Ref[step]) {
+			_, _ = actor.Call(callee, 300*time.Millisecond, func(actor.Reply[int]) step { return doNothing })
+		},
+	}
+	for action, wait := range waits {
+		synctest.Test(t, func(t *testing.T) {
+			stderr := captureStderr(t)
+			sys := actor.NewSystem("s", actor.Live())
+			callee := actor.Spawn(sys, "callee", newStepper)
+			caller := actor.Spawn(sys, "caller", newStepper)
+			for range 30 {
+				caller.Send(func(*actor.Context[step]) { wait(callee) })
+			}
+
+			time.Sleep(time.Minute)
+			stop(t, sys)
+			got := stderr()
+			mustContain(t, got, "actor caller blocks: a handler "+action+" at ", "watchdog_test.go:")
+			if lines := strings.Count(got, "\n"); lines != 1 {
+				t.Errorf("standard error has %d lines, want 1:\n%s", lines, got)
+			}
+		})
+	}
+}
+
 func TestWatchdogIsNotNoticedByIdleOrBusyActors(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		stderr := captureStderr(t)
@@ -61,7 +91,13 @@ func TestWatchdogIsNotNoticedByIdleOrBusyActors(t *testing.T) {
 		batches := 0
 		sink := spawnWith(sys, "sink", func(*actor.Context[[]int], []int) { batches++ })
 		actor.Spawn(sys, "batcher", func(*actor.Context[int]) actor.Actor[int] { return &batcher{to: sink} })
-		busy := spawnSlow(sys, "busy", virtualTime{work: time.Sleep}, 2500*time.Millisecond)
+		compute := func(d time.Duration) { // Only a wait takes virtual time, and a sleep would be reported as such.
+			var done sync.WaitGroup
+			done.Add(1)
+			time.AfterFunc(d, done.Done)
+			done.Wait()
+		}
+		busy := spawnSlow(sys, "busy", virtualTime{work: compute}, 2500*time.Millisecond)
 		for range 10 {
 			busy.Send(doNothing)
 		}

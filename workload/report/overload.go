@@ -23,7 +23,7 @@ func (p *Page) overload(all []checker.Overload, actors []string) {
 	const title = "OVERLOADED"
 	var paragraphs []string
 	if len(all) > 0 {
-		paragraphs = describeOverloads(all)
+		paragraphs = describeOverloads(all, actors)
 	} else {
 		paragraphs = slices.DeleteFunc(slices.Clone(actors), func(text string) bool { return !overload.IsWait(text) })
 	}
@@ -38,8 +38,9 @@ func (p *Page) overload(all []checker.Overload, actors []string) {
 	p.section()
 }
 
-// describeOverloads returns a summary, followed by a paragraph for each of the most frequent reasons.
-func describeOverloads(all []checker.Overload) []string {
+// describeOverloads returns a summary, followed by a paragraph for each of the most frequent reasons. actors
+// holds the report's sentences about actors, one of which may say that a busy actor blocks.
+func describeOverloads(all []checker.Overload, actors []string) []string {
 	paragraphs := []string{summarizeOverloads(sumOverloads(all))}
 
 	reasons := groupOverloads(all, func(o checker.Overload) string { return o.Reason })
@@ -51,8 +52,8 @@ func describeOverloads(all []checker.Overload) []string {
 			if cause.Type != "" && sumOverloads(same).AfterFault {
 				outage = true
 			}
-			if remedy := cause.Remedy(); !slices.Contains(remedies, remedy) {
-				text += " Remedy: " + remedy + "."
+			if remedy := cause.Advice(actors); !slices.Contains(remedies, remedy) {
+				text += " " + remedy
 				remedies = append(remedies, remedy)
 			}
 		}

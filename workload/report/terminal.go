@@ -31,7 +31,7 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 		p.Paragraph(p.doubt(title)+": ", title+": ", meta.Busy, "")
 		p.section()
 	}
-	p.overload(r.Overloads, meta.Actors)
+	p.overload(r.Overloads, slices.Concat(meta.Actors, r.StrictFindings))
 	p.headline(r, meta)
 	p.actors(meta.Actors)
 

@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"fmt"
+	"math/bits"
 	"slices"
 	"strings"
 	"time"
@@ -17,6 +18,10 @@ type watchdog struct {
 	list     *kernel.Watchlist
 	watched  map[*kernel.Actor]watchState // the actors that have checked in, and have not checked out since
 	newError func(*kernel.Blocked) error  // creates the error of an event
+
+	calls  chan sampledCall
+	probe  waitProbe
+	warned map[callSite]bool // the blocking calls that have been reported
 }
 
 // watchState describes an actor since its last check-in.
@@ -24,6 +29,8 @@ type watchState struct {
 	rounds   int  // the number of rounds since then
 	pinged   bool // it has a ping in its mailbox
 	reported bool // it has been reported as blocked
+	behind   int  // the number of rounds in which it has checked in, but has not reached that ping
+	probed   bool // the watchdog is measuring how long its handler takes
 }
 
 // StartWatchdog gives a system that has not started yet a watchdog, if it is live and the timeout can expire. For
@@ -33,8 +40,15 @@ func StartWatchdog(s *kernel.System, timeout time.Duration, origin time.Time, ne
 		return
 	}
 
-	w := &watchdog{s, s.NewWatchlist(), make(map[*kernel.Actor]watchState), newError}
-	s.SampleCalls(checkCall)
+	w := &watchdog{
+		system:   s,
+		list:     s.NewWatchlist(),
+		watched:  make(map[*kernel.Actor]watchState),
+		newError: newError,
+		calls:    make(chan sampledCall),
+		warned:   make(map[callSite]bool),
+	}
+	s.SampleCalls(w.checkCall)
 	go w.run(origin, max(timeout, time.Millisecond)/roundsPerTimeout)
 }
 
@@ -59,6 +73,10 @@ func (w *watchdog) run(origin time.Time, interval time.Duration) {
 			return
 		case c := <-w.list.CheckIns:
 			w.checkIn(c)
+		case c := <-w.calls:
+			c.event <- w.identify(c)
+		case <-w.probe.due:
+			w.finishProbe()
 		case <-due:
 			due = nil
 			w.round()
@@ -73,7 +91,7 @@ func (w *watchdog) run(origin time.Time, interval time.Duration) {
 func (w *watchdog) checkIn(c kernel.CheckIn) {
 	before := w.forget(c.Actor)
 	if !c.IsIdle {
-		w.watch(c.Actor, watchState{pinged: before.pinged})
+		w.watch(c.Actor, watchState{pinged: before.pinged, behind: before.behind})
 	}
 	for _, child := range c.Children {
 		w.watch(child, watchState{})
@@ -112,11 +130,18 @@ func (w *watchdog) round() {
 	w.takeCheckIns()
 	w.list.NextRound()
 
-	var suspects []*kernel.Actor
+	var suspects, slow []*kernel.Actor
 	for a, state := range w.watched {
 		if a.HasEnded() {
 			w.forget(a)
 			continue
+		}
+
+		if state.pinged && state.rounds == 0 {
+			state.behind++
+			if bits.OnesCount(uint(state.behind)) == 1 { // A backlog may last, and a probe has a cost.
+				slow = append(slow, a)
+			}
 		}
 
 		state.rounds++
@@ -133,12 +158,17 @@ func (w *watchdog) round() {
 	if len(suspects) > 0 && !goroutine.Debugged() {
 		w.report(suspects)
 	}
+	if w.probe.due == nil {
+		w.startProbe(slow, probeAttempts)
+	}
 }
+
+func comparePaths(a, b *kernel.Actor) int { return strings.Compare(a.Path(), b.Path()) }
 
 // report reports the suspects that are stuck for a reason of their own.
 func (w *watchdog) report(suspects []*kernel.Actor) {
 	s := w.system
-	slices.SortFunc(suspects, func(a, b *kernel.Actor) int { return strings.Compare(a.Path(), b.Path()) })
+	slices.SortFunc(suspects, comparePaths)
 	stacks := readActorStacks()
 	w.takeCheckIns() // The stack of an actor that has just continued shows another handler.
 
@@ -201,16 +231,4 @@ func (s actorStacks) isInCycle(address string) bool {
 		}
 	}
 	return next == address
-}
-
-// checkCall records a [kernel.EventBlockingCall] if the current actor.Call to the actor was made from a handler of a
-// live actor.
-func checkCall(a *kernel.Actor) {
-	frames := goroutine.Here().Frames()
-	if slices.ContainsFunc(frames, kernel.CallsHandlers) || goroutine.InTask(frames) {
-		name, remedy := kernel.DescribeCall(frames)
-		at := goroutine.At(goroutine.Origin(frames))
-		err := fmt.Errorf("a handler calls %s%s, and handles no messages while it waits. %s", name, at, remedy)
-		a.System().Report(&kernel.Event{Kind: kernel.EventBlockingCall, Path: a.Path(), Err: err})
-	}
 }

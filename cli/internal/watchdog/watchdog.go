@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"eddy/actor"
+	"eddy/internal/alike"
 	"eddy/internal/text/logline"
 	"eddy/testbench"
 	"eddy/testbench/stored"
@@ -78,7 +79,9 @@ func collect(dir string, nodes []string) (problems []checker.Problem, findings [
 		}
 
 		for _, line := range recovered {
-			if text := "blocking call: " + line.describeRecovered(); !slices.Contains(findings, text) {
+			text := "blocking call: " + line.describeRecovered()
+			isAlike := func(other string) bool { return alike.WithoutNumbers(other) == alike.WithoutNumbers(text) }
+			if !slices.ContainsFunc(findings, isAlike) { // The actors of a node's links usually share their code.
 				findings = append(findings, text)
 			}
 		}
