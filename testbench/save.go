@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/text/redact"
 	"eddy/testbench/chart/latency"
 	"eddy/testbench/stored"
@@ -56,11 +57,8 @@ func (o *Outcome) saveManifest(sizes map[string]int64) error {
 	all := report.Meta{Targets: o.Meta.Targets}
 	hasResults := sizes != nil // There are none when a run begins.
 	if hasResults && report.MissedTargets(o.Results, all) > 0 {
-		heading := "Missed targets: "
-		if len(o.Meta.ChangedFlags) > 0 {
-			heading = "Missed targets, with flags that are not official: "
-		}
-		m.Warnings = append(m.Warnings, heading+strings.Join(report.Missed(o.Results, all), "; ")+".")
+		missed := runfiles.MissedTargets{Bounds: report.Missed(o.Results, all), Unofficial: len(o.Meta.ChangedFlags) > 0}
+		m.Warnings = append(m.Warnings, missed.Warning())
 	}
 
 	if o.History.HasLists() {

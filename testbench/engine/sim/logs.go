@@ -17,7 +17,6 @@ import (
 	"eddy/internal/actorkit/schedule"
 	"eddy/internal/text/loggap"
 	"eddy/internal/text/logtimes"
-	"eddy/internal/text/overload"
 	"eddy/testbench/internal/actorevents"
 	"eddy/testbench/stored"
 	"eddy/workload/report"
@@ -173,9 +172,7 @@ func (l confinedLog) Write(line []byte) (int, error) {
 
 // note collects the warnings and the waits in a line of a node's log, for the report.
 func (l *Logs) note(id string, line []byte) {
-	if bytes.Contains(line, []byte(overload.Event)) {
-		l.waits.Add(id, line)
-	}
+	l.waits.Add(id, line)
 	l.warned.Add(id, line)
 }
 

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"encoding/json"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -60,6 +61,8 @@ func (n *host) reportedEvent(e *hosted.Event) {
 		}
 	case actor.RecordPanic:
 		record.Err = &actor.PanicError{Value: e.Text, Place: e.Place}
+	case actor.RecordRestart:
+		record.Err = errors.New(e.Text)
 	}
 	n.run.actorEvents.Add(n.id, n.run.Now(), &record)
 }

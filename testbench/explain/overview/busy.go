@@ -7,8 +7,10 @@ import (
 
 	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/text/elide"
+	"eddy/internal/text/overload"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
+	"eddy/workload/report"
 )
 
 // pausedIn returns the time under load in which a fault had paused the node within a handler. A short handler may
@@ -66,6 +68,11 @@ func (s *Summary) bottleneck() string {
 	if a == nil {
 		return "No actor is a bottleneck: handlers take no virtual time without a service time," +
 			" such as --actor '**:service-time=1ms'."
+	}
+
+	if warning, blocks := (overload.Cause{Actor: a.Path}).FindBlocking(s.blocking); blocks && isBottleneck(a) {
+		return fmt.Sprintf("%s %s blocks: %s. Its handlers took %s of the time under load, and its messages waited %s"+
+			" at p99.", a.Node, elide.Name(a.Path), report.OneLine(warning), percent(a.Busy), timeline.Short(a.WaitP99))
 	}
 
 	busy := fmt.Sprintf("busy for %s of the time under load and %s of its busiest second",

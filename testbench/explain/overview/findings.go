@@ -18,7 +18,7 @@ import (
 func (s *Summary) standsOut(p *timeline.Printer) {
 	lines := s.findings()
 	if len(lines) == 0 && s.isFaulty() {
-		return // "Nothing" would contradict the verdict or the cause.
+		return // "Nothing" would contradict the verdict, the cause or a missed target.
 	}
 	if len(lines) == 0 {
 		lines = []string{"nothing"}
@@ -34,7 +34,7 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 // isFaulty reports whether the run's report has found anything wrong.
 func (s *Summary) isFaulty() bool {
 	hasFailed := s.Results != nil && s.Results.Verdict() != checker.Valid
-	return hasFailed || s.hasReportedCause()
+	return hasFailed || s.hasReportedCause() || s.missedTargets
 }
 
 func (s *Summary) hasReportedCause() bool { return s.Results != nil && s.Results.Cause != "" }
@@ -122,7 +122,11 @@ func (s *Summary) actorProblemLines() (lines []string) {
 			calls := report.Plural(int(a.unanswered), "call", "calls")
 			lines = append(lines, fmt.Sprintf("%s: %s to other actors timed out", name, calls))
 		}
-		if a.Restarts > 0 {
+		if a.Restarts == 1 && a.escalation != "" {
+			lines = append(lines, name+" restarted once, "+a.escalation)
+		} else if a.escalation != "" {
+			lines = append(lines, name+" restarted "+times(a.Restarts)+", for example "+a.escalation)
+		} else if a.Restarts > 0 {
 			lines = append(lines, name+" restarted "+times(a.Restarts))
 		}
 	}

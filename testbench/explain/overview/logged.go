@@ -6,12 +6,14 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"eddy/actor"
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/alike"
 	"eddy/internal/faults"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
 	"eddy/testbench/explain/timeline"
+	"eddy/testbench/internal/actorevents"
 	"eddy/testbench/internal/loggroup"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -32,10 +34,14 @@ type logLines struct {
 	others   loggroup.Groups // the program's other lines
 
 	messages messageCounts
+	blocking actorevents.Blocking
 	hasPanic bool
 }
 
-var recordKinds = trace.Kinds()
+// recordKinds lists the kinds of the runtime's lines that a trace records too. The watchdog writes only to the log.
+var recordKinds = slices.DeleteFunc(slices.Clone(trace.Kinds()), func(kind string) bool {
+	return kind == string(actor.RecordBlocked) || kind == string(actor.RecordBlockingCall)
+})
 
 // add takes the next line that is not a trace record.
 func (l *logLines) add(e *trace.Record) error {
@@ -46,6 +52,7 @@ func (l *logLines) add(e *trace.Record) error {
 	isPlain := e.Log.Kind == logline.Plain
 
 	if e.Log.Level >= logline.Warn {
+		l.blocking.Add(e.Raw)
 		isRecorded := !isPlain && slices.Contains(recordKinds, e.Kind) && logline.FromRuntime(e.Raw)
 		groups := &l.problems
 		if isRecorded {
@@ -79,6 +86,7 @@ func startOf(text string) string { return strings.Clone(text[:min(len(text), exa
 // addTo completes a summary. If the nodes were traced, it omits the lines that repeat records.
 func (l *logLines) addTo(s *Summary, traced bool) {
 	s.Logged = l.messages.sorted(traced)
+	s.blocking = l.blocking
 
 	s.problems = l.problems.Kinds()
 	if !traced {

@@ -23,11 +23,13 @@ import (
 	"eddy/internal/storedrun/ending"
 	"eddy/internal/storedrun/exits"
 	"eddy/internal/storedrun/model"
+	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/text/logline"
 	"eddy/internal/text/overload"
 	"eddy/testbench/cluster/sockets"
 	"eddy/testbench/explain/internal/effects"
 	"eddy/testbench/explain/timeline"
+	"eddy/testbench/internal/actorevents"
 	"eddy/testbench/internal/loggroup"
 	"eddy/trace"
 	"eddy/workload/checker"
@@ -76,7 +78,8 @@ type Summary struct {
 	// it does not repeat the cause, and does not call a failed run unremarkable.
 	Results *checker.Results `json:"-"`
 
-	isUnfinished bool // the run was interrupted, or is still running
+	isUnfinished  bool // the run was interrupted, or is still running
+	missedTargets bool
 
 	// Handlers breaks down handler time by actor and message type, with the most
 	// time under load first. BusiestType is the message type on which Busiest spent the
@@ -103,6 +106,7 @@ type Summary struct {
 	withoutArrival int              // the number of values that reached some node in a way that was not recognised
 	imbalance      string           // describes a shard that was much busier than the others
 	overloadCause  overload.Cause   // the most frequent reason for rejecting a request
+	blocking       []string         // the warnings about handlers that wait
 }
 
 // NodeSummary holds the metrics of one node.
@@ -152,6 +156,7 @@ type ActorSummary struct {
 	Timeouts int64 `json:"timeouts"`
 
 	unanswered int64         // the calls to other actors that timed out
+	escalation string        // see [actorevents.EscalationIn]
 	paused     time.Duration // the part of its busy time in which a fault had paused its node
 	working    float64       // Busy in the rest of the time
 }
@@ -203,7 +208,8 @@ type actorCount struct {
 	paused                             time.Duration   // the part of its busy time in which a fault had paused the node
 	byType                             handlerTimes
 	drops, restarts, retries, timeouts int64
-	unanswered                         int64 // calls to other actors that timed out
+	unanswered                         int64  // calls to other actors that timed out
+	escalation                         string // the first result of [actorevents.EscalationIn]
 }
 
 type linkKey struct{ src, dest string }
@@ -263,6 +269,7 @@ func Summarise(r *trace.Run) (*Summary, error) {
 		whyUntraced: model.WhyUntraced(r),
 		howToTrace:  model.HowToTrace(r),
 	}
+	s.missedTargets = len(runfiles.FindMissedTargets(m.Manifest.Warnings).Bounds) > 0
 
 	if _, err := m.Requests(); err != nil { // This reads the journal, which shows whether it is sampled.
 		return nil, err
@@ -464,6 +471,7 @@ func (c *counting) add(e *trace.Record) {
 		a.drops++
 	case trace.Restart:
 		a.restarts++
+		a.escalation = cmp.Or(a.escalation, actorevents.EscalationIn(e))
 	case trace.Retry:
 		n.Retries++
 		a.retries++
@@ -677,6 +685,7 @@ func (a *actorCount) merge(other *actorCount) {
 	a.retries += other.retries
 	a.timeouts += other.timeouts
 	a.unanswered += other.unanswered
+	a.escalation = cmp.Or(a.escalation, other.escalation)
 }
 
 func (a *actorCount) summary(node, path string, actors int, span time.Duration) ActorSummary {
@@ -703,6 +712,7 @@ func (a *actorCount) summary(node, path string, actors int, span time.Duration) 
 		Timeouts: a.timeouts,
 
 		unanswered: a.unanswered,
+		escalation: a.escalation,
 		paused:     a.paused,
 		working:    float64(a.work.Busy-a.paused) / float64(max(span-a.paused, 1)),
 	}

@@ -36,6 +36,7 @@ type valueFlow struct {
 	visits   []*visit             // in the order in which the value reached the actors
 	byActor  map[[2]string]*visit // by node and path
 	passers  map[[2]string]bool   // the actors that have passed the value to another one, whose record may come first
+	routes   *routes
 
 	lastRead map[string]time.Duration // for each node that has forgotten the value, the start of its last read with it
 }
@@ -75,6 +76,7 @@ func newValueFlow(v *ValueTrace, missing []Cause) *valueFlow {
 		listed:     make(map[string]bool),
 		byActor:    make(map[[2]string]*visit),
 		passers:    make(map[[2]string]bool),
+		routes:     newRoutes(v),
 		lastRead:   make(map[string]time.Duration),
 	}
 
@@ -115,6 +117,7 @@ func newValueFlow(v *ValueTrace, missing []Cause) *valueFlow {
 // add takes the next record, and reports whether the value first reaches an actor with it. isWanted is true if the
 // record's message is known to have the value, and isLearned is true if the record is the fact about the value.
 func (a *valueFlow) add(e *trace.Record, isWanted, isLearned bool) (isFirst bool) {
+	a.routes.add(e)
 	if e.Crossing() || e.Actor == model.RPC {
 		return false
 	}
@@ -245,12 +248,14 @@ const (
 	rankDeadEnd          // it passed the value to no one, or its last message with the value did not arrive
 	rankHolder           // it passed the value on, but also recorded it, so it could have sent it again
 	rankRelay            // it only passed the value to other actors, and may have left one out
-	rankUnrelated        // it delivered the value to another node, or it runs request handlers, which keep no state
+	rankUnrelated        // it serves the link to another node, or it runs request handlers, which keep no state
 )
 
 // rank returns the rank of an actor as a suspect for a cause.
 func (a *valueFlow) rank(v *visit, c *Cause) int {
 	switch {
+	case v.last.Node == c.Src && c.Dest != "" && !a.routes.mayServe(c.Src, v.last.Actor, c.Dest) && !v.learned:
+		return rankUnrelated
 	case v.last.Event == trace.Drop, v.last.Node == c.Node && v.learned, v.sent != nil && v.sent.Dest == c.Dest:
 		return rankAtLoss
 	case v.sent == nil && !a.passers[[2]string{v.last.Node, v.last.Actor}], v.sent != nil && !v.sent.Delivered:
@@ -277,12 +282,14 @@ func (a *valueFlow) suspects(c *Cause) []*visit {
 	return slices.DeleteFunc(slices.Clone(all), func(v *visit) bool { return a.rank(v, c) > a.rank(all[0], c) })
 }
 
-// conclude adds the actors at which a missing value stopped to the conclusion.
-func (a *valueFlow) conclude(s *Timeline) {
+// conclude adds the actors at which a missing value stopped to the conclusion. If records may be missing, the last one
+// with the value does not show where it stopped, unless that is a drop.
+func (a *valueFlow) conclude(s *Timeline, isPartial bool) {
 	var shown []*visit
 	for i := range a.missing {
 		for _, v := range a.suspects(&a.missing[i]) {
-			if len(shown) < suspectsShown && !slices.Contains(shown, v) {
+			isCertain := !isPartial || v.last.Event == trace.Drop
+			if isCertain && len(shown) < suspectsShown && !slices.Contains(shown, v) {
 				shown = append(shown, v)
 			}
 		}

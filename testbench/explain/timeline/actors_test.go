@@ -44,6 +44,23 @@ func TestTrailHasEveryMessageUntilTheTickThatNoLongerSendsTheValue(t *testing.T)
 	}
 }
 
+func TestTrailEndsOnlyAtADropIfRecordsMayBeMissing(t *testing.T) {
+	for kind, want := range map[string]bool{trace.Receive: false, trace.Drop: true} {
+		a := newValueFlow(&ValueTrace{Value: "77"}, []Cause{{Kind: NotSent}})
+		a.add(&trace.Record{Node: "n0", Actor: "set", Kind: kind, ID: []byte("n0:1.0")}, true, false)
+
+		var whole, partial Timeline
+		a.conclude(&whole, false)
+		a.conclude(&partial, true)
+		if len(whole.Conclusion) == 0 {
+			t.Errorf("after a %s, a whole trace has no conclusion", kind)
+		}
+		if got := len(partial.Conclusion) > 0; got != want {
+			t.Errorf("after a %s, the conclusion from a partial trace is %q", kind, partial.Conclusion)
+		}
+	}
+}
+
 func TestTrailNamesTheFilterForTheMessagesThatItOmits(t *testing.T) {
 	const filter = "--node n0 --actor 'my set' --between 1.000s.. lists all"
 	if _, text := trailAfter(1, 0, 3); !strings.Contains(text, filter) {

@@ -1,6 +1,7 @@
 package timeline_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -94,6 +95,28 @@ func TestListingMarksAllDeliveriesAfterAnExit(t *testing.T) {
 	}
 	const mark = "  RECEIVER EXITED"
 	expectPhrases(t, text.String(), "n0:1 gossip from n0"+mark, "c1/1 read from c1"+mark)
+}
+
+func TestListingCountsMostDeliveriesAfterAnExit(t *testing.T) {
+	messages := []string{`5 send 0 n2 n0 {"type":"hello"}`}
+	for i := 50; i < 80; i++ {
+		messages = append(messages,
+			fmt.Sprintf(`%d send %[1]d n0 n2 {"type":"gossip","message":%[1]d}`, i), fmt.Sprintf(`%d recv %[1]d n0 n2`, i))
+	}
+	r := withExit(t, `"after_first":true`, messages...)
+
+	for limit, want := range map[int]int{200: 5, 0: 30} {
+		var text strings.Builder
+		if err := timeline.List(&text, r, trace.Filter{Node: "n2"}, limit, false); err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Count(text.String(), "RECEIVER EXITED"); got != want {
+			t.Errorf("with the limit %d, %d deliveries are listed, want %d:\n%s", limit, got, want, &text)
+		}
+		if limit > 0 {
+			expectPhrases(t, text.String(), "n2 never read 25 more messages", "from 0.055 s to 0.079 s: --list 0 shows all")
+		}
+	}
 }
 
 func TestNodeThatDiedWhileHandlingAValueIsNotKnownToHaveIt(t *testing.T) {

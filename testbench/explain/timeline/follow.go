@@ -265,7 +265,11 @@ func (d *ValueTrace) timeline() (*Timeline, error) {
 	if err := s.addDelay(d); err != nil {
 		return nil, err
 	}
-	actors.conclude(s)
+	partial, err := d.model.Partial()
+	if err != nil {
+		return nil, err
+	}
+	actors.conclude(s, partial != "")
 
 	// If messages are known to carry the value, the steps have those that were lost, and the causes name them.
 	isUndetermined := func(c Cause) bool { return c.Kind == undetermined }

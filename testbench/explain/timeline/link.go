@@ -3,7 +3,6 @@ package timeline
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"eddy/actor"
@@ -22,7 +21,8 @@ type link struct {
 	retries   []numbers     // ranges that src retransmitted
 	acked     []numbers     // ranges that src considered acknowledged
 	received  []numbers     // ranges that dest considered received
-	failures  []failure     // failures of the actors involved
+	failures  []failure     // the drops of the value, and the failures of actors that had it
+	isPartial bool          // records may be missing, so the absence of one proves nothing
 	reset     time.Duration // when one end last forgot the other, which invalidates earlier sequence numbers
 }
 
@@ -47,18 +47,28 @@ func readLink(r *trace.Run, v *absence, src, dest string) (*link, error) {
 	if r.Untraced() { // All records would be made from the journal, which has no states or failures.
 		return l, nil
 	}
-	_, err := r.Records(func(e *trace.Record) error {
+	partial, err := v.model.Partial()
+	if err != nil {
+		return nil, err
+	}
+	l.isPartial = partial != ""
+
+	flow := newValueFlow(v.ValueTrace, nil)
+	_, err = r.Records(func(e *trace.Record) error {
 		if e.Node != src && e.Node != dest {
 			return nil
 		}
+
+		flow.add(e, false, false)
 		switch e.Kind {
 		case trace.State, trace.Retry:
 			l.addState(e)
 		case trace.Drop, trace.Panic, trace.Restart, trace.Escalate:
-			l.addFailure(e)
+			l.addFailure(e, flow)
 		}
 		return nil
 	})
+	l.selectFailures(flow)
 
 	if i := slices.IndexFunc(l.transfers, func(t Transfer) bool { return t.Sent >= l.reset }); i > 0 {
 		l.transfers = l.transfers[i:]
@@ -94,51 +104,6 @@ func (l *link) addState(e *trace.Record) {
 	case e.About == actor.FactHas && byDest:
 		l.received = append(l.received, n)
 	}
-}
-
-// failuresShown is the maximum number of actor failures that are listed.
-const failuresShown = 4
-
-// addFailure records the failure of an actor on either node, unless the actor
-// serves a different link.
-func (l *link) addFailure(e *trace.Record) {
-	other := l.dest
-	if e.Node == l.dest {
-		other = l.src
-	}
-	if peer := linkPeer(e.Actor); peer != "" && peer != other {
-		return
-	}
-
-	what := fmt.Sprintf("%s %s: %s %s", e.Node, e.Actor, e.Kind, e.Words())
-	if e.Kind == trace.Drop {
-		what = fmt.Sprintf("%s %s dropped a message, because %s,", e.Node, e.Actor, e.Words())
-	}
-
-	if i := slices.IndexFunc(l.failures, func(f failure) bool { return f.what == what }); i >= 0 {
-		l.failures[i].count++
-	} else if len(l.failures) < failuresShown {
-		l.failures = append(l.failures, failure{what: what, first: e.At, count: 1})
-	}
-}
-
-// failure counts the equal failures of one actor.
-type failure struct {
-	what  string
-	first time.Duration
-	count int
-}
-
-func (l *link) describeFailures() string {
-	var parts []string
-	for _, f := range l.failures {
-		when := "at"
-		if f.count > 1 {
-			when = report.Grouped(f.count) + " times from"
-		}
-		parts = append(parts, fmt.Sprintf("%s %s %s", f.what, when, report.Seconds(f.first)))
-	}
-	return strings.Join(parts, "; ")
 }
 
 // claims proposes the reasons why the receiver does not have the value. next is the node to which the receiver would
@@ -429,9 +394,12 @@ func (l *link) whyNotRetransmitted(first, last Transfer) (Kind, string) {
 	}
 	if i := slices.IndexFunc(l.acked, covers); i >= 0 {
 		n := l.acked[i]
-		return AssumedAcked, fmt.Sprintf(
-			"%s %s treated everything up to number %d as acknowledged at %s, when %s had received %s",
-			number, l.src, n.last, report.Seconds(n.at), l.dest, l.receivedBy(n.at))
+		text := fmt.Sprintf("%s %s treated everything up to number %d as acknowledged at %s",
+			number, l.src, n.last, report.Seconds(n.at))
+		if !l.isPartial {
+			text += fmt.Sprintf(", when %s had received %s", l.dest, l.receivedBy(n.at))
+		}
+		return AssumedAcked, text
 	}
 	if i := slices.IndexFunc(l.retries, skips); i >= 0 {
 		n := l.retries[i]
@@ -468,7 +436,7 @@ func (l *link) describeMentions(later []Transfer) string {
 // lastRetryBefore returns the link's last retransmission if it preceded the
 // lost transfer and was never acknowledged. Otherwise it returns nil.
 func (l *link) lastRetryBefore(lost Transfer) *numbers {
-	if len(l.retries) == 0 {
+	if len(l.retries) == 0 || l.isPartial {
 		return nil
 	}
 

@@ -30,10 +30,12 @@ import (
 //
 // If raw is true, it writes the records as they appear in the logs, with their seconds since the start, and the faults
 // that match the filter. Otherwise it puts a message before its effects, folds a run of similar records into one line,
-// marks lost messages, and shows the faults between the records whatever their type.
+// marks lost messages, and shows the faults between the records whatever their type. If there is a limit, it only counts
+// most of the messages that were delivered to a node after its exit.
 func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error {
 	out := bufio.NewWriter(w)
 	l := &listing{w: out, p: NewPrinter(out), model: model.Open(r), filter: f, limit: limit, raw: raw}
+	l.unread = make(map[string]*unread)
 	l.lines = newFolder(r.Inferred(), l.print)
 	foundFault := l.prepareFaults()
 
@@ -47,6 +49,7 @@ func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error 
 		l.p.Line("%s", noMatch(f, r, l.model.Faults))
 	}
 	l.faultsUpTo(faults.Forever)
+	l.writeAllUnread()
 	if !raw {
 		l.writeNotes()
 	}
@@ -64,8 +67,9 @@ type listing struct {
 
 	lines  *folder
 	faults faultLines
-	lost   losses // nil until it is needed
-	failed error  // an error of writing a fault as JSON
+	lost   losses             // nil until it is needed
+	unread map[string]*unread // by node, the deliveries since its exit
+	failed error              // an error of writing a fault as JSON
 
 	shown int // the number of lines, including those beyond the limit
 	more  int // the number of lines beyond the limit
@@ -216,13 +220,13 @@ func (l *listing) addUntimed(e *trace.Record) {
 // print writes a line of text, after the faults that precede it.
 func (l *listing) print(line *entry) {
 	l.faultsUpTo(line.At)
-	if !l.count() {
+	l.markLost(&line.Step)
+	if l.foldsUnread(line) || !l.count() {
 		return
 	}
 
 	l.hasInferred = l.hasInferred || line.timing == logline.Inferred
 	l.hasUntimed = l.hasUntimed || line.timing == logline.Untimed
-	l.markLost(&line.Step)
 	l.p.Line("%s", line.String())
 }
 

@@ -18,7 +18,6 @@ import (
 	"eddy/internal/actorkit/panicsite"
 	"eddy/internal/text/elide"
 	"eddy/internal/text/logline"
-	"eddy/internal/text/overload"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -38,7 +37,7 @@ type key struct {
 // tally counts the events of one kind at one actor.
 type tally struct {
 	key
-	text    string        // value of the first panic
+	text    string        // value of the first panic, or the first result of [escalation] for a restart
 	first   time.Duration // time of the first event; valid if timed is set
 	timed   bool
 	count   int
@@ -98,7 +97,11 @@ func (l *Log) Add(node string, at time.Duration, r *actor.Record) {
 			}
 		}
 	case actor.RecordRestart:
-		l.tallyAt(k, at).count++
+		t := l.tallyAt(k, at)
+		t.count++
+		if t.text == "" && r.Err != nil {
+			t.text = escalation(r.Path, r.Err.Error())
+		}
 	case actor.RecordRejected:
 		// A mailbox reports its 1st, 2nd, 4th rejection and so on, so only its counter has the exact number.
 		t := l.tallyAt(k, at)
@@ -118,10 +121,13 @@ func (l *Log) addLine(e *trace.Record) {
 	}
 
 	r := actor.Record{Kind: actor.RecordKind(e.Kind), Path: e.Actor, Count: e.Count}
-	if r.Kind == actor.RecordPanic {
+	switch r.Kind {
+	case actor.RecordPanic:
 		if panicked := parsePanic(e.Words(), e.Raw); panicked != nil {
 			r.Err = panicked
 		}
+	case actor.RecordRestart:
+		r.Err = errors.New(errorIn(e.Raw))
 	}
 	l.Add(e.Node, e.At, &r)
 }
@@ -165,9 +171,7 @@ func InRun(dir string) []string {
 	var warnings Warnings
 	_ = run.EachLogLine(func(e *trace.Record) error {
 		warnings.Add(e.Node, e.Raw)
-		if e.Kind == overload.Event {
-			waits.Add(e.Node, e.Raw)
-		}
+		waits.Add(e.Node, e.Raw)
 		l.addLine(e)
 		return nil
 	})
@@ -209,8 +213,8 @@ func (l *Log) Lines() (lines []string) {
 	}
 
 	if all := talliesOf(actor.RecordRestart, ""); len(all) > 0 {
-		lines = append(lines, fmt.Sprintf("%s, in which an actor loses its state: %s.",
-			total(all, "restart", "restarts"), byActor(all)))
+		lines = append(lines, fmt.Sprintf("%s, in which an actor loses its state: %s.%s",
+			total(all, "restart", "restarts"), byActor(all), firstEscalation(all)))
 	}
 	if all := talliesOf(actor.RecordRejected, ""); len(all) > 0 {
 		slices.SortStableFunc(all, func(a, b *tally) int { return cmp.Compare(b.count, a.count) })
@@ -222,6 +226,18 @@ func (l *Log) Lines() (lines []string) {
 		lines[i] = report.OneLine(line)
 	}
 	return lines
+}
+
+// firstEscalation returns sentences about the first of the actors that restarted because of a child, or "".
+func firstEscalation(restarts []*tally) string {
+	i := slices.IndexFunc(restarts, func(t *tally) bool { return t.text != "" })
+	if i < 0 {
+		return ""
+	}
+
+	t := restarts[i]
+	return fmt.Sprintf(" On %s, %s restarted %s. The child's options actor.Restarts and actor.EndsAlone change that.",
+		t.node, elide.Name(t.path), t.text)
 }
 
 // total returns the sum of the counts, with a noun.

@@ -1,6 +1,7 @@
 package actorevents
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -9,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"eddy/actor"
+	"eddy/internal/text/elide"
 	"eddy/internal/text/logline"
 	"eddy/internal/text/overload"
 	"eddy/trace"
@@ -22,10 +25,39 @@ type Waits struct {
 	longest time.Duration
 	node    string
 	cause   overload.Cause
+
+	blocking Blocking
 }
 
-// Add adds a line of a node's log. It ignores lines other than the warning about overload.
+// Blocking collects the first warnings about handlers that wait, for [overload.Cause.Advice].
+type Blocking []string
+
+// blockingMax limits the length of a [Blocking].
+const blockingMax = 256
+
+// Add adds a line of a node's log. It ignores other lines than such a warning.
+func (b *Blocking) Add(line []byte) {
+	if len(*b) == blockingMax || !bytes.Contains(line, []byte(actor.RecordBlockingCall)) {
+		return
+	}
+	if fieldText(line, "event") != string(actor.RecordBlockingCall) || !logline.FromRuntime(line) {
+		return
+	}
+
+	// The order does not depend on that of the lines, so that a stored run has the same report as its simulation.
+	text := elide.Line(errorIn(line))
+	if i, found := slices.BinarySearch(*b, text); !found {
+		*b = slices.Insert(*b, i, text)
+	}
+}
+
+// Add adds a line of a node's log. It ignores lines other than the warnings about overload and blocking calls.
 func (w *Waits) Add(node string, line []byte) {
+	w.blocking.Add(line)
+	if !bytes.Contains(line, []byte(overload.Event)) {
+		return
+	}
+
 	var warning struct {
 		Event, Reason string
 		Waited        time.Duration `json:"waited_ns"`
@@ -69,5 +101,5 @@ func (w *Waits) Lines() []string {
 	if len(others) > 0 {
 		text += " It also waited on " + strings.Join(others, ", ") + "."
 	}
-	return []string{report.OneLine(text + " Remedy: " + w.cause.Remedy() + ".")}
+	return []string{report.OneLine(text + " " + w.cause.Advice(w.blocking))}
 }

@@ -53,6 +53,12 @@ func (w *Warnings) Add(node string, line []byte) {
 	switch actor.RecordKind(kind) {
 	case actor.RecordPanic, actor.RecordRestart, actor.RecordRejected:
 		groups = &w.counted
+	case actor.RecordBlockingCall:
+		// The error is a complete message, and each call in the source is a kind of its own.
+		text := errorIn(line)
+		site := strings.TrimPrefix(text, overload.Blocks(fieldText(line, "actor")))
+		groups.Add(level, []byte(site), loggroup.OnNode(node), func(x *loggroup.Example) { x.Text = elide.Line(text) })
+		return
 	}
 	groups.Add(level, []byte(kind), loggroup.OnNode(node), func(example *loggroup.Example) {
 		example.Text = elide.Line(event + detailsOf(line))

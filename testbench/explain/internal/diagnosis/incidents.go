@@ -9,9 +9,11 @@ import (
 
 	"eddy/internal/alike"
 	"eddy/internal/text/english"
+	"eddy/internal/text/logline"
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/logs"
+	"eddy/testbench/internal/actorevents"
 	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -35,6 +37,8 @@ type Incident struct {
 	always bool
 	// opens is set for a crash or a panic that may begin the explanation, even if it came after the cause.
 	opens bool
+	// follows is set if the incident is about something else than the failure, so it never precedes the explanation.
+	follows bool
 }
 
 // inAddition joins two sentences without claiming a connection between them.
@@ -83,7 +87,7 @@ func (e *Explanation) addIncidents() {
 			text += " The violation was that " + i.text
 		case i.At > d.Symptom.At && !i.always:
 			continue
-		case i.At > began, i.At == claim.Forever:
+		case i.At > began, i.At == claim.Forever, i.follows:
 			after = append(after, i.text)
 		default:
 			before = append(before, i.text)
@@ -254,11 +258,12 @@ func (e *Explanation) exitIncident(s *claim.Stop) Incident {
 func (d *diagnosis) repetitionIncidents() (all []Incident) {
 	if c := d.circulation; c != nil {
 		all = append(all, Incident{
-			Kind: "circulation",
-			At:   c.at,
-			text: c.text,
-			core: c.text,
-			stop: "the copies of that value",
+			Kind:    "circulation",
+			At:      c.at,
+			text:    c.text,
+			core:    c.text,
+			stop:    "the copies of that value",
+			follows: d.isLoss(),
 		})
 	} else if text := d.out.Run.Runaway; text != "" {
 		all = append(all, Incident{Kind: "runaway", At: claim.Forever, always: true, text: d.runaway(), core: text})
@@ -343,18 +348,24 @@ func (d *diagnosis) panics(cause *claim.Claim) (all []Incident) {
 // restartsShown is the number of restarted actors that an explanation names for one node.
 const restartsShown = 3
 
-// restarts returns a sentence about the actors of a node that restarted before the failure became visible, or "" if the
-// trace has no such records. Supervisors come first, because their restarts discard the most state.
+// restarts returns a sentence about the actors of a node that restarted before the failure became visible, or "" if its
+// log has no such lines. Supervisors come first, because their restarts discard the most state.
 func (d *diagnosis) restarts(node string) string {
 	var paths []string
 	times := make(map[string][]time.Duration)
+	escalation := ""
 
-	_, err := d.Run.Records(func(e *trace.Record) error {
-		if e.Kind == trace.Restart && e.Node == node && e.At <= d.Symptom.At {
-			if times[e.Actor] == nil {
-				paths = append(paths, e.Actor)
-			}
-			times[e.Actor] = append(times[e.Actor], e.At)
+	err := d.Run.EachLogLine(func(e *trace.Record) error {
+		if e.Kind != trace.Restart || e.Node != node || e.At > d.Symptom.At || !logline.FromRuntime(e.Raw) {
+			return nil
+		}
+
+		if times[e.Actor] == nil {
+			paths = append(paths, e.Actor)
+		}
+		times[e.Actor] = append(times[e.Actor], e.At)
+		if reason := actorevents.EscalationIn(e); reason != "" && escalation == "" {
+			escalation = fmt.Sprintf(" The actor %s restarted %s.", e.Actor, reason)
 		}
 		return nil
 	})
@@ -374,7 +385,7 @@ func (d *diagnosis) restarts(node string) string {
 		}
 		parts = append(parts, part)
 	}
-	return fmt.Sprintf(" Restarts on %s discarded the state of %s.", node, english.And(parts))
+	return fmt.Sprintf(" Restarts on %s discarded the state of %s.", node, english.And(parts)) + escalation
 }
 
 // stoppedBesides returns the other nodes that stopped in the same way, except those whose stop an explanation already

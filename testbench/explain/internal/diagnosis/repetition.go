@@ -33,6 +33,7 @@ const (
 
 	// A run is not searched for other causes if a value circulates in more than circulationMessagesMax messages, or if
 	// the nodes never stop sending and have sent more than runawayMessagesMax. Each cause would read all of them again.
+	// A lost value is followed in a run of any size, because more messages do not explain why one is missing.
 	circulationMessagesMax = 100_000
 	runawayMessagesMax     = 1_000_000
 )
@@ -145,10 +146,10 @@ func valueIn(body []byte) string {
 }
 
 // flood describes the traffic of a run that has too many messages to be searched for other causes. It returns nil for
-// other runs.
+// other runs, and for a lost value.
 func (d *diagnosis) flood() *claim.Claim {
 	switch net := d.out.Results.Net; {
-	case net == nil:
+	case net == nil, d.isLoss():
 	case d.circulation != nil && net.Servers.MsgCount > circulationMessagesMax:
 		return &d.circulatingValue()[0]
 	case d.out.Run.Runaway != "" && net.Servers.MsgCount > runawayMessagesMax:

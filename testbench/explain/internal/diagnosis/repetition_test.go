@@ -38,9 +38,23 @@ func TestValueCirculatesOnlyIfItsSenderKeepsReceivingIt(t *testing.T) {
 		exchange("n0 n1", "n1 n0")...)...)
 	explained(t, afterLoss).hasOrder("*")
 	flood := missingOnN2(t, exchange("n0 n1", "n1 n0")...)
-	flood.Results.Net = &checker.Net{Servers: checker.NetFigures{MsgCount: circulationMessagesMax + 1}}
-	explained(t, flood).claims("flood", claim.Miscounted).hasOrder("*").follows("c2/1").
-		states("n0", "20", "n1", "1 request", uncheckedLink, "7", "n0", "0.002 s", "n2", "60.000 s")
+	explained(t, flood).hasOrder("*, circulation").states("7", "n0", "0.002 s", "n2", "20", "1 request")
+}
+
+func TestLostValueIsFollowedThroughAFloodOfAnother(t *testing.T) {
+	messages := []string{
+		`3 send 3 n0 n2 {"type":"gossip","message":7}`, `3 lost 3 n0 n2 "partition"`,
+		`4 send 4 c2 n0 {"type":"broadcast","message":8,"msg_id":2}`, `4 recv 4 c2 n0`,
+	}
+	for i := range 4 * circulationCopies {
+		link := []string{"n0 n1", "n1 n0"}[i%2]
+		messages = append(messages,
+			fmt.Sprintf(`5 send %d %s {"type":"gossip","message":8}`, 10+i, link), fmt.Sprintf(`5 recv %d %s`, 10+i, link))
+	}
+
+	out := missingOnN2(t, messages...)
+	out.Results.Net = &checker.Net{Servers: checker.NetFigures{MsgCount: circulationMessagesMax + 1}}
+	explained(t, out).claims("lost value", claim.LostMessage).hasOrder("*, circulation").follows("7")
 }
 
 func TestNodeWhoseOutputIsIgnoredMayHaveSentTheValue(t *testing.T) {
@@ -58,18 +72,14 @@ func TestNodeWhoseOutputIsIgnoredMayHaveSentTheValue(t *testing.T) {
 	r.expect("claim has the time of the error", strings.Contains(r.Cause.Text, "20.000 s"), true)
 }
 
-func TestHugeRunawayIsNotSearched(t *testing.T) {
+func TestHugeRunawayIsSearchedOnlyForALostValue(t *testing.T) {
 	out := missingOnN2(t, `3 send 3 n0 n2 {"type":"gossip","message":7}`, `3 lost 3 n0 n2 "partition"`)
 	out.Run.Runaway = "nodes never stop sending"
-	for count, searched := range map[int]bool{runawayMessagesMax: true, runawayMessagesMax + 1: false} {
-		out.Results.Net = &checker.Net{Servers: checker.NetFigures{MsgCount: count}}
-		r := explained(t, out).states(out.Run.Runaway)
-		if searched {
-			r.claims("lost value", claim.LostMessage).hasOrder("*, runaway")
-		} else {
-			r.claims("flood", claim.Miscounted).hasOrder("*")
-		}
-	}
+	out.Results.Net = &checker.Net{Servers: checker.NetFigures{MsgCount: runawayMessagesMax + 1}}
+	explained(t, out).states(out.Run.Runaway).claims("lost value", claim.LostMessage).hasOrder("*, runaway")
+
+	out.Results.Witnesses = nil
+	explained(t, out).states(out.Run.Runaway).claims("flood", claim.Miscounted).hasOrder("*")
 }
 
 func TestRunawayNamesItsMostRepeatedMessage(t *testing.T) {
