@@ -14,6 +14,7 @@ import (
 	"eddy/internal/storedrun/ending"
 	"eddy/internal/text/redact"
 	"eddy/testbench/explain/overview"
+	"eddy/testbench/explain/timeline"
 	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -31,7 +32,15 @@ func (c *traceCommand) runSummary(to io.Writer, run *trace.Run, args []string, w
 	if run.Dir != "" && !c.json {
 		s.Results = rundir.Results(c.program, args[0], run.Dir)
 	}
-	return command.Print(to, c.json, namedSummary{nameRun(args, run), s})
+
+	named := namedSummary{Run: nameRun(args, run), Summary: s}
+	if s.Results != nil {
+		named.targets, err = describeMissedTargets(run, s)
+		if err != nil {
+			return err
+		}
+	}
+	return command.Print(to, c.json, named)
 }
 
 // runName identifies the run that eddy trace has read, which may be older than the last one that the user has seen.
@@ -68,15 +77,34 @@ func nameRun(paths []string, run *trace.Run) runName {
 // pathsNamed is the number of log files that the heading of a summary lists.
 const pathsNamed = 3
 
-// namedSummary is a summary that begins with the conclusion of its run's report, and with the name of the run.
+// namedSummary is a summary that begins with whatever made its run fail, and with the name of the run.
 type namedSummary struct {
 	Run runName `json:"run"`
 	*overview.Summary
+
+	targets []string // the lines about missed targets
+}
+
+// writeConclusion writes the conclusion of the run's report, and the targets that the run has missed. Those come first
+// if nothing else is wrong.
+func (s namedSummary) writeConclusion(w io.Writer) error {
+	writeTargets := func() error {
+		p := timeline.NewPrinter(w)
+		for _, line := range s.targets {
+			p.Line("%s", line)
+		}
+		return p.Err()
+	}
+
+	if report.ExitStatus(*s.Results) == 0 {
+		return errors.Join(writeTargets(), report.Conclusion(w, *s.Results))
+	}
+	return errors.Join(report.Conclusion(w, *s.Results), writeTargets())
 }
 
 func (s namedSummary) WriteText(w io.Writer) error {
 	if s.Results != nil {
-		if err := report.Conclusion(w, *s.Results); err != nil {
+		if err := s.writeConclusion(w); err != nil {
 			return err
 		}
 	}

@@ -9,6 +9,10 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/internal/test/eddytest"
+	"eddy/testbench/explain/overview"
+	"eddy/testbench/stored"
+	"eddy/trace"
+	"eddy/workload/checker"
 )
 
 func TestSummaryBeginsWithTheVerdictAndTheNameOfItsRun(t *testing.T) {
@@ -81,6 +85,39 @@ func TestSummaryOfAnInvalidRunHasTheVerdictAndTheCauseOfItsReport(t *testing.T) 
 			eddytest.ExpectNone(t, summary, `What stands out nothing|does not show why|value \d+ is missing on n\d: `)
 		})
 	}
+}
+
+func TestSummaryBeginsWithTheMissedTargets(t *testing.T) {
+	t.Parallel()
+	store := t.TempDir()
+	command := "sim broadcast --challenge 3d --time-limit 2 --rate 10 --latency 500 --seed 1 --no-actor-checks --store"
+	eddytest.Run(t, cmdline.With(strings.Fields(command), store)...)
+
+	summary := eddytest.Output(t, "trace --store", store)
+	eddytest.ExpectMatches(t, summary,
+		`^TARGETS MISSED, with flags that are not official: .*max stable latency < 600 ms, but it was [\d,]+ ms`,
+		`The slowest value is \d+ .* passed in flight, over \d hops.* VALID: `)
+	eddytest.ExpectNone(t, summary, `What stands out nothing`)
+}
+
+func TestMissedTargetForMessagesNamesTheirCommonestType(t *testing.T) {
+	t.Parallel()
+	run := &trace.Run{Dir: t.TempDir()}
+	made := stored.Manifest{Warnings: []string{"Missed targets: server messages per op < 30."}}
+	if err := made.Write(run.Dir); err != nil {
+		t.Fatal(err)
+	}
+
+	lines, err := describeMissedTargets(run, &overview.Summary{
+		Results:  &checker.Results{Valid: checker.Valid},
+		Messages: 500,
+		Types:    []overview.Traffic{{Type: "sync", Messages: 400, PerOp: 40}, {Type: "ack", Messages: 100, PerOp: 10}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	eddytest.ExpectMatches(t, strings.Join(lines, " "),
+		`^TARGETS MISSED: server messages per op < 30\. The commonest type of message is sync: 400 of 500, or 40 per op`)
 }
 
 func TestSummaryOfChallenge3dFitsAScreen(t *testing.T) {
