@@ -86,8 +86,8 @@ func (w *watchdog) identify(c sampledCall) *kernel.Event {
 	return blockingEvent(caller, "calls "+c.name+goroutine.At(c.site.position), c.remedy)
 }
 
-// waitProbe finds out which of the actors with a backlog stay in one handler for waitMin. The stack cannot show that: it
-// has the argument of time.Sleep only if the compiler has kept it there.
+// waitProbe finds out which of the actors with a backlog stay in one handler for waitMin. The stack cannot show that:
+// it has the argument of time.Sleep only if the compiler has kept it there.
 type waitProbe struct {
 	due      <-chan time.Time // nil if there is no probe
 	actors   []*kernel.Actor

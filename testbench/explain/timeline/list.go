@@ -30,8 +30,8 @@ import (
 //
 // If raw is true, it writes the records as they appear in the logs, with their seconds since the start, and the faults
 // that match the filter. Otherwise it puts a message before its effects, folds a run of similar records into one line,
-// marks lost messages, and shows the faults between the records whatever their type. If there is a limit, it only counts
-// most of the messages that were delivered to a node after its exit.
+// marks lost messages, and shows the faults between the records whatever their type. If there is a limit, it only
+// counts most of the messages that were delivered to a node after its exit.
 func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error {
 	out := bufio.NewWriter(w)
 	l := &listing{w: out, p: NewPrinter(out), model: model.Open(r), filter: f, limit: limit, raw: raw}
