@@ -210,7 +210,9 @@ func requireOneRun(p *program.Program, path string, run *storedrun.Run) error {
 		return fmt.Errorf("this is a store of runs: specify one of them, such as %s", latest)
 	}
 
-	if histories := glob.In(run.Dir, "*/history.*"); len(histories) > 0 {
+	// A run may contain another one, such as its traced rerun.
+	isRun := run.HistoryFile != "" || run.Meta.Engine != ""
+	if histories := glob.In(run.Dir, "*/history.*"); len(histories) > 0 && !isRun {
 		last := filepath.Base(filepath.Dir(histories[len(histories)-1]))
 		return fmt.Errorf("this is a directory of runs: specify one of them, such as %s",
 			shell.Quote(filepath.Join(path, last)))

@@ -37,7 +37,9 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/actorkit/hosted"
 	"eddy/internal/actorkit/orders"
+	"eddy/internal/storedrun/ending"
 	"eddy/internal/text/enginename"
 	"eddy/testbench"
 	"eddy/testbench/cluster/network"
@@ -204,7 +206,8 @@ func CollectLess(o *testbench.Options) {
 
 // Record is like [Run], but also writes the history, messages, results and latency chart to dir, which must have
 // been created by [stored.NewRunDir]. It ignores config.Recorder. If wrap is not nil, it is used to wrap the
-// recorder that writes the files.
+// recorder that writes the files. Until Record returns, the run counts as running, or as interrupted if the process has
+// been killed.
 //
 // The files contain no real timestamps. Each file is written by one goroutine from one channel, so its contents do
 // not depend on goroutine scheduling.
@@ -212,6 +215,12 @@ func Record(
 	dir string, options testbench.Options, config Config, wrap func(testbench.Recorder) testbench.Recorder,
 ) testbench.Outcome {
 	config.Meta.Dir = dir
+	config.Meta.Engine = enginename.Simulator
+	defer ending.MarkRunning(dir)()
+	if err := testbench.BeginAt(options, config.Meta, hosted.Epoch); err != nil {
+		return testbench.Outcome{Options: options, Meta: config.Meta, Err: err}
+	}
+
 	recording, err := stored.NewRecording(dir, options.StoreBytesMax)
 	if err != nil {
 		return testbench.Outcome{Options: options, Meta: config.Meta, Err: err}
