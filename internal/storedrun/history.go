@@ -17,6 +17,8 @@ type loadedHistory struct {
 	warnings []string // the assumptions that were needed to read it
 	isCut    bool     // later operations may be missing
 	err      error
+
+	malformed []malformedReply // the replies that the errors of a test of Maelstrom quote
 }
 
 // UseHistory makes the run use h instead of reading its history. A nil h means that Maelstrom has written none.
@@ -24,7 +26,8 @@ func (r *Run) UseHistory(h history.History) {
 	r.HistoryFile = ""
 	if h != nil {
 		r.HistoryFile = filepath.Join(r.Dir, jepsenstore.HistoryFile)
-		r.history = &loadedHistory{ops: r.asEddyRecords(h)}
+		r.history = &loadedHistory{ops: h}
+		r.asEddyRecords(r.history)
 	}
 }
 
@@ -55,7 +58,7 @@ func (r *Run) readHistory() *loadedHistory {
 			state = "Maelstrom is still running"
 		}
 		h.warnings = []string{state + ", so the operations are from its log, with times in whole milliseconds, " +
-			"and the messages are missing. Some operations were still pending, so values may appear to be lost."}
+			"and the messages are missing. " + pendingClause(h.ops) + ", so values may appear to be lost."}
 	case r.HistoryFile == "":
 		h.err = fmt.Errorf("%s has no history: expected history.jsonl, history.edn or history.txt", r.Dir)
 	case r.wholeLists:
@@ -72,17 +75,36 @@ func (r *Run) readHistory() *loadedHistory {
 		h.err = nil
 	}
 
-	h.ops = r.asEddyRecords(h.ops)
+	r.asEddyRecords(h)
 	r.history = h
 	return h
 }
 
+// pendingClause says what is missing from the history of an unfinished test.
+func pendingClause(h history.History) string {
+	open := 0
+	for i := range h {
+		switch {
+		case h[i].Process == history.Nemesis:
+		case h[i].Type == history.Invoke:
+			open++
+		default:
+			open--
+		}
+	}
+
+	if open > 0 {
+		return "Some operations were still pending"
+	}
+	return "Later operations are missing"
+}
+
 // asEddyRecords gives the operations of a test of Maelstrom the errors and outcomes that Eddy's clients would record.
-func (r *Run) asEddyRecords(h history.History) history.History {
+func (r *Run) asEddyRecords(h *loadedHistory) {
 	w, err := r.Options.Workloads.Named(r.Options.Workload)
 	if err != nil || r.test == nil || r.Meta.Engine != Engine {
-		return h
+		return
 	}
-	rewordErrors(w, h)
-	return w.MarkAltered(h)
+	h.malformed = rewordErrors(w, h.ops)
+	h.ops = w.MarkAltered(h.ops)
 }

@@ -12,6 +12,7 @@ import (
 	"eddy/internal/storedrun/jepsenstore"
 	"eddy/internal/storedrun/model"
 	"eddy/internal/text/loggap"
+	"eddy/testbench/cluster"
 	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -32,6 +33,18 @@ func EndingWarnings(dir string) []string {
 		return []string{subject + ", so it has no verdict, and no messages: Maelstrom stores them only at the end."}
 	}
 	return []string{subject + ", so its files are incomplete."}
+}
+
+// MalformedWarnings returns the warnings about the malformed replies in an unfinished test of Maelstrom, whose
+// converted files are in dir. Such a test has no messages in which a view could show them.
+func MalformedWarnings(dir string) []string {
+	made, _, _ := stored.ReadManifest(dir) // A manifest that cannot be read has no warnings.
+	if made.Engine != Engine || !made.Interrupted {
+		return nil
+	}
+
+	isOther := func(warning string) bool { return !strings.Contains(warning, cluster.KindMalformedReply) }
+	return slices.DeleteFunc(made.Warnings, isOther)
 }
 
 // MissingFromTrace returns a warning for each kind of evidence that is missing from the files of a run.

@@ -3,6 +3,7 @@ package storedrun
 import (
 	"errors"
 	"strings"
+	"time"
 
 	"eddy/internal/lazy"
 	"eddy/internal/text/jsontext"
@@ -31,8 +32,17 @@ func complete(w *workload.Workload, request []byte, r workload.Reply) (done work
 var malformedResponse = lazy.Regexp(`(?s)^indeterminate: Malformed RPC response\..*?\n\n(.*?)\n\n` +
 	`.*? instead received\n\n(.*?)\n\n`)
 
-// rewordErrors replaces these exceptions in a history with the errors of Eddy's clients, because reports quote them.
-func rewordErrors(w *workload.Workload, h history.History) {
+// malformedReply is a reply for which Maelstrom has thrown that exception.
+type malformedReply struct {
+	at      time.Duration
+	process int
+	request string // the type of the request
+	done    workload.Completion
+}
+
+// rewordErrors replaces these exceptions in a history with the errors of Eddy's clients, because reports quote them. It
+// returns their replies.
+func rewordErrors(w *workload.Workload, h history.History) (replies []malformedReply) {
 	for i := range h {
 		text, _ := jsontext.Text(h[i].Error)
 		found := malformedResponse().FindStringSubmatch(text)
@@ -47,6 +57,18 @@ func rewordErrors(w *workload.Workload, h history.History) {
 		}
 		if done := complete(w, request, workload.ParseReply(reply)); done.Malformed != nil {
 			h[i].Error = done.Error
+			replies = append(replies, malformedReply{h[i].Time, h[i].Process, workload.ParseReply(request).Type, done})
+		}
+	}
+	return replies
+}
+
+// addMalformed reviews the malformed replies that the history quotes, for a test without checked messages.
+func (v *review) addMalformed(replies []malformedReply, nodeOf func(process int) string) {
+	for _, reply := range replies {
+		if n := v.Cluster.ByID[nodeOf(reply.process)]; n != nil {
+			add := func() { v.Cluster.Findings.AddReply(n, reply.request, reply.done) }
+			v.pending = append(v.pending, reviewEvent{reply.at, add})
 		}
 	}
 }

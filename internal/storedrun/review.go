@@ -42,6 +42,9 @@ func (r *Run) addMistakes(run *testbench.Run) *checker.Net {
 	// Comparing the history with the log and the messages needs its times and the options. An exit needs neither.
 	isComparable := r.hasOptions() && (r.HasJournal() || r.HistoryFile == "")
 	var err error
+	if isComparable && run.Interrupted {
+		v.addMalformed(r.readHistory().malformed, r.Meta.NodeOf)
+	}
 	if isComparable {
 		err = v.replay(r.readJournal(), run.Interrupted)
 		r.addUntestedPartitions(run, v.partitions)

@@ -139,6 +139,12 @@ func (r *Run) takeLog(parse ParseFlags) {
 		r.Meta.Dir = r.Dir
 	}
 
+	// The log of an unfinished test is no complete history. Without the nodes' logs, it may be a copy of any test's.
+	isLog := filepath.Base(r.HistoryFile) == jepsenlog.File
+	if isLog && firstIn(r.Dir, stored.LogDir) != "" && r.test.Stage() == jepsenstore.Unfinished {
+		r.HistoryFile = ""
+	}
+
 	if !known && r.Meta.Engine == Engine {
 		r.doWithoutOptions(err)
 	}

@@ -17,6 +17,13 @@ import (
 var opLine = lazy.Regexp(`^[ \t]*(.*\bjepsen\.(?:util|print)\s*[-:]?\s+)?` +
 	`(\d+|:?nemesis)\s+:(invoke|ok|fail|info)\s+(\S+)\s*(.*)$`)
 
+// crashLine matches the entry that Jepsen logs instead of a completion if an operation throws an exception. The groups
+// are the logger and the process.
+var crashLine = lazy.Regexp(`^(.*\bjepsen\.[\w.]+\s*[-:]?\s+)Process (\d+) crashed\s*$`)
+
+// exceptionClass matches the name of the class before the message of an exception.
+var exceptionClass = lazy.Regexp(`^(?:\w+\.)+[\w$]+: `)
+
 // logStamp matches the timestamp of a log line.
 var logStamp = lazy.Regexp(`\b(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)[,.](\d{3})`)
 
@@ -53,7 +60,7 @@ func trimmed(line []byte) []byte {
 // readOpLines reads operations printed by Jepsen. In a log, it skips all other lines. In other files, the lines after
 // an error are a continuation of that error.
 func readOpLines(src *bufio.Reader, name string) (h History, assumed []string, err error) {
-	r := opLines{open: map[int]json.RawMessage{}}
+	r := opLines{open: map[int]json.RawMessage{}, pending: map[int]string{}, threw: map[int]bool{}}
 	for n := 1; ; n++ {
 		line, err := src.ReadBytes('\n')
 		if err != nil && err != io.EOF {
@@ -74,11 +81,16 @@ type opLines struct {
 	assumptions
 	h       History
 	open    map[int]json.RawMessage // value of each process's open invocation
+	pending map[int]string          // f of each invocation that has not been completed, by process
 	log     bool
 	final   bool      // the log has announced the start of the recovery
 	started time.Time // the first timestamp in a log
 	failure []byte    // the last operation's error as printed; nil if it has none
 	longer  bool      // failure has more than one line
+
+	crashed   bool         // the last operation has thrown an exception, whose message is being read
+	exception []byte       // the lines of that message so far
+	threw     map[int]bool // the processes whose last operation has thrown an exception
 }
 
 // finalReads infers which reads are final, unless a log has already announced the recovery period. It returns a
@@ -108,12 +120,17 @@ func (r *opLines) read(line []byte) error {
 	case parts != nil:
 		r.log = r.log || len(parts[1]) > 0
 		return r.add(parts)
+	case r.log && bytes.Contains(line, []byte(" crashed")) && crashLine().Match(line):
+		return r.addCrash(crashLine().FindSubmatch(line))
+	case r.crashed && !endsException(line):
+		r.exception = append(append(r.exception, line...), '\n')
 	case r.failure != nil && !r.log:
 		r.failure = append(r.failure, '\n')
 		r.failure = append(r.failure, line...)
 		r.longer = true
 	case blank:
 	case (len(r.h) == 0 || r.log) && !brokenLine().Match(line):
+		r.endError()
 		if !r.final && len(r.h) > 0 {
 			r.final = bytes.Contains(line, []byte(waitingForRecovery))
 		}
@@ -131,8 +148,54 @@ func (r *opLines) add(line [][]byte) error {
 	if err != nil {
 		return err
 	}
+	if r.repeatsCrash(op) {
+		return nil
+	}
 
-	if at, stamped := timeOfLine(line[1]); stamped {
+	r.failure = failure
+	return r.append(op, has, line[1])
+}
+
+// repeatsCrash reports whether op is the completion that addCrash has already added. Some versions of Jepsen log both.
+func (r *opLines) repeatsCrash(op Op) bool {
+	isRepeated := op.Type == Info && r.threw[op.Process]
+	delete(r.threw, op.Process)
+	return isRepeated
+}
+
+// addCrash completes the operation of the process in the submatches of crashLine. Its outcome is unknown.
+func (r *opLines) addCrash(line [][]byte) error {
+	r.endError()
+	process, err := parseInt[int]("process", line[2])
+	f, isPending := r.pending[process]
+	if err != nil || !isPending { // The log may be an excerpt.
+		r.skipped++
+		return nil
+	}
+
+	r.crashed = true
+	r.threw[process] = true
+	op := Op{Type: Info, Process: process, F: f, Value: r.open[process]}
+	return r.append(op, parts{process: true, f: true}, line[1])
+}
+
+// endsException reports whether a line begins the stack trace of an exception, or the next entry of the log.
+func endsException(line []byte) bool {
+	return bytes.HasPrefix(line, []byte("\tat ")) || logStamp().Match(line[:min(len(line), stampEndMax)])
+}
+
+// stampEndMax is the last column in which the timestamp of an entry can end. A later one is part of a quoted reply.
+const stampEndMax = len("ERROR [2006-01-02 15:04:05,000]")
+
+// append adds an operation to the history, with the time in the prefix of its line.
+func (r *opLines) append(op Op, has parts, logger []byte) error {
+	if op.Type == Invoke {
+		r.pending[op.Process] = op.F
+	} else {
+		delete(r.pending, op.Process)
+	}
+
+	if at, stamped := timeOfLine(logger); stamped {
 		if r.started.IsZero() {
 			r.started = at
 		}
@@ -148,7 +211,6 @@ func (r *opLines) add(line [][]byte) error {
 	if err := r.complete(&op, has); err != nil {
 		return err
 	}
-	r.failure = failure
 	r.h = append(r.h, op)
 	return nil
 }
@@ -158,8 +220,15 @@ func (r *opLines) endError() {
 	if r.longer {
 		r.h[len(r.h)-1].Error = errorOf(bytes.TrimSpace(r.failure))
 	}
+	if r.crashed { // This is the error that Jepsen writes to the history.
+		message := exceptionClass().ReplaceAll(bytes.TrimSpace(r.exception), nil)
+		r.h[len(r.h)-1].Error = jsontext.Requote(nil, "indeterminate: "+string(message))
+	}
+
 	r.failure = nil
 	r.longer = false
+	r.crashed = false
+	r.exception = nil
 }
 
 func timeOfLine(logger []byte) (at time.Time, ok bool) {

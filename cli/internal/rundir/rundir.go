@@ -158,6 +158,7 @@ func OpenTrace(p *program.Program, view View, paths ...string) (run *trace.Run, 
 		} else {
 			paths = []string{files}
 			release = remove
+			command.Warn(storedrun.MalformedWarnings(files))
 		}
 	}
 

@@ -50,9 +50,19 @@ func Span(dir string) (first, last time.Time) {
 }
 
 // Operations returns the entries from the first operation up to an interruption, and the time of the first one. The
-// operations after an interruption say nothing about the nodes, which are being stopped.
+// operations after an interruption say nothing about the nodes, which are being stopped. Each entry is cut to its first
+// line, except that a crashed operation keeps the message of its exception.
 func Operations(dir string) (entries []byte, first time.Time, err error) {
-	err = eachLine(dir, func(line []byte, at time.Time) bool {
+	inException := false
+	err = scan(dir, func(line []byte, at time.Time) bool {
+		if at.IsZero() {
+			inException = inException && !bytes.HasPrefix(line, []byte("\tat "))
+			if inException {
+				entries = append(entries, line...)
+			}
+			return true
+		}
+
 		entry := ParseEntry(line)
 		if entry.isShutdown() {
 			return false
@@ -63,6 +73,7 @@ func Operations(dir string) (entries []byte, first time.Time, err error) {
 		}
 		if !first.IsZero() {
 			entries = append(entries, line...)
+			inException = entry.IsCrashedOperation()
 		}
 		return true
 	})
