@@ -9,14 +9,13 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/mattn/go-shellwords"
-
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/rundir"
 	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/internal/setting"
+	"eddy/internal/text/shellwords"
 	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/testbench/engine/programs"
@@ -65,7 +64,11 @@ func (c *glomersCommand) parseBin(given string) (name string, words []string, er
 	}
 
 	words, err = splitCommand(line)
+	_, needsShell := errors.AsType[*shellwords.OperatorError](err)
 	switch {
+	case needsShell:
+		return "", nil, fmt.Errorf("--bin %s: %w: put the command into a script, and pass that to --bin; "+
+			"if the operator is part of an argument, put the argument in quotes", cmdline.Shell([]string{given}), err)
 	case err != nil:
 		return "", nil, fmt.Errorf("--bin %s: not a valid shell command: %w", given, err)
 	case len(words) == 0:
@@ -85,7 +88,7 @@ func splitCommand(line string) ([]string, error) {
 		return []string{path}, nil
 	}
 
-	words, err := shellwords.Parse(line)
+	words, err := shellwords.Split(line)
 	for i, word := range words {
 		words[i] = expandHome(word)
 	}
