@@ -94,7 +94,8 @@ func (d *drawing) curves() (p panel, drawn bool) {
 
 	p.title = name + " request ms at each load"
 	p.draw = func(page *chart.Page) {
-		frame(page, p.title, "operations served per second", label)
+		frame(page, p.title, "operations served per second, "+logarithmic, label)
+		labelLogarithmic(page)
 		x := chart.LogScale(slices.Min(rates), slices.Max(rates), plotLeft, plotRight)
 		y := chart.LogScale(slices.Min(latencies), slices.Max(latencies), plotBottom, plotTop)
 

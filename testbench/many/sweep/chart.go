@@ -309,6 +309,9 @@ func (d *drawing) plot(page *chart.Page, f Figure, title string) {
 
 	frame(page, title, d.xName, label)
 	y := chart.ScaleFor(values, 0, plotBottom, plotTop)
+	if y.Log {
+		labelLogarithmic(page)
+	}
 	page.Rows(y, plotLeft, plotRight, tick)
 	d.labelX(page)
 	if label != "" && !far {
@@ -330,6 +333,15 @@ func frame(page *chart.Page, yTitle, xTitle, bound string) {
 	page.Text("strong", plotLeft, y, yTitle)
 	page.Text("faint middle", (plotLeft+plotRight)/2, plotBottom+2+lineHeight*(labelLines+1), xTitle)
 }
+
+// labelLogarithmic says beside the y axis that it is logarithmic. The title has no room for that.
+func labelLogarithmic(page *chart.Page) {
+	page.Printf(`<g transform="translate(12,%g) rotate(-90)">`+"\n", (plotTop+plotBottom)/2)
+	page.Text("small faint middle", 0, 0, logarithmic)
+	page.Print("</g>\n")
+}
+
+const logarithmic = "logarithmic scale"
 
 // tick formats a tick label, abbreviating large numbers with the suffix k or M.
 func tick(v float64) string {

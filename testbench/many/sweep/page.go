@@ -40,6 +40,7 @@ func (s Sweep) HTML(w io.Writer, title string, targets Targets) error {
 	t := d.table(math.MaxInt, false)
 	all := d.table(math.MaxInt, true)
 	notes := strings.Join(slices.Concat(t.legend, d.notes(math.MaxInt), s.skipped()), "\n")
+	notes = strings.Replace(notes, omittedPrefix, "Also in the full table below: ", 1)
 	_, err := strings.NewReplacer(
 		"{title}", chart.Escaped(title),
 		"{headline}", chart.Escaped(d.opening()),

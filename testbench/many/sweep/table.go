@@ -302,6 +302,9 @@ func (s Sweep) busiest(order []int, always bool) column {
 	return c
 }
 
+// omittedPrefix begins the line of the legend that lists the metrics without a column.
+const omittedPrefix = "Also in --csv and --html: "
+
 // explain sets the legend of a table. shown lists its metrics, and noisy names the columns in which no two rows
 // clearly differ.
 func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted []string) {
@@ -372,7 +375,7 @@ func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted 
 		{strings.Contains(metrics, markUnsure), "maybe: a lower bound cannot confirm the bound in the heading"},
 		{hasNarrowNote && headline.narrow == nil, narrowLegend()},
 		{len(noisy) > 0, "The differences in " + english.And(noisy) + " are small or may be noise."},
-		{len(omitted) > 0 && len(t.order) > 1, "Also in --csv and --html: " + strings.Join(omitted, ", ")},
+		{len(omitted) > 0 && len(t.order) > 1, omittedPrefix + strings.Join(omitted, ", ")},
 	}
 	for _, entry := range entries {
 		if entry.appears {
