@@ -122,6 +122,14 @@ func (b *tab) frames(n int) {
 	run(b, chromedp.Evaluate[int](fmt.Sprintf(`new Promise(done => { let left = %d; const f = () => left-- > 0 ? requestAnimationFrame(f) : done(0); f(); })`, n), chromedp.EvalAwaitPromise))
 }
 
+// until waits until a JavaScript expression is true.
+func (b *tab) until(condition string) {
+	b.t.Helper()
+	for !run(b, chromedp.Evaluate[bool](condition)) { // The tab's deadline ends the loop.
+		b.frames(1)
+	}
+}
+
 // keys are pressed while the diagram has the focus.
 func (b *tab) keys(keys string) {
 	b.t.Helper()

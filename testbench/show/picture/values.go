@@ -32,9 +32,10 @@ const (
 // packedValues describes how many nodes have each value over time. Lost and
 // slow values come first.
 type packedValues struct {
-	Total int           `json:"total"`
-	Cut   bool          `json:"cut"` // whether later values were omitted
-	Rows  []packedValue `json:"rows"`
+	Total   int           `json:"total"`
+	Missing int           `json:"missing"` // number of values that some node is missing at the end
+	Cut     bool          `json:"cut"`     // whether later values were omitted
+	Rows    []packedValue `json:"rows"`
 	// Times holds, for each value without a row, the times at which the first
 	// and the last node learned it.
 	Times map[string][2]int64 `json:"times"`
@@ -133,6 +134,11 @@ func (v *values) spreads(all int, named []string) []spread {
 func (v *values) packed(all int, named []string) packedValues {
 	out := packedValues{Total: len(v.names), Cut: v.cut, Times: map[string][2]int64{}}
 	spreads := v.spreads(all, named)
+	for _, w := range spreads {
+		if w.lost {
+			out.Missing++
+		}
+	}
 
 	for _, w := range spreads[:min(len(spreads), valuesShown)] {
 		row := packedValue{Value: v.names[w.value], Lost: w.lost}

@@ -28,6 +28,9 @@ func (b *builder) links(t *topic) chart.Chart {
 		return most == 0
 	})
 	c := b.amounts("links: items sent, and not yet acknowledged", busy)
+	if note, isSettled := b.noteBeforeFinalPhase(busy); isSettled {
+		c.Note = note
+	}
 	if !allCount {
 		c.Title = "links: sequence numbers sent, and not yet acknowledged"
 		c.Note += " They may include items that a link has skipped because its peer had them."
@@ -37,6 +40,33 @@ func (b *builder) links(t *topic) chart.Chart {
 	}
 	abridge(&c)
 	return c
+}
+
+// noteBeforeFinalPhase returns the note for links that were all idle before the final phase, but are not at the end.
+// A run ends with its last reply, so the items that the final operations cause may never be acknowledged.
+func (b *builder) noteBeforeFinalPhase(rows []chart.Row) (note string, isSettled bool) {
+	final := int64(never)
+	for _, op := range b.completed {
+		if op.Final {
+			final = min(final, op.Began.Microseconds())
+		}
+	}
+
+	earlier := slices.Clone(rows)
+	for i := range earlier {
+		n := after(&earlier[i], final-1)
+		earlier[i].At = earlier[i].At[:n]
+		earlier[i].Values = earlier[i].Values[:n]
+	}
+
+	isBusy := func(v chart.Value) bool { return v != 0 }
+	atEnd, _ := ending(rows)
+	before, since := ending(earlier)
+	if !slices.ContainsFunc(atEnd, isBusy) || slices.ContainsFunc(before, isBusy) {
+		return "", false
+	}
+	return peakNote(rows) + " All are 0 from " + seconds(since) + " until the final phase, " +
+		"and the run does not wait for the acknowledgements of that phase.", true
 }
 
 // addLinks adds a row for each link of a holder. counts is set if its facts have the number of items in flight.

@@ -109,21 +109,28 @@ func (b *builder) from(at int64) string {
 	return fmt.Sprintf("from %s on, %s after %s", seconds(at), seconds(at-since), event)
 }
 
-// amounts returns a chart of amounts that should fall to 0, with a note on its peak and its end.
-func (b *builder) amounts(title string, rows []chart.Row) chart.Chart {
-	c := chart.Chart{Kind: chart.Amounts, Title: title, Rows: rows, Note: "Always 0."}
+const alwaysZero = "Always 0."
+
+// peakNote describes the largest value of the rows.
+func peakNote(rows []chart.Row) string {
+	note := alwaysZero
 	var most chart.Value
 	for i := range rows {
 		if v, at := peak(&rows[i]); size(v) > size(most) {
 			most = v
-			c.Note = fmt.Sprintf("Peak: %s, for %s at %s.", words(v), rows[i].Name, seconds(at))
+			note = fmt.Sprintf("Peak: %s, for %s at %s.", words(v), rows[i].Name, seconds(at))
 		}
 	}
+	return note
+}
 
+// amounts returns a chart of amounts that should fall to 0, with a note on its peak and its end.
+func (b *builder) amounts(title string, rows []chart.Row) chart.Chart {
+	c := chart.Chart{Kind: chart.Amounts, Title: title, Rows: rows, Note: peakNote(rows)}
 	last, since := ending(rows)
 	nonZero := len(slices.DeleteFunc(slices.Clone(last), func(v chart.Value) bool { return v == 0 }))
 	switch {
-	case most == 0:
+	case c.Note == alwaysZero:
 	case nonZero > 0:
 		c.Note += fmt.Sprintf(" In the end, %d of %d are not 0.", nonZero, len(last))
 	case !rows[0].Samples:

@@ -2,17 +2,23 @@ import { lowerBound } from "./picture";
 import type { State } from "./state";
 import { type Theme, typeColour } from "./theme";
 
-/** Draws the space-time diagram: lanes, shades, hops, events. */
-export function drawDiagram(c: CanvasRenderingContext2D, s: State, theme: Theme): void {
+/** Draws the space-time diagram: lanes, shades, hops, events. Returns a note if it omits hops, or else "". */
+export function drawDiagram(c: CanvasRenderingContext2D, s: State, theme: Theme): string {
   c.clearRect(0, 0, s.width, s.height);
   drawLanes(c, s, theme);
   drawShades(c, s, theme);
-  const writeReasons = drawHops(c, s, theme);
+  const inSight = hopsInSight(s);
+  const hops = chooseHops(s, inSight);
+  const crowded = inSight.length > roomForHops(s);
+  const writeReasons = drawHops(c, s, theme, hops, crowded);
   drawEvents(c, s, theme);
   drawFound(c, s, theme);
   writeReasons();
   drawUnread(c, s, theme);
   drawMoment(c, s, theme);
+  if (hops.length === inSight.length) return "";
+  const [shown, all] = [hops, inSight].map(({ length }) => length.toLocaleString("en"));
+  return `An even sample of ${shown} of the ${all} arrows in view is shown. Zoom in to see all.`;
 }
 
 /** Marks the time and the node to which a click in a chart or on a log line led. */
@@ -141,37 +147,36 @@ function segment(s: State, hop: number): Segment {
 const crowd = 6000;
 const crowdMoving = 1200;
 
+const roomForHops = (s: State) => (s.moving ? crowdMoving : crowd);
+
 /**
- * Returns the hops to draw. If there are too many, it keeps only one of the hops that connect the same lanes
- * and were sent within a few pixels of each other. Highlighted hops are always drawn.
+ * Returns the hops to draw. If there are too many, each has the same chance to be kept, so that the density of
+ * the arrows follows that of the traffic. Highlighted hops are always drawn.
  */
-function chooseHops(s: State): { hops: number[]; crowded: boolean } {
-  const { from, to, message, sent } = s.picture.hops;
-  let hops = hopsInSight(s);
-  const room = s.moving ? crowdMoving : crowd;
-  const crowded = hops.length > room;
+function chooseHops(s: State, hops: number[]): number[] {
+  const share = roomForHops(s) / hops.length;
+  if (share >= 1) return hops;
+  const { message } = s.picture.hops;
   const lit = s.light?.lit;
-  for (let grain = 2 ** Math.floor(Math.log2(hops.length / room)); hops.length > room && grain < s.width; grain *= 2) {
-    const seen = new Set<number>();
-    hops = hops.filter((i) => {
-      if (lit && lit[message[i]] > 0) return true;
-      const key = (Math.round(s.x(sent[i]) / grain) * 4096 + (from[i] % 4096)) * 4096 + (to[i] % 4096);
-      const isNew = !seen.has(key);
-      seen.add(key);
-      return isNew;
-    });
-    if (lit && seen.size === 0) break; // all that remain are highlighted
-  }
-  return { hops, crowded };
+  return hops.filter((i) => lot(i) < share || (lit && lit[message[i]] > 0));
+}
+
+/**
+ * Returns a number in [0, 1) that seems random, but is the same in every frame. Taking every nth hop instead
+ * would show only some of the peers to which a node sends in turn.
+ */
+function lot(hop: number): number {
+  let hash = Math.imul(hop ^ (hop >>> 16), 0x85ebca6b);
+  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
+  return ((hash ^ (hash >>> 16)) >>> 0) / 2 ** 32;
 }
 
 /**
  * Draws the hops. It returns a function that labels the lost ones with the reason; call it after everything
  * else is drawn.
  */
-function drawHops(c: CanvasRenderingContext2D, s: State, theme: Theme): () => void {
+function drawHops(c: CanvasRenderingContext2D, s: State, theme: Theme, hops: number[], crowded: boolean): () => void {
   const { messages, rankOf } = s.picture;
-  const { hops, crowded } = chooseHops(s);
   const ranks = theme.types.length + 1;
   const dim = Array.from({ length: ranks }, () => new Path2D());
   const lit = Array.from({ length: ranks }, () => new Path2D());

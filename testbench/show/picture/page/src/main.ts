@@ -15,7 +15,7 @@ import { endOf, nothingFound, search, timeOf } from "./search";
 import type { State, View } from "./state";
 import { drawStrip, faultAt, stripHeight } from "./strip";
 import { readTheme, typeColour } from "./theme";
-import { drawValues, valueAt, valueHeight } from "./values";
+import { drawValues, missingNote, valueAt, valueHeight } from "./values";
 import { showVerdict } from "./verdict";
 import { element, seconds } from "./words";
 
@@ -43,6 +43,7 @@ class Page {
   private homeSpan: [number, number]; // the time range that the charts showed before a click led to the diagram
   private asked = false; // whether an animation frame has been requested
   private resized = false; // whether the next frame must size the canvases; that clears them, so it cannot be done earlier
+  private sought = ""; // the text to which state.found belongs
   private rest = 0; // timer for the full redraw after the diagram stops moving
 
   constructor(private readonly run: Run) {
@@ -140,8 +141,8 @@ class Page {
       byId("values").hidden = this.run.verdict.values.length === 0 || (state.view !== "state" && this.has("values"));
       byId("charts").hidden = state.view !== "state";
       byId("gutter").hidden = state.view === "state";
-      if (state.view === "state") this.charts.draw(this.theme);
-      else (state.view === "values" ? drawValues : drawDiagram)(this.diagram.getContext("2d")!, state, this.theme);
+      byId("note").textContent = this.drawView();
+      byId("note").hidden = byId("note").textContent === "";
       this.gutter.draw();
       for (const button of document.querySelectorAll<HTMLElement>("[data-view]")) {
         button.hidden = !this.has(button.dataset.view as View);
@@ -154,6 +155,22 @@ class Page {
       }
       byId("unhide").hidden = state.view !== "messages" || state.lanes.hidden.size === 0;
     });
+  }
+
+  /** Draws the current view. Returns the note that belongs to it, or "". */
+  private drawView(): string {
+    const { state, theme } = this;
+    const context = this.diagram.getContext("2d")!;
+    switch (state.view) {
+      case "state":
+        this.charts.draw(theme);
+        return "";
+      case "values":
+        drawValues(context, state, theme);
+        return missingNote(this.run);
+      case "messages":
+        return drawDiagram(context, state, theme);
+    }
   }
 
   /** Shows a span of time, in µs. */
@@ -374,6 +391,7 @@ class Page {
     }
     if (text.trim() !== "") state.view = "messages";
     state.found = search(this.picture, text);
+    this.sought = text;
     state.at = -1;
     state.follow &&= state.found.messages.length > 0;
     if (state.follow || state.light?.message === -1) this.deselect();
@@ -382,9 +400,10 @@ class Page {
     return true;
   }
 
-  /** Moves to the next result. In a large run that has not been searched yet, it runs the search first. */
+  /** Moves to the next result. A large run is not searched while the user types, so it may have to be searched first. */
   private async findNext(by: number): Promise<void> {
-    if (this.loader.whole || this.state.found.messages.length > 0 || (await this.find(this.query.value))) this.next(by);
+    const isCurrent = this.sought === this.query.value && this.state.found.messages.length > 0;
+    if (isCurrent || (await this.find(this.query.value))) this.next(by);
   }
 
   private next(by: number): void {

@@ -91,7 +91,7 @@ interface Overview {
   traffic: { every: number; sent: number[]; depth: number[] };
   // rows lists the lost and slow values first. For values without a row, only
   // their times are kept.
-  values: { total: number; cut: boolean; rows: Value[]; times: Record<string, [from: number, to: number]> };
+  values: { total: number; missing: number; cut: boolean; rows: Value[]; times: Record<string, [from: number, to: number]> };
   charts: Chart[];
   logs?: LogList; // missing if the logs have no warnings or errors
   parts: { from: number; to: number; events: number }[];

@@ -1,5 +1,5 @@
 import { drawShades } from "./diagram";
-import type { Value } from "./run";
+import type { Run, Value } from "./run";
 import type { State } from "./state";
 import type { Theme } from "./theme";
 import { seconds } from "./words";
@@ -37,6 +37,14 @@ export function drawValues(c: CanvasRenderingContext2D, s: State, theme: Theme):
   const { rows, total, cut } = values;
   const more = `${total - rows.length} more values${rows[rows.length - 1]?.lost ? "" : " reached all nodes sooner"}${cut ? "; later ones are not followed" : ""}`;
   if (total > rows.length) c.fillText(more, 4, rows.length * valueHeight - s.top + valueHeight / 2);
+}
+
+/** Returns a note that explains the red rows, and why the verdict may count fewer values, or "" if none is red. */
+export function missingNote({ values: { missing }, verdict }: Run): string {
+  if (missing === 0) return "";
+  const red = `Red: ${missing === 1 ? "1 value" : `${missing} values`} that some node is missing at the end.`;
+  if (!verdict.heading.startsWith("Lost") || verdict.total >= missing) return red;
+  return `${red} The verdict counts ${verdict.total} as lost: as in Maelstrom, a value is not lost if the last read has it, even if another node does not.`;
 }
 
 /** Returns the values whose rows are visible. */
