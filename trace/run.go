@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -129,6 +130,11 @@ func Held(files map[string][]byte, values []string) (*Run, error) {
 			r.Messages = name
 		case name == HistoryFile:
 			r.History = name
+		case name == RunFile:
+			var made struct{ Started time.Time }
+			if json.Unmarshal(files[name], &made) == nil && !made.Started.IsZero() {
+				r.started = made.Started.UnixNano()
+			}
 		}
 	}
 

@@ -8,11 +8,15 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
+	"slices"
+	"strings"
 	"syscall/js"
 
 	"eddy/cli/builtin"
 	"eddy/cli/cmdline"
 	"eddy/cli/lessons"
+	"eddy/internal/text/shellwords"
+	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/show/play"
 	"eddy/workload/report"
@@ -35,8 +39,30 @@ func simulation(arguments []string) (sim.Simulation, error) {
 	return services.Simulation("eddy", o, nodeArgs, report.Meta{})
 }
 
+// parseLine returns the run that the arguments of eddy sim in line describe.
+func parseLine(line string) (play.Start, error) {
+	words, err := shellwords.Split(line)
+	if err != nil {
+		return play.Start{}, err
+	}
+	if slices.ContainsFunc(words, func(word string) bool { return strings.HasPrefix(word, "--challenge") }) {
+		return play.Start{}, errors.New("--challenge: an exported page has no challenges; use eddy play on your machine")
+	}
+
+	o, nodeArgs, err := cmdline.ParseGiven(services.Workloads(), words)
+	if err != nil {
+		return play.Start{}, err
+	}
+	return play.Start{Scene: cmdline.Scene(o, nodeArgs), Seed: o.Seed, Actions: action.Format(o.Actions)}, nil
+}
+
 func main() {
-	bench := &play.Bench{Workloads: cmdline.PlayWorkloads(services), Make: simulation, Lessons: lessons.All()}
+	bench := &play.Bench{
+		Workloads: cmdline.PlayWorkloads(services),
+		Make:      simulation,
+		Parse:     parseLine,
+		Lessons:   lessons.All(),
+	}
 	if text, err := base64.StdEncoding.DecodeString(start); err == nil && start != "" {
 		_ = json.Unmarshal(text, &bench.Start) // It cannot fail, because eddy play --export has encoded the text.
 	}

@@ -28,6 +28,7 @@ import (
 	"eddy/cli/scaffold"
 	"eddy/internal/actorkit/inspect"
 	"eddy/internal/storedrun/ending"
+	"eddy/internal/text/shellwords"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/sim"
@@ -59,6 +60,8 @@ func Command(p *program.Program) *cobra.Command {
 	c.task.Declare(c.program, cmd, &c.options)
 	flags.Lookup("seed").Usage = "seed for all random choices (default 1)"
 	flags.Lookup("bin").Usage = command.SimulatedBin
+	flags.Lookup("node-count").Usage = "number of nodes, named from n0"
+	flags.Lookup("node-count").DefValue = "5"
 	flags.Lookup("rate").DefValue = "10"
 	flags.Lookup("time-limit").DefValue = "20"
 
@@ -111,7 +114,34 @@ func Bench(p *program.Program, open Opened) *play.Bench {
 		Local:     true,
 		Lessons:   lessons.For(p.Services.Names()),
 		Make:      func(arguments []string) (sim.Simulation, error) { return played(p, arguments, open.bin) },
+		Parse:     func(line string) (play.Start, error) { return parseLine(p, line) },
 	}
+}
+
+// parseLine returns the run that the arguments of eddy sim in line describe. It builds no program, because [played]
+// must first accept that.
+func parseLine(p *program.Program, line string) (play.Start, error) {
+	words, err := shellwords.Split(line)
+	if err != nil {
+		return play.Start{}, err
+	}
+
+	var o testbench.Options
+	task := command.Task{Purpose: command.Watch}
+	cmd := new(cobra.Command)
+	task.Declare(p, cmd, &o)
+	flags := cmd.Flags()
+	cmdline.DeclareTrace(flags) // A command from a report may have these flags. The page traces the run anyway.
+	if err := flags.Parse(words); err != nil {
+		return play.Start{}, cmdline.ExplainUnknown(err, flags)
+	}
+
+	args, nodeArgs := command.SplitAtDash(cmd, flags.Args())
+	nodeArgs, err = task.Resolve(flags, args, nodeArgs, &o, new(report.Meta))
+	if err != nil {
+		return play.Start{}, err
+	}
+	return start(sim.Simulation{Options: o, NodeArgs: nodeArgs}), nil
 }
 
 // played creates a simulation from the arguments of a scene. The scene may come from an untrusted link, so the only

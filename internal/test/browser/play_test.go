@@ -373,7 +373,7 @@ func TestABranchGivesUpWhatWasDoneLaterAndBackReturns(t *testing.T) {
 	if got := b.place(); got != "2s cut n0 n1; 3s kill n0 | 3s" {
 		t.Errorf("after the branch the actions are %s", got)
 	}
-	b.says("#status", "Back brings it back")
+	b.says("#status", "the browser's Back button brings it back")
 	b.do(chromedp.Evaluate[chromedp.Void](`history.back()`))
 	for range 100 {
 		if b.place() == "2s cut n0 n1; 4s heal | 3s" {

@@ -20,7 +20,9 @@ type Bench struct {
 	Workloads []WorkloadInfo
 	// Make creates a simulation from `eddy sim` arguments: a workload, flags in
 	// the form --name=value and, after --, the nodes' flags.
-	Make    func(arguments []string) (sim.Simulation, error)
+	Make func(arguments []string) (sim.Simulation, error)
+	// Parse returns the run that a line of `eddy sim` arguments describes. If it is nil, the page cannot choose one.
+	Parse   func(line string) (Start, error)
 	Start   Start
 	Lessons []Lesson
 	Local   bool
@@ -84,6 +86,10 @@ func (b *Bench) handle(text []byte) (any, error) {
 		}, nil
 	}
 
+	if r.Do == doParse && b.Parse != nil {
+		return b.parse(r.Line)
+	}
+
 	handlers := map[string]func(*Bench, *Request) (any, error){
 		DoFilm:    (*Bench).timeline,
 		DoVerdict: (*Bench).verdict,
@@ -106,6 +112,18 @@ func (b *Bench) handle(text []byte) (any, error) {
 		return b.stored(&r)
 	}
 	return do(b, &r)
+}
+
+// parse returns the run that a user has typed. It also simulates the run, so that the page learns of every error while
+// the user can still correct the text.
+func (b *Bench) parse(line string) (Start, error) {
+	start, err := b.Parse(line)
+	if err != nil {
+		return Start{}, err
+	}
+
+	_, err = b.run(&Request{Scene: start.Scene, Seed: start.Seed, Actions: start.Actions})
+	return start, err
 }
 
 func quoted(version string) string {

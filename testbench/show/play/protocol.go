@@ -21,6 +21,8 @@ type Request struct {
 	From  int64 `json:"from,omitempty"`  // for film: start of the range, in ns
 	To    int64 `json:"to,omitempty"`    // for film: end of the range, in ns; 0 means the end of the run
 	Count int   `json:"count,omitempty"` // for seek: number of seeds to try, starting at Seed
+
+	Line string `json:"line,omitempty"` // for parse: the arguments of eddy sim, as a user types them
 }
 
 // Scene describes a run, apart from its seed and actions, in terms of
@@ -42,6 +44,8 @@ const (
 	DoVerdict = "verdict"
 	DoSeek    = "seek"
 	DoCause   = "cause"
+
+	doParse = "parse" // the reply is the [Start] of the run that Request.Line describes
 )
 
 // Failed is the reply to a request that failed.

@@ -2,6 +2,7 @@ package play
 
 import (
 	"bytes"
+	"encoding/json"
 	"path"
 
 	"go.uber.org/zap/zapcore"
@@ -54,7 +55,13 @@ func (r *recordedRun) traced() (*trace.Run, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.trace, err = trace.Held(files.Texts(), w.Values)
+
+	texts := files.Texts()
+	texts[stored.RunFile], err = json.Marshal(stored.Manifest{Started: out.Run.Started})
+	if err != nil {
+		return nil, err
+	}
+	r.trace, err = trace.Held(texts, w.Values)
 	return r.trace, err
 }
 

@@ -51,7 +51,7 @@ export function placeOf(hash: string, start: Start): Place {
   };
 }
 
-export function isSeed(text: string): boolean {
+function isSeed(text: string): boolean {
   return /^\d{1,20}$/.test(text) && BigInt(text) < 1n << 64n;
 }
 
@@ -78,7 +78,7 @@ export function joinWords(words: readonly string[]): string {
   return words.map((word) => (/[\s"]/.test(word) || word === "" ? JSON.stringify(word) : word)).join(" ");
 }
 
-export function splitWords(text: string): string[] {
+function splitWords(text: string): string[] {
   return (text.match(/"(?:\\.|[^"\\])*"|\S+/g) ?? []).map((word) => {
     if (!word.startsWith('"')) return word;
     try {

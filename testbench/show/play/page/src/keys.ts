@@ -65,14 +65,20 @@ export function wireKeys({ state, selection, playback, runs, actionBar, panel, s
     Escape: () => selection.chooseNodes([]),
   };
   const withoutRun = ["s", "l", "?"]; // keys that work before a run is loaded
+  let clicked: Element | null = null; // a button that has the focus only because it was clicked
+  document.addEventListener("pointerdown", (e) => {
+    if (!document.querySelector("dialog[open]")) clicked = (e.target as HTMLElement).closest("button");
+  });
   document.addEventListener("keydown", (e) => {
     const target = e.target as HTMLElement;
+    if (e.key === "Tab") clicked = null;
     if (e.ctrlKey || e.metaKey || e.altKey || document.querySelector("dialog[open]")) return;
     if (target.closest("input, select")) {
       if (e.key === "Escape") cluster.focus();
       return;
     }
-    if (target.closest("button") && (e.key === " " || e.key === "Enter")) return; // These keys press the button.
+    if (e.key === " " && target === clicked) target.blur(); // Some browsers would press it when the key is released.
+    else if (target.closest("button") && (e.key === " " || e.key === "Enter")) return; // These keys press the button.
     if (!keys[e.key] || (!state.view && !withoutRun.includes(e.key))) return;
     e.preventDefault();
     keys[e.key](e.shiftKey);

@@ -184,7 +184,7 @@ export class Page {
 
   private chooseScene(): void {
     this.state.stop();
-    chooseScene(byId("fields"), byId<HTMLDialogElement>("scenes"), this.state.hello.workloads, this.state.place, (run) => {
+    chooseScene(this.state, (run) => {
       void this.runs.visit({ ...run, at: opening, lesson: "" }).then(() => this.lessons.show(this.lessons.shown));
     });
   }

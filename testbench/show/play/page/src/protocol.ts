@@ -60,10 +60,14 @@ export interface Hello {
   local: boolean;
 }
 
-/** Fills in the flags and arguments that the reply omits when they are empty. */
+/** Fills in the flags and arguments that a reply omits when they are empty. */
+export function wholeRun<R extends Run>(r: R): R {
+  return { ...r, scene: { ...r.scene, flags: r.scene.flags ?? {}, args: r.scene.args ?? [] } };
+}
+
+/** Applies wholeRun to all runs of the first reply. */
 export function wholeHello(h: Hello): Hello {
-  const whole = <R extends Run>(r: R): R => ({ ...r, scene: { ...r.scene, flags: r.scene.flags ?? {}, args: r.scene.args ?? [] } });
-  return { ...h, start: whole(h.start), lessons: h.lessons.map((l) => ({ ...l, start: whole(l.start) })) };
+  return { ...h, start: wholeRun(h.start), lessons: h.lessons.map((l) => ({ ...l, start: wholeRun(l.start) })) };
 }
 
 export interface Verdict {

@@ -1,5 +1,5 @@
 import { element } from "../../../picture/page/src/words";
-import { actionsText, branch, parseActions, timeText } from "./actions";
+import { type Action, actionsText, branch, parseActions, timeText } from "./actions";
 import { addressOf, opening, type Place, placeOf, sameRun, startOf } from "./address";
 import { byId, messageOf, say, setText } from "./dom";
 import { Film } from "./film";
@@ -12,6 +12,8 @@ import type { State } from "./state";
 export class Runs {
   private loads = 0;
   private fetching = false;
+  private edits = Promise.resolve(); // settles when all changes to the actions have been loaded
+  private departures = 0; // counts the moves to other runs, which discard the changes that are still waiting
 
   constructor(private readonly state: State, private readonly playback: Playback, private readonly show: (film: Film, place: Place) => void) {
     state.on("moment", () => void this.fetchPart());
@@ -23,6 +25,7 @@ export class Runs {
   /** Navigates to the run and moment in the URL. Returns null if the URL is invalid. */
   async followAddress(): Promise<Place | null> {
     const { state } = this;
+    this.departures++;
     try {
       const place = placeOf(location.hash, state.hello.start);
       state.stop();
@@ -87,7 +90,12 @@ export class Runs {
   }
 
   /** Navigates to another run as a link would, so that the Back button returns to this one. */
-  async visit(place: Place): Promise<void> {
+  visit(place: Place): Promise<void> {
+    this.departures++;
+    return this.navigate(place);
+  }
+
+  private async navigate(place: Place): Promise<void> {
     this.keepAddress();
     const here = this.state.place;
     if (await this.load(place)) {
@@ -115,25 +123,50 @@ export class Runs {
     if (!this.state.view) home.append(" ", start);
   }
 
+  /**
+   * Changes the actions of the run once all earlier changes have been loaded, so that it builds on them.
+   * change returns null if there is nothing to load.
+   */
+  private edit(change: (place: Place) => Place | null): void {
+    const { departures } = this;
+    this.edits = this.edits.then(async () => {
+      const place = departures === this.departures && change(this.state.place);
+      if (place) await this.navigate(place);
+    }).catch((why) => this.complain(why));
+  }
+
   /** Applies an action at the current moment, which produces a different run from here on. */
   do(text: string): void {
     const at = Math.round(this.state.at);
-    const { place } = this.state;
-    const later = parseActions(place.actions).filter((a) => a.at > at).length;
-    say(`${timeText(at)} ${text}.${later > 0 ? ` This removes ${later === 1 ? "the action" : `the ${later} actions`} that came later; Back brings ${later === 1 ? "it" : "them"} back.` : ""}`);
-    void this.visit({ ...place, actions: branch(place.actions, at, text) });
+    this.edit((place) => {
+      const later = parseActions(place.actions).filter((a) => a.at > at).length;
+      const [removed, them] = later === 1 ? ["the action", "it"] : [`the ${later} actions`, "them"];
+      say(`${timeText(at)} ${text}.${later > 0 ? ` This removes ${removed} that came later; the browser's Back button brings ${them} back.` : ""}`);
+      return { ...place, at, actions: branch(place.actions, at, text) };
+    });
   }
 
+  /** Undoes the action that is shown at an index. */
   undo(i: number): void {
-    const { place } = this.state;
-    const actions = parseActions(place.actions);
-    const [undone] = actions.splice(i, 1);
-    if (!undone) return say("There is no action to undo.");
-    say(`Undone: ${undone.text}.`);
-    void this.visit({ ...place, actions: actionsText(actions) });
+    const shown = parseActions(this.state.place.actions)[i];
+    this.remove((actions) => actions.findIndex((a) => a.at === shown?.at && a.text === shown.text));
   }
 
   undoLast(): void {
-    this.undo(parseActions(this.state.place.actions).length - 1);
+    this.remove((actions) => actions.length - 1);
+  }
+
+  private remove(indexIn: (actions: Action[]) => number): void {
+    this.edit((place) => {
+      const actions = parseActions(place.actions);
+      const i = indexIn(actions);
+      if (i < 0) {
+        say("There is no action to undo.");
+        return null;
+      }
+      const [undone] = actions.splice(i, 1);
+      say(`Undone: ${undone.text}.`);
+      return { ...place, actions: actionsText(actions) };
+    });
   }
 }

@@ -1,6 +1,8 @@
 import { element } from "../../../picture/page/src/words";
-import { isSeed, joinWords, splitWords } from "./address";
-import type { Run, Workload } from "./protocol";
+import { joinWords } from "./address";
+import { byId, messageOf } from "./dom";
+import { type Run, runOf, wholeRun } from "./protocol";
+import type { State } from "./state";
 
 const fields: [flag: string, words: string, hint: string][] = [
   ["node-count", "Nodes", "5"],
@@ -22,8 +24,21 @@ export function sceneWords(r: Run): string {
   return `${words.join(", ")}, seed ${r.seed}`;
 }
 
-/** Opens the dialog in which a run is chosen. */
-export function chooseScene(home: HTMLElement, dialog: HTMLDialogElement, workloads: readonly Workload[], now: Run, done: (run: Run) => void): void {
+/** Joins words with spaces, and quotes those that a shell would change. */
+function shellLine(words: readonly string[]): string {
+  return words.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)).join(" ");
+}
+
+/**
+ * Opens the dialog in which a run is chosen. Its fields form a command line, which eddy parses. The dialog
+ * stays open until eddy accepts that.
+ */
+export function chooseScene(state: State, done: (run: Run) => void): void {
+  const home = byId("fields");
+  const dialog = byId<HTMLDialogElement>("scenes");
+  const refusal = byId("refusal");
+  const { workloads } = state.hello;
+  const now = state.place;
   const inputs = new Map<string, HTMLInputElement>();
   home.replaceChildren();
   const row = <E extends HTMLElement>(words: string, e: E): E => {
@@ -35,7 +50,7 @@ export function chooseScene(home: HTMLElement, dialog: HTMLDialogElement, worklo
   };
   const input = (words: string, value: string, hint: string) => {
     const e = row(words, document.createElement("input"));
-    e.value = value;
+    e.defaultValue = value;
     e.placeholder = hint;
     e.spellcheck = false;
     e.autocomplete = "off";
@@ -45,9 +60,9 @@ export function chooseScene(home: HTMLElement, dialog: HTMLDialogElement, worklo
   for (const w of workloads) workload.append(new Option(w.title && w.title !== w.name ? `${w.name}: ${w.title}` : w.name, w.name, false, w.name === now.scene.workload));
   const seed = input("Seed", now.seed, "1");
   for (const [flag, words, hint] of fields) inputs.set(flag, input(words, now.scene.flags[flag] ?? "", hint));
-  const others = (flags: Record<string, string>) => joinWords(Object.entries(flags).filter(([flag]) => !inputs.has(flag)).flatMap(([flag, value]) => [`--${flag}`, value]));
+  const others = (flags: Record<string, string>) => shellLine(Object.entries(flags).filter(([flag]) => !inputs.has(flag)).map(([flag, value]) => `--${flag}=${value}`));
   const further = input("Further flags of eddy sim", others(now.scene.flags), "--loss-rate 0.2");
-  const args = input("Flags of the node", joinWords(now.scene.args), "--strategy flood --ack none");
+  const args = input("Flags of the node", shellLine(now.scene.args), "--strategy flood --ack none");
   const help = element("pre", "");
   home.append(help);
   const helps = () => {
@@ -60,22 +75,39 @@ export function chooseScene(home: HTMLElement, dialog: HTMLDialogElement, worklo
     args.value = "";
     const { flags } = workloads.find((w) => w.name === workload.value)!;
     further.value = others(flags);
-    for (const [flag, e] of inputs) e.value = flags[flag] ?? "";
+    for (const [flag, e] of inputs) e.value = e.defaultValue = flags[flag] ?? "";
     helps();
   };
-  dialog.onclose = () => {
-    if (dialog.returnValue !== "apply") return;
-    const flags: Record<string, string> = {};
-    for (const [flag, e] of inputs) if (e.value.trim() !== "") flags[flag] = e.value.trim();
-    const words = splitWords(further.value);
-    for (let i = 0; i < words.length; i++) {
-      const [flag, value] = words[i].replace(/^--/, "").split("=", 2);
-      if (value !== undefined) flags[flag] = value;
-      else flags[flag] = words[i + 1] !== undefined && !words[i + 1].startsWith("--") ? words[++i] : "true";
+  const line = () => {
+    // A challenge has its own workload and flags, which only the fields that the user has changed override.
+    const hasChallenge = /(^|\s)--challenge\b/.test(further.value);
+    const words = hasChallenge && workload.value === now.scene.workload ? [] : [workload.value];
+    words.push(`--seed=${seed.value.trim() || seed.placeholder}`);
+    for (const [flag, e] of inputs) {
+      const isOverridden = hasChallenge && e.value === e.defaultValue;
+      if (e.value.trim() !== "" && !isOverridden) words.push(`--${flag}=${e.value.trim()}`);
     }
-    const scene = { version: now.scene.version, workload: workload.value, flags, args: splitWords(args.value) };
-    done({ scene, seed: isSeed(seed.value.trim()) ? seed.value.trim() : now.seed, actions: "" });
+    return `${shellLine(words)} ${further.value}${args.value.trim() && ` -- ${args.value}`}`;
   };
-  dialog.returnValue = "";
+  let asks = 0;
+  dialog.querySelector("form")!.onsubmit = async (e) => {
+    e.preventDefault();
+    const ask = ++asks;
+    const isAwaited = () => ask === asks && dialog.open && seed.isConnected; // The dialog may have been opened anew.
+    refusal.hidden = true;
+    refusal.textContent = "";
+    try {
+      const run = await state.ask<Run>({ do: "parse", line: line() });
+      if (!isAwaited()) return;
+      dialog.close();
+      done(runOf(wholeRun(run)));
+    } catch (why) {
+      if (!isAwaited()) return;
+      refusal.textContent = messageOf(why);
+      refusal.hidden = false;
+    }
+  };
+  byId("cancel").onclick = () => dialog.close();
+  refusal.hidden = true;
   dialog.showModal();
 }
