@@ -74,6 +74,9 @@ func (f *Fault) Hinders(src, dest string) bool {
 	return f.Until > f.From && f.Kind != skew && f.Kind != Duplicate && (f.Touches(src) || f.Touches(dest))
 }
 
+// State returns what a fault of nodes has done to one of them, such as "full" for its disk.
+func (f *Fault) State(node string) string { return f.states[node] }
+
 // Touches reports whether the fault affects a node or any of its links.
 func (f *Fault) Touches(node string) bool {
 	if f.links != nil {

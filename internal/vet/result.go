@@ -96,7 +96,7 @@ func (r Result) Text() string {
 		return ""
 	}
 
-	lines := []string{"These lines break the rules for actors. To accept one, add //eddyvet:ignore RULE reason."}
+	lines := []string{"These lines break the rules for actors. To accept one, end it with //eddyvet:ignore RULE reason."}
 	hidden := 0
 	for i, group := range byRemedy(all) {
 		if i < shownMax || group[0].kind().isSerious() {

@@ -1,7 +1,10 @@
 package explain
 
 import (
+	"fmt"
+
 	"eddy/internal/text/elide"
+	"eddy/internal/text/enginename"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/diagnosis"
 	"eddy/trace"
@@ -31,5 +34,12 @@ func OfSimulated(open func() (*trace.Run, error), again Again, out *testbench.Ou
 	run, _ := open() // Even without the files, the results and the history are available.
 	e := diagnosis.Explain(run, again, out)
 	out.Meta.Cause = elide.Paragraph(report.Printable(e.Text))
+
+	// A node that needs longer than Maelstrom's own recovery period is at fault itself. Maelstrom has no such flag.
+	hasFlag := out.Meta.Engine == enginename.Simulator || out.Meta.Engine == enginename.Builtin
+	isShortened := hasFlag && out.Options.Recovery < testbench.Defaults().Recovery
+	if isShortened && e.WasOnlyLate() && out.Results.Doubt == "" {
+		out.Results.Doubt = fmt.Sprintf("--recovery %v ended before the value had reached every node", out.Options.Recovery)
+	}
 	return e.Follow()
 }

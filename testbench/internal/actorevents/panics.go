@@ -41,8 +41,8 @@ func (l *Log) Panics(h history.History) (all []checker.Problem) {
 	diskFaults := h.Faults().Where(func(f *faults.Fault) bool { return f.Kind == nemesis.FaultDisk })
 	for _, t := range tallies {
 		isOwnFault := func(at time.Duration) bool {
-			touches := func(f faults.Fault) bool { return f.Touches(t.node) }
-			return !slices.ContainsFunc(diskFaults.During(at-diskErrorDelayMax, at), touches)
+			causesErrors := func(f faults.Fault) bool { return f.Touches(t.node) && f.State(t.node) != nemesis.DiskSlow }
+			return !slices.ContainsFunc(diskFaults.During(at-diskErrorDelayMax, at), causesErrors)
 		}
 		if i := slices.IndexFunc(t.times, isOwnFault); i >= 0 {
 			all = append(all, t.problem(t.times[i]))

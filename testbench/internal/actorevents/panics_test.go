@@ -14,8 +14,8 @@ func TestOnlyAFaultOfItsOwnDiskExcusesAPanic(t *testing.T) {
 		return history.Op{Time: at, Process: history.Nemesis, Type: history.Info, F: f, Value: json.RawMessage(value)}
 	}
 	h := history.History{
-		fault(2*time.Second, "start-disk", `"one"`), fault(2*time.Second, "start-disk", `{"n0":"sync"}`),
-		fault(4*time.Second, "stop-disk", `null`), fault(4*time.Second, "stop-disk", `{"n0":"repaired"}`),
+		fault(2*time.Second, "start-disk", `"one"`), fault(2*time.Second, "start-disk", `{"n0":"sync","n2":"slow"}`),
+		fault(4*time.Second, "stop-disk", `null`), fault(4*time.Second, "stop-disk", `{"n0":"repaired","n2":"repaired"}`),
 	}
 
 	for _, c := range []struct {
@@ -25,6 +25,7 @@ func TestOnlyAFaultOfItsOwnDiskExcusesAPanic(t *testing.T) {
 	}{
 		{"n0", []time.Duration{3}, 0},
 		{"n1", []time.Duration{3}, 1},
+		{"n2", []time.Duration{3}, 1},
 		{"n0", []time.Duration{1}, 1},
 		{"n0", []time.Duration{3, 8, 9}, 1},
 	} {

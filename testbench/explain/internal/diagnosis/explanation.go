@@ -25,6 +25,15 @@ type Explanation struct {
 	lastInput string // the ID of the last message before an exit, if the text quotes it
 }
 
+// WasOnlyLate reports whether the failure is a lost value that was still in flight, or not sent yet, at a final read.
+func (e *Explanation) WasOnlyLate() bool {
+	if e.Cause.Mechanism != claim.Late || !e.d.isLoss() {
+		return false
+	}
+	missed := e.d.witness.LastMissed
+	return missed != nil && missed.Final
+}
+
 // Again repeats a run with the given options and records it.
 type Again = func(o testbench.Options, to testbench.Recorder) testbench.Outcome
 

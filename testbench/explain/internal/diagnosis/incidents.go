@@ -324,7 +324,8 @@ func (d *diagnosis) panics(cause *claim.Claim) (all []Incident) {
 			chosen = append(chosen, panics[i])
 		}
 	}
-	if chosen == nil {
+	isInvolved := chosen != nil
+	if !isInvolved {
 		chosen = panics[:1]
 	}
 
@@ -333,16 +334,26 @@ func (d *diagnosis) panics(cause *claim.Claim) (all []Incident) {
 		isEarlier := func(other trace.Failure) bool { return other.At < f.At }
 		isFirst := len(d.Stops) == 0 && !slices.ContainsFunc(chosen, isEarlier)
 		text := strings.TrimSuffix(f.String(), ".")
+		isAside := d.isLoss() && cause.Mechanism != "" && (!isInvolved || d.neverHadValue(f.Node, cause))
 		all = append(all, Incident{
-			Kind:  "panic",
-			Node:  f.Node,
-			At:    f.At,
-			text:  text + "." + d.restarts(f.Node),
-			core:  text,
-			opens: isFirst && f.At <= d.Symptom.At,
+			Kind:    "panic",
+			Node:    f.Node,
+			At:      f.At,
+			text:    text + "." + d.restarts(f.Node),
+			core:    text,
+			opens:   isFirst && f.At <= d.Symptom.At && !isAside,
+			follows: isAside,
 		})
 	}
 	return all
+}
+
+// neverHadValue reports whether the network lost the value on its way to a node. That node's panics cannot explain the
+// loss, unlike those of a sender, which may have prevented a retransmission.
+func (d *diagnosis) neverHadValue(node string, cause *claim.Claim) bool {
+	hadIt := func(e claim.Event) bool { return e.Src == node || e.Kind == claim.Delivered && e.Dest == node }
+	isOrigin := node == d.NodeOf(d.witness.Known.Process)
+	return cause.Mechanism == claim.LostMessage && !isOrigin && !slices.ContainsFunc(cause.Events, hadIt)
 }
 
 // restartsShown is the number of restarted actors that an explanation names for one node.

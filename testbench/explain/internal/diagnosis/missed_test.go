@@ -49,26 +49,47 @@ func TestTheWriteThatATransactionMissedIsTheCause(t *testing.T) {
 		states("5", "key 9", "n1", "0.003 s", "n0:2")
 }
 
-func TestAPanicBeforeTheFailureIsTheFirstCause(t *testing.T) {
-	panicAt := func(out *testbench.Outcome, at time.Duration) {
-		started := time.Unix(1000, 0)
-		logs := filepath.Join(out.Meta.Dir, stored.LogDir)
-		line, _ := json.Marshal(map[string]any{"level": "error", "time": started.Add(at).UnixNano(), "event": "panic", "actor": "txn/registers", "error": "actor txn/registers panicked: index out of range"})
-		manifest, _ := json.Marshal(map[string]any{"started": started})
-		for name, text := range map[string][]byte{filepath.Join(logs, "n1.log"): append(line, '\n'), filepath.Join(out.Meta.Dir, "run.json"): manifest} {
-			if err := os.MkdirAll(logs, 0o755); err != nil {
-				t.Fatal(err)
-			}
-			if err := os.WriteFile(name, text, 0o644); err != nil {
-				t.Fatal(err)
-			}
+// logPanic adds a panic of the actor txn/registers to the log of a node.
+func logPanic(t *testing.T, out *testbench.Outcome, node string, at time.Duration) {
+	started := time.Unix(1000, 0)
+	logs := filepath.Join(out.Meta.Dir, stored.LogDir)
+	line, _ := json.Marshal(map[string]any{"level": "error", "time": started.Add(at).UnixNano(), "event": "panic", "actor": "txn/registers", "error": "actor txn/registers panicked: index out of range"})
+	manifest, _ := json.Marshal(map[string]any{"started": started, "values": []string{"message"}})
+	for name, text := range map[string][]byte{filepath.Join(logs, node+".log"): append(line, '\n'), filepath.Join(out.Meta.Dir, "run.json"): manifest} {
+		if err := os.MkdirAll(logs, 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(name, text, 0o644); err != nil {
+			t.Fatal(err)
 		}
 	}
+}
+
+func TestOnlyAPanicOfASenderPrecedesTheLossOfAMessage(t *testing.T) {
+	for node, order := range map[string]string{"n0": "panic n0, *", "n1": "*, panic n1", "n2": "*, panic n2"} {
+		out := missingOnN2(t, `3 send 3 n0 n2 {"type":"gossip","message":7}`, `3 lost 3 n0 n2 "partition"`)
+		logPanic(t, out, node, 2*time.Millisecond)
+		explained(t, out).claims("lost value", claim.LostMessage).hasOrder(order)
+	}
+}
+
+func TestOnlyAFinalReadMakesAValueMerelyLate(t *testing.T) {
+	for _, final := range []bool{false, true} {
+		out := missingOnN2(t, `250 send 3 n0 n2 {"type":"gossip","message":7}`, `260 recv 3 n0 n2`)
+		out.History = historyOf(`100 1 invoke read null`, `101 1 ok read []`)
+		out.Results.Witnesses[0].LastMissed.Time = 100 * time.Millisecond
+		out.Results.Witnesses[0].LastMissed.Final = final
+		r := explained(t, out)
+		r.expect("only late", r.WasOnlyLate(), final)
+	}
+}
+
+func TestAPanicBeforeTheFailureIsTheFirstCause(t *testing.T) {
 	out := twoUpdates(t, `5 recv 2 n0 n1`)
-	panicAt(out, 3*time.Millisecond)
+	logPanic(t, out, "n1", 3*time.Millisecond)
 	explained(t, out).hasOrder("panic n1, *").states("n1", "0.003 s", "txn/registers", "index out of range", "key 9")
 	out = twoUpdates(t, `5 recv 2 n0 n1`)
-	panicAt(out, time.Second)
+	logPanic(t, out, "n1", time.Second)
 	explained(t, out).hasOrder("*").omits("txn/registers")
 }
 
