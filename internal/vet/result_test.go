@@ -30,8 +30,11 @@ func TestFindingsWithTheSameRemedyArePrintedOnce(t *testing.T) {
 	if got := flatText(findings...); !strings.Contains(got, want) {
 		t.Errorf("got %q, want %q in it", got, want)
 	}
-	if doubt := (Result{Findings: findings}).Doubt(); !strings.Contains(doubt, "b.go:0") {
-		t.Errorf("the doubt is %q", doubt)
+	if shared := (Result{Findings: findings}).SharedVariable(); shared != "b.go:0" {
+		t.Errorf("the shared variable is at %q, want b.go:0", shared)
+	}
+	if doubt := (Result{Findings: findings[:3]}).Doubt(); !strings.Contains(doubt, "a.go:1") {
+		t.Errorf("the doubt is %q, want a.go:1 in it", doubt)
 	}
 }
 

@@ -183,6 +183,7 @@ func TestHandlerMayEditTheHeaderOfItsMap(t *testing.T) {
 
 func TestMsgIDWithoutATypeIsStillReserved(t *testing.T) {
 	c := start(t, doing(func(t *task.Task) { t.Node().Send("n1", "add", object{"msg_id": 1}) }))
+	c.AllowPanics = true
 	wantReply(t, c.Call("n0", `"type":"work"`), "reserved for the header")
 }
 

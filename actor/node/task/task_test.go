@@ -188,6 +188,7 @@ func TestUnencodableReplyFailsOnlyItsOwnRequest(t *testing.T) {
 		task.Handle(n, "work", func(*task.Task, node.None) (int, error) { return 1, nil })
 		return nil
 	})
+	c.AllowPanics = true
 	wantReply(t, c.Call("n0", `"type":"work"`), `"code":13`)
 	c.Healthy()
 }
