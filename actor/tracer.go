@@ -10,6 +10,7 @@ import (
 	"eddy/actor/internal/fact"
 	"eddy/actor/internal/hosting"
 	"eddy/actor/internal/kernel"
+	"eddy/actor/internal/method"
 	"eddy/actor/internal/sim"
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/actorkit/hosted"
@@ -207,7 +208,7 @@ func (tr *tracer) Receive(message any) {
 
 	tr.record.Type = kernel.HandlerName(tr.actor, tr.record.Type, message)
 	if _, isCallback := message.(kernel.Callback); !isCallback && tr.bodies != nil { // See [tracer.recordOutcome].
-		tr.bodies.Body(message)
+		tr.bodies.Body(method.Argument(message))
 	}
 	if hook := tr.hostingHook(); hook != nil {
 		hook.Receive(tr.record.ID)
@@ -455,7 +456,7 @@ func (tr *tracer) Dropped(e kernel.Envelope, reason string) {
 
 	to := tr.tracing.tracer.Trail(a.Path())
 	if bodies, ok := to.(BodyTrail); ok {
-		bodies.Body(e.Message)
+		bodies.Body(method.Argument(e.Message))
 	}
 
 	depth := 0

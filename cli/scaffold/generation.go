@@ -9,12 +9,12 @@ import (
 // generation counts the changes of Eddy's packages on which the starters rely. Raise it when a starter uses a new name
 // or a new default. Compiling a project could not replace it, because a starter compiles with the wrong defaults too.
 //
-// In generation 1, mailboxes grow and bodies are decoded as by encoding/json without any option. Later versions of eddy
-// new read this declaration, so it must keep its form and stay in this directory.
-const generation = 1
+// In generation 1, mailboxes grow and bodies are decoded as by encoding/json without any option. Generation 2 has
+// actor.Own. Later versions of eddy new read this declaration, so it must keep its form and stay in this directory.
+const generation = 2
 
 // tooOld is the complaint about a source that does not suit the starters.
-const tooOld = "is too old for this starter, which relies on newer defaults"
+const tooOld = "is too old for this starter, which relies on newer names and defaults"
 
 var generationDeclaration = regexp.MustCompile(`(?m)^const generation = (\d+)`)
 

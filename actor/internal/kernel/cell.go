@@ -1,6 +1,10 @@
 package kernel
 
-import "reflect"
+import (
+	"reflect"
+
+	"eddy/actor/internal/method"
+)
 
 // A [Cell] is a whole actor, in one allocation. The compiler instantiates its code for each message type, so this
 // file holds only the code that must not box a message in an interface: the path from the sender through the channel to
@@ -248,18 +252,18 @@ func unpack[M any](e Envelope) typedEnvelope[M] {
 
 func (c *Cell[M, C]) construct() any {
 	c.receiver = c.constructor.Construct(c.context)
-	return c.receiver
+	return method.State(c.receiver)
 }
 
 func (c *Cell[M, C]) release() any {
 	last := c.receiver
 	c.receiver = nil
 	c.constructor = nil
-	return last
+	return method.State(last)
 }
 
 func (c *Cell[M, C]) handlerContext() any       { return c.context }
-func (c *Cell[M, C]) incarnation() any          { return c.receiver }
+func (c *Cell[M, C]) incarnation() any          { return method.State(c.receiver) }
 func (c *Cell[M, C]) messageType() reflect.Type { return reflect.TypeFor[M]() }
 func (c *Cell[M, C]) makeChannel(slots int)     { c.channel = make(chan typedEnvelope[M], slots) }
 func (c *Cell[M, C]) len() int                  { return len(c.channel) }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/actor/internal/method"
 	"eddy/internal/actorkit/inspect"
 )
 
@@ -105,7 +106,7 @@ func (e Envelope) Contents() any {
 
 // Brief returns the message or the reply in an envelope as truncated JSON. It is empty if there is nothing to show.
 func (e Envelope) Brief() string {
-	contents := e.Contents()
+	contents := method.Argument(e.Contents())
 	if contents == nil {
 		return ""
 	}

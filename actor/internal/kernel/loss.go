@@ -3,6 +3,8 @@ package kernel
 import (
 	"fmt"
 	"math/bits"
+
+	"eddy/actor/internal/method"
 )
 
 // This file reports the messages that an actor will never handle.
@@ -66,7 +68,7 @@ func (a *Actor) DiscardAll(all []Envelope) {
 func notifySender(e Envelope, cause error) {
 	if request := e.Signal.Request(); request != nil {
 		request.fail(cause)
-	} else if m, ok := e.Message.(refusable); ok {
+	} else if m, ok := method.Argument(e.Message).(refusable); ok {
 		defer func() { _ = recover() }() // A panic in Refuse must not affect other messages.
 		m.Refuse(cause)
 	}
@@ -115,7 +117,7 @@ const maxStopWarnings = 8
 
 // warnStopped returns warning for the first message that a stop discards without notifying anyone, and otherwise "".
 func (a *Actor) warnStopped(e Envelope, warning string) string {
-	_, isRefusable := e.Message.(refusable)
+	_, isRefusable := method.Argument(e.Message).(refusable)
 	if isRefusable || e.Signal.Request() != nil || e.Signal.IsTick() {
 		// The first two are reported to their senders, and a ticker may skip ticks anyway.
 		return ""

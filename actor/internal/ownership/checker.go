@@ -1,11 +1,13 @@
 package ownership
 
 import (
+	"cmp"
 	"hash/maphash"
 	"reflect"
 	"slices"
 	"strings"
 
+	"eddy/actor/internal/method"
 	"eddy/internal/actorkit/goroutine"
 )
 
@@ -54,7 +56,7 @@ type loan struct {
 
 // send is what the loans of one message have in common.
 type send struct {
-	message          reflect.Type
+	name             string // the type of the message, or the method that it calls
 	sender, receiver *Actor
 	number           uint64 // the position of the message in the receiver's mailbox
 	callers          goroutine.Callers
@@ -104,11 +106,12 @@ func NewChecker() *Checker {
 // message is nil if the envelope holds none.
 func (c *Checker) Sent(sender, receiver *Actor, message any) {
 	receiver.queued++
-	if sender == nil || sender == receiver || message == nil {
+	contents := method.Argument(message)
+	if sender == nil || sender == receiver || contents == nil {
 		return
 	}
 
-	v := reflect.ValueOf(message)
+	v := reflect.ValueOf(contents)
 	shape := c.shapes.of(v.Type())
 	shape.sent++
 	isOutOfCredit := shape.sent > alwaysChecked && c.hasher.work > c.earned
@@ -122,7 +125,7 @@ func (c *Checker) Sent(sender, receiver *Actor, message any) {
 	s.visit = func(r region) bool {
 		if sent == nil {
 			sent = &send{
-				message:  v.Type(),
+				name:     cmp.Or(method.NameOf(message), typeName(v.Type())),
 				sender:   sender,
 				receiver: receiver,
 				number:   receiver.queued - 1,
@@ -136,6 +139,15 @@ func (c *Checker) Sent(sender, receiver *Actor, message any) {
 	}
 	s.value(v)
 	c.hasher.work += 3 * (messageValues - s.left)
+}
+
+// typeName returns the name of a type without its type arguments.
+func typeName(t reflect.Type) string {
+	name := t.String()
+	if t.Name() != "" {
+		name, _, _ = strings.Cut(name, "[")
+	}
+	return name
 }
 
 func (c *Checker) lend(sent *send, r region, path []field) {
@@ -254,10 +266,7 @@ func (c *Checker) reaches(a *Actor, r region) (found bool) {
 func (c *Checker) report(l *loan, modifier *Actor) {
 	l.closed = true
 
-	name := l.send.message.String()
-	if l.send.message.Name() != "" {
-		name, _, _ = strings.Cut(name, "[") // Leave out type arguments.
-	}
+	name := l.send.name
 	for _, f := range l.path {
 		name += "." + f.of.Field(f.index).Name
 	}

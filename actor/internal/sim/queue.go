@@ -1,10 +1,12 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
 	"eddy/actor/internal/kernel"
+	"eddy/actor/internal/method"
 	"eddy/actor/internal/ownership"
 )
 
@@ -355,8 +357,8 @@ func (sim *Simulator) observe(s kernel.StepInProgress) {
 	var typ, text string
 	if s.Envelope.Signal.IsMessage() {
 		kind = "receive"
-		typ = a.TypeName()
-		if m, ok := s.Envelope.Message.(fmt.Stringer); ok {
+		typ = cmp.Or(method.NameOf(s.Envelope.Message), a.TypeName())
+		if m, ok := method.Argument(s.Envelope.Message).(fmt.Stringer); ok {
 			text = m.String()
 		}
 	} else if s.Envelope.Signal != kernel.StartSignal {

@@ -158,7 +158,10 @@ func At(position string) string {
 }
 
 // libraries are Eddy's packages, apart from the runtime, that lie between a user's code and a call of [Here].
-var libraries = []string{modpath.Actor + "/internal/ownership", modpath.Node + "/wire", reflect.TypeFor[Key]().PkgPath()}
+var libraries = []string{
+	modpath.Actor + "/internal/method", modpath.Actor + "/internal/ownership", modpath.Node + "/wire",
+	reflect.TypeFor[Key]().PkgPath(),
+}
 
 // libraryPrefixes match the names of the functions in other packages that are not a user's code.
 var libraryPrefixes = []string{
