@@ -5,6 +5,7 @@
 //
 //   - [NewSystem] creates a tree of actors, and [Spawn] starts an [Actor] in it. [System.Stop] finishes their
 //     work, and terminates them.
+//   - [Own] makes an actor of a struct, whose methods are then its messages; see [To] and [Tick].
 //   - [Ref] is the typed sending half of an actor's mailbox. [Ref.Send] sends a message.
 //   - [Ask] sends a request from a handler, and [Call] sends one from outside the actors. The receiver responds through
 //     a [Reply].
@@ -17,8 +18,8 @@
 //
 // # A first actor
 //
-// An actor consists of messages, state and a constructor. Each message type has its handler as a method, so sending a
-// value that the actor cannot handle is a compile error.
+// The example of [Own] shows the shortest form. In general, an actor consists of messages, state and a constructor. Each
+// message type has its handler as a method, so sending a value that the actor cannot handle is a compile error.
 //
 //	type (
 //		// message is what a thermostat can be sent.

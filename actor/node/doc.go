@@ -1,11 +1,12 @@
 // Package node runs Maelstrom nodes that consist of actors. It reads messages from standard input, decodes them with
 // package wire, and routes them by type to the mailboxes of a service's actors. One actor writes all output.
 //
-// Package [eddy/actor/node/task] adds sequential request handlers, which are the simplest way to write a node. A
-// service whose actors receive the requests directly needs only these names:
+// Most nodes need only these names:
 //
 //   - A [Service] spawns the actors of a [Node] and declares its routes.
-//   - [Route] and [Handle] deliver messages of one type to an actor, each as a [Request] that the actor replies to.
+//   - [Serve] and [Accept] deliver messages of one type to a method of an actor, and reply for it. [Acknowledge] only
+//     replies.
+//   - [Handle] and [Route] deliver them as a [Request], which has the sender, and to which the actor replies itself.
 //     [HandleByKey] delivers them to the shard that owns their key.
 //   - [Node.Send] sends a message to another node, and [RPC] sends a request whose reply arrives as a message.
 //   - [Run] runs a service on standard input and output, and [Simulate] runs it in a deterministic simulation.
@@ -13,10 +14,13 @@
 // A minimal node looks like this:
 //
 //	node.Run(func(n *node.Node) error {
-//		to := actor.Spawn(n, "echo", newEcho)
-//		node.Handle(n, "echo", to, func(r node.Request[body, body]) message { ... })
+//		owner := actor.Spawn(n, "set", actor.Own(newSet))
+//		node.Accept(n, "add", owner, (*set).add)
+//		node.Serve(n, "read", owner, (*set).read)
 //		return nil
 //	}, node.Options{})
+//
+// Package [eddy/actor/node/task] adds sequential handlers, for requests that wait for a store or a peer.
 //
 // A node runs either live, on standard input and output, or simulated, together with other nodes in one process and in
 // virtual time. Its actors are the same in both cases.

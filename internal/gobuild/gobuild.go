@@ -5,6 +5,7 @@ package gobuild
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -42,6 +43,7 @@ type Target struct {
 	Change func(packages []byte) (flags []string, err error)
 
 	notice *notice
+	ctx    context.Context // interrupts the go command; may be nil
 }
 
 // Hint is the remedy for errors of the go command whose cause is known.
@@ -78,7 +80,10 @@ func (t Target) Build(dir string) (program string, err error) {
 	}
 	t.Flags = append(t.Flags, more...)
 
-	buildIDs, err := t.compile(dir)
+	buildIDs, err := t.compileWithEarlyCheck(dir)
+	if _, isEarly := err.(earlyError); isEarly {
+		return "", t.Failure(dir, err)
+	}
 	if err != nil {
 		return "", t.Failure(dir, cmp.Or(unchanged.originalError(dir), err))
 	}
@@ -236,7 +241,12 @@ const keptMax = 64
 // run runs the go command in a directory and returns its output. If it fails, the error is the text of its standard
 // error.
 func (t Target) run(dir, verb string, args []string) ([]byte, error) {
-	command := exec.Command(cmp.Or(t.Go, "go"), append([]string{verb}, args...)...)
+	ctx := cmp.Or(t.ctx, context.Background())
+	command := exec.CommandContext(ctx, cmp.Or(t.Go, "go"), append([]string{verb}, args...)...)
+	if t.ctx != nil { // After an interrupt, the go command removes its temporary files.
+		command.Cancel = func() error { return command.Process.Signal(os.Interrupt) }
+		command.WaitDelay = 10 * time.Second
+	}
 	command.Dir = dir
 	command.Env = append(os.Environ(), t.Env...)
 

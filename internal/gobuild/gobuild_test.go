@@ -34,7 +34,8 @@ func TestOnlyABuildThatCompilesSomethingIsAnnounced(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		n := &notice{due: time.Now().Add(time.Hour)}
+		n := newNotice("")
+		n.due = time.Now().Add(time.Hour)
 		_, err = Target{Paths: true, Cache: cache, notice: n}.Build(dir)
 		return n.timer != nil, err
 	}

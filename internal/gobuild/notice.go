@@ -15,15 +15,38 @@ type notice struct {
 	quiet bool
 	due   time.Time
 	timer *time.Timer // nil until something is compiled
+
+	isFirst chan struct{} // closed when the build turns out to compile Go's runtime, as a target's first one does
 }
 
 // compiledPackage matches the line that the go command prints with -v when it begins to compile a package.
 var compiledPackage = lazy.Regexp(`(?m)^[^\s:#]+\n`)
 
+// runtimePackage matches those of these lines that name the runtime, or one of the first packages that it imports.
+var runtimePackage = lazy.Regexp(`(?m)^(runtime|internal/goarch|internal/abi)\n`)
+
 // firstNotice has capacity for the one notice that a process prints, however many programs it builds.
 var firstNotice = make(chan struct{}, 1)
 
-func newNotice(what string) *notice { return &notice{what: what, due: time.Now().Add(time.Second)} }
+func newNotice(what string) *notice {
+	return &notice{what: what, due: time.Now().Add(time.Second), isFirst: make(chan struct{})}
+}
+
+func (n *notice) compilesRuntime() bool {
+	select {
+	case <-n.isFirst:
+		return true
+	default:
+		return false
+	}
+}
+
+func (n *notice) text() string {
+	if !n.compilesRuntime() {
+		return "Building " + n.what + "."
+	}
+	return "Building " + n.what + ". The first build compiles Go's standard library too, which can take a minute."
+}
 
 // arm is called when something is compiled or linked.
 func (n *notice) arm() {
@@ -36,14 +59,16 @@ func (n *notice) arm() {
 func (n *notice) print() {
 	select {
 	case firstNotice <- struct{}{}:
-		fmt.Fprintf(os.Stderr,
-			"Building %s. The first build compiles Go's standard library too, which can take a minute.\n", n.what)
+		fmt.Fprintln(os.Stderr, n.text())
 	default:
 	}
 }
 
 // Write receives the standard error of the go command.
 func (n *notice) Write(text []byte) (int, error) {
+	if runtimePackage().Match(text) && !n.compilesRuntime() {
+		close(n.isFirst)
+	}
 	if compiledPackage().Match(text) {
 		n.arm()
 	}

@@ -3,6 +3,7 @@ package command
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -94,9 +95,17 @@ func (t *Task) applyTiming(flags *pflag.FlagSet, o *testbench.Options, meta *rep
 	o.Pauses = timing.Pauses
 
 	if o.Pauses == goroutines.PausesRarely && !flags.Changed("pauses") {
-		meta.Warnings = append(meta.Warnings, "Challenge "+t.Challenge+" has latency targets, "+
-			"so it runs with --pauses rarely. To look for races between goroutines, add --pauses often.")
+		meta.Warnings = append(meta.Warnings, "Challenge "+t.Challenge+rarePauses)
 	}
+}
+
+const rarePauses = " has latency targets, so it runs with --pauses rarely. " +
+	"To look for races between goroutines, add --pauses often."
+
+// WithoutTimingNote returns the warnings other than the one about the pauses of a challenge. That one is no reason to
+// interrupt a run, so it can wait for the report.
+func WithoutTimingNote(warnings []string) []string {
+	return slices.DeleteFunc(slices.Clone(warnings), func(text string) bool { return strings.HasSuffix(text, rarePauses) })
 }
 
 // TimingFlags returns the flags that eddy sim needs, besides the given ones, to repeat the stalls and pauses of a

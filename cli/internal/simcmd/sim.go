@@ -101,7 +101,11 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	command.Warn(made.Meta.Warnings)
+	if c.isSweep() {
+		command.Warn(made.Meta.Warnings)
+	} else {
+		command.Warn(command.WithoutTimingNote(made.Meta.Warnings))
+	}
 	if c.isSweep() || !o.LogStderr { // Only a single run prints its logs.
 		command.AnnounceLog(c.to.Quiet)
 	}

@@ -1,0 +1,152 @@
+package node_test
+
+import (
+	"bytes"
+	"io"
+	"runtime"
+	"strings"
+	"testing"
+
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+	"go.uber.org/zap/zapcore"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/actor/node/nodetest"
+	"eddy/actor/node/task"
+	"eddy/actor/node/wire"
+)
+
+type money struct {
+	Amount int `json:"amount" wire:"required"`
+}
+
+// account is an actor whose messages are its methods.
+type account struct{ balance int }
+
+func (a *account) deposit(m money) { a.balance += m.Amount }
+func (a *account) crash(node.None) { panic("crash") }
+
+func (a *account) withdraw(m money) (money, error) {
+	if m.Amount > a.balance {
+		return money{}, node.Errorf(maelstrom.PreconditionFailed, "the balance is %d", a.balance)
+	}
+	a.balance -= m.Amount
+	return money{a.balance}, nil
+}
+
+func (a *account) greet(r node.Request[node.None, map[string]string]) {
+	r.Reply(map[string]string{"hello": r.From})
+}
+
+func serveAccount(n *node.Node) error {
+	owner := actor.Spawn(n, "account", actor.Own(func(actor.Self[account]) *account { return &account{} }))
+	node.Acknowledge(n, "topology")
+	node.Accept(n, "deposit", owner, (*account).deposit)
+	node.Accept(n, "crash", owner, (*account).crash)
+	node.Serve(n, "withdraw", owner, (*account).withdraw)
+	node.Handle(n, "greet", owner, actor.To((*account).greet))
+	return nil
+}
+
+func TestMethodsServeRequests(t *testing.T) {
+	c := nodetest.New(t, 1, serveAccount, 1)
+	c.AllowPanics = true
+	for _, step := range []struct{ request, field, want string }{
+		{`"type":"topology","topology":{"n0":[]}`, "type", "topology_ok"},
+		{`"type":"deposit","amount":7`, "type", "deposit_ok"},
+		{`"type":"deposit"`, "code", "12"},
+		{`"type":"withdraw","amount":2`, "amount", "5"},
+		{`"type":"withdraw","amount":6`, "code", "22"},
+		{`"type":"greet"`, "hello", "c1"},
+		{`"type":"crash"`, "code", "13"},
+		{`"type":"withdraw","amount":0`, "amount", "0"},
+	} {
+		if got := c.Call("n0", step.request).Text(step.field); got != step.want {
+			t.Errorf("%s: %s is %s, want %s", step.request, step.field, got, step.want)
+		}
+	}
+}
+
+func TestLogNamesAMethodWithItsArgumentAndAnErrorThatNobodyReceives(t *testing.T) {
+	const in = `{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}
+{"src":"n2","dest":"n1","body":{"type":"withdraw","amount":6}}
+`
+	var logged bytes.Buffer
+	log, records, flush := node.NewTracedLog(&logged, zapcore.WarnLevel)
+	trace := node.TraceOptions{Mode: node.TraceFull, To: records}
+	err := node.Run(serveAccount, node.Options{In: strings.NewReader(in), Out: io.Discard, Log: log, Trace: trace})
+	flush()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, want := range []string{`"type":"account.withdraw"`, `{"From":"n2","Body":{"Amount":6}}`, "the balance is 0"} {
+		if !strings.Contains(logged.String(), want) {
+			t.Errorf("the log is missing %s:\n%s", want, &logged)
+		}
+	}
+}
+
+type echoed struct {
+	Echo wire.Raw `json:"echo" wire:"required"`
+}
+
+// echoer is an owner that counts its requests.
+type echoer struct{ count int }
+
+func (e *echoer) echo(body echoed) (echoed, error) {
+	e.count++
+	return body, nil
+}
+
+// echoCall is the message with which a task calls an echoer.
+type echoCall struct {
+	body  echoed
+	reply actor.Reply[echoed]
+}
+
+func (e *echoer) Receive(_ *actor.Context[echoCall], m echoCall) {
+	e.count++
+	m.reply.Send(m.body)
+}
+
+func echoingByMethod(n *node.Node) error {
+	owner := actor.Spawn(n, "echo", actor.Own(func(actor.Self[echoer]) *echoer { return &echoer{} }))
+	node.Serve(n, "echo", owner, (*echoer).echo)
+	return nil
+}
+
+func echoingByTask(n *node.Node) error {
+	owner := actor.Spawn(n, "echo", func(*actor.Context[echoCall]) actor.Actor[echoCall] { return &echoer{} })
+	task.Handle(n, "echo", func(t *task.Task, body echoed) (echoed, error) {
+		return task.Call(t, owner, func(r actor.Reply[echoed]) echoCall { return echoCall{body, r} })
+	})
+	return nil
+}
+
+// BenchmarkRequestToOwner runs 200,000 requests in memory, alternately through [node.Serve] and through [task.Handle]
+// with [task.Call]. It uses one core, so that the elapsed time is the CPU time of the whole node.
+//
+//	go test -run '^$' -bench RequestToOwner -benchtime 10x ./actor/node
+func BenchmarkRequestToOwner(b *testing.B) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	running := func(service node.Service) *measured {
+		return &measured{run: func(in io.Reader, out io.Writer) error {
+			return node.Run(service, node.Options{In: in, Out: out})
+		}}
+	}
+	in := echoInput()
+	byMethod := running(echoingByMethod)
+	byTask := running(echoingByTask)
+
+	for b.Loop() {
+		byMethod.turn(b, in)
+		byTask.turn(b, in)
+	}
+
+	byMethod.report(b, "method")
+	byTask.report(b, "task")
+	b.ReportMetric(byMethod.took.Seconds()/byTask.took.Seconds(), "share-of-time")
+	b.ReportMetric(0, "ns/op") // The total for both is meaningless.
+}
