@@ -36,8 +36,12 @@
 //
 // Eddyvet follows calls from handlers and constructors, even into other packages, but reports nothing when it is
 // unsure. It knows only a fixed list of blocking functions in other modules, resolves interfaces only within one
-// package, does not follow a function through a mailbox, trusts a flag that guards a buffer, and skips tests. It can
-// miss memory that a parent passes to a child's constructor.
+// package, does not follow a function in a field of a message, trusts a flag that guards a buffer, and skips tests.
+// It can miss memory that a parent passes to a child's constructor.
+//
+// The handlers of an actor of actor.Own are its constructor, its optional methods, and the functions that the package
+// passes to actor.To, actor.Tick, node.Serve or node.Accept. Eddyvet misses a function that gets there only through a
+// parameter of another package's function.
 //
 // A node's code consists of the functions that take a Node or a Task, and the functions and actors that they use.
 // Eddyvet assumes that a service function serves several nodes. It misses:

@@ -108,8 +108,8 @@ func ContextParam(f *types.Signature) *types.Var {
 	return nil
 }
 
-// IsActor reports whether t, or a pointer to it, implements actor.Actor.
-func IsActor(t types.Type) bool { return actorContext(t) != nil }
+// HasReceive reports whether t, or a pointer to it, implements actor.Actor.
+func HasReceive(t types.Type) bool { return actorContext(t) != nil }
 
 // actorContext returns the Context parameter of the Receive method of t, or nil.
 func actorContext(t types.Type) *types.Var {
@@ -203,7 +203,7 @@ var otherEmitters = []string{
 
 // callsElsewhere are the functions whose function arguments run in another actor or task.
 var callsElsewhere = []string{
-	Spawn, SpawnShards, Node + ".Handle", Node + ".HandleByKey", Task + ".Handle", Task + ".Spawn",
+	Spawn, SpawnShards, Node + ".Handle", Node + ".HandleByKey", Task + ".Handle", Task + ".Spawn", Own,
 }
 
 // synchronousPackages are the packages of the standard library whose function arguments run in the caller's goroutine.
@@ -232,7 +232,8 @@ func CallsBack(f *types.Func, i int) bool {
 	name := Name(f)
 	work, starts := Starts[name]
 	startsArgument := starts && work == i
-	if startsArgument || slices.Contains(callsElsewhere, name) {
+	_, takesHandler := Methods[name]
+	if startsArgument || takesHandler || slices.Contains(callsElsewhere, name) {
 		return false
 	}
 	return InRuntime(f.Pkg()) || slices.Contains(synchronousPackages, f.Pkg().Path())

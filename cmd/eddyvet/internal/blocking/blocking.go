@@ -40,8 +40,8 @@ Stopped and the functions for Context.Cleanup may block, to release resources.`,
 	}.Run,
 }
 
-func mustNotBlock(f *ssa.Function) bool {
-	return program.IsHandler(f) && (f.Name() != "Stopped" || f.Signature.Params().Len() > 0)
+func mustNotBlock(p *program.Program, f *ssa.Function) bool {
+	return p.IsHandler(f) && (f.Name() != "Stopped" || f.Signature.Params().Len() > 0)
 }
 
 // blocks is the fact that a function may wait.

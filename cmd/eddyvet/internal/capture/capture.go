@@ -20,7 +20,11 @@ The function may get there through parameters, variables and fields.
 The rule also reports a Context in a message, and the parent's Context in the
 constructor of a child or in the function for task.Spawn, which must use its own
 Task. Any goroutine may call Context.Self, Path and System, and a child may
-also call its parent's Now and Elapsed.`,
+also call its parent's Now and Elapsed.
+
+A constructor for actor.Own runs again for each restart and each shard. The rule
+reports one that returns a state from outside, or whose state refers to memory
+from outside that the actor modifies.`,
 	Requires: memory.Requires,
 	Run:      memory.Report,
 }

@@ -46,7 +46,7 @@ func run(pass *analysis.Pass) (any, error) {
 
 // clockAndRandomness reports the wall clock and global randomness in handlers and service functions.
 var clockAndRandomness = reach.Rule{
-	Root: func(f *ssa.Function) bool { return program.IsHandler(f) || api.IsService(f.Signature) },
+	Root: func(p *program.Program, f *ssa.Function) bool { return p.IsHandler(f) || api.IsService(f.Signature) },
 	Call: call,
 	Fix:  fix,
 	Fact: func() (analysis.Fact, *reach.Operation) {
@@ -145,8 +145,16 @@ func replacement(f *types.Func, context string) string {
 	return ""
 }
 
-// contextInScope returns the name of the Context parameter of the innermost function that has one, or "".
+// contextInScope returns an expression for the Context at pos, or "". The innermost function that takes a Context or
+// the state of an actor of actor.Own decides, because the functions around it may run in another actor.
 func contextInScope(pass *analysis.Pass, path []ast.Node, pos token.Pos) string {
+	ifVisible := func(v *types.Var, expression string) string {
+		if _, visible := pass.Pkg.Scope().Innermost(pos).LookupParent(v.Name(), pos); visible != v {
+			return ""
+		}
+		return expression
+	}
+
 	for _, n := range path {
 		var t types.Type
 		switch n := n.(type) {
@@ -158,13 +166,28 @@ func contextInScope(pass *analysis.Pass, path []ast.Node, pos token.Pos) string 
 			continue
 		}
 
-		if param := api.ContextParam(t.(*types.Signature)); param != nil {
-			_, visible := pass.Pkg.Scope().Innermost(pos).LookupParent(param.Name(), pos)
-			if visible == param {
-				return param.Name()
+		signature := t.(*types.Signature)
+		if param := api.ContextParam(signature); param != nil {
+			return ifVisible(param, param.Name())
+		}
+		if state := stateParam(pass, signature); state != nil {
+			self := api.SelfField(state.Type())
+			if self == nil || self.Pkg() != pass.Pkg {
+				return ""
 			}
-			return ""
+			return ifVisible(state, state.Name()+"."+self.Name())
 		}
 	}
 	return ""
+}
+
+// stateParam returns the receiver or the first parameter that is the state of an actor of actor.Own, or nil.
+func stateParam(pass *analysis.Pass, f *types.Signature) *types.Var {
+	p := pass.ResultOf[program.Analyzer].(*program.Program)
+	for _, v := range slices.AppendSeq([]*types.Var{f.Recv()}, f.Params().Variables()) {
+		if v != nil && p.IsState(v.Type()) {
+			return v
+		}
+	}
+	return nil
 }

@@ -51,7 +51,7 @@ var (
 	}
 )
 
-func noRoots(*ssa.Function) bool { return false }
+func noRoots(*program.Program, *ssa.Function) bool { return false }
 
 // checkGoroutines reports the goroutines of a node that wait on the wall clock or send messages. The work of actor.Do
 // may do both.
@@ -60,7 +60,7 @@ func checkGoroutines(pass *analysis.Pass) {
 	sending.Check(pass)
 
 	strays := reach.Rule{
-		Root:    program.IsNodeRoot,
+		Root:    (*program.Program).IsNodeRoot,
 		AllUses: true,
 		Exempt:  api.Actor + ".Do",
 		Use: func(use program.Use) *reach.Operation {

@@ -21,7 +21,7 @@ func (*makesID) AFact() {}
 
 // ids reports a node's calls of the [generators].
 var ids = reach.Rule{
-	Root:    program.IsNodeRoot,
+	Root:    (*program.Program).IsNodeRoot,
 	AllUses: true,
 	Exempt:  api.Actor + ".Do",
 	Call:    generatorCall,

@@ -170,6 +170,8 @@ func (w *walker) call(call *ast.CallExpr) taint {
 		args = slices.Concat([]ast.Expr{method.X}, args)
 	} else if literal, ok := call.Fun.(*ast.FuncLit); ok {
 		w.eval(literal)
+	} else if inner, ok := ast.Unparen(call.Fun).(*ast.CallExpr); ok && w.calleeName(inner) == api.To {
+		w.eval(inner)
 	}
 
 	taints := make([]taint, len(args))
@@ -193,8 +195,9 @@ func (w *walker) call(call *ast.CallExpr) taint {
 	case w.pass.TypesInfo.Types[call.Fun].IsType() || slices.Contains(preserves, name),
 		strings.HasPrefix(name, "slices.Sorted") && all.chosen:
 		return all
-	case name == api.Task+".Handle" && len(args) == 3:
-		w.sent(taint{origin: taints[2].origin}.union(w.resultOf(args[2])), call.Pos())
+	case name == api.Task+".Handle" && len(args) == 3, name == api.Serve && len(args) == 4:
+		handler := len(args) - 1
+		w.sent(taint{origin: taints[handler].origin}.union(w.resultOf(args[handler])), call.Pos())
 	case api.Emits(name):
 		w.sent(w.message(name, taints), call.Pos())
 		w.emits([]string{api.Short(name)}, call.Pos())
@@ -204,6 +207,8 @@ func (w *walker) call(call *ast.CallExpr) taint {
 		s := w.locals[w.location(call.Fun).variable]
 		w.emits(s.Emits, call.Pos())
 		return taint{origin: s.origin}
+	case name == "" && api.StateOfMessage(w.pass.TypesInfo.TypeOf(call)) != nil: // It calls a result of actor.To.
+		return all
 	default:
 		return w.apply(call, args, taints)
 	}

@@ -20,6 +20,12 @@ func (f *function) call(site ssa.CallInstruction) value {
 		return f.builtin(builtin.Name(), call.Args)
 	}
 
+	if len(call.Args) == 1 && !call.IsInvoke() {
+		if message := f.builtMessage(call.Value, call.Args[0]); message != nil {
+			return message
+		}
+	}
+
 	var result value
 	callee := f.eval(call.Value)
 	args := f.evalAll(call.Args)
@@ -162,10 +168,14 @@ func (f *function) build(name string, builder ssa.Value) {
 	b := f.bind(f.eval(builder), nil)
 	signature, ok := builder.Type().Underlying().(*types.Signature)
 	switch {
-	case b == nil || !ok:
+	case !ok:
+	case b == nil:
+		f.send(f.builtMessage(builder, nil), signature.Results().At(0).Type(), "the request", false)
 	case name == api.Spawn:
 		b.applyLoans()
-		f.send(b.resultOnly().part(index(0)), signature.Results().At(0).Type(), "the new actor", false)
+		state := b.resultOnly().part(index(0))
+		f.lendState(state, api.StateOfConstructor(builder.Type()))
+		f.send(state, signature.Results().At(0).Type(), "the new actor", false)
 	default:
 		f.send(b.apply().part(index(0)), signature.Results().At(0).Type(), "the request", false)
 	}
@@ -177,6 +187,11 @@ func (f *function) send(message value, t types.Type, what string, checked bool) 
 	box := ""
 	if isReference(t) {
 		box = deref
+	}
+	if handler := f.handlerOf(message); handler != nil {
+		name = argumentRoot(handler)
+		box = deref + argumentStep
+		what = "the message for " + program.Label(handler)
 	}
 
 	var shares []Share
@@ -288,8 +303,9 @@ func (b *binding) resolveIn(h *heap, p Path) value {
 
 func (b *binding) translate(v value) (translated value) {
 	for _, r := range v {
+		// If the callee's type is a type parameter, its one reference stands for all those in the caller's value.
 		for _, t := range b.resolve(r.To) {
-			translated = translated.add(ref{r.At, t.To, r.Truncated || t.Truncated, r.Advanced || t.Advanced})
+			translated = translated.add(ref{r.At + t.At, t.To, r.Truncated || t.Truncated, r.Advanced || t.Advanced})
 		}
 	}
 	return translated
@@ -297,7 +313,7 @@ func (b *binding) translate(v value) (translated value) {
 
 // access returns an access of the callee as one of the caller.
 func (b *binding) access(a Access) Access {
-	a.pos = cmp.Or(a.pos, b.f.at.Pos())
+	a.pos = cmp.Or(a.pos, b.f.here().pos)
 	if b.callee != nil && b.callee.Synthetic != "" && b.callee.Blocks != nil {
 		a.Chain = a.Chain[1:]
 	}

@@ -8,7 +8,6 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
-	"eddy/cmd/eddyvet/internal/api"
 	"eddy/cmd/eddyvet/internal/program"
 )
 
@@ -249,7 +248,7 @@ func (f *function) start(c Callback, callee value) {
 // checkFieldWrite reports another goroutine's write to a field of the actor, which cannot be handed over. The heap keeps
 // one share for each path, so a second use of the field in the same handler would hide this one.
 func (f *function) checkFieldWrite(s Share) {
-	if !f.final || !s.Written || !program.IsHandler(f.fn) {
+	if !f.final || !s.Written || !f.program.IsHandler(f.fn) {
 		return
 	}
 
@@ -308,7 +307,7 @@ func (f *function) stateUsedBy(p Path, exit *heap) task {
 	return used
 }
 
-// actorState is like [stateName], but f need not be a handler. It also names the variables of f that a handler
+// actorState is like [pkg.stateName], but f need not be a handler. It also names the variables of f that a handler
 // captures.
 func (f *function) actorState(p Path) Path {
 	root, steps := p.split()
@@ -316,17 +315,17 @@ func (f *function) actorState(p Path) Path {
 		return name + Path(steps)
 	}
 
-	capturedByHandler := p[0] == captured && program.IsHandler(f.fn)
-	if v := input(f.fn, p); v != nil && !api.IsActor(v.Type()) && !capturedByHandler {
+	capturedByHandler := p[0] == captured && f.program.IsHandler(f.fn)
+	if v := input(f.fn, p); v != nil && !f.program.IsActor(v.Type()) && !capturedByHandler {
 		return ""
 	}
-	return stateName(f.fn, p)
+	return f.stateName(f.fn, p)
 }
 
 // storedTask returns the state that handler f shares by starting a function value from the actor's state. It reports a
 // Context that the function uses.
 func (p *pkg) storedTask(f *ssa.Function, c Callback) (shares []Share) {
-	name := stateName(f, c.Path)
+	name := p.stateName(f, c.Path)
 	if c.By == "" || name == "" {
 		return nil
 	}
@@ -356,7 +355,7 @@ func (p *pkg) literalsOf(s *Summary) map[string]*Summary {
 			if fn := p.functions[name]; fn == nil && p.imported[name] != nil {
 				literals[name] = p.imported[name]
 			} else if literal := p.summaryOf(program.Origin(fn)); literal != nil && fn.Blocks != nil {
-				literals[name] = p.exported(*literal, program.IsHandler(fn))
+				literals[name] = p.exported(*literal, p.program.IsHandler(fn))
 			}
 		}
 	}

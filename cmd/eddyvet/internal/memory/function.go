@@ -1,6 +1,7 @@
 package memory
 
 import (
+	"cmp"
 	"fmt"
 	"go/token"
 	"go/types"
@@ -10,7 +11,6 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
-	"eddy/cmd/eddyvet/internal/api"
 	"eddy/cmd/eddyvet/internal/program"
 )
 
@@ -24,7 +24,7 @@ type function struct {
 	values   map[ssa.Value]value
 	sites    map[ssa.Instruction]int
 	released map[token.Pos]bool // checked sends whose memory is handed over on some way through the function
-	shared   map[Path]Path      // the variables that handlers capture, with their names as in [stateName]
+	shared   map[Path]Path      // the variables that handlers capture, with their names as in [pkg.stateName]
 
 	heap    *heap           // at the current instruction
 	at      ssa.Instruction // the current instruction
@@ -208,6 +208,7 @@ func (f *function) step() {
 			}
 		}
 	case *ssa.Return:
+		f.lendResult(i)
 		for n, result := range i.Results {
 			if f.final {
 				f.summary.Results = f.summary.Results.union(f.eval(result).as(index(n)))
@@ -271,8 +272,8 @@ func (f *function) closure(v *ssa.MakeClosure) value {
 		f.lend(variable, loan{borrower: fn, as: inputRoot(captured, n), pos: v.Pos()})
 
 		_, declared := binding.(*ssa.Alloc)
-		if declared && len(variable) == 1 && program.IsHandler(fn) && !isConstructor(fn) {
-			f.shared[variable[0].To] = stateName(fn, inputRoot(captured, n))
+		if declared && len(variable) == 1 && f.program.IsHandler(fn) && !f.isConstructor(fn) {
+			f.shared[variable[0].To] = f.stateName(fn, inputRoot(captured, n))
 		}
 	}
 	return closure
@@ -323,7 +324,7 @@ func (f *function) variable(t types.Type, escapes bool) value {
 	switch {
 	case isReference(t):
 		return f.allocate(local, "")
-	case escapes && api.IsActor(t):
+	case escapes && f.program.IsActor(t):
 		return f.allocate(newActor, ":"+typeRoot(t))
 	}
 	return f.allocate(local, ":"+typeRoot(t))
@@ -418,7 +419,7 @@ func (f *function) assign(address, v value, t types.Type) {
 
 // here returns the current instruction as an access.
 func (f *function) here() Access {
-	return Access{Chain: []string{program.Label(f.fn)}, pos: f.at.Pos()}
+	return Access{Chain: []string{program.Label(f.fn)}, pos: cmp.Or(f.at.Pos(), f.program.WrapperPos(f.fn))}
 }
 
 // write records a write to one of the cells.

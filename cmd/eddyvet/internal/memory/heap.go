@@ -24,7 +24,7 @@ type Access struct {
 type Share struct {
 	Access
 	By      string // what gives it away, such as "field log of offer" or "the goroutine"
-	As      Path   // its name in the receiver, if known; see [stateName]
+	As      Path   // its name in the receiver, if known; see [pkg.stateName]
 	Task    bool   // it is used by a function that runs concurrently, not sent in a message
 	Shallow bool   // the other goroutine does not follow the references in it
 	Written bool   // the other goroutine modifies it

@@ -145,6 +145,11 @@ func (f *function) library(name string, args []ssa.Value, results types.Type) va
 		return f.clone(first, elementType(results), nil)
 	case prefix("maps.Values", "maps.Keys", "maps.All", "slices.Values", "slices.Grow"):
 		return first
+	case name == api.Own: // The constructor stands for the one that wraps it.
+		f.own(args[0])
+		return first
+	case name == api.Tick:
+		return f.methodMessage(first, nil)
 	case name == api.Task+".Call":
 		return f.reply(results.(*types.Tuple).At(0).Type()).as(index(0))
 	case name == api.Node+".Node.IDs":

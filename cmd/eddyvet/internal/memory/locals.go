@@ -139,10 +139,10 @@ func describeInput(f *ssa.Function, p Path) string {
 	return stateText(Path("." + v.Name() + steps))
 }
 
-// stateNames returns the names under which actors may know the memory that the callee calls p; see [stateName].
+// stateNames returns the names under which actors may know the memory that the callee calls p; see [pkg.stateName].
 func (b *binding) stateNames(p Path) (names []Path) {
 	if b.callee != nil && p[0] == captured {
-		names = append(names, stateName(b.callee, p))
+		names = append(names, b.f.stateName(b.callee, p))
 	}
 
 	given := b.f.heap.given

@@ -88,9 +88,10 @@ type pkg struct {
 	inTask    map[*ssa.Function]bool     // those of them that tasks reach
 	functions map[string]*ssa.Function   // by the end of the root of their values
 	imported  map[string]*Summary        // the same for the function literals of other packages
-	stored    map[Path]task              // what the function values in actors' states use, by [stateName]
+	stored    map[Path]task              // what the function values in actors' states use, by [pkg.stateName]
 	sentTwice []Share
-	taskReads []Share // the captured memory that tasks read, by [stateName]
+	taskReads []Share // the captured memory that tasks read, by [pkg.stateName]
+	inherited []Share // the parts of states that constructors for actor.Own take from outside, likewise
 	findings  []analysis.Diagnostic
 
 	compressor *flate.Writer // shared by all facts, because it is large
@@ -100,8 +101,8 @@ func run(pass *analysis.Pass) (any, error) {
 	p := newPkg(pass)
 
 	var handlers []*ssa.Function
-	for _, f := range p.program.Funcs {
-		if program.IsHandler(f) {
+	for _, f := range slices.Concat(p.program.Funcs, p.program.Wrappers) {
+		if p.program.IsHandler(f) {
 			handlers = append(handlers, f)
 			p.mark(p.inActor, f)
 		}
@@ -111,6 +112,9 @@ func run(pass *analysis.Pass) (any, error) {
 	}
 
 	p.summarizeAll()
+	for _, f := range p.program.Wrappers {
+		p.summaryOf(f)
+	}
 	p.checkGlobals(handlers)
 	p.checkState(handlers)
 	p.checkServices()
@@ -143,7 +147,7 @@ func (p *pkg) summarizeAll() {
 			continue
 		}
 
-		exported := p.exported(*s, program.IsHandler(f) || api.IsService(f.Signature))
+		exported := p.exported(*s, p.program.IsHandler(f) || api.IsService(f.Signature))
 		exported.Literals = p.literalsOf(s)
 		p.exportSummary(object, exported)
 	}

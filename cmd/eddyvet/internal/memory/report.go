@@ -44,7 +44,7 @@ func (p *pkg) report(category string, at Access, problem, remedy string) {
 
 func (p *pkg) where(a Access) string { return cmp.Or(a.Where, program.Where(p.pass.Fset, a.pos)) }
 
-// conflict reports shared memory that is written. state is its name as in [stateName], if it has one.
+// conflict reports shared memory that is written. state is its name as in [pkg.stateName], if it has one.
 func (p *pkg) conflict(in *ssa.Function, s Share, state Path, write Access) {
 	modified := fmt.Sprintf("memory that is modified afterwards (%s)", p.where(write))
 	if state != "" {

@@ -35,7 +35,7 @@ func (f *function) lend(v value, l loan) {
 	if !f.final {
 		return
 	}
-	if !f.program.InNode(f.fn) && !program.IsNodeRoot(f.fn) {
+	if !f.program.InNode(f.fn) && !f.program.IsNodeRoot(f.fn) {
 		return
 	}
 
@@ -56,7 +56,7 @@ func (f *function) lendReceiver(v ssa.Value) {
 		}
 
 		isState := func(p *ssa.Parameter) bool {
-			return api.IsActor(p.Type()) && typeRoot(p.Type()) == typeRoot(v.Type())
+			return api.HasReceive(p.Type()) && typeRoot(p.Type()) == typeRoot(v.Type())
 		}
 		i := max(0, slices.IndexFunc(use.Func.Params, isState))
 		f.lend(f.eval(v), loan{borrower: use.Func, as: inputRoot(param, i), pos: use.Pos()})
@@ -97,7 +97,7 @@ func (p *pkg) writesWithLoans(f *ssa.Function, kind byte) []Access {
 // checkServices reports the writes of a node's code to shared memory, except for those that [pkg.checkGlobals] reports.
 func (p *pkg) checkServices() {
 	roots := slices.DeleteFunc(slices.Clone(p.program.Funcs), func(f *ssa.Function) bool {
-		return !program.IsNodeRoot(f) || p.ignore.Covers("globals", f.Pos())
+		return !p.program.IsNodeRoot(f) || p.ignore.Covers("globals", f.Pos())
 	})
 	p.visit(roots, p.program.Uses, func(f *ssa.Function, _ []string) {
 		for _, w := range p.writesWithLoans(f, global) {

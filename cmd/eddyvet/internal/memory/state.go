@@ -18,6 +18,8 @@ func (p *pkg) checkState(handlers []*ssa.Function) {
 	p.checkTaskReads(entries)
 
 	writes := p.stateWrites(entries)
+	p.checkInherited(writes)
+
 	receiverWrites := slices.Concat(writes, p.messageWrites(entries, writes))
 	checkReceiver := func(s Share, problem string) {
 		s.Path = s.As
@@ -50,22 +52,22 @@ func (p *pkg) isEntry(f *ssa.Function) bool {
 	if p.summaries[f] == nil {
 		return false
 	}
-	if !p.called[f] {
+	if !p.called[f] || p.program.IsMethod(f) {
 		return true
 	}
 	return f.Signature.Recv() != nil && isMessage(f, f.Params[0].Type())
 }
 
-// sharedState returns the parts of the actor's state that handler f gives away but keeps, named as in [stateName]. It
-// reports the Contexts that f gives away.
+// sharedState returns the parts of the actor's state that handler f gives away but keeps, named as in [pkg.stateName].
+// It reports the Contexts that f gives away.
 func (p *pkg) sharedState(f *ssa.Function) (shares []Share) {
 	for _, s := range p.summaries[f].Kept {
 		used := !s.Task || strings.HasSuffix(string(s.Path), scopeStep)
-		if v := input(f, s.Path); v != nil && used && api.IsContext(v.Type()) {
+		if used && isContextOf(f, s.Path) {
 			p.contextLeaves(f, s)
 		}
 
-		s.Path = stateName(f, s.Path)
+		s.Path = p.stateName(f, s.Path)
 		if s.Path != "" {
 			shares = append(shares, s)
 		}
@@ -90,8 +92,8 @@ func firstConflict(s Share, writes []Access) (Access, bool) {
 func (p *pkg) stateWrites(entries []*ssa.Function) (writes []Access) {
 	for _, f := range entries {
 		for _, w := range p.summaries[f].Writes {
-			w.Path = stateName(f, w.Path)
-			if w.Path != "" && !isConstructor(f) {
+			w.Path = p.stateName(f, w.Path)
+			if w.Path != "" && !p.isConstructor(f) {
 				writes = append(writes, w)
 			}
 		}
@@ -104,7 +106,7 @@ func (p *pkg) messageWrites(entries []*ssa.Function, stateWrites []Access) (writ
 	receivers := map[string]int{}
 	for _, f := range entries {
 		mailbox := api.Mailbox(f.Signature)
-		if mailbox != nil && api.TypeName(mailbox) == "" && !isConstructor(f) {
+		if mailbox != nil && api.TypeName(mailbox) == "" && !p.isConstructor(f) {
 			receivers[typeRoot(mailbox)]++
 		}
 	}
@@ -113,13 +115,13 @@ func (p *pkg) messageWrites(entries []*ssa.Function, stateWrites []Access) (writ
 		// If several actors take a plain slice or map of the same type, it is unknown which of them gets a message.
 		mailbox := api.Mailbox(f.Signature)
 		severalReceivers := mailbox != nil && typeRoot(mailbox) != "" && receivers[typeRoot(mailbox)] > 1
-		ambiguous := mailbox == nil || severalReceivers
+		ambiguous := (mailbox == nil || severalReceivers) && !p.program.IsMethod(f)
 		if ambiguous && !api.TakesTask(f.Signature) { // The messages of a task are the replies to its calls.
 			continue
 		}
 
 		for _, w := range p.summaries[f].Writes {
-			w.Path = messageName(f, w.Path)
+			w.Path = p.messageName(f, w.Path)
 			if w.Path != "" {
 				writes = append(writes, w)
 			}
@@ -130,13 +132,13 @@ func (p *pkg) messageWrites(entries []*ssa.Function, stateWrites []Access) (writ
 }
 
 // storedMessageWrites returns those of stateWrites that modify a part of a message which handler f has stored in the
-// actor's state. Their paths are as in [messageName].
+// actor's state. Their paths are as in [pkg.messageName].
 func (p *pkg) storedMessageWrites(f *ssa.Function, stateWrites []Access) (writes []Access) {
 	cells := p.summaries[f].Cells
 	for _, cell := range slices.Sorted(maps.Keys(cells)) {
 		for _, r := range cells[cell] {
-			state := stateName(f, cell)
-			message := messageName(f, r.To)
+			state := p.stateName(f, cell)
+			message := p.messageName(f, r.To)
 			if state == "" || message == "" {
 				continue
 			}
@@ -152,18 +154,21 @@ func (p *pkg) storedMessageWrites(f *ssa.Function, stateWrites []Access) (writes
 	return writes
 }
 
-// messageName is like [stateName], for a part of the message that f handles.
-func messageName(f *ssa.Function, p Path) Path {
-	if p[0] == received {
-		return p.typed()
+// messageName is like [pkg.stateName], for a part of the message that f handles.
+func (p *pkg) messageName(f *ssa.Function, path Path) Path {
+	if path[0] == received {
+		return path.typed()
 	}
 
-	v, ok := input(f, p).(*ssa.Parameter)
+	v, ok := input(f, path).(*ssa.Parameter)
+	_, steps := path.split()
+	if ok && v == p.program.Argument(f) {
+		return Path(argumentRoot(f) + steps)
+	}
 	if !ok || !isMessage(f, v.Type()) || types.IsInterface(v.Type()) || typeRoot(v.Type()) == "" {
 		return ""
 	}
 
-	_, steps := p.split()
 	if isReference(v.Type()) {
 		steps = strings.TrimPrefix(steps, deref)
 	}
@@ -188,18 +193,22 @@ func input(f *ssa.Function, p Path) ssa.Value {
 
 // stateName returns a name for a part of an actor's state that is the same in all handlers, or "" for other memory.
 // Its root is the name of a type, or of a variable that a function literal captures.
-func stateName(f *ssa.Function, p Path) Path {
-	if p[0] == newActor {
-		return p.typed()
+func (p *pkg) stateName(f *ssa.Function, path Path) Path {
+	if path[0] == newActor {
+		return path.typed()
 	}
 
-	_, steps := p.split()
-	switch v := input(f, p).(type) {
+	_, steps := path.split()
+	switch v := input(f, path).(type) {
 	case *ssa.FreeVar:
-		if !isConstructor(f) && v.Pos().IsValid() {
+		if !p.isConstructor(f) && v.Pos().IsValid() {
 			return Path(fmt.Sprintf("%d.%s%s", v.Pos(), v.Name(), strings.TrimPrefix(steps, deref)))
 		}
 	case *ssa.Parameter:
+		if v == p.program.Argument(f) {
+			return ""
+		}
+
 		_, pointer := v.Type().Underlying().(*types.Pointer)
 		name := typeRoot(v.Type())
 		if pointer {
@@ -207,7 +216,7 @@ func stateName(f *ssa.Function, p Path) Path {
 		}
 
 		mayBeState := pointer && name != "" && !api.IsContext(v.Type()) && !isMessage(f, v.Type())
-		if api.IsActor(v.Type()) || mayBeState {
+		if p.program.IsActor(v.Type()) || mayBeState {
 			return Path(name + steps)
 		}
 	}
@@ -223,15 +232,15 @@ func stateText(p Path) string {
 // isMessage reports whether a value of type t is a message for the actor of a handler.
 func isMessage(handler *ssa.Function, t types.Type) bool {
 	mailbox := api.Mailbox(handler.Signature)
-	return mailbox != nil && !api.IsActor(t) && types.AssignableTo(t, mailbox)
+	return mailbox != nil && !api.HasReceive(t) && types.AssignableTo(t, mailbox)
 }
 
-func isConstructor(f *ssa.Function) bool {
+func (p *pkg) isConstructor(f *ssa.Function) bool {
 	results := f.Signature.Results()
-	if results.Len() == 0 {
+	if results.Len() == 0 || p.program.IsMethod(f) {
 		return false
 	}
 
 	first := results.At(0).Type()
-	return api.TypeName(first) == api.Actor+".Actor" || api.IsActor(first)
+	return api.TypeName(first) == api.Actor+".Actor" || p.program.IsActor(first)
 }

@@ -46,11 +46,11 @@ func (p *Program) CallsAsUses(f *ssa.Function) (uses []Use) {
 	return uses
 }
 
-// InNode reports whether a chain of uses in this package leads to f from a function for which [IsNodeRoot] is true.
+// InNode reports whether a chain of uses in this package leads to f from a function for which IsNodeRoot is true.
 func (p *Program) InNode(f *ssa.Function) bool { return p.inNode[f] }
 
 // IsNodeRoot reports whether f is a node's code by its declaration: it takes a Node or a Task.
-func IsNodeRoot(f *ssa.Function) bool {
+func (*Program) IsNodeRoot(f *ssa.Function) bool {
 	return api.TakesNode(f.Signature) || api.TakesTask(f.Signature)
 }
 
@@ -94,6 +94,10 @@ func (r *resolver) usedBy(instruction ssa.Instruction) (used []*ssa.Function) {
 		return nil
 	case *ssa.MakeInterface:
 		used = r.handlersOf(i)
+	case *ssa.Call:
+		if state := api.StateOfConstructor(i.Type()); state != nil {
+			used = slices.Clone(r.program.HandlersOfState(state))
+		}
 	case *ssa.Go:
 		r.followGoArguments(i)
 		used = r.started[i]
@@ -117,7 +121,7 @@ func (r *resolver) followGoArguments(statement *ssa.Go) {
 		r.resolve(f)
 		for _, param := range r.invoked[f] {
 			if param.Parent() != f {
-				r.follow(statement.Parent(), statement, param, true, map[ssa.Value]bool{})
+				r.follow(statement.Parent(), statement, param, true)
 			}
 		}
 	}
@@ -126,7 +130,7 @@ func (r *resolver) followGoArguments(statement *ssa.Go) {
 // handlersOf returns the handlers of the actor that is converted to an interface, or nil if the value is no actor.
 func (r *resolver) handlersOf(box *ssa.MakeInterface) []*ssa.Function {
 	t := box.X.Type()
-	if !api.IsActor(t) {
+	if !api.HasReceive(t) {
 		return nil
 	}
 
@@ -135,7 +139,7 @@ func (r *resolver) handlersOf(box *ssa.MakeInterface) []*ssa.Function {
 
 	isState := func(param *ssa.Parameter) bool { return api.TypeName(param.Type()) == api.TypeName(t) }
 	for _, f := range r.program.Funcs {
-		if slices.ContainsFunc(f.Params, isState) && IsHandler(f) {
+		if slices.ContainsFunc(f.Params, isState) && r.program.IsHandler(f) {
 			handlers = append(handlers, f)
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"iter"
 	"path/filepath"
 	"reflect"
-	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/analysis"
@@ -31,6 +30,11 @@ var Analyzer = &analysis.Analyzer{
 // Program is one package. It does not change after it has been built, so analyzers can share it.
 type Program struct {
 	Funcs []*ssa.Function // in source order, including function literals
+	// Wrappers are the handlers without source. Each calls a method of another package or of an embedded type.
+	Wrappers []*ssa.Function
+
+	states  map[string][]*ssa.Function // see [Program.HandlersOfState]; by the name of the type
+	methods map[*ssa.Function]method
 
 	calls  map[*ssa.Function][]Call
 	uses   map[*ssa.Function][]Use
@@ -69,9 +73,13 @@ func run(pass *analysis.Pass) (any, error) {
 	r.resolveAll()
 	p.values = r
 
+	p.states = map[string][]*ssa.Function{}
+	p.methods = map[*ssa.Function]method{}
+	p.findStates()
+
 	for _, f := range p.Funcs {
 		r.findUses(f)
-		if IsNodeRoot(f) {
+		if p.IsNodeRoot(f) {
 			p.markNode(f)
 		}
 	}
@@ -105,18 +113,6 @@ func (p *Program) add(f *ssa.Function) {
 	for _, literal := range f.AnonFuncs {
 		p.add(literal)
 	}
-}
-
-// IsHandler reports whether f runs in an actor's goroutine by its declaration: it takes a Context, as Receive and
-// constructors do, or a Task, it handles a message, or it is one of the optional methods of an actor.
-func IsHandler(f *ssa.Function) bool {
-	if api.Mailbox(f.Signature) != nil || api.TakesTask(f.Signature) {
-		return true
-	}
-
-	receiver := f.Signature.Recv()
-	optional := slices.Contains([]string{"Idle", "Stopped", "View"}, f.Name())
-	return receiver != nil && optional && api.IsActor(receiver.Type())
 }
 
 // Instructions returns the instructions of f.

@@ -145,12 +145,12 @@ func (r *resolver) resolve(f *ssa.Function) {
 		if call.IsInvoke() {
 			r.invoke(f, site)
 		} else {
-			r.follow(f, site, call.Value, concurrent, map[ssa.Value]bool{})
+			r.follow(f, site, call.Value, concurrent)
 		}
 
 		for i, arg := range call.Args {
 			if !concurrent && isFunc(arg) && r.callsBack(call, i) {
-				r.follow(f, site, arg, false, map[ssa.Value]bool{})
+				r.follow(f, site, arg, false)
 			}
 		}
 	}
@@ -234,7 +234,20 @@ func (r *resolver) inModule(pkg *types.Package) bool {
 
 // follow adds the functions that v may be. A parameter is left to the callers of f, each of which knows its own
 // argument, unless the value was kept in a field or container on the way, or runs in another goroutine.
-func (r *resolver) follow(f *ssa.Function, site ssa.CallInstruction, v ssa.Value, kept bool, seen map[ssa.Value]bool) {
+func (r *resolver) follow(f *ssa.Function, site ssa.CallInstruction, v ssa.Value, kept bool) {
+	r.trace(v, kept, map[ssa.Value]bool{}, func(source ssa.Value) {
+		switch source := source.(type) {
+		case *ssa.Function:
+			r.add(f, site, source)
+		case *ssa.Parameter:
+			r.invoked[f] = append(r.invoked[f], source)
+		}
+	})
+}
+
+// trace calls found for each source of the function value v: a function, a call of actor.To, or, unless the value was
+// kept, a parameter.
+func (r *resolver) trace(v ssa.Value, kept bool, seen map[ssa.Value]bool, found func(source ssa.Value)) {
 	if seen[v] {
 		return
 	}
@@ -243,14 +256,14 @@ func (r *resolver) follow(f *ssa.Function, site ssa.CallInstruction, v ssa.Value
 	var sources []ssa.Value
 	switch v := v.(type) {
 	case *ssa.Function:
-		r.add(f, site, v)
+		found(v)
 	case *ssa.MakeClosure:
-		r.add(f, site, v.Fn.(*ssa.Function))
+		found(v.Fn)
 	case *ssa.Parameter:
 		if kept {
 			sources = r.passed[v]
 		} else {
-			r.invoked[f] = append(r.invoked[f], v)
+			found(v)
 		}
 	case *ssa.ChangeType:
 		sources = []ssa.Value{v.X}
@@ -274,11 +287,14 @@ func (r *resolver) follow(f *ssa.Function, site ssa.CallInstruction, v ssa.Value
 			kept = kept || !isVariable
 		}
 	case *ssa.Call:
+		if api.Name(Callee(&v.Call)) == api.To {
+			found(v)
+		}
 		sources = returnedBy(Origin(v.Call.StaticCallee()))
 	}
 
 	for _, source := range sources {
-		r.follow(f, site, source, kept, seen)
+		r.trace(source, kept, seen, found)
 	}
 }
 

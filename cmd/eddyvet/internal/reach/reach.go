@@ -44,7 +44,7 @@ func (o *Operation) Message() string {
 // Rule defines the operations of one analyzer.
 type Rule struct {
 	// Root reports whether the search starts at f.
-	Root func(f *ssa.Function) bool
+	Root func(p *program.Program, f *ssa.Function) bool
 	// AllUses makes the search follow [program.Program.Uses], and not only calls.
 	AllUses bool
 	// Exempt names a function of the runtime whose function arguments the search does not enter. It may be empty.
@@ -77,10 +77,16 @@ func (r Rule) Check(pass *analysis.Pass) {
 		if s.ignored(f.Pos()) && strings.HasSuffix(pass.Fset.Position(f.Pos()).Filename, "_test.go") {
 			continue
 		}
-		if r.Root(f) {
+		if r.Root(s.program, f) {
 			roots = append(roots, f)
 		} else if object := program.Object(f); object != nil && object.Exported() {
 			s.export(f, object)
+		}
+	}
+
+	for _, f := range s.program.Wrappers {
+		if r.Root(s.program, f) && !s.ignored(s.program.WrapperPos(f)) {
+			roots = append(roots, f)
 		}
 	}
 
@@ -169,6 +175,9 @@ func (s search) from(roots []*ssa.Function, found func(token.Pos, Operation) boo
 	seen := map[*ssa.Function]bool{}
 	for _, f := range roots {
 		root := step{f: f, chain: []string{program.Label(f)}, site: f.Pos(), task: api.TakesTask(f.Signature)}
+		if pos := s.program.WrapperPos(f); pos.IsValid() {
+			root = step{f: f, site: pos}
+		}
 		queue = append(queue, root)
 		seen[f] = true
 	}

@@ -102,7 +102,7 @@ func leadsToNode(pass *analysis.Pass) bool {
 // to a node.
 func loggerRule(p *program.Program, found map[ssa.Instruction]bool, hasNode bool) reach.Rule {
 	return reach.Rule{
-		Root:    func(*ssa.Function) bool { return hasNode },
+		Root:    func(*program.Program, *ssa.Function) bool { return hasNode },
 		AllUses: true,
 		Instruction: func(instruction ssa.Instruction) *reach.Operation {
 			if !found[instruction] {

@@ -37,7 +37,7 @@ func run(pass *analysis.Pass) (any, error) {
 
 // printing reports any use of standard output in a node's code.
 var printing = reach.Rule{
-	Root:        program.IsNodeRoot,
+	Root:        (*program.Program).IsNodeRoot,
 	AllUses:     true,
 	Instruction: variable,
 	Call:        call,
