@@ -25,6 +25,7 @@ func (t Target) compileWithEarlyCheck(dir string) ([]byte, error) {
 
 	ctx, cancel := context.WithCancelCause(context.Background())
 	defer cancel(nil)
+	t.ctx = ctx
 	go func() {
 		select {
 		case <-t.notice.isFirst:
@@ -35,7 +36,6 @@ func (t Target) compileWithEarlyCheck(dir string) ([]byte, error) {
 		}
 	}()
 
-	t.ctx = ctx
 	buildIDs, err := t.compile(dir)
 	if early := context.Cause(ctx); err != nil && early != nil {
 		return nil, early

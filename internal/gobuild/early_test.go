@@ -12,8 +12,8 @@ func TestOnlyABuildOfTheRuntimeIsCalledTheFirst(t *testing.T) {
 		n := newNotice(". for the simulator")
 		n.quiet = true
 		_, _ = n.Write([]byte(compiled))
-		if got := strings.Contains(n.text(), "first build"); got != isFirst {
-			t.Errorf("after compiling %q, the notice is %q", compiled, n.text())
+		if got := n.compilesRuntime(); got != isFirst {
+			t.Errorf("after compiling %q, the build is called the first: %v", compiled, got)
 		}
 	}
 }

@@ -25,8 +25,8 @@ var compiledPackage = lazy.Regexp(`(?m)^[^\s:#]+\n`)
 // runtimePackage matches those of these lines that name the runtime, or one of the first packages that it imports.
 var runtimePackage = lazy.Regexp(`(?m)^(runtime|internal/goarch|internal/abi)\n`)
 
-// firstNotice has capacity for the one notice that a process prints, however many programs it builds.
-var firstNotice = make(chan struct{}, 1)
+// Each of these has capacity for the one line of its kind that a process prints, however many programs it builds.
+var announcedBuild, announcedFirstBuild = make(chan struct{}, 1), make(chan struct{}, 1)
 
 func newNotice(what string) *notice {
 	return &notice{what: what, due: time.Now().Add(time.Second), isFirst: make(chan struct{})}
@@ -41,13 +41,6 @@ func (n *notice) compilesRuntime() bool {
 	}
 }
 
-func (n *notice) text() string {
-	if !n.compilesRuntime() {
-		return "Building " + n.what + "."
-	}
-	return "Building " + n.what + ". The first build compiles Go's standard library too, which can take a minute."
-}
-
 // arm is called when something is compiled or linked.
 func (n *notice) arm() {
 	if n.timer == nil && !n.quiet {
@@ -56,10 +49,12 @@ func (n *notice) arm() {
 }
 
 // print prints the notice, unless this process has printed one before.
-func (n *notice) print() {
+func (n *notice) print() { printOnce(announcedBuild, "Building "+n.what+".") }
+
+func printOnce(printed chan struct{}, line string) {
 	select {
-	case firstNotice <- struct{}{}:
-		fmt.Fprintln(os.Stderr, n.text())
+	case printed <- struct{}{}:
+		fmt.Fprintln(os.Stderr, line)
 	default:
 	}
 }
@@ -68,6 +63,10 @@ func (n *notice) print() {
 func (n *notice) Write(text []byte) (int, error) {
 	if runtimePackage().Match(text) && !n.compilesRuntime() {
 		close(n.isFirst)
+		if !n.quiet {
+			n.print()
+			printOnce(announcedFirstBuild, "The first build compiles Go's standard library too, which can take a minute.")
+		}
 	}
 	if compiledPackage().Match(text) {
 		n.arm()
