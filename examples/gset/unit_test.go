@@ -1,12 +1,9 @@
 package main
 
 import (
-	"slices"
 	"testing"
 	"time"
 
-	"eddy/actor"
-	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
 )
 
@@ -23,21 +20,22 @@ func TestReadReturnsAnAddedElement(t *testing.T) {
 }
 
 func TestSetIgnoresDuplicates(t *testing.T) {
-	sys := actor.NewSystem("test", actor.NewSimulator(1))
-	ref := actor.Spawn(sys, "set", func(*actor.Context[message]) actor.Actor[message] {
-		return &set{seen: map[int64]bool{}}
-	})
+	cluster := nodetest.New(t, 1, serve, 1)
 
-	_, err := actor.Call(ref, time.Second, func(r actor.Reply[node.None]) message { return learn{[]int64{7, 8, 7}, r} })
-	if err != nil {
-		t.Fatal(err)
-	}
+	cluster.Must("n0", `"type":"merge","value":[7,8,7]`)
 
-	got, err := actor.Call(ref, time.Second, func(r actor.Reply[elements]) message { return list{r} })
-	if err != nil {
-		t.Fatal(err)
+	if got := cluster.Must("n0", `"type":"read"`).Text("value"); got != "[7,8]" {
+		t.Errorf("read returned %s, want [7,8]", got)
 	}
-	if want := []int64{7, 8}; !slices.Equal(got.Value, want) {
-		t.Errorf("the set holds %v, want %v", got.Value, want)
+}
+
+func TestTickSendsElementsToAPeer(t *testing.T) {
+	cluster := nodetest.New(t, 1, serve, 2)
+
+	cluster.Must("n0", `"type":"add","element":7`)
+	cluster.Run(time.Second)
+
+	if got := cluster.Must("n1", `"type":"read"`).Text("value"); got != "[7]" {
+		t.Errorf("read returned %s, want [7]", got)
 	}
 }

@@ -8,28 +8,21 @@ import (
 	"eddy/actor"
 )
 
-type (
-	message interface{ handle(*meter) } // Sending any other type is a compile error.
-	visit   struct{ page string }
-	tick    struct{}
-)
-
-// meter is the state. Only its actor's goroutine touches it, so it needs no lock.
+// meter is an actor. Only its goroutine calls its methods, so it needs no lock.
 type meter struct{ visits map[string]int }
 
-func newMeter(*actor.Context[message]) actor.Actor[message]    { return &meter{map[string]int{}} }
-func (m *meter) Receive(_ *actor.Context[message], in message) { in.handle(m) }
+func newMeter(actor.Self[meter]) *meter { return &meter{map[string]int{}} }
 
-func (v visit) handle(m *meter) { m.visits[v.page]++ }
-func (tick) handle(m *meter)    { fmt.Println(m.visits) }
+func (m *meter) visit(page string) { m.visits[page]++ }
+func (m *meter) tick()             { fmt.Println(m.visits) }
 
 func main() {
 	simulator := actor.NewSimulator(1) // With actor.Live(), the same actors run in real time.
 	sys := actor.NewSystem("site", simulator)
-	ref := actor.Spawn(sys, "meter", newMeter)
-	actor.SpawnTicker[message](sys, "ticker", time.Second, tick{}, ref)
+	ref := actor.Spawn(sys, "meter", actor.Own(newMeter))
+	actor.SpawnTicker(sys, "ticker", time.Second, actor.Tick((*meter).tick), ref)
 	for _, page := range []string{"home", "news", "home"} {
-		ref.Send(visit{page})
+		ref.Send(actor.To((*meter).visit)(page))
 		simulator.Run(time.Second)
 	}
 }

@@ -4,7 +4,6 @@ package main
 import (
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/actor/node/task"
 	"eddy/cli"
 	"eddy/cli/service"
 	workload "eddy/workload/broadcast"
@@ -18,42 +17,19 @@ type values struct {
 	Messages []int64 `json:"messages"`
 }
 
-// Messages to the actor. Each has a method that handles it.
-type (
-	message interface {
-		handle(*store, *actor.Context[message])
-	}
-	add struct {
-		value int64
-		reply actor.Reply[node.None]
-	}
-	list struct{ reply actor.Reply[values] }
-)
+// store is the actor. Only its goroutine calls its methods, so it needs no lock.
+type store struct{ known []int64 }
 
-// store is the actor. Only its goroutine touches it, so it needs no lock.
-type store struct {
-	known []int64 // only appended to, so replies can share it
-}
+func (s *store) broadcast(v value) { s.known = append(s.known, v.Message) }
 
-func (s *store) Receive(c *actor.Context[message], m message) { m.handle(s, c) }
+func (s *store) read(node.None) (values, error) { return values{s.known}, nil }
 
-func (m add) handle(s *store, _ *actor.Context[message]) {
-	s.known = append(s.known, m.value)
-	m.reply.Send(node.None{})
-}
-
-func (m list) handle(s *store, _ *actor.Context[message]) { m.reply.Send(values{s.known}) }
-
-// serve spawns the actor, and declares the handlers.
+// serve spawns the actor, and routes the requests.
 func serve(n *node.Node) error {
-	owner := actor.Spawn(n, "store", func(*actor.Context[message]) actor.Actor[message] { return &store{} })
-	task.Handle(n, "topology", func(*task.Task, node.None) (node.None, error) { return node.None{}, nil })
-	task.Handle(n, "broadcast", func(t *task.Task, v value) (node.None, error) {
-		return task.Call(t, owner, func(r actor.Reply[node.None]) message { return add{v.Message, r} })
-	})
-	task.Handle(n, "read", func(t *task.Task, _ node.None) (values, error) {
-		return task.Call(t, owner, func(r actor.Reply[values]) message { return list{r} })
-	})
+	owner := actor.Spawn(n, "store", actor.Own(func(actor.Self[store]) *store { return &store{} }))
+	node.Acknowledge(n, "topology")
+	node.Accept(n, "broadcast", owner, (*store).broadcast)
+	node.Serve(n, "read", owner, (*store).read)
 	return nil
 }
 

@@ -7,7 +7,6 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/actor/node/task"
 	"eddy/cli"
 	"eddy/cli/service"
 	workload "eddy/workload/broadcast"
@@ -25,24 +24,7 @@ type values struct {
 	Messages []int64 `json:"messages"`
 }
 
-// Messages to the actor. Each has a method that handles it.
-type (
-	message interface {
-		handle(*store, *actor.Context[message])
-	}
-	connect struct {
-		neighbours []string
-		reply      actor.Reply[node.None]
-	}
-	add struct {
-		value int64
-		from  string
-		reply actor.Reply[node.None]
-	}
-	list struct{ reply actor.Reply[values] }
-)
-
-// store is the actor. Only its goroutine touches it, so it needs no lock.
+// store is the actor. Only its goroutine calls its methods, so it needs no lock.
 type store struct {
 	node       *node.Node
 	copies     int // of each message
@@ -51,20 +33,15 @@ type store struct {
 	seen       map[int64]bool
 }
 
-func (s *store) Receive(c *actor.Context[message], m message) { m.handle(s, c) }
+func (s *store) topology(t topology) { s.neighbours = t.Topology[s.node.ID()] }
 
-func (m connect) handle(s *store, _ *actor.Context[message]) {
-	s.neighbours = m.neighbours
-	m.reply.Send(node.None{})
+func (s *store) read(node.None) (values, error) { return values{s.known}, nil }
+
+// broadcast takes a value from a client or a neighbour. Only a client waits for the reply.
+func (s *store) broadcast(r node.Request[value, node.None]) {
+	s.learn(r.Body.Message, r.From)
+	r.Reply(node.None{})
 }
-
-// handle learns a value of a client or a neighbour. Only the client waits for the reply.
-func (m add) handle(s *store, _ *actor.Context[message]) {
-	s.learn(m.value, m.from)
-	m.reply.Send(node.None{})
-}
-
-func (m list) handle(s *store, _ *actor.Context[message]) { m.reply.Send(values{s.known}) }
 
 // learn stores a new value, and sends it to all neighbours except its sender.
 func (s *store) learn(v int64, from string) {
@@ -86,21 +63,15 @@ func (s *store) send(neighbour string, v int64) {
 	}
 }
 
-// serve spawns the actor, and declares the handlers.
+// serve spawns the actor, and routes the requests.
 func serve(copies int) node.Service {
 	return func(n *node.Node) error {
-		owner := actor.Spawn(n, "store", func(*actor.Context[message]) actor.Actor[message] {
+		owner := actor.Spawn(n, "store", actor.Own(func(actor.Self[store]) *store {
 			return &store{node: n, copies: copies, seen: map[int64]bool{}}
-		})
-		task.Handle(n, "topology", func(t *task.Task, all topology) (node.None, error) {
-			return task.Call(t, owner, func(r actor.Reply[node.None]) message { return connect{all.Topology[n.ID()], r} })
-		})
-		task.Handle(n, "broadcast", func(t *task.Task, v value) (node.None, error) {
-			return task.Call(t, owner, func(r actor.Reply[node.None]) message { return add{v.Message, t.From(), r} })
-		})
-		task.Handle(n, "read", func(t *task.Task, _ node.None) (values, error) {
-			return task.Call(t, owner, func(r actor.Reply[values]) message { return list{r} })
-		})
+		}))
+		node.Accept(n, "topology", owner, (*store).topology)
+		node.Handle(n, "broadcast", owner, actor.To((*store).broadcast))
+		node.Serve(n, "read", owner, (*store).read)
 		return nil
 	}
 }

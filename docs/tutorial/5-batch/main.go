@@ -9,15 +9,10 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/actor/node/task"
 	"eddy/cli"
 	"eddy/cli/service"
 	workload "eddy/workload/broadcast"
 )
-
-type topology struct {
-	Topology map[string][]string `json:"topology" wire:"required"`
-}
 
 type value struct {
 	Message int64 `json:"message" wire:"required"`
@@ -31,63 +26,42 @@ type values struct {
 	Messages []int64 `json:"messages"`
 }
 
-// Messages to the store. Each has a method that handles it.
-type (
-	message interface {
-		handle(*store, *actor.Context[message])
-	}
-	connect struct {
-		neighbours []string
-		eager      bool // the links do not wait for a tick
-		reply      actor.Reply[node.None]
-	}
-	add struct {
-		values []int64
-		from   string
-		reply  actor.Reply[node.None]
-	}
-	list struct{ reply actor.Reply[values] }
-)
-
 // store is the actor that owns the values. The links and the ticker are its children.
 type store struct {
+	self       actor.Self[store]
 	node       *node.Node
 	interval   time.Duration
+	eager      bool // whether its links are eager
 	known      []int64
 	seen       map[int64]bool
 	neighbours []string
-	links      []actor.Ref[linkMessage] // one for each neighbour
+	links      []actor.Ref[actor.Method[link]] // one for each neighbour
 }
 
-func (s *store) Receive(c *actor.Context[message], m message) { m.handle(s, c) }
+type topology struct {
+	Topology map[string][]string `json:"topology" wire:"required"`
+}
 
-func (m connect) handle(s *store, c *actor.Context[message]) {
-	if s.neighbours == nil && len(m.neighbours) > 0 { // Only the first topology counts.
-		s.neighbours = m.neighbours
-		s.spawnLinks(c, m.eager)
+func (s *store) topology(t topology) { s.connect(t.Topology[s.node.ID()]) }
+
+func (s *store) connect(neighbours []string) {
+	if s.links != nil || len(neighbours) == 0 {
+		return // Only the first neighbours count.
 	}
-	m.reply.Send(node.None{})
-}
-
-func (s *store) spawnLinks(c *actor.Context[message], eager bool) {
-	for _, id := range s.neighbours {
-		s.links = append(s.links, actor.Spawn(c, "link/"+id, func(*actor.Context[linkMessage]) actor.Actor[linkMessage] {
-			return &link{node: s.node, neighbour: id, eager: eager}
-		}))
+	s.neighbours = neighbours
+	for _, id := range neighbours {
+		s.links = append(s.links, actor.Spawn(s.self, "link/"+id, newLink(s.node, id, s.eager)))
 	}
-	actor.SpawnTicker[linkMessage](c, "ticker", s.interval, tick{}, s.links...)
+	actor.SpawnTicker(s.self, "ticker", s.interval, actor.Tick((*link).send), s.links...)
 }
 
-func (m add) handle(s *store, _ *actor.Context[message]) {
-	for _, v := range m.values {
-		s.learn(v, m.from)
+func (s *store) batch(r node.Request[items, node.None]) {
+	for _, v := range r.Body.Items {
+		s.learn(v, r.From)
 	}
-	m.reply.Send(node.None{})
+	r.Reply(node.None{})
 }
 
-func (m list) handle(s *store, _ *actor.Context[message]) { m.reply.Send(values{s.known}) }
-
-// learn stores a new value, and offers it to the links of all neighbours except its sender.
 func (s *store) learn(v int64, from string) {
 	if s.seen[v] {
 		return
@@ -96,52 +70,49 @@ func (s *store) learn(v int64, from string) {
 	s.known = append(s.known, v)
 	for i, neighbour := range s.neighbours {
 		if neighbour != from {
-			s.links[i].Send(offer{v})
+			s.links[i].Send(actor.To((*link).offer)(v))
 		}
 	}
 }
 
-// Messages to a link.
-type (
-	linkMessage interface {
-		handle(*link, *actor.Context[linkMessage])
-	}
-	offer   struct{ value int64 }
-	tick    struct{}
-	replied struct{ err error } // the result of the batch in flight
-)
+func (s *store) broadcast(v value) { s.learn(v.Message, "") }
+
+func (s *store) read(node.None) (values, error) { return values{s.known}, nil }
 
 // link is the actor that owns the values that one neighbour has not acknowledged.
 type link struct {
+	self      actor.Self[link]
 	node      *node.Node
 	neighbour string
-	eager     bool
+	eager     bool // it sends without waiting for a tick
 	pending   []int64
 	inFlight  int // the number of values in the batch that waits for its reply
 }
 
-func (l *link) Receive(c *actor.Context[linkMessage], m linkMessage) { m.handle(l, c) }
+func newLink(n *node.Node, neighbour string, eager bool) actor.Constructor[actor.Method[link]] {
+	return actor.Own(func(self actor.Self[link]) *link {
+		return &link{self: self, node: n, neighbour: neighbour, eager: eager}
+	})
+}
 
-func (m offer) handle(l *link, c *actor.Context[linkMessage]) {
-	l.pending = append(l.pending, m.value)
+func (l *link) offer(v int64) {
+	l.pending = append(l.pending, v)
 	if l.eager {
-		l.send(c)
+		l.send()
 	}
 }
 
-func (tick) handle(l *link, c *actor.Context[linkMessage]) { l.send(c) }
-
-func (l *link) send(c *actor.Context[linkMessage]) {
+func (l *link) send() {
 	if len(l.pending) == 0 || l.inFlight > 0 {
 		return
 	}
 	l.inFlight = len(l.pending)
 	call := node.Call{Dest: l.neighbour, Type: "batch", Fields: items{l.pending}, Within: 500 * time.Millisecond}
-	node.RPC(c, l.node, call, func(a actor.Answer[node.None]) linkMessage { return replied{a.Err} })
+	node.RPC(l.self, l.node, call, actor.To((*link).replied))
 }
 
-func (m replied) handle(l *link, _ *actor.Context[linkMessage]) {
-	if m.err == nil {
+func (l *link) replied(a actor.Answer[node.None]) {
+	if a.Err == nil {
 		l.pending = l.pending[l.inFlight:]
 	}
 	l.inFlight = 0
@@ -155,29 +126,21 @@ func star(n *node.Node) []string {
 	return n.IDs()[:1]
 }
 
-// serve spawns the store, and declares the handlers.
+// serve spawns the store, and routes the requests.
 func serve(interval time.Duration, useStar bool) node.Service {
 	return func(n *node.Node) error {
-		owner := actor.Spawn(n, "store", func(*actor.Context[message]) actor.Actor[message] {
-			return &store{node: n, interval: interval, seen: map[int64]bool{}}
-		})
-		task.Handle(n, "topology", func(t *task.Task, all topology) (node.None, error) {
-			neighbours := all.Topology[n.ID()]
+		owner := actor.Spawn(n, "store", actor.Own(func(self actor.Self[store]) *store {
+			s := &store{self: self, node: n, interval: interval, seen: map[int64]bool{}}
 			if useStar {
-				neighbours = star(n)
+				s.eager = n.ID() != n.IDs()[0] // In a star, only the hub collects values.
+				s.connect(star(n))
 			}
-			eager := useStar && n.ID() != n.IDs()[0] // In a star, only the hub collects values.
-			return task.Call(t, owner, func(r actor.Reply[node.None]) message { return connect{neighbours, eager, r} })
-		})
-		task.Handle(n, "broadcast", func(t *task.Task, v value) (node.None, error) {
-			return task.Call(t, owner, func(r actor.Reply[node.None]) message { return add{[]int64{v.Message}, t.From(), r} })
-		})
-		task.Handle(n, "batch", func(t *task.Task, b items) (node.None, error) {
-			return task.Call(t, owner, func(r actor.Reply[node.None]) message { return add{b.Items, t.From(), r} })
-		})
-		task.Handle(n, "read", func(t *task.Task, _ node.None) (values, error) {
-			return task.Call(t, owner, func(r actor.Reply[values]) message { return list{r} })
-		})
+			return s
+		}))
+		node.Accept(n, "topology", owner, (*store).topology)
+		node.Accept(n, "broadcast", owner, (*store).broadcast)
+		node.Handle(n, "batch", owner, actor.To((*store).batch))
+		node.Serve(n, "read", owner, (*store).read)
 		return nil
 	}
 }

@@ -11,7 +11,6 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/actor/node/task"
 	"eddy/cli"
 	"eddy/cli/service"
 	workload "eddy/workload/broadcast"
@@ -50,26 +49,9 @@ type link struct {
 	arrived   time.Duration // when its last message came; of the hub 0 once it has told that
 }
 
-// Messages to the actor. Each has a method that handles it.
-type (
-	message interface {
-		handle(*store, *actor.Context[message])
-	}
-	add struct {
-		value int64
-		reply actor.Reply[node.None]
-	}
-	batch struct {
-		items
-		from string
-	}
-	list struct{ reply actor.Reply[values] }
-	tick struct{} // a window is over
-	beat struct{} // a message that leaves now reaches the hub in time
-)
-
-// store is the actor. Only its goroutine touches it, so it needs no lock.
+// store is the actor. Only its goroutine calls its methods, so it needs no lock.
 type store struct {
+	self   actor.Self[store]
 	node   *node.Node
 	window time.Duration
 	links  []*link
@@ -81,32 +63,35 @@ type store struct {
 	due   bool          // a beat is on its way
 }
 
-func (s *store) Receive(c *actor.Context[message], m message) { m.handle(s, c) }
+func (s *store) read(node.None) (values, error) { return values{s.known}, nil }
 
-func (m add) handle(s *store, c *actor.Context[message]) {
-	s.learn(m.value, "")
-	m.reply.Send(node.None{})
+func (s *store) broadcast(v value) {
+	s.learn(v.Message, "")
 	if !s.isHub() {
-		s.beatAfter(c, s.untilBeat(c.Elapsed()))
+		s.beatAfter(s.untilBeat(s.self.Elapsed()))
 	}
 }
 
-func (m batch) handle(s *store, c *actor.Context[message]) { s.take(c, m) }
+func (s *store) batch(r node.Request[items, node.None]) {
+	s.take(r.Body, r.From)
+	r.Reply(node.None{}) // This sends nothing, because the neighbour expects no reply.
+}
 
-func (tick) handle(s *store, c *actor.Context[message]) {
+// tick runs at the end of each window.
+func (s *store) tick() {
 	for _, l := range s.links {
-		if l.age++; s.isHub() || l.age >= patience {
-			s.flush(c, l)
+		l.age++
+		if s.isHub() || l.age >= patience {
+			s.flush(l)
 		}
 	}
 }
 
-func (beat) handle(s *store, c *actor.Context[message]) {
+// beat runs when a message that leaves now reaches the hub just in time.
+func (s *store) beat() {
 	s.due = false
-	s.flush(c, s.links[0])
+	s.flush(s.links[0])
 }
-
-func (m list) handle(s *store, _ *actor.Context[message]) { m.reply.Send(values{s.known}) }
 
 // isHub reports whether this node is the hub, which is the first node.
 func (s *store) isHub() bool { return s.node.ID() == s.node.IDs()[0] }
@@ -126,38 +111,38 @@ func (s *store) learn(v int64, from string) {
 }
 
 // take handles a message of a neighbour: what it acknowledges, its values, and for a node that is not the hub when to send.
-func (s *store) take(c *actor.Context[message], m batch) {
-	l := s.links[slices.IndexFunc(s.links, func(l *link) bool { return l.neighbour == m.from })]
+func (s *store) take(m items, from string) {
+	l := s.links[slices.IndexFunc(s.links, func(l *link) bool { return l.neighbour == from })]
 	if n := m.Got - l.acked; n > 0 {
 		l.out, l.acked, l.sent = l.out[n:], l.acked+n, max(0, l.sent-n)
 	}
 	for i, v := range m.Items {
 		if m.First+i == l.got { // else it came before
 			l.got++
-			s.learn(v, m.from)
+			s.learn(v, from)
 		}
 	}
 	l.owes = l.owes || len(m.Items) > 0
-	l.arrived = c.Elapsed()
+	l.arrived = s.self.Elapsed()
 	if s.isHub() {
 		return
 	}
 	if early := time.Duration(m.Early) * time.Millisecond; early > 0 {
 		s.delay = (s.delay + early - margin + s.window) % s.window
 	}
-	s.beatAfter(c, s.delay)
+	s.beatAfter(s.delay)
 }
 
 // flush sends a neighbour all values that it has not acknowledged, if one of them is new. After some windows without a
 // message it also repeats old ones, or sends an acknowledgement alone.
-func (s *store) flush(c *actor.Context[message], l *link) {
+func (s *store) flush(l *link) {
 	late := l.age >= patience && (len(l.out) > 0 || l.owes)
 	if len(l.out) == l.sent && !late {
 		return
 	}
 	b := items{First: l.acked, Items: l.out, Got: l.got}
 	if s.isHub() && l.arrived > 0 {
-		b.Early = max(1, (c.Elapsed() - l.arrived).Milliseconds())
+		b.Early = max(1, (s.self.Elapsed() - l.arrived).Milliseconds())
 		l.arrived = 0
 	}
 	s.node.Send(l.neighbour, "batch", b)
@@ -165,10 +150,10 @@ func (s *store) flush(c *actor.Context[message], l *link) {
 }
 
 // beatAfter sends the hub this node's next message after a while, unless one is scheduled.
-func (s *store) beatAfter(c *actor.Context[message], d time.Duration) {
+func (s *store) beatAfter(d time.Duration) {
 	if !s.due {
 		s.due = true
-		c.After(d, beat{})
+		s.self.After(d, actor.Tick((*store).beat))
 	}
 }
 
@@ -181,30 +166,23 @@ func (s *store) untilBeat(now time.Duration) time.Duration {
 	return (last + s.delay - now + 3*s.window) % s.window
 }
 
-// serve spawns the actor and a ticker, and declares the handlers.
+// serve spawns the actor and a ticker, and routes the requests.
 func serve(window time.Duration) node.Service {
 	return func(n *node.Node) error {
-		owner := actor.Spawn(n, "store", func(*actor.Context[message]) actor.Actor[message] {
-			s := &store{node: n, window: window, seen: map[int64]bool{}}
+		owner := actor.Spawn(n, "store", actor.Own(func(self actor.Self[store]) *store {
+			s := &store{self: self, node: n, window: window, seen: map[int64]bool{}}
 			for i, id := range n.IDs() {
 				if id != n.ID() && (s.isHub() || i == 0) {
 					s.links = append(s.links, &link{neighbour: id})
 				}
 			}
 			return s
-		})
-		actor.SpawnTicker[message](n, "ticker", window, tick{}, owner)
-		task.Handle(n, "topology", func(*task.Task, node.None) (node.None, error) { return node.None{}, nil })
-		task.Handle(n, "broadcast", func(t *task.Task, v value) (node.None, error) {
-			return task.Call(t, owner, func(r actor.Reply[node.None]) message { return add{v.Message, r} })
-		})
-		task.Handle(n, "batch", func(t *task.Task, b items) (node.None, error) {
-			owner.Send(batch{b, t.From()})
-			return node.None{}, nil
-		})
-		task.Handle(n, "read", func(t *task.Task, _ node.None) (values, error) {
-			return task.Call(t, owner, func(r actor.Reply[values]) message { return list{r} })
-		})
+		}))
+		actor.SpawnTicker(n, "ticker", window, actor.Tick((*store).tick), owner)
+		node.Acknowledge(n, "topology")
+		node.Accept(n, "broadcast", owner, (*store).broadcast)
+		node.Handle(n, "batch", owner, actor.To((*store).batch))
+		node.Serve(n, "read", owner, (*store).read)
 		return nil
 	}
 }
