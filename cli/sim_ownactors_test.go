@@ -422,7 +422,7 @@ func TestStateAroundALateMessageOfAProgramCanBeInspected(t *testing.T) {
 	store := t.TempDir()
 	dir := filepath.Join(store, "latest")
 	eddytest.Output(t, "sim g-set --bin ../examples/gset --node-count 3 --rate 100 --time-limit 20 --latency 20 --seed 1 --trace full --quiet --store", store)
-	ids := regexp.MustCompile(`because of (n0:\S+)`).FindAllStringSubmatch(eddytest.Output(t, "trace --list 0 --node n0 --type learned", dir), -1)
+	ids := regexp.MustCompile(`because of (\S+)`).FindAllStringSubmatch(eddytest.Output(t, "trace --list 0 --node n0 --type learned", dir), -1)
 	for _, id := range []string{ids[0][1], ids[len(ids)-1][1]} {
 		eddytest.ExpectMatches(t, eddytest.Output(t, "trace --state n0 --at", id, dir), `set handles \S+ `+id)
 	}
