@@ -21,10 +21,12 @@ func (l *lamp) dim(brightness int) {
 func (l *lamp) switchOff()              { l.brightness = 0 }
 func (l *lamp) look(r actor.Reply[int]) { r.Send(l.brightness) }
 
+func newLamp(self actor.Self[lamp]) *lamp { return &lamp{self: self} }
+
 func ExampleOwn() {
 	simulator := actor.NewSimulator(1)
 	sys := actor.NewSystem("house", simulator)
-	ref := actor.Spawn(sys, "lamp", actor.Own(func(self actor.Self[lamp]) *lamp { return &lamp{self: self} }))
+	ref := actor.Spawn(sys, "lamp", actor.Own(newLamp))
 
 	ref.Send(actor.To((*lamp).dim)(70))
 	fmt.Println(actor.Call(ref, time.Second, actor.To((*lamp).look)))
@@ -33,4 +35,28 @@ func ExampleOwn() {
 	// Output:
 	// 70 <nil>
 	// 0 <nil>
+}
+
+// The result of To can be kept, and used for many messages.
+func ExampleTo() {
+	sys := actor.NewSystem("house", actor.NewSimulator(1))
+	ref := actor.Spawn(sys, "lamp", actor.Own(newLamp))
+
+	dim := actor.To((*lamp).dim)
+	ref.Send(dim(30))
+	ref.Send(dim(50))
+	fmt.Println(actor.Call(ref, time.Second, actor.To((*lamp).look)))
+	// Output: 50 <nil>
+}
+
+func ExampleTick() {
+	simulator := actor.NewSimulator(1)
+	sys := actor.NewSystem("house", simulator)
+	ref := actor.Spawn(sys, "lamp", actor.Own(newLamp))
+	actor.SpawnTicker(sys, "saver", 10*time.Second, actor.Tick((*lamp).switchOff), ref)
+
+	ref.Send(actor.To((*lamp).dim)(70))
+	simulator.Run(15 * time.Second)
+	fmt.Println(actor.Call(ref, time.Second, actor.To((*lamp).look)))
+	// Output: 0 <nil>
 }

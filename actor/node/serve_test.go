@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
@@ -17,30 +16,14 @@ import (
 	"eddy/actor/node/wire"
 )
 
-type money struct {
-	Amount int `json:"amount" wire:"required"`
-}
-
-// account is an actor whose messages are its methods.
-type account struct{ balance int }
-
-func (a *account) deposit(m money) { a.balance += m.Amount }
 func (a *account) crash(node.None) { panic("crash") }
-
-func (a *account) withdraw(m money) (money, error) {
-	if m.Amount > a.balance {
-		return money{}, node.Errorf(maelstrom.PreconditionFailed, "the balance is %d", a.balance)
-	}
-	a.balance -= m.Amount
-	return money{a.balance}, nil
-}
 
 func (a *account) greet(r node.Request[node.None, map[string]string]) {
 	r.Reply(map[string]string{"hello": r.From})
 }
 
 func serveAccount(n *node.Node) error {
-	owner := actor.Spawn(n, "account", actor.Own(func(actor.Self[account]) *account { return &account{} }))
+	owner := actor.Spawn(n, "account", actor.Own(newAccount))
 	node.Acknowledge(n, "topology")
 	node.Accept(n, "deposit", owner, (*account).deposit)
 	node.Accept(n, "crash", owner, (*account).crash)
@@ -56,11 +39,11 @@ func TestMethodsServeRequests(t *testing.T) {
 		{`"type":"topology","topology":{"n0":[]}`, "type", "topology_ok"},
 		{`"type":"deposit","amount":7`, "type", "deposit_ok"},
 		{`"type":"deposit"`, "code", "12"},
-		{`"type":"withdraw","amount":2`, "amount", "5"},
+		{`"type":"withdraw","amount":12`, "amount", "5"},
 		{`"type":"withdraw","amount":6`, "code", "22"},
 		{`"type":"greet"`, "hello", "c1"},
 		{`"type":"crash"`, "code", "13"},
-		{`"type":"withdraw","amount":0`, "amount", "0"},
+		{`"type":"withdraw","amount":0`, "amount", "10"},
 	} {
 		if got := c.Call("n0", step.request).Text(step.field); got != step.want {
 			t.Errorf("%s: %s is %s, want %s", step.request, step.field, got, step.want)
@@ -70,7 +53,7 @@ func TestMethodsServeRequests(t *testing.T) {
 
 func TestLogNamesAMethodWithItsArgumentAndAnErrorThatNobodyReceives(t *testing.T) {
 	const in = `{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}
-{"src":"n2","dest":"n1","body":{"type":"withdraw","amount":6}}
+{"src":"n2","dest":"n1","body":{"type":"withdraw","amount":16}}
 `
 	var logged bytes.Buffer
 	log, records, flush := node.NewTracedLog(&logged, zapcore.WarnLevel)
@@ -81,7 +64,7 @@ func TestLogNamesAMethodWithItsArgumentAndAnErrorThatNobodyReceives(t *testing.T
 		t.Fatal(err)
 	}
 
-	for _, want := range []string{`"type":"account.withdraw"`, `{"From":"n2","Body":{"Amount":6}}`, "the balance is 0"} {
+	for _, want := range []string{`"type":"account.withdraw"`, `{"From":"n2","Body":{"Amount":16}}`, "the balance is 10"} {
 		if !strings.Contains(logged.String(), want) {
 			t.Errorf("the log is missing %s:\n%s", want, &logged)
 		}
