@@ -19,6 +19,7 @@ type Self[S any] = *Context[Method[S]]
 //
 // The function construct must return a new state each time, because it is called again at each restart. It runs in the
 // actor's goroutine, as any [Constructor] does. The state may implement [Idler], [Stopper] and [Viewer].
+// A method that changes the state needs a pointer receiver.
 func Own[S any](construct func(self Self[S]) *S) Constructor[Method[S]] {
 	return func(self Self[S]) Actor[Method[S]] {
 		state := construct(self)
@@ -43,11 +44,19 @@ func (o owner[S]) Receive(_ Self[S], m Method[S]) { o.Handle(m) }
 //
 //	actor.Ask(m.self, other, time.Second, actor.To((*meter).total), actor.To((*meter).gotTotal))
 //
-// A message has one argument, so use a struct for several values. As for any message, the sender must not modify the
-// memory that the argument refers to.
+// A message has one argument, so use a struct for several values, and [Tick] for none. As for any message, the sender
+// must not modify the memory that the argument refers to.
 func To[S, A any](handler func(*S, A)) func(A) Method[S] {
+	if handler == nil {
+		panic("actor: the method for To is nil")
+	}
 	return func(argument A) Method[S] { return method.New("", handler, argument) }
 }
 
 // Tick returns the message that calls a method without an argument, for [SpawnTicker], [Context.After] or [Ref.Send].
-func Tick[S any](handler func(*S)) Method[S] { return method.Plain[S](handler) }
+func Tick[S any](handler func(*S)) Method[S] {
+	if handler == nil {
+		panic("actor: the method for Tick is nil")
+	}
+	return method.Plain[S](handler)
+}

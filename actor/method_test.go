@@ -106,7 +106,7 @@ func TestSharedArgumentIsReportedWithItsMethod(t *testing.T) {
 	simulator.Run(time.Second)
 
 	all := simulator.Violations()
-	if len(all) != 1 || !strings.Contains(all[0].Text, "the map tally.adopt to tally/1 at ") {
+	if len(all) != 1 || !strings.Contains(all[0].Text, "the map of the message tally.adopt to tally/1 at ") {
 		t.Fatalf("got %v, want one violation that names the method", all)
 	}
 	if !strings.Contains(all[0].Position, "method_test.go") {

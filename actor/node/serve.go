@@ -53,6 +53,10 @@ func routeToMethod[S, Q, R any](
 	if name == "" {
 		panic("node: route " + typ + ": the method is nil")
 	}
+	if _, isRequest := any(*new(Q)).(interface{ payload() any }); isRequest { // It would be decoded as an empty one.
+		panic("node: route " + typ + ": " + name + " takes a Request instead of its body: " +
+			"route it with node.Handle and actor.To, and let it reply")
+	}
 	Handle(n, typ, to, func(r Request[Q, R]) actor.Method[S] { return method.New(name, serve, r) })
 }
 

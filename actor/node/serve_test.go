@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
@@ -48,6 +49,19 @@ func TestMethodsServeRequests(t *testing.T) {
 		if got := c.Call("n0", step.request).Text(step.field); got != step.want {
 			t.Errorf("%s: %s is %s, want %s", step.request, step.field, got, step.want)
 		}
+	}
+}
+
+func TestMethodThatTakesARequestIsRejectedByAccept(t *testing.T) {
+	const in = `{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}` + "\n"
+	service := func(n *node.Node) error {
+		node.Accept(n, "greet", actor.Spawn(n, "account", actor.Own(newAccount)), (*account).greet)
+		return nil
+	}
+
+	err := node.Run(service, node.Options{In: strings.NewReader(in), Out: io.Discard, Log: zap.NewNop()})
+	if want := "account.greet takes a Request"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got the error %v, want %q in it", err, want)
 	}
 }
 

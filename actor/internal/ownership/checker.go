@@ -1,7 +1,6 @@
 package ownership
 
 import (
-	"cmp"
 	"hash/maphash"
 	"reflect"
 	"slices"
@@ -56,7 +55,8 @@ type loan struct {
 
 // send is what the loans of one message have in common.
 type send struct {
-	name             string // the type of the message, or the method that it calls
+	message          reflect.Type
+	method           string // the method that the message calls, if any; message is then the type of its argument
 	sender, receiver *Actor
 	number           uint64 // the position of the message in the receiver's mailbox
 	callers          goroutine.Callers
@@ -125,7 +125,8 @@ func (c *Checker) Sent(sender, receiver *Actor, message any) {
 	s.visit = func(r region) bool {
 		if sent == nil {
 			sent = &send{
-				name:     cmp.Or(method.NameOf(message), typeName(v.Type())),
+				message:  v.Type(),
+				method:   method.NameOf(message),
 				sender:   sender,
 				receiver: receiver,
 				number:   receiver.queued - 1,
@@ -139,15 +140,6 @@ func (c *Checker) Sent(sender, receiver *Actor, message any) {
 	}
 	s.value(v)
 	c.hasher.work += 3 * (messageValues - s.left)
-}
-
-// typeName returns the name of a type without its type arguments.
-func typeName(t reflect.Type) string {
-	name := t.String()
-	if t.Name() != "" {
-		name, _, _ = strings.Cut(name, "[")
-	}
-	return name
 }
 
 func (c *Checker) lend(sent *send, r region, path []field) {
@@ -263,14 +255,27 @@ func (c *Checker) reaches(a *Actor, r region) (found bool) {
 	return found
 }
 
+// name returns the value of [Violation.Field].
+func (l *loan) name() string {
+	fields := ""
+	for _, f := range l.path {
+		fields += "." + f.of.Field(f.index).Name
+	}
+	if l.send.method != "" {
+		return strings.TrimLeft(fields+" of the message "+l.send.method, ". ")
+	}
+
+	name := l.send.message.String()
+	if l.send.message.Name() != "" {
+		name, _, _ = strings.Cut(name, "[") // Leave out type arguments.
+	}
+	return name + fields
+}
+
 func (c *Checker) report(l *loan, modifier *Actor) {
 	l.closed = true
 
-	name := l.send.name
-	for _, f := range l.path {
-		name += "." + f.of.Field(f.index).Name
-	}
-
+	name := l.name()
 	known := slices.IndexFunc(c.violations, func(v Violation) bool { return v.Field == name })
 	if known >= 0 && (modifier == nil || c.violations[known].Modifier != nil) {
 		return
