@@ -99,7 +99,10 @@ func (p *pkg) checkServices() {
 	roots := slices.DeleteFunc(slices.Clone(p.program.Funcs), func(f *ssa.Function) bool {
 		return !p.program.IsNodeRoot(f) || p.ignore.Covers("globals", f.Pos())
 	})
-	p.visit(roots, p.program.Uses, func(f *ssa.Function, _ []string) {
+	uses := func(f *ssa.Function) []program.Use {
+		return slices.DeleteFunc(slices.Clone(p.program.Uses(f)), fillsTableOnce)
+	}
+	p.visit(roots, uses, func(f *ssa.Function, _ []string) {
 		for _, w := range p.writesWithLoans(f, global) {
 			name := w.Path[1:].root()
 			p.reportShared(w, "package-level variable "+string(name)+" is modified")
@@ -114,6 +117,28 @@ func (p *pkg) checkServices() {
 			if made, ok := instruction.(*ssa.MakeClosure); ok && api.IsService(made.Fn.(*ssa.Function).Signature) {
 				p.checkServiceCaptures(made)
 			}
+		}
+	}
+}
+
+// fillsTableOnce reports whether a function is passed to a package-level sync.Once, and captures no variable. What it
+// stores then cannot depend on the node that happens to run it.
+func fillsTableOnce(use program.Use) bool {
+	call := use.Call()
+	if call == nil || call.IsInvoke() || api.Name(program.Callee(call)) != "sync.Once.Do" || len(use.Func.FreeVars) > 0 {
+		return false
+	}
+
+	once := call.Args[0]
+	for {
+		switch v := once.(type) {
+		case *ssa.FieldAddr:
+			once = v.X
+		case *ssa.UnOp:
+			once = v.X
+		default:
+			_, isGlobal := once.(*ssa.Global)
+			return isGlobal
 		}
 	}
 }
