@@ -312,7 +312,7 @@ func (s *page) requireEddy() error {
 		return fmt.Errorf("%s: the go directive is missing", filepath.Join(s.Checkout, "go.mod"))
 	}
 	if !suitsStarters(os.DirFS(s.Checkout)) {
-		return fmt.Errorf("Eddy's source in %s %s: update it with git pull, or give a later one with --eddy",
+		return fmt.Errorf("the source of Eddy in %s %s: update it with git pull, or give a later one with --eddy",
 			s.Checkout, tooOld)
 	}
 

@@ -250,6 +250,7 @@ func TestHeaderIsKeptApartFromFieldsInAnotherCase(t *testing.T) {
 
 // flawed has a field that only the lenient attempt of the library decodes.
 type flawed[T any] struct {
+	//lint:ignore SA5008 The misspelt option is the flaw.
 	Slip int `json:"slip,omitEmpty"`
 	V    T   `json:"v"`
 }
