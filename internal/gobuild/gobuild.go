@@ -53,7 +53,7 @@ type Hint struct {
 }
 
 // Build builds the package and returns the path of the program. The same sources, dependencies, flags and version of Go
-// are built once. The first build that compiles something and takes over a second prints a note to standard error.
+// are built once. A build that compiles the standard library, or takes long, prints a note to standard error.
 func (t Target) Build(dir string) (program string, err error) {
 	t.notice = cmp.Or(t.notice, newNotice(dir+" "+t.Name))
 	t.notice.quiet = t.Quiet

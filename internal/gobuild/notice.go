@@ -28,8 +28,11 @@ var runtimePackage = lazy.Regexp(`(?m)^(runtime|internal/goarch|internal/abi)\n`
 // Each of these has capacity for the one line of its kind that a process prints, however many programs it builds.
 var announcedBuild, announcedFirstBuild = make(chan struct{}, 1), make(chan struct{}, 1)
 
+// silentMax is how long a build may take without a notice. A build after an ordinary edit takes less.
+const silentMax = 10 * time.Second
+
 func newNotice(what string) *notice {
-	return &notice{what: what, due: time.Now().Add(time.Second), isFirst: make(chan struct{})}
+	return &notice{what: what, due: time.Now().Add(silentMax), isFirst: make(chan struct{})}
 }
 
 func (n *notice) compilesRuntime() bool {
@@ -48,8 +51,12 @@ func (n *notice) arm() {
 	}
 }
 
-// print prints the notice, unless this process has printed one before.
-func (n *notice) print() { printOnce(announcedBuild, "Building "+n.what+".") }
+// print announces a long build that is not a first one, unless this process has announced one before.
+func (n *notice) print() {
+	if !n.compilesRuntime() {
+		printOnce(announcedBuild, "Building "+n.what+".")
+	}
+}
 
 func printOnce(printed chan struct{}, line string) {
 	select {
@@ -64,8 +71,8 @@ func (n *notice) Write(text []byte) (int, error) {
 	if runtimePackage().Match(text) && !n.compilesRuntime() {
 		close(n.isFirst)
 		if !n.quiet {
-			n.print()
-			printOnce(announcedFirstBuild, "The first build compiles Go's standard library too, which can take a minute.")
+			printOnce(announcedFirstBuild,
+				"Building "+n.what+". The first build compiles Go's standard library too, which can take a minute.")
 		}
 	}
 	if compiledPackage().Match(text) {
