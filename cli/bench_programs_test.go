@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"eddy/internal/test/eddytest"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 )
 
@@ -29,4 +30,41 @@ func TestBenchOffersProcessesForProgramsThatCannotBeSimulated(t *testing.T) {
 		eddytest.ExpectMatches(t, stderr, `--engine\s+builtin`)
 		eddytest.ExpectNone(t, stderr, `eddy\s+test`)
 	}
+}
+
+// failsToStart is a program that exits before it replies to init.
+const failsToStart = "#!/bin/sh\necho 'no such flag' >&2\nexit 2\n"
+
+func TestBenchReportsAProgramThatCannotStart(t *testing.T) {
+	t.Parallel()
+	script := filepath.Join(t.TempDir(), "broken")
+	if err := os.WriteFile(script, []byte(failsToStart), 0o755); err != nil {
+		t.Fatal(err)
+	}
+
+	stdout, stderr, status := eddytest.Run(t, "bench", "echo", "--engine", "builtin", "--bin", script+",eddy", "--quiet")
+	if status != testbench.ExitCouldNot {
+		t.Errorf("the status is %d, want %d", status, testbench.ExitCouldNot)
+	}
+	eddytest.ExpectMatches(t, stderr, `no such flag`)
+	eddytest.ExpectNone(t, stdout, `rank`)
+}
+
+func TestBenchRanksAProgramBesideEddysOwnService(t *testing.T) {
+	testscale.CheckOnly(t)
+	t.Parallel()
+	args := []string{"bench", "g-set", "--bin", "../examples/gset,eddy", "--time-limit", "2", "--seeds", "2", "--quiet"}
+	stdout, stderr, status := eddytest.Run(t, append(args, "--vary", "set:mailbox=1,64")...)
+	if status != 0 {
+		t.Fatalf("the status is %d, want 0:\n%s%s", status, stdout, stderr)
+	}
+	eddytest.ExpectMatches(t, stdout, `\n\d\S* +eddy +- `, `\n\d\S* +\.\./examples/gset +64 `)
+
+	args[3] = "testdata/ownnode,eddy" // It has several services, so it cannot start without arguments.
+	stdout, stderr, status = eddytest.Run(t, args...)
+	if status != testbench.ExitCouldNot {
+		t.Errorf("the status is %d, want %d", status, testbench.ExitCouldNot)
+	}
+	eddytest.ExpectMatches(t, stderr, `before replying to init`, `bin=testdata/ownnode`)
+	eddytest.ExpectNone(t, stdout, `rank`)
 }

@@ -24,10 +24,26 @@ func TestFailuresOfOneReasonAreOneGroup(t *testing.T) {
 	if len(groups) != 3 || len(groups[0].Seeds) != 2 || groups[0].Seeds[1] != 5 {
 		t.Fatalf("got %+v, want 3 groups, the first with 2 seeds, of which the second is 5", groups)
 	}
-	before := []many.Group{{Kind: "values lost", Why: why[7], Seeds: make([]uint64, 4)}, {Kind: "values lost", Why: "it was forgotten", Seeds: make([]uint64, 2)}}
+
+	file := filepath.Join(t.TempDir(), "before.json")
+	const stored = `{"workload": "broadcast", "wording": 2, "runs": [
+		{"seed": 1, "verdict": "failed", "cause": "values lost", "reason": "it was forgotten"},
+		{"seed": 2, "verdict": "failed", "cause": "values lost", "reason": "it was never sent"},
+		{"seed": 3, "verdict": "failed", "cause": "a node exited", "reason": "it panicked"}]}`
+	if err := os.WriteFile(file, []byte(stored), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	before, err := many.ReadGroups(file, "broadcast")
+	if err != nil {
+		t.Fatal(err)
+	}
+
 	var printed bytes.Buffer
 	searches.PrintGroups(&printed, groups, before, func(many.Group) string { return "eddy sim" })
-	for _, want := range []string{"2 runs, new: values lost: value _, acknowledged by n_", "seeds 3, 5", "1 run, still failing (4 before): values lost", "gone: values lost: it was forgotten (2 before)", "      eddy sim"} {
+	for _, want := range []string{
+		"2 runs, still failing (2 of this kind before): values lost: value _, acknowledged by n_", "seeds 3, 5",
+		"1 run, new: stuck", "gone: a node exited (1 before)", "      eddy sim",
+	} {
 		if !strings.Contains(printed.String(), want) {
 			t.Errorf("no %q in\n%s", want, &printed)
 		}

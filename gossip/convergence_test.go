@@ -34,6 +34,10 @@ func TestConvergenceFollowsTheStrategyAndTheTopology(t *testing.T) {
 		{"given tree", Config{Dissemination: Flood, Topology: "given"}, "tree4", 4 * latency},
 		{"given line", Config{Dissemination: Flood, Topology: "given"}, "line", 24 * latency},
 		{"given total", Config{Dissemination: Flood, Topology: "given"}, "total", latency},
+		{
+			"batches over given total", Config{Dissemination: Batch, Topology: "given", Interval: interval}, "total",
+			interval + latency,
+		},
 		{"origin", Config{Dissemination: Origin}, "", latency},
 		{"batches through a hub", Config{Dissemination: Batch, Interval: interval}, "", interval + 2*latency},
 		{"three rounds of push-pull", Config{Dissemination: PushPull, Interval: interval}, "", 3 * (interval + latency)},

@@ -35,6 +35,7 @@ var topologyTable = []topologyRow{
 		name:     "given",
 		links:    func(_, _, _ int) []int { return nil },
 		diameter: hops(1), // for Maelstrom's topology total; its others have equivalents in this table
+		leafless: true,
 	},
 	{
 		name:     "line",

@@ -75,7 +75,7 @@ func AxisFlags(a sweep.Axis) []string {
 
 	flag := "--vary"
 	switch {
-	case a.OfTest && a.Flag == "bin":
+	case a.OfPrograms():
 		return []string{"--bin", strings.Join(a.Values, ",")}
 	case a.OfTest && !isOfActors(a.Flag):
 		flag = "--vary-test"
@@ -161,7 +161,7 @@ func PlaceAxes(
 func resolveAxis(a *sweep.Axis, of *testbench.Options, strategy, test *pflag.FlagSet) error {
 	isTestFlag := test.Lookup(a.Flag) != nil && !slices.Contains(notVaried, a.Flag)
 	isStrategyFlag := strategy.Lookup(a.Flag) != nil
-	variesProgram := a.Flag == "bin" && a.OfTest && len(programs.Paths(of.Bin)) > 0
+	variesProgram := a.OfPrograms() && len(programs.Paths(of.Bin)) > 0
 
 	switch {
 	case ofConfigurations(*a), isOfActors(a.Flag), variesProgram:

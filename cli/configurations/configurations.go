@@ -18,6 +18,7 @@ package configurations
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -58,7 +59,8 @@ type Set struct {
 	Axes      []sweep.Axis
 	Capacity  *Capacity // if it is not nil, each run is a search for the highest rate
 
-	IsChallenge bool // the test is a challenge, which fixes the recovery
+	IsChallenge bool     // the test is a challenge, which fixes the recovery
+	OwnArgs     []string // the node flags of [sweep.OwnService], which gets neither NodeArgs nor those of the axes
 
 	// Combine returns the node flags of a configuration, given those that its axes set. If it is nil, the axes' flags
 	// are appended to NodeArgs.
@@ -167,7 +169,34 @@ func (s *Set) resolve(values []string) (c Configuration, err error) {
 	if s.Combine != nil {
 		c.NodeArgs = s.Combine(ofAxes)
 	}
-	return c, cmdline.CheckValues(set, &c.Options)
+	if err := cmdline.CheckValues(set, &c.Options); err != nil {
+		return c, err
+	}
+
+	if sweep.IsOwnService(s.Axes, values) {
+		return c, s.useOwnService(&c)
+	}
+	return c, nil
+}
+
+// useOwnService makes a configuration run Eddy's own service instead of a program, under the same conditions.
+func (s *Set) useOwnService(c *Configuration) error {
+	served, err := s.Program.Services.Named(s.Options.Workload)
+	if err != nil || !served.Builtin {
+		return fmt.Errorf("this program does not contain Eddy's own service for %s: run the same benchmark "+
+			"with the command eddy, or write ./%s for a program of that name", s.Options.Workload, sweep.OwnService)
+	}
+
+	c.NodeArgs = s.OwnArgs
+	o := &c.Options
+	o.Bin = ""
+
+	// These options say how a program is built and paused.
+	o.WASM = false
+	o.Race = false
+	o.Pauses = ""
+	o.PauseModules = nil
+	return nil
 }
 
 // makeRunnable sets c.Run. It returns an error if the combination of values is invalid.
@@ -235,13 +264,14 @@ func simulatedLoad(simulated sim.Simulation) func(testbench.Options, <-chan os.S
 	return func(o testbench.Options, interrupts <-chan os.Signal) testbench.Outcome {
 		out := simulateUntil(simulated.With(o), interrupts, func() bool { return false })
 		if ranToEnd(&out) && !isInvalid(&out) && out.Run.Actors.Hottest == "" && !hasProgramTime(&o) {
-			out.Err = startError{errors.New("--goal throughput needs actors that take time: add a service time, " +
-				"such as --service-time 1ms or --actor 'PATTERN:service-time=1ms', " +
-				"or use real processes with --engine builtin")}
+			out.Err = errNoServiceTime
 		}
 		return out
 	}
 }
+
+var errNoServiceTime = errors.New("--goal throughput needs actors that take time: add a service time, " +
+	"such as --service-time 1ms or --actor 'PATTERN:service-time=1ms', or use real processes with --engine builtin")
 
 // hasProgramTime reports whether a simulated program takes time for each message, as a whole.
 func hasProgramTime(o *testbench.Options) bool { return o.Bin != "" && o.ServiceTime > 0 }
@@ -290,7 +320,6 @@ func (s *Set) runProcesses(c *Configuration) error {
 		})
 		if out.Err != nil && len(out.History) == 0 && !out.Interrupted {
 			scratch.KeepIfNamed(store, out.Err)
-			out.Err = startError{out.Err}
 		}
 
 		out.Meta.Actors = stored.Mishaps(out.Meta.Dir)
@@ -308,12 +337,6 @@ func (s *Set) runProcesses(c *Configuration) error {
 	}
 	return err
 }
-
-// startError is the error of a run that is no evidence about its configuration, such as a run with real processes that
-// failed before its first operation. It stops the benchmark.
-type startError struct{ error }
-
-func (e startError) Unwrap() error { return e.error }
 
 // metricsEvery is the interval at which nodes log their metrics. The last interval is lost, because the nodes are
 // killed at the end of a run.

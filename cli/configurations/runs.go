@@ -105,7 +105,6 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 	jobs := len(rows) * count
 	searches := make([]capacitySearch, jobs) // the state of the capacity search at the end of each job
 	late := make([]bool, jobs)
-	unstarted := make([]startError, jobs)
 	digests := make([][]uint64, len(rows))
 	for row := range digests {
 		digests[row] = make([]uint64, count)
@@ -115,9 +114,13 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		row, _ := work.Job(job)
 		seed := work.Seed(job)
 		out := all[row].runOrSearch(seed, r.Interrupts, &searches[job])
-		errors.As(out.Err, &unstarted[job])
 		late[job] = r.Of.Processes && (out.Run.Late.Excessive() || out.Run.Delivery.Excessive())
-		return many.Judge(seed, &out)
+
+		v := many.Judge(seed, &out)
+		if errors.Is(out.Err, errNoServiceTime) {
+			v.NotStarted = out.Err.Error()
+		}
+		return v
 	}
 
 	done := 0
@@ -128,8 +131,8 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		}
 
 		row, _ := work.Job(job)
-		if err := unstarted[job]; err.error != nil {
-			r.Err = r.inConfiguration(rows[row], err)
+		if v.NotStarted != "" { // Such a run is no evidence about its configuration.
+			r.Err = cmp.Or(r.Err, r.inConfiguration(rows[row], errors.New(v.NotStarted)))
 		}
 		digests[row][work.Seed(job)-work.First] = v.Digest
 		r.checkPatterns(&all[row], &v)

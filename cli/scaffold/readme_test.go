@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -104,6 +105,10 @@ func (r reader) follow(t *testing.T, lang, workload string) {
 				if workload == "echo" { // A challenge cannot be shortened, so the shortest stands for all.
 					r.run(t, dir, command)
 				}
+			case strings.HasSuffix(command, ",eddy"):
+				if workload == "broadcast" { // Each language needs a build, so one workload stands for all.
+					r.expectOwnRow(t, dir, lang, command)
+				}
 			case strings.Contains(command, " bench "):
 				seen = append(seen, "bench")
 				r.expectDifference(t, dir, command+" --quiet")
@@ -150,6 +155,18 @@ func (r reader) expectDifference(t *testing.T, dir, command string) {
 	hasBeatenRow := strings.Contains(text, "No difference that matters") && strings.Contains(text, " beats ")
 	if !hasWinner && !hasBeatenRow {
 		t.Errorf("%s\nthe rows do not differ, want a winner or a beaten row:\n%s", command, out)
+	}
+}
+
+// expectOwnRow runs a short form of the benchmark against Eddy's own service, and checks that the table has that row.
+func (r reader) expectOwnRow(t *testing.T, dir, lang, command string) {
+	t.Helper()
+	command += " --node-count 3 --time-limit 1 --recovery 4s --seeds 1 --quiet"
+	if lang == "go" {
+		command += " --wasm" // The other benchmarks of this README use the same build.
+	}
+	if out := r.run(t, dir, command); !regexp.MustCompile(`\n\d\S* +eddy `).MatchString(out) {
+		t.Errorf("%s\nwant a rank for the program eddy, got:\n%s", command, out)
 	}
 }
 

@@ -103,6 +103,7 @@ type language struct {
 	Test            string
 	Seeding, Seeds  string
 	Glomers         string // command that runs the challenges of the workload
+	Compare         string // flags with which eddy bench ranks the node beside Eddy's own
 	Maelstrom       string
 }
 
@@ -263,7 +264,7 @@ func newPage(p Project) (*page, error) {
 		}
 	}
 
-	for _, text := range []*string{&s.Build, &s.Vet, &s.Run, &s.Test, &s.Seeds, &s.Glomers, &s.Maelstrom} {
+	for _, text := range []*string{&s.Build, &s.Vet, &s.Run, &s.Test, &s.Seeds, &s.Glomers, &s.Compare, &s.Maelstrom} {
 		filled, err := s.fill(*text)
 		if err != nil {
 			return nil, err

@@ -19,18 +19,14 @@ import (
 // of failure.
 type Group struct {
 	Kind  string   // the first run's kind of failure, as [sim.Failure] describes it
+	Kinds []string // the kinds of all its runs
 	Why   string   // what went wrong first, with names and numbers removed; empty if unknown
 	Seeds []uint64 // in ascending order
-
-	oldWording bool // Why is from a release that worded causes differently
 }
 
-// Is reports whether two groups describe the same failure. Groups with the same reason match even if their kinds
-// differ, because one cause can violate several checks.
-func (g Group) Is(other Group) bool {
-	if g.oldWording || other.oldWording {
-		return g.Kind == other.Kind
-	}
+// is reports whether two groups of one sweep describe the same failure. Groups with the same reason match even if their
+// kinds differ, because one cause can violate several checks.
+func (g Group) is(other Group) bool {
 	return g.Why == other.Why && (g.Why != "" || g.Kind == other.Kind)
 }
 
@@ -72,12 +68,15 @@ func Grouped(failures []Verdict, why map[uint64]string) []Group {
 	var groups []Group
 	for _, f := range failures {
 		g := Group{Kind: f.Failure, Why: why[f.Seed]}
-		i := slices.IndexFunc(groups, g.Is)
+		i := slices.IndexFunc(groups, g.is)
 		if i < 0 {
 			i = len(groups)
 			groups = append(groups, g)
 		}
 		groups[i].Seeds = append(groups[i].Seeds, f.Seed)
+		if !slices.Contains(groups[i].Kinds, f.Failure) {
+			groups[i].Kinds = append(groups[i].Kinds, f.Failure)
+		}
 	}
 
 	slices.SortStableFunc(groups, func(a, b Group) int { return cmp.Compare(len(b.Seeds), len(a.Seeds)) })
@@ -93,14 +92,9 @@ type File struct {
 	Vacuous  int       `json:"vacuous"`
 	Failed   int       `json:"failed"`
 	Runs     []FileRun `json:"runs"`
-	// Wording is the version of the wording used in the reasons. Groups from different versions are compared only by
-	// kind.
-	Wording int `json:"wording,omitempty"`
 	// Doubt is a clause that says why the verdicts may be wrong. It is usually empty.
 	Doubt string `json:"doubt,omitempty"`
 }
-
-const currentWording = 2
 
 // FileRun describes one run in a [File].
 type FileRun struct {
@@ -122,7 +116,6 @@ func (s Sweep) File(r *Result, why map[uint64]string) File {
 		Workload: s.Base.Options.Workload,
 		Seeds:    s.Count,
 		Runs:     []FileRun{},
-		Wording:  currentWording,
 		Made:     len(r.All),
 		Valid:    len(r.Valid),
 		Vacuous:  len(r.Vacuous),
@@ -159,8 +152,8 @@ func (s Sweep) File(r *Result, why map[uint64]string) File {
 	return file
 }
 
-// ReadGroups reads a [File] for the given workload and returns its groups of failures. On success the slice is never
-// nil, even if no run failed.
+// ReadGroups reads a [File] for the given workload and returns a group for each kind of failure. It ignores the reasons,
+// whose wording changes with the program and with Eddy. On success the slice is never nil, even if no run failed.
 func ReadGroups(path, workload string) ([]Group, error) {
 	text, err := textfile.ReadFile(path, textfile.ReportBytesMax)
 	if err != nil {
@@ -175,22 +168,14 @@ func ReadGroups(path, workload string) ([]Group, error) {
 		return nil, setting.Errorf("%s: its workload is %s, but this sweep runs %s", path, file.Workload, workload)
 	}
 
-	why := map[uint64]string{}
 	var failures []Verdict
 	for _, r := range file.Runs {
+		if r.Cause == "a node broke the protocol: exit" { // Files of early releases have this name for the kind.
+			r.Cause = "a node exited"
+		}
 		if r.Verdict == failedRun {
 			failures = append(failures, Verdict{Seed: r.Seed, Failure: r.Cause})
-			why[r.Seed] = r.Reason
 		}
 	}
-
-	groups := []Group{}
-	for _, g := range Grouped(failures, why) {
-		g.oldWording = file.Wording != currentWording
-		if g.Kind == "a node broke the protocol: exit" {
-			g.Kind = "a node exited"
-		}
-		groups = append(groups, g)
-	}
-	return groups, nil
+	return append([]Group{}, Grouped(failures, nil)...), nil
 }

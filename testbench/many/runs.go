@@ -65,6 +65,9 @@ type Verdict struct {
 
 	seen *search.Seen // nil unless the search learns from its runs
 
+	// NotStarted is the whole error, with the last output of the node, if the run failed before its first operation.
+	NotStarted string `json:"not_started,omitempty"`
+
 	// BadOverride is set if Trouble is due to a value of the flag --actor.
 	BadOverride bool `json:"bad_override,omitempty"`
 }
@@ -115,6 +118,9 @@ func Judge(seed uint64, out *testbench.Outcome) Verdict {
 		text := strings.Replace(setting.Flags(out.Err).Error(), "stderr:\n ", "stderr:", 1)
 		v.Trouble, _, _ = strings.Cut(text, "\n")
 		v.BadOverride = errors.Is(out.Err, overrides.ErrFlag)
+	}
+	if out.Err != nil && len(out.History) == 0 && !out.Interrupted && v.Unmatched == nil {
+		v.NotStarted = setting.Flags(out.Err).Error()
 	}
 	return v
 }

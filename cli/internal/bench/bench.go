@@ -112,7 +112,8 @@ func (c *Command) Cobra() *cobra.Command {
 	flags.Lookup("same-world").DefValue = "true"
 	flags.Lookup("seed").Usage = "first seed (default 1)"
 	flags.Lookup("bin").Usage = "comma-separated `programs` to compare: Go package directories or WASI modules, " +
-		"or any executables with --engine builtin or maelstrom (default: eddy's own nodes)"
+		"or any executables with --engine builtin or maelstrom; in a list, eddy stands for eddy's own nodes, " +
+		"which are also the default"
 	c.declare(flags)
 	c.remote = workers.DeclareSweep(c.program, flags)
 	return cmd
@@ -153,10 +154,10 @@ func (c *Command) declare(flags *pflag.FlagSet) {
 	flags.BoolVar(&c.quiet, "quiet", false, "do not show progress")
 }
 
-// showFiles prints a stored sweep, or compares two. Either result can also be written as Markdown.
+// showFiles prints a stored sweep, or compares two. Either result can also be written as a page, JSON or Markdown.
 func (c *Command) showFiles(flags *pflag.FlagSet, args []string) error {
 	flags.Visit(func(f *pflag.Flag) {
-		if f.Name != "quiet" && f.Name != "markdown" {
+		if !slices.Contains([]string{"quiet", "markdown", "json", "html"}, f.Name) {
 			warning := fmt.Sprintf("--%s has no effect when bench prints or compares stored files.", f.Name)
 			command.Warn([]string{warning})
 		}
@@ -180,15 +181,19 @@ func (c *Command) showFiles(flags *pflag.FlagSet, args []string) error {
 	}
 
 	later := all[len(all)-1]
-	against := ""
 	if len(all) == 2 {
-		against = args[0]
+		later.Earlier = &sweep.Earlier{Sweep: all[0], Name: args[0]}
 	}
 
-	err := c.writeMarkdown(later, all[0], against)
+	title := commandOf(later)
+	err := errors.Join(
+		outfile.Write(c.json, later.WriteJSON),
+		outfile.Write(c.markdown, func(w io.Writer) error { return later.Markdown(w, title) }),
+		outfile.Write(c.html, func(w io.Writer) error { return later.HTML(w, title, sweep.Targets{}) }),
+	)
 	switch {
-	case err != nil || c.markdown == outfile.Stdout:
-	case against == "":
+	case err != nil || slices.Contains([]string{c.json, c.markdown, c.html}, outfile.Stdout):
+	case later.Earlier == nil:
 		_, err = fmt.Fprint(os.Stdout, later.Table())
 	default:
 		if later.Doubt != "" { // There is no headline to say so.
@@ -197,17 +202,6 @@ func (c *Command) showFiles(flags *pflag.FlagSet, args []string) error {
 		_, err = fmt.Fprint(os.Stdout, later.Against(all[0]))
 	}
 	return err
-}
-
-// writeMarkdown writes the file of --markdown, if there is one. Unless against is empty, it names the file of the
-// earlier sweep, with which s is compared.
-func (c *Command) writeMarkdown(s, earlier sweep.Sweep, against string) error {
-	return outfile.Write(c.markdown, func(w io.Writer) error {
-		if against == "" {
-			return s.Markdown(w, commandOf(s))
-		}
-		return s.MarkdownAgainst(w, commandOf(s), earlier, against)
-	})
 }
 
 // commandOf returns the command line that reproduces a sweep.
@@ -428,6 +422,7 @@ func (c *Command) resolveFlags(flags *pflag.FlagSet, args, given []string) error
 		Capacity:    c.capacity,
 		Combine:     c.combineWithChallenge(given),
 		IsChallenge: c.task.Challenge != "",
+		OwnArgs:     c.challengeStrategy(),
 		Maelstrom:   c.engine == engine.NameMaelstrom,
 	}
 
@@ -479,9 +474,13 @@ func (c *Command) resolvePrograms() error {
 	case c.mixed && c.onProcesses():
 		return fmt.Errorf("--mixed cannot be used with --engine %s: "+
 			"only the simulator runs different programs in one cluster", c.engine)
+	case c.mixed && slices.Contains(paths, sweep.OwnService):
+		return fmt.Errorf("--mixed cannot put Eddy's own service into a cluster with other programs: "+
+			"remove --mixed to compare them, or write ./%s for a program of that name", sweep.OwnService)
 	case !c.mixed && len(paths) > 1:
 		c.vary = slices.Insert(c.vary, 0, sweep.Axis{Flag: "bin", Values: paths, OfTest: true})
-		c.options.Bin = paths[0]
+		isProgram := func(path string) bool { return path != sweep.OwnService }
+		c.options.Bin = paths[max(0, slices.IndexFunc(paths, isProgram))]
 	}
 	return nil
 }
@@ -681,7 +680,7 @@ func (c *Command) arguments(args, settings []string, axes []sweep.Axis, nodeArgs
 	seedFlags := []string{fmt.Sprintf("--seed=%d", c.options.Seed), fmt.Sprintf("--seeds=%d", seeds)}
 	all := slices.Concat(args, seedFlags, settings)
 	for _, a := range axes {
-		if !isBinAxis(a) {
+		if !a.OfPrograms() {
 			all = append(all, cmdline.AxisFlags(a)...)
 		}
 	}
@@ -719,6 +718,7 @@ func (c *Command) writeResults(earlier sweep.Sweep, args []string, doubt string)
 	targets := sweep.TargetsOf(c.meta.Targets)
 
 	if c.against != "" {
+		result.Earlier = &sweep.Earlier{Sweep: earlier, Name: c.against}
 		if result.Doubt != "" { // The headline, which also says so, comes only after the comparison.
 			fmt.Fprintln(c.reports, strings.Join(wrap.Paragraph("Caution: ", result.Doubt+".", ""), "\n")+"\n")
 		}
@@ -744,7 +744,7 @@ func (c *Command) writeResults(earlier sweep.Sweep, args []string, doubt string)
 		outfile.Write(c.benchstat, func(w io.Writer) error {
 			return result.WriteBenchstat(w, c.options.Workload)
 		}),
-		c.writeMarkdown(result, earlier, c.against),
+		outfile.Write(c.markdown, func(w io.Writer) error { return result.Markdown(w, title) }),
 		outfile.Write(c.html, func(w io.Writer) error { return result.HTML(w, title, targets) }),
 		outfile.Write(c.svg, func(w io.Writer) error { return result.SVG(w, title, targets) }),
 	)

@@ -24,15 +24,18 @@ func ranMixed(s sweep.Sweep) bool {
 	return slices.ContainsFunc(own, several) && !hasColumn
 }
 
-// isBinAxis reports whether the values of an axis are the programs of --bin. A service may have its own flag --bin.
-func isBinAxis(a sweep.Axis) bool { return a.OfTest && a.Flag == "bin" }
+func hasOwnService(a sweep.Axis) bool {
+	return a.OfPrograms() && slices.Contains(a.Values, sweep.OwnService)
+}
 
 // programsNote returns a line that says how the programs of --bin are used, if there are several.
 func (c *Command) programsNote() string {
 	switch {
 	case c.mixed:
 		return "The programs run together in one cluster (--mixed).\n"
-	case slices.ContainsFunc(c.vary, isBinAxis):
+	case slices.ContainsFunc(c.vary, hasOwnService):
+		return "The program " + sweep.OwnService + " is Eddy's own service. Each program runs in a separate cluster.\n"
+	case slices.ContainsFunc(c.vary, sweep.Axis.OfPrograms):
 		return "Each program runs in a separate cluster; --mixed runs them together.\n"
 	}
 	return ""

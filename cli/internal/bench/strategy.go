@@ -23,6 +23,15 @@ func (c *Command) combineWithChallenge(given []string) func(ofRow []string) []st
 	}
 }
 
+// challengeStrategy returns the node flags with which Eddy's own service runs the challenge, or nil if there is none.
+func (c *Command) challengeStrategy() []string {
+	challenge, err := c.program.Challenge(c.task.Challenge)
+	if err != nil {
+		return nil
+	}
+	return challenge.StrategyOn(c.task.Processes)
+}
+
 // commonNodeArgs returns the node flags that every row has or overrides.
 func (c *Command) commonNodeArgs() []string {
 	args := c.all.NodeArgs

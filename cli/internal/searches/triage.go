@@ -14,16 +14,23 @@ import (
 	"eddy/workload/report"
 )
 
-// isNew returns a phrase that states whether a group of failures is new or also occurred in the earlier sweep. It
-// returns "" if there is no earlier sweep.
+// isNew returns a phrase that states whether the earlier sweep had failures of a group's kinds. It returns "" if there
+// is no earlier sweep.
 func isNew(g many.Group, earlier []many.Group) string {
 	if earlier == nil {
 		return ""
 	}
-	if i := slices.IndexFunc(earlier, g.Is); i >= 0 {
-		return fmt.Sprintf(", still failing (%d before)", len(earlier[i].Seeds))
+
+	runs := 0
+	for _, before := range earlier {
+		if slices.Contains(g.Kinds, before.Kind) {
+			runs += len(before.Seeds)
+		}
 	}
-	return ", new"
+	if runs == 0 {
+		return ", new"
+	}
+	return fmt.Sprintf(", still failing (%d of this kind before)", runs)
 }
 
 const (
@@ -35,8 +42,8 @@ const (
 	groupsShrunk = 5
 )
 
-// PrintGroups prints each group of failures with the command that shrunk returns for it, and the earlier groups that
-// are gone.
+// PrintGroups prints each group of failures with the command that shrunk returns for it, and the kinds of earlier
+// failures that are gone.
 func PrintGroups(to io.Writer, groups, earlier []many.Group, shrunk func(many.Group) string) {
 	if len(groups) > 0 {
 		fmt.Fprintf(to, "\nFailures by kind and, where known, by what went wrong first:\n")
@@ -54,7 +61,8 @@ func PrintGroups(to io.Writer, groups, earlier []many.Group, shrunk func(many.Gr
 	}
 
 	for _, before := range earlier {
-		if !slices.ContainsFunc(groups, before.Is) {
+		hasKind := func(g many.Group) bool { return slices.Contains(g.Kinds, before.Kind) }
+		if !slices.ContainsFunc(groups, hasKind) {
 			fmt.Fprintf(to, "  gone: %s (%d before)\n", report.OneLine(before.String()), len(before.Seeds))
 		}
 	}

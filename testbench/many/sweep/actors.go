@@ -128,20 +128,6 @@ func (s Sweep) isDefault(row int) bool {
 	return others == "" && s.label(chosen) != "" && s.departures(row) == 0
 }
 
-// byValues orders rows whatever their order on the command line: the one that departs least from the defaults comes
-// first, and then the one with the lower values.
-func (s Sweep) byValues(i, j int) int {
-	byQuantity := func(a, b string) int {
-		x, _ := quantity(a)
-		y, _ := quantity(b)
-		return cmp.Or(cmp.Compare(x, y), strings.Compare(a, b))
-	}
-	return cmp.Or(
-		cmp.Compare(s.departures(i), s.departures(j)),
-		slices.CompareFunc(s.Rows[i].Values, s.Rows[j].Values, byQuantity),
-	)
-}
-
 // mailbox returns the largest mailbox size that a row sets, or 0.
 func (s Sweep) mailbox(row int) (most int) {
 	settings, _ := s.split(&s.Rows[row])
@@ -195,6 +181,8 @@ func (s Sweep) exercised(rows []int) exercise {
 	return e
 }
 
+func (e exercise) variesMailboxes() bool { return e.varied[keyMailbox] || e.varied[keyOverflow] }
+
 // light reports whether the mailbox settings differ but the load was too light to fill any of the mailboxes.
 func (e exercise) light() bool {
 	if e.rejected || e.deepest < 0 {
@@ -210,7 +198,7 @@ func (e exercise) light() bool {
 // some other way.
 func (e exercise) effective() bool {
 	onDemandMatters := e.varied[keyOnDemand] && e.processes
-	mailboxesMatter := (e.varied[keyMailbox] || e.varied[keyOverflow]) && !e.light()
+	mailboxesMatter := e.variesMailboxes() && !e.light()
 	return len(e.varied) == 0 || e.varied[keyShards] || onDemandMatters || mailboxesMatter
 }
 
@@ -223,7 +211,7 @@ func (s Sweep) onProcesses() bool {
 	if s.has(CPUPerThousand) {
 		return true
 	}
-	return !s.has(goodput) && !s.hasCurves()
+	return !s.has(goodput) && !s.survey().curves
 }
 
 // rejects reports whether a mailbox or an overloaded node rejected or dropped a message in any valid run.
@@ -325,8 +313,7 @@ func (s Sweep) LightLoad() *LightLoad {
 	}
 
 	e := s.exercised(r.order)
-	variesMailboxes := e.varied[keyMailbox] || e.varied[keyOverflow]
-	if !variesMailboxes || e.rejected {
+	if !e.variesMailboxes() || e.rejected {
 		return nil
 	}
 	largest := slices.MaxFunc(r.order, func(i, j int) int { return cmp.Compare(s.mailbox(i), s.mailbox(j)) })

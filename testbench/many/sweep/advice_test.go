@@ -53,8 +53,8 @@ func TestActorSettingsAreRecommendedInTheOrderOfTheCriteria(t *testing.T) {
 		ranks, want  string
 	}{
 		{linkMailbox, "1,256,16", []metrics{{RefusedMessages: 369, CPUPerThousand: 0.05}}, "[3 1 1]",
-			"No difference that matters between mailbox=16 and mailbox=256: the runs exclude such a difference (maximum latency: 50.0 ms and 50.0 ms). " +
-				"Keep mailbox=16 for gossip/link/*. mailbox=16 beats mailbox=1: it rejects or drops 0 messages instead of 369, " +
+			"No difference that matters between mailbox=16 and mailbox=256: the runs exclude such a difference (p99 request latency: 3.99 ms and 4.00 ms). " +
+				"No row is known to have the program's own setting, so leave that as it is. mailbox=16 beats mailbox=1: it rejects or drops 0 messages instead of 369, " +
 				"but its CPU time is 0.20 ms per op instead of 0.05 ms per op."},
 		{"mailbox", "4,16", []metrics{{RequestP99Ms: 40, CPUPerThousand: 0.1}}, "[2 1]", "Use mailbox=16. Its p99 request latency is "},
 		{"**:on-demand", "false,true", []metrics{{CPUPerThousand: 0.4, PeakMiB: 10}}, "[2 1]",
@@ -132,8 +132,9 @@ func underConditions() Sweep {
 
 func TestEachConditionGetsItsOwnRecommendation(t *testing.T) {
 	if text := underConditions().Headline(); !strings.HasPrefix(text, "The test's rate=10: No difference that matters between mailbox=1 and mailbox=16: ") ||
-		!strings.HasSuffix(text, "). Keep mailbox=1.\nThe test's rate=900: Use mailbox=16. It rejects or drops 0 messages instead of 9, compared with mailbox=1.") {
-		t.Errorf("want the advice to keep mailbox=1 at the rate 10, and to use mailbox=16 at the rate 900, got:\n%s",
+		!strings.Contains(text, "so leave that as it is.") ||
+		!strings.HasSuffix(text, "\nThe test's rate=900: Use mailbox=16. It rejects or drops 0 messages instead of 9, compared with mailbox=1.") {
+		t.Errorf("want the advice to change nothing at the rate 10, and to use mailbox=16 at the rate 900, got:\n%s",
 			text)
 	}
 }
@@ -146,7 +147,7 @@ func TestTheTableShowsWhatDiffersAndExplainsItsMarks(t *testing.T) {
 		s            Sweep
 		has, missing []string
 	}{
-		{actors, []string{"rejected", "369", "\nThe differences in median latency, maximum latency and CPU time are small or may\nbe noise.\n"}, []string{"msgs/op", "ratio", "*:", " met"}},
+		{actors, []string{"rejected", "369", "\nThe differences in median latency and maximum latency are small or may be noise.\n"}, []string{"msgs/op", "ratio", "*:", " met"}},
 		{bounded, []string{" met", " missed", "\nratio: "}, []string{"*", "max"}},
 		{worlds(random(), 1, 0.01, 1, 1.1), []string{"\na range of ranks: "}, []string{" met"}},
 		{worlds(random(), 5, 0.01, 1, 2), []string{"1*", "\n*: "}, []string{"maybe", "noise"}},

@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"slices"
+	"strconv"
 )
 
 // This file decides what a sweep answers. Everything that presents the sweep takes its answer from here, and
@@ -14,7 +15,7 @@ const (
 	winner         answerKind = iota // the first row is clearly ahead of all others
 	tie                              // the runs exclude a difference that matters between the first row and its peers
 	tooFewRuns                       // more runs could put one of the peers before the first row
-	noEffect                         // the runs have not exercised the settings in which the rows differ
+	noEffect                         // the settings in which the rows differ have changed nothing in these runs
 	noneAcceptable                   // the best row has invalid runs, or misses a bound on average
 )
 
@@ -27,6 +28,10 @@ type answer struct {
 	rows  []int // best first
 	peers []int // for tie and tooFewRuns, the first row and those that may be as good
 	leads bool  // the first row is ahead of all others, even if more runs could change that
+
+	// changesNothing is set for a tie of actor settings if no row has the program's own. The runs then give no reason
+	// to change it.
+	changesNothing bool
 
 	runnerUp    int    // the best row that is behind the first, or noRow
 	decoy       int    // the best of the other rows that are behind although they look better in the table, or noRow
@@ -56,8 +61,9 @@ func (r *ranking) answerOf(rows []int) answer {
 	first := rows[0]
 
 	var open, equivalent, behind []int
-	a.leads = !slices.ContainsFunc(rows[1:], func(i int) bool { return r.ties(i, first) })
-	for _, i := range rows[1:] {
+	rivals := slices.DeleteFunc(slices.Clone(rows[1:]), func(i int) bool { return !r.hasRank(i) })
+	a.leads = !slices.ContainsFunc(rivals, func(i int) bool { return r.ties(i, first) })
+	for _, i := range rivals {
 		_, isOpen := r.doubt(i, first)
 		if isOpen {
 			open = append(open, i)
@@ -66,7 +72,7 @@ func (r *ranking) answerOf(rows []int) answer {
 		// Neither ties nor doubts are transitive, so the table's rank decides whether a row can still be the first.
 		mayBeFirst := r.standings[i].First == 1
 		switch isTied := r.ties(i, first); {
-		case a.leads, !isTied && !mayBeFirst:
+		case a.leads, !isTied && !isOpen && !mayBeFirst:
 			behind = append(behind, i)
 		case isTied && !isOpen && mayBeFirst:
 			equivalent = append(equivalent, i)
@@ -96,6 +102,7 @@ func (r *ranking) answerOf(rows []int) answer {
 	case equivalent != nil:
 		a.kind = tie
 		a.peers = append([]int{first}, equivalent...)
+		a.changesNothing = r.omitsOwnSettings(rows, a.peers)
 	}
 
 	if behind != nil {
@@ -106,6 +113,15 @@ func (r *ranking) answerOf(rows []int) answer {
 		a.safer = rows[n]
 	}
 	return a
+}
+
+// omitsOwnSettings reports whether some tied rows differ only in actor settings, and none of all the rows that have
+// their other flags is known to have the program's own settings.
+func (r *ranking) omitsOwnSettings(all, tied []int) bool {
+	isAlike := func(i int) bool { return r.protocol[i] == r.protocol[tied[0]] }
+	hasOtherFlags := func(i int) bool { return !isAlike(i) }
+	hasOwnSettings := func(i int) bool { return isAlike(i) && r.departures(i) == 0 }
+	return !slices.ContainsFunc(tied, hasOtherFlags) && !slices.ContainsFunc(all, hasOwnSettings)
 }
 
 // hasAcceptable reports whether the first of some rows is valid, and a row that is as correct meets the goal.
@@ -135,15 +151,17 @@ func (r *ranking) haveSameResults(rows []int) bool {
 }
 
 // decoyAmong returns the first of the rows that have lost although they are better in the metric that a reader looks at
-// first. That is the objective, or else the metric by which the runner-up has lost. The result is noRow if the
-// runner-up is such a row itself, because the reason for its loss is given anyway.
+// first. That is the objective, or else the metric by which the runner-up has lost. Under overload, it is the time for
+// which clients wait. The result is noRow if the runner-up is such a row itself, because the reason for its loss is
+// given anyway.
 func (r *ranking) decoyAmong(behind []int, first int) (row int, lead Figure) {
 	lead, hasLead := r.deciding(behind[0], first)
-	if r.hasGoal(append([]int{first}, behind...)) {
+	switch rows := append([]int{first}, behind...); {
+	case r.hasGoal(rows):
 		lead = r.Goal.Objective
-		hasLead = true
-	}
-	if !hasLead {
+	case r.areOverloaded(rows) && slices.Contains(atLoad, lead):
+		lead = RequestMedianMs
+	case !hasLead:
 		return noRow, 0
 	}
 
@@ -162,8 +180,8 @@ func (s Sweep) looksWorse(c comparison) bool {
 }
 
 // Next says what is worth running after the sweep. rows holds the best row of each condition, unless the settings had
-// no effect there, or the runs were too few to put any row ahead and no goal has asked for one. If there were too few
-// runs for some condition, seeds is the number to try next; otherwise it is 0.
+// no effect there, none is better than the program's own, or the runs were too few to put any row ahead and no goal has
+// asked for one. If there were too few runs for some condition, seeds is the number to try next; otherwise it is 0.
 func (s Sweep) Next() (rows []int, seeds int) {
 	r := s.rank()
 	if len(r.order) == 1 {
@@ -172,7 +190,7 @@ func (s Sweep) Next() (rows []int, seeds int) {
 
 	for _, a := range r.answers() {
 		isUndecided := a.kind == tooFewRuns && !a.leads && !s.Goal.Chosen
-		isArbitrary := a.kind == noEffect || isUndecided
+		isArbitrary := a.kind == noEffect || a.changesNothing || isUndecided
 		if !isArbitrary {
 			rows = append(rows, a.first())
 		}
@@ -181,6 +199,19 @@ func (s Sweep) Next() (rows []int, seeds int) {
 		}
 	}
 	return rows, seeds
+}
+
+// wayToMoreSeeds returns a clause that says how to get more seeds. A search ends at the limit of --seeds or with its
+// --budget, and only raising the one that it has reached helps.
+func (s Sweep) wayToMoreSeeds(row int) string {
+	limit, _ := strconv.Atoi(s.valueOf("--seeds"))
+	switch {
+	case s.valueOf("--goal") == "":
+		return "raise --seeds, or let --budget add seeds for a time"
+	case s.Rows[row].Runs >= limit:
+		return "raise --seeds"
+	}
+	return "raise --budget"
 }
 
 // seedsAfter returns the number of seeds to try if the given number was too small.

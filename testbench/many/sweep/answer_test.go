@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 // atSizes returns a sweep of two strategies in clusters of two sizes. In the larger one, the other strategy wins.
@@ -126,7 +127,7 @@ func TestThreeRunsOfProcessesAskForFourAndOfferNoRow(t *testing.T) {
 
 func TestEqualRowsWithAMailboxOfOneHadNoEffect(t *testing.T) {
 	s := rejecting([]float64{0, 0}, []float64{0, 0}) // The mailbox of one message has filled, without consequences.
-	expectText(t, s.Headline(), "No effect: all rows had the same results with every seed", "service-time", "--engine builtin")
+	expectText(t, s.Headline(), "No effect: all rows had the same results with every seed. A mailbox was full", "service-time", "--engine builtin")
 	expectNext(t, s, nil, 0)
 	if s.LightLoad() == nil {
 		t.Error("the load is not light, want a search for a heavier one")
@@ -137,7 +138,7 @@ func TestLargeMailboxesThatNeverFilledTieDespiteTheirNoise(t *testing.T) {
 	s := onProcesses(random(), 0.3, linkMailbox, []string{"1", "64", "256"}, metrics{RefusedMessages: 400, MaxMs: 900})
 	expectText(t, s.Headline(),
 		"No difference that matters between mailbox=64 and mailbox=256: in these rows, no mailbox of gossip/link/* filled.",
-		"Keep mailbox=64", "mailbox=64 beats mailbox=1: ")
+		"leave that as it is", "mailbox=64 beats mailbox=1: ")
 	if got, want := ranks(s), "[3 1 1]"; got != want {
 		t.Errorf("the ranks are %s, want %s", got, want)
 	}
@@ -188,4 +189,71 @@ func TestLoadIsNotCalledLightIfTheNodesCouldNotServeIt(t *testing.T) {
 		}
 	}
 	expectText(t, s.Headline(), "No effect", "Even overload did not change that.")
+}
+
+func TestATieWithoutTheProgramsOwnMailboxChangesNothing(t *testing.T) {
+	s := onProcesses(random(), 0.002, linkMailbox, []string{"1", "16", "256"})
+	expectText(t, s.Headline(), "No difference that matters", "so leave that as it is.", "only made messages wait")
+	expectNext(t, s, nil, 0)
+}
+
+func TestEqualProgramsAreNotAnUnexercisedSetting(t *testing.T) {
+	s := worlds(random(), 3, 0, 1, 1)
+	s.Axes[0] = Axis{Flag: "bin", OfTest: true}
+	const want = "No effect: all rows had the same results with every seed. " +
+		"The programs may differ only with more faults (--nemesis), latency or load."
+	if got := s.Headline(); got != want {
+		t.Errorf(" got %s\nwant %s", got, want)
+	}
+}
+
+func TestASearchAdvisesTheLimitThatEndedIt(t *testing.T) {
+	for seeds, want := range map[string]string{"2": "To decide, raise --seeds.", "128": "To decide, raise --budget."} {
+		s := rejecting([]float64{1038, 1053}, []float64{86, 390})
+		s.Command = []string{"broadcast", "--seeds=" + seeds, "--goal=refused"}
+		expectText(t, s.Headline(), want)
+	}
+}
+
+func TestTwoBoundsOnAMetricShareOneMark(t *testing.T) {
+	s := challenged(withMaxima("1s", 1, 200, 200), withMaxima("2s", 2, 50, 50))
+	s.Goal, _ = ParseGoal("messages-per-op, max > 100ms, max < 600ms")
+	expectText(t, s.Table(), "200 met 2 2s", "50 missed Each value")
+}
+
+func TestAShortRecoveryLeavesRowsUnrankedUnlessAChallengeFixesIt(t *testing.T) {
+	s := challenged(withMaxima("100ms", 1, 200, 200), Collect([]string{"9s"}, []Run{{Seed: 1, Failure: "values lost"}}))
+	s.Rows[1].Setup.RecoveryNeeded = time.Minute
+	expectText(t, s.Headline(), "The rows are not ranked")
+
+	s.Command = []string{"--challenge=3d"}
+	s.Doubt = "the node has printed --recovery"
+	expectText(t, s.Headline(), "Use interval=100ms.")
+}
+
+func TestOwnServiceOmitsTheFlagsOfThePrograms(t *testing.T) {
+	axes := []Axis{
+		{Flag: "bin", Values: []string{"./mine", OwnService}, OfTest: true},
+		{Flag: "interval", Values: []string{"1s", "2s"}},
+		{Flag: "set:mailbox", Values: []string{"1"}, OfTest: true},
+		{Flag: "rate", Values: []string{"5"}, OfTest: true},
+	}
+	var got []string
+	for _, r := range Grid(axes, func([]string) string { return "" }) {
+		got = append(got, strings.Join(r.Values, " "))
+	}
+	if want := []string{"./mine 1s 1 5", "./mine 2s 1 5", "eddy - - 5"}; !slices.Equal(got, want) {
+		t.Errorf("the rows are %q, want %q", got, want)
+	}
+}
+
+func TestBenchstatNamesKeepAllRowsApart(t *testing.T) {
+	s := Sweep{Axes: []Axis{{Flag: "topology"}, {Flag: "topology", OfTest: true}}, Rows: []Row{
+		sampled([]string{"tree:4", "line"}, sampleWith(1)), sampled([]string{"tree-4", "line"}, sampleWith(2)),
+	}}
+	var text strings.Builder
+	if err := s.WriteBenchstat(&text, "broadcast"); err != nil {
+		t.Fatal(err)
+	}
+	expectText(t, text.String(), "/topology=tree_4/test_topology=line ", "/topology=tree_4_2/test_topology=line ")
 }

@@ -65,10 +65,12 @@ func (s Sweep) WriteBenchstat(w io.Writer, workload string) error {
 		}
 	}
 
+	keys := s.benchKeys()
+	values := make([]benchNames, len(s.Axes))
 	for _, i := range s.made() {
 		name := "Benchmark_" + benchName(workload)
-		for a, axis := range s.Axes {
-			name += "/" + benchName(axis.Flag) + "=" + benchName(s.Rows[i].Values[a])
+		for a, value := range s.Rows[i].Values {
+			name += "/" + keys[a] + "=" + values[a].of(value)
 		}
 
 		for _, run := range s.Rows[i].Seeds {
@@ -80,6 +82,47 @@ func (s Sweep) WriteBenchstat(w io.Writer, workload string) error {
 
 	_, err := text.WriteTo(w)
 	return err
+}
+
+// benchKeys returns a different key for each axis. If the nodes and the test have flags of the same name, the test's
+// key begins with "test_".
+func (s Sweep) benchKeys() (keys []string) {
+	var names benchNames
+	for _, axis := range s.Axes {
+		flag := axis.Flag
+		isNamesake := func(other Axis) bool { return other.Flag == axis.Flag && !other.OfTest }
+		if axis.OfTest && slices.ContainsFunc(s.Axes, isNamesake) {
+			flag = "test_" + flag
+		}
+		keys = append(keys, names.of(flag))
+	}
+	return keys
+}
+
+// benchNames gives different texts different names, because benchstat pools the runs that have the same one. The zero
+// value is ready to use.
+type benchNames struct {
+	byText  map[string]string
+	isTaken map[string]bool
+}
+
+// of returns the [benchName] of a text, with a number after it if another text already has that name.
+func (n *benchNames) of(text string) string {
+	if n.byText == nil {
+		n.byText = make(map[string]string)
+		n.isTaken = make(map[string]bool)
+	}
+	if name, isKnown := n.byText[text]; isKnown {
+		return name
+	}
+
+	name := benchName(text)
+	for number := 2; n.isTaken[name]; number++ {
+		name = fmt.Sprint(benchName(text), "_", number)
+	}
+	n.byText[text] = name
+	n.isTaken[name] = true
+	return name
 }
 
 // writeBenchLine writes the metrics of a run as one iteration of the named benchmark.

@@ -11,42 +11,6 @@ import (
 	"eddy/workload/report"
 )
 
-// change compares one metric of two rows, such as the same row in an earlier and a later sweep. If the runs of both
-// rows are known, it compares them seed by seed. Otherwise it uses Welch's t test, with the smaller of the two rows'
-// degrees of freedom.
-func change(before, now *Row, f Figure) contrast {
-	if len(before.Seeds) > 0 && len(now.Seeds) > 0 {
-		if c := compared(before, now, f); c.n > 0 {
-			return c
-		}
-	}
-
-	x := *before.estimate(f)
-	y := *now.estimate(f)
-	if x.N == 0 || y.N == 0 {
-		return contrast{}
-	}
-
-	logBefore, roundingBefore := f.log(before.mean(f))
-	logNow, roundingNow := f.log(now.mean(f))
-	c := contrast{n: min(x.N, y.N), mean: logNow - logBefore}
-	if math.Abs(c.mean) <= negligible {
-		return contrast{n: c.n}
-	}
-
-	relative := func(e Estimate) float64 {
-		if e.N < 2 {
-			return varies
-		}
-		return e.err() / (e.Mean + about[f].step)
-	}
-	c.err = math.Hypot(
-		max(relative(x), roundingBefore/math.Sqrt(float64(x.N))),
-		max(relative(y), roundingNow/math.Sqrt(float64(y.N))),
-	)
-	return c
-}
-
 // possible returns the range in which a metric of the row would lie if this release had computed it. Earlier releases
 // counted operations without a request as failed, and most of them stored geometric means. If the runs are unknown, the
 // inequalities of Samuelson and of Cartwright and Field limit how much higher their arithmetic mean is.
@@ -75,9 +39,15 @@ func incomparable(a, b *Row, f Figure) bool {
 	return isUncertain && overlap
 }
 
-// Against compares each row with the same row of an earlier sweep. The text begins with what got worse, and its tables
-// show every metric that has changed. The probability that any of the significant differences is spurious is at most
-// 5%. If the sweeps have different models of timing or clients, the text says so, and calls no change worse or better.
+// Earlier is a stored benchmark with which a later one is compared.
+type Earlier struct {
+	Sweep
+	Name string // identifies the benchmark to the reader, for example by its file
+}
+
+// Against compares each row with the same row of an earlier sweep, by the rule that ranks the rows of one sweep. The
+// text begins with what got worse, and its tables show every metric that has changed. If the sweeps have different
+// models of timing or clients, the text says so, and calls no change worse or better.
 func (s Sweep) Against(earlier Sweep) string {
 	c := s.changesSince(earlier, tableWidth)
 	var text strings.Builder
@@ -93,51 +63,61 @@ func (s Sweep) Against(earlier Sweep) string {
 	return text.String()
 }
 
-// changes is the content of a comparison of two sweeps, shared by the terminal and Markdown output.
+// changes is the content of a comparison of two sweeps, shared by all kinds of output.
 type changes struct {
 	summary []string // the sentences above the tables
 	tables  [][]column
 	notes   []string
+
+	rows      [][2]*Row // the earlier and the later row of each configuration
+	revisions []revision
 }
 
 // changesSince compares s with an earlier sweep. The notes on single rows are shortened to fit width.
 func (s Sweep) changesSince(earlier Sweep, width int) (c changes) {
+	s.contents = s.survey()
+	earlier.contents = earlier.survey()
 	both, added := s.matching(earlier)
 	_, removed := earlier.matching(s)
+	c.rows = both
 
-	var metrics []revision
 	var unmeasured []string
+	r := s.rankPairs(both)
 	sameModel := s.model() == earlier.model()
-	for _, m := range s.revisions(both, sameModel) {
-		if m.metric != s.Goal.Objective && !earlier.has(m.metric) { // The table needs at least one metric.
+	for _, m := range r.revisions(sameModel) {
+		switch {
+		case m.metric == s.Goal.Objective || s.has(m.metric) && earlier.has(m.metric): // A table needs a metric.
+			c.revisions = append(c.revisions, m)
+		case s.has(m.metric):
 			unmeasured = append(unmeasured, m.metric.noun())
-		} else {
-			metrics = append(metrics, m)
 		}
 	}
 
 	var nouns [trends][]string
+	correctness := flat
 	for _, rows := range both {
 		before := rows[0]
 		now := rows[1]
 		for _, n := range validity(before, now) {
 			c.notes = append(c.notes, n.line(s.label(now), width))
 		}
-		if now.flaws() > before.flaws() {
-			nouns[worse] = []string{"correctness"}
-		}
+		correctness = min(correctness, correctnessTrend(before, now, r.level()/float64(len(both))))
 	}
-	for _, m := range metrics {
+	nouns[correctness] = []string{"correctness"}
+	for _, m := range c.revisions {
 		nouns[m.trend] = append(nouns[m.trend], m.metric.noun())
 	}
 
 	c.summary = []string{"Nothing was compared, because no configuration is in both benchmarks."}
 	if len(both) > 0 {
 		var omitted []string
-		c.summary = trendSentences(nouns, sameModel)
-		c.tables, omitted = s.revisionTables(both, metrics)
+		c.summary = r.trendSentences(nouns, sameModel)
+		c.tables, omitted = s.revisionTables(both, c.revisions)
 		if c.shows(markAtLeast) {
 			c.notes = append(c.notes, markAtLeast+": a lower bound; the true values may be higher")
+		}
+		if c.shows(markTie) {
+			c.notes = append(c.notes, markTie+": the difference is too small to matter")
 		}
 		if c.shows(markIncomparable) {
 			c.notes = append(c.notes, markIncomparable+
@@ -160,16 +140,59 @@ func (s Sweep) changesSince(earlier Sweep, width int) (c changes) {
 	return c
 }
 
+// rankPairs returns a ranking in which each group has the earlier and the later row of one configuration, in that
+// order, and which has compared the two.
+func (s Sweep) rankPairs(both [][2]*Row) *ranking {
+	pairs := Sweep{Axes: s.Axes, Goal: s.Goal}
+	var groups [][]int
+	for _, rows := range both {
+		before := *rows[0]
+		before.Values = rows[1].Values // The axes of the earlier sweep may be in another order.
+		groups = append(groups, []int{len(pairs.Rows), len(pairs.Rows) + 1})
+		pairs.Rows = append(pairs.Rows, before, *rows[1])
+	}
+
+	r := pairs.newRanking()
+	r.groups = groups
+	r.compare(groups)
+	return r
+}
+
+// correctnessTrend compares the invalid runs and the findings of two rows. As in a ranking, one run proves that a
+// configuration can go wrong in a way in which it did not before. A higher share of invalid runs must be significant at
+// the given level.
+func correctnessTrend(before, now *Row, level float64) trend {
+	switch {
+	case now.flaws() <= before.flaws():
+		return flat
+	case before.Failed == 0:
+		return worse
+	}
+
+	n := float64(before.Runs)
+	m := float64(now.Runs)
+	share := float64(before.Failed+now.Failed) / (n + m)
+	rise := contrast{
+		n:    before.Runs + now.Runs - 1,
+		mean: now.flaws() - before.flaws(),
+		err:  math.Sqrt(share * (1 - share) * (1/n + 1/m)),
+	}
+	if rise.chance() <= level {
+		return worse
+	}
+	return doubtful
+}
+
 // shows reports whether any cell of the tables contains a mark.
 func (c changes) shows(mark string) bool {
 	hasMark := func(of column) bool { return strings.Contains(strings.Join(of.cells, "\n"), mark) }
 	return slices.ContainsFunc(slices.Concat(c.tables...), hasMark)
 }
 
-// trendSentences says which metrics got worse, and then which got better.
-func trendSentences(nouns [trends][]string, sameModel bool) []string {
+// trendSentences says which metrics got worse, and then which got better. r is the result of [Sweep.rankPairs].
+func (r *ranking) trendSentences(nouns [trends][]string, sameModel bool) []string {
+	changed := slices.Concat(nouns[worse], nouns[better])
 	if !sameModel {
-		changed := slices.Concat(nouns[worse], nouns[better])
 		if len(changed) == 0 {
 			return []string{otherModel, "Nothing changed significantly."}
 		}
@@ -180,8 +203,47 @@ func trendSentences(nouns [trends][]string, sameModel bool) []string {
 	if lines == nil {
 		lines = []string{"Nothing got significantly worse."}
 	}
-	lines = appendList(lines, "Looks worse, but more --seeds are needed to tell", nouns[doubtful])
-	return appendList(lines, "Got better", nouns[better])
+	lines = appendList(lines, "Looks worse, but the runs are too few to tell", nouns[doubtful])
+	lines = appendList(lines, "Got better", nouns[better])
+
+	runs := r.fewestRuns()
+	switch {
+	case r.onProcesses() && min(runs[0], runs[1]) < runsMin:
+		lines = append(lines, "It takes four runs of real processes to prove any difference, so run "+
+			sides(runs[0] < runsMin, runs[1] < runsMin)+" with --seeds 4 or more.")
+	case nouns[doubtful] != nil || len(changed) > 0 && max(runs[0], runs[1]) == 1:
+		// The side with fewer runs limits the comparison, so more runs of the other one would hardly help.
+		lines = append(lines, "To be sure, run "+sides(runs[0] < 2*runs[1], runs[1] < 2*runs[0])+" with more --seeds.")
+	}
+
+	isOnlyCorrectness := slices.Equal(changed, []string{"correctness"})
+	if r.onProcesses() && len(changed) > 0 && !isOnlyCorrectness {
+		lines = append(lines, "The processes ran at different times, so a change in the machine's speed or load "+
+			"can also explain a difference.")
+	}
+	return lines
+}
+
+// fewestRuns returns the lowest number of runs of an earlier row, and of a later one.
+func (r *ranking) fewestRuns() [2]int {
+	runs := [2]int{math.MaxInt, math.MaxInt}
+	for _, pair := range r.groups {
+		for side, i := range pair {
+			runs[side] = min(runs[side], r.Rows[i].Runs)
+		}
+	}
+	return runs
+}
+
+// sides names one or both of the benchmarks.
+func sides(earlier, later bool) string {
+	switch {
+	case earlier && later:
+		return "both benchmarks"
+	case earlier:
+		return "the earlier benchmark"
+	}
+	return "the later benchmark"
 }
 
 // appendList appends a sentence that lists items after a title, unless there are none.
@@ -270,33 +332,26 @@ const (
 type revision struct {
 	metric Figure
 	trend  trend
+	marks  []string // for each configuration; empty if one of its rows has no value
 	column
 }
 
-// revisions compares pairs of rows in every metric, and returns the metrics in the order of their trends.
-func (s Sweep) revisions(both [][2]*Row, sameModel bool) (all []revision) {
-	metrics := s.important()
-	changes := make(map[Figure][]contrast)
-	var chances []float64
-	for _, f := range metrics {
-		for _, rows := range both {
-			c := change(rows[0], rows[1], f)
-			changes[f] = append(changes[f], c)
-			if c.n > 0 && !c.same() {
-				chances = append(chances, c.chance())
+// revisions describes the change in every metric, and returns the metrics in the order of their trends. r is the result
+// of [Sweep.rankPairs].
+func (r *ranking) revisions(sameModel bool) (all []revision) {
+	for _, f := range r.important() {
+		m := revision{metric: f, trend: flat, column: column{heading: f.heading(), left: true}}
+		for _, pair := range r.groups {
+			mark, t := r.changed(comparison{pair[1], pair[0], f})
+			if !sameModel && (t == worse || t == better) {
+				mark = markChanged
 			}
-		}
-	}
 
-	limit := holm(chances, chance)
-	for _, f := range metrics {
-		r := revision{f, flat, column{heading: f.heading(), left: true}}
-		for i, rows := range both {
-			cell, t := changed(f, rows[0], rows[1], changes[f][i], limit, sameModel)
-			r.cells = append(r.cells, cell)
-			r.trend = min(r.trend, t)
+			m.trend = min(m.trend, t)
+			m.marks = append(m.marks, mark)
+			m.cells = append(m.cells, changeCell(&r.Rows[pair[0]], &r.Rows[pair[1]], f, mark))
 		}
-		all = append(all, r)
+		all = append(all, m)
 	}
 	slices.SortStableFunc(all, func(a, b revision) int { return cmp.Compare(a.trend, b.trend) })
 	return all
@@ -329,48 +384,54 @@ func (s Sweep) revisionTables(both [][2]*Row, metrics []revision) (tables [][]co
 	return append(tables, columns), omitted
 }
 
-const markIncomparable = "n/a"
+// These are the marks for a change in a metric.
+const (
+	markSame         = "same"
+	markTie          = "tie"
+	markOpen         = "unsure"
+	markWorse        = "worse"
+	markBetter       = "better"
+	markChanged      = "changed"
+	markIncomparable = "n/a"
+)
 
-// changed describes a change in a metric. The change is significant if its p-value is at most limit.
-func changed(f Figure, earlier, later *Row, c contrast, limit float64, sameModel bool) (string, trend) {
-	before := earlier.mean(f)
-	now := later.mean(f)
-	text := fmt.Sprintf("%s → %s ", earlier.format(f), later.format(f))
+// changed classifies the change in a metric from the earlier row c.other to the later row c.row.
+func (r *ranking) changed(c comparison) (mark string, _ trend) {
+	f := c.metric
+	earlier := &r.Rows[c.other]
+	later := &r.Rows[c.row]
+	if earlier.estimate(f).N == 0 || later.estimate(f).N == 0 {
+		return "", flat
+	}
 
-	explained := incomparable(earlier, later, f)
-	looksSame := explained && f.format(before) == f.format(now)
+	looksSame := f.format(earlier.mean(f)) == f.format(later.mean(f))
+	beginsToLose := f.countsLosses() && earlier.mean(f) == 0
 	switch {
-	case c.n == 0 || math.IsNaN(before) || math.IsNaN(now):
-		return "-", flat
-	case c.same() || looksSame:
-		return later.format(f) + " same", flat
-	case explained:
-		return text + markIncomparable, flat
+	case looksSame: // No reader could verify a difference that the rounding hides.
+		return markSame, flat
+	case incomparable(earlier, later, f):
+		return markIncomparable, flat
+	case r.clear(c):
+		return markWorse, worse
+	case r.clear(c.reversed()):
+		return markBetter, better
+	case r.worseBy(c) >= large || beginsToLose:
+		return markOpen, doubtful
+	case r.isBeyondTie(c) || r.isBeyondTie(c.reversed()):
+		return markOpen, flat
 	}
+	return markTie, flat
+}
 
-	worseBy := (now + about[f].step) / (before + about[f].step)
-	if about[f].rises {
-		worseBy = 1 / worseBy
+// changeCell returns the text for a change with the given mark.
+func changeCell(earlier, later *Row, f Figure, mark string) string {
+	switch mark {
+	case "":
+		return "-"
+	case markSame:
+		return later.format(f) + " " + mark
 	}
-	beginsToLose := f.countsLosses() && before == 0
-	hasRisen := c.mean > 0
-
-	markBetter := "better"
-	markWorse := "worse"
-	if !sameModel {
-		markBetter = "changed"
-		markWorse = "changed"
-	}
-
-	switch {
-	case c.chance() > limit && (worseBy >= large || beginsToLose):
-		return text + "unsure", doubtful
-	case c.chance() > limit:
-		return text + "unsure", flat
-	case hasRisen == about[f].rises:
-		return text + markBetter, better
-	}
-	return text + markWorse, worse
+	return earlier.format(f) + " → " + later.format(f) + " " + mark
 }
 
 func validity(before, now *Row) []note {

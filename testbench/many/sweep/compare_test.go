@@ -2,6 +2,8 @@ package sweep
 
 import (
 	"bytes"
+	"errors"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -57,8 +59,8 @@ func TestTheDefaultWinsAmongEqualsAlsoInAStoredSweep(t *testing.T) {
 		return onProcesses(random(), 0.002, linkMailbox, []string{"1", "64", "256"}, metrics{RefusedMessages: 369})
 	}
 	s, stored := build(), build()
-	if text := s.Headline(); !strings.Contains(text, "between mailbox=64 and mailbox=256: ") || !strings.Contains(text, ". Keep mailbox=64 for gossip/link/*. ") {
-		t.Errorf("got %q, want the advice to keep mailbox=64 rather than mailbox=256", text)
+	if text := s.Headline(); !strings.Contains(text, "between mailbox=64 and mailbox=256: ") || !strings.Contains(text, "so leave that as it is. ") {
+		t.Errorf("got %q, want the advice to change nothing, because no row is known to be the default", text)
 	}
 	for i := range s.Rows[2].Seeds {
 		s.Rows[2].Seeds[i].Defaults = linkMailbox + "=256"
@@ -134,7 +136,8 @@ func TestMarkdownHasTheComparisonAndKeepsNamesAsText(t *testing.T) {
 	before := challenged(withMaxima("a|b", 1, 200, 201, 202, 203), withMaxima("<gone>", 2, 200, 201, 202, 203))
 	after := challenged(withMaxima("a|b", 1, 400, 401, 402, 403))
 	var text strings.Builder
-	if err := after.MarkdownAgainst(&text, "eddy bench", before, "*old*.csv"); err != nil {
+	after.Earlier = &Earlier{Sweep: before, Name: "*old*.csv"}
+	if err := after.Markdown(&text, "eddy bench"); err != nil {
 		t.Fatal(err)
 	}
 
@@ -143,4 +146,53 @@ func TestMarkdownHasTheComparisonAndKeepsNamesAsText(t *testing.T) {
 	if !strings.HasPrefix(text.String(), "Against ") {
 		t.Errorf("the document does not begin with the comparison:\n%s", &text)
 	}
+}
+
+func TestPageAndJSONHaveTheComparison(t *testing.T) {
+	after := challenged(withMaxima("<1s>", 1, 400, 401, 402, 403))
+	after.Earlier = &Earlier{Sweep: challenged(withMaxima("<1s>", 1, 200, 201, 202, 203)), Name: "<old>.csv"}
+
+	var page, file strings.Builder
+	if err := errors.Join(after.HTML(&page, "eddy bench", Targets{}), after.WriteJSON(&file)); err != nil {
+		t.Fatal(err)
+	}
+	expectText(t, page.String(), "Against &lt;old&gt;.csv: Got worse: maximum latency.", "202 → 402 worse", "&lt;1s&gt;")
+	expectText(t, file.String(), `"file": "<old>.csv"`, `"max_ms": { "before": 201.5, "after": 401.5, "change": "worse" }`)
+}
+
+func TestRunsWithoutAPartnerCount(t *testing.T) {
+	maxima := []float64{200, 201, 202}
+	before := challenged(withMaxima("1s", 1, maxima...))
+	after := challenged(withMaxima("1s", 1, append(maxima, slices.Repeat([]float64{400, 410}, 48)...)...))
+	expectText(t, after.Against(before), "Got worse: maximum latency.")
+}
+
+func TestComparisonAsksForSeedsOnlyOfTheSideThatLimitsIt(t *testing.T) {
+	few := onProcesses(random(), 0.01, "mailbox", []string{"1"})
+	few.Rows[0] = Collect(few.Rows[0].Values, few.Rows[0].Seeds[:3])
+	slow := onProcesses(random(), 0.01, "mailbox", []string{"1"}, metrics{RequestP99Ms: 40})
+	expectText(t, slow.Against(few), "Nothing got significantly worse. Looks worse", "run the earlier benchmark with --seeds 4")
+
+	usual := onProcesses(random(), 0.01, "mailbox", []string{"1"})
+	expectText(t, slow.Against(usual), "Got worse: p99 request latency.", "the machine's speed or load")
+
+	slightlyMore := onProcesses(random(), 0.01, "mailbox", []string{"1"}, metrics{MessagesPerOp: 2.06})
+	text := slightlyMore.Against(usual)
+	expectText(t, text, "Nothing got significantly worse.", " tie")
+	if strings.Contains(text, "--seeds") {
+		t.Errorf("more seeds cannot make a tie matter, but got:\n%s", text)
+	}
+}
+
+func TestAnotherInvalidRunOfAFlakyRowIsNoRegression(t *testing.T) {
+	failing := func(invalid int) Sweep {
+		s := worlds(random(), 20, 0.01, 1)
+		for n := range invalid {
+			s.Rows[0].Seeds[n].Failure = "values lost"
+		}
+		s.Rows[0] = Collect(s.Rows[0].Values, s.Rows[0].Seeds)
+		return s
+	}
+	expectText(t, failing(2).Against(failing(1)), "too few to tell: correctness")
+	expectText(t, failing(15).Against(failing(1)), "Got worse: correctness")
 }

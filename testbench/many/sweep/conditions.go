@@ -98,18 +98,20 @@ func (r *ranking) groupUnder(conditions string) []int {
 	return nil
 }
 
-// baselineOf returns the row with which another is compared. That is the row of its group that has the choices of
+// assignBaseline chooses the row with which those of a group are compared. That is the one that has the choices of
 // [Sweep.Baseline], or else the one that came first on the command line.
-func (r *ranking) baselineOf(row int) int {
-	hasRow := func(group []int) bool { return slices.Contains(group, row) }
-	group := r.groups[slices.IndexFunc(r.groups, hasRow)]
+func (r *ranking) assignBaseline(group []int) {
+	baseline := slices.Min(group)
 	if slices.Contains(group, r.Baseline) {
-		return r.Baseline
+		baseline = r.Baseline
+	} else if r.Baseline >= 0 { // A search may have discarded the baseline.
+		choices := r.choices(r.Baseline).Values
+		if n := slices.IndexFunc(group, func(i int) bool { return slices.Equal(r.choices(i).Values, choices) }); n >= 0 {
+			baseline = group[n]
+		}
 	}
 
-	choices := r.choices(r.Baseline).Values
-	if n := slices.IndexFunc(group, func(i int) bool { return slices.Equal(r.choices(i).Values, choices) }); n >= 0 {
-		return group[n]
+	for _, i := range group {
+		r.baselines[i] = baseline
 	}
-	return slices.Min(group)
 }

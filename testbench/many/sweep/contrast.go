@@ -13,6 +13,7 @@ type contrast struct {
 	mean  float64 // mean of the log ratios
 	err   float64 // standard error of the mean
 	least float64 // the smallest size of a log ratio, if all have the same sign
+	pairs int     // the number of seeds for which both rows have a value; set only by [compared]
 
 	ratio Estimate // the ratio of the values that the table shows; set only by [ratioOf]
 }
@@ -77,7 +78,46 @@ func compared(a, b *Row, f Figure) contrast {
 		logs = append(logs, y-x)
 		noise = noise + u*u + v*v
 	}
-	return contrasted(logs, noise/float64(max(1, len(logs)))).supporting(a, b, f)
+
+	c := contrasted(logs, noise/float64(max(1, len(logs))))
+	c.pairs = len(logs)
+	return c.supporting(a, b, f)
+}
+
+// change compares one metric of two rows, such as the same row in an earlier and a later sweep. If the runs of both
+// rows are known, it compares them seed by seed. Otherwise it uses Welch's t test, with the smaller of the two rows'
+// degrees of freedom.
+func change(before, now *Row, f Figure) contrast {
+	if len(before.Seeds) > 0 && len(now.Seeds) > 0 {
+		if c := compared(before, now, f); c.n > 0 {
+			return c
+		}
+	}
+
+	x := *before.estimate(f)
+	y := *now.estimate(f)
+	if x.N == 0 || y.N == 0 {
+		return contrast{}
+	}
+
+	logBefore, roundingBefore := f.log(before.mean(f))
+	logNow, roundingNow := f.log(now.mean(f))
+	c := contrast{n: min(x.N, y.N), mean: logNow - logBefore}
+	if math.Abs(c.mean) <= negligible {
+		return contrast{n: c.n}
+	}
+
+	relative := func(e Estimate) float64 {
+		if e.N < 2 {
+			return varies
+		}
+		return e.err() / (e.Mean + about[f].step)
+	}
+	c.err = math.Hypot(
+		max(relative(x), roundingBefore/math.Sqrt(float64(x.N))),
+		max(relative(y), roundingNow/math.Sqrt(float64(y.N))),
+	)
+	return c
 }
 
 // supporting discards the evidence of a contrast if it contradicts the means that the table shows. That can happen
@@ -109,25 +149,27 @@ func ratioOf(baseline, r *Row, f Figure) contrast {
 	return c
 }
 
-// unpaired is like [compared], but treats the runs of the two rows as independent samples with a common variance. It
-// leaves out the runs whose value is more than the factor outlying above their row's median.
+// unpaired is like [compared], but treats the runs of the two rows as independent samples with a common variance, so
+// that many runs of one row tell how much a few runs of the other vary. It leaves out the runs whose value is more than
+// the factor outlying above their row's median.
 func unpaired(a, b *Row, f Figure, outlying float64) contrast {
 	x := a.logs(f, outlying)
 	y := b.logs(f, outlying)
-	if x.N < 2 || y.N < 2 {
+	if min(x.N, y.N) == 0 || max(x.N, y.N) == 1 {
 		return contrast{}
 	}
 
 	n := float64(x.N)
 	m := float64(y.N)
-	variance := (n*(n-1)*x.err()*x.err() + m*(m-1)*y.err()*y.err()) / (n + m - 2)
+	variance := ((n-1)*x.variance() + (m-1)*y.variance()) / (n + m - 2)
+	ownVariances := x.variance()/n + y.variance()/m // It is larger if the smaller sample has an outlier.
 	_, u := f.log(a.mean(f))
 	_, v := f.log(b.mean(f))
 
 	c := contrast{
 		n:    x.N + y.N - 1, // The field exceeds the degrees of freedom by one.
 		mean: y.Mean - x.Mean,
-		err:  math.Sqrt(max(variance, (u*u+v*v)/2) * (1/n + 1/m)),
+		err:  math.Sqrt(max(max(variance, (u*u+v*v)/2)*(1/n+1/m), ownVariances)),
 	}
 	return c.supporting(a, b, f)
 }
@@ -150,43 +192,56 @@ const slowRun = 1.6
 // bursts: if half of all runs have one, it would separate two equal rows of three runs in one trial out of 32.
 const runsMin = 4
 
-// difference compares a metric of two rows. The result p is the probability of such a difference between equal
-// configurations.
+// difference compares a metric of two rows, whether they are from one benchmark or from two. The result p is the
+// probability of such a difference between equal configurations. differs is false if there is nothing to test.
 //
-// Pairing the runs by seed removes the variation that the seeds cause, but halves the degrees of freedom. That is a
-// loss if the seeds cause little of it, so p is the better of the paired and the unpaired test, with Bonferroni's
-// correction. One slow run can hide any difference from both, so times are also compared without their slow runs.
-func (s Sweep) difference(a, b *Row, f Figure) (c contrast, p float64) {
-	c = change(a, b, f)
+// Pairing the runs by seed removes the variation that the seeds cause, but halves the degrees of freedom, and ignores
+// the runs without a partner. So p is the better of the paired and the unpaired test, with Bonferroni's correction. One
+// slow run can hide any difference from both, so times are also compared without their slow runs.
+func (s Sweep) difference(a, b *Row, f Figure) (p float64, differs bool) {
+	c := change(a, b, f)
+	allPaired := c.pairs == a.estimate(f).N && c.pairs == b.estimate(f).N
+	hasRuns := len(a.Seeds) > 0 && len(b.Seeds) > 0
 	processes := s.onProcesses()
-	hasTooFewRuns := processes && c.n < runsMin
+
 	switch {
-	case c.n == 0 || c.same() || hasTooFewRuns:
-		return c, 1
+	case c.n == 0, c.same() && (allPaired || !hasRuns):
+		return 1, false
+	case processes && min(a.estimate(f).N, b.estimate(f).N) < runsMin:
+		return 1, true
 	case !processes && s.evident(a, b, f, c):
-		return c, 0
-	case !processes && (c.n == 1 || len(a.Seeds) == 0 || f == s.Goal.Objective):
+		return 0, true
+	case !processes && !hasRuns:
+		return c.chance(), true
+	case !processes && allPaired && (c.n == 1 || f == s.Goal.Objective):
 		// In the simulator, the objective depends mostly on the seed.
-		return c, c.chance()
+		return c.chance(), true
 	}
 
 	p = min(1, 2*c.chance(), 2*unpaired(a, b, f, math.Inf(1)).chance())
 	if about[f].unit != "ms" && f != CPUPerThousand {
-		return c, p
+		return p, true
 	}
 
 	// Leaving runs out underestimates the variance, so this test gets a smaller share of the level.
 	if usual := unpaired(a, b, f, slowRun); usual.n < a.estimate(f).N+b.estimate(f).N-1 {
 		p = min(p, 6*usual.chance())
 	}
-	return c, p
+	return p, true
 }
 
 // evident reports whether the contrast c between two simulated rows needs no test; see the package comment.
 func (s Sweep) evident(a, b *Row, f Figure, c contrast) bool {
-	onlyOneRejects := f == RefusedMessages && a.rejects() != b.rejects()
+	// A seed that only one row has run may be the only one that causes rejections.
+	onlyOneRejects := f == RefusedMessages && a.rejects() != b.rejects() && (c.least > 0 || haveSameSeeds(a, b))
 	alwaysFarApart := f == s.Goal.Objective && c.least >= math.Log(1.6)
 	return onlyOneRejects || alwaysFarApart
+}
+
+// haveSameSeeds reports whether two rows have run the same seeds. It assumes so if the runs of a row are unknown.
+func haveSameSeeds(a, b *Row) bool {
+	areUnknown := len(a.Seeds) == 0 || len(b.Seeds) == 0
+	return areUnknown || slices.EqualFunc(a.Seeds, b.Seeds, func(x, y Run) bool { return x.Seed == y.Seed })
 }
 
 // index builds the map from seeds to valid runs that comparisons use.

@@ -133,7 +133,7 @@ func (s Sweep) WriteCSV(w io.Writer) error {
 
 // WriteJSON writes {"command": [...], "answer": "...", "rows": [...]}. The rows are ordered as in the table, best
 // first, and their keys are the column names of the CSV file. A metric that was not measured is null. A sweep that
-// is in doubt also has the key "doubt".
+// is in doubt also has the key "doubt", and one with a [Sweep.Earlier] the key "against".
 func (s Sweep) WriteJSON(w io.Writer) error {
 	names := s.header()
 	var rows []json.RawMessage
@@ -148,8 +148,9 @@ func (s Sweep) WriteJSON(w io.Writer) error {
 		Command []string          `json:"command"`
 		Answer  string            `json:"answer"`
 		Doubt   string            `json:"doubt,omitempty"`
+		Against *jsonChanges      `json:"against,omitempty"`
 		Rows    []json.RawMessage `json:"rows"`
-	}{s.Command, s.Headline(), s.Doubt, rows})
+	}{s.Command, s.Headline(), s.Doubt, s.jsonChanges(), rows})
 }
 
 // jsonRow returns a row as a JSON object whose keys are the given column names.

@@ -48,7 +48,8 @@
 // # Answers
 //
 // For each condition, the ranking gives the first of these answers that applies (answer.go). The headline puts it into
-// words, and the chart and [Sweep.Next] use it too.
+// words, and the chart and [Sweep.Next] use it too. If all rows are overloaded, the headline says that first: each has
+// served 5 % less than the load, and has rejected messages or has an actor that was busy for 90 % of the time.
 //
 //  1. No row is acceptable: the first row has an invalid run, or no row that is as correct meets the bounds on average.
 //     This answer also replaces a tie or a winner if the row to recommend misses a target of the challenge on average.
@@ -74,7 +75,13 @@
 // also in the requests served if the worse row has twice the failures. Any other difference orders nothing. But no
 // later criterion decides against a row that is closer to the bounds, 25 % better in the objective or twice as good, or
 // that serves 5 % more with half the failures. Among tied rows, the default comes first, and then the closest to the
-// bounds.
+// bounds. A latency is no advantage for a row that has fallen short of the rate and started 5 % fewer operations than
+// the other.
+//
+// An order is open, and the ranks are a range, if a criterion that comes earlier points the other way: by 5 % in the
+// simulator, and by 25 % on processes, where some metric nearly always does by chance.
+//
+// Under each condition, only the 100 rows with the best means are compared and ranked (shortlist.go).
 //
 // # Margins
 //
@@ -97,16 +104,20 @@
 //
 // Rows share a rank only if the confidence intervals exclude a difference that matters. Otherwise they get a range.
 //
+// [Sweep.Against] applies the same tests, levels and thresholds to the earlier and the later row of each configuration.
+// The unpaired test counts the runs whose seed only one side has. A first invalid run or finding needs no test.
+//
 // # Error rates
 //
 // This command measures the rule on seeded synthetic runs:
 //
-//	go test ./testbench/many/sweep -run Rule -v -trials 500
+//	EDDY_CHECK=1 go test ./testbench/many/sweep -run 'Rule|TwoSamples' -v -trials 500
 //
 // With 2 to 8 runs, the default stays first among three equal settings in at least 95 % of the trials, also if single
 // runs are up to ten times as slow. Four times the runs contradict a rank or a recommendation in at most 4 %. A twofold
 // difference between processes is found in 94 % of the trials with 5 runs that vary by 15 %, and in 97 % with 15 runs
 // that vary by 30 %. If one run in seven is slow, a twofold latency is found in half of the trials with 5 runs, and in
 // over 80 % with 8. Two simulated runs find it in one trial out of six. The winner of a single seed may be false, so
-// the headline always calls it uncertain.
+// the headline always calls it uncertain. Of two benchmarks with the same distribution, the later one is called worse
+// in at most 5 % of the trials. That assumes a machine whose speed does not change between them.
 package sweep

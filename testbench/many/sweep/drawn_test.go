@@ -152,7 +152,7 @@ func TestRanksFollowTheOrderAndTheMetricThatDecidedIsAColumn(t *testing.T) {
 }
 
 var (
-	favoured  = regexp.MustCompile(`^Use (.+?)[.,]|lead of (.+?) over |\. Keep (.+?)\.`)
+	favoured  = regexp.MustCompile(`^Use (.+?)[.,]|lead of (.+?) over |\. (?:Keep|Choose) (.+?)\.`)
 	rivalIs   = regexp.MustCompile(`(?:compared with|beats) ([\w= ]+)`)
 	bestCount = regexp.MustCompile(`matters among the best (\d+)`)
 	twoValues = regexp.MustCompile(`Too few runs to choose[^(]* \((.+: .+ (and|to) .+|their means are equal)\)`)
@@ -208,7 +208,8 @@ func falseClaim(s Sweep, seen map[string]int) string {
 	case claims("default"):
 		return "no row is known to be the default"
 	case !claims("Use ") && !claims("lead of") && claims(" beats ") != slices.ContainsFunc(r.order, func(i int) bool {
-		return r.standings[i].First > 1 && !r.ties(i, r.order[0])
+		_, isOpen := r.doubt(i, r.order[0])
+		return r.standings[i].First > 1 && !r.ties(i, r.order[0]) && !isOpen
 	}):
 		return "the rows that are beaten"
 	case claims("but it") && !worseThan(all, matters, r.metrics()...) && !(s.Goal.Chosen && worseThan(all, alike, s.Goal.Objective)):

@@ -48,6 +48,14 @@ func (e Estimate) err() float64 {
 	return e.Half / studentT(e.N-1, chance)
 }
 
+// variance returns the variance of the measurements, or 0 if there is only one.
+func (e Estimate) variance() float64 {
+	if e.N < 2 {
+		return 0
+	}
+	return e.err() * e.err() * float64(e.N)
+}
+
 // Median returns the median of values, or NaN if there are none. It sorts values in place.
 func Median(values []float64) float64 {
 	if len(values) == 0 {

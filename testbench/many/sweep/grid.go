@@ -30,15 +30,23 @@ const NotApplicable = "-"
 
 // Grid returns a row for each combination of the axes' values. The function wrong returns the reason why a
 // configuration cannot run, or "" if it can. If the reason names a strategy flag and none of that flag's values is
-// valid, Grid replaces the affected rows with a single row that omits the flag.
+// valid, Grid replaces the affected rows with a single row that omits the flag. So it does for the flags that do not
+// apply to [OwnService].
 func Grid(axes []Axis, wrong func(values []string) string) []Row {
 	var rows []Row
 	for _, values := range Points(axes) {
+		if IsOwnService(axes, values) {
+			omitProgramFlags(axes, values)
+		}
 		rows = append(rows, Row{Values: values, Skipped: wrong(values)})
 	}
 
 	all := slices.Clone(rows)
 	for i, r := range all {
+		if r.Skipped == "" {
+			continue
+		}
+
 		fewer := slices.Clone(r.Values)
 		why := r.Skipped
 		for a := named(axes, why); a >= 0 && fewer[a] != NotApplicable; a = named(axes, why) {
@@ -52,6 +60,27 @@ func Grid(axes []Axis, wrong func(values []string) string) []Row {
 		}
 	}
 	return withoutDuplicates(rows)
+}
+
+// OwnService stands for Eddy's own service among the programs that a sweep compares.
+const OwnService = "eddy"
+
+// OfPrograms reports whether the values of the axis are the programs of --bin. A service may have its own flag --bin.
+func (a Axis) OfPrograms() bool { return a.OfTest && a.Flag == "bin" }
+
+// IsOwnService reports whether the configuration with the given values runs [OwnService].
+func IsOwnService(axes []Axis, values []string) bool {
+	a := slices.IndexFunc(axes, Axis.OfPrograms)
+	return a >= 0 && values[a] == OwnService
+}
+
+// omitProgramFlags removes the values that are meant for the user's programs: their flags, and their actors' options.
+func omitProgramFlags(axes []Axis, values []string) {
+	for a, axis := range axes {
+		if !axis.OfTest || axis.ofActors() {
+			values[a] = NotApplicable
+		}
+	}
 }
 
 // matches reports whether full has the same value as partial on every axis that applies to partial.
@@ -301,8 +330,12 @@ type Sweep struct {
 
 	LoadBounds LoadPoint // the latency bounds of a capacity search; 0 means no bound
 
-	servedIsEstimate bool   // see [Sweep.estimateServed]
-	storedModel      string // empty unless the sweep was read from a file; see [Sweep.model]
+	// Earlier is the benchmark with which the page, the Markdown and the JSON compare this one. It may be nil.
+	Earlier *Earlier
+
+	servedIsEstimate bool      // see [Sweep.estimateServed]
+	storedModel      string    // empty unless the sweep was read from a file; see [Sweep.model]
+	contents         *contents // set only in the copy that a ranking holds, whose rows do not change
 }
 
 // Find returns the index of the first row that was run and has all the values in text. Each value is written either as

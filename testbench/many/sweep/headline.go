@@ -38,9 +38,10 @@ func (r *ranking) summary() (text string, all reported) {
 	}
 
 	var lines []string
+	all.overloaded = make(map[int]bool)
 	for _, a := range r.answers() {
 		w := writer{ranking: r, answer: a, names: r.namesIn(a.rows), reported: &all}
-		line := joined(w.sentences()...)
+		line := joined(w.overload(), joined(w.sentences()...))
 		if len(r.groups) > 1 {
 			line = r.conditionName(a.first()) + ": " + line
 		}
@@ -56,6 +57,8 @@ type reported struct {
 	quoted []Figure
 	misses []int // the rows whose runs that missed a bound it has counted
 	narrow []int // the rows whose narrow latencies it has listed
+
+	overloaded map[int]bool // the rows that it has called overloaded
 
 	hasWayToDecide bool // it has said how to get enough runs, which is the same for all conditions
 }
@@ -88,7 +91,7 @@ func (w *writer) sentences() []string {
 		}
 	case tie:
 		return []string{
-			w.missed(), w.equivalence(), w.rowToKeep(), w.simulatorHint(),
+			w.missed(), w.equivalence(), w.rowToKeep(), w.wayToSeparate(),
 			w.lead(), w.decoyLoss(), w.findings(), w.missedRuns(), w.shortfall(), w.losses(), w.margin(),
 		}
 	}
@@ -145,10 +148,11 @@ func (w *writer) choice() string {
 	name := cmp.Or(report.OneLine(w.names.full(w.first())), w.name(w.first()))
 
 	// With several conditions, the same settings would be repeated on each line.
-	major, _ := w.implied()
-	implied := w.unstated(&w.Rows[w.first()], major)
-	if implied != "" && len(implied) <= tableWidth && len(w.groups) == 1 {
-		name += " (" + report.OneLine(implied) + ")"
+	if len(w.groups) == 1 {
+		major, _ := w.implied()
+		if implied := w.unstated(&w.Rows[w.first()], major); implied != "" && len(implied) <= tableWidth {
+			name += " (" + report.OneLine(implied) + ")"
+		}
 	}
 
 	if w.isDefault(w.first()) && !strings.HasPrefix(name, "the default") {
@@ -225,7 +229,8 @@ func (w *writer) advantage() string {
 }
 
 // cost returns a clause about a clear disadvantage of the first row against the runner-up, if there is one. It prefers
-// the objective, which a reader looks at first, and otherwise takes the largest.
+// the objective, which a reader looks at first, and otherwise takes the largest. Under overload, a setting mostly moves
+// the wait from one metric to another, so there the disadvantage is named even before it is significant.
 func (w *writer) cost() string {
 	first := w.first()
 	objective, hasObjective := w.metric(comparison{first, w.runnerUp, byGoal})
@@ -235,11 +240,11 @@ func (w *writer) cost() string {
 
 	var costs []comparison
 	for _, f := range w.metrics() {
-		if w.Rows[w.runnerUp].fellShort() && slices.Contains(atLoad, f) { // The runner-up had a lighter load.
+		if w.hadLighterLoad(w.runnerUp, first, f) {
 			continue
 		}
 		c := comparison{first, w.runnerUp, f}
-		if w.looksWorse(c) && w.clear(c) {
+		if w.looksWorse(c) && (w.clear(c) || w.areOverloaded(w.rows)) {
 			costs = append(costs, c)
 		}
 	}
@@ -324,12 +329,25 @@ func (w *writer) equivalence() string {
 	return text + ": the runs exclude such a difference (" + w.values() + ")."
 }
 
-// rowToKeep names one of the rows of a tie.
+// rowToKeep says what to do about a tie. Only the value that the program has can be kept.
 func (w *writer) rowToKeep() string {
-	if !w.hasChoice() {
+	switch {
+	case !w.hasChoice():
 		return ""
+	case w.changesNothing:
+		return "No row is known to have the program's own setting, so leave that as it is."
+	case w.isDefault(w.first()):
+		return "Keep " + w.choice() + "."
 	}
-	return "Keep " + w.choice() + "."
+	return "Choose " + w.choice() + "."
+}
+
+// wayToSeparate says what would tell the rows of a tie apart, unless the runs have already separated others from them.
+func (w *writer) wayToSeparate() string {
+	if w.changesNothing && w.runnerUp == noRow && w.exercised(w.rows).variesMailboxes() {
+		return w.wayToEffect()
+	}
+	return w.simulatorHint()
 }
 
 // openQuestion names the rows that the runs cannot order, with their values.
@@ -360,14 +378,20 @@ func (w *writer) wayToDecide() string {
 	if w.onProcesses() && w.Rows[w.first()].Runs < runsMin {
 		return "It takes four runs of real processes to prove any difference, so use --seeds 4 or more."
 	}
-	return "To decide, raise --seeds, or let --budget add seeds for a time."
+	return "To decide, " + w.wayToMoreSeeds(w.first()) + "."
 }
 
 // values quotes the peers in the first metric that would order them if its difference were significant, or else in the
-// first that differs at all. Of more than two rows, it quotes the range.
+// first that differs at all. For mailboxes, that is a request latency if possible. Of more than two rows, it quotes the
+// range.
 func (w *writer) values() string {
+	metrics := append(w.deciders(w.peers), goodput)
 	for _, mustMatter := range []bool{true, false} {
-		for _, f := range append(w.deciders(w.peers), goodput) {
+		if !mustMatter && !w.hasGoal(w.peers) && w.exercised(w.peers).variesMailboxes() {
+			metrics = slices.Insert(metrics, 0, RequestP99Ms)
+		}
+
+		for _, f := range metrics {
 			byScore := func(i, j int) int { return cmp.Compare(w.score(i, f), w.score(j, f)) }
 			ranked := slices.SortedFunc(slices.Values(w.peers), byScore)
 			best := ranked[0]
@@ -388,13 +412,18 @@ func (w *writer) values() string {
 	return "their means are equal"
 }
 
-// evidenceOfNoEffect returns the evidence that the runs have not exercised the settings.
+// evidenceOfNoEffect returns the evidence that the settings have changed nothing. Only a mailbox that never filled shows
+// that the runs have not exercised a setting; equal results do not.
 func (w *writer) evidenceOfNoEffect() string {
-	const conclusion = ", so these runs never exercised the setting."
-	if w.haveSameResults(w.rows) {
-		return "No effect: all rows had the same results with every seed" + conclusion
+	e := w.exercised(w.rows)
+	unexercised := "No effect: " + e.lightness() + ", so these runs never exercised the setting."
+	switch {
+	case !w.haveSameResults(w.rows):
+		return unexercised + " The differences are noise."
+	case e.light() && w.unexercised[w.first()]:
+		return unexercised
 	}
-	return "No effect: " + w.exercised(w.rows).lightness() + conclusion + " The differences are noise."
+	return "No effect: all rows had the same results with every seed."
 }
 
 // lightness returns a clause with the evidence that a load was too light.
@@ -420,10 +449,15 @@ func (w *writer) wayToEffect() string {
 		return "Even overload did not change that."
 	case e.varied[keyMailbox] && w.Rows[w.first()].fellShort():
 		return "Each client waits for its reply, so few messages can queue up: raise --concurrency."
+	case e.varied[keyMailbox] && !e.rejected && e.deepest > e.smallest:
+		return joined("A mailbox was full at times, but that only made messages wait. "+
+			"To tell the sizes apart, raise --rate and --concurrency.", w.simulatorHint())
 	case e.varied[keyMailbox]:
 		return joined("The load was too light: raise --rate and --concurrency.", w.simulatorHint())
 	case e.varied[keyOverflow]:
 		return "A policy applies only to a full mailbox, and not to input that waits for space."
+	case slices.ContainsFunc(w.names.differ, func(a int) bool { return w.Axes[a].OfPrograms() }):
+		return "The programs may differ only with more faults (--nemesis), latency or load."
 	}
 	const other = "It may matter only with more faults (--nemesis), latency or load, or the program may ignore it."
 	return cmp.Or(w.simulatorHint(), other)
@@ -513,13 +547,13 @@ func (w *writer) singleSeed() string {
 	if w.Rows[w.first()].Runs > 1 || !slices.ContainsFunc(w.rows[1:], isCorrect) {
 		return ""
 	}
-	return "This is not certain, because it rests on one seed; --budget adds more."
+	return "This is not certain, because it rests on one seed; " + w.wayToMoreSeeds(w.first()) + "."
 }
 
 // shortfall returns a reservation if the first row did not reach the rate, or if its metrics cannot confirm a bound.
 func (w *writer) shortfall() string {
 	r := &w.Rows[w.first()]
-	if r.fellShort() {
+	if r.fellShort() && !w.areOverloaded(w.rows) { // The answer has begun with an overload.
 		reached := rateReached.amount(r.mean(rateReached))
 		return fmt.Sprintf("With %s, the rate reached only %s.", w.name(w.first()), reached)
 	}

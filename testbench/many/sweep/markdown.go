@@ -10,31 +10,13 @@ import (
 	"eddy/workload/report"
 )
 
-// Markdown writes the headline, the table with its notes, and the command, in GitHub Flavored Markdown.
+// Markdown writes any comparison with [Sweep.Earlier], the headline, the table with its notes, and the command, in
+// GitHub Flavored Markdown.
 func (s Sweep) Markdown(w io.Writer, command string) error {
 	var text markdown
-	text.results(s)
-	text.command(command)
-	_, err := io.WriteString(w, text.String())
-	return err
-}
-
-// MarkdownAgainst is like [Sweep.Markdown], but begins with the comparison of [Sweep.Against], after any caution. name
-// identifies the earlier sweep, for example by its file.
-func (s Sweep) MarkdownAgainst(w io.Writer, command string, earlier Sweep, name string) error {
-	var text markdown
-	if caution := s.caution(); caution != "" {
-		text.paragraphs(caution)
+	if s.Earlier != nil {
+		text.changes(s)
 	}
-
-	c := s.changesSince(earlier, math.MaxInt)
-	text.paragraphs("Against " + name + ":")
-	text.paragraphs(c.summary...)
-	for _, columns := range c.tables {
-		text.table(columns)
-	}
-	text.list(c.notes)
-
 	text.results(s)
 	text.command(command)
 	_, err := io.WriteString(w, text.String())
@@ -43,6 +25,21 @@ func (s Sweep) MarkdownAgainst(w io.Writer, command string, earlier Sweep, name 
 
 // markdown builds a document from blocks of plain text, which it escapes.
 type markdown struct{ strings.Builder }
+
+// changes writes the comparison of a sweep with the earlier one, after any caution.
+func (m *markdown) changes(s Sweep) {
+	if caution := s.caution(); caution != "" {
+		m.paragraphs(caution)
+	}
+
+	c := s.changesSince(s.Earlier.Sweep, math.MaxInt)
+	m.paragraphs("Against " + s.Earlier.Name + ":")
+	m.paragraphs(c.summary...)
+	for _, columns := range c.tables {
+		m.table(columns)
+	}
+	m.list(c.notes)
+}
 
 // results writes the headline of a sweep, and its table with the notes.
 func (m *markdown) results(s Sweep) {

@@ -19,8 +19,8 @@ type note struct {
 	// whole is set for a failure or a finding, which a terminal shows completely even if it needs several lines.
 	whole bool
 	// These fields mark the kinds of note that a headline may include.
-	ofMisses, ofMargin bool
-	ofShards           bool // only the best row that has such a note shows it
+	ofMisses, ofMargin, ofRate bool
+	ofShards                   bool // only the best row that has such a note shows it
 }
 
 // mistakes returns notes about a row's invalid runs and about its runs with findings.
@@ -48,7 +48,7 @@ func (s Sweep) notesOn(r *Row) []note {
 	if r.fellShort() {
 		text := "reached only " + rateReached.amount(r.mean(rateReached)) +
 			", because its clients wait for replies; its latencies are not those at --rate"
-		notes = append(notes, note{text: text, whole: true})
+		notes = append(notes, note{text: text, whole: true, ofRate: true})
 	}
 
 	for _, b := range s.Goal.allBounds() {
@@ -157,7 +157,8 @@ func (s Sweep) newNotes(row int, headline reported) []note {
 	return slices.DeleteFunc(s.notesOn(&s.Rows[row]), func(n note) bool {
 		repeatsMisses := n.ofMisses && slices.Contains(headline.misses, row)
 		repeatsMargin := n.ofMargin && slices.Contains(headline.narrow, row)
-		return repeatsMisses || repeatsMargin
+		repeatsOverload := n.ofRate && headline.overloaded[row]
+		return repeatsMisses || repeatsMargin || repeatsOverload
 	})
 }
 

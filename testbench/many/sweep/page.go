@@ -15,7 +15,8 @@ import (
 //go:embed page.html
 var htmlPage string
 
-// HTML writes a self-contained page with the headline, the charts of [Sweep.SVG], and the table.
+// HTML writes a self-contained page with any comparison with [Sweep.Earlier], the headline, the charts of [Sweep.SVG],
+// and the table.
 func (s Sweep) HTML(w io.Writer, title string, targets Targets) error {
 	var charts, legend bytes.Buffer // Writes to a bytes.Buffer never fail.
 	d := s.drawing(targets)
@@ -43,6 +44,7 @@ func (s Sweep) HTML(w io.Writer, title string, targets Targets) error {
 	notes = strings.Replace(notes, omittedPrefix, "Also in the full table below: ", 1)
 	_, err := strings.NewReplacer(
 		"{title}", chart.Escaped(title),
+		"{against}", s.changesHTML(),
 		"{headline}", chart.Escaped(d.opening()),
 		"{command}", commandHTML(title),
 		"{heavier}", commandHTML(s.HeavierCommand),
@@ -55,6 +57,21 @@ func (s Sweep) HTML(w io.Writer, title string, targets Targets) error {
 		"{notes}", chart.Escaped(strings.TrimSpace(notes)),
 	).WriteString(w, htmlPage)
 	return err
+}
+
+// changesHTML returns the section that compares the sweep with [Sweep.Earlier], or "" if there is none.
+func (s Sweep) changesHTML() string {
+	if s.Earlier == nil {
+		return ""
+	}
+
+	c := s.changesSince(s.Earlier.Sweep, math.MaxInt)
+	opening := s.caution() + "Against " + s.Earlier.Name + ":\n" + strings.Join(c.summary, "\n")
+	text := "<section><h1>" + chart.Escaped(opening) + "</h1>\n"
+	for _, columns := range c.tables {
+		text += `<div class="scroll"><table>` + table{columns: columns}.html() + "</table></div>\n"
+	}
+	return text + "<p>" + chart.Escaped(strings.Join(c.notes, "\n")) + "</p></section>\n"
 }
 
 // commandHTML marks up the words of a command, so that lines break between them rather than at their hyphens.
@@ -86,7 +103,7 @@ func (t table) html() string {
 	text.WriteString("<thead>")
 	line("th", func(c column) string { return c.heading })
 	text.WriteString("</thead><tbody>")
-	for n := range t.order {
+	for n := range t.columns[0].cells {
 		line("td", func(c column) string { return c.cells[n] })
 	}
 	return text.String() + "</tbody>"

@@ -59,6 +59,7 @@ func (r *reading) checkAnswers() {
 
 		r.checkNames(l)
 		r.checkRecommendation(l, groups)
+		r.checkKeep(l)
 		r.checkQuotes(l, groups[condition])
 		if all := l.answers(); len(all) == 1 && groups[condition] != nil {
 			r.seen[all[0]]++
@@ -116,6 +117,72 @@ func (r *reading) checkRecommendation(l line, groups map[string][]*row) {
 		r.seen[ruleEqualRows]++
 		if advice := recommends.FindString(l.text); advice != "" {
 			r.fail(ruleEqualRows, "the headline says %q", advice)
+		}
+	}
+}
+
+// checkKeep checks that a row to keep has no choice other than the program's own.
+func (r *reading) checkKeep(l line) {
+	for _, each := range r.rowsIn(l, keeps.FindString(l.text)) {
+		r.seen[ruleKeep]++
+		for a, axis := range r.Axes {
+			isOwn := slices.Contains(ownValues, axis.Flag+"="+each.Values[a])
+			if !isCondition(axis) && !isOwn {
+				r.fail(ruleKeep, "%q is kept, but the program does not have %s=%s", each.Values, axis.Flag, each.Values[a])
+			}
+		}
+	}
+}
+
+// checkMailboxColumns checks the columns of a table in which the size of a mailbox varies.
+func (r *reading) checkMailboxColumns() {
+	isMailbox := func(axis sweep.Axis) bool { return strings.HasSuffix(axis.Flag, ":mailbox") }
+	isValid := func(each *row) bool { return each.Failed < each.Runs }
+	if !slices.ContainsFunc(r.Axes, isMailbox) || !slices.ContainsFunc(r.rows, isValid) {
+		return
+	}
+
+	r.seen[ruleMailbox]++
+	cells := r.rows[0].cells
+	for _, heading := range []string{"most msgs queued", "rejected or dropped msgs", "load served"} {
+		if cells[heading] == "" {
+			r.fail(ruleMailbox, "the column %q is missing", heading)
+		}
+	}
+	if cells["p99 request"]+cells["median request"] == "" {
+		r.fail(ruleMailbox, "no column has a request latency")
+	}
+}
+
+// checkNoReversal repeats the runs of each row under new seeds, and checks the claims that one row beats another.
+func (r *reading) checkNoReversal() {
+	if !slices.ContainsFunc(r.headline, func(l line) bool { return beats.MatchString(l.text) }) {
+		return
+	}
+
+	repeated := r.Sweep
+	repeated.Rows = nil
+	for _, each := range r.Rows {
+		runs := slices.Repeat(each.Seeds, 8)
+		for n := range runs {
+			runs[n].Seed = uint64(n + 1)
+		}
+		repeated.Rows = append(repeated.Rows, sweep.Collect(each.Values, runs))
+	}
+	later := read(repeated, make(map[string]int))
+	rankOf := func(each *row) (first, last int) {
+		at := slices.IndexFunc(later.rows, func(other *row) bool { return slices.Equal(other.Values, each.Values) })
+		return later.rows[at].rankRange()
+	}
+
+	for _, l := range r.headline {
+		if pair := r.rowsIn(l, beats.FindString(l.text)); len(pair) == 2 {
+			r.seen[ruleNoReversal]++
+			winnersBest, _ := rankOf(pair[0])
+			_, losersWorst := rankOf(pair[1])
+			if losersWorst < winnersBest {
+				r.fail(ruleNoReversal, "%q beats %q, but then:\n%s", pair[0].Values, pair[1].Values, later.text)
+			}
 		}
 	}
 }

@@ -36,6 +36,9 @@ var (
 	}
 )
 
+// ownValues are the choices that the program has without any flag.
+var ownValues = []string{"gossip/link/*:mailbox=64", sweep.Configurations + "=(default)"}
+
 func isCondition(axis sweep.Axis) bool {
 	return slices.ContainsFunc(conditions, func(c sweep.Axis) bool { return c.Flag == axis.Flag })
 }
@@ -59,6 +62,7 @@ var usual = []struct {
 // benchmark describes how the measurements of a table arise. The runs of a row do not depend on its position.
 type benchmark struct {
 	seed      uint64
+	sample    uint64 // benchmarks that differ only in this number have the same distribution, but other noise
 	axes      []sweep.Axis
 	goal      sweep.Goal
 	runs      int
@@ -184,13 +188,13 @@ func (b benchmark) runsOf(values []string) (runs []sweep.Run) {
 	}
 
 	truth := b.trueRun(b.source(0, behaviours))
-	if slices.Contains(flags, "gossip/link/*:mailbox=64") {
-		truth.Defaults = "gossip/link/*:mailbox=64"
+	if slices.Contains(flags, ownValues[0]) {
+		truth.Defaults = ownValues[0]
 	}
 
-	noise := b.source(1, behaviours)
+	noise := b.source(1+b.sample, behaviours)
 	if b.processes { // Equal configurations of processes do not give equal results.
-		noise = b.source(1, flags)
+		noise = b.source(1+b.sample, flags)
 	}
 	for n := range b.runs {
 		run := b.disturbed(truth, noise)

@@ -22,11 +22,13 @@ type claim struct {
 	*reading
 	match []string // the text, and the groups of the pattern
 
-	sentence string
-	owner    *row   // the row that the claim is about
-	rival    *row   // the row that owner is compared with
-	peers    []*row // the rows that the sentence names, or that it calls the best
-	group    []*row
+	sentence        string
+	isFirstSentence bool
+
+	owner *row   // the row that the claim is about
+	rival *row   // the row that owner is compared with
+	peers []*row // the rows that the sentence names, or that it calls the best
+	group []*row
 }
 
 // claimKind is a way to quote measurements, with the check for it.
@@ -44,6 +46,7 @@ var claimKinds = func() []claimKind {
 		{pattern(`(\d+) of (\d+) runs? (?:was|were|had) (invalid|a finding)`), claim.checkFlawedRuns},
 		{pattern(`(median|maximum) latency \(# of (\d+) ms( in one run)?\)`), claim.checkMargin},
 		{pattern(`reached only #`), claim.checkRate},
+		{pattern(`none serves more than #`), claim.checkOverload},
 		{pattern(`(but )?[Ii]ts ([\w ]+?) is #(?: instead of #)?`), func(c claim) {
 			c.checkComparison(metricCalled(c.match[2]), c.match[3], c.match[4])
 		}},
@@ -77,6 +80,7 @@ func (r *reading) checkQuotes(l line, group []*row) {
 
 	for sentence := range strings.SplitSeq(l.text, ". ") {
 		c := claim{reading: r, sentence: sentence, peers: r.rowsIn(l, sentence), group: group}
+		c.isFirstSentence = strings.HasPrefix(l.text, sentence)
 
 		// A claim is about the first row of its sentence, and compares it with the second, or else with the favourite.
 		involved := c.peers
@@ -221,5 +225,21 @@ func (c claim) checkRate() {
 	}
 	if want := c.owner.Seeds[0].Extra["rate reached"]; number(c.match[1]) != want {
 		c.fail(ruleQuotes, "the headline has %q, but for %q it is %v", c.match[0], c.owner.Values, want)
+	}
+}
+
+// checkOverload checks the share of the load that the best of the overloaded rows has served.
+func (c claim) checkOverload() {
+	c.seen[ruleOverload]++
+	if !c.isFirstSentence {
+		c.fail(ruleOverload, "%q is not the first sentence of its line", c.sentence)
+	}
+
+	most := 0.0
+	for _, each := range c.group {
+		most = max(most, number(each.value(metricCalled("requests served"))))
+	}
+	if got := number(c.match[1]); got != most || got >= 100 {
+		c.fail(ruleQuotes, "the headline has %q, but the best row serves %v %%", c.match[0], most)
 	}
 }

@@ -29,6 +29,10 @@ const (
 	ruleNameOnce   = "no sentence names a row twice"
 	rulePlainMet   = "no cell says met if a missed run cost the row its rank"
 	ruleRowNumber  = "no text refers to a row by its number"
+	ruleKeep       = "only the program's own value is kept"
+	ruleOverload   = "an overload of all rows comes first"
+	ruleMailbox    = "a table of mailboxes shows what a mailbox changes"
+	ruleNoReversal = "a simulated row that beats another does not lose to it with more seeds like these"
 )
 
 // These are the five answers.
@@ -76,7 +80,14 @@ func TestHeadlineAgreesWithTheTable(t *testing.T) {
 			t.Errorf("the answer %q was given %d times, want at least %d", answer, got, want)
 		}
 	}
-	for _, subject := range []string{ruleConditions, ruleQuotes, ruleDirection, ruleEqualRows, rulePlainMet, margin} {
+	for _, rare := range []string{ruleKeep, ruleOverload} {
+		if seen[rare] == 0 && tables >= 2000 {
+			t.Errorf("%q was never checked", rare)
+		}
+	}
+	for _, subject := range []string{
+		ruleConditions, ruleQuotes, ruleDirection, ruleEqualRows, rulePlainMet, ruleMailbox, ruleNoReversal, margin,
+	} {
 		if got, want := seen[subject], tables/100; got < want {
 			t.Errorf("%q was checked %d times, want at least %d", subject, got, want)
 		}
@@ -105,6 +116,10 @@ func checkSeed(seed uint64, seen map[string]int) map[string]string {
 	r := read(b.sweep(), seen)
 	r.checkAnswers()
 	r.checkMarks()
+	r.checkMailboxColumns()
+	if !b.processes {
+		r.checkNoReversal()
+	}
 	if number := rowNumber.FindString(strings.Join(strings.Fields(r.text), " ")); number != "" {
 		r.fail(ruleRowNumber, "the text has %q", number)
 	}

@@ -35,14 +35,16 @@ type ranking struct {
 	Sweep
 	groups    [][]int    // the rows that compete with each other, best first; see [Sweep.partition]
 	order     []int      // all groups, one after the other
+	finalists [][]int    // the start of each group, with the rows that have a rank; see [ranking.shortlist]
 	standings []Standing // by row index
 	undecided bool       // more seeds could change the ranks
 
-	tiers    [][]Figure             // the criteria, in order
-	protocol map[int]string         // for each row, its flags other than actor settings
-	guesses  bool                   // see [Sweep.guess]
-	chances  map[comparison]float64 // the p-values, with the lower index first
-	limit    [metricCount]float64   // for each metric, the highest p-value of a significant difference
+	tiers     [][]Figure             // the criteria, in order
+	protocol  map[int]string         // for each row, its flags other than actor settings
+	baselines map[int]int            // for each row, the row with which the table compares it
+	guesses   bool                   // see [Sweep.guess]
+	chances   map[comparison]float64 // the p-values, with the lower index first
+	limit     [metricCount]float64   // for each metric, the highest p-value of a significant difference
 
 	unexercised      map[int]bool    // the rows of groups whose settings cannot have had an effect
 	unexercisedPairs map[[2]int]bool // a cache for [ranking.areUnexercised]
@@ -55,48 +57,68 @@ func (s Sweep) rank() *ranking { return s.ranked(false) }
 // what to run next. Nothing that is reported depends on it.
 func (s Sweep) guess() *ranking { return s.ranked(true) }
 
-func (s Sweep) ranked(guesses bool) *ranking {
+// newRanking returns a ranking that has compared nothing yet.
+func (s Sweep) newRanking() *ranking {
+	s.contents = s.survey()
 	r := &ranking{
 		Sweep:     s,
-		guesses:   guesses,
 		standings: make([]Standing, len(s.Rows)),
 		tiers:     s.criteria(),
 		protocol:  make(map[int]string),
+		baselines: make(map[int]int),
 		chances:   make(map[comparison]float64),
 
 		unexercised:      make(map[int]bool),
 		unexercisedPairs: make(map[[2]int]bool),
 	}
-	rows := slices.SortedStableFunc(slices.Values(s.made()), s.byValues)
-	for _, i := range rows {
+	for _, i := range s.made() {
 		_, r.protocol[i] = s.split(&s.Rows[i])
 	}
+	return r
+}
 
-	groups := s.partition(rows)
-	for _, group := range groups {
+func (s Sweep) ranked(guesses bool) *ranking {
+	r := s.newRanking()
+	r.guesses = guesses
+
+	var others [][]int
+	for _, group := range r.partition(r.sortedByValues()) {
 		isUnexercised := r.cannotDiffer(group)
 		for _, i := range group {
 			r.unexercised[i] = isUnexercised
 		}
-	}
 
-	others := slices.DeleteFunc(s.measured(), s.redundant)
-	level := s.level()
+		finalists, rest := r.shortlist(group)
+		r.finalists = append(r.finalists, finalists)
+		others = append(others, rest)
+	}
+	r.compare(r.finalists)
+
+	for n, finalists := range r.finalists {
+		order := r.sorted(finalists)
+		r.assignRanks(order)
+		r.star(order)
+
+		group := slices.Concat(order, others[n])
+		r.finalists[n] = order
+		r.groups = append(r.groups, group)
+		r.order = append(r.order, group...)
+		r.assignBaseline(group)
+	}
+	return r
+}
+
+// compare tests each pair of rows within each group, in every metric, so that [ranking.clear] can tell which
+// differences count.
+func (r *ranking) compare(groups [][]int) {
+	others := slices.DeleteFunc(r.measured(), r.redundant)
+	level := r.level()
 	if slices.ContainsFunc(groups, r.hasGoal) {
-		others = slices.DeleteFunc(others, func(f Figure) bool { return f == s.Goal.Objective })
-		r.test(groups, level, s.Goal.Objective)
+		others = slices.DeleteFunc(others, func(f Figure) bool { return f == r.Goal.Objective })
+		r.test(groups, level, r.Goal.Objective)
 		level /= 2
 	}
 	r.test(groups, level, others...)
-
-	for _, group := range groups {
-		order := r.sorted(group)
-		r.groups = append(r.groups, order)
-		r.order = append(r.order, order...)
-		r.assignRanks(order)
-		r.star(order)
-	}
-	return r
 }
 
 // cannotDiffer reports whether some rows differ only in actor settings that cannot have had an effect.
@@ -195,9 +217,9 @@ func (r *ranking) test(groups [][]int, level float64, family ...Figure) {
 		for _, group := range groups {
 			for n, i := range group {
 				for _, j := range group[:n] {
-					c, p := r.difference(&r.Rows[j], &r.Rows[i], f)
-					r.chances[comparison{min(i, j), max(i, j), f}] = p
-					if c.n > 0 && !c.same() {
+					p, differs := r.difference(&r.Rows[j], &r.Rows[i], f)
+					if differs {
+						r.chances[comparison{min(i, j), max(i, j), f}] = p
 						chances = append(chances, p)
 					}
 				}
@@ -211,13 +233,18 @@ func (r *ranking) test(groups [][]int, level float64, family ...Figure) {
 	}
 }
 
-// clear reports whether a row is worse than another in a metric by an amount that is significant and not a tie.
-func (r *ranking) clear(c comparison) bool {
-	least := r.threshold(c.metric)
-	if c.metric == served && r.failsMore(c.row, c.other) {
+// isBeyondTie reports whether the mean of a row is worse than another's in a metric by an amount that is not a tie.
+func (s Sweep) isBeyondTie(c comparison) bool {
+	least := s.threshold(c.metric)
+	if c.metric == served && s.failsMore(c.row, c.other) {
 		least = alike
 	}
-	if !(r.worseBy(c) >= least) || r.areUnexercised(c.row, c.other) {
+	return s.worseBy(c) >= least
+}
+
+// clear reports whether a row is worse than another in a metric by an amount that is significant and not a tie.
+func (r *ranking) clear(c comparison) bool {
+	if !r.isBeyondTie(c) || r.areUnexercised(c.row, c.other) {
 		return false
 	}
 
@@ -225,6 +252,16 @@ func (r *ranking) clear(c comparison) bool {
 	isSignificant := tested && p <= r.limit[c.metric]
 	isGuessed := r.guesses && c.metric == r.Goal.Objective
 	return isSignificant || isGuessed
+}
+
+// hadLighterLoad reports whether a row may owe its advantage in a metric to having started fewer operations than
+// another. Rows that fell equally short of the rate had the same load, so their latencies can be compared.
+func (s Sweep) hadLighterLoad(row, other int, f Figure) bool {
+	if !s.Rows[row].fellShort() || !slices.Contains(atLoad, f) {
+		return false
+	}
+	keptUp := s.Rows[row].mean(rateReached)*matters > s.Rows[other].mean(rateReached) // false if a rate is unknown
+	return !keptUp
 }
 
 // metric returns the metric behind the criterion of a comparison. ok is false if there is none, or if it does not apply
@@ -265,7 +302,7 @@ func (r *ranking) counts(c comparison) bool {
 		}
 		areOnOppositeSides := r.Goal.beyond(other) == 0 && bound.surely(row) < 0 && bound.surely(other) > 0
 		return areOnOppositeSides && !r.areUnexercised(c.row, c.other)
-	case other.fellShort() && slices.Contains(atLoad, m.metric):
+	case r.hadLighterLoad(c.other, c.row, m.metric):
 		return false
 	default:
 		return r.clear(m) && !r.vetoed(c)
@@ -314,8 +351,7 @@ func (r *ranking) before(c comparison) (all []Figure) {
 		isLastTier := slices.Contains(tier, c.metric)
 		for _, f := range tier {
 			m, ok := r.metric(comparison{c.row, c.other, f})
-			hadLighterLoad := r.Rows[c.row].fellShort() && slices.Contains(atLoad, m.metric)
-			if !ok || hadLighterLoad {
+			if !ok || r.hadLighterLoad(c.row, c.other, m.metric) {
 				continue
 			}
 

@@ -199,8 +199,8 @@ const fellShortOfRate = "fell short of the rate"
 var atLoad = []Figure{RequestMedianMs, RequestP99Ms, MedianMs, MaxMs}
 
 // rateOf returns the rate at which a run started operations, and reports whether that is clearly less than requested
-// because its clients were busy. Operations are due at random, so a lower rate alone does not show that. Maelstrom does
-// not report busy clients, and is up to 18 % slower than requested even on an idle machine.
+// because its clients or one of its actors were busy. Operations are due at random, so a lower rate alone does not show
+// that. Maelstrom does not report busy clients, and is up to 18 % slower than requested even on an idle machine.
 func rateOf(o *testbench.Outcome) (rate float64, fellShort bool) {
 	if seconds := o.Options.TimeLimit.Seconds(); o.Meta.Engine == "Maelstrom" && seconds > 0 {
 		rate = float64(o.Results.Stats.Count) / seconds
@@ -209,7 +209,8 @@ func rateOf(o *testbench.Outcome) (rate float64, fellShort bool) {
 
 	isSlower := o.Run.PerSecond < o.Options.Rate/matters
 	clientsWereBusy := o.Run.Held.Sum > o.Options.TimeLimit/20
-	return o.Run.PerSecond, isSlower && clientsWereBusy
+	actorWasBusy := o.Run.Actors.BusyShare >= saturated
+	return o.Run.PerSecond, isSlower && (clientsWereBusy || actorWasBusy)
 }
 
 // shareServed returns the metric served. A request that a waiting client could not even send is not served either.

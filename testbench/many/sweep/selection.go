@@ -6,13 +6,14 @@ import "slices"
 
 // required returns the metrics that a table must show: those of the goal, those that placed a row after the previous
 // one or after the first one, and those that the headline quotes. Staleness is the price of fewer messages, so it is
-// required too if the rows clearly differ in it. So are the requests that a row has failed to start or to serve.
+// required too if the rows clearly differ in it. So are the requests that a row has failed to start or to serve, and
+// in a comparison of mailboxes, what a mailbox changes.
 func (r *ranking) required() []Figure {
 	var goal, deciding []Figure
-	for _, order := range r.groups {
-		if r.hasGoal(order) && (r.Goal.Chosen || !r.uniform(r.Goal.Objective)) {
-			goal = []Figure{r.Goal.Objective}
-		}
+	if slices.ContainsFunc(r.groups, r.hasGoal) && (r.Goal.Chosen || !r.uniform(r.Goal.Objective)) {
+		goal = []Figure{r.Goal.Objective}
+	}
+	for _, order := range r.finalists {
 		for n := 1; n < len(order); n++ {
 			for _, earlier := range []int{order[0], order[n-1]} {
 				if f, ok := r.deciding(order[n], earlier); ok {
@@ -39,7 +40,22 @@ func (r *ranking) required() []Figure {
 	if r.differs(stalenessMaxMs) {
 		quoted = append(quoted, stalenessMaxMs)
 	}
-	return distinct(slices.Concat(goal, r.Goal.metrics()[1:], load, deciding, quoted))
+	all := slices.Concat(goal, r.Goal.metrics()[1:], load, deciding, quoted)
+	if r.exercised(r.order).variesMailboxes() {
+		all = append(all, r.ofMailboxes(all)...)
+	}
+	return distinct(all)
+}
+
+// ofMailboxes returns the measured metrics that a mailbox changes, whether or not the rows differ in them. One request
+// latency is enough, and shown may have it already.
+func (r *ranking) ofMailboxes(shown []Figure) []Figure {
+	all := []Figure{RequestP99Ms, DeepestMailbox, RefusedMessages, served}
+	return slices.DeleteFunc(all, func(f Figure) bool {
+		isRepeated := f == RequestP99Ms && slices.Contains(shown, RequestMedianMs)
+		hasNoFixedLoad := f == served && r.Goal.Objective == PerSecond // A capacity search chooses the load itself.
+		return !r.has(f) || isRepeated || hasNoFixedLoad
+	})
 }
 
 // shown returns the metrics to show, most important first. After the required metrics come the usual ones, and those in
@@ -72,7 +88,7 @@ func (r *ranking) shown(all bool) []Figure {
 
 // differs reports whether two competing rows clearly differ in a metric.
 func (r *ranking) differs(f Figure) bool {
-	return slices.ContainsFunc(r.groups, func(order []int) bool {
+	return slices.ContainsFunc(r.finalists, func(order []int) bool {
 		return slices.ContainsFunc(order, func(i int) bool {
 			return slices.ContainsFunc(order, func(j int) bool { return r.clear(comparison{i, j, f}) })
 		})
@@ -106,7 +122,7 @@ func (s Sweep) important() []Figure {
 func (s Sweep) redundant(f Figure) bool {
 	followsRate := f == served && !s.loses(unserved)
 	if f == rateReached || followsRate {
-		return !slices.ContainsFunc(s.Rows, func(r Row) bool { return r.fellShort() })
+		return !s.survey().fellShort
 	}
 	if slices.Contains(s.Goal.metrics(), f) {
 		return false
@@ -134,19 +150,36 @@ func (s Sweep) measured() []Figure {
 	return slices.DeleteFunc(allMetrics(), func(f Figure) bool { return !s.has(f) })
 }
 
-func (s Sweep) has(f Figure) bool {
-	for i := range s.Rows {
-		if s.Rows[i].estimate(f).N > 0 {
-			return true
-		}
-	}
-	return false
+// contents says which kinds of result occur in any row of a sweep.
+type contents struct {
+	measured  [metricCount]bool
+	positive  [metricCount]bool // the mean of the metric is above 0
+	fellShort bool
+	curves    bool
 }
 
-// loses reports whether a count of losses is above 0 in any row.
-func (s Sweep) loses(f Figure) bool {
-	return slices.ContainsFunc(s.made(), func(i int) bool { return s.Rows[i].mean(f) > 0 })
+// survey returns the contents of the sweep.
+func (s Sweep) survey() *contents {
+	if s.contents != nil {
+		return s.contents
+	}
+
+	c := &contents{curves: s.hasCurves()}
+	for i := range s.Rows {
+		r := &s.Rows[i]
+		c.fellShort = c.fellShort || r.fellShort()
+		for f := range metricCount {
+			c.measured[f] = c.measured[f] || r.estimate(f).N > 0
+			c.positive[f] = c.positive[f] || r.mean(f) > 0
+		}
+	}
+	return c
 }
+
+func (s Sweep) has(f Figure) bool { return s.survey().measured[f] }
+
+// loses reports whether a count of losses is above 0 in any row.
+func (s Sweep) loses(f Figure) bool { return s.survey().positive[f] }
 
 // delays returns all latencies that rank the rows.
 func (s Sweep) delays() []Figure {

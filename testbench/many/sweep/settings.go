@@ -9,6 +9,7 @@ import (
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/setting"
 	"eddy/internal/text/english"
+	"eddy/testbench"
 	"eddy/workload/report"
 )
 
@@ -182,11 +183,10 @@ func (s Sweep) addAxis(t *table, a int) {
 	heading := axis.Flag
 	colon := strings.LastIndexByte(heading, ':')
 	isOwnerKnown := s.Rows[t.order[0]].Setup.Values != nil
-	isProgram := axis.OfTest && axis.Flag == "bin"
 	switch {
 	case colon > 0:
 		heading = heading[:colon] + "\n" + heading[colon+1:]
-	case isOwnerKnown && !isProgram:
+	case isOwnerKnown && !axis.OfPrograms():
 		heading += "\n(" + owners[axis.OfTest] + ")"
 	}
 	t.add(column{heading: heading, left: true, wraps: true}, func(i int) string { return s.value(&s.Rows[i], a) })
@@ -293,8 +293,15 @@ func (s Sweep) descriptions() []string {
 	return slices.DeleteFunc(lines, func(line string) bool { return line == "" })
 }
 
-// isInconclusive reports whether a row may have failed only because of the doubt about a short recovery.
+// isInconclusive reports whether a row may have failed only because its recovery was too short. A challenge fixes the
+// recovery, so a row that needs a longer one has simply failed it.
 func (s Sweep) isInconclusive(row int) bool {
 	r := &s.Rows[row]
-	return r.Setup.RecoveryNeeded > 0 && r.flaws() > 0 && strings.Contains(s.Doubt, "--recovery")
+	if r.Setup.RecoveryNeeded == 0 || r.flaws() == 0 {
+		return false
+	}
+
+	recovery, isSet := r.Setup.Lookup("recovery", true)
+	isUsual := !isSet || canonical(recovery.Text) == canonical(testbench.Defaults(nil).Recovery.String())
+	return s.valueOf("--challenge") == "" || !isUsual
 }

@@ -8,7 +8,7 @@ import (
 // Standing describes how a configuration compares with the others.
 type Standing struct {
 	// First and Last are the best and the worst rank that are consistent with the measurements. They are equal once
-	// there are enough seeds. Configurations that are equivalent share a rank.
+	// there are enough seeds. Configurations that are equivalent share a rank. Both are 0 for a row without a rank.
 	First, Last int
 	// Star marks a configuration that no other beats in all of messages per operation, latency and staleness.
 	Star bool
@@ -22,7 +22,7 @@ func (s Sweep) Standings() (all []Standing, seeds int) {
 	r := s.rank()
 	for _, i := range r.order {
 		for _, f := range Figures() {
-			r.standings[i].Against[f] = ratioOf(&s.Rows[r.baselineOf(i)], &s.Rows[i], f)
+			r.standings[i].Against[f] = ratioOf(&s.Rows[r.baselines[i]], &s.Rows[i], f)
 		}
 		if r.undecided {
 			seeds = max(seeds, moreSeeds(s.Rows[i].Runs))
@@ -84,14 +84,15 @@ func (r *ranking) doubt(row, earlier int) (_ Figure, doubted bool) {
 	}
 
 	// A tie is open in every metric whose interval admits a difference that matters. An order is open only in the
-	// metrics that it has passed over, although they point far the other way or the user has chosen them.
+	// metrics that it has passed over, although they point the other way or the user has chosen them: more seeds like
+	// these would reverse it. On processes, some metric nearly always does so by chance, so it must be far better.
 	open := r.deciders([]int{row, earlier})
 	if behind {
 		open = slices.DeleteFunc(r.before(why), func(f Figure) bool {
 			gain := r.worseBy(comparison{earlier, row, f})
-			servesMore := f == served && gain >= matters
+			mayReverse := (f == served || !r.onProcesses()) && r.isBeyondTie(comparison{earlier, row, f})
 			isChosen := r.Goal.Chosen && f == r.Goal.Objective
-			return !(gain >= large || servesMore || isChosen)
+			return !(gain >= large || mayReverse || isChosen)
 		})
 	}
 	for _, f := range open {

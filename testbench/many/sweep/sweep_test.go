@@ -180,13 +180,15 @@ func TestOnlyChangesBeyondNoiseCount(t *testing.T) {
 		{steady, steady, "100 same"},
 		{steady, estimated([]float64{90, 91, 89, 90, 90}), "100 → 90 better"},
 		{steady, estimated([]float64{110, 111, 109, 110, 110}), "100 → 110 worse"},
-		{steady, estimated([]float64{60, 140, 90, 125, 95}), "100 → 102 unsure"},
+		{steady, estimated([]float64{103, 104, 102, 103, 103}), "100 → 103 tie"},
+		{steady, estimated([]float64{70, 150, 100, 135, 105}), "100 → 112 unsure"},
 		{estimated([]float64{5}), estimated([]float64{4}), "5 → 4 unsure"},
 		{estimated(nil), steady, "-"},
 	} {
 		before, now := Row{}, Row{}
 		before.Figures[MessagesPerOp], now.Figures[MessagesPerOp] = c.before, c.now
-		if got, _ := changed(MessagesPerOp, &before, &now, change(&before, &now, MessagesPerOp), chance, true); got != c.want {
+		revisions := Sweep{}.rankPairs([][2]*Row{{&before, &now}}).revisions(true)
+		if got := revisions[0].cells[0]; got != c.want {
 			t.Errorf("%v, then %v: %s, want %s", c.before, c.now, got, c.want)
 		}
 	}

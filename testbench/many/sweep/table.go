@@ -88,6 +88,8 @@ const (
 	markUnsure  = " maybe"
 	markInvalid = "invalid"
 	markAtLeast = "≥"
+
+	markUnranked = "-"
 )
 
 // table returns a table with the ranks, the axes, the [ranking.required] metrics, as many others as fit in width, and
@@ -100,8 +102,11 @@ func (r *ranking) table(width int, all bool) table {
 	if ranked {
 		starred := hasGoal && r.Goal.Bounds == nil && r.Goal.Objective == MessagesPerOp && r.differs(MessagesPerOp)
 		t.add(column{heading: "rank", left: true}, func(i int) string {
-			if r.Rows[i].Failed > 0 {
+			switch {
+			case r.Rows[i].Failed > 0:
 				return markInvalid
+			case !r.hasRank(i):
+				return markUnranked
 			}
 			return r.standings[i].text(starred)
 		})
@@ -111,16 +116,20 @@ func (r *ranking) table(width int, all bool) table {
 		r.addAxis(&t, a)
 	}
 
+	shown := r.shown(all)
+	required := r.required()
+	var fitting []Figure
+	var omitted []string
+
 	busiest := r.busiest(t.order, all)
+	if busiest.cells != nil && !r.fitsBesideRequired(t, busiest, width) {
+		busiest.cells = nil
+		omitted = append(omitted, "busiest actor")
+	}
 	if busiest.cells != nil {
 		width -= busiest.width() + 2
 	}
 
-	shown := r.shown(all)
-	required := r.required()
-
-	var fitting []Figure
-	var omitted []string
 	trial := table{order: t.order, columns: slices.Clone(t.columns)}
 	for n, f := range shown {
 		wider := trial
@@ -181,10 +190,21 @@ func (r *ranking) table(width int, all bool) table {
 // ratioFits reports whether the ratio of a metric leaves space in t for the required metrics.
 func (r *ranking) ratioFits(t table, f Figure, width int) bool {
 	t.columns = slices.Clone(t.columns)
-	for _, required := range r.required() {
-		r.addMetric(&t, required)
-	}
 	r.addRatio(&t, f)
+	return r.requiredFit(t, width)
+}
+
+// fitsBesideRequired reports whether a column leaves space in t for the required metrics.
+func (r *ranking) fitsBesideRequired(t table, c column, width int) bool {
+	t.columns = append(slices.Clone(t.columns), c)
+	return r.requiredFit(t, width)
+}
+
+// requiredFit reports whether t has space for the required metrics. It may append them to t's columns.
+func (r *ranking) requiredFit(t table, width int) bool {
+	for _, f := range r.required() {
+		r.addMetric(&t, f)
+	}
 	return least(t.columns) <= width
 }
 
@@ -192,7 +212,7 @@ func (r *ranking) ratioFits(t table, f Figure, width int) bool {
 // is 0 or only a lower bound gives no ratios.
 func (r *ranking) addRatio(t *table, f Figure) {
 	hasRatio := func(i int) bool {
-		base := &r.Rows[r.baselineOf(i)]
+		base := &r.Rows[r.baselines[i]]
 		return base.mean(f) > 0 && !base.isLowerBound(f)
 	}
 	if !slices.ContainsFunc(t.order, hasRatio) {
@@ -200,7 +220,7 @@ func (r *ranking) addRatio(t *table, f Figure) {
 	}
 
 	t.add(column{heading: "ratio"}, func(i int) string {
-		switch base := r.baselineOf(i); {
+		switch base := r.baselines[i]; {
 		case !hasRatio(i):
 			return "-"
 		case i == base:
@@ -211,7 +231,7 @@ func (r *ranking) addRatio(t *table, f Figure) {
 	})
 }
 
-// addMetric appends the column for a metric. For each bound on the metric, the cells say whether the row meets it.
+// addMetric appends the column for a metric. If the metric has bounds, the cells say whether the row meets them.
 func (s Sweep) addMetric(t *table, f Figure) {
 	heading := f.heading()
 	bounds := slices.DeleteFunc(s.Goal.allBounds(), func(b Bound) bool { return b.Figure != f })
@@ -220,12 +240,7 @@ func (s Sweep) addMetric(t *table, f Figure) {
 		heading = strings.TrimSuffix(heading, f.unit()) + "\n" + limit
 	}
 
-	mark := func(i int) (text string) {
-		for _, b := range bounds {
-			text += s.cellMark(b, &s.Rows[i])
-		}
-		return text
-	}
+	mark := func(i int) string { return s.cellMark(bounds, &s.Rows[i]) }
 	widest := 0
 	for _, i := range t.order {
 		widest = max(widest, len(mark(i)))
@@ -239,14 +254,27 @@ func (s Sweep) addMetric(t *table, f Figure) {
 	})
 }
 
-// cellMark says whether a row meets a bound. A challenge is a single run, so one that has missed a target counts in the
-// ranking even if the mean meets it. The mark then has the share of such runs.
-func (s Sweep) cellMark(b Bound, r *Row) string {
-	mark := b.mark(r)
-	if missed := b.missedBy(r); missed > 0 && mark == markMet && !s.Goal.Chosen {
-		return fmt.Sprintf("%s %d/%d", markMissed, missed, len(r.measured(b.Figure)))
+// cellMark says whether a row meets all the bounds on one metric. A challenge is a single run, so one that has missed a
+// target counts in the ranking even if the mean meets it. The mark then has the share of such runs.
+func (s Sweep) cellMark(bounds []Bound, r *Row) string {
+	if len(bounds) == 0 {
+		return ""
 	}
-	return mark
+	for _, mark := range []string{markMissed, markUnsure} {
+		if slices.ContainsFunc(bounds, func(b Bound) bool { return b.mark(r) == mark }) {
+			return mark
+		}
+	}
+
+	values := r.measured(bounds[0].Figure)
+	met := slices.Clone(values)
+	for _, b := range bounds {
+		met = slices.DeleteFunc(met, b.isMissedBy)
+	}
+	if missed := len(values) - len(met); missed > 0 && !s.Goal.Chosen {
+		return fmt.Sprintf("%s %d/%d", markMissed, missed, len(values))
+	}
+	return markMet
 }
 
 // missedInRuns matches the mark of a row whose mean meets a bound that some of its runs have missed.
@@ -334,11 +362,12 @@ func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted 
 		}
 	}
 
-	text, headline := r.summary()
+	_, headline := r.summary()
 	openRanks := "a range of ranks: more seeds could order these rows"
-	if !strings.Contains(text, "--budget") {
-		openRanks += "; --budget adds them"
+	if !headline.hasWayToDecide {
+		openRanks += "; " + r.wayToMoreSeeds(r.order[0])
 	}
+	hasUnranked := ranked && slices.ContainsFunc(t.order, func(i int) bool { return !r.hasRank(i) })
 
 	hasNarrowNote := slices.ContainsFunc(t.order, func(i int) bool {
 		return slices.ContainsFunc(r.newNotes(i, headline), func(n note) bool { return n.ofMargin })
@@ -357,6 +386,8 @@ func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted 
 		{strings.Contains(metrics, markAtLeast), markAtLeast + ": a lower bound; the true value may be higher"},
 		{ranked && len(r.groups) > 1, "Rows are compared only with those that have the same conditions."},
 		{strings.Contains(ranks, markRange), openRanks},
+		{hasUnranked, fmt.Sprintf("%s: no rank, because the row is not among the %d with the best means",
+			markUnranked, finalistsMax)},
 		{strings.Contains(ranks, markStar), markStar + ": one of the best trade-offs between messages and delays"},
 		{hasRatio, ratio},
 		{strings.Contains(headings, "excess"),
