@@ -60,6 +60,9 @@ func TestBenchRanksAProgramBesideEddysOwnService(t *testing.T) {
 	}
 	eddytest.ExpectMatches(t, stdout, `\n\d\S* +eddy +- `, `\n\d\S* +\.\./examples/gset +64 `)
 
+	_, stderr, _ = eddytest.Run(t, append(args, "--actor", "set:service-time=1ms")...)
+	eddytest.ExpectMatches(t, stderr, `matched no actor`)
+
 	args[3] = "testdata/ownnode,eddy" // It has several services, so it cannot start without arguments.
 	stdout, stderr, status = eddytest.Run(t, args...)
 	if status != testbench.ExitCouldNot {

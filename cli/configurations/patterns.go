@@ -11,7 +11,8 @@ import (
 )
 
 // patternChecks tracks whether the patterns of --actor have matched any actor. Configurations that have the same
-// patterns share one entry, which covers all their runs.
+// patterns share one entry, which covers all their runs. Eddy's own service does not share it with a user's programs,
+// because a service time that reaches only one side would decide their ranking.
 type patternChecks map[string]*many.Patterns
 
 // take passes a verdict to [many.Patterns.Take].
@@ -23,7 +24,7 @@ func (p patternChecks) take(c *Configuration, v *many.Verdict) {
 		}
 	}
 
-	key := strings.Join(patterns, "\x00")
+	key := fmt.Sprint(c.Options.Bin == "", strings.Join(patterns, "\x00"))
 	if p[key] == nil {
 		p[key] = new(many.Patterns)
 	}

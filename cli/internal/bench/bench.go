@@ -112,8 +112,7 @@ func (c *Command) Cobra() *cobra.Command {
 	flags.Lookup("same-world").DefValue = "true"
 	flags.Lookup("seed").Usage = "first seed (default 1)"
 	flags.Lookup("bin").Usage = "comma-separated `programs` to compare: Go package directories or WASI modules, " +
-		"or any executables with --engine builtin or maelstrom; in a list, eddy stands for eddy's own nodes, " +
-		"which are also the default"
+		"or any executables with --engine builtin or maelstrom; in a list, eddy means its own nodes (the default)"
 	c.declare(flags)
 	c.remote = workers.DeclareSweep(c.program, flags)
 	return cmd

@@ -183,6 +183,9 @@ func (s Sweep) exercised(rows []int) exercise {
 
 func (e exercise) variesMailboxes() bool { return e.varied[keyMailbox] || e.varied[keyOverflow] }
 
+// hasFilled reports whether the sizes of mailboxes differ, and a queue has exceeded the smallest.
+func (e exercise) hasFilled() bool { return e.varied[keyMailbox] && e.deepest > e.smallest }
+
 // light reports whether the mailbox settings differ but the load was too light to fill any of the mailboxes.
 func (e exercise) light() bool {
 	if e.rejected || e.deepest < 0 {
@@ -313,7 +316,8 @@ func (s Sweep) LightLoad() *LightLoad {
 	}
 
 	e := s.exercised(r.order)
-	if !e.variesMailboxes() || e.rejected {
+	cannotBeHeavier := e.hasFilled() && s.areOverloaded(r.order)
+	if !e.variesMailboxes() || e.rejected || cannotBeHeavier {
 		return nil
 	}
 	largest := slices.MaxFunc(r.order, func(i, j int) int { return cmp.Compare(s.mailbox(i), s.mailbox(j)) })

@@ -179,7 +179,7 @@ func TestEveryKindOfRecommendationNamesTheRunsThatMissedATarget(t *testing.T) {
 		withMaxima("1s", 1, 595, 596, 599), withMaxima("2s", 1, 596, 597, 601),
 	}}
 	s.Goal.Chosen = true
-	expectText(t, s.Table(), "between interval=1s and interval=2s", "Choose interval=1s.", "interval=2s: 1 of 3 runs missed max < 600ms")
+	expectText(t, s.Table(), "between interval=1s and interval=2s", "such as interval=1s.", "interval=2s: 1 of 3 runs missed max < 600ms")
 
 	s = underConditions()
 	s.Goal.Shown = []Bound{{Figure: MedianMs, Limit: 1}, {Figure: MaxMs, Limit: 1}}

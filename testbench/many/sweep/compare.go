@@ -116,8 +116,8 @@ func (s Sweep) changesSince(earlier Sweep, width int) (c changes) {
 		if c.shows(markAtLeast) {
 			c.notes = append(c.notes, markAtLeast+": a lower bound; the true values may be higher")
 		}
-		if c.shows(markTie) {
-			c.notes = append(c.notes, markTie+": the difference is too small to matter")
+		if c.shows(markTie) || c.shows(markOpen) {
+			c.notes = append(c.notes, markTie+": too small to matter; "+markOpen+": may be noise")
 		}
 		if c.shows(markIncomparable) {
 			c.notes = append(c.notes, markIncomparable+

@@ -152,7 +152,7 @@ func TestRanksFollowTheOrderAndTheMetricThatDecidedIsAColumn(t *testing.T) {
 }
 
 var (
-	favoured  = regexp.MustCompile(`^Use (.+?)[.,]|lead of (.+?) over |\. (?:Keep|Choose) (.+?)\.`)
+	favoured  = regexp.MustCompile(`^Use (.+?)[.,]|lead of (.+?) over |(?:\. Keep|such as) (.+?)\.`)
 	rivalIs   = regexp.MustCompile(`(?:compared with|beats) ([\w= ]+)`)
 	bestCount = regexp.MustCompile(`matters among the best (\d+)`)
 	twoValues = regexp.MustCompile(`Too few runs to choose[^(]* \((.+: .+ (and|to) .+|their means are equal)\)`)

@@ -225,22 +225,24 @@ func (w *writer) advantage() string {
 	default:
 		text = w.fact(gain.reversed())
 	}
-	return text + w.cost()
+	return text + w.cost(gain.metric)
 }
 
 // cost returns a clause about a clear disadvantage of the first row against the runner-up, if there is one. It prefers
 // the objective, which a reader looks at first, and otherwise takes the largest. Under overload, a setting mostly moves
 // the wait from one metric to another, so there the disadvantage is named even before it is significant.
-func (w *writer) cost() string {
+//
+// The metric of the gain is never a cost, although a lower bound in a goal makes a higher latency a gain.
+func (w *writer) cost(gain Figure) string {
 	first := w.first()
 	objective, hasObjective := w.metric(comparison{first, w.runnerUp, byGoal})
-	if hasObjective && w.looksWorse(objective) {
+	if hasObjective && objective.metric != gain && w.looksWorse(objective) {
 		return ", but " + w.fact(objective)
 	}
 
 	var costs []comparison
 	for _, f := range w.metrics() {
-		if w.hadLighterLoad(w.runnerUp, first, f) {
+		if f == gain || w.hadLighterLoad(w.runnerUp, first, f) {
 			continue
 		}
 		c := comparison{first, w.runnerUp, f}
@@ -339,7 +341,7 @@ func (w *writer) rowToKeep() string {
 	case w.isDefault(w.first()):
 		return "Keep " + w.choice() + "."
 	}
-	return "Choose " + w.choice() + "."
+	return "Any of them will do, such as " + w.choice() + "."
 }
 
 // wayToSeparate says what would tell the rows of a tie apart, unless the runs have already separated others from them.
@@ -447,9 +449,11 @@ func (w *writer) wayToEffect() string {
 		return "A much heavier load did not change that."
 	case w.Rows[w.first()].limiting() != nil: // A capacity search has already tried more load than the nodes can serve.
 		return "Even overload did not change that."
-	case e.varied[keyMailbox] && w.Rows[w.first()].fellShort():
+	case e.hasFilled() && w.areOverloaded(w.rows):
+		return "The mailboxes were full at times, but that only made messages wait."
+	case e.varied[keyMailbox] && !e.hasFilled() && w.Rows[w.first()].fellShort():
 		return "Each client waits for its reply, so few messages can queue up: raise --concurrency."
-	case e.varied[keyMailbox] && !e.rejected && e.deepest > e.smallest:
+	case e.hasFilled() && !e.rejected:
 		return joined("A mailbox was full at times, but that only made messages wait. "+
 			"To tell the sizes apart, raise --rate and --concurrency.", w.simulatorHint())
 	case e.varied[keyMailbox]:

@@ -338,7 +338,7 @@ func (l line) answers() (all []string) {
 
 var (
 	namesWinner = regexp.MustCompile(`(Use|are best with) ⟦\d+⟧`)
-	recommends  = regexp.MustCompile(`\b([Uu]se|[Kk]eep|Choose|are best with) (⟦\d+⟧|either|any of these|row \d+)`)
+	recommends  = regexp.MustCompile(`\b([Uu]se|[Kk]eep|such as|are best with) (⟦\d+⟧|either|any of these|row \d+)`)
 	keeps       = regexp.MustCompile(`[Kk]eep ⟦\d+⟧`)
 	beats       = regexp.MustCompile(`⟦\d+⟧ beats ⟦\d+⟧`)
 	favours     = regexp.MustCompile(recommends.String() + `|(lead of|[Tt]he best,) ⟦\d+⟧|⟦\d+⟧ beats`)
