@@ -18,8 +18,9 @@ const saturated = 0.9
 // only because of faults or too few clients.
 func (r *Row) isBeyondCapacity() bool {
 	_, share := r.hottest()
-	servesLess := r.fellShort() || r.mean(unserved) >= 100*(matters-1)
-	return servesLess && r.estimate(served).N > 0 && (share >= saturated || r.rejects())
+	servesLess := r.mean(served)*matters < 100
+	hasCause := r.fellShort() || r.mean(unserved) > 0 // Operations are due at random, so a short run may have few.
+	return servesLess && hasCause && (share >= saturated || r.rejects())
 }
 
 // overload returns the sentence that begins the answer if the nodes were overloaded in every row.
