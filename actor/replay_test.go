@@ -102,7 +102,7 @@ func (m *mesh) handle(c *actor.Context[hop], h hop, refs []actor.Ref[hop], count
 	case 0, 1, 2:
 		m.sys.Output([]byte(to.Send(next).String() + to.Send(hop{sys: m.sys}).String()))
 	case 3, 4:
-		m.sys.Output([]byte(to.SendBy(c, next).String()))
+		m.sys.Output([]byte(to.Send(next).String()))
 	case 5, 6:
 		timeout := time.Duration(c.Rand().IntN(200)) * time.Microsecond
 		actor.Ask(c, to, timeout, m.request, func(a actor.Answer[int]) hop { return noted(a.Value, a.Err) })

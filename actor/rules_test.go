@@ -45,7 +45,7 @@ func exchange(
 	}
 	to := spawn("receiver", func(p *scriptedActor, _ *actor.Context[shipment], m shipment) { receiver(p, m) })
 	from := spawn("sender", func(p *scriptedActor, c *actor.Context[shipment], _ shipment) {
-		sender(p, func(m shipment) { to.SendBy(c, m) })
+		sender(p, func(m shipment) { to.Send(m) })
 	})
 
 	err := simulator.Guard(func() {
@@ -250,7 +250,7 @@ func TestOnlyTheContextOfAnotherActorIsReported(t *testing.T) {
 				own.After(time.Second, 0)
 				actor.Spawn(own, "grandchild", idle)
 				actor.Spawn(c.System(), "sibling", idle)
-				c.Self().SendBy(own, 0)
+				c.Self().Send(0)
 			})
 		},
 	} {

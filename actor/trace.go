@@ -87,5 +87,12 @@ type Source struct {
 	Skipped bool      // neither the message nor anything that it causes is traced
 }
 
+// origin returns a pointer to a copy of s, so the receiver cannot write the origin of its reply back to s. If s has no
+// ID, the copy is marked as Skipped and the message is not traced.
+func (s Source) origin() *Source {
+	s.Skipped = s.Skipped || s.ID.Of == ""
+	return &s
+}
+
 // MessageTyper is implemented by messages whose name in a trace differs from their Go type.
 type MessageTyper interface{ MessageType() string }

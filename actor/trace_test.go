@@ -295,9 +295,9 @@ func TestTraceRecordsDropsAndPanics(t *testing.T) {
 		}, actor.Capacity(1), actor.WhenFull(actor.Reject))
 		from := actor.Spawn(sys, "from", func(*actor.Context[int]) actor.Actor[int] {
 			return actor.Func[int](func(c *actor.Context[int], _ int) {
-				full.SendBy(c, poison)
-				full.SendBy(c, 2)
-				full.SendBy(c, 3)
+				full.Send(poison)
+				full.Send(2)
+				full.Send(3)
 				close(sent)
 			})
 		})
@@ -414,7 +414,7 @@ func TestTraceIDsAreUniqueAcrossActors(t *testing.T) {
 			return actor.Func[int](func(c *actor.Context[int], n int) {
 				for to := range refs {
 					if n > 0 {
-						refs[to].SendBy(c, n-1)
+						refs[to].Send(n - 1)
 					}
 				}
 			})
@@ -530,5 +530,41 @@ func TestTraceNamesSenderInStoppedAfterStall(t *testing.T) {
 	}
 	if want := []string{"speaker", "speaker", "speaker"}; !slices.Equal(senders, want) {
 		t.Errorf("the senders are %q, want %q", senders, want)
+	}
+}
+
+// The zero Source, passed by value, means a message that is not traced.
+func TestSendFromTakesASourceByValue(t *testing.T) {
+	tracer := newTraceLog()
+	simulator := actor.NewSimulator(1)
+	sys := actor.NewSystem("n1", simulator, actor.WithTracing(actor.TraceTo(tracer, 1)))
+	to := actor.Spawn(sys, "set", func(*actor.Context[int]) actor.Actor[int] {
+		return actor.Func[int](func(*actor.Context[int], int) {})
+	})
+
+	id := actor.MessageID{Of: "c1/", N: 7}
+	to.SendFrom(1, actor.Source{ID: id})
+	to.SendFrom(1, actor.Source{})
+	simulator.Run(time.Second)
+
+	if got := only(t, of(tracer.all(), actor.RecordReceive, "set")).ID; got != id {
+		t.Errorf("the record has the ID %v, want %v", got, id)
+	}
+}
+
+func TestUntracedFactDoesNotAllocate(t *testing.T) {
+	simulator := actor.NewSimulator(1)
+	allocations := -1.0
+	actor.Spawn(actor.NewSystem("n1", simulator), "set", func(c *actor.Context[int]) actor.Actor[int] {
+		last := int64(7)
+		allocations = testing.AllocsPerRun(100, func() {
+			c.Trace(actor.RecordState, actor.Fact{About: actor.FactAcked, Peer: c.Path(), Last: last})
+		})
+		return actor.Func[int](func(*actor.Context[int], int) {})
+	})
+
+	simulator.Run(time.Second)
+	if allocations != 0 {
+		t.Errorf("tracing a fact takes %v allocations, want 0", allocations)
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"eddy/actor/internal/active"
-	"eddy/actor/internal/fact"
 	"eddy/actor/internal/hosting"
 	"eddy/actor/internal/kernel"
 	"eddy/actor/internal/method"
@@ -433,11 +432,7 @@ func (tr *tracer) trace(kind RecordKind, what any) {
 		r.Fact = Fact{About: what.About, Peer: what.Peer, First: what.First, Last: what.Last}
 		r.Count = what.InFlight
 	case string:
-		if known, ok := fact.Parse(what); ok {
-			r.Fact = Fact(known)
-		} else {
-			r.Text = what
-		}
+		r.Text = what
 	default:
 		panic(fmt.Sprint("actor: Context.Trace takes a Fact or a string, not ", reflect.TypeOf(what)))
 	}

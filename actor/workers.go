@@ -200,7 +200,7 @@ func (w *workerPool) dispatch() {
 		// The job counts as queued only if it was still waiting for its turn when its context was cancelled.
 		next := &w.queue[0]
 		next.wasQueued = next.wasQueued && w.owner.System().IsStopping()
-		worker.SendBy(s, *next)
+		worker.sendBy(s, *next)
 		w.queue[0] = job{}
 		w.queue = w.queue[1:]
 	}

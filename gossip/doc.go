@@ -46,8 +46,8 @@
 //	internal/star/link.go          the actor gossip/link/n7
 //	internal/star/retry.go         what a link does about a lost message; detector.go has its states
 //
-// The timing of the batches is in windows.go for the hub, and in pacer.go for a leaf. The package gossip/paced is not
-// what runs here: it offers the same protocol to programs without actors.
+// The timing of the batches is in windows.go for the hub, and in pacer.go for a leaf. The transcripts in
+// internal/star/testdata/cluster show the protocol at work.
 //
 // # Storage, recovery and other strategies
 //

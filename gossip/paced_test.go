@@ -12,7 +12,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
-	"eddy/gossip/paced"
+	"eddy/gossip/internal/star"
 	"eddy/internal/test/testscale"
 )
 
@@ -36,7 +36,7 @@ type starCluster struct {
 type sentPaced struct {
 	at       time.Duration
 	from, to int
-	body     paced.Body // empty with other strategies, except for the values
+	body     star.Body // empty with other strategies, except for the values
 	bytes    int
 }
 
@@ -113,7 +113,7 @@ func (k *starCluster) carry(t *testing.T, from int, l node.Line) {
 	var m struct {
 		Body struct {
 			Messages []int `json:"messages"`
-			paced.Body
+			star.Body
 			Values []json.RawMessage `json:"values"`
 		} `json:"body"`
 	}

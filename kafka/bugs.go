@@ -24,6 +24,5 @@ func (b Bug) replicated() replicated.Bugs {
 		AckOneForAll:      b == AckOneForAll,
 		ForwardedTwice:    b == ForwardedTwice,
 		PromiseInTransfer: b == PromiseInTransfer,
-		MissedInTransfer:  b == MissedInTransfer,
 	}
 }

@@ -149,7 +149,7 @@ func TestClusterContinuesWithTheDatabasesOfTheFirstRelease(t *testing.T) {
 	c.expect("n0", read(`"k1"`), `[1,{"a":2}]`)
 	c.expect("n1", read(`"k30"`), `30`)
 	c.expect("n1", read(`"last"`), `"after"`)
-	c.expect("n0", `"type":"add_node","node":"n2"`, "add_node_ok")
+	c.expect("n0", `"type":"add_member","node":"n2"`, "add_member_ok")
 	for i := range 40 {
 		c.expect("n1", write(`"new"`, fmt.Sprint(i)), "write_ok")
 	}

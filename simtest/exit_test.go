@@ -23,10 +23,8 @@ func exiting(n *node.Node) error {
 	return echo.Service(n)
 }
 
-func TestFindsAcceptsBothSpellingsOfAnExit(t *testing.T) {
-	for _, failure := range []string{"a node exited", "a node broke the protocol: exit"} {
-		Finds(t, Cluster{Service: exiting, Workload: workload.New(), Nodes: 1, Seeds: 1}, failure)
-	}
+func TestFindsAnExit(t *testing.T) {
+	Finds(t, Cluster{Service: exiting, Workload: workload.New(), Nodes: 1, Seeds: 1}, "a node exited")
 }
 
 func TestErrorBeforeOSExitIsShown(t *testing.T) {

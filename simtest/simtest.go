@@ -438,10 +438,6 @@ func Finds(t testing.TB, c Cluster, failure string) {
 		t.Fatal(err)
 	}
 
-	if failure == "a node broke the protocol: exit" { // Earlier releases spelled it this way.
-		failure = "a node exited"
-	}
-
 	others := map[string]int{}
 	for i := range uint64(cmp.Or(c.Seeds, defaultSeeds)) {
 		seed := firstSeed + c.SeedOffset + i

@@ -76,7 +76,7 @@
 //  4. The listings of eddy trace are in testbench/explain/timeline. Add the field to Step in follow.go, print it in
 //     timeline.go, and decide in fold.go and screen.go what becomes of it when similar rows are merged.
 //  5. For SQL, add a column to rows.go and schema.sql in cli/internal/tables.
-//  6. Describe it in docs/log-formats.md and docs/lnav.json, and list its names in internal/test/released/next.txt.
+//  6. Describe it in docs/log-formats.md and docs/lnav.json.
 //
 // # Exports
 //

@@ -35,9 +35,6 @@ type Config struct {
 	Overflow   node.Overflow   // overflow policy of a full mailbox
 	Journal    journal.Options // only Dir, SyncLatency and Bug are used
 	Bug        Bug             // enables a deliberate bug, to verify that tests detect it
-
-	// Deprecated: Set Bug to [SkipRetries].
-	SkipRetries bool
 }
 
 func (c Config) link() link.Config {
@@ -136,7 +133,6 @@ func (c *Config) Settings() setting.List {
 
 // filled returns c with its defaults filled in, and an error if it is invalid.
 func (c Config) filled() (Config, error) {
-	c.Bug = c.bug()
 	err := c.Settings().Complete(func() error {
 		for _, s := range c.Settings()[1:4] { // interval, ack-delay and retry
 			if c.Strategy == Local && !s.IsZero() {

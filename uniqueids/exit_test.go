@@ -25,7 +25,7 @@ func TestExitServesABurstOfSnowflakesIfNoClientIsWaiting(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(time.UnixMilli(epoch))) // The virtual clock begins before the epoch.
 		o := node.Options{In: &in, Out: &out, Log: zap.NewNop(), ClientTimeout: -1}
-		if err := node.Run(Service(Snowflake), o); err != nil {
+		if err := node.Run(Service(Config{Strategy: Snowflake}), o); err != nil {
 			t.Errorf("Run returned %v, want no error", err)
 		}
 		time.Sleep(time.Second) // The node's timers may still be pending.

@@ -109,9 +109,8 @@ func (c Config) Check() error {
 	})
 }
 
-// Service returns the service for Maelstrom's unique-ids workload. Passing a Strategy is the same as passing a Config
-// in which only the strategy is set.
-func Service[C Config | Strategy](c C) node.Service { return configOf(c).serve }
+// Service returns the service for Maelstrom's unique-ids workload.
+func Service(c Config) node.Service { return c.serve }
 
 func (c Config) serve(n *node.Node) error {
 	if err := c.Check(); err != nil {

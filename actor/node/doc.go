@@ -209,7 +209,6 @@
 //	roster.go        the list of nodes
 //	log.go           the node's logger; trace.go traces it, and stamp.go stamps the lines of log and slog
 //	instrument.go    metrics, and the same tools for a program that does not call Run
-//	deprecated.go    old names that released programs use
 //
 // # Terms
 //

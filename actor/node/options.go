@@ -58,9 +58,6 @@ type Options struct {
 	// Stopped is called at the end of an orderly stop, with a text that says whether any data remains only on this
 	// node. If it is nil, the node logs that text as its last line, whatever the level of the log.
 	Stopped func(text string)
-
-	// Deprecated: Use Reader.
-	Roster *Roster
 }
 
 // withDefaults returns the options with defaults in place of zero values, and a function that closes the default log.
@@ -91,9 +88,6 @@ func (o Options) withDefaults() (Options, func()) {
 		o.Log = logcore.WithInfo(o.Log)
 	}
 
-	if o.Reader == nil {
-		o.Reader = o.Roster
-	}
 	if o.Reader == nil {
 		o.Reader = &Reader{}
 	} else {

@@ -31,11 +31,7 @@ func Kafka() service.Service {
 	}
 }
 
-// acceptedKafkaBugs lists the values that --bug accepts. In addition to kafkaBugs, it has one value that is kept for
-// compatibility and that eddy hunt does not look for.
-var acceptedKafkaBugs = append(slices.Clip(kafkaBugs), service.Bug{Name: string(kafka.MissedInTransfer)})
-
-var kafkaFlags = flagsOf(kafkaConfig.service, acceptedKafkaBugs, func(c *kafkaConfig) []*string {
+var kafkaFlags = flagsOf(kafkaConfig.service, kafkaBugs, func(c *kafkaConfig) []*string {
 	return []*string{(*string)(&c.base.Bug), (*string)(&c.base.Journal.Bug)}
 })
 

@@ -7,17 +7,6 @@ import (
 	"github.com/spf13/pflag"
 )
 
-func TestKafkaAcceptsABugThatIsNoLongerHunted(t *testing.T) {
-	flags := pflag.NewFlagSet("kafka", pflag.ContinueOnError)
-	build := kafkaFlags(flags)
-	if err := flags.Parse([]string{"--bug", "missed-in-transfer"}); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := build(); err != nil {
-		t.Error(err)
-	}
-}
-
 func TestKafkaRejectsTheFlagsOfOtherStrategies(t *testing.T) {
 	for line, want := range map[string]string{
 		"--strategy raft --data d --retention 5 --poll-count 1 --refresh 1s --members n0,n1 --read lease": "",

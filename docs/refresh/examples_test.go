@@ -38,7 +38,7 @@ func TestEveryFunctionThatServicesCallHasAnExample(t *testing.T) {
 	}
 }
 
-// functionsOf returns the exported functions of a package that are neither methods nor deprecated, and its examples.
+// functionsOf returns the exported functions of a package that are not methods, and its examples.
 func functionsOf(t *testing.T, dir string) (exported, examples map[string]bool) {
 	t.Helper()
 	exported, examples = map[string]bool{}, map[string]bool{}
@@ -47,9 +47,6 @@ func functionsOf(t *testing.T, dir string) (exported, examples map[string]bool) 
 		t.Fatalf("%s: no Go files, %v", dir, err)
 	}
 	for _, name := range names {
-		if filepath.Base(name) == "deprecated.go" {
-			continue
-		}
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
 		if err != nil {
 			t.Fatal(err)

@@ -1,7 +1,6 @@
 package serial
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -30,10 +29,6 @@ type Config struct {
 	Pause       time.Duration
 	ChunkBytes  int
 	CacheChunks int
-	// ShelfChunks is the former name of CacheChunks.
-	//
-	// Deprecated: use CacheChunks.
-	ShelfChunks int
 
 	// Bug enables a deliberate bug, to verify that tests detect it.
 	Bug Bug
@@ -90,14 +85,12 @@ func (c *Config) chunkSettings() setting.List {
 }
 
 func (c Config) filled() Config {
-	c.CacheChunks = cmp.Or(c.CacheChunks, c.ShelfChunks)
 	c.Settings().Fill()
 	return c
 }
 
 // Check returns an error that names any invalid fields.
 func (c Config) Check() error {
-	c.CacheChunks = cmp.Or(c.CacheChunks, c.ShelfChunks)
 	return c.Settings().Complete(func() error { return c.Raft.Check() })
 }
 

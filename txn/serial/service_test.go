@@ -226,7 +226,6 @@ func TestStrategyThatMakesNoSenseIsRefused(t *testing.T) {
 		{Config{ChunkBytes: -1}, "chunk-bytes -1"},
 		{Config{CacheChunks: 1}, "cache-chunks 1"},
 		{Config{Raft: kv.Config{Read: "dirty"}}, "read dirty"},
-		{Config{ShelfChunks: 1}, "cache-chunks 1"},
 	} {
 		if err := c.config.Check(); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%+v: got the error %v, want one that contains %q", c.config, err, c.want)

@@ -45,7 +45,7 @@ func (s *spec) staysDown() bool { return s.firstBackoff == forever }
 type itemKind string
 
 const (
-	send    itemKind = "send"    // Send, SendBy, SendWait or SendFrom; also Forward or TryForward without a Reply
+	send    itemKind = "send"    // Send, SendWait or SendFrom; also Forward or TryForward without a Reply
 	hop     itemKind = "hop"     // Forward or TryForward with a Reply
 	await   itemKind = "await"   // Ref.Await
 	ask     itemKind = "ask"     // Ask, AskFor or AskBy

@@ -377,8 +377,6 @@ func (d *doer) send(to peer, minDepth int) {
 		delivery = to.ref.SendWait(msg)
 	case waits:
 		delivery = to.ref.SendFrom(msg, &actor.Source{ID: actor.MessageID{Of: "outside", N: 1}})
-	case d.member != nil && how == 0:
-		delivery = to.ref.SendBy(d.member.c, msg)
 	default:
 		delivery = to.ref.Send(msg)
 	}

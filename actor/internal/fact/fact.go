@@ -1,4 +1,4 @@
-// Package fact turns the text in state records into fields.
+// Package fact derives further fields of a log line from the value of a fact.
 package fact
 
 import (
@@ -6,46 +6,6 @@ import (
 	"strconv"
 	"strings"
 )
-
-// Fact has the fields of actor.Fact.
-type Fact struct {
-	About       string
-	Peer        string
-	First, Last int64
-	Value       string
-}
-
-// Parse returns the fact in a text such as "+value 42" or "sent n7 29..31", as programs for earlier releases write it.
-func Parse(text string) (Fact, bool) {
-	about, rest, _ := strings.Cut(text, " ")
-	if about == "+value" {
-		return Fact{About: "learned", Value: rest}, true
-	}
-
-	peer, items, _ := strings.Cut(rest, " ")
-	f := Fact{About: about, Peer: peer}
-	switch about {
-	case "sent":
-		first, last, ranges := strings.Cut(items, "..")
-		if !ranges {
-			first = "0"
-			last = items
-		}
-		return f, number(first, &f.First) && number(last, &f.Last)
-	case "acked", "has":
-		last, found := strings.CutPrefix(items, "up to ")
-		return f, found && number(last, &f.Last)
-	case "forgot":
-		return f, peer != "" && items == ""
-	}
-	return f, false
-}
-
-func number(text string, to *int64) bool {
-	n, err := strconv.ParseInt(text, 10, 64)
-	*to = n
-	return err == nil
-}
 
 // maxNumberBytes is the length of the longest value that is also written as a number.
 const maxNumberBytes = 100
@@ -67,6 +27,6 @@ func Position(about, value string) (key string, offset int64, ok bool) {
 	}
 
 	space := strings.LastIndexByte(value, ' ')
-	ok = space >= 0 && number(value[space+1:], &offset)
-	return value[:max(space, 0)], offset, ok
+	offset, err := strconv.ParseInt(value[space+1:], 10, 64)
+	return value[:max(space, 0)], offset, space >= 0 && err == nil
 }

@@ -105,8 +105,6 @@ func (a *archive) Receive(c *actor.Context[archiveMessage], m archiveMessage) {
 		m.Reply(struct {
 			All []int `json:"all"`
 		}{m.all})
-	case journal.Written:
-		a.Written(c, m)
 	}
 }
 
@@ -184,9 +182,9 @@ func archives(o journal.Options, snaps bool) node.Service {
 	o.Holds = "lists"
 	return func(n *node.Node) error {
 		a := &archive{at: map[int]journal.Position{}, snaps: snaps}
-		j, err := journal.Replay(n, o, func(at journal.Position, record []byte) error {
+		j, err := journal.Load[archiveMessage](n, o, func(at journal.Position, record []byte) error {
 			return a.learn(at, record)
-		}, func(w journal.Written) archiveMessage { return w })
+		})
 		if err != nil {
 			return err
 		}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -37,12 +36,12 @@ func list(o journal.Options) node.Service {
 
 	return func(n *node.Node) error {
 		var all []int
-		j, err := journal.Replay(n, o, func(_ journal.Position, record []byte) error {
+		j, err := journal.Load[message](n, o, func(_ journal.Position, record []byte) error {
 			var some []int
 			err := json.Unmarshal(record, &some)
 			all = append(all, some...)
 			return err
-		}, func(w journal.Written) message { return w })
+		})
 		if err != nil {
 			return err
 		}
@@ -69,8 +68,6 @@ func list(o journal.Options) node.Service {
 					m.Reply(struct {
 						All []int `json:"all"`
 					}{all})
-				case journal.Written:
-					j.Written(c, m)
 				}
 			})
 		}, actor.Restarts(0, 0))
@@ -392,59 +389,5 @@ func TestSnapshotsBoundJournalSize(t *testing.T) {
 	}
 	if longest > 1000 {
 		t.Errorf("the journal had %d bytes more than %d for each record, want at most 1000", longest, bytesPerRecord)
-	}
-}
-
-// Programs for earlier releases use CompactBy and OpenSegments.
-func TestCompactedJournalKeepsItsRecords(t *testing.T) {
-	type message any
-	service := func(n *node.Node) error {
-		o := journal.Options{Dir: "simulated", Holds: "sums", SnapshotBytes: 300}
-		j, records, err := journal.Open(n, o, func(w journal.Written) message { return w })
-		if err != nil {
-			return err
-		}
-
-		sum := func(records [][]byte) (sum int) {
-			for _, r := range records {
-				one, _ := strconv.Atoi(string(r))
-				sum += one
-			}
-			return sum
-		}
-		total := sum(records)
-		j.CompactBy(func(records [][]byte) [][]byte {
-			return [][]byte{strconv.AppendInt(nil, int64(sum(records)), 10)}
-		})
-
-		to := actor.Spawn(n, "sum", func(*actor.Context[message]) actor.Actor[message] {
-			return actor.Func[message](func(c *actor.Context[message], m message) {
-				switch m := m.(type) {
-				case node.Request[node.None, struct{ Sum int }]:
-					j.Append(c, []byte("1"), func(error) {
-						total++
-						m.Reply(struct{ Sum int }{total})
-					})
-				case journal.Written:
-					j.Written(c, m)
-				}
-			})
-		}, actor.Restarts(0, 0))
-		node.Handle(n, "add", to, func(m node.Request[node.None, struct{ Sum int }]) message { return m })
-		return nil
-	}
-
-	l := nodetest.New(t, 1, service, 1)
-	for i := range 200 {
-		if sum := l.Must("n0", `"type":"add"`).Int("Sum"); sum != int64(i+1) {
-			t.Fatalf("the sum is %d, want %d", sum, i+1)
-		}
-		if i%50 == 0 {
-			l.Restart("n0")
-		}
-	}
-
-	if size := l.Disks["n0"].Size(); size > 1500 {
-		t.Errorf("the journal has %d bytes, want at most 1500", size)
 	}
 }

@@ -158,12 +158,12 @@ func TestOwnerOfNilJournalRestarts(t *testing.T) {
 }
 
 func TestOtherActorsStillRestart(t *testing.T) {
-	for _, hasOldOption := range []bool{false, true} {
+	for _, hasOption := range []bool{false, true} {
 		var twin actor.Ref[task]
 		f := newFamily(t, 1, "simulated", func(f *family, n *node.Node) {
 			f.relative = spawnRelative(n, nil)
 			twin = actor.Spawn(n, "twin", newTaskRunner)
-			if hasOldOption {
+			if hasOption {
 				f.spawnOwner(n, f.journal.Restarts())
 			} else {
 				f.spawnOwner(n)
@@ -171,14 +171,14 @@ func TestOtherActorsStillRestart(t *testing.T) {
 		})
 
 		f.panicInRelative()
-		if !hasOldOption { // Only the first append shows that the twin is not the owner.
+		if !hasOption { // Only the first append shows that the twin is not the owner.
 			f.owner.Send(f.append)
 		}
 		f.Run(time.Second)
 		twin.Send(func(*actor.Context[task]) { panic("injected") })
 		f.Run(time.Minute)
 		if err := f.Nodes["n0"].Err(); err != nil {
-			t.Errorf("with Restarts: %v: the node failed with %v", hasOldOption, err)
+			t.Errorf("with Restarts: %v: the node failed with %v", hasOption, err)
 		}
 	}
 }

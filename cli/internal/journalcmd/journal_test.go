@@ -172,8 +172,8 @@ func TestSegmentsArePrintedAsOneJournal(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	segments := func(n *node.Node) error {
-		_, err := journal.Replay(n, journal.Options{Dir: dir, Holds: "numbers", Format: 1},
-			func(journal.Position, []byte) error { return nil }, func(w journal.Written) journal.Written { return w })
+		_, err := journal.Load[int](n, journal.Options{Dir: dir, Holds: "numbers", Format: 1},
+			func(journal.Position, []byte) error { return nil })
 		return err
 	}
 	serveLines(t, segments)

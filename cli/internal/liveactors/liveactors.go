@@ -83,16 +83,10 @@ func addBusyShares(out *testbench.Outcome, run *trace.Run) {
 }
 
 // configurable describes the actors whose nodes apply --actor. Other programs may log metrics too, with package zaplog.
-// Nodes that were built with release 97b6acb6 or earlier do not list their overrides, and are recognised by the actor
-// that writes their output.
 func configurable(run *trace.Run) (seen overrides.Seen) {
 	paths := map[string]bool{}
-	hasWriter := map[string]bool{}
 	_ = run.EachMetricsLine(func(line *trace.MetricsLine) error { // A log that cannot be read has no metrics.
-		if slices.ContainsFunc(line.Actors, func(m actor.Metrics) bool { return m.Path == trace.Stdout }) {
-			hasWriter[line.Node] = true
-		}
-		if len(line.Overrides) > 0 || hasWriter[line.Node] {
+		if len(line.Overrides) > 0 {
 			seen.AddDefaults(line.Defaults)
 			seen.Groups = slices.Compact(append(seen.Groups, line.Groups...))
 			for _, m := range line.Actors {

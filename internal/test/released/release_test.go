@@ -13,10 +13,7 @@ import (
 )
 
 // release is a line of commits.txt.
-type release struct {
-	commit   string
-	packages []string // that programs of its users may import
-}
+type release struct{ commit string }
 
 // releases returns all releases, oldest first.
 func releases(t *testing.T) (all []release) {
@@ -28,7 +25,7 @@ func releases(t *testing.T) (all []release) {
 	}
 	for line := range strings.Lines(string(text)) {
 		if words := strings.Fields(line); len(words) > 0 && words[0] != "#" {
-			all = append(all, release{words[0], words[1:]})
+			all = append(all, release{words[0]})
 		}
 	}
 	if len(all) == 0 {

@@ -55,7 +55,6 @@ func TestJournalsOfEveryReleaseOpen(t *testing.T) {
 
 // Runs and comparisons that any release stored can be checked, traced and repeated.
 func TestFilesOfEveryReleaseOpen(t *testing.T) {
-	excepted := readList(t, "gone.txt")
 	for _, r := range releases(t) {
 		t.Run(r.commit, func(t *testing.T) {
 			t.Parallel()
@@ -82,8 +81,10 @@ func TestFilesOfEveryReleaseOpen(t *testing.T) {
 				{"trace " + files + " --html trace.html", ""},
 				{"bench --replay " + absolute(t, filepath.Join("testdata", r.commit, "sweep.csv")) + " --quiet", "200ms"},
 			} {
-				exception := r.commit + " eddy " + strings.ReplaceAll(open.command, files+" ", "")
-				if said := run(t, dir, today(t), strings.Fields(open.command)...); !strings.Contains(said, open.want) && !excepted[exception] {
+				said := run(t, dir, today(t), strings.Fields(open.command)...)
+				// The trace of the first release is the only one in which a value cannot be followed to every node.
+				isUnrecorded := r.commit == "c4817e2" && strings.HasSuffix(open.command, "--follow 0")
+				if !strings.Contains(said, open.want) && !isUnrecorded {
 					t.Errorf("eddy %s does not say %q:\n%s", open.command, open.want, said)
 				}
 			}

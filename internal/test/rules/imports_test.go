@@ -64,7 +64,7 @@ func TestPackagesImportOnlyLowerLayers(t *testing.T) {
 			t.Errorf("%s imports %s, which only remote may", path, name)
 		}
 		imported, own := strings.CutPrefix(name, modpath.Module+"/")
-		if !own || from < 0 || pathpkg.Base(path) == "deprecated.go" { // Deprecated names may forward upward.
+		if !own || from < 0 {
 			return
 		}
 		to := layer(imported)

@@ -8,7 +8,7 @@ import (
 
 // Bugs selects deliberate bugs. The constants of the same names in package kafka describe them.
 type Bugs struct {
-	CommitGoesBack, ClosedTooEarly, EagerStart, AckOneForAll, ForwardedTwice, PromiseInTransfer, MissedInTransfer bool
+	CommitGoesBack, ClosedTooEarly, EagerStart, AckOneForAll, ForwardedTwice, PromiseInTransfer bool
 }
 
 // forwardAgainAfterFailure returns the reply function for the bug ForwardedTwice. It repeats the message, because a

@@ -316,9 +316,6 @@ func (r *replication) sendPart(peer int, read transferPart, start int64, entries
 	}
 
 	t.reading = false
-	if r.bugs.MissedInTransfer {
-		t.missed = 0
-	}
 	t.advance(entries)
 }
 

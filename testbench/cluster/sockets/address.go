@@ -6,12 +6,7 @@ import (
 )
 
 // Address is the IP address and the port of a socket.
-type Address struct {
-	netip.AddrPort
-
-	// Deprecated: Path is always empty, because Unix sockets are simulated inside the program.
-	Path string
-}
+type Address struct{ netip.AddrPort }
 
 // parseAddress reads an address from an operation, and returns the remaining
 // bytes. An address is encoded as a 16-byte IPv6 address (IPv4-mapped for

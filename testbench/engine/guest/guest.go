@@ -92,8 +92,7 @@ type Guest struct {
 	ended   bool
 	ahead   time.Duration // clock skew set by SetClock
 
-	spinning int // see Spinning
-	retries  retries
+	retries retries
 
 	printed    [][]byte // lines printed during the current step
 	output     network.Output
@@ -223,24 +222,6 @@ func (g *Guest) Computed(position string, statements int) {
 	if bench, ok := g.bench.(interface{ Computed(string, int) }); ok {
 		bench.Computed(position, statements)
 	}
-}
-
-// Spinning records for how many steps the program has been spinning, and returns the total of all running nodes. It
-// returns 0 if the program is not spinning.
-//
-// Deprecated: The limit on a loop does not depend on other nodes.
-func (g *Guest) Spinning(steps int) (total int) {
-	g.spinning = steps
-	if steps == 0 {
-		return 0
-	}
-
-	for _, other := range g.cluster.guests {
-		if !other.killed && !other.ended {
-			total += other.spinning
-		}
-	}
-	return total
 }
 
 // MaxWork returns the factor by which the limits on a program's work are multiplied. It is at least 1.

@@ -92,16 +92,6 @@ func TestAWriteOverWhatItsNodeHadNotReadLosesAnUpdate(t *testing.T) {
 	}
 }
 
-func TestTheWriteThatAddsMoreThanWasAskedForIsFound(t *testing.T) {
-	twice, err := stores.Excess(requested(t, "n0 add=2", "n0 cas=0>2 cas_ok", "n1 add=3", "n1 cas=2>8 cas_ok"))
-	if want := `n1 changed key "x" of lin-kv from 2 to 8 at 0.005 s, although clients had added only 5 in total by then`; err != nil || twice != want {
-		t.Errorf("got %q, %v, want %q", twice, err, want)
-	}
-	if right, err := stores.Excess(requested(t, "n0 add=2", "n1 add=3", "n0 write=2 write_ok", "n1 cas=2>5 cas_ok")); err != nil || right != "" {
-		t.Errorf("got %q, %v, want no excess", right, err)
-	}
-}
-
 func TestAnAddThatTheStoreRefusedAndNobodyRepeatedIsNamed(t *testing.T) {
 	rejected := []string{"n0 add=2", "n1 add=3", "n0 added", "n1 added", "n1 cas=0>3 cas_ok", "n0 cas=0>2 error"}
 	text, err := stores.Dropped(requested(t, rejected...))

@@ -43,11 +43,7 @@ type Row struct {
 	Command      string   `json:"command,omitempty"`       // reproduces the run with its full report
 	ChangedFlags []string `json:"changed-flags,omitempty"` // see [report.Meta]
 
-	// Line is the formatted table row, followed by its cause, findings, warnings and command.
-	//
-	// Deprecated: Use [Table.Format].
-	Line   string `json:"-"`
-	Status int    `json:"-"`
+	Status int `json:"-"`
 
 	cells    []cells
 	findings []Finding // the source of Findings, FindingCommand and Evidence
@@ -126,7 +122,6 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 
 	row.cause = oneLine(cause)
 	row.dir = o.Meta.Dir
-	row.Line = standard().Format(&row)
 	return row
 }
 
@@ -197,14 +192,7 @@ var metricsShown = []report.Target{
 	},
 }
 
-// oldKeys maps JSON keys to the names that an earlier release used for them.
-// --json reports both.
-var oldKeys = map[string]string{"server-messages-per-op": "server-messages-an-op"}
-
 func setMetric(metrics map[string]float64, t report.Target, value float64) {
 	key := strings.ReplaceAll(strings.TrimSpace(t.Name+" "+t.Unit), " ", "-")
 	metrics[key] = value
-	if old := oldKeys[key]; old != "" {
-		metrics[old] = value
-	}
 }

@@ -23,7 +23,7 @@ func TestEveryRowShowsTheWarningsOfItsRun(t *testing.T) {
 		target := report.Target{Name: "latency", Below: 2, Measure: func(checker.Results) (float64, bool) { return c.latency, true }}
 		out := testbench.Outcome{Results: checker.Results{Valid: c.verdict}, Meta: report.Meta{Warnings: []string{warning}}}
 		row := Of(workload.Challenge{Number: "1", Targets: []report.Target{target}}, "echo", &out)
-		if !strings.Contains(row.Line, warning) || !slices.Contains(row.Warnings, warning) {
+		if !strings.Contains(formatted(row), warning) || !slices.Contains(row.Warnings, warning) {
 			t.Errorf("%+v: the row is %+v", c, row)
 		}
 	}
@@ -36,8 +36,8 @@ func TestFailedRowShowsAWithheldVariableButNoUntestedFault(t *testing.T) {
 	}
 
 	row := Of(workload.Challenge{Number: "1"}, "echo", &out)
-	if strings.Count(row.Line, "$INTERVAL") != 1 || strings.Contains(row.Line, "partition") {
-		t.Errorf("the row is\n%s", row.Line)
+	if strings.Count(formatted(row), "$INTERVAL") != 1 || strings.Contains(formatted(row), "partition") {
+		t.Errorf("the row is\n%s", formatted(row))
 	}
 }
 
@@ -47,7 +47,7 @@ func TestRowShowsTheFindingsOfItsRun(t *testing.T) {
 		"7 is missing. Maelstrom does not check this.": {Valid: checker.Valid, StrictFindings: []string{"7 is missing"}},
 	} {
 		row := Of(workload.Challenge{Number: "1"}, "echo", &testbench.Outcome{Results: results})
-		if !strings.HasSuffix(row.Line, "\n  finding: "+want) || !slices.Equal(row.Findings, []string{want}) {
+		if !strings.HasSuffix(formatted(row), "\n  finding: "+want) || !slices.Equal(row.Findings, []string{want}) {
 			t.Errorf("the row is %+v", row)
 		}
 	}
@@ -63,7 +63,7 @@ func TestMetRowShowsWrongReplies(t *testing.T) {
 	row := Of(workload.Challenge{Number: "3a"}, "broadcast", &out)
 	lines := strings.Split(unwrapped(row), "\n  ")
 	if len(lines) != 4 || row.Status != 0 || lines[1] != "replies: "+replies || lines[2] != "warning: n1 sent a malformed reply." || len(row.Warnings) != 2 {
-		t.Errorf("the row is\n%s", row.Line)
+		t.Errorf("the row is\n%s", formatted(row))
 	}
 }
 
@@ -79,7 +79,7 @@ func TestRowShowsEqualFindingsOnce(t *testing.T) {
 	row := Of(workload.Challenge{Number: "1"}, "echo", &out)
 	want := []string{"cause: " + out.Meta.Cause, "finding: " + row.Findings[0] + " (and 1 more like it)", "finding: " + row.Findings[2]}
 	if !slices.Equal(strings.Split(unwrapped(row), "\n  ")[1:], want) || len(row.Findings) != 4 {
-		t.Errorf("the row is\n%s", row.Line)
+		t.Errorf("the row is\n%s", formatted(row))
 	}
 }
 
@@ -93,7 +93,7 @@ func TestCauseOfAMissedTargetIsShownOnlyIfItAddsToTheRow(t *testing.T) {
 	}}
 	slow := report.Target{Name: "latency", Below: 2, Measure: func(checker.Results) (float64, bool) { return 3, true }}
 	row := Of(workload.Challenge{Number: "3d", Targets: []report.Target{slow}}, "broadcast", &out)
-	if !strings.HasSuffix(row.Line, "valid, but missed\n  reproduce: eddy sim") || row.Cause != "latency is 3, not below 2." {
+	if !strings.HasSuffix(formatted(row), "valid, but missed\n  reproduce: eddy sim") || row.Cause != "latency is 3, not below 2." {
 		t.Errorf("the row is %+v", row)
 	}
 	out.Meta.Errors = []string{replies}
@@ -112,7 +112,7 @@ func TestCauseOfACompileErrorOmitsThePackage(t *testing.T) {
 }
 
 // unwrapped returns the lines of a row, with each note on one line.
-func unwrapped(r Row) string { return strings.ReplaceAll(r.Line, "\n    ", " ") }
+func unwrapped(r Row) string { return strings.ReplaceAll(formatted(r), "\n    ", " ") }
 
 // fixed returns a target whose metric has the given value.
 func fixed(name string, value, below float64) report.Target {
@@ -182,7 +182,7 @@ func TestEveryFindingIsInTheTextTheKeysAndTheSummary(t *testing.T) {
 	row.Add("slow", "It retries.", "sim --latency 150")
 	if len(row.Findings) != 4 || row.Findings[3] != "It races." || row.FindingCommand != "sim --seed 9" ||
 		!slices.Equal(row.Evidence, []string{"sim --strict", "sim --latency 150"}) ||
-		!strings.HasSuffix(oneLine(row.Line), "finding: It retries. reproduce: sim --latency 150 finding: It races. reproduce: sim --seed 9") {
+		!strings.HasSuffix(oneLine(formatted(row)), "finding: It retries. reproduce: sim --latency 150 finding: It races. reproduce: sim --seed 9") {
 		t.Errorf("the row is %+v", row)
 	}
 	if got := Summary([]Row{row}, 1); !strings.HasSuffix(got, "targets; findings that Maelstrom does not check: 3d; slow: 3d; a further seed fails: 3d") {
@@ -222,7 +222,7 @@ func TestASimulatedRowWarnsOnceOfANarrowLatency(t *testing.T) {
 
 	row := Of(c, "broadcast", &out)
 	if n := strings.Count(unwrapped(row), "narrow: the simulated max latency (590 of 600 ms)"); n != 1 {
-		t.Errorf("got %d warnings, want 1:\n%s", n, row.Line)
+		t.Errorf("got %d warnings, want 1:\n%s", n, formatted(row))
 	}
 	if !row.Met || row.Status != 0 {
 		t.Errorf("got met %t and status %d, want true and 0", row.Met, row.Status)
@@ -245,3 +245,6 @@ func TestRowOfARunThatStoppedEarlyHasNoMetrics(t *testing.T) {
 		t.Errorf("the row has the metrics %v, and misses %d targets", row.Measured, len(row.missed))
 	}
 }
+
+// formatted returns a row as it appears in a table that fits all of Eddy's challenges.
+func formatted(r Row) string { return (&Table{widths: [...]int{11, 15, 30, 11}}).Format(&r) }

@@ -41,20 +41,16 @@ func findingsOf(o *testbench.Outcome) (all []Finding) {
 // the challenge, such as "not deterministic".
 func (r *Row) Add(kind, text, command string) {
 	r.add(Finding{kind, text, command})
-	r.Line = standard().Format(r)
 }
 
 // AddFurther adds the result of the runs with further seeds: a finding and the command that reproduces it or, if
 // command is empty, a warning.
-func (r *Row) AddFurther(text, command string) { r.addOrWarn(ofFurtherSeed, text, command) }
-
-func (r *Row) addOrWarn(kind, text, command string) {
+func (r *Row) AddFurther(text, command string) {
 	if command != "" {
-		r.Add(kind, text, command)
+		r.Add(ofFurtherSeed, text, command)
 		return
 	}
 	r.Warnings = append(r.Warnings, text)
-	r.Line = standard().Format(r)
 }
 
 // add adds a finding to the list, and to the exported fields. Those may already have entries that the list does not,

@@ -166,7 +166,7 @@ func IsService(f *types.Signature) bool {
 var (
 	// Sends are the functions that pass an argument to another actor without copying the memory that it refers to.
 	Sends = map[string]int{
-		Actor + ".Ref.Send": 1, Actor + ".Ref.SendBy": 2, Actor + ".Ref.SendWait": 1, Actor + ".Ref.SendFrom": 1,
+		Actor + ".Ref.Send": 1, Actor + ".Ref.SendWait": 1, Actor + ".Ref.SendFrom": 1,
 		Actor + ".Ref.Forward": 1, Actor + ".Ref.TryForward": 1, Actor + ".Reply.Send": 1, Actor + ".SpawnTicker": 3,
 	}
 	// Builds are the functions that pass the result of a function argument to another actor.

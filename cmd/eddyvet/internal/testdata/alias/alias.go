@@ -45,7 +45,7 @@ func (w *wrong) Receive(c ctx, m any) {
 }
 
 func (w *wrong) sendsMap(c ctx, to ref) {
-	to.SendBy(c, update{seen: w.seen}) // want `field seen of message update refers to wrong.seen, which the actor modifies \(alias.go:\d+\), in wrong.sendsMap`
+	to.Send(update{seen: w.seen}) // want `field seen of message update refers to wrong.seen, which the actor modifies \(alias.go:\d+\), in wrong.sendsMap`
 }
 
 func (w *wrong) forwardsMap(c ctx, to ref, reply actor.Reply[int]) {

@@ -34,7 +34,7 @@ func (r *reuser) appends(c ctx) {
 	for i := range r.peers {
 		p := &r.peers[i]
 		r.a = append(r.a[:0], r.log[p.given:]...)
-		if p.link.SendBy(c, update{list: r.a}) == actor.Accepted { // want `field list of message update refers to reuser.a, which the actor modifies \(buffer.go:\d+\)`
+		if p.link.Send(update{list: r.a}) == actor.Accepted { // want `field list of message update refers to reuser.a, which the actor modifies \(buffer.go:\d+\)`
 			p.given = len(r.log)
 		}
 	}
@@ -42,7 +42,7 @@ func (r *reuser) appends(c ctx) {
 
 func (r *reuser) truncates(c ctx, to ref) {
 	r.b = append(r.b, 1)
-	if to.SendBy(c, r.b) != actor.Accepted { // want `reuser.b`
+	if to.Send(r.b) != actor.Accepted { // want `reuser.b`
 		return
 	}
 	r.b = r.b[:0]

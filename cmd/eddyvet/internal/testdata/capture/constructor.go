@@ -26,7 +26,7 @@ func (p *parent) timer(c ctx) {
 func (p *parent) others(c ctx, to actor.Ref[any]) {
 	actor.Spawn(c, "a", func(ctx) actor.Actor[any] { actor.Spawn(c, "grandchild", leaf); return nil }) // want `Context of its parent`
 	actor.Spawn(c, "b", func(ctx) actor.Actor[any] { return &parent{node: p.node.For(c)} })            // want `Context of its parent`
-	actor.Spawn(c, "c", func(ctx) actor.Actor[any] { to.SendBy(c, 1); return nil })                    // want `Context of its parent`
+	actor.Spawn(c, "c", func(ctx) actor.Actor[any] { to.Send(c.After(1, 1)); return nil })             // want `Context of its parent`
 	actor.Spawn(c, "d", func(ctx) actor.Actor[any] { helper.Arm(c); return nil })                      // want `Context of its parent, in func in parent.others -> helper.Arm at helper.go`
 	helper.Start(c, func() { c.Rand() })                                                               // want `Context of its parent`
 }
@@ -70,7 +70,7 @@ func (p *parent) correct(c ctx) {
 	siblings(c.System())
 	now, child := c.Elapsed(), &parent{}
 	actor.Spawn(c, "a", func(own ctx) actor.Actor[any] {
-		c.Self().SendBy(own, c.Path()+helper.Name(c)+c.Now().String())
+		c.Self().Send(c.Path() + helper.Name(c) + c.Now().String())
 		actor.Spawn(c.System(), "b", leaf)
 		actor.Spawn(own, "c", func(c ctx) actor.Actor[any] { c.After(now, nil); return nil })
 		helper.Arm(own)
@@ -79,7 +79,7 @@ func (p *parent) correct(c ctx) {
 		return child
 	})
 	actor.Spawn(c, "d", func(ctx) actor.Actor[any] {
-		return actor.Func[any](func(own ctx, m any) { c.Self().SendBy(own, m) })
+		return actor.Func[any](func(own ctx, m any) { c.Self().Send(m) })
 	})
 }
 

@@ -1,4 +1,4 @@
-package paced
+package star
 
 import (
 	"cmp"
@@ -11,17 +11,14 @@ import (
 	"testing"
 	"time"
 
-	"eddy/actor"
 	"eddy/actor/node/wire"
 	"eddy/gossip/set"
 )
 
-var update = flag.Bool("update", false, "write what the cluster does into testdata/*.txt")
-
-// Each file in testdata is a transcript: commands, and indented below each the messages that the nodes sent. Read them
-// to see the protocol at work. After a change of behaviour run
+// Each file in testdata/cluster is a transcript: commands, and indented below each the messages that the nodes sent.
+// Read them to see the protocol at work. After a change of behaviour run
 //
-//	go test ./gossip/paced -run Transcripts -update
+//	go test ./gossip/internal/star -run Transcripts -update
 //
 // and read the difference.
 //
@@ -33,7 +30,7 @@ var update = flag.Bool("update", false, "write what the cluster does into testda
 //	lose n1 n0      loses the next message from n1 to n0
 //	restart n1      kills n1 and starts it without its memory
 func TestPacedStarTranscripts(t *testing.T) {
-	files, err := filepath.Glob("testdata/*.txt")
+	files, err := filepath.Glob("testdata/cluster/*.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +56,7 @@ func TestPacedStarTranscripts(t *testing.T) {
 			}
 		}
 
-		if *update {
+		if flag.Lookup("update").Value.String() == "true" { // Package transcript declares the flag.
 			if err := os.WriteFile(file, []byte(c.transcript.String()), 0o644); err != nil {
 				t.Error(err)
 			}
@@ -69,14 +66,13 @@ func TestPacedStarTranscripts(t *testing.T) {
 	}
 }
 
-// cluster is a cluster of Nodes without actors.
+// cluster is a cluster of nodes without actors.
 type cluster struct {
 	transcript strings.Builder
 	now        time.Duration
-	nodes      []*Node
+	nodes      []*clusterNode
 	restarts   int64
 	timers     map[nodeTimer]time.Duration
-	acting     *Node // the node whose effects are being carried out
 	inFlight   []delivery
 	cut        []int
 	severed    []int
@@ -85,8 +81,10 @@ type cluster struct {
 
 type (
 	nodeTimer struct {
-		node int
-		Timer
+		node        int
+		coordinator Timer   // set for a timer of the coordinator
+		link        Command // set for a timer of the link to peer
+		peer        int
 	}
 	delivery struct {
 		at       time.Duration
@@ -97,7 +95,7 @@ type (
 
 func (t nodeTimer) String() string { return fmt.Sprintf("%s %T %d", t.coordinator, t.link, t.peer) }
 
-// These are the arguments of [Node.Greet].
+// These are the arguments of [clusterNode.start].
 const (
 	afterTopology   = true
 	withoutTopology = false
@@ -121,22 +119,22 @@ func (c *cluster) do(t *testing.T, command string, args []string) {
 		var nodes int
 		_, _ = fmt.Sscan(args[0], &nodes)
 		c.timers = make(map[nodeTimer]time.Duration)
+		c.nodes = make([]*clusterNode, nodes)
 		for index := range nodes {
-			c.nodes = append(c.nodes, New(testConfig, index, nodes, int64(100+index)))
-			c.nodes[index].Greet(c.now, afterTopology)
+			c.nodes[index] = newClusterNode(c, index, int64(100+index))
+			c.nodes[index].start(afterTopology)
 		}
 	case "add":
 		values := args[1:]
 		args = args[:1]
 		n := c.nodes[indices()[0]]
 		for _, value := range values {
-			n.Greet(c.now, withoutTopology)
+			n.start(withoutTopology)
 			v, err := set.ValueOf(wire.Raw(value))
 			if err != nil {
 				t.Fatal(err)
 			}
-			n.Add(c.now, n.Own(v))
-			c.perform(n)
+			n.step(func() { n.coordinator.Add(n.coordinator.Own(v)) })
 		}
 	case "run":
 		d, err := time.ParseDuration(args[0])
@@ -161,20 +159,14 @@ func (c *cluster) do(t *testing.T, command string, args []string) {
 				delete(c.timers, at)
 			}
 		}
-		c.nodes[index] = New(testConfig, index, len(c.nodes), 1000*c.restarts+int64(index))
-		c.nodes[index].Greet(c.now, withoutTopology)
-		c.perform(c.nodes[index])
+		c.nodes[index] = newClusterNode(c, index, 1000*c.restarts+int64(index))
+		c.nodes[index].start(withoutTopology)
 	default:
 		t.Fatalf("unknown command %s", command)
 	}
 }
 
 const hop = 100 * time.Millisecond
-
-var testConfig = Config{
-	Window: 400 * time.Millisecond, AckDelay: 1600 * time.Millisecond, Retry: 2100 * time.Millisecond,
-	BatchBytes: 64 << 10,
-}
 
 // run handles timers and messages in the order of their times.
 func (c *cluster) run(until time.Duration) {
@@ -199,15 +191,13 @@ func (c *cluster) run(until time.Duration) {
 			m := c.inFlight[0]
 			c.inFlight = c.inFlight[1:]
 			c.now = m.at
-			c.nodes[m.to].Greet(c.now, withoutTopology)
-			c.nodes[m.to].Receive(c.now, m.from, &m.body)
-			c.perform(c.nodes[m.to])
+			n := c.nodes[m.to]
+			n.start(withoutTopology)
+			n.step(func() { n.coordinator.Receive(m.from, &m.body) })
 		case len(due) > 0:
 			c.now = c.timers[due[0]]
 			delete(c.timers, due[0])
-			n := c.nodes[due[0].node]
-			n.Expire(c.now, due[0].Timer)
-			c.perform(n)
+			c.nodes[due[0].node].expire(due[0])
 		default:
 			c.now = until
 			return
@@ -215,24 +205,11 @@ func (c *cluster) run(until time.Duration) {
 	}
 }
 
-func (c *cluster) perform(n *Node) {
-	c.acting = n
-	n.Perform(c)
+func (c *cluster) learned(node int, value []byte) {
+	fmt.Fprintf(&c.transcript, "  %5d ms  n%d learns %s\n", c.now.Milliseconds(), node, value)
 }
 
-func (c *cluster) SetTimer(t Timer, after time.Duration, _ bool) {
-	c.timers[nodeTimer{slices.Index(c.nodes, c.acting), t}] = c.now + after
-}
-
-func (c *cluster) Learned(value []byte) {
-	acting := slices.Index(c.nodes, c.acting)
-	fmt.Fprintf(&c.transcript, "  %5d ms  n%d learns %s\n", c.now.Milliseconds(), acting, value)
-}
-
-func (c *cluster) Report(actor.RecordKind, string, int, int64, int64) {}
-
-func (c *cluster) Send(to int, m Outgoing) {
-	from := slices.Index(c.nodes, c.acting)
+func (c *cluster) send(from, to int, m wire.Appender) {
 	crossesCut := slices.Contains(c.cut, from) != slices.Contains(c.cut, to)
 	severed := slices.Contains(c.severed, from) && slices.Contains(c.severed, to)
 	lost := ""
@@ -247,14 +224,14 @@ func (c *cluster) Send(to int, m Outgoing) {
 	if err := wire.Unmarshal(append(m.AppendFields([]byte("{")), '}'), &body); err != nil {
 		panic(err)
 	}
-	fmt.Fprintf(&c.transcript, "  %5d ms  n%d -> n%d:%s%s\n", c.now.Milliseconds(), from, to, describe(&body), lost)
+	fmt.Fprintf(&c.transcript, "  %5d ms  n%d -> n%d:%s%s\n", c.now.Milliseconds(), from, to, inWords(&body), lost)
 	if lost == "" {
 		c.inFlight = append(c.inFlight, delivery{c.now + hop, from, to, body})
 	}
 }
 
-// describe describes a message in words.
-func describe(b *Body) (text string) {
+// inWords describes a message in words.
+func inWords(b *Body) (text string) {
 	addIf := func(present bool, format string, args ...any) {
 		if present {
 			text += " " + fmt.Sprintf(format, args...)

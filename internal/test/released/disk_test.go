@@ -13,14 +13,9 @@ import (
 	"eddy/actor/node/journal"
 	"eddy/gossip"
 	"eddy/kafka"
-	"eddy/kv"
-	"eddy/simtest"
-	"eddy/testbench"
-	"eddy/testbench/nemesis"
-	"eddy/workload/linkv"
 )
 
-// objectStore is a disk of a user's own, as programs for 291bd56 have it: one file.
+// objectStore is a disk of a user's own, with only one file.
 type objectStore struct{ data []byte }
 
 func (*objectStore) Name() string             { return "object store" }
@@ -71,16 +66,4 @@ func asked(t *testing.T, s node.Service, d node.Disk, body string) (reply string
 		t.Error(err)
 	}
 	return reply
-}
-
-// A test of 291bd56 that names faults compiles.
-var _ = simtest.Cluster{
-	Service:  kv.Service(kv.Config{Data: "disk"}),
-	Workload: linkv.New(),
-	Faults:   []string{nemesis.FaultKill, nemesis.FaultPartition, nemesis.FaultLoss},
-	Options: func(o *testbench.Options) {
-		o.Faults.Kill.Targets = []string{nemesis.TargetAll}
-		o.Faults.Partition.Shapes = []string{nemesis.MajoritiesRing}
-		o.Faults.Loss = nemesis.LossOptions{Rate: 0.3}
-	},
 }
