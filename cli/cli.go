@@ -106,8 +106,11 @@ func (l commandLine) execute() error {
 	if err != nil {
 		return err
 	}
-	if os.Getenv(replay.Variable) != "" && servedBy(l.args) == "" { // The arguments come from a file.
-		return errors.New("the recording was not made by the serve command, so it cannot be replayed")
+	if os.Getenv(replay.Variable) != "" { // The arguments come from a file.
+		if servedBy(l.args) == "" {
+			return errors.New("the recording was not made by the serve command, so it cannot be replayed")
+		}
+		l.args = l.program.Services.Translate(l.args)
 	}
 
 	if slices.Equal(l.args, []string{"--version"}) || slices.Equal(l.args, []string{"-v"}) {

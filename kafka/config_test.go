@@ -26,7 +26,6 @@ func TestConfigErrorNamesFlags(t *testing.T) {
 		{Config{Strategy: CAS, Patience: time.Second}, "patience 1s cannot be used with strategy cas"},
 		{Config{Strategy: Owner, Refresh: time.Second}, "refresh 1s cannot be used with strategy owner"},
 		{Config{ChunkBytes: 100}, "chunk-bytes 100 cannot be used with strategy leaderless"},
-		{Config{Idle: -time.Second}, "idle -1s: expected a time above 0; the default is 30s"},
 		{Config{PollCount: -1}, "poll-count -1: expected a whole number above 0; the default is 10000"},
 	} {
 		if err := c.config.Check(); err == nil || !strings.Contains(err.Error(), c.reason) {

@@ -2,7 +2,6 @@ package builtin
 
 import (
 	"errors"
-	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -33,9 +32,6 @@ func flagsOf[C any, P interface {
 	}
 }
 
-// noEffect begins the help of a flag that is kept only for compatibility.
-const noEffect = "has no effect"
-
 // configFlags declares the settings of a configuration as flags. The returned function validates the configuration
 // after the flags are parsed, and returns a [service.Warning] if any of them has no effect.
 func configFlags(flags *pflag.FlagSet, c configuration) (check func() error) {
@@ -44,8 +40,6 @@ func configFlags(flags *pflag.FlagSet, c configuration) (check func() error) {
 		service.DeclareFlag(flags, all.Annotated(s))
 		nodeflags.Mark(flags.Lookup(s.Name))
 	}
-	flags.VisitAll(func(f *pflag.Flag) { f.Hidden = f.Hidden || strings.HasPrefix(f.Usage, noEffect) })
-	flags.SetNormalizeFunc(currentName)
 
 	return func() error {
 		if err := checkSettings(flags, c, all); err != nil {
@@ -74,12 +68,6 @@ func unusedSettings(flags *pflag.FlagSet, c configuration, all setting.List) err
 	unused := all.Unused()
 	if c, ok := c.(interface{ Unused() error }); ok {
 		unused = append(unused, c.Unused())
-	}
-
-	for _, s := range all {
-		if why, obsolete := strings.CutPrefix(s.Help, noEffect); obsolete && !s.IsZero() {
-			unused = append(unused, setting.Errorf("{"+s.Name+"} "+noEffect+why))
-		}
 	}
 
 	if data, _ := flags.GetString("data"); data == "" && flags.Changed("disk-latency") {

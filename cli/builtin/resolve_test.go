@@ -23,7 +23,7 @@ func TestResolveGivesTheSettingsInEffect(t *testing.T) {
 		{builtin.GCounter(), 3, "--strategy seq-kv --max-age 0", "strategy=seq-kv write=through read=store max-age=0s"},
 		{builtin.Kafka(), 3, "--acks all", "strategy=leaderless acks=all window=5ms"},
 		{builtin.Kafka(), 3, "--strategy raft", "strategy=raft refresh=20ms read=index latency=10ms batch=5ms"},
-		{builtin.TxnListAppend(), 3, "--strategy chunks --shelf 99", "strategy=chunks latency=10ms cache-chunks=99"},
+		{builtin.TxnListAppend(), 3, "--strategy chunks --cache-chunks 99", "strategy=chunks latency=10ms cache-chunks=99"},
 	} {
 		setup := c.service.Resolve(strings.Fields(c.args), setting.Cluster{Nodes: c.nodes})
 		major := slices.DeleteFunc(setup.Values, func(v setting.Value) bool { return v.Minor })

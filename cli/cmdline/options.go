@@ -45,13 +45,6 @@ func Declare(flags *pflag.FlagSet, o *testbench.Options) {
 			service.DeclareFlag(flags, s)
 		}
 	}
-
-	flags.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-		if name == "deeds" {
-			name = "actions" // Runs stored by older versions use the old name.
-		}
-		return pflag.NormalizedName(name)
-	})
 }
 
 // Arguments returns the workload and the flags that reproduce a simulated run, except for the seed.

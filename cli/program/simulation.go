@@ -160,7 +160,7 @@ func (p *Program) StoredSimulationOf(dir, bin string) (sim.Simulation, error) {
 		return sim.Simulation{}, fmt.Errorf("%s ran on %s: eddy cause can reproduce only runs of eddy sim", dir, engine)
 	}
 
-	o, nodeArgs, err := cmdline.Parse(p.Workloads, made.Again)
+	o, nodeArgs, err := cmdline.Parse(p.Workloads, p.Services.Translate(made.Again))
 	if err != nil {
 		return sim.Simulation{}, fmt.Errorf("%s was produced by %s, and this version cannot reproduce it: %w",
 			dir, cmdline.Shell(made.Again), err)

@@ -238,7 +238,7 @@ func (c *Command) runReplay(cmd *cobra.Command, args []string) error {
 	if ranMixed(stored) && !slices.Contains(stored.Command, "--mixed=true") {
 		added = append(added, "--mixed=true")
 	}
-	again.SetArgs(cmdline.With(stored.Command, added...))
+	again.SetArgs(cmdline.With(c.program.Services.Translate(stored.Command), added...))
 	return again.Execute()
 }
 

@@ -86,7 +86,8 @@ func (c *Query) Print(to io.Writer, dir string) error {
 	if err != nil {
 		return err
 	}
-	o, _, _ := cmdline.Parse(c.Program.Workloads, made.Again) // A real run has no such arguments.
+	again := c.Program.Services.Translate(made.Again)
+	o, _, _ := cmdline.Parse(c.Program.Workloads, again) // A real run has no such arguments.
 	simulated := len(made.Again) > 0
 
 	var all clusterStates

@@ -40,7 +40,6 @@ var probes = map[string]probe{
 	"election":        {values: "10 40"},
 	"heartbeat":       {values: "1 10"},
 	"hub-interval":    {values: "10ms 900ms", with: []string{"--topology clusters:2"}, run: "--node-count 6"},
-	"idle":            {values: "1ms 1m"},
 	"interval":        {values: "50ms 700ms", with: []string{"--write behind", ""}},
 	"latency":         {values: "5ms 50ms"},
 	"latency-target":  {values: "200ms 2s"},
