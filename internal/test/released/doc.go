@@ -1,9 +1,17 @@
-// Package released tests compatibility with earlier releases: programs still compile, clusters that mix both versions
+// Package released tests compatibility with earlier releases: programs still run, clusters that mix both versions
 // work, stored data can still be opened, no service has got worse, and other programs get the same results. It contains
 // only tests.
 //
-// commits.txt lists the released commits, and next.txt the names that have been exported since the last one. After a
-// release, add its commit and delete those names.
+// commits.txt lists the released commits. Stored data of all of them must open. Programs and clusters are tested
+// against the last one only.
+//
+// # Programs
+//
+// TestProgramsOfTheLastReleaseBuildAndRun copies the starters, the tutorial, the examples and the Example functions of
+// the last release into a module that requires the working tree, and runs their short tests. It omits the Example
+// functions of a package that users can no longer import.
+//
+//	EDDY_CHECK=1 go test -tags check ./internal/test/released -run TestProgramsOfTheLastRelease -v
 //
 // # Comparing two programs
 //
