@@ -21,7 +21,6 @@ import (
 	"eddy/cli/internal/remotecmd"
 	"eddy/cli/internal/reproduce"
 	"eddy/cli/internal/runscmd"
-	"eddy/cli/internal/searches"
 	"eddy/cli/internal/serve"
 	"eddy/cli/internal/simcmd"
 	"eddy/cli/internal/testcmd"
@@ -63,11 +62,11 @@ func (l commandLine) subcommands() []subcommand {
 		{help.GroupOthers, "journal", journalcmd.Command},
 		{help.GroupOthers, "call", remotecmd.CallCommand},
 		{help.GroupOthers, "worker", remotecmd.WorkerCommand},
-		{help.GroupDevelopers, "hunt", searches.HuntCommand},
-		{help.GroupDevelopers, "mutate", searches.MutateCommand},
-		{"", "version", versionCommand},
-		{"", program.RunWASIName, runWASICommand},
 	}
+	for _, c := range program.DeveloperCommands {
+		all = append(all, subcommand{help.GroupDevelopers, c.Name, c.Build})
+	}
+	all = append(all, subcommand{"", "version", versionCommand}, subcommand{"", program.RunWASIName, runWASICommand})
 
 	return slices.DeleteFunc(all, func(c subcommand) bool {
 		// A node must start quickly, so serve does not call Offered, which reads the templates.

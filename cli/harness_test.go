@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"eddy/cli/builtin"
+	"eddy/cli/developer"
 	"eddy/cli/internal/maelstromcmd"
 	"eddy/cli/program"
 	"eddy/cli/service"
@@ -32,10 +33,12 @@ func TestMain(m *testing.M) {
 	case os.Getenv(projectVariable) != "":
 		Main(project(os.Getenv(projectVariable)))
 	case eddytest.IsCommand(), name == maelstromcmd.Name:
+		developer.Register()
 		Main(builtin.Services()...)
 	case name == "echo-only":
 		Main(builtin.Echo())
 	}
+	developer.Register()
 	os.Exit(testhome.Run(m))
 }
 

@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"io"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -153,6 +154,20 @@ func TestShortHelpOfAServiceNeedsDashH(t *testing.T) {
 	short, whole := printedBy(t, eddy, "serve kafka -h"), printedBy(t, eddy, "serve kafka --help")
 	if n := len(strings.Fields(short)); n < 50 || n > 330 || len(strings.Fields(whole)) < 2*n || !strings.Contains(short, "--strategy") {
 		t.Errorf("-h:\n%s\n--help:\n%s", short, whole)
+	}
+}
+
+func TestOnlyEddyHasTheCommandsForItsDevelopers(t *testing.T) {
+	t.Parallel()
+	eddytest.ExpectMatches(t, eddytest.Output(t, "--help"), "For Eddy's own developers: hunt, mutate")
+
+	help, _ := runProject(t, "dropping", "--help")
+	eddytest.ExpectMatches(t, help, "More help")
+	eddytest.ExpectNone(t, help, "developers|hunt|mutate")
+
+	imports, err := exec.Command("go", "list", "-deps", ".", "./builtin").Output()
+	if err != nil || strings.Contains(string(imports), "/developer\n") {
+		t.Errorf("the programs of users link the package developer, or go list has failed: %v", err)
 	}
 }
 

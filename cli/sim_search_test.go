@@ -13,8 +13,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/developer"
 	"eddy/cli/internal/command"
-	"eddy/internal/cputime"
+	"eddy/cli/internal/cputime"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
@@ -149,16 +150,16 @@ var knownSeeds = map[string]uint64{"lin-kv no-truncation": 68}
 func TestConsecutiveSeedsFindEveryDeliberateBug(t *testing.T) {
 	t.Parallel()
 	testscale.CheckOnly(t)
-	bugs, err := eddy.Bugs(nil, nil)
+	bugs, err := developer.Bugs(eddy, nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	bugs = slices.DeleteFunc(bugs, func(b many.Bug) bool { return b.Name == many.NoBug })
-	hunts := many.Hunts{Searches: []string{search.Random}, Repetitions: 1, Seeds: 500, Limit: time.Hour}
+	bugs = slices.DeleteFunc(bugs, func(b developer.Bug) bool { return b.Name == developer.NoBug })
+	hunts := developer.Hunts{Searches: []string{search.Random}, Repetitions: 1, Seeds: 500, Limit: time.Hour}
 	followed := make(map[string]bool)
 	for _, bug := range bugs {
 		hunts.First = cmp.Or(knownSeeds[bug.Service+" "+bug.Name], 1)
-		h := hunts.Make(t.Context(), []many.Bug{bug}, func(int, int) {})[0]
+		h := hunts.Make(t.Context(), []developer.Bug{bug}, func(int, int) {})[0]
 		if !h.Found {
 			t.Errorf("%s: %d seeds do not find %s", h.Service, h.Seeds, h.Bug)
 			continue
@@ -190,29 +191,29 @@ func TestConsecutiveSeedsFindEveryDeliberateBug(t *testing.T) {
 
 func TestAHuntFindsAMistakeAndNothingWithoutOne(t *testing.T) {
 	t.Parallel()
-	bugs, err := eddy.Bugs([]string{"unique-ids"}, []string{many.NoBug, "forgets-starts"})
+	bugs, err := developer.Bugs(eddy, []string{"unique-ids"}, []string{developer.NoBug, "forgets-starts"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	hunts := many.Hunts{Searches: []string{search.Random, search.Swarm}, Repetitions: 2, Seeds: 10, Limit: time.Minute, First: 1}.
+	hunts := developer.Hunts{Searches: []string{search.Random, search.Swarm}, Repetitions: 2, Seeds: 10, Limit: time.Minute, First: 1}.
 		Make(t.Context(), bugs, func(int, int) {})
 	var table, file bytes.Buffer
-	many.TellHunts(&table, hunts)
+	developer.TellHunts(&table, hunts)
 	if text := table.String(); strings.Count(text, "valid") != 2 || strings.Count(text, "never") != 1 || strings.Contains(text, "ALARM") {
 		t.Errorf("both searches find the bug, and nothing without it:\n%s", text)
 	}
-	if err := many.WriteHunts(&file, hunts); err != nil || strings.Count(file.String(), "\n") != 1+len(hunts) {
+	if err := developer.WriteHunts(&file, hunts); err != nil || strings.Count(file.String(), "\n") != 1+len(hunts) {
 		t.Errorf("want a header and %v rows, got the error %v and:\n%s", len(hunts), err, &file)
 	}
 }
 
 func TestHuntsAccountForTheCPUTimeOfTheirSimulations(t *testing.T) {
 	// Not parallel, because it measures the CPU time of the whole process.
-	bugs, err := eddy.Bugs([]string{"lin-kv"}, []string{many.NoBug})
+	bugs, err := developer.Bugs(eddy, []string{"lin-kv"}, []string{developer.NoBug})
 	if err != nil {
 		t.Fatal(err)
 	}
-	hunts := many.Hunts{Searches: []string{search.Random, search.Swarm}, Repetitions: 1, Seeds: 2, Limit: time.Minute, First: 1}
+	hunts := developer.Hunts{Searches: []string{search.Random, search.Swarm}, Repetitions: 1, Seeds: 2, Limit: time.Minute, First: 1}
 	before, reported := cputime.OfProcess(), 0.0
 	for _, h := range hunts.Make(t.Context(), bugs, func(int, int) {}) {
 		reported += h.CPU
@@ -224,7 +225,7 @@ func TestHuntsAccountForTheCPUTimeOfTheirSimulations(t *testing.T) {
 
 func TestFlagsOfABugReplaceThoseOfItsService(t *testing.T) {
 	t.Parallel()
-	bugs, err := eddy.Bugs([]string{"lin-kv"}, []string{"lease-too-long"})
+	bugs, err := developer.Bugs(eddy, []string{"lin-kv"}, []string{"lease-too-long"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/cli/developer"
 	"eddy/cli/internal/searches"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/many"
@@ -73,17 +74,17 @@ func TestAFileOfAnEarlierSweepIsThatOfTheWorkload(t *testing.T) {
 
 func TestMutateTellsWhichFaultsNotice(t *testing.T) {
 	t.Parallel()
-	bugs, err := eddy.Bugs([]string{"unique-ids"}, []string{many.NoBug, "forgets-starts"})
+	bugs, err := developer.Bugs(eddy, []string{"unique-ids"}, []string{developer.NoBug, "forgets-starts"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	own := many.Mutations{Seeds: 5, First: 1}
-	faults := []string{many.NoFault, nemesis.FaultKill, nemesis.FaultPause, many.AllFaults}
+	own := developer.Mutations{Seeds: 5, First: 1}
+	faults := []string{developer.NoFault, nemesis.FaultKill, nemesis.FaultPause, developer.AllFaults}
 	correct, wrong := own.Notice(t.Context(), bugs[0], faults), own.Notice(t.Context(), bugs[1], faults)
 	if correct.Any() {
 		t.Errorf("without a mistake: %+v", correct)
 	}
-	if wrong.Failed[many.NoFault] != 0 || wrong.Failed[nemesis.FaultPause] != 0 || wrong.Failed[nemesis.FaultKill] == 0 {
+	if wrong.Failed[developer.NoFault] != 0 || wrong.Failed[nemesis.FaultPause] != 0 || wrong.Failed[nemesis.FaultKill] == 0 {
 		t.Errorf("ids that begin again after a kill: %+v", wrong)
 	}
 }

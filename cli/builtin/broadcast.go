@@ -14,7 +14,7 @@ import (
 
 // Broadcast returns the broadcast service, which delivers every value to every node.
 func Broadcast() service.Service {
-	return service.Service{
+	s := service.Service{
 		Workload: broadcast.New(),
 		Short:    "Delivers every value to every node",
 		Long:     helpWithStrategies("broadcast", new(gossip.Config)),
@@ -22,13 +22,14 @@ func Broadcast() service.Service {
 		Bugs:     gossipBugs,
 		Hunt:     gossipHunt,
 		Search:   gossipSearch,
-		Resolve:  resolveGossip,
 		Best: map[string]service.Strategy{
 			"3c": {Flags: []string{"--strategy", "paced"}, Default: true},
 			"3d": pacedEvery("150ms"),
 			"3e": pacedEvery("1s"),
 		},
 	}
+	s.Resolve = resolveGossip
+	return s
 }
 
 // pacedEvery returns the strategy paced with the given interval. A challenge's interval is far below the longest one
@@ -42,7 +43,7 @@ func pacedEvery(interval string) service.Strategy {
 
 // GSet returns the g-set service, an eventually consistent grow-only set.
 func GSet() service.Service {
-	return service.Service{
+	s := service.Service{
 		Workload: gset.New(),
 		Short:    "An eventually consistent grow-only set",
 		Long:     helpWithStrategies("broadcast", new(gossip.Config)),
@@ -50,8 +51,9 @@ func GSet() service.Service {
 		Bugs:     gossipBugs,
 		Hunt:     gossipHunt,
 		Search:   gossipSearch,
-		Resolve:  resolveGossip,
 	}
+	s.Resolve = resolveGossip
+	return s
 }
 
 var gossipSearch = []string{"strategy=flood,origin,batch,paced", "topology=line,grid,tree:4,star", "interval=50ms..1s"}

@@ -11,30 +11,32 @@ import (
 
 // GCounter returns the g-counter service, a grow-only counter.
 func GCounter() service.Service {
-	return service.Service{
+	s := service.Service{
 		Workload: workload.G(),
 		Short:    "A counter that only grows",
 		Long:     counterHelp(),
 		Flags:    counterFlags(counter.GCounter),
-		Resolve:  resolveCounter,
 		Bugs:     counterBugs,
 		Hunt:     counterHunt,
 		Search:   counterSearch,
 	}
+	s.Resolve = resolveCounter
+	return s
 }
 
 // PNCounter returns the pn-counter service, a counter that can be incremented and decremented.
 func PNCounter() service.Service {
-	return service.Service{
+	s := service.Service{
 		Workload: workload.PN(),
 		Short:    "A counter that can increase and decrease",
 		Long:     counterHelp(),
 		Flags:    counterFlags(counter.PNCounter),
-		Resolve:  resolveCounter,
 		Bugs:     counterBugs,
 		Hunt:     counterHunt,
 		Search:   counterSearch,
 	}
+	s.Resolve = resolveCounter
+	return s
 }
 
 var resolveCounter = resolver(func() configuration { return new(counter.Config) })

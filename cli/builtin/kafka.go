@@ -17,7 +17,7 @@ import (
 
 // Kafka returns the kafka service, a set of replicated logs.
 func Kafka() service.Service {
-	return service.Service{
+	s := service.Service{
 		Workload: workload.New(),
 		Short:    "Replicated logs with offsets",
 		Long:     helpWithStrategies("kafka", new(kafka.Config)),
@@ -27,8 +27,9 @@ func Kafka() service.Service {
 		Hunt:     kafkaHunt,
 		Search:   []string{"strategy=leaderless,owner,cas,fallback", "window=5ms..500ms"},
 		Best:     map[string]service.Strategy{"5a": {Flags: []string{"--strategy", "local"}}},
-		Resolve:  resolver(func() configuration { return new(kafkaConfig) }),
 	}
+	s.Resolve = resolver(func() configuration { return new(kafkaConfig) })
+	return s
 }
 
 var kafkaFlags = flagsOf(kafkaConfig.service, kafkaBugs, func(c *kafkaConfig) []*string {

@@ -10,17 +10,18 @@ import (
 
 // LinKV returns the lin-kv service, a linearizable key-value store.
 func LinKV() service.Service {
-	return service.Service{
+	s := service.Service{
 		Workload: linkv.New(),
 		Short:    "A linearizable key-value store, on Raft",
 		Long:     help("lin-kv"),
 		Flags:    kvFlags,
-		Resolve:  resolver(func() configuration { return new(kv.Config) }),
 		Record:   kv.Describe,
 		Bugs:     kvBugs,
 		Hunt:     kvHunt,
 		Search:   raftSearch,
 	}
+	s.Resolve = resolver(func() configuration { return new(kv.Config) })
+	return s
 }
 
 var raftSearch = []string{"read=index,lease,log", "batch=1ms..100ms"}
@@ -29,17 +30,18 @@ var kvFlags = flagsOf(kv.Service, kvBugs, func(c *kv.Config) []*string { return 
 
 // Lock returns the lock service. Maelstrom has no workload for it.
 func Lock() service.Service {
-	return service.Service{
+	s := service.Service{
 		Workload: workload.New(),
 		Short:    "Locks with leases and fencing tokens, on Raft",
 		Long:     help("lock"),
 		Flags:    lockFlags,
-		Resolve:  resolver(func() configuration { return new(lock.Config) }),
 		Record:   kv.Describe,
 		Bugs:     lockBugs,
 		Hunt:     lockHunt,
 		Search:   []string{"batch=1ms..100ms"},
 	}
+	s.Resolve = resolver(func() configuration { return new(lock.Config) })
+	return s
 }
 
 var lockFlags = flagsOf(lock.Service, lockBugs, func(c *lock.Config) []*string {

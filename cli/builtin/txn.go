@@ -10,7 +10,7 @@ import (
 
 // TxnRWRegister returns the txn-rw-register service, which runs totally available transactions on registers.
 func TxnRWRegister() service.Service {
-	return service.Service{
+	s := service.Service{
 		Workload: rwregister.New(),
 		Short:    "Transactions on registers, available during partitions",
 		Long:     help("txn-rw-register"),
@@ -18,8 +18,9 @@ func TxnRWRegister() service.Service {
 		Bugs:     txnBugs,
 		Hunt:     txnHunt,
 		Search:   []string{"strategy=transactions,writes", "interval=10ms..1s"},
-		Resolve:  resolver(func() configuration { return new(txn.Config) }),
 	}
+	s.Resolve = resolver(func() configuration { return new(txn.Config) })
+	return s
 }
 
 var txnFlags = flagsOf(txn.Service, txnBugs, func(c *txn.Config) []*string {
@@ -28,7 +29,7 @@ var txnFlags = flagsOf(txn.Service, txnBugs, func(c *txn.Config) []*string {
 
 // TxnListAppend returns the txn-list-append service, which runs strictly serializable transactions on lists.
 func TxnListAppend() service.Service {
-	return service.Service{
+	s := service.Service{
 		Workload: listappend.New(),
 		Short:    "Strictly serializable transactions on lists",
 		Long:     help("txn-list-append"),
@@ -36,8 +37,9 @@ func TxnListAppend() service.Service {
 		Bugs:     listAppendBugs,
 		Hunt:     listAppendHunt,
 		Search:   append([]string{"strategy=raft,chunks"}, raftSearch...),
-		Resolve:  resolver(func() configuration { return new(serial.Config) }),
 	}
+	s.Resolve = resolver(func() configuration { return new(serial.Config) })
+	return s
 }
 
 var listAppendFlags = flagsOf(serial.Service, listAppendBugs, func(c *serial.Config) []*string {

@@ -8,16 +8,17 @@ import (
 
 // UniqueIDs returns the unique-ids service.
 func UniqueIDs() service.Service {
-	return service.Service{
+	s := service.Service{
 		Workload: workload.New(),
 		Short:    "Generates IDs that are unique across the cluster",
 		Long:     help("unique-ids"),
 		Flags:    uniqueIDFlags,
-		Resolve:  resolver(func() configuration { return new(uniqueids.Config) }),
 		Bugs:     uniqueIDBugs,
 		Hunt:     uniqueIDHunt,
 		Search:   []string{"strategy=counter,snowflake"},
 	}
+	s.Resolve = resolver(func() configuration { return new(uniqueids.Config) })
+	return s
 }
 
 var uniqueIDFlags = flagsOf(uniqueids.Service, uniqueIDBugs, func(c *uniqueids.Config) []*string {

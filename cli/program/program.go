@@ -29,6 +29,16 @@ type Program struct {
 	Loader     programs.Loader    // loads the programs given with --bin
 }
 
+// Subcommand describes a command that an executable adds to those of package cli.
+type Subcommand struct {
+	Name  string // also the name of its help page
+	Build func(*Program) *cobra.Command
+}
+
+// DeveloperCommands lists the commands for Eddy's own developers. It is empty in the programs of users. It is a variable
+// instead of a parameter of cli.Main, because users could do nothing with such a parameter.
+var DeveloperCommands []Subcommand
+
 // New returns the program for the given services, with an error that describes any invalid ones. If serves names a
 // service, the program only runs a node of that service and must start quickly, so New checks only that service's
 // flags. The function more declares any additional flags that all services share.

@@ -51,7 +51,7 @@ type Service struct {
 	Search []string
 	// Bugs lists deliberate bugs, one of which the hidden flag --bug enables. They measure how well searches (eddy
 	// hunt) and workloads (eddy mutate) find bugs. Hunt holds the flags of the runs that look for them, which all bugs
-	// share.
+	// share. Only the command eddy has those two subcommands; other programs do not use these fields.
 	Bugs []Bug
 	Hunt []string
 	// Record returns a readable description of a record in the service's journal. It is nil if the records are JSON.
@@ -59,8 +59,14 @@ type Service struct {
 	// Builtin marks a service in the list of Eddy's own. Those have their own sweeps, so eddy glomers gives them no
 	// further runs, and their runs take no turns. Clear it if you replace Flags.
 	Builtin bool
-	// Resolve returns the settings with which valid arguments make the nodes run in a test. Only Eddy's own services
-	// have it, and it is ignored unless Builtin is set.
+
+	own
+}
+
+// own holds the parts of a [Service] that only Eddy's own services have, because their types are internal.
+type own struct {
+	// Resolve returns the settings with which valid arguments make the nodes run in a test. It is ignored unless
+	// Builtin is set.
 	Resolve func(args []string, in setting.Cluster) setting.Setup
 }
 

@@ -1,9 +1,14 @@
-// Command eddy runs, tests and inspects Maelstrom nodes. It combines package cli with Eddy's built-in services.
+// Command eddy runs, tests and inspects Maelstrom nodes. It combines package cli with Eddy's built-in services,
+// and with the commands for Eddy's own developers.
 package main
 
 import (
 	"eddy/cli"
 	"eddy/cli/builtin"
+	"eddy/cli/developer"
 )
 
-func main() { cli.Main(builtin.Services()...) }
+func main() {
+	developer.Register()
+	cli.Main(builtin.Services()...)
+}

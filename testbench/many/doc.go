@@ -6,8 +6,6 @@
 //
 //   - [Sweep]: consecutive seeds, or the runs that a strategy from package search plans from them
 //   - [Orders]: every ordering of messages, within bounds
-//   - [Hunts]: how soon each strategy finds each deliberate bug
-//   - [Mutations]: which faults reveal a deliberate bug
 //   - [Shrink]: smaller runs that fail in the same way
 //
 // [Grouped] groups the failures of a sweep by their reasons, and [File] is the format in which --json writes a sweep.

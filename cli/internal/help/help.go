@@ -208,7 +208,10 @@ func (h *Printer) overview(root *cobra.Command) string {
 	for line := range strings.Lines(wrapped(strings.Join(others, ", "), helpWidth-2)) {
 		b.WriteString("  " + line)
 	}
-	fmt.Fprintf(&b, "\n  For Eddy's own developers: %s\n", strings.Join(h.Members[GroupDevelopers], ", "))
+	b.WriteString("\n")
+	if names := h.Members[GroupDevelopers]; len(names) > 0 {
+		fmt.Fprintf(&b, "  For Eddy's own developers: %s\n", strings.Join(names, ", "))
+	}
 
 	b.WriteString("\nMore help:\n" + columns([][2]string{
 		{root.Name() + " COMMAND --help", "a command's examples and flags"},

@@ -19,7 +19,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
-	"eddy/internal/cputime"
+	"eddy/cli/internal/cputime"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench/cluster"

@@ -1,6 +1,5 @@
-// Package searches has the commands that search many simulated runs for failures: the sweeps and the exhaustive search
-// of eddy sim, eddy hunt and eddy mutate. Package many executes the runs; this package prints and shrinks their
-// results.
+// Package searches searches many simulated runs for failures, in the sweeps and the exhaustive search of eddy sim.
+// Package many executes the runs; this package prints and shrinks their results.
 package searches
 
 import (

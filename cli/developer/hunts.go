@@ -1,4 +1,4 @@
-package many
+package developer
 
 import (
 	"cmp"
@@ -6,8 +6,9 @@ import (
 	"math"
 	"time"
 
-	"eddy/internal/cputime"
+	"eddy/cli/internal/cputime"
 	"eddy/testbench/engine/sim"
+	"eddy/testbench/many"
 )
 
 // Bug is a service with one of its deliberate bugs enabled, or with none.
@@ -81,7 +82,7 @@ func (h Hunts) one(ctx context.Context, bug Bug, strategy string, repetition int
 	// verdict.
 	bug.Run.Options.NoProgressCheck = true
 	firstSeed := h.First + uint64(repetition)*repetitionSeeds
-	s, err := NewSweep(bug.Run.Seeded(firstSeed), cmp.Or(h.Seeds, math.MaxInt), strategy)
+	s, err := many.NewSweep(bug.Run.Seeded(firstSeed), cmp.Or(h.Seeds, math.MaxInt), strategy)
 	if err != nil {
 		return made
 	}

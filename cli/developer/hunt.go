@@ -1,4 +1,4 @@
-package searches
+package developer
 
 import (
 	"errors"
@@ -16,7 +16,6 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/testbench"
-	"eddy/testbench/many"
 	"eddy/testbench/many/search"
 	"eddy/workload/report"
 )
@@ -33,8 +32,8 @@ type huntCommand struct {
 	quiet       bool
 }
 
-// HuntCommand returns the command hunt, which measures how quickly each search strategy finds deliberate bugs.
-func HuntCommand(p *program.Program) *cobra.Command {
+// newHuntCommand returns the command hunt, which measures how quickly each search strategy finds deliberate bugs.
+func newHuntCommand(p *program.Program) *cobra.Command {
 	c := &huntCommand{program: p}
 	cmd := &cobra.Command{
 		ValidArgsFunction: c.program.CompleteWorkload,
@@ -79,15 +78,15 @@ func (c *huntCommand) run(flags *pflag.FlagSet, args []string) error {
 		return err
 	}
 	if c.read != "" {
-		hunts, err := many.ReadHunts(c.read)
+		hunts, err := ReadHunts(c.read)
 		if err != nil {
 			return fmt.Errorf("--read %w", err)
 		}
-		many.TellHunts(os.Stdout, hunts)
+		TellHunts(os.Stdout, hunts)
 		return nil
 	}
 
-	bugs, err := c.program.Bugs(args, c.bugs)
+	bugs, err := Bugs(c.program, args, c.bugs)
 	if err != nil {
 		return err
 	}
@@ -99,16 +98,16 @@ func (c *huntCommand) run(flags *pflag.FlagSet, args []string) error {
 	shown, release := progress.Watched(c.quiet)
 	defer release()
 	shown.Show(progress.Bar(0, len(bugs)*len(c.searches), "bugs and strategies"))
-	plan := many.Hunts{Searches: c.searches, Repetitions: c.repetitions, Seeds: c.seeds, Limit: c.limit, First: c.seed}
+	plan := Hunts{Searches: c.searches, Repetitions: c.repetitions, Seeds: c.seeds, Limit: c.limit, First: c.seed}
 	hunts := plan.Make(shown.Context, bugs, func(pairs, of int) {
 		shown.Show(progress.Bar(pairs, of, "bugs and strategies"))
 	})
 	shown.Clear()
 
 	if len(hunts) > 0 {
-		many.TellHunts(reports, hunts)
+		TellHunts(reports, hunts)
 	}
-	if err := outfile.Write(c.csv, func(w io.Writer) error { return many.WriteHunts(w, hunts) }); err != nil {
+	if err := outfile.Write(c.csv, func(w io.Writer) error { return WriteHunts(w, hunts) }); err != nil {
 		return err
 	}
 
@@ -116,7 +115,7 @@ func (c *huntCommand) run(flags *pflag.FlagSet, args []string) error {
 	case shown.Interrupted():
 		fmt.Fprintf(reports, "\ninterrupted after %s\n", report.Plural(len(hunts), "hunt", "hunts"))
 		return command.ExitStatus(testbench.ExitCouldNot)
-	case slices.ContainsFunc(hunts, func(h many.Hunt) bool { return h.Bug == many.NoBug && h.Found }):
+	case slices.ContainsFunc(hunts, func(h Hunt) bool { return h.Bug == NoBug && h.Found }):
 		return command.ExitStatus(1)
 	}
 	return nil

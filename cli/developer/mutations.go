@@ -1,4 +1,4 @@
-package many
+package developer
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"text/tabwriter"
 
 	"eddy/testbench/engine/sim"
+	"eddy/testbench/many"
 )
 
 // Mutations configures an experiment that runs a buggy service without faults, with each fault alone, and with all
@@ -72,7 +73,7 @@ func (m Mutations) Notice(ctx context.Context, b Bug, faults []string) Noticed {
 	first := len(runs) * m.Seeds // index of the first failed run; initially the number of runs
 	plan := func(run int) sim.Simulation { return runs[run/m.Seeds].Seeded(m.First + uint64(run%m.Seeds)) }
 	// Local runs cannot return an error.
-	_ = Runs{Count: first, Plan: plan, Bounded: true}.Make(func(run int, v Verdict) bool {
+	_ = many.Runs{Count: first, Plan: plan, Bounded: true}.Make(func(run int, v many.Verdict) bool {
 		if v.Failed() {
 			noticed.Failed[tried[run/m.Seeds]]++
 			if run < first {

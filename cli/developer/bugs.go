@@ -1,4 +1,4 @@
-package program
+package developer
 
 import (
 	"fmt"
@@ -6,23 +6,23 @@ import (
 	"strings"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/program"
 	"eddy/cli/service"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/many"
 	"eddy/workload/report"
 )
 
 // Bugs returns the deliberate bugs of the named services, or of all services if names is empty. If only is not empty,
 // the result is restricted to the bugs that it lists.
-func (p *Program) Bugs(names, only []string) ([]many.Bug, error) {
+func Bugs(p *program.Program, names, only []string) ([]Bug, error) {
 	for _, name := range names {
 		if _, err := p.Services.Named(name); err != nil {
 			return nil, err
 		}
 	}
 
-	var all []many.Bug
+	var all []Bug
 	var known []string
 	for _, s := range p.Services {
 		isSelected := len(names) == 0 || slices.Contains(names, s.Workload.Name)
@@ -30,17 +30,17 @@ func (p *Program) Bugs(names, only []string) ([]many.Bug, error) {
 			continue
 		}
 
-		correct := service.Bug{Name: many.NoBug, Flags: s.Bugs[0].Flags}
+		correct := service.Bug{Name: NoBug, Flags: s.Bugs[0].Flags}
 		for _, b := range append([]service.Bug{correct}, s.Bugs...) {
 			known = append(known, b.Name)
 			if len(only) > 0 && !slices.Contains(only, b.Name) {
 				continue
 			}
-			made, err := p.withBug(s, b)
+			made, err := withBug(p, s, b)
 			if err != nil {
 				return nil, fmt.Errorf("hunt %s of %s: %w", b.Name, s.Workload.Name, err)
 			}
-			all = append(all, many.Bug{Service: s.Workload.Name, Name: b.Name, Run: made})
+			all = append(all, Bug{Service: s.Workload.Name, Name: b.Name, Run: made})
 		}
 	}
 
@@ -60,7 +60,7 @@ func (p *Program) Bugs(names, only []string) ([]many.Bug, error) {
 }
 
 // withBug returns the simulation that runs a service with a bug.
-func (p *Program) withBug(s service.Service, b service.Bug) (sim.Simulation, error) {
+func withBug(p *program.Program, s service.Service, b service.Bug) (sim.Simulation, error) {
 	o := testbench.Defaults(p.Workloads)
 	flags := cmdline.NewFlagSet("hunt")
 	cmdline.Declare(flags, &o)
@@ -70,7 +70,7 @@ func (p *Program) withBug(s service.Service, b service.Bug) (sim.Simulation, err
 
 	o.Workload = s.Workload.Name
 	nodeArgs := slices.Clone(b.Flags)
-	if b.Name != many.NoBug {
+	if b.Name != NoBug {
 		nodeArgs = append(nodeArgs, "--bug", b.Name)
 	}
 

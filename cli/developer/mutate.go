@@ -1,4 +1,4 @@
-package searches
+package developer
 
 import (
 	"fmt"
@@ -11,7 +11,6 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/testbench"
-	"eddy/testbench/many"
 )
 
 type mutateCommand struct {
@@ -26,8 +25,8 @@ type mutateCommand struct {
 // last run.
 const mutateSeedsMax = 10_000_000
 
-// MutateCommand returns the command mutate, which shows the faults under which each deliberate bug is noticed.
-func MutateCommand(p *program.Program) *cobra.Command {
+// newMutateCommand returns the command mutate, which shows the faults under which each deliberate bug is noticed.
+func newMutateCommand(p *program.Program) *cobra.Command {
 	c := &mutateCommand{program: p}
 	cmd := &cobra.Command{
 		Args:              command.Exactly(1, "one service", "for example eddy mutate kafka"),
@@ -47,7 +46,7 @@ func MutateCommand(p *program.Program) *cobra.Command {
 			return fmt.Errorf("--seeds %d: expected at most %d for each bug and fault", c.seeds, mutateSeedsMax)
 		}
 
-		bugs, err := c.program.Bugs(args, c.bugs)
+		bugs, err := Bugs(c.program, args, c.bugs)
 		if err != nil {
 			return err
 		}
@@ -56,13 +55,13 @@ func MutateCommand(p *program.Program) *cobra.Command {
 	return cmd
 }
 
-func (c *mutateCommand) run(bugs []many.Bug) error {
+func (c *mutateCommand) run(bugs []Bug) error {
 	shown, release := progress.Watched(c.quiet)
 	defer release()
 
-	tried := many.Mutations{Seeds: c.seeds, First: c.seed}
-	faults := many.Faults(bugs)
-	var rows []many.Noticed
+	tried := Mutations{Seeds: c.seeds, First: c.seed}
+	faults := Faults(bugs)
+	var rows []Noticed
 	for i, b := range bugs {
 		shown.Show(progress.Bar(i, len(bugs), "bugs"))
 		row := tried.Notice(shown.Context, b, faults)
@@ -82,7 +81,7 @@ func (c *mutateCommand) run(bugs []many.Bug) error {
 	}
 
 	// A bug that no fault reveals is a failure, and so is a failed run without a bug.
-	isUnexpected := func(n many.Noticed) bool { return n.Any() == (n.Bug == many.NoBug) }
+	isUnexpected := func(n Noticed) bool { return n.Any() == (n.Bug == NoBug) }
 	if slices.ContainsFunc(rows, isUnexpected) {
 		return command.ExitStatus(1)
 	}
