@@ -17,12 +17,9 @@ import (
 	"eddy/workload/report"
 )
 
-// Begin writes [stored.RunFile] before the run starts, so that the run can be read even if it is killed or fills the
-// disk. The run counts as interrupted until [Outcome.Save] replaces the file.
-func Begin(options Options, meta report.Meta) error { return BeginAt(options, meta, time.Now()) }
-
-// BeginAt is like [Begin], but takes the start time to which the times in the history are relative. If that time is
-// not yet known, pass the zero time, and call BeginAt again later.
+// BeginAt writes the manifest before the run starts, so that the run can be read even if it is killed or fills the
+// disk. The run counts as interrupted until [Outcome.Save] replaces the file. The times in the history are relative to
+// started. If that time is not yet known, pass the zero time, and call BeginAt again later.
 func BeginAt(options Options, meta report.Meta, started time.Time) error {
 	o := Outcome{Options: options, Meta: meta, Interrupted: true, Run: Run{Started: started}}
 	return o.saveManifest(nil)

@@ -115,7 +115,7 @@ func TestEveryDiskFollowsTheCrashModel(t *testing.T) {
 	}
 	cache = filepath.Join(cache, "eddy")
 	t.Run("native", func(t *testing.T) {
-		program, err := native.Load("testdata/script", cache)
+		program, err := native.Build{}.Load("testdata/script", cache)
 		if errors.Is(err, native.ErrUnsupported) {
 			t.Skip(err)
 		} else if err != nil {

@@ -48,25 +48,6 @@ func (e *Encoder) Append(dst []byte, op Op) []byte {
 	return append(op.appendJSON(dst, fields), '\n')
 }
 
-// Decoder decodes the lines that an [Encoder] wrote. The lines must be decoded in the order in which they were written.
-type Decoder struct{ lists Lists }
-
-// Decode returns the operation on a line, with its full value. It returns any = false for a line that only announces
-// the format version.
-func (d *Decoder) Decode(line []byte) (op Op, any bool, err error) {
-	if named, err := checkFormat(line); named {
-		return op, false, err
-	}
-
-	has, err := op.unmarshal(line)
-	if err == nil {
-		err = d.lists.resolve(&op, has.list)
-	}
-	op.Value = op.Whole()
-	op.List = List{}
-	return op, true, err
-}
-
 // checkFormat reports whether a line announces a format version. If this program cannot read that version, it also
 // returns an error.
 func checkFormat(line []byte) (named bool, err error) {

@@ -45,20 +45,6 @@ func TestListsKeepTheirText(t *testing.T) {
 				t.Fatalf("seed %d: read %d of %s comes back as %s", seed, i, whole[i].Value, read[i].Value)
 			}
 		}
-		var lines Decoder
-		var decoded History
-		for line := range bytes.Lines(file) {
-			op, any, err := lines.Decode(line)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if any {
-				decoded = append(decoded, op)
-			}
-		}
-		if fmt.Sprint(decoded) != fmt.Sprint(read) {
-			t.Errorf("seed %d: line by line, the file is another history", seed)
-		}
 		if h := sharing.Whole(); h.HasLists() || len(h) != len(whole) {
 			t.Errorf("seed %d: the whole history has lists", seed)
 		}

@@ -150,7 +150,7 @@ func (o Op) MarshalJSON() ([]byte, error) {
 }
 
 // UnmarshalJSON decodes an operation, which must have index, time, type, process and f. It ignores unknown keys. For a
-// line of a history with a [List], use a [Decoder].
+// history with a [List], use [Read].
 func (o *Op) UnmarshalJSON(data []byte) error {
 	has, err := o.unmarshal(data)
 	if err == nil && has.list.any {

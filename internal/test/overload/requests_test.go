@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -80,7 +79,7 @@ func (r *requests) Sent(at time.Duration, m *network.Message) {
 	case code == 11:
 		q.outcome = rejected
 		text, _, _ = wire.Member(m.Body, "text")
-		if cause, _ := texts.ParseRejection(strings.Trim(string(text), `"`)); cause.Type != "" {
+		if cause, _ := texts.FindRejection(text); cause.Type != "" {
 			r.limited++
 		}
 	}

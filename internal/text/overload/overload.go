@@ -61,12 +61,6 @@ func ParseCause(text string) (c Cause, ok bool) {
 	return c, ok
 }
 
-// ParseRejection is the inverse of [Cause.Rejection].
-func ParseRejection(text string) (c Cause, ok bool) {
-	cause, _ := between(text, rejectionPrefix, rejectionSuffix)
-	return ParseCause(cause)
-}
-
 func between(text, prefix, suffix string) (middle string, ok bool) {
 	middle, hasPrefix := strings.CutPrefix(text, prefix)
 	middle, hasSuffix := strings.CutSuffix(middle, suffix)

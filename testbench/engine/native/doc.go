@@ -1,8 +1,8 @@
 // Package native runs unmodified Go programs as nodes of the simulator, on Linux.
 //
-// [Load] builds a program with `go build -overlay`, which replaces files of the standard library for that build only.
-// Each node is then a real process, but its clock, random numbers, goroutine order, standard streams, sockets and file
-// syncs belong to the simulator, so the same seed gives the same run.
+// [Build.Load] builds a program with `go build -overlay`, which replaces files of the standard library for that build
+// only. Each node is then a real process, but its clock, random numbers, goroutine order, standard streams, sockets and
+// file syncs belong to the simulator, so the same seed gives the same run.
 //
 // # The patches
 //

@@ -14,7 +14,7 @@ import (
 	"eddy/workload/checker"
 )
 
-var loadDemanding = sync.OnceValues(func() (*Program, error) { return Load("testdata/demanding", cacheDir()) })
+var loadDemanding = sync.OnceValues(func() (*Program, error) { return Build{}.Load("testdata/demanding", cacheDir()) })
 
 func runDemand(t *testing.T, o testbench.Options, demand string) testbench.Outcome {
 	t.Helper()

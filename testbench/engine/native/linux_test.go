@@ -63,7 +63,7 @@ func outcomesOnLinux(t *testing.T) map[string]string {
 
 func TestProgramsBehaveAsOnLinux(t *testing.T) {
 	linux := outcomesOnLinux(t)
-	p, err := Load("testdata/linux", cacheDir())
+	p, err := Build{}.Load("testdata/linux", cacheDir())
 	if err != nil {
 		t.Fatal(err)
 	}

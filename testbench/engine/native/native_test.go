@@ -96,7 +96,7 @@ func main() {
 
 func loadText(t *testing.T, text string) *Program {
 	t.Helper()
-	p, err := Load(write(t, map[string]string{"go.mod": "module node\n\ngo 1.25\n", "main.go": text}), cacheDir())
+	p, err := Build{}.Load(write(t, map[string]string{"go.mod": "module node\n\ngo 1.25\n", "main.go": text}), cacheDir())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -510,7 +510,7 @@ func main() {
 
 // These tickers would take more steps than a run may use, if each tick took one.
 func TestAbandonedTickersOfAnOldModuleTakeNoSteps(t *testing.T) {
-	p, err := Load(write(t, map[string]string{"go.mod": "module node\n\ngo 1.20\n", "main.go": `package main
+	p, err := Build{}.Load(write(t, map[string]string{"go.mod": "module node\n\ngo 1.20\n", "main.go": `package main
 
 import ("bufio"; "encoding/json"; "os"; "time")
 

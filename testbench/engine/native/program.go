@@ -53,9 +53,6 @@ type Build struct {
 }
 
 // Load builds the Go main package in dir. Build output is cached in the directory cache.
-func Load(dir, cache string) (*Program, error) { return Build{}.Load(dir, cache) }
-
-// Load is like the function [Load], but uses the settings in b.
 func (b Build) Load(dir, cache string) (*Program, error) {
 	if runtime.GOOS != "linux" {
 		return nil, fmt.Errorf("%w: this works only on Linux", ErrUnsupported)

@@ -31,7 +31,7 @@ func cacheDir() string {
 	return filepath.Join(cache, "eddy")
 }
 
-var load = sync.OnceValues(func() (*Program, error) { return Load("testdata/habits", cacheDir()) })
+var load = sync.OnceValues(func() (*Program, error) { return Build{}.Load("testdata/habits", cacheDir()) })
 
 // habits returns the program in testdata/habits and the names of its habits.
 func habits(t testing.TB) (p *Program, names []string) {

@@ -17,7 +17,7 @@ import (
 // port matches an ephemeral port.
 var port = regexp.MustCompile(`:(3[3-9]|[45]\d)\d{3}\b`)
 
-var loadSockets = sync.OnceValues(func() (*Program, error) { return Load("testdata/sockets", cacheDir()) })
+var loadSockets = sync.OnceValues(func() (*Program, error) { return Build{}.Load("testdata/sockets", cacheDir()) })
 
 // use runs one case of testdata/sockets, and returns the program's standard error.
 func use(t *testing.T, what, actions string) string {

@@ -93,7 +93,7 @@ func TestUnknownGoFallsBackToASupportedToolchain(t *testing.T) {
 
 func TestUnknownGoWithoutAFallbackIsUnsupported(t *testing.T) {
 	futureGo(t, `echo "go: no network" >&2; exit 1`)
-	_, err := Load(t.TempDir(), t.TempDir())
+	_, err := Build{}.Load(t.TempDir(), t.TempDir())
 	if !errors.Is(err, ErrUnsupported) || !strings.Contains(err.Error(), "not go1.99.0") ||
 		!strings.Contains(err.Error(), "no network") {
 		t.Errorf(`got the error %v, want ErrUnsupported with the version go1.99.0 and the cause "no network"`, err)

@@ -92,7 +92,7 @@ func TestNoiseRarelyRecommendsASetting(t *testing.T) {
 	rng, wrong := random(), 0
 	for range tries {
 		s := onProcesses(rng, 0.3, "mailbox", []string{"4", "16", "64"})
-		if standings, _ := s.Standings(); slices.ContainsFunc(standings, func(s Standing) bool { return s.First > 1 }) || strings.HasPrefix(s.Headline(), "Use") {
+		if standings := s.rank().standings; slices.ContainsFunc(standings, func(s Standing) bool { return s.First > 1 }) || strings.HasPrefix(s.Headline(), "Use") {
 			wrong++
 		}
 	}

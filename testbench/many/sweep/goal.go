@@ -228,12 +228,10 @@ func (g Goal) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// On adapts the goal to the metrics that were measured in s. If the run had partitions, each stable latency is replaced
-// by its excess over the latency that the partitions made unavoidable, because no configuration can affect the rest. If
-// a metric of the goal was not measured, the error lists the metrics that were.
-func (g Goal) On(s Sample) (Goal, error) { return g.OnRun(Run{Figures: s}) }
-
-// OnRun is like [Goal.On], but also accepts goals that name the run's [Extra] metrics.
+// OnRun adapts the goal to the metrics that were measured in r, including its [Extra] metrics. If the run had
+// partitions, each stable latency is replaced by its excess over the latency that the partitions made unavoidable,
+// because no configuration can affect the rest. If a metric of the goal was not measured, the error lists the metrics
+// that were.
 func (g Goal) OnRun(r Run) (Goal, error) {
 	has := func(f Figure) bool { return !math.IsNaN(r.value(f)) }
 	resolved := func(f Figure) (Figure, error) {

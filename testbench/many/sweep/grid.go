@@ -319,11 +319,6 @@ type Sweep struct {
 	// row with the same settings takes its place.
 	Baseline int
 
-	// HeavierCommand and NeverFills complete the headline of a sweep with a [Sweep.LightLoad]. HeavierCommand is a
-	// command whose load fills the mailboxes. NeverFills is set if much heavier loads were tried and did not fill them.
-	HeavierCommand string
-	NeverFills     bool
-
 	// Doubt is a clause that says why the results may be wrong. If it is set, the headline begins with it, and every
 	// file has it.
 	Doubt string

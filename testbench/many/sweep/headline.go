@@ -15,7 +15,7 @@ import (
 // of a winner begins with "Use". The headline is empty if there is only one row.
 func (s Sweep) Headline() string {
 	text, _ := s.rank().summary()
-	return strings.TrimSpace(s.caution() + text + " " + s.HeavierCommand)
+	return strings.TrimSpace(s.caution() + text)
 }
 
 // caution returns the sentence that precedes the headline of a sweep that is in doubt, or "".
@@ -443,10 +443,6 @@ func (e exercise) lightness() string {
 func (w *writer) wayToEffect() string {
 	e := w.exercised(w.rows)
 	switch {
-	case w.HeavierCommand != "":
-		return "This command fills the mailboxes:"
-	case w.NeverFills:
-		return "A much heavier load did not change that."
 	case w.Rows[w.first()].limiting() != nil: // A capacity search has already tried more load than the nodes can serve.
 		return "Even overload did not change that."
 	case e.hasFilled() && w.areOverloaded(w.rows):

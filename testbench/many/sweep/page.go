@@ -47,7 +47,6 @@ func (s Sweep) HTML(w io.Writer, title string, targets Targets) error {
 		"{against}", s.changesHTML(),
 		"{headline}", chart.Escaped(d.opening()),
 		"{command}", commandHTML(title),
-		"{heavier}", commandHTML(s.HeavierCommand),
 		"{charts}", charts.String(),
 		"{legend}", legend.String(),
 		"{table}", t.html(),

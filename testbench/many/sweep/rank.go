@@ -450,14 +450,3 @@ func (r *Row) flaws() float64 {
 	}
 	return 1 + float64(r.Failed)/float64(cmp.Or(r.Runs, 1))
 }
-
-// Compare orders two rows by a goal, and returns 0 if they are equal. Unlike a table, it accepts a difference in the
-// objective or in a bound without proof. The order of three rows need not be transitive; [Sweep.Standings] ranks many.
-func (g Goal) Compare(a, b *Row) int {
-	g.Chosen = true
-	r := Sweep{Rows: []Row{*a, *b}, Goal: g}.guess()
-	if r.ties(r.order[1], r.order[0]) {
-		return 0
-	}
-	return r.order[0] - r.order[1]
-}

@@ -35,7 +35,7 @@ func random() *rand.Rand { return rand.New(rand.NewPCG(1, 2)) }
 
 func ranks(s Sweep) string {
 	var all []string
-	standings, _ := s.Standings()
+	standings := s.rank().standings
 	for _, standing := range standings {
 		all = append(all, standing.text(false))
 	}
@@ -50,7 +50,7 @@ func errorRates(tries, seeds int, noise float64, objective Figure, base ...float
 	for range tries {
 		s := worlds(rng, seeds, noise, base...)
 		s.Goal = Goal{Objective: objective, Chosen: true}
-		standings, _ := s.Standings()
+		standings := s.rank().standings
 		mistaken := 0.0
 		for i, a := range standings {
 			for j, b := range standings {
@@ -236,11 +236,11 @@ func TestAGoalOfAnotherWorkloadListsItsFigures(t *testing.T) {
 	}
 	s := sampleWith(3)
 	s[RequestMedianMs] = 4
-	if _, err := g.On(s); err == nil || !strings.Contains(err.Error(), "they measure messages-per-op, request-median") {
+	if _, err := g.OnRun(Run{Figures: s}); err == nil || !strings.Contains(err.Error(), "they measure messages-per-op, request-median") {
 		t.Errorf("got the error %v, want one that lists the metrics of the workload", err)
 	}
 	s[MedianMs], s[ExcessMedianMs] = 5000, 20
-	if g, err := g.On(s); err != nil || g.Objective != ExcessMedianMs {
+	if g, err := g.OnRun(Run{Figures: s}); err != nil || g.Objective != ExcessMedianMs {
 		t.Errorf("with partitions the goal is %s, %v", g, err)
 	}
 }

@@ -12,23 +12,6 @@ type Standing struct {
 	First, Last int
 	// Star marks a configuration that no other beats in all of messages per operation, latency and staleness.
 	Star bool
-	// Against holds the ratio of each of the [Figures] to its value in the baseline of the row's condition.
-	Against [indexed]contrast
-}
-
-// Standings ranks the rows as the package comment describes, compares them with the baseline, and returns their
-// standings by row index. The result seeds is the number of seeds to try next, or 0 if all ranks are decided.
-func (s Sweep) Standings() (all []Standing, seeds int) {
-	r := s.rank()
-	for _, i := range r.order {
-		for _, f := range Figures() {
-			r.standings[i].Against[f] = ratioOf(&s.Rows[r.baselines[i]], &s.Rows[i], f)
-		}
-		if r.undecided {
-			seeds = max(seeds, moreSeeds(s.Rows[i].Runs))
-		}
-	}
-	return r.standings, seeds
 }
 
 // assignRanks sets the ranks of a group, whose rows are in order.

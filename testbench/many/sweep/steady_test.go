@@ -99,8 +99,8 @@ func TestRuleMakesNoClaimThatMoreSeedsContradict(t *testing.T) {
 			for _, r := range many.Rows {
 				few.Rows = append(few.Rows, Collect(r.Values, r.Seeds[:runs]))
 			}
-			before, _ := few.Standings()
-			after, _ := many.Standings()
+			before := few.rank().standings
+			after := many.rank().standings
 			for i := range before {
 				for j := range before {
 					if before[i].Last < before[j].First && after[j].Last < after[i].First || before[i].First == before[j].Last && before[j].First == before[i].Last && after[j].Last < after[i].First {

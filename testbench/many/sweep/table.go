@@ -27,9 +27,6 @@ func (s Sweep) Table() string {
 	if len(r.order) == 0 {
 		return text.String()
 	}
-	if s.HeavierCommand != "" {
-		text.WriteString("  " + s.HeavierCommand + "\n")
-	}
 
 	t := r.table(tableWidth, false)
 	if shared := s.shared(); shared != "" {

@@ -80,7 +80,6 @@ type Event struct {
 	Message  string // ID of the message that was being handled; may be empty
 	Depth    int    // depth of the mailbox
 	Text     string
-	Learned  string // the value that the node learned in this event, if any
 }
 
 // Shade is a shaded region that marks the period of a fault.
@@ -122,18 +121,10 @@ func (p *Page) Event(e Event) {
 	p.events = append(p.events, e)
 	p.stretch(e.At + e.Took)
 	p.traffic.add(e.At, 0, e.Depth)
-	if e.Learned != "" {
-		p.values.add(e.Learned, e.Lane.Node, e.At, true)
-	}
 	p.packFull()
 }
 
-// Restart records that a node began a new incarnation, which starts without any
-// values.
-func (p *Page) Restart(node string, at time.Duration) { p.values.restarted(node, at) }
-
-// Holds records that a node has a value, or no longer has it, from some time on. It is an alternative to
-// [Event.Learned] and [Page.Restart] for callers that know which values survive a restart.
+// Holds records that a node has a value, or no longer has it, from some time on.
 func (p *Page) Holds(node, value string, at time.Duration, has bool) {
 	p.values.add(value, node, at, has)
 }

@@ -132,7 +132,8 @@ func TestALongRunIsInParts(t *testing.T) {
 func TestLostAndLateValuesComeFirst(t *testing.T) {
 	var p Page
 	learn := func(value, node string, at time.Duration) {
-		p.Event(Event{At: at, Lane: Lane{Node: node}, Kind: "state", Learned: value})
+		p.Event(Event{At: at, Lane: Lane{Node: node}, Kind: "state"})
+		p.Holds(node, value, at, true)
 	}
 	for i, value := range []string{"quick", "late", "lost", "killed"} {
 		at := time.Duration(i) * 10 * ms
@@ -141,7 +142,9 @@ func TestLostAndLateValuesComeFirst(t *testing.T) {
 			learn(value, "n2", at+map[string]time.Duration{"late": 9 * ms}[value]+ms)
 		}
 	}
-	p.Restart("n2", 40*ms)
+	for _, value := range []string{"quick", "late", "killed"} { // n2 restarts.
+		p.Holds("n2", value, 40*ms, false)
+	}
 	for _, value := range []string{"quick", "late"} { // n2 recovers these values from its disk.
 		learn(value, "n2", 40*ms)
 	}

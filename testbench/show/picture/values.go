@@ -8,12 +8,11 @@ import (
 
 // values records when each node learned each value.
 type values struct {
-	number   map[string]int
-	names    []string
-	learns   [][]learning // indexed by value number
-	cut      bool         // whether values were omitted because of valuesMax
-	nodes    map[string]int32
-	restarts [][]time.Duration // indexed by node number
+	number map[string]int
+	names  []string
+	learns [][]learning // indexed by value number
+	cut    bool         // whether values were omitted because of valuesMax
+	nodes  map[string]int32
 }
 
 // learning is the moment at which a node learned or lost a value.
@@ -58,14 +57,8 @@ func (v *values) node(name string) int32 {
 		}
 		i = int32(len(v.nodes))
 		v.nodes[name] = i
-		v.restarts = append(v.restarts, nil)
 	}
 	return i
-}
-
-func (v *values) restarted(node string, at time.Duration) {
-	i := v.node(node)
-	v.restarts[i] = append(v.restarts[i], at)
 }
 
 func (v *values) add(value, node string, at time.Duration, has bool) {
@@ -167,18 +160,9 @@ type step struct {
 	has int
 }
 
-// steps returns the number of nodes that have a value over time. A node that
-// restarts loses the value until it learns it again.
+// steps returns the number of nodes that have a value over time.
 func (v *values) steps(learned []learning) []step {
-	var changes []learning
-	for _, l := range learned {
-		changes = append(changes, l)
-		for _, at := range v.restarts[l.node] {
-			if at > l.at {
-				changes = append(changes, learning{at, l.node, false})
-			}
-		}
-	}
+	changes := slices.Clone(learned)
 	slices.SortStableFunc(changes, func(a, b learning) int { return cmp.Compare(a.at, b.at) })
 
 	has := make(map[int32]bool)

@@ -90,8 +90,6 @@ func bySource[E any](n int, edges iter.Seq2[int32, E]) (start []int32, sorted []
 
 func (g *graph) size() int { return len(g.start) - 1 }
 
-func (g *graph) out(v int32) []edge { return g.edges[g.start[v]:g.start[v+1]] }
-
 // walk is a view of a graph that restricts which edges may follow each other. It has two nodes for each vertex v: node
 // 2v stands for v itself, and node 2v+1 for v when it was reached by an rw edge. The second node is used only if rw
 // edges must not be adjacent.

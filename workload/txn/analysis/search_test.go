@@ -191,3 +191,5 @@ func TestComponentsAreMutualReach(t *testing.T) {
 		}
 	}
 }
+
+func (g *graph) out(v int32) []edge { return g.edges[g.start[v]:g.start[v+1]] }
