@@ -1,37 +1,37 @@
 package main
 
 import (
-	"bytes"
+	"fmt"
 	"testing"
 	"time"
 
-	"eddy/actor"
-	"eddy/actor/node"
+	"eddy/simtest"
 	"eddy/testbench"
-	"eddy/testbench/engine/sim"
-	"eddy/workload/builtin"
-	"eddy/workload/checker"
+	"eddy/workload/gset"
 	values "eddy/workload/set"
 )
 
-// Five nodes in one process and virtual time, cut apart now and then by a
-// network that also loses every tenth message.
+// This test simulates five nodes in one process and in virtual time. The network is partitioned now and then, and also
+// loses every tenth message.
 func TestValuesSurviveLossAndPartitions(t *testing.T) {
-	o := testbench.Defaults(builtin.Workloads())
-	o.Workload, o.NodeCount, o.Rate, o.TimeLimit = "g-set", 5, 20, 15*time.Second
-	o.LatencyMs, o.Loss, o.Nemesis, o.NemesisInterval = 50, 0.1, []string{"partition"}, 3*time.Second
-	for o.Seed = range uint64(10) {
-		outcome := sim.Run(o, sim.Config{Start: start})
-		if outcome.Err != nil {
-			t.Fatalf("seed %d: %v", o.Seed, outcome.Err)
-		}
-		set := outcome.Results.Workload.(*values.Results)
-		if outcome.Results.Valid != checker.Valid || set.AttemptCount < 50 || set.StableCount != set.AttemptCount {
-			t.Errorf("seed %d: %v, %d of %d values on every node", o.Seed, outcome.Results.Valid, set.StableCount, set.AttemptCount)
-		}
-	}
+	simtest.Run(t, simtest.Cluster{
+		Service:       serve,
+		Workload:      gset.New(),
+		TimeLimit:     15 * time.Second,
+		LatencyMs:     50,
+		Faults:        []string{"partition"},
+		FaultInterval: 3 * time.Second,
+		Seeds:         10,
+		Options:       func(o *testbench.Options) { o.Loss = 0.1 },
+		Also:          everyValueIsEverywhere,
+	})
 }
 
-func start(w *actor.Simulator, id string, out func([]byte)) sim.Process {
-	return node.Simulate(w, id, serve, func(l node.Line) { out(bytes.TrimSuffix(l.Data, []byte("\n"))) }, node.Options{})
+// everyValueIsEverywhere is stricter than the workload, which permits the loss of a value that was not acknowledged.
+func everyValueIsEverywhere(outcome *testbench.Outcome) error {
+	set := outcome.Results.Workload.(*values.Results)
+	if set.AttemptCount < 50 || set.StableCount != set.AttemptCount {
+		return fmt.Errorf("%d of %d values are on every node, want all of at least 50", set.StableCount, set.AttemptCount)
+	}
+	return nil
 }

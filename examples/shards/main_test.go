@@ -10,10 +10,9 @@ import (
 	"time"
 
 	"eddy/internal/test/testscale"
+	"eddy/simtest"
 	"eddy/testbench"
-	"eddy/testbench/engine/sim"
-	"eddy/workload/builtin"
-	"eddy/workload/checker"
+	"eddy/workload/kafka"
 )
 
 // runMain is the environment variable that makes the test binary behave as the command.
@@ -49,17 +48,23 @@ func command(t *testing.T, dir, args string, status int, patterns ...string) {
 }
 
 func TestValidWithAnyNumberOfShards(t *testing.T) {
-	o := testbench.Defaults(builtin.Workloads())
-	o.Workload, o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit = "kafka", 1, "4", 500, time.Second
-	o.Stalls, o.StrictActors = "on", true
 	for _, shards := range []int{1, 3, 16} {
-		o.Overrides = []string{fmt.Sprint("log:shards=", shards)}
-		for o.Seed = range uint64(6) {
-			out := sim.Simulation{Options: o, Actors: sim.Actors{Service: serve}}.Run()
-			if out.Err != nil || out.Results.Valid != checker.Valid {
-				t.Errorf("%d shards, seed %d: %s", shards, o.Seed, sim.Failure(&out))
-			}
-		}
+		t.Run(fmt.Sprint(shards), func(t *testing.T) {
+			simtest.Run(t, simtest.Cluster{
+				Service:      serve,
+				Workload:     kafka.New(),
+				Nodes:        1,
+				Rate:         500,
+				TimeLimit:    time.Second,
+				Seeds:        6,
+				Stalls:       simtest.StallsOn,
+				StrictActors: true,
+				Options: func(o *testbench.Options) {
+					o.Concurrency = "4"
+					o.Overrides = []string{fmt.Sprint("log:shards=", shards)}
+				},
+			})
+		})
 	}
 }
 
