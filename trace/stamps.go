@@ -32,7 +32,7 @@ func (r *Run) stampsOf(path string) stamps {
 		var stamp []byte
 		buffer, stamp = logline.CutStamp(buffer[:0], line)
 		if stamp == nil && bytes.HasPrefix(line, []byte(`{"level":`)) && logline.IsStampedText(line) {
-			stamp = line
+			stamp = line // The line wraps plain text, and has the fields of a stamp at its top level.
 		}
 		if stamp == nil {
 			return nil

@@ -99,7 +99,10 @@ func (h *Hook) Begin(sig *kernel.Signal) {
 
 // End reports the counters. The next timer of the same round continues without a call of Begin.
 func (h *Hook) End(bool) {
+	// Measuring must not change the run, so the simulator neither pauses this function nor lets time pass in it. The
+	// function must therefore not block.
 	hosted.Unobserved(func() {
+		// The step has taken the time since it began, without the simulator's pauses. Its own sleeps always count.
 		now, slept := hosted.Times()
 		if took, _ := hosted.Split(h.began, now, slept-h.slept); h.inStep && took > 0 {
 			if h.actor.Tracer() != nil {

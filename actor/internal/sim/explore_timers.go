@@ -161,16 +161,20 @@ func (r *exploredRun) addTimerRaces(q *queue, length time.Duration) {
 // checkTimerRaces notes which races matter to an actor that begins a step, and forgets those that are over.
 func (r *exploredRun) checkTimerRaces(q *queue) {
 	a := q.ordered
-	a.handlers++
 	if a.firedIn != r.ordering.idles {
+		// The system has been idle since those timers fired, so no later message could have come between them.
 		a.fired = nil
 		a.firedIn = r.ordering.idles
 	}
-	if len(a.arrivals) == 0 || a.arrivals[0].notice {
+
+	// The step takes the oldest arrival. A notice only reports the end of a child, and is neither a message nor a timer.
+	takesMessageOrTimer := len(a.arrivals) > 0 && !a.arrivals[0].notice
+	if !takesMessageOrTimer {
 		return
 	}
 
-	if a.arrivals[0].signal != kernel.WakeSignal {
+	firesTimers := a.arrivals[0].signal == kernel.WakeSignal
+	if !firesTimers {
 		for _, c := range a.fired {
 			c.followed = true
 		}
@@ -178,6 +182,7 @@ func (r *exploredRun) checkTimerRaces(q *queue) {
 		return
 	}
 
+	// A race matters if one of its timers fires while the other is still pending.
 	a.races = slices.DeleteFunc(a.races, func(race timerRace) bool {
 		pending := 0
 		earliest := kernel.Never

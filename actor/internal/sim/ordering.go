@@ -428,6 +428,7 @@ func (q *queue) beginOrderedStep() {
 		o.acted = true // Another sender may need the slot that this step frees.
 	}
 	if o.exploring != nil {
+		q.ordered.handlers++
 		o.exploring.checkTimerRaces(q)
 	}
 

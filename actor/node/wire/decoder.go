@@ -72,6 +72,13 @@ func (d *Decoder) DecodeBody(src, dest string, body []byte) (Message, error) {
 	return m, err
 }
 
+// These are the numbers of objects that surround a value; see skipValue.
+const (
+	depthInMessage = 1
+	depthInBody    = 2
+)
+
+// scan finds the parts of the message in line. It returns the position and the reason of the first fault, if any.
 func (e *envelope) scan(line []byte) (int, fault) {
 	i := jsontext.SkipSpace(line, 0)
 	if i >= len(line) || line[i] != '{' {
@@ -83,7 +90,7 @@ func (e *envelope) scan(line []byte) (int, fault) {
 		if part == &e.body {
 			end, f = e.scanBody(line, start)
 		} else {
-			end, f = skipValue(line, start, 1)
+			end, f = skipValue(line, start, depthInMessage)
 		}
 		if f == noFault && part != nil {
 			*part = line[start:end]
@@ -101,11 +108,11 @@ func (e *envelope) scanBody(line []byte, i int) (int, fault) {
 	e.inReplyTo = nil
 
 	if i >= len(line) || line[i] != '{' {
-		return skipValue(line, i, 1)
+		return skipValue(line, i, depthInMessage)
 	}
 
 	return eachMember(line, i, func(key []byte, start int) (int, fault) {
-		end, f := e.decoder.skipField(line, start, 2)
+		end, f := e.decoder.skipField(line, start, depthInBody)
 		// A number at the very end of a truncated line may have lost digits.
 		if field := e.reserved(key); f == noFault && field != nil && end < len(line) {
 			*field = line[start:end]

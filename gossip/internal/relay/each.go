@@ -150,7 +150,7 @@ func (s *each) batchLen() int {
 func (s *each) send(id int64, b *batch) {
 	o := outgoing{id: id, values: b.values, returned: b.returned}
 	if b.ping {
-		o.lastID = id
+		o.lastID = id // Without it, the peer would take the message for a hello; see [Body.IsHello].
 	}
 	s.env.Send(MessageType, o)
 	if s.config.Bug == link.SkipRetries {
@@ -205,6 +205,9 @@ func (s *each) measure(id int64, b *batch) {
 func (s *each) receive(m ReceivedBatch) (helloAcked bool) {
 	if m.ID != 0 {
 		ack := outgoing{acked: m.ID}
+		// An acknowledgement has no ID of its own. It carries lastID if a hello or a ping has asked for it, or if the
+		// peer may not know this incarnation. A jump in the IDs shows the peer's [RestartDetector] that this node has
+		// restarted, and the peer then compares the sets.
 		if m.Empty || !s.known {
 			ack.lastID = s.lastID
 		}

@@ -93,9 +93,12 @@ func newArbiter(links peerLinks, self string, peers int, h history.History, inca
 	return a
 }
 
+// keepsHistory reports whether this node has a history to compare. Without one, it accepts every peer.
+func (a *arbiter) keepsHistory() bool { return a.history != nil }
+
 // announce sends the history to a peer. It must be called before any other item is pushed, also after a loss.
 func (a *arbiter) announce(peer int) {
-	if a.history == nil {
+	if !a.keepsHistory() {
 		return
 	}
 	if a.peers[peer].incarnation != 0 { // Otherwise the history could be out of date when it arrives.
@@ -319,7 +322,7 @@ func (a *arbiter) seekConfirmation() {
 // seal seals the predecessors of this incarnation, unless it has done so. All peers must have completed a transfer. A
 // peer without a history returns writes without their stamps, and so prevents a seal.
 func (a *arbiter) seal() {
-	if a.history == nil || a.sealed || a.standing != confirmed {
+	if !a.keepsHistory() || a.sealed || a.standing != confirmed {
 		return
 	}
 	preventsSeal := func(p *applicant) bool { return p.verdict != accepted || p.history == nil }
@@ -336,7 +339,7 @@ func (a *arbiter) seal() {
 // nextStamp returns the stamp for a new write. Without a majority, this node may not have learned of its last sealer,
 // and a stamp would look like a conflict. The result is then zero.
 func (a *arbiter) nextStamp() history.Stamp {
-	if a.history == nil || a.standing != confirmed {
+	if !a.keepsHistory() || a.standing != confirmed {
 		return history.Stamp{}
 	}
 	a.lastWrite++
@@ -355,7 +358,7 @@ func (a *arbiter) ignores(peer int) bool {
 
 // acceptedBy reports whether a peer applies the items that its link acknowledges.
 func (a *arbiter) acceptedBy(peer int) bool {
-	if a.history == nil {
+	if !a.keepsHistory() {
 		return true
 	}
 	p := a.peers[peer]

@@ -20,7 +20,7 @@ func (r *Strategy) Receive(c *mailbox.Context, d exchange.Delivery) {
 		r.stop.ledger.Observe(r.replication.progress[d.From].id, d.Incarnation)
 	}
 
-	if r.arbiter.history == nil {
+	if !r.arbiter.keepsHistory() {
 		r.apply(c, d)
 		return
 	}

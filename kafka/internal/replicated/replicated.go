@@ -120,7 +120,7 @@ func (r *Strategy) Handle(c *mailbox.Context, m mailbox.Message) {
 	case timerGreet:
 		r.prepare(c)
 	case timerHandshake:
-		if r.arbiter.history != nil {
+		if r.arbiter.keepsHistory() {
 			r.arbiter.overdue = true
 			r.arbitrate(c)
 		}

@@ -96,8 +96,13 @@ func (s *saver) reserve(c *mailbox.Context) {
 }
 
 // promiseRecords holds the highest promises in a journal, by the fingerprint of the list of nodes and then by node ID.
-// The ID "" stands for this node's reservation. The fingerprint is "" in the records of earlier versions.
 type promiseRecords map[string]map[string]int64
+
+// These keys of [promiseRecords] have a special meaning.
+const (
+	unrecordedList = "" // the fingerprint in the records of earlier versions, which did not record the list
+	reservationID  = "" // the node ID of this node's reservation
+)
 
 func (p promiseRecords) add(it *item) {
 	if p[it.Key] == nil {
@@ -116,15 +121,37 @@ type restoredPromises struct {
 
 // restore returns the promises for the peers of r. nodes is the fingerprint of the current list.
 func (p promiseRecords) restore(strategy Kind, nodes string, r *replication) (out restoredPromises) {
-	// Earlier versions did not record the list. Their lowest promise is valid for the entries of every node, whatever
-	// the list was. With owners, each promise stays valid unless a node was removed, whose keys have moved to the
-	// others.
-	earlier := p[""]
-	lowest := earlier[""]
-	removed := false
+	earlier, removed := p.earlierPromises(strategy, r)
+
+	out.own = p[nodes][r.self]
+	for i, peer := range r.progress {
+		promise := max(p[nodes][peer.id], earlier[i])
+		out.peers = append(out.peers, promise)
+		out.own = max(out.own, promise) // A peer's promise follows this node's entries too; see [saver].
+	}
+
+	for _, promises := range p {
+		out.reserved = max(out.reserved, promises[reservationID])
+	}
+	forThisList := p[nodes][reservationID] == out.reserved
+	forEarlierList := p[unrecordedList][reservationID] == out.reserved && !removed
+	out.sameNodes = out.reserved > 0 && (forThisList || forEarlierList)
+	return out
+}
+
+// earlierPromises returns, by peer of r, the promise that follows from the records of earlier versions. removed reports
+// whether those records name a node that is no longer a peer.
+//
+// The records do not show the list of nodes. Their lowest promise is valid for the entries of every node, whatever the
+// list was. With owners, each promise stays valid unless a node was removed, whose keys have moved to the others.
+func (p promiseRecords) earlierPromises(strategy Kind, r *replication) (promises []int64, removed bool) {
+	earlier := p[unrecordedList]
+
+	// The reservation is the only record of this node, so it counts as its promise. A missing record counts as 0.
+	lowest := earlier[reservationID]
 	for _, id := range slices.Sorted(maps.Keys(earlier)) {
 		lowest = min(lowest, earlier[id])
-		if id != "" && r.progressOf(id) == nil {
+		if id != reservationID && r.progressOf(id) == nil {
 			removed = true
 		}
 	}
@@ -132,21 +159,12 @@ func (p promiseRecords) restore(strategy Kind, nodes string, r *replication) (ou
 		lowest = min(lowest, earlier[peer.id])
 	}
 
-	out.own = p[nodes][r.self]
 	for _, peer := range r.progress {
-		promise := max(p[nodes][peer.id], lowest)
+		promise := lowest
 		if strategy == Owner && !removed {
-			promise = max(promise, earlier[peer.id])
+			promise = earlier[peer.id]
 		}
-		out.peers = append(out.peers, promise)
-		out.own = max(out.own, promise)
+		promises = append(promises, promise)
 	}
-
-	for _, promises := range p {
-		out.reserved = max(out.reserved, promises[""])
-	}
-	forThisList := p[nodes][""] == out.reserved
-	forEarlierList := earlier[""] == out.reserved && !removed
-	out.sameNodes = out.reserved > 0 && (forThisList || forEarlierList)
-	return out
+	return promises, removed
 }

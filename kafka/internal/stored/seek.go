@@ -173,6 +173,7 @@ func (l *storedLog) moveGapPolls() {
 
 // advanceGaps replies to the polls whose chunks have been read, and reads a chunk for the oldest of the others. That is
 // the first chunk of its gap if the poll begins there, and otherwise the middle one, which halves the gap.
+// [storedLog.advance] calls it again after each reply from lin-kv, until no poll is left.
 func (l *storedLog) advanceGaps(c *mailbox.Context) {
 	l.gapPolls = slices.DeleteFunc(l.gapPolls, func(p pendingPoll) bool {
 		cached := l.chain.gapAt(p.from) < 0

@@ -82,18 +82,9 @@ func (r *retries) nextStep(now time.Duration, lines [][]byte) time.Duration {
 		roundTrip = r.bench.RoundTrip()
 	}
 
-	switch {
-	case now <= r.next+roundTrip:
-		r.next = max(r.next, now)
-	case now < r.survives:
-		r.next = now
-		r.extra = extraLines
-	default:
-		*r = retries{bench: r.bench, since: now, next: now}
-	}
-	r.steps++
+	r.countStep(now, roundTrip)
 	if r.steps <= freeSteps {
-		return now
+		return now // Most series end before this, and their messages are never hashed.
 	}
 
 	long := now-r.since >= longSeries
@@ -104,7 +95,7 @@ func (r *retries) nextStep(now time.Duration, lines [][]byte) time.Duration {
 	}
 	if r.extra > 0 {
 		r.extra -= len(lines)
-		return now
+		return now // These lines may be the rest of a burst, so they are not remembered either.
 	}
 
 	repeated, fresh := r.compare(lines)
@@ -112,31 +103,55 @@ func (r *retries) nextStep(now time.Duration, lines [][]byte) time.Duration {
 	if fresh && awaited {
 		r.progress = now
 	}
+
+	// The remaining guards follow compare, because it must see the lines of steps that are not delayed too.
 	if awaited && roundTrip > 0 {
-		return now
+		return now // Jitter lets time pass already, and a delay would add to the client's latency.
 	}
 	if !repeated {
-		return now
+		return now // Nothing suggests a loop.
 	}
 	keepsBeingRejected := long && r.steps <= r.rejected
 	if keepsBeingRejected && r.bench != nil && r.bench.TimedOut() {
 		return now
 	}
 
-	delay := retryTime
-	if long {
-		delay = min(max(delay, (now-r.progress)/4), retryTimeMax)
-	}
-	if awaited {
-		delay = min(delay, time.Duration(len(lines))*retryTime)
-	}
-
+	delay := r.delay(now, len(lines), long, awaited)
 	if r.bench != nil {
 		r.bench.Polled(delay)
 	}
 	r.next = now + delay
 	r.survives = now + longSeries
 	return r.next
+}
+
+// countStep adds a step at the time now to the current series, or begins a new series with it.
+func (r *retries) countStep(now, roundTrip time.Duration) {
+	switch {
+	case now <= r.next+roundTrip:
+		// Only the last delay and jitter have let time pass, so the program has not waited for anything.
+		r.next = max(r.next, now)
+	case now < r.survives:
+		// The program has waited, but was in a loop shortly before. That loop does not get freeSteps again.
+		r.next = now
+		r.extra = extraLines
+	default:
+		*r = retries{bench: r.bench, since: now, next: now}
+	}
+	r.steps++
+}
+
+// delay returns the time that a retry with the given number of lines takes. long is set if the series has lasted for
+// longSeries, which gives the reasons, and awaited if a client is waiting.
+func (r *retries) delay(now time.Duration, lines int, long, awaited bool) time.Duration {
+	delay := retryTime
+	if long {
+		delay = min(max(delay, (now-r.progress)/4), retryTimeMax)
+	}
+	if awaited {
+		delay = min(delay, time.Duration(lines)*retryTime)
+	}
+	return delay
 }
 
 // compare notes the lines of a step. It reports whether they suggest that the program is in a loop, and whether one of

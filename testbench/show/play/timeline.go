@@ -338,6 +338,7 @@ func (c *recorder) finish(run testbench.Run) {
 	c.timeline.End = int64(run.Elapsed)
 	slices.SortStableFunc(c.timeline.Messages, func(a, b MessageRow) int { return cmp.Compare(a[colID], b[colID]) })
 
+	// A history that cannot be paired is still worth showing. All its operations then appear as unfinished.
 	pairs, err := run.History.Pair()
 	nodeOf := c.run.simulation.Options.NodeOf()
 	for i, op := range run.History {
