@@ -45,7 +45,7 @@ type stateHeader struct {
 	WantsAck bool   // requests a reply at the end of the receiver's interval
 	Hello    bool   // requests an immediate reply
 	Sketch   string // summarizes all shards of the sender, or is empty; see catchup.go
-	Stop     int64  // the sender is stopping, and requests a counter_saved for this change; earlier releases ignore it
+	Stop     int64  // the sender is stopping, and requests a counter_saved for this change
 
 	route.Header
 	Ping int64 // with WantsAck in a star, the sender's time, which the reply returns in Pong; see [route.Echo]

@@ -53,7 +53,8 @@ func (r *replica) observe(peer int, h *stateHeader, changed bool) {
 	case h.To != r.incarnation:
 		h.Pong = 0 // the ping came from an earlier incarnation
 	case len(h.Path) == 0:
-		h.Pong = route.Stamp(r.host.now()) // the peer predates pongs, but has heard from this node
+		// The peer runs with --topology mesh. It has no router to reply to probes, but it has heard from this node.
+		h.Pong = route.Stamp(r.host.now())
 	default:
 		h.RoundTrip = route.RoundTrip(r.host.now(), h.Pong)
 	}

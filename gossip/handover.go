@@ -37,7 +37,7 @@ type (
 )
 
 // These are the replies to a stopping node. Transient is set if their sender is stopping too and has no disk, so that
-// its copy does not count. Earlier releases omit it.
+// its copy does not count.
 type (
 	handOverSummaryBody struct {
 		relay.Summary

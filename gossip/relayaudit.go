@@ -78,9 +78,6 @@ func (r *relayer) handleReport(index int, report relay.Report) {
 	p.silent = report == relay.PeerSilent
 
 	switch {
-	case report == relay.PeerOutdated:
-		r.node.Log().Warn("a peer runs an earlier version, which does not return values that this node may have lost; "+
-			"upgrade the peer", zap.String("peer", p.id))
 	case report == relay.PeerBack:
 		r.node.Log().Info("a peer replies again", zap.String("peer", p.id))
 	case r.rules.Direct():

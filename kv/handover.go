@@ -215,7 +215,7 @@ func (k *copies) isCopied(log raftlog.Log, commit uint64) bool {
 		if p == nil || p.Transient {
 			return false
 		}
-		isMember := p.Legacy || len(p.MembersAt(raftid.NodeIndex(p.ID))) > 0
+		isMember := len(p.MembersAt(raftid.NodeIndex(p.ID))) > 0
 		if !isMember {
 			return false
 		}

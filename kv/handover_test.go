@@ -131,7 +131,7 @@ func TestStoppingNodeDoesNotCampaign(t *testing.T) {
 	c.ask(id, write("1", "2")) // this delays the exit beyond the election timeout
 	c.Run(time.Millisecond)
 	c.drop = func(from string, m *pb.Message) bool {
-		if from == id && m.GetType() == pb.MsgPreVote && m.GetTerm() > 1 { // term 1 is a legacyQuery
+		if from == id && m.GetType() == pb.MsgPreVote && m.GetTerm() > 1 { // the one for term 1 accompanies a query
 			t.Errorf("%s campaigns", id)
 		}
 		return false

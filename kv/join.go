@@ -35,7 +35,7 @@ type joiner interface {
 	// verify reports whether the Raft library, whose status is given, may process m.
 	verify(r *replica, c *actor.Context[message], m *pb.Message, in exchange.Body, status raft.BasicStatus) bool
 	// misaddressed handles a Raft message for another raft ID of this node.
-	misaddressed(r *replica, c *actor.Context[message], nodeIndex int, m *pb.Message)
+	misaddressed(r *replica, c *actor.Context[message], nodeIndex int)
 	// maySend reports whether Raft messages may be sent to a peer.
 	maySend(r *replica, c *actor.Context[message], nodeIndex int) bool
 
@@ -171,16 +171,16 @@ func (j *memoryJoiner) screen(r *replica, _ *actor.Context[message], nodeIndex i
 		p.Transient = r.departure != nil
 		r.node.Send(r.node.IDs()[nodeIndex], exchange.Type, exchange.Body{Report: p})
 	}
-	return m.Query == nil
+	return m.Query == nil // The Raft message beside a query must be ignored; see [recovery.Facts.Query].
 }
 
 func (*memoryJoiner) verify(*replica, *actor.Context[message], *pb.Message, exchange.Body, raft.BasicStatus) bool {
 	return true
 }
 
-func (*memoryJoiner) advance(*replica, *actor.Context[message])                        {}
-func (*memoryJoiner) misaddressed(*replica, *actor.Context[message], int, *pb.Message) {}
-func (*memoryJoiner) maySend(*replica, *actor.Context[message], int) bool              { return true }
+func (*memoryJoiner) advance(*replica, *actor.Context[message])           {}
+func (*memoryJoiner) misaddressed(*replica, *actor.Context[message], int) {}
+func (*memoryJoiner) maySend(*replica, *actor.Context[message], int) bool { return true }
 
 func (*memoryJoiner) mayCampaign(*replica) bool     { return true }
 func (*memoryJoiner) isOutside(*replica) bool       { return false }
@@ -250,8 +250,8 @@ func (j *diskJoiner) verify(
 	return valid
 }
 
-func (j *diskJoiner) misaddressed(r *replica, c *actor.Context[message], nodeIndex int, m *pb.Message) {
-	j.perform(r, c, j.machine.Misaddressed(r.facts(), nodeIndex, m))
+func (j *diskJoiner) misaddressed(r *replica, c *actor.Context[message], nodeIndex int) {
+	j.perform(r, c, j.machine.Misaddressed(r.facts(), nodeIndex))
 }
 
 func (j *diskJoiner) maySend(r *replica, c *actor.Context[message], nodeIndex int) bool {
@@ -273,8 +273,6 @@ func (j *diskJoiner) perform(r *replica, c *actor.Context[message], actions []re
 		switch a := a.(type) {
 		case recovery.Send:
 			r.node.Send(r.node.IDs()[a.To], exchange.Type, a.Body)
-		case recovery.Enqueue:
-			r.outbox.add(a.Message, r.ticks)
 		case recovery.RequestJoin:
 			r.node.Send(r.node.IDs()[a.To], bootstrap.Type, bootstrap.Body{Kind: bootstrap.KindHello, ID: r.id})
 		case recovery.Log:

@@ -268,22 +268,3 @@ func TestConcurrentRemovalsKeepAReachableMajority(t *testing.T) {
 	c.must(leader, remove(others[2]))
 	c.expectValue("1", leader, others[1])
 }
-
-func TestRollCallFindsPeersThatIgnoreQueries(t *testing.T) {
-	c := newCluster(t, 1, 3, Config{})
-	line := c.recordLastLine()
-	c.must("n1", write("1", "1"))
-	c.Route = func(m *nodetest.Message) []time.Duration {
-		if i := strings.Index(string(m.Data), `"query"`); i >= 0 {
-			copy(m.Data[i:], `"other"`)
-		}
-		if strings.Contains(string(m.Data), `"report"`) {
-			t.Errorf("%s has seen a query", m.Src)
-		}
-		return nil
-	}
-	c.must("n1", remove("n3"))
-	if c.stop("n1"); !strings.Contains(*line, "Nothing remains") {
-		t.Errorf("the last line is %q", *line)
-	}
-}

@@ -15,8 +15,6 @@ import (
 	"eddy/actor/node/nodetest"
 	"eddy/internal/crashmodel"
 	"eddy/internal/test/testscale"
-	"eddy/kv/internal/bootstrap"
-	"eddy/kv/internal/exchange"
 	"eddy/kv/internal/kvstore"
 	"eddy/kv/internal/raftid"
 	"eddy/kv/internal/raftlog"
@@ -238,29 +236,6 @@ func TestBackupsFromBeforeAMajorityWasReplacedNeedRecover(t *testing.T) {
 	c.Restart("n1")
 	c.Restart("n2")
 	c.expectValue("2", c.IDs...)
-}
-
-// The network strips queries and requests to join from the messages to two nodes, which is how the last release treats
-// them.
-func TestNodeRejoinsPeersThatIgnoreQueries(t *testing.T) {
-	emptyAndOlder(t, 3, func(c *cluster, backUp func(string) *crashmodel.Disk) {
-		id := c.Others(c.leads)[0]
-		backup := backUp(id)
-		c.must(id, write("1", "2"))
-		c.Run(2 * time.Second)
-		c.Route = func(m *nodetest.Message) []time.Duration {
-			if m.Src != id || m.Body["query"] == nil && m.Type() != bootstrap.Type {
-				return nil
-			}
-			if m.Type() == exchange.Type {
-				line := []byte(strings.Replace(string(m.Data), `"query"`, `"unknown"`, 1))
-				c.Simulator.At(c.Simulator.Elapsed()+nodetest.HopUsual, func() { c.Nodes[m.Dest].Feed(line) })
-			}
-			return []time.Duration{}
-		}
-		c.restore(id, backup)
-		c.expectValue("2", c.IDs...)
-	})
 }
 
 func TestMajorityRestartsWithoutTheOthers(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 // because their sender may have stopped or lost its disk since. A roll call uses the survey's queries and reports, with
 // a nonce of its own, and also works without a disk.
 type rollCall struct {
-	nonce   uint64 // has the form of a raft ID, for peers of earlier releases
+	nonce   uint64 // has the form of a raft ID, for [recovery.Facts.Query]
 	askAt   int    // earliest tick of the next queries
 	heardAt int    // tick of the last report that was not transient
 	// reports holds the latest report of each peer, by node index. An element is nil if the peer has not replied, or if
@@ -63,7 +63,7 @@ func (r *replica) notePresence(nodeIndex int, p *exchange.Report) bool {
 		return false
 	}
 
-	p.Outline.Add(p.Commit) // earlier releases report only this position
+	p.Outline.Add(p.Commit) // the history of a replica without a disk omits a snapshot from its leader
 	call.reports[nodeIndex] = nil
 	if p.Term > 0 && !r.facts().IsForeign(p.Outline, p.Sample) { // a replica that has withdrawn reports no term
 		call.reports[nodeIndex] = p

@@ -157,23 +157,6 @@ func TestFollowerThatTheMajorityNeedsCatchesUpDespiteLoss(t *testing.T) {
 	}
 }
 
-func TestFollowerOfAnEarlierReleaseGetsAWholeSnapshot(t *testing.T) {
-	c := newCluster(t, 1, 3, Config{SnapshotEvery: 5, SnapshotBehind: 1})
-	c.must("n1", write("0", "0"))
-	leader, away := c.leads, c.Others(c.leads)[0]
-	c.isolate(away)
-	for i := range 11 {
-		c.must(leader, write(fmt.Sprint(i), `"`+strings.Repeat("x", 10_000)+`"`))
-	}
-	c.Route = func(m *nodetest.Message) []time.Duration {
-		m.Data = bytes.Replace(bytes.Replace(m.Data, []byte(`"downloads"`), []byte(`"unknown"`), 1), []byte(`"head"`), []byte(`"ignored"`), 1)
-		return nil
-	}
-	c.heal()
-	c.Run(2 * time.Second)
-	c.must(away, read("0"))
-}
-
 // The node without a disk returns as a new member, while the leader's snapshot is still from before that.
 func TestNewMemberDownloadsOnlyOneSnapshot(t *testing.T) {
 	const keys, valueBytes = 60, 50_000
@@ -228,53 +211,27 @@ func TestLeaderKeepsItsEntriesUntilTheFollowerHasThem(t *testing.T) {
 	}
 }
 
-// The follower has announced that it downloads snapshots, and is then replaced by a release that knows no heads.
-func TestHeadOfASnapshotIsHiddenFromEarlierReleases(t *testing.T) {
+// A read index request counts as a reply to a heartbeat, so it can make the leader send a snapshot.
+func TestSnapshotThatAReadTriggersIsNotSentWhole(t *testing.T) {
+	limits.RaftInflightMessages.Set(t, 2) // The leader stops appending, so it needs no rejection to send a snapshot.
 	c, away := leaveBehind(t, 1)
-	heads := 0
+	heads, longest := 0, 0
 	c.Route = func(m *nodetest.Message) []time.Duration {
+		longest = max(longest, len(m.Data))
 		if m.Body["head"] != nil {
 			heads++
 		}
-		m.Data = bytes.Replace(m.Data, []byte(`"head"`), []byte(`"ignored"`), 1)
-		if heads > 0 {
-			m.Data = bytes.Replace(m.Data, []byte(`"downloads"`), []byte(`"unknown"`), 1)
+		if m.Body["downloads"] != nil && m.Src == away && heads == 0 {
+			return []time.Duration{}
 		}
 		return nil
 	}
+	c.ask(away, read("0"))
 	c.Run(3 * time.Second)
-	if got := c.must(away, read("0")); heads == 0 || len(got.Value) < 50_000 {
-		t.Errorf("after %d heads, the follower reads %d bytes", heads, len(got.Value))
+	if heads == 0 {
+		t.Fatalf("the leader has sent no head, and its longest message has %d bytes", longest)
 	}
-}
-
-// A read index request counts as a reply to a heartbeat, but does not show whether its sender can download snapshots.
-func TestSnapshotThatAReadTriggersIsNotSentWhole(t *testing.T) {
-	limits.RaftInflightMessages.Set(t, 2) // The leader stops appending, so it needs no rejection to send a snapshot.
-	for _, isEarlierRelease := range []bool{false, true} {
-		c, away := leaveBehind(t, 1)
-		heads, longest := 0, 0
-		c.Route = func(m *nodetest.Message) []time.Duration {
-			longest = max(longest, len(m.Data))
-			if m.Body["head"] != nil {
-				heads++
-			}
-			if m.Body["downloads"] != nil && m.Src == away && heads == 0 {
-				return []time.Duration{}
-			}
-			if isEarlierRelease {
-				m.Data = bytes.Replace(m.Data, []byte(`"head"`), []byte(`"ignored"`), 1)
-				m.Data = bytes.Replace(m.Data, []byte(`"downloads"`), []byte(`"unknown"`), 1)
-			}
-			return nil
-		}
-		c.ask(away, read("0"))
-		c.Run(3 * time.Second)
-		if heads == 0 {
-			t.Fatalf("the leader has sent no head, and its longest message has %d bytes", longest)
-		}
-		c.must(away, read("19"))
-	}
+	c.must(away, read("19"))
 }
 
 func TestTraceNamesASnapshotAndItsChunks(t *testing.T) {

@@ -30,8 +30,7 @@ const (
 //
 // A process is established once it has reached its cluster and found the ID free. Of two established processes, the
 // later one is the replacement, so it wins. A process that is not established may be a replaced machine that has
-// rebooted behind a partition. It loses to every established one, and otherwise to an earlier one. Earlier releases
-// compare ranks in the same way, and are never established.
+// rebooted behind a partition. It loses to every established one, and otherwise to an earlier one.
 //
 // A rank never increases, so two processes cannot both lose to each other.
 type claim struct {

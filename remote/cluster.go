@@ -107,7 +107,6 @@ type hello struct {
 	Nodes   []string `json:"nodes"`
 	Rank    string   `json:"started,omitempty"`
 
-	// Earlier releases omit and ignore the remaining fields.
 	Beats     string `json:"beats,omitempty"`     // the rank to which the claim objects
 	Relayed   bool   `json:"relayed,omitempty"`   // the claim comes through a witness
 	Starting  bool   `json:"starting,omitempty"`  // the sender asks whether its ID is free

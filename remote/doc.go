@@ -61,6 +61,5 @@
 //
 //   - the replacement started at least 10 s after the loss, and later than the old node by the two machines' clocks;
 //   - the replacement and a peer have been in contact for 2 s, and both reply while the old node holds its messages.
-//     Until they reply, the old node keeps serving, and if it has restarted, it may keep its ID;
-//   - no node runs an earlier release. If one does, make sure that the old machine cannot return.
+//     Until they reply, the old node keeps serving, and if it has restarted, it may keep its ID.
 package remote

@@ -262,8 +262,8 @@ func TestEstablishedReplacementOutranksAllOtherProcesses(t *testing.T) {
 	at := func(second int64, established bool) string {
 		return claim{started: time.Unix(1e9+second, 0), established: established}.rank()
 	}
-	replacement, replaced, ofEarlierRelease, rebooted := at(2, true), at(1, true), at(1, false), at(3, false)
-	if ranks := []string{replacement, replaced, ofEarlierRelease, rebooted}; !slices.IsSorted(ranks) {
+	replacement, replaced, notEstablished, rebooted := at(2, true), at(1, true), at(1, false), at(3, false)
+	if ranks := []string{replacement, replaced, notEstablished, rebooted}; !slices.IsSorted(ranks) {
 		t.Errorf("the ranks %q are not in ascending order", ranks)
 	}
 }

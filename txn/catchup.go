@@ -22,9 +22,8 @@ import (
 
 // peer holds the state of the replication to and from another node.
 type peer struct {
-	id     string
-	link   *link.Link
-	legacy bool // the peer runs a release without version vectors (legacy.go)
+	id   string
+	link *link.Link
 
 	flight link.FlightTrace `eddy:"-"`
 
@@ -66,23 +65,18 @@ func (r replicate) handle(s *store, c *actor.Context[message]) {
 	h := p.link.ReceiveTraced(c.Elapsed(), frame, peerTracer{c, p})
 	p.flight.EndStep(c, p.id, p.link)
 	if h.Present {
-		p.legacy = frame.Note >= 0
 		s.resynchronize(p, frame, h.Lost)
 	}
 
 	if s.config.Strategy == Writes { // individual writes are applied as they arrive, even out of order
 		for _, item := range s.decode(p, frame.Items) {
-			if item.Kind == itemWrites && !p.legacy {
+			if item.Kind == itemWrites {
 				s.absorb(c, item.Groups, nil)
 			}
 		}
 	}
 	for _, item := range s.decode(p, h.Items) {
-		if p.legacy {
-			s.receiveLegacy(c, p, item, frame.Note)
-		} else {
-			s.receive(c, p, item)
-		}
+		s.receive(c, p, item)
 	}
 
 	stopping := frame.Every == stoppingEvery
@@ -136,9 +130,6 @@ func (s *store) resynchronize(p *peer, frame *link.Frame, lost bool) {
 	if lost && p.awaiting { // the request may have been discarded
 		s.request(p)
 	}
-	if p.held && frame.Note == legacyWithoutDisk {
-		s.beginTransfer(p, nil)
-	}
 }
 
 // stopAwaiting records that no transfer from the peer is in progress, and releases the parts that have arrived.
@@ -152,9 +143,7 @@ func (s *store) list(v versions) []int64 { return v.list(peers.PayloadMax(s.node
 
 // offer makes the peer request a transfer, unless it has the given transactions. If v is empty, it always requests one.
 func (s *store) offer(p *peer, v versions) {
-	if len(v) == 0 || !p.legacy {
-		p.link.Push(record{kind: itemOffer, have: s.list(v)}.encode(), 0)
-	}
+	p.link.Push(record{kind: itemOffer, have: s.list(v)}.encode(), 0)
 }
 
 // request requests a transfer from the peer, by sending it this node's version vector.
@@ -218,10 +207,7 @@ func (s *store) continueTransfer(p *peer) {
 // pushPart queues the next part of the peer's transfer.
 func (s *store) pushPart(p *peer) {
 	t := p.transfer
-	space := peers.PayloadMax(s.node)
-	if !p.legacy { // a legacy peer applies each part on arrival, so it gets as few parts as possible
-		space = min(space, limits.TxnPartBytes.Get())
-	}
+	space := min(peers.PayloadMax(s.node), limits.TxnPartBytes.Get())
 
 	r := record{kind: itemPart}
 	r.groups, space = t.take(space)

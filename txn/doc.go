@@ -42,7 +42,7 @@
 //
 // A peer that has restarted, or has missed more than Config.QueueMax items or 8 MiB, is sent the registers that its
 // version vector does not cover (catchup.go). If a node is lost or cut off, the peers that have its transactions pass
-// them on (relay.go). legacy.go handles peers that run an earlier release.
+// them on (relay.go).
 //
 // # Strategies
 //

@@ -11,7 +11,6 @@ import (
 // (itemSync, itemSaved); see [handover.Ledger].
 
 // stoppingEvery is the interval that a stopping node announces in the field Every of its frames, which is otherwise 0.
-// Earlier releases ignore it.
 const stoppingEvery = 1
 
 // handOver polls the service during an orderly stop.
@@ -46,7 +45,7 @@ func (m handOver) handle(s *store, c *actor.Context[message]) {
 	ledger.Require(version, now)
 	for _, p := range s.peers {
 		queuedAll := p.handedOver && !p.held && p.transfer == nil && !writing
-		mayRequest := queuedAll && !p.legacy && p.link.Queued() <= s.config.QueueMax/2
+		mayRequest := queuedAll && p.link.Queued() <= s.config.QueueMax/2
 		if mayRequest && ledger.Request(p.id, now) {
 			p.push(record{kind: itemSync, serial: version}.encode(), 0)
 		}

@@ -20,9 +20,9 @@ type recordBody struct {
 	More   int         `json:"more"`   // in an item: the number of further items of the same transaction
 	Serial int64       `json:"serial"` // in a journal: the number of a record with writes from peers; see [replica]
 
-	// These fields are from earlier releases (legacy.go).
-	Next     int64   `json:"next"`     // the sender's transactions before this time are in this item or in earlier ones
-	Received []int64 `json:"received"` // in a journal: a peer's index, its disk ID, and the last Next received from it
+	// Received occurs only in the journals of earlier releases. It holds a peer's index, the ID of its disk, and the
+	// time before which its transactions have arrived.
+	Received []int64 `json:"received"`
 }
 
 // These are the kinds of items; see catchup.go.
@@ -34,7 +34,7 @@ const (
 	itemState         // the last part of a transfer, with the sender's vector; in a journal, a snapshot
 
 	// These items end an orderly stop (handover.go). Their Serial is the version of the stopping node.
-	itemSync      // requests a confirmation of all earlier items; earlier releases treat it as an empty transaction
+	itemSync      // requests a confirmation of all earlier items
 	itemSaved     // those items are durable on the sender
 	itemTransient // the sender has those items, but it is stopping too and has no disk
 )
@@ -61,7 +61,6 @@ var shapeOfRecord = wire.MustShapeOf[recordBody]()
 type record struct {
 	groups []group
 	kind   int
-	next   int64
 	have   []int64
 	more   int
 	serial int64
@@ -76,7 +75,7 @@ func (r record) encode() []byte {
 		out = r.groups[i].appendJSON(out)
 	}
 	out = append(out, ']')
-	out = jsontext.Object(out).Int("kind", int64(r.kind)).Int("next", r.next).Ints("have", r.have).
+	out = jsontext.Object(out).Int("kind", int64(r.kind)).Ints("have", r.have).
 		Int("more", int64(r.more)).Int("serial", r.serial)
 	return append(out, '}')
 }

@@ -28,7 +28,8 @@ type (
 	timerConfirm struct{ delivered int64 } // every peer should have been sent this confirmation by now
 )
 
-// note returns the value of [link.Frame.Note]. It is negative, unlike the notes of earlier releases.
+// note returns the value of [link.Frame.Note]. It must be negative, because a peer of the release 8b367bfe would
+// otherwise speak another protocol with this node.
 func (r *relay) note() int64 { return -1 - r.delivered }
 
 // confirm handles the confirmation in a frame, and confirms the transactions that all peers have now acknowledged.

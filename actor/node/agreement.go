@@ -14,8 +14,8 @@ import (
 
 // If a service has declared its terms (see package peers), each message to a peer has a field with a fingerprint of the
 // strategy and the list of nodes. Nodes that agree therefore need no additional messages. A node that receives another
-// fingerprint exchanges the details with the sender, and both log an error. Messages without the field come from
-// earlier versions, and are accepted.
+// fingerprint exchanges the details with the sender, and both log an error. Messages without the field are accepted,
+// because one that is written by hand has none, and neither has one from a service that declares no terms.
 
 const (
 	disagreementType = "cluster_mismatch"

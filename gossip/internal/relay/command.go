@@ -79,9 +79,8 @@ type Report string
 
 // The reports of a link.
 const (
-	PeerSilent   Report = "peer is silent"   // a reply is long overdue
-	PeerBack     Report = "peer is back"     // a silent peer has sent a message
-	PeerOutdated Report = "peer is outdated" // the peer's version does not notice that this node has restarted
+	PeerSilent Report = "peer is silent" // a reply is long overdue
+	PeerBack   Report = "peer is back"   // a silent peer has sent a message
 )
 
 // Env is the environment of a [Link].

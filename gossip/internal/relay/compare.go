@@ -121,18 +121,6 @@ func (c *comparison) retryLater() {
 	c.sends++
 }
 
-// assumeEmpty ends the comparison with the result that the peer is missing everything.
-func (c *comparison) assumeEmpty() {
-	c.queries = nil
-	c.postponed = false
-	c.endQuery()
-
-	c.missing = make([]int32, c.upTo)
-	for i := range c.missing {
-		c.missing[i] = int32(i)
-	}
-}
-
 // receive handles the reply to a query. carries reports whether the link ordinarily sends values of an origin.
 func (c *comparison) receive(m ReceivedSummary, carries func(set.Origin) bool) {
 	count := m.Summary.Count

@@ -163,9 +163,7 @@ func (s *cumulative) receive(m *link.Frame) link.Received {
 	}
 
 	s.contacted = true
-	if abilityOf(m.From) == canCompare {
-		s.diskID = 0
-	}
+	s.diskID = 0
 	return r
 }
 
@@ -176,8 +174,8 @@ func (s *cumulative) view() string {
 // note is the extra data that gossip stores in [link.Frame.Note]. On the wire, bit 0 holds the returned field and the
 // higher bits hold diskID.
 type note struct {
-	// diskID is only for peers that cannot compare sets. They trust a disk to keep what it has acknowledged, so a node
-	// with a journal claims to have a new disk after each start.
+	// diskID is set by a node with a journal until the peer has replied, and its receiver ignores it. Omitting it would
+	// be safe, but would change the sizes of the messages in the run of every seed.
 	diskID   int64
 	returned bool // see [Returned]
 }

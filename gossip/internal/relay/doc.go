@@ -11,7 +11,7 @@
 //	link.go        selects the values for the peer, and decides when to send them
 //	each.go        acknowledges each message, or none; message.go is its wire format
 //	cumulative.go  acknowledges by sequence number, in the frames of package link
-//	restart.go     notices that the peer has restarted, and whether its version can compare sets
+//	restart.go     notices that the peer has restarted
 //	compare.go     finds the values that the peer is missing after a restart of either node
 //	handover.go    uses a further link to hand the whole set to a peer during an orderly stop, with any strategy
 //	rhythm.go      times a leaf's messages to arrive just before its neighbour's batch

@@ -200,9 +200,8 @@ func (s *each) measure(id int64, b *batch) {
 	}
 }
 
-// receive acknowledges the peer's message, and handles the acknowledgement in it. It reports whether that was the first
-// acknowledgement of this node's hello or ping.
-func (s *each) receive(m ReceivedBatch) (helloAcked bool) {
+// receive acknowledges the peer's message, and handles the acknowledgement in it.
+func (s *each) receive(m ReceivedBatch) {
 	if m.ID != 0 {
 		ack := outgoing{acked: m.ID}
 		// An acknowledgement has no ID of its own. It carries lastID if a hello or a ping has asked for it, or if the
@@ -217,13 +216,12 @@ func (s *each) receive(m ReceivedBatch) (helloAcked bool) {
 	b := s.unacked[m.Acked]
 	s.measure(m.Acked, b)
 	if b == nil {
-		return false
+		return
 	}
 
 	s.known = true
 	s.delivered = max(s.delivered, b.first)
 	s.release(m.Acked)
-	return m.Acked == s.helloID
 }
 
 // release stops retransmitting a message.

@@ -48,7 +48,7 @@ func NewHandOver(env link.Env[Command, int], logLen, messageBytes int, incarnati
 	}
 
 	l := NewLink(handOverEnv{env}, config, incarnation, false)
-	l.ability = canCompare
+	l.identified = true // A hand-over has no handshake.
 	return &HandOver{Link: l, owner: env}
 }
 

@@ -21,7 +21,7 @@ type Link struct {
 	logLen   int // length of the log in the last command
 
 	comparison   comparison
-	ability      ability
+	identified   bool // a message has shown an incarnation of the peer; queries wait for that
 	unsure       bool // the peer may be missing any value, so a comparison of the whole log is due
 	challenging  bool // the last frame came from an incarnation that has not proven itself
 	peerRestarts int  // see [Resync]
@@ -161,7 +161,7 @@ func (m ReceivedFrame) apply(l *Link) {
 
 	r := l.sender.(*cumulative).receive(&m.Frame)
 	if r.Present {
-		l.ability = abilityOf(m.Frame.From)
+		l.identified = true
 	}
 	l.unsure = l.unsure || r.Lost
 	l.challenging = !r.Present
@@ -172,12 +172,9 @@ func (m ReceivedFrame) apply(l *Link) {
 func (m ReceivedBatch) apply(l *Link) {
 	l.noteContact()
 
-	helloAcked := l.sender.(*each).receive(m)
-	if m.SenderID != 0 || helloAcked {
-		l.ability = abilityOf(m.SenderID)
-	}
-	if helloAcked && l.ability == cannotCompare {
-		l.env.Report(PeerOutdated)
+	l.sender.(*each).receive(m)
+	if m.SenderID != 0 {
+		l.identified = true
 	}
 
 	Offer{m.Log}.apply(l)
@@ -239,16 +236,14 @@ func (l *Link) compare() {
 		l.unsure = false
 		l.selected = l.logLen
 		c.start(l.logLen, l.peerRestarts > 0)
-	case l.auditUpTo > c.upTo && c.finished() && l.ability != cannotCompare:
+	case l.auditUpTo > c.upTo && c.finished():
 		c.audit(l.auditUpTo)
 	}
 
 	switch {
 	case !c.querying():
-	case l.ability == abilityUnknown:
+	case !l.identified:
 		l.sender.handshake()
-	case l.ability == cannotCompare:
-		c.assumeEmpty()
 	case c.sends == 0 && l.challenging:
 		c.retryLater() // the proof will start the comparison again, unless the frame was only late
 	case c.sends == 0:

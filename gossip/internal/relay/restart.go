@@ -2,25 +2,9 @@ package relay
 
 import "eddy/internal/peer/link"
 
-// comparesBase is added to the incarnation number of every link. Versions that cannot compare their sets have lower
-// numbers, so a peer recognizes them without a further field in each message.
+// comparesBase is added to the incarnation number of every link. A peer of the release 8b367bfe assumes that a node
+// with a lower number cannot compare sets, and sends it all values instead.
 const comparesBase = link.IncarnationMax
-
-// ability describes whether a peer replies to a [Query].
-type ability uint8
-
-const (
-	abilityUnknown ability = iota // no message has shown it yet
-	canCompare
-	cannotCompare // the peer runs an earlier version
-)
-
-func abilityOf(incarnation int64) ability {
-	if incarnation > comparesBase {
-		return canCompare
-	}
-	return cannotCompare
-}
 
 // maxIDDistance is the largest difference between the IDs of two messages from one incarnation that arrive in turn.
 const maxIDDistance = 1 << 20

@@ -83,9 +83,8 @@ func (b *Body) roundTrip(now time.Duration) time.Duration {
 	return route.RoundTrip(now, b.Pong)
 }
 
-// isProbe reports whether the ping in the body is for the router. A sender without a path predates the router, and
-// expects a pong for every ping.
-func (b *Body) isProbe() bool { return b.HubSilent != 0 && len(b.Path) > 0 }
+// isProbe reports whether the ping in the body is for the router.
+func (b *Body) isProbe() bool { return b.HubSilent != 0 }
 
 // pingsLink reports whether the body has a ping to which the link must reply.
 func (b *Body) pingsLink() bool { return b.Ping != 0 && !b.isProbe() }

@@ -19,7 +19,7 @@ func (p Path) admits(node int) bool { return p.root() < node && !slices.Contains
 type Advert struct {
 	Version int64   // increases with every change, so that a receiver can ignore a delayed advert
 	Parent  int     // the node that this one sends its data to; for a root, its home
-	Path    Path    // empty in a message from a node that predates this package; see legacy.go
+	Path    Path    // empty if the sender has no router, as a counter in a mesh; the advert is then ignored
 	Missing []int64 // nodes that the sender or one of its ancestors cannot reach; see [Router.AdvertFor]
 }
 

@@ -81,7 +81,6 @@ type peer struct {
 	version int64 // the peer's last advert
 	parent  int
 	path    Path
-	legacy  bool
 
 	roundTrips rtt.Estimator
 	signals    Signals
@@ -143,7 +142,7 @@ func (r *Router) IsChild(node int) bool {
 	if p := r.peers[node]; p != nil {
 		parent = p.parent
 	}
-	return node != r.self && node != r.advert.Parent && (parent == r.self || r.suppliesForLegacy(node))
+	return node != r.self && node != r.advert.Parent && parent == r.self
 }
 
 // Children returns the peers for which [Router.IsChild] is true, in ascending order. The caller must not modify the
@@ -192,11 +191,10 @@ func (r *Router) Receive(from int, h Header) {
 		p.silent = false // the next round publishes this, together with the other children that return
 	}
 
-	unfitLegacy := p.legacy && from > r.self // A legacy node sends no data to nodes with a lower index.
 	switch {
 	case from == r.advert.Parent && !r.IsRoot():
 		r.follow(p, h)
-	case !r.prefers(r.self, r.advert.Parent, r.advert.Path, p.path) || unfitLegacy:
+	case !r.prefers(r.self, r.advert.Parent, r.advert.Path, p.path):
 	case replied:
 		r.considerOffer(p)
 	default:
@@ -279,9 +277,10 @@ func (r *Router) newPeer(node int) peer {
 	return peer{index: node, parent: r.layout.Home(node), path: r.layout.path(node)}
 }
 
-// record stores a peer's advert, unless a later one has arrived before.
+// record stores a peer's advert, unless a later one has arrived before. It ignores one without a path, so that the path
+// of a peer is never empty.
 func (r *Router) record(p *peer, a Advert) {
-	if a.Version < p.version {
+	if a.Version < p.version || len(a.Path) == 0 {
 		return
 	}
 
@@ -289,14 +288,6 @@ func (r *Router) record(p *peer, a Advert) {
 	p.version = a.Version
 	p.parent = a.Parent
 	p.path = a.Path
-
-	if len(a.Path) == 0 {
-		p.path = legacyPath(p.index, a.Parent)
-		if !p.legacy {
-			p.legacy = true
-			r.noteLegacy(p.index)
-		}
-	}
 }
 
 // prefers reports whether a node with the given parent and path would be better off as the child of the last node of

@@ -84,6 +84,19 @@ func TestValidRejectsUnknownNodesAndForeignPaths(t *testing.T) {
 	}
 }
 
+func TestAdvertWithoutPathIsIgnored(t *testing.T) {
+	r := New(&countingHost{now: time.Second}, Config{Layout: Layout{Nodes: 9, Width: 3}, Self: 3})
+	for _, from := range []int{0, 4, 6} { // the parent, a child and another hub
+		r.Receive(from, Header{Advert: Advert{Version: 1, Parent: 1}, Pong: 1})
+	}
+	if got := r.Advert().Path; !slices.Equal(got, Path{0, 3}) {
+		t.Errorf("the path is %v, want [0 3]", got)
+	}
+	if got := r.Children(); !slices.Equal(got, []int{4, 5}) {
+		t.Errorf("the children are %v, want [4 5]", got)
+	}
+}
+
 // countingHost counts probes. Its timers never fire.
 type countingHost struct {
 	now    time.Duration

@@ -15,7 +15,7 @@ import (
 // restarts, and their standings decide which of them continues to serve: a running cluster prevails over a node that
 // starts, and otherwise the larger group does.
 //
-// A node without a journal, or of an earlier version, sends no history and is always accepted.
+// A node without a journal sends no history and is always accepted.
 type arbiter struct {
 	links       peerLinks
 	self        string

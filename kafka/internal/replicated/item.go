@@ -18,7 +18,8 @@ const (
 	itemStart   = "s" // the log of Key starts at Offset; earlier entries were committed and dropped
 	itemPromise = "p" // the sender has already sent all its entries at or below Offset
 
-	// These items control a [transfer]. Their Value maps the IDs of nodes to offsets; earlier versions omit it.
+	// These items control a [transfer]. Their Value maps the IDs of nodes to offsets. An itemHas must have one
+	// even if it is empty, because a peer of the release 8b367bfe would otherwise not wait for the transfer.
 	itemAsk = "ask" // asks which entries the receiver has
 	// itemHas reports that the sender has the receiver's entries up to Offset, and those of the nodes in Value up to
 	// their offsets. The flag is set if the receiver may have run before.
@@ -28,17 +29,17 @@ const (
 
 	itemDigest = "digest" // the checksum is the sender's [offsets.digest]
 
-	// These items check a journal without a history (sample.go). Earlier versions ignore them.
+	// These items check a journal without a history (sample.go).
 	itemSample  = "sample"  // the sender's log of Key has a value with the item's checksum at Offset
 	itemDiffers = "differs" // the sender's log of Key contradicts the sample at Offset
 
-	// These items serve an orderly stop (handover.go). Earlier versions ignore them.
+	// These items serve an orderly stop (handover.go).
 	itemStop  = "stop"  // the sender is stopping, and requests an itemHolds
 	itemHolds = "holds" // like itemHas, but Value includes all third nodes
 	itemSync  = "sync"  // requests an itemSaved with the same Offset, which is the sender's version
 	itemSaved = "saved" // all items before the itemSync are durable; flagged if the sender is stopping and has no disk
 
-	// These items serve the [arbiter]. Earlier versions ignore them, and the stamps of entries and commits too.
+	// These items serve the [arbiter].
 	//
 	// itemHistory has the part of the sender's history with the index Offset in its Value. In a journal, Value is the
 	// whole history, and Offset increases with each such record.

@@ -142,7 +142,7 @@ func (r *replication) receive(from int, it *item) {
 	case itemPromise:
 		r.offsets.observe(it.Offset)
 		p.received = max(p.received, it.Offset)
-		if !p.caughtUp { // Earlier versions end a transfer without itemSent.
+		if !p.caughtUp { // A promise follows the entries that it covers, so it ends a catch-up as itemSent does.
 			r.finishCatchUp(p)
 		}
 	case itemAsk:

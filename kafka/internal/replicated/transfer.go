@@ -113,9 +113,6 @@ func (r *replication) receiveHas(p *progress, has *item) {
 	if p.transfer != nil && p.transfer.asking {
 		r.startTransfer(p, has)
 	}
-	if has.Value == nil && p.known && p.clock == 0 { // An earlier version without entries sends no transfer.
-		r.finishCatchUp(p)
-	}
 }
 
 // markAbsent asks the other peers for the entries and commits of a peer that has stopped replying. It may be lost for
@@ -205,12 +202,11 @@ func (r *replication) startTransfer(p *progress, has *item) {
 	}
 
 	others := decodePromises(has.Value)
-	wantsAll := has.Value == nil && has.Offset == 0 // An earlier version that has lost its memory expects every entry.
 	for _, author := range r.progress {
 		above, wanted := others[author.id]
 		above = max(above, p.queued[author.id])
 		switch {
-		case wantsAll || (wanted && author == p):
+		case wanted && author == p:
 			t.wanted[author.peer] = offsetRange{above, math.MaxInt64}
 		case wanted && t.handOver:
 			t.wanted[author.peer] = offsetRange{above, author.highest}

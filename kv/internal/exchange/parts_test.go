@@ -20,17 +20,6 @@ func TestPartsInAnyOrderMakeTheMessage(t *testing.T) {
 	}
 }
 
-func TestLongPartsReplaceShortOnesOfTheSameMessage(t *testing.T) {
-	message := []byte("a snapshot of a large store")
-	var a Assembly
-	a.Add(&Split(message, 2)[0])
-	long := Split(message, 16)
-	a.Add(&long[0])
-	if got := a.Add(&long[1]); !bytes.Equal(got, message) {
-		t.Errorf("%q, want %q", got, message)
-	}
-}
-
 func TestDamagedPartsAreDiscarded(t *testing.T) {
 	parts := Split([]byte("a message in two parts"), 12)
 	var a Assembly

@@ -12,7 +12,7 @@ type Query struct {
 	Nonce uint64 `json:"nonce"` // identifies this start of the sender, or a roll call
 	ID    uint64 `json:"id"`    // the sender's raft ID
 
-	// These fields describe the sender's committed entries. Earlier releases omit them.
+	// These fields describe the sender's committed entries.
 	Outline raftlog.History `json:"outline,omitempty"`
 	Sample  raftlog.Sample  `json:"sample,omitzero"`
 
@@ -30,8 +30,7 @@ type Report struct {
 	Commit  raftlog.Position `json:"commit,omitzero"` // the last entry applied
 	Mark    Mark             `json:"mark,omitzero"`   // how far the sender saw the receiver advance
 
-	// These fields describe the sender's committed entries, for comparison with the query's. Earlier releases omit
-	// them.
+	// These fields describe the sender's committed entries, for comparison with the query's.
 	Outline raftlog.History `json:"outline,omitempty"`
 	Sample  raftlog.Sample  `json:"sample,omitzero"`
 
@@ -43,9 +42,7 @@ type Report struct {
 	Changing bool     `json:"changing,omitzero"` // other replicas may already use a later configuration
 
 	Unavailable bool `json:"unavailable,omitzero"` // the sender is stopping, or its disk rejects writes
-	Transient   bool `json:"transient,omitzero"`   // the sender is stopping and has no disk; earlier releases omit it
-
-	Legacy bool `json:"-"` // the peer runs a release without reports, and only its term is known
+	Transient   bool `json:"transient,omitzero"`   // the sender is stopping and has no disk
 }
 
 // MembersAt returns the voters and learners of the node with the given index.

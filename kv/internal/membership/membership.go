@@ -145,7 +145,7 @@ func ProposesChange(m *pb.Message) bool {
 // request is still pending, the sender proposes it again. A removal is outdated after a change to any node, because the
 // sender has checked it against other voters; see removal.
 //
-// The proposal's Index is the sender's last applied entry. Earlier releases neither set nor read it.
+// The proposal's Index is the sender's last applied entry. A proposal without one is not checked.
 func (m *State) IsOutdated(proposal *pb.Message) bool {
 	if !ProposesChange(proposal) || proposal.GetIndex() == 0 {
 		return false

@@ -147,7 +147,7 @@ func (h History) Contradicts(m *pb.Message) bool {
 	return false
 }
 
-// historyOf returns the history of the snapshot in m. If an earlier release has sent it, only its end is known.
+// historyOf returns the history of the snapshot in m. If m carries no valid one, only its end is known.
 func historyOf(m *pb.Message) History {
 	h, err := decodeHistory(m.GetContext())
 	if err != nil {

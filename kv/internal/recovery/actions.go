@@ -19,8 +19,6 @@ type (
 		To   int
 		Body exchange.Body
 	}
-	// Enqueue sends a Raft message with the next batch.
-	Enqueue struct{ Message *pb.Message }
 	// RequestJoin asks a leader to admit the replica's raft ID.
 	RequestJoin struct{ To int }
 	// Log writes a line to the node's log.

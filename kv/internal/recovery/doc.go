@@ -4,7 +4,7 @@
 // values. The replica must carry those out in order before the next call.
 //
 //	recovery.go    the phases, and the transitions between them
-//	reports.go     exchanges queries and reports; legacy.go does so with peers of earlier releases
+//	reports.go     exchanges queries and reports
 //	survey.go      whether the journal is empty or outdated, according to the reports
 //	backups.go     whether the journal is a backup, so that a peer may have a later one
 //	divergence.go  keeps replicas with different histories apart

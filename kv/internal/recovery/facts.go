@@ -28,12 +28,15 @@ type Facts struct {
 	Unchecked bool // logs are not compared, because that would hide a deliberate bug from clients
 }
 
-// Query returns the message that carries q to the node of the given raft ID. Only a peer that needs the legacyQuery
-// must have that ID.
+// Query returns the message that carries q to the node of the given raft ID.
+//
+// The message also has a request for a pre-vote in the first term, which its receiver ignores. Omitting it would be
+// safe, but would change the sizes and the traces of the messages in the run of every seed.
 func (f Facts) Query(q exchange.Query, to uint64) exchange.Body {
 	q.Outline = f.History.Outline(nil)
 	q.Sample = raftlog.SampleOf(f.Log, f.History.Last().Index)
-	return exchange.Body{Query: &q, Messages: [][]byte{legacyQuery(q.Nonce, to)}}
+	preVote := &pb.Message{Type: pb.MsgPreVote.Enum(), From: new(q.Nonce), To: new(to), Term: new(uint64(1))}
+	return exchange.Body{Query: &q, Messages: [][]byte{raftlog.Marshal(preVote)}}
 }
 
 // Report returns the reply to a query, without the fields that need a disk.

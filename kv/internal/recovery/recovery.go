@@ -25,7 +25,7 @@ type Machine struct {
 	phase   phase
 	survey  survey
 	marks   marks
-	nonce   uint64   // identifies this start; it has the form of a raft ID, for legacy.go
+	nonce   uint64   // identifies this start; it has the form of a raft ID, for [Facts.Query]
 	initial []uint64 // raft IDs of the cluster's initial members
 	peers   []contact
 
@@ -260,11 +260,8 @@ func (v *Machine) AdvanceJoining(f Facts) []Action {
 		return nil
 	}
 
-	excluded := f.Members.Excluded
-	if !p.Legacy {
-		excluded = len(p.MembersAt(v.survey.self)) == 0
-		v.do(SetExcluded{excluded})
-	}
+	excluded := len(p.MembersAt(v.survey.self)) == 0
+	v.do(SetExcluded{excluded})
 
 	switch id := v.survey.vacancy(v.config.Recover); {
 	case id != raft.None && id != v.replica.ID:

@@ -79,7 +79,7 @@ func (v *Machine) Screen(f Facts, nodeIndex int, m exchange.Body) (bool, []Actio
 	v.awake = true
 
 	switch {
-	case m.Query != nil:
+	case m.Query != nil: // The Raft message beside it must be ignored; see [Facts.Query].
 		v.receiveQuery(nodeIndex, m.Query)
 	case m.Report != nil:
 		v.receiveReport(nodeIndex, m.Report)
@@ -117,15 +117,13 @@ func (v *Machine) receiveQuery(nodeIndex int, q *exchange.Query) {
 func (v *Machine) postpone(nodeIndex int, m exchange.Body) {
 	for _, encoded := range m.Messages {
 		message := &pb.Message{}
-		switch {
-		case proto.Unmarshal(encoded, message) != nil:
-		case message.GetTo() == v.nonce:
-			v.receiveReport(nodeIndex, v.legacyReport(message))
-		default:
-			v.peers[nodeIndex].held = &m
-			if exchange.IsFromLeader(message) {
-				v.ledUntil = v.replica.Ticks + v.config.Election + m.Silence
-			}
+		if proto.Unmarshal(encoded, message) != nil {
+			continue
+		}
+
+		v.peers[nodeIndex].held = &m
+		if exchange.IsFromLeader(message) {
+			v.ledUntil = v.replica.Ticks + v.config.Election + m.Silence
 		}
 	}
 }
@@ -141,13 +139,9 @@ func (v *Machine) Release(nodeIndex int) (m *exchange.Body) {
 
 // Misaddressed handles a Raft message for another raft ID of this node. Unless the message was delayed, the cluster
 // does not know this replica's ID, and the sender's report will show that.
-func (v *Machine) Misaddressed(f Facts, nodeIndex int, m *pb.Message) []Action {
+func (v *Machine) Misaddressed(f Facts, nodeIndex int) []Action {
 	v.replica = f
-	switch {
-	case m.GetTo() == v.nonce:
-		v.receiveReport(nodeIndex, v.legacyReport(m))
-	case f.Lead == raft.None && f.Ticks >= v.peers[nodeIndex].askAt:
-		v.joinLegacy(nodeIndex, m)
+	if f.Lead == raft.None && f.Ticks >= v.peers[nodeIndex].askAt {
 		v.query(append(v.survey.missing(), nodeIndex)...)
 	}
 	return v.take()
@@ -158,7 +152,7 @@ func (v *Machine) Misaddressed(f Facts, nodeIndex int, m *pb.Message) []Action {
 // its receiver have lost data.
 func disowns(p *exchange.Report, encoded []byte) bool {
 	m := &pb.Message{}
-	if p.Legacy || proto.Unmarshal(encoded, m) != nil {
+	if proto.Unmarshal(encoded, m) != nil {
 		return false
 	}
 
@@ -173,7 +167,7 @@ func (v *Machine) receiveReport(nodeIndex int, p *exchange.Report) {
 		return
 	}
 
-	p.Outline.Add(p.Commit) // earlier releases report only this position
+	p.Outline.Add(p.Commit) // the history of a replica without a disk omits a snapshot from its leader
 	if v.replica.IsForeign(p.Outline, p.Sample) {
 		v.markForeign(nodeIndex, p)
 		return

@@ -31,7 +31,6 @@ import (
 //	lead n0 term=6                n0 becomes the leader
 //	admit n2                      the running nodes commit a change that makes n2's current raft ID its voter
 //	raft n0 n1 MsgVote term=6     n0 sends n1 a Raft message, with [logterm=5] [index=3] [commit=3]
-//	legacy n0 n1 term=5           n0 runs an earlier release, and rejects the pre-vote in n1's query
 //	status n0,n1                  prints whether the nodes may campaign, and why they reject requests
 //	messages on|off               whether queries and reports are printed
 //
@@ -188,12 +187,6 @@ func (r *replica) handle(in transcript.Input) {
 			Type: pb.MessageType(kind).Enum(), From: &r.ID, To: &to.ID, Term: proto.Uint64(r.number(in, "term")),
 			LogTerm: proto.Uint64(r.number(in, "logterm")), Index: proto.Uint64(r.number(in, "index")), Commit: proto.Uint64(r.number(in, "commit")),
 		})}})
-	case "legacy":
-		to := r.replicas[in.Int(1)]
-		to.receive(r.index, exchange.Body{Messages: [][]byte{raftlog.Marshal(&pb.Message{
-			Type: pb.MsgPreVoteResp.Enum(), From: proto.Uint64(raftid.New(r.index, 0)), To: &to.machine.nonce,
-			Term: proto.Uint64(r.number(in, "term")), Reject: proto.Bool(true),
-		})}})
 	case "status":
 		r.printf("is %s as %s; may campaign: %v", phaseNames[r.machine.phase], r.nameOf(r.ID), r.machine.MayCampaign(r.Facts))
 		if status := r.machine.Status(r.Facts); status != "" {
@@ -282,7 +275,7 @@ func (r *replica) step(m *pb.Message, body exchange.Body) {
 	from := raftid.NodeIndex(m.GetFrom())
 	if m.GetTo() != r.ID {
 		r.printf("drops %v, which is for %s", m.GetType(), r.nameOf(m.GetTo()))
-		r.perform(r.machine.Misaddressed(r.Facts, from, m))
+		r.perform(r.machine.Misaddressed(r.Facts, from))
 		return
 	}
 	status := raft.BasicStatus{HardState: &pb.HardState{Term: proto.Uint64(r.Term)}}
@@ -351,8 +344,6 @@ func (r *replica) performOne(action Action) {
 	switch a := action.(type) {
 	case Send:
 		r.send(a.To, a.Body)
-	case Enqueue:
-		r.printf("sends %v to %s", a.Message.GetType(), r.nameOf(a.Message.GetTo()))
 	case RequestJoin:
 		r.printf("asks %s to admit %s", r.names[a.To], r.nameOf(r.ID))
 	case Log:
