@@ -54,7 +54,13 @@
 //
 // After a second without contact to its server, a node holds its messages for another second, to find out whether it
 // has been replaced. On a starved machine or a very slow link, such gaps can follow each other, and the node then
-// serves nothing.
+// serves nothing. After a quicker reconnection, it holds them for 0.2 s. These times grow with the round trip to the
+// server. With a NATS cluster, a node whose peers are all down looks for them before it passes messages on, which takes
+// up to four round trips each time.
+//
+// A replaced node exits without handing anything over. Until the servers have dropped their routes to the lost machine,
+// its node may not notice in time that it has reconnected, which is why a replacement must wait. A node's first request
+// to the key-value services waits up to 15 s for its new server to get a copy of them.
 //
 // A replaced node that is cut off may still acknowledge writes, which stay on its disk. When it returns, it is only
 // sure to exit in time if:

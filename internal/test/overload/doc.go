@@ -12,7 +12,7 @@
 //
 //	go test -tags check ./internal/test/overload -v -timeout 0 -run Drawn -runs 500
 //	go test -tags check ./internal/test/overload -v -run Drawn -seed 17
-//	EDDY_CHECK=1 go test -tags check ./internal/test/overload -v -run Table  # for bench/README.md
+//	EDDY_CHECK=1 go test -tags check ./internal/test/overload -v -run Table  # for the table below
 //
 // Another test checks the opposite. It draws programs and services whose actors are idle, with many clients, bursts,
 // faults, and late and duplicate replies, and runs each with and without rejections. Admission must not make a run
@@ -26,4 +26,23 @@
 // the nodes must recover after each stall, in a time that follows from its backlog:
 //
 //	go test -tags check ./internal/test/overload -v -timeout 0 -run Stall -runs 30
+//
+// # Goodput
+//
+// The command with -run Table prints the goodput after two timeouts of overload, as a share of the capacity. It exceeds
+// 100 % where more requests form larger batches, or cheap ones displace expensive ones. docs/performance.md has the
+// method.
+//
+//	service            service time  capacity per second  at twice that load  at ten times
+//	broadcast, paced   10 ms         285                  101 %               101 %
+//	g-counter, crdt    10 ms         295                  100 %               100 %
+//	g-counter, seq-kv  10 ms         206                  140 %               126 %
+//	kafka, leaderless  10 ms         238                  105 %               105 %
+//	kafka, cas         10 ms         136                  87 %                113 %
+//	kafka, raft        10 ms         117                  113 %               124 %
+//	lin-kv             1 ms          1,591                116 %               142 %
+//	broadcast starter  10 ms         140                  101 %               101 %
+//	g-counter starter  10 ms         145                  100 %               98 %
+//	kafka starter      10 ms         122                  112 %               113 %
+//	lin-kv starter     2 ms          747                  91 %                99 %
 package overload
