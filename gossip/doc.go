@@ -170,6 +170,19 @@
 // longer. With --data, a peer's message that finds the journal's queue full is acknowledged only when it is
 // retransmitted.
 //
+// Frequent batches have a price in Maelstrom's network, where a client's request waits behind them: about 27 ms in
+// challenge 3d. Maelstrom also reads the hub's output slowly in the first seconds of a run, which can raise the maximum
+// latency by a few hundred milliseconds. On two cores that have other work, that can still miss the target of 3d.
+//
+// With paced, only a hub waits for --retry. Its other timeouts follow the measured round trips, so --retry-max has no
+// effect.
+//
+// If a hub fails after sending its last batch to only some leaves, nobody notices until the next write, because an idle
+// cluster sends nothing.
+//
+// With --ack each, a peer retransmits every unacknowledged message at least once in --retry-max, until it has measured
+// longer round trips.
+//
 // Some limits depend on the topology or the acknowledgements:
 //
 //   - With the clusters topology, except with paced, all hubs are linked, and the nodes of a cluster wait for their hub

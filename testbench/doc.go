@@ -78,4 +78,54 @@
 //
 // Partitions count as tested if they lost a message or, for nodes that send each other none, if clients were served on
 // both sides. They must also cut links for a second in total, or for a tenth of --time-limit if that is less.
+//
+// # Progress and final reads
+//
+// A node gets time to recover from a fault. For one client timeout after the fault has ended, it need not reply to any
+// request. After that, once it has served a request, it must reply to all later ones of that type. For the other types,
+// it has until 10 s after the fault, or two client timeouts if that is longer. If a run ends during this recovery, a
+// warning lists the requests that got no reply.
+//
+// If some kind of request is still failing on a node when the operations are complete, Eddy ends all faults and retries
+// the last failed request. The node has 60 s to serve it in the simulator and 10 s as a process, or --recovery if that
+// is longer.
+//
+// Maelstrom has neither these retries nor a recovery after transactions. An exit, a protocol error or a storm of
+// messages in those phases is therefore a finding too.
+//
+// A final read that fails or times out misses nothing. The first line of the report says so if --recovery is too short
+// for the settings of one of Eddy's own services, or if you have shortened it and a lost value was only late. If a node
+// has exited or broken the protocol, the first line is about that, and the violations that Maelstrom overlooks are
+// listed as findings.
+//
+// # Simulations that stop early
+//
+// A run of kafka or transactions can be invalid long before it ends. Eddy stops such a run once it has become
+// expensive, counting the clients' messages too. With --stop-early, it also checks the history after 1,000 operations,
+// and whenever their number has grown fivefold. eddy glomers always does that. A stopped run keeps its cause, but its
+// metrics and anomalies cover only the part that ran, and it has no findings about the end of a run, such as nodes that
+// disagree. A row of eddy glomers then has no metrics. A mistake that only the final reads show still needs the whole
+// run.
+//
+// Traces do not count towards the limit on what simulated programs log, and neither do the logs of nodes that run in
+// the simulator's own process; only --store-max bounds those.
+//
+// # What depends on real time
+//
+// The verdict and the findings of a simulation follow from its seed, with these exceptions:
+//
+//   - The whole run, and the findings about goroutines and runs that differ, if a node escapes the simulator. In the
+//     simulator's process, it does so with the wall clock or its own goroutines; for --bin, see package
+//     eddy/testbench/engine/native.
+//   - The finding of a long sleep. The simulator samples the handler's stack, and can miss a sleep on a machine that
+//     delays it by half the sleep, or late in a handler that has run for 0.5 s.
+//   - An unknown verdict, if a handler or a service is close to a limit of the watchdog, or a native program to 10 s of
+//     CPU time without waiting, or to a minute in a system call.
+//   - The warning that a native program was preempted, and its run, if code without pause points computes for 5 s of
+//     CPU time.
+//   - The findings of eddyvet, if its download times out. The report then says that the source was not checked.
+//   - How far a failure is shrunk, which runs fit into bench --budget, and the heavier load that bench suggests, if the
+//     search reaches its time limit. The verdict of each run stays the same.
+//
+// Progress lines and notices about speed also vary, and the name of a stored run is the time at which it began.
 package testbench

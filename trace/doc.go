@@ -28,6 +28,15 @@
 //     gets the time of the last one, which is a lower bound. The first repetition must be among the first 1,000 lines.
 //  5. Two stamped lines around it, if one call of a handler has written both.
 //
+// Eddy does not guess a zone, so it ignores the times of package log. If a node does not log its messages, a line with
+// its own time may be listed a millisecond or two out of order, and one that the test bench has read may follow the
+// next message. Colours make no difference to a level.
+//
+// A line that repeats a message is still listed if it adds words or fields, or if it is a warning or an error. What the
+// logger itself adds does not count: a name before the verb, such as store:, and a field such as service=ids that both
+// Received and Sent lines have. The race detector's line WARNING: DATA RACE is a warning, and the rest of its report a
+// stack trace.
+//
 // A log is limited to --store-max, and its trace ends before that. If other lines exceed that limit, the middle of the
 // log is cut out. Maelstrom writes the logs itself, so there eddy test passes the limit to the nodes as EDDY_LOG_MAX.
 // The test bench notes no times after the limit of a log, or after 32 MiB of them.
@@ -64,6 +73,18 @@
 //
 // In Raft only the leader suspects peers, and in the counter's mesh no node does. A new cluster also goes through the
 // phases of catch-up.
+//
+// A link may skip the items that its peer already has, so its sequence numbers do not show how many it has sent. In
+// sent, acked and forgot, count is therefore the number of items that are in flight afterwards, as --state shows it.
+// The items of a counter are its shards. Links with --ack each record no count.
+//
+// A test ends by killing its nodes, so their metrics omit the last, partial interval. The metrics of stdout also count
+// a reply that it drops because the client has stopped waiting. In the list types: above 4,096 messages per interval,
+// an actor is sampled, and slow handlers that the sample misses are (not timed). Beyond 32 types, the rest are (other).
+//
+// The type of the outcome of AskFor is answer or refusal. If all messages of an actor have the same name, so is that of
+// Ask, and worked and ended stand for Do and Watch. The fields paused_ns and paused_waiting_ns include 50 ns for each
+// time that the program reads the clock.
 //
 // # Adding a field
 //

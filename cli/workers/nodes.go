@@ -51,7 +51,7 @@ type nodeWork struct {
 func DeclareNodes(flags *pflag.FlagSet, log func(string)) *Nodes {
 	r := &Nodes{access: DeclareAccess(flags), log: log}
 	flags.StringVar(&r.on, "on", "", "with --engine nats: run the nodes on the workers of the NATS server "+
-		"at this URL (default: embedded, which starts a server and a worker in this process)")
+		"at this URL (default: embedded, which starts a local server and a worker)")
 	return r
 }
 

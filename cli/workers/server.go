@@ -84,7 +84,7 @@ func Dial(url, name string, given *remote.Access) (*remote.Conn, error) {
 	return remote.Connect(access)
 }
 
-// Server holds the flags that select a NATS server, which is either external or embedded in this process.
+// Server holds the flags that select a NATS server, which is either external or started by this process.
 type Server struct {
 	url       string
 	listen    string

@@ -37,7 +37,7 @@ var SweepFlags = append([]string{"on", "resume"}, AccessFlags...)
 func DeclareSweep(p *program.Program, flags *pflag.FlagSet) *Sweep {
 	r := &Sweep{program: p, access: DeclareAccess(flags)}
 	flags.StringVar(&r.on, "on", "",
-		"run on the workers of the NATS server at this URL; embedded starts a server and a worker in this process")
+		"run on the workers of the NATS server at this URL; embedded starts a local server and a worker")
 	flags.StringVar(&r.resume, "resume", "", "with --on: resume the interrupted sweep with this ID")
 	return r
 }

@@ -40,6 +40,26 @@
 //   - In native Go, about 100 ms of work or 128 MiB of allocations count as 10 ms of virtual time. A run may not be
 //     reproducible if a library computes for more than 5 s.
 //
+// # Clocks, pauses and the environment
+//
+// Each reading of a program's clock is at least a nanosecond later than the previous one, so IDs and versions may be
+// built from nanoseconds. Readings in microseconds are often equal, because computing takes no virtual time. After a
+// sleep, a timer or a tick of d, time.Since is at least d. As on Linux, a program may still measure less than d between
+// two ticks: often with pauses, and occasionally in WebAssembly, where a timer can be up to 0.1 ms late.
+//
+// In a program that is built on actor/node, only the wall clock (UnixNano) increases strictly. Its monotonic clock,
+// which time.Since and comparisons of times use, can return equal readings, and so can the times in the node's log.
+// With --pauses never, a trace changes none of its readings, because those of the tracer and the garbage collector do
+// not count. The program collects garbage while it is idle. If it allocates more than about 50 MiB without waiting (in
+// WebAssembly, within 16 waits), it collects earlier, and a trace can then change the order of its goroutines.
+//
+// A trace subtracts pauses from the waits and handler times of actors, but not their consequences: messages pile up
+// during a pause, so mailboxes get deeper.
+//
+// The native engine warns if a program reads an environment variable that the user has set. It ignores those that
+// describe the terminal or the machine, such as TERM and LANG, and cannot tell what a program takes from os.Environ.
+// WebAssembly, which macOS uses, gives no such warning.
+//
 // # Limits on work
 //
 //   - In native Go, a busy loop is limited to 50 of those slices of 10 ms, a million writes, or 10 s of CPU time

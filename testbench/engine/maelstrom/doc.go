@@ -20,4 +20,45 @@
 // lines in Maelstrom's log, and requests without a reply in its journal. It accepts a late reply that follows the last
 // operation. Maelstrom names only one node that has exited, so the others that have fallen silent are listed as
 // suspected exits.
+//
+// # Runs that a user has started
+//
+// The commands of Eddy only read such runs, except that eddy runs prune deletes old ones. They report the endings like
+// this:
+//
+//   - A node exited after the setup. Maelstrom has no results. The run is invalid in eddy runs, and eddy check also
+//     names the node and the reason.
+//   - A node exited or failed in the setup. Maelstrom has no history, eddy check says why the test could not run, and
+//     eddy runs says "not judged".
+//   - The run is still in its operations. Both commands say so, and eddy check has the metrics so far.
+//   - It was interrupted during the operations. It is not judged, and eddy check has the metrics and the malformed
+//     replies so far.
+//   - It was interrupted during the analysis, or Maelstrom crashed after the last operation. It is not judged in eddy
+//     runs, and eddy check has the verdict of the history.
+//   - The workload's checker threw an exception. It is unknown in eddy runs, and eddy check has the verdict of the
+//     history, with a warning.
+//
+// The list of eddy runs uses no checker, so that it stays quick. With --web, a row gets its cause, and any verdict that
+// needs Eddy's checker, when you open the run's page. eddy runs compare has that verdict too. A test that was started
+// with Maelstrom itself counts as running until its log has been silent for 30 s. If Maelstrom's checker throws an
+// exception under eddy test, the run gets the verdict of Eddy's checker, also in the list.
+//
+// On the Linux machine that made a run, Eddy aligns the messages with the nodes' logs by that machine's clocks.
+// Elsewhere, or after a reboot or a suspension, it uses the start time in jepsen.log, so times can differ by some
+// milliseconds. Maelstrom stores the messages, which eddy trace --slowest needs, only when the operations are complete.
+//
+// # Suspected exits
+//
+// Eddy examines each node whose last operation timed out, apart from the one that Maelstrom names. The node has exited
+// if its log ends with an uncaught error, or with the same last line as the log of the named node, apart from numbers.
+// A line that also occurs earlier does not count. Otherwise it has stopped replying, and may only be waiting for a dead
+// peer. In JSON, the kinds of these problems are exit and silence, both with "suspected": true.
+//
+// So a node that survives the exception of one thread, and then hangs, counts as exited. The report, the summary and
+// --follow use the same list, which begins with the earliest exit. For a node that logs no times or messages, that
+// order goes by the first request that it left unanswered, so it can be wrong if a message that needs no reply has
+// killed the node.
+//
+// Eddy lists no exits for a test that is still running or was killed, or that Maelstrom did not finish. The report then
+// warns of an uncaught error in a node's log, and eddy trace --level fatal lists the panics.
 package maelstrom

@@ -78,4 +78,22 @@
 // was open at the same time, or its steps alternate with the followed ones; only the latter applies to a timer. Those
 // that alternate, or that have the same key, type or result, are preferred, and then the nearest. The search covers
 // five seconds and 500 steps around the followed ones. JSON and filtered listings have no such steps.
+//
+// # Exits and missing values
+//
+// The time that a value spends on a node ends when the node writes the message with that value to its standard output.
+// The time from then until the network reads the message is listed as time in the pipe.
+//
+// Messages that are delivered between a node's exit and its restart are marked RECEIVER EXITED, and count as lost, with
+// the reason exited. A listing shows the first five and counts the others, unless it has --list 0, --grep or --json. An
+// exit is blamed only if the value was on that node, was meant for it, or usually travels through it.
+//
+// If a value's request failed, the conclusion has the error. If a node has no final read, the conclusion and the
+// summary distinguish three cases:
+//
+//   - "missing on": the value never reached the node, or the node had certainly exited by then.
+//   - "not known to be on": the value was delivered to a node that exited or stopped replying, and that never sent it
+//     on or acknowledged it. If the message needed no reply, the node also showed no sign of life more than 10 ms
+//     later. An exit whose time is known shows that the node was alive 100 ms earlier.
+//   - "not yet on": the run was interrupted or is still running, and the node was still up.
 package timeline

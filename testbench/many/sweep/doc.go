@@ -22,6 +22,11 @@
 // the machine with the nodes. If it is the bottleneck, the throughput is marked as a lower bound, and the rows may get
 // no ranks.
 //
+// If a user's service is linked into the command, its flags may be package-level variables. So the simulator finishes
+// one row's runs before it starts a row with other flags for that service. Five seeds then use at most five cores, and
+// after Ctrl-C, the last rows may have no runs. Rows that differ only in actor settings, test flags or --bin run in
+// parallel, and so do those of Eddy's own services.
+//
 // # Settings
 //
 // The caller resolves what each row runs with, and stores it in [Row.Setup]. The table, the headline and the files take
@@ -60,6 +65,10 @@
 //
 // There is no answer if the measurements cannot be ranked at all, because the load generator was the bottleneck or the
 // recovery was too short. The headline then gives that reason.
+//
+// Bench knows the time that Eddy's broadcast, sets, counters and register transactions need to recover. A challenge
+// fixes the recovery, so there a row that needs more is simply invalid. A flag in a package-level variable that may
+// leak between rows is a doubt too. Every file has the doubts.
 //
 // # Ranks
 //

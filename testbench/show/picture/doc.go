@@ -11,4 +11,9 @@
 //
 // The page is written in TypeScript, in page/src. Its bundles, page.js and page.css, are committed so that building
 // Eddy requires only Go. Run `npm ci && npm run build` in page/ to update them.
+//
+// # Limits of the page
+//
+// A value is red if some node is missing it at the end, so more values may be red than the verdict counts as lost. If
+// more than 6,000 arrows are in view, the diagram shows an even sample, and says how many.
 package picture
