@@ -75,6 +75,14 @@
 // The links in the packages star and relay are deterministic state machines, and the transcripts in their testdata show
 // them at work. Package eddy/internal/peer/link runs them as actors.
 //
+// # Writing a strategy
+//
+// The log store.set.Log holds the values in the order in which the node learned them, and store.set.learn adds a peer's
+// values. Acknowledge those only when its callback reports no error. It records an origin of your choice for each
+// value, and batchEnd tells how many values fit into a message. To keep a run reproducible, take time and randomness
+// from the actor's context, and never send while ranging over a map. Adapt your copy of pushPullConvergence, which
+// estimates how long a value can take to reach every node; Eddy warns if --recovery is shorter.
+//
 // # State
 //
 // Each entry names a piece of state, the type that holds it, the actor that owns it, and what wakes that actor.
@@ -138,6 +146,20 @@
 //
 // A leaf that compared only two batches would save a few messages. But it would too often mistake varying latencies for
 // steady ones, and then its values would miss a batch and arrive a whole interval later.
+//
+// # Repairs with paced
+//
+// After a kill or a pause of the hub, every value reaches all running nodes within 2.3 s, or within 4.2 s after the
+// kill of one hub among 1,000 nodes:
+//
+//	go test ./gossip -v -full -run 'HubFails|Adopted'
+//
+// With the following command and each shape of partition, the worst seed needs 1.83 messages per operation, and the p95
+// of the excess latency is at most 2.0 s:
+//
+//	eddy sim broadcast --node-count 25 --rate 100 --time-limit 20 --latency 100 --seed 1 --seeds 20 --stalls off \
+//	  --nemesis partition --partition-duration 10s --nemesis-interval 5 --partition-shapes majorities-ring \
+//	  -- --strategy paced
 //
 // # Guarantees
 //

@@ -11,7 +11,7 @@ import (
 	"eddy/internal/test/testscale"
 )
 
-var full = flag.Bool("full", false, "run the tests of repairs at the sizes that docs/broadcast.md reports")
+var full = flag.Bool("full", false, "run the tests of repairs at the sizes that doc.go reports")
 
 // scale returns a size for go test, for the gate, or for -full.
 func scale(usual, check, large uint64) uint64 {

@@ -30,6 +30,14 @@
 // Client requests, replies and each value in these services are limited by the server's max_payload, unlike the
 // messages between nodes; docs/many-machines.md has the sizes.
 //
+// # Costs
+//
+// On two shared cores, a request and its reply take 337 µs over NATS and 32 µs over pipes, and nodes exchange 80,000
+// messages per second. A write to lin-kv takes 0.22 ms on one server, 0.39 ms with sync_interval: always, and 0.51 ms
+// on three servers:
+//
+//	go test -tags check ./remote -run '^$' -bench 'Echo|Messages|Store' -benchtime 3000x
+//
 // # Subjects and permissions
 //
 // Subjects begin with "eddy.", streams with "EDDY_", and buckets with "eddy_":

@@ -34,6 +34,19 @@
 // node has to propose it. As with the other strategies, a request that a client repeats is a new request. After error
 // 11, 12 or 40, a request did not take effect. After any other error, it may have.
 //
+// # Costs
+//
+// --batch trades messages for latency. At 10 ms latency, a send and a poll succeed within 0.71 s of the leader's kill
+// in each of 100 simulations:
+//
+//	EDDY_CHECK=1 go test ./kafka/raft -run Resume -v
+//
+// The strategy reaches 5,346 sends per second at 221 µs of CPU time each, and a JetStream stream 9,587 at 118 µs,
+// including clients and servers. Each runs on three NATS servers in one process, with three replicas that sync every
+// write, 64 clients and messages of 100 bytes. These are the medians on two shared cores of:
+//
+//	go test -tags check ./remote -run '^$' -bench ReplicatedLog/clients=64 -benchtime 30000x -count 3
+//
 // # Limits
 //
 // Every node keeps all retained entries in memory, even if it has a disk. A node that cannot reach a majority fails all

@@ -36,6 +36,24 @@
 // that are not deterministic get no such test. If their failed run was not stored, as in a sweep, Eddy explains another
 // run of that seed with the same failure, and says so.
 //
+// These phrases say how certain a statement is:
+//
+//   - "So …" and "That accounts for the difference": The cause matches the failure: it dropped the missing element, or
+//     changed the sum by exactly the error.
+//   - "This one accounts for 3 of the difference": The cause explains a part of the error. The rest may have the same
+//     cause or another one.
+//   - "The checker found": Both the events and the failure were observed, but nothing proves that one led to the other.
+//   - "infers" and "is inferred" and "judging by": The statement is a conclusion from the observations.
+//   - "While the request was open": The node did this between the request and its reply. It may have done so for
+//     another request or a timer.
+//   - "never sent" and "never reached": No recorded message carries the value between these nodes.
+//   - "is deadlocked" and "hangs": The node left requests unanswered, and its goroutines wait at this line at the end
+//     of a simulation. "Deadlocked" means that it stopped replying, and that their lock had been held for at least a
+//     second.
+//   - "Eddy could not confirm": A node had exited or violated the protocol before the failure, but the recording does
+//     not connect the two.
+//   - "Eddy could not determine the cause": No cause passed the check, so the text has only facts.
+//
 // The progress output shows the verdict before the search for its cause. In the simulator, Ctrl-C ends that search, and
 // the report still follows.
 //
@@ -51,8 +69,8 @@
 //     slowest value and where it waited, and for the messages with their commonest type.
 //   - What stands out: crashes, a bottleneck, rejected and dropped messages, calls that timed out, the errors and
 //     warnings in the logs, operations without a result, values that are missing or that a fault delayed, and waits of
-//     10 ms or more. A panic that ended several nodes is listed once, for the earliest; similar means that the errors
-//     differ in their numbers. A count of missing values is the total for each node named, unless it says some of. The
+//     10 ms or more. A panic that ended several nodes is listed once, for the earliest; "similar" means that the errors
+//     differ in their numbers. A count of missing values is the total for each node named, unless it says "some of". The
 //     first such value is explained, unless the cause already explains that kind of loss.
 //   - The faults.
 //   - Tables of the actors, the nodes, the busiest links, and the requests that the nodes sent. Only the first needs a

@@ -4,7 +4,7 @@
 //
 // Only deep-bench builds etcd and NATS for the simulator, and tries every starter; the gate tries each language and
 // each workload. deep-readme runs the README's commands as an ordinary user without a C compiler, in a fresh clone
-// under my course [2027], with another time zone and locale. The gate downloads only the two versions of Go that
+// under "my course [2027]", with another time zone and locale. The gate downloads only the two versions of Go that
 // .ci/run names. It also tests the simulator with the early releases of Go in testbench/engine/native/toolchain_test.go
 // if you have downloaded those.
 //
@@ -16,4 +16,8 @@
 //
 // The workflow gate.yml runs the gate's steps as four jobs, and first-run.yml is meant to run the README's commands on
 // Linux and macOS.
+//
+// Go's cache sees only the files that the test process opens. If a subprocess reads a file, declare it with
+// internal/test/inputs; testscale.CheckOnly declares the whole module. The cache can also miss an edit that you save
+// while the package is being tested; go clean -testcache discards such results.
 package ci
