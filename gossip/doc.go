@@ -83,6 +83,19 @@
 // from the actor's context, and never send while ranging over a map. Adapt your copy of pushPullConvergence, which
 // estimates how long a value can take to reach every node; Eddy warns if --recovery is shorter.
 //
+// The tests check what a row of strategies.go claims in Survives:
+//
+//   - NetworkFaults: in fixed runs with a minute of partition, loss, pause or full mailboxes, all values arrive and the
+//     cluster falls silent.
+//   - DiskLoss: the strategy keeps the whole contract of package eddy/internal/test/durability, so a node that returns
+//     with older data or none catches up.
+//   - NodeLoss, or LeafLoss with a hub: the other nodes converge if one is lost for good.
+//   - The flag data: a value that a node has acknowledged survives a kill, and still reaches all nodes.
+//
+// All strategies of a service share its flags, so name an existing flag in your row instead of declaring it again.
+// Default must have the type of the field. go test ./internal/test/strategies finds a flag that is missing or
+// misspelled in a row.
+//
 // # State
 //
 // Each entry names a piece of state, the type that holds it, the actor that owns it, and what wakes that actor.
@@ -146,6 +159,12 @@
 //
 // A leaf that compared only two batches would save a few messages. But it would too often mistake varying latencies for
 // steady ones, and then its values would miss a batch and arrive a whole interval later.
+//
+// # Costs
+//
+// On two shared cores, a new value takes 1.4 µs at any size of the set, and a read of 100,000 values 0.3 ms:
+//
+//	go test -run '^$' -bench 'Broadcast|Read' ./gossip
 //
 // # Repairs with paced
 //

@@ -89,6 +89,16 @@
 // A simulation checks after every step that a peer has received what its link counts as acknowledged and, unless lin-kv
 // keeps the logs, that committed offsets never decrease and that no entry appears behind a poll.
 //
+// # Costs
+//
+// On two shared cores, one node takes 640,000 sends of 100 bytes per second, 7 times as many as with Maelstrom's
+// library. A million of them, which are 95 MiB, need 229 MiB of memory. The slowest 16 sends take 27 ms, whether 100 MB
+// or 1 GB are on disk:
+//
+//	go test -run '^$' -bench Sends -benchtime 1x ./kafka
+//	go test -run '^$' -bench Memory -benchtime 1x ./kafka
+//	TMPDIR=/dev/shm go test -run '^$' -bench Stored -benchtime 1x ./kafka
+//
 // # Limits
 //
 // Negative offsets, requests that are missing a field, and values that do not fit into a message to a peer get error

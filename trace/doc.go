@@ -86,6 +86,30 @@
 // Ask, and worked and ended stand for Do and Watch. The fields paused_ns and paused_waiting_ns include 50 ns for each
 // time that the program reads the clock.
 //
+// These warnings of the runtime have fields of their own:
+//
+//   - "overloaded": input was rejected or waited for long; with reason, remedy, waiting, waited_ns and the total
+//     rejected.
+//   - "a request got no reply in time": a client's request has timed out without a reply; with type, src, msg_id,
+//     routed_to and remedy. It is logged 16 times, and then when count is a power of two.
+//   - "the exit is waiting for busy actors": an exit has waited for 1 s, although no request is in progress; with
+//     actors, their count, remaining_ns and remedy.
+//
+// # How nodes make their records
+//
+// docs/decisions/traces.md has the main choices and their costs. In addition:
+//
+//   - Messages between nodes carry id and clock in a field of the body, "eddy":"n1/17@93". Messages to clients and
+//     services have only the documented fields.
+//   - Bodies are rendered by the receiver, before the handler runs. It owns the message then, and the handler may
+//     modify it.
+//   - The node describes its messages, so that jq needs no decoder. For stdin and stdout, a traced node decodes a body
+//     once more, into the type of its route. One method therefore serves the sender and the receiver. This costs the
+//     most for Raft, whose messages are protocol buffers inside JSON.
+//   - Metrics do not time every message. An actor reads the clock once per burst, and senders stamp only a sample of
+//     the messages, for which the actor offers tokens. Each actor counts for itself. A busy one sends its counts to one
+//     goroutine, and an idle one leaves them where that goroutine can take them without waking it.
+//
 // # Adding a field
 //
 // Follow Depth, from the actor to the views:

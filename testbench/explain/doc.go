@@ -70,8 +70,8 @@
 //   - What stands out: crashes, a bottleneck, rejected and dropped messages, calls that timed out, the errors and
 //     warnings in the logs, operations without a result, values that are missing or that a fault delayed, and waits of
 //     10 ms or more. A panic that ended several nodes is listed once, for the earliest; "similar" means that the errors
-//     differ in their numbers. A count of missing values is the total for each node named, unless it says "some of". The
-//     first such value is explained, unless the cause already explains that kind of loss.
+//     differ in their numbers. A count of missing values is the total for each node named, unless it says "some of".
+//     The first such value is explained, unless the cause already explains that kind of loss.
 //   - The faults.
 //   - Tables of the actors, the nodes, the busiest links, and the requests that the nodes sent. Only the first needs a
 //     trace.

@@ -28,4 +28,9 @@
 //
 // On Windows, under ulimit -v or -d, and without overcommit, WebAssembly's memory is in Go's heap, where it takes up to
 // five times as much.
+//
+// A single run grows with its operations too. This one has 10,000, and takes 0.8 s and 120 MiB on two shared cores.
+// With --rate 5000, it takes 2.7 s and 390 MiB:
+//
+//	eddy sim broadcast --node-count 10 --time-limit 20 --latency 10 --seed 1 --rate 500
 package many

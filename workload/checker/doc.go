@@ -19,4 +19,11 @@
 // A poll is as stale as the oldest message in the client's keys that the client still has not seen afterwards. A
 // counter's read is as stale as the oldest acknowledged add that it must have missed. For example, if the only add of 5
 // was acknowledged 300 ms before a read that returns 0, that read is 300 ms stale.
+//
+// # Costs
+//
+// On two shared cores, a kafka history of 100,000 operations takes 0.6 s to check, and one of 1,000,000 takes 7.3 s and
+// 900 MiB:
+//
+//	go test -run '^$' -bench Check -benchtime 1x ./workload/builtin
 package checker

@@ -10,6 +10,13 @@
 // therefore bypass standard error and the goroutine that writes it, and the code that makes them runs in [Unobserved].
 //
 // The package imports only the standard library and package goroutine.
+//
+// # Fields of Go's runtime
+//
+// In a program that the simulator builds as WebAssembly, wasi_random.go writes the runtime's random generators through
+// unsafe pointers, because a trace must not change a run's random numbers. Package eddypoints in the test bench writes
+// the flag that a map is being written, because one thread never interrupts a map write. With an unknown version of Go,
+// neither is touched: a trace may change the run, and concurrent map writes go unnoticed.
 package hosted
 
 // One of these tags is set when the simulator builds a program: natively, or as WebAssembly.

@@ -20,4 +20,17 @@
 // Integers are little-endian. The first block is a [Header] as JSON. The payloads of the others form a stream of
 // operations. Each begins with a uvarint whose low four bits are an [Op] and whose other bits are its argument. An
 // incomplete last block is the trace of a killed process and is ignored; any other damage is an error.
+//
+// States in traces and results of Do mostly have unexported fields, so this package and package inspect access those by
+// reflection, with reflect.NewAt. A replay writes them to restore a result. While inspect reads a user's struct in a
+// stopped simulation or replay, it holds that struct's mutexes. If this access failed, a state or a result would be
+// missing from a trace or a recording.
+//
+// # Costs
+//
+// A recording contains the node's input, and about 7 bytes for each message to an actor. On two shared cores,
+// --no-record --metrics=0 lowers the CPU time of challenge 3d on the built-in engine from 2.9 s to 2.3 s (the medians
+// of three pairs). A saturated echo node that records keeps 75 % of its throughput, as the median of seven runs of:
+//
+//	go test -run '^$' -bench EchoNodeTraced -benchtime 2x ./actor/node
 package recording

@@ -27,6 +27,26 @@
 //
 //	go test -tags check ./internal/test/overload -v -timeout 0 -run Stall -runs 30
 //
+// # Limits behind a store
+//
+// docs/decisions/admission.md has the general limits of admission control. These apply to a node that waits for a
+// store.
+//
+// After a store has stalled, it must first work off the calls that have piled up. At 70 % load, that takes about as
+// long as the stall, and with node.DefaultRetry two to ten times as long. If nodes that get only a few requests per
+// second retry their calls, the backlog may stay until the load falls.
+//
+//   - Behind a store that has several queues or loses many calls, the limit is repeatedly set and removed, and the
+//     goodput is lower.
+//   - A store that has no queue, but replies to most calls too late, looks like one with a backlog. Limits then keep
+//     returning, and also reject requests whose calls would have succeeded.
+//   - A limit never counts as helpful if the queue serves fewer than three requests per timeout.
+//   - If an overloaded store dies, its limit stays for twelve timeouts.
+//   - A long backlog needs several limits to drain, and between two of them, each node admits all requests until 32
+//     have timed out. If those calls and their retries are about as many as the store serves during a limit, the
+//     backlog stays until the load falls. At 70 % load with DefaultRetry and calls that wait 5 s, that happens below
+//     about 6 requests per second and node. stall_test.go has the formula.
+//
 // # Goodput
 //
 // The command with -run Table prints the goodput after two timeouts of overload, as a share of the capacity. It exceeds

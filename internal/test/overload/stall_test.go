@@ -27,7 +27,7 @@ type stalledStore struct {
 const (
 	stalledLoad = 0.7
 	// minDrainShare is the lowest result of drainShare for which the test expects a recovery. Below it, the retries
-	// between two limits refill the store's queue about as fast as it drains; see docs/decisions/admission.md.
+	// between two limits refill the store's queue about as fast as it drains; see the package comment.
 	minDrainShare = 0.25
 )
 

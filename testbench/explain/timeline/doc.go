@@ -79,6 +79,9 @@
 // that alternate, or that have the same key, type or result, are preferred, and then the nearest. The search covers
 // five seconds and 500 steps around the followed ones. JSON and filtered listings have no such steps.
 //
+// At an actor, -> gives its reply to a handler. "other work" stands for steps without a known request, such as a
+// timer's.
+//
 // # Exits and missing values
 //
 // The time that a value spends on a node ends when the node writes the message with that value to its standard output.

@@ -33,12 +33,21 @@
 // a row's settings from there: those that all rows share are stated once, and the others get a column even if no axis
 // varies them. A row without a setup, as in a file of an earlier release, is described only by its axes.
 //
+// In CSV and JSON, node_settings, node_defaults (the minor ones) and test_settings hold what a row ran with, and
+// run_command repeats its first run. recovery_needed is set if the nodes can need more than --recovery, and doubt if
+// the headline begins with "Caution".
+//
 // # Values
 //
 // A row is represented by the arithmetic mean of its valid runs: in cells, ratios, charts, files and the bounds of a
 // goal. A metric that is only a lower bound is marked, and never confirms that a row stays below a limit.
 // --benchstat writes each run instead. It omits rows that a search has discarded, and benchstat shows medians without
 // marks on lower bounds.
+//
+// The column "failed requests" counts timeouts and all errors, and does not affect the ranks. Neither it nor "not
+// served" counts the crashes of kafka's clients. Requests are due at random, so "load served" can show 99 % without a
+// failure. The CPU time per message divides by the messages that actors handled; that count omits the last 250 ms, so
+// short runs overstate it.
 //
 // Bench, eddy top and the summary of a trace name a shard that is much busier than the others. They compare handler
 // time, or the number of messages if handlers are quick. Bench and the summary add up a shard's load over the whole

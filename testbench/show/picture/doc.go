@@ -16,4 +16,10 @@
 //
 // A value is red if some node is missing it at the end, so more values may be red than the verdict counts as lost. If
 // more than 6,000 arrows are in view, the diagram shows an even sample, and says how many.
+//
+// On two shared cores, eddy trace --html takes 1.0 s and 200 MiB for the 190,000 messages of this run. With --rate
+// 1000, it has 1,900,000 messages, which take 11 s and 600 MiB:
+//
+//	eddy sim broadcast --node-count 25 --rate 100 --time-limit 30 --latency 100 --nemesis partition \
+//	  --nemesis-interval 5 --seed 1 --store-max 0 -- --strategy flood
 package picture
