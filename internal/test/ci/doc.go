@@ -20,4 +20,6 @@
 // Go's cache sees only the files that the test process opens. If a subprocess reads a file, declare it with
 // internal/test/inputs; testscale.CheckOnly declares the whole module. The cache can also miss an edit that you save
 // while the package is being tested; go clean -testcache discards such results.
+//
+// The tests of cli and actor/node also cover most packages in their internal directories.
 package ci

@@ -65,4 +65,7 @@
 //	g-counter starter  10 ms         145                  100 %               98 %
 //	kafka starter      10 ms         122                  112 %               113 %
 //	lin-kv starter     2 ms          747                  91 %                99 %
+//
+// One timeout after the overload, all requests are served again, except with cas, which serves 95 % after ten times the
+// load. Under overload it serves mostly polls, and few sends.
 package overload
