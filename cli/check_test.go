@@ -10,8 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"eddy/cli/cmdline"
 	"eddy/cli/internal/checkcmd"
+	"eddy/internal/storedrun/model"
+	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
 	"eddy/testbench/stored"
@@ -120,12 +121,6 @@ func TestARunOfMaelstromIsJudgedAgainWithTheOptionsOfItsLog(t *testing.T) {
 	if o.Availability != "0.9" || !slices.Equal(o.ConsistencyModels, []string{"read-committed"}) || out.Meta.NodeOf(3) != "n1" {
 		t.Errorf("availability %q, models %q", o.Availability, o.ConsistencyModels)
 	}
-	if made, known := cmdline.AsLogged(eddy.Workloads, dir); !known || made.Availability != o.Availability {
-		t.Errorf("AsLogged returns %+v, %v", made, known)
-	}
-	if _, known := cmdline.AsLogged(eddy.Workloads, t.TempDir()); known {
-		t.Error("options of a run without a log")
-	}
 }
 
 func TestRunIsJudgedAgainAsItWas(t *testing.T) {
@@ -137,15 +132,15 @@ func TestRunIsJudgedAgainAsItWas(t *testing.T) {
 	if out.Err != nil {
 		t.Fatal(out.Err)
 	}
-	made, known, err := stored.ReadManifest(out.Meta.Dir)
+	made, known, err := runfiles.ReadManifest(out.Meta.Dir)
 	if err != nil || !known || made.Workload != "echo" || made.Availability != "total" || made.Nodes != 2 || made.Concurrency != "1n" {
 		t.Errorf("got the manifest %+v (known: %v), %v, want echo with total availability, "+
 			"2 nodes and the concurrency 1n", made, known, err)
 	}
 	o.NodeCount, o.NodeNames = 0, []string{"a", "b"}
 	named := eddytest.Simulation(t, o, "").Record(t.TempDir(), nil)
-	if made, _, err := stored.ReadManifest(named.Meta.Dir); err != nil || made.Layout().NodeOf()(1) != "b" {
-		t.Errorf("nodes by name: %+v, %v", made, err)
+	if run := model.Open(named.Meta.Dir); run.NodeOf() == nil || run.NodeOf()(1) != "b" {
+		t.Errorf("nodes by name: %+v", run.Manifest())
 	}
 	other := filepath.Join(store, "elsewhere")
 	if err := os.Rename(out.Meta.Dir, other); err != nil {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
 	"eddy/testbench/stored"
@@ -51,7 +52,7 @@ func TestASimulationHasNoVerdictWhileItRunsOrAfterAKill(t *testing.T) {
 		}
 		history, _ = os.ReadFile(filepath.Join(store, "latest", stored.HistoryFile)) // It may not exist yet.
 	}
-	if made, _, err := stored.ReadManifest(filepath.Join(store, "latest")); err != nil || made.Seed != 7 {
+	if made, _, err := runfiles.ReadManifest(filepath.Join(store, "latest")); err != nil || made.Seed != 7 {
 		t.Errorf("the stored seed is %d, want 7: %v", made.Seed, err)
 	}
 	expectNoVerdict(t, store, "RUNNING: no verdict", "is still running", "running")

@@ -12,6 +12,7 @@ import (
 
 	"eddy/cli/internal/rundir"
 	"eddy/internal/storedrun"
+	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench/engine/maelstrom"
 	"eddy/testbench/stored"
@@ -85,7 +86,7 @@ func builtinRun(flags ...string) runMaker {
 
 // unfinish gives a run of Eddy the files that it has before its end.
 func unfinish(t *testing.T, dir string) {
-	manifest, _, err := stored.ReadManifest(dir)
+	manifest, _, err := runfiles.ReadManifest(dir)
 	must(t, err)
 
 	manifest.Interrupted = true
@@ -294,7 +295,7 @@ func TestCauseOfARunThatDoesNotReproduceHasTheVerdictOfCheck(t *testing.T) {
 	expectOutput(t, append(args, "--actions", "1s pause n0; 8s resume n0", "--store", store), 1)
 
 	dir := filepath.Join(store, "latest")
-	manifest, _, err := stored.ReadManifest(dir)
+	manifest, _, err := runfiles.ReadManifest(dir)
 	must(t, err)
 	manifest.Again[slices.Index(manifest.Again, "--seed")+1] = "2"
 	must(t, manifest.Write(dir))

@@ -12,6 +12,7 @@ import (
 
 	"eddy/cli/internal/rundir"
 	"eddy/internal/actorkit/recording"
+	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench/stored"
 )
@@ -118,7 +119,7 @@ func TestStoredSimulationBuildsNoProgramThatCouldHaveComeWithTheRun(t *testing.T
 		}
 	}
 	for _, bin := range []string{inRun, "run/node", "beside", t.TempDir() + "," + inRun} {
-		made := stored.Manifest{Workload: "echo", Concurrency: "1n", Again: []string{"echo", "--seed", "1", "--bin", bin}}
+		made := runfiles.Manifest{Workload: "echo", Concurrency: "1n", Again: []string{"echo", "--seed", "1", "--bin", bin}}
 		if err := made.Write("run"); err != nil {
 			t.Fatal(err)
 		}
@@ -185,7 +186,7 @@ func TestReplaySaysWhatIsMissingOrReplaced(t *testing.T) {
 	expect("", 2, "nothing to compare", "COULD NOT REPLAY")
 
 	cutAt(len(whole))
-	made, _, _ := stored.ReadManifest(filepath.Join(store, "latest"))
+	made, _, _ := runfiles.ReadManifest(filepath.Join(store, "latest"))
 	made.Nodes = 2
 	if err := made.Write(filepath.Join(store, "latest")); err != nil {
 		t.Fatal(err)

@@ -12,7 +12,6 @@ import (
 
 	"eddy/actor/node"
 	"eddy/cli/internal/command"
-	"eddy/cli/internal/rundir"
 	"eddy/internal/storedrun"
 	"eddy/internal/storedrun/model"
 	"eddy/internal/test/eddytest"
@@ -71,11 +70,11 @@ func TestViewsOfALargeRunKnowOfItsTracedPrefix(t *testing.T) {
 	if err := os.Rename(filepath.Join(run, again.PrefixDir), renamed); err != nil {
 		t.Fatal(err)
 	}
-	prefix := rundir.Model(renamed)
-	if partial, _ := prefix.Partial(); partial == "" || !prefix.EndsEarly() || rundir.Model(run).EndsEarly() {
+	prefix := model.Open(renamed)
+	if partial, _ := prefix.Partial(); partial == "" || !prefix.EndsEarly() || model.Open(run).EndsEarly() {
 		t.Error("the prefix, and only the prefix, should be partial")
 	}
-	eddytest.ExpectMatches(t, strings.Join(storedrun.MissingFromTrace(prefix.Files), " "), "only the start of its run")
+	eddytest.ExpectMatches(t, strings.Join(storedrun.MissingFromTrace(prefix), " "), "only the start of its run")
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --state n0 --at 1s", renamed), "kafka/link")
 
 	requests, _ := prefix.Requests()
@@ -116,7 +115,7 @@ func TestInterruptedSearchHasStoppedWhenItReturns(t *testing.T) {
 		return serve(n)
 	}
 	want := append(slices.Clone(out.Meta.Warnings), "The search for the cause was interrupted.")
-	again.RunContext(ctx, s, &out, func(*testbench.Outcome, string) []string { return nil })
+	again.Run(ctx, s, &out, func(*testbench.Outcome, string) []string { return nil })
 	select {
 	case <-resumed:
 	default:
@@ -155,7 +154,7 @@ func TestInterruptedSearchKeepsTheVerdictAndTheFiles(t *testing.T) {
 		cancel() // The rerun has begun.
 		return serve(n)
 	}
-	again.RunContext(ctx, s, &out, nil)
+	again.Run(ctx, s, &out, nil)
 	if out.ExitStatus() != 1 || out.Meta.Cause != "" || !slices.Contains(out.Meta.Warnings, "The search for the cause was interrupted.") {
 		t.Errorf("exit status %d, cause %q, warnings %q", out.ExitStatus(), out.Meta.Cause, out.Meta.Warnings)
 	}

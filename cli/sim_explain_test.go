@@ -10,8 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"eddy/actor/node"
 	"eddy/cli/internal/command"
 	"eddy/gossip"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
@@ -73,23 +75,19 @@ func checkCauses(t *testing.T, o testbench.Options, config gossip.Config, topolo
 	if !again.Failed(&out) {
 		return 0
 	}
-	dir, err := again.Retrace(s, "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer os.RemoveAll(dir)
-	run, err := trace.Open(dir)
+	s.Actors.Trace = node.TraceOptions{Mode: node.TraceFull}
+	run, err := trace.Open(s.Record(t.TempDir(), nil).Meta.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, w := range out.Results.Witnesses[:min(len(out.Results.Witnesses), 4)] {
-		d, err := timeline.TraceValue(run, string(w.Value))
+		d, err := timeline.TraceValue(model.Of(run), string(w.Value))
 		if err != nil {
 			t.Fatal(err)
 		}
 		without := d.Without()
 		for _, node := range slices.Compact([]string{without[0], without[len(without)-1]}) {
-			c, err := timeline.Explain(run, d, node)
+			c, err := timeline.Explain(d, node)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -136,7 +134,7 @@ func TestFilesOfAFailedRunCanBeFollowedThoughItWasNotTraced(t *testing.T) {
 	if w == nil || err != nil {
 		t.Fatalf("lost first: %v, %v", w, err)
 	}
-	story, err := timeline.Follow(run, string(w.Value))
+	story, err := timeline.Follow(model.Of(run), string(w.Value))
 	if err != nil || len(story.Steps) == 0 || len(story.Missing) == 0 {
 		t.Errorf("%d steps, missing on %d nodes, %v", len(story.Steps), len(story.Missing), err)
 	}

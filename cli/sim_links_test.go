@@ -9,6 +9,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/cli/internal/command"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench/explain/overview"
 	"eddy/testbench/explain/timeline"
@@ -103,13 +104,13 @@ func TestLostValueNamesOnlyTheActorThatDroppedItOnItsWay(t *testing.T) {
 		}
 	})
 
-	v, err := timeline.TraceValue(run, "9")
+	v, err := timeline.TraceValue(model.Of(run), "9")
 	if err != nil {
 		t.Fatal(err)
 	}
 	origin := v.Learned[0].Node
 	for i, peer := range peersOf(v.Nodes, origin) {
-		cause, err := timeline.Explain(run, v, peer)
+		cause, err := timeline.Explain(v, peer)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -126,7 +127,7 @@ func TestEveryViewSaysThatAChildRestartedItsParent(t *testing.T) {
 		}
 	})
 
-	summary, err := overview.Summarise(run)
+	summary, err := overview.Summarise(model.Of(run))
 	if err != nil {
 		t.Fatal(err)
 	}

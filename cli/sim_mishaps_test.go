@@ -15,6 +15,7 @@ import (
 	tasks "eddy/actor/node/task"
 	"eddy/cli/configurations"
 	"eddy/cli/internal/command"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
@@ -96,7 +97,7 @@ func TestReportBeginsWithPanicsRestartsAndRejections(t *testing.T) {
 		t.Fatal(err)
 	}
 	text.Reset()
-	if err := timeline.List(&text, run, trace.Filter{Event: trace.Panic}, 0, false); err != nil {
+	if err := timeline.List(&text, model.Of(run), trace.Filter{Event: trace.Panic}, 0, false); err != nil {
 		t.Fatal(err)
 	}
 	eddytest.ExpectMatches(t, text.String(), `mishaps_test.go:\d+`)
@@ -228,7 +229,7 @@ func TestTraceCountsAndFollowsStoreRequests(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		summary, err := overview.Summarise(run)
+		summary, err := overview.Summarise(model.Of(run))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -238,7 +239,7 @@ func TestTraceCountsAndFollowsStoreRequests(t *testing.T) {
 		}
 		eddytest.ExpectMatches(t, text.String(), `lin-kv cas [\d,]+ \d.* ms - - \d+ with code 22`, `lin-kv read \d+ \d\S* ms \d\S* ms \d\S* ms - `)
 
-		key, err := timeline.Follow(run, "kafka/0/9")
+		key, err := timeline.Follow(model.Of(run), "kafka/0/9")
 		if err != nil || key.Empty() {
 			t.Fatalf("the key has no records: %v", err)
 		}
@@ -247,7 +248,7 @@ func TestTraceCountsAndFollowsStoreRequests(t *testing.T) {
 				continue
 			}
 			text.Reset()
-			if request, err := timeline.Follow(run, step.ID); err != nil || request.WriteText(&text) != nil || !strings.Contains(text.String(), "from lin-kv") {
+			if request, err := timeline.Follow(model.Of(run), step.ID); err != nil || request.WriteText(&text) != nil || !strings.Contains(text.String(), "from lin-kv") {
 				t.Errorf("%s has no reply: %v\n%s", step.ID, err, text.String())
 			}
 		}

@@ -19,6 +19,7 @@ import (
 
 	"eddy/cli/internal/slowest"
 	"eddy/cli/internal/top"
+	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench/explain/timeline"
@@ -443,7 +444,7 @@ func (a *agreement) checkFollowedRequests() {
 
 // missingValues returns the nodes whose final read did not return each value that some client has seen.
 func (a *agreement) missingValues() (missing map[string][]string, nodes int) {
-	made, _, err := stored.ReadManifest(a.dir)
+	made, _, err := runfiles.ReadManifest(a.dir)
 	if err != nil {
 		a.Fatal(err)
 	}

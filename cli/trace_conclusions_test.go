@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"eddy/cli/scaffold"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench/explain/timeline"
@@ -193,7 +194,7 @@ func readPolledEntries(t *testing.T, dir string) map[string]bool {
 // conclusionOf returns the lines above the steps of a timeline.
 func conclusionOf(t *testing.T, run *trace.Run, subject string) (lines []string) {
 	var text strings.Builder
-	story, err := timeline.Follow(run, subject)
+	story, err := timeline.Follow(model.Of(run), subject)
 	if err != nil || story.WriteText(&text) != nil {
 		t.Fatalf("--follow %s: %v", subject, err)
 	}

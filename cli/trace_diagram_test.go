@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"eddy/cli/internal/command"
+	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench/delays"
 	"eddy/testbench/show/drawing"
@@ -79,14 +80,14 @@ func TestRunKeepsItsMissedTargetsAndABusyMachineForThePage(t *testing.T) {
 	if err := out.Save(); err != nil {
 		t.Fatal(err)
 	}
-	made, _, _ := stored.ReadManifest(out.Meta.Dir)
+	made, _, _ := runfiles.ReadManifest(out.Meta.Dir)
 	eddytest.ExpectMatches(t, strings.Join(made.Warnings, " "), `^The machine was too busy: .* Missed targets: server messages per op < [\d.]+\.$`)
 
 	out.Meta.ChangedFlags = []string{"--time-limit 6"}
 	if err := out.Save(); err != nil {
 		t.Fatal(err)
 	}
-	made, _, _ = stored.ReadManifest(out.Meta.Dir)
+	made, _, _ = runfiles.ReadManifest(out.Meta.Dir)
 	eddytest.ExpectMatches(t, strings.Join(made.Warnings, " "), `Missed targets, with flags that are not official: server messages per op`)
 
 	const late = "The test bench delivered messages late: the machine is too slow or too busy for this cluster."
@@ -94,7 +95,7 @@ func TestRunKeepsItsMissedTargetsAndABusyMachineForThePage(t *testing.T) {
 	if err := out.Save(); err != nil {
 		t.Fatal(err)
 	}
-	if made, _, _ = stored.ReadManifest(out.Meta.Dir); !slices.Equal(made.Warnings, out.Meta.Warnings) {
+	if made, _, _ = runfiles.ReadManifest(out.Meta.Dir); !slices.Equal(made.Warnings, out.Meta.Warnings) {
 		t.Errorf("after short delays, the warnings are %q", made.Warnings)
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/internal/text/loggap"
@@ -62,7 +63,7 @@ type valueReport struct {
 
 func valueReportOf(t *testing.T, run *trace.Run, value string) (a valueReport) {
 	t.Helper()
-	followed, err := timeline.Follow(run, value)
+	followed, err := timeline.Follow(model.Of(run), value)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,7 +103,7 @@ func checkEvidence(t *testing.T, values int, simulate func(flags string) (dir st
 		}
 	}
 	for i, run := range runs {
-		summary, err := overview.Summarise(run)
+		summary, err := overview.Summarise(model.Of(run))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -159,7 +160,7 @@ func TestFollowShowsARequestThatNoNodeReceived(t *testing.T) {
 		return filepath.Join(store, "latest")
 	})
 	for i, run := range runs {
-		followed, err := timeline.Follow(run, "2")
+		followed, err := timeline.Follow(model.Of(run), "2")
 		if err != nil || len(followed.Steps) > 0 || len(followed.Missing) == 0 || !strings.Contains(followed.Missing[0].Text, "n0 never received that request") {
 			t.Errorf("with the trace %q: %+v, %v", names[i], followed, err)
 		}

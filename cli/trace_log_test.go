@@ -14,6 +14,7 @@ import (
 	"eddy/actor/node"
 	tasks "eddy/actor/node/task"
 	"eddy/cli/internal/slowest"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench/stored"
 	"eddy/trace"
@@ -39,7 +40,7 @@ func TestSlowestShowsWhatAHandlerDidUntilItsDeadline(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		found, err := slowest.Find(run, 1, trace.Filter{})
+		found, err := slowest.Find(model.Of(run), 1, trace.Filter{})
 		if err != nil {
 			t.Fatal(err)
 		}

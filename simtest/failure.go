@@ -14,11 +14,11 @@ import (
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/lazy"
 	"eddy/internal/nondeterminism"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain"
 	"eddy/testbench/explain/again"
-	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/report"
 )
@@ -132,7 +132,7 @@ func (c *Cluster) recordedReport(t testing.TB, o testbench.Options, first *testb
 	}
 
 	if needsCause(&out) && !sim.ExplainInvariant(&out, c.configs(o)) {
-		explain.OfSimulated(func() (*trace.Run, error) { return trace.Open(out.Meta.Dir) }, c.again, &out)
+		explain.OfSimulated(model.Open(out.Meta.Dir), c.again, &out)
 	}
 	return c.reportOf(&out)
 }

@@ -26,7 +26,7 @@ func BeginAt(options Options, meta report.Meta, started time.Time) error {
 }
 
 func (o *Outcome) saveManifest(sizes map[string]int64) error {
-	m := stored.Manifest{
+	m := runfiles.Manifest{
 		Workload:          o.Options.Workload,
 		Engine:            o.Meta.Engine,
 		Seed:              o.Options.Seed,

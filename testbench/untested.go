@@ -68,7 +68,7 @@ func idleFaults(o *Options, run *Run) (warnings []string) {
 
 // untestedPartitions returns a warning if the partitions of a run have not tested its nodes.
 func untestedPartitions(o *Options, run *Run) string {
-	r := partitions.Run{
+	r := partitions.Evidence{
 		History: run.History,
 		NodeOf:  o.NodeOf(),
 		Talked:  run.talked,

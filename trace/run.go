@@ -131,7 +131,7 @@ func Held(files map[string][]byte, values []string) (*Run, error) {
 		case name == HistoryFile:
 			r.History = name
 		case name == RunFile:
-			var made struct{ Started time.Time }
+			var made runfiles.Manifest
 			if json.Unmarshal(files[name], &made) == nil && !made.Started.IsZero() {
 				r.started = made.Started.UnixNano()
 			}
@@ -203,13 +203,7 @@ func (r *Run) find(dir string) error {
 
 // readManifest takes what the run needs from run.json, or else from Maelstrom's log.
 func (r *Run) readManifest() error {
-	var manifest struct {
-		Values  []string  `json:"values"`
-		Started time.Time `json:"started"`
-		Flags   []string  `json:"flags"`
-		Engine  string    `json:"engine"`
-	}
-	found, err := runfiles.DecodeManifest(r.Dir, &manifest)
+	manifest, found, err := runfiles.ReadManifest(r.Dir)
 	if err != nil {
 		return fmt.Errorf("open a trace: read %s: %w", RunFile, err)
 	}

@@ -14,7 +14,6 @@ import (
 	"eddy/internal/text/suggest"
 	"eddy/internal/text/textfile"
 	"eddy/testbench"
-	"eddy/testbench/stored"
 	"eddy/workload"
 )
 
@@ -207,29 +206,6 @@ func (l lastList) Set(text string) error {
 		return err
 	}
 	return l.Value.Set(text)
-}
-
-// AsLogged reconstructs the options of a run that was started directly with Maelstrom, from the command line in its
-// log.
-func AsLogged(workloads workload.Workloads, dir string) (made stored.Manifest, known bool) {
-	args := stored.LoggedFlags(dir)
-	if len(args) == 0 {
-		return made, false
-	}
-	test, err := ParseMaelstromTest(workloads, args[1:])
-	if err != nil || test.Help {
-		return made, false
-	}
-
-	o := test.Options
-	return stored.Manifest{
-		Workload:          o.Workload,
-		Nodes:             o.NodeCount,
-		NodeNames:         o.NodeNames,
-		Concurrency:       o.Concurrency,
-		Availability:      o.Availability,
-		ConsistencyModels: o.ConsistencyModels,
-	}, true
 }
 
 // clojureNumber is a flag value that also accepts numbers in Clojure's syntax, such as 1/2, 10N and 0.5M.

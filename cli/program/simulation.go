@@ -13,6 +13,7 @@ import (
 	"eddy/cli/internal/runsize"
 	"eddy/cli/internal/trust"
 	"eddy/internal/storedrun"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/enginename"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
@@ -22,8 +23,6 @@ import (
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/engine/wasi"
 	"eddy/testbench/goroutines"
-	"eddy/testbench/stored"
-	"eddy/trace"
 	"eddy/workload/history"
 	"eddy/workload/report"
 )
@@ -146,7 +145,9 @@ func (p *Program) StoredSimulation(dir string) (sim.Simulation, error) {
 // StoredSimulationOf is like [Program.StoredSimulation]. If bin is not empty, it runs bin instead of the program that
 // the run names.
 func (p *Program) StoredSimulationOf(dir, bin string) (sim.Simulation, error) {
-	made, ok, err := stored.ReadManifest(dir)
+	run := model.Open(dir)
+	made := run.Manifest()
+	ok, err := run.HasManifest()
 	switch {
 	case err != nil:
 		return sim.Simulation{}, err
@@ -192,12 +193,9 @@ var ErrOtherRun = errors.New("the same seed now gives a different run: " +
 // CheckSame returns [ErrOtherRun] if the operations and faults in the simulated history differ from the run that is
 // stored in dir.
 func CheckSame(dir string, made history.History) error {
-	files, err := trace.Open(dir)
-	if err != nil {
-		return err
-	}
-	h, err := files.OpsSharing()
-	if err != nil {
+	run := model.Open(dir)
+	h := run.History()
+	if err := cmp.Or(run.Err(), run.Damage()); err != nil {
 		return err
 	}
 

@@ -12,13 +12,12 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/goroutines"
 	"eddy/testbench/stored"
-	"eddy/trace"
 	"eddy/workload/checker"
 )
 
 // Check checks the run with its options, as every engine checks a run that has just ended. If there is no verdict, for
 // example because Maelstrom has aborted the run, the outcome's Err field holds the reason.
-func (r *Run) Check(rule Rule) testbench.Outcome {
+func (r *Checker) Check(rule Rule) testbench.Outcome {
 	out := testbench.Outcome{Options: r.Options, Meta: r.Meta}
 	out.Meta.Workload = r.Options.Workload
 	h := r.readHistory()
@@ -45,7 +44,7 @@ func (r *Run) Check(rule Rule) testbench.Outcome {
 	}
 
 	run := testbench.Run{History: h.ops, Interrupted: r.Interrupted || h.isCut || isIncomplete}
-	run.LostInPartition = model.LostInPartition(r.openModel)
+	run.LostInPartition = model.LostInPartition(r.modelWithHistory)
 	run.Stored = &testbench.Stored{NodeOf: r.Meta.NodeOf, SearchBytes: r.SearchBytes, SearchTime: r.SearchTime}
 	theirs := r.readMaelstromsResults()
 	run.Warnings = r.warnings(&run, theirs, rule)
@@ -82,7 +81,7 @@ func (r *Run) Check(rule Rule) testbench.Outcome {
 }
 
 // addLoggedFailures adds the panics and the data races in the nodes' logs, unless the run has them from its results.
-func (r *Run) addLoggedFailures(run *testbench.Run) {
+func (r *Checker) addLoggedFailures(run *testbench.Run) {
 	if r.isSeparate {
 		return
 	}
@@ -96,24 +95,25 @@ func (r *Run) addLoggedFailures(run *testbench.Run) {
 }
 
 // isRunning reports whether the run has not ended. A caller that has interrupted a test knows better than its files.
-func (r *Run) isRunning() bool {
+func (r *Checker) isRunning() bool {
 	wasStopped := r.Interrupted && r.manifest == nil
 	return r.Ending().Kind == ending.Running && !wasStopped
 }
 
 func isExit(p checker.Problem) bool { return p.Kind == checker.Exit }
 
-// openModel returns the model of the run. It is empty if the run has no messages that can be read.
-func (r *Run) openModel() *model.Run {
-	files, err := r.openFiles()
-	if err != nil || !r.hasOptions() {
-		files = new(trace.Run)
+// modelWithHistory returns the model of the run with the history that is being checked. It has no messages if the
+// options are unknown.
+func (r *Checker) modelWithHistory() *model.Run {
+	run, _ := r.openModel()
+	if !r.hasOptions() {
+		run = model.Of(nil)
 	}
-	return model.Of(files, r.readHistory().ops, r.Meta.NodeOf, r.Meta.Engine)
+	return run.WithHistory(r.readHistory().ops, r.Meta.NodeOf, r.Meta.Engine)
 }
 
 // abortError returns the reason why Maelstrom has aborted the test, and adds the warnings about its nodes to out.
-func (r *Run) abortError(out *testbench.Outcome) error {
+func (r *Checker) abortError(out *testbench.Outcome) error {
 	cause, err := r.ReviewAbort(out, r.test.Exception())
 	if err != nil {
 		return err

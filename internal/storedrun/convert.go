@@ -9,6 +9,7 @@ import (
 
 	"eddy/internal/scratch"
 	"eddy/internal/storedrun/jepsenstore"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jepsenlog"
 	"eddy/testbench"
 	"eddy/testbench/stored"
@@ -24,7 +25,7 @@ var (
 
 // conversion is the state of the copy of a test in Eddy's format.
 type conversion struct {
-	link   string // the path of the test, relative to [Run.Target]; empty until that directory exists
+	link   string // the path of the test, relative to [Checker.Target]; empty until that directory exists
 	remove func() // deletes a temporary directory; may be nil
 
 	// These are set when the history and the messages have been written.
@@ -34,9 +35,9 @@ type conversion struct {
 	err        error
 }
 
-// Convert writes Eddy's files for a test in Maelstrom's store to [Run.Target], with the results of an outcome of
-// [Run.Check]. It adds any warning about the files to the outcome. A later call writes only the results again.
-func (r *Run) Convert(out *testbench.Outcome) error {
+// Convert writes Eddy's files for a test in Maelstrom's store to [Checker.Target], with the results of an outcome of
+// [Checker.Check]. It adds any warning about the files to the outcome. A later call writes only the results again.
+func (r *Checker) Convert(out *testbench.Outcome) error {
 	c := r.record()
 	if c.link == "" {
 		return c.err
@@ -55,9 +56,9 @@ func (r *Run) Convert(out *testbench.Outcome) error {
 	return errors.Join(c.err, converted.Save())
 }
 
-// Keep is like [Run.Convert], but makes the copy the directory of the outcome, and reports an error as a warning unless
-// nothing could be written.
-func (r *Run) Keep(out *testbench.Outcome) {
+// Keep is like [Checker.Convert], but makes the copy the directory of the outcome, and reports an error as a warning
+// unless nothing could be written.
+func (r *Checker) Keep(out *testbench.Outcome) {
 	err := r.Convert(out)
 	out.Meta.Dir = r.Target
 	if r.conversion.link == "" {
@@ -67,26 +68,33 @@ func (r *Run) Keep(out *testbench.Outcome) {
 	}
 }
 
-// Close deletes the files that [Run.Convert] has written, if they are temporary.
-func (r *Run) Close() {
+// Close deletes the files that [Checker.Convert] has written, if they are temporary.
+func (r *Checker) Close() {
 	if r.conversion.remove != nil {
 		r.conversion.remove()
 	}
 }
 
-// openFiles returns the run in Eddy's format. For a test of Maelstrom, it may not have results yet.
-func (r *Run) openFiles() (*trace.Run, error) {
-	if r.test == nil {
-		return trace.Open(r.Dir)
+// openModel opens the run in Eddy's format. For a test of Maelstrom, it may not have results yet. The model is empty,
+// and ok is false, if the files cannot be read.
+func (r *Checker) openModel() (run *model.Run, ok bool) {
+	dir := r.Dir
+	if r.test != nil {
+		if r.record().err != nil { // The caller of Convert reports this.
+			return model.Of(nil), false
+		}
+		dir = r.Target
 	}
-	if err := r.record().err; err != nil {
-		return nil, err
+
+	run = model.Open(dir)
+	if run.Err() != nil {
+		return model.Of(nil), false
 	}
-	return trace.Open(r.Target)
+	return run, true
 }
 
 // record writes the files that do not depend on the verdict, unless it has already done so.
-func (r *Run) record() *conversion {
+func (r *Checker) record() *conversion {
 	c := &r.conversion
 	if c.isRecorded {
 		return c
@@ -110,7 +118,7 @@ func (r *Run) record() *conversion {
 
 // createTarget creates the directory with the layout of a run that Eddy has started, and links it to the test. The link
 // to the log marks a run that was started with Maelstrom's command line.
-func (r *Run) createTarget() error {
+func (r *Checker) createTarget() error {
 	from, err := filepath.Abs(r.Dir)
 	if err != nil {
 		return err
@@ -150,7 +158,7 @@ func LinkLogs(dir, test string) error {
 }
 
 // writeRecording writes the history and the messages.
-func (r *Run) writeRecording() error {
+func (r *Checker) writeRecording() error {
 	c := &r.conversion
 	c.started = AnnouncedStart(r.Dir)
 	recording, err := stored.NewRecording(r.Target, r.Options.StoreBytesMax)
@@ -200,7 +208,7 @@ func interleave(to *stored.Recording, ops history.History, journal *jepsenstore.
 
 // linkMessages removes the empty message file of a run that has no journal. If the executable was `eddy maelstrom`,
 // which writes a message file instead of a journal, linkMessages creates a link to that file.
-func (r *Run) linkMessages() error {
+func (r *Checker) linkMessages() error {
 	path := filepath.Join(r.Target, stored.MessagesFile)
 	if err := os.Remove(path); err != nil {
 		return err

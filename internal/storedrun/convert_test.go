@@ -5,11 +5,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"eddy/internal/test/inputs"
 	"eddy/testbench/stored"
-	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -20,9 +18,12 @@ func TestLaterOperationsDoNotCountAgainstTheLimitOfEarlierMessages(t *testing.T)
 	defer run.Close()
 
 	long := []byte(`"` + strings.Repeat("x", 2<<20) + `"`)
-	run.UseHistory(history.History{
-		{Type: history.Invoke, F: "read"}, {Index: 1, Type: history.OK, F: "read", Time: time.Hour, Value: long},
-	})
+	run.HistoryFile = filepath.Join(t.TempDir(), "history.edn")
+	text := `{:index 0, :time 0, :type :invoke, :process 0, :f :read, :value nil}
+{:index 1, :time 3600000000000, :type :ok, :process 0, :f :read, :value ` + string(long) + "}\n"
+	if err := os.WriteFile(run.HistoryFile, []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
 	c := run.record()
 	if c.err != nil {
 		t.Fatal(c.err)

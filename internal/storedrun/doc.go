@@ -1,14 +1,14 @@
-// Package storedrun turns the files of a run into one value, a [Run], and checks it with one function, [Run.Check]. The
-// commands and package maelstrom use that function whenever they compute a verdict from stored files.
+// Package storedrun checks a stored run with one function, [Checker.Check]. The commands and package maelstrom use that
+// function whenever they compute a verdict from stored files. Package model opens the run.
 //
-// A Run has one of three sources:
+// A [Checker] has one of three sources:
 //
 //	source                        options from         mistakes of the nodes from
 //	a directory of Eddy           run.json             results.json (earlier.go)
 //	a test in Maelstrom's store   jepsen.log, caller   jepsen.log and the journal (review.go)
 //	a history on its own          the defaults         nowhere
 //
-// Opening a run reads only its options. Everything else is read when it is first needed, and only once:
+// A new Checker reads only the options. Everything else is read when it is first needed, and only once:
 //
 //	history (history.go) ─────┬─▶ mistakes and exits ─▶ Check (check.go) ─▶ whose verdict counts (verdict.go)
 //	journal (jepsenstore) ────┤                           ▲
@@ -16,7 +16,7 @@
 //	                          └─▶ Eddy's files (convert.go)
 //
 // Packages trace and model read only Eddy's files, so the views of a test in Maelstrom's store read the copy that
-// [Run.Convert] writes. The original is never modified. The warnings of a run are stored in its run.json, where the
+// [Checker.Convert] writes. The original is never modified. The warnings of a run are stored in its run.json, where the
 // pages and a later check find them.
 //
 // Two callers can still reach different verdicts for one run. Each passes a [Rule] that determines whether Eddy's or
@@ -29,7 +29,7 @@
 // # Endings
 //
 // A run has one ending, which package ending decides: it is still running, could not start, was interrupted, finished,
-// or finished with a checker that threw. A report takes it from [Run.Check], and other views from [EndingWarnings].
+// or finished with a checker that threw. A report takes it from [Checker.Check], and other views from [EndingWarnings].
 //
 // A list of runs cannot afford a history or a journal for each row. It uses [stored.Store], which takes the ending and
 // Maelstrom's results from the same packages. So it has the verdict of [ListedVerdict] whenever that needs no checker.

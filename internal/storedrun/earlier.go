@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/text/jepsenlog"
 	"eddy/testbench"
 	"eddy/testbench/stored"
@@ -18,11 +19,11 @@ import (
 // It is empty for a history on its own.
 type earlierCheck struct {
 	results  checker.Results
-	manifest stored.Manifest
+	manifest runfiles.Manifest
 	doubt    string // see [checker.Results.Doubt]
 }
 
-func (r *Run) readEarlierCheck() (c earlierCheck) {
+func (r *Checker) readEarlierCheck() (c earlierCheck) {
 	if r.manifest != nil {
 		c.manifest = *r.manifest
 	}

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"eddy/internal/storedrun/runfiles"
 	"eddy/testbench"
-	"eddy/testbench/stored"
 	"eddy/workload/checker"
 )
 
@@ -33,7 +33,7 @@ func TestNewCheckKeepsTheCauseOnlyOfTheSameFailure(t *testing.T) {
 
 func TestNewCheckDropsOnlyTheStoredWarningsAboutWhoseVerdictCounts(t *testing.T) {
 	const busy = "The machine was too busy."
-	r := Run{manifest: &stored.Manifest{Warnings: []string{whoseVerdict + "Eddy's.", busy, ownVerdict + "valid."}}}
+	r := Checker{manifest: &runfiles.Manifest{Warnings: []string{whoseVerdict + "Eddy's.", busy, ownVerdict + "valid."}}}
 	if got := r.storedWarnings(); !slices.Equal(got, []string{busy}) {
 		t.Errorf("the warnings are %q, want only %q", got, busy)
 	}

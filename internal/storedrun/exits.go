@@ -25,7 +25,7 @@ type signsOfLife struct {
 	files   *trace.Run               // nil if the journal cannot be used
 }
 
-func (r *Run) readSignsOfLife() *signsOfLife {
+func (r *Checker) readSignsOfLife() *signsOfLife {
 	s := &signsOfLife{dir: r.Dir, nodeOf: r.Meta.NodeOf}
 	if r.hasOptions() {
 		s.history = r.readHistory().ops
@@ -34,8 +34,8 @@ func (r *Run) readSignsOfLife() *signsOfLife {
 		return s
 	}
 
-	if files, err := r.openFiles(); err == nil { // The caller of Convert reports an error.
-		s.files = files
+	if run, ok := r.openModel(); ok {
+		s.files = run.Files()
 	}
 	return s
 }
@@ -125,7 +125,7 @@ func (s *signsOfLife) finalTimeouts() map[string]invocations {
 
 // orderExits sorts the exits among the problems of a test under Maelstrom, so that the earliest comes first. Maelstrom
 // names any of the nodes that have exited.
-func (r *Run) orderExits(problems []checker.Problem) {
+func (r *Checker) orderExits(problems []checker.Problem) {
 	var positions []int
 	var exited []checker.Problem
 	for i, p := range problems {
@@ -138,12 +138,9 @@ func (r *Run) orderExits(problems []checker.Problem) {
 		return
 	}
 
-	files, err := r.openFiles()
-	if err != nil { // The times from the history still give an order.
-		files = new(trace.Run)
-	}
+	run, _ := r.openModel() // Without its files, the times from the history still give an order.
 	rank := make(map[string]int)
-	for i, exit := range files.Exits(exited) {
+	for i, exit := range run.Files().Exits(exited) {
 		rank[exit.Node] = i
 	}
 
@@ -155,7 +152,7 @@ func (r *Run) orderExits(problems []checker.Problem) {
 
 // loggedErrors returns a warning if the logs of an unfinished run have uncaught errors that its problems do not
 // mention. Maelstrom reports an exit only at the end of a test, and Eddy's engines store theirs only then.
-func (r *Run) loggedErrors(run *testbench.Run) []string {
+func (r *Checker) loggedErrors(run *testbench.Run) []string {
 	if !run.Interrupted || r.isSeparate {
 		return nil
 	}

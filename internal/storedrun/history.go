@@ -21,18 +21,8 @@ type loadedHistory struct {
 	malformed []malformedReply // the replies that the errors of a test of Maelstrom quote
 }
 
-// UseHistory makes the run use h instead of reading its history. A nil h means that Maelstrom has written none.
-func (r *Run) UseHistory(h history.History) {
-	r.HistoryFile = ""
-	if h != nil {
-		r.HistoryFile = filepath.Join(r.Dir, jepsenstore.HistoryFile)
-		r.history = &loadedHistory{ops: h}
-		r.asEddyRecords(r.history)
-	}
-}
-
 // Faults returns the operations of the nemesis.
-func (r *Run) Faults() (history.History, error) {
+func (r *Checker) Faults() (history.History, error) {
 	if filepath.Base(r.HistoryFile) == trace.HistoryFile { // This is much faster than decoding the whole history.
 		return (&trace.Run{History: r.HistoryFile}).Faults()
 	}
@@ -43,7 +33,7 @@ func (r *Run) Faults() (history.History, error) {
 }
 
 // readHistory returns the history of the run.
-func (r *Run) readHistory() *loadedHistory {
+func (r *Checker) readHistory() *loadedHistory {
 	if r.history != nil {
 		return r.history
 	}
@@ -100,7 +90,7 @@ func pendingClause(h history.History) string {
 }
 
 // asEddyRecords gives the operations of a test of Maelstrom the errors and outcomes that Eddy's clients would record.
-func (r *Run) asEddyRecords(h *loadedHistory) {
+func (r *Checker) asEddyRecords(h *loadedHistory) {
 	w, err := r.Options.Workloads.Named(r.Options.Workload)
 	if err != nil || r.test == nil || r.Meta.Engine != Engine {
 		return

@@ -13,21 +13,20 @@ import (
 	"eddy/internal/storedrun/model"
 	"eddy/internal/text/loggap"
 	"eddy/testbench/cluster"
-	"eddy/testbench/stored"
-	"eddy/trace"
 	"eddy/workload/report"
 )
 
 // EndingWarnings returns a warning if the run in dir has not finished, or if Maelstrom's checker failed. It is for the
 // views that print no report. They show the error of a run that could not start themselves.
 func EndingWarnings(dir string) []string {
-	end := ending.Of(dir)
+	run := model.Open(dir)
+	end := run.Ending()
 	subject := dir + " " + end.Clause()
 
 	switch {
 	case end.Kind == ending.CheckerThrew:
 		return []string{subject + ". eddy check gives the reason, and the verdict of Eddy's checker."}
-	case !end.IsUnfinished() || model.IsPrefix(dir): // A prefix has a warning of its own.
+	case !end.IsUnfinished() || run.Manifest().Prefix: // A prefix has a warning of its own.
 		return nil
 	case end.Test != nil && end.Test.Stage() == jepsenstore.Unfinished:
 		return []string{subject + ", so it has no verdict, and no messages: Maelstrom stores them only at the end."}
@@ -35,21 +34,21 @@ func EndingWarnings(dir string) []string {
 	return []string{subject + ", so its files are incomplete."}
 }
 
-// MalformedWarnings returns the warnings about the malformed replies in an unfinished test of Maelstrom, whose
-// converted files are in dir. Such a test has no messages in which a view could show them.
-func MalformedWarnings(dir string) []string {
-	made, _, _ := stored.ReadManifest(dir) // A manifest that cannot be read has no warnings.
+// MalformedWarnings returns the warnings about the malformed replies in the converted files of an unfinished test
+// of Maelstrom. Such a test has no messages in which a view could show them.
+func MalformedWarnings(run *model.Run) []string {
+	made := run.Manifest() // A manifest that cannot be read has no warnings.
 	if made.Engine != Engine || !made.Interrupted {
 		return nil
 	}
 
 	isOther := func(warning string) bool { return !strings.Contains(warning, cluster.KindMalformedReply) }
-	return slices.DeleteFunc(made.Warnings, isOther)
+	return slices.DeleteFunc(slices.Clone(made.Warnings), isOther)
 }
 
 // MissingFromTrace returns a warning for each kind of evidence that is missing from the files of a run.
-func MissingFromTrace(run *trace.Run) (warnings []string) {
-	if logs, _ := run.Incomplete(); len(logs) > 0 { // The analysis reports a log that cannot be read.
+func MissingFromTrace(run *model.Run) (warnings []string) {
+	if logs, _ := run.Files().Incomplete(); len(logs) > 0 { // The analysis reports a log that cannot be read.
 		for i, path := range logs {
 			logs[i] = filepath.Base(path)
 		}
@@ -63,33 +62,33 @@ func MissingFromTrace(run *trace.Run) (warnings []string) {
 	}
 
 	warnings = append(warnings, PrefixWarnings(run)...)
-	if how := truncation(run.Messages, "messages"); how != "" {
+	if how := truncation(run.Files().Messages, "messages"); how != "" {
 		warnings = append(warnings, how+", and some requests may seem to have no reply.")
 	}
-	if how := truncation(run.History, "operations"); how != "" {
+	if how := truncation(run.Files().History, "operations"); how != "" {
 		warnings = append(warnings, how+".")
 	}
 	return warnings
 }
 
 // PrefixWarnings returns a warning if a run is a traced prefix, or if its only trace is in one.
-func PrefixWarnings(run *trace.Run) []string {
-	if dir := model.TracedPrefix(run); dir != "" {
+func PrefixWarnings(run *model.Run) []string {
+	if dir := run.TracedPrefix(); dir != "" {
 		const advice = "Only the start of this run was traced. For the actors' records, specify the directory "
 		return []string{advice + dir + "."}
 	}
-	if model.IsPrefix(run.Dir) {
+	if run.Manifest().Prefix {
 		return []string{model.PrefixWarning}
 	}
 	return nil
 }
 
 // missingOperations returns a warning for each reason why operations of the run are missing from its history.
-func (r *Run) missingOperations() (warnings []string) {
+func (r *Checker) missingOperations() (warnings []string) {
 	if how := shrinkage(r.HistoryFile); how != "" {
 		warnings = append(warnings, how+", so operations are missing, and the verdict may differ from the run's.")
 	}
-	if model.IsPrefix(r.Dir) {
+	if r.manifest != nil && r.manifest.Prefix {
 		warnings = append(warnings, model.PrefixWarning)
 	}
 	return warnings
@@ -109,7 +108,7 @@ func truncation(path, entries string) string {
 // shrinkage describes how much smaller a file is than at the end of its run, or returns "" if it is not known to be
 // smaller. A file that has only lost its final line feed is still complete.
 func shrinkage(path string) string {
-	made, _, _ := stored.ReadManifest(filepath.Dir(path))
+	made := model.Open(filepath.Dir(path)).Manifest()
 	name := filepath.Base(path)
 	info, err := os.Stat(path)
 	if err != nil || info.Size() >= made.Sizes[name]-1 {
@@ -136,19 +135,17 @@ func endsInMidLine(path string) bool {
 }
 
 // nodesWithoutLog returns the nodes of a traced run whose log file is missing.
-func nodesWithoutLog(run *trace.Run) []string {
-	if run.Dir == "" || len(run.Logs) == 0 || run.Untraced() {
-		return nil
-	}
-	made, known, _ := stored.ReadManifest(run.Dir)
-	if !known {
+func nodesWithoutLog(run *model.Run) []string {
+	files := run.Files()
+	known, _ := run.HasManifest()
+	if !known || len(files.Logs) == 0 || files.Untraced() {
 		return nil
 	}
 
-	nodes := made.Layout().Nodes()
+	nodes := run.Layout().Nodes()
 	missing := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool {
 		isLogOfNode := func(log string) bool { return strings.HasPrefix(filepath.Base(log), node+".") }
-		return slices.ContainsFunc(run.Logs, isLogOfNode)
+		return slices.ContainsFunc(files.Logs, isLogOfNode)
 	})
 	if len(missing) == len(nodes) { // The manifest does not describe these logs.
 		return nil

@@ -31,7 +31,7 @@ const exceptionLinesMax = 20
 
 // addMistakes adds the nodes' mistakes to a run, from the files of a test in Maelstrom's store. It returns the message
 // counts, or nil if the journal is missing or incomplete.
-func (r *Run) addMistakes(run *testbench.Run) *checker.Net {
+func (r *Checker) addMistakes(run *testbench.Run) *checker.Net {
 	run.Problems = r.test.InnerProblems()
 	if run.Problems != nil {
 		return nil
@@ -83,7 +83,7 @@ func (r *Run) addMistakes(run *testbench.Run) *checker.Net {
 }
 
 // addUntestedPartitions adds a warning to run if the options ask for partitions, and these have not tested the nodes.
-func (r *Run) addUntestedPartitions(run *testbench.Run, cuts partitions.Run) {
+func (r *Checker) addUntestedPartitions(run *testbench.Run, cuts partitions.Evidence) {
 	if run.Interrupted || !slices.Contains(r.Options.Nemesis, nemesis.FaultPartition) {
 		return
 	}
@@ -101,7 +101,7 @@ func (r *Run) addUntestedPartitions(run *testbench.Run, cuts partitions.Run) {
 // ReviewAbort reviews a test of Maelstrom that an exception has aborted, and adds the warnings about its nodes to out.
 // If a node failed in the setup, the error says how. Otherwise, cause holds the first lines of the exception, after any
 // mistake of a node.
-func (r *Run) ReviewAbort(out *testbench.Outcome, exception string) (cause string, err error) {
+func (r *Checker) ReviewAbort(out *testbench.Outcome, exception string) (cause string, err error) {
 	exit := jepsenlog.ExitIn(exception, r.Dir)
 	v := r.newReview(nil, exit)
 	_ = v.replay(r.readJournal(), false) // The journal may be incomplete.
@@ -132,8 +132,8 @@ type review struct {
 	dir        string
 	options    *testbench.Options
 	history    history.History
-	pending    []reviewEvent  // the faults and rejections that are still to come
-	partitions partitions.Run // what the messages show about the partitions
+	pending    []reviewEvent       // the faults and rejections that are still to come
+	partitions partitions.Evidence // what the messages show about the partitions
 }
 
 type reviewEvent struct {
@@ -142,7 +142,7 @@ type reviewEvent struct {
 }
 
 // newReview begins the review of a test with the history h. exit may be nil.
-func (r *Run) newReview(h history.History, exit *jepsenlog.Exit) *review {
+func (r *Checker) newReview(h history.History, exit *jepsenlog.Exit) *review {
 	o := &r.Options
 	config := cluster.Config{
 		Names:        o.Nodes(),
@@ -167,7 +167,7 @@ func (r *Run) newReview(h history.History, exit *jepsenlog.Exit) *review {
 		dir:        r.Dir,
 		options:    o,
 		history:    h,
-		partitions: partitions.Run{History: h, NodeOf: r.Meta.NodeOf, TimeLimit: o.TimeLimit},
+		partitions: partitions.Evidence{History: h, NodeOf: r.Meta.NodeOf, TimeLimit: o.TimeLimit},
 	}
 	v.LastStderr = func(node string) []string {
 		lines, _ := jepsenlog.LastStderr(r.Dir, node) // A missing log has no lines.

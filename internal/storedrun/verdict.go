@@ -34,7 +34,7 @@ type maelstromsResults struct {
 }
 
 // readMaelstromsResults returns nil if Maelstrom has not checked the run.
-func (r *Run) readMaelstromsResults() *maelstromsResults {
+func (r *Checker) readMaelstromsResults() *maelstromsResults {
 	test := r.Ending().Test
 	w, err := r.Options.Workloads.Named(r.Options.Workload)
 	if test == nil || err != nil || r.Interrupted {

@@ -29,8 +29,8 @@ import (
 )
 
 // warnings returns what the reader of a report must know about the run and its files. The review of the nodes' mistakes
-// and the checker add their own warnings, and [Run.warnOfLateness] the one that depends on the results.
-func (r *Run) warnings(run *testbench.Run, theirs *maelstromsResults, rule Rule) []string {
+// and the checker add their own warnings, and [Checker.warnOfLateness] the one that depends on the results.
+func (r *Checker) warnings(run *testbench.Run, theirs *maelstromsResults, rule Rule) []string {
 	return slices.Concat(
 		r.readHistory().warnings,
 		r.missingOperations(),
@@ -54,7 +54,7 @@ func withoutRepeats(warnings []string) (unique []string) {
 }
 
 // storedWarnings returns the warnings that a run of Eddy had when it ended.
-func (r *Run) storedWarnings() []string {
+func (r *Checker) storedWarnings() []string {
 	if r.manifest == nil || r.isSeparate {
 		return nil
 	}
@@ -64,7 +64,7 @@ func (r *Run) storedWarnings() []string {
 // uncheckedWarning explains why Maelstrom has not checked a test that it has run to its end. That happens if a node has
 // exited, which makes the run invalid as on the other engines. It also happens to correct nodes, if a service replies
 // to one that Maelstrom has just removed.
-func (r *Run) uncheckedWarning(run *testbench.Run) []string {
+func (r *Checker) uncheckedWarning(run *testbench.Run) []string {
 	const consequence = ", so these results are from Eddy's checker."
 	if r.test == nil || run.Interrupted {
 		return nil
@@ -159,7 +159,7 @@ const (
 
 // rateWarning returns a warning if Maelstrom has started far fewer operations than the options ask for, although the
 // test ran to its end and no node exited.
-func (r *Run) rateWarning(run *testbench.Run) []string {
+func (r *Checker) rateWarning(run *testbench.Run) []string {
 	if r.test == nil || !r.hasOptions() || run.Interrupted || r.test.Stage() == jepsenstore.NodeExited {
 		return nil
 	}
@@ -197,7 +197,7 @@ func reasonForLowRate(h history.History, clients int) string {
 
 // endedTraces returns a warning for each node under Maelstrom that stopped tracing because its log reached the size
 // limit.
-func (r *Run) endedTraces() (warnings []string) {
+func (r *Checker) endedTraces() (warnings []string) {
 	if r.test == nil {
 		return nil
 	}
@@ -215,7 +215,7 @@ const lateP99Max = 50 * time.Millisecond
 
 // warnOfLateness warns if Maelstrom delivered messages much later than the options specify, or late enough to explain a
 // missed target. It also passes the delays to [testbench.Outcome.NoteLateness].
-func (r *Run) warnOfLateness(out *testbench.Outcome) {
+func (r *Checker) warnOfLateness(out *testbench.Outcome) {
 	o := &r.Options
 	mayWait := slices.Contains(o.Nemesis, nemesis.FaultKill) || slices.Contains(o.Nemesis, nemesis.FaultPause)
 	if !r.HasJournal() || !r.hasOptions() || mayWait {

@@ -3,11 +3,11 @@ package explain
 import (
 	"fmt"
 
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/elide"
 	"eddy/internal/text/enginename"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/diagnosis"
-	"eddy/trace"
 	"eddy/workload/report"
 )
 
@@ -15,24 +15,18 @@ import (
 // out.Meta.Cause. It returns a suitable argument for `eddy trace --follow`: a
 // value, the name of a message, or "".
 func Of(dir string, out *testbench.Outcome) (follow string) {
-	return OfRun(func() (*trace.Run, error) { return trace.Open(dir) }, out)
-}
-
-// OfRun is like [Of], but calls open to obtain the run.
-func OfRun(open func() (*trace.Run, error), out *testbench.Outcome) (follow string) {
-	return OfSimulated(open, nil, out)
+	return OfSimulated(model.Open(dir), nil, out)
 }
 
 // Again repeats a run with the given options and records it. It is
 // deterministic: the same options give the same run.
 type Again func(o testbench.Options, to testbench.Recorder) testbench.Outcome
 
-// OfSimulated is like [OfRun] for a run that can be repeated. It uses
+// OfSimulated is like [Of] for a run that can be repeated. It uses
 // additional runs to test whether a fault is to blame, and to find the adds
 // that make a sum wrong.
-func OfSimulated(open func() (*trace.Run, error), again Again, out *testbench.Outcome) (follow string) {
-	run, _ := open() // Even without the files, the results and the history are available.
-	e := diagnosis.Explain(run, again, out)
+func OfSimulated(run *model.Run, again Again, out *testbench.Outcome) (follow string) {
+	e := diagnosis.Explain(run, again, out) // Even without the files, the results and the history are available.
 	out.Meta.Cause = elide.Paragraph(report.Printable(e.Text))
 
 	// A node that needs longer than Maelstrom's own recovery period is at fault itself. Maelstrom has no such flag.

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"eddy/internal/storedrun/model"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain/internal/claim"
@@ -56,6 +57,6 @@ func recorded(o testbench.Options, run Again) (out testbench.Outcome, mechanism 
 		if err != nil || held.Sampled > 0 {
 			return ""
 		}
-		return diagnosis.Mechanism(held, &out)
+		return diagnosis.Mechanism(model.Of(held), &out)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"eddy/internal/setting"
+	"eddy/trace"
 )
 
 // DefaultStore is the default directory in which runs are stored.
@@ -98,6 +99,9 @@ func Newest(store string) string {
 	}
 	return latest
 }
+
+// RunFile is the name of the file that holds a run's manifest.
+const RunFile = trace.RunFile
 
 // RecordingDir is the subdirectory of a live run in which the nodes store their recordings for eddy replay.
 const RecordingDir = "recordings"

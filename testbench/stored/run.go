@@ -14,6 +14,7 @@ import (
 	"eddy/internal/storedrun/ending"
 	"eddy/internal/storedrun/exits"
 	"eddy/internal/storedrun/jepsenstore"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/text/jepsenlog"
 	"eddy/testbench/internal/actorevents"
@@ -59,7 +60,7 @@ func (s *Store) At(dir string) Entry {
 	case err == nil:
 		run.setResults(results)
 	case errors.Is(err, os.ErrNotExist):
-		run.describeEnding(ending.Of(dir))
+		run.describeEnding(model.Open(dir).Ending())
 	default:
 		run.Verdict = err.Error()
 	}
@@ -112,11 +113,13 @@ func (s *Store) read(dir string) (run Entry, results checker.Results, err error)
 		Began:    startOf(filepath.Base(dir)),
 	}
 
-	made, known, err := ReadManifest(dir)
+	m := model.Open(dir)
+	known, err := m.HasManifest()
 	if err != nil {
 		return run, results, err
 	}
 	if known {
+		made := m.Manifest()
 		run.Workload = cmp.Or(made.Workload, run.Workload)
 		run.Engine = made.Engine
 		run.Flags = made.Flags
@@ -174,15 +177,16 @@ func Panics(dir string, h history.History) []checker.Problem { return actorevent
 // Report writes the report of a run, in the form in which it was printed when the run finished.
 func (s *Store) Report(to io.Writer, dir string) error {
 	run, results, err := s.read(dir)
-	reason := ending.Of(dir).Error
+	m := model.Open(dir)
+	reason := m.Ending().Error
 	if err != nil && reason == "" {
 		return err
 	}
 
 	meta := report.Meta{Workload: run.Workload, Engine: run.Engine, Flags: run.Flags, Actors: Mishaps(dir)}
-	if made, known, _ := ReadManifest(dir); known {
-		meta.NodeOf = made.Layout().NodeOf()
-		meta.Warnings = made.Warnings
+	if known, _ := m.HasManifest(); known {
+		meta.NodeOf = m.NodeOf()
+		meta.Warnings = m.Manifest().Warnings
 	}
 	if err != nil {
 		return report.CouldNotRun(to, errors.New(reason), meta)

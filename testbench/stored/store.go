@@ -7,6 +7,7 @@
 //
 // In run.json, started is the wall-clock start time, and sizes lets eddy trace and eddy check notice a truncated
 // history or messages.jsonl. The key prefix marks a traced rerun that covers only the start of its run.
+// [eddy/internal/storedrun/runfiles.Manifest] lists all keys.
 //
 // The directory traced-start holds such a rerun. eddy top uses it, and eddy trace shows the actors' records if it is
 // given that directory. Only the run itself shows that something never happened.

@@ -119,7 +119,7 @@ func resultsWithoutOperations(out *testbench.Outcome) checker.Results {
 }
 
 // override applies the flags of the command to a run. They take precedence over its own options.
-func (c *checkCommand) override(flags *pflag.FlagSet, run *storedrun.Run) {
+func (c *checkCommand) override(flags *pflag.FlagSet, run *storedrun.Checker) {
 	if flags.Changed("consistency-models") {
 		run.Options.ConsistencyModels = c.models
 	}
@@ -139,7 +139,7 @@ func (c *checkCommand) override(flags *pflag.FlagSet, run *storedrun.Run) {
 }
 
 // Check checks a run with Eddy's checker alone, and completes the outcome for a report.
-func Check(run *storedrun.Run) testbench.Outcome {
+func Check(run *storedrun.Checker) testbench.Outcome {
 	shown := progress.New(false)
 	defer shown.Clear()
 	shown.Show("checking " + cmp.Or(run.HistoryFile, run.Dir))
@@ -165,7 +165,7 @@ func Check(run *storedrun.Run) testbench.Outcome {
 }
 
 // Open opens the run or the history that the arguments specify.
-func Open(p *program.Program, args []string) (*storedrun.Run, error) {
+func Open(p *program.Program, args []string) (*storedrun.Checker, error) {
 	if len(args) == 0 || len(args) > 2 {
 		return nil, fmt.Errorf("expected a workload and a history, such as broadcast history.edn, "+
 			"or the directory of a run; found %d arguments", len(args))
@@ -188,7 +188,7 @@ func Open(p *program.Program, args []string) (*storedrun.Run, error) {
 	if isDir {
 		location = fromWorkingDir(path)
 	}
-	run, err := rundir.Open(p, location)
+	run, err := rundir.NewChecker(p, location)
 	if err == nil && hasWorkload {
 		run.Options.Workload = args[0]
 	} else if err == nil {
@@ -204,7 +204,7 @@ func Open(p *program.Program, args []string) (*storedrun.Run, error) {
 }
 
 // requireOneRun returns an error unless the directory at path is a single run of a known workload.
-func requireOneRun(p *program.Program, path string, run *storedrun.Run) error {
+func requireOneRun(p *program.Program, path string, run *storedrun.Checker) error {
 	if _, err := os.Lstat(filepath.Join(run.Dir, "latest")); err == nil {
 		latest := shell.Quote(filepath.Join(path, "latest"))
 		return fmt.Errorf("this is a store of runs: specify one of them, such as %s", latest)
@@ -226,7 +226,7 @@ func requireOneRun(p *program.Program, path string, run *storedrun.Run) error {
 
 // requireHistory returns an error if a directory has no history, unless the run's stored error or Maelstrom's log may
 // explain why.
-func requireHistory(run *storedrun.Run) error {
+func requireHistory(run *storedrun.Checker) error {
 	hasMaelstromsLog := run.IsIncomplete() && run.Meta.Engine == storedrun.Engine
 	if run.HistoryFile != "" || hasMaelstromsLog || run.Ending().Kind == ending.CouldNotStart {
 		return nil

@@ -8,8 +8,8 @@ import (
 
 	"eddy/actor/node"
 	"eddy/cli/internal/outfile"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/show/drawing"
-	"eddy/trace"
 	"eddy/workload"
 )
 
@@ -27,7 +27,8 @@ func (to Outputs) Draw(workloads workload.Workloads, dir string, verdict error) 
 	if to.HTML == "" || dir == "" {
 		return verdict
 	}
-	run, err := trace.Open(dir)
+	run := model.Open(dir)
+	err := run.Err()
 	if err == nil {
 		err = WriteDiagram(to.Out(), run, drawing.Span{}, to.HTML, workloads)
 	}
@@ -35,7 +36,7 @@ func (to Outputs) Draw(workloads workload.Workloads, dir string, verdict error) 
 }
 
 // WriteDiagram writes the page of a part of a run to path, and reports that to the writer.
-func WriteDiagram(to io.Writer, run *trace.Run, part drawing.Span, path string, workloads workload.Workloads) error {
+func WriteDiagram(to io.Writer, run *model.Run, part drawing.Span, path string, workloads workload.Workloads) error {
 	page, err := drawing.Of(run, part, workloads)
 	if err != nil {
 		return fmt.Errorf("--html %s: %w", path, err)

@@ -12,12 +12,12 @@ import (
 	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/cli/progress"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain"
 	"eddy/testbench/explain/again"
 	"eddy/testbench/stored"
-	"eddy/trace"
 	"eddy/workload/report"
 )
 
@@ -31,7 +31,7 @@ func ExplainRun(s sim.Simulation, out *testbench.Outcome) {
 
 // ExplainRunContext is like [ExplainRun], but ends the search when ctx is done.
 func ExplainRunContext(ctx context.Context, s sim.Simulation, out *testbench.Outcome) {
-	again.RunContext(ctx, s, out, followCommands)
+	again.Run(ctx, s, out, followCommands)
 }
 
 // SuggestStrictActors adds that flag to the report of a failed simulation of programs with actors, whose rules nothing
@@ -52,8 +52,7 @@ func HadNoActors(out *testbench.Outcome) bool {
 	if out.Meta.Dir == "" {
 		return len(out.Results.Problems)+len(out.History.Faults()) == 0
 	}
-	run, err := trace.Open(out.Meta.Dir)
-	return err == nil && run.Untraced()
+	return model.Open(out.Meta.Dir).Files().Untraced()
 }
 
 // ExplainTest adds an explanation of what went wrong first to the outcome of a failed eddy test run, as far as the

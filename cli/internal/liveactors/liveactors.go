@@ -13,6 +13,7 @@ import (
 	"eddy/actor"
 	"eddy/internal/actorkit/imbalance"
 	"eddy/internal/actorkit/overrides"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench"
 	"eddy/trace"
 )
@@ -26,7 +27,8 @@ func Read(out *testbench.Outcome, actorFlags []string) {
 
 	var seen overrides.Seen
 	out.Run.Actors.Watch(out.Options.Overrides)
-	if run, err := trace.Open(out.Meta.Dir); err == nil {
+	if m := model.Open(out.Meta.Dir); m.Err() == nil {
+		run := m.Files()
 		addTotals(&out.Run.Actors, run)
 		addBusyShares(out, run)
 		if len(actorFlags) > 0 {

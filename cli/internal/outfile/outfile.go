@@ -19,6 +19,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/internal/glob"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/storedrun/runfiles"
 	"eddy/testbench/engine/sim"
 	"eddy/trace"
@@ -160,8 +161,7 @@ func (o *output) checkExisting(inputs []string, isStream bool) error {
 // filesOfRun returns the files of the stored run in dir that their content may not protect, because they resemble an
 // output or may be empty. It returns nil if dir is no run.
 func filesOfRun(dir string) (paths []string) {
-	var manifest struct{ Workload string }
-	if found, _ := runfiles.DecodeManifest(dir, &manifest); !found || manifest.Workload == "" {
+	if model.Open(dir).Manifest().Workload == "" {
 		return nil
 	}
 

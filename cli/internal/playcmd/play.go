@@ -28,6 +28,8 @@ import (
 	"eddy/cli/scaffold"
 	"eddy/internal/actorkit/inspect"
 	"eddy/internal/storedrun/ending"
+	"eddy/internal/storedrun/model"
+	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/text/shellwords"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
@@ -265,12 +267,14 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (Opened, erro
 		return Opened{}, err
 	}
 	c.remove = remove
-	if files != dir && ending.Of(files).Kind == ending.CouldNotStart {
+	run := model.Open(files)
+	if files != dir && run.Ending().Kind == ending.CouldNotStart {
 		return Opened{}, fmt.Errorf("%s has no results to show; for the reason, run: %s", dir,
 			program.Command([]string{"check", dir}))
 	}
 
-	made, ok, err := stored.ReadManifest(files)
+	made := run.Manifest()
+	ok, err := run.HasManifest()
 	switch {
 	case err != nil:
 		return Opened{}, err
@@ -318,7 +322,7 @@ func (c *playCommand) simulateAgain(dir string) (open Opened, isReproduced bool,
 
 // openFiles opens the run in dir. It reads the results and messages from the directory files, which differs from dir
 // if the run was converted from Maelstrom's store.
-func (c *playCommand) openFiles(dir, files string, made stored.Manifest) (Opened, error) {
+func (c *playCommand) openFiles(dir, files string, made *runfiles.Manifest) (Opened, error) {
 	results, err := stored.Results(files, c.program.Workloads)
 	if err != nil {
 		return Opened{}, fmt.Errorf("%s has no results: %w", dir, err)

@@ -15,6 +15,7 @@ import (
 	"eddy/cli/progress"
 	"eddy/internal/storedrun"
 	"eddy/internal/storedrun/ending"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain"
@@ -147,7 +148,7 @@ func (c *causeCommand) examine(dir string, s sim.Simulation, out *testbench.Outc
 
 // requireFinished returns an error if the run in dir has no verdict because of how it has ended.
 func requireFinished(dir string) error {
-	end := ending.Of(dir)
+	end := model.Open(dir).Ending()
 	if end.IsUnfinished() || end.Kind == ending.CouldNotStart {
 		const remedy = "specify a run that has finished and failed; for this one, run: "
 		return errors.New(dir + " " + end.Clause() + ": " + remedy + program.Command([]string{"check", dir}))
@@ -157,7 +158,7 @@ func requireFinished(dir string) error {
 
 // fromFiles explains a run that cannot be reproduced, using only its stored history and messages.
 func (c *causeCommand) fromFiles(dir string, o testbench.Options, why error) error {
-	run, err := rundir.Open(c.program, dir)
+	run, err := rundir.NewChecker(c.program, dir)
 	if err != nil {
 		return err
 	}

@@ -25,7 +25,6 @@ import (
 	"eddy/internal/nondeterminism"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/stored"
 	"eddy/workload/report"
 )
 
@@ -61,8 +60,7 @@ func (r *recordedRun) workload() string {
 		return args[1]
 	}
 
-	made, _, _ := stored.ReadManifest(r.path) // A directory of recordings has no manifest.
-	return made.Workload
+	return r.model.Manifest().Workload // A directory of recordings has no manifest.
 }
 
 // isBuiltin reports whether the program serves a workload with one of Eddy's own services, which are deterministic.

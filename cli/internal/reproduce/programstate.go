@@ -10,9 +10,9 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/cli/internal/rundir"
 	"eddy/cli/program"
 	"eddy/internal/actorkit/replay"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench"
 	"eddy/testbench/engine/guest"
 	"eddy/testbench/engine/programs"
@@ -102,7 +102,7 @@ func inspectStep(s sim.Simulation, dir string, q stateQuestion) (step nodeStates
 	}
 
 	config := s.Config(sim.LogsTo(findHandler, zapcore.FatalLevel))
-	comparer := &historyComparer{rest: rundir.Model(dir).History()}
+	comparer := &historyComparer{rest: model.Open(dir).History()}
 	config.Recorder = comparer
 	onStart(&config, func(id string, g *guest.Guest) {
 		if id != q.node {

@@ -13,6 +13,7 @@ import (
 	"eddy/cli/internal/trust"
 	"eddy/cli/program"
 	"eddy/internal/storedrun"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jepsenlog"
 	"eddy/internal/text/suggest"
 	"eddy/testbench/engine/realtime"
@@ -24,6 +25,7 @@ import (
 // recordedRun is a live run with its recordings.
 type recordedRun struct {
 	path       string
+	model      *model.Run // empty unless path is the directory of a run
 	recordings []runner.Recording
 	started    time.Time // the start of the run, from which its times are measured
 	whole      bool      // the recordings belong to one run, rather than to an arbitrary directory
@@ -36,8 +38,10 @@ func openRecorded(path string) (*recordedRun, error) {
 		return nil, explainNotFound(err, path)
 	}
 
-	made, known, _ := stored.ReadManifest(path) // A directory of recordings has no manifest.
-	r := &recordedRun{path: path, recordings: all, started: made.Started, whole: known}
+	run := model.Open(path)
+	made := run.Manifest()
+	known, _ := run.HasManifest() // A directory of recordings has no manifest.
+	r := &recordedRun{path: path, model: run, recordings: all, started: made.Started, whole: known}
 	isForeign := storedrun.IsForeign(path)
 	if isForeign {
 		r.started = jepsenlog.Start(path)
@@ -186,12 +190,11 @@ func (r *recordedRun) firstReadable() runner.Recording {
 
 // unrecorded returns the nodes of the run that have no recording.
 func (r *recordedRun) unrecorded() []string {
-	made, known, _ := stored.ReadManifest(r.path)
-	if !known {
+	if known, _ := r.model.HasManifest(); !known {
 		return nil
 	}
 
-	return slices.DeleteFunc(slices.Clone(made.Layout().Nodes()), func(node string) bool {
+	return slices.DeleteFunc(slices.Clone(r.model.Layout().Nodes()), func(node string) bool {
 		return slices.ContainsFunc(r.recordings, func(rec runner.Recording) bool { return rec.Node == node })
 	})
 }
@@ -199,11 +202,7 @@ func (r *recordedRun) unrecorded() []string {
 // sendTimes returns the times at which the network received each incarnation's output lines, keyed by the file name of
 // the incarnation's recording. It returns nil if the run has no message journal.
 func (r *recordedRun) sendTimes() map[string][]time.Duration {
-	if !r.whole {
-		return nil
-	}
-	files, err := trace.Open(r.path)
-	if err != nil {
+	if !r.whole || r.model.Err() != nil {
 		return nil
 	}
 
@@ -215,7 +214,7 @@ func (r *recordedRun) sendTimes() map[string][]time.Duration {
 
 	sent := make(map[string][]time.Duration)
 	// The error is ignored because a damaged journal merely provides less evidence.
-	_ = files.EachMessage(func(m *trace.Message) error {
+	_ = r.model.Files().EachMessage(func(m *trace.Message) error {
 		own := later[m.Src]
 		if m.Kind != trace.MessageSent || len(own) == 0 {
 			return nil

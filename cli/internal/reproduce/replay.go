@@ -27,6 +27,7 @@ import (
 	"eddy/cli/program"
 	"eddy/internal/actorkit/replay"
 	"eddy/internal/pool"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/loggap"
 	"eddy/internal/text/logline"
@@ -334,7 +335,7 @@ func totals(results []nodeReplay) (steps, lines, nodes int) {
 
 // logBytesMax returns the size limit of a node's log: the value of --store-max, or else the limit of the original run.
 func (c *replayCommand) logBytesMax(run string) int64 {
-	made, _, _ := stored.ReadManifest(run) // Without a manifest, the default applies.
+	made := model.Open(run).Manifest() // Without a manifest, the default applies.
 	for i, arg := range made.Flags {
 		if arg == "--" || c.storeMax.Changed {
 			break

@@ -17,11 +17,11 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
-	"eddy/cli/internal/rundir"
 	"eddy/cli/program"
 	"eddy/internal/actorkit/inspect"
 	"eddy/internal/actorkit/replay"
 	"eddy/internal/faults"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
@@ -82,10 +82,11 @@ func (c *Query) Print(to io.Writer, dir string) error {
 	if err != nil {
 		return err
 	}
-	made, _, err := stored.ReadManifest(dir)
-	if err != nil {
+	run := model.Open(dir)
+	if _, err := run.HasManifest(); err != nil {
 		return err
 	}
+	made := run.Manifest()
 	again := c.Program.Services.Translate(made.Again)
 	o, _, _ := cmdline.Parse(c.Program.Workloads, again) // A real run has no such arguments.
 	simulated := len(made.Again) > 0
@@ -128,7 +129,7 @@ func (c *Query) question(dir string) (stateQuestion, error) {
 // printStates prints states with the faults that affect their nodes, and with any warnings.
 func (c *Query) printStates(to io.Writer, dir string, all clusterStates) error {
 	// The states do not depend on the history, so they are shown even if it is missing.
-	run := rundir.Model(dir)
+	run := model.Open(dir)
 	for i := range all {
 		states := &all[i]
 		command.Warn(states.caveats)

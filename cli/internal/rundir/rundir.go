@@ -1,4 +1,4 @@
-// Package rundir finds and opens the stored runs that a command line names. It resolves the link to the latest run, and
+// Package rundir finds the stored runs that a command line names. It resolves the link to the latest run, and
 // converts a run in Maelstrom's own store to Eddy's files, so that all commands read such a run in the same way.
 package rundir
 
@@ -19,7 +19,6 @@ import (
 	"eddy/testbench/explain"
 	"eddy/testbench/explain/again"
 	"eddy/testbench/stored"
-	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/report"
 )
@@ -51,9 +50,9 @@ func OrNewest(path string) string {
 	return path
 }
 
-// Open opens the run in a directory, or the run of a history file.
-func Open(p *program.Program, path string) (*storedrun.Run, error) {
-	return storedrun.Open(path, p.Workloads, func(flags []string) (testbench.Options, error) {
+// NewChecker returns a checker for the run in a directory, or for the run of a history file.
+func NewChecker(p *program.Program, path string) (*storedrun.Checker, error) {
+	return storedrun.NewChecker(path, p.Workloads, func(flags []string) (testbench.Options, error) {
 		if len(flags) == 0 || flags[0] != "test" {
 			return testbench.Options{}, errors.New("the command is not test")
 		}
@@ -68,7 +67,7 @@ func Open(p *program.Program, path string) (*storedrun.Run, error) {
 
 // AddCause adds what went wrong first to the outcome of a failed run in Maelstrom's store. Eddy's own runs have it in
 // their results. It returns an argument for eddy trace --follow, or "".
-func AddCause(run *storedrun.Run, out *testbench.Outcome) (follow string) {
+func AddCause(run *storedrun.Checker, out *testbench.Outcome) (follow string) {
 	isOwn := run.Meta.Engine == storedrun.Engine && !storedrun.IsForeign(run.Dir)
 	if isOwn && out.Results.Cause == "" && again.NeedsCause(out) { // An earlier release's cause has been discarded.
 		follow = explain.Of(run.Dir, out)
@@ -108,7 +107,7 @@ var (
 
 // Convert writes Eddy's files for a run in Maelstrom's store. They are in the outcome's directory, unless the error
 // says why there are none.
-func Convert(run *storedrun.Run, view View) (testbench.Outcome, error) {
+func Convert(run *storedrun.Checker, view View) (testbench.Outcome, error) {
 	out := run.Check(view.rule)
 	if view.hasCause {
 		AddCause(run, &out)
@@ -129,7 +128,7 @@ func WithEddyFiles(p *program.Program, dir string, view View) (files string, rem
 		return dir, func() {}, nil
 	}
 
-	run, err := Open(p, dir)
+	run, err := NewChecker(p, dir)
 	if err != nil {
 		return "", nil, err
 	}
@@ -146,9 +145,10 @@ func WithEddyFiles(p *program.Program, dir string, view View) (files string, rem
 	return out.Meta.Dir, run.Close, nil
 }
 
-// OpenTrace is like [trace.Open], but also reads the history and the messages of a run in Maelstrom's own store. The
-// caller must call release when it has finished reading.
-func OpenTrace(p *program.Program, view View, paths ...string) (run *trace.Run, release func(), err error) {
+// Converted returns the model of a run or of some logs, and prints the warnings about its ending. It first converts a
+// run in Maelstrom's own store. The caller must call release when it has finished reading.
+func Converted(p *program.Program, view View, paths ...string) (run *model.Run, release func(), err error) {
+	run = model.Open(paths...)
 	release = func() {}
 	if len(paths) == 1 {
 		command.Warn(storedrun.EndingWarnings(paths[0]))
@@ -156,13 +156,13 @@ func OpenTrace(p *program.Program, view View, paths ...string) (run *trace.Run, 
 		if err != nil {
 			fmt.Fprintf(os.Stderr, "warning: Only the node logs are shown. %s.\n", report.OneLine(err.Error()))
 		} else {
-			paths = []string{files}
+			run = model.Open(files)
 			release = remove
-			command.Warn(storedrun.MalformedWarnings(files))
+			command.Warn(storedrun.MalformedWarnings(run))
 		}
 	}
 
-	run, err = trace.Open(paths...)
+	err = run.Err()
 	if err != nil {
 		release()
 	}
@@ -170,21 +170,20 @@ func OpenTrace(p *program.Program, view View, paths ...string) (run *trace.Run, 
 }
 
 // Results returns the results from which the report of a run is printed, or nil if the run has no verdict. path is the
-// directory that the user has named, and files the one that holds Eddy's files for it.
-func Results(p *program.Program, path, files string) *checker.Results {
-	results, err := stored.Results(files, p.Workloads)
+// directory that the user has named, and converted the result of [Converted] for it.
+func Results(p *program.Program, path string, converted *model.Run) *checker.Results {
+	results, err := stored.Results(converted.Files().Dir, p.Workloads)
 	if err != nil || results.Interrupted { // Logs whose results are missing or damaged can still be read.
 		return nil
 	}
 
 	// Only a run that Eddy has started under Maelstrom can be missing a cause that AddCause would find.
-	made, _, _ := stored.ReadManifest(files)
-	mayFindCause := made.Engine == storedrun.Engine && !storedrun.IsForeign(path)
+	mayFindCause := converted.Manifest().Engine == storedrun.Engine && !storedrun.IsForeign(path)
 	if results.Verdict() == checker.Valid || results.Cause != "" || !mayFindCause {
 		return &results
 	}
 
-	run, err := Open(p, path)
+	run, err := NewChecker(p, path)
 	if err != nil {
 		return &results
 	}
@@ -196,15 +195,6 @@ func Results(p *program.Program, path, files string) *checker.Results {
 	}
 	AddCause(run, &out)
 	return &out.Results
-}
-
-// Model returns the model of the run in dir. It is empty if the run cannot be opened.
-func Model(dir string) *model.Run {
-	run, err := trace.Open(dir)
-	if err != nil {
-		run = new(trace.Run)
-	}
-	return model.Open(run)
 }
 
 // Exists reports whether there is a file or a directory at path.

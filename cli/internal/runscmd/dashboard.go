@@ -15,11 +15,11 @@ import (
 	"eddy/cli/internal/playcmd"
 	"eddy/cli/internal/rundir"
 	"eddy/cli/program"
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/show/dashboard"
 	"eddy/testbench/show/drawing"
 	"eddy/testbench/show/local"
 	"eddy/testbench/stored"
-	"eddy/trace"
 )
 
 // Server implements `eddy runs --web` and `maelstrom serve`, which serve web pages about the stored runs.
@@ -81,8 +81,8 @@ func (c *Server) Pages(token string) http.Handler {
 
 // draw writes the same page as eddy trace --html.
 func (c *Server) draw(to io.Writer, dir string) error {
-	run, err := trace.Open(dir)
-	if err != nil {
+	run := model.Open(dir)
+	if err := run.Err(); err != nil {
 		return err
 	}
 	page, err := drawing.Of(run, drawing.Span{}, c.Program.Workloads)
@@ -104,7 +104,7 @@ func (c *Server) play(dir string) (dashboard.Player, error) {
 // imported converts a Maelstrom run to Eddy's files, including the cause of any failure. It returns their directory, or
 // "" if the conversion fails or would hide Maelstrom's verdict.
 func (c *Server) imported(entry stored.Entry) (dir string) {
-	run, err := rundir.Open(c.Program, entry.Dir)
+	run, err := rundir.NewChecker(c.Program, entry.Dir)
 	if err != nil {
 		return ""
 	}

@@ -23,6 +23,7 @@ import (
 	"eddy/cli/program"
 	"eddy/internal/storedrun"
 	"eddy/internal/storedrun/ending"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/suggest"
 	"eddy/testbench/stored"
 	"eddy/workload/history"
@@ -198,7 +199,7 @@ func (c *runsCommand) named(name string) (stored.Entry, error) {
 func (c *runsCommand) entryOf(dir string) stored.Entry {
 	store := stored.New(c.store, c.program.Workloads)
 	entry := store.At(dir)
-	needsChecker := entry.Verdict == stored.NotJudged || ending.Of(dir).Kind == ending.CheckerThrew
+	needsChecker := entry.Verdict == stored.NotJudged || model.Open(dir).Ending().Kind == ending.CheckerThrew
 	if !needsChecker || !storedrun.IsForeign(dir) {
 		return entry
 	}
@@ -255,8 +256,8 @@ func (c *runsCommand) compareRuns(to io.Writer, a, b *stored.Entry) error {
 // flags that a challenge has set.
 func clientsDiffer(dirA, dirB string) bool {
 	const flag = "--official-clients"
-	a, _, _ := stored.ReadManifest(dirA)
-	b, _, _ := stored.ReadManifest(dirB)
+	a := model.Open(dirA).Manifest()
+	b := model.Open(dirB).Manifest()
 	return len(a.Again) > 0 && len(b.Again) > 0 && slices.Contains(a.Again, flag) != slices.Contains(b.Again, flag)
 }
 
@@ -269,7 +270,7 @@ const faultTimeSlack = 100 * time.Millisecond
 func (c *runsCommand) faultsDiffer(dirA, dirB string) string {
 	var faults [2]history.History
 	for i, dir := range []string{dirA, dirB} {
-		run, err := rundir.Open(c.program, dir)
+		run, err := rundir.NewChecker(c.program, dir)
 		if err != nil {
 			return ""
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"eddy/internal/storedrun/model"
 	"eddy/trace"
 	"eddy/trace/tracetest"
 )
@@ -32,7 +33,7 @@ func TestPathEntersOnlyActorsThatRecordedCausesLeadTo(t *testing.T) {
 		{"worker with another job", front + passed + `"front/work/1"` + "\n" + running + `"front/work/1"` + ofFront, false},
 		{"worker with the request's job", front + running + `"front/work/1","cause":"c1/1"` + ofFront, true},
 	} {
-		report, err := Find(tracetest.Told(t, map[string]string{"n0": request + c.records}, journal), 1, trace.Filter{})
+		report, err := Find(model.Of(tracetest.Told(t, map[string]string{"n0": request + c.records}, journal)), 1, trace.Filter{})
 		if err != nil {
 			t.Fatal(err)
 		}

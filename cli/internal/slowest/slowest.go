@@ -55,7 +55,7 @@ type Report struct {
 	Traced     bool       `json:"traced"`         // the nodes recorded what their actors did
 	Requests   []*Request `json:"requests"`
 
-	howToTrace string // see [model.HowToTrace]
+	howToTrace string // see [model.Run.HowToTrace]
 }
 
 // Request is a client request with the parts of its latency.
@@ -95,27 +95,26 @@ type Segment struct {
 const Max = 1000
 
 // Find analyses the n slowest requests among those that the filter's Node, Type and time span select.
-func Find(r *trace.Run, n int, f trace.Filter) (*Report, error) {
-	if r.Messages == "" {
+func Find(m *model.Run, n int, f trace.Filter) (*Report, error) {
+	if m.Files().Messages == "" {
 		return nil, errors.New("client latencies are read from " + trace.MessagesFile +
 			", which this run does not have: specify the directory of a run that has finished. " +
 			"Maelstrom stores its messages only if it is not interrupted")
 	}
 
-	m := model.Open(r)
 	report, err := findRequests(m, n, f)
 	if err != nil {
 		return nil, err
 	}
-	events, err := readEvents(r, report.Requests)
+	events, err := readEvents(m.Files(), report.Requests)
 	if err != nil {
 		return nil, err
 	}
 
 	report.Traced = len(events.byID) > 0
-	report.howToTrace = model.HowToTrace(r)
+	report.howToTrace = m.HowToTrace()
 	for _, request := range report.Requests {
-		events.explain(request, m.Faults)
+		events.explain(request, m.Faults())
 		request.includeClient()
 		request.Faults = m.Affecting(request.Node, request.At, request.At+request.Latency)
 	}
@@ -149,7 +148,7 @@ func findRequests(m *model.Run, n int, f trace.Filter) (*Report, error) {
 			report.Unanswered++
 			report.Late++
 			replied = append(replied, q)
-		case q.Error == model.Unfinished && m.Manifest.Prefix: // Its reply may have come after the trace.
+		case q.Error == model.Unfinished && m.Manifest().Prefix: // Its reply may have come after the trace.
 		default:
 			report.Unanswered++
 		}
@@ -165,7 +164,7 @@ func findRequests(m *model.Run, n int, f trace.Filter) (*Report, error) {
 	}
 
 	var waits headofline.Tracker
-	return report, m.Files.EachMessage(func(line *trace.Message) error {
+	return report, m.Files().EachMessage(func(line *trace.Message) error {
 		wait := waits.Add(networkEvent(line))
 		request := byNumber[line.ID]
 		switch {

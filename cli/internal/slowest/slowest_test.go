@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/storedrun/model"
 	"eddy/trace"
 	"eddy/trace/tracetest"
 )
@@ -52,7 +53,7 @@ func TestLatenciesUnderMaelstromAreThoseOfTheHistory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	report, err := Find(run, 4, trace.Filter{})
+	report, err := Find(model.Of(run), 4, trace.Filter{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,7 +77,7 @@ func TestPathEndsAtTheNodeThatReplied(t *testing.T) {
 		`1 send 0 c1 n1 {"type":"read","msg_id":1}`, `1 recv 0 c1 n1`,
 		`8 send 1 n2 c1 {"type":"read_ok","in_reply_to":1}`, `9 recv 1 n2 c1`,
 	)
-	report, err := Find(run, 1, trace.Filter{})
+	report, err := Find(model.Of(run), 1, trace.Filter{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -100,7 +100,7 @@ func load(to io.Writer, m *model.Run, wanted names) (shortened map[string]int, e
 	err = cmp.Or(
 		fill(l, "requests", requestColumns, func(r request) bool { return r.Shortened }, requests),
 		fill(l, "messages", messageColumns, func(m *model.Message) bool { return m.Bytes > 0 }, m.Messages),
-		fill(l, "records", append(slices.Clip(recordColumns), origin), isShortened, recordsOf(m.Files)),
+		fill(l, "records", append(slices.Clip(recordColumns), origin), isShortened, recordsOf(m.Files())),
 		fill(l, "logs", logColumns, func(model.LogLine) bool { return false }, m.LogLines),
 		fill(l, "faults", faultColumns, func(faultRow) bool { return false }, faultRows),
 	)

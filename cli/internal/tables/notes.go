@@ -46,7 +46,7 @@ func (d *Database) Notes(query string) (notes []string) {
 			"Use ->> to compare it with a text.")
 	}
 
-	severalRows := slices.ContainsFunc(d.run.Faults, func(f faults.Fault) bool { return len(f.Nodes) > 1 })
+	severalRows := slices.ContainsFunc(d.run.Faults(), func(f faults.Fault) bool { return len(f.Nodes) > 1 })
 	countsRows := (words["count"] || words["sum"]) && !words["distinct"]
 	namesNodes := words["node"] || words["nodes"]
 	if words["faults"] && severalRows && countsRows && !namesNodes {

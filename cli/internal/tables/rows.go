@@ -58,7 +58,7 @@ var requestColumns = []column[request]{
 }
 
 func eachRequest(m *model.Run, each func(request) error) error {
-	fields := append([]string{"value", "to", "delta", "msg", "echo", "token"}, m.Files.Values...)
+	fields := append([]string{"value", "to", "delta", "msg", "echo", "token"}, m.Files().Values...)
 	duringTest := func(q *model.Request, _ []byte) bool { return !q.AfterTest }
 	return m.Exchanges(duringTest, func(x *model.Exchange) error {
 		if !x.HasReply() {
@@ -188,13 +188,13 @@ var faultColumns = []column[faultRow]{
 }
 
 func eachFault(m *model.Run, each func(faultRow) error) error {
-	for i := range m.Faults {
-		nodes := m.Faults[i].Nodes
-		if len(nodes) == 0 && !m.Faults[i].Idle {
+	for i := range m.Faults() {
+		nodes := m.Faults()[i].Nodes
+		if len(nodes) == 0 && !m.Faults()[i].Idle {
 			nodes = []string{""}
 		}
 		for _, node := range nodes {
-			if err := each(faultRow{&m.Faults[i], i + 1, node}); err != nil {
+			if err := each(faultRow{&m.Faults()[i], i + 1, node}); err != nil {
 				return err
 			}
 		}

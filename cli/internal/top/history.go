@@ -109,12 +109,12 @@ func (h *History) closeAllSeconds() {
 // restartWithLoad makes the next poll read the logs from their beginning, because only a finished run shows which part
 // of them was under load. If the run cannot be opened, its load remains unknown.
 func (h *History) restartWithLoad() {
-	run, err := trace.Open(h.watcher.Dir())
-	if err != nil {
+	run := model.Open(h.watcher.Dir())
+	if run.Err() != nil {
 		return
 	}
 	if logs, err := trace.Watch(h.watcher.Dir()); err == nil {
-		h.load = new(model.Open(run).Load())
+		h.load = new(run.Load())
 		h.logs = logs
 		h.work = model.NewWork(*h.load)
 		clear(h.nodes)

@@ -10,15 +10,15 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/internal/terminal"
 	"eddy/internal/storedrun/model"
-	"eddy/trace"
 	"eddy/workload/report"
 )
 
 // WhyEmpty returns the lines that explain a history without metrics.
 func (h *History) WhyEmpty() []string {
 	dir := h.watcher.Dir()
-	lines := []string{"The nodes have logged no metrics and no trace.", model.HowToTrace(&trace.Run{Dir: dir}) + "."}
-	if dir == "" || model.HasMaelstromsCommandLine(dir) {
+	run := model.Open(dir)
+	lines := []string{"The nodes have logged no metrics and no trace.", run.HowToTrace() + "."}
+	if dir == "" || run.HasMaelstromsCommandLine() {
 		return append(lines, "For metrics alone, which cost less, set "+node.MetricsVariable+"=1s in the same way.")
 	}
 	return append(lines, "Under eddy test, such nodes also log metrics without a trace.")

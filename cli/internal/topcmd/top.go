@@ -79,11 +79,11 @@ func (c *topCommand) run(cmd *cobra.Command, paths []string) error {
 	}
 
 	if history.End() == 0 { // Metrics of the whole run would be more useful than its traced prefix.
-		if dir := model.TracedPrefix(rundir.Model(paths[0]).Files); dir != "" {
+		if dir := model.Open(paths[0]).TracedPrefix(); dir != "" {
 			return c.run(cmd, []string{dir})
 		}
 	}
-	if model.IsPrefix(paths[0]) {
+	if model.Open(paths[0]).Manifest().Prefix {
 		command.Warn([]string{"The table comes from " + paths[0] + ". " + model.PrefixWarning})
 	}
 

@@ -48,7 +48,7 @@ func (c *traceCommand) checkSQL(flags *pflag.FlagSet) error {
 
 // runSQL writes the database of a run, answers a query, or does both.
 // After a signal, or if the reader of the output has exited, it first terminates sqlite3 and removes the database.
-func (c *traceCommand) runSQL(to io.Writer, run *trace.Run) error {
+func (c *traceCommand) runSQL(to io.Writer, run *model.Run) error {
 	ctx, restore := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer restore()
 	context.AfterFunc(ctx, restore) // A second signal does not wait.
@@ -65,13 +65,12 @@ func (c *traceCommand) runSQL(to io.Writer, run *trace.Run) error {
 }
 
 // useTables loads the tables of a run, answers the query of --sql, and writes the file of --db.
-func (c *traceCommand) useTables(ctx context.Context, to io.Writer, run *trace.Run) error {
-	m := model.Open(run)
+func (c *traceCommand) useTables(ctx context.Context, to io.Writer, run *model.Run) error {
 	needed := c.sql
 	if c.db != "" {
 		needed = "" // The file gets all tables.
 	}
-	db, err := tables.New(ctx, m, needed)
+	db, err := tables.New(ctx, run, needed)
 	if err != nil {
 		return err
 	}
@@ -86,8 +85,8 @@ func (c *traceCommand) useTables(ctx context.Context, to io.Writer, run *trace.R
 		}
 	}
 
-	command.Warn(missingFromTables(m))
-	warnOfQuery(strings.ToLower(c.sql), run, m)
+	command.Warn(missingFromTables(run))
+	warnOfQuery(strings.ToLower(c.sql), run)
 
 	if err := outfile.Write(c.db, db.Copy); err != nil || c.sql != "" {
 		return err
@@ -97,16 +96,16 @@ func (c *traceCommand) useTables(ctx context.Context, to io.Writer, run *trace.R
 }
 
 // warnOfQuery warns of rows that are missing from the tables that a query in lower case uses.
-func warnOfQuery(query string, run *trace.Run, m *model.Run) {
+func warnOfQuery(query string, run *model.Run) {
 	// This reads the logs again, which takes long if they hold a trace.
 	if strings.Contains(query, "records") {
-		if run.Untraced() || strings.Contains(query, "level") {
+		if run.Files().Untraced() || strings.Contains(query, "level") {
 			command.Warn(skippedPlainLines(run, trace.Filter{}))
 		}
 	}
 
-	if strings.Contains(query, "facts") && run.Untraced() {
-		command.Warn(unseenArrivals(m))
+	if strings.Contains(query, "facts") && run.Files().Untraced() {
+		command.Warn(unseenArrivals(run))
 	}
 }
 
@@ -123,17 +122,17 @@ func unseenArrivals(m *model.Run) []string {
 
 // missingFromTables returns a warning for each reason why a table has fewer rows than the run had events.
 func missingFromTables(m *model.Run) (warnings []string) {
-	if m.Files.Messages == "" {
+	if m.Files().Messages == "" {
 		warnings = append(warnings, "There is no "+trace.MessagesFile+
 			", so the table messages is empty, and requests has only what a history records.")
 	}
-	if m.Files.History == "" {
+	if m.Files().History == "" {
 		warnings = append(warnings, "There is no "+trace.HistoryFile+
 			", so the table faults is empty, and outcomes follow from the messages alone.")
 	}
 
-	if m.Files.Sampled > 0 {
-		warnings = append(warnings, "From "+report.Seconds(m.Files.Sampled)+
+	if m.Files().Sampled > 0 {
+		warnings = append(warnings, "From "+report.Seconds(m.Files().Sampled)+
 			" on, the table messages has only a sample, and requests has no IDs or bodies.")
 	}
 	if m.SaysSampled() {

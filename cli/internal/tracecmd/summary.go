@@ -12,25 +12,24 @@ import (
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/rundir"
 	"eddy/internal/storedrun/ending"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/redact"
 	"eddy/testbench/explain/overview"
 	"eddy/testbench/explain/timeline"
-	"eddy/testbench/stored"
-	"eddy/trace"
 	"eddy/workload/report"
 )
 
 // runSummary prints the summary of a run that was opened from args. It calls warn when it has read the logs.
-func (c *traceCommand) runSummary(to io.Writer, run *trace.Run, args []string, warn func()) error {
+func (c *traceCommand) runSummary(to io.Writer, run *model.Run, args []string, warn func()) error {
 	s, err := overview.Summarise(run)
 	warn()
 	if err != nil {
 		return err
 	}
 
-	s.Error = ending.Brief(ending.Of(run.Dir).Error)
-	if run.Dir != "" && !c.json {
-		s.Results = rundir.Results(c.program, args[0], run.Dir)
+	s.Error = ending.Brief(run.Ending().Error)
+	if run.Files().Dir != "" && !c.json {
+		s.Results = rundir.Results(c.program, args[0], run)
 	}
 
 	named := namedSummary{Run: nameRun(args, run), Summary: s}
@@ -51,9 +50,9 @@ type runName struct {
 
 // nameRun returns the name of a run that was opened from the given paths. The directory of run itself may be a
 // temporary copy.
-func nameRun(paths []string, run *trace.Run) runName {
+func nameRun(paths []string, run *model.Run) runName {
 	name := runName{Paths: paths}
-	if run.Dir == "" {
+	if run.Files().Dir == "" {
 		return name
 	}
 
@@ -64,7 +63,7 @@ func nameRun(paths []string, run *trace.Run) runName {
 		}
 	}
 
-	made, _, _ := stored.ReadManifest(run.Dir) // Logs without a readable manifest still have a summary.
+	made := run.Manifest() // Logs without a readable manifest still have a summary.
 	switch {
 	case len(made.Flags) > 0:
 		name.Arguments = redact.Args(made.Flags)

@@ -8,10 +8,10 @@ import (
 	"testing"
 
 	"eddy/cli/cmdline"
+	"eddy/internal/storedrun/model"
+	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench/explain/overview"
-	"eddy/testbench/stored"
-	"eddy/trace"
 	"eddy/workload/checker"
 )
 
@@ -102,13 +102,13 @@ func TestSummaryBeginsWithTheMissedTargets(t *testing.T) {
 
 func TestMissedTargetForMessagesNamesTheirCommonestType(t *testing.T) {
 	t.Parallel()
-	run := &trace.Run{Dir: t.TempDir()}
-	made := stored.Manifest{Warnings: []string{"Missed targets: server messages per op < 30."}}
-	if err := made.Write(run.Dir); err != nil {
+	dir := t.TempDir()
+	made := runfiles.Manifest{Warnings: []string{"Missed targets: server messages per op < 30."}}
+	if err := made.Write(dir); err != nil {
 		t.Fatal(err)
 	}
 
-	lines, err := describeMissedTargets(run, &overview.Summary{
+	lines, err := describeMissedTargets(model.Open(dir), &overview.Summary{
 		Results:  &checker.Results{Valid: checker.Valid},
 		Messages: 500,
 		Types:    []overview.Traffic{{Type: "sync", Messages: 400, PerOp: 40}, {Type: "ack", Messages: 100, PerOp: 10}},

@@ -45,7 +45,7 @@ func (c *traceCommand) runTail(to io.Writer, paths []string) error {
 		return err
 	}
 
-	if run, err := trace.Open(paths...); err == nil { // Only now are all its log messages known.
+	if run := model.Open(paths...); run.Err() == nil { // Only now are all its log messages known.
 		command.Warn(storedrun.PrefixWarnings(run))
 		if c.json {
 			command.Warn(skippedPlainLines(run, c.filter))
@@ -59,7 +59,7 @@ func (c *traceCommand) runTail(to io.Writer, paths []string) error {
 
 	switch {
 	case logs.Finished() && lines == 0:
-		advice := model.HowToTrace(&trace.Run{Dir: logs.Dir()})
+		advice := model.Open(logs.Dir()).HowToTrace()
 		fmt.Fprintf(os.Stderr, "The run has finished, and no line matches. %s to record their actors.\n", advice)
 	case logs.Finished():
 		fmt.Fprintln(os.Stderr, "The run has finished.")

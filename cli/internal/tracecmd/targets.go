@@ -6,21 +6,19 @@ import (
 	"strings"
 
 	"eddy/cli/cmdline"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/text/wrap"
 	"eddy/testbench/explain/overview"
 	"eddy/testbench/explain/timeline"
-	"eddy/testbench/stored"
-	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/report"
 )
 
 // describeMissedTargets returns the lines about the targets that a run has missed, or nil if there are none. For a
 // latency they show where the slowest value waited, and for the messages their commonest type.
-func describeMissedTargets(run *trace.Run, s *overview.Summary) ([]string, error) {
-	made, _, _ := stored.ReadManifest(run.Dir) // Logs without a readable manifest still have a summary.
-	missed := runfiles.FindMissedTargets(made.Warnings)
+func describeMissedTargets(run *model.Run, s *overview.Summary) ([]string, error) {
+	missed := runfiles.FindMissedTargets(run.Manifest().Warnings)
 	if len(missed.Bounds) == 0 {
 		return nil, nil
 	}

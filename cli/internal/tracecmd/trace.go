@@ -29,6 +29,7 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/internal/storedrun"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
 	"eddy/internal/text/redact"
@@ -262,7 +263,7 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	}
 
 	shown.Show("reading " + strings.Join(args, ", "))
-	run, release, err := rundir.OpenTrace(c.program, c.view(), args...)
+	run, release, err := rundir.Converted(c.program, c.view(), args...)
 	if err != nil {
 		return explainMissingLatest(err, args)
 	}
@@ -306,7 +307,7 @@ func (c *traceCommand) runState(to io.Writer, args []string) error {
 }
 
 // showRun prints or writes the selected view of a run that was opened from args. The default is its summary.
-func (c *traceCommand) showRun(to io.Writer, shown *progress.Line, run *trace.Run, args []string) error {
+func (c *traceCommand) showRun(to io.Writer, shown *progress.Line, run *model.Run, args []string) error {
 	warn := func() {
 		if warnings := storedrun.MissingFromTrace(run); len(warnings) > 0 {
 			shown.Clear()
@@ -327,7 +328,7 @@ func (c *traceCommand) showRun(to io.Writer, shown *progress.Line, run *trace.Ru
 	case c.otlp != "":
 		// Span IDs are derived from the directory, so use the run's own directory rather than the temporary copy.
 		if len(args) == 1 && storedrun.IsForeign(args[0]) {
-			run.Dir, _ = filepath.EvalSymlinks(args[0])
+			run.Files().Dir, _ = filepath.EvalSymlinks(args[0])
 		}
 		return c.writeOTLP(to, run)
 	case c.html != "":
@@ -354,7 +355,7 @@ func (c *traceCommand) showRun(to io.Writer, shown *progress.Line, run *trace.Ru
 }
 
 // checkEvents rejects values of --event that are neither a kind of record nor the message of a log line in the run.
-func (c *traceCommand) checkEvents(run *trace.Run) error {
+func (c *traceCommand) checkEvents(run *model.Run) error {
 	known := append(trace.Kinds(), "fault", timeline.Logged)
 	unknown := slices.DeleteFunc(strings.Split(c.filter.Event, ","), func(name string) bool {
 		return slices.Contains(known, name)
@@ -380,9 +381,9 @@ func (c *traceCommand) checkEvents(run *trace.Run) error {
 		return nil
 	}
 
-	err := run.EachLogLine(check)
+	err := run.Files().EachLogLine(check)
 	if err == nil && len(unknown) > 0 {
-		err = run.MergedWithAllLines(check) // This is slower, but includes the plain lines.
+		err = run.Files().MergedWithAllLines(check) // This is slower, but includes the plain lines.
 	}
 	if err != nil || len(unknown) == 0 {
 		return err
@@ -428,7 +429,7 @@ func parseTimeOr(text string, fallback time.Duration) (time.Duration, error) {
 }
 
 // runFilter lists the records and log lines that match the filter.
-func (c *traceCommand) runFilter(to io.Writer, run *trace.Run) error {
+func (c *traceCommand) runFilter(to io.Writer, run *model.Run) error {
 	limit := c.list
 	if c.json {
 		limit = 0
@@ -437,7 +438,7 @@ func (c *traceCommand) runFilter(to io.Writer, run *trace.Run) error {
 }
 
 // skippedPlainLines returns a warning if lines of plain text match a filter. It is for outputs that omit such lines.
-func skippedPlainLines(run *trace.Run, f trace.Filter) []string {
+func skippedPlainLines(run *model.Run, f trace.Filter) []string {
 	if f.Type != "" || f.Actor != "" { // Most such lines have no type and no actor.
 		return nil
 	}
@@ -455,7 +456,7 @@ func skippedPlainLines(run *trace.Run, f trace.Filter) []string {
 	}
 
 	// The error is ignored because the listing reports a log that cannot be read.
-	_, _ = run.Visit(trace.Visitor{PlaceFrom: logline.Fatal, Line: countPlain})
+	_, _ = run.Files().Visit(trace.Visitor{PlaceFrom: logline.Fatal, Line: countPlain})
 	if count == 0 {
 		return nil
 	}
@@ -465,7 +466,7 @@ func skippedPlainLines(run *trace.Run, f trace.Filter) []string {
 }
 
 // runFollow implements --follow. It calls warn when it has read the logs. The exit status is 1 if it finds nothing.
-func (c *traceCommand) runFollow(to io.Writer, run *trace.Run, warn func()) error {
+func (c *traceCommand) runFollow(to io.Writer, run *model.Run, warn func()) error {
 	story, err := timeline.Follow(run, c.follow)
 	warn()
 	if err != nil {
@@ -492,13 +493,13 @@ func (c *traceCommand) runDiff(to io.Writer, args []string) error {
 
 	var runs [2]*trace.Run
 	for i, path := range args {
-		run, release, err := rundir.OpenTrace(c.program, rundir.Records, path)
+		run, release, err := rundir.Converted(c.program, rundir.Records, path)
 		if err != nil {
 			return err
 		}
 		defer release()
 		command.Warn(storedrun.PrefixWarnings(run))
-		runs[i] = run
+		runs[i] = run.Files()
 	}
 
 	parting, err := timeline.Diff(runs[0], runs[1])
@@ -535,10 +536,10 @@ type liveDifference struct {
 func (d liveDifference) WriteText(w io.Writer) error { return d.Comparison.WriteText(w) }
 
 // writePerfetto writes a timeline of the run to the file of --perfetto.
-func (c *traceCommand) writePerfetto(to io.Writer, run *trace.Run) error {
+func (c *traceCommand) writePerfetto(to io.Writer, run *model.Run) error {
 	count := 0
 	err := outfile.Write(c.perfetto, func(w io.Writer) (err error) {
-		count, err = trace.WritePerfetto(w, run, c.filter)
+		count, err = trace.WritePerfetto(w, run.Files(), c.filter)
 		return err
 	})
 	if err == nil {
@@ -548,9 +549,9 @@ func (c *traceCommand) writePerfetto(to io.Writer, run *trace.Run) error {
 }
 
 // writeOTLP sends the spans of the run to the collector that --otlp names, or writes them to its file.
-func (c *traceCommand) writeOTLP(to io.Writer, run *trace.Run) error {
+func (c *traceCommand) writeOTLP(to io.Writer, run *model.Run) error {
 	if otlp.IsCollector(c.otlp) {
-		spans, err := otlp.Send(c.otlp, run, c.filter)
+		spans, err := otlp.Send(c.otlp, run.Files(), c.filter)
 		if err == nil {
 			_, err = fmt.Fprintf(to, "%d spans sent to %s\n", spans, redact.Args([]string{c.otlp})[0])
 		}
@@ -560,7 +561,7 @@ func (c *traceCommand) writeOTLP(to io.Writer, run *trace.Run) error {
 	spans := 0
 	err := outfile.Write(c.otlp, func(w io.Writer) (err error) {
 		buffered := bufio.NewWriter(w)
-		spans, err = trace.WriteOTLP(buffered, run, c.filter)
+		spans, err = trace.WriteOTLP(buffered, run.Files(), c.filter)
 		return errors.Join(err, buffered.Flush())
 	})
 	if err == nil {
@@ -574,7 +575,7 @@ func (c *traceCommand) writeOTLP(to io.Writer, run *trace.Run) error {
 const diagramGCPercent = 200
 
 // writeHTML writes the diagram of a run, or of the part that --between selects.
-func (c *traceCommand) writeHTML(to io.Writer, run *trace.Run) error {
+func (c *traceCommand) writeHTML(to io.Writer, run *model.Run) error {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(diagramGCPercent)
 	}

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/stored"
 )
 
@@ -94,7 +95,7 @@ func deliveredWith(run string) (dirs []string) {
 	dirs = append(dirs, dir)
 
 	parent := filepath.Dir(dir)
-	made, _, _ := stored.ReadManifest(dir) // Without a manifest, the other signs of a store remain.
+	made := model.Open(dir).Manifest() // Without a manifest, the other signs of a store remain.
 	for _, store := range []string{parent, filepath.Dir(parent)} {
 		_, noLink := os.Readlink(filepath.Join(store, "latest"))
 		if noLink == nil || filepath.Base(store) == stored.DefaultStore {

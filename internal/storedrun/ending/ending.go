@@ -1,5 +1,5 @@
-// Package ending decides how a stored run has ended. It is the part of package storedrun that a list of runs can
-// afford: it reads no history and no journal, and needs none of the run's options.
+// Package ending decides how a stored run has ended. A list of runs can afford that, because it reads no history and no
+// journal, and needs none of the run's options.
 package ending
 
 import (
@@ -40,23 +40,16 @@ type Ending struct {
 	isBare bool // the directory has neither run.json nor Maelstrom's log, so it may be any copy of some logs
 }
 
-// Of returns the ending of the run in dir. A directory that says nothing else, or "", counts as finished.
-func Of(dir string) Ending {
-	switch {
-	case dir == "":
-		return Ending{}
-	case jepsenstore.IsTest(dir):
+// Of returns the ending of the run in dir, for package model. manifest is nil if the run has none. A directory that
+// says nothing else counts as finished.
+func Of(dir string, manifest *runfiles.Manifest) Ending {
+	if jepsenstore.IsTest(dir) {
 		return OfTest(&jepsenstore.Test{Dir: dir})
 	}
 
-	var manifest struct{ Interrupted bool } // A run is marked as interrupted until it finishes.
-	hasManifest, err := runfiles.DecodeManifest(dir, &manifest)
-	if err != nil { // The readers of the options report this.
-		return Ending{}
-	}
-
-	e := Ending{isBare: !hasManifest}
-	if hasManifest {
+	e := Ending{isBare: manifest == nil}
+	isInterrupted := !e.isBare && manifest.Interrupted // A run is marked as interrupted until it finishes.
+	if !e.isBare {
 		e.Test = innerTest(dir)
 	}
 	hasResults := exists(filepath.Join(dir, runfiles.ResultsFile))
@@ -64,14 +57,14 @@ func Of(dir string) Ending {
 		text, _ := textfile.ReadFile(filepath.Join(dir, ErrorFile), textfile.ReportBytesMax) // Most runs have none.
 		e.Error = report.Printable(strings.TrimSpace(string(text)))
 	}
-	mayBeRunning := !hasResults && (manifest.Interrupted || e.isBare)
+	mayBeRunning := !hasResults && (isInterrupted || e.isBare)
 
 	switch {
 	case e.Error != "":
 		e.Kind = CouldNotStart
 	case mayBeRunning && isAlive(dir):
 		e.Kind = Running
-	case manifest.Interrupted:
+	case isInterrupted:
 		e.Kind = Interrupted
 	case e.Test != nil && e.Test.CheckerThrew():
 		e.Kind = CheckerThrew

@@ -1,38 +1,34 @@
 package model
 
-import (
-	"eddy/internal/text/jepsenlog"
-	"eddy/testbench/stored"
-	"eddy/trace"
-)
+import "eddy/internal/text/jepsenlog"
 
 // HowToTrace returns a sentence, without its full stop, that says how to repeat a run with a trace. Maelstrom's command
 // line has no flag for that, and neither has a program that calls node.Run, but the nodes inherit its environment.
-func HowToTrace(files *trace.Run) string {
+func (m *Run) HowToTrace() string {
 	const (
 		advice   = "If the nodes are built on Eddy, repeat the run with "
 		flag     = "--trace full"
 		variable = "EDDY_TRACE=full in front of the maelstrom command"
 	)
 	switch {
-	case HasMaelstromsCommandLine(files.Dir):
+	case m.HasMaelstromsCommandLine():
 		return advice + variable
-	case files.Dir == "" && files.Messages == "": // Single logs do not show what has started their nodes.
+	case m.dir == "" && m.Files().Messages == "": // Single logs do not show what has started their nodes.
 		return advice + flag + ", or with " + variable
 	}
 	return advice + flag
 }
 
-// HasMaelstromsCommandLine reports whether the run in dir was started by `maelstrom test`, whether that was the real
+// HasMaelstromsCommandLine reports whether the run was started by `maelstrom test`, whether that was the real
 // Maelstrom or `eddy maelstrom`.
-func HasMaelstromsCommandLine(dir string) bool {
-	if dir == "" {
+func (m *Run) HasMaelstromsCommandLine() bool {
+	if m.dir == "" {
 		return false
 	}
-	if jepsenlog.Exists(dir) {
+	if jepsenlog.Exists(m.dir) {
 		return true
 	}
 
-	made, _, _ := stored.ReadManifest(dir) // eddy maelstrom writes its log only at the end of a run.
-	return len(made.Flags) > 0 && made.Flags[0] == "maelstrom"
+	flags := m.Manifest().Flags // eddy maelstrom writes its log only at the end of a run.
+	return len(flags) > 0 && flags[0] == "maelstrom"
 }

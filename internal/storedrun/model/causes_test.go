@@ -36,7 +36,7 @@ var pulled = []string{
 
 func modelOf(t *testing.T, records []string) *Run {
 	const init = `"time":1,"event":"receive","actor":"stdin","type":"init","id":"c0/1","src":"c0"`
-	return Open(tracetest.Told(t, map[string]string{"n0": init + "\n\"time\":2," + strings.Join(records, "\n\"time\":2,"), "n1": init}, ""))
+	return Of(tracetest.Told(t, map[string]string{"n0": init + "\n\"time\":2," + strings.Join(records, "\n\"time\":2,"), "n1": init}, ""))
 }
 
 func TestChainsEndAtTheNetworkOrATimerInAnyOrderOfActors(t *testing.T) {
@@ -69,8 +69,7 @@ func TestChainsEndAtTheNetworkOrATimerInAnyOrderOfActors(t *testing.T) {
 
 func TestValueComesFromTheSenderOfItsOrigin(t *testing.T) {
 	for only, want := range map[string]string{"": "7 from n1, 8 from n1, ", "8": "8 from n1, "} {
-		m, got := modelOf(t, pulled), ""
-		m.FollowOnly(only)
+		m, got := modelOf(t, pulled).FollowOnly(only), ""
 		values, err := m.Values()
 		if err != nil {
 			t.Fatal(err)

@@ -123,7 +123,7 @@ func isKill(f *faults.Fault) bool { return f.Kind == faults.Kill || f.Kind == fa
 // sender that got no reply may have stopped trying. If the fault names nodes, or if the journal cannot show its hits,
 // it is enough that a hit is possible.
 func (m *Run) hasHit(fault int, l link, until time.Duration, possible bool) bool {
-	f := &m.Faults[fault]
+	f := &m.Faults()[fault]
 	first, hit := m.readJournal().impact.hits[fault][l]
 	if hit && first <= until {
 		return true
@@ -137,20 +137,20 @@ func namesNodes(f *faults.Fault) bool { return len(f.Nodes) > 0 && f.Kind != fau
 // that open a connection.
 func (m *Run) showsHits(f *faults.Fault) bool {
 	j := m.readJournal()
-	if m.Files.Messages == "" || j.err != nil || j.packets {
+	if m.Files().Messages == "" || j.err != nil || j.packets {
 		return false
 	}
-	return m.Files.Sampled == 0 || f.Until < m.Files.Sampled
+	return m.Files().Sampled == 0 || f.Until < m.Files().Sampled
 }
 
 // Affected reports whether the fault with an index had affected a node by some time.
 func (m *Run) Affected(fault int, node string, until time.Duration) bool {
-	return m.hasHit(fault, link{src: node}, until, m.Faults[fault].Touches(node))
+	return m.hasHit(fault, link{src: node}, until, m.Faults()[fault].Touches(node))
 }
 
 // During returns the faults that overlap a period, including its ends, and whose index keep accepts.
 func (m *Run) During(from, until time.Duration, keep func(fault int) bool) (some faults.List) {
-	for i, f := range m.Faults {
+	for i, f := range m.Faults() {
 		if f.From <= until && from <= f.Until && keep(i) {
 			some = append(some, f)
 		}
@@ -167,13 +167,13 @@ func (m *Run) Affecting(node string, from, until time.Duration) faults.List {
 // the two from working.
 func (m *Run) Hindering(src, dest string, from, until time.Duration) faults.List {
 	return m.During(from, until, func(i int) bool {
-		return m.Faults[i].Hinders(src, dest) && m.hasHit(i, link{src, dest}, until, true)
+		return m.Faults()[i].Hinders(src, dest) && m.hasHit(i, link{src, dest}, until, true)
 	})
 }
 
 // Harmless reports whether the fault with an index is known to have affected no node and no message.
 func (m *Run) Harmless(fault int) bool {
-	f := &m.Faults[fault]
+	f := &m.Faults()[fault]
 	if f.Idle || namesNodes(f) {
 		return f.Idle
 	}
@@ -189,6 +189,6 @@ func LostInPartition(open func() *Run) func(node string, from, until time.Durati
 			m = open()
 		}
 		isThatPartition := func(f faults.Fault) bool { return f.Kind == faults.Partition && f.From == from }
-		return m.Files.Messages != "" && slices.ContainsFunc(m.Affecting(node, from, until), isThatPartition)
+		return m.Files().Messages != "" && slices.ContainsFunc(m.Affecting(node, from, until), isThatPartition)
 	}
 }

@@ -52,6 +52,7 @@ type journal struct {
 	err        error
 	deliveries map[int64]*[pageSize]packedDelivery // keyed by the network's sequence number divided by pageSize
 	reasons    []string                            // the reasons for losses
+	lastLoss   time.Duration                       // the time of the last line that records a loss
 	impact     impact
 	exits      *exits.Tracker
 	clients    clients
@@ -80,16 +81,16 @@ func (m *Run) readJournal() *journal {
 
 	m.journal = &journal{
 		deliveries: make(map[int64]*[pageSize]packedDelivery),
-		impact:     newImpact(m.Faults),
-		clients:    newClients(m.Files.Values),
+		impact:     newImpact(m.Faults()),
+		clients:    newClients(m.Files().Values),
 		nodes:      make(map[string]bool),
 		starts:     make(map[string][]time.Duration),
 		exits:      exits.NewTracker(m.Exits()),
 	}
-	m.journal.err = m.Files.EachMessage(func(line *trace.Message) error {
+	m.journal.err = m.Files().EachMessage(func(line *trace.Message) error {
 		m.journal.add(line)
 
-		isSampled := m.Files.Sampled != 0 && line.At >= m.Files.Sampled
+		isSampled := m.Files().Sampled != 0 && line.At >= m.Files().Sampled
 		isSampledRequest := isSampled && line.Kind == trace.MessageSent && wire.IsClient(line.Src)
 		if !isSampledRequest {
 			m.journal.clients.add(line)
@@ -109,6 +110,7 @@ func (j *journal) add(line *trace.Message) {
 	case trace.MessageReceived:
 		j.addReceived(line, f)
 	case trace.MessageLost:
+		j.lastLoss = line.At
 		fault := j.impact.lost(line)
 		if !f.delivered {
 			f.ended = line.At
@@ -189,13 +191,19 @@ func (m *Run) Messages(each func(*Message) error) error {
 	}
 
 	var message Message
-	return m.Files.EachMessage(func(line *trace.Message) error {
+	return m.Files().EachMessage(func(line *trace.Message) error {
 		if line.Kind != trace.MessageSent {
 			return nil
 		}
 		message = Message{line, m.DeliveryOf(line.ID), m.AfterTest(line.ID)}
 		return each(&message)
 	})
+}
+
+// LastLoss returns the time at which the network last lost a copy of a message, or 0.
+func (m *Run) LastLoss() (time.Duration, error) {
+	j := m.readJournal()
+	return j.lastLoss, j.err
 }
 
 // HasLosses reports whether the network has lost any copy of a message.

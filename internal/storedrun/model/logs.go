@@ -22,7 +22,7 @@ type LogLine struct {
 
 // LogLines calls each for the lines of all logs, one log at a time. It includes those that listings leave out.
 func (m *Run) LogLines(each func(LogLine) error) error {
-	_, err := m.Files.Visit(trace.Visitor{Line: func(e *trace.Record) error {
+	_, err := m.Files().Visit(trace.Visitor{Line: func(e *trace.Record) error {
 		line := LogLine{Node: e.Node, Number: e.Log.Number, At: e.At, Text: e.Log.Text}
 		if e.Log.Timing == logline.Untimed {
 			line.At = Forever

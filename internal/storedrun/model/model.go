@@ -1,5 +1,6 @@
-// Package model joins the files of a run. The explanations and the page of a stored run take their facts from here, and
-// eddy trace --sql shows the same facts as tables.
+// Package model opens a stored run, and joins its files. [Open] is the only way in which Eddy's own code above package
+// trace opens a run. The explanations and the pages take their facts from here, and eddy trace --sql shows the same
+// facts as tables.
 //
 //	history.jsonl ──┬─▶ Faults ◀──────────────┐
 //	                └─▶ Operations ◀─┐        │ which fault lost or delayed a message
@@ -52,13 +53,14 @@
 package model
 
 import (
+	"cmp"
+	"context"
 	"slices"
 	"time"
 
 	"eddy/internal/faults"
 	"eddy/internal/storedrun/exits"
 	"eddy/internal/storedrun/runfiles"
-	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -69,56 +71,102 @@ const Forever = faults.Forever
 
 // Run is the model of one run. It is not safe for concurrent use.
 type Run struct {
-	Files  *trace.Run
-	Faults faults.List
-	// NodeOf returns the node of a client process. It is nil if the run does not record that.
-	NodeOf func(process int) string
-	// Manifest is the zero value if the run has none.
-	Manifest stored.Manifest
+	*shared
+	only string // see [Run.FollowOnly]
+
+	// These fields are set on first use.
+	facts  *facts
+	values *Items
+
+	inferredTimes bool // see [Run.HasInferredTimes]
+}
+
+// shared holds the parts that a Run shares with the results of [Run.FollowOnly].
+type shared struct {
+	open func() (*trace.Run, error) // opens the files; nil once it has been called
+	dir  string                     // the directory of the manifest; empty if there is none
 
 	// The other fields are set on first use.
+	files      *trace.Run
+	filesErr   error
+	manifest   *manifest
+	faults     *faults.List
 	history    *history.History
 	damage     error
 	operations []Operation
 	results    *runfiles.Results
 	journal    *journal
-	facts      *facts
-	values     *Items
-	only       string // see [Run.FollowOnly]
-
-	inferredTimes bool // see [Run.HasInferredTimes]
 }
 
-// Open returns the model of a stored run.
-func Open(files *trace.Run) *Run {
-	entries, err := files.Faults() // This is much faster than decoding the whole history.
-	m := &Run{Files: files, Faults: entries.Faults(), damage: err}
-	if files.Dir != "" {
-		if made, found, err := stored.ReadManifest(files.Dir); found && err == nil {
-			m.Manifest = made
-			m.NodeOf = made.Layout().NodeOf()
-			m.Manifest.Prefix = IsPrefix(files.Dir)
+// Open returns the model of the run in a directory, or of a list of log files. It reads nothing yet; [Run.Err] and
+// [Run.HasManifest] report whether there is such a run.
+func Open(paths ...string) *Run { return OpenContext(context.Background(), paths...) }
+
+// OpenContext is like [Open], but every pass over the run's logs or messages fails once ctx is done.
+func OpenContext(ctx context.Context, paths ...string) *Run {
+	s := &shared{open: func() (*trace.Run, error) { return trace.OpenContext(ctx, paths...) }}
+	if len(paths) == 1 {
+		s.dir = paths[0]
+	}
+	return &Run{shared: s}
+}
+
+// Of returns a new model of files that are in memory, or already open. If files is nil, the run is empty.
+func Of(files *trace.Run) *Run {
+	files = cmp.Or(files, new(trace.Run))
+	return &Run{shared: &shared{files: files, dir: files.Dir}}
+}
+
+// WithHistory returns a new model of the same files, for a caller that has the run's history in memory. It ignores the
+// stored manifest. nodeOf may be nil.
+func (m *Run) WithHistory(h history.History, nodeOf func(process int) string, engine string) *Run {
+	other := Of(m.Files())
+	other.history = &h
+	other.faults = new(h.Faults())
+	other.manifest = &manifest{Manifest: runfiles.Manifest{Engine: engine}, nodeOf: nodeOf}
+	return other
+}
+
+// Files returns the run's logs, journal and history, which the model streams. It is empty if they cannot be found.
+func (m *Run) Files() *trace.Run {
+	if m.open == nil {
+		return m.files
+	}
+
+	m.files, m.filesErr = m.open()
+	m.open = nil
+	if m.files == nil {
+		m.files = new(trace.Run)
+	} else if m.dir != m.files.Dir { // The path was a link such as store/latest, a log, or the directory of the logs.
+		m.dir = m.files.Dir
+		m.manifest = nil
+	}
+	return m.files
+}
+
+// Err opens the [Run.Files], and returns the reason why they cannot be read, or nil.
+func (m *Run) Err() error {
+	m.Files()
+	return m.filesErr
+}
+
+// Faults returns the faults of the run. This is much faster than decoding the whole history.
+func (m *Run) Faults() faults.List {
+	if m.faults == nil {
+		entries, err := m.Files().Faults()
+		m.faults = new(entries.Faults())
+		if m.history == nil { // Otherwise the damage of the whole history is known.
+			m.damage = err
 		}
 	}
-	return m
-}
-
-// Of returns the model of a run that has just ended, whose history is still in memory.
-func Of(files *trace.Run, h history.History, nodeOf func(process int) string, engine string) *Run {
-	return &Run{
-		Files:    files,
-		Faults:   h.Faults(),
-		NodeOf:   nodeOf,
-		Manifest: stored.Manifest{Engine: engine},
-		history:  &h,
-	}
+	return *m.faults
 }
 
 // History returns as much of the history as can be read. Long reads are in [history.Op.List].
 func (m *Run) History() history.History {
 	if m.history == nil {
 		m.history = new(history.History)
-		*m.history, m.damage = m.Files.OpsSharing()
+		*m.history, m.damage = m.Files().OpsSharing()
 	}
 	return *m.history
 }
@@ -132,11 +180,16 @@ func (m *Run) End() time.Duration {
 }
 
 // Damage returns the error that has kept a part of the history from being read, or nil if there has been none so far.
-func (m *Run) Damage() error { return m.damage }
+func (m *Run) Damage() error {
+	if m.history == nil {
+		m.Faults()
+	}
+	return m.damage
+}
 
 func (m *Run) readResults() *runfiles.Results {
 	if m.results == nil {
-		m.results = new(runfiles.ReadResults(m.Files.Dir))
+		m.results = new(runfiles.ReadResults(m.Files().Dir))
 	}
 	return m.results
 }
@@ -148,7 +201,7 @@ func (m *Run) Problems() []checker.Problem {
 }
 
 // Exits returns the exits of nodes, starting with the earliest.
-func (m *Run) Exits() []exits.Exit { return m.Files.Exits(m.Problems()) }
+func (m *Run) Exits() []exits.Exit { return m.Files().Exits(m.Problems()) }
 
 // AfterTest reports whether the message with a number in the network was sent after the last operation, while the test
 // bench checked that the nodes make progress again. The history and the report leave such messages out.
@@ -160,7 +213,7 @@ func (m *Run) AfterTest(number int64) bool {
 // Stops returns the times at which each node was killed or exited.
 func (m *Run) Stops() map[string][]time.Duration {
 	stops := make(map[string][]time.Duration)
-	for _, f := range m.Faults {
+	for _, f := range m.Faults() {
 		if isKill(&f) {
 			for _, node := range f.Nodes {
 				stops[node] = append(stops[node], f.From)
@@ -173,4 +226,4 @@ func (m *Run) Stops() map[string][]time.Duration {
 	return stops
 }
 
-func (m *Run) underMaelstrom() bool { return m.Manifest.Engine == "Maelstrom" }
+func (m *Run) underMaelstrom() bool { return m.Manifest().Engine == "Maelstrom" }

@@ -62,8 +62,9 @@ func (m *Run) Operations() []Operation {
 	}
 
 	h := m.History()
+	nodeOf := m.NodeOf()
 	finals := len(h)
-	if !m.Manifest.Interrupted {
+	if !m.Manifest().Interrupted {
 		finals = h.UnmarkedFinals()
 	}
 
@@ -82,10 +83,10 @@ func (m *Run) Operations() []Operation {
 				Outcome:    Unknown,
 				Error:      Unfinished,
 				Final:      entry.Final || i >= finals,
-				inPrefix:   m.Manifest.Prefix,
+				inPrefix:   m.Manifest().Prefix,
 			}
-			if m.NodeOf != nil {
-				op.Node = m.NodeOf(entry.Process)
+			if nodeOf != nil {
+				op.Node = nodeOf(entry.Process)
 			}
 			open[entry.Process] = len(m.operations)
 			m.operations = append(m.operations, op)

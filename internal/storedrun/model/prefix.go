@@ -3,10 +3,6 @@ package model
 import (
 	"os"
 	"path/filepath"
-
-	"eddy/internal/storedrun/ending"
-	"eddy/testbench/stored"
-	"eddy/trace"
 )
 
 // PrefixDir is the subdirectory of a stored run that holds its traced prefix: a traced rerun of only its beginning.
@@ -16,28 +12,19 @@ const PrefixDir = "traced-start"
 const PrefixWarning = "This trace covers only the start of its run, " +
 	"so what does not happen in it may have happened later."
 
-// IsPrefix reports whether dir holds a traced prefix. The first release with prefixes marked them only by their name.
-func IsPrefix(dir string) bool {
-	if dir == "" {
-		return false
-	}
-	made, _, _ := stored.ReadManifest(dir)
-	isMarkedByName := made.Interrupted && filepath.Base(dir) == PrefixDir
-	return made.Prefix || isMarkedByName
-}
-
 // EndsEarly reports whether the files stop before the run did, so that they cannot show that something never happened.
 // That holds for a traced prefix, and for a run whose later messages were only sampled.
 func (m *Run) EndsEarly() bool {
 	m.readJournal() // This finds the point at which the sampling began.
-	return m.Manifest.Prefix || m.Files.Sampled > 0
+	return m.Manifest().Prefix || m.Files().Sampled > 0
 }
 
 // IsUnfinished reports whether the run was interrupted or is still running.
-func (m *Run) IsUnfinished() bool { return ending.Of(m.Files.Dir).IsUnfinished() }
+func (m *Run) IsUnfinished() bool { return m.Ending().IsUnfinished() }
 
 // TracedPrefix returns the directory of the traced prefix of a run that has no trace of its own, or "".
-func TracedPrefix(files *trace.Run) string {
+func (m *Run) TracedPrefix() string {
+	files := m.Files()
 	if files.Dir == "" || !files.Untraced() {
 		return ""
 	}
@@ -49,8 +36,8 @@ func TracedPrefix(files *trace.Run) string {
 }
 
 // WhyUntraced returns the beginning of a sentence that says why an untraced run has no records.
-func WhyUntraced(files *trace.Run) string {
-	if TracedPrefix(files) != "" {
+func (m *Run) WhyUntraced() string {
+	if m.TracedPrefix() != "" {
 		return "The nodes' records are in " + PrefixDir
 	}
 	return "The nodes recorded nothing"

@@ -25,26 +25,26 @@ type facts struct {
 // over the logs.
 func (m *Run) Visit(v trace.Visitor) (trace.Tally, error) {
 	if m.facts != nil {
-		return m.Files.Visit(v)
+		return m.Files().Visit(v)
 	}
 
 	f := &facts{
 		nodes:    make(map[string]bool),
-		learned:  newArrivals(len(m.Files.Logs), m.only),
+		learned:  newArrivals(len(m.Files().Logs), m.only),
 		causes:   newCauses(),
 		requests: make(map[string]int),
 		starts:   make(map[string][]time.Duration),
 	}
 	each := v.Record
 	v.Record = func(e *trace.Record) error {
-		f.add(e, m.Files.Untraced())
+		f.add(e, m.Files().Untraced())
 		if each == nil {
 			return nil
 		}
 		return each(e)
 	}
 
-	tally, err := m.Files.Visit(v)
+	tally, err := m.Files().Visit(v)
 	if err == nil {
 		f.learned.resolve(f.causes)
 		m.facts = f
@@ -89,7 +89,7 @@ func (m *Run) readFacts() (f *facts, err error) {
 // Partial returns the reason why the nodes' records are incomplete, or "" if nothing shows that they are.
 func (m *Run) Partial() (string, error) {
 	gaps, err := m.Gaps()
-	if gaps == "" && m.Manifest.Prefix {
+	if gaps == "" && m.Manifest().Prefix {
 		return "the trace covers only the start of its run", err
 	}
 	return gaps, err
@@ -98,12 +98,12 @@ func (m *Run) Partial() (string, error) {
 // Gaps is like [Run.Partial], but considers only the time that the files cover.
 func (m *Run) Gaps() (string, error) {
 	f, err := m.readFacts()
-	if err != nil || m.Files.Untraced() {
+	if err != nil || m.Files().Untraced() {
 		return "", err
 	}
 
 	if f.partial == nil {
-		logs, err := m.Files.Incomplete()
+		logs, err := m.Files().Incomplete()
 		if err != nil {
 			return "", err
 		}
@@ -119,7 +119,7 @@ func (m *Run) Gaps() (string, error) {
 
 // SaysSampled reports whether the run's command line made the nodes trace only some of their messages.
 func (m *Run) SaysSampled() bool {
-	flags := strings.Join(m.Manifest.Flags, " ")
+	flags := strings.Join(m.Manifest().Flags, " ")
 	words := strings.Fields(strings.ReplaceAll(flags, "=", " "))
 	i := slices.Index(words, "--trace-sample")
 	return i >= 0 && i+1 < len(words) && words[i+1] != "1"

@@ -31,7 +31,7 @@ func TestLogLinesHaveTheTimesAtWhichTheyWereWritten(t *testing.T) {
 	}
 	times.Flush()
 	lines := func() (all []string) {
-		err := Open(run).LogLines(func(l LogLine) error {
+		err := Of(run).LogLines(func(l LogLine) error {
 			at := l.At.String()
 			if l.At == Forever {
 				at = "?"
@@ -79,7 +79,7 @@ func TestTruncatedTimesOfLogLinesAreRefinedInAllViews(t *testing.T) {
 	}
 	var inTable, inListing []time.Duration
 	err := errors.Join(
-		Open(run).LogLines(func(l LogLine) error { inTable = append(inTable, l.At); return nil }),
+		Of(run).LogLines(func(l LogLine) error { inTable = append(inTable, l.At); return nil }),
 		run.MergedWithLogLines(func(e *trace.Record) error { inListing = append(inListing, e.At); return nil }))
 	if want := []time.Duration{100 * ms, 700 * ms, 800*ms + ms/2, 2000 * ms}; err != nil || !slices.Equal(inTable, want) || !slices.Equal(inListing[1:], want) {
 		t.Errorf("got %v and %v with the error %v, want both to end with %v", inTable, inListing, err, want)

@@ -181,8 +181,8 @@ func (m *Run) Requests() ([]*Request, error) {
 
 	for i := range operations {
 		op := &operations[i]
-		isSampled := m.Files.Sampled > 0 && op.Began >= m.Files.Sampled
-		unrecorded := m.Files.Messages == "" || isSampled
+		isSampled := m.Files().Sampled > 0 && op.Began >= m.Files().Sampled
+		unrecorded := m.Files().Messages == "" || isSampled
 		if unrecorded && op.FirstRequest == nil && mayHaveRequest(op) {
 			q := standIn(op)
 			op.FirstRequest = q
@@ -274,7 +274,7 @@ func (m *Run) Exchanges(match func(q *Request, body []byte) bool, each func(*Exc
 	}
 
 	unanswered := make(map[int64]*Exchange)
-	err = m.Files.EachMessage(func(line *trace.Message) error {
+	err = m.Files().EachMessage(func(line *trace.Message) error {
 		if line.Kind != trace.MessageSent {
 			return nil
 		}

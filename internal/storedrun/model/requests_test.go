@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"eddy/trace"
 	"eddy/trace/tracetest"
 	"eddy/workload/history"
 )
@@ -47,7 +46,7 @@ func TestRequestsAreJoinedWithTheirOperationsByTime(t *testing.T) {
 }
 
 func TestRequestHasTheOutcomeThatItsClientSaw(t *testing.T) {
-	m := Open(tracetest.Untraced(t,
+	m := Of(tracetest.Untraced(t,
 		`1 send 0 c1 n0 {"type":"add","msg_id":1}`, `1 recv 0 c1 n0`, `2 send 1 n0 c1 {"type":"add_ok","in_reply_to":1}`, `2 recv 1 n0 c1`,
 		`3 send 2 c1 n1 {"type":"add","msg_id":1}`, `3 recv 2 c1 n1`, // n0 forwards the request in the name of its client.
 		`4 send 3 c1 n0 {"type":"add","msg_id":2}`, `4 recv 3 c1 n0`,
@@ -76,11 +75,11 @@ func TestLoadEndsBeforeTimeoutsAndTheFinalPhase(t *testing.T) {
 		op(0, history.Invoke, 100*ms, false), op(1, history.Invoke, 900*ms, false), op(0, history.OK, 1000*ms, false),
 		op(1, history.Info, 5900*ms, false), op(0, history.Invoke, 9000*ms, true), op(0, history.OK, 9001*ms, true),
 	}
-	load := Of(new(trace.Run), h, nil, "").Load()
+	load := Of(nil).WithHistory(h, nil, "").Load()
 	if load != (Period{100 * ms, 1000 * ms}) || load.Overlap(900*ms, 2000*ms) != 100*ms || load.Overlap(0, 50*ms) != 0 || load.Holds(1001*ms) {
 		t.Errorf("the load is %v", load)
 	}
-	if load := Of(new(trace.Run), nil, nil, "").Load(); !load.Holds(-time.Hour) || load.Overlap(0, time.Hour) != time.Hour {
+	if load := Of(nil).WithHistory(nil, nil, "").Load(); !load.Holds(-time.Hour) || load.Overlap(0, time.Hour) != time.Hour {
 		t.Errorf("without a history, the load is %v", load)
 	}
 }
@@ -92,7 +91,7 @@ func TestLoadEndsBeforeUnmarkedFinalReads(t *testing.T) {
 			h = append(h, history.Op{Index: len(h), Type: typ, Process: i % 2, F: f, Time: time.Duration(i) * time.Second})
 		}
 	}
-	if load, want := Of(new(trace.Run), h, nil, "").Load(), (Period{0, time.Second}); load != want {
+	if load, want := Of(nil).WithHistory(h, nil, "").Load(), (Period{0, time.Second}); load != want {
 		t.Errorf("the load is %v, want %v", load, want)
 	}
 }

@@ -119,12 +119,9 @@ func senderOf(id []byte) string {
 	return string(node)
 }
 
-// FollowOnly limits [Run.Values] to one value, which saves the work for all others.
-func (m *Run) FollowOnly(value string) {
-	m.only = value
-	m.facts = nil
-	m.values = nil
-}
+// FollowOnly returns a model of the same run whose [Run.Values] are limited to one value, which saves the work for all
+// others. The two models read the history and the journal only once.
+func (m *Run) FollowOnly(value string) *Run { return &Run{shared: m.shared, only: value} }
 
 // Values returns the values that clients have added to a set, and when each node got them. It has no items for other
 // workloads, unless their nodes record what they learn.
@@ -137,7 +134,7 @@ func (m *Run) Values() (*Items, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(f.learned.items) == 0 && len(m.Files.Values) == 0 {
+	if len(f.learned.items) == 0 && len(m.Files().Values) == 0 {
 		m.values = new(Items)
 		return m.values, nil
 	}
@@ -149,7 +146,7 @@ func (m *Run) Values() (*Items, error) {
 	if _, err := m.Requests(); err != nil {
 		return nil, err
 	}
-	doubts, err := m.Files.Doubts()
+	doubts, err := m.Files().Doubts()
 	if err != nil {
 		return nil, err
 	}
@@ -219,18 +216,18 @@ func (m *Run) findArrivals() (found *arrivals, complete bool, err error) {
 		return nil, false, err
 	}
 	nodes := m.nodes()
-	hasMessages := m.Files.Messages != "" && len(m.Files.Values) > 0 && m.Files.Sampled == 0
+	hasMessages := m.Files().Messages != "" && len(m.Files().Values) > 0 && m.Files().Sampled == 0
 
 	found = &m.facts.learned
-	hasNoSource := m.Files.Untraced() && !hasMessages
+	hasNoSource := m.Files().Untraced() && !hasMessages
 	if partial != "" || hasNoSource {
 		found = new(newArrivals(len(nodes), m.only))
 	}
-	if !hasMessages || m.Files.Untraced() || len(found.learns) == len(nodes) {
+	if !hasMessages || m.Files().Untraced() || len(found.learns) == len(nodes) {
 		return found, hasMessages || len(found.learns) > 0, nil
 	}
 
-	return found, true, m.Files.LearnedByMessages(nil, func(e *trace.Record) error {
+	return found, true, m.Files().LearnedByMessages(nil, func(e *trace.Record) error {
 		if !found.learns[e.Node] {
 			found.add(e)
 		}
@@ -260,7 +257,7 @@ func (m *Run) newValues(found *arrivals) *Items {
 	stops := m.Stops()
 	for _, node := range s.Nodes {
 		starts := m.journal.starts[node]
-		if starts == nil || m.Files.Sampled > 0 {
+		if starts == nil || m.Files().Sampled > 0 {
 			starts = m.facts.starts[node]
 		}
 		s.Outages = append(s.Outages, Outages(starts, stops[node]))
@@ -269,7 +266,7 @@ func (m *Run) newValues(found *arrivals) *Items {
 	}
 
 	s.renumber(found.nodes)
-	s.dropUnhandled(m.Faults)
+	s.dropUnhandled(m.Faults())
 	return s
 }
 

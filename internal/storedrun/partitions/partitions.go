@@ -16,8 +16,8 @@ import (
 	"eddy/workload/report"
 )
 
-// Run is what the rule needs to know about a run.
-type Run struct {
+// Evidence is what the rule needs to know about a run.
+type Evidence struct {
 	History history.History
 	NodeOf  func(process int) string
 	// TimeLimit is the time for which clients started operations. It is 0 if the run's times mean nothing.
@@ -46,7 +46,7 @@ const (
 )
 
 // Untested returns a warning if the run's partitions have not tested its nodes, and "" otherwise.
-func (r Run) Untested() string {
+func (r Evidence) Untested() string {
 	cuts := r.History.Faults().Where(func(f *faults.Fault) bool { return f.Kind == faults.Partition && !f.Idle })
 	if !r.Lost && (r.Talked || len(cuts.Where(r.servedOnBothSides)) == 0) {
 		return Idle
@@ -68,7 +68,7 @@ func (r Run) Untested() string {
 }
 
 // servedOnBothSides reports whether operations succeeded during a partition on two nodes that it separates.
-func (r Run) servedOnBothSides(f *faults.Fault) bool {
+func (r Evidence) servedOnBothSides(f *faults.Fault) bool {
 	h := r.History
 	first := sort.Search(len(h), func(i int) bool { return h[i].Time >= f.From })
 

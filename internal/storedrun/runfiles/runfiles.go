@@ -1,18 +1,14 @@
-// Package runfiles decodes run.json and results.json, for every package that reads a stored run. It lies below package
-// trace, so it knows no workload and no cluster.
+// Package runfiles defines run.json, and decodes it and results.json. It lies below package trace, so it knows no
+// workload and no cluster. The packages above trace get a run's manifest from package model.
 package runfiles
 
 import (
 	"encoding/json"
-	"errors"
-	"fmt"
-	"io/fs"
 	"path/filepath"
 
 	"eddy/internal/storedrun/exits"
 	"eddy/internal/text/textfile"
 	"eddy/workload/checker"
-	"eddy/workload/history"
 )
 
 // These are the names of the files in the directory of a run.
@@ -20,30 +16,6 @@ const (
 	ManifestFile = "run.json"
 	ResultsFile  = "results.json"
 )
-
-// DecodeManifest decodes the [ManifestFile] in dir into manifest, which points to a struct with some of its keys. It
-// rejects a file of a newer format. found is false if there is no file.
-func DecodeManifest(dir string, manifest any) (found bool, err error) {
-	text, err := read(dir, ManifestFile)
-	if errors.Is(err, fs.ErrNotExist) {
-		return false, nil
-	}
-	if err != nil {
-		return false, err
-	}
-
-	var format struct{ Version int }
-	if err := json.Unmarshal(text, &format); err != nil {
-		return false, err
-	}
-	if format.Version > history.FormatVersion {
-		const newer = "the file has format version %d, but this program reads only up to %d: use a newer eddy"
-		return false, fmt.Errorf(newer, format.Version, history.FormatVersion)
-	}
-
-	err = json.Unmarshal(text, manifest)
-	return err == nil, err
-}
 
 // Results holds the parts of a run's results that are the same for all workloads.
 type Results struct {

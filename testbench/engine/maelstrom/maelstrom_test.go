@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/test/inputs"
 	"eddy/testbench"
 	"eddy/testbench/stored"
@@ -131,10 +132,10 @@ T:13,200 I [jepsen worker 1] jepsen.util: 1	:fail	:read	nil	:net-timeout
 `))
 	store, interrupts, live := t.TempDir(), make(chan os.Signal), make(chan time.Time, 1)
 	go func() {
-		var made stored.Manifest
+		var made runfiles.Manifest
 		for deadline := time.Now().Add(time.Minute); made.Started.IsZero() && time.Now().Before(deadline); {
 			time.Sleep(10 * time.Millisecond)
-			made, _, _ = stored.ReadManifest(filepath.Join(store, "latest"))
+			made, _, _ = runfiles.ReadManifest(filepath.Join(store, "latest"))
 		}
 		live <- made.Started
 		interrupts <- os.Interrupt
@@ -146,7 +147,7 @@ T:13,200 I [jepsen worker 1] jepsen.util: 1	:fail	:read	nil	:net-timeout
 	if at, took := out.History[0].Time, out.Results.Latencies["broadcast"].MaxMs; at != 100*time.Millisecond || took != 30 {
 		t.Errorf("the broadcast began at %v and took %v ms", at, took)
 	}
-	made, _, err := stored.ReadManifest(out.Meta.Dir)
+	made, _, err := runfiles.ReadManifest(out.Meta.Dir)
 	if during, want := <-live, time.Date(2026, 1, 1, 0, 0, 8, 0, time.UTC); err != nil || !during.Equal(want) || !made.Started.Equal(want) {
 		t.Errorf("the start was %v during the run and %v after it (%v), want %v", during, made.Started, err, want)
 	}

@@ -81,7 +81,7 @@ func TestViolationThatMaelstromOverlooksFailsUnlessLenient(t *testing.T) {
 	if net := out.Results.Net; net == nil || net.Servers.MsgCount != 3 {
 		t.Errorf("the message counts are %+v, want Maelstrom's", net)
 	}
-	if imported := Import(resultsDir(out.Meta.Dir), t.TempDir(), o, report.Meta{}); imported.Results.Valid != checker.Valid {
+	if imported := checkTest(t, resultsDir(out.Meta.Dir), o); imported.Results.Valid != checker.Valid {
 		t.Errorf("the imported run is %v (%v), want Maelstrom's verdict", imported.Results.Valid, imported.Err)
 	}
 }

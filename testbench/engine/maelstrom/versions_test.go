@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/storedrun"
+	"eddy/testbench"
 	"eddy/testbench/stored"
 	"eddy/workload/report"
 )
@@ -46,7 +48,7 @@ func TestKafkaHistoryOfVersion023IsCompletedFromItsText(t *testing.T) {
 		if c.text != "" {
 			writeFile(t, filepath.Join(dir, "history.txt"), c.text)
 		}
-		out := Import(dir, t.TempDir(), options("kafka"), report.Meta{})
+		out := checkTest(t, dir, options("kafka"))
 		if out.ExitStatus() != c.status || out.Err != nil && !strings.Contains(out.Err.Error(), "history.txt") {
 			t.Errorf("%s: exit status %d, %v", c.name, out.ExitStatus(), out.Err)
 		}
@@ -54,6 +56,15 @@ func TestKafkaHistoryOfVersion023IsCompletedFromItsText(t *testing.T) {
 			t.Errorf("%s: the final assign has the keys %s", c.name, out.History[3].Value)
 		}
 	}
+}
+
+// checkTest checks and converts a test in Maelstrom's own store, as the views of such a test do.
+func checkTest(t *testing.T, dir string, o testbench.Options) testbench.Outcome {
+	test := storedrun.OfTest(dir, o, report.Meta{})
+	test.Target = t.TempDir()
+	out := test.Check(storedrun.MaelstromsVerdict)
+	test.Keep(&out)
+	return out
 }
 
 func TestRunThatCannotBeCheckedKeepsItsMessages(t *testing.T) {

@@ -3,6 +3,7 @@ package realtime
 import (
 	"testing"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 )
@@ -17,7 +18,7 @@ func TestValueIsFollowedThroughMessagesOfAnyFormat(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	story, err := timeline.Follow(run, "0")
+	story, err := timeline.Follow(model.Of(run), "0")
 	if err != nil {
 		t.Fatal(err)
 	}

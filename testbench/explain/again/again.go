@@ -36,13 +36,9 @@ const retracedMessagesMax = 2_000_000
 // so that `eddy trace` can show more. A large run whose cause comes early is
 // repeated only that far, and keeps its own files. So does a run whose nodes
 // are not deterministic, which is explained from those files.
-func Run(s sim.Simulation, out *testbench.Outcome, follow Follow) {
-	RunContext(context.Background(), s, out, follow)
-}
-
-// RunContext is like [Run], but stops when ctx is done. The outcome then keeps its verdict, and has a warning
-// instead of a cause.
-func RunContext(ctx context.Context, simulation sim.Simulation, out *testbench.Outcome, follow Follow) {
+//
+// Run stops when ctx is done. The outcome then keeps its verdict, and has a warning instead of a cause.
+func Run(ctx context.Context, simulation sim.Simulation, out *testbench.Outcome, follow Follow) {
 	s := search{simulation, ctx}
 	if inLockstep(s, out) {
 		out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf(lockstepWarning, LockstepJitter))
@@ -249,14 +245,8 @@ func retraced(s search, out *testbench.Outcome, follow Follow) error {
 	return nil
 }
 
-// Retrace repeats the run with a full trace and returns the directory of its files. It creates that directory in below,
-// or in the system's directory for temporary files if below is empty.
-func Retrace(s sim.Simulation, below string) (string, error) {
-	dir, _, err := retrace(s, below, nil)
-	return dir, err
-}
-
-// retrace is like [Retrace], but also returns the outcome of the rerun. attend may be nil; see [sim.Config].
+// retrace repeats the run with a full trace, and returns the directory of its files and its outcome. It creates that
+// directory in below, or among the temporary files if below is empty. attend may be nil; see [sim.Config].
 func retrace(
 	s sim.Simulation, below string, attend func(*testbench.Conductor),
 ) (dir string, again testbench.Outcome, err error) {

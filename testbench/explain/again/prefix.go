@@ -12,8 +12,6 @@ import (
 	"eddy/internal/text/redact"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/diagnosis"
-	"eddy/testbench/stored"
-	"eddy/trace"
 	"eddy/workload/history"
 	"eddy/workload/report"
 )
@@ -46,8 +44,8 @@ func explainFromPrefix(s search, out *testbench.Outcome, follow Follow) bool {
 		return false
 	}
 
-	run, err := trace.OpenContext(s.ctx, dir)
-	if err != nil {
+	run := model.OpenContext(s.ctx, dir)
+	if run.Err() != nil {
 		return false
 	}
 	e := prefix.Explain(run, s.rerun, out)
@@ -77,11 +75,12 @@ func explainFromPrefix(s search, out *testbench.Outcome, follow Follow) bool {
 // markPrefix records in the manifest of a rerun that it covers only the beginning of a run, and how to reproduce
 // that run.
 func markPrefix(dir string, whole *testbench.Outcome) error {
-	made, _, err := stored.ReadManifest(dir)
-	if err != nil {
+	run := model.Open(dir)
+	if _, err := run.HasManifest(); err != nil {
 		return err
 	}
 
+	made := run.Manifest()
 	made.Prefix = true
 	made.Again = redact.Args(whole.Meta.Replay)
 	return made.Write(dir)

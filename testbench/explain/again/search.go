@@ -3,10 +3,10 @@ package again
 import (
 	"context"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain"
-	"eddy/trace"
 )
 
 // search is a simulation whose failure is being explained. Its reruns and its reads of files stop when ctx is done.
@@ -47,5 +47,5 @@ func (s search) reproduces(out *testbench.Outcome) bool {
 
 // explain explains a run from the files in dir. Where they are not enough, it calls again, unless that is nil.
 func (s search) explain(dir string, again explain.Again, out *testbench.Outcome) (follow string) {
-	return explain.OfSimulated(func() (*trace.Run, error) { return trace.OpenContext(s.ctx, dir) }, again, out)
+	return explain.OfSimulated(model.OpenContext(s.ctx, dir), again, out)
 }

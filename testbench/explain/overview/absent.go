@@ -9,7 +9,6 @@ import (
 	"eddy/internal/alike"
 	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/timeline"
-	"eddy/trace"
 	"eddy/workload/report"
 )
 
@@ -98,9 +97,13 @@ func (a absentValues) String() string {
 }
 
 // explainAbsence finds out why the first of the absent values is not on its node.
-func (s *Summary) explainAbsence(r *trace.Run) error {
+func (s *Summary) explainAbsence(m *model.Run) error {
+	if s.isUnfinished { // What the model has read may be out of date.
+		m = model.Of(m.Files())
+	}
+
 	node := s.absent[0].nodes[0]
-	d, err := timeline.TraceValue(r, s.absent[0].first[0])
+	d, err := timeline.TraceValue(m, s.absent[0].first[0])
 	if err != nil {
 		return err
 	}
@@ -109,7 +112,7 @@ func (s *Summary) explainAbsence(r *trace.Run) error {
 	if s.isUnfinished && !slices.Contains(d.Without(), node) {
 		return nil
 	}
-	cause, err := timeline.Explain(r, d, node)
+	cause, err := timeline.Explain(d, node)
 	s.Cause = &cause
 	return err
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/trace/tracetest"
@@ -64,7 +65,7 @@ func TestSummaryNamesAbsentValuesInTheWordsOfFollow(t *testing.T) {
 	} {
 		expectPhrases(t, summary, "value "+c.value+" is "+c.words)
 
-		story, err := timeline.Follow(run, c.value)
+		story, err := timeline.Follow(model.Of(run), c.value)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -12,7 +12,7 @@ func TestValueThatArrivesWhileARunningTestIsReadIsNotExplained(t *testing.T) {
 	pending := absentValues{absence: model.Pending, nodes: []string{"n2"}, first: []string{"77"}}
 	s := &Summary{isUnfinished: true, absent: []absentValues{pending}}
 
-	if err := s.explainAbsence(tracetest.Gossiped(t)); err != nil {
+	if err := s.explainAbsence(model.Of(tracetest.Gossiped(t))); err != nil {
 		t.Fatal(err)
 	}
 	if s.Cause != nil {

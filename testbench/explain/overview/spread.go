@@ -39,7 +39,7 @@ func (s *Summary) addValues(m *model.Run, values *model.Items) error {
 	s.withoutArrival = len(unseen)
 	atMost := len(reached) == 0 && len(unseen) > 0
 	if atMost { // The first reads give upper bounds, which would displace any exact times.
-		rule, err := m.Files.Carriers()
+		rule, err := m.Files().Carriers()
 		if err != nil {
 			return err
 		}

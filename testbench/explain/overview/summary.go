@@ -100,8 +100,8 @@ type Summary struct {
 	silent         []string         // the nodes that stopped replying after another had exited
 	lostBetween    map[string]int64 // like Lost, but without the messages of clients
 	effects        [][]string       // by the index of a fault
-	whyUntraced    string           // see [model.WhyUntraced]
-	howToTrace     string           // see [model.HowToTrace]
+	whyUntraced    string           // see [model.Run.WhyUntraced]
+	howToTrace     string           // see [model.Run.HowToTrace]
 	unserved       int              // the number of operations that got no result
 	withoutArrival int              // the number of values that reached some node in a way that was not recognised
 	imbalance      string           // describes a shard that was much busier than the others
@@ -245,15 +245,15 @@ func newCounting(m *model.Run) *counting {
 		outgoing: newRequestCounter(),
 		load:     m.Load(),
 		work:     model.NewWork(m.Load()),
-		pauses:   m.Faults.Where(func(f *faults.Fault) bool { return f.Kind == faults.Pause }),
+		pauses:   m.Faults().Where(func(f *faults.Fault) bool { return f.Kind == faults.Pause }),
 		end:      m.End(),
 		running:  exits.NewTracker(m.Exits()),
 	}
 }
 
 // Summarise reads a run's logs, its network's journal and its history.
-func Summarise(r *trace.Run) (*Summary, error) {
-	m := model.Open(r)
+func Summarise(m *model.Run) (*Summary, error) {
+	r := m.Files()
 	c := newCounting(m)
 	if r.Messages == "" { // Only the journal shows which requests belong to the check for progress.
 		c.end = model.Forever
@@ -263,13 +263,13 @@ func Summarise(r *trace.Run) (*Summary, error) {
 		Untraced:    r.Untraced(),
 		Lost:        make(map[string]int64),
 		lostBetween: make(map[string]int64),
-		Faults:      m.Faults,
+		Faults:      m.Faults(),
 		Crashes:     r.Crashes(),
 		silent:      silentNodes(m),
-		whyUntraced: model.WhyUntraced(r),
-		howToTrace:  model.HowToTrace(r),
+		whyUntraced: m.WhyUntraced(),
+		howToTrace:  m.HowToTrace(),
 	}
-	s.missedTargets = len(runfiles.FindMissedTargets(m.Manifest.Warnings).Bounds) > 0
+	s.missedTargets = len(runfiles.FindMissedTargets(m.Manifest().Warnings).Bounds) > 0
 
 	if _, err := m.Requests(); err != nil { // This reads the journal, which shows whether it is sampled.
 		return nil, err
@@ -327,7 +327,7 @@ func Summarise(r *trace.Run) (*Summary, error) {
 	if len(s.absent) == 0 || s.absent[0].absence == model.InDoubt || s.Bytes > explainBytesMax {
 		return s, nil
 	}
-	return s, s.explainAbsence(r)
+	return s, s.explainAbsence(m)
 }
 
 // silentNodes returns the nodes that have stopped replying after another node's exit.
@@ -343,9 +343,9 @@ func silentNodes(m *model.Run) (nodes []string) {
 
 // countOperations counts the operations by their outcome. Without a history, the requests in the records count.
 func (s *Summary) countOperations(m *model.Run, recorded int64) {
-	s.isUnfinished = ending.Of(m.Files.Dir).IsUnfinished()
+	s.isUnfinished = m.IsUnfinished()
 	s.Ops = int64(len(m.Operations()))
-	if m.Files.History == "" {
+	if m.Files().History == "" {
 		s.Ops = recorded
 	}
 
@@ -529,7 +529,7 @@ func (c *counting) addTraffic(messageType, src, dest string) {
 
 // readJournal counts the messages between nodes, the lost messages, the rejections, and the requests of the nodes.
 func (c *counting) readJournal(m *model.Run, s *Summary) error {
-	r := m.Files
+	r := m.Files()
 	return m.Messages(func(message *model.Message) error {
 		if wire.IsNode(message.Src) {
 			c.addReply(message.Src, message.Dest, message.Body)

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/overview"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
@@ -19,7 +20,7 @@ import (
 )
 
 func TestSummaryCountsAndPointsAtWhatStandsOut(t *testing.T) {
-	s, err := overview.Summarise(tracetest.Story(t, tracetest.StoryJournal))
+	s, err := overview.Summarise(model.Of(tracetest.Story(t, tracetest.StoryJournal)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -55,7 +56,7 @@ func TestNoMoreIsKeptThanActorsLinksAndValuesNeed(t *testing.T) {
 	for i := range 20_000 {
 		fmt.Fprintf(&log, `{"time":%d,"event":"receive","node":"n1","actor":"gossip","type":"gossip","id":"n2/%d","depth":1,"waited_ns":%d,"clock":%d}`+"\n", 1000+i, i, i, i)
 	}
-	s, err := overview.Summarise(tracetest.RunOf(t, map[string]string{"n1": log.String()}, ""))
+	s, err := overview.Summarise(model.Of(tracetest.RunOf(t, map[string]string{"n1": log.String()}, "")))
 	if err != nil || s.Records != 20_000 || len(s.Actors) != 1 {
 		t.Fatalf("got %+v, %v, want 20,000 records of one actor", s, err)
 	}
@@ -67,7 +68,7 @@ func TestNoMoreIsKeptThanActorsLinksAndValuesNeed(t *testing.T) {
 }
 
 func TestUntracedRunIsSummarisedFromItsMessages(t *testing.T) {
-	s, err := overview.Summarise(tracetest.Gossiped(t))
+	s, err := overview.Summarise(model.Of(tracetest.Gossiped(t)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +88,7 @@ func TestUntracedRunIsSummarisedFromItsMessages(t *testing.T) {
 
 func TestPanicsAreNamedWithoutATrace(t *testing.T) {
 	const line = `{"level":"error","time":1000000200,"event":"panic","actor":"kafka/log","error":"actor kafka/log panicked: boom","stack":"x"}` + "\n"
-	s, err := overview.Summarise(tracetest.RunOf(t, map[string]string{"n1": line + line}, ""))
+	s, err := overview.Summarise(model.Of(tracetest.RunOf(t, map[string]string{"n1": line + line}, "")))
 	if err != nil || len(s.Panics) != 1 || s.Panics[0].Count != 2 || s.Panics[0].Node != "n1" {
 		t.Fatalf("got %+v, %v, want one panic on n1, counted twice", s, err)
 	}
@@ -109,7 +110,7 @@ func TestValuesOfATracedRunAreFollowedByItsMessages(t *testing.T) {
 {"time":3000000000,"type":"recv","id":3,"src":"n1","dest":"n2"}
 `)
 	run.Values = []string{"message"}
-	s, err := overview.Summarise(run)
+	s, err := overview.Summarise(model.Of(run))
 	if err != nil || len(s.Slowest) != 1 || s.Slowest[0].Took != 3*time.Second || len(s.Slowest[0].Path) != 2 {
 		t.Errorf("got %+v, %v, want one slow value that took 3s in 2 steps", s.Slowest, err)
 	}
@@ -120,7 +121,7 @@ func TestUnreadableLogIsNotCalledUntraced(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := overview.Summarise(run)
+	s, err := overview.Summarise(model.Of(run))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -141,7 +142,7 @@ func TestRequestWithoutReplyStandsOut(t *testing.T) {
 {"time":7,"type":"send","id":4,"src":"n1","dest":"n0","body":{"type":"error","code":11,"in_reply_to":2}}
 {"time":9,"type":"recv","id":4,"src":"n1","dest":"n0"}
 `
-	s, err := overview.Summarise(tracetest.RunOf(t, nil, journal))
+	s, err := overview.Summarise(model.Of(tracetest.RunOf(t, nil, journal)))
 	if err != nil || len(s.Requests) != 1 {
 		t.Fatalf("got %+v, %v, want one kind of request", s, err)
 	}
@@ -205,7 +206,7 @@ func TestWarningsAndErrorsStandOutAndShortWaitsDoNot(t *testing.T) {
 			"n1": record + line("warn", "slow") + line("warn", "slow"), "n2": line("WARN", "slow") + line("ERROR", "broken"),
 		},
 	} {
-		s, err := overview.Summarise(tracetest.RunOf(t, logs, ""))
+		s, err := overview.Summarise(model.Of(tracetest.RunOf(t, logs, "")))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -271,7 +272,7 @@ func TestValueThatAHubPassesOnHasAnExactTimeOrABound(t *testing.T) {
 			s.Slowest[0].AtMost != isBound || strings.Contains(text, "shows when 5 of 5 values") != isBound {
 			t.Errorf("%s: want %q, marked as a bound only if it is one, got:\n%s", push, want, text)
 		}
-		if story, err := timeline.Follow(run, "3"); err != nil || !strings.Contains(story.Conclusion[0], want) {
+		if story, err := timeline.Follow(model.Of(run), "3"); err != nil || !strings.Contains(story.Conclusion[0], want) {
 			t.Errorf("%s: got %q, %v, want a conclusion that contains %q", push, story.Conclusion, err, want)
 		}
 	}
@@ -290,7 +291,7 @@ func TestCrashAfterTheHistoryStandsOut(t *testing.T) {
 func summarise(t *testing.T, run *trace.Run) (*overview.Summary, string) {
 	t.Helper()
 	var text strings.Builder
-	s, err := overview.Summarise(run)
+	s, err := overview.Summarise(model.Of(run))
 	if err == nil {
 		err = s.WriteText(&text)
 	}

@@ -31,13 +31,12 @@ type add struct {
 func (a *add) open(at time.Duration) bool { return a.at <= at && at <= a.until }
 
 // addsOf returns the adds of clients. If withNodes is set, it includes those that nodes received from nodes.
-func addsOf(r *trace.Run, withNodes bool) (all []*add, err error) {
+func addsOf(r *model.Run, withNodes bool) (all []*add, err error) {
 	inFlight := make(map[int64]*add) // adds from other nodes, keyed by network ID
 	open := make(map[*model.Request]*add)
-	run := model.Of(r, nil, nil, "")
 
-	err = r.EachMessage(func(m *trace.Message) error {
-		request := run.RequestOf(m.ID)
+	err = r.Files().EachMessage(func(m *trace.Message) error {
+		request := r.RequestOf(m.ID)
 		if m.Kind == trace.MessageReceived && inFlight[m.ID] != nil {
 			a := inFlight[m.ID]
 			a.at = m.At
@@ -92,22 +91,10 @@ func (a *Access) change() (from, by *big.Int, ok bool) {
 	return from, new(big.Int).Sub(after, from), true
 }
 
-// Dropped returns a clause that names the first add that a node acknowledged
-// but never wrote to its store, because the store rejected its cas. It returns
-// "" if there is no such add, or if the nodes' writes do not correspond to
-// individual adds.
-func Dropped(r *trace.Run) (string, error) {
-	claims, err := dropped(r)
-	if len(claims) == 0 {
-		return "", err
-	}
-	return claims[0].Text, err
-}
-
 // dropped returns a claim for each add that a node acknowledged although the store had rejected its cas.
-func dropped(r *trace.Run) ([]claim.Claim, error) {
+func dropped(r *model.Run) ([]claim.Claim, error) {
 	adds, err := addsOf(r, false)
-	if err != nil || len(adds) == 0 || r.Sampled > 0 {
+	if err != nil || len(adds) == 0 || r.Files().Sampled > 0 {
 		return nil, err
 	}
 
@@ -266,11 +253,11 @@ type peerMessage struct {
 type peerMessages []*peerMessage
 
 // peerMessagesOf returns the messages between nodes, keyed by sender.
-func peerMessagesOf(r *trace.Run) (map[string]peerMessages, error) {
+func peerMessagesOf(r *model.Run) (map[string]peerMessages, error) {
 	all := make(map[string]peerMessages)
 	inFlight := make(map[int64]*peerMessage)
 
-	err := r.EachMessage(func(m *trace.Message) error {
+	err := r.Files().EachMessage(func(m *trace.Message) error {
 		switch p := inFlight[m.ID]; {
 		case m.Kind == trace.MessageSent && m.Src != m.Dest && wire.IsNode(m.Src) && wire.IsNode(m.Dest):
 			p = &peerMessage{sent: m.At}

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/internal/claim"
-	"eddy/trace"
 	"eddy/workload/report"
 )
 
@@ -61,9 +61,9 @@ func (b *balance) record(at time.Duration, format string, args ...any) {
 // Unbalanced proposes that the nodes changed a store by other totals than the adds that they acknowledged, and shows
 // where the totals of one node diverged permanently. It requires that all adds were acknowledged, and that keys are
 // changed only by cas, whose amount is certain. It is intended for package explain, which checks the claims.
-func Unbalanced(r *trace.Run) ([]claim.Claim, error) {
+func Unbalanced(r *model.Run) ([]claim.Claim, error) {
 	adds, err := addsOf(r, false)
-	if err != nil || r.Sampled > 0 || slices.ContainsFunc(adds, func(a *add) bool { return !a.acknowledged }) {
+	if err != nil || r.Files().Sampled > 0 || slices.ContainsFunc(adds, func(a *add) bool { return !a.acknowledged }) {
 		return nil, err
 	}
 

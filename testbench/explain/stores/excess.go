@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/payload"
-	"eddy/trace"
 	"eddy/workload/report"
 )
 
@@ -25,10 +25,10 @@ type course struct {
 // the first write that lowered it. sum is the wrong result that the reader returned at the given time, and must be the
 // amount that it had last read from that key. ExcessWrite proposes nothing if an add is negative. It is intended for
 // package explain, which checks the claims.
-func ExcessWrite(r *trace.Run, reader string, sum *big.Int, at time.Duration) ([]claim.Claim, error) {
+func ExcessWrite(r *model.Run, reader string, sum *big.Int, at time.Duration) ([]claim.Claim, error) {
 	adds, err := addsOf(r, false)
 	isNegative := func(a *add) bool { return a.delta.Sign() < 0 }
-	if err != nil || len(adds) == 0 || r.Sampled > 0 || slices.ContainsFunc(adds, isNegative) {
+	if err != nil || len(adds) == 0 || r.Files().Sampled > 0 || slices.ContainsFunc(adds, isNegative) {
 		return nil, err
 	}
 

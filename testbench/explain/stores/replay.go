@@ -2,7 +2,8 @@
 // problem: a reply from a stale state, a write that overwrote a value its node had not read, and an add that was
 // acknowledged although its cas had been rejected.
 //
-// It reads only the run's network journal. It imports packages trace and workload, and no part of the test bench.
+// It reads only the run's network journal. The model knows only the requests of clients, so this package pairs
+// those of the nodes with their replies.
 package stores
 
 import (
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
@@ -52,8 +54,8 @@ type knowledge struct {
 	key
 }
 
-// request is an access that awaits its reply, together with its key in replay.open.
-type request struct {
+// pending is an access that awaits its reply, together with its key in replay.open.
+type pending struct {
 	id     string
 	access *Access
 }
@@ -63,7 +65,7 @@ type replay struct {
 	held  map[key][]*Version // recent versions of each key, oldest first
 	knows map[knowledge]*Version
 	open  map[string]*Access   // unanswered requests, keyed by node and msg_id
-	sent  map[int64]request    // requests in flight, keyed by network ID
+	sent  map[int64]pending    // requests in flight, keyed by network ID
 	reads map[int64]*knowledge // read replies in flight, keyed by network ID
 	saw   map[int64]*Version
 	past  pastStates
@@ -77,18 +79,18 @@ const versionsMax = 32
 // store's replies, which is also the order in which the store executed them.
 // The replay stops at the point from which only a sample of the messages was
 // recorded.
-func Replay(r *trace.Run, each func(a *Access)) error {
+func Replay(r *model.Run, each func(a *Access)) error {
 	return ReplayUntil(r, claim.Forever, each)
 }
 
 // ReplayUntil is like [Replay], but includes only the replies up to and
 // including the given time.
-func ReplayUntil(r *trace.Run, until time.Duration, each func(a *Access)) error {
+func ReplayUntil(r *model.Run, until time.Duration, each func(a *Access)) error {
 	p := replay{
 		held:  make(map[key][]*Version),
 		knows: make(map[knowledge]*Version),
 		open:  make(map[string]*Access),
-		sent:  make(map[int64]request),
+		sent:  make(map[int64]pending),
 		reads: make(map[int64]*knowledge),
 		saw:   make(map[int64]*Version),
 		past:  pastStates{doubts: make(map[key]*doubt), current: make(map[string]time.Duration)},
@@ -142,7 +144,7 @@ func (p *replay) request(m *trace.Message) {
 
 	id := m.Src + "/" + string(jsontext.NonNull(m.Body, "msg_id"))
 	p.open[id] = a
-	p.sent[m.ID] = request{id, a}
+	p.sent[m.ID] = pending{id, a}
 }
 
 // reply returns the access that a store's message replies to, or nil.

@@ -5,9 +5,9 @@ import (
 	"math/big"
 	"slices"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/payload"
-	"eddy/trace"
 	"eddy/workload/report"
 )
 
@@ -20,7 +20,7 @@ const stepsMin = 5
 // A write can be compared with an add only if the node had no other reason to write. WrongSteps therefore proposes
 // nothing unless all changes of the key happen while their node has an open add, most of them do not match that add,
 // and the key is one of those from which the reader computed its sum.
-func WrongSteps(r *trace.Run, reader string, sum *big.Int) ([]claim.Claim, error) {
+func WrongSteps(r *model.Run, reader string, sum *big.Int) ([]claim.Claim, error) {
 	adds, err := addsOf(r, false)
 	if err != nil || len(adds) == 0 {
 		return nil, err

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/stores"
 	"eddy/trace"
@@ -77,7 +78,7 @@ func TestAWriteOverWhatItsNodeHadNotReadLosesAnUpdate(t *testing.T) {
 		"never read":          {[]string{"n1 write=2 write_ok", "n0 write=3 write_ok"}, ""},
 		"written from memory": {[]string{"n0 write=1", "n0 write=2", "n0 write=3", "n0 - write_ok 1", "n0 - write_ok 2", "n0 - write_ok 3"}, ""},
 	} {
-		lost, err := stores.LostUpdates(requested(t, c.lines...), time.Hour)
+		lost, err := stores.LostUpdates(model.Of(requested(t, c.lines...)), time.Hour)
 		switch {
 		case err != nil:
 			t.Error(err)
@@ -92,17 +93,28 @@ func TestAWriteOverWhatItsNodeHadNotReadLosesAnUpdate(t *testing.T) {
 	}
 }
 
+// firstRejection returns the text of the first claim that a store has rejected an acknowledged add, or "".
+func firstRejection(run *trace.Run) (string, error) {
+	claims, err := stores.SumClaims(model.Of(run))
+	for _, c := range claims {
+		if c.Mechanism == claim.RejectedCAS {
+			return c.Text, err
+		}
+	}
+	return "", err
+}
+
 func TestAnAddThatTheStoreRefusedAndNobodyRepeatedIsNamed(t *testing.T) {
 	rejected := []string{"n0 add=2", "n1 add=3", "n0 added", "n1 added", "n1 cas=0>3 cas_ok", "n0 cas=0>2 error"}
-	text, err := stores.Dropped(requested(t, rejected...))
+	text, err := firstRejection(requested(t, rejected...))
 	if want := `n0 acknowledged the add of 2 that a client sent at 0.000 s, but lin-kv rejected its cas of key "x" from 0 to 2 at 0.007 s. In the whole run, n0 acknowledged 1 add of 2, and itself made no write of that amount`; err != nil || text != want {
 		t.Errorf("got %q, %v, want %q", text, err, want)
 	}
-	if text, err := stores.Dropped(requested(t, append(rejected, "n0 cas=3>5 cas_ok")...)); err != nil || text != "" {
+	if text, err := firstRejection(requested(t, append(rejected, "n0 cas=3>5 cas_ok")...)); err != nil || text != "" {
 		t.Errorf("repeated: %s, %v", text, err)
 	}
 	retries := append(rejected, "n0 add=2", "n0 added", "n0 cas=0>2 error", "n0 cas=3>5 cas_ok")
-	if text, err := stores.Dropped(requested(t, retries...)); err != nil || text != "" {
+	if text, err := firstRejection(requested(t, retries...)); err != nil || text != "" {
 		t.Errorf("retries in the background, of which one succeeds: %s, %v", text, err)
 	}
 }
@@ -113,7 +125,7 @@ func TestAWriteIsBasedOnAnOldValueOnlyIfItsNodeHasReadNoNewerOne(t *testing.T) {
 		1: {"n0 write=9 write_ok"},
 		0: {"n0 read read_ok=7", "n0 write=9 write_ok"}, // This may add 2 for a peer.
 	} {
-		if claims, err := stores.SumClaims(requested(t, append(start, rest...)...)); err != nil || len(claims) != lost {
+		if claims, err := stores.SumClaims(model.Of(requested(t, append(start, rest...)...))); err != nil || len(claims) != lost {
 			t.Errorf("after %q: %+v, %v", rest, claims, err)
 		}
 	}
@@ -128,13 +140,13 @@ func TestRejectedAddIsNotBlamedIfAnotherNodeMayHaveWrittenIt(t *testing.T) {
 		{"lost", `4 lost 3 n0 n1 loss`, `100 lost 5 n0 n1 loss`, true, true},
 		{"lost and retransmitted", `4 lost 3 n0 n1 loss`, `100 recv 5 n0 n1`, true, false},
 	} {
-		claims, err := stores.SumClaims(tracetest.Untraced(t,
+		claims, err := stores.SumClaims(model.Of(tracetest.Untraced(t,
 			`0 send 0 c1 n0 {"type":"add","delta":2,"msg_id":1}`,
 			`1 send 1 n0 lin-kv {"type":"cas","key":"x","from":0,"to":2,"msg_id":1}`,
 			`2 send 2 lin-kv n0 {"type":"error","code":22,"in_reply_to":1}`,
 			`3 send 3 n0 n1 {"type":"add","delta":2}`, c.delivery,
 			`5 send 4 n0 c1 {"type":"add_ok","in_reply_to":1}`,
-			`99 send 5 n0 n1 {"type":"add","delta":2}`, c.later))
+			`99 send 5 n0 n1 {"type":"add","delta":2}`, c.later)))
 		if err != nil || (len(claims) > 0) != c.blamed {
 			t.Fatalf("%s: got %+v, %v; want a claim: %v", c.name, claims, err, c.blamed)
 		}
@@ -147,9 +159,9 @@ func TestRejectedAddIsNotBlamedIfAnotherNodeMayHaveWrittenIt(t *testing.T) {
 
 func TestAWriteThatSeqKVAppliedToAPastStateOverwritesNothing(t *testing.T) {
 	for cas, overwrote := range map[string]bool{"n0 cas=0>3 cas_ok": true, "n0 cas=3>6 cas_ok": false} {
-		claims, err := stores.SumClaims(askedOf(t, "seq-kv", "n1 read error", "n0 write=0 write_ok",
+		claims, err := stores.SumClaims(model.Of(askedOf(t, "seq-kv", "n1 read error", "n0 write=0 write_ok",
 			"n0 add=2", "n0 cas=0>2 cas_ok", "n0 added", "n0 add=1", "n0 cas=2>3 cas_ok", "n0 added",
-			"n1 write=0 write_ok", "n0 add=3", cas, "n0 added"))
+			"n1 write=0 write_ok", "n0 add=3", cas, "n0 added")))
 		if err != nil || (len(claims) > 0) != overwrote {
 			t.Errorf("after %s: %v, %v", cas, claims, err)
 		}
@@ -159,8 +171,8 @@ func TestAWriteThatSeqKVAppliedToAPastStateOverwritesNothing(t *testing.T) {
 func TestReadAfterAWriteToAPastStateIsNotCalledStale(t *testing.T) {
 	// n1 may still see the state in which the key held 0, unless it has changed the store since.
 	for changer, stale := range map[string]int{"n0": 0, "n1": 1} {
-		reads, err := stores.StaleReplies(askedOf(t, "seq-kv", "n0 write=0 write_ok", changer+" cas=0>2 cas_ok",
-			"n1 write=0 write_ok", "n2 read read_ok=2"))
+		reads, err := stores.StaleReplies(model.Of(askedOf(t, "seq-kv", "n0 write=0 write_ok", changer+" cas=0>2 cas_ok",
+			"n1 write=0 write_ok", "n2 read read_ok=2")))
 		if err != nil || len(reads) != stale {
 			t.Errorf("after a cas by %s: %v, %v", changer, reads, err)
 		}
@@ -168,8 +180,8 @@ func TestReadAfterAWriteToAPastStateIsNotCalledStale(t *testing.T) {
 }
 
 func TestTheLargerOfTwoCausesComesFirst(t *testing.T) {
-	claims, err := stores.SumClaims(requested(t, "n1 read error", "n0 add=2", "n0 cas=0>2 cas_ok", "n0 added",
-		"n0 add=1", "n0 cas=2>3 cas_ok", "n0 added", "n1 write=0 write_ok", "n0 add=9", "n0 cas=3>12 error", "n0 added"))
+	claims, err := stores.SumClaims(model.Of(requested(t, "n1 read error", "n0 add=2", "n0 cas=0>2 cas_ok", "n0 added",
+		"n0 add=1", "n0 cas=2>3 cas_ok", "n0 added", "n1 write=0 write_ok", "n0 add=9", "n0 cas=3>12 error", "n0 added")))
 	if err != nil || len(claims) != 2 || claims[0].Mechanism != claim.RejectedCAS {
 		t.Errorf("got %v, %v, want 2 claims, with the rejected compare-and-set first", claims, err)
 	}
@@ -177,8 +189,8 @@ func TestTheLargerOfTwoCausesComesFirst(t *testing.T) {
 
 func TestAReadShowsThatAWriteOfAnOldValueTookEffect(t *testing.T) {
 	for read, want := range map[string]int{"n0 read read_ok=2": 1, "n2 read read_ok=2": 0} { // n2 may still see the first 2.
-		claims, err := stores.SumClaims(askedOf(t, "seq-kv", "n0 add=2", "n0 cas=0>2 cas_ok", "n0 added",
-			"n0 add=1", "n0 cas=2>3 cas_ok", "n0 added", "n1 write=2 write_ok", "n3 write=2 write_ok", read))
+		claims, err := stores.SumClaims(model.Of(askedOf(t, "seq-kv", "n0 add=2", "n0 cas=0>2 cas_ok", "n0 added",
+			"n0 add=1", "n0 cas=2>3 cas_ok", "n0 added", "n1 write=2 write_ok", "n3 write=2 write_ok", read)))
 		if err != nil || len(claims) != want || want > 0 && !strings.Contains(claims[0].Text, "or a later one of the same value overwrote n0's 3") {
 			t.Errorf("after %s: %v, %v", read, claims, err)
 		}
@@ -198,7 +210,7 @@ func TestRequestsWithoutAnIDAreMatchedWithTheirReplies(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got []string
-	if err := stores.Replay(run, func(a *stores.Access) { got = append(got, fmt.Sprint(a.Type, " ", a.Wrote)) }); err != nil {
+	if err := stores.Replay(model.Of(run), func(a *stores.Access) { got = append(got, fmt.Sprint(a.Type, " ", a.Wrote)) }); err != nil {
 		t.Fatal(err)
 	}
 	if want := []string{"write true", "cas false"}; !slices.Equal(got, want) {
@@ -220,7 +232,7 @@ func TestRetryIsNotAttributedToAnAddThatCameAfterIt(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if text, err := stores.Dropped(run); text != "" || err != nil {
+	if text, err := firstRejection(run); text != "" || err != nil {
 		t.Errorf("got %q, %v, want no dropped add", text, err)
 	}
 }

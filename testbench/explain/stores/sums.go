@@ -7,16 +7,16 @@ import (
 	"math/big"
 	"slices"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/payload"
-	"eddy/trace"
 	"eddy/workload/report"
 )
 
 // SumClaims proposes the store accesses that may have made a sum wrong. It is
 // intended for package explain, which checks the claims. If there are both lost
 // updates and rejected adds, the kind with the larger total comes first.
-func SumClaims(r *trace.Run) ([]claim.Claim, error) {
+func SumClaims(r *model.Run) ([]claim.Claim, error) {
 	lost, err1 := lostAdds(r)
 	rejected, err2 := dropped(r)
 	if totalOf(rejected).CmpAbs(totalOf(lost)) > 0 {
@@ -94,7 +94,7 @@ type lineage struct {
 //
 // A claim states only the messages that it rests on. The ancestry is a reconstruction, so the claim has a size only as
 // part of the total, which the check compares with the error of the sum.
-func lostAdds(r *trace.Run) ([]claim.Claim, error) {
+func lostAdds(r *model.Run) ([]claim.Claim, error) {
 	adds, err := addsOf(r, true)
 	if err != nil || len(adds) == 0 {
 		return nil, err

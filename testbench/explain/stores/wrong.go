@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
-	"eddy/trace"
 	"eddy/workload/report"
 )
 
@@ -68,7 +68,7 @@ func (a *Access) StaleText() string {
 }
 
 // StaleReplies returns the reads that were answered from an old state.
-func StaleReplies(r *trace.Run) (all []*Access, err error) {
+func StaleReplies(r *model.Run) (all []*Access, err error) {
 	err = Replay(r, func(a *Access) {
 		if a.Stale() {
 			all = append(all, a)
@@ -135,7 +135,7 @@ func (a *Access) DropsText() string {
 }
 
 // LostUpdates returns the writes up to the given time that lost an update.
-func LostUpdates(r *trace.Run, until time.Duration) (all []*Access, err error) {
+func LostUpdates(r *model.Run, until time.Duration) (all []*Access, err error) {
 	err = Replay(r, func(a *Access) {
 		if a.At <= until && a.LosesUpdate() {
 			all = append(all, a)

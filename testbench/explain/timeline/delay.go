@@ -100,7 +100,7 @@ func (s *Timeline) addDelay(v *ValueTrace) error {
 	}
 
 	path := spread.Path(all)
-	defer s.addRepeated(all, v.model.Faults)
+	defer s.addRepeated(all, v.model.Faults())
 	if len(path) < 2 {
 		return nil
 	}

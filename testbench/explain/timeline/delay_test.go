@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace/tracetest"
 )
@@ -39,7 +40,7 @@ func TestHolderIsFoundAlongTheCausesOfTheMessageThatEndedTheHold(t *testing.T) {
 	} {
 		for _, written := range []string{"400001000", "380001000"} { // The network may read the message late.
 			records := map[string]string{"n1": strings.ReplaceAll(request+c.records+"\n"+send, "400001000", written), "n2": arrival}
-			s, err := timeline.Follow(tracetest.Told(t, records, journal), "7")
+			s, err := timeline.Follow(model.Of(tracetest.Told(t, records, journal)), "7")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -62,7 +63,7 @@ func TestHoldEndsWhenTheNodeWritesTheMessage(t *testing.T) {
 "time":20001000,"event":"send","actor":"stdout","type":"gossip","id":"n1/3","cause":"c1/5","from":"link","dest":"n2"`,
 		"n2": `"time":521001000,"event":"receive","actor":"stdin","type":"gossip","id":"n1/3","src":"n1"`,
 	}
-	s, err := timeline.Follow(tracetest.Told(t, records, journal), "7")
+	s, err := timeline.Follow(model.Of(tracetest.Told(t, records, journal)), "7")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -84,7 +84,7 @@ func (s *Timeline) followEntry(m *model.Run, send *model.Exchange) error {
 
 	name := keyName(key)
 	polls, err := firstPolls(m, send, name, msg)
-	v, traceErr := traceWrite(m, string(key), string(msg))
+	v, traceErr := TraceWrite(m, string(key), string(msg))
 	if err := errors.Join(err, traceErr); err != nil {
 		return err
 	}
@@ -131,7 +131,7 @@ func (s *Timeline) addEntryRecords(v *ValueTrace, send *model.Exchange, fact str
 		began = min(began, step.At) // The nodes' clock may be behind the network's clock.
 	}
 
-	return v.model.Files.Merged(func(e *trace.Record) error {
+	return v.model.Files().Merged(func(e *trace.Record) error {
 		stored := e.About == entryFact && jsontext.Unescape(e.Value) == fact
 		if stored && e.At >= began { // An earlier record belongs to another send with the same offset.
 			v.Learned = append(v.Learned, Arrival{e.Node, e.At, string(e.Cause), e.Clock})

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace/tracetest"
 )
@@ -28,7 +29,7 @@ func TestEntryIsHeldOnlyIfNoCoincidenceExplainsTheMessages(t *testing.T) {
 		send(2, "n1", "c1", `"type":"send_ok","offset":4,"in_reply_to":1`)
 		send(3, "n1", "n2", `"type":"first",`+bodies[0])
 		send(401, "n1", "n2", `"type":"second",`+bodies[1])
-		story, err := timeline.Follow(tracetest.Told(t, nil, journal.String()), "c1/1")
+		story, err := timeline.Follow(model.Of(tracetest.Told(t, nil, journal.String())), "c1/1")
 		if err != nil {
 			t.Fatal(err)
 		}

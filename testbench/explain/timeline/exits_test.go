@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/trace/tracetest"
@@ -31,7 +32,7 @@ func withProblem(t *testing.T, fields string, messages ...string) *trace.Run {
 
 func followText(t *testing.T, r *trace.Run, subject string) string {
 	t.Helper()
-	s, err := timeline.Follow(r, subject)
+	s, err := timeline.Follow(model.Of(r), subject)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -90,7 +91,7 @@ func TestListingMarksAllDeliveriesAfterAnExit(t *testing.T) {
 		`60 send 2 c1 n2 {"type":"read","msg_id":1}`, `60 recv 2 c1 n2`)
 
 	var text strings.Builder
-	if err := timeline.List(&text, r, trace.Filter{Node: "n2"}, 0, false); err != nil {
+	if err := timeline.List(&text, model.Of(r), trace.Filter{Node: "n2"}, 0, false); err != nil {
 		t.Fatal(err)
 	}
 	const mark = "  RECEIVER EXITED"
@@ -107,7 +108,7 @@ func TestListingCountsMostDeliveriesAfterAnExit(t *testing.T) {
 
 	for limit, want := range map[int]int{200: 5, 0: 30} {
 		var text strings.Builder
-		if err := timeline.List(&text, r, trace.Filter{Node: "n2"}, limit, false); err != nil {
+		if err := timeline.List(&text, model.Of(r), trace.Filter{Node: "n2"}, limit, false); err != nil {
 			t.Fatal(err)
 		}
 		if got := strings.Count(text.String(), "RECEIVER EXITED"); got != want {

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/trace/tracetest"
@@ -12,7 +13,7 @@ import (
 // storyText returns the text that follows the value 77 in full.
 func storyText(t *testing.T, run *trace.Run) string {
 	t.Helper()
-	story, err := timeline.Follow(run, "77")
+	story, err := timeline.Follow(model.Of(run), "77")
 	if err != nil {
 		t.Fatal(err)
 	}

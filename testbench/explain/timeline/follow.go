@@ -136,7 +136,7 @@ type Timeline struct {
 	inferred bool // the nodes did not trace their output, so its causes come from the times of messages
 	unlinked bool // some steps are included only because they happened while the request was open
 
-	howToTrace string // see [model.HowToTrace]
+	howToTrace string // see [model.Run.HowToTrace]
 }
 
 // stepsMax is the maximum number of steps in a timeline.
@@ -151,19 +151,18 @@ func (s Step) MarshalJSON() ([]byte, error) {
 
 // Follow returns the timeline of a message ID, a key that clients have used, a value, or else any word. The prefix
 // "value=" skips the first two, and "key=" all but the second.
-func Follow(r *trace.Run, of string) (*Timeline, error) {
-	m := model.Open(r)
+func Follow(m *model.Run, of string) (*Timeline, error) {
 	s, err := follow(m, of)
 	if s == nil {
 		return nil, err
 	}
 
-	s.howToTrace = model.HowToTrace(r)
-	s.inferred = r.Inferred()
+	s.howToTrace = m.HowToTrace()
+	s.inferred = m.Files().Inferred()
 	if len(s.Steps) > 0 {
-		s.Faults = m.Faults.During(s.Steps[0].At, s.Steps[len(s.Steps)-1].At)
+		s.Faults = m.Faults().During(s.Steps[0].At, s.Steps[len(s.Steps)-1].At)
 	}
-	return s, errors.Join(err, s.addRepeat(r))
+	return s, errors.Join(err, s.addRepeat(m.Files()))
 }
 
 // These prefixes make [Follow] look only for a value, or only for a key.
@@ -193,7 +192,7 @@ func follow(m *model.Run, of string) (*Timeline, error) {
 		}
 	}
 
-	if isSet := len(m.Files.Values) > 0; !isSet { // The workloads with sets have neither keys nor sends.
+	if isSet := len(m.Files().Values) > 0; !isSet { // The workloads with sets have neither keys nor sends.
 		s, err := followRequests(m, of, onlyValue)
 		if err != nil || s != nil {
 			return s, err
@@ -234,11 +233,11 @@ func followRequests(m *model.Run, of string, onlyValue bool) (s *Timeline, err e
 
 // findValue traces a value. It also tries the value as a string, since quotes are hard to type in a shell.
 func findValue(m *model.Run, value string) (*ValueTrace, error) {
-	d, err := traceWrite(m, "", value)
+	d, err := TraceWrite(m, "", value)
 	if err != nil || !d.isEmpty() || strings.HasPrefix(value, `"`) {
 		return d, err
 	}
-	return traceWrite(m, "", quote(value))
+	return TraceWrite(m, "", quote(value))
 }
 
 func quote(text string) string { return `"` + strings.ReplaceAll(text, `"`, `\"`) + `"` }
@@ -284,7 +283,7 @@ func (d *ValueTrace) timeline() (*Timeline, error) {
 func (d *ValueTrace) summarise(s *Timeline) (err error) {
 	s.Requests = len(d.Requests)
 	s.Held, err = d.holds()
-	if err != nil || d.model.Manifest.Prefix { // A prefix does not show which nodes have the value in the end.
+	if err != nil || d.model.Manifest().Prefix { // A prefix does not show which nodes have the value in the end.
 		return err
 	}
 
@@ -356,7 +355,7 @@ var errEnough = errors.New("enough records have been read")
 
 // addSteps adds the records and the log lines about the value.
 func (d *ValueTrace) addSteps(s *Timeline, actors *valueFlow) error {
-	r := d.model.Files
+	r := d.model.Files()
 	ids := d.messageIDs()
 	until := d.lastRecord
 	for _, a := range d.Learned {
@@ -501,7 +500,7 @@ func followWord(m *model.Run, of string) (*Timeline, error) {
 	s := &Timeline{Of: of}
 	var last time.Duration
 	var recorded []Arrival
-	err := m.Files.Merged(func(e *trace.Record) error {
+	err := m.Files().Merged(func(e *trace.Record) error {
 		if e.Kind == trace.State && strings.HasPrefix(e.About, "+") && jsontext.Unescape(e.Value) == of {
 			recorded = append(recorded, Arrival{Node: e.Node, At: e.At})
 		}
@@ -530,7 +529,7 @@ func followWord(m *model.Run, of string) (*Timeline, error) {
 // followMessage collects the causes and effects of a message. It stops at
 // ticks, because each tick causes all later ones.
 func followMessage(m *model.Run, id string) (*Timeline, error) {
-	r := m.Files
+	r := m.Files()
 	family, err := familyOf(m, id)
 	if err != nil {
 		return nil, err
@@ -566,7 +565,7 @@ func followMessage(m *model.Run, id string) (*Timeline, error) {
 		err,
 		s.addLosses(m),
 		s.takePausesFromFlights(m),
-		s.addStale(r),
+		s.addStale(m),
 		s.addInterleaving(m, family),
 		s.concludeMessage(m),
 	)
@@ -658,7 +657,7 @@ func familyOf(m *model.Run, id string) (*family, error) {
 		calls[f.hash([]byte(call))] = strings.Contains(id, "/")
 	}
 
-	all, err := m.Files.Relations(f.hash)
+	all, err := m.Files().Relations(f.hash)
 	f.members = relatives(all, f.hash([]byte(id)), calls)
 	slices.SortFunc(all, func(a, b trace.Relation) int { return cmp.Compare(a.ID, b.ID) })
 	f.relations = all
@@ -766,7 +765,7 @@ func (l losses) mark(s *Step) {
 }
 
 // addStale annotates the steps in which a store replied from an old state.
-func (s *Timeline) addStale(r *trace.Run) error {
+func (s *Timeline) addStale(m *model.Run) error {
 	replies := make(map[string]*Step)
 	for i := range s.Steps {
 		if step := &s.Steps[i]; step.Actor == trace.Stdin && wire.IsService(step.Peer) {
@@ -777,7 +776,7 @@ func (s *Timeline) addStale(r *trace.Run) error {
 	if len(replies) == 0 {
 		return nil
 	}
-	return stores.Replay(r, func(a *stores.Access) {
+	return stores.Replay(m, func(a *stores.Access) {
 		if step := replies[a.Reply]; step != nil && a.Stale() {
 			step.Text = fmt.Sprintf("%s, stale: held %s since %s", step.Text, report.Clip(a.Held.Value),
 				report.Seconds(a.Held.Since))

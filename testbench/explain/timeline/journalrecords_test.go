@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/trace/tracetest"
@@ -26,7 +27,7 @@ func TestMessagesOfAnUntracedRunHaveCauses(t *testing.T) {
 			t.Errorf("%s was caused by %q, want %q", id, got, cause)
 		}
 	}
-	story, err := timeline.Follow(r, "c4/9")
+	story, err := timeline.Follow(model.Of(r), "c4/9")
 	if err != nil || len(story.Steps) != 9 {
 		t.Errorf("%d steps, %v", len(story.Steps), err)
 	}
@@ -34,7 +35,7 @@ func TestMessagesOfAnUntracedRunHaveCauses(t *testing.T) {
 
 func TestFilterAndRawRecordsOfAnUntracedRun(t *testing.T) {
 	var text strings.Builder
-	if err := timeline.List(&text, tracetest.Gossiped(t), trace.Filter{Node: "n2", Event: trace.Receive}, 0, true); err != nil {
+	if err := timeline.List(&text, model.Of(tracetest.Gossiped(t)), trace.Filter{Node: "n2", Event: trace.Receive}, 0, true); err != nil {
 		t.Fatal(err)
 	}
 	lines := strings.Split(strings.TrimSpace(text.String()), "\n")
@@ -63,11 +64,11 @@ func TestValueThatChangedItsTypeIsToldAsThat(t *testing.T) {
 		`2 send 1 n1 n2 {"type":"gossip","all":["7"]}`, `3 recv 1 n1 n2`,
 		`4 send 2 c2 n2 {"type":"read","msg_id":1}`, `4 recv 2 c2 n2`, `5 send 3 n2 c2 {"type":"read_ok","messages":["7"],"in_reply_to":1}`,
 	)
-	d, err := timeline.TraceValue(r, "7")
+	d, err := timeline.TraceValue(model.Of(r), "7")
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := timeline.Explain(r, d, "n2")
+	c, err := timeline.Explain(d, "n2")
 	if err != nil || c.Kind != timeline.Altered || c.Text != `n2 received it from n1 at 0.003 s (message n1:1) as "7", which is a string, although the client had sent a number` {
 		t.Errorf("got %+v, %v, want a value that was altered from a number to a string on its way from n1 to n2",
 			c, err)
@@ -82,7 +83,7 @@ func TestNoMatchHasAReason(t *testing.T) {
 		{Type: "gossip"}:                   "No record matches. The run has no message type gossip; it has ack, init, sync, init_ok, broadcast, heartbeat, broadcast_ok.\n",
 	} {
 		var text strings.Builder
-		if err := timeline.List(&text, tracetest.Gossiped(t), filter, 0, false); err != nil || text.String() != want {
+		if err := timeline.List(&text, model.Of(tracetest.Gossiped(t)), filter, 0, false); err != nil || text.String() != want {
 			t.Errorf("%+v: got %q, %v, want %q", filter, text.String(), err, want)
 		}
 	}
@@ -90,7 +91,7 @@ func TestNoMatchHasAReason(t *testing.T) {
 
 func TestOnlyTheCausesOfAnUntracedRunAreMarkedAsInferred(t *testing.T) {
 	for of, r := range map[string]*trace.Run{"c4/9": tracetest.Gossiped(t), "n1:1": tracetest.Story(t, tracetest.StoryJournal)} {
-		story, err := timeline.Follow(r, of)
+		story, err := timeline.Follow(model.Of(r), of)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -107,7 +108,7 @@ func TestRequestIsFollowedToTheReplyOfAnotherNode(t *testing.T) {
 		`1 send 1 n1 n2 {"type":"forward"}`, `2 recv 1 n1 n2`,
 		`90 send 2 n2 c1 {"type":"read_ok","in_reply_to":1}`, `90 recv 2 n2 c1`,
 	)
-	story, err := timeline.Follow(r, "c1/1")
+	story, err := timeline.Follow(model.Of(r), "c1/1")
 	if err != nil {
 		t.Fatal(err)
 	}

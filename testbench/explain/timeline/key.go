@@ -124,7 +124,7 @@ func followKey(m *model.Run, key string) (*Timeline, error) {
 		switch {
 		case x.Outcome == model.OK:
 			t.last = step
-		case x.Error == model.Unfinished && m.Manifest.Prefix:
+		case x.Error == model.Unfinished && m.Manifest().Prefix:
 			step.Fate = "still open"
 		default:
 			t.failures[fmt.Sprintf("%s (%s)", x.Outcome, report.Clip(x.Error))]++
@@ -148,7 +148,7 @@ func followKey(m *model.Run, key string) (*Timeline, error) {
 		s.concludeTally(kind, kinds[kind])
 	}
 
-	_, err = m.Files.Records(func(e *trace.Record) error {
+	_, err = m.Files().Records(func(e *trace.Record) error {
 		offset, found := strings.CutPrefix(string(e.Value), key+" ")
 		isKafkaFact := e.About == entryFact || e.About == "committed"
 		if found && isNumber(offset) && isKafkaFact {

@@ -32,21 +32,21 @@ import (
 // that match the filter. Otherwise it puts a message before its effects, folds a run of similar records into one line,
 // marks lost messages, and shows the faults between the records whatever their type. If there is a limit, it only
 // counts most of the messages that were delivered to a node after its exit.
-func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error {
+func List(w io.Writer, m *model.Run, f trace.Filter, limit int, raw bool) error {
 	out := bufio.NewWriter(w)
-	l := &listing{w: out, p: NewPrinter(out), model: model.Open(r), filter: f, limit: limit, raw: raw}
+	l := &listing{w: out, p: NewPrinter(out), model: m, filter: f, limit: limit, raw: raw}
 	l.unread = make(map[string]*unread)
-	l.lines = newFolder(r.Inferred(), l.print)
+	l.lines = newFolder(m.Files().Inferred(), l.print)
 	foundFault := l.prepareFaults()
 
-	err := r.MergedWithAllLines(l.add)
+	err := m.Files().MergedWithAllLines(l.add)
 	l.lines.flush(len(l.lines.pending))
 	if err != nil {
 		return cmp.Or(err, out.Flush())
 	}
 
 	if !raw && l.shown == 0 && !foundFault {
-		l.p.Line("%s", noMatch(f, r, l.model.Faults))
+		l.p.Line("%s", noMatch(f, m))
 	}
 	l.faultsUpTo(faults.Forever)
 	l.writeAllUnread()
@@ -84,7 +84,7 @@ func (l *listing) prepareFaults() (found bool) {
 	f := l.filter
 	m := l.model
 	selects := func(e faults.Event) bool { return selectsFault(f, e.Fault.Kind) }
-	pending := eventsFor(m.Faults, f)
+	pending := eventsFor(m.Faults(), f)
 
 	// If the filter asks for faults, it selects them like records. Otherwise they are the context of the records, so
 	// all kinds are shown, and a long run of them is folded.
@@ -99,7 +99,7 @@ func (l *listing) prepareFaults() (found bool) {
 		described, _ := effects.Of(m, requested) // A damaged journal must not hide the nodes' records.
 		l.faults.effects = func(f *faults.Fault) []string {
 			for i := range described {
-				if f == &m.Faults[i] {
+				if f == &m.Faults()[i] {
 					return described[i]
 				}
 			}
@@ -121,7 +121,7 @@ func (l *listing) writeFault(e faults.Event) {
 	}
 
 	if l.raw {
-		l.failed = cmp.Or(l.failed, writeFaultJSON(l.w, e, l.model.Files.Start()))
+		l.failed = cmp.Or(l.failed, writeFaultJSON(l.w, e, l.model.Files().Start()))
 	} else {
 		l.faults.print(l.p, e)
 	}
@@ -315,9 +315,10 @@ func allIn(list string, known []string) bool {
 }
 
 // noMatch explains why a listing is empty.
-func noMatch(f trace.Filter, r *trace.Run, injected faults.List) string {
+func noMatch(f trace.Filter, m *model.Run) string {
+	r := m.Files()
 	extent := "run"
-	if model.IsPrefix(r.Dir) {
+	if m.Manifest().Prefix {
 		extent = "traced part of the run"
 	}
 
@@ -342,7 +343,7 @@ func noMatch(f trace.Filter, r *trace.Run, injected faults.List) string {
 	case allIn(f.Type, decisionTypes):
 		about := strings.TrimSuffix(" about "+strings.ReplaceAll(f.Type, ",", " or "), " about "+describe.DecisionType)
 		if r.Untraced() {
-			scope += ". " + model.WhyUntraced(r) + ". " + model.HowToTrace(r)
+			scope += ". " + m.WhyUntraced() + ". " + m.HowToTrace()
 		}
 		return "No actor logged a decision" + about + " " + scope + "." + unknown(others, r)
 	case f.Event == Logged:
@@ -350,7 +351,7 @@ func noMatch(f trace.Filter, r *trace.Run, injected faults.List) string {
 	case !allIn(f.Type, faultTypes) && f.Event != faultEvent:
 	case r.History == "":
 		return "Faults are read from " + trace.HistoryFile + ", which is missing: specify the directory of a run."
-	case len(injected) == 0:
+	case len(m.Faults()) == 0:
 		return "The " + extent + " has no faults."
 	default:
 		return "No fault matches: --type fault lists all." + unknown(others, r)
@@ -358,8 +359,8 @@ func noMatch(f trace.Filter, r *trace.Run, injected faults.List) string {
 
 	why := unknown(f, r)
 	if why == "" && r.Untraced() && f.Actor+f.Event != "" {
-		why = " " + model.WhyUntraced(r) + ", so there are only messages at stdin and stdout. " +
-			model.HowToTrace(r) + "."
+		why = " " + m.WhyUntraced() + ", so there are only messages at stdin and stdout. " +
+			m.HowToTrace() + "."
 	}
 	return "No record matches." + why
 }

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 )
@@ -46,7 +47,7 @@ func BenchmarkListLogLines(b *testing.B) {
 	for b.Loop() {
 		run, err := trace.Open(dir)
 		if err == nil {
-			err = timeline.List(io.Discard, run, trace.Filter{Event: timeline.Logged}, 0, false)
+			err = timeline.List(io.Discard, model.Of(run), trace.Filter{Event: timeline.Logged}, 0, false)
 		}
 		if err != nil {
 			b.Fatal(err)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/trace/tracetest"
@@ -13,7 +14,7 @@ import (
 func listing(t *testing.T, run *trace.Run, f trace.Filter) string {
 	t.Helper()
 	var text strings.Builder
-	if err := timeline.List(&text, run, f, 0, false); err != nil {
+	if err := timeline.List(&text, model.Of(run), f, 0, false); err != nil {
 		t.Fatal(err)
 	}
 	return text.String()

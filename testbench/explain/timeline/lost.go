@@ -29,7 +29,7 @@ func (s *Timeline) addLostOnTheWay(m *model.Run, recorded []Arrival) error {
 	}
 
 	partial, err := m.Partial()
-	if err != nil || partial != "" || len(since) == 0 || m.Files.Messages == "" {
+	if err != nil || partial != "" || len(since) == 0 || m.Files().Messages == "" {
 		return err // In a partial trace, a missing record proves nothing.
 	}
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace/tracetest"
 )
@@ -42,7 +43,7 @@ func TestMessagesThatWereLostOnTheWayToAMissingItemAreListed(t *testing.T) {
 		send(500, 7, "n2", "n3", batch("n2/1"), lost)
 		send(600, 8, "n3", "n1", batch("n3/1"), lost)
 		send(700, 9, "n1", "n3", batch("n1/5"), arrives)
-		story, err := timeline.Follow(tracetest.Told(t, records, journal.String()), c.follow)
+		story, err := timeline.Follow(model.Of(tracetest.Told(t, records, journal.String())), c.follow)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -71,7 +72,7 @@ func TestTrailOfALostValueGoesForwardInTime(t *testing.T) {
 {"time":20000000,"type":"recv","id":1,"src":"c1","dest":"n0"}
 `)
 	run.Values = []string{"message"}
-	story, err := timeline.Follow(run, "9")
+	story, err := timeline.Follow(model.Of(run), "9")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,6 @@ import (
 	"eddy/internal/storedrun/exits"
 	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/internal/claim"
-	"eddy/trace"
 	"eddy/workload/report"
 )
 
@@ -59,13 +58,7 @@ type Cause struct {
 
 // Explain finds out why a value is missing on a node. If no cause passes the check against the run's files, the result
 // has the kind "unknown".
-func Explain(r *trace.Run, v *ValueTrace, node string) (Cause, error) {
-	m := v.model
-	if m == nil || m.Files != r {
-		m = model.Open(r)
-	}
-	return v.explain(claim.Open(m), node)
-}
+func Explain(v *ValueTrace, node string) (Cause, error) { return v.explain(claim.Open(v.model), node) }
 
 // explain implements [Explain].
 func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
@@ -233,7 +226,7 @@ func (v *ValueTrace) Claims(k *claim.Checker, node string) iter.Seq2[claim.Claim
 
 		links, next := m.brokenLinks()
 		for _, ends := range links {
-			l, err := readLink(k.Run, &m, ends.src, ends.dest)
+			l, err := readLink(k.Run.Files(), &m, ends.src, ends.dest)
 			if err != nil {
 				yield(claim.Claim{}, err)
 				return

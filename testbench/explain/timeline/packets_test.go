@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/trace/tracetest"
@@ -18,11 +19,11 @@ import (
 func TestPacketsDoNotBringTheirSizeAsAValue(t *testing.T) {
 	r := tracetest.Untraced(t, `1 send 0 n0 n1 {"type":"tcp 6222","bytes":98}`, `2 recv 0 n0 n1`,
 		`3 send 1 c1 n0 {"type":"broadcast","message":98,"msg_id":1}`, `3 recv 1 c1 n0`)
-	v, err := timeline.TraceValue(r, "98")
+	v, err := timeline.TraceValue(model.Of(r), "98")
 	if err != nil || len(v.Transfers) != 0 || len(v.Requests) != 1 {
 		t.Fatalf("got %+v, %v, want one request and no transfers", v, err)
 	}
-	cause, err := timeline.Explain(r, v, "n1")
+	cause, err := timeline.Explain(v, "n1")
 	if err != nil || strings.Contains(cause.Text, "brought") || strings.Contains(cause.Text, "never sent") {
 		t.Errorf(`got %+v, %v, want a cause without "brought" or "never sent"`, cause, err)
 	}
@@ -33,7 +34,7 @@ func TestFilterFindsWordsOfAType(t *testing.T) {
 	r := tracetest.Untraced(t, `1 send 0 n0 n1 {"type":"tcp 2380 MsgVote+MsgApp","bytes":98}`, `2 recv 0 n0 n1`, `3 send 1 n0 n1 {"type":"tcp 2380 MsgAppResp","bytes":9}`)
 	for filter, want := range map[string]int{"tcp 2380": 3, "MsgApp": 2, "tcp 2380 MsgVote+MsgApp": 2, "MsgVote,MsgAppResp": 3, "Msg": 0, "tcp": 3} {
 		var out bytes.Buffer
-		if err := timeline.List(&out, r, trace.Filter{Type: filter}, 0, true); err != nil || strings.Count(out.String(), "\n") != want {
+		if err := timeline.List(&out, model.Of(r), trace.Filter{Type: filter}, 0, true); err != nil || strings.Count(out.String(), "\n") != want {
 			t.Errorf("%s: %v, %d records, want %d:\n%s", filter, err, strings.Count(out.String(), "\n"), want, out.String())
 		}
 	}
@@ -41,11 +42,11 @@ func TestFilterFindsWordsOfAType(t *testing.T) {
 
 func explainValue(t *testing.T, r *trace.Run, node string) timeline.Cause {
 	t.Helper()
-	v, err := timeline.TraceValue(r, "77")
+	v, err := timeline.TraceValue(model.Of(r), "77")
 	if err != nil {
 		t.Fatal(err)
 	}
-	cause, err := timeline.Explain(r, v, node)
+	cause, err := timeline.Explain(v, node)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +96,7 @@ func TestNodeThatHasExitedDoesNotLearnAValue(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(r.Dir, trace.ResultsFile), []byte(results), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		s, err := timeline.Follow(r, "7")
+		s, err := timeline.Follow(model.Of(r), "7")
 		if err != nil {
 			t.Fatal(err)
 		}

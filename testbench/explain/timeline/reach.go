@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/english"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
@@ -43,8 +44,8 @@ func (m *absence) reach() []claim.Claim {
 
 	// Every message that left the holders with an equal number, in whatever field, must be one of the lost ones.
 	outgoing := 0
-	err := k.Run.EachMessage(func(msg *trace.Message) error {
-		if msg.Kind != trace.MessageSent || !wire.IsNode(msg.Src) || wire.IsClient(msg.Dest) {
+	err := k.Run.Messages(func(msg *model.Message) error {
+		if !wire.IsNode(msg.Src) || wire.IsClient(msg.Dest) {
 			return nil
 		}
 		if slices.Contains(holders, msg.Dest) || !slices.Contains(holders, msg.Src) {

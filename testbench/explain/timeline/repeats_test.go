@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace/tracetest"
 )
@@ -24,7 +25,7 @@ func conclusionOfRepeatedOffset(t *testing.T, follow, between string) string {
 "time":AT,"event":"state","actor":"log","about":"+entry","value":"k 6","cause":"cN/1"`)
 	}
 	records := send(1, 0) + "\n" + between + send(2, 30)
-	story, err := timeline.Follow(tracetest.Told(t, map[string]string{"n0": records}, journal), follow)
+	story, err := timeline.Follow(model.Of(tracetest.Told(t, map[string]string{"n0": records}, journal)), follow)
 	if err != nil {
 		t.Fatal(err)
 	}

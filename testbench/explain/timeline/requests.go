@@ -73,18 +73,18 @@ func (s *Timeline) concludeRequest(m *model.Run, x *model.Exchange) error {
 	}
 
 	if x.Outcome != model.OK {
-		if err := s.addDecisions(m.Files, x.Node, x.Ended); err != nil {
+		if err := s.addDecisions(m.Files(), x.Node, x.Ended); err != nil {
 			return err
 		}
 	} else if !slices.Contains([]string{"read", "poll", "list_committed_offsets"}, x.Type) {
 		// An acknowledged update is often lost with the memory of its node.
 		later := func(f *faults.Fault) bool { return f.Kind == faults.Kill && f.From > x.Ended && f.Touches(x.Node) }
-		if kills := m.Faults.Where(later); kills != nil {
+		if kills := m.Faults().Where(later); kills != nil {
 			s.conclude("  before %s", kills[:1].Brief())
 		}
 	}
 
-	for _, field := range m.Files.Values {
+	for _, field := range m.Files().Values {
 		if value := jsontext.Field(x.Body, field); value != nil {
 			s.conclude("  To see how its value spread, follow %s.", report.Clip(string(value)))
 		}
@@ -119,7 +119,7 @@ func outcomeWords(m *model.Run, x *model.Exchange) string {
 		return fmt.Sprintf("failed %s with %s%s", after, replyWords(x), text)
 	case x.HasReply():
 		return fmt.Sprintf("has an unknown outcome. It ended %s with %s%s", after, replyWords(x), text)
-	case x.Error == model.Unfinished && m.Manifest.Prefix:
+	case x.Error == model.Unfinished && m.Manifest().Prefix:
 		return "was still open when the trace ended."
 	case x.Error == model.Unfinished:
 		return "got no reply before the run ended, so " + result + "."

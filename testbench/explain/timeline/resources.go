@@ -100,7 +100,7 @@ func (s *Timeline) resourcesOf(m *model.Run, f *family) (all []*resource, own ui
 	requests := make(map[uint64]bool)  // the hashes of the clients' requests
 	waits := make(map[uint64]bool)     // the hashes of the runtime's timers
 	results := make(map[string]string) // what an actor has replied to a request handler, by the ID of the call
-	_, err = m.Files.Records(func(e *trace.Record) error {
+	_, err = m.Files().Records(func(e *trace.Record) error {
 		switch r := actors[[2]string{e.Node, e.Actor}]; {
 		case !around.Holds(e.At):
 		case r != nil && e.Handled():
@@ -117,7 +117,7 @@ func (s *Timeline) resourcesOf(m *model.Run, f *family) (all []*resource, own ui
 
 	if err == nil && usesStore {
 		keys := make(map[string]*resource)
-		err = stores.ReplayUntil(m.Files, around.Until, func(a *stores.Access) {
+		err = stores.ReplayUntil(m, around.Until, func(a *stores.Access) {
 			if !around.Holds(a.At) {
 				return
 			}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/stores"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace/tracetest"
@@ -28,11 +29,11 @@ const staleJournal = `{"time":1000000,"type":"send","id":1,"src":"n0","dest":"se
 
 func TestRepliesOfSeqKVFromAnOldStateAreFound(t *testing.T) {
 	r := tracetest.RunOf(t, nil, staleJournal)
-	stale, err := stores.StaleReplies(r)
+	stale, err := stores.StaleReplies(model.Of(r))
 	if err != nil || len(stale) != 1 || stale[0].Node != "n1" || stale[0].Value != "1" || stale[0].Held.Value != "3" {
 		t.Fatalf("got %+v, %v, want one stale reply to n1, with 1 instead of 3", stale, err)
 	}
-	timeline, err := timeline.Follow(r, "c1/7")
+	timeline, err := timeline.Follow(model.Of(r), "c1/7")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,7 +50,7 @@ func TestLinesThatServicesLogStandAfterTheirMessage(t *testing.T) {
 {"level":"warn","time":1160,"event":"unrelated","node":"n1","actor":"greeter","cause":"n1:9"}
 {"time":1200,"event":"send","node":"n1","actor":"stdout","type":"read_ok","id":"n1:3","cause":"n1:2","dest":"c1","clock":3}
 `
-	timeline, err := timeline.Follow(tracetest.RunOf(t, map[string]string{"n1": log}, ""), "c1/7")
+	timeline, err := timeline.Follow(model.Of(tracetest.RunOf(t, map[string]string{"n1": log}, "")), "c1/7")
 	if err != nil || len(timeline.Steps) != 4 || timeline.Steps[2].Text != `warn: greeted by="c1"` {
 		t.Errorf("got %+v, %v, want 4 steps, the third being the logged warning", timeline, err)
 	}

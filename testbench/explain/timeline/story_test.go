@@ -9,13 +9,14 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/trace/tracetest"
 )
 
 func TestValueIsFollowedAcrossNodesInTheOrderOfClocks(t *testing.T) {
-	s, err := timeline.Follow(tracetest.Story(t, tracetest.StoryJournal), "7")
+	s, err := timeline.Follow(model.Of(tracetest.Story(t, tracetest.StoryJournal)), "7")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,7 +41,7 @@ func TestValueIsFollowedAcrossNodesInTheOrderOfClocks(t *testing.T) {
 
 func TestPrefixAloneCannotBeFollowed(t *testing.T) {
 	for _, of := range []string{"value=", "key="} {
-		if s, err := timeline.Follow(tracetest.Story(t, tracetest.StoryJournal), of); err == nil {
+		if s, err := timeline.Follow(model.Of(tracetest.Story(t, tracetest.StoryJournal)), of); err == nil {
 			t.Errorf("%s: got %+v, want an error", of, s)
 		}
 	}
@@ -52,7 +53,7 @@ func TestTimeInFlightIsByOneClock(t *testing.T) {
 		// Put n2's clock 22 ns behind the journal's.
 		late[node] = strings.ReplaceAll(text, `"time":2100,`, `"time":2078,`)
 	}
-	s, err := timeline.Follow(tracetest.Told(t, late, tracetest.StoryJournal), "7")
+	s, err := timeline.Follow(model.Of(tracetest.Told(t, late, tracetest.StoryJournal)), "7")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,7 +69,7 @@ func TestTimeInFlightIsByOneClock(t *testing.T) {
 }
 
 func TestMessageIsFollowedToItsCausesAndItsEffects(t *testing.T) {
-	s, err := timeline.Follow(tracetest.Story(t, tracetest.StoryJournal), "n1:1")
+	s, err := timeline.Follow(model.Of(tracetest.Story(t, tracetest.StoryJournal)), "n1:1")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +88,7 @@ func TestMessageIsFollowedToItsCausesAndItsEffects(t *testing.T) {
 }
 
 func TestValueIsFollowedWithoutTheNetworksJournal(t *testing.T) {
-	s, err := timeline.Follow(tracetest.Story(t, ""), "7")
+	s, err := timeline.Follow(model.Of(tracetest.Story(t, "")), "7")
 	if err != nil || s.Has != 2 || len(s.Missing) != 1 || s.Missing[0].Node != "n3" {
 		t.Errorf("got %+v, %v, want the value on 2 nodes, and missing on n3", s, err)
 	}
@@ -138,11 +139,11 @@ func TestLinkIsJudgedByWhatItsEndsSay(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			run := onLink(t, c.ofN1, c.ofN2)
-			d, err := timeline.TraceValue(run, "7")
+			d, err := timeline.TraceValue(model.Of(run), "7")
 			if err != nil {
 				t.Fatal(err)
 			}
-			cause, err := timeline.Explain(run, d, "n2")
+			cause, err := timeline.Explain(d, "n2")
 			if err != nil || cause.Kind != c.want || !strings.Contains(cause.Text, c.words) || cause.Src != "n1" || cause.Dest != "n2" {
 				t.Errorf("%q: %s (%v), expected %q", cause.Kind, cause.Text, err, c.want)
 			}
@@ -166,7 +167,7 @@ func TestFiltersCombine(t *testing.T) {
 		{trace.Filter{Node: "n9"}, 0},
 	} {
 		var out bytes.Buffer
-		if err := timeline.List(&out, run, c.filter, 0, true); err != nil {
+		if err := timeline.List(&out, model.Of(run), c.filter, 0, true); err != nil {
 			t.Fatal(err)
 		}
 		if n := strings.Count(out.String(), "\n"); n != c.want {
@@ -223,7 +224,7 @@ func TestTheActorThatHeldAValueIsNamed(t *testing.T) {
 {"time":400000000,"type":"send","id":3,"src":"n1","dest":"n2","body":{"type":"gossip","values":[7],"eddy":"n1/3@3"}}
 {"time":401000000,"type":"recv","id":3,"src":"n1","dest":"n2"}
 `
-	s, err := timeline.Follow(tracetest.Told(t, records, journal), "7")
+	s, err := timeline.Follow(model.Of(tracetest.Told(t, records, journal)), "7")
 	if err != nil || len(s.Held) != 1 {
 		t.Fatalf("got %+v, %v, want one hold", s, err)
 	}
@@ -241,7 +242,7 @@ func TestAHoldEndsWithTheFirstMessageThatIsNotLost(t *testing.T) {
 		"both in flight": sends,
 		"overtaken":      append(sends[:len(sends):len(sends)], `510 recv 4 n0 n1`, `520 recv 3 n0 n1`),
 	} {
-		s, err := timeline.Follow(tracetest.Untraced(t, lines...), "45")
+		s, err := timeline.Follow(model.Of(tracetest.Untraced(t, lines...)), "45")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -259,7 +260,7 @@ func TestAValueThatDiedWithItsNodeNamesTheCrash(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(run.Dir, trace.ResultsFile), []byte(results), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	s, err := timeline.Follow(run, "45")
+	s, err := timeline.Follow(model.Of(run), "45")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -273,7 +274,7 @@ func TestAValueThatDiedWithItsNodeNamesTheCrash(t *testing.T) {
 func TestAnErrorCodeIsNotAValue(t *testing.T) {
 	run := tracetest.Untraced(t, `1 send 1 c1 n0 {"type":"broadcast","message":11,"msg_id":1}`, `1 recv 1 c1 n0`,
 		`2 send 2 n0 c1 {"type":"broadcast_ok","in_reply_to":1}`, `3 send 3 n1 c2 {"type":"error","code":11,"in_reply_to":1}`)
-	if s, err := timeline.Follow(run, "11"); err != nil || s.Has != 1 || s.Nodes != 2 {
+	if s, err := timeline.Follow(model.Of(run), "11"); err != nil || s.Has != 1 || s.Nodes != 2 {
 		t.Errorf("got %+v, %v, want the value on 1 of 2 nodes", s, err)
 	}
 }

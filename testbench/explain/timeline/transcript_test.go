@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/storedrun/model"
 	"eddy/internal/test/transcript"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
@@ -58,11 +59,11 @@ func TestTranscripts(t *testing.T) {
 				entry(w[0], `"nemesis"`, "info", w[1], w[2])
 			case "follow", "conclude":
 				var story *timeline.Timeline
-				if story, err = timeline.Follow(open(), in.Rest); err == nil {
+				if story, err = timeline.Follow(model.Of(open()), in.Rest); err == nil {
 					err = story.WriteText(&out)
 				}
 			case "list":
-				err = timeline.List(&out, open(), trace.Filter{Type: in.Rest}, 0, false)
+				err = timeline.List(&out, model.Of(open()), trace.Filter{Type: in.Rest}, 0, false)
 			default:
 				t.Fatalf("unknown input %s", in.Verb)
 			}

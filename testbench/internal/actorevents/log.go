@@ -16,6 +16,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/actorkit/panicsite"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/elide"
 	"eddy/internal/text/logline"
 	"eddy/trace"
@@ -161,10 +162,11 @@ func (l *Log) addTotal(k key, total int64) {
 // InRun returns the [Waits.Lines], [Log.Lines] and [Warnings.Lines] of the stored run in dir. A log that cannot be read
 // contributes nothing.
 func InRun(dir string) []string {
-	run, err := trace.Open(dir)
-	if err != nil {
+	m := model.Open(dir)
+	if m.Err() != nil {
 		return nil
 	}
+	run := m.Files()
 
 	var l Log
 	var waits Waits
@@ -177,9 +179,9 @@ func InRun(dir string) []string {
 	})
 
 	metrics, _ := run.Metrics(0, 0)
-	for _, m := range metrics {
-		l.addTotal(key{kind: actor.RecordRejected, node: m.Node, path: m.Path}, m.Rejected)
-		l.addTotal(key{kind: actor.RecordRestart, node: m.Node, path: m.Path}, m.Restarts)
+	for _, a := range metrics {
+		l.addTotal(key{kind: actor.RecordRejected, node: a.Node, path: a.Path}, a.Rejected)
+		l.addTotal(key{kind: actor.RecordRestart, node: a.Node, path: a.Path}, a.Restarts)
 	}
 	return slices.Concat(waits.Lines(), l.Lines(), warnings.Lines())
 }

@@ -16,6 +16,7 @@ import (
 	"eddy/internal/actorkit/panicsite"
 	"eddy/internal/faults"
 	"eddy/internal/lazy"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/elide"
 	"eddy/internal/text/logline"
 	"eddy/internal/text/textfile"
@@ -107,10 +108,11 @@ func (l *Log) AddStderr(node string, at time.Duration, lines []byte) {
 
 // PanicsInRun returns the [Log.Panics] of the run in dir. A log that cannot be read contributes nothing.
 func PanicsInRun(dir string, h history.History) []checker.Problem {
-	run, err := trace.Open(dir)
-	if err != nil {
+	m := model.Open(dir)
+	if m.Err() != nil {
 		return nil
 	}
+	run := m.Files()
 
 	var untimed Log
 	for _, path := range run.Logs {

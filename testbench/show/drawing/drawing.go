@@ -19,26 +19,21 @@ type Span struct{ From, To time.Duration }
 
 func (s Span) holds(at time.Duration) bool { return at >= s.From && (s.To == 0 || at <= s.To) }
 
-// Draw builds the charts and the diagram for part of a run. It keeps only the page, the facts and the run's model
-// in memory.
-func Draw(run *trace.Run, part Span) (*picture.Page, error) {
-	page, _, err := draw(run, part)
-	return page, err
-}
-
-// draw is like Draw, and also reports whether the page has nothing to show.
-func draw(run *trace.Run, part Span) (page *picture.Page, isEmpty bool, err error) {
+// draw builds the charts and the diagram for part of a run, and reports whether the page has nothing to show. It keeps
+// only the page, the facts and the run's model in memory.
+func draw(m *model.Run, part Span) (page *picture.Page, isEmpty bool, err error) {
+	run := m.Files()
 	d := &drawing{
 		page:    &picture.Page{},
 		part:    part,
 		journal: run.Messages != "",
 		run:     run,
-		model:   model.Open(run),
+		model:   m,
 		left:    make(map[string]picture.Hop),
 	}
 	d.logs = newLogList(part)
-	d.page.Warn(d.model.Manifest.Warnings...)
-	if d.model.Manifest.Prefix {
+	d.page.Warn(d.model.Manifest().Warnings...)
+	if d.model.Manifest().Prefix {
 		d.page.Warn(model.PrefixWarning)
 	}
 
@@ -102,7 +97,7 @@ func (d *drawing) message(line *trace.Message) error {
 		h.Got = delivery.Ended
 	case delivery.Lost != "":
 		markLost(&h, trace.LossWords(delivery.Lost))
-	case d.model.Manifest.Prefix:
+	case d.model.Manifest().Prefix:
 		markLost(&h, "still in flight when the trace ended")
 	default:
 		markLost(&h, "still in flight when the run ended")

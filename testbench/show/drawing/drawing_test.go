@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/show/picture"
 	"eddy/trace"
@@ -65,7 +66,7 @@ func drawn(t *testing.T, files map[string]string, part Span) map[string]any {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := Draw(run, part)
+	page, _, err := draw(model.Of(run), part)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -184,7 +184,7 @@ func TestARunWithOnlyLogLinesIsDrawnIfItHasWarnings(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := Of(run, Span{}, nil); (err == nil) != want {
+		if _, err := Of(model.Of(run), Span{}, nil); (err == nil) != want {
 			t.Errorf("drawing the log %q returns the error %v", log, err)
 		}
 	}

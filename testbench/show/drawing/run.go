@@ -22,19 +22,19 @@ import (
 )
 
 // Of draws a run, including its verdict and the findings of `eddy cause`.
-func Of(run *trace.Run, part Span, workloads workload.Workloads) (*picture.Page, error) {
+func Of(run *model.Run, part Span, workloads workload.Workloads) (*picture.Page, error) {
 	page, isEmpty, err := draw(run, part)
 	if err != nil {
 		return nil, err
 	}
 
-	page.Title, page.Verdict = VerdictOf(run, workloads)
+	page.Title, page.Verdict = VerdictOf(run.Files(), workloads)
 	couldNotRun := page.Verdict.Word == "" && page.Verdict.Cause != "" // The page then at least shows the reason.
 	if isEmpty && !couldNotRun {
-		return nil, errors.New("there is nothing to draw. " + model.HowToTrace(run))
+		return nil, errors.New("there is nothing to draw. " + run.HowToTrace())
 	}
-	if run.Dir != "" {
-		err = MarkFutures(page, run.Dir, part)
+	if dir := run.Files().Dir; dir != "" {
+		err = MarkFutures(page, dir, part)
 	}
 	return page, err
 }

@@ -22,14 +22,14 @@ func (d *drawing) state() (charts []chart.Chart, err error) {
 	}
 	d.page.End = cmp.Or(d.page.End, d.part.To)
 
-	run := series.Run{
+	run := series.Input{
 		Operations: m.Operations(),
-		Faults:     slices.Clone(m.Faults),
+		Faults:     slices.Clone(m.Faults()),
 		Stops:      m.Stops(),
 		From:       d.part.From,
 		To:         d.page.End,
 		IsPart:     d.part != Span{},
-		IsPrefix:   m.Manifest.Prefix,
+		IsPrefix:   m.Manifest().Prefix,
 	}
 	for i := range run.Faults {
 		run.Faults[i].Idle = m.Harmless(i) // Nothing has to recover from it.
@@ -49,10 +49,10 @@ func (d *drawing) state() (charts []chart.Chart, err error) {
 	}
 
 	var nodes []string
-	if m.NodeOf != nil {
-		nodes = m.Manifest.Layout().Nodes()
+	if m.NodeOf() != nil {
+		nodes = m.Layout().Nodes()
 	}
-	d.addFaults(m.Faults, nodes)
+	d.addFaults(m.Faults(), nodes)
 	d.addValues(run.Values)
 
 	charts = d.facts.Charts(run)

@@ -12,6 +12,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/lazy"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/chart"
@@ -48,15 +49,15 @@ const arrowHead = `<defs><marker id="head" orient="auto" markerWidth="8" markerH
 // writeMessages writes messages.svg, which has a column for each node and
 // arrows for the first messages of the run. Time runs from top to bottom.
 func writeMessages(w io.Writer, dir string) error {
-	run, err := trace.Open(dir)
-	if err != nil {
+	run := model.Open(dir)
+	if err := run.Err(); err != nil {
 		return err
 	}
 
 	var arrows []*arrow
 	byID := map[int64]*arrow{}
 	rows := 0
-	err = run.EachMessage(func(m *trace.Message) error {
+	err := run.Files().EachMessage(func(m *trace.Message) error {
 		if rows == eventsMax {
 			return errEnough
 		}

@@ -2,12 +2,14 @@ package play
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"eddy/internal/faults"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/testbench/cluster"
@@ -38,12 +40,10 @@ type Recordings interface {
 // URL. If the run has no messages.jsonl, the page shows only its operations,
 // faults and logs.
 func OpenStored(name, dir string, o testbench.Options, results checker.Results) (*Stored, error) {
-	files, err := trace.Open(dir)
-	if err != nil {
-		return nil, err
-	}
-	h, err := files.OpsSharing()
-	if err != nil {
+	m := model.Open(dir)
+	files := m.Files()
+	h := m.History()
+	if err := cmp.Or(m.Err(), m.Damage()); err != nil {
 		return nil, err
 	}
 
@@ -58,7 +58,7 @@ func OpenStored(name, dir string, o testbench.Options, results checker.Results) 
 	}
 
 	var end time.Duration
-	err = files.EachMessage(func(m *trace.Message) error {
+	err := files.EachMessage(func(m *trace.Message) error {
 		end = m.At
 		at := max(0, m.At) // Maelstrom sets nodes up before the run begins.
 		sent := &network.Message{ID: m.ID, Src: m.Src, Dest: m.Dest, Body: bytes.Clone(m.Body)}

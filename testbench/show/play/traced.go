@@ -8,6 +8,8 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor/node"
+	"eddy/internal/storedrun/model"
+	"eddy/internal/storedrun/runfiles"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain"
 	"eddy/testbench/stored"
@@ -57,7 +59,7 @@ func (r *recordedRun) traced() (*trace.Run, error) {
 	}
 
 	texts := files.Texts()
-	texts[stored.RunFile], err = json.Marshal(stored.Manifest{Started: out.Run.Started})
+	texts[stored.RunFile], err = json.Marshal(runfiles.Manifest{Started: out.Run.Started})
 	if err != nil {
 		return nil, err
 	}
@@ -76,6 +78,6 @@ func (r *recordedRun) explain() {
 	if err != nil || run == nil {
 		return
 	}
-	explain.OfSimulated(func() (*trace.Run, error) { return run, nil }, r.simulation.Observed, out)
+	explain.OfSimulated(model.Of(run), r.simulation.Observed, out)
 	out.Results.Cause = out.Meta.Cause
 }

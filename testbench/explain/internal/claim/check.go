@@ -199,12 +199,12 @@ func (k *Checker) checkEvents(c *Claim) error {
 	}
 
 	// Without a journal, message events come from the nodes' logs.
-	if len(messages) == 0 || k.Run.Messages == "" {
+	if len(messages) == 0 || k.Run.Files().Messages == "" {
 		return nil
 	}
 
 	kinds := [...]trace.MessageKind{Sent: trace.MessageSent, Delivered: trace.MessageReceived, Lost: trace.MessageLost}
-	err := k.Run.EachMessage(func(m *trace.Message) error {
+	err := k.Run.Files().EachMessage(func(m *trace.Message) error {
 		messages = slices.DeleteFunc(messages, func(e Event) bool {
 			return e.At == m.At && kinds[e.Kind] == m.Kind && matches(e.Src, m.Src) && matches(e.Dest, m.Dest)
 		})

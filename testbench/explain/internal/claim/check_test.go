@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/storedrun/model"
 	"eddy/trace/tracetest"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -23,7 +24,7 @@ var (
 // newChecker returns a checker for a run in which a message is lost, n1 is killed, and n2 prints a malformed line.
 func newChecker(t *testing.T) *Checker {
 	return &Checker{Symptom: Symptom{At: 9 * ms}, Recording: &Recording{
-		Run:     tracetest.Untraced(t, `1 send 0 n0 n1 {"type":"gossip"}`, `2 lost 0 n0 n1 loss`),
+		Run:     model.Of(tracetest.Untraced(t, `1 send 0 n0 n1 {"type":"gossip"}`, `2 lost 0 n0 n1 loss`)),
 		History: history.History{{Process: history.Nemesis, F: "kill", Time: kill.At, Value: json.RawMessage(`{"n1":"killed"}`)}},
 		Stops:   Stops([]checker.Problem{{Node: "n2", Kind: "malformed line", First: 3 * ms}}),
 	}}

@@ -21,7 +21,7 @@ import (
 
 // Recording is everything that is known about a run without repeating it.
 type Recording struct {
-	Run     *trace.Run
+	Run     *model.Run
 	History history.History
 	NodeOf  func(process int) string // nil if it is unknown
 	Stops   []Stop
@@ -32,7 +32,7 @@ type Recording struct {
 
 // Open returns the recording of a stored run.
 func Open(m *model.Run) *Recording {
-	return &Recording{Run: m.Files, History: m.History(), NodeOf: m.NodeOf, Stops: stops(m.Problems(), m.Exits())}
+	return &Recording{Run: m, History: m.History(), NodeOf: m.NodeOf(), Stops: stops(m.Problems(), m.Exits())}
 }
 
 // errEnough ends a pass over the messages.
@@ -42,7 +42,7 @@ var errEnough = errors.New("enough messages have been read")
 // sample was recorded, and at an error, which it stores in r.Err. Each message is valid only until the next one.
 func (r *Recording) Messages(from, until time.Duration) iter.Seq[*trace.Message] {
 	return func(yield func(*trace.Message) bool) {
-		err := r.Run.EachMessage(func(m *trace.Message) error {
+		err := r.Run.Files().EachMessage(func(m *trace.Message) error {
 			if m.At > until || !r.Covers(m.At) {
 				return errEnough
 			}
@@ -59,7 +59,7 @@ func (r *Recording) Messages(from, until time.Duration) iter.Seq[*trace.Message]
 
 // Covers reports whether the journal has every message up to a time. It must have been read that far.
 func (r *Recording) Covers(until time.Duration) bool {
-	return r.Run.Sampled == 0 || until < r.Run.Sampled
+	return r.Run.Files().Sampled == 0 || until < r.Run.Files().Sampled
 }
 
 // Stop marks the moment from which a node's output is missing from the

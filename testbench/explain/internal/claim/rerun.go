@@ -89,6 +89,6 @@ func (k *Checker) checkFault(c *Claim) error {
 // hasFaultAfter reports whether a node was killed or a message was lost after
 // the given time.
 func (r *Recording) hasFaultAfter(at time.Duration) bool {
-	usual, err := r.usualTraffic()
-	return err != nil || usual.lastLoss > at || len(r.Kills("", at+1, Forever)) > 0
+	lastLoss, err := r.Run.LastLoss()
+	return err != nil || lastLoss > at || len(r.Kills("", at+1, Forever)) > 0
 }

@@ -6,6 +6,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/carriers"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/sockets"
 	"eddy/trace"
@@ -15,9 +16,8 @@ import (
 // for claims about a single value: a node can be blamed for not sending a value
 // only if the recording shows how other values were sent.
 type traffic struct {
-	sockets  bool
-	lastLoss time.Duration       // when the last message was lost
-	values   map[string]*control // the first values that clients added
+	sockets bool
+	values  map[string]*control // the first values that clients added
 }
 
 // control records how one of the baseline values was propagated.
@@ -44,10 +44,10 @@ func (r *Recording) usualTraffic() (*traffic, error) {
 	}
 
 	t := &traffic{values: make(map[string]*control)}
-	rule, err := r.Run.Carriers()
+	rule, err := r.Run.Files().Carriers()
 	if err == nil {
-		err = r.Run.EachMessage(func(m *trace.Message) error {
-			t.add(m, r.Run.Values, rule)
+		err = r.Run.Messages(func(m *model.Message) error {
+			t.add(m.Message, r.Run.Files().Values, rule)
 			return nil
 		})
 	}
@@ -62,10 +62,7 @@ func (r *Recording) usualTraffic() (*traffic, error) {
 // add updates the summary with a message. fields names the fields in which
 // clients send values.
 func (t *traffic) add(m *trace.Message, fields []string, rule *carriers.Rule) {
-	if m.Kind == trace.MessageLost {
-		t.lastLoss = m.At
-	}
-	if m.Kind != trace.MessageSent || wire.IsService(m.Src) || wire.IsService(m.Dest) {
+	if wire.IsService(m.Src) || wire.IsService(m.Dest) {
 		return
 	}
 

@@ -1,7 +1,6 @@
 package diagnosis
 
 import (
-	"cmp"
 	"fmt"
 	"math/big"
 	"slices"
@@ -14,7 +13,6 @@ import (
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/internal/storm"
-	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/kafka/analysis"
@@ -39,9 +37,9 @@ type diagnosis struct {
 }
 
 // diagnose describes the symptom of a failed run, and prepares the search for its cause.
-func diagnose(run *trace.Run, again Again, out *testbench.Outcome) *diagnosis {
+func diagnose(run *model.Run, again Again, out *testbench.Outcome) *diagnosis {
 	r := &claim.Recording{
-		Run:     cmp.Or(run, new(trace.Run)),
+		Run:     run,
 		History: out.History,
 		NodeOf:  out.Meta.NodeOf,
 		Stops:   claim.Stops(out.Results.Problems),
@@ -51,7 +49,7 @@ func diagnose(run *trace.Run, again Again, out *testbench.Outcome) *diagnosis {
 	}
 
 	d := &diagnosis{Checker: &claim.Checker{Recording: r}, out: out, again: again, witness: firstWitness(out.Results)}
-	d.model = model.Of(r.Run, out.History, out.Meta.NodeOf, out.Meta.Engine)
+	d.model = run.WithHistory(out.History, out.Meta.NodeOf, out.Meta.Engine)
 	d.ops = operationsOf(d.model, r.NodeOf)
 	d.Symptom.At = shownAt(d.witness)
 	d.circulation = findCirculation(r)

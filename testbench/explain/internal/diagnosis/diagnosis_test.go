@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench"
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"
@@ -85,7 +86,7 @@ func TestADuplicatedIDIsShownByTheAnswersThatTheSentenceNames(t *testing.T) {
 	w := checker.Witness{Kind: checker.Duplicated, Value: json.RawMessage(`7`), Events: []checker.Event{{Index: 1}, {Index: 3}, {Index: 5}}}
 	out := &testbench.Outcome{}
 	out.Results.Witnesses = []checker.Witness{w}
-	if _, ops := diagnose(nil, nil, out).describeFailure(); !slices.Equal(ops, []int{1, 3}) {
+	if _, ops := diagnose(model.Of(nil), nil, out).describeFailure(); !slices.Equal(ops, []int{1, 3}) {
 		t.Errorf("got %v, want the operations [1 3]", ops)
 	}
 }
@@ -96,11 +97,11 @@ func TestOutageBeforeTheFinalReadsIsShownByItsFirstFailure(t *testing.T) {
 		{Type: history.Invoke}, {Type: history.Info}, {Type: history.Invoke, Final: true}, {Type: history.Info, Final: true},
 	}
 	out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{{Kind: checker.Unreadable, Count: 1, Known: &checker.Event{Index: 7}}}}, h)
-	if text, ops := diagnose(nil, nil, out).describeFailure(); !strings.Contains(text, "1.000 s") || !slices.Equal(ops, []int{5}) {
+	if text, ops := diagnose(model.Of(nil), nil, out).describeFailure(); !strings.Contains(text, "1.000 s") || !slices.Equal(ops, []int{5}) {
 		t.Errorf("got %q with the operations %v, want operation 5 at 1.000 s", text, ops)
 	}
 	h[1].Process = history.Nemesis // The operation may have failed because of a fault.
-	if text, ops := diagnose(nil, nil, out).describeFailure(); !slices.Equal(ops, []int{7}) {
+	if text, ops := diagnose(model.Of(nil), nil, out).describeFailure(); !slices.Equal(ops, []int{7}) {
 		t.Errorf("with a fault: %v: %s", ops, text)
 	}
 }
@@ -112,12 +113,12 @@ func TestReadsAfterRecoveryThatFailAsAllTransactionsDidAreNotTheFirstThing(t *te
 		{Index: 2, Type: history.Invoke, F: "txn"}, {Index: 3, Type: history.Fail, F: "txn", Error: json.RawMessage(`["txn-conflict","aborted"]`)},
 	}}
 	out.Results.Witnesses = []checker.Witness{w}
-	if text, ops := diagnose(nil, nil, out).describeFailure(); !slices.Equal(ops, []int{3}) {
+	if text, ops := diagnose(model.Of(nil), nil, out).describeFailure(); !slices.Equal(ops, []int{3}) {
 		t.Errorf("got %q with the operations %v, want operation 3", text, ops)
 	}
 	out.Results.Stats.Valid = checker.Invalid
 	out.Results.Stats.ByF = map[string]checker.Counts{"txn": {Valid: checker.Invalid}}
-	if text, ops := diagnose(nil, nil, out).describeFailure(); !strings.Contains(text, "txn-conflict") || !slices.Equal(ops, []int{0}) {
+	if text, ops := diagnose(model.Of(nil), nil, out).describeFailure(); !strings.Contains(text, "txn-conflict") || !slices.Equal(ops, []int{0}) {
 		t.Errorf("got %q with the operations %v, want the txn-conflict of operation 0", text, ops)
 	}
 }
@@ -142,7 +143,7 @@ func TestTheRequestOfAnOperationIsNotTheNextOneOfItsClient(t *testing.T) {
 	entry := func(ms time.Duration, process int, kind history.Type) history.Op {
 		return history.Op{Time: ms * time.Millisecond, Process: process, Type: kind, F: "read"}
 	}
-	d := diagnose(run, nil, &testbench.Outcome{History: history.History{
+	d := diagnose(model.Of(run), nil, &testbench.Outcome{History: history.History{
 		entry(1, 0, history.Invoke), entry(1, 1, history.Invoke), entry(5, 0, history.OK), entry(5, 0, history.Invoke), entry(6, 1, history.OK),
 	}})
 	for i, want := range []string{"c3/1", "c4/1", "c3/2"} {

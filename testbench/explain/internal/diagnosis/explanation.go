@@ -6,10 +6,10 @@
 package diagnosis
 
 import (
+	"eddy/internal/storedrun/model"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/timeline"
-	"eddy/trace"
 )
 
 // Explanation is the text about a failed run, and the findings from which it was composed.
@@ -37,8 +37,8 @@ func (e *Explanation) WasOnlyLate() bool {
 // Again repeats a run with the given options and records it.
 type Again = func(o testbench.Options, to testbench.Recorder) testbench.Outcome
 
-// Explain explains a failed run. run is nil if it has no files, and again is nil if it cannot be repeated.
-func Explain(run *trace.Run, again Again, out *testbench.Outcome) *Explanation {
+// Explain explains a failed run. run is empty if it has no files, and again is nil if it cannot be repeated.
+func Explain(run *model.Run, again Again, out *testbench.Outcome) *Explanation {
 	d := diagnose(run, again, out)
 	return d.explain(d.cause())
 }
@@ -60,7 +60,7 @@ func (d *diagnosis) explain(cause claim.Claim) *Explanation {
 }
 
 // Mechanism returns the class of the cause that the files of a failed run show, or "".
-func Mechanism(run *trace.Run, out *testbench.Outcome) claim.Mechanism {
+func Mechanism(run *model.Run, out *testbench.Outcome) claim.Mechanism {
 	return diagnose(run, nil, out).cause().Mechanism
 }
 

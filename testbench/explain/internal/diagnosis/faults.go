@@ -245,7 +245,7 @@ func (d *diagnosis) shownBy() time.Duration {
 // became visible.
 func (d *diagnosis) injected(fault string) bool {
 	until := d.shownBy()
-	return slices.ContainsFunc(d.model.Faults, func(f faults.Fault) bool {
+	return slices.ContainsFunc(d.model.Faults(), func(f faults.Fault) bool {
 		return f.Kind == fault && f.From <= until && !f.Idle
 	})
 }
@@ -260,7 +260,7 @@ func (d *diagnosis) mayHaveLostMessage() bool {
 			return true
 		}
 	}
-	return d.Run.Messages == "" || d.usesSockets() || !d.Covers(until) || d.Err != nil
+	return d.Run.Files().Messages == "" || d.usesSockets() || !d.Covers(until) || d.Err != nil
 }
 
 // sufficientFault returns one of several kinds of fault with which alone the failure recurs, or "". It tries one seed

@@ -27,7 +27,7 @@ const logBytesMax = 64 << 20
 // loggedError returns a sentence about the first report of an error in the log of a node that did not exit, or "" if
 // there is none. It prefers the nodes that left requests unanswered.
 func (d *diagnosis) loggedError() string {
-	if d.Run.Dir == "" { // A run in memory has no log files.
+	if d.Run.Files().Dir == "" { // A run in memory has no log files.
 		return ""
 	}
 
@@ -43,14 +43,14 @@ func (d *diagnosis) loggedError() string {
 
 	searched := make(map[string]bool)
 	for _, node := range slices.Concat(nodes, d.out.Run.Hang.Nodes, d.out.Options.Nodes()) {
-		i := slices.IndexFunc(d.Run.Logs, func(path string) bool { return filepath.Base(path) == node+".log" })
+		i := slices.IndexFunc(d.Run.Files().Logs, func(path string) bool { return filepath.Base(path) == node+".log" })
 		hasExited := slices.ContainsFunc(d.Stops, func(s claim.Stop) bool { return s.Exited && s.Node == node })
 		if i < 0 || searched[node] || hasExited {
 			continue
 		}
 		searched[node] = true
 
-		if reason := firstErrorIn(d.Run.Logs[i], logBytesMax/int64(len(d.Run.Logs))); reason != "" {
+		if reason := firstErrorIn(d.Run.Files().Logs[i], logBytesMax/int64(len(d.Run.Files().Logs))); reason != "" {
 			const reasonBytesMax = 300
 			return fmt.Sprintf(" The log of %s reports an error at some point in the run: %s.", node,
 				strings.TrimSuffix(jsontext.Abbreviate([]byte(reason), reasonBytesMax), "."))

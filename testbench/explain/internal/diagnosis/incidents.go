@@ -300,7 +300,7 @@ const panickingNodesMax = 2
 // panics returns the first panic of each node that the failure or its cause involves, with the restarts on that node.
 // If none of these nodes had a panic, it returns the first panic of the run.
 func (d *diagnosis) panics(cause *claim.Claim) (all []Incident) {
-	panics, err := d.Run.Panics()
+	panics, err := d.Run.Files().Panics()
 	if err != nil || len(panics) == 0 {
 		return nil
 	}
@@ -366,7 +366,7 @@ func (d *diagnosis) restarts(node string) string {
 	times := make(map[string][]time.Duration)
 	escalation := ""
 
-	err := d.Run.EachLogLine(func(e *trace.Record) error {
+	err := d.Run.Files().EachLogLine(func(e *trace.Record) error {
 		if e.Kind != trace.Restart || e.Node != node || e.At > d.Symptom.At || !logline.FromRuntime(e.Raw) {
 			return nil
 		}

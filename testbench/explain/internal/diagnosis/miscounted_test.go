@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
@@ -180,7 +181,7 @@ func TestLostAndRepeatedMessagesWithAddsAreNamedIfTheyMakeTheDifference(t *testi
 			if err != nil {
 				t.Fatal(err)
 			}
-			switch c := diagnose(run, nil, &out).cause(); {
+			switch c := diagnose(model.Of(run), nil, &out).cause(); {
 			case c.Rule != "forwarded adds":
 			case c.Mechanism != want || c.Detail != "":
 				t.Errorf("%s, seed %d: %s", wrong, o.Seed, c.Text)

@@ -25,7 +25,7 @@ func (d *diagnosis) firstExit() *claim.Stop {
 		return nil
 	}
 	if len(all) > 1 && all[0].Vague { // The stops are ordered by their earliest possible times.
-		all = d.Run.Exits(d.out.Results.Problems)
+		all = d.Run.Files().Exits(d.out.Results.Problems)
 	}
 
 	i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited && s.Node == all[0].Node })

@@ -3,10 +3,10 @@ package diagnosis
 import (
 	"time"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/logs"
-	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/kafka/analysis"
@@ -48,8 +48,8 @@ func PrefixOf(out *testbench.Outcome) (p Prefix, ok bool) {
 }
 
 // Explain is like the function [Explain] for files that end after the prefix. It returns nil if they do not suffice.
-func (p Prefix) Explain(run *trace.Run, again Again, out *testbench.Outcome) *Explanation {
-	run.Sampled = p.Until // No rule may conclude anything from the absence of later messages.
+func (p Prefix) Explain(run *model.Run, again Again, out *testbench.Outcome) *Explanation {
+	run.Files().Sampled = p.Until // No rule may conclude anything from the absence of later messages.
 	d := diagnose(run, again, out)
 	if len(d.wrongLogs()) == 0 || d.Symptom.At > p.shown {
 		return nil

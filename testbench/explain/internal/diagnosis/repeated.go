@@ -69,7 +69,7 @@ func (c *miscount) repeated(times int64) claim.Claim {
 	found.Text += passed
 	found.Events = append(found.Events, evidence...)
 	slices.SortStableFunc(found.Events, func(a, b claim.Event) int { return cmp.Compare(a.At, b.At) })
-	if evidence == nil && c.Run.Untraced() { // No record shows the second copy, so there is nothing to follow.
+	if evidence == nil && c.Run.Files().Untraced() { // No record shows the second copy, so there is nothing to follow.
 		found.Request = ""
 	}
 	return found

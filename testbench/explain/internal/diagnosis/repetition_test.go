@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/storedrun/runfiles"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/claim"
-	"eddy/testbench/stored"
 	"eddy/workload/checker"
 )
 
@@ -65,7 +65,7 @@ func TestNodeWhoseOutputIsIgnoredMayHaveSentTheValue(t *testing.T) {
 	}
 	out := missingOnN2(t, messages...)
 	out.Results.Problems = []checker.Problem{{Node: "n0", Kind: "unknown address", Text: "replied too late.", First: 20 * time.Second}}
-	if err := (&stored.Manifest{Values: []string{"message"}}).Write(out.Meta.Dir); err != nil {
+	if err := (&runfiles.Manifest{Values: []string{"message"}}).Write(out.Meta.Dir); err != nil {
 		t.Fatal(err)
 	}
 	r := explained(t, out).claims("lost value", claim.NotSent)
@@ -102,7 +102,7 @@ func TestTimeInWhichANodeDidNotSendAValueEndsWithItsExit(t *testing.T) {
 			fmt.Sprintf(`%d send %[1]d1 n0 n2 {"type":"gossip","message":%[1]d}`, value), fmt.Sprintf(`%d recv %[1]d1 n0 n2`, value))
 	}
 	out := missingOnN2(t, others...)
-	if err := (&stored.Manifest{Values: []string{"message"}}).Write(out.Meta.Dir); err != nil {
+	if err := (&runfiles.Manifest{Values: []string{"message"}}).Write(out.Meta.Dir); err != nil {
 		t.Fatal(err)
 	}
 	out.History = historyOf(`60000 1 invoke read null`, `60001 1 ok read []`)

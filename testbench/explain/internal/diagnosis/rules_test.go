@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench"
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"
@@ -27,7 +28,7 @@ func explainedWith(t *testing.T, out *testbench.Outcome, again Again) result {
 	if out.Meta.Dir != "" {
 		run, _ = trace.Open(out.Meta.Dir) // Some runs have no messages.
 	}
-	return result{Explain(run, again, out), t}
+	return result{Explain(model.Of(run), again, out), t}
 }
 
 func (r result) expect(what string, got, want any) result {

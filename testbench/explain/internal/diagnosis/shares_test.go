@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
@@ -127,7 +128,7 @@ func TestGossipedTotalsAreExplainedByTheAddsOfEachNode(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			e := Explain(run, nil, &out)
+			e := Explain(model.Of(run), nil, &out)
 			adds, total := 0, 0
 			for _, op := range out.History {
 				if op.F == "add" && op.Type == history.OK && out.Meta.NodeOf(op.Process) == "n1" {

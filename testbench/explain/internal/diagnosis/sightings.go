@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench"
 	"eddy/testbench/cluster/network"
@@ -31,7 +32,8 @@ func (m *marking) follow(read int, a add) (*sightings, map[int]int64, bool) {
 		return nil, nil, false
 	}
 
-	s.run, err = trace.Held(files.Texts(), nil)
+	held, err := trace.Held(files.Texts(), nil)
+	s.run = model.Of(held)
 	return s, counts, err == nil
 }
 
@@ -39,7 +41,7 @@ func (m *marking) follow(read int, a add) (*sightings, map[int]int64, bool) {
 type sightings struct {
 	testbench.Recorder
 	marking   *marking
-	run       *trace.Run
+	run       *model.Run
 	usesStore bool                    // whether any node sent a request to a store
 	received  []delivery              // deliveries of the add to nodes
 	sent      map[int64]time.Duration // when each message was sent, keyed by network ID

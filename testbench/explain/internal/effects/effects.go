@@ -23,7 +23,7 @@ const faultsMax = 64
 // Of returns the lines that describe the effects of the first faults, by their index in the run's faults. Unless whole
 // is set, it describes only the operations, which saves several passes over the run's files.
 func Of(m *model.Run, whole bool) ([][]string, error) {
-	lines := make([][]string, min(len(m.Faults), faultsMax))
+	lines := make([][]string, min(len(m.Faults()), faultsMax))
 	if len(lines) == 0 {
 		return nil, nil
 	}
@@ -46,7 +46,7 @@ func Of(m *model.Run, whole bool) ([][]string, error) {
 	}
 
 	for i := range lines {
-		switch f := &m.Faults[i]; {
+		switch f := &m.Faults()[i]; {
 		case f.Idle || f.From == f.Until:
 		case m.Harmless(i):
 			lines[i] = []string{"it affected no message"}
@@ -74,7 +74,7 @@ func lossesByLink(m *model.Run, n int) ([]map[string]int, error) {
 
 // unserved describes the operations that overlap a fault and got no result, if the fault may explain any of them.
 func unserved(m *model.Run, fault int) []string {
-	f := &m.Faults[fault]
+	f := &m.Faults()[fault]
 	operations := m.Operations()
 
 	var all []*model.Operation

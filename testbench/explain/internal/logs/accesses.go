@@ -127,7 +127,7 @@ func (t *traffic) overwrite(a *stores.Access, send *request) claim.Claim {
 	if commit := t.commitOf(a, send.key); commit != nil {
 		c.Mechanism = claim.KeyCollision
 		c.Text += fmt.Sprintf(". That is the offset which a client had asked it to commit for key %s at %s", send.key,
-			report.Seconds(commit.sent))
+			report.Seconds(commit.Sent))
 	}
 	c.Text += "."
 	return c
@@ -139,10 +139,10 @@ func (t *traffic) overwrite(a *stores.Access, send *request) claim.Claim {
 func (t *traffic) commitOf(w *stores.Access, key string) (last *request) {
 	for _, r := range t.requests {
 		switch {
-		case r.node != w.Node || r.sent > w.At:
-		case r.typ == "send" && r.key == key && r.open(w.At) && (!r.ok || counts(w.Key, w.Value, r)):
+		case r.node != w.Node || r.Sent > w.At:
+		case r.Type == "send" && r.key == key && r.open(w.At) && (!r.ok || counts(w.Key, w.Value, r)):
 			return nil
-		case r.typ == "commit_offsets" && string(jsontext.Field([]byte(r.offsets), key)) == w.Value:
+		case r.Type == "commit_offsets" && string(jsontext.Field([]byte(r.offsets), key)) == w.Value:
 			last = r
 		}
 	}

@@ -55,7 +55,7 @@ type reader struct{ client, key string }
 // advance records a poll. If it continues past the messages of a poll whose commit was rejected, as Maelstrom's client
 // does, advance returns that earlier poll.
 func (all readers) advance(p *poll) *poll {
-	id := reader{p.client, p.key}
+	id := reader{p.Client, p.key}
 	if p.from == 0 { // The key is newly assigned.
 		delete(all, id)
 	}

@@ -46,19 +46,19 @@ func Claims(r *claim.Recording, anomalies []string) []claim.Claim {
 	for i := range all {
 		c := &all[i]
 		c.Text = f.text + c.Text
-		c.Request = f.reply.name
+		c.Request = f.reply.ID
 
 		// The timeline of a send shows what became of its entry. A poll's timeline helps only if the poll itself went
 		// wrong.
 		blamesPoll := i < len(f.causes) && (c.Mechanism == claim.StaleRead || c.Mechanism == claim.WrongReply)
 		if f.send != nil && !blamesPoll {
-			c.Send = f.send.name
+			c.Send = f.send.ID
 		}
 		if !t.usesStore { // Otherwise the text lists the accesses.
-			c.Open = claim.Span{Node: f.reply.node, From: f.reply.sent, Until: f.reply.replied}
+			c.Open = claim.Span{Node: f.reply.node, From: f.reply.Sent, Until: f.reply.replied}
 		}
 
-		reply := claim.Event{Kind: claim.Sent, At: f.reply.replied, Src: f.reply.node, Name: f.reply.name}
+		reply := claim.Event{Kind: claim.Sent, At: f.reply.replied, Src: f.reply.node, Name: f.reply.ID}
 		c.Events = append(c.Events, reply)
 	}
 	return all

@@ -30,7 +30,7 @@ type storage struct {
 
 // storageOf follows the message of a send through the stores, until the reply to the later request p.
 func (t *traffic) storageOf(send, p *request) (s storage) {
-	t.replay(send.sent, max(send.replied, p.replied), func(a *stores.Access) {
+	t.replay(send.Sent, max(send.replied, p.replied), func(a *stores.Access) {
 		if !s.consulted && s.stored != nil && (a.Type == "read" || a.Failed) {
 			s.consulted = describeKey(a) == describeKey(s.stored)
 		}
@@ -86,9 +86,9 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 		all = append(all, t.lostOnTheWay(send, p, p.replied)...)
 	}
 
-	all = append(all, t.KillBetween(send.node, send.replied, p.sent)...)
+	all = append(all, t.KillBetween(send.node, send.replied, p.Sent)...)
 	if remote {
-		all = append(all, t.KillBetween(p.node, send.replied, p.sent)...)
+		all = append(all, t.KillBetween(p.node, send.replied, p.Sent)...)
 	}
 	all = append(all, t.storedAfterPoll(s, send, p)...)
 	if remote {
@@ -182,12 +182,12 @@ func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.C
 
 	text := fmt.Sprintf("%s, but %s did not read that key during the poll.", stored, p.node)
 	c := claim.Claim{Mechanism: claim.WrongReply, Detail: "not read", Text: text}
-	if w.At > p.sent {
+	if w.At > p.Sent {
 		text = fmt.Sprintf(" %s stored it in %s only at %s, after the poll had begun.",
-			w.Node, describeKey(w), report.Seconds(w.At, p.sent))
+			w.Node, describeKey(w), report.Seconds(w.At, p.Sent))
 		c = claim.Claim{Mechanism: claim.Late, Detail: "stored late", Text: text}
 	}
-	return append(t.KillBetween(p.node, send.replied, p.sent), c)
+	return append(t.KillBetween(p.node, send.replied, p.Sent), c)
 }
 
 // readOfPoll returns the read of a send's key that a poll most likely used, or nil. Some of the reads may belong to
@@ -223,7 +223,7 @@ type delivery struct {
 // deliveryOf follows the messages with the entry of a send that were sent to the polled node until the given time.
 func (t *traffic) deliveryOf(send *request, p *poll, until time.Duration) (d delivery) {
 	carriers := make(map[int64]bool)
-	for m := range t.Messages(send.sent, t.probed) {
+	for m := range t.Messages(send.Sent, t.probed) {
 		switch {
 		case m.At > until && d.losses == d.sent:
 			return d
@@ -254,9 +254,9 @@ func (t *traffic) lostOnTheWay(send *request, p *poll, until time.Duration) []cl
 		return nil
 	}
 
-	if d.received.At > p.sent {
+	if d.received.At > p.Sent {
 		text := fmt.Sprintf(" The first message with that entry reached %s only at %s, after the poll had begun.",
-			p.node, report.Seconds(d.received.At, p.sent, p.replied))
+			p.node, report.Seconds(d.received.At, p.Sent, p.replied))
 		return []claim.Claim{{Mechanism: claim.Late, Text: text}}
 	}
 	if d.losses < d.sent || d.lost.At > p.replied {

@@ -28,7 +28,7 @@ func (t *traffic) wrongOffset(first, second *request) *finding {
 	}
 
 	if first.node == second.node {
-		f.causes = t.KillBetween(first.node, first.replied, second.sent)
+		f.causes = t.KillBetween(first.node, first.replied, second.Sent)
 	}
 	if t.alone(first) && t.alone(second) {
 		f.causes = append(f.causes, chosenAlone(first, second))
@@ -82,7 +82,7 @@ func chosenAlone(first, second *request) claim.Claim {
 func (t *traffic) changedBetween(first, second *request, used keySet) []claim.Claim {
 	var between *stores.Access
 	writes := make(map[string]*stores.Access) // for each key, the last write that changed its value
-	t.replay(min(first.sent, second.sent), second.replied, func(a *stores.Access) {
+	t.replay(min(first.Sent, second.Sent), second.replied, func(a *stores.Access) {
 		if role := roleOf(a.Key, second); role == unrelated || role == ofEntry || !used.mayHave(a) {
 			return
 		}
@@ -97,7 +97,7 @@ func (t *traffic) changedBetween(first, second *request, used keySet) []claim.Cl
 		}
 
 		changesValue := a.Wrote && a.Held != nil && a.Value != a.Held.Value
-		if changesValue && a.At > first.sent && (last == nil || lowers(a) || !lowers(last)) {
+		if changesValue && a.At > first.Sent && (last == nil || lowers(a) || !lowers(last)) {
 			writes[describeKey(a)] = a
 		}
 	})
@@ -113,7 +113,7 @@ func (t *traffic) changedBetween(first, second *request, used keySet) []claim.Cl
 
 // accessesOf returns the accesses that may belong to two sends.
 func (t *traffic) accessesOf(first, second *request) (all []*stores.Access) {
-	t.replay(min(first.sent, second.sent), second.replied, func(a *stores.Access) {
+	t.replay(min(first.Sent, second.Sent), second.replied, func(a *stores.Access) {
 		if roleOf(a.Key, second) != unrelated && (first.open(a.At) || second.open(a.At)) {
 			all = append(all, a)
 		}

@@ -40,7 +40,7 @@ func (t *traffic) firstWrongReply() *finding {
 
 	readers := make(readers)
 	for m := range t.Messages(0, t.probed) {
-		if second != nil && m.ID == second.replyID {
+		if second != nil && m.ID == second.ReplyNumber {
 			return t.wrongOffset(first, second)
 		}
 
@@ -74,11 +74,11 @@ func (t *traffic) firstDecrease() (earlier, later *request) {
 	for _, l := range t.logs {
 		var first *request // the send that was acknowledged first among those with a higher offset
 		for _, r := range slices.Backward(l.acked) {
-			if first != nil && first.replied < r.sent && (later == nil || r.replyID < later.replyID) {
+			if first != nil && first.replied < r.Sent && (later == nil || r.ReplyNumber < later.ReplyNumber) {
 				earlier = first
 				later = r
 			}
-			if first == nil || r.replyID < first.replyID {
+			if first == nil || r.ReplyNumber < first.ReplyNumber {
 				first = r
 			}
 		}
@@ -174,7 +174,7 @@ func (t *traffic) checkGaps(p *poll) *finding {
 		if len(rest) > 0 && sorted && t.found(analysis.PollSkip, analysis.InternalPollSkip, analysis.LostWrite) {
 			return t.skipped(p, send)
 		}
-		if send.replied < p.sent {
+		if send.replied < p.Sent {
 			send.missedBy = p
 			t.missed[p.request] = true
 		}
@@ -193,15 +193,15 @@ func (t *traffic) checkGaps(p *poll) *finding {
 // the sends.
 func contradicts(l *log, p *poll, e entry) bool {
 	send := l.byMessage[e.message]
-	if send != nil && send.ok && send.sent <= p.replied {
+	if send != nil && send.ok && send.Sent <= p.replied {
 		return send.offset != e.offset
 	}
-	return send == nil || send.sent > p.replied || l.byOffset[e.offset] != nil
+	return send == nil || send.Sent > p.replied || l.byOffset[e.offset] != nil
 }
 
 // requested returns a clause that describes the request of a poll.
 func (p *poll) requested() string {
-	return fmt.Sprintf("%s was polled for key %s from offset %d at %s", p.node, p.key, p.from, report.Seconds(p.sent))
+	return fmt.Sprintf("%s was polled for key %s from offset %d at %s", p.node, p.key, p.from, report.Seconds(p.Sent))
 }
 
 // returned describes the offsets that the poll returned near the given offset.
@@ -308,7 +308,7 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 
 	// Two acknowledgements with one offset are simpler to check, even if the second came after the poll.
 	pair := t.collision
-	hasCollision := pair[1] != nil && pair[1].sent <= p.replied && t.found(analysis.InconsistentOffsets)
+	hasCollision := pair[1] != nil && pair[1].Sent <= p.replied && t.found(analysis.InconsistentOffsets)
 	if hasCollision && (slices.Contains(pair[:], send) || slices.Contains(pair[:], holder)) {
 		return t.wrongOffset(pair[0], pair[1])
 	}
@@ -316,7 +316,7 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 	f := &finding{kind: "wrong entry", reply: p.request, send: send, evident: true}
 	f.text = fmt.Sprintf("%s, and returned message %s at offset %d", p.requested(), report.Clip(e.message), e.offset)
 	switch {
-	case send == nil || send.sent > p.replied:
+	case send == nil || send.Sent > p.replied:
 		f.send = nil
 		f.text += ", although no client had sent that message to this key."
 	case send.ok:
@@ -330,7 +330,7 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 		f.text += "."
 	}
 
-	if holder != nil && holder.sent <= p.replied {
+	if holder != nil && holder.Sent <= p.replied {
 		f.text += " " + holder.acknowledged() + "."
 		f.send = holder
 

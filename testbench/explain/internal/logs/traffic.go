@@ -16,17 +16,16 @@ import (
 	"eddy/workload/history"
 )
 
-// request is a client's request to a node.
+// request is a client's request, with what its bodies say about the logs. Its reply counts only if it was sent before
+// the progress check; see readTraffic.
 type request struct {
-	name          string // name of the message
-	client, typ   string
-	node          string        // the node that replied, or else the one that received the request
-	forwarded     bool          // whether a node other than the receiver replied
-	sent, replied time.Duration // replied is [claim.Forever] if there was no reply
-	replyID       int64         // ID of the reply in the network
-	ok            bool          // whether the request succeeded
-	failed        bool          // whether the reply is a definite error
-	stay          stay          // when the request was open on the node that received it
+	*model.Request
+	node      string        // the node that replied, or else the one that received the request
+	forwarded bool          // whether a node other than the receiver replied
+	replied   time.Duration // [claim.Forever] if there was no reply
+	ok        bool          // whether the request succeeded
+	failed    bool          // whether the reply is a definite error
+	stay      stay          // when the request was open on the node that received it
 
 	key, message string   // set only for a send
 	offset       int64    // set only for a send that succeeded
@@ -41,7 +40,7 @@ type request struct {
 }
 
 // open reports whether the node was handling the request at the given time.
-func (r *request) open(at time.Duration) bool { return r.sent <= at && at <= r.replied }
+func (r *request) open(at time.Duration) bool { return r.Sent <= at && at <= r.replied }
 
 // log holds the sends to one key.
 type log struct {
@@ -80,7 +79,6 @@ func readTraffic(r *claim.Recording) *traffic {
 		probed:    claim.Forever,
 	}
 
-	run := model.Of(r.Run, nil, nil, "")
 	known := make(map[*model.Request]*request)
 	inFlight := make(map[int64]*request)
 	last := make(map[string]*request) // keyed by client
@@ -90,7 +88,7 @@ func readTraffic(r *claim.Recording) *traffic {
 		}
 
 		t.position++
-		switch q := run.RequestOf(m.ID); {
+		switch q := t.Run.RequestOf(m.ID); {
 		case m.Kind != trace.MessageSent:
 			if r := inFlight[m.ID]; r != nil {
 				delete(inFlight, m.ID)
@@ -98,13 +96,13 @@ func readTraffic(r *claim.Recording) *traffic {
 			}
 		case wire.IsClient(m.Src) && q == nil:
 			// The message begins a test, or a node has forwarded a request in its client's name.
-			if r := known[run.RequestNamed(m.Name())]; r != nil {
+			if r := known[t.Run.RequestNamed(m.Name())]; r != nil {
 				t.contacts[r.stay.node] = append(t.contacts[r.stay.node], t.position)
 				t.betweenNodes = true
 			}
 		case wire.IsClient(m.Src):
-			r := t.addRequest(m)
-			if p := last[m.Src]; p != nil && r != nil && p.typ == "poll" && r.typ == "commit_offsets" {
+			r := t.addRequest(q, m.Body)
+			if p := last[m.Src]; p != nil && r != nil && p.Type == "poll" && r.Type == "commit_offsets" {
 				p.commit = r
 			}
 			last[m.Src] = r
@@ -137,29 +135,21 @@ func (t *traffic) log(key string) *log {
 }
 
 // addRequest records a client's request. It returns nil for a send that the progress check has repeated.
-func (t *traffic) addRequest(m *trace.Message) *request {
-	r := &request{
-		name:    m.Name(),
-		client:  m.Src,
-		node:    m.Dest,
-		sent:    m.At,
-		replied: claim.Forever,
-		stay:    stay{m.Dest, t.position, never},
-	}
-	r.typ, _ = jsontext.Text(jsontext.Field(m.Body, "type"))
+func (t *traffic) addRequest(q *model.Request, body []byte) *request {
+	r := &request{Request: q, node: q.Node, replied: claim.Forever, stay: stay{q.Node, t.position, never}}
 
-	switch r.typ {
+	switch r.Type {
 	case "send":
-		r.key, _ = jsontext.Text(jsontext.Field(m.Body, "key"))
-		r.message = history.Canonical(jsontext.Field(m.Body, "msg"))
+		r.key, _ = jsontext.Text(jsontext.Field(body, "key"))
+		r.message = history.Canonical(jsontext.Field(body, "msg"))
 		if l := t.log(r.key); l.byMessage[r.message] == nil {
 			l.byMessage[r.message] = r
 		} else { // Clients send each message once.
-			t.probed = m.At
+			t.probed = q.Sent
 			return nil
 		}
 	case "poll", "commit_offsets":
-		r.offsets = string(jsontext.Field(m.Body, "offsets"))
+		r.offsets = string(jsontext.Field(body, "offsets"))
 	}
 
 	t.requests = append(t.requests, r)
@@ -169,24 +159,23 @@ func (t *traffic) addRequest(m *trace.Message) *request {
 // addReply records the reply to a client's request.
 func (t *traffic) addReply(r *request, m *trace.Message) {
 	r.replied = m.At
-	r.replyID = m.ID
 	r.forwarded = m.Src != r.node
 	r.node = m.Src
 	r.stay.until = t.position
 
 	reply := workload.ParseReply(m.Body)
-	r.ok = reply.Type == r.typ+"_ok"
+	r.ok = reply.Type == r.Type+"_ok"
 	r.failed = reply.Type == "error" && workload.ParseError(reply).Definite()
 
-	if r.ok && r.typ == "poll" {
+	if r.ok && r.Type == "poll" {
 		t.polls[m.ID] = r
 		t.anyPolled = t.anyPolled || hasEntries(m.Body)
 	}
-	if r.typ == "commit_offsets" {
+	if r.Type == "commit_offsets" {
 		r.fault = commitFault(r, m.Body)
 	}
 
-	if !r.ok || r.typ != "send" {
+	if !r.ok || r.Type != "send" {
 		return
 	}
 

@@ -23,7 +23,7 @@ func (t *traffic) unshared(send *request, p *poll) []claim.Claim {
 	}
 
 	first := t.log(send.key).byOffset[p.from]
-	isGap := len(p.entries) == 0 && first != nil && first != send && first.replied <= p.sent
+	isGap := len(p.entries) == 0 && first != nil && first != send && first.replied <= p.Sent
 	if isGap && t.stayed(first, p) {
 		text := fmt.Sprintf(" The poll also missed offset %d, which %s had acknowledged. ", first.offset, first.node)
 		return []claim.Claim{{Mechanism: claim.Isolation, Text: text + fmt.Sprintf(kept, first.node)}}
@@ -38,11 +38,11 @@ func (t *traffic) stayed(send *request, p *poll) bool {
 		return false
 	}
 	until := max(p.replied, send.replied) + DelayMax
-	if !t.Covers(p.replied) || t.StopOf(send.node, send.sent, until) != nil {
+	if !t.Covers(p.replied) || t.StopOf(send.node, send.Sent, until) != nil {
 		return false
 	}
 
-	for m := range t.Messages(send.sent, until) {
+	for m := range t.Messages(send.Sent, until) {
 		if m.Kind != trace.MessageSent || !wire.IsNode(m.Src) || !wire.IsNode(m.Dest) {
 			continue
 		}
@@ -55,7 +55,7 @@ func (t *traffic) stayed(send *request, p *poll) bool {
 	}
 
 	mayBeStored := false
-	t.replay(send.sent, until, func(a *stores.Access) {
+	t.replay(send.Sent, until, func(a *stores.Access) {
 		if a.Node == send.node && a.Type != "read" && writeMayHold(a, send) {
 			mayBeStored = true
 		}

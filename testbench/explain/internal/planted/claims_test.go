@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/storedrun/model"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/diagnosis"
 	"eddy/testbench/explain/timeline"
@@ -57,7 +58,7 @@ func (e explanation) followed(t *testing.T) []timeline.Step {
 	if of == "" {
 		return nil
 	}
-	story, err := timeline.Follow(e.run, of)
+	story, err := timeline.Follow(model.Of(e.run), of)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/storedrun/model"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/diagnosis"
@@ -136,7 +137,7 @@ func (s *scenario) explanations(t *testing.T, o testbench.Options) (both [2]expl
 		out, _ := s.program.run(o, to)
 		return out
 	}
-	both = [2]explanation{{diagnosis.Explain(run, again, &out), run}, {diagnosis.Explain(run, nil, &out), run}}
+	both = [2]explanation{{diagnosis.Explain(model.Of(run), again, &out), run}, {diagnosis.Explain(model.Of(run), nil, &out), run}}
 	truth = truthOf(&out, w)
 	r := truth.record
 	truth.facts = min(r.checkFacts(t, both[0].Text), r.checkFacts(t, both[1].Text))

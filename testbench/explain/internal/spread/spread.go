@@ -60,6 +60,6 @@ func Faults(m *model.Run, src, dest string, from, until, total time.Duration) fa
 		return some
 	}
 	return m.During(from+1, until-1, func(i int) bool {
-		return m.Faults[i].Kind == faults.Partition && (m.Affected(i, src, until) || m.Affected(i, dest, until))
+		return m.Faults()[i].Kind == faults.Partition && (m.Affected(i, src, until) || m.Affected(i, dest, until))
 	})
 }

@@ -57,7 +57,7 @@ func TestMetricsShowBusyActorsWithoutATrace(t *testing.T) {
 }
 
 func TestLatencyIsDrawnWithoutFaultsAndWithoutTheFinalPhase(t *testing.T) {
-	run := Run{To: time.Second}
+	run := Input{To: time.Second}
 	for i, final := range []bool{false, true} {
 		began, ended := time.Duration(i)*500*ms, time.Duration(i)*900*ms+3*ms
 		done := &history.Op{Type: history.OK, Time: ended, F: "echo"}
@@ -70,13 +70,13 @@ func TestLastBarEndsWithTheRun(t *testing.T) {
 	a := NewActivity(0, 950*ms, model.Period{Until: time.Second})
 	a.step = 100 * ms
 	handle(a, 0, 2*ms, map[string]int{"set": 5})
-	expect(t, new(Facts).Charts(Run{Activity: a, To: 950 * ms}), "amounts actors: % of the time in handlers\nn0 set: 0=10 950000=0")
+	expect(t, new(Facts).Charts(Input{Activity: a, To: 950 * ms}), "amounts actors: % of the time in handlers\nn0 set: 0=10 950000=0")
 }
 
 func TestChartOfTimeoutsHasAPlainTitle(t *testing.T) {
 	var f Facts
 	f.Add(&trace.Record{At: ms, Kind: trace.Timeout, Node: "n0", Actor: model.RPC, About: "silent", Peer: "n1", Last: 1})
-	expect(t, f.Charts(Run{To: time.Second}), "lines calls to nodes and stores that have timed out\nn0: 1000=1")
+	expect(t, f.Charts(Input{To: time.Second}), "lines calls to nodes and stores that have timed out\nn0: 1000=1")
 }
 
 func TestWriterOfTheOutputCanBeTheBusiestActor(t *testing.T) {

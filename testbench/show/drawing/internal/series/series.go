@@ -218,8 +218,8 @@ func classify(e *trace.Record, one *fact) (name string, s shape) {
 	return e.About, shapeValue
 }
 
-// Run is what the charts need to know about a run, apart from its facts.
-type Run struct {
+// Input is what the charts need to know about a run, apart from its facts.
+type Input struct {
 	Operations []model.Operation
 	Faults     faults.List
 	Stops      map[string][]time.Duration // by node, the times at which it was killed or exited
@@ -234,7 +234,7 @@ type Run struct {
 
 // builder makes the charts of a run.
 type builder struct {
-	Run
+	Input
 	nodes     []string
 	outages   [][]model.Outage   // by the index of a node
 	completed []*model.Operation // in the order in which they ended
@@ -246,7 +246,7 @@ type builder struct {
 }
 
 // Charts returns the charts of a run, beginning with those that are most informative about its service.
-func (f *Facts) Charts(run Run) []chart.Chart {
+func (f *Facts) Charts(run Input) []chart.Chart {
 	b := newBuilder(f, run)
 	acknowledged := b.acknowledgedSum()
 
@@ -308,8 +308,8 @@ func (t *topic) isSum() bool {
 	return t.shape == shapeValue && t.name == "sum" && t.isNumeric() && !t.isShared()
 }
 
-func newBuilder(f *Facts, run Run) *builder {
-	b := &builder{Run: run, ends: f.ends, end: run.To.Microseconds(), calm: calmPeriods(run.Faults)}
+func newBuilder(f *Facts, run Input) *builder {
+	b := &builder{Input: run, ends: f.ends, end: run.To.Microseconds(), calm: calmPeriods(run.Faults)}
 
 	nodes := make(map[string]bool)
 	for node := range f.starts {

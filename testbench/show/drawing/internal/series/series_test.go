@@ -96,7 +96,13 @@ func fault(kind string, from, until time.Duration, nodes ...string) faults.Fault
 }
 
 func stops(all faults.List) map[string][]time.Duration {
-	return (&model.Run{Files: new(trace.Run), Faults: all}).Stops()
+	byNode := make(map[string][]time.Duration)
+	for _, f := range all.Where(func(f *faults.Fault) bool { return f.Kind == faults.Kill }) {
+		for _, node := range f.Nodes {
+			byNode[node] = append(byNode[node], f.From)
+		}
+	}
+	return byNode
 }
 
 func TestTheShapeOfAFactSelectsItsChart(t *testing.T) {
@@ -298,18 +304,18 @@ func TestTheShapeOfAFactSelectsItsChart(t *testing.T) {
 			n0: 10-20=n1 silent 20-30=n1, n2 silent 30-40=n2 silent`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			expect(t, scripted(t, c.script).Charts(Run{Faults: c.faults, Stops: stops(c.faults), To: 100 * time.Microsecond}), c.want)
+			expect(t, scripted(t, c.script).Charts(Input{Faults: c.faults, Stops: stops(c.faults), To: 100 * time.Microsecond}), c.want)
 		})
 	}
 }
 
 func TestAPartOfARunBeginsWithTheStateBeforeIt(t *testing.T) {
 	f := scripted(t, "10 n0 queue value=1\n20 n0 queue value=2\n40 n0 queue value=3\n60 n0 queue value=4")
-	expect(t, f.Charts(Run{From: 30 * time.Microsecond, To: 50 * time.Microsecond}), "lines queue\nn0: 20=2 40=3")
+	expect(t, f.Charts(Input{From: 30 * time.Microsecond, To: 50 * time.Microsecond}), "lines queue\nn0: 20=2 40=3")
 }
 
 func TestItemsOfAPartialTraceAreNotCounted(t *testing.T) {
-	charts := scripted(t, "10 n0 learned value=1\n20 n1 learned value=1\n30 n0 queue value=2").Charts(Run{Partial: "it is sampled", To: time.Second})
+	charts := scripted(t, "10 n0 learned value=1\n20 n1 learned value=1\n30 n0 queue value=2").Charts(Input{Partial: "it is sampled", To: time.Second})
 	expect(t, charts, "bands Incomplete\nlines queue\nn0: 30=2")
 	if !strings.Contains(charts[0].Note, "it is sampled") {
 		t.Errorf("the note is %q", charts[0].Note)
@@ -321,7 +327,7 @@ func TestTopicsAreLimited(t *testing.T) {
 	for i := range 1000 {
 		f.Add(&trace.Record{Kind: trace.State, Node: "n0", About: fmt.Sprint("got ", i)})
 	}
-	if charts := f.Charts(Run{To: time.Second}); len(charts) != topicsMax+1 || !strings.Contains(charts[0].Note, "first 40 topics") {
+	if charts := f.Charts(Input{To: time.Second}); len(charts) != topicsMax+1 || !strings.Contains(charts[0].Note, "first 40 topics") {
 		t.Errorf("%d charts, beginning with %+v", len(charts), charts[0])
 	}
 }
@@ -358,8 +364,8 @@ func (c *clients) do(process int, from, to time.Duration, f, value string) *hist
 
 func (c *clients) charts(f *Facts, to time.Duration, during ...faults.Fault) []chart.Chart {
 	slices.SortStableFunc(c.History, func(a, b history.Op) int { return int(a.Time - b.Time) })
-	m := model.Of(new(trace.Run), c.History, func(p int) string { return fmt.Sprint("n", p%2) }, "")
-	return f.Charts(Run{Operations: m.Operations(), Faults: during, Stops: stops(during), To: to * time.Microsecond})
+	m := model.Of(nil).WithHistory(c.History, func(p int) string { return fmt.Sprint("n", p%2) }, "")
+	return f.Charts(Input{Operations: m.Operations(), Faults: during, Stops: stops(during), To: to * time.Microsecond})
 }
 
 func TestSumsAreComparedWithTheAcknowledgedAdds(t *testing.T) {
@@ -411,7 +417,7 @@ func TestLaterAddsDoNotMakeUpForLostOnes(t *testing.T) {
 func TestASuspicionWithoutAnEndIsExplained(t *testing.T) {
 	const suspects = "10 n0 decide suspected replying silent peer=n1\n"
 	for script, want := range map[string]bool{suspects: true, suspects + "20 n0 decide back silent replying peer=n1": false} {
-		if note := scripted(t, script).Charts(Run{To: time.Second})[0].Note; strings.Contains(note, "hears from that peer") != want {
+		if note := scripted(t, script).Charts(Input{To: time.Second})[0].Note; strings.Contains(note, "hears from that peer") != want {
 			t.Errorf("the note for %q is %q", script, note)
 		}
 	}
@@ -429,7 +435,7 @@ func TestACutHitsBothDirectionsOfItsLinksAndDeposesALeader(t *testing.T) {
 		10 n0 sent peer=n1 first=1 last=1
 		10 n1 sent peer=n0 first=1 last=1
 		10 n1 sent peer=n2 first=1 last=1
-		10 n2 decide leader none n0`).Charts(Run{Faults: h.Faults(), To: 100 * time.Microsecond})
+		10 n2 decide leader none n0`).Charts(Input{Faults: h.Faults(), To: 100 * time.Microsecond})
 	if got := text(charts); !strings.Contains(got, "majority: 0-10=none 10-30=n0 30-100=none\n") {
 		t.Errorf("the charts are\n%s", got)
 	}

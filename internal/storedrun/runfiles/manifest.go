@@ -1,24 +1,20 @@
-package stored
+package runfiles
 
 import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"time"
 
-	"eddy/internal/storedrun/runfiles"
-	"eddy/testbench/cluster"
-	"eddy/trace"
+	"eddy/workload/history"
 )
 
-// RunFile is the name of the file that holds a run's [Manifest].
-const RunFile = trace.RunFile
-
-// Manifest holds the options that are needed to check a run again.
+// Manifest is the content of the [ManifestFile]. It holds the options that are needed to check a run again.
 type Manifest struct {
-	Version  int      `json:"version,omitempty"` // see [trace.FormatVersion]
+	Version  int      `json:"version,omitempty"` // see [history.FormatVersion]
 	Workload string   `json:"workload"`
 	Engine   string   `json:"engine"`
 	Flags    []string `json:"flags,omitempty"` // the command line that started the run
@@ -39,7 +35,7 @@ type Manifest struct {
 	Interrupted       bool      `json:"interrupted,omitempty"`
 	Stopped           string    `json:"stopped,omitempty"` // like Unfinished, a copy of the checker's option
 	Unfinished        bool      `json:"unfinished,omitempty"`
-	Values            []string  `json:"values,omitempty"` // see [workload.Workload]
+	Values            []string  `json:"values,omitempty"` // see [eddy/workload.Workload]
 	// Prefix is set if the files come from a traced rerun that covers only the beginning of the run.
 	Prefix bool `json:"prefix,omitempty"`
 	// Warnings holds the warnings of the run's report, and notes about a busy machine and missed targets.
@@ -47,11 +43,6 @@ type Manifest struct {
 	// Sizes holds the sizes of the history and the messages at the end of the run, by file name. It shows whether a
 	// copy of the run is complete.
 	Sizes map[string]int64 `json:"sizes,omitempty"`
-}
-
-// Layout returns the nodes of the run and the assignment of clients to nodes.
-func (m *Manifest) Layout() cluster.Layout {
-	return cluster.Layout{Count: m.Nodes, Names: m.NodeNames, Concurrency: m.Concurrency}
 }
 
 // Write atomically writes the manifest to the directory of its run.
@@ -62,7 +53,7 @@ func (m *Manifest) Write(dir string) error {
 		return err
 	}
 
-	path := filepath.Join(dir, RunFile)
+	path := filepath.Join(dir, ManifestFile)
 	err = os.WriteFile(path+".new", append(text, '\n'), 0o644)
 	if err == nil {
 		return os.Rename(path+".new", path)
@@ -70,21 +61,22 @@ func (m *Manifest) Write(dir string) error {
 	return errors.Join(err, os.Remove(path+".new"))
 }
 
-// ReadManifest reads the manifest from the directory of a run. ok is false if there is none.
-func ReadManifest(dir string) (made Manifest, ok bool, err error) {
-	found, err := runfiles.DecodeManifest(dir, &made)
-	if err == nil && !found {
+// ReadManifest reads the manifest in dir, for packages trace and model. It rejects a file of a newer format. found is
+// false if there is no file, or if it cannot be read.
+func ReadManifest(dir string) (made Manifest, found bool, err error) {
+	text, err := read(dir, ManifestFile)
+	if errors.Is(err, fs.ErrNotExist) {
 		return made, false, nil
 	}
-
-	if err == nil && (made.Nodes < 0 || made.Nodes > cluster.NodesMax) {
-		err = fmt.Errorf("invalid node count %d", made.Nodes)
-	}
-	if err == nil {
-		_, err = made.Layout().Workers()
-	}
 	if err != nil {
-		return made, false, fmt.Errorf("read %s: %w", filepath.Join(dir, RunFile), err)
+		return made, false, err
 	}
-	return made, true, nil
+
+	// A newer format may give a key another type. Unmarshal still decodes the other keys then.
+	err = json.Unmarshal(text, &made)
+	if made.Version > history.FormatVersion {
+		const newer = "the file has format version %d, but this program reads only up to %d: use a newer eddy"
+		return Manifest{}, false, fmt.Errorf(newer, made.Version, history.FormatVersion)
+	}
+	return made, err == nil, err
 }

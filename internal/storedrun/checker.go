@@ -11,6 +11,8 @@ import (
 	"eddy/internal/glob"
 	"eddy/internal/storedrun/ending"
 	"eddy/internal/storedrun/jepsenstore"
+	"eddy/internal/storedrun/model"
+	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/text/jepsenlog"
 	"eddy/testbench"
 	"eddy/testbench/stored"
@@ -25,9 +27,9 @@ const Engine = "Maelstrom"
 // historyFiles lists the names of a run's history, starting with the best format.
 var historyFiles = []string{"history.jsonl", "history.edn", "history.edn.gz", "history.jsonl.gz", "history.txt"}
 
-// Run is a stored run. The caller may change the exported fields before it calls a method, and must call [Run.Close].
-// A Run is not safe for concurrent use.
-type Run struct {
+// Checker computes the verdict on a stored run. The caller may change the exported fields before it calls a method, and
+// must call [Checker.Close]. A Checker is not safe for concurrent use.
+type Checker struct {
 	Dir         string
 	HistoryFile string            // the path of the history; empty if the run has none
 	Options     testbench.Options // the defaults, as far as the run does not say
@@ -38,13 +40,13 @@ type Run struct {
 	Interrupted bool          // the run is known to have been stopped early, whatever its files say
 	SearchBytes int           // see [checker.Options]
 	SearchTime  time.Duration // see [checker.Options]
-	// Target is the new directory to which [Run.Convert] writes. If it is empty, a temporary one is used.
+	// Target is the new directory to which [Checker.Convert] writes. If it is empty, a temporary one is used.
 	Target string
 
-	manifest   *stored.Manifest  // nil unless the run is Eddy's
-	test       *jepsenstore.Test // nil unless the run is in Maelstrom's store
-	isSeparate bool              // the history is none of the run's files, although it may lie among them
-	wholeLists bool              // the history must not use [history.Op.List]
+	manifest   *runfiles.Manifest // nil unless the run is Eddy's
+	test       *jepsenstore.Test  // nil unless the run is in Maelstrom's store
+	isSeparate bool               // the history is none of the run's files, although it may lie among them
+	wholeLists bool               // the history must not use [history.Op.List]
 
 	// The other fields are set on first use.
 	ending     *ending.Ending
@@ -56,10 +58,10 @@ type Run struct {
 // ParseFlags returns the options that the arguments of Maelstrom give a test.
 type ParseFlags func(flags []string) (testbench.Options, error)
 
-// Open opens the run in a directory, or the run to which a history file belongs. It reads only the options. If they do
-// not name the workload, it is the name of the run's parent directory, as in a store.
-func Open(path string, workloads workload.Workloads, parse ParseFlags) (*Run, error) {
-	r := &Run{Dir: path, Options: testbench.Defaults(workloads)}
+// NewChecker returns a checker for the run in a directory, or for the run to which a history file belongs. It reads
+// only the options. If they do not name the workload, it is the name of the run's parent directory, as in a store.
+func NewChecker(path string, workloads workload.Workloads, parse ParseFlags) (*Checker, error) {
+	r := &Checker{Dir: path, Options: testbench.Defaults(workloads)}
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		r.HistoryFile = firstIn(path, historyFiles...)
 	} else {
@@ -70,12 +72,13 @@ func Open(path string, workloads workload.Workloads, parse ParseFlags) (*Run, er
 	}
 	r.Options.Workload = parentName(r.Dir)
 
-	made, known, err := stored.ReadManifest(r.Dir)
+	run := model.Open(r.Dir)
+	known, err := run.HasManifest()
 	if err != nil {
 		return nil, err
 	}
 	if known {
-		r.takeManifest(&made)
+		r.takeManifest(run)
 		r.takeInnerTest()
 	} else {
 		r.takeLog(parse)
@@ -88,10 +91,11 @@ func Open(path string, workloads workload.Workloads, parse ParseFlags) (*Run, er
 }
 
 // takeManifest takes the options of a run of Eddy.
-func (r *Run) takeManifest(made *stored.Manifest) {
+func (r *Checker) takeManifest(run *model.Run) {
+	made := run.Manifest()
 	r.manifest = made
 	r.Interrupted = made.Interrupted
-	r.Meta = report.Meta{Engine: made.Engine, Flags: made.Flags, Dir: r.Dir, NodeOf: made.Layout().NodeOf()}
+	r.Meta = report.Meta{Engine: made.Engine, Flags: made.Flags, Dir: r.Dir, NodeOf: run.NodeOf()}
 
 	o := &r.Options
 	o.Workload = made.Workload
@@ -107,7 +111,7 @@ func (r *Run) takeManifest(made *stored.Manifest) {
 }
 
 // takeInnerTest makes a run that Eddy has started under Maelstrom read Maelstrom's files, if it has no history yet.
-func (r *Run) takeInnerTest() {
+func (r *Checker) takeInnerTest() {
 	if r.HistoryFile != "" {
 		return
 	}
@@ -121,7 +125,7 @@ func (r *Run) takeInnerTest() {
 }
 
 // takeLog takes the options of a run without a manifest from Maelstrom's log, if there is one.
-func (r *Run) takeLog(parse ParseFlags) {
+func (r *Checker) takeLog(parse ParseFlags) {
 	r.Meta.Flags = stored.LoggedFlags(r.Dir)
 	options, err := parse(r.Meta.Flags)
 	known := err == nil
@@ -152,7 +156,7 @@ func (r *Run) takeLog(parse ParseFlags) {
 
 // doWithoutOptions names the nodes of a test after their logs, and warns that its other options are unknown. err is the
 // reason why the logged command line cannot be parsed.
-func (r *Run) doWithoutOptions(err error) {
+func (r *Checker) doWithoutOptions(err error) {
 	for _, log := range glob.In(r.Dir, stored.LogDir+"/*.log*") {
 		node, _, _ := strings.Cut(filepath.Base(log), ".log")
 		r.Options.NodeNames = append(r.Options.NodeNames, node)
@@ -170,22 +174,22 @@ func (r *Run) doWithoutOptions(err error) {
 		"The check uses the defaults; if the test had --consistency-models or --availability, pass them to eddy check.")
 }
 
-// OfTest returns the run in dir, which is a test in Maelstrom's store that has the given options.
-func OfTest(dir string, options testbench.Options, meta report.Meta) *Run {
+// OfTest returns a checker for the run in dir, which is a test in Maelstrom's store that has the given options.
+func OfTest(dir string, options testbench.Options, meta report.Meta) *Checker {
 	meta.Engine = Engine
 	meta.Dir = dir
 	if meta.NodeOf == nil {
 		meta.NodeOf = options.NodeOf()
 	}
 
-	r := &Run{Dir: dir, Options: options, Meta: meta, test: &jepsenstore.Test{Dir: dir}, wholeLists: true}
+	r := &Checker{Dir: dir, Options: options, Meta: meta, test: &jepsenstore.Test{Dir: dir}, wholeLists: true}
 	r.HistoryFile = firstIn(dir, jepsenstore.HistoryFile, jepsenstore.HistoryFile+".gz")
 	return r
 }
 
 // Within is like [OfTest] for a test that Eddy has started in the run directory dir. link is the path of the test
-// relative to dir. [Run.Convert] adds Eddy's files to dir.
-func Within(dir, link string, options testbench.Options, meta report.Meta) *Run {
+// relative to dir. [Checker.Convert] adds Eddy's files to dir.
+func Within(dir, link string, options testbench.Options, meta report.Meta) *Checker {
 	r := OfTest(filepath.Join(dir, link), options, meta)
 	r.Meta.Dir = dir
 	r.Target = dir
@@ -200,7 +204,7 @@ func IsForeign(dir string) bool { return jepsenstore.IsTest(dir) }
 func MarkRunning(dir string) (release func()) { return ending.MarkRunning(dir) }
 
 // Ending returns how the run has ended. A history on its own counts as finished.
-func (r *Run) Ending() ending.Ending {
+func (r *Checker) Ending() ending.Ending {
 	switch {
 	case r.ending != nil:
 	case r.isSeparate:
@@ -208,14 +212,14 @@ func (r *Run) Ending() ending.Ending {
 	case r.test != nil:
 		r.ending = new(ending.OfTest(r.test))
 	default:
-		r.ending = new(ending.Of(r.Dir))
+		r.ending = new(model.Open(r.Dir).Ending())
 	}
 	return *r.ending
 }
 
 // IsIncomplete reports whether the run is a test that Maelstrom has left without a conclusion: it has no results, and
 // neither has a node or Maelstrom itself crashed after the operations.
-func (r *Run) IsIncomplete() bool {
+func (r *Checker) IsIncomplete() bool {
 	if r.test == nil {
 		return false
 	}
@@ -225,16 +229,16 @@ func (r *Run) IsIncomplete() bool {
 
 // HasJournal reports whether the run is a test of Maelstrom whose journal can be related to its history. Maelstrom
 // buffers most of the journal until it writes the history, and only history.edn has exact times.
-func (r *Run) HasJournal() bool {
+func (r *Checker) HasJournal() bool {
 	hasExactTimes := strings.HasPrefix(filepath.Base(r.HistoryFile), jepsenstore.HistoryFile)
 	return r.test != nil && r.Meta.Engine == Engine && hasExactTimes
 }
 
 // hasOptions reports whether the options are the run's own, and not just the defaults.
-func (r *Run) hasOptions() bool { return r.Meta.NodeOf != nil }
+func (r *Checker) hasOptions() bool { return r.Meta.NodeOf != nil }
 
 // readJournal returns the journal of a test in Maelstrom's store.
-func (r *Run) readJournal() *jepsenstore.Journal {
+func (r *Checker) readJournal() *jepsenstore.Journal {
 	if r.journal == nil {
 		latency := time.Duration(r.Options.LatencyMs) * time.Millisecond
 		r.journal = r.test.ReadJournal(r.readHistory().ops, latency, AnnouncedStart(r.Dir))
@@ -245,8 +249,9 @@ func (r *Run) readJournal() *jepsenstore.Journal {
 // AnnouncedStart returns the wall-clock time at which the history of a run in Maelstrom's store starts, or the zero
 // time if the history has not started.
 func AnnouncedStart(dir string) time.Time {
-	if inner, ok, err := stored.ReadManifest(dir); ok && err == nil {
-		return inner.Started // The program is `eddy maelstrom`.
+	run := model.Open(dir)
+	if known, _ := run.HasManifest(); known {
+		return run.Manifest().Started // The program is `eddy maelstrom`.
 	}
 	return jepsenlog.Start(dir)
 }
