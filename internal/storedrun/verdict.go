@@ -20,10 +20,9 @@ const (
 	WorseVerdict Rule = iota
 	// EddysVerdict is for checking a run again, possibly with other options than Maelstrom had.
 	EddysVerdict
-	// MaelstromsVerdict is for showing a run of Maelstrom, whose options may be unknown.
-	MaelstromsVerdict
-	// ListedVerdict is like MaelstromsVerdict, for the pages of a run that a list also shows. If Maelstrom's checker
-	// for the workload threw an exception, Eddy's checker can make the run invalid, but not valid.
+	// ListedVerdict is for showing a run of Maelstrom, whose options may be unknown. Maelstrom's verdict counts, as in
+	// a list of runs. If Maelstrom's checker for the workload threw an exception, Eddy's checker can make the run
+	// invalid, but not valid.
 	ListedVerdict
 )
 

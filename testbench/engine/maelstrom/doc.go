@@ -5,9 +5,9 @@
 // its own store there. Run adds the files that every engine writes, and derives messages.jsonl from Maelstrom's message
 // journal, which is in the Fressian format.
 //
-// [Import] and [Check] read a run that a user has started with Maelstrom's own command line. For a kafka run of 0.2.3,
-// they need history.txt next to history.edn, which omits the results of the final polls. All three read and check a
-// test with the same code, the internal package storedrun, and differ only in whose verdict counts.
+// Run checks the test with [storedrun.Checker], as the commands do for a run that a user has started with Maelstrom's
+// own command line. For a kafka run of 0.2.3, that needs history.txt next to history.edn, which omits the results of
+// the final polls.
 //
 // The history is checked by [testbench.Judge], as on every engine, and the worse of that verdict and Maelstrom's
 // applies. An interrupted run has no verdict, and its metrics come from the operations in Maelstrom's log. Run returns

@@ -73,7 +73,7 @@ func TestNodeThatExitsMakesTheRunInvalid(t *testing.T) {
 {:type :invoke, :f :echo, :value "b", :time 2000000000, :process 1, :index 2}
 {:type :info, :f :echo, :value "b", :time 7000000000, :process 1, :error :net-timeout, :index 3}`)
 	ran := Run(o, Config{Program: program, Store: t.TempDir()})
-	imported := checkTest(t, currentDir(ran.Meta.Dir), o)
+	imported := checkTest(t, currentDir(ran.Meta.Dir), o, storedrun.ListedVerdict)
 	for _, out := range []testbench.Outcome{ran, imported} {
 		if out.ExitStatus() != 1 || len(out.Results.Problems) != 1 {
 			t.Fatalf("exit status %d, %v, %+v", out.ExitStatus(), out.Err, out.Results.Problems)

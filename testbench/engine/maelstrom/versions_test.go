@@ -48,7 +48,7 @@ func TestKafkaHistoryOfVersion023IsCompletedFromItsText(t *testing.T) {
 		if c.text != "" {
 			writeFile(t, filepath.Join(dir, "history.txt"), c.text)
 		}
-		out := checkTest(t, dir, options("kafka"))
+		out := checkTest(t, dir, options("kafka"), storedrun.EddysVerdict)
 		if out.ExitStatus() != c.status || out.Err != nil && !strings.Contains(out.Err.Error(), "history.txt") {
 			t.Errorf("%s: exit status %d, %v", c.name, out.ExitStatus(), out.Err)
 		}
@@ -58,11 +58,11 @@ func TestKafkaHistoryOfVersion023IsCompletedFromItsText(t *testing.T) {
 	}
 }
 
-// checkTest checks and converts a test in Maelstrom's own store, as the views of such a test do.
-func checkTest(t *testing.T, dir string, o testbench.Options) testbench.Outcome {
+// checkTest checks and converts a test in Maelstrom's own store, as the commands do.
+func checkTest(t *testing.T, dir string, o testbench.Options, rule storedrun.Rule) testbench.Outcome {
 	test := storedrun.OfTest(dir, o, report.Meta{})
 	test.Target = t.TempDir()
-	out := test.Check(storedrun.MaelstromsVerdict)
+	out := test.Check(rule)
 	test.Keep(&out)
 	return out
 }
