@@ -19,7 +19,7 @@ import (
 
 	"eddy/cli/internal/slowest"
 	"eddy/cli/internal/top"
-	"eddy/internal/storedrun/runfiles"
+	"eddy/internal/storedrun/model"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench/explain/timeline"
@@ -444,19 +444,19 @@ func (a *agreement) checkFollowedRequests() {
 
 // missingValues returns the nodes whose final read did not return each value that some client has seen.
 func (a *agreement) missingValues() (missing map[string][]string, nodes int) {
-	made, _, err := runfiles.ReadManifest(a.dir)
-	if err != nil {
+	run := model.Open(a.dir)
+	if _, err := run.HasManifest(); err != nil {
 		a.Fatal(err)
 	}
 	known, finals := make(map[string]bool), make(map[string][]json.RawMessage)
 	for i, index := range slices.Sorted(maps.Keys(a.operations)) {
 		if op := a.operations[index]; op.completed.Type == "ok" && op.invoked.F != "read" {
 			known[string(op.invoked.Value)] = true
-		} else if op.completed.Type == "ok" && i >= len(a.operations)-2*made.Nodes { // Each worker has one.
-			finals[made.Layout().NodeOf()(int(op.invoked.Process.(float64)))] = decoded[[]json.RawMessage](a.T, string(op.completed.Value))
+		} else if op.completed.Type == "ok" && i >= len(a.operations)-2*run.Manifest().Nodes { // Each worker has one.
+			finals[run.Layout().NodeOf()(int(op.invoked.Process.(float64)))] = decoded[[]json.RawMessage](a.T, string(op.completed.Value))
 		}
 	}
-	if len(finals) != made.Nodes {
+	if len(finals) != run.Manifest().Nodes {
 		a.Fatalf("only %d nodes have a final read", len(finals))
 	}
 	for _, value := range slices.Concat(slices.Collect(maps.Values(finals))...) {
@@ -464,13 +464,13 @@ func (a *agreement) missingValues() (missing map[string][]string, nodes int) {
 	}
 	missing = make(map[string][]string)
 	for value := range known {
-		for _, node := range made.Layout().Nodes() {
+		for _, node := range run.Layout().Nodes() {
 			if !slices.ContainsFunc(finals[node], func(read json.RawMessage) bool { return string(read) == value }) {
 				missing[value] = append(missing[value], node)
 			}
 		}
 	}
-	return missing, made.Nodes
+	return missing, run.Manifest().Nodes
 }
 
 func (a *agreement) checkValues() {
