@@ -46,7 +46,7 @@ func query(t *testing.T, text string, asJSON bool) (string, error) {
 	if _, err := exec.LookPath("sqlite3"); err != nil && os.Getenv("EDDY_CHECK") == "" {
 		t.Skip("sqlite3 is not installed")
 	}
-	db, err := New(t.Context(), new(model.Run), "select 1")
+	db, err := New(t.Context(), model.Of(nil), "select 1")
 	if err != nil {
 		t.Fatal(err)
 	}
