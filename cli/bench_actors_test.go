@@ -10,7 +10,7 @@ import (
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench/engine/maelstrom"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 )
 
 func TestALightLoadIsFollowedByACommandThatTellsTheSettingsApart(t *testing.T) {
@@ -101,8 +101,8 @@ func TestBenchAlternatesUnderMaelstromAndKeepsFinishedRunsAfterAnInterrupt(t *te
 		_, value, _ := strings.Cut(strings.TrimSpace(line), "--interval=")
 		order = append(order, value)
 	}
-	s, err := sweep.ReadFile(file)
-	if err != nil || strings.Join(order, " ") != "50ms 1s 50ms 1s" || s.Rows[0].Runs != 2 || s.Rows[1].Runs != 1 || s.Rows[1].Figures[sweep.RequestP99Ms].N == 0 {
+	s, err := ranking.ReadFile(file)
+	if err != nil || strings.Join(order, " ") != "50ms 1s 50ms 1s" || s.Rows[0].Runs != 2 || s.Rows[1].Runs != 1 || s.Rows[1].Figures[ranking.RequestP99Ms].N == 0 {
 		t.Errorf("Maelstrom ran %q, and the file has %+v: %v", order, s.Rows, err)
 	}
 	if text, status := run("'my tools/eddy' bench broadcast --engine maelstrom --recovery 1s"); status != 2 || !strings.Contains(text, "Maelstrom always waits") {

@@ -11,7 +11,7 @@ import (
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/inputs"
 	"eddy/internal/test/testscale"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 )
 
 // reportedMetrics parses the report of a run, and returns its metrics by their names in bench.
@@ -65,7 +65,7 @@ func TestBenchAgreesWithTheReportOfTheSameRun(t *testing.T) {
 			s, _ := swept(t, strings.Fields(flags+" --seeds 1 --config=")...)
 			run := s.Rows[0].Seeds[0]
 			got := maps.Clone(run.Extra)
-			for _, f := range sweep.Figures() {
+			for _, f := range ranking.Figures() {
 				if !math.IsNaN(run.Figures[f]) {
 					got[f.String()] = run.Figures[f]
 				}
@@ -85,7 +85,7 @@ func TestBenchAgreesWithTheReportOfTheSameRun(t *testing.T) {
 			if workload == "kafka" {
 				delete(got, "failed requests")
 			}
-			delete(got, sweep.DeepestMailbox.String()) // The report does not have it.
+			delete(got, ranking.DeepestMailbox.String()) // The report does not have it.
 			if len(got) > 0 {
 				t.Errorf("%s: only bench has %v:\n%s", flags, got, report)
 			}
@@ -98,19 +98,19 @@ func TestBenchShowsAndBoundsStaleness(t *testing.T) {
 	for workload, flag := range map[string]string{"kafka": "window", "g-counter": "interval", "pn-counter": "interval"} {
 		s, _ := swept(t, workload, "--node-count=2", "--rate=100", "--time-limit=5", "--seeds=3", "--vary", flag+"=50ms,1s")
 		var chart strings.Builder
-		if err := s.SVG(&chart, "", sweep.Targets{}); err != nil || !strings.Contains(chart.String(), "max stale ms") {
+		if err := s.SVG(&chart, "", ranking.Targets{}); err != nil || !strings.Contains(chart.String(), "max stale ms") {
 			t.Errorf("%s has no chart of staleness: %v", workload, err)
 		}
 		if table := s.Table(); !strings.Contains(table, "stale ms") || !strings.Contains(table, "2*    50ms") || !strings.Contains(s.Headline(), "staleness is") {
 			t.Errorf("%s: the longer %s appears to be free:\n%s", workload, flag, table)
 		}
 		var err error
-		if s.Goal, err = sweep.ParseGoal("messages-per-op, staleness < 300ms"); err != nil || !strings.HasPrefix(s.Headline(), "Use "+flag+"=50ms.") {
+		if s.Goal, err = ranking.ParseGoal("messages-per-op, staleness < 300ms"); err != nil || !strings.HasPrefix(s.Headline(), "Use "+flag+"=50ms.") {
 			t.Errorf("%s: got the headline %q and the error %v, want it to recommend %s=50ms",
 				workload, s.Headline(), err, flag)
 		}
 		slower := s
-		slower.Rows = []sweep.Row{sweep.Collect(s.Rows[0].Values, s.Rows[1].Seeds)}
+		slower.Rows = []ranking.Row{ranking.Collect(s.Rows[0].Values, s.Rows[1].Seeds)}
 		if text := slower.Against(s); !regexp.MustCompile(`^Got worse: .*staleness`).MatchString(text) {
 			t.Errorf("%s: the comparison is\n%s", workload, text)
 		}
@@ -120,7 +120,7 @@ func TestBenchShowsAndBoundsStaleness(t *testing.T) {
 func TestReleasedFileWithoutStalenessIsCompared(t *testing.T) {
 	t.Parallel()
 	const path = "testdata/kafka-ea880980.csv"
-	earlier, err := sweep.ReadFile(path)
+	earlier, err := ranking.ReadFile(path)
 	if err != nil || len(earlier.Rows[0].Seeds) != 2 {
 		t.Fatalf("got %+v, %v, want a first row with 2 seeds", earlier, err)
 	}

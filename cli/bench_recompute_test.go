@@ -16,7 +16,7 @@ import (
 	"eddy/internal/test/testscale"
 )
 
-// The test in this file checks the metrics of bench with code of its own. It must not use package sweep.
+// The test in this file checks the metrics of bench with code of its own. It must not use package ranking.
 
 // csvRecords returns the rows of a CSV file, keyed by column name.
 func csvRecords(t *testing.T, path string) (rows []map[string]string) {

@@ -14,11 +14,11 @@ import (
 	"eddy/cli/internal/command"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 )
 
 // swept runs `eddy bench` with the given arguments and returns the contents of the CSV file that it writes.
-func swept(t *testing.T, args ...string) (sweep.Sweep, string) {
+func swept(t *testing.T, args ...string) (ranking.Sweep, string) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "sweep.csv")
 	cmd := bench.New(eddy).Cobra()
@@ -27,7 +27,7 @@ func swept(t *testing.T, args ...string) (sweep.Sweep, string) {
 	if err := cmd.Execute(); err != nil {
 		t.Fatal(err)
 	}
-	s, err := sweep.ReadFile(path)
+	s, err := ranking.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,13 +47,13 @@ func TestSweepCoversTheGridAndLeavesOutUselessFlags(t *testing.T) {
 	}
 	for _, r := range s.Rows {
 		switch {
-		case (r.Values[0] == "flood") != (r.Values[2] == sweep.NotApplicable):
+		case (r.Values[0] == "flood") != (r.Values[2] == ranking.NotApplicable):
 			t.Errorf("there is a point %v", r.Values)
-		case r.Runs != 3 || r.Failed != 0 || !r.Measured() || !(r.Figures[sweep.MessagesPerOp].Mean > 0):
+		case r.Runs != 3 || r.Failed != 0 || !r.Measured() || !(r.Figures[ranking.MessagesPerOp].Mean > 0):
 			t.Errorf("got the row %+v, want 3 valid, measured runs that sent messages", r)
 		}
 	}
-	small, large := s.Rows[0].Figures[sweep.MessagesPerOp].Mean, s.Rows[2].Figures[sweep.MessagesPerOp].Mean
+	small, large := s.Rows[0].Figures[ranking.MessagesPerOp].Mean, s.Rows[2].Figures[ranking.MessagesPerOp].Mean
 	if small >= large {
 		t.Errorf("2 nodes cost %v messages per op, 5 cost %v: the flag of the test does not reach the run", small, large)
 	}
@@ -118,7 +118,7 @@ func TestConfigurationsAreComparedAsWholes(t *testing.T) {
 	if got := strings.Join(points, ", "); got != want {
 		t.Errorf("the points are %s", got)
 	}
-	if batch, flood := s.Rows[0].Figures[sweep.MessagesPerOp].Mean, s.Rows[2].Figures[sweep.MessagesPerOp].Mean; batch >= flood {
+	if batch, flood := s.Rows[0].Figures[ranking.MessagesPerOp].Mean, s.Rows[2].Figures[ranking.MessagesPerOp].Mean; batch >= flood {
 		t.Errorf("batches cost %v messages per op, flooding %v: the configuration does not reach the nodes", batch, flood)
 	}
 	path := filepath.Join(t.TempDir(), "first.csv")
@@ -147,7 +147,7 @@ func TestFlagsToVaryAreFoundByName(t *testing.T) {
 		{flag: "seed", wantMistaken: "--vary seed: neither a strategy flag"},
 		{flag: "interval", ofTest: true, wantMistaken: "--vary-test interval"},
 	} {
-		axes, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, []sweep.Axis{{Flag: c.flag, Values: []string{c.value}, OfTest: c.ofTest}})
+		axes, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, []ranking.Axis{{Flag: c.flag, Values: []string{c.value}, OfTest: c.ofTest}})
 		switch {
 		case c.wantMistaken != "":
 			if err == nil || !strings.Contains(err.Error(), c.wantMistaken) {
@@ -158,18 +158,18 @@ func TestFlagsToVaryAreFoundByName(t *testing.T) {
 		}
 	}
 	options.Bin = "./mynode"
-	if axes, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, []sweep.Axis{{Flag: "every", Values: []string{"1s", "2s"}}}); err != nil || axes[0].OfTest {
+	if axes, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, []ranking.Axis{{Flag: "every", Values: []string{"1s", "2s"}}}); err != nil || axes[0].OfTest {
 		t.Errorf("a flag of another program: %v", err)
 	}
-	if _, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, []sweep.Axis{{Flag: "node-cuont", Values: []string{"1"}}}); err == nil || !strings.Contains(err.Error(), "did you mean the test flag node-count?") {
+	if _, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, []ranking.Axis{{Flag: "node-cuont", Values: []string{"1"}}}); err == nil || !strings.Contains(err.Error(), "did you mean the test flag node-count?") {
 		t.Errorf("a misspelt flag of the test: %v", err)
 	}
-	trace := []sweep.Axis{{Flag: "trace", Values: []string{"off", "full"}}}
+	trace := []ranking.Axis{{Flag: "trace", Values: []string{"off", "full"}}}
 	if axes, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, trace); err != nil || axes[0].OfTest {
 		t.Errorf("a flag of the nodes that resembles the test's --race: %+v, %v", axes, err)
 	}
 	options.Bin = ""
-	twice := []sweep.Axis{{Flag: "interval"}, {Flag: "interval"}}
+	twice := []ranking.Axis{{Flag: "interval"}, {Flag: "interval"}}
 	if _, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, twice); err == nil || !strings.Contains(err.Error(), "twice") {
 		t.Errorf("the same flag twice: %v", err)
 	}
@@ -179,7 +179,7 @@ func TestPointLeavesTheBaseAlone(t *testing.T) {
 	t.Parallel()
 	base := testbench.Defaults(eddy.Workloads)
 	base.Workload, base.Nemesis, base.Rate = "broadcast", []string{"partition"}, 33
-	all := []sweep.Axis{{Flag: "rate", OfTest: true}, {Flag: "mailbox"}}
+	all := []ranking.Axis{{Flag: "rate", OfTest: true}, {Flag: "mailbox"}}
 	c := (&configurations.Set{Program: eddy, Options: base, NodeArgs: []string{"--strategy", "flood"}, Axes: all}).At([]string{"7", "2"})
 	if c.Wrong != "" || c.Options.Rate != 7 || base.Rate != 33 || len(c.Options.Nemesis) != 1 || strings.Join(c.NodeArgs, " ") != "--strategy flood --mailbox=2" {
 		t.Errorf("the point is %+v", c)
@@ -199,11 +199,11 @@ func TestReplayTakesNoOtherFlags(t *testing.T) {
 func TestSmallMailboxesRefuseMessagesWhileHandlersAreBusy(t *testing.T) {
 	t.Parallel()
 	s, _ := swept(t, "broadcast", "--node-count", "5", "--rate", "100", "--time-limit", "2", "--seeds", "2", "--vary", "service-time=0s,5ms", "--vary", "mailbox=1,256")
-	rejected := func(row int) float64 { return s.Rows[row].Figures[sweep.RefusedMessages].Mean }
+	rejected := func(row int) float64 { return s.Rows[row].Figures[ranking.RefusedMessages].Mean }
 	if rejected(1) != 0 || !(rejected(2) > rejected(0)) || rejected(3) != 0 {
 		t.Errorf("refused are %v, %v, %v and %v messages", rejected(0), rejected(1), rejected(2), rejected(3))
 	}
-	if idle, busy := s.Rows[1].Figures[sweep.DeepestMailbox].Mean, s.Rows[3].Figures[sweep.DeepestMailbox].Mean; busy <= idle {
+	if idle, busy := s.Rows[1].Figures[ranking.DeepestMailbox].Mean, s.Rows[3].Figures[ranking.DeepestMailbox].Mean; busy <= idle {
 		t.Errorf("the deepest mailbox has %v messages without and %v with a service time", idle, busy)
 	}
 }

@@ -26,7 +26,6 @@ import (
 	"eddy/cli/internal/reproduce"
 	"eddy/cli/internal/serve"
 	"eddy/cli/internal/simcmd"
-	"eddy/cli/internal/stdin"
 	"eddy/cli/program"
 	"eddy/cli/service"
 	"eddy/cli/workers"
@@ -190,7 +189,7 @@ func (l *commandLine) serveByDefault() (input io.Reader, err error) {
 	services := l.program.Services.Names()
 	if len(services) == 1 {
 		const initTimeout = 10 * time.Second // On a busy machine, Maelstrom may take that long to send init.
-		input = stdin.Messages(initTimeout)
+		input = cmdline.StdinMessages(initTimeout)
 		if input != nil || os.Getenv(replay.Variable) != "" {
 			l.args = []string{"serve", services[0]}
 		}

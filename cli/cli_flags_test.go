@@ -11,7 +11,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/testbench"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 	"eddy/workload/report"
 )
 
@@ -169,7 +169,7 @@ func TestAComparisonWarnsOfOptionsOfFaultsThatNoPointHas(t *testing.T) {
 		{"--nemesis loss --vary operations=3,5 --loss-rate 0.5", "--loss-rate has no effect with --operations or --search exhaustive"},
 	} {
 		o := new(testbench.Defaults(eddy.Workloads))
-		var vary []sweep.Axis
+		var vary []ranking.Axis
 		flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 		cmdline.Declare(flags, o)
 		flags.Var(cmdline.Axes{To: &vary}, "vary", "")

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"eddy/cli/internal/rundir"
-	"eddy/internal/storedrun"
+	"eddy/internal/recheck"
 	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench/engine/maelstrom"
@@ -99,7 +99,7 @@ func holdSilently(t *testing.T, dir string) {
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows has no flock")
 	}
-	t.Cleanup(storedrun.MarkRunning(dir))
+	t.Cleanup(recheck.MarkRunning(dir))
 	backdate(t, dir)
 }
 

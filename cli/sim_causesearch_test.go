@@ -12,7 +12,7 @@ import (
 
 	"eddy/actor/node"
 	"eddy/cli/internal/command"
-	"eddy/internal/storedrun"
+	"eddy/internal/recheck"
 	"eddy/internal/storedrun/model"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
@@ -74,7 +74,7 @@ func TestViewsOfALargeRunKnowOfItsTracedPrefix(t *testing.T) {
 	if partial, _ := prefix.Partial(); partial == "" || !prefix.EndsEarly() || model.Open(run).EndsEarly() {
 		t.Error("the prefix, and only the prefix, should be partial")
 	}
-	eddytest.ExpectMatches(t, strings.Join(storedrun.MissingFromTrace(prefix), " "), "only the start of its run")
+	eddytest.ExpectMatches(t, strings.Join(recheck.MissingFromTrace(prefix), " "), "only the start of its run")
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --state n0 --at 1s", renamed), "kafka/link")
 
 	requests, _ := prefix.Requests()

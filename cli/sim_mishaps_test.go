@@ -21,7 +21,7 @@ import (
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/explain/overview"
 	"eddy/testbench/explain/timeline"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -257,9 +257,9 @@ func TestTraceCountsAndFollowsStoreRequests(t *testing.T) {
 
 func TestSearchForHeavierLoadStopsAtAnInterrupt(t *testing.T) {
 	t.Parallel()
-	axis := sweep.Axis{Flag: "gossip/link/*:mailbox", Values: []string{"2"}, OfTest: true}
-	all := configurations.Set{Program: eddy, Options: eddytest.ShortOptions("broadcast", 3), NodeArgs: []string{"--strategy=flood"}, Axes: []sweep.Axis{axis}}
-	light := &sweep.LightLoad{Values: axis.Values, Pattern: "gossip/link/*", Size: 2}
+	axis := ranking.Axis{Flag: "gossip/link/*:mailbox", Values: []string{"2"}, OfTest: true}
+	all := configurations.Set{Program: eddy, Options: eddytest.ShortOptions("broadcast", 3), NodeArgs: []string{"--strategy=flood"}, Axes: []ranking.Axis{axis}}
+	light := &ranking.LightLoad{Values: axis.Values, Pattern: "gossip/link/*", Size: 2}
 	interrupts := make(chan os.Signal, 1)
 	interrupts <- os.Interrupt
 	if flags, neverFills := all.HeavierLoad(light, interrupts); flags != nil || neverFills {

@@ -21,8 +21,8 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/many"
 	"eddy/testbench/many/search"
+	"eddy/testbench/sweeps"
 	"eddy/workload/history"
 	"eddy/workload/report"
 )
@@ -116,7 +116,7 @@ func TestASearchOverManyRunsDoesNotDependOnTheNumberOfCores(t *testing.T) {
 	for _, name := range []string{search.Swarm, search.Coverage} {
 		var first []string
 		for _, cores := range []int{1, 3} {
-			b, err := many.NewSweep(eddytest.Simulation(t, o, ""), 20, name)
+			b, err := sweeps.NewSweep(eddytest.Simulation(t, o, ""), 20, name)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -245,7 +245,7 @@ func TestARunWhoseNodesPrintWithoutEndIsEnded(t *testing.T) {
 		t.Errorf("interrupted: %v, after %v", out.Interrupted, out.Run.Elapsed)
 	}
 	c = s.Config(nil)
-	c.PrintedMax = many.PrintedMax
+	c.PrintedMax = sweeps.PrintedMax
 	if out := sim.Run(s.Options, c); out.Interrupted {
 		t.Error("a run of a soak test is ended")
 	}

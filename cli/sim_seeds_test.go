@@ -16,26 +16,26 @@ import (
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/many"
+	"eddy/testbench/many/ranking"
 	"eddy/testbench/many/search"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/sweeps"
 )
 
 func TestRunsThatCouldNotBeMadeAreNotCalledInvalid(t *testing.T) {
 	t.Parallel()
-	couldNot, invalid := many.Verdict{Status: testbench.ExitCouldNot}, many.Verdict{Status: 1}
-	stopped := many.Verdict{Status: 1, Failure: sim.TooMuchWork}
+	couldNot, invalid := sweeps.Verdict{Status: testbench.ExitCouldNot}, sweeps.Verdict{Status: 1}
+	stopped := sweeps.Verdict{Status: 1, Failure: sim.TooMuchWork}
 	for _, c := range []struct {
-		failures []many.Verdict
+		failures []sweeps.Verdict
 		want     string
 	}{
-		{[]many.Verdict{couldNot}, "could not run"},
-		{[]many.Verdict{couldNot, invalid}, "invalid"},
-		{[]many.Verdict{invalid}, "invalid"},
-		{[]many.Verdict{couldNot, stopped}, "unknown"},
-		{[]many.Verdict{stopped, invalid}, "invalid"},
+		{[]sweeps.Verdict{couldNot}, "could not run"},
+		{[]sweeps.Verdict{couldNot, invalid}, "invalid"},
+		{[]sweeps.Verdict{invalid}, "invalid"},
+		{[]sweeps.Verdict{couldNot, stopped}, "unknown"},
+		{[]sweeps.Verdict{stopped, invalid}, "invalid"},
 	} {
-		r := many.Result{Failures: c.failures}
+		r := sweeps.Result{Failures: c.failures}
 		if got := searches.Outcome(&r); got != c.want {
 			t.Errorf("%v: %s, want %s", c.failures, got, c.want)
 		}
@@ -44,15 +44,15 @@ func TestRunsThatCouldNotBeMadeAreNotCalledInvalid(t *testing.T) {
 
 func TestSummaryOfASweepStatesFirstHowItEnded(t *testing.T) {
 	t.Parallel()
-	runs := func(valid, vacuous, failed int, interrupted bool) *many.Result {
-		r := &many.Result{All: make([]many.Verdict, valid+vacuous+failed), Valid: make([]sweep.Sample, valid), Vacuous: make([]many.Verdict, vacuous), Interrupted: interrupted}
+	runs := func(valid, vacuous, failed int, interrupted bool) *sweeps.Result {
+		r := &sweeps.Result{All: make([]sweeps.Verdict, valid+vacuous+failed), Valid: make([]ranking.Sample, valid), Vacuous: make([]sweeps.Verdict, vacuous), Interrupted: interrupted}
 		for range failed {
-			r.Failures = append(r.Failures, many.Verdict{Status: 1})
+			r.Failures = append(r.Failures, sweeps.Verdict{Status: 1})
 		}
 		return r
 	}
 	for _, c := range []struct {
-		r    *many.Result
+		r    *sweeps.Result
 		want string
 	}{
 		{runs(20, 0, 0, false), "valid, 20 of 20 seeds"},

@@ -24,8 +24,8 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/many"
 	"eddy/testbench/stored"
+	"eddy/testbench/sweeps"
 )
 
 // seedCases covers every workload and every kind of strategy.
@@ -152,7 +152,7 @@ func TestSeedsFindMissingRetransmissionAndShrinkIt(t *testing.T) {
 	o.Workload, o.NodeCount, o.Rate, o.TimeLimit = "broadcast", 9, 50, 10*time.Second
 	o.LatencyMs, o.Loss, o.Nemesis = 100, 0.02, []string{"partition"}
 	o.Seed = 1
-	b := many.Sweep{Base: forgetful(t, o), First: 1, Count: 20}
+	b := sweeps.Sweep{Base: forgetful(t, o), First: 1, Count: 20}
 	made, err := b.Make(t.Context(), func(int, int) {})
 	failures := made.Failures
 	if err != nil || len(failures) != 1 || failures[0].Failure != "values lost" {
@@ -175,7 +175,7 @@ func TestFirstFailureDoesNotDependOnTheNumberOfCores(t *testing.T) {
 	var first uint64
 	for _, cores := range []int{1, 2, 4} {
 		before := runtime.GOMAXPROCS(cores)
-		made, err := many.Sweep{Base: forgetful(t, o), First: 1, Count: 50}.Make(t.Context(), func(int, int) {})
+		made, err := sweeps.Sweep{Base: forgetful(t, o), First: 1, Count: 50}.Make(t.Context(), func(int, int) {})
 		failures := made.Failures
 		runtime.GOMAXPROCS(before)
 		if err != nil || len(failures) != 1 {

@@ -15,7 +15,7 @@ import (
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/many"
+	"eddy/testbench/sweeps"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"
@@ -149,7 +149,7 @@ func TestShrinkingKeepsTheJitterOnlyIfTheFailureNeedsIt(t *testing.T) {
 	} {
 		s := settled(t, each.of, command.Task{Purpose: command.Predict}, each.flags)
 		failure := sim.Failure(new(s.Run()))
-		small, _ := many.Shrink(t.Context(), s, failure, func(int, *testbench.Options) {})
+		small, _ := sweeps.Shrink(t.Context(), s, failure, func(int, *testbench.Options) {})
 		if failure == "" || sim.Failure(new(small.Run())) != failure || (small.Options.Jitter == machine.Jitter) != each.needs {
 			t.Errorf("%s (%s) was shrunk to %s; want jitter: %v", each.flags, failure, small.Command(), each.needs)
 		}

@@ -10,18 +10,18 @@ import (
 	"eddy/cli/developer"
 	"eddy/cli/internal/searches"
 	"eddy/testbench/cluster/nemesis"
-	"eddy/testbench/many"
+	"eddy/testbench/sweeps"
 )
 
 func TestFailuresOfOneReasonAreOneGroup(t *testing.T) {
 	t.Parallel()
 	why := map[uint64]string{
-		3: many.Reason("value 0, acknowledged by n0 at 0.000 s, never reached n4: link n1 -> n4 sent it in n1/4 at 0.049 s, lost in a partition."),
-		5: many.Reason("value 17, acknowledged by n12 at 3.250 s, never reached n1: link n2 -> n1 sent it in n2/433 at 3.3 s, lost in a partition."),
-		7: many.Reason("value 17, acknowledged by n2 at 3.250 s, never reached n1: link n2 -> n1 never sent it."),
+		3: sweeps.Reason("value 0, acknowledged by n0 at 0.000 s, never reached n4: link n1 -> n4 sent it in n1/4 at 0.049 s, lost in a partition."),
+		5: sweeps.Reason("value 17, acknowledged by n12 at 3.250 s, never reached n1: link n2 -> n1 sent it in n2/433 at 3.3 s, lost in a partition."),
+		7: sweeps.Reason("value 17, acknowledged by n2 at 3.250 s, never reached n1: link n2 -> n1 never sent it."),
 	}
-	failures := []many.Verdict{{Seed: 3, Failure: "values lost"}, {Seed: 5, Failure: "values lost"}, {Seed: 7, Failure: "values lost"}, {Seed: 9, Failure: "stuck"}}
-	groups := many.Grouped(failures, why)
+	failures := []sweeps.Verdict{{Seed: 3, Failure: "values lost"}, {Seed: 5, Failure: "values lost"}, {Seed: 7, Failure: "values lost"}, {Seed: 9, Failure: "stuck"}}
+	groups := sweeps.Grouped(failures, why)
 	if len(groups) != 3 || len(groups[0].Seeds) != 2 || groups[0].Seeds[1] != 5 {
 		t.Fatalf("got %+v, want 3 groups, the first with 2 seeds, of which the second is 5", groups)
 	}
@@ -34,13 +34,13 @@ func TestFailuresOfOneReasonAreOneGroup(t *testing.T) {
 	if err := os.WriteFile(file, []byte(stored), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	before, err := many.ReadGroups(file, "broadcast")
+	before, err := sweeps.ReadGroups(file, "broadcast")
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	var printed bytes.Buffer
-	searches.PrintGroups(&printed, groups, before, func(many.Group) string { return "eddy sim" })
+	searches.PrintGroups(&printed, groups, before, func(sweeps.Group) string { return "eddy sim" })
 	for _, want := range []string{
 		"2 runs, still failing (2 of this kind before): values lost: value _, acknowledged by n_", "seeds 3, 5",
 		"1 run, new: stuck", "gone: a node exited (1 before)", "      eddy sim",
@@ -53,7 +53,7 @@ func TestFailuresOfOneReasonAreOneGroup(t *testing.T) {
 
 func TestReasonsDoNotDependOnTheLengthOfMessages(t *testing.T) {
 	t.Parallel()
-	polled := many.Reason(`key 3: one poll returned 4, then 9, and skipped 5, 6, 7. n0 was asked {"type":"poll","offsets":{"3":1,"4":2}} at 0.5 s and replied {"type":"poll_ok","msgs":{"3":[[1,2],... (400 bytes) at 0.6 s.`)
+	polled := sweeps.Reason(`key 3: one poll returned 4, then 9, and skipped 5, 6, 7. n0 was asked {"type":"poll","offsets":{"3":1,"4":2}} at 0.5 s and replied {"type":"poll_ok","msgs":{"3":[[1,2],... (400 bytes) at 0.6 s.`)
 	if want := "key _: one poll returned _, then _, and skipped _. n_ was asked poll at _ s and replied poll_ok at _ s."; polled != want {
 		t.Errorf("got %q, want %q", polled, want)
 	}
@@ -66,7 +66,7 @@ func TestAFileOfAnEarlierSweepIsThatOfTheWorkload(t *testing.T) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := many.ReadGroups(file, "broadcast"); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := sweeps.ReadGroups(file, "broadcast"); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got the error %v, want one that contains %q", text, err, want)
 		}
 	}

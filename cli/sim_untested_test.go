@@ -17,13 +17,13 @@ import (
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/goroutines"
-	"eddy/testbench/many"
+	"eddy/testbench/sweeps"
 	"eddy/workload/report"
 )
 
 func TestSweepReportsWhatMostOfItsRunsDidNotTest(t *testing.T) {
 	t.Parallel()
-	r := &many.Result{All: []many.Verdict{
+	r := &sweeps.Result{All: []sweeps.Verdict{
 		{Untested: []string{"For 4.9s of 5s all clients waited.", "The action had no effect."}},
 		{Untested: []string{"For 900ms of 5s all clients waited."}},
 		{},
@@ -40,7 +40,7 @@ func TestSweepReportsEvenOneRunInWhichAFaultHitNoNode(t *testing.T) {
 	o := eddytest.ShortOptions("echo", 3)
 	o.Nemesis, o.Faults.Kill.Targets = []string{"kill"}, []string{"minority-third"}
 	var out strings.Builder
-	searches.PrintUntested(&out, &many.Result{All: []many.Verdict{{Untested: eddytest.Simulation(t, o, "").Run().Untested}, {}, {}}})
+	searches.PrintUntested(&out, &sweeps.Result{All: []sweeps.Verdict{{Untested: eddytest.Simulation(t, o, "").Run().Untested}, {}, {}}})
 	eddytest.ExpectMatches(t, out.String(), "in 1 of 3 seeds: The run does not test --nemesis kill")
 }
 

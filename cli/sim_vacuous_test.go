@@ -15,8 +15,8 @@ import (
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/many"
 	"eddy/testbench/many/search"
+	"eddy/testbench/sweeps"
 	"eddy/workload/report"
 )
 
@@ -30,7 +30,7 @@ func TestVacuousSeedsAreCountedApart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b := many.Sweep{Base: s, First: 1, Count: 40}
+	b := sweeps.Sweep{Base: s, First: 1, Count: 40}
 	r, err := b.Make(t.Context(), func(int, int) {})
 	if err != nil || len(r.Vacuous) == 0 || len(r.Failures) != 0 || len(r.Valid) == 0 || len(r.All) != 40 || r.Status() != 0 {
 		t.Fatalf("%d vacuous, %d failed, %d valid of %d, status %d", len(r.Vacuous), len(r.Failures), len(r.Valid), len(r.All), r.Status())
@@ -40,7 +40,7 @@ func TestVacuousSeedsAreCountedApart(t *testing.T) {
 		t.Fatal(err)
 	}
 	text, err := os.ReadFile(path)
-	var file many.File
+	var file sweeps.File
 	if err == nil {
 		err = json.Unmarshal(text, &file)
 	}
@@ -57,7 +57,7 @@ func TestShortRunsWithoutFaultsAreVacuous(t *testing.T) {
 	for _, workload := range []string{"lin-kv", "broadcast", "txn-rw-register", "txn-list-append"} {
 		o := testbench.Defaults(eddy.Workloads)
 		o.Workload, o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit, o.Seed = workload, 1, "2n", 1, time.Second, 1
-		b := many.Sweep{Base: eddytest.Simulation(t, o, ""), First: 1, Count: 20}
+		b := sweeps.Sweep{Base: eddytest.Simulation(t, o, ""), First: 1, Count: 20}
 		r, err := b.Make(t.Context(), func(int, int) {})
 		if err != nil || len(r.Vacuous) == 0 || len(r.Failures) != 0 || len(r.All) != 20 {
 			t.Errorf("%s: %d vacuous, %d failed of %d, %v", workload, len(r.Vacuous), len(r.Failures), len(r.All), err)
@@ -109,7 +109,7 @@ func TestVacuousSweepShowsTheErrorAndACommand(t *testing.T) {
 	for code, longerMayHelp := range map[int]bool{20: false, 13: false, 11: true, malformed: false} {
 		o := testbench.Defaults(eddy.Workloads)
 		o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.Nemesis = "g-counter", 3, 20, 2*time.Second, []string{"partition"}
-		b := many.Sweep{Base: eddytest.Simulation(t, o, ""), First: 1, Count: 3}
+		b := sweeps.Sweep{Base: eddytest.Simulation(t, o, ""), First: 1, Count: 3}
 		b.Base.Programs = rejectingNode{code: code}
 		r, err := b.Make(t.Context(), func(int, int) {})
 		if err != nil || len(r.Vacuous) != 3 || r.Status() != 1 {

@@ -11,7 +11,7 @@ import (
 	"eddy/cli/internal/command"
 	"eddy/internal/storedrun/runfiles"
 	"eddy/internal/test/eddytest"
-	"eddy/testbench/delays"
+	"eddy/testbench/cluster"
 	"eddy/testbench/show/drawing"
 	"eddy/testbench/stored"
 	"eddy/trace"
@@ -76,7 +76,7 @@ func TestRunKeepsItsMissedTargetsAndABusyMachineForThePage(t *testing.T) {
 	s := eddytest.Simulation(t, eddytest.ShortOptions("broadcast", 2), "")
 	s.Meta.Targets = []report.Target{report.ServerMessagesPerOp(0.001), report.MaxStableLatency(time.Hour)}
 	out := s.Record(t.TempDir(), nil)
-	out.NoteLateness(delays.Figures{Count: 100, P99: time.Second, Max: time.Second})
+	out.NoteLateness(cluster.Delays{Count: 100, P99: time.Second, Max: time.Second})
 	if err := out.Save(); err != nil {
 		t.Fatal(err)
 	}

@@ -8,7 +8,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/setting"
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 )
 
 // topology computes the neighbours of a node from its index in the cluster's node list. With the kind "given", a node
@@ -77,7 +77,7 @@ func parseTopology(spec string) (t topology, err error) {
 
 	switch name := t.row().name; {
 	case name == "":
-		return t, setting.Errorf("{topology} %s: unknown topology%s", spec, suggest.Among(spec, topologyNames()))
+		return t, setting.Errorf("{topology} %s: unknown topology%s", spec, prose.Suggest(spec, topologyNames()))
 	case strings.HasSuffix(name, ":k"):
 		t.width, err = strconv.Atoi(width)
 		if err != nil || t.width < 1 {

@@ -17,8 +17,8 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/peer/handover"
 	"eddy/internal/text/jsontext"
+	"eddy/testbench/cluster/kvservice"
 	"eddy/testbench/cluster/network"
-	"eddy/testbench/cluster/service"
 )
 
 const (
@@ -404,7 +404,7 @@ func (b *bridge) send(line []byte) {
 		b.lose("src", fmt.Sprintf("Node %s printed a message with the source %q.", b.ID, m.Src))
 	case slices.Contains(b.Nodes, m.Dest):
 		b.sendToNode(m)
-	case service.Is(m.Dest):
+	case kvservice.Is(m.Dest):
 		b.requestService(m)
 	case m.Dest == b.clients.setup():
 		b.continueSetup(m)

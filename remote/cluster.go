@@ -14,7 +14,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/lazy"
 	"eddy/internal/setting"
-	"eddy/testbench/cluster/service"
+	"eddy/testbench/cluster/kvservice"
 )
 
 // Node is a member of a cluster that communicates over NATS. The node itself reads and writes lines in Maelstrom's
@@ -81,7 +81,7 @@ func (n *Node) Validate() error {
 			return fmt.Errorf("%q is not a valid node ID: expected up to 64 letters, digits, - and _", id)
 		case wire.IsClient(id):
 			return fmt.Errorf("%q is not a valid node ID: IDs that begin with c are reserved for clients", id)
-		case service.Is(id):
+		case kvservice.Is(id):
 			return fmt.Errorf("%q is not a valid node ID: it is the name of a service", id)
 		case slices.Contains(n.Nodes[:i], id):
 			return fmt.Errorf("the nodes %s contain %s twice", strings.Join(n.Nodes, ","), id)

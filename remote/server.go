@@ -16,8 +16,8 @@ import (
 	"eddy/internal/disk"
 	"eddy/internal/setting"
 	"eddy/internal/text/shell"
-	"eddy/remote/eddy-nats/config"
 	"eddy/remote/internal/localtoken"
+	"eddy/remote/natsconfig"
 )
 
 // ServerOptions configures a NATS server that this program starts.
@@ -87,11 +87,11 @@ func StartServer(o ServerOptions) (*Server, error) {
 
 	if err := s.start(exec.Command(program), c); err != nil {
 		s.clean()
-		if reason, taken := strings.CutPrefix(err.Error(), config.CannotListen); taken {
+		if reason, taken := strings.CutPrefix(err.Error(), natsconfig.CannotListen); taken {
 			return nil, setting.Errorf("{listen} %s: %s; if a NATS server runs there, "+
 				"connect to it with {nats} nats://%s, or listen on another port", o.Listen, reason, o.Listen)
 		}
-		if err.Error() == config.DataInUse {
+		if err.Error() == natsconfig.DataInUse {
 			err = fmt.Errorf("%s: %w", o.Data, disk.ErrLocked)
 		}
 		return nil, fmt.Errorf("the NATS server cannot start: %w", err)
@@ -100,8 +100,8 @@ func StartServer(o ServerOptions) (*Server, error) {
 }
 
 // serverConfig returns the configuration for a server program that listens on the given host and port.
-func (o ServerOptions) serverConfig(host string, port int) (config.Server, error) {
-	c := config.Server{
+func (o ServerOptions) serverConfig(host string, port int) (natsconfig.Server, error) {
+	c := natsconfig.Server{
 		Host:       host,
 		Port:       port,
 		PayloadMax: payloadMax,
@@ -138,7 +138,7 @@ func (o ServerOptions) serverConfig(host string, port int) (config.Server, error
 }
 
 // start starts the server program, which runs until its input is closed, and waits for it to print its address.
-func (s *Server) start(program *exec.Cmd, c config.Server) error {
+func (s *Server) start(program *exec.Cmd, c natsconfig.Server) error {
 	program.Stderr = os.Stderr
 	input, err := program.StdinPipe()
 	if err != nil {
@@ -159,7 +159,7 @@ func (s *Server) start(program *exec.Cmd, c config.Server) error {
 
 	writeErr := json.NewEncoder(input).Encode(c)
 	line, err := bufio.NewReader(output).ReadString('\n')
-	address, ready := strings.CutPrefix(strings.TrimSpace(line), config.Listening)
+	address, ready := strings.CutPrefix(strings.TrimSpace(line), natsconfig.Listening)
 	if ready {
 		s.address = address
 		return nil

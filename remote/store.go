@@ -15,8 +15,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"eddy/actor/node/wire"
+	"eddy/testbench/cluster/kvservice"
 	"eddy/testbench/cluster/network"
-	"eddy/testbench/cluster/service"
 )
 
 // The services lin-kv, seq-kv, lww-kv and lin-tso of all clusters share one bucket. Its keys have the form
@@ -220,9 +220,9 @@ func (c *Conn) stream(ctx context.Context, config jetstream.StreamConfig) (jetst
 
 // serve returns the reply to a request, or nil if its outcome is unknown.
 func (k *store) serve(ctx context.Context, m wire.Message) []byte {
-	r, err := service.ParseKV(m.Body)
+	r, err := kvservice.ParseKV(m.Body)
 	if m.Dest == "lin-tso" {
-		r, err = service.Parse(m.Body, "ts")
+		r, err = kvservice.Parse(m.Body, "ts")
 	}
 	if err != nil {
 		return errorLine(m, maelstrom.NotSupported, fmt.Sprintf("%s does not support this request: %v", m.Dest, err))
@@ -263,9 +263,9 @@ func definite(err error) bool {
 
 // perform performs a request to a key-value service and returns the body of the reply. Unless current is true, the
 // service creates no key in a compare-and-set, and may use an old value.
-func (k *store) perform(ctx context.Context, key storeKey, r *service.Request, current bool) (reply []byte, err error) {
+func (k *store) perform(ctx context.Context, key storeKey, r *kvservice.Request, current bool) (reply []byte, err error) {
 	if r.Kind == "write" { // a write does not depend on the current value
-		out := r.CarryOut(service.Value{}, false, current)
+		out := r.CarryOut(kvservice.Value{}, false, current)
 		_, err := k.put(ctx, key, out.Value.Text, nil)
 		return out.Reply, err
 	}
@@ -276,7 +276,7 @@ func (k *store) perform(ctx context.Context, key storeKey, r *service.Request, c
 			return nil, fmt.Errorf("%w: %w", errUnchanged, err)
 		}
 
-		out := r.CarryOut(service.ValueOf(value), value != nil, current)
+		out := r.CarryOut(kvservice.ValueOf(value), value != nil, current)
 		if out.Write {
 			_, err = k.put(ctx, key, out.Value.Text, &revision)
 		} else if current {
@@ -392,6 +392,6 @@ func serviceLine(m wire.Message, reply []byte) []byte {
 }
 
 func errorLine(m wire.Message, code int, text string) []byte {
-	r, _ := service.Parse(m.Body) // only its msg_id is needed
+	r, _ := kvservice.Parse(m.Body) // only its msg_id is needed
 	return serviceLine(m, r.Fail(code, text))
 }

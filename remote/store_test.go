@@ -18,7 +18,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/test/testscale"
-	"eddy/testbench/cluster/service"
+	"eddy/testbench/cluster/kvservice"
 )
 
 // storeOf opens the bucket for a cluster.
@@ -61,7 +61,7 @@ func TestTheStoreAnswersAsTheTestBenchDoes(t *testing.T) {
 		`"` + strings.Repeat("long ", 1000) + `"`, `"` + strings.Repeat("long ", 1000) + `."`}
 	value := func() string { return values[rng.IntN(len(values))] }
 	for _, name := range []string{"lin-kv", "seq-kv", "lww-kv"} {
-		played := service.New("lin-kv") // the strictest model; its replies are valid for every service
+		played := kvservice.New("lin-kv") // the strictest model; its replies are valid for every service
 		for i := range 600 {
 			var body string
 			switch rng.IntN(4) {

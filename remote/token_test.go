@@ -19,12 +19,12 @@ import (
 
 	"eddy/internal/disk"
 	"eddy/remote/client"
-	"eddy/remote/eddy-nats/config"
 	"eddy/remote/internal/localtoken"
+	"eddy/remote/natsconfig"
 )
 
 func tokenFile(t *testing.T, address string) string {
-	return config.TokenFile(must(localtoken.Dir())(t), address)
+	return natsconfig.TokenFile(must(localtoken.Dir())(t), address)
 }
 
 func tokenOf(t *testing.T, s *Server) string {
@@ -133,7 +133,7 @@ func TestLastingDirectoryIsSyncedAndHasOneServer(t *testing.T) {
 func TestServerProgramOfAnEarlierReleaseIsRejected(t *testing.T) {
 	t.Parallel()
 	earlier := exec.Command("sh", "-c", "echo at 127.0.0.1:4222; cat >/dev/null")
-	err := new(Server).start(earlier, config.Server{})
+	err := new(Server).start(earlier, natsconfig.Server{})
 	if err == nil || !strings.Contains(err.Error(), "another release") {
 		t.Errorf("got the error %v, want one about another release", err)
 	}

@@ -10,8 +10,8 @@ import (
 	"eddy/internal/actorkit/stalls"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/many"
 	"eddy/testbench/many/search"
+	"eddy/testbench/sweeps"
 )
 
 // These are the bounds of [Exhaustive], unless the cluster sets others.
@@ -52,20 +52,20 @@ func Exhaustive(t testing.TB, c Cluster) {
 		return
 	}
 
-	orders := many.Orders{
+	orders := sweeps.Orders{
 		Base:      sim.Simulation{Options: o},
 		FaultsMax: min(len(o.Nemesis), 1),
 		RunsMax:   cmp.Or(c.Seeds, exhaustiveRuns),
 	}
-	orders.Run = func(e *search.Exhaustive) many.Verdict {
+	orders.Run = func(e *search.Exhaustive) sweeps.Verdict {
 		config, _ := c.config(o, nil)
 		config.Choose = e.Choose
 		config.Steps = e.Steps()
 		out := sim.Run(o, config)
-		return many.Verdict{Failure: c.outcome(&out), Vacuous: sim.Vacuous(&out), Interrupted: out.Interrupted}
+		return sweeps.Verdict{Failure: c.outcome(&out), Vacuous: sim.Vacuous(&out), Interrupted: out.Interrupted}
 	}
 
-	tried := orders.Make(context.Background(), func(*many.Tried) {})
+	tried := orders.Make(context.Background(), func(*sweeps.Tried) {})
 	switch {
 	case tried.Failure != "":
 		c.logSource(t)
@@ -76,7 +76,7 @@ func Exhaustive(t testing.TB, c Cluster) {
 			"Run with StrictActors finds the first step that differs")
 	case !tried.Whole:
 		t.Errorf("simtest: no failure in %d runs, but the bounds allow more than Seeds (%d). "+
-			"Reduce TimeLimit, OperationCount or Nodes", many.Probes+tried.Runs, orders.RunsMax)
+			"Reduce TimeLimit, OperationCount or Nodes", sweeps.Probes+tried.Runs, orders.RunsMax)
 	default:
 		t.Logf("nothing fails within the bounds: %d orders that differ, in %d runs\nnot tested: %s",
 			tried.Differ, tried.Runs, orders.NotVaried(c.again))
@@ -84,7 +84,7 @@ func Exhaustive(t testing.TB, c Cluster) {
 }
 
 // reportOrder shrinks a failing order, and prints its report, its unusual steps and the command that reproduces it.
-func (c *Cluster) reportOrder(t testing.TB, o testbench.Options, tried many.Tried) {
+func (c *Cluster) reportOrder(t testing.TB, o testbench.Options, tried sweeps.Tried) {
 	t.Helper()
 	failing := o
 	failing.Order = tried.Order

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"eddy/testbench/delays"
-	"eddy/testbench/internal/margin"
+	"eddy/testbench/cluster"
+	"eddy/testbench/margin"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -21,7 +21,7 @@ func TestATargetThatABusyMachineMissesIsTold(t *testing.T) {
 		want    bool
 	}{{599, 50 * time.Millisecond, false}, {620, 50 * time.Millisecond, true}, {620, 5 * time.Millisecond, false}, {620, time.Second, false}} {
 		target := report.Target{Name: "max stable latency", Below: 600, Unit: "ms", Measure: func(checker.Results) (float64, bool) { return c.latency, true }}
-		run := Run{Delivery: delays.Figures{Count: 1, Max: c.late}} // A delay of a second triggers a different warning.
+		run := Run{Delivery: cluster.Delays{Count: 1, Max: c.late}} // A delay of a second triggers a different warning.
 		if got := run.busy(checker.Results{}, report.Meta{Targets: []report.Target{target}}); (got != "") != c.want {
 			t.Errorf("%v ms, %v late: %q", c.latency, c.late, got)
 		}
@@ -79,7 +79,7 @@ func TestReportBeginsWithTheMachineOnlyIfItSpoiledTheRun(t *testing.T) {
 		want     bool
 	}{{90 * ms, time.Second, 599, false}, {90 * ms, time.Second, 700, true}, {5 * ms, 20 * ms, 700, false}, {time.Second, time.Second, 599, true}, {ms, time.Minute, 599, true}} {
 		target := report.Target{Below: 600, Unit: "ms", Measure: func(checker.Results) (float64, bool) { return c.latency, true }}
-		out := Judge(smallOptions(), Run{Late: delays.Figures{Count: 1000, P99: c.p99, Max: c.max}}, report.Meta{Targets: []report.Target{target}})
+		out := Judge(smallOptions(), Run{Late: cluster.Delays{Count: 1000, P99: c.p99, Max: c.max}}, report.Meta{Targets: []report.Target{target}})
 		var text strings.Builder
 		if err := report.Terminal(&text, out.Results, out.Meta); err != nil || strings.HasPrefix(text.String(), "MACHINE TOO BUSY") != c.want {
 			t.Errorf("%+v: want MACHINE TOO BUSY at the start to be %v, got the error %v and:\n%s",

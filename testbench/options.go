@@ -16,9 +16,9 @@ import (
 	"eddy/internal/setting"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/action"
+	"eddy/testbench/cluster/kvservice"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"
-	"eddy/testbench/cluster/service"
 	"eddy/testbench/goroutines"
 	"eddy/workload"
 	"eddy/workload/checker"
@@ -629,7 +629,7 @@ func checkNodeNames(names []string) error {
 			return fmt.Errorf("%q is not a valid name; use letters, digits, dots and dashes", name)
 		case wire.IsClient(name):
 			return fmt.Errorf("%s is not allowed: names that start with c are reserved for clients", name)
-		case slices.Contains(service.Names(), name):
+		case slices.Contains(kvservice.Names(), name):
 			return fmt.Errorf("%s is the name of a built-in service", name)
 		case seen[name]:
 			return fmt.Errorf("%s appears twice", name)

@@ -11,11 +11,10 @@ import (
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/faults"
-	"eddy/internal/narrow"
 	"eddy/internal/storedrun/partitions"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/goroutines"
-	"eddy/testbench/internal/margin"
+	"eddy/testbench/margin"
 	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -241,7 +240,7 @@ func (o *Outcome) addTimingWarnings(meta report.Meta) {
 		pausesCost(&o.Options, &o.Run, o.Results, meta),
 		unluckyCas(&o.Run, o.Results),
 		o.Run.timeoutWarning(&o.Options, o.Results.Valid),
-		narrow.Warning(margin.Narrow(o.Results, meta, meta.Targets)),
+		margin.NarrowWarning(margin.Narrow(o.Results, meta, meta.Targets)),
 	}
 
 	for _, warning := range warnings {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"eddy/internal/storedrun/model"
-	"eddy/testbench/delays"
+	"eddy/testbench/cluster"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"
@@ -16,12 +16,12 @@ import (
 // test bench was late, or no worker was free.
 type rateMeter struct {
 	started, stopped time.Duration
-	suspended        time.Duration     // total length of the maintenance windows
-	freeSince        time.Duration     // time since which at least one worker has been free
-	late             delays.Collection // delays caused by the test bench
-	held             delays.Collection // delays caused by the lack of a free worker
-	unscheduled      int               // number of operations that had no due time
-	jepsen           bool              // see [Environment.JepsenPace]
+	suspended        time.Duration      // total length of the maintenance windows
+	freeSince        time.Duration      // time since which at least one worker has been free
+	late             cluster.DelayMeter // delays caused by the test bench
+	held             cluster.DelayMeter // delays caused by the lack of a free worker
+	unscheduled      int                // number of operations that had no due time
+	jepsen           bool               // see [Environment.JepsenPace]
 }
 
 // jepsenLate returns the average delay with which Jepsen starts an operation, given the mean interval between
@@ -149,7 +149,7 @@ const (
 
 // NoteLateness sets o.Meta.Busy if the given delays of the test bench were so long that the results say little about
 // the nodes. It does not change the verdict.
-func (o *Outcome) NoteLateness(late delays.Figures) {
+func (o *Outcome) NoteLateness(late cluster.Delays) {
 	const text = "the test ran up to %v behind its schedule, so %s may be due to the machine. " +
 		"Run it again on an idle machine, or use the simulator."
 	exceededTimeout := late.Excessive() && late.Max > o.Options.RequestTimeout()

@@ -12,7 +12,6 @@ import (
 	"eddy/internal/text/overload"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
-	"eddy/testbench/delays"
 	"eddy/testbench/goroutines"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -31,11 +30,11 @@ type Run struct {
 	Interrupted bool              // the run was stopped early
 	Started     time.Time         // start time, on the clock that the nodes' logs use; zero if unknown
 	Elapsed     time.Duration
-	Late        delays.Figures // how late operations started when a worker was free (scheduling delay)
-	Held        delays.Figures // how long operations waited for a free worker (queueing delay)
+	Late        cluster.Delays // how late operations started when a worker was free (scheduling delay)
+	Held        cluster.Delays // how long operations waited for a free worker (queueing delay)
 	// Delivery is how late messages reached the nodes or, if that is worse under an open-loop load, the clients. It is
 	// measured only in real-time runs.
-	Delivery  delays.Figures
+	Delivery  cluster.Delays
 	PerSecond float64          // operations per second in the main phase
 	Usage     Usage            // resources that the node processes used
 	Types     map[string]int64 // counts by type for a sample of the messages between nodes

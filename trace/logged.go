@@ -10,9 +10,9 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/actorkit/panicsite"
-	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
+	"eddy/internal/text/prose"
 	"eddy/workload/report"
 )
 
@@ -167,7 +167,7 @@ func (f *Failure) String() string {
 	reason := jsontext.Abbreviate([]byte(f.Text), loggedBytesMax)
 	text := fmt.Sprintf("%s %s %s: %s", f.Node, when, report.Seconds(f.At), reason)
 	if f.Type != "" {
-		text += ", while handling " + elide.Name(f.Type)
+		text += ", while handling " + prose.ShortName(f.Type)
 	}
 	if f.Count > 1 {
 		text += fmt.Sprintf(" (%d times)", f.Count)

@@ -7,7 +7,6 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor/internal/kernel"
-	"eddy/actor/node/internal/bodies"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
 	"eddy/internal/text/overload"
@@ -71,7 +70,7 @@ func (e *ledgerEntry) substitute(n *Node, id entryID) Line {
 	fields.Exited = !wire.IsClient(e.from)
 
 	header := wire.Header{Src: n.id, Dest: e.from, Type: "error", InReplyTo: e.msgID, HasInReplyTo: true}
-	data, _ := bodies.AppendMessage(nil, &header, fields) // These fields can always be encoded.
+	data, _ := appendMessage(nil, &header, fields) // These fields can always be encoded.
 	data = n.addFingerprint(data, e.from)
 
 	line := Line{Dest: e.from, Data: append(data, '\n'), cost: kernel.Free()}

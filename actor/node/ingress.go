@@ -9,7 +9,6 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
-	"eddy/actor/node/internal/lines"
 	"eddy/actor/node/internal/metrics"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
@@ -261,7 +260,7 @@ func (in *ingress) rejectLine(m wire.Message, err error) {
 
 // rejectLongLine rejects a line that exceeds the limit. If the beginning of the line names its sender, the sender gets
 // an error reply.
-func (in *ingress) rejectLongLine(tooLong *lines.TooLongError) {
+func (in *ingress) rejectLongLine(tooLong *lineTooLongError) {
 	m, _ := in.reader.decoder.Decode(tooLong.Prefix)
 	in.rejectLine(m, tooLong)
 }

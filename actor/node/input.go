@@ -10,7 +10,6 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor/node/internal/admission"
-	"eddy/actor/node/internal/lines"
 	"eddy/actor/node/internal/metrics"
 	"eddy/actor/node/internal/tracing"
 )
@@ -69,7 +68,7 @@ func readInput(
 
 // readAll passes lines to the node until the input ends or the node exits.
 func (l *liveInput) readAll(lineMax int) error {
-	reader := lines.NewReader(l, lineMax)
+	reader := newLineReader(l, lineMax)
 	for {
 		line, err := reader.Next()
 		if l.slot.hasExited() {
@@ -89,7 +88,7 @@ func (l *liveInput) readAll(lineMax int) error {
 			return nil
 
 		default:
-			tooLong, isTooLong := errors.AsType[*lines.TooLongError](err)
+			tooLong, isTooLong := errors.AsType[*lineTooLongError](err)
 			if !isTooLong {
 				return fmt.Errorf("node: read standard input: %w", err)
 			}

@@ -9,7 +9,6 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
-	"eddy/actor/node/internal/bodies"
 	"eddy/actor/node/internal/tracing"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/nodestate"
@@ -220,7 +219,7 @@ func (n *Node) encode(h wire.Header, fields any, from *actor.Source) Line {
 		}
 	}
 
-	line, err := bodies.AppendMessage(make([]byte, 0, initialLineCapacity), &h, fields)
+	line, err := appendMessage(make([]byte, 0, initialLineCapacity), &h, fields)
 	if err != nil {
 		panic("node: encode " + h.Type + " to " + h.Dest + ": " + err.Error())
 	}

@@ -16,7 +16,6 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
-	"eddy/actor/node/internal/lines"
 	"eddy/actor/node/internal/metrics"
 	"eddy/internal/actorkit/replay"
 )
@@ -202,17 +201,17 @@ func decodeWaited(data []byte) (d delivery, ok bool) {
 const tooLongHeader = len(inputTooLong) + 16
 
 // encodeTooLong encodes e as an inputTooLong event for a recording.
-func encodeTooLong(e *lines.TooLongError) []byte {
+func encodeTooLong(e *lineTooLongError) []byte {
 	data := []byte(inputTooLong)
 	data = binary.LittleEndian.AppendUint64(data, uint64(e.Length))
 	data = binary.LittleEndian.AppendUint64(data, uint64(e.Limit))
-	return append(data, e.Prefix[:min(len(e.Prefix), lines.BlockBytes)]...)
+	return append(data, e.Prefix[:min(len(e.Prefix), BlockBytes)]...)
 }
 
 // decodeTooLong decodes an inputTooLong event, which must have at least tooLongHeader bytes.
-func decodeTooLong(data []byte) *lines.TooLongError {
+func decodeTooLong(data []byte) *lineTooLongError {
 	fields := data[len(inputTooLong):]
-	return &lines.TooLongError{
+	return &lineTooLongError{
 		Length: int(binary.LittleEndian.Uint64(fields)),
 		Limit:  int(binary.LittleEndian.Uint64(fields[8:])),
 		Prefix: data[tooLongHeader:],

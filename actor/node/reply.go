@@ -9,7 +9,6 @@ import (
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/admission"
-	"eddy/actor/node/internal/bodies"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
 	"eddy/internal/peer/handover"
@@ -107,7 +106,7 @@ func (o *origin) send(to output, typ string, fields any, failed bool, now time.D
 		n.dropReply(o.from, reply, zap.Int64("in_reply_to", o.id))
 		n.replied.report([]entryID{o.entry})
 		if n.recorded { // Record the dropped reply too, because a replay compares all replies.
-			line, _ := bodies.AppendMessage(nil, &header, fields)
+			line, _ := appendMessage(nil, &header, fields)
 			n.Output(line)
 		}
 		return

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/actor/node/internal/bodies"
 	"eddy/actor/node/wire"
 )
 
@@ -100,7 +99,7 @@ func newPendingCall(call Call, steps ...step) *pendingCall {
 
 // newStep encodes one message of a call. It panics if the fields cannot be encoded.
 func newStep(typ string, fields any) step {
-	encoded, err := bodies.Encode(fields)
+	encoded, err := encodeBody(fields)
 	if err != nil {
 		panic("node: encode call of type " + typ + ": " + err.Error())
 	}

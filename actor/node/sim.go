@@ -10,7 +10,6 @@ import (
 	"eddy/actor/internal/kernel"
 	"eddy/actor/internal/logcore"
 	"eddy/actor/node/internal/admission"
-	"eddy/actor/node/internal/lines"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/internal/tracing"
 	"eddy/internal/actorkit/nodestate"
@@ -178,10 +177,10 @@ func (s *Simulated) read(line []byte) {
 	}
 
 	in := s.input.admitter.in
-	// The line does not pass through a lines.Reader, so this applies the same limit as in a live node.
+	// The line does not pass through a lineReader, so this applies the same limit as in a live node.
 	line = bytes.TrimSuffix(line, []byte{'\n'})
 	if len(line) > s.options.LineMax {
-		in.rejectLongLine(&lines.TooLongError{Prefix: line, Length: len(line), Limit: s.options.LineMax})
+		in.rejectLongLine(&lineTooLongError{Prefix: line, Length: len(line), Limit: s.options.LineMax})
 		return
 	}
 

@@ -11,7 +11,7 @@ import (
 	"eddy/cli/service"
 	"eddy/counter"
 	"eddy/gossip"
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 	"eddy/kafka"
 	"eddy/kv"
 	"eddy/lock"
@@ -193,7 +193,7 @@ func (b *bugName) Set(name string) error {
 		known = append(known, bug.Name)
 	}
 	if !slices.Contains(known, name) {
-		return fmt.Errorf("unknown bug %q%s", name, suggest.Among(name, known))
+		return fmt.Errorf("unknown bug %q%s", name, prose.Suggest(name, known))
 	}
 
 	for _, field := range b.fields {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"eddy/cli/internal/flagargs"
+	"eddy/cli/internal/nodeflags"
 	"eddy/internal/setting"
 )
 
@@ -31,7 +31,7 @@ func resolver(newConfig func() configuration) func([]string, setting.Cluster) se
 		setup.PairBytes = pairBytes(config, setup)
 
 		// The remaining flags are those that every node has, such as --trace.
-		for _, v := range flagargs.Values(args) {
+		for _, v := range nodeflags.Values(args) {
 			if flags.Lookup(v.Name) == nil {
 				setup.Values = append(setup.Values, v)
 			}

@@ -8,17 +8,17 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 	"eddy/testbench"
 	"eddy/testbench/engine/programs"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 	"eddy/workload"
 )
 
 // Axes is a flag value that collects --vary and --vary-test in command-line order, which is also the order of the
 // table's columns.
 type Axes struct {
-	To     *[]sweep.Axis
+	To     *[]ranking.Axis
 	OfTest bool
 }
 
@@ -33,7 +33,7 @@ func (a Axes) Set(text string) error {
 	}
 
 	if low, high, isRange := strings.Cut(values, ".."); isRange {
-		between, ok := sweep.Between(low, high)
+		between, ok := ranking.Between(low, high)
 		if !ok {
 			return fmt.Errorf("%q: expected a range of two positive numbers or durations, such as interval=50ms..1s",
 				text)
@@ -41,7 +41,7 @@ func (a Axes) Set(text string) error {
 		values = strings.Join(between, ",")
 	}
 
-	added := sweep.Axis{Flag: flag, OfTest: a.OfTest || isOfActors(flag)}
+	added := ranking.Axis{Flag: flag, OfTest: a.OfTest || isOfActors(flag)}
 	for _, value := range strings.Split(values, ",") {
 		if slices.Contains(added.Values, value) {
 			return fmt.Errorf("%q: %s appears twice", text, value)
@@ -56,7 +56,7 @@ func (a Axes) Set(text string) error {
 func isOfActors(flag string) bool { return strings.Contains(flag, ":") }
 
 // TestFlag returns the name and value of the test flag that corresponds to a value of the axis.
-func TestFlag(a sweep.Axis, value string) (name, text string) {
+func TestFlag(a ranking.Axis, value string) (name, text string) {
 	if isOfActors(a.Flag) {
 		return "actor", a.Flag + "=" + value
 	}
@@ -64,7 +64,7 @@ func TestFlag(a sweep.Axis, value string) (name, text string) {
 }
 
 // AxisFlags returns the axis as command-line arguments.
-func AxisFlags(a sweep.Axis) []string {
+func AxisFlags(a ranking.Axis) []string {
 	if ofConfigurations(a) {
 		var words []string
 		for _, value := range a.Values {
@@ -85,7 +85,7 @@ func AxisFlags(a sweep.Axis) []string {
 
 // Configurations is a flag value that collects --config. Each value is a set of strategy flags. Together the values
 // form one axis, which allows comparing configurations that do not form a grid.
-type Configurations struct{ To *[]sweep.Axis }
+type Configurations struct{ To *[]ranking.Axis }
 
 // defaultConfiguration is the label of the configuration that has no flags.
 const defaultConfiguration = "(default)"
@@ -98,7 +98,7 @@ func (c Configurations) Set(text string) error {
 	i := slices.IndexFunc(*c.To, ofConfigurations)
 	if i < 0 {
 		i = len(*c.To)
-		*c.To = append(*c.To, sweep.Axis{Flag: sweep.Configurations})
+		*c.To = append(*c.To, ranking.Axis{Flag: ranking.Configurations})
 	}
 
 	if slices.Contains((*c.To)[i].Values, value) {
@@ -108,10 +108,10 @@ func (c Configurations) Set(text string) error {
 	return nil
 }
 
-func ofConfigurations(a sweep.Axis) bool { return a.Flag == sweep.Configurations }
+func ofConfigurations(a ranking.Axis) bool { return a.Flag == ranking.Configurations }
 
 // AxisArguments returns the strategy flags for a value of the axis.
-func AxisArguments(a sweep.Axis, value string) []string {
+func AxisArguments(a ranking.Axis, value string) []string {
 	switch {
 	case !ofConfigurations(a):
 		return []string{"--" + a.Flag + "=" + value}
@@ -128,8 +128,8 @@ var notVaried = []string{"actor", "bin", "seed", "log-stderr", "log-net-send", "
 // such as topology, --vary refers to the strategy flag and --vary-test to the test flag. With --bin, the strategy flags
 // are unknown, so both refer to the test flag.
 func PlaceAxes(
-	services Services, workloads workload.Workloads, of *testbench.Options, all []sweep.Axis,
-) ([]sweep.Axis, error) {
+	services Services, workloads workload.Workloads, of *testbench.Options, all []ranking.Axis,
+) ([]ranking.Axis, error) {
 	strategy := Strategy{Set: NewFlagSet("program")} // The flags of a program given with --bin are unknown.
 	if of.Bin == "" {
 		var err error
@@ -143,12 +143,12 @@ func PlaceAxes(
 	test := NewFlagSet("test")
 	Declare(test, &o)
 
-	var resolved []sweep.Axis
+	var resolved []ranking.Axis
 	for _, a := range all {
 		if err := resolveAxis(&a, of, strategy.Set, test); err != nil {
 			return nil, err
 		}
-		if slices.ContainsFunc(resolved, func(b sweep.Axis) bool { return b.Flag == a.Flag && b.OfTest == a.OfTest }) {
+		if slices.ContainsFunc(resolved, func(b ranking.Axis) bool { return b.Flag == a.Flag && b.OfTest == a.OfTest }) {
 			return nil, fmt.Errorf("--vary %s appears twice: list all its values in one flag", a.Flag)
 		}
 		resolved = append(resolved, a)
@@ -158,7 +158,7 @@ func PlaceAxes(
 
 // resolveAxis sets a.OfTest if the axis varies a test flag. It returns an error if the axis names no flag that can be
 // varied.
-func resolveAxis(a *sweep.Axis, of *testbench.Options, strategy, test *pflag.FlagSet) error {
+func resolveAxis(a *ranking.Axis, of *testbench.Options, strategy, test *pflag.FlagSet) error {
 	isTestFlag := test.Lookup(a.Flag) != nil && !slices.Contains(notVaried, a.Flag)
 	isStrategyFlag := strategy.Lookup(a.Flag) != nil
 	variesProgram := a.OfPrograms() && len(programs.Paths(of.Bin)) > 0
@@ -173,7 +173,7 @@ func resolveAxis(a *sweep.Axis, of *testbench.Options, strategy, test *pflag.Fla
 			a.Flag, strings.Join(a.Values, ","))
 	case a.OfTest:
 		hint := ""
-		if near := suggest.Nearest(a.Flag, FlagNames(Without(test, notVaried))); near != "" {
+		if near := prose.Nearest(a.Flag, FlagNames(Without(test, notVaried))); near != "" {
 			hint = "; did you mean " + near + "?"
 		}
 		return fmt.Errorf("--vary-test %s: not a test flag that can be varied%s", a.Flag, hint)
@@ -182,7 +182,7 @@ func resolveAxis(a *sweep.Axis, of *testbench.Options, strategy, test *pflag.Fla
 			"To set the flag --%[1]s of %s, use --config '--%[1]s=%[3]s'", a.Flag, of.Bin, a.Values[0])
 	case of.Bin != "" && isNodeFlag(a.Flag): // It is spelt correctly, even if it resembles a test flag, as trace does.
 	case of.Bin != "": // Assume that it is one of the program's flags.
-		if near := suggest.Misspelt(a.Flag, FlagNames(Without(test, notVaried))); near != "" {
+		if near := prose.Misspelt(a.Flag, FlagNames(Without(test, notVaried))); near != "" {
 			return fmt.Errorf("--vary %s: did you mean the test flag %s? "+
 				"To set the strategy flag --%s of %s, use --config '--%s=%s'",
 				a.Flag, near, a.Flag, of.Bin, a.Flag, a.Values[0])
@@ -196,7 +196,7 @@ func resolveAxis(a *sweep.Axis, of *testbench.Options, strategy, test *pflag.Fla
 
 // UnusedOfAxes is like [UnusedOfFaults] for a sweep. It reports the options of faults that are not enabled at any point
 // of the grid.
-func UnusedOfAxes(flags *pflag.FlagSet, axes []sweep.Axis, o *testbench.Options) []string {
+func UnusedOfAxes(flags *pflag.FlagSet, axes []ranking.Axis, o *testbench.Options) []string {
 	requested := slices.Clone(o.Nemesis)
 	varied := map[string]bool{}
 	for _, a := range axes {

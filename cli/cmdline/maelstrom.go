@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/internal/lazy"
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 	"eddy/internal/text/textfile"
 	"eddy/testbench"
 	"eddy/workload"
@@ -75,7 +75,7 @@ func ParseMaelstromTest(all workload.Workloads, args []string) (*MaelstromTest, 
 	case o.Bin == "":
 		return t, errors.New("--bin is missing: specify the node's program, such as --bin ./node")
 	case !slices.Contains(all.Names(), o.Workload):
-		return t, fmt.Errorf("-w %s: there is no such workload%s", o.Workload, suggest.Among(o.Workload, all.Names()))
+		return t, fmt.Errorf("-w %s: there is no such workload%s", o.Workload, prose.Suggest(o.Workload, all.Names()))
 	}
 
 	o.Args = flags.Args()

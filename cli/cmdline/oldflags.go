@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/cli/internal/flagargs"
 	"eddy/cli/internal/flagstate"
+	"eddy/cli/internal/nodeflags"
 )
 
 // Translate returns a stored command with the flags of earlier releases replaced by today's. args are the arguments of
@@ -28,8 +28,8 @@ func (all Services) Translate(args []string) []string {
 	}
 
 	// The arguments of a program of --bin belong to that program.
-	test := flagargs.Split(args[:firstNodeArg])
-	hasBin := slices.ContainsFunc(test, func(f flagargs.Flag) bool { return f.Name == "bin" })
+	test := nodeflags.Split(args[:firstNodeArg])
+	hasBin := slices.ContainsFunc(test, func(f nodeflags.Flag) bool { return f.Name == "bin" })
 	ofNode := func(setting string) string {
 		if hasBin {
 			return setting
@@ -51,7 +51,7 @@ func (all Services) Translate(args []string) []string {
 		}
 	}
 
-	for _, f := range flagargs.Split(args[firstNodeArg:]) {
+	for _, f := range nodeflags.Split(args[firstNodeArg:]) {
 		setting := f.Name + "=" + valueOf(f)
 		if current := ofNode(setting); current == setting {
 			now = append(now, f.Args...)
@@ -91,7 +91,7 @@ func (all Services) translateSetting(workload, setting string) string {
 }
 
 // valueOf returns the value of a flag, or "" if it has none.
-func valueOf(f flagargs.Flag) string {
+func valueOf(f nodeflags.Flag) string {
 	if len(f.Args) > 1 {
 		return f.Args[1]
 	}
@@ -100,6 +100,6 @@ func valueOf(f flagargs.Flag) string {
 }
 
 // rewritten returns the arguments for a setting NAME=VALUE, in the same form as those of f: one argument or two.
-func rewritten(f flagargs.Flag, setting string) []string {
+func rewritten(f nodeflags.Flag, setting string) []string {
 	return strings.SplitN("--"+setting, "=", len(f.Args))
 }

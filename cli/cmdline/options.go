@@ -13,7 +13,7 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/service"
 	"eddy/internal/machine"
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 	"eddy/testbench"
 	"eddy/workload"
 	"eddy/workload/history"
@@ -125,7 +125,7 @@ func ParseGiven(all workload.Workloads, args []string) (o testbench.Options, nod
 		return o, nil, err
 	}
 	if names := all.Names(); !slices.Contains(names, o.Workload) {
-		return o, nil, fmt.Errorf("there is no workload %q%s", o.Workload, suggest.Among(o.Workload, names))
+		return o, nil, fmt.Errorf("there is no workload %q%s", o.Workload, prose.Suggest(o.Workload, names))
 	}
 
 	FitConcurrency(flags, &o)

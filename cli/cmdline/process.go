@@ -3,8 +3,6 @@ package cmdline
 import (
 	"runtime/debug"
 	"time"
-
-	"eddy/cli/internal/stdin"
 )
 
 // version is the release number. [Version] appends the commit for a build from a checkout.
@@ -34,4 +32,4 @@ func Version() string {
 }
 
 // MessagesOnStdin reports whether a message arrives on stdin within a second. It consumes the input that it reads.
-func MessagesOnStdin() bool { return stdin.Messages(time.Second) != nil }
+func MessagesOnStdin() bool { return StdinMessages(time.Second) != nil }

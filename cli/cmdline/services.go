@@ -6,12 +6,11 @@ import (
 	"slices"
 
 	"eddy/cli/internal/flagstate"
-	"eddy/cli/internal/invocation"
 	"eddy/cli/internal/runsize"
 	"eddy/cli/service"
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/setting"
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 	"eddy/internal/vet"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
@@ -51,7 +50,7 @@ func (all Services) Named(name string) (service.Service, error) {
 			return s, nil
 		}
 	}
-	return service.Service{}, fmt.Errorf("there is no service %q%s", name, suggest.Among(name, all.Names()))
+	return service.Service{}, fmt.Errorf("there is no service %q%s", name, prose.Suggest(name, all.Names()))
 }
 
 // served is like [Services.Named], but its error suggests an alternative.
@@ -139,7 +138,7 @@ func (all Services) pairBytes(o *testbench.Options, nodeArgs []string) int {
 
 // Written returns the function for the Written field of a [sim.Simulation]. It formats a run as an eddy sim command.
 func Written(program string) func(o testbench.Options, nodeArgs, more []string) (arguments []string, line string) {
-	words := invocation.Words(program)
+	words := Invocation(program)
 	return func(o testbench.Options, nodeArgs, more []string) ([]string, string) {
 		arguments := Repeat(o, nodeArgs)
 		if slices.Contains(more, "--seeds") {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"eddy/cli/internal/flagargs"
+	"eddy/cli/internal/nodeflags"
 	"eddy/internal/actorkit/stalls"
 	"eddy/testbench"
 )
@@ -42,9 +42,9 @@ func With(args []string, flags ...string) []string {
 // LastOfEach returns args without the flags that are overridden by a later flag of the same name. It keeps those
 // of Eddy's flags whose values accumulate.
 func LastOfEach(args []string) (kept []string) {
-	flags := flagargs.Split(args)
+	flags := nodeflags.Split(args)
 	for i, f := range flags {
-		overrides := func(later flagargs.Flag) bool { return later.Name != "" && later.Name == f.Name }
+		overrides := func(later nodeflags.Flag) bool { return later.Name != "" && later.Name == f.Name }
 		accumulates := f.Name == "actor" || f.Name == "members"
 		if accumulates || !slices.ContainsFunc(flags[i+1:], overrides) {
 			kept = append(kept, f.Args...)

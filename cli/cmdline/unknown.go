@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 )
 
 // ExplainUnknown extends an error about an unknown flag by suggesting a similar flag. It passes other errors to
@@ -29,7 +29,7 @@ func ExplainUnknown(err error, flags *pflag.FlagSet) error {
 		}
 	}
 
-	if near := suggest.Nearest(name, FlagNames(flags)); near != "" {
+	if near := prose.Nearest(name, FlagNames(flags)); near != "" {
 		return fmt.Errorf("%w; did you mean --%s?", err, near)
 	}
 	return err

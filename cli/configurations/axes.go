@@ -9,19 +9,19 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/overrides"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 )
 
 // DropOverridden finds the axes of actor options that a later axis overrides for all their actors. It replaces their
-// values with [sweep.NotApplicable], so that none of them can be recommended, and returns a warning for each.
-func DropOverridden(axes []sweep.Axis) (warnings []string) {
+// values with [ranking.NotApplicable], so that none of them can be recommended, and returns a warning for each.
+func DropOverridden(axes []ranking.Axis) (warnings []string) {
 	for n, a := range axes {
-		overriding := slices.IndexFunc(axes[n+1:], func(later sweep.Axis) bool { return covers(later.Flag, a.Flag) })
+		overriding := slices.IndexFunc(axes[n+1:], func(later ranking.Axis) bool { return covers(later.Flag, a.Flag) })
 		if overriding < 0 {
 			continue
 		}
 
-		axes[n].Values = []string{sweep.NotApplicable}
+		axes[n].Values = []string{ranking.NotApplicable}
 		warnings = append(warnings, fmt.Sprintf("--vary %s cannot have any effect, "+
 			"because the later --vary %s overrides it. To compare its values, put it last.",
 			a.Flag, axes[n+1+overriding].Flag))
@@ -48,7 +48,7 @@ func covers(wide, narrow string) bool {
 
 // Repeated returns a warning for each value that is another spelling of an earlier number or duration on its axis. That
 // is no error, because comparing a configuration with itself shows how noisy a benchmark is.
-func Repeated(axes []sweep.Axis) (warnings []string) {
+func Repeated(axes []ranking.Axis) (warnings []string) {
 	for _, a := range axes {
 		first := make(map[any]string)
 		for _, value := range a.Values {
@@ -77,7 +77,7 @@ func parsedValue(value string) any {
 
 // AsVaried rewords an error about a value of --actor that came from an axis, so that it names the flag that the user
 // has typed.
-func AsVaried(err error, axes []sweep.Axis) error {
+func AsVaried(err error, axes []ranking.Axis) error {
 	if err == nil {
 		return nil
 	}

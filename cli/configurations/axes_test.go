@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 )
 
 func TestOnlyAnAxisThatIsOverriddenForAllItsActorsIsDropped(t *testing.T) {
@@ -19,7 +19,7 @@ func TestOnlyAnAxisThatIsOverriddenForAllItsActorsIsDropped(t *testing.T) {
 		{"link/*:mailbox", "link/?:mailbox"}:                false,
 		{"interval", "**:mailbox"}:                          false,
 	} {
-		axes := []sweep.Axis{{Flag: flags[0], Values: []string{"1", "2"}}, {Flag: flags[1], Values: []string{"3", "4"}}}
+		axes := []ranking.Axis{{Flag: flags[0], Values: []string{"1", "2"}}, {Flag: flags[1], Values: []string{"3", "4"}}}
 		warnings := DropOverridden(axes)
 		if (len(warnings) == 1) != dropped || slices.Contains(axes[0].Values, "1") == dropped || len(axes[1].Values) != 2 {
 			t.Errorf("%q: the axes are %v, and the warnings %q", flags, axes, warnings)
@@ -28,14 +28,14 @@ func TestOnlyAnAxisThatIsOverriddenForAllItsActorsIsDropped(t *testing.T) {
 }
 
 func TestOtherSpellingsOfAValueGetAWarning(t *testing.T) {
-	got := Repeated([]sweep.Axis{{Flag: "mailbox", Values: []string{"4", "8", "04"}}, {Flag: "interval", Values: []string{"100ms", "0.1s", "1s"}}})
+	got := Repeated([]ranking.Axis{{Flag: "mailbox", Values: []string{"4", "8", "04"}}, {Flag: "interval", Values: []string{"100ms", "0.1s", "1s"}}})
 	if want := []string{"--vary mailbox: 4 and 04 are the same value.", "--vary interval: 100ms and 0.1s are the same value."}; !slices.Equal(got, want) {
 		t.Errorf("the warnings are %q", got)
 	}
 }
 
 func TestAnErrorNamesTheFlagThatWasTyped(t *testing.T) {
-	axes := []sweep.Axis{{Flag: "gosip:mailbox", Values: []string{"1", "2"}}}
+	axes := []ranking.Axis{{Flag: "gosip:mailbox", Values: []string{"1", "2"}}}
 	for text, want := range map[string]string{
 		"--actor gosip:mailbox=2: no actor": "--vary gosip:mailbox: no actor",
 		"--actor rcp:mailbox=2: no actor":   "--actor rcp:mailbox=2: no actor",

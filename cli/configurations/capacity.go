@@ -10,7 +10,7 @@ import (
 
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 	"eddy/workload/checker"
 )
 
@@ -100,7 +100,7 @@ type capacitySearch struct {
 	recovery  time.Duration
 	previous  float64 // the result of the previous search; 0 before the first
 
-	curve     []sweep.LoadPoint // the rates and latencies that the latest search has measured
+	curve     []ranking.LoadPoint // the rates and latencies that the latest search has measured
 	limit     string
 	generator bool    // the bottleneck is the load generator or the machine, not the nodes
 	goodput   goodput // measured after the latest search
@@ -233,7 +233,7 @@ func (s *capacitySearch) probe(seed uint64, rate float64, interrupts <-chan os.S
 		}
 
 		if l := out.Run.Load; l != nil {
-			point := sweep.LoadPoint{Offered: rate, PerSecond: l.PerSecond, Median: l.Median, P99: l.P99, Max: l.Max}
+			point := ranking.LoadPoint{Offered: rate, PerSecond: l.PerSecond, Median: l.Median, P99: l.P99, Max: l.Max}
 			s.curve = append(s.curve, point)
 		}
 		return out

@@ -1,7 +1,7 @@
 // Package configurations executes the runs of eddy bench. A configuration is one combination of the values being
 // compared. The package runs each configuration until the budget is used up or the user presses Ctrl-C.
 //
-// It may import package program and that package's dependencies. Package sweep decides which metrics are compared, and
+// It may import package program and that package's dependencies. Package ranking decides which metrics are compared, and
 // how.
 //
 // # The load of a capacity search
@@ -43,7 +43,7 @@ import (
 	"eddy/testbench/engine/maelstrom"
 	"eddy/testbench/engine/realtime"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 	"eddy/testbench/stored"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -56,11 +56,11 @@ type Set struct {
 	NodeArgs  []string          // base node flags, to which the axes add their own
 	Processes bool              // the nodes are real processes rather than simulated
 	Maelstrom bool              // the processes run under Maelstrom, not on the built-in engine
-	Axes      []sweep.Axis
+	Axes      []ranking.Axis
 	Capacity  *Capacity // if it is not nil, each run is a search for the highest rate
 
 	IsChallenge bool     // the test is a challenge, which fixes the recovery
-	OwnArgs     []string // the node flags of [sweep.OwnService], which gets neither NodeArgs nor those of the axes
+	OwnArgs     []string // the node flags of [ranking.OwnService], which gets neither NodeArgs nor those of the axes
 
 	// Combine returns the node flags of a configuration, given those that its axes set. If it is nil, the axes' flags
 	// are appended to NodeArgs.
@@ -153,7 +153,7 @@ func (s *Set) resolve(values []string) (c Configuration, err error) {
 
 	var ofAxes []string
 	for i, a := range s.Axes {
-		if values[i] == sweep.NotApplicable {
+		if values[i] == ranking.NotApplicable {
 			continue
 		}
 		if !a.OfTest {
@@ -173,7 +173,7 @@ func (s *Set) resolve(values []string) (c Configuration, err error) {
 		return c, err
 	}
 
-	if sweep.IsOwnService(s.Axes, values) {
+	if ranking.IsOwnService(s.Axes, values) {
 		return c, s.useOwnService(&c)
 	}
 	return c, nil
@@ -184,7 +184,7 @@ func (s *Set) useOwnService(c *Configuration) error {
 	served, err := s.Program.Services.Named(s.Options.Workload)
 	if err != nil || !served.Builtin {
 		return fmt.Errorf("this program does not contain Eddy's own service for %s: run the same benchmark "+
-			"with the command eddy, or write ./%s for a program of that name", s.Options.Workload, sweep.OwnService)
+			"with the command eddy, or write ./%s for a program of that name", s.Options.Workload, ranking.OwnService)
 	}
 
 	c.NodeArgs = s.OwnArgs

@@ -10,12 +10,12 @@ import (
 	"eddy/cli/internal/command"
 	"eddy/internal/text/overload"
 	"eddy/testbench"
-	"eddy/testbench/many"
+	"eddy/testbench/sweeps"
 	"eddy/workload/report"
 )
 
 // doubts holds the reasons that the runs have given to distrust the result of a benchmark. Each is a clause for
-// [sweep.Sweep.Doubt], and describes the first case of its kind.
+// [ranking.Sweep.Doubt], and describes the first case of its kind.
 type doubts struct {
 	flags     string // sentences about the flags that may carry a value from one run to another
 	equalRuns string
@@ -40,7 +40,7 @@ func (d *doubts) addFlags(sentences []string) {
 }
 
 // noteFailures records a doubt if actors have panicked or restarted in a run. The table shows only rejected messages.
-func (r *Runs) noteFailures(row int, v *many.Verdict) {
+func (r *Runs) noteFailures(row int, v *sweeps.Verdict) {
 	lines := slices.DeleteFunc(slices.Clone(v.Actors), func(line string) bool {
 		isAboutLoad := strings.HasPrefix(line, "Full mailboxes") || overload.IsWait(line)
 		return isAboutLoad || strings.HasPrefix(line, "The runtime warned")
@@ -59,7 +59,7 @@ func (r *Runs) noteFailures(row int, v *many.Verdict) {
 
 // noteShortRecovery explains a run that may have failed only because its final reads came too soon. That puts the
 // benchmark in doubt, unless the recovery is a challenge's: a row that needs more has failed the challenge.
-func (r *Runs) noteShortRecovery(c *Configuration, v *many.Verdict) {
+func (r *Runs) noteShortRecovery(c *Configuration, v *sweeps.Verdict) {
 	needed := c.Setup.RecoveryNeeded
 	if needed == 0 || v.Trouble != "" || v.Failure+v.Finding == "" {
 		return

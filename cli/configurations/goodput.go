@@ -28,7 +28,7 @@ const (
 	timeoutPerDelay    = 4    // the timeout must be at least this multiple of the load generator's own delay
 )
 
-// goodputMetric is the name of the goodput in a [sweep.Extra].
+// goodputMetric is the name of the goodput in a [ranking.Extra].
 const goodputMetric = "goodput at twice the capacity"
 
 // goodput is the result of a run at twice the capacity.

@@ -11,7 +11,7 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/engine"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 )
 
 // These limit the loads that [Set.HeavierLoad] tries, so that each attempt takes only a few seconds.
@@ -27,7 +27,7 @@ const (
 // loads with one short run each, and returns the flags of the first load whose run is valid and fills a mailbox.
 // neverFills is true if all the runs were valid and none of them filled a mailbox. The search gives up at an interrupt,
 // and when its simulated runs have taken 15 seconds.
-func (s *Set) HeavierLoad(light *sweep.LightLoad, interrupts <-chan os.Signal) (flags []string, neverFills bool) {
+func (s *Set) HeavierLoad(light *ranking.LightLoad, interrupts <-chan os.Signal) (flags []string, neverFills bool) {
 	neverFills = true
 	deadline := time.Now().Add(heavierTimeMax)
 	for _, load := range s.heavierLoads(light) {
@@ -97,18 +97,18 @@ func simulateUntil(simulated sim.Simulation, interrupts <-chan os.Signal, isOver
 
 // heavierLoads returns the loads to try, lightest first. Each load is a list of test flags, represented as axes with a
 // single value.
-func (s *Set) heavierLoads(light *sweep.LightLoad) (loads [][]sweep.Axis) {
+func (s *Set) heavierLoads(light *ranking.LightLoad) (loads [][]ranking.Axis) {
 	o := s.At(light.Values).Options
-	flag := func(name string, value any) sweep.Axis {
-		return sweep.Axis{Flag: name, Values: []string{fmt.Sprint(value)}, OfTest: true}
+	flag := func(name string, value any) ranking.Axis {
+		return ranking.Axis{Flag: name, Values: []string{fmt.Sprint(value)}, OfTest: true}
 	}
-	rate := func(least float64) sweep.Axis {
+	rate := func(least float64) ranking.Axis {
 		return flag("rate", strconv.FormatFloat(max(o.Rate, least), 'f', -1, 64))
 	}
 
 	// Each client has one request in flight, so a mailbox fills only if the number of clients exceeds its capacity.
 	clients := max(32, min(2*light.Size, heavierClientsMax), clientsPerNode(&o))
-	common := []sweep.Axis{flag("concurrency", fmt.Sprint(clients+clients%2, "n"))}
+	common := []ranking.Axis{flag("concurrency", fmt.Sprint(clients+clients%2, "n"))}
 	if light.Size == 0 { // A small mailbox triggers the overflow policy sooner.
 		common = append(common, flag(light.Pattern+":mailbox", 2))
 	}
@@ -118,15 +118,15 @@ func (s *Set) heavierLoads(light *sweep.LightLoad) (loads [][]sweep.Axis) {
 		if o.Recovery > time.Second && len(o.Nemesis) == 0 {
 			common = append(common, flag("recovery", "1s"))
 		}
-		return [][]sweep.Axis{
-			append([]sweep.Axis{rate(5000)}, common...),
-			append([]sweep.Axis{rate(50_000)}, common...),
+		return [][]ranking.Axis{
+			append([]ranking.Axis{rate(5000)}, common...),
+			append([]ranking.Axis{rate(50_000)}, common...),
 		}
 	}
 
 	least := float64(min(len(o.Nodes())*max(200, 4*light.Size), heavierSimulatedRateMax))
 	for _, serviceTime := range []string{"5ms", "20ms", "100ms"} {
-		load := slices.Concat([]sweep.Axis{rate(least), flag("time-limit", 2)}, common)
+		load := slices.Concat([]ranking.Axis{rate(least), flag("time-limit", 2)}, common)
 		loads = append(loads, append(load, flag(light.Pattern+":service-time", serviceTime)))
 	}
 	return loads

@@ -7,16 +7,16 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/testbench/many"
+	"eddy/testbench/sweeps"
 )
 
 // patternChecks tracks whether the patterns of --actor have matched any actor. Configurations that have the same
 // patterns share one entry, which covers all their runs. Eddy's own service does not share it with a user's programs,
 // because a service time that reaches only one side would decide their ranking.
-type patternChecks map[string]*many.Patterns
+type patternChecks map[string]*sweeps.Patterns
 
-// take passes a verdict to [many.Patterns.Take].
-func (p patternChecks) take(c *Configuration, v *many.Verdict) {
+// take passes a verdict to [sweeps.Patterns.Take].
+func (p patternChecks) take(c *Configuration, v *sweeps.Verdict) {
 	var patterns []string
 	for _, arg := range slices.Concat(c.Options.Overrides, c.NodeArgs) {
 		if colon := strings.LastIndexByte(arg, ':'); colon > 0 && strings.Contains(arg[colon:], "=") {
@@ -26,7 +26,7 @@ func (p patternChecks) take(c *Configuration, v *many.Verdict) {
 
 	key := fmt.Sprint(c.Options.Bin == "", strings.Join(patterns, "\x00"))
 	if p[key] == nil {
-		p[key] = new(many.Patterns)
+		p[key] = new(sweeps.Patterns)
 	}
 	p[key].Take(v)
 }
@@ -44,7 +44,7 @@ func (p patternChecks) err() error {
 // checkPatterns marks a verdict as valid if its only failure is that a pattern matched no actor, because the pattern
 // may match in another run. Runs with real processes are slow, so for them it warns as soon as a pattern fails to
 // match.
-func (r *Runs) checkPatterns(c *Configuration, v *many.Verdict) {
+func (r *Runs) checkPatterns(c *Configuration, v *sweeps.Verdict) {
 	if r.Of.Capacity != nil { // The error has stopped the capacity search, so there is no result to keep.
 		return
 	}

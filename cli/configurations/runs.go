@@ -15,15 +15,15 @@ import (
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/text/redact"
 	"eddy/internal/vet"
-	"eddy/testbench/many"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
+	"eddy/testbench/sweeps"
 	"eddy/workload/report"
 )
 
 // Runs executes the runs of a trial.
 type Runs struct {
 	Of         *Set
-	For        *sweep.Trial
+	For        *ranking.Trial
 	On         *workers.Sweep
 	Interrupts <-chan os.Signal
 	Shown      *progress.Line
@@ -60,7 +60,7 @@ func (r *Runs) stopped() bool {
 }
 
 // Make runs the given rows of the trial with count seeds each, starting at seed index first, and reports whether the
-// trial should continue. It is the Run function of a [sweep.Trial].
+// trial should continue. It is the Run function of a [ranking.Trial].
 func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 	if r.until.IsZero() {
 		r.until = time.Now().Add(r.Budget)
@@ -86,7 +86,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 	}()
 	r.checkFlags(all)
 
-	pool := many.Cores(0)
+	pool := sweeps.Cores(0)
 	switch {
 	case r.On.Enabled():
 		pool = r.On.Pool(work, r.Shown.OfWorkers(r.stopped))
@@ -96,7 +96,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 			return r.For.Rows[rows[row]].Values
 		})
 	case vet.SharedVariable() != "": // Parallel runs that share a map would end the process before any report.
-		pool = many.Cores(1)
+		pool = sweeps.Cores(1)
 	}
 	if r.stopped() {
 		return false
@@ -110,13 +110,13 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		digests[row] = make([]uint64, count)
 	}
 
-	run := func(job int) many.Verdict {
+	run := func(job int) sweeps.Verdict {
 		row, _ := work.Job(job)
 		seed := work.Seed(job)
 		out := all[row].runOrSearch(seed, r.Interrupts, &searches[job])
 		late[job] = r.Of.Processes && (out.Run.Late.Excessive() || out.Run.Delivery.Excessive())
 
-		v := many.Judge(seed, &out)
+		v := sweeps.Judge(seed, &out)
 		if errors.Is(out.Err, errNoServiceTime) {
 			v.NotStarted = out.Err.Error()
 		}
@@ -124,7 +124,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 	}
 
 	done := 0
-	take := func(job int, v many.Verdict) bool {
+	take := func(job int, v sweeps.Verdict) bool {
 		if v.Interrupted {
 			r.Ended = Interrupted
 			return false
@@ -159,7 +159,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 }
 
 // warnOfUntested prints the notes of the first run that did not test a requested fault or operation.
-func (r *Runs) warnOfUntested(row int, v *many.Verdict) {
+func (r *Runs) warnOfUntested(row int, v *sweeps.Verdict) {
 	if r.untested || len(v.Untested) == 0 {
 		return
 	}
@@ -182,7 +182,7 @@ func (r *Runs) inConfiguration(row int, err error) error {
 func (r *Runs) nameOf(row int) string {
 	var values []string
 	for i, a := range r.Of.Axes {
-		if value := r.For.Rows[row].Values[i]; value != sweep.NotApplicable {
+		if value := r.For.Rows[row].Values[i]; value != ranking.NotApplicable {
 			text := strings.Join(redact.Args(cmdline.AxisArguments(a, value)), " ")
 			values = append(values, strings.Replace(text, "--"+a.Flag+"=", a.Flag+"=", 1))
 		}
@@ -202,9 +202,9 @@ func (r *Runs) Failure() error {
 // oneByOne returns a pool that executes jobs sequentially, because real processes would compete for the CPU if they ran
 // concurrently. Consecutive jobs belong to different configurations, so that changes in the machine's speed affect all
 // of them. Before each job, the pool shows the estimated remaining time. valuesOf returns the axis values of a job.
-func (r *Runs) oneByOne(valuesOf func(job int) []string) many.Pool {
-	return func(jobs int, work func(int) many.Verdict, take func(int, many.Verdict) bool) error {
-		return many.InOrder(jobs, func(job int) many.Verdict {
+func (r *Runs) oneByOne(valuesOf func(job int) []string) sweeps.Pool {
+	return func(jobs int, work func(int) sweeps.Verdict, take func(int, sweeps.Verdict) bool) error {
+		return sweeps.InOrder(jobs, func(job int) sweeps.Verdict {
 			each := r.Of.Expected(valuesOf(job))
 			if r.finished > 0 {
 				each = r.spent / time.Duration(r.finished)
@@ -227,8 +227,8 @@ func (r *Runs) oneByOne(valuesOf func(job int) []string) many.Pool {
 }
 
 // take adds the verdict of a run to a row of the trial. late reports whether the load generator fell behind.
-func (r *Runs) take(row int, v many.Verdict, search *capacitySearch, late bool) {
-	run := sweep.Run{
+func (r *Runs) take(row int, v sweeps.Verdict, search *capacitySearch, late bool) {
+	run := ranking.Run{
 		Seed:           v.Seed,
 		Figures:        v.Figures,
 		Failure:        cmp.Or(v.Trouble, v.Failure),

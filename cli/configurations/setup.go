@@ -10,7 +10,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
-	"eddy/cli/internal/flagargs"
+	"eddy/cli/internal/nodeflags"
 	"eddy/cli/program"
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/actorkit/stalls"
@@ -20,7 +20,7 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/engine"
 	"eddy/testbench/goroutines"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 )
 
 // This file derives the description of a configuration from the options and arguments with which it runs.
@@ -30,7 +30,7 @@ func (s *Set) setupOf(c *Configuration) setting.Setup {
 	setup, isOwn := command.OwnSetup(s.Program, &c.Options, c.NodeArgs)
 	if !isOwn {
 		// The declared default of a user's flag need not be what the nodes use, so only the arguments are known.
-		setup.Values = flagargs.Values(c.NodeArgs)
+		setup.Values = nodeflags.Values(c.NodeArgs)
 	}
 
 	setup.Values = withOverrides(setup.Values, c)
@@ -50,9 +50,9 @@ func isCredential(v setting.Value) bool {
 // apply. It removes the settings that an option replaces, and the defaults that no longer hold for all actors.
 func withOverrides(values []setting.Value, c *Configuration) []setting.Value {
 	var texts []string
-	for _, f := range flagargs.Split(c.NodeArgs) {
+	for _, f := range nodeflags.Split(c.NodeArgs) {
 		if f.Name == "actor" {
-			texts = append(texts, strings.Split(flagargs.Values(f.Args)[0].Text, overrides.Separator)...)
+			texts = append(texts, strings.Split(nodeflags.Values(f.Args)[0].Text, overrides.Separator)...)
 		}
 	}
 
@@ -112,7 +112,7 @@ func (s *Set) valuesOfTest(o testbench.Options) (values []setting.Value) {
 
 	names := []string{"node-count", "rate", "time-limit", "latency", "nemesis"}
 	flags.VisitAll(func(f *pflag.Flag) {
-		hasAxis := slices.ContainsFunc(s.Axes, func(a sweep.Axis) bool { return a.Flag == f.Name })
+		hasAxis := slices.ContainsFunc(s.Axes, func(a ranking.Axis) bool { return a.Flag == f.Name })
 		isVaried := hasAxis && f.Name != "bin" && f.Name != "actor"
 		isUnusual := !s.isUsual(f) && !slices.Contains(notConditions, f.Name)
 		if (isUnusual || isVaried) && !slices.Contains(names, f.Name) {

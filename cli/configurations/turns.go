@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 )
 
 // Simulated runs of a user's service take turns if their flags differ; see package flagstate. This file orders the runs
@@ -24,7 +24,7 @@ const (
 func (s *Set) takesTurns() bool {
 	served, err := s.Program.Services.Named(s.Options.Workload)
 	sharesProcess := err == nil && !served.Builtin && s.Options.Bin == "" && !s.Processes
-	return sharesProcess && slices.ContainsFunc(s.Axes, func(a sweep.Axis) bool { return !a.OfTest })
+	return sharesProcess && slices.ContainsFunc(s.Axes, func(a ranking.Axis) bool { return !a.OfTest })
 }
 
 // groupedByFlags returns the rows in an order in which those with the same node flags are adjacent. Otherwise it keeps

@@ -8,7 +8,7 @@ import (
 
 	"eddy/cli/internal/cputime"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/many"
+	"eddy/testbench/sweeps"
 )
 
 // Bug is a service with one of its deliberate bugs enabled, or with none.
@@ -82,7 +82,7 @@ func (h Hunts) one(ctx context.Context, bug Bug, strategy string, repetition int
 	// verdict.
 	bug.Run.Options.NoProgressCheck = true
 	firstSeed := h.First + uint64(repetition)*repetitionSeeds
-	s, err := many.NewSweep(bug.Run.Seeded(firstSeed), cmp.Or(h.Seeds, math.MaxInt), strategy)
+	s, err := sweeps.NewSweep(bug.Run.Seeded(firstSeed), cmp.Or(h.Seeds, math.MaxInt), strategy)
 	if err != nil {
 		return made
 	}

@@ -14,8 +14,8 @@ import (
 
 	"eddy/internal/setting"
 	"eddy/internal/text/textfile"
+	"eddy/testbench/many/ranking"
 	"eddy/testbench/many/search"
-	"eddy/testbench/many/sweep"
 )
 
 var huntColumns = []string{
@@ -102,8 +102,8 @@ func foundBy(hunts []Hunt) found {
 		hunts: len(hunts),
 		never: 2*misses > len(hunts),
 		once:  misses < len(hunts),
-		seeds: sweep.Median(seeds),
-		cpu:   sweep.Median(cpu),
+		seeds: ranking.Median(seeds),
+		cpu:   ranking.Median(cpu),
 	}
 }
 

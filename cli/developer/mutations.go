@@ -9,7 +9,7 @@ import (
 	"text/tabwriter"
 
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/many"
+	"eddy/testbench/sweeps"
 )
 
 // Mutations configures an experiment that runs a buggy service without faults, with each fault alone, and with all
@@ -73,7 +73,7 @@ func (m Mutations) Notice(ctx context.Context, b Bug, faults []string) Noticed {
 	first := len(runs) * m.Seeds // index of the first failed run; initially the number of runs
 	plan := func(run int) sim.Simulation { return runs[run/m.Seeds].Seeded(m.First + uint64(run%m.Seeds)) }
 	// Local runs cannot return an error.
-	_ = many.Runs{Count: first, Plan: plan, Bounded: true}.Make(func(run int, v many.Verdict) bool {
+	_ = sweeps.Runs{Count: first, Plan: plan, Bounded: true}.Make(func(run int, v sweeps.Verdict) bool {
 		if v.Failed() {
 			noticed.Failed[tried[run/m.Seeds]]++
 			if run < first {

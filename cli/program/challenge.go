@@ -8,11 +8,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
-	"eddy/cli/internal/flagargs"
+	"eddy/cli/internal/nodeflags"
 	"eddy/cli/service"
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/machine"
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 	"eddy/testbench"
 	"eddy/workload"
 )
@@ -29,7 +29,7 @@ type Challenge struct {
 // they replace the challenge's flags entirely, and if they include a flag of [service.Strategy.Timing], its timing.
 func (c Challenge) StrategyOn(processes bool, given ...string) []string {
 	replacesDefault := c.Best.Default && changesProtocol(given)
-	if replacesDefault || flagargs.Has(given, "strategy") {
+	if replacesDefault || nodeflags.Has(given, "strategy") {
 		return given
 	}
 
@@ -37,8 +37,8 @@ func (c Challenge) StrategyOn(processes bool, given ...string) []string {
 	if processes && c.Best.Processes != nil {
 		best = c.Best.Processes
 	}
-	if flagargs.Has(given, c.Best.Timing...) {
-		best = flagargs.Without(best, c.Best.Timing...)
+	if nodeflags.Has(given, c.Best.Timing...) {
+		best = nodeflags.Without(best, c.Best.Timing...)
 	}
 	return slices.Concat(best, given)
 }
@@ -54,7 +54,7 @@ func changesProtocol(args []string) bool {
 func (p *Program) Challenge(number string) (Challenge, error) {
 	i := slices.IndexFunc(p.Challenges, func(c Challenge) bool { return c.Number == number })
 	if i < 0 {
-		hint := suggest.Among(number, p.ChallengeNumbers())
+		hint := prose.Suggest(number, p.ChallengeNumbers())
 		return Challenge{}, fmt.Errorf("--challenge %s: no such challenge%s", number, hint)
 	}
 	return p.Challenges[i], nil

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"eddy/cli/cmdline"
-	"eddy/cli/internal/invocation"
 )
 
 // Name returns the name by which the user invoked this program.
@@ -19,4 +18,4 @@ func Name() string {
 
 // Command returns a shell command line that runs this program with the given arguments. After go run, it begins with
 // go run too.
-func Command(args []string) string { return cmdline.Shell(append(invocation.Words(Name()), args...)) }
+func Command(args []string) string { return cmdline.Shell(append(cmdline.Invocation(Name()), args...)) }

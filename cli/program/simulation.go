@@ -12,9 +12,9 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/runsize"
 	"eddy/cli/internal/trust"
-	"eddy/internal/storedrun"
+	"eddy/internal/recheck"
 	"eddy/internal/storedrun/model"
-	"eddy/internal/text/enginename"
+	"eddy/internal/text/prose"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/engine/guest"
@@ -151,13 +151,13 @@ func (p *Program) StoredSimulationOf(dir, bin string) (sim.Simulation, error) {
 	switch {
 	case err != nil:
 		return sim.Simulation{}, err
-	case !ok && storedrun.IsForeign(dir):
+	case !ok && recheck.IsForeign(dir):
 		return sim.Simulation{}, fmt.Errorf("%s ran on Maelstrom: eddy cause can reproduce only runs of eddy sim", dir)
 	case !ok:
 		return sim.Simulation{}, fmt.Errorf("%s is not a run, or was written by an older version: "+
 			"specify the directory of a failed run of eddy sim", dir)
 	case len(made.Again) == 0:
-		engine := cmp.Or(enginename.Display(made.Engine), "another engine")
+		engine := cmp.Or(prose.EngineName(made.Engine), "another engine")
 		return sim.Simulation{}, fmt.Errorf("%s ran on %s: eddy cause can reproduce only runs of eddy sim", dir, engine)
 	}
 

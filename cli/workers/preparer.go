@@ -15,8 +15,8 @@ import (
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/engine/wasi"
-	"eddy/testbench/many"
 	"eddy/testbench/many/search"
+	"eddy/testbench/sweeps"
 	"eddy/workload/report"
 )
 
@@ -24,13 +24,13 @@ import (
 const textMax = 4 << 10
 
 // verdictText encodes a verdict in the form in which workers send it.
-func verdictText(v many.Verdict) json.RawMessage {
+func verdictText(v sweeps.Verdict) json.RawMessage {
 	v.Failure = v.Failure[:min(len(v.Failure), textMax)]
 	v.Trouble = v.Trouble[:min(len(v.Trouble), textMax)]
 
 	text, err := json.Marshal(v)
 	if err != nil { // JSON cannot represent an infinite metric.
-		text, _ = json.Marshal(many.Verdict{
+		text, _ = json.Marshal(sweeps.Verdict{
 			Seed:    v.Seed,
 			Failure: "could not run",
 			Trouble: err.Error(),
@@ -160,7 +160,7 @@ func (s jobs) Do(job int) json.RawMessage {
 		return s.failed(job, fmt.Errorf("the sweep has no run %d", job))
 	}
 	out := s.simulations[run].With(s.plans[run].Plan(seed)).Run()
-	return verdictText(many.Judge(s.work.Seed(job), &out))
+	return verdictText(sweeps.Judge(s.work.Seed(job), &out))
 }
 
 func (s jobs) GiveUp(job, deliveries int) json.RawMessage {
@@ -170,5 +170,5 @@ func (s jobs) GiveUp(job, deliveries int) json.RawMessage {
 }
 
 func (s jobs) failed(job int, err error) json.RawMessage {
-	return verdictText(many.Judge(s.work.Seed(job), &testbench.Outcome{Err: err}))
+	return verdictText(sweeps.Judge(s.work.Seed(job), &testbench.Outcome{Err: err}))
 }

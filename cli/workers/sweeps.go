@@ -18,7 +18,7 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/wasi"
-	"eddy/testbench/many"
+	"eddy/testbench/sweeps"
 )
 
 // Sweep runs a sweep on the workers of a NATS server.
@@ -136,8 +136,8 @@ type Watch struct {
 }
 
 // Pool returns a pool that executes the jobs of a sweep on the workers.
-func (r *Sweep) Pool(work Work, watch Watch) many.Pool {
-	return func(jobs int, _ func(int) many.Verdict, take func(int, many.Verdict) bool) error {
+func (r *Sweep) Pool(work Work, watch Watch) sweeps.Pool {
+	return func(jobs int, _ func(int) sweeps.Verdict, take func(int, sweeps.Verdict) bool) error {
 		build, err := remote.Build()
 		if err != nil {
 			return err
@@ -166,7 +166,7 @@ func (r *Sweep) Pool(work Work, watch Watch) many.Pool {
 
 		err = conn.RunSweep(sweep, r.resume, remote.SweepHandler{
 			Result: func(job int, result json.RawMessage) (bool, error) {
-				var v many.Verdict
+				var v sweeps.Verdict
 				if err := json.Unmarshal(result, &v); err != nil {
 					return true, err
 				}

@@ -14,7 +14,6 @@ import (
 
 	"eddy/cli/builtin"
 	"eddy/cli/cmdline"
-	"eddy/cli/lessons"
 	"eddy/internal/text/shellwords"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/sim"
@@ -61,7 +60,7 @@ func main() {
 		Workloads: cmdline.PlayWorkloads(services),
 		Make:      simulation,
 		Parse:     parseLine,
-		Lessons:   lessons.All(),
+		Lessons:   play.AllLessons(),
 	}
 	if text, err := base64.StdEncoding.DecodeString(start); err == nil && start != "" {
 		_ = json.Unmarshal(text, &bench.Start) // It cannot fail, because eddy play --export has encoded the text.

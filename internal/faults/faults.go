@@ -19,7 +19,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/text/elide"
+	"eddy/internal/text/prose"
 )
 
 // Forever is the end of a fault that never ended.
@@ -272,4 +272,4 @@ func sortedNames[V any](nodes map[string]V) []string {
 // compareNames compares the names of two nodes in natural order.
 func compareNames(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) }
 
-func clip(text string) string { return elide.End(text, textBytesMax) }
+func clip(text string) string { return prose.Truncate(text, textBytesMax) }

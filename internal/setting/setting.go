@@ -12,8 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/text/english"
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 )
 
 // Setting is one setting of a configuration. Its texts name other settings in braces, as the formats of [Errorf] do.
@@ -71,7 +70,7 @@ func Names[T ~string](choices ...T) []string {
 func (s Setting) Usage() string {
 	text := s.Help
 	if len(s.Choices) > 1 && reflect.TypeOf(s.Field).Elem().Kind() == reflect.String {
-		text = strings.TrimPrefix(text+": "+english.Or(s.Choices), ": ")
+		text = strings.TrimPrefix(text+": "+prose.Or(s.Choices), ": ")
 	}
 	if s.Default != nil && s.IsZero() {
 		text += " (default " + s.defaultText() + ")"
@@ -112,7 +111,7 @@ func (s Setting) checkChoices(given ...string) error {
 	var wrong []error
 	for _, text := range given {
 		if s.Choices != nil && !slices.Contains(s.Choices, text) {
-			wrong = append(wrong, s.reject(cmp.Or(text, `""`), "unknown value"+suggest.Among(text, s.Choices)))
+			wrong = append(wrong, s.reject(cmp.Or(text, `""`), "unknown value"+prose.Suggest(text, s.Choices)))
 		}
 	}
 	return errors.Join(wrong...)

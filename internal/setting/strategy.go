@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/text/english"
+	"eddy/internal/text/prose"
 )
 
 // Strategy is the part of a row in a service's table of strategies that the flags, the help and the tests read.
@@ -87,7 +87,7 @@ func (t Table[R]) Describe(column func(R) any) string {
 
 	var parts []string
 	for _, v := range values {
-		parts = append(parts, fmt.Sprintf("%v for %s", v, english.And(names[v])))
+		parts = append(parts, fmt.Sprintf("%v for %s", v, prose.And(names[v])))
 	}
 	return strings.Join(parts, "; ")
 }
@@ -111,7 +111,7 @@ func (all List) restriction(s Setting) (names []string) {
 // Annotated returns s with a help text that names the strategies that it applies to, unless it applies to all.
 func (all List) Annotated(s Setting) Setting {
 	if names := all.restriction(s); names != nil {
-		s.Help += " (" + english.And(names) + " only)"
+		s.Help += " (" + prose.And(names) + " only)"
 	}
 	return s
 }
@@ -127,7 +127,7 @@ func (all List) reason(row Strategy, s Setting) string {
 	if text := row.Reasons[s.Name]; text != "" {
 		return text
 	}
-	return "it applies only to " + english.And(all.restriction(s))
+	return "it applies only to " + prose.And(all.restriction(s))
 }
 
 // CheckStrategy returns an error for the first setting that has a value, but that the selected strategy rejects.

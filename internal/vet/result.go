@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"eddy/internal/text/wrap"
+	"eddy/internal/text/prose"
 )
 
 // Result is the result of checking the running program.
@@ -100,7 +100,7 @@ func (r Result) Text() string {
 	hidden := 0
 	for i, group := range byRemedy(all) {
 		if i < shownMax || group[0].kind().isSerious() {
-			lines = append(lines, wrap.Paragraph("", describe(group), "  ")...)
+			lines = append(lines, prose.Paragraph("", describe(group), "  ")...)
 		} else {
 			hidden += len(group)
 		}
@@ -111,7 +111,7 @@ func (r Result) Text() string {
 
 	if reasons := reasonsOf(all); reasons != "" {
 		text := "This can change the result, because in the simulator " + reasons + "."
-		lines = append(lines, wrap.Paragraph("", text, "")...)
+		lines = append(lines, prose.Paragraph("", text, "")...)
 	}
 	return strings.Join(lines, "\n") + "\n"
 }

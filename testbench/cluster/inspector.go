@@ -15,8 +15,8 @@ import (
 	"eddy/internal/text/crash"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/tracemark"
+	"eddy/testbench/cluster/kvservice"
 	"eddy/testbench/cluster/network"
-	"eddy/testbench/cluster/service"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -322,7 +322,7 @@ func (i *inspector) unknownAddress(n *Node, line []byte, e *network.UnknownEndpo
 		const format = `a "dest" that is one of the node_ids from init (%s to %s), a service (%s) ` +
 			`or the "src" of a request`
 		nodes := i.cluster.Nodes
-		f.Expected = fmt.Sprintf(format, nodes[0].ID, nodes[len(nodes)-1].ID, strings.Join(service.Names(), ", "))
+		f.Expected = fmt.Sprintf(format, nodes[0].ID, nodes[len(nodes)-1].ID, strings.Join(kvservice.Names(), ", "))
 	}
 	return f
 }
@@ -606,15 +606,15 @@ func (i *inspector) checkID(n *Node, line []byte, m network.Parsed, raw []byte) 
 // another, and are subject to message faults. Partitions, kills and pauses
 // affect only nodes.
 func (i *inspector) AddServices(random *rand.Rand) {
-	for _, name := range service.Names() {
-		s := service.New(name)
+	for _, name := range kvservice.Names() {
+		s := kvservice.New(name)
 		i.cluster.Network.Add(name, func(m *network.Message, _ time.Duration) { i.serve(name, s, m, random) })
 	}
 }
 
 // serve passes a request to a service and sends the reply. An unknown request
 // gets no reply, because in Maelstrom it only causes an error in the log.
-func (i *inspector) serve(name string, s service.Service, m *network.Message, random *rand.Rand) {
+func (i *inspector) serve(name string, s kvservice.Service, m *network.Message, random *rand.Rand) {
 	reply, err := s.Handle(m.Src, m.Body, random)
 	if err != nil {
 		i.unserved(m, err)

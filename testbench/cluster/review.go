@@ -13,9 +13,9 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/text/jepsenlog"
 	"eddy/internal/text/jsontext"
+	"eddy/testbench/cluster/kvservice"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"
-	"eddy/testbench/cluster/service"
 	"eddy/workload"
 )
 
@@ -125,9 +125,9 @@ func (r *Review) Sent(m *network.Message) {
 		c.Inspector.checkInitReply(n, m.Dest, &body)
 	case wire.IsClient(m.Dest):
 		r.replied(n, m, body)
-	case slices.Contains(service.Names(), m.Dest):
+	case slices.Contains(kvservice.Names(), m.Dest):
 		// Whether a request is supported does not depend on the service's state.
-		if _, err := service.New(m.Dest).Handle(m.Src, m.Body, rand.New(rand.NewPCG(0, 0))); err != nil {
+		if _, err := kvservice.New(m.Dest).Handle(m.Src, m.Body, rand.New(rand.NewPCG(0, 0))); err != nil {
 			c.Inspector.unserved(m, err)
 		}
 	case !wire.IsClient(m.Src) || body.Answered != nil:
@@ -227,7 +227,7 @@ func (r *Review) Rejected(e jepsenlog.Rejection, over bool) {
 	case toClient && repeated:
 	case e.Field != "":
 		f = c.Inspector.unknownAddress(n, line, &network.UnknownEndpointError{Field: e.Field, ID: e.Address})
-		if e.Field == "dest" && (c.ByID[e.Address] != nil || slices.Contains(service.Names(), e.Address)) {
+		if e.Field == "dest" && (c.ByID[e.Address] != nil || slices.Contains(kvservice.Names(), e.Address)) {
 			f.What = fmt.Sprintf("sent a message to %s before Maelstrom had started it", e.Address)
 			f.Expected = expectedAfterStart
 		}

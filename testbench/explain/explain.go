@@ -4,8 +4,7 @@ import (
 	"fmt"
 
 	"eddy/internal/storedrun/model"
-	"eddy/internal/text/elide"
-	"eddy/internal/text/enginename"
+	"eddy/internal/text/prose"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/diagnosis"
 	"eddy/workload/report"
@@ -27,10 +26,10 @@ type Again func(o testbench.Options, to testbench.Recorder) testbench.Outcome
 // that make a sum wrong.
 func OfSimulated(run *model.Run, again Again, out *testbench.Outcome) (follow string) {
 	e := diagnosis.Explain(run, again, out) // Even without the files, the results and the history are available.
-	out.Meta.Cause = elide.Paragraph(report.Printable(e.Text))
+	out.Meta.Cause = prose.ShortParagraph(report.Printable(e.Text))
 
 	// A node that needs longer than Maelstrom's own recovery period is at fault itself. Maelstrom has no such flag.
-	hasFlag := out.Meta.Engine == enginename.Simulator || out.Meta.Engine == enginename.Builtin
+	hasFlag := out.Meta.Engine == prose.SimulatorEngine || out.Meta.Engine == prose.BuiltinEngine
 	isShortened := hasFlag && out.Options.Recovery < testbench.Defaults().Recovery
 	if isShortened && e.WasOnlyLate() && out.Results.Doubt == "" {
 		out.Results.Doubt = fmt.Sprintf("--recovery %v ended before the value had reached every node", out.Options.Recovery)

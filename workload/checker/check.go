@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/panicsite"
-	"eddy/internal/text/english"
+	"eddy/internal/text/prose"
 	"eddy/workload/history"
 	"eddy/workload/internal/conclusion"
 )
@@ -308,7 +308,7 @@ type ForeignError struct {
 func (e *ForeignError) Error() string {
 	question := ""
 	if len(e.Likely) > 0 {
-		question = " is this " + article(english.Or(e.Likely)) + " history?"
+		question = " is this " + article(prose.Or(e.Likely)) + " history?"
 	}
 	return fmt.Sprintf("the history contains the operation `%s` (operation %d):%s "+
 		"expected %s history, in which clients only %s",

@@ -15,9 +15,8 @@ import (
 	"github.com/mattn/go-isatty"
 
 	"eddy/internal/lazy"
-	"eddy/internal/text/enginename"
 	"eddy/internal/text/overload"
-	"eddy/internal/text/wrap"
+	"eddy/internal/text/prose"
 	"eddy/workload/checker"
 )
 
@@ -218,7 +217,7 @@ func (p *Page) headline(r checker.Results, meta Meta) {
 
 	run := subject(meta)
 	if meta.Engine != "" {
-		run += " on " + enginename.Display(meta.Engine)
+		run += " on " + prose.EngineName(meta.Engine)
 	}
 	if len(meta.Flags) > 0 {
 		run += ", " + meta.flagLine()
@@ -631,7 +630,7 @@ func Missed(r checker.Results, meta Meta) (missed []string) {
 // Paragraph writes a title followed by text, indented and wrapped at 96 columns. The argument bare is the title without
 // colour codes, and is used to measure its width. A text of more than 3,000 bytes is shortened.
 func (p *Page) Paragraph(title, bare, text, indent string) {
-	lines := wrap.Paragraph(bare, text, indent)
+	lines := prose.Paragraph(bare, text, indent)
 	lines[0] = indent + title + strings.TrimPrefix(lines[0], indent+bare)
 	for _, line := range lines {
 		p.Line(line)

@@ -5,7 +5,6 @@ import (
 
 	"eddy/workload/checker"
 	"eddy/workload/history"
-	"eddy/workload/reach"
 )
 
 // excess returns how much longer values took to become stable than the partitions made inevitable. It measures from the
@@ -18,7 +17,7 @@ func (f *setFold) excess(
 	if nodeOf == nil {
 		return nil
 	}
-	cuts := reach.Of(h)
+	cuts := cutsOf(h)
 	if cuts == nil {
 		return nil
 	}

@@ -27,7 +27,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/disk"
-	"eddy/testbench/cluster/service"
+	"eddy/testbench/cluster/kvservice"
 )
 
 // HopUsual is the default latency of a message between nodes, or between a node and a store; see [Cluster.Latency].
@@ -64,7 +64,7 @@ type Cluster struct {
 	// Stores holds key-value services by name, such as "lin-kv". Each of them is linearizable, whatever its name.
 	Stores map[string]Store
 	// Services holds services by name that behave like Maelstrom's, so a read may be stale. It may be nil.
-	Services map[string]service.Service
+	Services map[string]kvservice.Service
 
 	// AllowPanics is for a test that makes actors or handlers panic on purpose. It applies to the panics that happen
 	// while it is set.

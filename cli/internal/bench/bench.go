@@ -1,5 +1,5 @@
 // Package bench implements eddy bench. It turns the flags into a trial, has package configurations execute the runs,
-// and prints what package sweep concludes from them.
+// and prints what package ranking concludes from them.
 package bench
 
 import (
@@ -20,21 +20,21 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/configurations"
 	"eddy/cli/internal/command"
-	"eddy/cli/internal/flagargs"
+	"eddy/cli/internal/nodeflags"
 	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
 	"eddy/internal/machine"
+	"eddy/internal/text/prose"
 	"eddy/internal/text/redact"
-	"eddy/internal/text/wrap"
 	"eddy/testbench"
 	"eddy/testbench/engine"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/realtime"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 	"eddy/workload/checker"
 	"eddy/workload/report"
 )
@@ -45,9 +45,9 @@ type Command struct {
 	options     testbench.Options
 	task        command.Task
 	quiet       bool
-	vary        []sweep.Axis
-	ambiguous   []sweep.Axis // the axes of --vary whose names may belong to both the nodes and the test
-	recommended bool         // vary holds the service's recommended configurations
+	vary        []ranking.Axis
+	ambiguous   []ranking.Axis // the axes of --vary whose names may belong to both the nodes and the test
+	recommended bool           // vary holds the service's recommended configurations
 	seeds       int
 	json        string
 	csv         string
@@ -69,7 +69,7 @@ type Command struct {
 
 	meta  report.Meta
 	all   configurations.Set
-	trial sweep.Trial
+	trial ranking.Trial
 
 	oneNode bool     // the throughput goal has defaulted the cluster to one node
 	implied []string // defaults that a stored command must state, because earlier releases had others
@@ -166,9 +166,9 @@ func (c *Command) showFiles(flags *pflag.FlagSet, args []string) error {
 		return err
 	}
 
-	var all []sweep.Sweep
+	var all []ranking.Sweep
 	for _, path := range args {
-		s, err := sweep.ReadFile(path)
+		s, err := ranking.ReadFile(path)
 		if err != nil {
 			return err
 		}
@@ -181,14 +181,14 @@ func (c *Command) showFiles(flags *pflag.FlagSet, args []string) error {
 
 	later := all[len(all)-1]
 	if len(all) == 2 {
-		later.Earlier = &sweep.Earlier{Sweep: all[0], Name: args[0]}
+		later.Earlier = &ranking.Earlier{Sweep: all[0], Name: args[0]}
 	}
 
 	title := commandOf(later)
 	err := errors.Join(
 		outfile.Write(c.json, later.WriteJSON),
 		outfile.Write(c.markdown, func(w io.Writer) error { return later.Markdown(w, title) }),
-		outfile.Write(c.html, func(w io.Writer) error { return later.HTML(w, title, sweep.Targets{}) }),
+		outfile.Write(c.html, func(w io.Writer) error { return later.HTML(w, title, ranking.Targets{}) }),
 	)
 	switch {
 	case err != nil || slices.Contains([]string{c.json, c.markdown, c.html}, outfile.Stdout):
@@ -204,7 +204,9 @@ func (c *Command) showFiles(flags *pflag.FlagSet, args []string) error {
 }
 
 // commandOf returns the command line that reproduces a sweep.
-func commandOf(s sweep.Sweep) string { return program.Command(append([]string{"bench"}, s.Command...)) }
+func commandOf(s ranking.Sweep) string {
+	return program.Command(append([]string{"bench"}, s.Command...))
+}
 
 // addable lists the flags that may be added to --replay, because they do not change which runs a sweep performs.
 var addable = slices.Concat(outputs, []string{"against", "replay", "quiet"}, workers.SweepFlags)
@@ -222,7 +224,7 @@ func (c *Command) runReplay(cmd *cobra.Command, args []string) error {
 		return fmt.Errorf("%s cannot be used with --replay, because the file determines what to run", args[0])
 	}
 
-	stored, err := sweep.ReadFile(c.replay)
+	stored, err := ranking.ReadFile(c.replay)
 	if err != nil {
 		return fmt.Errorf("--replay: %w", err)
 	}
@@ -246,10 +248,10 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 	flags := cmd.Flags()
 	args, given := command.SplitAtDash(cmd, args)
 
-	var earlier sweep.Sweep
+	var earlier ranking.Sweep
 	if c.against != "" {
 		var err error
-		earlier, err = sweep.ReadFile(c.against)
+		earlier, err = ranking.ReadFile(c.against)
 		if err != nil {
 			return fmt.Errorf("--against: %w", err)
 		}
@@ -426,8 +428,8 @@ func (c *Command) resolveFlags(flags *pflag.FlagSet, args, given []string) error
 	}
 
 	if c.capacity != nil {
-		c.trial.Goal = sweep.Goal{Objective: sweep.PerSecond, Chosen: true}
-		c.trial.LoadBounds = sweep.LoadPoint{Median: c.capacity.Median, P99: c.capacity.P99, Max: c.capacity.Max}
+		c.trial.Goal = ranking.Goal{Objective: ranking.PerSecond, Chosen: true}
+		c.trial.LoadBounds = ranking.LoadPoint{Median: c.capacity.Median, P99: c.capacity.P99, Max: c.capacity.Max}
 		c.loadDefaults(flags)
 	} else {
 		c.applyTargets()
@@ -450,7 +452,7 @@ func (c *Command) parseGoal(flags *pflag.FlagSet) (err error) {
 	if c.goal == "" {
 		return nil
 	}
-	c.trial.Goal, err = sweep.ParseGoal(c.goal)
+	c.trial.Goal, err = ranking.ParseGoal(c.goal)
 	if err != nil {
 		return fmt.Errorf("--goal: %w", err)
 	}
@@ -473,12 +475,12 @@ func (c *Command) resolvePrograms() error {
 	case c.mixed && c.onProcesses():
 		return fmt.Errorf("--mixed cannot be used with --engine %s: "+
 			"only the simulator runs different programs in one cluster", c.engine)
-	case c.mixed && slices.Contains(paths, sweep.OwnService):
+	case c.mixed && slices.Contains(paths, ranking.OwnService):
 		return fmt.Errorf("--mixed cannot put Eddy's own service into a cluster with other programs: "+
-			"remove --mixed to compare them, or write ./%s for a program of that name", sweep.OwnService)
+			"remove --mixed to compare them, or write ./%s for a program of that name", ranking.OwnService)
 	case !c.mixed && len(paths) > 1:
-		c.vary = slices.Insert(c.vary, 0, sweep.Axis{Flag: "bin", Values: paths, OfTest: true})
-		isProgram := func(path string) bool { return path != sweep.OwnService }
+		c.vary = slices.Insert(c.vary, 0, ranking.Axis{Flag: "bin", Values: paths, OfTest: true})
+		isProgram := func(path string) bool { return path != ranking.OwnService }
 		c.options.Bin = paths[max(0, slices.IndexFunc(paths, isProgram))]
 	}
 	return nil
@@ -487,7 +489,7 @@ func (c *Command) resolvePrograms() error {
 // recordPauses makes the stored command state that a simulated program had no pauses. A stored command without --pauses
 // is from an earlier release, and keeps the default of eddy sim, which it had.
 func (c *Command) recordPauses(flags *pflag.FlagSet) {
-	ofActors := func(a sweep.Axis) bool { return strings.Contains(a.Flag, ":") }
+	ofActors := func(a ranking.Axis) bool { return strings.Contains(a.Flag, ":") }
 	overridesActors := len(c.options.Overrides) > 0 || slices.ContainsFunc(c.vary, ofActors)
 	hadPauses := !c.options.WASM && c.capacity == nil && !overridesActors
 	// Those releases had no pauses in WebAssembly, which other systems and workers use.
@@ -563,16 +565,16 @@ func (c *Command) checkSize() error {
 // combination.
 func (c *Command) buildRows() (err error) {
 	t := &c.trial
-	t.Rows = sweep.Grid(t.Axes, func(values []string) string { return c.all.At(values).Wrong })
+	t.Rows = ranking.Grid(t.Axes, func(values []string) string { return c.all.At(values).Wrong })
 
 	for a, axis := range t.Axes {
 		for _, value := range axis.Values {
-			fits := func(r sweep.Row) bool { return r.Values[a] == value && r.Skipped == "" }
+			fits := func(r ranking.Row) bool { return r.Values[a] == value && r.Skipped == "" }
 			if c.recommended || slices.ContainsFunc(t.Rows, fits) {
 				continue
 			}
 
-			alone := slices.Repeat([]string{sweep.NotApplicable}, len(t.Axes))
+			alone := slices.Repeat([]string{ranking.NotApplicable}, len(t.Axes))
 			alone[a] = value
 			if wrong := c.all.At(alone).Wrong; wrong != "" {
 				return c.invalidValue(axis, value, wrong)
@@ -580,7 +582,7 @@ func (c *Command) buildRows() (err error) {
 		}
 	}
 
-	valid := slices.IndexFunc(t.Rows, func(r sweep.Row) bool { return r.Skipped == "" })
+	valid := slices.IndexFunc(t.Rows, func(r ranking.Row) bool { return r.Skipped == "" })
 	if valid < 0 {
 		return fmt.Errorf("no combination is valid: %s", t.Rows[0].Skipped)
 	}
@@ -595,7 +597,7 @@ func (c *Command) buildRows() (err error) {
 }
 
 // invalidValue returns the error for a value of an axis that is invalid even on its own. wrong is the reason.
-func (c *Command) invalidValue(axis sweep.Axis, value, wrong string) error {
+func (c *Command) invalidValue(axis ranking.Axis, value, wrong string) error {
 	axis.Values = []string{value}
 	_, errWithoutChallenge := c.program.Services.Parse(c.options.Workload, cmdline.AxisArguments(axis, value))
 	if len(c.meta.Strategy) > 0 && !axis.OfTest && errWithoutChallenge == nil {
@@ -670,7 +672,7 @@ func (c *Command) settings(flags *pflag.FlagSet) []string {
 
 // arguments returns the arguments that reproduce the sweep. They omit the output flags, and always include --seed and
 // --seeds, because the defaults of those flags may change.
-func (c *Command) arguments(args, settings []string, axes []sweep.Axis, nodeArgs []string) []string {
+func (c *Command) arguments(args, settings []string, axes []ranking.Axis, nodeArgs []string) []string {
 	seeds := c.seeds
 	if c.goal == "" {
 		seeds = max(seeds, c.trial.Seeds()) // The budget may have allowed additional seeds.
@@ -691,7 +693,7 @@ func (c *Command) arguments(args, settings []string, axes []sweep.Axis, nodeArgs
 }
 
 // withSetups returns a sweep of the trial in which each row has its setup.
-func (c *Command) withSetups(s sweep.Sweep) sweep.Sweep {
+func (c *Command) withSetups(s ranking.Sweep) ranking.Sweep {
 	for i, r := range s.Rows {
 		s.Rows[i].Setup = c.all.At(r.Values).Setup
 	}
@@ -700,7 +702,7 @@ func (c *Command) withSetups(s sweep.Sweep) sweep.Sweep {
 
 // forOutput returns a sweep of the trial as it is printed and stored: each row has its setup, the doubt about the
 // source precedes those of the runs, and there are no credentials.
-func (c *Command) forOutput(s sweep.Sweep, args []string, doubt string) sweep.Sweep {
+func (c *Command) forOutput(s ranking.Sweep, args []string, doubt string) ranking.Sweep {
 	s = c.withSetups(s)
 	if doubt != "" && s.Doubt != "" {
 		doubt += ". Also, "
@@ -711,24 +713,24 @@ func (c *Command) forOutput(s sweep.Sweep, args []string, doubt string) sweep.Sw
 
 // writeResults prints the sweep and writes its output files, which record args as their command line. The --csv file
 // also includes the rows that a search abandoned.
-func (c *Command) writeResults(earlier sweep.Sweep, args []string, doubt string) (status int, err error) {
+func (c *Command) writeResults(earlier ranking.Sweep, args []string, doubt string) (status int, err error) {
 	result := c.forOutput(c.trial.Result(), args, doubt)
 	all := c.forOutput(c.trial.All(), args, doubt)
-	targets := sweep.TargetsOf(c.meta.Targets)
+	targets := ranking.TargetsOf(c.meta.Targets)
 
 	if c.against != "" {
-		result.Earlier = &sweep.Earlier{Sweep: earlier, Name: c.against}
+		result.Earlier = &ranking.Earlier{Sweep: earlier, Name: c.against}
 		if result.Doubt != "" { // The headline, which also says so, comes only after the comparison.
-			fmt.Fprintln(c.reports, strings.Join(wrap.Paragraph("Caution: ", result.Doubt+".", ""), "\n")+"\n")
+			fmt.Fprintln(c.reports, strings.Join(prose.Paragraph("Caution: ", result.Doubt+".", ""), "\n")+"\n")
 		}
 		fmt.Fprintf(c.reports, "Against %s:\n\n%s\n", c.against, result.Against(earlier))
 	}
 	_, err = fmt.Fprint(c.reports, result.Table())
 
-	if slices.ContainsFunc(result.Rows, func(r sweep.Row) bool { return r.Failed > 0 }) {
+	if slices.ContainsFunc(result.Rows, func(r ranking.Row) bool { return r.Failed > 0 }) {
 		status = 1
 	}
-	hasTooFewRuns := func(r sweep.Row) bool { return r.Skipped == "" && r.Runs-r.Failed < seedsOfBenchstat }
+	hasTooFewRuns := func(r ranking.Row) bool { return r.Skipped == "" && r.Runs-r.Failed < seedsOfBenchstat }
 	if c.benchstat != "" && slices.ContainsFunc(result.Rows, hasTooFewRuns) {
 		command.Warn([]string{fmt.Sprintf("benchstat needs %d valid runs of a configuration "+
 			"for its confidence intervals: raise --seeds.", seedsOfBenchstat)})
@@ -755,7 +757,7 @@ func (c *Command) varySearched(given []string) error {
 	of, err := c.program.Services.Named(c.options.Workload)
 	for _, text := range of.Search {
 		flag, _, _ := strings.Cut(text, "=")
-		if err == nil && c.options.Bin == "" && !flagargs.Has(given, flag) {
+		if err == nil && c.options.Bin == "" && !nodeflags.Has(given, flag) {
 			err = cmdline.Axes{To: &c.vary}.Set(text)
 		}
 	}

@@ -7,19 +7,19 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/vet"
-	"eddy/internal/text/suggest"
-	"eddy/testbench/many/sweep"
+	"eddy/internal/text/prose"
+	"eddy/testbench/many/ranking"
 )
 
 // withBin returns the arguments that repeat the sweep with the package in dir as its --bin. The service's flags that
 // --vary would then give to the test, or reject as misspelt, become one axis of configurations.
 func (c *Command) withBin(flags *pflag.FlagSet, args, settings []string, dir string) []string {
-	var axes []sweep.Axis
+	var axes []ranking.Axis
 	merged := -1 // the index of the configurations in axes
 	for _, a := range c.vary {
 		a = redactedAxis(a)
-		resemblesTestFlag := flags.Lookup(a.Flag) != nil || suggest.Misspelt(a.Flag, cmdline.FlagNames(flags)) != ""
-		needsConfig := a.Flag == sweep.Configurations || resemblesTestFlag
+		resemblesTestFlag := flags.Lookup(a.Flag) != nil || prose.Misspelt(a.Flag, cmdline.FlagNames(flags)) != ""
+		needsConfig := a.Flag == ranking.Configurations || resemblesTestFlag
 		if a.OfTest || !needsConfig {
 			axes = append(axes, a)
 			continue
@@ -27,7 +27,7 @@ func (c *Command) withBin(flags *pflag.FlagSet, args, settings []string, dir str
 
 		if merged < 0 {
 			merged = len(axes)
-			axes = append(axes, sweep.Axis{Flag: sweep.Configurations, Values: []string{""}})
+			axes = append(axes, ranking.Axis{Flag: ranking.Configurations, Values: []string{""}})
 		}
 		axes[merged].Values = combined(axes[merged].Values, a)
 	}
@@ -37,7 +37,7 @@ func (c *Command) withBin(flags *pflag.FlagSet, args, settings []string, dir str
 }
 
 // combined returns every combination of one of the configurations with a value of the axis.
-func combined(configurations []string, a sweep.Axis) (all []string) {
+func combined(configurations []string, a ranking.Axis) (all []string) {
 	for _, configuration := range configurations {
 		for _, value := range a.Values {
 			words := append(strings.Fields(configuration), cmdline.AxisArguments(a, value)...)

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/configurations"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 )
 
 // These are the defaults for --goal throughput.
@@ -79,4 +79,4 @@ func (c *Command) explainPattern(err error) error {
 
 var errRateOfCapacity = errors.New("--goal throughput chooses the rate itself: remove --rate")
 
-func isRateAxis(a sweep.Axis) bool { return a.OfTest && a.Flag == "rate" }
+func isRateAxis(a ranking.Axis) bool { return a.OfTest && a.Flag == "rate" }

@@ -2,7 +2,7 @@ package bench
 
 import (
 	"eddy/cli/internal/outfile"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 )
 
 // outputs lists the flags that name output files.
@@ -13,7 +13,7 @@ func seedsFile(csv string) string {
 	if !outfile.IsStored(csv) {
 		return ""
 	}
-	return sweep.SeedsFile(csv)
+	return ranking.SeedsFile(csv)
 }
 
 // csvFiles returns the files that --csv writes.
@@ -28,7 +28,7 @@ func csvFiles(csv string) []string {
 func sweepFiles(paths ...string) (files []string) {
 	for _, path := range paths {
 		if path != "" {
-			files = append(files, path, sweep.SeedsFile(path))
+			files = append(files, path, ranking.SeedsFile(path))
 		}
 	}
 	return files

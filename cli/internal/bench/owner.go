@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"eddy/cli/cmdline"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 )
 
 // The nodes and the test can have flags of the same name, such as --latency and --topology. --vary then means the
@@ -14,15 +14,15 @@ import (
 
 // hasNamesake reports whether the name of an axis of --vary may also be a flag of the other owner, which none of the
 // placed axes varies.
-func (c *Command) hasNamesake(a sweep.Axis, axes []sweep.Axis) bool {
+func (c *Command) hasNamesake(a ranking.Axis, axes []ranking.Axis) bool {
 	if a.OfTest {
 		return c.options.Bin != ""
 	}
 
-	ofTest := sweep.Axis{Flag: a.Flag, Values: a.Values, OfTest: true}
-	_, err := cmdline.PlaceAxes(c.program.Services, c.program.Workloads, &c.options, []sweep.Axis{ofTest})
-	isVaried := slices.ContainsFunc(axes, func(b sweep.Axis) bool { return b.Flag == a.Flag && b.OfTest })
-	return err == nil && a.Flag != sweep.Configurations && !isVaried
+	ofTest := ranking.Axis{Flag: a.Flag, Values: a.Values, OfTest: true}
+	_, err := cmdline.PlaceAxes(c.program.Services, c.program.Workloads, &c.options, []ranking.Axis{ofTest})
+	isVaried := slices.ContainsFunc(axes, func(b ranking.Axis) bool { return b.Flag == a.Flag && b.OfTest })
+	return err == nil && a.Flag != ranking.Configurations && !isVaried
 }
 
 // nodesHave reports whether the nodes are known to have a flag of the given name.
@@ -31,12 +31,12 @@ func (c *Command) nodesHave(name string) bool {
 	return err == nil && c.options.Bin == "" && strategy.Set.Lookup(name) != nil
 }
 
-func (c *Command) isAmbiguous(a sweep.Axis) bool {
-	return slices.ContainsFunc(c.ambiguous, func(b sweep.Axis) bool { return b.Flag == a.Flag && b.OfTest == a.OfTest })
+func (c *Command) isAmbiguous(a ranking.Axis) bool {
+	return slices.ContainsFunc(c.ambiguous, func(b ranking.Axis) bool { return b.Flag == a.Flag && b.OfTest == a.OfTest })
 }
 
 // ownerNote says whose flag an ambiguous axis varies, and how to vary the other.
-func ownerNote(a sweep.Axis) string {
+func ownerNote(a ranking.Axis) string {
 	if !a.OfTest {
 		return fmt.Sprintf("Varying the nodes' --%s. To vary the test's, use --vary-test.", a.Flag)
 	}

@@ -8,12 +8,12 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/internal/text/redact"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 )
 
 // redactedAxis returns a copy of a with the credentials in its values replaced by placeholders. The placeholders are
 // numbered so that the values stay distinct.
-func redactedAxis(a sweep.Axis) sweep.Axis {
+func redactedAxis(a ranking.Axis) ranking.Axis {
 	values := slices.Clone(a.Values)
 	for i, value := range values {
 		values[i] = redactedValue(a, value)
@@ -22,15 +22,15 @@ func redactedAxis(a sweep.Axis) sweep.Axis {
 	return a
 }
 
-func redactedValue(a sweep.Axis, value string) string {
+func redactedValue(a ranking.Axis, value string) string {
 	args := cmdline.AxisArguments(a, value)
 	clean := redact.Args(args)
-	if value == sweep.NotApplicable || slices.Equal(args, clean) {
+	if value == ranking.NotApplicable || slices.Equal(args, clean) {
 		return value
 	}
 
 	text := strings.Join(clean, " ")
-	if a.Flag != sweep.Configurations {
+	if a.Flag != ranking.Configurations {
 		text = strings.TrimPrefix(text, "--"+a.Flag+"=")
 	}
 	return strings.ReplaceAll(text, redact.Mark, fmt.Sprint(redact.Mark, slices.Index(a.Values, value)+1))
@@ -38,7 +38,7 @@ func redactedValue(a sweep.Axis, value string) string {
 
 // redactedSweep returns a copy of s that contains no credentials and is safe to store. command is the sweep's command
 // line, already redacted.
-func redactedSweep(s sweep.Sweep, command []string) sweep.Sweep {
+func redactedSweep(s ranking.Sweep, command []string) ranking.Sweep {
 	s.Command = command
 	s.Axes = slices.Clone(s.Axes)
 	s.Rows = slices.Clone(s.Rows)

@@ -3,8 +3,8 @@ package bench
 import (
 	"slices"
 
-	"eddy/cli/internal/flagargs"
-	"eddy/testbench/many/sweep"
+	"eddy/cli/internal/nodeflags"
+	"eddy/testbench/many/ranking"
 )
 
 // combineWithChallenge returns the function that makes a row's node flags, or nil if they are simply appended to the
@@ -35,12 +35,12 @@ func (c *Command) challengeStrategy() []string {
 // commonNodeArgs returns the node flags that every row has or overrides.
 func (c *Command) commonNodeArgs() []string {
 	args := c.all.NodeArgs
-	for _, f := range flagargs.Split(args) {
-		omits := func(r sweep.Row) bool {
-			return r.Skipped == "" && !flagargs.Has(c.all.At(r.Values).NodeArgs, f.Name)
+	for _, f := range nodeflags.Split(args) {
+		omits := func(r ranking.Row) bool {
+			return r.Skipped == "" && !nodeflags.Has(c.all.At(r.Values).NodeArgs, f.Name)
 		}
 		if slices.ContainsFunc(c.trial.Rows, omits) {
-			args = flagargs.Without(args, f.Name)
+			args = nodeflags.Without(args, f.Name)
 		}
 	}
 	return args

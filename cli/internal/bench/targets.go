@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 	"eddy/workload/report"
 )
 
@@ -13,7 +13,7 @@ import (
 // they do not apply.
 func (c *Command) applyTargets() {
 	targets := c.targets()
-	goal := sweep.TargetsOf(c.meta.Targets).Goal()
+	goal := ranking.TargetsOf(c.meta.Targets).Goal()
 	verb := "add"
 	if c.goal != "" {
 		goal = keepingTargets(c.trial.Goal, targets)
@@ -21,7 +21,7 @@ func (c *Command) applyTargets() {
 	}
 
 	if len(c.meta.ChangedFlags) == 0 {
-		goal.Shown = slices.DeleteFunc(targets, func(b sweep.Bound) bool { return slices.Contains(goal.Bounds, b) })
+		goal.Shown = slices.DeleteFunc(targets, func(b ranking.Bound) bool { return slices.Contains(goal.Bounds, b) })
 		c.trial.Goal = goal
 	} else if len(goal.Bounds) > len(c.trial.Goal.Bounds) {
 		c.meta.Warnings = append(c.meta.Warnings, fmt.Sprintf(
@@ -32,12 +32,12 @@ func (c *Command) applyTargets() {
 }
 
 // targets returns a bound for each target of the challenge.
-func (c *Command) targets() []sweep.Bound {
-	goal := sweep.TargetsOf(c.meta.Targets).Goal()
+func (c *Command) targets() []ranking.Bound {
+	goal := ranking.TargetsOf(c.meta.Targets).Goal()
 	all := slices.Concat(goal.Bounds, goal.Shown)
 	for _, t := range c.meta.Targets {
 		if t.Name == report.NotOK(0).Name {
-			failures, _ := sweep.ParseGoal(fmt.Sprint("failed-requests < ", t.Below/1e4)) // The target is in ppm.
+			failures, _ := ranking.ParseGoal(fmt.Sprint("failed-requests < ", t.Below/1e4)) // The target is in ppm.
 			all = append(all, failures.Bounds...)
 		}
 	}
@@ -45,11 +45,11 @@ func (c *Command) targets() []sweep.Bound {
 }
 
 // keepingTargets adds to a goal the targets that it does not replace with an upper bound on the same metric.
-func keepingTargets(goal sweep.Goal, targets []sweep.Bound) sweep.Goal {
+func keepingTargets(goal ranking.Goal, targets []ranking.Bound) ranking.Goal {
 	own := goal.Bounds
 	goal.Bounds = slices.Clone(own)
 	for _, target := range targets {
-		replaces := func(b sweep.Bound) bool { return b.Figure == target.Figure && !b.Above }
+		replaces := func(b ranking.Bound) bool { return b.Figure == target.Figure && !b.Above }
 		if !slices.ContainsFunc(own, replaces) {
 			goal.Bounds = append(goal.Bounds, target)
 		}

@@ -1,5 +1,5 @@
 // Package checkcmd implements eddy check, which checks a stored run or a history file again. It finds the history and
-// the workload that the arguments name; package storedrun gives the verdict.
+// the workload that the arguments name; package recheck gives the verdict.
 package checkcmd
 
 import (
@@ -23,8 +23,8 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/internal/glob"
+	"eddy/internal/recheck"
 	"eddy/internal/setting"
-	"eddy/internal/storedrun"
 	"eddy/internal/storedrun/ending"
 	"eddy/internal/text/shell"
 	"eddy/testbench"
@@ -119,7 +119,7 @@ func resultsWithoutOperations(out *testbench.Outcome) checker.Results {
 }
 
 // override applies the flags of the command to a run. They take precedence over its own options.
-func (c *checkCommand) override(flags *pflag.FlagSet, run *storedrun.Checker) {
+func (c *checkCommand) override(flags *pflag.FlagSet, run *recheck.Checker) {
 	if flags.Changed("consistency-models") {
 		run.Options.ConsistencyModels = c.models
 	}
@@ -139,14 +139,14 @@ func (c *checkCommand) override(flags *pflag.FlagSet, run *storedrun.Checker) {
 }
 
 // Check checks a run with Eddy's checker alone, and completes the outcome for a report.
-func Check(run *storedrun.Checker) testbench.Outcome {
+func Check(run *recheck.Checker) testbench.Outcome {
 	shown := progress.New(false)
 	defer shown.Clear()
 	shown.Show("checking " + cmp.Or(run.HistoryFile, run.Dir))
 	lift := limitMemory(run.HistoryFile)
 	defer lift()
 
-	out := run.Check(storedrun.EddysVerdict)
+	out := run.Check(recheck.EddysVerdict)
 	follow := rundir.AddCause(run, &out)
 	if out.Meta.Dir == "" {
 		return out
@@ -165,7 +165,7 @@ func Check(run *storedrun.Checker) testbench.Outcome {
 }
 
 // Open opens the run or the history that the arguments specify.
-func Open(p *program.Program, args []string) (*storedrun.Checker, error) {
+func Open(p *program.Program, args []string) (*recheck.Checker, error) {
 	if len(args) == 0 || len(args) > 2 {
 		return nil, fmt.Errorf("expected a workload and a history, such as broadcast history.edn, "+
 			"or the directory of a run; found %d arguments", len(args))
@@ -204,7 +204,7 @@ func Open(p *program.Program, args []string) (*storedrun.Checker, error) {
 }
 
 // requireOneRun returns an error unless the directory at path is a single run of a known workload.
-func requireOneRun(p *program.Program, path string, run *storedrun.Checker) error {
+func requireOneRun(p *program.Program, path string, run *recheck.Checker) error {
 	if _, err := os.Lstat(filepath.Join(run.Dir, "latest")); err == nil {
 		latest := shell.Quote(filepath.Join(path, "latest"))
 		return fmt.Errorf("this is a store of runs: specify one of them, such as %s", latest)
@@ -226,8 +226,8 @@ func requireOneRun(p *program.Program, path string, run *storedrun.Checker) erro
 
 // requireHistory returns an error if a directory has no history, unless the run's stored error or Maelstrom's log may
 // explain why.
-func requireHistory(run *storedrun.Checker) error {
-	hasMaelstromsLog := run.IsIncomplete() && run.Meta.Engine == storedrun.Engine
+func requireHistory(run *recheck.Checker) error {
+	hasMaelstromsLog := run.IsIncomplete() && run.Meta.Engine == recheck.Engine
 	if run.HistoryFile != "" || hasMaelstromsLog || run.Ending().Kind == ending.CouldNotStart {
 		return nil
 	}

@@ -15,7 +15,7 @@ import (
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/realtime"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
 	"eddy/workload/checker"
 	"eddy/workload/report"
 )
@@ -143,12 +143,12 @@ func TestProcessesAreComparedByWhatTheyUse(t *testing.T) {
 		t.Fatalf("want a valid configuration, got: %v", c.Wrong)
 	}
 	out := c.Run(1, nil)
-	s := sweep.Measure(&out)
-	if out.Err != nil || out.Results.Valid != checker.Valid || !(s[sweep.PerSecond] > 0) || !(s[sweep.RequestMedianMs] > 0) || !(s[sweep.CPUPerThousand] > 0) {
+	s := ranking.Measure(&out)
+	if out.Err != nil || out.Results.Valid != checker.Valid || !(s[ranking.PerSecond] > 0) || !(s[ranking.RequestMedianMs] > 0) || !(s[ranking.CPUPerThousand] > 0) {
 		t.Errorf("got the error %v, the verdict %v and the metrics %v, want a valid run with throughput, "+
 			"latency and CPU time", out.Err, out.Results.Valid, s)
 	}
-	if runtime.GOOS == "linux" && !(s[sweep.PeakMiB] > 1) {
-		t.Errorf("peak memory of a Python node: %v MiB", s[sweep.PeakMiB])
+	if runtime.GOOS == "linux" && !(s[ranking.PeakMiB] > 1) {
+		t.Errorf("peak memory of a Python node: %v MiB", s[ranking.PeakMiB])
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"eddy/cli/cmdline"
-	"eddy/cli/internal/flagargs"
+	"eddy/cli/internal/nodeflags"
 	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/cli/progress"
@@ -67,7 +67,7 @@ func ExplainTest(out *testbench.Outcome, traced bool) {
 	if dash := slices.Index(ofCommand, "--"); dash >= 0 {
 		ofCommand = ofCommand[:dash]
 	}
-	needsTrace := !traced && !flagargs.Has(ofCommand, "bin")
+	needsTrace := !traced && !nodeflags.Has(ofCommand, "bin")
 	if len(out.Meta.Flags) > 0 && (out.Options.Seed != 0 || needsTrace) {
 		repeat := WithSeed(out.Meta.Flags, out.Options.Seed)
 		if needsTrace {

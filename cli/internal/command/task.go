@@ -10,10 +10,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
-	"eddy/cli/internal/flagargs"
 	"eddy/cli/internal/nodeflags"
 	"eddy/cli/program"
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 	"eddy/testbench"
 	"eddy/workload/report"
 )
@@ -128,7 +127,7 @@ func (t *Task) resolveWorkload() error {
 	case slices.Contains(p.ChallengeNumbers(), t.workload):
 		return fmt.Errorf("%s is a challenge, not a workload: use --challenge %s", t.workload, t.workload)
 	}
-	return fmt.Errorf("there is no workload %q%s", t.workload, suggest.Among(t.workload, names))
+	return fmt.Errorf("there is no workload %q%s", t.workload, prose.Suggest(t.workload, names))
 }
 
 // WithStrategyName adds the default --strategy to node flags that have none, so that a report names what ran.
@@ -162,7 +161,7 @@ func (t *Task) IsEddysFlag(name string) bool {
 // UnusedDiskLatency returns a warning if real processes get the flag that delays a simulated disk.
 func (t *Task) UnusedDiskLatency(o *testbench.Options, nodeArgs []string) []string {
 	const name = "disk-latency"
-	if !t.Processes || o.Bin != "" || !flagargs.Has(nodeArgs, name) || !t.IsEddysFlag(name) {
+	if !t.Processes || o.Bin != "" || !nodeflags.Has(nodeArgs, name) || !t.IsEddysFlag(name) {
 		return nil
 	}
 	return []string{"--" + name + " has no effect on real processes; it works only in eddy sim."}

@@ -10,7 +10,7 @@ import (
 	"eddy/cli/service"
 )
 
-// Flags is the type of [service.Service.Flags].
+// Flags is the type of [kvservice.Service.Flags].
 type Flags = func(*pflag.FlagSet) service.Build
 
 // A Hold waits until no nodes with other flags execute, and keeps its own flags loaded until release is called. The

@@ -15,8 +15,8 @@ import (
 	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/internal/setting"
+	"eddy/internal/text/prose"
 	"eddy/internal/text/shellwords"
-	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/realtime"
@@ -79,7 +79,7 @@ func (c *glomersCommand) parseBin(given string) (name string, words []string, er
 		return "", nil, fmt.Errorf("--bin %s: there is no challenge %q; choose one of %s, or name a workload",
 			given, name, strings.Join(numbers, ", "))
 	}
-	return "", nil, fmt.Errorf("--bin %s: there is no workload %q%s", given, name, suggest.Among(name, workloads))
+	return "", nil, fmt.Errorf("--bin %s: there is no workload %q%s", given, name, prose.Suggest(name, workloads))
 }
 
 // splitCommand splits a command line into words, as a shell does.

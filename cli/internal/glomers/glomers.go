@@ -14,14 +14,14 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/liveactors"
 	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/vet"
-	"eddy/cli/internal/watchdog"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/internal/machine"
 	"eddy/internal/scratch"
-	"eddy/internal/text/wrap"
+	"eddy/internal/text/prose"
 	"eddy/testbench"
 	"eddy/testbench/engine"
 	"eddy/testbench/engine/programs"
@@ -253,7 +253,7 @@ func (c *glomersCommand) summarise(attempts []attempt, rows []challenges.Row) er
 	}
 
 	file := map[string]any{"rows": rows}
-	summary := wrap.Paragraph("", challenges.Summary(rows, len(attempts)), "")
+	summary := prose.Paragraph("", challenges.Summary(rows, len(attempts)), "")
 	doubt := c.to.Source.PrintFindings(c.to.Out())
 	if doubt != "" {
 		file["doubt"] = doubt
@@ -378,7 +378,7 @@ func (c *glomersCommand) test(a attempt, on engine.Engine, interrupts <-chan os.
 	outcome := on.Run(job)
 
 	outcome.Meta.Actors = stored.Mishaps(outcome.Meta.Dir)
-	blocked := watchdog.NoteBlocked(&outcome)
+	blocked := liveactors.NoteBlocked(&outcome)
 	if !blocked {
 		c.to.AnnounceVerdict(&outcome)
 		command.ExplainTest(&outcome, false)

@@ -15,7 +15,7 @@ import (
 	"eddy/cli/service"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
-	"eddy/internal/text/enginename"
+	"eddy/internal/text/prose"
 	"eddy/testbench"
 	"eddy/testbench/show/challenges"
 	"eddy/workload"
@@ -223,7 +223,7 @@ func TestOnlyProcessesGetTheAllowanceOfATarget(t *testing.T) {
 	o.Rate = 50
 	run := eddytest.Simulate(t, o, "").Run
 
-	for engine, wantMet := range map[string]bool{enginename.Builtin: true, enginename.Simulator: false} {
+	for engine, wantMet := range map[string]bool{prose.BuiltinEngine: true, prose.SimulatorEngine: false} {
 		out := testbench.Judge(o, run, report.Meta{Engine: engine, Targets: of.Targets})
 		if met := report.MissedTargets(out.Results, out.Meta) == 0; met != wantMet {
 			t.Errorf("%s: the report has met = %t, want %t", engine, met, wantMet)

@@ -22,7 +22,7 @@ import (
 	"eddy/cli/program"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
-	"eddy/internal/text/elide"
+	"eddy/internal/text/prose"
 	"eddy/testbench/show/challenges"
 	"eddy/workload/checker"
 )
@@ -86,7 +86,7 @@ func expectReproduced(t *testing.T, p *program.Program, row challenges.Row, tabl
 	if err != nil {
 		t.Fatal(err)
 	}
-	if cause := timeless(elide.Paragraph(r.Cause)); !strings.Contains(timeless(table), cause) || hasFailed && !strings.HasSuffix(timeless(row.Cause), cause) {
+	if cause := timeless(prose.ShortParagraph(r.Cause)); !strings.Contains(timeless(table), cause) || hasFailed && !strings.HasSuffix(timeless(row.Cause), cause) {
 		t.Errorf("%s gives the cause %q, but the table is\n%s", row.Command, r.Cause, table)
 	}
 	want := command.ExitStatus(1)

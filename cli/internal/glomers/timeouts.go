@@ -11,7 +11,7 @@ import (
 
 	"eddy/cli/internal/command"
 	"eddy/cli/program"
-	"eddy/internal/text/elide"
+	"eddy/internal/text/prose"
 	"eddy/testbench"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/engine/sim"
@@ -175,7 +175,7 @@ func describeGrowth(usual, slower *trafficSample) string {
 		growth := func(name string) int { return slower.requests[name] - usual.requests[name] }
 		most := slices.MaxFunc(types, func(a, b string) int { return growth(a) - growth(b) })
 		text += fmt.Sprintf(" Those of type %q go from %s to %s.",
-			elide.Name(most), report.Grouped(usual.requests[most]), report.Grouped(slower.requests[most]))
+			prose.ShortName(most), report.Grouped(usual.requests[most]), report.Grouped(slower.requests[most]))
 	}
 
 	return text + fmt.Sprintf(" Probably a timeout is barely above the round trip of %d ms, "+

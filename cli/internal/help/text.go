@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/program"
-	"eddy/internal/text/wrap"
+	"eddy/internal/text/prose"
 )
 
 // Suited adapts a help text to the program. It fills in the program's workloads, and rewrites the examples to use the
@@ -51,7 +51,7 @@ func wrapped(text string, width int) string {
 	var lines, paragraph []string
 	endParagraph := func() {
 		if len(paragraph) > 0 {
-			lines = append(lines, wrap.Lines(strings.Join(paragraph, " "), "", "", width)...)
+			lines = append(lines, prose.Wrap(strings.Join(paragraph, " "), "", "", width)...)
 			paragraph = nil
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"eddy/cli/internal/tables"
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 )
 
 // Topics names the pages in help/topics. Their flags are those of the sim command.
@@ -116,8 +116,8 @@ func (pages Pages) AdviceFor(root *cobra.Command, word string, known []string) s
 	topic := pages.topicAbout(word)
 	if slices.Contains(Topics, word) {
 		topic = word
-	} else if topic == "" || suggest.Nearest(word, known) != "" {
-		return suggest.Among(word, known)
+	} else if topic == "" || prose.Nearest(word, known) != "" {
+		return prose.Suggest(word, known)
 	}
 	return fmt.Sprintf("; see %s help %s, or %[1]s --help for the commands", root.Name(), topic)
 }

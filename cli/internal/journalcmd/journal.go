@@ -10,7 +10,6 @@ import (
 
 	"eddy/cli/internal/command"
 	"eddy/cli/program"
-	"eddy/testbench/show/journals"
 )
 
 // journalCommand holds the flags of eddy journal.
@@ -38,7 +37,7 @@ func Command(p *program.Program) *cobra.Command {
 
 // run prints the journals that args name. The exit status is 1 if one of them is damaged.
 func (c *journalCommand) run(_ *cobra.Command, args []string) error {
-	files, err := journals.Files(args)
+	files, err := journalFiles(args)
 	if err != nil {
 		return err
 	}
@@ -46,7 +45,7 @@ func (c *journalCommand) run(_ *cobra.Command, args []string) error {
 	out := bufio.NewWriter(os.Stdout)
 	damaged := false
 	for _, file := range files {
-		sound, err := journals.Print(out, file, c.quiet, c.records)
+		sound, err := printJournal(out, file, c.quiet, c.records)
 		if err != nil {
 			return err
 		}

@@ -14,7 +14,6 @@ import (
 	"eddy/cli/program"
 	"eddy/counter"
 	"eddy/kv"
-	"eddy/testbench/show/journals"
 )
 
 // serveLines sends requests to a node whose journal is on a real disk, and returns the node's replies.
@@ -34,12 +33,12 @@ func serveLines(t *testing.T, s node.Service, bodies ...string) string {
 
 func printed(t *testing.T, path string, quiet bool) (text string, sound bool) {
 	t.Helper()
-	files, err := journals.Files([]string{path})
+	files, err := journalFiles([]string{path})
 	if err != nil {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	sound, err = journals.Print(&out, files[0], quiet, (&journalCommand{program: eddy}).records)
+	sound, err = printJournal(&out, files[0], quiet, (&journalCommand{program: eddy}).records)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -148,10 +147,10 @@ func TestJournalOfRaftIsPrintedInWords(t *testing.T) {
 
 func TestJournalOfNothingSaysWhatIsMissing(t *testing.T) {
 	t.Parallel()
-	if _, err := journals.Files([]string{t.TempDir()}); err == nil || !strings.Contains(err.Error(), "has no *.journal file. Specify a --data directory") {
+	if _, err := journalFiles([]string{t.TempDir()}); err == nil || !strings.Contains(err.Error(), "has no *.journal file. Specify a --data directory") {
 		t.Errorf("got the error %v, want one that says that there is no *.journal file, and suggests --data", err)
 	}
-	if _, err := journals.Files([]string{"nowhere"}); err == nil {
+	if _, err := journalFiles([]string{"nowhere"}); err == nil {
 		t.Error("no error")
 	}
 }

@@ -21,7 +21,7 @@ import (
 	"eddy/cli/internal/runsize"
 	"eddy/cli/program"
 	"eddy/internal/setting"
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 	"eddy/testbench"
 	"eddy/testbench/engine"
 	"eddy/testbench/engine/realtime"
@@ -108,7 +108,7 @@ func (c *maelstromCommand) run(cmd *cobra.Command, args []string) error {
 			"because it runs Maelstrom's example programs: use eddy glomers to run Eddy's services"))
 	}
 
-	err := fmt.Errorf("unknown command %q%s", args[0], suggest.Among(args[0], maelstromCommands))
+	err := fmt.Errorf("unknown command %q%s", args[0], prose.Suggest(args[0], maelstromCommands))
 	return failMaelstrom(jepsenBadArguments, err)
 }
 

@@ -12,7 +12,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
 	"eddy/cli/scaffold"
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 )
 
 // Offered reports whether the program supports every workload that has a template, so that it can test any node that
@@ -105,11 +105,11 @@ func (c *newCommand) serverOnly(given func(flag string) bool) error {
 func newProject(dir, lang, workload, checkout string) (scaffold.Project, error) {
 	if known := scaffold.Languages(); lang != scaffold.Server && !slices.Contains(known, lang) {
 		return scaffold.Project{}, fmt.Errorf("--lang %s: no template for this language%s",
-			lang, suggest.Among(lang, known))
+			lang, prose.Suggest(lang, known))
 	}
 	if known := scaffold.Workloads(); !slices.Contains(known, workload) {
 		return scaffold.Project{}, fmt.Errorf("--workload %s: no template for this workload%s",
-			workload, suggest.Among(workload, known))
+			workload, prose.Suggest(workload, known))
 	}
 
 	source, err := scaffold.FindSource(checkout)

@@ -1,4 +1,4 @@
-// Package nodeflags decides whose flag a name is among the arguments of a node.
+// Package nodeflags finds flags among the arguments of a node, and decides whose flag a name is.
 //
 // A name that the service declares is the service's. Eddy adds its own flags only under the names that remain, and it
 // looks them up with [OfEddy], so that it never mistakes a flag of a user's service for one of its own.

@@ -3,7 +3,6 @@ package playcmd
 import (
 	"testing"
 
-	"eddy/cli/lessons"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench/show/play"
 )
@@ -28,7 +27,7 @@ func TestTheTaskOfEachLessonIsMetByItsActionsAndByNoLess(t *testing.T) {
 		}
 		return v
 	}
-	for _, l := range lessons.All() {
+	for _, l := range play.AllLessons() {
 		if v := verdict(l, ""); v.Task.Done || v.Valid != "true" || v.Task.Text == "" {
 			t.Errorf("%s at the start: %+v, %+v", l.ID, v, v.Task)
 		}

@@ -23,7 +23,6 @@ import (
 	"eddy/cli/internal/reproduce"
 	"eddy/cli/internal/rundir"
 	"eddy/cli/internal/trust"
-	"eddy/cli/lessons"
 	"eddy/cli/program"
 	"eddy/cli/scaffold"
 	"eddy/internal/actorkit/inspect"
@@ -114,7 +113,7 @@ func Bench(p *program.Program, open Opened) *play.Bench {
 		Start:     open.start,
 		Stored:    open.stored,
 		Local:     true,
-		Lessons:   lessons.For(p.Services.Names()),
+		Lessons:   play.LessonsFor(p.Services.Names()),
 		Make:      func(arguments []string) (sim.Simulation, error) { return played(p, arguments, open.bin) },
 		Parse:     func(line string) (play.Start, error) { return parseLine(p, line) },
 	}

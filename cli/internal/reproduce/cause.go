@@ -13,7 +13,7 @@ import (
 	"eddy/cli/internal/rundir"
 	"eddy/cli/program"
 	"eddy/cli/progress"
-	"eddy/internal/storedrun"
+	"eddy/internal/recheck"
 	"eddy/internal/storedrun/ending"
 	"eddy/internal/storedrun/model"
 	"eddy/testbench"
@@ -165,7 +165,7 @@ func (c *causeCommand) fromFiles(dir string, o testbench.Options, why error) err
 	defer run.Close()
 
 	run.Options = o
-	out := run.Check(storedrun.EddysVerdict)
+	out := run.Check(recheck.EddysVerdict)
 	if out.Err != nil {
 		return out.Err
 	}

@@ -9,13 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"eddy/cli/internal/runner"
 	"eddy/cli/internal/trust"
 	"eddy/cli/program"
-	"eddy/internal/storedrun"
+	"eddy/internal/recheck"
 	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jepsenlog"
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 	"eddy/testbench/engine/realtime"
 	"eddy/testbench/stored"
 	"eddy/trace"
@@ -26,14 +25,14 @@ import (
 type recordedRun struct {
 	path       string
 	model      *model.Run // empty unless path is the directory of a run
-	recordings []runner.Recording
+	recordings []Recording
 	started    time.Time // the start of the run, from which its times are measured
 	whole      bool      // the recordings belong to one run, rather than to an arbitrary directory
 }
 
 // openRecorded opens an Eddy run, a Maelstrom run, a directory of recordings, or a single recording.
 func openRecorded(path string) (*recordedRun, error) {
-	all, err := runner.Find(path)
+	all, err := FindRecordings(path)
 	if err != nil {
 		return nil, explainNotFound(err, path)
 	}
@@ -42,7 +41,7 @@ func openRecorded(path string) (*recordedRun, error) {
 	made := run.Manifest()
 	known, _ := run.HasManifest() // A directory of recordings has no manifest.
 	r := &recordedRun{path: path, model: run, recordings: all, started: made.Started, whole: known}
-	isForeign := storedrun.IsForeign(path)
+	isForeign := recheck.IsForeign(path)
 	if isForeign {
 		r.started = jepsenlog.Start(path)
 		r.whole = true
@@ -78,7 +77,7 @@ func explainNotFound(err error, path string) error {
 		return err
 	}
 
-	found, _ := runner.Find(elsewhere)
+	found, _ := FindRecordings(elsewhere)
 	if len(found) == 0 {
 		return err
 	}
@@ -88,7 +87,7 @@ func explainNotFound(err error, path string) error {
 }
 
 // earliestStart returns the time at which the first of the readable recordings began.
-func earliestStart(recordings []runner.Recording) (earliest time.Time) {
+func earliestStart(recordings []Recording) (earliest time.Time) {
 	for _, rec := range recordings {
 		if rec.Err != nil {
 			continue
@@ -116,7 +115,7 @@ func inNodeDir(path string) string {
 
 // recordingsOfMaelstrom returns the recordings of a run that was started directly with Maelstrom. They are in the
 // directory given by the nodes' --record flag, which may also hold recordings from other runs.
-func recordingsOfMaelstrom(run string) ([]runner.Recording, error) {
+func recordingsOfMaelstrom(run string) ([]Recording, error) {
 	dir := ""
 	flags := stored.LoggedFlags(run)
 	for i, flag := range flags {
@@ -134,7 +133,7 @@ func recordingsOfMaelstrom(run string) ([]runner.Recording, error) {
 	}
 
 	first, last := jepsenlog.Span(run)
-	all, _ := runner.FindBetween(inNodeDir(dir), first, last) // A missing directory has no recordings.
+	all, _ := FindRecordingsBetween(inNodeDir(dir), first, last) // A missing directory has no recordings.
 	if len(all) == 0 {
 		return nil, fmt.Errorf("the nodes of %s recorded to %q, which has no recordings from the time of that run",
 			run, inNodeDir(dir))
@@ -143,7 +142,7 @@ func recordingsOfMaelstrom(run string) ([]runner.Recording, error) {
 }
 
 // of returns the recordings of a node, oldest first.
-func (r *recordedRun) of(node string) (own []runner.Recording, err error) {
+func (r *recordedRun) of(node string) (own []Recording, err error) {
 	var names []string
 	for _, rec := range r.recordings {
 		names = append(names, rec.Node)
@@ -154,14 +153,14 @@ func (r *recordedRun) of(node string) (own []runner.Recording, err error) {
 
 	if len(own) == 0 {
 		return nil, fmt.Errorf("%s has no recording of node %q%s",
-			r.path, node, suggest.Among(node, slices.Compact(names)))
+			r.path, node, prose.Suggest(node, slices.Compact(names)))
 	}
 	return own, nil
 }
 
 // at returns the recording of the node's latest incarnation that had started by the given time of the run. If none had
 // started, it returns the first recording.
-func (r *recordedRun) at(node string, at time.Duration) (found runner.Recording, err error) {
+func (r *recordedRun) at(node string, at time.Duration) (found Recording, err error) {
 	own, err := r.of(node)
 	for i, rec := range own {
 		if i == 0 || rec.Err != nil || !rec.Header.Began.After(r.started.Add(at)) {
@@ -172,19 +171,19 @@ func (r *recordedRun) at(node string, at time.Duration) (found runner.Recording,
 }
 
 // runner returns a runner for the recordings. bin may be empty.
-func (r *recordedRun) runner(bin string, otherBuild bool) (_ *runner.Runner, err error) {
+func (r *recordedRun) runner(bin string, otherBuild bool) (_ *Runner, err error) {
 	if bin != "" {
 		bin, err = realtime.FindProgram(bin)
 		if err != nil {
 			return nil, err
 		}
 	}
-	return runner.New(r.firstReadable(), r.path, bin, otherBuild)
+	return NewRunner(r.firstReadable(), r.path, bin, otherBuild)
 }
 
 // firstReadable returns the first recording whose header can be read, or else the first recording.
-func (r *recordedRun) firstReadable() runner.Recording {
-	i := slices.IndexFunc(r.recordings, func(rec runner.Recording) bool { return rec.Err == nil })
+func (r *recordedRun) firstReadable() Recording {
+	i := slices.IndexFunc(r.recordings, func(rec Recording) bool { return rec.Err == nil })
 	return r.recordings[max(0, i)]
 }
 
@@ -195,7 +194,7 @@ func (r *recordedRun) unrecorded() []string {
 	}
 
 	return slices.DeleteFunc(slices.Clone(r.model.Layout().Nodes()), func(node string) bool {
-		return slices.ContainsFunc(r.recordings, func(rec runner.Recording) bool { return rec.Node == node })
+		return slices.ContainsFunc(r.recordings, func(rec Recording) bool { return rec.Node == node })
 	})
 }
 
@@ -207,7 +206,7 @@ func (r *recordedRun) sendTimes() map[string][]time.Duration {
 	}
 
 	// later holds the recordings of each node's current incarnation and of all later ones.
-	later := make(map[string][]runner.Recording)
+	later := make(map[string][]Recording)
 	for _, rec := range r.recordings {
 		later[rec.Node] = append(later[rec.Node], rec)
 	}
@@ -237,7 +236,7 @@ const unflushedMax = 250 * time.Millisecond
 // cut describes the evidence that the end of a recording is missing, or returns "" if there is none. lines is the
 // number of output lines in the recording, and sent comes from [recordedRun.sendTimes]. A test ends by killing its
 // nodes, so within a run an unclosed recording does not count as evidence.
-func (r *recordedRun) cut(rec runner.Recording, lines int, sent []time.Duration) string {
+func (r *recordedRun) cut(rec Recording, lines int, sent []time.Duration) string {
 	if last := len(sent) - 1; lines < last && sent[last]-sent[lines] > unflushedMax {
 		return fmt.Sprintf("it contains only %s of the %s lines that the node had written by %s",
 			report.Grouped(lines), report.Grouped(len(sent)), report.Seconds(sent[last]))

@@ -23,7 +23,6 @@ import (
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/rundir"
-	"eddy/cli/internal/runner"
 	"eddy/cli/program"
 	"eddy/internal/actorkit/replay"
 	"eddy/internal/pool"
@@ -151,7 +150,7 @@ func (c *replayCommand) run(to io.Writer, path string) error {
 // replayAll replays recordings concurrently, and returns their results in the same order. Unless traces is empty, each
 // replay writes its trace to a file in that directory.
 func (r *recordedRun) replayAll(
-	replayer *runner.Runner, chosen []runner.Recording, request replay.Request, traces string,
+	replayer *Runner, chosen []Recording, request replay.Request, traces string,
 ) []nodeReplay {
 	sent := r.sendTimes()
 	replayOne := func(i int) nodeReplay {
@@ -181,7 +180,7 @@ func (r *recordedRun) replayAll(
 
 // replay replays one recording. sent holds its entry of [recordedRun.sendTimes].
 func (r *recordedRun) replay(
-	replayer *runner.Runner, rec runner.Recording, request replay.Request, sent []time.Duration,
+	replayer *Runner, rec Recording, request replay.Request, sent []time.Duration,
 ) nodeReplay {
 	replayed, err := replayer.Replay(rec, request)
 	if err != nil {
@@ -205,7 +204,7 @@ func (r *recordedRun) replay(
 }
 
 // keepTraces moves the traces of a replay into the logs of the run at path, and tells the user about them.
-func (c *replayCommand) keepTraces(to io.Writer, path, traces string, chosen []runner.Recording) error {
+func (c *replayCommand) keepTraces(to io.Writer, path, traces string, chosen []Recording) error {
 	err := storeTraces(path, traces, chosen, c.logBytesMax(path))
 	if err == nil && !c.json {
 		fmt.Fprintf(to, "The node logs now have a full trace: %s\n", program.Command([]string{"trace", path}))
@@ -221,7 +220,7 @@ func (c *replayCommand) keepTraces(to io.Writer, path, traces string, chosen []r
 }
 
 // choose returns the recordings that the flags select, and the request for each.
-func (c *replayCommand) choose(run *recordedRun) (chosen []runner.Recording, request replay.Request, err error) {
+func (c *replayCommand) choose(run *recordedRun) (chosen []Recording, request replay.Request, err error) {
 	isPartialOrChanged := len(c.nodes) > 0 || c.debug != "" || c.otherBuild
 	switch {
 	case c.trace != "" && c.trace != "full":
@@ -247,7 +246,7 @@ func (c *replayCommand) choose(run *recordedRun) (chosen []runner.Recording, req
 }
 
 // chooseToDebug returns the recording that --debug selects, and the request that pauses its replay.
-func (c *replayCommand) chooseToDebug(run *recordedRun) ([]runner.Recording, replay.Request, error) {
+func (c *replayCommand) chooseToDebug(run *recordedRun) ([]Recording, replay.Request, error) {
 	node, text, _ := strings.Cut(c.debug, "@")
 	at, err := time.ParseDuration(text)
 	if err != nil {
@@ -260,7 +259,7 @@ func (c *replayCommand) chooseToDebug(run *recordedRun) ([]runner.Recording, rep
 	}
 
 	rec, err := run.at(node, at)
-	return []runner.Recording{rec}, replay.Request{Hold: run.started.Add(at)}, err
+	return []Recording{rec}, replay.Request{Hold: run.started.Add(at)}, err
 }
 
 // replayStatus returns the exit status of eddy replay.
@@ -351,7 +350,7 @@ func (c *replayCommand) logBytesMax(run string) int64 {
 
 // storeTraces puts the traces of a replay into the run's node logs, which keep their other lines. A log that had trace
 // records is kept as NODE.log.original, because only the original records have the times that handlers took.
-func storeTraces(dir, traces string, recordings []runner.Recording, bytesMax int64) error {
+func storeTraces(dir, traces string, recordings []Recording, bytesMax int64) error {
 	for i, rec := range recordings {
 		if rec.Incarnation > 1 {
 			continue

@@ -22,7 +22,7 @@ import (
 	"eddy/internal/actorkit/replay"
 	"eddy/internal/faults"
 	"eddy/internal/storedrun/model"
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/stored"
@@ -303,7 +303,7 @@ func simulatedStates(p *program.Program, dir, bin string, q stateQuestion, nodes
 	}
 	for _, node := range nodes {
 		if !slices.Contains(s.Options.Nodes(), node) {
-			return nil, fmt.Errorf("%s has no node %q%s", dir, node, suggest.Among(node, s.Options.Nodes()))
+			return nil, fmt.Errorf("%s has no node %q%s", dir, node, prose.Suggest(node, s.Options.Nodes()))
 		}
 	}
 

@@ -12,7 +12,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/cli/program"
-	"eddy/internal/storedrun"
+	"eddy/internal/recheck"
 	"eddy/internal/storedrun/ending"
 	"eddy/internal/storedrun/model"
 	"eddy/testbench"
@@ -51,8 +51,8 @@ func OrNewest(path string) string {
 }
 
 // NewChecker returns a checker for the run in a directory, or for the run of a history file.
-func NewChecker(p *program.Program, path string) (*storedrun.Checker, error) {
-	return storedrun.NewChecker(path, p.Workloads, func(flags []string) (testbench.Options, error) {
+func NewChecker(p *program.Program, path string) (*recheck.Checker, error) {
+	return recheck.NewChecker(path, p.Workloads, func(flags []string) (testbench.Options, error) {
 		if len(flags) == 0 || flags[0] != "test" {
 			return testbench.Options{}, errors.New("the command is not test")
 		}
@@ -67,8 +67,8 @@ func NewChecker(p *program.Program, path string) (*storedrun.Checker, error) {
 
 // AddCause adds what went wrong first to the outcome of a failed run in Maelstrom's store. Eddy's own runs have it in
 // their results. It returns an argument for eddy trace --follow, or "".
-func AddCause(run *storedrun.Checker, out *testbench.Outcome) (follow string) {
-	isOwn := run.Meta.Engine == storedrun.Engine && !storedrun.IsForeign(run.Dir)
+func AddCause(run *recheck.Checker, out *testbench.Outcome) (follow string) {
+	isOwn := run.Meta.Engine == recheck.Engine && !recheck.IsForeign(run.Dir)
 	if isOwn && out.Results.Cause == "" && again.NeedsCause(out) { // An earlier release's cause has been discarded.
 		follow = explain.Of(run.Dir, out)
 		out.Results.Cause = out.Meta.Cause
@@ -94,20 +94,20 @@ func AddCause(run *storedrun.Checker, out *testbench.Outcome) (follow string) {
 // A View selects the results with which a run in Maelstrom's store is converted. Finding the cause takes time, so only
 // the views that show it ask for it.
 type View struct {
-	rule     storedrun.Rule
+	rule     recheck.Rule
 	hasCause bool
 }
 
 // These are the views of a run.
 var (
-	Records = View{rule: storedrun.ListedVerdict}                 // shows no cause
-	Page    = View{rule: storedrun.ListedVerdict, hasCause: true} // agrees with the list of runs
-	Report  = View{rule: storedrun.EddysVerdict, hasCause: true}  // agrees with eddy check
+	Records = View{rule: recheck.ListedVerdict}                 // shows no cause
+	Page    = View{rule: recheck.ListedVerdict, hasCause: true} // agrees with the list of runs
+	Report  = View{rule: recheck.EddysVerdict, hasCause: true}  // agrees with eddy check
 )
 
 // Convert writes Eddy's files for a run in Maelstrom's store. They are in the outcome's directory, unless the error
 // says why there are none.
-func Convert(run *storedrun.Checker, view View) (testbench.Outcome, error) {
+func Convert(run *recheck.Checker, view View) (testbench.Outcome, error) {
 	out := run.Check(view.rule)
 	if view.hasCause {
 		AddCause(run, &out)
@@ -124,7 +124,7 @@ func Convert(run *storedrun.Checker, view View) (testbench.Outcome, error) {
 // WithEddyFiles returns a directory that holds Eddy's files for the run in dir. This is usually dir itself. A run that
 // was started directly with Maelstrom is converted into a temporary directory, which remove deletes.
 func WithEddyFiles(p *program.Program, dir string, view View) (files string, remove func(), err error) {
-	if !storedrun.IsForeign(dir) {
+	if !recheck.IsForeign(dir) {
 		return dir, func() {}, nil
 	}
 
@@ -151,14 +151,14 @@ func Converted(p *program.Program, view View, paths ...string) (run *model.Run, 
 	run = model.Open(paths...)
 	release = func() {}
 	if len(paths) == 1 {
-		command.Warn(storedrun.EndingWarnings(paths[0]))
+		command.Warn(recheck.EndingWarnings(paths[0]))
 		files, remove, err := WithEddyFiles(p, paths[0], view)
 		if err != nil {
 			fmt.Fprintf(os.Stderr, "warning: Only the node logs are shown. %s.\n", report.OneLine(err.Error()))
 		} else {
 			run = model.Open(files)
 			release = remove
-			command.Warn(storedrun.MalformedWarnings(run))
+			command.Warn(recheck.MalformedWarnings(run))
 		}
 	}
 
@@ -178,7 +178,7 @@ func Results(p *program.Program, path string, converted *model.Run) *checker.Res
 	}
 
 	// Only a run that Eddy has started under Maelstrom can be missing a cause that AddCause would find.
-	mayFindCause := converted.Manifest().Engine == storedrun.Engine && !storedrun.IsForeign(path)
+	mayFindCause := converted.Manifest().Engine == recheck.Engine && !recheck.IsForeign(path)
 	if results.Verdict() == checker.Valid || results.Cause != "" || !mayFindCause {
 		return &results
 	}

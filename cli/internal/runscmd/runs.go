@@ -21,10 +21,10 @@ import (
 	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/rundir"
 	"eddy/cli/program"
-	"eddy/internal/storedrun"
+	"eddy/internal/recheck"
 	"eddy/internal/storedrun/ending"
 	"eddy/internal/storedrun/model"
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 	"eddy/testbench/stored"
 	"eddy/workload/history"
 	"eddy/workload/report"
@@ -59,7 +59,7 @@ func rejectUnknown(_ *cobra.Command, args []string) error {
 		return nil
 	}
 	return fmt.Errorf("runs %s: unknown command%s, or omit the command to list all runs",
-		args[0], suggest.Among(args[0], []string{"compare", "prune"}))
+		args[0], prose.Suggest(args[0], []string{"compare", "prune"}))
 }
 
 // run lists the runs, or serves their pages.
@@ -200,7 +200,7 @@ func (c *runsCommand) entryOf(dir string) stored.Entry {
 	store := stored.New(c.store, c.program.Workloads)
 	entry := store.At(dir)
 	needsChecker := entry.Verdict == stored.NotJudged || model.Open(dir).Ending().Kind == ending.CheckerThrew
-	if !needsChecker || !storedrun.IsForeign(dir) {
+	if !needsChecker || !recheck.IsForeign(dir) {
 		return entry
 	}
 
@@ -229,7 +229,7 @@ func (c *runsCommand) compareRuns(to io.Writer, a, b *stored.Entry) error {
 		"",
 	}
 	lines = append(lines, report.Aligned(table)...)
-	for _, warning := range slices.Concat(storedrun.EndingWarnings(a.Dir), storedrun.EndingWarnings(b.Dir)) {
+	for _, warning := range slices.Concat(recheck.EndingWarnings(a.Dir), recheck.EndingWarnings(b.Dir)) {
 		lines = append(lines, "", "warning: "+warning)
 	}
 

@@ -15,7 +15,7 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain/again"
-	"eddy/testbench/many"
+	"eddy/testbench/sweeps"
 	"eddy/workload/report"
 )
 
@@ -64,7 +64,7 @@ func (c *Search) Exhaust(s sim.Simulation) error {
 	}
 
 	o := s.Options
-	orders := many.Orders{Base: s, FaultsMax: c.FaultsMax, RunsMax: c.Seeds}
+	orders := sweeps.Orders{Base: s, FaultsMax: c.FaultsMax, RunsMax: c.Seeds}
 	hasEstimate := !orders.OfActors()
 	outOf := func(estimate float64) string {
 		if !hasEstimate {
@@ -76,7 +76,7 @@ func (c *Search) Exhaust(s sim.Simulation) error {
 
 	shown, release := progress.Watched(c.To.Quiet)
 	defer release()
-	tried := orders.Make(shown.Context, func(t *many.Tried) {
+	tried := orders.Make(shown.Context, func(t *sweeps.Tried) {
 		faults := report.Plural(t.Faults, "fault", "faults")
 		shown.Show(fmt.Sprintf("%d runs with at most %s%s", t.Runs, faults, outOf(t.Estimate)))
 	})
@@ -98,7 +98,7 @@ func (c *Search) Exhaust(s sim.Simulation) error {
 		return fmt.Errorf("these bounds allow about %.1g runs, but --seeds limits the search to %d; "+
 			"%d randomly chosen runs are valid. "+
 			"To narrow the search, reduce --operations, --node-count, --max-faults or --time-limit",
-			tried.Estimate, c.Seeds, many.Probes)
+			tried.Estimate, c.Seeds, sweeps.Probes)
 	}
 
 	fmt.Fprintln(out)
@@ -114,7 +114,7 @@ func (c *Search) Exhaust(s sim.Simulation) error {
 }
 
 // announceOrders prints the bounds of an exhaustive search before it starts.
-func (c *Search) announceOrders(orders *many.Orders, o *testbench.Options) {
+func (c *Search) announceOrders(orders *sweeps.Orders, o *testbench.Options) {
 	ordered := "messages"
 	limit := ""
 	if orders.OfActors() {
@@ -130,7 +130,7 @@ func (c *Search) announceOrders(orders *many.Orders, o *testbench.Options) {
 }
 
 // printAllValid prints the report of a search that has tried every order without a failure.
-func (c *Search) printAllValid(s sim.Simulation, orders *many.Orders, tried *many.Tried) {
+func (c *Search) printAllValid(s sim.Simulation, orders *sweeps.Orders, tried *sweeps.Tried) {
 	out := c.To.Out()
 	fmt.Fprintf(out, "  %-15s %s\n", "not tested", orders.NotVaried(s.Observed))
 	if orders.OfActors() {

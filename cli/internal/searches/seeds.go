@@ -1,5 +1,5 @@
 // Package searches searches many simulated runs for failures, in the sweeps and the exhaustive search of eddy sim.
-// Package many executes the runs; this package prints and shrinks their results.
+// Package sweeps executes the runs; this package prints and shrinks their results.
 package searches
 
 import (
@@ -20,16 +20,16 @@ import (
 	"eddy/cli/workers"
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/lazy"
-	"eddy/internal/narrow"
 	"eddy/internal/nondeterminism"
-	"eddy/internal/text/wrap"
+	"eddy/internal/text/prose"
 	"eddy/testbench"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain/again"
 	"eddy/testbench/goroutines"
-	"eddy/testbench/many"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/many/ranking"
+	"eddy/testbench/margin"
+	"eddy/testbench/sweeps"
 	"eddy/workload/checker"
 	"eddy/workload/report"
 )
@@ -49,8 +49,8 @@ type Search struct {
 
 // Outcome summarises the failures of a sweep. It returns "could not run" if none of the failed runs could run,
 // "unknown" if the others were only stopped for their work, and "invalid" otherwise.
-func Outcome(r *many.Result) string {
-	isInvalid := func(v many.Verdict) bool { return couldRun(v) && v.Failure != sim.TooMuchWork }
+func Outcome(r *sweeps.Result) string {
+	isInvalid := func(v sweeps.Verdict) bool { return couldRun(v) && v.Failure != sim.TooMuchWork }
 	switch {
 	case slices.ContainsFunc(r.Failures, isInvalid):
 		return "invalid"
@@ -60,10 +60,10 @@ func Outcome(r *many.Result) string {
 	return "could not run"
 }
 
-func couldRun(v many.Verdict) bool { return v.Status != testbench.ExitCouldNot }
+func couldRun(v sweeps.Verdict) bool { return v.Status != testbench.ExitCouldNot }
 
 // printRuns lists the first few of the given runs, which did not fail, each with its finding.
-func printRuns(to io.Writer, kind string, runs []many.Verdict) {
+func printRuns(to io.Writer, kind string, runs []sweeps.Verdict) {
 	const most = 5
 	for _, v := range runs[:min(most, len(runs))] {
 		fmt.Fprintf(to, "  %-15s seed %d: %s\n", kind, v.Seed, report.OneLine(cmp.Or(v.Finding, v.Failure)))
@@ -74,27 +74,27 @@ func printRuns(to io.Writer, kind string, runs []many.Verdict) {
 }
 
 // printOverloaded prints the number of runs in which overloaded nodes rejected requests, and the worst of them.
-func printOverloaded(to io.Writer, r *many.Result) {
-	rejected := func(v many.Verdict) int { return int(v.Extra["overload rejections"]) }
-	runs := slices.DeleteFunc(slices.Clone(r.All), func(v many.Verdict) bool { return rejected(v) == 0 })
+func printOverloaded(to io.Writer, r *sweeps.Result) {
+	rejected := func(v sweeps.Verdict) int { return int(v.Extra["overload rejections"]) }
+	runs := slices.DeleteFunc(slices.Clone(r.All), func(v sweeps.Verdict) bool { return rejected(v) == 0 })
 	if len(runs) == 0 {
 		return
 	}
 
-	worst := slices.MaxFunc(runs, func(a, b many.Verdict) int { return cmp.Compare(rejected(a), rejected(b)) })
+	worst := slices.MaxFunc(runs, func(a, b sweeps.Verdict) int { return cmp.Compare(rejected(a), rejected(b)) })
 	fmt.Fprintf(to, "  %-15s in %d of %d seeds; with seed %d, the nodes rejected %s\n",
 		"overloaded", len(runs), len(r.All), worst.Seed, report.Plural(rejected(worst), "request", "requests"))
 }
 
 // printActorEvents prints the number of runs in which actors panicked, restarted or rejected messages. It describes the
 // first of the runs with the most kinds of such events.
-func printActorEvents(to io.Writer, r *many.Result) {
-	runs := slices.DeleteFunc(slices.Clone(r.All), func(v many.Verdict) bool { return len(v.Actors) == 0 })
+func printActorEvents(to io.Writer, r *sweeps.Result) {
+	runs := slices.DeleteFunc(slices.Clone(r.All), func(v sweeps.Verdict) bool { return len(v.Actors) == 0 })
 	if len(runs) == 0 {
 		return
 	}
 
-	worst := slices.MaxFunc(runs, func(a, b many.Verdict) int { return cmp.Compare(len(a.Actors), len(b.Actors)) })
+	worst := slices.MaxFunc(runs, func(a, b sweeps.Verdict) int { return cmp.Compare(len(a.Actors), len(b.Actors)) })
 	fmt.Fprintf(to, "  %-15s panicked, restarted or rejected messages in %d of %d seeds, such as seed %d:\n",
 		"actors", len(runs), len(r.All), worst.Seed)
 	for _, text := range worst.Actors {
@@ -103,7 +103,7 @@ func printActorEvents(to io.Writer, r *many.Result) {
 }
 
 // printMissedTargets prints each missed target, the number of runs that missed it, and the first seed that did.
-func printMissedTargets(to io.Writer, r *many.Result) {
+func printMissedTargets(to io.Writer, r *sweeps.Result) {
 	first := map[string]uint64{}
 	times := map[string]int{}
 	for _, v := range r.Missed {
@@ -123,14 +123,14 @@ func printMissedTargets(to io.Writer, r *many.Result) {
 
 // printMarginalLatencies prints a warning with the highest marginal latency for each target, unless a seed has missed
 // any target.
-func printMarginalLatencies(to io.Writer, meta report.Meta, r *many.Result) {
+func printMarginalLatencies(to io.Writer, meta report.Meta, r *sweeps.Result) {
 	if len(r.Missed) > 0 {
 		return
 	}
 
-	var all []narrow.Latency
+	var all []margin.Latency
 	for _, t := range meta.Targets {
-		highest := narrow.Latency{Name: t.Name, Target: t.Below}
+		highest := margin.Latency{Name: t.Name, Target: t.Below}
 		for _, v := range r.All {
 			if v.Narrow[t.Name] > highest.Value {
 				highest.Value = v.Narrow[t.Name]
@@ -143,7 +143,7 @@ func printMarginalLatencies(to io.Writer, meta report.Meta, r *many.Result) {
 	}
 
 	if len(all) > 0 {
-		fmt.Fprintln(to, strings.Join(wrap.Paragraph("warning: ", narrow.Warning(all), "  "), "\n"))
+		fmt.Fprintln(to, strings.Join(prose.Paragraph("warning: ", margin.NarrowWarning(all), "  "), "\n"))
 	}
 }
 
@@ -151,7 +151,7 @@ func printMarginalLatencies(to io.Writer, meta report.Meta, r *many.Result) {
 func describes(missed string, t report.Target) bool { return strings.HasPrefix(missed, t.Name+" <") }
 
 // printSolved prints how many runs have solved the official challenge, if targets were added to it.
-func printSolved(to io.Writer, meta report.Meta, r *many.Result) {
+func printSolved(to io.Writer, meta report.Meta, r *sweeps.Result) {
 	name, _ := report.Official(checker.Results{}, meta.Targets)
 	if name == "" || len(meta.ChangedFlags) > 0 {
 		return
@@ -175,7 +175,7 @@ func printSolved(to io.Writer, meta report.Meta, r *many.Result) {
 // PrintUntested prints the "not tested" notes that apply to at least half of a sweep's runs, and all those about a
 // fault that hit no node. It uses the wording of the first run that has each note, and calls it an example if the
 // numbers in the notes of other runs differ.
-func PrintUntested(to io.Writer, r *many.Result) {
+func PrintUntested(to io.Writer, r *sweeps.Result) {
 	var firsts []string
 	counts := make(map[string]int) // by the kind of a note
 	copies := make(map[string]int) // by its exact text
@@ -208,8 +208,8 @@ func PrintUntested(to io.Writer, r *many.Result) {
 
 // printRanges prints the range of each metric over the valid runs. Runs with stalls would distort the ranges, so they
 // are included only if there are no other valid runs.
-func printRanges(to io.Writer, r *many.Result) {
-	var plain []sweep.Sample
+func printRanges(to io.Writer, r *sweeps.Result) {
+	var plain []ranking.Sample
 	for _, v := range r.All {
 		if v.Failure == "" && !v.Stalled {
 			plain = append(plain, v.Figures)
@@ -219,19 +219,19 @@ func printRanges(to io.Writer, r *many.Result) {
 	stalled := len(r.Valid) - len(plain)
 	switch {
 	case stalled == 0:
-		fmt.Fprint(to, sweep.Ranges(plain))
+		fmt.Fprint(to, ranking.Ranges(plain))
 	case len(plain) == 0:
 		fmt.Fprintf(to, "%s  %-15s in all of these runs, so their latencies are higher than usual\n",
-			sweep.Ranges(r.Valid), "stalls")
+			ranking.Ranges(r.Valid), "stalls")
 	default:
 		fmt.Fprintf(to, "%s  %-15s in %s, excluded from the metrics above\n",
-			sweep.Ranges(plain), "stalls", report.Plural(stalled, "run", "runs"))
+			ranking.Ranges(plain), "stalls", report.Plural(stalled, "run", "runs"))
 	}
 }
 
 // printTimingNote prints a note if the ranges include stable latencies that exact timing may have distorted.
-func printTimingNote(to io.Writer, s sim.Simulation, r *many.Result) {
-	isMeasured := func(of sweep.Sample) bool { return !math.IsNaN(of[sweep.MedianMs]) }
+func printTimingNote(to io.Writer, s sim.Simulation, r *sweeps.Result) {
+	isMeasured := func(of ranking.Sample) bool { return !math.IsNaN(of[ranking.MedianMs]) }
 	if advice := command.TimingAdvice(&s.Options); advice != "" && slices.ContainsFunc(r.Valid, isMeasured) {
 		fmt.Fprintf(to, "  %-15s %s\n", "timing", advice)
 	}
@@ -239,8 +239,8 @@ func printTimingNote(to io.Writer, s sim.Simulation, r *many.Result) {
 
 // printNoWaitingNote prints a note if no request ever waited in a mailbox, because the sweep has then not tested how
 // actors handle a backlog.
-func printNoWaitingNote(to io.Writer, s sim.Simulation, r *many.Result) {
-	waited := func(v many.Verdict) bool { return v.Waited }
+func printNoWaitingNote(to io.Writer, s sim.Simulation, r *sweeps.Result) {
+	waited := func(v sweeps.Verdict) bool { return v.Waited }
 	if s.Programs != nil || len(r.Valid) == 0 || slices.ContainsFunc(r.All, waited) {
 		return
 	}
@@ -275,24 +275,24 @@ func printDependencyNote(to io.Writer, s sim.Simulation) {
 
 // RunSeeds runs a simulation with many seeds, reports the results, and shrinks the runs that failed.
 func (c *Search) RunSeeds(s sim.Simulation) error {
-	b, err := many.NewSweep(s, c.Seeds, c.Strategy)
+	b, err := sweeps.NewSweep(s, c.Seeds, c.Strategy)
 	if err != nil {
 		return err
 	}
 	b.KeepGoing = c.KeepGoing
-	b.On = many.Cores(0)
+	b.On = sweeps.Cores(0)
 	c.NoShrink = c.NoShrink || len(s.Violations) > 0 // Every run of such a program fails.
 
-	var before []many.Group // nil if there is no earlier sweep to compare with
+	var before []sweeps.Group // nil if there is no earlier sweep to compare with
 	if c.Against != "" {
-		before, err = many.ReadGroups(c.Against, s.Options.Workload)
+		before, err = sweeps.ReadGroups(c.Against, s.Options.Workload)
 		if err != nil {
 			return fmt.Errorf("--against %w", err)
 		}
 	}
 
 	if reason := c.rejectSharedVariable(s); reason != "" {
-		file := b.File(new(many.Result), nil)
+		file := b.File(new(sweeps.Result), nil)
 		file.Doubt = reason
 		return command.KeepVerdict(command.ExitStatus(1), outfile.WriteJSON(c.To.JSON, file))
 	}
@@ -374,7 +374,7 @@ func officially(challenge string, meta report.Meta) string {
 
 // report prints the first failure in full and, for each other failure, the command that replays it. It returns the
 // reasons for the first [reasonsMax] failures, keyed by seed.
-func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, err error) {
+func (c *Search) report(b sweeps.Sweep, r *sweeps.Result) (why map[uint64]string, err error) {
 	why = map[uint64]string{}
 	out := c.To.Out()
 	if len(r.Failures) == 0 {
@@ -411,7 +411,7 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 
 // reportFailure reruns and prints the failure with the given index, and adds its reason to why. If the rerun shows that
 // the nodes are not deterministic, it records that in f.
-func (c *Search) reportFailure(s sim.Simulation, f *many.Verdict, index int, why map[uint64]string) error {
+func (c *Search) reportFailure(s sim.Simulation, f *sweeps.Verdict, index int, why map[uint64]string) error {
 	out := c.To.Out()
 	s.Meta.Flags = nil
 	fmt.Fprintf(out, "\nseed %d: %s\n", f.Seed, report.OneLine(f.Failure))
@@ -422,12 +422,12 @@ func (c *Search) reportFailure(s sim.Simulation, f *many.Verdict, index int, why
 	}
 
 	outcome := c.runForFiles(s)
-	isInReport := index == 0 && f.Trouble == many.Judge(f.Seed, &outcome).Trouble
+	isInReport := index == 0 && f.Trouble == sweeps.Judge(f.Seed, &outcome).Trouble
 	if f.Trouble != "" && !isInReport {
 		fmt.Fprintf(out, "  error   %s\n", report.OneLine(f.Trouble))
 	}
 	if f.Trouble != "" && outcome.Err == nil {
-		why[f.Seed] = many.Reason(f.Trouble)
+		why[f.Seed] = sweeps.Reason(f.Trouble)
 		c.printRerunHadNoError(s)
 		return nil
 	}
@@ -445,7 +445,7 @@ func (c *Search) reportFailure(s sim.Simulation, f *many.Verdict, index int, why
 
 	if index < reasonsMax {
 		command.ExplainRun(s, &outcome)
-		why[f.Seed] = many.Reason(cmp.Or(outcome.Meta.Cause, outcome.Run.Storm.Summary))
+		why[f.Seed] = sweeps.Reason(cmp.Or(outcome.Meta.Cause, outcome.Run.Storm.Summary))
 		f.Nondeterminism = outcome.Run.Nondeterminism
 		if f.Nondeterminism != "" {
 			why[f.Seed] = strings.TrimSuffix(checker.NotDeterministic+": "+why[f.Seed], ": ")
@@ -481,7 +481,7 @@ func (c *Search) printRerunHadNoError(s sim.Simulation) {
 }
 
 // printSummary prints the verdict of a sweep.
-func (c *Search) printSummary(b many.Sweep, r *many.Result) error {
+func (c *Search) printSummary(b sweeps.Sweep, r *sweeps.Result) error {
 	fmt.Fprintln(c.To.Out())
 	c.To.Source.PrintOffer(c.To.Out(), slices.ContainsFunc(r.Failures, couldRun))
 	_, err := fmt.Fprintf(c.To.Out(), "%s: %s\n", b.Base.Options.Workload, c.To.Qualified(Summary(r, b.Count)))
@@ -514,7 +514,7 @@ func (c *Search) failAgain(s sim.Simulation, failure string, rerun *testbench.Ou
 }
 
 // Summary returns the last line of the report of a sweep that was to have the planned number of runs.
-func Summary(r *many.Result, planned int) string {
+func Summary(r *sweeps.Result, planned int) string {
 	made := len(r.All)
 	failed := len(r.Failures)
 
@@ -553,10 +553,10 @@ func (c *Search) runForFiles(s sim.Simulation) testbench.Outcome {
 	return s.Record(c.To.Store, nil)
 }
 
-// Shrink calls [many.Shrink] and displays its progress.
+// Shrink calls [sweeps.Shrink] and displays its progress.
 func Shrink(s sim.Simulation, failure string, shown *progress.Line) (smallest sim.Simulation, tries int) {
 	defer shown.Clear()
-	return many.Shrink(shown.Context, s, failure, func(tries int, o *testbench.Options) {
+	return sweeps.Shrink(shown.Context, s, failure, func(tries int, o *testbench.Options) {
 		shown.Show(fmt.Sprintf("shrinking the failed run: %d runs tried, now at %s and %v",
 			tries, report.Plural(len(o.Nodes()), "node", "nodes"), o.TimeLimit))
 	})
@@ -569,7 +569,7 @@ func shrinkAndPrint(to io.Writer, s sim.Simulation, failure string, shown *progr
 	}
 
 	smallest, tries := Shrink(s, failure, shown)
-	if text := many.Recheck(shown.Context, smallest, 0); text != "" {
+	if text := sweeps.Recheck(shown.Context, smallest, 0); text != "" {
 		fmt.Fprintln(to)
 		printNondeterminism(to, text)
 		return

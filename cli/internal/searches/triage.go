@@ -9,14 +9,14 @@ import (
 
 	"eddy/cli/progress"
 	"eddy/testbench"
-	"eddy/testbench/many"
+	"eddy/testbench/sweeps"
 	"eddy/workload/checker"
 	"eddy/workload/report"
 )
 
 // isNew returns a phrase that states whether the earlier sweep had failures of a group's kinds. It returns "" if there
 // is no earlier sweep.
-func isNew(g many.Group, earlier []many.Group) string {
+func isNew(g sweeps.Group, earlier []sweeps.Group) string {
 	if earlier == nil {
 		return ""
 	}
@@ -44,7 +44,7 @@ const (
 
 // PrintGroups prints each group of failures with the command that shrunk returns for it, and the kinds of earlier
 // failures that are gone.
-func PrintGroups(to io.Writer, groups, earlier []many.Group, shrunk func(many.Group) string) {
+func PrintGroups(to io.Writer, groups, earlier []sweeps.Group, shrunk func(sweeps.Group) string) {
 	if len(groups) > 0 {
 		fmt.Fprintf(to, "\nFailures by kind and, where known, by what went wrong first:\n")
 	}
@@ -61,7 +61,7 @@ func PrintGroups(to io.Writer, groups, earlier []many.Group, shrunk func(many.Gr
 	}
 
 	for _, before := range earlier {
-		hasKind := func(g many.Group) bool { return slices.Contains(g.Kinds, before.Kind) }
+		hasKind := func(g sweeps.Group) bool { return slices.Contains(g.Kinds, before.Kind) }
 		if !slices.ContainsFunc(groups, hasKind) {
 			fmt.Fprintf(to, "  gone: %s (%d before)\n", report.OneLine(before.String()), len(before.Seeds))
 		}
@@ -84,17 +84,17 @@ func printFirstSeeds(to io.Writer, seeds []uint64) {
 
 // triage prints the failures of a --keep-going sweep by group, each with the command of a shrunk run.
 func (c *Search) triage(
-	b many.Sweep, r *many.Result, why map[uint64]string, earlier []many.Group, shown *progress.Line,
+	b sweeps.Sweep, r *sweeps.Result, why map[uint64]string, earlier []sweeps.Group, shown *progress.Line,
 ) {
-	ctx, cancel := context.WithTimeout(shown.Context, many.ShrinkTimeMax) // one deadline for all groups
+	ctx, cancel := context.WithTimeout(shown.Context, sweeps.ShrinkTimeMax) // one deadline for all groups
 	defer cancel()
 
-	PrintGroups(c.To.Out(), many.Grouped(r.Failures, why), earlier, func(g many.Group) string {
+	PrintGroups(c.To.Out(), sweeps.Grouped(r.Failures, why), earlier, func(g sweeps.Group) string {
 		s := b.Planned(g.Seeds[0])
 		if c.NoShrink || strings.HasPrefix(why[g.Seeds[0]], checker.NotDeterministic) || ctx.Err() != nil {
 			return s.Command()
 		}
-		smallest, _ := many.Shrink(ctx, s, g.Kind, func(tries int, _ *testbench.Options) {
+		smallest, _ := sweeps.Shrink(ctx, s, g.Kind, func(tries int, _ *testbench.Options) {
 			shown.Show(fmt.Sprintf("shrinking seed %d: %d runs tried", g.Seeds[0], tries))
 		})
 		shown.Clear()

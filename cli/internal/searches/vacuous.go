@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"eddy/testbench"
-	"eddy/testbench/many"
 	"eddy/testbench/many/search"
+	"eddy/testbench/sweeps"
 	"eddy/workload/report"
 )
 
@@ -17,7 +17,7 @@ const vacuousShareMax = 0.1
 // PrintVacuous lists the vacuous runs. If there are many, it also prints the error and the command of one of them, with
 // advice. Search strategies other than random generate short runs on purpose, so for them it prints these details only
 // if no run is valid.
-func PrintVacuous(to io.Writer, b many.Sweep, r *many.Result, strategy string) {
+func PrintVacuous(to io.Writer, b sweeps.Sweep, r *sweeps.Result, strategy string) {
 	printRuns(to, "vacuous", r.Vacuous)
 
 	areFew := float64(len(r.Vacuous)) <= vacuousShareMax*float64(len(r.All))
@@ -26,9 +26,9 @@ func PrintVacuous(to io.Writer, b many.Sweep, r *many.Result, strategy string) {
 		return
 	}
 
-	i := slices.IndexFunc(r.Vacuous, func(v many.Verdict) bool { return v.Error.Persistent })
+	i := slices.IndexFunc(r.Vacuous, func(v sweeps.Verdict) bool { return v.Error.Persistent })
 	if i < 0 {
-		i = max(0, slices.IndexFunc(r.Vacuous, func(v many.Verdict) bool { return v.Error.Text != "" }))
+		i = max(0, slices.IndexFunc(r.Vacuous, func(v sweeps.Verdict) bool { return v.Error.Text != "" }))
 	}
 
 	example := r.Vacuous[i]

@@ -23,7 +23,6 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/faults"
-	"eddy/internal/headofline"
 	"eddy/internal/storedrun/model"
 	"eddy/trace"
 )
@@ -34,7 +33,7 @@ type Part string
 // The parts of a latency.
 const (
 	Network     Part = "network"      // in flight between clients, nodes and services
-	HeadOfLine  Part = "head-of-line" // see package headofline
+	HeadOfLine  Part = "head-of-line" // see [model.HeadOfLineWait]
 	Pipe        Part = "pipe"         // between the network and a node's process, in either direction
 	Admission   Part = "admission"    // queued at the input of a busy node, until it was admitted or rejected
 	Mailbox     Part = "mailbox"      // queued for an actor
@@ -74,7 +73,7 @@ type Request struct {
 
 	reply     string // the reply's name in the network's journal
 	replier   string // the sender of the reply, which differs from Node if that has forwarded the request
-	wait      headofline.Wait
+	wait      model.HeadOfLineWait
 	delivered time.Duration // when the network passed the request to the node
 	replied   time.Duration // when the network took the reply from the node
 
@@ -163,7 +162,7 @@ func findRequests(m *model.Run, n int, f trace.Filter) (*Report, error) {
 		byNumber[q.ReplyNumber] = request
 	}
 
-	var waits headofline.Tracker
+	var waits model.HeadOfLineTracker
 	return report, m.Files().EachMessage(func(line *trace.Message) error {
 		wait := waits.Add(networkEvent(line))
 		request := byNumber[line.ID]
@@ -214,9 +213,9 @@ func (r *Request) includeClient() {
 	r.Latency = latency(r.of)
 }
 
-// networkEvent converts a line of the journal for a [headofline.Tracker].
-func networkEvent(m *trace.Message) headofline.Event {
-	e := headofline.Event{
+// networkEvent converts a line of the journal for a [model.HeadOfLineTracker].
+func networkEvent(m *trace.Message) model.HeadOfLineEvent {
+	e := model.HeadOfLineEvent{
 		ID:       m.ID,
 		At:       m.At,
 		Src:      m.Src,

@@ -16,13 +16,12 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
-	"eddy/cli/internal/flagargs"
 	"eddy/cli/internal/glomers"
 	"eddy/cli/internal/help"
 	"eddy/cli/internal/liveactors"
+	"eddy/cli/internal/nodeflags"
 	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/runsize"
-	"eddy/cli/internal/watchdog"
 	"eddy/cli/program"
 	"eddy/cli/workers"
 	"eddy/internal/actorkit/overrides"
@@ -232,7 +231,7 @@ func (c *testCommand) explain(p *plan, outcome *testbench.Outcome, traced bool) 
 	}
 
 	outcome.Meta.Actors = stored.Mishaps(outcome.Meta.Dir)
-	blocked := watchdog.NoteBlocked(outcome)
+	blocked := liveactors.NoteBlocked(outcome)
 	if !blocked { // A blocked handler already explains any failures that follow from it.
 		c.to.AnnounceVerdict(outcome)
 		command.ExplainTest(outcome, traced)
@@ -287,8 +286,8 @@ func (c *testCommand) passTrace(flags *pflag.FlagSet, nodeArgs []string) ([]stri
 		return nodeArgs, nil
 	}
 
-	isTaken := func(f flagargs.Flag) bool { return !c.task.IsEddysFlag(f.Name) }
-	if c.options.Bin == "" && !slices.ContainsFunc(flagargs.Split(given), isTaken) {
+	isTaken := func(f nodeflags.Flag) bool { return !c.task.IsEddysFlag(f.Name) }
+	if c.options.Bin == "" && !slices.ContainsFunc(nodeflags.Split(given), isTaken) {
 		return slices.Concat(nodeArgs, given), nil
 	}
 

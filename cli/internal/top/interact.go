@@ -8,7 +8,6 @@ import (
 	"unicode"
 
 	"eddy/actor/node"
-	"eddy/cli/internal/terminal"
 	"eddy/internal/storedrun/model"
 	"eddy/workload/report"
 )
@@ -29,12 +28,12 @@ const pollEvery = 250 * time.Millisecond
 
 // Interact shows the run at the given paths on a screen until the user quits or ctx is cancelled. If the path is a link
 // that moves on to a new run, the display follows it.
-func Interact(ctx context.Context, screen *terminal.Screen, h *History, v View, paths []string) error {
+func Interact(ctx context.Context, screen *Screen, h *History, v View, paths []string) error {
 	d := &display{view: v}
 	ticker := time.NewTicker(pollEvery)
 	defer ticker.Stop()
 
-	var drawn []terminal.Line
+	var drawn []Line
 	var drawnWidth int
 	for {
 		width, height := screen.Size()
@@ -80,9 +79,9 @@ func (d *display) press(key rune, h *History) bool {
 	v := &d.view
 
 	switch {
-	case key == terminal.KeyInterrupt:
+	case key == KeyInterrupt:
 		return false
-	case key == terminal.KeyEscape:
+	case key == KeyEscape:
 		d.typing = false
 		v.Filter = ""
 	case d.typing:
@@ -100,21 +99,21 @@ func (d *display) press(key rune, h *History) bool {
 		v.At = Now
 	case key == 'a':
 		v.At = WholeRun
-	case key == terminal.KeyUp:
+	case key == KeyUp:
 		d.skipped--
-	case key == terminal.KeyDown:
+	case key == KeyDown:
 		d.skipped++
-	case key == terminal.KeyLeft || key == terminal.KeyRight:
-		d.step(key == terminal.KeyRight, h)
+	case key == KeyLeft || key == KeyRight:
+		d.step(key == KeyRight, h)
 	}
 	return true
 }
 
 func (d *display) edit(key rune) {
 	switch filter := []rune(d.view.Filter); {
-	case key == terminal.KeyEnter:
+	case key == KeyEnter:
 		d.typing = false
-	case key == terminal.KeyBackspace:
+	case key == KeyBackspace:
 		d.view.Filter = string(filter[:max(len(filter)-1, 0)])
 	case key > 0 && unicode.IsPrint(key):
 		d.view.Filter += string(key)
@@ -140,7 +139,7 @@ func (d *display) step(forward bool, h *History) {
 }
 
 // lines returns the contents of a screen of the given height.
-func (d *display) lines(h *History, height int) []terminal.Line {
+func (d *display) lines(h *History, height int) []Line {
 	t := h.Table(d.view)
 	settings := fmt.Sprintf("sort: %s   fold: %s", d.view.Sort, d.view.Fold)
 	help := "s sort  f fold  / filter  ←→ second  a whole run  ↑↓ scroll  q quit"
@@ -151,34 +150,34 @@ func (d *display) lines(h *History, height int) []terminal.Line {
 		settings += "   filter: " + d.view.Filter
 	}
 
-	lines := []terminal.Line{{Text: t.title(), Style: terminal.Bold}, {Text: report.OneLine(settings + "   " + t.Run)}}
+	lines := []Line{{Text: t.title(), Style: Bold}, {Text: report.OneLine(settings + "   " + t.Run)}}
 	if t.Imbalance != "" {
-		lines = append(lines, terminal.Line{Text: t.Imbalance, Style: terminal.Red})
+		lines = append(lines, Line{Text: t.Imbalance, Style: Red})
 	}
 
 	table := t.lines()
 	visible := max(height-len(lines)-2, 1)
-	lines = append(lines, terminal.Line{Text: table[0], Style: terminal.Reverse})
+	lines = append(lines, Line{Text: table[0], Style: Reverse})
 	d.skipped = max(min(d.skipped, len(t.Rows)-visible), 0)
 	for i := d.skipped; i < min(len(t.Rows), d.skipped+visible); i++ {
-		line := terminal.Line{Text: table[i+1]}
+		line := Line{Text: table[i+1]}
 		if r := &t.Rows[i]; r.Stuck > 0 || r.Rejected > 0 || r.Restarts > 0 {
-			line.Style = terminal.Red
+			line.Style = Red
 		}
 		lines = append(lines, line)
 	}
 
 	switch {
 	case h.end == 0 && t.Running:
-		lines = append(lines, terminal.Line{Text: "Waiting for the first metrics."})
+		lines = append(lines, Line{Text: "Waiting for the first metrics."})
 	case h.end == 0:
 		for _, text := range h.WhyEmpty() {
-			lines = append(lines, terminal.Line{Text: text})
+			lines = append(lines, Line{Text: text})
 		}
 	}
 
 	for len(lines) < height-1 {
-		lines = append(lines, terminal.Line{})
+		lines = append(lines, Line{})
 	}
-	return append(lines, terminal.Line{Text: help, Style: terminal.Faint})
+	return append(lines, Line{Text: help, Style: Faint})
 }

@@ -17,13 +17,12 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/rundir"
-	"eddy/cli/internal/terminal"
 	"eddy/cli/internal/top"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 	"eddy/testbench/stored"
 )
 
@@ -62,9 +61,9 @@ func Command(*program.Program) *cobra.Command {
 func (c *topCommand) run(cmd *cobra.Command, paths []string) error {
 	switch {
 	case !slices.Contains(top.Sorts, c.view.Sort):
-		return fmt.Errorf("--sort %s: there is no such column%s", c.view.Sort, suggest.Among(c.view.Sort, top.Sorts))
+		return fmt.Errorf("--sort %s: there is no such column%s", c.view.Sort, prose.Suggest(c.view.Sort, top.Sorts))
 	case !slices.Contains(top.Folds, c.view.Fold):
-		return fmt.Errorf("--fold %s: unknown value%s", c.view.Fold, suggest.Among(c.view.Fold, top.Folds))
+		return fmt.Errorf("--fold %s: unknown value%s", c.view.Fold, prose.Suggest(c.view.Fold, top.Folds))
 	case c.list < 0:
 		return fmt.Errorf("--list %d: expected 0 or more", c.list)
 	}
@@ -100,7 +99,7 @@ func (c *topCommand) run(cmd *cobra.Command, paths []string) error {
 	ctx, release := progress.UntilInterrupt()
 	defer release()
 	if !c.json && !c.once && os.Getenv("TERM") != "dumb" {
-		screen, err := terminal.Open(os.Stdin, os.Stdout)
+		screen, err := top.OpenScreen(os.Stdin, os.Stdout)
 		if err == nil {
 			defer screen.Close()
 			return top.Interact(ctx, screen, history, c.view, paths)

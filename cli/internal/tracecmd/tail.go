@@ -12,7 +12,7 @@ import (
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/rundir"
 	"eddy/cli/progress"
-	"eddy/internal/storedrun"
+	"eddy/internal/recheck"
 	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jepsenlog"
 	"eddy/testbench/explain/timeline"
@@ -46,7 +46,7 @@ func (c *traceCommand) runTail(to io.Writer, paths []string) error {
 	}
 
 	if run := model.Open(paths...); run.Err() == nil { // Only now are all its log messages known.
-		command.Warn(storedrun.PrefixWarnings(run))
+		command.Warn(recheck.PrefixWarnings(run))
 		if c.json {
 			command.Warn(skippedPlainLines(run, c.filter))
 		}

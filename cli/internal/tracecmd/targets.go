@@ -8,7 +8,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/internal/storedrun/model"
 	"eddy/internal/storedrun/runfiles"
-	"eddy/internal/text/wrap"
+	"eddy/internal/text/prose"
 	"eddy/testbench/explain/overview"
 	"eddy/testbench/explain/timeline"
 	"eddy/workload/checker"
@@ -31,7 +31,7 @@ func describeMissedTargets(run *model.Run, s *overview.Summary) ([]string, error
 	if missed.Unofficial {
 		title = "TARGETS MISSED, with flags that are not official: "
 	}
-	lines := wrap.Paragraph(title, strings.Join(results, "; ")+".", "")
+	lines := prose.Paragraph(title, strings.Join(results, "; ")+".", "")
 	if report.ExitStatus(*s.Results) != 0 { // The cause of the verdict matters more, and may distort the metrics.
 		return lines, nil
 	}

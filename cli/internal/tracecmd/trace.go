@@ -20,7 +20,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/internal/command"
-	"eddy/cli/internal/otlp"
 	"eddy/cli/internal/outfile"
 	"eddy/cli/internal/reproduce"
 	"eddy/cli/internal/rundir"
@@ -28,12 +27,12 @@ import (
 	"eddy/cli/internal/tables"
 	"eddy/cli/program"
 	"eddy/cli/progress"
-	"eddy/internal/storedrun"
+	"eddy/internal/recheck"
 	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
+	"eddy/internal/text/prose"
 	"eddy/internal/text/redact"
-	"eddy/internal/text/suggest"
 	"eddy/testbench/explain/overview"
 	"eddy/testbench/explain/timeline"
 	"eddy/testbench/show/drawing"
@@ -98,7 +97,7 @@ func (c *traceCommand) runArgs(cmd *cobra.Command, args []string) error {
 
 // spanFiles returns the file that --otlp writes, unless its value is the address of a collector.
 func spanFiles(value string) []string {
-	if otlp.IsCollector(value) {
+	if isCollector(value) {
 		return nil
 	}
 	return []string{value}
@@ -309,7 +308,7 @@ func (c *traceCommand) runState(to io.Writer, args []string) error {
 // showRun prints or writes the selected view of a run that was opened from args. The default is its summary.
 func (c *traceCommand) showRun(to io.Writer, shown *progress.Line, run *model.Run, args []string) error {
 	warn := func() {
-		if warnings := storedrun.MissingFromTrace(run); len(warnings) > 0 {
+		if warnings := recheck.MissingFromTrace(run); len(warnings) > 0 {
 			shown.Clear()
 			command.Warn(warnings)
 		}
@@ -327,7 +326,7 @@ func (c *traceCommand) showRun(to io.Writer, shown *progress.Line, run *model.Ru
 		return c.runSQL(to, run)
 	case c.otlp != "":
 		// Span IDs are derived from the directory, so use the run's own directory rather than the temporary copy.
-		if len(args) == 1 && storedrun.IsForeign(args[0]) {
+		if len(args) == 1 && recheck.IsForeign(args[0]) {
 			run.Files().Dir, _ = filepath.EvalSymlinks(args[0])
 		}
 		return c.writeOTLP(to, run)
@@ -390,7 +389,7 @@ func (c *traceCommand) checkEvents(run *model.Run) error {
 	}
 	return fmt.Errorf("--event %s: unknown event, and no log line of the run has this message "+
 		"(levels below warn need -- --log-level)%s",
-		unknown[0], suggest.Among(unknown[0], known))
+		unknown[0], prose.Suggest(unknown[0], known))
 }
 
 // These constants limit the names that the error for an unknown event offers.
@@ -498,7 +497,7 @@ func (c *traceCommand) runDiff(to io.Writer, args []string) error {
 			return err
 		}
 		defer release()
-		command.Warn(storedrun.PrefixWarnings(run))
+		command.Warn(recheck.PrefixWarnings(run))
 		runs[i] = run.Files()
 	}
 
@@ -550,8 +549,8 @@ func (c *traceCommand) writePerfetto(to io.Writer, run *model.Run) error {
 
 // writeOTLP sends the spans of the run to the collector that --otlp names, or writes them to its file.
 func (c *traceCommand) writeOTLP(to io.Writer, run *model.Run) error {
-	if otlp.IsCollector(c.otlp) {
-		spans, err := otlp.Send(c.otlp, run.Files(), c.filter)
+	if isCollector(c.otlp) {
+		spans, err := sendToCollector(c.otlp, run.Files(), c.filter)
 		if err == nil {
 			_, err = fmt.Fprintf(to, "%d spans sent to %s\n", spans, redact.Args([]string{c.otlp})[0])
 		}

@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"strings"
 
-	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/prose"
 )
 
 // Message is a message whose fields would mean little to a reader. Its facts take their place in a record's body.
@@ -62,13 +62,13 @@ func (d *Description) Include(message any) {
 		m.Describe(d)
 	case viewer:
 		d.beginClause()
-		d.text = append(d.text, elide.End(m.View(), 2*d.Limit)...)
+		d.text = append(d.text, prose.Truncate(m.View(), 2*d.Limit)...)
 	}
 }
 
 // Text returns the clauses, separated by semicolons.
 func (d *Description) Text() string {
-	return elide.End(strings.TrimSuffix(string(d.text), ":"), 2*d.Limit)
+	return prose.Truncate(strings.TrimSuffix(string(d.text), ":"), 2*d.Limit)
 }
 
 // AppendFacts appends the facts as an object of at most Limit bytes, or nothing if there are none.
@@ -184,7 +184,7 @@ func (d *Description) value(arg any) {
 	case Nodes:
 		d.list(len(v), func(i int) any { return Node(v[i]) })
 	default:
-		text := elide.End(fmt.Sprint(v), d.Limit/2)
+		text := prose.Truncate(fmt.Sprint(v), d.Limit/2)
 		d.text = append(d.text, text...)
 		d.facts = jsontext.AppendString(d.facts, text)
 	}

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/actorpath"
-	"eddy/internal/text/elide"
+	"eddy/internal/text/prose"
 )
 
 const (
@@ -58,7 +58,7 @@ func Describe(loads []Load) (text string) {
 		if isMuchBusier && unevenness > worst {
 			worst = unevenness
 			text = fmt.Sprintf("%s %s is much busier than the rest of %s/*, with %.0f %% of the %s of all %d",
-				elide.Name(l.Node), elide.Name(l.Path), elide.Name(key[1]), 100*share, unit, len(shards))
+				prose.ShortName(l.Node), prose.ShortName(l.Path), prose.ShortName(key[1]), 100*share, unit, len(shards))
 		}
 	}
 	return text

@@ -14,7 +14,7 @@ import (
 	"eddy/actor"
 	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/actorkit/hosted"
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 )
 
 // Separator separates the overrides in a list that has to be one string.
@@ -129,7 +129,7 @@ func optionOf(key, value string) (actor.Option, error) {
 		return actor.ServiceTime(d), nil
 	}
 
-	return nil, fmt.Errorf("there is no setting %q%s", key, suggest.Among(key, keys))
+	return nil, fmt.Errorf("there is no setting %q%s", key, prose.Suggest(key, keys))
 }
 
 // Matches reports whether the override names the actor with the given path, or the group to which it seems to belong.

@@ -2,7 +2,7 @@
 // diagnosis all take their exits from [List], and use a [Tracker] to mark the messages that came afterwards.
 //
 // The list is stored in the run's results, as the problems of kind [checker.Exit]. Eddy's own engines see each exit
-// happen. Maelstrom names one node and no time, so package storedrun adds the nodes whose logs show an exit, and gives
+// happen. Maelstrom names one node and no time, so package recheck adds the nodes whose logs show an exit, and gives
 // each exit the time of the node's last sign of life. A node that is merely silent has not exited; see [Problems].
 // [Doubts] finds the values that a node may not have kept before it exited or stopped replying.
 package exits

@@ -1,6 +1,6 @@
 // Package jepsenstore decodes the files that Maelstrom leaves for one test: how far it got, its results, and the
 // journal of its messages. It runs no checker and needs none of the test's options, so a list of runs can afford it.
-// Package storedrun builds on it.
+// Package recheck builds on it.
 package jepsenstore
 
 import (

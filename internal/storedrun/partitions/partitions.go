@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"eddy/internal/faults"
+	"eddy/testbench/cluster/kvservice"
 	"eddy/testbench/cluster/network"
-	"eddy/testbench/cluster/service"
 	"eddy/workload/history"
 	"eddy/workload/report"
 )
@@ -26,7 +26,7 @@ type Evidence struct {
 	Lost      bool // a partition may have lost a message
 }
 
-var services = service.Names()
+var services = kvservice.Names()
 
 // CanCut reports whether m goes from one node to another. Partitions affect no other messages.
 func CanCut(m *network.Message) bool {

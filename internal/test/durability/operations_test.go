@@ -19,7 +19,7 @@ import (
 	"eddy/cli/builtin"
 	cliservice "eddy/cli/service"
 	"eddy/internal/crashmodel"
-	"eddy/testbench/cluster/service"
+	"eddy/testbench/cluster/kvservice"
 )
 
 const (
@@ -50,7 +50,7 @@ type backup struct {
 	uneven bool      // whether some copies may have further writes
 	past   []*backup // the backups that its history continues, and the backup itself
 
-	stores map[string]service.Service // the key-value services of its cluster, which are never rolled back
+	stores map[string]kvservice.Service // the key-value services of its cluster, which are never rolled back
 }
 
 // In this sequence, two nodes accept a write after a rollback, and the third then starts with another history.

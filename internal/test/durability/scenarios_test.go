@@ -12,7 +12,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
 	"eddy/internal/crashmodel"
-	"eddy/testbench/cluster/service"
+	"eddy/testbench/cluster/kvservice"
 )
 
 // scenario is a sequence of losses in a cluster of three nodes, each of which has acknowledged a write before.
@@ -146,9 +146,9 @@ const starTopology = `"type":"topology","topology":{"n0":["n1","n2"],"n1":["n0"]
 
 // emptyStores gives the cluster new key-value services.
 func (c *cluster) emptyStores() {
-	c.Services = map[string]service.Service{}
-	for _, name := range service.Names() {
-		c.Services[name] = service.New(name)
+	c.Services = map[string]kvservice.Service{}
+	for _, name := range kvservice.Names() {
+		c.Services[name] = kvservice.New(name)
 	}
 }
 
@@ -194,7 +194,7 @@ func (c *cluster) restartAll() {
 // isolate cuts the links between the given nodes and the other nodes.
 func (c *cluster) isolate(ids ...string) {
 	c.Cut = func(src, dest string) bool {
-		return !service.Is(src) && !service.Is(dest) && slices.Contains(ids, src) != slices.Contains(ids, dest)
+		return !kvservice.Is(src) && !kvservice.Is(dest) && slices.Contains(ids, src) != slices.Contains(ids, dest)
 	}
 }
 

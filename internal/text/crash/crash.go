@@ -11,9 +11,9 @@ import (
 
 	"eddy/internal/actorkit/panicsite"
 	"eddy/internal/lazy"
-	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
+	"eddy/internal/text/prose"
 )
 
 // Reason returns the line that explains why a program exited, with the position in its source. If no runtime has
@@ -144,7 +144,7 @@ func Condense(stderr []string) []string {
 	}
 
 	for i, line := range lines {
-		lines[i] = elide.Line(line)
+		lines[i] = prose.ShortLine(line)
 	}
 	return lines
 }

@@ -21,7 +21,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"eddy/internal/statedir"
-	"eddy/remote/eddy-nats/config"
+	"eddy/remote/natsconfig"
 )
 
 // Dir returns the directory of the token files.
@@ -71,7 +71,7 @@ func (d *dialer) Dial(network, address string) (net.Conn, error) {
 	if err != nil {
 		return conn, nil
 	}
-	stored, err := os.ReadFile(config.TokenFile(dir, conn.RemoteAddr().String()))
+	stored, err := os.ReadFile(natsconfig.TokenFile(dir, conn.RemoteAddr().String()))
 	if err != nil {
 		return conn, nil
 	}

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/text/enginename"
+	"eddy/internal/text/prose"
 	"eddy/internal/text/redact"
 	"eddy/testbench/chart"
 	"eddy/testbench/cluster/nemesis"
@@ -155,7 +155,7 @@ func (d *drawing) open() {
 func (d *drawing) header(r checker.Results, meta report.Meta) {
 	title := cmp.Or(meta.Workload, "run")
 	if meta.Engine != "" {
-		title += " on " + enginename.Display(meta.Engine)
+		title += " on " + prose.EngineName(meta.Engine)
 	}
 
 	d.page.Printf("<text class=\"title\" x=\"%s\" y=\"36\">%s: <tspan class=\"%s\">%s</tspan></text>\n",

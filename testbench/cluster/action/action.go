@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"eddy/internal/text/jsontext"
-	"eddy/internal/text/suggest"
-	"eddy/testbench/cluster/service"
+	"eddy/internal/text/prose"
+	"eddy/testbench/cluster/kvservice"
 )
 
 // Action is a manually scheduled fault or change that happens at a given time
@@ -158,7 +158,7 @@ func parseAction(text string) (Action, error) {
 		}
 		return d, nil
 	}
-	return d, fmt.Errorf("unknown action %q%s", d.Do, suggest.Among(d.Do, names))
+	return d, fmt.Errorf("unknown action %q%s", d.Do, prose.Suggest(d.Do, names))
 }
 
 // End returns the action that ends d at the given time.
@@ -180,8 +180,8 @@ func (d Action) ToCome() bool { return d.kind().toCome }
 func Check(all []Action, nodes, operations []string) error {
 	for _, d := range all {
 		for _, name := range slices.Concat(d.Nodes, d.Others) {
-			if !slices.Contains(nodes, name) && !(d.ToCome() && slices.Contains(service.Names(), name)) {
-				return fmt.Errorf("action %q: unknown node %q%s", d, name, suggest.Among(name, nodes))
+			if !slices.Contains(nodes, name) && !(d.ToCome() && slices.Contains(kvservice.Names(), name)) {
+				return fmt.Errorf("action %q: unknown node %q%s", d, name, prose.Suggest(name, nodes))
 			}
 		}
 
@@ -199,7 +199,7 @@ func Check(all []Action, nodes, operations []string) error {
 			return fmt.Errorf("action %q: expected one node, not %d", d, len(d.Nodes))
 		}
 		if !slices.Contains(operations, d.F) {
-			return fmt.Errorf("action %q: unknown operation %q%s", d, d.F, suggest.Among(d.F, operations))
+			return fmt.Errorf("action %q: unknown operation %q%s", d, d.F, prose.Suggest(d.F, operations))
 		}
 	}
 	return checkBackups(all)

@@ -13,7 +13,6 @@ import (
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/cluster/sockets"
-	"eddy/testbench/engine/internal/limit"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/goroutines"
 	"eddy/testbench/internal/withheld"
@@ -334,11 +333,11 @@ func (g *Guest) end() {
 	failure := g.program.Failure()
 	unsupported, reason := g.fatalRejection()
 	bench, stops := g.bench.(stopper)
-	var reached *limit.Error
+	var reached *LimitError
 	switch {
 	case stops && errors.As(failure, &reached):
 		bench.Limited(reached.Limit, g.Input.Handling(), reached.Advice)
-	case stops && errors.Is(failure, limit.ErrNoStart):
+	case stops && errors.Is(failure, ErrNoStart):
 		bench.Lost(failure)
 	case stops && unsupported != "":
 		bench.Limited("supported system calls", "; it needs "+unsupported+" ("+reason+")",

@@ -5,7 +5,7 @@
 // its own store there. Run adds the files that every engine writes, and derives messages.jsonl from Maelstrom's message
 // journal, which is in the Fressian format.
 //
-// Run checks the test with [storedrun.Checker], as the commands do for a run that a user has started with Maelstrom's
+// Run checks the test with [recheck.Checker], as the commands do for a run that a user has started with Maelstrom's
 // own command line. For a kafka run of 0.2.3, that needs history.txt next to history.edn, which omits the results of
 // the final polls.
 //

@@ -7,15 +7,15 @@ import (
 	"strings"
 
 	"eddy/internal/prerequisites"
+	"eddy/internal/recheck"
 	"eddy/internal/setting"
-	"eddy/internal/storedrun"
 	"eddy/internal/text/textfile"
 	"eddy/testbench"
 )
 
 // noResults returns the error for a run in which Maelstrom stored no results. Maelstrom's output ends with a long
 // stack trace, so the error includes the last lines of output only if the cause cannot be found.
-func noResults(out *testbench.Outcome, test *storedrun.Checker, e ending) error {
+func noResults(out *testbench.Outcome, test *recheck.Checker, e ending) error {
 	path := filepath.Join(out.Meta.Dir, OutputFile)
 	log, _ := textfile.ReadFile(path, textfile.ReportBytesMax) // If the log is unreadable, the last lines are used.
 	_, exception, _ := strings.Cut(string(log), "Jepsen broke. Here's why:\n")

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/storedrun"
+	"eddy/internal/recheck"
 	"eddy/testbench"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -38,7 +38,7 @@ func TestRunWithoutResultsNamesItsCause(t *testing.T) {
 			t.Fatal(err)
 		}
 		out := testbench.Outcome{Options: o, Meta: report.Meta{Dir: dir}}
-		test := storedrun.OfTest(currentDir(dir), o, out.Meta)
+		test := recheck.OfTest(currentDir(dir), o, out.Meta)
 		got := noResults(&out, test, ending{status: "exit status 255", lastLines: "the last lines"}).Error()
 		if !strings.Contains(got, want) || strings.Contains(got, "core.clj") {
 			t.Errorf("got %q, want %q without the stack", got, want)
@@ -73,7 +73,7 @@ func TestNodeThatExitsMakesTheRunInvalid(t *testing.T) {
 {:type :invoke, :f :echo, :value "b", :time 2000000000, :process 1, :index 2}
 {:type :info, :f :echo, :value "b", :time 7000000000, :process 1, :error :net-timeout, :index 3}`)
 	ran := Run(o, Config{Program: program, Store: t.TempDir()})
-	imported := checkTest(t, currentDir(ran.Meta.Dir), o, storedrun.ListedVerdict)
+	imported := checkTest(t, currentDir(ran.Meta.Dir), o, recheck.ListedVerdict)
 	for _, out := range []testbench.Outcome{ran, imported} {
 		if out.ExitStatus() != 1 || len(out.Results.Problems) != 1 {
 			t.Fatalf("exit status %d, %v, %+v", out.ExitStatus(), out.Err, out.Results.Problems)

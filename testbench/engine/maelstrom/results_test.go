@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/storedrun"
+	"eddy/internal/recheck"
 	"eddy/testbench"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -82,7 +82,7 @@ func TestViolationThatMaelstromOverlooksFailsUnlessLenient(t *testing.T) {
 	if net := out.Results.Net; net == nil || net.Servers.MsgCount != 3 {
 		t.Errorf("the message counts are %+v, want Maelstrom's", net)
 	}
-	if imported := checkTest(t, resultsDir(out.Meta.Dir), o, storedrun.ListedVerdict); imported.Results.Valid != checker.Valid {
+	if imported := checkTest(t, resultsDir(out.Meta.Dir), o, recheck.ListedVerdict); imported.Results.Valid != checker.Valid {
 		t.Errorf("the imported run is %v (%v), want Maelstrom's verdict", imported.Results.Valid, imported.Err)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"eddy/internal/prerequisites"
-	"eddy/internal/storedrun"
+	"eddy/internal/recheck"
 	"eddy/internal/text/loggap"
 	"eddy/testbench"
 	"eddy/testbench/engine/child"
@@ -37,7 +37,7 @@ const OutputFile = "maelstrom.log"
 func Run(options testbench.Options, config Config) testbench.Outcome {
 	out := testbench.Outcome{Options: options, Meta: config.Meta}
 	out.Meta.Workload = options.Workload
-	out.Meta.Engine = storedrun.Engine
+	out.Meta.Engine = recheck.Engine
 	out.Err = run(&out, config)
 	return out
 }
@@ -65,7 +65,7 @@ func run(out *testbench.Outcome, config Config) error {
 	if err != nil {
 		return err
 	}
-	defer storedrun.MarkRunning(out.Meta.Dir)()
+	defer recheck.MarkRunning(out.Meta.Dir)()
 
 	launcher, err := writeLauncher(out.Meta.Dir, bin)
 	if err != nil {
@@ -79,7 +79,7 @@ func run(out *testbench.Outcome, config Config) error {
 	// Jepsen points store/current at the running test. Link to it, so that the logs can be followed during the run
 	// and read after a crash.
 	err = errors.Join(
-		storedrun.LinkLogs(out.Meta.Dir, storedrun.CurrentLink),
+		recheck.LinkLogs(out.Meta.Dir, recheck.CurrentLink),
 		testbench.BeginAt(out.Options, out.Meta, time.Time{}))
 	if err != nil {
 		return err
@@ -105,11 +105,11 @@ func run(out *testbench.Outcome, config Config) error {
 // readTest replaces out with the outcome of the test that Maelstrom has left in the run's directory, and adds the files
 // that every engine writes.
 func readTest(out *testbench.Outcome, bin string, ended ending) error {
-	link := storedrun.CurrentLink
+	link := recheck.CurrentLink
 	if !ended.interrupted && hasResults(out.Meta.Dir) {
-		link = storedrun.LatestLink
+		link = recheck.LatestLink
 	}
-	test := storedrun.Within(out.Meta.Dir, link, out.Options, out.Meta)
+	test := recheck.Within(out.Meta.Dir, link, out.Options, out.Meta)
 	test.Interrupted = ended.interrupted
 
 	if !ended.interrupted && test.IsIncomplete() {
@@ -119,7 +119,7 @@ func readTest(out *testbench.Outcome, bin string, ended ending) error {
 		return noResults(out, test, ended)
 	}
 
-	*out = test.Check(storedrun.WorseVerdict)
+	*out = test.Check(recheck.WorseVerdict)
 	test.Keep(out)
 	return out.Err
 }
@@ -245,7 +245,7 @@ func hasResults(dir string) bool {
 }
 
 // currentDir returns the directory of Maelstrom's current or most recent test, within the run directory dir.
-func currentDir(dir string) string { return filepath.Join(dir, storedrun.CurrentLink) }
+func currentDir(dir string) string { return filepath.Join(dir, recheck.CurrentLink) }
 
 // resultsDir returns the directory that holds Maelstrom's results, within the run directory dir.
-func resultsDir(dir string) string { return filepath.Join(dir, storedrun.LatestLink) }
+func resultsDir(dir string) string { return filepath.Join(dir, recheck.LatestLink) }

@@ -3,7 +3,7 @@ package maelstrom
 import (
 	"time"
 
-	"eddy/internal/storedrun"
+	"eddy/internal/recheck"
 	"eddy/testbench"
 	"eddy/workload/report"
 )
@@ -19,7 +19,7 @@ func publishStart(options testbench.Options, meta report.Meta) (stop func()) {
 	go func() {
 		defer close(stopped)
 		for {
-			if start := storedrun.AnnouncedStart(currentDir(meta.Dir)); !start.IsZero() {
+			if start := recheck.AnnouncedStart(currentDir(meta.Dir)); !start.IsZero() {
 				// The file is written again at the end, where errors are reported.
 				_ = testbench.BeginAt(options, meta, start)
 				return

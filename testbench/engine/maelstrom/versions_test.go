@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/storedrun"
+	"eddy/internal/recheck"
 	"eddy/testbench"
 	"eddy/testbench/stored"
 	"eddy/workload/report"
@@ -48,7 +48,7 @@ func TestKafkaHistoryOfVersion023IsCompletedFromItsText(t *testing.T) {
 		if c.text != "" {
 			writeFile(t, filepath.Join(dir, "history.txt"), c.text)
 		}
-		out := checkTest(t, dir, options("kafka"), storedrun.EddysVerdict)
+		out := checkTest(t, dir, options("kafka"), recheck.EddysVerdict)
 		if out.ExitStatus() != c.status || out.Err != nil && !strings.Contains(out.Err.Error(), "history.txt") {
 			t.Errorf("%s: exit status %d, %v", c.name, out.ExitStatus(), out.Err)
 		}
@@ -59,8 +59,8 @@ func TestKafkaHistoryOfVersion023IsCompletedFromItsText(t *testing.T) {
 }
 
 // checkTest checks and converts a test in Maelstrom's own store, as the commands do.
-func checkTest(t *testing.T, dir string, o testbench.Options, rule storedrun.Rule) testbench.Outcome {
-	test := storedrun.OfTest(dir, o, report.Meta{})
+func checkTest(t *testing.T, dir string, o testbench.Options, rule recheck.Rule) testbench.Outcome {
+	test := recheck.OfTest(dir, o, report.Meta{})
 	test.Target = t.TempDir()
 	out := test.Check(rule)
 	test.Keep(&out)

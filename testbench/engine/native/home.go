@@ -12,13 +12,12 @@ import (
 	"eddy/internal/crashmodel"
 	"eddy/internal/glob"
 	"eddy/testbench/engine/guest"
-	"eddy/testbench/engine/internal/drive"
 )
 
 // home is a node's directory, which persists across kills. It is the program's working directory and its $HOME, and
 // it contains $TMPDIR.
 type home struct {
-	*drive.Drive
+	*guest.Drive
 	program *Program
 	args    []string
 	dir     string
@@ -28,7 +27,7 @@ type home struct {
 
 // Home implements [guest.Executable].
 func (p *Program) Home(args []string) guest.Home {
-	h := &home{Drive: drive.New(), program: p, args: args}
+	h := &home{Drive: guest.NewDrive(), program: p, args: args}
 	h.dir, h.failure = p.homes.add()
 	if h.failure == nil {
 		h.failure = os.Mkdir(filepath.Join(h.dir, "tmp"), 0o700)

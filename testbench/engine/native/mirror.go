@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"eddy/internal/crashmodel"
-	"eddy/testbench/engine/internal/drive"
+	"eddy/testbench/engine/guest"
 )
 
 // mirror replays the changes that a program makes to its real files on an in-memory disk, which tracks what is
@@ -22,7 +22,7 @@ import (
 //
 // The program is still running while its reports arrive, so the mirror accesses real files only between steps.
 type mirror struct {
-	drive *drive.Drive
+	drive *guest.Drive
 	dir   string
 	files map[fileID]*crashmodel.File
 	next  change // the change whose data arrives next
@@ -88,7 +88,7 @@ type fileRange struct {
 	crashmodel.Span
 }
 
-func newMirror(d *drive.Drive, dir string) *mirror {
+func newMirror(d *guest.Drive, dir string) *mirror {
 	m := &mirror{drive: d, dir: dir}
 	m.load()
 	return m

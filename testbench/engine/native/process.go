@@ -15,7 +15,6 @@ import (
 	"eddy/internal/actorkit/hosted"
 	"eddy/internal/text/overload"
 	"eddy/testbench/engine/guest"
-	"eddy/testbench/engine/internal/limit"
 )
 
 // These are the kinds of records that a program sends; see overlay/runtime/host.go.
@@ -88,7 +87,7 @@ func (h *home) Start(node *guest.Guest, seed [32]byte) guest.Program {
 		p.failure = p.spawn()
 	}
 	if p.failure != nil {
-		p.failure = fmt.Errorf("%w: %w", limit.ErrNoStart, p.failure)
+		p.failure = fmt.Errorf("%w: %w", guest.ErrNoStart, p.failure)
 	}
 	return p
 }
@@ -175,11 +174,11 @@ func (p *process) Continue() (waits guest.Wait, alive bool) {
 	for {
 		waits, idle := p.take()
 		if most := stepWritesMax * p.node.MaxWork(); p.writes > most {
-			p.stop(fmt.Sprintf("%d writes to stdout and stderr without waiting", most), limit.WorkAdvice)
+			p.stop(fmt.Sprintf("%d writes to stdout and stderr without waiting", most), guest.WorkAdvice)
 			return guest.Wait{}, false
 		}
 		if most := spinsMax * p.node.MaxWork(); p.spins > most {
-			p.stop(fmt.Sprintf("%d time slices for a loop that does not wait%s", most, p.spinsAt), limit.WorkAdvice)
+			p.stop(fmt.Sprintf("%d time slices for a loop that does not wait%s", most, p.spinsAt), guest.WorkAdvice)
 			return guest.Wait{}, false
 		}
 
@@ -207,7 +206,7 @@ func (p *process) Query(text string) bool {
 
 // stop terminates a program that has reached a limit of the simulator.
 func (p *process) stop(reached, advice string) {
-	p.failure = &limit.Error{Limit: reached, Advice: advice}
+	p.failure = &guest.LimitError{Limit: reached, Advice: advice}
 	p.home.mirror.incomplete = true
 	p.Close()
 }
@@ -358,7 +357,7 @@ func (p *process) look(l *longStep) {
 	preempts := took/factor > preemptAfter || preemptsAgain
 	switch {
 	case took/factor > stepMax:
-		p.stop(fmt.Sprintf("%v of CPU time without waiting", factor*stepMax), limit.WorkAdvice)
+		p.stop(fmt.Sprintf("%v of CPU time without waiting", factor*stepMax), guest.WorkAdvice)
 	case now.Sub(l.moved) > blockedMax:
 		p.stop(fmt.Sprintf("%v of real time in one system call", blockedMax), "")
 	case preempts && used-l.signalled >= signalEvery:

@@ -13,11 +13,11 @@ import (
 
 	"eddy/internal/setting"
 	"eddy/internal/storedrun/ending"
-	"eddy/internal/text/enginename"
 	"eddy/internal/text/logtimes"
+	"eddy/internal/text/prose"
 	"eddy/testbench"
+	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/nemesis"
-	"eddy/testbench/delays"
 	"eddy/testbench/engine/child"
 	"eddy/testbench/engine/netlog"
 	"eddy/testbench/goroutines"
@@ -48,7 +48,7 @@ type Host interface {
 func Run(options testbench.Options, config Config) testbench.Outcome {
 	meta := config.Meta
 	meta.Workload = options.Workload
-	meta.Engine = enginename.Builtin
+	meta.Engine = prose.BuiltinEngine
 	if config.Host != nil {
 		meta.Engine = config.Host.String()
 	}
@@ -153,8 +153,8 @@ type engine struct {
 	line      []byte      // reused for encoding each message to a node
 	load      loadMonitor // only in an open-loop run
 
-	repliesLate delays.Collection // how long the output of the nodes waited for the loop, in an open-loop run
-	replyDelay  time.Duration     // the latest of those delays
+	repliesLate cluster.DelayMeter // how long the output of the nodes waited for the loop, in an open-loop run
+	replyDelay  time.Duration      // the latest of those delays
 }
 
 // run starts the nodes, conducts the run and kills the nodes. It returns an error if the run could not start.
@@ -368,8 +368,8 @@ func (e *engine) post(p *process, f func()) {
 const stopTimeout = 5 * time.Second
 
 // stop kills all processes, waits for them to exit, and returns the delays with which messages were delivered.
-func (e *engine) stop() delays.Collection {
-	var late delays.Collection
+func (e *engine) stop() cluster.DelayMeter {
+	var late cluster.DelayMeter
 	for e.starting > 0 { // Wait for pending restarts: a process that started after the kills would outlive the run.
 		(<-e.loop.events)()
 	}
@@ -407,7 +407,7 @@ func (e *engine) join(p *process, deadline <-chan time.Time) {
 }
 
 // warnings returns warnings about late deliveries and about lines that the console dropped.
-func (e *engine) warnings(delivery delays.Figures) []string {
+func (e *engine) warnings(delivery cluster.Delays) []string {
 	var warnings []string
 	if delivery.Excessive() {
 		warnings = append(warnings, fmt.Sprintf("The test bench delivered messages late (%v): "+

@@ -4,7 +4,7 @@ import (
 	"io"
 	"time"
 
-	"eddy/testbench/delays"
+	"eddy/testbench/cluster"
 )
 
 // input writes messages to a node's stdin without blocking the loop. It collects the lines of one turn of the loop in a
@@ -29,8 +29,8 @@ type input struct {
 	reported     bool          // stalled has been called
 	ended        bool
 
-	late delays.Collection // how late each line was written, not counting the time in which the pipe was full
-	open time.Duration     // when the pipe last became writable
+	late cluster.DelayMeter // how late each line was written, not counting the time in which the pipe was full
+	open time.Duration      // when the pipe last became writable
 }
 
 // batch holds lines that are written together.

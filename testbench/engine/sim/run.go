@@ -40,7 +40,7 @@ import (
 	"eddy/internal/actorkit/hosted"
 	"eddy/internal/actorkit/orders"
 	"eddy/internal/storedrun/ending"
-	"eddy/internal/text/enginename"
+	"eddy/internal/text/prose"
 	"eddy/testbench"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/stored"
@@ -141,7 +141,7 @@ type Config struct {
 // Run executes a run and checks it. If the run could not be executed, the outcome's Err field holds the reason.
 func Run(options testbench.Options, config Config) testbench.Outcome {
 	config.Meta.Workload = options.Workload
-	config.Meta.Engine = enginename.Simulator
+	config.Meta.Engine = prose.SimulatorEngine
 
 	run, err := simulate(options, &config)
 	if err != nil {
@@ -215,7 +215,7 @@ func Record(
 	dir string, options testbench.Options, config Config, wrap func(testbench.Recorder) testbench.Recorder,
 ) testbench.Outcome {
 	config.Meta.Dir = dir
-	config.Meta.Engine = enginename.Simulator
+	config.Meta.Engine = prose.SimulatorEngine
 	defer ending.MarkRunning(dir)()
 	if err := testbench.BeginAt(options, config.Meta, hosted.Epoch); err != nil {
 		return testbench.Outcome{Options: options, Meta: config.Meta, Err: err}

@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"eddy/internal/crashmodel"
-	"eddy/testbench/engine/internal/drive"
+	"eddy/testbench/engine/guest"
 )
 
 // disk is the in-memory file system of one node. It starts empty and persists across the node's incarnations.
 type disk struct {
-	*drive.Drive
+	*guest.Drive
 	root  *file
 	bytes int64 // total length of all files
 }
@@ -27,7 +27,7 @@ const (
 )
 
 func newDisk() *disk {
-	d := drive.New()
+	d := guest.NewDrive()
 	return &disk{Drive: d, root: d.Files().Root()}
 }
 

@@ -16,7 +16,6 @@ import (
 	"eddy/internal/actorkit/hosted"
 	"eddy/internal/text/overload"
 	"eddy/testbench/engine/guest"
-	"eddy/testbench/engine/internal/limit"
 )
 
 // instance is a running module. It implements [guest.Program] and runs as a coroutine of the simulator.
@@ -114,7 +113,7 @@ func (g *instance) run() error {
 	}
 	code, err := variant.get()
 	if err != nil {
-		return fmt.Errorf("%w: %w", limit.ErrNoStart, err)
+		return fmt.Errorf("%w: %w", guest.ErrNoStart, err)
 	}
 
 	config := wazero.NewModuleConfig().WithName("").WithStartFunctions()
@@ -131,7 +130,7 @@ func (g *instance) run() error {
 
 	_, err = module.ExportedFunction("_start").Call(ctx)
 	var exit *sys.ExitError
-	var reached *limit.Error
+	var reached *guest.LimitError
 	switch {
 	case err == nil:
 		return errors.New("exit status 0")
@@ -163,11 +162,11 @@ func (g *instance) await(w guest.Wait) {
 
 // These errors stop a program that has used up a resource.
 var (
-	errMemory    = &limit.Error{Limit: fmt.Sprintf("%d MiB of memory", MemoryBytesMax>>20)}
-	errStack     = &limit.Error{Limit: "nested calls", Advice: "Check for an endless recursion."}
-	errDiskBytes = &limit.Error{Limit: fmt.Sprintf("%d MiB of files", diskBytesMax>>20)}
-	errDiskNames = &limit.Error{Limit: fmt.Sprintf("%d files in a directory", diskNamesMax)}
-	errOpenFiles = &limit.Error{Limit: fmt.Sprintf("%d open files", filesOpenMax)}
+	errMemory    = &guest.LimitError{Limit: fmt.Sprintf("%d MiB of memory", MemoryBytesMax>>20)}
+	errStack     = &guest.LimitError{Limit: "nested calls", Advice: "Check for an endless recursion."}
+	errDiskBytes = &guest.LimitError{Limit: fmt.Sprintf("%d MiB of files", diskBytesMax>>20)}
+	errDiskNames = &guest.LimitError{Limit: fmt.Sprintf("%d files in a directory", diskNamesMax)}
+	errOpenFiles = &guest.LimitError{Limit: fmt.Sprintf("%d open files", filesOpenMax)}
 )
 
 // complain handles text on standard error. The host is not told when memory fails to grow, so complain looks for the
@@ -190,7 +189,7 @@ func (g *instance) complain(text []byte) {
 }
 
 func stepLimit(most uint64, what string) error {
-	return &limit.Error{Limit: fmt.Sprintf("%d %s without waiting", most, what), Advice: limit.WorkAdvice}
+	return &guest.LimitError{Limit: fmt.Sprintf("%d %s without waiting", most, what), Advice: guest.WorkAdvice}
 }
 
 func (g *instance) loopsMax() uint64 { return uint64(g.program.loopsMax) * uint64(g.node.MaxWork()) }

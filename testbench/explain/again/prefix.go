@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"eddy/internal/storedrun/model"
-	"eddy/internal/text/elide"
+	"eddy/internal/text/prose"
 	"eddy/internal/text/redact"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/diagnosis"
@@ -58,7 +58,7 @@ func explainFromPrefix(s search, out *testbench.Outcome, follow Follow) bool {
 		return true
 	}
 
-	out.Meta.Cause = elide.Paragraph(report.Printable(e.Text))
+	out.Meta.Cause = prose.ShortParagraph(report.Printable(e.Text))
 	subject := e.Follow()
 
 	kept := filepath.Join(out.Meta.Dir, PrefixDir)

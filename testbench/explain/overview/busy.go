@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/actorpath"
-	"eddy/internal/text/elide"
 	"eddy/internal/text/overload"
+	"eddy/internal/text/prose"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -72,15 +72,15 @@ func (s *Summary) bottleneck() string {
 
 	if warning, blocks := (overload.Cause{Actor: a.Path}).FindBlocking(s.blocking); blocks && isBottleneck(a) {
 		return fmt.Sprintf("%s %s blocks: %s. Its handlers took %s of the time under load, and its messages waited %s"+
-			" at p99.", a.Node, elide.Name(a.Path), report.OneLine(warning), percent(a.Busy), timeline.Short(a.WaitP99))
+			" at p99.", a.Node, prose.ShortName(a.Path), report.OneLine(warning), percent(a.Busy), timeline.Short(a.WaitP99))
 	}
 
 	busy := fmt.Sprintf("busy for %s of the time under load and %s of its busiest second",
 		percent(a.Busy), percent(a.BusyPeak))
 	text := fmt.Sprintf("The bottleneck is %s %s: it was %s, and its messages waited %s at p99.",
-		a.Node, elide.Name(a.Path), busy, timeline.Short(a.WaitP99))
+		a.Node, prose.ShortName(a.Path), busy, timeline.Short(a.WaitP99))
 	if !isBottleneck(a) {
-		text = fmt.Sprintf("No actor is a bottleneck: the busiest, %s %s, was %s.", a.Node, elide.Name(a.Path), busy)
+		text = fmt.Sprintf("No actor is a bottleneck: the busiest, %s %s, was %s.", a.Node, prose.ShortName(a.Path), busy)
 	}
 
 	t := s.BusiestType
@@ -88,7 +88,7 @@ func (s *Summary) bottleneck() string {
 	if a.paused > 0 { // The pause distorts the shares of the types too.
 		text += fmt.Sprintf(" That includes %s in which a fault had paused %s.", timeline.Short(a.paused), a.Node)
 	} else if isBottleneck(a) && hasPartialShare {
-		text += fmt.Sprintf(" Messages of type %s took %s of its handler time.", elide.Name(t.Type), percent(t.Share))
+		text += fmt.Sprintf(" Messages of type %s took %s of its handler time.", prose.ShortName(t.Type), percent(t.Share))
 	}
 
 	if isBusy(a) && isWorkerWithoutQueue(a) {

@@ -7,7 +7,7 @@ import (
 
 	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/alike"
-	"eddy/internal/text/elide"
+	"eddy/internal/text/prose"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/workload/checker"
@@ -114,7 +114,7 @@ func failureLines(failures []trace.Failure) (lines []string) {
 // actorProblemLines returns a line for each group of actors that dropped messages, had calls time out, or restarted.
 func (s *Summary) actorProblemLines() (lines []string) {
 	for _, a := range s.Actors {
-		name := elide.Name(a.Path)
+		name := prose.ShortName(a.Path)
 		if a.Drops > 0 {
 			lines = append(lines, name+" dropped "+report.Plural(int(a.Drops), "message", "messages"))
 		}
@@ -156,7 +156,7 @@ func (s *Summary) waitLines() (lines []string) {
 	areAlike := func(a, b ActorSummary) bool { return a.Path == b.Path && alike.Times(a.WaitMax, b.WaitMax) }
 	for group := range alike.Groups(slow, areAlike) {
 		worst := group[0]
-		name := namesOf(group, func(a ActorSummary) string { return a.Node }) + " " + elide.Name(worst.Path)
+		name := namesOf(group, func(a ActorSummary) string { return a.Node }) + " " + prose.ShortName(worst.Path)
 		wait := timeline.Short(worst.WaitMax)
 		if actorpath.IsWorker(worst.Path) {
 			lines = append(lines, fmt.Sprintf("%s: jobs waited up to %s for this worker", name, wait))

@@ -27,7 +27,6 @@ import (
 	"eddy/internal/text/logline"
 	"eddy/internal/text/overload"
 	"eddy/testbench/cluster/sockets"
-	"eddy/testbench/explain/internal/effects"
 	"eddy/testbench/explain/timeline"
 	"eddy/testbench/internal/actorevents"
 	"eddy/testbench/internal/loggroup"
@@ -311,7 +310,7 @@ func Summarise(m *model.Run) (*Summary, error) {
 		return nil, err
 	}
 
-	s.effects, err = effects.Of(m, true)
+	s.effects, err = timeline.EffectsOf(m, true)
 	if err != nil {
 		return nil, err
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"eddy/internal/storedrun/model"
-	"eddy/internal/text/elide"
+	"eddy/internal/text/prose"
 	"eddy/workload/report"
 )
 
@@ -189,7 +189,7 @@ func (in *interleaving) write(p *Printer) {
 			width = max(width, len(in.label(t)))
 		}
 		for _, t := range r.turns {
-			p.Line("%12s  %-4s %-*s  %s", report.Seconds(t.at), elide.Name(t.node), width, in.label(t), t.text)
+			p.Line("%12s  %-4s %-*s  %s", report.Seconds(t.at), prose.ShortName(t.node), width, in.label(t), t.text)
 		}
 	}
 
@@ -205,7 +205,7 @@ func (in *interleaving) label(t *turn) string {
 		whose = "this "
 	}
 	if q := in.requests[t.root]; q != nil {
-		return whose + " request " + q.ID + " " + elide.Name(q.Type)
+		return whose + " request " + q.ID + " " + prose.ShortName(q.Type)
 	}
 	return whose + " work"
 }

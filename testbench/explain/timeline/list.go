@@ -17,10 +17,9 @@ import (
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/faults"
 	"eddy/internal/storedrun/model"
-	"eddy/internal/text/elide"
 	"eddy/internal/text/logline"
+	"eddy/internal/text/prose"
 	"eddy/testbench/cluster/nemesis"
-	"eddy/testbench/explain/internal/effects"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -96,7 +95,7 @@ func (l *listing) prepareFaults() (found bool) {
 	l.faults = faultLines{pending: pending, folds: isContext, write: l.writeFault}
 
 	if !l.raw && !searches(f) && len(pending) > 0 {
-		described, _ := effects.Of(m, requested) // A damaged journal must not hide the nodes' records.
+		described, _ := EffectsOf(m, requested) // A damaged journal must not hide the nodes' records.
 		l.faults.effects = func(f *faults.Fault) []string {
 			for i := range described {
 				if f == &m.Faults()[i] {
@@ -437,7 +436,7 @@ func missing(what, list string, known map[string]bool) string {
 
 	has := slices.SortedFunc(maps.Keys(known), trace.CompareNames)
 	for i, name := range has {
-		has[i] = elide.Name(name)
+		has[i] = prose.ShortName(name)
 	}
 	return fmt.Sprintf(" The run has no %s %s; it has %s.", what, strings.Join(names, ", "), strings.Join(has, ", "))
 }

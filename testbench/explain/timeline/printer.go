@@ -7,7 +7,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"eddy/internal/text/elide"
+	"eddy/internal/text/prose"
 	"eddy/workload/report"
 )
 
@@ -44,15 +44,15 @@ func (p *Printer) Table(rows [][]string) {
 			if i == len(widths) {
 				widths = append(widths, 0)
 			}
-			widths[i] = max(widths[i], utf8.RuneCountInString(elide.Name(cell)))
+			widths[i] = max(widths[i], utf8.RuneCountInString(prose.ShortName(cell)))
 		}
 	}
 
 	for _, row := range rows {
 		var b strings.Builder
-		fmt.Fprintf(&b, "  %-*s", widths[0], elide.Name(row[0]))
+		fmt.Fprintf(&b, "  %-*s", widths[0], prose.ShortName(row[0]))
 		for i, cell := range row[1:] {
-			fmt.Fprintf(&b, "  %*s", widths[i+1], elide.Name(cell))
+			fmt.Fprintf(&b, "  %*s", widths[i+1], prose.ShortName(cell))
 		}
 		p.Line("%s", strings.TrimRight(b.String(), " "))
 	}

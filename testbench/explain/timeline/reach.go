@@ -6,7 +6,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/storedrun/model"
-	"eddy/internal/text/english"
+	"eddy/internal/text/prose"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -63,7 +63,7 @@ func (m *absence) reach() []claim.Claim {
 
 	text := fmt.Sprintf("it reached only %d nodes", len(holders))
 	if len(holders) <= holdersNamed {
-		text = "it reached only " + english.And(holders)
+		text = "it reached only " + prose.And(holders)
 	}
 
 	if len(lost) == 0 {

@@ -9,8 +9,8 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/storedrun/model"
-	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/prose"
 	"eddy/testbench/explain/stores"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -87,7 +87,7 @@ func (s *Timeline) resourcesOf(m *model.Run, f *family) (all []*resource, own ui
 	usesStore := false
 	for _, step := range s.Steps {
 		if key := [2]string{step.Node, step.Actor}; !isRuntime(step.Actor) && actors[key] == nil {
-			actors[key] = &resource{name: elide.Name(step.Node) + " " + elide.Name(step.Actor), focus: -1}
+			actors[key] = &resource{name: prose.ShortName(step.Node) + " " + prose.ShortName(step.Actor), focus: -1}
 			all = append(all, actors[key])
 		}
 		usesStore = usesStore || wire.IsService(step.Peer)
@@ -155,7 +155,7 @@ func (s *Timeline) resourcesOf(m *model.Run, f *family) (all []*resource, own ui
 
 func turnOfRecord(e *trace.Record) *turn {
 	contents := bothEnds(cmp.Or(e.Words(), bodyOf(e)), turnRunesMax)
-	text := string(e.ID) + " " + elide.Name(e.Type)
+	text := string(e.ID) + " " + prose.ShortName(e.Type)
 	if len(e.Text) > 0 {
 		text += ":"
 	}
@@ -166,7 +166,7 @@ func turnOfAccess(a *stores.Access) *turn {
 	shorten := func(value string) string {
 		return bothEnds(cmp.Or(value, "nothing"), turnRunesMax/2)
 	}
-	text := elide.Name(a.Type) + " " + shorten(a.Value)
+	text := prose.ShortName(a.Type) + " " + shorten(a.Value)
 	if a.Type == "cas" {
 		text = "cas " + shorten(a.From) + " -> " + shorten(a.Value)
 	}

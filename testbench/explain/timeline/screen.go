@@ -10,7 +10,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/faults"
 	"eddy/internal/storedrun/model"
-	"eddy/internal/text/elide"
+	"eddy/internal/text/prose"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -250,7 +250,7 @@ func (s *Timeline) writeLine(p *Printer, line *entry, complete bool) {
 // request formats a client's request with its reply. It omits the details that the bodies and the ID already contain.
 func (l *entry) request() string {
 	reply := cmp.Or(l.Reply, strings.ToUpper(l.Fate))
-	text := fmt.Sprintf("%12s  %-4s %-7s %s -> %s", report.Seconds(l.At), elide.Name(l.Node), l.ID, l.Body, reply)
+	text := fmt.Sprintf("%12s  %-4s %-7s %s -> %s", report.Seconds(l.At), prose.ShortName(l.Node), l.ID, l.Body, reply)
 
 	var suffix string
 	if l.repeats > 0 {

@@ -11,9 +11,9 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/alike"
-	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
+	"eddy/internal/text/prose"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -121,7 +121,7 @@ func (s *Step) String() string {
 	if s.timing != logline.Untimed {
 		at = report.Seconds(s.At)
 	}
-	return fmt.Sprintf("%12s  "+columns, at, elide.Name(s.Node), elide.Name(s.Actor), s.message())
+	return fmt.Sprintf("%12s  "+columns, at, prose.ShortName(s.Node), prose.ShortName(s.Actor), s.message())
 }
 
 // columns is the format of the node, the actor and the message.
@@ -131,7 +131,7 @@ const columns = "%-4s %-18s %s"
 // also matches by the part of its text that is not shown.
 func (s *Step) matches(pattern *regexp.Regexp) bool {
 	message := s.message()
-	line := fmt.Sprintf(columns, elide.Name(s.Node), elide.Name(s.Actor), message)
+	line := fmt.Sprintf(columns, prose.ShortName(s.Node), prose.ShortName(s.Actor), message)
 	if pattern.MatchString(message) || pattern.MatchString(line) {
 		return true
 	}
@@ -149,13 +149,13 @@ func (s *Step) message() string {
 	case s.Event == Logged:
 		fmt.Fprintf(&b, "%s", jsontext.Abbreviate([]byte(s.Text), loggedBytesMax))
 	case s.Actor == trace.Stdin:
-		fmt.Fprintf(&b, "%s from %s", strings.TrimSpace(s.ID+" "+elide.Name(s.Type)), elide.Name(s.Peer))
+		fmt.Fprintf(&b, "%s from %s", strings.TrimSpace(s.ID+" "+prose.ShortName(s.Type)), prose.ShortName(s.Peer))
 	case s.Actor == trace.Stdout:
-		fmt.Fprintf(&b, "%s to %s", strings.TrimSpace(s.ID+" "+elide.Name(s.Type)), elide.Name(s.Peer))
+		fmt.Fprintf(&b, "%s to %s", strings.TrimSpace(s.ID+" "+prose.ShortName(s.Type)), prose.ShortName(s.Peer))
 	case s.Event == trace.Receive:
-		fmt.Fprintf(&b, "%s %s", s.ID, elide.Name(s.Type))
+		fmt.Fprintf(&b, "%s %s", s.ID, prose.ShortName(s.Type))
 	default:
-		fmt.Fprintf(&b, "%s", strings.TrimSpace(s.Event+" "+strings.TrimSpace(s.ID+" "+elide.Name(s.Type))))
+		fmt.Fprintf(&b, "%s", strings.TrimSpace(s.Event+" "+strings.TrimSpace(s.ID+" "+prose.ShortName(s.Type))))
 	}
 
 	if s.described() {

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
-	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/prose"
 	"eddy/trace"
 )
 
@@ -32,10 +32,10 @@ func escalation(path, failure string) string {
 
 	failure, _, _ = strings.Cut(failure, ": ")
 	if name, limit, found := strings.Cut(failure, " failed more than "); found {
-		return "because its child " + elide.Name(path+"/"+name) + " failed more than " + elide.Name(limit)
+		return "because its child " + prose.ShortName(path+"/"+name) + " failed more than " + prose.ShortName(limit)
 	}
 	if name, found := strings.CutSuffix(failure, " panicked"); found {
-		return "because its child " + elide.Name(path+"/"+name) + " panicked and was not restarted"
+		return "because its child " + prose.ShortName(path+"/"+name) + " panicked and was not restarted"
 	}
 	return "because one of its children failed"
 }

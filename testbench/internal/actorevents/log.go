@@ -17,8 +17,8 @@ import (
 	"eddy/actor"
 	"eddy/internal/actorkit/panicsite"
 	"eddy/internal/storedrun/model"
-	"eddy/internal/text/elide"
 	"eddy/internal/text/logline"
+	"eddy/internal/text/prose"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -239,7 +239,7 @@ func firstEscalation(restarts []*tally) string {
 
 	t := restarts[i]
 	return fmt.Sprintf(" On %s, %s restarted %s. The child's options actor.Restarts and actor.EndsAlone change that.",
-		t.node, elide.Name(t.path), t.text)
+		t.node, prose.ShortName(t.path), t.text)
 }
 
 // total returns the sum of the counts, with a noun.
@@ -272,7 +272,7 @@ func byActor(all []*tally) string {
 
 	var parts []string
 	for _, t := range slices.Concat(firsts, others)[:min(len(all), actorsShown)] {
-		part := fmt.Sprintf("%s in %s on %s", report.Grouped(t.count), elide.Name(t.path), t.node)
+		part := fmt.Sprintf("%s in %s on %s", report.Grouped(t.count), prose.ShortName(t.path), t.node)
 		switch {
 		case t.timed && t.count == 1 && !t.inexact:
 			part += " at " + report.Seconds(t.first)

@@ -17,8 +17,8 @@ import (
 	"eddy/internal/faults"
 	"eddy/internal/lazy"
 	"eddy/internal/storedrun/model"
-	"eddy/internal/text/elide"
 	"eddy/internal/text/logline"
+	"eddy/internal/text/prose"
 	"eddy/internal/text/textfile"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/trace"
@@ -67,7 +67,7 @@ func (t *tally) problem(at time.Duration) checker.Problem {
 	}
 
 	text := fmt.Sprintf("actor %s on %s panicked%s (%s).",
-		elide.Name(t.path), t.node, where, report.ClipRunes(t.text, textRunesMax))
+		prose.ShortName(t.path), t.node, where, report.ClipRunes(t.text, textRunesMax))
 	return checker.Problem{Node: t.node, Kind: checker.Panic, Text: report.OneLine(text), First: at, About: t.position}
 }
 

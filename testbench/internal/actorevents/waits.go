@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/text/elide"
 	"eddy/internal/text/logline"
 	"eddy/internal/text/overload"
+	"eddy/internal/text/prose"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -45,7 +45,7 @@ func (b *Blocking) Add(line []byte) {
 	}
 
 	// The order does not depend on that of the lines, so that a stored run has the same report as its simulation.
-	text := elide.Line(errorIn(line))
+	text := prose.ShortLine(errorIn(line))
 	if i, found := slices.BinarySearch(*b, text); !found {
 		*b = slices.Insert(*b, i, text)
 	}

@@ -10,11 +10,11 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/text/crash"
-	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/loggap"
 	"eddy/internal/text/logline"
 	"eddy/internal/text/overload"
+	"eddy/internal/text/prose"
 	"eddy/testbench/internal/loggroup"
 	"eddy/workload/report"
 )
@@ -57,11 +57,11 @@ func (w *Warnings) Add(node string, line []byte) {
 		// The error is a complete message, and each call in the source is a kind of its own.
 		text := errorIn(line)
 		site := strings.TrimPrefix(text, overload.Blocks(fieldText(line, "actor")))
-		groups.Add(level, []byte(site), loggroup.OnNode(node), func(x *loggroup.Example) { x.Text = elide.Line(text) })
+		groups.Add(level, []byte(site), loggroup.OnNode(node), func(x *loggroup.Example) { x.Text = prose.ShortLine(text) })
 		return
 	}
 	groups.Add(level, []byte(kind), loggroup.OnNode(node), func(example *loggroup.Example) {
-		example.Text = elide.Line(event + detailsOf(line))
+		example.Text = prose.ShortLine(event + detailsOf(line))
 	})
 }
 
@@ -88,7 +88,7 @@ func detailsOf(line []byte) string {
 		switch logline.Canonical(name) {
 		case "level", "event", "time", "node", "cause", "count", "caller", "stack", "stacktrace", logline.Key:
 		case "type", "src", "dest", "actor":
-			details = append(details, name+": "+elide.Name(text))
+			details = append(details, name+": "+prose.ShortName(text))
 		default:
 			details = append(details, name+": "+report.ClipRunes(text, textRunesMax))
 		}

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"eddy/internal/setting"
-	"eddy/internal/text/elide"
+	"eddy/internal/text/prose"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/internal/margin"
+	"eddy/testbench/margin"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -104,7 +104,7 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 		row.Status = max(row.Status, 1)
 	}
 
-	cause := elide.Paragraph(causeOf(c, o)) // what the cells do not show
+	cause := prose.ShortParagraph(causeOf(c, o)) // what the cells do not show
 	if row.Status != 0 {
 		row.Cause = oneLine(missedTargets(c, o) + " " + cause)
 	}

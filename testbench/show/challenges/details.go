@@ -9,11 +9,10 @@ import (
 	"unicode/utf8"
 
 	"eddy/internal/lazy"
-	"eddy/internal/narrow"
 	"eddy/internal/setting"
 	"eddy/testbench"
-	"eddy/testbench/internal/margin"
 	"eddy/testbench/internal/withheld"
+	"eddy/testbench/margin"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -106,7 +105,7 @@ func warningsOf(c workload.Challenge, o *testbench.Outcome) []string {
 	}
 
 	latencies := margin.Narrow(o.Results, o.Meta, c.Targets)
-	for _, text := range []string{margin.Warning(o.Results, c.Targets), narrow.Warning(latencies)} {
+	for _, text := range []string{margin.Warning(o.Results, c.Targets), margin.NarrowWarning(latencies)} {
 		if text != "" && !slices.Contains(warnings, text) {
 			warnings = append(warnings, text)
 		}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"eddy/internal/text/wrap"
+	"eddy/internal/text/prose"
 	"eddy/workload"
 	"eddy/workload/report"
 )
@@ -88,7 +88,7 @@ func (t *Table) Format(r *Row) string {
 		reference := "  " + n.label + ": as in " + challenge
 		isAfterText = !isShared
 		if !isShared {
-			lines = append(lines, wrap.Paragraph(n.label+": ", report.Printable(n.text), "  ")...)
+			lines = append(lines, prose.Paragraph(n.label+": ", report.Printable(n.text), "  ")...)
 		} else if !slices.Contains(lines, reference) {
 			lines = append(lines, reference)
 		}

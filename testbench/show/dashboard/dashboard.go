@@ -11,9 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/storedrun"
-	"eddy/internal/text/elide"
-	"eddy/internal/text/enginename"
+	"eddy/internal/recheck"
+	"eddy/internal/text/prose"
 	"eddy/testbench/stored"
 	"eddy/workload/report"
 )
@@ -183,7 +182,7 @@ func importKey(run stored.Entry) string { return run.Name + " " + run.Verdict }
 // withFiles returns the run in the form that Eddy's commands can read. A
 // Maelstrom run that has ended is imported on first use.
 func (d *dashboard) withFiles(run stored.Entry) stored.Entry {
-	if run.Verdict == stored.Running || !storedrun.IsForeign(run.Dir) {
+	if run.Verdict == stored.Running || !recheck.IsForeign(run.Dir) {
 		return run
 	}
 
@@ -238,9 +237,9 @@ func parsePages(quote func([]string) string, root string) *template.Template {
 		"size":    size,
 		"when":    when,
 		"kind":    kind,
-		"engine":  enginename.Display,
+		"engine":  prose.EngineName,
 		"line":    func(text string) string { return report.ClipRunes(text, lineRunes) },
-		"elide":   elide.Paragraph,
+		"elide":   prose.ShortParagraph,
 		"figure":  formatMetric,
 		"seconds": func(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) },
 	}).ParseFS(pageFiles, "pages.html"))

@@ -7,7 +7,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/storedrun/model"
-	"eddy/testbench/cluster/service"
+	"eddy/testbench/cluster/kvservice"
 	"eddy/testbench/show/drawing/internal/series"
 	"eddy/testbench/show/picture"
 	"eddy/trace"
@@ -142,7 +142,7 @@ func outer(id, edge string) picture.Lane {
 	switch {
 	case wire.IsClient(id):
 		return picture.Lane{Node: picture.Clients, Actor: id}
-	case service.Is(id):
+	case kvservice.Is(id):
 		return picture.Lane{Node: id}
 	}
 	return picture.Lane{Node: id, Actor: edge}
@@ -205,7 +205,7 @@ func (d *drawing) addSent(e *trace.Record, here picture.Lane) {
 	}
 
 	h := picture.Hop{Message: name, From: here, To: outer(e.Dest, trace.Stdin), Sent: e.At, Got: e.At}
-	if wire.IsClient(e.Dest) || service.Is(e.Dest) {
+	if wire.IsClient(e.Dest) || kvservice.Is(e.Dest) {
 		d.hop(h)
 		return
 	}

@@ -6,11 +6,11 @@ import (
 	"strings"
 
 	"eddy/internal/storedrun/model"
-	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
+	"eddy/internal/text/prose"
 	"eddy/testbench/internal/loggroup"
-	"eddy/testbench/show/internal/loglist"
+	"eddy/testbench/show/picture"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -56,8 +56,8 @@ func (s *logList) add(e *trace.Record) error {
 	}
 
 	s.groups.AddRecord(e, loggroup.OriginOf(e), func(example *loggroup.Example) {
-		example.Actor = elide.Name(printable(e.Actor))
-		example.Text = elide.Line(printable(messageOf(e)))
+		example.Actor = prose.ShortName(printable(e.Actor))
+		example.Text = prose.ShortLine(printable(messageOf(e)))
 	})
 	return nil
 }
@@ -97,12 +97,12 @@ func (s *logList) kinds() (listed []*loggroup.Kind) {
 }
 
 // linesOf returns the examples of a kind as the page shows them, ordered by time.
-func linesOf(kind *loggroup.Kind) (lines []loglist.Line) {
+func linesOf(kind *loggroup.Kind) (lines []picture.LogLine) {
 	byTime := func(a, b loggroup.Example) int { return cmp.Compare(a.Time(), b.Time()) }
 	for _, example := range slices.SortedStableFunc(slices.Values(kind.Examples), byTime) {
-		line := loglist.Line{
+		line := picture.LogLine{
 			Inferred: example.Timing == logline.Inferred,
-			Node:     elide.Name(printable(example.Node)),
+			Node:     prose.ShortName(printable(example.Node)),
 			Actor:    example.Actor,
 			Text:     example.Text,
 		}
@@ -115,15 +115,15 @@ func linesOf(kind *loggroup.Kind) (lines []loglist.Line) {
 }
 
 // list returns the selected lines.
-func (s *logList) list() loglist.List {
-	list := loglist.List{Title: s.title()}
+func (s *logList) list() picture.LogList {
+	list := picture.LogList{Title: s.title()}
 	omitted := s.errors + s.warnings
 	hasInferred := false
 	for _, kind := range s.kinds() {
 		lines := linesOf(kind)
-		list.Kinds = append(list.Kinds, loglist.Kind{Level: kind.Level.String(), Count: kind.Count, Lines: lines})
+		list.Kinds = append(list.Kinds, picture.LogKind{Level: kind.Level.String(), Count: kind.Count, Lines: lines})
 		omitted -= len(lines)
-		hasInferred = hasInferred || slices.ContainsFunc(lines, func(line loglist.Line) bool { return line.Inferred })
+		hasInferred = hasInferred || slices.ContainsFunc(lines, func(line picture.LogLine) bool { return line.Inferred })
 	}
 
 	if omitted > 0 {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"eddy/internal/storedrun/model"
-	"eddy/testbench/show/internal/loglist"
+	"eddy/testbench/show/picture"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -21,7 +21,7 @@ func logged(level string, at time.Duration, message string) string {
 }
 
 // listOf draws a run whose nodes n1, n2 and so on have the given logs. It returns nil if the page has no list.
-func listOf(t *testing.T, part Span, logs ...string) (list *loglist.List) {
+func listOf(t *testing.T, part Span, logs ...string) (list *picture.LogList) {
 	t.Helper()
 	files := map[string]string{"run.json": `{"started":"1970-01-01T00:00:07Z"}`, "messages.jsonl": journal}
 	for i, log := range logs {
@@ -39,7 +39,7 @@ func listOf(t *testing.T, part Span, logs ...string) (list *loglist.List) {
 }
 
 // rowsOf returns the title, the lines and the notes of a list.
-func rowsOf(list *loglist.List) []string {
+func rowsOf(list *picture.LogList) []string {
 	if list == nil {
 		return nil
 	}
@@ -61,7 +61,7 @@ func rowsOf(list *loglist.List) []string {
 	return append(rows, list.Notes...)
 }
 
-func checkRows(t *testing.T, list *loglist.List, want ...string) {
+func checkRows(t *testing.T, list *picture.LogList, want ...string) {
 	t.Helper()
 	if got := rowsOf(list); !slices.Equal(got, want) {
 		t.Errorf("the list is\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))

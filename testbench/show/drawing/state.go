@@ -8,14 +8,13 @@ import (
 	"eddy/internal/storedrun/model"
 	"eddy/internal/text/logline"
 	"eddy/testbench/show/drawing/internal/series"
-	"eddy/testbench/show/internal/chart"
 	"eddy/testbench/show/picture"
 	"eddy/trace"
 )
 
 // state shades the faults, adds the values, and returns the charts of state over time. All records must have been
 // drawn.
-func (d *drawing) state() (charts []chart.Chart, err error) {
+func (d *drawing) state() (charts []picture.Chart, err error) {
 	m := d.model
 	if d.part.To == 0 {
 		d.page.End = max(d.page.End, m.End())

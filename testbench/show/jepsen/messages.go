@@ -13,8 +13,8 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/lazy"
 	"eddy/internal/storedrun/model"
-	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/prose"
 	"eddy/testbench/chart"
 	"eddy/trace"
 	"eddy/workload"
@@ -160,13 +160,13 @@ func (d *diagram) draw(a *arrow) {
 	}
 
 	fitting := int(math.Hypot(x2-x1, y2-y1) / letterPx)
-	label := elide.End(typ+" "+fieldsOf(a.body), max(len(typ), min(labelBytesMax, fitting)))
+	label := prose.Truncate(typ+" "+fieldsOf(a.body), max(len(typ), min(labelBytesMax, fitting)))
 	angle := math.Atan2(y2-y1, x2-x1) * 180 / math.Pi
 	if angle > 90 {
 		angle -= 180 // Keep the text from being upside down.
 	}
 
-	tooltip := a.src + " → " + a.dest + " " + elide.End(a.body, bubbleBytesMax)
+	tooltip := a.src + " → " + a.dest + " " + prose.Truncate(a.body, bubbleBytesMax)
 	d.page.Printf("<g class=\"%s\"><title>%s</title><path d=\"M%s %sL%s %s\" marker-end=\"url(#head)\"/>",
 		strings.TrimSpace(class), chart.Escaped(tooltip), chart.Px(x1), chart.Px(y1), chart.Px(x2), chart.Px(y2))
 	d.page.Printf("<text class=\"label middle\" transform=\"translate(%s %s)rotate(%s)\" y=\"-4\">%s</text></g>\n",
@@ -179,7 +179,7 @@ func fieldsOf(body string) string {
 	var own []string
 	jsontext.Fields([]byte(body), func(name, value []byte) bool {
 		if text := jsontext.Unquote(name); text != "type" && text != "msg_id" && text != "in_reply_to" {
-			own = append(own, text+" "+elide.End(string(value), labelBytesMax))
+			own = append(own, text+" "+prose.Truncate(string(value), labelBytesMax))
 		}
 		return len(own) < 4
 	})

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/text/elide"
+	"eddy/internal/text/prose"
 	"eddy/workload/history"
 )
 
@@ -101,9 +101,9 @@ func writeBox(w io.Writer, column, row, rows int, op, done *history.Op) error {
 	}
 
 	text := fmt.Sprintf("%s %s %s %s",
-		appendProcess(nil, op.Process), op.F, elide.End(request, boxBytesMax), elide.End(reply, boxBytesMax))
+		appendProcess(nil, op.Process), op.F, prose.Truncate(request, boxBytesMax), prose.Truncate(reply, boxBytesMax))
 	const format = "<a class=%s id=i%d href=#i%[2]d style=\"left:%.2frem;top:%dpx;height:%dpx\" title=\"%s\">%s</a>\n"
 	_, err := fmt.Fprintf(w, format, outcome, done.Index, 7.2*float64(column), 16*row, 16*rows,
-		html.EscapeString(elide.End(tooltip, tooltipBytesMax)), html.EscapeString(text))
+		html.EscapeString(prose.Truncate(tooltip, tooltipBytesMax)), html.EscapeString(text))
 	return err
 }

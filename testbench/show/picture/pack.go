@@ -13,9 +13,6 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/klauspost/compress/gzip"
-
-	"eddy/testbench/show/internal/chart"
-	"eddy/testbench/show/internal/loglist"
 )
 
 // overview is the data that the page shows before it loads any part.
@@ -31,8 +28,8 @@ type overview struct {
 	Shades   []packedShade `json:"shades"`
 	Traffic  packedTraffic `json:"traffic"`
 	Values   packedValues  `json:"values"`
-	Charts   []chart.Chart `json:"charts"`
-	Logs     *loglist.List `json:"logs,omitzero"`
+	Charts   []Chart       `json:"charts"`
+	Logs     *LogList      `json:"logs,omitzero"`
 	Parts    []partInfo    `json:"parts"`
 }
 

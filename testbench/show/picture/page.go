@@ -5,9 +5,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"eddy/testbench/show/internal/chart"
-	"eddy/testbench/show/internal/loglist"
 )
 
 // Page holds the content of a diagram. Times are measured from the start of the
@@ -30,8 +27,8 @@ type Page struct {
 	shades   []Shade
 	traffic  traffic
 	values   values
-	charts   []chart.Chart
-	logs     *loglist.List
+	charts   []Chart
+	logs     *LogList
 	warnings []string
 }
 
@@ -140,7 +137,7 @@ func (p *Page) Shade(s Shade) {
 
 // Charts sets the charts of state over time, with which the page then opens. Package drawing computes them. Call it
 // after adding the arrows and ticks.
-func (p *Page) Charts(all []chart.Chart) {
+func (p *Page) Charts(all []Chart) {
 	p.charts = all
 	if p.Events() > 0 {
 		return
@@ -156,7 +153,7 @@ func (p *Page) Charts(all []chart.Chart) {
 }
 
 // Logs sets the list of the warnings and errors in the nodes' logs. Package drawing selects them.
-func (p *Page) Logs(list loglist.List) { p.logs = &list }
+func (p *Page) Logs(list LogList) { p.logs = &list }
 
 func (p *Page) stretch(at time.Duration) { p.End = max(p.End, at) }
 

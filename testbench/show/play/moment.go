@@ -11,7 +11,7 @@ import (
 
 	"eddy/actor/node"
 	"eddy/internal/text/logline"
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 	"eddy/testbench/engine/sim"
 )
 
@@ -136,7 +136,7 @@ func (b *Bench) look(r *Request) (any, error) {
 	nodes := m.session.Nodes()
 	i := slices.Index(nodes, r.Node)
 	if i < 0 {
-		return nil, fmt.Errorf("unknown node %q%s", r.Node, suggest.Among(r.Node, nodes))
+		return nil, fmt.Errorf("unknown node %q%s", r.Node, prose.Suggest(r.Node, nodes))
 	}
 
 	shown := NodeView{

@@ -10,7 +10,7 @@ import (
 
 	"eddy/internal/faults"
 	"eddy/internal/storedrun/model"
-	"eddy/internal/text/suggest"
+	"eddy/internal/text/prose"
 	"eddy/testbench"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
@@ -160,7 +160,7 @@ func (b *Bench) stored(r *Request) (any, error) {
 func (s *Stored) look(node string, at int64) (any, error) {
 	i := slices.Index(s.run.timeline.Nodes, node)
 	if i < 0 {
-		return nil, fmt.Errorf("unknown node %q%s", node, suggest.Among(node, s.run.timeline.Nodes))
+		return nil, fmt.Errorf("unknown node %q%s", node, prose.Suggest(node, s.run.timeline.Nodes))
 	}
 
 	view := NodeView{At: at, State: cluster.NodeRunning, Actors: []ActorView{}, Program: true}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"eddy/internal/faults"
-	"eddy/internal/text/english"
+	"eddy/internal/text/prose"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/explain/internal/claim"
@@ -69,7 +69,7 @@ func (e *Explanation) addFaults() {
 
 	remarks = append(remarks, describeReruns(needed, undecided, unnecessary)...)
 	if len(paused) > 0 {
-		remarks = append(remarks, "around those requests, the simulator paused "+english.And(paused))
+		remarks = append(remarks, "around those requests, the simulator paused "+prose.And(paused))
 	}
 	if len(kills) > 0 && !blames(&e.Cause, nemesis.FaultKill) {
 		remarks = append(remarks, describeLastKill(kills[len(kills)-1], killTested)...)
@@ -132,7 +132,7 @@ func describeReruns(needed, undecided, unnecessary []string) (remarks []string) 
 		remarks = append(remarks, "a rare failure can also vanish by chance")
 	}
 	if len(undecided) > 0 {
-		remarks = append(remarks, "Eddy could not test "+english.And(undecided))
+		remarks = append(remarks, "Eddy could not test "+prose.And(undecided))
 	}
 	if len(unnecessary) > 0 {
 		remarks = append(remarks, "the failure recurs without "+strings.Join(unnecessary, ", and also without "))

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"eddy/internal/alike"
-	"eddy/internal/text/english"
 	"eddy/internal/text/logline"
+	"eddy/internal/text/prose"
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/logs"
@@ -228,7 +228,7 @@ func (e *Explanation) problemIncident(p *checker.Problem) Incident {
 
 	others := e.d.stoppedBesides(&claim.Stop{Node: p.Node}, e.Text)
 	if found.stop != "" && len(others) > 0 {
-		found.text += " The output of " + english.And(others) + " was also ignored after such an error."
+		found.text += " The output of " + prose.And(others) + " was also ignored after such an error."
 		found.stop = "the protocol errors"
 	}
 	return found
@@ -396,7 +396,7 @@ func (d *diagnosis) restarts(node string) string {
 		}
 		parts = append(parts, part)
 	}
-	return fmt.Sprintf(" Restarts on %s discarded the state of %s.", node, english.And(parts)) + escalation
+	return fmt.Sprintf(" Restarts on %s discarded the state of %s.", node, prose.And(parts)) + escalation
 }
 
 // stoppedBesides returns the other nodes that stopped in the same way, except those whose stop an explanation already

@@ -7,7 +7,7 @@ import (
 	"sort"
 	"time"
 
-	"eddy/internal/text/english"
+	"eddy/internal/text/prose"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/workload/checker"
@@ -118,7 +118,7 @@ func (d *diagnosis) neededKill() []claim.Claim {
 	}
 	remark := fmt.Sprintf(" The kill of %s at %s causes this:"+
 		" if the faults end just before that kill, the failure disappears.",
-		english.And(nodes), report.Seconds(kill.At))
+		prose.And(nodes), report.Seconds(kill.At))
 
 	return []claim.Claim{{
 		Mechanism: claim.Kill,

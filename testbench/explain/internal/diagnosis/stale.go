@@ -6,7 +6,7 @@ import (
 	"math/big"
 	"slices"
 
-	"eddy/internal/text/english"
+	"eddy/internal/text/prose"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/payload"
 	"eddy/testbench/explain/stores"
@@ -77,7 +77,7 @@ func staleClaim(reads []*stores.Access, effect claim.Effect) claim.Claim {
 	}
 
 	if len(others) > 0 {
-		c.Text += fmt.Sprintf(". %s also read %s", reads[0].Node, english.And(others))
+		c.Text += fmt.Sprintf(". %s also read %s", reads[0].Node, prose.And(others))
 	}
 	return c
 }

@@ -13,7 +13,7 @@ import (
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain/again"
 	"eddy/testbench/explain/internal/claim"
-	"eddy/testbench/many"
+	"eddy/testbench/sweeps"
 )
 
 func (s *scenario) simulation(o testbench.Options) sim.Simulation {
@@ -27,7 +27,7 @@ func TestShrinkingKeepsALostUpdateApartFromAStaleRead(t *testing.T) {
 		if both, _, failed := s.explanations(t, o); !failed || both[1].Cause.Mechanism != claim.LostUpdate {
 			continue
 		}
-		smallest, _ := many.Shrink(t.Context(), s.simulation(o), "wrong sums", func(int, *testbench.Options) {})
+		smallest, _ := sweeps.Shrink(t.Context(), s.simulation(o), "wrong sums", func(int, *testbench.Options) {})
 		if both, _, _ := s.explanations(t, smallest.Options); both[1].Cause.Mechanism != claim.LostUpdate {
 			t.Errorf("seed %d: the shrunk run has another cause: %s", o.Seed, both[1])
 		}
@@ -50,7 +50,7 @@ func TestShrinkingInterruptsARunAtItsDeadline(t *testing.T) {
 	}}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
-	smallest, _ := many.Shrink(ctx, s.simulation(s.options(1)), "wrong sums", func(int, *testbench.Options) {})
+	smallest, _ := sweeps.Shrink(ctx, s.simulation(s.options(1)), "wrong sums", func(int, *testbench.Options) {})
 	if smallest.Options.NodeCount == 2 {
 		t.Error("an interrupted run was accepted")
 	}

@@ -11,7 +11,7 @@ import (
 
 	"eddy/internal/actorkit/imbalance"
 	"eddy/internal/storedrun/model"
-	"eddy/testbench/show/internal/chart"
+	"eddy/testbench/show/picture"
 	"eddy/trace"
 )
 
@@ -94,9 +94,9 @@ func (a *Activity) begin(step int) time.Duration { return a.from + time.Duration
 
 // chart shows the actors that were busiest under load, up to end in µs. If handlers take no time, it shows their
 // messages.
-func (a *Activity) chart(end int64) chart.Chart {
+func (a *Activity) chart(end int64) picture.Chart {
 	if a == nil || len(a.recorded)+len(a.measured) == 0 {
-		return chart.Chart{}
+		return picture.Chart{}
 	}
 
 	drawn := maps.Clone(a.measured)
@@ -124,14 +124,14 @@ func (a *Activity) chart(end int64) chart.Chart {
 		amount = func(w work, within time.Duration) float64 { return w.handled / within.Seconds() }
 	}
 
-	c := chart.Chart{Kind: chart.Amounts, Title: title}
+	c := picture.Chart{Kind: picture.Amounts, Title: title}
 	for _, one := range all {
 		idle := one.Busy == 0 && all[0].Busy > 0
 		if len(c.Rows) == rowsMax || idle {
 			continue
 		}
 
-		r := chart.Row{Name: one.Node + " " + one.Path, Node: one.Node}
+		r := picture.Row{Name: one.Node + " " + one.Path, Node: one.Node}
 		steps := drawn[holder{one.Node, one.Path}]
 		for _, step := range slices.Sorted(maps.Keys(steps)) {
 			set(&r, min(a.begin(step).Microseconds(), end), rounded(amount(steps[step], a.step)))
@@ -157,9 +157,9 @@ func (a *Activity) chart(end int64) chart.Chart {
 }
 
 // rounded returns a whole number, or one with two decimal places if it is small.
-func rounded(x float64) chart.Value {
+func rounded(x float64) picture.Value {
 	if x < 10 {
-		return chart.Value(math.Round(100*x) / 100)
+		return picture.Value(math.Round(100*x) / 100)
 	}
-	return chart.Value(math.Round(x))
+	return picture.Value(math.Round(x))
 }

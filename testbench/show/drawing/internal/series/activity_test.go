@@ -7,7 +7,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/storedrun/model"
-	"eddy/testbench/show/internal/chart"
+	"eddy/testbench/show/picture"
 	"eddy/trace"
 	"eddy/workload/history"
 )
@@ -38,7 +38,7 @@ func TestShardThatIsHotUnderLoadComesFirst(t *testing.T) {
 		handle(a, 0, took, map[string]int{"log/0": 5, "log/1": 35})
 		handle(a, 3*time.Second, took, map[string]int{"log/0": 50}) // These are the final reads.
 		c := a.chart(4e6)
-		if expect(t, []chart.Chart{c}, want); !strings.HasPrefix(c.Note, "n0 log/1 is much busier") {
+		if expect(t, []picture.Chart{c}, want); !strings.HasPrefix(c.Note, "n0 log/1 is much busier") {
 			t.Errorf("the note is %q", c.Note)
 		}
 	}
@@ -51,7 +51,7 @@ func TestMetricsShowBusyActorsWithoutATrace(t *testing.T) {
 		_ = a.AddMetrics(&trace.MetricsLine{Node: "n0", At: time.Duration(second+1) * time.Second, Interval: time.Second, Actors: actors})
 	}
 	c := a.chart(4e6)
-	if expect(t, []chart.Chart{c}, "amounts actors: % of the time in handlers\nn0 set: 0=60 1000000=20 2000000=0"); !strings.Contains(c.Note, "n0 set, with 40 %") {
+	if expect(t, []picture.Chart{c}, "amounts actors: % of the time in handlers\nn0 set: 0=60 1000000=20 2000000=0"); !strings.Contains(c.Note, "n0 set, with 40 %") {
 		t.Errorf("the note is %q", c.Note)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"eddy/internal/faults"
-	"eddy/testbench/show/internal/chart"
+	"eddy/testbench/show/picture"
 	"eddy/trace"
 )
 
@@ -39,20 +39,20 @@ func (b *builder) namesNodes(t *topic) bool {
 }
 
 // band shows the value of a decision, or of another state, for each holder.
-func (b *builder) band(t *topic) chart.Chart {
-	c := chart.Chart{Kind: chart.Bands, Title: t.name}
+func (b *builder) band(t *topic) picture.Chart {
+	c := picture.Chart{Kind: picture.Bands, Title: t.name}
 	byPeer := t.any(func(f fact) bool { return f.peer != "" })
 	for _, h := range b.holders(t) {
 		facts := append(b.factsOf(t, h), b.ends[h.node]...)
 		slices.SortStableFunc(facts, func(x, y fact) int { return cmp.Compare(x.at, y.at) })
 		if spans := b.spans(facts, byPeer); len(spans) > 0 {
-			c.Rows = append(c.Rows, chart.Row{Name: h.name(), Node: h.node, Spans: spans})
+			c.Rows = append(c.Rows, picture.Row{Name: h.name(), Node: h.node, Spans: spans})
 		}
 	}
 
 	// A node that recorded no change still has its first choice, which is known only if nodes begin with none.
 	known := len(c.Rows) == len(b.nodes) || t.any(func(f fact) bool { return f.old == "none" })
-	lastsToEnd := func(r chart.Row) bool { return r.Spans[len(r.Spans)-1].To >= b.end }
+	lastsToEnd := func(r picture.Row) bool { return r.Spans[len(r.Spans)-1].To >= b.end }
 	switch {
 	case t.isShared(): // The actors may decide about different things, so they form no majority.
 	case known && b.namesNodes(t) && len(b.nodes) > 1:
@@ -81,7 +81,7 @@ func (f *Facts) withHubs(routes *topic) *topic {
 
 // spans returns the band of one node. If the facts are about peers, it lists the peers that are not in the state in
 // which they began, so that a node needs only one band.
-func (b *builder) spans(facts []fact, byPeer bool) (spans []chart.Span) {
+func (b *builder) spans(facts []fact, byPeer bool) (spans []picture.Span) {
 	// These maps are keyed by peer, or by "" if the facts are not about peers.
 	states := make(map[string]string)
 	usual := make(map[string]string)  // the state in which the peer began
@@ -98,7 +98,7 @@ func (b *builder) spans(facts []fact, byPeer bool) (spans []chart.Span) {
 			}
 		}
 		if text != "" {
-			spans = append(spans, chart.Span{From: at, To: never, Text: text, Class: class})
+			spans = append(spans, picture.Span{From: at, To: never, Text: text, Class: class})
 		}
 	}
 
@@ -165,8 +165,8 @@ func describePeers(states map[string]string) (text, class string) {
 
 // addMajority adds a first row with the node that most nodes have chosen, including itself, and marks when all agree
 // after a fault. A choice does not count while either node is paused, or a link between them is cut.
-func (b *builder) addMajority(c *chart.Chart) {
-	choices := make([]chart.Row, len(b.nodes)) // the chosen node's index
+func (b *builder) addMajority(c *picture.Chart) {
+	choices := make([]picture.Row, len(b.nodes)) // the chosen node's index
 	times := []int64{0}
 	for _, f := range b.Faults {
 		times = append(times, f.From.Microseconds(), f.Until.Microseconds())
@@ -175,9 +175,9 @@ func (b *builder) addMajority(c *chart.Chart) {
 		i := slices.Index(b.nodes, r.Node)
 		for _, s := range r.Spans {
 			if chosen := slices.Index(b.nodes, s.Text); chosen >= 0 {
-				set(&choices[i], s.From, chart.Value(chosen))
+				set(&choices[i], s.From, picture.Value(chosen))
 				if s.To < b.end {
-					set(&choices[i], s.To, chart.Unknown())
+					set(&choices[i], s.To, picture.Unknown())
 				}
 			}
 		}
@@ -191,10 +191,10 @@ func (b *builder) addMajority(c *chart.Chart) {
 			changes = append(changes, fact{at: at, value: b.majorityAt(choices, at)})
 		}
 	}
-	majority := chart.Row{Name: "majority", Spans: b.spans(changes, false)}
+	majority := picture.Row{Name: "majority", Spans: b.spans(changes, false)}
 
 	var total int64
-	var longest chart.Span
+	var longest picture.Span
 	for _, s := range majority.Spans {
 		if s.Text != "none" {
 			continue
@@ -216,7 +216,7 @@ func (b *builder) addMajority(c *chart.Chart) {
 
 // majorityAt returns the node that a majority has chosen at the given time, or "none". choices holds a row for each
 // node, whose values are the indices of the nodes that it chose.
-func (b *builder) majorityAt(choices []chart.Row, at int64) string {
+func (b *builder) majorityAt(choices []picture.Row, at int64) string {
 	active := b.Faults.Where(func(f *faults.Fault) bool {
 		separates := f.Kind == faults.Pause || f.Kind == faults.Partition
 		return separates && f.From.Microseconds() <= at && at < f.Until.Microseconds()

@@ -10,7 +10,7 @@ import (
 
 	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
-	"eddy/testbench/show/internal/chart"
+	"eddy/testbench/show/picture"
 	"eddy/workload/history"
 )
 
@@ -34,7 +34,7 @@ type success struct {
 }
 
 // sample adds the result of an operation to the row of its node.
-func (b *builder) sample(rows rowSet, op success, v chart.Value) {
+func (b *builder) sample(rows rowSet, op success, v picture.Value) {
 	if op.node != "" {
 		r := rows.of(holder{node: op.node}, "")
 		r.Samples = true
@@ -43,7 +43,7 @@ func (b *builder) sample(rows rowSet, op success, v chart.Value) {
 }
 
 // latencies shows how long each successful request under load took.
-func (b *builder) latencies() chart.Chart {
+func (b *builder) latencies() picture.Chart {
 	rows := make(rowSet)
 	var most int64
 	b.eachSuccess(func(op success, began int64) {
@@ -51,15 +51,15 @@ func (b *builder) latencies() chart.Chart {
 			return
 		}
 		took := op.Time.Microseconds() - began
-		b.sample(rows, op, chart.Value(took)/1000)
+		b.sample(rows, op, picture.Value(took)/1000)
 		most = max(most, took)
 	})
 	if most == 0 {
-		return chart.Chart{}
+		return picture.Chart{}
 	}
 
-	c := chart.Chart{
-		Kind:  chart.Amounts,
+	c := picture.Chart{
+		Kind:  picture.Amounts,
 		Title: "latency: ms that each successful request took, at its reply",
 		Note:  "The final phase is left out.",
 		Rows:  rows.sorted(),
@@ -69,15 +69,15 @@ func (b *builder) latencies() chart.Chart {
 }
 
 // acknowledgedSum returns the sum of the acknowledged adds. The row is empty unless the clients read a counter.
-func (b *builder) acknowledgedSum() chart.Row {
-	sum := chart.Row{Name: "acknowledged"}
+func (b *builder) acknowledgedSum() picture.Row {
+	sum := picture.Row{Name: "acknowledged"}
 	set(&sum, 0, 0)
 
-	var total chart.Value
+	var total picture.Value
 	isCounter := false
 	b.eachSuccess(func(op success, _ int64) {
 		if n, isNumber := integer(op.Value); isNumber && op.F == "add" {
-			total += chart.Value(n)
+			total += picture.Value(n)
 			set(&sum, op.Time.Microseconds(), total)
 		} else if isNumber && op.F == "read" {
 			isCounter = true
@@ -85,7 +85,7 @@ func (b *builder) acknowledgedSum() chart.Row {
 	})
 
 	if !isCounter {
-		return chart.Row{}
+		return picture.Row{}
 	}
 	return sum
 }
@@ -99,22 +99,22 @@ func integer(text []byte) (int64, bool) {
 }
 
 // reads returns the charts of what the clients read from a counter, a set or logs.
-func (b *builder) reads(acknowledged chart.Row, withSums bool) []chart.Chart {
+func (b *builder) reads(acknowledged picture.Row, withSums bool) []picture.Chart {
 	if len(acknowledged.At) == 0 {
-		return []chart.Chart{b.setReads(), b.polls()}
+		return []picture.Chart{b.setReads(), b.polls()}
 	}
 
 	sums := make(rowSet)
 	behind := make(rowSet)
 	b.eachSuccess(func(op success, began int64) {
 		if n, isNumber := integer(op.Value); isNumber && op.F == "read" {
-			b.sample(sums, op, chart.Value(n))
-			b.sample(behind, op, valueAt(&acknowledged, max(0, began-1))-chart.Value(n))
+			b.sample(sums, op, picture.Value(n))
+			b.sample(behind, op, valueAt(&acknowledged, max(0, began-1))-picture.Value(n))
 		}
 	})
 
 	const title = "reads: acknowledged adds minus the sum that each read returned"
-	charts := []chart.Chart{b.amounts(title, behind.sorted())}
+	charts := []picture.Chart{b.amounts(title, behind.sorted())}
 	if withSums {
 		lines := b.sumLines("reads: the sum that each read returned", sums.sorted(), behind.sorted(), acknowledged)
 		charts = slices.Insert(charts, 0, lines)
@@ -154,7 +154,7 @@ func (b *builder) acknowledgedValues() (numbers map[string]int, acked []int64) {
 }
 
 // setReads shows how many acknowledged values each read of a set did not return.
-func (b *builder) setReads() chart.Chart {
+func (b *builder) setReads() picture.Chart {
 	numbers, acked := b.acknowledgedValues()
 
 	rows := make(rowSet)
@@ -205,9 +205,9 @@ func (b *builder) setReads() chart.Chart {
 			}
 		}
 
-		b.sample(rows, op, chart.Value(missing))
+		b.sample(rows, op, picture.Value(missing))
 		if r.complete < len(acked) {
-			b.sample(oldest, op, chart.Value(acked[r.complete]))
+			b.sample(oldest, op, picture.Value(acked[r.complete]))
 		} else {
 			b.sample(oldest, op, never)
 		}
@@ -218,13 +218,13 @@ func (b *builder) setReads() chart.Chart {
 	// missing value.
 	since := oldest.sorted()
 	b.markRecovery(&c, "seen to be caught up", func(p period) int64 {
-		return allReach(since, p, func(v chart.Value) bool { return v > chart.Value(p.from) })
+		return allReach(since, p, func(v picture.Value) bool { return v > picture.Value(p.from) })
 	})
 	return c
 }
 
 // polls shows how many acknowledged entries lie beyond the end of each poll, in the logs that its client is assigned.
-func (b *builder) polls() chart.Chart {
+func (b *builder) polls() picture.Chart {
 	type entry struct{ offset, acked int64 }
 	logs := make(map[string][]entry)       // by key, sorted by offset
 	next := make(map[int]map[string]int64) // by process and key, the next offset to poll
@@ -264,7 +264,7 @@ func (b *builder) polls() chart.Chart {
 					}
 				}
 			}
-			b.sample(rows, op, chart.Value(missing))
+			b.sample(rows, op, picture.Value(missing))
 		}
 	})
 	return b.amounts("polls: acknowledged entries of the polled keys that each poll did not reach", rows.sorted())

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"eddy/internal/storedrun/model"
-	"eddy/testbench/show/internal/chart"
+	"eddy/testbench/show/picture"
 )
 
 // itemID identifies an item by the Value and the Last of its facts.
@@ -69,7 +69,7 @@ func (b *builder) itemsOf(t *topic, durable bool) (items *model.Items, shared bo
 
 // items shows how many of the items that any node has had so far each node is missing. If the nodes share no items, it
 // counts them instead.
-func (b *builder) items(t *topic, durable bool) chart.Chart {
+func (b *builder) items(t *topic, durable bool) picture.Chart {
 	items, shared := b.itemsOf(t, durable)
 	if !shared {
 		return b.count(t, "items that each node added: "+t.name)
@@ -89,7 +89,7 @@ func (b *builder) items(t *topic, durable bool) chart.Chart {
 }
 
 // missingRows returns, for each node, the number of items that it is missing. That is unknown while it is down.
-func missingRows(items *model.Items) (rows []chart.Row) {
+func missingRows(items *model.Items) (rows []picture.Row) {
 	type change struct {
 		at            time.Duration
 		missing, down int32
@@ -116,7 +116,7 @@ func missingRows(items *model.Items) (rows []chart.Row) {
 		}
 		slices.SortFunc(changes[i], func(x, y change) int { return cmp.Compare(x.at, y.at) })
 
-		row := chart.Row{Name: node, Node: node}
+		row := picture.Row{Name: node, Node: node}
 		var now change
 		set(&row, 0, 0)
 		for _, c := range changes[i] {
@@ -126,9 +126,9 @@ func missingRows(items *model.Items) (rows []chart.Row) {
 			now.missing += c.missing
 			now.down += c.down
 			if now.down > 0 {
-				set(&row, c.at.Microseconds(), chart.Unknown())
+				set(&row, c.at.Microseconds(), picture.Unknown())
 			} else {
-				set(&row, c.at.Microseconds(), chart.Value(now.missing))
+				set(&row, c.at.Microseconds(), picture.Value(now.missing))
 			}
 		}
 		rows = append(rows, row)

@@ -5,12 +5,12 @@ import (
 	"slices"
 
 	"eddy/actor"
-	"eddy/testbench/show/internal/chart"
+	"eddy/testbench/show/picture"
 )
 
 // links shows how many items each link has in flight. If a node does not count them, it shows how many sequence numbers
 // a link has sent beyond the last one that was acknowledged.
-func (b *builder) links(t *topic) chart.Chart {
+func (b *builder) links(t *topic) picture.Chart {
 	rows := make(rowSet)
 	allCount := true
 	for _, h := range b.holders(t) {
@@ -23,7 +23,7 @@ func (b *builder) links(t *topic) chart.Chart {
 		addLinks(rows, h, facts, counts)
 	}
 
-	busy := slices.DeleteFunc(rows.sorted(), func(r chart.Row) bool {
+	busy := slices.DeleteFunc(rows.sorted(), func(r picture.Row) bool {
 		most, _ := peak(&r)
 		return most == 0
 	})
@@ -44,7 +44,7 @@ func (b *builder) links(t *topic) chart.Chart {
 
 // noteBeforeFinalPhase returns the note for links that were all idle before the final phase, but are not at the end.
 // A run ends with its last reply, so the items that the final operations cause may never be acknowledged.
-func (b *builder) noteBeforeFinalPhase(rows []chart.Row) (note string, isSettled bool) {
+func (b *builder) noteBeforeFinalPhase(rows []picture.Row) (note string, isSettled bool) {
 	final := int64(never)
 	for _, op := range b.completed {
 		if op.Final {
@@ -59,7 +59,7 @@ func (b *builder) noteBeforeFinalPhase(rows []chart.Row) (note string, isSettled
 		earlier[i].Values = earlier[i].Values[:n]
 	}
 
-	isBusy := func(v chart.Value) bool { return v != 0 }
+	isBusy := func(v picture.Value) bool { return v != 0 }
 	atEnd, _ := ending(rows)
 	before, since := ending(earlier)
 	if !slices.ContainsFunc(atEnd, isBusy) || slices.ContainsFunc(before, isBusy) {
@@ -105,6 +105,6 @@ func addLinks(rows rowSet, h holder, facts []fact, counts bool) {
 		if counts {
 			amount = int64(f.inFlight)
 		}
-		set(rows.of(h, f.peer), f.at, chart.Value(amount))
+		set(rows.of(h, f.peer), f.at, picture.Value(amount))
 	}
 }

@@ -5,16 +5,16 @@ import (
 	"slices"
 	"strconv"
 
-	"eddy/testbench/show/internal/chart"
+	"eddy/testbench/show/picture"
 )
 
 // number returns the number that a fact states: its Value, or else Last.
-func (f fact) number() (v chart.Value, ok bool) {
+func (f fact) number() (v picture.Value, ok bool) {
 	if f.value == "" {
-		return chart.Value(f.last), true
+		return picture.Value(f.last), true
 	}
 	x, err := strconv.ParseFloat(f.value, 64)
-	return chart.Value(x), err == nil && math.Abs(x) < 1e300 // Differences stay finite, and NaN is no number.
+	return picture.Value(x), err == nil && math.Abs(x) < 1e300 // Differences stay finite, and NaN is no number.
 }
 
 func (t *topic) isNumeric() bool {
@@ -27,14 +27,14 @@ func (t *topic) isNumeric() bool {
 }
 
 // numberRows returns a row for each holder, or for each holder and peer.
-func (b *builder) numberRows(t *topic) []chart.Row {
+func (b *builder) numberRows(t *topic) []picture.Row {
 	rows := make(rowSet)
 	for _, h := range b.holders(t) {
 		peers := make(map[string]bool)
 		for _, f := range b.factsOf(t, h) {
 			if f.life != running {
 				for peer := range peers {
-					set(rows.of(h, peer), f.at, chart.Unknown())
+					set(rows.of(h, peer), f.at, picture.Unknown())
 				}
 				continue
 			}
@@ -48,10 +48,10 @@ func (b *builder) numberRows(t *topic) []chart.Row {
 }
 
 // number shows a number for each holder, or for each holder and peer.
-func (b *builder) number(t *topic) chart.Chart {
-	c := chart.Chart{Kind: chart.Lines, Title: t.name, Rows: b.numberRows(t)}
+func (b *builder) number(t *topic) picture.Chart {
+	c := picture.Chart{Kind: picture.Lines, Title: t.name, Rows: b.numberRows(t)}
 	if t.isShared() || t.any(func(f fact) bool { return f.peer != "" }) {
-		c.Kind = chart.Amounts
+		c.Kind = picture.Amounts
 		abridge(&c)
 	} else {
 		c.Note = b.agreement(c.Rows)
@@ -63,7 +63,7 @@ func (b *builder) number(t *topic) chart.Chart {
 const linksShown = 8
 
 // abridge makes a chart of many rows begin with the largest.
-func abridge(c *chart.Chart) {
+func abridge(c *picture.Chart) {
 	if len(c.Rows) > linksShown {
 		largestFirst(c.Rows)
 		c.Brief = linksShown
@@ -71,10 +71,10 @@ func abridge(c *chart.Chart) {
 }
 
 // count shows how many facts of a topic each node has recorded.
-func (b *builder) count(t *topic, title string) chart.Chart {
+func (b *builder) count(t *topic, title string) picture.Chart {
 	rows := make(rowSet)
 	for _, node := range b.nodes {
-		n := chart.Value(0)
+		n := picture.Value(0)
 		for _, f := range b.timeline(t, node) {
 			if f.life == running {
 				n++
@@ -82,14 +82,14 @@ func (b *builder) count(t *topic, title string) chart.Chart {
 			}
 		}
 	}
-	return chart.Chart{Kind: chart.Lines, Title: title, Rows: rows.sorted()}
+	return picture.Chart{Kind: picture.Lines, Title: title, Rows: rows.sorted()}
 }
 
 // sums shows the nodes' sums with the sum of the acknowledged adds, and then the differences.
-func (b *builder) sums(title string, rows []chart.Row, acknowledged chart.Row) []chart.Chart {
-	var behind []chart.Row
+func (b *builder) sums(title string, rows []picture.Row, acknowledged picture.Row) []picture.Chart {
+	var behind []picture.Row
 	for i := range rows {
-		r := chart.Row{Name: rows[i].Name, Node: rows[i].Node}
+		r := picture.Row{Name: rows[i].Name, Node: rows[i].Node}
 		times := slices.Concat(rows[i].At, acknowledged.At)
 		slices.Sort(times)
 		for _, at := range times {
@@ -98,7 +98,7 @@ func (b *builder) sums(title string, rows []chart.Row, acknowledged chart.Row) [
 		behind = append(behind, r)
 	}
 
-	return []chart.Chart{
+	return []picture.Chart{
 		b.sumLines(title, rows, behind, acknowledged),
 		b.amounts(title+": acknowledged adds minus each node's sum", behind),
 	}
@@ -108,12 +108,12 @@ func (b *builder) sums(title string, rows []chart.Row, acknowledged chart.Row) [
 // sum of the acknowledged adds. Reaching an earlier total would prove nothing, because later adds can make up for lost
 // ones. Adds in flight can also hide a loss for a moment, so the chart has marks only if the rows in behind, which
 // hold each node's difference from the acknowledged sum, end at 0.
-func (b *builder) sumLines(title string, rows, behind []chart.Row, acknowledged chart.Row) chart.Chart {
-	c := chart.Chart{
-		Kind:  chart.Lines,
+func (b *builder) sumLines(title string, rows, behind []picture.Row, acknowledged picture.Row) picture.Chart {
+	c := picture.Chart{
+		Kind:  picture.Lines,
 		Title: title,
 		Note:  b.agreement(rows),
-		Rows:  append([]chart.Row{acknowledged}, rows...),
+		Rows:  append([]picture.Row{acknowledged}, rows...),
 	}
 	if last, _ := ending(behind); len(last) == 0 || slices.Min(last) != 0 || slices.Max(last) != 0 {
 		c.Note += " The sum of the acknowledged adds is " + words(valueAt(&acknowledged, never)) + "."
@@ -121,9 +121,9 @@ func (b *builder) sumLines(title string, rows, behind []chart.Row, acknowledged 
 	}
 
 	b.markRecovery(&c, "each had matched the acknowledged sum", func(p period) int64 {
-		return allReach(behind, p, func(v chart.Value) bool { return v == 0 })
+		return allReach(behind, p, func(v picture.Value) bool { return v == 0 })
 	})
 	// Steady adds can prevent a match.
-	c.Marks = slices.DeleteFunc(c.Marks, func(m chart.Span) bool { return m.Class == "never" })
+	c.Marks = slices.DeleteFunc(c.Marks, func(m picture.Span) bool { return m.Class == "never" })
 	return c
 }

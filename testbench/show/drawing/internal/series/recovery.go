@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"eddy/internal/faults"
-	"eddy/testbench/show/internal/chart"
+	"eddy/testbench/show/picture"
 )
 
 // This file describes charts in words: their peaks, their ends, and how long the nodes took to recover from faults.
@@ -30,19 +30,19 @@ func calmPeriods(all faults.List) (calm []period) {
 
 // markRecovery marks each calm period up to the time that recovered returns. verb describes the state from then on,
 // such as "caught up".
-func (b *builder) markRecovery(c *chart.Chart, verb string, recovered func(period) int64) {
+func (b *builder) markRecovery(c *picture.Chart, verb string, recovered func(period) int64) {
 	for _, p := range b.calm {
 		if at := recovered(p); at < p.to {
-			c.Marks = append(c.Marks, chart.Span{From: p.from, To: at, Text: verb + " after " + seconds(at-p.from)})
+			c.Marks = append(c.Marks, picture.Span{From: p.from, To: at, Text: verb + " after " + seconds(at-p.from)})
 		} else if p.from < b.end && (p.to <= b.end || !b.IsPrefix) {
 			until := min(p.to, b.end)
-			c.Marks = append(c.Marks, chart.Span{From: p.from, To: until, Text: "not " + verb, Class: "never"})
+			c.Marks = append(c.Marks, picture.Span{From: p.from, To: until, Text: "not " + verb, Class: "never"})
 		}
 	}
 }
 
 // allReach returns the time in a period by which each row has had a value that satisfies a condition.
-func allReach(rows []chart.Row, p period, reached func(chart.Value) bool) int64 {
+func allReach(rows []picture.Row, p period, reached func(picture.Value) bool) int64 {
 	latest := p.from
 	for i := range rows {
 		r := &rows[i]
@@ -63,7 +63,7 @@ func allReach(rows []chart.Row, p period, reached func(chart.Value) bool) int64 
 }
 
 // allEqual returns the first time in a period at which all rows have the same value.
-func allEqual(rows []chart.Row, p period) int64 {
+func allEqual(rows []picture.Row, p period) int64 {
 	for at := p.from; at < p.to; {
 		equal := true
 		next := int64(never)
@@ -83,7 +83,7 @@ func allEqual(rows []chart.Row, p period) int64 {
 }
 
 // ending returns the last values of the rows, and the time from which none of them changes.
-func ending(rows []chart.Row) (values []chart.Value, since int64) {
+func ending(rows []picture.Row) (values []picture.Value, since int64) {
 	for _, r := range rows {
 		if n := len(r.At); n > 0 && r.Values[n-1].Known() {
 			values = append(values, r.Values[n-1])
@@ -112,9 +112,9 @@ func (b *builder) from(at int64) string {
 const alwaysZero = "Always 0."
 
 // peakNote describes the largest value of the rows.
-func peakNote(rows []chart.Row) string {
+func peakNote(rows []picture.Row) string {
 	note := alwaysZero
-	var most chart.Value
+	var most picture.Value
 	for i := range rows {
 		if v, at := peak(&rows[i]); size(v) > size(most) {
 			most = v
@@ -125,10 +125,10 @@ func peakNote(rows []chart.Row) string {
 }
 
 // amounts returns a chart of amounts that should fall to 0, with a note on its peak and its end.
-func (b *builder) amounts(title string, rows []chart.Row) chart.Chart {
-	c := chart.Chart{Kind: chart.Amounts, Title: title, Rows: rows, Note: peakNote(rows)}
+func (b *builder) amounts(title string, rows []picture.Row) picture.Chart {
+	c := picture.Chart{Kind: picture.Amounts, Title: title, Rows: rows, Note: peakNote(rows)}
 	last, since := ending(rows)
-	nonZero := len(slices.DeleteFunc(slices.Clone(last), func(v chart.Value) bool { return v == 0 }))
+	nonZero := len(slices.DeleteFunc(slices.Clone(last), func(v picture.Value) bool { return v == 0 }))
 	switch {
 	case c.Note == alwaysZero:
 	case nonZero > 0:
@@ -140,7 +140,7 @@ func (b *builder) amounts(title string, rows []chart.Row) chart.Chart {
 }
 
 // agreement describes whether the rows end with the same value.
-func (b *builder) agreement(rows []chart.Row) string {
+func (b *builder) agreement(rows []picture.Row) string {
 	last, since := ending(rows)
 	switch {
 	case len(last) < 2:

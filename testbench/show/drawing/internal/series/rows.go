@@ -9,14 +9,14 @@ import (
 	"sort"
 	"strconv"
 
-	"eddy/testbench/show/internal/chart"
+	"eddy/testbench/show/picture"
 	"eddy/trace"
 	"eddy/workload/report"
 )
 
 // set appends a point to a row. Unless the row has samples, it replaces a point at the same time, and is omitted if it
 // repeats the previous value.
-func set(r *chart.Row, at int64, v chart.Value) {
+func set(r *picture.Row, at int64, v picture.Value) {
 	n := len(r.At)
 	if !r.Samples && n > 0 && r.At[n-1] >= at {
 		n--
@@ -32,25 +32,25 @@ func set(r *chart.Row, at int64, v chart.Value) {
 }
 
 // differ reports whether two values are different. Unknown values are equal to each other.
-func differ(a, b chart.Value) bool {
+func differ(a, b picture.Value) bool {
 	return a != b && (a.Known() || b.Known())
 }
 
 // after returns the index of a row's first point after a time.
-func after(r *chart.Row, at int64) int {
+func after(r *picture.Row, at int64) int {
 	return sort.Search(len(r.At), func(i int) bool { return r.At[i] > at })
 }
 
 // valueAt returns the latest value of a row at a time.
-func valueAt(r *chart.Row, at int64) chart.Value {
+func valueAt(r *picture.Row, at int64) picture.Value {
 	if i := after(r, at); i > 0 {
 		return r.Values[i-1]
 	}
-	return chart.Unknown()
+	return picture.Unknown()
 }
 
 // peak returns the value of a row that is furthest from 0, and its time.
-func peak(r *chart.Row) (most chart.Value, at int64) {
+func peak(r *picture.Row) (most picture.Value, at int64) {
 	for i, v := range r.Values {
 		if size(v) > size(most) {
 			most = v
@@ -60,23 +60,23 @@ func peak(r *chart.Row) (most chart.Value, at int64) {
 	return most, at
 }
 
-func size(v chart.Value) float64 { return math.Abs(float64(v)) }
+func size(v picture.Value) float64 { return math.Abs(float64(v)) }
 
-func words(v chart.Value) string {
-	if size(v) < math.MaxInt32 && v >= 0 && v == chart.Value(int(v)) {
+func words(v picture.Value) string {
+	if size(v) < math.MaxInt32 && v >= 0 && v == picture.Value(int(v)) {
 		return report.Grouped(int(v))
 	}
 	return strconv.FormatFloat(float64(v), 'f', -1, 64)
 }
 
 // rowSet holds rows by the name of their holder, and by peer. The peer may be empty.
-type rowSet map[[2]string]*chart.Row
+type rowSet map[[2]string]*picture.Row
 
-func (s rowSet) of(h holder, peer string) *chart.Row {
+func (s rowSet) of(h holder, peer string) *picture.Row {
 	key := [2]string{h.name(), peer}
 	r := s[key]
 	if r == nil {
-		r = &chart.Row{Name: h.name(), Node: h.node, Peer: peer}
+		r = &picture.Row{Name: h.name(), Node: h.node, Peer: peer}
 		if peer != "" {
 			r.Name += " → " + peer
 		}
@@ -85,7 +85,7 @@ func (s rowSet) of(h holder, peer string) *chart.Row {
 	return r
 }
 
-func (s rowSet) sorted() (rows []chart.Row) {
+func (s rowSet) sorted() (rows []picture.Row) {
 	byName := func(a, b [2]string) int {
 		return cmp.Or(trace.CompareNames(a[0], b[0]), trace.CompareNames(a[1], b[1]))
 	}
@@ -96,13 +96,13 @@ func (s rowSet) sorted() (rows []chart.Row) {
 }
 
 // largestFirst sorts rows in descending order of the magnitude of their peak values.
-func largestFirst(rows []chart.Row) {
+func largestFirst(rows []picture.Row) {
 	peaks := make(map[string]float64)
 	for i := range rows {
 		most, _ := peak(&rows[i])
 		peaks[rows[i].Name] = size(most)
 	}
-	slices.SortStableFunc(rows, func(a, b chart.Row) int { return cmp.Compare(peaks[b.Name], peaks[a.Name]) })
+	slices.SortStableFunc(rows, func(a, b picture.Row) int { return cmp.Compare(peaks[b.Name], peaks[a.Name]) })
 }
 
 // pointsMax is the number of points that a chart with 25 or more rows may have. With it, the page's size and speed do
@@ -110,7 +110,7 @@ func largestFirst(rows []chart.Row) {
 const pointsMax = 150_000
 
 // fit limits a chart to the part of the run that is drawn, and to rowsMax and pointsMax.
-func (b *builder) fit(c *chart.Chart) {
+func (b *builder) fit(c *picture.Chart) {
 	switch {
 	case c.Note == "":
 	case b.IsPrefix:
@@ -126,7 +126,7 @@ func (b *builder) fit(c *chart.Chart) {
 	}
 
 	from := b.From.Microseconds()
-	outside := func(s chart.Span) bool { return s.To < from || s.From > b.end }
+	outside := func(s picture.Span) bool { return s.To < from || s.From > b.end }
 	c.Marks = slices.DeleteFunc(c.Marks, outside)
 
 	limit := pointsMax / max(25, len(c.Rows))
@@ -151,7 +151,7 @@ func (b *builder) fit(c *chart.Chart) {
 }
 
 // addHits adds the faults that affected a link to its row. It does nothing for other rows.
-func (b *builder) addHits(r *chart.Row) {
+func (b *builder) addHits(r *picture.Row) {
 	if r.Peer == "" {
 		return
 	}
@@ -160,16 +160,16 @@ func (b *builder) addHits(r *chart.Row) {
 		hitsNode := len(f.Nodes) > 0 && f.Hinders(r.Node, r.Peer)
 		if f.Cuts(r.Node, r.Peer) || hitsNode {
 			until := min(f.Until.Microseconds(), b.end)
-			r.Hits = append(r.Hits, chart.Span{From: f.From.Microseconds(), To: until, Class: f.Kind})
+			r.Hits = append(r.Hits, picture.Span{From: f.From.Microseconds(), To: until, Class: f.Kind})
 		}
 	}
 }
 
 // thin reduces a row to at most limit points. Of each group of successive points it keeps the lowest, the highest and
 // the last, and the one that lasts longest, so that peaks and plateaus remain exact.
-func thin(r *chart.Row, limit int) {
+func thin(r *picture.Row, limit int) {
 	var at []int64
-	var values []chart.Value
+	var values []picture.Value
 	group := 1 + len(r.At)/(limit/5)
 	for from := 0; from < len(r.At); from += group {
 		last := min(from+group, len(r.At)) - 1
@@ -184,7 +184,7 @@ func thin(r *chart.Row, limit int) {
 }
 
 // keptPoints returns the sorted indices of the points that [thin] keeps of those from first to last, inclusive.
-func keptPoints(r *chart.Row, first, last int) []int {
+func keptPoints(r *picture.Row, first, last int) []int {
 	lasts := func(i int) int64 { return r.At[min(i+1, len(r.At)-1)] - r.At[i] }
 
 	low := first

@@ -50,7 +50,7 @@ import (
 	"eddy/internal/faults"
 	"eddy/internal/storedrun/model"
 	"eddy/internal/text/jsontext"
-	"eddy/testbench/show/internal/chart"
+	"eddy/testbench/show/picture"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -246,11 +246,11 @@ type builder struct {
 }
 
 // Charts returns the charts of a run, beginning with those that are most informative about its service.
-func (f *Facts) Charts(run Input) []chart.Chart {
+func (f *Facts) Charts(run Input) []picture.Chart {
 	b := newBuilder(f, run)
 	acknowledged := b.acknowledgedSum()
 
-	var main, own, links, suspicions, rest []chart.Chart
+	var main, own, links, suspicions, rest []picture.Chart
 	hasSum := false
 	for _, t := range f.topics {
 		switch {
@@ -283,14 +283,14 @@ func (f *Facts) Charts(run Input) []chart.Chart {
 	}
 
 	reads := b.reads(acknowledged, !hasSum)
-	if len(main) == 0 || main[0].Kind == chart.Bands {
+	if len(main) == 0 || main[0].Kind == picture.Bands {
 		main = append(reads, main...)
 		reads = nil
 	}
-	failures := []chart.Chart{b.failures()}
-	load := []chart.Chart{b.Activity.chart(b.end), b.latencies()}
+	failures := []picture.Chart{b.failures()}
+	load := []picture.Chart{b.Activity.chart(b.end), b.latencies()}
 
-	var all []chart.Chart
+	var all []picture.Chart
 	for _, c := range slices.Concat(main, failures, own, links, suspicions, load, reads, rest) {
 		b.fit(&c)
 		if len(c.Rows) > 0 {
@@ -298,7 +298,7 @@ func (f *Facts) Charts(run Input) []chart.Chart {
 		}
 	}
 	if f.omitted != "" {
-		all = slices.Insert(all, 0, chart.Chart{Kind: chart.Bands, Title: "Incomplete", Note: f.omitted})
+		all = slices.Insert(all, 0, picture.Chart{Kind: picture.Bands, Title: "Incomplete", Note: f.omitted})
 	}
 	return all
 }

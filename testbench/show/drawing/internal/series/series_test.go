@@ -12,7 +12,7 @@ import (
 
 	"eddy/internal/faults"
 	"eddy/internal/storedrun/model"
-	"eddy/testbench/show/internal/chart"
+	"eddy/testbench/show/picture"
 	"eddy/trace"
 	"eddy/workload/history"
 )
@@ -62,7 +62,7 @@ func scripted(t *testing.T, script string) *Facts {
 }
 
 // text describes charts: a line for each title, row and mark.
-func text(charts []chart.Chart) string {
+func text(charts []picture.Chart) string {
 	var lines []string
 	for _, c := range charts {
 		lines = append(lines, fmt.Sprintf("%s %s", c.Kind, c.Title))
@@ -84,7 +84,7 @@ func text(charts []chart.Chart) string {
 	return strings.Join(lines, "\n")
 }
 
-func expect(t *testing.T, charts []chart.Chart, want string) {
+func expect(t *testing.T, charts []picture.Chart, want string) {
 	t.Helper()
 	if got, want := text(charts), strings.ReplaceAll(strings.TrimSpace(want), "\t", ""); got != want {
 		t.Errorf("the charts are\n%s\nwant\n%s", got, want)
@@ -333,9 +333,9 @@ func TestTopicsAreLimited(t *testing.T) {
 }
 
 func TestThinningKeepsPeaksPlateausAndTheEnd(t *testing.T) {
-	var r chart.Row
+	var r picture.Row
 	for i := range int64(100_000) {
-		v := chart.Value(1 + i%7)
+		v := picture.Value(1 + i%7)
 		if i == 54_321 {
 			v = 99
 		}
@@ -362,7 +362,7 @@ func (c *clients) do(process int, from, to time.Duration, f, value string) *hist
 	return &c.History[len(c.History)-1]
 }
 
-func (c *clients) charts(f *Facts, to time.Duration, during ...faults.Fault) []chart.Chart {
+func (c *clients) charts(f *Facts, to time.Duration, during ...faults.Fault) []picture.Chart {
 	slices.SortStableFunc(c.History, func(a, b history.Op) int { return int(a.Time - b.Time) })
 	m := model.Of(nil).WithHistory(c.History, func(p int) string { return fmt.Sprint("n", p%2) }, "")
 	return f.Charts(Input{Operations: m.Operations(), Faults: during, Stops: stops(during), To: to * time.Microsecond})
@@ -441,7 +441,7 @@ func TestACutHitsBothDirectionsOfItsLinksAndDeposesALeader(t *testing.T) {
 	}
 	var hit []string
 	for _, r := range charts[1].Rows {
-		if slices.Equal(r.Hits, []chart.Span{{From: 30, To: 100, Class: "partition"}}) {
+		if slices.Equal(r.Hits, []picture.Span{{From: 30, To: 100, Class: "partition"}}) {
 			hit = append(hit, r.Name)
 		}
 	}
@@ -485,7 +485,7 @@ func TestReadsOfASetMatchTheHistory(t *testing.T) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		var c clients
 		var lists [2][]string
-		acked, want := map[string]time.Duration{}, map[string][]chart.Value{}
+		acked, want := map[string]time.Duration{}, map[string][]picture.Value{}
 		for i := range 200 {
 			at, node := time.Duration(10*i+10), rng.IntN(2)
 			list := &lists[node]
@@ -507,7 +507,7 @@ func TestReadsOfASetMatchTheHistory(t *testing.T) {
 			default:
 				c.do(node, at, at+1, "read", "["+strings.Join(*list, []string{",", ", "}[seed%2])+"]")
 				missing := slices.DeleteFunc(slices.Collect(maps.Keys(acked)), func(v string) bool { return slices.Contains(*list, v) })
-				want[fmt.Sprint("n", node)] = append(want[fmt.Sprint("n", node)], chart.Value(len(missing)))
+				want[fmt.Sprint("n", node)] = append(want[fmt.Sprint("n", node)], picture.Value(len(missing)))
 			}
 		}
 		rows := c.charts(new(Facts), 1e4)[0].Rows

@@ -1,0 +1,18 @@
+package liveactors_test
+
+import (
+	"os"
+	"testing"
+
+	"eddy/cli"
+	"eddy/cli/builtin"
+	"eddy/internal/test/eddytest"
+)
+
+// TestMain lets the tests run this program as eddy. It is in the external test package, because cli imports watchdog.
+func TestMain(m *testing.M) {
+	if eddytest.IsCommand() {
+		cli.Main(builtin.Services()...)
+	}
+	os.Exit(m.Run())
+}
