@@ -13,7 +13,7 @@ import (
 	"eddy/actor/internal/sim"
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/actorkit/hosted"
-	"eddy/internal/actorkit/panicsite"
+	"eddy/internal/base/panicsite"
 )
 
 // tracer is the hook that records the messages of one traced actor. The methods that [Context] calls accept a nil

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/engine/maelstrom"
+	"eddy/internal/sweeps/ranking"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
-	"eddy/testbench/engine/maelstrom"
-	"eddy/testbench/many/ranking"
 )
 
 func TestALightLoadIsFollowedByACommandThatTellsTheSettingsApart(t *testing.T) {

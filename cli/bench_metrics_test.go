@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/sweeps/ranking"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/inputs"
 	"eddy/internal/test/testscale"
-	"eddy/testbench/many/ranking"
 )
 
 // reportedMetrics parses the report of a run, and returns its metrics by their names in bench.

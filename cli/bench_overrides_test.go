@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/sweeps/ranking"
 	"eddy/internal/test/eddytest"
-	"eddy/testbench/many/ranking"
 )
 
 func TestActorOptionsAreVariedByPath(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/cli/cmdline"
+	"eddy/internal/cli/cmdline"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 )

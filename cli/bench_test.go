@@ -8,13 +8,13 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/cli/cmdline"
-	"eddy/cli/configurations"
-	"eddy/cli/internal/bench"
-	"eddy/cli/internal/command"
+	"eddy/internal/cli/bench"
+	"eddy/internal/cli/cmdline"
+	"eddy/internal/cli/command"
+	"eddy/internal/cli/configurations"
+	"eddy/internal/sweeps/ranking"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
-	"eddy/testbench/many/ranking"
 )
 
 // swept runs `eddy bench` with the given arguments and returns the contents of the CSV file that it writes.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/stored"
 	"eddy/internal/test/eddytest"
-	"eddy/testbench/stored"
 	"eddy/workload/checker"
 )
 
@@ -33,7 +33,7 @@ func crashedStore(t *testing.T) (store, dir string) {
 func loggedRecording(t *testing.T, recording, flags string) (dir string) {
 	t.Helper()
 	dir = filepath.Join(t.TempDir(), "run")
-	if err := os.CopyFS(dir, os.DirFS("../workload/workloadtest/testdata/recordings/"+recording)); err != nil {
+	if err := os.CopyFS(dir, os.DirFS("../internal/test/workloadtest/testdata/recordings/"+recording)); err != nil {
 		t.Fatal(err)
 	}
 	writeRun(t, dir, "", map[string]string{"jepsen.log": "Command line:\nlein run test --bin ./node " + flags + "\n"})
@@ -266,7 +266,7 @@ func TestFlagsOfCheckApplyToARunOfMaelstrom(t *testing.T) {
 func TestCheckSuggestsACommandForMaelstromsOwnFiles(t *testing.T) {
 	t.Parallel()
 	dir := loggedRecording(t, "broadcast/lost", "-w broadcast")
-	journal := os.DirFS("../testbench/engine/maelstrom/testdata/net-journal")
+	journal := os.DirFS("../internal/engine/maelstrom/testdata/net-journal")
 	if err := os.CopyFS(filepath.Join(dir, "net-journal"), journal); err != nil {
 		t.Fatal(err)
 	}

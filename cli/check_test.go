@@ -10,12 +10,12 @@ import (
 	"testing"
 	"time"
 
-	"eddy/cli/internal/checkcmd"
-	"eddy/internal/storedrun/model"
-	"eddy/internal/storedrun/runfiles"
+	"eddy/internal/cli/checkcmd"
+	"eddy/internal/stored"
+	"eddy/internal/stored/model"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/workloadkit/runfiles"
 	"eddy/testbench"
-	"eddy/testbench/stored"
 )
 
 func TestCheckFindsTheHistoryAndTheWorkloadOfADirectory(t *testing.T) {

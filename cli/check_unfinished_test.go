@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/storedrun/runfiles"
+	"eddy/internal/stored"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/workloadkit/runfiles"
 	"eddy/testbench"
-	"eddy/testbench/stored"
 )
 
 // expectNoVerdict checks that eddy check, eddy trace and eddy runs agree that the latest run of a store has not

@@ -2,7 +2,7 @@
 // that offers eddy's subcommands for those services. [Run] does the same without exiting.
 //
 // The package only dispatches. It has the table of the subcommands, and their help pages in the directory help. The
-// subcommands themselves are in the packages below internal. They connect the services, whose protocols are implemented
+// subcommands themselves are in the packages below internal/cli. They connect the services, whose protocols are implemented
 // in their own packages, to the test bench.
 package cli
 
@@ -19,18 +19,18 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"eddy/cli/cmdline"
-	"eddy/cli/internal/command"
-	"eddy/cli/internal/flagstate"
-	"eddy/cli/internal/maelstromcmd"
-	"eddy/cli/internal/reproduce"
-	"eddy/cli/internal/serve"
-	"eddy/cli/internal/simcmd"
-	"eddy/cli/program"
 	"eddy/cli/service"
-	"eddy/cli/workers"
-	"eddy/internal/actorkit/replay"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
+	"eddy/internal/cli/cmdline"
+	"eddy/internal/cli/command"
+	"eddy/internal/cli/flagstate"
+	"eddy/internal/cli/maelstromcmd"
+	"eddy/internal/cli/program"
+	"eddy/internal/cli/reproduce"
+	"eddy/internal/cli/serve"
+	"eddy/internal/cli/simcmd"
+	"eddy/internal/cli/workers"
+	"eddy/internal/nodekit/replay"
 	"eddy/testbench"
 	"eddy/workload/report"
 )

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/cli/cmdline"
+	"eddy/internal/cli/cmdline"
 )
 
 func TestDashesOfWebPagesAreRefusedWithTheRightSpelling(t *testing.T) {

@@ -8,10 +8,10 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"eddy/cli/cmdline"
-	"eddy/cli/internal/command"
+	"eddy/internal/cli/cmdline"
+	"eddy/internal/cli/command"
+	"eddy/internal/sweeps/ranking"
 	"eddy/testbench"
-	"eddy/testbench/many/ranking"
 	"eddy/workload/report"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/cli/internal/command"
+	"eddy/internal/cli/command"
 	"eddy/internal/test/eddytest"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"eddy/cli/internal/outfile"
+	"eddy/internal/cli/outfile"
 	"eddy/internal/test/eddytest"
 )
 

@@ -12,10 +12,10 @@ import (
 
 	"eddy/actor/node"
 	"eddy/cli/builtin"
-	"eddy/cli/cmdline"
-	"eddy/cli/internal/command"
-	"eddy/cli/internal/help"
 	"eddy/cli/service"
+	"eddy/internal/cli/cmdline"
+	"eddy/internal/cli/command"
+	"eddy/internal/cli/help"
 	"eddy/testbench"
 	"eddy/workload"
 	workloads "eddy/workload/builtin"

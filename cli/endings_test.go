@@ -10,12 +10,12 @@ import (
 	"testing"
 	"time"
 
-	"eddy/cli/internal/rundir"
+	"eddy/internal/cli/rundir"
+	"eddy/internal/engine/maelstrom"
 	"eddy/internal/recheck"
-	"eddy/internal/storedrun/runfiles"
+	"eddy/internal/stored"
 	"eddy/internal/test/eddytest"
-	"eddy/testbench/engine/maelstrom"
-	"eddy/testbench/stored"
+	"eddy/internal/workloadkit/runfiles"
 )
 
 // loggedStart is the beginning of the log of a test of Maelstrom.

@@ -15,9 +15,9 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/task"
 	"eddy/cli/service"
+	"eddy/internal/base/redact"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
-	"eddy/internal/text/redact"
 	"eddy/workload/echo"
 )
 

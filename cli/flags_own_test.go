@@ -16,13 +16,13 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"eddy/cli/cmdline"
-	"eddy/cli/internal/playcmd"
-	"eddy/cli/program"
-	"eddy/cli/workers"
+	"eddy/internal/cli/cmdline"
+	"eddy/internal/cli/playcmd"
+	"eddy/internal/cli/program"
+	"eddy/internal/cli/workers"
+	"eddy/internal/show/play"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
-	"eddy/testbench/show/play"
 )
 
 const smallCluster = " --node-count 3 --time-limit 2 --seed 1 --quiet "

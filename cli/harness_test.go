@@ -7,11 +7,11 @@ import (
 	"testing"
 
 	"eddy/cli/builtin"
-	"eddy/cli/developer"
-	"eddy/cli/internal/maelstromcmd"
-	"eddy/cli/program"
 	"eddy/cli/service"
 	"eddy/cli/testdata/ownnode/services"
+	"eddy/internal/cli/developer"
+	"eddy/internal/cli/maelstromcmd"
+	"eddy/internal/cli/program"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testhome"
 )

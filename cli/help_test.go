@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/builtin"
-	"eddy/cli/internal/help"
-	"eddy/cli/program"
+	"eddy/internal/cli/help"
+	"eddy/internal/cli/program"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
 )

@@ -4,11 +4,11 @@ import (
 	"path/filepath"
 	"testing"
 
-	"eddy/cli/cmdline"
-	"eddy/cli/internal/newcmd"
-	"eddy/cli/program"
-	"eddy/cli/scaffold"
-	"eddy/internal/actorkit/modpath"
+	"eddy/internal/base/modpath"
+	"eddy/internal/cli/cmdline"
+	"eddy/internal/cli/newcmd"
+	"eddy/internal/cli/program"
+	"eddy/internal/cli/scaffold"
 )
 
 // A Go node is built against the checkout that this program was built from.

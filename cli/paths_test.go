@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/cli/program"
+	"eddy/internal/cli/program"
 	"eddy/internal/test/eddytest"
 )
 

@@ -10,11 +10,11 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/cli/internal/rundir"
 	"eddy/internal/actorkit/recording"
-	"eddy/internal/storedrun/runfiles"
+	"eddy/internal/cli/rundir"
+	"eddy/internal/stored"
 	"eddy/internal/test/eddytest"
-	"eddy/testbench/stored"
+	"eddy/internal/workloadkit/runfiles"
 )
 
 // shortEchoRun executes a run with one node in a new store, and returns the store and the node's recording.

@@ -14,10 +14,10 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/cli/internal/runscmd"
+	"eddy/internal/cli/runscmd"
+	"eddy/internal/show/local"
+	"eddy/internal/stored"
 	"eddy/internal/test/eddytest"
-	"eddy/testbench/show/local"
-	"eddy/testbench/stored"
 )
 
 // pagesRoot is the beginning of every path of the server of [browse].
@@ -147,9 +147,9 @@ func TestThePagesLeadFromTheListToAllOfARun(t *testing.T) {
 
 func TestRunsOfMaelstromAreShownWithTheirCause(t *testing.T) {
 	t.Parallel()
-	recording, store := "../workload/workloadtest/testdata/recordings/broadcast/lost", t.TempDir()
+	recording, store := "../internal/test/workloadtest/testdata/recordings/broadcast/lost", t.TempDir()
 	const name = "broadcast/20260101T000000.000-0500"
-	for _, file := range []struct{ from, to string }{{recording, name}, {"../testbench/engine/maelstrom/testdata/net-journal", name + "/net-journal"}} {
+	for _, file := range []struct{ from, to string }{{recording, name}, {"../internal/engine/maelstrom/testdata/net-journal", name + "/net-journal"}} {
 		if err := os.CopyFS(filepath.Join(store, file.to), os.DirFS(file.from)); err != nil {
 			t.Fatal(err)
 		}

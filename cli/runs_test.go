@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/stored"
 	"eddy/internal/test/eddytest"
-	"eddy/testbench/stored"
 )
 
 func TestFiguresOfRunsAreWrittenOut(t *testing.T) {

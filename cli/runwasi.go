@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"eddy/cli/program"
-	"eddy/testbench/engine/guest"
+	"eddy/internal/cli/program"
+	"eddy/internal/engine/guest"
 )
 
 // runWASICommand returns the hidden command that runs a WASI module as a node process.

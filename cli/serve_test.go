@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/cli/internal/help"
+	"eddy/internal/cli/help"
 	"eddy/internal/test/eddytest"
 )
 

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/cluster/action"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
-	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/sim"
 	"eddy/workload/checker"
 	"eddy/workload/history"

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"eddy/cli/cmdline"
+	"eddy/internal/cli/cmdline"
 	"eddy/testbench"
 	"eddy/workload/report"
 )

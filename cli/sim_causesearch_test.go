@@ -11,16 +11,16 @@ import (
 	"time"
 
 	"eddy/actor/node"
-	"eddy/cli/internal/command"
+	"eddy/internal/cli/command"
+	"eddy/internal/explain"
+	"eddy/internal/explain/again"
 	"eddy/internal/recheck"
-	"eddy/internal/storedrun/model"
+	"eddy/internal/stored"
+	"eddy/internal/stored/model"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/explain"
-	"eddy/testbench/explain/again"
-	"eddy/testbench/stored"
 	"eddy/trace"
 )
 

@@ -8,16 +8,16 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/cli/internal/searches"
-	"eddy/cli/progress"
+	"eddy/internal/cli/progress"
+	"eddy/internal/cli/searches"
+	"eddy/internal/cluster/action"
+	"eddy/internal/cluster/nemesis"
+	"eddy/internal/explain"
+	"eddy/internal/explain/again"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
-	"eddy/testbench/cluster/action"
-	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/explain"
-	"eddy/testbench/explain/again"
 	"eddy/workload/history"
 )
 

@@ -6,12 +6,12 @@ import (
 	"testing"
 	"time"
 
-	"eddy/cli/internal/searches"
+	"eddy/internal/cli/searches"
+	"eddy/internal/sweeps/search"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/many/search"
 )
 
 // scope returns the options for a small exhaustive search of a workload.

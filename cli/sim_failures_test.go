@@ -6,7 +6,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	tasks "eddy/actor/node/task"
-	"eddy/cli/internal/command"
+	"eddy/internal/cli/command"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench/engine/sim"
 	"eddy/workload/checker"

@@ -7,17 +7,17 @@ import (
 	"testing"
 	"time"
 
-	"eddy/cli/internal/searches"
-	"eddy/cli/progress"
+	"eddy/internal/cli/progress"
+	"eddy/internal/cli/searches"
+	"eddy/internal/engine/programs"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
-	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/sim"
 	"eddy/workload/report"
 )
 
-const floodNode = "../testbench/engine/wasi/testdata/flood"
+const floodNode = "../internal/engine/wasi/testdata/flood"
 
 // guestOptions returns the options of a short run on a lossy network, with nodes that send each value only once.
 func guestOptions() testbench.Options {

@@ -8,12 +8,12 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/cli/internal/command"
-	"eddy/internal/storedrun/model"
+	"eddy/internal/cli/command"
+	"eddy/internal/explain/overview"
+	"eddy/internal/explain/timeline"
+	"eddy/internal/stored"
+	"eddy/internal/stored/model"
 	"eddy/internal/test/eddytest"
-	"eddy/testbench/explain/overview"
-	"eddy/testbench/explain/timeline"
-	"eddy/testbench/stored"
 	"eddy/trace"
 )
 

@@ -4,11 +4,11 @@ import (
 	"testing"
 	"time"
 
-	"eddy/cli/internal/bench"
+	"eddy/internal/cli/bench"
+	"eddy/internal/cluster/action"
+	"eddy/internal/engine/realtime"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
-	"eddy/testbench/cluster/action"
-	"eddy/testbench/engine/realtime"
 	"eddy/workload/history"
 )
 

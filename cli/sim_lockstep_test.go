@@ -9,8 +9,8 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/cli/builtin"
-	"eddy/cli/internal/command"
 	"eddy/cli/service"
+	"eddy/internal/cli/command"
 	"eddy/testbench"
 	"eddy/workload/report"
 )

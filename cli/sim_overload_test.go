@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"eddy/cli/internal/slowest"
-	"eddy/cli/internal/top"
+	"eddy/internal/explain/overview"
+	"eddy/internal/explain/slowest"
+	"eddy/internal/show/top"
+	"eddy/internal/stored"
 	"eddy/internal/test/eddytest"
-	"eddy/testbench/explain/overview"
-	"eddy/testbench/stored"
 	"eddy/workload/checker"
 )
 

@@ -19,7 +19,7 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/service"
 	"eddy/cli/testdata/ownnode/services"
-	"eddy/internal/actorkit/modpath"
+	"eddy/internal/base/modpath"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/trace"

@@ -10,15 +10,15 @@ import (
 	"time"
 
 	"eddy/actor/node"
-	"eddy/cli/internal/command"
-	"eddy/cli/internal/searches"
-	"eddy/cli/workers"
+	"eddy/internal/cli/command"
+	"eddy/internal/cli/searches"
+	"eddy/internal/cli/workers"
+	"eddy/internal/sweeps"
+	"eddy/internal/sweeps/ranking"
+	"eddy/internal/sweeps/search"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/many/ranking"
-	"eddy/testbench/many/search"
-	"eddy/testbench/sweeps"
 )
 
 func TestRunsThatCouldNotBeMadeAreNotCalledInvalid(t *testing.T) {

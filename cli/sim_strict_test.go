@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"eddy/cli/cmdline"
+	"eddy/internal/cli/cmdline"
 	"eddy/testbench"
 )
 

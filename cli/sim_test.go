@@ -13,19 +13,19 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/actor/node"
-	"eddy/cli/cmdline"
-	"eddy/cli/internal/command"
-	"eddy/cli/internal/searches"
-	"eddy/cli/progress"
 	"eddy/gossip"
+	"eddy/internal/cli/cmdline"
+	"eddy/internal/cli/command"
+	"eddy/internal/cli/progress"
+	"eddy/internal/cli/searches"
+	"eddy/internal/cluster/nemesis"
+	"eddy/internal/stored"
+	"eddy/internal/sweeps"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/strategies"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
-	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/stored"
-	"eddy/testbench/sweeps"
 )
 
 // seedCases covers every workload and every kind of strategy.

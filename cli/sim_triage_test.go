@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/cli/developer"
-	"eddy/cli/internal/searches"
-	"eddy/testbench/cluster/nemesis"
-	"eddy/testbench/sweeps"
+	"eddy/internal/cli/developer"
+	"eddy/internal/cli/searches"
+	"eddy/internal/cluster/nemesis"
+	"eddy/internal/sweeps"
 )
 
 func TestFailuresOfOneReasonAreOneGroup(t *testing.T) {

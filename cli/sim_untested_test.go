@@ -11,13 +11,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"eddy/cli/internal/command"
-	"eddy/cli/internal/searches"
+	"eddy/internal/cli/command"
+	"eddy/internal/cli/searches"
+	"eddy/internal/findings/goroutines"
+	"eddy/internal/sweeps"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
-	"eddy/testbench/goroutines"
-	"eddy/testbench/sweeps"
 	"eddy/workload/report"
 )
 

@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/cli/internal/outfile"
-	"eddy/cli/internal/searches"
+	"eddy/internal/cli/outfile"
+	"eddy/internal/cli/searches"
+	"eddy/internal/sweeps"
+	"eddy/internal/sweeps/search"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/many/search"
-	"eddy/testbench/sweeps"
 	"eddy/workload/report"
 )
 

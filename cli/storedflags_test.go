@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"eddy/cli/builtin"
-	"eddy/cli/cmdline"
-	"eddy/internal/actorkit/replay"
+	"eddy/internal/cli/cmdline"
+	"eddy/internal/nodekit/replay"
 	"eddy/internal/test/eddytest"
 )
 

@@ -13,9 +13,9 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/cli/internal/rundir"
+	"eddy/internal/cli/rundir"
+	"eddy/internal/stored"
 	"eddy/internal/test/eddytest"
-	"eddy/testbench/stored"
 )
 
 // maelstromStore returns a store with a copy of one run of Maelstrom 0.2.3, whose log is shortened. The copy does not

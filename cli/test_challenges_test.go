@@ -7,22 +7,22 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/cli/internal/glomers"
-	"eddy/cli/internal/testcmd"
-	"eddy/cli/program"
 	"eddy/cli/service"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
+	"eddy/internal/cli/glomers"
+	"eddy/internal/cli/program"
+	"eddy/internal/cli/testcmd"
+	"eddy/internal/engine/maelstrom"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/inputs"
-	"eddy/testbench/engine/maelstrom"
 )
 
 // standIn installs a stand-in for Maelstrom that produces a recorded run. It returns a store directory, in whose runs
 // the stand-in saves its command line.
 func standIn(t *testing.T) (store string) {
 	t.Helper()
-	t.Setenv(maelstrom.Variable, inputs.Declare("../testbench/engine/maelstrom/testdata/maelstrom"))
-	t.Setenv("RECORDING", inputs.Declare("../workload/workloadtest/testdata/recordings/broadcast/valid-partition"))
+	t.Setenv(maelstrom.Variable, inputs.Declare("../internal/engine/maelstrom/testdata/maelstrom"))
+	t.Setenv("RECORDING", inputs.Declare("../internal/test/workloadtest/testdata/recordings/broadcast/valid-partition"))
 	return t.TempDir()
 }
 

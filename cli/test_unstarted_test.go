@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/engine/maelstrom"
 	"eddy/internal/test/eddytest"
-	"eddy/testbench/engine/maelstrom"
 )
 
 func TestRunThatCannotStartStopsTheCommandAndKeepsItsLog(t *testing.T) {

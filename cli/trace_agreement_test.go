@@ -17,13 +17,13 @@ import (
 	"testing"
 	"time"
 
-	"eddy/cli/internal/slowest"
-	"eddy/cli/internal/top"
-	"eddy/internal/storedrun/model"
+	"eddy/internal/explain/slowest"
+	"eddy/internal/explain/timeline"
+	"eddy/internal/show/top"
+	"eddy/internal/stored"
+	"eddy/internal/stored/model"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
-	"eddy/testbench/explain/timeline"
-	"eddy/testbench/stored"
 	"eddy/trace"
 )
 

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/stored"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
-	"eddy/testbench/stored"
 )
 
 // chainRun simulates [services.Chain] with a full trace, and returns the directory of the run.

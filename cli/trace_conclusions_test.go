@@ -13,11 +13,11 @@ import (
 	"testing"
 	"time"
 
-	"eddy/cli/scaffold"
-	"eddy/internal/storedrun/model"
+	"eddy/internal/cli/scaffold"
+	"eddy/internal/explain/timeline"
+	"eddy/internal/stored/model"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
-	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 )
 

@@ -16,11 +16,11 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/zaplog"
-	"eddy/cli/internal/slowest"
-	"eddy/cli/internal/top"
+	"eddy/internal/explain/overview"
+	"eddy/internal/explain/slowest"
+	"eddy/internal/show/top"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
-	"eddy/testbench/explain/overview"
 	"eddy/trace"
 )
 

@@ -13,10 +13,10 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	tasks "eddy/actor/node/task"
-	"eddy/cli/internal/slowest"
-	"eddy/internal/storedrun/model"
+	"eddy/internal/explain/slowest"
+	"eddy/internal/stored"
+	"eddy/internal/stored/model"
 	"eddy/internal/test/eddytest"
-	"eddy/testbench/stored"
 	"eddy/trace"
 )
 

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"eddy/cli/internal/playcmd"
-	"eddy/cli/internal/slowest"
+	"eddy/internal/cli/playcmd"
+	"eddy/internal/explain/slowest"
+	"eddy/internal/stored"
 	"eddy/internal/test/eddytest"
-	"eddy/testbench/stored"
 )
 
 // maelstromRun creates a run in the state in which Maelstrom keeps it while the test is in progress, and points
@@ -46,8 +46,8 @@ func TestCommandsReadTheNewestRunOfMaelstromsOwnStore(t *testing.T) {
 	store, start := t.TempDir(), time.Unix(1_700_000_000, 0)
 	old := maelstromRun(t, store, start, start, "")
 	for from, to := range map[string]string{
-		"../workload/workloadtest/testdata/recordings/broadcast/lost": old,
-		"../testbench/engine/maelstrom/testdata/net-journal":          filepath.Join(old, "net-journal"),
+		"../internal/test/workloadtest/testdata/recordings/broadcast/lost": old,
+		"../internal/engine/maelstrom/testdata/net-journal":                filepath.Join(old, "net-journal"),
 	} {
 		if err := os.CopyFS(to, os.DirFS(from)); err != nil {
 			t.Fatal(err)

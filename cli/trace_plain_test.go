@@ -15,8 +15,8 @@ import (
 	tasks "eddy/actor/node/task"
 	"eddy/cli/testdata/ownnode/services"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/test/tracetest"
 	"eddy/trace"
-	"eddy/trace/tracetest"
 )
 
 func expectOmitted(t *testing.T, text, dir string, commands ...string) {

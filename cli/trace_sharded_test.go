@@ -11,11 +11,11 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/cli/internal/command"
 	"eddy/cli/testdata/ownnode/services"
+	"eddy/internal/cli/command"
+	"eddy/internal/explain/timeline"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
-	"eddy/testbench/explain/timeline"
 )
 
 // shardedRun simulates [services.ShardedCounter] or [services.ShardedKafka], and returns its directory and its report.

@@ -14,9 +14,9 @@ import (
 
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/stored"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
-	"eddy/testbench/stored"
 	"eddy/trace"
 )
 

@@ -9,9 +9,9 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"eddy/internal/stored"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
-	"eddy/testbench/stored"
 )
 
 // expectOneScreen checks that a text is neither too long nor too wide.

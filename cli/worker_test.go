@@ -13,13 +13,13 @@ import (
 
 	"eddy/actor/node"
 	"eddy/cli/builtin"
-	"eddy/cli/cmdline"
-	"eddy/cli/program"
-	"eddy/cli/workers"
 	"eddy/gossip"
+	"eddy/internal/cli/cmdline"
+	"eddy/internal/cli/program"
+	"eddy/internal/cli/workers"
+	"eddy/internal/remote"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
-	"eddy/remote"
 )
 
 // writtenBy returns what a command writes to standard output and to FILE, without the phrase that states where its runs

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"eddy/internal/peer/sketch"
+	"eddy/internal/servicekit/sketch"
 )
 
 // This file keeps messages short when there are many shards, as in a cluster whose nodes have restarted often.

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"eddy/actor/node/journal"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
 )
 
 // Strategy selects where the shards are kept.

@@ -11,12 +11,12 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/actorkit/nodestate"
-	"eddy/internal/deadline"
-	"eddy/internal/peer/handover"
-	"eddy/internal/peer/link"
-	"eddy/internal/peer/peers"
-	"eddy/internal/peer/route"
+	"eddy/internal/nodekit/handover"
+	"eddy/internal/nodekit/nodestate"
+	"eddy/internal/nodekit/peers"
+	"eddy/internal/servicekit/deadline"
+	"eddy/internal/servicekit/link"
+	"eddy/internal/servicekit/route"
 )
 
 type (

@@ -7,7 +7,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/deadline"
+	"eddy/internal/servicekit/deadline"
 )
 
 // timerDeadline fires at the earliest deadline of the requests that are waiting.

@@ -6,8 +6,8 @@ import (
 	"eddy/actor"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/describe"
-	"eddy/internal/peer/route"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/servicekit/route"
 )
 
 // This file describes the messages and the decisions for traces; see package describe.

@@ -5,7 +5,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/peer/handover"
+	"eddy/internal/nodekit/handover"
 )
 
 // With CRDT, a node that stops sends a hello with its shards to every peer, and not only to its neighbours, because the

@@ -8,7 +8,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
-	"eddy/internal/crashmodel"
+	"eddy/internal/nodekit/crashmodel"
 )
 
 func (l *lab) backUp(id string) *crashmodel.Disk {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"eddy/actor"
-	"eddy/internal/peer/link"
+	"eddy/internal/servicekit/link"
 )
 
 // shardOf returns the replica's copy of a shard, which is empty if it has none.

@@ -10,8 +10,8 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/actor/node/nodetest"
-	"eddy/internal/actorkit/nodestate"
-	"eddy/internal/crashmodel"
+	"eddy/internal/nodekit/crashmodel"
+	"eddy/internal/nodekit/nodestate"
 	"eddy/internal/test/testscale"
 )
 

@@ -11,7 +11,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/actorkit/describe"
-	"eddy/internal/actorkit/nodestate"
+	"eddy/internal/nodekit/nodestate"
 )
 
 // shardBody is the reply to a shardRequest.

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/peer/route"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/servicekit/route"
 )
 
 // stateType is the type of the messages between nodes with the CRDT strategy.

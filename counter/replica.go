@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/peer/route"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/servicekit/route"
 )
 
 // replica is the state machine that owns a node's shards with the CRDT strategy. It merges the shards that neighbours

@@ -3,7 +3,7 @@ package counter
 import (
 	"slices"
 
-	"eddy/internal/peer/route"
+	"eddy/internal/servicekit/route"
 )
 
 // This file makes up for the commands that the mailbox of a link drops. That is not like the loss of a message in the

@@ -8,7 +8,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
-	"eddy/internal/durable"
+	"eddy/internal/servicekit/durable"
 )
 
 // saved keeps the adds that this node has accepted in the journal, and with CRDT its copies of the other shards.

@@ -9,7 +9,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/deadline"
+	"eddy/internal/servicekit/deadline"
 )
 
 type (

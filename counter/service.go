@@ -8,11 +8,11 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/actorkit/nodestate"
-	"eddy/internal/deadline"
-	"eddy/internal/limits"
-	"eddy/internal/peer/handover"
-	"eddy/internal/peer/peers"
+	"eddy/internal/nodekit/handover"
+	"eddy/internal/nodekit/limits"
+	"eddy/internal/nodekit/nodestate"
+	"eddy/internal/nodekit/peers"
+	"eddy/internal/servicekit/deadline"
 )
 
 // The bodies of client requests; see g-counter and pn-counter in Maelstrom's doc/workloads.md.

@@ -9,7 +9,7 @@ import (
 	"math/big"
 	"strconv"
 
-	"eddy/internal/peer/link"
+	"eddy/internal/servicekit/link"
 )
 
 // shard is a part of a counter: the total of its additions and the total of its subtractions. Both only grow, which

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"eddy/actor/node"
-	"eddy/internal/peer/peers"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
+	"eddy/internal/nodekit/peers"
 )
 
 // row describes a strategy. The flags, the help, the validation and the tests all read [strategyTable].

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
 )
 
 func TestConvergenceFollowsTheStrategy(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/peer/route"
+	"eddy/internal/servicekit/route"
 	"eddy/internal/test/transcript"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/peer/route"
+	"eddy/internal/servicekit/route"
 )
 
 // This file connects a [replica] to the router that repairs its star. A mesh has no router: every node sends every

@@ -1,6 +1,6 @@
 package gossip
 
-import "eddy/internal/peer/link"
+import "eddy/internal/servicekit/link"
 
 // Bug is a bug that can be enabled on purpose, to check that tests detect it.
 type Bug = link.Bug

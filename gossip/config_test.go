@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
 )
 
 // WithStrategies adds the strategies that claim to survive the given faults to a map of configurations.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
 )
 
 // This file has the estimates of the time to converge, which the command uses for its advice on --recovery. The rows of

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"eddy/gossip/set"
+	"eddy/gossip/internal/set"
 	"eddy/internal/actorkit/describe"
 )
 

@@ -73,7 +73,7 @@
 //	internal/relay     the actor gossip/link/n7 of these strategies
 //
 // The links in the packages star and relay are deterministic state machines, and the transcripts in their testdata show
-// them at work. Package eddy/internal/peer/link runs them as actors.
+// them at work. Package eddy/internal/servicekit/link runs them as actors.
 //
 // # Writing a strategy
 //
@@ -193,7 +193,7 @@
 //     and sends them what is missing. The first comparison hashes each value once, on both nodes.
 //   - Except with paced and push-pull, a node logs a neighbour that does not reply.
 //   - With paced, values also take indirect paths while links are cut or hubs are down; see package
-//     eddy/internal/peer/route.
+//     eddy/internal/servicekit/route.
 //   - Without a journal, a kill or a panic of the store loses the values that no other node has. A panic of a link
 //     loses nothing.
 //

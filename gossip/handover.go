@@ -8,10 +8,10 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
 	"eddy/gossip/internal/relay"
-	"eddy/gossip/set"
-	"eddy/internal/peer/handover"
-	"eddy/internal/peer/link"
-	"eddy/internal/peer/peers"
+	"eddy/gossip/internal/set"
+	"eddy/internal/nodekit/handover"
+	"eddy/internal/nodekit/peers"
+	"eddy/internal/servicekit/link"
 )
 
 // The messages of a hand-over. The stopping node receives all but the last two.

@@ -4,10 +4,10 @@ import (
 	"fmt"
 
 	"eddy/gossip/internal/relay"
+	"eddy/gossip/internal/set"
 	"eddy/gossip/internal/star"
-	"eddy/gossip/set"
-	"eddy/internal/peer/link"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/servicekit/link"
 )
 
 // relayLink adds the invariant to the machine of a link of the strategies with a fixed topology.

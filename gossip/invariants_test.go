@@ -5,7 +5,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/gossip/set"
+	"eddy/gossip/internal/set"
 	"eddy/simtest"
 	"eddy/workload/broadcast"
 )

@@ -7,14 +7,14 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/gossip/internal/set"
 	"eddy/gossip/internal/star"
-	"eddy/gossip/set"
-	"eddy/internal/actorkit/nodestate"
-	"eddy/internal/actorkit/ticks"
-	"eddy/internal/limits"
-	"eddy/internal/peer/link"
-	"eddy/internal/peer/peers"
-	"eddy/internal/peer/route"
+	"eddy/internal/nodekit/limits"
+	"eddy/internal/nodekit/nodestate"
+	"eddy/internal/nodekit/peers"
+	"eddy/internal/servicekit/link"
+	"eddy/internal/servicekit/route"
+	"eddy/internal/servicekit/ticks"
 )
 
 // The messages of the paced strategy.

@@ -9,7 +9,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
 	"eddy/internal/test/testscale"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/actorkit/ticks"
+	"eddy/internal/servicekit/ticks"
 )
 
 // This file is the strategy push-pull (Demers et al., "Epidemic Algorithms for Replicated Database Maintenance"). On

@@ -8,10 +8,10 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
-	"eddy/gossip/set"
+	"eddy/gossip/internal/set"
 	"eddy/internal/actorkit/describe"
-	"eddy/internal/peer/link"
-	"eddy/internal/peer/rtt"
+	"eddy/internal/servicekit/link"
+	"eddy/internal/servicekit/rtt"
 )
 
 // This file is the link of push-pull, which any strategy can use through an [exchanger]. In an exchange, a node pushes

@@ -6,9 +6,9 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/gossip/internal/relay"
-	"eddy/gossip/set"
-	"eddy/internal/actorkit/ticks"
-	"eddy/internal/peer/link"
+	"eddy/gossip/internal/set"
+	"eddy/internal/servicekit/link"
+	"eddy/internal/servicekit/ticks"
 )
 
 // The messages of the relay strategies.

@@ -7,8 +7,8 @@ import (
 
 	"eddy/actor/node"
 	"eddy/gossip/internal/relay"
-	"eddy/internal/peer/link"
-	"eddy/internal/peer/peers"
+	"eddy/internal/nodekit/peers"
+	"eddy/internal/servicekit/link"
 )
 
 // This file holds how a [relayer] derives its peers from the topology, and sets up the links to them.

@@ -5,8 +5,8 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/gossip/internal/relay"
-	"eddy/gossip/set"
-	"eddy/internal/peer/link"
+	"eddy/gossip/internal/set"
+	"eddy/internal/servicekit/link"
 )
 
 // This file holds how a [relayer] handles the messages of its peers.

@@ -2,8 +2,8 @@ package gossip
 
 import (
 	"eddy/actor/node/wire"
-	"eddy/gossip/set"
-	"eddy/internal/limits"
+	"eddy/gossip/internal/set"
+	"eddy/internal/nodekit/limits"
 )
 
 // replica is a node's copy of the set. It is a [journaledSet], unless the strategy stores more than the values.

@@ -7,7 +7,7 @@ import (
 
 	"eddy/actor/node"
 	"eddy/gossip"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
 	"eddy/internal/test/testruns"
 	"eddy/internal/test/testscale"
 	"eddy/simtest"

@@ -3,7 +3,7 @@ package gossip
 import (
 	"eddy/actor"
 	"eddy/actor/node/journal"
-	"eddy/internal/durable"
+	"eddy/internal/servicekit/durable"
 )
 
 // storage keeps a replica's log in the journal. Without --data it stores nothing, and calls all callbacks immediately.

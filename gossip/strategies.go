@@ -5,7 +5,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
 )
 
 // strategy decides which peer gets which values, and when. Its methods run in the store, which serves the clients and
@@ -34,7 +34,7 @@ type row struct {
 	ownsSet      bool                  // the strategy implements [replica], and has its own journal records
 }
 
-// linkFlags apply to the strategies that use package eddy/internal/peer/link.
+// linkFlags apply to the strategies that use package eddy/internal/servicekit/link.
 const linkFlags = "topology ack ack-delay retry retry-max batch-bytes data"
 
 var strategyTable = setting.Table[row]{

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/setting"
-	"eddy/internal/text/prose"
+	"eddy/internal/base/prose"
+	"eddy/internal/base/setting"
 )
 
 // topology computes the neighbours of a node from its index in the cluster's node list. With the kind "given", a node

@@ -47,7 +47,7 @@
 //	internal/exchange/link.go            the actor kafka/link/n1
 //	internal/replicated/peers.go         the items that arrive from peers
 //
-// The package comment of eddy/internal/peer/link describes the acknowledgements and retransmissions. They are
+// The package comment of eddy/internal/servicekit/link describes the acknowledgements and retransmissions. They are
 // implemented by Receive and Due in its file link.go.
 //
 // # Storage, recovery and other strategies

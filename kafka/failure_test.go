@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"eddy/actor/node/nodetest"
-	"eddy/internal/crashmodel"
-	"eddy/internal/limits"
+	"eddy/internal/nodekit/crashmodel"
+	"eddy/internal/nodekit/limits"
 )
 
 func commitFields(key string, offset int64) string {

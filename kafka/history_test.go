@@ -9,7 +9,7 @@ import (
 
 	"go.uber.org/zap"
 
-	"eddy/internal/crashmodel"
+	"eddy/internal/nodekit/crashmodel"
 	"eddy/internal/test/testscale"
 	"eddy/kafka/internal/history"
 )

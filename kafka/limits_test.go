@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"eddy/actor/node/nodetest"
-	"eddy/internal/limits"
+	"eddy/internal/nodekit/limits"
 )
 
 // eachKey joins count items, which are formatted with their numbers.

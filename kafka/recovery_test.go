@@ -13,7 +13,7 @@ import (
 
 	"eddy/actor/node/journal"
 	"eddy/actor/node/nodetest"
-	"eddy/internal/crashmodel"
+	"eddy/internal/nodekit/crashmodel"
 	"eddy/internal/test/testscale"
 )
 

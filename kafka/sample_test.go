@@ -10,7 +10,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/actor/node/nodetest"
-	"eddy/internal/crashmodel"
+	"eddy/internal/nodekit/crashmodel"
 )
 
 // withoutHistory returns the disk of n2 with its records in format 1.

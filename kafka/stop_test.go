@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/crashmodel"
-	"eddy/internal/peer/handover"
+	"eddy/internal/nodekit/crashmodel"
+	"eddy/internal/nodekit/handover"
 )
 
 // stop stops a node in an orderly way, and checks its last line and the virtual time that it takes.

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/cluster/action"
 	"eddy/internal/test/testscale"
 	"eddy/simtest"
 	"eddy/testbench"
-	"eddy/testbench/cluster/action"
 	"eddy/workload/gset"
 )
 

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/stalls"
+	"eddy/internal/sweeps"
+	"eddy/internal/sweeps/search"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/many/search"
-	"eddy/testbench/sweeps"
 )
 
 // These are the bounds of [Exhaustive], unless the cluster sets others.

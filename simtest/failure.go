@@ -12,13 +12,13 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/stalls"
-	"eddy/internal/lazy"
-	"eddy/internal/nondeterminism"
-	"eddy/internal/storedrun/model"
+	"eddy/internal/base/lazy"
+	"eddy/internal/explain"
+	"eddy/internal/explain/again"
+	"eddy/internal/findings/nondeterminism"
+	"eddy/internal/stored/model"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/explain"
-	"eddy/testbench/explain/again"
 	"eddy/workload/checker"
 	"eddy/workload/report"
 )

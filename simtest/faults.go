@@ -1,6 +1,6 @@
 package simtest
 
-import "eddy/testbench/cluster/nemesis"
+import "eddy/internal/cluster/nemesis"
 
 // Faults that can be listed in [Cluster.Faults]. To configure them, set the Faults field of the options in
 // [Cluster.Options].

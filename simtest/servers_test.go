@@ -18,7 +18,7 @@ import (
 
 func TestNodesMayBeAProgram(t *testing.T) {
 	testscale.CheckOnly(t) // It builds a program for the simulator.
-	simtest.Run(t, simtest.Cluster{Program: "../testbench/engine/wasi/testdata/flood", Workload: broadcast.New(), Nodes: 3, TimeLimit: time.Second, Seeds: 2})
+	simtest.Run(t, simtest.Cluster{Program: "../internal/engine/wasi/testdata/flood", Workload: broadcast.New(), Nodes: 3, TimeLimit: time.Second, Seeds: 2})
 }
 
 // serverSeeds is small because one run of a whole server takes seconds. The flag -eddy.seeds runs more.

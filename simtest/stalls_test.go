@@ -12,10 +12,10 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/actorkit/stalls"
+	"eddy/internal/sweeps/search"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/many/search"
 	"eddy/workload/broadcast"
 )
 

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/faults"
-	"eddy/internal/storedrun/model"
-	"eddy/testbench/cluster"
+	"eddy/internal/cluster"
+	"eddy/internal/stored/model"
+	"eddy/internal/workloadkit/faults"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"

@@ -5,10 +5,10 @@ import (
 	"strconv"
 	"time"
 
-	"eddy/internal/actorkit/overrides"
 	"eddy/internal/actorkit/stalls"
-	"eddy/internal/setting"
-	"eddy/testbench/cluster"
+	"eddy/internal/base/setting"
+	"eddy/internal/cluster"
+	"eddy/internal/nodekit/overrides"
 )
 
 // This file implements the test bench's part of [Options.Stalls]: the option's default value and the bursts of

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/orders"
-	"eddy/testbench/cluster"
-	"eddy/testbench/cluster/action"
-	"eddy/testbench/cluster/nemesis"
-	"eddy/testbench/cluster/network"
+	"eddy/internal/cluster"
+	"eddy/internal/cluster/action"
+	"eddy/internal/cluster/nemesis"
+	"eddy/internal/cluster/network"
 	"eddy/workload"
 	"eddy/workload/history"
 )

@@ -35,21 +35,13 @@
 //   - traffic, rate: messages and operations per second
 //   - progress, extension: the phases that Eddy adds after the history is complete
 //
-// # Layers
+// # What programs may rely on
 //
-// The packages of the test bench form layers, listed here from the bottom up. No layer imports a later one. All may
-// import packages workload and trace, which do not depend on the test bench.
+// A test of a user's node needs only the fields of [Options], which it sets through package simtest, and the results in
+// an [Outcome]. The other names are exported for the engines and the command, and may change in any release.
+// CONTRIBUTING.md lists the internal packages that make up the rest of the test bench.
 //
-//   - cluster: the nodes, the clients and the findings about them; the network, services and faults are subpackages
-//   - stored: runs on disk, and the list of a store
-//   - chart: SVG charts, including the chart of a single run
-//   - goroutines: pauses and data races in Go programs
-//   - delays: the test bench's own scheduling delays
-//   - testbench itself: one run, from its options to its verdict
-//   - engine: where the nodes run and how time passes
-//   - explain: why a run failed
-//   - many: sweeps of seeds, searches and comparisons
-//   - show: charts, diagrams and web pages
+// # Violations
 //
 // Protocol violations by nodes are reported and counted, but never stop a run. If the test bench itself is too slow,
 // [Run] reports that.
@@ -69,7 +61,7 @@
 //   - For a single run, "What the actors did" also quotes each other kind of warning from Eddy's runtime once.
 //   - Ctrl-C stops the nodes and prints a partial report without a verdict. go run ./cmd/eddy exits with status 1
 //     instead of 2, because go run reports every failure as 1.
-//   - go doc eddy/testbench/cluster/service lists the weaknesses of Maelstrom's services.
+//   - go doc eddy/internal/nodekit/kvservice lists the weaknesses of Maelstrom's services.
 //
 // Nodes count as runaway if they send over 100 messages per operation, and over 500 per second and node while clients
 // are idle (250 in total for workloads without recovery), or if the messages per operation grow fourfold. The check for
@@ -116,7 +108,7 @@
 //
 //   - The whole run, and the findings about goroutines and runs that differ, if a node escapes the simulator. In the
 //     simulator's process, it does so with the wall clock or its own goroutines; for --bin, see package
-//     eddy/testbench/engine/native.
+//     eddy/internal/engine/native.
 //   - The finding of a long sleep. The simulator samples the handler's stack, and can miss a sleep on a machine that
 //     delays it by half the sleep, or late in a handler that has run for 0.5 s.
 //   - An unknown verdict, if a handler or a service is close to a limit of the watchdog, or a native program to 10 s of

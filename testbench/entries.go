@@ -3,7 +3,7 @@ package testbench
 import (
 	"encoding/json"
 
-	"eddy/testbench/cluster"
+	"eddy/internal/cluster"
 	"eddy/workload/history"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/testbench/cluster"
+	"eddy/internal/cluster"
 	"eddy/workload/checker"
 )
 

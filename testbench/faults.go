@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"eddy/testbench/cluster"
-	"eddy/testbench/cluster/nemesis"
-	"eddy/testbench/cluster/network"
+	"eddy/internal/cluster"
+	"eddy/internal/cluster/nemesis"
+	"eddy/internal/cluster/network"
 	"eddy/workload"
 )
 

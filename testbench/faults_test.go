@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"eddy/testbench/cluster/nemesis"
-	"eddy/testbench/cluster/network"
+	"eddy/internal/cluster/nemesis"
+	"eddy/internal/cluster/network"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 )

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/testbench/cluster"
+	"eddy/internal/cluster"
 	"eddy/workload/builtin"
 	"eddy/workload/checker"
 )

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"eddy/testbench/cluster"
-	"eddy/testbench/margin"
+	"eddy/internal/cluster"
+	"eddy/internal/findings/margin"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/report"

@@ -4,12 +4,12 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/faults"
-	"eddy/internal/saturate"
-	"eddy/internal/setting"
-	"eddy/testbench/cluster"
-	"eddy/testbench/cluster/action"
-	"eddy/testbench/cluster/nemesis"
+	"eddy/internal/base/saturate"
+	"eddy/internal/base/setting"
+	"eddy/internal/cluster"
+	"eddy/internal/cluster/action"
+	"eddy/internal/cluster/nemesis"
+	"eddy/internal/workloadkit/faults"
 	"eddy/workload"
 )
 

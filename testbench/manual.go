@@ -3,8 +3,8 @@ package testbench
 import (
 	"time"
 
-	"eddy/testbench/cluster/action"
-	"eddy/testbench/cluster/nemesis"
+	"eddy/internal/cluster/action"
+	"eddy/internal/cluster/nemesis"
 	"eddy/workload"
 )
 

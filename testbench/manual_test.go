@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"eddy/testbench/cluster/action"
-	"eddy/testbench/cluster/network"
+	"eddy/internal/cluster/action"
+	"eddy/internal/cluster/network"
 	"eddy/workload"
 	"eddy/workload/builtin"
 )

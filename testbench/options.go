@@ -10,16 +10,16 @@ import (
 
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
-	"eddy/internal/actorkit/overrides"
-	"eddy/internal/lazy"
-	"eddy/internal/machine"
-	"eddy/internal/setting"
-	"eddy/testbench/cluster"
-	"eddy/testbench/cluster/action"
-	"eddy/testbench/cluster/kvservice"
-	"eddy/testbench/cluster/nemesis"
-	"eddy/testbench/cluster/network"
-	"eddy/testbench/goroutines"
+	"eddy/internal/base/lazy"
+	"eddy/internal/base/setting"
+	"eddy/internal/cluster"
+	"eddy/internal/cluster/action"
+	"eddy/internal/cluster/machine"
+	"eddy/internal/cluster/nemesis"
+	"eddy/internal/cluster/network"
+	"eddy/internal/findings/goroutines"
+	"eddy/internal/nodekit/kvservice"
+	"eddy/internal/nodekit/overrides"
 	"eddy/workload"
 	"eddy/workload/checker"
 )
@@ -69,7 +69,7 @@ type Options struct {
 	Race          bool          // build simulated Go programs with the race detector
 	Loss          float64       // probability that a message between nodes is lost; applies to the whole run
 	Faults        nemesis.Options
-	Actions       []action.Action // faults and requests at given times; simulator only
+	Actions       []Action // faults and requests at given times; simulator only
 	// IndependentStreams gives each message, the operations and the faults their own streams of random numbers. It is
 	// optional in the simulator; the real-time engine always enables it.
 	IndependentStreams bool
@@ -142,6 +142,9 @@ type Options struct {
 	// served several operations in a row. Those operations are in the history, but not in [Load].
 	LoadTest bool
 }
+
+// Action is a fault or a request at a given time, as eddy help actions describes it.
+type Action = action.Action
 
 // Defaults returns the options of a run for which no flags are given. It selects the first of the workloads.
 func Defaults(workloads ...workload.Workloads) Options {

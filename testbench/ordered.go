@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/orders"
-	"eddy/internal/saturate"
-	"eddy/internal/text/jsontext"
-	"eddy/testbench/cluster"
-	"eddy/testbench/cluster/action"
-	"eddy/testbench/cluster/nemesis"
-	"eddy/testbench/cluster/network"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/base/saturate"
+	"eddy/internal/cluster"
+	"eddy/internal/cluster/action"
+	"eddy/internal/cluster/nemesis"
+	"eddy/internal/cluster/network"
 	"eddy/workload"
 )
 

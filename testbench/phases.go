@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/saturate"
-	"eddy/testbench/cluster"
-	"eddy/testbench/cluster/nemesis"
+	"eddy/internal/base/saturate"
+	"eddy/internal/cluster"
+	"eddy/internal/cluster/nemesis"
 	"eddy/workload"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/crashmodel"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
+	"eddy/internal/nodekit/crashmodel"
 	"eddy/workload/report"
 )
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/saturate"
-	"eddy/internal/text/jsontext"
-	"eddy/testbench/cluster"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/base/saturate"
+	"eddy/internal/cluster"
 	"eddy/workload"
 	"eddy/workload/report"
 )

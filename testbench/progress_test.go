@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/testbench/cluster/action"
+	"eddy/internal/cluster/action"
 	"eddy/workload/checker"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/testbench/cluster/network"
+	"eddy/internal/cluster/network"
 )
 
 // randomSources holds the random number generators of a run. Normally all of them are the engine's generator, so

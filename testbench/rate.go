@@ -5,8 +5,8 @@ import (
 	"math"
 	"time"
 
-	"eddy/internal/storedrun/model"
-	"eddy/testbench/cluster"
+	"eddy/internal/cluster"
+	"eddy/internal/stored/model"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"

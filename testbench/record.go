@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"eddy/actor/node"
-	"eddy/internal/actorkit/overrides"
-	"eddy/internal/text/overload"
-	"eddy/testbench/stored"
+	"eddy/internal/logformat/overload"
+	"eddy/internal/nodekit/overrides"
+	"eddy/internal/stored"
 )
 
 // NodeEnv returns the extra environment variables for the nodes of a run that is stored in dir.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/testbench/cluster/action"
+	"eddy/internal/cluster/action"
 )
 
 // afterPartition runs a test of lin-kv in which n0 is cut off from 1 s to 2 s. From then on, the function after returns

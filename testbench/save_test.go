@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"eddy/testbench/cluster/network"
-	"eddy/testbench/stored"
+	"eddy/internal/cluster/network"
+	"eddy/internal/stored"
 )
 
 func TestFullDiskLosesNoVerdict(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"eddy/testbench/cluster"
-	"eddy/testbench/cluster/action"
+	"eddy/internal/cluster"
+	"eddy/internal/cluster/action"
 	"eddy/workload/checker"
 )
 

@@ -3,7 +3,7 @@ package testbench
 import (
 	"time"
 
-	"eddy/testbench/cluster"
+	"eddy/internal/cluster"
 	"eddy/workload"
 	"eddy/workload/history"
 )

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/storedrun/partitions"
-	"eddy/testbench/cluster/network"
+	"eddy/internal/cluster/network"
+	"eddy/internal/cluster/partitions"
 	"eddy/trace"
 	"eddy/workload"
 )

@@ -9,11 +9,11 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/setting"
-	"eddy/internal/text/jsontext"
-	"eddy/testbench/cluster/action"
-	"eddy/testbench/cluster/nemesis"
-	"eddy/testbench/cluster/network"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/base/setting"
+	"eddy/internal/cluster/action"
+	"eddy/internal/cluster/nemesis"
+	"eddy/internal/cluster/network"
 	"eddy/workload/history"
 )
 
@@ -195,7 +195,7 @@ func begun(o *Options, fault string, at time.Duration, value json.RawMessage) (a
 
 // partitionActions returns one action for each pair of node groups between which the partition blocks messages.
 //
-// The value has the form ["isolated", {...}], which is described at linksIn in package [eddy/internal/faults]. In a
+// The value has the form ["isolated", {...}], which is described at linksIn in package [eddy/internal/workloadkit/faults]. In a
 // large cluster, the object has the key "apart" or "ring" in place of the nodes, and is not converted.
 func partitionActions(at time.Duration, value json.RawMessage) (actions []action.Action, err error) {
 	var parts []json.RawMessage

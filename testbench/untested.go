@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/storedrun/partitions"
-	"eddy/testbench/cluster/nemesis"
+	"eddy/internal/cluster/nemesis"
+	"eddy/internal/cluster/partitions"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/storedrun/partitions"
+	"eddy/internal/cluster/partitions"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 )

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/eventqueue"
-	"eddy/testbench/cluster/network"
+	"eddy/internal/cluster/network"
 	"eddy/workload/builtin"
 	"eddy/workload/history"
 	"eddy/workload/report"

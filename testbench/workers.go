@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/actorkit/panicsite"
-	"eddy/internal/text/jsontext"
-	"eddy/testbench/cluster"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/base/panicsite"
+	"eddy/internal/cluster"
 	"eddy/workload"
 	"eddy/workload/history"
 )

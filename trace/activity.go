@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/faults"
-	"eddy/internal/text/jsontext"
-	"eddy/internal/text/logline"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/logformat/logline"
+	"eddy/internal/workloadkit/faults"
 )
 
 // activity holds the evidence about when the nodes were running.

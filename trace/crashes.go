@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"eddy/internal/storedrun/exits"
-	"eddy/internal/storedrun/runfiles"
+	"eddy/internal/workloadkit/exits"
+	"eddy/internal/workloadkit/runfiles"
 	"eddy/workload/checker"
 )
 

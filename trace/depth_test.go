@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 func TestMessagesThatAreNestedTooDeeplyAreRejected(t *testing.T) {

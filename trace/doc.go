@@ -6,7 +6,7 @@
 //	actors, err := run.Metrics(0, 0)                                    // the sums of the per-second metrics
 //
 // [Run.Visit] reads records, log lines and metrics in one pass. [Watch] reads the logs of a run that is still in
-// progress. [WriteOTLP] and [WritePerfetto] export a run. The analyses are in the packages below testbench/explain.
+// progress. [WriteOTLP] and [WritePerfetto] export a run. The analyses are in the packages below internal/explain.
 //
 // Logs can be gigabytes long, so they are streamed. Only the exports keep state in memory, a few tens of bytes per
 // record. Incomplete lines, lines that are not records, and nodes without a log are counted and skipped.
@@ -118,9 +118,9 @@
 //  2. Write it in both encoders: actor/node/internal/tracing/records.go and actor/zaplog/zaplog.go. Test it in
 //     actor/node/trace_test.go.
 //  3. Add it to [Record], and read it in parse.go. For the exports, write it in otlp.go and perfetto.go.
-//  4. The listings of eddy trace are in testbench/explain/timeline. Add the field to Step in follow.go, print it in
+//  4. The listings of eddy trace are in internal/explain/timeline. Add the field to Step in follow.go, print it in
 //     timeline.go, and decide in fold.go and screen.go what becomes of it when similar rows are merged.
-//  5. For SQL, add a column to rows.go and schema.sql in cli/internal/tables.
+//  5. For SQL, add a column to rows.go and schema.sql in internal/show/tables.
 //  6. Describe it in docs/log-formats.md and docs/lnav.json.
 //
 // # Exports

@@ -8,7 +8,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/actorkit/actorpath"
-	"eddy/internal/text/logline"
+	"eddy/internal/logformat/logline"
 )
 
 // Filter selects records. All fields that are set must match. Type also matches [Record.About].

@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/text/loggap"
-	"eddy/internal/text/logline"
+	"eddy/internal/logformat/loggap"
+	"eddy/internal/logformat/logline"
 )
 
 // Incomplete returns the paths of the logs from which records are missing. Either the log says that lines were dropped,

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/faults"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/workloadkit/faults"
 	"eddy/workload/history"
 )
 

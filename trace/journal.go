@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/text/jsontext"
-	"eddy/internal/text/tracemark"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/logformat/tracemark"
 )
 
 // MessageKind is the type of an event in the network's journal.

@@ -8,9 +8,9 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
-	"eddy/internal/carriers"
-	"eddy/internal/storedrun/exits"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/workloadkit/carriers"
+	"eddy/internal/workloadkit/exits"
 )
 
 // If the nodes did not record their input, records are made from the network's journal: a message that enters or leaves

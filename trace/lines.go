@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"io"
 
-	"eddy/internal/text/textfile"
+	"eddy/internal/base/textfile"
 	"eddy/trace/internal/plaintext"
 )
 

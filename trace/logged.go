@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/actorkit/panicsite"
-	"eddy/internal/text/jsontext"
-	"eddy/internal/text/logline"
-	"eddy/internal/text/prose"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/base/panicsite"
+	"eddy/internal/base/prose"
+	"eddy/internal/logformat/logline"
 	"eddy/workload/report"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"eddy/internal/text/logline"
+	"eddy/internal/logformat/logline"
 )
 
 // Earlier releases wrote such lines, and a program's own logger still does.

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/text/jsontext"
-	"eddy/internal/text/logline"
-	"eddy/internal/text/logtimes"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/logformat/logline"
+	"eddy/internal/logformat/logtimes"
 	"eddy/trace/internal/plaintext"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/text/logline"
+	"eddy/internal/logformat/logline"
 )
 
 // linesOf describes the lines of a log that listings show.

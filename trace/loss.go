@@ -1,6 +1,6 @@
 package trace
 
-import "eddy/internal/storedrun/exits"
+import "eddy/internal/workloadkit/exits"
 
 // Reasons for the loss of a message, as recorded in the network's journal.
 const (

@@ -10,7 +10,7 @@ import (
 	"iter"
 	"time"
 
-	"eddy/internal/text/logline"
+	"eddy/internal/logformat/logline"
 )
 
 // mergeBytes limits the size of the buffers of all logs together.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // WriteOTLP writes a run as OpenTelemetry spans in OTLP JSON, and returns the number of spans. There is a span for each

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/text/jsontext"
-	"eddy/internal/text/logline"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/logformat/logline"
 )
 
 // parser turns lines into records. It keeps one string for each name, so that repeated names cost no memory.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // WritePerfetto writes a run in the JSON trace event format, which Perfetto and chrome://tracing read, and returns the

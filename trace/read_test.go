@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/test/tracetest"
 	"eddy/trace"
-	"eddy/trace/tracetest"
 )
 
 const someRecords = `{"time":1000000100,"event":"receive","node":"n1","actor":"stdin","type":"init","id":"c0/1","src":"c0","clock":1,"body":{"type":"init","msg_id":1}}

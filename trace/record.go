@@ -9,7 +9,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/actorkit/describe"
-	"eddy/internal/text/logline"
+	"eddy/internal/logformat/logline"
 )
 
 // Record is a parsed line of a node's log. Its byte slices are valid only until the callback that received the record

@@ -4,7 +4,7 @@ import (
 	"bytes"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // Relation links a message to its cause. Both are identified by the hashes of their IDs.

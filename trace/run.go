@@ -17,12 +17,12 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/carriers"
-	"eddy/internal/glob"
-	"eddy/internal/storedrun/exits"
-	"eddy/internal/storedrun/runfiles"
-	"eddy/internal/text/jepsenlog"
-	"eddy/internal/text/textfile"
+	"eddy/internal/base/glob"
+	"eddy/internal/base/textfile"
+	"eddy/internal/logformat/jepsenlog"
+	"eddy/internal/workloadkit/carriers"
+	"eddy/internal/workloadkit/exits"
+	"eddy/internal/workloadkit/runfiles"
 	"eddy/workload/history"
 )
 

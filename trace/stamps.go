@@ -6,8 +6,8 @@ import (
 	"sort"
 	"time"
 
-	"eddy/internal/text/jsontext"
-	"eddy/internal/text/logline"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/logformat/logline"
 )
 
 // stamps holds the stamped lines of one log. They are written synchronously with exact times, so each of the other

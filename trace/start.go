@@ -5,7 +5,7 @@ import (
 	"errors"
 	"math"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 	"eddy/trace/internal/plaintext"
 )
 

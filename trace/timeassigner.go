@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/text/logline"
-	"eddy/internal/text/logtimes"
+	"eddy/internal/logformat/logline"
+	"eddy/internal/logformat/logtimes"
 	"eddy/trace/internal/plaintext"
 	"eddy/trace/internal/position"
 )

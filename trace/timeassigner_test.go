@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/text/logline"
-	"eddy/internal/text/logtimes"
+	"eddy/internal/logformat/logline"
+	"eddy/internal/logformat/logtimes"
+	"eddy/internal/test/tracetest"
 	"eddy/trace"
-	"eddy/trace/tracetest"
 )
 
 // exchange is the journal of n0, in the notation of [tracetest.Untraced]. Its message to n1 is lost, as is one from n2.

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // prefixBytesMax is the length of the longest prefix of a line that is skipped.

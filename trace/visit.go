@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"eddy/internal/text/logline"
+	"eddy/internal/logformat/logline"
 )
 
 // Tally holds statistics about the log lines that [Run.Records] read.

@@ -12,8 +12,8 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/text/jepsenlog"
-	"eddy/internal/text/textfile"
+	"eddy/internal/base/textfile"
+	"eddy/internal/logformat/jepsenlog"
 )
 
 // Watcher reads the logs of a run while its nodes write them. It is not safe for concurrent use.

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/text/loggap"
+	"eddy/internal/logformat/loggap"
 )
 
 func TestRecordsAreReadFromWrappedLogs(t *testing.T) {

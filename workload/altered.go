@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 )

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 	"eddy/workload/history"
 )
 

@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"eddy/internal/saturate"
+	"eddy/internal/base/saturate"
 )
 
 // Stagger returns a random interval between two events, drawn uniformly from [0, 2*mean), like Jepsen's generator of

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"

@@ -37,7 +37,7 @@ jobs:
       - name: Download the early releases of Go, whose tests are skipped without them
         if: ${{ matrix.name == 'tests' }}
         run: |
-          for version in $(grep '^var earlyToolchains' testbench/engine/native/toolchain_test.go | grep -o 'go1[0-9.]*'); do
+          for version in $(grep '^var earlyToolchains' internal/engine/native/toolchain_test.go | grep -o 'go1[0-9.]*'); do
             GOTOOLCHAIN=$version go version
           done
       - name: Run the steps

@@ -6,7 +6,7 @@ import (
 	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/wire"
-	"eddy/internal/peer/handover"
+	"eddy/internal/nodekit/handover"
 )
 
 // admitter does a node's admission control. It holds each message until its [admission.Controller] admits or rejects

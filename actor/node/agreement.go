@@ -9,7 +9,7 @@ import (
 
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
-	"eddy/internal/peer/peers"
+	"eddy/internal/nodekit/peers"
 )
 
 // If a service has declared its terms (see package peers), each message to a peer has a field with a fingerprint of the

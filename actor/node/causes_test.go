@@ -18,7 +18,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/actorkit/replay"
+	"eddy/internal/nodekit/replay"
 )
 
 // These tests check that a full trace finds the actor and the message behind Ref.Send, Node.Send and Node.Log, none of

@@ -10,7 +10,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/task"
-	texts "eddy/internal/text/overload"
+	texts "eddy/internal/logformat/overload"
 )
 
 // keep routes the type wait to an actor that passes each request to f.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // This file encodes the bodies that a program passes to a node.

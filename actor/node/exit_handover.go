@@ -8,7 +8,7 @@ import (
 
 	"eddy/actor/internal/kernel"
 	"eddy/actor/node/wire"
-	"eddy/internal/peer/handover"
+	"eddy/internal/nodekit/handover"
 )
 
 // orderlyStop is the first phase of an orderly stop, in which the node rejects new requests, finishes the admitted ones

@@ -9,7 +9,7 @@ import (
 	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
-	"eddy/internal/text/overload"
+	"eddy/internal/logformat/overload"
 )
 
 // A node that exits replies with an error to each request that its actors have left open. The ledger sends that

@@ -12,9 +12,9 @@ import (
 	"eddy/actor/node/internal/metrics"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
-	"eddy/internal/peer/handover"
-	"eddy/internal/text/jsontext"
-	"eddy/internal/text/tracemark"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/logformat/tracemark"
+	"eddy/internal/nodekit/handover"
 )
 
 // ingress routes the messages that have left the admitter to actors. It belongs to the admitter, or to a replay.

@@ -15,8 +15,8 @@ import (
 	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
-	"eddy/internal/actorkit/panicsite"
-	"eddy/internal/peer/handover"
+	"eddy/internal/base/panicsite"
+	"eddy/internal/nodekit/handover"
 )
 
 // initBody holds the fields of an init message.

@@ -13,7 +13,7 @@ import (
 	"eddy/actor/internal/logcore"
 	"eddy/actor/node/internal/metrics"
 	"eddy/actor/node/internal/nodelog"
-	"eddy/internal/actorkit/overrides"
+	"eddy/internal/nodekit/overrides"
 )
 
 // MetricsVariable is the name of the environment variable that sets the metrics interval, such as 1s, if

@@ -8,7 +8,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
-	"eddy/internal/actorkit/nodestate"
+	"eddy/internal/nodekit/nodestate"
 )
 
 // KV is a client for one of Maelstrom's key-value services. Keys and values may be any JSON. Operations return the same

@@ -13,8 +13,8 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
 	"eddy/actor/node/wire"
-	"eddy/internal/text/jsontext"
-	"eddy/testbench/cluster/kvservice"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/nodekit/kvservice"
 )
 
 // store is a cluster of probes n1, n2, ... with all four services.

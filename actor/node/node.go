@@ -11,10 +11,10 @@ import (
 	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/tracing"
 	"eddy/actor/node/wire"
-	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/actorkit/schedule"
-	"eddy/internal/peer/handover"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/nodekit/handover"
+	"eddy/internal/nodekit/nodestate"
 )
 
 // Line is a line of output: its destination, and its bytes including the line feed.

@@ -12,7 +12,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
-	"eddy/internal/actorkit/nodestate"
+	"eddy/internal/nodekit/nodestate"
 )
 
 // observations holds what a simulated node records about itself for the test bench's checks.

@@ -14,7 +14,7 @@ import (
 	"eddy/actor/internal/logcore"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/internal/actorkit/hosted"
-	"eddy/internal/text/overload"
+	"eddy/internal/logformat/overload"
 )
 
 // LineMaxDefault is the default maximum length of an input line, in bytes, excluding the line feed.

@@ -8,7 +8,7 @@ import (
 	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/internal/metrics"
-	"eddy/internal/text/overload"
+	"eddy/internal/logformat/overload"
 )
 
 // This file explains to users why the input of a node waits: in a warning, in the metrics, and in each rejection.

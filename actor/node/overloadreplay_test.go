@@ -14,8 +14,8 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
-	"eddy/internal/actorkit/replay"
-	"eddy/internal/text/overload"
+	"eddy/internal/logformat/overload"
+	"eddy/internal/nodekit/replay"
 )
 
 func TestOverloadedNodeReportsItsQueueAndReplays(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
-	"eddy/internal/actorkit/nodestate"
-	"eddy/internal/actorkit/overrides"
+	"eddy/internal/nodekit/nodestate"
+	"eddy/internal/nodekit/overrides"
 )
 
 // ActorsVariable is the name of the environment variable that holds additional [Options.Actors] overrides for a live

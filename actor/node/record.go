@@ -17,7 +17,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/internal/metrics"
-	"eddy/internal/actorkit/replay"
+	"eddy/internal/nodekit/replay"
 )
 
 // RecordOptions configure the recording of a live node's execution, which `eddy replay` can reproduce. See

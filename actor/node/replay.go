@@ -15,7 +15,7 @@ import (
 	"eddy/actor/node/internal/tracing"
 	"eddy/internal/actorkit/goroutine"
 	"eddy/internal/actorkit/recording"
-	"eddy/internal/actorkit/replay"
+	"eddy/internal/nodekit/replay"
 )
 
 // serveReplay decodes a replay request from value, executes it, and writes the result. The value comes from the

@@ -11,7 +11,7 @@ import (
 	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
-	"eddy/internal/peer/handover"
+	"eddy/internal/nodekit/handover"
 )
 
 // origin holds the parts of a request that are needed to reply to it.

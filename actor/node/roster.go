@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/peer/peers"
+	"eddy/internal/nodekit/peers"
 )
 
 // roster is the list of the cluster's nodes, as given in the init message. It is immutable.

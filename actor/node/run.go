@@ -8,8 +8,8 @@ import (
 	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/metrics"
 	"eddy/actor/node/internal/nodelog"
-	"eddy/internal/actorkit/overrides"
-	"eddy/internal/actorkit/replay"
+	"eddy/internal/nodekit/overrides"
+	"eddy/internal/nodekit/replay"
 )
 
 // Run runs a node until the end of its input or [Options.Stop], and returns when it has handled all messages. It

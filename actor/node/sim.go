@@ -12,9 +12,9 @@ import (
 	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/internal/tracing"
-	"eddy/internal/actorkit/nodestate"
-	"eddy/internal/actorkit/overrides"
 	"eddy/internal/actorkit/schedule"
+	"eddy/internal/nodekit/nodestate"
+	"eddy/internal/nodekit/overrides"
 )
 
 // Simulated represents a simulated node, which runs in an [actor.Simulator]. It parses, handles and writes messages

@@ -13,7 +13,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
-	"eddy/testbench/cluster/kvservice"
+	"eddy/internal/nodekit/kvservice"
 )
 
 // counting is a service whose nodes keep a sum in lin-kv. Each add retries a compare-and-set until it succeeds, and

@@ -10,11 +10,11 @@ import (
 	"eddy/actor/internal/kernel"
 	"eddy/actor/internal/logcore"
 	"eddy/actor/node/internal/nodelog"
-	"eddy/internal/actorkit/nodestate"
-	"eddy/internal/actorkit/panicsite"
 	"eddy/internal/actorkit/stdlog"
-	"eddy/internal/text/crash"
-	"eddy/internal/text/logline"
+	"eddy/internal/base/panicsite"
+	"eddy/internal/logformat/crash"
+	"eddy/internal/logformat/logline"
+	"eddy/internal/nodekit/nodestate"
 )
 
 // loggingHost is the executor of a simulated node.

@@ -10,7 +10,7 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
-	"eddy/internal/actorkit/replay"
+	"eddy/internal/nodekit/replay"
 )
 
 func TestReplayWaitsForAHandlerAsLongAsTheRecordingJustifies(t *testing.T) {

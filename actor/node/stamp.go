@@ -6,9 +6,9 @@ import (
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/tracing"
-	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/actorkit/stdlog"
-	"eddy/internal/text/logline"
+	"eddy/internal/logformat/logline"
+	"eddy/internal/nodekit/nodestate"
 )
 
 // stampLog makes a traced node stamp the lines of packages log and slog, if they are its own. Any goroutine may call

@@ -16,7 +16,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/task"
-	"eddy/internal/actorkit/nodestate"
+	"eddy/internal/nodekit/nodestate"
 )
 
 // programVariable makes the test binary run one of [loggingPrograms]. Package log belongs to the whole process.

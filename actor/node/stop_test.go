@@ -12,7 +12,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/task"
-	"eddy/internal/peer/handover"
+	"eddy/internal/nodekit/handover"
 )
 
 // reportStatus routes the polls of an orderly stop to a function.

@@ -10,8 +10,8 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
-	"eddy/internal/actorkit/replay"
-	"eddy/internal/peer/handover"
+	"eddy/internal/nodekit/handover"
+	"eddy/internal/nodekit/replay"
 )
 
 func TestOrderlyStopReplays(t *testing.T) {

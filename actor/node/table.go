@@ -15,7 +15,7 @@ import (
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/describe"
-	"eddy/internal/actorkit/nodestate"
+	"eddy/internal/nodekit/nodestate"
 )
 
 // rpcMessage is the message type of the request table.

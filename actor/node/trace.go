@@ -18,9 +18,9 @@ import (
 	"eddy/actor/node/internal/tracing"
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/actorkit/hosted"
-	"eddy/internal/actorkit/nodestate"
-	"eddy/internal/peer/handover"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
+	"eddy/internal/nodekit/handover"
+	"eddy/internal/nodekit/nodestate"
 )
 
 // TraceMode selects which messages a node records.

@@ -11,13 +11,13 @@ import (
 	"eddy/cli/service"
 	"eddy/counter"
 	"eddy/gossip"
-	"eddy/internal/text/prose"
+	"eddy/internal/base/prose"
+	"eddy/internal/services/kv"
+	"eddy/internal/services/lock"
+	"eddy/internal/services/txn"
+	"eddy/internal/services/txn/serial"
+	"eddy/internal/services/uniqueids"
 	"eddy/kafka"
-	"eddy/kv"
-	"eddy/lock"
-	"eddy/txn"
-	"eddy/txn/serial"
-	"eddy/uniqueids"
 )
 
 // This file lists the deliberate bugs of all services. They are used to evaluate search strategies, so no strategy may

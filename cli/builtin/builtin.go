@@ -11,7 +11,7 @@ import (
 
 	"eddy/cli/service"
 	"eddy/echo"
-	"eddy/internal/text/textfile"
+	"eddy/internal/base/textfile"
 	workloads "eddy/workload/builtin"
 	workload "eddy/workload/echo"
 )

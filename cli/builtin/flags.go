@@ -6,9 +6,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/actor/node"
-	"eddy/cli/internal/nodeflags"
 	"eddy/cli/service"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
+	"eddy/internal/cli/nodeflags"
 )
 
 // configuration is the interface of a service's configuration. An implementation may also have a method Unused() error,

@@ -8,10 +8,10 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/cli/service"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
+	"eddy/internal/services/kv"
 	"eddy/kafka"
 	"eddy/kafka/raft"
-	"eddy/kv"
 	workload "eddy/workload/kafka"
 )
 

@@ -3,11 +3,11 @@ package builtin
 import (
 	"eddy/counter"
 	"eddy/gossip"
-	"eddy/internal/setting"
-	"eddy/kv"
-	"eddy/lock"
-	"eddy/txn"
-	"eddy/txn/serial"
+	"eddy/internal/base/setting"
+	"eddy/internal/services/kv"
+	"eddy/internal/services/lock"
+	"eddy/internal/services/txn"
+	"eddy/internal/services/txn/serial"
 )
 
 // pairBytes returns [setting.Setup.PairBytes] for a configuration whose settings are in setup.

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"eddy/cli/cmdline"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
+	"eddy/internal/cli/cmdline"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"

@@ -2,8 +2,8 @@ package builtin
 
 import (
 	"eddy/cli/service"
-	"eddy/kv"
-	"eddy/lock"
+	"eddy/internal/services/kv"
+	"eddy/internal/services/lock"
 	"eddy/workload/linkv"
 	workload "eddy/workload/lock"
 )

@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"eddy/cli/internal/nodeflags"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
+	"eddy/internal/cli/nodeflags"
 )
 
 // principal lists the settings that characterise a protocol. The others are minor unless a flag sets them.

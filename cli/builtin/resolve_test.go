@@ -8,7 +8,7 @@ import (
 
 	"eddy/cli/builtin"
 	"eddy/cli/service"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
 )
 
 func TestResolveGivesTheSettingsInEffect(t *testing.T) {

@@ -2,8 +2,8 @@ package builtin
 
 import (
 	"eddy/cli/service"
-	"eddy/txn"
-	"eddy/txn/serial"
+	"eddy/internal/services/txn"
+	"eddy/internal/services/txn/serial"
 	"eddy/workload/listappend"
 	"eddy/workload/rwregister"
 )

@@ -2,7 +2,7 @@ package builtin
 
 import (
 	"eddy/cli/service"
-	"eddy/uniqueids"
+	"eddy/internal/services/uniqueids"
 	workload "eddy/workload/uniqueids"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/actorkit/modpath"
+	"eddy/internal/base/modpath"
 	"eddy/internal/test/testscale"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
 )
 
 // DeclareFlag declares a flag for a setting. The flag's default is the current value of the setting's field.

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/actor/node"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
 	"eddy/workload"
 )
 

@@ -5,7 +5,7 @@ package main
 import (
 	"eddy/cli"
 	"eddy/cli/builtin"
-	"eddy/cli/developer"
+	"eddy/internal/cli/developer"
 )
 
 func main() {

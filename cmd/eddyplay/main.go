@@ -13,11 +13,11 @@ import (
 	"syscall/js"
 
 	"eddy/cli/builtin"
-	"eddy/cli/cmdline"
-	"eddy/internal/text/shellwords"
-	"eddy/testbench/cluster/action"
+	"eddy/internal/base/shellwords"
+	"eddy/internal/cli/cmdline"
+	"eddy/internal/cluster/action"
+	"eddy/internal/show/play"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/show/play"
 	"eddy/workload/report"
 )
 

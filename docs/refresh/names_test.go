@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/actorkit/modpath"
+	"eddy/internal/base/modpath"
 )
 
 // goNames indexes the names in the project's Go files. Packages and types are known by their last name only, because

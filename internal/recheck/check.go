@@ -6,12 +6,12 @@ import (
 	"path/filepath"
 	"slices"
 
-	"eddy/internal/storedrun/ending"
-	"eddy/internal/storedrun/model"
-	"eddy/internal/text/jepsenlog"
+	"eddy/internal/findings/goroutines"
+	"eddy/internal/logformat/jepsenlog"
+	"eddy/internal/stored"
+	"eddy/internal/stored/ending"
+	"eddy/internal/stored/model"
 	"eddy/testbench"
-	"eddy/testbench/goroutines"
-	"eddy/testbench/stored"
 	"eddy/workload/checker"
 )
 

@@ -7,12 +7,12 @@ import (
 	"path/filepath"
 	"time"
 
-	"eddy/internal/scratch"
-	"eddy/internal/storedrun/jepsenstore"
-	"eddy/internal/storedrun/model"
-	"eddy/internal/text/jepsenlog"
+	"eddy/internal/base/scratch"
+	"eddy/internal/logformat/jepsenlog"
+	"eddy/internal/stored"
+	"eddy/internal/stored/jepsenstore"
+	"eddy/internal/stored/model"
 	"eddy/testbench"
-	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/history"
 )

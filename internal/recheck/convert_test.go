@@ -6,15 +6,15 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/stored"
 	"eddy/internal/test/inputs"
-	"eddy/testbench/stored"
 	"eddy/workload/report"
 )
 
 func TestLaterOperationsDoNotCountAgainstTheLimitOfEarlierMessages(t *testing.T) {
 	o := options("broadcast")
 	o.StoreBytesMax = 1 << 20
-	run := OfTest(inputs.Declare("../../testbench/engine/maelstrom/testdata"), o, report.Meta{})
+	run := OfTest(inputs.Declare("../engine/maelstrom/testdata"), o, report.Meta{})
 	defer run.Close()
 
 	long := []byte(`"` + strings.Repeat("x", 2<<20) + `"`)

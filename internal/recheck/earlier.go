@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/storedrun/runfiles"
-	"eddy/internal/text/jepsenlog"
+	"eddy/internal/logformat/jepsenlog"
+	"eddy/internal/stored"
+	"eddy/internal/workloadkit/runfiles"
 	"eddy/testbench"
-	"eddy/testbench/stored"
 	"eddy/workload/checker"
 	"eddy/workload/report"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"eddy/internal/storedrun/runfiles"
+	"eddy/internal/workloadkit/runfiles"
 	"eddy/testbench"
 	"eddy/workload/checker"
 )

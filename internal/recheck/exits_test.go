@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/storedrun/exits"
-	"eddy/testbench/cluster"
-	"eddy/trace/tracetest"
+	"eddy/internal/cluster"
+	"eddy/internal/test/tracetest"
+	"eddy/internal/workloadkit/exits"
 	"eddy/workload/history"
 )
 

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"eddy/internal/storedrun/jepsenstore"
+	"eddy/internal/stored/jepsenstore"
 	"eddy/trace"
 	"eddy/workload/history"
 )

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/storedrun/ending"
-	"eddy/internal/storedrun/jepsenstore"
-	"eddy/internal/storedrun/model"
-	"eddy/internal/text/loggap"
-	"eddy/testbench/cluster"
+	"eddy/internal/cluster"
+	"eddy/internal/logformat/loggap"
+	"eddy/internal/stored/ending"
+	"eddy/internal/stored/jepsenstore"
+	"eddy/internal/stored/model"
 	"eddy/workload/report"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/lazy"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/base/lazy"
 	"eddy/workload"
 	"eddy/workload/history"
 )

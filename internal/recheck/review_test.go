@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/text/jepsenlog"
+	"eddy/internal/logformat/jepsenlog"
 	"eddy/testbench"
 	"eddy/workload/builtin"
 	"eddy/workload/history"

@@ -7,7 +7,7 @@ import (
 	"io/fs"
 	"strings"
 
-	"eddy/internal/storedrun/jepsenstore"
+	"eddy/internal/stored/jepsenstore"
 	"eddy/testbench"
 	"eddy/workload/checker"
 )

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/storedrun/jepsenstore"
+	"eddy/internal/cluster/network"
+	"eddy/internal/stored/jepsenstore"
 	"eddy/testbench"
-	"eddy/testbench/cluster/network"
 	"eddy/trace"
 	"eddy/workload/history"
 )

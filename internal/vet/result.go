@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"eddy/internal/text/prose"
+	"eddy/internal/base/prose"
 )
 
 // Result is the result of checking the running program.

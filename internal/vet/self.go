@@ -16,9 +16,9 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/actorkit/modpath"
 	"eddy/internal/actorkit/recording"
-	"eddy/internal/gobuild"
+	"eddy/internal/base/gobuild"
+	"eddy/internal/base/modpath"
 )
 
 // A process is one program, so it has at most one check.

@@ -19,7 +19,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/actorkit/modpath"
+	"eddy/internal/base/modpath"
 )
 
 // Source is the source of a program that imports package actor.

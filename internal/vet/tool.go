@@ -16,9 +16,9 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/actorkit/modpath"
-	"eddy/internal/gobuild"
-	"eddy/internal/text/shell"
+	"eddy/internal/base/gobuild"
+	"eddy/internal/base/modpath"
+	"eddy/internal/base/shell"
 )
 
 // BuildTool returns the path of eddyvet. It prefers the version that belongs to the program's copy of Eddy: the one in

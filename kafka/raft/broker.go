@@ -7,8 +7,8 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/describe"
+	"eddy/internal/services/kv"
 	"eddy/kafka/internal/protocol"
-	"eddy/kv"
 )
 
 // message is a message for the broker.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 	"eddy/kafka/internal/protocol"
 )
 

@@ -4,10 +4,14 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
+	"eddy/internal/services/kv"
 	"eddy/kafka/internal/protocol"
-	"eddy/kv"
 )
+
+// Replica configures the Raft replica of a node. It has the settings of the service lin-kv; see go doc
+// eddy/internal/services/kv.Config.
+type Replica = kv.Config
 
 // Config configures a node. Fields with the zero value take their defaults. [Config.Settings] lists the meaning,
 // default and limits of each field.
@@ -17,7 +21,7 @@ type Config struct {
 	PollBytes int
 	Retention int           // number of committed entries to keep per log; 0 keeps all
 	Refresh   time.Duration // a poll may miss the sends that other nodes acknowledged this recently
-	Raft      kv.Config     // the disk, the members and the timeouts; Owner is ignored
+	Raft      Replica       // the disk, the members and the timeouts; Owner is ignored
 }
 
 // Settings describes the fields of c. Each setting is listed after the settings that its default depends on.

@@ -1,11 +1,11 @@
 // Package raft implements the kafka service's strategy raft, whose logs stay readable and writable while a majority of
 // the nodes is connected. [Service] returns the service, configured by a [Config]. It runs on the replica of package
-// eddy/kv, and is separate from eddy/kafka so that the other strategies do not depend on the Raft library.
+// eddy/internal/services/kv, and is separate from eddy/kafka so that the other strategies do not depend on the Raft library.
 //
 // # Actors
 //
 //	stdin -> kafka      the broker: turns requests into commands, and results into replies -> stdout
-//	         replica    orders the commands and executes them; see package eddy/kv
+//	         replica    orders the commands and executes them; see package eddy/internal/services/kv
 //
 // # Reading order
 //
@@ -45,10 +45,10 @@
 // including clients and servers. Each runs on three NATS servers in one process, with three replicas that sync every
 // write, 64 clients and messages of 100 bytes. These are the medians on two shared cores of:
 //
-//	go test -tags check ./remote -run '^$' -bench ReplicatedLog/clients=64 -benchtime 30000x -count 3
+//	go test -tags check ./internal/remote -run '^$' -bench ReplicatedLog/clients=64 -benchtime 30000x -count 3
 //
 // # Limits
 //
 // Every node keeps all retained entries in memory, even if it has a disk. A node that cannot reach a majority fails all
-// requests, including polls. The limits of package eddy/kv apply too.
+// requests, including polls. The limits of package eddy/internal/services/kv apply too.
 package raft

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/stateful"
+	"eddy/internal/servicekit/stateful"
 )
 
 func TestInvalidSnapshotIsRejected(t *testing.T) {

@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/cluster/network"
+	"eddy/internal/services/kv"
 	"eddy/internal/test/testscale"
-	"eddy/kv"
 	"eddy/simtest"
 	"eddy/testbench"
-	"eddy/testbench/cluster/network"
 	"eddy/workload/kafka"
 )
 

@@ -6,8 +6,8 @@ import (
 	"sort"
 	"strconv"
 
-	"eddy/internal/limits"
-	"eddy/internal/stateful"
+	"eddy/internal/nodekit/limits"
+	"eddy/internal/servicekit/stateful"
 	"eddy/kafka/internal/protocol"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/stateful"
+	"eddy/internal/servicekit/stateful"
 	"eddy/kafka/internal/protocol"
 )
 

@@ -15,10 +15,10 @@ import (
 
 	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
+	"eddy/internal/services/kv"
 	"eddy/internal/test/testscale"
 	"eddy/kafka"
 	"eddy/kafka/internal/protocol"
-	"eddy/kv"
 )
 
 func sendTo(key, msg string) string { return fmt.Sprintf(`"type":"send","key":%q,"msg":%s`, key, msg) }

@@ -3,9 +3,9 @@ package raft
 import (
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/actorkit/nodestate"
-	"eddy/internal/setting"
-	"eddy/kv"
+	"eddy/internal/base/setting"
+	"eddy/internal/nodekit/nodestate"
+	"eddy/internal/services/kv"
 )
 
 // Service returns a service that implements Maelstrom's kafka workload on Raft.

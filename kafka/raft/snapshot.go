@@ -8,8 +8,8 @@ import (
 	"strconv"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/stateful"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/servicekit/stateful"
 	"eddy/kafka/internal/protocol"
 )
 

@@ -22,7 +22,7 @@ import (
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	"github.com/nats-io/nats.go"
 
-	"eddy/remote/internal/localtoken"
+	"eddy/internal/remote/localtoken"
 )
 
 // Connect is like [nats.Connect], but also finds the token of an embedded server that the same user has started on this

@@ -32,7 +32,7 @@ import (
 
 const (
 	command = "./cmd/eddy"
-	server  = "./remote/eddy-nats"
+	server  = "./cmd/eddy-nats"
 	to      = "dist"
 )
 
@@ -214,7 +214,7 @@ func fromThisSystem() (version string, completions []file, err error) {
 // notInArchives matches the files that neither programs nor readers need. Of the tools, only go.mod and go.sum are
 // needed, to run Task.
 var notInArchives = regexp.MustCompile(
-	`^(\.|bench/|tools/[^/]+/|tools/rename$|internal/test/otlpcheck/|docs/refresh/)|_test\.go$|/testdata/`)
+	`^(\.|internal/perf/|tools/[^/]+/|tools/rename$|internal/test/otlpcheck/|docs/refresh/)|_test\.go$|/testdata/`)
 
 // pathsInArchive returns the paths under which an archive has a file of the repository. The directory source is
 // Eddy's module without its tests, so that the manual's commands work there. The manual and the examples, to which it

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/test/workloadtest"
 	"eddy/workload/checker"
 	"eddy/workload/history"
-	"eddy/workload/workloadtest"
 )
 
 func TestVerdictsAndFiguresAreMaelstroms(t *testing.T) {

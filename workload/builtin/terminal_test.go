@@ -43,7 +43,7 @@ func golden(t *testing.T, name, text string) {
 // recorded reads a history recorded by the real Maelstrom, and returns it with the results of checking it.
 func recorded(t *testing.T, workload, name string, options checker.Options) (history.History, checker.Results) {
 	t.Helper()
-	dir := filepath.Join("../workloadtest/testdata/recordings", workload, name)
+	dir := filepath.Join("../../internal/test/workloadtest/testdata/recordings", workload, name)
 	paths, err := filepath.Glob(filepath.Join(dir, "history.edn*"))
 	if err != nil || len(paths) != 1 {
 		t.Fatalf("%s: got %v, %v, want one history", dir, paths, err)

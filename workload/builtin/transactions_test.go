@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/workloadkit/txn"
 	"eddy/workload/checker"
 	"eddy/workload/report"
-	"eddy/workload/txn"
 )
 
 func transactionsOf(t *testing.T, workload string, lines ...string) (checker.Results, *txn.Results) {

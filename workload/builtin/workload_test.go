@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/test/workloadtest"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"
-	"eddy/workload/workloadtest"
 )
 
 func named(t *testing.T, name string) *workload.Workload {

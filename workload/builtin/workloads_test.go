@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/test/workloadtest"
 	"eddy/workload/checker"
 	"eddy/workload/echo"
 	"eddy/workload/uniqueids"
-	"eddy/workload/workloadtest"
 )
 
 func uniqueOf(t *testing.T, ids ...string) checker.Results {

@@ -3,7 +3,7 @@ package checker
 import (
 	"fmt"
 
-	"eddy/internal/actorkit/panicsite"
+	"eddy/internal/base/panicsite"
 )
 
 // Beside runs f in a new goroutine and returns a function that waits for its result. If f panics, the returned function

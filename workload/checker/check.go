@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/actorkit/panicsite"
-	"eddy/internal/text/prose"
+	"eddy/internal/base/panicsite"
+	"eddy/internal/base/prose"
+	"eddy/internal/workloadkit/conclusion"
 	"eddy/workload/history"
-	"eddy/workload/internal/conclusion"
 )
 
 // Options holds additional requirements for a run, and information about the run that is not in its history.

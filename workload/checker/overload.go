@@ -3,7 +3,7 @@ package checker
 import (
 	"time"
 
-	"eddy/internal/text/overload"
+	"eddy/internal/logformat/overload"
 	"eddy/workload/history"
 )
 

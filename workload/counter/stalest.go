@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/faults"
+	"eddy/internal/workloadkit/faults"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"

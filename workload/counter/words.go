@@ -3,8 +3,8 @@ package counter
 import (
 	"fmt"
 
+	"eddy/internal/workloadkit/conclusion"
 	"eddy/workload/checker"
-	"eddy/workload/internal/conclusion"
 	"eddy/workload/report"
 )
 

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"eddy/internal/text/jsontext"
-	"eddy/internal/text/overload"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/logformat/overload"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"

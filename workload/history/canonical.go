@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"eddy/actor/node/wire"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/nodekit/canonical"
 )
 
 // Canonical returns the canonical form of a JSON value. Two values are equal if and only if their canonical forms are.
@@ -16,21 +16,7 @@ import (
 // compared by their decimal value, so 1e2 equals 100.0 but not 100.
 //
 // Empty input is treated as null. Input that is not JSON is returned unchanged.
-func Canonical(raw json.RawMessage) string {
-	if jsontext.IsPlainInteger(raw) {
-		return string(raw)
-	}
-	if len(raw) == 0 {
-		return "null"
-	}
-	if !valid(raw) {
-		return string(raw)
-	}
-	return string(jsontext.AppendCanonical(make([]byte, 0, len(raw)), raw))
-}
-
-// valid is equivalent to json.Valid, but several times faster for input that the stricter wire.Valid accepts.
-func valid(text []byte) bool { return wire.Valid(text) || json.Valid(text) }
+func Canonical(raw json.RawMessage) string { return canonical.Of(raw) }
 
 // Compare defines a total order on values in canonical form: null, booleans, numbers, strings, arrays, objects. Within
 // a kind it follows Clojure: false before true, numbers by value (an integer before an equal number with a decimal

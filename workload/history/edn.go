@@ -7,7 +7,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // ednReader converts EDN, Clojure's data notation, to JSON, form by form and without intermediate values, so that

@@ -130,7 +130,7 @@ func TestResultsNameTheFileAndLine(t *testing.T) {
 }
 
 func TestRecordedHistoriesSurviveEddysFormat(t *testing.T) {
-	paths, err := filepath.Glob("../../workload/workloadtest/testdata/recordings/*/*/history.edn*")
+	paths, err := filepath.Glob("../../internal/test/workloadtest/testdata/recordings/*/*/history.edn*")
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("recordings: %v, %v", paths, err)
 	}

@@ -7,8 +7,8 @@ import (
 	"math/big"
 	"strings"
 
-	"eddy/internal/lazy"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/base/lazy"
 )
 
 // These patterns match EDN's numbers, and two more kinds that Clojure prints: ratios, and the hexadecimal hash codes

@@ -3,7 +3,7 @@ package history
 import (
 	"encoding/json"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // EachElement calls f for each element of a JSON list, until f returns false. It returns false if raw is not a list.

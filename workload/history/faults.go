@@ -1,6 +1,6 @@
 package history
 
-import "eddy/internal/faults"
+import "eddy/internal/workloadkit/faults"
 
 // Faults returns the faults that the nemesis's entries describe, each with its times, its nodes and a description.
 func (h History) Faults() faults.List {

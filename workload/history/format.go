@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // FormatVersion is the format version of a history.jsonl that contains a [List]. The version is announced before the

@@ -6,12 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+
+	"eddy/internal/nodekit/canonical"
 )
 
 // jsonLine returns a line of history.jsonl if it is valid JSON. For any other line, such as one truncated by a crash,
 // it returns an error that describes what was expected.
 func jsonLine(line []byte) (json.RawMessage, error) {
-	if !valid(line) {
+	if !canonical.IsJSON(line) {
 		return nil, invalidLine(line)
 	}
 	return line, nil

@@ -7,7 +7,7 @@ import (
 	"io"
 	"strings"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // readJSONValues reads a history whose operations are JSON objects that may span several lines. The objects may simply

@@ -8,8 +8,8 @@ import (
 	"io"
 	"time"
 
-	"eddy/internal/lazy"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/base/lazy"
 )
 
 // opLine matches an operation as Jepsen prints it, either in history.txt or after the logger's name in a log. The

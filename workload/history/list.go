@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sort"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // List is a long JSON list that shares a prefix with other lists. A read of a grow-only set returns all of its

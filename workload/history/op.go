@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // Nemesis is the process number of the nemesis, which injects faults. It is written as "nemesis" in files.

@@ -9,8 +9,8 @@ import (
 	"io"
 	"os"
 
-	"eddy/internal/lazy"
-	"eddy/internal/text/textfile"
+	"eddy/internal/base/lazy"
+	"eddy/internal/base/textfile"
 )
 
 // ReadFile reads a history in any of the formats that docs/verdicts.md lists, optionally gzipped. It recognises the

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 	"eddy/workload"
 	"eddy/workload/history"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // offsets is a map from keys to offsets that keeps the order of insertion.

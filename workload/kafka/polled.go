@@ -4,7 +4,7 @@ import (
 	"math"
 	"strconv"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // This file reads the messages of a poll, {key: [[offset, message], ...], ...}. They make up most of the bytes that a

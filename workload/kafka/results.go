@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/workloadkit/kafka/analysis"
 	"eddy/workload/checker"
 	"eddy/workload/history"
-	"eddy/workload/kafka/analysis"
 )
 
 // Results holds the results of a kafka run. As in Maelstrom, the JSON encoding also has a field for each anomaly found.

@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/test/workloadtest"
+	"eddy/internal/workloadkit/kafka/analysis"
 	"eddy/workload/checker"
 	"eddy/workload/history"
-	"eddy/workload/kafka/analysis"
-	"eddy/workload/workloadtest"
 )
 
 // TestCasesThatMaelstromListsAreFound checks that the analysis finds every case that Maelstrom listed in a recording.

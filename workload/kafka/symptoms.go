@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 	"eddy/workload/history"
 	"eddy/workload/report"
 )

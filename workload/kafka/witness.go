@@ -9,10 +9,10 @@ import (
 	"strconv"
 	"strings"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/workloadkit/kafka/analysis"
 	"eddy/workload/checker"
 	"eddy/workload/history"
-	"eddy/workload/kafka/analysis"
 	"eddy/workload/report"
 )
 

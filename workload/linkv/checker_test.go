@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/test/workloadtest"
 	"eddy/workload/checker"
 	"eddy/workload/history"
-	"eddy/workload/workloadtest"
 )
 
 func checked(t *testing.T, o checker.Options, lines ...string) checker.Results {

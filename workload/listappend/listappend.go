@@ -3,11 +3,11 @@
 package listappend
 
 import (
+	"eddy/internal/workloadkit/txn"
+	"eddy/internal/workloadkit/txn/analysis"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"
-	"eddy/workload/txn"
-	"eddy/workload/txn/analysis"
 )
 
 // New returns the txn-list-append workload.

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/test/workloadtest"
 	"eddy/workload/checker"
-	"eddy/workload/workloadtest"
 )
 
 // runChecker checks a history given as lines of "ms process type f lock token", where a token of 0 means none.

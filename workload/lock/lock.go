@@ -23,7 +23,7 @@ import (
 	"strconv"
 	"time"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"

@@ -3,8 +3,8 @@ package report
 import (
 	"fmt"
 
-	"eddy/internal/alike"
-	"eddy/internal/storedrun/exits"
+	"eddy/internal/workloadkit/alike"
+	"eddy/internal/workloadkit/exits"
 	"eddy/workload/checker"
 )
 

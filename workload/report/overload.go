@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/text/overload"
+	"eddy/internal/logformat/overload"
 	"eddy/workload/checker"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/text/overload"
+	"eddy/internal/logformat/overload"
 	"eddy/workload"
 	"eddy/workload/broadcast"
 	"eddy/workload/checker"

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/text/logline"
+	"eddy/internal/logformat/logline"
 	"eddy/workload/checker"
 )
 

@@ -14,9 +14,9 @@ import (
 
 	"github.com/mattn/go-isatty"
 
-	"eddy/internal/lazy"
-	"eddy/internal/text/overload"
-	"eddy/internal/text/prose"
+	"eddy/internal/base/lazy"
+	"eddy/internal/base/prose"
+	"eddy/internal/logformat/overload"
 	"eddy/workload/checker"
 )
 

@@ -13,12 +13,12 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"eddy/internal/lazy"
-	"eddy/internal/storedrun/exits"
-	"eddy/internal/text/crash"
-	"eddy/internal/text/logline"
+	"eddy/internal/base/lazy"
+	"eddy/internal/logformat/crash"
+	"eddy/internal/logformat/logline"
+	"eddy/internal/workloadkit/conclusion"
+	"eddy/internal/workloadkit/exits"
 	"eddy/workload/checker"
-	"eddy/workload/internal/conclusion"
 )
 
 // Reasons explains the verdict. For a valid run it returns a summary, and for any other run it lists everything that is

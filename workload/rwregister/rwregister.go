@@ -4,11 +4,11 @@ package rwregister
 import (
 	"encoding/json"
 
+	"eddy/internal/workloadkit/txn"
+	"eddy/internal/workloadkit/txn/analysis"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"
-	"eddy/workload/txn"
-	"eddy/workload/txn/analysis"
 )
 
 // New returns the txn-rw-register workload. In the final phase, every worker reads every key. Maelstrom has no such

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/test/workloadtest"
 	"eddy/workload/checker"
 	"eddy/workload/history"
-	"eddy/workload/workloadtest"
 )
 
 func runChecker(addF string, h history.History, o checker.Options) (checker.Results, error) {

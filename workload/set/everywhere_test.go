@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/test/workloadtest"
 	"eddy/workload/checker"
-	"eddy/workload/workloadtest"
 )
 
 // A value that the last read returns does not count as lost, even if another node never receives it. The run fails

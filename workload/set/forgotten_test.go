@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
+	"eddy/internal/test/workloadtest"
 	"eddy/workload/checker"
-	"eddy/workload/workloadtest"
 )
 
 // nodesOfThree assigns processes to three nodes, round robin.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/workloadkit/conclusion"
 	"eddy/workload/checker"
 	"eddy/workload/history"
-	"eddy/workload/internal/conclusion"
 	"eddy/workload/report"
 )
 

@@ -5,7 +5,7 @@ import (
 	"runtime/debug"
 	"strings"
 
-	"eddy/internal/actorkit/panicsite"
+	"eddy/internal/base/panicsite"
 )
 
 // Package actor exports and documents these errors.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"eddy/internal/actorkit/goroutine"
-	"eddy/internal/actorkit/modpath"
+	"eddy/internal/base/modpath"
 )
 
 // This file finds the kernel's own functions in stack traces.

@@ -9,8 +9,8 @@ import (
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
 
-	"eddy/internal/text/jsontext"
-	"eddy/internal/text/logline"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/logformat/logline"
 )
 
 // Mark returns the field that marks a line as the runtime's.

@@ -1,7 +1,7 @@
 // Package logcore wraps zap loggers, so that the runtime and a program can share one log. It marks the runtime's lines,
 // as package logline describes, and renames the fields of a program that would replace the fields of the line itself.
 //
-// The package may import zap and the packages of internal/text.
+// The package may import zap and the packages of internal/base and internal/logformat.
 package logcore
 
 import (
@@ -10,7 +10,7 @@ import (
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
 
-	"eddy/internal/text/logline"
+	"eddy/internal/logformat/logline"
 )
 
 // role says whose lines a core receives.

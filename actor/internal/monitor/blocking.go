@@ -10,8 +10,8 @@ import (
 
 	"eddy/actor/internal/kernel"
 	"eddy/internal/actorkit/goroutine"
-	"eddy/internal/actorkit/modpath"
-	"eddy/internal/text/overload"
+	"eddy/internal/base/modpath"
+	"eddy/internal/logformat/overload"
 )
 
 // This file reports the handlers of a live system that wait, but return before the watchdog's timeout.
@@ -197,7 +197,8 @@ func sleepPositions() map[string]bool {
 // sleep in package eddypoints.
 func isInProgram(f goroutine.Frame) bool {
 	path := modpath.PackageOf(f.Function)
-	isEddy := strings.HasPrefix(path, modpath.Module+"/internal/") || strings.Contains(path, "eddypoints")
+	rest, isInternal := strings.CutPrefix(path, modpath.Module+"/internal/")
+	isEddy := isInternal && !strings.HasPrefix(rest, "services/") || strings.Contains(path, "eddypoints")
 	return !isEddy && goroutine.Origin([]goroutine.Frame{f}) != ""
 }
 

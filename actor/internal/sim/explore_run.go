@@ -9,7 +9,7 @@ import (
 
 	"eddy/actor/internal/kernel"
 	"eddy/internal/actorkit/orders"
-	"eddy/internal/actorkit/panicsite"
+	"eddy/internal/base/panicsite"
 )
 
 // exploredRun is one call of the test function of [Explore]. Its steps are chosen by search or priorities if one of

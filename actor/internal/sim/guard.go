@@ -7,7 +7,7 @@ import (
 
 	"eddy/actor/internal/kernel"
 	"eddy/internal/actorkit/goroutine"
-	"eddy/internal/actorkit/modpath"
+	"eddy/internal/base/modpath"
 )
 
 // These are the real times for which a handler may be blocked, and may run at all.

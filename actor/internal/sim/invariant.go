@@ -7,7 +7,7 @@ import (
 
 	"eddy/actor/internal/kernel"
 	"eddy/internal/actorkit/inspect"
-	"eddy/internal/actorkit/panicsite"
+	"eddy/internal/base/panicsite"
 )
 
 // Invariant declares an invariant of an actor or, if owner is nil, of a system. It does nothing unless that is

@@ -3,7 +3,7 @@ package sim
 import (
 	"eddy/actor/internal/kernel"
 	"eddy/internal/actorkit/stdlog"
-	"eddy/internal/text/logline"
+	"eddy/internal/logformat/logline"
 )
 
 // OnLog sets the [stdlog.Sink] of the host. The actor is nil for a line that the host's input writes.

@@ -5,8 +5,8 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/actorkit/nodestate"
-	"eddy/internal/limits"
+	"eddy/internal/nodekit/limits"
+	"eddy/internal/nodekit/nodestate"
 )
 
 // actors is the interface to the journal's own actors, which block on the disk so that the owner does not have to. It

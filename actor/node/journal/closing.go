@@ -5,7 +5,7 @@ import (
 	"eddy/actor/internal/logcore"
 	"eddy/actor/node"
 	"eddy/actor/node/internal/nodelog"
-	"eddy/internal/actorkit/nodestate"
+	"eddy/internal/nodekit/nodestate"
 )
 
 // users is a reference count of the actors that use a disk. The last one to terminate closes the disk, which unlocks it

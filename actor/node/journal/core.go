@@ -7,7 +7,7 @@ import (
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 
 	"eddy/actor/node"
-	"eddy/internal/limits"
+	"eddy/internal/nodekit/limits"
 )
 
 // core decides which records are written, and when. It is a state machine whose inputs are records and the results of

@@ -17,8 +17,8 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
-	"eddy/internal/crashmodel"
-	"eddy/internal/disk"
+	"eddy/internal/nodekit/crashmodel"
+	"eddy/internal/nodekit/disk"
 )
 
 // These tests shorten the files of a journal, as an incomplete copy does.

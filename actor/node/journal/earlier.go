@@ -10,7 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"eddy/internal/disk"
+	"eddy/internal/nodekit/disk"
 )
 
 // Earlier describes a migration of legacy data. It imports the data that an earlier version of a service stored in a

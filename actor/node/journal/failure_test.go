@@ -15,8 +15,8 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/actor/node/nodetest"
-	"eddy/internal/disk"
-	"eddy/internal/limits"
+	"eddy/internal/nodekit/disk"
+	"eddy/internal/nodekit/limits"
 )
 
 // task is a message that the owner of a journal executes.

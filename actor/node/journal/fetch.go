@@ -8,8 +8,8 @@ import (
 	"io/fs"
 
 	"eddy/actor"
-	"eddy/internal/disk"
-	"eddy/internal/limits"
+	"eddy/internal/nodekit/disk"
+	"eddy/internal/nodekit/limits"
 )
 
 // Records is a handle through which [Fetch] reads the durable records of a [Journal].

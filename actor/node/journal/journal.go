@@ -8,9 +8,9 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/actorkit/nodestate"
-	"eddy/internal/disk"
-	"eddy/internal/limits"
+	"eddy/internal/nodekit/disk"
+	"eddy/internal/nodekit/limits"
+	"eddy/internal/nodekit/nodestate"
 )
 
 // Journal is the journal of an actor whose messages have type M. It belongs to that actor. A nil Journal stores

@@ -8,8 +8,8 @@ import (
 	"eddy/actor"
 	"eddy/actor/internal/logcore"
 	"eddy/actor/node"
-	"eddy/internal/disk"
-	"eddy/internal/limits"
+	"eddy/internal/nodekit/disk"
+	"eddy/internal/nodekit/limits"
 )
 
 // volume is a disk that can hold further files next to its first one.

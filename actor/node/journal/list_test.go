@@ -15,7 +15,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/actor/node/nodetest"
-	"eddy/internal/disk"
+	"eddy/internal/nodekit/disk"
 	"eddy/internal/test/testscale"
 )
 

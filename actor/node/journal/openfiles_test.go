@@ -6,8 +6,8 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/journal"
-	"eddy/internal/disk"
-	"eddy/internal/limits"
+	"eddy/internal/nodekit/disk"
+	"eddy/internal/nodekit/limits"
 )
 
 // These tests check the deletion of segments on a disk that, like Windows, cannot remove an open file.

@@ -13,7 +13,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/internal/logcore"
 	"eddy/actor/node"
-	"eddy/internal/actorkit/nodestate"
+	"eddy/internal/nodekit/nodestate"
 )
 
 // suffixOf returns the suffix that is added to the first file's name to form the name of a segment's file.
@@ -109,7 +109,7 @@ func (o *opening) settle(r *reader) error {
 			zap.String("file", r.file), zap.Int64("offset", r.at), zap.Int64("bytes", r.size-r.at))
 		err = f.Truncate(r.at)
 	}
-	if err == nil { // A sync alone is not enough after a failed one; see [eddy/internal/disk.File.Renew].
+	if err == nil { // A sync alone is not enough after a failed one; see [eddy/internal/nodekit/disk.File.Renew].
 		err = f.Renew(max(r.last, r.begin))
 	}
 	return errors.Join(err, f.Close())

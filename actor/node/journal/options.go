@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
 )
 
 // Options configure a journal.

@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"eddy/internal/disk"
+	"eddy/internal/nodekit/disk"
 )
 
 // Verify returns the error with which [Load] would reject a journal because its files are damaged, missing or mixed up.

@@ -9,7 +9,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/internal/logcore"
 	"eddy/actor/node"
-	"eddy/internal/disk"
+	"eddy/internal/nodekit/disk"
 )
 
 type job struct {

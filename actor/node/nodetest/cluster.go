@@ -25,9 +25,9 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
-	"eddy/internal/actorkit/nodestate"
-	"eddy/internal/disk"
-	"eddy/testbench/cluster/kvservice"
+	"eddy/internal/nodekit/disk"
+	"eddy/internal/nodekit/kvservice"
+	"eddy/internal/nodekit/nodestate"
 )
 
 // HopUsual is the default latency of a message between nodes, or between a node and a store; see [Cluster.Latency].

@@ -8,7 +8,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
-	"eddy/internal/actorkit/nodestate"
+	"eddy/internal/nodekit/nodestate"
 )
 
 // Call sends a request to an actor and waits for the reply. The function build puts the [actor.Reply] into the message,

@@ -12,7 +12,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/internal/admission"
 	"eddy/internal/actorkit/actorpath"
-	"eddy/internal/actorkit/nodestate"
+	"eddy/internal/nodekit/nodestate"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/inspect"
-	"eddy/internal/actorkit/nodestate"
+	"eddy/internal/nodekit/nodestate"
 )
 
 // Read returns the value of a key, or error 20 if the key does not exist. A value from seq-kv may be stale; see

@@ -7,7 +7,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/inspect"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // In a simulation, a call to an actor takes no time, and neither does a request at latency 0. A loop that polls would

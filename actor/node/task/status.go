@@ -9,7 +9,7 @@ import (
 
 	"eddy/actor/internal/logcore"
 	"eddy/internal/actorkit/goroutine"
-	"eddy/internal/actorkit/nodestate"
+	"eddy/internal/nodekit/nodestate"
 )
 
 // status describes a waiting strand. Tools that show the state of actors read it by reflection.

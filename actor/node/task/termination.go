@@ -11,7 +11,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
-	"eddy/internal/actorkit/modpath"
+	"eddy/internal/base/modpath"
 )
 
 // stage is how far the termination of a task has progressed. The task enters a stage first. The host then resumes the

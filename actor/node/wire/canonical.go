@@ -3,7 +3,7 @@ package wire
 import (
 	"bytes"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // Canonical returns the canonical form of a JSON value. Two values are equal if and only if their canonical forms are;

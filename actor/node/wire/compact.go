@@ -3,7 +3,7 @@ package wire
 import (
 	"bytes"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // AppendCompact appends a JSON value to dst with the white space between its tokens removed. All other bytes are kept.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"unicode/utf8"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // MaxNames is the maximum number of distinct IDs and types that a Decoder caches. A node normally receives a handful of

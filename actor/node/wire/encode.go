@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strconv"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // Appender is implemented by values that hold a body's fields in encoded form, so that sending them costs only a copy.

@@ -1,6 +1,6 @@
 package wire
 
-import "eddy/internal/text/jsontext"
+import "eddy/internal/base/jsontext"
 
 // hiddenKeys keeps the header of a body apart from its other fields. A struct with a field named Type is sent with the
 // keys "type" and "Type", in an order that Maelstrom may change, and encoding/json would decode both into that field.

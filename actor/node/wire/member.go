@@ -3,7 +3,7 @@ package wire
 import (
 	"bytes"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // Member returns the raw value of one key of an object. It skips the other values without decoding them. If the key is

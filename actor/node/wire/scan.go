@@ -5,7 +5,7 @@ import (
 	"math/bits"
 	"unicode/utf8"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // MaxDepth is the maximum nesting depth of a line, including the envelope and the body. It is the limit of Jackson,

@@ -1,8 +1,8 @@
 package relay
 
 import (
-	"eddy/gossip/set"
-	"eddy/internal/peer/link"
+	"eddy/gossip/internal/set"
+	"eddy/internal/servicekit/link"
 )
 
 // Command is an input to a [Link].

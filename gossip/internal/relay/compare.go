@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/gossip/set"
-	"eddy/internal/peer/rtt"
-	"eddy/internal/peer/sketch"
+	"eddy/gossip/internal/set"
+	"eddy/internal/servicekit/rtt"
+	"eddy/internal/servicekit/sketch"
 )
 
 // comparison finds out which values of the log the peer is missing, when acknowledgements cannot tell: either node may

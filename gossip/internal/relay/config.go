@@ -3,8 +3,8 @@ package relay
 import (
 	"time"
 
-	"eddy/gossip/set"
-	"eddy/internal/peer/link"
+	"eddy/gossip/internal/set"
+	"eddy/internal/servicekit/link"
 )
 
 // Config is the configuration of a [Link]. It never changes.

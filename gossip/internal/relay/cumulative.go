@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"eddy/gossip/internal/preview"
-	"eddy/internal/limits"
-	"eddy/internal/peer/link"
+	"eddy/internal/nodekit/limits"
+	"eddy/internal/servicekit/link"
 )
 
 // cumulative is the sender for --ack cumulative. It uses package link to give the values sequence numbers, and

@@ -8,9 +8,9 @@ import (
 
 	"eddy/actor"
 	"eddy/gossip/internal/preview"
-	"eddy/internal/limits"
-	"eddy/internal/peer/link"
-	"eddy/internal/peer/rtt"
+	"eddy/internal/nodekit/limits"
+	"eddy/internal/servicekit/link"
+	"eddy/internal/servicekit/rtt"
 )
 
 // each implements [sender] for --ack each and --ack none. It retransmits every message with values until the peer

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/peer/link"
+	"eddy/internal/servicekit/link"
 )
 
 // The types of the messages of a [HandOver]. They are independent of the nodes' ordinary links.

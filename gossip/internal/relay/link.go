@@ -3,8 +3,8 @@ package relay
 import (
 	"time"
 
-	"eddy/gossip/set"
-	"eddy/internal/peer/link"
+	"eddy/gossip/internal/set"
+	"eddy/internal/servicekit/link"
 )
 
 // Link is the state machine of a link actor for all strategies except paced. It selects the values that go to its

@@ -10,10 +10,10 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
-	"eddy/gossip/set"
-	"eddy/internal/limits"
-	"eddy/internal/peer/link"
-	"eddy/internal/peer/sketch"
+	"eddy/gossip/internal/set"
+	"eddy/internal/nodekit/limits"
+	"eddy/internal/servicekit/link"
+	"eddy/internal/servicekit/sketch"
 	"eddy/internal/test/transcript"
 )
 

@@ -2,7 +2,7 @@ package relay
 
 import (
 	"eddy/actor/node/wire"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // Body is the message between nodes with --ack each and none. With --ack each, ID identifies a message with

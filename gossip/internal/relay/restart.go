@@ -1,6 +1,6 @@
 package relay
 
-import "eddy/internal/peer/link"
+import "eddy/internal/servicekit/link"
 
 // comparesBase is added to the incarnation number of every link. A peer of the release 8b367bfe assumes that a node
 // with a lower number cannot compare sets, and sends it all values instead.

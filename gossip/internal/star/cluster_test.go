@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/gossip/set"
+	"eddy/gossip/internal/set"
 )
 
 // Each file in testdata/cluster is a transcript: commands, and indented below each the messages that the nodes sent.

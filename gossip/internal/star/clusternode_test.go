@@ -7,7 +7,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
-	"eddy/internal/peer/route"
+	"eddy/internal/servicekit/route"
 )
 
 // clusterNode connects a coordinator to its links, as the actors of package gossip do. It is the coordinator's host.

@@ -3,7 +3,7 @@ package star
 import (
 	"time"
 
-	"eddy/internal/peer/route"
+	"eddy/internal/servicekit/route"
 )
 
 // Command is an input to a [Link]: an instruction from the [Coordinator], or one of the link's timers.

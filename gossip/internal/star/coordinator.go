@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/gossip/set"
-	"eddy/internal/peer/route"
+	"eddy/gossip/internal/set"
+	"eddy/internal/servicekit/route"
 )
 
 // Config holds the timing and the limits of a node. Package paced documents the fields.

@@ -2,7 +2,7 @@ package star
 
 import (
 	"eddy/internal/actorkit/describe"
-	"eddy/internal/peer/route"
+	"eddy/internal/servicekit/route"
 )
 
 // This file describes the messages and the decisions for traces; see package describe.

@@ -3,7 +3,7 @@ package star
 import (
 	"time"
 
-	"eddy/internal/limits"
+	"eddy/internal/nodekit/limits"
 )
 
 // flight is the send window of a link. It limits the bytes that are unacknowledged, so that a backlog does not pile up

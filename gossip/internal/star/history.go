@@ -3,7 +3,7 @@ package star
 import (
 	"slices"
 
-	"eddy/gossip/set"
+	"eddy/gossip/internal/set"
 )
 
 // history holds the values of a node in the order in which it learned them. It is append-only, so a position identifies

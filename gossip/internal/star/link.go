@@ -8,8 +8,8 @@ import (
 
 	"eddy/actor"
 	"eddy/gossip/internal/preview"
-	"eddy/internal/peer/link"
-	"eddy/internal/peer/route"
+	"eddy/internal/servicekit/link"
+	"eddy/internal/servicekit/route"
 )
 
 // MessageType is the type of the messages between nodes.

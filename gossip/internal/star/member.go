@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/peer/route"
+	"eddy/internal/servicekit/route"
 )
 
 // member holds what a coordinator has received from one peer.

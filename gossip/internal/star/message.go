@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/gossip/set"
-	"eddy/internal/peer/route"
-	"eddy/internal/text/jsontext"
+	"eddy/gossip/internal/set"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/servicekit/route"
 )
 
 // Body is the only message that the nodes of a paced star send each other. Any message may carry any of its parts.

@@ -2,7 +2,7 @@ package star
 
 import (
 	"eddy/actor"
-	"eddy/gossip/set"
+	"eddy/gossip/internal/set"
 )
 
 // This file holds what a [Coordinator] and a [Link] do about the journal, and when a node starts or stops.

@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/limits"
-	"eddy/internal/peer/route"
-	"eddy/internal/peer/rtt"
+	"eddy/internal/nodekit/limits"
+	"eddy/internal/servicekit/route"
+	"eddy/internal/servicekit/rtt"
 )
 
 // This file holds the part of a [Link] that waits for acknowledgements and pongs. Its state is a [detector].

@@ -3,7 +3,7 @@ package star
 import (
 	"time"
 
-	"eddy/internal/peer/route"
+	"eddy/internal/servicekit/route"
 )
 
 // routerHost is the environment of a coordinator's router.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/gossip/set"
-	"eddy/internal/peer/route"
+	"eddy/gossip/internal/set"
+	"eddy/internal/servicekit/route"
 	"eddy/internal/test/transcript"
 )
 

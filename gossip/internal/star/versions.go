@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"eddy/internal/peer/spans"
+	"eddy/internal/servicekit/spans"
 )
 
 // incarnation is one lifetime of a node's memory, from start to kill.

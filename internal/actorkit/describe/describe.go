@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"strings"
 
-	"eddy/internal/text/jsontext"
-	"eddy/internal/text/prose"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/base/prose"
 )
 
 // Message is a message whose fields would mean little to a reader. Its facts take their place in a record's body.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/actorkit/modpath"
+	"eddy/internal/base/modpath"
 )
 
 // Key distinguishes the goroutines that exist at one time. A new goroutine may get the Key of one that has exited.

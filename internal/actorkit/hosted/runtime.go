@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// These functions are documented in standalone.go, and implemented in testbench/engine/native/overlay/runtime.
+// These functions are documented in standalone.go, and implemented in internal/engine/native/overlay/runtime.
 
 const Active = true
 

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/actorpath"
-	"eddy/internal/text/prose"
+	"eddy/internal/base/prose"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"math"
 	"reflect"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // Bodies renders the messages of one actor for a trace. It belongs to one goroutine. The zero value is ready for use.

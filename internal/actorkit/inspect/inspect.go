@@ -23,9 +23,9 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"eddy/internal/actorkit/modpath"
 	"eddy/internal/actorkit/opaque"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/base/modpath"
 )
 
 // Limits bound the rendering of a value. A string that begins with "…" marks each place where something was left out.

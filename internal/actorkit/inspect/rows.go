@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // Row is one field of a rendered value, for display as text.

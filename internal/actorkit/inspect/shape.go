@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/actorkit/modpath"
 	"eddy/internal/actorkit/opaque"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/base/modpath"
 )
 
 // shape holds the facts about a type that the renderer needs. Asking package reflect for them takes longer than

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/actorkit/modpath"
+	"eddy/internal/base/modpath"
 )
 
 // traits is a set of the ways in which the types of a package differ from plain data.

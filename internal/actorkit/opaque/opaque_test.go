@@ -15,7 +15,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/actorkit/opaque"
-	"eddy/internal/disk"
+	"eddy/internal/nodekit/disk"
 )
 
 // The table uses the real types, so it also fails if one of Eddy's packages moves and its path is not updated.

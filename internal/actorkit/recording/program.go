@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/actorkit/modpath"
-	"eddy/internal/text/redact"
+	"eddy/internal/base/modpath"
+	"eddy/internal/base/redact"
 )
 
 // Program identifies the program that made a recording.

@@ -5,8 +5,8 @@ import (
 	"io"
 	"slices"
 
-	"eddy/internal/actorkit/panicsite"
-	"eddy/internal/text/logline"
+	"eddy/internal/base/panicsite"
+	"eddy/internal/logformat/logline"
 )
 
 // An Announcement tells the user about the lines that simulated nodes take. It cannot wait for the report, because a

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/text/logline"
+	"eddy/internal/logformat/logline"
 )
 
 func TestOnlyTheDateAndTheTimeAreRemoved(t *testing.T) {

@@ -1,6 +1,6 @@
 package stdlog
 
-import "eddy/internal/text/logline"
+import "eddy/internal/logformat/logline"
 
 // A Stamper reports when and where the calling goroutine is logging, or returns false if the line should stay plain.
 // Any goroutine may call it. It must neither block nor log.

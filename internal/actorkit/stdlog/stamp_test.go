@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/text/logline"
+	"eddy/internal/logformat/logline"
 )
 
 func TestLinesAreStampedOnlyWhileOneNodeRuns(t *testing.T) {

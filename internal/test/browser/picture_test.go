@@ -14,7 +14,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
-	"eddy/testbench/show/picture"
+	"eddy/internal/show/picture"
 )
 
 const ms = time.Millisecond

@@ -604,8 +604,8 @@ func TestARunOfMaelstromIsLookedAt(t *testing.T) {
 	recorded := func(journal string) *tab {
 		store := t.TempDir()
 		test := exec.Command(eddy, "test", "broadcast", "--node-count", "5", "--rate", "10", "--latency", "60", "--nemesis", "partition", "--engine", "maelstrom", "--quiet", "--store", store)
-		test.Env = append(os.Environ(), "MAELSTROM="+absolute(t, "../../../testbench/engine/maelstrom/testdata/maelstrom"), "STATUS=1", "JOURNAL="+journal,
-			"RECORDING="+absolute(t, "../../../workload/workloadtest/testdata/recordings/broadcast/lost"))
+		test.Env = append(os.Environ(), "MAELSTROM="+absolute(t, "../../engine/maelstrom/testdata/maelstrom"), "STATUS=1", "JOURNAL="+journal,
+			"RECORDING="+absolute(t, "../workloadtest/testdata/recordings/broadcast/lost"))
 		if out, _ := test.CombinedOutput(); !strings.Contains(string(out), "broadcast: invalid") {
 			t.Fatalf("want an invalid run of broadcast, got:\n%s", out)
 		}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"eddy/testbench/show/picture"
+	"eddy/internal/show/picture"
 )
 
 // pageOf simulates a run, and opens its page.

@@ -5,14 +5,14 @@
 // Only deep-bench builds etcd and NATS for the simulator, and tries every starter; the gate tries each language and
 // each workload. deep-readme runs the README's commands as an ordinary user without a C compiler, in a fresh clone
 // under "my course [2027]", with another time zone and locale. The gate downloads only the two versions of Go that
-// .ci/run names. It also tests the simulator with the early releases of Go in testbench/engine/native/toolchain_test.go
+// .ci/run names. It also tests the simulator with the early releases of Go in internal/engine/native/toolchain_test.go
 // if you have downloaded those.
 //
 // In the gate, the long form of the tests in actor runs only under the race detector. Without it, they run with -short,
 // so a test in actor that counts allocations must not be skipped by -short.
 //
 // testscale.CheckOnly also skips a test in the gate's steps that do not set EDDY_CHECK, such as the short tests under
-// the race detector. The pattern ./... omits remote/eddy-nats, so that the default run compiles no NATS server.
+// the race detector. The pattern ./... omits cmd/eddy-nats, so that the default run compiles no NATS server.
 //
 // The workflow gate.yml runs the gate's steps as four jobs, and first-run.yml is meant to run the README's commands on
 // Linux and macOS.

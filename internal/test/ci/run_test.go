@@ -79,7 +79,7 @@ func TestFullRunHasEveryStepExceptShortAndDeep(t *testing.T) {
 
 func TestFailurePrintsCommandThatResumes(t *testing.T) {
 	// The failing command is neither the first nor the last one of the step "tools".
-	out, status := run(t, "bench/codec", "otlp", "tools", "gofmt", "vet", "gofmt")
+	out, status := run(t, "internal/perf/codec", "otlp", "tools", "gofmt", "vet", "gofmt")
 	if started := matches(`^== (\w+)`, out); status != 1 || !slices.Equal(started, []string{"gofmt", "vet", "tools"}) {
 		t.Fatalf("status %d:\n%s", status, out)
 	}

@@ -15,7 +15,7 @@ import (
 	"eddy/actor/node/nodetest"
 	"eddy/cli/builtin"
 	"eddy/cli/service"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
 	"eddy/internal/test/strategies"
 )
 

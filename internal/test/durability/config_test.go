@@ -14,8 +14,8 @@ import (
 	"eddy/actor/node/nodetest"
 	"eddy/counter"
 	"eddy/gossip"
+	"eddy/internal/services/kv"
 	"eddy/kafka"
-	"eddy/kv"
 )
 
 // A program can pass a configuration to a service without having checked it.

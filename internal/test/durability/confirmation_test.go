@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"eddy/cli/builtin"
-	"eddy/internal/crashmodel"
+	"eddy/internal/nodekit/crashmodel"
 )
 
 // needsConfirmation reports whether the row's orderly stop uses a handover.Ledger.

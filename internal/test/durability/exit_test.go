@@ -17,7 +17,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
 	"eddy/cli/builtin"
-	simdisk "eddy/internal/disk"
+	simdisk "eddy/internal/nodekit/disk"
 	"eddy/internal/test/strategies"
 )
 

@@ -13,8 +13,8 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
 	"eddy/cli/builtin"
-	simulated "eddy/internal/disk"
-	"eddy/internal/limits"
+	simulated "eddy/internal/nodekit/disk"
+	"eddy/internal/nodekit/limits"
 	"eddy/internal/test/testscale"
 )
 

@@ -14,7 +14,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
 	"eddy/cli/service"
-	"eddy/internal/limits"
+	"eddy/internal/nodekit/limits"
 	"eddy/internal/test/testscale"
 )
 

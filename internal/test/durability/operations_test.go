@@ -18,8 +18,8 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/builtin"
 	cliservice "eddy/cli/service"
-	"eddy/internal/crashmodel"
-	"eddy/testbench/cluster/kvservice"
+	"eddy/internal/nodekit/crashmodel"
+	"eddy/internal/nodekit/kvservice"
 )
 
 const (

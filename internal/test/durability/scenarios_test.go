@@ -11,8 +11,8 @@ import (
 
 	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
-	"eddy/internal/crashmodel"
-	"eddy/testbench/cluster/kvservice"
+	"eddy/internal/nodekit/crashmodel"
+	"eddy/internal/nodekit/kvservice"
 )
 
 // scenario is a sequence of losses in a cluster of three nodes, each of which has acknowledged a write before.

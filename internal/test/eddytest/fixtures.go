@@ -14,13 +14,13 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/task"
 	"eddy/cli/builtin"
-	"eddy/cli/program"
 	"eddy/cli/service"
-	"eddy/internal/text/logtimes"
+	"eddy/internal/cli/program"
+	"eddy/internal/cluster/action"
+	"eddy/internal/logformat/logtimes"
+	"eddy/internal/show/play"
 	"eddy/testbench"
-	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/show/play"
 	"eddy/trace"
 )
 

@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"eddy/internal/lazy"
+	"eddy/internal/base/lazy"
 )
 
 // generated lists the directories that hold no sources.

@@ -10,8 +10,8 @@ import (
 
 	"go.opentelemetry.io/collector/pdata/ptrace"
 
+	"eddy/internal/test/tracetest"
 	"eddy/trace"
-	"eddy/trace/tracetest"
 )
 
 // The file receiver of the collector reads each line with this reader, and cuts lines longer than a MiB.

@@ -17,7 +17,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
-	"eddy/testbench/cluster/network"
+	"eddy/internal/cluster/network"
 )
 
 // clientTimeout is how long the clients of a cluster wait.

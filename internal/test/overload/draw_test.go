@@ -16,9 +16,9 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/builtin"
 	"eddy/cli/service"
+	"eddy/internal/cluster/network"
 	"eddy/internal/test/inputs"
 	"eddy/testbench"
-	"eddy/testbench/cluster/network"
 	"eddy/workload"
 )
 

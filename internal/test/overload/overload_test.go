@@ -15,11 +15,11 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/cluster/action"
+	"eddy/internal/cluster/network"
 	"eddy/internal/test/strategies"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
-	"eddy/testbench/cluster/action"
-	"eddy/testbench/cluster/network"
 	"eddy/testbench/engine/sim"
 	"eddy/workload/checker"
 )

@@ -13,7 +13,7 @@ import (
 
 	"eddy/actor/node"
 	"eddy/cli/builtin"
-	"eddy/testbench/cluster/network"
+	"eddy/internal/cluster/network"
 	"eddy/testbench/engine/sim"
 )
 

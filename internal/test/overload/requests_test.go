@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	texts "eddy/internal/text/overload"
+	"eddy/internal/cluster/network"
+	texts "eddy/internal/logformat/overload"
 	"eddy/testbench"
-	"eddy/testbench/cluster/network"
 	"eddy/workload/history"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/testbench/cluster/network"
+	"eddy/internal/cluster/network"
 	"eddy/testbench/engine/sim"
 )
 

@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"eddy/actor/node"
-	"eddy/cli/scaffold"
+	"eddy/internal/cli/scaffold"
 )
 
 // starters holds the nodes that eddy new writes, by workload. They exist only as templates, so TestMain generates them,

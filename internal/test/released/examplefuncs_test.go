@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/actorkit/modpath"
+	"eddy/internal/base/modpath"
 )
 
 // addExampleFunctions adds the Example functions of a package of the release, with the declarations that they use. It

@@ -14,10 +14,10 @@ import (
 	"sync"
 	"testing"
 
-	"eddy/cli/scaffold"
-	"eddy/internal/actorkit/modpath"
+	"eddy/internal/base/modpath"
+	"eddy/internal/cli/scaffold"
+	"eddy/internal/cluster/nemesis"
 	"eddy/internal/test/testscale"
-	"eddy/testbench/cluster/nemesis"
 )
 
 // These are the ways in which a trial runs its program.

@@ -12,8 +12,9 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/cli/scaffold"
-	"eddy/internal/actorkit/modpath"
+	"eddy/internal/base/glob"
+	"eddy/internal/base/modpath"
+	"eddy/internal/cli/scaffold"
 	"eddy/internal/test/testscale"
 )
 
@@ -140,8 +141,8 @@ func (m *userModule) packages() (dirs []string) {
 
 // isImportable reports whether users can import the package in a directory of the working tree.
 func isImportable(dir string) bool {
-	_, err := os.Stat(filepath.Join("../../..", dir))
-	return err == nil && !strings.Contains("/"+dir+"/", "/internal/")
+	hasPackage := len(glob.In(filepath.Join("../../..", dir), "*.go")) > 0
+	return hasPackage && !strings.Contains("/"+dir+"/", "/internal/")
 }
 
 // addStarters adds the starter on Eddy's actors for each workload, as the release's command writes it.

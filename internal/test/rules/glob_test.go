@@ -17,7 +17,7 @@ func TestNoPathIsTakenForAPattern(t *testing.T) {
 			t.Fatal(err)
 		}
 		if strings.Contains(string(text), "filepath.Glob(") {
-			t.Errorf("%s calls filepath.Glob, which fails in a directory such as course [2027]: use internal/glob", path)
+			t.Errorf("%s calls filepath.Glob, which fails in a directory such as course [2027]: use internal/base/glob", path)
 		}
 	})
 }

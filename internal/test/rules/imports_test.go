@@ -4,7 +4,6 @@ import (
 	"go/parser"
 	gotoken "go/token"
 	"io/fs"
-	"maps"
 	"os/exec"
 	pathpkg "path"
 	"path/filepath"
@@ -13,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/actorkit/modpath"
+	"eddy/internal/base/modpath"
 	"eddy/internal/test/inputs"
 )
 
@@ -29,23 +28,40 @@ func TestNoLocksOutsideTests(t *testing.T) {
 	})
 }
 
-// layers lists the packages from the bottom up. A package that is not listed is in the layer of its parent directory.
+// layers lists the directories from the bottom up. One that is not listed is in the layer of its parent. The
+// directories of one layer may import each other.
 var layers = []string{
+	"internal/base",
+	"internal/logformat",
+	"internal/actorkit",
 	"actor",
-	"actor/node",
+	"actor/node internal/nodekit",
+	"internal/servicekit",
 	services,
-	"workload/checker workload/history workload/internal workload/reach workload/report internal/storedrun/exits",
-	"workload",
-	"trace internal/storedrun/runfiles",
-	"testbench actor/node/nodetest internal/storedrun",
-	"remote simtest",
-	"cli",
+	"workload internal/workloadkit",
+	"trace",
+	"internal/cluster internal/chart",
+	"internal/stored",
+	"internal/findings",
+	"testbench",
+	"internal/recheck",
+	"internal/engine testbench/engine internal/vet",
+	"internal/explain",
+	"internal/sweeps",
+	"internal/show",
+	"remote internal/remote",
+	"simtest",
+	command,
 	"cmd",
+	"docs examples tools internal/perf internal/test",
 }
 
-const services = "counter echo gossip kafka kv lock txn uniqueids"
+const (
+	services = "counter echo gossip kafka internal/services"
+	command  = "cli internal/cli"
+)
 
-// layer returns the layer of a package, or -1 if it is in none, like those in the top-level internal.
+// layer returns the layer of a package, or -1 if it is in none.
 func layer(path string) int {
 	for ; path != "."; path = pathpkg.Dir(path) {
 		if i := slices.IndexFunc(layers, func(l string) bool { return slices.Contains(strings.Fields(l), path) }); i >= 0 {
@@ -57,24 +73,68 @@ func layer(path string) int {
 
 // TestPackagesImportOnlyLowerLayers enforces the layering that CONTRIBUTING.md describes.
 func TestPackagesImportOnlyLowerLayers(t *testing.T) {
-	ofServices, cli := slices.Index(layers, services), slices.Index(layers, "cli")
 	eachImport(t, func(path, name string) {
 		from := layer(pathpkg.Dir(path))
-		if strings.Contains(name, "/nats-io/") && !strings.HasPrefix(path, "remote/") && !strings.HasPrefix(path, "examples/nats/") { // a module of its own
-			t.Errorf("%s imports %s, which only remote may", path, name)
+		if from < 0 {
+			t.Errorf("%s is in no layer", path)
 		}
+
 		imported, own := strings.CutPrefix(name, modpath.Module+"/")
-		if !own || from < 0 {
-			return
-		}
-		to := layer(imported)
-		if to > from {
+		if own && layer(imported) > from {
 			t.Errorf("%s imports %s, which is above it", path, name)
 		}
-		if to == ofServices && from > ofServices && from < cli {
-			t.Errorf("%s imports the service %s: the test bench knows none", path, name)
+	})
+}
+
+func TestTheTestBenchImportsNoService(t *testing.T) {
+	ofServices := slices.Index(layers, services)
+	eachImport(t, func(path, name string) {
+		from := layer(pathpkg.Dir(path))
+		isOfTestBench := from > ofServices && from < slices.Index(layers, command)
+		imported, own := strings.CutPrefix(name, modpath.Module+"/")
+		if isOfTestBench && own && layer(imported) == ofServices {
+			t.Errorf("%s imports the service %s", path, name)
 		}
 	})
+}
+
+func TestOnlyThePackagesForNATSImportIt(t *testing.T) {
+	allowed := []string{"remote/", "internal/remote/", "cmd/eddy-nats/", "examples/nats/"}
+	eachImport(t, func(path, name string) {
+		isAllowed := slices.ContainsFunc(allowed, func(dir string) bool { return strings.HasPrefix(path, dir) })
+		if strings.Contains(name, "/nats-io/") && !isAllowed {
+			t.Errorf("%s imports %s, which only %q may", path, name, allowed)
+		}
+	})
+}
+
+// public lists the packages that users can import. Each is a promise, so it must be one that the manual shows.
+var public = strings.Fields(`
+	actor actor/zaplog actor/node actor/node/journal actor/node/nodetest actor/node/task actor/node/wire
+	counter echo gossip kafka kafka/raft
+	cli cli/builtin cli/service remote/client simtest testbench testbench/engine/sim trace
+	workload workload/builtin workload/checker workload/history workload/report workload/set
+	workload/broadcast workload/counter workload/echo workload/gset workload/kafka workload/linkv workload/listappend
+	workload/lock workload/rwregister workload/uniqueids`)
+
+func TestOnlyTheListedPackagesCanBeImported(t *testing.T) {
+	inputs.Module()
+	const format = `{{if and .GoFiles (ne .Name "main")}}{{.ImportPath}}{{end}}`
+	out, err := exec.Command("go", "list", "-C", root, "-tags", "check", "-f", format, "./...").Output()
+	if err != nil {
+		t.Fatalf("go list: %v", err)
+	}
+
+	var got []string
+	for path := range strings.FieldsSeq(string(out)) {
+		if !strings.Contains(path+"/", "/internal/") {
+			got = append(got, strings.TrimPrefix(path, modpath.Module+"/"))
+		}
+	}
+	slices.Sort(got)
+	if want := slices.Sorted(slices.Values(public)); !slices.Equal(got, want) {
+		t.Errorf("users can import\n%q, want\n%q", got, want)
+	}
 }
 
 func TestFeaturesOfTheRuntimeImportOnlyTheKernel(t *testing.T) {
@@ -89,49 +149,8 @@ func TestFeaturesOfTheRuntimeImportOnlyTheKernel(t *testing.T) {
 // The check of the source belongs to the whole process, and may wait for a compiler.
 func TestOnlyTheCommandAndSimtestCheckTheSource(t *testing.T) {
 	eachImport(t, func(path, name string) {
-		top, _, _ := strings.Cut(path, "/")
-		if name == "eddy/internal/vet" && top != "cli" && top != "simtest" {
+		if name == "eddy/internal/vet" && layer(pathpkg.Dir(path)) < layer("simtest") {
 			t.Errorf("%s imports %s, which only cli and simtest may", path, name)
-		}
-	})
-}
-
-// TestTopLevelInternalIsShared checks that no package of the top-level internal directory could move to a lower one.
-func TestTopLevelInternalIsShared(t *testing.T) {
-	users := make(map[string]map[string]bool) // by package, the top-level directories that import it
-	eachImportWithTests(t, func(path, name string) {
-		imported, _ := strings.CutPrefix(name, modpath.Module+"/")
-		if !strings.HasPrefix(name, "eddy/internal/") || pathpkg.Dir(path) == imported {
-			return
-		}
-		if users[imported] == nil {
-			users[imported] = make(map[string]bool)
-		}
-		top, _, _ := strings.Cut(path, "/")
-		users[imported][top] = true
-	})
-	if len(users) == 0 {
-		t.Fatal("no import of an internal package found: the search is broken")
-	}
-	for imported, tops := range users {
-		if len(tops) == 1 && !tops["internal"] {
-			top := slices.Collect(maps.Keys(tops))[0]
-			t.Errorf("only %s imports %s: move it to an internal directory in %s", top, imported, top)
-		}
-	}
-}
-
-// TestTopLevelInternalImportsNothingAboveNode exempts test helpers, which are the packages that only tests and
-// other helpers import, and the packages that have a layer.
-func TestTopLevelInternalImportsNothingAboveNode(t *testing.T) {
-	inProduct := make(map[string]bool)
-	eachImport(t, func(path, name string) {
-		inProduct[name] = inProduct[name] || !strings.HasPrefix(path, "internal/test/")
-	})
-	eachImport(t, func(path, name string) {
-		imported, own := strings.CutPrefix(name, modpath.Module+"/")
-		if own && strings.HasPrefix(path, "internal/") && layer(pathpkg.Dir(path)) < 0 && inProduct[modpath.Module+"/"+pathpkg.Dir(path)] && layer(imported) > layer("actor/node") {
-			t.Errorf("%s imports %s, which is above actor/node", path, name)
 		}
 	})
 }
@@ -146,7 +165,7 @@ func TestOnlyProgramsWithRaftCompileProtobuf(t *testing.T) {
 		all := "\n" + string(out)
 		return strings.Count(all, "\ngoogle.golang.org/protobuf/") + strings.Count(all, "\ngo.etcd.io/raft/")
 	}
-	if count("eddy/kv") == 0 {
+	if count("eddy/internal/services/kv") == 0 {
 		t.Fatal("kv seems not to import Raft: this test searches for the wrong names")
 	}
 	for _, pkg := range []string{"eddy/examples/counter", "eddy/simtest", "eddy/cli", "eddy/gossip", "eddy/kafka"} {

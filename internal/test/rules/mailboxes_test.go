@@ -11,7 +11,7 @@ import (
 )
 
 // typed lists the directories whose actors must have typed messages.
-var typed = []string{"counter", "echo", "gossip", "kafka", "kv", "lock", "txn", "uniqueids", "examples", "docs/tutorial"}
+var typed = []string{"counter", "echo", "gossip", "kafka", "internal/services", "examples", "docs/tutorial"}
 
 // TestServicesUseTypedMailboxes checks that the services use typed mailboxes, so that the holder of a Ref cannot send a value that
 // the actor does not handle.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/cluster/action"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
-	"eddy/testbench/cluster/action"
 	"eddy/workload/checker"
 	"eddy/workload/report"
 )

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"eddy/cli/cmdline"
-	"eddy/internal/machine"
+	"eddy/internal/cli/cmdline"
+	"eddy/internal/cluster/machine"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"

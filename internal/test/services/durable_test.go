@@ -11,14 +11,14 @@ import (
 	"eddy/actor/node/nodetest"
 	"eddy/counter"
 	"eddy/gossip"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
+	"eddy/internal/services/txn"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/strategies"
 	"eddy/internal/test/testscale"
 	"eddy/kafka"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
-	"eddy/txn"
 	"eddy/workload/checker"
 )
 

@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/cluster/nemesis"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
-	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/engine/sim"
 	"eddy/workload/checker"
 	"eddy/workload/set"

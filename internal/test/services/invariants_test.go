@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/cli/cmdline"
+	"eddy/internal/cli/cmdline"
 	"eddy/testbench/engine/sim"
 	"eddy/workload/report"
 )

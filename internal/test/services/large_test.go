@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/stored"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
-	"eddy/testbench/stored"
 	"eddy/workload/checker"
 	"eddy/workload/set"
 )

@@ -7,13 +7,13 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/services/txn/serial"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
+	"eddy/internal/workloadkit/txn"
 	"eddy/testbench"
-	"eddy/txn/serial"
 	"eddy/workload/checker"
 	"eddy/workload/report"
-	"eddy/workload/txn"
 )
 
 // appends returns the options of a txn-list-append run that is checked for strict serializability.

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"eddy/internal/test/eddytest"
+	"eddy/internal/workloadkit/txn"
 	"eddy/testbench"
 	"eddy/workload/checker"
-	"eddy/workload/txn"
 )
 
 // faultyTransactions returns the options of a run with faults that do not erase a node's memory.

@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
+	"eddy/internal/cluster/action"
+	"eddy/internal/cluster/nemesis"
 	"eddy/internal/test/strategies"
 	"eddy/testbench"
-	"eddy/testbench/cluster/action"
-	"eddy/testbench/cluster/nemesis"
 	"eddy/workload"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"eddy/counter"
 	"eddy/gossip"
-	"eddy/internal/setting"
-	"eddy/txn"
+	"eddy/internal/base/setting"
+	"eddy/internal/services/txn"
 	"eddy/workload"
 )
 

@@ -9,12 +9,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/builtin"
-	"eddy/cli/cmdline"
 	"eddy/cli/service"
+	"eddy/internal/cli/cmdline"
+	"eddy/internal/services/txn"
+	"eddy/internal/services/txn/serial"
+	"eddy/internal/services/uniqueids"
 	"eddy/internal/test/testscale"
-	"eddy/txn"
-	"eddy/txn/serial"
-	"eddy/uniqueids"
 	"eddy/workload/report"
 )
 

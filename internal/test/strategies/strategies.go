@@ -6,7 +6,7 @@ import (
 	"eddy/actor/node/journal"
 	"eddy/counter"
 	"eddy/gossip"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
 	"eddy/kafka"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"eddy/counter"
 	"eddy/gossip"
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
 	"eddy/kafka"
 )
 

@@ -5,7 +5,7 @@ import (
 	"os"
 	"testing"
 
-	"eddy/internal/statedir"
+	"eddy/internal/base/statedir"
 )
 
 // Run is [testing.M.Run] with a temporary state directory, which the processes of the tests inherit.

@@ -5,8 +5,8 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"eddy/internal/cluster/nemesis"
 	"eddy/testbench"
-	"eddy/testbench/cluster/nemesis"
 )
 
 // Vary configures a run of 15 s with two clients per node, whose number of nodes and latency depend on its seed. If the

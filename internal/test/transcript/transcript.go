@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/glob"
+	"eddy/internal/base/glob"
 )
 
 var update = flag.Bool("update", false, "write the observed effects into the transcripts")

@@ -13,12 +13,12 @@ import (
 	"testing/synctest"
 	"time"
 
+	"eddy/internal/engine/maelstrom"
+	"eddy/internal/engine/programs"
+	"eddy/internal/engine/realtime"
 	"eddy/internal/test/inputs"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
-	"eddy/testbench/engine/maelstrom"
-	"eddy/testbench/engine/programs"
-	"eddy/testbench/engine/realtime"
 	"eddy/testbench/engine/sim"
 	"eddy/workload/report"
 )

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/cluster/action"
+	"eddy/internal/engine/programs"
+	"eddy/internal/findings/goroutines"
 	"eddy/testbench"
-	"eddy/testbench/cluster/action"
-	"eddy/testbench/engine/programs"
-	"eddy/testbench/goroutines"
 	"eddy/workload/builtin"
 	"eddy/workload/checker"
 )

@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/cluster/action"
+	"eddy/internal/engine/programs"
+	"eddy/internal/findings/goroutines"
 	"eddy/testbench"
-	"eddy/testbench/cluster/action"
-	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/goroutines"
 	"eddy/workload/builtin"
 )
 

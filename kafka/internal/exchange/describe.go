@@ -3,7 +3,7 @@ package exchange
 import (
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/describe"
-	"eddy/internal/peer/link"
+	"eddy/internal/servicekit/link"
 )
 
 // This file describes the messages for traces; see package describe.

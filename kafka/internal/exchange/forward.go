@@ -10,7 +10,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 	"eddy/kafka/internal/mailbox"
 	"eddy/kafka/internal/pending"
 )

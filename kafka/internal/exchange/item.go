@@ -2,7 +2,7 @@ package exchange
 
 import (
 	"eddy/actor/node/wire"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 	"eddy/kafka/internal/history"
 )
 

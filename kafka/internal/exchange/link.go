@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/limits"
-	"eddy/internal/peer/link"
+	"eddy/internal/nodekit/limits"
+	"eddy/internal/servicekit/link"
 )
 
 // linkCommand is an input to a peerLink.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/limits"
-	"eddy/internal/peer/link"
+	"eddy/internal/nodekit/limits"
+	"eddy/internal/servicekit/link"
 	"eddy/internal/test/transcript"
 )
 

@@ -1,6 +1,6 @@
 package exchange
 
-import "eddy/internal/peer/handover"
+import "eddy/internal/nodekit/handover"
 
 // This file holds what [Peers] does during an orderly stop of the node.
 

@@ -9,8 +9,8 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
-	"eddy/internal/deadline"
-	"eddy/internal/peer/handover"
+	"eddy/internal/nodekit/handover"
+	"eddy/internal/servicekit/deadline"
 	"eddy/kafka/internal/mailbox/kafka"
 	"eddy/kafka/internal/protocol"
 )

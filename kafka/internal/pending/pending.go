@@ -9,8 +9,8 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
-	"eddy/internal/deadline"
-	"eddy/internal/peer/link"
+	"eddy/internal/servicekit/deadline"
+	"eddy/internal/servicekit/link"
 	"eddy/kafka/internal/mailbox"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"eddy/actor"
-	"eddy/internal/stateful"
+	"eddy/internal/servicekit/stateful"
 )
 
 // TraceEntry records that the node has a new entry. Every strategy calls it.

@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // KeyValue is a key and its value in the reply to a poll or a list.

@@ -10,7 +10,7 @@ import (
 
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // Send is the body of a send request.

@@ -1,6 +1,6 @@
 package protocol
 
-import "eddy/internal/setting"
+import "eddy/internal/base/setting"
 
 // Settings describes the settings that determine which entries a poll returns.
 func Settings(pollCount, pollBytes, retention *int) setting.List {

@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"eddy/actor/node/journal"
-	"eddy/internal/durable"
+	"eddy/internal/servicekit/durable"
 	"eddy/kafka/internal/history"
 	"eddy/kafka/internal/mailbox"
 	"eddy/kafka/internal/msglog"

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"eddy/internal/peer/spans"
+	"eddy/internal/servicekit/spans"
 )
 
 // forwardedSeqs holds the sequence numbers of the forwarded messages that have been appended, by key and by the

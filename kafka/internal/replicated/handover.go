@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"eddy/internal/peer/handover"
+	"eddy/internal/nodekit/handover"
 	"eddy/kafka/internal/mailbox"
 )
 

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/deadline"
+	"eddy/internal/servicekit/deadline"
 	"eddy/kafka/internal/mailbox"
 	"eddy/kafka/internal/protocol"
 )

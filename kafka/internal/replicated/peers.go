@@ -6,7 +6,7 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
-	cluster "eddy/internal/peer/peers"
+	cluster "eddy/internal/nodekit/peers"
 	"eddy/kafka/internal/exchange"
 	"eddy/kafka/internal/mailbox"
 	"eddy/kafka/internal/msglog"

@@ -7,7 +7,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/journal"
-	"eddy/internal/limits"
+	"eddy/internal/nodekit/limits"
 	"eddy/kafka/internal/exchange"
 	"eddy/kafka/internal/mailbox"
 	"eddy/kafka/internal/msglog"

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"eddy/actor/node"
-	"eddy/internal/peer/handover"
-	cluster "eddy/internal/peer/peers"
+	"eddy/internal/nodekit/handover"
+	cluster "eddy/internal/nodekit/peers"
 	"eddy/kafka/internal/exchange"
 	"eddy/kafka/internal/history"
 	"eddy/kafka/internal/mailbox"

@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"eddy/internal/limits"
-	cluster "eddy/internal/peer/peers"
+	"eddy/internal/nodekit/limits"
+	cluster "eddy/internal/nodekit/peers"
 	"eddy/kafka/internal/mailbox"
 )
 

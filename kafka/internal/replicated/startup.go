@@ -8,7 +8,7 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor/node"
-	"eddy/internal/deadline"
+	"eddy/internal/servicekit/deadline"
 	"eddy/kafka/internal/mailbox"
 )
 

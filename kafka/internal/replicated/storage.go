@@ -3,8 +3,8 @@ package replicated
 import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
-	"eddy/internal/actorkit/nodestate"
-	"eddy/internal/durable"
+	"eddy/internal/nodekit/nodestate"
+	"eddy/internal/servicekit/durable"
 	"eddy/kafka/internal/exchange"
 	"eddy/kafka/internal/history"
 	"eddy/kafka/internal/mailbox"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/limits"
+	"eddy/internal/nodekit/limits"
 	"eddy/internal/test/transcript"
 	"eddy/kafka/internal/msglog"
 )

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"eddy/internal/limits"
+	"eddy/internal/nodekit/limits"
 	"eddy/kafka/internal/exchange"
 	"eddy/kafka/internal/msglog"
 )

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/limits"
+	"eddy/internal/nodekit/limits"
 	"eddy/kafka/internal/msglog"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"go.uber.org/zap"
 
-	"eddy/internal/peer/rtt"
+	"eddy/internal/servicekit/rtt"
 	"eddy/kafka/internal/exchange"
 	"eddy/kafka/internal/mailbox"
 )

@@ -8,8 +8,8 @@ import (
 	"strconv"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/peer/spans"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/servicekit/spans"
 	"eddy/kafka/internal/exchange"
 	"eddy/kafka/internal/msglog"
 )

@@ -6,7 +6,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/peer/rtt"
+	"eddy/internal/servicekit/rtt"
 )
 
 // timing sets the timeouts of a node's requests to lin-kv. All logs share it, because their requests wait in the same

@@ -10,9 +10,9 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/actorkit/schedule"
-	"eddy/internal/crashmodel"
-	"eddy/internal/disk"
-	"eddy/testbench/cluster/nemesis"
+	"eddy/internal/cluster/nemesis"
+	"eddy/internal/nodekit/crashmodel"
+	"eddy/internal/nodekit/disk"
 	"eddy/workload/report"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/actorkit/modpath"
+	"eddy/internal/base/modpath"
 	"eddy/testbench"
 	"eddy/workload/builtin"
 )

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/cluster/network"
 	"eddy/testbench"
-	"eddy/testbench/cluster/network"
 	"eddy/workload"
 	"eddy/workload/checker"
 )

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/testbench/cluster/network"
+	"eddy/internal/cluster/network"
 	"eddy/testbench/engine/sim"
 	"eddy/workload"
 	"eddy/workload/broadcast"

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/stalls"
+	"eddy/internal/cluster/action"
 	"eddy/testbench"
-	"eddy/testbench/cluster/action"
 )
 
 // decisionsMax is the maximum number of decisions that a report lists. A run with more is better described by its seed.

@@ -5,7 +5,7 @@ import (
 	"hash/maphash"
 
 	"eddy/actor"
-	"eddy/internal/nondeterminism"
+	"eddy/internal/findings/nondeterminism"
 	"eddy/testbench"
 	"eddy/workload/checker"
 )

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/crashmodel"
+	"eddy/internal/cluster/nemesis"
+	"eddy/internal/nodekit/crashmodel"
 	"eddy/testbench"
-	"eddy/testbench/cluster/nemesis"
 )
 
 // modelled is a [Disk] that is backed by a crash model, as all of Eddy's own disks are.

@@ -7,7 +7,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/text/crash"
+	"eddy/internal/logformat/crash"
 	"eddy/testbench"
 	"eddy/workload/checker"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/text/crash"
+	"eddy/internal/logformat/crash"
 	"eddy/testbench"
 	"eddy/workload/checker"
 	"eddy/workload/history"

@@ -7,7 +7,7 @@ import (
 	"sort"
 	"time"
 
-	"eddy/internal/pool"
+	"eddy/internal/base/pool"
 	"eddy/testbench"
 	"eddy/workload"
 	"eddy/workload/checker"

@@ -8,13 +8,13 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/actorkit/nodestate"
-	"eddy/internal/crashmodel"
-	"eddy/internal/machine"
-	"eddy/internal/text/logtimes"
+	"eddy/internal/cluster/machine"
+	"eddy/internal/cluster/nemesis"
+	"eddy/internal/cluster/network"
+	"eddy/internal/logformat/logtimes"
+	"eddy/internal/nodekit/crashmodel"
+	"eddy/internal/nodekit/nodestate"
 	"eddy/testbench"
-	"eddy/testbench/cluster/nemesis"
-	"eddy/testbench/cluster/network"
 )
 
 // host connects the runner to the process of one node. It reports when the process exits, and applies the

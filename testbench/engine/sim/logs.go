@@ -15,10 +15,10 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/internal/actorkit/schedule"
-	"eddy/internal/text/loggap"
-	"eddy/internal/text/logtimes"
-	"eddy/testbench/internal/actorevents"
-	"eddy/testbench/stored"
+	"eddy/internal/logformat/loggap"
+	"eddy/internal/logformat/logtimes"
+	"eddy/internal/stored"
+	"eddy/internal/stored/actorevents"
 	"eddy/workload/report"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/findings/goroutines"
 	"eddy/testbench"
-	"eddy/testbench/goroutines"
 )
 
 // pausesMax is the maximum number of pauses that a shrunk run lists. A run with more is described by its seed instead.

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/glob"
+	"eddy/internal/base/glob"
+	"eddy/internal/cluster/network"
 	"eddy/testbench"
-	"eddy/testbench/cluster/network"
 )
 
 // RepeatFile is the name of a file that is stored with runs whose programs have an identity; see [Programs]. If a

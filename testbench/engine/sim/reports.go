@@ -10,7 +10,7 @@ import (
 	"eddy/actor"
 	"eddy/internal/actorkit/hosted"
 	"eddy/internal/actorkit/imbalance"
-	"eddy/internal/actorkit/overrides"
+	"eddy/internal/nodekit/overrides"
 )
 
 // reports holds what the current process of a node has reported about its actors; see package hosted. It is empty for

@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/actorkit/overrides"
 	"eddy/internal/actorkit/schedule"
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/actorkit/stdlog"
+	"eddy/internal/nodekit/overrides"
+	"eddy/internal/stored/actorevents"
 	"eddy/testbench"
-	"eddy/testbench/internal/actorevents"
 	"eddy/workload/checker"
 )
 

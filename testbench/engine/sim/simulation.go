@@ -8,10 +8,10 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/text/loggap"
+	"eddy/internal/engine/netlog"
+	"eddy/internal/logformat/loggap"
+	"eddy/internal/stored"
 	"eddy/testbench"
-	"eddy/testbench/engine/netlog"
-	"eddy/testbench/stored"
 	"eddy/workload/checker"
 	"eddy/workload/report"
 )

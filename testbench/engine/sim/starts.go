@@ -4,11 +4,11 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/crashmodel"
-	"eddy/internal/machine"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/cluster/machine"
+	"eddy/internal/cluster/network"
+	"eddy/internal/nodekit/crashmodel"
 	"eddy/testbench"
-	"eddy/testbench/cluster/network"
 )
 
 // In a run with jitter, the nodes start and get their topology at different times, as processes do. Otherwise their

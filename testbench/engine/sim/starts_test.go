@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/machine"
+	"eddy/internal/cluster/action"
+	"eddy/internal/cluster/machine"
 	"eddy/testbench"
-	"eddy/testbench/cluster/action"
 	"eddy/workload"
 	"eddy/workload/broadcast"
 )

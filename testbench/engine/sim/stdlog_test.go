@@ -15,7 +15,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/task"
-	"eddy/internal/text/logline"
+	"eddy/internal/logformat/logline"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/workload/report"

@@ -3,8 +3,8 @@ package plaintext
 import (
 	"bytes"
 
-	"eddy/internal/text/jsontext"
-	"eddy/internal/text/logline"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/logformat/logline"
 )
 
 // loggerFields tells the fields that a logger adds to every line, such as service=ids, from those with which a program

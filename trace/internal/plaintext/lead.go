@@ -5,7 +5,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"eddy/internal/text/logline"
+	"eddy/internal/logformat/logline"
 )
 
 // verbs are the words with which Maelstrom's libraries and demos log a message.

@@ -3,8 +3,8 @@ package plaintext
 import (
 	"bytes"
 
-	"eddy/internal/text/jsontext"
-	"eddy/internal/text/logline"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/logformat/logline"
 )
 
 // LevelOf returns the level of a line, and the message that follows it, without colours. The level is a word that

@@ -6,9 +6,9 @@ package plaintext
 import (
 	"bytes"
 
-	"eddy/internal/text/jsontext"
-	"eddy/internal/text/loggap"
-	"eddy/internal/text/logline"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/logformat/loggap"
+	"eddy/internal/logformat/logline"
 )
 
 // LookAheadBytes is how much of the following text [Classifier.Classify] needs.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/text/logline"
+	"eddy/internal/logformat/logline"
 )
 
 // classify returns the results for the lines of a log, and the messages that it repeats.

@@ -3,7 +3,7 @@ package plaintext
 import (
 	"bytes"
 
-	"eddy/internal/lazy"
+	"eddy/internal/base/lazy"
 )
 
 // stack recognises the lines of stack traces. The message of a panic or an exception is not among them. Most frames are

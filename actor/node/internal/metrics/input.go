@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"eddy/internal/text/overload"
+	"eddy/internal/logformat/overload"
 )
 
 // ReaderMeter measures for how long the goroutine that reads the input is busy, which is whenever it is not waiting for

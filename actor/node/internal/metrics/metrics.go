@@ -16,7 +16,7 @@ import (
 	"eddy/actor/internal/logcore"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/internal/actorkit/hosted"
-	"eddy/internal/actorkit/overrides"
+	"eddy/internal/nodekit/overrides"
 )
 
 // Options configure the [Instruments] of a node.

@@ -8,8 +8,8 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor/internal/logcore"
-	"eddy/internal/text/jsontext"
-	"eddy/internal/text/logline"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/logformat/logline"
 )
 
 // Forward returns a function that logs JSON lines of a trace and of metrics through log, in the form that package

@@ -17,7 +17,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
 	"eddy/actor/internal/logcore"
-	"eddy/internal/text/loggap"
+	"eddy/internal/logformat/loggap"
 )
 
 // logSink is the actor that writes the log. It combines all queued lines into one write.

@@ -7,7 +7,7 @@ import (
 	"hash/fnv"
 
 	"eddy/actor"
-	"eddy/internal/text/tracemark"
+	"eddy/internal/logformat/tracemark"
 )
 
 // derivedIDs assigns IDs to the messages between nodes when a replay is traced. If the recorded run was not traced, its

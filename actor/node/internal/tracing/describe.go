@@ -9,7 +9,7 @@ import (
 	"eddy/actor/internal/fact"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/describe"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // This file connects a node's trace to the descriptions and the decisions of its service.

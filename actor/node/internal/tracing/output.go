@@ -7,7 +7,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/actorkit/hosted"
-	"eddy/internal/text/tracemark"
+	"eddy/internal/logformat/tracemark"
 )
 
 // Departure holds the trace metadata of an outgoing message.

@@ -11,7 +11,7 @@ import (
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/actorkit/hosted"
 	"eddy/internal/actorkit/inspect"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/base/jsontext"
 )
 
 // recordWriter encodes the trace records of one goroutine as JSON lines, and passes them to [Options.To] in

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/hosted"
-	"eddy/internal/text/jsontext"
-	"eddy/internal/text/logline"
-	"eddy/internal/text/redact"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/base/redact"
+	"eddy/internal/logformat/logline"
 )
 
 // StartLine returns the log line that begins a trace. It adds the tracer's own options to settings, and moves the

@@ -15,8 +15,8 @@ import (
 	"eddy/actor/internal/active"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/hosted"
-	"eddy/internal/text/jsontext"
-	"eddy/internal/text/tracemark"
+	"eddy/internal/base/jsontext"
+	"eddy/internal/logformat/tracemark"
 )
 
 // Options configure a [Tracer]; see node.TraceOptions.

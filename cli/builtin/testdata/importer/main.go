@@ -7,13 +7,13 @@ import (
 	"eddy/actor/node"
 	"eddy/counter"
 	"eddy/gossip"
+	"eddy/internal/services/kv"
+	"eddy/internal/services/lock"
+	"eddy/internal/services/txn"
+	"eddy/internal/services/txn/serial"
+	"eddy/internal/services/uniqueids"
 	"eddy/kafka"
 	"eddy/kafka/raft"
-	"eddy/kv"
-	"eddy/lock"
-	"eddy/txn"
-	"eddy/txn/serial"
-	"eddy/uniqueids"
 )
 
 func main() {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/setting"
+	"eddy/internal/base/setting"
 )
 
 // The test adds this file to package gossip. Each of its strategies is push-pull with one flaw, and makes the claim

@@ -1,0 +1,83 @@
+// Package program represents the services, workloads and challenges that a command offers, and sets up runs from them.
+// It turns options into simulations and into command lines for nodes.
+//
+// It may import package cmdline and the test bench. The commands of package cli and the workers are built on it.
+package program
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"eddy/cli/service"
+	"eddy/internal/cli/cmdline"
+	"eddy/internal/cli/flagstate"
+	"eddy/internal/engine/programs"
+	"eddy/workload"
+)
+
+// Program holds the services, workloads and challenges that a command offers.
+type Program struct {
+	Services   cmdline.Services
+	Workloads  workload.Workloads // the services' workloads, in the same order
+	Challenges []Challenge        // the workloads' challenges, sorted by number
+	Loader     programs.Loader    // loads the programs given with --bin
+}
+
+// Subcommand describes a command that an executable adds to those of package cli.
+type Subcommand struct {
+	Name  string // also the name of its help page
+	Build func(*Program) *cobra.Command
+}
+
+// DeveloperCommands lists the commands for Eddy's own developers. It is empty in the programs of users. It is a variable
+// instead of a parameter of cli.Main, because users could do nothing with such a parameter.
+var DeveloperCommands []Subcommand
+
+// New returns the program for the given services, with an error that describes any invalid ones. If serves names a
+// service, the program only runs a node of that service and must start quickly, so New checks only that service's
+// flags. The function more declares any additional flags that all services share.
+func New(services []service.Service, serves string, more func(*pflag.FlagSet)) (*Program, error) {
+	if len(services) == 0 {
+		return nil, errors.New("cli.Main needs at least one service")
+	}
+
+	log := func(text string) { fmt.Fprintln(os.Stderr, text) }
+	p := &Program{Services: services, Loader: programs.NewLoader(CacheDir(), log)}
+	flagstate.BeginCommand()
+
+	checksAll := !slices.ContainsFunc(services, func(s service.Service) bool { return s.Workload.Name == serves })
+	var wrong []error
+	for _, s := range services {
+		err := cmdline.Check(s, p.Workloads)
+		if err == nil && (checksAll || s.Workload.Name == serves) {
+			err = cmdline.CheckFlags(s, more)
+		}
+		if err != nil {
+			wrong = append(wrong, err)
+			continue
+		}
+
+		p.Workloads = append(p.Workloads, s.Workload)
+		for _, c := range s.Workload.Challenges {
+			challenge := Challenge{Challenge: c, Workload: s.Workload.Name, Best: s.Best[c.Number]}
+			p.Challenges = append(p.Challenges, challenge)
+		}
+	}
+
+	slices.SortFunc(p.Challenges, func(a, b Challenge) int { return strings.Compare(a.Number, b.Number) })
+	return p, errors.Join(wrong...)
+}
+
+// CompleteWorkload offers the workload names as shell completions for a command's first argument.
+func (p *Program) CompleteWorkload(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+	if len(args) == 0 {
+		return p.Workloads.Names(), cobra.ShellCompDirectiveNoFileComp
+	}
+	return nil, cobra.ShellCompDirectiveDefault
+}

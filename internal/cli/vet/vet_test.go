@@ -1,0 +1,124 @@
+package vet
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"eddy/internal/base/modpath"
+	"eddy/internal/test/testscale"
+	"eddy/internal/vet"
+	"eddy/testbench"
+	"eddy/testbench/engine/sim"
+)
+
+const (
+	mainFile = `package main
+
+import "example.org/node/internal/handlers"
+
+func main() { _ = handlers.Sleeper{} }
+`
+	handlersFile = `package handlers
+
+import (
+	"time"
+
+	"eddy/actor"
+)
+
+type Sleeper struct{}
+
+func (Sleeper) Receive(_ *actor.Context[int], _ int) { time.Sleep(time.Second) }
+`
+)
+
+// replacingModule is the go.mod of a [project] that gets Eddy from this clone.
+var replacingModule = "module example.org/node\ngo 1.26.0\n" +
+	"require " + modpath.Module + " v0.0.0\nreplace " + modpath.Module + " => EDDY\n"
+
+// project writes a module with the given files, in which EDDY stands for the directory of this clone.
+func project(t *testing.T, files map[string]string) string {
+	root, err := filepath.Abs("../../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := filepath.Join(t.TempDir(), "my node")
+	for name, text := range files {
+		path := filepath.Join(dir, name)
+		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(path, []byte(strings.ReplaceAll(text, "EDDY", `"`+filepath.ToSlash(root)+`"`)), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+func strictly(bin string) sim.Simulation {
+	return sim.Simulation{Options: testbench.Options{Bin: bin, StrictActors: true}}
+}
+
+func TestMistakesInAllPackagesOfAProgramAreFound(t *testing.T) {
+	testscale.CheckOnly(t) // It builds eddyvet.
+	workspace := project(t, map[string]string{
+		"go.mod": replacingModule, "go.work": "go 1.26.0\nuse (\n.\nEDDY\n)\n", "cmd/node/main.go": mainFile, "internal/handlers/handlers.go": handlersFile,
+	})
+	replaced := project(t, map[string]string{"go.mod": replacingModule, "main.go": mainFile, "internal/handlers/handlers.go": handlersFile})
+	if _, err := (&vet.Source{Dir: replaced}).Go("mod", "tidy"); err != nil {
+		t.Fatal(err)
+	}
+	for _, bin := range []string{workspace, filepath.Join(workspace, "cmd", "node"), replaced, replaced + "," + replaced} {
+		found, warnings := Check(strictly(bin))
+		if len(found) != 1 || warnings != nil || !Applies(strictly(bin)) {
+			t.Fatalf("%s: found %v, with the warnings %q", bin, found, warnings)
+		}
+		if p := found[0]; !p.BreaksActorRule() || !strings.Contains(p.Text, "handlers.go:11:") || !strings.Contains(p.Text, "time.Sleep blocks") {
+			t.Errorf("%s: found %v", bin, p)
+		}
+	}
+}
+
+const sharingFile = `package main
+
+import (
+	"fmt"
+	"time"
+
+	"eddy/actor/node"
+	"github.com/rs/xid"
+)
+
+var id string
+
+func serve(*node.Node) error {
+	id = xid.New()
+	fmt.Println()
+	go func() { time.Sleep(time.Second) }()
+	return nil
+}
+
+func main() { _ = node.Run(serve, node.Options{}) }
+`
+
+func TestFindingsAboutASharedProcessDoNotFailAProgram(t *testing.T) {
+	testscale.CheckOnly(t) // It builds eddyvet.
+	dir := project(t, map[string]string{
+		"go.mod": "module example.org/node\ngo 1.26.0\n", "go.work": "go 1.26.0\nuse (\n.\n./xid\nEDDY\n)\n", "main.go": sharingFile,
+		"xid/go.mod": "module github.com/rs/xid\ngo 1.26.0\n", "xid/xid.go": "package xid\nfunc New() (id string) { return }\n",
+	})
+	if found, warnings := Check(strictly(dir)); found != nil || warnings != nil {
+		t.Errorf("found %v, with the warnings %q", found, warnings)
+	}
+}
+
+func TestAProgramThatCannotBeCheckedGetsAWarning(t *testing.T) {
+	plain := project(t, map[string]string{"go.mod": "module node\ngo 1.26.0\n", "main.go": "package main\nfunc main() {}\n"})
+	for bin, want := range map[string]string{plain: "not built on Eddy's package actor", filepath.Join(plain, "main.go"): "it needs the source"} {
+		if found, warnings := Check(strictly(bin)); found != nil || len(warnings) != 1 || !strings.Contains(warnings[0], want) || Applies(strictly(bin)) {
+			t.Errorf("%s: found %v, with the warnings %q", bin, found, warnings)
+		}
+	}
+}

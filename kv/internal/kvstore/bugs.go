@@ -1,6 +1,0 @@
-package kvstore
-
-// Bug names a deliberate bug; see [eddy/kv.Bug].
-type Bug string
-
-const casTwice Bug = "cas-twice"
