@@ -102,7 +102,7 @@ func TestBenchAlternatesUnderMaelstromAndKeepsFinishedRunsAfterAnInterrupt(t *te
 		order = append(order, value)
 	}
 	s, err := ranking.ReadFile(file)
-	if err != nil || strings.Join(order, " ") != "50ms 1s 50ms 1s" || s.Rows[0].Runs != 2 || s.Rows[1].Runs != 1 || s.Rows[1].Figures[ranking.RequestP99Ms].N == 0 {
+	if err != nil || strings.Join(order, " ") != "50ms 1s 50ms 1s" || s.Rows[0].Runs != 2 || s.Rows[1].Runs != 1 || s.Rows[1].Metrics[ranking.RequestP99Ms].N == 0 {
 		t.Errorf("Maelstrom ran %q, and the file has %+v: %v", order, s.Rows, err)
 	}
 	if text, status := run("'my tools/eddy' bench broadcast --engine maelstrom --recovery 1s"); status != 2 || !strings.Contains(text, "Maelstrom always waits") {

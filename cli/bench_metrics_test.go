@@ -65,9 +65,9 @@ func TestBenchAgreesWithTheReportOfTheSameRun(t *testing.T) {
 			s, _ := swept(t, strings.Fields(flags+" --seeds 1 --config=")...)
 			run := s.Rows[0].Seeds[0]
 			got := maps.Clone(run.Extra)
-			for _, f := range ranking.Figures() {
-				if !math.IsNaN(run.Figures[f]) {
-					got[f.String()] = run.Figures[f]
+			for _, f := range ranking.SampleMetrics() {
+				if !math.IsNaN(run.Metrics[f]) {
+					got[f.String()] = run.Metrics[f]
 				}
 			}
 			delete(got, "staleness is a lower bound")

@@ -12,7 +12,7 @@ func TestActorOptionsAreVariedByPath(t *testing.T) {
 	t.Parallel()
 	s, text := swept(t, "broadcast", "--node-count", "5", "--rate", "200", "--time-limit", "2", "--seeds", "3",
 		"--actor", "gossip/link/*:service-time=5ms", "--vary", "gossip/link/*:mailbox=1,256", "--", "--strategy", "flood")
-	if small, large := s.Rows[0].Figures[ranking.RefusedMessages].Mean, s.Rows[1].Figures[ranking.RefusedMessages].Mean; small == 0 || large != 0 {
+	if small, large := s.Rows[0].Metrics[ranking.RejectedMessages].Mean, s.Rows[1].Metrics[ranking.RejectedMessages].Mean; small == 0 || large != 0 {
 		t.Errorf("mailboxes of 1 and 256 rejected %v and %v messages", small, large)
 	}
 	if headline := s.Headline(); strings.Contains(headline, ": gossip/link/*:mailbox=1,") {

@@ -49,11 +49,11 @@ func TestSweepCoversTheGridAndLeavesOutUselessFlags(t *testing.T) {
 		switch {
 		case (r.Values[0] == "flood") != (r.Values[2] == ranking.NotApplicable):
 			t.Errorf("there is a point %v", r.Values)
-		case r.Runs != 3 || r.Failed != 0 || !r.Measured() || !(r.Figures[ranking.MessagesPerOp].Mean > 0):
+		case r.Runs != 3 || r.Failed != 0 || !r.Measured() || !(r.Metrics[ranking.MessagesPerOp].Mean > 0):
 			t.Errorf("got the row %+v, want 3 valid, measured runs that sent messages", r)
 		}
 	}
-	small, large := s.Rows[0].Figures[ranking.MessagesPerOp].Mean, s.Rows[2].Figures[ranking.MessagesPerOp].Mean
+	small, large := s.Rows[0].Metrics[ranking.MessagesPerOp].Mean, s.Rows[2].Metrics[ranking.MessagesPerOp].Mean
 	if small >= large {
 		t.Errorf("2 nodes cost %v messages per op, 5 cost %v: the flag of the test does not reach the run", small, large)
 	}
@@ -118,7 +118,7 @@ func TestConfigurationsAreComparedAsWholes(t *testing.T) {
 	if got := strings.Join(points, ", "); got != want {
 		t.Errorf("the points are %s", got)
 	}
-	if batch, flood := s.Rows[0].Figures[ranking.MessagesPerOp].Mean, s.Rows[2].Figures[ranking.MessagesPerOp].Mean; batch >= flood {
+	if batch, flood := s.Rows[0].Metrics[ranking.MessagesPerOp].Mean, s.Rows[2].Metrics[ranking.MessagesPerOp].Mean; batch >= flood {
 		t.Errorf("batches cost %v messages per op, flooding %v: the configuration does not reach the nodes", batch, flood)
 	}
 	path := filepath.Join(t.TempDir(), "first.csv")
@@ -199,11 +199,11 @@ func TestReplayTakesNoOtherFlags(t *testing.T) {
 func TestSmallMailboxesRefuseMessagesWhileHandlersAreBusy(t *testing.T) {
 	t.Parallel()
 	s, _ := swept(t, "broadcast", "--node-count", "5", "--rate", "100", "--time-limit", "2", "--seeds", "2", "--vary", "service-time=0s,5ms", "--vary", "mailbox=1,256")
-	rejected := func(row int) float64 { return s.Rows[row].Figures[ranking.RefusedMessages].Mean }
+	rejected := func(row int) float64 { return s.Rows[row].Metrics[ranking.RejectedMessages].Mean }
 	if rejected(1) != 0 || !(rejected(2) > rejected(0)) || rejected(3) != 0 {
 		t.Errorf("refused are %v, %v, %v and %v messages", rejected(0), rejected(1), rejected(2), rejected(3))
 	}
-	if idle, busy := s.Rows[1].Figures[ranking.DeepestMailbox].Mean, s.Rows[3].Figures[ranking.DeepestMailbox].Mean; busy <= idle {
+	if idle, busy := s.Rows[1].Metrics[ranking.DeepestMailbox].Mean, s.Rows[3].Metrics[ranking.DeepestMailbox].Mean; busy <= idle {
 		t.Errorf("the deepest mailbox has %v messages without and %v with a service time", idle, busy)
 	}
 }

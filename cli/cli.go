@@ -2,8 +2,8 @@
 // that offers eddy's subcommands for those services. [Run] does the same without exiting.
 //
 // The package only dispatches. It has the table of the subcommands, and their help pages in the directory help. The
-// subcommands themselves are in the packages below internal/cli. They connect the services, whose protocols are implemented
-// in their own packages, to the test bench.
+// subcommands themselves are in the packages below internal/cli. They connect the services, whose protocols are
+// implemented in their own packages, to the test bench.
 package cli
 
 import (

@@ -94,7 +94,7 @@ func TestARunThatDiffersFromItsFirstTimeIsNamed(t *testing.T) {
 		store := t.TempDir()
 		s.Record(store, nil)
 		// An interrupted run must not be used for the comparison.
-		s.Record(store, func(c *testbench.Conductor) { c.Interrupt() })
+		s.Record(store, func(c *testbench.Runner) { c.Interrupt() })
 		out := s.Record(store, nil)
 		if got := strings.Contains(strings.Join(out.Meta.Warnings, "\n"), "This run differs from "+store); got != differs {
 			t.Errorf("a node with the argument %q: named is %v, want %v; err %v, warnings %q", argument, got, differs, out.Err, out.Meta.Warnings)

@@ -136,7 +136,7 @@ func TestEveryViewSaysThatAChildRestartedItsParent(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	views := []string{cause, strings.Join(actors, " "), strings.Join(stored.Mishaps(run.Dir), " "), text.String()}
+	views := []string{cause, strings.Join(actors, " "), strings.Join(stored.ActorProblems(run.Dir), " "), text.String()}
 	for _, view := range views {
 		eddytest.ExpectMatches(t, view, `set restarted[a-z\d, ]* because its child set/b failed more than 3 times in 10s`)
 	}

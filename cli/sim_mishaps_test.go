@@ -89,7 +89,7 @@ func TestReportBeginsWithPanicsRestartsAndRejections(t *testing.T) {
 	eddytest.ExpectMatches(t, text.String(), `What the actors did `+panicked+`.* 1 restart.* 1 in set on n0 .* dropped 7 messages: 7 in small on n0 .* ok fraction`)
 
 	out = s.Record(t.TempDir(), nil)
-	eddytest.ExpectMatches(t, strings.Join(stored.Mishaps(out.Meta.Dir), " "), panicked, `\. 1 restart.* 1 in set on n0`, `at least 4 messages: 4 in small on n0`)
+	eddytest.ExpectMatches(t, strings.Join(stored.ActorProblems(out.Meta.Dir), " "), panicked, `\. 1 restart.* 1 in set on n0`, `at least 4 messages: 4 in small on n0`)
 	command.ExplainRun(s, &out)
 	eddytest.ExpectMatches(t, out.Meta.Cause, `actor set panicked at sim_mishaps_test.go:\d+: five`, `Restarts on n0 discarded the state of set at \d`)
 	run, err := trace.Open(out.Meta.Dir)
@@ -113,7 +113,7 @@ func TestEachKindOfWarningOfTheRuntimeIsReportedOnce(t *testing.T) {
 		return nil
 	}
 	out := s.Record(t.TempDir(), nil)
-	for _, lines := range [][]string{out.Meta.Actors, stored.Mishaps(out.Meta.Dir), s.Show(nil).Meta.Actors} {
+	for _, lines := range [][]string{out.Meta.Actors, stored.ActorProblems(out.Meta.Dir), s.Show(nil).Meta.Actors} {
 		const warned = "The runtime warned on n0 and 2 other nodes: "
 		eddytest.ExpectMatches(t, strings.Join(lines, " "),
 			`^`+warned+`refused a request [^.]*type: broadcast[^.]*\)\. `+warned+`unknown type of message \(type: read[^.]*\.$`)

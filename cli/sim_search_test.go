@@ -122,7 +122,7 @@ func TestASearchOverManyRunsDoesNotDependOnTheNumberOfCores(t *testing.T) {
 			}
 			b.KeepGoing = true
 			before := setCores(cores)
-			made, err := b.Make(t.Context(), func(int, int) {})
+			made, err := b.Run(t.Context(), func(int, int) {})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -159,7 +159,7 @@ func TestConsecutiveSeedsFindEveryDeliberateBug(t *testing.T) {
 	followed := make(map[string]bool)
 	for _, bug := range bugs {
 		hunts.First = cmp.Or(knownSeeds[bug.Service+" "+bug.Name], 1)
-		h := hunts.Make(t.Context(), []developer.Bug{bug}, func(int, int) {})[0]
+		h := hunts.Run(t.Context(), []developer.Bug{bug}, func(int, int) {})[0]
 		if !h.Found {
 			t.Errorf("%s: %d seeds do not find %s", h.Service, h.Seeds, h.Bug)
 			continue
@@ -196,9 +196,9 @@ func TestAHuntFindsAMistakeAndNothingWithoutOne(t *testing.T) {
 		t.Fatal(err)
 	}
 	hunts := developer.Hunts{Searches: []string{search.Random, search.Swarm}, Repetitions: 2, Seeds: 10, Limit: time.Minute, First: 1}.
-		Make(t.Context(), bugs, func(int, int) {})
+		Run(t.Context(), bugs, func(int, int) {})
 	var table, file bytes.Buffer
-	developer.TellHunts(&table, hunts)
+	developer.PrintHunts(&table, hunts)
 	if text := table.String(); strings.Count(text, "valid") != 2 || strings.Count(text, "never") != 1 || strings.Contains(text, "ALARM") {
 		t.Errorf("both searches find the bug, and nothing without it:\n%s", text)
 	}
@@ -215,7 +215,7 @@ func TestHuntsAccountForTheCPUTimeOfTheirSimulations(t *testing.T) {
 	}
 	hunts := developer.Hunts{Searches: []string{search.Random, search.Swarm}, Repetitions: 1, Seeds: 2, Limit: time.Minute, First: 1}
 	before, reported := cputime.OfProcess(), 0.0
-	for _, h := range hunts.Make(t.Context(), bugs, func(int, int) {}) {
+	for _, h := range hunts.Run(t.Context(), bugs, func(int, int) {}) {
 		reported += h.CPU
 	}
 	if used := (cputime.OfProcess() - before).Seconds(); reported < 0.75*used || reported > 1.01*used {

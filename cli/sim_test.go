@@ -153,7 +153,7 @@ func TestSeedsFindMissingRetransmissionAndShrinkIt(t *testing.T) {
 	o.LatencyMs, o.Loss, o.Nemesis = 100, 0.02, []string{"partition"}
 	o.Seed = 1
 	b := sweeps.Sweep{Base: forgetful(t, o), First: 1, Count: 20}
-	made, err := b.Make(t.Context(), func(int, int) {})
+	made, err := b.Run(t.Context(), func(int, int) {})
 	failures := made.Failures
 	if err != nil || len(failures) != 1 || failures[0].Failure != "values lost" {
 		t.Fatalf("20 seeds find %+v, %v", failures, err)
@@ -175,7 +175,7 @@ func TestFirstFailureDoesNotDependOnTheNumberOfCores(t *testing.T) {
 	var first uint64
 	for _, cores := range []int{1, 2, 4} {
 		before := runtime.GOMAXPROCS(cores)
-		made, err := sweeps.Sweep{Base: forgetful(t, o), First: 1, Count: 50}.Make(t.Context(), func(int, int) {})
+		made, err := sweeps.Sweep{Base: forgetful(t, o), First: 1, Count: 50}.Run(t.Context(), func(int, int) {})
 		failures := made.Failures
 		runtime.GOMAXPROCS(before)
 		if err != nil || len(failures) != 1 {

@@ -31,7 +31,7 @@ func TestVacuousSeedsAreCountedApart(t *testing.T) {
 		t.Fatal(err)
 	}
 	b := sweeps.Sweep{Base: s, First: 1, Count: 40}
-	r, err := b.Make(t.Context(), func(int, int) {})
+	r, err := b.Run(t.Context(), func(int, int) {})
 	if err != nil || len(r.Vacuous) == 0 || len(r.Failures) != 0 || len(r.Valid) == 0 || len(r.All) != 40 || r.Status() != 0 {
 		t.Fatalf("%d vacuous, %d failed, %d valid of %d, status %d", len(r.Vacuous), len(r.Failures), len(r.Valid), len(r.All), r.Status())
 	}
@@ -58,7 +58,7 @@ func TestShortRunsWithoutFaultsAreVacuous(t *testing.T) {
 		o := testbench.Defaults(eddy.Workloads)
 		o.Workload, o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit, o.Seed = workload, 1, "2n", 1, time.Second, 1
 		b := sweeps.Sweep{Base: eddytest.Simulation(t, o, ""), First: 1, Count: 20}
-		r, err := b.Make(t.Context(), func(int, int) {})
+		r, err := b.Run(t.Context(), func(int, int) {})
 		if err != nil || len(r.Vacuous) == 0 || len(r.Failures) != 0 || len(r.All) != 20 {
 			t.Errorf("%s: %d vacuous, %d failed of %d, %v", workload, len(r.Vacuous), len(r.Failures), len(r.All), err)
 		}
@@ -111,7 +111,7 @@ func TestVacuousSweepShowsTheErrorAndACommand(t *testing.T) {
 		o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.Nemesis = "g-counter", 3, 20, 2*time.Second, []string{"partition"}
 		b := sweeps.Sweep{Base: eddytest.Simulation(t, o, ""), First: 1, Count: 3}
 		b.Base.Programs = rejectingNode{code: code}
-		r, err := b.Make(t.Context(), func(int, int) {})
+		r, err := b.Run(t.Context(), func(int, int) {})
 		if err != nil || len(r.Vacuous) != 3 || r.Status() != 1 {
 			t.Fatalf("error %d: %d vacuous, status %d, %v", code, len(r.Vacuous), r.Status(), err)
 		}

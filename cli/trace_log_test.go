@@ -23,7 +23,7 @@ import (
 func TestWrongCallIsReportedOnceAtItsCaller(t *testing.T) {
 	t.Parallel()
 	dir := eddytest.RunOfHandler(t, node.TraceFull, func(t *tasks.Task) { t.Node().Send("", "nowhere", nil) })
-	eddytest.ExpectMatches(t, strings.Join(stored.Mishaps(dir), " "), `panics? at trace_log_test.go:`)
+	eddytest.ExpectMatches(t, strings.Join(stored.ActorProblems(dir), " "), `panics? at trace_log_test.go:`)
 	if text := eddytest.Output(t, "trace --event panic", dir); !strings.Contains(text, "trace_log_test.go:") || strings.Contains(text, "error: panic") {
 		t.Errorf("want the records without the log lines, got\n%s", text)
 	}
@@ -59,7 +59,7 @@ func TestFatalLogLineTerminatesOnlyTheSimulatedNode(t *testing.T) {
 	})
 	results, _ := os.ReadFile(filepath.Join(dir, stored.ResultsFile))
 	eddytest.ExpectMatches(t, string(results), `exited during the run with exit status 1 .*disk is gone.*disk\\":3`)
-	if events := stored.Mishaps(dir); len(events) > 0 {
+	if events := stored.ActorProblems(dir); len(events) > 0 {
 		t.Errorf("the run has the events %q", events)
 	}
 	s := eddytest.Simulation(t, eddytest.ShortOptions("echo", 1), "")
@@ -85,7 +85,7 @@ func TestLongNamesAreShortened(t *testing.T) {
 		return nil
 	}
 	dir := s.Record(t.TempDir(), nil).Meta.Dir
-	texts := stored.Mishaps(dir)
+	texts := stored.ActorProblems(dir)
 	for _, command := range []string{"trace", "trace --node n0", "trace --type none", "trace --tail"} {
 		texts = append(texts, eddytest.Output(t, command, dir))
 	}

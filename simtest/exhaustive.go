@@ -65,7 +65,7 @@ func Exhaustive(t testing.TB, c Cluster) {
 		return sweeps.Verdict{Failure: c.outcome(&out), Vacuous: sim.Vacuous(&out), Interrupted: out.Interrupted}
 	}
 
-	tried := orders.Make(context.Background(), func(*sweeps.Tried) {})
+	tried := orders.Explore(context.Background(), func(*sweeps.Tried) {})
 	switch {
 	case tried.Failure != "":
 		c.logSource(t)

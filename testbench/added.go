@@ -16,7 +16,7 @@ import (
 )
 
 // This file accounts for the time that the simulator adds to programs, so that a report can name it wherever it may
-// have changed a result. The stalls of actors count as faults instead; see [Conductor.Stalled].
+// have changed a result. The stalls of actors count as faults instead; see [Runner.Stalled].
 
 // The report names the simulator's delays if they make up more than one part in addedShare of a wait.
 const addedShare = 10
@@ -38,7 +38,7 @@ type delayedPeriod struct {
 
 // Delayed reports that the simulator delays a node for the duration d from now on: either its whole program, because
 // it seems to poll, or one of its goroutines.
-func (c *Conductor) Delayed(node string, d time.Duration, polling bool) {
+func (c *Runner) Delayed(node string, d time.Duration, polling bool) {
 	i := slices.IndexFunc(c.added, func(n *nodeDelays) bool { return n.node == node && n.polling == polling })
 	if i < 0 {
 		i = len(c.added)
@@ -55,7 +55,7 @@ func (c *Conductor) Delayed(node string, d time.Duration, polling bool) {
 }
 
 // ClientWaits reports whether any client is waiting for a reply.
-func (c *Conductor) ClientWaits() bool { return c.threads.busy > 0 }
+func (c *Runner) ClientWaits() bool { return c.threads.busy > 0 }
 
 // upTo returns for how long the node was delayed before the time t.
 func (n *nodeDelays) upTo(t time.Duration) time.Duration {

@@ -105,10 +105,10 @@ func (b *burster) next(rng *rand.Rand) (intervals time.Duration, sameNode bool) 
 }
 
 // LongestStall returns the longest random stall that leaves a correct node time to reply to its client.
-func (c *Conductor) LongestStall() time.Duration { return c.cluster.Silence.Timeout / 5 }
+func (c *Runner) LongestStall() time.Duration { return c.cluster.Silence.Timeout / 5 }
 
 // StallsFor returns how much longer actors may be stalled. Like faults, stalls stop at the end of the main phase.
-func (c *Conductor) StallsFor() time.Duration {
+func (c *Runner) StallsFor() time.Duration {
 	switch {
 	case c.phase < phaseMain:
 		return c.LongestStall() / 4
@@ -120,7 +120,7 @@ func (c *Conductor) StallsFor() time.Duration {
 
 // Stalled reports that an actor has just been stalled for the duration d. A stall that could contribute to a
 // timeout counts as a fault, so that the node is not blamed for the timeout.
-func (c *Conductor) Stalled(d time.Duration) {
+func (c *Runner) Stalled(d time.Duration) {
 	if d >= c.LongestStall()/10 {
 		c.cluster.Silence.Disturbed(c.clock.Now() + d)
 	}

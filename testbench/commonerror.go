@@ -14,7 +14,7 @@ const (
 	persistentCASesMin  = 50
 )
 
-func (c *Conductor) commonError() CommonError {
+func (c *Runner) commonError() CommonError {
 	row, name, count := c.cluster.Inspector.Errors.Commonest()
 	if unsuccessful := c.entries.counts.failed + c.entries.counts.unknown; 2*count <= unsuccessful {
 		if text, count := c.cluster.Findings.MalformedReplies(); 2*count > unsuccessful {

@@ -1,7 +1,7 @@
 // Package testbench runs a test: it sends client requests to a cluster, injects faults, records the history and checks
-// it. [Options] configures a run, a [Conductor] drives it, and [Judge] turns it into an [Outcome].
+// it. [Options] configures a run, a [Runner] drives it, and [Check] turns it into an [Outcome].
 //
-// A [Conductor] drives one run, from the first init to the final reads. It owns the cluster (package cluster), the
+// A [Runner] drives one run, from the first init to the final reads. It owns the cluster (package cluster), the
 // faults (package nemesis) and the history. It is a state machine without goroutines, driven by the callbacks of a
 // [Clock], and sees each node only as a [Node] that accepts lines. The same code therefore runs processes in real time
 // (package realtime) and simulated nodes in virtual time (package sim), where the history is deterministic for a given
@@ -12,7 +12,7 @@
 //	})
 //	runner.Start()              // from now on, callbacks of the clock drive the run
 //	runner.FromNode("n0", line) // for each line that a node prints
-//	outcome := testbench.Judge(options, runner.Run(), meta)
+//	outcome := testbench.Check(options, runner.Run(), meta)
 //
 // A run has the phases of a Maelstrom test: init, topology, operations and faults until the time limit, the end of the
 // faults, recovery, final reads. Operations, errors, processes and the history follow Maelstrom's rules. But Maelstrom
@@ -25,7 +25,7 @@
 // the retries. A history does not show crashes or most protocol errors, so eddy check takes them from the other files
 // of the run.
 //
-// The test runner, [Conductor], advances through the phases (phases.go). Its parts, each in its own file, own the rest
+// The test runner, [Runner], advances through the phases (phases.go). Its parts, each in its own file, own the rest
 // of the state:
 //
 //   - workers: what each worker's process is doing; threads: which worker is next

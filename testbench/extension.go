@@ -21,7 +21,7 @@ const (
 )
 
 // extending returns the clause that describes the current part of the extension, or "" if the test is still running.
-func (c *Conductor) extending() string {
+func (c *Runner) extending() string {
 	switch {
 	case c.Probing():
 		return whileProbing
@@ -39,7 +39,7 @@ const extensionDelay = time.Second
 
 // extend notes that the extension begins. Unless the nodes have already failed, it may have caused all problems from
 // now on.
-func (c *Conductor) extend() {
+func (c *Runner) extend() {
 	if c.phase == phaseOver {
 		return
 	}
@@ -55,12 +55,12 @@ func (c *Conductor) extend() {
 
 // onlyConfirms reports whether one of the silences began during the test, so that the extension has only shown that the
 // node does not recover.
-func (c *Conductor) onlyConfirms(silent map[*cluster.Node]bool) bool {
+func (c *Runner) onlyConfirms(silent map[*cluster.Node]bool) bool {
 	return slices.ContainsFunc(c.suspects, func(n *cluster.Node) bool { return silent[n] })
 }
 
 // nodesFailed reports whether a node has made the run invalid.
-func (c *Conductor) nodesFailed() bool {
+func (c *Runner) nodesFailed() bool {
 	silent := func(n *cluster.Node) bool {
 		_, found := c.cluster.Silence.Finding(n, false)
 		return found

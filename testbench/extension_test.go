@@ -82,7 +82,7 @@ func TestMishapDuringEddysOwnFinalReadsIsAFinding(t *testing.T) {
 func TestExitInTheRecoveryOfTransactionsIsAFindingUnlessItFollowsTheLastOperation(t *testing.T) {
 	o := registerOptions()
 	for delay, want := range map[time.Duration]checker.Verdict{100 * time.Millisecond: checker.Invalid, 5 * time.Second: checker.Valid} {
-		r := simulateWith(t, o, serveRegisters(), func(c *Conductor, clock *virtualClock) {
+		r := simulateWith(t, o, serveRegisters(), func(c *Runner, clock *virtualClock) {
 			clock.At(o.TimeLimit+delay, func() { c.Exited("n0", "exit status 2", nil) })
 		}).check(t, o).Results
 		if found := strings.Contains(strings.Join(r.StrictFindings, " "), "n0 exited"); r.Valid != want || found != (want == checker.Valid) {
@@ -93,7 +93,7 @@ func TestExitInTheRecoveryOfTransactionsIsAFindingUnlessItFollowsTheLastOperatio
 
 func TestExitJustAfterTheLastOperationDecidesTheVerdict(t *testing.T) {
 	o := idOptions()
-	run := simulateWith(t, o, idsUnless(failsOnN1AfterAWhile), func(c *Conductor, clock *virtualClock) {
+	run := simulateWith(t, o, idsUnless(failsOnN1AfterAWhile), func(c *Runner, clock *virtualClock) {
 		clock.At(o.TimeLimit+100*time.Millisecond, func() { c.Exited("n1", "exit status 2", nil) })
 	})
 	if r := run.check(t, o).Results; !run.probed || r.Valid != checker.Invalid || len(r.Problems) != 1 || r.Problems[0].Kind != checker.Exit {

@@ -22,7 +22,7 @@ type (
 	DiskFaulty = nemesis.DiskFaulty
 )
 
-func (c *Conductor) addFaults() error {
+func (c *Runner) addFaults() error {
 	if c.options.Ordered() {
 		return nil // In an ordered run, faults are chosen as steps.
 	}
@@ -40,7 +40,7 @@ func (c *Conductor) addFaults() error {
 	return c.addMaintenance()
 }
 
-func (c *Conductor) injectFault(op nemesis.Op) {
+func (c *Runner) injectFault(op nemesis.Op) {
 	c.threads.acquire(c.threads.nemesis())
 	if c.options.Independent() { // The times of faults must not depend on what the nodes do.
 		c.applyFault(op)
@@ -50,7 +50,7 @@ func (c *Conductor) injectFault(op nemesis.Op) {
 }
 
 // applyFault performs a nemesis operation and then releases the nemesis thread.
-func (c *Conductor) applyFault(op nemesis.Op) {
+func (c *Runner) applyFault(op nemesis.Op) {
 	c.entries.recordNemesis(op.F, op.Value)
 	c.clock.At(c.clock.Now(), func() {
 		if c.phase == phaseOver {
@@ -68,8 +68,8 @@ func (c *Conductor) applyFault(op nemesis.Op) {
 	})
 }
 
-// faultTarget adapts a Conductor to the interface that the injectors in package nemesis use.
-type faultTarget struct{ run *Conductor }
+// faultTarget adapts a Runner to the interface that the injectors in package nemesis use.
+type faultTarget struct{ run *Runner }
 
 var _ nemesis.Cluster = faultTarget{}
 

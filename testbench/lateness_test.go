@@ -79,7 +79,7 @@ func TestReportBeginsWithTheMachineOnlyIfItSpoiledTheRun(t *testing.T) {
 		want     bool
 	}{{90 * ms, time.Second, 599, false}, {90 * ms, time.Second, 700, true}, {5 * ms, 20 * ms, 700, false}, {time.Second, time.Second, 599, true}, {ms, time.Minute, 599, true}} {
 		target := report.Target{Below: 600, Unit: "ms", Measure: func(checker.Results) (float64, bool) { return c.latency, true }}
-		out := Judge(smallOptions(), Run{Late: cluster.Delays{Count: 1000, P99: c.p99, Max: c.max}}, report.Meta{Targets: []report.Target{target}})
+		out := Check(smallOptions(), Run{Late: cluster.Delays{Count: 1000, P99: c.p99, Max: c.max}}, report.Meta{Targets: []report.Target{target}})
 		var text strings.Builder
 		if err := report.Terminal(&text, out.Results, out.Meta); err != nil || strings.HasPrefix(text.String(), "MACHINE TOO BUSY") != c.want {
 			t.Errorf("%+v: want MACHINE TOO BUSY at the start to be %v, got the error %v and:\n%s",

@@ -80,7 +80,7 @@ const reservedOpsMax = 1 << 20
 
 // prepareLoad allocates the history of an open-loop run, and writes to it so that the kernel maps its pages. Doing
 // either under load would pause the generator, which would count as latency.
-func (c *Conductor) prepareLoad() {
+func (c *Runner) prepareLoad() {
 	expected := 2.1 * c.options.Rate * c.options.TimeLimit.Seconds() // An operation has two entries.
 	h := slices.Grow(c.entries.history, int(min(expected, reservedOpsMax)))
 	free := h[len(h):cap(h)]
@@ -95,7 +95,7 @@ func (c *Conductor) prepareLoad() {
 }
 
 // stopMeters ends the measurements of the main phase.
-func (c *Conductor) stopMeters(now time.Duration) {
+func (c *Runner) stopMeters(now time.Duration) {
 	c.rate.stop(now)
 	if c.options.OpenLoop && c.loadMeter.notify != nil {
 		c.loadMeter.notify(false)
@@ -104,7 +104,7 @@ func (c *Conductor) stopMeters(now time.Duration) {
 
 // finalWorkers returns how many workers take part in the final phase. In an open-loop run that is two per node: its
 // hundreds of clients would each read everything that was written, which takes longer than the load.
-func (c *Conductor) finalWorkers() int {
+func (c *Runner) finalWorkers() int {
 	if c.options.OpenLoop {
 		return min(c.threads.workers, 2*len(c.cluster.Nodes))
 	}
@@ -112,7 +112,7 @@ func (c *Conductor) finalWorkers() int {
 }
 
 // load returns the measurements of a finished run, or nil if the run was not open-loop.
-func (c *Conductor) load() *Load {
+func (c *Runner) load() *Load {
 	m := &c.loadMeter
 	if !c.options.OpenLoop || c.rate.stopped <= c.rate.started {
 		return nil

@@ -16,7 +16,7 @@ func TestOpenLoopRunHasTwoFinalReadsPerNode(t *testing.T) {
 	o := floodOptions()
 	o.NodeCount, o.Concurrency, o.TimeLimit, o.OpenLoop = 3, "50n", time.Second, true
 	var notified []bool
-	s := simulateWith(t, o, nil, func(c *Conductor, _ *virtualClock) {
+	s := simulateWith(t, o, nil, func(c *Runner, _ *virtualClock) {
 		c.loadMeter.notify = func(begins bool) {
 			if notified = append(notified, begins); begins != (len(c.entries.history) == 0) || c.phase > phaseMain {
 				t.Errorf("notified of %v in the phase %q, after %d entries", begins, c.phase, len(c.entries.history))
@@ -38,7 +38,7 @@ func TestOpenLoopRunStartsNothingWhileTheEngineIsBehind(t *testing.T) {
 	o := floodOptions()
 	o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit, o.OpenLoop = 1, "50n", 1000, time.Second, true
 	const behindFrom = 500 * time.Millisecond
-	s := simulateWith(t, o, nil, func(c *Conductor, clock *virtualClock) {
+	s := simulateWith(t, o, nil, func(c *Runner, clock *virtualClock) {
 		c.loadMeter.behind = func() bool { return clock.Now() >= behindFrom }
 	})
 	late := slices.ContainsFunc(s.History, func(op history.Op) bool { return op.Type == history.Invoke && !op.Final && op.Time >= behindFrom })

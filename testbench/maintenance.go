@@ -42,7 +42,7 @@ func (o *Options) maintenanceFaults() []string {
 }
 
 // addMaintenance prepares the run's maintenance faults. It returns an error if the engine does not support them.
-func (c *Conductor) addMaintenance() error {
+func (c *Runner) addMaintenance() error {
 	faults := c.options.maintenanceFaults()
 	if _, supported := c.cluster.Nodes[0].Port.(nemesis.Restorable); !supported && len(faults) > 0 {
 		return setting.Errorf("{nemesis} %s: this engine does not support this fault; use eddy sim", faults[0])
@@ -58,7 +58,7 @@ func (c *Conductor) addMaintenance() error {
 }
 
 // planMaintenance chooses the time and the work of the next window. Even a short run has a first one.
-func (c *Conductor) planMaintenance(first bool) {
+func (c *Runner) planMaintenance(first bool) {
 	m := &c.maintenance
 	rng := c.random.faults
 	now := c.clock.Now()
@@ -90,7 +90,7 @@ func (c *Conductor) planMaintenance(first bool) {
 }
 
 // planWindow lists the steps of a window for the given fault.
-func (c *Conductor) planWindow(fault string) {
+func (c *Runner) planWindow(fault string) {
 	m := &c.maintenance
 	rng := c.random.faults
 	nodes := slices.Clone(c.options.Nodes())
@@ -135,7 +135,7 @@ func (c *Conductor) planWindow(fault string) {
 
 // planBackup draws the backup from which a node is restored in the next window, where 1 is the latest. In half of the
 // cases it schedules a new backup. An older one may be a copy of a disk that has been replaced or restored since.
-func (c *Conductor) planBackup(node string) (which int) {
+func (c *Runner) planBackup(node string) (which int) {
 	m := &c.maintenance
 	rng := c.random.faults
 	if m.backups[node] > 0 && rng.IntN(2) == 0 {
@@ -152,7 +152,7 @@ func (c *Conductor) planBackup(node string) (which int) {
 }
 
 // stepMaintenance takes the next step of an open window if it can, and reports whether it did.
-func (c *Conductor) stepMaintenance(now time.Duration) (more bool) {
+func (c *Runner) stepMaintenance(now time.Duration) (more bool) {
 	m := &c.maintenance
 	switch {
 	case !c.threads.allFree():
@@ -170,7 +170,7 @@ func (c *Conductor) stepMaintenance(now time.Duration) (more bool) {
 }
 
 // closeWindow resumes the main phase.
-func (c *Conductor) closeWindow(fault string) {
+func (c *Runner) closeWindow(fault string) {
 	took := c.clock.Now() - c.maintenance.due
 	c.main.cutoff = saturate.Add(c.main.cutoff, took)
 	c.workers.cutoff = saturate.Add(c.workers.cutoff, took)

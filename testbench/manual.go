@@ -11,13 +11,13 @@ import (
 // requestRetry is the interval at which a manually requested operation polls for a free client.
 const requestRetry = time.Millisecond
 
-func (c *Conductor) runAction(a action.Action) {
+func (c *Runner) runAction(a action.Action) {
 	switch {
 	case c.phase < phaseMain:
 		c.earlyActions = append(c.earlyActions, a)
 	case c.phase == phaseOver:
 	case c.phase != phaseMain:
-		c.hands.Refuse(a, "the workload had already finished")
+		c.hands.Reject(a, "the workload had already finished")
 	case a.Do == action.DoAsk:
 		c.requestOperation(a)
 	case a.Do == action.DoRate:
@@ -35,9 +35,9 @@ func (c *Conductor) runAction(a action.Action) {
 }
 
 // perform applies an action to the cluster. The workers of a node that it retires perform no more operations.
-func (c *Conductor) perform(hands *action.Hands, a action.Action) {
+func (c *Runner) perform(hands *action.Hands, a action.Action) {
 	if reason := hands.Do(a); reason != "" {
-		hands.Refuse(a, reason)
+		hands.Reject(a, reason)
 	}
 	if a.Do != action.DoRetire {
 		return
@@ -51,7 +51,7 @@ func (c *Conductor) perform(hands *action.Hands, a action.Action) {
 }
 
 // lastAction returns the time of the last action that is due before the time limit, or -1 if there is none.
-func (c *Conductor) lastAction() time.Duration {
+func (c *Runner) lastAction() time.Duration {
 	last := time.Duration(-1)
 	for _, a := range c.options.Actions {
 		if a.At < c.main.cutoff {
@@ -62,13 +62,13 @@ func (c *Conductor) lastAction() time.Duration {
 }
 
 // requestOperation invokes the operation described by a, as soon as one of the target node's clients is free.
-func (c *Conductor) requestOperation(a action.Action) {
+func (c *Runner) requestOperation(a action.Action) {
 	if c.cluster.ByID[a.Nodes[0]].Retired {
-		c.hands.Refuse(a, "the node was retired")
+		c.hands.Reject(a, "the node was retired")
 		return
 	}
 	if c.phase != phaseMain || c.clock.Now() >= c.main.cutoff {
-		c.hands.Refuse(a, "the node's clients were all busy until the workload finished")
+		c.hands.Reject(a, "the node's clients were all busy until the workload finished")
 		return
 	}
 
@@ -83,7 +83,7 @@ func (c *Conductor) requestOperation(a action.Action) {
 
 // endManualFaults schedules the nemesis operations that end the faults started by actions. They run before the
 // operations that end the nemesis's own faults.
-func (c *Conductor) endManualFaults() {
+func (c *Runner) endManualFaults() {
 	var last []nemesis.Op
 	for _, f := range c.options.Faults.Named(c.hands.Open) {
 		if c.options.hasFault(f.Name) && !c.options.Ordered() {

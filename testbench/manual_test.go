@@ -29,7 +29,7 @@ func (n *obedientNode) Deliver(m *network.Message, _ time.Duration) {
 }
 
 // twoNodes returns a two-node run that has not been started.
-func twoNodes(t *testing.T, clock *virtualClock) *Conductor {
+func twoNodes(t *testing.T, clock *virtualClock) *Runner {
 	o := Defaults(builtin.Workloads())
 	o.NodeCount = 2
 	a, b := &obedientNode{id: "n0"}, &obedientNode{id: "n1"}

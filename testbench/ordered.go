@@ -188,8 +188,8 @@ func OrderedFaults() []string {
 	return []string{nemesis.FaultLoss, nemesis.FaultDuplicate, nemesis.FaultKill, nemesis.FaultLatency}
 }
 
-// stepOrdered is the equivalent of [Conductor.stepMain] for an ordered run.
-func (c *Conductor) stepOrdered() (more bool) {
+// stepOrdered is the equivalent of [Runner.stepMain] for an ordered run.
+func (c *Runner) stepOrdered() (more bool) {
 	now := c.clock.Now()
 	s := &c.ordered
 	switch {
@@ -208,14 +208,14 @@ func (c *Conductor) stepOrdered() (more bool) {
 // Choices returns the possible next steps of an ordered run; the first is the default. It must be called only while the
 // nodes are idle. If there are no choices, time advances to the next timer. open reports whether the run is in the
 // phase in which steps are chosen; outside that phase, at most one choice is returned.
-func (c *Conductor) Choices() (all []Choice, open bool) {
+func (c *Runner) Choices() (all []Choice, open bool) {
 	return c.ordered.choices(c.phase != phaseMain || c.clock.Now() >= c.main.cutoff)
 }
 
-// ChoicesWith is like [Conductor.Choices], but for a run in which the steps of actors are also chosen. The given
+// ChoicesWith is like [Runner.Choices], but for a run in which the steps of actors are also chosen. The given
 // actor steps come first in the result. The nodes need not be idle, but time advances only if they are. If an actor
-// step is chosen, the caller must perform it after calling [Conductor.Choose].
-func (c *Conductor) ChoicesWith(actors []Choice) (all []Choice, open bool) {
+// step is chosen, the caller must perform it after calling [Runner.Choose].
+func (c *Runner) ChoicesWith(actors []Choice) (all []Choice, open bool) {
 	s := &c.ordered
 	if len(s.entries.history) > s.length {
 		s.search.TouchMask(touchesHistory)
@@ -231,8 +231,8 @@ func (c *Conductor) ChoicesWith(actors []Choice) (all []Choice, open bool) {
 	return append(actors, all...), open
 }
 
-// Choose performs a step that [Conductor.Choices] returned.
-func (c *Conductor) Choose(d Choice) { c.ordered.choose(d) }
+// Choose performs a step that [Runner.Choices] returned.
+func (c *Runner) Choose(d Choice) { c.ordered.choose(d) }
 
 // offer generates the next operation if none is pending and a worker is free. It reports whether an operation is
 // ready to start.
@@ -262,7 +262,7 @@ func (s *ordered) beginOffered() {
 	s.workers.invoke(next.thread, next.invocation)
 }
 
-// choices implements [Conductor.Choices]. The argument ended is true outside the period in which steps are chosen.
+// choices implements [Runner.Choices]. The argument ended is true outside the period in which steps are chosen.
 func (s *ordered) choices(ended bool) (all []Choice, open bool) {
 	held := s.hold.Messages()
 	if !s.open || ended {

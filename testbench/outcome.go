@@ -75,8 +75,8 @@ func (o *Outcome) NoteSharedVariable(position string) {
 // ExitCouldNot is the exit status of a test that could not be run or checked, or was interrupted.
 const ExitCouldNot = 2
 
-// Judge runs the workload's checker on a run. It adds the workload and the run's warnings to meta.
-func Judge(options Options, run Run, meta report.Meta) Outcome {
+// Check runs the workload's checker on a run. It adds the workload and the run's warnings to meta.
+func Check(options Options, run Run, meta report.Meta) Outcome {
 	run.diagnoseUnready()
 	meta.Workload = options.Workload
 	meta.Strict = options.Strict

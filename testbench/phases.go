@@ -49,7 +49,7 @@ type finalPhase struct {
 
 // startMain starts the main phase. The first operation and the first fault are due immediately, except that a load test
 // first waits until the cluster serves.
-func (c *Conductor) startMain() {
+func (c *Runner) startMain() {
 	if c.phase == phaseOver {
 		return
 	}
@@ -69,13 +69,13 @@ func (c *Conductor) startMain() {
 }
 
 // startLoad starts the main phase of an open-loop run.
-func (c *Conductor) startLoad() {
+func (c *Runner) startLoad() {
 	c.prepareLoad()
 	c.clock.At(c.clock.Now(), c.startOperations) // A real clock may stand still during a callback.
 }
 
 // startOperations starts the main phase once the run is prepared for it.
-func (c *Conductor) startOperations() {
+func (c *Runner) startOperations() {
 	if c.phase == phaseOver {
 		return
 	}
@@ -100,7 +100,7 @@ func (c *Conductor) startOperations() {
 
 // step starts all operations and faults that are due. It is called whenever a thread becomes free or one of them
 // becomes due.
-func (c *Conductor) step() {
+func (c *Runner) step() {
 	for more := true; more; {
 		switch c.phase {
 		case phaseMain:
@@ -120,7 +120,7 @@ func (c *Conductor) step() {
 }
 
 // stepMain starts the earliest operation or fault if it is due, and reports whether step should continue.
-func (c *Conductor) stepMain() (more bool) {
+func (c *Runner) stepMain() (more bool) {
 	if c.options.Ordered() {
 		return c.stepOrdered()
 	}
@@ -162,7 +162,7 @@ const (
 
 // soonest returns the due time and the kind of the next operation or fault, whichever is earlier. Operations are
 // considered only if a worker is free. As in Jepsen's generators, ties are broken at random.
-func (c *Conductor) soonest(now time.Duration) (at time.Duration, next start) {
+func (c *Runner) soonest(now time.Duration) (at time.Duration, next start) {
 	if c.threads.idle > 0 && c.options.Rate > 0 {
 		at = max(now, c.main.next)
 		next = startOperation
@@ -182,7 +182,7 @@ func (c *Conductor) soonest(now time.Duration) (at time.Duration, next start) {
 }
 
 // startOperation assigns the next operation to a worker and schedules the following one.
-func (c *Conductor) startOperation(now time.Duration) {
+func (c *Runner) startOperation(now time.Duration) {
 	mean := saturate.Nanoseconds(float64(time.Second) / c.options.Rate)
 	due := c.main.next
 	from := c.rate.begun(now, due, mean)
@@ -211,7 +211,7 @@ func (c *Conductor) startOperation(now time.Duration) {
 }
 
 // operationEnded records that w has completed an operation, and starts any work that was waiting for it.
-func (c *Conductor) operationEnded(w *worker, done workload.Completion) {
+func (c *Runner) operationEnded(w *worker, done workload.Completion) {
 	now := c.clock.Now()
 	c.rate.freed(now, c.threads.idle)
 	c.loadMeter.ended(w.thread, done, now, c.cluster.Silence.Timeout)
@@ -235,7 +235,7 @@ func (c *Conductor) operationEnded(w *worker, done workload.Completion) {
 
 // endSilent ends the run because all nodes have stopped replying, and reports whether it did so. It does nothing
 // outside the main phase or if that phase is nearly over.
-func (c *Conductor) endSilent() (over bool) {
+func (c *Runner) endSilent() (over bool) {
 	if c.phase != phaseMain || c.main.cutoff-c.clock.Now() < c.cluster.Silence.Timeout {
 		return false
 	}
@@ -245,7 +245,7 @@ func (c *Conductor) endSilent() (over bool) {
 }
 
 // endIfMute ends the run during the main phase if no node is able to reply and no fault will restart one.
-func (c *Conductor) endIfMute(last *cluster.Node) {
+func (c *Runner) endIfMute(last *cluster.Node) {
 	if !last.Mute() || len(c.options.Actions) > 0 {
 		return
 	}
@@ -257,7 +257,7 @@ func (c *Conductor) endIfMute(last *cluster.Node) {
 }
 
 // wakeAt schedules a call to step at the given time, unless an earlier call is already scheduled.
-func (c *Conductor) wakeAt(at time.Duration) {
+func (c *Runner) wakeAt(at time.Duration) {
 	if c.main.wake >= 0 && c.main.wake <= at && c.main.wake > c.clock.Now() {
 		return
 	}
@@ -270,7 +270,7 @@ func (c *Conductor) wakeAt(at time.Duration) {
 	})
 }
 
-func (c *Conductor) leaveMain(now time.Duration) (more bool) {
+func (c *Runner) leaveMain(now time.Duration) (more bool) {
 	if c.options.Rate == 0 && now < c.main.cutoff {
 		c.wakeAt(c.main.cutoff) // Even without operations, the run lasts until the time limit.
 		return false
@@ -302,7 +302,7 @@ func (c *Conductor) leaveMain(now time.Duration) (more bool) {
 }
 
 // stepHeal ends the faults one at a time, and then waits for the nodes to recover.
-func (c *Conductor) stepHeal() {
+func (c *Runner) stepHeal() {
 	switch {
 	case !c.threads.allFree():
 	case len(c.hands.Open) > 0:
@@ -323,7 +323,7 @@ func (c *Conductor) stepHeal() {
 }
 
 // startFinal begins the final phase, starting the workers in random order.
-func (c *Conductor) startFinal() {
+func (c *Runner) startFinal() {
 	if c.phase != phaseRecovery {
 		return
 	}
@@ -350,7 +350,7 @@ func (c *Conductor) startFinal() {
 }
 
 // nextFinal starts or schedules the next operation in the final script of a free worker.
-func (c *Conductor) nextFinal(thread int) {
+func (c *Runner) nextFinal(thread int) {
 	now := c.clock.Now()
 	inv, due, more := c.final.scripts[thread].Next(now, c.random.operations)
 	due = max(now, due)

@@ -223,7 +223,7 @@ func (p *progress) stall() (stall Stall) {
 
 // finish ends a run whose operations are complete. If requests are still failing, it runs an epilogue first; see
 // [progress]. The epilogue is skipped if a node has already made the run invalid.
-func (c *Conductor) finish() {
+func (c *Runner) finish() {
 	if !c.progress.begin() || c.nodesFailed() {
 		c.end()
 		return
@@ -247,4 +247,4 @@ func (c *Conductor) finish() {
 
 // Probing reports whether the run's operations are complete and the test bench is only retrying failed requests to
 // see whether the nodes recover.
-func (c *Conductor) Probing() bool { return c.measured != nil }
+func (c *Runner) Probing() bool { return c.measured != nil }

@@ -292,7 +292,7 @@ func TestNodeThatDoesNotJoinIsNamed(t *testing.T) {
 					t.Errorf("error %q lacks %q", s.Err, want)
 				}
 			}
-			if out := Judge(o, s.Run, report.Meta{}); out.ExitStatus() != ExitCouldNot {
+			if out := Check(o, s.Run, report.Meta{}); out.ExitStatus() != ExitCouldNot {
 				t.Errorf("exit status %d", out.ExitStatus())
 			}
 		})
@@ -359,7 +359,7 @@ func TestRunThatCouldNotStartShowsTheViolationOfAnotherNode(t *testing.T) {
 			})
 		}
 		return b.Type == "init"
-	}, func(_ *Conductor, c *virtualClock) { clock = c })
+	}, func(_ *Runner, c *virtualClock) { clock = c })
 	if warnings := strings.Join(s.Warnings, " "); s.Err == nil || !strings.Contains(warnings, "On n0: it printed") || !strings.Contains(warnings, "Line: ready") {
 		t.Errorf("error %v, warnings %q", s.Err, warnings)
 	}

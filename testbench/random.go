@@ -62,7 +62,7 @@ func (r *randomSources) reseed(seed uint64, n *network.Network) {
 func (r *randomSources) coin() bool { return r.independent == nil && r.faults.IntN(2) == 0 }
 
 // Reseed restarts the random sources from a new seed, as required by a [Branch].
-func (c *Conductor) Reseed(seed uint64) { c.random.reseed(seed, c.network) }
+func (c *Runner) Reseed(seed uint64) { c.random.reseed(seed, c.network) }
 
 // A Branch reseeds a simulated run at a given time. The run is unaffected before that time.
 type Branch struct {

@@ -76,7 +76,7 @@ func (m *rateMeter) perSecond() float64 {
 	if m.stopped <= m.started+m.suspended {
 		return 0
 	}
-	operations := m.late.Figures().Count + m.held.Figures().Count + int64(m.unscheduled)
+	operations := m.late.Summary().Count + m.held.Summary().Count + int64(m.unscheduled)
 	return float64(operations) / (m.stopped - m.started - m.suspended).Seconds()
 }
 
@@ -88,14 +88,14 @@ const heldShareMax = 0.05
 // the nodes were overloaded, in which case more clients would not help.
 func (m *rateMeter) warnings(o *Options, h history.History, clients int, hung bool, added addedDelays) []string {
 	var warnings []string
-	if late := m.late.Figures(); late.Excessive() {
+	if late := m.late.Summary(); late.Excessive() {
 		warnings = append(warnings, fmt.Sprintf("The test bench started operations late (%v): the machine is too slow "+
 			"or too busy for --rate %v with this cluster, and measured latencies may be too high by the same amount.",
 			late, o.Rate))
 	}
 
 	run := m.stopped - m.started
-	held := m.held.Figures().Sum
+	held := m.held.Summary().Sum
 	// Operations are due at random times, so waiting need not lower the rate.
 	fellShort := math.Round(10*m.perSecond())/10 < o.Rate
 	if run > 0 && fellShort && held > time.Duration(heldShareMax*float64(run)) {

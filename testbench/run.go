@@ -91,12 +91,12 @@ type Run struct {
 	maintained     []string      // the maintenance faults that were performed
 	added          addedDelays
 	talked         bool  // see [traffic]
-	extended       bool  // all Problems arose during the extension; see [Conductor.extend]
-	probed         bool  // see [Conductor.Probing]
+	extended       bool  // all Problems arose during the extension; see [Runner.extend]
+	probed         bool  // see [Runner.Probing]
 	bareErr        error // Err without the advice that guesses why a node is silent
 }
 
-// Stored holds the options of the checker that [Judge] cannot derive for a run that has been read from its files. The
+// Stored holds the options of the checker that [Check] cannot derive for a run that has been read from its files. The
 // fields have the same meaning as in [checker.Options].
 type Stored struct {
 	NodeOf      func(process int) string // nil if the run's files do not record it
@@ -273,10 +273,10 @@ func (a *Actors) Add(node string, s actor.Stats) {
 
 // Overdue reports whether a request that a node received at the given time should have been answered by now: no fault
 // is active, and the clients' timeout has passed since both the request and the end of the last fault.
-func (c *Conductor) Overdue(received time.Duration) bool { return c.cluster.Silence.Overdue(received) }
+func (c *Runner) Overdue(received time.Duration) bool { return c.cluster.Silence.Overdue(received) }
 
 // measure returns the metrics of a run whose operations are complete.
-func (c *Conductor) measure() Run {
+func (c *Runner) measure() Run {
 	if c.measured != nil {
 		return *c.measured
 	}
@@ -287,8 +287,8 @@ func (c *Conductor) measure() Run {
 		Actors:    actors,
 		Net:       c.network.Stats(),
 		Errors:    c.cluster.Inspector.Errors.Rows(),
-		Late:      c.rate.late.Figures(),
-		Held:      c.rate.held.Figures(),
+		Late:      c.rate.late.Summary(),
+		Held:      c.rate.held.Summary(),
 		PerSecond: c.rate.perSecond(),
 		Types:     c.traffic.types(),
 		Runaway:   c.traffic.finding(len(c.cluster.Nodes), c.rate.started, c.rate.stopped),
@@ -305,7 +305,7 @@ func (c *Conductor) measure() Run {
 }
 
 // Run returns the result of a run that has ended.
-func (c *Conductor) Run() Run {
+func (c *Runner) Run() Run {
 	storm := c.work.found
 	for _, n := range c.cluster.Nodes {
 		c.cluster.Inspector.Unfinished(n)
@@ -351,7 +351,7 @@ func (c *Conductor) Run() Run {
 
 // addWarnings adds the warnings about how the run ended, its actions, its rate and its clients. silent holds the nodes
 // that have stopped replying.
-func (c *Conductor) addWarnings(run *Run, silent map[*cluster.Node]bool) {
+func (c *Runner) addWarnings(run *Run, silent map[*cluster.Node]bool) {
 	warn := func(texts ...string) { run.Warnings = append(run.Warnings, texts...) }
 
 	if c.interrupted {

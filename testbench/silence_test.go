@@ -218,7 +218,7 @@ func TestNodeThatAnswersEverySecondRequestIsNotSilent(t *testing.T) {
 		t.Errorf("findings %q", found)
 	}
 	o.Strict = true
-	if strict := Judge(o, out.Run, out.Meta); strict.Results.Valid != checker.Invalid || len(strict.Results.Problems) != 1 || !strings.Contains(strict.Results.Problems[0].Text, missing) {
+	if strict := Check(o, out.Run, out.Meta); strict.Results.Valid != checker.Invalid || len(strict.Results.Problems) != 1 || !strings.Contains(strict.Results.Problems[0].Text, missing) {
 		t.Errorf("strictly: %v, %+v", strict.Results.Valid, strict.Results.Problems)
 	}
 }

@@ -25,7 +25,7 @@ type startupPhase struct {
 }
 
 // stepStartup starts the next operation, or the load if the wait is over. No operation may be in flight.
-func (c *Conductor) stepStartup() {
+func (c *Runner) stepStartup() {
 	if c.phase != phaseStartup {
 		return
 	}
@@ -45,7 +45,7 @@ func (c *Conductor) stepStartup() {
 }
 
 // continueStartup counts a completed operation, and schedules the next step.
-func (c *Conductor) continueStartup(done workload.Completion) {
+func (c *Runner) continueStartup(done workload.Completion) {
 	next := c.clock.Now()
 	if op := (history.Op{Type: done.Type, Error: done.Error}); op.Served() || !op.Requested() {
 		c.startup.served++

@@ -37,21 +37,21 @@ type Storm struct {
 	decided    bool   // the work was within the bound, but the history was already invalid
 	unfinished bool   // the run's operations had not completed
 
-	inExtension bool // the history was complete; see [Conductor.extending]
+	inExtension bool // the history was complete; see [Runner.extending]
 }
 
 // workBound stops a run whose nodes do too much work.
 type workBound struct {
-	runner   *Conductor
+	runner   *Runner
 	detector *storm.Detector
 	phase    phase // the last phase reported to the detector
 	found    Storm
 
 	recoverySteps int   // steps of the recovery since the nodes have settled; see checkRecovery
-	messageBytes  int64 // see [Conductor.MessageBytes]
+	messageBytes  int64 // see [Runner.MessageBytes]
 }
 
-func newWorkBound(c *Conductor, speed float64) workBound {
+func newWorkBound(c *Runner, speed float64) workBound {
 	return workBound{runner: c, detector: storm.New(storm.Config{
 		Nodes:     len(c.options.Nodes()),
 		Speed:     speed,
@@ -69,7 +69,7 @@ func newWorkBound(c *Conductor, speed float64) workBound {
 
 // alreadyInvalid reports whether the operations or the final reads are still running, and the history so far has an
 // anomaly that no later operation can repair.
-func (c *Conductor) alreadyInvalid() bool {
+func (c *Runner) alreadyInvalid() bool {
 	if c.phase < phaseMain || c.phase == phaseOver || c.Probing() || !c.workload.Checker.ChecksUnfinished {
 		return false
 	}
@@ -90,7 +90,7 @@ func (c *Conductor) alreadyInvalid() bool {
 }
 
 // loading returns for how much longer the clients will begin operations, or 0 outside that phase.
-func (c *Conductor) loading() time.Duration {
+func (c *Runner) loading() time.Duration {
 	if c.phase != phaseMain {
 		return 0
 	}
@@ -98,7 +98,7 @@ func (c *Conductor) loading() time.Duration {
 }
 
 // remaining estimates the virtual time left until the end of the run. It allows one client timeout for stuck requests.
-func (c *Conductor) remaining() time.Duration {
+func (c *Runner) remaining() time.Duration {
 	left := c.cluster.Silence.Timeout
 	switch {
 	case c.Probing():
@@ -119,7 +119,7 @@ func (c *Conductor) remaining() time.Duration {
 }
 
 // recovery returns the length of the recovery phase, which only a workload with final reads has.
-func (c *Conductor) recovery() time.Duration {
+func (c *Runner) recovery() time.Duration {
 	if c.workload.Final == nil {
 		return 0
 	}
@@ -140,7 +140,7 @@ const envelopeBytes = 64
 
 // MessageBytes returns the approximate size that all messages so far would have in a log, if each were logged once. It
 // is the same with and without a trace.
-func (c *Conductor) MessageBytes() int64 { return c.work.messageBytes }
+func (c *Runner) MessageBytes() int64 { return c.work.messageBytes }
 
 // sent accounts for a message, and ends the run if the detector asks for that.
 func (b *workBound) sent(at time.Duration, m *network.Message) {
@@ -157,7 +157,7 @@ func (b *workBound) sent(at time.Duration, m *network.Message) {
 }
 
 // Stepped reports that the simulator has taken n more steps. It ends the run if the nodes have done too much work.
-func (c *Conductor) Stepped(n int) {
+func (c *Runner) Stepped(n int) {
 	c.work.stop(c.work.current().Stepped(c.clock.Now(), n))
 	c.work.checkRecovery(n)
 }
@@ -191,24 +191,24 @@ func (b *workBound) checkRecovery(n int) {
 
 // Spun reports that the simulator has interrupted a loop of a node that did not wait. It ends the run if the nodes have
 // done too much work.
-func (c *Conductor) Spun(node string) { c.work.stop(c.work.current().Spun(c.clock.Now(), node)) }
+func (c *Runner) Spun(node string) { c.work.stop(c.work.current().Spun(c.clock.Now(), node)) }
 
 // TimedOut reports whether a request to a node has timed out since the node last sent anything to a client.
-func (c *Conductor) TimedOut(node string) bool { return c.cluster.ByID[node].TimedOut() }
+func (c *Runner) TimedOut(node string) bool { return c.cluster.ByID[node].TimedOut() }
 
 // Computed reports that a node has executed some statements, one of them at the given source position. It ends the run
 // if the nodes have done too much work.
-func (c *Conductor) Computed(node, position string, statements int) {
+func (c *Runner) Computed(node, position string, statements int) {
 	c.work.stop(c.work.current().Computed(c.clock.Now(), node, position, statements))
 }
 
 // Logged reports that a node has written n bytes to its log. They count towards the bound on the run's work.
-func (c *Conductor) Logged(n int) { c.work.current().Logged(n) }
+func (c *Runner) Logged(n int) { c.work.current().Logged(n) }
 
 // Limited stops the run because a node has reached a limit of the simulator. The verdict is unknown, unless the run is
 // already invalid. limit completes the phrase "the simulator's limit of", detail is appended to that phrase, and advice
 // holds any sentences on how to get a verdict.
-func (c *Conductor) Limited(node, limit, detail, advice string) {
+func (c *Runner) Limited(node, limit, detail, advice string) {
 	if c.reporting(node) == nil {
 		return
 	}

@@ -195,8 +195,9 @@ func begun(o *Options, fault string, at time.Duration, value json.RawMessage) (a
 
 // partitionActions returns one action for each pair of node groups between which the partition blocks messages.
 //
-// The value has the form ["isolated", {...}], which is described at linksIn in package [eddy/internal/workloadkit/faults]. In a
-// large cluster, the object has the key "apart" or "ring" in place of the nodes, and is not converted.
+// The value has the form ["isolated", {...}], which is described at linksIn in package
+// [eddy/internal/workloadkit/faults]. In a large cluster, the object has the key "apart" or "ring" in place of the
+// nodes, and is not converted.
 func partitionActions(at time.Duration, value json.RawMessage) (actions []action.Action, err error) {
 	var parts []json.RawMessage
 	deaf := make(map[string][]string) // for each node, the nodes from which it cannot receive messages

@@ -75,7 +75,7 @@ type body struct {
 
 // fakeNode is an in-process node. It implements broadcast by flooding, unless its on function handles a message.
 type fakeNode struct {
-	run        *Conductor
+	run        *Runner
 	id         string
 	neighbours []string
 	seen       []string
@@ -165,10 +165,10 @@ type simulation struct {
 // simulate executes a run. If on is not nil, it can handle messages in place of the nodes.
 func simulate(t *testing.T, o Options, on func(n *fakeNode, src string, b body) bool) simulation {
 	t.Helper()
-	return simulateWith(t, o, on, func(*Conductor, *virtualClock) {})
+	return simulateWith(t, o, on, func(*Runner, *virtualClock) {})
 }
 
-func simulateWith(t *testing.T, o Options, on func(n *fakeNode, src string, b body) bool, prepare func(*Conductor, *virtualClock)) simulation {
+func simulateWith(t *testing.T, o Options, on func(n *fakeNode, src string, b body) bool, prepare func(*Runner, *virtualClock)) simulation {
 	t.Helper()
 	debug.SetGCPercent(400) // Runs are short and produce a lot of garbage.
 	clock, recorder, over := &virtualClock{}, &transcript{}, false
@@ -200,7 +200,7 @@ func simulateWith(t *testing.T, o Options, on func(n *fakeNode, src string, b bo
 
 func (s simulation) check(t *testing.T, o Options) Outcome {
 	t.Helper()
-	out := Judge(o, s.Run, report.Meta{})
+	out := Check(o, s.Run, report.Meta{})
 	if out.Err != nil {
 		t.Fatal(out.Err)
 	}

@@ -98,11 +98,11 @@ func (o *TraceOptions) Settings() setting.List {
 			Help: "trace level for eddy trace: off, messages (between nodes) or full (also between actors)",
 		},
 		{
-			Name: "trace-body", Field: &o.BodyMax, Default: TraceBodyMaxDefault, Refusal: "must be at least 1",
+			Name: "trace-body", Field: &o.BodyMax, Default: TraceBodyMaxDefault, Rejection: "must be at least 1",
 			Help: "`bytes` of each message body to record",
 		},
 		{
-			Name: "trace-sample", Field: &o.Sample, Default: 1, Refusal: "must be at least 1",
+			Name: "trace-sample", Field: &o.Sample, Default: 1, Rejection: "must be at least 1",
 			Help: "record one in `n` requests and ticks, with everything they cause",
 		},
 	}

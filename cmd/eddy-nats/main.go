@@ -1,8 +1,8 @@
 // Command eddy-nats is the NATS server with JetStream that eddy starts if the user names no other server. It is a
 // separate program because the server would account for a sixth of eddy's build time, and most runs do not need it.
 //
-// It reads a [natsconfig.Server] from its standard input, and prints either its address or the reason why it cannot start.
-// It runs until its input is closed, so it exits together with the program that started it.
+// It reads a [natsconfig.Server] from its standard input, and prints either its address or the reason why it cannot
+// start. It runs until its input is closed, so it exits together with the program that started it.
 package main
 
 import (

@@ -60,7 +60,7 @@ const labelShift = 4.0
 func (p *Page) Rows(s Scale, left, right float64, label func(float64) string) {
 	for _, v := range s.Ticks {
 		p.Line("grid", left, s.At(v), right, s.At(v))
-		if s.Labelled(v) {
+		if s.labelled(v) {
 			p.Text("small end", left-8, s.At(v)+labelShift, label(v))
 		}
 	}

@@ -24,8 +24,8 @@ func (s Scale) At(v float64) float64 {
 	return s.From + share*(s.To-s.From)
 }
 
-// Shows reports whether a value lies on the scale.
-func (s Scale) Shows(v float64) bool { return v >= s.Low && v <= s.High }
+// shows reports whether a value lies on the scale.
+func (s Scale) shows(v float64) bool { return v >= s.Low && v <= s.High }
 
 // headroom is the factor by which a logarithmic scale must extend beyond the
 // highest value.
@@ -43,8 +43,8 @@ func LogScale(low, high, from, to float64) Scale {
 	return s
 }
 
-// Labelled reports whether a tick has room for a label.
-func (s Scale) Labelled(tick float64) bool {
+// labelled reports whether a tick has room for a label.
+func (s Scale) labelled(tick float64) bool {
 	return !s.Log || math.Log10(s.High/s.Low) <= 3.5 || mantissa(tick) == 1
 }
 
@@ -102,7 +102,7 @@ func ScaleFor(values []float64, target, from, to float64) Scale {
 }
 
 func (s *Scale) addTick(v float64) {
-	if s.Shows(v) {
+	if s.shows(v) {
 		s.Ticks = append(s.Ticks, v)
 	}
 }

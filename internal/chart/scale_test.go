@@ -30,7 +30,7 @@ func TestAScaleShowsATargetThatIsNear(t *testing.T) {
 		target float64
 		shown  bool
 	}{{[]float64{10, 20}, 30, true}, {[]float64{10, 20}, 33, false}, {[]float64{1, 20}, 300, true}, {[]float64{10, 20}, 5, false}, {[]float64{10, 20}, 0, false}} {
-		if s := ScaleFor(c.values, c.target, 0, 1); s.Shows(c.target) != c.shown || !s.Shows(c.values[0]) || !s.Shows(c.values[1]) {
+		if s := ScaleFor(c.values, c.target, 0, 1); s.shows(c.target) != c.shown || !s.shows(c.values[0]) || !s.shows(c.values[1]) {
 			t.Errorf("%v with target %v: from %v to %v", c.values, c.target, s.Low, s.High)
 		}
 	}

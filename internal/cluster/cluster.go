@@ -325,7 +325,7 @@ func ChangeEach(nodes []string, change func(node string) json.RawMessage) map[st
 	return states
 }
 
-// These are the node states that [eddy/testbench.Conductor.NodeState] returns.
+// These are the node states that [eddy/testbench.Runner.NodeState] returns.
 const (
 	NodeRunning  = "running"
 	NodePaused   = "paused"

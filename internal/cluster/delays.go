@@ -50,8 +50,8 @@ func (f Delays) String() string {
 		report.Brief(f.P50), report.Brief(f.P99), report.Brief(f.Max), f.Count)
 }
 
-// Figures returns a summary of the delays.
-func (l *DelayMeter) Figures() Delays {
+// Summary returns a summary of the delays.
+func (l *DelayMeter) Summary() Delays {
 	d := l.delays()
 	return Delays{Count: d.Count, Sum: d.Sum, P50: d.Quantile(0.5), P99: d.Quantile(0.99), Max: d.Max}
 }

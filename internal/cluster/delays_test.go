@@ -22,7 +22,7 @@ func TestFiguresAreWithinAFewPercent(t *testing.T) {
 	}
 	l.Merge(&half)
 	slices.Sort(all)
-	f := l.Figures()
+	f := l.Summary()
 	if f.Count != 100_000 || f.Max != all[len(all)-1] {
 		t.Errorf("got %+v, want the count 100,000 and the maximum %v", f, all[len(all)-1])
 	}
@@ -36,7 +36,7 @@ func TestFiguresAreWithinAFewPercent(t *testing.T) {
 func TestEarlyIsOnTime(t *testing.T) {
 	var l DelayMeter
 	l.Add(-time.Second)
-	if f := l.Figures(); f.Max != 0 || f.Count != 1 || f.Excessive() {
+	if f := l.Summary(); f.Max != 0 || f.Count != 1 || f.Excessive() {
 		t.Errorf("got %+v, want one delay of 0, which is not excessive", f)
 	}
 	if (Delays{}).Excessive() {

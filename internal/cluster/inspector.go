@@ -521,7 +521,7 @@ func repeatedSetup(n *Node, line []byte, client string, body []byte) (Finding, b
 const unfinishedTimeout = 2 * time.Second
 
 // UnfinishedBytesMax is the number of bytes of an unterminated line that
-// [eddy/testbench.Conductor.Unfinished] needs.
+// [eddy/testbench.Runner.Unfinished] needs.
 const UnfinishedBytesMax = 4096
 
 func (o *output) unfinishedText() string {

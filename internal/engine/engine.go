@@ -24,11 +24,11 @@ import (
 
 // An Engine executes test runs.
 type Engine struct {
-	Name    string // name used with --engine
-	Says    string // tells the user which engine is running, followed by any warnings about it
-	Virtual bool   // whether the engine uses virtual time, so that a seed determines the run
-	Missing error  // why the engine is unavailable on this machine; nil if it is available
-	Run     func(job Job) testbench.Outcome
+	Name         string // name used with --engine
+	Announcement string // tells the user which engine is running, followed by any warnings about it
+	Virtual      bool   // whether the engine uses virtual time, so that a seed determines the run
+	Missing      error  // why the engine is unavailable on this machine; nil if it is available
+	Run          func(job Job) testbench.Outcome
 }
 
 // Job describes a run for an engine to execute.
@@ -50,7 +50,7 @@ const (
 
 // Builtin returns the engine that runs nodes as processes on host, or on this machine if host is nil.
 func Builtin(host realtime.Host) Engine {
-	return Engine{Name: NameBuiltin, Says: "Running on the built-in engine.", Run: func(job Job) testbench.Outcome {
+	return Engine{Name: NameBuiltin, Announcement: "Running on the built-in engine.", Run: func(job Job) testbench.Outcome {
 		if job.Options.Seed == 0 {
 			job.Options.Seed = DrawSeed()
 		}
@@ -79,7 +79,7 @@ func Maelstrom(log bool) Engine {
 		notice += "\nwarning: " + warning
 	}
 
-	return Engine{Name: NameMaelstrom, Says: notice, Missing: err, Run: func(job Job) testbench.Outcome {
+	return Engine{Name: NameMaelstrom, Announcement: notice, Missing: err, Run: func(job Job) testbench.Outcome {
 		config := maelstrom.Config{Program: program, Meta: job.Meta, Store: job.Store, Interrupts: job.Interrupts}
 		switch {
 		case log:
@@ -122,7 +122,7 @@ func ForWorkload(w *workload.Workload, name string, all ...Engine) (Engine, erro
 	chosen, err := Pick(NameMaelstrom, all...)
 	if missing := err; errors.Is(missing, maelstrom.ErrNotFound) {
 		chosen, err = Pick(NameBuiltin, all...)
-		chosen.Says = "Running on the built-in engine: " + missing.Error()
+		chosen.Announcement = "Running on the built-in engine: " + missing.Error()
 	}
 	return chosen, err
 }

@@ -36,9 +36,9 @@ func TestMissingPrerequisitesOfMaelstromAreNamedBeforeTheRun(t *testing.T) {
 		if (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
 			t.Errorf("with %q, the error is %v, want %q", c.installed, err, c.err)
 		}
-		_, warning, _ := strings.Cut(chosen.Says, "warning: ")
+		_, warning, _ := strings.Cut(chosen.Announcement, "warning: ")
 		if chosen.Name != NameMaelstrom || (warning == "") != (c.warning == "") || !strings.Contains(warning, c.warning) {
-			t.Errorf("with %q, the announcement is %q, want the warning %q", c.installed, chosen.Says, c.warning)
+			t.Errorf("with %q, the announcement is %q, want the warning %q", c.installed, chosen.Announcement, c.warning)
 		}
 	}
 }

@@ -29,8 +29,8 @@ type Decision struct {
 	rank action.Weight // orders decisions at the same time by severity, most severe first
 }
 
-// Tell writes the examination in human-readable form.
-func (f *Examination) Tell(to io.Writer) {
+// Print writes the examination in human-readable form.
+func (f *Examination) Print(to io.Writer) {
 	fmt.Fprintln(to, f.Inevitable)
 	if f.From.At > 0 && len(f.Decisions) > 0 {
 		fmt.Fprintln(to, "\nLast events before it:")

@@ -61,7 +61,7 @@ func (r *Checker) Check(rule Rule) testbench.Outcome {
 	r.orderExits(run.Problems)
 	run.Warnings = slices.Concat(r.loggedErrors(&run), run.Warnings)
 
-	out = testbench.Judge(r.Options, run, out.Meta)
+	out = testbench.Check(r.Options, run, out.Meta)
 	out.Meta.Running = out.Interrupted && r.isRunning()
 	out.Results.Net = counts
 	if r.test == nil && out.Err == nil {

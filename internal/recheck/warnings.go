@@ -280,7 +280,7 @@ func (l *lateness) warn(out *testbench.Outcome) {
 	const warning = "Maelstrom delivered messages late (%v): the machine is too slow or too busy for this cluster, " +
 		"and measured latencies may be too high by the same amount. Run the test again when the machine is idle."
 
-	late := l.delays.Figures()
+	late := l.delays.Summary()
 	out.NoteLateness(late)
 	mayExplainMiss := late.Excessive() && report.MissedTargets(out.Results, out.Meta) > 0
 	if late.P99 > lateP99Max || mayExplainMiss {

@@ -16,8 +16,8 @@ import (
 // it does not matter who uploaded a program.
 const (
 	programBucket = "eddy_programs"
-	// ProgramBytesMax is the maximum size of a program that workers accept.
-	ProgramBytesMax = 64 << 20
+	// programBytesMax is the maximum size of a program that workers accept.
+	programBytesMax = 64 << 20
 )
 
 var hashForm = lazy.Regexp(`^[0-9a-f]{64}$`)
@@ -40,8 +40,8 @@ func (c *Conn) programs(ctx context.Context) (jetstream.ObjectStore, error) {
 
 // PutProgram uploads a program unless the server already has it, and returns its hash.
 func (c *Conn) PutProgram(ctx context.Context, program []byte) (hash string, err error) {
-	if len(program) > ProgramBytesMax {
-		return "", fmt.Errorf("the program has %d MiB; workers accept up to %d", len(program)>>20, ProgramBytesMax>>20)
+	if len(program) > programBytesMax {
+		return "", fmt.Errorf("the program has %d MiB; workers accept up to %d", len(program)>>20, programBytesMax>>20)
 	}
 
 	sum := sha256.Sum256(program)
@@ -82,9 +82,9 @@ func (c *Conn) Program(ctx context.Context, hash string) ([]byte, error) {
 		return nil, fmt.Errorf("the server does not have the program %.12s", hash)
 	case err != nil:
 		return nil, c.explain(err)
-	case info.Size > ProgramBytesMax:
+	case info.Size > programBytesMax:
 		return nil, fmt.Errorf("the program %.12s has %d MiB; this worker accepts up to %d",
-			hash, info.Size>>20, ProgramBytesMax>>20)
+			hash, info.Size>>20, programBytesMax>>20)
 	}
 
 	program, err := store.GetBytes(ctx, hash)

@@ -37,7 +37,7 @@ func TestAProgramIsTakenByItsHashOnly(t *testing.T) {
 			t.Errorf("got the error %v, want one that contains %q", err, want)
 		}
 	}
-	if _, err := c.PutProgram(t.Context(), make([]byte, ProgramBytesMax+1)); err == nil || !strings.Contains(err.Error(), "workers accept up to 64") {
+	if _, err := c.PutProgram(t.Context(), make([]byte, programBytesMax+1)); err == nil || !strings.Contains(err.Error(), "workers accept up to 64") {
 		t.Errorf("got the error %v, want one that names the size that workers accept", err)
 	}
 }

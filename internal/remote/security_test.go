@@ -265,13 +265,13 @@ func TestAnInvalidSweepIsRefused(t *testing.T) {
 	t.Parallel()
 	for _, wrong := range []Sweep{
 		{Format: 2, Build: testBuild, Jobs: 1, Batch: 1}, {Format: 1, Build: "../../etc", Jobs: 1, Batch: 1}, {Format: 1, Build: testBuild, Batch: 1},
-		{Format: 1, Build: testBuild, Jobs: 1}, {Format: 1, Build: testBuild, Jobs: JobsMax + 1, Batch: 1000}, {Format: 1, Build: testBuild, Jobs: JobsMax, Batch: 1},
+		{Format: 1, Build: testBuild, Jobs: 1}, {Format: 1, Build: testBuild, Jobs: jobsMax + 1, Batch: 1000}, {Format: 1, Build: testBuild, Jobs: jobsMax, Batch: 1},
 	} {
 		if wrong.validate() == nil {
 			t.Errorf("%+v is taken", wrong)
 		}
 	}
-	for _, jobs := range []int{1, 399, 400, 12345, 1_000_000, JobsMax} {
+	for _, jobs := range []int{1, 399, 400, 12345, 1_000_000, jobsMax} {
 		o := NewSweep(testBuild, jobs, json.RawMessage("1"))
 		if err := o.validate(); err != nil {
 			t.Errorf("%d jobs: %v", jobs, err)

@@ -27,7 +27,7 @@ const format = 1
 
 // Limits of a sweep.
 const (
-	JobsMax    = 100_000_000
+	jobsMax    = 100_000_000
 	rangesMax  = 1_000_000
 	batchMax   = 64
 	payloadMax = 8 << 20 // payload limit of Eddy's own server; NATS advises against more
@@ -49,7 +49,7 @@ func (s *Sweep) validate() error {
 			"use the same version of Eddy on all machines", s.Format, format)
 	case !buildForm().MatchString(s.Build):
 		return fmt.Errorf("invalid build fingerprint %q", s.Build)
-	case s.Jobs < 1 || s.Jobs > JobsMax || s.Batch < 1 || s.ranges() > rangesMax:
+	case s.Jobs < 1 || s.Jobs > jobsMax || s.Batch < 1 || s.ranges() > rangesMax:
 		return fmt.Errorf("%d jobs in ranges of %d are out of bounds", s.Jobs, s.Batch)
 	}
 	return nil
@@ -103,7 +103,7 @@ type notice struct {
 
 // isValid reports whether the fields of a notice that has arrived are within their limits.
 func (n *notice) isValid() bool {
-	return buildForm().MatchString(n.Build) && n.Bound >= -1 && n.Bound < JobsMax
+	return buildForm().MatchString(n.Build) && n.Bound >= -1 && n.Bound < jobsMax
 }
 
 // presence describes a worker.

@@ -166,9 +166,9 @@ func (r *Entry) setResults(results checker.Results) {
 	r.Figures = metricsOf(results)
 }
 
-// Mishaps describes the runtime events of the actors of the run in dir, such as panics, restarts and rejected messages.
-// It reads them from the logs of the nodes. The result is the value of [report.Meta.Actors].
-func Mishaps(dir string) []string { return actorevents.InRun(dir) }
+// ActorProblems describes the runtime events of the actors of the run in dir, such as panics, restarts and rejected
+// messages. It reads them from the logs of the nodes. The result is the value of [report.Meta.Actors].
+func ActorProblems(dir string) []string { return actorevents.InRun(dir) }
 
 // Panics returns the panics in the logs of the run in dir, whose history is h. The result is the value of the field
 // Panics of a testbench.Run.
@@ -183,7 +183,7 @@ func (s *Store) Report(to io.Writer, dir string) error {
 		return err
 	}
 
-	meta := report.Meta{Workload: run.Workload, Engine: run.Engine, Flags: run.Flags, Actors: Mishaps(dir)}
+	meta := report.Meta{Workload: run.Workload, Engine: run.Engine, Flags: run.Flags, Actors: ActorProblems(dir)}
 	if known, _ := m.HasManifest(); known {
 		meta.NodeOf = m.NodeOf()
 		meta.Warnings = m.Manifest().Warnings

@@ -103,7 +103,7 @@ type FileRun struct {
 	Cause   string             `json:"cause,omitempty"`
 	Reason  string             `json:"reason,omitempty"`  // what went wrong first, without names and numbers
 	Missed  []string           `json:"missed,omitempty"`  // the challenge's targets that the run missed
-	Figures map[string]float64 `json:"figures,omitempty"` // the metrics, by name
+	Metrics map[string]float64 `json:"figures,omitempty"` // the metrics, by name
 	Command string             `json:"command"`           // the command that reproduces this run
 }
 
@@ -130,7 +130,7 @@ func (s Sweep) File(r *Result, why map[uint64]string) File {
 			Cause:   v.Failure,
 			Reason:  why[v.Seed],
 			Missed:  v.Missed,
-			Figures: map[string]float64{},
+			Metrics: map[string]float64{},
 			Command: s.Planned(v.Seed).Command(),
 		}
 
@@ -141,12 +141,12 @@ func (s Sweep) File(r *Result, why map[uint64]string) File {
 			run.Verdict = failedRun
 		}
 
-		for _, f := range ranking.Figures() {
-			if value := v.Figures[f]; !math.IsNaN(value) {
-				run.Figures[f.String()] = value
+		for _, f := range ranking.SampleMetrics() {
+			if value := v.Metrics[f]; !math.IsNaN(value) {
+				run.Metrics[f.String()] = value
 			}
 		}
-		maps.Copy(run.Figures, v.Extra)
+		maps.Copy(run.Metrics, v.Extra)
 		file.Runs = append(file.Runs, run)
 	}
 	return file

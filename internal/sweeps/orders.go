@@ -71,8 +71,8 @@ func (o Orders) NotVaried(run explain.Again) string {
 		options.Seed, strings.Join(names, ", "))
 }
 
-// Make performs the search and calls took after each run. It stops early if ctx is done.
-func (o Orders) Make(ctx context.Context, took func(*Tried)) (t Tried) {
+// Explore performs the search and calls took after each run. It stops early if ctx is done.
+func (o Orders) Explore(ctx context.Context, took func(*Tried)) (t Tried) {
 	o.probe(ctx, &t)
 	if t.Failure != "" || o.TooMany(t.Estimate) {
 		return t

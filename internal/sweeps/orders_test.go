@@ -23,7 +23,7 @@ func TestAnInterruptedSearchThroughOrdersStops(t *testing.T) {
 	sweeps.Orders{
 		Base:    sim.Simulation{Options: o, Actors: sim.Actors{Service: func(n *node.Node) error { starts++; return echo.Service(n) }}},
 		RunsMax: 1000,
-	}.Make(ctx, func(*sweeps.Tried) { t.Error("it made a run after its probes") })
+	}.Explore(ctx, func(*sweeps.Tried) { t.Error("it made a run after its probes") })
 	if starts != 1 {
 		t.Errorf("%d runs began, want 1", starts)
 	}

@@ -14,7 +14,7 @@ func withActors(valid checker.Verdict, paths ...string) Verdict {
 	var out testbench.Outcome
 	out.Results.Valid = valid
 	out.NoteOverrides(overrides.Seen{Paths: paths}.Check([]string{"a/*:mailbox=1", "b:mailbox=1"}))
-	return Judge(1, &out)
+	return VerdictOf(1, &out)
 }
 
 func TestEachPatternMustMatchInSomeRun(t *testing.T) {

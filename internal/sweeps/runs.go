@@ -34,7 +34,7 @@ type Verdict struct {
 	Actors      []string         `json:"actors,omitempty"`   // see [report.Meta]
 	Status      int              `json:"status,omitempty"`
 	Busiest     string           `json:"busiest,omitempty"` // set if any mailbox overflowed; see [ranking.Run]
-	Figures     ranking.Sample   `json:"figures"`           // the metrics of the run
+	Metrics     ranking.Sample   `json:"figures"`           // the metrics of the run
 	Extra       ranking.Extra    `json:"extra,omitempty"`
 	Types       map[string]int64 `json:"types,omitempty"` // see [testbench.Run]
 	Interrupted bool             `json:"-"`
@@ -72,8 +72,8 @@ type Verdict struct {
 	BadOverride bool `json:"bad_override,omitempty"`
 }
 
-// Judge summarises the outcome of the run with the given seed.
-func Judge(seed uint64, out *testbench.Outcome) Verdict {
+// VerdictOf summarises the outcome of the run with the given seed.
+func VerdictOf(seed uint64, out *testbench.Outcome) Verdict {
 	actors := &out.Run.Actors
 	v := Verdict{
 		Seed:           seed,
@@ -81,7 +81,7 @@ func Judge(seed uint64, out *testbench.Outcome) Verdict {
 		Vacuous:        sim.Vacuous(out),
 		Status:         out.ExitStatus(),
 		Types:          out.Run.Types,
-		Figures:        ranking.Measure(out),
+		Metrics:        ranking.Measure(out),
 		Extra:          ranking.MeasureExtra(out),
 		Interrupted:    out.Interrupted,
 		Elapsed:        out.Run.Elapsed,
@@ -144,7 +144,7 @@ func narrowOf(out *testbench.Outcome) map[string]float64 {
 func Recheck(ctx context.Context, s sim.Simulation, digest uint64) string {
 	config := func() sim.Config {
 		c := s.Config(nil)
-		c.Attend = func(run *testbench.Conductor) {
+		c.Attend = func(run *testbench.Runner) {
 			if ctx.Err() != nil {
 				run.Interrupt()
 			}
@@ -197,8 +197,8 @@ type Runs struct {
 	Until   context.Context // interrupts the runs when it is done; may be nil
 }
 
-// Make executes the runs and passes each verdict to take. It stops when take returns false.
-func (r Runs) Make(take func(run int, v Verdict) (goOn bool)) error {
+// Run executes the runs and passes each verdict to take. It stops when take returns false.
+func (r Runs) Run(take func(run int, v Verdict) (goOn bool)) error {
 	if r.On == nil {
 		r.On = Cores(0)
 	}
@@ -218,7 +218,7 @@ func (r Runs) one(run int) Verdict {
 	}
 
 	looks := 0
-	c.Attend = func(run *testbench.Conductor) {
+	c.Attend = func(run *testbench.Runner) {
 		looks++
 		exceedsBound := r.Bounded && looks == looksMax
 		isCancelled := r.Until != nil && r.Until.Err() != nil
@@ -237,7 +237,7 @@ func (r Runs) one(run int) Verdict {
 	if r.Bounded && out.Interrupted {
 		out = checkPrefix(out)
 	}
-	v := Judge(s.Options.Seed, &out)
+	v := VerdictOf(s.Options.Seed, &out)
 	v.seen = seen
 	return v
 }
@@ -251,7 +251,7 @@ func checkPrefix(out testbench.Outcome) testbench.Outcome {
 
 	prefix := out.Run
 	prefix.Interrupted = false
-	checked := testbench.Judge(out.Options, prefix, out.Meta)
+	checked := testbench.Check(out.Options, prefix, out.Meta)
 	if checked.Err != nil || checked.Results.Workload.Verdict() != checker.Invalid {
 		return out
 	}

@@ -38,7 +38,7 @@ func Shrink(
 
 	config := func(o testbench.Options) sim.Config {
 		c := s.With(o).Config(nil)
-		c.Attend = func(run *testbench.Conductor) {
+		c.Attend = func(run *testbench.Runner) {
 			if over() {
 				run.Interrupt()
 			}

@@ -60,11 +60,11 @@ type Result struct {
 	Interrupted bool // the sweep was interrupted before all runs had finished
 }
 
-// Make executes the runs and calls took after each one. It stops early if ctx is done. The result depends only on the
+// Run executes the runs and calls took after each one. It stops early if ctx is done. The result depends only on the
 // seeds, not on the order in which the runs finish: a sweep that stops at the first failure contains the runs up to the
-// lowest failing seed. If no run failed, Make returns an error for a pattern of --actor that matched no actor in any
+// lowest failing seed. If no run failed, Run returns an error for a pattern of --actor that matched no actor in any
 // run.
-func (s Sweep) Make(ctx context.Context, took func(made, failed int)) (r Result, err error) {
+func (s Sweep) Run(ctx context.Context, took func(made, failed int)) (r Result, err error) {
 	failed := 0
 	var patterns Patterns
 	err = s.generations(ctx, &r, func(v Verdict) bool {
@@ -127,7 +127,7 @@ func (r *Result) classify() {
 		case v.Failure != "":
 			r.Failures = append(r.Failures, v)
 		default:
-			r.Valid = append(r.Valid, v.Figures)
+			r.Valid = append(r.Valid, v.Metrics)
 			if len(v.Missed) > 0 {
 				r.Missed = append(r.Missed, v)
 			}
@@ -173,7 +173,7 @@ func (s Sweep) generations(ctx context.Context, r *Result, take func(Verdict) (g
 			Until:   ctx,
 			Plan:    func(run int) sim.Simulation { return s.Planned(s.First + uint64(begun+run)) },
 		}
-		err := runs.Make(func(run int, v Verdict) bool {
+		err := runs.Run(func(run int, v Verdict) bool {
 			v.Seed = s.First + uint64(begun+run) // The planned run may use a different seed.
 			goOn = take(v)
 			return goOn

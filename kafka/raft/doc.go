@@ -1,6 +1,7 @@
 // Package raft implements the kafka service's strategy raft, whose logs stay readable and writable while a majority of
 // the nodes is connected. [Service] returns the service, configured by a [Config]. It runs on the replica of package
-// eddy/internal/services/kv, and is separate from eddy/kafka so that the other strategies do not depend on the Raft library.
+// eddy/internal/services/kv, and is separate from eddy/kafka so that the other strategies do not depend on the Raft
+// library.
 //
 // # Actors
 //

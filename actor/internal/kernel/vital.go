@@ -9,8 +9,8 @@ import (
 // is never restarted: a failure that would restart it escalates instead. The restart of an ancestor would replace it
 // too, so its ancestors are vital as well, and the failure stops the system. A vital actor may still be stopped.
 
-// ErrVital is part of the failure that a vital actor escalates in place of a restart.
-var ErrVital = errors.New("a restart would lose the state of the journal's owner")
+// errVital is part of the failure that a vital actor escalates in place of a restart.
+var errVital = errors.New("a restart would lose the state of the journal's owner")
 
 // MakeVital makes the actor vital from now on.
 func (a *Actor) MakeVital() {
@@ -48,10 +48,10 @@ func (childVital) Apply(a *Actor) { a.makeVital() }
 
 // withoutRestart adds to a failure why it causes no restart, unless a descendant has done so.
 func withoutRestart(cause error) error {
-	if errors.Is(cause, ErrVital) {
+	if errors.Is(cause, errVital) {
 		return cause
 	}
-	return fmt.Errorf("%w; %w", cause, ErrVital)
+	return fmt.Errorf("%w; %w", cause, errVital)
 }
 
 // presumption identifies the actors that may be vital, although they have not called [Actor.MakeVital] yet.

@@ -54,8 +54,8 @@ type Reader struct {
 	err     error
 }
 
-// ErrDamaged is wrapped by the errors about a file whose contents are wrong.
-var ErrDamaged = errors.New("the recording is damaged")
+// errDamaged is wrapped by the errors about a file whose contents are wrong.
+var errDamaged = errors.New("the recording is damaged")
 
 // sizeMax bounds the memory of a Reader, which holds the whole recording. It is 4 GiB, or 1 GiB on 32-bit systems.
 const sizeMax = min(4<<30, math.MaxInt/2+1)
@@ -108,13 +108,13 @@ func readHeader(in *bufio.Reader) (h Header, size int, err error) {
 
 	text, err := readBlock(in, nil, len(line))
 	if errors.Is(err, io.EOF) {
-		return h, 0, fmt.Errorf("%w: it ends inside its header", ErrDamaged)
+		return h, 0, fmt.Errorf("%w: it ends inside its header", errDamaged)
 	}
 	if err != nil {
 		return h, 0, err
 	}
 	if err := json.Unmarshal(text, &h); err != nil {
-		return h, 0, fmt.Errorf("%w: its header is malformed: %v", ErrDamaged, err)
+		return h, 0, fmt.Errorf("%w: its header is malformed: %v", errDamaged, err)
 	}
 	return h, len(line) + blockHeadBytes + len(text), nil
 }
@@ -128,7 +128,7 @@ func readBlock(in io.Reader, to []byte, offset int) ([]byte, error) {
 
 	n := int(head[0]) | int(head[1])<<8 | int(head[2])<<16
 	if head[3] != ^(head[0]^head[1]^head[2]) || n == 0 || n > blockBytesMax {
-		return to, fmt.Errorf("%w: the block at byte %d has an invalid length", ErrDamaged, offset)
+		return to, fmt.Errorf("%w: the block at byte %d has an invalid length", errDamaged, offset)
 	}
 
 	all := append(to, make([]byte, n)...)
@@ -136,7 +136,7 @@ func readBlock(in io.Reader, to []byte, offset int) ([]byte, error) {
 		return to, cutOff(err)
 	}
 	if Checksum(all[len(to):]) != binary.LittleEndian.Uint32(head[4:]) {
-		return to, fmt.Errorf("%w: the block at byte %d has a wrong checksum", ErrDamaged, offset)
+		return to, fmt.Errorf("%w: the block at byte %d has a wrong checksum", errDamaged, offset)
 	}
 	return all, nil
 }
@@ -192,7 +192,7 @@ func (r *Reader) uvarint() (v uint64, whole bool) {
 
 func (r *Reader) fail(what string) {
 	r.stream = nil
-	r.err = fmt.Errorf("%w: %s", ErrDamaged, what)
+	r.err = fmt.Errorf("%w: %s", errDamaged, what)
 }
 
 func (r *Reader) decode() {

@@ -18,15 +18,15 @@ type Staller struct {
 	nodes   map[string]*node
 	actors  map[[2]string]*actor
 
-	// Made holds the stalls so far, up to MaxMade of them, and Count is their number.
+	// Made holds the stalls so far, up to maxMade of them, and Count is their number.
 	Made  []Stall
 	Count int
 	// Longest is the duration of the longest one.
 	Longest time.Duration
 }
 
-// MaxMade bounds the memory of a long run.
-const MaxMade = 100_000
+// maxMade bounds the memory of a long run.
+const maxMade = 100_000
 
 // style is how a seed stalls actors. Races differ in the delay that exposes them by orders of magnitude, and long
 // stalls leave little time for short ones, so each seed keeps to a part of the range.
@@ -111,7 +111,7 @@ func (s *Staller) Delay(now time.Duration, name, path string, allowed time.Durat
 	n.until = max(n.until, now+stall.For)
 	s.Count++
 	s.Longest = max(s.Longest, stall.For)
-	if len(s.Made) < MaxMade {
+	if len(s.Made) < maxMade {
 		s.Made = append(s.Made, stall)
 	}
 	return stall.For

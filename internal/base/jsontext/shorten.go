@@ -42,7 +42,7 @@ func shortenScalar(dst, value []byte, limit int) []byte {
 	for next := 0; next <= limit-len(`"…"`); {
 		end = next
 		if text[end] == '\\' {
-			_, next = ReadEscape(text, end)
+			_, next = readEscape(text, end)
 		} else {
 			_, size := utf8.DecodeRune(text[end:])
 			next += size

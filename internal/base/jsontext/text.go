@@ -73,7 +73,7 @@ func Unescape(content []byte) string {
 	for i := 0; i < len(content); {
 		var r rune
 		if content[i] == '\\' {
-			r, i = ReadEscape(content, i)
+			r, i = readEscape(content, i)
 		} else {
 			var size int
 			r, size = utf8.DecodeRune(content[i:])
@@ -98,9 +98,9 @@ func isSurrogate(s string) bool {
 	return len(s) >= 3 && s[0] == 0xed && s[1] >= 0xa0 && s[1] <= 0xbf && s[2]&0xc0 == 0x80
 }
 
-// ReadEscape decodes the escape whose backslash is content[i], and returns the position after it. The two escapes of a
+// readEscape decodes the escape whose backslash is content[i], and returns the position after it. The two escapes of a
 // surrogate pair are one character; half a pair is returned as it is.
-func ReadEscape(content []byte, i int) (r rune, next int) {
+func readEscape(content []byte, i int) (r rune, next int) {
 	if i+1 >= len(content) {
 		return '\\', len(content)
 	}

@@ -7,8 +7,8 @@ import (
 
 // These lengths are in bytes.
 const (
-	// ParagraphMax is the length up to which a paragraph is left unchanged. Eddy's own sentences stay below it.
-	ParagraphMax = 3000
+	// paragraphMax is the length up to which a paragraph is left unchanged. Eddy's own sentences stay below it.
+	paragraphMax = 3000
 
 	stringMax  = 800 // the longest text between two quotation marks in a paragraph that is too long
 	stringKept = 300 // how much of a longer one is kept
@@ -39,7 +39,7 @@ func ShortLine(line string) string {
 // ShortParagraph shortens a text that is too long. It first omits the middle of each long string, so that the sentences
 // around it remain, and then the middle of the whole text if that is necessary.
 func ShortParagraph(text string) string {
-	if len(text) <= ParagraphMax {
+	if len(text) <= paragraphMax {
 		return text
 	}
 
@@ -51,8 +51,8 @@ func ShortParagraph(text string) string {
 	}
 
 	text = strings.Join(parts, `"`)
-	if len(text) > ParagraphMax {
-		return middle(text, ParagraphMax/2)
+	if len(text) > paragraphMax {
+		return middle(text, paragraphMax/2)
 	}
 	return text
 }

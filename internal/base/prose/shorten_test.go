@@ -12,9 +12,9 @@ func TestParagraphIsBoundedAndKeepsItsSentences(t *testing.T) {
 		`n0 sent "` + long + `", and n1 sent "` + long + `".`: `", and n1 sent "`,
 		"n0 printed " + long + " at 1 s.":                     " at 1 s.",
 		"n0 sent [" + strings.Repeat(`"a",`, 10_000) + "].":   `n0 sent ["a"`,
-		long[:ParagraphMax-4]:                                 long[:ParagraphMax-4],
+		long[:paragraphMax-4]:                                 long[:paragraphMax-4],
 	} {
-		if got := ShortParagraph(text); len(got) > ParagraphMax || !utf8.ValidString(got) || !strings.Contains(got, kept) {
+		if got := ShortParagraph(text); len(got) > paragraphMax || !utf8.ValidString(got) || !strings.Contains(got, kept) {
 			t.Errorf("the result has %d bytes, and should contain %.50q: %.4000s", len(got), kept, got)
 		}
 	}

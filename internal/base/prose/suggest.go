@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Suggest returns the end of an error about an unknown name: the most similar known name, if one is similar, and the list
-// of all.
+// Suggest returns the end of an error about an unknown name: the most similar known name, if one is similar, and the
+// list of all.
 func Suggest(name string, known []string) string {
 	if near := Nearest(name, known); near != "" {
 		return fmt.Sprintf("; did you mean %s? The choices are %s", near, strings.Join(known, ", "))

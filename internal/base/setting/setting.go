@@ -27,9 +27,9 @@ type Setting struct {
 	// Min and Max limit a number or a time. Without Min it is above 0 if it has a Default, else not negative.
 	Min, Max any
 	Choices  []string // of a string, or of each in a list
-	// Refusal is the reason that an error gives for rejecting a value. If it is empty, the error states what the limits
-	// or the choices allow.
-	Refusal string
+	// Rejection is the reason that an error gives for rejecting a value. If it is empty, the error states what the
+	// limits or the choices allow.
+	Rejection string
 	// Common makes the setting apply to every strategy of a [Table], whichever rows name it.
 	Common bool
 	// Strategies describes the choices of the setting that [Table.Setting] returns.
@@ -117,9 +117,9 @@ func (s Setting) checkChoices(given ...string) error {
 	return errors.Join(wrong...)
 }
 
-// reject returns the error for a value. Its reason is the Refusal of the setting, or else why.
+// reject returns the error for a value. Its reason is the Rejection of the setting, or else why.
 func (s Setting) reject(value any, why string) error {
-	return Errorf("{"+s.Name+"} %v: "+cmp.Or(s.Refusal, why), value)
+	return Errorf("{"+s.Name+"} %v: "+cmp.Or(s.Rejection, why), value)
 }
 
 // number converts a number or a time, to compare it.

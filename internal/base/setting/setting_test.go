@@ -54,7 +54,7 @@ func (s *sample) settings() List {
 		{Name: "bytes", Field: &s.Bytes, Default: 100, Min: 16, Max: 4096},
 		{Name: "targets", Field: &s.Targets, Default: Words("none")},
 		{Name: "keep", Field: &s.Keep, Default: Words("all")},
-		{Name: "loss", Field: &s.Loss, Max: 1, Refusal: "expected a probability"},
+		{Name: "loss", Field: &s.Loss, Max: 1, Rejection: "expected a probability"},
 		{Name: "shapes", Field: &s.Shapes, Choices: []string{"ring", "star"}},
 	}
 }

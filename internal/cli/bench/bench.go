@@ -634,7 +634,7 @@ func (c *Command) runTrial() (stopReason string, err error) {
 	var release func()
 	runs.Interrupts, release = realtime.Interrupts()
 	defer release()
-	c.trial.Run = runs.Make
+	c.trial.Run = runs.Run
 
 	fmt.Fprint(c.reports, c.programsNote())
 	for _, a := range c.ambiguous {

@@ -89,7 +89,7 @@ func (c *Command) unmeasuredNote() string {
 	if c.engine != engine.NameMaelstrom {
 		return ""
 	}
-	_, warnings, _ := strings.Cut(engine.Maelstrom(false).Says, "\n")
+	_, warnings, _ := strings.Cut(engine.Maelstrom(false).Announcement, "\n")
 	return strings.TrimSuffix("\n"+noBytesUnderMaelstrom+", so bytes/op is unknown.\n"+warnings, "\n")
 }
 

@@ -49,7 +49,7 @@ func keepingTargets(goal ranking.Goal, targets []ranking.Bound) ranking.Goal {
 	own := goal.Bounds
 	goal.Bounds = slices.Clone(own)
 	for _, target := range targets {
-		replaces := func(b ranking.Bound) bool { return b.Figure == target.Figure && !b.Above }
+		replaces := func(b ranking.Bound) bool { return b.Metric == target.Metric && !b.Above }
 		if !slices.ContainsFunc(own, replaces) {
 			goal.Bounds = append(goal.Bounds, target)
 		}

@@ -111,7 +111,7 @@ func (c *checkCommand) run(flags *pflag.FlagSet, args []string) error {
 // resultsWithoutOperations returns the results of a run that could not start. They have the keys of any other results,
 // because scripts read those.
 func resultsWithoutOperations(out *testbench.Outcome) checker.Results {
-	results := testbench.Judge(out.Options, testbench.Run{}, report.Meta{}).Results
+	results := testbench.Check(out.Options, testbench.Run{}, report.Meta{}).Results
 	results.Valid = checker.Unknown
 	results.Net = nil // The messages of the setup have not been counted.
 	results.Unjudged = ending.Brief(setting.Flags(out.Err).Error())
@@ -154,7 +154,7 @@ func Check(run *recheck.Checker) testbench.Outcome {
 
 	dir := fromWorkingDir(out.Meta.Dir)
 	out.Meta.Dir = dir
-	out.Meta.Actors = stored.Mishaps(dir)
+	out.Meta.Actors = stored.ActorProblems(dir)
 	if follow != "" {
 		out.Meta.Commands = []string{program.Command([]string{"trace", dir, "--follow", follow})}
 	}

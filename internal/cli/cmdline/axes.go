@@ -194,7 +194,7 @@ func resolveAxis(a *ranking.Axis, of *testbench.Options, strategy, test *pflag.F
 	return nil
 }
 
-// UnusedOfAxes is like [UnusedOfFaults] for a sweep. It reports the options of faults that are not enabled at any point
+// UnusedOfAxes is like [unusedOfFaults] for a sweep. It reports the options of faults that are not enabled at any point
 // of the grid.
 func UnusedOfAxes(flags *pflag.FlagSet, axes []ranking.Axis, o *testbench.Options) []string {
 	requested := slices.Clone(o.Nemesis)
@@ -212,7 +212,7 @@ func UnusedOfAxes(flags *pflag.FlagSet, axes []ranking.Axis, o *testbench.Option
 	if varied["operations"] {
 		at.OperationCount = 1 // Every point of the grid is an ordered run.
 	}
-	return UnusedOfFaults(&at, requested, func(flag string) bool { return flags.Changed(flag) || varied[flag] })
+	return unusedOfFaults(&at, requested, func(flag string) bool { return flags.Changed(flag) || varied[flag] })
 }
 
 // Without returns a copy of the flag set that omits the named flags.

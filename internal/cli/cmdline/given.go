@@ -49,7 +49,7 @@ func Unused(all workload.Workloads, flags *pflag.FlagSet, o *testbench.Options) 
 	if flags.Lookup("vary-test") != nil {
 		return unused // A comparison may vary the faults, so it checks their flags itself.
 	}
-	return append(unused, UnusedOfFaults(o, o.Nemesis, flags.Changed)...)
+	return append(unused, unusedOfFaults(o, o.Nemesis, flags.Changed)...)
 }
 
 // historyWarned is the history size in bytes above which [Growing] warns.
@@ -125,10 +125,10 @@ func unusedByWorkload(all workload.Workloads, flags *pflag.FlagSet, w *workload.
 	return unused
 }
 
-// UnusedOfFaults is like [Unused] for the options of faults that are not listed in asked. In an ordered run, where a
+// unusedOfFaults is like [Unused] for the options of faults that are not listed in asked. In an ordered run, where a
 // fault is a single step, it also covers the options that such a run ignores. The function given reports whether a flag
 // was set.
-func UnusedOfFaults(o *testbench.Options, requested []string, given func(flag string) bool) (unused []string) {
+func unusedOfFaults(o *testbench.Options, requested []string, given func(flag string) bool) (unused []string) {
 	ineffective := o.Ineffective()
 	if o.Ordered() {
 		for _, name := range ineffective {

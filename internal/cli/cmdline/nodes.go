@@ -55,8 +55,8 @@ func (n Nodes) Actors() sim.Actors {
 	}
 }
 
-// CheckDisks returns an error if the run has disk faults and the nodes have no disks.
-func (n Nodes) CheckDisks(o *testbench.Options) error {
+// checkDisks returns an error if the run has disk faults and the nodes have no disks.
+func (n Nodes) checkDisks(o *testbench.Options) error {
 	if slices.Contains(o.Nemesis, nemesis.FaultDisk) && n.Data == "" {
 		return fmt.Errorf("--nemesis %s: the nodes have no disks: "+
 			"add -- --data simulated if the service has that flag, or remove the fault", nemesis.FaultDisk)

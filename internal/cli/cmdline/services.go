@@ -124,7 +124,7 @@ func (all Services) Simulation(
 	if served, _ := all.Named(o.Workload); !served.Builtin {
 		simulation.Actors.SharedVariable = vet.SharedVariable
 	}
-	return simulation.With(o), nodes.CheckDisks(&o)
+	return simulation.With(o), nodes.checkDisks(&o)
 }
 
 // pairBytes returns [setting.Setup.PairBytes] for valid node arguments, or 0 unless the service is Eddy's own.

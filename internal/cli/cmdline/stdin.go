@@ -14,9 +14,9 @@ import (
 // skipped holds the bytes that may precede the first message: white space and a byte order mark.
 const skipped = " \t\r\n\ufeff"
 
-// StdinMessages returns a reader for all of stdin if stdin begins with a message, and nil otherwise. It waits for the first
-// byte only until the timeout, because programs other than test benches may also leave an open pipe on stdin. It never
-// reads from a terminal.
+// StdinMessages returns a reader for all of stdin if stdin begins with a message, and nil otherwise. It waits for the
+// first byte only until the timeout, because programs other than test benches may also leave an open pipe on stdin. It
+// never reads from a terminal.
 func StdinMessages(timeout time.Duration) io.Reader {
 	if runtime.GOOS == "wasip1" {
 		return os.Stdin

@@ -26,11 +26,11 @@ import (
 func ExplainRun(s sim.Simulation, out *testbench.Outcome) {
 	ctx, release := progress.UntilInterrupt()
 	defer release()
-	ExplainRunContext(ctx, s, out)
+	explainRunContext(ctx, s, out)
 }
 
-// ExplainRunContext is like [ExplainRun], but ends the search when ctx is done.
-func ExplainRunContext(ctx context.Context, s sim.Simulation, out *testbench.Outcome) {
+// explainRunContext is like [ExplainRun], but ends the search when ctx is done.
+func explainRunContext(ctx context.Context, s sim.Simulation, out *testbench.Outcome) {
 	again.Run(ctx, s, out, followCommands)
 }
 

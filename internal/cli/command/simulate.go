@@ -15,9 +15,9 @@ const SimulatedBin = "comma-separated `programs` to run: Go package directories 
 
 // Interruptible returns a callback that interrupts the current run when a signal arrives. From then on, it also
 // interrupts every later run.
-func Interruptible(interrupts <-chan os.Signal) func(*testbench.Conductor) {
+func Interruptible(interrupts <-chan os.Signal) func(*testbench.Runner) {
 	interrupted := false
-	return func(c *testbench.Conductor) {
+	return func(c *testbench.Runner) {
 		select {
 		case <-interrupts:
 			interrupted = true
@@ -32,7 +32,7 @@ func Interruptible(interrupts <-chan os.Signal) func(*testbench.Conductor) {
 // Conclude completes the verdict of a simulated run, and finds the cause of a failure. Create ctx before the run, so
 // that an interrupt during the checker also prevents the search.
 func Conclude(
-	ctx context.Context, s sim.Simulation, outcome *testbench.Outcome, to Outputs, attend func(*testbench.Conductor),
+	ctx context.Context, s sim.Simulation, outcome *testbench.Outcome, to Outputs, attend func(*testbench.Runner),
 ) {
 	checksDeterminism := s.Options.StrictActors && !s.Options.NoActorChecks
 	if checksDeterminism && outcome.ExitStatus() == 0 {
@@ -40,5 +40,5 @@ func Conclude(
 	}
 
 	to.AnnounceVerdict(outcome)
-	ExplainRunContext(ctx, s, outcome)
+	explainRunContext(ctx, s, outcome)
 }

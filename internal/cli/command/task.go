@@ -103,7 +103,7 @@ func (t *Task) applyChallenge(
 			return nil, err
 		}
 		if len(nodeArgs) > 0 {
-			meta.Strategy = t.WithStrategyName(nodeArgs)
+			meta.Strategy = t.withStrategyName(nodeArgs)
 		}
 	}
 
@@ -130,8 +130,8 @@ func (t *Task) resolveWorkload() error {
 	return fmt.Errorf("there is no workload %q%s", t.workload, prose.Suggest(t.workload, names))
 }
 
-// WithStrategyName adds the default --strategy to node flags that have none, so that a report names what ran.
-func (t *Task) WithStrategyName(nodeArgs []string) []string {
+// withStrategyName adds the default --strategy to node flags that have none, so that a report names what ran.
+func (t *Task) withStrategyName(nodeArgs []string) []string {
 	strategy, err := t.Program.Services.Strategy(t.workload)
 	if err != nil {
 		return nodeArgs

@@ -46,14 +46,14 @@ type Pace struct{ advised bool }
 // Watch returns a function for [sim.Config.Attend] that calls attend. The first time that a run falls well behind, it
 // suggests the given command, which runs real processes.
 func (p *Pace) Watch(
-	to Outputs, o *testbench.Options, command string, attend func(*testbench.Conductor),
-) func(*testbench.Conductor) {
+	to Outputs, o *testbench.Options, command string, attend func(*testbench.Runner),
+) func(*testbench.Runner) {
 	if len(o.Nodes()) > processesMax {
 		return attend
 	}
 
 	var began time.Time
-	return func(run *testbench.Conductor) {
+	return func(run *testbench.Runner) {
 		if began.IsZero() { // Until now, WebAssembly may have been compiling.
 			began = time.Now()
 		}

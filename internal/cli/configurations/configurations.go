@@ -1,8 +1,8 @@
 // Package configurations executes the runs of eddy bench. A configuration is one combination of the values being
 // compared. The package runs each configuration until the budget is used up or the user presses Ctrl-C.
 //
-// It may import package program and that package's dependencies. Package ranking decides which metrics are compared, and
-// how.
+// It may import package program and that package's dependencies. Package ranking decides which metrics are compared,
+// and how.
 //
 // # The load of a capacity search
 //
@@ -322,7 +322,7 @@ func (s *Set) runProcesses(c *Configuration) error {
 			scratch.KeepIfNamed(store, out.Err)
 		}
 
-		out.Meta.Actors = stored.Mishaps(out.Meta.Dir)
+		out.Meta.Actors = stored.ActorProblems(out.Meta.Dir)
 		liveactors.Read(&out, slices.Concat(nodes.Overrides, o.Overrides))
 		return out
 	}

@@ -82,7 +82,7 @@ func (s *Set) runUntil(c *Configuration, deadline time.Time, interrupts <-chan o
 // simulateUntil runs a simulation, and stops it at an interrupt or when isOver returns true.
 func simulateUntil(simulated sim.Simulation, interrupts <-chan os.Signal, isOver func() bool) testbench.Outcome {
 	config := simulated.Config(nil)
-	config.Attend = func(run *testbench.Conductor) {
+	config.Attend = func(run *testbench.Runner) {
 		select {
 		case <-interrupts:
 			run.Interrupt()

@@ -27,7 +27,7 @@ type Runs struct {
 	On         *workers.Sweep
 	Interrupts <-chan os.Signal
 	Shown      *progress.Line
-	Budget     time.Duration // time limit, measured from the first call to Make; 0 means no limit
+	Budget     time.Duration // time limit, measured from the first call to Run; 0 means no limit
 	Searches   bool          // the trial has a goal
 
 	Ended string // why the runs stopped early; empty while they continue
@@ -59,9 +59,9 @@ func (r *Runs) stopped() bool {
 	return r.Ended != "" || r.Err != nil
 }
 
-// Make runs the given rows of the trial with count seeds each, starting at seed index first, and reports whether the
+// Run runs the given rows of the trial with count seeds each, starting at seed index first, and reports whether the
 // trial should continue. It is the Run function of a [ranking.Trial].
-func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
+func (r *Runs) Run(rows []int, first, count int) (goOn bool) {
 	if r.until.IsZero() {
 		r.until = time.Now().Add(r.Budget)
 	}
@@ -116,7 +116,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		out := all[row].runOrSearch(seed, r.Interrupts, &searches[job])
 		late[job] = r.Of.Processes && (out.Run.Late.Excessive() || out.Run.Delivery.Excessive())
 
-		v := sweeps.Judge(seed, &out)
+		v := sweeps.VerdictOf(seed, &out)
 		if errors.Is(out.Err, errNoServiceTime) {
 			v.NotStarted = out.Err.Error()
 		}
@@ -230,7 +230,7 @@ func (r *Runs) oneByOne(valuesOf func(job int) []string) sweeps.Pool {
 func (r *Runs) take(row int, v sweeps.Verdict, search *capacitySearch, late bool) {
 	run := ranking.Run{
 		Seed:           v.Seed,
-		Figures:        v.Figures,
+		Metrics:        v.Metrics,
 		Failure:        cmp.Or(v.Trouble, v.Failure),
 		Finding:        v.Finding,
 		Busiest:        v.Busiest,

@@ -78,11 +78,11 @@ func (c *huntCommand) run(flags *pflag.FlagSet, args []string) error {
 		return err
 	}
 	if c.read != "" {
-		hunts, err := ReadHunts(c.read)
+		hunts, err := readHunts(c.read)
 		if err != nil {
 			return fmt.Errorf("--read %w", err)
 		}
-		TellHunts(os.Stdout, hunts)
+		PrintHunts(os.Stdout, hunts)
 		return nil
 	}
 
@@ -99,13 +99,13 @@ func (c *huntCommand) run(flags *pflag.FlagSet, args []string) error {
 	defer release()
 	shown.Show(progress.Bar(0, len(bugs)*len(c.searches), "bugs and strategies"))
 	plan := Hunts{Searches: c.searches, Repetitions: c.repetitions, Seeds: c.seeds, Limit: c.limit, First: c.seed}
-	hunts := plan.Make(shown.Context, bugs, func(pairs, of int) {
+	hunts := plan.Run(shown.Context, bugs, func(pairs, of int) {
 		shown.Show(progress.Bar(pairs, of, "bugs and strategies"))
 	})
 	shown.Clear()
 
 	if len(hunts) > 0 {
-		TellHunts(reports, hunts)
+		PrintHunts(reports, hunts)
 	}
 	if err := outfile.Write(c.csv, func(w io.Writer) error { return WriteHunts(w, hunts) }); err != nil {
 		return err

@@ -43,12 +43,12 @@ type Hunt struct {
 // repetitionSeeds is the distance between the first seeds of two repetitions.
 const repetitionSeeds = 1_000_000
 
-// Make executes the hunts, stopping early if ctx is done. It calls took after each pair of bug and strategy. Once more
+// Run executes the hunts, stopping early if ctx is done. It calls took after each pair of bug and strategy. Once more
 // than half of a pair's hunts have found nothing, their median is known and the rest are skipped.
 //
 // A simulation uses several goroutines, so a hunt is charged the CPU time of the whole process. The hunts therefore run
 // sequentially, and their times include any other work that the caller does meanwhile.
-func (h Hunts) Make(ctx context.Context, bugs []Bug, took func(pairs, of int)) []Hunt {
+func (h Hunts) Run(ctx context.Context, bugs []Bug, took func(pairs, of int)) []Hunt {
 	var made []Hunt
 	pairs := len(bugs) * len(h.Searches)
 	for pair := 0; pair < pairs && ctx.Err() == nil; pair++ {
@@ -89,7 +89,7 @@ func (h Hunts) one(ctx context.Context, bug Bug, strategy string, repetition int
 	s.Alone = true
 	s.Bounded = true
 
-	result, _ := s.Make(ctx, func(int, int) { // A local sweep cannot fail.
+	result, _ := s.Run(ctx, func(int, int) { // A local sweep cannot fail.
 		if cputime.OfProcess()-began >= h.Limit {
 			stop()
 		}

@@ -38,8 +38,8 @@ func WriteHunts(to io.Writer, hunts []Hunt) error {
 	return w.Error()
 }
 
-// ReadHunts reads a file written by [WriteHunts].
-func ReadHunts(path string) ([]Hunt, error) {
+// readHunts reads a file written by [WriteHunts].
+func readHunts(path string) ([]Hunt, error) {
 	file, err := textfile.Open(path, textfile.ReportBytesMax)
 	if err != nil {
 		return nil, err
@@ -174,8 +174,8 @@ func (t huntTable) against(name string) (ratio float64, missed []string) {
 	return math.Exp(sum / float64(max(n, 1))), missed
 }
 
-// TellHunts prints a table that shows which strategy finds which bugs, and how quickly.
-func TellHunts(to io.Writer, hunts []Hunt) {
+// PrintHunts prints a table that shows which strategy finds which bugs, and how quickly.
+func PrintHunts(to io.Writer, hunts []Hunt) {
 	t := tabulate(hunts)
 	t.writeRows(to)
 	fmt.Fprint(to, "\nMedian number of seeds until a run failed, and median CPU time. "+

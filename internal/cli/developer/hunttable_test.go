@@ -34,7 +34,7 @@ func TestATableOfHuntsComparesWithRandom(t *testing.T) {
 
 func TestTableNamesTheLimitThatEndedAHunt(t *testing.T) {
 	var table strings.Builder
-	TellHunts(&table, []Hunt{{Service: "s", Bug: "hard", Search: search.Random, Seeds: 40, CPU: 3}})
+	PrintHunts(&table, []Hunt{{Service: "s", Bug: "hard", Search: search.Random, Seeds: 40, CPU: 3}})
 	if text := table.String(); !strings.Contains(text, "never (40, 3.00 s)") || !strings.Contains(text, "--cpu-limit") {
 		t.Errorf("want \"never (40, 3.00 s)\" and the flag --cpu-limit, got:\n%s", text)
 	}
@@ -47,7 +47,7 @@ func TestHuntsSavedByASpreadsheetAreReadOrRejected(t *testing.T) {
 		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		hunts, err := ReadHunts(path)
+		hunts, err := readHunts(path)
 		if (err != nil) != (found == "WAHR") || err == nil && hunts[0].Found != (found == "TRUE") {
 			t.Errorf("%s: got %+v, %v, want an error only for WAHR, and Found only for TRUE", found, hunts, err)
 		}

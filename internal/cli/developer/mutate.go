@@ -60,7 +60,7 @@ func (c *mutateCommand) run(bugs []Bug) error {
 	defer release()
 
 	tried := Mutations{Seeds: c.seeds, First: c.seed}
-	faults := Faults(bugs)
+	faults := faults(bugs)
 	var rows []Noticed
 	for i, b := range bugs {
 		shown.Show(progress.Bar(i, len(bugs), "bugs"))
@@ -73,7 +73,7 @@ func (c *mutateCommand) run(bugs []Bug) error {
 	shown.Clear()
 
 	if len(rows) > 0 {
-		tried.Tell(os.Stdout, faults, rows)
+		tried.Print(os.Stdout, faults, rows)
 	}
 	if shown.Interrupted() {
 		fmt.Printf("\ninterrupted after %d of %d bugs\n", len(rows), len(bugs))

@@ -35,9 +35,9 @@ type Noticed struct {
 // Any reports whether any run failed.
 func (n *Noticed) Any() bool { return n.Failure != "" }
 
-// Faults returns the choices of faults to try for the given bugs: [NoFault], each fault that any of the bugs uses, and
+// faults returns the choices of faults to try for the given bugs: [NoFault], each fault that any of the bugs uses, and
 // [AllFaults].
-func Faults(bugs []Bug) []string {
+func faults(bugs []Bug) []string {
 	all := []string{NoFault}
 	for _, b := range bugs {
 		for _, fault := range b.Run.Options.Nemesis {
@@ -73,7 +73,7 @@ func (m Mutations) Notice(ctx context.Context, b Bug, faults []string) Noticed {
 	first := len(runs) * m.Seeds // index of the first failed run; initially the number of runs
 	plan := func(run int) sim.Simulation { return runs[run/m.Seeds].Seeded(m.First + uint64(run%m.Seeds)) }
 	// Local runs cannot return an error.
-	_ = sweeps.Runs{Count: first, Plan: plan, Bounded: true}.Make(func(run int, v sweeps.Verdict) bool {
+	_ = sweeps.Runs{Count: first, Plan: plan, Bounded: true}.Run(func(run int, v sweeps.Verdict) bool {
 		if v.Failed() {
 			noticed.Failed[tried[run/m.Seeds]]++
 			if run < first {
@@ -86,8 +86,8 @@ func (m Mutations) Notice(ctx context.Context, b Bug, faults []string) Noticed {
 	return noticed
 }
 
-// Tell prints a table of the failed runs, with a row for each bug and a column for each fault.
-func (m Mutations) Tell(to io.Writer, faults []string, rows []Noticed) {
+// Print prints a table of the failed runs, with a row for each bug and a column for each fault.
+func (m Mutations) Print(to io.Writer, faults []string, rows []Noticed) {
 	w := tabwriter.NewWriter(to, 0, 0, 3, ' ', 0)
 	fmt.Fprintf(w, "bug\t%s\tfirst failure\n", strings.Join(faults, "\t"))
 

@@ -160,7 +160,7 @@ func (c *glomersCommand) run() error {
 	if err != nil {
 		return err
 	}
-	simulator := engine.Engine{Name: "sim", Says: "Running in the simulator.", Virtual: true}
+	simulator := engine.Engine{Name: "sim", Announcement: "Running in the simulator.", Virtual: true}
 	chosen, err := engine.Pick(c.engine, simulator, engine.Builtin(nil), engine.Maelstrom(c.log))
 	if err != nil {
 		return err
@@ -170,13 +170,13 @@ func (c *glomersCommand) run() error {
 	}
 
 	if chosen.Name != engine.NameMaelstrom { // Maelstrom does not take a seed.
-		chosen.Says = fmt.Sprintf("%s from seed %d.", strings.TrimSuffix(chosen.Says, "."), c.seed)
+		chosen.Announcement = fmt.Sprintf("%s from seed %d.", strings.TrimSuffix(chosen.Announcement, "."), c.seed)
 	}
 	var table challenges.Table
 	for _, a := range attempts {
 		table.Fit(a.Challenge.Challenge, a.Workload)
 	}
-	fmt.Fprintf(c.to.Out(), "%s\n\n%s\n", chosen.Says, table.Head())
+	fmt.Fprintf(c.to.Out(), "%s\n\n%s\n", chosen.Announcement, table.Head())
 
 	interrupts, release := realtime.Interrupts()
 	defer release()
@@ -377,7 +377,7 @@ func (c *glomersCommand) test(a attempt, on engine.Engine, interrupts <-chan os.
 	job.Interrupts = interrupts
 	outcome := on.Run(job)
 
-	outcome.Meta.Actors = stored.Mishaps(outcome.Meta.Dir)
+	outcome.Meta.Actors = stored.ActorProblems(outcome.Meta.Dir)
 	blocked := liveactors.NoteBlocked(&outcome)
 	if !blocked {
 		c.to.AnnounceVerdict(&outcome)

@@ -203,7 +203,7 @@ func TestStrictRunDoesNotCallTheOfficialChallengeUnsolved(t *testing.T) {
 	for _, strict := range []bool{false, true} {
 		o := testbench.Defaults(eddy.Workloads)
 		o.Workload, o.Strict = of.Workload, strict
-		out := testbench.Judge(o, testbench.Run{}, report.Meta{Targets: of.Targets})
+		out := testbench.Check(o, testbench.Run{}, report.Meta{Targets: of.Targets})
 		var text strings.Builder
 		if err := report.Terminal(&text, out.Results, out.Meta); err != nil || strings.Contains(text.String(), "is not solved") == strict {
 			t.Errorf("strict %t: %v\n%s", strict, err, &text)
@@ -224,7 +224,7 @@ func TestOnlyProcessesGetTheAllowanceOfATarget(t *testing.T) {
 	run := eddytest.Simulate(t, o, "").Run
 
 	for engine, wantMet := range map[string]bool{prose.BuiltinEngine: true, prose.SimulatorEngine: false} {
-		out := testbench.Judge(o, run, report.Meta{Engine: engine, Targets: of.Targets})
+		out := testbench.Check(o, run, report.Meta{Engine: engine, Targets: of.Targets})
 		if met := report.MissedTargets(out.Results, out.Meta) == 0; met != wantMet {
 			t.Errorf("%s: the report has met = %t, want %t", engine, met, wantMet)
 		}

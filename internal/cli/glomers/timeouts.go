@@ -62,7 +62,7 @@ var shortRecovery = []string{"--recovery", "3s"}
 
 // sampleTraffic makes a short run of a challenge. If recovery is nil, the run has the official recovery time.
 func (c *glomersCommand) sampleTraffic(
-	of program.Challenge, nodes int, latencyMs int64, recovery []string, attend func(*testbench.Conductor),
+	of program.Challenge, nodes int, latencyMs int64, recovery []string, attend func(*testbench.Runner),
 ) (sample trafficSample, err error) {
 	size := []string{"--node-count", strconv.Itoa(nodes), "--time-limit", "2"}
 	flags := slices.Concat(size, recovery, []string{"--latency", strconv.FormatInt(latencyMs, 10)})

@@ -32,7 +32,7 @@ func TestOwnLogLinesAreListedAndNeverTakenForEvents(t *testing.T) {
 		panics, _ := run.Panics()
 		gaps, _ := run.Incomplete()
 		stuck, recovered := readWatchdog(run.Logs[0])
-		if events := stored.Mishaps(dir); len(events)+len(panics)+len(gaps)+len(stuck)+len(recovered) > 0 {
+		if events := stored.ActorProblems(dir); len(events)+len(panics)+len(gaps)+len(stuck)+len(recovered) > 0 {
 			t.Errorf("%s: the run has the events %v", mode, []any{events, panics, gaps, stuck, recovered})
 		}
 		for _, message := range messages {

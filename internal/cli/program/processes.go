@@ -78,8 +78,8 @@ func WASICommand(path string, args []string) (bin string, all []string, err erro
 	return self, append([]string{RunWASIName, path}, args...), nil
 }
 
-// CacheDir returns the directory in which built and compiled programs are cached.
-func CacheDir() string {
+// cacheDir returns the directory in which built and compiled programs are cached.
+func cacheDir() string {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		cache = os.TempDir()
@@ -88,4 +88,4 @@ func CacheDir() string {
 }
 
 // NewWASIHost returns a host that caches compiled programs in the user's cache directory.
-func NewWASIHost() (*wasi.Host, error) { return wasi.NewHost(CacheDir()) }
+func NewWASIHost() (*wasi.Host, error) { return wasi.NewHost(cacheDir()) }

@@ -48,7 +48,7 @@ func New(services []service.Service, serves string, more func(*pflag.FlagSet)) (
 	}
 
 	log := func(text string) { fmt.Fprintln(os.Stderr, text) }
-	p := &Program{Services: services, Loader: programs.NewLoader(CacheDir(), log)}
+	p := &Program{Services: services, Loader: programs.NewLoader(cacheDir(), log)}
 	flagstate.BeginCommand()
 
 	checksAll := !slices.ContainsFunc(services, func(s service.Service) bool { return s.Workload.Name == serves })

@@ -104,7 +104,7 @@ func (c *causeCommand) simulate(s sim.Simulation, decisions *explain.Decisions) 
 	config := s.Config(nil)
 	config.Recorder = decisions
 	shown := progress.New(c.to.Quiet)
-	config.Attend = func(run *testbench.Conductor) {
+	config.Attend = func(run *testbench.Runner) {
 		if shown.Due() {
 			shown.Show("reproducing the run: " + run.Status().String())
 		}
@@ -136,7 +136,7 @@ func (c *causeCommand) examine(dir string, s sim.Simulation, out *testbench.Outc
 	}
 
 	cause := explain.Examination{Failure: failure, Inevitable: found, Decisions: d.Last(found.From.At)}
-	cause.Tell(c.to.Out())
+	cause.Print(c.to.Out())
 	if r, err := stored.Results(dir, c.program.Workloads); err == nil && r.Cause != "" {
 		fmt.Fprintf(c.to.Out(), "\nWhat went wrong first: %s\n", report.OneLine(r.Cause))
 	}

@@ -32,7 +32,7 @@ type recordedRun struct {
 
 // openRecorded opens an Eddy run, a Maelstrom run, a directory of recordings, or a single recording.
 func openRecorded(path string) (*recordedRun, error) {
-	all, err := FindRecordings(path)
+	all, err := findRecordings(path)
 	if err != nil {
 		return nil, explainNotFound(err, path)
 	}
@@ -77,7 +77,7 @@ func explainNotFound(err error, path string) error {
 		return err
 	}
 
-	found, _ := FindRecordings(elsewhere)
+	found, _ := findRecordings(elsewhere)
 	if len(found) == 0 {
 		return err
 	}
@@ -133,7 +133,7 @@ func recordingsOfMaelstrom(run string) ([]Recording, error) {
 	}
 
 	first, last := jepsenlog.Span(run)
-	all, _ := FindRecordingsBetween(inNodeDir(dir), first, last) // A missing directory has no recordings.
+	all, _ := findRecordingsBetween(inNodeDir(dir), first, last) // A missing directory has no recordings.
 	if len(all) == 0 {
 		return nil, fmt.Errorf("the nodes of %s recorded to %q, which has no recordings from the time of that run",
 			run, inNodeDir(dir))
@@ -171,14 +171,14 @@ func (r *recordedRun) at(node string, at time.Duration) (found Recording, err er
 }
 
 // runner returns a runner for the recordings. bin may be empty.
-func (r *recordedRun) runner(bin string, otherBuild bool) (_ *Runner, err error) {
+func (r *recordedRun) runner(bin string, otherBuild bool) (_ *runner, err error) {
 	if bin != "" {
 		bin, err = realtime.FindProgram(bin)
 		if err != nil {
 			return nil, err
 		}
 	}
-	return NewRunner(r.firstReadable(), r.path, bin, otherBuild)
+	return newRunner(r.firstReadable(), r.path, bin, otherBuild)
 }
 
 // firstReadable returns the first recording whose header can be read, or else the first recording.
@@ -242,7 +242,7 @@ func (r *recordedRun) cut(rec Recording, lines int, sent []time.Duration) string
 			report.Grouped(lines), report.Grouped(len(sent)), report.Seconds(sent[last]))
 	}
 
-	closed, truncated, err := rec.Ending()
+	closed, truncated, err := rec.ending()
 	switch {
 	case err != nil || closed:
 	case truncated:

@@ -150,7 +150,7 @@ func (c *replayCommand) run(to io.Writer, path string) error {
 // replayAll replays recordings concurrently, and returns their results in the same order. Unless traces is empty, each
 // replay writes its trace to a file in that directory.
 func (r *recordedRun) replayAll(
-	replayer *Runner, chosen []Recording, request replay.Request, traces string,
+	replayer *runner, chosen []Recording, request replay.Request, traces string,
 ) []nodeReplay {
 	sent := r.sendTimes()
 	replayOne := func(i int) nodeReplay {
@@ -180,7 +180,7 @@ func (r *recordedRun) replayAll(
 
 // replay replays one recording. sent holds its entry of [recordedRun.sendTimes].
 func (r *recordedRun) replay(
-	replayer *Runner, rec Recording, request replay.Request, sent []time.Duration,
+	replayer *runner, rec Recording, request replay.Request, sent []time.Duration,
 ) nodeReplay {
 	replayed, err := replayer.Replay(rec, request)
 	if err != nil {

@@ -37,14 +37,14 @@ type Recording struct {
 	Err         error // why the header cannot be read
 }
 
-// FindRecordings returns the recordings in the directory of a run, in a directory of recordings, or in one file. They are sorted
-// by node, and then by time.
-func FindRecordings(path string) ([]Recording, error) {
+// findRecordings returns the recordings in the directory of a run, in a directory of recordings, or in one file. They
+// are sorted by node, and then by time.
+func findRecordings(path string) ([]Recording, error) {
 	return find(path, func(Recording) bool { return true })
 }
 
-// FindRecordingsBetween is like [FindRecordings], but returns only the recordings that began between two times.
-func FindRecordingsBetween(path string, from, to time.Time) ([]Recording, error) {
+// findRecordingsBetween is like [findRecordings], but returns only the recordings that began between two times.
+func findRecordingsBetween(path string, from, to time.Time) ([]Recording, error) {
 	return find(path, func(r Recording) bool { return !r.Header.Began.Before(from) && !r.Header.Began.After(to) })
 }
 
@@ -110,9 +110,9 @@ func readHeader(path string) (recording.Header, error) {
 	return recording.ReadHeader(file)
 }
 
-// Ending reads a recording to its end. closed reports whether the node has ended it, which a killed node has not.
+// ending reads a recording to its end. closed reports whether the node has ended it, which a killed node has not.
 // truncated reports whether the file ends in the middle of a block.
-func (r Recording) Ending() (closed, truncated bool, err error) {
+func (r Recording) ending() (closed, truncated bool, err error) {
 	file, err := os.Open(r.File)
 	if err != nil {
 		return false, false, err
@@ -132,17 +132,17 @@ func (r Recording) Ending() (closed, truncated bool, err error) {
 	}
 }
 
-// Runner replays recordings. Its methods may be called concurrently.
-type Runner struct {
+// runner replays recordings. Its methods may be called concurrently.
+type runner struct {
 	OtherBuild bool
 	programs   []string // the executables to try, in order
 }
 
-// NewRunner returns a Runner for recordings that were made by the same program as r, which belongs to the run at the given
-// path. It uses the executable bin if that is not empty. Otherwise it tries the running program, if that has the same
-// main package, and the recorded executable, unless that could have come with the run. If there is no program to try,
-// the error is a [*trust.Error].
-func NewRunner(r Recording, path, bin string, otherBuild bool) (*Runner, error) {
+// newRunner returns a Runner for recordings that were made by the same program as r, which belongs to the run at the
+// given path. It uses the executable bin if that is not empty. Otherwise it tries the running program, if that has the
+// same main package, and the recorded executable, unless that could have come with the run. If there is no program to
+// try, the error is a [*trust.Error].
+func newRunner(r Recording, path, bin string, otherBuild bool) (*runner, error) {
 	switch {
 	case r.Err != nil:
 		return nil, fmt.Errorf("%s: %w", r.File, r.Err)
@@ -150,7 +150,7 @@ func NewRunner(r Recording, path, bin string, otherBuild bool) (*Runner, error) 
 		return nil, fmt.Errorf("%s was not recorded by a node. %s", r.File, onlyNodes)
 	}
 
-	run := &Runner{OtherBuild: otherBuild}
+	run := &runner{OtherBuild: otherBuild}
 	made := r.Header.Program
 	self := recording.Self("")
 	if bin != "" {
@@ -232,7 +232,7 @@ func canDebug(path string) error {
 }
 
 // Replay replays a recording. It fills in the request's File, Result and OtherBuild.
-func (run *Runner) Replay(r Recording, request replay.Request) (result replay.Result, err error) {
+func (run *runner) Replay(r Recording, request replay.Request) (result replay.Result, err error) {
 	if r.Err != nil {
 		return result, fmt.Errorf("%s: %w", r.File, r.Err)
 	}
@@ -261,7 +261,7 @@ func (run *Runner) Replay(r Recording, request replay.Request) (result replay.Re
 // stderrMax is how much of a failed program's standard error is quoted.
 const stderrMax = 2000
 
-func (run *Runner) replayIn(program string, r Recording, request replay.Request) (result replay.Result, err error) {
+func (run *runner) replayIn(program string, r Recording, request replay.Request) (result replay.Result, err error) {
 	if !request.Hold.IsZero() {
 		if err := canDebug(program); err != nil {
 			return result, err

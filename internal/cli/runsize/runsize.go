@@ -32,8 +32,8 @@ const (
 // processRateMin is a number of operations per second that a cluster of processes is assumed to reach.
 const processRateMin = 10_000
 
-// TicksMax is the most timer events of a simulated run. They need no memory, but hours of CPU time.
-const TicksMax = 10_000_000_000
+// ticksMax is the most timer events of a simulated run. They need no memory, but hours of CPU time.
+const ticksMax = 10_000_000_000
 
 // Engine says how the nodes of a run are executed.
 type Engine int
@@ -172,9 +172,9 @@ func CheckTimer(o *testbench.Options, flag string, period time.Duration) error {
 	}
 
 	ticks := float64(len(o.Nodes())) * (o.TimeLimit.Seconds() + o.Recovery.Seconds()) / period.Seconds()
-	if ticks > TicksMax {
+	if ticks > ticksMax {
 		return setting.Errorf("{"+flag+"} %v and {time-limit} %.10g produce %.3g timer events, but the limit is %.3g: "+
-			"choose a longer interval or a shorter run", period, o.TimeLimit.Seconds(), ticks, float64(TicksMax))
+			"choose a longer interval or a shorter run", period, o.TimeLimit.Seconds(), ticks, float64(ticksMax))
 	}
 	return nil
 }

@@ -94,7 +94,7 @@ var workloads = lazy.Of(func() []workload { return decoded[[]workload]("workload
 type language struct {
 	Title     string // the language's name in the README
 	NeedsEddy bool   // the node is built with Eddy, and so offers eddy's commands itself
-	Files     []File
+	Files     []file
 
 	Building, Build string
 	Vet             string // command that builds and runs the static checker
@@ -136,7 +136,7 @@ func Write(p Project) (Writing, error) {
 	}
 
 	done := Writing{Next: page.next()}
-	for _, f := range append([]File{{From: "README.md", To: "README.md"}}, page.Files...) {
+	for _, f := range append([]file{{From: "README.md", To: "README.md"}}, page.Files...) {
 		if err := page.write(f); err != nil {
 			return Writing{}, err
 		}
@@ -188,15 +188,15 @@ type page struct {
 	Eddy                  string // the shell command that runs eddy
 	Flags                 string // the test flags
 	About                 string // how the node works, and its limits
-	Files                 []File
+	Files                 []file
 	Messages              []json.RawMessage // example messages to send by hand
 	GoVersion             string
 	BuildVet              string // the command that builds ./eddyvet
 	Repository, Commit    string // the module path and the commit that replace Eddy's module; may be empty
 }
 
-// File is one file of a project.
-type File struct {
+// file is one file of a project.
+type file struct {
 	From     string // path in the language's template directory
 	To       string
 	Says     string // description of the file, for the README
@@ -283,7 +283,7 @@ const goOfReleases = "1.26.0"
 // its own, which a download of Eddy does not contain, so go.mod then names it as a tool.
 func (s *page) requireEddy() error {
 	if s.repository != nil || s.Version != "" {
-		s.Files = slices.DeleteFunc(s.Files, func(f File) bool { return f.To == "go.work" })
+		s.Files = slices.DeleteFunc(s.Files, func(f file) bool { return f.To == "go.work" })
 		s.BuildVet = "go build -o eddyvet " + s.Source.Module + "/cmd/eddyvet"
 	}
 
@@ -337,7 +337,7 @@ func (s *page) next() []string {
 }
 
 // write renders a file into the project's directory. A script becomes executable.
-func (s *page) write(f File) error {
+func (s *page) write(f file) error {
 	text, err := s.render(f)
 	if err != nil {
 		return err
@@ -355,7 +355,7 @@ func (s *page) write(f File) error {
 	return os.WriteFile(to, text, mode)
 }
 
-func (s *page) render(f File) ([]byte, error) {
+func (s *page) render(f file) ([]byte, error) {
 	from := path.Join("templates", s.Lang, f.From)
 	if f.To == "README.md" && s.Lang != Server {
 		from = path.Join("templates", f.From)

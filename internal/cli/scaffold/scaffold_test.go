@@ -36,7 +36,7 @@ func TestREADMENamesGlomersIfTheWorkloadHasAChallenge(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		text, err := page.render(File{From: "README.md", To: "README.md"})
+		text, err := page.render(file{From: "README.md", To: "README.md"})
 		if got, want := bytes.Contains(text, []byte(" glomers")), len(w.Challenges) > 0; got != want || err != nil {
 			t.Errorf("%s, %s: the README names glomers: %t, want %t; error %v", lang, workload, got, want, err)
 		}

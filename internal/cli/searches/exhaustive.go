@@ -76,7 +76,7 @@ func (c *Search) Exhaust(s sim.Simulation) error {
 
 	shown, release := progress.Watched(c.To.Quiet)
 	defer release()
-	tried := orders.Make(shown.Context, func(t *sweeps.Tried) {
+	tried := orders.Explore(shown.Context, func(t *sweeps.Tried) {
 		faults := report.Plural(t.Faults, "fault", "faults")
 		shown.Show(fmt.Sprintf("%d runs with at most %s%s", t.Runs, faults, outOf(t.Estimate)))
 	})

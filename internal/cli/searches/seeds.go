@@ -212,7 +212,7 @@ func printRanges(to io.Writer, r *sweeps.Result) {
 	var plain []ranking.Sample
 	for _, v := range r.All {
 		if v.Failure == "" && !v.Stalled {
-			plain = append(plain, v.Figures)
+			plain = append(plain, v.Metrics)
 		}
 	}
 
@@ -311,7 +311,7 @@ func (c *Search) RunSeeds(s sim.Simulation) error {
 		b.On = c.Remote.Pool(work, shown.OfWorkers(shown.Interrupted))
 	}
 
-	made, err := b.Make(shown.Context, func(made, failed int) {
+	made, err := b.Run(shown.Context, func(made, failed int) {
 		shown.Show(progress.Bar(made, b.Count, fmt.Sprintf("seeds, %d failed", failed)))
 	})
 	if err == nil {
@@ -422,7 +422,7 @@ func (c *Search) reportFailure(s sim.Simulation, f *sweeps.Verdict, index int, w
 	}
 
 	outcome := c.runForFiles(s)
-	isInReport := index == 0 && f.Trouble == sweeps.Judge(f.Seed, &outcome).Trouble
+	isInReport := index == 0 && f.Trouble == sweeps.VerdictOf(f.Seed, &outcome).Trouble
 	if f.Trouble != "" && !isInReport {
 		fmt.Fprintf(out, "  error   %s\n", report.OneLine(f.Trouble))
 	}

@@ -362,7 +362,7 @@ func (c *simCommand) runOnce(s sim.Simulation) error {
 	defer stop()
 
 	end := command.Interruptible(interrupts)
-	attend := func(c *testbench.Conductor) {
+	attend := func(c *testbench.Runner) {
 		if shown.Due() {
 			shown.Show(c.Status().String())
 		}

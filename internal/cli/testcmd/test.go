@@ -184,7 +184,7 @@ func (c *testCommand) announce(p *plan) {
 	command.NoteShortRecovery(&p.meta, c.program, &withGivenBin, p.nodeArgs)
 	command.Warn(p.meta.Warnings)
 
-	fmt.Fprintln(c.to.Out(), p.engine.Says)
+	fmt.Fprintln(c.to.Out(), p.engine.Announcement)
 	if c.options.Strict && p.engine.Name == engine.NameMaelstrom {
 		fmt.Fprintln(c.to.Out(), "Some checks of --strict need --engine builtin; docs/verdicts.md lists them.")
 	}
@@ -230,7 +230,7 @@ func (c *testCommand) explain(p *plan, outcome *testbench.Outcome, traced bool) 
 		outcome.Err = nil
 	}
 
-	outcome.Meta.Actors = stored.Mishaps(outcome.Meta.Dir)
+	outcome.Meta.Actors = stored.ActorProblems(outcome.Meta.Dir)
 	blocked := liveactors.NoteBlocked(outcome)
 	if !blocked { // A blocked handler already explains any failures that follow from it.
 		c.to.AnnounceVerdict(outcome)

@@ -33,8 +33,8 @@ func isCollector(to string) bool {
 	return strings.HasPrefix(to, "http://") || strings.HasPrefix(to, "https://")
 }
 
-// sendToCollector sends a run to a collector as OpenTelemetry spans, using OTLP over HTTP, and returns the number of spans.
-// If the address has no path, OTLP's default path /v1/traces is used.
+// sendToCollector sends a run to a collector as OpenTelemetry spans, using OTLP over HTTP, and returns the number of
+// spans. If the address has no path, OTLP's default path /v1/traces is used.
 func sendToCollector(address string, r *trace.Run, f trace.Filter) (spans int, err error) {
 	shown := redact.Args([]string{address})[0]
 	to, err := url.Parse(address)

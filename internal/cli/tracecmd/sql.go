@@ -135,7 +135,7 @@ func missingFromTables(m *model.Run) (warnings []string) {
 		warnings = append(warnings, "From "+report.Seconds(m.Files().Sampled)+
 			" on, the table messages has only a sample, and requests has no IDs or bodies.")
 	}
-	if m.SaysSampled() {
+	if m.ReportsSampling() {
 		warnings = append(warnings, "The trace is sampled, so the table records has only some of the messages.")
 	}
 

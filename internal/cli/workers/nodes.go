@@ -58,10 +58,10 @@ func DeclareNodes(flags *pflag.FlagSet, log func(string)) *Nodes {
 // Check returns an error for an invalid combination of flags.
 func (r *Nodes) Check(flags *pflag.FlagSet, engine string) error {
 	if engine == EngineNATS {
-		r.on = cmp.Or(r.on, Embedded)
+		r.on = cmp.Or(r.on, embedded)
 		return nil
 	}
-	for _, name := range append([]string{"on"}, AccessFlags...) {
+	for _, name := range append([]string{"on"}, accessFlags...) {
 		if flags.Changed(name) {
 			return fmt.Errorf("--%s needs --engine %s", name, EngineNATS)
 		}
@@ -74,7 +74,7 @@ func (r *Nodes) Check(flags *pflag.FlagSet, engine string) error {
 func (r *Nodes) Settle(bin string, args []string, o *testbench.Options) error {
 	timeout := []string{overload.Variable(o.RequestTimeout())}
 	switch {
-	case r.on == Embedded:
+	case r.on == embedded:
 		path, err := realtime.FindProgram(o.Bin)
 		r.node = nodeWork{Bin: path, Args: o.Args, Env: append(timeout, o.Env...)}
 		return err
@@ -95,9 +95,9 @@ func (r *Nodes) Settle(bin string, args []string, o *testbench.Options) error {
 // Engine returns an engine that runs the nodes on workers.
 func (r *Nodes) Engine() engine.Engine {
 	return engine.Engine{
-		Name: EngineNATS,
-		Says: "Running on the built-in engine, with nodes on workers over NATS.",
-		Run:  r.run,
+		Name:         EngineNATS,
+		Announcement: "Running on the built-in engine, with nodes on workers over NATS.",
+		Run:          r.run,
 	}
 }
 

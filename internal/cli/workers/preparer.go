@@ -160,7 +160,7 @@ func (s jobs) Do(job int) json.RawMessage {
 		return s.failed(job, fmt.Errorf("the sweep has no run %d", job))
 	}
 	out := s.simulations[run].With(s.plans[run].Plan(seed)).Run()
-	return verdictText(sweeps.Judge(s.work.Seed(job), &out))
+	return verdictText(sweeps.VerdictOf(s.work.Seed(job), &out))
 }
 
 func (s jobs) GiveUp(job, deliveries int) json.RawMessage {
@@ -170,5 +170,5 @@ func (s jobs) GiveUp(job, deliveries int) json.RawMessage {
 }
 
 func (s jobs) failed(job int, err error) json.RawMessage {
-	return verdictText(sweeps.Judge(s.work.Seed(job), &testbench.Outcome{Err: err}))
+	return verdictText(sweeps.VerdictOf(s.work.Seed(job), &testbench.Outcome{Err: err}))
 }

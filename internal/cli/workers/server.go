@@ -18,8 +18,8 @@ import (
 	"eddy/internal/remote"
 )
 
-// AccessFlags are the names of the flags that [DeclareAccess] declares.
-var AccessFlags = []string{
+// accessFlags are the names of the flags that [DeclareAccess] declares.
+var accessFlags = []string{
 	"nats-token", "nats-user", "nats-password", "nats-creds", "nats-nkey", "nats-ca", "nats-cert", "nats-key",
 }
 
@@ -186,15 +186,15 @@ func (n *Server) start(access remote.Access) (*remote.Server, error) {
 	return server, err
 }
 
-// Embedded is the value of --on for a server that this program starts.
-const Embedded = "embedded"
+// embedded is the value of --on for a server that this program starts.
+const embedded = "embedded"
 
 // reachWorkers connects to the NATS server given by --on. For an embedded server, it first starts the server and an
 // in-process worker, which runs work in a goroutine until end is called.
 func reachWorkers(
 	on string, given *remote.Access, name string, work func(context.Context, *remote.Conn),
 ) (conn *remote.Conn, end func(), err error) {
-	if on != Embedded {
+	if on != embedded {
 		conn, err = Dial(on, name, given)
 		if err != nil {
 			return nil, nil, err

@@ -31,7 +31,7 @@ type Sweep struct {
 }
 
 // SweepFlags are the names of the flags that [DeclareSweep] declares.
-var SweepFlags = append([]string{"on", "resume"}, AccessFlags...)
+var SweepFlags = append([]string{"on", "resume"}, accessFlags...)
 
 // DeclareSweep declares the flags of a sweep on workers.
 func DeclareSweep(p *program.Program, flags *pflag.FlagSet) *Sweep {
@@ -60,7 +60,7 @@ func (r *Sweep) Where() string {
 	switch {
 	case !r.Enabled():
 		return ""
-	case r.on == Embedded:
+	case r.on == embedded:
 		return ", over an embedded NATS server"
 	}
 	return ", on the workers of " + remote.WithoutSecrets(r.on)
@@ -75,7 +75,7 @@ func (r *Sweep) Check(flags *pflag.FlagSet) error {
 				return fmt.Errorf("--%s needs --on", name)
 			}
 		}
-	case r.on == Embedded && r.resume != "":
+	case r.on == embedded && r.resume != "":
 		return errors.New("--resume cannot be used with --on embedded: " +
 			"an embedded server deletes its data when it exits, so use a server that keeps running")
 	}
@@ -85,7 +85,7 @@ func (r *Sweep) Check(flags *pflag.FlagSet) error {
 // Resume returns the arguments that resume an interrupted sweep, given the arguments that started it. It returns nil if
 // the sweep cannot be resumed.
 func (r *Sweep) Resume(args []string) []string {
-	if !r.Enabled() || r.on == Embedded || r.id == "" {
+	if !r.Enabled() || r.on == embedded || r.id == "" {
 		return nil
 	}
 	server := []string{"--on", remote.WithoutSecrets(r.on)}

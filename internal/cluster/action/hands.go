@@ -29,8 +29,8 @@ type Hands struct {
 // the reason.
 func (m *Hands) Do(a Action) (reason string) { return a.kind().inject(m, a) }
 
-// Refuse rejects an action: it records the reason why the action had no effect.
-func (m *Hands) Refuse(a Action, reason string) {
+// Reject rejects an action: it records the reason why the action had no effect.
+func (m *Hands) Reject(a Action, reason string) {
 	m.Ineffective = append(m.Ineffective, fmt.Sprintf("The action %q had no effect: %s.", a, reason))
 }
 
@@ -39,7 +39,7 @@ func (m *Hands) Refuse(a Action, reason string) {
 func (m *Hands) setOutcome(a Action, outcome network.Fate, effect string) {
 	src := a.Nodes[0]
 	dest := a.Others[0]
-	m.Refuse(a, fmt.Sprintf("%s sent no such message to %s", src, dest))
+	m.Reject(a, fmt.Sprintf("%s sent no such message to %s", src, dest))
 	sentence := m.Ineffective[len(m.Ineffective)-1]
 
 	m.Cluster.Network.SetFateFunc(src, dest, int(a.Message), outcome, func() {

@@ -81,7 +81,7 @@ func afterStops(inject func(*Hands, Action) string) func(*Hands, Action) string 
 	return func(m *Hands, a Action) string {
 		m.Cluster.AfterStops(a.Nodes, func() {
 			if reason := inject(m, a); reason != "" {
-				m.Refuse(a, reason)
+				m.Reject(a, reason)
 			}
 		})
 		return ""

@@ -12,8 +12,8 @@
 // # Adding a fault
 //
 // Add a file with the options and a [Fault], and list both in options.go. A message fault changes network.Faults, and a
-// node fault calls a method on the engine's nodes. Package internal/workloadkit/faults reads it from the history, and puts it
-// into words. Give the fault a colour in theme.css and theme.ts in internal/show/picture/page/src.
+// node fault calls a method on the engine's nodes. Package internal/workloadkit/faults reads it from the history, and
+// puts it into words. Give the fault a colour in theme.css and theme.ts in internal/show/picture/page/src.
 //
 // # Corner cases
 //

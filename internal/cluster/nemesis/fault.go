@@ -158,31 +158,31 @@ func requirePorts[T any](c Cluster, fault string) error {
 
 func durationSetting(fault string, value *time.Duration) setting.Setting {
 	return setting.Setting{
-		Name:    fault + "-duration",
-		Field:   value,
-		Help:    "duration of each " + fault + " fault (default: set by {nemesis-interval})",
-		Refusal: "expected a duration, such as 3s, or 0 to use {nemesis-interval}",
+		Name:      fault + "-duration",
+		Field:     value,
+		Help:      "duration of each " + fault + " fault (default: set by {nemesis-interval})",
+		Rejection: "expected a duration, such as 3s, or 0 to use {nemesis-interval}",
 	}
 }
 
 func rateSetting(name, help string, value *float64) setting.Setting {
 	return setting.Setting{
-		Name:    name,
-		Field:   value,
-		Default: 0.2,
-		Max:     1,
-		Help:    help,
-		Refusal: "expected a probability greater than 0 and at most 1",
+		Name:      name,
+		Field:     value,
+		Default:   0.2,
+		Max:       1,
+		Help:      help,
+		Rejection: "expected a probability greater than 0 and at most 1",
 	}
 }
 
 func namesSetting(name, help string, value *[]string, names []string) setting.Setting {
 	return setting.Setting{
-		Name:    name,
-		Field:   value,
-		Choices: names,
-		Help:    help,
-		Refusal: "expected one of " + strings.Join(names, ", "),
+		Name:      name,
+		Field:     value,
+		Choices:   names,
+		Help:      help,
+		Rejection: "expected one of " + strings.Join(names, ", "),
 	}
 }
 

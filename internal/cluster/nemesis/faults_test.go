@@ -24,7 +24,7 @@ func (r *rules) Divide(cut func(dest, src string) bool, links int) {
 }
 
 func TestLargeClustersAreDividedInTheSameShapes(t *testing.T) {
-	nodes := cluster(PairsNodesMax + 1)
+	nodes := cluster(pairsNodesMax + 1)
 	n := len(nodes)
 	// Each entry gives the minimum and maximum number of peers that a node
 	// receives from.

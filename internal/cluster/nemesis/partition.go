@@ -69,12 +69,12 @@ func (o *PartitionOptions) fault() Fault {
 	}
 }
 
-// PairsNodesMax is the size of the largest cluster whose partitions are cut and
+// pairsNodesMax is the size of the largest cluster whose partitions are cut and
 // recorded link by link, as in Maelstrom. Up to this size, computing a
 // majorities ring takes a few milliseconds despite its cubic cost, and its
 // history entry stays below a few hundred kB. Larger clusters are partitioned
 // by a rule instead.
-const PairsNodesMax = 256
+const pairsNodesMax = 256
 
 type partition struct {
 	nodes []string
@@ -98,7 +98,7 @@ func newPartition(nodes []string, links Links, rng *rand.Rand, shapes ...string)
 		ends:   Op{F: "stop-partition"},
 		draw:   func() json.RawMessage { return quote(one(rng, shapes)) },
 		begin: func(shape json.RawMessage, done func(json.RawMessage)) {
-			if len(nodes) > PairsNodesMax {
+			if len(nodes) > pairsNodesMax {
 				done(p.divide(unquote(shape)))
 			} else {
 				done(p.cutPairs(unquote(shape)))

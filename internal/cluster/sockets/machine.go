@@ -71,7 +71,7 @@ type Machine struct {
 // socket is a socket of the program.
 type socket struct {
 	id         uint32
-	local      Address
+	local      address
 	dualStack  bool        // an IPv6 socket that also receives IPv4
 	connection *connection // nil for listeners and datagram sockets
 	options    options
@@ -81,7 +81,7 @@ type socket struct {
 	pending int // connections that the program has not accepted
 
 	datagram bool
-	remote   Address // the peer of a connected datagram socket
+	remote   address // the peer of a connected datagram socket
 	charged  int     // bytes of the receive buffer that datagrams occupy
 }
 
@@ -96,7 +96,7 @@ func (m *Machine) Begin(wake func()) {
 	m.events = nil
 
 	ip4 := IP(m.index).As16()
-	ip6 := IP6(m.index).As16()
+	ip6 := iP6(m.index).As16()
 	m.post(0, eventHost, ip4[:], ip6[:], []byte(m.network.hosts()))
 }
 
@@ -169,7 +169,7 @@ func (m *Machine) Do(b []byte) {
 		case !s.datagram:
 			m.connect(s, local, remote)
 		case remote.Addr().IsUnspecified():
-			s.remote = Address{}
+			s.remote = address{}
 		default:
 			s.remote = remote
 		}
@@ -239,7 +239,7 @@ func (m *Machine) forget(id uint32) {
 // receiver returns the listener or the datagram socket that receives a packet,
 // or nil. A socket that is bound to the exact address takes precedence. If
 // several sockets share the port, a hash of the sender's port selects one.
-func (m *Machine) receiver(to Address, listens bool, from Address) *socket {
+func (m *Machine) receiver(to address, listens bool, from address) *socket {
 	var candidates [4]*socket
 	found := candidates[:0]
 	exact := false

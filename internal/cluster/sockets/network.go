@@ -52,9 +52,9 @@ func IP(node int) netip.Addr {
 	return netip.AddrFrom4([4]byte{10, byte(n >> 16), byte(n >> 8), byte(n)})
 }
 
-// IP6 returns the IPv6 address of the node with the given index, such as
+// iP6 returns the IPv6 address of the node with the given index, such as
 // fd00::1 for n0.
-func IP6(node int) netip.Addr {
+func iP6(node int) netip.Addr {
 	n := node + 1
 	return netip.AddrFrom16([16]byte{0: 0xfd, 13: byte(n >> 16), 14: byte(n >> 8), 15: byte(n)})
 }
@@ -64,7 +64,7 @@ func IP6(node int) netip.Addr {
 func (n *Network) node(ip netip.Addr) int {
 	b := ip.As16()
 	i := int(b[13])<<16 | int(b[14])<<8 | int(b[15]) - 1
-	if i >= 0 && i < len(n.names) && (ip == IP(i) || ip == IP6(i)) {
+	if i >= 0 && i < len(n.names) && (ip == IP(i) || ip == iP6(i)) {
 		return i
 	}
 	return -1

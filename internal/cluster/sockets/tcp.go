@@ -11,7 +11,7 @@ const (
 )
 
 // pair identifies a connection on one of its machines.
-type pair struct{ local, remote Address }
+type pair struct{ local, remote address }
 
 type state int
 
@@ -154,7 +154,7 @@ func (c *connection) receive(p packet) {
 
 // Opening connections.
 
-func (m *Machine) connect(s *socket, local, remote Address) {
+func (m *Machine) connect(s *socket, local, remote address) {
 	c := m.newConnection(pair{local, remote}, remote.Port(), s.options)
 	c.socket = s
 	s.connection = c

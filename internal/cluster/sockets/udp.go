@@ -13,7 +13,7 @@ func datagramCharge(size int) int {
 }
 
 // sendDatagram sends a datagram. If no socket receives it, a connected sender gets ECONNREFUSED.
-func (m *Machine) sendDatagram(s *socket, from, to Address, data []byte) {
+func (m *Machine) sendDatagram(s *socket, from, to address, data []byte) {
 	connected := s.remote == to
 	shown := func() []byte { return describe("udp", to.Port(), nil, len(data)) }
 	m.send(to.Addr(), shown, 0, func(there *Machine) {
@@ -32,7 +32,7 @@ func (m *Machine) sendDatagram(s *socket, from, to Address, data []byte) {
 }
 
 // receiveDatagram queues a datagram for the program, if it fits. An empty buffer accepts a datagram of any size.
-func (s *socket) receiveDatagram(m *Machine, from, to Address, data []byte) {
+func (s *socket) receiveDatagram(m *Machine, from, to address, data []byte) {
 	charge := datagramCharge(len(data))
 	if s.charged > 0 && s.charged+charge > cmp.Or(s.options.receiveBuffer, defaultDatagramBuffer) {
 		return

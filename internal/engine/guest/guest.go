@@ -336,7 +336,7 @@ func (g *Guest) end() {
 	var reached *LimitError
 	switch {
 	case stops && errors.As(failure, &reached):
-		bench.Limited(reached.Limit, g.Input.Handling(), reached.Advice)
+		bench.Limited(reached.Limit, g.Input.handling(), reached.Advice)
 	case stops && errors.Is(failure, ErrNoStart):
 		bench.Lost(failure)
 	case stops && unsupported != "":
@@ -364,7 +364,7 @@ func (g *Guest) Print(text []byte) {
 	g.output.Rest = nil
 	g.Simulator.At(g.Simulator.Elapsed(), func() {
 		if g.bench != nil && !g.killed {
-			g.bench.LineTooLong(begin, LineBytesMax)
+			g.bench.LineTooLong(begin, lineBytesMax)
 		}
 	})
 }
@@ -484,7 +484,7 @@ func (c *Cluster) Start(w *actor.Simulator, id string, out func(line []byte)) si
 		cluster:     c,
 		home:        c.homes[id],
 		out:         out,
-		output:      network.Output{LineMax: LineBytesMax},
+		output:      network.Output{LineMax: lineBytesMax},
 	}
 	if c.network == nil {
 		c.network = sockets.New(c.ids, w)

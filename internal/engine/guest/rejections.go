@@ -10,8 +10,8 @@ import (
 // rejection is a feature that a real machine has, and the error that the program got for it from the simulator.
 type rejection struct{ feature, err string }
 
-// Refused records that the simulator has rejected a call with err, because it does not support a feature.
-func (g *Guest) Refused(feature string, err error) {
+// Rejected records that the simulator has rejected a call with err, because it does not support a feature.
+func (g *Guest) Rejected(feature string, err error) {
 	r := rejection{feature, err.Error()}
 	g.rejections = slices.DeleteFunc(g.rejections, func(earlier rejection) bool { return earlier.err == r.err })
 	g.rejections = append(g.rejections, r)

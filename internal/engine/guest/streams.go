@@ -57,8 +57,8 @@ func (in *Input) Read(to []byte) int {
 	return n
 }
 
-// Handling describes the last message that the program read, for use in a crash report.
-func (in *Input) Handling() string {
+// handling describes the last message that the program read, for use in a crash report.
+func (in *Input) handling() string {
 	if in.last == nil {
 		return "; it had read no message yet"
 	}
@@ -71,5 +71,5 @@ func (in *Input) Handling() string {
 	return fmt.Sprintf("; the last message that it read: %s", line)
 }
 
-// LineBytesMax is the maximum length of a line that a program may print.
-const LineBytesMax = 64 << 20
+// lineBytesMax is the maximum length of a line that a program may print.
+const lineBytesMax = 64 << 20

@@ -9,7 +9,7 @@
 // own command line. For a kafka run of 0.2.3, that needs history.txt next to history.edn, which omits the results of
 // the final polls.
 //
-// The history is checked by [testbench.Judge], as on every engine, and the worse of that verdict and Maelstrom's
+// The history is checked by [testbench.Check], as on every engine, and the worse of that verdict and Maelstrom's
 // applies. An interrupted run has no verdict, and its metrics come from the operations in Maelstrom's log. Run returns
 // an error if an option asks for something that Maelstrom cannot do.
 //

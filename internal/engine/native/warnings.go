@@ -48,7 +48,7 @@ func (p *process) warn(record string) {
 	key, name, _ := strings.Cut(record, " ")
 	p.preempted = p.preempted || key == "preempted"
 	if key == "exec" {
-		p.node.Refused("another program", syscall.EACCES)
+		p.node.Rejected("another program", syscall.EACCES)
 	}
 
 	switch {
@@ -59,7 +59,7 @@ func (p *process) warn(record string) {
 	case key == "unsupported":
 		number, feature, _ := strings.Cut(name, " ")
 		errno, _ := strconv.Atoi(number)
-		p.node.Refused(feature, syscall.Errno(errno))
+		p.node.Rejected(feature, syscall.Errno(errno))
 		const format = "used %s, which the simulator does not support, so the call failed with %q"
 		p.node.WarnOnce("native", feature, fmt.Sprintf(format, feature, syscall.Errno(errno)))
 	case key != "kernel" || !steadyFiles().MatchString(name):

@@ -117,7 +117,7 @@ func run(options testbench.Options, config Config, meta report.Meta) (testbench.
 		return out, errors.Join(err, recording.Close())
 	}
 
-	out = testbench.Judge(options, measured, meta)
+	out = testbench.Check(options, measured, meta)
 	out.Keep(recording)
 	return out, nil
 }
@@ -145,7 +145,7 @@ type engine struct {
 	loop      *loop
 	console   *console
 	recording *stored.Recording
-	runner    *testbench.Conductor
+	runner    *testbench.Runner
 	processes []*process // all processes of the run, including killed ones
 	starter   child.Starter
 	starting  int // number of restarts in progress
@@ -186,8 +186,8 @@ func (e *engine) run(bin string) (testbench.Run, error) {
 		measured.Usage.CPU += p.program.CPU()
 	}
 
-	measured.Delivery = late.Figures()
-	if replies := e.repliesLate.Figures(); replies.P99 > measured.Delivery.P99 {
+	measured.Delivery = late.Summary()
+	if replies := e.repliesLate.Summary(); replies.P99 > measured.Delivery.P99 {
 		measured.Delivery = replies
 	}
 	measured.Warnings = append(measured.Warnings, e.warnings(measured.Delivery)...)

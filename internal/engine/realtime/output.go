@@ -7,9 +7,9 @@ import (
 	"eddy/internal/cluster/network"
 )
 
-// LineBytesMax is the maximum length of a line that a node may print. No reasonable message comes close to it; the
+// lineBytesMax is the maximum length of a line that a node may print. No reasonable message comes close to it; the
 // limit keeps a node that never terminates its line from exhausting memory.
-const LineBytesMax = 256 << 20
+const lineBytesMax = 256 << 20
 
 // The goroutine that reads a node's stdout keeps up to spareBuffers buffers for reuse.
 const (
@@ -35,7 +35,7 @@ type output struct {
 // readOutput forwards a node's output to the loop until its stdout is closed. It reuses its buffers, because a node can
 // print hundreds of megabytes per second, of which little is kept.
 func (e *engine) readOutput(p *process) {
-	out := &output{engine: e, id: p.id, printed: network.Output{LineMax: LineBytesMax}}
+	out := &output{engine: e, id: p.id, printed: network.Output{LineMax: lineBytesMax}}
 	from := p.program.Stdout()
 	spare := make(chan []byte, spareBuffers)
 	buffer := make([]byte, outputBufferBytes)
@@ -96,7 +96,7 @@ func (o *output) take(text []byte, last bool) {
 
 	switch rest := o.printed.Rest; {
 	case o.tooLong:
-		c.LineTooLong(o.id, bytes.Clone(rest[:tooLongShown]), LineBytesMax)
+		c.LineTooLong(o.id, bytes.Clone(rest[:tooLongShown]), lineBytesMax)
 		o.printed.Rest = nil
 	case last && len(rest) > 0:
 		c.FromNode(o.id, rest)

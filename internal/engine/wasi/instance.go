@@ -136,7 +136,7 @@ func (g *instance) run() error {
 		return errors.New("exit status 0")
 	case errors.As(err, &reached):
 		return reached
-	case g.noMemory, module.Memory().Size() > MemoryBytesMax-MemoryBytesMax/32:
+	case g.noMemory, module.Memory().Size() > memoryBytesMax-memoryBytesMax/32:
 		return errMemory
 	case errors.As(err, &exit):
 		return fmt.Errorf("exit status %d", exit.ExitCode())
@@ -162,7 +162,7 @@ func (g *instance) await(w guest.Wait) {
 
 // These errors stop a program that has used up a resource.
 var (
-	errMemory    = &guest.LimitError{Limit: fmt.Sprintf("%d MiB of memory", MemoryBytesMax>>20)}
+	errMemory    = &guest.LimitError{Limit: fmt.Sprintf("%d MiB of memory", memoryBytesMax>>20)}
 	errStack     = &guest.LimitError{Limit: "nested calls", Advice: "Check for an endless recursion."}
 	errDiskBytes = &guest.LimitError{Limit: fmt.Sprintf("%d MiB of files", diskBytesMax>>20)}
 	errDiskNames = &guest.LimitError{Limit: fmt.Sprintf("%d files in a directory", diskNamesMax)}

@@ -27,7 +27,7 @@ func expectMappings(t *testing.T, p *Program, nodes, want int, args ...string) {
 	o.NodeCount, o.Rate = nodes, 100
 	run(o, p, args...) // This compiles the program, and grows the heap.
 	before := addressBytes(t)
-	mappings := func() int { return int((addressBytes(t) - before + MemoryBytesMax/8) / MemoryBytesMax) }
+	mappings := func() int { return int((addressBytes(t) - before + memoryBytesMax/8) / memoryBytesMax) }
 	session, err := sim.Begin(o, config(o, p, args...))
 	if err != nil {
 		t.Fatal(err)

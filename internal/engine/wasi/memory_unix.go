@@ -25,7 +25,7 @@ func withMemory(ctx context.Context) (_ context.Context, release func()) {
 	}
 
 	const flags = syscall.MAP_ANON | syscall.MAP_PRIVATE | syscall.MAP_NORESERVE
-	space, err := syscall.Mmap(-1, 0, MemoryBytesMax, syscall.PROT_READ|syscall.PROT_WRITE, flags)
+	space, err := syscall.Mmap(-1, 0, memoryBytesMax, syscall.PROT_READ|syscall.PROT_WRITE, flags)
 	if err != nil {
 		return ctx, func() {}
 	}

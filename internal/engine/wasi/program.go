@@ -24,8 +24,8 @@ type Host struct {
 	cache   string
 }
 
-// MemoryBytesMax is the memory limit of a guest.
-const MemoryBytesMax = 512 << 20
+// memoryBytesMax is the memory limit of a guest.
+const memoryBytesMax = 512 << 20
 
 const wasmPageBytes = 64 << 10
 
@@ -33,7 +33,7 @@ const wasmPageBytes = 64 << 10
 // host works without a cache.
 func NewHost(cacheDir string) (*Host, error) {
 	ctx := context.Background()
-	config := wazero.NewRuntimeConfig().WithMemoryLimitPages(MemoryBytesMax / wasmPageBytes)
+	config := wazero.NewRuntimeConfig().WithMemoryLimitPages(memoryBytesMax / wasmPageBytes)
 	if cache, err := wazero.NewCompilationCacheWithDir(filepath.Join(cacheDir, "wazero")); err == nil {
 		config = config.WithCompilationCache(cache)
 	}

@@ -41,7 +41,7 @@ const retracedMessagesMax = 2_000_000
 func Run(ctx context.Context, simulation sim.Simulation, out *testbench.Outcome, follow Follow) {
 	s := search{simulation, ctx}
 	if inLockstep(s, out) {
-		out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf(lockstepWarning, LockstepJitter))
+		out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf(lockstepWarning, lockstepJitter))
 	}
 	if !NeedsCause(out) || onlyBreaksRules(out) {
 		return
@@ -95,7 +95,7 @@ func onlyBreaksRules(out *testbench.Outcome) bool {
 // Recheck repeats a run and reports whether the rerun is identical. If it is
 // not, Recheck notes the nondeterminism in the run's results and files. attend
 // may be nil; see [sim.Config].
-func Recheck(s sim.Simulation, out *testbench.Outcome, attend func(*testbench.Conductor)) (same bool) {
+func Recheck(s sim.Simulation, out *testbench.Outcome, attend func(*testbench.Runner)) (same bool) {
 	text := sim.Recheck(out.Run.Digest, s.Options, func() sim.Config {
 		c := s.Config(nil)
 		c.Attend = attend
@@ -112,8 +112,8 @@ func noteNondeterminism(out *testbench.Outcome, text string) {
 	storeResults(out)
 }
 
-// LockstepJitter is enough jitter to stop nodes from running in lockstep.
-const LockstepJitter = time.Millisecond
+// lockstepJitter is enough jitter to stop nodes from running in lockstep.
+const lockstepJitter = time.Millisecond
 
 const lockstepWarning = "The nodes block each other only because all latencies are exactly equal, so their retries" +
 	" always collide. When the run is repeated with --jitter %v, as on a busy machine, they answer every request."
@@ -136,7 +136,7 @@ func inLockstep(s search, out *testbench.Outcome) bool {
 		return false
 	}
 
-	o.Jitter = LockstepJitter
+	o.Jitter = lockstepJitter
 	again := s.rerun(o, testbench.Discard{})
 	return !again.Interrupted && sim.Failure(&again) == "" && again.Results.Stats.InfoCount == 0
 }
@@ -248,7 +248,7 @@ func retraced(s search, out *testbench.Outcome, follow Follow) error {
 // retrace repeats the run with a full trace, and returns the directory of its files and its outcome. It creates that
 // directory in below, or among the temporary files if below is empty. attend may be nil; see [sim.Config].
 func retrace(
-	s sim.Simulation, below string, attend func(*testbench.Conductor),
+	s sim.Simulation, below string, attend func(*testbench.Runner),
 ) (dir string, again testbench.Outcome, err error) {
 	dir, err = os.MkdirTemp(below, "traced-")
 	if err != nil {

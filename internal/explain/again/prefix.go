@@ -31,7 +31,7 @@ func explainFromPrefix(s search, out *testbench.Outcome, follow Follow) bool {
 		return false
 	}
 
-	dir, again, err := retrace(s.Simulation, out.Meta.Dir, func(run *testbench.Conductor) {
+	dir, again, err := retrace(s.Simulation, out.Meta.Dir, func(run *testbench.Runner) {
 		if run.Status().Elapsed > prefix.Until || s.ctx.Err() != nil {
 			run.Interrupt()
 		}

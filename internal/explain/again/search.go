@@ -15,7 +15,7 @@ type search struct {
 	ctx context.Context
 }
 
-func (s search) attend(run *testbench.Conductor) {
+func (s search) attend(run *testbench.Runner) {
 	if s.ctx.Err() != nil {
 		run.Interrupt()
 	}

@@ -21,8 +21,8 @@ import (
 // faultsMax is the number of faults whose effects are described. Each is compared with all operations.
 const faultsMax = 64
 
-// EffectsOf returns the lines that describe the effects of the first faults, by their index in the run's faults. Unless whole
-// is set, it describes only the operations, which saves several passes over the run's files.
+// EffectsOf returns the lines that describe the effects of the first faults, by their index in the run's faults. Unless
+// whole is set, it describes only the operations, which saves several passes over the run's files.
 func EffectsOf(m *model.Run, whole bool) ([][]string, error) {
 	lines := make([][]string, min(len(m.Faults()), faultsMax))
 	if len(lines) == 0 {

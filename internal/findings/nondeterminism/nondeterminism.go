@@ -13,11 +13,11 @@ const FromAnotherRun = "The following is from another run with the same seed and
 // retriesMax limits the runs of [FailAgain].
 const retriesMax = 10
 
-// ErrNoSuchFailure means that [FailAgain] has given up.
-var ErrNoSuchFailure = fmt.Errorf("%d more runs with this seed did not fail in the same way", retriesMax)
+// errNoSuchFailure means that [FailAgain] has given up.
+var errNoSuchFailure = fmt.Errorf("%d more runs with this seed did not fail in the same way", retriesMax)
 
 // FailAgain looks for a run that can be explained in place of a failed one whose files are missing. It calls run until
-// that reports the same failure or returns an error, and returns that error or [ErrNoSuchFailure].
+// that reports the same failure or returns an error, and returns that error or [errNoSuchFailure].
 func FailAgain(run func() (isSame bool, err error)) error {
 	for range retriesMax {
 		isSame, err := run()
@@ -25,5 +25,5 @@ func FailAgain(run func() (isSame bool, err error)) error {
 			return err
 		}
 	}
-	return ErrNoSuchFailure
+	return errNoSuchFailure
 }

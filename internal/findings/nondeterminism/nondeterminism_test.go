@@ -13,7 +13,7 @@ func TestFailAgainStopsAtTheFailureAnErrorOrItsLimit(t *testing.T) {
 	}{
 		"same failure": {sameAt: 3, wantRuns: 3},
 		"error":        {errorAt: 2, wantRuns: 2, want: io.EOF},
-		"limit":        {wantRuns: retriesMax, want: ErrNoSuchFailure},
+		"limit":        {wantRuns: retriesMax, want: errNoSuchFailure},
 	} {
 		runs := 0
 		err := FailAgain(func() (bool, error) {

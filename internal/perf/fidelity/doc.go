@@ -46,8 +46,8 @@
 //	5b, racy offset              10.3, 1.02, invalid  10.2, 13.58, invalid
 //	6c, dirty reads              5.61, 0.89, invalid  5.03, 5.41, invalid
 //
-// Three constants in package eddy/internal/cluster/machine define that timing: the jitter, and the periods in which nodes start
-// and get their topology. docs/performance.md draws the conclusions. In detail:
+// Three constants in package eddy/internal/cluster/machine define that timing: the jitter, and the periods in which
+// nodes start and get their topology. docs/performance.md draws the conclusions. In detail:
 //
 //   - A timeout of exactly one round trip always expires in the simulator, but only mostly on a machine.
 //   - With a timeout just above that, a slow moment causes retries, which slow the machine further. The node with

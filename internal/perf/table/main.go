@@ -1,6 +1,6 @@
-// Command table reads the output of benchmarks that compare Eddy with other libraries (internal/perf/codec, internal/perf/peers) from
-// standard input. It prints a Markdown table for each benchmark, with a row for each library and a column for each
-// case.
+// Command table reads the output of benchmarks that compare Eddy with other libraries (internal/perf/codec,
+// internal/perf/peers) from standard input. It prints a Markdown table for each benchmark, with a row for each library
+// and a column for each case.
 //
 //	go test -run '^$' -bench . | go run eddy/internal/perf/table -own eddy
 //

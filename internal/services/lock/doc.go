@@ -1,5 +1,6 @@
-// Package lock implements a lock service with leases and fencing tokens on the replicated log of package [eddy/internal/services/kv].
-// [Service] returns the service for a [Config]. Clients send acquire, renew and release requests.
+// Package lock implements a lock service with leases and fencing tokens on the replicated log of package
+// [eddy/internal/services/kv]. [Service] returns the service for a [Config]. Clients send acquire, renew and release
+// requests.
 //
 // # Structure
 //

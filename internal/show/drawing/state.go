@@ -43,7 +43,7 @@ func (d *drawing) state() (charts []picture.Chart, err error) {
 		return nil, err
 	}
 	run.Activity = d.activity
-	if m.SaysSampled() {
+	if m.ReportsSampling() {
 		d.activity.DrawOnlyMetrics()
 	}
 

@@ -77,7 +77,7 @@ func (b *Bench) handle(text []byte) (any, error) {
 	}
 
 	if r.Do == DoHello {
-		return Hello{
+		return hello{
 			Version:   Version,
 			Workloads: b.Workloads,
 			Start:     b.Start,

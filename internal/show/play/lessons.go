@@ -41,13 +41,13 @@ func (p *Played) Count(do ...string) int {
 	return n
 }
 
-// lookEvery is the interval at which [Played.Ever] samples the nodes' state.
+// lookEvery is the interval at which [Played.ever] samples the nodes' state.
 const lookEvery = 50 * time.Millisecond
 
-// Ever reports whether a condition holds at any sampled moment of the run. The
+// ever reports whether a condition holds at any sampled moment of the run. The
 // condition receives one string per node, with the state that the node's actors
 // report.
-func (p *Played) Ever(are func(views []string) bool) (bool, error) {
+func (p *Played) ever(are func(views []string) bool) (bool, error) {
 	session, err := sim.Begin(p.simulation.Options, p.simulation.Config(nil))
 	if err != nil {
 		return false, err
@@ -69,7 +69,7 @@ func (p *Played) Ever(are func(views []string) bool) (bool, error) {
 // viewsOf returns the state that a node's actors report, or "" if the node is
 // down.
 func viewsOf(s *sim.Session, node int) string {
-	if s.Conductor().NodeState(node) == cluster.NodeDown {
+	if s.Runner().NodeState(node) == cluster.NodeDown {
 		return ""
 	}
 

@@ -113,7 +113,7 @@ func silentHub() Lesson {
 		}
 
 		hubShown := regexp.MustCompile(`(?m)^hub: (\S+)$`) // matches a line in a node's state view
-		moved, err := p.Ever(func(views []string) bool {
+		moved, err := p.ever(func(views []string) bool {
 			elsewhere := 0
 			for _, view := range views {
 				if shown := hubShown.FindStringSubmatch(view); shown != nil && shown[1] != hub {
@@ -145,7 +145,7 @@ func staleLeader() Lesson {
 		}
 
 		leadsIn := regexp.MustCompile(`(?m)^Leader in term (\d+)`) // matches a line in a node's state view
-		two, err := p.Ever(func(views []string) bool {
+		two, err := p.ever(func(views []string) bool {
 			terms := make(map[string]bool)
 			for _, view := range views {
 				if shown := leadsIn.FindStringSubmatch(view); shown != nil {

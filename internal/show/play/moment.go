@@ -141,7 +141,7 @@ func (b *Bench) look(r *Request) (any, error) {
 
 	shown := NodeView{
 		At:         *r.At,
-		State:      m.session.Conductor().NodeState(i),
+		State:      m.session.Runner().NodeState(i),
 		ClockAhead: int64(m.session.Ahead(i)),
 		Actors:     []ActorView{},
 		Log:        append([]LogLine{}, m.logs[r.Node]...),

@@ -53,9 +53,9 @@ type Failed struct {
 	Error string `json:"error"` // a sentence that describes the problem and its remedy
 }
 
-// Hello is the reply to the page's first request. It lists the workloads and
+// hello is the reply to the page's first request. It lists the workloads and
 // lessons that the page can play.
-type Hello struct {
+type hello struct {
 	Version   string         `json:"version"`
 	Workloads []WorkloadInfo `json:"workloads"`
 	Start     Start          `json:"start"` // the run that the page opens first

@@ -153,7 +153,7 @@ func record(s sim.Simulation) (*recordedRun, error) {
 	if err != nil {
 		return nil, err
 	}
-	made.outcome = testbench.Judge(s.Options, run, config.Meta)
+	made.outcome = testbench.Check(s.Options, run, config.Meta)
 	if made.outcome.Err != nil {
 		return nil, made.outcome.Err
 	}
@@ -296,7 +296,7 @@ func (c *recorder) watch(s *sim.Session) {
 	c.changes = s.Changes()
 	at := int64(s.Now())
 	for i := range c.states {
-		if now := s.Conductor().NodeState(i); now != c.states[i] {
+		if now := s.Runner().NodeState(i); now != c.states[i] {
 			c.states[i] = now
 			c.timeline.States = append(c.timeline.States, State{At: at, Node: i, State: now})
 		}
@@ -306,7 +306,7 @@ func (c *recorder) watch(s *sim.Session) {
 		}
 	}
 
-	if s.Conductor().Status().Cuts != 0 || len(c.cut) > 0 {
+	if s.Runner().Status().Cuts != 0 || len(c.cut) > 0 {
 		c.watchLinks(s, at)
 	}
 }
@@ -316,7 +316,7 @@ func (c *recorder) watchLinks(s *sim.Session, at int64) {
 	for from := range c.states {
 		for to := range c.states {
 			link := [2]int{from, to}
-			now := from != to && s.Conductor().IsCut(from, to)
+			now := from != to && s.Runner().IsCut(from, to)
 			if now == c.cut[link] || len(c.timeline.Cuts) >= cutsMax {
 				continue
 			}

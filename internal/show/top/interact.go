@@ -79,9 +79,9 @@ func (d *display) press(key rune, h *History) bool {
 	v := &d.view
 
 	switch {
-	case key == KeyInterrupt:
+	case key == keyInterrupt:
 		return false
-	case key == KeyEscape:
+	case key == keyEscape:
 		d.typing = false
 		v.Filter = ""
 	case d.typing:
@@ -99,21 +99,21 @@ func (d *display) press(key rune, h *History) bool {
 		v.At = Now
 	case key == 'a':
 		v.At = WholeRun
-	case key == KeyUp:
+	case key == keyUp:
 		d.skipped--
-	case key == KeyDown:
+	case key == keyDown:
 		d.skipped++
-	case key == KeyLeft || key == KeyRight:
-		d.step(key == KeyRight, h)
+	case key == keyLeft || key == keyRight:
+		d.step(key == keyRight, h)
 	}
 	return true
 }
 
 func (d *display) edit(key rune) {
 	switch filter := []rune(d.view.Filter); {
-	case key == KeyEnter:
+	case key == keyEnter:
 		d.typing = false
-	case key == KeyBackspace:
+	case key == keyBackspace:
 		d.view.Filter = string(filter[:max(len(filter)-1, 0)])
 	case key > 0 && unicode.IsPrint(key):
 		d.view.Filter += string(key)
@@ -150,19 +150,19 @@ func (d *display) lines(h *History, height int) []Line {
 		settings += "   filter: " + d.view.Filter
 	}
 
-	lines := []Line{{Text: t.title(), Style: Bold}, {Text: report.OneLine(settings + "   " + t.Run)}}
+	lines := []Line{{Text: t.title(), Style: bold}, {Text: report.OneLine(settings + "   " + t.Run)}}
 	if t.Imbalance != "" {
-		lines = append(lines, Line{Text: t.Imbalance, Style: Red})
+		lines = append(lines, Line{Text: t.Imbalance, Style: red})
 	}
 
 	table := t.lines()
 	visible := max(height-len(lines)-2, 1)
-	lines = append(lines, Line{Text: table[0], Style: Reverse})
+	lines = append(lines, Line{Text: table[0], Style: reverse})
 	d.skipped = max(min(d.skipped, len(t.Rows)-visible), 0)
 	for i := d.skipped; i < min(len(t.Rows), d.skipped+visible); i++ {
 		line := Line{Text: table[i+1]}
 		if r := &t.Rows[i]; r.Stuck > 0 || r.Rejected > 0 || r.Restarts > 0 {
-			line.Style = Red
+			line.Style = red
 		}
 		lines = append(lines, line)
 	}
@@ -179,5 +179,5 @@ func (d *display) lines(h *History, height int) []Line {
 	for len(lines) < height-1 {
 		lines = append(lines, Line{})
 	}
-	return append(lines, Line{Text: help, Style: Faint})
+	return append(lines, Line{Text: help, Style: faint})
 }

@@ -11,23 +11,23 @@ import (
 
 // Keys that are not printable characters. Negative values cannot collide with a character.
 const (
-	KeyUp rune = -1 - iota
-	KeyDown
-	KeyRight
-	KeyLeft
+	keyUp rune = -1 - iota
+	keyDown
+	keyRight
+	keyLeft
 
-	KeyInterrupt rune = 0x03
-	KeyEnter     rune = '\r'
-	KeyEscape    rune = 0x1b
-	KeyBackspace rune = 0x7f
+	keyInterrupt rune = 0x03
+	keyEnter     rune = '\r'
+	keyEscape    rune = 0x1b
+	keyBackspace rune = 0x7f
 )
 
 // Text styles for the lines of a screen.
 const (
-	Bold    = "\x1b[1m"
-	Faint   = "\x1b[2m"
-	Reverse = "\x1b[7m"
-	Red     = "\x1b[1;31m"
+	bold    = "\x1b[1m"
+	faint   = "\x1b[2m"
+	reverse = "\x1b[7m"
+	red     = "\x1b[1;31m"
 	plain   = "\x1b[0m"
 )
 
@@ -41,8 +41,8 @@ type Screen struct {
 	restore func()
 }
 
-// OpenScreen switches to the terminal's alternate screen and to unbuffered input. It returns an error if in or out is not a
-// terminal that this package can control.
+// OpenScreen switches to the terminal's alternate screen and to unbuffered input. It returns an error if in or out is
+// not a terminal that this package can control.
 func OpenScreen(in, out *os.File) (*Screen, error) {
 	if _, _, err := size(out); err != nil {
 		return nil, err
@@ -107,10 +107,10 @@ func readKeys(from io.Reader, keys chan<- rune) {
 
 		switch {
 		case key == '\n':
-			key = KeyEnter
+			key = keyEnter
 		case key == '\b':
-			key = KeyBackspace
-		case key == KeyEscape && in.Buffered() >= 2:
+			key = keyBackspace
+		case key == keyEscape && in.Buffered() >= 2:
 			if next, _ := in.Peek(1); next[0] != '[' && next[0] != 'O' {
 				break
 			}
@@ -123,7 +123,7 @@ func readKeys(from io.Reader, keys chan<- rune) {
 			if final < 'A' || final > 'D' {
 				continue
 			}
-			key = KeyUp - rune(final-'A')
+			key = keyUp - rune(final-'A')
 		}
 		keys <- key
 	}

@@ -13,7 +13,7 @@ func TestEscapeSequencesBecomeKeys(t *testing.T) {
 	for key := range keys {
 		got = append(got, key)
 	}
-	if want := []rune{'é', KeyUp, KeyLeft, KeyEnter, 'q', KeyEscape}; !slices.Equal(got, want) {
+	if want := []rune{'é', keyUp, keyLeft, keyEnter, 'q', keyEscape}; !slices.Equal(got, want) {
 		t.Errorf("keys %v, want %v", got, want)
 	}
 }

@@ -125,7 +125,7 @@ func TestKeysChangeTheScreenAndNamesStayText(t *testing.T) {
 	}
 	d := &display{view: View{At: Now, Sort: Sorts[0], Fold: Folds[0]}}
 	for _, c := range []struct{ keys, firstRow string }{
-		{"", `slow\x1b[2J\n`}, {"s", "quick"}, {"/sq\x7f\r", "slow"}, {string(KeyEscape), "quick"},
+		{"", `slow\x1b[2J\n`}, {"s", "quick"}, {"/sq\x7f\r", "slow"}, {string(keyEscape), "quick"},
 	} {
 		for _, key := range c.keys {
 			if !d.press(key, h) {

@@ -12,7 +12,8 @@ import (
 // to that node until the message is due. A client's request has no latency, but it can wait behind a message from a
 // peer or a service that is still in flight. That wait is caused neither by load nor by the protocol.
 
-// HeadOfLineWait is the head-of-line wait of one request. It begins when the request is sent. The zero value is no wait.
+// HeadOfLineWait is the head-of-line wait of one request. It begins when the request is sent. The zero value is no
+// wait.
 type HeadOfLineWait struct {
 	Took   time.Duration
 	Behind string // ID of the message that held up the request; empty if it has none

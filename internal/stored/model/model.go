@@ -39,11 +39,11 @@
 //
 // A node gets a value when it records learned. Without such records, it gets it with the first message that carries it:
 // in a field that the workload names, in the field in which nodes usually pass new values on, or in another list or a
-// hub's own field if the node's next read confirms that. go doc ./internal/workloadkit/carriers has the exact rule. A list of other
-// numbers can therefore make a value seem to arrive early, though not before the node's last read without it. A node's
-// final read decides whether it has the value in the end. The verdict calls a value lost only if the very last read
-// misses it, so it can be missing on a node of a valid run. If values travel in a store or in an encoding such as a
-// bitmap, only reads bound their times.
+// hub's own field if the node's next read confirms that. go doc ./internal/workloadkit/carriers has the exact rule. A
+// list of other numbers can therefore make a value seem to arrive early, though not before the node's last read without
+// it. A node's final read decides whether it has the value in the end. The verdict calls a value lost only if the very
+// last read misses it, so it can be missing on a node of a valid run. If values travel in a store or in an encoding
+// such as a bitmap, only reads bound their times.
 //
 // # Requests
 //

@@ -108,7 +108,7 @@ func (m *Run) Gaps() (string, error) {
 			return "", err
 		}
 		f.partial = new(string)
-		if m.SaysSampled() || m.seemsSampled() {
+		if m.ReportsSampling() || m.seemsSampled() {
 			*f.partial = "the trace is sampled"
 		} else if len(logs) > 0 {
 			*f.partial = "records are missing from " + filepath.Base(logs[0])
@@ -117,8 +117,8 @@ func (m *Run) Gaps() (string, error) {
 	return *f.partial, nil
 }
 
-// SaysSampled reports whether the run's command line made the nodes trace only some of their messages.
-func (m *Run) SaysSampled() bool {
+// ReportsSampling reports whether the run's command line made the nodes trace only some of their messages.
+func (m *Run) ReportsSampling() bool {
 	flags := strings.Join(m.Manifest().Flags, " ")
 	words := strings.Fields(strings.ReplaceAll(flags, "=", " "))
 	i := slices.Index(words, "--trace-sample")

@@ -218,7 +218,7 @@ func (s Sweep) onProcesses() bool {
 }
 
 // rejects reports whether a mailbox or an overloaded node rejected or dropped a message in any valid run.
-func (r *Row) rejects() bool { return r.Figures[RefusedMessages].Mean > 0 }
+func (r *Row) rejects() bool { return r.Metrics[RejectedMessages].Mean > 0 }
 
 // overflowVerb says what has happened to the messages that a row has lost.
 func (s Sweep) overflowVerb(r *Row) string {
@@ -282,12 +282,12 @@ func (s Sweep) queuesBeyondMailbox(row int) bool {
 // deepest returns the greatest depth that a configured mailbox reached in any run, or -1 if that is unknown.
 func (r *Row) deepest() int {
 	most := -1
-	if e := r.Figures[DeepestMailbox]; len(r.Seeds) == 0 && e.N > 0 {
+	if e := r.Metrics[DeepestMailbox]; len(r.Seeds) == 0 && e.N > 0 {
 		most = int(math.Ceil(e.Mean))
 	}
 
 	for _, run := range r.Seeds {
-		all := run.Figures[DeepestMailbox]
+		all := run.Metrics[DeepestMailbox]
 		switch {
 		case math.IsNaN(all):
 		case run.DeepestWatched != nil:

@@ -15,11 +15,11 @@ import (
 const linkMailbox = "gossip/link/*:mailbox"
 
 // metrics holds the true values of a configuration's metrics. Missing metrics take their values from [usualMetrics].
-type metrics map[Figure]float64
+type metrics map[Metric]float64
 
 var usualMetrics = metrics{
 	MessagesPerOp: 2, MedianMs: 20, MaxMs: 50, RequestMedianMs: 1, RequestP99Ms: 4, PerSecond: 2000, CPUPerThousand: 0.2,
-	PeakMiB: 30, DeepestMailbox: 40, RefusedMessages: 0,
+	PeakMiB: 30, DeepestMailbox: 40, RejectedMessages: 0,
 }
 
 // onProcesses returns a sweep with one axis and five runs for each value. The metrics vary by the given relative noise.
@@ -32,9 +32,9 @@ func onProcesses(rng *rand.Rand, noise float64, flag string, values []string, tr
 		}
 		var runs []Run
 		for seed := range uint64(5) {
-			run := Run{Seed: seed + 1, Figures: sampleWith()}
+			run := Run{Seed: seed + 1, Metrics: sampleWith()}
 			for _, f := range slices.Sorted(maps.Keys(truth)) {
-				if run.setValue(f, truth[f]); f != DeepestMailbox && f != RefusedMessages {
+				if run.setValue(f, truth[f]); f != DeepestMailbox && f != RejectedMessages {
 					run.setValue(f, truth[f]*math.Exp(noise*rng.NormFloat64()))
 				}
 			}
@@ -52,7 +52,7 @@ func TestActorSettingsAreRecommendedInTheOrderOfTheCriteria(t *testing.T) {
 		truths       []metrics
 		ranks, want  string
 	}{
-		{linkMailbox, "1,256,16", []metrics{{RefusedMessages: 369, CPUPerThousand: 0.05}}, "[3 1 1]",
+		{linkMailbox, "1,256,16", []metrics{{RejectedMessages: 369, CPUPerThousand: 0.05}}, "[3 1 1]",
 			"No difference that matters between mailbox=16 and mailbox=256: the runs exclude such a difference (p99 request latency: 3.99 ms and 4.00 ms). " +
 				"No row is known to have the program's own setting, so leave that as it is. mailbox=16 beats mailbox=1: it rejects or drops 0 messages instead of 369, " +
 				"but its CPU time is 0.20 ms per op instead of 0.05 ms per op."},
@@ -61,9 +61,9 @@ func TestActorSettingsAreRecommendedInTheOrderOfTheCriteria(t *testing.T) {
 			"Use on-demand=true for all actors. Its CPU time is "},
 		{"mailbox", "4,16", []metrics{{PeakMiB: 60}}, "[2 1]", "Use mailbox=16. It uses "},
 		{"mailbox", "4,16", []metrics{{PeakMiB: 30.9}}, "[1 1]", "No difference that matters between mailbox=4 and mailbox=16: the runs exclude such a difference ("},
-		{"mailbox", "1,2", []metrics{{RefusedMessages: 90}, {RefusedMessages: 9}}, "[2 1]",
+		{"mailbox", "1,2", []metrics{{RejectedMessages: 90}, {RejectedMessages: 9}}, "[2 1]",
 			"Use mailbox=2. It rejects or drops 9 messages instead of 90, compared with mailbox=1."},
-		{Configurations, "--mailbox 1,--actor **:mailbox=8,(default)", []metrics{{RefusedMessages: 5}}, "[3 1 1]", "No difference that matters between the default and --actor **:mailbox=8: "},
+		{Configurations, "--mailbox 1,--actor **:mailbox=8,(default)", []metrics{{RejectedMessages: 5}}, "[3 1 1]", "No difference that matters between the default and --actor **:mailbox=8: "},
 		{"mailbox", "4,16", []metrics{{DeepestMailbox: 3, RequestP99Ms: 40}, light}, "[1 1]",
 			"No effect: no mailbox filled, so these runs never exercised the setting. The differences are noise. The load was too light"},
 		{"overflow", "drop-oldest,reject", nil, "[1 1]", "No effect: no message was rejected or dropped, so these runs never exercised the setting. " +
@@ -77,7 +77,7 @@ func TestActorSettingsAreRecommendedInTheOrderOfTheCriteria(t *testing.T) {
 }
 
 func TestAnInvalidSettingIsLastHoweverFast(t *testing.T) {
-	s := onProcesses(random(), 0.01, "mailbox", []string{"1", "16"}, metrics{RequestP99Ms: 0.1}, metrics{RefusedMessages: 7})
+	s := onProcesses(random(), 0.01, "mailbox", []string{"1", "16"}, metrics{RequestP99Ms: 0.1}, metrics{RejectedMessages: 7})
 	s.Rows[0].Seeds[2].Failure = "values lost"
 	s.Rows[0] = Collect(s.Rows[0].Values, s.Rows[0].Seeds)
 	if text := s.Table(); !strings.Contains(text, "\ninvalid  1 ") {
@@ -92,7 +92,7 @@ func TestNoiseRarelyRecommendsASetting(t *testing.T) {
 	rng, wrong := random(), 0
 	for range tries {
 		s := onProcesses(rng, 0.3, "mailbox", []string{"4", "16", "64"})
-		if standings := s.rank().standings; slices.ContainsFunc(standings, func(s Standing) bool { return s.First > 1 }) || strings.HasPrefix(s.Headline(), "Use") {
+		if standings := s.rank().standings; slices.ContainsFunc(standings, func(s standing) bool { return s.First > 1 }) || strings.HasPrefix(s.Headline(), "Use") {
 			wrong++
 		}
 	}
@@ -102,7 +102,7 @@ func TestNoiseRarelyRecommendsASetting(t *testing.T) {
 }
 
 func TestAGoalOverridesTheOrderOfActorSettings(t *testing.T) {
-	s := onProcesses(random(), 0.01, "mailbox", []string{"1", "16"}, metrics{RefusedMessages: 9, MessagesPerOp: 1})
+	s := onProcesses(random(), 0.01, "mailbox", []string{"1", "16"}, metrics{RejectedMessages: 9, MessagesPerOp: 1})
 	best := func() any {
 		var text bytes.Buffer
 		var file struct{ Rows []map[string]any }
@@ -121,7 +121,7 @@ func TestAGoalOverridesTheOrderOfActorSettings(t *testing.T) {
 
 // underConditions returns a sweep of two mailbox sizes at two rates.
 func underConditions() Sweep {
-	s := onProcesses(random(), 0.01, "mailbox", []string{"1", "16", "1", "16"}, nil, nil, metrics{RefusedMessages: 9})
+	s := onProcesses(random(), 0.01, "mailbox", []string{"1", "16", "1", "16"}, nil, nil, metrics{RejectedMessages: 9})
 	s.Axes = append(s.Axes, Axis{Flag: "rate", OfTest: true})
 	for i, rate := range []string{"10", "10", "900", "900"} {
 		s.Rows[i].Values = append(s.Rows[i].Values, rate)
@@ -140,7 +140,7 @@ func TestEachConditionGetsItsOwnRecommendation(t *testing.T) {
 }
 
 func TestTheTableShowsWhatDiffersAndExplainsItsMarks(t *testing.T) {
-	actors := onProcesses(random(), 0.05, linkMailbox, []string{"1", "16", "256"}, metrics{RefusedMessages: 369})
+	actors := onProcesses(random(), 0.05, linkMailbox, []string{"1", "16", "256"}, metrics{RejectedMessages: 369})
 	bounded := worlds(random(), 3, 0.1, 1, 1.01, 0.1)
 	bounded.Goal, _ = ParseGoal("messages-per-op, median < 100ms")
 	for _, c := range []struct {
@@ -181,7 +181,7 @@ func TestANoteFitsOnALine(t *testing.T) {
 }
 
 func TestDroppedMessagesAreNotCalledRejected(t *testing.T) {
-	few, many := metrics{RefusedMessages: 9}, metrics{RefusedMessages: 90}
+	few, many := metrics{RejectedMessages: 9}, metrics{RejectedMessages: 90}
 	for _, c := range []struct{ flag, values, command, note string }{
 		{"overflow", "drop-oldest,reject", "", "dropped"},
 		{"mailbox", "2,1", "--actor=**:overflow=drop-newest", "dropped"},

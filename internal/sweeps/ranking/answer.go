@@ -35,7 +35,7 @@ type answer struct {
 
 	runnerUp    int    // the best row that is behind the first, or noRow
 	decoy       int    // the best of the other rows that are behind although they look better in the table, or noRow
-	decoyMetric Figure // the metric in which the decoy looks better
+	decoyMetric Metric // the metric in which the decoy looks better
 	safer       int    // if the first row is narrow, the best row that is not, or noRow
 }
 
@@ -135,10 +135,10 @@ func (r *ranking) hasAcceptable(rows []int) bool {
 // order them.
 func (r *ranking) haveSameResults(rows []int) bool {
 	first := &r.Rows[rows[0]]
-	metrics := slices.Concat(r.metrics(), r.Goal.metrics(), []Figure{goodput})
+	metrics := slices.Concat(r.metrics(), r.Goal.metrics(), []Metric{goodput})
 	for _, i := range rows[1:] {
 		row := &r.Rows[i]
-		differs := func(f Figure) bool {
+		differs := func(f Metric) bool {
 			c := change(first, row, f)
 			valuesDiffer := c.n > 0 && !c.same()
 			return row.estimate(f).N != first.estimate(f).N || valuesDiffer
@@ -154,7 +154,7 @@ func (r *ranking) haveSameResults(rows []int) bool {
 // first. That is the objective, or else the metric by which the runner-up has lost. Under overload, it is the time for
 // which clients wait. The result is noRow if the runner-up is such a row itself, because the reason for its loss is
 // given anyway.
-func (r *ranking) decoyAmong(behind []int, first int) (row int, lead Figure) {
+func (r *ranking) decoyAmong(behind []int, first int) (row int, lead Metric) {
 	lead, hasLead := r.deciding(behind[0], first)
 	switch rows := append([]int{first}, behind...); {
 	case r.hasGoal(rows):

@@ -96,7 +96,7 @@ func TestSearchFindsTheBestValueForEachCondition(t *testing.T) {
 			latency := milliseconds(trial.Rows[i].Values[0])
 			interval := milliseconds(trial.Rows[i].Values[1])
 			for seed := first; seed < first+count; seed++ {
-				trial.Add(i, Run{Seed: uint64(seed), Figures: sampleWith(1000/interval, latency+interval)})
+				trial.Add(i, Run{Seed: uint64(seed), Metrics: sampleWith(1000/interval, latency+interval)})
 			}
 		}
 		return true
@@ -135,7 +135,7 @@ func TestEqualRowsWithAMailboxOfOneHadNoEffect(t *testing.T) {
 }
 
 func TestLargeMailboxesThatNeverFilledTieDespiteTheirNoise(t *testing.T) {
-	s := onProcesses(random(), 0.3, linkMailbox, []string{"1", "64", "256"}, metrics{RefusedMessages: 400, MaxMs: 900})
+	s := onProcesses(random(), 0.3, linkMailbox, []string{"1", "64", "256"}, metrics{RejectedMessages: 400, MaxMs: 900})
 	expectText(t, s.Headline(),
 		"No difference that matters between mailbox=64 and mailbox=256: in these rows, no mailbox of gossip/link/* filled.",
 		"leave that as it is", "mailbox=64 beats mailbox=1: ")

@@ -29,7 +29,7 @@ var benchUnits = [metricCount]struct {
 	ExcessMedianMs:     {"excess-median-sec", 1e-3},
 	ExcessMaxMs:        {"excess-max-sec", 1e-3},
 	DeepestMailbox:     {"deepest-mailbox", 1},
-	RefusedMessages:    {"rejected-msgs", 1},
+	RejectedMessages:   {"rejected-msgs", 1},
 	HandlerUs:          {"cpu-sec/msg", 1e-6},
 	bytesPerOp:         {"net-B/op", 1},
 	failedRequests:     {"failed-%", 1},
@@ -54,7 +54,7 @@ func (s Sweep) WriteBenchstat(w io.Writer, workload string) error {
 		fmt.Fprintln(&text, "#", line)
 	}
 
-	for _, f := range distinct(append([]Figure{PerSecond}, s.measured()...)) {
+	for _, f := range distinct(append([]Metric{PerSecond}, s.measured()...)) {
 		if about[f].rises {
 			fmt.Fprintln(&text, "Unit", benchUnits[f].unit, "better=higher")
 		}

@@ -26,7 +26,7 @@ func (r *Row) limiting() *Run {
 	if len(runs) == 0 {
 		return nil
 	}
-	slices.SortFunc(runs, func(a, b Run) int { return cmp.Compare(a.Figures[PerSecond], b.Figures[PerSecond]) })
+	slices.SortFunc(runs, func(a, b Run) int { return cmp.Compare(a.Metrics[PerSecond], b.Metrics[PerSecond]) })
 	return &runs[len(runs)/2]
 }
 

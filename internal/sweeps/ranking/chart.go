@@ -249,7 +249,7 @@ func (d *drawing) legend() (all []legendEntry) {
 }
 
 // interval returns the 95% confidence interval of the mean of a metric. With only one run, low and high are equal.
-func (r *Row) interval(f Figure) (low, high float64) {
+func (r *Row) interval(f Metric) (low, high float64) {
 	e := r.estimate(f)
 	if e.N < 2 {
 		return r.mean(f), r.mean(f)
@@ -259,21 +259,21 @@ func (r *Row) interval(f Figure) (low, high float64) {
 
 // bound returns the limit that the goal or the challenge sets for a metric, and its label. The label is empty if there
 // is no limit.
-func (d *drawing) bound(f Figure) (limit float64, label string) {
+func (d *drawing) bound(f Metric) (limit float64, label string) {
 	bounds := slices.Clone(d.Goal.Bounds)
 	for metric, target := range d.targets {
 		if target != 0 {
-			bounds = append(bounds, Bound{Figure: Figure(metric), Limit: target})
+			bounds = append(bounds, Bound{Metric: Metric(metric), Limit: target})
 		}
 	}
-	if n := slices.IndexFunc(bounds, func(b Bound) bool { return b.Figure == f }); n >= 0 {
+	if n := slices.IndexFunc(bounds, func(b Bound) bool { return b.Metric == f }); n >= 0 {
 		return bounds[n].Limit, "bound:" + bounds[n].limit()
 	}
 	return 0, ""
 }
 
 // plot draws one metric against the x axis.
-func (d *drawing) plot(page *chart.Page, f Figure, title string) {
+func (d *drawing) plot(page *chart.Page, f Metric, title string) {
 	var values []float64
 	for _, i := range d.order {
 		if x := d.Rows[i].mean(f); !math.IsNaN(x) {
@@ -379,7 +379,7 @@ func (d *drawing) labelX(page *chart.Page) {
 
 // points draws the value and the confidence interval of each row. The series are offset horizontally so that their bars
 // do not overlap.
-func (d *drawing) points(page *chart.Page, f Figure, y chart.Scale) {
+func (d *drawing) points(page *chart.Page, f Metric, y chart.Scale) {
 	byX := func(i, j int) int { return cmp.Compare(d.position[i].x, d.position[j].x) }
 	rows := slices.SortedFunc(slices.Values(d.order), byX)
 	shift := min(3*pointRadius, 0.6*d.slot()/float64(len(d.series)))
@@ -423,7 +423,7 @@ func (d *drawing) points(page *chart.Page, f Figure, y chart.Scale) {
 	}
 }
 
-func (d *drawing) tooltip(r *Row, f Figure) string {
+func (d *drawing) tooltip(r *Row, f Metric) string {
 	lines := []string{d.label(r)}
 	if low, high := r.interval(f); !math.IsNaN(low) {
 		lines = append(lines, fmt.Sprintf("%s (%s to %s)", f.amount(r.mean(f)), f.format(low), f.format(high)))

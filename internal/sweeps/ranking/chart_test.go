@@ -22,7 +22,7 @@ func textsOf(t *testing.T, s Sweep) (image string, texts []string) {
 }
 
 func TestChartPlotsWhatDiffersAgainstTheSetting(t *testing.T) {
-	image, texts := textsOf(t, onProcesses(random(), 0.05, linkMailbox, []string{"256", "7", "33"}, nil, metrics{RefusedMessages: 369}))
+	image, texts := textsOf(t, onProcesses(random(), 0.05, linkMailbox, []string{"256", "7", "33"}, nil, metrics{RejectedMessages: 369}))
 	x := slices.Index(texts, "7")
 	if texts[0] != "rejected or dropped msgs" || texts[1] != linkMailbox || x < 0 || !slices.Equal(texts[x:x+3], []string{"7", "33", "256"}) {
 		t.Errorf("the texts are %q", texts)
@@ -30,7 +30,7 @@ func TestChartPlotsWhatDiffersAgainstTheSetting(t *testing.T) {
 	if slices.Contains(texts, "msgs/op") || !strings.Contains(image, `class="interval`) || strings.Contains(image, `class="ring"`) {
 		t.Errorf("the chart is\n%s", image)
 	}
-	if image, _ = textsOf(t, onProcesses(random(), 0.05, linkMailbox, []string{"7", "33"}, metrics{RefusedMessages: 369})); !strings.Contains(image, `class="ring"`) {
+	if image, _ = textsOf(t, onProcesses(random(), 0.05, linkMailbox, []string{"7", "33"}, metrics{RejectedMessages: 369})); !strings.Contains(image, `class="ring"`) {
 		t.Errorf("no ring marks the clear winner in\n%s", image)
 	}
 }

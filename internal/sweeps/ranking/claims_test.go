@@ -14,7 +14,7 @@ func rejecting(counts ...[]float64) Sweep {
 		var samples []Sample
 		for _, n := range row {
 			sample := sampleWith(2, 20, 50)
-			sample[RefusedMessages], sample[DeepestMailbox] = n, 40
+			sample[RejectedMessages], sample[DeepestMailbox] = n, 40
 			samples = append(samples, sample)
 		}
 		s.Rows = append(s.Rows, sampled([]string{strconv.Itoa(1 << i)}, samples...))
@@ -35,7 +35,7 @@ func TestFewerRejectionsWinOnlyWhenTheSeedsProveIt(t *testing.T) {
 
 func TestThereIsNoRatioToZero(t *testing.T) {
 	s := rejecting([]float64{500, 600}, []float64{0, 0})
-	s.Goal = Goal{Objective: RefusedMessages, Chosen: true}
+	s.Goal = Goal{Objective: RejectedMessages, Chosen: true}
 	for s.Baseline = range 2 {
 		if text := s.Table(); strings.Contains(text, "±") || strings.Contains(text, "ratio") != (s.Baseline == 0) {
 			t.Errorf("want no \"±\", and a ratio only if the first row is the baseline, got:\n%s", text)
@@ -60,7 +60,7 @@ func TestAServiceTimeIsNotRecommended(t *testing.T) {
 }
 
 func TestRowsWithoutTheirSeedsAreNotCalledEqual(t *testing.T) {
-	s, err := Read(strings.NewReader(fileOf(t, worlds(random(), 5, 0.01, 1, 4))))
+	s, err := read(strings.NewReader(fileOf(t, worlds(random(), 5, 0.01, 1, 4))))
 	if text := s.Headline(); err != nil || !strings.HasPrefix(text, "Use interval=1ms. It sends") {
 		t.Errorf("got %q, %v, want the advice to use interval=1ms", text, err)
 	}
@@ -182,7 +182,7 @@ func TestEveryKindOfRecommendationNamesTheRunsThatMissedATarget(t *testing.T) {
 	expectText(t, s.Table(), "between interval=1s and interval=2s", "such as interval=1s.", "interval=2s: 1 of 3 runs missed max < 600ms")
 
 	s = underConditions()
-	s.Goal.Shown = []Bound{{Figure: MedianMs, Limit: 1}, {Figure: MaxMs, Limit: 1}}
+	s.Goal.Shown = []Bound{{Metric: MedianMs, Limit: 1}, {Metric: MaxMs, Limit: 1}}
 	for line := range strings.Lines(s.Headline()) {
 		expectText(t, line, ": No row is acceptable. ", "misses median < 1ms with ", "and max < 1ms with ")
 	}
@@ -192,7 +192,7 @@ func TestAMissedTargetPrecedesTheRecommendationOfALooserGoal(t *testing.T) {
 	s := Sweep{Axes: []Axis{{Flag: "interval"}}, Rows: []Row{
 		withMaxima("1s", 2, 300, 301, 299), withMaxima("2s", 1, 900, 901, 899),
 	}}
-	s.Goal = Goal{Chosen: true, Shown: []Bound{{Figure: MaxMs, Limit: 600}}}
+	s.Goal = Goal{Chosen: true, Shown: []Bound{{Metric: MaxMs, Limit: 600}}}
 
 	const want = "With interval=2s, the cluster misses max < 600ms with 900 ms. Use interval=2s. "
 	if got := s.Headline(); !strings.HasPrefix(got, want) {

@@ -14,7 +14,7 @@ import (
 // possible returns the range in which a metric of the row would lie if this release had computed it. Earlier releases
 // counted operations without a request as failed, and most of them stored geometric means. If the runs are unknown, the
 // inequalities of Samuelson and of Cartwright and Field limit how much higher their arithmetic mean is.
-func (r *Row) possible(f Figure) (low, high float64) {
+func (r *Row) possible(f Metric) (low, high float64) {
 	e := r.estimate(f)
 	switch {
 	case r.earlier && f == failedRequests:
@@ -30,7 +30,7 @@ func (r *Row) possible(f Figure) (low, high float64) {
 }
 
 // incomparable reports whether two rows differ in a metric, but perhaps only because of how it was computed.
-func incomparable(a, b *Row, f Figure) bool {
+func incomparable(a, b *Row, f Metric) bool {
 	const rounding = 1 + 1e-6 // Earlier releases rounded their means.
 	aLow, aHigh := a.possible(f)
 	bLow, bHigh := b.possible(f)
@@ -330,7 +330,7 @@ const (
 
 // revision is the change in one metric, with the most important trend of any row.
 type revision struct {
-	metric Figure
+	metric Metric
 	trend  trend
 	marks  []string // for each configuration; empty if one of its rows has no value
 	column
@@ -424,7 +424,7 @@ func (r *ranking) changed(c comparison) (mark string, _ trend) {
 }
 
 // changeCell returns the text for a change with the given mark.
-func changeCell(earlier, later *Row, f Figure, mark string) string {
+func changeCell(earlier, later *Row, f Metric, mark string) string {
 	switch mark {
 	case "":
 		return "-"

@@ -12,7 +12,7 @@ func TestComparisonBeginsWithWhatGotWorseAndShowsEveryChange(t *testing.T) {
 	values := []string{"128", "256"}
 	before := onProcesses(random(), 0.01, linkMailbox, values)
 	after := onProcesses(random(), 0.01, linkMailbox, values,
-		metrics{RefusedMessages: 504, MessagesPerOp: 1, RequestP99Ms: 2}, metrics{PeakMiB: 86, PerSecond: 500, DeepestMailbox: 77})
+		metrics{RejectedMessages: 504, MessagesPerOp: 1, RequestP99Ms: 2}, metrics{PeakMiB: 86, PerSecond: 500, DeepestMailbox: 77})
 	text := strings.Join(strings.Fields(after.Against(before)), " ")
 	first, _, _ := strings.Cut(text, ".")
 	for _, want := range []string{"Got worse", "rejected", "memory", "throughput", "deepest mailbox"} {
@@ -33,7 +33,7 @@ func TestComparisonBeginsWithWhatGotWorseAndShowsEveryChange(t *testing.T) {
 func TestComparisonNamesABurstAndANewFailure(t *testing.T) {
 	before, after := onProcesses(random(), 0.01, "mailbox", []string{"1"}), onProcesses(random(), 0.01, "mailbox", []string{"1"})
 	runs := after.Rows[0].Seeds
-	runs[0].Figures[RefusedMessages], runs[1].Failure = 40, "values lost"
+	runs[0].Metrics[RejectedMessages], runs[1].Failure = 40, "values lost"
 	after.Rows[0] = Collect(after.Rows[0].Values, runs)
 	if text := after.Against(before); !strings.HasPrefix(text, "Got worse: correctness.\nLooks worse") || !strings.Contains(text, "0 → 10 unsure") {
 		t.Errorf("want correctness to get worse, and the burst \"0 → 10\" to be unsure, got:\n%s", text)
@@ -56,7 +56,7 @@ func TestComparisonWarnsOfDifferentFlags(t *testing.T) {
 
 func TestTheDefaultWinsAmongEqualsAlsoInAStoredSweep(t *testing.T) {
 	build := func() Sweep {
-		return onProcesses(random(), 0.002, linkMailbox, []string{"1", "64", "256"}, metrics{RefusedMessages: 369})
+		return onProcesses(random(), 0.002, linkMailbox, []string{"1", "64", "256"}, metrics{RejectedMessages: 369})
 	}
 	s, stored := build(), build()
 	if text := s.Headline(); !strings.Contains(text, "between mailbox=64 and mailbox=256: ") || !strings.Contains(text, "so leave that as it is. ") {
@@ -76,7 +76,7 @@ func TestTheDefaultWinsAmongEqualsAlsoInAStoredSweep(t *testing.T) {
 
 func TestSeedsOfAnotherSweepDoNotReplaceTheMeans(t *testing.T) {
 	before := onProcesses(random(), 0.01, "mailbox", []string{"1"})
-	after := onProcesses(random(), 0.01, "mailbox", []string{"1"}, metrics{RefusedMessages: 504})
+	after := onProcesses(random(), 0.01, "mailbox", []string{"1"}, metrics{RejectedMessages: 504})
 	var seeds bytes.Buffer
 	if err := before.WriteSeeds(&seeds); err != nil || after.addSeeds(&seeds) != nil {
 		t.Fatal("cannot store the runs", err)
@@ -119,7 +119,7 @@ func TestComparisonDoesNotBlameTheNodeForAnotherModel(t *testing.T) {
 		before.Command, after.Command = strings.Fields(c.stored), strings.Fields(c.now)
 		expectText(t, after.Against(reread(t, before)), "Got worse")
 
-		released, err := Read(strings.NewReader(strings.Replace(fileOf(t, before), ","+modelColumn+",", ",unknown,", 1)))
+		released, err := read(strings.NewReader(strings.Replace(fileOf(t, before), ","+modelColumn+",", ",unknown,", 1)))
 		if err != nil || strings.Join(released.Command, " ") != c.upgraded {
 			t.Fatalf("%s was read as %q: %v", c.stored, released.Command, err)
 		}

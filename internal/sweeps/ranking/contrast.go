@@ -23,7 +23,7 @@ const alike = 1.01
 
 // log returns the logarithm of a metric's value, and the largest error that the value's rounding can cause in it.
 // Because values can be 0, the metric's step is added first (Tukey's started logarithm).
-func (f Figure) log(x float64) (log, rounding float64) {
+func (f Metric) log(x float64) (log, rounding float64) {
 	step := about[f].step
 	return math.Log(x + step), step / (x + step) / 2
 }
@@ -60,7 +60,7 @@ const negligible = 1e-9
 
 // compared returns the ratio of b's value of a metric to a's. A seed gives every configuration the same operations and
 // faults, so the comparison pairs the runs by seed, and uses the seeds that are valid in both rows.
-func compared(a, b *Row, f Figure) contrast {
+func compared(a, b *Row, f Metric) contrast {
 	if a.of == nil {
 		a.index()
 	}
@@ -87,7 +87,7 @@ func compared(a, b *Row, f Figure) contrast {
 // change compares one metric of two rows, such as the same row in an earlier and a later sweep. If the runs of both
 // rows are known, it compares them seed by seed. Otherwise it uses Welch's t test, with the smaller of the two rows'
 // degrees of freedom.
-func change(before, now *Row, f Figure) contrast {
+func change(before, now *Row, f Metric) contrast {
 	if len(before.Seeds) > 0 && len(now.Seeds) > 0 {
 		if c := compared(before, now, f); c.n > 0 {
 			return c
@@ -122,7 +122,7 @@ func change(before, now *Row, f Figure) contrast {
 
 // supporting discards the evidence of a contrast if it contradicts the means that the table shows. That can happen
 // because a single high value has much more effect on a mean than on the mean of the logarithms.
-func (c contrast) supporting(a, b *Row, f Figure) contrast {
+func (c contrast) supporting(a, b *Row, f Metric) contrast {
 	if c.mean*(b.mean(f)-a.mean(f)) <= 0 {
 		c.mean = 0
 	}
@@ -131,7 +131,7 @@ func (c contrast) supporting(a, b *Row, f Figure) contrast {
 
 // ratioOf is like [compared], but also returns the ratio of the means. Its confidence interval comes from the delta
 // method, with the runs paired by seed.
-func ratioOf(baseline, r *Row, f Figure) contrast {
+func ratioOf(baseline, r *Row, f Metric) contrast {
 	c := compared(baseline, r, f)
 	ratio := r.mean(f) / baseline.mean(f)
 
@@ -152,7 +152,7 @@ func ratioOf(baseline, r *Row, f Figure) contrast {
 // unpaired is like [compared], but treats the runs of the two rows as independent samples with a common variance, so
 // that many runs of one row tell how much a few runs of the other vary. It leaves out the runs whose value is more than
 // the factor outlying above their row's median.
-func unpaired(a, b *Row, f Figure, outlying float64) contrast {
+func unpaired(a, b *Row, f Metric, outlying float64) contrast {
 	x := a.logs(f, outlying)
 	y := b.logs(f, outlying)
 	if min(x.N, y.N) == 0 || max(x.N, y.N) == 1 {
@@ -176,7 +176,7 @@ func unpaired(a, b *Row, f Figure, outlying float64) contrast {
 
 // logs estimates the mean logarithm of a metric over the valid runs, without those that exceed the median by more than
 // the factor outlying.
-func (r *Row) logs(f Figure, outlying float64) Estimate {
+func (r *Row) logs(f Metric, outlying float64) Estimate {
 	values := r.measured(f)
 	for i, x := range values {
 		values[i], _ = f.log(x)
@@ -198,7 +198,7 @@ const runsMin = 4
 // Pairing the runs by seed removes the variation that the seeds cause, but halves the degrees of freedom, and ignores
 // the runs without a partner. So p is the better of the paired and the unpaired test, with Bonferroni's correction. One
 // slow run can hide any difference from both, so times are also compared without their slow runs.
-func (s Sweep) difference(a, b *Row, f Figure) (p float64, differs bool) {
+func (s Sweep) difference(a, b *Row, f Metric) (p float64, differs bool) {
 	c := change(a, b, f)
 	allPaired := c.pairs == a.estimate(f).N && c.pairs == b.estimate(f).N
 	hasRuns := len(a.Seeds) > 0 && len(b.Seeds) > 0
@@ -231,9 +231,9 @@ func (s Sweep) difference(a, b *Row, f Figure) (p float64, differs bool) {
 }
 
 // evident reports whether the contrast c between two simulated rows needs no test; see the package comment.
-func (s Sweep) evident(a, b *Row, f Figure, c contrast) bool {
+func (s Sweep) evident(a, b *Row, f Metric, c contrast) bool {
 	// A seed that only one row has run may be the only one that causes rejections.
-	onlyOneRejects := f == RefusedMessages && a.rejects() != b.rejects() && (c.least > 0 || haveSameSeeds(a, b))
+	onlyOneRejects := f == RejectedMessages && a.rejects() != b.rejects() && (c.least > 0 || haveSameSeeds(a, b))
 	alwaysFarApart := f == s.Goal.Objective && c.least >= math.Log(1.6)
 	return onlyOneRejects || alwaysFarApart
 }

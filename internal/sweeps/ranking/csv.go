@@ -97,7 +97,7 @@ func (s Sweep) record(r *Row) []string {
 }
 
 // columnsOf returns the column names of the metrics, separated by spaces.
-func columnsOf(metrics []Figure) string {
+func columnsOf(metrics []Metric) string {
 	var names []string
 	for _, f := range metrics {
 		names = append(names, about[f].column)
@@ -106,9 +106,9 @@ func columnsOf(metrics []Figure) string {
 }
 
 // metricsIn is the inverse of [columnsOf]. It ignores unknown names.
-func metricsIn(columns string) []Figure {
+func metricsIn(columns string) []Metric {
 	names := strings.Fields(columns)
-	return slices.DeleteFunc(allMetrics(), func(f Figure) bool { return !slices.Contains(names, about[f].column) })
+	return slices.DeleteFunc(allMetrics(), func(f Metric) bool { return !slices.Contains(names, about[f].column) })
 }
 
 // WriteCSV writes the sweep as CSV, preceded by a comment line that holds its command.
@@ -358,7 +358,7 @@ func parseRun(cells map[string]string) (Run, error) {
 				return Run{}, err
 			}
 		}
-		run.setValue(Figure(f), x)
+		run.setValue(Metric(f), x)
 	}
 	return run, nil
 }
@@ -417,7 +417,7 @@ func ReadFile(path string) (Sweep, error) {
 	}
 	defer file.Close()
 
-	s, err := Read(file)
+	s, err := read(file)
 	if err != nil {
 		return Sweep{}, fmt.Errorf("read a sweep from %s: %w", path, err)
 	}
@@ -463,8 +463,8 @@ func (s *Sweep) estimateServed() {
 	}
 }
 
-// Read reads the output of WriteCSV. Each axis gets only the values that occur in some row.
-func Read(r io.Reader) (Sweep, error) {
+// read reads the output of WriteCSV. Each axis gets only the values that occur in some row.
+func read(r io.Reader) (Sweep, error) {
 	var s Sweep
 	text, err := io.ReadAll(textfile.NewReader(textfile.Limit(r, textfile.ReportBytesMax)))
 	if err != nil {
@@ -539,7 +539,7 @@ func (s *Sweep) addRow(header, record []string, point int) error {
 		return fmt.Errorf("point %d: %w", point, err)
 	}
 	if row.earlier && row.estimate(stalenessMaxMs).N > 0 && !slices.ContainsFunc(s.Command, namesKafka) {
-		row.lowerBounds = []Figure{stalenessMedianMs, stalenessMaxMs}
+		row.lowerBounds = []Metric{stalenessMedianMs, stalenessMaxMs}
 	}
 
 	for a, value := range row.Values {
@@ -596,7 +596,7 @@ func parseRow(values []string, cells map[string]string) (row Row, err error) {
 				return row, err
 			}
 		}
-		*row.estimate(Figure(f)) = e
+		*row.estimate(Metric(f)) = e
 	}
 	return row, nil
 }

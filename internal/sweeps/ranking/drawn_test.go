@@ -22,19 +22,19 @@ func generated(rng *rand.Rand) Sweep {
 	strategy := Axis{Flag: "strategy", Values: []string{"star", "line", "tree", "mesh"}[:2+rng.IntN(3)]}
 	s := Sweep{Axes: [][]Axis{{mailbox}, {strategy}, {strategy, mailbox}}[rng.IntN(3)]}
 	if rng.IntN(3) == 0 {
-		s.Goal = Goal{Objective: []Figure{RefusedMessages, RequestP99Ms, MaxMs, MessagesPerOp}[rng.IntN(4)], Chosen: true}
+		s.Goal = Goal{Objective: []Metric{RejectedMessages, RequestP99Ms, MaxMs, MessagesPerOp}[rng.IntN(4)], Chosen: true}
 	}
 	if rng.IntN(4) == 0 {
-		s.Goal.Bounds = []Bound{{Figure: MedianMs, Limit: pick(10, 21, 40)}}
+		s.Goal.Bounds = []Bound{{Metric: MedianMs, Limit: pick(10, 21, 40)}}
 	}
 	seeds, noise, outliers, processes := 1+rng.IntN(6), pick(0, 0.002, 0.05, 0.4), pick(0, 0, 0.1), rng.IntN(2) == 0
-	effects := make(map[Figure]float64) // A metric with the effect 0 ties.
+	effects := make(map[Metric]float64) // A metric with the effect 0 ties.
 	for _, f := range allMetrics() {
 		effects[f] = pick(0, 0, 0.1, 0.7, 2)
 	}
 	rejections, losses, zeros := pick(0, 1), pick(0, 0, 1), pick(0, 0, 0.2)
 	for _, values := range Points(s.Axes) {
-		truth := metrics{RefusedMessages: rejections * pick(0, 4, 500, 560), unserved: losses * pick(0, 4, 30)}
+		truth := metrics{RejectedMessages: rejections * pick(0, 4, 500, 560), unserved: losses * pick(0, 4, 30)}
 		for _, f := range allMetrics() {
 			if x := usualMetrics[f]; x > 0 && (processes || f != PerSecond && f != CPUPerThousand && f != PeakMiB) {
 				if truth[f] = x * math.Exp(effects[f]*rng.NormFloat64()); rng.Float64() < zeros {
@@ -44,7 +44,7 @@ func generated(rng *rand.Rand) Sweep {
 		}
 		var runs []Run
 		for seed := range seeds {
-			run := Run{Seed: uint64(seed + 1), Figures: sampleWith()}
+			run := Run{Seed: uint64(seed + 1), Metrics: sampleWith()}
 			for _, f := range allMetrics() {
 				if x, measured := truth[f]; measured {
 					if rng.Float64() < outliers {
@@ -54,7 +54,7 @@ func generated(rng *rand.Rand) Sweep {
 				}
 			}
 			run.setValue(served, max(0, 100-run.value(unserved)))
-			run.Figures[DeepestMailbox], run.Figures[RefusedMessages] = 40, math.Round(run.Figures[RefusedMessages])
+			run.Metrics[DeepestMailbox], run.Metrics[RejectedMessages] = 40, math.Round(run.Metrics[RejectedMessages])
 			if rng.IntN(40) == 0 {
 				run.Failure = "values lost"
 			}
@@ -77,7 +77,7 @@ func forEachGenerated(t *testing.T, check func(s Sweep, rng *rand.Rand) (problem
 }
 
 // factor returns the ratio between the means of r and other for the metric f. It is above 1 if r is worse.
-func factor(r, other *Row, f Figure) float64 {
+func factor(r, other *Row, f Metric) float64 {
 	x := (r.estimate(f).Mean + about[f].step) / (other.estimate(f).Mean + about[f].step)
 	if about[f].rises {
 		return 1 / x
@@ -86,9 +86,9 @@ func factor(r, other *Row, f Figure) float64 {
 }
 
 // metricsOfTable returns the metrics that have a column in a terminal.
-func metricsOfTable(r *ranking) []Figure {
+func metricsOfTable(r *ranking) []Metric {
 	columns := r.table(tableWidth, false).columns
-	return slices.DeleteFunc(allMetrics(), func(f Figure) bool {
+	return slices.DeleteFunc(allMetrics(), func(f Metric) bool {
 		return !slices.ContainsFunc(columns, func(c column) bool {
 			return c.heading == f.heading() || strings.HasPrefix(c.heading, strings.TrimSuffix(f.heading(), f.unit())+"\n<")
 		})
@@ -104,8 +104,8 @@ func TestTheFirstRowNeverLosesEveryColumn(t *testing.T) {
 			if first.Failed > 0 && other.Failed == 0 {
 				return "the first row is invalid"
 			}
-			worse := slices.ContainsFunc(shown, func(f Figure) bool { return factor(first, other, f) >= 1.05 })
-			better := slices.ContainsFunc(shown, func(f Figure) bool { return factor(first, other, f) < 1 })
+			worse := slices.ContainsFunc(shown, func(f Metric) bool { return factor(first, other, f) >= 1.05 })
+			better := slices.ContainsFunc(shown, func(f Metric) bool { return factor(first, other, f) < 1 })
 			if other.Failed == 0 && worse && !better && !r.ties(i, r.order[0]) {
 				return fmt.Sprint(other.Values, " beats the first row")
 			}
@@ -143,7 +143,7 @@ func TestRanksFollowTheOrderAndTheMetricThatDecidedIsAColumn(t *testing.T) {
 			if a.First > b.First || a.Last > b.Last || b.First > n+1 {
 				return "the ranks contradict the order"
 			}
-			if a.Last < b.First && below.Failed == 0 && !slices.ContainsFunc(shown, func(f Figure) bool { return factor(below, above, f) > 1 }) {
+			if a.Last < b.First && below.Failed == 0 && !slices.ContainsFunc(shown, func(f Metric) bool { return factor(below, above, f) > 1 }) {
 				return fmt.Sprint("no column shows why ", below.Values, " has a worse rank")
 			}
 		}
@@ -170,9 +170,9 @@ func falseClaim(s Sweep, seen map[string]int) string {
 		}
 	}
 	winner := &s.Rows[r.order[0]]
-	worseThan := func(others []*Row, limit float64, metrics ...Figure) bool {
+	worseThan := func(others []*Row, limit float64, metrics ...Metric) bool {
 		return slices.ContainsFunc(others, func(other *Row) bool {
-			return slices.ContainsFunc(metrics, func(f Figure) bool { return factor(winner, other, f) > limit })
+			return slices.ContainsFunc(metrics, func(f Metric) bool { return factor(winner, other, f) > limit })
 		})
 	}
 	claims := func(part string) bool {

@@ -47,7 +47,7 @@ func TestExtraFiguresFollowTheReleasedColumnsAndAreReadAgain(t *testing.T) {
 		t.Fatalf("want bytes_per_op and failed_percent after the released columns, got the error %v and:\n%s",
 			err, &seeds)
 	}
-	again, err := Read(strings.NewReader(fileOf(t, s)))
+	again, err := read(strings.NewReader(fileOf(t, s)))
 	if err != nil || math.Round(again.Rows[1].mean(bytesPerOp)) != 400 {
 		t.Fatalf("want a mean of 400 bytes per operation in the second row, got the error %v and:\n%s",
 			err, again.Table())
@@ -59,8 +59,8 @@ func TestExtraFiguresFollowTheReleasedColumnsAndAreReadAgain(t *testing.T) {
 }
 
 func TestEveryListedFigureIndexesASample(t *testing.T) {
-	if len(Figures()) != len(Sample{}) {
-		t.Errorf("the figures are %v", Figures())
+	if len(SampleMetrics()) != len(Sample{}) {
+		t.Errorf("the figures are %v", SampleMetrics())
 	}
 }
 
@@ -70,7 +70,7 @@ func TestUncountedBytesAreUnknownAndNotZero(t *testing.T) {
 	var out testbench.Outcome
 	out.Results.Net = net
 	goal, _ := ParseGoal("bytes-per-op")
-	if _, err := goal.OnRun(Run{Figures: Measure(&out), Extra: MeasureExtra(&out)}); err == nil {
+	if _, err := goal.OnRun(Run{Metrics: Measure(&out), Extra: MeasureExtra(&out)}); err == nil {
 		t.Errorf("the run has %v", MeasureExtra(&out))
 	}
 	net.ServerBytes, net.ServerBytesPerOp = 800, 80

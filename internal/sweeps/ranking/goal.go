@@ -16,7 +16,7 @@ import (
 // Goal defines which configuration is best. Among the configurations whose runs are all valid and that meet the bounds,
 // it is the one with the lowest value of the objective, or the highest if higher values are better.
 type Goal struct {
-	Objective Figure
+	Objective Metric
 	Bounds    []Bound
 	// Chosen is set if the user has chosen the goal. Otherwise, the objective does not apply to rows that differ only
 	// in actor settings, and all bounds are a challenge's targets; see the package comment.
@@ -33,10 +33,10 @@ type Targets [indexed]float64
 // messages is in Shown, because the objective already orders the means.
 func (t Targets) Goal() (g Goal) {
 	for f, limit := range t {
-		if limit > 0 && Figure(f) != g.Objective {
-			g.Bounds = append(g.Bounds, Bound{Figure: Figure(f), Limit: limit})
+		if limit > 0 && Metric(f) != g.Objective {
+			g.Bounds = append(g.Bounds, Bound{Metric: Metric(f), Limit: limit})
 		} else if limit > 0 {
-			g.Shown = append(g.Shown, Bound{Figure: Figure(f), Limit: limit})
+			g.Shown = append(g.Shown, Bound{Metric: Metric(f), Limit: limit})
 		}
 	}
 	return g
@@ -60,7 +60,7 @@ func TargetsOf(all []report.Target) Targets {
 
 // Bound is a limit on a metric, in the metric's unit.
 type Bound struct {
-	Figure
+	Metric
 	Above bool // the metric must be above the limit rather than below it
 	Equal bool // the metric may also equal the limit
 	Limit float64
@@ -80,7 +80,7 @@ func ParseGoal(text string) (g Goal, err error) {
 	switch {
 	case g.Objective >= 0:
 	case len(g.Bounds) > 0:
-		g.Objective = g.Bounds[0].Figure
+		g.Objective = g.Bounds[0].Metric
 	default:
 		return g, fmt.Errorf("%q has no metric: expected a metric to minimise, such as messages-per-op, "+
 			"followed by bounds, such as median < 300ms", text)
@@ -132,7 +132,7 @@ func parseBound(text string, at int) (b Bound, always bool, err error) {
 		return b, true, nil
 	}
 
-	b.Figure, err = metricNamed(name)
+	b.Metric, err = metricNamed(name)
 	if err != nil {
 		return b, false, err
 	}
@@ -154,7 +154,7 @@ func parseBound(text string, at int) (b Bound, always bool, err error) {
 }
 
 // parseValue parses a value of the metric, which is a number in the metric's unit or, for a latency, a duration.
-func (f Figure) parseValue(text string) (float64, error) {
+func (f Metric) parseValue(text string) (float64, error) {
 	unit := about[f].unit
 	n, err := strconv.ParseFloat(strings.TrimSpace(strings.TrimSuffix(text, unit)), 64)
 	if err == nil && n >= 0 && n < 1e15 {
@@ -172,7 +172,7 @@ func (f Figure) parseValue(text string) (float64, error) {
 }
 
 // metricNamed returns the metric that has the given name in goals, tables or files.
-func metricNamed(text string) (Figure, error) {
+func metricNamed(text string) (Metric, error) {
 	hyphenate := strings.NewReplacer(" ", "-", "_", "-")
 	name := strings.ToLower(hyphenate.Replace(text))
 	if name == "staleness" { // A bound on staleness usually applies to every read.
@@ -183,9 +183,9 @@ func metricNamed(text string) (Figure, error) {
 	}
 
 	for f, a := range about {
-		for _, known := range []string{a.short, a.name, Figure(f).label(), a.column, a.heading} {
+		for _, known := range []string{a.short, a.name, Metric(f).label(), a.column, a.heading} {
 			if name == strings.ToLower(hyphenate.Replace(known)) {
-				return Figure(f), nil
+				return Metric(f), nil
 			}
 		}
 	}
@@ -198,7 +198,7 @@ func metricNamed(text string) (Figure, error) {
 	return 0, fmt.Errorf("unknown metric %s: expected one of %s%s", text, strings.Join(names, ", "), hint)
 }
 
-func shortNames(all []Figure) (names []string) {
+func shortNames(all []Metric) (names []string) {
 	for _, f := range all {
 		names = append(names, about[f].short)
 	}
@@ -206,7 +206,7 @@ func shortNames(all []Figure) (names []string) {
 }
 
 // String formats the bound as it appears in a goal.
-func (b Bound) String() string { return about[b.Figure].short + b.limit() }
+func (b Bound) String() string { return about[b.Metric].short + b.limit() }
 
 func (b Bound) limit() string {
 	operator := " < "
@@ -216,7 +216,7 @@ func (b Bound) limit() string {
 	if b.Equal {
 		operator = strings.TrimRight(operator, " ") + "= "
 	}
-	return operator + strconv.FormatFloat(b.Limit, 'g', -1, 64) + about[b.Figure].unit
+	return operator + strconv.FormatFloat(b.Limit, 'g', -1, 64) + about[b.Metric].unit
 }
 
 // String formats the goal in the syntax that [ParseGoal] accepts.
@@ -233,15 +233,15 @@ func (g Goal) String() string {
 // because no configuration can affect the rest. If a metric of the goal was not measured, the error lists the metrics
 // that were.
 func (g Goal) OnRun(r Run) (Goal, error) {
-	has := func(f Figure) bool { return !math.IsNaN(r.value(f)) }
-	resolved := func(f Figure) (Figure, error) {
+	has := func(f Metric) bool { return !math.IsNaN(r.value(f)) }
+	resolved := func(f Metric) (Metric, error) {
 		if excess, latency := beyondPartitions[f]; latency && has(excess) {
 			return excess, nil
 		}
 		if has(f) {
 			return f, nil
 		}
-		measured := slices.DeleteFunc(allMetrics(), func(f Figure) bool { return !has(f) })
+		measured := slices.DeleteFunc(allMetrics(), func(f Metric) bool { return !has(f) })
 		return f, fmt.Errorf("--goal: these runs do not measure %s; they measure %s",
 			about[f].short, strings.Join(shortNames(measured), ", "))
 	}
@@ -254,7 +254,7 @@ func (g Goal) OnRun(r Run) (Goal, error) {
 
 	g.Bounds = slices.Clone(g.Bounds)
 	for i := range g.Bounds {
-		g.Bounds[i].Figure, err = resolved(g.Bounds[i].Figure)
+		g.Bounds[i].Metric, err = resolved(g.Bounds[i].Metric)
 		if err != nil {
 			return g, err
 		}
@@ -263,12 +263,12 @@ func (g Goal) OnRun(r Run) (Goal, error) {
 }
 
 // beyondPartitions maps each stable latency to the corresponding excess latency.
-var beyondPartitions = map[Figure]Figure{MedianMs: ExcessMedianMs, MaxMs: ExcessMaxMs}
+var beyondPartitions = map[Metric]Metric{MedianMs: ExcessMedianMs, MaxMs: ExcessMaxMs}
 
 // margin returns the margin by which a row meets the bound. The mean of the result is positive if the row meets the
 // bound, and negative if it misses it.
 func (b Bound) margin(r *Row) contrast {
-	e := r.estimate(b.Figure)
+	e := r.estimate(b.Metric)
 	if e.N == 0 {
 		return contrast{}
 	}
@@ -281,7 +281,7 @@ func (b Bound) margin(r *Row) contrast {
 	}
 
 	if e.N > 1 { // The error is scaled like the margin, which gives the t test of the mean itself.
-		step := about[b.Figure].step
+		step := about[b.Metric].step
 		scale := 1 / (e.Mean + step)
 		if margin.mean != 0 {
 			scale = margin.mean / (b.Limit - e.Mean)
@@ -325,7 +325,7 @@ func (g Goal) missed(r *Row) Bound {
 // missedOnAverage returns the bounds that the means of a row miss, including those that are only shown.
 func (g Goal) missedOnAverage(r *Row) []Bound {
 	return slices.DeleteFunc(g.allBounds(), func(b Bound) bool {
-		isUnknown := r.estimate(b.Figure).N == 0 && !slices.Contains(g.Bounds, b)
+		isUnknown := r.estimate(b.Metric).N == 0 && !slices.Contains(g.Bounds, b)
 		return isUnknown || b.beyond(r) == 0
 	})
 }
@@ -355,7 +355,7 @@ func (b Bound) surely(r *Row) int {
 func (b Bound) mark(r *Row) string {
 	meets := b.beyond(r) == 0
 	switch {
-	case r.isLowerBound(b.Figure) && meets != b.Above:
+	case r.isLowerBound(b.Metric) && meets != b.Above:
 		return markUnsure
 	case meets:
 		return markMet
@@ -365,7 +365,7 @@ func (b Bound) mark(r *Row) string {
 
 // missedBy returns the number of a row's valid runs that miss the bound.
 func (b Bound) missedBy(r *Row) int {
-	return len(slices.DeleteFunc(r.measured(b.Figure), func(x float64) bool { return !b.isMissedBy(x) }))
+	return len(slices.DeleteFunc(r.measured(b.Metric), func(x float64) bool { return !b.isMissedBy(x) }))
 }
 
 // isMissedBy reports whether a value of the metric misses the bound.
@@ -381,7 +381,7 @@ func (b Bound) isMissedBy(x float64) bool {
 func (g Goal) misses(r *Row) (clauses []string) {
 	for _, b := range g.allBounds() {
 		if n := b.missedBy(r); n > 0 {
-			runs := report.Plural(len(r.measured(b.Figure)), "run", "runs")
+			runs := report.Plural(len(r.measured(b.Metric)), "run", "runs")
 			clauses = append(clauses, fmt.Sprintf("%d of %s missed %s", n, runs, b))
 		}
 	}
@@ -398,10 +398,10 @@ func (g Goal) failsChallenge(r *Row) bool {
 func (g Goal) allBounds() []Bound { return slices.Concat(g.Bounds, g.Shown) }
 
 // metrics returns the objective, followed by the metrics that have bounds.
-func (g Goal) metrics() []Figure {
-	all := []Figure{g.Objective}
+func (g Goal) metrics() []Metric {
+	all := []Metric{g.Objective}
 	for _, b := range g.allBounds() {
-		all = append(all, b.Figure)
+		all = append(all, b.Metric)
 	}
 	return all
 }

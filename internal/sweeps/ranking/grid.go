@@ -140,34 +140,34 @@ type Row struct {
 	Failure string            // the failure of the first invalid run
 	Found   []uint64          // seeds of valid runs with a finding that Maelstrom does not check
 	Finding string            // the finding of the first such run
-	Figures [indexed]Estimate // the estimate of each metric
+	Metrics [indexed]Estimate // the estimate of each metric
 	Seeds   []Run             // all runs, if they are known
 	Setup   setting.Setup     // what the row ran with, if that is known
 
-	extra       [metricCount - indexed]Estimate // continues Figures
-	lowerBounds []Figure                        // the metrics whose true values may be higher
+	extra       [metricCount - indexed]Estimate // continues Metrics
+	lowerBounds []Metric                        // the metrics whose true values may be higher
 	earlier     bool                            // the row is from a file of an earlier release; see [Row.possible]
 	of          map[uint64]*Run
 }
 
 // mean returns the value that represents a metric everywhere: the arithmetic mean of the valid runs, or NaN if there
 // are none. A median would hide losses, of which most runs may have none and a few very many.
-func (r *Row) mean(f Figure) float64 {
+func (r *Row) mean(f Metric) float64 {
 	if e := r.estimate(f); e.N > 0 {
 		return e.Mean
 	}
 	return math.NaN()
 }
 
-func (r *Row) isLowerBound(f Figure) bool { return slices.Contains(r.lowerBounds, f) }
+func (r *Row) isLowerBound(f Metric) bool { return slices.Contains(r.lowerBounds, f) }
 
 // fellShort reports whether at least half of the row's valid runs fell short of the requested rate.
 func (r *Row) fellShort() bool { return r.isLowerBound(RequestP99Ms) }
 
 // estimate returns the address of the row's estimate of any metric.
-func (r *Row) estimate(f Figure) *Estimate {
+func (r *Row) estimate(f Metric) *Estimate {
 	if f < indexed {
-		return &r.Figures[f]
+		return &r.Metrics[f]
 	}
 	return &r.extra[f-indexed]
 }
@@ -175,7 +175,7 @@ func (r *Row) estimate(f Figure) *Estimate {
 // Run holds the results of one run at a point of the grid.
 type Run struct {
 	Seed    uint64
-	Figures Sample // the metrics of the run
+	Metrics Sample // the metrics of the run
 	Extra   Extra
 	Failure string           // empty for a valid run
 	Finding string           // a problem in a valid run that Maelstrom does not check for
@@ -196,7 +196,7 @@ type Run struct {
 
 	Late bool // the load generator was so far behind its schedule that the latencies may be too high
 
-	// These fields are set only by a capacity search. In that case Figures comes from the run with the highest rate
+	// These fields are set only by a capacity search. In that case Metrics comes from the run with the highest rate
 	// that stayed within the bounds.
 	Curve          []LoadPoint
 	Limit          string // the bottleneck that prevented a higher rate
@@ -205,9 +205,9 @@ type Run struct {
 }
 
 // value returns any metric of the run, or NaN if the run did not measure it.
-func (r *Run) value(f Figure) float64 {
+func (r *Run) value(f Metric) float64 {
 	if f < indexed {
-		return r.Figures[f]
+		return r.Metrics[f]
 	}
 	if x, measured := r.Extra[f.String()]; measured {
 		return x
@@ -216,7 +216,7 @@ func (r *Run) value(f Figure) float64 {
 }
 
 // lowerBounds returns the metrics of the run whose true values may be higher.
-func (r *Run) lowerBounds() (all []Figure) {
+func (r *Run) lowerBounds() (all []Metric) {
 	if r.Extra[stalenessIsLowerBound] != 0 {
 		all = append(all, stalenessMedianMs, stalenessMaxMs)
 	}
@@ -230,10 +230,10 @@ func (r *Run) lowerBounds() (all []Figure) {
 }
 
 // setValue sets any metric of the run. NaN means that the run did not measure it.
-func (r *Run) setValue(f Figure, x float64) {
+func (r *Run) setValue(f Metric, x float64) {
 	switch {
 	case f < indexed:
-		r.Figures[f] = x
+		r.Metrics[f] = x
 	case math.IsNaN(x):
 		delete(r.Extra, f.String())
 	case r.Extra == nil:
@@ -266,7 +266,7 @@ func Collect(values []string, runs []Run) Row {
 
 	mostKeptRate := 2*short < row.Runs-row.Failed
 	if mostKeptRate { // A few slow runs do not describe the configuration.
-		row.lowerBounds = slices.DeleteFunc(row.lowerBounds, func(f Figure) bool { return slices.Contains(atLoad, f) })
+		row.lowerBounds = slices.DeleteFunc(row.lowerBounds, func(f Metric) bool { return slices.Contains(atLoad, f) })
 	}
 	for _, f := range allMetrics() {
 		*row.estimate(f) = estimated(row.measured(f))
@@ -275,7 +275,7 @@ func Collect(values []string, runs []Run) Row {
 }
 
 // measured returns the values of a metric in the valid runs that measured it.
-func (r *Row) measured(f Figure) []float64 {
+func (r *Row) measured(f Metric) []float64 {
 	values := make([]float64, 0, len(r.Seeds))
 	for i := range r.Seeds {
 		if x := r.Seeds[i].value(f); r.Seeds[i].Failure == "" && !math.IsNaN(x) {
@@ -304,8 +304,8 @@ func (r *Row) hottest() (path string, share float64) {
 
 // Measured reports whether the row was run and measured both messages per operation and a median latency.
 func (r Row) Measured() bool {
-	hasMedian := r.Figures[MedianMs].N > 0 || r.Figures[RequestMedianMs].N > 0
-	return r.Skipped == "" && r.Figures[MessagesPerOp].N > 0 && hasMedian
+	hasMedian := r.Metrics[MedianMs].N > 0 || r.Metrics[RequestMedianMs].N > 0
+	return r.Skipped == "" && r.Metrics[MessagesPerOp].N > 0 && hasMedian
 }
 
 // Sweep is a grid and its results, in the order of [Points].

@@ -54,7 +54,7 @@ func (r *ranking) summary() (text string, all reported) {
 
 // reported records the content of a headline, so that the table can show its metrics, and the notes do not repeat it.
 type reported struct {
-	quoted []Figure
+	quoted []Metric
 	misses []int // the rows whose runs that missed a bound it has counted
 	narrow []int // the rows whose narrow latencies it has listed
 
@@ -233,7 +233,7 @@ func (w *writer) advantage() string {
 // the wait from one metric to another, so there the disadvantage is named even before it is significant.
 //
 // The metric of the gain is never a cost, although a lower bound in a goal makes a higher latency a gain.
-func (w *writer) cost(gain Figure) string {
+func (w *writer) cost(gain Metric) string {
 	first := w.first()
 	objective, hasObjective := w.metric(comparison{first, w.runnerUp, byGoal})
 	if hasObjective && objective.metric != gain && w.looksWorse(objective) {
@@ -483,7 +483,7 @@ func (w *writer) simulatorHint() string {
 }
 
 // quote returns a row's value of a metric, with its unit.
-func (w *writer) quote(row int, f Figure) string {
+func (w *writer) quote(row int, f Metric) string {
 	w.quoted = append(w.quoted, f)
 
 	r := &w.Rows[row]
@@ -506,7 +506,7 @@ func (w *writer) fact(c comparison) string {
 func (w *writer) missedBounds(row int) string {
 	var all []string
 	for _, b := range w.Goal.missedOnAverage(&w.Rows[row]) {
-		all = append(all, fmt.Sprintf("%s with %s", b, w.quote(row, b.Figure)))
+		all = append(all, fmt.Sprintf("%s with %s", b, w.quote(row, b.Metric)))
 	}
 	return prose.And(all)
 }
@@ -568,7 +568,7 @@ func (w *writer) shortfall() string {
 // losses returns a sentence about the requests that the first row did not serve, or else the messages that it rejected
 // or dropped, unless the headline has quoted them.
 func (w *writer) losses() string {
-	for _, f := range []Figure{unserved, RefusedMessages} {
+	for _, f := range []Metric{unserved, RejectedMessages} {
 		if w.Rows[w.first()].mean(f) > 0 && !slices.Contains(w.quoted, f) {
 			return fmt.Sprintf("With %s, the cluster %s.", w.name(w.first()), f.predicate(w.quote(w.first(), f)))
 		}

@@ -11,7 +11,7 @@ import (
 // affects the ranks.
 
 // limitsLatency reports whether the bound is an upper limit on a time.
-func (b Bound) limitsLatency() bool { return about[b.Figure].unit == "ms" && !b.Above }
+func (b Bound) limitsLatency() bool { return about[b.Metric].unit == "ms" && !b.Above }
 
 // narrowLatencies returns the latencies of a row that meet their bounds, but are narrow on average or in any run. A
 // challenge is a single run, so a good mean is not enough. A row that misses another bound has none, because advice
@@ -26,8 +26,8 @@ func (s Sweep) narrowLatencies(r *Row) (all []margin.Latency) {
 			continue
 		}
 
-		l := margin.Latency{Name: b.noun(), Value: r.mean(b.Figure), Target: b.Limit}
-		met := slices.DeleteFunc(r.measured(b.Figure), b.isMissedBy)
+		l := margin.Latency{Name: b.noun(), Value: r.mean(b.Metric), Target: b.Limit}
+		met := slices.DeleteFunc(r.measured(b.Metric), b.isMissedBy)
 		if !margin.IsNarrow(l.Value, l.Target) && len(met) > 0 { // The mean is preferred, because the table shows it.
 			l.Value = slices.Max(met)
 			l.Where = " in one run"

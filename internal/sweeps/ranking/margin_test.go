@@ -109,7 +109,7 @@ func TestASearchRestoresADiscardedRowWhenMoreSeedsMakeAnotherNarrow(t *testing.T
 				if names[i] == "steady" || names[i] == "erratic" && seed == 0 {
 					latency = 300
 				}
-				s.Add(i, Run{Seed: uint64(seed), Figures: sampleWith(float64(1+i*i), 10, latency)})
+				s.Add(i, Run{Seed: uint64(seed), Metrics: sampleWith(float64(1+i*i), 10, latency)})
 			}
 		}
 		return true

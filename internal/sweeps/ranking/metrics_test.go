@@ -35,7 +35,7 @@ func expectText(t *testing.T, text string, parts ...string) {
 func reread(t *testing.T, s Sweep) Sweep {
 	t.Helper()
 	var seeds bytes.Buffer
-	stored, err := Read(strings.NewReader(fileOf(t, s)))
+	stored, err := read(strings.NewReader(fileOf(t, s)))
 	if err != nil || s.WriteSeeds(&seeds) != nil || stored.addSeeds(&seeds) != nil {
 		t.Fatal("the sweep cannot be stored:", err)
 	}
@@ -63,7 +63,7 @@ func TestATiePassesToTheLatencyThatDiffersMost(t *testing.T) {
 			{metrics{RequestP99Ms: 200}, metrics{}, "Its p99 request latency is 4 ms instead of 200 ms"},
 			{metrics{RequestP99Ms: 2, MaxMs: 1050}, metrics{}, "Its maximum latency is 50 ms instead of 1050 ms"},
 			{metrics{RequestP99Ms: 1004, MedianMs: 18}, metrics{}, "Its p99 request latency is 4 ms instead of 1004 ms"},
-			{metrics{MaxMs: 1050}, metrics{RefusedMessages: 900, CPUPerThousand: 0.4}, "Its maximum latency is 50 ms instead of 1050 ms"},
+			{metrics{MaxMs: 1050}, metrics{RejectedMessages: 900, CPUPerThousand: 0.4}, "Its maximum latency is 50 ms instead of 1050 ms"},
 			{metrics{unserved: 6, served: 94, RequestP99Ms: 1, MessagesPerOp: 1}, metrics{unserved: 0, served: 100}, "It serves 100 % of the requests instead of 94 %"},
 		} {
 			s := onProcesses(random(), 0, flag, []string{"1", "2"}, c.a, c.b)
@@ -76,7 +76,7 @@ func TestATiePassesToTheLatencyThatDiffersMost(t *testing.T) {
 
 func TestALargeDifferenceThatClientsSeeIsNotPassedOverAsNoise(t *testing.T) {
 	for _, c := range []struct {
-		metric Figure
+		metric Metric
 		goal   bool
 	}{{unserved, true}, {unserved, false}, {MaxMs, false}} {
 		s := rejecting([]float64{0, 0, 0, 0, 0}, []float64{90, 90, 90, 90, 90})
@@ -96,7 +96,7 @@ func TestALargeDifferenceThatClientsSeeIsNotPassedOverAsNoise(t *testing.T) {
 
 func TestAMeanOfOnlySomeRunsIsNoted(t *testing.T) {
 	s := worlds(random(), 3, 0.01, 1, 2)
-	s.Rows[0].Seeds[1].Figures[MedianMs] = math.NaN()
+	s.Rows[0].Seeds[1].Metrics[MedianMs] = math.NaN()
 	s.Rows[0] = Collect(s.Rows[0].Values, s.Rows[0].Seeds)
 	expectText(t, s.Table(), "Some runs could not measure the median latency")
 }
@@ -176,8 +176,8 @@ func releasedFile(t *testing.T, r Row, failedPercent float64) Sweep {
 	for _, x := range r.measured(MaxMs) {
 		logs += math.Log(x+1) / float64(r.Runs)
 	}
-	s, err := Read(strings.NewReader(fmt.Sprintf("# eddy bench []\nstrategy,messages_per_op,max_ms,max_ms_ci95,runs,invalid,note,failed_percent,failed_percent_ci95\n"+
-		"a,1,%.9g,%v,%d,0,,%v,0.01\n", math.Exp(logs)-1, r.Figures[MaxMs].Half, r.Runs, failedPercent)))
+	s, err := read(strings.NewReader(fmt.Sprintf("# eddy bench []\nstrategy,messages_per_op,max_ms,max_ms_ci95,runs,invalid,note,failed_percent,failed_percent_ci95\n"+
+		"a,1,%.9g,%v,%d,0,,%v,0.01\n", math.Exp(logs)-1, r.Metrics[MaxMs].Half, r.Runs, failedPercent)))
 	if err != nil {
 		t.Fatal(err)
 	}

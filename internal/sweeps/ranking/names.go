@@ -142,7 +142,7 @@ var wording = [metricCount]struct{ noun, heading string }{
 	ExcessMedianMs:     {"median excess latency", "median\nexcess ms"},
 	ExcessMaxMs:        {"maximum excess latency", "max\nexcess ms"},
 	DeepestMailbox:     {"deepest mailbox", "most msgs\nqueued"},
-	RefusedMessages:    {"rejected or dropped messages", "rejected or\ndropped msgs"},
+	RejectedMessages:   {"rejected or dropped messages", "rejected or\ndropped msgs"},
 	HandlerUs:          {"CPU time per message", "CPU µs\nper msg"},
 	bytesPerOp:         {"bytes per op", "bytes/op"},
 	failedRequests:     {"failed requests", "failed\nrequests %"},
@@ -156,7 +156,7 @@ var wording = [metricCount]struct{ noun, heading string }{
 	stalenessMaxMs:    {"maximum staleness", "max\nstale ms"},
 }
 
-func (f Figure) noun() string {
+func (f Metric) noun() string {
 	if wording[f].noun == "" {
 		return f.label()
 	}
@@ -164,9 +164,9 @@ func (f Figure) noun() string {
 }
 
 // subject returns the noun in the singular, as in "its … is".
-func (f Figure) subject() string {
+func (f Metric) subject() string {
 	switch f {
-	case bytesPerOp, overloadRejections, RefusedMessages:
+	case bytesPerOp, overloadRejections, RejectedMessages:
 		return "number of " + f.noun()
 	case failedRequests, unserved, served:
 		return "share of " + f.noun()
@@ -180,7 +180,7 @@ var predicates = [metricCount]string{
 	bytesPerOp:         "sends %s bytes per op",
 	PeakMiB:            "uses %s of memory",
 	DeepestMailbox:     "queues up to %s messages",
-	RefusedMessages:    "rejects or drops %s messages",
+	RejectedMessages:   "rejects or drops %s messages",
 	overloadRejections: "has %s overload rejections",
 	failedRequests:     "fails %s of the requests",
 	unserved:           "fails to serve %s of the requests",
@@ -189,7 +189,7 @@ var predicates = [metricCount]string{
 }
 
 // predicate fills in the metric's entry in predicates.
-func (f Figure) predicate(amount string) string {
+func (f Metric) predicate(amount string) string {
 	text := fmt.Sprintf(predicates[f], amount)
 	if amount == "1" || amount == "<1" {
 		return strings.NewReplacer("messages", "message", "bytes", "byte", "rejections", "rejection").Replace(text)
@@ -199,7 +199,7 @@ func (f Figure) predicate(amount string) string {
 
 // clause states a configuration's value of the metric, as in "it sends 2 messages per op" or "its throughput is 9
 // ops/s".
-func (f Figure) clause(amount string) string {
+func (f Metric) clause(amount string) string {
 	if predicates[f] == "" {
 		return "its " + f.subject() + " is " + amount
 	}
@@ -207,16 +207,16 @@ func (f Figure) clause(amount string) string {
 }
 
 // counts reports whether the metric is a number of messages.
-func (f Figure) counts() bool {
-	return f == DeepestMailbox || f == RefusedMessages || f == overloadRejections
+func (f Metric) counts() bool {
+	return f == DeepestMailbox || f == RejectedMessages || f == overloadRejections
 }
 
 // countsLosses reports whether the metric counts requests or messages that were lost.
-func (f Figure) countsLosses() bool {
-	return f == RefusedMessages || f == failedRequests || f == overloadRejections || f == unserved
+func (f Metric) countsLosses() bool {
+	return f == RejectedMessages || f == failedRequests || f == overloadRejections || f == unserved
 }
 
-func (f Figure) heading() string {
+func (f Metric) heading() string {
 	if wording[f].heading == "" {
 		return about[f].heading + f.unit()
 	}
@@ -224,7 +224,7 @@ func (f Figure) heading() string {
 }
 
 // format returns a value of the metric without its unit. Counts of messages are rounded to whole numbers.
-func (f Figure) format(x float64) string {
+func (f Metric) format(x float64) string {
 	switch {
 	case !f.counts():
 		return number(x)
@@ -235,7 +235,7 @@ func (f Figure) format(x float64) string {
 }
 
 // amount returns a value of the metric with its unit.
-func (f Figure) amount(x float64) string {
+func (f Metric) amount(x float64) string {
 	switch f {
 	case CPUPerThousand:
 		return f.format(x) + " ms per op"

@@ -53,7 +53,7 @@ func (s Sweep) notesOn(r *Row) []note {
 
 	for _, b := range s.Goal.allBounds() {
 		if n := b.missedBy(r); n > 0 && b.beyond(r) == 0 {
-			text := fmt.Sprintf("%d of %d runs missed %s", n, len(r.measured(b.Figure)), b)
+			text := fmt.Sprintf("%d of %d runs missed %s", n, len(r.measured(b.Metric)), b)
 			notes = append(notes, note{text: text, whole: true, ofMisses: true})
 		}
 	}
@@ -90,10 +90,10 @@ func (r *Row) capacityNotes(limiting *Run) []note {
 
 // overflowNotes says in how many of a row's runs mailboxes overflowed, and at which actor.
 func (s Sweep) overflowNotes(r *Row) (notes []note) {
-	counts := r.measured(RefusedMessages)
+	counts := r.measured(RejectedMessages)
 	bursts := slices.DeleteFunc(slices.Clone(counts), func(n float64) bool { return n == 0 })
 	if len(bursts) > 0 && len(bursts) < len(counts) {
-		total := int(math.Round(r.mean(RefusedMessages) * float64(len(counts))))
+		total := int(math.Round(r.mean(RejectedMessages) * float64(len(counts))))
 		messages := report.Plural(total, "message", "messages")
 		text := fmt.Sprintf("%s %s, in %d of %d runs", messages, s.overflowVerb(r), len(bursts), len(counts))
 		notes = append(notes, note{text: text})
@@ -116,8 +116,8 @@ func (s Sweep) overflowNotes(r *Row) (notes []note) {
 func (r *Row) mostRejecting() (most *Run) {
 	for i := range r.Seeds {
 		run := &r.Seeds[i]
-		rejected := run.Figures[RefusedMessages]
-		isMost := most == nil || rejected > most.Figures[RefusedMessages]
+		rejected := run.Metrics[RejectedMessages]
+		isMost := most == nil || rejected > most.Metrics[RejectedMessages]
 		if rejected > 0 && run.Rejecting != "" && isMost {
 			most = run
 		}
@@ -135,7 +135,7 @@ func (s Sweep) queueLegend(order []int) string {
 	var path string
 	most := 0.0
 	for _, run := range s.Rows[row].Seeds {
-		if depth := run.Figures[DeepestMailbox]; run.Failure == "" && depth > most {
+		if depth := run.Metrics[DeepestMailbox]; run.Failure == "" && depth > most {
 			_, path, _ = strings.Cut(run.Busiest, " ")
 			most = depth
 		}

@@ -56,5 +56,5 @@ func (r *Row) overflows() bool {
 	if !r.overloaded() {
 		return r.rejects()
 	}
-	return r.rejects() && r.Figures[RefusedMessages].Mean > r.estimate(overloadRejections).Mean+negligible
+	return r.rejects() && r.Metrics[RejectedMessages].Mean > r.estimate(overloadRejections).Mean+negligible
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // setAll sets a metric in all runs of a row.
-func setAll(r *Row, f Figure, x float64) {
+func setAll(r *Row, f Metric, x float64) {
 	for n := range r.Seeds {
 		r.Seeds[n].setValue(f, x)
 	}
@@ -23,14 +23,14 @@ func TestOverloadRejectionsCountAsRejectedMessages(t *testing.T) {
 	var out testbench.Outcome
 	out.Results.Stats.Count, out.Results.Overloads = 100, []checker.Overload{{Rejected: 30}, {Rejected: 10}}
 	out.Run.Actors = testbench.Actors{Handled: 60, Refused: 2}
-	run := Run{Figures: Measure(&out), Extra: MeasureExtra(&out)}
-	if run.value(RefusedMessages) != 42 || run.value(overloadRejections) != 40 {
+	run := Run{Metrics: Measure(&out), Extra: MeasureExtra(&out)}
+	if run.value(RejectedMessages) != 42 || run.value(overloadRejections) != 40 {
 		t.Errorf("got %+v, want 42 rejected messages, 40 of them for overload", run)
 	}
 }
 
 func TestAnOverloadedSettingIsNotBlamedOnMailboxes(t *testing.T) {
-	s := onProcesses(random(), 0.001, "mailbox", []string{"4", "16"}, metrics{RefusedMessages: 900}, metrics{RefusedMessages: 5})
+	s := onProcesses(random(), 0.001, "mailbox", []string{"4", "16"}, metrics{RejectedMessages: 900}, metrics{RejectedMessages: 5})
 	setAll(&s.Rows[0], overloadRejections, 900)
 	setAll(&s.Rows[1], overloadRejections, 0)
 	want := "Use mailbox=16. It rejects or drops 5 messages instead of 900, compared with mailbox=4."
@@ -62,7 +62,7 @@ func TestTheGoodputIsShownStoredAndExplained(t *testing.T) {
 			t.Errorf("%q is missing:\n%s", want, s.Table())
 		}
 	}
-	if again, err := Read(strings.NewReader(fileOf(t, s))); err != nil || again.Rows[0].mean(goodput) != 1234 {
+	if again, err := read(strings.NewReader(fileOf(t, s))); err != nil || again.Rows[0].mean(goodput) != 1234 {
 		t.Errorf("want a goodput of 1234 in the first row, got the error %v and:\n%s", err, again.Table())
 	}
 	var text bytes.Buffer

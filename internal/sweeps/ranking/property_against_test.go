@@ -58,7 +58,7 @@ func TestDoubledLatencyIsFoundWithThreeSimulatedRunsAgainstAHundred(t *testing.T
 		firstSeed := pick[uint64](rng, 1, 1000) // The benchmarks may have no seed in common.
 		for n := range runs {
 			runs[n].Seed = firstSeed + uint64(n)
-			runs[n].Figures[ranking.MedianMs] *= 2
+			runs[n].Metrics[ranking.MedianMs] *= 2
 		}
 
 		doubled := ranking.Sweep{Rows: []ranking.Row{ranking.Collect(nil, runs)}}

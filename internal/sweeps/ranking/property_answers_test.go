@@ -191,7 +191,7 @@ func (r *reading) checkNoReversal() {
 func areEqual(rows []*row) bool {
 	results := func(r *row) (text string) {
 		for _, run := range r.Seeds {
-			text += fmt.Sprintln(run.Figures, run.Extra, run.Failure, run.Finding)
+			text += fmt.Sprintln(run.Metrics, run.Extra, run.Failure, run.Finding)
 		}
 		return text
 	}
@@ -206,7 +206,7 @@ func (r *reading) isAcceptable(each *row) bool {
 	if !r.Goal.Chosen {
 		bounds = slices.Concat(bounds, r.Goal.Shown)
 	}
-	isMissed := func(b ranking.Bound) bool { return each.Figures[b.Figure].Mean >= b.Limit }
+	isMissed := func(b ranking.Bound) bool { return each.Metrics[b.Metric].Mean >= b.Limit }
 	return each.rank != "invalid" && !slices.ContainsFunc(bounds, isMissed)
 }
 
@@ -244,7 +244,7 @@ func (r *reading) checkRanks(l line, answer string, group []*row) {
 // none, because only the means count.
 func (r *reading) missedTargets(each *row) (missed []ranking.Bound) {
 	for _, b := range slices.Concat(r.Goal.Bounds, r.Goal.Shown) {
-		if !r.Goal.Chosen && each.missedRuns(b.Figure, b.Limit) > 0 {
+		if !r.Goal.Chosen && each.missedRuns(b.Metric, b.Limit) > 0 {
 			missed = append(missed, b)
 		}
 	}
@@ -259,7 +259,7 @@ func (r *reading) checkMarks() {
 				continue
 			}
 			for _, b := range r.missedTargets(each) {
-				if each.Figures[b.Figure].Mean < b.Limit {
+				if each.Metrics[b.Metric].Mean < b.Limit {
 					r.seen[rulePlainMet]++
 				}
 				if cell := each.cells[metricOf(b).heading]; strings.HasSuffix(cell, " met") {

@@ -45,7 +45,7 @@ func isCondition(axis ranking.Axis) bool {
 
 // usual has the value around which each metric is drawn.
 var usual = []struct {
-	metric        ranking.Figure
+	metric        ranking.Metric
 	value         float64
 	onlyProcesses bool
 }{
@@ -70,7 +70,7 @@ type benchmark struct {
 
 	// behaviour maps each "flag=value" to one that has the same effect. In the simulator, that gives equal rows.
 	behaviour map[string]string
-	effects   map[ranking.Figure]float64 // how far the rows differ in each metric, on a logarithmic scale
+	effects   map[ranking.Metric]float64 // how far the rows differ in each metric, on a logarithmic scale
 	noise     float64                    // how far the runs of a row differ
 	depth     float64                    // the number of messages in the deepest mailbox
 
@@ -95,7 +95,7 @@ func drawBenchmark(rng *rand.Rand) benchmark {
 		runs:      1 + rng.IntN(8),
 		processes: rng.IntN(3) == 0,
 		behaviour: make(map[string]string),
-		effects:   make(map[ranking.Figure]float64),
+		effects:   make(map[ranking.Metric]float64),
 		noise:     pick(rng, 0, 0.002, 0.002, 0.05, 0.15, 0.4),
 		depth:     pick(rng, 1.0, 10, 400),
 
@@ -146,7 +146,7 @@ func drawGoal(rng *rand.Rand) ranking.Goal {
 		return challenge
 	}
 
-	objective := pick(rng, ranking.MessagesPerOp, ranking.MaxMs, ranking.RequestP99Ms, ranking.RefusedMessages)
+	objective := pick(rng, ranking.MessagesPerOp, ranking.MaxMs, ranking.RequestP99Ms, ranking.RejectedMessages)
 	return ranking.Goal{
 		Objective: objective,
 		Chosen:    true,
@@ -206,8 +206,8 @@ func (b benchmark) runsOf(values []string) (runs []ranking.Run) {
 
 // trueRun returns the results that a row would have without noise.
 func (b benchmark) trueRun(rng *rand.Rand) (run ranking.Run) {
-	for f := range run.Figures {
-		run.Figures[f] = math.NaN()
+	for f := range run.Metrics {
+		run.Metrics[f] = math.NaN()
 	}
 	for _, metric := range usual {
 		value := metric.value * math.Exp(b.effects[metric.metric]*rng.NormFloat64())
@@ -215,14 +215,14 @@ func (b benchmark) trueRun(rng *rand.Rand) (run ranking.Run) {
 			value = 0
 		}
 		if b.processes || !metric.onlyProcesses {
-			run.Figures[metric.metric] = value
+			run.Metrics[metric.metric] = value
 		}
 	}
 
-	run.Figures[ranking.DeepestMailbox] = b.depth
-	run.Figures[ranking.RefusedMessages] = 0
+	run.Metrics[ranking.DeepestMailbox] = b.depth
+	run.Metrics[ranking.RejectedMessages] = 0
 	if rng.Float64() < b.rejects {
-		run.Figures[ranking.RefusedMessages] = pick(rng, 1.0, 4, 500, 560)
+		run.Metrics[ranking.RejectedMessages] = pick(rng, 1.0, 4, 500, 560)
 	}
 
 	run.Extra = ranking.Extra{"unserved requests": 0, "rate reached": 100}
@@ -246,9 +246,9 @@ func (b benchmark) disturbed(run ranking.Run, rng *rand.Rand) ranking.Run {
 	}
 
 	for _, metric := range usual {
-		run.Figures[metric.metric] *= factor()
+		run.Metrics[metric.metric] *= factor()
 	}
-	run.Figures[ranking.RefusedMessages] = math.Round(run.Figures[ranking.RefusedMessages] * factor())
+	run.Metrics[ranking.RejectedMessages] = math.Round(run.Metrics[ranking.RejectedMessages] * factor())
 
 	run.Extra = maps.Clone(run.Extra)
 	unserved := min(100, run.Extra["unserved requests"]*factor())

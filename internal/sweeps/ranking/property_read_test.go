@@ -45,17 +45,17 @@ func (r *row) value(m metric) string {
 }
 
 // validValues returns the results of the row's valid runs.
-func (r *row) validValues(f ranking.Figure) (values []float64) {
+func (r *row) validValues(f ranking.Metric) (values []float64) {
 	for _, run := range r.Seeds {
 		if run.Failure == "" {
-			values = append(values, run.Figures[f])
+			values = append(values, run.Metrics[f])
 		}
 	}
 	return values
 }
 
 // missedRuns returns the number of valid runs that have missed an upper limit.
-func (r *row) missedRuns(f ranking.Figure, limit float64) int {
+func (r *row) missedRuns(f ranking.Metric, limit float64) int {
 	return len(slices.DeleteFunc(r.validValues(f), func(x float64) bool { return x < limit }))
 }
 
@@ -65,7 +65,7 @@ type metric struct {
 	noun      string
 	predicate string // a pattern for "it sends 2 messages per op", without the subject; empty if the noun is used
 	inGoals   string
-	metric    ranking.Figure // set if inGoals is
+	metric    ranking.Metric // set if inGoals is
 	rises     bool           // higher values are better
 }
 

@@ -15,16 +15,16 @@ const (
 
 // These criteria are not metrics.
 const (
-	byFlaws  Figure = -4 // invalid runs and findings
-	byBounds Figure = -3 // the bounds of the goal, applied to the means
-	byRuns   Figure = -2 // whether every run has met the targets of the challenge
-	byGoal   Figure = -1 // the objective of the goal
+	byFlaws  Metric = -4 // invalid runs and findings
+	byBounds Metric = -3 // the bounds of the goal, applied to the means
+	byRuns   Metric = -2 // whether every run has met the targets of the challenge
+	byGoal   Metric = -1 // the objective of the goal
 )
 
 // comparison represents the claim that a row is worse than another by a criterion.
 type comparison struct {
 	row, other int
-	metric     Figure
+	metric     Metric
 }
 
 func (c comparison) reversed() comparison { return comparison{c.other, c.row, c.metric} }
@@ -36,10 +36,10 @@ type ranking struct {
 	groups    [][]int    // the rows that compete with each other, best first; see [Sweep.partition]
 	order     []int      // all groups, one after the other
 	finalists [][]int    // the start of each group, with the rows that have a rank; see [ranking.shortlist]
-	standings []Standing // by row index
+	standings []standing // by row index
 	undecided bool       // more seeds could change the ranks
 
-	tiers     [][]Figure             // the criteria, in order
+	tiers     [][]Metric             // the criteria, in order
 	protocol  map[int]string         // for each row, its flags other than actor settings
 	baselines map[int]int            // for each row, the row with which the table compares it
 	guesses   bool                   // see [Sweep.guess]
@@ -62,7 +62,7 @@ func (s Sweep) newRanking() *ranking {
 	s.contents = s.survey()
 	r := &ranking{
 		Sweep:     s,
-		standings: make([]Standing, len(s.Rows)),
+		standings: make([]standing, len(s.Rows)),
 		tiers:     s.criteria(),
 		protocol:  make(map[int]string),
 		baselines: make(map[int]int),
@@ -114,7 +114,7 @@ func (r *ranking) compare(groups [][]int) {
 	others := slices.DeleteFunc(r.measured(), r.redundant)
 	level := r.level()
 	if slices.ContainsFunc(groups, r.hasGoal) {
-		others = slices.DeleteFunc(others, func(f Figure) bool { return f == r.Goal.Objective })
+		others = slices.DeleteFunc(others, func(f Metric) bool { return f == r.Goal.Objective })
 		r.test(groups, level, r.Goal.Objective)
 		level /= 2
 	}
@@ -138,24 +138,24 @@ func (r *ranking) areUnexercised(row, other int) bool {
 
 // criteria returns the criteria in the order in which they apply. Within a tier, the metric in which the rows differ by
 // the greatest amount comes first.
-func (s Sweep) criteria() [][]Figure {
-	tiers := [][]Figure{{byFlaws}, {byBounds}, {byRuns}, {served}, {byGoal}}
+func (s Sweep) criteria() [][]Metric {
+	tiers := [][]Metric{{byFlaws}, {byBounds}, {byRuns}, {served}, {byGoal}}
 	// A request that is not served causes few messages and has no latency, so it improves most metrics. A goal comes
 	// first only if it accounts for such requests itself.
-	if s.Goal.Objective == PerSecond || slices.ContainsFunc(s.Goal.metrics(), Figure.countsLosses) {
+	if s.Goal.Objective == PerSecond || slices.ContainsFunc(s.Goal.metrics(), Metric.countsLosses) {
 		tiers[3], tiers[4] = tiers[4], tiers[3]
 	}
 
 	tiers = append(tiers, s.delays())
-	for _, f := range []Figure{PerSecond, RefusedMessages, CPUPerThousand, PeakMiB, MessagesPerOp, bytesPerOp} {
-		tiers = append(tiers, []Figure{f})
+	for _, f := range []Metric{PerSecond, RejectedMessages, CPUPerThousand, PeakMiB, MessagesPerOp, bytesPerOp} {
+		tiers = append(tiers, []Metric{f})
 	}
 	return tiers
 }
 
 // metrics returns the criteria that are metrics, in order.
-func (r *ranking) metrics() []Figure {
-	return slices.DeleteFunc(slices.Concat(r.tiers...), func(f Figure) bool { return f < 0 })
+func (r *ranking) metrics() []Metric {
+	return slices.DeleteFunc(slices.Concat(r.tiers...), func(f Metric) bool { return f < 0 })
 }
 
 // hasGoal reports whether the objective of the goal ranks the rows. Unless the user has chosen it, it applies only to
@@ -166,7 +166,7 @@ func (r *ranking) hasGoal(rows []int) bool {
 
 // score returns how bad a row is by a criterion, or NaN if that is unknown. For a metric, the difference between two
 // scores is the logarithm of the ratio between the values.
-func (s Sweep) score(row int, f Figure) float64 {
+func (s Sweep) score(row int, f Metric) float64 {
 	r := &s.Rows[row]
 	switch {
 	case f == byFlaws:
@@ -201,7 +201,7 @@ func (s Sweep) failsMore(row, other int) bool {
 }
 
 // threshold returns the smallest ratio between two values of a metric that is not a tie.
-func (s Sweep) threshold(f Figure) float64 {
+func (s Sweep) threshold(f Metric) float64 {
 	if s.Goal.Chosen && f == s.Goal.Objective {
 		return alike
 	}
@@ -211,7 +211,7 @@ func (s Sweep) threshold(f Figure) float64 {
 // test sets the significance level of a family of metrics. It applies Holm's correction over these metrics and all
 // pairs of competing rows, and halves the level for each time that the sweep has examined its ranks to decide whether
 // it needs more seeds.
-func (r *ranking) test(groups [][]int, level float64, family ...Figure) {
+func (r *ranking) test(groups [][]int, level float64, family ...Metric) {
 	var chances []float64
 	for _, f := range family {
 		for _, group := range groups {
@@ -256,7 +256,7 @@ func (r *ranking) clear(c comparison) bool {
 
 // hadLighterLoad reports whether a row may owe its advantage in a metric to having started fewer operations than
 // another. Rows that fell equally short of the rate had the same load, so their latencies can be compared.
-func (s Sweep) hadLighterLoad(row, other int, f Figure) bool {
+func (s Sweep) hadLighterLoad(row, other int, f Metric) bool {
 	if !s.Rows[row].fellShort() || !slices.Contains(atLoad, f) {
 		return false
 	}
@@ -271,7 +271,7 @@ func (r *ranking) metric(c comparison) (_ comparison, ok bool) {
 	case c.metric == byGoal && r.hasGoal([]int{c.row, c.other}):
 		c.metric = r.Goal.Objective
 	case c.metric == byBounds && r.Goal.beyond(&r.Rows[c.row]) > 0:
-		c.metric = r.Goal.missed(&r.Rows[c.row]).Figure
+		c.metric = r.Goal.missed(&r.Rows[c.row]).Metric
 	}
 	return c, c.metric >= 0
 }
@@ -294,7 +294,7 @@ func (r *ranking) counts(c comparison) bool {
 		return true
 	case c.metric == byBounds:
 		bound := r.Goal.missed(row)
-		if r.score(c.row, bound.Figure) < r.score(c.other, bound.Figure) {
+		if r.score(c.row, bound.Metric) < r.score(c.other, bound.Metric) {
 			m = m.reversed() // The bound is on the good side of the metric.
 		}
 		if r.guesses || r.clear(m) {
@@ -319,12 +319,12 @@ func (r *ranking) vetoed(c comparison) bool {
 	if onlyOwnMeetsBounds || isCloserToBounds {
 		return true
 	}
-	return slices.ContainsFunc(r.before(c), func(f Figure) bool { return r.mayBeFarBetter(c.row, c.other, f) })
+	return slices.ContainsFunc(r.before(c), func(f Metric) bool { return r.mayBeFarBetter(c.row, c.other, f) })
 }
 
 // mayBeFarBetter reports whether a row's advantage over another in a metric prevents later criteria from deciding
 // against it.
-func (r *ranking) mayBeFarBetter(row, other int, f Figure) bool {
+func (r *ranking) mayBeFarBetter(row, other int, f Metric) bool {
 	gain := comparison{other, row, f}
 	_, hasObjective := r.metric(comparison{row, other, byGoal})
 	if hasObjective && f == r.Goal.Objective && r.worseBy(gain) >= large {
@@ -345,8 +345,8 @@ func (r *ranking) mayBeFarBetter(row, other int, f Figure) bool {
 
 // before returns the metrics that take precedence over the criterion of a comparison. Among the latencies, these are
 // the ones in which its row gains more milliseconds than it loses.
-func (r *ranking) before(c comparison) (all []Figure) {
-	loss := func(f Figure) float64 { return r.Rows[c.row].mean(f) - r.Rows[c.other].mean(f) }
+func (r *ranking) before(c comparison) (all []Metric) {
+	loss := func(f Metric) float64 { return r.Rows[c.row].mean(f) - r.Rows[c.other].mean(f) }
 	for _, tier := range r.tiers[3:] {
 		isLastTier := slices.Contains(tier, c.metric)
 		for _, f := range tier {
@@ -383,7 +383,7 @@ func (r *ranking) reason(row, other int) (c comparison, behind bool) {
 
 // deciding returns the metric that puts a row behind another. ok is false if the rows tie, or if invalid runs,
 // findings or the targets that single runs have missed order them.
-func (r *ranking) deciding(row, other int) (f Figure, ok bool) {
+func (r *ranking) deciding(row, other int) (f Metric, ok bool) {
 	c, behind := r.reason(row, other)
 	c, ok = r.metric(c)
 	return c.metric, behind && ok
@@ -395,9 +395,9 @@ func (r *ranking) ties(row, other int) bool {
 }
 
 // inOrder returns the criteria in the order in which they apply to some rows.
-func (r *ranking) inOrder(rows []int) (all []Figure) {
+func (r *ranking) inOrder(rows []int) (all []Metric) {
 	for _, tier := range r.tiers {
-		widestFirst := func(f, g Figure) int { return cmp.Compare(r.span(rows, g), r.span(rows, f)) }
+		widestFirst := func(f, g Metric) int { return cmp.Compare(r.span(rows, g), r.span(rows, f)) }
 		all = append(all, slices.SortedStableFunc(slices.Values(tier), widestFirst)...)
 	}
 	return all
@@ -430,7 +430,7 @@ func (r *ranking) sorted(rows []int) (order []int) {
 }
 
 // span returns the difference between the highest and the lowest value of a metric.
-func (s Sweep) span(rows []int, f Figure) float64 {
+func (s Sweep) span(rows []int, f Metric) float64 {
 	low := math.Inf(1)
 	high := math.Inf(-1)
 	for _, i := range rows {

@@ -44,7 +44,7 @@ func ranks(s Sweep) string {
 
 // errorRates returns the fraction of sweeps that contain a wrong rank, and the fraction of truly different pairs that
 // the ranks separate.
-func errorRates(tries, seeds int, noise float64, objective Figure, base ...float64) (wrong, power float64) {
+func errorRates(tries, seeds int, noise float64, objective Metric, base ...float64) (wrong, power float64) {
 	rng := random()
 	different := 0.0
 	for range tries {
@@ -73,7 +73,7 @@ func TestAtMostOneSweepInTwentyHasAWrongRank(t *testing.T) {
 	for _, c := range []struct {
 		seeds     int
 		noise     float64
-		objective Figure
+		objective Metric
 		base      []float64
 		power     float64 // minimum fraction of the differences that must be detected
 	}{
@@ -120,7 +120,7 @@ func TestEqualIsEqual(t *testing.T) {
 	}
 	for i := range s.Rows {
 		for n := range s.Rows[i].Seeds {
-			s.Rows[i].Seeds[n].Figures[DeepestMailbox], s.Rows[i].Seeds[n].Figures[RefusedMessages] = 1, 0
+			s.Rows[i].Seeds[n].Metrics[DeepestMailbox], s.Rows[i].Seeds[n].Metrics[RejectedMessages] = 1, 0
 		}
 		s.Rows[i] = Collect(s.Rows[i].Values, s.Rows[i].Seeds)
 	}
@@ -236,11 +236,11 @@ func TestAGoalOfAnotherWorkloadListsItsFigures(t *testing.T) {
 	}
 	s := sampleWith(3)
 	s[RequestMedianMs] = 4
-	if _, err := g.OnRun(Run{Figures: s}); err == nil || !strings.Contains(err.Error(), "they measure messages-per-op, request-median") {
+	if _, err := g.OnRun(Run{Metrics: s}); err == nil || !strings.Contains(err.Error(), "they measure messages-per-op, request-median") {
 		t.Errorf("got the error %v, want one that lists the metrics of the workload", err)
 	}
 	s[MedianMs], s[ExcessMedianMs] = 5000, 20
-	if g, err := g.OnRun(Run{Figures: s}); err != nil || g.Objective != ExcessMedianMs {
+	if g, err := g.OnRun(Run{Metrics: s}); err != nil || g.Objective != ExcessMedianMs {
 		t.Errorf("with partitions the goal is %s, %v", g, err)
 	}
 }

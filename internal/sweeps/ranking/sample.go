@@ -12,29 +12,29 @@ import (
 	"eddy/workload/history"
 )
 
-// Figure identifies one of the metrics that a sweep compares.
-type Figure int
+// Metric identifies one of the metrics that a sweep compares.
+type Metric int
 
 // These are the metrics, in the order in which they appear in files. New metrics must be added at the end.
 const (
-	MessagesPerOp   Figure = iota // messages between nodes per client operation
-	MedianMs                      // median stable latency
-	MaxMs                         // maximum stable latency
-	RequestMedianMs               // median request latency of the slowest kind of operation
-	RequestP99Ms                  // 99th percentile of that request latency
-	PerSecond                     // successful operations per second
-	CPUPerThousand                // CPU seconds of all nodes per thousand operations
-	PeakMiB                       // peak memory of the largest node
-	ExcessP95Ms                   // 95th percentile of stable latency in excess of what partitions made unavoidable
-	ExcessMedianMs                // median of that excess latency
-	ExcessMaxMs                   // maximum of that excess latency
-	DeepestMailbox                // greatest depth that any actor's mailbox reached
-	RefusedMessages               // messages that full mailboxes rejected or dropped, or that overloaded nodes rejected
-	HandlerUs                     // CPU time of the nodes per message that their actors handle
+	MessagesPerOp    Metric = iota // messages between nodes per client operation
+	MedianMs                       // median stable latency
+	MaxMs                          // maximum stable latency
+	RequestMedianMs                // median request latency of the slowest kind of operation
+	RequestP99Ms                   // 99th percentile of that request latency
+	PerSecond                      // successful operations per second
+	CPUPerThousand                 // CPU seconds of all nodes per thousand operations
+	PeakMiB                        // peak memory of the largest node
+	ExcessP95Ms                    // 95th percentile of stable latency in excess of what partitions made unavoidable
+	ExcessMedianMs                 // median of that excess latency
+	ExcessMaxMs                    // maximum of that excess latency
+	DeepestMailbox                 // greatest depth that any actor's mailbox reached
+	RejectedMessages               // messages that full mailboxes rejected or dropped, or that overloaded nodes rejected
+	HandlerUs                      // CPU time of the nodes per message that their actors handle
 
 	bytesPerOp         // bytes in the bodies of messages between nodes, per client operation
 	failedRequests     // percentage of the requests that did not succeed, including those with a correct error reply
-	overloadRejections // the part of RefusedMessages that overloaded nodes rejected
+	overloadRejections // the part of RejectedMessages that overloaded nodes rejected
 	goodput            // operations served per second at twice the capacity; set by the capacity search
 	stalenessMedianMs  // median staleness of reads or polls; see [checker.Results.Staleness]
 	stalenessMaxMs     // maximum of that staleness
@@ -106,7 +106,7 @@ var about = [metricCount]struct {
 		name: "deepest mailbox", short: "deepest-mailbox", heading: "mailbox",
 		column: "deepest_mailbox", step: 1,
 	},
-	RefusedMessages: {
+	RejectedMessages: {
 		name: "refused messages", short: "refused", heading: "rejected",
 		column: "refused_messages", step: 1,
 	},
@@ -152,11 +152,11 @@ var about = [metricCount]struct {
 	},
 }
 
-// Figures returns the metrics of a [Sample]. Goals, tables and files also have those of [Extra].
-func Figures() []Figure { return allMetrics()[:indexed] }
+// SampleMetrics returns the metrics of a [Sample]. Goals, tables and files also have those of [Extra].
+func SampleMetrics() []Metric { return allMetrics()[:indexed] }
 
-func allMetrics() []Figure {
-	var all []Figure
+func allMetrics() []Metric {
+	var all []Metric
 	for f := range metricCount {
 		all = append(all, f)
 	}
@@ -164,10 +164,10 @@ func allMetrics() []Figure {
 }
 
 // String returns the name of the metric.
-func (f Figure) String() string { return about[f].name }
+func (f Metric) String() string { return about[f].name }
 
 // label returns the name of the metric in reports. It differs from String where the JSON key is hard to read.
-func (f Figure) label() string {
+func (f Metric) label() string {
 	switch f {
 	case RequestMedianMs:
 		return "median request latency"
@@ -175,7 +175,7 @@ func (f Figure) label() string {
 		return "p99 request latency"
 	case PerSecond:
 		return "ops per second"
-	case RefusedMessages:
+	case RejectedMessages:
 		return "rejected messages"
 	}
 	return about[f].name
@@ -196,7 +196,7 @@ const fellShortOfRate = "fell short of the rate"
 
 // atLoad lists the metrics that are only lower bounds if a run has fallen short of its rate. The time for which an
 // operation waited for a free client is in none of them.
-var atLoad = []Figure{RequestMedianMs, RequestP99Ms, MedianMs, MaxMs}
+var atLoad = []Metric{RequestMedianMs, RequestP99Ms, MedianMs, MaxMs}
 
 // rateOf returns the rate at which a run started operations, and reports whether that is clearly less than requested
 // because its clients or one of its actors were busy. Operations are due at random, so a lower rate alone does not show
@@ -323,14 +323,14 @@ func isMetered(o *testbench.Outcome) bool { return o.Run.Usage != testbench.Usag
 func (s *Sample) measureActors(o *testbench.Outcome) {
 	if a := o.Run.Actors; a.Handled > 0 {
 		s[DeepestMailbox] = float64(a.Deepest)
-		s[RefusedMessages] = float64(a.Refused)
+		s[RejectedMessages] = float64(a.Refused)
 		if isMetered(o) {
 			s[HandlerUs] = float64(o.Run.Usage.CPU.Microseconds()) / float64(a.Handled)
 		}
 	}
 
 	if n := overloadRejectionsOf(o); n > 0 { // The history has these even if the nodes log no metrics.
-		s[RefusedMessages] = float64(o.Run.Actors.Refused) + n
+		s[RejectedMessages] = float64(o.Run.Actors.Refused) + n
 	}
 }
 
@@ -372,7 +372,7 @@ func Ranges(samples []Sample) string {
 	})
 
 	var text strings.Builder
-	for _, f := range Figures() {
+	for _, f := range SampleMetrics() {
 		if settles && (f == RequestMedianMs || f == RequestP99Ms) {
 			continue
 		}
@@ -394,7 +394,7 @@ func Ranges(samples []Sample) string {
 	return text.String()
 }
 
-func (f Figure) unit() string {
+func (f Metric) unit() string {
 	if about[f].unit == "" {
 		return ""
 	}

@@ -35,7 +35,7 @@ func simulated(t *testing.T, first uint64, goal string, runsMax int) *Trial {
 				if s.Rows[i].Values[0] == "bad" {
 					messages *= 1.5
 				}
-				s.Add(i, Run{Seed: seed, Figures: sampleWith(messages, interval+20*world+own, 2*interval)})
+				s.Add(i, Run{Seed: seed, Metrics: sampleWith(messages, interval+20*world+own, 2*interval)})
 			}
 		}
 		return true
@@ -85,7 +85,7 @@ func TestASearchFindsAnOptimumBetweenItsNeighbours(t *testing.T) {
 		for _, i := range rows {
 			interval, _ := quantity(s.Rows[i].Values[1])
 			for n := range s.Rows[i].Seeds {
-				s.Rows[i].Seeds[n].Figures[MessagesPerOp] = 1 + math.Abs(math.Log(interval/300e6))
+				s.Rows[i].Seeds[n].Metrics[MessagesPerOp] = 1 + math.Abs(math.Log(interval/300e6))
 			}
 		}
 		return goOn

@@ -8,10 +8,10 @@ import "slices"
 // one or after the first one, and those that the headline quotes. Staleness is the price of fewer messages, so it is
 // required too if the rows clearly differ in it. So are the requests that a row has failed to start or to serve, and
 // in a comparison of mailboxes, what a mailbox changes.
-func (r *ranking) required() []Figure {
-	var goal, deciding []Figure
+func (r *ranking) required() []Metric {
+	var goal, deciding []Metric
 	if slices.ContainsFunc(r.groups, r.hasGoal) && (r.Goal.Chosen || !r.uniform(r.Goal.Objective)) {
-		goal = []Figure{r.Goal.Objective}
+		goal = []Metric{r.Goal.Objective}
 	}
 	for _, order := range r.finalists {
 		for n := 1; n < len(order); n++ {
@@ -22,9 +22,9 @@ func (r *ranking) required() []Figure {
 			}
 		}
 	}
-	deciding = slices.DeleteFunc(r.metrics(), func(f Figure) bool { return !slices.Contains(deciding, f) })
+	deciding = slices.DeleteFunc(r.metrics(), func(f Metric) bool { return !slices.Contains(deciding, f) })
 
-	var load []Figure
+	var load []Metric
 	if r.has(goodput) {
 		load = append(load, goodput)
 	}
@@ -49,9 +49,9 @@ func (r *ranking) required() []Figure {
 
 // ofMailboxes returns the measured metrics that a mailbox changes, whether or not the rows differ in them. One request
 // latency is enough, and shown may have it already.
-func (r *ranking) ofMailboxes(shown []Figure) []Figure {
-	all := []Figure{RequestP99Ms, DeepestMailbox, RefusedMessages, served}
-	return slices.DeleteFunc(all, func(f Figure) bool {
+func (r *ranking) ofMailboxes(shown []Metric) []Metric {
+	all := []Metric{RequestP99Ms, DeepestMailbox, RejectedMessages, served}
+	return slices.DeleteFunc(all, func(f Metric) bool {
 		isRepeated := f == RequestP99Ms && slices.Contains(shown, RequestMedianMs)
 		hasNoFixedLoad := f == served && r.Goal.Objective == PerSecond // A capacity search chooses the load itself.
 		return !r.has(f) || isRepeated || hasNoFixedLoad
@@ -60,7 +60,7 @@ func (r *ranking) ofMailboxes(shown []Figure) []Figure {
 
 // shown returns the metrics to show, most important first. After the required metrics come the usual ones, and those in
 // which the rows clearly differ. If all is set, it adds the metrics that differ only by noise.
-func (r *ranking) shown(all bool) []Figure {
+func (r *ranking) shown(all bool) []Metric {
 	if len(r.order) < 2 {
 		return r.important()
 	}
@@ -75,7 +75,7 @@ func (r *ranking) shown(all bool) []Figure {
 			others = append(others, f)
 		}
 	}
-	others = slices.DeleteFunc(others, func(f Figure) bool {
+	others = slices.DeleteFunc(others, func(f Metric) bool {
 		isAboutRate := (f == served || f == rateReached) && r.compares()
 		return r.uniform(f) || r.redundant(f) || (isAboutRate && !all)
 	})
@@ -87,7 +87,7 @@ func (r *ranking) shown(all bool) []Figure {
 }
 
 // differs reports whether two competing rows clearly differ in a metric.
-func (r *ranking) differs(f Figure) bool {
+func (r *ranking) differs(f Metric) bool {
 	return slices.ContainsFunc(r.finalists, func(order []int) bool {
 		return slices.ContainsFunc(order, func(i int) bool {
 			return slices.ContainsFunc(order, func(j int) bool { return r.clear(comparison{i, j, f}) })
@@ -96,10 +96,10 @@ func (r *ranking) differs(f Figure) bool {
 }
 
 // usual returns the metrics that most readers want to see, whether or not the rows clearly differ in them.
-func (s Sweep) usual() []Figure {
-	all := append([]Figure{unserved}, s.usualDelays()...)
-	if s.loses(RefusedMessages) {
-		all = append(all, RefusedMessages)
+func (s Sweep) usual() []Metric {
+	all := append([]Metric{unserved}, s.usualDelays()...)
+	if s.loses(RejectedMessages) {
+		all = append(all, RejectedMessages)
 	}
 	if s.onProcesses() {
 		return append(all, RequestP99Ms, CPUPerThousand, PeakMiB)
@@ -108,18 +108,18 @@ func (s Sweep) usual() []Figure {
 }
 
 // important returns the measured metrics, most important first. It has the two parts of the metric served in its place.
-func (s Sweep) important() []Figure {
-	all := distinct(slices.Concat(s.Goal.metrics(), []Figure{goodput, rateReached}, s.usual(), s.measured()))
+func (s Sweep) important() []Metric {
+	all := distinct(slices.Concat(s.Goal.metrics(), []Metric{goodput, rateReached}, s.usual(), s.measured()))
 	if !s.loses(unserved) { // A column of zeros should not displace the others.
-		all = append(slices.DeleteFunc(all, func(f Figure) bool { return f == unserved }), unserved)
+		all = append(slices.DeleteFunc(all, func(f Metric) bool { return f == unserved }), unserved)
 	}
-	return slices.DeleteFunc(all, func(f Figure) bool {
+	return slices.DeleteFunc(all, func(f Metric) bool {
 		return f != s.Goal.Objective && (!s.has(f) || s.redundant(f) || f == served)
 	})
 }
 
 // redundant reports whether a metric outside the goal only repeats another one, or the flag --rate, in every row.
-func (s Sweep) redundant(f Figure) bool {
+func (s Sweep) redundant(f Metric) bool {
 	followsRate := f == served && !s.loses(unserved)
 	if f == rateReached || followsRate {
 		return !s.survey().fellShort
@@ -136,7 +136,7 @@ func (s Sweep) redundant(f Figure) bool {
 }
 
 // distinct returns the metrics with duplicates removed.
-func distinct(all []Figure) (once []Figure) {
+func distinct(all []Metric) (once []Metric) {
 	for _, f := range all {
 		if !slices.Contains(once, f) {
 			once = append(once, f)
@@ -146,8 +146,8 @@ func distinct(all []Figure) (once []Figure) {
 }
 
 // measured returns the metrics that at least one row has measured.
-func (s Sweep) measured() []Figure {
-	return slices.DeleteFunc(allMetrics(), func(f Figure) bool { return !s.has(f) })
+func (s Sweep) measured() []Metric {
+	return slices.DeleteFunc(allMetrics(), func(f Metric) bool { return !s.has(f) })
 }
 
 // contents says which kinds of result occur in any row of a sweep.
@@ -176,28 +176,28 @@ func (s Sweep) survey() *contents {
 	return c
 }
 
-func (s Sweep) has(f Figure) bool { return s.survey().measured[f] }
+func (s Sweep) has(f Metric) bool { return s.survey().measured[f] }
 
 // loses reports whether a count of losses is above 0 in any row.
-func (s Sweep) loses(f Figure) bool { return s.survey().positive[f] }
+func (s Sweep) loses(f Metric) bool { return s.survey().positive[f] }
 
 // delays returns all latencies that rank the rows.
-func (s Sweep) delays() []Figure {
+func (s Sweep) delays() []Metric {
 	return distinct(append(s.usualDelays(), RequestMedianMs, RequestP99Ms))
 }
 
 // usualDelays returns the delays that a workload is mainly about. These are the stable latencies, minus any delay that
 // partitions made unavoidable, or else the staleness and the request latencies.
-func (s Sweep) usualDelays() []Figure {
+func (s Sweep) usualDelays() []Metric {
 	switch {
 	case s.has(ExcessMedianMs):
-		return []Figure{ExcessMedianMs, ExcessMaxMs}
+		return []Metric{ExcessMedianMs, ExcessMaxMs}
 	case s.has(stalenessMedianMs) && s.has(MedianMs):
-		return []Figure{stalenessMedianMs, stalenessMaxMs, MedianMs, MaxMs}
+		return []Metric{stalenessMedianMs, stalenessMaxMs, MedianMs, MaxMs}
 	case s.has(stalenessMedianMs):
-		return []Figure{stalenessMedianMs, stalenessMaxMs, RequestMedianMs, RequestP99Ms}
+		return []Metric{stalenessMedianMs, stalenessMaxMs, RequestMedianMs, RequestP99Ms}
 	case !s.has(MedianMs) && s.has(RequestMedianMs):
-		return []Figure{RequestMedianMs, RequestP99Ms}
+		return []Metric{RequestMedianMs, RequestP99Ms}
 	}
-	return []Figure{MedianMs, MaxMs}
+	return []Metric{MedianMs, MaxMs}
 }

@@ -38,7 +38,7 @@ func (r *ranking) shortlist(group []int) (finalists, others []int) {
 
 // stepsBehind returns how far each row is behind the best one by a criterion. For a metric, it counts in steps of the
 // smallest difference that matters, so that a later criterion orders the rows that tie.
-func (r *ranking) stepsBehind(group []int, f Figure) map[int]float64 {
+func (r *ranking) stepsBehind(group []int, f Metric) map[int]float64 {
 	steps := make(map[int]float64)
 	best := math.Inf(1)
 	for _, i := range group {

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Standing describes how a configuration compares with the others.
-type Standing struct {
+// standing describes how a configuration compares with the others.
+type standing struct {
 	// First and Last are the best and the worst rank that are consistent with the measurements. They are equal once
 	// there are enough seeds. Configurations that are equivalent share a rank. Both are 0 for a row without a rank.
 	First, Last int
@@ -46,7 +46,7 @@ func (r *ranking) assignRanks(order []int) {
 
 // doubt reports whether more seeds could change the order of a row and an earlier one, and returns the first metric
 // that they could settle.
-func (r *ranking) doubt(row, earlier int) (_ Figure, doubted bool) {
+func (r *ranking) doubt(row, earlier int) (_ Metric, doubted bool) {
 	worse := &r.Rows[row]
 	better := &r.Rows[earlier]
 	why, behind := r.reason(row, earlier)
@@ -62,7 +62,7 @@ func (r *ranking) doubt(row, earlier int) (_ Figure, doubted bool) {
 		mayMeet := b.beyond(worse) > 0 && b.surely(worse) == 0 && !r.clear(comparison{row, earlier, r.Goal.Objective})
 		mayCatchUp := mayMeet && why.metric != byRuns // More seeds cannot undo a run that has missed a target.
 		if mayMiss || mayCatchUp {
-			return b.Figure, true
+			return b.Metric, true
 		}
 	}
 
@@ -71,7 +71,7 @@ func (r *ranking) doubt(row, earlier int) (_ Figure, doubted bool) {
 	// these would reverse it. On processes, some metric nearly always does so by chance, so it must be far better.
 	open := r.deciders([]int{row, earlier})
 	if behind {
-		open = slices.DeleteFunc(r.before(why), func(f Figure) bool {
+		open = slices.DeleteFunc(r.before(why), func(f Metric) bool {
 			gain := r.worseBy(comparison{earlier, row, f})
 			mayReverse := (f == served || !r.onProcesses()) && r.isBeyondTie(comparison{earlier, row, f})
 			isChosen := r.Goal.Chosen && f == r.Goal.Objective
@@ -87,7 +87,7 @@ func (r *ranking) doubt(row, earlier int) (_ Figure, doubted bool) {
 }
 
 // deciders returns the metrics that can order some rows, in the order in which they apply.
-func (r *ranking) deciders(rows []int) (all []Figure) {
+func (r *ranking) deciders(rows []int) (all []Metric) {
 	for _, f := range r.inOrder(rows) {
 		if f == byGoal && r.hasGoal(rows) {
 			all = append(all, r.Goal.Objective)
@@ -109,7 +109,7 @@ func (r *ranking) star(order []int) {
 
 	traded := append(r.usualDelays(), MessagesPerOp)
 	loses := func(row, other int) bool {
-		isWorse := func(f Figure) bool { return r.worseBy(comparison{row, other, f}) >= matters }
+		isWorse := func(f Metric) bool { return r.worseBy(comparison{row, other, f}) >= matters }
 		return slices.ContainsFunc(traded, isWorse)
 	}
 

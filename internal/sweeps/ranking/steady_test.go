@@ -22,7 +22,7 @@ func (m machine) sweep(rng *rand.Rand, runs int, factors ...metrics) Sweep {
 	for i, value := range s.Axes[0].Values {
 		var all []Run
 		for seed := range uint64(runs) {
-			run, slowdown := Run{Seed: seed + 1, Figures: sampleWith(), Defaults: linkMailbox + "=256"}, 1.0
+			run, slowdown := Run{Seed: seed + 1, Metrics: sampleWith(), Defaults: linkMailbox + "=256"}, 1.0
 			if rng.Float64() < m.slow {
 				slowdown = 2 + 8*rng.Float64()
 			}
@@ -35,7 +35,7 @@ func (m machine) sweep(rng *rand.Rand, runs int, factors ...metrics) Sweep {
 					run.setValue(f, x)
 				}
 			}
-			run.Figures[DeepestMailbox] = 100
+			run.Metrics[DeepestMailbox] = 100
 			all = append(all, run)
 		}
 		s.Rows = append(s.Rows, Collect([]string{value}, all))
@@ -89,7 +89,7 @@ func TestRuleMakesNoClaimThatMoreSeedsContradict(t *testing.T) {
 			factors := []metrics{{}, {}, {}}
 			for _, row := range factors {
 				for range rng.IntN(3) {
-					row[[]Figure{MedianMs, MaxMs, RequestP99Ms, CPUPerThousand, MessagesPerOp}[rng.IntN(5)]] = []float64{1.1, 1.3, 2, 5}[rng.IntN(4)]
+					row[[]Metric{MedianMs, MaxMs, RequestP99Ms, CPUPerThousand, MessagesPerOp}[rng.IntN(5)]] = []float64{1.1, 1.3, 2, 5}[rng.IntN(4)]
 				}
 			}
 			runs := 4 + rng.IntN(5)
@@ -124,7 +124,7 @@ func TestRuleFindsTwofoldDifferenceDespiteFewOrSlowRuns(t *testing.T) {
 	for _, c := range []struct {
 		machine
 		runs   int
-		metric Figure
+		metric Metric
 		want   float64 // the least percentage of the trials
 	}{
 		{machine{true, 0.03, 0}, 1, MessagesPerOp, 95},
@@ -149,7 +149,7 @@ func TestRuleFindsTwofoldDifferenceDespiteFewOrSlowRuns(t *testing.T) {
 
 func TestASlowRunDoesNotDisplaceTheDefault(t *testing.T) {
 	s := machine{noise: 0.02}.sweep(random(), 6, metrics{RequestP99Ms: 2}, nil, nil)
-	s.Rows[2].Seeds[5].Figures[RequestP99Ms] *= 20 // The default now has the worst mean.
+	s.Rows[2].Seeds[5].Metrics[RequestP99Ms] *= 20 // The default now has the worst mean.
 	s.Rows[2] = Collect(s.Rows[2].Values, s.Rows[2].Seeds)
 	expectText(t, s.Headline(), "Too few runs to choose among mailbox=256, ", "The default is mailbox=256.")
 }

@@ -79,7 +79,7 @@ func TestFileOfASweepCanBeReadAgain(t *testing.T) {
 	if err := s.WriteCSV(&text); err != nil {
 		t.Fatal(err)
 	}
-	again, err := Read(&text)
+	again, err := read(&text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,8 +87,8 @@ func TestFileOfASweepCanBeReadAgain(t *testing.T) {
 		t.Errorf("written\n%s\nread\n%s", s.Table(), again.Table())
 	}
 	for i, r := range s.Rows {
-		for _, f := range Figures() {
-			if got, want := again.Rows[i].Figures[f], r.Figures[f]; got.String() != want.String() || want.N > 1 && got.err() != want.err() {
+		for _, f := range SampleMetrics() {
+			if got, want := again.Rows[i].Metrics[f], r.Metrics[f]; got.String() != want.String() || want.N > 1 && got.err() != want.err() {
 				t.Errorf("row %d: %s is %+v, was %+v", i, f, got, want)
 			}
 		}
@@ -116,7 +116,7 @@ func TestFileOfASweepIsTheSameHoweverItWasSaved(t *testing.T) {
 		"decimal commas":    resaved(t, rest, ','),
 		"semicolons behind": strings.ReplaceAll(text.String(), "\n", ";;\n")[:len(first)+2] + "\n" + rest,
 	} {
-		again, err := Read(strings.NewReader(saved))
+		again, err := read(strings.NewReader(saved))
 		if err != nil || !slices.Equal(again.Command, s.Command) || fileOf(t, again) != fileOf(t, s) {
 			t.Errorf("%s: want the same sweep with the command %q, got the error %v, the command %q and:\n%s",
 				name, s.Command, err, again.Command, again.Table())
@@ -132,7 +132,7 @@ func TestNewerFileIsRefusedAndAnOlderOneIsRead(t *testing.T) {
 	}
 	const afterFormat = ",,,,,,,,,,,,,,,,messages-per-op,,,,,,," + modelCurrent + ",,,,,,\n"
 	newer := strings.ReplaceAll(text.String(), ",1"+afterFormat, ",2"+afterFormat)
-	if _, err := Read(strings.NewReader(newer)); err == nil || !strings.Contains(err.Error(), `format "2"`) {
+	if _, err := read(strings.NewReader(newer)); err == nil || !strings.Contains(err.Error(), `format "2"`) {
 		t.Errorf("a newer file: %v", err)
 	}
 	older := strings.ReplaceAll(strings.ReplaceAll(text.String(), ",format,busiest_actor,busy_share,bytes_per_op,bytes_per_op_ci95,failed_percent,failed_percent_ci95"+
@@ -141,7 +141,7 @@ func TestNewerFileIsRefusedAndAnOlderOneIsRead(t *testing.T) {
 		",lower_bounds,goal,unserved_percent,unserved_percent_ci95,rate_reached,rate_reached_ci95,served_percent,served_percent_ci95,model"+
 		",node_settings,node_defaults,test_settings,recovery_needed,run_command,doubt\n", "\n"), ",1"+afterFormat, "\n")
 	s.upgrade()
-	if again, err := Read(strings.NewReader(older)); err != nil || fileOf(t, again) != fileOf(t, s) {
+	if again, err := read(strings.NewReader(older)); err != nil || fileOf(t, again) != fileOf(t, s) {
 		t.Errorf("a file without a format: %v\n%s", err, again.Table())
 	}
 }
@@ -154,7 +154,7 @@ func TestForeignFilesAreRefusedInWords(t *testing.T) {
 		"# eddy bench [\"x\"]\na,b\n": "columns",
 		"# eddy bench [\"x\"]\n\"a\n": "quote",
 	} {
-		if _, err := Read(strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := read(strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got the error %v, want one that contains %q", text, err, want)
 		}
 	}
@@ -163,7 +163,7 @@ func TestForeignFilesAreRefusedInWords(t *testing.T) {
 		t.Fatal(err)
 	}
 	saved := strings.Replace(text.String(), ","+cell(example().Rows[0].mean(MedianMs), 1, 1)+",", ",NaN,", 1)
-	if _, err := Read(strings.NewReader(saved)); saved == text.String() || err == nil || !strings.Contains(err.Error(), `"NaN": expected a number`) {
+	if _, err := read(strings.NewReader(saved)); saved == text.String() || err == nil || !strings.Contains(err.Error(), `"NaN": expected a number`) {
 		t.Errorf("a figure that is no number: %v", err)
 	}
 	if _, err := ReadFile("no-such-file.csv"); err == nil || !strings.Contains(err.Error(), "no-such-file.csv") {
@@ -186,7 +186,7 @@ func TestOnlyChangesBeyondNoiseCount(t *testing.T) {
 		{estimated(nil), steady, "-"},
 	} {
 		before, now := Row{}, Row{}
-		before.Figures[MessagesPerOp], now.Figures[MessagesPerOp] = c.before, c.now
+		before.Metrics[MessagesPerOp], now.Metrics[MessagesPerOp] = c.before, c.now
 		revisions := Sweep{}.rankPairs([][2]*Row{{&before, &now}}).revisions(true)
 		if got := revisions[0].cells[0]; got != c.want {
 			t.Errorf("%v, then %v: %s, want %s", c.before, c.now, got, c.want)
@@ -251,7 +251,7 @@ func TestChartIsSoundXMLAndTellsEveryPoint(t *testing.T) {
 }
 
 func TestChartOfNothingMeasuredSaysSo(t *testing.T) {
-	s := Sweep{Rows: []Row{{Figures: [indexed]Estimate{{Mean: math.NaN()}}}}}
+	s := Sweep{Rows: []Row{{Metrics: [indexed]Estimate{{Mean: math.NaN()}}}}}
 	var svg bytes.Buffer
 	if err := s.SVG(&svg, "", Targets{}); err != nil || !strings.Contains(svg.String(), "nothing measured") {
 		t.Errorf("want a chart that says \"nothing measured\", got the error %v and:\n%s", err, svg.String())
@@ -261,7 +261,7 @@ func TestChartOfNothingMeasuredSaysSo(t *testing.T) {
 func runsOf(samples []Sample, failures []string) []Run {
 	var runs []Run
 	for i, s := range samples {
-		runs = append(runs, Run{Seed: uint64(i + 1), Figures: s, Failure: failures[i]})
+		runs = append(runs, Run{Seed: uint64(i + 1), Metrics: s, Failure: failures[i]})
 	}
 	return runs
 }
@@ -302,7 +302,7 @@ func TestNoCellIsAFormula(t *testing.T) {
 		if strings.Contains(text.String(), ",=") || strings.Contains(text.String(), ",-x") {
 			t.Errorf("a spreadsheet calculates %s", text.String())
 		}
-		again, err := Read(strings.NewReader(text.String()))
+		again, err := read(strings.NewReader(text.String()))
 		if err != nil || again.Rows[0].Failure != note {
 			t.Errorf("%q: got %+v, %v, want the same note as the failure of the first row", note, again.Rows, err)
 		}

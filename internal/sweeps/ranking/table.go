@@ -115,7 +115,7 @@ func (r *ranking) table(width int, all bool) table {
 
 	shown := r.shown(all)
 	required := r.required()
-	var fitting []Figure
+	var fitting []Metric
 	var omitted []string
 
 	busiest := r.busiest(t.order, all)
@@ -151,7 +151,7 @@ func (r *ranking) table(width int, all bool) table {
 	}
 
 	// The metrics were chosen by their importance, but related ones belong next to each other.
-	load := []Figure{goodput, served, rateReached, unserved}
+	load := []Metric{goodput, served, rateReached, unserved}
 	byRelation := distinct(slices.Concat(shown[:1], r.Goal.metrics()[1:], load, r.metrics(), allMetrics()))
 	_, headline := r.summary()
 	var noisy []string
@@ -185,7 +185,7 @@ func (r *ranking) table(width int, all bool) table {
 }
 
 // ratioFits reports whether the ratio of a metric leaves space in t for the required metrics.
-func (r *ranking) ratioFits(t table, f Figure, width int) bool {
+func (r *ranking) ratioFits(t table, f Metric, width int) bool {
 	t.columns = slices.Clone(t.columns)
 	r.addRatio(&t, f)
 	return r.requiredFit(t, width)
@@ -207,7 +207,7 @@ func (r *ranking) requiredFit(t table, width int) bool {
 
 // addRatio appends the column that compares a metric with the baseline of each row's condition. A baseline whose value
 // is 0 or only a lower bound gives no ratios.
-func (r *ranking) addRatio(t *table, f Figure) {
+func (r *ranking) addRatio(t *table, f Metric) {
 	hasRatio := func(i int) bool {
 		base := &r.Rows[r.baselines[i]]
 		return base.mean(f) > 0 && !base.isLowerBound(f)
@@ -229,9 +229,9 @@ func (r *ranking) addRatio(t *table, f Figure) {
 }
 
 // addMetric appends the column for a metric. If the metric has bounds, the cells say whether the row meets them.
-func (s Sweep) addMetric(t *table, f Figure) {
+func (s Sweep) addMetric(t *table, f Metric) {
 	heading := f.heading()
-	bounds := slices.DeleteFunc(s.Goal.allBounds(), func(b Bound) bool { return b.Figure != f })
+	bounds := slices.DeleteFunc(s.Goal.allBounds(), func(b Bound) bool { return b.Metric != f })
 	for _, b := range bounds {
 		limit := strings.TrimSpace(b.limit()) // It includes the unit.
 		heading = strings.TrimSuffix(heading, f.unit()) + "\n" + limit
@@ -263,7 +263,7 @@ func (s Sweep) cellMark(bounds []Bound, r *Row) string {
 		}
 	}
 
-	values := r.measured(bounds[0].Figure)
+	values := r.measured(bounds[0].Metric)
 	met := slices.Clone(values)
 	for _, b := range bounds {
 		met = slices.DeleteFunc(met, b.isMissedBy)
@@ -278,7 +278,7 @@ func (s Sweep) cellMark(bounds []Bound, r *Row) string {
 var missedInRuns = lazy.Regexp(markMissed + ` \d+/\d+`)
 
 // format returns the mean of a metric without its unit, and marks a lower bound.
-func (r *Row) format(f Figure) string {
+func (r *Row) format(f Metric) string {
 	switch {
 	case r.estimate(f).N == 0:
 		return "-"
@@ -290,7 +290,7 @@ func (r *Row) format(f Figure) string {
 
 // spread returns a second line for a cell, with the lowest and the highest result of a run, if these are at least half
 // of the mean apart, or if always is set and they differ. Otherwise it returns "".
-func (r *Row) spread(f Figure, always bool) string {
+func (r *Row) spread(f Metric, always bool) string {
 	values := r.measured(f)
 	if len(values) < 2 {
 		return ""
@@ -332,7 +332,7 @@ const omittedPrefix = "Also in --csv and --html: "
 
 // explain sets the legend of a table. shown lists its metrics, and noisy names the columns in which no two rows
 // clearly differ.
-func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted []string) {
+func (r *ranking) explain(t *table, ranked bool, shown []Metric, noisy, omitted []string) {
 	var ranks, metrics, headings string
 	for n, c := range t.columns {
 		if n == 0 && ranked {
@@ -434,7 +434,7 @@ func (r *ranking) method() string {
 }
 
 // uniform reports whether the table would show the same value of a metric in every row.
-func (s Sweep) uniform(f Figure) bool {
+func (s Sweep) uniform(f Metric) bool {
 	var values []string
 	for _, i := range s.made() {
 		if x := s.Rows[i].mean(f); !math.IsNaN(x) {
@@ -459,7 +459,7 @@ func least(columns []column) (width int) {
 }
 
 // text formats the rank, or the range of possible ranks, followed by a star if the row has one and starred is set.
-func (s Standing) text(starred bool) string {
+func (s standing) text(starred bool) string {
 	text := fmt.Sprint(s.First)
 	if s.Last > s.First {
 		text += fmt.Sprint(markRange, s.Last)

@@ -30,13 +30,13 @@ func bursts(share float64, size source) source {
 
 // drawn returns a sweep of real processes with a row for each source, which draws the metric f. All other metrics are
 // equal in all rows, but vary by 15 %.
-func drawn(rng *rand.Rand, runs int, f Figure, sources ...source) Sweep {
+func drawn(rng *rand.Rand, runs int, f Metric, sources ...source) Sweep {
 	s := Sweep{Axes: []Axis{{Flag: "mailbox", Values: []string{"8", "16", "32"}[:len(sources)]}}}
 	for i, draw := range sources {
 		samples := make([]Sample, runs)
 		for n := range samples {
 			samples[n] = sampleWith()
-			for _, other := range Figures() {
+			for _, other := range SampleMetrics() {
 				if x, measured := usualMetrics[other]; measured {
 					samples[n][other] = steady(x, 0.15)(rng)
 				}
@@ -82,8 +82,8 @@ func TestRuleRarelySeparatesEqualSettings(t *testing.T) {
 		{"frequent bursts, goal", 2, 5, bursts(0.5, steady(180, 0.2)), true},
 	} {
 		share := 100 - winners(func(rng *rand.Rand) Sweep {
-			s := drawn(rng, c.runs, RefusedMessages, []source{c.draw, c.draw, c.draw}[:c.rows]...)
-			s.Goal = Goal{Objective: RefusedMessages, Chosen: c.goal}
+			s := drawn(rng, c.runs, RejectedMessages, []source{c.draw, c.draw, c.draw}[:c.rows]...)
+			s.Goal = Goal{Objective: RejectedMessages, Chosen: c.goal}
 			return s
 		})[""]
 		if t.Logf("%s: a winner in %.1f %% of %d trials", c.name, math.Abs(share), *trials); share > 5 {
@@ -96,13 +96,13 @@ func TestRuleFindsTwofoldDifference(t *testing.T) {
 	for _, c := range []struct {
 		name          string
 		runs          int
-		metric        Figure
+		metric        Metric
 		worse, better source
 	}{
-		{"rejections", 5, RefusedMessages, steady(280, 0.15), steady(140, 0.15)},
+		{"rejections", 5, RejectedMessages, steady(280, 0.15), steady(140, 0.15)},
 		{"latency", 5, RequestP99Ms, steady(8, 0.15), steady(4, 0.15)},
-		{"rejections that vary by 30 %, 15 runs", 15, RefusedMessages, steady(280, 0.3), steady(140, 0.3)},
-		{"rejections with bursts, 25 runs", 25, RefusedMessages, spiky(280), spiky(140)},
+		{"rejections that vary by 30 %, 15 runs", 15, RejectedMessages, steady(280, 0.3), steady(140, 0.3)},
+		{"rejections with bursts, 25 runs", 25, RejectedMessages, spiky(280), spiky(140)},
 	} {
 		share := winners(func(rng *rand.Rand) Sweep { return drawn(rng, c.runs, c.metric, c.worse, c.better) })["16"]
 		if t.Logf("%s: found in %.1f %% of %d trials", c.name, share, *trials); share < 90 {
@@ -120,7 +120,7 @@ func TestFindingOutranksEveryMetric(t *testing.T) {
 	const finding = "503 values are not on every node"
 	for _, axis := range []string{"mailbox", "interval"} {
 		for _, chosen := range []bool{false, true} {
-			s := onProcesses(random(), 0.01, axis, []string{"1", "16"}, metrics{MessagesPerOp: 1}, metrics{RefusedMessages: 700})
+			s := onProcesses(random(), 0.01, axis, []string{"1", "16"}, metrics{MessagesPerOp: 1}, metrics{RejectedMessages: 700})
 			s.Goal.Chosen, s.Rows[0].Seeds[1].Finding = chosen, finding
 			s.Rows[0] = Collect(s.Rows[0].Values, s.Rows[0].Seeds)
 			check := func(s Sweep) {
@@ -132,7 +132,7 @@ func TestFindingOutranksEveryMetric(t *testing.T) {
 			}
 			check(s)
 			var seeds bytes.Buffer
-			stored, err := Read(strings.NewReader(fileOf(t, s)))
+			stored, err := read(strings.NewReader(fileOf(t, s)))
 			if err != nil || s.WriteSeeds(&seeds) != nil || stored.addSeeds(&seeds) != nil {
 				t.Fatal("the sweep cannot be stored:", err)
 			}
@@ -147,7 +147,7 @@ func TestOneBurstIsNotAveragedAway(t *testing.T) {
 	if !strings.HasPrefix(text, "Use mailbox=2.") || !strings.Contains(text, "drops 0 messages instead of 37") || !strings.Contains(text, "183 messages rejected, in 1 of 5 runs") {
 		t.Errorf("want the advice to use mailbox=2, and the burst of 183 rejections in 1 of 5 runs, got:\n%s", text)
 	}
-	if _, high := s.Rows[0].interval(RefusedMessages); high < 37 {
+	if _, high := s.Rows[0].interval(RejectedMessages); high < 37 {
 		t.Errorf("the chart ends at %v", high)
 	}
 	if goal, _ := ParseGoal("messages-per-op, refused < 10"); goal.beyond(&s.Rows[0]) == 0 {

@@ -160,7 +160,7 @@ func (s scenario) calibrate(t *testing.T) capacity {
 // runUntil runs a simulation until the end of the span in which operations are counted.
 func (s scenario) runUntil(t *testing.T, o testbench.Options, config sim.Config, operations *operationCounter) {
 	config.Recorder = operations
-	config.Attend = func(c *testbench.Conductor) {
+	config.Attend = func(c *testbench.Runner) {
 		if operations.isOver {
 			c.Interrupt() // The final reads and the verdict are not needed.
 		}

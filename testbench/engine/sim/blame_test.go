@@ -37,7 +37,7 @@ func TestRestartIsAFaultUntilTheReplyToInit(t *testing.T) {
 		if w.Elapsed() > 0 {
 			n.after(7*time.Second, func() {
 				restarts++
-				if s.Conductor().Overdue(0) {
+				if s.Runner().Overdue(0) {
 					t.Errorf("at %v, a reply is expected although the node is starting", w.Elapsed())
 				}
 			})

@@ -74,7 +74,7 @@ func firstDifference(o testbench.Options, config func() Config) (first actor.Ste
 		}
 
 		attend := c.Attend
-		c.Attend = func(run *testbench.Conductor) {
+		c.Attend = func(run *testbench.Runner) {
 			if found || steps >= stepsToLocate {
 				run.Interrupt()
 			} else if attend != nil {

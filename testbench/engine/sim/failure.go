@@ -182,10 +182,10 @@ func misses(h history.History, value json.RawMessage) bool {
 	return slices.Contains(slices.Collect(maps.Values(missing)), true)
 }
 
-// SameFailure returns a function that reports whether an outcome fails in the same way as first, and a description
+// sameFailure returns a function that reports whether an outcome fails in the same way as first, and a description
 // of that failure. If first lost a value, the same value must be missing at the end. Otherwise both outcomes must
 // have the same [Failure].
-func SameFailure(first *testbench.Outcome) (same func(*testbench.Outcome) bool, description string) {
+func sameFailure(first *testbench.Outcome) (same func(*testbench.Outcome) bool, description string) {
 	failure := Failure(first)
 	w := first.Results.FirstLost()
 	if w == nil || !misses(first.History, w.Value) {

@@ -38,7 +38,7 @@ type fork struct {
 // return a new configuration on each call.
 func FuturesOf(first *testbench.Outcome, config func() Config) (f *Futures, description string) {
 	f = &Futures{options: first.Options, config: config, known: make(map[fork]bool)}
-	f.same, description = SameFailure(first)
+	f.same, description = sameFailure(first)
 
 	w, err := f.options.Workloads.Named(f.options.Workload)
 	if err != nil || !w.Checker.Lasting {

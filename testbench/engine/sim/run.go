@@ -125,7 +125,7 @@ type Config struct {
 	PrintedMax int64
 	// Attend, if not nil, is called every few thousand steps of the simulator, and sooner if a native Go program
 	// computes a lot. It can show progress or interrupt the run.
-	Attend func(*testbench.Conductor)
+	Attend func(*testbench.Runner)
 
 	overrides      []string          // the values of --actor; each must match an actor by the end of the run
 	violations     []checker.Problem // see [Simulation.Violations]
@@ -148,7 +148,7 @@ func Run(options testbench.Options, config Config) testbench.Outcome {
 		return testbench.Outcome{Options: options, Meta: config.Meta, Err: err}
 	}
 
-	out := testbench.Judge(options, run, config.Meta)
+	out := testbench.Check(options, run, config.Meta)
 	if config.sharedVariable != nil {
 		out.NoteSharedVariable(config.sharedVariable())
 	}

@@ -23,7 +23,7 @@ type Session struct {
 	config      Config
 	simulator   *actor.Simulator
 	nodes       []*host
-	runner      *testbench.Conductor
+	runner      *testbench.Runner
 	seen        overrides.Seen // filled only if the actors have overrides
 	actorEvents actorevents.Log
 	over        bool
@@ -352,8 +352,8 @@ func (s *Session) Nodes() []string {
 // Now returns the virtual time since the start of the run.
 func (s *Session) Now() time.Duration { return s.simulator.Elapsed() }
 
-// Conductor returns the session's test runner.
-func (s *Session) Conductor() *testbench.Conductor { return s.runner }
+// Runner returns the session's test runner.
+func (s *Session) Runner() *testbench.Runner { return s.runner }
 
 // Ahead returns how far a node's wall clock is ahead of the simulator's.
 func (s *Session) Ahead(node int) time.Duration { return s.nodes[node].ahead }

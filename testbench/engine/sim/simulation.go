@@ -107,7 +107,7 @@ func (s Simulation) Observed(o testbench.Options, to testbench.Recorder) testben
 }
 
 // Record executes the run and writes its files to a new directory in store. attend may be nil; see [Config.Attend].
-func (s Simulation) Record(store string, attend func(*testbench.Conductor)) (out testbench.Outcome) {
+func (s Simulation) Record(store string, attend func(*testbench.Runner)) (out testbench.Outcome) {
 	dir, err := stored.NewRunDir(store, s.Options.Workload, time.Now())
 	if err == nil {
 		err = stored.PointLatest(store, dir)
@@ -143,7 +143,7 @@ func (s Simulation) Record(store string, attend func(*testbench.Conductor)) (out
 }
 
 // Show executes the run without writing any files, and prints the logs that the options request to standard error.
-func (s Simulation) Show(attend func(*testbench.Conductor)) testbench.Outcome {
+func (s Simulation) Show(attend func(*testbench.Runner)) testbench.Outcome {
 	c, logs := s.Watched(attend, "")
 	defer logs.Close()
 	c.Recorder = s.netLog(testbench.Discard{})
@@ -154,7 +154,7 @@ func (s Simulation) Show(attend func(*testbench.Conductor)) testbench.Outcome {
 
 // Watched returns the configuration for a run that calls attend periodically, and the run's logs. The caller must
 // close the logs.
-func (s Simulation) Watched(attend func(*testbench.Conductor), logDir string) (Config, *Logs) {
+func (s Simulation) Watched(attend func(*testbench.Runner), logDir string) (Config, *Logs) {
 	logs := LogsIn(logDir, s.Options.LogStderr, s.Actors.LogLevel)
 	logs.limit = loggap.Limit{BytesMax: s.Options.StoreBytesMax, Traced: s.Actors.Trace.On() || s.Options.Trace.On()}
 	c := s.Config(logs)

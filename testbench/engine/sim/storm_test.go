@@ -264,7 +264,7 @@ func (n computing) Attach(b Bench) {
 func TestRunThatComputesCanBeInterruptedAfterFewSteps(t *testing.T) {
 	o := testbench.Defaults(builtin.Workloads())
 	o.Workload, o.NodeCount, o.TimeLimit, o.Seed = "echo", 1, time.Second, 1
-	out := Run(o, Config{Attend: (*testbench.Conductor).Interrupt, Start: func(w *actor.Simulator, id string, out func([]byte)) Process {
+	out := Run(o, Config{Attend: (*testbench.Runner).Interrupt, Start: func(w *actor.Simulator, id string, out func([]byte)) Process {
 		return computing{&scripted{simulator: w, id: id, out: out, handle: retrying(0)}}
 	}})
 	if !out.Interrupted || out.Run.Elapsed > 100*time.Millisecond {

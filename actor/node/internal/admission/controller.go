@@ -45,10 +45,10 @@ const (
 const Never = time.Duration(math.MaxInt64)
 
 const (
-	// MaxBytes limits the memory of the waiting messages, separately for clients and for all other senders. A single
+	// maxBytes limits the memory of the waiting messages, separately for clients and for all other senders. A single
 	// message may be larger.
-	MaxBytes = 32 << 20
-	// maxSlowedBytes replaces MaxBytes in a controller that does not reject. It reads ahead only to find replies and
+	maxBytes = 32 << 20
+	// maxSlowedBytes replaces maxBytes in a controller that does not reject. It reads ahead only to find replies and
 	// peers' messages.
 	maxSlowedBytes = 1 << 20
 )
@@ -209,7 +209,7 @@ func (ctl *Controller) IsFull() bool {
 
 func (ctl *Controller) maxBytes() int {
 	if ctl.rejects {
-		return MaxBytes
+		return maxBytes
 	}
 	return maxSlowedBytes
 }
@@ -328,7 +328,7 @@ func (ctl *Controller) count(l *lane, m *Message, change int) {
 	}
 
 	// With half of the memory free, the node is taken to have caught up with its pipe.
-	if ctl.clientBytes < MaxBytes/2 {
+	if ctl.clientBytes < maxBytes/2 {
 		ctl.stalledAt = 0
 	}
 	// The shorter waits that follow a rejection last until the queue has emptied; see expiry.
@@ -455,7 +455,7 @@ func (ctl *Controller) expired(now time.Duration) *lane {
 	// When the clients' messages exceed their memory, the node must either reject some or stop reading.
 	var largest *lane
 	switch {
-	case ctl.clientBytes <= MaxBytes:
+	case ctl.clientBytes <= maxBytes:
 	case ctl.standing || !ctl.clock(now, 0).isAlone:
 		// The overload is no mere burst, or the node must go on reading to get the messages of its peers and stores.
 		largest = slices.MaxFunc(ctl.clients, func(a, b *lane) int { return a.bytes - b.bytes })
@@ -467,7 +467,7 @@ func (ctl *Controller) expired(now time.Duration) *lane {
 		for l.waiting.length > 0 {
 			m := l.waiting.first()
 			expiry := ctl.expiry(l, m)
-			// A lane's only message stays, because one that is larger than MaxBytes could otherwise never be served.
+			// A lane's only message stays, because one that is larger than maxBytes could otherwise never be served.
 			mustFreeMemory := l == largest && l.waiting.length+l.overdue.length > 1
 			if !ctl.closed && now <= expiry && !mustFreeMemory {
 				// The rest of the lane is examined when this message has left it.

@@ -140,7 +140,7 @@ func TestQueuesAreBoundedInBytes(t *testing.T) {
 			rejected += len(f.offer(wire.Message{Src: c.src, HasMsgID: c.hasID, Body: body}))
 		}
 
-		if limit := MaxBytes + 2*len(body); f.Bytes() > limit {
+		if limit := maxBytes + 2*len(body); f.Bytes() > limit {
 			t.Errorf("%+v: %d bytes are waiting, want at most %d", c, f.Bytes(), limit)
 		}
 		if f.Len()+rejected != offered {
@@ -180,7 +180,7 @@ func TestLargeBurstWaitsInThePipeUntilItsTimeout(t *testing.T) {
 
 func TestMessageLargerThanTheQueueWaitsAlone(t *testing.T) {
 	f := newFixture(rejecting)
-	large := wire.Message{Src: "c1", Type: "large", HasMsgID: true, Body: make([]byte, MaxBytes+1)}
+	large := wire.Message{Src: "c1", Type: "large", HasMsgID: true, Body: make([]byte, maxBytes+1)}
 	if got := f.offer(large); got != nil {
 		t.Fatalf("the decisions for a full mailbox are %q, want none", got)
 	}

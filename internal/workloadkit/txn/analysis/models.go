@@ -115,8 +115,8 @@ var otherNames = map[string]string{
 	"strong-PL-2":           "strong-read-committed",
 }
 
-// DefaultModel is the model that is checked if none is requested, as in Maelstrom.
-const DefaultModel = "strict-serializable"
+// defaultModel is the model that is checked if none is requested, as in Maelstrom.
+const defaultModel = "strict-serializable"
 
 // Models lists the names of the consistency models that [Check] knows, sorted.
 func Models() []string {
@@ -129,7 +129,7 @@ func Models() []string {
 // for an unknown name lists the known names.
 func ParseModels(names []string) ([]string, error) {
 	if len(names) == 0 {
-		names = []string{DefaultModel}
+		names = []string{defaultModel}
 	}
 
 	var all []string

@@ -128,11 +128,11 @@ func (m *State) Change(nodeIndex int, add bool) *pb.ConfChangeV2 {
 
 	switch {
 	case add && m.IsVoter(ids[0]):
-		return ConfChange(pb.ConfChangeAddNode, ids[0], nil) // this changes nothing
+		return confChange(pb.ConfChangeAddNode, ids[0], nil) // this changes nothing
 	case add:
-		return ConfChange(pb.ConfChangeAddLearnerNode, ids[0], nil)
+		return confChange(pb.ConfChangeAddLearnerNode, ids[0], nil)
 	}
-	return ConfChange(pb.ConfChangeRemoveNode, ids[0], ids[1:])
+	return confChange(pb.ConfChangeRemoveNode, ids[0], ids[1:])
 }
 
 // ProposesChange reports whether m proposes a configuration change.
@@ -203,24 +203,24 @@ func (m *State) Admission(caughtUp func(id uint64) bool) *pb.ConfChangeV2 {
 			if caughtUp(id) {
 				all := append(voters, learners...)
 				earlier := slices.DeleteFunc(all, func(other uint64) bool { return other == id })
-				return ConfChange(pb.ConfChangeAddNode, id, earlier)
+				return confChange(pb.ConfChangeAddNode, id, earlier)
 			}
 		}
 		if len(learners) > 0 && slices.Contains(voters, m.Running[nodeIndex]) {
-			return ConfChange(pb.ConfChangeRemoveNode, learners[0], nil) // the voter is back, so the learner is gone
+			return confChange(pb.ConfChangeRemoveNode, learners[0], nil) // the voter is back, so the learner is gone
 		}
 
 		id, asks := m.Joining[nodeIndex]
 		isNew := !slices.Contains(voters, id) && !slices.Contains(learners, id)
 		if asks && isNew && len(voters)+len(learners) > 0 {
-			return ConfChange(pb.ConfChangeAddLearnerNode, id, learners)
+			return confChange(pb.ConfChangeAddLearnerNode, id, learners)
 		}
 	}
 	return nil
 }
 
-// ConfChange returns a change of the given kind to id that also removes other replicas.
-func ConfChange(kind pb.ConfChangeType, id uint64, removed []uint64) *pb.ConfChangeV2 {
+// confChange returns a change of the given kind to id that also removes other replicas.
+func confChange(kind pb.ConfChangeType, id uint64, removed []uint64) *pb.ConfChangeV2 {
 	change := &pb.ConfChangeV2{Changes: []*pb.ConfChangeSingle{{Type: kind.Enum(), NodeId: proto.Uint64(id)}}}
 	for _, other := range removed {
 		removal := &pb.ConfChangeSingle{Type: pb.ConfChangeRemoveNode.Enum(), NodeId: proto.Uint64(other)}

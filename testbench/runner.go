@@ -46,7 +46,7 @@ type Environment struct {
 	Rand     *rand.Rand // source of all random choices in the run
 	Nodes    []Node     // one per name in [Options.Nodes], in the same order
 	Recorder Recorder   // if nil, only the history is kept
-	Ended    func()     // called once, when the run is over and [Conductor.Run] may be called
+	Ended    func()     // called once, when the run is over and [Runner.Run] may be called
 	// InitTimeout is how long a node may take to reply to init; the default is 10 s.
 	InitTimeout time.Duration
 	// JepsenPace schedules operations as Jepsen does, which gives a slightly lower rate than [Options.Rate].
@@ -75,9 +75,9 @@ type Environment struct {
 // initTimeout is the default value of [Environment.InitTimeout].
 const initTimeout = 10 * time.Second
 
-// Conductor is the test runner: it runs one test. All methods must be called on the goroutine that runs the callbacks
+// Runner is the test runner: it runs one test. All methods must be called on the goroutine that runs the callbacks
 // of its clock.
-type Conductor struct {
+type Runner struct {
 	startup   startupPhase // used only with Options.LoadTest
 	loadMeter loadMeter    // used only with Options.OpenLoop
 	clock     Clock
@@ -107,14 +107,14 @@ type Conductor struct {
 	bursts      burster
 	progress    progress
 	measured    *Run            // metrics taken before the epilogue, if there is one; see [progress]
-	extended    bool            // the nodes had not failed when the extension began; see [Conductor.extend]
+	extended    bool            // the nodes had not failed when the extension began; see [Runner.extend]
 	suspects    []*cluster.Node // the nodes that seemed silent when the extension began
 	silent      bool            // the run ended because all nodes had stopped replying
 	interrupted bool
 }
 
-// New returns a Conductor for a run with the given options. Call [Conductor.Start] to start the run.
-func New(options Options, env Environment) (*Conductor, error) {
+// New returns a Runner for a run with the given options. Call [Runner.Start] to start the run.
+func New(options Options, env Environment) (*Runner, error) {
 	if err := options.Validate(); err != nil {
 		return nil, err
 	}
@@ -128,7 +128,7 @@ func New(options Options, env Environment) (*Conductor, error) {
 	}
 	options.Actions = action.Expand(options.Actions)
 
-	c := &Conductor{
+	c := &Runner{
 		clock:     env.Clock,
 		options:   options,
 		workload:  w,
@@ -173,7 +173,7 @@ func New(options Options, env Environment) (*Conductor, error) {
 }
 
 // connectParts creates the components of the run and wires them together.
-func (c *Conductor) connectParts(env Environment) {
+func (c *Runner) connectParts(env Environment) {
 	clock := c.clock
 	options := &c.options
 	c.cluster = cluster.New(cluster.Config{
@@ -260,7 +260,7 @@ func expectedEntries(o *Options) int {
 }
 
 // Start starts the run. All nodes must be ready to receive input.
-func (c *Conductor) Start() {
+func (c *Runner) Start() {
 	c.phase = phaseInit
 	c.cluster.Setup.SendInit(func() {
 		c.phase = phaseTopology
@@ -272,12 +272,12 @@ func (c *Conductor) Start() {
 }
 
 // Interrupt stops the run immediately. Operations in flight get no completion in the history.
-func (c *Conductor) Interrupt() {
+func (c *Runner) Interrupt() {
 	c.interrupted = true
 	c.end()
 }
 
-func (c *Conductor) end() {
+func (c *Runner) end() {
 	if c.phase == phaseOver {
 		return
 	}
@@ -291,10 +291,10 @@ func (c *Conductor) end() {
 }
 
 // The engine calls the methods below to report what the nodes do. A report is ignored if the nemesis has killed the
-// node or the run has ended. Only exits and stray output still count between the end and the call of [Conductor.Run].
+// node or the run has ended. Only exits and stray output still count between the end and the call of [Runner.Run].
 
 // reporting returns the node with the given ID, or nil if reports about that node must be ignored.
-func (c *Conductor) reporting(id string) *cluster.Node {
+func (c *Runner) reporting(id string) *cluster.Node {
 	if n := c.cluster.ByID[id]; n != nil && n.State != cluster.NodeKilled && !c.cluster.Ending.Over {
 		return n
 	}
@@ -302,7 +302,7 @@ func (c *Conductor) reporting(id string) *cluster.Node {
 }
 
 // lingering returns the node with the given ID if the run has been completed and the node was running then, or nil.
-func (c *Conductor) lingering(id string) *cluster.Node {
+func (c *Runner) lingering(id string) *cluster.Node {
 	completed := c.cluster.Ending.Over && !c.interrupted && c.cluster.Ending.Err() == nil
 	if n := c.cluster.ByID[id]; completed && n != nil && n.Ready {
 		return n
@@ -311,16 +311,16 @@ func (c *Conductor) lingering(id string) *cluster.Node {
 }
 
 // FromNode handles a line that node id printed to stdout, without the trailing newline. It takes ownership of line.
-func (c *Conductor) FromNode(id string, line []byte) {
+func (c *Runner) FromNode(id string, line []byte) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Inspector.Line(n, line)
 		c.endIfMute(n)
 	}
 }
 
-// FromNodeBorrowed is like [Conductor.FromNode], but the caller may reuse line afterwards. Of a long list that repeats
+// FromNodeBorrowed is like [Runner.FromNode], but the caller may reuse line afterwards. Of a long list that repeats
 // an earlier one, only the new elements are copied.
-func (c *Conductor) FromNodeBorrowed(id string, line []byte) {
+func (c *Runner) FromNodeBorrowed(id string, line []byte) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Inspector.BorrowedLine(n, line)
 		c.endIfMute(n)
@@ -331,17 +331,17 @@ func (c *Conductor) FromNodeBorrowed(id string, line []byte) {
 
 // SharesLists returns the minimum size in bytes at which a list in a read reply is stored as a [history.List]
 // instead of in full. It returns 0 if all lists are stored in full; see [Options.ShareLists].
-func (c *Conductor) SharesLists() int {
+func (c *Runner) SharesLists() int {
 	if c.workers.lists == nil {
 		return 0
 	}
 	return c.workers.lists.BytesMin
 }
 
-// FromNodeSharing is like [Conductor.FromNode] for a message whose body ends with a list, except that the list is empty
+// FromNodeSharing is like [Runner.FromNode] for a message whose body ends with a list, except that the list is empty
 // in line and its contents are passed in elements. It retains elements, so the caller must not modify that slice
-// afterwards. It may be called only if the size threshold returned by [Conductor.SharesLists] is greater than 0.
-func (c *Conductor) FromNodeSharing(id string, line, elements []byte) {
+// afterwards. It may be called only if the size threshold returned by [Runner.SharesLists] is greater than 0.
+func (c *Runner) FromNodeSharing(id string, line, elements []byte) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Inspector.LineSharing(n, line, elements)
 	}
@@ -349,21 +349,21 @@ func (c *Conductor) FromNodeSharing(id string, line, elements []byte) {
 
 // Unfinished records that a node has printed an unterminated line. waiting is the number of bytes since the last
 // newline, or 0 once the line is complete. start holds the first of these bytes, up to [cluster.UnfinishedBytesMax].
-func (c *Conductor) Unfinished(id string, waiting int, start []byte) {
+func (c *Runner) Unfinished(id string, waiting int, start []byte) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Inspector.LineBegun(n, waiting, start)
 	}
 }
 
 // LineTooLong records that a node printed a line longer than limit bytes. start is a prefix of the line.
-func (c *Conductor) LineTooLong(id string, start []byte, limit int) {
+func (c *Runner) LineTooLong(id string, start []byte, limit int) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Inspector.LineTooLong(n, start, limit)
 	}
 }
 
 // ClosedOutput records that a node has closed its stdout but is still running.
-func (c *Conductor) ClosedOutput(id string) {
+func (c *Runner) ClosedOutput(id string) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Inspector.ClosedOutput(n)
 	}
@@ -371,7 +371,7 @@ func (c *Conductor) ClosedOutput(id string) {
 
 // Exited records that a node's process exited without being killed. status is a text such as "exit status 1", and
 // lastStderr holds the last lines that the process wrote to stderr.
-func (c *Conductor) Exited(id, status string, lastStderr []string) {
+func (c *Runner) Exited(id, status string, lastStderr []string) {
 	if n := cmp.Or(c.reporting(id), c.lingering(id)); n != nil {
 		c.cluster.Inspector.Exited(n, status, lastStderr)
 		c.endIfMute(n)
@@ -380,13 +380,13 @@ func (c *Conductor) Exited(id, status string, lastStderr []string) {
 
 // Carry sends a packet of a socket connection between two nodes through the simulated network; see
 // [network.Network.Carry].
-func (c *Conductor) Carry(src, dest string, shown []byte, after time.Duration, arrive func()) time.Duration {
+func (c *Runner) Carry(src, dest string, shown []byte, after time.Duration, arrive func()) time.Duration {
 	return c.network.Carry(src, dest, shown, after, arrive)
 }
 
 // Lost reports that a node has become unavailable for an external reason, such as the loss of its machine. This stops
 // the run.
-func (c *Conductor) Lost(id string, err error) {
+func (c *Runner) Lost(id string, err error) {
 	if !c.cluster.Ending.Over {
 		c.cluster.Ending.Fail(fmt.Errorf("node %s was lost: %w", id, err))
 	}
@@ -394,22 +394,22 @@ func (c *Conductor) Lost(id string, err error) {
 
 // Warn records a warning about node id. The argument what describes the problem, such as "does not read its stdin", and
 // expected describes the correct behaviour.
-func (c *Conductor) Warn(id, kind, what, expected string) {
+func (c *Runner) Warn(id, kind, what, expected string) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Findings.Add(n, cluster.Finding{Kind: kind, What: what, Expected: expected, Warning: true})
 	}
 }
 
 // NodeState returns the current state of the node with the given index.
-func (c *Conductor) NodeState(node int) string { return c.cluster.Nodes[node].Text() }
+func (c *Runner) NodeState(node int) string { return c.cluster.Nodes[node].Text() }
 
 // IsCut reports whether a partition cuts the link from one node to another.
-func (c *Conductor) IsCut(from, to int) bool {
+func (c *Runner) IsCut(from, to int) bool {
 	return c.network.IsCut(c.cluster.Nodes[to].ID, c.cluster.Nodes[from].ID)
 }
 
-// Changes returns a counter that increases whenever the result of [Conductor.NodeState] or [Conductor.IsCut] changes.
-func (c *Conductor) Changes() int { return c.cluster.Changes + c.network.Changes() }
+// Changes returns a counter that increases whenever the result of [Runner.NodeState] or [Runner.IsCut] changes.
+func (c *Runner) Changes() int { return c.cluster.Changes + c.network.Changes() }
 
 // Status describes the progress of a run.
 type Status struct {
@@ -422,7 +422,7 @@ type Status struct {
 }
 
 // Status returns the progress of the run.
-func (c *Conductor) Status() Status {
+func (c *Runner) Status() Status {
 	s := Status{
 		Phase:   c.phase.String(),
 		Elapsed: c.clock.Now(),

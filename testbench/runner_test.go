@@ -235,7 +235,7 @@ func TestWaitingBehindMessagesHidesPartOfAHop(t *testing.T) {
 
 func TestInterruptEndsTheRunWithWhatIsKnown(t *testing.T) {
 	o := floodOptions()
-	s := simulateWith(t, o, nil, func(c *Conductor, clock *virtualClock) { clock.At(7*time.Second, c.Interrupt) })
+	s := simulateWith(t, o, nil, func(c *Runner, clock *virtualClock) { clock.At(7*time.Second, c.Interrupt) })
 	out := s.check(t, o)
 	last := s.History[len(s.History)-1].Time
 	if !out.Interrupted || out.ExitStatus() != ExitCouldNot || last > 7*time.Second || last < 6*time.Second {
