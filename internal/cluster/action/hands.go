@@ -42,7 +42,7 @@ func (m *Hands) setOutcome(a Action, outcome network.Fate, effect string) {
 	m.Reject(a, fmt.Sprintf("%s sent no such message to %s", src, dest))
 	sentence := m.Ineffective[len(m.Ineffective)-1]
 
-	m.Cluster.Network.SetFateFunc(src, dest, int(a.Message), outcome, func() {
+	m.Cluster.Network.SetFate(src, dest, int(a.Message), outcome, func() {
 		if i := slices.Index(m.Ineffective, sentence); i >= 0 {
 			m.Ineffective = slices.Delete(m.Ineffective, i, i+1)
 		}

@@ -36,14 +36,9 @@ type order struct {
 	applied   func()
 }
 
-// setFate sets the delivery outcome of a future message from src to dest. which selects the
-// message: 1 is the next one, 2 the one after it, and so on.
-func (n *Network) setFate(src, dest string, which int, f Fate) {
-	n.SetFateFunc(src, dest, which, f, func() {})
-}
-
-// SetFateFunc is like [Network.setFate], and calls applied when that message is sent.
-func (n *Network) SetFateFunc(src, dest string, which int, f Fate, applied func()) {
+// SetFate sets the delivery outcome of a future message from src to dest, and calls applied when that message is sent.
+// which selects the message: 1 is the next one, 2 the one after it, and so on.
+func (n *Network) SetFate(src, dest string, which int, f Fate, applied func()) {
 	n.orders = append(n.orders, order{src: src, dest: dest, after: which - 1, outcome: f, applied: applied})
 }
 
