@@ -57,6 +57,7 @@ func (a *Actor) checkIn() {
 
 func (a *Actor) sendCheckIn(isIdle bool) {
 	sys := a.id.sys
+	a.box.isCheckedIn = !isIdle
 	a.round = sys.watchlist.currentRound()
 	if isIdle {
 		a.round = notCheckedIn
@@ -65,6 +66,13 @@ func (a *Actor) sendCheckIn(isIdle bool) {
 	select {
 	case sys.watchlist.CheckIns <- CheckIn{a, isIdle, a.family.takeUnwatched()}:
 	case <-sys.Done():
+	}
+}
+
+// checkOutAtEnd lets the watchdog release an actor that has terminated, without waiting for its next round.
+func (a *Actor) checkOutAtEnd() {
+	if a.box.isCheckedIn {
+		a.sendCheckIn(true)
 	}
 }
 

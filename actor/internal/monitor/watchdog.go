@@ -94,7 +94,9 @@ func (w *watchdog) checkIn(c kernel.CheckIn) {
 		w.watch(c.Actor, watchState{pinged: before.pinged, behind: before.behind})
 	}
 	for _, child := range c.Children {
-		w.watch(child, watchState{})
+		if !child.HasEnded() { // The parent may not have noticed yet.
+			w.watch(child, watchState{})
+		}
 	}
 }
 
