@@ -75,6 +75,9 @@ func TestFilesWithOldFlagsAreRepeated(t *testing.T) {
 		t.Errorf("the stored run has the command %s, want the flags %s", s.Command(), nodeFlags)
 	}
 
+	_, advice, _ := eddytest.Run(t, "replay", filepath.Dir(manifest))
+	eddytest.ExpectMatches(t, advice, nodeFlags)
+
 	file := filepath.Join(dir, "sweep.csv")
 	eddytest.Output(t, "bench"+run+"--seeds 1 --vary cache-chunks=98,99 --csv", file, "--", "--strategy=chunks")
 	withOldFlag(t, file, "cache-chunks", "shelf")

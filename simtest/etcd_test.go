@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/cluster/action"
 	"eddy/internal/test/testscale"
 	"eddy/simtest"
 	"eddy/testbench"
@@ -39,7 +38,7 @@ func TestOldEtcdLacksAnEntryAfterAKill(t *testing.T) {
 		t.Fatal(err)
 	}
 	command("mod", "edit", "-replace", server+"=./server")
-	actions, err := action.Parse("6s kill n1; 7s restart n1")
+	actions, err := testbench.ParseActions("6s kill n1; 7s restart n1")
 	if err != nil {
 		t.Fatal(err)
 	}

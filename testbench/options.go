@@ -35,7 +35,7 @@ type Options struct {
 	Rate              float64
 	TimeLimit         time.Duration
 	LatencyMs         int64
-	LatencyDist       network.Distribution
+	LatencyDist       network.Distribution // "constant", "uniform" or "exponential"
 	Nemesis           []string
 	NemesisInterval   time.Duration
 	Topology          string
@@ -63,13 +63,13 @@ type Options struct {
 	// StoreBytesMax is the approximate limit on the size of the recorded files. Beyond it, messages.jsonl holds
 	// only a sample of the messages. Zero means no limit.
 	StoreBytesMax int64
-	ServiceTime   time.Duration // virtual time that a step of a simulated program takes
-	WASM          bool          // build simulated Go programs as WebAssembly
-	Pauses        string        // when goroutines of simulated programs pause; see [goroutines.ParsePauses]
-	Race          bool          // build simulated Go programs with the race detector
-	Loss          float64       // probability that a message between nodes is lost; applies to the whole run
-	Faults        nemesis.Options
-	Actions       []Action // faults and requests at given times; simulator only
+	ServiceTime   time.Duration   // virtual time that a step of a simulated program takes
+	WASM          bool            // build simulated Go programs as WebAssembly
+	Pauses        string          // when goroutines of simulated programs pause; see [goroutines.ParsePauses]
+	Race          bool            // build simulated Go programs with the race detector
+	Loss          float64         // probability that a message between nodes is lost; applies to the whole run
+	Faults        nemesis.Options // see go doc eddy/internal/cluster/nemesis.Options
+	Actions       []action.Action // faults and requests at given times, from [ParseActions]; simulator only
 	// IndependentStreams gives each message, the operations and the faults their own streams of random numbers. It is
 	// optional in the simulator; the real-time engine always enables it.
 	IndependentStreams bool
@@ -143,8 +143,8 @@ type Options struct {
 	LoadTest bool
 }
 
-// Action is a fault or a request at a given time, as eddy help actions describes it.
-type Action = action.Action
+// ParseActions returns the value of [Options.Actions] for a text in the syntax of eddy help actions.
+func ParseActions(text string) ([]action.Action, error) { return action.Parse(text) }
 
 // Defaults returns the options of a run for which no flags are given. It selects the first of the workloads.
 func Defaults(workloads ...workload.Workloads) Options {

@@ -30,6 +30,17 @@ type recordedRun struct {
 	whole      bool      // the recordings belong to one run, rather than to an arbitrary directory
 }
 
+// simulatedError is the error for a run that has no recordings because it was simulated.
+type simulatedError struct {
+	path string
+	args []string // the arguments of eddy sim that reproduce the run
+}
+
+func (e simulatedError) Error() string {
+	return fmt.Sprintf("%s was simulated, so it needs no recording; its seed reproduces it: %s",
+		e.path, program.Command(append([]string{"sim"}, e.args...)))
+}
+
 // openRecorded opens an Eddy run, a Maelstrom run, a directory of recordings, or a single recording.
 func openRecorded(path string) (*recordedRun, error) {
 	all, err := findRecordings(path)
@@ -55,8 +66,7 @@ func openRecorded(path string) (*recordedRun, error) {
 			return nil, err
 		}
 	case len(made.Again) > 0:
-		return nil, fmt.Errorf("%s was simulated, so it needs no recording; its seed reproduces it: %s",
-			path, program.Command(append([]string{"sim"}, made.Again...)))
+		return nil, simulatedError{path, made.Again}
 	default:
 		return nil, fmt.Errorf("%s has no recordings. Nodes that are built on Eddy are recorded in local runs of "+
 			"eddy test, unless --no-record is given, and by eddy serve --record DIR. "+

@@ -51,12 +51,17 @@ type replayCommand struct {
 }
 
 // ReplayCommand returns the command eddy replay.
-func ReplayCommand(*program.Program) *cobra.Command {
+func ReplayCommand(p *program.Program) *cobra.Command {
 	c := &replayCommand{options: testbench.Defaults()}
 	cmd := &cobra.Command{
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			return c.run(os.Stdout, rundir.Chosen(c.store, args)[0])
+			err := c.run(os.Stdout, rundir.Chosen(c.store, args)[0])
+			if simulated, ok := errors.AsType[simulatedError](err); ok {
+				simulated.args = p.Services.Translate(simulated.args)
+				return simulated
+			}
+			return err
 		},
 	}
 	c.declare(cmd.Flags())

@@ -9,7 +9,6 @@ import (
 	"eddy/actor"
 	"eddy/actor/node/journal"
 	"eddy/gossip"
-	"eddy/internal/cluster/action"
 	"eddy/internal/cluster/nemesis"
 	"eddy/testbench"
 	"eddy/workload/builtin"
@@ -22,7 +21,7 @@ func maintained(t *testing.T, actions string, adjust func(*testbench.Options), w
 	o := testbench.Defaults(builtin.Workloads())
 	o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.Seed, o.Strict = "broadcast", 3, 20, 6*time.Second, 1, true
 	var err error
-	if o.Actions, err = action.Parse(actions); err != nil {
+	if o.Actions, err = testbench.ParseActions(actions); err != nil {
 		t.Fatal(err)
 	}
 	adjust(&o)
