@@ -58,7 +58,7 @@ func TestBenchRanksAProgramBesideEddysOwnService(t *testing.T) {
 	if status != 0 {
 		t.Fatalf("the status is %d, want 0:\n%s%s", status, stdout, stderr)
 	}
-	eddytest.ExpectMatches(t, stdout, `\n\d\S* +eddy +- `, `\n\d\S* +\.\./examples/gset +64 `)
+	eddytest.ExpectMatches(t, stdout, ` \d\S* eddy - `, ` \d\S* \.\./examples/gset 64 `)
 
 	_, stderr, _ = eddytest.Run(t, append(args, "--actor", "set:service-time=1ms")...)
 	eddytest.ExpectMatches(t, stderr, `matched no actor`)

@@ -33,7 +33,8 @@ func spread(values int) *picture.Page {
 		client, first := fmt.Sprintf("c%d/%d", v%25, v), fmt.Sprintf("%s/%d", entry, v)
 		p.Message(picture.Message{ID: client, Type: "broadcast", Body: fmt.Sprintf(`{"type":"broadcast","message":%d}`, v)})
 		p.Hop(picture.Hop{Message: client, From: picture.Lane{Node: picture.Clients, Actor: fmt.Sprint("c", v%25)}, To: picture.Lane{Node: entry, Actor: "stdin"}, Sent: at, Got: at})
-		p.Event(picture.Event{At: at, Lane: picture.Lane{Node: entry, Actor: "gossip"}, Kind: "receive", Message: client, Depth: 1 + v%3, Text: fmt.Sprint("+value ", v), Learned: fmt.Sprint(v)})
+		p.Event(picture.Event{At: at, Lane: picture.Lane{Node: entry, Actor: "gossip"}, Kind: "receive", Message: client, Depth: 1 + v%3, Text: fmt.Sprint("+value ", v)})
+		p.Holds(entry, fmt.Sprint(v), at, true)
 		cause := client
 		if entry != "n0" {
 			hop(p, v, first, cause, entry, "n0", at, false)
@@ -58,7 +59,8 @@ func hop(p *picture.Page, v int, id, cause, from, to string, at time.Duration, l
 	p.Message(picture.Message{ID: id, Type: "gossip", Cause: cause, Body: fmt.Sprintf(`{"type":"gossip","values":[%d]}`, v)})
 	p.Hop(h)
 	if !lost {
-		p.Event(picture.Event{At: h.Got, Lane: picture.Lane{Node: to, Actor: "gossip"}, Kind: "receive", Message: id, Depth: 1, Text: fmt.Sprint("+value ", v), Learned: fmt.Sprint(v)})
+		p.Event(picture.Event{At: h.Got, Lane: picture.Lane{Node: to, Actor: "gossip"}, Kind: "receive", Message: id, Depth: 1, Text: fmt.Sprint("+value ", v)})
+		p.Holds(to, fmt.Sprint(v), h.Got, true)
 	}
 }
 

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"eddy/internal/base/modpath"
 )
 
 // belowTheModel lists, by package name, the functions with which package model opens a stored run.
@@ -24,7 +26,7 @@ func TestOnlyTheModelOpensAStoredRun(t *testing.T) {
 	inModel := make(map[string]bool)
 	eachImport(t, func(path, imported string) {
 		pkg := pathpkg.Base(imported)
-		if belowTheModel[pkg] == nil || !strings.HasPrefix(imported, "eddy/") {
+		if belowTheModel[pkg] == nil || !strings.HasPrefix(imported, modpath.Module+"/") {
 			return
 		}
 		isExempt := func(dir string) bool { return strings.HasPrefix(path, dir+"/") }
