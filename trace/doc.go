@@ -82,9 +82,9 @@
 // a reply that it drops because the client has stopped waiting. In the list types: above 4,096 messages per interval,
 // an actor is sampled, and slow handlers that the sample misses are (not timed). Beyond 32 types, the rest are (other).
 //
-// The type of the outcome of AskFor is answer or refusal. If all messages of an actor have the same name, so is that of
-// Ask, and worked and ended stand for Do and Watch. The fields paused_ns and paused_waiting_ns include 50 ns for each
-// time that the program reads the clock.
+// The outcome of AskFor has the type answer or refusal. If all messages of an actor have the same name, the outcome of
+// Ask has these types too, and the outcomes of Do and Watch have the types worked and ended. The fields paused_ns and
+// paused_waiting_ns include 50 ns for each time that the program reads the clock.
 //
 // These warnings of the runtime have fields of their own:
 //

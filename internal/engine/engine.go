@@ -50,7 +50,7 @@ const (
 
 // Builtin returns the engine that runs nodes as processes on host, or on this machine if host is nil.
 func Builtin(host realtime.Host) Engine {
-	return Engine{Name: NameBuiltin, Announcement: "Running on the built-in engine.", Run: func(job Job) testbench.Outcome {
+	run := func(job Job) testbench.Outcome {
 		if job.Options.Seed == 0 {
 			job.Options.Seed = DrawSeed()
 		}
@@ -63,7 +63,8 @@ func Builtin(host realtime.Host) Engine {
 			Quiet:      job.Quiet,
 			Host:       host,
 		})
-	}}
+	}
+	return Engine{Name: NameBuiltin, Announcement: "Running on the built-in engine.", Run: run}
 }
 
 // DrawSeed returns a random seed that is short enough to type.

@@ -38,8 +38,8 @@
 //
 // These phrases say how certain a statement is:
 //
-//   - "So …" and "That accounts for the difference": The cause matches the failure: it dropped the missing element, or
-//     changed the sum by exactly the error.
+//   - "So …" and "That accounts for the difference": The cause matches the failure: it dropped the missing element,
+//     or changed the sum by exactly the error.
 //   - "This one accounts for 3 of the difference": The cause explains a part of the error. The rest may have the same
 //     cause or another one.
 //   - "The checker found": Both the events and the failure were observed, but nothing proves that one led to the other.

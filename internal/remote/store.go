@@ -263,7 +263,9 @@ func definite(err error) bool {
 
 // perform performs a request to a key-value service and returns the body of the reply. Unless current is true, the
 // service creates no key in a compare-and-set, and may use an old value.
-func (k *store) perform(ctx context.Context, key storeKey, r *kvservice.Request, current bool) (reply []byte, err error) {
+func (k *store) perform(
+	ctx context.Context, key storeKey, r *kvservice.Request, current bool,
+) (reply []byte, err error) {
 	if r.Kind == "write" { // a write does not depend on the current value
 		out := r.CarryOut(kvservice.Value{}, false, current)
 		_, err := k.put(ctx, key, out.Value.Text, nil)

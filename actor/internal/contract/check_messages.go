@@ -93,8 +93,8 @@ func (x *index) checkSend(it *indexedItem) {
 	}
 	panicked := it.left != absent && !x.events[it.left].ok
 
-	// Each case relies on the earlier ones not applying, and those from panicked on see only accepted messages. An event
-	// that has not happened has the position absent, so in comparisons it comes after all others.
+	// Each case relies on the earlier ones not applying, and those from panicked on see only accepted messages. An
+	// event that has not happened has the position absent, so in comparisons it comes after all others.
 	switch {
 	case !known: // The item is not a send, or its send has not returned, so there is no result to compare with.
 	case it.to == nil:

@@ -197,9 +197,15 @@ func sleepPositions() map[string]bool {
 // sleep in package eddypoints.
 func isInProgram(f goroutine.Frame) bool {
 	path := modpath.PackageOf(f.Function)
+	if strings.Contains(path, "eddypoints") {
+		return false
+	}
+
 	rest, isInternal := strings.CutPrefix(path, modpath.Module+"/internal/")
-	isEddy := isInternal && !strings.HasPrefix(rest, "services/") || strings.Contains(path, "eddypoints")
-	return !isEddy && goroutine.Origin([]goroutine.Frame{f}) != ""
+	if isInternal && !strings.HasPrefix(rest, "services/") {
+		return false
+	}
+	return goroutine.Origin([]goroutine.Frame{f}) != ""
 }
 
 // readFewActorStacks is like [readActorStacks], but returns nil if there are more than goroutinesMax goroutines.

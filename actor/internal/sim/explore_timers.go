@@ -167,7 +167,7 @@ func (r *exploredRun) checkTimerRaces(q *queue) {
 		a.firedIn = r.ordering.idles
 	}
 
-	// The step takes the oldest arrival. A notice only reports the end of a child, and is neither a message nor a timer.
+	// The step takes the oldest arrival. A notice reports the end of a child, and is neither a message nor a timer.
 	takesMessageOrTimer := len(a.arrivals) > 0 && !a.arrivals[0].notice
 	if !takesMessageOrTimer {
 		return

@@ -70,8 +70,8 @@ func ownerInModule(position string) owner {
 // These list the directories of Eddy's runtime, and of its services and tools. The log of a stored run may have a stack
 // from an earlier release, so internal/text, kv, lock, txn and uniqueids stay in the lists.
 const (
-	runtimeDirs = "actor internal/actorkit internal/base internal/logformat internal/nodekit internal/servicekit/ticks " +
-		"internal/text"
+	runtimeDirs = "actor internal/actorkit internal/base internal/logformat internal/nodekit " +
+		"internal/servicekit/ticks internal/text"
 	otherDirs = "cli counter echo gossip internal kafka kv lock remote simtest testbench trace txn uniqueids workload"
 )
 

@@ -34,7 +34,8 @@ func (c *Command) programsNote() string {
 	case c.mixed:
 		return "The programs run together in one cluster (--mixed).\n"
 	case slices.ContainsFunc(c.vary, hasOwnService):
-		return "The program " + ranking.OwnService + " is Eddy's own service. Each program runs in a separate cluster.\n"
+		return "The program " + ranking.OwnService + " is Eddy's own service. " +
+			"Each program runs in a separate cluster.\n"
 	case slices.ContainsFunc(c.vary, ranking.Axis.OfPrograms):
 		return "Each program runs in a separate cluster; --mixed runs them together.\n"
 	}

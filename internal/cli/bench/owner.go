@@ -32,7 +32,7 @@ func (c *Command) nodesHave(name string) bool {
 }
 
 func (c *Command) isAmbiguous(a ranking.Axis) bool {
-	return slices.ContainsFunc(c.ambiguous, func(b ranking.Axis) bool { return b.Flag == a.Flag && b.OfTest == a.OfTest })
+	return slices.ContainsFunc(c.ambiguous, a.HasSameFlag)
 }
 
 // ownerNote says whose flag an ambiguous axis varies, and how to vary the other.

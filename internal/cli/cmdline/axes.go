@@ -148,7 +148,7 @@ func PlaceAxes(
 		if err := resolveAxis(&a, of, strategy.Set, test); err != nil {
 			return nil, err
 		}
-		if slices.ContainsFunc(resolved, func(b ranking.Axis) bool { return b.Flag == a.Flag && b.OfTest == a.OfTest }) {
+		if slices.ContainsFunc(resolved, a.HasSameFlag) {
 			return nil, fmt.Errorf("--vary %s appears twice: list all its values in one flag", a.Flag)
 		}
 		resolved = append(resolved, a)

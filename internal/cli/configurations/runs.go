@@ -59,7 +59,7 @@ func (r *Runs) stopped() bool {
 	return r.Ended != "" || r.Err != nil
 }
 
-// Run runs the given rows of the trial with count seeds each, starting at seed index first, and reports whether the
+// Run measures the given rows of the trial with count seeds each, starting at seed index first, and reports whether the
 // trial should continue. It is the Run function of a [ranking.Trial].
 func (r *Runs) Run(rows []int, first, count int) (goOn bool) {
 	if r.until.IsZero() {

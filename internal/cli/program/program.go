@@ -35,8 +35,8 @@ type Subcommand struct {
 	Build func(*Program) *cobra.Command
 }
 
-// DeveloperCommands lists the commands for Eddy's own developers. It is empty in the programs of users. It is a variable
-// instead of a parameter of cli.Main, because users could do nothing with such a parameter.
+// DeveloperCommands lists the commands for Eddy's own developers. It is empty in the programs of users. It is a
+// variable instead of a parameter of cli.Main, because users could do nothing with such a parameter.
 var DeveloperCommands []Subcommand
 
 // New returns the program for the given services, with an error that describes any invalid ones. If serves names a

@@ -27,8 +27,8 @@
 //   - WebAssembly has goroutines, but no threads of C or Rust. Its goroutines have no priorities. They pause at the
 //     statements of local modules, and within their map writes and updates such as n++, but not in Eddy's runtime. A C
 //     program has a 64 KiB stack without an overflow check, so its large buffers must be static.
-//   - go doc ./internal/nodekit/crashmodel describes what survives a power cut. Neither engine flips bits on disk, or detects
-//     the syncs of C code or unix.Sync.
+//   - go doc ./internal/nodekit/crashmodel describes what survives a power cut. Neither engine flips bits on disk,
+//     or detects the syncs of C code or unix.Sync.
 //
 // # Time
 //

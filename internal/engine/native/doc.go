@@ -16,7 +16,8 @@
 //     computations, for which package guest has the rule. Its readings increase strictly (runtime/clock.go). The clock
 //     starts at 2025-01-01, but certificates issued after that date are accepted.
 //   - Randomness. All generators, including those behind map iteration and select, are seeded by the simulator
-//     (runtime/random.go).
+//     (runtime/random.go). Creating a map draws a number too, so a seed can give other numbers after any change to the
+//     program, even to the variables of a package that it only imports.
 //   - Pauses. Channel operations, locks and map writes may pause a goroutine, to explore other interleavings
 //     (runtime/pauses.go). Package points inserts further pause points into the program's own statements.
 //   - Files. File changes are reported and syncs are simulated (syscall/disk.go). mirror.go replays them on a disk

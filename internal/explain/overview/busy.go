@@ -70,17 +70,18 @@ func (s *Summary) bottleneck() string {
 			" such as --actor '**:service-time=1ms'."
 	}
 
+	name := prose.ShortName(a.Path)
 	if warning, blocks := (overload.Cause{Actor: a.Path}).FindBlocking(s.blocking); blocks && isBottleneck(a) {
 		return fmt.Sprintf("%s %s blocks: %s. Its handlers took %s of the time under load, and its messages waited %s"+
-			" at p99.", a.Node, prose.ShortName(a.Path), report.OneLine(warning), percent(a.Busy), timeline.Short(a.WaitP99))
+			" at p99.", a.Node, name, report.OneLine(warning), percent(a.Busy), timeline.Short(a.WaitP99))
 	}
 
 	busy := fmt.Sprintf("busy for %s of the time under load and %s of its busiest second",
 		percent(a.Busy), percent(a.BusyPeak))
 	text := fmt.Sprintf("The bottleneck is %s %s: it was %s, and its messages waited %s at p99.",
-		a.Node, prose.ShortName(a.Path), busy, timeline.Short(a.WaitP99))
+		a.Node, name, busy, timeline.Short(a.WaitP99))
 	if !isBottleneck(a) {
-		text = fmt.Sprintf("No actor is a bottleneck: the busiest, %s %s, was %s.", a.Node, prose.ShortName(a.Path), busy)
+		text = fmt.Sprintf("No actor is a bottleneck: the busiest, %s %s, was %s.", a.Node, name, busy)
 	}
 
 	t := s.BusiestType
@@ -88,7 +89,8 @@ func (s *Summary) bottleneck() string {
 	if a.paused > 0 { // The pause distorts the shares of the types too.
 		text += fmt.Sprintf(" That includes %s in which a fault had paused %s.", timeline.Short(a.paused), a.Node)
 	} else if isBottleneck(a) && hasPartialShare {
-		text += fmt.Sprintf(" Messages of type %s took %s of its handler time.", prose.ShortName(t.Type), percent(t.Share))
+		text += fmt.Sprintf(" Messages of type %s took %s of its handler time.",
+			prose.ShortName(t.Type), percent(t.Share))
 	}
 
 	if isBusy(a) && isWorkerWithoutQueue(a) {

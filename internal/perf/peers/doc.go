@@ -6,7 +6,9 @@
 // whole programs. This package has only tests:
 //
 //	go test -run Behaviour -v .     a full mailbox, a panic, a stop with a full queue, against testdata/behaviour.md
-//	for i in $(seq 30); do go test -run '^$' -bench Work -benchtime 20ms .; done | go run eddy/internal/perf/table -own eddy
+//	for i in $(seq 30); do
+//		go test -run '^$' -bench Work -benchtime 20ms .
+//	done | go run eddy/internal/perf/table -own eddy
 //	for p in channels eddy eddy-on-demand protoactor-go; do
 //		go test -run '^$' -bench "Idle/.*/$p\$" -benchtime 1x .
 //	done | go run eddy/internal/perf/table -own eddy

@@ -123,7 +123,9 @@ func (s *logList) list() picture.LogList {
 		lines := linesOf(kind)
 		list.Kinds = append(list.Kinds, picture.LogKind{Level: kind.Level.String(), Count: kind.Count, Lines: lines})
 		omitted -= len(lines)
-		hasInferred = hasInferred || slices.ContainsFunc(lines, func(line picture.LogLine) bool { return line.Inferred })
+		if slices.ContainsFunc(lines, func(line picture.LogLine) bool { return line.Inferred }) {
+			hasInferred = true
+		}
 	}
 
 	if omitted > 0 {

@@ -57,7 +57,8 @@ func (w *Warnings) Add(node string, line []byte) {
 		// The error is a complete message, and each call in the source is a kind of its own.
 		text := errorIn(line)
 		site := strings.TrimPrefix(text, overload.Blocks(fieldText(line, "actor")))
-		groups.Add(level, []byte(site), loggroup.OnNode(node), func(x *loggroup.Example) { x.Text = prose.ShortLine(text) })
+		describe := func(x *loggroup.Example) { x.Text = prose.ShortLine(text) }
+		groups.Add(level, []byte(site), loggroup.OnNode(node), describe)
 		return
 	}
 	groups.Add(level, []byte(kind), loggroup.OnNode(node), func(example *loggroup.Example) {

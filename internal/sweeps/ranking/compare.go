@@ -85,8 +85,9 @@ func (s Sweep) changesSince(earlier Sweep, width int) (c changes) {
 	r := s.rankPairs(both)
 	sameModel := s.model() == earlier.model()
 	for _, m := range r.revisions(sameModel) {
+		isInBoth := s.has(m.metric) && earlier.has(m.metric)
 		switch {
-		case m.metric == s.Goal.Objective || s.has(m.metric) && earlier.has(m.metric): // A table needs a metric.
+		case m.metric == s.Goal.Objective || isInBoth: // A table needs a metric.
 			c.revisions = append(c.revisions, m)
 		case s.has(m.metric):
 			unmeasured = append(unmeasured, m.metric.noun())
@@ -207,11 +208,12 @@ func (r *ranking) trendSentences(nouns [trends][]string, sameModel bool) []strin
 	lines = appendList(lines, "Got better", nouns[better])
 
 	runs := r.fewestRuns()
+	restsOnOneRun := len(changed) > 0 && max(runs[0], runs[1]) == 1
 	switch {
 	case r.onProcesses() && min(runs[0], runs[1]) < runsMin:
 		lines = append(lines, "It takes four runs of real processes to prove any difference, so run "+
 			sides(runs[0] < runsMin, runs[1] < runsMin)+" with --seeds 4 or more.")
-	case nouns[doubtful] != nil || len(changed) > 0 && max(runs[0], runs[1]) == 1:
+	case nouns[doubtful] != nil || restsOnOneRun:
 		// The side with fewer runs limits the comparison, so more runs of the other one would hardly help.
 		lines = append(lines, "To be sure, run "+sides(runs[0] < 2*runs[1], runs[1] < 2*runs[0])+" with more --seeds.")
 	}

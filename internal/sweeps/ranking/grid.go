@@ -21,6 +21,9 @@ type Axis struct {
 // Configurations is the name of an axis whose values are sets of flags.
 const Configurations = "configuration"
 
+// HasSameFlag reports whether two axes vary the same flag.
+func (a Axis) HasSameFlag(b Axis) bool { return a.Flag == b.Flag && a.OfTest == b.OfTest }
+
 // ofStrategy reports whether the axis is a flag of the strategy. For such an axis a search may try intermediate values,
 // and the flag may not apply to configurations with another strategy.
 func (a Axis) ofStrategy() bool { return !a.OfTest && a.Flag != Configurations && a.Flag != "strategy" }

@@ -1,4 +1,3 @@
-// Package browser tries the pages of eddy, that of a run (internal/show/picture) and that of eddy play
-// (internal/show/play), in a real, headless Chromium. It is a module of its own, so that what drives a browser is no
-// dependency of eddy.
+// Package browser tests the page of a run (internal/show/picture) and the page of eddy play (internal/show/play) in
+// a headless Chromium. It is a separate module, so that Eddy does not depend on the library that drives the browser.
 package browser

@@ -49,7 +49,7 @@ func TestNodesOfTheLastReleaseAndOfTodayAgree(t *testing.T) {
 	}
 }
 
-// An upgrade begins with the stop of an old node among old and new ones, and a downgrade with that of a new node.
+// An upgrade stops an old node among old and new ones, and a downgrade stops a new node.
 func TestStoppingNodeHandsItsDataToTheOtherRelease(t *testing.T) {
 	type data struct{ write, read, want string }
 	set := data{`"type":"broadcast","message":7`, `"type":"read"`, `"messages":[7]`}

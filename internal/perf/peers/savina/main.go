@@ -114,7 +114,8 @@ func selected() (benchmarks []suite.Benchmark, err error) {
 func build(path, output string) (executable string, err error) {
 	info, err := os.Stat(path)
 	if err != nil {
-		return "", fmt.Errorf("%w; run this in internal/perf/peers, or name the directory or executable of each library", err)
+		const remedy = "run this in internal/perf/peers, or name the directory or executable of each library"
+		return "", fmt.Errorf("%w; %s", err, remedy)
 	}
 	if !info.IsDir() {
 		return filepath.Abs(path)
