@@ -11,21 +11,22 @@ import (
 // users is a reference count of the actors that use a disk. The last one to terminate closes the disk, which unlocks it
 // for other processes.
 type users struct {
-	disk   volume
-	others chan struct{} // holds a token for each user except the last
+	disk volume
+	left chan struct{} // gets a token from each user that leaves, and has no space for the last one
 }
 
-func newUsers(d volume, count int) users {
-	u := users{d, make(chan struct{}, count-1)}
-	for range count - 1 {
-		u.others <- struct{}{}
-	}
-	return u
-}
+func newUsers(d volume, count int) users { return users{d, make(chan struct{}, count-1)} }
 
 func (u users) leave() error {
-	if take(u.others) {
+	select {
+	case u.left <- struct{}{}:
 		return nil
+	default:
+	}
+
+	// Only receiving a token orders its sender's writes to the disk before the closing.
+	for range cap(u.left) {
+		<-u.left
 	}
 	return u.disk.Close()
 }
