@@ -52,8 +52,8 @@ func connect(t *testing.T, service string, programs ...string) *network {
 		c.start(id, programs[i], strings.Fields("serve "+service))
 	}
 	for range ids {
-		if reply := c.reply(); !strings.Contains(reply, "init_ok") {
-			t.Fatalf("the reply to init is %s", reply)
+		if reply := c.reply(time.After(time.Minute)); !strings.Contains(reply, "init_ok") {
+			t.Fatalf("the reply to init is %q", reply)
 		}
 	}
 	return c
@@ -158,13 +158,31 @@ func (c *network) send(id, body string) {
 	c.inputs[id] <- fmt.Sprintf(`{"src":"c1","dest":%q,"body":{"msg_id":%d,%s}}`, id, c.lastID, body)
 }
 
-// reply returns the next message to the client.
-func (c *network) reply() string {
+// reply returns the next message to the client, or "" if none arrives in time.
+func (c *network) reply(timeout <-chan time.Time) string {
 	select {
 	case line := <-c.inputs["c1"]:
 		return line
-	case <-time.After(time.Minute):
-		return "nothing"
+	case <-timeout:
+		return ""
+	}
+}
+
+// call sends a request and returns its reply, or "" if there is none. A node drops a reply that has taken more than
+// 5 s, which an election can take on a busy machine.
+func (c *network) call(id, body string) string {
+	c.send(id, body)
+	timeout := time.After(10 * time.Second)
+	for {
+		var m struct {
+			Body struct {
+				InReplyTo int `json:"in_reply_to"`
+			}
+		}
+		reply := c.reply(timeout)
+		if err := json.Unmarshal([]byte(reply), &m); err != nil || m.Body.InReplyTo == c.lastID {
+			return reply
+		}
 	}
 }
 
@@ -173,13 +191,12 @@ func (c *network) expect(id, body, want string) {
 	c.t.Helper()
 	var reply string
 	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
-		c.send(id, body)
-		reply = c.reply()
+		reply = c.call(id, body)
 		if strings.Contains(reply, want) {
 			return
 		}
 	}
-	c.t.Fatalf("%s replies to %.60s with %.200s", id, body, reply)
+	c.t.Fatalf("%s replies to %.60s with %.200q", id, body, reply)
 }
 
 // inBothRoles runs a test twice: with the last release as the first program and today's eddy as the second, and the
