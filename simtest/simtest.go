@@ -4,8 +4,8 @@
 //
 //	func TestLocksHaveOneHolder(t *testing.T) {
 //		simtest.Run(t, simtest.Cluster{
-//			Service:  lock.Service(lock.Config{}),
-//			Workload: lockworkload.New(),
+//			Service:  serve,      // your func(*node.Node) error
+//			Workload: lock.New(), // from eddy/workload/lock
 //			Faults:   []string{"partition", "loss"},
 //			Seeds:    1000,
 //		})

@@ -14,7 +14,6 @@ import (
 	"eddy/actor/node/nodetest"
 	"eddy/actor/node/wire"
 	"eddy/internal/base/jsontext"
-	"eddy/internal/nodekit/kvservice"
 )
 
 // store is a cluster of probes n1, n2, ... with all four services.
@@ -25,10 +24,6 @@ type store struct {
 
 func newStore(t testing.TB, seed uint64, nodes int) *store {
 	s := &store{Cluster: nodetest.Empty(t, seed, nil)}
-	s.Services = map[string]kvservice.Service{}
-	for _, name := range kvservice.Names() {
-		s.Services[name] = kvservice.New(name)
-	}
 	for i := range nodes {
 		p := &probe{singleNode: &singleNode{simulator: s.Simulator}}
 		s.probes = append(s.probes, p)

@@ -13,7 +13,6 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
-	"eddy/internal/nodekit/kvservice"
 )
 
 // counting is a service whose nodes keep a sum in lin-kv. Each add retries a compare-and-set until it succeeds, and
@@ -95,7 +94,6 @@ const countedAdds = 30
 func countTogether(t testing.TB, seed uint64) (journal []byte, replies []*nodetest.Message) {
 	c := nodetest.Empty(t, seed, counting)
 	c.IDs = []string{"n1", "n2", "n3"}
-	c.Services = map[string]kvservice.Service{"lin-kv": kvservice.New("lin-kv")}
 	c.Latency = func() time.Duration { return time.Duration(c.Simulator.Rand().Int64N(int64(50 * ms))) }
 	c.OnMessage = func(m *nodetest.Message) { journal = fmt.Appendf(journal, "%d %s\n", c.Simulator.Elapsed(), m.Data) }
 	c.OnReply = func(_ int64, m *nodetest.Message) {

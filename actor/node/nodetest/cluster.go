@@ -16,6 +16,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -63,8 +64,9 @@ type Cluster struct {
 	OnReply func(number int64, m *Message)
 	// Stores holds key-value services by name, such as "lin-kv". Each of them is linearizable, whatever its name.
 	Stores map[string]Store
-	// Services holds services by name that behave like Maelstrom's, so a read may be stale. It may be nil.
-	Services map[string]kvservice.Service
+	// Services holds services by name, for the names that are not in Stores. It begins with lin-kv, seq-kv, lww-kv and
+	// lin-tso, which behave like Maelstrom's, so a read may be stale.
+	Services map[string]Service
 
 	// AllowPanics is for a test that makes actors or handlers panic on purpose. It applies to the panics that happen
 	// while it is set.
@@ -82,6 +84,13 @@ type Cluster struct {
 
 // Store is the contents of a key-value service. It maps keys to JSON values.
 type Store map[string]string
+
+// Service replies to the requests that nodes send to its name.
+type Service interface {
+	// Handle executes a request from the node src, and returns the body of the reply, including in_reply_to. An error
+	// fails the test.
+	Handle(src string, body []byte, rng *rand.Rand) (reply []byte, err error)
+}
 
 // Message is one line of the protocol.
 type Message struct {
@@ -134,12 +143,19 @@ func New(t testing.TB, seed uint64, service node.Service, size int) *Cluster {
 // then call [Cluster.StartAll].
 func Empty(t testing.TB, seed uint64, service node.Service) *Cluster {
 	debug.SetGCPercent(400) // runs are short and produce much garbage
+
+	services := make(map[string]Service)
+	for _, name := range kvservice.Names() {
+		services[name] = kvservice.New(name)
+	}
+
 	return &Cluster{
 		Simulator: actor.NewSimulator(seed),
 		Service:   service,
 		Nodes:     map[string]*node.Simulated{},
 		Disks:     map[string]*disk.Simulated{},
 		Stores:    map[string]Store{},
+		Services:  services,
 		t:         t,
 		replies:   map[int64]*Message{},
 	}

@@ -16,10 +16,10 @@ import (
 	"go.uber.org/zap/zaptest/observer"
 
 	"eddy/actor/node"
+	"eddy/actor/node/nodetest"
 	"eddy/cli/builtin"
 	cliservice "eddy/cli/service"
 	"eddy/internal/nodekit/crashmodel"
-	"eddy/internal/nodekit/kvservice"
 )
 
 const (
@@ -50,7 +50,7 @@ type backup struct {
 	uneven bool      // whether some copies may have further writes
 	past   []*backup // the backups that its history continues, and the backup itself
 
-	stores map[string]kvservice.Service // the key-value services of its cluster, which are never rolled back
+	stores map[string]nodetest.Service // the key-value services of its cluster, which are never rolled back
 }
 
 // In this sequence, two nodes accept a write after a rollback, and the third then starts with another history.

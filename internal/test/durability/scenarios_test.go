@@ -146,10 +146,6 @@ const starTopology = `"type":"topology","topology":{"n0":["n1","n2"],"n1":["n0"]
 
 // emptyStores gives the cluster new key-value services.
 func (c *cluster) emptyStores() {
-	c.Services = map[string]kvservice.Service{}
-	for _, name := range kvservice.Names() {
-		c.Services[name] = kvservice.New(name)
-	}
 }
 
 // start starts a node as eddy serve --cluster does, which sends the topology at every start.
