@@ -54,7 +54,6 @@ func buildRow(t *testing.T, r row) node.Service {
 // checkRestart kills all nodes twice: after the writes have spread, and immediately after a write. Then it kills one.
 func checkRestart(t *testing.T, r row, built node.Service, nodes int) {
 	c := &cluster{Cluster: nodetest.New(t, 1, built, nodes), t: t, row: r, model: newModel(r.service)}
-	c.emptyStores()
 	c.Run(time.Millisecond)
 	c.writeEverywhere()
 	for range 2 {

@@ -99,7 +99,6 @@ func TestEveryRequestGetsOneReplyAtAStop(t *testing.T) {
 			for _, timeout := range []time.Duration{5 * time.Second, -1} {
 				c := &cluster{Cluster: nodetest.Empty(t, 1, built)}
 				c.IDs, c.Options.ClientTimeout = []string{"n0", "n1", "n2"}[:size], timeout
-				c.emptyStores()
 				c.StartAll()
 				if c.Run(time.Second); isCut {
 					c.Cut = cutAll

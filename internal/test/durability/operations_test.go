@@ -20,6 +20,7 @@ import (
 	"eddy/cli/builtin"
 	cliservice "eddy/cli/service"
 	"eddy/internal/nodekit/crashmodel"
+	"eddy/internal/nodekit/kvservice"
 )
 
 const (
@@ -372,7 +373,10 @@ func (o *operator) useOtherCluster() {
 		return b
 	}
 	own := shutDown()
-	o.emptyStores()
+	o.Services = make(map[string]nodetest.Service) // The map in own.stores must keep its services.
+	for _, name := range kvservice.Names() {
+		o.Services[name] = kvservice.New(name)
+	}
 	o.abandoned, o.past = upTo(o.writes), nil
 	switchTo(nil)
 	o.writeSome()

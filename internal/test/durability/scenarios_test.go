@@ -132,7 +132,6 @@ type cluster struct {
 
 func newCluster(t *testing.T, seed uint64, r row, built node.Service) *cluster {
 	c := &cluster{Cluster: nodetest.New(t, seed, built, 3), t: t, row: r, model: newModel(r.service)}
-	c.emptyStores()
 	c.Run(time.Millisecond)
 	if r.service == "broadcast" {
 		for _, id := range c.IDs {
@@ -143,10 +142,6 @@ func newCluster(t *testing.T, seed uint64, r row, built node.Service) *cluster {
 }
 
 const starTopology = `"type":"topology","topology":{"n0":["n1","n2"],"n1":["n0"],"n2":["n0"]}`
-
-// emptyStores gives the cluster new key-value services.
-func (c *cluster) emptyStores() {
-}
 
 // start starts a node as eddy serve --cluster does, which sends the topology at every start.
 func (c *cluster) start(id string) {
