@@ -64,8 +64,8 @@ type Cluster struct {
 	OnReply func(number int64, m *Message)
 	// Stores holds key-value services by name, such as "lin-kv". Each of them is linearizable, whatever its name.
 	Stores map[string]Store
-	// Services holds services by name, for the names that are not in Stores. It begins with lin-kv, seq-kv, lww-kv and
-	// lin-tso, which behave like Maelstrom's, so a read may be stale.
+	// Services holds services by name, for the names that no store or node has. It begins with lin-kv, seq-kv, lww-kv
+	// and lin-tso, which behave like Maelstrom's, so a read may be stale.
 	Services map[string]Service
 
 	// AllowPanics is for a test that makes actors or handlers panic on purpose. It applies to the panics that happen
@@ -277,6 +277,10 @@ func (c *Cluster) delays(m *Message) []time.Duration {
 func (c *Cluster) arrive(m *Message) {
 	if store, known := c.Stores[m.Dest]; known {
 		c.serve(store, m)
+	} else if to := c.Nodes[m.Dest]; to != nil {
+		to.Feed(m.Data)
+	} else if slices.Contains(c.IDs, m.Dest) {
+		return // The node is down, so the message is lost.
 	} else if s := c.Services[m.Dest]; s != nil {
 		var request json.RawMessage
 		_ = m.Decode(&request) // The line has been decoded before, so this cannot fail.
@@ -286,9 +290,7 @@ func (c *Cluster) arrive(m *Message) {
 			return
 		}
 		c.replyTo(m, reply)
-	} else if to := c.Nodes[m.Dest]; to != nil {
-		to.Feed(m.Data)
-	} else if !slices.Contains(c.IDs, m.Dest) {
+	} else {
 		c.t.Errorf("%s sent a message to %s, which does not exist: %s", m.Src, m.Dest, m.Data)
 	}
 }

@@ -43,3 +43,17 @@ func TestClusterBeginsWithMaelstromsServices(t *testing.T) {
 		t.Error("seq-kv has never replied from an earlier state")
 	}
 }
+
+func TestNodeTakesThePlaceOfTheServiceWithItsName(t *testing.T) {
+	c := New(t, 1, serveValue, 1)
+	c.Service = func(n *node.Node) error {
+		task.Handle(n, "read", func(*task.Task, node.None) (value, error) { return value{7}, nil })
+		return nil
+	}
+	c.IDs = append(c.IDs, "seq-kv")
+	c.Start("seq-kv")
+
+	if got := c.Must("n0", `"type":"read"`).Int("value"); got != 7 {
+		t.Errorf("n0 reads %d, want 7 from the node seq-kv", got)
+	}
+}
