@@ -24,7 +24,7 @@ func (u users) leave() error {
 	default:
 	}
 
-	// Only receiving a token orders its sender's writes to the disk before the closing.
+	// Receive all tokens, so that the writes of the other users happen before Close.
 	for range cap(u.left) {
 		<-u.left
 	}

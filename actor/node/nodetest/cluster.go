@@ -64,8 +64,8 @@ type Cluster struct {
 	OnReply func(number int64, m *Message)
 	// Stores holds key-value services by name, such as "lin-kv". Each of them is linearizable, whatever its name.
 	Stores map[string]Store
-	// Services holds services by name, for the names that no store or node has. It begins with lin-kv, seq-kv, lww-kv
-	// and lin-tso, which behave like Maelstrom's, so a read may be stale.
+	// Services holds services by name. It initially contains lin-kv, seq-kv, lww-kv and lin-tso, which behave like
+	// Maelstrom's, so a read may be stale. A store or node with the same name takes precedence.
 	Services map[string]Service
 
 	// AllowPanics is for a test that makes actors or handlers panic on purpose. It applies to the panics that happen

@@ -1,18 +1,18 @@
 // Package codec measures the wire codec of Eddy's node (eddy/actor/node/wire) beside the JSON libraries of the Go
 // ecosystem, on the lines that a Maelstrom node reads and writes.
 //
-// It is a module of its own so that the rivals stay outside the product's module graph. It holds no code but tests,
-// which compare how each rival treats unusual lines with testdata/soundness.txt. The second command prints the figures:
+// It is a separate module, so that Eddy does not depend on those libraries, and it contains only tests. The first
+// command checks each library's results for unusual lines against testdata/soundness.txt. The second prints the times:
 //
 //	go test .
 //	for i in $(seq 30); do
 //		go test -run '^$' -bench . -benchtime 20ms
 //	done | go run eddy/internal/perf/table -own eddy-wire
 //
-// The loop spreads the repetitions of a figure over the whole run, and the table takes the least of them, so that what
-// else a machine does in a bad minute does not fall on one rival.
+// The loop spreads the repetitions of each benchmark over the whole run, and the table reports their minimum, so that
+// a period of high load does not penalise one library.
 //
-// docs/decisions/codec.md says what follows from it.
+// docs/decisions/codec.md has the conclusions.
 //
 // # Results
 //
