@@ -438,7 +438,7 @@ func TestProgramWithoutActorsSaysSoOnlyIfAsked(t *testing.T) {
 	// An older release has package node, but does not report to the simulator.
 	older := t.TempDir()
 	const program = "package main\n\nimport _ \"eddy/actor/node\"\n\nfunc main() {}\n"
-	mod := "module " + modpath.Module + "\n\ngo 1.25\n"
+	mod := "module " + modpath.Module + "\n\ngo 1.27.0\n"
 	for name, text := range map[string]string{"go.mod": mod, "actor/node/node.go": "package node\n", "main.go": program} {
 		if err := os.MkdirAll(filepath.Dir(filepath.Join(older, name)), 0o755); err != nil {
 			t.Fatal(err)

@@ -75,7 +75,7 @@ func TestOneInterruptEndsASimulationWithinAStep(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	for name, text := range map[string]string{
-		"go.mod": "module stuck\n\ngo 1.25\n",
+		"go.mod": "module stuck\n\ngo 1.27.0\n",
 		"main.go": `package main
 
 import "syscall"

@@ -1,6 +1,6 @@
 module raft
 
-go 1.25.0
+go 1.27.0
 
 require (
 	github.com/hashicorp/raft v1.7.3

@@ -1,6 +1,6 @@
 module nats
 
-go 1.25.0
+go 1.27.0
 
 require (
 	github.com/jepsen-io/maelstrom/demo/go v0.0.0-20251128144731-cb7f07239012

@@ -14,7 +14,7 @@ func TestToolIsBuiltAgainAfterAnEditOrItsRemoval(t *testing.T) {
 	testscale.CheckOnly(t) // It builds programs.
 	dir := t.TempDir()
 	write := func(name, text string) { writeCache(filepath.Join(dir, name), []byte(text)) }
-	write("go.mod", "module checker\ngo 1.26\n")
+	write("go.mod", "module checker\ngo 1.27.0\n")
 	write("main.go", `package main; import "checker/rule"; func main() { print(rule.Name) }`)
 	build := func(name string) string {
 		t.Helper()

@@ -2,14 +2,12 @@ package wire
 
 import (
 	"encoding"
-	stdjson "encoding/json"
+	jsonv1 "encoding/json"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"errors"
 	"reflect"
 	"strings"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
-	jsonv1 "github.com/go-json-experiment/json/v1"
 )
 
 // The files library_*.go contain all uses of the JSON library. It is encoding/json/v2 under its import path from before
@@ -121,10 +119,10 @@ func mayBeFlawOfType(err error) bool {
 	return e.JSONKind == 0 || e.GoType != nil && e.GoType.Kind() == reflect.Struct && !decodesItself(e.GoType)
 }
 
-var numberType = reflect.TypeFor[stdjson.Number]()
+var numberType = reflect.TypeFor[jsonv1.Number]()
 
 // readNumber decodes a json.Number, which the library treats as a string before Go 1.27.
-func readNumber(d *jsontext.Decoder, n *stdjson.Number) error {
+func readNumber(d *jsontext.Decoder, n *jsonv1.Number) error {
 	if isAtKey(d) {
 		return errors.ErrUnsupported // The library decodes it as a string.
 	}

@@ -2,15 +2,13 @@ package wire
 
 import (
 	"encoding"
-	stdjson "encoding/json"
+	jsonv1 "encoding/json"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"reflect"
 	"strconv"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
-	jsonv1 "github.com/go-json-experiment/json/v1"
 )
 
 // marshalOptions encode a value as encoding/json does, with the exceptions that [AppendMessage] lists. They keep the
@@ -50,7 +48,7 @@ func writeRaw(e *jsontext.Encoder, raw *Raw) error {
 }
 
 // writeNumber encodes a json.Number, which the library treats as a string before Go 1.27.
-func writeNumber(e *jsontext.Encoder, n stdjson.Number) error {
+func writeNumber(e *jsontext.Encoder, n jsonv1.Number) error {
 	if isAtKey(e) {
 		return e.WriteToken(jsontext.String(string(n)))
 	}
@@ -59,7 +57,7 @@ func writeNumber(e *jsontext.Encoder, n stdjson.Number) error {
 
 // writeKey encodes the key of a map without its MarshalJSON method, as encoding/json does. The library's option for
 // that would also skip a method with a pointer receiver whenever a body is passed by value, and so lose a big.Int.
-func writeKey(e *jsontext.Encoder, pointer stdjson.Marshaler) error {
+func writeKey(e *jsontext.Encoder, pointer jsonv1.Marshaler) error {
 	if !isAtKey(e) {
 		return errors.ErrUnsupported // The library calls the method.
 	}

@@ -110,12 +110,12 @@ func isModule(head []byte) bool { return bytes.HasPrefix(head, []byte("\x00asm")
 
 // record matches text that has the form of a log or a history, apart from the JSON that [hasRecordKeys] examines.
 var record = lazy.Regexp(strings.Join([]string{
-	`\x00`,                                            // a compressed or binary file
-	`\A\s*[\[(]?\s*(#[\w./-]+\s*)?\{\s*:`,             // EDN
-	`\A.*\s:(invoke|ok|fail|info)\s+:`,                // Jepsen's history.txt
-	`\A\[?(\d{4}[-/]\d\d[-/]\d\d[ T])?\d\d:\d\d:\d\d`, // a line that begins with a time
+	`\x00`,                                                         // a compressed or binary file
+	`\A\s*[\[(]?\s*(#[\w./-]+\s*)?\{\s*:`,                          // EDN
+	`\A.*\s:(invoke|ok|fail|info)\s+:`,                             // Jepsen's history.txt
+	`\A\[?(\d{4}[-/]\d\d[-/]\d\d[ T])?\d\d:\d\d:\d\d`,              // a line that begins with a time
 	`\A(\[?(TRACE|DEBUG|INFO|WARN|WARNING|ERROR)\b|(time|level)=)`, // or with a level, or in logfmt
-	`(?m:^\{.*\}\r?\n\{)`, // JSON lines
+	`(?m:^\{.*\}\r?\n\{)`,                                          // JSON lines
 }, "|"))
 
 // isLogOrHistory reports whether the beginning of a file is recognisably a log or a history.

@@ -276,7 +276,7 @@ func newPage(p Project) (*page, error) {
 
 // goOfReleases is the Go version in the go.mod of a node that depends on a release of Eddy. Running go mod tidy raises
 // it if necessary.
-const goOfReleases = "1.26.0"
+const goOfReleases = "1.27.0"
 
 // requireEddy sets up the node's dependency on Eddy. With a checkout, the node builds in a workspace and so uses the
 // checkout's requirements and checksums. With a release or a repository, go mod tidy adds them. Eddyvet is a module of

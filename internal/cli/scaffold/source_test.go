@@ -34,7 +34,7 @@ func TestOnlyAGoProjectRejectsACheckoutThatIsTooOld(t *testing.T) {
 	} {
 		source := here
 		source.Checkout = t.TempDir()
-		mod := "module " + source.Module + "\ngo 1.26.0\n"
+		mod := "module " + source.Module + "\ngo 1.27.0\n"
 		if err := os.WriteFile(filepath.Join(source.Checkout, "go.mod"), []byte(mod), 0o644); err != nil {
 			t.Fatal(err)
 		}
@@ -59,9 +59,9 @@ func TestCheckoutIsRecognisedInEveryFormOfGoMod(t *testing.T) {
 		t.Fatal(err)
 	}
 	for text, valid := range map[string]bool{
-		"module NAME\r\n\r\ngo 1.26.1\r\n":                     true,
-		"module\t\"NAME\" // a comment\ngo  1.26.1 // another": true,
-		"// module NAME\nmodule NAME2\ngo 1.26.1\n":            false,
+		"module NAME\r\n\r\ngo 1.27.1\r\n":                     true,
+		"module\t\"NAME\" // a comment\ngo  1.27.1 // another": true,
+		"// module NAME\nmodule NAME2\ngo 1.27.1\n":            false,
 	} {
 		checkout := t.TempDir()
 		if err := os.WriteFile(filepath.Join(checkout, "go.mod"), []byte(strings.ReplaceAll(text, "NAME", own.Module)), 0o644); err != nil {
@@ -79,7 +79,7 @@ func TestCheckoutIsRecognisedInEveryFormOfGoMod(t *testing.T) {
 		if _, err := Write(Project{Dir: dir, Lang: "go", Workload: "echo", Eddy: source}); err != nil {
 			t.Fatalf("%q: %v", text, err)
 		}
-		if mod, err := os.ReadFile(filepath.Join(dir, "go.mod")); !strings.Contains(string(mod), "\ngo 1.26.1\n") {
+		if mod, err := os.ReadFile(filepath.Join(dir, "go.mod")); !strings.Contains(string(mod), "\ngo 1.27.1\n") {
 			t.Errorf("%q: the project's go.mod is %q, %v", text, mod, err)
 		}
 	}
@@ -112,7 +112,7 @@ func TestProjectFindsACheckoutWithAnyName(t *testing.T) {
 		if err := os.MkdirAll(source.Checkout, 0o755); err != nil {
 			t.Fatal(err)
 		}
-		mod := "module " + source.Module + "\ngo 1.26.0\n"
+		mod := "module " + source.Module + "\ngo 1.27.0\n"
 		if err := os.WriteFile(filepath.Join(source.Checkout, "go.mod"), []byte(mod), 0o644); err != nil {
 			t.Fatal(err)
 		}

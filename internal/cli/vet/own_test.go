@@ -16,7 +16,7 @@ import (
 func habits(t *testing.T, tags string) string {
 	testscale.CheckOnly(t) // It builds a program and eddyvet.
 	files := map[string]string{
-		"go.mod": replacingModule, "go.work": "go 1.26.0\nuse (\n.\nEDDY\n)\n",
+		"go.mod": replacingModule, "go.work": "go 1.27.0\nuse (\n.\nEDDY\n)\n",
 	}
 	for name := range strings.FieldsSeq("main.go main_test.go harmless.go misleading.go separate.go sharing.go") {
 		text, err := os.ReadFile(filepath.Join("testdata", "habits", name))

@@ -35,7 +35,7 @@ func (Sleeper) Receive(_ *actor.Context[int], _ int) { time.Sleep(time.Second) }
 )
 
 // replacingModule is the go.mod of a [project] that gets Eddy from this clone.
-var replacingModule = "module example.org/node\ngo 1.26.0\n" +
+var replacingModule = "module example.org/node\ngo 1.27.0\n" +
 	"require " + modpath.Module + " v0.0.0\nreplace " + modpath.Module + " => EDDY\n"
 
 // project writes a module with the given files, in which EDDY stands for the directory of this clone.
@@ -64,7 +64,7 @@ func strictly(bin string) sim.Simulation {
 func TestMistakesInAllPackagesOfAProgramAreFound(t *testing.T) {
 	testscale.CheckOnly(t) // It builds eddyvet.
 	workspace := project(t, map[string]string{
-		"go.mod": replacingModule, "go.work": "go 1.26.0\nuse (\n.\nEDDY\n)\n", "cmd/node/main.go": mainFile, "internal/handlers/handlers.go": handlersFile,
+		"go.mod": replacingModule, "go.work": "go 1.27.0\nuse (\n.\nEDDY\n)\n", "cmd/node/main.go": mainFile, "internal/handlers/handlers.go": handlersFile,
 	})
 	replaced := project(t, map[string]string{"go.mod": replacingModule, "main.go": mainFile, "internal/handlers/handlers.go": handlersFile})
 	if _, err := (&vet.Source{Dir: replaced}).Go("mod", "tidy"); err != nil {
@@ -106,8 +106,8 @@ func main() { _ = node.Run(serve, node.Options{}) }
 func TestFindingsAboutASharedProcessDoNotFailAProgram(t *testing.T) {
 	testscale.CheckOnly(t) // It builds eddyvet.
 	dir := project(t, map[string]string{
-		"go.mod": "module example.org/node\ngo 1.26.0\n", "go.work": "go 1.26.0\nuse (\n.\n./xid\nEDDY\n)\n", "main.go": sharingFile,
-		"xid/go.mod": "module github.com/rs/xid\ngo 1.26.0\n", "xid/xid.go": "package xid\nfunc New() (id string) { return }\n",
+		"go.mod": "module example.org/node\ngo 1.27.0\n", "go.work": "go 1.27.0\nuse (\n.\n./xid\nEDDY\n)\n", "main.go": sharingFile,
+		"xid/go.mod": "module github.com/rs/xid\ngo 1.27.0\n", "xid/xid.go": "package xid\nfunc New() (id string) { return }\n",
 	})
 	if found, warnings := Check(strictly(dir)); found != nil || warnings != nil {
 		t.Errorf("found %v, with the warnings %q", found, warnings)
@@ -115,7 +115,7 @@ func TestFindingsAboutASharedProcessDoNotFailAProgram(t *testing.T) {
 }
 
 func TestAProgramThatCannotBeCheckedGetsAWarning(t *testing.T) {
-	plain := project(t, map[string]string{"go.mod": "module node\ngo 1.26.0\n", "main.go": "package main\nfunc main() {}\n"})
+	plain := project(t, map[string]string{"go.mod": "module node\ngo 1.27.0\n", "main.go": "package main\nfunc main() {}\n"})
 	for bin, want := range map[string]string{plain: "not built on Eddy's package actor", filepath.Join(plain, "main.go"): "it needs the source"} {
 		if found, warnings := Check(strictly(bin)); found != nil || len(warnings) != 1 || !strings.Contains(warnings[0], want) || Applies(strictly(bin)) {
 			t.Errorf("%s: found %v, with the warnings %q", bin, found, warnings)

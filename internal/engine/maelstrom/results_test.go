@@ -114,7 +114,7 @@ func TestLoggedPanicFailsARun(t *testing.T) {
 			`"stack":"goroutine 1:\npanic({})\n\t/go/panic.go:1\nmain.f()\n\t/src/main.go:17 +0x1\n"}`: true,
 		"actor audit panicked at /my course/main.go:17: full":                                      true,
 		`{"level":"error","event":"panic","runtime":false,"error":"actor audit panicked: a joke"}`: false,
-		"nobody has panicked: good": false,
+		"nobody has panicked: good":                                                                false,
 	} {
 		o := shortBroadcast()
 		out := finished(t, o, broadcastHistory("[7]", "[7]"), validResults)

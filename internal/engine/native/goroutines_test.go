@@ -102,7 +102,7 @@ func runWithPauses(o testbench.Options, p *Program, how string, args ...string) 
 }
 
 func TestWaitingGoroutines(t *testing.T) {
-	p, err := Build{}.Load(write(t, map[string]string{"go.mod": "module waiter\n\ngo 1.25\n", "main.go": waiter}), cacheDir())
+	p, err := Build{}.Load(write(t, map[string]string{"go.mod": "module waiter\n\ngo 1.27.0\n", "main.go": waiter}), cacheDir())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -96,7 +96,7 @@ func main() {
 
 func loadText(t *testing.T, text string) *Program {
 	t.Helper()
-	p, err := Build{}.Load(write(t, map[string]string{"go.mod": "module node\n\ngo 1.25\n", "main.go": text}), cacheDir())
+	p, err := Build{}.Load(write(t, map[string]string{"go.mod": "module node\n\ngo 1.27.0\n", "main.go": text}), cacheDir())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,7 +22,7 @@ func TestOnlyProgramsWithoutSocketsFallBackToWebAssembly(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		for name, text := range map[string]string{
-			"go.mod":  "module node\n\ngo 1.25\n",
+			"go.mod":  "module node\n\ngo 1.27.0\n",
 			"main.go": "package main\n\nimport \"net\"\n\nfunc main() { " + statement + " }\n",
 		} {
 			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {

@@ -276,7 +276,7 @@ func TestProgramThatCannotRunIsExplained(t *testing.T) {
 func TestAGoPackageIsBuilt(t *testing.T) {
 	dir := t.TempDir()
 	write := func(main string) {
-		for name, text := range map[string]string{"go.mod": "module node\n\ngo 1.25\n", "main.go": "package main\n\nfunc main() {" + main + "}\n"} {
+		for name, text := range map[string]string{"go.mod": "module node\n\ngo 1.27.0\n", "main.go": "package main\n\nfunc main() {" + main + "}\n"} {
 			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 				t.Fatal(err)
 			}

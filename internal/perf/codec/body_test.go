@@ -2,11 +2,11 @@ package codec
 
 import (
 	stdjson "encoding/json"
+	jsonv2 "encoding/json/v2"
 	"testing"
 
 	"eddy/actor/node/wire"
 
-	jsonv2 "github.com/go-json-experiment/json"
 	gojson "github.com/goccy/go-json"
 	segmentio "github.com/segmentio/encoding/json"
 )

@@ -3,13 +3,13 @@ package codec
 import (
 	"bytes"
 	stdjson "encoding/json"
+	jsonv2 "encoding/json/v2"
 	"io"
 	"log"
 	"testing"
 
 	"eddy/actor/node/wire"
 
-	jsonv2 "github.com/go-json-experiment/json"
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 )
 

@@ -3,12 +3,12 @@ package codec
 import (
 	"bytes"
 	stdjson "encoding/json"
+	jsonv2 "encoding/json/v2"
 	"testing"
 
 	"eddy/actor/node/wire"
 
 	"github.com/bytedance/sonic/encoder"
-	jsonv2 "github.com/go-json-experiment/json"
 	gojson "github.com/goccy/go-json"
 	segmentio "github.com/segmentio/encoding/json"
 )

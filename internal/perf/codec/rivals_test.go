@@ -2,12 +2,12 @@ package codec
 
 import (
 	stdjson "encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 
 	"eddy/actor/node/wire"
 
 	"github.com/bytedance/sonic"
-	jsonv2 "github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 	gojson "github.com/goccy/go-json"
 	segmentio "github.com/segmentio/encoding/json"
 )

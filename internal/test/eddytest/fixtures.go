@@ -72,7 +72,7 @@ func ByHand(t *testing.T, workload, strategy, actions string) sim.Simulation {
 func WriteNode(t *testing.T) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
-	for name, text := range map[string]string{"go.mod": "module node\n\ngo 1.25\n", "main.go": `package main
+	for name, text := range map[string]string{"go.mod": "module node\n\ngo 1.27.0\n", "main.go": `package main
 
 import ("bufio"; "encoding/json"; "os")
 
