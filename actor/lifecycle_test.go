@@ -409,8 +409,7 @@ func TestPanicInStoppedStillTerminatesActor(t *testing.T) {
 		ref.Send(query{what: "stop yourself"})
 		settle(on)
 		e := <-watched
-		var panicked *actor.PanicError
-		if !errors.As(e.Err, &panicked) {
+		if _, ok := errors.AsType[*actor.PanicError](e.Err); !ok {
 			t.Errorf("the actor terminated with %v, want a PanicError", e.Err)
 		}
 		stop(t, sys)

@@ -40,8 +40,8 @@ func (o override) matches(name string) bool {
 // catch-all pattern ** skips fixed settings without an error.
 func Fixed(option Option, reason string) Option {
 	// Find out which fields the option sets: apply it to two different values, and see which fields become equal.
-	a := option(options{Options: kernel.Options{Capacity: -1, Overflow: kernel.Reject}})
-	b := option(options{Options: kernel.Options{Capacity: -2, Overflow: kernel.Wait, OnDemand: true}})
+	a := option(options{Capacity: -1, Overflow: kernel.Reject})
+	b := option(options{Capacity: -2, Overflow: kernel.Wait, OnDemand: true})
 
 	return func(o options) options {
 		o = option(o)

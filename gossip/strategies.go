@@ -39,75 +39,63 @@ const linkFlags = "topology ack ack-delay retry retry-max batch-bytes data"
 
 var strategyTable = setting.Table[row]{
 	{
-		Strategy: setting.Strategy{
-			Name:     "push-pull",
-			Summary:  "in every interval, a node exchanges values with two random neighbours; there is no hub",
-			Flags:    "topology interval retry retry-max batch-bytes data",
-			Survives: setting.NetworkFaults | setting.DiskLoss | setting.NodeLoss,
-		},
+		Name:     "push-pull",
+		Summary:  "in every interval, a node exchanges values with two random neighbours; there is no hub",
+		Flags:    "topology interval retry retry-max batch-bytes data",
+		Survives: setting.NetworkFaults | setting.DiskLoss | setting.NodeLoss,
 		defaults: Config{Topology: "mesh", Interval: pushPullInterval},
 		create:   newPushPull, routes: routePushPull,
 
 		convergence: pushPullConvergence,
 	},
 	{
-		Strategy: setting.Strategy{
-			Name:     "flood",
-			Summary:  "a new value is sent immediately to every neighbour except its sender",
-			Flags:    linkFlags,
-			Survives: setting.NetworkFaults | setting.DiskLoss | setting.LeafLoss,
-		},
+		Name:     "flood",
+		Summary:  "a new value is sent immediately to every neighbour except its sender",
+		Flags:    linkFlags,
+		Survives: setting.NetworkFaults | setting.DiskLoss | setting.LeafLoss,
 		defaults: Config{Topology: "grid", Ack: AckEach},
 		create:   newRelayer, routes: routeRelay, handlesGiven: true,
 
 		convergence: hopByHopConvergence,
 	},
 	{
-		Strategy: setting.Strategy{
-			Name:     "origin",
-			Summary:  "the node that receives a value from a client sends it to all others",
-			Flags:    linkFlags,
-			Survives: setting.NetworkFaults | setting.DiskLoss | setting.NodeLoss,
-		},
+		Name:     "origin",
+		Summary:  "the node that receives a value from a client sends it to all others",
+		Flags:    linkFlags,
+		Survives: setting.NetworkFaults | setting.DiskLoss | setting.NodeLoss,
 		defaults: Config{Topology: "mesh", Ack: AckEach},
 		create:   newRelayer, routes: routeRelay, check: checkOrigin,
 
 		convergence: directConvergence,
 	},
 	{
-		Strategy: setting.Strategy{
-			Name:     "detour",
-			Summary:  "like origin, and every node also sends new values to its neighbours",
-			Flags:    linkFlags,
-			Survives: setting.NetworkFaults | setting.DiskLoss | setting.NodeLoss,
-		},
+		Name:     "detour",
+		Summary:  "like origin, and every node also sends new values to its neighbours",
+		Flags:    linkFlags,
+		Survives: setting.NetworkFaults | setting.DiskLoss | setting.NodeLoss,
 		defaults: Config{Topology: "line", Ack: AckEach},
 		create:   newRelayer, routes: routeRelay, check: checkDetour, handlesGiven: true,
 
 		convergence: directConvergence,
 	},
 	{
-		Strategy: setting.Strategy{
-			Name:     "batch",
-			Summary:  "each neighbour is periodically sent the values that it is missing",
-			Flags:    linkFlags + " interval leaf-interval hub-interval",
-			Survives: setting.NetworkFaults | setting.DiskLoss | setting.LeafLoss,
-		},
+		Name:     "batch",
+		Summary:  "each neighbour is periodically sent the values that it is missing",
+		Flags:    linkFlags + " interval leaf-interval hub-interval",
+		Survives: setting.NetworkFaults | setting.DiskLoss | setting.LeafLoss,
 		defaults: Config{Topology: "star", Ack: AckCumulative, Interval: defaultInterval},
 		create:   newRelayer, routes: routeRelay, check: checkBatch, handlesGiven: true,
 
 		convergence: hopByHopConvergence,
 	},
 	{
-		Strategy: setting.Strategy{
-			Name: "paced",
-			Summary: "batch over a star, timed so that the hub gets each node's batch just before it sends its own; " +
-				"it routes around cut links and failed hubs",
-			Flags:    "topology ack ack-delay retry batch-bytes data interval latency-target",
-			Ignores:  "retry-max",
-			Reasons:  map[string]string{"retry-max": "its timeouts follow the measured round trips"},
-			Survives: setting.NetworkFaults | setting.DiskLoss | setting.NodeLoss,
-		},
+		Name: "paced",
+		Summary: "batch over a star, timed so that the hub gets each node's batch just before it sends its own; " +
+			"it routes around cut links and failed hubs",
+		Flags:    "topology ack ack-delay retry batch-bytes data interval latency-target",
+		Ignores:  "retry-max",
+		Reasons:  map[string]string{"retry-max": "its timeouts follow the measured round trips"},
+		Survives: setting.NetworkFaults | setting.DiskLoss | setting.NodeLoss,
 		defaults: Config{Topology: "star", Ack: AckCumulative, Interval: defaultWindow},
 		create:   newPacedStar, routes: routePaced, check: checkPaced, ownsSet: true,
 

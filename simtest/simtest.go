@@ -63,7 +63,6 @@ import (
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/actorkit/stdlog"
 	"eddy/internal/base/pool"
-	"eddy/internal/engine/native"
 	"eddy/internal/engine/programs"
 	"eddy/internal/stored"
 	"eddy/testbench"
@@ -267,7 +266,7 @@ func (c *Cluster) loadProgram(o *testbench.Options) error {
 	loader := programs.NewLoader(filepath.Join(cache, "eddy"), func(text string) { fmt.Fprintln(os.Stderr, text) })
 	defer loader.Close()
 
-	build := programs.Build{Build: native.Build{PauseModules: strings.Join(o.PauseModules, ",")}}
+	build := programs.Build{PauseModules: strings.Join(o.PauseModules, ",")}
 	c.programs, err = loader.Load(c.Program, build)
 	if err != nil {
 		return fmt.Errorf("simtest: Program: %w", err)

@@ -48,7 +48,7 @@ func (o Order) Trimmed() Order {
 // ParseOrder parses the result of [Order.String].
 func ParseOrder(text string) (Order, error) {
 	var o Order
-	for _, field := range strings.Split(text, ".") {
+	for field := range strings.SplitSeq(text, ".") {
 		index, err := strconv.Atoi(field)
 		if err != nil || index < 0 {
 			return nil, fmt.Errorf("%q is not a valid order: expected numbers separated by dots, such as 0.2.1", text)

@@ -151,7 +151,7 @@ func (r *Run) Metrics(from, to time.Duration) ([]ActorMetrics, error) {
 			if !known {
 				i = len(all)
 				index[key{line.Node, m.Path}] = i
-				all = append(all, ActorMetrics{Node: line.Node, Metrics: actor.Metrics{Path: m.Path}})
+				all = append(all, ActorMetrics{Node: line.Node, Path: m.Path})
 			}
 			all[i].Add(&m, line.Interval)
 		}

@@ -154,8 +154,7 @@ func (l Workloads) Check(name string, h history.History, options checker.Options
 	}
 
 	r, err := w.Check(h, options)
-	var foreign *checker.ForeignError
-	if errors.As(err, &foreign) {
+	if foreign, ok := errors.AsType[*checker.ForeignError](err); ok {
 		for i := range l {
 			if slices.Contains(l[i].Checker.Fs, foreign.F) {
 				foreign.Likely = append(foreign.Likely, l[i].Name)

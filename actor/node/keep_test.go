@@ -56,7 +56,7 @@ func holderService(n *node.Node) error {
 		r.Reply(node.None{})
 	})
 
-	for _, typ := range strings.Fields("keep lose keep-and-panic forward-and-panic answer forward stop") {
+	for typ := range strings.FieldsSeq("keep lose keep-and-panic forward-and-panic answer forward stop") {
 		node.Handle(n, typ, holder, func(r request) request { return r })
 	}
 	return nil

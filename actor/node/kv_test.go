@@ -106,8 +106,7 @@ func canonical(value string) string { return string(jsontext.AppendCanonical(nil
 
 // code returns the code of an error, or -1 if it has none.
 func code(err error) int {
-	var coded *node.Error
-	if errors.As(err, &coded) {
+	if coded, ok := errors.AsType[*node.Error](err); ok {
 		return coded.Code
 	}
 	return -1
@@ -171,8 +170,7 @@ func TestReadIntoWrongTypeIsAnError(t *testing.T) {
 	_, err := s.each(t, func(c *actor.Context[any], n *node.Node, wrap func(any, error) any) {
 		node.Read(c, n.LinKV(), "k", node.KVOptions{}, func(a actor.Answer[int]) any { return wrap(a.Value, a.Err) })
 	})
-	var field *wire.FieldError
-	if !errors.As(err, &field) {
+	if _, ok := errors.AsType[*wire.FieldError](err); !ok {
 		t.Errorf("a text read as a number gives %v, want a *wire.FieldError", err)
 	}
 }

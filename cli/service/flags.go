@@ -44,7 +44,7 @@ type names struct{ listValue }
 
 func (n names) Set(text string) error {
 	var all []string
-	for _, name := range strings.Split(text, ",") {
+	for name := range strings.SplitSeq(text, ",") {
 		name = strings.TrimSpace(name)
 		if name != "" {
 			all = append(all, name)

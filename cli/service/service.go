@@ -92,8 +92,7 @@ func (w Warning) Error() string { return w.Unused.Error() }
 // BuildWith calls build. It converts a [Warning] into a list of sentences instead of returning it as an error.
 func BuildWith(build Build) (built node.Service, warnings []string, err error) {
 	built, err = build()
-	var warning Warning
-	if errors.As(err, &warning) {
+	if warning, ok := errors.AsType[Warning](err); ok {
 		for line := range strings.Lines(setting.Flags(warning.Unused).Error()) {
 			warnings = append(warnings, strings.TrimSuffix(line, "\n")+".")
 		}

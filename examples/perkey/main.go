@@ -109,7 +109,7 @@ type account struct {
 
 func newAccount(key string, bank actor.Ref[message], ledger actor.Ref[statement]) actor.Constructor[message] {
 	return func(c *actor.Context[message]) actor.Actor[message] {
-		a := &account{bank: bank, timer: c.After(idleTimeout, idle{key}), statement: statement{key: key}}
+		a := &account{bank: bank, timer: c.After(idleTimeout, idle{key}), key: key}
 		c.Cleanup(func() { ledger.Send(statement{key, slices.Clone(a.amounts)}) }) // This also runs before a restart.
 		return a
 	}

@@ -148,7 +148,7 @@ func (c *Conn) reportError(_ *nats.Conn, _ *nats.Subscription, err error) {
 
 // checkURL returns an error if any of the comma-separated URLs has a scheme that NATS does not use.
 func checkURL(urls string) error {
-	for _, text := range strings.Split(WithoutSecrets(urls), ",") {
+	for text := range strings.SplitSeq(WithoutSecrets(urls), ",") {
 		scheme, _, found := strings.Cut(strings.TrimSpace(text), "://")
 		if found && !slices.Contains([]string{"nats", "tls", "ws", "wss"}, scheme) {
 			return fmt.Errorf("%s is not the URL of a NATS server: "+

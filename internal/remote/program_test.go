@@ -10,7 +10,7 @@ import (
 
 func TestAProgramIsTakenByItsHashOnly(t *testing.T) {
 	t.Parallel()
-	s := must(StartServer(ServerOptions{Listen: "127.0.0.1:0", Data: t.TempDir(), Access: Access{User: "eddy", Password: "p"}}))(t)
+	s := must(StartServer(ServerOptions{Listen: "127.0.0.1:0", Data: t.TempDir(), User: "eddy", Password: "p"}))(t)
 	t.Cleanup(s.Close)
 	c := must(Connect(Access{URL: s.URL(), User: "eddy", Password: "p"}))(t) // confined to Eddy's subjects
 	t.Cleanup(c.Close)

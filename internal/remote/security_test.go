@@ -82,12 +82,12 @@ func foreignURL(t testing.TB, s *server.Server) string {
 
 func TestPasswordAndTokenAreRequired(t *testing.T) {
 	t.Parallel()
-	user := must(StartServer(ServerOptions{Listen: "127.0.0.1:0", Access: Access{User: "eddy", Password: "right"}}))(t)
+	user := must(StartServer(ServerOptions{Listen: "127.0.0.1:0", User: "eddy", Password: "right"}))(t)
 	t.Cleanup(user.Close)
 	expectRejected(t, Access{URL: user.URL()}, "rejects these credentials")
 	expectRejected(t, Access{URL: user.URL(), User: "eddy", Password: "wrong"}, "check the password")
 	allowed(t, Access{URL: user.URL(), User: "eddy", Password: "right"})
-	token := must(StartServer(ServerOptions{Listen: "127.0.0.1:0", Access: Access{Token: "right"}}))(t)
+	token := must(StartServer(ServerOptions{Listen: "127.0.0.1:0", Token: "right"}))(t)
 	t.Cleanup(token.Close)
 	expectRejected(t, Access{URL: token.URL(), Token: "wrong"}, "rejects these credentials")
 	allowed(t, Access{URL: token.URL(), Token: "right"})
@@ -95,7 +95,7 @@ func TestPasswordAndTokenAreRequired(t *testing.T) {
 
 func TestTheUserOfAnEmbeddedServerStaysBelowEddysPrefix(t *testing.T) {
 	t.Parallel()
-	s := must(StartServer(ServerOptions{Listen: "127.0.0.1:0", Access: Access{User: "eddy", Password: "p"}}))(t)
+	s := must(StartServer(ServerOptions{Listen: "127.0.0.1:0", User: "eddy", Password: "p"}))(t)
 	t.Cleanup(s.Close)
 	c := must(Connect(Access{URL: s.URL(), User: "eddy", Password: "p"}))(t)
 	t.Cleanup(c.Close)
@@ -148,7 +148,7 @@ func TestTLSOnBothSides(t *testing.T) {
 	t.Parallel()
 	ca, cert, key := certificates(t)
 	otherCA, _, _ := certificates(t)
-	s := must(StartServer(ServerOptions{Listen: "127.0.0.1:0", Access: Access{Cert: cert, Key: key, CA: ca}}))(t)
+	s := must(StartServer(ServerOptions{Listen: "127.0.0.1:0", Cert: cert, Key: key, CA: ca}))(t)
 	t.Cleanup(s.Close)
 	if !strings.HasPrefix(s.URL(), "tls://") {
 		t.Errorf("got %q, want a URL that begins with tls://", s.URL())

@@ -110,7 +110,7 @@ func TestTokenIsSentToNoOtherServer(t *testing.T) {
 
 func TestUserWithoutAPasswordIsRejected(t *testing.T) {
 	t.Parallel()
-	_, err := StartServer(ServerOptions{Listen: "127.0.0.1:0", Access: Access{User: "eddy"}})
+	_, err := StartServer(ServerOptions{Listen: "127.0.0.1:0", User: "eddy"})
 	if err == nil || !strings.Contains(err.Error(), "has no password") {
 		t.Errorf("got the error %v, want one about the missing password", err)
 	}

@@ -167,7 +167,7 @@ func TestLoadTestFindsEveryFreeWorkerWithoutVisitingAllGroups(t *testing.T) {
 	const workers = 1000
 	rng := rand.New(rand.NewPCG(1, 1))
 	g := newRegisters(workload.Setting{Workers: workers, Nodes: 1, LoadTest: true})
-	pool := &countingPool{everybody: everybody{workers: workers, busy: map[int]bool{}}}
+	pool := &countingPool{workers: workers, busy: map[int]bool{}}
 	for range workers {
 		worker, _ := g.Assign(pool, rng)
 		pool.busy[worker] = true

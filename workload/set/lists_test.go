@@ -3,6 +3,7 @@ package set
 import (
 	"encoding/json"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -90,11 +91,8 @@ func growingRun(random *rand.Rand) history.History {
 			*node = append(*node, from[random.IntN(len(from))])
 			if random.IntN(3) > 0 && len(*node) > 1 { // usually drop the value if it is a duplicate
 				last := len(*node) - 1
-				for _, value := range (*node)[:last] {
-					if value == (*node)[last] {
-						*node = (*node)[:last]
-						break
-					}
+				if slices.Contains((*node)[:last], (*node)[last]) {
+					*node = (*node)[:last]
 				}
 			}
 		}

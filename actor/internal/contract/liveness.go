@@ -2,6 +2,7 @@ package contract
 
 import (
 	"eddy/actor"
+	"slices"
 )
 
 // outstanding returns what must still happen. The run waits until there is nothing, so whatever remains after a long
@@ -103,8 +104,7 @@ func (h *History) unreleased() []Violation {
 	x := h.index()
 	for _, l := range x.actors {
 		replaced := l.terminated != absent
-		for i := len(l.incarnations) - 1; i >= 0; i-- {
-			incarnation := l.incarnations[i]
+		for _, incarnation := range slices.Backward(l.incarnations) {
 			if replaced && x.events[incarnation.constructed].state.Value() != nil {
 				x.report(memory, "an incarnation is retained after its end", incarnation.constructed)
 			}

@@ -219,7 +219,7 @@ func (c *collector) drainUpdates() {
 func (c *collector) totalsFor(a *kernel.Actor) *pathTotals {
 	t := c.totals[a.Path()]
 	if t == nil {
-		t = &pathTotals{Metrics: Metrics{Path: a.Path()}}
+		t = &pathTotals{Path: a.Path()}
 		c.totals[a.Path()] = t
 	}
 	return t

@@ -8,7 +8,7 @@ import (
 )
 
 // anything is an empty interface with a name of its own.
-type anything interface{}
+type anything any
 
 type anyFields struct {
 	Plain  any            `json:"plain"`

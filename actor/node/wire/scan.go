@@ -199,7 +199,7 @@ func skipEscape(data []byte, i int) (int, fault) {
 	case '"', '\\', '/', 'b', 'f', 'n', 'r', 't':
 		return i + 1, noFault
 	case 'u':
-		for n := 0; n < 4; n++ {
+		for range 4 {
 			i++
 			if i >= len(data) || hexValue(data[i]) < 0 {
 				return i, wantHex

@@ -308,7 +308,7 @@ func (l *Link) sendSignals() {
 		return
 	}
 
-	m := Outgoing{Body: Body{Ping: s.Probe, Pong: s.Pong}}
+	m := Outgoing{Ping: s.Probe, Pong: s.Pong}
 	if s.Probe != 0 {
 		m.HubSilent = 1
 	}
@@ -331,7 +331,7 @@ func (timerAck) apply(l *Link) {
 func (timerGap) apply(l *Link) {
 	l.gapPending = false
 	if l.snapshot.inbound.hasGap() {
-		l.send(Outgoing{Body: Body{Gap: 1}})
+		l.send(Outgoing{Gap: 1})
 	}
 }
 

@@ -109,7 +109,7 @@ func (p *progress) pending(items []item) bool {
 // next returns a message with the next part of the history: one value, or up to maxBytes bytes of values that take up
 // to maxEncoded bytes with their IDs. The values are sorted by ID, so that the IDs form few runs.
 func (p *progress) next(items []item, maxBytes, maxEncoded int) Outgoing {
-	m := Outgoing{Body: Body{Epoch: p.epoch, First: int64(p.sent)}}
+	m := Outgoing{Epoch: p.epoch, First: int64(p.sent)}
 	bytes := 0
 	for ; p.sent < len(items); p.sent++ {
 		it := &items[p.sent]

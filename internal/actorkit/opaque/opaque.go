@@ -81,8 +81,8 @@ func Hidden(t reflect.Type) bool {
 // system, or it points to a struct that has its own synchronization.
 func Shareable(t reflect.Type) bool {
 	if t.Kind() == reflect.Struct {
-		for i := range t.NumField() {
-			if Synchronizes(t.Field(i).Type) {
+		for field := range t.Fields() {
+			if Synchronizes(field.Type) {
 				return true
 			}
 		}

@@ -10,7 +10,7 @@ import (
 
 func TestAnnouncementsAreFewAndPrintable(t *testing.T) {
 	var out strings.Builder
-	a := announcer{Announcement: Announcement{To: &out, Advice: "Look elsewhere."}}
+	a := announcer{To: &out, Advice: "Look elsewhere."}
 	for i := range 1000 {
 		a.announce(Line{Text: "ordinary"})
 		a.announce(Line{Text: fmt.Sprint("ERROR frequent ", i), Level: logline.Error, At: "/src/main.go:1"})

@@ -42,7 +42,7 @@ func (a Axes) Set(text string) error {
 	}
 
 	added := ranking.Axis{Flag: flag, OfTest: a.OfTest || isOfActors(flag)}
-	for _, value := range strings.Split(values, ",") {
+	for value := range strings.SplitSeq(values, ",") {
 		if slices.Contains(added.Values, value) {
 			return fmt.Errorf("%q: %s appears twice", text, value)
 		}

@@ -57,8 +57,8 @@ func (v *variable) save(value reflect.Value, pointers int) {
 
 	case reflect.Struct:
 		value = copyOf(value)
-		for i := range value.NumField() {
-			v.save(writable(value.Field(i)), pointers)
+		for _, field := range value.Fields() {
+			v.save(writable(field), pointers)
 		}
 
 	case reflect.Pointer:

@@ -9,7 +9,6 @@ import (
 	"eddy/internal/cli/command"
 	"eddy/internal/cli/program"
 	"eddy/internal/test/testscale"
-	"eddy/workload"
 )
 
 func TestGlomersTakesAProgramForEachWorkload(t *testing.T) {
@@ -51,7 +50,7 @@ func TestGlomersTakesAProgramForEachWorkload(t *testing.T) {
 }
 
 func TestTheCommandOfGlomersWithBinHasNoCredentials(t *testing.T) {
-	of := program.Challenge{Challenge: workload.Challenge{Number: "3d"}, Workload: "broadcast"}
+	of := program.Challenge{Number: "3d", Workload: "broadcast"}
 	args := withBins([]attempt{{Challenge: of, nodeArgs: []string{"--token", "hunter2"}}}, "my node")
 	if got, want := args[len(args)-1], "3d='my node' serve broadcast --token REDACTED"; got != want {
 		t.Errorf("got %s, want %s", got, want)

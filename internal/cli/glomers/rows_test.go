@@ -177,7 +177,7 @@ func TestRowAgreesWithItsCommandForFaultyPrograms(t *testing.T) {
 	// Not parallel, because it replaces the standard output.
 	testscale.CheckOnly(t) // It builds programs for the simulator.
 	bins := []string{"4=../../../examples/lostupdate", "3b=../../../cli/testdata/unlocked"}
-	for _, habit := range strings.Fields("hub exit silent error field print") {
+	for habit := range strings.FieldsSeq("hub exit silent error field print") {
 		bins = append(bins, "3c=../../test/released/testdata/habits "+habit)
 	}
 	for _, bin := range bins {

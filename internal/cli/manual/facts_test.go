@@ -142,7 +142,7 @@ func checkLog(t *testing.T, path string, c factCase, documented map[string][]str
 				continue
 			}
 			listed, known := documented[fact]
-			for _, name := range strings.Fields("peer first last value number key offset text") {
+			for name := range strings.FieldsSeq("peer first last value number key offset text") {
 				_, has := fields[name]
 				isOptional := name == "first" || name == "last" && r.Event == "retry"
 				if wanted := slices.Contains(listed, name); !known || has && !wanted || wanted && !has && !isOptional {

@@ -293,8 +293,7 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (Opened, erro
 // simulateAgain prints a warning, and reports that the run is not reproduced.
 func (c *playCommand) simulateAgain(dir string) (open Opened, isReproduced bool, err error) {
 	s, err := c.program.StoredSimulationOf(dir, c.options.Bin)
-	var rejected *trust.Error
-	if errors.As(err, &rejected) {
+	if _, ok := errors.AsType[*trust.Error](err); ok {
 		reason := reproduce.SuggestBin(err, []string{"play", dir})
 		command.Warn([]string{"The page shows only the stored files, because " + reason.Error()})
 		return Opened{}, false, nil

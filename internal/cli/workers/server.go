@@ -203,7 +203,7 @@ func reachWorkers(
 	}
 
 	token := rand.Text() // No other process needs it, so it is not stored.
-	server, err := remote.StartServer(remote.ServerOptions{Listen: "127.0.0.1:0", Access: remote.Access{Token: token}})
+	server, err := remote.StartServer(remote.ServerOptions{Listen: "127.0.0.1:0", Token: token})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -255,7 +255,7 @@ func (w waiting) AfterClientTimeout(done func()) {
 
 func TestMembershipFinallyUndoesARemovalThatTookEffectLate(t *testing.T) {
 	pending, out := "", map[string]bool{}
-	c := waiting{asked: asked{nodes: cluster(3), rng: rand.New(rand.NewPCG(1, 1))}}
+	c := waiting{nodes: cluster(3), rng: rand.New(rand.NewPCG(1, 1))}
 	c.expire = func() { out[pending], pending = true, "" }
 	c.replies = func(_, request, about string) string {
 		if request == removeMember {

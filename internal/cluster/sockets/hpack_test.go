@@ -20,7 +20,7 @@ func TestHeadersAreDecodedAsInTheirRFC(t *testing.T) {
 	} {
 		h := newHeaders()
 		var description []string
-		for _, text := range strings.Fields(c.blocks) {
+		for text := range strings.FieldsSeq(c.blocks) {
 			block, err := hex.DecodeString(text)
 			if err != nil {
 				t.Fatal(err)

@@ -32,8 +32,7 @@ func BenchmarkMeter(b *testing.B) {
 		check bool
 	}{{"as it is", plain, false}, {"metered", metered, false}, {"context", plain, true}} {
 		b.Run(c.name, func(b *testing.B) {
-			ctx, cancel := context.WithCancel(context.Background())
-			defer cancel()
+			ctx := b.Context()
 			r := wazero.NewRuntimeWithConfig(ctx, wazero.NewRuntimeConfig().WithCloseOnContextDone(c.check))
 			defer r.Close(ctx)
 			wasi_snapshot_preview1.MustInstantiate(ctx, r)

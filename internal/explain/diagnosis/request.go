@@ -129,16 +129,14 @@ type candidate struct {
 // newCandidate returns the candidate for the request q of an operation. m is the message of that request.
 func newCandidate(op *operation, q *model.Request, m *model.Message) *candidate {
 	return &candidate{
-		request: request{
-			name:  q.ID,
-			node:  q.Node,
-			body:  jsontext.Abbreviate(m.Body, bodyBytesMax),
-			sent:  m.At,
-			ended: op.end,
-			txn:   op.txn,
-			lost:  m.Lost,
-			alone: true,
-		},
+		name:   q.ID,
+		node:   q.Node,
+		body:   jsontext.Abbreviate(m.Body, bodyBytesMax),
+		sent:   m.At,
+		ended:  op.end,
+		txn:    op.txn,
+		lost:   m.Lost,
+		alone:  true,
 		client: m.Src,
 		msgID:  string(jsontext.NonNull(m.Body, "msg_id")),
 	}

@@ -134,7 +134,7 @@ func (c *requestCounter) addRequest(src, dest string, body []byte, at time.Durat
 	key := [2]string{dest, typeOf(body)}
 	g := c.groups[key]
 	if g == nil {
-		g = &requestGroup{Requests: Requests{Dest: key[0], Type: key[1]}}
+		g = &requestGroup{Dest: key[0], Type: key[1]}
 		c.groups[key] = g
 	}
 

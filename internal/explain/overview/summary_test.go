@@ -162,7 +162,7 @@ func TestSummaryCountsFormattedErrorsAndShowsARareOne(t *testing.T) {
 	for i := range 1200 {
 		log.WriteString(line(fmt.Sprint("could not reserve block ", i)))
 	}
-	for _, word := range strings.Fields("one two three four five") {
+	for word := range strings.FieldsSeq("one two three four five") {
 		log.WriteString(strings.Repeat("level=ERROR "+source+` msg="the peer is slow in step `+word+`"`+"\n", 2))
 	}
 	log.WriteString(line("the table is corrupt"))

@@ -184,7 +184,7 @@ func (s *Timeline) withoutMiddle(lines []*entry, limit int) []*entry {
 
 // withGap replaces some lines with one that counts them.
 func withGap(lines []*entry, from, until int) []*entry {
-	gap := &entry{Step: Step{At: lines[from].At}, omitted: until - from, until: lines[until-1].At}
+	gap := &entry{At: lines[from].At, omitted: until - from, until: lines[until-1].At}
 	return slices.Concat(lines[:from], []*entry{gap}, lines[until:])
 }
 

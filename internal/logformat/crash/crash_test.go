@@ -109,7 +109,7 @@ func TestEveryPackageOfGoIsRecognisedAsLibrary(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range strings.Fields(string(list)) {
+	for name := range strings.FieldsSeq(string(list)) {
 		if !goLibrary().MatchString(name + ".(*T).Method(0x1)") {
 			t.Errorf("package %s is not recognised", name)
 		}

@@ -1,5 +1,7 @@
 package kvservice
 
+import "slices"
+
 import "math/rand/v2"
 
 // statesKept is the number of states that seq-kv keeps, including the latest.
@@ -66,9 +68,9 @@ func (s *sequential) shown(number int) int {
 // at returns the value of a key in one of the retained states.
 func (s *sequential) at(key string, state int) (v Value, there bool) {
 	versions := s.keys[key]
-	for i := len(versions) - 1; i >= 0; i-- {
-		if versions[i].since <= state {
-			return versions[i].value, true
+	for _, version := range slices.Backward(versions) {
+		if version.since <= state {
+			return version.value, true
 		}
 	}
 	return Value{}, false

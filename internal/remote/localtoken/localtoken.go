@@ -43,7 +43,7 @@ func Find(o *nats.Options) error {
 		return nil
 	}
 
-	d := &dialer{Dialer: net.Dialer{Timeout: o.Timeout}}
+	d := &dialer{Timeout: o.Timeout}
 	if o.Dialer != nil {
 		d.Dialer = *o.Dialer
 	}

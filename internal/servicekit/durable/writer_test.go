@@ -68,8 +68,7 @@ func (o *owner) restart() []string {
 }
 
 func code(err error) int {
-	var coded *node.Error
-	if errors.As(err, &coded) {
+	if coded, ok := errors.AsType[*node.Error](err); ok {
 		return coded.Code
 	}
 	return -1

@@ -122,7 +122,7 @@ const IncarnationMax = 1 << 52
 // New returns a link. incarnation distinguishes this run of the node from earlier ones, and must be a random number
 // from 1 to [IncarnationMax].
 func New(incarnation int64, config Config) *Link {
-	return &Link{config: config, peer: incarnations{local: incarnation}, epoch: 1, sending: sending{lastGapAck: -1}}
+	return &Link{config: config, peer: incarnations{local: incarnation}, epoch: 1, lastGapAck: -1}
 }
 
 // Push queues an encoded item for the peer. mark is a caller-defined progress value; [Link.Reached] returns the highest

@@ -87,7 +87,7 @@ func TestValidRejectsUnknownNodesAndForeignPaths(t *testing.T) {
 func TestAdvertWithoutPathIsIgnored(t *testing.T) {
 	r := New(&countingHost{now: time.Second}, Config{Layout: Layout{Nodes: 9, Width: 3}, Self: 3})
 	for _, from := range []int{0, 4, 6} { // the parent, a child and another hub
-		r.Receive(from, Header{Advert: Advert{Version: 1, Parent: 1}, Pong: 1})
+		r.Receive(from, Header{Version: 1, Parent: 1, Pong: 1})
 	}
 	if got := r.Advert().Path; !slices.Equal(got, Path{0, 3}) {
 		t.Errorf("the path is %v, want [0 3]", got)
@@ -116,7 +116,7 @@ func TestSearchesAreBoundedAndEndWhenTheSuspectReplies(t *testing.T) {
 			r := New(h, Config{Layout: layout, Self: 100})
 			r.Silent(home)
 			if replies {
-				r.Receive(home, Header{Advert: Advert{Path: layout.path(home)}, Pong: 1})
+				r.Receive(home, Header{Path: layout.path(home), Pong: 1})
 			}
 			r.Expire(timerWiden)
 			if h.probes != want {

@@ -56,7 +56,7 @@ func (b Bug) forge(m *pb.Message, voters []uint64) []*pb.Message {
 	}
 
 	forged := proto.CloneOf(m)
-	forged.From = proto.Uint64(voters[next%len(voters)])
+	forged.From = new(voters[next%len(voters)])
 	return []*pb.Message{forged}
 }
 

@@ -16,7 +16,7 @@ import (
 )
 
 func entryOf(index uint64, commands ...kvstore.Command) *pb.Entry {
-	return &pb.Entry{Index: proto.Uint64(index), Term: proto.Uint64(1), Data: kvstore.Encode(commands)}
+	return &pb.Entry{Index: new(index), Term: proto.Uint64(1), Data: kvstore.Encode(commands)}
 }
 
 func TestNextSnapshotIsDueWhenTheLogIsAsLongAsTheLast(t *testing.T) {

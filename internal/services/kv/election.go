@@ -6,7 +6,6 @@ import (
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
-	"google.golang.org/protobuf/proto"
 
 	"eddy/internal/nodekit/nodestate"
 )
@@ -143,5 +142,5 @@ func (r *replica) raiseTerm(term uint64) {
 	if r.config.Read == ReadLease && status.Lead != raft.None {
 		r.election.noVotes = r.config.Election // the library forgets the leader, which may still hold a lease
 	}
-	_ = r.raft.Step(&pb.Message{Type: pb.MsgForgetLeader.Enum(), Term: proto.Uint64(term)})
+	_ = r.raft.Step(&pb.Message{Type: pb.MsgForgetLeader.Enum(), Term: new(term)})
 }

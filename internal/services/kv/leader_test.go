@@ -77,7 +77,7 @@ func TestIdleLeaderAsksAMajorityFirstAndTheOthersWhenItDoesNotReply(t *testing.T
 	entry := func() {
 		for _, nodeIndex := range peers {
 			out.add(&pb.Message{
-				Type: pb.MsgApp.Enum(), To: proto.Uint64(raftid.New(nodeIndex, 0)), Entries: []*pb.Entry{{}},
+				Type: pb.MsgApp.Enum(), To: new(raftid.New(nodeIndex, 0)), Entries: []*pb.Entry{{}},
 			}, l.followers[nodeIndex].silence.due())
 		}
 	}

@@ -7,7 +7,6 @@ import (
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
-	"google.golang.org/protobuf/proto"
 
 	"eddy/actor"
 	"eddy/internal/services/kv/internal/raftid"
@@ -134,7 +133,7 @@ func (r *replica) finishEarly(rd raft.Ready) raft.Ready {
 		rd.CommittedEntries = rd.CommittedEntries[1:]
 	}
 	if r.state.applied > saved.GetCommit() { // a snapshot must never be ahead of the commit index
-		hard := &pb.HardState{Term: saved.Term, Vote: saved.Vote, Commit: proto.Uint64(r.state.applied)}
+		hard := &pb.HardState{Term: saved.Term, Vote: saved.Vote, Commit: new(r.state.applied)}
 		must("record the commit index", r.storage.Log.SetHardState(hard))
 	}
 	return rd

@@ -116,9 +116,9 @@ func (r *replica) announceRemoval(m *pb.Message) {
 	applied := raftlog.PositionAt(r.storage.Log, r.state.applied)
 	commit := raftlog.Marshal(&pb.Message{
 		Type:    pb.MsgApp.Enum(),
-		From:    proto.Uint64(r.id),
+		From:    new(r.id),
 		To:      m.From,
-		Term:    proto.Uint64(r.term),
+		Term:    new(r.term),
 		LogTerm: &applied.Term,
 		Index:   &applied.Index,
 		Commit:  &applied.Index,
@@ -191,10 +191,10 @@ func (r *replica) step(c *actor.Context[message], m *pb.Message, in exchange.Bod
 func (r *replica) replyWithLease(m *pb.Message, commit uint64) {
 	reply := &pb.Message{
 		Type:    pb.MsgReadIndexResp.Enum(),
-		From:    proto.Uint64(r.id),
+		From:    new(r.id),
 		To:      m.From,
-		Term:    proto.Uint64(r.term),
-		Index:   proto.Uint64(commit),
+		Term:    new(r.term),
+		Index:   new(commit),
 		Entries: m.Entries,
 	}
 	r.outbox.add(reply, r.ticks)

@@ -8,7 +8,6 @@ import (
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
-	"google.golang.org/protobuf/proto"
 
 	"eddy/actor"
 	"eddy/actor/node"
@@ -255,7 +254,7 @@ func (r *replica) enqueue(m *pb.Message) {
 		}
 	case pb.MsgProp:
 		if membership.ProposesChange(m) {
-			m.Index = proto.Uint64(r.state.applied) // see membership.isOutdated
+			m.Index = new(r.state.applied) // see membership.isOutdated
 		}
 	case pb.MsgReadIndexResp:
 		r.readIndex.done(contextOf(m))

@@ -26,7 +26,7 @@ func TestSnapshotFollowsSomeEntriesOrAChangeOfTheMembers(t *testing.T) {
 	}
 	var story strings.Builder
 	for i, what := range []any{write, write, write, write, remove(1), write, remove(0), write} {
-		e := &pb.Entry{Index: proto.Uint64(uint64(i + 1)), Term: proto.Uint64(1)}
+		e := &pb.Entry{Index: new(uint64(i + 1)), Term: proto.Uint64(1)}
 		if change, ok := what.(*pb.ConfChangeV2); ok {
 			e.Type, e.Data = pb.EntryConfChangeV2.Enum(), raftlog.Marshal(change)
 		} else {

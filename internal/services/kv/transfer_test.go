@@ -11,7 +11,6 @@ import (
 	"time"
 
 	pb "go.etcd.io/raft/v3/raftpb"
-	"google.golang.org/protobuf/proto"
 
 	"eddy/actor/node/nodetest"
 	"eddy/internal/actorkit/describe"
@@ -25,7 +24,7 @@ func TestOnlyLongMessagesTravelInParts(t *testing.T) {
 	o := newOutbox(2, 1<<20)
 	o.wholeMax, o.partSize = 500, 200
 	for _, size := range []int{100, 1000, 10} {
-		o.add(&pb.Message{Type: pb.MsgSnap.Enum(), To: proto.Uint64(raftid.New(1, 0)), Context: make([]byte, size)}, 0)
+		o.add(&pb.Message{Type: pb.MsgSnap.Enum(), To: new(raftid.New(1, 0)), Context: make([]byte, size)}, 0)
 	}
 	var whole, parts int
 	o.flush(0, func(int, peerQueue) exchange.Body { return exchange.Body{} }, func(_ int, body exchange.Body) {

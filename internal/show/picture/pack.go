@@ -199,7 +199,7 @@ func (k *packer) pack() part {
 	k.ids = make(map[string]int, len(k.hops))
 	k.packMessages()
 
-	p := part{partInfo: partInfo{From: math.MaxInt64, Events: len(k.hops) + len(k.events)}}
+	p := part{From: math.MaxInt64, Events: len(k.hops) + len(k.events)}
 	bySending := func(a, b *Hop) int { return cmp.Or(cmp.Compare(a.Sent, b.Sent), a.step()-b.step()) }
 	for _, i := range sorted(k.hops, bySending) {
 		h := &k.hops[i]

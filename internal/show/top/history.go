@@ -162,7 +162,7 @@ func (h *History) keep(n *nodeHistory, line *trace.MetricsLine) {
 	isLoaded := h.isUnderLoad(line)
 	for _, m := range line.Actors {
 		if n.totals[m.Path] == nil {
-			empty := trace.ActorMetrics{Node: line.Node, Metrics: actor.Metrics{Path: m.Path}}
+			empty := trace.ActorMetrics{Node: line.Node, Path: m.Path}
 			n.totals[m.Path] = new(empty)
 			n.loaded[m.Path] = new(empty)
 		}
@@ -230,7 +230,7 @@ func (n *nodeHistory) counting(second int, path string) *counting {
 	}
 	c := n.open[second][path]
 	if c == nil {
-		c = &counting{Metrics: actor.Metrics{Path: path}, types: make(map[string]actor.TypeMetrics)}
+		c = &counting{Path: path, types: make(map[string]actor.TypeMetrics)}
 		n.open[second][path] = c
 	}
 	return c
@@ -331,7 +331,7 @@ func (h *History) at(when time.Duration) (actors []trace.ActorMetrics, reasons m
 		}
 
 		for _, m := range line.Actors {
-			one := trace.ActorMetrics{Node: name, Metrics: actor.Metrics{Path: m.Path}}
+			one := trace.ActorMetrics{Node: name, Path: m.Path}
 			one.Add(&m, line.Interval)
 			n.fillDepth(&one, line.At, nil)
 			actors = append(actors, one)

@@ -123,7 +123,7 @@ func (m *Run) WithHistory(h history.History, nodeOf func(process int) string, en
 	other := Of(m.Files())
 	other.history = &h
 	other.faults = new(h.Faults())
-	other.manifest = &manifest{Manifest: runfiles.Manifest{Engine: engine}, nodeOf: nodeOf}
+	other.manifest = &manifest{Engine: engine, nodeOf: nodeOf}
 	return other
 }
 

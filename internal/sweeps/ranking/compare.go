@@ -342,7 +342,7 @@ type revision struct {
 // of [Sweep.rankPairs].
 func (r *ranking) revisions(sameModel bool) (all []revision) {
 	for _, f := range r.important() {
-		m := revision{metric: f, trend: flat, column: column{heading: f.heading(), left: true}}
+		m := revision{metric: f, trend: flat, heading: f.heading(), left: true}
 		for _, pair := range r.groups {
 			mark, t := r.changed(comparison{pair[1], pair[0], f})
 			if !sameModel && (t == worse || t == better) {

@@ -99,7 +99,7 @@ func TestASearchKeepsTheBestRowWithAMargin(t *testing.T) {
 
 func TestASearchRestoresADiscardedRowWhenMoreSeedsMakeAnotherNarrow(t *testing.T) {
 	names := []string{"a", "b", "c", "d", "erratic", "steady"}
-	s := &Trial{Sweep: Sweep{Axes: []Axis{{Flag: "strategy", Values: names}}}, SeedsMax: 4}
+	s := &Trial{Axes: []Axis{{Flag: "strategy", Values: names}}, SeedsMax: 4}
 	s.Goal, _ = ParseGoal("messages-per-op, max < 600ms")
 	s.Rows = Grid(s.Axes, func([]string) string { return "" })
 	s.Run = func(rows []int, first, count int) bool {

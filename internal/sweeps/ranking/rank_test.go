@@ -132,7 +132,7 @@ func TestEqualIsEqual(t *testing.T) {
 
 func TestATrialMakesAsManyRunsAsItsRanksNeed(t *testing.T) {
 	all := worlds(random(), 200, 0.03, 1, 1.03, 5)
-	trial := Trial{Sweep: Sweep{Axes: all.Axes, Goal: Goal{Chosen: true}}, SeedsMax: 200}
+	trial := Trial{Axes: all.Axes, Goal: Goal{Chosen: true}, SeedsMax: 200}
 	for _, r := range all.Rows {
 		trial.Rows = append(trial.Rows, Row{Values: r.Values})
 	}
@@ -187,7 +187,7 @@ func TestATableFitsATerminal(t *testing.T) {
 		s.Rows[i].Values = append(s.Rows[i].Values, "--strategy batch --interval 1s --leaf-interval 300ms --ack-delay 2s", "12345.678s")
 		s.Rows[i].Failed, s.Rows[i].Failure = i, strings.Repeat("a reason ", 20)
 	}
-	for _, line := range strings.Split(s.Table(), "\n") {
+	for line := range strings.SplitSeq(s.Table(), "\n") {
 		if utf8.RuneCountInString(line) > tableWidth {
 			t.Errorf("too wide: %s", line)
 		}

@@ -17,7 +17,7 @@ func simulated(t *testing.T, first uint64, goal string, runsMax int) *Trial {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &Trial{Sweep: Sweep{Goal: g, Axes: []Axis{{Flag: "strategy", Values: []string{"good", "bad"}}, {Flag: "interval", Values: between}}}, SeedsMax: 64}
+	s := &Trial{Goal: g, Axes: []Axis{{Flag: "strategy", Values: []string{"good", "bad"}}, {Flag: "interval", Values: between}}, SeedsMax: 64}
 	s.Rows = Grid(s.Axes, func([]string) string { return "" })
 	s.Admit = func([]string) bool { return true }
 	runs := 0

@@ -31,7 +31,7 @@ func TestServicesReplyToEveryRequestInTimeDuringAFault(t *testing.T) {
 		{"g-counter", "--strategy crdt --patience 10s", cut, 0},
 	} {
 		t.Run(c.workload+" "+c.flags, func(t *testing.T) {
-			s := scenario{subject: subject{workload: c.workload, flags: c.flags}, seed: 1, nodes: 3, latencyMs: 5, distribution: network.Constant}
+			s := scenario{workload: c.workload, flags: c.flags, seed: 1, nodes: 3, latencyMs: 5, distribution: network.Constant}
 			service, o := s.build(t)
 			o.OpenLoop, o.Concurrency, o.Rate, o.TimeLimit = false, "100n", 200, time.Minute
 			if c.fault == loss {

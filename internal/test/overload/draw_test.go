@@ -126,7 +126,7 @@ func draw(seed uint64) scenario {
 	case raft:
 		s.flags += fmt.Sprintf(" --batch %v --latency %v", interval, max(interval, 50*time.Millisecond))
 	default:
-		for _, name := range strings.Fields(s.interval) {
+		for name := range strings.FieldsSeq(s.interval) {
 			s.flags += fmt.Sprintf(" %s %v", name, max(interval, 100*time.Millisecond))
 		}
 	}

@@ -75,7 +75,7 @@ func TestClaims(t *testing.T) {
 	for _, row := range strategies.All() {
 		t.Run(row.Workload+"/"+row.Name, func(t *testing.T) {
 			s := scenario{
-				subject: subject{workload: row.Workload, flags: row.Flag()}, seed: 1 + testscale.Offset(), nodes: row.Nodes(3),
+				workload: row.Workload, flags: row.Flag(), seed: 1 + testscale.Offset(), nodes: row.Nodes(3),
 				distribution: network.Constant, overrides: []string{row.Actor + ":service-time=8ms"}, load: 2,
 			}
 			if row.Accepts("window") { // See subject.interval.
@@ -89,7 +89,7 @@ func TestClaims(t *testing.T) {
 // In this run, kafka's final polls name more keys than a node can read from lin-kv before a poll times out.
 func TestPollOfManyKeysReturnsThemAll(t *testing.T) {
 	s := scenario{
-		subject: subject{workload: "kafka", flags: "--strategy cas"}, seed: 5, nodes: 5, latencyMs: 10, distribution: network.Exponential,
+		workload: "kafka", flags: "--strategy cas", seed: 5, nodes: 5, latencyMs: 10, distribution: network.Exponential,
 		serviceTime: 6900 * time.Microsecond, overrides: []string{"stdout:service-time=13.8ms"}, load: 4.5,
 	}
 	s.check(t, s.calibrate(t))

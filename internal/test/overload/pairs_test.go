@@ -148,7 +148,7 @@ func runProgram(t *testing.T, seed uint64, r *rand.Rand) pair {
 
 // runService runs one of Eddy's services with its default flags. It also checks that each request gets a reply in time.
 func runService(t *testing.T, seed uint64, r *rand.Rand) pair {
-	s := scenario{subject: subject{workload: pick(r, builtin.Services()...).Workload.Name}, seed: seed, nodes: pick(r, 1, 2, 3, 3, 5)}
+	s := scenario{workload: pick(r, builtin.Services()...).Workload.Name, seed: seed, nodes: pick(r, 1, 2, 3, 3, 5)}
 	if other := pick(r, subjects...); other.flags != starter && r.IntN(2) == 0 {
 		s.subject = other
 	}

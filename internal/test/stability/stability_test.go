@@ -67,7 +67,7 @@ func TestClaims(t *testing.T) {
 
 // In this run, a node receives nothing for minutes, and then replies to all requests that have piled up.
 func TestPushPullBacksOffFromASilentPeer(t *testing.T) {
-	row := strategies.Row{Strategy: setting.Strategy{Name: "push-pull"}, Config: gossip.Config{Dissemination: gossip.PushPull}}
+	row := strategies.Row{Name: "push-pull", Config: gossip.Config{Dissemination: gossip.PushPull}}
 	check(t, drawFor(strategyOf(row), rand.New(rand.NewPCG(280, 0)), 280, true))
 }
 
@@ -97,7 +97,7 @@ func TestBacklogOfAPausedNodeCausesOnlyReplies(t *testing.T) {
 // In this run, the first message to a node of flood takes 44 s. It holds up 5,500 others, which are mostly
 // retransmissions, and the node acknowledges them all in one second.
 func TestBacklogBehindASlowMessageCausesOnlyAcknowledgements(t *testing.T) {
-	row := strategies.Row{Strategy: setting.Strategy{Name: "flood"}, Config: gossip.Config{Dissemination: gossip.Flood}}
+	row := strategies.Row{Name: "flood", Config: gossip.Config{Dissemination: gossip.Flood}}
 	check(t, drawFor(strategyOf(row), rand.New(rand.NewPCG(2900004, 0)), 2900004, true))
 }
 
@@ -157,7 +157,7 @@ func TestSlowPeersCauseNoEndlessTransfers(t *testing.T) { check(t, draw(30)) }
 
 // drawLeaderless returns the run that TestClaims draws for leaderless kafka.
 func drawLeaderless(seed uint64) scenario {
-	row := strategies.Row{Strategy: setting.Strategy{Name: "leaderless"}, Config: kafka.Config{}}
+	row := strategies.Row{Name: "leaderless", Config: kafka.Config{}}
 	return drawFor(strategyOf(row), rand.New(rand.NewPCG(seed, 0)), seed, true)
 }
 

@@ -92,7 +92,7 @@ func (d *Doubts) Sent(id int64, at time.Duration, src, dest, name string, body [
 		d.alive[src] = max(d.alive[src], at)
 	}
 
-	c := carrier{request: request{src: src, dest: dest}, name: name}
+	c := carrier{src: src, dest: dest, name: name}
 	d.rule.Each(body, func(number int, kind carriers.Kind) {
 		value := d.rule.Values()[number]
 		if senderFails && kind != carriers.Other {

@@ -105,7 +105,7 @@ func TestServiceMayWaitForLongerThanAHandler(t *testing.T) {
 
 func TestAbandonedHandlerIsReportedWithTheLimitThatItReached(t *testing.T) {
 	for state, limit := range map[string]string{"running": "limit of 10 s", "chan receive": "limit of 3 s"} {
-		handler := &actor.BlockedError{Step: actor.Step{Path: "set"}, State: state}
+		handler := &actor.BlockedError{Path: "set", State: state}
 		if err := abandoned(handler); !errors.Is(err, handler) || !strings.Contains(err.Error(), limit) {
 			t.Errorf("%s: got the error %v, want one that wraps the handler's and contains %q", state, err, limit)
 		}
@@ -114,7 +114,7 @@ func TestAbandonedHandlerIsReportedWithTheLimitThatItReached(t *testing.T) {
 
 func TestAdviceForABlockedTaskFitsATask(t *testing.T) {
 	for _, state := range []string{"running", "sync.Mutex.Lock"} {
-		err := abandoned(&actor.BlockedError{Step: actor.Step{Path: "handlers"}, State: state, Stack: "main.read main.go:7\n" + modpath.Task + ".(*strand).run strand.go:9"})
+		err := abandoned(&actor.BlockedError{Path: "handlers", State: state, Stack: "main.read main.go:7\n" + modpath.Task + ".(*strand).run strand.go:9"})
 		if !strings.Contains(err.Error(), "task.Call") || strings.Contains(err.Error(), "actor.Ask") {
 			t.Errorf("%s: got the error %v, want advice that names task.Call and not actor.Ask", state, err)
 		}

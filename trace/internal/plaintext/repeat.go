@@ -153,7 +153,7 @@ func (p *partialRepeat) begins(text, following []byte) bool {
 	}
 
 	lead, found := leadOf(head)
-	*p = partialRepeat{Repeat: Repeat{Direction: lead.direction}, open: found, isPython: isPython, adds: lead.adds}
+	*p = partialRepeat{Direction: lead.direction, open: found, isPython: isPython, adds: lead.adds}
 	return found
 }
 

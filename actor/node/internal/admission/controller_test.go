@@ -105,7 +105,7 @@ func TestEmptyOutputHoldsUpNoRequest(t *testing.T) {
 		now := time.Duration(i+1) * 200 * ms
 		node.length = burst
 		for range requests {
-			f.Offer(&Message{Message: wire.Message{Src: "c1", HasMsgID: true}, Route: f.work, Read: now}, now)
+			f.Offer(&Message{Src: "c1", HasMsgID: true, Route: f.work, Read: now}, now)
 		}
 		f.serve(now)
 		if f.Len() != requests {
@@ -133,7 +133,7 @@ func TestQueuesAreBoundedInBytes(t *testing.T) {
 	} {
 		// The node must keep reading.
 		f := newFixture(c.rejects)
-		f.Offer(&Message{Message: wire.Message{Src: "n2", HasInReplyTo: true}, Read: 1}, 1)
+		f.Offer(&Message{Src: "n2", HasInReplyTo: true, Read: 1}, 1)
 
 		var offered, rejected int
 		for ; offered < 1000 && !f.IsFull(); offered++ {
@@ -161,7 +161,7 @@ func TestLargeBurstWaitsInThePipeUntilItsTimeout(t *testing.T) {
 	f := newFixture(rejecting)
 	body := make([]byte, 1<<20)
 	offer := func(now time.Duration) {
-		f.Offer(&Message{Message: wire.Message{Src: "c1", HasMsgID: true, Body: body}, Route: f.work, Read: now}, now)
+		f.Offer(&Message{Src: "c1", HasMsgID: true, Body: body, Route: f.work, Read: now}, now)
 	}
 
 	for !f.IsFull() {
@@ -269,7 +269,7 @@ func TestOnlyQuickTypesOfRequestGetTheirOwnTurn(t *testing.T) {
 		f.Start(5*time.Second, 4900*time.Millisecond, rejecting)
 		offer := func(r *Route, now time.Duration) *Message {
 			client := fmt.Sprint("c", f.Len())
-			m := &Message{Message: wire.Message{Src: client, Type: r.typ, HasMsgID: true}, Route: r, Read: now}
+			m := &Message{Src: client, Type: r.typ, HasMsgID: true, Route: r, Read: now}
 			f.Offer(m, now)
 			return m
 		}

@@ -160,7 +160,7 @@ func (p *progress) advance(c clock) {
 		expired := p.cohorts[p.epoch%epochs]
 		p.cohorts[p.epoch%epochs] = 0
 		p.open -= expired
-		p.current = epochResult{counts: counts{misses: expired}}
+		p.current = epochResult{misses: expired}
 	}
 }
 

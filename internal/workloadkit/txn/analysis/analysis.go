@@ -31,7 +31,7 @@ type Analysis struct {
 // dependency that the consistency models require (see [ParseModels]). If strict is true, anomalies that Elle does not
 // look for also count. It returns an error if the history cannot be checked.
 func Check(h history.History, pairs history.Pairing, data Data, models []string, strict bool) (*Analysis, error) {
-	a := &analysis{reader: reader{data: data}, strict: strict}
+	a := &analysis{data: data, strict: strict}
 	var err error
 	if a.txns, err = a.read(h, pairs); err != nil {
 		return nil, err

@@ -213,12 +213,12 @@ func TestModelsForbidWhatTheyAreKnownToForbid(t *testing.T) {
 			t.Fatal(err)
 		}
 		forbidden := forbiddenBy(parsed)
-		for _, name := range strings.Fields(c.forbidden) {
+		for name := range strings.FieldsSeq(c.forbidden) {
 			if !forbidden(name) {
 				t.Errorf("%s allows %s", c.model, name)
 			}
 		}
-		for _, name := range strings.Fields(c.allowed) {
+		for name := range strings.FieldsSeq(c.allowed) {
 			if forbidden(name) {
 				t.Errorf("%s forbids %s", c.model, name)
 			}

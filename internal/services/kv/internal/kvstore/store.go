@@ -166,8 +166,7 @@ func (r Result) Err() error { return node.Errorf(r.Code, "%s", r.Text) }
 
 // Rejected returns the result for a request that is rejected because of err.
 func Rejected(err error) Result {
-	var e *node.Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*node.Error](err); ok {
 		return Failure(e.Code, e.Text)
 	}
 	return Failure(maelstrom.MalformedRequest, err.Error())

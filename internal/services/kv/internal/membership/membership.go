@@ -221,9 +221,9 @@ func (m *State) Admission(caughtUp func(id uint64) bool) *pb.ConfChangeV2 {
 
 // confChange returns a change of the given kind to id that also removes other replicas.
 func confChange(kind pb.ConfChangeType, id uint64, removed []uint64) *pb.ConfChangeV2 {
-	change := &pb.ConfChangeV2{Changes: []*pb.ConfChangeSingle{{Type: kind.Enum(), NodeId: proto.Uint64(id)}}}
+	change := &pb.ConfChangeV2{Changes: []*pb.ConfChangeSingle{{Type: kind.Enum(), NodeId: new(id)}}}
 	for _, other := range removed {
-		removal := &pb.ConfChangeSingle{Type: pb.ConfChangeRemoveNode.Enum(), NodeId: proto.Uint64(other)}
+		removal := &pb.ConfChangeSingle{Type: pb.ConfChangeRemoveNode.Enum(), NodeId: new(other)}
 		change.Changes = append(change.Changes, removal)
 	}
 	return change

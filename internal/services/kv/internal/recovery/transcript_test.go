@@ -184,8 +184,8 @@ func (r *replica) handle(in transcript.Input) {
 		}
 		to := r.replicas[in.Int(1)]
 		to.receive(r.index, exchange.Body{Messages: [][]byte{raftlog.Marshal(&pb.Message{
-			Type: pb.MessageType(kind).Enum(), From: &r.ID, To: &to.ID, Term: proto.Uint64(r.number(in, "term")),
-			LogTerm: proto.Uint64(r.number(in, "logterm")), Index: proto.Uint64(r.number(in, "index")), Commit: proto.Uint64(r.number(in, "commit")),
+			Type: pb.MessageType(kind).Enum(), From: &r.ID, To: &to.ID, Term: new(r.number(in, "term")),
+			LogTerm: new(r.number(in, "logterm")), Index: new(r.number(in, "index")), Commit: new(r.number(in, "commit")),
 		})}})
 	case "status":
 		r.printf("is %s as %s; may campaign: %v", phaseNames[r.machine.phase], r.nameOf(r.ID), r.machine.MayCampaign(r.Facts))
@@ -219,7 +219,7 @@ func (r *replica) writeDisk(terms, starts []uint64, data string) {
 func (r *replica) writeLog(id uint64, voters, terms []uint64, data string) {
 	for _, term := range terms {
 		r.Applied++
-		r.must(r.Log.Append([]*pb.Entry{{Term: &term, Index: proto.Uint64(r.Applied), Data: []byte(data)}}))
+		r.must(r.Log.Append([]*pb.Entry{{Term: &term, Index: new(r.Applied), Data: []byte(data)}}))
 		r.History.Add(raftlog.Position{Term: term, Index: r.Applied})
 		r.setTerm(term)
 	}
@@ -278,7 +278,7 @@ func (r *replica) step(m *pb.Message, body exchange.Body) {
 		r.perform(r.machine.Misaddressed(r.Facts, from))
 		return
 	}
-	status := raft.BasicStatus{HardState: &pb.HardState{Term: proto.Uint64(r.Term)}}
+	status := raft.BasicStatus{HardState: &pb.HardState{Term: new(r.Term)}}
 	if r.Leads {
 		status.RaftState = raft.StateLeader
 	}
