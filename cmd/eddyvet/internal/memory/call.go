@@ -91,7 +91,7 @@ func (f *function) goStatement(call *ssa.CallCommon) {
 
 	mayUseContext := f.bind(callee, nil) == nil && !api.IsConcurrencySafe(api.Name(program.Callee(call)))
 	if mayUseContext && slices.ContainsFunc(call.Args, isContext) {
-		f.useElsewhere(Use{Access: Access{Path: Path(null)}, Certain: true}, c)
+		f.useElsewhere(Use{Path: Path(null), Certain: true}, c)
 	}
 	f.start(c, callee)
 }
