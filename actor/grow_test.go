@@ -26,8 +26,7 @@ func inVirtualTime(t *testing.T, test func(*testing.T, virtualTime)) {
 	t.Run("live", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			run := func(d time.Duration) {
-				time.Sleep(d)
-				synctest.Wait()
+				synctest.Sleep(d)
 			}
 			test(t, virtualTime{actor.Live(), run, time.Sleep})
 		})

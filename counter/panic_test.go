@@ -22,7 +22,7 @@ func (s sabotage) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 		r.links.Send(peer, nil) // a link panics when it gets a nil command
 	}
 	if c.Elapsed() < 10*time.Second {
-		c.After(time.Duration(c.Rand().Int64N(int64(400*ms))), s)
+		c.After(c.Rand().N(400*ms), s)
 	}
 }
 

@@ -32,7 +32,7 @@ func slowestAdd(t *testing.T, seed uint64, nodes, adds int) (longest time.Durati
 	rng := rand.New(rand.NewPCG(seed, 0))
 	l := &lab{nodetest.New(t, seed, GCounter(Config{}), nodes), t}
 	l.Latency = func() time.Duration { return 100 * ms }
-	l.Run(5*time.Second + time.Duration(rng.Int64N(int64(1500*ms))))
+	l.Run(5*time.Second + rng.N(1500*ms))
 	l.Cut = ringOfMajorities(rng, l.IDs)
 
 	allAdds := int64(1)<<adds - 1

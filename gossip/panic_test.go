@@ -36,7 +36,7 @@ func (s saboteur) Receive(c *actor.Context[message], m message) {
 	case act.store:
 		panic("injected")
 	case c.Elapsed() < linkPanicsEnd:
-		c.After(time.Duration(c.Rand().Int64N(int64(400*time.Millisecond))), act)
+		c.After(c.Rand().N(400*time.Millisecond), act)
 	}
 	// A link panics when it gets a nil command.
 	switch peer := c.Rand().IntN(s.nodes); strategy := s.strategy.(type) {

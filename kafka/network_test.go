@@ -47,7 +47,7 @@ func newNetwork(t testing.TB, seed uint64, nodes int, config Config) *network {
 		}
 	}
 	n.Stores["lin-kv"] = nodetest.Store{}
-	n.Latency = func() time.Duration { return time.Duration(n.Simulator.Rand().Int64N(int64(20 * ms))) }
+	n.Latency = func() time.Duration { return n.Simulator.Rand().N(20 * ms) }
 
 	for i := range nodes {
 		n.IDs = append(n.IDs, fmt.Sprint("n", i))

@@ -37,7 +37,7 @@ func (s *saboteur) Receive(c *mailbox.Context, m mailbox.Message) {
 	case act.broker:
 		panic("injected")
 	case c.Elapsed() < 10*time.Second:
-		c.After(time.Duration(c.Rand().Int64N(int64(2*time.Second))), act)
+		c.After(c.Rand().N(2*time.Second), act)
 	}
 	if s.peers.CrashLink(c.Rand().IntN(len(s.peers.IDs()))) > 0 {
 		s.linkRestarted = true

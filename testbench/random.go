@@ -115,7 +115,7 @@ func (o *Options) preemptions() []network.Preemption {
 		}
 
 		lasts := preemptionMin << rng.IntN(preemptionDoublings)
-		extra := time.Duration(rng.Int64N(int64(lasts))).Truncate(time.Millisecond)
+		extra := rng.N(lasts).Truncate(time.Millisecond)
 		p.Until = p.From + min(lasts+extra, o.TimeLimit/2)
 		all = append(all, p)
 	}

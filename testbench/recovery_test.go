@@ -45,7 +45,7 @@ func TestOnlyTheTimeUntilANodeServesARequestIsExcused(t *testing.T) {
 		o.Seed = seed
 		o.TimeLimit = 11 * time.Second
 		rng := rand.New(rand.NewPCG(seed, 0))
-		elected := 2*time.Second + time.Duration(rng.Int64N(int64(7*time.Second)))
+		elected := 2*time.Second + rng.N(7*time.Second)
 
 		// Without a leader, a node rejects some requests, and forwards the others in vain.
 		correct := afterPartition(t, o, func(_, _ string, now time.Duration) string {

@@ -13,5 +13,5 @@ func Stagger(rng *rand.Rand, mean time.Duration) time.Duration {
 	if mean <= 0 {
 		return 0
 	}
-	return time.Duration(rng.Int64N(int64(saturate.Times(mean, 2))))
+	return rng.N(saturate.Times(mean, 2))
 }

@@ -120,8 +120,7 @@ func (r *rig) startLive(service node.Service, o node.Options) {
 	done := make(chan struct{})
 	r.now = func() time.Duration { return time.Since(began) }
 	r.run = func(d time.Duration) {
-		time.Sleep(d)
-		synctest.Wait()
+		synctest.Sleep(d)
 	}
 	r.feed = func(line string) { lines <- line }
 	r.after = func(d time.Duration, f func()) { time.AfterFunc(d, f) }

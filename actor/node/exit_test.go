@@ -295,7 +295,7 @@ func TestPeriodicTimersDoNotDelayTheExit(t *testing.T) {
 		},
 		"many timers": func(n *node.Node) {
 			actor.SpawnShards(n, "cache", func(c *actor.Context[int]) actor.Actor[int] {
-				c.After(time.Duration(c.Rand().Int64N(int64(100*ms))), 0)
+				c.After(c.Rand().N(100*ms), 0)
 				return actor.Func[int](func(c *actor.Context[int], _ int) { c.After(100*ms, 0) })
 			}, actor.Shards(256))
 		},

@@ -74,8 +74,7 @@ func TestFullLogKeepsErrorsAndCountsWhatItDrops(t *testing.T) {
 		}
 		log.Error("corrupt")
 		log.Warn("bad item")
-		time.Sleep(2 * time.Second)
-		synctest.Wait()
+		synctest.Sleep(2 * time.Second)
 
 		// A node that is killed now has a mark for the gap, and the error after it.
 		kept := len(lines) - 2

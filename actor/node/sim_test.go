@@ -94,7 +94,7 @@ const countedAdds = 30
 func countTogether(t testing.TB, seed uint64) (journal []byte, replies []*nodetest.Message) {
 	c := nodetest.Empty(t, seed, counting)
 	c.IDs = []string{"n1", "n2", "n3"}
-	c.Latency = func() time.Duration { return time.Duration(c.Simulator.Rand().Int64N(int64(50 * ms))) }
+	c.Latency = func() time.Duration { return c.Simulator.Rand().N(50 * ms) }
 	c.OnMessage = func(m *nodetest.Message) { journal = fmt.Appendf(journal, "%d %s\n", c.Simulator.Elapsed(), m.Data) }
 	c.OnReply = func(_ int64, m *nodetest.Message) {
 		c.OnMessage(m)

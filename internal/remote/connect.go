@@ -331,13 +331,13 @@ func WithoutSecrets(urls string) string {
 	list := strings.Split(urls, ",")
 	for i, text := range list {
 		// The URL is not parsed, because it may have no scheme, or be invalid and appear in an error.
-		at := strings.LastIndexByte(text, '@')
-		if at < 0 {
+		secret, host, found := strings.CutLast(text, "@")
+		if !found {
 			continue
 		}
 
-		list[i] = text[at+1:]
-		if scheme, _, found := strings.Cut(text[:at], "://"); found {
+		list[i] = host
+		if scheme, _, found := strings.Cut(secret, "://"); found {
 			list[i] = strings.TrimSpace(scheme) + "://" + list[i]
 		}
 	}

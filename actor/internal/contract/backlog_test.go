@@ -274,8 +274,7 @@ func TestRestartThatAwaitsAChildDoesNotBlockItsSenders(t *testing.T) {
 				parent.SendWait(i)
 			}
 		}()
-		time.Sleep(messages * time.Millisecond)
-		synctest.Wait()
+		synctest.Sleep(messages * time.Millisecond)
 
 		if n := handled.Load(); n != messages {
 			t.Errorf("the new incarnation has handled %d messages, want %d", n, messages)

@@ -243,7 +243,7 @@ func (d *doer) invoke(it item) *item {
 
 // duration returns a delay or a timeout.
 func (d *doer) duration() time.Duration {
-	short := time.Duration(d.random.Int64N(int64(shortTime)))
+	short := d.random.N(shortTime)
 	return pick(d.random, short, short, short, short, 0, -1, math.MinInt64, forever, forever)
 }
 
@@ -732,7 +732,7 @@ func (r *run) newSpec(random *rand.Rand, parent *spec, depth int) *spec {
 	}
 
 	if random.IntN(5) == 0 {
-		s.serviceTime = time.Duration(random.Int64N(int64(shortTime / 8)))
+		s.serviceTime = random.N(shortTime / 8)
 	}
 	if r.history.hurried {
 		s.stopWithin = pick(random, time.Hour, shortTime, shortTime, shortTime, 0, -1, math.MinInt64)

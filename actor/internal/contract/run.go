@@ -226,7 +226,7 @@ func (r *run) drive(handle func([]byte)) {
 	finished := make(chan struct{}, clients+1)
 	stop := func() { handle(input(inputStop, r.seed)) }
 	if early {
-		r.world.after(time.Duration(random.Int64N(int64(shortTime))), stop)
+		r.world.after(random.N(shortTime), stop)
 	}
 
 	for client := range clients {

@@ -26,7 +26,7 @@ func Position(about, value string) (key string, offset int64, ok bool) {
 		return "", 0, false
 	}
 
-	space := strings.LastIndexByte(value, ' ')
-	offset, err := strconv.ParseInt(value[space+1:], 10, 64)
-	return value[:max(space, 0)], offset, space >= 0 && err == nil
+	name, number, found := strings.CutLast(value, " ")
+	offset, err := strconv.ParseInt(number, 10, 64)
+	return name, offset, found && err == nil
 }

@@ -80,12 +80,7 @@ func parseListing(file string, all []byte) (l listing, size int, err error) {
 	}
 
 	// The checksum is the last word of the line, and covers everything before it.
-	text := line
-	sum := ""
-	if i := strings.LastIndexByte(line, ' '); i >= 0 {
-		text = line[:i]
-		sum = line[i+1:]
-	}
+	text, sum, _ := strings.CutLast(line, " ")
 	want := fmt.Sprintf("%08x", crc32.Checksum([]byte(text), crc32.MakeTable(crc32.Castagnoli)))
 	if sum != want {
 		return l, 0, damaged(file, 0, fmt.Sprintf("the checksum of the first line is %q, expected %s", sum, want))

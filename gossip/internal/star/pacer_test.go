@@ -40,7 +40,7 @@ func TestPacerAlignsBatchesWithoutSharedClock(t *testing.T) {
 func TestPacerToleratesJitter(t *testing.T) {
 	const warmUp, measured, maxLate = 20, 500, 10
 	random := rand.New(rand.NewPCG(1, 0))
-	latency := func() time.Duration { return time.Duration(random.Int64N(int64(200 * time.Millisecond))) }
+	latency := func() time.Duration { return random.N(200 * time.Millisecond) }
 
 	late := 0
 	for _, before := range arrivals(warmUp+measured, latency)[warmUp:] {

@@ -123,13 +123,13 @@ func Parse(text string, seed uint64) (p Plan, err error) {
 }
 
 func parseStall(text string) (s Stall, ok bool) {
-	at := strings.LastIndexByte(text, '@')
-	if at < 0 {
+	target, times, found := strings.CutLast(text, "@")
+	if !found {
 		return s, false
 	}
 
-	node, path, _ := strings.Cut(text[:at], ":")
-	begins, lasts, _ := strings.Cut(text[at+1:], "+")
+	node, path, _ := strings.Cut(target, ":")
+	begins, lasts, _ := strings.Cut(times, "+")
 	from, skip, skips := strings.Cut(begins, "#")
 
 	var errs [4]error

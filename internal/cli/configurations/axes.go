@@ -32,14 +32,14 @@ func DropOverridden(axes []ranking.Axis) (warnings []string) {
 // covers reports whether two axes set the same option of actors, and the first certainly matches every actor that the
 // second matches.
 func covers(wide, narrow string) bool {
-	i := strings.LastIndexByte(wide, ':')
-	j := strings.LastIndexByte(narrow, ':')
-	if i < 0 || j < 0 || wide[i:] != narrow[j:] {
+	widePattern, wideKey, isWideSetting := strings.CutLast(wide, ":")
+	narrowPattern, narrowKey, isNarrowSetting := strings.CutLast(narrow, ":")
+	if !isWideSetting || !isNarrowSetting || wideKey != narrowKey {
 		return false
 	}
 
-	outer := overrides.Override{Pattern: wide[:i]}
-	inner := overrides.Override{Pattern: narrow[:j]}
+	outer := overrides.Override{Pattern: widePattern}
+	inner := overrides.Override{Pattern: narrowPattern}
 	if inner.Pattern == overrides.Everything || strings.ContainsAny(outer.Pattern, `?[\`) {
 		return false
 	}

@@ -19,8 +19,8 @@ type patternChecks map[string]*sweeps.Patterns
 func (p patternChecks) take(c *Configuration, v *sweeps.Verdict) {
 	var patterns []string
 	for _, arg := range slices.Concat(c.Options.Overrides, c.NodeArgs) {
-		if colon := strings.LastIndexByte(arg, ':'); colon > 0 && strings.Contains(arg[colon:], "=") {
-			patterns = append(patterns, arg[:colon])
+		if pattern, settings, _ := strings.CutLast(arg, ":"); pattern != "" && strings.Contains(settings, "=") {
+			patterns = append(patterns, pattern)
 		}
 	}
 

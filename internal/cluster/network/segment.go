@@ -29,7 +29,7 @@ func (n *Network) Carry(src, dest string, shown []byte, after time.Duration, arr
 		n.journal.Sent(now, m)
 	}
 
-	jitter := time.Duration(n.rng.Int64N(int64(packetJitter)))
+	jitter := n.rng.N(packetJitter)
 	m.Due = max(m.Due+m.jitter+jitter, after)
 
 	lose := func(why string) {

@@ -56,5 +56,5 @@ func (b boundaries) hold() time.Duration {
 	if b.loopback || b.random.IntN(8) != 0 {
 		return 0
 	}
-	return time.Duration(b.random.Int64N(int64(holdMax)))
+	return b.random.N(holdMax)
 }

@@ -94,7 +94,7 @@ func (o *Opened) Latency(mean time.Duration, rng *rand.Rand) time.Duration {
 	if mean <= 0 {
 		return 0
 	}
-	usual := time.Duration(rng.Int64N(int64(saturate.Times(mean, 2))))
+	usual := rng.N(saturate.Times(mean, 2))
 	takes := saturate.Times(usual, int64(max(o.disk.Faults.Slow, 1)))
 	o.disk.files.BeginSync(takes)
 	return takes

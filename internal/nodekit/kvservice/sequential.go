@@ -1,8 +1,9 @@
 package kvservice
 
-import "slices"
-
-import "math/rand/v2"
+import (
+	"math/rand/v2"
+	"slices"
+)
 
 // statesKept is the number of states that seq-kv keeps, including the latest.
 const statesKept = 32

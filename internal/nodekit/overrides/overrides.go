@@ -59,17 +59,17 @@ func ParseAll(texts []string) (all []Override, err error) {
 }
 
 func parse(text string) (Override, error) {
-	colon := strings.LastIndexByte(text, ':')
-	if colon <= 0 {
+	pattern, settings, found := strings.CutLast(text, ":")
+	if !found || pattern == "" {
 		return Override{}, errors.New("expected PATTERN:KEY=VALUE, such as 'gossip/link/*:mailbox=16'")
 	}
 
-	o := Override{Text: text, Pattern: strings.TrimSpace(text[:colon])}
+	o := Override{Text: text, Pattern: strings.TrimSpace(pattern)}
 	if _, err := path.Match(o.Pattern, ""); err != nil {
 		return o, errors.New("the pattern is malformed; * matches any part of a name, and ** matches every actor")
 	}
 
-	for setting := range strings.SplitSeq(text[colon+1:], ",") {
+	for setting := range strings.SplitSeq(settings, ",") {
 		key, value, _ := strings.Cut(strings.TrimSpace(setting), "=")
 		option, err := optionOf(key, value)
 		if err != nil {

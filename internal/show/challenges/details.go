@@ -126,8 +126,8 @@ func shortened(text string) string {
 		return text
 	}
 	text = report.ClipRunes(text, lineRunesMax)
-	if end := strings.LastIndex(text, ". "); end > 0 {
-		return text[:end] + ". …"
+	if whole, _, found := strings.CutLast(text, ". "); found && whole != "" {
+		return whole + ". …"
 	}
 	return text
 }

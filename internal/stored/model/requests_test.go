@@ -22,16 +22,16 @@ func TestRequestsAreJoinedWithTheirOperationsByTime(t *testing.T) {
 		var requests []*Request
 		want := make(map[*Request]*history.Op)
 		for process, client := range rng.Perm(1 + rng.IntN(5)) {
-			at := time.Duration(rng.Int64N(int64(5 * ms)))
+			at := rng.N(5 * ms)
 			for range 10 {
-				f, took := []string{"read", "write"}[rng.IntN(2)], 2*ms+time.Duration(rng.Int64N(int64(40*ms)))
+				f, took := []string{"read", "write"}[rng.IntN(2)], 2*ms+rng.N(40*ms)
 				op := Operation{Invocation: &history.Op{Process: process, F: f}, Completion: &history.Op{}, Node: "n0", Began: at, Ended: at + took, Outcome: OK}
 				q := &Request{Client: fmt.Sprint("c", client), Node: "n0", Type: f, Sent: op.Began, Replied: op.Ended, Received: op.Ended}
 				if inexact {
-					q.Sent, q.Received = q.Sent+time.Duration(rng.Int64N(int64(ms))), q.Received-time.Duration(rng.Int64N(int64(ms)))
+					q.Sent, q.Received = q.Sent+rng.N(ms), q.Received-rng.N(ms)
 				}
 				operations, requests, want[q] = append(operations, op), append(requests, q), op.Invocation
-				at += took + time.Duration(rng.IntN(2))*time.Duration(rng.Int64N(int64(30*ms)))
+				at += took + time.Duration(rng.IntN(2))*rng.N(30*ms)
 			}
 		}
 		slices.SortFunc(operations, func(a, b Operation) int { return int(a.Began - b.Began) })

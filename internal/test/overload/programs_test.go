@@ -166,7 +166,7 @@ func barrier(r *rand.Rand) program {
 			r := c.newRand()
 			for round := range int(pairLength / interval) {
 				for range clients - pick(r, 0, 0, 0, 1) {
-					c.after(time.Duration(round)*interval+time.Duration(r.Int64N(int64(spread))), func() { c.send("arrive", round, nil) })
+					c.after(time.Duration(round)*interval+r.N(spread), func() { c.send("arrive", round, nil) })
 				}
 			}
 		},
