@@ -365,37 +365,6 @@ func (d *drawer) structBody(t reflect.Type, depth int) string {
 	return d.object(keys, depth)
 }
 
-// isDisputed reports whether encoding/json may decode a body into a drawn type differently in Go 1.26 and Go 1.27.
-func isDisputed(t reflect.Type, body string) bool {
-	if t.Name() != "" || t.Kind() == reflect.Interface {
-		return false
-	}
-	if t.Kind() != reflect.Struct {
-		return isDisputed(t.Elem(), body)
-	}
-
-	fields := keysOf(t, 0)
-	for i, f := range fields {
-		t := f.typ
-		if t.Kind() == reflect.Pointer {
-			t = t.Elem()
-		}
-		hasQuotedNull := (t != f.typ || t.Kind() == reflect.String) && strings.Contains(body, `"null"`)
-		decodesItself := t == reflect.TypeFor[level]() || t == numberType
-		if f.quoted && (decodesItself || hasQuotedNull) || isDisputed(t, body) {
-			return true
-		}
-
-		// A key in a third case matches the earlier field in Go 1.26, and the less deeply embedded one in Go 1.27.
-		for _, earlier := range fields[:i] {
-			if earlier.depth > f.depth && earlier.name != f.name && strings.EqualFold(earlier.name, f.name) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 func (d *drawer) keysOfMap(t reflect.Type) (keys []drawnKey) {
 	names := []string{"1", "20", "255", oneOf(d, "0", "3", "-1", "a", "")}
 	if t.Key() == reflect.TypeFor[netip.Addr]() {

@@ -10,8 +10,7 @@ import (
 	"strings"
 )
 
-// The files library_*.go contain all uses of the JSON library. It is encoding/json/v2 under its import path from before
-// Go 1.27; on Go 1.27 that package is an alias for the standard library's.
+// The files library_*.go contain all uses of encoding/json/v2, which their comments call the library.
 
 // asEncodingJSON are the options that give a value the meaning that it has to encoding/json. Those that would lose data
 // are left out: AllowInvalidUTF8, UnmarshalArrayFromAnyLength, and MergeWithLegacySemantics, under which null does not
@@ -121,13 +120,13 @@ func mayBeFlawOfType(err error) bool {
 
 var numberType = reflect.TypeFor[jsonv1.Number]()
 
-// readNumber decodes a json.Number, which the library treats as a string before Go 1.27.
+// readNumber decodes a json.Number, and adds its position to an error, which the library would not.
 func readNumber(d *jsontext.Decoder, n *jsonv1.Number) error {
 	if isAtKey(d) {
 		return errors.ErrUnsupported // The library decodes it as a string.
 	}
 	*n = ""
-	if err := (*jsonv1.Number)(n).UnmarshalJSONFrom(d); err != nil {
+	if err := n.UnmarshalJSONFrom(d); err != nil {
 		return methodErrorAt(d.InputOffset()-1, numberType, err)
 	}
 	return nil

@@ -47,12 +47,12 @@ func writeRaw(e *jsontext.Encoder, raw *Raw) error {
 	return e.WriteValue(jsontext.Value(*raw))
 }
 
-// writeNumber encodes a json.Number, which the library treats as a string before Go 1.27.
+// writeNumber encodes a json.Number. Like encoding/json, and unlike the library, it keeps any text as the key of a map.
 func writeNumber(e *jsontext.Encoder, n jsonv1.Number) error {
 	if isAtKey(e) {
 		return e.WriteToken(jsontext.String(string(n)))
 	}
-	return jsonv1.Number(n).MarshalJSONTo(e)
+	return n.MarshalJSONTo(e)
 }
 
 // writeKey encodes the key of a map without its MarshalJSON method, as encoding/json does. The library's option for

@@ -5,11 +5,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"go/version"
 	"math/big"
 	"math/rand/v2"
 	"reflect"
-	"runtime"
 	"strings"
 	"testing"
 
@@ -75,8 +73,6 @@ func TestBodyIsDecodedAsByEncodingJSON(t *testing.T) {
 		switch {
 		case err != nil && !isFieldError && !blamesInterface(err):
 			return false, fmt.Errorf("%s: got %v, want a *FieldError", body, err)
-		case version.Compare(runtime.Version(), "go1.27") < 0 && isDisputed(typ, body):
-			return err == nil, nil // Difference: where the versions of encoding/json disagree, that of Go 1.27 counts.
 		case isFieldError && rejected.Expected == wholeString && strings.Contains(body, unpairedSurrogate):
 			// Difference: text that is not Unicode is an error, in some places even if it is not stored.
 			return false, nil

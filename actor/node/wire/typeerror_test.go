@@ -3,8 +3,6 @@ package wire
 import (
 	stdjson "encoding/json"
 	"errors"
-	"go/version"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -74,8 +72,8 @@ func TestPanicOfAMethodIsNotAnError(t *testing.T) {
 	_ = Unmarshal([]byte(`{}`), new(panicking))
 }
 
-// These are differences from Go 1.26 that docs/node.md lists, and that the property tests do not draw.
-func TestGo127DecidesWhatIsAccepted(t *testing.T) {
+// The property tests do not draw these types and tags.
+func TestRareTypesAreAcceptedAsByEncodingJSON(t *testing.T) {
 	type quotedNumbers struct {
 		I int     `json:"i,string"`
 		F float64 `json:"f,string"`
@@ -86,7 +84,6 @@ func TestGo127DecidesWhatIsAccepted(t *testing.T) {
 	type embedding struct {
 		Rest map[string]int `json:",embed"`
 	}
-	is127 := version.Compare(runtime.Version(), "go1.27") >= 0
 
 	for _, c := range []struct {
 		body    string
@@ -107,9 +104,8 @@ func TestGo127DecidesWhatIsAccepted(t *testing.T) {
 		if err := Unmarshal([]byte(c.body), c.into); (err == nil) != c.accepts {
 			t.Errorf("%s into %T: got the error %v, want success: %v", c.body, c.into, err, c.accepts)
 		}
-		want := c.accepts == is127
-		if err := stdjson.Unmarshal([]byte(c.body), c.into); (err == nil) != want {
-			t.Errorf("%s into %T: encoding/json has the error %v, want success: %v", c.body, c.into, err, want)
+		if err := stdjson.Unmarshal([]byte(c.body), c.into); (err == nil) != c.accepts {
+			t.Errorf("%s into %T: encoding/json has the error %v, want success: %v", c.body, c.into, err, c.accepts)
 		}
 	}
 }
