@@ -2,9 +2,6 @@ package node
 
 import "eddy/actor/node/wire"
 
-// UseRecommended is another name for [Node.RejectOverload]. No program needs it to get the right defaults.
-func (n *Node) UseRecommended() { n.RejectOverload() }
-
 // DecodeAny selects what a value of type any holds in the requests, replies and stored values that the node decodes.
 // The default, [wire.AnyStandard], is what encoding/json stores. To keep only some values as raw JSON, declare them as
 // [wire.Raw] instead. Only a [Service] may call DecodeAny, before it spawns any actor.

@@ -19,7 +19,7 @@ type (
 
 // shardService replies with the path of the shard that has got the request.
 func shardService(n *node.Node) error {
-	n.UseRecommended()
+	n.RejectOverload()
 	group := actor.SpawnShards(n, "log", func(*actor.Context[keyedRequest]) actor.Actor[keyedRequest] {
 		return actor.Func[keyedRequest](func(c *actor.Context[keyedRequest], r keyedRequest) {
 			r.Reply(map[string]string{"by": c.Path()})

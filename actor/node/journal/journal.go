@@ -224,18 +224,6 @@ func (j *Journal[M]) OnWrite(do func(c *actor.Context[M])) {
 	}
 }
 
-// Restarts returns a restart option for the actor that owns j. It allows restarts after a panic only if j is nil.
-//
-// The owner of a journal is never restarted, with or without this option; see [Load]. But the option identifies the
-// owner before its first append, so that other actors with the same type of messages may restart from the beginning.
-func (j *Journal[M]) Restarts() actor.Option {
-	if j == nil {
-		return actor.Restarts(actor.DefaultRestarts, actor.DefaultRestartWindow)
-	}
-	take(j.bare.ownership.unknown)
-	return actor.Restarts(0, 0)
-}
-
 // handle runs result, which processes the result of a disk operation, and then starts the next operations.
 func (j *journal) handle(owner actor.Scope, result func()) {
 	result()

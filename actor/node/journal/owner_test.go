@@ -158,28 +158,20 @@ func TestOwnerOfNilJournalRestarts(t *testing.T) {
 }
 
 func TestOtherActorsStillRestart(t *testing.T) {
-	for _, hasOption := range []bool{false, true} {
-		var twin actor.Ref[task]
-		f := newFamily(t, 1, "simulated", func(f *family, n *node.Node) {
-			f.relative = spawnRelative(n, nil)
-			twin = actor.Spawn(n, "twin", newTaskRunner)
-			if hasOption {
-				f.spawnOwner(n, f.journal.Restarts())
-			} else {
-				f.spawnOwner(n)
-			}
-		})
+	var twin actor.Ref[task]
+	f := newFamily(t, 1, "simulated", func(f *family, n *node.Node) {
+		f.relative = spawnRelative(n, nil)
+		twin = actor.Spawn(n, "twin", newTaskRunner)
+		f.spawnOwner(n)
+	})
 
-		f.panicInRelative()
-		if !hasOption { // Only the first append shows that the twin is not the owner.
-			f.owner.Send(f.append)
-		}
-		f.Run(time.Second)
-		twin.Send(func(*actor.Context[task]) { panic("injected") })
-		f.Run(time.Minute)
-		if err := f.Nodes["n0"].Err(); err != nil {
-			t.Errorf("with Restarts: %v: the node failed with %v", hasOption, err)
-		}
+	f.panicInRelative()
+	f.owner.Send(f.append) // Only the first append shows that the twin is not the owner.
+	f.Run(time.Second)
+	twin.Send(func(*actor.Context[task]) { panic("injected") })
+	f.Run(time.Minute)
+	if err := f.Nodes["n0"].Err(); err != nil {
+		t.Errorf("the node failed with %v", err)
 	}
 }
 

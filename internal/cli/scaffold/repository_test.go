@@ -56,7 +56,6 @@ func TestOnlyAProjectThatNeedsEddyTakesARepository(t *testing.T) {
 
 func TestCommitMustHaveTheGenerationOfTheStarters(t *testing.T) {
 	old := fstest.MapFS{
-		"actor/node/settings.go":              {Data: []byte("package node\n\nfunc (n *Node) UseRecommended() {}\n")},
 		"internal/cli/scaffold/generation.go": {Data: []byte("package scaffold\n\nconst generation = 0\n")},
 	}
 	if isOld, isCurrent := suitsStarters(old), suitsStarters(os.DirFS("../../..")); isOld || !isCurrent {
