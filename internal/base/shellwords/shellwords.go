@@ -5,6 +5,7 @@ package shellwords
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/mattn/go-shellwords"
@@ -25,7 +26,7 @@ func (e *OperatorError) Error() string {
 // Split splits a line into words, and removes their quotes as a shell does. It expands nothing. If the line has an
 // unquoted operator, the error is an [*OperatorError].
 func Split(line string) ([]string, error) {
-	line = strings.Trim(line, "\n")
+	line = withPlainEscapes(strings.Trim(line, "\n"))
 	if operator := firstOperator(line); operator != "" {
 		return nil, &OperatorError{operator}
 	}
@@ -35,6 +36,31 @@ func Split(line string) ([]string, error) {
 		return nil, errors.New("a quote is not closed, or the line ends with a backslash")
 	}
 	return words, nil
+}
+
+// withPlainEscapes rewrites the backslashes that the library reads differently from a shell. The library removes every
+// backslash within double quotes, and turns \t and \n into control characters.
+func withPlainEscapes(line string) string {
+	quotings := regexp.MustCompile(`(?s)'[^']*'|"(?:[^"\\]|\\.)*"|\\.`)
+	escapes := regexp.MustCompile(`(?s)\\.`)
+
+	return quotings.ReplaceAllStringFunc(line, func(quoting string) string {
+		switch {
+		case quoting == `\t`, quoting == `\n`:
+			return quoting[1:]
+		case quoting[0] == '"':
+			return escapes.ReplaceAllStringFunc(quoting, withinDoubleQuotes)
+		}
+		return quoting
+	})
+}
+
+// withinDoubleQuotes doubles the backslash of an escape, unless a shell would remove it within double quotes.
+func withinDoubleQuotes(escape string) string {
+	if strings.ContainsAny(escape[1:], "$`\"\\\n") {
+		return escape
+	}
+	return `\` + escape
 }
 
 // firstOperator returns the first unquoted operator of a line, or "". The library silently stops at some operators and

@@ -2,7 +2,10 @@ package shellwords
 
 import (
 	"errors"
+	"math/rand/v2"
+	"os/exec"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -33,5 +36,40 @@ func TestSplitKeepsQuotedOperators(t *testing.T) {
 	}
 	if _, err := Split("./node 'a"); err == nil {
 		t.Error("an open quote is accepted")
+	}
+}
+
+func TestSplitReadsBackslashesAsAShellDoes(t *testing.T) {
+	if _, err := exec.LookPath("sh"); err != nil {
+		t.Skip("there is no shell to compare with")
+	}
+	lines := []string{`"\d+" \` + "\n last", `"C:\new\table"`, `a\tb\n`}
+	pieces := []string{`\`, `\`, `\\`, `"`, `"`, `'`, " ", "n", "t", "é", `\$`, "\\`", `\;`, "\\\n", `""`}
+	random := rand.New(rand.NewPCG(1, 2))
+	for len(lines) < 2000 {
+		line := "a"
+		for range random.IntN(10) {
+			line += pieces[random.IntN(len(pieces))]
+		}
+		// After another backslash, these would start an expansion.
+		expands := strings.Contains(line, `\\$`) || strings.Contains(line, "\\\\`")
+		if _, err := Split(line + " z"); err == nil && !expands {
+			lines = append(lines, line+" z")
+		}
+	}
+
+	shell := exec.Command("sh")
+	shell.Stdin = strings.NewReader(`show() { printf '[%s]' "$@"; printf '~'; }` + "\nshow " + strings.Join(lines, "\nshow "))
+	out, err := shell.Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	wanted := strings.Split(string(out), "~")
+	for i, line := range lines {
+		words, err := Split(line)
+		if got := "[" + strings.Join(words, "][") + "]"; err != nil || got != wanted[i] {
+			t.Fatalf("Split(%q) returns %q and the error %v, want %q", line, got, err, wanted[i])
+		}
 	}
 }
