@@ -75,5 +75,5 @@ func WatchedFlags(w workload.Workload) map[string]string {
 func flagUsages(s service.Service) string {
 	flags := NewFlagSet(s.Workload.Name)
 	flagstate.Declare(s, flags)
-	return flags.FlagUsages()
+	return FlagUsages(flags, 0)
 }

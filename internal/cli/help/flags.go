@@ -109,20 +109,7 @@ func flagSection(title string, flags *pflag.FlagSet) string {
 	if !flags.HasAvailableFlags() {
 		return ""
 	}
-
-	shown := cmdline.NewFlagSet("")
-	shown.SortFlags = flags.SortFlags
-	flags.VisitAll(func(f *pflag.Flag) {
-		if f.DefValue == "[]" { // Do not print an empty list as a default.
-			copied := *f
-			copied.Value = struct{ pflag.Value }{f.Value} // For its own list types, pflag would print "(default )".
-			copied.DefValue = ""
-			f = &copied
-		}
-		shown.AddFlag(f)
-	})
-
-	return fmt.Sprintf("\n\n%s:\n%s", title, strings.TrimRight(shown.FlagUsagesWrapped(helpWidth), "\n"))
+	return fmt.Sprintf("\n\n%s:\n%s", title, strings.TrimRight(cmdline.FlagUsages(flags, helpWidth), "\n"))
 }
 
 // Hide omits flags from a command's help. They are still parsed, so that using one produces a helpful error.

@@ -297,7 +297,7 @@ func serveRuns(p *program.Program, args []string) error {
 	}
 
 	if *wantsHelp {
-		fmt.Println("Serve shows the stored runs in the browser.\n\n" + flags.FlagUsages())
+		fmt.Println("Serve shows the stored runs in the browser.\n\n" + cmdline.FlagUsages(flags, 0))
 		return nil
 	}
 	return failMaelstrom(jepsenError, c.Run())
