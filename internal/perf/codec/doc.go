@@ -21,7 +21,7 @@
 //
 //	library                       correct, of 18  an echo  10,000 integers  only the body
 //	eddy/actor/node/wire          18              328 ns   72 µs            296 ns
-//	go-json-experiment/json (v2)  17              1.59 µs  353 µs           671 ns
+//	encoding/json/v2              17              1.59 µs  353 µs           671 ns
 //	encoding/json                 16              3.42 µs  1.1 ms           1.16 µs
 //	bytedance/sonic               17              1.35 µs  516 µs           502 ns
 //	goccy/go-json                 16              658 ns   155 µs           231 ns

@@ -19,7 +19,7 @@ import (
 func Export(dir, checkout string, start play.Start) error {
 	if _, err := exec.LookPath("go"); err != nil {
 		return setting.Errorf("{export} needs Go to compile the simulator, but go is not on the PATH: " +
-			"install Go 1.26 or later")
+			"install Go 1.27 or later")
 	}
 
 	if err := os.MkdirAll(dir, 0o755); err != nil {

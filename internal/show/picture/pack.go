@@ -3,6 +3,7 @@ package picture
 import (
 	"bytes"
 	"cmp"
+	"compress/gzip"
 	"encoding/base64"
 	"encoding/json/jsontext"
 	"encoding/json/v2"
@@ -11,8 +12,6 @@ import (
 	"math"
 	"slices"
 	"time"
-
-	"github.com/klauspost/compress/gzip"
 )
 
 // overview is the data that the page shows before it loads any part.

@@ -177,17 +177,18 @@ func TestAnEmptyPageHasEmptyColumns(t *testing.T) {
 
 // BenchmarkWrite writes a page of a hundred thousand arrows and ticks.
 func BenchmarkWrite(b *testing.B) {
-	var p Page
-	for i := range 50_000 {
-		at := time.Duration(i) * 600 * time.Microsecond
-		from, to := Lane{fmt.Sprint("n", i%25), "stdout"}, Lane{fmt.Sprint("n", (i*7+1)%25), "stdin"}
-		id := fmt.Sprint(from.Node, "/", i)
-		p.Message(Message{ID: id, Type: "gossip", Body: fmt.Sprintf(`{"type":"gossip","values":[%d]}`, i)})
-		p.Hop(Hop{Message: id, From: from, To: to, Sent: at, Got: at + 100*ms})
-		p.Event(Event{At: at + 100*ms, Lane: to, Kind: "receive", Message: id, Depth: 1})
-	}
 	var out bytes.Buffer
 	for b.Loop() {
+		var p Page // A page packs its parts while they are added, and can be written only once.
+		for i := range 50_000 {
+			at := time.Duration(i) * 600 * time.Microsecond
+			from, to := Lane{fmt.Sprint("n", i%25), "stdout"}, Lane{fmt.Sprint("n", (i*7+1)%25), "stdin"}
+			id := fmt.Sprint(from.Node, "/", i)
+			p.Message(Message{ID: id, Type: "gossip", Body: fmt.Sprintf(`{"type":"gossip","values":[%d]}`, i)})
+			p.Hop(Hop{Message: id, From: from, To: to, Sent: at, Got: at + 100*ms})
+			p.Event(Event{At: at + 100*ms, Lane: to, Kind: "receive", Message: id, Depth: 1})
+		}
+
 		out.Reset()
 		if err := p.Write(&out); err != nil {
 			b.Fatal(err)

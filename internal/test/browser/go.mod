@@ -8,9 +8,6 @@ require (
 	github.com/chromedp/chromedp v0.25.0
 )
 
-require (
-	github.com/go-json-experiment/json v0.0.0-20260820222146-c27c302e5fc3 // indirect
-	github.com/klauspost/compress v1.21.1 // indirect
-)
+require github.com/go-json-experiment/json v0.0.0-20260820222146-c27c302e5fc3 // indirect
 
 replace eddy => ../../..
