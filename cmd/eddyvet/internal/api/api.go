@@ -2,6 +2,7 @@
 package api
 
 import (
+	"go/ast"
 	"go/types"
 	"slices"
 	"strings"
@@ -45,6 +46,19 @@ func Name(f *types.Func) string {
 		return TypeName(receiver.Type()) + "." + f.Name()
 	}
 	return f.Pkg().Path() + "." + f.Name()
+}
+
+// WithoutTypeArguments returns the function or method that the operand of a call instantiates, or the operand itself.
+// For an element of a slice or map of functions, it returns the container.
+func WithoutTypeArguments(function ast.Expr) ast.Expr {
+	switch e := ast.Unparen(function).(type) {
+	case *ast.IndexExpr:
+		return ast.Unparen(e.X)
+	case *ast.IndexListExpr:
+		return ast.Unparen(e.X)
+	default:
+		return e
+	}
 }
 
 // Short removes the directories of the import path from a name.

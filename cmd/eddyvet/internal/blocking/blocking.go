@@ -99,7 +99,8 @@ var locks = []string{"sync.Mutex.Lock", "sync.RWMutex.Lock", "sync.RWMutex.RLock
 // streams are functions that block if they are given a file or a connection.
 var streams = strings.Fields(`fmt.Fprint fmt.Fprintf fmt.Fprintln fmt.Fscan fmt.Fscanf fmt.Fscanln io.Copy io.CopyN
 	io.ReadAll io.ReadFull io.WriteString bufio.NewScanner bufio.NewReader encoding/json.NewEncoder
-	encoding/json.NewDecoder encoding/binary.Read encoding/binary.Write`)
+	encoding/json.NewDecoder encoding/binary.Read encoding/binary.Write encoding/json/v2.MarshalWrite
+	encoding/json/v2.UnmarshalRead encoding/json/jsontext.NewEncoder encoding/json/jsontext.NewDecoder`)
 
 func call(f *types.Func, call *ssa.CallCommon) *reach.Operation {
 	name := api.Name(f)

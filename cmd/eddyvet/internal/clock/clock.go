@@ -29,9 +29,9 @@ and the global generators of math/rand and crypto/rand, in handlers,
 constructors and functions of type node.Service. With -fix, it replaces the
 calls that have an equivalent in a Context that is in scope.
 
-In a node, it also reports the common libraries for unique IDs, and goroutines
-that sleep, wait for a ticker or timer, or send messages. A simulation does not
-wait for them.`,
+In handlers and in a node, it reports package uuid and the common libraries for
+unique IDs. In a node, it also reports goroutines that sleep, wait for a ticker
+or timer, or send messages. A simulation does not wait for them.`,
 	Requires:  reach.Requires,
 	FactTypes: []analysis.Fact{new(nondeterministic), new(makesID), new(waits), new(sends), new(startsStray)},
 	Run:       run,
@@ -122,7 +122,8 @@ func fix(pass *analysis.Pass, pos token.Pos) []analysis.SuggestedFix {
 		if text == "" {
 			return nil
 		}
-		edit := analysis.TextEdit{Pos: call.Fun.Pos(), End: call.Fun.End(), NewText: []byte(text)}
+		function := api.WithoutTypeArguments(call.Fun)
+		edit := analysis.TextEdit{Pos: function.Pos(), End: function.End(), NewText: []byte(text)}
 		return []analysis.SuggestedFix{{Message: "Use " + text, TextEdits: []analysis.TextEdit{edit}}}
 	}
 	return nil
@@ -135,7 +136,7 @@ func replacement(f *types.Func, context string) string {
 		return context + ".Now"
 	case name == "time.Since":
 		return context + ".Now().Sub"
-	case strings.HasPrefix(name, "math/rand/v2.") && f.Name() != "N":
+	case strings.HasPrefix(name, "math/rand/v2."):
 		return context + ".Rand()." + f.Name()
 	case name == "math/rand.Intn":
 		return context + ".Rand().IntN"

@@ -19,9 +19,9 @@ type makesID struct{ reach.Operation }
 
 func (*makesID) AFact() {}
 
-// ids reports a node's calls of the [generators].
+// ids reports the calls of the [generators] in handlers and in a node.
 var ids = reach.Rule{
-	Root:    (*program.Program).IsNodeRoot,
+	Root:    func(p *program.Program, f *ssa.Function) bool { return p.IsNodeRoot(f) || p.IsHandler(f) },
 	AllUses: true,
 	Exempt:  api.Actor + ".Do",
 	Call:    generatorCall,

@@ -64,6 +64,9 @@ func (w *walker) eval(e ast.Expr) (t taint) {
 		return w.eval(e.Value)
 	case *ast.IndexExpr:
 		t = w.eval(e.X)
+		if w.pass.TypesInfo.Types[e.Index].IsType() { // It instantiates a generic type or function.
+			return t
+		}
 		if isMap(w.pass.TypesInfo.TypeOf(e.X)) {
 			return t.union(w.eval(e.Index))
 		}
@@ -149,24 +152,33 @@ func (w *walker) calleeName(call *ast.CallExpr) string {
 
 func isSort(name string) bool {
 	return slices.Contains(strings.Fields(`slices.Sort slices.SortFunc slices.SortStableFunc sort.Sort sort.Stable
-		sort.Slice sort.SliceStable sort.Ints sort.Strings sort.Float64s`), name)
+		sort.Slice sort.SliceStable sort.Ints sort.Strings sort.Float64s
+		encoding/json/jsontext.Value.Canonicalize`), name)
 }
 
-// preserves are the library functions whose result is in the order of their arguments.
+// preserves are the built-in and library functions whose result is in the order of their arguments.
 var preserves = strings.Fields(`slices.Collect slices.AppendSeq slices.Clone slices.Clip slices.Concat slices.Values
 	slices.All slices.Backward slices.Chunk slices.Compact slices.Delete slices.DeleteFunc slices.Insert strings.Join
 	bytes.Join fmt.Sprint fmt.Sprintf fmt.Sprintln fmt.Errorf encoding/json.Marshal strings.Builder.String
-	bytes.Buffer.String bytes.Buffer.Bytes ` + api.Node + ".Errorf")
+	bytes.Buffer.String bytes.Buffer.Bytes new encoding/json/v2.Marshal encoding/json/jsontext.String
+	encoding/json/jsontext.Value.String encoding/json/jsontext.Value.Clone ` + api.Node + ".Errorf")
 
 // appends are the library functions that add text to their first argument.
 var appends = strings.Fields(`strings.Builder.WriteString strings.Builder.Write bytes.Buffer.WriteString
-	bytes.Buffer.Write fmt.Fprint fmt.Fprintf fmt.Fprintln`)
+	bytes.Buffer.Write fmt.Fprint fmt.Fprintf fmt.Fprintln encoding/json/v2.MarshalWrite`)
+
+// extends reports whether a function returns its first argument with text or elements added to it.
+func extends(name string) bool {
+	return name == "append" || strings.HasPrefix(name, "strconv.Append") || strings.HasPrefix(name, "fmt.Append") ||
+		strings.HasPrefix(name, jsonText+".Append")
+}
 
 // call interprets a call and returns the taint of its result.
 func (w *walker) call(call *ast.CallExpr) taint {
 	args := call.Args
-	method, _ := ast.Unparen(call.Fun).(*ast.SelectorExpr)
-	if w.pass.TypesInfo.Selections[method] != nil && w.callee(call) != nil {
+	method, _ := api.WithoutTypeArguments(call.Fun).(*ast.SelectorExpr)
+	selection := w.pass.TypesInfo.Selections[method]
+	if selection != nil && selection.Kind() == types.MethodVal && w.callee(call) != nil {
 		args = slices.Concat([]ast.Expr{method.X}, args)
 	} else if literal, ok := call.Fun.(*ast.FuncLit); ok {
 		w.eval(literal)
@@ -181,14 +193,18 @@ func (w *walker) call(call *ast.CallExpr) taint {
 		all = all.union(taints[i])
 	}
 
-	switch name := w.calleeName(call); {
+	name := w.calleeName(call)
+	all = all.union(w.marshalled(name, call))
+
+	switch {
 	case name == "maps.Keys" || name == "maps.Values" || name == "maps.All":
 		return w.source(call.Pos())
-	case name == "append" || strings.HasPrefix(name, "strconv.Append") || strings.HasPrefix(name, "fmt.Append"):
+	case extends(name):
 		return all.union(w.accumulated(args[0], args[1:]...))
-	case slices.Contains(appends, name):
-		if p := w.location(args[0]); p.variable != nil {
-			w.taints[p] = all.union(w.accumulated(args[0], args[1:]...))
+	case slices.Contains(appends, name), slices.Contains(encodes, name):
+		to := w.destination(name, args[0])
+		if p := w.location(to); p.variable != nil {
+			w.taints[p] = all.union(w.taints[p]).union(w.accumulated(to, args[1:]...))
 		}
 	case isSort(name):
 		w.sort(args[0], taints[0])

@@ -2,6 +2,7 @@
 package maporder
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/token"
@@ -25,7 +26,11 @@ Go iterates over a map in a different order each time, so one seed would give
 different runs. The rule reports loops over a map that send messages or draw
 random numbers, and messages that contain a list or text that such a loop has
 built, or the entry that happened to come first. Sums, searches, copies into
-another map, and lists that are sorted afterwards are correct.`,
+another map, and lists that are sorted afterwards are correct.
+
+The rule also reports messages that contain a map as encoding/json/v2 has
+encoded it without the option Deterministic. It finds such a map by the static
+type of the value, and assumes that options in a variable include that one.`,
 	Requires:  []*analysis.Analyzer{ignore.Analyzer},
 	FactTypes: []analysis.Fact{new(summary)},
 	Run:       run,
@@ -51,6 +56,7 @@ type checker struct {
 	summaries map[*types.Func]*summary
 	fields    map[*types.Var]taint // fields that some function leaves in the order of a map
 	sorted    map[*types.Var]bool  // fields that some function sorts
+	remedies  map[token.Pos]string // by origin, for those at which the program cannot sort the keys itself
 	final     bool
 	reported  map[token.Pos]bool
 }
@@ -65,6 +71,7 @@ func run(pass *analysis.Pass) (any, error) {
 		decls:    map[*types.Func]*ast.FuncDecl{},
 		fields:   map[*types.Var]taint{},
 		sorted:   map[*types.Var]bool{},
+		remedies: map[token.Pos]string{},
 		reported: map[token.Pos]bool{},
 	}
 
@@ -117,7 +124,14 @@ func (c *checker) summaryOf(f *types.Func) *summary {
 // parameters that the function leaves in the order of a map.
 func (c *checker) interpret(f *types.Func, s *summary) {
 	_, name, _ := strings.Cut(api.Short(api.Name(f)), ".")
-	w := &walker{checker: c, name: name, summary: s, taints: map[location]taint{}, locals: map[*types.Var]*summary{}}
+	w := &walker{
+		checker:  c,
+		name:     name,
+		summary:  s,
+		taints:   map[location]taint{},
+		encoders: map[*types.Var]*ast.CallExpr{},
+		locals:   map[*types.Var]*summary{},
+	}
 	if f.Signature().Recv() != nil {
 		w.params = append(w.params, f.Signature().Recv())
 	}
@@ -144,7 +158,7 @@ func (c *checker) report(origin token.Pos, chain []string, format string, args .
 
 	o := reach.Operation{
 		Problem: "the iteration order of a map " + fmt.Sprintf(format, args...),
-		Remedy:  "sort the keys first, with slices.Sorted(maps.Keys(m))",
+		Remedy:  cmp.Or(c.remedies[origin], "sort the keys first, with slices.Sorted(maps.Keys(m))"),
 		Chain:   chain,
 	}
 	ignore.Report(c.pass, analysis.Diagnostic{Pos: origin, Message: o.Message()})

@@ -28,13 +28,14 @@ type location struct{ variable, field *types.Var }
 // walker follows taints through one function, in source order.
 type walker struct {
 	*checker
-	name    string
-	summary *summary
-	params  []*types.Var
-	taints  map[location]taint
-	locals  map[*types.Var]*summary // summaries of the function literals that variables hold
-	results []*types.Var            // named results
-	loop    *loop                   // the innermost enclosing loop whose order is tainted
+	name     string
+	summary  *summary
+	params   []*types.Var
+	taints   map[location]taint
+	encoders map[*types.Var]*ast.CallExpr // the calls that have created the JSON encoders that variables hold
+	locals   map[*types.Var]*summary      // summaries of the function literals that variables hold
+	results  []*types.Var                 // named results
+	loop     *loop                        // the innermost enclosing loop whose order is tainted
 }
 
 // loop is a loop over a map, or over a list in the order of one.
@@ -108,12 +109,17 @@ func (w *walker) assignment(left []ast.Expr, op token.Token, right []ast.Expr) {
 			w.locals[w.location(left[i]).variable] = w.literal(literal)
 		} else {
 			taints[i] = w.eval(e)
+			w.noteEncoder(w.location(left[i]).variable, e)
 		}
 	}
 
 	for i, e := range left {
 		from := min(i, len(right)-1) // One expression may yield all values.
-		w.assign(e, op, right[from], taints[from])
+		t := taints[from]
+		if from < i && isError(w.pass.TypesInfo.TypeOf(e)) { // The order is in the other results.
+			t = taint{}
+		}
+		w.assign(e, op, right[from], t)
 	}
 }
 
@@ -315,6 +321,8 @@ func isMap(t types.Type) bool {
 	_, ok := t.Underlying().(*types.Map)
 	return ok
 }
+
+func isError(t types.Type) bool { return t == types.Universe.Lookup("error").Type() }
 
 func isString(t types.Type) bool {
 	basic, ok := t.Underlying().(*types.Basic)

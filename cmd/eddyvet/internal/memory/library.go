@@ -106,9 +106,14 @@ func init() {
 	add(0, "container/list.List", "Init PushBack PushFront Remove MoveToBack MoveToFront InsertAfter InsertBefore")
 	add(0, "sync.Map", "Store Delete Swap LoadOrStore LoadAndDelete CompareAndSwap Clear")
 	add(0, "math/big.Int", "Add Sub Mul Set SetInt64 SetBit")
+	add(1, "encoding/json/v2", "Unmarshal UnmarshalRead UnmarshalDecode")
 	add(1, "encoding/binary.bigEndian", "PutUint16 PutUint32 PutUint64")
 	add(1, "encoding/binary.littleEndian", "PutUint16 PutUint32 PutUint64")
 }
+
+// reformats are the methods that overwrite the bytes of the slice to which their receiver points.
+var reformats = strings.Fields(`encoding/json/jsontext.Value.Compact encoding/json/jsontext.Value.Indent
+	encoding/json/jsontext.Value.Format encoding/json/jsontext.Value.Canonicalize`)
 
 // appendsTo returns the slice that a function such as strconv.AppendInt or time.Time.AppendFormat extends, or nil.
 func appendsTo(name string, args []ssa.Value, results types.Type) ssa.Value {
@@ -160,6 +165,8 @@ func (f *function) library(name string, args []ssa.Value, results types.Type) va
 		f.copyElements(first, args[1], elementType(args[0].Type()))
 	case appendsTo(name, args, results) != nil:
 		return f.grow(f.eval(appendsTo(name, args, results)))
+	case slices.Contains(reformats, name):
+		f.write(f.load(first, elementType(args[0].Type())).address(element), f.here())
 	case name == "bytes.Buffer.Bytes":
 		return first.address("/bytes" + deref)
 	case prefix("bytes.Buffer.Reset", "bytes.Buffer.Truncate"):

@@ -37,8 +37,10 @@ func (p *Program) IsHandler(f *ssa.Function) bool {
 	return isOptional(f) && p.IsActor(f.Signature.Recv().Type())
 }
 
+// isOptional reports whether f is one of the optional methods of an actor. A generic method implements no interface.
 func isOptional(f *ssa.Function) bool {
-	return f.Signature.Recv() != nil && slices.Contains([]string{"Idle", "Stopped", "View"}, f.Name())
+	isPlainMethod := f.Signature.Recv() != nil && f.Signature.TypeParams().Len() == 0
+	return isPlainMethod && slices.Contains([]string{"Idle", "Stopped", "View"}, f.Name())
 }
 
 // IsMethod reports whether a message of type actor.Method calls f.

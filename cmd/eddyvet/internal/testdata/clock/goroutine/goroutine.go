@@ -65,5 +65,5 @@ func handle(*task.Task) {
 
 func notInNode(*actor.Context[any]) {
 	go sleep()
-	xid.New()
+	xid.New() // want `xid.New makes an ID`
 }
