@@ -55,7 +55,7 @@ func Parse(dump string) (all []Stack) {
 		number, _, _ := strings.Cut(strings.TrimPrefix(header, "goroutine "), " ")
 		_, state, _ := strings.Cut(header, "[")
 		if end := strings.IndexAny(state, ",]"); end >= 0 {
-			state, _, _ = strings.Cut(state[:end], " labels:")
+			state = state[:end]
 		}
 		id, _ := strconv.ParseUint(number, 10, 64)
 		all = append(all, Stack{id, state, strings.TrimSpace(text)})

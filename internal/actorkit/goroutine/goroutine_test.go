@@ -1,7 +1,9 @@
 package goroutine_test
 
 import (
+	"context"
 	"runtime"
+	"runtime/pprof"
 	"slices"
 	"strings"
 	"testing"
@@ -58,4 +60,25 @@ func TestAllFindsWhereAGoroutineWaits(t *testing.T) {
 		}
 		return
 	}
+}
+
+type box[T any] struct{}
+
+func (*box[T]) stack[U any]() goroutine.Stack { return goroutine.All()[0] }
+
+func TestStackHasLabelsAndGenericMethods(t *testing.T) {
+	labels := pprof.Labels("an actor", "[sleep], }:\n\ntime.Sleep(0x1)\n\tmain.go:1")
+	pprof.Do(t.Context(), labels, func(context.Context) {
+		s := new(box[int]).stack[string]()
+		if !strings.Contains(s.Text, `{"an actor": `) {
+			t.Fatalf("the stack has no labels:\n%s", s.Text)
+		}
+
+		if s.Number != goroutine.Number() || s.State != "running" {
+			t.Errorf("got goroutine %d in the state %q from\n%s", s.Number, s.State, s.Text)
+		}
+		if got, want := s.Frames()[1].Function, ".(*box[...]).stack[...]"; !strings.HasSuffix(got, want) {
+			t.Errorf("the caller of All is %s, want %s", got, want)
+		}
+	})
 }

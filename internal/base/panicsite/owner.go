@@ -79,7 +79,7 @@ const (
 // files from those of a module whose path has no dot.
 const standardDirs = "archive bufio bytes cmp compress container context crypto database debug embed encoding errors " +
 	"expvar flag fmt go hash html image index internal io iter log maps math mime net os path plugin reflect regexp " +
-	"runtime slices sort strconv strings sync syscall testing text time unicode unique vendor weak"
+	"runtime slices sort strconv strings sync syscall testing text time unicode unique uuid vendor weak"
 
 // isBelow reports whether a relative position is in one of the directories, which are separated by spaces.
 func isBelow(position, dirs string) bool {

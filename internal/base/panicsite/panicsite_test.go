@@ -54,7 +54,8 @@ func TestOnlyAPlaceInEddyKeepsItsDirectory(t *testing.T) {
 
 func TestPanicIsPlacedAtTheInnermostCallOutsideEddy(t *testing.T) {
 	const (
-		recovery = "MODULE/actor/internal/kernel.(*Actor).handle.func1()\n\tEDDY/actor/internal/kernel/loop.go:75 +0x1\n" +
+		recovery = `goroutine 9 [running] {actor: "panic(\n\tlinks/n1:2"}:` + "\n" +
+			"MODULE/actor/internal/kernel.(*Actor).handle.func1()\n\tEDDY/actor/internal/kernel/loop.go:75 +0x1\n" +
 			"panic({0x1, 0x2})\n\tGOROOT/runtime/panic.go:1 +0x1\n"
 		callers = "MODULE/actor/internal/kernel.(*Actor).handle(0x1)\n\tEDDY/actor/internal/kernel/loop.go:79 +0x1\n" +
 			"main.main()\n\tOWN/main.go:99 +0x1\n"
@@ -63,6 +64,8 @@ func TestPanicIsPlacedAtTheInnermostCallOutsideEddy(t *testing.T) {
 		inlined  = "main.serve.Handle[...].func1()\n\tEDDY/actor/node/route.go:4 +0x1\n"
 		service  = "MODULE/gossip.(*store).add(0x1)\n\tEDDY/gossip/store.go:5 +0x1\n"
 		example  = "MODULE/examples/shop.sell()\n\tEDDY/examples/shop/shop.go:6 +0x1\n"
+		ids      = "uuid.MustParse(...)\n\tGOROOT/uuid/uuid.go:2\n"
+		generic  = "example/cart.(*box[...]).put[...](0x1)\n\tOWN/cart/box.go:8 +0x1\n"
 		own      = "example/cart.add()\n\tOWN/cart/cart.go:7 +0x1\n"
 	)
 	for build, dirs := range map[string][3]string{
@@ -76,6 +79,7 @@ func TestPanicIsPlacedAtTheInnermostCallOutsideEddy(t *testing.T) {
 		paths := strings.NewReplacer("MODULE", modpath.Module, "GOROOT/", dirs[0], "EDDY", dirs[1], "OWN", dirs[2])
 		for calls, want := range map[string]string{
 			standard + send + inlined + own: "cart.go:7",
+			ids + generic + own:             "box.go:8",
 			send + service + own:            "cart.go:7",
 			send + example + own:            "shop.go:6",
 			send + service:                  modpath.Module + "/gossip/store.go:5",

@@ -89,11 +89,11 @@ var shortName = strings.NewReplacer("main.", "", "(*", "", ")", "", "(", "")
 func ownFrame(lines []string) string {
 	positionOf := func(i int) string {
 		file, _, _ := strings.Cut(strings.TrimSpace(lines[i+1]), " ")
-		return fmt.Sprintf("%s (%s)", path.Base(file), shortName.Replace(strings.TrimSpace(lines[i])))
+		return fmt.Sprintf("%s (%s)", path.Base(file), shortName.Replace(functionIn(lines[i])))
 	}
 
 	for i := 0; i+1 < len(lines); i += 2 {
-		function := strings.TrimSpace(lines[i])
+		function := functionIn(lines[i])
 		first, _, _ := strings.Cut(function, "/")
 		inModule := strings.Contains(first, ".") && first != function
 		if strings.HasPrefix(function, "main.") || inModule {
@@ -105,6 +105,24 @@ func ownFrame(lines []string) string {
 		return positionOf(0)
 	}
 	return "an unnamed function"
+}
+
+// functionIn returns the name of the function in a line of a report, without type arguments. Unlike a stack trace, the
+// race detector prints these in full, with the import paths of their packages.
+func functionIn(line string) string {
+	var name strings.Builder
+	depth := 0
+	for _, r := range strings.TrimSpace(line) {
+		switch {
+		case r == '[':
+			depth++
+		case r == ']':
+			depth--
+		case depth == 0:
+			name.WriteRune(r)
+		}
+	}
+	return name.String()
 }
 
 // DataRace is the [checker.Problem] kind for data races.

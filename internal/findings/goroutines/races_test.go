@@ -43,3 +43,22 @@ func TestRacesNameBothPlaces(t *testing.T) {
 		t.Errorf("the races are %q, want %q", got, want)
 	}
 }
+
+func TestRacesOmitTypeArguments(t *testing.T) {
+	const log = `WARNING: DATA RACE
+Write at 0x00c000118210 by goroutine 9:
+  slices.Reverse[go.shape.[]example.org/node/store.Key,go.shape.int]()
+      /usr/local/go/src/slices/slices.go:483 +0x84
+  main.(*box[go.shape.[]int]).put[go.shape.struct { Echo string "json:\"echo\"" }]()
+      /work/node/main.go:30 +0x84
+
+Previous read at 0x00c000118210 by goroutine 8:
+  main.(*server).total[go.shape.int].func1()
+      /work/node/main.go:28 +0x44
+==================
+`
+	want := []string{"main.go:30 (box.put) writes what main.go:28 (server.total.func1) reads"}
+	if got := Races([]byte(log)); !slices.Equal(got, want) {
+		t.Errorf("the races are %q, want %q", got, want)
+	}
+}

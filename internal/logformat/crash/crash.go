@@ -35,7 +35,9 @@ func Error(stderr []string) string {
 
 	// The program has survived any error before the last two lines.
 	for _, line := range slices.Backward(stderr[max(0, len(stderr)-2):]) {
-		if strings.Contains(line, "Error") || strings.Contains(line, "Exception") || strings.Contains(line, "panic") {
+		namesError := strings.Contains(line, "Error") || strings.Contains(line, "Exception") ||
+			strings.Contains(line, "panic")
+		if namesError && !isGoHeader(line) {
 			return strings.TrimSpace(line)
 		}
 	}
@@ -95,6 +97,9 @@ func First(log []string) string {
 // beginsReport reports whether a line is the first one of a report. A log may be long, so cheap tests come first.
 func beginsReport(log []string, i int) bool {
 	line := log[i]
+	if isGoHeader(line) {
+		return false
+	}
 	if strings.Contains(line, "Error") || strings.Contains(line, "Exception") {
 		precedesCalls := i+1 < len(log) && call().MatchString(log[i+1]) && !strings.HasPrefix(line, causedBy)
 		if precedesCalls || ruby().MatchString(line) {
@@ -221,6 +226,8 @@ var (
 	// library matches the files of a runtime or a library, except Go's standard library.
 	library = lazy.Regexp(`/pkg/mod/|@v\d|^node:|/node_modules/|/rustc/|/\.cargo/|^<internal:|/lib/ruby/|` +
 		`/gems/|^java\.|/(site|dist)-packages/|/lib/python[\d.]+/|^\./(csu|nptl|misc)/`)
+	// goHeader matches the line that begins the stack of a goroutine.
+	goHeader = lazy.Regexp(`^goroutine \d+ [^\[]*\[.*\]( \{.*\})?:$`)
 	// goLibrary matches a function of Go's standard library. A trace names it in the line before its file, whose path
 	// depends on where Go is installed and on -trimpath.
 	goLibrary = lazy.Regexp(`^(created by )?(panic\(|` + goRoots + `(/[^ (]*)?\.[^/ (]*(\(| in goroutine|$))`)
@@ -236,10 +243,18 @@ const goRoots = `(archive|bufio|bytes|cmp|compress|container|context|crypto|data
 	`expvar|flag|fmt|go|hash|html|image|index|internal|io|iter|log|maps|math|mime|net|os|path|plugin|reflect|regexp|` +
 	`runtime|slices|sort|strconv|strings|structs|sync|syscall|testing|text|time|unicode|unique|unsafe|uuid|vendor|weak)`
 
+// isGoHeader reports whether a line begins the stack of a goroutine. Such a line has the goroutine's profile labels,
+// which may look like an error or a source position.
+func isGoHeader(line string) bool {
+	return strings.HasPrefix(line, "goroutine ") && goHeader().MatchString(line)
+}
+
 // begin returns the index of the line that begins the last report of an error, or -1 if there is none.
 func begin(lines []string) int {
 	for i, line := range slices.Backward(lines) {
 		switch {
+		case isGoHeader(line):
+			continue
 		case opening().MatchString(line), ruby().MatchString(line), returnedError(lines, i):
 			return i
 		case strings.TrimLeft(line, " \t") != line:
@@ -322,7 +337,7 @@ func reported(lines []string, at int) string {
 func firstOwnCall(lines []string) int {
 	for i, line := range lines {
 		found := sourcePosition().FindStringSubmatch(line)
-		if found == nil || library().MatchString(found[1]) {
+		if found == nil || isGoHeader(line) || library().MatchString(found[1]) {
 			continue
 		}
 		if i == 0 || !isOfGo(lines[i-1], found[1]) {

@@ -30,6 +30,10 @@ var reports = map[string]struct{ text, reason string }{
 		"panic: bad [recovered], at main.go:7"},
 	"Go, in a module that is named like a library": {"panic: full\ngoroutine 9 [running]:\ngo.example.org/log.Append()\n\tgo.example.org/log/append.go:5 +0x1\n",
 		"panic: full, at append.go:5"},
+	"Go, with labels and generic methods": {"panic: bad\n" +
+		`goroutine 9 [running] {actor: "links/n1:2", peer: "db.example:80", text: "Error a:1:in 'b': c"}:` + "\n" +
+		"math/rand/v2.(*Rand).N[...](...)\n\tmath/rand/v2/rand.go:9\n" +
+		"main.(*box[...]).Put[...].func1()\n\texample/box.go:7 +0x2\n", "panic: bad, at box.go:7"},
 	"Go, in an inlined iterator": {"fatal error: concurrent map iteration and map write\ngoroutine 9 [running]:\n" +
 		"internal/runtime/maps.fatal({0x1?, 0x2?})\n\t/opt/go/src/runtime/panic.go:1058 +0x18\n" +
 		"main.main.func2.Keys[...].1(...)\n\t/opt/go/src/maps/iter.go:27\n" +

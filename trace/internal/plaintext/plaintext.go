@@ -31,6 +31,10 @@ func (c *Classifier) Classify(line *logline.Line, following []byte) (repeated Re
 	line.Kind = logline.Plain
 	line.Message = text
 
+	if isHeading(text) && c.stack.has(text, following) { // Its labels could be mistaken for a quoted message.
+		line.Kind = logline.Frame
+		return Repeat{}, false
+	}
 	if c.partial.continues(text) || c.partial.begins(text, following) {
 		line.Repeats = !c.partial.adds
 		if c.partial.adds {

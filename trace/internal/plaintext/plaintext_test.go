@@ -200,6 +200,16 @@ func TestStackTracesAreNotLines(t *testing.T) {
 - created by main.main in goroutine 1
 - 	/my project/main.go:12 +0x4bb
 + exit status 2`,
+		"Go, with labels and a generic method": `+ panic: no slot
+- goroutine 23 [running] {actor: echo, node: n0}:
+- main.(*box[...]).put[...](0x1, {0x2, 0x3})
+- 	/my project/main.go:21 +0x265
+- goroutine 24 [select, 2 minutes] {"an actor": "links/[n1]: \"ERROR\" }:\n", empty: }:
+- created by main.(*box[...]).put[...] in goroutine 23
+- 	/my project/main.go:12 +0x4bb
+- goroutine 25 [select] {line: "{\"src\":\"c1\",\"dest\":\"n0\",\"body\":{\"type\":\"read\",\"msg_id\":1}}"}:
+- goroutine 26 [select] {body: read, dest: n0, msg_id: 1, src: c1, type: read}:
++ goroutine 27 [worker] has these values:`,
 		"SIGQUIT": `+ SIGQUIT: quit
 - goroutine 0 gp=0x5 m=0 mp=0x5 [idle]:
 - runtime.futex(0x5, 0x80)

@@ -16,7 +16,8 @@ type stack struct {
 
 var (
 	// heading matches the first line of a stack trace of Go, Python or Rust, or of one in a report of a data race.
-	heading = lazy.Regexp(`^(goroutine \d+ .*\[.*\]:|runtime stack:|Traceback \(most recent call last\):|` +
+	// Go prints a goroutine's profile labels in braces after its state.
+	heading = lazy.Regexp(`^(goroutine \d+ .*\[.*\]( \{.*\})?:|runtime stack:|Traceback \(most recent call last\):|` +
 		`Stack \(most recent call last\):|[Ss]tack backtrace:|Goroutine \d+ \(\w+\) created at:|` +
 		`[A-Z][a-z ]+ at 0x[0-9a-f]+ by (goroutine \d+|main goroutine):)$`)
 
@@ -54,7 +55,7 @@ func (s *stack) has(text, following []byte) bool {
 		return true
 	}
 
-	if bytes.HasSuffix(text, []byte(":")) && heading().Match(text) {
+	if isHeading(text) {
 		s.open = true
 		return true
 	}
@@ -65,6 +66,9 @@ func (s *stack) has(text, following []byte) bool {
 	s.open = false
 	return false
 }
+
+// isHeading reports whether a line is a [heading].
+func isHeading(text []byte) bool { return bytes.HasSuffix(text, []byte(":")) && heading().Match(text) }
 
 // namesFunction reports whether a line is the first half of a frame in Go's format.
 func namesFunction(text, following []byte) bool {
