@@ -6,6 +6,8 @@ import "eddy/actor/internal/method"
 // [Tick] create such messages, and [Own] creates the actor.
 //
 // A trace names the method and shows its argument. If the argument is [Refusable] or a [Viewer], so is the message.
+// A generic method or a function literal has no name at run time, so a trace names the state and the position at which
+// the handler is written, as in "meter@main.go:20".
 type Method[S any] interface{ method.Message[S] }
 
 // Self is the [Context] of an actor whose state is an S. The constructor stores it in the state if a method needs it,

@@ -17,6 +17,7 @@ import (
 // The fields of the message are decoded into a Q, as by [Handle]. The reply is encoded before the actor handles its
 // next message, so it may refer to the state. An error becomes an error reply, as in [Request.Fail], or is logged if
 // the sender expects no reply. If the method panics, the sender gets error 13, and the actor restarts.
+// A trace names a generic method or a function literal by the state and typ, as in "set@read".
 //
 // A method that needs its sender, or replies later, takes the [Request] itself. So does a method of a shard, with
 // [HandleByKey]:
@@ -49,7 +50,7 @@ func Accept[S, Q any](n *Node, typ string, to actor.Ref[actor.Method[S]], handle
 func routeToMethod[S, Q, R any](
 	n *Node, typ string, to actor.Ref[actor.Method[S]], handler any, serve func(*S, Request[Q, R]),
 ) {
-	name := method.Name(handler)
+	name := method.NameInRoute(handler, typ)
 	if name == "" {
 		panic("node: route " + typ + ": the method is nil")
 	}

@@ -85,6 +85,31 @@ func TestLogNamesAMethodWithItsArgumentAndAnErrorThatNobodyReceives(t *testing.T
 	}
 }
 
+func (a *account) reflect[T any](body T) (T, error) { return body, nil }
+
+func TestTraceNamesAGenericMethodByItsStateAndRequest(t *testing.T) {
+	const in = `{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}
+{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":1,"echo":1}}
+`
+	service := func(n *node.Node) error {
+		node.Serve(n, "echo", actor.Spawn(n, "account", actor.Own(newAccount)), (*account).reflect[echoed])
+		return nil
+	}
+
+	var logged bytes.Buffer
+	log, records, flush := node.NewTracedLog(&logged, zapcore.WarnLevel)
+	trace := node.TraceOptions{Mode: node.TraceFull, To: records}
+	err := node.Run(service, node.Options{In: strings.NewReader(in), Out: io.Discard, Log: log, Trace: trace})
+	flush()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if want := `"type":"account@echo"`; !strings.Contains(logged.String(), want) {
+		t.Errorf("the log is missing %s:\n%s", want, &logged)
+	}
+}
+
 type echoed struct {
 	Echo wire.Raw `json:"echo" wire:"required"`
 }

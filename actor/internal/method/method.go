@@ -5,8 +5,10 @@
 package method
 
 import (
+	"path"
 	"reflect"
 	"runtime"
+	"strconv"
 	"strings"
 )
 
@@ -67,20 +69,53 @@ func NameOf(message any) string {
 	return ""
 }
 
-// Name returns the name of a function without its package and punctuation, such as "set.read" for (*set).read.
-func Name(function any) string {
-	name := runtime.FuncForPC(reflect.ValueOf(function).Pointer()).Name()
-	_, name, _ = strings.Cut(name[strings.LastIndexByte(name, '/')+1:], ".")
-
-	receiver, rest, hasPointer := strings.Cut(strings.TrimPrefix(name, "(*"), ")")
-	if !hasPointer {
-		return strings.ReplaceAll(name, typeArguments, "")
+// Name returns the name of a handler without its package and punctuation, such as "set.read" for (*set).read. An
+// anonymous handler is named by its state and its position, as in "set@main.go:20".
+//
+// The value of a generic method is anonymous too, because the compiler wraps it in a function literal that supplies
+// the type arguments. The symbol table does not show which method that literal calls.
+func Name(handler any) string {
+	f := functionOf(handler)
+	if name := shorten(f.Name()); !isAnonymous(name) {
+		return name
 	}
-	return strings.TrimSuffix(receiver, typeArguments) + rest
+
+	file, line := f.FileLine(f.Entry())
+	return stateName(handler) + "@" + path.Base(file) + ":" + strconv.Itoa(line)
 }
 
-// typeArguments is what the name of a function has in place of its type arguments.
-const typeArguments = "[...]"
+// NameInRoute is like [Name] for the handler of the requests of one type. It names an anonymous handler by that type
+// instead of its position, as in "set@read".
+func NameInRoute(handler any, requestType string) string {
+	if name := shorten(functionOf(handler).Name()); !isAnonymous(name) {
+		return name
+	}
+	return stateName(handler) + "@" + requestType
+}
+
+func functionOf(handler any) *runtime.Func {
+	return runtime.FuncForPC(reflect.ValueOf(handler).Pointer())
+}
+
+// shorten removes the package, the type arguments and the receiver's punctuation from the name of a function.
+func shorten(name string) string {
+	_, name, _ = strings.Cut(name[strings.LastIndexByte(name, '/')+1:], ".")
+	name = strings.ReplaceAll(name, "[...]", "")
+	return strings.Replace(strings.TrimPrefix(name, "(*"), ")", "", 1)
+}
+
+// isAnonymous reports whether the compiler has chosen a name, such as "main.func1" or "main.func1.2".
+func isAnonymous(name string) bool {
+	_, last, isNested := strings.CutLast(name, ".")
+	number := strings.TrimPrefix(last, "func")
+	return isNested && strings.Trim(number, "0123456789") == ""
+}
+
+// stateName returns the name of the type to which a handler's first parameter points, without type arguments.
+func stateName(handler any) string {
+	name, _, _ := strings.Cut(reflect.TypeOf(handler).In(0).Elem().Name(), "[")
+	return name
+}
 
 // Owner is the incarnation of an actor whose messages are methods.
 type Owner[S any] struct{ state *S }
