@@ -9,7 +9,8 @@
 //
 // TestProgramsOfTheLastReleaseBuildAndRun copies the starters, the tutorial, the examples and the Example functions of
 // the last release into a module that requires the working tree, and runs their short tests. It omits the Example
-// functions of a package that users can no longer import.
+// functions of a package that users can no longer import. It first takes the step of docs/upgrade.md for a Go project,
+// as does a test with a project from the last release's eddy new.
 //
 //	EDDY_CHECK=1 go test -tags check ./internal/test/released -run TestProgramsOfTheLastRelease -v
 //

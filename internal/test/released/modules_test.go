@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// A module that refers to a clone of Eddy lists the libraries that Eddy needs, with their versions. After an update of the
-// clone it builds without go mod tidy only if Eddy needs no other.
+// A module that refers to a clone of Eddy lists the libraries that Eddy needs. The upgrade step raises their versions,
+// but a user must not have to accept a library that the last release did without.
 func TestModulesOfTheLastReleaseBuildWithoutNewLibraries(t *testing.T) {
 	all := releases(t)
 	last := all[len(all)-1]
@@ -22,7 +22,7 @@ func TestModulesOfTheLastReleaseBuildWithoutNewLibraries(t *testing.T) {
 	}
 }
 
-// required returns the libraries in a go.mod, each with its version.
+// required returns the libraries in a go.mod.
 func required(t *testing.T, file string) map[string]bool {
 	t.Helper()
 	text, err := os.ReadFile(file)
@@ -32,7 +32,7 @@ func required(t *testing.T, file string) map[string]bool {
 	libraries := map[string]bool{}
 	for line := range strings.Lines(string(text)) {
 		if words := strings.Fields(line); len(words) >= 2 && strings.HasPrefix(words[1], "v") {
-			libraries[words[0]+" "+words[1]] = true
+			libraries[words[0]] = true
 		}
 	}
 	return libraries

@@ -37,6 +37,8 @@ func TestProgramsOfTheLastReleaseBuildAndRun(t *testing.T) {
 		}
 	}
 
+	upgrade(t, m.dir)
+
 	command := exec.Command("go", "test", "-tags", "check", "-short", "-vet=off", "./...")
 	if broken := brokenOnPurpose[last.commit]; broken != "" {
 		command.Args = append(command.Args, "-skip", "^("+broken+")$")
@@ -58,10 +60,7 @@ func TestProgramsOfTheLastReleaseBuildAndRun(t *testing.T) {
 
 // brokenOnPurpose matches the functions of a release whose results have changed on purpose. They must still compile, and
 // CHANGELOG.md must have the upgrade step. An entry has no effect once a later release exists.
-var brokenOnPurpose = map[string]string{
-	// A full mailbox now grows by default, instead of rejecting the message.
-	"8b367bfe": "ExampleCapacity|ExampleWithOverride",
-}
+var brokenOnPurpose = map[string]string{}
 
 const userModuleName = "user"
 
