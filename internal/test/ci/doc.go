@@ -4,9 +4,7 @@
 //
 // Only deep-bench builds etcd and NATS for the simulator, and tries every starter; the gate tries each language and
 // each workload. deep-readme runs the README's commands as an ordinary user without a C compiler, in a fresh clone
-// under "my course [2027]", with another time zone and locale. The gate downloads only the two versions of Go that
-// .ci/run names. It also tests the simulator with the early releases of Go in internal/engine/native/toolchain_test.go
-// if you have downloaded those.
+// under "my course [2027]", with another time zone and locale. The gate uses the installed Go.
 //
 // In the gate, the long form of the tests in actor runs only under the race detector. Without it, they run with -short,
 // so a test in actor that counts allocations must not be skipped by -short.

@@ -19,6 +19,7 @@ const script = "../../../.ci/run"
 // fakeTool replaces go and gofmt. It prints the environment of tests, and fails if its arguments contain $FAIL.
 const fakeTool = `#!/bin/sh
 [ "$1" != test ] || echo "level=$EDDY_CHECK offset=$EDDY_SEED_OFFSET"
+[ "$1" != test ] || echo "command: go $*"
 [ "$1" != test ] || echo "cache key: $TMPDIR $CGO_ENABLED $GOFLAGS"
 case "$*" in *"$FAIL"*) exit 3 ;; esac
 `
@@ -58,7 +59,7 @@ func listed(t *testing.T, args ...string) []string {
 	return matches(`^(\S+)`, out)
 }
 
-func TestFullRunHasEveryStepExceptShortAndDeep(t *testing.T) {
+func TestFullRunHasEveryStepExceptDeep(t *testing.T) {
 	text, err := os.ReadFile(script)
 	if err != nil {
 		t.Fatal(err)
@@ -71,7 +72,7 @@ func TestFullRunHasEveryStepExceptShortAndDeep(t *testing.T) {
 	if got, want := listed(t, "deep"), every[slices.IndexFunc(every, isDeep):]; !slices.Equal(got, want) {
 		t.Errorf("the set deep is %q, expected %q", got, want)
 	}
-	want := slices.DeleteFunc(every, func(step string) bool { return step == "short" || isDeep(step) })
+	want := slices.DeleteFunc(every, isDeep)
 	if got := listed(t, "--from", want[0]); !slices.Equal(got, want) {
 		t.Errorf("the default selection is %q, expected %q", got, want)
 	}
@@ -133,6 +134,25 @@ func TestRunsKeepTheKeysOfTheTestCache(t *testing.T) {
 	}
 	if got := key("quick"); !strings.HasPrefix(got, temporary+" 1 ") || strings.Contains(got, "flags=") {
 		t.Errorf("quick has the environment %q, so it shares nothing with go test", got)
+	}
+}
+
+// A flag such as -vet=off would hide a failure that users see.
+func TestGateRunsTheTestsAsTheREADMEDoes(t *testing.T) {
+	readme, err := os.ReadFile("../../../README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := matches("^```sh\n.*\n(.*)", string(readme))[:1]
+
+	// The second step selects the environment of a long run.
+	out, _ := run(t, "never", "short", "otlp")
+	out, _, _ = strings.Cut(out, "== otlp")
+	if got := matches(`^command: (.*)`, out); !slices.Equal(got, want) {
+		t.Errorf("the step runs %q, want %q", got, want)
+	}
+	if got := matches(`(-vet|flags=|-tags|-short|level=\S)`, out); len(got) > 0 {
+		t.Errorf("the step has the settings %q:\n%s", got, out)
 	}
 }
 
