@@ -4,8 +4,7 @@
 //   node broadcast.js --wrong silent        answers nothing after 10 requests
 //   node broadcast.js --wrong string-ids    puts in_reply_to in quotes
 //   node broadcast.js --wrong endless       acknowledges each value every 20 ms, for ever
-"use strict";
-const readline = require("node:readline");
+import readline from "node:readline";
 
 const wrong = process.argv[3] ?? "";
 const state = { id: "", peers: [], values: new Set(), unacknowledged: new Map(), requests: 0 };
@@ -71,6 +70,7 @@ setInterval(() => {
 
 if (wrong === "endless") {
   setInterval(() => {
-    for (const value of state.values) for (const peer of state.peers) send(peer, { type: "gossip_ok", values: [value] });
+    for (const value of state.values)
+      for (const peer of state.peers) send(peer, { type: "gossip_ok", values: [value] });
   }, 20);
 }

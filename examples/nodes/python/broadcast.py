@@ -1,32 +1,38 @@
 """A broadcast node in Python, in one file: it keeps sending a value to a peer until that acknowledges it.
 
-    python3 broadcast.py                      correct
-    python3 broadcast.py --wrong once         sends each value once, and never again
-    python3 broadcast.py --wrong print        prints a line for people to stdout
-    python3 broadcast.py --wrong text         gossips values as strings, and shows what it got so
+python3 broadcast.py                      correct
+python3 broadcast.py --wrong once         sends each value once, and never again
+python3 broadcast.py --wrong print        prints a line for people to stdout
+python3 broadcast.py --wrong text         gossips values as strings, and shows what it got so
 """
+
 import json
 import sys
 import threading
 import time
+from collections.abc import Sequence
+from typing import Any
+
+type Object = dict[str, Any]  # a message or its body
 
 WRONG = sys.argv[2] if len(sys.argv) > 2 else ""
 
 
 class Node:
-    def __init__(self):
+    def __init__(self) -> None:
         self.lock = threading.Lock()  # over all fields and stdout
-        self.id, self.peers = "", []
-        self.values = set()
-        self.unacknowledged = {}  # of each peer: the values it has not acknowledged
+        self.id = ""
+        self.peers: list[str] = []
+        self.values: set[int] = set()
+        self.unacknowledged: dict[str, set[int]] = {}  # by peer
 
-    def send(self, dest, body):
+    def send(self, dest: str, body: Object) -> None:
         print(json.dumps({"src": self.id, "dest": dest, "body": body}), flush=True)
 
-    def reply(self, request, body):
+    def reply(self, request: Object, body: Object) -> None:
         self.send(request["src"], body | {"in_reply_to": request["body"]["msg_id"]})
 
-    def learn(self, value, source):
+    def learn(self, value: int, source: str) -> None:
         if value in self.values:
             return
         self.values.add(value)
@@ -35,12 +41,12 @@ class Node:
                 self.unacknowledged[peer].add(value)
                 self.gossip(peer, [value])
 
-    def gossip(self, peer, values):
+    def gossip(self, peer: str, values: Sequence[int | str]) -> None:
         if WRONG == "text":
             values = [str(v) for v in values]
         self.send(peer, {"type": "gossip", "values": values})
 
-    def handle(self, message):
+    def handle(self, message: Object) -> None:
         body, source = message["body"], message["src"]
         match body["type"]:
             case "init":
@@ -65,16 +71,16 @@ class Node:
                 got = [int(v) for v in body["values"]]
                 self.unacknowledged[source].difference_update(got)
 
-    def retry(self):
+    def retry(self) -> None:
         for peer, values in self.unacknowledged.items():
             if values:
                 self.gossip(peer, sorted(values, key=int))
 
 
-def main():
+def main() -> None:
     node = Node()
 
-    def retry_forever():
+    def retry_forever() -> None:
         while True:
             time.sleep(0.5)
             with node.lock:

@@ -10,6 +10,8 @@
 // select one project.
 //
 //	EDDY_CHECK=1 go test ./internal/cli/scaffold
+//
+// The script lint/run checks all projects with the usual formatter and linter of their language.
 package scaffold
 
 import (
@@ -323,6 +325,25 @@ func (s *page) requireEddy() error {
 		s.Checkout = strconv.Quote(s.Checkout) // go.mod requires such paths to be quoted.
 	}
 	return nil
+}
+
+// FileTable returns the README's table of files. Its columns are aligned, as formatters such as Prettier require.
+func (s *page) FileTable() string {
+	names, contents := []string{"file", ""}, []string{"content", ""}
+	for _, f := range s.Files {
+		names = append(names, "`"+f.To+"`")
+		contents = append(contents, f.Says)
+	}
+
+	byLength := func(a, b string) int { return cmp.Compare(len(a), len(b)) }
+	names[1] = strings.Repeat("-", len(slices.MaxFunc(names, byLength)))
+	contents[1] = strings.Repeat("-", len(slices.MaxFunc(contents, byLength)))
+
+	var table strings.Builder
+	for i := range names {
+		fmt.Fprintf(&table, "| %-*s | %-*s |\n", len(names[1]), names[i], len(contents[1]), contents[i])
+	}
+	return table.String()
 }
 
 // next returns the commands for the user to type next.

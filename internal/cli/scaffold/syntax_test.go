@@ -15,8 +15,8 @@ func TestScriptsHaveValidSyntax(t *testing.T) {
 		isRecent                   []string // arguments that fail if the interpreter is too old for the starters
 		parse                      []string // arguments that parse the file that follows them
 	}{
-		{"python", "*.py", "python3", []string{"-c", "import sys; sys.exit(sys.version_info < (3, 8))"}, []string{"-m", "py_compile"}},
-		{"javascript", "*.js", "node", []string{"-e", "process.exit(parseInt(process.versions.node) < 18 ? 1 : 0)"}, []string{"--check"}},
+		{"python", "*.py", "python3", []string{"-c", "import sys; sys.exit(sys.version_info < (3, 15))"}, []string{"-m", "py_compile"}},
+		{"javascript", "*.js", "node", []string{"-e", "process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)"}, []string{"--check"}},
 	} {
 		t.Run(c.lang, func(t *testing.T) {
 			t.Parallel()

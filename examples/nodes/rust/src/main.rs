@@ -5,10 +5,10 @@
 //!     broadcast --wrong crash        panics at the value 20
 //!     broadcast --wrong no-newline   does not end the line of an answer to a read
 
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, Write};
-use std::sync::mpsc::{channel, RecvTimeoutError};
+use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::{Duration, Instant};
 
 const RETRY: Duration = Duration::from_millis(500);
@@ -24,14 +24,24 @@ struct Node {
 impl Node {
     fn send(&self, dest: &str, body: Value, end: &str) {
         let mut out = std::io::stdout().lock();
-        write!(out, "{}{}", json!({"src": self.id, "dest": dest, "body": body}), end).expect("stdout");
+        write!(
+            out,
+            "{}{}",
+            json!({"src": self.id, "dest": dest, "body": body}),
+            end
+        )
+        .expect("stdout");
         out.flush().expect("stdout");
     }
 
     fn reply(&self, request: &Value, mut body: Value) {
         body["in_reply_to"] = request["body"]["msg_id"].clone();
         let read = body["type"] == "read_ok";
-        let end = if read && self.wrong == "no-newline" { "" } else { "\n" };
+        let end = if read && self.wrong == "no-newline" {
+            ""
+        } else {
+            "\n"
+        };
         let dest = request["src"].as_str().unwrap();
         self.send(dest, body.clone(), end);
         if read && self.wrong == "twice" {
@@ -59,13 +69,24 @@ impl Node {
     fn handle(&mut self, message: &Value) {
         let body = &message["body"];
         let source = message["src"].as_str().unwrap();
-        let values: Vec<i64> = body["values"].as_array().into_iter().flatten().filter_map(Value::as_i64).collect();
+        let values: Vec<i64> = body["values"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter_map(Value::as_i64)
+            .collect();
         match body["type"].as_str().unwrap() {
             "init" => {
                 self.id = body["node_id"].as_str().unwrap().to_string();
-                for peer in body["node_ids"].as_array().unwrap().iter().filter_map(Value::as_str) {
+                for peer in body["node_ids"]
+                    .as_array()
+                    .unwrap()
+                    .iter()
+                    .filter_map(Value::as_str)
+                {
                     if peer != self.id {
-                        self.unacknowledged.insert(peer.to_string(), BTreeSet::new());
+                        self.unacknowledged
+                            .insert(peer.to_string(), BTreeSet::new());
                     }
                 }
                 self.reply(message, json!({"type": "init_ok"}));
@@ -100,7 +121,10 @@ impl Node {
 }
 
 fn main() {
-    let mut node = Node { wrong: std::env::args().nth(2).unwrap_or_default(), ..Default::default() };
+    let mut node = Node {
+        wrong: std::env::args().nth(2).unwrap_or_default(),
+        ..Default::default()
+    };
     let (lines, inbox) = channel();
     std::thread::spawn(move || {
         for line in std::io::stdin().lock().lines() {

@@ -7,16 +7,17 @@ const node = new Node();
 const logs = new Map(); // by key: the messages
 const committed = new Map(); // by key: an offset
 
-const owner = (key) => node.ids[Buffer.from(key).reduce((sum, byte) => sum + byte, 0) % node.ids.length];
+const owner = (key) =>
+  node.ids[Buffer.from(key).reduce((sum, byte) => sum + byte, 0) % node.ids.length];
 const isMine = (key) => owner(key) === node.id;
 
 // askOwners sends a request to the owners of the keys, and returns all replies. part returns the
 // request for some of the keys.
 function askOwners(keys, part) {
-  const owners = [...new Set(keys.map(owner))];
+  const byOwner = Map.groupBy(keys, owner);
   return Promise.all(
-    owners.map((dest) => {
-      const body = part(keys.filter((key) => owner(key) === dest));
+    byOwner.entries().map(([dest, some]) => {
+      const body = part(some);
       return dest === node.id ? node.answer(body) : node.rpc(dest, body);
     }),
   );
@@ -29,8 +30,7 @@ node.on("send", async ({ key, msg }) => {
     const { offset } = await node.rpc(owner(key), { type: "send", key, msg });
     return { offset };
   }
-  if (!logs.has(key)) logs.set(key, []);
-  return { offset: logs.get(key).push(msg) - 1 };
+  return { offset: logs.getOrInsert(key, []).push(msg) - 1 };
 });
 
 node.on("poll", async ({ offsets }) => {

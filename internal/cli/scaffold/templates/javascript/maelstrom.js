@@ -94,7 +94,9 @@ export class Node {
       return {};
     }
     const handler = this.handlers.get(body.type);
-    if (!handler) throw new RPCError(NOT_SUPPORTED, `this node does not support messages of type ${body.type}`);
+    if (!handler) {
+      throw new RPCError(NOT_SUPPORTED, `this node does not support messages of type ${body.type}`);
+    }
     return handler(body);
   }
 }

@@ -14,10 +14,7 @@ export class Outbox {
   }
 
   add(item) {
-    for (const peer of this.node.peers) {
-      if (!this.missing.has(peer)) this.missing.set(peer, []);
-      this.missing.get(peer).push(item);
-    }
+    for (const peer of this.node.peers) this.missing.getOrInsert(peer, []).push(item);
   }
 
   async flush(peer) {

@@ -1,7 +1,13 @@
 #!/usr/bin/env node
 // A node for txn-list-append. All lists are one value in Maelstrom's service lin-kv. A transaction
 // reads this value and replaces it, unless another transaction commits first.
-import { KEY_DOES_NOT_EXIST, Node, PRECONDITION_FAILED, RPCError, TXN_CONFLICT } from "./maelstrom.js";
+import {
+  KEY_DOES_NOT_EXIST,
+  Node,
+  PRECONDITION_FAILED,
+  RPCError,
+  TXN_CONFLICT,
+} from "./maelstrom.js";
 
 const node = new Node();
 
@@ -37,7 +43,13 @@ async function load() {
 
 async function replace(before, after) {
   try {
-    await node.rpc("lin-kv", { type: "cas", key: "lists", from: before, to: after, create_if_not_exists: true });
+    await node.rpc("lin-kv", {
+      type: "cas",
+      key: "lists",
+      from: before,
+      to: after,
+      create_if_not_exists: true,
+    });
     return true;
   } catch (e) {
     if (e.code === PRECONDITION_FAILED) return false;

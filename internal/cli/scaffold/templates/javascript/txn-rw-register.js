@@ -9,7 +9,8 @@ const outbox = new Outbox(node, "replicate");
 const registers = new Map(); // by key: { stamp, value }
 let clock = 0; // Lamport clock: later than every stamp seen so far
 
-const later = ([clockA, nodeA], [clockB, nodeB]) => clockA > clockB || (clockA === clockB && nodeA > nodeB);
+const later = ([clockA, nodeA], [clockB, nodeB]) =>
+  clockA > clockB || (clockA === clockB && nodeA > nodeB);
 
 function apply(stamp, writes) {
   for (const [key, value] of writes) {

@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 """A node for echo. It replies with the value that it receives."""
 
-from maelstrom import Node
+from maelstrom import Body, Node
 
 node = Node()
 
 
 @node.on("echo")
-async def echo(body):
+async def echo(body: Body) -> Body:
     return {"echo": body["echo"]}
 
 

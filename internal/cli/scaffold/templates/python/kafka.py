@@ -3,36 +3,38 @@
 forward requests to the owner. An offset is an index in the owner's list."""
 
 import asyncio
+from collections.abc import Iterable
 
-from maelstrom import Node
+from maelstrom import Body, Node
 
 node = Node()
-logs = {}  # by key: the messages
-committed = {}  # by key: an offset
+logs: dict[str, list[int]] = {}  # by key: the messages
+committed: dict[str, int] = {}  # by key: an offset
 
 
-def owner(key):
+def owner(key: str) -> str:
     return node.ids[sum(key.encode()) % len(node.ids)]
 
 
-async def ask_owners(kind, field, wanted, by_key):
+async def ask_owners(kind: str, field: str, wanted: dict[str, int] | list[str]) -> list[Body]:
     """Sends a request to the owners of the keys, and returns all replies."""
-    parts = {}
+    parts: dict[str, list[str]] = {}
     for key in wanted:
         parts.setdefault(owner(key), []).append(key)
     requests = []
     for dest, keys in parts.items():
-        body = {"type": kind, field: {key: wanted[key] for key in keys} if by_key else keys}
+        part = {key: wanted[key] for key in keys} if isinstance(wanted, dict) else keys
+        body = {"type": kind, field: part}
         requests.append(node.answer(body) if dest == node.id else node.rpc(dest, body))
-    return await asyncio.gather(*requests)
+    return [reply or {} for reply in await asyncio.gather(*requests)]
 
 
-def mine(keys):
+def mine(keys: Iterable[str]) -> bool:
     return all(owner(key) == node.id for key in keys)
 
 
 @node.on("send")
-async def send(body):
+async def send(body: Body) -> Body:
     key = body["key"]
     if owner(key) != node.id:
         reply = await node.rpc(owner(key), {"type": "send", "key": key, "msg": body["msg"]})
@@ -43,32 +45,33 @@ async def send(body):
 
 
 @node.on("poll")
-async def poll(body):
+async def poll(body: Body) -> Body:
     offsets = body["offsets"]
     if mine(offsets):
-        return {"msgs": {key: list(enumerate(logs.get(key, [])[at:], at)) for key, at in offsets.items()}}
-    replies = await ask_owners("poll", "offsets", offsets, True)
-    return {"msgs": {key: pairs for reply in replies for key, pairs in reply["msgs"].items()}}
+        msgs = {key: list(enumerate(logs.get(key, [])[at:], at)) for key, at in offsets.items()}
+        return {"msgs": msgs}
+    replies = await ask_owners("poll", "offsets", offsets)
+    return {"msgs": {**reply["msgs"] for reply in replies}}
 
 
 @node.on("commit_offsets")
-async def commit_offsets(body):
+async def commit_offsets(body: Body) -> Body:
     offsets = body["offsets"]
     if mine(offsets):
         for key, offset in offsets.items():
             committed[key] = max(offset, committed.get(key, 0))
     else:
-        await ask_owners("commit_offsets", "offsets", offsets, True)
+        await ask_owners("commit_offsets", "offsets", offsets)
     return {}
 
 
 @node.on("list_committed_offsets")
-async def list_committed_offsets(body):
+async def list_committed_offsets(body: Body) -> Body:
     keys = body["keys"]
     if mine(keys):
         return {"offsets": {key: committed[key] for key in keys if key in committed}}
-    replies = await ask_owners("list_committed_offsets", "keys", keys, False)
-    return {"offsets": {key: offset for reply in replies for key, offset in reply["offsets"].items()}}
+    replies = await ask_owners("list_committed_offsets", "keys", keys)
+    return {"offsets": {**reply["offsets"] for reply in replies}}
 
 
 if __name__ == "__main__":

@@ -2,12 +2,12 @@
 """A node for lin-kv. It forwards each request to Maelstrom's service
 lin-kv, which is linearizable."""
 
-from maelstrom import Node
+from maelstrom import Body, Node
 
 node = Node()
 
 
-async def forward(body):
+async def forward(body: Body) -> Body:
     request = {name: value for name, value in body.items() if name != "msg_id"}
     reply = await node.rpc("lin-kv", request, timeout=0.5)  # clients wait for 1 s
     return {"value": reply["value"]} if "value" in reply else {}

@@ -2,7 +2,7 @@
 
 import asyncio
 
-from maelstrom import RPCError
+from maelstrom import Node, RPCError
 
 
 class Outbox:
@@ -10,19 +10,19 @@ class Outbox:
     all items for a node, and the next one waits for the reply. An item
     may arrive twice, so the handler must accept duplicates."""
 
-    def __init__(self, node, kind, every=0.1):
+    def __init__(self, node: Node, kind: str, every: float = 0.1) -> None:
         self.node, self.kind, self.every = node, kind, every
-        self.missing = {}  # by peer
+        self.missing: dict[str, list[object]] = {}  # by peer
         node.starters.append(self.start)
 
-    def add(self, item):
+    def add(self, item: object) -> None:
         for peer in self.node.peers:
             self.missing.setdefault(peer, []).append(item)
 
-    async def start(self):
+    async def start(self) -> None:
         await asyncio.gather(*(self.send(peer) for peer in self.node.peers))
 
-    async def send(self, peer):
+    async def send(self, peer: str) -> None:
         while True:
             await asyncio.sleep(self.every)
             batch = list(self.missing.get(peer, []))

@@ -4,14 +4,18 @@ service lin-kv. A transaction reads this value and replaces it, unless
 another transaction commits first."""
 
 import time
+from typing import Any
 
-from maelstrom import KEY_DOES_NOT_EXIST, PRECONDITION_FAILED, TXN_CONFLICT, Node, RPCError
+from maelstrom import KEY_DOES_NOT_EXIST, PRECONDITION_FAILED, TXN_CONFLICT, Body, Node, RPCError
+
+type Lists = dict[str, list[int]]  # by key
+type Operation = list[Any]  # a function, a key and a value
 
 node = Node()
 
 
 @node.on("txn")
-async def txn(body):
+async def txn(body: Body) -> Body:
     deadline = time.monotonic() + 3  # clients wait for 5 s
     while time.monotonic() < deadline:
         before = await load()
@@ -21,7 +25,7 @@ async def txn(body):
     raise RPCError(TXN_CONFLICT, "other transactions kept committing first for 3 s")
 
 
-def perform(operations, lists):
+def perform(operations: list[Operation], lists: Lists) -> tuple[Lists, list[Operation]]:
     lists, results = dict(lists), []
     for f, key, value in operations:
         name = str(key)  # keys of JSON objects are strings
@@ -33,16 +37,17 @@ def perform(operations, lists):
     return lists, results
 
 
-async def load():
+async def load() -> Lists:
     try:
-        return (await node.rpc("lin-kv", {"type": "read", "key": "lists"}))["value"]
+        reply = await node.rpc("lin-kv", {"type": "read", "key": "lists"})
+        return dict(reply["value"])
     except RPCError as e:
         if e.code == KEY_DOES_NOT_EXIST:
             return {}
         raise
 
 
-async def replace(before, after):
+async def replace(before: Lists, after: Lists) -> bool:
     cas = {"type": "cas", "key": "lists", "from": before, "to": after, "create_if_not_exists": True}
     try:
         await node.rpc("lin-kv", cas)

@@ -3,21 +3,26 @@
 the writes to all other nodes until they acknowledge them. The write with
 the latest timestamp wins on every node."""
 
-from maelstrom import Node
+from collections.abc import Iterable
+
+from maelstrom import Body, Node
 from outbox import Outbox
+
+type Stamp = tuple[int, str]  # a Lamport clock, then the node
 
 node = Node()
 outbox = Outbox(node, "replicate")
-registers = {}  # by key: (stamp, value)
+registers: dict[int, tuple[Stamp, int]] = {}  # by key: (stamp, value)
 clock = 0  # Lamport clock: later than every stamp seen so far
 
 
 @node.on("txn")
-async def txn(body):
+async def txn(body: Body) -> Body:
     global clock
     clock += 1
-    stamp = [clock, node.id]
-    written, results = {}, []
+    stamp = (clock, node.id)
+    written: dict[int, int] = {}
+    results = []
     for f, key, value in body["txn"]:
         if f == "w":
             written[key] = value
@@ -33,15 +38,15 @@ async def txn(body):
 
 
 @node.on("replicate")
-async def replicate(body):
+async def replicate(body: Body) -> Body:
     global clock
-    for stamp, writes in body["items"]:
-        clock = max(clock, stamp[0])
-        apply(stamp, writes)
+    for (time, writer), writes in body["items"]:
+        clock = max(clock, time)
+        apply((time, writer), writes)
     return {}
 
 
-def apply(stamp, writes):
+def apply(stamp: Stamp, writes: Iterable[tuple[int, int]]) -> None:
     for key, value in writes:
         if key not in registers or registers[key][0] < stamp:
             registers[key] = (stamp, value)

@@ -5,7 +5,7 @@ number per start, and a count."""
 import itertools
 import secrets
 
-from maelstrom import Node
+from maelstrom import Body, Node
 
 node = Node()
 start = secrets.token_hex(8)  # keeps IDs unique after a restart
@@ -13,7 +13,7 @@ counts = itertools.count()
 
 
 @node.on("generate")
-async def generate(body):
+async def generate(body: Body) -> Body:
     return {"id": f"{node.id}-{start}-{next(counts)}"}
 
 

@@ -7,7 +7,7 @@ mod outbox;
 
 use maelstrom::{Answer, Node, Request, Service};
 use outbox::Outbox;
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 #[derive(Default)]

@@ -5,7 +5,7 @@ mod input;
 mod maelstrom;
 
 use maelstrom::{Answer, Node, Request, Service};
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 #[derive(Default)]
@@ -43,7 +43,7 @@ impl Service for Counter {
 
     fn tick(&mut self, node: &mut Node<Self>) {
         self.ticks += 1;
-        if self.ticks % 5 == 0 {
+        if self.ticks.is_multiple_of(5) {
             for peer in node.peers() {
                 node.send(&peer, json!({"type": "merge", "counts": self.counts}));
             }

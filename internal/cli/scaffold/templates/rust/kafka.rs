@@ -5,7 +5,7 @@ mod input;
 mod maelstrom;
 
 use maelstrom::{Answer, Node, Request, Service};
-use serde_json::{json, Map, Value};
+use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 use std::time::Duration;
 

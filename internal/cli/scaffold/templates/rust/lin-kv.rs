@@ -5,7 +5,7 @@ mod input;
 mod maelstrom;
 
 use maelstrom::{Answer, Node, Request, Service};
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use std::time::Duration;
 
 const WITHIN: Duration = Duration::from_millis(500); // clients wait for 1 s

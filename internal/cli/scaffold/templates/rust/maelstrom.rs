@@ -6,7 +6,7 @@
 #![allow(dead_code)] // no single node uses the whole API
 
 use crate::input::{Lines, NoLine};
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::io::Write;
@@ -212,14 +212,8 @@ impl<S: Service> Node<S> {
 
     fn time_out(&mut self, service: &mut S) {
         let now = Instant::now();
-        let late: Vec<u64> = self
-            .waiting
-            .iter()
-            .filter(|(_, w)| w.0 <= now)
-            .map(|(id, _)| *id)
-            .collect();
-        for id in late {
-            let (_, error, then) = self.waiting.remove(&id).expect("it waits");
+        let late: Vec<_> = self.waiting.extract_if(.., |_, w| w.0 <= now).collect();
+        for (_, (_, error, then)) in late {
             then(service, self, Err(error));
         }
     }

@@ -1,7 +1,7 @@
 //! Items that are sent to all other nodes until they acknowledge them.
 
 use crate::maelstrom::{Node, Service};
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 

@@ -5,9 +5,9 @@ mod input;
 mod maelstrom;
 
 use maelstrom::{
-    Answer, Error, Node, Request, Service, KEY_DOES_NOT_EXIST, PRECONDITION_FAILED, TXN_CONFLICT,
+    Answer, Error, KEY_DOES_NOT_EXIST, Node, PRECONDITION_FAILED, Request, Service, TXN_CONFLICT,
 };
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 
 const WITHIN: Duration = Duration::from_secs(1);

@@ -7,7 +7,7 @@ mod outbox;
 
 use maelstrom::{Answer, Node, Request, Service};
 use outbox::Outbox;
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 /// A timestamp: a Lamport clock, then the node.
@@ -84,11 +84,7 @@ impl Store {
 
     /// Applies a write. Keeps the value with the latest timestamp, in any order of arrival.
     fn apply(&mut self, stamp: &Stamp, key: &str, value: &Value) {
-        if self
-            .registers
-            .get(key)
-            .map_or(true, |(held, _)| held < stamp)
-        {
+        if self.registers.get(key).is_none_or(|(held, _)| held < stamp) {
             self.registers
                 .insert(key.to_string(), (stamp.clone(), value.clone()));
         }
