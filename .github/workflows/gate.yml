@@ -24,16 +24,26 @@ jobs:
           - name: commands
             steps: histories pages seeds manual outside readme archive browser clusters
           - name: race
-            steps: fuzz processes race toolchains
+            steps: fuzz processes race
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The tests of compatibility read earlier releases.
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version-file: go.mod
+      - uses: actions/setup-python@v7
+        with:
+          python-version: "3.15"
+      - uses: actions/setup-node@v7
+        with:
+          node-version: "26"
+      - name: Install Rust
+        run: |
+          rustup toolchain install 1.100 --profile minimal --component clippy,rustfmt --target wasm32-wasip1
+          rustup default 1.100
       - name: Download the early releases of Go, whose tests are skipped without them
         if: ${{ matrix.name == 'tests' }}
         run: |
