@@ -463,7 +463,7 @@ func TestARunOnThePageIsTheRunOfTheCommandLine(t *testing.T) {
 		Why  string
 	}
 	var want []string
-	for _, row := range strings.Split(strings.TrimSpace(string(text)), "\n") {
+	for row := range strings.SplitSeq(strings.TrimSpace(string(text)), "\n") {
 		var l line
 		if err := json.Unmarshal([]byte(row), &l); err != nil {
 			t.Fatal(err)
