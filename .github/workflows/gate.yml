@@ -24,7 +24,7 @@ jobs:
           - name: commands
             steps: histories pages seeds manual outside readme archive browser clusters
           - name: race
-            steps: fuzz processes race
+            steps: short fuzz processes race
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
