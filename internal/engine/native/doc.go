@@ -79,16 +79,17 @@
 // # Supporting a new Go version
 //
 // A Go version that is not in supportedVersions (toolchain.go) is never patched, because edits that still apply do not
-// prove that the new runtime is deterministic. Programs are built with a supported toolchain instead. To add a version:
+// prove that the new runtime is deterministic. Programs are built with fallbackToolchain instead, or with the later
+// patch release that their module requires. A module that requires an unsupported version runs as WebAssembly. To add a
+// version:
 //
 //  1. Add it to supportedVersions, and its first release to earlyToolchains (toolchain_test.go). Download that release;
-//     TestOverlayAppliesToEverySupportedGo then names each edit whose text no longer occurs. Adapt the edit;
-//     changedLibrary has placeholders for names that differ between versions.
+//     TestOverlayAppliesToEverySupportedGo then names each edit whose text no longer occurs. Adapt the edit.
 //  2. Compare runtime/rand.go, proc.go, time.go, lock_spinbit.go and netpoll*.go with the previous version. Look for
 //     new sources of randomness, background threads and reads of the real clock, and for new callers of time_now,
 //     which must not count as the program (runtime/clock.go; collector.go in package wasi). Compare each file that the
 //     overlay replaces, too: a new declaration there must be added to ours.
 //  3. Run `GOTOOLCHAIN=go1.N.0 EDDY_CHECK=1 go test -tags check ./internal/engine/native`. It runs every test
 //     program twice for each seed and compares the messages, and it checks the behaviour of sockets.
-//  4. Update fallbackToolchains and the versions in .ci/run, and eddypoints/maps.go in package points.
+//  4. Update fallbackToolchain, and the versions in docs/sim.md and docs/server.md.
 package native

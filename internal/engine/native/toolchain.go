@@ -11,13 +11,16 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+
+	"eddy/internal/base/lazy"
 )
 
 // supportedVersions are the Go versions for which the overlay is known to be deterministic.
-var supportedVersions = []string{"go1.25", "go1.26", "go1.27"}
+var supportedVersions = []string{"go1.27"}
 
-// fallbackToolchains are tried in order if the user's Go is not supported.
-var fallbackToolchains = []string{"go1.27.3", "go1.26.8"}
+// fallbackToolchain is used if the user's Go is not supported, unless the module requires a later patch release. It is
+// a release of the newest supported version.
+const fallbackToolchain = "go1.27.5"
 
 // toolchain is a Go installation, with its patched standard library.
 type toolchain struct {
@@ -38,35 +41,56 @@ func chooseToolchain(dir string) (toolchain, error) {
 		return t, nil
 	}
 
+	name, err := fallbackFor(own)
+	if err != nil {
+		return toolchain{}, fmt.Errorf("%w: %w, and %w", ErrUnsupported, reason, err)
+	}
+
 	var env []string
 	if own.GOTOOLCHAIN == "local" || strings.HasSuffix(own.GOTOOLCHAIN, "path") {
 		env = append(env, "GOPROXY=off") // The user does not allow the go command to download toolchains.
 	}
-
-	var failure error
-	for _, name := range fallbackToolchains {
-		t, err = fallback(dir, name, env)
-		if err == nil {
-			t.note = fmt.Sprintf("%v, so the program is built with %s (GOTOOLCHAIN=%s).", reason, name, name)
-			return t, nil
-		}
-		if failure == nil {
-			failure = fmt.Errorf("GOTOOLCHAIN=%s failed: %w", name, err)
-		}
+	t, err = namedToolchain(dir, name, env)
+	if err != nil {
+		return toolchain{}, fmt.Errorf("%w: %w, and GOTOOLCHAIN=%s failed: %w", ErrUnsupported, reason, name, err)
 	}
-	return toolchain{}, fmt.Errorf("%w: %w, and %w", ErrUnsupported, reason, failure)
+
+	t.note = fmt.Sprintf("%v, so the program is built with %s (GOTOOLCHAIN=%s).", reason, name, name)
+	return t, nil
 }
 
-// fallback returns the named toolchain, if it is available and new enough for the module in dir.
-func fallback(dir, name string, env []string) (toolchain, error) {
-	env = append(slices.Clone(env), "GOTOOLCHAIN="+name)
-	found, err := goEnv(dir, env)
-	if err != nil {
-		return toolchain{}, err
+// goLine matches the line of a go.mod or go.work file that names the oldest Go that may build it.
+var goLine = lazy.Regexp(`(?m)^\s*go\s+(\d[\w.]*)`)
+
+// fallbackFor returns the name of a supported toolchain that is new enough for the user's workspace or module.
+func fallbackFor(own goSettings) (string, error) {
+	file := own.GOWORK // A workspace requires at least the version that its modules do.
+	if file == "" || file == "off" {
+		file = own.GOMOD
 	}
 
-	// Leave other errors in the module to the build, which explains them.
-	if _, err := goOutput(dir, env, "list", "-m"); err != nil && strings.Contains(err.Error(), "requires go") {
+	text, _ := os.ReadFile(file) // Errors in the module are left to the build, which explains them.
+	line := goLine().FindSubmatch(text)
+	if line == nil {
+		return fallbackToolchain, nil
+	}
+
+	required := "go" + string(line[1])
+	switch newest := version.Lang(fallbackToolchain); {
+	case version.Compare(required, fallbackToolchain) <= 0:
+		return fallbackToolchain, nil
+	case version.Lang(required) == newest:
+		return required, nil
+	default:
+		return "", fmt.Errorf("%s requires %s: change its go line to %s.0 if the code allows that, or update eddy",
+			file, required, strings.TrimPrefix(newest, "go"))
+	}
+}
+
+// namedToolchain returns the toolchain that the go command provides for GOTOOLCHAIN=name.
+func namedToolchain(dir, name string, env []string) (toolchain, error) {
+	found, err := goEnv(dir, append(slices.Clone(env), "GOTOOLCHAIN="+name))
+	if err != nil {
 		return toolchain{}, err
 	}
 	return patched(found.GOROOT, found.GOVERSION)
@@ -76,8 +100,8 @@ func fallback(dir, name string, env []string) (toolchain, error) {
 func patched(root, goVersion string) (toolchain, error) {
 	release, _, _ := strings.Cut(goVersion, " ") // A list of experiments may follow the version.
 	if !slices.Contains(supportedVersions, version.Lang(release)) {
-		return toolchain{}, fmt.Errorf("the simulator supports %s to %s, not %s",
-			supportedVersions[0], supportedVersions[len(supportedVersions)-1], goVersion)
+		return toolchain{}, fmt.Errorf("the simulator supports %s, not %s",
+			strings.Join(supportedVersions, " and "), goVersion)
 	}
 
 	changed, err := changedLibrary(root, runtime.GOARCH)
@@ -87,26 +111,25 @@ func patched(root, goVersion string) (toolchain, error) {
 	return toolchain{root: root, library: changed}, nil
 }
 
-// goEnv returns the settings of the go command in dir.
-func goEnv(dir string, env []string) (settings struct{ GOROOT, GOVERSION, GOTOOLCHAIN string }, err error) {
-	out, err := goOutput(dir, env, "env", "-json", "GOROOT", "GOVERSION", "GOTOOLCHAIN")
-	if err == nil {
-		err = json.Unmarshal(out, &settings)
-	}
-	return settings, err
-}
+// goSettings holds variables of go env.
+type goSettings struct{ GOROOT, GOVERSION, GOTOOLCHAIN, GOMOD, GOWORK string }
 
-// goOutput runs the go command in dir and returns its output. On failure, the error text is the last line of the
-// command's standard error.
-func goOutput(dir string, env []string, args ...string) ([]byte, error) {
-	command := exec.Command("go", args...)
+// goEnv returns the settings of the go command in dir. If the command fails, the error text is the last line of its
+// standard error.
+func goEnv(dir string, env []string) (settings goSettings, err error) {
+	command := exec.Command("go", "env", "-json", "GOROOT", "GOVERSION", "GOTOOLCHAIN", "GOMOD", "GOWORK")
 	command.Dir = dir
 	command.Env = append(os.Environ(), env...)
 
 	out, err := command.Output()
-	if exit := new(exec.ExitError); errors.As(err, &exit) && len(exit.Stderr) > 0 {
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && len(exit.Stderr) > 0 {
 		text := bytes.TrimSpace(exit.Stderr)
 		err = errors.New(string(text[bytes.LastIndexByte(text, '\n')+1:]))
 	}
-	return out, err
+	if err != nil {
+		return settings, err
+	}
+
+	err = json.Unmarshal(out, &settings)
+	return settings, err
 }

@@ -174,6 +174,19 @@ func TestWithoutPausesAPackageRunsLikeItsPrebuiltModule(t *testing.T) {
 	}
 }
 
+// Many solutions to Gossip Glomers have a go.mod from that time.
+func TestModuleForGo119RunsWithTheRulesOfItsVersion(t *testing.T) {
+	onBothEngines(t, "testdata/old", func(t *testing.T, p Programs) {
+		out, failure := run(p, options("echo", 1))
+		if failure != "" {
+			t.Errorf("the run fails with %q: %v", failure, out.Results.Problems)
+		}
+		if replies := out.Results.Stats.OKCount; replies < 50 {
+			t.Errorf("got %d replies, want at least 50", replies)
+		}
+	})
+}
+
 func TestHabitsOfGoroutines(t *testing.T) {
 	onBothEngines(t, "testdata/waits", func(t *testing.T, p Programs) {
 		for _, habit := range []string{"spin-lock", "yielding-lock", "poll", "next-millisecond", "clock-ids", "signal", "locked-map"} {

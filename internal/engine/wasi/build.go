@@ -32,7 +32,7 @@ func target(cache string) gobuild.Target {
 			},
 			{
 				Complaint: `unsupported GOOS/GOARCH pair`,
-				Remedy:    "building for WASI requires Go 1.21 or later: install a newer version",
+				Remedy:    "this version of Go cannot build for WASI: install Go 1.27 or later",
 			},
 			{
 				Complaint: `undefined: (syscall|unix)\.|undefined: os\.|` +
