@@ -102,10 +102,6 @@ var edits = []edit{
 			"//go:linkname hostReadMonotonic\nfunc hostReadMonotonic() int64\n\n" +
 			"//go:linkname hostMonotonicLead\nfunc hostMonotonicLead() int64\n"},
 
-	// A ticker that no goroutine waits for takes no steps, even if go.mod names a version before Go 1.23. The runtime
-	// still gives its channel the semantics of that version.
-	{"time/tick.go", "sendTime, c, syncTimer(c))", "sendTime, c, *(*unsafe.Pointer)(unsafe.Pointer(&c)))"},
-
 	// The virtual clock starts in the past. Accept certificates that are dated days later, which were shipped with
 	// the program, but not those that the program itself issues for a time in the near future.
 	{"crypto/x509/verify.go", "if now.Before(c.NotBefore) {",
@@ -126,10 +122,10 @@ var edits = []edit{
 	{"internal/runtime/maps/runtime.go", "func fatal(s string)\n",
 		"func fatal(s string)\n\n//go:linkname hostMeets\nfunc hostMeets()\n"},
 	{"internal/runtime/maps/map.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
-	{"internal/runtime/maps/runtimeSWISS.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
-	{"internal/runtime/maps/runtime_fast32SWISS.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
-	{"internal/runtime/maps/runtime_fast64SWISS.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
-	{"internal/runtime/maps/runtime_faststrSWISS.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
+	{"internal/runtime/maps/runtime.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
+	{"internal/runtime/maps/runtime_fast32.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
+	{"internal/runtime/maps/runtime_fast64.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
+	{"internal/runtime/maps/runtime_faststr.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
 
 	// A mutex has pause points too, and its holder is recorded; see overlay/runtime/locks.go.
 	{"internal/sync/runtime.go", "func fatal(string)\n",
@@ -186,6 +182,23 @@ var edits = []edit{
 	// The race detector does not change the order of goroutines.
 	{"runtime/proc.go", "const randomizeScheduler = raceenabled", "const randomizeScheduler = false"},
 	{"sync/pool.go", "if runtime_randn(4) == 0 {", "if false && runtime_randn(4) == 0 {"},
+
+	// The race detector fixes the heap's base address. Drawing one anyway keeps all later random numbers the same.
+	{"runtime/malloc.go", "\t\tif randomizeHeapBase {\n",
+		"\t\tif raceenabled && goexperiment.RandomizedHeapBase64 {\n\t\t\tbootstrapRand()\n\t\t}\n" +
+			"\t\tif randomizeHeapBase {\n"},
+
+	// The race detector needs cgo, which prepares spare threads. They must not take numbers from the first thread.
+	{"runtime/rand.go", "\tmp.chacha8.Init64(seed)\n",
+		"\tmp.chacha8.Init64(seed)\n\tif raceenabled && mp != getg().m {\n" +
+			"\t\tmp.cheaprand = uint32(seed[0])\n\t\tmp.cheaprand64 = seed[1]\n\t\treturn\n\t}\n"},
+
+	// With the race detector, abi.TypeFor[T] is not inlined, so the linker would keep the type *T. In a plain build,
+	// reflect creates that type when encoding/json asks for it, and draws numbers for the maps that hold it.
+	{"reflect/type.go", "\t\"internal/abi\"\n", "\t\"internal/abi\"\n\t\"internal/race\"\n"},
+	{"reflect/type.go", "\treturn toRType(abi.TypeFor[T]())\n",
+		"\tif race.Enabled {\n\t\treturn TypeOf((func(T))(nil)).In(0)\n" +
+			"\t} else {\n\t\treturn toRType(abi.TypeFor[T]())\n\t}\n"},
 }
 
 // mapIsWritten is the line that marks a map as being written. After it, a write by another goroutine fails with
@@ -214,19 +227,9 @@ type library map[string]string
 // changedLibrary returns the patched files for the Go installation in root. If an edit does not apply, the error
 // names the missing line.
 func changedLibrary(root, arch string) (library, error) {
-	swiss := "" // suffix of the map implementation's file names, up to Go 1.25
-	if _, err := os.Stat(filepath.Join(root, "src/internal/runtime/maps/runtime_swiss.go")); err == nil {
-		swiss = "_swiss"
-	}
-	calls := `"internal/runtime/syscall/linux"`
-	if _, err := os.Stat(filepath.Join(root, "src/internal/runtime/syscall/linux")); err != nil {
-		calls = `linux "internal/runtime/syscall"` // up to Go 1.25
-	}
-	names := strings.NewReplacer("_GOARCH", "_"+arch, "SWISS", swiss, `"internal/runtime/syscall/linux"`, calls)
-
 	changed := make(library)
 	for _, e := range slices.Concat(edits, netEdits) {
-		file := names.Replace(e.file)
+		file := strings.Replace(e.file, "_GOARCH", "_"+arch, 1)
 		if changed[file] == "" {
 			text, err := os.ReadFile(filepath.Join(root, "src", file))
 			if err != nil {
@@ -235,14 +238,14 @@ func changedLibrary(root, arch string) (library, error) {
 			changed[file] = string(text)
 		}
 
-		old, replacesAll := strings.CutSuffix(names.Replace(e.old), everywhere)
+		old, replacesAll := strings.CutSuffix(e.old, everywhere)
 		count := strings.Count(changed[file], old)
 		isAmbiguous := count > 1 && !replacesAll
 		if count == 0 || isAmbiguous {
 			line, _, _ := strings.Cut(strings.TrimSpace(old), "\n")
 			return nil, fmt.Errorf("its file %s does not contain the line %q", file, line)
 		}
-		changed[file] = strings.ReplaceAll(changed[file], old, names.Replace(e.new))
+		changed[file] = strings.ReplaceAll(changed[file], old, e.new)
 	}
 
 	files := maps.Clone(replaced)
@@ -254,7 +257,7 @@ func changedLibrary(root, arch string) (library, error) {
 		}
 		// A file of the runtime may be added to another package too.
 		pkg, _, _ := strings.Cut(file, "/")
-		changed[file] = strings.Replace(names.Replace(string(text)), "\npackage runtime", "\npackage "+pkg, 1)
+		changed[file] = strings.Replace(string(text), "\npackage runtime", "\npackage "+pkg, 1)
 	}
 	return changed, nil
 }

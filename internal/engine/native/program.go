@@ -43,7 +43,9 @@ func (p *Program) Dependencies() []string { return slices.Clone(p.source.Depende
 // it gives the reason. Programs that do not use sockets can still run as WebAssembly.
 var ErrUnsupported = errors.New("this machine cannot run Go programs natively in the simulator")
 
-// Build specifies how a program is built. A given seed produces the same run with or without Race and Debug.
+// Build specifies how a program is built. A given seed normally produces the same run with or without Race and Debug.
+// But both change what the compiler inlines, which can move garbage collections, and can change the types that package
+// reflect must create at run time. Creating those draws random numbers.
 type Build struct {
 	Race  bool // enable the race detector
 	Debug bool // disable optimisations, for use with a debugger
