@@ -19,7 +19,6 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/service"
 	"eddy/cli/testdata/ownnode/services"
-	"eddy/internal/base/modpath"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/trace"
@@ -435,31 +434,17 @@ func TestProgramWithoutActorsSaysSoOnlyIfAsked(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// An older release has package node, but does not report to the simulator.
-	older := t.TempDir()
-	const program = "package main\n\nimport _ \"eddy/actor/node\"\n\nfunc main() {}\n"
-	mod := "module " + modpath.Module + "\n\ngo 1.27.0\n"
-	for name, text := range map[string]string{"go.mod": mod, "actor/node/node.go": "package node\n", "main.go": program} {
-		if err := os.MkdirAll(filepath.Dir(filepath.Join(older, name)), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(filepath.Join(older, name), []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for _, c := range []struct {
-		bin, why string
-		status   int
-	}{{"'" + flood + "'", "not built on Eddy", 0}, {"'" + flood + "' --wasm", "not built on Eddy", 0}, {"'" + older + "'", "older release", 2}} {
-		run := "sim broadcast --node-count 2 --time-limit 1 --seed 1 --quiet --pauses never --bin " + c.bin
-		eddytest.ExpectNone(t, eddy(c.status, run+" --html run.html"), `--trace|`+c.why)
-		text := eddy(c.status, run+" --trace full")
+
+	const why = "not built on Eddy"
+	for _, bin := range []string{"'" + flood + "'", "'" + flood + "' --wasm"} {
+		run := "sim broadcast --node-count 2 --time-limit 1 --seed 1 --quiet --pauses never --bin " + bin
+		eddytest.ExpectNone(t, eddy(0, run+" --html run.html"), `--trace|`+why)
+		text := eddy(0, run+" --trace full")
 		eddytest.ExpectNone(t, text, `(?s)--trace records.*--trace records`)
-		eddytest.ExpectMatches(t, text, `warning: --trace records only the network's messages for .+: it [^.]*`+c.why)
-		if c.status == 0 {
-			eddytest.ExpectMatches(t, eddy(2, "trace --state n0"), `--state cannot inspect .+: it [^.]*`+c.why)
-		}
-		eddytest.ExpectMatches(t, eddy(2, run+" --actor a:mailbox=1"), `--actor cannot be used with --bin .+: it [^.]*`+c.why)
+		eddytest.ExpectMatches(t, text, `warning: --trace records only the network's messages for .+: it [^.]*`+why)
+		eddytest.ExpectMatches(t, eddy(2, "trace --state n0"), `--state cannot inspect .+: it [^.]*`+why)
+		eddytest.ExpectMatches(t, eddy(2, run+" --actor a:mailbox=1"),
+			`--actor cannot be used with --bin .+: it [^.]*`+why)
 	}
 }
 

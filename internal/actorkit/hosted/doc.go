@@ -15,8 +15,8 @@
 //
 // In a program that the simulator builds as WebAssembly, wasi_random.go writes the runtime's random generators through
 // unsafe pointers, because a trace must not change a run's random numbers. Package eddypoints in the test bench writes
-// the flag that a map is being written, because one thread never interrupts a map write. With an unknown version of Go,
-// neither is touched: a trace may change the run, and concurrent map writes go unnoticed.
+// the flag that a map is being written, because one thread never interrupts a map write. A field that cannot be
+// found in a new version of Go is not touched: a trace may then change the run, or concurrent map writes go unnoticed.
 package hosted
 
 // One of these tags is set when the simulator builds a program: natively, or as WebAssembly.

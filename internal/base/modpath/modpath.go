@@ -18,7 +18,6 @@ var (
 	Node   = Actor + "/node"
 	Task   = Node + "/task"
 	Disk   = Module + "/internal/nodekit/disk"
-	Hosted = Module + "/internal/actorkit/hosted"
 )
 
 var runtime = []string{

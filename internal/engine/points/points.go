@@ -60,7 +60,7 @@ func Insert(list []byte, o Options) (p Program, changed map[string][]byte, err e
 		return p, nil, err
 	}
 
-	p = Program{Sites: []string{""}, NoActors: noActors(all, o.WASM)}
+	p = Program{Sites: []string{""}, NoActors: noActors(all)}
 	changed = make(map[string][]byte)
 	if len(all) == 0 || all[len(all)-1].Module == nil {
 		return p, changed, nil
@@ -117,7 +117,7 @@ func Insert(list []byte, o Options) (p Program, changed map[string][]byte, err e
 	p.Module = main.Module.Path
 	p.Dependencies = slices.Sorted(slices.Values(deps.others))
 	if o.WASM {
-		addSupport(changed, main, len(p.Sites))
+		addSupport(changed, all, len(p.Sites))
 		p.NeedsSupport = in.needsSupport
 	}
 	return p, changed, deps.redirect(main.Module, changed)
@@ -151,16 +151,9 @@ func importsOfUser(all []goPackage) map[string]bool {
 
 // noActors returns the reason why the simulator can neither trace nor configure actors in a program that consists of
 // the given packages, or "" if it can; see [Program.NoActors].
-func noActors(all []goPackage, wasm bool) string {
-	reports := func(pkg goPackage) bool {
-		return pkg.ImportPath == modpath.Hosted && (!wasm || slices.Contains(pkg.GoFiles, "wasi.go"))
+func noActors(all []goPackage) string {
+	if slices.ContainsFunc(all, func(pkg goPackage) bool { return pkg.ImportPath == modpath.Node }) {
+		return ""
 	}
-
-	switch {
-	case !slices.ContainsFunc(all, func(pkg goPackage) bool { return pkg.ImportPath == modpath.Node }):
-		return "it is not built on Eddy's package actor/node"
-	case !slices.ContainsFunc(all, reports):
-		return "it is built on an older release of Eddy; update that dependency"
-	}
-	return ""
+	return "it is not built on Eddy's package actor/node"
 }

@@ -18,8 +18,19 @@ const supportName = "eddypoints"
 //go:embed eddypoints
 var support embed.FS
 
-// addSupport adds the support package for a program with the given number of sites, and makes package main import it.
-func addSupport(files map[string][]byte, main goPackage, sites int) {
+// constants is the file of the support package that depends on the program and on the version of Go.
+const constants = `package %s
+
+const siteCount = %d
+
+const writingOffset = %d
+`
+
+// addSupport adds the support package for a program with the given packages and number of sites, and makes package main
+// import it.
+func addSupport(files map[string][]byte, all []goPackage, sites int) {
+	main := all[len(all)-1]
+
 	// Embedded files are always readable, so there are no errors.
 	_ = fs.WalkDir(support, supportName, func(path string, entry fs.DirEntry, _ error) error {
 		if !entry.IsDir() {
@@ -28,8 +39,8 @@ func addSupport(files map[string][]byte, main goPackage, sites int) {
 		return nil
 	})
 
-	sizeFile := filepath.Join(main.Dir, supportName, "size.go")
-	files[sizeFile] = fmt.Appendf(nil, "package %s\n\nconst siteCount = %d\n", supportName, sites)
+	constantsFile := filepath.Join(main.Dir, supportName, "constants.go")
+	files[constantsFile] = fmt.Appendf(nil, constants, supportName, sites, writingOffset(all))
 
 	importFile := filepath.Join(main.Dir, supportName+"_import.go")
 	files[importFile] = fmt.Appendf(nil, "package main\n\nimport _ %q\n", main.ImportPath+"/"+supportName)

@@ -81,7 +81,8 @@ func due(site uint32, weight int64) bool {
 }
 
 // hold pauses a goroutine that has just written to a variable. If that is a map, the map stays marked as being
-// written, so the runtime detects any other goroutine that uses it meanwhile, as it would on a second core.
+// written, so the runtime detects any other goroutine that uses it meanwhile, as it would on a second core. The
+// constant writingOffset is generated; see maplayout.go in package points.
 //
 //go:linkname hold eddypoints.hold
 func hold(written interface{}) {
@@ -92,9 +93,6 @@ func hold(written interface{}) {
 	}
 	time.Sleep(state.pause)
 }
-
-// writingOffset is the offset of the field "writing" in the runtime's map type, or 0 if it is not known.
-var writingOffset uintptr
 
 // A loop that only polls never blocks, so it sleeps after pollsMax iterations in a row to let virtual time pass.
 const (
