@@ -6,16 +6,12 @@ package kernel
 // The owner parks the loop and then checks for messages again. A sender queues its message and then checks for a parked
 // loop. So either the owner finds the message, or the sender finds the loop, provided that neither check is reordered
 // with the operation before it. Go's memory model does not promise that for operations on two different channels. Its
-// runtime provides it where unlocking a channel is a full barrier, and elsewhere by the atomic load in a receive that
-// does not block (docs/decisions/channels.md).
+// runtime provides it where unlocking a channel is a full barrier, and elsewhere through [orderNextRead].
 
 // park publishes the idle actor in box.done, so that the sender of the next message can wake it.
 func (a *Actor) park() {
 	a.box.done <- a
-	select {
-	case <-neverReady: // The runtime performs an atomic load here, which orders the caller's next check after the send.
-	default:
-	}
+	orderNextRead()
 }
 
 // reclaim tries to take back an actor that the caller has just parked, and reports whether it succeeded. It fails if a
@@ -28,9 +24,6 @@ func (a *Actor) reclaim() bool {
 		return false
 	}
 }
-
-// neverReady is a channel on which nothing is ever sent.
-var neverReady = make(chan struct{})
 
 // wake starts a goroutine for a parked actor after a message has been queued.
 func (a *Actor) wake() { a.HasEnded() }

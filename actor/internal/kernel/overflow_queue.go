@@ -273,6 +273,7 @@ func (o *overflowQueue) takeBatch(b *batches) {
 		// A sender that has found the flag still set has sent no marker, so the intake is checked after the flag is
 		// cleared.
 		o.marked.clear()
+		orderNextRead()
 		if len(o.intake) > 0 {
 			o.mark()
 		}

@@ -58,3 +58,15 @@ func isClosed(c <-chan struct{}) bool {
 		return false
 	}
 }
+
+// neverReady is a channel on which nothing is ever sent.
+var neverReady = make(chan struct{})
+
+// orderNextRead keeps the caller's next reading of a length from passing its last change of another channel, on
+// processors where unlocking a channel is no full barrier (docs/decisions/channels.md).
+func orderNextRead() {
+	select {
+	case <-neverReady: // The runtime performs an atomic load here.
+	default:
+	}
+}
