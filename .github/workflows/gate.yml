@@ -18,7 +18,7 @@ jobs:
       matrix:
         include:
           - name: linters
-            steps: gofmt vet 32bit systems eddyvet staticcheck tools otlp
+            steps: gofmt vet 32bit systems eddyvet starters staticcheck tools otlp
           - name: tests
             steps: tests
           - name: commands
