@@ -331,6 +331,10 @@ var hints = []Hint{
 		Remedy:    "make the directory a module: go mod init node, then go mod tidy",
 	},
 	{
+		Complaint: `but go\.work lists go`,
+		Remedy:    "run go work use in the module, and then go mod tidy",
+	},
+	{
 		Complaint: `requires go >= `,
 		Remedy:    "the module requires a newer version of Go: install it",
 	},

@@ -4,6 +4,7 @@ package released
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -44,6 +45,12 @@ func TestProjectOfTheLastReleasePassesItsTestsAfterTheUpgradeStep(t *testing.T) 
 		writeFile(t, path, strings.ReplaceAll(text, clone, absolute(t, "../../..")))
 	}
 	writeFile(t, filepath.Join(project, "settings.go"), usesRemovedNames)
+
+	early := exec.Command(today(t), "sim", "broadcast", "--bin", ".", "--no-store")
+	early.Dir = project
+	if out, _ := early.CombinedOutput(); !strings.Contains(string(out), "run go work use in the module") {
+		t.Errorf("before the step, eddy does not give the remedy:\n%s", out)
+	}
 
 	upgrade(t, project)
 	if out := run(t, project, "env", "EDDY_CHECK=", "go", "test", "./..."); !strings.HasPrefix(out, "ok") {
