@@ -49,6 +49,12 @@ func TestExploreDoesNotMultiplyUnobservableTerminations(t *testing.T) {
 	}{
 		{"idle actors", 1, func(sys *actor.System) { spawnTree(sys, 12) }},
 		{"a tree", 1, func(sys *actor.System) { spawnTree(sys, 3, 3, 2) }},
+		{"several kinds", 1, func(sys *actor.System) {
+			spawnTree(sys, 9)
+			for i := range 9 {
+				actor.SpawnTicker(sys, fmt.Sprint("ticker", i), 0, 0)
+			}
+		}},
 		{"some actors stop themselves", 1, func(sys *actor.System) {
 			for i := range 9 {
 				spawnHandler(sys, fmt.Sprint("brief", i), stopSelf).Send(0)

@@ -25,10 +25,7 @@ type virtualTime struct {
 func inVirtualTime(t *testing.T, test func(*testing.T, virtualTime)) {
 	t.Run("live", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
-			run := func(d time.Duration) {
-				synctest.Sleep(d)
-			}
-			test(t, virtualTime{actor.Live(), run, time.Sleep})
+			test(t, virtualTime{actor.Live(), synctest.Sleep, time.Sleep})
 		})
 	})
 	t.Run("simulated", func(t *testing.T) {

@@ -117,9 +117,9 @@ func Workers(most int) Option {
 }
 
 // StopInReverse makes the actor stop its children one at a time, in the reverse order of their spawning. A child can
-// then still use its older siblings while it drains its mailbox. By default, all children are told to stop together.
-// The children share one timeout; if it is about to expire, the remaining ones are told to stop together.
-// [WithStopInReverse] does the same for the top-level actors of a system.
+// then still use its older siblings while it drains its mailbox. By default, children of one kind stop together;
+// see [System.Stop]. The children share one timeout; if it is about to expire, the remaining ones are told to stop
+// together. [WithStopInReverse] does the same for the top-level actors of a system.
 func StopInReverse() Option {
 	return func(o options) options {
 		o.StopInReverse = true

@@ -35,7 +35,8 @@ func newWorkerPool(owner *kernel.Actor) kernel.Work {
 
 // add queues a job.
 func (w *workerPool) add(j job) {
-	if !w.owner.Phase().Active() {
+	isLate := w.owner.IsInLateHandler()
+	if !w.owner.Phase().Active() && !isLate {
 		w.reportLoss(1, "actor.Do was called after the end of the incarnation. "+
 			"In Stopped and in a cleanup, do the work directly")
 		return
@@ -46,9 +47,11 @@ func (w *workerPool) add(j job) {
 	if w.owner.HasHooks() {
 		j.queuedAt = w.owner.System().Executor().Elapsed()
 	}
-	j.wasQueued = len(w.idle) == 0 && len(w.workers) == w.owner.MaxWorkers()
+	j.wasQueued = isLate || (len(w.idle) == 0 && len(w.workers) == w.owner.MaxWorkers())
 	w.queue = append(w.queue, j)
-	w.dispatch()
+	if !isLate { // Otherwise the workers of the previous pool may still be running, so the job waits for End.
+		w.dispatch()
+	}
 }
 
 // End cancels the context of all jobs, and leaves the queued ones to the workers, which are about to be stopped.
@@ -56,6 +59,10 @@ func (w *workerPool) End(deadline time.Duration) {
 	sim.CancellingWork(w.owner)
 	w.hasEnded = true
 	w.cancel()
+	if len(w.workers) == 0 { // All jobs come from late handlers.
+		w.startLateJobs(deadline)
+	}
+
 	queue := w.queue
 	w.queue = nil
 	w.updateGauge()
@@ -83,6 +90,15 @@ func (w *workerPool) End(deadline time.Duration) {
 	for _, worker := range w.workers {
 		worker.Deliver(kernel.NewSignal(last))
 	}
+}
+
+// startLateJobs starts the workers for a pool that has none, unless it is too late for that.
+func (w *workerPool) startLateJobs(deadline time.Duration) {
+	if len(w.queue) > 0 && w.owner.System().Executor().Clock() < deadline {
+		w.dispatch()
+		return
+	}
+	w.reportUncalled(len(w.queue))
 }
 
 // updateGauge lets a node's admission control see a long queue.
@@ -199,7 +215,7 @@ func (w *workerPool) dispatch() {
 
 		// The job counts as queued only if it was still waiting for its turn when its context was cancelled.
 		next := &w.queue[0]
-		next.wasQueued = next.wasQueued && w.owner.System().IsStopping()
+		next.wasQueued = next.wasQueued && (w.hasEnded || w.owner.System().IsStopping())
 		worker.sendBy(s, *next)
 		w.queue[0] = job{}
 		w.queue = w.queue[1:]

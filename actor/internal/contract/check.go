@@ -15,6 +15,7 @@ func (h *History) Check() []Violation {
 		x.checkRestarts(l)
 		x.checkRounds(l)
 		x.checkStop(l)
+		x.checkKinds(l)
 		x.checkDeadlines(l)
 		x.checkCounters(l)
 		x.checkCleanups(l)
@@ -27,11 +28,13 @@ func (h *History) Check() []Violation {
 		switch it.kind {
 		case send:
 			x.checkSend(it)
+			x.checkFarewell(it)
 		case ask, call:
 			x.checkRequest(it)
 		case watch:
 			x.checkWatch(it)
 			x.checkUnwatch(it)
+			x.checkStopSendsNoEnded(it)
 		case hop:
 			x.checkHop(it)
 		case await:

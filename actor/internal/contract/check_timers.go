@@ -67,7 +67,7 @@ func (x *index) checkCancel(it *indexedItem) {
 		if x.events[i].ok {
 			isWrong = !pending || it.first(resolved) != absent
 		} else {
-			isWrong = pending && x.callerEnded(it) > i
+			isWrong = pending && x.callerEnded(it) > i && !x.mayBeLate(i)
 		}
 		if isWrong {
 			x.report(progress, "the result of Timer.Cancel is wrong", i, it.first(resolved))

@@ -19,6 +19,9 @@ type index struct {
 	actors []*life
 	lives  map[*spec]*life
 
+	// causedByStopped holds the events in the handler of a message from Stopped, and in the handlers that it causes.
+	causedByStopped map[int]bool
+
 	systemStops, stopHasBegun, systemStopped int
 	violations                               []Violation
 }
@@ -29,6 +32,8 @@ type indexedItem struct {
 	positions map[eventKind][]int
 	left      int            // the end of the step that handled the item
 	route     []*indexedItem // the item itself, followed by the hops that have passed it on
+
+	fromStopped bool // a Stopped method has made the call
 }
 
 // lastHop returns the item that has carried a request to its final receiver.
@@ -90,19 +95,22 @@ func (l *life) isDown() bool {
 
 func (h *History) index() *index {
 	x := &index{
-		History:       h,
-		byItem:        make(map[*item]*indexedItem),
-		lives:         make(map[*spec]*life),
-		systemStops:   absent,
-		stopHasBegun:  absent,
-		systemStopped: absent,
+		History:         h,
+		byItem:          make(map[*item]*indexedItem),
+		lives:           make(map[*spec]*life),
+		causedByStopped: make(map[int]bool),
+		systemStops:     absent,
+		stopHasBegun:    absent,
+		systemStopped:   absent,
 	}
 
 	byPath := make(map[string]*life) // A path that is reused stands for the actor that started last.
+	steps := make(map[*spec]*event)  // the beginning of each actor's latest step
 	for i, e := range h.events {
 		if e.item != nil {
 			x.addItemEvent(i, e)
 		}
+		x.followFarewells(i, e, steps)
 
 		l := x.lives[e.actor]
 		if e.path != "" {
@@ -280,7 +288,7 @@ func (x *index) neverStarts(l *life) bool {
 		return true
 	}
 	if parent := x.lives[l.parent]; parent != nil {
-		return parent.stopped < l.spawn.first(invoked)
+		return parent.stopped < l.spawn.first(invoked) || x.mayBeLate(l.spawn.first(invoked))
 	}
 	return x.systemStops < l.spawn.first(returned)
 }

@@ -80,6 +80,9 @@ func (c *Cell[M, C]) Send(m M, sig *Signal, from *Actor, call *Caller) Delivery 
 	if a.hooks != nil {
 		sig = a.hooks.sending(sig, from)
 	}
+	if a.id.sys.farewells.areRunning() {
+		sig = a.id.sys.farewells.mark(sig)
+	}
 
 	// The channel's slots beyond the capacity are reserved for signals, and with the policy Grow there are none. A call
 	// also needs the general path if it must be throttled or turned away.
@@ -103,6 +106,9 @@ func (c *Cell[M, C]) SendWait(m M, sig *Signal, admitted bool) Delivery {
 	a := &c.actor
 	if a.hooks != nil {
 		sig = a.hooks.sending(sig, nil)
+	}
+	if a.id.sys.farewells.areRunning() {
+		sig = a.id.sys.farewells.mark(sig)
 	}
 
 	// The channel is a shortcut only if the message would not overtake the overflow queue, and the sender need not be
@@ -150,6 +156,10 @@ func (c *Cell[M, C]) pump() (Envelope, source) {
 			}
 		}
 
+		if a.box.watched.checksOutWhenIdle() && len(c.channel) == 0 {
+			a.checkOutWhileIdle()
+		}
+
 		// Before the actor waits, it notifies its hooks, and gives up its goroutine if it runs on demand.
 		for (a.box.onDemand || a.hooks != nil) && len(c.channel) == 0 {
 			a.hooks.idle()
@@ -173,8 +183,8 @@ func (c *Cell[M, C]) pump() (Envelope, source) {
 				// Whoever needs a wake-up from took has created the lazy part.
 				q.took()
 			}
-			if !env.sig.IsMessage() || env.sig.IsTick() || a.phase != Running {
-				// The rules for signals, for ticks, and for messages during a stop or a restart, are in Actor.
+			if !env.sig.IsMessage() || env.sig.IsTick() || env.sig.farewell() != nil || a.phase != Running {
+				// The rules for signals, ticks and farewells, and for messages during a stop or a restart, are in Actor.
 				return pack(&env), fromChannel
 			}
 

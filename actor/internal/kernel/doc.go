@@ -22,8 +22,10 @@
 //  2. mailbox.go, signal.go and loss.go: the rules of delivery, which are the same on every executor.
 //  3. loop.go: one step, and what follows a panic.
 //  4. phase.go, lifecycle.go, family.go, restart.go and cleanup.go: stopping, children and supervision. quiescence.go:
-//     how the stop of a system waits until its actors are idle.
-//  5. timer.go, tick.go, ask.go, forward.go, call.go, watch.go and await.go: the ways to wait for something.
+//     how the stop of a system waits until its actors are idle. succession.go and farewell.go: the order in which
+//     children terminate, and what they send then.
+//  5. timer.go, tick.go, followers.go, ask.go, forward.go, call.go, watch.go and await.go: the ways to wait for
+//     something.
 //  6. executor.go, live.go and live_queue.go: goroutines, and a mailbox made of channels.
 //  7. overflow_queue.go, throttle.go, congested.go and gauge.go: what does not fit into a channel, and back-pressure.
 package kernel

@@ -31,7 +31,8 @@ func forward(to *Actor, message any, hop *Signal, s Sender) Delivery {
 	// A nil receiver is the zero Ref, which behaves like an actor that has terminated.
 	d := Stopped
 	if to != nil {
-		d = to.id.sys.exec.Send(to, Envelope{message, to.hooks.sending(hop, nil)}, s)
+		sig := to.id.sys.farewells.mark(to.hooks.sending(hop, nil))
+		d = to.id.sys.exec.Send(to, Envelope{message, sig}, s)
 	}
 
 	// Forward gives the request up whatever the result, and TryForward only if it is accepted. The keeper is then

@@ -43,6 +43,8 @@ type Note struct {
 	Timed  bool
 	Tag    any // belongs to the tracer; nil unless the entry is traced
 	Ticket any // belongs to the executor
+
+	farewell *farewell // nil unless the message is one; see farewell.go
 }
 
 // WithNote returns the note of an entry that is being sent, which it creates if necessary.

@@ -19,6 +19,7 @@ type stage struct {
 
 func (s *stage) Elapsed() time.Duration         { return s.time }
 func (s *stage) Clock() time.Duration           { return s.time }
+func (s *stage) Value(read func() int) int      { return read() }
 func (s *stage) NewWaker() Waker                { return s }
 func (s *stage) Wake(_ Inbox, at time.Duration) { s.note("wake at", at) }
 func (s *stage) Cancel() bool                   { return true }
@@ -58,6 +59,7 @@ func newStage() (s *stage, a, b *core) {
 	for _, child := range []*core{a, b} {
 		child.parent = s.actor("") // so that the child's path is only its name
 		_ = s.it.adopt(child)
+		child.publishKind(nil)
 	}
 	return s, a, b
 }

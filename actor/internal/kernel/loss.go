@@ -32,8 +32,11 @@ func (a *Actor) Discard(e Envelope, cause error) {
 		return
 	case cause == ErrFull:
 		a.countRejected(e, "the mailbox is full, and this was the oldest message", "")
+	case a.box.isTicker:
+		// A ticker terminates with its receivers, which whoever sets its pace need not know.
+		return
 	default:
-		a.countRejected(e, "the actor has stopped", a.warnStopped(e, a.id.sys.whyStopped()))
+		a.countRejected(e, "the actor has stopped", a.explainDiscard(e))
 		if !e.Signal.IsTick() {
 			a.NoteUnfinished()
 		}
@@ -41,13 +44,22 @@ func (a *Actor) Discard(e Envelope, cause error) {
 	notifySender(e, cause)
 }
 
-// whyStopped returns the warning for a message that an actor's stop discards.
-func (s *System) whyStopped() string {
-	if s.wasCutShort.isSet() {
-		return "a timeout has ended its stop while actors were still busy"
+// explainDiscard returns the warning for a message that the actor's stop discards, or "" if none is due. It also reports
+// the loss of a farewell.
+func (a *Actor) explainDiscard(e Envelope) (warning string) {
+	switch f := e.Signal.farewell(); {
+	case f != nil && f.isDirect && !isReportedToSender(e):
+		return a.warnStopped(e, a.reportLostFarewell(f, e))
+	case a.id.sys.wasCutShort.isSet():
+		return a.warnStopped(e, "a timeout has ended its stop while actors were still busy")
 	}
-	return "it has stopped. If an actor sends to a sibling from its Stopped method, " +
-		"see actor.WithStopInReverse and actor.StopInReverse"
+	return a.warnStopped(e, "it has stopped")
+}
+
+// isReportedToSender reports whether [notifySender] does anything for an entry.
+func isReportedToSender(e Envelope) bool {
+	_, isRefusable := method.Argument(e.Message).(refusable)
+	return isRefusable || e.Signal.Request() != nil
 }
 
 // rejectInput disposes of a message that a stopping system has turned away.
@@ -117,9 +129,7 @@ const maxStopWarnings = 8
 
 // warnStopped returns warning for the first message that a stop discards without notifying anyone, and otherwise "".
 func (a *Actor) warnStopped(e Envelope, warning string) string {
-	_, isRefusable := method.Argument(e.Message).(refusable)
-	if isRefusable || e.Signal.Request() != nil || e.Signal.IsTick() {
-		// The first two are reported to their senders, and a ticker may skip ticks anyway.
+	if isReportedToSender(e) || e.Signal.IsTick() { // A ticker may skip ticks anyway.
 		return ""
 	}
 	isFirst := a.box.ensureLazyPart().warnedOfStop.set()

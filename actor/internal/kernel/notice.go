@@ -1,16 +1,18 @@
 package kernel
 
+import "slices"
+
 // This file states when the termination of a child can affect its parent. A search through orders relies on it, so it
 // must follow any change to core.childEnded.
 
-// IsNotice reports whether the signal only informs a parent that a child has terminated in the ordinary way, or is
-// about to. It belongs to the child's goroutine until the signal is sent.
+// IsNotice reports whether the signal only informs a parent that a child has terminated in the ordinary way, is about
+// to, or has a kind. It belongs to the child's goroutine until the signal is sent.
 func (s *Signal) IsNotice() bool {
 	if s == nil {
 		return false
 	}
 	switch action := s.action.(type) {
-	case childWaiting:
+	case childWaiting, kindReport:
 		return true
 	case childExit:
 		f := action.child.failure
@@ -38,24 +40,33 @@ func (a *Actor) Interest() Interest {
 	case f == nil:
 		// An actor without children gets no notices.
 		return IgnoresNotices
-	case len(f.stopping) > 0 || f.roundOrder != nil:
+	case (a.limits.StopInReverse && f.succession.hasWaitingChildren()) || f.roundOrder != nil:
 		// A stop in reverse order and a restart round both wait for particular children.
 		return DistinguishesNotices
 	case stops && a.order != nil && a.clock() >= a.order.deadline:
 		// Which children the actor abandons and reports depends on whose notices it has taken.
 		return DistinguishesNotices
 	case stops || a.isIdler:
-		// A stop or a restart continues after the last notice, whichever child sends it. Idle is called whenever the
-		// mailbox is empty, which a notice affects like any other entry.
+		// A stop or a restart continues after the last notice of a kind, whichever child sends it. Idle is called
+		// whenever the mailbox is empty, which a notice affects like any other entry.
 		return CountsNotices
 	}
 	return IgnoresNotices
 }
 
-// IsFromChild reports whether the actor still counts the sender of a notice among its children.
-func (a *Actor) IsFromChild(notice *Signal) bool {
-	if exit, ok := notice.action.(childExit); ok {
-		return a.family.has(exit.child)
+// IsExpected reports whether the actor still counts the sender of a notice among its children, and that child does not
+// terminate ahead of its turn.
+func (a *Actor) IsExpected(notice *Signal) bool {
+	var child *core
+	switch action := notice.action.(type) {
+	case kindReport:
+		return a.family.has(action.child)
+	case childExit:
+		child = action.child
+	case childWaiting:
+		child = action.child
 	}
-	return a.family.has(notice.action.(childWaiting).child)
+
+	groups := a.family.succession.groups
+	return a.family.has(child) && (len(groups) == 0 || slices.Contains(groups[len(groups)-1], child))
 }

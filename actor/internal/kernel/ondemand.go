@@ -14,8 +14,8 @@ func (a *Actor) park() {
 	orderNextRead()
 }
 
-// reclaim tries to take back an actor that the caller has just parked, and reports whether it succeeded. It fails if a
-// sender has already woken the actor in another goroutine.
+// reclaim tries to take a parked actor, and reports whether it succeeded. The caller then owns the actor, and must run
+// it or call parkAgain. It fails if a sender has already woken the actor in another goroutine.
 func (a *Actor) reclaim() bool {
 	select {
 	case _, parked := <-a.box.done:
@@ -27,3 +27,29 @@ func (a *Actor) reclaim() bool {
 
 // wake starts a goroutine for a parked actor after a message has been queued.
 func (a *Actor) wake() { a.HasEnded() }
+
+// parkAgain returns an actor that another goroutine has borrowed with reclaim. A sender may have missed it meanwhile.
+func (a *Actor) parkAgain() {
+	a.park()
+	if a.typed.len() > 0 {
+		a.wake()
+	}
+}
+
+// IsParked reports whether the actor is parked. Unlike [Actor.HasEnded], it does not wake it.
+func (a *Actor) IsParked() bool { return len(a.box.done) > 0 }
+
+// borrowIdleLeaf takes a parked actor that has no children and nothing to do, so that its parent can take a step for it
+// instead of starting a goroutine. It returns nil for any other actor, and for one whose hooks must see each step.
+func (c *core) borrowIdleLeaf() *Actor {
+	a, isActor := c.inbox.(*Actor)
+	if !isActor || !a.box.onDemand || a.hooks != nil || !a.reclaim() {
+		return nil
+	}
+
+	if a.phase != Running || len(a.family.members()) > 0 || a.box.queue.Len() > 0 {
+		a.parkAgain()
+		return nil
+	}
+	return a
+}

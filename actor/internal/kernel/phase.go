@@ -21,9 +21,10 @@ package kernel
 //
 // These invariants hold between any two messages:
 //
-//   - Handlers run only while running or draining. In all other phases the actor has no timers and no open requests.
+//   - Handlers run only while running or draining, except for the messages that farewell.go describes. In all other
+//     phases the actor has no timers and no open requests.
 //   - While restarting, the actor takes only signals, so messages stay in the mailbox for the next incarnation. From
-//     ending on they are rejected.
+//     ending on they are rejected, with the same exception.
 //   - core.order is set while draining, restarting and ending.
 //   - An actor has no children while renewing, finishing or terminated. It does not wait in the first two of these
 //     phases: the loop leaves them before the actor takes another message.

@@ -28,7 +28,7 @@ const (
 
 // quiescence is the state of an actor that has received a query.
 type quiescence struct {
-	order stopOrder  // the stop of the system
+	order *stopOrder // the stop of the system; actors share it, so it is never modified
 	limit *stopOrder // when the root, or an actor with its own stop timeout, gives up on the current query; or nil
 
 	isOpen     bool // the actor has yet to report on the current query
@@ -63,13 +63,14 @@ func (s *System) BeginStop(timeout time.Duration) {
 		s.closeInput()
 	}
 	<-s.Serving.Done() // A concurrent call may have set the flag.
-	s.root.Deliver(&Signal{action: idleQuery{order}})
+	s.root.Deliver(&Signal{action: idleQuery{&order}})
 }
 
 // Terminate is the second half of BeginStop. Each actor handles the messages that are queued now, and no others.
 func (s *System) Terminate(timeout time.Duration) {
 	s.renewStopWarnings()
-	s.root.requestStop(newSystemStopOrder(s.exec.Clock(), timeout))
+	order := newSystemStopOrder(s.exec.Clock(), timeout)
+	s.root.Deliver(&Signal{action: stopRequest{&order}})
 }
 
 // IsStopping reports whether [System.BeginStop] has been called, for callers whose behaviour depends on the result.
@@ -101,7 +102,7 @@ func (s *Signal) IsIdleCheck() bool {
 }
 
 // idleQuery asks an actor to report when it and its descendants are idle. For the root, it begins the rounds.
-type idleQuery struct{ order stopOrder }
+type idleQuery struct{ order *stopOrder }
 
 func (idleQuery) Name() string { return "idle-query" }
 
@@ -110,11 +111,14 @@ func (query idleQuery) Apply(a *Actor) {
 	switch {
 	case a.isTerminating() && isRoot:
 		// The system has failed, or is stopping already. The new timeout may be shorter.
-		a.stop(&query.order, a.backlog())
+		a.stop(query.order, a.backlog())
 	case a.isTerminating():
 		// The parent takes the actor's termination for its report.
 	case isRoot && a.quiescence != nil:
-		a.quiescence.order.tighten(query.order)
+		order := *a.quiescence.order
+		order.tighten(*query.order)
+		a.quiescence.order = &order
+		a.quiescence.limit = &order
 	default:
 		a.beginQuery(query.order)
 	}
@@ -123,19 +127,24 @@ func (query idleQuery) Apply(a *Actor) {
 // isTerminating reports whether the actor has begun its own stop, or has failed for good.
 func (c *core) isTerminating() bool { return c.phase == Draining || c.phase == Ending }
 
-// beginQuery begins the actor's part in a round.
-func (a *Actor) beginQuery(order stopOrder) {
+// joinStop notes that the system is stopping with the given order.
+func (a *Actor) joinStop(order *stopOrder) *quiescence {
 	if a.quiescence == nil {
 		// There is no previous report to compare with, so the first one always shows activity.
 		a.quiescence = &quiescence{isActive: true}
 	}
-	q := a.quiescence
-	q.order = order
+	a.quiescence.order = order
+	return a.quiescence
+}
+
+// beginQuery begins the actor's part in a round.
+func (a *Actor) beginQuery(order *stopOrder) {
+	q := a.joinStop(order)
 	q.isOpen = true
 
 	switch {
 	case a.parent == nil:
-		q.limit = &q.order
+		q.limit = q.order
 	case a.limits.HasStopTimeout:
 		q.limit = a.ownStopOrder()
 	}
@@ -153,12 +162,44 @@ func (a *Actor) queryChildren() {
 	}
 
 	q := a.quiescence
-	query := idleQuery{q.order}
+	query := &Signal{action: idleQuery{q.order}}
 	for _, child := range a.family.oldestFirst() {
-		child.isQueried = true
-		q.pending++
-		child.inbox.Deliver(&Signal{action: query})
+		a.checkIn() // There may be millions of children.
+		isCounted := q.countIfParked(child)
+		if !isCounted {
+			child.isQueried = true
+			q.pending++
+			child.inbox.Deliver(query)
+		}
 	}
+}
+
+// countIfParked makes the report of a child that is a parked leaf, without waking it, and reports whether it could.
+func (q *quiescence) countIfParked(child *core) bool {
+	leaf := child.borrowIdleLeaf()
+	if leaf == nil {
+		return false
+	}
+	defer leaf.parkAgain()
+	if leaf.timers.hasDueBefore(q.order.start) || (leaf.quiescence != nil && leaf.quiescence.isOpen) {
+		return false
+	}
+
+	leaf.joinStop(q.order)
+	wasActive := leaf.takeActivity()
+	q.isActive = q.isActive || wasActive
+	return true
+}
+
+// takeActivity reports whether the actor or a descendant has been active since the previous call.
+func (a *Actor) takeActivity() bool {
+	q := a.quiescence
+	spawned := a.family.spawnCount()
+	isActive := q.isActive || q.received != a.received || q.spawned != spawned
+	q.isActive = false
+	q.received = a.received
+	q.spawned = spawned
+	return isActive
 }
 
 // idleReport is a child's response to an [idleQuery].
@@ -251,11 +292,7 @@ func (a *Actor) isBusy() bool {
 // schedules the next round, and any other actor reports to its parent.
 func (a *Actor) endRound(now time.Duration) {
 	q := a.quiescence
-	spawned := a.family.spawnCount()
-	isActive := q.isActive || q.received != a.received || q.spawned != spawned
-	q.isActive = false
-	q.received = a.received
-	q.spawned = spawned
+	isActive := a.takeActivity()
 
 	switch {
 	case a.parent != nil:
@@ -263,7 +300,7 @@ func (a *Actor) endRound(now time.Duration) {
 		q.limit = nil
 		a.parent.inbox.Deliver(&Signal{action: idleReport{&a.core, isActive}})
 	case !isActive:
-		a.terminateBy(q.order, now)
+		a.terminateBy(*q.order, now)
 	case q.rounds < unpausedRounds:
 		q.rounds++
 		a.queryChildren()

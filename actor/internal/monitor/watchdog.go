@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"fmt"
+	"maps"
 	"math/bits"
 	"slices"
 	"strings"
@@ -17,7 +18,10 @@ type watchdog struct {
 	system   *kernel.System
 	list     *kernel.Watchlist
 	watched  map[*kernel.Actor]watchState // the actors that have checked in, and have not checked out since
+	blocked  int                          // how many of them have been reported
 	newError func(*kernel.Blocked) error  // creates the error of an event
+
+	mostWatched int // the largest size of the current map of watched actors
 
 	calls  chan sampledCall
 	probe  waitProbe
@@ -68,11 +72,21 @@ func (w *watchdog) run(origin time.Time, interval time.Duration) {
 	// There is no timer while all actors are idle, so that Go can still detect a program in which all goroutines wait.
 	var due <-chan time.Time
 	for {
+		// Notices wait for the next round, unless none is due, or one of them may end a report.
+		var checkIns <-chan kernel.CheckIn
+		if due == nil || w.blocked > 0 {
+			checkIns = w.list.CheckIns
+		}
+
+		hasWork := false
 		select {
 		case <-w.system.Done():
 			return
-		case c := <-w.list.CheckIns:
+		case c := <-checkIns:
 			w.checkIn(c)
+			hasWork = true // Without a round, the next notice would wake this goroutine again.
+		case <-w.list.Filling:
+			w.takeCheckIns()
 		case c := <-w.calls:
 			c.event <- w.identify(c)
 		case <-w.probe.due:
@@ -82,7 +96,7 @@ func (w *watchdog) run(origin time.Time, interval time.Duration) {
 			w.round()
 		}
 
-		if due == nil && len(w.watched) > 0 {
+		if due == nil && (hasWork || len(w.watched) > 0) {
 			due = time.After(untilRound())
 		}
 	}
@@ -94,7 +108,7 @@ func (w *watchdog) checkIn(c kernel.CheckIn) {
 		w.watch(c.Actor, watchState{pinged: before.pinged, behind: before.behind})
 	}
 	for _, child := range c.Children {
-		if !child.HasEnded() { // The parent may not have noticed yet.
+		if child.IsParked() || !child.HasEnded() { // The parent may not have noticed yet.
 			w.watch(child, watchState{})
 		}
 	}
@@ -104,6 +118,7 @@ func (w *watchdog) checkIn(c kernel.CheckIn) {
 func (w *watchdog) watch(a *kernel.Actor, state watchState) {
 	if _, isWatched := w.watched[a]; !isWatched && !a.IsWorker() {
 		w.watched[a] = state
+		w.mostWatched = max(w.mostWatched, len(w.watched))
 	}
 }
 
@@ -112,6 +127,7 @@ func (w *watchdog) forget(a *kernel.Actor) watchState {
 	state := w.watched[a]
 	delete(w.watched, a)
 	if state.reported {
+		w.blocked--
 		w.system.Report(&kernel.Event{Kind: kernel.EventUnblocked, Path: a.Path()})
 	}
 	return state
@@ -133,7 +149,14 @@ func (w *watchdog) round() {
 	w.list.NextRound()
 
 	var suspects, slow []*kernel.Actor
+	var parked []kernel.CheckIn
+
 	for a, state := range w.watched {
+		notice, isParked := a.CheckOutIfParked()
+		if isParked {
+			parked = append(parked, notice)
+			continue
+		}
 		if a.HasEnded() {
 			w.forget(a)
 			continue
@@ -151,17 +174,33 @@ func (w *watchdog) round() {
 			state.pinged = true
 			a.Ping()
 		}
-		if state.rounds > roundsPerTimeout && !state.reported {
+		if state.rounds > roundsPerTimeout && !state.reported && a.Parent() != nil { // A root has no handlers.
 			suspects = append(suspects, a)
 		}
 		w.watched[a] = state
 	}
+
+	// Applying a notice may add the actor's children to the map, so it must follow the loop.
+	for _, notice := range parked {
+		w.checkIn(notice)
+	}
+	w.shrink()
 
 	if len(suspects) > 0 && !goroutine.Debugged() {
 		w.report(suspects)
 	}
 	if w.probe.due == nil {
 		w.startProbe(slow, probeAttempts)
+	}
+}
+
+// shrink replaces the map of watched actors if it was much larger before. A map keeps its memory, and a large one makes
+// each notice miss the processor's cache.
+func (w *watchdog) shrink() {
+	const smallMap = 1024
+	if w.mostWatched > smallMap && len(w.watched) < w.mostWatched/4 {
+		w.watched = maps.Collect(maps.All(w.watched))
+		w.mostWatched = len(w.watched)
 	}
 }
 
@@ -198,6 +237,7 @@ func (w *watchdog) report(suspects []*kernel.Actor) {
 			blocked.State = "deadlock of full mailboxes with the policy Wait"
 		}
 
+		w.blocked++
 		state.reported = true
 		w.watched[a] = state
 		s.Report(&kernel.Event{Kind: kernel.EventBlocked, Path: a.Path(), Err: w.newError(blocked)})

@@ -80,9 +80,9 @@ func (q *queue) noteInterest(least kernel.Interest) {
 // noticeArrived notes that the current step has put a notice into the mailbox, and reports whether it is hidden.
 func (q *queue) noticeArrived(notice *kernel.Signal) (hidden bool) {
 	q.currentNotices().arrived = true
-	if q.actor.IsFromChild(notice) {
+	if q.actor.IsExpected(notice) {
 		q.noteInterest(kernel.IgnoresNotices)
-	} else { // The notice of an abandoned child does not count like the others.
+	} else { // The notice of an abandoned child, or of one that is early, does not count like the others.
 		q.noteInterest(kernel.DistinguishesNotices)
 	}
 

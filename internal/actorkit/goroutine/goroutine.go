@@ -1,5 +1,5 @@
-// Package goroutine identifies goroutines and reads their stacks. The actor runtime uses it only to observe: to
-// attribute events in a recording, and to report handlers that block. No behaviour of an actor depends on it.
+// Package goroutine identifies goroutines and reads their stacks. The actor runtime uses it to attribute events in a
+// recording, to report handlers that block, and to recognize the messages that an actor sends while it terminates.
 // The package also has a [Coroutine] whose stack these reports can follow.
 package goroutine
 
