@@ -36,6 +36,8 @@
 //   - No input terminates the node. If the sender expects a reply, the node replies to a malformed or oversized line
 //     with error 12, to an unknown type with error 10, and to a request whose handler panics with error 13. It logs
 //     each of these in one line.
+//   - A value that cannot be encoded, or an empty destination, fails only its own reply, message or call. The actor
+//     keeps its state. The node logs the failure as a panic, so it fails a test.
 //   - The node never replies to a message without a msg_id, or to a client that has timed out. After such a reply,
 //     Maelstrom would ignore this node. If no client is waiting, as when the input is a regular file, no request is
 //     late; see [Options.ClientTimeout].

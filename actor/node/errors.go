@@ -14,6 +14,8 @@ import (
 // Error is an error in Maelstrom's protocol, with the fields Code and Text. Maelstrom's doc/protocol.md defines the
 // codes, and its Go library names them, as in [maelstrom.PreconditionFailed]. Codes of 1000 and above are free for
 // other uses.
+//
+// A nil *Error counts as success if a [Service], a method of [Serve] or a function of package task returns it.
 type Error = maelstrom.RPCError
 
 // Errorf returns an [Error] with a formatted text.
@@ -31,7 +33,7 @@ func Definite(code int) bool {
 // HasCode reports whether err is an [Error] with this code.
 func HasCode(err error, code int) bool {
 	var coded *Error
-	return errors.As(err, &coded) && coded.Code == code
+	return errors.As(err, &coded) && coded != nil && coded.Code == code
 }
 
 // NotAMember is error code 40, as proposed in Maelstrom's pull request 101. It indicates that the node is not a member
@@ -47,7 +49,7 @@ func toProtocolError(cause error) *Error {
 	switch {
 	case errors.As(cause, &panicked):
 		return Errorf(maelstrom.Crash, "%v", cause)
-	case errors.As(cause, &coded):
+	case errors.As(cause, &coded) && coded != nil:
 		return coded
 	case errors.Is(cause, actor.ErrStopped), errors.Is(cause, actor.ErrFull):
 		return Errorf(maelstrom.TemporarilyUnavailable, "%v", cause)

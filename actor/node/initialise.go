@@ -13,6 +13,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/admission"
+	"eddy/actor/node/internal/nilerror"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
 	"eddy/internal/base/panicsite"
@@ -147,7 +148,7 @@ func (in *ingress) runService() error {
 	err := callRecovering("service", func() error {
 		returned := in.watchService()
 		defer returned()
-		return in.service(n)
+		return nilerror.Normalize(in.service(n))
 	})
 	if begin := n.state().BeginTrace; begin != nil {
 		// The service has not announced its settings, so the trace is still holding back its records.

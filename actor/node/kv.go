@@ -38,9 +38,10 @@ type KVOptions struct {
 	Retry  Retry
 }
 
-// newCall returns a call to the service that consists of the given steps.
-func (kv KV) newCall(o KVOptions, steps ...step) *pendingCall {
-	return newPendingCall(Call{Dest: nodestate.ServiceOf(kv), Within: o.Within, Retry: o.Retry}, steps...)
+// newCall returns a call to the service whose first step is the given request.
+func (kv KV) newCall(o KVOptions, typ string, fields any) *pendingCall {
+	call := Call{Dest: nodestate.ServiceOf(kv), Type: typ, Fields: fields, Within: o.Within, Retry: o.Retry}
+	return kv.node.newPendingCall(call)
 }
 
 type readFields struct {
@@ -67,7 +68,7 @@ type readReply struct {
 
 // Read reads the value of a key.
 func Read[M, V any](c *actor.Context[M], kv KV, key any, o KVOptions, wrap func(actor.Answer[V]) M) {
-	sendRequest(c, kv.node, kv.newCall(o, newStep("read", readFields{key})), wrapValue(kv, wrap))
+	sendRequest(c, kv.node, kv.newCall(o, "read", readFields{key}), wrapValue(kv, wrap))
 }
 
 // wrapValue returns a function that decodes the value in the reply to a read and passes it to wrap.
@@ -87,26 +88,26 @@ func wrapValue[M, V any](kv KV, wrap func(actor.Answer[V]) M) func(actor.Answer[
 // writes a unique value to a key that belongs to this node, which makes seq-kv reply from its latest state (see
 // Maelstrom's doc/services.md and src/maelstrom/service.clj). KVOptions.Within is the timeout for both steps together.
 func ReadFresh[M, V any](c *actor.Context[M], kv KV, key any, o KVOptions, wrap func(actor.Answer[V]) M) {
-	write := freshWrite(c, kv)
-	read := newStep("read", readFields{key})
-	sendRequest(c, kv.node, kv.newCall(o, write, read), wrapValue(kv, wrap))
+	call := kv.newCall(o, "write", freshWrite(c, kv))
+	call.addStep(kv.node, "read", readFields{key})
+	sendRequest(c, kv.node, call, wrapValue(kv, wrap))
 }
 
 // Freshen is a read barrier for seq-kv: later calls to [Read] see a state that is at least as recent as the barrier. It
 // performs the same write as [ReadFresh], without the read. Use it before a series of reads.
 func Freshen[M any](c *actor.Context[M], kv KV, o KVOptions, wrap func(error) M) {
-	sendRequest(c, kv.node, kv.newCall(o, freshWrite(c, kv)), wrapError(wrap))
+	sendRequest(c, kv.node, kv.newCall(o, "write", freshWrite(c, kv)), wrapError(wrap))
 }
 
-// freshWrite returns a write of a unique value to this node's own key; see [ReadFresh].
-func freshWrite[M any](c *actor.Context[M], kv KV) step {
+// freshWrite returns the fields of a write of a unique value to this node's own key; see [ReadFresh].
+func freshWrite[M any](c *actor.Context[M], kv KV) writeFields {
 	unique := fmt.Sprintf("%d-%016x", c.Now().UnixNano(), c.Rand().Uint64())
-	return newStep("write", writeFields{Key: "eddy-fresh-" + kv.node.id, Value: unique})
+	return writeFields{Key: "eddy-fresh-" + kv.node.id, Value: unique}
 }
 
 // Write sets the value of a key.
 func Write[M any](c *actor.Context[M], kv KV, key, value any, o KVOptions, wrap func(error) M) {
-	sendRequest(c, kv.node, kv.newCall(o, newStep("write", writeFields{key, value})), wrapError(wrap))
+	sendRequest(c, kv.node, kv.newCall(o, "write", writeFields{key, value}), wrapError(wrap))
 }
 
 // CompareAndSet changes the value of a key from one value to another. If create is true and the key does not exist, the
@@ -117,7 +118,7 @@ func CompareAndSet[M any](c *actor.Context[M], kv KV, key, from, to any, create 
 		c.After(0, wrap(Errorf(maelstrom.NotSupported, "lww-kv ignores create_if_not_exists")))
 		return
 	}
-	sendRequest(c, kv.node, kv.newCall(o, newStep("cas", casFields{key, from, to, create})), wrapError(wrap))
+	sendRequest(c, kv.node, kv.newCall(o, "cas", casFields{key, from, to, create}), wrapError(wrap))
 }
 
 // wrapError returns a function that passes only the error of an empty reply to wrap.
@@ -131,7 +132,7 @@ func Timestamp[M any](c *actor.Context[M], n *Node, o KVOptions, wrap func(actor
 		TS int64 `json:"ts" wire:"required"`
 	}
 	tso := KV{n, nodestate.NewStore(timestampService)}
-	sendRequest(c, n, tso.newCall(o, newStep("ts", nil)), func(a actor.Answer[ts]) M {
+	sendRequest(c, n, tso.newCall(o, "ts", nil), func(a actor.Answer[ts]) M {
 		return wrap(actor.Answer[int64]{Value: a.Value.TS, Err: a.Err})
 	})
 }

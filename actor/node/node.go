@@ -156,7 +156,10 @@ func (n *Node) Log() *zap.Logger { return n.serviceLog }
 
 // Send sends a message to another node, and does not retry. The receiver discards its reply. See [wire.AppendMessage]
 // for fields. They may also be a whole body that has been received, whose type, msg_id and in_reply_to are then left
-// out. Send panics if dest is empty or the fields cannot be encoded.
+// out.
+//
+// If dest is empty or the fields cannot be encoded, Send returns [actor.Dropped]. The node logs that as a panic, which
+// fails a test, but the caller continues.
 func (n *Node) Send(dest, typ string, fields any) actor.Delivery {
 	if strings.HasSuffix(typ, "_ok") {
 		n.replyWarning.take() // The program sends its own acknowledgements, so it needs no warning.
@@ -169,7 +172,13 @@ func (n *Node) Send(dest, typ string, fields any) actor.Delivery {
 			from = &source
 		}
 	}
-	return n.write(wire.Header{Src: n.id, Dest: dest, Type: typ}, fields, from)
+
+	var m encodedMessage
+	header := wire.Header{Src: n.id, Dest: dest, Type: typ}
+	if err := n.isolate("send", typ, func() { m = n.encode(header, fields) }); err != nil {
+		return actor.Dropped
+	}
+	return n.output.Send(n.newLine(&m, from))
 }
 
 // For returns a copy of the node whose log lines name one actor even if the node is not traced. Call it in the actor's
@@ -192,20 +201,31 @@ func (n *Node) actor() actorContext {
 // actorContext is the context of an actor that uses the node.
 type actorContext interface{ Source() actor.Source }
 
-// write encodes a message and sends it to the output. If from is not nil, the trace records it as the cause of the
+// write sends a message of the runtime to the output. If from is not nil, the trace records it as the cause of the
 // message.
 func (n *Node) write(h wire.Header, fields any, from *actor.Source) actor.Delivery {
-	return n.output.Send(n.encode(h, fields, from))
+	m := n.encode(h, fields)
+	return n.output.Send(n.newLine(&m, from))
 }
 
-// encode returns a message as a line of output.
-func (n *Node) encode(h wire.Header, fields any, from *actor.Source) Line {
+// encodedMessage is a message that has been encoded, but not yet recorded as output.
+type encodedMessage struct {
+	dest     string
+	typ      string
+	fields   any
+	line     []byte // without the line feed
+	list     []byte // the elements of a long list
+	elements []byte // the same, if the line leaves them out
+}
+
+// encode encodes a message, and has no other effect. It panics if the message cannot be sent, so fields that come from
+// the program need [Node.isolate].
+func (n *Node) encode(h wire.Header, fields any) encodedMessage {
 	if h.Dest == "" {
 		panic("node: message of type " + h.Type + " has no destination") // Maelstrom would stop reading from this node.
 	}
 
-	var list []byte     // the elements of a long list
-	var elements []byte // the same, if the line leaves them out
+	var list, elements []byte
 	if _, empty := fields.(None); empty {
 		fields = nil // This is encoded without reflection.
 	} else if l, ok := fields.(wire.Lister); ok && n.minSharedListBytes > 0 {
@@ -226,15 +246,19 @@ func (n *Node) encode(h wire.Header, fields any, from *actor.Source) Line {
 	if _, isList := fields.(wire.Lister); !isList && list == nil { // A shared list must stay the last field.
 		line = n.addFingerprint(line, h.Dest)
 	}
+	return encodedMessage{dest: h.Dest, typ: h.Type, fields: fields, line: line, list: list, elements: elements}
+}
 
-	n.Output(line)
+// newLine records a message as output, and returns its line. from is its cause, or nil.
+func (n *Node) newLine(m *encodedMessage, from *actor.Source) Line {
+	n.Output(m.line)
 	if n.observations != nil {
-		n.observations.addLine(n.now(), line, list)
+		n.observations.addLine(n.now(), m.line, m.list)
 	}
 
-	out := Line{Dest: h.Dest, Data: append(line, '\n'), List: elements}
+	out := Line{Dest: m.dest, Data: append(m.line, '\n'), List: m.elements}
 	if n.tracer != nil {
-		out.departure = n.tracer.NewDeparture(h.Type, fields, from, n.traceTime())
+		out.departure = n.tracer.NewDeparture(m.typ, m.fields, from, n.traceTime())
 	}
 	return out
 }

@@ -34,7 +34,13 @@ const (
 	asSuccess = false
 )
 
-func (o *origin) fail(t tie, err *Error) {
+func (o *origin) fail(t tie, cause error) {
+	// The conversion calls the methods of the program's error, which may be a nil pointer.
+	var err *Error
+	if broken := o.node.isolate("reply", "error", func() { err = toProtocolError(cause) }); broken != nil {
+		err = Errorf(maelstrom.Crash, "the request has failed, and its error is lost: %v", broken)
+	}
+
 	// Overload can cause only these errors. For admission, any other one shows that the request was served.
 	isSymptom := err.Code == maelstrom.Timeout ||
 		err.Code == maelstrom.TemporarilyUnavailable ||
@@ -106,7 +112,8 @@ func (o *origin) send(to output, typ string, fields any, failed bool, now time.D
 		n.dropReply(o.from, reply, zap.Int64("in_reply_to", o.id))
 		n.replied.report([]entryID{o.entry})
 		if n.recorded { // Record the dropped reply too, because a replay compares all replies.
-			line, _ := appendMessage(nil, &header, fields)
+			var line []byte
+			_ = n.isolate("reply", typ, func() { line, _ = appendMessage(nil, &header, fields) })
 			n.Output(line)
 		}
 		return
@@ -116,7 +123,16 @@ func (o *origin) send(to output, typ string, fields any, failed bool, now time.D
 	if wire.IsClient(o.from) && typ != "init_ok" {
 		reply.expires = n.replyExpiry(o.arrived)
 	}
-	line := n.encode(header, fields, o.source)
+
+	var m encodedMessage
+	if err := n.isolate("reply", typ, func() { m = n.encode(header, fields) }); err != nil {
+		// The code must be indefinite, because the handler has run.
+		failure := Errorf(maelstrom.Crash, "the request was handled, but its reply is lost: %v", err)
+		header.Type = "error"
+		m = n.encode(header, errorBody(failure))
+	}
+
+	line := n.newLine(&m, o.source)
 	line.reply = reply
 	to.Send(line)
 }

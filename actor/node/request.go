@@ -32,6 +32,9 @@ func (r Request[Q, R]) WantsReply() bool { return r.origin.wantsReply }
 //
 // The body may be one that has been received, as a map or a wire.Raw. Its own type, msg_id and in_reply_to are left
 // out, except that a body of type error is sent as an error.
+//
+// If the body cannot be encoded, for example because it contains NaN, the sender gets error 13. The node logs that as a
+// panic, which fails a test, but the caller continues.
 func (r Request[Q, R]) Reply(body R) { r.origin.finish(r.tie, r.origin.typ, body, asSuccess) }
 
 // ReplyWith sends a reply whose fields are already encoded.
@@ -41,7 +44,7 @@ func (r Request[Q, R]) ReplyWith(fields wire.Appender) {
 
 // Fail replies with an error. An [*Error] keeps its code. [actor.ErrFull] and [actor.ErrStopped] become temporarily
 // unavailable (11), [actor.ErrTimeout] becomes timeout (0), and any other cause, such as a panic, becomes crash (13).
-func (r Request[Q, R]) Fail(cause error) { r.origin.fail(r.tie, toProtocolError(cause)) }
+func (r Request[Q, R]) Fail(cause error) { r.origin.fail(r.tie, cause) }
 
 // Keep ties the request to the current incarnation of the actor whose Context is c. An actor calls it when it stores a
 // request to reply later. If the incarnation ends before the reply, the sender immediately gets error 13, which leaves

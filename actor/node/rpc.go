@@ -38,13 +38,15 @@ var DefaultRetry = Retry{First: 500 * time.Millisecond, Factor: 2, Max: 4 * time
 //
 //   - an [*Error] if the reply is an error, with any code including 0;
 //   - [actor.ErrTimeout] if no reply arrives in time, or the node's input has ended;
-//   - a [*wire.FieldError] if the reply's fields cannot be decoded into an A.
+//   - a [*wire.FieldError] if the reply's fields cannot be decoded into an A;
+//   - another error if the call has no destination, or its fields cannot be encoded. Nothing is sent then. The node
+//     logs that as a panic, which fails a test, but the caller continues.
 //
 // Late replies, and replies from any node other than the destination, are dropped and counted.
 //
-// RPC encodes the fields immediately. It panics if they cannot be encoded or the call has no destination.
+// RPC encodes the fields immediately.
 func RPC[M, A any](c *actor.Context[M], n *Node, call Call, wrap func(actor.Answer[A]) M) {
-	sendRequest(c, n, newPendingCall(call, newStep(call.Type, call.Fields)), wrap)
+	sendRequest(c, n, n.newPendingCall(call), wrap)
 }
 
 // sendRequest passes a call to the request table, which enforces its timeout.
@@ -68,6 +70,7 @@ type pendingCall struct {
 	steps  []step        // remaining steps, starting with the current one
 	within time.Duration // timeout of the whole call
 	retry  Retry
+	err    error       // the reason why the call cannot be sent, or nil
 	answer interface { // the actor.Reply that delivers the result to the caller
 		Send(wire.Raw)
 		Fail(error)
@@ -86,24 +89,33 @@ type step struct {
 	fields wire.Encoded
 }
 
-func newPendingCall(call Call, steps ...step) *pendingCall {
-	if call.Dest == "" {
-		panic("node: call has no destination")
-	}
-	p := &pendingCall{dest: call.Dest, within: call.Within, retry: call.Retry, steps: steps}
+// newPendingCall returns a call whose first step is the given request.
+func (n *Node) newPendingCall(call Call) *pendingCall {
+	p := &pendingCall{dest: call.Dest, within: call.Within, retry: call.Retry}
 	if p.within <= 0 {
 		p.within = WithinDefault
 	}
+	p.addStep(n, call.Type, call.Fields)
 	return p
 }
 
-// newStep encodes one message of a call. It panics if the fields cannot be encoded.
-func newStep(typ string, fields any) step {
-	encoded, err := encodeBody(fields)
+// addStep encodes the next request of the call. If that request cannot be sent, the whole call will fail.
+func (p *pendingCall) addStep(n *Node, typ string, fields any) {
+	next := step{typ: typ}
+	err := n.isolate("call", typ, func() {
+		if p.dest == "" {
+			panic("node: call has no destination")
+		}
+		encoded, err := encodeBody(fields)
+		if err != nil {
+			panic("node: encode call of type " + typ + ": " + err.Error())
+		}
+		next.fields = encoded
+	})
 	if err != nil {
-		panic("node: encode call of type " + typ + ": " + err.Error())
+		p.err = err
 	}
-	return step{typ, encoded}
+	p.steps = append(p.steps, next)
 }
 
 // nextRetryDelay returns the delay before the next retry, without jitter, or 0 if there are no retries.

@@ -12,6 +12,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/nodekit/nodestate"
 )
 
 // probe is a service with one actor that runs the test's functions.
@@ -338,24 +339,18 @@ func TestRPCEncodesFieldsImmediately(t *testing.T) {
 	}
 }
 
-func TestInvalidCallFailsOnlyItsCaller(t *testing.T) {
+func TestInvalidCallFailsOnlyItself(t *testing.T) {
 	p := newProbe(1, node.Options{})
 	p.call("a", call)
-	for name, bad := range map[string]node.Call{
-		"fields": {Dest: "n2", Type: "echo", Fields: map[string]any{"echo": make(chan int)}},
-		"nobody": {Type: "echo"},
-	} {
-		p.do(func(c *actor.Context[any]) {
-			actor.Spawn(c, name, func(c *actor.Context[any]) actor.Actor[any] {
-				node.RPC(c, p.node, bad, func(a actor.Answer[echoBody]) any { return a })
-				t.Errorf("%s: the call was made, want a panic", name)
-				return nil
-			}, actor.EndsAlone())
-		})
+	p.call("fields", node.Call{Dest: "n2", Type: "echo", Fields: map[string]any{"echo": make(chan int)}})
+	p.call("nobody", node.Call{Type: "echo"})
+	if len(p.output) != 1 {
+		t.Errorf("the node has sent %v, want only the valid call", p.output)
 	}
 
 	p.feedReply(0, "n2", `,"type":"echo_ok","echo":1`)
-	p.want(t, outcomeOf{"a", "1", nil, 0})
+	p.want(t, outcomeOf{"fields", "", nodestate.ErrUnsendable, 0}, outcomeOf{"nobody", "", nodestate.ErrUnsendable, 0},
+		outcomeOf{"a", "1", nil, 0})
 	for _, s := range p.Stats() {
 		if s.Restarts != 0 {
 			t.Errorf("%s was restarted %d times, want no restart", s.Path, s.Restarts)

@@ -5,6 +5,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/internal/method"
+	"eddy/actor/node/internal/nilerror"
 	"eddy/actor/node/internal/nodelog"
 )
 
@@ -16,7 +17,9 @@ import (
 //
 // The fields of the message are decoded into a Q, as by [Handle]. The reply is encoded before the actor handles its
 // next message, so it may refer to the state. An error becomes an error reply, as in [Request.Fail], or is logged if
-// the sender expects no reply. If the method panics, the sender gets error 13, and the actor restarts.
+// the sender expects no reply. If the method panics, the sender gets error 13, and the actor restarts. If its
+// result cannot be encoded, only that request fails; see [Request.Reply].
+//
 // A trace names a generic method or a function literal by the state and typ, as in "set@read".
 //
 // A method that needs its sender, or replies later, takes the [Request] itself. So does a method of a shard, with
@@ -28,7 +31,7 @@ import (
 func Serve[S, Q, R any](n *Node, typ string, to actor.Ref[actor.Method[S]], handler func(*S, Q) (R, error)) {
 	routeToMethod(n, typ, to, handler, func(state *S, r Request[Q, R]) {
 		reply, err := handler(state, r.Body)
-		if err != nil {
+		if nilerror.Normalize(err) != nil {
 			r.origin.warnOfUnreportedError(typ, err)
 			r.Fail(err)
 			return

@@ -126,6 +126,12 @@ func (t *requestTable) Receive(c *actor.Context[rpcMessage], m rpcMessage) {
 
 // startCall sends the first step of a call. If the input has ended, the call then fails immediately.
 func (t *requestTable) startCall(c *actor.Context[rpcMessage], call *pendingCall) {
+	if call.err != nil {
+		// The failure takes the path of a reply, because the caller's timers do not fire during a stop.
+		call.answer.Fail(call.err)
+		return
+	}
+
 	call.failsAt = kernel.Later(c.Elapsed(), call.within)
 	msgID := t.add(c, call)
 

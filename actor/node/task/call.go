@@ -54,7 +54,8 @@ func (s *strand) await(result *resumption, describe func() string) {
 		return
 	}
 
-	isFutile := errors.Is(result.Err, actor.ErrStopped) || errors.Is(result.Err, nodestate.ErrInputEnded)
+	isFutile := errors.Is(result.Err, actor.ErrStopped) || errors.Is(result.Err, nodestate.ErrInputEnded) ||
+		errors.Is(result.Err, nodestate.ErrUnsendable)
 	if !isFutile {
 		s.futileCalls = 0
 		s.pace(result, describe)

@@ -32,9 +32,9 @@
 // # Termination
 //
 // A task is terminated if it is waiting when its deadline passes, or when one of its steps panics. It is also
-// terminated after 1,000 calls in a row that failed because their actor had stopped or the node's input had ended,
-// unless it sleeps between them. The node logs the line at which the task was waiting, and the sender gets its error
-// immediately.
+// terminated after 1,000 calls in a row that failed because their actor had stopped, the node's input had ended or
+// their request could not be sent, unless it sleeps between them. The node logs the line at which the task was waiting,
+// and the sender gets its error immediately.
 //
 // The function in which the task waits does not return, so a loop that retries needs no limit of its own. Its deferred
 // functions run, as in a panic, and have 5 s in all in which their calls work as usual. So they can release locks.

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"strconv"
+
+	"eddy/actor/node/internal/nilerror"
 )
 
 // maxSteps limits the concurrent steps of one host. Each call of Each gets at least one, so nested calls cannot
@@ -24,6 +26,7 @@ func Each[I, R any](t *Task, items []I, step func(item I) (R, error)) ([]R, erro
 	t.running().each(len(items), func(i int) {
 		errs[i] = errStepAborted
 		results[i], errs[i] = step(items[i])
+		errs[i] = nilerror.Normalize(errs[i])
 	})
 	return results, cmp.Or(errs...)
 }

@@ -11,6 +11,7 @@ import (
 	"eddy/actor/internal/logcore"
 	"eddy/actor/node"
 	"eddy/actor/node/internal/admission"
+	"eddy/actor/node/internal/nilerror"
 	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/nodekit/nodestate"
 )
@@ -36,7 +37,7 @@ const (
 //   - The handler returns [actor.ErrTimeout], or is still waiting at its deadline: code 0. The deadline is 200 ms
 //     before a client's timeout (see [node.Request.Deadline]), also for messages from other nodes.
 //   - The handler returns any other error, panics, or is waiting when the node stops: code 13. A panic is logged, and
-//     does not affect other requests.
+//     does not affect other requests. A result that cannot be encoded counts as a panic.
 //   - 10,000 handlers of this type are already waiting: code 11. The handler is not called. A node that does not
 //     reject overload slows down its input instead, for as long as some of them keep finishing.
 //
@@ -85,12 +86,11 @@ func (r *request[Q, R]) handle(h *host) {
 
 func (r *request[Q, R]) body() any { return &r.Body }
 
-// run also encodes the reply, so that a reply that cannot be encoded fails only this request.
 func (r *request[Q, R]) run(t *Task) {
 	reply, err := r.handler(t, r.Body)
 	switch {
 	case t.cause != nil: // The handler has recovered from its termination.
-	case err != nil:
+	case nilerror.Normalize(err) != nil:
 		r.fail(t.host, err)
 	default:
 		r.Reply(reply)

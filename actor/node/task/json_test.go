@@ -182,7 +182,12 @@ func TestHandlerMayEditTheHeaderOfItsMap(t *testing.T) {
 }
 
 func TestMsgIDWithoutATypeIsStillReserved(t *testing.T) {
-	c := start(t, doing(func(t *task.Task) { t.Node().Send("n1", "add", object{"msg_id": 1}) }))
+	c := start(t, func(n *node.Node) error {
+		task.Handle(n, "work", func(t *task.Task, _ node.None) (node.None, error) {
+			return task.RPC[node.None](t, node.Call{Dest: "n1", Type: "add", Fields: object{"msg_id": 1}})
+		})
+		return nil
+	})
 	c.AllowPanics = true
 	wantReply(t, c.Call("n0", `"type":"work"`), "reserved for the header")
 }

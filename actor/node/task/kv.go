@@ -4,6 +4,7 @@ import (
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 
 	"eddy/actor/node"
+	"eddy/actor/node/internal/nilerror"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/inspect"
 	"eddy/internal/nodekit/nodestate"
@@ -68,7 +69,7 @@ func Update[V any](t *Task, kv node.KV, key any, change func(old V) (V, error)) 
 		}
 
 		value, err := change(old)
-		if err != nil {
+		if nilerror.Normalize(err) != nil {
 			return zero, err
 		}
 

@@ -153,7 +153,6 @@ func TestPanicFailsOnlyItsOwnRequest(t *testing.T) {
 		"after a wait":   func(t *task.Task) { t.Sleep(1); panic("x") },
 		"Goexit":         func(t *task.Task) { t.Sleep(1); runtime.Goexit() },
 		"deferred wait":  func(t *task.Task) { defer t.Sleep(1); panic("x") },
-		"bad call":       func(t *task.Task) { _, _ = task.RPC[number](t, node.Call{}) },
 		"decoder":        func(t *task.Task) { _, _ = task.RPC[undecodable](t, node.Call{Dest: "n1", Type: "add"}) },
 		"foreign Task":   func(*task.Task) { kept.Sleep(1) },
 		"starting step": func(t *task.Task) {

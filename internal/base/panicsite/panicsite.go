@@ -55,6 +55,13 @@ func InLogLine(line []byte) string {
 // frame is a call on a stack.
 type frame struct{ function, position string }
 
+// isolator recovers from a message that cannot be sent. The program has called it, so the search for the position
+// continues through its callers, up to the kernel that runs the actor.
+var (
+	isolator      = modpath.Module + "/actor/node.(*Node).isolate"
+	kernelPackage = modpath.Module + "/actor/internal/kernel"
+)
+
 // find returns the position of the innermost call that led to a panic and is outside Eddy and the standard library. If
 // there is none, it prefers Eddy's services to its runtime. It ignores the callers of the function that recovers, such
 // as the main function of a program that runs a simulation.
@@ -69,12 +76,19 @@ func find(stack []frame) string {
 	dirs := sourcesOf(stack, start)
 	position := ""
 	highest := library
+	isIsolated := start > 0 && strings.HasPrefix(stack[start-1].function, isolator+".")
 	for _, f := range stack[start+1:] {
 		if o := dirs.owner(f); o > highest {
 			position = f.position
 			highest = o
 		}
-		if start > 0 && strings.HasPrefix(stack[start-1].function, f.function+".") { // f has deferred that closure.
+
+		// The search normally ends at the function that has deferred the recovering closure.
+		isLast := start > 0 && strings.HasPrefix(stack[start-1].function, f.function+".")
+		if isIsolated {
+			isLast = modpath.PackageOf(f.function) == kernelPackage
+		}
+		if isLast {
 			break
 		}
 	}

@@ -6,6 +6,7 @@
 package nodestate
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -189,3 +190,6 @@ func ServiceOf(kv interface{ serviceName() string }) string { return kv.serviceN
 // ErrInputEnded is the error of calls that cannot get a reply because the node's input has ended. The outcome is
 // indefinite: the request may have taken effect.
 var ErrInputEnded = fmt.Errorf("the input has ended: %w", actor.ErrTimeout)
+
+// ErrUnsendable is the error of a message that has no destination, or whose fields cannot be encoded.
+var ErrUnsendable = errors.New("the message cannot be sent")

@@ -1,0 +1,34 @@
+package node
+
+import (
+	"fmt"
+
+	"eddy/actor"
+	"eddy/actor/internal/kernel"
+	"eddy/internal/nodekit/nodestate"
+)
+
+// isolate calls encode, which turns a value of the program into a message, and panics if that is impossible. The panic
+// is reported like that of an actor, so it is logged and fails a test. But it is returned as an error, because a value
+// that cannot be sent is no reason to discard the state of its sender.
+//
+// An untraced node does not know which actor is running, so the report names the operation, as in "reply read_ok".
+// Package panicsite knows this method by name.
+func (n *Node) isolate(operation, typ string, encode func()) (err error) {
+	defer func() {
+		value := recover()
+		if value == nil {
+			return
+		}
+
+		failure := kernel.Recovered(operation+" "+typ, value)
+		event := kernel.Event{
+			Kind: kernel.EventPanic, Path: failure.Path, Type: typ, Err: (*actor.PanicError)(failure), Panic: failure,
+		}
+		kernel.SystemOf(n.System).Report(&event)
+		err = fmt.Errorf("%w: %v", nodestate.ErrUnsendable, value)
+	}()
+
+	encode()
+	return nil
+}
