@@ -108,9 +108,14 @@ const defaultWatchdogTimeout = 3 * time.Second
 // [RecordBlocked] whose Err is a [*BlockedError]. If the actor recovers, a [RecordUnblocked] follows. A handler that
 // waits for space in a mailbox with the policy [Wait] is reported only if actors wait for each other in a cycle.
 //
-// A handler that uses [Call] is reported as [RecordBlockingCall]; only a sample of the calls is checked. So is one that
-// sleeps or waits for a channel, if it takes over 50 ms and its actor is a third of the timeout behind with its
-// messages. Each such call is reported once. The record's Path is the actor that waits, or empty if that is unknown.
+// A handler that uses [Call], or has to wait in [Ref.SendWait], is reported as [RecordBlockingCall]; only a sample of
+// the calls is checked. So is one that sleeps or waits for a channel, if it takes over 50 ms and its actor is a third
+// of the timeout behind with its messages. Each such call is reported once. The record's Path is the actor that waits,
+// or empty if that is unknown.
+//
+// A mailbox that has grown for five seconds, to more than 10,000 messages and more than its capacity, is reported as
+// [RecordBacklog], once for each path. The record's Count is the length, and its Err has a remedy. The warning needs
+// two of the watchdog's measurements, so a long timeout delays it.
 //
 // The watchdog looks at the active actors three times per timeout, and does not wake those that stay idle. It reports
 // nothing while a debugger is attached on Linux, nor if the environment variable EDDY_WATCHDOG is "off".

@@ -26,6 +26,7 @@ const (
 	RecordBlocked      RecordKind = "blocked"       // an actor does not respond; see [WithWatchdog]
 	RecordUnblocked    RecordKind = "unblocked"     // the actor responds again
 	RecordBlockingCall RecordKind = "blocking-call" // a handler has used [Call], or waits; see [WithWatchdog]
+	RecordBacklog      RecordKind = "backlog"       // a mailbox keeps growing; see [WithWatchdog]
 
 	// These occur only in traces.
 
@@ -44,7 +45,7 @@ var RecordKinds = []RecordKind{
 	RecordReceive, RecordSend, RecordTick, RecordTimeout, RecordRetry, RecordDrop, RecordState,
 	RecordSpawn, RecordRestart, RecordStop, RecordPanic, RecordEscalate, RecordHung,
 	RecordRejected, RecordDeadLetter, RecordLate,
-	RecordBlocked, RecordUnblocked, RecordBlockingCall, RecordOverrideRejected,
+	RecordBlocked, RecordUnblocked, RecordBlockingCall, RecordBacklog, RecordOverrideRejected,
 }
 
 // Observer receives records about actors. It may observe a system ([WithObserver]), one actor and its messages
@@ -69,7 +70,7 @@ type Record struct {
 	Waited time.Duration
 	Took   time.Duration
 	Clock  uint64 // Lamport clock
-	Count  int    // running count of restarts, rejections or late replies, depending on Kind
+	Count  int    // running count of restarts, rejections or late replies, or the length of a backlog
 	Text   string // the reason for the event
 	Err    error  // the error that caused the event, if any
 	Fact

@@ -125,7 +125,11 @@ func (c *Cell[M, C]) SendWait(m M, sig *Signal, admitted bool) Delivery {
 		// admitted message must not wait a second time. put fails if the actor has terminated or was parked, and
 		// [Actor.Admit] handles both.
 		mayBlock := !admitted && cap(c.channel) >= int(a.box.capacity)
-		if mayBlock && put(c, typedEnvelope[M]{m, sig}, nil) {
+		sent := false
+		if mayBlock {
+			a.holdSender(func() { sent = put(c, typedEnvelope[M]{m, sig}, nil) })
+		}
+		if sent {
 			return Accepted
 		}
 	}

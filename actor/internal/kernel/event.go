@@ -23,6 +23,7 @@ const (
 	EventBlocked          EventKind = "blocked"
 	EventUnblocked        EventKind = "unblocked"
 	EventBlockingCall     EventKind = "blocking-call"
+	EventBacklog          EventKind = "backlog"
 )
 
 // Event is something that has happened to an actor, other than the handling of a message.
@@ -30,7 +31,7 @@ type Event struct {
 	Kind  EventKind
 	Path  string
 	Type  string // the type of the message, if one is concerned
-	Count int    // running count of restarts, rejections or late replies, depending on Kind
+	Count int    // running count of restarts, rejections or late replies, or the length of a backlog
 	Text  string // the reason for the event
 	Err   error
 	Panic *Panic // set for EventPanic
@@ -62,7 +63,7 @@ func (s *System) printFailure(e *Event) {
 	switch e.Kind {
 	case EventPanic:
 		line = fmt.Sprintf("actor %s panicked at %s: %v", name, e.Panic.Place, e.Panic.Value)
-	case EventBlocked, EventBlockingCall, EventOverrideRejected:
+	case EventBlocked, EventBlockingCall, EventBacklog, EventOverrideRejected:
 		// These errors are worded as complete messages.
 		line = e.Err.Error()
 	case EventRejected, EventDeadLetter:

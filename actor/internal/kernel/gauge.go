@@ -64,6 +64,9 @@ func (sys *System) Longest() (longest Gauge) {
 	return longest
 }
 
+// Mailbox returns the gauge of the actor's mailbox.
+func (a *Actor) Mailbox() Gauge { return a.box.queue }
+
 // NoteDepth is called by the actor with the length of its mailbox, and updates the high-water mark.
 func (a *Actor) NoteDepth(depth int) {
 	if int32(depth) > a.maxDepth {

@@ -21,6 +21,11 @@ func FindActor(stack goroutine.Stack) (running, waitsFor string) {
 	return stack.Receiver(functionName((*Actor).run)), stack.Receiver(functionName((*Actor).backPressure))
 }
 
+// FindSendWait returns the address of the actor in whose mailbox a goroutine waits for space in SendWait, or "".
+func FindSendWait(stack goroutine.Stack) string {
+	return stack.Receiver(functionName((*Actor).holdSender))
+}
+
 // CallsHandlers reports whether a frame belongs to one of the methods from which the kernel calls the code of an actor.
 func CallsHandlers(f goroutine.Frame) bool {
 	if !strings.HasPrefix(f.Function, modpath.Kernel+".") {
@@ -37,27 +42,48 @@ func CallsHandlers(f goroutine.Frame) bool {
 //go:noinline
 func RunWork(work func()) { work() }
 
-// isInActor reports whether the calling goroutine runs code of an actor, or the work of actor.Do. It reads the whole
-// stack, so it is only for rare paths.
-func isInActor() bool {
+// isInActor reports whether the calling goroutine runs code of an actor, or the work of actor.Do.
+func isInActor() bool { return callerRole() != outsideActors }
+
+// role is the kind of code that a goroutine is running.
+type role uint8
+
+const (
+	outsideActors role = iota
+	inHandler          // any code of an actor, including a task
+	inWork             // the work of actor.Do
+)
+
+// callerRole returns the role of the calling goroutine. It reads the whole stack, so it is only for paths that are rare
+// or about to wait.
+func callerRole() role {
 	callers := make([]uintptr, 64)
-	n := runtime.Callers(0, callers)
+	n := runtime.Callers(2, callers)
 	for n == len(callers) {
 		callers = make([]uintptr, 2*n)
-		n = runtime.Callers(0, callers)
+		n = runtime.Callers(2, callers)
 	}
 
 	runWork := functionName(RunWork)
-	frames := runtime.CallersFrames(callers[:n])
-	for more := true; more; {
-		var f runtime.Frame
-		f, more = frames.Next()
-		if f.Function == runWork || CallsHandlers(goroutine.Frame{Function: f.Function}) {
-			return true
+	found := outsideActors
+	for _, returnAddress := range callers[:n] {
+		// Unlike CallersFrames, this does not look up the source position, which would take most of the time.
+		function := runtime.FuncForPC(returnAddress - 1).Name()
+		switch {
+		case function == runWork:
+			return inWork
+		case CallsHandlers(goroutine.Frame{Function: function}):
+			return inHandler
+		case strings.HasPrefix(function, modpath.Task+"."):
+			// A task has a goroutine of its own. But the package also wraps work, so the search continues.
+			found = inHandler
 		}
 	}
-	return false
+	return found
 }
+
+// SendWaitRemedy is the advice for a handler that calls SendWait.
+const SendWaitRemedy = "Use Send, with the policy actor.Grow if the message must not be rejected"
 
 // DescribeCall returns the name of the function in which a handler with the given frames waits as a [Caller], and the
 // advice for that handler.

@@ -31,10 +31,10 @@ const (
 // callSite identifies a blocking call, which is reported once.
 type callSite struct {
 	position string
-	actor    string // the actor that waits or, for an actor.Call, the one that was called
+	actor    string // the actor that waits or, for an actor.Call or SendWait, the receiver
 }
 
-// sampledCall asks the watchdog which actor is making an actor.Call.
+// sampledCall asks the watchdog which actor is making an actor.Call, or waits in SendWait.
 type sampledCall struct {
 	site      callSite
 	goroutine string // the start of the caller's stack trace
@@ -50,13 +50,24 @@ func (w *watchdog) checkCall(to *kernel.Actor) {
 	if !slices.ContainsFunc(frames, kernel.CallsHandlers) && !goroutine.InTask(frames) {
 		return
 	}
+	name, remedy := kernel.DescribeCall(frames)
+	w.reportCall(to, frames, name, remedy)
+}
 
+// reportSendWait records a [kernel.EventBlockingCall] for the handler that calls it, which is about to wait in SendWait.
+func (w *watchdog) reportSendWait(to *kernel.Actor) {
+	w.reportCall(to, goroutine.Here().Frames(), "SendWait", kernel.SendWaitRemedy)
+}
+
+// reportCall reports the blocking call that the calling goroutine is making, unless it has been reported before.
+func (w *watchdog) reportCall(to *kernel.Actor, frames []goroutine.Frame, name, remedy string) {
 	c := sampledCall{
 		site:      callSite{goroutine.Origin(frames), to.Path()},
 		goroutine: fmt.Sprintf("goroutine %d ", goroutine.Number()),
+		name:      name,
+		remedy:    remedy,
 		event:     make(chan *kernel.Event, 1),
 	}
-	c.name, c.remedy = kernel.DescribeCall(frames)
 
 	select {
 	case w.calls <- c:

@@ -1,6 +1,7 @@
 package monitor
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math/bits"
@@ -26,6 +27,8 @@ type watchdog struct {
 	calls  chan sampledCall
 	probe  waitProbe
 	warned map[callSite]bool // the blocking calls that have been reported
+
+	backlogs backlogs
 }
 
 // watchState describes an actor since its last check-in.
@@ -52,8 +55,11 @@ func StartWatchdog(s *kernel.System, timeout time.Duration, origin time.Time, ne
 		calls:    make(chan sampledCall),
 		warned:   make(map[callSite]bool),
 	}
+	interval := max(timeout, time.Millisecond) / roundsPerTimeout
+	w.backlogs = newBacklogs(interval)
 	s.SampleCalls(w.checkCall)
-	go w.run(origin, max(timeout, time.Millisecond)/roundsPerTimeout)
+	s.SampleWaits(w.reportSendWait)
+	go w.run(origin, interval)
 }
 
 // roundsPerTimeout is the number of intervals for which a handler must run before it is reported.
@@ -94,6 +100,7 @@ func (w *watchdog) run(origin time.Time, interval time.Duration) {
 		case <-due:
 			due = nil
 			w.round()
+			hasWork = len(w.backlogs.growing) > 0 // A round must release these actors, even if none is watched.
 		}
 
 		if due == nil && (hasWork || len(w.watched) > 0) {
@@ -186,6 +193,7 @@ func (w *watchdog) round() {
 	}
 	w.shrink()
 
+	w.checkBacklogs()
 	if len(suspects) > 0 && !goroutine.Debugged() {
 		w.report(suspects)
 	}
@@ -233,8 +241,13 @@ func (w *watchdog) report(suspects []*kernel.Actor) {
 		if isStarved || a.HasEnded() {
 			continue
 		}
-		if found.waitsFor != "" {
+		switch {
+		case found.waitsFor != "":
 			blocked.State = "deadlock of full mailboxes with the policy Wait"
+		case found.sendsTo != "" && stacks.isInCycle(address):
+			blocked.State = "deadlock of full mailboxes in SendWait"
+		case found.sendsTo != "":
+			blocked.State = "SendWait to a full mailbox"
 		}
 
 		w.blocked++
@@ -250,6 +263,7 @@ type actorStacks map[string]actorStack
 type actorStack struct {
 	goroutine.Stack
 	waitsFor string // address of the actor in whose mailbox this one waits for space, or ""
+	sendsTo  string // the same for a wait in SendWait
 }
 
 // readActorStacks finds the actors among all goroutines. A stack trace shows the arguments of each call.
@@ -257,7 +271,7 @@ func readActorStacks() actorStacks {
 	stacks := make(actorStacks)
 	for _, stack := range goroutine.All() {
 		if address, waitsFor := kernel.FindActor(stack); address != "" {
-			stacks[address] = actorStack{stack, waitsFor}
+			stacks[address] = actorStack{stack, waitsFor, kernel.FindSendWait(stack)}
 		}
 	}
 	return stacks
@@ -267,7 +281,7 @@ func readActorStacks() actorStacks {
 func (s actorStacks) isInCycle(address string) bool {
 	next := address
 	for range s {
-		next = s[next].waitsFor
+		next = cmp.Or(s[next].waitsFor, s[next].sendsTo)
 		if next == address || next == "" {
 			break
 		}

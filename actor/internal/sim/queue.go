@@ -178,13 +178,7 @@ func (q *queue) Wait(e kernel.Envelope, s kernel.Sender) (queued bool) {
 	case s.Blocks && isHostInput && q.timePerMessage() > 0:
 		q.blockInput(sim.entering, func() bool { return q.queued <= q.actor.Capacity() })
 		return q.Put(e)
-	case !q.outbox.isEmpty():
-		q.outbox.flush(sim)
-	case q.hasWork():
-		q.step(wholeStep)
-		if q.hasWork() {
-			q.makeReady()
-		}
+	case q.progressForSender():
 	case sim.inEvent || sim.running != nil: // The receiver is restarting, and time must not pass inside a step.
 		return q.Put(e)
 	default:

@@ -204,7 +204,7 @@ func (sim *Simulator) checkBlocking(describe func([]goroutine.Frame) (call, reme
 }
 
 func describeSendWait([]goroutine.Frame) (call, remedy string) {
-	return "SendWait", "Use Send, with the policy actor.Grow if the message must not be rejected"
+	return "SendWait", kernel.SendWaitRemedy
 }
 
 // blockingCall returns the violation for a handler of the actor that made a blocking call.

@@ -44,9 +44,15 @@ func (sim *Simulator) pause(caller *kernel.Caller) {
 }
 
 // Throttle runs the simulation for a sender that drives it. The input of a host passes this message, and waits before
-// its next one. Other events and steps cannot wait.
+// its next one. A handler in SendWait waits for its receiver alone. Other events and steps cannot wait.
 func (q *queue) Throttle(caller *kernel.Caller) (expired bool) {
 	sim := q.simulator
+	isHandler := sim.acting() != nil && !sim.acting().IsWorker()
+	if caller == nil && isHandler && sim.ordering == nil { // A search must choose each step itself.
+		q.throttleHandler()
+		return false
+	}
+
 	sim.ordering.readCongestion()
 	congested := q.congestedQueues()
 	if len(congested) == 0 || sim.running != nil || q.pausedHost() != nil || q.actor.HasEnded() {
@@ -95,6 +101,35 @@ func (q *queue) Throttle(caller *kernel.Caller) (expired bool) {
 	sim.pause(caller)
 	q.resumeSend()
 	return checkExpiry(caller)
+}
+
+// throttleHandler lets the actor of a congested mailbox take steps while a handler waits for it in SendWait.
+func (q *queue) throttleHandler() {
+	isOver := q.startBarrier(q)
+
+	// An actor that is in a step is the sender, or waits for it. Live actors would deadlock, and CheckRules has reported
+	// the call. Nor can the sender wait for a paused host or a restart, because time must not pass inside a step.
+	for !isOver() && !q.stepping && q.pausedHost() == nil {
+		if !q.progressForSender() {
+			return
+		}
+	}
+}
+
+// progressForSender runs the actor for a moment while a sender waits for it, and reports whether it had anything to do.
+func (q *queue) progressForSender() bool {
+	switch {
+	case !q.outbox.isEmpty():
+		q.outbox.flush(q.simulator)
+	case q.hasWork():
+		q.step(wholeStep)
+		if q.hasWork() {
+			q.makeReady()
+		}
+	default:
+		return false
+	}
+	return true
 }
 
 func (q *queue) Owner() *kernel.Actor { return q.actor }
