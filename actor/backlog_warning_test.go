@@ -55,7 +55,8 @@ func TestWatchdogWarnsOfGrowingBacklog(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var seen recordKeeper
 				sys := actor.NewSystem("app", actor.Live(), actor.WithObserver(&seen))
-				slow := spawnStage(sys, "slow", func(int) { time.Sleep(time.Millisecond) }, actor.Capacity(test.capacity))
+				handle := func(int) { time.Sleep(time.Millisecond) }
+				slow := spawnStage(sys, "slow", handle, actor.Capacity(test.capacity))
 				time.Sleep(time.Second / 2) // This keeps the batches apart from the watchdog's rounds.
 				for _, batch := range test.batches {
 					for n := range batch {
@@ -76,7 +77,8 @@ func TestWatchdogWarnsOfGrowingBacklog(t *testing.T) {
 					if r.Path != "slow" || r.Count <= 10000 {
 						t.Errorf("got %d messages for %q, want over 10000 for slow", r.Count, r.Path)
 					}
-					if text := r.Err.Error(); !strings.Contains(text, "actor slow") || !strings.Contains(text, "WhenFull") {
+					text := r.Err.Error()
+					if !strings.Contains(text, "actor slow") || !strings.Contains(text, "WhenFull") {
 						t.Errorf("got %q, want the actor and a remedy", text)
 					}
 				}

@@ -54,7 +54,7 @@ func (w *watchdog) checkCall(to *kernel.Actor) {
 	w.reportCall(to, frames, name, remedy)
 }
 
-// reportSendWait records a [kernel.EventBlockingCall] for the handler that calls it, which is about to wait in SendWait.
+// reportSendWait records a [kernel.EventBlockingCall] for the calling handler, which is about to wait in SendWait.
 func (w *watchdog) reportSendWait(to *kernel.Actor) {
 	w.reportCall(to, goroutine.Here().Frames(), "SendWait", kernel.SendWaitRemedy)
 }
