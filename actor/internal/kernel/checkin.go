@@ -6,12 +6,14 @@ import "math"
 // message and each spawn, and nothing for an idle actor.
 //
 // An actor checks in before its first handler, and checks out when its mailbox is empty. It is then not watched until
-// its next handler. The watchdog reads these notices in its rounds, or when their channel fills up, so few wake it.
+// its next handler. To check in, it puts itself into one of a few slots, which the watchdog empties in each round. Most
+// actors take themselves out again before that, so the watchdog never learns of them. An actor that finds its slot
+// occupied, or has been taken out of it, sends the watchdog a notice instead.
 //
-// An actor that becomes idle often would send too many notices. After a few in one round it stays checked in, and the
-// watchdog sends it a ping in the next round, to which it responds by checking out. The watchdog checks a parked actor
-// out itself. A ping may wait behind a backlog, so the watchdog counts its rounds, and an actor with a backlog checks in
-// again in each. An actor that does neither is stuck.
+// An actor that becomes idle often would spend too much time on this. After a few check-outs in one round it stays
+// checked in, and the watchdog sends it a ping in the next round, to which it responds by checking out. The watchdog
+// checks a parked actor out itself. A ping may wait behind a backlog, so the watchdog counts its rounds, and an actor
+// with a backlog checks in again in each. An actor that does neither is stuck.
 //
 // A new actor need not check in for the round in which it was spawned. It is put on a list, which the watchdog empties
 // in its next round. If that list is full, the parent names its children with its own next check-in.
@@ -20,8 +22,9 @@ import "math"
 type Watchlist struct {
 	CheckIns chan CheckIn
 	Spawned  chan *Actor
-	Filling  flag    // CheckIns is running out of space
+	Slots    [slots]chan *Actor
 	round    counter // the number of rounds so far
+	hasRound flag    // a round is due, in which the watchdog will look at the slots
 }
 
 // CheckIn is an actor's sign of life.
@@ -31,21 +34,31 @@ type CheckIn struct {
 	Children []*Actor // those that did not fit into Watchlist.Spawned
 }
 
-// watchlistSize is the capacity of each channel of a Watchlist.
+// watchlistSize is the capacity of the channels CheckIns and Spawned.
 const watchlistSize = 256
+
+// slots is the number of actors that can be checked in without a notice.
+const slots = 16
 
 // checkOutsPerRound is how often an actor checks out in one round without a ping, which costs about as much as all these.
 const checkOutsPerRound = 4
 
 // watchedState is what an actor knows about its notices to the watchdog. It belongs to the actor's goroutine.
 type watchedState struct {
-	isCheckedIn   bool  // set from a check-in until the check-out
+	via           uint8 // how the actor has checked in: not at all, by a notice, or in the slot via-firstSlot
 	checkOutsLeft uint8 // see checkOutsPerRound; always 0 for the root, which others may borrow while it waits
 	lastRound     uint8 // the low bits of the round for which checkOutsLeft was renewed
 }
 
+// The values of watchedState.via.
+const (
+	checkedOut = iota
+	byNotice
+	firstSlot
+)
+
 // checksOutWhenIdle reports whether the actor must check out before it waits for an entry.
-func (w *watchedState) checksOutWhenIdle() bool { return w.checkOutsLeft > 0 && w.isCheckedIn }
+func (w *watchedState) checksOutWhenIdle() bool { return w.checkOutsLeft > 0 && w.via != checkedOut }
 
 // notCheckedIn is the value of Actor.round that makes an actor check in before its next handler.
 const notCheckedIn = -1
@@ -55,8 +68,11 @@ func (s *System) NewWatchlist() *Watchlist {
 	s.watchlist = Watchlist{
 		CheckIns: make(chan CheckIn, watchlistSize),
 		Spawned:  make(chan *Actor, watchlistSize),
-		Filling:  newFlag(),
 		round:    newCounter(),
+		hasRound: newFlag(),
+	}
+	for i := range s.watchlist.Slots {
+		s.watchlist.Slots[i] = make(chan *Actor, 1)
 	}
 	return &s.watchlist
 }
@@ -64,34 +80,25 @@ func (s *System) NewWatchlist() *Watchlist {
 // NextRound makes all actors check in again.
 func (w *Watchlist) NextRound() { w.round.increment() }
 
+// SetRoundDue tells the actors whether another round is due. After a change to false, the watchdog must look at the slots
+// once more.
+func (w *Watchlist) SetRoundDue(isDue bool) {
+	w.hasRound.setTo(isDue)
+	orderNextRead()
+}
+
 // currentRound returns a number that differs from those of the recent rounds, and from notCheckedIn.
 func (w *Watchlist) currentRound() int16 { return int16(len(w.round) & math.MaxInt16) }
 
 // checkIn is called before code of the actor runs. Without a watchdog, both numbers are always 0.
 func (a *Actor) checkIn() {
 	if a.id.sys.watchlist.currentRound() != a.round {
-		a.sendCheckIn(false)
+		a.checkInAgain()
 	}
 }
 
-func (a *Actor) sendCheckIn(isIdle bool) {
-	list := &a.id.sys.watchlist
-	notice := a.noteCheckIn(isIdle)
-	select {
-	case list.CheckIns <- notice:
-		// Once the channel is full, every actor that has a message would wait for it.
-		if len(list.CheckIns) == watchlistSize/2 {
-			list.Filling.set()
-		}
-	default:
-		list.awaitSpace(notice, a.id.sys.Done())
-	}
-}
-
-// noteCheckIn updates the actor's state for a check-in or a check-out, and returns the notice for the watchdog.
-func (a *Actor) noteCheckIn(isIdle bool) CheckIn {
+func (a *Actor) checkInAgain() {
 	w := &a.box.watched
-	w.isCheckedIn = !isIdle
 	a.round = a.id.sys.watchlist.currentRound()
 
 	// The offset makes the first round differ from the zero value.
@@ -99,29 +106,79 @@ func (a *Actor) noteCheckIn(isIdle bool) CheckIn {
 		w.lastRound = round
 		w.checkOutsLeft = checkOutsPerRound
 	}
-	if isIdle {
-		a.round = notCheckedIn
+
+	mayUseSlot := w.via == checkedOut && w.checkOutsLeft > 0 && !a.family.hasUnwatched()
+	if mayUseSlot && a.enterSlot() {
+		return
 	}
-	return CheckIn{a, isIdle, a.family.takeUnwatched()}
+	a.leaveSlot()
+	w.via = byNotice
+	a.id.sys.notifyWatchdog(CheckIn{Actor: a, Children: a.family.takeUnwatched()})
 }
 
-// awaitSpace wakes the watchdog, and waits until it has taken a notice, or the system has stopped.
-func (w *Watchlist) awaitSpace(notice CheckIn, stopped <-chan struct{}) {
-	for {
-		select {
-		case w.CheckIns <- notice:
-			return
-		case w.Filling <- struct{}{}: // This repeats, because other actors may use up the space that the watchdog makes.
-		case <-stopped:
-			return
+// enterSlot tries to put the actor into its slot, and reports whether the watchdog will find it there.
+func (a *Actor) enterSlot() bool {
+	list := &a.id.sys.watchlist
+	i := uint(a.serial+len(a.id.path)) % slots
+	select {
+	case list.Slots[i] <- a:
+		a.box.watched.via = firstSlot + uint8(i)
+	default:
+		return false
+	}
+
+	// A watchdog that goes to sleep clears the flag first, and then looks at the slots.
+	orderNextRead()
+	return list.hasRound.isSet()
+}
+
+// leaveSlot takes the actor out of its slot, and reports whether it was still there.
+func (a *Actor) leaveSlot() bool {
+	via := a.box.watched.via
+	if via < firstSlot {
+		return false
+	}
+
+	select {
+	case occupant := <-a.id.sys.watchlist.Slots[via-firstSlot]:
+		if occupant == a {
+			return true
 		}
+		// The watchdog has taken this actor, and another has followed it. If that one checks out before this notice
+		// arrives, it only gets a needless ping.
+		a.id.sys.notifyWatchdog(CheckIn{Actor: occupant})
+	default:
+	}
+	return false
+}
+
+// sendCheckOut checks the actor out. A watchdog that has pinged it needs a notice in any case.
+func (a *Actor) sendCheckOut(wasPinged bool) {
+	isUnknown := a.leaveSlot() && !wasPinged
+	notice := a.noteCheckOut()
+	if !isUnknown || notice.Children != nil {
+		a.id.sys.notifyWatchdog(notice)
+	}
+}
+
+// noteCheckOut updates the actor's state for a check-out, and returns the notice for the watchdog.
+func (a *Actor) noteCheckOut() CheckIn {
+	a.box.watched.via = checkedOut
+	a.round = notCheckedIn
+	return CheckIn{Actor: a, IsIdle: true, Children: a.family.takeUnwatched()}
+}
+
+func (s *System) notifyWatchdog(notice CheckIn) {
+	select {
+	case s.watchlist.CheckIns <- notice:
+	case <-s.Done():
 	}
 }
 
 // checkOutWhileIdle is the check-out of an actor that has found its mailbox empty.
 func (a *Actor) checkOutWhileIdle() {
 	a.box.watched.checkOutsLeft--
-	a.sendCheckIn(true)
+	a.sendCheckOut(false)
 }
 
 // CheckOutIfParked lets the watchdog check out an actor that is parked, which a ping would wake.
@@ -130,13 +187,13 @@ func (a *Actor) CheckOutIfParked() (notice CheckIn, wasParked bool) {
 		return CheckIn{}, false
 	}
 	defer a.parkAgain()
-	return a.noteCheckIn(true), true
+	return a.noteCheckOut(), true
 }
 
-// checkOutAtEnd lets the watchdog release an actor that has terminated, even if its next round is far away.
+// checkOutAtEnd lets the watchdog release an actor that has terminated, without waiting for its next round.
 func (a *Actor) checkOutAtEnd() {
-	if a.box.watched.isCheckedIn {
-		a.sendCheckIn(true)
+	if a.box.watched.via != checkedOut {
+		a.sendCheckOut(false)
 	}
 }
 
@@ -160,9 +217,12 @@ func (a *Actor) watchChild(child *Actor) {
 	}
 }
 
+// hasUnwatched reports whether the watchdog may not know some children. f may be nil.
+func (f *family) hasUnwatched() bool { return f != nil && f.firstUnwatched != 0 }
+
 // takeUnwatched returns the children that the watchdog may not know. f may be nil.
 func (f *family) takeUnwatched() (children []*Actor) {
-	if f == nil || f.firstUnwatched == 0 {
+	if !f.hasUnwatched() {
 		return nil
 	}
 
@@ -184,6 +244,6 @@ func (a *Actor) Ping() { a.box.queue.Put(Envelope{Signal: pingSignal}) }
 // checkOut responds to a ping, and reports whether the actor must take a step in its place. The ping has counted in the
 // length of the mailbox, so a stop or Idle may be waiting for that step.
 func (a *Actor) checkOut() (needsStep bool) {
-	a.sendCheckIn(true)
+	a.sendCheckOut(true)
 	return a.phase != Running || (a.isIdler && !a.hasIdled)
 }

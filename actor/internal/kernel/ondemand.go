@@ -47,9 +47,15 @@ func (c *core) borrowIdleLeaf() *Actor {
 		return nil
 	}
 
-	if a.phase != Running || len(a.family.members()) > 0 || a.box.queue.Len() > 0 {
+	if !a.isIdleLeaf() {
 		a.parkAgain()
 		return nil
 	}
 	return a
+}
+
+// isIdleLeaf reports whether a live actor is running, but has no children and nothing to do.
+func (a *Actor) isIdleLeaf() bool {
+	owesIdle := a.isIdler && !a.hasIdled
+	return a.phase == Running && len(a.family.members()) == 0 && a.box.queue.Len() == 0 && !owesIdle
 }

@@ -181,7 +181,7 @@ func (q *quiescence) countIfParked(child *core) bool {
 		return false
 	}
 	defer leaf.parkAgain()
-	if leaf.timers.hasDueBefore(q.order.start) || (leaf.quiescence != nil && leaf.quiescence.isOpen) {
+	if !leaf.mayReportNow(q.order) {
 		return false
 	}
 
@@ -189,6 +189,27 @@ func (q *quiescence) countIfParked(child *core) bool {
 	wasActive := leaf.takeActivity()
 	q.isActive = q.isActive || wasActive
 	return true
+}
+
+// mayReportNow reports whether an idle leaf can respond to a query without the steps of [Actor.quiesce].
+func (a *Actor) mayReportNow(order *stopOrder) bool {
+	isOpen := a.quiescence != nil && a.quiescence.isOpen
+	return !isOpen && !a.box.isWorker && !a.timers.hasDueBefore(order.start)
+}
+
+// reportIfIdle is a shortcut for a live actor that has taken sig from its mailbox. If that is a query, and the actor is
+// an idle leaf, it returns the report. The general path would grow the stack of every idle actor.
+func (a *Actor) reportIfIdle(sig *Signal) (report *Signal) {
+	if sig.IsMessage() || a.hooks != nil || a.parent == nil {
+		return nil
+	}
+	query, isQuery := sig.action.(idleQuery)
+	if !isQuery || !a.isIdleLeaf() || !a.mayReportNow(query.order) {
+		return nil
+	}
+
+	a.joinStop(query.order)
+	return &Signal{action: idleReport{&a.core, a.takeActivity()}}
 }
 
 // takeActivity reports whether the actor or a descendant has been active since the previous call.

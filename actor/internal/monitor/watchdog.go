@@ -3,7 +3,6 @@ package monitor
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"math/bits"
 	"slices"
 	"strings"
@@ -19,10 +18,7 @@ type watchdog struct {
 	system   *kernel.System
 	list     *kernel.Watchlist
 	watched  map[*kernel.Actor]watchState // the actors that have checked in, and have not checked out since
-	blocked  int                          // how many of them have been reported
 	newError func(*kernel.Blocked) error  // creates the error of an event
-
-	mostWatched int // the largest size of the current map of watched actors
 
 	calls  chan sampledCall
 	probe  waitProbe
@@ -78,21 +74,11 @@ func (w *watchdog) run(origin time.Time, interval time.Duration) {
 	// There is no timer while all actors are idle, so that Go can still detect a program in which all goroutines wait.
 	var due <-chan time.Time
 	for {
-		// Notices wait for the next round, unless none is due, or one of them may end a report.
-		var checkIns <-chan kernel.CheckIn
-		if due == nil || w.blocked > 0 {
-			checkIns = w.list.CheckIns
-		}
-
-		hasWork := false
 		select {
 		case <-w.system.Done():
 			return
-		case c := <-checkIns:
+		case c := <-w.list.CheckIns:
 			w.checkIn(c)
-			hasWork = true // Without a round, the next notice would wake this goroutine again.
-		case <-w.list.Filling:
-			w.takeCheckIns()
 		case c := <-w.calls:
 			c.event <- w.identify(c)
 		case <-w.probe.due:
@@ -100,13 +86,25 @@ func (w *watchdog) run(origin time.Time, interval time.Duration) {
 		case <-due:
 			due = nil
 			w.round()
-			hasWork = len(w.backlogs.growing) > 0 // A round must release these actors, even if none is watched.
 		}
 
-		if due == nil && (hasWork || len(w.watched) > 0) {
+		if due == nil && w.needsRound() {
 			due = time.After(untilRound())
 		}
 	}
+}
+
+// needsRound reports whether another round is needed, and tells the actors so.
+func (w *watchdog) needsRound() bool {
+	if len(w.watched) == 0 {
+		w.list.SetRoundDue(false)
+		w.takeCheckIns()
+	}
+
+	// A round must release the actors whose backlogs are followed, even if none is watched.
+	isDue := len(w.watched)+len(w.backlogs.growing) > 0
+	w.list.SetRoundDue(isDue)
+	return isDue
 }
 
 func (w *watchdog) checkIn(c kernel.CheckIn) {
@@ -125,7 +123,6 @@ func (w *watchdog) checkIn(c kernel.CheckIn) {
 func (w *watchdog) watch(a *kernel.Actor, state watchState) {
 	if _, isWatched := w.watched[a]; !isWatched && !a.IsWorker() {
 		w.watched[a] = state
-		w.mostWatched = max(w.mostWatched, len(w.watched))
 	}
 }
 
@@ -134,16 +131,22 @@ func (w *watchdog) forget(a *kernel.Actor) watchState {
 	state := w.watched[a]
 	delete(w.watched, a)
 	if state.reported {
-		w.blocked--
 		w.system.Report(&kernel.Event{Kind: kernel.EventUnblocked, Path: a.Path()})
 	}
 	return state
 }
 
-// takeCheckIns takes the check-ins that are queued, and the list of new actors.
+// takeCheckIns takes the check-ins that are queued or in the slots, and the list of new actors.
 func (w *watchdog) takeCheckIns() {
 	for range len(w.list.CheckIns) {
 		w.checkIn(<-w.list.CheckIns)
+	}
+	for _, slot := range w.list.Slots {
+		select {
+		case a := <-slot:
+			w.checkIn(kernel.CheckIn{Actor: a})
+		default:
+		}
 	}
 	for range len(w.list.Spawned) {
 		w.watch(<-w.list.Spawned, watchState{})
@@ -191,7 +194,6 @@ func (w *watchdog) round() {
 	for _, notice := range parked {
 		w.checkIn(notice)
 	}
-	w.shrink()
 
 	w.checkBacklogs()
 	if len(suspects) > 0 && !goroutine.Debugged() {
@@ -199,16 +201,6 @@ func (w *watchdog) round() {
 	}
 	if w.probe.due == nil {
 		w.startProbe(slow, probeAttempts)
-	}
-}
-
-// shrink replaces the map of watched actors if it was much larger before. A map keeps its memory, and a large one makes
-// each notice miss the processor's cache.
-func (w *watchdog) shrink() {
-	const smallMap = 1024
-	if w.mostWatched > smallMap && len(w.watched) < w.mostWatched/4 {
-		w.watched = maps.Collect(maps.All(w.watched))
-		w.mostWatched = len(w.watched)
 	}
 }
 
@@ -250,7 +242,6 @@ func (w *watchdog) report(suspects []*kernel.Actor) {
 			blocked.State = "SendWait to a full mailbox"
 		}
 
-		w.blocked++
 		state.reported = true
 		w.watched[a] = state
 		s.Report(&kernel.Event{Kind: kernel.EventBlocked, Path: a.Path(), Err: w.newError(blocked)})
