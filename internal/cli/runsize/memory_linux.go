@@ -2,7 +2,6 @@ package runsize
 
 import (
 	"os"
-	"path"
 	"strconv"
 	"strings"
 	"syscall"
@@ -30,12 +29,8 @@ var systemLimits = lazy.Of(func() (limits []memory) {
 		})
 	}
 
-	groups, _ := os.ReadFile("/proc/self/cgroup")
-	_, group, _ := strings.Cut(strings.TrimSpace(string(groups)), "0::")
-	for _, file := range []string{path.Join(group, "memory.max"), "memory.max", "memory/memory.limit_in_bytes"} {
-		if bytes, ok := firstNumber(path.Join("/sys/fs/cgroup", file)); ok {
-			limits = append(limits, memory{bytes: bytes, name: "the limit of this container", used: occupied})
-		}
+	if bytes, ok := cgroupLimit(os.DirFS("/")); ok {
+		limits = append(limits, memory{bytes: bytes, name: "the limit of this container or cgroup", used: occupied})
 	}
 	return limits
 })
@@ -50,11 +45,4 @@ func statusBytes(name string) float64 {
 	number, _, _ := strings.Cut(strings.TrimSpace(rest), " ")
 	kibibytes, _ := strconv.ParseFloat(number, 64)
 	return kibibytes * 1024
-}
-
-func firstNumber(file string) (n float64, ok bool) {
-	text, _ := os.ReadFile(file)
-	word, _, _ := strings.Cut(strings.TrimSpace(string(text)), " ")
-	n, err := strconv.ParseFloat(word, 64)
-	return n, err == nil
 }
