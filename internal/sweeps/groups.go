@@ -107,7 +107,10 @@ type FileRun struct {
 	Command string             `json:"command"`           // the command that reproduces this run
 }
 
-const failedRun = "failed"
+const (
+	failedRun  = "failed"
+	vacuousRun = "vacuous"
+)
 
 // File returns the JSON form of a sweep, which lists every seed with its verdict, its metrics and the command that
 // replays it.
@@ -136,7 +139,7 @@ func (s Sweep) File(r *Result, why map[uint64]string) File {
 
 		switch {
 		case v.Vacuous:
-			run.Verdict = "vacuous"
+			run.Verdict = vacuousRun
 		case v.Failure != "":
 			run.Verdict = failedRun
 		}
@@ -153,7 +156,8 @@ func (s Sweep) File(r *Result, why map[uint64]string) File {
 }
 
 // ReadGroups reads a [File] for the given workload and returns a group for each kind of failure. It ignores the reasons,
-// whose wording changes with the program and with Eddy. On success the slice is never nil, even if no run failed.
+// whose wording changes with the program and with Eddy. The slice is nil only if no run was valid or failed, so that
+// there is nothing to compare with.
 func ReadGroups(path, workload string) ([]Group, error) {
 	text, err := textfile.ReadFile(path, textfile.ReportBytesMax)
 	if err != nil {
@@ -166,6 +170,11 @@ func ReadGroups(path, workload string) ([]Group, error) {
 	}
 	if file.Workload != workload {
 		return nil, setting.Errorf("%s: its workload is %s, but this sweep runs %s", path, file.Workload, workload)
+	}
+
+	hasVerdict := func(r FileRun) bool { return r.Verdict != vacuousRun }
+	if !slices.ContainsFunc(file.Runs, hasVerdict) {
+		return nil, nil
 	}
 
 	var failures []Verdict

@@ -168,7 +168,7 @@ func (c *Command) showFiles(flags *pflag.FlagSet, args []string) error {
 
 	var all []ranking.Sweep
 	for _, path := range args {
-		s, err := ranking.ReadFile(path)
+		s, err := c.readSweep(path)
 		if err != nil {
 			return err
 		}
@@ -200,6 +200,10 @@ func (c *Command) showFiles(flags *pflag.FlagSet, args []string) error {
 		}
 		_, err = fmt.Fprint(os.Stdout, later.Against(all[0]))
 	}
+
+	if later.ComparesNothing() {
+		return command.KeepVerdict(command.ExitStatus(1), err)
+	}
 	return err
 }
 
@@ -224,7 +228,7 @@ func (c *Command) runReplay(cmd *cobra.Command, args []string) error {
 		return fmt.Errorf("%s cannot be used with --replay, because the file determines what to run", args[0])
 	}
 
-	stored, err := ranking.ReadFile(c.replay)
+	stored, err := c.readSweep(c.replay)
 	if err != nil {
 		return fmt.Errorf("--replay: %w", err)
 	}
@@ -240,7 +244,7 @@ func (c *Command) runReplay(cmd *cobra.Command, args []string) error {
 	if ranMixed(stored) && !slices.Contains(stored.Command, "--mixed=true") {
 		added = append(added, "--mixed=true")
 	}
-	again.SetArgs(cmdline.With(c.program.Services.Translate(stored.Command), added...))
+	again.SetArgs(cmdline.With(stored.Command, added...))
 	return again.Execute()
 }
 
@@ -251,7 +255,7 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 	var earlier ranking.Sweep
 	if c.against != "" {
 		var err error
-		earlier, err = ranking.ReadFile(c.against)
+		earlier, err = c.readSweep(c.against)
 		if err != nil {
 			return fmt.Errorf("--against: %w", err)
 		}
@@ -727,7 +731,8 @@ func (c *Command) writeResults(earlier ranking.Sweep, args []string, doubt strin
 	}
 	_, err = fmt.Fprint(c.reports, result.Table())
 
-	if slices.ContainsFunc(result.Rows, func(r ranking.Row) bool { return r.Failed > 0 }) {
+	hasFailure := slices.ContainsFunc(result.Rows, func(r ranking.Row) bool { return r.Failed > 0 })
+	if hasFailure || result.ComparesNothing() {
 		status = 1
 	}
 	hasTooFewRuns := func(r ranking.Row) bool { return r.Skipped == "" && r.Runs-r.Failed < seedsOfBenchstat }

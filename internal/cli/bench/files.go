@@ -1,6 +1,9 @@
 package bench
 
 import (
+	"slices"
+
+	"eddy/internal/cli/nodeflags"
 	"eddy/internal/cli/outfile"
 	"eddy/internal/sweeps/ranking"
 )
@@ -32,4 +35,35 @@ func sweepFiles(paths ...string) (files []string) {
 		}
 	}
 	return files
+}
+
+// readSweep reads a stored sweep, and replaces the flags of earlier releases in it by today's.
+func (c *Command) readSweep(path string) (ranking.Sweep, error) {
+	s, err := ranking.ReadFile(path)
+	if err != nil {
+		return ranking.Sweep{}, err
+	}
+	return c.program.Services.TranslateSweep(c.workloadOf(s.Command), s), nil
+}
+
+// workloadOf returns the workload that a stored command names, or that belongs to its challenge.
+func (c *Command) workloadOf(args []string) string {
+	if dash := slices.Index(args, "--"); dash >= 0 {
+		args = args[:dash]
+	}
+
+	for _, v := range nodeflags.Values(args) {
+		switch v.Name {
+		case "workload":
+			return v.Text
+		case "challenge":
+			if challenge, err := c.program.Challenge(v.Text); err == nil {
+				return challenge.Workload
+			}
+		}
+	}
+	if len(args) == 0 {
+		return ""
+	}
+	return args[0]
 }

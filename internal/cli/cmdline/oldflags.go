@@ -6,10 +6,12 @@ import (
 
 	"eddy/internal/cli/flagstate"
 	"eddy/internal/cli/nodeflags"
+	"eddy/internal/sweeps/ranking"
 )
 
 // Translate returns a stored command with the flags of earlier releases replaced by today's. args are the arguments of
 // eddy sim or eddy bench, which begin with a workload, or the arguments of a recorded node, which begin with serve.
+// [Services.TranslateSweep] translates a whole benchmark.
 //
 // The command line does not accept these flags, but the commands in run.json, in the CSV file of a benchmark and in a
 // recording are data, and must stay usable.
@@ -18,59 +20,110 @@ func (all Services) Translate(args []string) []string {
 		return args
 	}
 
-	workload := args[0]
-	firstNodeArg := len(args)
 	if args[0] == "serve" {
-		workload = args[1]
-		firstNodeArg = 2
-	} else if dash := slices.Index(args, "--"); dash >= 0 {
-		firstNodeArg = dash + 1
+		t := translator{services: all, workload: args[1]}
+		return slices.Concat(args[:2], t.nodeArgs(args[2:]))
 	}
+	return all.translator(args[0], args).command(args)
+}
 
-	// The arguments of a program of --bin belong to that program.
-	test := nodeflags.Split(args[:firstNodeArg])
-	hasBin := slices.ContainsFunc(test, func(f nodeflags.Flag) bool { return f.Name == "bin" })
-	ofNode := func(setting string) string {
-		if hasBin {
-			return setting
+// A translator replaces the flags of earlier releases in one stored command, and in the results that belong to it.
+type translator struct {
+	services Services
+	workload string
+	hasBin   bool // The arguments of a program of --bin belong to that program, so they stay unchanged.
+}
+
+// translator returns the translator for the arguments of eddy sim or eddy bench.
+func (all Services) translator(workload string, args []string) translator {
+	test, _ := splitAfterDash(args)
+	return translator{services: all, workload: workload, hasBin: nodeflags.Has(test, "bin")}
+}
+
+// splitAfterDash separates the arguments of the test, which include "--", from those of the nodes.
+func splitAfterDash(args []string) (test, nodes []string) {
+	if dash := slices.Index(args, "--"); dash >= 0 {
+		return args[:dash+1], args[dash+1:]
+	}
+	return args, nil
+}
+
+// command translates the arguments of eddy sim or eddy bench.
+func (t translator) command(args []string) []string {
+	test, nodes := splitAfterDash(args)
+
+	var now, configurations []string
+	for i := 0; i < len(test); {
+		f := nodeflags.Split(test[i:min(i+2, len(test))])[0]
+		if f.Args[0] == "--config" && i+1 < len(test) { // Its value looks like another flag.
+			f.Args = test[i : i+2]
 		}
-		return all.translateSetting(workload, setting)
-	}
+		i += len(f.Args)
 
-	var now []string
-	for _, f := range test {
 		switch f.Name {
-		case "deeds":
-			now = append(now, rewritten(f, "actions="+valueOf(f))...)
-		case "vary":
-			if axis := ofNode(valueOf(f)); axis != "" {
-				now = append(now, rewritten(f, "vary="+axis)...)
+		case "vary", "vary-test":
+			name, values, _ := strings.Cut(valueOf(f), "=")
+			axis := t.axis(ranking.Axis{Flag: name, Values: strings.Split(values, ","), OfTest: f.Name == "vary-test"})
+			if len(axis.Values) > 0 {
+				now = append(now, rewritten(f, f.Name+"="+axis.Flag+"="+strings.Join(axis.Values, ","))...)
 			}
+		case "config":
+			flags := t.configuration(valueOf(f))
+			if !slices.Contains(configurations, flags) { // Two of them may have differed only in an omitted flag.
+				configurations = append(configurations, flags)
+				now = append(now, rewritten(f, "config="+flags)...)
+			}
+		case "baseline":
+			now = append(now, rewritten(f, "baseline="+t.rowName(valueOf(f)))...)
 		default:
-			now = append(now, f.Args...)
+			now = append(now, translateFlag(f, testSetting)...)
 		}
 	}
+	return append(now, t.nodeArgs(nodes)...)
+}
 
-	for _, f := range nodeflags.Split(args[firstNodeArg:]) {
-		setting := f.Name + "=" + valueOf(f)
-		if current := ofNode(setting); current == setting {
-			now = append(now, f.Args...)
-		} else if current != "" {
-			now = append(now, rewritten(f, current)...)
-		}
+// nodeArgs translates the arguments of the nodes.
+func (t translator) nodeArgs(args []string) (now []string) {
+	for _, f := range nodeflags.Split(args) {
+		now = append(now, translateFlag(f, t.nodeSetting)...)
 	}
 	return now
 }
 
-// translateSetting returns today's form of a service's setting NAME=VALUE, or "" if the setting is to be omitted.
-func (all Services) translateSetting(workload, setting string) string {
+// translateFlag returns today's arguments for a flag, given a function that translates a setting NAME=VALUE.
+func translateFlag(f nodeflags.Flag, translate func(setting string) string) []string {
+	setting := f.Name + "=" + valueOf(f)
+	switch current := translate(setting); current {
+	case setting:
+		return f.Args
+	case "":
+		return nil
+	default:
+		return rewritten(f, current)
+	}
+}
+
+// testSetting returns today's form of the test's setting NAME=VALUE.
+func testSetting(setting string) string {
+	if value, found := strings.CutPrefix(setting, "deeds="); found {
+		return "actions=" + value
+	}
+	return setting
+}
+
+// nodeSetting returns today's form of a service's setting NAME=VALUE, or "" if the setting is to be omitted.
+func (t translator) nodeSetting(setting string) string {
+	if t.hasBin {
+		return setting
+	}
+
 	// A user's service may have a flag of any name. Only Eddy's own services hide the flag --bug.
 	isOfEddy := func() bool {
-		s, err := all.Named(workload)
+		s, err := t.services.Named(t.workload)
 		if err != nil {
 			return false
 		}
-		flags := NewFlagSet(workload)
+		flags := NewFlagSet(t.workload)
 		flagstate.Declare(s, flags)
 		bug := flags.Lookup("bug")
 		name, _, _ := strings.Cut(setting, "=")

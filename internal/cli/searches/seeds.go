@@ -332,6 +332,12 @@ func (c *Search) RunSeeds(s sim.Simulation) error {
 	file.Doubt = doubt
 	err = errors.Join(err, outfile.WriteJSON(c.To.JSON, file))
 
+	if reason := c.whyNotCompared(before, &made); reason != "" {
+		fmt.Fprintf(c.To.Out(), "\nNothing was compared, because %s.\n", reason)
+		before = nil // Otherwise its failures would be listed as gone.
+		status = max(status, 1)
+	}
+
 	canShrink := len(failures) > 0 && failures[0].Nondeterminism == "" && !c.NoShrink
 	if c.KeepGoing && (len(failures) > 1 || before != nil) {
 		c.triage(b, &made, why, before, shown)
@@ -345,6 +351,20 @@ func (c *Search) RunSeeds(s sim.Simulation) error {
 		status = testbench.ExitCouldNot
 	}
 	return command.KeepVerdict(command.StatusError(status), err)
+}
+
+// whyNotCompared returns the reason why --against cannot compare a sweep with the failures of the earlier one. It
+// returns "" if it can, or if that flag is not set.
+func (c *Search) whyNotCompared(earlier []sweeps.Group, r *sweeps.Result) string {
+	switch {
+	case c.Against == "":
+		return ""
+	case earlier == nil:
+		return "no run in " + c.Against + " has a verdict"
+	case len(r.Valid)+len(r.Failures) == 0:
+		return "no run of this sweep has a verdict"
+	}
+	return ""
 }
 
 // rejectSharedVariable waits for the check of the source. If the nodes share a variable, no run could have a verdict,

@@ -63,6 +63,15 @@ func (s Sweep) Against(earlier Sweep) string {
 	return text.String()
 }
 
+// ComparesNothing reports whether s has a [Sweep.Earlier] with which it shares no configuration.
+func (s Sweep) ComparesNothing() bool {
+	if s.Earlier == nil {
+		return false
+	}
+	both, _ := s.matching(s.Earlier.Sweep)
+	return len(both) == 0
+}
+
 // changes is the content of a comparison of two sweeps, shared by all kinds of output.
 type changes struct {
 	summary []string // the sentences above the tables
