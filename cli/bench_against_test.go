@@ -71,7 +71,6 @@ func TestComparisonOfNothingExitsWithOne(t *testing.T) {
 		{sim + "--json a.json", 0},
 		{sim + "--against a.json", 0},
 		{empty + sim + "--against empty.json", 1},
-		{eddy + "sim echo --quiet --no-store --node-count 1 --search exhaustive --keep-going --against a.json", 2},
 	} {
 		out, status := run(c.command)
 		if status != c.status || strings.Contains(out, "Nothing was compared") != (c.status == 1) {

@@ -296,9 +296,6 @@ func (c *simCommand) check(flags *pflag.FlagSet) error {
 			"in other runs, --nemesis-interval controls the number of faults", many.FaultsMax)
 	case many.FaultsMax < 0:
 		return fmt.Errorf("--max-faults %d: expected 0 or more", many.FaultsMax)
-	case many.Against != "" && c.isExhaustive():
-		return fmt.Errorf("--against %s cannot be used with --search exhaustive: "+
-			"only sweeps of seeds can be compared", many.Against)
 	case many.Against != "" && !many.KeepGoing:
 		return fmt.Errorf("--against %s requires --keep-going: "+
 			"a sweep that stops at its first failure cannot tell which failures are gone", many.Against)
