@@ -2,7 +2,9 @@
 // separate program because the server would account for a sixth of eddy's build time, and most runs do not need it.
 //
 // It reads a [natsconfig.Server] from its standard input, and prints either its address or the reason why it cannot
-// start. It runs until its input is closed, so it exits together with the program that started it.
+// start. It runs until its input is closed, so it exits together with the program that started it. Warnings
+// and errors go to its standard error. It checks the files of a lasting directory before NATS opens them
+// (checksums.go), and restarts NATS after a failed write (restart.go).
 package main
 
 import (
@@ -27,9 +29,15 @@ import (
 
 const startTimeout = 10 * time.Second
 
+// storeMax leaves the limit to the disk. By default, NATS derives one from the free space at its start, and would keep
+// rejecting writes after more has been freed.
+const storeMax = 1 << 60
+
 func main() {
-	signal.Ignore(os.Interrupt, syscall.SIGTERM) // eddy receives them too, and needs the server while it shuts down
-	signal.Ignore(syscall.SIGHUP)                // A closed terminal ends eddy, and the server then removes its token.
+	// Eddy receives the first three too, and needs the server while it shuts down. SIGPIPE means that eddy or the reader
+	// of its log is gone, and the server must still stop in order. On Windows, signal.Ignore would not prevent the exit.
+	signal.Notify(make(chan os.Signal, 1), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE)
+
 	if err := run(); err != nil {
 		fmt.Println(err)
 		os.Exit(1)
@@ -44,10 +52,17 @@ func run() error {
 			"(this program is meant to be started by eddy): %w", err)
 	}
 
-	// JetStream has no lock of its own, and two servers in one directory would overwrite each other's data. The lock
-	// comes before the address, because it waits briefly for a predecessor that is still shutting down.
-	lock, lockErr := disk.Lock(c.Data, "eddy-nats")
+	stop := make(chan struct{})
+	go func() {
+		_, _ = io.Copy(io.Discard, os.Stdin)
+		close(stop)
+	}()
+
+	// The lock comes before the address, because it waits for a predecessor that is still stopping.
+	lock, lockErr := lockData(c.Data, stop)
 	if lockErr == nil {
+		release := markStopping(c.Data, stop)
+		defer release()
 		defer lock.Close()
 	}
 	token := tokenFile{dir: c.TokenDir, token: c.Token}
@@ -62,21 +77,32 @@ func run() error {
 		return fmt.Errorf("the directory %s cannot be used for its data: %w", c.Data, lockErr)
 	}
 
-	s, err := start(c)
+	s, err := newInstance(c)
 	if err != nil {
 		return err
 	}
-	defer s.WaitForShutdown()
-	defer s.Shutdown()
+	if err := verifyChecksums(c.Data); err != nil {
+		return err
+	}
+	if c.Sync { // Otherwise the directory is temporary.
+		defer func() {
+			if err := writeChecksums(c.Data); err != nil {
+				logf("warning: the next start cannot check the files in %s: %v", c.Data, err)
+			}
+		}()
+	}
+	if err := s.start(); err != nil {
+		return err
+	}
 
 	// The port may be known only now, or a server that lost a race for it may have replaced the file.
 	if err := token.write(s.Addr()); err != nil {
+		s.close()
 		return err
 	}
 
 	fmt.Println(natsconfig.Listening + s.Addr().String())
-	_, _ = io.Copy(io.Discard, os.Stdin)
-	return nil
+	return serve(s, c, stop)
 }
 
 // tokenFile is the file from which the user's clients read the token. It does nothing if dir is empty.
@@ -92,21 +118,30 @@ func (f *tokenFile) write(address net.Addr) error {
 	}
 
 	f.path = natsconfig.TokenFile(f.dir, address.String())
-	if err := replacePrivately(f.path, f.token); err != nil {
+	if f.isCurrent() { // A restart then needs no free space.
+		return nil
+	}
+	if err := replacePrivately(f.path, []byte(f.token+"\n")); err != nil {
 		return fmt.Errorf("its token cannot be stored: %w; set %s to a writable directory", err, statedir.Variable)
 	}
 	return nil
 }
 
+// isCurrent reports whether the file holds this server's token.
+func (f *tokenFile) isCurrent() bool {
+	text, err := os.ReadFile(f.path)
+	return err == nil && string(text) == f.token+"\n"
+}
+
 // remove removes the file, unless another server has replaced it.
 func (f *tokenFile) remove() {
-	if text, err := os.ReadFile(f.path); err == nil && string(text) == f.token+"\n" {
+	if f.isCurrent() {
 		_ = os.Remove(f.path) // A file that remains is harmless.
 	}
 }
 
-// replacePrivately replaces a file with one that holds a line, and that only this user can read.
-func replacePrivately(path, line string) error {
+// replacePrivately replaces a file atomically with one that only this user can read.
+func replacePrivately(path string, text []byte) error {
 	if err := disk.MakeDirectory(filepath.Dir(path)); err != nil {
 		return err
 	}
@@ -116,30 +151,11 @@ func replacePrivately(path, line string) error {
 	}
 	defer os.Remove(file.Name())
 
-	_, err = fmt.Fprintln(file, line)
-	if err := errors.Join(err, file.Close()); err != nil {
+	_, err = file.Write(text)
+	if err := errors.Join(err, file.Sync(), file.Close()); err != nil {
 		return err
 	}
 	return os.Rename(file.Name(), path)
-}
-
-// start starts the server, and waits until it accepts connections.
-func start(c natsconfig.Server) (*server.Server, error) {
-	options, err := serverOptions(c)
-	if err != nil {
-		return nil, err
-	}
-	s, err := server.NewServer(options)
-	if err != nil {
-		return nil, err
-	}
-
-	s.Start()
-	if !s.ReadyForConnections(startTimeout) {
-		s.Shutdown()
-		return nil, fmt.Errorf("it is not ready after %v: the data in %s may be damaged", startTimeout, c.Data)
-	}
-	return s, nil
 }
 
 // serverOptions converts a configuration to the options of the NATS server.
@@ -147,9 +163,9 @@ func serverOptions(c natsconfig.Server) (*server.Options, error) {
 	options := &server.Options{
 		Host:                   c.Host,
 		Port:                   c.Port,
-		NoLog:                  true,
 		NoSigs:                 true,
 		JetStream:              true,
+		JetStreamMaxStore:      storeMax,
 		DisableJetStreamBanner: true,
 		MaxPayload:             c.PayloadMax,
 		StoreDir:               c.Data,

@@ -39,6 +39,7 @@ type Conn struct {
 	events chan string // status messages about the connection, for the user
 	closed chan struct{}
 	waits  waits
+	server *Server // set by [Server.Connect]
 }
 
 // waits holds the timeouts that tests shorten.
@@ -204,6 +205,9 @@ func (c *Conn) whileOpen(ctx context.Context) (context.Context, context.CancelFu
 // lost returns the reason why the server closed the connection. It returns nil while the connection is open, and after
 // Close.
 func (c *Conn) lost() error {
+	if s := c.server; s != nil && isClosed(s.stopped) && s.err != nil {
+		return s.err
+	}
 	if err := c.nc.LastError(); c.nc.IsClosed() && err != nil {
 		return fmt.Errorf("%s closed the connection: %w", c.url, err)
 	}

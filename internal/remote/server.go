@@ -1,20 +1,16 @@
 package remote
 
 import (
-	"bufio"
+	"cmp"
+	"context"
 	"crypto/rand"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"net"
 	"os"
-	"os/exec"
 	"strconv"
 	"strings"
 
 	"eddy/internal/base/setting"
-	"eddy/internal/base/shell"
 	"eddy/internal/nodekit/disk"
 	"eddy/internal/remote/localtoken"
 	"eddy/internal/remote/natsconfig"
@@ -28,17 +24,28 @@ type ServerOptions struct {
 	// clients need a certificate. Without credentials, the server makes a random token, which [Connect] and
 	// [eddy/remote/client.Connect] find by themselves if they run as the same user.
 	Access
+
+	log *os.File // receives the server's warnings and errors; the default is the standard error
 }
 
 // ListenDefault is the default address of a [Server]. It is reachable only from this machine.
 const ListenDefault = "127.0.0.1:4222"
 
-// Server is a NATS server with JetStream that this program started, and that exits when this program does.
+// Server is a NATS server with JetStream that this program started, and that exits when this program does. If its
+// process dies, it is restarted with the same address, credentials and directory.
 type Server struct {
 	address   string
 	scheme    string
-	stop      func()
 	temporary string // directory to delete on Close
+
+	program string
+	config  natsconfig.Server
+	log     *os.File
+
+	closing context.Context // done once Close is called
+	stop    context.CancelFunc
+	stopped chan struct{} // closed when the last process has exited, after err is set
+	err     error         // why the server was given up; nil after Close
 }
 
 // StartServer starts a server. It returns an error if the server would be reachable from other machines without
@@ -73,7 +80,7 @@ func StartServer(o ServerOptions) (*Server, error) {
 		return nil, err
 	}
 
-	s := &Server{scheme: "nats"}
+	s := &Server{scheme: "nats", program: program, config: c, log: cmp.Or(o.log, os.Stderr)}
 	if o.Cert != "" || o.Key != "" {
 		s.scheme = "tls"
 	}
@@ -82,10 +89,10 @@ func StartServer(o ServerOptions) (*Server, error) {
 		if err != nil {
 			return nil, err
 		}
-		c.Data = s.temporary
+		s.config.Data = s.temporary
 	}
 
-	if err := s.start(exec.Command(program), c); err != nil {
+	if err := s.start(); err != nil {
 		s.clean()
 		if reason, taken := strings.CutPrefix(err.Error(), natsconfig.CannotListen); taken {
 			return nil, setting.Errorf("{listen} %s: %s; if a NATS server runs there, "+
@@ -137,46 +144,44 @@ func (o ServerOptions) serverConfig(host string, port int) (natsconfig.Server, e
 	return c, nil
 }
 
-// start starts the server program, which runs until its input is closed, and waits for it to print its address.
-func (s *Server) start(program *exec.Cmd, c natsconfig.Server) error {
-	program.Stderr = os.Stderr
-	input, err := program.StdinPipe()
-	if err != nil {
-		return err
-	}
-	output, err := program.StdoutPipe()
+// start starts the first process, and a goroutine that supervises it.
+func (s *Server) start() error {
+	p, err := s.launch()
 	if err != nil {
 		return err
 	}
 
-	if err := program.Start(); err != nil {
-		return err
-	}
-	s.stop = func() {
-		_ = input.Close()
-		_ = program.Wait()
+	// A restart keeps the port, even if the system chose it.
+	s.address = p.address
+	_, port, _ := net.SplitHostPort(p.address)
+	s.config.Port, _ = strconv.Atoi(port)
+
+	s.closing, s.stop = context.WithCancel(context.Background())
+	s.stopped = make(chan struct{})
+	go func() {
+		defer close(s.stopped)
+		s.err = s.supervise(p)
+	}()
+	return nil
+}
+
+// Connect is like the function [Connect], for this server. If the server dies and cannot be restarted, the connection
+// is closed, and its methods return the reason.
+func (s *Server) Connect(a Access) (*Conn, error) {
+	a.URL = s.URL()
+	c, err := Connect(a)
+	if err != nil {
+		return nil, err
 	}
 
-	writeErr := json.NewEncoder(input).Encode(c)
-	line, err := bufio.NewReader(output).ReadString('\n')
-	address, ready := strings.CutPrefix(strings.TrimSpace(line), natsconfig.Listening)
-	if ready {
-		s.address = address
-		return nil
-	}
-
-	_ = input.Close() // An outdated program is running, and would never close its output.
-	rest, _ := io.ReadAll(output)
-	s.stop()
-	switch {
-	case line == "":
-		return fmt.Errorf("%s printed no output: %w", program.Path, errors.Join(writeErr, err))
-	case program.ProcessState.Success():
-		return fmt.Errorf("%s is from another release: replace it with the one from this release's archive, "+
-			"or build it in Eddy's source with go build -o %s ./cmd/%s",
-			program.Path, shell.Quote(program.Path), serverName)
-	}
-	return errors.New(strings.TrimSpace(line + string(rest)))
+	c.server = s
+	go func() {
+		<-s.stopped
+		if s.err != nil {
+			c.nc.Close()
+		}
+	}()
+	return c, nil
 }
 
 // URL returns the address of the server.
@@ -191,6 +196,7 @@ func (s *Server) URL() string {
 // Close stops the server and deletes its streams if they are temporary.
 func (s *Server) Close() {
 	s.stop()
+	<-s.stopped
 	s.clean()
 }
 

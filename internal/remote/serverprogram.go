@@ -51,8 +51,19 @@ func builtServer(source, name string) (string, error) {
 		cache = os.TempDir()
 	}
 
+	files := []string{"go.mod", "internal/remote/natsconfig/config.go"}
+	entries, err := os.ReadDir(filepath.Join(source, "cmd", serverName))
+	if err != nil {
+		return "", err
+	}
+	for _, entry := range entries {
+		if filepath.Ext(entry.Name()) == ".go" {
+			files = append(files, filepath.Join("cmd", serverName, entry.Name()))
+		}
+	}
+
 	version := sha256.New()
-	for _, file := range []string{"go.mod", "cmd/eddy-nats/main.go", "internal/remote/natsconfig/config.go"} {
+	for _, file := range files {
 		text, err := os.ReadFile(filepath.Join(source, file))
 		if err != nil {
 			return "", err

@@ -133,7 +133,7 @@ func TestLastingDirectoryIsSyncedAndHasOneServer(t *testing.T) {
 func TestServerProgramOfAnEarlierReleaseIsRejected(t *testing.T) {
 	t.Parallel()
 	earlier := exec.Command("sh", "-c", "echo at 127.0.0.1:4222; cat >/dev/null")
-	err := new(Server).start(earlier, natsconfig.Server{})
+	_, err := startServerProcess(earlier, natsconfig.Server{})
 	if err == nil || !strings.Contains(err.Error(), "another release") {
 		t.Errorf("got the error %v, want one about another release", err)
 	}

@@ -127,6 +127,7 @@ func (n *Server) Connect(flags *pflag.FlagSet, name, others string) (conn *remot
 	access.URL = n.url
 	access.Name = name
 
+	connect := remote.Connect
 	closeServer := func() {}
 	if n.url == "" {
 		server, err := n.start(access)
@@ -134,7 +135,7 @@ func (n *Server) Connect(flags *pflag.FlagSet, name, others string) (conn *remot
 			return nil, nil, err
 		}
 		closeServer = server.Close
-		access.URL = server.URL()
+		connect = server.Connect
 		if access.CA == "" { // The certificate and key belong to the server, which then asks its clients for none.
 			access.Cert = ""
 			access.Key = ""
@@ -145,7 +146,7 @@ func (n *Server) Connect(flags *pflag.FlagSet, name, others string) (conn *remot
 			server.URL(), host, cmp.Or(n.data, "a temporary directory"), others, server.URL())
 	}
 
-	conn, err = remote.Connect(access)
+	conn, err = connect(access)
 	if err != nil {
 		closeServer()
 		return nil, nil, err
@@ -207,7 +208,7 @@ func reachWorkers(
 	if err != nil {
 		return nil, nil, err
 	}
-	worker, err := remote.Connect(remote.Access{URL: server.URL(), Token: token, Name: "eddy embedded worker"})
+	worker, err := server.Connect(remote.Access{Token: token, Name: "eddy embedded worker"})
 	if err != nil {
 		server.Close()
 		return nil, nil, err
@@ -226,7 +227,7 @@ func reachWorkers(
 		server.Close()
 	}
 
-	conn, err = remote.Connect(remote.Access{URL: server.URL(), Token: token, Name: name})
+	conn, err = server.Connect(remote.Access{Token: token, Name: name})
 	if err != nil {
 		stop()
 		return nil, nil, err
