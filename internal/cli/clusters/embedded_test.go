@@ -238,7 +238,7 @@ func TestDefaultDirectoryOfAnEarlierTrialIsRejectedWithARemedy(t *testing.T) {
 			o.service = c.after
 			o.ids = strings.Split(c.nodes, ",")
 			_, stderr, status := eddytest.Finish(t, o.command("n1"))
-			remedy := regexp.MustCompile(`(?m)(rm -r|mv \S+) \S+$`).FindString(stderr)
+			remedy := regexp.MustCompile(`(?m)mv \S+ \S+$`).FindString(stderr)
 			if status == 0 || !strings.Contains(stderr, c.want) || remedy == "" {
 				t.Fatalf("got the status %d, want an error with %q and a remedy:\n%s", status, c.want, stderr)
 			}

@@ -31,6 +31,7 @@ type Cluster struct {
 
 	ofServer *clusterDir // the default directory if the embedded server keeps its data there, and otherwise nil
 	advice   string      // set while the node runs, if its service cannot start with the default directory
+	warning  string      // about data in the node's directory that its strategy ignores; usually empty
 
 	servesFromData bool // the embedded server has its data in the directory of --data
 }

@@ -25,7 +25,8 @@ import (
 )
 
 // clusterDir is the default directory of a cluster on this machine, clusters/CLUSTER/SERVICE in the state directory. It
-// has a directory for each node, and the two entries below, whose names cannot be IDs of nodes.
+// has a directory and a [placeRecord.marker] for each node, and the two entries below, whose names cannot be IDs of
+// nodes.
 type clusterDir struct {
 	path  string
 	nodes string // the value of --nodes
@@ -36,8 +37,13 @@ const (
 	serverDir = "nats.server" // the data of the embedded server, whichever node starts it
 )
 
+// secondCluster is the advice for a node whose directory is in use. Moving that directory would damage its journal.
+const secondCluster = "To run a second cluster on this machine, give it another --cluster name, " +
+	"its own --data, or --in-memory."
+
 // KeepData decides where a node of the cluster and its embedded server keep their data, and logs where the node does.
-// It returns the service to pass to [Cluster.Serve], given the one that the strategy has built.
+// It returns the service to pass to [Cluster.Serve], given the one that the strategy has built, or an error if the node
+// would ignore or misread the data that is there.
 func (c *Cluster) KeepData(s service.Service, strategy cmdline.Strategy, built node.Service) (node.Service, error) {
 	own := nodeflags.OfEddy(strategy.Set)
 	if err := c.check(strategy.Set, own, s.Workload.Name); err != nil {
@@ -58,17 +64,21 @@ func (c *Cluster) KeepData(s service.Service, strategy cmdline.Strategy, built n
 		errNoHome = fmt.Errorf("the cluster has no default directory, because %w", errNoHome)
 	}
 
+	server := filepath.Join(dir.path, serverDir)
+	if given != "" {
+		server = filepath.Join(given, "nats-"+c.name+"-"+name)
+	}
 	switch {
 	case c.nats.url != "" || c.nats.data != "":
 	case c.inMemory:
 		c.nats.temporary = true
 	case given != "":
-		c.nats.data = filepath.Join(given, "nats-"+c.name+"-"+name)
+		c.nats.data = server
 		c.servesFromData = true
 	case errNoHome != nil:
 		return nil, errNoHome
 	default:
-		c.nats.data = filepath.Join(dir.path, serverDir)
+		c.nats.data = server
 		c.ofServer = &dir
 	}
 
@@ -86,11 +96,27 @@ func (c *Cluster) KeepData(s service.Service, strategy cmdline.Strategy, built n
 	}
 
 	nodeDir := cmp.Or(given, filepath.Join(dir.path, c.id))
+	places, hasPlaces := placesOf(s.Workload.Name, own, hasJournal)
+	if hasDirectory := given != "" || errNoHome == nil; hasPlaces && hasDirectory && !c.inMemory {
+		record := placeRecord{node: c.id, service: name, dir: nodeDir, server: server}
+		afresh := dir.afresh
+		if given != "" { // The directory may have other files of the user, so it must stay where it is.
+			afresh = func() string { return "To start afresh, give each node a new directory with --data." }
+		}
+
+		var err error
+		c.warning, err = record.check(places, afresh)
+		if err != nil {
+			return nil, err
+		}
+		built = recording(built, record, places)
+	}
+
 	switch {
 	case c.inMemory:
 		fmt.Fprintf(os.Stderr, "Node %s has no default directory, because of --in-memory.\n", c.id)
 	case !hasJournal:
-		fmt.Fprintf(os.Stderr, "Node %s has no directory, because its service uses no disk with these flags.\n", c.id)
+		fmt.Fprintf(os.Stderr, "Node %s has no journal, because its service uses none with these flags.\n", c.id)
 	case isKnown:
 		fmt.Fprintf(os.Stderr, "Node %s keeps its data in %s.\n", c.id, nodeDir)
 	case errNoHome == nil:
@@ -104,6 +130,23 @@ func (c *Cluster) KeepData(s service.Service, strategy cmdline.Strategy, built n
 		}
 		return dir.recordNodes()
 	}), nil
+}
+
+// recording returns a service that records its places once it has started, which is before it serves a request. A start
+// that fails thus leaves the record as it was.
+func recording(built node.Service, record placeRecord, places []place) node.Service {
+	return func(n *node.Node) error {
+		if err := built(n); err != nil {
+			return err
+		}
+
+		// The node starts anyway, because it can serve reads on a full disk, and may need no disk at all.
+		if err := record.write(places); err != nil {
+			n.Log().Warn("the node cannot record where its data is, so it may not notice a change of strategy: " +
+				err.Error())
+		}
+		return nil
+	}
 }
 
 // acceptsData reports whether the service has Eddy's flag --data, and would use a directory with its other flags.
@@ -121,13 +164,16 @@ func acceptsData(strategy cmdline.Strategy, own *pflag.FlagSet) bool {
 
 func saysDataIsUnused(warning string) bool { return strings.HasPrefix(warning, "--data ") }
 
-// Warnings returns the warnings of the strategy that hold in this cluster. A service without a journal ignores --data,
-// but the embedded server keeps its stores there.
+// Warnings returns the warnings of the strategy that hold in this cluster, and any about the node's directory.
 func (c *Cluster) Warnings(ofStrategy []string) []string {
-	if !c.servesFromData {
-		return ofStrategy
+	all := slices.Clone(ofStrategy)
+	if c.servesFromData { // A service without a journal ignores --data, but the embedded server keeps its stores there.
+		all = slices.DeleteFunc(all, saysDataIsUnused)
 	}
-	return slices.DeleteFunc(slices.Clone(ofStrategy), saysDataIsUnused)
+	if c.warning != "" {
+		all = append(all, c.warning)
+	}
+	return all
 }
 
 // withDefaultDir returns a service whose journal is in the node's part of dir, unless the service names another
@@ -148,14 +194,61 @@ func (c *Cluster) withDefaultDir(built node.Service, dir clusterDir, prepare fun
 
 		err := built(n)
 		if err != nil && isUsed {
-			// The error may be damage, so the command deletes nothing, and leaves the other nodes' copies alone.
 			//eddyvet:ignore globals a process runs only one node of a cluster
-			c.advice = "The node has used the cluster's default directory, which --in-memory turns off. " +
-				"To start this node without that data, as after an earlier trial: " +
-				"mv " + shell.Quote(own) + " " + shell.Quote(own+".old")
+			c.advice = adviceAfter(err, own, c.id)
 		}
 		return err
 	}
+}
+
+// adviceAfter returns the advice for a node whose service could not start with its default directory.
+func adviceAfter(err error, own, id string) string {
+	// The text is compared, because a user's service may report the error of its journal without wrapping it.
+	if strings.Contains(err.Error(), disk.ErrLocked.Error()) {
+		return "Node " + id + " is already running with this directory. " + secondCluster
+	}
+
+	// The error may be damage, so the command deletes nothing, and leaves the other nodes' copies alone.
+	return "The node has used the cluster's default directory, which --in-memory turns off. " +
+		"To start this node without that data, as after an earlier trial: " + moveAside(own)
+}
+
+// moveAside returns a command that renames a directory. The new name is unused, or mv would move it into that one.
+func moveAside(dir string) string {
+	aside := dir + ".old"
+	for i := 2; exists(aside); i++ {
+		aside = fmt.Sprint(dir, ".old", i)
+	}
+	return "mv " + shell.Quote(dir) + " " + shell.Quote(aside)
+}
+
+// afresh returns the sentence that explains how to start without the data in the directory. It advises no command while
+// a node or a server is running there, because those may be another cluster with the same name.
+func (d clusterDir) afresh() string {
+	isInUse := anyFile(d.path, func(name string, _ fs.DirEntry) bool {
+		return strings.HasSuffix(name, lockSuffix) && isLocked(filepath.Join(d.path, name))
+	})
+	if isInUse {
+		return "To start afresh, use another --cluster name, because running nodes use this directory."
+	}
+	return "To start afresh, use another --cluster name. Unless the data is in an external NATS server, " +
+		"you can instead stop all nodes, and run this on each machine: " + moveAside(d.path)
+}
+
+// lockSuffix ends the name of the file that [disk.Lock] locks.
+const lockSuffix = ".lock"
+
+// isLocked reports whether a process holds the lock in a file. It does not create that file.
+func isLocked(path string) bool {
+	if !exists(path) {
+		return false
+	}
+
+	lock, err := disk.Lock(filepath.Dir(path), strings.TrimSuffix(filepath.Base(path), lockSuffix))
+	if err == nil {
+		_ = lock.Close() // Nothing was written.
+	}
+	return errors.Is(err, disk.ErrLocked)
 }
 
 // checkNodes returns an error if the directory has data that was written with another list of nodes.
@@ -166,9 +259,9 @@ func (d clusterDir) checkNodes() error {
 	}
 	return fmt.Errorf("%s was made for --nodes %s, but this node has --nodes %s.\n"+
 		"To continue with its data, give the same --nodes as before.\n"+
-		"To start afresh, stop all nodes, and delete their data on each machine: rm -r %s\n"+
+		"%s\n"+
 		"If you have changed the list on purpose and want to keep the data, remove only %s",
-		d.path, recorded, d.nodes, shell.Quote(d.path), shell.Quote(filepath.Join(d.path, nodesFile)))
+		d.path, recorded, d.nodes, d.afresh(), shell.Quote(filepath.Join(d.path, nodesFile)))
 }
 
 // recordedNodes returns the list of nodes in the directory, or "" if there is none.
@@ -195,18 +288,23 @@ func (d clusterDir) recordNodes() error {
 	return nil
 }
 
-// holdsData reports whether there is a journal or a stream below a directory. Other than the list of nodes, only these
-// have files that are not empty.
-func holdsData(dir string) (found bool) {
-	_ = fs.WalkDir(os.DirFS(dir), ".", func(_ string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() || entry.Name() == nodesFile {
+// holdsData reports whether there is a journal or a stream below a directory.
+func holdsData(dir string) bool {
+	return anyFile(dir, func(name string, entry fs.DirEntry) bool {
+		isData := strings.Contains(entry.Name(), disk.Suffix) || slices.Contains(strings.Split(name, "/"), "jetstream")
+		info, err := entry.Info()
+		return isData && err == nil && info.Size() > 0
+	})
+}
+
+// anyFile reports whether a file below dir matches. The name is relative to dir, and has slashes on every system.
+func anyFile(dir string, matches func(name string, entry fs.DirEntry) bool) (found bool) {
+	_ = fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() || !matches(name, entry) {
 			return nil
 		}
-		if info, err := entry.Info(); err == nil && info.Size() > 0 {
-			found = true
-			return fs.SkipAll
-		}
-		return nil
+		found = true
+		return fs.SkipAll
 	})
 	return found
 }

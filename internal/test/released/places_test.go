@@ -1,0 +1,103 @@
+//go:build check && unix
+
+package released
+
+import (
+	"bufio"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+)
+
+// startOnce runs a node and its embedded server with the state directory home, and returns its output. If the node
+// becomes ready, startOnce sends it the request, and stops it; the output then includes the reply.
+func startOnce(t *testing.T, program, home, service, request string) string {
+	t.Helper()
+	env := append(os.Environ(), "XDG_STATE_HOME="+home)
+	args := strings.Fields("serve " + service + " --cluster demo --id n1 --nodes n1 --listen 127.0.0.1:0")
+	node := exec.CommandContext(t.Context(), program, args...)
+	node.Env = env
+	out, err := node.StdoutPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	node.Stderr = node.Stdout
+	if err := node.Start(); err != nil {
+		t.Fatal(err)
+	}
+
+	var log string
+	for lines := bufio.NewScanner(out); lines.Scan(); {
+		log += lines.Text() + "\n"
+		if !strings.Contains(lines.Text(), " is ready") {
+			continue
+		}
+
+		url := regexp.MustCompile(`nats://[\d.]+:\d+`).FindString(log)
+		call := exec.Command(program, "call", "demo", "n1", request, "--nats", url)
+		call.Env = env
+		reply, _ := call.CombinedOutput()
+		log += string(reply)
+		_ = node.Process.Signal(syscall.SIGTERM) // It may have exited.
+	}
+	_ = node.Wait() // The log shows any failure.
+	return log
+}
+
+// The record of a node's places is a stored format: the empty files NODE.SERVICE.in-journal and NODE.SERVICE.in-stores,
+// and NODE.SERVICE.recorded. 39e3d4e1 is the last release without it.
+func TestDirectoryWithoutARecordOfItsPlacesOpens(t *testing.T) {
+	t.Parallel()
+	const journal, stores = "g-counter", "g-counter --strategy seq-kv"
+	const add, read = `{"type":"add","delta":7}`, `{"type":"read"}`
+	const served, rejected, warned = `"value":7`, "would ignore", "an earlier version has left data"
+	old := release{"39e3d4e1"}.eddy(t)
+	current := today(t)
+
+	for name, c := range map[string]struct {
+		written []string // the last one is the strategy with which the cluster continues
+		other   string
+		record  string
+	}{
+		"journal": {[]string{journal}, stores, "in-journal"},
+		"stores":  {[]string{stores}, journal, "in-stores"},
+		"both":    {[]string{journal, stores}, "", "in-stores"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			home := t.TempDir()
+			expect := func(program, service, request, want string) string {
+				t.Helper()
+				log := startOnce(t, program, home, service, request)
+				if !strings.Contains(log, want) {
+					t.Fatalf("%s %s does not print %q:\n%s", program, service, want, log)
+				}
+				return log
+			}
+
+			for _, service := range c.written {
+				expect(old, service, add, "add_ok")
+			}
+			if c.other != "" {
+				expect(current, c.other, read, rejected)
+			}
+
+			service := c.written[len(c.written)-1]
+			log := expect(current, service, read, served)
+			if got, want := strings.Contains(log, warned), len(c.written) > 1; got != want {
+				t.Errorf("the node warns: %t, want %t:\n%s", got, want, log)
+			}
+			for _, file := range []string{"n1/n1.g-counter." + c.record, "n1.g-counter.recorded"} {
+				if _, err := os.Stat(filepath.Join(home, "eddy/clusters/demo/g-counter", file)); err != nil {
+					t.Error(err)
+				}
+			}
+
+			expect(old, service, read, served)
+		})
+	}
+}
