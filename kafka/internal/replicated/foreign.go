@@ -21,7 +21,7 @@ func (r *Strategy) arbitrate(c *mailbox.Context) {
 	for _, peer := range rejected {
 		if p := r.replication.progress[peer]; a.standing != foreign {
 			r.node.Log().Error("ignoring a peer whose data directory is from another history, as if it were down: "+
-				"move its directory away, and restart it empty", zap.String("peer", p.id))
+				"stop it, move its directory away, and restart it empty", zap.String("peer", p.id))
 			r.replication.exclude(p)
 		}
 	}
@@ -84,12 +84,13 @@ func (r *Strategy) historyError() *node.Error {
 
 	if a.standing != foreign {
 		return node.Errorf(maelstrom.TemporarilyUnavailable, "among %s, %s, a data directory is from another history "+
-			"than the others, and no history has a majority. Start all nodes; if that does not help, move away the "+
-			"directories of the unwanted history, and restart their nodes empty", a.self, strings.Join(ids, ", "))
+			"than the others, and no history has a majority. Start all nodes; if that does not help, stop the "+
+			"nodes of the unwanted history, move their directories away, and restart them empty",
+			a.self, strings.Join(ids, ", "))
 	}
 	r.foreignError = node.Errorf(maelstrom.TemporarilyUnavailable, "the data directory of %s is from another history "+
 		"than that of %s: it belongs to another cluster, has writes that were rolled back or lost, or is more than %d "+
-		"restarts old. Move the directory away, and restart %[1]s empty",
+		"restarts old. Stop %[1]s, move its directory away, and restart it empty",
 		a.self, strings.Join(ids, ", "), history.MaxSealed)
 	return r.foreignError
 }

@@ -112,6 +112,6 @@ func (r *Strategy) logDifference(p *progress, source string, s item) {
 	r.sampler.logged[p.peer] = true
 	r.node.Log().Error("two nodes serve different messages: the data directory of "+source+
 		" was written by an earlier version, and may belong to another cluster or have writes that were rolled back. "+
-		"Move the wrong directory away, and restart its node empty",
+		"Stop the node with the wrong directory, move that away, and restart the node empty",
 		zap.String("peer", p.id), zap.String("key", s.Key), zap.Int64("offset", s.Offset))
 }

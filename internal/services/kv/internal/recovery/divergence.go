@@ -153,5 +153,5 @@ func (v *Machine) withdraw(leader int) {
 func DivergenceRemedy(name string) string {
 	return fmt.Sprintf("To keep the cluster's data, restart %s with an empty data directory. "+
 		"To keep the data of %[1]s instead, "+
-		"stop all nodes, empty the directories of the others, and start all nodes with --recover", name)
+		"stop all nodes, move the directories of the others away, and start all nodes with --recover", name)
 }
