@@ -34,8 +34,9 @@ const startTimeout = 10 * time.Second
 const storeMax = 1 << 60
 
 func main() {
-	// Eddy receives the first three too, and needs the server while it shuts down. SIGPIPE means that eddy or the reader
-	// of its log is gone, and the server must still stop in order. On Windows, signal.Ignore would not prevent the exit.
+	// Eddy receives the first three too, and needs the server while it shuts down. SIGPIPE means that eddy or the
+	// reader of its log is gone, and the server must still stop in order. On Windows, signal.Ignore would not prevent
+	// the exit.
 	signal.Notify(make(chan os.Signal, 1), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE)
 
 	if err := run(); err != nil {
