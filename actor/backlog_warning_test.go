@@ -57,12 +57,12 @@ func TestWatchdogWarnsOfGrowingBacklog(t *testing.T) {
 				sys := actor.NewSystem("app", actor.Live(), actor.WithObserver(&seen))
 				handle := func(int) { time.Sleep(time.Millisecond) }
 				slow := spawnStage(sys, "slow", handle, actor.Capacity(test.capacity))
-				time.Sleep(time.Second / 2) // This keeps the batches apart from the watchdog's rounds.
+				time.Sleep(time.Second / 2)
 				for _, batch := range test.batches {
 					for n := range batch {
 						slow.Send(n)
 					}
-					time.Sleep(time.Second)
+					time.Sleep(time.Second + time.Millisecond) // This keeps the batches apart from the watchdog's rounds.
 				}
 				time.Sleep(time.Minute)
 				if err := sys.Stop(time.Second); err != nil {

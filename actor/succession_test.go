@@ -166,6 +166,76 @@ func TestParentMayStartWorkForALastMessage(t *testing.T) {
 	})
 }
 
+// askingWriter asks a database for each unit of a batch in turn, as the owner of a journal does. A negative message is the
+// reply. The writer continues with a message to itself.
+func askingWriter(db actor.Ref[actor.Reply[int]], written *int) actor.Func[int] {
+	left := 0
+	return func(c *actor.Context[int], n int) {
+		if n < 0 {
+			*written++
+			left--
+			c.Self().Send(0)
+			return
+		}
+
+		left += n
+		if left > 0 {
+			request := func(r actor.Reply[int]) actor.Reply[int] { return r }
+			actor.Ask(c, db, time.Minute, request, func(a actor.Answer[int]) int { return a.Value })
+		}
+	}
+}
+
+func TestReceiverOfALastMessageGetsTheRepliesThatItNeeds(t *testing.T) {
+	for _, relation := range []string{"sibling", "parent"} {
+		t.Run(relation, func(t *testing.T) {
+			inVirtualTime(t, func(t *testing.T, on virtualTime) {
+				sys := newQuietSystem(t, on.Executor)
+				db := spawnWith(sys, "db", func(_ *actor.Context[actor.Reply[int]], r actor.Reply[int]) {
+					on.work(time.Millisecond)
+					r.Send(-1)
+				}, actor.ServiceTime(time.Millisecond))
+
+				written := 0
+				spawnBatcher := func(s actor.Scope, writer actor.Ref[int]) {
+					spawnSummer[int8](s, "batcher", func(int) { writer.Send(5) })
+				}
+				writer := actor.Spawn(sys, "writer", func(c *actor.Context[int]) actor.Actor[int] {
+					if relation == "parent" {
+						spawnBatcher(c, c.Self())
+					}
+					return askingWriter(db, &written)
+				})
+				if relation == "sibling" {
+					spawnBatcher(sys, writer)
+				}
+
+				mustStop(t, sys)
+				if written != 5 {
+					t.Errorf("the writer has written %d units, want 5", written)
+				}
+			})
+		})
+	}
+}
+
+func TestStopFailsIfTheReplyForALastMessageDoesNotCome(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, on virtualTime) {
+		sys := actor.NewSystem("s", on.Executor, actor.WithObserver(nil))
+		db := spawnWith(sys, "db", func(*actor.Context[actor.Reply[int]], actor.Reply[int]) {})
+		writer := actor.Spawn(sys, "writer", func(*actor.Context[int]) actor.Actor[int] { return askingWriter(db, new(int)) })
+		spawnSummer[int8](sys, "batcher", passPlusOne(writer))
+
+		err := sys.Stop(time.Minute)
+		if hung, ok := errors.AsType[*actor.HungError](err); !ok || !slices.Equal(hung.Paths, []string{"writer"}) {
+			t.Errorf("Stop returned %v, want a HungError for the writer", err)
+		}
+		if got := sys.Elapsed().Round(time.Second); got != 15*time.Second {
+			t.Errorf("the stop took %v, want a quarter of its timeout", got)
+		}
+	})
+}
+
 func TestKindKeepsThePositionOfItsFirstSpawn(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, on virtualTime) {
 		sys := newQuietSystem(t, on.Executor)
@@ -256,6 +326,12 @@ func TestLostLastMessageFailsTheStopWithARemedy(t *testing.T) {
 			spawnSummer[int8](sys, "another", ignore)
 			receiver := spawnSummer[int16](sys, "receiver", ignore)
 			spawnSummer[int8](sys, "sender", passPlusOne(receiver))
+		},
+		"because of a message from the Stopped of batcher": func(sys *actor.System, _ virtualTime) {
+			var receiver actor.Ref[int]
+			sender := spawnWith(sys, "sender", func(_ *actor.Context[int], n int) { receiver.Send(n) })
+			spawnSummer[int8](sys, "batcher", passPlusOne(sender))
+			receiver = spawnSummer[int16](sys, "receiver", ignore)
 		},
 		"the receiver was stopped earlier": func(sys *actor.System, on virtualTime) {
 			receiver := spawnSummer[int8](sys, "receiver", ignore)

@@ -97,6 +97,10 @@ func (x *index) owedEvents() map[int]bool {
 	inOwedStep := make(map[*spec]bool)
 
 	for i, e := range x.events {
+		if x.isAbandonedAt(e.actor, i) { // It runs on, but no stop waits for it.
+			continue
+		}
+
 		it := x.byItem[e.item]
 		switch e.kind {
 		case invoked:
@@ -117,4 +121,9 @@ func (x *index) owedEvents() map[int]bool {
 		}
 	}
 	return isOwed
+}
+
+// isAbandonedAt reports whether an actor or one of its ancestors was abandoned before a position. s may be nil.
+func (x *index) isAbandonedAt(s *spec, at int) bool {
+	return s != nil && (x.lives[s].abandoned < at || x.isAbandonedAt(s.parent, at))
 }

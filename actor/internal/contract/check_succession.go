@@ -19,9 +19,14 @@ func (x *index) followFarewells(at int, e *event, steps map[*spec]*event) {
 	case step == nil:
 	case step.kind == stopped && e.kind == invoked:
 		x.byItem[e.item].fromStopped = true
+	case step.kind == resolved && step.item.kind == ask: // Any request since the first such message counts.
+		x.causedByStopped[at] = x.lives[e.actor].hasHandledFarewell
 	case step.kind == handled:
 		cause := x.byItem[step.item]
 		x.causedByStopped[at] = cause.fromStopped || x.causedByStopped[cause.first(invoked)]
+		if x.causedByStopped[at] {
+			x.lives[e.actor].hasHandledFarewell = true
+		}
 	}
 }
 

@@ -70,6 +70,8 @@ type life struct {
 	lostWork     bool // the observer has been told that work or its result was discarded
 	stats        int  // the counted event
 
+	hasHandledFarewell bool // see index.causedByStopped
+
 	stopped, terminated, escalated, abandoned int
 }
 

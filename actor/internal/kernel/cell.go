@@ -81,7 +81,7 @@ func (c *Cell[M, C]) Send(m M, sig *Signal, from *Actor, call *Caller) Delivery 
 		sig = a.hooks.sending(sig, from)
 	}
 	if a.id.sys.farewells.areRunning() {
-		sig = a.id.sys.farewells.mark(sig)
+		sig = a.markFarewell(sig)
 	}
 
 	// The channel's slots beyond the capacity are reserved for signals, and with the policy Grow there are none. A call
@@ -108,7 +108,7 @@ func (c *Cell[M, C]) SendWait(m M, sig *Signal, admitted bool) Delivery {
 		sig = a.hooks.sending(sig, nil)
 	}
 	if a.id.sys.farewells.areRunning() {
-		sig = a.id.sys.farewells.mark(sig)
+		sig = a.markFarewell(sig)
 	}
 
 	// The channel is a shortcut only if the message would not overtake the overflow queue, and the sender need not be

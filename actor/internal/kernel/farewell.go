@@ -2,24 +2,35 @@ package kernel
 
 import (
 	"fmt"
+	"slices"
+	"time"
 
 	"eddy/internal/actorkit/goroutine"
 )
 
-// A farewell is a message that an actor sends from its method Stopped, such as its last batch. Two rules apply to it:
+// A farewell is a message that an actor sends from its method Stopped, such as its last batch. So is whatever the handler
+// of a farewell sends, if the same stop terminates that actor. These rules apply:
 //
-//   - An actor that only waits for its children still handles it. The same goes for the messages that the handlers of
-//     a farewell send, as long as they stay within the same stop.
-//   - If its receiver has terminated, the stop of the system returns an error.
+//   - An actor that only waits for its children still handles a farewell.
+//   - An actor that has handled one terminates only when it has the outcomes of the requests that it has made since, and
+//     has handled the farewells that it has sent to itself. It waits until [stopOrder.together] at most.
+//   - If the receiver of a farewell has terminated, the stop of the system returns an error.
 //
 // A plain Send does not know who calls it. So while any actor of a system runs such code, each send to the system looks
 // up its goroutine in a table.
 
 // farewell marks such messages.
 type farewell struct {
-	from     *Actor     // the actor whose Stopped has sent or caused the message
-	scope    *stopScope // the stop that terminates that actor; nil if it terminates alone
-	isDirect bool       // Stopped itself has sent the message
+	from   *Actor     // the sender
+	origin *Actor     // the actor whose Stopped has sent or caused the message
+	scope  *stopScope // the stop that terminates origin; nil if it terminates alone
+}
+
+// lastWork is the state of an actor that has handled a farewell, and that the same stop terminates.
+type lastWork struct {
+	mark       farewell // for what the actor sends because of that
+	since      uint64   // the sequence number of the actor's last earlier deadline
+	sentToSelf int      // number of farewells that the actor has sent to itself, and has yet to take
 }
 
 // farewells holds the goroutines of a system whose sends are farewells.
@@ -46,14 +57,19 @@ func (all *farewells) during(f *farewell, code func()) {
 	code()
 }
 
-// mark returns the signal for a message that the calling goroutine is sending. It must follow the hooks.
-func (all *farewells) mark(sig *Signal) *Signal {
+// markFarewell returns the signal for a message that the calling goroutine is sending to the actor. It must follow the
+// hooks.
+func (a *Actor) markFarewell(sig *Signal) *Signal {
+	all := &a.id.sys.farewells
 	if !all.areRunning() || sig.IsTick() {
 		return sig
 	}
 	f := all.current.Get()
 	if f == nil {
 		return sig
+	}
+	if f.from == a && a.lastWork() != nil {
+		a.lastWork().sentToSelf++
 	}
 
 	note := WithNote(sig)
@@ -79,28 +95,94 @@ func (a *Actor) IsInLateHandler() bool { return a.hearsFarewells() }
 
 // sayFarewell calls the method Stopped.
 func (a *Actor) sayFarewell(s stopper) {
-	a.id.sys.farewells.during(&farewell{from: a, scope: a.scope(), isDirect: true}, s.Stopped)
+	a.id.sys.farewells.during(&farewell{from: a, origin: a, scope: a.scope()}, s.Stopped)
+}
+
+// handlesFarewells reports whether the actor still handles a farewell.
+func (c *core) handlesFarewells() bool {
+	return c.phase == Running || (c.phase == Draining && c.clock() < c.order.deadline) || c.hearsFarewells()
 }
 
 // receiveFarewell calls the handler with a farewell.
 func (a *Actor) receiveFarewell(e Envelope) {
 	f := e.Signal.farewell()
-	if a.phase == Ending {
-		defer func() { a.timers.clear() }() // As in Stopped, the handler's timers and requests never become due.
-	}
+	receive := func() { a.typed.receive(e.Message) }
 
 	// A restart keeps the message for the next incarnation, which is no longer part of the stop.
-	isRestarted := f.scope != nil && f.scope.top == &a.core && a.phase != Ending
-	if isRestarted || !f.scope.covers(&a.core) {
-		a.typed.receive(e.Message)
+	isPartOfStop := f.scope.covers(&a.core) && f.scope.top != &a.core
+	if !isPartOfStop && a.phase != Ending {
+		receive()
 		return
 	}
-	a.id.sys.farewells.during(&farewell{from: f.from, scope: f.scope}, func() { a.typed.receive(e.Message) })
+
+	timers := a.ensureTimers()
+	if timers.lastWork == nil {
+		timers.lastWork = &lastWork{mark: farewell{a, f.origin, f.scope}, since: timers.seq}
+	}
+	if f.from == a {
+		timers.lastWork.sentToSelf--
+	}
+	a.continueLastWork(receive)
 }
 
-// runLastWork starts the work that late handlers have passed to actor.Do. It is called when the children are gone, and
+// lastWork returns nil unless the incarnation has handled a farewell of its own stop.
+func (c *core) lastWork() *lastWork {
+	if c.timers == nil {
+		return nil
+	}
+	return c.timers.lastWork
+}
+
+// continueLastWork calls a handler whose sends are farewells.
+func (a *Actor) continueLastWork(handler func()) {
+	a.id.sys.farewells.during(&a.lastWork().mark, handler)
+	if a.phase == Ending {
+		a.checkStop() // This may have been the last thing for which the actor was waiting.
+	}
+}
+
+// lastWorkDue returns when the actor must look at its last work again, or 0 if it need not wait for it.
+func (c *core) lastWorkDue() time.Duration {
+	w := c.lastWork()
+	if w == nil {
+		return 0
+	}
+	limit := min(c.order.together, c.order.deadline)
+	if w.sentToSelf > 0 && c.actor().backlog() > 0 { // A full mailbox may have dropped the messages.
+		return limit
+	}
+
+	// The stop of a system freezes timeouts, so a request that is past its timeout may still be pending. One without a
+	// timeout might never end.
+	now := c.clock()
+	for _, d := range slices.Backward(c.timers.all()) {
+		_, isRequest := d.owner.(pendingRequest)
+		if isRequest && d.seq > w.since && now < d.at && d.at != Never {
+			return min(d.at, limit)
+		}
+	}
+	return 0
+}
+
+// awaitsLastWork reports whether the actor's termination must wait for its last work. If the time for that is up, the
+// stop fails.
+func (c *core) awaitsLastWork() bool {
+	due := c.lastWorkDue()
+	if due == 0 {
+		return false
+	}
+	if c.clock() >= min(c.order.together, c.order.deadline) {
+		c.missDeadline()
+		return false
+	}
+
+	c.armTimer()
+	return true
+}
+
+// runLateJobs starts the work that late handlers have passed to actor.Do. It is called when the children are gone, and
 // with them the earlier workers.
-func (c *core) runLastWork() {
+func (c *core) runLateJobs() {
 	if c.family == nil || c.family.work == nil {
 		return
 	}
@@ -114,7 +196,12 @@ func (c *core) runLastWork() {
 // explanation. The actor has terminated, or this is its own goroutine.
 func (a *Actor) reportLostFarewell(f *farewell, e Envelope) string {
 	sys := a.id.sys
-	explanation := fmt.Sprintf("%s sent it from Stopped, but %s", f.from.id.path, a.whyGone(f))
+	source := "from Stopped"
+	if f.origin != f.from {
+		source = "because of a message from the Stopped of " + f.origin.id.path
+	}
+	explanation := fmt.Sprintf("%s sent it %s, but %s. If the message is optional, send it with TryForward",
+		f.from.id.path, source, a.whyGone(f))
 
 	isFirst := Decide(sys.exec, sys.farewells.wasLost.set)
 	if isFirst {
@@ -130,16 +217,15 @@ func (a *Actor) whyGone(f *farewell) string {
 	from := &f.from.core
 	receiver, sender := branches(&a.core, from)
 	switch {
-	case receiver == sender && a == f.from:
+	case a.cause() != nil:
+		return "the receiver had failed or missed the deadline of its stop: remove the cause of that"
+	case a == f.from:
 		return "an actor handles no message after that: call the method directly"
 	case receiver == from:
 		return "a child terminates before its parent's Stopped runs: spawn the receiver before the sender, as its " +
-			"sibling, or let Stopped do the work itself"
-	case a.cause() != nil:
-		return "the receiver had failed or missed the deadline of its stop: remove the cause of that"
+			"sibling, or let the sender do the work itself"
 	case receiver == sender || !a.scope().covers(from):
-		return "the receiver was stopped earlier: let it terminate after the sender, or send with TryForward if the " +
-			"message is optional"
+		return "the receiver was stopped earlier: let it terminate after the sender"
 	}
 
 	option := "the option actor.StopInReverse on " + receiver.parent.id.path

@@ -31,7 +31,7 @@ func forward(to *Actor, message any, hop *Signal, s Sender) Delivery {
 	// A nil receiver is the zero Ref, which behaves like an actor that has terminated.
 	d := Stopped
 	if to != nil {
-		sig := to.id.sys.farewells.mark(to.hooks.sending(hop, nil))
+		sig := to.markFarewell(to.hooks.sending(hop, nil))
 		d = to.id.sys.exec.Send(to, Envelope{message, sig}, s)
 	}
 

@@ -48,7 +48,7 @@ func (a *Actor) Discard(e Envelope, cause error) {
 // the loss of a farewell.
 func (a *Actor) explainDiscard(e Envelope) (warning string) {
 	switch f := e.Signal.farewell(); {
-	case f != nil && f.isDirect && !isReportedToSender(e):
+	case f != nil && !isReportedToSender(e):
 		return a.warnStopped(e, a.reportLostFarewell(f, e))
 	case a.id.sys.wasCutShort.isSet():
 		return a.warnStopped(e, "a timeout has ended its stop while actors were still busy")
