@@ -212,8 +212,8 @@ func (c *Conn) stream(ctx context.Context, config jetstream.StreamConfig) (jetst
 
 	if found := s.CachedInfo().Config.Metadata[formatKey]; found != config.Metadata[formatKey] {
 		return nil, fmt.Errorf("its stream %s belongs to another version of Eddy (format %q, this one has %q): "+
-			"use the same version everywhere, or, if nothing runs there, remove it with nats stream rm %s",
-			config.Name, found, config.Metadata[formatKey], config.Name)
+			"use the same version everywhere, or give this one a server of its own",
+			config.Name, found, config.Metadata[formatKey])
 	}
 	return s, nil
 }
