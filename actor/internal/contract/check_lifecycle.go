@@ -14,6 +14,7 @@ import (
 func (x *index) checkRestarts(l *life) {
 	var own []*incarnation // the incarnations that ended by their own failure or a child's
 	quick := 0             // consecutive failures of incarnations that cannot have outlived the window
+	maybeQuick := 0        // the same, if the time of their constructors does not count
 	for n, i := range l.incarnations {
 		end := i.restarted
 		if n == len(l.incarnations)-1 {
@@ -28,6 +29,7 @@ func (x *index) checkRestarts(l *life) {
 		}
 		if l.oneForAll && i.failed > end {
 			quick = 0 // The history does not say whether a sibling or a child has caused the restart.
+			maybeQuick = 0
 			continue
 		}
 
@@ -38,8 +40,12 @@ func (x *index) checkRestarts(l *life) {
 		if i.started != absent && x.time(end)-x.time(i.constructed) > max(l.window, 0) {
 			quick = 1
 		}
+		maybeQuick++
+		if i.started != absent && x.time(end)-x.time(i.started) > max(l.window, 0) {
+			maybeQuick = 1
+		}
 		if n+1 < len(l.incarnations) {
-			x.checkBackoff(l, i, l.incarnations[n+1], quick)
+			x.checkBackoff(l, i, l.incarnations[n+1], quick, maybeQuick)
 		}
 	}
 
@@ -85,14 +91,18 @@ func (x *index) checkBudget(l *life, failures []*incarnation, end int) {
 	}
 }
 
-// checkBackoff checks that the delay before an incarnation has doubled with each quick failure.
-func (x *index) checkBackoff(l *life, failed, next *incarnation, quick int) {
+// checkBackoff checks that the delay before an incarnation has doubled with each quick failure. There have been at
+// least quick of those, and in virtual time exactly maybeQuick.
+func (x *index) checkBackoff(l *life, failed, next *incarnation, quick, maybeQuick int) {
 	if l.staysDown() {
 		x.report(supervision, "an actor restarts before its backoff has passed", next.constructed)
 		return
 	}
 
-	delay := min(max(l.firstBackoff, 0)<<min(quick-1, 20), l.maxBackoff)
+	delayAfter := func(failures int) time.Duration {
+		return min(max(l.firstBackoff, 0)<<min(failures-1, 20), l.maxBackoff)
+	}
+	delay := delayAfter(quick)
 	from := min(failed.failed, failed.restarted)
 	if failed.failed == from && x.time(next.constructed)-x.time(from) < delay {
 		x.report(supervision, "an actor restarts before its backoff has passed", delay, from, next.constructed)
@@ -103,6 +113,7 @@ func (x *index) checkBackoff(l *life, failed, next *incarnation, quick int) {
 	if !x.punctual || x.hasServiceTime(l) || waitsForOthers {
 		return
 	}
+	delay = delayAfter(maybeQuick)
 	if x.time(next.constructed)-x.time(failed.restarted) > max(delay, 0) {
 		x.report(supervision, "an actor restarts later than its backoff requires",
 			delay, failed.restarted, next.constructed)
