@@ -236,6 +236,29 @@ func TestStopFailsIfTheReplyForALastMessageDoesNotCome(t *testing.T) {
 	})
 }
 
+func TestParentDoesNotWaitForAMessageToItselfThatWasRejected(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, on virtualTime) {
+		sys := actor.NewSystem("s", on.Executor, actor.WithObserver(nil))
+		parent := actor.Spawn(sys, "parent", func(c *actor.Context[int]) actor.Actor[int] {
+			spawnSummer[int8](c, "child", passPlusOne(c.Self()))
+			return actor.Func[int](func(c *actor.Context[int], n int) {
+				if n > 0 {
+					on.work(time.Millisecond) // The child terminates meanwhile.
+					c.Self().Send(0)
+					c.Self().Send(0) // The mailbox is full.
+					c.Self().Stop()  // This keeps the mailbox from being empty after the first message.
+				}
+			})
+		}, actor.Capacity(1), actor.WhenFull(actor.Reject))
+
+		parent.Stop()
+		if err := parent.Await(time.Second); err != nil {
+			t.Errorf("Await returned %v, want nil", err)
+		}
+		mustStop(t, sys)
+	})
+}
+
 func TestKindKeepsThePositionOfItsFirstSpawn(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, on virtualTime) {
 		sys := newQuietSystem(t, on.Executor)

@@ -136,9 +136,6 @@ func (c *core) lastWork() *lastWork {
 // continueLastWork calls a handler whose sends are farewells.
 func (a *Actor) continueLastWork(handler func()) {
 	a.id.sys.farewells.during(&a.lastWork().mark, handler)
-	if a.phase == Ending {
-		a.checkStop() // This may have been the last thing for which the actor was waiting.
-	}
 }
 
 // lastWorkDue returns when the actor must look at its last work again, or 0 if it need not wait for it.
