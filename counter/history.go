@@ -39,7 +39,7 @@ type history struct {
 }
 
 const foreignText = "this node's journal is from another history than its shard in seq-kv: " +
-	"stop the node, move the files of its journal to another directory, and start it empty"
+	"stop the node, move its files NODE.*journal* to another directory, and start it empty"
 
 // markKey returns the seq-kv key of a node's mark.
 func markKey(node string) string { return "eddy-history-" + node }

@@ -144,21 +144,29 @@ func forEachOperated(t *testing.T, flags string, test func(o *operator)) {
 	}
 }
 
-// The test runs the commands of docs/durability.md after orderly stops, and then loses a machine and rolls the cluster back.
-func TestManualsStepsToBackUpRestoreAndReplaceANode(t *testing.T) {
-	testscale.CheckOnly(t) // It needs a NATS server.
-	t.Parallel()
+// maintenanceSteps are the commands of docs/durability.md for the node n2.
+type maintenanceSteps struct{ backUp, restore, replace, restoreJournal, replaceJournal string }
+
+func manualSteps(t *testing.T) maintenanceSteps {
 	page, err := os.ReadFile("../../../docs/durability.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	steps := regexp.MustCompile("```sh\n(.*)\n```").FindAllStringSubmatch(string(page), -1)
-	if len(steps) != 3 {
-		t.Fatalf("found the steps %q, want three", steps)
+	if len(steps) != 5 {
+		t.Fatalf("found the steps %q, want five", steps)
 	}
+	return maintenanceSteps{steps[0][1], steps[1][1], steps[2][1], steps[3][1], steps[4][1]}
+}
+
+// The test runs the commands of docs/durability.md after orderly stops, and then loses a machine and rolls the cluster back.
+func TestManualsStepsToBackUpRestoreAndReplaceANode(t *testing.T) {
+	testscale.CheckOnly(t) // It needs a NATS server.
+	t.Parallel()
+	steps := manualSteps(t)
 	forEachOperated(t, " --data ID", func(o *operator) {
-		for _, step := range steps {
-			o.maintain("n2", step[1])
+		for _, step := range []string{steps.backUp, steps.restore, steps.replace} {
+			o.maintain("n2", step)
 		}
 		o.kill("n1")
 		o.shell("rm -r n1")

@@ -86,17 +86,17 @@ func TestEveryStrategyRecordsThePlacesThatItUses(t *testing.T) {
 			defer func() { <-slots }()
 			t.Run(service, func(t *testing.T) {
 				o := written(t, service)
-				has := func(suffix string) bool {
-					_, err := os.Stat(filepath.Join(o.defaultDir(), "n1", "n1."+suffix))
+				has := func(file string) bool {
+					_, err := os.Stat(filepath.Join(o.defaultDir(), file))
 					return err == nil
 				}
 
 				name := strings.Fields(service)[0]
-				if got, want := has(name+".in-journal"), has("journal"); got != want {
+				if got, want := has("n1/n1."+name+".in-journal"), has("n1/n1.journal"); got != want {
 					t.Errorf("the record has the journal: %t, want %t", got, want)
 				}
 				usesStores := !strings.Contains(o.log("n1"), " 0 requests to services")
-				if got := has(name + ".in-stores"); got != usesStores {
+				if got := has("n1." + name + ".in-stores"); got != usesStores {
 					t.Errorf("the record has the stores: %t, want %t", got, usesStores)
 				}
 			})
@@ -119,9 +119,7 @@ func TestStrategyThatWouldIgnoreDataIsRejected(t *testing.T) {
 			o.rejection(c.after, "would ignore")
 			o.restartAs(c.before)
 
-			_, file, _ := strings.Cut(o.rejection(c.after, "To start afresh"), "remove only ")
-			o.shell("rm " + file)
-			o.writes = nil
+			o.abandon(o.rejection(c.after, "To start afresh"))
 			o.restartAs(c.after)
 			o.restartAs(c.after)
 		})
@@ -150,7 +148,7 @@ func TestInMemoryAndUsersServicesAreNotRejected(t *testing.T) {
 	o.rejection("broadcast --strategy flood --ack none", "would ignore")
 
 	// No strategy of Eddy's would accept this record.
-	o.shell("touch '" + filepath.Join(o.defaultDir(), "n1", "n1.broadcast.in-stores") + "'")
+	o.shell("touch '" + filepath.Join(o.defaultDir(), "n1.broadcast.in-stores") + "'")
 	o.env = []string{ownVariable + "=1"}
 	o.restartAs("broadcast")
 
@@ -167,17 +165,118 @@ func TestFailedStartDoesNotChangeTheRecord(t *testing.T) {
 	o.restartAs("g-counter")
 }
 
-func TestReplacedNodeStartsNextToTheStoresOfAnAbandonedStrategy(t *testing.T) {
+// abandon removes the files that a rejection names, and forgets the writes.
+func (o *operator) abandon(rejection string) {
+	_, files, _ := strings.Cut(rejection, "remove only ")
+	o.shell("rm " + files)
+	o.writes = nil
+}
+
+func TestReplacedNodeKeepsItsRecordOfTheStores(t *testing.T) {
 	testscale.CheckOnly(t) // It needs a NATS server.
 	t.Parallel()
 	o := written(t, "kafka --strategy cas")
-	own := filepath.Join(o.defaultDir(), "n1")
-	if err := os.Rename(own, own+".lost"); err != nil {
-		t.Fatal(err)
+	replace := func(suffix string) {
+		own := filepath.Join(o.defaultDir(), "n1")
+		if err := os.Rename(own, own+suffix); err != nil {
+			t.Fatal(err)
+		}
 	}
 
-	o.writes = nil
+	replace(".lost")
+	o.rejection("kafka", "would ignore")
+	o.restartAs("kafka --strategy cas")
+
+	// The stores of an abandoned strategy do not stop a replacement.
+	o.abandon(o.rejection("kafka", "would ignore"))
+	replace(".lost2")
 	o.restartAs("kafka")
+}
+
+func TestNodeDoesNotStartWithoutARecordedPlace(t *testing.T) {
+	testscale.CheckOnly(t) // It needs a NATS server.
+	t.Parallel()
+	for _, c := range []struct{ service, files, want string }{
+		{"kafka", "n1/n1.journal*", "n1.journal is missing"},
+		{"kafka --strategy cas", "nats.server", "would start empty"},
+	} {
+		t.Run(c.service, func(t *testing.T) {
+			t.Parallel()
+			o := written(t, c.service)
+			dir := "'" + o.defaultDir() + "'/"
+			o.shell("mkdir away && mv " + dir + c.files + " away")
+			o.rejection(c.service, c.want)
+			o.shell("cp -a away/* " + dir + filepath.Dir(c.files))
+			o.restartAs(c.service)
+
+			o.shell("rm -r " + dir + c.files)
+			o.abandon(o.rejection(c.service, c.want))
+			o.restartAs(c.service)
+		})
+	}
+}
+
+func TestForgottenDirectoryOfTheServerIsRejected(t *testing.T) {
+	testscale.CheckOnly(t) // It needs a NATS server.
+	t.Parallel()
+	const service = "kafka --strategy cas --nats-data stores"
+	o := written(t, service)
+	o.rejection("kafka --strategy cas", "give the same --nats or --nats-data")
+	o.restartAs(service)
+
+	// Without a record, as after an earlier release, the keys in that directory count, but only for their cluster.
+	o.shell("rm -r '" + o.defaultDir() + "'")
+	o.rejection("kafka --nats-data stores", "would ignore")
+	o.restartAs(service)
+
+	other := newEmbedded(t, "kafka --nats-data stores", "n1")
+	other.dir = o.dir
+	other.startAll("n1")
+	other.stop("n1")
+}
+
+func TestJournalWithoutDataDoesNotCount(t *testing.T) {
+	testscale.CheckOnly(t) // It needs a NATS server.
+	t.Parallel()
+	for before, after := range map[string]string{"kafka": "cas", "g-counter": "seq-kv"} {
+		t.Run(before, func(t *testing.T) {
+			t.Parallel()
+			o := newOperator(newEmbedded(t, before, "n1"))
+			o.restartAs(before)
+			o.service = before + " --strategy " + after
+			o.startAll("n1")
+			o.write("n1")
+			o.stop("n1")
+
+			o.rejection(before, "(--strategy "+after)
+			o.restartAs(before + " --strategy " + after)
+		})
+	}
+}
+
+func TestRejectionNamesTheFlagsOfTheJournal(t *testing.T) {
+	testscale.CheckOnly(t) // It needs a NATS server.
+	t.Parallel()
+	written(t, "kafka").rejection("kafka --strategy cas", "eddy serve kafka --strategy leaderless)")
+
+	const behind = "g-counter --strategy seq-kv --write behind"
+	written(t, behind).rejection("g-counter --strategy seq-kv", "eddy serve "+behind+")")
+}
+
+func TestManualsStepsKeepTheDataOfTheEmbeddedServer(t *testing.T) {
+	testscale.CheckOnly(t) // It needs a NATS server.
+	t.Parallel()
+	steps := manualSteps(t)
+	o := newOperator(newEmbedded(t, "g-counter --strategy seq-kv --write behind --data ID", "n2"))
+	for _, step := range []string{steps.backUp, steps.restoreJournal, steps.replaceJournal} {
+		o.startAll("n2")
+		o.verify()
+		o.write("n2")
+		o.stop("n2")
+		o.shell(step)
+	}
+	o.startAll("n2")
+	o.verify()
 }
 
 func TestNoCommandIsAdvisedForTheDirectoryOfARunningNode(t *testing.T) {

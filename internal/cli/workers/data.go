@@ -25,8 +25,8 @@ import (
 )
 
 // clusterDir is the default directory of a cluster on this machine, clusters/CLUSTER/SERVICE in the state directory. It
-// has a directory and a [placeRecord.marker] for each node, and the two entries below, whose names cannot be IDs of
-// nodes.
+// has a directory and some files of a [placeRecord] for each node, and the two entries below, whose names cannot be IDs
+// of nodes.
 type clusterDir struct {
 	path  string
 	nodes string // the value of --nodes
@@ -98,10 +98,14 @@ func (c *Cluster) KeepData(s service.Service, strategy cmdline.Strategy, built n
 	nodeDir := cmp.Or(given, filepath.Join(dir.path, c.id))
 	places, hasPlaces := placesOf(s.Workload.Name, own, hasJournal)
 	if hasDirectory := given != "" || errNoHome == nil; hasPlaces && hasDirectory && !c.inMemory {
-		record := placeRecord{node: c.id, service: name, dir: nodeDir, server: server}
+		record := placeRecord{
+			cluster: c.name, node: c.id, service: name, dir: nodeDir, server: server, embedded: c.nats.data,
+		}
 		afresh := dir.afresh
 		if given != "" { // The directory may have other files of the user, so it must stay where it is.
-			afresh = func() string { return "To start afresh, give each node a new directory with --data." }
+			afresh = func() string {
+				return "To start afresh, use another --cluster name, and give each node a new directory with --data."
+			}
 		}
 
 		var err error
@@ -231,8 +235,8 @@ func (d clusterDir) afresh() string {
 	if isInUse {
 		return "To start afresh, use another --cluster name, because running nodes use this directory."
 	}
-	return "To start afresh, use another --cluster name. Unless the data is in an external NATS server, " +
-		"you can instead stop all nodes, and run this on each machine: " + moveAside(d.path)
+	return "To start afresh, use another --cluster name. Unless the data is in an external NATS server or in " +
+		"--nats-data, you can instead stop all nodes, and run this on each machine: " + moveAside(d.path)
 }
 
 // lockSuffix ends the name of the file that [disk.Lock] locks.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -17,8 +16,9 @@ import (
 	"eddy/internal/nodekit/disk"
 )
 
-// This file keeps a node from starting next to data that its strategy would ignore. A journal rejects the other
-// strategies that have one, but neither a journal nor a store can notice that it is not opened at all.
+// This file keeps a node from starting next to data that its strategy would ignore, or without data that it once had. A
+// journal rejects the other strategies that have one, but neither a journal nor a store can notice that it is not
+// opened at all, or that it has been created again.
 
 // A place is where a strategy keeps data. Its value is the end of the name of the file that records it.
 type place string
@@ -73,13 +73,26 @@ func placesOf(service string, own *pflag.FlagSet, hasJournal bool) (places []pla
 // crash cannot tear it, and earlier releases ignore it. The names include the service, because services may share the
 // directory of --data.
 type placeRecord struct {
-	node, service string
-	dir           string // the node's directory
-	server        string // the directory in which the cluster's embedded server has its data by default
+	cluster, node, service string
+
+	dir      string // the node's directory
+	server   string // the directory in which the cluster's embedded server has its data by default
+	embedded string // the directory of the server that this node is about to start; empty if it starts none
 }
 
+// file returns the file that records a place. The stores outlast the replacement of a node's default directory, so
+// their file is next to the server's data.
 func (r placeRecord) file(p place) string {
-	return filepath.Join(r.dir, r.node+"."+r.service+"."+string(p))
+	dir := r.dir
+	if p == inStores {
+		dir = filepath.Dir(r.server)
+	}
+	return filepath.Join(dir, r.node+"."+r.service+"."+string(p))
+}
+
+// journal returns the file that lists the segments of the node's journal.
+func (r placeRecord) journal() string {
+	return filepath.Join(r.dir, r.node+disk.Suffix)
 }
 
 // marker returns the file that distinguishes a record that the user has removed from a directory of an earlier release,
@@ -99,30 +112,22 @@ func (r placeRecord) read() (places []place, isInferred bool) {
 		return places, false
 	}
 
-	if r.hasJournal() {
+	if strings.HasPrefix(journalOwner(r.journal()), r.service) {
 		places = append(places, inJournal)
 	}
-	// Other clusters may use the server too, so its data is no evidence for a service that never uses the stores.
-	if storeStrategies[r.service] != nil && holdsData(r.server) {
+	if holdsKeys(r.server, r.cluster, r.service) || holdsKeys(r.embedded, r.cluster, r.service) {
 		places = append(places, inStores)
 	}
 	return places, true
 }
 
-// hasJournal reports whether the directory has a journal whose header names the service.
-func (r placeRecord) hasJournal() bool {
-	f, err := os.Open(filepath.Join(r.dir, r.node+disk.Suffix))
-	if err != nil {
-		return false
-	}
-	defer f.Close()
-
-	header, _ := io.ReadAll(io.LimitReader(f, 1<<10))
-	return strings.Contains(string(header), `"holds":"`+r.service)
-}
-
 // write durably adds places to the record. The marker comes last, because it ends the inference from the files.
 func (r placeRecord) write(places []place) error {
+	// The manual's steps for a node's directory then also work for a strategy that has no journal.
+	if err := disk.MakeDirectory(r.dir); err != nil {
+		return err
+	}
+
 	for _, p := range places {
 		if err := createEmpty(r.file(p)); err != nil {
 			return err
@@ -131,47 +136,89 @@ func (r placeRecord) write(places []place) error {
 	return createEmpty(r.marker())
 }
 
-// check returns an error if a strategy that uses the given places would ignore data of the node. afresh returns the
-// sentence that explains how to start without that data.
+// check returns an error if a strategy that uses the given places would ignore data of the node, or would not find it.
+// afresh returns the sentence that explains how to start without that data.
 func (r placeRecord) check(used []place, afresh func() string) (warning string, err error) {
 	found, isInferred := r.read()
-	ignored := slices.DeleteFunc(slices.Clone(found), func(p place) bool { return slices.Contains(used, p) })
-	if len(ignored) == 0 {
-		return "", nil
+	isRequired := !isInferred && slices.Contains(used, inJournal) // Its absence is then an error.
+	if !isRequired && isBlankJournal(r.journal(), r.service) {
+		found = slices.DeleteFunc(found, func(p place) bool { return p == inJournal })
 	}
-	if isInferred && len(found) > 1 { // Either place may hold only the remains of a trial.
+
+	ignored := slices.DeleteFunc(slices.Clone(found), func(p place) bool { return slices.Contains(used, p) })
+	missing := slices.DeleteFunc(slices.Clone(found), func(p place) bool { return !r.isMissing(p) })
+	var problem string
+	var abandoned []place
+	switch {
+	case len(ignored) > 0 && isInferred && len(found) > 1: // Either place may hold only the remains of a trial.
 		return fmt.Sprintf("an earlier version has left data in %s, and these flags ignore the data in %s: "+
 			"to return to that data, restart with the --strategy that wrote it, and follow the node's advice",
 			describePlaces(found), describePlaces(ignored)), nil
+	case len(ignored) > 0:
+		abandoned = ignored
+		problem = "which its strategy would ignore with these flags.\n" +
+			"To continue with that data, give the same --strategy and other flags as before" + r.hint(found) + "."
+	case len(missing) > 0:
+		abandoned = missing
+		problem = r.describeMissing(missing)
+	default:
+		return "", nil
 	}
 
 	if isLocked(filepath.Join(r.dir, r.node+lockSuffix)) { // The data belongs to a node that is running.
-		return "", fmt.Errorf("%s: %w\n%s", filepath.Join(r.dir, r.node+disk.Suffix), disk.ErrLocked, secondCluster)
+		return "", fmt.Errorf("%s: %w\n%s", r.journal(), disk.ErrLocked, secondCluster)
 	}
 	// This stores only what was found, so that there is a file to remove, and so that its removal has an effect.
 	if err := r.write(found); err != nil {
-		return "", fmt.Errorf("node %s has data in %s, which these flags would ignore, and it cannot record that: %w",
-			r.node, describePlaces(ignored), err)
+		return "", fmt.Errorf("node %s has data in %s, which it would not use, and it cannot record that: %w",
+			r.node, describePlaces(abandoned), err)
 	}
 
 	var files []string
-	for _, p := range ignored {
+	for _, p := range abandoned {
 		files = append(files, shell.Quote(r.file(p)))
 	}
-	return "", fmt.Errorf("node %s has kept data in %s, which its strategy would ignore with these flags.\n"+
-		"To continue with that data, give the same --strategy and other flags as before%s.\n"+
-		"%s\n"+
-		"If you have changed the strategy on purpose and do not need that data, remove only %s",
-		r.node, describePlaces(ignored), r.hint(found), afresh(), strings.Join(files, " "))
+	return "", fmt.Errorf("node %s has kept data in %s, %s\n%s\n"+
+		"If no client has written anything yet, or if you do not need that data, remove only %s",
+		r.node, describePlaces(abandoned), problem, afresh(), strings.Join(files, " "))
+}
+
+// isMissing reports whether the node would have to create a place. A store may have no keys yet, but every server
+// leaves the directory jetstream. The node asks no server that it does not start.
+func (r placeRecord) isMissing(p place) bool {
+	if p == inJournal {
+		return !exists(r.journal())
+	}
+	return r.embedded != "" && !exists(filepath.Join(r.embedded, "jetstream"))
+}
+
+// describeMissing names the files that are missing, and explains how to return to their data.
+func (r placeRecord) describeMissing(missing []place) string {
+	var facts, advice []string
+	if slices.Contains(missing, inJournal) {
+		facts = append(facts, r.journal()+" is missing")
+		advice = append(advice, "To continue with the journal, put its files back, or restore them from a backup.")
+	}
+	if slices.Contains(missing, inStores) {
+		facts = append(facts, "its embedded server would start empty in "+r.embedded)
+		advice = append(advice, "To continue with the key-value services, give the same --nats or --nats-data as "+
+			"before, or put the server's directory back. If another node ran the server, start that node first, "+
+			"and join it with --nats.")
+	}
+	return "but " + strings.Join(facts, ", and ") + ".\n" + strings.Join(advice, "\n")
 }
 
 // hint names the strategies that may have written to the places, if it can.
 func (r placeRecord) hint(found []place) string {
+	owner := journalOwner(r.journal())
 	strategies := strings.Join(storeStrategies[r.service], " or ")
-	if !slices.Contains(found, inStores) || strategies == "" {
-		return ""
+	switch {
+	case slices.Contains(found, inJournal) && owner != "" && !isBlankJournal(r.journal(), r.service):
+		return " (the journal is from eddy serve " + owner + ")"
+	case slices.Contains(found, inStores) && strategies != "":
+		return " (--strategy " + strategies + ")"
 	}
-	return " (--strategy " + strategies + ")"
+	return ""
 }
 
 // createEmpty durably creates an empty file and its directory, unless the file exists.

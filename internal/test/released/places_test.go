@@ -63,9 +63,9 @@ func TestDirectoryWithoutARecordOfItsPlacesOpens(t *testing.T) {
 		other   string
 		record  string
 	}{
-		"journal": {[]string{journal}, stores, "in-journal"},
-		"stores":  {[]string{stores}, journal, "in-stores"},
-		"both":    {[]string{journal, stores}, "", "in-stores"},
+		"journal": {[]string{journal}, stores, "n1/n1.g-counter.in-journal"},
+		"stores":  {[]string{stores}, journal, "n1.g-counter.in-stores"},
+		"both":    {[]string{journal, stores}, "", "n1.g-counter.in-stores"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -91,7 +91,7 @@ func TestDirectoryWithoutARecordOfItsPlacesOpens(t *testing.T) {
 			if got, want := strings.Contains(log, warned), len(c.written) > 1; got != want {
 				t.Errorf("the node warns: %t, want %t:\n%s", got, want, log)
 			}
-			for _, file := range []string{"n1/n1.g-counter." + c.record, "n1.g-counter.recorded"} {
+			for _, file := range []string{c.record, "n1.g-counter.recorded"} {
 				if _, err := os.Stat(filepath.Join(home, "eddy/clusters/demo/g-counter", file)); err != nil {
 					t.Error(err)
 				}

@@ -103,8 +103,8 @@ func checkDatabases(dir string, n *node.Node, hasJournal bool) error {
 		case err != nil || len(records) == 0:
 		case hasJournal:
 			n.Log().Warn(fmt.Sprintf("%s contains data from an earlier version of eddy that was never imported into "+
-				"the journal of %s. To return to that data, stop all nodes, move their journals to another directory, "+
-				"and start again", path, name))
+				"the journal of %s. To return to that data, stop all nodes, move their files NODE.*journal* to "+
+				"another directory, and start again", path, name))
 		default:
 			return fmt.Errorf("%s contains the data of node %s, which is not in this cluster, and no data for %s: "+
 				"rename this node to %s, or use another directory", path, name, n.ID(), name)
