@@ -277,6 +277,7 @@ func TestManualsStepsKeepTheDataOfTheEmbeddedServer(t *testing.T) {
 	}
 	o.startAll("n2")
 	o.verify()
+	o.stop("n2") // After a kill, the server would still write to the directory while the test removes it.
 }
 
 func TestNoCommandIsAdvisedForTheDirectoryOfARunningNode(t *testing.T) {
