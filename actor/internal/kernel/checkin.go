@@ -53,12 +53,15 @@ type watchedState struct {
 // The values of watchedState.via.
 const (
 	checkedOut = iota
+	resting    // it has checked out before the stop of its system began; see [Actor.joinStop]
 	byNotice
 	firstSlot
 )
 
+func (w *watchedState) isCheckedIn() bool { return w.via >= byNotice }
+
 // checksOutWhenIdle reports whether the actor must check out before it waits for an entry.
-func (w *watchedState) checksOutWhenIdle() bool { return w.checkOutsLeft > 0 && w.via != checkedOut }
+func (w *watchedState) checksOutWhenIdle() bool { return w.checkOutsLeft > 0 && w.isCheckedIn() }
 
 // notCheckedIn is the value of Actor.round that makes an actor check in before its next handler.
 const notCheckedIn = -1
@@ -107,7 +110,7 @@ func (a *Actor) checkInAgain() {
 		w.checkOutsLeft = checkOutsPerRound
 	}
 
-	mayUseSlot := w.via == checkedOut && w.checkOutsLeft > 0 && !a.family.hasUnwatched()
+	mayUseSlot := !w.isCheckedIn() && w.checkOutsLeft > 0 && !a.family.hasUnwatched()
 	if mayUseSlot && a.enterSlot() {
 		return
 	}
@@ -163,7 +166,10 @@ func (a *Actor) sendCheckOut(wasPinged bool) {
 
 // noteCheckOut updates the actor's state for a check-out, and returns the notice for the watchdog.
 func (a *Actor) noteCheckOut() CheckIn {
-	a.box.watched.via = checkedOut
+	a.box.watched.via = resting
+	if a.id.sys.stopWasCalled.isSet() {
+		a.box.watched.via = checkedOut
+	}
 	a.round = notCheckedIn
 	return CheckIn{Actor: a, IsIdle: true, Children: a.family.takeUnwatched()}
 }
@@ -192,7 +198,7 @@ func (a *Actor) CheckOutIfParked() (notice CheckIn, wasParked bool) {
 
 // checkOutAtEnd lets the watchdog release an actor that has terminated, without waiting for its next round.
 func (a *Actor) checkOutAtEnd() {
-	if a.box.watched.via != checkedOut {
+	if a.box.watched.isCheckedIn() {
 		a.sendCheckOut(false)
 	}
 }

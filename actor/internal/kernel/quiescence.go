@@ -130,8 +130,10 @@ func (c *core) isTerminating() bool { return c.phase == Draining || c.phase == E
 // joinStop notes that the system is stopping with the given order.
 func (a *Actor) joinStop(order *stopOrder) *quiescence {
 	if a.quiescence == nil {
-		// There is no previous report to compare with, so the first one always shows activity.
-		a.quiescence = &quiescence{isActive: true}
+		// There is no previous report to compare with, so the first one shows activity. A check-out from before the stop
+		// serves as well as a report, unless the actor may be recorded: a replay has no watchdog. A root runs no code.
+		wasIdle := a.parent == nil || (a.box.watched.via == resting && a.hooks == nil)
+		a.quiescence = &quiescence{isActive: !wasIdle, received: a.received, spawned: a.family.spawnCount()}
 	}
 	a.quiescence.order = order
 	return a.quiescence
