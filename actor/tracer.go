@@ -179,7 +179,7 @@ func (tr *tracer) Begin(sig *kernel.Signal) {
 	case tagOf(n) == nil:
 	case sig.IsMessage():
 		tr.next = n
-	case tr.actor.Phase().Active() || (tr.actor.IsInLateHandler() && sig.Request() != nil):
+	case tr.actor.HandlesResult(sig):
 		tr.open(tagOf(n), RecordReceive, sig.Name(), n.SentAt)
 	}
 }

@@ -98,6 +98,11 @@ func (a *Actor) sayFarewell(s stopper) {
 	a.id.sys.farewells.during(&farewell{from: a, origin: a, scope: a.scope()}, s.Stopped)
 }
 
+// HandlesResult reports whether the actor passes what a signal brings to a handler; see [IsForHandler].
+func (a *Actor) HandlesResult(sig *Signal) bool {
+	return a.phase.Active() || (a.lastWork() != nil && sig.Request() != nil)
+}
+
 // handlesFarewells reports whether the actor still handles a farewell.
 func (c *core) handlesFarewells() bool {
 	return c.phase == Running || (c.phase == Draining && c.clock() < c.order.deadline) || c.hearsFarewells()

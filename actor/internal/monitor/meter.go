@@ -150,7 +150,7 @@ func (m *meter) begin(sig *kernel.Signal) {
 	}
 	m.sample.maxDepth = max(m.sample.maxDepth, depth)
 
-	if !sig.IsMessage() && kernel.IsForHandler(sig) && m.actor.Phase().Active() {
+	if !sig.IsMessage() && kernel.IsForHandler(sig) && m.actor.HandlesResult(sig) {
 		m.types.beginSignal(sig)
 	}
 
