@@ -42,7 +42,7 @@ func TestRecipeForANewStrategyWithAFlagPassesTheTests(t *testing.T) {
 	rename := strings.NewReplacer("pushPull", "mine", "PushPull", "Mine", "push-pull", "mine").Replace
 	entry := strings.NewReplacer("fanout", "recipe", "Fanout", "Recipe").
 		Replace(find(read("../CONTRIBUTING.md"), `\{Name: "fanout".*\n`))
-	const rowPattern = `(?s)\t\{\n\t\tStrategy: setting.Strategy\{\s+Name: +"push-pull".*?\n\t\},\n`
+	const rowPattern = `(?s)\t\{\n\t\tName: +"push-pull".*?\n\t\},\n`
 	table := read("strategies.go")
 	row := insertAfter(rename(find(table, rowPattern)), `Flags: +"`, "recipe mailbox ")
 	config := insertAfter(read("config.go"), `type Config struct \{\n`, "Recipe int\n")
