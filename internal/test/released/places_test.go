@@ -92,7 +92,7 @@ func TestDirectoryWithoutARecordOfItsPlacesOpens(t *testing.T) {
 				t.Errorf("the node warns: %t, want %t:\n%s", got, want, log)
 			}
 			for _, file := range []string{c.record, "n1.g-counter.recorded"} {
-				if _, err := os.Stat(filepath.Join(home, "eddy/clusters/demo/g-counter", file)); err != nil {
+				if _, err := os.Stat(filepath.Join(home, "eddy", "clusters", "demo", "g-counter", file)); err != nil {
 					t.Error(err)
 				}
 			}
