@@ -96,7 +96,7 @@
 // each other can restart together ([OneForAll]). When an actor exhausts its restart budget ([Restarts]), its parent
 // fails, and so on up to the root, which terminates the [System] with an error.
 //
-// An actor that stops handles its queued messages, rejects new ones and stops its children, all together or one at a
+// An actor that stops handles its queued messages, rejects new ones and stops its children, kind by kind or one at a
 // time ([StopInReverse]). A system that stops first waits until all its actors are idle. A stop has a deadline, after
 // which it returns the paths of the actors that are still busy. [Ref.Await] waits for one actor to terminate.
 //
