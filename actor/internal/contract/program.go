@@ -69,8 +69,8 @@ type member struct {
 
 	timers    []pendingTimer
 	watches   []pendingWatch
-	deferred  []message      // requests to answer in a later step
-	respawned map[*spec]bool // children whose names have been reused
+	deferred  []message        // requests to answer in a later step
+	respawned map[string]*spec // for each name that has been reused, its latest child
 }
 
 type pendingTimer struct {
@@ -674,16 +674,18 @@ func (d *doer) spawnChild() {
 	}
 }
 
-// respawn reuses the name of an actor that has terminated. Only the actor's parent does so, and only once.
+// respawn reuses the name of an actor that has terminated. Only the actor's parent does so, unless it has given the name
+// to another child meanwhile.
 func (d *doer) respawn(old *spec) {
 	m := d.member
-	if old.parent == m.spec && !d.run.history.hurried && !m.respawned[old] {
+	latest := m.respawned[old.name]
+	if old.parent == m.spec && !d.run.history.hurried && (latest == nil || latest == old) {
 		if m.respawned == nil {
-			m.respawned = make(map[*spec]bool)
+			m.respawned = make(map[string]*spec)
 		}
-		m.respawned[old] = true
 
 		s := d.run.newSpec(d.random, m.spec, maxDepth)
+		m.respawned[old.name] = s
 		s.name = old.name
 		s.path = old.path
 		d.spawn(m.c, s, respawn)
