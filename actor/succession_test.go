@@ -332,6 +332,30 @@ func TestStopSendsEndedOnlyToActorsThatSurviveIt(t *testing.T) {
 	})
 }
 
+func TestNextIncarnationLearnsOfTheEndOfAnAbandonedChild(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(nil))
+		var child actor.Ref[int]
+		ended := make(chan int, 1)
+		actor.Spawn(sys, "parent", func(c *actor.Context[int]) actor.Actor[int] {
+			if c.Restarts() == 0 {
+				// The child is abandoned, and takes the watch while it drains its mailbox.
+				child = spawnWith(c, "slow", func(*actor.Context[int], int) { time.Sleep(time.Minute) })
+				child.Send(0)
+				panic("as planned")
+			}
+			actor.Watch(c, child, func(actor.Ended) int { return 1 })
+			return actor.Func[int](func(_ *actor.Context[int], n int) { ended <- n })
+		})
+
+		synctest.Sleep(2 * time.Minute)
+		if len(ended) != 1 {
+			t.Error("the parent has not got Ended")
+		}
+		mustStop(t, sys)
+	})
+}
+
 func TestLostLastMessageFailsTheStopWithARemedy(t *testing.T) {
 	ignore := func(int) {}
 	for remedy, spawn := range map[string]func(*actor.System, virtualTime){
