@@ -193,6 +193,8 @@ func (x *index) sawTermination(it *indexedItem) int {
 		return it.first(resolved)
 	case it.kind == await && at != absent && x.events[at].err != actor.ErrTimeout:
 		return at
+	case it.blocks && x.systemStops < at:
+		// A stopping system turns SendWait away with Stopped, even if the receiver is alive.
 	case known && d == actor.Stopped:
 		return at
 	}
