@@ -107,8 +107,8 @@ type Options struct {
 	KillsForget bool
 	// Strict also fails runs for violations that Maelstrom does not check; see [checker.Options].
 	Strict bool
-	// Lenient gives Maelstrom's verdict: it allows panics, and reports data races and the violations that Maelstrom
-	// overlooks as findings. Together with Strict, it only allows panics.
+	// Lenient gives Maelstrom's verdict: it allows panics, and reports data races, writes to shared memory and the
+	// violations that Maelstrom overlooks as findings. Strict and StrictActors still fail a run for their findings.
 	Lenient bool
 	// StrictActors also fails simulated runs that violate the rules for actors; see [Run.Violations]. An explicit
 	// --strict flag sets it; the strict mode that a Gossip Glomers challenge enables does not.
@@ -352,8 +352,8 @@ func (o *Options) runSettings() setting.List {
 		{
 			Name:  "lenient",
 			Field: &o.Lenient,
-			Help: "give Maelstrom's verdict: do not fail a run for panics, data races or violations that Maelstrom " +
-				"overlooks; with {strict}, only allow panics",
+			Help: "give Maelstrom's verdict: do not fail a run for panics, data races, writes to shared memory " +
+				"or violations that Maelstrom overlooks; with {strict}, only allow panics",
 		},
 		{
 			Name:  "actor",

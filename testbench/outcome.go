@@ -228,26 +228,45 @@ func (o *Outcome) addFindings(later []string) {
 	}
 
 	for _, p := range o.Run.Violations {
-		o.Note(p)
+		if !isFailure(p, &o.Options) {
+			o.Note(p)
+		}
 	}
 }
 
 // addTimingWarnings adds the warnings about results that may be due to timing or chance rather than to the nodes.
 func (o *Outcome) addTimingWarnings(meta report.Meta) {
-	warnings := []string{
+	o.warn(
 		o.Run.busy(o.Results, meta),
 		margin.Warning(o.Results, meta.Targets),
-		pausesCost(&o.Options, &o.Run, o.Results, meta),
 		unluckyCas(&o.Run, o.Results),
 		o.Run.timeoutWarning(&o.Options, o.Results.Valid),
 		margin.NarrowWarning(margin.Narrow(o.Results, meta, meta.Targets)),
-	}
+	)
+}
 
+// warn adds the warnings that are not empty.
+func (o *Outcome) warn(warnings ...string) {
 	for _, warning := range warnings {
 		if warning != "" {
 			o.Meta.Warnings = append(o.Meta.Warnings, warning)
 		}
 	}
+}
+
+// NoteUnpaused lets the results of a second run without pauses decide whether the run, which has missed a target, meets
+// its targets; see [checker.Results.WithoutPauses].
+func (o *Outcome) NoteUnpaused(second checker.Results) {
+	targets := o.Meta.Targets
+	for _, t := range targets {
+		if value, measured := t.Measure(second); measured {
+			metric := checker.Metric{Name: t.Name, Value: value, Unit: t.Unit}
+			o.Results.WithoutPauses = append(o.Results.WithoutPauses, metric)
+		}
+	}
+
+	// A run gets no warning about its margins while it misses a target, so these repeat none.
+	o.warn(margin.Warning(o.Results, targets), margin.NarrowWarning(margin.Narrow(o.Results, o.Meta, targets)))
 }
 
 // NoteOverrides sets o.Err to err, an error about the --actor values, which may be nil. If the run has failed, a

@@ -70,8 +70,8 @@ type Run struct {
 	Storm Storm
 	// Load holds the throughput and latency of a run with [Options.OpenLoop]. It is nil for other runs.
 	Load *Load
-	// Violations lists the violations of the rules for actors that the simulator found. They are findings, unless
-	// [Options.StrictActors] is set.
+	// Violations lists the violations of the rules for actors that the simulator found. A write to shared memory is a
+	// failure, and the others are findings, unless [Options.StrictActors] is set.
 	Violations []checker.Problem
 	// Digest is a checksum of the messages that the nodes of a simulated run sent, and of their send times. For a
 	// deterministic program, the same seed always gives the same digest. It is 0 for runs with real processes, and for
@@ -153,13 +153,26 @@ func (r *Run) beyond(o *Options) (all []checker.Problem) {
 
 // Failures returns the value of [checker.Results.Failures] for a run with the given options.
 func (r *Run) Failures(o *Options) []checker.Problem {
-	switch {
-	case o.Lenient:
+	if o.Lenient {
 		return nil
-	case o.Strict: // Races are among the problems.
-		return r.Panics
 	}
-	return slices.Concat(r.Panics, goroutines.Problem(r.Races))
+
+	all := slices.Clone(r.Panics)
+	if !o.Strict { // Otherwise races are among the problems.
+		all = append(all, goroutines.Problem(r.Races)...)
+	}
+	for _, p := range r.Violations {
+		if isFailure(p, o) {
+			all = append(all, p)
+		}
+	}
+	return all
+}
+
+// isFailure reports whether a violation of the rules for actors belongs to [checker.Results.Failures]. With
+// [Options.StrictActors], every violation is among the problems instead.
+func isFailure(violation checker.Problem, o *Options) bool {
+	return violation.Kind == checker.SharedMemory && !o.Lenient && !o.StrictActors
 }
 
 // diagnoseUnready adds the stacks of the nodes in r.Unready, if they are known, to the error and the problems that

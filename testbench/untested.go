@@ -203,18 +203,3 @@ func unluckyCas(run *Run, results checker.Results) string {
 		"A correct node can fail such a short run: raise --time-limit or --rate.",
 		report.Plural(cas.Count, "attempt", "attempts"))
 }
-
-// pausesCost returns a warning if a run with goroutine pauses missed a latency target, because the pauses may be
-// the cause.
-func pausesCost(o *Options, run *Run, results checker.Results, meta report.Meta) string {
-	missed := func(t report.Target) bool {
-		_, measured := t.Measure(results)
-		return t.IsLatency() && measured && !t.Met(results)
-	}
-	if len(run.Pauses) == 0 || !slices.ContainsFunc(meta.Targets, missed) {
-		return ""
-	}
-	return fmt.Sprintf("The latencies include %s of goroutines (--pauses %s). "+
-		"To measure the protocol alone, add --pauses never.",
-		report.Plural(len(run.Pauses), "pause", "pauses"), report.Clip(o.Pauses))
-}

@@ -13,6 +13,7 @@ import (
 	"eddy/internal/base/setting"
 	"eddy/internal/base/textfile"
 	"eddy/internal/sweeps/ranking"
+	"eddy/workload/checker"
 )
 
 // Group holds the runs of a sweep that failed for the same reason. Runs whose reason is unknown are grouped by the kind
@@ -105,6 +106,8 @@ type FileRun struct {
 	Missed  []string           `json:"missed,omitempty"`  // the challenge's targets that the run missed
 	Metrics map[string]float64 `json:"figures,omitempty"` // the metrics, by name
 	Command string             `json:"command"`           // the command that reproduces this run
+
+	WithoutPauses []checker.Metric `json:"without-pauses,omitempty"` // see [checker.Results]
 }
 
 const (
@@ -135,6 +138,8 @@ func (s Sweep) File(r *Result, why map[uint64]string) File {
 			Missed:  v.Missed,
 			Metrics: map[string]float64{},
 			Command: s.Planned(v.Seed).Command(),
+
+			WithoutPauses: v.WithoutPauses,
 		}
 
 		switch {

@@ -43,6 +43,8 @@ type Verdict struct {
 	// Narrow holds the simulated latencies that only just met their targets, in milliseconds, by the targets' names.
 	Narrow map[string]float64 `json:"narrow,omitempty"`
 
+	WithoutPauses []checker.Metric `json:"without_pauses,omitempty"` // see [checker.Results]
+
 	Error testbench.CommonError `json:"error,omitzero"` // set only for a vacuous run
 
 	Hottest   string  `json:"hottest,omitempty"` // see [testbench.Actors]
@@ -105,6 +107,7 @@ func VerdictOf(seed uint64, out *testbench.Outcome) Verdict {
 		}
 		v.Missed = report.Missed(out.Results, out.Meta)
 		v.Narrow = narrowOf(out)
+		v.WithoutPauses = out.Results.WithoutPauses
 	}
 	if v.Vacuous {
 		v.Error = out.Run.CommonError
@@ -123,6 +126,15 @@ func VerdictOf(seed uint64, out *testbench.Outcome) Verdict {
 		v.NotStarted = setting.Flags(out.Err).Error()
 	}
 	return v
+}
+
+// Conclude is like [VerdictOf] for a run of s, but first calls [sim.Simulation.RemeasureTargets] if a missed target
+// would count in a sweep. attend may be nil.
+func Conclude(seed uint64, s sim.Simulation, out *testbench.Outcome, attend func(*testbench.Runner)) Verdict {
+	if out.ExitStatus() == 0 && len(out.Meta.ChangedFlags) == 0 {
+		s.RemeasureTargets(out, attend)
+	}
+	return VerdictOf(seed, out)
 }
 
 // narrowOf returns the value of [Verdict.Narrow].
@@ -237,7 +249,7 @@ func (r Runs) one(run int) Verdict {
 	if r.Bounded && out.Interrupted {
 		out = checkPrefix(out)
 	}
-	v := VerdictOf(s.Options.Seed, &out)
+	v := Conclude(s.Options.Seed, s, &out, c.Attend)
 	v.seen = seen
 	return v
 }

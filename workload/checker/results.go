@@ -10,7 +10,7 @@ import (
 
 // Results holds the verdict and the metrics of a run. Its JSON encoding has the keys of Maelstrom's results, except the
 // keys for plots. Eddy's own keys are omitted if empty: latencies, problems, later-problems, witnesses, overloads,
-// failures, shared-variable, unjudged, stricter-than-maelstrom, untested and cause.
+// failures, shared-variable, unjudged, stricter-than-maelstrom, untested, without-pauses and cause.
 type Results struct {
 	// Valid is the verdict without the failures that only Eddy counts. Use [Results.Verdict] to decide whether the run
 	// has passed.
@@ -23,7 +23,8 @@ type Results struct {
 	Problems     []Problem       `json:"problems,omitempty"`
 	Witnesses    []Witness       `json:"witnesses,omitempty"`
 
-	// Failures lists the panics and the data races of the nodes. They fail the run, but do not change Valid.
+	// Failures lists the nodes' panics, data races and writes to shared memory. They fail the run, but do not change
+	// Valid.
 	Failures []Problem `json:"failures,omitempty"`
 
 	// SharedVariable is the position of a line that writes a variable which the simulated nodes share, such as
@@ -53,6 +54,10 @@ type Results struct {
 	// Untested has a sentence for each requested fault or operation that the run did not exercise.
 	Untested []string `json:"untested,omitempty"`
 
+	// WithoutPauses is set if a simulated run with pauses of goroutines has missed a target. It holds the metrics of
+	// the targets in a second run of the seed without pauses, which decide whether the targets are met.
+	WithoutPauses []Metric `json:"without-pauses,omitempty"`
+
 	// Cause is a sentence that describes the first thing that went wrong, if it is known.
 	Cause string `json:"cause,omitempty"`
 
@@ -62,9 +67,16 @@ type Results struct {
 	MayFail []string `json:"-"` // operations that need not succeed; see [Checker]
 }
 
+// Metric is the measured value of a target's metric.
+type Metric struct {
+	Name  string  `json:"name"`
+	Value float64 `json:"value"`
+	Unit  string  `json:"unit,omitempty"`
+}
+
 // Verdict returns Eddy's verdict, which determines the headline and the exit status of every view of a run. It is
 // stricter than Valid: a run is also invalid if it has Failures, or if its history breaks the workload's promise in a
-// way that Maelstrom overlooks.
+// way that Maelstrom overlooks, and it is unknown if the workload finds that its history proves nothing.
 func (r Results) Verdict() Verdict {
 	if r.Valid == NotJudged || r.Interrupted || r.SharedVariable != "" {
 		return r.Valid
@@ -73,6 +85,9 @@ func (r Results) Verdict() Verdict {
 	isWrong := r.Workload != nil && r.Workload.Verdict() == Invalid
 	if isWrong || len(r.Failures) > 0 {
 		return Invalid
+	}
+	if r.Valid == Valid && r.Workload != nil && r.Workload.Verdict() == Unknown {
+		return Unknown
 	}
 	return r.Valid
 }
@@ -178,6 +193,8 @@ const Exit = "exit"
 const (
 	Panic    = "panic"     // an actor or a handler has panicked, whether or not its node survived
 	DataRace = "data race" // Go's race detector has reported a race
+	// SharedMemory breaks the first rule for actors: the simulator has seen a write to memory that two actors shared.
+	SharedMemory = "shared memory"
 )
 
 // AlteredReply is the kind of [Problem] in which a reply echoes operations that differ from the requested ones.
@@ -199,7 +216,7 @@ const InvariantPrefix = "invariant "
 // BreaksActorRule reports whether the problem is a violation of the actor model, rather than of Maelstrom's protocol.
 func (p Problem) BreaksActorRule() bool {
 	switch p.Kind {
-	case NotDeterministic, UnansweredRequest, BlockedHandler, "shared memory", "blocking call", "goroutine", "eddyvet":
+	case NotDeterministic, UnansweredRequest, BlockedHandler, SharedMemory, "blocking call", "goroutine", "eddyvet":
 		return true
 	}
 	return false

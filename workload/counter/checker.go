@@ -26,15 +26,28 @@ type Results struct {
 	// LowerBound is set with ReadStaleness, so that stored results say what [Results.StalenessIsLowerBound] does.
 	LowerBound bool `json:"staleness-is-lower-bound,omitempty"`
 
+	// Unchanged is set if adds other than 0 were tried, and only adds of 0 succeeded. The final reads then prove
+	// nothing, although Maelstrom accepts them.
+	Unchanged bool `json:"only-zero-added,omitempty"`
+
 	// Error holds the error from Maelstrom's checker, if that checker failed.
 	Error json.RawMessage `json:"error,omitempty"`
 
 	unmarked bool // the history has reads, but none is marked as final
+	excused  bool // Unchanged would be set, but the check is lenient
 }
 
 // Verdict returns Invalid if a final read returned an impossible sum. It returns Unknown if there are no final reads, a
-// case that Maelstrom calls valid.
-func (c *Results) Verdict() checker.Verdict { return c.Valid }
+// case that Maelstrom calls valid, or if Unchanged is set.
+func (c *Results) Verdict() checker.Verdict {
+	if c.Unchanged {
+		return checker.Merge(c.Valid, checker.Unknown)
+	}
+	return c.Valid
+}
+
+// MaelstromsVerdict returns Valid, which depends on Unchanged only in a strict check.
+func (c *Results) MaelstromsVerdict() checker.Verdict { return c.Valid }
 
 // Expected returns the acceptable counter values as text.
 func (c *Results) Expected() string {
@@ -83,6 +96,13 @@ func check(
 
 	c := &Results{FinalReads: []json.RawMessage{}, Acceptable: acceptable}
 	c.checkFinalReads(h)
+	if c.Valid == checker.Valid && onlyZeroAdded(h) {
+		c.excused = o.Lenient && !o.Strict
+		c.Unchanged = !c.excused
+	}
+	if o.Strict {
+		c.Valid = c.Verdict()
+	}
 
 	c.ReadStaleness, c.StalestRead = stalenessOf(h, pairs)
 	if c.StalestRead != nil {
@@ -114,6 +134,30 @@ func (c *Results) checkFinalReads(h history.History) {
 		c.Valid = checker.Unknown
 	}
 	c.unmarked = hasReads && !slices.ContainsFunc(h, func(op history.Op) bool { return op.Final })
+}
+
+// onlyZeroAdded reports whether adds other than 0 were invoked, and all successful adds were adds of 0. It returns
+// false if no add succeeded, because the run's statistics already fail for that.
+func onlyZeroAdded(h history.History) bool {
+	triedOther := false
+	addedZero := false
+	for _, op := range h {
+		if op.F != "add" || op.Process == history.Nemesis {
+			continue
+		}
+
+		delta, err := integerOf(op)
+		isZero := err == nil && delta.Sign() == 0
+		switch {
+		case op.Type == history.OK && !isZero:
+			return false
+		case op.Type == history.OK:
+			addedZero = true
+		case op.Type == history.Invoke && !isZero:
+			triedOther = true
+		}
+	}
+	return triedOther && addedZero
 }
 
 // integerOf parses the value of an operation as an integer of any size.

@@ -25,12 +25,25 @@ func (c *Results) Summary() string {
 	return fmt.Sprintf("%s correct, expected %s", reads, c.Expected())
 }
 
-// Reason reports how many final reads were wrong, or why there were none to check.
+// onlyZero describes a run with [Results.Unchanged].
+const onlyZero = "no add other than 0 succeeded"
+
+// StrictFindings implements [checker.StrictReporter].
+func (c *Results) StrictFindings() []string {
+	if !c.excused {
+		return nil
+	}
+	return []string{conclusion.Draw(onlyZero, conclusion.ProvesNothing)}
+}
+
+// Reason reports how many final reads were wrong, or why they prove nothing.
 func (c *Results) Reason() string {
 	switch {
 	case len(c.Errors) > 0:
 		reads := report.Plural(len(c.FinalReads), "final read", "final reads")
 		return fmt.Sprintf("%d of %s wrong: expected %s", len(c.Errors), reads, c.Expected())
+	case c.Unchanged:
+		return conclusion.Draw(onlyZero, conclusion.ProvesNothing)
 	case c.unmarked:
 		return conclusion.Draw("no read is marked as final (:final? true)", conclusion.ProvesNothing)
 	case len(c.FinalReads) == 0 && len(c.Error) == 0:

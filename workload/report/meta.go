@@ -110,9 +110,20 @@ type Target struct {
 // run that is small enough.
 const allowedFactorMax = 10
 
+// Result returns the metric that decides whether a run meets the target. That is the one in
+// [checker.Results.WithoutPauses] if there is one, and otherwise the run's own.
+func (t Target) Result(r checker.Results) (metric float64, measured bool) {
+	for _, m := range r.WithoutPauses {
+		if m.Name == t.Name {
+			return m.Value, true
+		}
+	}
+	return t.Measure(r)
+}
+
 // Met reports whether the metric was measured, and is below the bound or within the allowance.
 func (t Target) Met(r checker.Results) bool {
-	metric, measured := t.Measure(r)
+	metric, measured := t.Result(r)
 	if !measured {
 		return false
 	}

@@ -36,16 +36,16 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 
 	invariants, rules, failures, protocol := splitProblems(r.Problems)
 	p.problems("The run was stopped", invariants)
-	p.problems("Violations of the rules for actors", rules)
+	p.problems("Violations of the rules for actors", slices.Concat(rules, ofKind(r.Failures, checker.SharedMemory)))
 	p.metrics(r, meta)
 	p.errorsAndFaults(meta)
-	if !meta.Interrupted && !r.Stopped && len(invariants) == 0 {
+	if !meta.Interrupted && !stoppedEarly(r) {
 		p.targets(r, meta)
 	}
 
 	p.strictFindings(r)
 	p.warnings(r, meta.Warnings, meta.NodeOf)
-	p.problems("Node failures", slices.Concat(foldExits(failures), dataRaces(r.Failures)))
+	p.problems("Node failures", slices.Concat(foldExits(failures), ofKind(r.Failures, checker.DataRace)))
 	p.problems("Protocol violations", protocol)
 	if !meta.Interrupted {
 		p.witnesses(r, meta.NodeOf)
@@ -63,9 +63,16 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	return p.write(w)
 }
 
-// dataRaces returns the failures other than panics, which the report lists among the events of the actors.
-func dataRaces(failures []checker.Problem) []checker.Problem {
-	return slices.DeleteFunc(slices.Clone(failures), func(p checker.Problem) bool { return p.Kind == checker.Panic })
+// ofKind returns the failures of one kind. Panics need no section, because they are among the events of the actors.
+func ofKind(failures []checker.Problem, kind string) []checker.Problem {
+	return slices.DeleteFunc(slices.Clone(failures), func(p checker.Problem) bool { return p.Kind != kind })
+}
+
+// stoppedEarly reports whether a run was stopped before its end. Its metrics then count the requests that were cut off
+// as failed, so they cannot be compared with targets.
+func stoppedEarly(r checker.Results) bool {
+	isInvariant := func(p checker.Problem) bool { return strings.HasPrefix(p.Kind, checker.InvariantPrefix) }
+	return r.Stopped || r.Interrupted || slices.ContainsFunc(r.Problems, isInvariant)
 }
 
 // errorsAndFaults writes the rows that describe the error replies to clients and the injected faults.
@@ -396,6 +403,7 @@ func (p *Page) Quantiles(label string, q *checker.Quantiles) {
 func (p *Page) targets(r checker.Results, meta Meta) {
 	targets := meta.Targets
 	if len(targets) == 0 {
+		p.withoutPauses(r.WithoutPauses) // A stored run has these metrics, but no targets.
 		return
 	}
 
@@ -416,6 +424,10 @@ func (p *Page) targets(r checker.Results, meta Meta) {
 		p.Row(label, fmt.Sprintf("%s  %9s  %s", padded(bound(t), width), metric, outcome))
 		label = ""
 	}
+	if len(r.WithoutPauses) > 0 {
+		p.wrappedRow("", "The run missed a target with its pauses, so these results are from a second run "+
+			"of the seed with --pauses never.")
+	}
 
 	name, solved := Official(r, targets)
 	switch {
@@ -427,9 +439,20 @@ func (p *Page) targets(r checker.Results, meta Meta) {
 	}
 }
 
+// withoutPauses writes the metrics of the second run, which has decided about the targets.
+func (p *Page) withoutPauses(metrics []checker.Metric) {
+	var parts []string
+	for _, m := range metrics {
+		parts = append(parts, strings.TrimSpace(m.Name+" "+Figure(m.Value)+" "+m.Unit))
+	}
+	if len(parts) > 0 {
+		p.wrappedRow("targets", "checked in a second run with --pauses never: "+strings.Join(parts, ", "))
+	}
+}
+
 // outcome formats the measured value of a target's metric, and whether the run met the target.
 func (p *Page) outcome(t Target, r checker.Results) (metric, outcome string) {
-	value, measured := t.Measure(r)
+	value, measured := t.Result(r)
 	if !measured {
 		return "-", p.doubt("not measured")
 	}
@@ -617,10 +640,15 @@ func missedTargets(r checker.Results, meta Meta) string {
 // MissedTargets counts the targets that a run has missed. It is 0 if the run did not use the official flags.
 func MissedTargets(r checker.Results, meta Meta) int { return len(Missed(r, meta)) }
 
-// Missed describes each target that the run missed, such as "max stable latency < 600 ms".
+// Missed describes each target that the run missed, such as "max stable latency < 600 ms". A run that was stopped early
+// has missed none.
 func Missed(r checker.Results, meta Meta) (missed []string) {
+	if stoppedEarly(r) {
+		return nil
+	}
+
 	for _, t := range meta.Targets {
-		if _, measured := t.Measure(r); measured && !t.Met(r) && len(meta.ChangedFlags) == 0 {
+		if _, measured := t.Result(r); measured && !t.Met(r) && len(meta.ChangedFlags) == 0 {
 			missed = append(missed, bound(t))
 		}
 	}

@@ -108,7 +108,7 @@ func (l *reasonList) add(reason string) {
 	}
 }
 
-// addFailures adds the first panic and the first data race. If a node has exited, its exit names the fatal panic.
+// addFailures adds the first failure of each kind. If a node has exited, its exit names the fatal panic.
 func (l *reasonList) addFailures(failures []checker.Problem, hasExits bool) {
 	for i, p := range failures {
 		text := strings.TrimSuffix(p.Text, ".")
@@ -117,6 +117,9 @@ func (l *reasonList) addFailures(failures []checker.Problem, hasExits bool) {
 		case p.Kind == checker.DataRace:
 			first, _, _ := strings.Cut(text, "; ")
 			l.add("a data race: " + first)
+		case p.Kind == checker.SharedMemory:
+			send, _, _ := strings.Cut(text, ". ")
+			l.add("a breach of the first rule for actors: " + send + ", and that memory was modified while it was shared")
 		case !hasExits:
 			l.add(text)
 		}

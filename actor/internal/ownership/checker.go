@@ -121,7 +121,7 @@ func (c *Checker) Sent(sender, receiver *Actor, message any) {
 
 	var sent *send
 	loans := 0
-	s := search{shapes: c.shapes, left: messageValues, wide: loansMax}
+	s := search{shapes: c.shapes, left: messageValues, wide: loansMax, inMessage: true}
 	s.visit = func(r region) bool {
 		if sent == nil {
 			sent = &send{

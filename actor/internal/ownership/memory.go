@@ -1,9 +1,11 @@
 package ownership
 
 import (
+	"cmp"
 	"hash/maphash"
 	"math"
 	"reflect"
+	"slices"
 
 	"eddy/internal/actorkit/opaque"
 )
@@ -134,6 +136,7 @@ func mix(a, b uint64) uint64 { return ((a<<5 | a>>59) ^ b + 1) * 0x9e3779b97f4a7
 type shape struct {
 	refers bool  // a value may contain maps, slices or pointers that are of interest
 	fields []int // for a struct, the indexes of the fields that may contain them
+	lent   []int // the fields among them that do not have the tag `eddy:"-"`
 	sent   int   // the number of messages of this type so far
 }
 
@@ -156,8 +159,13 @@ func (all shapes) of(t reflect.Type) *shape {
 		s.refers = all.of(t.Elem()).refers
 	case reflect.Struct:
 		for i := range t.NumField() {
-			if all.of(t.Field(i).Type).refers {
-				s.fields = append(s.fields, i)
+			f := t.Field(i)
+			if !all.of(f.Type).refers {
+				continue
+			}
+			s.fields = append(s.fields, i)
+			if f.Tag.Get("eddy") != "-" {
+				s.lent = append(s.lent, i)
 			}
 		}
 		s.refers = len(s.fields) > 0
@@ -175,6 +183,9 @@ type search struct {
 	seen   map[uintptr]struct{} // the maps and pointers that it has followed; nil until there is one
 	path   []field              // the struct fields that lead to the current value
 	visit  func(region) (stop bool)
+
+	// inMessage makes it skip the fields with the tag `eddy:"-"`. In a state, that tag only hides a field from traces.
+	inMessage bool
 }
 
 // field is a field of a struct type.
@@ -203,7 +214,11 @@ func (s *search) value(v reflect.Value) (stop bool) {
 
 	switch v.Kind() {
 	case reflect.Struct:
-		for _, i := range shape.fields {
+		fields := shape.fields
+		if s.inMessage {
+			fields = shape.lent
+		}
+		for _, i := range fields {
 			s.path = append(s.path, field{v.Type(), i})
 			stop = s.value(v.Field(i))
 			s.path = s.path[:len(s.path)-1]
@@ -262,13 +277,29 @@ func (s *search) entries(v reflect.Value) (stop bool) {
 		return false
 	}
 
-	for it := v.MapRange(); it.Next(); {
-		if keysRefer && s.value(it.Key()) {
+	// The search is bounded, so in Go's random order it would find a violation in only some runs of a seed.
+	keys := v.MapKeys()
+	slices.SortFunc(keys, compareKeys)
+	for _, key := range keys {
+		if keysRefer && s.value(key) {
 			return true
 		}
-		if valuesRefer && s.value(it.Value()) {
+		if valuesRefer && s.value(v.MapIndex(key)) {
 			return true
 		}
 	}
 	return false
+}
+
+// compareKeys orders the keys of a map if they are integers or strings. It treats all other keys as equal.
+func compareKeys(a, b reflect.Value) int {
+	switch {
+	case a.CanInt():
+		return cmp.Compare(a.Int(), b.Int())
+	case a.CanUint():
+		return cmp.Compare(a.Uint(), b.Uint())
+	case a.Kind() == reflect.String:
+		return cmp.Compare(a.String(), b.String())
+	}
+	return 0
 }

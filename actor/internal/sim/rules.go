@@ -255,7 +255,9 @@ func describeSharing(v ownership.Violation) string {
 		object = "the pointer's target"
 	}
 
-	return fmt.Sprintf("%s sent the %s %s to %s%s. Then %s %s %s while %s. %s.",
+	const exemption = "If the actors take turns, as when a sender lends a buffer and waits, " +
+		"send the memory in a field with the tag `eddy:\"-\"`, which is not checked"
+	return fmt.Sprintf("%s sent the %s %s to %s%s. Then %s %s %s while %s. %s. %s.",
 		v.Sender.Name, v.Kind, v.Field, v.Receiver.Name, goroutine.At(v.Position),
-		modifier, change, object, holder, remedy)
+		modifier, change, object, holder, remedy, exemption)
 }

@@ -121,6 +121,15 @@ func printMissedTargets(to io.Writer, r *sweeps.Result) {
 	}
 }
 
+// printRemeasured prints the number of runs whose targets were checked in a second run without pauses.
+func printRemeasured(to io.Writer, r *sweeps.Result) {
+	runs := slices.DeleteFunc(slices.Clone(r.All), func(v sweeps.Verdict) bool { return len(v.WithoutPauses) == 0 })
+	if len(runs) > 0 {
+		fmt.Fprintf(to, "  %-15s checked in a second run with --pauses never in %d of %d seeds, "+
+			"which missed one with pauses\n", "targets", len(runs), len(r.All))
+	}
+}
+
 // printMarginalLatencies prints a warning with the highest marginal latency for each target, unless a seed has missed
 // any target.
 func printMarginalLatencies(to io.Writer, meta report.Meta, r *sweeps.Result) {
@@ -404,6 +413,7 @@ func (c *Search) report(b sweeps.Sweep, r *sweeps.Result) (why map[uint64]string
 		printTimingNote(out, b.Base, r)
 		PrintVacuous(out, b, r, c.Strategy)
 		printRuns(out, "finding", r.Found)
+		printRemeasured(out, r)
 		printMissedTargets(out, r)
 		printMarginalLatencies(out, b.Base.Meta, r)
 		printSolved(out, b.Base.Meta, r)
@@ -423,6 +433,7 @@ func (c *Search) report(b sweeps.Sweep, r *sweeps.Result) (why map[uint64]string
 	if len(r.Found)+len(r.Missed) > 0 {
 		fmt.Fprintln(out)
 		printRuns(out, "finding", r.Found)
+		printRemeasured(out, r)
 		printMissedTargets(out, r)
 	}
 	printSolved(out, b.Base.Meta, r)
@@ -463,6 +474,9 @@ func (c *Search) reportFailure(s sim.Simulation, f *sweeps.Verdict, index int, w
 		outcome.Run.Nondeterminism = text
 	}
 
+	if index == 0 || outcome.Meta.Dir != "" { // Only the report and the files show the targets of a failed run.
+		s.RemeasureTargets(&outcome, nil)
+	}
 	if index < reasonsMax {
 		command.ExplainRun(s, &outcome)
 		why[f.Seed] = sweeps.Reason(cmp.Or(outcome.Meta.Cause, outcome.Run.Storm.Summary))

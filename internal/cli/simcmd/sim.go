@@ -387,6 +387,7 @@ func (c *simCommand) runOnce(s sim.Simulation) error {
 	if held, ok := s.Programs.(programs.Held); ok {
 		s.Programs = held.Programs // The explanation reruns the simulation, and must not pause for the debugger.
 	}
+	s.RemeasureTargets(&outcome, end)
 	command.Conclude(ctx, s, &outcome, c.to, end)
 	command.SuggestStrictActors(s, &outcome)
 	command.SuggestJitter(&outcome)

@@ -19,7 +19,7 @@ import (
 // latency they show where the slowest value waited, and for the messages their commonest type.
 func describeMissedTargets(run *model.Run, s *overview.Summary) ([]string, error) {
 	missed := runfiles.FindMissedTargets(run.Manifest().Warnings)
-	if len(missed.Bounds) == 0 {
+	if len(missed.Bounds) == 0 || s.Results.Stopped { // Earlier releases stored missed targets for a stopped run.
 		return nil, nil
 	}
 
@@ -31,7 +31,11 @@ func describeMissedTargets(run *model.Run, s *overview.Summary) ([]string, error
 	if missed.Unofficial {
 		title = "TARGETS MISSED, with flags that are not official: "
 	}
-	lines := prose.Paragraph(title, strings.Join(results, "; ")+".", "")
+	text := strings.Join(results, "; ") + "."
+	if len(s.Results.WithoutPauses) > 0 {
+		text += " That was in a second run with --pauses never. The stored run has pauses."
+	}
+	lines := prose.Paragraph(title, text, "")
 	if report.ExitStatus(*s.Results) != 0 { // The cause of the verdict matters more, and may distort the metrics.
 		return lines, nil
 	}
@@ -65,7 +69,7 @@ func withResult(bound string, r checker.Results) string {
 	for _, t := range []report.Target{
 		report.ServerMessagesPerOp(0), report.MedianStableLatency(0), report.MaxStableLatency(0), report.NotOK(0),
 	} {
-		if result, measured := t.Measure(r); measured && strings.HasPrefix(bound, t.Name+" <") {
+		if result, measured := t.Result(r); measured && strings.HasPrefix(bound, t.Name+" <") {
 			return strings.TrimSpace(bound + ", but it was " + report.Figure(result) + " " + t.Unit)
 		}
 	}

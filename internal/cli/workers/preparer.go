@@ -159,8 +159,9 @@ func (s jobs) Do(job int) json.RawMessage {
 	if seed >= s.work.Seeds {
 		return s.failed(job, fmt.Errorf("the sweep has no run %d", job))
 	}
-	out := s.simulations[run].With(s.plans[run].Plan(seed)).Run()
-	return verdictText(sweeps.VerdictOf(s.work.Seed(job), &out))
+	planned := s.simulations[run].With(s.plans[run].Plan(seed))
+	out := planned.Run()
+	return verdictText(sweeps.Conclude(s.work.Seed(job), planned, &out, nil))
 }
 
 func (s jobs) GiveUp(job, deliveries int) json.RawMessage {

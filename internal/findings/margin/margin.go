@@ -43,7 +43,7 @@ func Warning(results checker.Results, targets []report.Target) string {
 			continue
 		}
 
-		metric, _ := t.Measure(results)
+		metric, _ := t.Result(results)
 		isMessages := t.Name == report.ServerMessagesPerOp(0).Name
 		stricter := t
 		stricter.Below *= 1 - fewerShareMax
@@ -75,7 +75,7 @@ func Narrow(results checker.Results, meta report.Meta, targets []report.Target) 
 		if !t.IsLatency() {
 			continue
 		}
-		value, _ := t.Measure(results)
+		value, _ := t.Result(results)
 		if IsNarrow(value, t.Below) {
 			all = append(all, Latency{Name: t.Name, Value: value, Target: t.Below})
 		}

@@ -49,6 +49,8 @@ func Failure(o *testbench.Outcome) string {
 		return "a node broke the protocol: " + r.Problems[0].Kind
 	case len(r.Failures) > 0 && r.Failures[0].Kind == checker.Panic:
 		return "an actor panicked"
+	case len(r.Failures) > 0 && r.Failures[0].BreaksActorRule():
+		return "an actor broke a rule: " + r.Failures[0].Kind
 	case len(r.Failures) > 0:
 		return "a " + r.Failures[0].Kind
 	case r.Stats.Valid == checker.Invalid:
@@ -62,8 +64,8 @@ func Failure(o *testbench.Outcome) string {
 }
 
 // Origin distinguishes between failures that have the same [Failure] description, so that shrinking stays with the
-// failure that it started from. The result is based on the reason for any node crash, on the position of a panic that
-// alone has failed the run, and on whether a wrong sum is too high or too low.
+// failure that it started from. The result is based on the reason for any node crash, on the position of a panic or of
+// a send of shared memory that alone has failed the run, and on whether a wrong sum is too high or too low.
 func Origin(o *testbench.Outcome) string {
 	origin := ""
 	if r := &o.Results; r.Valid == checker.Valid && len(r.Failures) > 0 {
@@ -97,7 +99,7 @@ func dropDigit(r rune) rune {
 // time, and in runs that have few operations, such as ordered runs.
 func Vacuous(o *testbench.Outcome) bool {
 	r := o.Results
-	if o.Err != nil || o.Interrupted || r.Stopped || r.Valid == checker.Valid || r.SharedVariable != "" {
+	if o.Err != nil || o.Interrupted || r.Stopped || r.Verdict() == checker.Valid || r.SharedVariable != "" {
 		return false
 	}
 

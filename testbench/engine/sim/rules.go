@@ -19,7 +19,7 @@ import (
 func (s *Session) violations(run *testbench.Run) (all []checker.Problem) {
 	all = append(all, s.config.violations...)
 	for _, v := range s.simulator.Violations() {
-		all = append(all, checker.Problem{Node: v.System, Kind: v.Rule, Text: v.Text})
+		all = append(all, checker.Problem{Node: v.System, Kind: v.Rule, Text: v.Text, About: v.Position})
 	}
 
 	first, count := s.openRequests()
