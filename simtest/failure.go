@@ -30,12 +30,12 @@ func (c *Cluster) reportFailure(t testing.TB, r result) {
 	o := c.options(r.seed)
 	began := time.Now()
 
-	if r.digest == 0 { // The run did not finish, and the failure explains why.
-		t.Errorf("seed %d: %s\n%s", r.seed, r.failure, replayCommand(t, o, o))
-		return
-	}
 	if r.outcome.Results.Stopped { // It is too expensive to repeat and to shrink.
 		t.Errorf("seed %d: %s\n%s\n%s", r.seed, r.failure, c.reportOf(r.outcome), replayCommand(t, o, o))
+		return
+	}
+	if r.digest == 0 { // The run did not finish, and the failure explains why.
+		t.Errorf("seed %d: %s\n%s", r.seed, r.failure, replayCommand(t, o, o))
 		return
 	}
 	if text := sim.Recheck(r.digest, o, c.configs(o)); text != "" {
@@ -137,7 +137,7 @@ func (c *Cluster) recordedReport(t testing.TB, o testbench.Options, first *testb
 	return c.reportOf(&out)
 }
 
-// needsCause reports whether a run is invalid for another reason than a panic or a data race, which name their lines.
+// needsCause reports whether a run is invalid for another reason than its failures, which name their lines.
 func needsCause(out *testbench.Outcome) bool { return again.Failed(out) && again.NeedsCause(out) }
 
 func (c *Cluster) reportOf(out *testbench.Outcome) string {

@@ -17,8 +17,8 @@
 //
 //	go test -run '^TestLocksHaveOneHolder$' -eddy.seed=17 -eddy.smaller=nodes=3,time-limit=2s
 //
-// A panic in an actor or a handler fails a run. Before the first run, eddyvet checks the source, and the test fails if
-// the nodes share a variable that they write.
+// A panic in an actor or a handler fails a run, and so does a write to memory that two actors share. Before the first
+// run, eddyvet checks the source, and the test fails if the nodes share a variable that they write.
 //
 // # Stalls
 //
@@ -109,9 +109,9 @@ type Cluster struct {
 	// Also, if not nil, is an additional validation function for runs that the workload finds valid. If it returns an
 	// error, the run fails.
 	Also func(*testbench.Outcome) error
-	// StrictActors fails the test if actors violate the actor model: if they share mutable memory, block in a handler,
-	// leave a request unanswered, or are not deterministic (docs/actors.md). If it is false, these findings are only
-	// logged. A handler that never returns always fails the test.
+	// StrictActors fails the test if actors violate the actor model: if they block in a handler, leave a request
+	// unanswered, or are not deterministic (docs/actors.md). If it is false, these findings are only logged. A handler
+	// that never returns fails the test anyway, and so does a write to shared memory, unless Options sets Lenient.
 	StrictActors bool
 	// Stalls is [StallsOn] or [StallsOff]. With StallsOn, half of the seeds stall single actors and send requests in
 	// bursts, so that mailboxes fill, timers fire late and replies race with timeouts. That is the default, unless the

@@ -64,6 +64,8 @@ type Run struct {
 	Stalls Stalls
 	// Broken is the actor invariant whose violation ended the run, or nil if there is none.
 	Broken *actor.InvariantError
+	// Abandoned says when the simulator ended the run because a handler was blocked. It is empty otherwise.
+	Abandoned string
 	// Stall describes the nodes that did not serve requests again after the faults had ended.
 	Stall Stall
 	// Storm explains why the run was stopped, if it was stopped because its nodes did too much work.
@@ -120,6 +122,8 @@ func (r *Run) stopped(strict bool) (reason string, unfinished bool) {
 	switch {
 	case r.Stored != nil:
 		return r.Stored.Stopped, r.Stored.Unfinished
+	case r.Abandoned != "":
+		return r.Abandoned, true
 	case r.Broken != nil && r.extended && !strict:
 		return "", !r.probed
 	case r.Broken != nil:

@@ -598,7 +598,7 @@ func Shrink(s sim.Simulation, failure string, shown *progress.Line) (smallest si
 
 // shrinkAndPrint shrinks a failed run and prints the command of the smallest run as the last line.
 func shrinkAndPrint(to io.Writer, s sim.Simulation, failure string, shown *progress.Line) {
-	if failure == sim.CouldNotRun || failure == sim.TooMuchWork {
+	if failure == sim.CouldNotRun || failure == sim.TooMuchWork || failure == sim.Blocked {
 		return
 	}
 

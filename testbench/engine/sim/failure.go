@@ -23,6 +23,13 @@ const CouldNotRun = "could not run"
 // way; see [testbench.Storm].
 const TooMuchWork = "the nodes did too much work"
 
+// Blocked is the [Failure] of a run in which a handler has not returned. Each repetition of such a run would wait for
+// seconds and leave a goroutine behind, so it is not shrunk.
+const Blocked = brokenRule + checker.BlockedHandler
+
+// brokenRule begins the [Failure] of a run that breaks a rule for actors.
+const brokenRule = "an actor broke a rule: "
+
 // Failure describes in a few words the most serious problem of a run. It is empty for a valid run. Runs with the same
 // description fail in the same way.
 func Failure(o *testbench.Outcome) string {
@@ -40,7 +47,7 @@ func Failure(o *testbench.Outcome) string {
 	case r.Workload != nil && r.Workload.Verdict() == checker.Invalid:
 		return r.Workload.FailureKind()
 	case len(r.Problems) > 0 && r.Problems[0].BreaksActorRule():
-		return "an actor broke a rule: " + r.Problems[0].Kind
+		return brokenRule + r.Problems[0].Kind
 	case len(r.Problems) > 0 && r.Problems[0].Kind == checker.Exit:
 		return "a node exited"
 	case len(r.Problems) > 0 && r.Problems[0].Kind == checker.NoProgress:
@@ -50,7 +57,7 @@ func Failure(o *testbench.Outcome) string {
 	case len(r.Failures) > 0 && r.Failures[0].Kind == checker.Panic:
 		return "an actor panicked"
 	case len(r.Failures) > 0 && r.Failures[0].BreaksActorRule():
-		return "an actor broke a rule: " + r.Failures[0].Kind
+		return brokenRule + r.Failures[0].Kind
 	case len(r.Failures) > 0:
 		return "a " + r.Failures[0].Kind
 	case r.Stats.Valid == checker.Invalid:

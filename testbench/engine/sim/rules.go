@@ -3,6 +3,7 @@ package sim
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"eddy/actor"
@@ -75,7 +76,7 @@ func (s *Session) openRequests() (first openRequest, count int) {
 }
 
 // stepAll runs the session to completion. For nodes that are built from actors, it returns an error if a handler
-// blocks or calls runtime.Goexit.
+// blocks or calls runtime.Goexit. For a handler that blocks, that error wraps an [actor.BlockedError].
 func (s *Session) stepAll() error {
 	if !s.config.Actors && !s.config.inProcess {
 		return s.stepGuarded()
@@ -131,8 +132,37 @@ func (s *Session) stepGuarded() error {
 	return abandoned(blocked)
 }
 
-// abandoned describes a handler or a service for which the simulator has stopped waiting. It may still be using the
-// session, so the run cannot be checked.
+// isStuck reports whether a handler waits for something that a slow machine cannot explain, such as a channel or a
+// lock. Computations, sleeps and I/O may still finish, and so may a sync.Once that another run is executing.
+func isStuck(blocked *actor.BlockedError) bool {
+	computing := goroutine.Stack{State: blocked.State}.Computing()
+	mayFinish := slices.Contains([]string{"sleep", "syscall", "IO wait"}, blocked.State)
+	isInOnce := strings.Contains(blocked.Stack, "sync.(*Once).")
+	return !isService(blocked) && !computing && !mayFinish && !isInOnce
+}
+
+// stuckRun returns the result of a run up to the step whose handler is stuck. It reads nothing that handlers modify,
+// such as the actors' statistics, because the handler's goroutine still exists.
+func (s *Session) stuckRun(blocked *actor.BlockedError) testbench.Run {
+	run := s.runner.Run()
+	run.Started = s.simulator.Now().Add(-s.simulator.Elapsed())
+	run.Panics = s.actorEvents.Panics(run.History)
+	run.Abandoned = fmt.Sprintf("the run was stopped at %.3f s, when a handler blocked", blocked.At.Seconds())
+	run.Err = nil // The blocked handler is the reason if a node has not replied to init.
+
+	problem := checker.Problem{
+		Node:  blocked.System,
+		Kind:  checker.BlockedHandler,
+		Text:  fmt.Sprintf("%v. %s.", blocked, adviceFor(blocked, false)),
+		Stack: strings.Split(blocked.Stack, "\n"),
+		First: blocked.At,
+	}
+	run.Problems = append([]checker.Problem{problem}, run.Problems...)
+	return run
+}
+
+// abandoned describes a handler or a service for which the simulator has stopped waiting. Unless it [isStuck], it may
+// still be using the session, so the run cannot be checked.
 func abandoned(blocked *actor.BlockedError) error {
 	computing := goroutine.Stack{State: blocked.State}.Computing()
 	kind := "handler"

@@ -31,6 +31,7 @@
 package sim
 
 import (
+	"errors"
 	"math/rand/v2"
 	"os"
 	"runtime/debug"
@@ -173,9 +174,14 @@ func simulate(options testbench.Options, config *Config) (testbench.Run, error) 
 	}
 	defer s.Close()
 
-	if err := s.stepAll(); err != nil {
+	err = s.stepAll()
+	if blocked, ok := errors.AsType[*actor.BlockedError](err); ok && isStuck(blocked) {
+		return s.stuckRun(blocked), nil
+	}
+	if err != nil {
 		return testbench.Run{}, err
 	}
+
 	run, err := s.Run()
 	config.Meta.Actors = s.actorEvents.Lines()
 	config.Meta.Logged = s.logged
