@@ -1,6 +1,7 @@
 package stores
 
 import (
+	"cmp"
 	"fmt"
 	"math/big"
 	"slices"
@@ -11,7 +12,6 @@ import (
 	"eddy/internal/base/jsontext"
 	"eddy/internal/explain/claim"
 	"eddy/internal/stored/model"
-	"eddy/trace"
 	"eddy/workload/report"
 )
 
@@ -30,37 +30,26 @@ type add struct {
 // open reports whether the add was waiting for its reply at the given time.
 func (a *add) open(at time.Duration) bool { return a.at <= at && at <= a.until }
 
-// addsOf returns the adds of clients. If withNodes is set, it includes those that nodes received from nodes.
+// addsOf returns the adds of clients, in chronological order. If withNodes is set, it includes those that nodes
+// received from nodes.
 func addsOf(r *model.Run, withNodes bool) (all []*add, err error) {
-	inFlight := make(map[int64]*add) // adds from other nodes, keyed by network ID
 	open := make(map[*model.Request]*add)
-
-	err = r.Files().EachMessage(func(m *trace.Message) error {
+	err = r.Messages(func(m *model.Message) error {
 		request := r.RequestOf(m.ID)
-		if m.Kind == trace.MessageReceived && inFlight[m.ID] != nil {
-			a := inFlight[m.ID]
-			a.at = m.At
-			all = append(all, a)
-			delete(inFlight, m.ID)
-			return nil
-		}
-		if m.Kind != trace.MessageSent {
-			return nil
-		}
+		isFromNode := withNodes && wire.IsNode(m.Src) && m.Delivered
 
-		senderCounts := request != nil || (withNodes && wire.IsNode(m.Src))
 		switch {
-		case senderCounts && wire.IsNode(m.Dest):
+		case wire.IsNode(m.Dest) && (request != nil || isFromNode):
 			delta, ok := integer(string(jsontext.Field(m.Body, "delta")))
 			if !ok {
 				return nil
 			}
 
 			a := &add{node: m.Dest, delta: delta, fromNode: wire.IsNode(m.Src), at: m.At, until: claim.Forever}
+			all = append(all, a)
 			if a.fromNode {
-				inFlight[m.ID] = a
+				a.at = m.Ended
 			} else {
-				all = append(all, a)
 				open[request] = a
 			}
 		case open[request] != nil:
@@ -70,6 +59,9 @@ func addsOf(r *model.Run, withNodes bool) (all []*add, err error) {
 		}
 		return nil
 	})
+
+	// An add from a node counts from its delivery, but the messages come in the order in which they were sent.
+	slices.SortStableFunc(all, func(a, b *add) int { return cmp.Compare(a.at, b.at) })
 	return all, err
 }
 
@@ -255,17 +247,9 @@ type peerMessages []*peerMessage
 // peerMessagesOf returns the messages between nodes, keyed by sender.
 func peerMessagesOf(r *model.Run) (map[string]peerMessages, error) {
 	all := make(map[string]peerMessages)
-	inFlight := make(map[int64]*peerMessage)
-
-	err := r.Files().EachMessage(func(m *trace.Message) error {
-		switch p := inFlight[m.ID]; {
-		case m.Kind == trace.MessageSent && m.Src != m.Dest && wire.IsNode(m.Src) && wire.IsNode(m.Dest):
-			p = &peerMessage{sent: m.At}
-			all[m.Src] = append(all[m.Src], p)
-			inFlight[m.ID] = p
-		case p != nil:
-			p.arrived = m.Kind == trace.MessageReceived
-			delete(inFlight, m.ID)
+	err := r.Messages(func(m *model.Message) error {
+		if m.Src != m.Dest && wire.IsNode(m.Src) && wire.IsNode(m.Dest) {
+			all[m.Src] = append(all[m.Src], &peerMessage{sent: m.At, arrived: m.Delivered})
 		}
 		return nil
 	})
