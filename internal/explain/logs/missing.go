@@ -78,7 +78,10 @@ func (t *traffic) whyMissing(send *request, p *poll) []claim.Claim {
 const neitherCommunicated = " Neither node sent a message to another node or to a store" +
 	" between its request and its reply."
 
-// notStored explains why a poll missed a message that no store had received by then.
+// notStored explains why a poll missed a message that no store had received by then. The first claim that passes
+// the check becomes the cause, so the order matters. What had already happened by the poll's reply comes first: a
+// rejected write, a lost message or a kill. A write or a message that merely came late follows, and then the claims
+// that rest on what the nodes did not do.
 func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 	remote := send.node != p.node
 	all := t.rejected(send, s.during)
@@ -92,6 +95,7 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 	}
 	all = append(all, t.storedAfterPoll(s, send, p)...)
 	if remote {
+		// The first search stopped at the poll's reply. This one also finds a message that arrived after it.
 		all = append(all, t.lostOnTheWay(send, p, max(p.replied, send.replied)+DelayMax)...)
 	}
 	all = append(all, t.unshared(send, p)...)

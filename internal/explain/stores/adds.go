@@ -35,6 +35,8 @@ func (a *add) open(at time.Duration) bool { return a.at <= at && at <= a.until }
 func addsOf(r *model.Run, withNodes bool) (all []*add, err error) {
 	open := make(map[*model.Request]*add)
 	err = r.Messages(func(m *model.Message) error {
+		// RequestOf also returns the request for its first reply. So a message with a request is the request itself if
+		// it goes to a node, and otherwise the reply that closes the add.
 		request := r.RequestOf(m.ID)
 		isFromNode := withNodes && wire.IsNode(m.Src) && m.Delivered
 
