@@ -236,3 +236,21 @@ func TestRetryIsNotAttributedToAnAddThatCameAfterIt(t *testing.T) {
 		t.Errorf("got %q, %v, want no dropped add", text, err)
 	}
 }
+
+func TestWriteOfAValueThatItsNodeHasReplacedSetsTheSumBack(t *testing.T) {
+	for _, store := range []string{"seq-kv", "lin-kv"} {
+		run := askedOf(t, store, "n0 write=0 write_ok",
+			"n0 add=1", "n0 read read_ok=0", "n0 cas=0>1 cas_ok", "n0 write=0 write_ok", "n0 added",
+			"n0 add=3", "n0 read read_ok=0", "n0 cas=0>3 cas_ok", "n0 added")
+
+		claims, err := stores.SumClaims(model.Of(run))
+		if err != nil || len(claims) != 1 {
+			t.Fatalf("%s: got the claims %+v and the error %v, want one claim", store, claims, err)
+		}
+		for _, want := range []string{"n0 overwrote its own 1 with 0", "set the key back"} {
+			if !strings.Contains(claims[0].Text, want) {
+				t.Errorf("%s: %q is missing from %q", store, want, claims[0].Text)
+			}
+		}
+	}
+}

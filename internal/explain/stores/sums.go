@@ -184,7 +184,9 @@ func (l *lineage) add(a *Access, node *nodeHistory, growOnly bool) {
 		default:
 			included = node.unwritten(step, read.at, a.At)
 			rewritesLastRead := step.Sign() == 0 && read == reads[len(reads)-1]
-			if included == nil && !rewritesLastRead {
+			// If the node has itself replaced the value that it read, writing that value sets the key back; see below.
+			hasReplacedIt := slices.ContainsFunc(recent[:i], func(later *write) bool { return later.Node == a.Node })
+			if included == nil && (!rewritesLastRead || hasReplacedIt && growOnly) {
 				continue
 			}
 			read.used = true
