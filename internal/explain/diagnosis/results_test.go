@@ -56,3 +56,25 @@ func TestAlteredReplyIsFollowed(t *testing.T) {
 		explained(t, out).claims("altered reply", claim.WrongReply).states("n1").follows("c2/6")
 	}
 }
+
+func TestKeyWithoutAValueMustReadAsNull(t *testing.T) {
+	for _, c := range []struct{ read, want string }{
+		{`["r",1,0]`, "must read as null, not as 0"},
+		{`["r",2,-1]`, "must read as null, not as -1"},
+		{`["r",1,7]`, ""}, // The key may have had a value, which the node has garbled.
+		{`["r",3,0],["r",1,7]`, ""},
+	} {
+		txn := "[" + c.read + "]"
+		h := historyOf(`1 0 invoke txn [["w",1,5],["w",3,0]]`, `2 0 ok txn [["w",1,5],["w",3,0]]`,
+			`3 1 invoke txn [["r",1,null]]`, "4 1 ok txn "+txn)
+		reader := checker.Event{Index: 3, Process: 1, Time: h[2].Time, Answered: h[3].Time, F: "txn", Did: txn}
+		witness := checker.Witness{Kind: "unwritten-read", Events: []checker.Event{reader}}
+
+		r := explained(t, outcomeOf(t, checker.Results{Witnesses: []checker.Witness{witness}}, h))
+		if c.want == "" {
+			r.hasNoRule()
+		} else {
+			r.claims("missing null", claim.WrongReply).states(c.want)
+		}
+	}
+}

@@ -30,6 +30,7 @@ type rule struct {
 // the results is a guess; such a run gets the facts in observed.go instead.
 var rules = []rule{
 	{"altered reply", failedRequest, (*diagnosis).alteredReply},
+	{"missing null", anomaly, remark((*diagnosis).missingNull)},
 	{"wrong log", anomaly, (*diagnosis).wrongLogs},
 	{"exited node", anomaly, (*diagnosis).exitedNode},
 	{"store error", anomaly | failedRequest, (*diagnosis).passedOnError},
