@@ -2,6 +2,7 @@ package node
 
 import (
 	"io"
+	"os"
 
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
@@ -22,7 +23,11 @@ func NewLog(w io.Writer, level zapcore.Level) (*zap.Logger, func()) {
 // NewTracedLog is like [NewLog], but also returns a function for [TraceOptions.To] that writes records to the same
 // output.
 func NewTracedLog(w io.Writer, level zapcore.Level) (log *zap.Logger, records func(lines []byte), end func()) {
-	return nodelog.Start(w, level)
+	log, records, end = nodelog.Start(w, level)
+	if w == io.Writer(os.Stderr) {
+		log = logcore.OnStderr(log)
+	}
+	return log, records, end
 }
 
 // setLog derives the loggers of the runtime and of the service from log.

@@ -6,6 +6,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
+	"eddy/actor/internal/logcore"
 	"eddy/actor/node/internal/metrics"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/internal/nodekit/overrides"
@@ -15,6 +16,9 @@ import (
 // Run runs a node until the end of its input or [Options.Stop], and returns when it has handled all messages. It
 // returns an error if the service fails to start, an actor exhausts its restart budget, an actor hangs during the
 // shutdown, or the output is closed.
+//
+// If the node reads standard input, and [Options.Log] is not a logger from [NewLog] that writes errors to [os.Stderr],
+// the first panic of an actor or a handler is also printed there, so that it fails a test.
 //
 // If the node is traced, and uses standard input or output, the lines of packages log and slog become JSON lines with
 // their time, node, actor and cause, also after Run has returned. An output or a handler that the program has set is
@@ -80,7 +84,12 @@ func newLive(
 	on actor.Executor, service Service, o Options, instruments *metrics.Instruments, signals *inputSignals,
 	exited <-chan struct{},
 ) (a *admitter, output *actor.System) {
-	observer := actor.WithObserver(nodelog.Observer{Log: o.Log, NodeID: instruments.NodeID})
+	var events actor.Observer = nodelog.Observer{Log: o.Log, NodeID: instruments.NodeID}
+	if o.In == os.Stdin && !logcore.ErrorsReachStderr(o.Log) { // A test sees only the standard error of a node.
+		events = nodelog.PrintFirstPanic(events, os.Stderr)
+	}
+
+	observer := actor.WithObserver(events)
 	tracer := newTracer(o.Trace, o.Actors)
 	sys := actor.NewSystem("node", on, observer, withAdmission,
 		overridesOption(o.Actors, instruments.Effects, forServiceSystem),

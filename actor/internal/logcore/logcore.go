@@ -44,6 +44,28 @@ func WithInfo(log *zap.Logger) *zap.Logger { return change(log, func(c *core) { 
 // name the node, the actor and the cause.
 func Shared(encoding zapcore.Core) zapcore.Core { return core{Core: encoding, role: shared} }
 
+// OnStderr notes that a logger with a [Shared] core writes to standard error.
+func OnStderr(log *zap.Logger) *zap.Logger {
+	return log.WithOptions(zap.WrapCore(func(inner zapcore.Core) zapcore.Core {
+		c, ok := inner.(core)
+		if !ok {
+			return inner
+		}
+		c.onStderr = true
+		return c
+	}))
+}
+
+// ErrorsReachStderr reports whether a logger is known to write its errors to standard error; see [OnStderr].
+func ErrorsReachStderr(log *zap.Logger) bool {
+	for c, ok := log.Core().(core); ok; c, ok = c.Core.(core) {
+		if c.onStderr {
+			return c.Enabled(zapcore.ErrorLevel)
+		}
+	}
+	return false
+}
+
 func change(log *zap.Logger, set func(*core)) *zap.Logger {
 	return log.WithOptions(zap.WrapCore(func(inner zapcore.Core) zapcore.Core {
 		c, ok := inner.(core)
@@ -57,9 +79,10 @@ func change(log *zap.Logger, set func(*core)) *zap.Logger {
 
 type core struct {
 	zapcore.Core
-	role   role
-	origin Origin // may be nil
-	info   bool   // see [WithInfo]
+	role     role
+	origin   Origin // may be nil
+	info     bool   // see [WithInfo]
+	onStderr bool   // see [OnStderr]
 	// nested holds the arguments of With from the first zap.Namespace on. The wrapped core receives them with each
 	// line, because it would otherwise put the origin and the mark into the namespace too.
 	nested []zap.Field
