@@ -50,6 +50,9 @@ type Run struct {
 	Races []string
 	// Panics has a problem for each source position at which actors or handlers panicked, unless a fault excuses that.
 	Panics []checker.Problem
+	// Blocked has a problem for each of the first few handlers that a node's watchdog has reported, and that never
+	// returned.
+	Blocked []checker.Problem
 	// Pauses lists the goroutine pauses in simulated programs, in order.
 	Pauses []goroutines.Pause
 	// PowerCuts are the kills of simulated nodes that have files, in order.
@@ -158,10 +161,10 @@ func (r *Run) beyond(o *Options) (all []checker.Problem) {
 // Failures returns the value of [checker.Results.Failures] for a run with the given options.
 func (r *Run) Failures(o *Options) []checker.Problem {
 	if o.Lenient {
-		return nil
+		return r.Blocked
 	}
 
-	all := slices.Clone(r.Panics)
+	all := slices.Concat(r.Panics, r.Blocked)
 	if !o.Strict { // Otherwise races are among the problems.
 		all = append(all, goroutines.Problem(r.Races)...)
 	}

@@ -191,13 +191,13 @@ func (p *parser) take(key, value []byte) {
 		e.Time = integer(value)
 		isString := len(value) > 0 && value[0] == '"'
 		if isString || bytes.IndexByte(value, '.') >= 0 {
-			e.Time = timeOf(value)
+			e.Time = logline.ParseTime(value)
 		}
 	case "event":
 		e.Kind = p.name(value)
 	case "ts", "T", "timestamp": // zap's usual keys
 		if e.Time == 0 {
-			e.Time = timeOf(value)
+			e.Time = logline.ParseTime(value)
 		}
 	case "msg", "M", "message":
 		if e.Kind == "" {

@@ -6,9 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"eddy/internal/findings/goroutines"
 	"eddy/internal/logformat/jepsenlog"
-	"eddy/internal/stored"
 	"eddy/internal/stored/ending"
 	"eddy/internal/stored/model"
 	"eddy/testbench"
@@ -20,6 +18,7 @@ import (
 func (r *Checker) Check(rule Rule) testbench.Outcome {
 	out := testbench.Outcome{Options: r.Options, Meta: r.Meta}
 	out.Meta.Workload = r.Options.Workload
+	out.Meta.Actors = r.readLogs().Lines() // They may explain why a run has no verdict.
 	h := r.readHistory()
 	out.History = h.ops
 
@@ -57,11 +56,10 @@ func (r *Checker) Check(rule Rule) testbench.Outcome {
 		earlier = r.readEarlierCheck()
 		earlier.addMistakes(&run, r.Options.Strict)
 	}
-	r.addLoggedFailures(&run)
 	r.orderExits(run.Problems)
 	run.Warnings = slices.Concat(r.loggedErrors(&run), run.Warnings)
 
-	out = testbench.Check(r.Options, run, out.Meta)
+	out = Conclude(r.Options, run, out.Meta, r.readLogs())
 	out.Meta.Running = out.Interrupted && r.isRunning()
 	out.Results.Net = counts
 	if r.test == nil && out.Err == nil {
@@ -78,20 +76,6 @@ func (r *Checker) Check(rule Rule) testbench.Outcome {
 	}
 	out.Meta.Warnings = withoutRepeats(out.Meta.Warnings)
 	return out
-}
-
-// addLoggedFailures adds the panics and the data races in the nodes' logs, unless the run has them from its results.
-func (r *Checker) addLoggedFailures(run *testbench.Run) {
-	if r.isSeparate {
-		return
-	}
-
-	if run.Panics == nil {
-		run.Panics = stored.Panics(r.Dir, run.History)
-	}
-	if run.Races == nil {
-		run.Races = goroutines.RacesIn(r.Dir)
-	}
 }
 
 // isRunning reports whether the run has not ended. A caller that has interrupted a test knows better than its files.

@@ -11,6 +11,7 @@ import (
 	"eddy/internal/base/glob"
 	"eddy/internal/logformat/jepsenlog"
 	"eddy/internal/stored"
+	"eddy/internal/stored/actorevents"
 	"eddy/internal/stored/ending"
 	"eddy/internal/stored/jepsenstore"
 	"eddy/internal/stored/model"
@@ -52,6 +53,7 @@ type Checker struct {
 	ending     *ending.Ending
 	history    *loadedHistory
 	journal    *jepsenstore.Journal
+	logs       *actorevents.Evidence
 	conversion conversion
 }
 

@@ -1,5 +1,8 @@
-// Package recheck checks a stored run with one function, [Checker.Check]. The commands and package maelstrom use that
-// function whenever they compute a verdict from stored files. Package model opens the run.
+// Package recheck gives the verdict on every run of processes. [Conclude] combines a run with the evidence in its
+// nodes' logs; the real-time engine calls it when a run ends, before it saves the results.
+//
+// The package checks a stored run with one function, [Checker.Check], which calls Conclude too. The commands and
+// package maelstrom use that function whenever they compute a verdict from stored files. Package model opens the run.
 //
 // A [Checker] has one of three sources:
 //
@@ -11,8 +14,8 @@
 // A new Checker reads only the options. Everything else is read when it is first needed, and only once:
 //
 //	history (history.go) ─────┬─▶ mistakes and exits ─▶ Check (check.go) ─▶ whose verdict counts (verdict.go)
-//	journal (jepsenstore) ────┤                           ▲
-//	                          ├─▶ warnings (warnings.go) ─┘
+//	journal (jepsenstore) ────┤                           ▲  ▲
+//	                          ├─▶ warnings (warnings.go) ─┘  └── the nodes' logs (logs.go)
 //	                          └─▶ Eddy's files (convert.go)
 //
 // Packages trace and model read only Eddy's files, so the views of a test in Maelstrom's store read the copy that

@@ -52,6 +52,16 @@ func (c *earlierCheck) addMistakes(run *testbench.Run, strict bool) {
 		}
 	}
 
+	// Among the problems, these kinds remain problems.
+	for _, p := range c.results.Failures {
+		switch p.Kind {
+		case checker.BlockedHandler:
+			run.Blocked = append(run.Blocked, p)
+		case checker.SharedMemory:
+			run.Violations = append(run.Violations, p)
+		}
+	}
+
 	run.Stored.Stopped = c.manifest.Stopped
 	run.Stored.Unfinished = c.manifest.Unfinished
 }
@@ -70,7 +80,7 @@ func (c *earlierCheck) problems(strict bool) (deciding, findings []checker.Probl
 
 	// Strict results do not say which problems would also count otherwise.
 	for _, p := range problems {
-		if p.Kind == checker.Exit || p.Suspected {
+		if p.Kind == checker.Exit || isBlocked(p) || p.Kind == checker.SharedMemory || p.Suspected {
 			deciding = append(deciding, p)
 		} else {
 			findings = append(findings, p)
@@ -93,6 +103,7 @@ func (c *earlierCheck) addTo(out *testbench.Outcome) {
 	}
 
 	results.Net = c.results.Net
+	results.WithoutPauses = c.results.WithoutPauses
 	results.Untested = withoutRepeats(slices.Concat(c.results.Untested, results.Untested))
 	out.NoteSharedVariable(c.results.SharedVariable)
 	if results.Verdict() == checker.Valid {

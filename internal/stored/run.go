@@ -15,13 +15,13 @@ import (
 	"eddy/internal/stored/ending"
 	"eddy/internal/stored/jepsenstore"
 	"eddy/internal/stored/model"
+	"eddy/internal/workloadkit/caveat"
 	"eddy/internal/workloadkit/exits"
 	"eddy/internal/workloadkit/faults"
 	"eddy/internal/workloadkit/runfiles"
 	"eddy/trace"
 	"eddy/workload"
 	"eddy/workload/checker"
-	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -39,6 +39,9 @@ type Entry struct {
 	Verdict string // valid, invalid, unknown, interrupted, running, or why there are no results
 	Reason  string // explains the verdict in a few words, or how a run without one has ended
 	Cause   string // a sentence that describes what went wrong first, or why the run could not run; empty if unknown
+
+	// Caveats holds the clauses that qualify the verdict; see package [caveat].
+	Caveats []string
 
 	// Figures holds the metrics of the run, by name.
 	Figures map[string]float64
@@ -59,6 +62,7 @@ func (s *Store) At(dir string) Entry {
 	switch {
 	case err == nil:
 		run.setResults(results)
+		run.Caveats = caveat.OfStored(results, model.Open(dir).Manifest().Warnings)
 	case errors.Is(err, os.ErrNotExist):
 		run.describeEnding(model.Open(dir).Ending())
 	default:
@@ -168,11 +172,7 @@ func (r *Entry) setResults(results checker.Results) {
 
 // ActorProblems describes the runtime events of the actors of the run in dir, such as panics, restarts and rejected
 // messages. It reads them from the logs of the nodes. The result is the value of [report.Meta.Actors].
-func ActorProblems(dir string) []string { return actorevents.InRun(dir) }
-
-// Panics returns the panics in the logs of the run in dir, whose history is h. The result is the value of the field
-// Panics of a testbench.Run.
-func Panics(dir string, h history.History) []checker.Problem { return actorevents.PanicsInRun(dir, h) }
+func ActorProblems(dir string) []string { return actorevents.Read(dir, time.Time{}).Lines() }
 
 // Report writes the report of a run, in the form in which it was printed when the run finished.
 func (s *Store) Report(to io.Writer, dir string) error {

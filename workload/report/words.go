@@ -120,7 +120,7 @@ func (l *reasonList) addFailures(failures []checker.Problem, hasExits bool) {
 		case p.Kind == checker.SharedMemory:
 			send, _, _ := strings.Cut(text, ". ")
 			l.add("a breach of the first rule for actors: " + send + ", and that memory was modified while it was shared")
-		case !hasExits:
+		case p.Kind == checker.BlockedHandler, !hasExits:
 			l.add(text)
 		}
 	}

@@ -81,6 +81,9 @@ const standardDirs = "archive bufio bytes cmp compress container context crypto 
 	"expvar flag fmt go hash html image index internal io iter log maps math mime net os path plugin reflect regexp " +
 	"runtime slices sort strconv strings sync syscall testing text time unicode unique uuid vendor weak"
 
+// IsStandard reports whether an import path names a package of the standard library.
+func IsStandard(importPath string) bool { return isBelow(importPath+"/", standardDirs) }
+
 // isBelow reports whether a relative position is in one of the directories, which are separated by spaces.
 func isBelow(position, dirs string) bool {
 	contains := func(dir string) bool { return strings.HasPrefix(position, dir+"/") }

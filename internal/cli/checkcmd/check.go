@@ -26,7 +26,6 @@ import (
 	"eddy/internal/cli/progress"
 	"eddy/internal/cli/rundir"
 	"eddy/internal/recheck"
-	"eddy/internal/stored"
 	"eddy/internal/stored/ending"
 	"eddy/testbench"
 	"eddy/workload/checker"
@@ -154,7 +153,6 @@ func Check(run *recheck.Checker) testbench.Outcome {
 
 	dir := fromWorkingDir(out.Meta.Dir)
 	out.Meta.Dir = dir
-	out.Meta.Actors = stored.ActorProblems(dir)
 	if follow != "" {
 		out.Meta.Commands = []string{program.Command([]string{"trace", dir, "--follow", follow})}
 	}

@@ -41,7 +41,6 @@ import (
 	"eddy/internal/engine/maelstrom"
 	"eddy/internal/engine/realtime"
 	"eddy/internal/nodekit/overrides"
-	"eddy/internal/stored"
 	"eddy/internal/sweeps/ranking"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
@@ -322,7 +321,6 @@ func (s *Set) runProcesses(c *Configuration) error {
 			scratch.KeepIfNamed(store, out.Err)
 		}
 
-		out.Meta.Actors = stored.ActorProblems(out.Meta.Dir)
 		liveactors.Read(&out, slices.Concat(nodes.Overrides, o.Overrides))
 		return out
 	}

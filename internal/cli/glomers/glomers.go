@@ -16,7 +16,6 @@ import (
 	"eddy/internal/base/prose"
 	"eddy/internal/base/scratch"
 	"eddy/internal/cli/command"
-	"eddy/internal/cli/liveactors"
 	"eddy/internal/cli/outfile"
 	"eddy/internal/cli/program"
 	"eddy/internal/cli/progress"
@@ -377,11 +376,7 @@ func (c *glomersCommand) test(a attempt, on engine.Engine, interrupts <-chan os.
 	job.Interrupts = interrupts
 	outcome := on.Run(job)
 
-	outcome.Meta.Actors = stored.ActorProblems(outcome.Meta.Dir)
-	blocked := liveactors.NoteBlocked(&outcome)
-	if !blocked {
-		c.to.AnnounceVerdict(&outcome)
-		command.ExplainTest(&outcome, false)
-	}
+	c.to.AnnounceVerdict(&outcome)
+	command.ExplainTest(&outcome, false)
 	return outcome
 }

@@ -1,4 +1,4 @@
-// Package liveactors completes the outcome of a run of processes with what the nodes logged about their actors.
+// Package liveactors adds the metrics of the actors to the outcome of a run of processes. They never change a verdict.
 package liveactors
 
 import (

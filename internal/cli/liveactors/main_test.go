@@ -9,7 +9,7 @@ import (
 	"eddy/internal/test/eddytest"
 )
 
-// TestMain lets the tests run this program as eddy. It is in the external test package, because cli imports watchdog.
+// TestMain lets the tests run this program as eddy. It is in the external test package, since cli imports liveactors.
 func TestMain(m *testing.M) {
 	if eddytest.IsCommand() {
 		cli.Main(builtin.Services()...)

@@ -177,17 +177,22 @@ func Results(p *program.Program, path string, converted *model.Run) *checker.Res
 		return nil
 	}
 
-	// Only a run that Eddy has started under Maelstrom can be missing a cause that AddCause would find.
-	mayFindCause := converted.Manifest().Engine == recheck.Engine && !recheck.IsForeign(path)
-	if results.Verdict() == checker.Valid || results.Cause != "" || !mayFindCause {
+	if recheck.IsForeign(path) { // The conversion has just checked it.
 		return &results
 	}
+
+	// Only a run that Eddy has started under Maelstrom can be missing a cause that AddCause would find.
+	mayFindCause := converted.Manifest().Engine == recheck.Engine
+	needsCause := results.Verdict() != checker.Valid && results.Cause == "" && mayFindCause
 
 	run, err := NewChecker(p, path)
 	if err != nil {
 		return &results
 	}
 	defer run.Close()
+	if !needsCause && !run.IsOutdated(results) {
+		return &results
+	}
 
 	out := run.Check(Report.rule)
 	if out.Err != nil {

@@ -29,7 +29,6 @@ import (
 	"eddy/internal/engine/programs"
 	"eddy/internal/engine/realtime"
 	"eddy/internal/nodekit/overrides"
-	"eddy/internal/stored"
 	"eddy/testbench"
 	"eddy/workload/report"
 )
@@ -220,7 +219,7 @@ func (c *testCommand) runOnce(p *plan, i int) error {
 	return c.to.Draw(c.program.Workloads, dir, c.to.Finish(&outcome))
 }
 
-// explain adds the evidence in the nodes' logs to an outcome, and finds the cause of a failure.
+// explain checks that the nodes have applied the values of --actor, and finds the cause of a failure.
 func (c *testCommand) explain(p *plan, outcome *testbench.Outcome, traced bool) {
 	if len(p.actorFlags) > 0 && c.engine != workers.EngineNATS {
 		liveactors.Read(outcome, p.actorFlags)
@@ -230,12 +229,8 @@ func (c *testCommand) explain(p *plan, outcome *testbench.Outcome, traced bool) 
 		outcome.Err = nil
 	}
 
-	outcome.Meta.Actors = stored.ActorProblems(outcome.Meta.Dir)
-	blocked := liveactors.NoteBlocked(outcome)
-	if !blocked { // A blocked handler already explains any failures that follow from it.
-		c.to.AnnounceVerdict(outcome)
-		command.ExplainTest(outcome, traced)
-	}
+	c.to.AnnounceVerdict(outcome)
+	command.ExplainTest(outcome, traced)
 }
 
 // forgetFiles removes the references to the temporary store of --no-store from an outcome. The store is kept if the

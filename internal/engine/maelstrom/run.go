@@ -116,6 +116,7 @@ func readTest(out *testbench.Outcome, bin string, ended ending) error {
 		if err := tryStart(bin, out.Options.Args); err != nil {
 			return err
 		}
+		out.Meta.Actors = stored.ActorProblems(out.Meta.Dir)
 		return noResults(out, test, ended)
 	}
 

@@ -17,9 +17,10 @@ import (
 	"eddy/internal/cluster/nemesis"
 	"eddy/internal/engine/child"
 	"eddy/internal/engine/netlog"
-	"eddy/internal/findings/goroutines"
 	"eddy/internal/logformat/logtimes"
+	"eddy/internal/recheck"
 	"eddy/internal/stored"
+	"eddy/internal/stored/actorevents"
 	"eddy/internal/stored/ending"
 	"eddy/testbench"
 	"eddy/workload/report"
@@ -117,7 +118,7 @@ func run(options testbench.Options, config Config, meta report.Meta) (testbench.
 		return out, errors.Join(err, recording.Close())
 	}
 
-	out = testbench.Check(options, measured, meta)
+	out = recheck.Conclude(options, measured, meta, actorevents.Read(meta.Dir, measured.Started))
 	out.Keep(recording)
 	return out, nil
 }
@@ -195,8 +196,6 @@ func (e *engine) run(bin string) (testbench.Run, error) {
 	if measured.Load != nil {
 		e.load.report(measured.Load)
 	}
-	measured.Races = goroutines.RacesIn(e.dir)
-	measured.Panics = stored.Panics(e.dir, measured.History)
 	return measured, nil
 }
 

@@ -60,12 +60,13 @@ func Run(ctx context.Context, simulation sim.Simulation, out *testbench.Outcome,
 
 // NeedsCause reports whether a run should be explained: it has [Failed], a node left requests unanswered although no
 // fault was active, or its verdict is unknown and most of its operations, or all of its final reads, did not succeed.
-// A panic or a data race alone needs no explanation, because the headline names its line.
+// A panic or a data race alone needs no explanation, because the headline names its line. A blocked handler also
+// explains any failures that follow from it.
 func NeedsCause(out *testbench.Outcome) bool {
 	r := &out.Results
 	unsuccessful := r.Stats.FailCount + r.Stats.InfoCount
 	switch verdict := verdictOfSymptoms(out); {
-	case out.Err != nil, out.Interrupted, r.SharedVariable != "":
+	case out.Err != nil, out.Interrupted, r.SharedVariable != "", len(out.Run.Blocked) > 0:
 		return false
 	case verdict == checker.Valid:
 		return out.Run.Unanswered != ""

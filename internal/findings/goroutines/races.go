@@ -2,14 +2,12 @@ package goroutines
 
 import (
 	"fmt"
-	"io"
-	"os"
 	"path"
 	"slices"
 	"strings"
 
-	"eddy/internal/base/glob"
-	"eddy/internal/stored"
+	"eddy/internal/base/modpath"
+	"eddy/internal/base/panicsite"
 	"eddy/workload/checker"
 )
 
@@ -21,54 +19,37 @@ func Races(log []byte) (races []string) {
 		var one string
 		one, rest, found = strings.Cut(rest, "WARNING: DATA RACE\n")
 		one, _, _ = strings.Cut(one, "\n==================")
-		if text := race(one); !slices.Contains(races, text) {
+		if text := race(one); text != "" && !slices.Contains(races, text) {
 			races = append(races, text)
 		}
 	}
 	return races
 }
 
-// RacesIn returns the races in the logs of a run's nodes.
-func RacesIn(dir string) (races []string) {
-	for _, path := range glob.In(dir, stored.LogDir+"/*.log") {
-		file, err := os.Open(path)
-		if err != nil {
-			continue
-		}
-		text, _ := io.ReadAll(io.LimitReader(file, logBytesRead))
-		_ = file.Close()
-
-		for _, race := range Races(text) {
-			if !slices.Contains(races, race) {
-				races = append(races, race)
-			}
-		}
-	}
-	return races
-}
-
-// logBytesRead is the number of bytes that RacesIn reads from each node's log. This suffices because the detector
-// reports each race only once, and most of them early.
-const logBytesRead = 16 << 20
-
-// race summarises one report of the race detector. The report lists two accesses, each with its stack trace, separated
-// by blank lines.
+// race summarises one report of the race detector. The report lists two accesses, each with its indented stack trace,
+// separated by blank lines. The result is "" for a text without any access, because a program has only quoted the
+// heading then.
 func race(text string) string {
 	var positions, verbs []string
 	for access := range strings.SplitSeq(text, "\n\n") {
-		head, frames, _ := strings.Cut(access, "\n")
-		if !strings.Contains(head, " at 0x") || len(positions) == 2 {
+		lines := strings.Split(access, "\n")
+		head := slices.IndexFunc(lines, isAccess)
+		if head < 0 || len(positions) == 2 {
 			continue
 		}
 
 		verb := "reads"
-		if strings.Contains(strings.ToLower(head), "write") {
+		if strings.Contains(strings.ToLower(lines[head]), "write at 0x") {
 			verb = "writes"
 		}
-		positions = append(positions, ownFrame(strings.Split(frames, "\n")))
+		isInterleaved := func(line string) bool { return !strings.HasPrefix(line, "  ") } // The program keeps logging.
+		positions = append(positions, ownFrame(slices.DeleteFunc(lines[head+1:], isInterleaved)))
 		verbs = append(verbs, verb)
 	}
-	if len(positions) < 2 {
+	switch len(positions) {
+	case 0:
+		return ""
+	case 1:
 		return "a data race, which is described in the log"
 	}
 
@@ -81,30 +62,55 @@ func race(text string) string {
 	return fmt.Sprintf("%s %s what %s %s", positions[0], verbs[0], positions[1], verbs[1])
 }
 
-// shortName shortens a function's name from "main.(*server).learn()" to "server.learn".
-var shortName = strings.NewReplacer("main.", "", "(*", "", ")", "", "(", "")
+// isAccess reports whether a line introduces an access, as "Previous write at 0x00c000118210 by goroutine 8:" does.
+func isAccess(line string) bool {
+	_, rest, found := strings.Cut(line, " at 0x")
+	return found && strings.Contains(rest, " by ") && strings.Contains(rest, "goroutine")
+}
 
-// ownFrame returns the position of the first stack frame outside Go's standard library, such as "main.go:28
-// (server.learn)". The lines alternate between function names and file positions.
+// withoutParentheses shortens a function's name from "(*server).learn()" to "server.learn".
+var withoutParentheses = strings.NewReplacer("(*", "", ")", "", "(", "")
+
+// ownFrame returns the position of the innermost stack frame of the user's code, such as "main.go:28 (server.learn)".
+// If there is none, it prefers a dependency to the standard library. The lines alternate between function names and
+// file positions.
 func ownFrame(lines []string) string {
-	positionOf := func(i int) string {
-		file, _, _ := strings.Cut(strings.TrimSpace(lines[i+1]), " ")
-		return fmt.Sprintf("%s (%s)", path.Base(file), shortName.Replace(functionIn(lines[i])))
-	}
-
+	position := "an unnamed function"
+	highest := owner(0)
 	for i := 0; i+1 < len(lines); i += 2 {
 		function := functionIn(lines[i])
-		first, _, _ := strings.Cut(function, "/")
-		inModule := strings.Contains(first, ".") && first != function
-		if strings.HasPrefix(function, "main.") || inModule {
-			return positionOf(i)
+		file, _, _ := strings.Cut(strings.TrimSpace(lines[i+1]), " +0x")
+		if o := ownerOf(function, file); o > highest {
+			name := withoutParentheses.Replace(strings.TrimPrefix(function, "main."))
+			position = fmt.Sprintf("%s (%s)", path.Base(file), name)
+			highest = o
 		}
 	}
+	return position
+}
 
-	if len(lines) > 1 {
-		return positionOf(0)
+// owner is the party to which a stack frame belongs. A race is located in the code of the highest owner on its stack.
+type owner int
+
+const (
+	standardLibrary owner = iota + 1
+	dependency            // Eddy, or a module that has a version or is vendored
+	user
+)
+
+// ownerOf returns the owner of a function that is defined in the given file.
+func ownerOf(function, file string) owner {
+	importPath := modpath.PackageOf(function)
+	isFetched := strings.Contains(file, "@v") || strings.Contains(file, "/vendor/")
+	switch {
+	case importPath == "main":
+		return user
+	case panicsite.IsStandard(importPath):
+		return standardLibrary
+	case isFetched, strings.HasPrefix(importPath, modpath.Module+"/"):
+		return dependency
 	}
-	return "an unnamed function"
+	return user
 }
 
 // functionIn returns the name of the function in a line of a report, without type arguments. Unlike a stack trace, the

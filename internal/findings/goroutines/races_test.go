@@ -62,3 +62,27 @@ Previous read at 0x00c000118210 by goroutine 8:
 		t.Errorf("the races are %q, want %q", got, want)
 	}
 }
+
+func TestRaceIsLocatedInTheUsersCode(t *testing.T) {
+	const (
+		standard = "  encoding/json.Marshal()\n      /usr/local/go/src/encoding/json/encode.go:5 +0x1\n"
+		library  = "  github.com/a/lib.(*Node).Reply()\n      /go/pkg/mod/github.com/a/lib@v1.0.0/node.go:151 +0x1\n"
+		runtime  = "  eddy/actor/node.encode()\n      /eddy/actor/node/encode.go:7 +0x1\n"
+		dotless  = "  maelstrom-echo/server.(*Server).Echo()\n      /my work/server/server.go:18 +0x1\n"
+		domain   = "  echo/domain.Add()\n      echo/domain/add.go:3 +0x1\n"
+	)
+	for frames, position := range map[string]string{
+		dotless + library:            "server.go:18 (maelstrom-echo/server.Server.Echo)",
+		standard + library + dotless: "server.go:18 (maelstrom-echo/server.Server.Echo)",
+		standard + runtime + domain:  "add.go:3 (echo/domain.Add)",
+		standard + library:           "node.go:151 (github.com/a/lib.Node.Reply)",
+		standard:                     "encode.go:5 (encoding/json.Marshal)",
+	} {
+		log := "WARNING: DATA RACE\nWrite at 0x1 by goroutine 9:\n" + frames +
+			"\nPrevious read at 0x1 by main goroutine:\n" + frames + "==================\n"
+		want := []string{position + " writes what " + position + " reads"}
+		if got := Races([]byte(log)); !slices.Equal(got, want) {
+			t.Errorf("the races are %q, want %q", got, want)
+		}
+	}
+}

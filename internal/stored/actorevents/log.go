@@ -2,14 +2,16 @@
 // restarts, the messages that their full mailboxes rejected, input that waited for them, and its other warnings. A
 // report states these facts before anything that it infers.
 //
-// The simulator passes the events to a [Log] as they happen. For real processes, [InRun] reads them from the nodes'
-// logs. The package may import package trace and its dependencies.
+// The simulator passes the events to a [Log] as they happen. For real processes, [Read] finds them in the nodes'
+// logs, together with blocked handlers and the reports of the race detector. The package may import package trace and
+// its dependencies.
 package actorevents
 
 import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -17,9 +19,6 @@ import (
 	"eddy/actor"
 	"eddy/internal/base/panicsite"
 	"eddy/internal/base/prose"
-	"eddy/internal/logformat/logline"
-	"eddy/internal/stored/model"
-	"eddy/trace"
 	"eddy/workload/report"
 )
 
@@ -27,6 +26,10 @@ import (
 type Log struct {
 	tallies []*tally // in the order of their first events
 	index   map[key]*tally
+
+	watchdog watchdog
+	// unconfirmed holds, for each node, the latest panic that followed other text in its line; see [Log.panicInText].
+	unconfirmed map[string]*actor.PanicError
 }
 
 type key struct {
@@ -45,7 +48,19 @@ type tally struct {
 	mailbox int  // the part of count that the actor's latest mailbox rejected
 	inexact bool // count is only a lower bound
 
-	times []time.Duration // when the first panics happened, up to timesMax
+	times []span // when the first panics or restarts happened, up to timesMax
+}
+
+// span is the time within which an event has happened.
+type span struct{ from, to time.Duration }
+
+// anyTime is the span of an event whose time is unknown.
+var anyTime = span{0, math.MaxInt64}
+
+func (t *tally) addTime(when span) {
+	if len(t.times) < timesMax {
+		t.times = append(t.times, when)
+	}
 }
 
 // These constants limit the memory of a log and the length of its lines.
@@ -74,38 +89,39 @@ func (l *Log) tally(k key) *tally {
 	return t
 }
 
-func (l *Log) tallyAt(k key, at time.Duration) *tally {
+func (l *Log) tallyAt(k key, when span) *tally {
 	t := l.tally(k)
-	if !t.timed {
-		t.first = at
+	if !t.timed && when != anyTime {
+		t.first = when.from
 		t.timed = true
 	}
 	return t
 }
 
 // Add adds a life cycle event of an actor. It ignores the kinds of events that are normal.
-func (l *Log) Add(node string, at time.Duration, r *actor.Record) {
+func (l *Log) Add(node string, at time.Duration, r *actor.Record) { l.add(node, span{at, at}, r) }
+
+func (l *Log) add(node string, when span, r *actor.Record) {
 	k := key{kind: r.Kind, node: node, path: r.Path}
 	switch r.Kind {
 	case actor.RecordPanic:
 		if panicked, ok := errors.AsType[*actor.PanicError](r.Err); ok {
 			k.position = panicsite.Short(panicked.Place)
-			t := l.tallyAt(k, at)
+			t := l.tallyAt(k, when)
 			t.text = cmp.Or(t.text, fmt.Sprint(panicked.Value))
 			t.count++
-			if len(t.times) < timesMax {
-				t.times = append(t.times, at)
-			}
+			t.addTime(when)
 		}
 	case actor.RecordRestart:
-		t := l.tallyAt(k, at)
+		t := l.tallyAt(k, when)
 		t.count++
+		t.addTime(when)
 		if t.text == "" && r.Err != nil {
 			t.text = escalation(r.Path, r.Err.Error())
 		}
 	case actor.RecordRejected:
 		// A mailbox reports its 1st, 2nd, 4th rejection and so on, so only its counter has the exact number.
-		t := l.tallyAt(k, at)
+		t := l.tallyAt(k, when)
 		if r.Count == 1 {
 			t.mailbox = 0 // The actor has been spawned again.
 		}
@@ -113,24 +129,6 @@ func (l *Log) Add(node string, at time.Duration, r *actor.Record) {
 		t.mailbox = max(t.mailbox, r.Count)
 		t.inexact = true
 	}
-}
-
-// addLine adds the event that a line of a node's log reports, if the runtime has written it.
-func (l *Log) addLine(e *trace.Record) {
-	if !logline.FromRuntime(e.Raw) {
-		return
-	}
-
-	r := actor.Record{Kind: actor.RecordKind(e.Kind), Path: e.Actor, Count: e.Count}
-	switch r.Kind {
-	case actor.RecordPanic:
-		if panicked := parsePanic(e.Words(), e.Raw); panicked != nil {
-			r.Err = panicked
-		}
-	case actor.RecordRestart:
-		r.Err = errors.New(errorIn(e.Raw))
-	}
-	l.Add(e.Node, e.At, &r)
 }
 
 // AddStats adds the counters of an actor that exists at the end of the run.
@@ -148,42 +146,11 @@ func (l *Log) AddStats(node string, s actor.Stats) {
 
 // addTotal adds a count from the metrics. It is a lower bound, because the nodes are killed within their last interval.
 func (l *Log) addTotal(k key, total int64) {
-	if total == 0 {
-		return
-	}
-
 	t := l.tally(k)
 	if int(total) > t.count {
 		t.count = int(total)
 		t.inexact = true
 	}
-}
-
-// InRun returns the [Waits.Lines], [Log.Lines] and [Warnings.Lines] of the stored run in dir. A log that cannot be read
-// contributes nothing.
-func InRun(dir string) []string {
-	m := model.Open(dir)
-	if m.Err() != nil {
-		return nil
-	}
-	run := m.Files()
-
-	var l Log
-	var waits Waits
-	var warnings Warnings
-	_ = run.EachLogLine(func(e *trace.Record) error {
-		warnings.Add(e.Node, e.Raw)
-		waits.Add(e.Node, e.Raw)
-		l.addLine(e)
-		return nil
-	})
-
-	metrics, _ := run.Metrics(0, 0)
-	for _, a := range metrics {
-		l.addTotal(key{kind: actor.RecordRejected, node: a.Node, path: a.Path}, a.Rejected)
-		l.addTotal(key{kind: actor.RecordRestart, node: a.Node, path: a.Path}, a.Restarts)
-	}
-	return slices.Concat(waits.Lines(), l.Lines(), warnings.Lines())
 }
 
 // Lines returns a sentence for each source position at which actors panicked, one for the restarts, and one for the

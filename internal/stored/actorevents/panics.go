@@ -1,27 +1,18 @@
 package actorevents
 
 import (
-	"bufio"
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
-	"math"
-	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"eddy/actor"
 	"eddy/internal/base/lazy"
 	"eddy/internal/base/panicsite"
 	"eddy/internal/base/prose"
-	"eddy/internal/base/textfile"
 	"eddy/internal/cluster/nemesis"
-	"eddy/internal/logformat/logline"
-	"eddy/internal/stored/model"
 	"eddy/internal/workloadkit/faults"
-	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"
@@ -33,20 +24,30 @@ const diskErrorDelayMax = time.Second
 // Panics returns a problem for each of the first few source positions at which actors panicked, starting with the
 // earliest. It omits the panics of a node whose disk the run with the history h had broken: like an exit, a panic is a
 // correct response to that.
+//
+// Every restart follows a panic on the same node, although not always one of the same actor. So a restart takes the
+// place of the panic on a node of which no panic is known.
 func (l *Log) Panics(h history.History) (all []checker.Problem) {
-	tallies := slices.DeleteFunc(slices.Clone(l.tallies), func(t *tally) bool { return t.kind != actor.RecordPanic })
+	hasPanicked := make(map[string]bool) // by node
+	for _, t := range l.tallies {
+		hasPanicked[t.node] = hasPanicked[t.node] || t.kind == actor.RecordPanic
+	}
+	tallies := slices.DeleteFunc(slices.Clone(l.tallies), func(t *tally) bool {
+		showsPanic := t.kind == actor.RecordPanic || (t.kind == actor.RecordRestart && !hasPanicked[t.node])
+		return !showsPanic
+	})
 	if len(tallies) == 0 {
 		return nil
 	}
 
 	diskFaults := h.Faults().Where(func(f *faults.Fault) bool { return f.Kind == nemesis.FaultDisk })
 	for _, t := range tallies {
-		isOwnFault := func(at time.Duration) bool {
+		isOwnFault := func(when span) bool {
 			causesErrors := func(f faults.Fault) bool { return f.Touches(t.node) && f.State(t.node) != nemesis.DiskSlow }
-			return !slices.ContainsFunc(diskFaults.During(at-diskErrorDelayMax, at), causesErrors)
+			return !slices.ContainsFunc(diskFaults.During(when.from-diskErrorDelayMax, when.to), causesErrors)
 		}
 		if i := slices.IndexFunc(t.times, isOwnFault); i >= 0 {
-			all = append(all, t.problem(t.times[i]))
+			all = append(all, t.problem(t.times[i].from))
 		}
 	}
 
@@ -68,6 +69,10 @@ func (t *tally) problem(at time.Duration) checker.Problem {
 
 	text := fmt.Sprintf("actor %s on %s panicked%s (%s).",
 		prose.ShortName(t.path), t.node, where, report.ClipRunes(t.text, textRunesMax))
+	if t.kind == actor.RecordRestart {
+		text = fmt.Sprintf("actor %s on %s restarted after a panic that is missing from the node's log.",
+			prose.ShortName(t.path), t.node)
+	}
 	return checker.Problem{Node: t.node, Kind: checker.Panic, Text: report.OneLine(text), First: at, About: t.position}
 }
 
@@ -86,69 +91,48 @@ func parsePanic(text string, line []byte) *actor.PanicError {
 	return &actor.PanicError{Path: match[1], Place: cmp.Or(panicsite.InLogLine(line), match[2]), Value: match[3]}
 }
 
-// AddStderr adds the panics that the runtime has reported in some whole lines of a node's standard error.
-func (l *Log) AddStderr(node string, at time.Duration, lines []byte) {
-	if !bytes.Contains(lines, panicMark) {
-		return
-	}
+// printedPanic matches the line that a system without an observer prints for a panic. Unlike the text of the error,
+// which a program may print too, it has the position.
+var printedPanic = lazy.Regexp(`^(.*?)actor (.*?) panicked at (.+?:\d+): (.*)`)
 
-	for line := range bytes.Lines(lines) {
-		text := string(bytes.TrimSpace(line)) // A system without an observer prints plain text.
-		if line[0] == '{' && json.Valid(line) && logline.FromRuntime(line) {
-			if fieldText(line, "event") != string(actor.RecordPanic) {
-				continue
-			}
-			text = cmp.Or(fieldText(line, "error"), fieldText(line, "text"))
-		}
-		if panicked := parsePanic(text, line); panicked != nil {
-			l.Add(node, at, &actor.Record{Kind: actor.RecordPanic, Path: panicked.Path, Err: panicked})
+// panicInText takes a line of plain text from a node's log, and returns the panic that it shows, or nil.
+//
+// If other text precedes the runtime's words, the program has either omitted a line feed or quoted them. Such a panic
+// is therefore returned only for the later line in which the runtime says that the actor restarts or stops.
+func (l *Log) panicInText(node string, line []byte) *actor.PanicError {
+	if earlier := l.unconfirmed[node]; earlier != nil {
+		_, rest, _ := bytes.Cut(line, []byte("actor "+earlier.Path+" "))
+		if bytes.HasPrefix(rest, []byte("restarts (")) || bytes.HasPrefix(rest, []byte("stops: ")) {
+			delete(l.unconfirmed, node)
+			return earlier
 		}
 	}
-}
-
-// PanicsInRun returns the [Log.Panics] of the run in dir. A log that cannot be read contributes nothing.
-func PanicsInRun(dir string, h history.History) []checker.Problem {
-	m := model.Open(dir)
-	if m.Err() != nil {
-		return nil
-	}
-	run := m.Files()
-
-	var untimed Log
-	for _, path := range run.Logs {
-		untimed.addFile(path)
-	}
-	if len(untimed.tallies) == 0 {
+	if !bytes.Contains(line, panicMark) {
 		return nil
 	}
 
-	var timed Log
-	_ = run.EachLogLine(func(e *trace.Record) error {
-		timed.addLine(e)
+	match := printedPanic().FindSubmatch(line)
+	if match == nil {
 		return nil
-	})
-	if slices.ContainsFunc(timed.tallies, func(t *tally) bool { return t.kind == actor.RecordPanic }) {
-		return timed.Panics(h)
 	}
-	return untimed.Panics(h)
+	panicked := &actor.PanicError{Path: string(match[2]), Place: string(match[3]), Value: string(match[4])}
+	if len(match[1]) == 0 {
+		return panicked
+	}
+
+	if l.unconfirmed == nil {
+		l.unconfirmed = make(map[string]*actor.PanicError)
+	}
+	l.unconfirmed[node] = panicked
+	return nil
 }
 
-// addFile adds the panics in a node's log, without their times.
-func (l *Log) addFile(path string) {
-	file, err := textfile.Open(path, math.MaxInt64-1)
-	if err != nil {
-		return
+// panicInRecord returns the panic that a line of a trace records, or nil. A program that uses actors without a node may
+// report its panics only in this form.
+func panicInRecord(line []byte) *actor.PanicError {
+	isRecord := bytes.HasPrefix(line, []byte(`{"time":`)) || bytes.Contains(line, []byte(`"record":true`))
+	if !isRecord || fieldText(line, "event") != string(actor.RecordPanic) || fieldText(line, "actor") == "" {
+		return nil
 	}
-	defer file.Close()
-
-	node, _, _ := strings.Cut(filepath.Base(path), ".log")
-	lines := bufio.NewReaderSize(file, lineBytesMax)
-	for err == nil || err == bufio.ErrBufferFull {
-		var line []byte
-		line, err = lines.ReadSlice('\n')
-		l.AddStderr(node, 0, line)
-	}
+	return parsePanic(fieldText(line, "text"), line)
 }
-
-// lineBytesMax is the length of the longest line in which a panic is recognised. The line includes the stack.
-const lineBytesMax = 1 << 20

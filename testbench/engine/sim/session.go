@@ -37,7 +37,7 @@ type Session struct {
 	load        actorLoad
 	turns       map[string]uint64 // number of steps that each node has taken in an ordered run
 
-	loggedPanics actorevents.Log // for prebuilt modules, which report no events
+	loggedPanics actorevents.Log // for prebuilt modules, which report no events, and for blocked handlers
 
 	logSink stdlog.Sink // nil unless the nodes share this process
 	logged  bool        // a node has written a line with package log
@@ -407,6 +407,7 @@ func (s *Session) result() testbench.Run {
 	if run.Panics == nil {
 		run.Panics = s.loggedPanics.Panics(run.History)
 	}
+	run.Blocked, _ = s.loggedPanics.Blocked(run.History) // The report has the other findings as warnings.
 	s.noteStalls(&run)
 
 	if s.config.Nodes != nil {

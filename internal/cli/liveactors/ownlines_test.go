@@ -3,12 +3,13 @@ package liveactors
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"eddy/actor"
 	"eddy/actor/node"
 	tasks "eddy/actor/node/task"
 	"eddy/internal/logformat/loggap"
-	"eddy/internal/stored"
+	"eddy/internal/stored/actorevents"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
 	"eddy/trace"
@@ -31,8 +32,9 @@ func TestOwnLogLinesAreListedAndNeverTakenForEvents(t *testing.T) {
 		}
 		panics, _ := run.Panics()
 		gaps, _ := run.Incomplete()
-		stuck, recovered := readWatchdog(run.Logs[0])
-		if events := stored.ActorProblems(dir); len(events)+len(panics)+len(gaps)+len(stuck)+len(recovered) > 0 {
+		logs := actorevents.Read(dir, time.Time{})
+		stuck, recovered := logs.Blocked(nil)
+		if events := logs.Lines(); len(events)+len(panics)+len(gaps)+len(stuck)+len(recovered) > 0 {
 			t.Errorf("%s: the run has the events %v", mode, []any{events, panics, gaps, stuck, recovered})
 		}
 		for _, message := range messages {
