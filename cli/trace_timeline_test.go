@@ -164,7 +164,7 @@ func TestValueThatIsLearnedAgainWasNotDelayed(t *testing.T) {
 	out := eddytest.Output(t, "trace --follow 7", dir)
 	eddytest.ExpectMatches(t, out, `n1 had it at 1\.\d+ s, and got it again from n\d at [4-9]\.\d+ s, after a restart \(2\.000 s n1 killed`)
 	eddytest.ExpectNone(t, out, `(took|held it for) [\d.]+ s|took 0 | 0 passed`)
-	eddytest.ExpectMatches(t, eddytest.Output(t, "trace", dir), `What stands out 1 of 6 operations got no result value 8 took [^v]* Faults 2`)
+	eddytest.ExpectMatches(t, eddytest.Output(t, "trace", dir), `What stands out 1 of 6 operations got an error or no reply value 8 took [^v]* Faults 2`)
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --follow 7 --json", dir), `"at_s": ?1\b`)
 
 	listing := eddytest.Output(t, "trace --type fault", dir)
@@ -217,7 +217,7 @@ func TestFollowGivesTheErrorOfARequestAndWhatPrecededIt(t *testing.T) {
 	eddytest.ExpectMatches(t, out, `^c\d+/\d+ \w+, sent to n0 at [^{]* with error 11 \(temporarily-unavailable\): no leader`,
 		`during 2\.000 s partition: n0 cut off`, `decisions of n0: .*leader: n\d -> none`, `from c\d+ \{"type":"\w+","key":`, `"code":11`)
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --type leader --node n0", dir), `leader: none -> n\d \(after \d\.\d+ s\)|leader: n\d -> none \(after \d\.\d+ s\)`,
-		`meanwhile, \d+ of \d+ operations got no result on n0 \(\d+ failed.* temporarily-unavailable`)
+		`meanwhile, \d+ of \d+ operations got an error or no reply on n0 \(\d+ failed.* temporarily-unavailable`)
 }
 
 func TestFollowTakesAKafkaSendToTheFirstPoll(t *testing.T) {

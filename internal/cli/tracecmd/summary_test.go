@@ -167,3 +167,16 @@ func TestTraceOfAnEmptyStoreExplainsHowToGetARunOfGlomers(t *testing.T) {
 		t.Errorf("status %d, want 2 and a hint about glomers:\n%s", status, stderr)
 	}
 }
+
+func TestValueIsNotMissingOnANodeWhoseTraceWasCut(t *testing.T) {
+	t.Parallel()
+	store := t.TempDir()
+	eddytest.Output(t, "sim broadcast --rate 100 --time-limit 12 --seed 1 --store-max 1 --trace full --store", store)
+
+	text := eddytest.Output(t, "trace --follow 550 --store", store)
+	for _, want := range []string{"value 550 is on 5 of 5 nodes", "records are missing from n1.log", "only a sample"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("%q is missing from:\n%s", want, text)
+		}
+	}
+}

@@ -122,6 +122,8 @@ func (k *Checker) checkBlame(c *Claim) error {
 		return err
 	case c.Holder && usual.opaque(), usual.sockets:
 		return errors.New("the messages do not show which nodes held a value")
+	case c.Mechanism == Late && len(c.Events) > 0 && !k.Covers(c.Events[len(c.Events)-1].At):
+		return errors.New("the value may have arrived earlier, in a message that was not recorded")
 	case c.Prevented != nil:
 		return k.checkPrevented(c, usual)
 	case c.Omission != nil:

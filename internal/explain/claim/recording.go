@@ -57,8 +57,13 @@ func (r *Recording) Messages(from, until time.Duration) iter.Seq[*trace.Message]
 	}
 }
 
-// Covers reports whether the journal has every message up to a time. It must have been read that far.
+// Covers reports whether the journal has every message up to a time. It must have been read that far. Without a
+// journal, the messages come from the nodes' records, which must then be complete.
 func (r *Recording) Covers(until time.Duration) bool {
+	if r.Run.Files().Messages == "" {
+		gaps, err := r.Run.Gaps()
+		return err == nil && gaps == ""
+	}
 	return r.Run.Files().Sampled == 0 || until < r.Run.Files().Sampled
 }
 

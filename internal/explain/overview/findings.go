@@ -64,7 +64,7 @@ func (s *Summary) findings() (lines []string) {
 	lines = append(lines, s.loggedLines()...)
 	if s.unserved > 0 {
 		operations := report.Plural(int(s.Ops), "operation", "operations")
-		lines = append(lines, fmt.Sprintf("%s of %s got no result", report.Grouped(s.unserved), operations))
+		lines = append(lines, fmt.Sprintf("%s of %s got an error or no reply", report.Grouped(s.unserved), operations))
 	}
 	lines = slices.Concat(lines, s.timeoutLines(), s.unansweredLines(), s.absentLines(), s.delayedLines(),
 		s.waitLines())

@@ -231,6 +231,9 @@ func (s *Summary) requestTable(p *timeline.Printer) {
 
 	groups, rest := firstGroups(s.Requests, Requests.isLike, 2*standOut)
 	rows := [][]string{{"to", "type", "sent", "latency p50", "p99", "max", "timed out", "no reply", "errors"}}
+	if s.repliesOmitted {
+		rows[0][slices.Index(rows[0], "no reply")] = "reply not recorded"
+	}
 	for _, group := range groups {
 		rows = append(rows, requestRow(group))
 	}
@@ -309,7 +312,7 @@ func (s *Summary) unansweredLines() []string {
 		}
 	}
 
-	if total == 0 {
+	if total == 0 || s.repliesOmitted {
 		return nil
 	}
 	return []string{fmt.Sprintf("no reply is recorded for %s of the nodes, including %s of type %s to %s",

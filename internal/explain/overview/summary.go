@@ -101,7 +101,9 @@ type Summary struct {
 	effects        [][]string       // by the index of a fault
 	whyUntraced    string           // see [model.Run.WhyUntraced]
 	howToTrace     string           // see [model.Run.HowToTrace]
-	unserved       int              // the number of operations that got no result
+	omissions      string           // see [model.Run.Omissions]
+	repliesOmitted bool             // the files may omit replies to the requests of the nodes
+	unserved       int              // the number of operations that got an error or no reply
 	withoutArrival int              // the number of values that reached some node in a way that was not recognised
 	imbalance      string           // describes a shard that was much busier than the others
 	overloadCause  overload.Cause   // the most frequent reason for rejecting a request
@@ -289,6 +291,12 @@ func Summarise(m *model.Run) (*Summary, error) {
 		return nil, err
 	}
 	s.Tally = tally
+
+	s.omissions, err = m.Omissions()
+	if err != nil {
+		return nil, err
+	}
+	s.repliesOmitted = s.omissions != "" && c.fromRecords
 
 	if err := c.addLastTimeouts(m); err != nil {
 		return nil, err

@@ -27,6 +27,9 @@ func (s *Summary) WriteText(w io.Writer) error {
 	if s.Untraced {
 		p.Line("%s, so this summary is based on the network's messages.", cmp.Or(s.whyUntraced, "There is no trace"))
 	}
+	if s.omissions != "" {
+		p.Line("Counts may be too low, because %s.", s.omissions)
+	}
 	s.standsOut(p)
 	s.faultLines(p)
 

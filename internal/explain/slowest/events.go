@@ -45,6 +45,8 @@ type events struct {
 	requests map[string]*event
 	// hasPauses is set if the simulator has paused the nodes. Their input and output then take no other time.
 	hasPauses bool
+	// sampledFrom is the time from which the journal has only a sample of the messages, or 0.
+	sampledFrom time.Duration
 }
 
 func readEvents(r *trace.Run, requests []*Request) (*events, error) {

@@ -335,6 +335,9 @@ func (w *walk) arrived(e *event) *event {
 	switch {
 	case departure == nil && last != nil && last.sent > w.floor: // its sender's trace is incomplete
 		w.take(Network, last.sent, route)
+	case departure == nil && last == nil && w.sampledFrom > 0 && e.at >= w.sampledFrom:
+		// Neither the trace nor the sample of the messages shows when it was sent.
+		w.take(Unexplained, w.floor, "")
 	case departure == nil: // it was sent before the request arrived
 		w.take(Network, w.floor, route)
 	case last != nil && !wire.IsService(e.peer):

@@ -53,6 +53,8 @@ type Report struct {
 	Late       int        `json:"late,omitempty"` // those of them that got one later
 	Traced     bool       `json:"traced"`         // the nodes recorded what their actors did
 	Requests   []*Request `json:"requests"`
+	// Omissions says why requests or the parts of their latencies may be missing; see [model.Run.Omissions].
+	Omissions string `json:"omissions,omitempty"`
 
 	howToTrace string // see [model.Run.HowToTrace]
 }
@@ -109,6 +111,11 @@ func Find(m *model.Run, n int, f trace.Filter) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
+	report.Omissions, err = m.Omissions()
+	if err != nil {
+		return nil, err
+	}
+	events.sampledFrom = m.Files().Sampled
 
 	report.Traced = len(events.byID) > 0
 	report.howToTrace = m.HowToTrace()
@@ -148,6 +155,7 @@ func findRequests(m *model.Run, n int, f trace.Filter) (*Report, error) {
 			report.Late++
 			replied = append(replied, q)
 		case q.Error == model.Unfinished && m.Manifest().Prefix: // Its reply may have come after the trace.
+		case m.MayOmitReply(q):
 		default:
 			report.Unanswered++
 		}

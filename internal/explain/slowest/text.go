@@ -15,7 +15,9 @@ import (
 // WriteText writes a table of the requests, and the largest item of each.
 func (r *Report) WriteText(w io.Writer) error {
 	p := timeline.NewPrinter(w)
-	if len(r.Requests) == 0 {
+	if len(r.Requests) == 0 && r.Omissions != "" {
+		p.Line("No reply to a matching client request is recorded.")
+	} else if len(r.Requests) == 0 {
 		p.Line("No matching client request received a reply.")
 	} else {
 		count := ""
@@ -57,7 +59,9 @@ func (r *Report) WriteText(w io.Writer) error {
 	if r.Unanswered > r.Late {
 		p.Line("%s had no reply.", report.Plural(r.Unanswered-r.Late, "request", "requests"))
 	}
-	if !r.Traced && len(r.Requests) > 0 {
+	if r.Omissions != "" {
+		p.Line("Requests may be missing, and time may be unexplained, because %s.", r.Omissions)
+	} else if !r.Traced && len(r.Requests) > 0 {
 		p.Line("The logs have no records of actors, so the time inside the nodes is not broken down.")
 		p.Line("%s.", r.howToTrace)
 	}

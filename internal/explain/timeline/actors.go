@@ -81,7 +81,7 @@ func newValueFlow(v *ValueTrace, missing []Cause) *valueFlow {
 	}
 
 	a.missing = slices.DeleteFunc(slices.Clone(missing), func(c Cause) bool {
-		blameless := []Kind{LostInKill, LostInCrash, InFlight, late, outputIgnored, unconfirmed, spreading}
+		blameless := []Kind{LostInKill, LostInCrash, InFlight, late, outputIgnored, unconfirmed, spreading, omitted}
 		return slices.Contains(blameless, c.Kind)
 	})
 	for _, c := range a.missing {

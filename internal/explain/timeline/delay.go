@@ -95,7 +95,8 @@ func (d *delay) part(from, until time.Duration) time.Duration {
 // marks the messages on the path to that node, and those that were lost on it, as essential.
 func (s *Timeline) addDelay(v *ValueTrace) error {
 	all, by := v.arrivals()
-	if len(all) < 2 || v.unlearned {
+	originIsKnown := v.omissions == "" || len(v.Requests) > 0
+	if len(all) < 2 || v.unlearned || !originIsKnown {
 		return nil
 	}
 
@@ -119,7 +120,7 @@ func (s *Timeline) addDelay(v *ValueTrace) error {
 func (s *Timeline) addHop(v *ValueTrace, d *delay, from, to spread.Arrival, t *Transfer) {
 	m := v.model
 	s.onPath[to.Node] = true
-	if t == nil || t.Src != from.Node {
+	if t == nil || t.Src != from.Node || v.isSampled(t) {
 		during := spread.Faults(m, from.Node, to.Node, from.At, to.At, d.total())
 		line := fmt.Sprintf("%s%s passed until %s had it; no message between nodes shows how%s",
 			v.atMost(to), Short(d.part(from.At, to.At)), to.Node, meanwhile(during))

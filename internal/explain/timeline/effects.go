@@ -14,7 +14,7 @@ import (
 	"eddy/workload/report"
 )
 
-// This file describes what happened during each fault of a run: the operations that got no result, the messages
+// This file describes what happened during each fault of a run: the operations that were not served, the messages
 // that the fault lost, and how long the nodes then took to catch up. These are observations, and not claims about
 // causes.
 
@@ -73,7 +73,7 @@ func lossesByLink(m *model.Run, n int) ([]map[string]int, error) {
 	return lost, err
 }
 
-// unserved describes the operations that overlap a fault and got no result, if the fault may explain any of them.
+// unserved describes the operations that overlap a fault and were not served, if the fault may explain any of them.
 func unserved(m *model.Run, fault int) []string {
 	f := &m.Faults()[fault]
 	operations := m.Operations()
@@ -103,7 +103,7 @@ func unserved(m *model.Run, fault int) []string {
 	return describeUnserved(all, total, example)
 }
 
-// describeUnserved returns two lines about the operations that got no result. total is the number of all operations
+// describeUnserved returns two lines about the operations that were not served. total is the number of all operations
 // during the fault, and example is the one that the user should follow.
 func describeUnserved(all []*model.Operation, total int, example *model.Operation) []string {
 	outcomes := make(map[string]int)
@@ -126,7 +126,7 @@ func describeUnserved(all []*model.Operation, total int, example *model.Operatio
 	}
 
 	return []string{
-		fmt.Sprintf("meanwhile, %s of %s got no result%s (%s): %s",
+		fmt.Sprintf("meanwhile, %s of %s got an error or no reply%s (%s): %s",
 			report.Grouped(len(all)), report.Plural(total, "operation", "operations"),
 			where, mostFrequent(outcomes, 2), mostFrequent(errors, 3)),
 		fmt.Sprintf("  %s, invoked %s%s", mostFrequent(functions, 3), period(all[0].Began, all[len(all)-1].Began), see),

@@ -118,6 +118,9 @@ type Timeline struct {
 	Conclusion []string    `json:"conclusion,omitempty"`
 	Faults     faults.List `json:"faults,omitempty"`
 
+	// Omissions says why steps may be missing; see [model.Run.Omissions].
+	Omissions string `json:"omissions,omitempty"`
+
 	onPath    map[string]bool            // the nodes through which a value reached the last one, or nil
 	pathLinks map[linkEnds]time.Duration // the links between them, with the time of the value's arrival
 	lostTo    []string                   // the nodes that are missing the subject, and to which messages were lost
@@ -159,6 +162,9 @@ func Follow(m *model.Run, of string) (*Timeline, error) {
 
 	s.howToTrace = m.HowToTrace()
 	s.inferred = m.Files().Inferred()
+	if err == nil {
+		s.Omissions, err = m.Omissions()
+	}
 	if len(s.Steps) > 0 {
 		s.Faults = m.Faults().During(s.Steps[0].At, s.Steps[len(s.Steps)-1].At)
 	}
@@ -288,12 +294,22 @@ func (d *ValueTrace) summarise(s *Timeline) (err error) {
 	}
 
 	recording := claim.Open(d.model)
-	without := d.Without()
+	unrecorded := d.unrecorded()
+	isUnrecorded := func(node string) bool { return slices.Contains(unrecorded, node) }
+	without := append(slices.DeleteFunc(d.Without(), isUnrecorded), unrecorded...)
 	s.Nodes = len(d.Nodes)
 	s.Has = max(0, len(d.Nodes)-len(without))
 	s.unsure = d.unsure()
+	for _, node := range unrecorded {
+		s.unsure[node] = model.InDoubt
+	}
 
 	for _, node := range without[:min(len(without), missingShown)] {
+		if isUnrecorded(node) {
+			s.Missing = append(s.Missing, Cause{Value: d.Value, Node: node, Kind: omitted, Text: d.omissions})
+			continue
+		}
+
 		c, err := d.explain(recording, node)
 		if err != nil {
 			return err

@@ -47,7 +47,7 @@ func (v *ValueTrace) holds() ([]Hold, error) {
 	var all []Hold
 	for _, node := range v.Nodes {
 		first := v.firstDelivery(node)
-		if first == nil {
+		if first == nil || v.isSampled(first) {
 			continue
 		}
 
@@ -60,6 +60,13 @@ func (v *ValueTrace) holds() ([]Hold, error) {
 
 	all = longest(all)
 	return all, describeHolds(v.model, all)
+}
+
+// isSampled reports whether a transfer was sent after the sampling of messages had begun. It may then be a later copy,
+// so it does not show how long its sender held the value.
+func (v *ValueTrace) isSampled(t *Transfer) bool {
+	from := v.model.Files().Sampled
+	return from > 0 && t.Sent >= from
 }
 
 // describeHolds adds to each hold the partitions that lost messages on its link, and the messages that were lost on it.

@@ -36,6 +36,7 @@ const (
 	NeverLearned   Kind = "never learned by any node"
 
 	unconfirmed   Kind = "delivered, but not known to be kept"
+	omitted       Kind = "not known, because the files are incomplete"
 	spreading     Kind = "still spreading at the end"
 	late          Kind = "arrived after the last read"
 	unanswered    Kind = "request never answered"
@@ -70,7 +71,7 @@ func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
 	}
 
 	c, err := v.checkedCause(r, node)
-	if err == nil && len(v.Learned) > 0 {
+	if err == nil && len(v.Learned) > 0 && v.omissions == "" { // Otherwise it is not known how far the value came.
 		v.allowForEarlyEnd(&c)
 	}
 	return c, err
@@ -126,8 +127,16 @@ func (v *ValueTrace) explainSpreading(node string) Cause {
 
 // checkedCause returns the first reason for a missing value that passes the check.
 func (v *ValueTrace) checkedCause(r *claim.Recording, node string) (Cause, error) {
-	if len(v.Learned)+len(v.Requests) == 0 && len(v.unreceived) > 0 {
+	unknown := Cause{Value: v.Value, Node: node, Kind: undetermined, Text: "the recording does not show why"}
+	if v.omissions != "" {
+		unknown.Text += ", because " + v.omissions
+	}
+
+	if len(v.Learned)+len(v.Requests) == 0 && len(v.unreceived) > 0 && r.Covers(v.unreceived[0].At) {
 		return v.explainUnreceived(r, node), nil
+	}
+	if len(v.Learned) == 0 && v.omissions != "" {
+		return unknown, nil
 	}
 	if len(v.Learned) == 0 {
 		const text = "no node recorded that it had learned it"
@@ -169,7 +178,7 @@ func (v *ValueTrace) checkedCause(r *claim.Recording, node string) (Cause, error
 			message: c.Message(),
 		}, nil
 	}
-	return Cause{Value: v.Value, Node: node, Kind: undetermined, Text: "the recording does not show why"}, nil
+	return unknown, nil
 }
 
 // explainUnreceived explains why a node is missing a value whose request never arrived at any node.

@@ -119,6 +119,8 @@ func outcomeWords(m *model.Run, x *model.Exchange) string {
 		return fmt.Sprintf("failed %s with %s%s", after, replyWords(x), text)
 	case x.HasReply():
 		return fmt.Sprintf("has an unknown outcome. It ended %s with %s%s", after, replyWords(x), text)
+	case m.MayOmitReply(x.Request):
+		return "did not succeed. The sample of the messages does not show whether it got a reply."
 	case x.Error == model.Unfinished && m.Manifest().Prefix:
 		return "was still open when the trace ended."
 	case x.Error == model.Unfinished:

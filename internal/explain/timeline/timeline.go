@@ -30,6 +30,7 @@ func (s *Timeline) WriteText(w io.Writer) error {
 	if s.Empty() {
 		p.Line("There are no records of %s: expected a value, a message's id such as n1/17, or a key in some record.",
 			s.Of)
+		s.writeOmissions(p)
 		return p.Err()
 	}
 
@@ -52,7 +53,15 @@ func (s *Timeline) WriteText(w io.Writer) error {
 		s.interleaving.write(p)
 	}
 	s.writeCaveats(p)
+	s.writeOmissions(p)
 	return p.Err()
+}
+
+// writeOmissions writes why the absence of a step proves nothing, if that is so.
+func (s *Timeline) writeOmissions(p *Printer) {
+	if s.Omissions != "" {
+		p.Line("Steps may be missing, because %s.", s.Omissions)
+	}
 }
 
 // writeCaveats writes which parts of the timeline are inferred rather than recorded.

@@ -75,6 +75,10 @@ type ValueTrace struct {
 	changed    string                     // the value converted to another type, which is also searched for
 	open       map[string]bool            // unanswered requests with the value, keyed by client and msg_id
 
+	// omissions is the result of [model.Run.Omissions] if neither the messages nor the nodes' facts show all arrivals
+	// of the value. Otherwise it is empty.
+	omissions string
+
 	errorReplies []errorReply // the first errors with which nodes replied to client requests with the value
 }
 
@@ -133,6 +137,10 @@ func TraceWrite(m *model.Run, key, value string) (v *ValueTrace, err error) {
 		return nil, err
 	}
 
+	if err := v.findOmissions(); err != nil {
+		return nil, err
+	}
+
 	// If the nodes record what they learn, that is better evidence than an equal value in another field.
 	if v.hasStates {
 		v.mentions = nil
@@ -147,6 +155,22 @@ func TraceWrite(m *model.Run, key, value string) (v *ValueTrace, err error) {
 		return v, nil
 	}
 	return v, v.completeLearned(m.Files())
+}
+
+// findOmissions sets v.omissions. The journal and the records must have been read.
+func (v *ValueTrace) findOmissions() error {
+	files := v.model.Files()
+	if files.Messages != "" && files.Sampled == 0 {
+		return nil
+	}
+
+	gaps, err := v.model.Gaps()
+	recordsSuffice := v.hasStates || files.Messages == "" // Without a journal, the records have the messages.
+	if err != nil || gaps == "" && recordsSuffice {
+		return err
+	}
+	v.omissions, err = v.model.Omissions()
+	return err
 }
 
 func sortArrivals(all []Arrival) {
@@ -607,7 +631,15 @@ func (v *ValueTrace) isAmbiguous() bool {
 
 // isEmpty reports whether the run's files contain no trace of the value.
 func (v *ValueTrace) isEmpty() bool {
-	return len(v.Learned)+len(v.Transfers)+len(v.Requests)+len(v.unreceived) == 0
+	if len(v.Learned)+len(v.Transfers)+len(v.Requests)+len(v.unreceived) > 0 {
+		return false
+	}
+	if v.omissions == "" {
+		return true
+	}
+
+	_, item := v.item() // The history may be the only file that has the value.
+	return item == nil
 }
 
 // Only reports whether node is the only node that ever had the value.
@@ -621,6 +653,22 @@ func (v *ValueTrace) Without() []string {
 		return values.Without(item)
 	}
 	return slices.DeleteFunc(slices.Clone(v.Nodes), v.has)
+}
+
+// unrecorded returns the nodes for which the files omit too much to show whether they have the value at the end.
+func (v *ValueTrace) unrecorded() (nodes []string) {
+	if v.omissions == "" {
+		return nil
+	}
+
+	values, item := v.item()
+	if item == nil {
+		return v.Without()
+	}
+	for _, node := range item.Assumed {
+		nodes = append(nodes, values.Nodes[node])
+	}
+	return slices.DeleteFunc(nodes, v.has)
 }
 
 // unsure returns those of [ValueTrace.Without] that may have the value, or may still get it; see [model.Item].

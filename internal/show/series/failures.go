@@ -10,8 +10,8 @@ import (
 	"eddy/workload/report"
 )
 
-// failures shows the operations that got no result, from their invocation to their completion. Those with the same node
-// and error share a span, unless more than a thousandth of the drawn time lies between them.
+// failures shows the operations that were not served, from their invocation to their completion. Those with the same
+// node and error share a span, unless more than a thousandth of the drawn time lies between them.
 func (b *builder) failures() picture.Chart {
 	byNode := make(rowSet)
 	outcomes := make(map[model.Outcome]int)

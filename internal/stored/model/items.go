@@ -28,6 +28,8 @@ type Item struct {
 	Missing  []int32       // the indices of the nodes that do not have it in the end, in order
 	// Unsure holds those of Missing that are not [KnownMissing]. None of them has a final read.
 	Unsure map[int32]Absence
+	// Assumed holds the nodes that are not in Missing only because the files are too incomplete to show that they are.
+	Assumed []int32
 	// Void is set for a value that no node has in the end, and whose request was not acknowledged. No node is required
 	// to have it.
 	Void bool

@@ -3,6 +3,9 @@ package model
 import (
 	"os"
 	"path/filepath"
+	"strings"
+
+	"eddy/workload/report"
 )
 
 // PrefixDir is the subdirectory of a stored run that holds its traced prefix: a traced rerun of only its beginning.
@@ -17,6 +20,30 @@ const PrefixWarning = "This trace covers only the start of its run, " +
 func (m *Run) EndsEarly() bool {
 	m.readJournal() // This finds the point at which the sampling began.
 	return m.Manifest().Prefix || m.Files().Sampled > 0
+}
+
+// Omissions returns a clause that says what the files omit from the time that they cover: records of the nodes,
+// messages of the network, or both. It is empty if nothing shows that they omit anything.
+func (m *Run) Omissions() (string, error) {
+	var clauses []string
+	gaps, err := m.Gaps()
+	if gaps != "" {
+		clauses = append(clauses, gaps)
+	}
+
+	m.readJournal() // This finds the point at which the sampling began.
+	if from := m.Files().Sampled; from > 0 {
+		clauses = append(clauses, "only a sample of the messages was recorded from "+report.Seconds(from)+" on")
+	}
+	return strings.Join(clauses, ", and "), err
+}
+
+// MayOmitReply reports whether the client of a request may have received a reply that the journal does not have,
+// because the sampling of messages began while the request was open.
+func (m *Run) MayOmitReply(q *Request) bool {
+	from := m.Files().Sampled
+	isKnown := q.HasReply() || q.Op != nil && q.Op.LastRequest == q && q.Error == Timeout
+	return from > 0 && q.Ended >= from && !isKnown
 }
 
 // IsUnfinished reports whether the run was interrupted or is still running.

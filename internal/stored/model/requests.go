@@ -188,6 +188,9 @@ func (m *Run) Requests() ([]*Request, error) {
 			op.FirstRequest = q
 			op.LastRequest = q
 			c.all = append(c.all, q)
+			if isSampled && len(c.fields) > 0 && q.Type != "read" && op.Invocation.Value != nil {
+				c.adds[string(op.Invocation.Value)] = q
+			}
 		}
 	}
 

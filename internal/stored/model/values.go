@@ -162,6 +162,9 @@ func (m *Run) settleValues(found *arrivals, complete bool, doubts *exits.Doubts)
 	for _, value := range slices.Sorted(maps.Keys(adds)) {
 		if item := found.item(value); item != nil {
 			item.Born = adds[value].Sent
+			if item.Born == Forever { // Only the history has this request.
+				item.Born = adds[value].Began
+			}
 		}
 	}
 
@@ -176,6 +179,9 @@ func (m *Run) settleValues(found *arrivals, complete bool, doubts *exits.Doubts)
 		add := adds[item.Value]
 		if add != nil && add.Outcome == Failed && !s.forgets[node] && len(item.Arrivals) == 1 {
 			return false // The node has only received the request, and has rejected it.
+		}
+		if !got && !complete {
+			item.Assumed = append(item.Assumed, node)
 		}
 		return got || !complete
 	})
