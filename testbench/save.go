@@ -11,6 +11,7 @@ import (
 	"eddy/internal/base/redact"
 	"eddy/internal/chart/latency"
 	"eddy/internal/stored"
+	"eddy/internal/workloadkit/caveat"
 	"eddy/internal/workloadkit/runfiles"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -48,7 +49,7 @@ func (o *Outcome) saveManifest(sizes map[string]int64) error {
 	m.Stopped, m.Unfinished = o.Run.stopped(o.Options.Strict)
 
 	if o.Meta.Busy != "" {
-		m.Warnings = append(m.Warnings, "The machine was too busy: "+o.Meta.Busy)
+		m.Warnings = append(m.Warnings, caveat.BusyWarning(o.Meta.Busy))
 	}
 	m.Warnings = append(m.Warnings, o.Meta.Warnings...)
 	all := report.Meta{Targets: o.Meta.Targets}

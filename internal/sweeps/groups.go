@@ -103,6 +103,7 @@ type FileRun struct {
 	Verdict string             `json:"verdict"` // "valid", "vacuous" or "failed"
 	Cause   string             `json:"cause,omitempty"`
 	Reason  string             `json:"reason,omitempty"`  // what went wrong first, without names and numbers
+	Caveats []string           `json:"caveats,omitempty"` // the clauses that qualify the verdict
 	Missed  []string           `json:"missed,omitempty"`  // the challenge's targets that the run missed
 	Metrics map[string]float64 `json:"figures,omitempty"` // the metrics, by name
 	Command string             `json:"command"`           // the command that reproduces this run
@@ -135,6 +136,7 @@ func (s Sweep) File(r *Result, why map[uint64]string) File {
 			Verdict: "valid",
 			Cause:   v.Failure,
 			Reason:  why[v.Seed],
+			Caveats: v.Caveats,
 			Missed:  v.Missed,
 			Metrics: map[string]float64{},
 			Command: s.Planned(v.Seed).Command(),

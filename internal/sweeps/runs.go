@@ -15,6 +15,7 @@ import (
 	"eddy/internal/nodekit/overrides"
 	"eddy/internal/sweeps/ranking"
 	"eddy/internal/sweeps/search"
+	"eddy/internal/workloadkit/caveat"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/workload/checker"
@@ -44,6 +45,8 @@ type Verdict struct {
 	Narrow map[string]float64 `json:"narrow,omitempty"`
 
 	WithoutPauses []checker.Metric `json:"without_pauses,omitempty"` // see [checker.Results]
+
+	Caveats []string `json:"caveats,omitempty"` // see package [caveat]
 
 	Error testbench.CommonError `json:"error,omitzero"` // set only for a vacuous run
 
@@ -80,6 +83,7 @@ func VerdictOf(seed uint64, out *testbench.Outcome) Verdict {
 	v := Verdict{
 		Seed:           seed,
 		Failure:        sim.Failure(out),
+		Caveats:        caveat.Of(out.Results, out.Meta.Busy),
 		Vacuous:        sim.Vacuous(out),
 		Status:         out.ExitStatus(),
 		Types:          out.Run.Types,

@@ -17,6 +17,7 @@ import (
 	"eddy/internal/base/lazy"
 	"eddy/internal/base/prose"
 	"eddy/internal/logformat/overload"
+	"eddy/internal/workloadkit/caveat"
 	"eddy/workload/checker"
 )
 
@@ -25,9 +26,9 @@ import (
 // error only if writing to w fails.
 func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	p := newPage(w)
-	if meta.Busy != "" {
-		const title = "MACHINE TOO BUSY"
-		p.Paragraph(p.doubt(title)+": ", title+": ", meta.Busy, "")
+	storedBusy, warnings := caveat.CutBusy(meta.Warnings) // A stored run has only its warnings.
+	if busy := cmp.Or(meta.Busy, storedBusy); busy != "" {
+		p.Paragraph(p.doubt(caveat.BusyTitle)+": ", caveat.BusyTitle+": ", busy, "")
 		p.section()
 	}
 	p.overload(r.Overloads, slices.Concat(meta.Actors, r.StrictFindings))
@@ -44,7 +45,7 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	}
 
 	p.strictFindings(r)
-	p.warnings(r, meta.Warnings, meta.NodeOf)
+	p.warnings(r, warnings, meta.NodeOf)
 	p.problems("Node failures", slices.Concat(foldExits(failures), ofKind(r.Failures, checker.DataRace)))
 	p.problems("Protocol violations", protocol)
 	if !meta.Interrupted {
@@ -601,7 +602,8 @@ func (p *Page) lastLine(r checker.Results, meta Meta) {
 	case checker.Valid:
 		p.Line(subject(meta) + ": " + p.good("valid") + beyond(r) + missedTargets(r, meta) + p.reservation(r))
 	case checker.Unknown:
-		p.Line(subject(meta) + ": " + p.Bad("unknown") + ", so the test has not passed" + p.reservation(r))
+		const consequence = ", so the test has not passed"
+		p.Line(subject(meta) + ": " + p.Bad("unknown") + consequence + overlooked(r) + p.reservation(r))
 	case checker.Invalid:
 		p.Line(subject(meta) + ": " + p.Bad("invalid") + overlooked(r) + p.reservation(r))
 	default:
@@ -609,12 +611,12 @@ func (p *Page) lastLine(r checker.Results, meta Meta) {
 	}
 }
 
-// overlooked returns a clause to append to an invalid verdict if Maelstrom's is valid. Otherwise it returns "".
+// overlooked returns a clause to append to a failed run's verdict if Maelstrom's is valid. Otherwise it returns "".
 func overlooked(r checker.Results) string {
-	if r.Valid != checker.Valid {
+	if !caveat.IsOverlooked(r) {
 		return ""
 	}
-	return ", although Maelstrom overlooks this (--lenient gives its verdict)"
+	return ", although " + caveat.Overlooked
 }
 
 // missedTargets returns a clause to append to a valid verdict if the run missed any targets. Otherwise it returns "".

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 	"eddy/internal/sweeps"
 	"eddy/internal/sweeps/ranking"
 	"eddy/internal/vet"
+	"eddy/internal/workloadkit/caveat"
 	"eddy/workload/report"
 )
 
@@ -241,12 +243,15 @@ func (r *Runs) take(row int, v sweeps.Verdict, search *capacitySearch, late bool
 		Imbalance:      v.Imbalance,
 		Rejecting:      v.Rejecting,
 		DeepestWatched: new(v.DeepestWatched),
-		Late:           late,
+		Late:           late || slices.Contains(v.Caveats, caveat.Busy),
 		Defaults:       strings.Trim(v.Defaults+r.Of.flagDefaults(), overrides.Separator),
 		Curve:          search.curve,
 		Limit:          search.limit,
 		GeneratorLimit: search.generator,
 		GoodputNote:    search.goodput.note,
+	}
+	if run.Failure != "" {
+		run.Failure = caveat.Append(run.Failure, v.Caveats)
 	}
 	if search.goodput.measured {
 		run.Extra[goodputMetric] = search.goodput.perSecond

@@ -10,6 +10,7 @@ import (
 	"eddy/internal/cli/program"
 	"eddy/internal/explain/again"
 	"eddy/internal/show/challenges"
+	"eddy/internal/workloadkit/caveat"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/workload/checker"
@@ -96,7 +97,7 @@ func (c *glomersCommand) tryFurtherSeeds(
 
 // explainSeed describes the failed run of a further seed.
 func explainSeed(solved, further attempt, s sim.Simulation, outcome *testbench.Outcome) *challenges.Finding {
-	failure := sim.Failure(outcome)
+	failure := caveat.Append(sim.Failure(outcome), caveat.Of(outcome.Results, outcome.Meta.Busy))
 	problems := outcome.Results.Problems // The search for the cause may add a problem.
 	command.ExplainRun(s, outcome)
 

@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -121,6 +122,7 @@ func rowsOf(all []stored.Entry) []map[string]any {
 			"workload":  r.Workload,
 			"verdict":   r.Verdict,
 			"reason":    r.Reason,
+			"caveats":   append([]string{}, r.Caveats...),
 			"figures":   r.Figures,
 			"flags":     r.Flags,
 		})
@@ -151,17 +153,38 @@ func listRuns(to io.Writer, store string, all []stored.Entry) error {
 	for _, line := range report.Aligned(table) {
 		fmt.Fprintln(to, line)
 	}
+	for _, line := range caveatLines(all...) {
+		fmt.Fprintln(to, line)
+	}
 
 	_, err := fmt.Fprintf(to, "\n%s in %s\n", report.Plural(len(all), "run", "runs"), store)
 	return err
 }
 
-// verdictOf returns the verdict of a run for a table. If the run has no metrics, it adds the reason.
+// verdictOf returns the verdict of a run for a table. If the run has no metrics, it adds the reason. An asterisk refers
+// to the [caveatLines].
 func verdictOf(r *stored.Entry) string {
+	verdict := r.Verdict
 	if r.Figures == nil && r.Reason != "" {
-		return r.Verdict + ": " + r.Reason
+		verdict += ": " + r.Reason
 	}
-	return r.Verdict
+	if len(r.Caveats) > 0 {
+		verdict += " *"
+	}
+	return verdict
+}
+
+// caveatLines returns the footnotes of a table of runs, after an empty line. It returns nil if no verdict has caveats.
+func caveatLines(runs ...stored.Entry) (lines []string) {
+	for _, r := range runs {
+		if len(r.Caveats) > 0 {
+			lines = append(lines, "* "+r.Name+": "+strings.Join(r.Caveats, "; "))
+		}
+	}
+	if lines == nil {
+		return nil
+	}
+	return slices.Insert(lines, 0, "")
 }
 
 // compare returns the command eddy runs compare.
@@ -228,7 +251,7 @@ func (c *runsCommand) compareRuns(to io.Writer, a, b *stored.Entry) error {
 		"flags of " + b.Name + ": " + cmdline.Shell(b.Flags),
 		"",
 	}
-	lines = append(lines, report.Aligned(table)...)
+	lines = slices.Concat(lines, report.Aligned(table), caveatLines(*a, *b))
 	for _, warning := range slices.Concat(recheck.EndingWarnings(a.Dir), recheck.EndingWarnings(b.Dir)) {
 		lines = append(lines, "", "warning: "+warning)
 	}

@@ -28,6 +28,7 @@ import (
 	"eddy/internal/findings/nondeterminism"
 	"eddy/internal/sweeps"
 	"eddy/internal/sweeps/ranking"
+	"eddy/internal/workloadkit/caveat"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/workload/checker"
@@ -445,7 +446,7 @@ func (c *Search) report(b sweeps.Sweep, r *sweeps.Result) (why map[uint64]string
 func (c *Search) reportFailure(s sim.Simulation, f *sweeps.Verdict, index int, why map[uint64]string) error {
 	out := c.To.Out()
 	s.Meta.Flags = nil
-	fmt.Fprintf(out, "\nseed %d: %s\n", f.Seed, report.OneLine(f.Failure))
+	fmt.Fprintf(out, "\nseed %d: %s\n", f.Seed, report.OneLine(caveat.Append(f.Failure, f.Caveats)))
 	if f.Nondeterminism != "" { // The run has no other failure.
 		why[f.Seed] = checker.NotDeterministic
 		printNondeterminism(out, f.Nondeterminism)

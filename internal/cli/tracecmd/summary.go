@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"eddy/internal/base/prose"
 	"eddy/internal/base/redact"
 	"eddy/internal/cli/cmdline"
 	"eddy/internal/cli/command"
@@ -16,6 +17,7 @@ import (
 	"eddy/internal/explain/timeline"
 	"eddy/internal/stored/ending"
 	"eddy/internal/stored/model"
+	"eddy/internal/workloadkit/caveat"
 	"eddy/workload/report"
 )
 
@@ -33,6 +35,7 @@ func (c *traceCommand) runSummary(to io.Writer, run *model.Run, args []string, w
 	}
 
 	named := namedSummary{Run: nameRun(args, run), Summary: s}
+	named.Busy, _ = caveat.CutBusy(run.Manifest().Warnings)
 	if s.Results != nil {
 		named.targets, err = describeMissedTargets(run, s)
 		if err != nil {
@@ -78,7 +81,8 @@ const pathsNamed = 3
 
 // namedSummary is a summary that begins with whatever made its run fail, and with the name of the run.
 type namedSummary struct {
-	Run runName `json:"run"`
+	Run  runName `json:"run"`
+	Busy string  `json:"machine_too_busy,omitempty"` // see [report.Meta]
 	*overview.Summary
 
 	targets []string // the lines about missed targets
@@ -87,21 +91,31 @@ type namedSummary struct {
 // writeConclusion writes the conclusion of the run's report, and the targets that the run has missed. Those come first
 // if nothing else is wrong.
 func (s namedSummary) writeConclusion(w io.Writer) error {
-	writeTargets := func() error {
-		p := timeline.NewPrinter(w)
-		for _, line := range s.targets {
-			p.Line("%s", line)
-		}
-		return p.Err()
+	if report.ExitStatus(*s.Results) == 0 {
+		return errors.Join(writeLines(w, s.targets), report.Conclusion(w, *s.Results))
 	}
 
-	if report.ExitStatus(*s.Results) == 0 {
-		return errors.Join(writeTargets(), report.Conclusion(w, *s.Results))
+	var caveats []string
+	if caveat.IsOverlooked(*s.Results) {
+		caveats = []string{"  " + caveat.Overlooked + "."}
 	}
-	return errors.Join(report.Conclusion(w, *s.Results), writeTargets())
+	return errors.Join(report.Conclusion(w, *s.Results), writeLines(w, caveats), writeLines(w, s.targets))
+}
+
+func writeLines(w io.Writer, lines []string) error {
+	p := timeline.NewPrinter(w)
+	for _, line := range lines {
+		p.Line("%s", line)
+	}
+	return p.Err()
 }
 
 func (s namedSummary) WriteText(w io.Writer) error {
+	if s.Busy != "" { // This comes first, as in the report, because it puts all that follows in doubt.
+		if err := writeLines(w, prose.Paragraph(caveat.BusyTitle+": ", s.Busy, "")); err != nil {
+			return err
+		}
+	}
 	if s.Results != nil {
 		if err := s.writeConclusion(w); err != nil {
 			return err

@@ -10,6 +10,7 @@ import (
 	"eddy/internal/explain/overview"
 	"eddy/internal/explain/timeline"
 	"eddy/internal/stored/model"
+	"eddy/internal/workloadkit/caveat"
 	"eddy/internal/workloadkit/runfiles"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -36,6 +37,12 @@ func describeMissedTargets(run *model.Run, s *overview.Summary) ([]string, error
 		text += " That was in a second run with --pauses never. The stored run has pauses."
 	}
 	lines := prose.Paragraph(title, text, "")
+	_, warnings := caveat.CutBusy(run.Manifest().Warnings)
+	for _, warning := range warnings {
+		if strings.Contains(warning, "too busy") { // Shorter delays of the test bench may still explain a miss.
+			lines = append(lines, prose.Paragraph("warning: ", warning, "  ")...)
+		}
+	}
 	if report.ExitStatus(*s.Results) != 0 { // The cause of the verdict matters more, and may distort the metrics.
 		return lines, nil
 	}

@@ -8,6 +8,7 @@ import (
 	"eddy/internal/base/prose"
 	"eddy/internal/base/setting"
 	"eddy/internal/findings/margin"
+	"eddy/internal/workloadkit/caveat"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/workload"
@@ -27,6 +28,8 @@ type Row struct {
 	Measured  map[string]float64 `json:"measured"`
 	Failure   string             `json:"failure,omitempty"`
 	Warnings  []string           `json:"warnings,omitempty"` // the warnings of the full report
+	// Caveats holds the clauses that qualify the verdict; see package [caveat].
+	Caveats []string `json:"caveats,omitempty"`
 	// Errors lists the error replies of a user's program or of a failed run, by code.
 	Errors []string `json:"errors,omitempty"`
 	// Solved is set if the run is valid, and meets all targets but those that were added to the official challenge.
@@ -66,6 +69,7 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 		Targets:      map[string]float64{},
 		Measured:     map[string]float64{},
 		Failure:      sim.Failure(o),
+		Caveats:      caveat.Of(o.Results, o.Meta.Busy),
 		Status:       o.ExitStatus(),
 		ChangedFlags: o.Meta.ChangedFlags,
 	}

@@ -248,3 +248,13 @@ func TestRowOfARunThatStoppedEarlyHasNoMetrics(t *testing.T) {
 
 // formatted returns a row as it appears in a table that fits all of Eddy's challenges.
 func formatted(r Row) string { return (&Table{widths: [...]int{11, 15, 30, 11}}).Format(&r) }
+
+func TestRowSaysIfMaelstromWouldAcceptItsRun(t *testing.T) {
+	for verdict, want := range map[checker.Verdict]bool{checker.Valid: true, checker.Invalid: false} {
+		results := checker.Results{Valid: verdict, Failures: []checker.Problem{{Kind: checker.Panic}}}
+		row := Of(workload.Challenge{Number: "1"}, "echo", &testbench.Outcome{Results: results})
+		if text := formatted(row); strings.Contains(text, "caveat: Maelstrom overlooks this (--lenient") != want {
+			t.Errorf("with Maelstrom's verdict %v, the row is\n%s", verdict, text)
+		}
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"eddy/internal/base/setting"
 	"eddy/internal/findings/margin"
 	"eddy/internal/findings/withheld"
+	"eddy/internal/workloadkit/caveat"
 	"eddy/testbench"
 	"eddy/workload"
 	"eddy/workload/checker"
@@ -101,7 +102,7 @@ func inUnit(t report.Target, value float64) string {
 func warningsOf(c workload.Challenge, o *testbench.Outcome) []string {
 	warnings := slices.Concat(o.Meta.Actors, o.Meta.Warnings)
 	if o.Meta.Busy != "" {
-		warnings = slices.Insert(warnings, 0, "The machine was too busy: "+o.Meta.Busy)
+		warnings = slices.Insert(warnings, 0, caveat.BusyWarning(o.Meta.Busy))
 	}
 
 	latencies := margin.Narrow(o.Results, o.Meta, c.Targets)
@@ -161,6 +162,9 @@ func (r *Row) details(findings []string, evidence string) (notes []note) {
 
 	if more := len(findings) - findingsShownMax; more > 0 {
 		findings = append(findings[:findingsShownMax], fmt.Sprintf("and %d more, which --json lists", more))
+	}
+	if slices.Contains(r.Caveats, caveat.Overlooked) { // A busy machine has a warning, which gives the details.
+		add("caveat", caveat.Overlooked+".")
 	}
 	if r.cause != "" {
 		notes = append(notes, note{"cause", r.cause})

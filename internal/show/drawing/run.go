@@ -15,6 +15,7 @@ import (
 	"eddy/internal/show/picture"
 	"eddy/internal/stored"
 	"eddy/internal/stored/model"
+	"eddy/internal/workloadkit/caveat"
 	"eddy/trace"
 	"eddy/workload"
 	"eddy/workload/checker"
@@ -53,7 +54,12 @@ func VerdictOf(run *trace.Run, workloads workload.Workloads) (title string, v pi
 		v.Cause = stored.New("", workloads).At(run.Dir).Cause
 		return title, v
 	}
-	v = picture.Verdict{Word: r.Verdict().String(), Reason: report.Reasons(r), Cause: r.Cause, Doubt: r.Doubt}
+	v = picture.Verdict{Word: r.Verdict().String(), Reason: report.Reasons(r), Cause: r.Cause}
+	doubts := caveat.OfStored(r, model.Of(run).Manifest().Warnings)
+	if r.Doubt != "" {
+		doubts = append(doubts, r.Doubt)
+	}
+	v.Doubt = strings.Join(doubts, "; ")
 	if r.Verdict() != checker.Invalid {
 		return title, v
 	}

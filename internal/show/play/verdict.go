@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"eddy/internal/cluster/action"
+	"eddy/internal/workloadkit/caveat"
 	"eddy/testbench"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -22,7 +23,7 @@ func verdictOf(out *testbench.Outcome) Verdict {
 	r := out.Results
 	v := Verdict{
 		Valid:   word(r.Verdict()),
-		Reasons: []string{report.Reasons(r)},
+		Reasons: []string{caveat.Append(report.Reasons(r), caveat.OfStored(r, out.Meta.Warnings))},
 		Lost:    []string{},
 		First:   r.Cause,
 		Figures: make(Figures),
