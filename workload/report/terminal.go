@@ -37,7 +37,8 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 
 	invariants, rules, failures, protocol := splitProblems(r.Problems)
 	p.problems("The run was stopped", invariants)
-	p.problems("Violations of the rules for actors", slices.Concat(rules, ofKind(r.Failures, checker.SharedMemory)))
+	rules = slices.Concat(rules, ofKind(r.Failures, checker.BlockedHandler), ofKind(r.Failures, checker.SharedMemory))
+	p.problems("Violations of the rules for actors", rules)
 	p.metrics(r, meta)
 	p.errorsAndFaults(meta)
 	if !meta.Interrupted && !stoppedEarly(r) {
@@ -426,8 +427,7 @@ func (p *Page) targets(r checker.Results, meta Meta) {
 		label = ""
 	}
 	if len(r.WithoutPauses) > 0 {
-		p.wrappedRow("", "The run missed a target with its pauses, so these results are from a second run "+
-			"of the seed with --pauses never.")
+		p.Row("", "from a second run with --pauses never, because the first missed a target")
 	}
 
 	name, solved := Official(r, targets)
