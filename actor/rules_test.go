@@ -17,6 +17,7 @@ type shipment struct {
 	counts map[string]int
 	list   []int
 	nested *struct{ n int }
+	exempt map[string]int `eddy:"-"`
 }
 
 // scriptedActor is an actor that runs a script and keeps what the script stores in held.
@@ -91,6 +92,19 @@ func TestSharedMemoryIsReported(t *testing.T) {
 				"Then sender modified the map while receiver still held it",
 		},
 
+		"the receiver keeps a map in a tagged field": {
+			sender: func(p *scriptedActor, send func(shipment)) {
+				if p.step == 0 {
+					p.held.counts = map[string]int{}
+					send(p.held)
+					return
+				}
+				p.held.counts["a"]++
+			},
+			receiver: func(p *scriptedActor, m shipment) { p.held.exempt = m.counts },
+			want:     "send the memory in a field with the tag `eddy:\"-\"`",
+		},
+
 		"a buffer is reused": {
 			sender: func(_ *scriptedActor, send func(shipment)) {
 				buffer := []int{1}
@@ -151,6 +165,12 @@ func TestCorrectSharingIsNotReported(t *testing.T) {
 		"settings": {func(p *scriptedActor, send func(shipment)) {
 			p.held.counts = settings
 			send(p.held)
+		}, keepShipment},
+
+		"a tagged field": {func(p *scriptedActor, send func(shipment)) {
+			p.held.counts = map[string]int{}
+			send(shipment{exempt: p.held.counts})
+			p.held.counts["a"]++
 		}, keepShipment},
 
 		"a copy": {func(p *scriptedActor, send func(shipment)) {

@@ -104,6 +104,32 @@ func TestFindingsFailATestOnlyWithStrictActors(t *testing.T) {
 	}
 }
 
+func TestWriteToSharedMemoryFailsATestUnlessItIsLenient(t *testing.T) {
+	c := mistaken(func(map[int]bool, int) (bool, bool) { return true, true })
+	correct := c.Service
+	c.Service = func(n *node.Node) error {
+		reader := actor.Spawn(n, "reader", func(*actor.Context[[]int]) actor.Actor[[]int] {
+			return actor.Func[[]int](func(*actor.Context[[]int], []int) {})
+		})
+		actor.Spawn(n, "writer", func(*actor.Context[int]) actor.Actor[int] {
+			return actor.Func[int](func(*actor.Context[int], int) {
+				buffer := []int{1}
+				reader.Send(buffer)
+				buffer[0]++
+			})
+		}).Send(0)
+		return correct(n)
+	}
+
+	for _, lenient := range []bool{false, true} {
+		c.Options = func(o *testbench.Options) { o.Lenient = lenient }
+		r := record(t, func(tb testing.TB) { Run(tb, c) })
+		if r.failed == lenient || !strings.Contains(r.output.String(), "writer sent the slice") {
+			t.Errorf("Lenient %v: failed %v, with the output\n%s", lenient, r.failed, &r.output)
+		}
+	}
+}
+
 func TestActorChecksDoNotChangeARun(t *testing.T) {
 	c := flooding(gossip.AckEach)
 	o := c.options(3)

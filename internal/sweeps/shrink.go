@@ -25,8 +25,8 @@ const (
 func Shrink(
 	ctx context.Context, s sim.Simulation, failure string, trying func(tries int, o *testbench.Options),
 ) (smallest sim.Simulation, tries int) {
-	// Every attempt would run until it reached the work limit.
-	if failure == sim.CouldNotRun || failure == sim.TooMuchWork {
+	// Every attempt would run until it reached a limit.
+	if failure == sim.CouldNotRun || failure == sim.TooMuchWork || failure == sim.Blocked {
 		return s, 0
 	}
 

@@ -96,6 +96,46 @@ func TestFinalReadsMustShowASumOfWhatWasAdded(t *testing.T) {
 	}
 }
 
+func TestRunInWhichOnlyAddsOfZeroSucceedProvesNothing(t *testing.T) {
+	const valid, unknown = checker.Valid, checker.Unknown
+	onlyZero := []string{"0 ok add 0", "1 info add 4", "0 ok read 0!"}
+	for _, c := range []struct {
+		name               string
+		lines              []string
+		options            checker.Options
+		verdict, maelstrom checker.Verdict
+		findings           int
+	}{
+		{"unknown outcome", onlyZero, checker.Options{}, unknown, valid, 0},
+		{"rejected", []string{"0 ok add 0", "1 fail add -4", "0 ok read 0!"}, checker.Options{}, unknown, valid, 0},
+		{"strict", onlyZero, checker.Options{Strict: true}, unknown, unknown, 0},
+		{"lenient", onlyZero, checker.Options{Lenient: true}, valid, valid, 1},
+		{"only 0 was tried", []string{"0 ok add 0", "0 ok read 0!"}, checker.Options{}, valid, valid, 0},
+		{"adds that cancel out", []string{"0 ok add 0", "0 ok add 2", "1 ok add -2", "0 ok read 0!"},
+			checker.Options{}, valid, valid, 0},
+		{"a wrong read", []string{"0 ok add 0", "1 fail add 4", "0 ok read 4!"},
+			checker.Options{}, checker.Invalid, checker.Invalid, 0},
+	} {
+		for _, name := range []string{"g-counter", "pn-counter"} {
+			r, err := runChecker(name, counted(t, c.lines...), c.options)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			if r.Verdict() != c.verdict || r.Valid != c.maelstrom {
+				t.Errorf("%s, %s: the verdicts are %v and Maelstrom's %v, want %v and %v",
+					name, c.name, r.Verdict(), r.Valid, c.verdict, c.maelstrom)
+			}
+			if len(r.StrictFindings) != c.findings {
+				t.Errorf("%s, %s: the findings are %q, want %d", name, c.name, r.StrictFindings, c.findings)
+			}
+			if reason := r.Workload.Reason(); c.verdict == unknown && !strings.Contains(reason, "no add other than 0") {
+				t.Errorf("%s, %s: the reason is %q, want one about the adds", name, c.name, reason)
+			}
+		}
+	}
+}
+
 // The test compares the result with the sums of all subsets of the adds with an unknown outcome.
 func TestAcceptableSumsAreThoseOfAllSubsets(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))

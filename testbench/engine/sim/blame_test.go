@@ -104,10 +104,30 @@ func TestServiceMayWaitForLongerThanAHandler(t *testing.T) {
 }
 
 func TestAbandonedHandlerIsReportedWithTheLimitThatItReached(t *testing.T) {
-	for state, limit := range map[string]string{"running": "limit of 10 s", "chan receive": "limit of 3 s"} {
+	for state, limit := range map[string]string{"running": "limit of 10 s", "syscall": "limit of 3 s"} {
 		handler := &actor.BlockedError{Path: "set", State: state}
 		if err := abandoned(handler); !errors.Is(err, handler) || !strings.Contains(err.Error(), limit) {
 			t.Errorf("%s: got the error %v, want one that wraps the handler's and contains %q", state, err, limit)
+		}
+	}
+}
+
+func TestHandlerIsStuckOnlyIfASlowMachineCannotExplainIt(t *testing.T) {
+	for _, c := range []struct {
+		path, state, stack string
+		want               bool
+	}{
+		{"set", "chan receive", "", true},
+		{"set", "sync.Mutex.Lock", "", true},
+		{"set", "sync.Mutex.Lock", "sync.(*Once).doSlow once.go:74", false},
+		{"set", "runnable", "", false},
+		{"set", "sleep", "", false},
+		{"set", "syscall", "", false},
+		{"set", "IO wait", "", false},
+		{"", "chan receive", "", false}, // a service
+	} {
+		if got := isStuck(&actor.BlockedError{Path: c.path, State: c.state, Stack: c.stack}); got != c.want {
+			t.Errorf("%+v: isStuck returns %v", c, got)
 		}
 	}
 }

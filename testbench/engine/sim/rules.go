@@ -150,14 +150,19 @@ func (s *Session) stuckRun(blocked *actor.BlockedError) testbench.Run {
 	run.Abandoned = fmt.Sprintf("the run was stopped at %.3f s, when a handler blocked", blocked.At.Seconds())
 	run.Err = nil // The blocked handler is the reason if a node has not replied to init.
 
-	problem := checker.Problem{
+	// The text is the same as for a live node.
+	text := fmt.Sprintf("actor %s on %s has not returned from its handler (%s%s).",
+		blocked.Path, blocked.System, blocked.State, goroutine.At(blocked.Position))
+	message := strings.TrimSpace("the message: " + blocked.Message + " " + blocked.Contents)
+	details := append(strings.Split(blocked.Stack, "\n"), message, adviceFor(blocked, false)+".")
+	run.Blocked = []checker.Problem{{
 		Node:  blocked.System,
 		Kind:  checker.BlockedHandler,
-		Text:  fmt.Sprintf("%v. %s.", blocked, adviceFor(blocked, false)),
-		Stack: strings.Split(blocked.Stack, "\n"),
+		Text:  text,
+		Stack: details,
 		First: blocked.At,
-	}
-	run.Problems = append([]checker.Problem{problem}, run.Problems...)
+		About: blocked.Position,
+	}}
 	return run
 }
 
