@@ -143,6 +143,11 @@ func (r *Run) beyond(o *Options) (all []checker.Problem) {
 	if o.Strict || o.Lenient { // Otherwise races are among the failures.
 		all = goroutines.Problem(r.Races)
 	}
+	if o.Lenient && !o.Strict { // Otherwise blocked handlers are among the failures.
+		for _, p := range r.Blocked {
+			all = append(all, checker.Problem{Kind: p.Kind, Text: p.Kind + ": " + p.Text})
+		}
+	}
 	if r.Runaway != "" {
 		all = append(all, checker.Problem{Kind: "runaway", Text: r.Runaway + "."})
 	}
@@ -160,8 +165,11 @@ func (r *Run) beyond(o *Options) (all []checker.Problem) {
 
 // Failures returns the value of [checker.Results.Failures] for a run with the given options.
 func (r *Run) Failures(o *Options) []checker.Problem {
-	if o.Lenient {
+	switch {
+	case o.Lenient && o.Strict:
 		return r.Blocked
+	case o.Lenient:
+		return nil
 	}
 
 	all := slices.Concat(r.Panics, r.Blocked)

@@ -26,7 +26,7 @@ const (
 	printedPanicLine = "actor audit panicked at /src/main.go:17: full\n"
 	restartMetrics   = `{"time":1700000002000000000,"event":"metrics","node":"n0","interval_ns":1000000000,` +
 		`"actors":[{"actor":"a"},{"actor":"audit","restarts":2}]}` + "\n"
-	blockedLine = `{"level":"error","event":"blocked","actor":"audit","state":"chan receive","at":"main.go:9",` +
+	blockedLine = `{"level":"error","event":"blocked","actor":"audit","state":"chan receive","at":"/src/main.go:9",` +
 		`"stack":"main.f()","runtime":true}` + "\n"
 	unblockedLine = `{"level":"warn","event":"unblocked","actor":"audit","runtime":true}` + "\n"
 	raceReport    = "==================\nWARNING: DATA RACE\nWrite at 0x1 by goroutine 7:\n  main.f()\n" +
@@ -136,6 +136,20 @@ func TestBlockedHandlerOfAnEarlierReleaseIsListedOnce(t *testing.T) {
 	r := out.Results
 	if n := len(r.Problems) + len(r.Failures) + len(r.StrictFindings); n != 1 || out.ExitStatus() != 1 {
 		t.Errorf("the exit status is %d, with %d entries in %+v, want 1 of each", out.ExitStatus(), n, r)
+	}
+}
+
+func TestLenientCheckMakesABlockedHandlerAFinding(t *testing.T) {
+	for strict, want := range map[bool]int{false: 0, true: 1} {
+		run := openRun(t, storeRun(t, blockedLine))
+		run.Options.Lenient = true
+		run.Options.Strict = strict
+
+		out := run.Check(EddysVerdict)
+		r := out.Results
+		if out.ExitStatus() != want || len(r.Failures) != want || len(r.StrictFindings) != 1-want {
+			t.Errorf("with strict %t, the exit status is %d, want %d: %+v", strict, out.ExitStatus(), want, r)
+		}
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"eddy/actor"
+	"eddy/internal/base/panicsite"
 	"eddy/internal/cluster/nemesis"
 	"eddy/internal/workloadkit/alike"
 	"eddy/internal/workloadkit/faults"
@@ -39,7 +40,7 @@ func (w *watchdog) add(node string, kind actor.RecordKind, line []byte) {
 		if w.stuck == nil {
 			w.stuck = make(map[key]blockedHandler)
 		}
-		w.stuck[k] = blockedHandler{state, fieldText(line, "at"), fieldText(line, "stack")}
+		w.stuck[k] = blockedHandler{state, panicsite.Short(fieldText(line, "at")), fieldText(line, "stack")}
 	case kind == actor.RecordUnblocked && wasBlocked:
 		delete(w.stuck, k)
 		w.addRecovered(fmt.Sprintf("actor %s did not respond for several seconds (%s at %s)",
