@@ -62,7 +62,8 @@ func Command(p *program.Program) *cobra.Command {
 	flags.BoolVar(&c.strict, "strict", false,
 		"also fail for findings, such as nodes that make no progress (docs/verdicts.md)")
 	flags.BoolVar(&c.lenient, "lenient", false,
-		"give Maelstrom's verdict: do not fail for panics, data races or violations that Maelstrom overlooks")
+		"give Maelstrom's verdict: do not fail for panics, data races, writes to shared memory "+
+			"or violations that Maelstrom overlooks")
 	flags.IntVar(&c.searchMiB, "search-memory", 1024,
 		"lin-kv: memory limit in `MiB` for checking one key; beyond it, the verdict is unknown")
 	flags.DurationVar(&c.searchTime, "search-time", 0, "lin-kv: `time` limit for checking one key; 0 means no limit")

@@ -81,7 +81,8 @@ func (c *glomersCommand) cobra() *cobra.Command {
 	flags.Bool("wasm", false, "simulate the Go packages of --bin as WebAssembly, as on macOS")
 	flags.Bool("no-actor-checks", false, "do not check the rules for actors, in the simulator or in the source")
 	flags.Bool("lenient", false,
-		"give Maelstrom's verdicts: do not fail a run for panics, data races or violations that Maelstrom overlooks")
+		"give Maelstrom's verdicts: do not fail a run for panics, data races, writes to shared memory "+
+			"or violations that Maelstrom overlooks")
 
 	flags.BoolVar(&c.to.Quiet, "quiet", false, "do not show progress")
 	flags.BoolVar(&c.log, "log", false, "print Maelstrom's output, which is also saved in each run's maelstrom.log")

@@ -172,10 +172,15 @@ func simulate(options testbench.Options, config *Config) (testbench.Run, error) 
 	if err != nil {
 		return testbench.Run{}, err
 	}
-	defer s.Close()
+	var blocked *actor.BlockedError
+	defer func() {
+		if blocked == nil { // Otherwise the simulator still belongs to the goroutine of the blocked handler.
+			s.Close()
+		}
+	}()
 
 	err = s.stepAll()
-	if blocked, ok := errors.AsType[*actor.BlockedError](err); ok && isStuck(blocked) {
+	if errors.As(err, &blocked) && isStuck(blocked) {
 		return s.stuckRun(blocked), nil
 	}
 	if err != nil {
