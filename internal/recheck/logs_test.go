@@ -22,7 +22,8 @@ const (
 		`"stack":"goroutine 1:\npanic({})\n\t/go/panic.go:1\nmain.f()\n\t/src/main.go:17 +0x1\n","runtime":true}` + "\n"
 	consolePanicLine = "2023-11-14T22:13:21.000Z\tERROR\tnodelog/events.go:60\tpanic\t" +
 		`{"actor": "audit", "error": "actor audit panicked: full", ` +
-		`"stack": "goroutine 1:\npanic({})\n\t/go/panic.go:1\nmain.f()\n\t/src/main.go:17 +0x1\n", "runtime": true}` + "\n"
+		`"stack": "goroutine 1:\npanic({})\n\t/go/panic.go:1\nmain.f()\n\t/src/main.go:17 +0x1\n", ` +
+		`"runtime": true}` + "\n"
 	printedPanicLine = "actor audit panicked at /src/main.go:17: full\n"
 	restartMetrics   = `{"time":1700000002000000000,"event":"metrics","node":"n0","interval_ns":1000000000,` +
 		`"actors":[{"actor":"a"},{"actor":"audit","restarts":2}]}` + "\n"
@@ -34,6 +35,7 @@ const (
 		"Previous read at 0x1 by goroutine 8:\n  main.g()\n      /src/main.go:9 +0x1\n==================\n"
 
 	panicReason   = "actor audit on n0 panicked at main.go:17 (full)"
+	restartReason = "actor audit on n0 restarted after a panic that is missing from the node's log"
 	blockedReason = "actor audit on n0 has not returned from its handler (chan receive at main.go:9)"
 	raceReason    = "a data race: main.go:3 (f) writes what main.go:9 (g) reads"
 )
@@ -86,7 +88,7 @@ func TestEvidenceCountsWhereverItIsInALog(t *testing.T) {
 		"a printed panic":              {printedPanicLine, panicReason},
 		"a printed panic after text":   {"." + printedPanicLine + ".actor audit restarts (1 of 3)\n", panicReason},
 		"a panic in all of its forms":  {panicLine + printedPanicLine + restartMetrics, panicReason},
-		"a restart":                    {"." + restartMetrics, "actor audit on n0 restarted after a panic that is missing from the node's log"},
+		"a restart":                    {"." + restartMetrics, restartReason},
 		"a blocked handler after text": {"." + blockedLine, blockedReason},
 		"a race":                       {"." + raceReport, raceReason},
 		"a late race":                  {filler + raceReport, raceReason},

@@ -115,7 +115,8 @@ func (r *logReader) add(line []byte) {
 	if object == nil {
 		r.addToRace(line)
 		if panicked := r.printed.panicInOtherLine(r.node, line); panicked != nil {
-			r.printed.add(r.node, r.timeOf(line), &actor.Record{Kind: actor.RecordPanic, Path: panicked.Path, Err: panicked})
+			event := actor.Record{Kind: actor.RecordPanic, Path: panicked.Path, Err: panicked}
+			r.printed.add(r.node, r.timeOf(line), &event)
 		}
 		return
 	}

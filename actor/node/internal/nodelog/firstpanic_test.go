@@ -17,7 +17,8 @@ func TestOnlyTheFirstPanicIsPrinted(t *testing.T) {
 
 	o.Record(&actor.Record{Kind: actor.RecordRestart, Err: &actor.PanicError{Value: "of a restart"}})
 	for _, value := range []string{"first", "second"} {
-		o.Record(&actor.Record{Kind: actor.RecordPanic, Err: &actor.PanicError{Path: "a", Place: "m.go:1", Value: value}})
+		panicked := &actor.PanicError{Path: "a", Place: "m.go:1", Value: value}
+		o.Record(&actor.Record{Kind: actor.RecordPanic, Err: panicked})
 	}
 
 	if want := "\nactor a panicked at m.go:1: first\n"; printed.String() != want {
