@@ -23,8 +23,8 @@ type Results struct {
 	Problems     []Problem       `json:"problems,omitempty"`
 	Witnesses    []Witness       `json:"witnesses,omitempty"`
 
-	// Failures lists the nodes' panics, data races and writes to shared memory. They fail the run, but do not change
-	// Valid.
+	// Failures lists the nodes' panics, data races, blocked handlers and writes to shared memory. They fail the run, but
+	// do not change Valid.
 	Failures []Problem `json:"failures,omitempty"`
 
 	// SharedVariable is the position of a line that writes a variable which the simulated nodes share, such as
