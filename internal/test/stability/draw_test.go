@@ -100,8 +100,8 @@ const overtakingLatencyMs = 200
 func (s scenario) maxPerSecond() int {
 	nodes := float64(s.options.NodeCount)
 	perNode := s.perNode + s.perRequest*s.options.Rate
-	// These have a link to every peer. Unlike leaderless, they have a perNode that does not allow for those links.
-	if slices.Contains([]string{"owner", "origin", "detour"}, s.name) {
+	// These have a link to every peer. Unlike plain leaderless, they have a perNode that does not allow for those links.
+	if slices.Contains([]string{"owner", "origin", "detour", "leaderless, acks"}, s.name) {
 		perNode += handshakeMessages * (nodes - 1)
 	}
 	if s.name == "leaderless" && s.options.LatencyDist != network.Constant && s.options.LatencyMs >= overtakingLatencyMs {

@@ -152,6 +152,12 @@ func TestCounterKeepsItsHubAlthoughAMailboxDropsItsPongs(t *testing.T) {
 // In this run, sixteen owners start together, and each pair of them compares its histories.
 func TestStartOfAllOwnersCostsOneHandshakePerPair(t *testing.T) { check(t, draw(1730832)) }
 
+// In this run, five of eight leaderless nodes restart together. Their handshakes are half of that second's messages.
+func TestRestartOfMostLeaderlessNodesCostsOneHandshakePerPair(t *testing.T) {
+	acks := fixed[slices.IndexFunc(fixed, func(s strategy) bool { return s.name == "leaderless, acks" })]
+	check(t, withTinyMailboxes(acks, 9100005, "reject", true))
+}
+
 // In this run, kafka's round trips are so long that its nodes keep taking each other to be absent.
 func TestSlowPeersCauseNoEndlessTransfers(t *testing.T) { check(t, draw(30)) }
 
